@@ -5,9 +5,9 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 
-	"github.com/mm2doctor/mm2doctor/diagnose/checks/accuracy"
-	"github.com/mm2doctor/mm2doctor/diagnose/checks/checkpoints"
-	"github.com/mm2doctor/mm2doctor/diagnose/checks/commit"
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/checks/accuracy"
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/checks/checkpoints"
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/checks/commit"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"

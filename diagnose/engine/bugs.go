@@ -5,7 +5,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 
-	"github.com/mm2doctor/mm2doctor/diagnose/checks/bugs"
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/checks/bugs"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"

@@ -3,11 +3,11 @@ package engine
 import (
 	"slices"
 
-	"github.com/mm2doctor/mm2doctor/diagnose/checks/accuracy"
-	"github.com/mm2doctor/mm2doctor/diagnose/checks/bugs"
-	"github.com/mm2doctor/mm2doctor/diagnose/checks/replication"
-	"github.com/mm2doctor/mm2doctor/diagnose/checks/syncs"
-	"github.com/mm2doctor/mm2doctor/diagnose/checks/worker"
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/checks/accuracy"
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/checks/bugs"
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/checks/replication"
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/checks/syncs"
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/checks/worker"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"

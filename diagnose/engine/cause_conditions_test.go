@@ -3,7 +3,7 @@ package engine
 import (
 	"testing"
 
-	"github.com/mm2doctor/mm2doctor/diagnose/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/mm2doctor/mm2doctor/diagnose/check"
-	"github.com/mm2doctor/mm2doctor/diagnose/checks/checkpoints"
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/checks/checkpoints"
 	"github.com/mm2doctor/mm2doctor/diagnose/lint"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/mm2doctor/mm2doctor/diagnose/check"
-	"github.com/mm2doctor/mm2doctor/diagnose/checks/bugs"
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/checks/bugs"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/mm2doctor/mm2doctor/diagnose/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
 	"github.com/mm2doctor/mm2doctor/fixtures/captures"
 	"github.com/mm2doctor/mm2doctor/fixtures/flows"
 	"github.com/mm2doctor/mm2doctor/internal/finding"

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/mm2doctor/mm2doctor/diagnose/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"

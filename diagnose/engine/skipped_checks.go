@@ -3,8 +3,8 @@ package engine
 import (
 	"cmp"
 
-	"github.com/mm2doctor/mm2doctor/diagnose/check"
-	"github.com/mm2doctor/mm2doctor/diagnose/checks/replication"
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/checks/replication"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"

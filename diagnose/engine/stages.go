@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/mm2doctor/mm2doctor/diagnose/checks/worker"
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/checks/worker"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"

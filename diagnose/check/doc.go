@@ -1,2 +1,0 @@
-// Package check defines the Check type and shared helpers. The checks themselves are under diagnose/checks.
-package check

@@ -1,0 +1,130 @@
+package accuracy
+
+import (
+	"fmt"
+	"net/url"
+	"slices"
+	"strings"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/repair"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+)
+
+var replicationLoop = check.Check{
+	Code:          codes.FailbackReinjects,
+	OptionalFacts: finding.OtherFlows,
+	Applies:       isIdentityPair,
+	SkipReason:    loopUnknownReason,
+}.OnFlow(findLoopingTopics)
+
+// isIdentityPair reports whether the flow and its reverse flow both use an identity replication policy, which has no
+// cycle detection. It is true for only one of the two, so that the loop is reported once.
+func isIdentityPair(_ *flow.Model, s flow.CheckSubject) bool {
+	reverse := s.Flow.ReverseFlow()
+	if reverse == nil || s.Flow.Name() > reverse.Name() {
+		return false
+	}
+	return s.Flow.EffectiveReplicationPolicy().KeepsNames() && reverse.EffectiveReplicationPolicy().KeepsNames()
+}
+
+// loopUnknownReason returns why a replication loop cannot be proven: settings or topics are unknown, or a transform may drop
+// returning records.
+func loopUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
+	for _, f := range []*flow.Flow{s.Flow, s.Flow.ReverseFlow()} {
+		if reason := f.Settings().UnknownReason; reason != nil {
+			return reason
+		}
+		if transforms := f.Setting(flow.SourceConnectorClass, mm2.KeyTransforms).OrZero().Value; strings.TrimSpace(transforms) != "" {
+			return snapshot.Undetermined(fmt.Sprintf("%s has transforms (%s), which may drop records replicated "+
+				"from the other cluster", f.Name(), transforms))
+		}
+		if f.Src.Topics().Unknown() {
+			return f.Src.Topics().Reason()
+		}
+	}
+	return nil
+}
+
+// findLoopingTopics reports topics that both flows replicate under the same name, so that records loop forever.
+func findLoopingTopics(f *flow.Flow) check.Problem {
+	reverse := f.ReverseFlow()
+	var topics []string
+	for _, t := range f.Src.Topics().OrZero() {
+		isHeartbeats := strings.HasSuffix(t.Name, mm2.HeartbeatsTopic) // it gets a prefix under every policy
+		if isHeartbeats || f.IsKafkaOrMM2InternalTopic(t.Name) || f.IsNeverReplicatedTopic(t.Name) {
+			continue
+		}
+		passesBothFilters := f.SourceTopicFilterDecision(t.Name).IsIncluded() &&
+			reverse.SourceTopicFilterDecision(t.Name).IsIncluded()
+		if passesBothFilters && reverse.Src.Topic(t.Name) != nil {
+			topics = append(topics, t.Name)
+		}
+	}
+	if len(topics) == 0 {
+		return nil
+	}
+	slices.Sort(topics)
+	return loopingTopics{flow: f, topics: topics}
+}
+
+type loopingTopics struct {
+	flow   *flow.Flow
+	topics []string
+}
+
+func (p loopingTopics) Finding() *finding.Finding {
+	f, first, policy := p.flow, p.topics[0], mm2.ShortClass(p.flow.Policy.Class)
+	fd := &finding.Finding{
+		Cause: fmt.Sprintf("%s and %s both replicate %s under the same name. %s does not detect loops, so each flow "+
+			"treats the other's writes as new records",
+			f.Name(), f.ReverseFlow().Name(), flow.JoinTruncated(p.topics, 3), policy),
+		Consequence: "Every record is replicated back to its origin in an endless loop. If the flow " +
+			f.ReverseFlow().Name() + " starts from the beginning, it first sends all old records back. Group offsets " +
+			"on both clusters become meaningless.",
+	}
+	fd.AddEvidence("policy of both", policy)
+	fd.AddEvidence("topics in both", flow.JoinTruncated(p.topics, 5))
+	for _, c := range []*flow.Cluster{f.Src, f.Dst} {
+		fd.Confirm(logEndsCommand(c, first))
+		for _, partition := range c.Topic(first).Partitions {
+			if end, ok := partition.End.Value(); ok {
+				fd.AddEvidence(fmt.Sprintf("end of %s-%d on %s", first, partition.ID, c.Alias), end)
+				break
+			}
+		}
+	}
+	return fd
+}
+
+func (p loopingTopics) Fixes(check.MergedFinding) []repair.Fix {
+	reverse := p.flow.ReverseFlow()
+	steps := []repair.Step{repair.StopStep{flow.SourceConnectorClass}}
+	if repair.DeploymentMode(reverse) == mm2.ModeDedicated {
+		steps = []repair.Step{repair.DisableFlowStep()}
+	}
+	text := "Replicate a topic in only one direction at a time. For a failback, stop " + p.flow.Name() +
+		" and note the log end offsets of the topics on " + p.flow.Target + ". While " + reverse.Name() +
+		" is stopped, make its source connector start from those offsets (" + howToAlterOffsets(reverse) +
+		"). Only then start " + reverse.Name() + ". To replicate in both directions at once, use the default " +
+		"replication policy, which prefixes target topic names. First stop the loop:"
+	return []repair.Fix{{Flow: reverse, Text: text, Steps: steps}}
+}
+
+// howToAlterOffsets describes how to alter a stopped source connector's offsets (KIP-875, 3.6.0).
+func howToAlterOffsets(f *flow.Flow) string {
+	switch repair.DeploymentMode(f) {
+	case mm2.ModeStrimzi:
+		return "alterOffsets of the sourceConnector, Strimzi 0.44 or newer with Kafka 3.6 or newer"
+	case mm2.ModeMSKConnect:
+		return "not possible on MSK Connect; it requires a self-managed Connect cluster"
+	case mm2.ModeConnect:
+		connector := url.PathEscape(f.ConnectorName(flow.SourceConnectorClass))
+		return "PATCH /connectors/" + connector + "/offsets, Connect 3.6 or newer"
+	}
+	return "by writing one record for each partition to " + repair.WorkerStorageTopic(f, "offset")
+}

@@ -1,0 +1,83 @@
+package accuracy
+
+import (
+	"fmt"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/repair"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+)
+
+var negativeLag = check.Check{
+	Code:          codes.NegativeLag,
+	Granularity:   finding.PerGroupPartition,
+	RequiredFacts: finding.TargetOffset | finding.TargetLogOffsets,
+	Applies:       flow.MayPassCheckpointFilters,
+	SkipReason:    replicationPendingReason,
+}.OnRow(findNegativeLag)
+
+// findNegativeLag reports a group whose committed offset on the target is beyond the target partition's log end offset.
+// Records that arrive during the snapshot cannot cause this: mm2doctor reads the log end offset after the committed
+// offset, and the log end offset only grows.
+func findNegativeLag(row flow.GroupPartition) check.Problem {
+	if p, ok := checkBeyondLogEnd(row); ok {
+		return p
+	}
+	return nil
+}
+
+// checkBeyondLogEnd returns the group's committed offset on the target and the target's log end offset. The boolean is
+// true if both are known and the committed offset is the higher one.
+func checkBeyondLogEnd(row flow.GroupPartition) (offsetBeyondLogEnd, bool) {
+	offset, hasOffset := row.TargetOffset().Value()
+	end, hasEnd := row.TargetLogEndOffset()
+	return offsetBeyondLogEnd{row: row, offset: offset, end: end}, hasOffset && hasEnd && offset > end
+}
+
+func replicationPendingReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
+	return TargetOffsetAwaitsReplicationReason(s.Row)
+}
+
+// TargetOffsetAwaitsReplicationReason returns why the target offset cannot be judged yet: it is beyond the log end
+// offset, but replication may still catch up with it. Otherwise it returns nil.
+func TargetOffsetAwaitsReplicationReason(row flow.GroupPartition) *snapshot.UnknownReason {
+	p, isBeyond := checkBeyondLogEnd(row)
+	if !isBeyond || isReplicatedUpTo(row, row.SourceOffset().ValueOr(flow.UnboundedOffset)) {
+		return nil
+	}
+	return &snapshot.UnknownReason{
+		Code:    "moving",
+		Cluster: row.Flow.Target,
+		Why: fmt.Sprintf("the offset on %s (%d) is beyond the log end offset of the target topic (%d), which is "+
+			"still growing. Versions up to 3.4.0 extrapolate offsets before their records arrive. Check again when "+
+			"the group or the producers are idle, or upgrade", row.Flow.Target, p.offset, p.end),
+	}
+}
+
+type offsetBeyondLogEnd struct {
+	row         flow.GroupPartition
+	offset, end int64 // on the target
+}
+
+func (p offsetBeyondLogEnd) Finding() *finding.Finding {
+	row, f := p.row, p.row.Flow
+	fd := &finding.Finding{
+		Cause: fmt.Sprintf("the group's offset on %s is %d, which is %d past the end of %s-%d (log end offset %d)",
+			f.Target, p.offset, p.offset-p.end, row.TargetTopicName, row.Part, p.end),
+		Consequence: "The target offset is out of range, so consumers fall back to auto.offset.reset. They skip " +
+			"records with latest, and get duplicates with earliest. Once the target topic grows past the offset, " +
+			"records are skipped silently.",
+	}
+	addTargetOffsetAndLogEnd(fd, row)
+	fd.AddEvidence("lag", p.end-p.offset)
+	addSourceOffset(fd, row)
+	fd.Confirm(repair.DescribeGroupCommand(f.Dst, row.Group))
+	return fd
+}
+
+func (offsetBeyondLogEnd) Fixes(m check.MergedFinding) []repair.Fix {
+	return []repair.Fix{repair.RebuildCheckpointsFix(m.Flow, m.GroupPartitions(), false)}
+}

@@ -1,0 +1,210 @@
+package accuracy
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/repair"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+)
+
+var recreatedTopic = check.Check{
+	Code:          codes.OffsetFromEarlierTopic,
+	Granularity:   finding.PerGroupPartition,
+	RequiredFacts: finding.SourceOffset | finding.PartitionSyncs | finding.SourceLogOffsets | finding.TargetLogOffsets,
+	OptionalFacts: finding.OtherFlows | finding.TopicConfigs,
+	Applies:       flow.MayPassCheckpointFilters,
+	SplitBy:       finding.PerTopic,
+}.OnRow(findRecreatedTopic)
+
+// findRecreatedTopic reports a recreated topic. Offset syncs and checkpoints name topics without their ID, so
+// MirrorMaker 2 applies those of the deleted topic to the new one.
+func findRecreatedTopic(row flow.GroupPartition) check.Problem {
+	if !row.SyncSummary().Known() || hasSourceAliasMismatch(row.Flow) {
+		return nil
+	}
+	evidence := flow.CachePerPartition(row, "remade", detectRecreation)
+	if !evidence.showsSourceRecreated() && !evidence.showsTargetRecreated() {
+		return nil
+	}
+	return partitionOfRecreatedTopic{
+		row:      row,
+		evidence: evidence,
+		stale:    findStaleOffsets(row, evidence),
+		resumes:  row.PredictFailover().Outcome == finding.OutcomeResumes,
+	}
+}
+
+// hasSourceAliasMismatch reports whether the source connector has a different source.cluster.alias than the checkpoint
+// connector. Its offset syncs then describe other target topics.
+func hasSourceAliasMismatch(f *flow.Flow) bool {
+	other, lacks := f.FindFlowWithMismatchedAliases()
+	return other != nil && lacks == flow.SourceConnectorClass && other.Source != f.Source
+}
+
+// staleOffsets says which of a group's offsets provably refer to the earlier, deleted version of a recreated topic.
+type staleOffsets struct {
+	sourceBeyondEnd      bool
+	targetBeyondEnd      bool
+	targetSkips          *snapshot.Sync // an offset sync of the new topic whose record the target offset skips
+	checkpointBeyondEnd  bool
+	translationBeyondEnd int64 // the offset that the next checkpoint would have; 0 if it is not beyond the end
+}
+
+func findStaleOffsets(row flow.GroupPartition, evidence recreationEvidence) (stale staleOffsets) {
+	sourceOffset, hasSourceOffset := row.SourceOffset().Value()
+	if end, ok := row.SourcePartition().OrZero().End.Value(); ok && hasSourceOffset && evidence.showsSourceRecreated() {
+		stale.sourceBeyondEnd = sourceOffset > end
+	}
+	end, ok := row.TargetLogEndOffset()
+	if !ok || !evidence.showsTargetRecreated() {
+		return stale
+	}
+
+	targetOffset, hasTargetOffset := row.TargetOffset().Value()
+	stale.targetBeyondEnd = hasTargetOffset && targetOffset > end
+	if hasSourceOffset && hasTargetOffset && !stale.targetBeyondEnd {
+		if skipped, skips := firstSkippedSync(row, targetOffset, sourceOffset); skips {
+			stale.targetSkips = &skipped
+		}
+	}
+
+	checkpoint, hasCheckpoint := row.Checkpoint().Value()
+	stale.checkpointBeyondEnd = hasCheckpoint && checkpoint.Downstream > end
+	if hasSourceOffset && !stale.checkpointBeyondEnd {
+		if next, ok := row.NextTranslation(sourceOffset); ok && next > end {
+			stale.translationBeyondEnd = next
+		}
+	}
+	return stale
+}
+
+type partitionOfRecreatedTopic struct {
+	row      flow.GroupPartition
+	evidence recreationEvidence
+	stale    staleOffsets
+	resumes  bool // the group is known to resume correctly on the target
+}
+
+// IsProvenByTopicID reports whether p is a finding about a recreated topic that a changed topic ID proves. Evidence
+// from offset syncs is weaker: syncs that describe a different topic look the same as those of a deleted one.
+func IsProvenByTopicID(p check.Problem) bool {
+	recreated, ok := p.(partitionOfRecreatedTopic)
+	return ok && (recreated.evidence.sourceID != nil || recreated.evidence.targetID != nil)
+}
+
+// Kinds of the finding about a recreated topic. Each kind needs a different fix.
+const (
+	kindOldSource = "of the old source" // an offset refers to the deleted source topic
+	kindOldTarget = "of the old copy"   // an offset refers to the deleted target topic
+	// kindNotTranslated means that no offset provably belongs to the deleted topic, but the group is not known to
+	// resume correctly either.
+	kindNotTranslated = "not translated for the new topic"
+)
+
+func (p partitionOfRecreatedTopic) kind() string {
+	switch hasStaleOffset := p.stale != (staleOffsets{}); {
+	case hasStaleOffset && p.evidence.showsTargetRecreated():
+		return kindOldTarget
+	case hasStaleOffset:
+		return kindOldSource
+	case !p.resumes:
+		return kindNotTranslated
+	}
+	return ""
+}
+
+func (p partitionOfRecreatedTopic) Finding() *finding.Finding {
+	row, f := p.row, p.row.Flow
+	fd := &finding.Finding{Severity: finding.Warning, Kind: p.kind()}
+	p.evidence.describe(fd, row)
+	fd.AddEvidence("U", row.SourceOffset().ValueOr(-1))
+	fd.Observed = append(fd.Observed, flow.TargetOffsetEvidence(row.TargetOffset().Value()))
+	if c, ok := row.Checkpoint().Value(); ok {
+		fd.AddEvidence("C", finding.FormatOffsetPair(c.Upstream, c.Downstream))
+	}
+	fd.Confirm(repair.ConsumeOffsetSyncsCommand(f))
+	fd.Confirm(logEndsCommand(f.Src, row.Topic), logEndsCommand(f.Dst, row.TargetTopicName))
+	fd.Confirm(repair.DescribeGroupCommand(f.Dst, row.Group))
+
+	switch fd.Kind {
+	case kindOldSource, kindOldTarget:
+		fd.Severity = finding.Error
+		fd.Cause += ". Also, " + p.stale.describe(row)
+		fd.Consequence = "The group's offsets refer to records that no longer exist. A consumer that starts from " +
+			"them is out of range, or skips the records written until the log has grown past its offset."
+	case kindNotTranslated:
+		fd.Consequence = "The group's offset on " + f.Target + " is not known to refer to the new topic, so a " +
+			"failover may skip records or repeat them."
+	default:
+		fd.Consequence = "The group's offsets for this partition already refer to the new topic. Offset syncs and " +
+			"checkpoints of the old topic still exist, and may be used to translate a group that arrives later."
+	}
+	return fd
+}
+
+func (s staleOffsets) describe(row flow.GroupPartition) string {
+	f, sourceOffset, targetOffset := row.Flow, row.SourceOffset().OrZero(), row.TargetOffset().OrZero()
+	var parts []string
+	add := func(format string, args ...any) { parts = append(parts, fmt.Sprintf(format, args...)) }
+	if s.sourceBeyondEnd {
+		add("a group still has offset %d on %s from the old source topic, but the partition now ends at %d",
+			sourceOffset, f.Source, logEnd(row.SourcePartition()))
+	}
+	if s.targetBeyondEnd {
+		end, _ := row.TargetLogEndOffset()
+		add("a group still has offset %d on %s from the old target topic, but the partition now ends at "+
+			"%d", targetOffset, f.Target, end)
+	}
+	if s.targetSkips != nil {
+		add("offset %d on %s belongs to the old target topic: offset sync %s maps %d to at most %d",
+			targetOffset, f.Target, formatSync(*s.targetSkips), sourceOffset, s.targetSkips.Downstream)
+	}
+	if s.checkpointBeyondEnd {
+		add("checkpoint offset %d is past the end of the target topic", row.Checkpoint().OrZero().Downstream)
+	}
+	if s.translationBeyondEnd != 0 {
+		add("MirrorMaker 2 translates source offset %d to %d, beyond the log end offset of the target topic",
+			sourceOffset, s.translationBeyondEnd)
+	}
+	return strings.Join(parts, ". In addition, ")
+}
+
+func (p partitionOfRecreatedTopic) Fixes(m check.MergedFinding) []repair.Fix {
+	f, rows := m.Flow, m.GroupPartitions()
+	switch p.kind() {
+	case kindOldSource:
+		return resetOnSourceFix(f, rows)
+	case kindOldTarget:
+		return []repair.Fix{repair.ReplicateFromStartFix(f, repair.RecreatedTargetPartitions(f, rows))}
+	case kindNotTranslated:
+		text := fmt.Sprintf("Do not fail over yet. Once the records of the new topic are on %s, set the group's "+
+			"offset with mm2doctor translate, while the group is empty there.", f.Target)
+		return repair.KafkaFix(text, 0, repair.SetExactOffsetsSteps(f, rows, "--allow-rewind")...)
+	}
+	text := fmt.Sprintf("Do not change this group. The finding clears once %s-%d has grown past the old offset "+
+		"syncs. Until then, make sure that any group that arrives later has its offset in the new topic on %s "+
+		"before it fails over.", p.row.Topic, p.row.Part, f.Source)
+	return repair.MM2Fix(text, 0)
+}
+
+func resetOnSourceFix(f *flow.Flow, rows []flow.GroupPartition) []repair.Fix {
+	var steps []repair.Step
+	for _, row := range rows {
+		steps = append(steps, repair.ResetOffsetStep{
+			Text:          "reset the group to the start of the new topic on " + f.Source + "; the group must be empty there",
+			Row:           row,
+			To:            repair.Earliest,
+			OnSource:      true,
+			IsDestructive: true,
+		})
+	}
+	steps = append(steps, repair.DeleteTargetOffsetsSteps(rows)...)
+	text := fmt.Sprintf("Give the groups that are not consuming the new topic on %s an offset in it, and delete "+
+		"their old offsets on %s. MirrorMaker 2 then commits the translation of the new offsets.", f.Source, f.Target)
+	return repair.KafkaFix(text, repair.NextCommitWaitMs(f), steps...)
+}

@@ -1,0 +1,79 @@
+package accuracy
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/repair"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
+)
+
+// findUnconsumedBelowOffset reports a target offset below which there are records that the group has not consumed, and
+// that do not appear again at a higher offset. MirrorMaker 2 commits such offsets itself, because it looks only at the
+// nearest offset sync.
+func findUnconsumedBelowOffset(row flow.GroupPartition) check.Problem {
+	failover := row.PredictFailover()
+	if failover.Outcome != finding.OutcomeSkipsRecords || failover.Obstacle == nil || failover.Obstacle.Skipped.Min == 0 {
+		return nil
+	}
+	return unconsumedBelowOffset{row, failover.Obstacle}
+}
+
+type unconsumedBelowOffset struct {
+	row      flow.GroupPartition
+	obstacle *flow.Obstacle
+}
+
+// obstacleKinds gives the finding's Kind for each reason why unconsumed records lie below a target offset. Findings of
+// different kinds are not merged, because their fixes differ. A "pass" is a repeated replication of the same source
+// records.
+var obstacleKinds = map[flow.ObstacleKind]string{
+	flow.UnfinishedPass:    "unfinished pass",
+	flow.AbandonedPass:     "abandoned pass",
+	flow.TargetOnlyRecords: "target-only records",
+}
+
+func (p unconsumedBelowOffset) Finding() *finding.Finding {
+	row, f, obstacle := p.row, p.row.Flow, p.obstacle
+	who := "A consumer that fails over"
+	if obstacle.Kind == flow.UnfinishedPass {
+		who = fmt.Sprintf("If %s is lost before replication catches up, a consumer that fails over", f.Source)
+	}
+	fd := &finding.Finding{
+		Kind:  obstacleKinds[obstacle.Kind],
+		Cause: row.DescribeObstacle(obstacle),
+		Consequence: fmt.Sprintf("%s skips %s records; they exist on %s but are never consumed.",
+			who, obstacle.Skipped, f.Target),
+	}
+	fd.AddEvidence("U", row.SourceOffset().ValueOr(-1))
+	fd.AddEvidence("T", row.TargetOffset().ValueOr(-1))
+	fd.AddEvidence("safe offset", obstacle.Safe)
+	addSkipConfirmCommands(fd, row)
+	return fd
+}
+
+// Fixes does not delete the checkpoints, because MirrorMaker 2 would translate the same offsets again.
+func (p unconsumedBelowOffset) Fixes(m check.MergedFinding) (fixes []repair.Fix) {
+	f, rows := m.Flow, m.GroupPartitions()
+	if p.obstacle.Kind == flow.UnfinishedPass {
+		wait := fmt.Sprintf("Keep MirrorMaker 2 running and the groups on %s until replication has caught up; "+
+			"this finding then disappears. To fail over sooner, use the next fix.", f.Source)
+		fixes = repair.KafkaFix(wait, 0)
+	}
+
+	text := fmt.Sprintf("Set offsets that skip nothing, while the groups are empty on %s. This causes duplicates.", f.Target)
+	if p.obstacle.Kind == flow.TargetOnlyRecords {
+		text += " If the groups do not need the records of other producers, leave the offsets and accept this finding."
+	}
+	steps := repair.SetExactOffsetsSteps(f, rows, "--allow-rewind")
+	if f.IsGroupOffsetSyncOn() == tristate.No || !slices.ContainsFunc(rows, flow.GroupPartition.NextCommitExceedsSafeOffset) {
+		return append(fixes, repair.KafkaFix(text, 0, steps...)...)
+	}
+	text = "Disable group offset sync, which would commit the wrong offsets again; mm2doctor follow can replace it. " + text
+	steps = append([]repair.Step{repair.SetConfigStep(f, mm2.KeySyncGroupOffsetsEnabled, "false")}, steps...)
+	return append(fixes, repair.MM2Fix(text, 0, steps...)...)
+}

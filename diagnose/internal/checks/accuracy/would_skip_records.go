@@ -1,0 +1,140 @@
+package accuracy
+
+import (
+	"fmt"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/repair"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+)
+
+var wouldSkipRecords = check.Check{
+	Code:        codes.WouldSkipRecords,
+	Granularity: finding.PerGroupPartition,
+	RequiredFacts: finding.SourceOffset | finding.TargetOffset | finding.PartitionSyncs | finding.TargetLogOffsets |
+		finding.TargetGroup | finding.PartitionCheckpoint,
+	OptionalFacts: finding.OtherFlows | finding.TopicConfigs,
+	Applies:       flow.MayPassCheckpointFilters,
+}.OnRow(findSkippedRecords)
+
+// findSkippedRecords reports a target offset that, according to an offset sync, is past a record that the group has not
+// consumed.
+func findSkippedRecords(row flow.GroupPartition) check.Problem {
+	sourceOffset, targetOffset := row.SourceOffset().ValueOr(-1), row.TargetOffset().ValueOr(-1)
+	if sourceOffset < 0 || row.ActiveOnTarget() {
+		return nil
+	}
+	if end, ok := row.TargetLogEndOffset(); !ok || targetOffset > end {
+		return nil // an offset beyond the log end has its own finding (MM2D-401)
+	}
+	if p := findUnconsumedBelowOffset(row); p != nil {
+		return p
+	}
+	if row.SyncSummary().OrZero() == nil {
+		return nil
+	}
+	skipped, skips := firstSkippedSync(row, targetOffset, sourceOffset)
+	if !skips {
+		return nil
+	}
+
+	evidence := skippedRecord{row: row, sourceOffset: sourceOffset, targetOffset: targetOffset, sync: skipped}
+	checkpoint, hasCheckpoint := row.Checkpoint().Value()
+	switch {
+	case !hasCheckpoint && row.MayHaveMoved():
+		return nil // the group may have failed over to the target, which its failover outcome already says
+	case !hasCheckpoint:
+		return skippingCommit{evidence}
+	case targetOffset > checkpoint.Downstream || sourceOffset < checkpoint.Upstream:
+		return nil // an offset above the checkpoint, or a rewound group, has its own finding (MM2D-303)
+	}
+	return skippingCheckpoint{evidence, checkpoint}
+}
+
+// skippedRecord is the record of an offset sync that lies below the target offset, although the group has not consumed it.
+type skippedRecord struct {
+	row                        flow.GroupPartition
+	sourceOffset, targetOffset int64
+	sync                       snapshot.Sync
+}
+
+func (p skippedRecord) newFinding() *finding.Finding {
+	f, atLeast := p.row.Flow, p.targetOffset-p.sync.Downstream
+	fd := &finding.Finding{
+		Cause: fmt.Sprintf("the group's offset on %s is %d, but should be %d or lower. Its offset on %s is %d, "+
+			"and an offset sync maps source offset %d to target offset %d",
+			f.Target, p.targetOffset, p.sync.Downstream, f.Source, p.sourceOffset, p.sync.Upstream, p.sync.Downstream),
+		Consequence: fmt.Sprintf("A consumer that fails over skips at least %d offsets; they exist on %s but are "+
+			"never consumed.", atLeast, f.Target),
+	}
+	fd.AddEvidence("U", p.sourceOffset)
+	fd.AddEvidence("T", p.targetOffset)
+	fd.AddEvidence("sync", flow.FormatOffsetSync(p.sync))
+	fd.AddEvidence("skipped at least", atLeast)
+	addSkipConfirmCommands(fd, p.row)
+	return fd
+}
+
+func addSkipConfirmCommands(fd *finding.Finding, row flow.GroupPartition) {
+	f := row.Flow
+	fd.Confirm(repair.ConsumeOffsetSyncsCommand(f))
+	fd.Confirm(repair.DescribeGroupCommand(f.Dst, row.Group), repair.DescribeGroupCommand(f.Src, row.Group))
+}
+
+// skippingCheckpoint is a target offset that skips records and whose checkpoint skips them too. If only the offset were
+// corrected, MirrorMaker 2 would commit the checkpoint again.
+type skippingCheckpoint struct {
+	skippedRecord
+	checkpoint snapshot.Checkpoint
+}
+
+func (p skippingCheckpoint) Finding() *finding.Finding {
+	fd, c := p.newFinding(), p.checkpoint
+	fd.AddEvidence("C", finding.FormatOffsetPair(c.Upstream, c.Downstream))
+	fd.Cause += fmt.Sprintf(". The wrong offset came from MirrorMaker 2, whose checkpoint (%d -> %d) is also too high",
+		c.Upstream, c.Downstream)
+	if p.row.Flow.MayExtrapolate() {
+		fd.Bugs = []string{"KAFKA-12468"}
+	}
+	return fd
+}
+
+func (skippingCheckpoint) Fixes(m check.MergedFinding) []repair.Fix {
+	return []repair.Fix{repair.RebuildCheckpointsFix(m.Flow, m.GroupPartitions(), m.Flow.MayExtrapolate())}
+}
+
+// skippingCommit is a target offset that skips records, for a group partition that has no checkpoint.
+type skippingCommit struct{ skippedRecord }
+
+func (p skippingCommit) Finding() *finding.Finding {
+	fd, f := p.newFinding(), p.row.Flow
+	fd.Kind = kindCommitOnly
+	if before, isConsuming := p.row.PreviousSourceOffset(); isConsuming {
+		fd.AddEvidence("U before", before)
+		fd.Cause += fmt.Sprintf(". The group is consuming on %s, so its offset there is the correct one", f.Source)
+		return fd
+	}
+	fd.Severity = finding.Warning
+	fd.Cause += fmt.Sprintf(". No checkpoint explains the offset. If it was set manually, by another tool or in a "+
+		"drill, it skips records. If the group has failed over to %s, it is correct. Run diagnose with --observe 1m "+
+		"to see whether "+
+		"the group is still consuming on %s", f.Target, f.Source)
+	return fd
+}
+
+func (skippingCommit) Fixes(m check.MergedFinding) []repair.Fix {
+	var steps []repair.Step
+	for _, row := range m.GroupPartitions() {
+		to := int64(repair.Earliest)
+		if below, ok := nearestSyncBelow(row, row.SourceOffset().ValueOr(-1)); ok {
+			to = below.Downstream
+		}
+		steps = append(steps, repair.ResetOffsetStep{Text: "rewind the offset", Row: row, To: to, IsDestructive: true})
+	}
+	text := fmt.Sprintf("If the committed offset on %s is correct: rewind the group on %s to an offset that skips "+
+		"nothing, while the group is empty there. This causes some duplicates.", m.Flow.Source, m.Flow.Target)
+	return repair.KafkaFix(text, 0, steps...)
+}

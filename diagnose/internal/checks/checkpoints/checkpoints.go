@@ -1,0 +1,60 @@
+package checkpoints
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/repair"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+)
+
+var Checks = []check.Check{
+	checkpointBehind, connector, topicMissing, topicEmpty, groupFilter, topicFilter, notDiscovered, beforeOldest,
+	skippedPartition, groupWithoutCheckpoint, neverCommitted, typeNotTranslated, topicUnknown, orphaned,
+	foreignRemoteTopic, deletedTopic, noLongerReplicated, noLongerSynced, notAdvancing,
+}
+
+// WorkerOnWrongClusterChecks test whether the Connect worker writes to the target cluster.
+var WorkerOnWrongClusterChecks = []check.Check{
+	workerCluster,
+}
+
+// translationFacts is the data that shows which checkpoint a group partition should have.
+const translationFacts = finding.PartitionCheckpoint | finding.PartitionSyncs | finding.SourceOffset |
+	finding.AssignedGroups
+
+// countEligibleGroups returns the number of groups that have a partition which passes the group and topic filters.
+func countEligibleGroups(f *flow.Flow) int {
+	seen := map[string]bool{}
+	for _, row := range f.GroupPartitions {
+		if row.PassesCheckpointFilters().OrZero() && row.Part >= 0 {
+			seen[row.Group] = true
+		}
+	}
+	return len(seen)
+}
+
+func sortedSet(names []string) []string { return slices.Compact(slices.Sorted(slices.Values(names))) }
+
+func syncText(s snapshot.Sync) string {
+	return fmt.Sprintf("%d -> %d (offset %d)", s.Upstream, s.Downstream, s.Offset)
+}
+
+func connectorSubject(f *flow.Flow) finding.Subject {
+	return finding.Subject{Connector: f.ConnectorName(flow.CheckpointConnectorClass)}
+}
+
+func restartConnectorStep() repair.Step { return repair.RestartStep{flow.CheckpointConnectorClass} }
+
+func configureConnectorStep(settings finding.NamedValues) repair.Step {
+	return repair.ConfigStep{Connectors: []string{flow.CheckpointConnectorClass}, Values: settings}
+}
+
+// recreateCheckpointsTopicSteps deletes the checkpoints topic while the connector is stopped. The connector creates it
+// again when it starts.
+func recreateCheckpointsTopicSteps(f *flow.Flow) []repair.Step {
+	return repair.WrapInStopAndStart([]string{flow.CheckpointConnectorClass}, repair.DeleteCheckpointsTopicStep())
+}

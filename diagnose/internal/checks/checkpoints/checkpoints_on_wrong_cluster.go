@@ -1,0 +1,291 @@
+package checkpoints
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/repair"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+)
+
+var workerCluster = check.Check{
+	Code:               codes.CheckpointsOnWrongCluster,
+	OptionalFacts:      finding.MisplacedCheckpointsTopic,
+	Applies:            isNotDedicatedMode,
+	SkipReason:         workerClusterUnknownReason,
+	RequiredForVerdict: true,
+}.OnFlow(findMisplacedWorker)
+
+// findMisplacedWorker reports a Connect worker that runs against a cluster other than the target. Its producer writes
+// records and checkpoints to that cluster regardless of target.cluster.bootstrap.servers, while group offsets go to the
+// target.
+func findMisplacedWorker(f *flow.Flow) check.Problem {
+	if targetHasCheckpoints(f) || f.CheckpointTopicSummary().Unknown() {
+		return nil // if the target has checkpoints, any on the source may be mere leftovers
+	}
+	writer := flow.CheckpointConnectorClass
+	if f.ReplicatesOnlyRecords() {
+		writer = flow.SourceConnectorClass
+	}
+	if f.Setting(writer, mm2.KeyProducerOverrideBootstrap).Known() {
+		return nil // the connector overrides its producer's bootstrap servers, so the worker's do not matter
+	}
+	alias, isClusterKnown := workerClusterAlias(f)
+	onSource := f.CheckpointsTopicOnSource().OrZero()
+	sourceHasCheckpoints := onSource.Records > 0
+	switch {
+	case isClusterKnown && alias == f.Target:
+		return nil
+	case !isClusterKnown && !sourceHasCheckpoints:
+		return nil
+	case !sourceHasCheckpoints && !f.CheckpointTopicSummary().Absent() && countEligibleGroups(f) == 0:
+		return nil // no group passes the filters, so no checkpoints are expected
+	}
+	return misplacedWorker{flow: f, isClusterKnown: isClusterKnown, alias: alias, checkpointsOnSource: onSource}
+}
+
+// isNotDedicatedMode excludes dedicated mode from the check, because its workers always use the target cluster.
+func isNotDedicatedMode(_ *flow.Model, s flow.CheckSubject) bool {
+	return s.Flow.Mode != mm2.ModeDedicated
+}
+
+// workerClusterAlias returns the alias of the Connect worker's Kafka cluster, or "" for a cluster outside the flow. ok
+// is false if unknown.
+func workerClusterAlias(f *flow.Flow) (alias string, ok bool) {
+	if r := f.Resource; f.WorkerCluster == "" && r != nil {
+		return workerClusterFromResource(f, r.WorkerCluster)
+	}
+	sourceID, hasSourceID := f.Src.ID.Value()
+	targetID, hasTargetID := f.Dst.ID.Value()
+	if f.WorkerCluster == "" || !hasSourceID || !hasTargetID || sourceID == targetID {
+		return "", false
+	}
+	switch f.WorkerCluster {
+	case targetID:
+		return f.Target, true
+	case sourceID:
+		return f.Source, true
+	}
+	return "", true
+}
+
+// workerClusterFromResource identifies the Connect worker's cluster from alias, the spec.connectCluster of a Strimzi
+// resource. If alias names the target, it returns false (unknown), because the running worker may not match the
+// resource file.
+func workerClusterFromResource(f *flow.Flow, alias string) (string, bool) {
+	c := f.Model.Clusters[alias]
+	switch {
+	case alias == "" || alias == f.Target || flow.SameCluster(f.Src, f.Dst):
+		return "", false
+	case alias == f.Source || c != nil && flow.SameCluster(c, f.Src):
+		return f.Source, true
+	case c != nil && flow.SameCluster(c, f.Dst):
+		return "", false
+	}
+	return "", true
+}
+
+func targetHasCheckpoints(f *flow.Flow) bool { return f.CheckpointTopicSummary().OrZero().Records > 0 }
+
+// workerClusterUnknownReason returns why the worker's cluster cannot be identified: a cluster ID or a checkpoints topic could
+// not be read.
+func workerClusterUnknownReason(model *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
+	f := s.Flow
+	if targetHasCheckpoints(f) {
+		return nil
+	}
+	if _, ok := workerClusterAlias(f); !ok && f.WorkerCluster != "" {
+		for _, c := range []*flow.Cluster{f.Src, f.Dst} {
+			if c.ID.Unknown() && c.ID.Reason() != nil {
+				return c.ID.Reason()
+			}
+		}
+	}
+	if reason := f.CheckpointsTopicOnSource().Reason(); f.WorkerCluster == "" && reason != nil && reason.Code != "not-asked" {
+		return reason
+	}
+	if f.CheckpointTopicSummary().Unknown() && f.CheckpointTopicSummary().Reason() != nil {
+		return f.CheckpointTopicSummary().Reason()
+	}
+	return nil
+}
+
+// misplacedWorker is a Connect worker whose Kafka cluster is not the target.
+type misplacedWorker struct {
+	flow                *flow.Flow
+	isClusterKnown      bool   // false if only the checkpoints on the source show where the worker writes
+	alias               string // of the worker's cluster; "" if it is neither source nor target
+	checkpointsOnSource snapshot.TopicLocation
+}
+
+func (p misplacedWorker) Finding() *finding.Finding {
+	f, onSource := p.flow, p.checkpointsOnSource
+	fd := &finding.Finding{
+		Subject: connectorSubject(f),
+		Consequence: fmt.Sprintf("Records and checkpoints do not reach %s. Group offsets are still committed there, "+
+			"but the target topics stay empty. If `topics` matches the topics created on the wrong cluster, those "+
+			"topics are replicated again.", f.Target),
+	}
+	fd.Confirm(finding.SuggestedCommand{
+		Cluster: f.Target,
+		Command: "kafka-cluster.sh cluster-id --bootstrap-server " +
+			repair.BootstrapArgsWithConfigFlag(f.Dst, "--config"),
+		LookFor: "the target's cluster ID, to compare with kafka_cluster_id",
+	})
+	fd.Confirm(repair.ListTopicsCommand(f.Src, f.CheckpointsTopic+" and replicated topics, which belong on "+f.Target))
+	if f.ConnectURL != "" {
+		fd.Confirm(finding.SuggestedCommand{
+			Cluster: f.Target,
+			Command: repair.CurlWorkerCommand(f, "", "/"),
+			LookFor: "kafka_cluster_id: the worker's Kafka cluster",
+		})
+	}
+	switch {
+	case !p.isClusterKnown:
+		fd.Cause = fmt.Sprintf("%s is on the source %s with %d records, and the target %s has no checkpoints: the "+
+			"Connect worker uses the source as its Kafka cluster and writes there",
+			onSource.Topic, f.Source, onSource.Records, f.Target)
+	case f.WorkerCluster == "":
+		p.describeResource(fd)
+	default:
+		p.describeClusterID(fd)
+	}
+	if onSource.Records > 0 {
+		fd.AddEvidence("checkpoints on "+onSource.Cluster, fmt.Sprintf("%s: %d records", onSource.Topic, onSource.Records))
+	}
+	return fd
+}
+
+func (p misplacedWorker) describeResource(fd *finding.Finding) {
+	f, connectCluster := p.flow, p.flow.StrimziResource().WorkerCluster
+	fd.Slug = slugs.ConnectClusterNotTarget
+	fd.Cause = fmt.Sprintf("the resource's spec.connectCluster is %s, but the mirror's target is %s. Strimzi 0.41 "+
+		"and newer rejects such a resource. Up to 0.40, the worker writes replicated records to %s. There are no "+
+		"checkpoints on %s",
+		connectCluster, f.Target, connectCluster, f.Target)
+	fd.AddEvidence("spec.connectCluster", connectCluster)
+	fd.AddEvidence("targetCluster of the mirror", f.Target)
+	fd.Confirm(finding.SuggestedCommand{
+		Cluster: f.Target,
+		Command: repair.KubectlCommand(f, "get", "-o jsonpath='{.spec.connectCluster}'"),
+		LookFor: "the alias of the worker's Kafka cluster",
+	})
+}
+
+func (p misplacedWorker) describeClusterID(fd *finding.Finding) {
+	f := p.flow
+	label, role := f.Source, "the source cluster ("+f.Source+")"
+	if p.alias == "" {
+		label, role = "neither source nor target", "neither "+f.Source+" nor "+f.Target
+	}
+	fd.Slug = slugs.ConnectClusterNotTarget
+	fd.Cause = fmt.Sprintf("the Connect worker uses Kafka cluster %s, which is %s. Connectors write to the "+
+		"cluster that their worker uses. There are no checkpoints on %s", f.WorkerCluster, role, f.Target)
+	fd.AddEvidence("worker's cluster", f.WorkerCluster+" ("+label+")")
+	fd.AddEvidence(f.Target, f.Dst.ID.OrZero())
+}
+
+// Fixes makes the connectors write to the target. Plain Connect can override the producer's bootstrap servers. On
+// Strimzi 0.41+ and MSK Connect, the worker itself must use the target.
+func (p misplacedWorker) Fixes(check.MergedFinding) []repair.Fix {
+	f := p.flow
+	fix := repair.Fix{WaitMs: f.TopicDiscoveryDeadlineMs() + f.OffsetFlushDeadlineMs() + repair.NextCommitWaitMs(f)}
+	switch f.Mode {
+	case mm2.ModeStrimzi:
+		p.fixOnStrimzi(&fix)
+	case mm2.ModeMSKConnect:
+		p.fixOnMSKConnect(&fix)
+	default:
+		p.fixOnConnect(&fix)
+	}
+	fix.Steps = append(fix.Steps, repair.ManualStep{
+		Text:    "list the topics that were replicated to the wrong cluster; delete them once nothing consumes them",
+		Command: repair.TopicsCommand(f.Src, "--list"),
+	})
+	return []repair.Fix{fix}
+}
+
+func (p misplacedWorker) fixOnStrimzi(fix *repair.Fix) {
+	f := p.flow
+	if other := mirrorWithOtherTarget(f); other != nil {
+		fix.Text = fmt.Sprintf("Move the mirror %s to a separate resource with connectCluster: %s. The workers of a "+
+			"resource write to one cluster, and %s needs them on %s.", f.Name(), f.Target, other.Name(), other.Target)
+		return
+	}
+	fix.Text = fmt.Sprintf("Point the resource's workers at %s. They start from scratch there: the stored source "+
+		"offsets remain on the cluster they used before, so everything is replicated from the beginning. Mirrors "+
+		"with different targets need one resource per target.", f.Target)
+	fix.Steps = []repair.Step{setConnectClusterStep(f)}
+}
+
+func (p misplacedWorker) fixOnMSKConnect(fix *repair.Fix) {
+	f := p.flow
+	fix.Text = fmt.Sprintf("Recreate the connectors with %s as their kafkaCluster: MSK Connect sets a connector's "+
+		"cluster when it is created.", f.Target)
+	fix.Steps = []repair.Step{repair.StopStep(flow.SourceAndCheckpointConnectors)}
+	for _, c := range flow.SourceAndCheckpointConnectors {
+		fix.Steps = append(fix.Steps, repair.RecreateMSKConnectorStep(f, c, " and "+f.Target+" as kafkaCluster"))
+	}
+}
+
+func (p misplacedWorker) fixOnConnect(fix *repair.Fix) {
+	f := p.flow
+	fix.Mode = mm2.ModeConnect
+	fix.Text = fmt.Sprintf("Run the three connectors on a Connect cluster that uses %s in its bootstrap.servers. If "+
+		"the worker cannot be moved, point all three connectors at %s with producer.override.*, including the "+
+		"security settings. Before Connect 3.0, such overrides require connector.client.config.override.policy=All "+
+		"on the worker (KIP-722).",
+		f.Target, f.Target)
+	override := snapshot.NameValue{Name: mm2.KeyProducerOverrideBootstrap, Value: strings.Join(f.Dst.Bootstrap, ",")}
+	fix.Steps = []repair.Step{
+		repair.ConfigStep{Connectors: flow.SourceAndCheckpointConnectors, Values: finding.NamedValues{override}},
+	}
+	misplaced := repair.SourcePartitionsWhere(f, syncedTopics(f), repair.WasReplicated)
+	if len(misplaced) > 0 && f.Mode == mm2.ModeConnect {
+		again := repair.ReplicateFromStartFix(f, misplaced, fix.Steps...)
+		fix.Text, fix.Steps, fix.WaitMs = fix.Text+" "+again.Text, again.Steps, again.WaitMs
+	}
+}
+
+func setConnectClusterStep(f *flow.Flow) repair.ResourceFieldStep {
+	step := repair.ResourceFieldStep{
+		Text:       "point the workers at " + f.Target,
+		Path:       "/spec/connectCluster",
+		Value:      f.Target,
+		Previous:   cmp.Or(f.StrimziResource().WorkerCluster, f.Source),
+		Interrupts: []string{"replication of all mirrors in the resource, during the restart"},
+	}
+	if repair.HasV1Layout(f) {
+		step.Text, step.Path = "point spec.target at "+f.Target, "/spec/target/bootstrapServers"
+		step.Value, step.Previous, step.IsPreviousUnknown = strings.Join(f.Dst.Bootstrap, ","), nil, true
+	}
+	return step
+}
+
+// mirrorWithOtherTarget returns a flow of the same Strimzi resource that has a different target cluster, or nil.
+func mirrorWithOtherTarget(f *flow.Flow) *flow.Flow {
+	for _, o := range f.Model.Flows {
+		if o.Mode == f.Mode && o.StrimziResource().Name == f.StrimziResource().Name && o.Target != f.Target {
+			return o
+		}
+	}
+	return nil
+}
+
+// syncedTopics returns the source topics that have offset syncs. It leaves out internal topics, and topics with the
+// source's own alias as a prefix: a worker that is connected to the wrong cluster has created those on the source.
+func syncedTopics(f *flow.Flow) (topics []string) {
+	for _, p := range f.Syncs().ValueOr(snapshot.OffsetSyncSummary{}).Partitions {
+		if !f.IsKafkaOrMM2InternalTopic(p.Topic) && !strings.HasPrefix(p.Topic, f.Source+f.Policy.Separator) {
+			topics = append(topics, p.Topic)
+		}
+	}
+	return topics
+}

@@ -1,0 +1,172 @@
+package checkpoints
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/repair"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+)
+
+var groupFilter = check.Check{
+	Code:          codes.GroupFilteredOut,
+	RequiredFacts: finding.SourceGroups,
+	OptionalFacts: finding.OtherFlows,
+}.OnFlow(findFilteredGroups)
+
+// findFilteredGroups reports groups that the group filter leaves out, so that they get no checkpoints. An exclusion
+// counts as intended, unless the user named the group, a pattern almost matches it, or it is due to the default of
+// groups.exclude.
+func findFilteredGroups(f *flow.Flow) check.Problem {
+	if f.SelectedByFlag.Groups {
+		return FindExcludedGroups(f, selectedGroups(f))
+	}
+	var byDefault, almostMatched []string
+	groups := f.Src.Groups().OrZero()
+	for i := range groups {
+		g := &groups[i]
+		if g.State.Absent() || !g.UsesConsumerProtocol() || !consumesReplicatedTopic(f, g) {
+			continue
+		}
+		switch d := f.GroupFilterDecision(g.ID); {
+		case !d.IsExcluded():
+			continue
+		case d.Excluded && d.Entry.Default:
+			byDefault = append(byDefault, g.ID)
+		case !d.Excluded && flow.AlmostMatchesFilter(d.Entry.Value, g.ID):
+			almostMatched = append(almostMatched, g.ID)
+		}
+	}
+	switch {
+	case len(almostMatched) > 0:
+		last := f.GroupFilterDecision(almostMatched[len(almostMatched)-1])
+		slices.Sort(almostMatched)
+		return almostMatchedGroups{flow: f, ids: almostMatched, decision: last}
+	case len(byDefault) > 0:
+		slices.Sort(byDefault)
+		return groupsExcludedByDefault{f, byDefault}
+	}
+	return nil
+}
+
+// FindExcludedGroups takes groups that the user has asked for by name, and reports those that the flow's group filter
+// excludes although they have not moved.
+func FindExcludedGroups(f *flow.Flow, groups []string) check.Problem {
+	excluded := slices.DeleteFunc(slices.Clone(groups), func(group string) bool {
+		return !f.GroupFilterDecision(group).IsExcluded() || f.HasFinishedMove(group)
+	})
+	if len(excluded) == 0 {
+		return nil
+	}
+	return excludedGroups{f, excluded}
+}
+
+// selectedGroups returns the IDs of the flow's groups, for use when the user has selected them with --group.
+func selectedGroups(f *flow.Flow) []string {
+	var groups []string
+	for _, row := range f.GroupPartitions {
+		groups = append(groups, row.Group)
+	}
+	return slices.Compact(groups)
+}
+
+func consumesReplicatedTopic(f *flow.Flow, g *snapshot.Group) bool {
+	return slices.ContainsFunc(g.Offsets.OrZero(), func(o snapshot.CommittedOffset) bool {
+		return f.CheckpointTopicFilterDecision(o.Topic).IsIncluded() &&
+			!f.IsKafkaOrMM2InternalTopic(o.Topic) && !f.IsReplicatedFromTarget(o.Topic)
+	})
+}
+
+// excludedGroups are groups that the user has named and the group filter leaves out.
+type excludedGroups struct {
+	flow *flow.Flow
+	ids  []string
+}
+
+func (p excludedGroups) Finding() *finding.Finding {
+	f := p.flow
+	d := f.GroupFilterDecision(p.ids[0])
+	fd := &finding.Finding{
+		Severity: finding.Error,
+		Subject:  finding.Subject{Group: p.ids[0], File: d.Entry.File, Line: d.Entry.Line, Key: d.Entry.Key},
+		Cause:    d.ExclusionReason("group ID"),
+		Consequence: "The group gets no checkpoints and no offsets on " + f.Target +
+			", so after a failover it would not resume where it stopped.",
+	}
+	if len(p.ids) > 1 {
+		fd.Subjects = check.SubjectsFromGroupIDs(p.ids)
+	}
+	fd.AddEvidence(d.Entry.Key, d.Entry.Value)
+	fd.AddEvidence("set in", flow.ConfigOrigin(d.Entry))
+	fd.Confirm(repair.ConsumeCheckpointsCommand(f))
+	return fd
+}
+
+func (p excludedGroups) Fixes(check.MergedFinding) []repair.Fix {
+	f := p.flow
+	text := "Change the group filter so that the group is no longer excluded" +
+		repair.DeploymentPhrasesFor(f).ApplyConfigHint + "."
+	steps := repair.IncludeInFilterSteps(f, p.ids, f.GroupFilterDecision)
+	return repair.MM2Fix(text, repair.RestartToFirstCommitMs(f), steps...)
+}
+
+// almostMatchedGroups are excluded groups for which a pattern in `groups` differs from the group ID only in case, or is
+// a prefix of it.
+type almostMatchedGroups struct {
+	flow     *flow.Flow
+	ids      []string
+	decision flow.FilterDecision // for one of the groups
+}
+
+func (p almostMatchedGroups) Finding() *finding.Finding {
+	setting := p.flow.Setting(flow.CheckpointConnectorClass, mm2.KeyGroups).OrZero()
+	fd := &finding.Finding{
+		Severity: finding.Warning,
+		Subject:  finding.Subject{Group: p.ids[0], File: setting.File, Line: setting.Line, Key: mm2.KeyGroups},
+		Cause:    p.decision.ExclusionReason("group ID") + ". MirrorMaker 2 matches whole names and is case-sensitive",
+	}
+	fd.AddEvidence("left out", flow.JoinTruncated(p.ids, 5))
+	fd.AddEvidence(mm2.KeyGroups, setting.Value)
+	return fd
+}
+
+func (p almostMatchedGroups) Fixes(check.MergedFinding) []repair.Fix {
+	f := p.flow
+	text := "If these groups should be included, list them by name or use a pattern that matches their whole names."
+	steps := repair.IncludeInFilterSteps(f, p.ids, f.GroupFilterDecision)
+	return repair.MM2Fix(text, repair.RestartToFirstCommitMs(f), steps...)
+}
+
+// groupsExcludedByDefault are groups that match the default value of groups.exclude.
+type groupsExcludedByDefault struct {
+	flow *flow.Flow
+	ids  []string
+}
+
+func (p groupsExcludedByDefault) Finding() *finding.Finding {
+	setting := p.flow.Setting(flow.CheckpointConnectorClass, mm2.KeyGroupsExclude).OrZero()
+	names := flow.JoinTruncated(p.ids, 5)
+	fd := &finding.Finding{
+		Severity: finding.Info,
+		Subject:  finding.Subject{Group: p.ids[0]},
+		Subjects: check.SubjectsFromGroupIDs(p.ids),
+		Cause: fmt.Sprintf("the default of groups.exclude excludes %s: %s",
+			finding.CountWithNoun(len(p.ids), "group"), names),
+	}
+	fd.AddEvidence("left out", names)
+	fd.AddEvidence(mm2.KeyGroupsExclude, setting.Value+" ("+flow.ConfigOrigin(setting)+")")
+	return fd
+}
+
+func (p groupsExcludedByDefault) Fixes(check.MergedFinding) []repair.Fix {
+	text := "If any of these groups must fail over, set groups.exclude to only the groups that should be excluded. " +
+		"Your value replaces the default."
+	step := repair.SetConfigStep(p.flow, mm2.KeyGroupsExclude, "console-consumer-.*, __.*")
+	return repair.MM2Fix(text, p.flow.GroupDiscoveryDeadlineMs(), step)
+}

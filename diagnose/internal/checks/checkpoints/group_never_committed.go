@@ -1,0 +1,60 @@
+package checkpoints
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/repair"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+)
+
+var neverCommitted = check.Check{
+	Code:          codes.GroupNeverCommitted,
+	RequiredFacts: finding.SourceGroups,
+}.OnFlow(findGroupsWithoutOffsets)
+
+// findGroupsWithoutOffsets reports consumer groups that pass the filter but have committed nothing. MirrorMaker 2
+// translates only committed offsets, so they get no checkpoint.
+func findGroupsWithoutOffsets(f *flow.Flow) check.Problem {
+	var ids []string
+	groups := f.Src.Groups().OrZero()
+	for i := range groups {
+		g := &groups[i]
+		isConsumerGroup := g.UsesConsumerProtocol() && !g.IsShareOrStreams() && !flow.IsDeadGroupWithoutOffsets(g)
+		if !isConsumerGroup || !f.IsGroupSelected(g.ID) || !f.GroupFilterDecision(g.ID).IsIncluded() {
+			continue
+		}
+		if offsets, known := g.Offsets.Value(); known && len(offsets) == 0 {
+			ids = append(ids, g.ID)
+		}
+	}
+	if len(ids) == 0 {
+		return nil
+	}
+	slices.Sort(ids)
+	return groupsWithoutOffsets{flow: f, ids: ids}
+}
+
+type groupsWithoutOffsets struct {
+	check.NoFixes
+	flow *flow.Flow
+	ids  []string
+}
+
+func (p groupsWithoutOffsets) Finding() *finding.Finding {
+	f, names := p.flow, flow.JoinTruncated(p.ids, 5)
+	fd := &finding.Finding{
+		Subject:  finding.Subject{Group: p.ids[0]},
+		Subjects: check.SubjectsFromGroupIDs(p.ids),
+		Cause: fmt.Sprintf("%s on %s without any committed offsets: %s",
+			finding.CountWithNoun(len(p.ids), "group"), f.Source, names),
+		Consequence: "There are no offsets to translate. On " + f.Target + ", the consumers start according to " +
+			"auto.offset.reset.",
+	}
+	fd.AddEvidence("groups", names)
+	fd.Confirm(repair.DescribeGroupCommand(f.Src, p.ids[0]))
+	return fd
+}

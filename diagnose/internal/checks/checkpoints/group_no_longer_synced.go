@@ -1,0 +1,64 @@
+package checkpoints
+
+import (
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/repair"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+)
+
+var noLongerSynced = check.Check{
+	Code:          codes.GroupFilteredOut,
+	RequiredFacts: finding.SourceGroups,
+	OptionalFacts: finding.OtherFlows,
+}.OnFlow(findGroupsStoppedByFilter)
+
+// findGroupsStoppedByFilter reports groups that had checkpoints until the group filter changed, and that live on the
+// source or have since consumed further there. Their offsets on the target look valid, and get older every day. A group
+// is left out if it has moved, or if something else, such as mm2doctor follow or another flow, advances its offsets.
+func findGroupsStoppedByFilter(f *flow.Flow) check.Problem {
+	if f.SelectedByFlag.Groups || f.SelectedByFlag.Topics {
+		return nil
+	}
+	var ids []string
+	groups := f.Src.Groups().OrZero()
+	for i := range groups {
+		g := &groups[i]
+		isLeftBehind := func(o snapshot.CommittedOffset) bool {
+			row := f.ResolveGroupPartition(g.ID, o.Topic, o.Partition)
+			return row.HasConsumedPastTargetOffset() && !row.HasRunOnTarget()
+		}
+		if !f.GroupFilterDecision(g.ID).IsExcluded() {
+			continue
+		}
+		hasOldOffsets := slices.ContainsFunc(g.Offsets.OrZero(), isLeftBehind) && !f.IsSyncedByCompetingFlow(g.ID)
+		if (hasOldOffsets || f.LivesOnSourceUnsynced(g.ID)) && !f.HasFinishedMove(g.ID) {
+			ids = append(ids, g.ID)
+		}
+	}
+	if len(ids) == 0 {
+		return nil
+	}
+	return stoppedGroups{excludedGroups{f, sortedSet(ids)}}
+}
+
+type stoppedGroups struct{ excluded excludedGroups }
+
+func (p stoppedGroups) Finding() *finding.Finding {
+	fd := p.excluded.Finding()
+	fd.Title, fd.Kind, fd.Severity = "The offsets of a group are no longer synced", "no longer synced", finding.Warning
+	fd.Cause = "the group had checkpoints before, but now " + fd.Cause
+	fd.Consequence = "The group's offsets on " + p.excluded.flow.Target + " have stopped advancing. After a " +
+		"failover, everything that the group has consumed since then is delivered again."
+	return fd
+}
+
+func (p stoppedGroups) Fixes(m check.MergedFinding) []repair.Fix {
+	intended := "If the group will not fail over, delete it on " + m.Flow.Target + ", so that nobody relies on its " +
+		"old offsets."
+	return append(p.excluded.Fixes(m), repair.KafkaFix(intended, 0)...)
+}

@@ -1,0 +1,111 @@
+package checkpoints
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/repair"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+)
+
+var notDiscovered = check.Check{
+	Code:          codes.GroupNotYetDiscovered,
+	Granularity:   finding.PerGroup,
+	RequiredFacts: finding.AssignedGroups,
+	Applies:       flow.AnyPartitionPassesFilters,
+}.OnSubject(findUndiscoveredGroup)
+
+// findUndiscoveredGroup reports a group that passes the filters but is not yet assigned to a checkpoint task. The
+// connector lists the groups only at startup and every refresh.groups.interval.seconds.
+func findUndiscoveredGroup(_ *flow.Model, s flow.CheckSubject) check.Problem {
+	f := s.Flow
+	if flow.UnsupportedGroupIDReason(s.Group) != "" || f.CheckpointTaskHasGroup(s.Group) {
+		return nil
+	}
+	if f.ConnectorDownReason(flow.CheckpointConnectorClass) != "" {
+		return nil // a checkpoint connector that is down has its own finding (MM2D-208)
+	}
+	if g := f.Src.Group(s.Group); g == nil || g.State.Absent() {
+		return nil
+	}
+	return undiscoveredGroup{flow: f, isOverdue: isDiscoveryOverdue(f, s.Group)}
+}
+
+// isDiscoveryOverdue reports whether the checkpoint connector should have discovered the group by now. That is so if
+// the group already had a committed offset in the previous snapshot, and the connector has had time to refresh its
+// groups since. Kafka does not report the age of a group, so one snapshot cannot show this.
+func isDiscoveryOverdue(f *flow.Flow, group string) bool {
+	if f.MsSincePreviousSnapshot() <= f.GroupDiscoveryDeadlineMs() || f.Settings().UnknownReason != nil {
+		return false
+	}
+	return slices.ContainsFunc(f.PartitionsOfGroup(group), func(row flow.GroupPartition) bool {
+		before, ok := row.InPreviousSnapshot()
+		return ok && row.KnownToPassCheckpointFilters() && before.SourceOffset().ValueOr(-1) >= 0
+	})
+}
+
+type undiscoveredGroup struct {
+	flow      *flow.Flow
+	isOverdue bool // a group refresh should have found it by now
+}
+
+func (p undiscoveredGroup) refreshSeconds() int64 {
+	return p.flow.SecondsSetting(flow.CheckpointConnectorClass, mm2.KeyRefreshGroups, 600)
+}
+
+func (p undiscoveredGroup) Finding() *finding.Finding {
+	f, interval := p.flow, p.refreshSeconds()
+	assigned := f.CheckpointTaskGroups().OrZero()
+	fd := &finding.Finding{
+		Cause: fmt.Sprintf("the group passes the filters but is not among those assigned to checkpoint tasks (%d)",
+			len(assigned.Groups)),
+		Consequence: "If the group fails over before MirrorMaker 2 discovers it, auto.offset.reset decides where its " +
+			"consumers start.",
+	}
+	fd.AddEvidence(mm2.KeyRefreshGroups, interval)
+	fd.AddEvidence("groups given to tasks", len(assigned.Groups))
+	fd.AddEvidence("list written", flow.FormatTimeAgo(f.Model.SnapshotEndMs, assigned.Time))
+	fd.Confirm(repair.ShowAssignedGroupsCommand(f))
+
+	within := finding.FormatAge(interval*1000 + f.CheckpointDeadlineMs() + f.GroupSyncDeadlineMs())
+	switch liveness, why := f.Liveness(); {
+	case liveness >= flow.LivenessSuspect:
+		fd.Cause += ". MirrorMaker 2 is not looking for new groups at present: " + why
+		fd.Consequence = "If the group fails over, auto.offset.reset decides where its consumers start."
+	case p.isOverdue:
+		fd.Severity = finding.Error
+		fd.Cause += fmt.Sprintf(". The group already had offsets %s ago, and MirrorMaker 2 should discover new "+
+			"groups every %d s", finding.FormatAge(f.MsSincePreviousSnapshot()), interval)
+	case liveness == flow.LivenessUnknown:
+		fd.Cause += fmt.Sprintf(". MirrorMaker 2 discovers new groups every %d s, but it is unknown whether "+
+			"MirrorMaker 2 is running%s. If it is, the group will appear on %s within %s", interval,
+			f.LastActivityNote(), f.Target, within)
+	default:
+		fd.Cause += fmt.Sprintf(". MirrorMaker 2 discovers new groups every %d s, so the group will appear on %s "+
+			"within %s", interval, f.Target, within)
+	}
+	return fd
+}
+
+func (p undiscoveredGroup) Fixes(m check.MergedFinding) []repair.Fix {
+	f, process := p.flow, repair.DeploymentPhrasesFor(p.flow).WhatToRestart
+	if liveness, _ := f.Liveness(); liveness >= flow.LivenessSuspect {
+		text := "Start " + process + " again: it discovers groups on startup."
+		return repair.MM2Fix(text, repair.RestartToFirstCommitMs(f), restartConnectorStep())
+	}
+	// Test the severity of the merged finding, not p.isOverdue: a consequence of this finding, or the user's
+	// configuration, may have changed it.
+	if m.Finding.Severity == finding.Error {
+		text := "Restart " + process + ": it discovers groups on startup. If the group is still missing then, " +
+			"MirrorMaker 2's principal lacks the Describe ACL on the group."
+		return repair.MM2Fix(text, repair.RestartToFirstCommitMs(f), restartConnectorStep())
+	}
+	text := fmt.Sprintf("Wait for one group refresh (%d s). If the group is older than that, restart %s: it "+
+		"discovers groups on startup.", p.refreshSeconds(), process)
+	return repair.MM2Fix(text, f.GroupDiscoveryDeadlineMs()+f.GroupSyncDeadlineMs())
+}

@@ -1,0 +1,189 @@
+package checkpoints
+
+import (
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/repair"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+)
+
+var topicFilter = check.Check{
+	Code:          codes.GroupTopicFilteredOut,
+	Granularity:   finding.PerGroup,
+	RequiredFacts: finding.EffectiveSettings,
+	OptionalFacts: finding.OtherFlows | finding.OtherSyncsTopics | finding.TopicConfigs,
+}.OnSubject(findFilteredTopics)
+
+// findFilteredTopics reports a group whose offsets are not translated because of the topic filter. If only some of its
+// topics are excluded, that counts as intended, unless their records are replicated or the user passed --topic.
+func findFilteredTopics(_ *flow.Model, s flow.CheckSubject) check.Problem {
+	f := s.Flow
+	if !f.GroupFilterDecision(s.Group).IsIncluded() {
+		return nil
+	}
+	var excluded []string
+	var somePass bool
+	for _, row := range f.PartitionsOfGroup(s.Group) {
+		if row.CountStoppedByFilter() != nil {
+			return nil // findTopicStoppedByFilter reports it
+		}
+		if d := row.TopicFilterDecision(); d.Known && !d.Passes {
+			excluded = append(excluded, row.Topic)
+		} else {
+			somePass = true
+		}
+	}
+	excluded = sortedSet(excluded)
+	isPartial := somePass && !f.SelectedByFlag.Topics
+	if isPartial { // if neither records nor offsets of a topic are replicated, it is excluded on purpose
+		excluded = slices.DeleteFunc(excluded, func(topic string) bool { return !isReplicated(f, topic) })
+	}
+	if len(excluded) == 0 {
+		return nil
+	}
+	return filteredTopics{flow: f, group: s.Group, topics: excluded, isPartial: isPartial}
+}
+
+// FindExcludedTopics takes topics that the user has asked for by name, and reports those that the checkpoint
+// connector's topic filter excludes.
+func FindExcludedTopics(f *flow.Flow, topics []string) check.Problem {
+	excluded := slices.DeleteFunc(slices.Clone(topics), func(topic string) bool {
+		return !f.CheckpointTopicFilterDecision(topic).IsExcluded()
+	})
+	if len(excluded) == 0 {
+		return nil
+	}
+	return excludedTopics{f, excluded}
+}
+
+// isReplicated reports whether a topic passes the source connector's filter and its target topic is not known to be
+// missing.
+func isReplicated(f *flow.Flow, topic string) bool {
+	d := f.SourceTopicFilterDecision(topic)
+	return d.Known && d.Passes && !f.Model.LookupTopic(f.Dst, f.TargetTopicName(topic)).Absent()
+}
+
+// wouldLoop reports whether including the topic would start a replication loop (MM2D-407): it keeps its name in both
+// directions, and only the reverse flow replicates it so far.
+func wouldLoop(f *flow.Flow, topic string) bool {
+	return f.MayBeReplicatedBack(topic) && !f.SourceTopicFilterDecision(topic).Passes
+}
+
+// oppositeFlowText names the flow that wouldLoop has found.
+func oppositeFlowText(f *flow.Flow) string {
+	if reverse := f.ReverseFlow(); reverse != nil {
+		return reverse.Name()
+	}
+	return "a flow that is not in the input probably"
+}
+
+// topicsSafeFromLoops returns the topics that can be included without starting a replication loop.
+func topicsSafeFromLoops(f *flow.Flow, topics []string) []string {
+	return slices.DeleteFunc(slices.Clone(topics), func(topic string) bool { return wouldLoop(f, topic) })
+}
+
+// filteredTopics are the topics of a group that the checkpoint connector's topic filter leaves out.
+type filteredTopics struct {
+	flow      *flow.Flow
+	group     string
+	topics    []string
+	isPartial bool // the group's other topics pass the filter
+}
+
+// kindReplicatedBack marks a topic that must stay excluded, because the reverse flow replicates it.
+const kindReplicatedBack = "replicated in the opposite direction"
+
+func (p filteredTopics) Finding() *finding.Finding {
+	f, names := p.flow, flow.JoinTruncated(p.topics, 5)
+	d := f.CheckpointTopicFilterDecision(p.topics[0])
+	fd := &finding.Finding{
+		Severity: finding.Info,
+		Subject: finding.Subject{
+			Group: p.group,
+			Topic: p.topics[0],
+			File:  d.Entry.File,
+			Line:  d.Entry.Line,
+			Key:   d.Entry.Key,
+		},
+		Cause: d.ExclusionReason("topic name"),
+		Consequence: "The group's offsets for " + names + " are not translated in " + f.Name() +
+			". After a failover, the group cannot resume where it stopped.",
+	}
+	fd.AddEvidence("topics left out", names)
+	fd.AddEvidence(d.Entry.Key, d.Entry.Value)
+	fd.Confirm(repair.DescribeGroupCommand(f.Src, p.group))
+	switch {
+	case len(topicsSafeFromLoops(f, p.topics)) == 0:
+		reverse := oppositeFlowText(f)
+		fd.Kind = kindReplicatedBack
+		fd.Notice = "not replicated to " + f.Target + ", because " + reverse + " replicates the topic the other way"
+		fd.Cause += "; " + reverse + " replicates the topic under the same name, so this exclusion prevents a " +
+			"replication loop"
+	case p.isPartial:
+		fd.Severity = finding.Warning
+		fd.Cause += ". The source connector replicates the topic, but the checkpoint connector excludes it, so only " +
+			"some of the group's offsets are translated"
+	case f.SelectedByFlag.Topics || f.SelectedByFlag.Groups:
+		fd.Severity = finding.Error
+	case f.SourceTopicFilterDecision(p.topics[0]).Passes && hasNoGroupsOrTasks(f):
+		fd.Severity = finding.Error
+		fd.Cause += ". The source connector replicates the topic, but the checkpoint connector is left with no " +
+			"groups and no tasks"
+	case flow.AlmostMatchesFilter(d.Entry.Value, p.topics[0]):
+		fd.Severity = finding.Warning
+	}
+	return fd
+}
+
+func hasNoGroupsOrTasks(f *flow.Flow) bool {
+	assigned, known := f.CheckpointTaskGroups().Value()
+	return known && assigned.Tasks == 0 && countEligibleGroups(f) == 0
+}
+
+func (p filteredTopics) Fixes(check.MergedFinding) []repair.Fix {
+	return includeTopicsFix(p.flow, p.topics, p.flow.CheckpointTopicFilterDecision)
+}
+
+// excludedTopics are topics that the user has named and the checkpoint connector's topic filter leaves out.
+type excludedTopics struct {
+	flow   *flow.Flow
+	topics []string
+}
+
+func (p excludedTopics) Finding() *finding.Finding {
+	f := p.flow
+	d := f.CheckpointTopicFilterDecision(p.topics[0])
+	fd := &finding.Finding{
+		Severity:    finding.Error,
+		Subject:     finding.Subject{Topic: p.topics[0], File: d.Entry.File, Line: d.Entry.Line, Key: d.Entry.Key},
+		Cause:       d.ExclusionReason("topic name"),
+		Consequence: "No offset for " + flow.JoinTruncated(p.topics, 5) + " is translated in " + f.Name() + ".",
+	}
+	fd.Confirm(repair.ConsumeCheckpointsCommand(f))
+	return fd
+}
+
+func (p excludedTopics) Fixes(check.MergedFinding) []repair.Fix {
+	return includeTopicsFix(p.flow, p.topics, p.flow.CheckpointTopicFilterDecision)
+}
+
+func includeTopicsFix(f *flow.Flow, topics []string, decide func(topic string) flow.FilterDecision) []repair.Fix {
+	safe := topicsSafeFromLoops(f, topics)
+	if len(safe) == 0 {
+		text := "Keep the topic excluded while " + oppositeFlowText(f) + " replicates it. To reverse its " +
+			"direction, follow the failback steps in mm2doctor explain failover."
+		return repair.KafkaFix(text, 0)
+	}
+	text := "If this topic should be replicated, change the topic filter to allow it" +
+		repair.DeploymentPhrasesFor(f).ApplyConfigHint + "."
+	if f.TargetTopicName(safe[0]) == safe[0] && !f.SourceTopicFilterDecision(safe[0]).Passes {
+		text += " The topic has the same name on both clusters, so first make sure that nothing replicates it from " +
+			f.Target + " to " +
+			f.Source + ": that would be a loop."
+	}
+	steps := repair.IncludeInFilterSteps(f, safe, decide)
+	return repair.MM2Fix(text, f.TopicDiscoveryDeadlineMs()+repair.NextCommitWaitMs(f), steps...)
+}

@@ -1,0 +1,134 @@
+package checkpoints
+
+import (
+	"fmt"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/repair"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+)
+
+var beforeOldest = check.Check{
+	Code:          codes.OffsetBeforeOldestSync,
+	Granularity:   finding.PerGroupPartition,
+	RequiredFacts: finding.PartitionSyncs | finding.SourceOffset,
+	OptionalFacts: finding.TargetGroup | finding.OtherFlows,
+	Applies:       flow.MayPassCheckpointFilters,
+}.OnRow(findUntranslatableOffset)
+
+// findUntranslatableOffset reports a source offset that cannot be translated because it precedes every offset sync in
+// the OffsetSyncStore.
+func findUntranslatableOffset(row flow.GroupPartition) check.Problem {
+	sourceOffset := row.SourceOffset().OrZero()
+	if !row.SyncSummary().Known() || sourceOffset < 0 {
+		return nil
+	}
+	translation, _, _ := row.SimulateTranslation(sourceOffset)
+	if !translation.Known || !translation.Untranslatable {
+		return nil
+	}
+	if sourceOffset < row.SourcePartition().OrZero().Start.OrZero() {
+		return nil // the offset is out of range on the source too, which is not MirrorMaker 2's fault
+	}
+	if row.HasMoved() || row.MayHaveMoved() {
+		return nil // the group has, or may have, failed over; a translated offset would rewind it on the target
+	}
+	// An untranslatable offset does no harm if the group already has a target offset that skips no records, either from
+	// an earlier checkpoint or set manually.
+	targetOffset := row.TargetOffset().ValueOr(-1)
+	checkpoint, hasCheckpoint := row.Checkpoint().Value()
+	wasTranslated := hasCheckpoint && checkpoint.Upstream <= sourceOffset
+	skipsNothing := targetOffset >= 0 && (wasTranslated || targetOffset <= translation.MaxTargetOffset)
+	hasSafeOffset := skipsNothing || wasTranslated && taskHoldsCheckpoint(row.Flow, checkpoint)
+	isFarBehind := wasTranslated && isOutdatedInPaste(row.Flow.Model, sourceOffset-checkpoint.Upstream)
+	if hasSafeOffset && !isFarBehind && !row.HasConsumedPastTargetOffset() {
+		return nil
+	}
+	return untranslatableOffset{
+		row:           row,
+		sourceOffset:  sourceOffset,
+		oldestSync:    translation.OldestSync,
+		hasSafeOffset: hasSafeOffset,
+		isFarBehind:   isFarBehind,
+	}
+}
+
+// isOutdatedInPaste reports whether a checkpoint in pasted output of Kafka's tools is outdated. Such output has no
+// timestamps, so a checkpoint counts as outdated if it is more than --max-duplicates behind the source offset.
+func isOutdatedInPaste(model *flow.Model, behind int64) bool {
+	return model.IsFromPaste() && behind > model.MaxDuplicates()
+}
+
+// taskHoldsCheckpoint reports whether the checkpoint task has c in memory, because it wrote c or reloaded it at startup
+// (3.7.1+). If the task's start time is unknown, it assumes yes if the offset-syncs topic has lost records to
+// compaction.
+func taskHoldsCheckpoint(f *flow.Flow, c snapshot.Checkpoint) bool {
+	if g, one := f.PossibleReleases().TranslationGenerations.SingleMember(); one && g == mm2.Gen371 {
+		return true
+	}
+	if start, ok := f.LastCheckpointTaskStartTime(); ok {
+		return c.Time >= start
+	}
+	sy, _ := f.Syncs().Get()
+	return sy.Records < sy.End-sy.Start
+}
+
+// untranslatableOffset is a committed offset on the source that is below the oldest usable offset sync.
+type untranslatableOffset struct {
+	row           flow.GroupPartition
+	sourceOffset  int64
+	oldestSync    snapshot.Sync
+	hasSafeOffset bool // the group has an older offset that skips no records
+	isFarBehind   bool // its checkpoint in pasted output is outdated
+}
+
+func (p untranslatableOffset) Finding() *finding.Finding {
+	row, f, oldest := p.row, p.row.Flow, p.oldestSync
+	remaining := oldest.Upstream - p.sourceOffset
+	fd := &finding.Finding{
+		Cause: fmt.Sprintf("committed offset %d is below the oldest usable offset sync (source offset %d, "+
+			"target offset %d)", p.sourceOffset, oldest.Upstream, oldest.Downstream),
+		Consequence: fmt.Sprintf("MirrorMaker 2 writes no checkpoint until the group has passed source offset %d, "+
+			"which is %d records ahead.",
+			oldest.Upstream, remaining),
+	}
+	fd.AddEvidence("U", p.sourceOffset)
+	fd.AddEvidence("oldest usable sync", flow.FormatOffsetSync(oldest))
+	fd.AddEvidence("newest sync", flow.FormatOffsetSync(row.SyncSummary().OrZero().Newest))
+	fd.AddEvidence("records until translatable", remaining)
+	fd.Confirm(repair.ConsumeOffsetSyncsCommand(f), repair.DescribeGroupCommand(f.Src, row.Group))
+	if target := row.TargetOffset(); target.Unknown() || target.Known() && row.Checkpoint().Unknown() {
+		fd.Severity = finding.Warning
+		fd.Cause += fmt.Sprintf(". It is unknown whether the group still has a usable older offset on %s", f.Target)
+	}
+	if p.hasSafeOffset {
+		frozenAt := row.Checkpoint().OrZero().Upstream
+		fd.Severity = finding.Info
+		if p.isFarBehind {
+			fd.Severity = finding.Warning
+		}
+		fd.Notice = "the offset on " + f.Target + " is frozen until the group passes the oldest usable offset sync"
+		fd.Cause += fmt.Sprintf(". The checkpoint is frozen at source offset %d, which is %d offsets behind the group",
+			frozenAt, p.sourceOffset-frozenAt)
+	}
+	if before, isConsuming := row.PreviousSourceOffset(); isConsuming {
+		fd.Severity = finding.Info // its offset will become translatable
+		fd.Cause += fmt.Sprintf(". The committed offset is changing (it was %d a moment ago)", before)
+	}
+	if f.PossibleReleases().TranslationGenerations&^mm2.GenerationsBetween(mm2.Gen341, mm2.Gen352) == 0 {
+		fd.Bugs = []string{"KAFKA-15905"}
+	}
+	return fd
+}
+
+func (untranslatableOffset) Fixes(m check.MergedFinding) []repair.Fix {
+	text := fmt.Sprintf("Set the group's offsets with mm2doctor translate, or let the group keep consuming. "+
+		"MirrorMaker 2 translates the offset once the group has consumed past the oldest offset sync on %s. A "+
+		"restart does not "+
+		"restore lost offset syncs.", m.Flow.Source)
+	return repair.KafkaFix(text, 0, repair.SetExactOffsetsSteps(m.Flow, m.GroupPartitions())...)
+}

@@ -1,0 +1,61 @@
+package checkpoints
+
+import (
+	"fmt"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/repair"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+)
+
+var noLongerReplicated = check.Check{
+	Code:          codes.GroupTopicFilteredOut,
+	Granularity:   finding.PerGroupPartition,
+	OptionalFacts: finding.OtherFlows | finding.OtherSyncsTopics | finding.TopicConfigs,
+}.OnRow(findTopicStoppedByFilter)
+
+// findTopicStoppedByFilter reports a consumed topic that was replicated until the topic filter changed. The target topic
+// and the group's offset remain, so after a failover the application starts normally and misses the newer records.
+func findTopicStoppedByFilter(row flow.GroupPartition) check.Problem {
+	unreplicated := row.CountStoppedByFilter()
+	if unreplicated == nil || row.GroupFilterDecision().IsExcluded() {
+		return nil
+	}
+	return stoppedTopic{row, unreplicated}
+}
+
+type stoppedTopic struct {
+	row          flow.GroupPartition
+	unreplicated *finding.CountRange
+}
+
+func (p stoppedTopic) Finding() *finding.Finding {
+	row, f := p.row, p.row.Flow
+	d := f.SourceTopicFilterDecision(row.Topic)
+	fd := &finding.Finding{
+		Title:    "A consumed topic is no longer replicated",
+		Kind:     "no longer replicated",
+		Severity: finding.Error,
+		Subject:  row.FindingSubject(),
+		Cause:    row.Topic + " was replicated before, but now " + d.ExclusionReason("topic name"),
+		Consequence: fmt.Sprintf("%s records of %s-%d are not on %s, and newer ones will not be either.",
+			p.unreplicated, row.Topic, row.Part, f.Target),
+	}
+	fd.Subject.File, fd.Subject.Line, fd.Subject.Key = d.Entry.File, d.Entry.Line, d.Entry.Key
+	fd.AddEvidence(d.Entry.Key, d.Entry.Value)
+	fd.Confirm(repair.GetOffsetsCommand(f.Dst, row.TargetTopicName, "", "the log end offset does not grow"))
+	return fd
+}
+
+func (stoppedTopic) Fixes(m check.MergedFinding) []repair.Fix {
+	var topics []string
+	for _, row := range m.GroupPartitions() {
+		topics = append(topics, row.Topic)
+	}
+	intended := "If the group does not need the topic on " + m.Flow.Target + ", list this finding under `ignore` in " +
+		".mm2doctor.yaml, with the reason."
+	return append(includeTopicsFix(m.Flow, sortedSet(topics), m.Flow.SourceTopicFilterDecision),
+		repair.KafkaFix(intended, 0)...)
+}

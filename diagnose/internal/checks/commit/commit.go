@@ -1,0 +1,61 @@
+package commit
+
+import (
+	"cmp"
+
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/repair"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
+)
+
+var Checks = []check.Check{
+	syncDisabled, activeOnTarget, aheadOfCheckpoint, behindCheckpoint, movedAndRunning, movedAndStopped,
+	// Conflicts with other users of the group.
+	typeConflict, otherTypeConflict, activeOnBoth, bothFlows, twoFlows, renamed, rewound, otherTopic,
+	// Offsets that the broker expires, rejects or cannot serve.
+	expired, outOfRange, negativeOffset, metadataTooLarge, leaderEpoch,
+}
+
+const (
+	bothGroups = finding.TargetGroup | finding.SourceGroup
+	// commitFacts is the data that shows whether MirrorMaker 2 can commit a checkpoint, and whether it has.
+	commitFacts = flow.CheckpointAndTargetOffsetFacts | finding.TargetGroup
+)
+
+// isIdleWithOffset reports whether the group has a committed offset for the partition on the target, but no members there.
+func isIdleWithOffset(model *flow.Model, s flow.CheckSubject) bool {
+	row := s.Row
+	return flow.MayPassCheckpointFilters(model, s) && row.TargetOffset().ValueOr(-1) >= 0 &&
+		!row.ActiveOnTarget() && !row.TargetPartition().Absent()
+}
+
+// wouldBeRecommitted reports whether the next group offset sync would restore a missing target offset.
+func wouldBeRecommitted(row flow.GroupPartition) bool {
+	return row.Checkpoint().Known() && row.Flow.IsGroupOffsetSyncOn() == tristate.Yes
+}
+
+// taskJustStarted reports whether, at the given time, the checkpoint task was too new to have made its first commit.
+func taskJustStarted(f *flow.Flow, nowMs int64) bool {
+	start, known := f.LastCheckpointTaskStartTime()
+	return known && nowMs-start < repair.NextCommitWaitMs(f)
+}
+
+func syncIntervalSeconds(f *flow.Flow) int64 {
+	return f.SecondsSetting(flow.CheckpointConnectorClass, mm2.KeySyncGroupOffsetsInterval, 60)
+}
+
+func groupTypeOnTarget(f *flow.Flow, group string) kafka.GroupType {
+	g := flow.LookupGroup(f.Dst, group).OrZero()
+	groupType, _ := g.EffectiveType()
+	return groupType
+}
+
+func reasonOrNotRequested(reason *snapshot.UnknownReason) *snapshot.UnknownReason {
+	return cmp.Or(reason, snapshot.NotAsked("not requested"))
+}

@@ -1,0 +1,134 @@
+package commit
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/repair"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
+)
+
+var activeOnTarget = check.Check{
+	Code:          codes.GroupActiveOnTarget,
+	Granularity:   finding.PerGroupPartition,
+	SplitBy:       finding.PerGroup,
+	RequiredFacts: finding.TargetGroup | finding.TargetOffset,
+	Applies:       flow.MayPassCheckpointFilters,
+}.OnRow(findMembersOnTarget)
+
+// findMembersOnTarget reports a group that has members on the target. The broker accepts commits for such a group only
+// from its members, so MirrorMaker 2 cannot update its offsets.
+func findMembersOnTarget(row flow.GroupPartition) check.Problem {
+	if !row.ActiveOnTarget() || row.HasMoved() {
+		return nil
+	}
+	p := membersOnTarget{row: row}
+	wanted, hasWanted := offsetMM2WouldCommit(row)
+	offset, hasOffset := row.TargetOffset().Value()
+	switch f := row.Flow; {
+	case f.IsGroupOffsetSyncOn() == tristate.No:
+	case !hasWanted:
+		p.mayBlockCommit = row.Checkpoint().Unknown() && f.Model.IsFromPaste()
+	case !hasOffset || offset < wanted.offset:
+		p.blocked = &wanted
+	}
+	return p
+}
+
+// pendingCommit is an offset that MirrorMaker 2 would commit on the target.
+type pendingCommit struct {
+	offset         int64
+	isCheckpointed bool // otherwise it is the translation of the current source offset
+}
+
+// offsetMM2WouldCommit returns the checkpoint's downstream offset or, if higher, the translation of the current source offset.
+func offsetMM2WouldCommit(row flow.GroupPartition) (wanted pendingCommit, ok bool) {
+	if offset := checkpointOffset(row); offset >= 0 {
+		wanted, ok = pendingCommit{offset: offset, isCheckpointed: true}, true
+	}
+	if sourceOffset, known := row.SourceOffset().Value(); known {
+		if next, known := row.NextTranslation(sourceOffset); known && next > wanted.offset {
+			return pendingCommit{offset: next}, true
+		}
+	}
+	return wanted, ok
+}
+
+type membersOnTarget struct {
+	row            flow.GroupPartition
+	blocked        *pendingCommit // nil if no commit is known to be pending
+	mayBlockCommit bool           // the pasted output has no checkpoints, which would show a pending commit
+}
+
+func (p membersOnTarget) Finding() *finding.Finding {
+	row, f, group := p.row, p.row.Flow, p.row.TargetGroup().OrZero()
+	state, members := group.State.OrZero(), group.Members.OrZero()
+	count := "members"
+	if len(members) > 0 {
+		count = finding.CountWithNoun(len(members), "member")
+	}
+	fd := &finding.Finding{Cause: fmt.Sprintf("group %s has %s on %s (state %s)", row.Group, count, f.Target, state)}
+	fd.AddEvidence("state on "+f.Target, string(state))
+	fd.AddEvidence("members", len(members))
+	if offset, ok := row.SourceOffset().Value(); ok {
+		fd.AddEvidence("U", offset)
+	}
+	addCheckpointEvidence(fd, row)
+	addTargetOffset(fd, row)
+	fd.Confirm(membersCommand(f, row.Group), repair.DescribeGroupCommand(f.Dst, row.Group))
+
+	switch {
+	case p.blocked != nil:
+		p.describeBlockedCommit(fd)
+	case p.mayBlockCommit:
+		fd.Severity = finding.Warning
+		fd.Cause += ". The broker rejects MirrorMaker 2's commits while the group has members. Only the group's " +
+			"checkpoint can show whether a commit is pending"
+		fd.Consequence = "The group's offsets on " + f.Target + " are not synced from " + f.Source + ". This is " +
+			"expected after a failover."
+	default:
+		fd.Severity, fd.Kind = finding.Info, check.KindHarmless
+		fd.Cause += "; no commit is pending"
+		fd.Consequence = "MirrorMaker 2 does not change the offsets of a group that has members. This is expected " +
+			"after the group has failed over to " + f.Target + ". If the group is also still consuming on " + f.Source +
+			", each record is processed twice. `--observe 20s` shows whether the group commits on both clusters " +
+			"(MM2D-308)."
+	}
+	return fd
+}
+
+func (p membersOnTarget) describeBlockedCommit(fd *finding.Finding) {
+	f, origin := p.row.Flow, "translate(U)"
+	if p.blocked.isCheckpointed {
+		origin = "C"
+	}
+	fd.AddEvidence("waiting", fmt.Sprintf("%s = %d", origin, p.blocked.offset))
+	fd.Cause += fmt.Sprintf(". The broker rejects MirrorMaker 2's commit while the group has members "+
+		"(UNKNOWN_MEMBER_ID). The group's offset there stays at %s, although it should advance to "+
+		"%d", targetOffsetText(p.row), p.blocked.offset)
+	fd.Consequence = "The group's offsets on " + f.Target + " no longer follow those on " + f.Source + ". After a " +
+		"failover, the group continues from the offsets that its consumers on " + f.Target + " commit."
+}
+
+// Fixes returns two alternatives: stop the group's consumers on the target, or exclude the group from the flow if it
+// has failed over. Stopping them is listed first, because a group that had really failed over would have an offset
+// above its checkpoint.
+func (p membersOnTarget) Fixes(m check.MergedFinding) []repair.Fix {
+	f, group, members := m.Flow, p.row.Group, p.row.TargetGroup().OrZero().Members.OrZero()
+	closing := "MirrorMaker 2 commits the offset once the group is empty."
+	if slices.ContainsFunc(members, func(m snapshot.Member) bool { return m.InstanceID != "" }) {
+		closing += " A static member (group.instance.id) stays in the group until its session times out."
+	}
+	ifMoved := fmt.Sprintf("If %[2]s has moved to %[1]s, MirrorMaker 2 may rewind it there when its "+
+		"consumers restart (KAFKA-19794). Add the group to groups.exclude of %[3]s",
+		f.Target, group, f.Name())
+	return []repair.Fix{
+		stopConsumersFix(f, group, memberList(members), closing),
+		excludeGroupsFix(f, m.GroupPartitions(), ifMoved),
+	}
+}

@@ -1,0 +1,138 @@
+package commit
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/repair"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
+)
+
+var syncDisabled = check.Check{
+	Code:          codes.GroupOffsetSyncDisabled,
+	Granularity:   finding.PerGroupPartition,
+	RequiredFacts: finding.TargetOffset | finding.EffectiveSettings,
+	OptionalFacts: finding.OtherFlows,
+	Applies:       flow.MayPassCheckpointFilters,
+	SkipReason:    neededCheckpointUnknownReason,
+}.OnRow(findUnsyncedOffset)
+
+// findUnsyncedOffset reports a group that needs group offset sync, which is off by default (KIP-545).
+func findUnsyncedOffset(row flow.GroupPartition) check.Problem {
+	f := row.Flow
+	if f.IsGroupOffsetSyncOn() != tristate.No && !predatesGroupOffsetSync(f) {
+		return nil
+	}
+	_, setting, _ := f.BoolSetting(flow.CheckpointConnectorClass, mm2.KeySyncGroupOffsetsEnabled)
+	emitsCheckpoints, _, isKnown := f.BoolSetting(flow.CheckpointConnectorClass, mm2.KeyEmitCheckpointsEnabled)
+	if isKnown && !emitsCheckpoints && !setting.Default {
+		return nil // the flow is declared to replicate only records, which MM2D-208 reports once
+	}
+	_, _, _, isBehind := row.CompareTargetWithCheckpoint()
+	isAffectedNow := isBehind || awaitsFirstCheckpoint(row)
+	// Warn about an offset that is still current only if sync.group.offsets.enabled was left at its default. A user who
+	// has set it to false explicitly may keep the offset current with another tool.
+	if isAffectedNow || setting.Default && willFallBehind(row) {
+		return unsyncedOffset{row: row, setting: setting, isAffectedNow: isAffectedNow}
+	}
+	return nil
+}
+
+// neededCheckpointUnknownReason returns why the group partition's checkpoint is unknown, or nil if it is known or not
+// needed. It is always needed if the group has a target offset, because only the checkpoint shows whether that offset
+// is up to date.
+func neededCheckpointUnknownReason(model *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
+	if reason := s.Row.Checkpoint().Reason(); reason != nil && s.Row.TargetOffset().Known() {
+		return reason
+	}
+	return flow.CheckpointUnknownReason(model, s)
+}
+
+// awaitsFirstCheckpoint reports whether a group is assigned to a checkpoint task, but has no known checkpoint and no
+// target offset yet. While group offset sync is disabled, such a group will not get a target offset.
+func awaitsFirstCheckpoint(row flow.GroupPartition) bool {
+	isAssigned := row.IsAssignedToCheckpointTask().ValueOr(row.Flow.Model.IsFromPaste())
+	return isAssigned && !row.Checkpoint().Known() && row.TargetOffset().Absent() && row.SourceOffset().ValueOr(-1) >= 0
+}
+
+// willFallBehind reports whether the group has a target offset, and goes on consuming on the source.
+func willFallBehind(row flow.GroupPartition) bool {
+	return row.TargetOffset().Known() && row.Flow.Src.GroupHasMembers(row.Group) && !row.ActiveOnTarget()
+}
+
+func predatesGroupOffsetSync(f *flow.Flow) bool {
+	return f.PossibleReleases().Version.Lacks(mm2.GroupOffsetSync)
+}
+
+type unsyncedOffset struct {
+	row           flow.GroupPartition
+	setting       snapshot.ConfigEntry // sync.group.offsets.enabled
+	isAffectedNow bool                 // otherwise its target offset is current, for the moment
+}
+
+func (p unsyncedOffset) Finding() *finding.Finding {
+	row, f, origin := p.row, p.row.Flow, flow.ConfigOrigin(p.setting)
+	checkpoint, contrast := "none", ""
+	if c, ok := row.Checkpoint().Value(); ok {
+		checkpoint, contrast = f.Model.FormatCheckpoint(c), "checkpoints are written but "
+	} else if row.Checkpoint().Unknown() {
+		checkpoint = "not shown"
+	}
+	fd := &finding.Finding{
+		Subject: row.FindingSubject(),
+		Cause: fmt.Sprintf("sync.group.offsets.enabled is false (%s), so %sno group offsets are committed on %s",
+			origin, contrast, f.Target),
+		Consequence: "After a failover, consumers of these groups start according to auto.offset.reset, or from an " +
+			"older committed offset.",
+	}
+	fd.Subject.File, fd.Subject.Line, fd.Subject.Key = p.setting.File, p.setting.Line, mm2.KeySyncGroupOffsetsEnabled
+	fd.AddEvidence(mm2.KeySyncGroupOffsetsEnabled, p.setting.Value)
+	fd.AddEvidence("set in", origin)
+	fd.AddEvidence("C", checkpoint)
+	addTargetOffset(fd, row)
+	fd.Confirm(repair.DescribeGroupCommand(f.Dst, row.Group), repair.ConsumeCheckpointsCommand(f))
+
+	switch reverse := f.ReverseFlow(); {
+	case predatesGroupOffsetSync(f):
+		fd.Cause = "MirrorMaker 2 before 2.7.0 has no group offset sync (KIP-545)"
+	case reverse != nil && reverse.IsGroupOffsetSyncOn() == tristate.Yes:
+		// Group offset sync in one direction only is the usual active/standby setup.
+		fd.Severity = finding.Info
+		if row.TargetOffset().Absent() {
+			fd.Severity = finding.Warning
+		}
+		fd.Cause += ". The setting is true in the opposite flow"
+	case !p.setting.Default || !p.isAffectedNow:
+		fd.Severity = finding.Warning
+	}
+	return fd
+}
+
+func (unsyncedOffset) Fixes(m check.MergedFinding) []repair.Fix {
+	f, rows, words := m.Flow, m.GroupPartitions(), repair.DeploymentPhrasesFor(m.Flow)
+	if slices.ContainsFunc(rows, flow.GroupPartition.CheckpointSkipsRecords) {
+		text := "Keep group offset sync disabled for now: it would commit checkpoints that skip records (MM2D-404). " +
+			"Set the offsets with mm2doctor translate, or keep them current with mm2doctor follow."
+		return repair.KafkaFix(text, 0, repair.SetExactOffsetsSteps(f, rows)...)
+	}
+	enable, wait := repair.SetConfigStep(f, mm2.KeySyncGroupOffsetsEnabled, "true"), repair.RestartToFirstCommitMs(f)
+	if predatesGroupOffsetSync(f) {
+		text := "Upgrade " + words.WhatToUpgrade + " to " + mm2.RecommendedRelease.String() +
+			" or newer and set sync.group.offsets.enabled = true."
+		return repair.MM2Fix(text, wait, repair.UpgradeStep(mm2.RecommendedRelease), enable)
+	}
+	if reverse := f.ReverseFlow(); reverse != nil {
+		text := fmt.Sprintf("If these groups run on %s: enable group offset sync%s. Keep it disabled for them in %s.",
+			f.Source, words.ApplyConfigHint, reverse.Name())
+		return repair.MM2Fix(text, wait, enable)
+	}
+	text := "Enable group offset sync" + words.ApplyConfigHint + ". A group is not synced while it " +
+		"has members on " + f.Target + "."
+	return repair.MM2Fix(text, wait, enable)
+}

@@ -1,0 +1,99 @@
+package commit
+
+import (
+	"fmt"
+
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/repair"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+)
+
+var behindCheckpoint = check.Check{
+	Code:                  codes.TargetBehindCheckpoint,
+	Granularity:           finding.PerGroupPartition,
+	RequiredFacts:         commitFacts | finding.EffectiveSettings,
+	RequiredPreviousFacts: commitFacts,
+	Applies:               flow.AwaitsGroupOffsetSync,
+}.OnRow(findOverdueCommit)
+
+// findOverdueCommit reports a checkpoint that is not committed on the target. The task commits the checkpoints of every
+// group without members there each sync.group.offsets.interval.seconds.
+func findOverdueCommit(row flow.GroupPartition) check.Problem {
+	checkpoint := row.Checkpoint().OrZero()
+	dueSince := flow.CheckpointUncommittedSince(checkpoint)
+	if !hasCommitDeadlinePassed(row.Flow, dueSince) || !wasIdleAndBehind(row) {
+		return nil
+	}
+	return overdueCommit{row: row, checkpoint: checkpoint, dueSince: dueSince}
+}
+
+// hasCommitDeadlinePassed reports whether a healthy task would by now have made a commit that is due since the given time.
+func hasCommitDeadlinePassed(f *flow.Flow, dueSince int64) bool {
+	now := f.Model.SnapshotStartMs
+	return now-dueSince >= f.GroupSyncDeadlineMs() && !taskJustStarted(f, now)
+}
+
+// wasIdleAndBehind reports whether the group already had no members and the same too-low target offset in the previous
+// snapshot. That snapshot must be old enough for a group offset sync to have run since. The result is also true,
+// without a previous snapshot, if __consumer_offsets shows that the group has been untouched for long enough.
+func wasIdleAndBehind(row flow.GroupPartition) bool {
+	if hasLongBeenIdle(row) {
+		return true
+	}
+	previous, ok := row.InPreviousSnapshot()
+	if !ok || row.Flow.MsSincePreviousSnapshot() < row.Flow.GroupSyncDeadlineMs() || previous.ActiveOnTarget() {
+		return false
+	}
+	checkpoint, offset, hasOffset, _ := row.CompareTargetWithCheckpoint()
+	oldCheckpoint, oldOffset, hadOffset, wasBehind := previous.CompareTargetWithCheckpoint()
+	isUnchanged := offset == oldOffset && hasOffset == hadOffset
+	return wasBehind && isUnchanged && oldCheckpoint.Downstream <= checkpoint.Downstream
+}
+
+// hasLongBeenIdle reports whether __consumer_offsets shows that the group has been untouched on the target for longer
+// than MirrorMaker 2 needs to commit a checkpoint. Then nothing can have blocked or undone the commit, and one snapshot
+// is enough to show that it is overdue.
+func hasLongBeenIdle(row flow.GroupPartition) bool {
+	checkpoint := row.Checkpoint().OrZero()
+	since, known := row.UntouchedOnTargetSince()
+	return known && checkpoint.Time > 0 && row.IsCommitOverdue(checkpoint) && hasCommitDeadlinePassed(row.Flow, since)
+}
+
+type overdueCommit struct {
+	row        flow.GroupPartition
+	checkpoint snapshot.Checkpoint
+	dueSince   int64 // Unix ms
+}
+
+func (p overdueCommit) Finding() *finding.Finding {
+	row, f := p.row, p.row.Flow
+	fd := &finding.Finding{
+		Cause: fmt.Sprintf("the group's offset on %[3]s is still %[4]s, although MirrorMaker 2 should have committed "+
+			"checkpoint offset %[1]d there %[2]s ago. The group has no members on %[3]s that would block the commit",
+			p.checkpoint.Downstream, finding.FormatAge(f.Model.SnapshotEndMs-p.dueSince), f.Target, targetOffsetText(row)),
+		Consequence: "After a failover, the group resumes from an old offset, or uses auto.offset.reset if it has " +
+			"no offset.",
+	}
+	fd.AddEvidence("C", f.Model.FormatCheckpoint(p.checkpoint))
+	addTargetOffset(fd, row)
+	fd.AddEvidence(mm2.KeySyncGroupOffsetsInterval, syncIntervalSeconds(f))
+	fd.Confirm(repair.DescribeGroupCommand(f.Dst, row.Group), repair.ConsumeCheckpointsCommand(f))
+	return fd
+}
+
+func (overdueCommit) Fixes(m check.MergedFinding) []repair.Fix {
+	if m.Flow.MM2DownReason() != nil {
+		return repair.StartMM2Fix(m.Flow)
+	}
+	words := repair.DeploymentPhrasesFor(m.Flow)
+	text := fmt.Sprintf("Search for `Unable to sync offsets for consumer group` in %s. One possible cause is a "+
+		"missing Read ACL on the group or topic. Fix the logged error, "+
+		"then restart %s.", words.LogLocation, words.WhatToRestartShort)
+	restart := repair.RestartStep{flow.CheckpointConnectorClass}
+	return repair.SearchLogFix(flow.CheckpointConnectorClass, text, repair.NextCommitWaitMs(m.Flow), restart)
+}

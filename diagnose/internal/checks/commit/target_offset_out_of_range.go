@@ -1,0 +1,126 @@
+package commit
+
+import (
+	"fmt"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/repair"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
+)
+
+var outOfRange = check.Check{
+	Code:          codes.TargetOffsetOutOfRange,
+	Granularity:   finding.PerGroupPartition,
+	RequiredFacts: commitFacts | finding.TargetLogOffsets,
+	Applies:       isIdleWithOffset,
+	SkipReason:    logStartUnknownReason,
+}.OnRow(findOffsetBelowLogStart)
+
+// findOffsetBelowLogStart reports a target offset below the log start offset, where a consumer falls back to
+// auto.offset.reset, unless a pending checkpoint will bring it back into range.
+func findOffsetBelowLogStart(row flow.GroupPartition) check.Problem {
+	offset, partition := row.TargetOffset().OrZero(), row.TargetPartition().OrZero()
+	start := partition.Start.OrZero()
+	if offset >= start {
+		return nil
+	}
+	if c, ok := row.Checkpoint().Value(); ok && c.Downstream >= start {
+		if row.Flow.IsGroupOffsetSyncOn() != tristate.No && !row.IsCommitOverdue(c) {
+			return nil
+		}
+	}
+	return offsetBelowLogStart{row: row, offset: offset, start: start, end: partition.End.OrZero()}
+}
+
+func logStartUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
+	partition, ok := s.Row.TargetPartition().Value()
+	if ok && partition.Start.Unknown() && s.Row.TargetOffset().OrZero() > 0 {
+		return reasonOrNotRequested(partition.Start.Reason())
+	}
+	return nil
+}
+
+type offsetBelowLogStart struct {
+	row                flow.GroupPartition
+	offset, start, end int64 // on the target
+}
+
+func (p offsetBelowLogStart) Finding() *finding.Finding {
+	row, f := p.row, p.row.Flow
+	fd := &finding.Finding{
+		Cause: fmt.Sprintf("the group's offset on %[1]s is %[2]d, but %[4]s-%[5]d now starts at %[6]d. The %[3]d "+
+			"offsets in between were deleted from the target topic",
+			f.Target, p.offset, p.start-p.offset, row.TargetTopicName, row.Part, p.start),
+		Consequence: fmt.Sprintf("The target offset is out of range, so consumers fall back to auto.offset.reset. "+
+			"They start at %d if it is earliest, or at %d if it is latest. With auto.offset.reset=none, they fail.",
+			p.start, p.end),
+	}
+	fd.AddEvidence("T", p.offset)
+	fd.AddEvidence("log start of the copy", p.start)
+	fd.AddEvidence("end of the copy", p.end)
+	fd.Confirm(repair.DescribeGroupCommand(f.Dst, row.Group))
+	fd.Confirm(repair.GetOffsetsCommand(f.Dst, row.TargetTopicName, " --time earliest", "the log start offset of each partition"))
+	p.describeLoss(fd)
+	return fd
+}
+
+// describeLoss lowers the severity if falling back to auto.offset.reset loses no further records: the group is out of
+// range on the source too, it has consumed everything, or the target partition is empty.
+func (p offsetBelowLogStart) describeLoss(fd *finding.Finding) {
+	f, source := p.row.Flow, p.row.SourcePartition().OrZero()
+	sourceOffset := p.row.SourceOffset().ValueOr(-1)
+	sourceStart, hasStart := source.Start.Value()
+	sourceEnd, hasEnd := source.End.Value()
+	if sourceOffset < 0 || !hasStart || !hasEnd {
+		fd.Severity = finding.Warning
+		fd.Cause += ". It is unknown what the group has yet to consume"
+		return
+	}
+	fd.AddEvidence("U", sourceOffset)
+	fd.AddEvidence("log of "+f.Source, fmt.Sprintf("%d to %d", sourceStart, sourceEnd))
+	switch unconsumed := sourceEnd - sourceOffset; {
+	case sourceOffset < sourceStart:
+		fd.Severity = finding.Info
+		fd.Cause += fmt.Sprintf(". The group is out of range on %s as well (%d, log start offset %d)",
+			f.Source, sourceOffset, sourceStart)
+	case unconsumed <= 0:
+		fd.Severity = finding.Info
+		fd.Cause += fmt.Sprintf(". The group has consumed everything on %s, so auto.offset.reset=latest skips no "+
+			"existing records", f.Source)
+	case p.start >= p.end:
+		fd.Severity = finding.Info
+		fd.Cause += fmt.Sprintf(". The target partition is empty, so no reset skips any record on %s. The group has "+
+			"yet to consume %d offsets on %s", f.Target, unconsumed, f.Source)
+	default:
+		fd.Consequence = fmt.Sprintf("The target offset is out of range, so a consumer falls back to "+
+			"auto.offset.reset. With earliest, it starts at %d%s. With latest, it starts at %d and skips the %d "+
+			"offsets that the group has not consumed on %s. With none, it fails.",
+			p.start, p.resetToEarliestCostText(sourceOffset), p.end, unconsumed, f.Source)
+	}
+}
+
+func (p offsetBelowLogStart) resetToEarliestCostText(sourceOffset int64) string {
+	translation, state, _ := p.row.SimulateTranslation(sourceOffset)
+	if state != snapshot.Known {
+		return ""
+	}
+	exactAtMost := min(translation.MaxTargetOffset, p.end)
+	if exactAtMost > p.start {
+		return fmt.Sprintf(" and repeats up to %d offsets", exactAtMost-p.start)
+	}
+	return fmt.Sprintf(" and repeats nothing, but at least %d offsets that the group has not consumed were deleted "+
+		"from the target topic", p.start-exactAtMost)
+}
+
+// Fixes resets the offsets to the log start, where consumers resume regardless of auto.offset.reset.
+func (offsetBelowLogStart) Fixes(m check.MergedFinding) []repair.Fix {
+	text := fmt.Sprintf("Reset the offset on %[1]s to the log start offset while the group is empty there. This may "+
+		"cause duplicates, but skips no existing records. To prevent a recurrence, set retention.ms of the target "+
+		"topic to more than the longest time that the group lags behind.", m.Flow.Target)
+	steps := repair.ResetToEarliestSteps(m.GroupPartitions(), "reset the offset to the start of the target topic")
+	return repair.KafkaFix(text, 0, steps...)
+}

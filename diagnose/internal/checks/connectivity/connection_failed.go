@@ -1,0 +1,144 @@
+package connectivity
+
+import (
+	"strings"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/repair"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+)
+
+var unreachable = connectionCheck(codes.ClusterUnreachable)
+
+var authenticationFailed = connectionCheck(codes.AuthenticationFailed)
+
+// connectionCheck returns a check that reports mm2doctor's own failure to connect to a cluster, if that failure has the
+// given finding code.
+func connectionCheck(code finding.Code) check.Check {
+	return check.Check{
+		Code:          code,
+		Granularity:   finding.PerCluster,
+		RequiredFacts: finding.InitialConnection,
+	}.OnSubject(func(_ *flow.Model, s flow.CheckSubject) check.Problem { return findFailedConnection(s.Cluster, code) })
+}
+
+func findFailedConnection(c *flow.Cluster, code finding.Code) check.Problem {
+	if failure := c.InitialConnectionFailure(); failure == nil || failure.Code != int(code) {
+		return nil
+	}
+	return failedConnection{cluster: c, mayBeLost: code == codes.ClusterUnreachable}
+}
+
+// failedConnection is a cluster that mm2doctor could not use at all.
+type failedConnection struct {
+	cluster   *flow.Cluster
+	mayBeLost bool // no broker was reachable, so the whole cluster may be lost
+}
+
+func (p failedConnection) Finding() *finding.Finding {
+	c, failure := p.cluster, p.cluster.InitialConnectionFailure()
+	fd := &finding.Finding{
+		Cause:       failure.Summary + ": " + failure.Why,
+		Consequence: "Nothing on " + c.Alias + " could be read; checks that need it were skipped.",
+	}
+	fd.AddEvidence("bootstrap", strings.Join(c.Bootstrap, ","))
+	if failure.Listener != "" {
+		fd.AddEvidence("listener", failure.Listener)
+	}
+	fd.Confirm(apiVersionsCommand(c, "whether Kafka's own client can connect"))
+	return fd
+}
+
+func (p failedConnection) Fixes(m check.MergedFinding) []repair.Fix {
+	fixes := repair.KafkaFix(p.cluster.InitialConnectionFailure().Advice, 0)
+	if !p.mayBeLost {
+		return fixes
+	}
+	fixes = append(fixes, failoverFix(failoversFrom(m.Model, p.cluster))...)
+	for _, f := range flowsFrom(m.Model, p.cluster) {
+		if sign := signOfFailover(f); sign != "" {
+			fixes = append(fixes, repair.KafkaFix(sign+" Check which failover steps remain.", 0,
+				repair.CutoverStatusStep(f))...)
+		}
+	}
+	return fixes
+}
+
+func failoverFix(failovers []repair.Failover) []repair.Fix {
+	if len(failovers) == 0 {
+		return nil
+	}
+	var steps []repair.Step
+	for _, failover := range failovers {
+		steps = append(steps, repair.ManualStep{
+			Text:    "move the groups; the command shows the plan and asks before it writes",
+			Command: failover.Command(),
+		})
+	}
+	return repair.KafkaFix(failovers[0].Condition(), 0, steps...)
+}
+
+// signOfFailover returns a sentence about what shows that groups have left the flow's source, or "" if nothing does.
+func signOfFailover(f *flow.Flow) string {
+	switch {
+	case f.HasRecordedFailover():
+		return "The history has a failover from " + f.Source + " to " + f.Target + "."
+	case f.AllKnownGroupsRunOnTarget():
+		return "Every known group of " + f.Source + " has members on " + f.Target + "."
+	}
+	return ""
+}
+
+// flowsFrom returns the flows that lead from the lost cluster to a reachable one.
+func flowsFrom(model *flow.Model, lost *flow.Cluster) (flows []*flow.Flow) {
+	for _, f := range model.Flows {
+		if f.Source == lost.Alias && f.Dst.InitialConnectionFailure() == nil {
+			flows = append(flows, f)
+		}
+	}
+	return flows
+}
+
+// failoversFrom returns a failover for each flow whose source is the lost cluster, unless it has already taken place.
+func failoversFrom(model *flow.Model, lost *flow.Cluster) (failovers []repair.Failover) {
+	if len(model.Flows) == 0 && len(model.Snap.Clusters) == 2 {
+		return failoverWithoutFlow(model, lost)
+	}
+	for _, f := range flowsFrom(model, lost) {
+		if signOfFailover(f) == "" {
+			failovers = append(failovers, repair.Failover{
+				Source:    f.Source,
+				InputArgs: repair.MM2DoctorInputArgs(f),
+				FlowFlag:  f.Source + ":" + f.Target,
+				StateFile: model.StateFile,
+			})
+		}
+	}
+	return failovers
+}
+
+// failoverWithoutFlow returns the failover for a user who specified only the bootstrap servers of two clusters. No flow
+// is known then, because discovering one needs both clusters to be reachable.
+func failoverWithoutFlow(model *flow.Model, lost *flow.Cluster) []repair.Failover {
+	sourceAlias, flowFlag := "source", repair.UnknownFlowFlag
+	if len(model.Snap.Scope.Flows) == 1 {
+		id := mm2.ParseFlowID(model.Snap.Scope.Flows[0])
+		sourceAlias, flowFlag = id.Source, id.FlagValue()
+	}
+	other := model.Clusters[model.Snap.Clusters[0].Alias]
+	if other == lost {
+		other = model.Clusters[model.Snap.Clusters[1].Alias]
+	}
+	if other.InitialConnectionFailure() != nil || lost.Alias != sourceAlias {
+		return nil
+	}
+	return []repair.Failover{{
+		Source:    sourceAlias,
+		InputArgs: repair.SurvivingClusterArgs(model, other),
+		FlowFlag:  flowFlag,
+		StateFile: model.StateFile,
+	}}
+}

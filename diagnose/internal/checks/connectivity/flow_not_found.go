@@ -1,0 +1,56 @@
+package connectivity
+
+import (
+	"cmp"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/repair"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+)
+
+var flowUnresolved = check.Check{
+	Code:        codes.FlowNotFound,
+	Granularity: finding.PerSnapshot,
+}.OnSubject(findUnresolvedFlow)
+
+// findUnresolvedFlow reports a flow that the user asked for, but that is neither in the configuration nor on the clusters.
+func findUnresolvedFlow(model *flow.Model, _ flow.CheckSubject) check.Problem {
+	if len(model.Snap.UnresolvedFlows) == 0 {
+		return nil
+	}
+	return unresolvedFlow{model.Snap.UnresolvedFlows[0]}
+}
+
+// unresolvedFlow is a flow that the user asked for and that was not found. The texts of its cause and fix are stored in
+// the snapshot, because only the code that searched for the flow knows them.
+type unresolvedFlow struct{ stored snapshot.UnresolvedFlow }
+
+func (p unresolvedFlow) Finding() *finding.Finding {
+	return &finding.Finding{
+		Slug:        p.stored.Slug,
+		Flow:        p.stored.Flow,
+		Cause:       p.stored.Cause,
+		Observed:    finding.NamedValues(p.stored.Observed),
+		Consequence: "The flow was not diagnosed.",
+	}
+}
+
+func (p unresolvedFlow) Fixes(check.MergedFinding) []repair.Fix {
+	stored := p.stored
+	if stored.Fix == "" {
+		return nil
+	}
+	fix := repair.Fix{Mode: cmp.Or(stored.Mode, mm2.ModeDedicated), Text: stored.Fix}
+	if stored.Key != "" {
+		line := finding.NamedValues{{Name: stored.Key, Value: stored.Value}}
+		fix.Steps = []repair.Step{
+			repair.ManualStep{Text: "add the line", File: stored.File, Properties: line},
+			repair.ManualStep{Text: "restart MirrorMaker 2"},
+		}
+	}
+	return []repair.Fix{fix}
+}

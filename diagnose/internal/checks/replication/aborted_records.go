@@ -1,0 +1,93 @@
+package replication
+
+import (
+	"fmt"
+
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/repair"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
+)
+
+var abortedRecords = check.Check{
+	Code:               codes.AbortedRecordsReplicated,
+	Granularity:        finding.PerPartition,
+	OptionalFacts:      finding.TopicConfigs | finding.LogMessages,
+	Applies:            flow.MayBeReplicatedPartition,
+	SkipReason:         markersUnknownReason,
+	RequiredForVerdict: true,
+}.OnRow(findUncommittedReads)
+
+// findUncommittedReads reports a partition with transaction markers that is replicated with the default
+// isolation.level, read_uncommitted, so that aborted records would be replicated too. In a topic that is not compacted,
+// the markers show as offset gaps. Whether any transaction was really aborted cannot be told without reading the
+// records.
+func findUncommittedReads(row flow.GroupPartition) check.Problem {
+	markers := countPossibleTxnMarkers(row)
+	if markers == 0 || row.IsSourceCompacted() != tristate.No {
+		return nil
+	}
+	if row.CountDroppedRecords(row.SourcePartition().OrZero().Start.OrZero()) != nil {
+		return nil // the gaps are lost records, which have their own finding
+	}
+	if mayHaveRejectedRecords(row.Flow, row.Topic) {
+		return nil // a rejected record leaves the same gap, if later ones were already sent
+	}
+	return uncommittedReads{row: row, markers: markers}
+}
+
+// countPossibleTxnMarkers counts the offsets that may be transaction markers, if the partition is read with read_uncommitted.
+func countPossibleTxnMarkers(row flow.GroupPartition) (markers int64) {
+	f := row.Flow
+	start, hasStart := row.SourcePartition().OrZero().Start.Value()
+	transactions := f.Src.HasTransactions()
+	explainsGaps := transactions == tristate.Yes || transactions == tristate.Unknown && !f.MayDropRecords()
+	if !hasStart || !explainsGaps || f.UsesReadCommitted() || f.Settings().UnknownReason != nil {
+		return 0
+	}
+	for _, gap := range row.OffsetGapsFrom(start) {
+		if gap.Before.Upstream >= start {
+			markers += gap.Size()
+		}
+	}
+	return markers
+}
+
+func markersUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
+	if countPossibleTxnMarkers(s.Row) == 0 {
+		return nil
+	}
+	return compactionUnknownReason(s.Row)
+}
+
+type uncommittedReads struct {
+	row     flow.GroupPartition
+	markers int64
+}
+
+func (p uncommittedReads) Finding() *finding.Finding {
+	row, f := p.row, p.row.Flow
+	fd := &finding.Finding{
+		Cause: fmt.Sprintf("MirrorMaker 2 reads %s-%d with isolation.level=read_uncommitted, and the partition may "+
+			"contain transactions. Its log skips %s, which is typical of transaction markers",
+			row.Topic, row.Part, finding.CountWithNoun(int(p.markers), "offset")),
+		Consequence: "If a transaction is aborted, consumers on " + f.Target + " still receive its records, even " +
+			"with read_committed. Run mm2doctor compare to count such records.",
+	}
+	fd.AddEvidence("offsets without a record", p.markers)
+	fd.AddEvidence(mm2.KeyIsolation, "read_uncommitted")
+	fd.Confirm(repair.CompareTopicCommand(f, row.Topic, "records of aborted transactions on the target"))
+	return fd
+}
+
+func (uncommittedReads) Fixes(m check.MergedFinding) []repair.Fix {
+	text := "Replicate only committed records. Aborted records that are already on " + m.Flow.Target + " stay there. " +
+		"With read_committed, an open transaction delays the replication of its partition."
+	step := repair.SetSourceConnectorConfigStep(m.Flow, "source.consumer."+mm2.KeyIsolation, "read_committed")
+	return repair.MM2Fix(text, m.Flow.TaskStartupMs(), step)
+}

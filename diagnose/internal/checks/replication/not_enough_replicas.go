@@ -1,0 +1,109 @@
+package replication
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/repair"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+)
+
+var tooFewReplicas = check.Check{
+	Code:          codes.RecordsRejected,
+	Granularity:   finding.PerPartition,
+	OptionalFacts: finding.InternalTopics,
+	Applies:       flow.MayBeReplicatedPartition,
+}.OnRow(findTooFewReplicas)
+
+// findTooFewReplicas reports a target partition that rejects writes with acks=all.
+func findTooFewReplicas(row flow.GroupPartition) check.Problem {
+	partition, ok := row.TargetPartition().Value()
+	if !ok {
+		return nil
+	}
+	minISR, isBelow := belowMinISR(row.Flow.Dst, row.TargetTopic().OrZero(), partition)
+	if !isBelow || !row.Flow.WaitsForAllReplicas() {
+		return nil
+	}
+	return partitionBelowMinISR{row: row, partition: partition, minISR: minISR}
+}
+
+// belowMinISR returns a partition's min.insync.replicas, and whether it has fewer in-sync replicas than that. isBelow
+// is false for a partition without a leader.
+func belowMinISR(c *flow.Cluster, t *snapshot.Topic, p snapshot.Partition) (minISR int, isBelow bool) {
+	if t.Partial != nil || p.Leader < 0 {
+		return 0, false
+	}
+	minISR, known := c.MinInSyncReplicas(t, p)
+	return minISR, known && p.ISR < minISR
+}
+
+type partitionBelowMinISR struct {
+	row       flow.GroupPartition
+	partition snapshot.Partition // on the target
+	minISR    int
+}
+
+// isPermanent reports whether the partition would have too few replicas even if all were in sync.
+func (p partitionBelowMinISR) isPermanent() bool { return p.partition.Replicas < p.minISR }
+
+func (p partitionBelowMinISR) Finding() *finding.Finding {
+	f, topic, partition := p.row.Flow, p.row.TargetTopicName, p.partition
+	fd := &finding.Finding{
+		Slug: slugs.NotEnoughReplicas,
+		Cause: fmt.Sprintf("%s-%d on %s has %d of %s in sync, and min.insync.replicas is %d",
+			topic, partition.ID, f.Target, partition.ISR, finding.CountWithNoun(partition.Replicas, "replica"), p.minISR),
+		Consequence: "The target rejects every record with NOT_ENOUGH_REPLICAS. The source task keeps trying and " +
+			"reports RUNNING. Once its buffer is full, its other partitions stop too.",
+	}
+	if p.isPermanent() {
+		fd.Kind = "replication factor"
+	}
+	fd.AddEvidence("replicas", partition.Replicas)
+	fd.AddEvidence("in sync", partition.ISR)
+	fd.AddEvidence("min.insync.replicas", p.minISR)
+	fd.Confirm(repair.DescribeTopicCommand(f.Dst, topic, "ReplicationFactor, Isr and min.insync.replicas"))
+	return fd
+}
+
+func (p partitionBelowMinISR) Fixes(m check.MergedFinding) []repair.Fix {
+	f := m.Flow
+	if !p.isPermanent() {
+		text := "Start the brokers of " + f.Target + " that host the missing replicas. Only if they cannot be " +
+			"recovered: move the partitions to other brokers, or lower min.insync.replicas."
+		return repair.KafkaFix(text, stallTimeoutMs(f))
+	}
+	topics := []string{f.CheckpointsTopic, f.HeartbeatsTopic} // these may have too few replicas as well
+	for _, row := range m.GroupPartitions() {
+		topics = append(topics, row.TargetTopicName)
+	}
+	slices.Sort(topics)
+	text := "These topics were created with too few replicas. Lower min.insync.replicas to get replication going. " +
+		"Then add replicas (kafka-reassign-partitions.sh), and raise replication.factor and " +
+		"checkpoints.topic.replication.factor for later topics. Before version 3.5, MirrorMaker 2 resets " +
+		"min.insync.replicas unless sync.topic.configs.enabled is false."
+	return repair.KafkaFix(text, repair.NextCommitWaitMs(f), lowerMinISRSteps(f, slices.Compact(topics))...)
+}
+
+func lowerMinISRSteps(f *flow.Flow, topics []string) (steps []repair.Step) {
+	for _, name := range topics {
+		t := f.LookupInternalTopic(f.Dst, name).OrZero()
+		if t == nil || len(t.Partitions) == 0 || len(steps) == maxTopicSteps {
+			continue
+		}
+		if _, isBelow := belowMinISR(f.Dst, t, t.Partitions[0]); isBelow {
+			steps = append(steps, repair.TopicConfigStep{
+				Text:    "accept the replicas that " + name + " has",
+				Cluster: f.Dst,
+				Topic:   name,
+				Values:  finding.NamedValues{{Name: "min.insync.replicas", Value: t.Partitions[0].Replicas}},
+			})
+		}
+	}
+	return steps
+}

@@ -1,0 +1,176 @@
+package replication
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/repair"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+)
+
+var unassigned = check.Check{
+	Code:          codes.PartitionInNoTask,
+	Granularity:   finding.PerPartition,
+	OptionalFacts: finding.LogMessages | finding.TopicConfigs,
+	Applies:       flow.MayBeReplicatedPartition,
+}.OnRow(findUnassignedPartition)
+var reconfigurationFails = check.Check{
+	Code:          codes.PartitionInNoTask,
+	OptionalFacts: finding.LogMessages | finding.TopicConfigs,
+}.OnFlow(findFailedReconfiguration)
+
+// findUnassignedPartition reports a partition that has unreplicated records and is assigned to no source task. The
+// connector must have had time to discover the partition, or have logged that it cannot reconfigure its tasks.
+func findUnassignedPartition(row flow.GroupPartition) check.Problem {
+	f := row.Flow
+	if row.IsInSourceTask().ValueOr(true) || !row.TargetPartition().Known() || !shouldBeReplicating(f) {
+		return nil
+	}
+	backlog, hasBacklog := row.Backlog()
+	if !hasBacklog {
+		return nil
+	}
+	connectorStart, _ := f.ConnectorStartTime(flow.SourceConnectorClass)
+	waitingMs := f.Model.SnapshotEndMs - max(backlog.OldestTime, connectorStart)
+	logged := followerError(f)
+	if logged == nil && waitingMs < f.TopicDiscoveryDeadlineMs() {
+		return nil
+	}
+	return unassignedPartition{row: row, backlog: backlog, followerError: logged}
+}
+
+// findFailedReconfiguration reports a logged error that a worker could not reconfigure the connector's tasks. It
+// reports nothing if a partition is unassigned, because the finding about that partition already quotes the error.
+func findFailedReconfiguration(f *flow.Flow) check.Problem {
+	logged := followerError(f)
+	isUnassigned := func(row flow.GroupPartition) bool { return findUnassignedPartition(row) != nil }
+	if logged == nil || slices.ContainsFunc(replicatedPartitions(f), isUnassigned) {
+		return nil
+	}
+	return failedReconfiguration{flow: f, logged: *logged}
+}
+
+// followerError returns the log's error that a worker other than the leader could not publish new task configurations
+// (KAFKA-10586), or nil.
+func followerError(f *flow.Flow) *snapshot.LogError {
+	for _, e := range f.SourceTaskErrors() {
+		mayBeOfFlow := e.Task == "" || f.ConnectorOfTask(e.Task) != "" || f.Model.IsFromPaste()
+		if mayBeOfFlow && mm2.IsFollowerUnableToReconfigure(e.Text) {
+			return &e
+		}
+	}
+	return nil
+}
+
+const (
+	kindFollower  = "follower"
+	followerCause = "a connector cannot update its tasks, because its worker cannot reach the REST server of the " +
+		"leader worker"
+)
+
+type unassignedPartition struct {
+	row           flow.GroupPartition
+	backlog       flow.Backlog
+	followerError *snapshot.LogError // the cause, if the log shows it
+}
+
+func (p unassignedPartition) Finding() *finding.Finding {
+	row, f, now := p.row, p.row.Flow, p.row.Flow.Model.SnapshotEndMs
+	fd := &finding.Finding{
+		Cause: fmt.Sprintf("%s-%d has %s to replicate, the oldest from %s, but no source task has been assigned "+
+			"this partition (task.assigned.partitions)", row.Topic, row.Part, p.backlog.RecordsText(), flow.FormatTimeAgo(now, p.backlog.OldestTime)),
+		Consequence: "The partition's records and group offsets do not reach " + f.Target + ".",
+	}
+	fd.AddEvidence("replication lag", p.backlog.Records)
+	fd.AddEvidence("oldest record", finding.FormatAge(now-p.backlog.OldestTime))
+	fd.Confirm(repair.ShowAssignedPartitionsCommand(f))
+	if e := p.followerError; e != nil {
+		fd.Kind, fd.Log = kindFollower, quoteError(*e)
+		fd.Cause += ": " + followerCause
+		fd.AddEvidence("exception", e.Exception)
+	}
+	return fd
+}
+
+func (p unassignedPartition) Fixes(m check.MergedFinding) []repair.Fix {
+	if p.followerError != nil {
+		return letWorkersReachLeaderFix(m.Flow)
+	}
+	return assignNewPartitionsFix(m.Flow)
+}
+
+type failedReconfiguration struct {
+	flow   *flow.Flow
+	logged snapshot.LogError
+}
+
+func (p failedReconfiguration) Finding() *finding.Finding {
+	fd := &finding.Finding{
+		Severity:    finding.Warning, // the worker retries, and no partition is seen to be affected
+		Kind:        kindFollower,
+		Log:         quoteError(p.logged),
+		Cause:       followerCause,
+		Consequence: "New topics, partitions and groups are not assigned to any task, so they are not replicated.",
+	}
+	if p.flow.Model.IsFromPaste() && p.logged.Count > 1 {
+		fd.Severity = finding.Error
+	}
+	fd.AddEvidence("exception", p.logged.Exception)
+	fd.Confirm(repair.ShowAssignedPartitionsCommand(p.flow))
+	return fd
+}
+
+func (p failedReconfiguration) Fixes(check.MergedFinding) []repair.Fix {
+	return letWorkersReachLeaderFix(p.flow)
+}
+
+// assignNewPartitionsFix returns the fix for a partition that is assigned to no task, for use when the log does not
+// show why.
+func assignNewPartitionsFix(f *flow.Flow) []repair.Fix {
+	if isTopicRefreshOff(f) {
+		return enableTopicRefreshFix(f)
+	}
+	return letWorkersReachLeaderFix(f)
+}
+
+const keyRefreshTopicsEnabled = "refresh.topics.enabled"
+
+func isTopicRefreshOff(f *flow.Flow) bool {
+	refreshes, _, isKnown := f.BoolSetting(flow.SourceConnectorClass, keyRefreshTopicsEnabled)
+	return isKnown && !refreshes
+}
+
+func enableTopicRefreshFix(f *flow.Flow) []repair.Fix {
+	text := "Let the source connector discover new partitions" + repair.DeploymentPhrasesFor(f).ApplyConfigHint + "."
+	enable := repair.SetSourceConnectorConfigStep(f, keyRefreshTopicsEnabled, "true")
+	return repair.MM2Fix(text, repair.RestartToFirstCommitMs(f), enable)
+}
+
+func letWorkersReachLeaderFix(f *flow.Flow) []repair.Fix {
+	wait := repair.RestartToFirstCommitMs(f)
+	if f.RunsOnConnect() {
+		text := "Check that every worker reaches the others at their rest.advertised.host.name and port, then " +
+			"restart the connector."
+		return repair.MM2Fix(text, wait, restartConnectorStep())
+	}
+	if v := f.PossibleReleases().Version; !v.IsZero() && v.Before(3, 5, 0) {
+		text := "Before version 3.5, only the leader node can change tasks (KAFKA-10586). Stop all nodes and run " +
+			"only one, or upgrade and set dedicated.mode.enable.internal.rest = true."
+		return repair.MM2Fix(text, wait, restartConnectorStep())
+	}
+	text := "If MirrorMaker 2 runs on several nodes, turn on their internal REST server, and restart them all. Since " +
+		"version 3.5, the nodes share tasks through that server (port 8083 by default). If there is only one node, " +
+		"just restart it."
+	enableREST := repair.ManualStep{
+		Text:       "set it on every node",
+		File:       repair.PropertiesFilePath(f),
+		Properties: finding.NamedValues{{Name: "dedicated.mode.enable.internal.rest", Value: "true"}},
+		Undo:       "remove the setting",
+	}
+	return repair.MM2Fix(text, wait, enableREST, restartConnectorStep())
+}

@@ -1,0 +1,189 @@
+package replication
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/repair"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+)
+
+var rejected = check.Check{
+	Code:          codes.RecordsRejected,
+	OptionalFacts: finding.LogMessages | finding.TopicConfigs,
+}.OnFlow(findRejectedRecords)
+
+// findRejectedRecords reports the first error that says that a replicated record was rejected. It looks in the stack
+// traces of failed source tasks and in MirrorMaker 2's log.
+func findRejectedRecords(f *flow.Flow) check.Problem {
+	for _, e := range specificErrorsFirst(f.SourceTaskErrors()) {
+		rejection := rejectionOf(e)
+		if _, isRejection := rejectionAdvice[rejection]; !isRejection || f.IsKafkaOrMM2InternalTopic(e.Topic) {
+			continue
+		}
+		if e.Task != "" && f.ConnectorOfTask(e.Task) != flow.SourceConnectorClass && f.FileConnectorConfigs().Known() {
+			continue // the error is of another connector on the same worker
+		}
+		if f.Model.IsFromPaste() || isRejectionCurrent(f, e) {
+			return rejectedRecords{flow: f, rejection: rejection, logged: e, topics: suspectedTopics(f, e)}
+		}
+	}
+	return nil
+}
+
+// mayHaveRejectedRecords reports whether a current error says that a record was rejected, possibly of this topic.
+func mayHaveRejectedRecords(f *flow.Flow, topic string) bool {
+	return slices.Contains(flow.CachePerFlow(f, "topics with rejected records", func(f *flow.Flow) []string {
+		p, _ := findRejectedRecords(f).(rejectedRecords)
+		return p.topics
+	}), topic)
+}
+
+// isRejectionCurrent reports whether the current state of the clusters is consistent with a logged rejection of
+// records. If it is not, the error is reported only as one of the errors in the log.
+func isRejectionCurrent(f *flow.Flow, e snapshot.LogError) bool {
+	switch rejection := rejectionOf(e); {
+	case rejection == mm2.NotEnoughReplicas:
+		return false // the target's metadata is newer than the log, and findTooFewReplicas checks it
+	case rejection == mm2.TopicRefused && e.Topic != "":
+		return f.Dst.Topic(e.Topic) == nil
+	}
+	hasStopped := e.Stops != "" || f.SourceConnectorDownReason() != ""
+	return hasStopped || f.ToleratesErrors() || len(laggingTopics(f, isLagCertain)) > 0
+}
+
+func rejectionOf(e snapshot.LogError) mm2.Rejection {
+	return mm2.RejectionIn(e.Exception + " " + e.Text)
+}
+
+// specificErrorsFirst sorts errors that only say that a batch was invalid to the end. When one record makes the broker
+// reject a batch, the task fails with the error of the batch's first record, which may be valid itself. The log also
+// has the error of the invalid record, and that one names the cause.
+func specificErrorsFirst(all []snapshot.LogError) []snapshot.LogError {
+	var specific, vague []snapshot.LogError
+	for _, e := range all {
+		if rejectionOf(e) == mm2.BatchInvalid {
+			vague = append(vague, e)
+		} else {
+			specific = append(specific, e)
+		}
+	}
+	return append(specific, vague...)
+}
+
+// suspectedTopics returns the source topic that an error names, or else the topics that have unreplicated records.
+func suspectedTopics(f *flow.Flow, e snapshot.LogError) []string {
+	if topic, isReplicated := f.SourceTopicOf(e.Topic); isReplicated && topic != "" {
+		return []string{topic}
+	}
+	if certain := laggingTopics(f, isLagCertain); len(certain) > 0 {
+		return certain
+	}
+	return laggingTopics(f, isLagPossible) // the rejected record may be the partition's last, and look like a transaction marker
+}
+
+func isLagCertain(lag *finding.CountRange) bool  { return lag.Min > 0 }
+func isLagPossible(lag *finding.CountRange) bool { return !lag.IsZeroCount() }
+
+// laggingTopics returns the topics that have a partition with a known backlog, or with a replication lag for which
+// counts returns true.
+func laggingTopics(f *flow.Flow, counts func(*finding.CountRange) bool) []string {
+	var topics []string
+	for _, s := range f.Model.CheckSubjects(finding.PerPartition) {
+		row := s.Row
+		if s.Flow != f || !f.SourceTopicFilterDecision(row.Topic).Passes || !row.TargetTopic().Known() {
+			continue
+		}
+		lag := row.ReplicationLag()
+		if _, hasBacklog := row.Backlog(); hasBacklog || lag != nil && counts(lag) {
+			topics = append(topics, row.Topic)
+		}
+	}
+	slices.Sort(topics)
+	return slices.Compact(topics)
+}
+
+// rejectedRecords is an error of a source task, with the source topics that it may be about.
+type rejectedRecords struct {
+	flow      *flow.Flow
+	rejection mm2.Rejection
+	logged    snapshot.LogError
+	topics    []string
+}
+
+func (p rejectedRecords) Finding() *finding.Finding {
+	f, e, advice := p.flow, p.logged, rejectionAdvice[p.rejection]
+	fd := &finding.Finding{
+		Slug:        advice.slug,
+		Subject:     finding.Subject{Connector: f.ConnectorName(flow.SourceConnectorClass)},
+		Cause:       advice.cause,
+		Consequence: p.consequence(),
+		Log:         quoteError(e),
+		Observed:    f.TaskStateEvidence(flow.SourceConnectorClass),
+	}
+	for _, topic := range p.topics[:min(1, len(p.topics))] {
+		for _, d := range f.CompareTopic(topic).DifferencesWith(flow.RefusesRecords) {
+			fd.Suspect = fmt.Sprintf("%s of %s is %s", d.Key, f.TargetTopicName(topic), d.OnTarget)
+		}
+	}
+	switch {
+	case p.exceedsSegment():
+		fd.Cause = "a batch of records is larger than a segment of the target topic (segment.bytes)"
+	case p.wasCompressedOnSource():
+		fd.Cause += ". The record probably fitted the source's limit only because it was compressed there"
+	}
+	if e.Exception != "" {
+		fd.AddEvidence("exception", e.Exception)
+	}
+	if len(p.topics) > 0 {
+		fd.AddEvidence("topics", flow.JoinTruncated(p.topics, 5))
+	}
+	fd.Confirm(repair.ConnectorStatusCommand(f, flow.SourceConnectorClass))
+	if e.Task != "" && f.ConnectorOfTask(e.Task) == "" {
+		fd.Subject.Connector = e.Task
+		fd.Cause += " (logged by " + e.Task + ", which may be a connector other than MirrorMaker 2's)"
+	}
+	return fd
+}
+
+// exceedsSegment reports whether the limit was segment.bytes, for which brokers have an error of its own.
+func (p rejectedRecords) exceedsSegment() bool {
+	text := p.logged.Exception + p.logged.Text
+	return strings.Contains(text, "RecordBatchTooLargeException") || strings.Contains(text, "RECORD_LIST_TOO_LARGE")
+}
+
+func (p rejectedRecords) consequence() string {
+	switch {
+	case p.rejection == mm2.NotEnoughReplicas || p.rejection == mm2.TopicRefused:
+		return "Nothing is replicated into the affected topic; MirrorMaker 2 keeps trying and reports RUNNING."
+	case p.flow.ToleratesErrors() && p.logged.Stops == "":
+		return "With errors.tolerance=all, the rejected records are dropped and never reach " + p.flow.Target + "."
+	case p.rejection == mm2.DeliveryTimedOut:
+		return "The source task fails, and replicates nothing until it is restarted."
+	}
+	return "Replication is stuck at a rejected record. A restart alone adds duplicates and fails at the same record."
+}
+
+func (p rejectedRecords) Fixes(check.MergedFinding) []repair.Fix {
+	return rejectionAdvice[p.rejection].fix(p)
+}
+
+// quoteError returns the root cause of an error, with its count and time.
+func quoteError(e snapshot.LogError) string {
+	text := e.Text
+	if _, root, found := strings.Cut(text, "Caused by: "); found {
+		text = root
+	}
+	text = strings.TrimPrefix(text, "org.apache.kafka.common.errors.")
+	text = fmt.Sprintf(`"%s", %s`, text, finding.CountWithNoun(e.Count, "time"))
+	if e.LastSeen > 0 {
+		text += ", last at " + flow.FormatTimestamp(e.LastSeen)
+	}
+	return text
+}

@@ -1,0 +1,212 @@
+package replication
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/repair"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+)
+
+var overdue = check.Check{
+	Code:          codes.ReplicationStalled,
+	Granularity:   finding.PerPartition,
+	OptionalFacts: finding.AclRules | finding.TopicConfigs,
+	Applies:       flow.MayBeReplicatedPartition,
+	SkipReason:    backlogUnknownReason,
+}.OnRow(findOverdueBacklog)
+
+// findOverdueBacklog reports a partition whose unreplicated records have waited for longer than MirrorMaker 2 needs to
+// discover the partition and replicate them. It needs only one snapshot.
+func findOverdueBacklog(row flow.GroupPartition) check.Problem {
+	f := row.Flow
+	backlog, ok := waitingBacklog(row)
+	if !ok || findStall(row) != nil {
+		return nil
+	}
+	taskStart, isTaskStartKnown := f.LastSourceTaskStartTime()
+	if !isTaskStartKnown {
+		// Connect's REST API does not say when a task started. The first offset sync shows that the flow is not new,
+		// but not that its tasks have run ever since. A worker that is still starting has run only other connectors.
+		taskStart = max(f.Syncs().OrZero().FirstRecordTime, f.LastStartTime())
+	}
+	p := overdueBacklog{
+		row:              row,
+		backlog:          backlog,
+		idleMs:           f.Model.SnapshotStartMs - max(backlog.OldestTime, backlog.LastProgress, taskStart),
+		isTaskStartKnown: isTaskStartKnown,
+	}
+	p.cause = p.findCause(taskStart)
+	isOverdue := p.idleMs >= backlogDeadlineMs(f, backlog) || p.cause == causeNoResetPolicy
+	if !isOverdue || row.HasAdvancedSincePreviousSnapshot() {
+		return nil
+	}
+	return p
+}
+
+// backlogDeadlineMs returns how long a backlog may show no progress. A partition of which nothing was replicated may
+// not have been discovered yet.
+func backlogDeadlineMs(f *flow.Flow, backlog flow.Backlog) int64 {
+	deadlineMs := stallTimeoutMs(f)
+	if backlog.LastProgress == 0 {
+		deadlineMs = max(f.TopicDiscoveryDeadlineMs(), f.OffsetFlushDeadlineMs())
+	}
+	return min(deadlineMs, flow.MaxPendingMs)
+}
+
+func (p overdueBacklog) findCause(taskStart int64) overdueCause {
+	f := p.row.Flow
+	wasNeverReplicated := p.backlog.LastProgress == 0
+	_, isLatest := startsAtLatest(f)
+	isNewerThanTasks := p.isTaskStartKnown && p.backlog.OldestTime > taskStart
+	switch {
+	case wasNeverReplicated && lacksResetPolicy(p.row):
+		return causeNoResetPolicy
+	case mayAwaitItsTurn(f, p.idleMs):
+		return causeMayAwaitItsTurn
+	case wasNeverReplicated && isLatest:
+		return causeStartsAtLatest
+	case wasNeverReplicated && isNewerThanTasks && p.row.IsInSourceTask().Unknown():
+		return causeProbablyUnassigned
+	}
+	return causeNotFound
+}
+
+// lacksResetPolicy reports whether the source connector cannot begin to read a partition, because its consumer has
+// auto.offset.reset=none. Before 3.6.2 it seeks to offset 0, which fails only if that offset was deleted.
+func lacksResetPolicy(row flow.GroupPartition) bool {
+	f := row.Flow
+	setting := f.SourceConsumerSetting(mm2.KeyOffsetReset).OrZero()
+	return strings.EqualFold(strings.TrimSpace(setting.Value), "none") &&
+		(usesResetPolicyForNewPartitions(f) || row.SourcePartition().OrZero().Start.OrZero() > 0)
+}
+
+// longestTurnMs is how long a partition may wait while the source connector is seen to replicate others.
+const longestTurnMs = 10 * 60_000
+
+// mayAwaitItsTurn reports whether a partition may be idle only because the source connector is busy with other
+// partitions. A consumer fetches its partitions in turn, and if thousands of them have a backlog, it takes minutes to
+// reach each one.
+func mayAwaitItsTurn(f *flow.Flow, idleMs int64) bool {
+	isRecent := func(ms int64) bool { return f.Model.SnapshotStartMs-ms < stallTimeoutMs(f) }
+	if idleMs < longestTurnMs {
+		return isRecent(f.Syncs().OrZero().LastRecordTime)
+	}
+	return flow.CachePerFlow(f, "is working off an old backlog", func(f *flow.Flow) bool {
+		for _, s := range f.Model.CheckSubjects(finding.PerPartition) {
+			backlog, ok := s.Row.Backlog()
+			if s.Flow == f && ok && isRecent(backlog.LastProgress) && !isRecent(backlog.OldestTime) {
+				return true
+			}
+		}
+		return false
+	})
+}
+
+// overdueCause is why a backlog is not replicated. It is also the finding's Kind.
+type overdueCause string
+
+const (
+	causeNotFound           overdueCause = ""
+	causeStartsAtLatest     overdueCause = "starts at latest"
+	causeNoResetPolicy      overdueCause = "no reset policy"
+	causeMayAwaitItsTurn    overdueCause = "may await its turn"
+	causeProbablyUnassigned overdueCause = "probably unassigned"
+)
+
+type overdueBacklog struct {
+	row              flow.GroupPartition
+	backlog          flow.Backlog
+	idleMs           int64
+	isTaskStartKnown bool
+	cause            overdueCause
+}
+
+func (p overdueBacklog) Finding() *finding.Finding {
+	row, f, idle := p.row, p.row.Flow, finding.FormatAge(p.idleMs)
+	fd := &finding.Finding{
+		Slug:     slugs.ReplicationOverdue,
+		Severity: finding.Error,
+		Kind:     string(p.cause),
+		Cause:    describeBacklog(row, p.backlog) + "; nothing was replicated for " + idle,
+		Consequence: "The partition's pending records are not on " + f.Target + ", and waiting will not bring them " +
+			"there.",
+	}
+	if !p.isTaskStartKnown || p.cause == causeStartsAtLatest || p.cause == causeMayAwaitItsTurn {
+		fd.Severity = finding.Warning
+	}
+	fd.AddEvidence("replication lag", p.backlog.Records)
+	fd.AddEvidence("no progress for", idle)
+	fd.Confirm(targetOffsetsCommand(row, "the log end offset does not grow"), repair.ShowAssignedPartitionsCommand(f))
+
+	switch p.cause {
+	case causeStartsAtLatest:
+		setting, _ := startsAtLatest(f)
+		fd.Cause += fmt.Sprintf(". With auto.offset.reset=latest (%s), only new records are replicated",
+			flow.ConfigOrigin(setting))
+	case causeNoResetPolicy:
+		origin := flow.ConfigOrigin(f.SourceConsumerSetting(mm2.KeyOffsetReset).OrZero())
+		fd.Severity = finding.Error
+		fd.Cause = fmt.Sprintf("with auto.offset.reset=none (%s), the source connector cannot begin to read a "+
+			"partition, and every poll of its task fails. %s", origin, describeBacklog(row, p.backlog))
+	case causeMayAwaitItsTurn:
+		fd.Title = "A partition is not being replicated, while others are"
+		fd.Cause += ". The partition has stalled, or is waiting while the connector catches up on other partitions"
+		fd.Consequence = "If you fail over now, the unreplicated records are missing on " + f.Target + "."
+	case causeProbablyUnassigned:
+		fd.Cause += ". The source tasks are older than the partition's first record, so probably no task is assigned " +
+			"to it (MM2D-124)"
+	case causeNotFound:
+		fd.Cause += ". The cause was not found. These causes were ruled out: " + strings.Join(ruledOutCauses(row), ", ")
+	}
+	return fd
+}
+
+// ruledOutCauses lists, along the path of a record, the causes of a stall that the facts rule out.
+func ruledOutCauses(row flow.GroupPartition) (names []string) {
+	f, source, target := row.Flow, row.SourcePartition().OrZero(), row.TargetPartition().OrZero()
+	minISR, hasMinISR := f.Dst.MinInSyncReplicas(row.TargetTopic().OrZero(), target)
+	add := func(name string, isRuledOut bool) {
+		if isRuledOut {
+			names = append(names, name)
+		}
+	}
+	add("the topic filter", f.SourceTopicFilterDecision(row.Topic).Passes)
+	add("a missing target partition", true)
+	add("a partition in no task", row.IsInSourceTask().OrZero())
+	add("a failed task", f.Tasks().Known())
+	add("ACLs", f.Src.Acls().Absent() && f.Dst.Acls().Absent())
+	add("a missing leader", source.Leader >= 0 && target.Leader >= 0)
+	add("min.insync.replicas", hasMinISR && target.ISR >= minISR)
+	return names
+}
+
+func (p overdueBacklog) Fixes(m check.MergedFinding) []repair.Fix {
+	f := m.Flow
+	switch p.cause {
+	case causeProbablyUnassigned:
+		return assignNewPartitionsFix(f)
+	case causeStartsAtLatest:
+		text := "If " + f.Target + " needs the existing records, let the source connector start at the earliest " +
+			"offset. This affects only partitions from which nothing has been replicated yet."
+		return repair.MM2Fix(text, repair.RestartToFirstCommitMs(f), startAtEarliestStep(f))
+	case causeNoResetPolicy:
+		text := "Let the source connector start new partitions at the beginning."
+		return repair.MM2Fix(text, repair.RestartToFirstCommitMs(f), startAtEarliestStep(f))
+	}
+	text := "The remaining causes (an unreachable broker, a quota, a corrupt batch, a worker that hangs) show only " +
+		"in " + repair.DeploymentPhrasesFor(f).LogLocation + ". Run diagnose again with that log, then restart the " +
+		"source connector."
+	steps := []repair.Step{repair.DiagnoseWithLogStep(f), restartConnectorStep()}
+	if p.cause == causeMayAwaitItsTurn {
+		text = "If a large backlog is being replicated, wait for it. Otherwise run diagnose again with " +
+			repair.DeploymentPhrasesFor(f).LogLocation + "."
+		steps = steps[:1]
+	}
+	return repair.SearchLogFix(flow.SourceConnectorClass, text, f.TaskStartupMs()+stallTimeoutMs(f), steps...)
+}

@@ -1,0 +1,60 @@
+package replication
+
+import (
+	"fmt"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/repair"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+)
+
+var sourceRecreated = check.Check{
+	Code:          codes.ReplicatedFromTheMiddle,
+	Granularity:   finding.PerGroupPartition,
+	OptionalFacts: finding.TopicConfigs | finding.TargetGroup,
+	Applies:       flow.MayPassCheckpointFilters,
+}.OnRow(findRecreatedSource)
+
+// findRecreatedSource reports a group that has yet to consume records of a recreated source topic which MirrorMaker 2
+// passed over, because it resumed at the offset that it had stored for the old topic.
+func findRecreatedSource(row flow.GroupPartition) check.Problem {
+	missing, why := row.MissingAfterRecreation()
+	if why == "" || row.HasMoved() {
+		return nil
+	}
+	return recreatedSource{row: row, isProved: missing != nil}
+}
+
+type recreatedSource struct {
+	row      flow.GroupPartition
+	isProved bool
+}
+
+func (p recreatedSource) Finding() *finding.Finding {
+	row, f := p.row, p.row.Flow
+	r, _ := row.SourceRecreation()
+	fd := &finding.Finding{
+		Title:    "The source topic was recreated, and its first records were not replicated",
+		Severity: finding.Error,
+		Kind:     "source recreated",
+		Cause: fmt.Sprintf("MirrorMaker 2 resumed %s-%d at the offset that it had stored for an earlier topic of that "+
+			"name. The first record on %s is %s newer than the first record on %s",
+			row.Topic, row.Part, f.Source, finding.FormatAge(r.OnSource-r.OnTarget), f.Target),
+		Consequence: "After a failover, consumers get records of the old topic instead of the first records of the new one.",
+	}
+	if !p.isProved {
+		fd.Title, fd.Severity, fd.Kind = "The source topic seems to have been recreated", finding.Warning, "maybe recreated"
+		fd.Consequence = "After a failover, consumers may miss some of the first records of the new topic."
+	}
+	fd.AddEvidence("U", row.SourceOffset().OrZero())
+	fd.AddEvidence("first record mirrored", finding.CountBetween(r.MinStart, r.MaxStart).String())
+	fd.Confirm(repair.CompareTopicCommand(f, row.Topic, "missing and target-only records at the start"))
+	return fd
+}
+
+func (recreatedSource) Fixes(m check.MergedFinding) []repair.Fix {
+	replicateAgain := repair.ReplicateFromStartFix(m.Flow, m.GroupPartitions())
+	return append([]repair.Fix{replicateAgain}, consumeBeforeMovingFix(m.Flow)...)
+}

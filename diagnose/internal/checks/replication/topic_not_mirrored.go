@@ -1,0 +1,161 @@
+package replication
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/repair"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+)
+
+var notReplicated = check.Check{
+	Code:          codes.TopicNotReplicated,
+	Granularity:   finding.PerTopic,
+	SplitBy:       finding.PerTopic,
+	RequiredFacts: finding.SourceTopic | finding.TargetTopic | finding.EffectiveSettings,
+	Applies:       mayLackTargetTopic,
+	SkipReason:    topicAgeUnknownReason,
+}.OnRow(findMissingTargetTopic)
+
+func mayLackTargetTopic(model *flow.Model, s flow.CheckSubject) bool {
+	return flow.MayPassSourceTopicFilter(model, s) && !s.Row.TargetTopic().Known()
+}
+
+// findMissingTargetTopic reports a source topic without a target topic. A new topic is not replicated until the next
+// topic refresh; no API tells a topic's age, so it is estimated from its oldest record.
+func findMissingTargetTopic(row flow.GroupPartition) check.Problem {
+	f := row.Flow
+	source, exists := row.SourceTopic().Value()
+	if !exists || !row.TargetTopic().Absent() {
+		return nil
+	}
+	oldest, hasRecords := oldestRecordTime(source)
+	p := missingTargetTopic{row: row, ageMs: f.Model.SnapshotEndMs - oldest}
+	switch {
+	case f.IsNeverReplicatedTopic(row.Topic):
+		p.cause = internalName
+	case f.SourceConnectorDownReason() != "":
+		p.cause = connectorDown
+	case collidingTopic(row) != "":
+		p.cause = nameCollision
+	case f.ConnectorJustStarted(flow.SourceConnectorClass):
+		p.cause = connectorStarting
+	case !hasRecords || p.ageMs < f.TopicDiscoveryDeadlineMs():
+		p.cause = notYetDiscovered
+	default:
+		p.cause = discoveryOverdue
+	}
+	return p
+}
+
+// collidingTopic returns a topic on the target that keeps the target topic from being created, or "". Kafka does not
+// allow two names that differ only in . and _, because their metrics would have the same name.
+func collidingTopic(row flow.GroupPartition) string {
+	unify := func(name string) string { return strings.ReplaceAll(name, ".", "_") }
+	byUnifiedName := flow.CachePerFlow(row.Flow, "target topics by unified name", func(f *flow.Flow) map[string]string {
+		names := map[string]string{}
+		for _, t := range f.Dst.Topics().OrZero() {
+			names[unify(t.Name)] = t.Name
+		}
+		return names
+	})
+	return byUnifiedName[unify(row.TargetTopicName)]
+}
+
+// topicAgeUnknownReason returns why it is unknown whether MirrorMaker 2 has had time to discover the topic, or nil.
+func topicAgeUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
+	f := s.Flow
+	source, exists := s.Row.SourceTopic().Value()
+	if !exists || f.IsNeverReplicatedTopic(s.Topic) || f.SourceConnectorDownReason() != "" {
+		return nil
+	}
+	return partitionAgeUnknownReason(f, source, 0)
+}
+
+// oldestRecordTime returns the earliest timestamp of the partitions' first records, in Unix milliseconds.
+func oldestRecordTime(t *snapshot.Topic) (oldest int64, ok bool) {
+	for _, p := range t.Partitions {
+		if at := p.FirstRecordTime.OrZero(); at > 0 && (!ok || at < oldest) {
+			oldest, ok = at, true
+		}
+	}
+	return oldest, ok
+}
+
+type missingTopicCause int
+
+const (
+	internalName missingTopicCause = iota
+	connectorDown
+	nameCollision
+	connectorStarting
+	notYetDiscovered
+	discoveryOverdue
+)
+
+type missingTargetTopic struct {
+	row   flow.GroupPartition
+	cause missingTopicCause
+	ageMs int64 // of the source topic's oldest record
+}
+
+func (p missingTargetTopic) Finding() *finding.Finding {
+	row, f := p.row, p.row.Flow
+	fd := &finding.Finding{Consequence: "Neither the records nor the group offsets of this topic are on " + f.Target + "."}
+	fd.AddEvidence("partitions on "+f.Source, len(row.SourceTopic().OrZero().Partitions))
+	fd.AddEvidence("copy on "+f.Target, row.TargetTopicName+" does not exist")
+	fd.Confirm(repair.DescribeTopicCommand(f.Dst, row.TargetTopicName, "that the target topic does not exist"))
+
+	switch p.cause {
+	case internalName:
+		fd.Cause = fmt.Sprintf("MirrorMaker 2 treats `%s` as an internal topic because of its name and never "+
+			"replicates it, regardless of `topics`", row.Topic)
+	case connectorDown:
+		fd.Cause = "MirrorSourceConnector is not working: " + f.SourceConnectorDownReason()
+	case nameCollision:
+		fd.Cause = fmt.Sprintf("%s refuses to create %s, because it has the topic %s, whose name differs only in . and _",
+			f.Target, row.TargetTopicName, collidingTopic(row))
+	case connectorStarting:
+		fd.Severity, fd.Kind = finding.Info, check.KindHarmless
+		fd.Cause = "MirrorMaker 2 has just started and is creating the target topics"
+	case notYetDiscovered:
+		fd.Severity, fd.Kind = finding.Info, check.KindHarmless
+		fd.Cause = fmt.Sprintf("the topic is new or empty; MirrorMaker 2 discovers new topics every %d s%s",
+			topicRefreshSeconds(f), f.MM2DownMessageSuffix())
+	case discoveryOverdue:
+		age := finding.FormatAge(p.ageMs)
+		fd.Cause = fmt.Sprintf("the source topic has had records for %s, but MirrorMaker 2 has not created the "+
+			"target topic. MirrorMaker 2 is configured to look for new topics every %d s",
+			age, topicRefreshSeconds(f))
+		fd.AddEvidence("oldest record", age)
+	}
+	return fd
+}
+
+func (p missingTargetTopic) Fixes(m check.MergedFinding) []repair.Fix {
+	f, words := m.Flow, repair.DeploymentPhrasesFor(m.Flow)
+	switch p.cause {
+	case internalName:
+		return internalNameFix(f)
+	case nameCollision:
+		return changeTopicNameFix(f)
+	case connectorDown:
+		text := "Correct what made the connector fail (its log has the stack trace), then restart " + words.WhatToRestart + "."
+		return repair.MM2Fix(text, f.TopicDiscoveryDeadlineMs(), restartConnectorStep())
+	}
+	if partitions := repair.SourcePartitionsWhere(f, []string{p.row.Topic}, repair.WasReplicated); len(partitions) > 0 {
+		// The topic was replicated before, so merely restarting the connector would recreate the target topic without
+		// its old records.
+		again := repair.ReplicateFromStartFix(f, partitions)
+		again.Text = "The topic was replicated before. If the target topic was deleted and does not exist under " +
+			"another name: " + again.Text
+		return []repair.Fix{again}
+	}
+	text := fmt.Sprintf("Check %s for errors about this topic. The usual cause is a missing Create or Describe ACL. "+
+		"Correct the error, then restart %s.", words.LogLocation, words.WhatToRestart)
+	return repair.SearchLogFix(flow.SourceConnectorClass, text, f.TopicDiscoveryDeadlineMs(), restartConnectorStep())
+}

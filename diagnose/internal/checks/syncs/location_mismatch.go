@@ -1,0 +1,135 @@
+package syncs
+
+import (
+	"cmp"
+	"fmt"
+
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/repair"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+)
+
+var location = check.Check{
+	Code:          codes.LocationMismatch,
+	OptionalFacts: finding.OtherFlows | finding.InternalTopics,
+	SkipReason:    otherLocationUnknownReason,
+}.OnFlow(findLocationMismatch)
+
+// locationMismatch is a source connector that writes offset syncs to one cluster, while the checkpoint connector reads
+// them from the other. Either their settings show it, or the topics do.
+type locationMismatch struct {
+	f              *flow.Flow
+	writer, reader snapshot.ConfigEntry    // offset-syncs.topic.location of the two connectors
+	written        *snapshot.TopicLocation // nil if the settings show it
+}
+
+func locationSettings(f *flow.Flow) (writer, reader snapshot.ConfigEntry, differ bool) {
+	writer, writerKnown := f.Setting(flow.SourceConnectorClass, mm2.KeyOffsetSyncsLocation).Value()
+	reader, readerKnown := f.Setting(flow.CheckpointConnectorClass, mm2.KeyOffsetSyncsLocation).Value()
+	return writer, reader, writerKnown && readerKnown && writer.Value != reader.Value
+}
+
+func isSyncsTopicEmptyOrAbsent(f *flow.Flow) bool {
+	return !f.Syncs().Unknown() && f.Syncs().OrZero().Records == 0
+}
+
+// otherLocationUnknownReason returns a reason if the expected offset-syncs topic is empty or missing, and it is unknown
+// whether the other cluster has one instead. It returns nil if the connectors' settings already show that they use
+// different locations.
+func otherLocationUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
+	f := s.Flow
+	if _, _, differ := locationSettings(f); differ || !isSyncsTopicEmptyOrAbsent(f) || len(f.GroupPartitions) == 0 {
+		return nil
+	}
+	if other := f.SyncsTopicOnWrongCluster(); other.Unknown() {
+		return cmp.Or(other.Reason(), snapshot.NotAsked("not requested"))
+	}
+	return nil
+}
+
+func findLocationMismatch(f *flow.Flow) check.Problem {
+	if writer, reader, differ := locationSettings(f); differ {
+		return locationMismatch{f: f, writer: writer, reader: reader}
+	}
+	other := f.SyncsTopicOnWrongCluster().OrZero()
+	if other.Records == 0 || !isSyncsTopicEmptyOrAbsent(f) {
+		return nil
+	}
+	if reverseFlowWritesSyncsOn(f, other.Cluster) || runsWithExpectedLocation(f) {
+		return nil
+	}
+	if c := f.CheckpointTopicSummary().OrZero(); c.Records > 0 && c.LastRecordTime > syncsTopicOf(f).LastRecordTime {
+		return nil // checkpoints are being written, so the running connectors agree; only the file is wrong
+	}
+	return locationMismatch{f: f, written: &other}
+}
+
+// locationSettingFor returns the value of offset-syncs.topic.location that selects the cluster with the given alias.
+func locationSettingFor(f *flow.Flow, alias string) string {
+	if alias == f.Target {
+		return "target"
+	}
+	return "source"
+}
+
+// reverseFlowWritesSyncsOn reports whether the offset-syncs topic on a cluster belongs to the reverse flow. The topic
+// name contains only the other cluster's alias, so b->a with location=source and a->b with location=target share it.
+func reverseFlowWritesSyncsOn(f *flow.Flow, cluster string) bool {
+	if o := f.ReverseFlow(); o != nil {
+		return o.SyncsCluster == cluster
+	}
+	return cluster == f.Target && hasReverseFlow(f).OrZero()
+}
+
+// runsWithExpectedLocation reports whether the running source connector explicitly sets offset-syncs.topic.location to
+// the cluster on which mm2doctor expects the offset-syncs topic.
+func runsWithExpectedLocation(f *flow.Flow) bool {
+	running := flow.ConnectorConfig(f.Settings().Running, flow.SourceConnectorClass)
+	e := flow.FindConfigEntry(running, mm2.KeyOffsetSyncsLocation)
+	return e != nil && !e.Default && e.Value == locationSettingFor(f, f.SyncsCluster)
+}
+
+func (p locationMismatch) Finding() *finding.Finding {
+	f := p.f
+	fd := &finding.Finding{Consequence: "No offset can be translated: the checkpoint task reads an empty " +
+		"offset-syncs topic and logs no error. The task may have created that topic itself."}
+	fd.Confirm(repair.ListTopicsCommand(f.Src, "mm2-offset-syncs."+f.Target+".internal: location=source"))
+	fd.Confirm(repair.ListTopicsCommand(f.Dst, "mm2-offset-syncs."+f.Source+".internal: location=target"))
+	if t := p.written; t != nil {
+		fd.Cause = fmt.Sprintf("%s contains %d offset syncs, but they are expected in %s, which has none",
+			topicOnClusterText(*t), t.Records, topicOnClusterText(syncsTopicOf(f)))
+		fd.AddEvidence("written to", topicOnClusterText(*t))
+		fd.AddEvidence("read from", topicOnClusterText(syncsTopicOf(f)))
+		return fd
+	}
+	fd.Cause = fmt.Sprintf("MirrorSourceConnector writes offset syncs to the %s cluster (%s), "+
+		"but MirrorCheckpointConnector reads them from the %s cluster (%s)",
+		p.writer.Value, flow.ConfigOrigin(p.writer), p.reader.Value, flow.ConfigOrigin(p.reader))
+	fd.AddEvidence("source connector", p.writer.Value)
+	fd.AddEvidence("checkpoint connector", p.reader.Value)
+	return fd
+}
+
+func (p locationMismatch) Fixes(check.MergedFinding) []repair.Fix {
+	f, written := p.f, p.writer.Value
+	if p.written != nil {
+		written = locationSettingFor(f, p.written.Cluster)
+	}
+	on, free := f.Source, "target"
+	if written == "target" {
+		on, free = f.Target, "source"
+	}
+	wait := repair.NextCommitWaitMs(f) + f.OffsetFlushDeadlineMs()
+	if !reverseFlowWritesSyncsOn(f, on) {
+		return repair.MM2Fix("Give both connectors the same offset-syncs.topic.location.", wait,
+			repair.SetConfigStep(f, mm2.KeyOffsetSyncsLocation, written))
+	}
+	text := fmt.Sprintf("Set offset-syncs.topic.location = %s on both connectors: the topic on %s belongs to the "+
+		"opposite flow. Then set the group offsets with mm2doctor translate.", free, on)
+	return repair.MM2Fix(text, wait, thenSetExactOffsets(f, repair.SetConfigStep(f, mm2.KeyOffsetSyncsLocation, free))...)
+}

@@ -1,0 +1,162 @@
+package syncs
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/repair"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+)
+
+var noSync = check.Check{
+	Code:          codes.NoSyncForPartition,
+	Granularity:   finding.PerGroupPartition,
+	RequiredFacts: finding.PartitionSyncs | finding.TargetLogOffsets | finding.SourceOffset,
+	OptionalFacts: finding.TopicConfigs | finding.OtherFlows,
+	Applies:       flow.MayPassCheckpointFilters,
+}.OnRow(findMissingSync)
+
+// missingSync is a partition that has replicated records, but no offset sync.
+type missingSync struct {
+	row        flow.GroupPartition
+	isHarmless bool // the group has a target offset, which merely does not advance
+}
+
+func findMissingSync(row flow.GroupPartition) check.Problem {
+	f := row.Flow
+	if !row.SyncSummary().Absent() || !f.Syncs().Known() {
+		return nil // a missing offset-syncs topic has its own finding (MM2D-101)
+	}
+	if !hasTargetRecords(row) || !row.SourceOffset().Known() {
+		return nil
+	}
+	// A checkpoint proves that a sync existed, except before 3.3.0 (KAFKA-12635).
+	hadSync := row.Checkpoint().Known() && !f.PossibleReleases().TranslationGenerations.Has(mm2.Gen24)
+	if hadSync && !row.HasConsumedPastTargetOffset() {
+		return nil
+	}
+	if sourceTaskJustStarted(f) || replicationJustBegan(row) || maySyncBeQueued(row) {
+		return nil
+	}
+	return missingSync{row, hadSync || hasUsableTargetOffset(row)}
+}
+
+// hasUsableTargetOffset reports whether the group has a target offset with no evidence of skipped records, duplicates
+// or an untranslated value.
+func hasUsableTargetOffset(row flow.GroupPartition) bool {
+	start := row.PredictFailover().ResumePoint
+	if start.TargetOffset == nil || start.Skipped == nil || start.Duplicates == nil {
+		return false
+	}
+	c := row.Checkpoint().OrZero()
+	equalsSourceOffset := !row.Checkpoint().Absent() && c.Downstream == *start.TargetOffset && c.Upstream == c.Downstream
+	mayBeCopied := equalsSourceOffset && (row.Flow.IsReleaseBefore330() || !start.Skipped.IsZeroCount())
+	return start.Skipped.Min == 0 && start.Duplicates.Min == 0 && !mayBeCopied
+}
+
+// replicationJustBegan reports whether the partition's first offset sync may still be pending, because its oldest
+// source record is recent. If the source partition is empty, it goes by how long the target has had records.
+func replicationJustBegan(row flow.GroupPartition) bool {
+	f := row.Flow
+	firstRecord := row.SourcePartition().OrZero().FirstRecordTime
+	switch {
+	case firstRecord.Unknown():
+		return false
+	case firstRecord.Known():
+		return f.Model.SnapshotStartMs-firstRecord.OrZero() < f.OffsetFlushDeadlineMs()
+	}
+	before, ok := row.InPreviousSnapshot()
+	return !ok || f.MsSincePreviousSnapshot() < f.OffsetFlushDeadlineMs() || !hasTargetRecords(before)
+}
+
+// maySyncBeQueued reports whether the partition's first offset sync may still be in the source task's queue. That is
+// possible even if the task and the records are old, because in an initial replication a task reaches some partitions
+// only after minutes. A task queues the syncs that exceed maxSyncsInFlight (KAFKA-12558, 3.4.1). Once no more records
+// arrive, it sends only maxSyncsInFlight of them at each offset commit.
+func maySyncBeQueued(row flow.GroupPartition) bool {
+	f := row.Flow
+	if before, ok := row.InPreviousSnapshot(); ok && f.MsSincePreviousSnapshot() < f.OffsetFlushDeadlineMs() {
+		if end, known := before.TargetLogEndOffset(); known && end == 0 || before.TargetPartition().Absent() {
+			return true
+		}
+	}
+	commitsToDrain := int64(1 + len(f.SourceConnectorOffsets().OrZero())/maxSyncsInFlight)
+	stored := f.LastReplicatedOffset(row.Topic, row.Part).OrZero().Time
+	if stored > 0 && f.Model.SnapshotStartMs-stored > commitsToDrain*f.OffsetFlushDeadlineMs() {
+		return false
+	}
+	return flow.CachePerFlow(f, "first syncs arrive", areFirstSyncsArriving)
+}
+
+// areFirstSyncsArriving reports whether some partition got its first offset sync within the last two offset commits of
+// the source connector. If the offset-syncs topic has lost records or was recreated, a partition's oldest sync may not
+// be its first. It then counts as the first only if its downstream offset is 0.
+func areFirstSyncsArriving(f *flow.Flow) bool {
+	syncs := f.Syncs().OrZero()
+	firstCheckpoint := f.CheckpointTopicSummary().OrZero().FirstRecordTime
+	isComplete := syncs.Records == syncs.End && (firstCheckpoint == 0 || firstCheckpoint >= syncs.FirstRecordTime)
+	return slices.ContainsFunc(syncs.Partitions, func(p snapshot.PartitionSyncs) bool {
+		isFirst := isComplete || p.Oldest.Downstream == 0
+		return isFirst && p.Oldest.Time > 0 && f.Model.SnapshotStartMs-p.Oldest.Time < f.OffsetFlushDeadlineMs()
+	})
+}
+
+func (p missingSync) Finding() *finding.Finding {
+	row, f := p.row, p.row.Flow
+	end := row.TargetPartition().OrZero().End.OrZero()
+	noSync := fmt.Sprintf("%s has no offset sync for %s-%d", f.SyncsTopic, row.Topic, row.Part)
+	fd := &finding.Finding{
+		Cause: fmt.Sprintf("%s-%d contains replicated records (log end offset %d), but %s",
+			row.TargetTopicName, row.Part, end, noSync),
+		Consequence: "The group's offset for this partition cannot be translated.",
+	}
+	fd.AddEvidence("U", row.SourceOffset().OrZero())
+	fd.AddEvidence("mirrored records end at", end)
+	fd.AddEvidence("offset syncs", 0)
+	fd.Confirm(repair.ConsumeOffsetSyncsCommand(f))
+	if back := f.ReverseFlow(); back != nil && back.PartitionSyncSummary(row.TargetTopicName, row.Part) != nil {
+		// The reverse flow replicates from this target partition. Its records may therefore have been produced on the
+		// target, and do not show that this flow ever wrote to it.
+		fd.Cause = fmt.Sprintf("%s. The flow %s has replicated this partition, and %s may not have replicated any "+
+			"record back yet",
+			noSync, back.Name(), f.Name())
+	}
+	if f.IsReleaseBefore330() {
+		fd.Bugs = []string{"KAFKA-12635"}
+		fd.Consequence = "The group's offset for this partition cannot be translated; this MirrorMaker 2 version " +
+			"passes it through untranslated (KAFKA-12635)."
+	}
+	if p.isHarmless {
+		fd.Severity, fd.Kind = finding.Info, check.KindHarmless
+		fd.Notice = "the offset on " + f.Target + " is frozen, because the partition has no offset sync"
+		fd.Consequence = fmt.Sprintf("The group's offset on %s stays at %d until the group has consumed past the "+
+			"next offset sync.", f.Target, row.TargetOffset().OrZero())
+	}
+	return fd
+}
+
+// Fixes sets exact offsets for every group on the affected partitions. That includes groups with an old checkpoint,
+// which cannot advance without offset syncs.
+func (p missingSync) Fixes(m check.MergedFinding) []repair.Fix {
+	f := m.Flow
+	fixes := repair.KafkaFix("Set the group offsets with mm2doctor translate. A restart does not restore lost offset "+
+		"syncs. MirrorMaker 2 translates a group's offset again once a new offset sync is written and the group has "+
+		"consumed past it.",
+		0, repair.SetExactOffsetsSteps(f, repair.AllGroupsOnPartitions(f, m.GroupPartitions()))...)
+	if !isKnownToBeBefore(f, 3, 4, 1) {
+		return fixes
+	}
+	return append(fixes, repair.MM2Fix("Upgrade MirrorMaker 2: up to version 3.4.0, an offset sync can be lost in a "+
+		"burst of records (KAFKA-12558), and another one may never be emitted.",
+		repair.RestartToFirstCommitMs(f), repair.UpgradeStep(mm2.RecommendedRelease))...)
+}
+
+func isKnownToBeBefore(f *flow.Flow, major, minor, patch int) bool {
+	v := f.PossibleReleases().Version
+	return !v.IsZero() && v.Before(major, minor, patch)
+}

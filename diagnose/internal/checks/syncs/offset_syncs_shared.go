@@ -1,0 +1,102 @@
+package syncs
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/repair"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+)
+
+var shared = check.Check{
+	Code:               codes.OffsetSyncsShared,
+	RequiredFacts:      finding.SyncsTopic,
+	Applies:            flow.HasGroupPartitions,
+	RequiredForVerdict: true,
+}.OnFlow(findSharedTopic)
+
+// MinRewindsIndicatingTwoWriters is how often a partition's downstream offset must go backwards in the offset syncs to
+// indicate that two deployments share the topic. Recreating a topic has the same effect, but rarely that often.
+const MinRewindsIndicatingTwoWriters = 3
+
+// sharedTopic is an offset-syncs topic that two deployments write to, because they use the same target alias.
+type sharedTopic struct {
+	f       *flow.Flow
+	rewound []snapshot.PartitionSyncs
+}
+
+func findSharedTopic(f *flow.Flow) check.Problem {
+	var rewound []snapshot.PartitionSyncs
+	for _, p := range f.Syncs().OrZero().Partitions {
+		if p.DownstreamRewinds >= MinRewindsIndicatingTwoWriters {
+			rewound = append(rewound, p)
+		}
+	}
+	if rewound == nil {
+		return nil
+	}
+	return sharedTopic{f, rewound}
+}
+
+func (s sharedTopic) Finding() *finding.Finding {
+	f, worst := s.f, s.rewound[0]
+	var names []string
+	var rewinds int64
+	for _, p := range s.rewound {
+		names = append(names, fmt.Sprintf("%s-%d", p.Topic, p.Partition))
+		rewinds += p.DownstreamRewinds
+		if p.DownstreamRewinds > worst.DownstreamRewinds {
+			worst = p
+		}
+	}
+	fd := &finding.Finding{
+		Cause: fmt.Sprintf("in %s, the target offsets of %s (%s) keep going backwards. This means that two "+
+			"MirrorMaker 2 setups use the target alias %s and share that topic. The target offset of %s-%d went "+
+			"backwards %d times",
+			topicOnClusterText(syncsTopicOf(f)), finding.CountWithNoun(len(names), "partition"), flow.JoinTruncated(names, 3),
+			f.Target, worst.Topic, worst.Partition, worst.DownstreamRewinds),
+		Consequence: "Offsets are translated using the offset syncs of whichever setup wrote last. A group on " +
+			f.Target + " can be moved to records it never reached, skipping those in between.",
+	}
+	fd.AddEvidence("partitions", len(names))
+	fd.AddEvidence("steps back of S.down", rewinds)
+	fd.Confirm(repair.ConsumeOffsetSyncsCommand(f))
+	if r := worst.LastRewind; r != nil {
+		fd.Cause += fmt.Sprintf(". Most recently, it fell from %d (source offset %d) to %d (source offset %d)",
+			r.Before.Downstream, r.Before.Upstream, r.After.Downstream, r.After.Upstream)
+		fd.AddEvidence("last step back", flow.FormatOffsetSync(r.Before)+", then "+flow.FormatOffsetSync(r.After))
+	}
+	return fd
+}
+
+// Fixes gives the flow its own offset-syncs topic and deletes the wrong checkpoints, which 3.7.1+ reloads.
+func (s sharedTopic) Fixes(check.MergedFinding) []repair.Fix {
+	f := s.f
+	setOffsets := repair.SetExactOffsetsSteps(f, f.GroupPartitions, "--allow-rewind")
+	location, text := "target", "Store the offset-syncs topic on the target (version 3.0.0 and later), or give each "+
+		"target a unique alias."
+	switch back := f.ReverseFlow(); {
+	case back != nil && back.SyncsCluster == f.SyncsCluster:
+		location = locationSettingFor(back, back.SyncsCluster)
+		text = fmt.Sprintf("Give %s the offset-syncs.topic.location of %s, so that each direction has its own topic.",
+			f.Name(), back.Name())
+	case reverseFlowWritesSyncsOn(f, f.Target) || f.SyncsCluster == f.Target:
+		text = "Give the clusters of the other setup unique aliases, then set the group offsets with mm2doctor " +
+			"translate."
+		return repair.MM2Fix(text, 0, setOffsets...)
+	}
+	text += " Offsets translated from the shared topic are not corrected automatically. Delete the checkpoints, and " +
+		"set the group offsets with mm2doctor translate."
+	steps := slices.Concat(
+		repair.WaitForNewSettings(repair.SetSourceConnectorConfigStep(f, mm2.KeyOffsetSyncsLocation, location)),
+		repair.WrapInStopAndStart([]string{flow.CheckpointConnectorClass}, repair.DeleteCheckpointsTopicStep()),
+		setOffsets,
+	)
+	return repair.MM2Fix(text, f.OffsetFlushDeadlineMs()+repair.RestartToFirstCommitMs(f), steps...)
+}

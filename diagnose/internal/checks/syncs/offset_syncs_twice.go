@@ -1,0 +1,243 @@
+package syncs
+
+import (
+	"cmp"
+	"fmt"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/repair"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+)
+
+var secondTopic = check.Check{
+	Code:               codes.OffsetSyncsTwice,
+	RequiredFacts:      finding.OtherSyncsTopics | finding.SyncsTopic,
+	OptionalFacts:      finding.OtherFlows | finding.InternalTopics,
+	Applies:            flow.HasGroupPartitions,
+	SkipReason:         secondTopicUnknownReason,
+	RequiredForVerdict: true,
+}.OnFlow(findAbandonedTopic)
+
+// abandonedTopic is a second offset-syncs topic of the flow. After a change of name or location, MirrorMaker 2 ignores
+// the offset syncs in the old one.
+type abandonedTopic struct {
+	f         *flow.Flow
+	topic     snapshot.TopicLocation
+	separator string
+}
+
+// wasRenamed reports whether the topic was abandoned because the separator in its name changed. If not, it was
+// abandoned because offset-syncs.topic.location changed.
+func (a abandonedTopic) wasRenamed() bool { return a.topic.Cluster == a.f.SyncsCluster }
+
+// isWrittenAlongside reports whether the topic received a record after the flow had begun to use its current topic.
+// During a rolling upgrade, old and new nodes write under both names for a moment, which does not count.
+func (a abandonedTopic) isWrittenAlongside() bool {
+	switchedAt := a.f.Syncs().OrZero().FirstRecordTime
+	if switchedAt <= 0 {
+		return false
+	}
+	if a.wasRenamed() {
+		switchedAt += a.f.OffsetFlushDeadlineMs()
+	}
+	return a.topic.LastRecordTime >= switchedAt
+}
+
+// hasAnotherWriter reports whether something else than this flow writes the topic. If only the other topic still grows,
+// the flow itself may have moved there, unless its running configuration rules that out.
+func (a abandonedTopic) hasAnotherWriter() bool {
+	running := flow.ConnectorConfig(a.f.Settings().Running, flow.SourceConnectorClass)
+	location := flow.FindConfigEntry(running, mm2.KeyOffsetSyncsLocation)
+	staysOnItsCluster := location != nil && location.Value == locationSettingFor(a.f, a.f.SyncsCluster)
+	if isNewerThanSyncsTopic(a.f, a.topic) {
+		return !a.wasRenamed() && staysOnItsCluster
+	}
+	return a.isWrittenAlongside()
+}
+
+// mayBeOfUnseenReturnFlow reports whether a flow from the target back to the source could own the topic without being in
+// the input. An mm2.properties describes both directions, but on Connect and Strimzi each is deployed by itself. A
+// return flow needs no checkpoints topic, and writes no offset sync while its topics are quiet.
+func (a abandonedTopic) mayBeOfUnseenReturnFlow() bool {
+	return !a.wasRenamed() && a.f.Mode != mm2.ModeDedicated
+}
+
+// isProvedUnused reports whether the topic's records end where the current topic's begin, and no other flow may own it.
+func (a abandonedTopic) isProvedUnused() bool {
+	areTimesKnown := a.topic.LastRecordTime > 0 && a.f.Syncs().OrZero().FirstRecordTime > 0
+	return areTimesKnown && !a.isWrittenAlongside() && !a.mayBeOfUnseenReturnFlow()
+}
+
+// otherSyncsTopics returns the non-empty topics that the flow would use with another separator or location.
+func otherSyncsTopics(f *flow.Flow) (out []abandonedTopic) {
+	for _, t := range f.UnexpectedSyncsTopics().OrZero() {
+		if separator, ok := isSyncsTopicFor(t.Topic, otherAlias(f, t.Cluster)); ok && t.Records > 0 {
+			out = append(out, abandonedTopic{f, t, separator})
+		}
+	}
+	return out
+}
+
+// hasReverseFlow reports whether there is a flow from the target back to the source. Its offset-syncs topic could be
+// mistaken for a leftover of this flow, which would use the same topic with the other offset-syncs.topic.location.
+func hasReverseFlow(f *flow.Flow) snapshot.Fact[bool] {
+	if f.ReverseFlow() != nil {
+		return snapshot.KnownFact(true)
+	}
+	t := f.LookupInternalTopic(f.Src, mm2.CheckpointsTopic(f.Target, f.Policy.InternalSeparator))
+	if t.Unknown() && f.Model.IsFromPaste() && f.FileConnectorConfigs().Known() {
+		return snapshot.KnownFact(false) // the pasted configuration has no opposite flow
+	}
+	if t.Unknown() {
+		return snapshot.UnknownFact[bool](t.Reason())
+	}
+	return snapshot.KnownFact(t.Known())
+}
+
+// secondTopicUnknownReason returns a reason if the other cluster has an offset-syncs topic too, and it is unknown
+// whether there is a reverse flow to which that topic could belong. Otherwise it returns nil.
+func secondTopicUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
+	f := s.Flow
+	if !f.Syncs().Known() {
+		return nil
+	}
+	for _, a := range otherSyncsTopics(f) {
+		if reverse := hasReverseFlow(f); !a.wasRenamed() && reverse.Unknown() {
+			return cmp.Or(reverse.Reason(), snapshot.NotAsked(fmt.Sprintf(
+				"it was not checked whether there is a flow %s->%s, which may own %s", f.Target, f.Source, a.topic.Topic)))
+		}
+	}
+	return nil
+}
+
+func findAbandonedTopic(f *flow.Flow) check.Problem {
+	syncs := f.Syncs().OrZero()
+	if syncs.Records == 0 {
+		return nil // other checks report a missing or empty topic (MM2D-101, 102, 115)
+	}
+	for _, a := range otherSyncsTopics(f) {
+		switch t := a.topic; {
+		case t.Cluster != f.Source && t.Cluster != f.Target:
+		case a.hasAnotherWriter():
+		case a.wasRenamed() && t.Topic != f.SyncsTopic:
+			return a
+		case runsWithExpectedLocation(f) && t.LastRecordTime >= syncs.FirstRecordTime:
+			// The flow was set to use its current topic, and no timestamp shows that it used this one before.
+		case !a.wasRenamed() && f.HasRecordsFromTarget():
+			// A return flow that is not in the input owns the topic.
+		case !a.wasRenamed() && !hasReverseFlow(f).ValueOr(true):
+			return a
+		}
+	}
+	return nil
+}
+
+// partitionsWithoutOldSyncs counts the partitions whose earliest records precede every sync in the offset-syncs topic
+// in use. It also returns the groups whose committed offset is among those records.
+func partitionsWithoutOldSyncs(f *flow.Flow) (partitions int, groups []string) {
+	seen := map[string]bool{}
+	for _, s := range f.Model.CheckSubjects(finding.PerPartition) {
+		syncs, ok := s.Row.SyncSummary().Value()
+		if s.Flow != f || !ok || syncs.Oldest.Downstream == 0 {
+			continue
+		}
+		if start, ok := s.Row.SourcePartition().OrZero().Start.Value(); ok && syncs.Oldest.Upstream <= start {
+			continue
+		}
+		partitions++
+		below, _ := s.Row.GroupsCommittedBelow(syncs.Oldest.Upstream)
+		for _, g := range below {
+			if !seen[g] {
+				seen[g] = true
+				groups = append(groups, g)
+			}
+		}
+	}
+	return partitions, groups
+}
+
+func topicSummaryText(f *flow.Flow, t snapshot.TopicLocation) string {
+	text := fmt.Sprintf("%s, %d records", topicOnClusterText(t), t.Records)
+	if t.LastRecordTime > 0 {
+		text += ", newest " + finding.FormatAge(f.Model.SnapshotEndMs-t.LastRecordTime) + " old"
+	}
+	return text
+}
+
+func (a abandonedTopic) Finding() *finding.Finding {
+	f, inUse := a.f, syncsTopicOf(a.f)
+	partitions, groups := partitionsWithoutOldSyncs(f)
+	fd := &finding.Finding{
+		Cause: fmt.Sprintf("%s is configured to use %s, but there is a second offset-syncs topic: %s",
+			f.Name(), topicOnClusterText(inUse), topicOnClusterText(a.topic)),
+		Consequence: "In " + finding.CountWithNoun(partitions, "partition") + ", some committed offsets are not " +
+			"translated, because their offset syncs are in a topic that MirrorMaker 2 no longer reads.",
+	}
+	fd.AddEvidence("in use", topicSummaryText(f, inUse))
+	fd.AddEvidence("the other", topicSummaryText(f, a.topic))
+	fd.AddEvidence("partitions whose older positions have no mapping", partitions)
+	fd.AddEvidence("groups before it", len(groups))
+	fd.Confirm(consumeSyncsCommand(f, inUse, "the offset syncs in use"), consumeSyncsCommand(f, a.topic, "the earlier offset syncs"))
+	switch {
+	case isNewerThanSyncsTopic(f, a.topic):
+		fd.Cause += "; the second topic is newer. MirrorMaker 2 now writes there, using a different configuration or " +
+			"version than mm2doctor was given"
+		fd.Consequence = "The results for this flow are based on an offset-syncs topic that is no longer written to."
+	case a.wasRenamed():
+		fd.Cause += fmt.Sprintf(". The two names have different separators (%q and %q). Since version 3.1.0, "+
+			"replication.policy.separator also applies to internal topic names", f.Policy.InternalSeparator,
+			a.separator)
+		fd.Bugs = []string{"KAFKA-10777"}
+	default:
+		fd.Cause += ". The setting offset-syncs.topic.location was changed"
+	}
+	if a.mayBeOfUnseenReturnFlow() {
+		fd.Cause += fmt.Sprintf(", unless the second topic belongs to a flow %s->%s that is not in the input",
+			f.Target, f.Source)
+	}
+	if len(groups) > 0 {
+		fd.Cause += fmt.Sprintf(". Groups behind the current topic's first offset sync (%d): %s",
+			len(groups), flow.JoinTruncated(groups, 5))
+	} else if partitions == 0 && !isNewerThanSyncsTopic(f, a.topic) {
+		fd.Severity = finding.Info
+		fd.Consequence = "The current offset-syncs topic covers all records that are still on the source. The second " +
+			"topic is a leftover."
+		if !a.isProvedUnused() {
+			fd.Consequence = "The current offset-syncs topic covers all records that are still on the source."
+		}
+	}
+	return fd
+}
+
+func (a abandonedTopic) Fixes(check.MergedFinding) []repair.Fix {
+	f := a.f
+	if isNewerThanSyncsTopic(f, a.topic) {
+		return repair.KafkaFix("Give mm2doctor the effective configuration (and --mm2-version), or revert "+
+			"MirrorMaker 2 to its previous topic names.", repair.NextCommitWaitMs(f))
+	}
+	text := "Before a failover, let the groups on " + f.Source + " consume past the first offset sync in " +
+		f.SyncsTopic
+	if a.isProvedUnused() {
+		text += ". Then delete the second topic."
+	} else {
+		text += ". Keep the second topic, because something may still write to it."
+	}
+	if a.wasRenamed() {
+		text += " To return to the old names instead (3.5.2, or 3.6.0 and later): set " +
+			"replication.policy.internal.topic.separator.enabled=false and keep replication.policy.separator set, " +
+			"on all connectors and clients."
+	}
+	if !a.isProvedUnused() {
+		return repair.KafkaFix(text, repair.NextCommitWaitMs(f))
+	}
+	return repair.KafkaFix(text, repair.NextCommitWaitMs(f), repair.CaptureSnapshotStep(f), repair.DeleteUnusedTopicStep{
+		Text:    "delete the second topic once every group is past the current topic's first offset sync",
+		Undo:    "none: the old offset syncs are lost",
+		Cluster: f.Model.Clusters[a.topic.Cluster],
+		Topic:   a.topic.Topic,
+	})
+}

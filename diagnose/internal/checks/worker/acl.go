@@ -1,0 +1,430 @@
+package worker
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/repair"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
+)
+
+// ACLChecks detect ACLs that MirrorMaker 2 lacks for internal topics, replicated topics, groups and commits on the
+// target. They need an authorization error in its log, a denial to its credentials, or all of: the cluster's ACLs, its
+// authorizer settings, and MirrorMaker 2's principal.
+var ACLChecks = []check.Check{internalTopicACLs, topicACLs, groupACLs, commitACLs}
+
+const aclFacts = finding.AclRules | finding.BrokerSettings | finding.LogMessages | finding.InternalTopics |
+	finding.TopicConfigs
+
+var internalTopicACLs = check.Check{
+	Code:          codes.ACLMissing,
+	OptionalFacts: aclFacts,
+	Applies:       hasACLEvidence,
+	SkipReason:    aclsUnknownReason,
+}.OnFlow(findInternalTopicDenial)
+
+// findInternalTopicDenial checks that MirrorMaker 2 may use its offset-syncs and checkpoints topics, and create them if
+// they do not exist; and that the worker may use its own topics and group.
+func findInternalTopicDenial(f *flow.Flow) check.Problem {
+	syncs, checkpoints := f.Syncs(), f.CheckpointTopicSummary()
+	d := aclDenial{flow: f}
+	d.addIfDenied(f.OffsetSyncsCluster(),
+		flow.TopicOperation("WRITE", f.SyncsTopic), flow.TopicOperation("READ", f.SyncsTopic))
+	if syncs.Absent() {
+		d.addIfDenied(f.OffsetSyncsCluster(), flow.TopicOperation("CREATE", f.SyncsTopic))
+	}
+	d.addIfDenied(f.Dst, flow.TopicOperation("WRITE", f.CheckpointsTopic))
+	if v := f.PossibleReleases().Version; !v.IsZero() && !v.Before(3, 7, 1) {
+		// Since 3.7.1, a starting task reloads its checkpoints (KAFKA-15905).
+		d.addIfDenied(f.Dst, flow.TopicOperation("READ", f.CheckpointsTopic))
+	}
+	if checkpoints.Absent() {
+		d.addIfDenied(f.Dst, flow.TopicOperation("CREATE", f.CheckpointsTopic))
+	}
+	d.addWorkerDenials()
+	d.addHiddenTopics()
+	d.fallBackOnLog(isAboutTopics(f.SyncsTopic, f.CheckpointsTopic))
+	if d.isEmpty() {
+		return nil
+	}
+	hasNoSyncs := !syncs.Unknown() && syncs.OrZero().Records == 0
+	hasNoCheckpoints := !checkpoints.Unknown() && checkpoints.OrZero().Records == 0
+	d.hasSymptom = hasNoSyncs || hasNoCheckpoints
+	return d
+}
+
+// addHiddenTopics checks the topics that were replicated within the last hour, and that the source no longer lists.
+// Without any right on a topic, a principal sees neither the topic nor the groups' offsets in it, so no other check has
+// it as a subject.
+func (d *aclDenial) addHiddenTopics() {
+	f := d.flow
+	if !f.Src.Topics().Known() {
+		return
+	}
+	partitions := f.Syncs().OrZero().Partitions
+	isChecked := map[string]bool{}
+	var reads []flow.ACLOperation
+	for i := range partitions {
+		name, isRecent := partitions[i].Topic, f.Model.SnapshotStartMs-partitions[i].Newest.Time < flow.MaxPendingMs
+		if !isRecent || isChecked[name] {
+			continue
+		}
+		isChecked[name] = true
+		topic := f.Src.Topic(name)
+		if isHidden := topic == nil || topic.UnknownReason != nil; isHidden && f.SourceTopicFilterDecision(name).IsIncluded() {
+			reads = append(reads, flow.TopicOperation("READ", name))
+		}
+	}
+	if len(reads) > 0 {
+		d.addIfDenied(f.Src, reads...)
+	}
+}
+
+var topicACLs = check.Check{
+	Code:          codes.ACLMissing,
+	Granularity:   finding.PerTopic,
+	OptionalFacts: aclFacts,
+	Applies:       canEvaluateACLs,
+}.OnSubject(findTopicDenial)
+
+// findTopicDenial checks that the source connector may read a topic, and create and write its target topic.
+func findTopicDenial(_ *flow.Model, s flow.CheckSubject) check.Problem {
+	f, row := s.Flow, s.Row
+	if s.Topic == "" || !f.CheckpointTopicFilterDecision(s.Topic).Passes {
+		return nil
+	}
+	d := aclDenial{flow: f, slug: slugs.ACLMissingTopic, subject: finding.Subject{Topic: s.Topic}}
+	d.addIfDenied(f.Src, flow.TopicOperation("READ", row.Topic))
+	if describe := flow.TopicOperation("DESCRIBE_CONFIGS", row.Topic); f.IsDeniedToMM2(f.Src, describe) {
+		d.addIfDenied(f.Src, describe)
+	}
+	d.addIfDenied(f.Dst, flow.TopicOperation("WRITE", row.TargetTopicName))
+	if row.TargetTopic().Absent() {
+		d.addIfDenied(f.Dst, flow.TopicOperation("CREATE", row.TargetTopicName))
+	}
+	d.fallBackOnLog(isAboutTopics(row.Topic, row.TargetTopicName))
+	if d.isEmpty() {
+		return nil
+	}
+	d.hasSymptom = row.SourceTopic().Known() && row.TargetTopic().Absent() || isStoppedByDenial(row)
+	return d
+}
+
+// isStoppedByDenial reports whether records of the topic wait, and the brokers deny reading or writing them.
+func isStoppedByDenial(row flow.GroupPartition) bool {
+	f, source := row.Flow, row.SourceTopic().OrZero()
+	isDenied := f.IsDeniedToMM2(f.Src, flow.TopicOperation("READ", row.Topic)) ||
+		f.IsDeniedToMM2(f.Dst, flow.TopicOperation("WRITE", row.TargetTopicName))
+	return isDenied && source != nil && slices.ContainsFunc(source.Partitions, func(p snapshot.Partition) bool {
+		_, waits := f.ResolveGroupPartition("", row.Topic, p.ID).Backlog()
+		return waits
+	})
+}
+
+var groupACLs = check.Check{
+	Code:          codes.ACLMissing,
+	Granularity:   finding.PerGroup,
+	OptionalFacts: aclFacts,
+	Applies:       canEvaluateACLs,
+}.OnSubject(findGroupDenial)
+
+// findGroupDenial checks that the checkpoint connector may describe a group on the source, which it needs to list the
+// group and fetch its offsets.
+func findGroupDenial(_ *flow.Model, s flow.CheckSubject) check.Problem {
+	f, group := s.Flow, s.Group
+	if isExcludedGroup(f, group) {
+		return nil
+	}
+	d := aclDenial{flow: f, slug: slugs.ACLMissingGroup, subject: finding.Subject{Group: group}}
+	// Without a usable group filter, the groups of other tenants would count.
+	running := f.Settings().Running
+	if lacksFilter := running != nil && (len(running.Checkpoint) == 0 || !f.GroupFilterDecision(group).Known); !lacksFilter {
+		d.addIfDenied(f.Src, flow.GroupOperation("DESCRIBE", group))
+	}
+	d.fallBackOnLog(func(m snapshot.LogMessage) bool { return m.Group == group && !isCommitFailure(m) })
+	if d.isEmpty() {
+		return nil
+	}
+	checkpoints, known := f.CheckpointTopicSummary().Value()
+	isOfGroup := func(c snapshot.Checkpoint) bool { return c.Group == group }
+	d.hasSymptom = known && !slices.ContainsFunc(checkpoints.Newest, isOfGroup)
+	return d
+}
+
+var commitACLs = check.Check{
+	Code:          codes.GroupOffsetCommitDenied,
+	Granularity:   finding.PerGroupPartition,
+	RequiredFacts: flow.CheckpointAndTargetOffsetFacts | finding.TargetGroup,
+	OptionalFacts: aclFacts,
+	Applies:       mayLackCommitACLs,
+}.OnRow(findCommitDenial)
+
+func mayLackCommitACLs(model *flow.Model, s flow.CheckSubject) bool {
+	return flow.AwaitsGroupOffsetSync(model, s) && canEvaluateACLs(model, s)
+}
+
+// findCommitDenial reports a pending checkpoint that cannot be committed for lack of READ on the group or the target
+// topic.
+func findCommitDenial(row flow.GroupPartition) check.Problem {
+	f := row.Flow
+	if f.IsGroupOffsetSyncOn() != tristate.Yes {
+		return nil // MirrorMaker 2 does not try to commit
+	}
+	d := aclDenial{flow: f, subject: row.FindingSubject(), hasSymptom: true}
+	d.addIfDenied(f.Dst, flow.GroupOperation("READ", row.Group), flow.TopicOperation("READ", row.TargetTopicName))
+	d.fallBackOnLog(func(m snapshot.LogMessage) bool {
+		return m.Group == row.Group && isCommitFailure(m) && (m.Topic == "" || m.Topic == row.TargetTopicName)
+	})
+	if d.isEmpty() {
+		return nil
+	}
+	return commitDenial{aclDenial: d, row: row}
+}
+
+// aclDenial lists the permissions that MirrorMaker 2 needs and does not have.
+type aclDenial struct {
+	flow               *flow.Flow
+	slug               finding.Slug
+	subject            finding.Subject
+	onSource, onTarget []flow.ACLOperation
+	log                *snapshot.LogMessage // authorization error in MirrorMaker 2's log, if the ACLs show no denial
+	hasSymptom         bool                 // the clusters show that the operation is failing now
+}
+
+func (d aclDenial) isEmpty() bool { return len(d.onSource)+len(d.onTarget) == 0 && d.log == nil }
+
+// addIfDenied records each of the operations that the cluster's ACLs deny to MirrorMaker 2.
+func (d *aclDenial) addIfDenied(c *flow.Cluster, operations ...flow.ACLOperation) {
+	if isPrincipalInDoubt(d.flow, c) {
+		return
+	}
+	denied := deniedOperations(d.flow, c, operations)
+	list := &d.onTarget
+	if c == d.flow.Src {
+		list = &d.onSource
+	}
+	earlier := *list
+	for _, operation := range denied {
+		if !slices.Contains(earlier, operation) {
+			*list = append(*list, operation)
+		}
+	}
+}
+
+// fallBackOnLog looks for a matching authorization failure in MirrorMaker 2's log, if the ACLs deny nothing. It ignores
+// outdated messages.
+func (d *aclDenial) fallBackOnLog(matches func(snapshot.LogMessage) bool) {
+	if d.isEmpty() {
+		d.log = findLoggedDenial(d.flow, matches)
+	}
+}
+
+func (d aclDenial) Finding() *finding.Finding {
+	f := d.flow
+	fd := &finding.Finding{
+		Slug:    d.slug,
+		Subject: d.subject,
+		Consequence: "MirrorMaker 2's operations that need the missing permission fail. Most versions do not log " +
+			"this clearly.",
+	}
+	var causes []string
+	if len(d.onSource) > 0 {
+		causes = append(causes, d.describeACLs(fd, f.Src, d.onSource))
+	}
+	if len(d.onTarget) > 0 {
+		causes = append(causes, d.describeACLs(fd, f.Dst, d.onTarget))
+	}
+	if d.log != nil {
+		causes = append(causes, d.describeLog(fd))
+	}
+	fd.Cause = strings.Join(causes, "; ")
+	if !d.hasSymptom && (!isFlowFailing(f) || d.isTolerated()) {
+		fd.Severity = finding.Warning
+		fd.Cause += ". What MirrorMaker 2 wrote earlier is still in place"
+		fd.Consequence = "MirrorMaker 2's operations that need the missing permission will fail on their next " +
+			"attempt, or have already failed."
+	}
+	return fd
+}
+
+// isTolerated reports whether records and offsets are replicated without the denied operations: a worker goes on without
+// its status topic, and a checkpoint task without its old checkpoints.
+func (d aclDenial) isTolerated() bool {
+	isNeeded := func(op flow.ACLOperation) bool {
+		return op != flow.TopicOperation("WRITE", repair.WorkerStorageTopic(d.flow, "status")) &&
+			op != flow.TopicOperation("READ", d.flow.CheckpointsTopic)
+	}
+	return d.log == nil && len(d.onSource) == 0 && !slices.ContainsFunc(d.onTarget, isNeeded)
+}
+
+// describeACLs adds the evidence for the operations that one cluster denies, and returns the cause.
+func (d aclDenial) describeACLs(fd *finding.Finding, c *flow.Cluster, denied []flow.ACLOperation) string {
+	principal, missing := cmp.Or(principalOn(d.flow, c), unknownPrincipal), operationsText(denied, len(denied))
+	fd.AddEvidence("principal on "+c.Alias, principal)
+	fd.AddEvidence("missing on "+c.Alias, missing)
+	fd.Confirm(finding.SuggestedCommand{
+		Cluster: c.Alias,
+		Command: listACLsCommand(c) + " --principal " + finding.ShellQuote(principal),
+		LookFor: "no ACL that allows it, or one that denies it",
+	})
+	if !slices.ContainsFunc(denied, func(op flow.ACLOperation) bool { return !d.flow.IsDeniedToMM2(c, op) }) {
+		return fmt.Sprintf("the brokers of %s deny %s to the credentials in MirrorMaker 2's configuration",
+			c.Alias, missing)
+	}
+	return fmt.Sprintf("the ACLs on %s do not grant %s to %s", c.Alias, missing, principal) +
+		hiddenExceptionsText(d.flow, c, denied)
+}
+
+// describeLog adds the logged failure as evidence, and returns the cause.
+func (d aclDenial) describeLog(fd *finding.Finding) string {
+	fd.AddEvidence("log", d.log.Text)
+	fd.AddEvidence("times", d.log.Count)
+	fd.Confirm(finding.SuggestedCommand{
+		Cluster: d.flow.Target,
+		Command: listACLsCommand(d.flow.Dst),
+		LookFor: "the ACLs of MirrorMaker 2's principal",
+	})
+	return fmt.Sprintf("MirrorMaker 2's log reports an authorization failure: %s (%s)",
+		d.log.Text, finding.CountWithNoun(int(d.log.Count), "time"))
+}
+
+func listACLsCommand(c *flow.Cluster) string {
+	return "kafka-acls.sh --bootstrap-server " + repair.BootstrapArgs(c) + " --list"
+}
+
+// hiddenExceptionsText returns text that names the broker settings that could allow the denied operations despite the
+// ACLs, such as super.users. It names only those whose values the brokers do not report, and returns "" if there are
+// none.
+func hiddenExceptionsText(f *flow.Flow, c *flow.Cluster, denied []flow.ACLOperation) string {
+	var exceptions []string
+	if c.HidesSetting(flow.KeySuperUsers) {
+		exceptions = append(exceptions, "the principal is in "+flow.KeySuperUsers)
+	}
+	authorizer, _ := f.Model.Authorizer(c)
+	if slices.ContainsFunc(denied, authorizer.MayAllowEveryone) {
+		exceptions = append(exceptions, flow.KeyAllowIfNoACL+" is true")
+	}
+	if len(exceptions) == 0 {
+		return ""
+	}
+	return " (harmless if " + strings.Join(exceptions, " or ") + ", which the brokers do not show)"
+}
+
+// Fixes grants, per cluster, the permissions that any of the merged problems lacks.
+func (d aclDenial) Fixes(m check.MergedFinding) []repair.Fix {
+	f := d.flow
+	var onSource, onTarget []flow.ACLOperation
+	for _, p := range m.Problems {
+		switch p := p.(type) {
+		case aclDenial:
+			onSource, onTarget = append(onSource, p.onSource...), append(onTarget, p.onTarget...)
+		case commitDenial:
+			onSource, onTarget = append(onSource, p.onSource...), append(onTarget, p.onTarget...)
+		}
+	}
+	if fixes := append(grantACLsFixes(f, f.Src, onSource), grantACLsFixes(f, f.Dst, onTarget)...); len(fixes) > 0 {
+		return fixes
+	}
+	// The denial is known only from MirrorMaker 2's log, so the fix cannot name the exact ACLs to grant.
+	text := "Grant MirrorMaker 2's principal access to the resource named in the log message, then restart " +
+		repair.DeploymentPhrasesFor(f).WhatToRestartShort + ". To commit offsets, the principal needs Read on the " +
+		"group and on its topics."
+	list := repair.ManualStep{
+		Text:    "list all the ACLs that it needs, and grant the missing ones",
+		Command: "mm2doctor acls " + repair.MM2DoctorFlowArgs(f) + " --for mm2",
+	}
+	restart := repair.RestartStep{flow.CheckpointConnectorClass}
+	return repair.KafkaFix(text, repair.RestartToFirstCommitMs(f), list, restart)
+}
+
+func grantACLsFixes(f *flow.Flow, c *flow.Cluster, denied []flow.ACLOperation) []repair.Fix {
+	if len(denied) == 0 {
+		return nil
+	}
+	text := fmt.Sprintf("Grant MirrorMaker 2 the missing permissions on %s. Run the commands as a principal that may "+
+		"alter ACLs. Then restart the connectors, because they do not retry every denied request.", c.Alias)
+	principal := cmp.Or(principalOn(f, c), unknownPrincipal)
+	if principal == unknownPrincipal {
+		text += " PRINCIPAL is the name that MirrorMaker 2 authenticates as."
+	}
+	authorizer, _ := f.Model.Authorizer(c)
+	toAllow, removeDenyACLs := repair.PlanACLChanges(c, authorizer.ByResource(), principal, denied, true)
+	if len(removeDenyACLs) > 0 {
+		text += " A DENY ACL overrides every ALLOW ACL and must be removed."
+	}
+	if slices.ContainsFunc(denied, authorizer.MayAllowEveryone) {
+		text += " First check that " + flow.KeyAllowIfNoACL + " is false: otherwise the first ACL of a resource " +
+			"locks all others out."
+	}
+	var setOffsets []repair.Step
+	if slices.Contains(denied, flow.TopicOperation("WRITE", f.SyncsTopic)) {
+		setOffsets = repair.SetExactOffsetsSteps(f, f.GroupPartitions)
+	}
+	if len(setOffsets) > 0 {
+		text += " MirrorMaker 2 does not write rejected offset syncs again. Set the groups' offsets using a " +
+			"principal that may read the topics and commit on " + f.Target + "."
+	}
+	restart := []repair.Step{connectorsToRestart(f, c, denied)}
+	var out []repair.Fix
+	for _, fix := range repair.GrantACLsFixes(c, principal, text, toAllow) {
+		if fix.Mode == mm2.ModeStrimzi && (len(toAllow) == 0 || f.Mode != mm2.ModeStrimzi) {
+			continue // the fix that edits a KafkaUser only makes sense with Strimzi, and only for adding ACLs
+		}
+		fix.Steps = slices.Concat(removeDenyACLs, fix.Steps, restart, setOffsets)
+		fix.WaitMs = repair.RestartToFirstCommitMs(f)
+		out = append(out, fix)
+	}
+	return out
+}
+
+// connectorsToRestart returns the connectors to restart after granting the operations. The source connector reads
+// source topics and writes target topics and offset syncs; all other permissions are the checkpoint connector's.
+func connectorsToRestart(f *flow.Flow, c *flow.Cluster, granted []flow.ACLOperation) repair.RestartStep {
+	var source, checkpoint bool
+	for _, r := range granted {
+		readsTargetOrSyncs := r.Operation == "READ" && (c == f.Dst || r.Name == f.SyncsTopic)
+		if r.Resource == "TOPIC" && r.Name != f.CheckpointsTopic && !readsTargetOrSyncs {
+			source = true
+		} else {
+			checkpoint = true
+		}
+	}
+	switch {
+	case source && checkpoint:
+		return flow.SourceAndCheckpointConnectors
+	case source:
+		return repair.RestartStep{flow.SourceConnectorClass}
+	}
+	return repair.RestartStep{flow.CheckpointConnectorClass}
+}
+
+// commitDenial is a missing ACL that keeps a checkpoint from being committed on the target.
+type commitDenial struct {
+	aclDenial
+	row flow.GroupPartition
+}
+
+func (p commitDenial) Finding() *finding.Finding {
+	f, row := p.flow, p.row
+	checkpoint, targetOffset, hasOffset, _ := row.CompareTargetWithCheckpoint()
+	fd := p.aclDenial.Finding()
+	fd.Severity = finding.Error
+	fd.Cause += fmt.Sprintf(". The offset of %s on %s stays at %s instead of %d",
+		row.Group, f.Target, flow.FormatOffsetOrNone(targetOffset, hasOffset), checkpoint.Downstream)
+	fd.Consequence = "After a failover, the group resumes from an old offset, or uses auto.offset.reset if it has " +
+		"no offset. The broker rejects MirrorMaker 2's commits (GROUP_AUTHORIZATION_FAILED or " +
+		"TOPIC_AUTHORIZATION_FAILED). Before 3.4.0, MirrorMaker 2 does not log these errors."
+	fd.AddEvidence("C", f.Model.FormatCheckpoint(checkpoint))
+	fd.Observed = append(fd.Observed, flow.TargetOffsetEvidence(targetOffset, hasOffset))
+	fd.Confirm(repair.DescribeGroupCommand(f.Dst, row.Group))
+	return fd
+}

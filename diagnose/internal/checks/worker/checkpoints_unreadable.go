@@ -1,0 +1,226 @@
+package worker
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/repair"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+)
+
+var checkpointsUnreadable = check.Check{Code: codes.CheckpointsUnreadable}.OnFlow(findUnreadableCheckpoints)
+
+// findUnreadableCheckpoints reports records in the checkpoints topic that are not checkpoints, and converters that
+// would produce such records. MirrorMaker 2 hands raw bytes to Connect, so only ByteArrayConverter works.
+func findUnreadableCheckpoints(f *flow.Flow) check.Problem {
+	checkpoints := f.CheckpointTopicSummary().OrZero()
+	hasBadRecords := checkpoints.BadCount > 0
+	faults := converterFaults(f)
+	// In dedicated mode, a wrong converter in the file may be harmless: some releases ignore the setting if its key has
+	// no prefix (KAFKA-17192).
+	mayBeIgnored := f.Mode == mm2.ModeDedicated && f.Settings().Running == nil
+	switch {
+	case len(faults) > 0 && (hasBadRecords || !mayBeIgnored):
+		return wrongConverters{flow: f, checkpoints: checkpoints, faults: faults}
+	case hasBadRecords:
+		return undecodableRecords{flow: f, checkpoints: checkpoints, areOld: badRecordsAreOld(checkpoints)}
+	}
+	return nil
+}
+
+// converterFault is a converter setting that makes a connector's records unreadable.
+type converterFault struct {
+	connector, key string
+	entry          snapshot.ConfigEntry
+	isInherited    bool // the connector has no such setting, and entry is the worker's
+}
+
+// converterFaults returns the converter settings that make records unreadable: at most one per connector, beginning
+// with the checkpoint connector. It examines the running settings if they are known, and otherwise those in the file.
+func converterFaults(f *flow.Flow) (out []converterFault) {
+	settings := f.Settings().Running
+	if settings == nil {
+		settings = f.Settings().Configured
+	}
+	worker := flow.ConnectorConfig(f.Settings().Configured, flow.WorkerComponent)
+	for _, connector := range []string{flow.CheckpointConnectorClass, flow.SourceConnectorClass} {
+		own := flow.ConnectorConfig(settings, connector)
+		if len(own) == 0 {
+			continue
+		}
+		for _, key := range []string{mm2.KeyKeyConverter, mm2.KeyValueConverter} {
+			entry := flow.FindConfigEntry(own, key)
+			isInherited := entry == nil
+			if isInherited {
+				entry = flow.FindConfigEntry(worker, key)
+			}
+			if entry != nil && mm2.EffectOfConverter(entry.Value) == mm2.ReencodesBytes {
+				out = append(out, converterFault{connector, key, *entry, isInherited})
+				break
+			}
+		}
+	}
+	return out
+}
+
+// badRecordsAreOld reports whether a valid checkpoint follows the last undecodable record in the checkpoints topic. It
+// is false if any bad record is null, because consumers of the topic cannot skip a null record.
+func badRecordsAreOld(c snapshot.CheckpointSummary) bool {
+	if hasNullRecord(c.BadRecords) {
+		return false
+	}
+	lastBad := c.End - 2 // if BadRecords is incomplete, assume that any record but the last may be bad
+	if int64(len(c.BadRecords)) == c.BadCount {
+		lastBad = c.BadRecords[len(c.BadRecords)-1].Offset
+	}
+	return slices.ContainsFunc(c.Newest, func(n snapshot.Checkpoint) bool { return n.Offset > lastBad })
+}
+
+// unreadableCheckpointsFinding returns a finding about undecodable records in the checkpoints topic. The caller adds
+// the cause.
+func unreadableCheckpointsFinding(f *flow.Flow, c snapshot.CheckpointSummary) *finding.Finding {
+	fd := &finding.Finding{
+		Consequence: "Since version 3.7.1, MirrorMaker 2 skips unreadable checkpoints on startup. If such a record " +
+			"has a null value, MirrorMaker 2 fails to load its earlier checkpoints, and starts without them.",
+	}
+	if c.BadCount > 0 {
+		addBadRecordEvidence(fd, c.Topic, c.BadRecords, c.BadCount)
+	}
+	fd.Confirm(badRecordsCommand(f, f.Dst, "checkpoints", c.Topic, c.BadRecords))
+	return fd
+}
+
+// wrongConverters lists the connectors whose converters re-encode their records.
+type wrongConverters struct {
+	flow        *flow.Flow
+	checkpoints snapshot.CheckpointSummary // zero if the topic was not read
+	faults      []converterFault
+}
+
+func (p wrongConverters) Finding() *finding.Finding {
+	f, first := p.flow, p.faults[0]
+	fd := unreadableCheckpointsFinding(f, p.checkpoints)
+	fd.Slug = slugs.NonBytearrayConverter
+	if first.isInherited {
+		fd.Slug = slugs.ConverterMissing
+	}
+	fd.Subject = finding.Subject{
+		Connector: f.ConnectorName(first.connector),
+		File:      first.entry.File,
+		Line:      first.entry.Line,
+		Key:       first.key,
+	}
+	var causes []string
+	for _, fault := range p.faults {
+		causes = append(causes, fault.describe(f))
+		fd.AddEvidence(f.ConnectorName(fault.connector)+" "+fault.key, fault.entry.Value)
+	}
+	fd.Cause = strings.Join(causes, "; ") +
+		". MirrorMaker 2 writes raw bytes, and only ByteArrayConverter leaves them unchanged"
+	if c := p.checkpoints; c.BadCount > 0 {
+		fd.Cause += fmt.Sprintf("; %d records of %s on %s cannot be read. Offset syncs stay readable, because the "+
+			"task writes them with its own producer", c.BadCount, c.Topic, f.Target)
+	}
+	if p.faults[len(p.faults)-1].connector == flow.SourceConnectorClass {
+		fd.Severity = finding.Error
+		fd.Consequence = "Keys and values of replicated records are re-encoded: consumers that fail over to " +
+			f.Target + " cannot read them as they do on " + f.Source + ". " + fd.Consequence
+	}
+	if f.RunsOnConnect() {
+		fd.Confirm(repair.ShowConnectorConfigCommand(f, first.connector, "key.converter and value.converter"))
+	}
+	return fd
+}
+
+func (c converterFault) describe(f *flow.Flow) string {
+	connector, class, origin := f.ConnectorName(c.connector), mm2.ShortClass(c.entry.Value), flow.ConfigOrigin(c.entry)
+	if c.isInherited {
+		return fmt.Sprintf("%s does not set %s, and the worker's is %s (%s)", connector, c.key, class, origin)
+	}
+	return fmt.Sprintf("%s of %s is %s (%s)", c.key, connector, class, origin)
+}
+
+func (p wrongConverters) Fixes(check.MergedFinding) []repair.Fix {
+	f := p.flow
+	wait := repair.RestartToFirstCommitMs(f)
+	if repair.DeploymentMode(f) == mm2.ModeDedicated {
+		text := "Remove the converters from the file, since MirrorMaker 2 sets ByteArrayConverter itself, or " +
+			"override them for the flow. Then restart MirrorMaker 2."
+		return repair.MM2Fix(text, wait, byteArrayConvertersStep(flow.SourceAndCheckpointConnectors...))
+	}
+	var steps []repair.Step
+	for _, fault := range p.faults {
+		steps = append(steps, byteArrayConvertersStep(fault.connector))
+	}
+	text := "Set the three converters. Checkpoints are rewritten; records that were already replicated do not change."
+	return repair.MM2Fix(text, wait, steps...)
+}
+
+func byteArrayConvertersStep(connectors ...string) repair.ConfigStep {
+	return repair.ConfigStep{Connectors: connectors, Values: repair.ByteArrayConverterSettings}
+}
+
+// undecodableRecords are undecodable records in the checkpoints topic that no known converter setting explains.
+type undecodableRecords struct {
+	flow        *flow.Flow
+	checkpoints snapshot.CheckpointSummary
+	areOld      bool
+}
+
+func (p undecodableRecords) Finding() *finding.Finding {
+	f, c := p.flow, p.checkpoints
+	fd := unreadableCheckpointsFinding(f, c)
+	if p.areOld {
+		fd.Severity, fd.Kind = finding.Info, check.KindHarmless
+		fd.Cause = fmt.Sprintf("%s on %s contains older records that are not checkpoints (%d); later records are "+
+			"readable", c.Topic, f.Target, c.BadCount)
+		fd.Consequence = "MirrorMaker 2 and Kafka's MirrorClient skip them."
+		return fd
+	}
+	fd.Cause = fmt.Sprintf("%s on %s contains %s that cannot be read as a checkpoint. Such records come from "+
+		"another producer, or from a converter other than ByteArrayConverter",
+		c.Topic, f.Target, finding.CountWithNoun(int(c.BadCount), "record"))
+	return fd
+}
+
+func (p undecodableRecords) Fixes(check.MergedFinding) []repair.Fix {
+	f := p.flow
+	wait := repair.RestartToFirstCommitMs(f)
+	steps := []repair.Step{repair.ManualStep{
+		Text: "stop any other producer that writes to " + f.CheckpointsTopic +
+			": only the checkpoint connector may write to it",
+		Interrupts: []string{"the other producer"},
+	}}
+	deleteTopic := repair.DeleteCheckpointsTopicStep()
+	steps = append(steps, repair.WrapInStopAndStart([]string{flow.CheckpointConnectorClass}, deleteTopic)...)
+	stopProducer := repair.MM2Fix("Stop any other producer that writes to the topic. Then delete the topic, so "+
+		"that MirrorMaker 2 writes new checkpoints.",
+		wait, steps...)
+	if !inheritsConverter(f) {
+		return stopProducer
+	}
+	text := "Set converters on the checkpoint connector. Without them it uses the worker's converters, which may " +
+		"write JSON."
+	setConverters := repair.MM2Fix(text, wait, byteArrayConvertersStep(flow.CheckpointConnectorClass))
+	if len(p.checkpoints.Newest) > 0 {
+		// Valid checkpoints exist, so another producer is likelier than a wrong converter.
+		return append(stopProducer, setConverters...)
+	}
+	return append(setConverters, stopProducer...)
+}
+
+// inheritsConverter reports whether the checkpoint connector takes a converter from a general-purpose Connect worker.
+func inheritsConverter(f *flow.Flow) bool {
+	if f.Mode != mm2.ModeConnect && f.Mode != mm2.ModeMSKConnect {
+		return false
+	}
+	isUnset := func(key string) bool { return f.Setting(flow.CheckpointConnectorClass, key).OrZero().Value == "" }
+	return isUnset(mm2.KeyKeyConverter) || isUnset(mm2.KeyValueConverter)
+}

@@ -1,0 +1,321 @@
+package worker
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/repair"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+)
+
+var configDrift = check.Check{
+	Code:               codes.ConfigNotInForce,
+	RequiredFacts:      finding.RunningConfig | finding.FileConfig,
+	OptionalFacts:      finding.LogMessages,
+	Applies:            wereBothConfigsRequested,
+	RequiredForVerdict: true,
+}.OnFlow(findConfigDrift)
+
+// wereBothConfigsRequested reports whether mm2doctor tried to read both a configuration file and the running configuration of
+// the flow.
+func wereBothConfigsRequested(_ *flow.Model, s flow.CheckSubject) bool {
+	file := s.Flow.FileConnectorConfigs()
+	mayBeEnabled := file.Unknown() || file.OrZero().Enabled
+	return wasRequested(file) && wasRequested(s.Flow.RunningConnectorConfigs()) && mayBeEnabled
+}
+
+// findConfigDrift reports running settings that differ from the file. It ignores the first minute after a start,
+// because the previously stored configuration runs until the leader submits the new one.
+func findConfigDrift(f *flow.Flow) check.Problem {
+	diffs := settingDiffs(f)
+	if !f.RunningConnectorConfigs().Known() || len(diffs) == 0 {
+		return nil
+	}
+	start, isRunning := f.ConnectorStartTime(flow.CheckpointConnectorClass)
+	justStarted := isRunning && f.Model.SnapshotEndMs-start < flow.StartupGraceMs
+	if justStarted || f.IsBeingEnabled() {
+		return nil
+	}
+	return driftedConfig{flow: f, diffs: diffs}
+}
+
+var (
+	bothConnectors          = flow.SourceAndCheckpointConnectors
+	sourceConnectorOnly     = []string{flow.SourceConnectorClass}
+	checkpointConnectorOnly = []string{flow.CheckpointConnectorClass}
+)
+
+// comparedSettings lists the settings that affect offset translation, and the connectors that read them.
+var comparedSettings = []struct {
+	key    string
+	readBy []string
+}{
+	{mm2.KeySourceAlias, bothConnectors},
+	{mm2.KeyTargetAlias, bothConnectors},
+	{mm2.KeyTopics, bothConnectors},
+	{mm2.KeyTopicsExclude, bothConnectors},
+	{mm2.KeyGroups, checkpointConnectorOnly},
+	{mm2.KeyGroupsExclude, checkpointConnectorOnly},
+	{mm2.KeyPolicyClass, bothConnectors},
+	{mm2.KeySeparator, bothConnectors},
+	{mm2.KeyInternalSeparator, bothConnectors},
+	{mm2.KeyOffsetSyncsLocation, bothConnectors},
+	{mm2.KeyEmitOffsetSyncsEnabled, bothConnectors},
+	{mm2.KeyOffsetLagMax, sourceConnectorOnly},
+	{mm2.KeyEmitCheckpointsEnabled, checkpointConnectorOnly},
+	{mm2.KeyEmitCheckpointsInterval, checkpointConnectorOnly},
+	{mm2.KeySyncGroupOffsetsEnabled, checkpointConnectorOnly},
+	{mm2.KeySyncGroupOffsetsInterval, checkpointConnectorOnly},
+	{"refresh.groups.enabled", checkpointConnectorOnly},
+	{mm2.KeyRefreshGroups, checkpointConnectorOnly},
+	{"refresh.topics.enabled", sourceConnectorOnly},
+	{mm2.KeyRefreshTopics, sourceConnectorOnly},
+}
+
+// TopicNamingKeys lists the settings that determine the names or the location of a flow's topics.
+var TopicNamingKeys = append([]string{mm2.KeySourceAlias, mm2.KeyTargetAlias}, mm2.NamingKeys...)
+
+type settingDiff struct {
+	key, connector string
+	file, running  snapshot.ConfigEntry
+}
+
+// settingDiffs compares the running settings with the file. Values are parsed as ConfigDef does, list order is ignored,
+// and two defaults are always equal.
+func settingDiffs(f *flow.Flow) (out []settingDiff) {
+	for _, setting := range comparedSettings {
+		key := setting.key
+		definition, ok := conf.LookupMM2Key(key)
+		if !ok || !definition.IsSupportedIn(f.PossibleReleases().Version) {
+			continue
+		}
+		for _, connector := range setting.readBy {
+			file := flow.ConnectorConfig(f.Settings().Configured, connector)
+			running := flow.ConnectorConfig(f.Settings().Running, connector)
+			if usesLegacyName(file, key) || usesLegacyName(running, key) {
+				continue
+			}
+			a, b := flow.FindConfigEntry(file, key), flow.FindConfigEntry(running, key)
+			if a != nil && b != nil && !isEquivalent(f, definition, a, b) {
+				out = append(out, settingDiff{key, connector, *a, *b})
+				break
+			}
+		}
+	}
+	return out
+}
+
+// usesLegacyName reports whether a setting is given under its older name, such as groups.blacklist.
+func usesLegacyName(entries []snapshot.ConfigEntry, key string) bool {
+	legacyName := flow.LegacyKeyNames[key]
+	if legacyName == "" {
+		return false
+	}
+	e := flow.FindConfigEntry(entries, legacyName)
+	return e != nil && !e.Default
+}
+
+// isEquivalent reports whether two values of a setting are equivalent. It assumes so if they cannot be compared: a
+// default may depend on an unknown version, and a ${...} ConfigProvider reference may or may not have been resolved
+// (connect-mirror-maker does so up to 3.4).
+func isEquivalent(f *flow.Flow, k conf.MM2Key, a, b *snapshot.ConfigEntry) bool {
+	bothDefault := a.Default && b.Default
+	defaultUnknown := a.Default != b.Default && f.PossibleReleases().Version.IsZero() && len(k.Defaults) > 1
+	return bothDefault || defaultUnknown || strings.Contains(a.Value+b.Value, "${") || sameValue(k.Type, a.Value, b.Value)
+}
+
+func sameValue(t conf.Type, a, b string) bool {
+	a, b = strings.TrimSpace(a), strings.TrimSpace(b)
+	switch t {
+	case conf.Boolean:
+		return strings.EqualFold(a, b)
+	case conf.List:
+		return slices.Equal(sortedElements(a), sortedElements(b))
+	case conf.Int, conf.Short, conf.Long:
+		return strings.TrimPrefix(a, "+") == strings.TrimPrefix(b, "+")
+	}
+	return a == b
+}
+
+func sortedElements(s string) []string {
+	out := slices.DeleteFunc(mm2.SplitList(s), func(p string) bool { return p == "" })
+	slices.Sort(out)
+	return slices.Compact(out)
+}
+
+// rollingRestartKeepsConfig reports whether a rolling restart may leave the old settings in effect, as it does up to
+// 3.6.1 (KAFKA-15372).
+func rollingRestartKeepsConfig(v mm2.Version) bool { return v.IsZero() || v.Before(3, 6, 2) }
+
+// driftedConfig lists the settings whose running value is not that of the file.
+type driftedConfig struct {
+	flow  *flow.Flow
+	diffs []settingDiff
+}
+
+func (p driftedConfig) Finding() *finding.Finding {
+	f, first, now := p.flow, p.diffs[0], p.flow.Model.SnapshotEndMs
+	fd := &finding.Finding{
+		Subject:     finding.Subject{File: first.file.File, Line: first.file.Line, Key: first.key},
+		Consequence: "Some settings in the file are not in effect. This report is based on the running configuration.",
+	}
+	var keys []string
+	for _, d := range p.diffs {
+		keys = append(keys, d.key)
+		fd.AddEvidence(d.key,
+			fmt.Sprintf("file %q (%s), running %q", d.file.Value, flow.ConfigOrigin(d.file), valueText(d.running)))
+	}
+	if stored := f.RunningConnectorConfigs().OrZero().Time; stored > 0 {
+		fd.AddEvidence("stored", finding.FormatAge(now-stored)+" ago")
+	}
+	if start, isRunning := f.ConnectorStartTime(flow.CheckpointConnectorClass); isRunning {
+		fd.AddEvidence("connector started", finding.FormatAge(now-start)+" ago")
+	}
+	fd.Cause = "these settings differ between the configuration file and the running MirrorMaker 2: " +
+		flow.JoinTruncated(keys, 5)
+	if slices.ContainsFunc(keys, func(key string) bool { return slices.Contains(TopicNamingKeys, key) }) {
+		fd.Consequence = "Some settings in the file are not in effect. mm2doctor looked for the topic names that " +
+			"follow from the file, but the running configuration uses other names. Topics reported as missing may " +
+			"well exist. Put the running settings in the file and diagnose again."
+	}
+	switch repair.DeploymentMode(f) {
+	case mm2.ModeConnect, mm2.ModeMSKConnect:
+		p.describeOnConnect(fd)
+	case mm2.ModeStrimzi:
+		p.describeOnStrimzi(fd)
+	default:
+		p.describeDedicated(fd)
+	}
+	return fd
+}
+
+func valueText(e snapshot.ConfigEntry) string {
+	if e.Default {
+		return e.Value + " by default"
+	}
+	return e.Value
+}
+
+func (p driftedConfig) showSettingsCommand(connector string) finding.SuggestedCommand {
+	return repair.ShowConnectorConfigCommand(p.flow, connector, "the effective settings")
+}
+
+func (p driftedConfig) describeOnConnect(fd *finding.Finding) {
+	fd.Cause += ". Connect runs the configuration that was last submitted, so editing the file alone has no effect"
+	fd.Confirm(p.showSettingsCommand(flow.CheckpointConnectorClass), p.showSettingsCommand(flow.SourceConnectorClass))
+}
+
+func (p driftedConfig) describeOnStrimzi(fd *finding.Finding) {
+	fd.Cause += ". Either the resource has not been applied since the file changed, or the operator failed to apply " +
+		"it, which its conditions show"
+	fd.Confirm(p.showSettingsCommand(flow.CheckpointConnectorClass))
+	fd.Confirm(finding.SuggestedCommand{
+		Cluster: p.flow.Target,
+		Command: repair.KubectlCommand(p.flow, "get", "-o yaml"),
+		LookFor: "spec.mirrors: the configuration that the operator was given; " +
+			"status.conditions: any errors applying it",
+	})
+}
+
+// dedicatedNodes returns the group of a flow's workers in dedicated mode, and its number of members, or 0 if that is
+// unknown. All processes with the same source alias and target cluster join that group, whatever else their files say.
+func dedicatedNodes(f *flow.Flow) (group string, nodes int) {
+	group = workerGroup(f)
+	return group, len(flow.LookupGroup(f.Dst, group).OrZero().Members.OrZero())
+}
+
+func (p driftedConfig) describeDedicated(fd *finding.Finding) {
+	f, version := p.flow, p.flow.PossibleReleases().Version
+	if group, nodes := dedicatedNodes(f); nodes > 1 {
+		fd.Cause += fmt.Sprintf(". %d processes share this flow (group %s). Only the leader's file counts, and it "+
+			"may differ from this one. Or the leader has not been restarted since the file changed", nodes, group)
+		fd.AddEvidence("members of "+group, nodes)
+	} else {
+		fd.Cause += ". Perhaps MirrorMaker 2 has not been restarted since the file changed"
+	}
+	if rollingRestartKeepsConfig(version) {
+		fd.Cause += ". Or the nodes were restarted one at a time. Up to version 3.6.1, a node applies its file only " +
+			"if it starts as the leader. A follower logs `Using existing connector configuration` or `Using existing " +
+			"configuration` (KAFKA-15372)"
+	}
+	switch {
+	case version.IsZero() || version.AtLeast(3, 6, 2):
+		fd.Cause += ". Or the leader node could not apply the file, and logged `Failed to configure`. Since 3.9.0, " +
+			"one cause of that error is emit.checkpoints.enabled=false"
+	case version.Before(3, 5, 0):
+		fd.Bugs = []string{"KAFKA-15372", "KAFKA-9981"}
+	default:
+		fd.Bugs = []string{"KAFKA-15372"}
+	}
+	if logged := f.LogMessages("KAFKA-15372"); len(logged) > 0 {
+		fd.AddEvidence("log", logged[0].Text)
+	}
+	fd.Confirm(repair.ConsumeTopicCommand(f.Dst, repair.WorkerStorageTopic(f, "config"), 0, "",
+		"the newest connector-MirrorCheckpointConnector and connector-MirrorSourceConnector records"))
+}
+
+func (p driftedConfig) Fixes(check.MergedFinding) []repair.Fix {
+	switch repair.DeploymentMode(p.flow) {
+	case mm2.ModeConnect, mm2.ModeMSKConnect:
+		return p.submitToConnectFix()
+	case mm2.ModeStrimzi:
+		text := "If the file is correct: apply it and check the resource's conditions. Otherwise correct the file."
+		return []repair.Fix{repair.KubectlApplyFix(p.flow, text)}
+	}
+	return p.restartDedicatedFix()
+}
+
+func (p driftedConfig) submitToConnectFix() []repair.Fix {
+	var steps []repair.Step
+	for _, connector := range bothConnectors {
+		var values finding.NamedValues
+		for _, d := range p.diffs {
+			if d.connector == connector {
+				values = append(values, snapshot.NameValue{Name: d.key, Value: d.file.Value})
+			}
+		}
+		if len(values) > 0 {
+			steps = append(steps, repair.ConfigStep{Connectors: []string{connector}, Values: values})
+		}
+	}
+	text := "If the file is correct, submit it to Connect; the connector restarts automatically. Otherwise correct " +
+		"the file."
+	return repair.MM2Fix(text, repair.RestartToFirstCommitMs(p.flow), steps...)
+}
+
+func (p driftedConfig) restartDedicatedFix() []repair.Fix {
+	version := p.flow.PossibleReleases().Version
+	text := "If the file is correct, put it on every node and restart MirrorMaker 2. Then search the leader node's " +
+		"log for `Failed to configure`."
+	steps := []repair.Step{repair.RestartStep(bothConnectors)}
+	if rollingRestartKeepsConfig(version) {
+		text = "If the file is correct: stop all MirrorMaker 2 nodes, then start them. Since 3.6.2 and 3.7.0, " +
+			"whichever node is the leader submits its file."
+		stopAll := repair.ManualStep{
+			Text:       "stop MirrorMaker 2 on all nodes",
+			Interrupts: []string{"replication of all flows on these nodes"},
+			Undo:       "start it again",
+		}
+		steps = []repair.Step{stopAll, repair.StartStep(bothConnectors)}
+	}
+	if _, nodes := dedicatedNodes(p.flow); nodes > 1 {
+		text = "To avoid stopping any topic, first give all processes one file that covers the topics of each. " + text
+		sameFile := repair.ManualStep{
+			Text: "compare the files of all processes; if they differ, merge them and give each process the result",
+			Undo: "restore the files",
+		}
+		steps = slices.Insert(steps, 0, repair.Step(sameFile))
+	}
+	if version.IsZero() || version.AtLeast(3, 5, 0) {
+		text += " With several nodes, also set dedicated.mode.enable.internal.rest = true (since 3.5.0, KIP-710), " +
+			"and set `listeners` to a REST address that the other nodes can reach."
+	}
+	return repair.MM2Fix(text, repair.RestartToFirstCommitMs(p.flow), steps...)
+}

@@ -1,0 +1,68 @@
+package worker
+
+import (
+	"fmt"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/repair"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+)
+
+// retiredFlow is a flow that is stopped after its groups have left the source.
+type retiredFlow struct{ flow *flow.Flow }
+
+func (p retiredFlow) Finding() *finding.Finding {
+	f, r := p.flow, p.flow.Retirement
+	fd := &finding.Finding{
+		Title:    "The flow is stopped, and its groups have left " + f.Source,
+		Severity: finding.Info,
+		Kind:     "retired",
+		Notice:   f.Name() + " is stopped, as expected after a move; see mm2doctor cutover status",
+		Cause: fmt.Sprintf("%s is stopped, and no group that it covers is known to be left on %s",
+			f.Name(), f.Source),
+		Consequence: fmt.Sprintf("Whatever is produced on %s from now on does not reach %s.", f.Source, f.Target),
+	}
+	fd.AddEvidence("groups on "+f.Target, len(r.MovedGroups))
+	switch {
+	case r.Unreplicated == nil:
+		fd.Cause += "; it is unknown whether all its records were replicated"
+	case !r.Unreplicated.IsZeroCount():
+		fd.Cause += fmt.Sprintf("; unreplicated records on %s: %s", f.Source, r.Unreplicated)
+		fd.Notice += fmt.Sprintf(" (unreplicated records: %s)", r.Unreplicated)
+	}
+	if !r.IsAccountedFor {
+		fd.Title, fd.Severity = "The flow is stopped, and may have left records on "+f.Source, finding.Warning
+		fd.Consequence = fmt.Sprintf("Either the flow was stopped on purpose after a failover, or it stopped too "+
+			"early and the groups on %s are missing records.", f.Target)
+	}
+	if r.MayRewindGroups {
+		fd.Notice += "; its checkpoint connector is not stopped, and may rewind the groups"
+		fd.Cause += "; its checkpoint connector is not stopped, and may rewind the groups (KAFKA-19794)"
+	}
+	return fd
+}
+
+func (p retiredFlow) Fixes(check.MergedFinding) []repair.Fix {
+	f := p.flow
+	text := "Keep the flow stopped."
+	if !f.Retirement.IsAccountedFor {
+		text = fmt.Sprintf("If the flow was stopped after a failover, keep it stopped, or old records would arrive "+
+			"after newer ones. Otherwise start the flow again, so that the remaining records reach %s.", f.Target)
+	}
+	if f.Retirement.MayRewindGroups {
+		text += " Stop its checkpoint connector, or add the groups to groups.exclude."
+	}
+	return repair.KafkaFix(text, 0, repair.CutoverStatusStep(f))
+}
+
+// afterFailoverCaveat returns a sentence for a fix that starts a flow, if the history has a failover along it.
+// Otherwise it returns "".
+func afterFailoverCaveat(f *flow.Flow) string {
+	if !f.HasRecordedFailover() {
+		return ""
+	}
+	return fmt.Sprintf("Groups have failed over along this flow, and it would send them old records. If you "+
+		"stopped it for that reason, keep it stopped: mm2doctor cutover status shows what is left on %s. "+
+		"Otherwise: ", f.Source)
+}

@@ -1,0 +1,130 @@
+package worker
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/repair"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+)
+
+var sourceConnector = check.Check{
+	Code:       codes.SourceConnectorNotWorking,
+	SkipReason: LivenessUnknownReason,
+}.OnFlow(findStoppedReplication)
+
+// findStoppedReplication reports a source connector that is down, or a MirrorMaker 2 that is not running at all. The
+// latter needs its own test, because a process that dies leaves RUNNING in the status topic.
+func findStoppedReplication(f *flow.Flow) check.Problem {
+	if f.Retirement != nil {
+		return retiredFlow{f}
+	}
+	if why := f.ConnectorDownReason(flow.SourceConnectorClass); why != "" {
+		return stoppedSourceConnector{flow: f, why: why}
+	}
+	if liveness, why := f.Liveness(); liveness == flow.LivenessDown {
+		return stoppedProcess{flow: f, why: why}
+	}
+	return nil
+}
+
+// LivenessUnknownReason returns why heartbeats and task states do not show whether MirrorMaker 2 is running, or nil.
+func LivenessUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
+	f := s.Flow
+	if f.Retirement != nil || f.ConnectorDownReason(flow.SourceConnectorClass) != "" {
+		return nil
+	}
+	switch liveness, _ := f.Liveness(); liveness {
+	case flow.LivenessSuspect:
+		return f.MM2DownReason()
+	case flow.LivenessDown:
+		return nil
+	}
+	expectsHeartbeats := !f.RunsOnConnect() && !isDisabled(f, flow.HeartbeatConnectorClass, mm2.KeyEmitHeartbeatsEnabled)
+	if expectsHeartbeats && f.LastHeartbeatTime().Unknown() {
+		return f.LastHeartbeatTime().Reason()
+	}
+	return nil
+}
+
+// resumeWaitMs returns how long it may take, after the source connector starts, until it has written a new offset sync
+// and the group offsets translated with that sync are committed on the target.
+func resumeWaitMs(f *flow.Flow) int64 {
+	return f.OffsetFlushDeadlineMs() + repair.RestartToFirstCommitMs(f)
+}
+
+// stoppedSourceConnector is a source connector that does not run, according to its status.
+type stoppedSourceConnector struct {
+	flow *flow.Flow
+	why  string
+}
+
+func (p stoppedSourceConnector) Finding() *finding.Finding {
+	f := p.flow
+	fd := &finding.Finding{
+		Title:       "MirrorSourceConnector has failed",
+		Subject:     finding.Subject{Connector: f.ConnectorName(flow.SourceConnectorClass)},
+		Cause:       p.why,
+		Consequence: "Records are no longer replicated, and no new offset syncs are written.",
+		Observed:    f.TaskStateEvidence(flow.SourceConnectorClass),
+	}
+	if state := f.PausedOrStoppedState(flow.SourceConnectorClass); state != "" {
+		fd.Title = "MirrorSourceConnector is " + strings.ToLower(state)
+	}
+	fd.Confirm(repair.ConnectorStatusCommand(f, flow.SourceConnectorClass))
+	return fd
+}
+
+func (p stoppedSourceConnector) Fixes(check.MergedFinding) []repair.Fix {
+	f := p.flow
+	if f.PausedOrStoppedState(flow.SourceConnectorClass) != "" {
+		text := afterFailoverCaveat(f) + "Resume the connector."
+		return repair.MM2Fix(text, resumeWaitMs(f), repair.ResumeStep(flow.SourceConnectorClass))
+	}
+	text := "Correct what made the connector fail (its log has the stack trace), then restart " +
+		repair.DeploymentPhrasesFor(f).WhatToRestart + "."
+	return repair.MM2Fix(text, resumeWaitMs(f), repair.RestartStep{flow.SourceConnectorClass})
+}
+
+// stoppedProcess is a MirrorMaker 2 that is not running.
+type stoppedProcess struct {
+	flow *flow.Flow
+	why  string
+}
+
+func (p stoppedProcess) Finding() *finding.Finding {
+	f := p.flow
+	fd := &finding.Finding{
+		Title:       "MirrorMaker 2 is not running",
+		Slug:        slugs.MM2NotRunning,
+		Cause:       p.why + ". This shows that MirrorMaker 2 is not running",
+		Consequence: "Neither records nor offsets are being replicated; the data on " + f.Target + " is stale.",
+	}
+	if ageMs, intervalMs, ok := f.HeartbeatAgeAndIntervalMs(); ok {
+		fd.AddEvidence("newest heartbeat", finding.FormatAge(ageMs)+" old")
+		fd.AddEvidence("heartbeat interval", finding.FormatAge(intervalMs))
+		fd.Confirm(repair.ConsumeTopicCommand(f.Dst, f.HeartbeatsTopic, 0, "HeartbeatFormatter",
+			"the timestamps of "+f.Name()))
+	} else {
+		fd.Observed = f.TaskStateEvidence(flow.SourceConnectorClass)
+		fd.Confirm(repair.ConnectorStatusCommand(f, flow.SourceConnectorClass))
+	}
+	if lag, partitions := f.EstimateTotalReplicationLag(); lag > 0 {
+		fd.AddEvidence("source offsets not mirrored, by the offset syncs",
+			fmt.Sprintf("%d, in %s", lag, finding.CountWithNoun(partitions, "partition")))
+	}
+	return fd
+}
+
+func (p stoppedProcess) Fixes(check.MergedFinding) []repair.Fix {
+	text := afterFailoverCaveat(p.flow) + "Start " + repair.DeploymentPhrasesFor(p.flow).WhatToRestart +
+		" again, and check the end of its log for why it stopped."
+	return repair.MM2Fix(text, resumeWaitMs(p.flow), repair.RestartStep{flow.CheckpointConnectorClass})
+}

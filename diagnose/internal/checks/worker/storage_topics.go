@@ -1,0 +1,101 @@
+package worker
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/repair"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+)
+
+var storageTopics = check.Check{
+	Code:          codes.InternalTopicFragile,
+	OptionalFacts: finding.InternalTopics,
+}.OnFlow(findUnusableStorageTopic)
+
+// storageTopic is one of the three topics in which a worker keeps its state.
+type storageTopic struct {
+	kind string // config, offset or status
+	name string
+}
+
+// storageTopicsOnTarget returns nothing on Connect, unless the worker's file was given and it writes to the target.
+func storageTopicsOnTarget(f *flow.Flow) (topics []storageTopic) {
+	if f.Setting(flow.SourceConnectorClass, mm2.KeyProducerOverrideBootstrap).Known() {
+		return nil
+	}
+	for _, kind := range []string{"config", "offset", "status"} {
+		if f.Mode == mm2.ModeDedicated || f.Setting(flow.WorkerComponent, kind+".storage.topic").Known() {
+			topics = append(topics, storageTopic{kind, repair.WorkerStorageTopic(f, kind)})
+		}
+	}
+	return topics
+}
+
+// findUnusableStorageTopic reports a storage topic with which a worker refuses to start: one that is not only compacted,
+// or a config topic with several partitions (KAFKA-9216, 2.6).
+func findUnusableStorageTopic(f *flow.Flow) check.Problem {
+	for _, storage := range storageTopicsOnTarget(f) {
+		topic := f.LookupInternalTopic(f.Dst, storage.name)
+		if !topic.Known() {
+			continue
+		}
+		p := unusableStorageTopic{flow: f, storageTopic: storage}
+		if policy, isKnown := flow.TopicConfigEntry(topic, "cleanup.policy").Value(); isKnown {
+			if p.policy = strings.TrimSpace(policy.Value); p.policy != "compact" {
+				return p
+			}
+		}
+		if p.partitions = len(topic.OrZero().Partitions); storage.kind == "config" && p.partitions > 1 {
+			return p
+		}
+	}
+	return nil
+}
+
+type unusableStorageTopic struct {
+	storageTopic
+	flow       *flow.Flow
+	policy     string
+	partitions int // 0 if the policy is the fault
+}
+
+func (p unusableStorageTopic) Finding() *finding.Finding {
+	f := p.flow
+	fault := "cleanup.policy=" + p.policy + ", but a worker requires compact"
+	if p.partitions > 0 {
+		fault = fmt.Sprintf("%d partitions, but a worker requires one", p.partitions)
+	}
+	fd := &finding.Finding{
+		Title:       "A worker cannot start with its storage topic",
+		Kind:        "storage topic",
+		Severity:    finding.Warning,
+		Cause:       fmt.Sprintf("the %s storage topic %s on %s has %s", p.kind, p.name, f.Target, fault),
+		Consequence: "A worker that starts or restarts exits at once.",
+	}
+	if state, why := f.Liveness(); state >= flow.LivenessSuspect {
+		fd.Severity, fd.Cause = finding.Error, fd.Cause+"; "+why
+	}
+	fd.AddEvidence("topic", p.name)
+	fd.Confirm(repair.DescribeTopicCommand(f.Dst, p.name, "PartitionCount and cleanup.policy"))
+	return fd
+}
+
+func (p unusableStorageTopic) Fixes(check.MergedFinding) []repair.Fix {
+	if p.partitions > 0 {
+		return repair.KafkaFix("Partitions cannot be removed. Save the connectors' configurations, set "+
+			"config.storage.topic to a new name on all workers, and submit the configurations again. Dedicated mode "+
+			"submits them itself.", 0)
+	}
+	return repair.KafkaFix("Make the topic compacted only, then start any worker that has exited.", 0, repair.TopicConfigStep{
+		Text:    "keep the newest record of each key",
+		Cluster: p.flow.Dst,
+		Topic:   p.name,
+		Values:  finding.NamedValues{snapshot.NameValue{Name: "cleanup.policy", Value: "compact"}},
+	})
+}
