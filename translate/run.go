@@ -12,15 +12,15 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/collect"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 	"github.com/mm2doctor/mm2doctor/translate/fetch"
-	"github.com/mm2doctor/mm2doctor/translate/match"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
 const defaultMaxBytes = 1 << 30
 
 // plan runs the same steps as the translate command: read metadata, pair topics by content, and translate the offsets.
 func (m Mirror) plan(ctx context.Context, positions []Position) (*plan.Plan, error) {
-	fields, err := match.ParseFields(m.Match...)
+	fields, err := search.ParseFields(m.Match...)
 	if err != nil {
 		return nil, fmt.Errorf("Mirror.Match: %w", err)
 	}
@@ -63,7 +63,7 @@ func (m Mirror) plan(ctx context.Context, positions []Position) (*plan.Plan, err
 	return plan.Build(draft, answers, finding.ToolInfo{}), nil
 }
 
-func (m Mirror) selection(positions []Position, fields match.RecordFields) (plan.Selection, error) {
+func (m Mirror) selection(positions []Position, fields search.RecordFields) (plan.Selection, error) {
 	sel := plan.Selection{NoMirrorMaker: true, TopicMap: m.Topics, Now: time.Now().UTC().Format(time.RFC3339),
 		Options: plan.Options{ByContent: true, AllGroups: true, MatchFields: fields.String()}}
 	for _, p := range positions {

@@ -16,8 +16,8 @@ import (
 	"github.com/segmentio/kafka-go/sasl"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/translate/exactness"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
-	"github.com/mm2doctor/mm2doctor/translate/precision"
 )
 
 // Cluster holds the connection settings of a Kafka cluster.
@@ -110,7 +110,7 @@ func resultOf(p *plan.Plan) (Result, error) {
 		result.Translations = append(result.Translations, Translation{
 			Source:        from,
 			Target:        Position{r.TargetTopic, r.Partition, *r.TargetOffset},
-			Exact:         r.Verdict == precision.Exact,
+			Exact:         r.Verdict == exactness.Exact,
 			EvidenceLevel: string(r.Level),
 			Assumptions:   plan.FormatAssumptions(r.Assumptions),
 			ReReadUpTo:    r.MaxDuplicates,

@@ -5,7 +5,7 @@ import (
 	"context"
 	"math"
 
-	"github.com/mm2doctor/mm2doctor/translate/match"
+	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
 // partitionMatcher reads a source partition, or a range of it, side by side with its target partition and pairs equal records.
@@ -215,7 +215,7 @@ func findCommonRun(s, t []record, length int) (i, j int, found bool) {
 
 // skipExpired counts and skips the oldest records of one cluster that retention has deleted on the other. They may be too many to store.
 func (w *partitionMatcher) skipExpired(ctx context.Context) {
-	if w.fields&match.FieldTimestamp == 0 || w.Partitions != w.TargetPartitions || w.isSample {
+	if w.fields&search.FieldTimestamp == 0 || w.Partitions != w.TargetPartitions || w.isSample {
 		return
 	}
 	pass := func(s *stream, until, most int64, kind RecordStatus) {
@@ -247,7 +247,7 @@ func (w *partitionMatcher) findOverlapStart(ctx context.Context, shorter, longer
 	if err != nil || at-margin <= longer.from {
 		return 0
 	}
-	isFirst := func(r *match.Record) bool { return fingerprintOf(r, w.fields) == first.id }
+	isFirst := func(r *search.Record) bool { return fingerprintOf(r, w.fields) == first.id }
 	if found, _ := longer.find(ctx, at, min(at+2*margin, longer.end()), isFirst); found == nil {
 		return 0 // a read error is ignored here; it recurs when the partition is compared
 	}

@@ -3,7 +3,7 @@ package compare
 import (
 	"slices"
 
-	"github.com/mm2doctor/mm2doctor/translate/match"
+	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
 const (
@@ -78,7 +78,7 @@ func (w *partitionMatcher) mayBeMispaired() bool {
 	return hasTwins && (w.hasSuspectPair || w.hasCompactionGaps() && !w.comparesTimestamps())
 }
 
-func (w *partitionMatcher) comparesTimestamps() bool { return w.fields&match.FieldTimestamp != 0 }
+func (w *partitionMatcher) comparesTimestamps() bool { return w.fields&search.FieldTimestamp != 0 }
 
 // classifySource returns the status of a source record that is not on the target, or "" if the record is outside the range being checked.
 func (w *partitionMatcher) classifySource(r *unpairedRecord) RecordStatus {

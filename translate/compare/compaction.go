@@ -5,16 +5,16 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/translate/compare/spill"
-	"github.com/mm2doctor/mm2doctor/translate/match"
+	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
 // mayBeCompacted reports whether compaction may explain why the other cluster lacks r. Compaction leaves a gap in that cluster's offsets,
 // whereas a record lost by the replicator does not.
 func (w *partitionMatcher) mayBeCompacted(r *unpairedRecord) bool {
 	if r.onTarget {
-		return !r.HasFlags(match.NullKey) && w.source.lastCompactedOffset > r.after.source
+		return !r.HasFlags(search.NullKey) && w.source.lastCompactedOffset > r.after.source
 	}
-	return !r.HasFlags(match.NullKey) && w.target.lastCompactedOffset > r.after.target
+	return !r.HasFlags(search.NullKey) && w.target.lastCompactedOffset > r.after.target
 }
 
 func (w *partitionMatcher) hasCompactionGaps() bool {
@@ -89,7 +89,7 @@ func (c *comparison) recordsOfKeys(ctx context.Context, keys bloomFilter) *sorte
 		}
 		now, err := w.source.bounds(ctx)
 		w.source.err = err
-		w.readSource(ctx, w.source.from, now.LastStable, func(r *match.Record) {
+		w.readSource(ctx, w.source.from, now.LastStable, func(r *search.Record) {
 			if rank := keySortKey(r.Key, w.partition.number); isReadCommittedRecord(r) && keys.has(rank) {
 				found.Add(unpairedRecord{Record: *r, sortKey: rank, partition: w.partition.number})
 			}
@@ -106,7 +106,7 @@ func (c *comparison) historyOf(key uint64, unpaired, originals *spill.Cursor[unp
 			if r.Offset <= c.matcherOf(&r).paired.source.last {
 				h.unpaired, h.newestUnpaired = h.unpaired+1, r.Offset
 			}
-		case r.HasFlags(match.NullValue):
+		case r.HasFlags(search.NullValue):
 			h.targetTombstone, h.lastOnTarget = r.Offset, new(r)
 		default:
 			h.unpairedOnTarget, h.lastOnTarget = h.unpairedOnTarget+1, new(r)
@@ -139,7 +139,7 @@ func (w *partitionMatcher) statusByKeyHistory(r *unpairedRecord, h keyHistory) R
 	switch {
 	case r.Offset > w.paired.source.last, r.Offset >= w.sourceEnd:
 		return ""
-	case h.newestReplicated > r.Offset, r.HasFlags(match.NullValue) && targetLacksKey:
+	case h.newestReplicated > r.Offset, r.HasFlags(search.NullValue) && targetLacksKey:
 		return CompactedOnTarget
 	}
 	return ""
@@ -154,7 +154,7 @@ func (w *partitionMatcher) awaitsNewerValue(r *unpairedRecord, h keyHistory) boo
 // statusByNewerValue returns SupersededOnTarget if the target has a newer value for the key of source record r. It returns Undecided if it
 // cannot tell which value is newer, and "" otherwise.
 func (w *partitionMatcher) statusByNewerValue(r *unpairedRecord, h keyHistory) RecordStatus {
-	if r.onTarget || r.HasFlags(match.NullKey) || r.Offset >= w.sourceEnd || w.Since > 0 && r.Time < w.Since {
+	if r.onTarget || r.HasFlags(search.NullKey) || r.Offset >= w.sourceEnd || w.Since > 0 && r.Time < w.Since {
 		return ""
 	}
 	if isNewestReplicated := h.newestReplicated > h.newestUnpaired; isNewestReplicated && h.newestReplicated > r.Offset {

@@ -16,25 +16,25 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/translate/compare/spill"
-	"github.com/mm2doctor/mm2doctor/translate/match"
+	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
 // Cluster reads the partitions of the source or target cluster. It must be safe for concurrent use.
 type Cluster interface {
 	// Describe returns the cluster ID and the topic's partition count, which is 0 if the topic does not exist.
 	Describe(ctx context.Context, topic string) (cluster string, partitions int, _ error)
-	Bounds(ctx context.Context, p kafka.TopicPartition) (match.Bounds, error)
+	Bounds(ctx context.Context, p kafka.TopicPartition) (search.Bounds, error)
 	// OffsetAt returns the first offset with a timestamp at or after ms, or -1.
 	OffsetAt(ctx context.Context, p kafka.TopicPartition, ms int64) (int64, error)
 	// Page makes one fetch of the given size and appends the records in [from, next) to buf, as far as its capacity allows. If committed is
 	// set, it flags aborted records. recordBytes is the average compressed size of the fetched records, or 0 if there were none.
-	Page(ctx context.Context, p kafka.TopicPartition, from int64, bytes int, committed bool, buf []match.Record) (_ []match.Record, next, recordBytes int64, _ error)
+	Page(ctx context.Context, p kafka.TopicPartition, from int64, bytes int, committed bool, buf []search.Record) (_ []search.Record, next, recordBytes int64, _ error)
 }
 
 type Options struct {
-	Fields       match.RecordFields // record fields to compare; 0 means all
-	Since        int64              // start timestamp, Unix ms; 0 means all records
-	SampleBlocks int                // number of blocks to sample per topic; 0 reads all records
+	Fields       search.RecordFields // record fields to compare; 0 means all
+	Since        int64               // start timestamp, Unix ms; 0 means all records
+	SampleBlocks int                 // number of blocks to sample per topic; 0 reads all records
 	Seed         uint64
 	Wait         time.Duration  // how long to wait for replication to catch up, from the start of the comparison
 	Allow        []RecordStatus // differences that are reported but do not fail the comparison

@@ -8,19 +8,19 @@ import (
 	"testing"
 	"time"
 
-	"github.com/mm2doctor/mm2doctor/translate/match"
+	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
 func appended(rs records) records {
-	return each(rs, func(r *match.Record) { r.Time, r.Flags = r.Time+7, r.Flags|match.LogAppendTime })
+	return each(rs, func(r *search.Record) { r.Time, r.Flags = r.Time+7, r.Flags|search.LogAppendTime })
 }
 
 func TestOnePartition(t *testing.T) {
-	n, marker := numbers, flagged(match.TransactionMarker, numbers(0, 1))
+	n, marker := numbers, flagged(search.TransactionMarker, numbers(0, 1))
 	alike := func(count int) records { return slices.Repeat(n(0, 1), count) }
-	headed := func(rs records) records { return each(rs, func(r *match.Record) { r.Headers = 9 }) }
-	revalued := func(rs records) records { return each(rs, func(r *match.Record) { r.Value ^= 1 << 40 }) }
-	oneTime := func(rs records) records { return each(rs, func(r *match.Record) { r.Time = epoch }) }
+	headed := func(rs records) records { return each(rs, func(r *search.Record) { r.Headers = 9 }) }
+	revalued := func(rs records) records { return each(rs, func(r *search.Record) { r.Value ^= 1 << 40 }) }
+	oneTime := func(rs records) records { return each(rs, func(r *search.Record) { r.Time = epoch }) }
 	since := Options{Since: epoch + 1000}
 	for _, c := range []struct {
 		name           string
@@ -41,8 +41,8 @@ func TestOnePartition(t *testing.T) {
 		{"changed", logOf(n(0, 50)), logOf(n(0, 9), revalued(n(9, 11)), n(11, 50)), Options{}, "different [changed:2 same:48]", "changed 9-10 9-10 value"},
 		{"all changed, one lost", logOf(n(0, 300)), logOf(headed(n(0, 9)), headed(n(10, 300))), Options{}, "different [changed:299 missing:1]", ""},
 		{"all changed, both cut", logOf(n(0, 300)).cut(30), logOf(headed(n(0, 300))).cut(9), Options{}, "different [changed:270 expired-on-source:21]", ""},
-		{"matched by what stayed", logOf(n(0, 300)), logOf(headed(n(0, 300))), Options{Fields: match.FieldKey | match.FieldValue}, "complete [same:300]", ""},
-		{"matched by too little", logOf(keyed("a1 a2 b1")), logOf(keyed("a1 a1 b1")), Options{Fields: match.FieldKey}, "unknown [same:3]", ""},
+		{"matched by what stayed", logOf(n(0, 300)), logOf(headed(n(0, 300))), Options{Fields: search.FieldKey | search.FieldValue}, "complete [same:300]", ""},
+		{"matched by too little", logOf(keyed("a1 a2 b1")), logOf(keyed("a1 a1 b1")), Options{Fields: search.FieldKey}, "unknown [same:3]", ""},
 		{"broker's time", logOf(n(0, 50)), logOf(appended(n(0, 50))), Options{}, "complete [same:50]", ""},
 
 		{"behind", logOf(n(0, 500)), logOf(n(0, 20)), Options{}, "behind [same:20 waiting:480]", "waiting 20-499 >19"},
@@ -57,9 +57,9 @@ func TestOnePartition(t *testing.T) {
 		{"copy emptied", logOf(n(0, 50)), logOf(n(0, 20)).cut(20), Options{}, "unknown [undecided:50]", ""},
 		{"double at the source's start", logOf(n(0, 90)).cut(30), logOf(n(0, 32), n(28, 90)), Options{}, "different", ""},
 
-		{"markers", logOf(n(0, 5), marker, flagged(match.Aborted, n(5, 8)), marker, n(5, 9), marker), logOf(n(0, 2), marker, flagged(match.Aborted, n(2, 4)), n(2, 9)), Options{}, "complete [same:9]", ""},
-		{"aborted and copied", logOf(n(0, 5), flagged(match.Aborted, n(5, 8)), marker, n(8, 9)), logOf(n(0, 9)), Options{}, "different [aborted:3 same:6]", "aborted 5-7 5-7"},
-		{"only an aborted copy", logOf(n(0, 9)), logOf(n(0, 2), flagged(match.Aborted, n(2, 4)), n(4, 9)), Options{}, "different [missing:2 same:7]", ""},
+		{"markers", logOf(n(0, 5), marker, flagged(search.Aborted, n(5, 8)), marker, n(5, 9), marker), logOf(n(0, 2), marker, flagged(search.Aborted, n(2, 4)), n(2, 9)), Options{}, "complete [same:9]", ""},
+		{"aborted and copied", logOf(n(0, 5), flagged(search.Aborted, n(5, 8)), marker, n(8, 9)), logOf(n(0, 9)), Options{}, "different [aborted:3 same:6]", "aborted 5-7 5-7"},
+		{"only an aborted copy", logOf(n(0, 9)), logOf(n(0, 2), flagged(search.Aborted, n(2, 4)), n(4, 9)), Options{}, "different [missing:2 same:7]", ""},
 		{"open on the source", logOf(n(0, 9)).openAt(5), logOf(n(0, 9)), Options{}, "unknown [same:5]", ""},
 		{"open on the target", logOf(n(0, 9)), logOf(n(0, 9)).openAt(5), Options{}, "behind [same:5 waiting:4]", ""},
 
@@ -107,7 +107,7 @@ func TestOnePartition(t *testing.T) {
 func TestRepartitioned(t *testing.T) {
 	spread := func(rs records, n uint64) (out logs) {
 		for p := range n {
-			out = append(out, logOf(slices.DeleteFunc(slices.Clone(rs), func(r match.Record) bool { return r.Key%n != p })))
+			out = append(out, logOf(slices.DeleteFunc(slices.Clone(rs), func(r search.Record) bool { return r.Key%n != p })))
 		}
 		return out
 	}
@@ -156,10 +156,10 @@ func TestCountsMatchMultisetComparison(t *testing.T) {
 			random.Shuffle(len(source), func(i, j int) { source[i], source[j] = source[j], source[i] })
 		case 2:
 			few := numbers(0, 1+random.IntN(30))
-			source = each(source, func(r *match.Record) { *r = few[random.IntN(len(few))] })
+			source = each(source, func(r *search.Record) { *r = few[random.IntN(len(few))] })
 		}
 		target := mutate(random, source)
-		balance, want := map[match.Record]int64{}, RecordCounts{}
+		balance, want := map[search.Record]int64{}, RecordCounts{}
 		for _, r := range source {
 			balance[r]++
 		}
@@ -213,9 +213,9 @@ func TestCorrectReplicaNeverDiffers(t *testing.T) {
 	for _, seed := range tried {
 		random := rand.New(rand.NewPCG(seed, 3))
 		keys := 1 + random.Uint64N(200)
-		all := each(numbers(0, 600), func(r *match.Record) {
+		all := each(numbers(0, 600), func(r *search.Record) {
 			if r.Key = mixHashes(5, random.Uint64N(keys)); random.IntN(10) == 0 {
-				r.Value, r.Flags = 0, match.NullValue
+				r.Value, r.Flags = 0, search.NullValue
 			}
 			r.Time += random.Int64N(1 + int64(seed%2)*20)
 		})
@@ -245,7 +245,7 @@ func TestCorrectReplicaNeverDiffers(t *testing.T) {
 
 func TestSample(t *testing.T) {
 	n := numbers
-	thinned := slices.DeleteFunc(n(0, 20000), func(r match.Record) bool { return r.Key%50 == 0 })
+	thinned := slices.DeleteFunc(n(0, 20000), func(r search.Record) bool { return r.Key%50 == 0 })
 	for name, c := range map[string]struct {
 		target *fakeLog
 		want   Verdict
@@ -275,7 +275,7 @@ func TestSample(t *testing.T) {
 // inTransactions adds a marker after every size records. Markers carry the broker's time, which is later than all event times.
 func inTransactions(rs records, size int) (out records) {
 	for part := range slices.Chunk(rs, size) {
-		out = append(append(out, part...), match.Record{Flags: match.TransactionMarker, Time: 2 * epoch})
+		out = append(append(out, part...), search.Record{Flags: search.TransactionMarker, Time: 2 * epoch})
 	}
 	return out
 }
@@ -283,8 +283,8 @@ func inTransactions(rs records, size int) (out records) {
 func TestSampleOfTransactions(t *testing.T) {
 	n := numbers
 	all := n(0, 60000)
-	longAbort := slices.Concat(n(0, 20000), flagged(match.Aborted, n(-9000, 0)), n(20000, 60000))
-	thinned := slices.DeleteFunc(n(0, 60000), func(r match.Record) bool { return r.Key%50 == 0 })
+	longAbort := slices.Concat(n(0, 20000), flagged(search.Aborted, n(-9000, 0)), n(20000, 60000))
+	thinned := slices.DeleteFunc(n(0, 60000), func(r search.Record) bool { return r.Key%50 == 0 })
 	for name, c := range map[string]struct {
 		source, target records
 		want           Verdict
@@ -297,7 +297,7 @@ func TestSampleOfTransactions(t *testing.T) {
 		"behind":              {inTransactions(all, 10), n(0, 40000), VerdictLagging},
 		"every fiftieth lost": {inTransactions(all, 10), thinned, VerdictDifferent},
 		// These records cannot be located on the target, which does not prove that they are missing.
-		"broker's time, long abort": {inTransactions(longAbort, 1000), each(appended(all), func(r *match.Record) { r.Time += 1e6 }), VerdictUnknown},
+		"broker's time, long abort": {inTransactions(longAbort, 1000), each(appended(all), func(r *search.Record) { r.Time += 1e6 }), VerdictUnknown},
 	} {
 		for seed := range uint64(4) {
 			got := runCompare(t, logs{logOf(c.source)}, logs{logOf(c.target)}, Options{SampleBlocks: 20, Seed: seed, window: defaultWindow, rowsInMemory: defaultRowsInMemory})
@@ -312,7 +312,7 @@ func TestProducersOnACompactedTargetCauseNoLoss(t *testing.T) {
 	for seed := range uint64(seeds) {
 		random := rand.New(rand.NewPCG(seed, 4))
 		keys := 20 + random.Uint64N(200)
-		all := each(numbers(0, 700), func(r *match.Record) { r.Key = mixHashes(5, random.Uint64N(keys)) })
+		all := each(numbers(0, 700), func(r *search.Record) { r.Key = mixHashes(5, random.Uint64N(keys)) })
 		source := logOf(all[:600]).compact(random.Int64N(2) * random.Int64N(600))
 		target := logOf(all[:600+random.IntN(100)])
 		target.compact(random.Int64N(target.End + 1))
@@ -324,7 +324,7 @@ func TestProducersOnACompactedTargetCauseNoLoss(t *testing.T) {
 }
 
 func TestListIsBoundedAndCountsAreNot(t *testing.T) {
-	target := logOf(numbers(0, 2401)).without(func(r match.Record) bool { return r.Offset%2 == 1 }).records
+	target := logOf(numbers(0, 2401)).without(func(r search.Record) bool { return r.Offset%2 == 1 }).records
 	got := runCompare(t, logs{logOf(numbers(0, 2401))}, logs{logOf(target)}, Options{})
 	if got.Counts[Missing] != 1200 || len(got.RecordRanges) != 1000 || got.UnlistedRanges != 200 {
 		t.Errorf("%s, %d listed, %d not", formatCounts(got), len(got.RecordRanges), got.UnlistedRanges)

@@ -4,7 +4,7 @@ import (
 	"context"
 	"math/bits"
 
-	"github.com/mm2doctor/mm2doctor/translate/match"
+	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
 // findDuplicates checks whether unmatched target records are duplicates. It rereads the source, since matched records are not kept.
@@ -21,8 +21,8 @@ func (c *comparison) findDuplicates(ctx context.Context) {
 		moments.add(uint64(r.Time >> timeBucketBits))
 	}
 	c.eachMatcher((*partitionMatcher).sourceOffsets, func(w *partitionMatcher) {
-		mayHoldOne := func(z timeRange) bool { return c.fields&match.FieldTimestamp == 0 || z.overlaps(moments) }
-		w.rereadSourceRanges(ctx, mayHoldOne, func(r *match.Record) {
+		mayHoldOne := func(z timeRange) bool { return c.fields&search.FieldTimestamp == 0 || z.overlaps(moments) }
+		w.rereadSourceRanges(ctx, mayHoldOne, func(r *search.Record) {
 			if id := fingerprintOf(r, c.fields); ids.has(id) {
 				originals.Add(unpairedRecord{Record: *r, sortKey: id, partition: w.partition.number})
 			}
@@ -53,7 +53,7 @@ func (c *comparison) findDuplicates(ctx context.Context) {
 // likelierSourceRecord picks which of two identical source records an unmatched target record was replicated from. It prefers an aborted
 // record, because aborted records have not been matched with any target record yet.
 func likelierSourceRecord(first, next unpairedRecord, hasFirst bool) unpairedRecord {
-	if hasFirst && first.partition == next.partition && !next.HasFlags(match.Aborted) {
+	if hasFirst && first.partition == next.partition && !next.HasFlags(search.Aborted) {
 		next = first
 	}
 	next.hasIdentical = hasFirst
@@ -61,9 +61,9 @@ func likelierSourceRecord(first, next unpairedRecord, hasFirst bool) unpairedRec
 }
 
 func (c *comparison) classifyDuplicate(r, original *unpairedRecord) RecordStatus {
-	w, mayHaveTwin := c.matcherOf(r), original.hasIdentical || r.HasFlags(match.NullValue) || c.fields != AllFields || c.matcherOf(original).hasManyIdentical()
+	w, mayHaveTwin := c.matcherOf(r), original.hasIdentical || r.HasFlags(search.NullValue) || c.fields != AllFields || c.matcherOf(original).hasManyIdentical()
 	switch {
-	case original.HasFlags(match.Aborted):
+	case original.HasFlags(search.Aborted):
 		return ReplicatedDespiteAbort
 	case w.readErr() != nil:
 		return Undecided
@@ -78,7 +78,7 @@ func (c *comparison) classifyDuplicate(r, original *unpairedRecord) RecordStatus
 }
 
 // rereadSourceRanges rereads the source offset ranges for which wanted returns true, and calls give for each record, including aborted ones.
-func (w *partitionMatcher) rereadSourceRanges(ctx context.Context, wanted func(timeRange) bool, give func(*match.Record)) {
+func (w *partitionMatcher) rereadSourceRanges(ctx context.Context, wanted func(timeRange) bool, give func(*search.Record)) {
 	for zones := w.source.timeRanges; len(zones) > 0 && w.readErr() == nil; {
 		n := 0
 		for n < len(zones) && wanted(zones[n]) {
@@ -91,11 +91,11 @@ func (w *partitionMatcher) rereadSourceRanges(ctx context.Context, wanted func(t
 	}
 }
 
-func (w *partitionMatcher) readSource(ctx context.Context, from, to int64, give func(*match.Record)) {
+func (w *partitionMatcher) readSource(ctx context.Context, from, to int64, give func(*search.Record)) {
 	for p := range w.source.pages(ctx, from, to, true) {
 		w.source.err = p.err
 		for i := range p.records {
-			if !p.records[i].HasFlags(match.TransactionMarker) {
+			if !p.records[i].HasFlags(search.TransactionMarker) {
 				give(&p.records[i])
 			}
 		}

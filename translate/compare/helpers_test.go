@@ -12,22 +12,22 @@ import (
 	"testing"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
-	"github.com/mm2doctor/mm2doctor/translate/match"
+	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
-type records = []match.Record
+type records = []search.Record
 
 const epoch = 1_700_000_000_000
 
 // numbers returns records [from, to). Each has a unique key and value, and every three share a timestamp.
 func numbers(from, to int) (out records) {
 	for n := from; n < to; n++ {
-		out = append(out, match.Record{Key: mixHashes(1, uint64(n)), Value: mixHashes(2, uint64(n)), Time: epoch + int64(n/3)})
+		out = append(out, search.Record{Key: mixHashes(1, uint64(n)), Value: mixHashes(2, uint64(n)), Time: epoch + int64(n/3)})
 	}
 	return out
 }
 
-func each(rs records, change func(*match.Record)) records {
+func each(rs records, change func(*search.Record)) records {
 	rs = slices.Clone(rs)
 	for i := range rs {
 		change(&rs[i])
@@ -35,16 +35,16 @@ func each(rs records, change func(*match.Record)) records {
 	return rs
 }
 
-func flagged(f match.RecordFlags, rs records) records {
-	return each(rs, func(r *match.Record) { r.Flags |= f })
+func flagged(f search.RecordFlags, rs records) records {
+	return each(rs, func(r *search.Record) { r.Flags |= f })
 }
 
 // keyed parses records such as "a1 b1 a-": a key and a value each, with - for a tombstone. Equal words give equal records.
 func keyed(words string) (out records) {
 	for _, w := range strings.Fields(words) {
-		r := match.Record{Key: mixHashes(3, uint64(w[0])), Value: mixHashes(mixHashes(4, uint64(w[0])), uint64(w[1])), Time: epoch + int64(w[1])}
+		r := search.Record{Key: mixHashes(3, uint64(w[0])), Value: mixHashes(mixHashes(4, uint64(w[0])), uint64(w[1])), Time: epoch + int64(w[1])}
 		if w[1] == '-' {
-			r.Value, r.Flags = 0, match.NullValue
+			r.Value, r.Flags = 0, search.NullValue
 		}
 		out = append(out, r)
 	}
@@ -53,7 +53,7 @@ func keyed(words string) (out records) {
 
 // fakeLog is a partition in memory.
 type fakeLog struct {
-	match.Bounds
+	search.Bounds
 	records records
 	failsAt int64   // the offset at which reads fail; 0 for never
 	ends    []int64 // log end offsets returned by the first polls of a growing log
@@ -68,18 +68,18 @@ func logOf(parts ...records) *fakeLog {
 	return l
 }
 
-func (l *fakeLog) without(gone func(match.Record) bool) *fakeLog {
+func (l *fakeLog) without(gone func(search.Record) bool) *fakeLog {
 	l.records = slices.DeleteFunc(l.records, gone)
 	return l
 }
 
 func (l *fakeLog) cut(start int64) *fakeLog {
 	l.Start = start
-	return l.without(func(r match.Record) bool { return r.Offset < start })
+	return l.without(func(r search.Record) bool { return r.Offset < start })
 }
 
 func (l *fakeLog) holes(at ...int64) *fakeLog {
-	return l.without(func(r match.Record) bool { return slices.Contains(at, r.Offset) })
+	return l.without(func(r search.Record) bool { return slices.Contains(at, r.Offset) })
 }
 
 // compact compacts the log below an offset, treating all tombstones as expired.
@@ -90,8 +90,8 @@ func (l *fakeLog) compact(below int64) *fakeLog {
 			newest[r.Key] = r.Offset
 		}
 	}
-	return l.without(func(r match.Record) bool {
-		return r.Offset < below && (newest[r.Key] > r.Offset || r.HasFlags(match.NullValue))
+	return l.without(func(r search.Record) bool {
+		return r.Offset < below && (newest[r.Key] > r.Offset || r.HasFlags(search.NullValue))
 	})
 }
 
@@ -112,12 +112,12 @@ func (c *fakeCluster) Describe(context.Context, string) (string, int, error) {
 	return c.id, len(c.logs), nil
 }
 
-func (c *fakeCluster) Bounds(_ context.Context, p kafka.TopicPartition) (match.Bounds, error) {
+func (c *fakeCluster) Bounds(_ context.Context, p kafka.TopicPartition) (search.Bounds, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	l, look := c.logs[p.Partition], c.polls[p.Partition]
 	if c.polls[p.Partition]++; look < len(l.ends) {
-		return match.Bounds{Start: l.Start, LastStable: l.ends[look], End: l.ends[look]}, nil
+		return search.Bounds{Start: l.Start, LastStable: l.ends[look], End: l.ends[look]}, nil
 	}
 	return l.Bounds, nil
 }
@@ -185,7 +185,7 @@ func (c topicCluster) Describe(ctx context.Context, topic string) (string, int, 
 	return c[topic].Describe(ctx, topic)
 }
 
-func (c topicCluster) Bounds(ctx context.Context, p kafka.TopicPartition) (match.Bounds, error) {
+func (c topicCluster) Bounds(ctx context.Context, p kafka.TopicPartition) (search.Bounds, error) {
 	return c[p.Topic].Bounds(ctx, p)
 }
 

@@ -1,6 +1,6 @@
 package compare
 
-import "github.com/mm2doctor/mm2doctor/translate/match"
+import "github.com/mm2doctor/mm2doctor/translate/search"
 
 // join matches unpaired source and target records that have the same sort key, one to one in offset order, and calls paired for each match.
 // It calls next to give each leftover record a new sort key, ready for another join.
@@ -92,14 +92,14 @@ func (c *comparison) joinAcrossPartitions() {
 // joinModified finds records that the replicator modified. It pairs a source and a target record that follow the same matched pair and agree
 // in two of key, value and timestamp. One of the two may be a field that --match excludes from the comparison.
 func (c *comparison) joinModified() {
-	kept := []match.RecordFields{match.FieldKey | match.FieldValue, match.FieldValue | match.FieldTimestamp, match.FieldKey | match.FieldTimestamp}
+	kept := []search.RecordFields{search.FieldKey | search.FieldValue, search.FieldValue | search.FieldTimestamp, search.FieldKey | search.FieldTimestamp}
 	rank := func(r *unpairedRecord) uint64 {
 		if len(kept) == 0 {
 			return sortKeyByOffset(r)
 		}
 		w, parts := c.matcherOf(r), kept[0]&c.fields
-		tellsNothing := parts == 0 || parts == match.FieldKey && r.HasFlags(match.NullKey)
-		mayMeetAnOlderOne := parts&match.FieldTimestamp == 0 && r.after.source == none && w.last.source != none && !w.readsBothFromOffsetZero()
+		tellsNothing := parts == 0 || parts == search.FieldKey && r.HasFlags(search.NullKey)
+		mayMeetAnOlderOne := parts&search.FieldTimestamp == 0 && r.after.source == none && w.last.source != none && !w.readsBothFromOffsetZero()
 		if tellsNothing || mayMeetAnOlderOne || w.isOutsideComparedRange(r) {
 			return uint64(boolToByte(r.onTarget)) // a sort key that matches no record of the other cluster
 		}
@@ -118,8 +118,8 @@ func (c *comparison) joinModified() {
 	}
 }
 
-func differingFields(a, b *match.Record) (fields match.RecordFields) {
-	for field := match.FieldKey; field <= match.FieldTimestamp; field <<= 1 {
+func differingFields(a, b *search.Record) (fields search.RecordFields) {
+	for field := search.FieldKey; field <= search.FieldTimestamp; field <<= 1 {
 		if fingerprintOf(a, field) != fingerprintOf(b, field) {
 			fields |= field
 		}

@@ -4,7 +4,7 @@ import (
 	"sync"
 	"unsafe"
 
-	"github.com/mm2doctor/mm2doctor/translate/match"
+	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
 // Throughput from a distant cluster is the data in flight divided by the round-trip time. So the limits are on memory, not on the number of
@@ -34,7 +34,7 @@ const (
 
 const (
 	streamRecordBytes = int64(unsafe.Sizeof(record{}))
-	pageRecordBytes   = int64(unsafe.Sizeof(match.Record{})) + streamRecordBytes // a page is copied into the stream
+	pageRecordBytes   = int64(unsafe.Sizeof(search.Record{})) + streamRecordBytes // a page is copied into the stream
 	workspaceBytes    = int64(unsafe.Sizeof(workspace{}))
 )
 
@@ -110,10 +110,10 @@ func (a *pageAllowance) takeWorkspace() *workspace {
 	return w
 }
 
-func (a *pageAllowance) takeBuffer() *[]match.Record {
-	b, _ := pageBufferPool.Get().(*[]match.Record)
+func (a *pageAllowance) takeBuffer() *[]search.Record {
+	b, _ := pageBufferPool.Get().(*[]search.Record)
 	if b == nil || int64(cap(*b)) > 2*a.records {
-		return new([]match.Record)
+		return new([]search.Record)
 	}
 	return b
 }
@@ -128,9 +128,9 @@ type pageAllowance struct {
 }
 
 // buffer returns an empty buffer for the next page of a range of offsets, reusing old if it is large enough.
-func (a *pageAllowance) buffer(old []match.Record, offsets int64) []match.Record {
+func (a *pageAllowance) buffer(old []search.Record, offsets int64) []search.Record {
 	if n := min(offsets, a.records); int64(cap(old)) < n {
-		return make([]match.Record, 0, n)
+		return make([]search.Record, 0, n)
 	}
 	return old[:0]
 }

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
-	"github.com/mm2doctor/mm2doctor/translate/match"
+	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
 const roundTrip = 80 * time.Millisecond
@@ -30,9 +30,9 @@ func (c *distantCluster) OffsetAt(context.Context, kafka.TopicPartition, int64) 
 	return 0, nil
 }
 
-func (c *distantCluster) Bounds(context.Context, kafka.TopicPartition) (match.Bounds, error) {
+func (c *distantCluster) Bounds(context.Context, kafka.TopicPartition) (search.Bounds, error) {
 	time.Sleep(roundTrip)
-	return match.Bounds{LastStable: c.offsets, End: c.offsets}, nil
+	return search.Bounds{LastStable: c.offsets, End: c.offsets}, nil
 }
 
 func (c *distantCluster) Page(ctx context.Context, _ kafka.TopicPartition, from int64, bytes int, _ bool, buf records) (records, int64, int64, error) {
@@ -45,7 +45,7 @@ func (c *distantCluster) Page(ctx context.Context, _ kafka.TopicPartition, from 
 	batches := max(1, int64(bytes)/(c.batchRecords*c.recordBytes))
 	next := min((from/c.batchRecords+batches)*c.batchRecords, c.offsets)
 	for n := from; n < next && len(buf) < cap(buf); n++ {
-		buf = append(buf, match.Record{Offset: n, Key: uint64(n), Time: epoch})
+		buf = append(buf, search.Record{Offset: n, Key: uint64(n), Time: epoch})
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -5,7 +5,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
-	"github.com/mm2doctor/mm2doctor/translate/match"
+	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
 // This file compares the newest records of a partition for a diagnosis. It starts at an offset sync, so unlike Run it
@@ -28,7 +28,7 @@ const (
 func CompareFrom(ctx context.Context, source, target Cluster, a Anchor, sourceEnd, targetEnd int64) snapshot.ContentSample {
 	sample := snapshot.ContentSample{Topic: a.Source.Topic, Partition: a.Source.Partition}
 	replicas, err := readUpTo(ctx, target, a.Target, a.TargetOffset, targetEnd)
-	var originals []match.Record
+	var originals []search.Record
 	if err == nil {
 		originals, err = readUpTo(ctx, source, a.Source, a.SourceOffset, sourceEnd)
 	}
@@ -43,8 +43,8 @@ func CompareFrom(ctx context.Context, source, target Cluster, a Anchor, sourceEn
 	return sample
 }
 
-func readUpTo(ctx context.Context, c Cluster, p kafka.TopicPartition, from, end int64) ([]match.Record, error) {
-	records := make([]match.Record, 0, max(0, min(end-from, anchoredRecords)))
+func readUpTo(ctx context.Context, c Cluster, p kafka.TopicPartition, from, end int64) ([]search.Record, error) {
+	records := make([]search.Record, 0, max(0, min(end-from, anchoredRecords)))
 	for page := 0; page < anchoredPages && from < end && len(records) < cap(records); page++ {
 		var err error
 		if records, from, _, err = c.Page(ctx, p, from, anchoredPageBytes, true, records); err != nil {
@@ -56,8 +56,8 @@ func readUpTo(ctx context.Context, c Cluster, p kafka.TopicPartition, from, end 
 
 // anchoredPairing pairs source records with their replicas. Both lists start at the same record.
 type anchoredPairing struct {
-	originals []match.Record // without transaction markers
-	replicas  []match.Record // what a read_committed consumer gets
+	originals []search.Record // without transaction markers
+	replicas  []search.Record // what a read_committed consumer gets
 	// replicaOf has an index into replicas for each original, or -1.
 	replicaOf []int
 	isPaired  []bool // for each replica
@@ -65,16 +65,16 @@ type anchoredPairing struct {
 	isCompacted bool
 }
 
-func newAnchoredPairing(source, target []match.Record) *anchoredPairing {
+func newAnchoredPairing(source, target []search.Record) *anchoredPairing {
 	p := &anchoredPairing{}
 	for _, r := range source {
-		if !r.HasFlags(match.TransactionMarker) {
+		if !r.HasFlags(search.TransactionMarker) {
 			p.originals, p.replicaOf = append(p.originals, r), append(p.replicaOf, -1)
 		}
 	}
 	for i, r := range target {
 		p.isCompacted = p.isCompacted || i > 0 && r.Offset != target[i-1].Offset+1
-		if r.Flags&(match.TransactionMarker|match.Aborted) == 0 {
+		if r.Flags&(search.TransactionMarker|search.Aborted) == 0 {
 			p.replicas, p.isPaired = append(p.replicas, r), append(p.isPaired, false)
 		}
 	}
@@ -93,7 +93,7 @@ func (p *anchoredPairing) pairEqualRecords() {
 	for _, isAborted := range []bool{false, true} {
 		for i := range p.originals {
 			id := fingerprintOf(&p.originals[i], AllFields)
-			if equal := unpaired[id]; len(equal) > 0 && p.originals[i].HasFlags(match.Aborted) == isAborted {
+			if equal := unpaired[id]; len(equal) > 0 && p.originals[i].HasFlags(search.Aborted) == isAborted {
 				p.replicaOf[i], p.isPaired[equal[0]], unpaired[id] = equal[0], true, equal[1:]
 			}
 		}
@@ -109,11 +109,11 @@ func (p *anchoredPairing) pairChangedRecords() {
 			next, last = p.replicaOf[i]+1, -1
 			continue
 		}
-		if next == len(p.replicas) || p.isPaired[next] || p.originals[i].HasFlags(match.Aborted) {
+		if next == len(p.replicas) || p.isPaired[next] || p.originals[i].HasFlags(search.Aborted) {
 			continue
 		}
 		changed := differingFields(&p.originals[i], &p.replicas[next])
-		if changed&match.FieldTimestamp == 0 || changed&(match.FieldKey|match.FieldValue) == 0 {
+		if changed&search.FieldTimestamp == 0 || changed&(search.FieldKey|search.FieldValue) == 0 {
 			p.replicaOf[i], p.isPaired[next] = next, true
 			next, last = next+1, i
 		}
@@ -129,12 +129,12 @@ func (p *anchoredPairing) summarize(s *snapshot.ContentSample) {
 	for end > 0 && p.replicaOf[end-1] < 0 { // these may be waiting for replication
 		end--
 	}
-	var changed match.RecordFields
+	var changed search.RecordFields
 	replicated := map[uint64]int64{} // source offsets by fingerprint
 	for i := range p.originals[:end] {
 		r := &p.originals[i]
 		s.Compared.Add(r.Offset)
-		switch isAborted := r.HasFlags(match.Aborted); {
+		switch isAborted := r.HasFlags(search.Aborted); {
 		case p.replicaOf[i] < 0 && !isAborted && !p.isCompacted:
 			s.Missing.Add(r.Offset)
 		case p.replicaOf[i] < 0:
@@ -150,10 +150,10 @@ func (p *anchoredPairing) summarize(s *snapshot.ContentSample) {
 		}
 	}
 	s.ChangedFields = snapshot.ChangedFields{
-		Key:       changed&match.FieldKey != 0,
-		Value:     changed&match.FieldValue != 0,
-		Headers:   changed&match.FieldHeaders != 0,
-		Timestamp: changed&match.FieldTimestamp != 0,
+		Key:       changed&search.FieldKey != 0,
+		Value:     changed&search.FieldValue != 0,
+		Headers:   changed&search.FieldHeaders != 0,
+		Timestamp: changed&search.FieldTimestamp != 0,
 	}
 	s.Duplicated = p.furtherCopies(replicated, end)
 }

@@ -5,19 +5,19 @@ import (
 	"testing"
 
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
-	"github.com/mm2doctor/mm2doctor/translate/match"
+	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
 // lettered returns a record for each letter. An upper-case letter is aborted, and "|" is a transaction marker.
-func lettered(letters string, changes ...func(*match.Record)) (out []match.Record) {
+func lettered(letters string, changes ...func(*search.Record)) (out []search.Record) {
 	for offset, letter := range letters {
 		id := uint64(letter | 0x20)
-		r := match.Record{Offset: int64(offset), Time: int64(id), Key: id, Value: id, Headers: id}
+		r := search.Record{Offset: int64(offset), Time: int64(id), Key: id, Value: id, Headers: id}
 		switch {
 		case letter == '|':
-			r.Flags = match.TransactionMarker
+			r.Flags = search.TransactionMarker
 		case letter < 'a':
-			r.Flags = match.Aborted
+			r.Flags = search.Aborted
 		}
 		for _, change := range changes {
 			change(&r)
@@ -32,15 +32,15 @@ func TestAnchoredPairing(t *testing.T) {
 	count := func(n, last int64) snapshot.SampledRecords {
 		return snapshot.SampledRecords{Count: n, LastOffset: last}
 	}
-	encoded := func(r *match.Record) { r.Key, r.Value = r.Key+100, r.Value+100 }
-	newHeader := func(r *match.Record) { r.Headers += 100 }
-	appendTime := func(r *match.Record) { r.Time += 100 }
+	encoded := func(r *search.Record) { r.Key, r.Value = r.Key+100, r.Value+100 }
+	newHeader := func(r *search.Record) { r.Headers += 100 }
+	appendTime := func(r *search.Record) { r.Time += 100 }
 	foreign := lettered("abc")
 	encoded(&foreign[2])
 	tests := []struct {
 		name   string
 		source string
-		target []match.Record
+		target []search.Record
 		want   sample
 	}{
 		{"equal", "abcd", lettered("abcd"), sample{Compared: count(4, 3)}},

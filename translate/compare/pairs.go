@@ -9,8 +9,8 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
-	"github.com/mm2doctor/mm2doctor/translate/match"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
 type TopicPair struct {
@@ -31,7 +31,7 @@ type TopicSelection struct {
 
 func (t TopicSelection) ResolveTargetTopics(ctx context.Context, source, target Cluster) []TopicPair {
 	view := flow.NewModel(&snapshot.Snapshot{Flows: []snapshot.Flow{*cmp.Or(t.Flow, &snapshot.Flow{})}}).Flows[0]
-	names := match.NewTopicNameIndex(t.SourceTopics, t.TargetTopics, t.TopicMap)
+	names := search.NewTopicNameIndex(t.SourceTopics, t.TargetTopics, t.TopicMap)
 	var pairs []TopicPair
 	var unclear []string
 	for _, topic := range slices.Compact(slices.Sorted(slices.Values(slices.Concat(t.SourceTopics, t.ExplicitTopics)))) {

@@ -8,7 +8,7 @@ import (
 	"sync/atomic"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
-	"github.com/mm2doctor/mm2doctor/translate/match"
+	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
 // partitionLog is one partition on one cluster. With a nil cluster it is an empty placeholder for a partition that only the other side has.
@@ -26,7 +26,7 @@ type sharedCluster struct {
 	fetches *capacity
 }
 
-func (c sharedCluster) Bounds(_ context.Context, p kafka.TopicPartition) (match.Bounds, error) {
+func (c sharedCluster) Bounds(_ context.Context, p kafka.TopicPartition) (search.Bounds, error) {
 	return c.Cluster.Bounds(c.ctx, p)
 }
 
@@ -34,7 +34,7 @@ func (c sharedCluster) OffsetAt(_ context.Context, p kafka.TopicPartition, ms in
 	return c.Cluster.OffsetAt(c.ctx, p, ms)
 }
 
-func (c sharedCluster) Page(ctx context.Context, p kafka.TopicPartition, from int64, bytes int, committed bool, buf []match.Record) ([]match.Record, int64, int64, error) {
+func (c sharedCluster) Page(ctx context.Context, p kafka.TopicPartition, from int64, bytes int, committed bool, buf []search.Record) ([]search.Record, int64, int64, error) {
 	defer c.fetches.acquire(int64(bytes))()
 	if ctx.Err() != nil {
 		return nil, from, 0, context.Cause(ctx)
@@ -42,15 +42,15 @@ func (c sharedCluster) Page(ctx context.Context, p kafka.TopicPartition, from in
 	return c.Cluster.Page(c.ctx, p, from, bytes, committed, buf)
 }
 
-func (l partitionLog) bounds(ctx context.Context) (match.Bounds, error) {
+func (l partitionLog) bounds(ctx context.Context) (search.Bounds, error) {
 	if l.cluster == nil {
-		return match.Bounds{}, nil
+		return search.Bounds{}, nil
 	}
 	return l.cluster.Bounds(ctx, l.TopicPartition)
 }
 
 // offsetAt returns the first offset at or after a timestamp, or the last stable offset if no record is that recent.
-func (l partitionLog) offsetAt(ctx context.Context, ms int64, b match.Bounds) (int64, error) {
+func (l partitionLog) offsetAt(ctx context.Context, ms int64, b search.Bounds) (int64, error) {
 	if b.Start >= b.LastStable {
 		return b.Start, nil
 	}
@@ -76,14 +76,14 @@ func (l partitionLog) fetchBytes(offsets int64) int {
 
 // page holds all records in [from, next), including transaction markers and aborted records.
 type page struct {
-	records       []match.Record
+	records       []search.Record
 	from, next    int64
 	neededRecords int64 // if the buffer was too small for the fetch, a capacity that is enough; otherwise 0
 	err           error
 }
 
 // page makes one fetch for [from, to). The page ends early if buf is full.
-func (l partitionLog) page(ctx context.Context, from, to int64, bytes int, committed bool, buf []match.Record) page {
+func (l partitionLog) page(ctx context.Context, from, to int64, bytes int, committed bool, buf []search.Record) page {
 	records, next, recordBytes, err := l.cluster.Page(ctx, l.TopicPartition, from, bytes, committed, buf)
 	if err == nil && next <= from {
 		err = fmt.Errorf("%s now ends at offset %d, but previously reached %d: it was truncated or recreated; run again", l.TopicPartition, from, to)
@@ -103,9 +103,9 @@ func (l partitionLog) page(ctx context.Context, from, to int64, bytes int, commi
 }
 
 // find returns the first committed data record in [from, to) for which fits returns true, or nil.
-func (l partitionLog) find(ctx context.Context, from, to int64, fits func(*match.Record) bool) (*match.Record, error) {
+func (l partitionLog) find(ctx context.Context, from, to int64, fits func(*search.Record) bool) (*search.Record, error) {
 	for capacity := int64(minPageRecords); from < to; capacity = min(8*capacity, pageRecords) {
-		p := l.page(ctx, from, to, minPageBytes, true, make([]match.Record, 0, min(capacity, to-from)))
+		p := l.page(ctx, from, to, minPageBytes, true, make([]search.Record, 0, min(capacity, to-from)))
 		if p.err != nil {
 			return nil, p.err
 		}
@@ -119,9 +119,9 @@ func (l partitionLog) find(ctx context.Context, from, to int64, fits func(*match
 	return nil, nil
 }
 
-func anyRecord(*match.Record) bool { return true }
+func anyRecord(*search.Record) bool { return true }
 
 // isReadCommittedRecord reports whether a consumer with isolation.level=read_committed receives the record (KIP-98).
-func isReadCommittedRecord(r *match.Record) bool {
-	return r.Flags&(match.TransactionMarker|match.Aborted) == 0
+func isReadCommittedRecord(r *search.Record) bool {
+	return r.Flags&(search.TransactionMarker|search.Aborted) == 0
 }

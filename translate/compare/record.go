@@ -5,30 +5,30 @@ import (
 	"encoding/binary"
 
 	"github.com/mm2doctor/mm2doctor/translate/compare/spill"
-	"github.com/mm2doctor/mm2doctor/translate/match"
+	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
 // AllFields is the default set of record fields to compare.
-const AllFields = match.FieldKey | match.FieldValue | match.FieldHeaders | match.FieldTimestamp
+const AllFields = search.FieldKey | search.FieldValue | search.FieldHeaders | search.FieldTimestamp
 
 type record struct {
-	match.Record
+	search.Record
 	id           uint64 // fingerprint of the compared fields
 	seq          uint32 // like the offset, but counts only data records, not transaction markers
 	hasIdentical bool   // a recent earlier record in this partition is equal in all compared fields
 }
 
-func fingerprintOf(r *match.Record, parts match.RecordFields) (id uint64) {
-	if parts&match.FieldKey != 0 {
-		id = mixHashes(id, r.Key+uint64(r.Flags&match.NullKey))
+func fingerprintOf(r *search.Record, parts search.RecordFields) (id uint64) {
+	if parts&search.FieldKey != 0 {
+		id = mixHashes(id, r.Key+uint64(r.Flags&search.NullKey))
 	}
-	if parts&match.FieldValue != 0 {
-		id = mixHashes(id, r.Value+uint64(r.Flags&match.NullValue))
+	if parts&search.FieldValue != 0 {
+		id = mixHashes(id, r.Value+uint64(r.Flags&search.NullValue))
 	}
-	if parts&match.FieldHeaders != 0 {
+	if parts&search.FieldHeaders != 0 {
 		id = mixHashes(id, r.Headers)
 	}
-	if parts&match.FieldTimestamp != 0 {
+	if parts&search.FieldTimestamp != 0 {
 		id = mixHashes(id, uint64(r.Time))
 	}
 	return id
@@ -45,7 +45,7 @@ func mixHashes(a, b uint64) uint64 {
 
 // unpairedRecord is a record that found no equal record on the other cluster while both partitions were read side by side.
 type unpairedRecord struct {
-	match.Record
+	search.Record
 	sortKey      uint64
 	after        offsetPair // source and target offset of the last matched pair before this record
 	partition    int32
@@ -56,7 +56,7 @@ type unpairedRecord struct {
 	// The matching record on the other cluster, once found.
 	otherOffset    int64
 	otherPartition int32
-	changed        match.RecordFields
+	changed        search.RecordFields
 }
 
 type offsetPair struct{ source, target int64 }
@@ -101,13 +101,13 @@ func parseRow(b []byte) unpairedRecord {
 	long := func(i int) uint64 { return binary.LittleEndian.Uint64(b[8*i:]) }
 	short := func(i int) uint32 { return binary.LittleEndian.Uint32(b[72+4*i:]) }
 	return unpairedRecord{
-		Record: match.Record{
+		Record: search.Record{
 			Offset:  int64(long(0)),
 			Time:    int64(long(1)),
 			Key:     long(2),
 			Value:   long(3),
 			Headers: long(4),
-			Flags:   match.RecordFlags(b[84]),
+			Flags:   search.RecordFlags(b[84]),
 		},
 		sortKey:        long(5),
 		after:          offsetPair{int64(long(6)), int64(long(7))},
@@ -115,7 +115,7 @@ func parseRow(b []byte) unpairedRecord {
 		partition:      int32(short(0)),
 		otherPartition: int32(short(1)),
 		seq:            short(2),
-		changed:        match.RecordFields(b[85]),
+		changed:        search.RecordFields(b[85]),
 		hasIdentical:   b[86] == 1,
 		onTarget:       b[87] == 1,
 	}

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
-	"github.com/mm2doctor/mm2doctor/translate/match"
+	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
 type RecordStatus string
@@ -235,12 +235,12 @@ func (r *Report) IsNothingMissing() bool {
 }
 
 // UnchangedFields returns the compared record fields that the replicator did not modify in any record listed in the report.
-func (r *Report) UnchangedFields() match.RecordFields {
+func (r *Report) UnchangedFields() search.RecordFields {
 	kept := AllFields
 	for _, t := range r.Topics {
 		for _, s := range t.RecordRanges {
-			if changed, err := match.ParseFields(s.ModifiedFields); err == nil {
-				matched, _ := match.ParseFields(t.ComparedFields)
+			if changed, err := search.ParseFields(s.ModifiedFields); err == nil {
+				matched, _ := search.ParseFields(t.ComparedFields)
 				kept &= matched &^ changed
 			}
 		}

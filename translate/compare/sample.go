@@ -7,7 +7,7 @@ import (
 	"math/rand/v2"
 	"slices"
 
-	"github.com/mm2doctor/mm2doctor/translate/match"
+	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
 type SampleSummary struct {
@@ -121,7 +121,7 @@ func (t *topic) locateBlock(ctx context.Context, p *partition, from, to int64, s
 	if err != nil {
 		return 0, err
 	}
-	guesses, isTimed := p.extrapolate(from, seen), t.fields&match.FieldTimestamp != 0
+	guesses, isTimed := p.extrapolate(from, seen), t.fields&search.FieldTimestamp != 0
 	if first == nil {
 		return guesses[0], nil
 	}
@@ -132,7 +132,7 @@ func (t *topic) locateBlock(ctx context.Context, p *partition, from, to int64, s
 		}
 		guesses = slices.Insert(guesses, 0, at)
 	}
-	isFirst := func(r *match.Record) bool { return fingerprintOf(r, t.fields) == fingerprintOf(first, t.fields) }
+	isFirst := func(r *search.Record) bool { return fingerprintOf(r, t.fields) == fingerprintOf(first, t.fields) }
 	isNear := func(at int64) bool { // a read error is ignored here, because the comparison will hit it again
 		found, _ := p.target.find(ctx, p.clampToTarget(at-margin), p.clampToTarget(at+margin), isFirst)
 		return found != nil

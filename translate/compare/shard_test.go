@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"github.com/mm2doctor/mm2doctor/internal/limit"
-	"github.com/mm2doctor/mm2doctor/translate/match"
+	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
 // estate maps a topic to its source and target partitions.
@@ -177,7 +177,7 @@ func TestShardGivesNoConfidenceBoundForPartOfATopic(t *testing.T) {
 
 func TestMergeNoticesChangesBetweenShards(t *testing.T) {
 	duplicate := func(_ int, rs records) records { return append(rs, rs[0]) }
-	extra := func(_ int, rs records) records { return append(rs, match.Record{Key: 1}) }
+	extra := func(_ int, rs records) records { return append(rs, search.Record{Key: 1}) }
 	before := estate{"orders": replicated(2, 9)}
 	for want, c := range map[string][2]estate{ // shard 0 has the even partitions of orders
 		"no shard covered 2 of 6 partitions (2, 4)":  {before, {"orders": replicated(6, 9)}},

@@ -7,23 +7,23 @@ import (
 	"slices"
 	"sync/atomic"
 
-	"github.com/mm2doctor/mm2doctor/translate/match"
+	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
 // stream reads a partition's data records in order and collects statistics about the log.
 type stream struct {
 	partitionLog
-	match.Bounds
-	fields match.RecordFields
+	search.Bounds
+	fields search.RecordFields
 	from   int64 // first offset to read
 	limit  int64 // offset at which reading stops, or noLimit
 	next   int64 // first offset of the next page to add
 	err    error
 
-	*workspace                   // nil until the first page is added, and after releaseBuffers
-	buffer       *[]match.Record // receives the next page
-	ahead        []record        // fetched but not yet compared; backed by store
-	pendingFetch chan page       // nil unless a fetch into buffer has been started
+	*workspace                    // nil until the first page is added, and after releaseBuffers
+	buffer       *[]search.Record // receives the next page
+	ahead        []record         // fetched but not yet compared; backed by store
+	pendingFetch chan page        // nil unless a fetch into buffer has been started
 	allowance    *pageAllowance
 	readOffsets  *atomic.Int64 // for the progress line; may be nil
 
@@ -53,7 +53,7 @@ const (
 	timeRangeOffsets = 32768
 )
 
-func newStream(l partitionLog, b match.Bounds, parts match.RecordFields, from, limit int64) *stream {
+func newStream(l partitionLog, b search.Bounds, parts search.RecordFields, from, limit int64) *stream {
 	from = max(from, b.Start)
 	return &stream{
 		partitionLog:        l,
@@ -168,12 +168,12 @@ func (s *stream) add(p page) {
 		r := &p.records[i]
 		s.noteCompactionGap(expected, r.Offset)
 		expected = r.Offset + 1
-		if r.HasFlags(match.TransactionMarker) {
+		if r.HasFlags(search.TransactionMarker) {
 			s.hasMarkers = true
 			continue
 		}
 		times.oldest, times.newest = min(times.oldest, r.Time), max(times.newest, r.Time)
-		if r.HasFlags(match.Aborted) {
+		if r.HasFlags(search.Aborted) {
 			s.aborted++
 			continue
 		}
@@ -213,7 +213,7 @@ func (s *stream) startsNewTimeRange(p page) bool {
 
 // fillRecord stores r with its fingerprint in out, and counts it as identical if a recent record has the same
 // fingerprint. It writes through a pointer, because copying a returned record would cost more than fingerprinting it.
-func (s *stream) fillRecord(r *match.Record, out *record) {
+func (s *stream) fillRecord(r *search.Record, out *record) {
 	s.records++
 	id, content := fingerprintOf(r, s.fields), mixHashes(r.Key, r.Value)
 	seen := &s.recent[id%recentIDs]

@@ -10,14 +10,14 @@ import (
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
-	"github.com/mm2doctor/mm2doctor/translate/match"
+	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
 // topic holds the state and the result of comparing one source topic with its target topic.
 type topic struct {
 	*sharedState
 	TopicPair
-	fields     match.RecordFields
+	fields     search.RecordFields
 	partitions []*partition
 	share      []*partition // the partitions to compare: all, unless Options.Shard is set
 
@@ -32,7 +32,7 @@ type topic struct {
 type partition struct {
 	number             int32
 	source, target     partitionLog
-	onSource, onTarget match.Bounds
+	onSource, onTarget search.Bounds
 	sourceEnd          int64 // the source's log end offset when the comparison began
 	from               offsetPair
 	err                error
@@ -85,7 +85,7 @@ func (p *partition) fetchSourceRange(ctx context.Context, since int64) {
 }
 
 // fetchBounds returns both logs' offsets. It queries the target first, so that every target record's source record is within the bounds.
-func (p *partition) fetchBounds(ctx context.Context) (source, target match.Bounds, err error) {
+func (p *partition) fetchBounds(ctx context.Context) (source, target search.Bounds, err error) {
 	if target, err = p.target.bounds(ctx); err == nil {
 		source, err = p.source.bounds(ctx)
 	}
@@ -156,10 +156,10 @@ func (t *topic) chooseFields(ctx context.Context) {
 		if t.Fields != 0 || p.err != nil {
 			return
 		}
-		var first *match.Record
+		var first *search.Record
 		if first, p.err = p.target.find(ctx, p.from.target, p.onTarget.LastStable, anyRecord); first != nil {
 			hasRecord.Store(true)
-			isAppendTime.CompareAndSwap(false, first.HasFlags(match.LogAppendTime))
+			isAppendTime.CompareAndSwap(false, first.HasFlags(search.LogAppendTime))
 		}
 	}
 	// One record shows the timestamp type, so try one partition first. If that yields no record, probe all others
@@ -170,7 +170,7 @@ func (t *topic) chooseFields(ctx context.Context) {
 		inParallel(t.limits.lookups, t.partitions[n:], unitWeight, probe)
 	}
 	if isAppendTime.Load() {
-		t.fields &^= match.FieldTimestamp
+		t.fields &^= search.FieldTimestamp
 		t.addNote("timestamps are not compared: the target topic has message.timestamp.type=LogAppendTime")
 	}
 	t.out.ComparedFields = t.fields.String()

@@ -7,7 +7,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/translate/compare"
 	"github.com/mm2doctor/mm2doctor/translate/fetch"
-	"github.com/mm2doctor/mm2doctor/translate/match"
+	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
 // If the topics being moved have up to fullComparisonOffsets offsets in total, all records are compared, which takes
@@ -32,11 +32,11 @@ func offsetIn(offsets map[string][]int64, p kafka.TopicPartition) int64 {
 	return 0
 }
 
-func (l pausedLog) Bounds(ctx context.Context, p kafka.TopicPartition) (match.Bounds, error) {
+func (l pausedLog) Bounds(ctx context.Context, p kafka.TopicPartition) (search.Bounds, error) {
 	b, err := l.LogReader.Bounds(ctx, p)
 	b.Start = max(b.Start, min(b.End, offsetIn(l.starts, p)))
 	end := max(b.Start, offsetIn(l.ends, p))
-	return match.Bounds{Start: b.Start, LastStable: min(b.LastStable, end), End: min(b.End, end)}, err
+	return search.Bounds{Start: b.Start, LastStable: min(b.LastStable, end), End: min(b.End, end)}, err
 }
 
 func (l pausedLog) OffsetAt(ctx context.Context, p kafka.TopicPartition, ms int64) (int64, error) {

@@ -4,13 +4,13 @@ import (
 	"errors"
 
 	"github.com/mm2doctor/mm2doctor/internal/offset/account"
-	"github.com/mm2doctor/mm2doctor/translate/match"
+	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
 // certify checks that the proposed target offsets skip no record, lowers those that might, and stores the results in
 // l.answers. proposals[n] is for l.positions[at[n]]. If a read fails during the check, nothing is stored.
-func (l *locator) certify(finder *match.Locator, at []int, proposals []*match.Proposal) error {
-	var offered []*match.Proposal
+func (l *locator) certify(finder *search.Locator, at []int, proposals []*search.Proposal) error {
+	var offered []*search.Proposal
 	for n, i := range at {
 		if pos := &l.positions[i]; !pos.IsLogEnd { // a log end is translated only to count unreplicated records
 			proposals[n].ConsumedLost, proposals[n].ConsumedOnTarget = l.consumedLost[i], pos.ConsumedOnTarget
@@ -31,17 +31,17 @@ func (l *locator) certify(finder *match.Locator, at []int, proposals []*match.Pr
 // accountForBounds handles the offsets that comparing records did not translate, and that will get a lower bound from
 // the offset syncs instead. It gives them an account.Account of the records that were read, so that the plan can check
 // whether that bound skips any.
-func (l *locator) accountForBounds(finder *match.Locator, at []int) {
+func (l *locator) accountForBounds(finder *search.Locator, at []int) {
 	var unlocated []int
 	for _, i := range at {
-		if found := l.answers[i].RecordMatch; found != nil && found.Verdict == match.Unverified && !found.AreSyncsRefuted {
+		if found := l.answers[i].RecordMatch; found != nil && found.Verdict == search.Unverified && !found.AreSyncsRefuted {
 			unlocated = append(unlocated, i)
 		}
 	}
 	if len(unlocated) == 0 {
 		return
 	}
-	if found, err := finder.AccountFor(l.boundProposals(unlocated)); err == nil || errors.Is(err, match.ErrOverBudget) {
+	if found, err := finder.AccountFor(l.boundProposals(unlocated)); err == nil || errors.Is(err, search.ErrOverBudget) {
 		l.setAccount(unlocated, found)
 	}
 }
@@ -51,7 +51,7 @@ func (l *locator) accountForBounds(finder *match.Locator, at []int) {
 // a restart of the replicator, or comes from other producers.
 func (l *locator) accountByTarget(p *partitionPair, dst *partitionReader) {
 	partitions := l.partitionsOf(p)
-	partitions.Target.Reader = match.TargetReader(dst)
+	partitions.Target.Reader = search.TargetReader(dst)
 	partitions.Affords = func(_, offsets int64) bool { return dst.cache.estimateBytes(offsets) <= l.budget.left() }
 	found, _ := account.NewSurvey(partitions).Cover(l.boundProposals(p.indexes)) // dst.allowance has the error of a failed read
 	l.setAccount(p.indexes, found)
@@ -64,7 +64,7 @@ func (l *locator) accountBySyncs() {
 		var found *account.Account
 		for _, i := range p.indexes {
 			a := &l.answers[i]
-			isLocated := a.RecordMatch != nil && a.RecordMatch.Verdict != match.Unverified
+			isLocated := a.RecordMatch != nil && a.RecordMatch.Verdict != search.Unverified
 			if isLocated || a.Account != nil || a.Target == nil || l.positions[i].Offset < 0 || p.locator() == nil {
 				continue
 			}
@@ -77,7 +77,7 @@ func (l *locator) accountBySyncs() {
 }
 
 func (l *locator) partitionsOf(p *partitionPair) account.Partitions {
-	var source *match.Bounds
+	var source *search.Bounds
 	if p.src.err == nil {
 		source = &p.src.Bounds
 	}

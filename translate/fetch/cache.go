@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
-	"github.com/mm2doctor/mm2doctor/translate/match"
+	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
 const (
@@ -54,7 +54,7 @@ func newCache(tp kafka.TopicPartition, pages pager, first, most int) *cache {
 }
 
 // read returns the records in [from, to) that fit in one page, and the offset to continue from. A fetch is charged to a.
-func (c *cache) read(ctx context.Context, from, to int64, a *allowance) (rs []match.Record, next int64, err error) {
+func (c *cache) read(ctx context.Context, from, to int64, a *allowance) (rs []search.Record, next int64, err error) {
 	p := c.find(from)
 	if p == nil {
 		if p, err = c.fetch(ctx, from, a); err != nil {

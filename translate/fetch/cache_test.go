@@ -13,7 +13,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
-	"github.com/mm2doctor/mm2doctor/translate/match"
+	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
 // fakeLog is an in-memory log that is read like a broker's, with offset gaps within and between batches.
@@ -28,7 +28,7 @@ type fakeLog struct {
 type fakeBatch struct {
 	base, last int64
 	bytes      int
-	recs       []match.Record
+	recs       []search.Record
 }
 
 func (d *fakeLog) page(_ context.Context, _ kafka.TopicPartition, from int64, size int, committed bool) (*page, error) {
@@ -60,8 +60,8 @@ func (d *fakeLog) page(_ context.Context, _ kafka.TopicPartition, from int64, si
 	return p, nil
 }
 
-func (d *fakeLog) all() []match.Record {
-	var out []match.Record
+func (d *fakeLog) all() []search.Record {
+	var out []search.Record
 	for _, b := range d.batches {
 		out = append(out, b.recs...)
 	}
@@ -78,9 +78,9 @@ func randomLog(r *rand.Rand, batches int) *fakeLog {
 		n := 1 + r.IntN(80)
 		for range n {
 			if r.IntN(4) > 0 {
-				x := match.Record{Offset: at, Time: at, Value: r.Uint64()}
+				x := search.Record{Offset: at, Time: at, Value: r.Uint64()}
 				if r.IntN(9) == 0 {
-					x.Flags = match.Aborted
+					x.Flags = search.Aborted
 				}
 				b.recs = append(b.recs, x)
 			}
@@ -97,14 +97,14 @@ func unlimitedAllowance() *allowance { return &allowance{budget: &budgetTracker{
 
 func (d *fakeLog) side(first, most int) *partitionReader {
 	c := newCache(kafka.TopicPartition{Topic: "t"}, d, first, most)
-	return &partitionReader{ctx: context.Background(), cache: c, bounds: match.Bounds{Start: 0, LastStable: d.end, End: d.end}, allowance: unlimitedAllowance(), offsetForTime: func(_ context.Context, ms int64) (int64, bool, error) {
+	return &partitionReader{ctx: context.Background(), cache: c, bounds: search.Bounds{Start: 0, LastStable: d.end, End: d.end}, allowance: unlimitedAllowance(), offsetForTime: func(_ context.Context, ms int64) (int64, bool, error) {
 		o, ok := firstAt(d.all(), ms)
 		return o, ok, nil
 	}}
 }
 
 // firstAt returns the offset of the first record at or after a timestamp.
-func firstAt(rs []match.Record, ms int64) (int64, bool) {
+func firstAt(rs []search.Record, ms int64) (int64, bool) {
 	for _, r := range rs {
 		if r.Time >= ms {
 			return r.Offset, true
@@ -125,7 +125,7 @@ func TestCacheReturnsEveryRecord(t *testing.T) {
 		for range rapid.IntRange(1, 12).Draw(t, "reads") {
 			from := rapid.Int64Range(-5, d.end+5).Draw(t, "from")
 			to := rapid.Int64Range(from, d.end+10).Draw(t, "to")
-			var got []match.Record
+			var got []search.Record
 			for at := from; at < to; {
 				rs, next, err := p.Read(at, to)
 				if err != nil || next <= at {
@@ -134,7 +134,7 @@ func TestCacheReturnsEveryRecord(t *testing.T) {
 				got = append(got, rs...)
 				at = next
 			}
-			var want []match.Record
+			var want []search.Record
 			for _, r := range all {
 				if r.Offset >= max(from, p.bounds.Start) && r.Offset < min(to, p.bounds.End) {
 					want = append(want, r)
@@ -150,7 +150,7 @@ func TestCacheReturnsEveryRecord(t *testing.T) {
 func TestSequentialReadDoublesPageSize(t *testing.T) {
 	d := &fakeLog{asked: map[[2]int64]int{}}
 	for i := range int64(4000) {
-		d.batches = append(d.batches, fakeBatch{base: i, last: i, bytes: 2 << 10, recs: []match.Record{{Offset: i}}})
+		d.batches = append(d.batches, fakeBatch{base: i, last: i, bytes: 2 << 10, recs: []search.Record{{Offset: i}}})
 	}
 	d.end = 4000
 	p := d.side(firstPageBytes, 1<<20)
@@ -182,7 +182,7 @@ func TestSequentialReadDoublesPageSize(t *testing.T) {
 func TestPageHoldsSeveralBatches(t *testing.T) {
 	d := &fakeLog{asked: map[[2]int64]int{}}
 	for i := range int64(20) {
-		d.batches = append(d.batches, fakeBatch{base: i, last: i, bytes: 600 << 10, recs: []match.Record{{Offset: i}}})
+		d.batches = append(d.batches, fakeBatch{base: i, last: i, bytes: 600 << 10, recs: []search.Record{{Offset: i}}})
 	}
 	d.end = 20
 	p := d.side(firstPageBytes, 1<<20)
@@ -217,7 +217,7 @@ func TestReadsAreChargedToBudget(t *testing.T) {
 	at := int64(0)
 	for {
 		_, next, err := p.Read(at, d.end)
-		if errors.Is(err, match.ErrOverBudget) {
+		if errors.Is(err, search.ErrOverBudget) {
 			break
 		}
 		if err != nil {
@@ -240,13 +240,13 @@ func TestReadsAreChargedToBudget(t *testing.T) {
 
 // sliceReader is a PartitionReader over a slice.
 type sliceReader struct {
-	rs []match.Record
-	b  match.Bounds
+	rs []search.Record
+	b  search.Bounds
 }
 
-func (m *sliceReader) Bounds() match.Bounds { return m.b }
+func (m *sliceReader) Bounds() search.Bounds { return m.b }
 
-func (m *sliceReader) Read(from, to int64) ([]match.Record, int64, error) {
+func (m *sliceReader) Read(from, to int64) ([]search.Record, int64, error) {
 	i, j := indexOfOffset(m.rs, from), indexOfOffset(m.rs, to)
 	return m.rs[i:max(i, j)], to, nil
 }
@@ -267,7 +267,7 @@ func TestSameAsMemory(t *testing.T) {
 		b := fakeBatch{base: 0}
 		down := int64(0)
 		for _, r := range src.all() {
-			if r.HasFlags(match.Aborted) || rnd.IntN(10) == 0 {
+			if r.HasFlags(search.Aborted) || rnd.IntN(10) == 0 {
 				continue
 			}
 			if rnd.IntN(30) == 0 {
@@ -292,7 +292,7 @@ func TestSameAsMemory(t *testing.T) {
 		most := rapid.SampledFrom([]int{1, 200, 1 << 20}).Draw(t, "kept")
 		ps, pd := src.side(first, most), dst.side(first, most)
 		ms, md := &sliceReader{src.all(), ps.bounds}, &sliceReader{dst.all(), pd.bounds}
-		a, b2 := match.NewLocator(ps, pd, syncs, match.Options{}), match.NewLocator(ms, md, syncs, match.Options{})
+		a, b2 := search.NewLocator(ps, pd, syncs, search.Options{}), search.NewLocator(ms, md, syncs, search.Options{})
 		for range 8 {
 			u := rapid.Int64Range(0, src.end).Draw(t, "u")
 			x, err := certified(a, u)
@@ -307,10 +307,10 @@ func TestSameAsMemory(t *testing.T) {
 	})
 }
 
-func certified(l *match.Locator, committed int64) (match.Translation, error) {
+func certified(l *search.Locator, committed int64) (search.Translation, error) {
 	proposal, err := l.Propose(committed)
 	if err != nil {
-		return match.Translation{}, err
+		return search.Translation{}, err
 	}
 	err = l.Certify(proposal)
 	return proposal.Translation, err

@@ -13,8 +13,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/progress"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
-	"github.com/mm2doctor/mm2doctor/translate/match"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
 const (
@@ -224,7 +224,7 @@ func (l *locator) compare(ctx context.Context, p *partitionPair, cacheSize int, 
 	if p.nearbySyncs != nil {
 		o.MaxSyncGap = p.nearbySyncs.MaxSyncGap
 	}
-	finder := match.NewLocator(src, dst, p.usableSyncs(), o)
+	finder := search.NewLocator(src, dst, p.usableSyncs(), o)
 	found := l.propose(p, finder, m, dst)
 	m.refused = false
 	m.grantMinShare()
@@ -235,7 +235,7 @@ func (l *locator) compare(ctx context.Context, p *partitionPair, cacheSize int, 
 	l.accountForBounds(finder, found.at)
 	for n, i := range found.at {
 		a := &l.answers[i]
-		isSettled := a.RecordMatch.Verdict == match.Exact && a.RecordMatch.Safe.Grade().Level != proof.Assumed
+		isSettled := a.RecordMatch.Verdict == search.Exact && a.RecordMatch.Safe.Grade().Level != proof.Assumed
 		if noteFailure(a, m.failure); !isSettled && (found.wasRefused[n] || m.refused) {
 			p.todo = append(p.todo, i) // retry with a larger share of the budget; until then, keep this result
 		}
@@ -247,15 +247,15 @@ func (l *locator) compare(ctx context.Context, p *partitionPair, cacheSize int, 
 // proposedOffsets are the results of one partition's searches.
 type proposedOffsets struct {
 	at         []int // indexes into locator.positions
-	proposals  []*match.Proposal
+	proposals  []*search.Proposal
 	wasRefused []bool // the search wanted more than its share of the read budget
 }
 
 // propose searches the target for the pending offsets of a partition. The results are not yet checked for skipped
 // records. Offsets that need another attempt stay in p.todo.
-func (l *locator) propose(p *partitionPair, finder *match.Locator, m *allowance, dst *partitionReader) (found proposedOffsets) {
+func (l *locator) propose(p *partitionPair, finder *search.Locator, m *allowance, dst *partitionReader) (found proposedOffsets) {
 	var again []int
-	add := func(i int, proposal *match.Proposal, wasRefused bool) {
+	add := func(i int, proposal *search.Proposal, wasRefused bool) {
 		found.at, found.proposals, found.wasRefused = append(found.at, i), append(found.proposals, proposal), append(found.wasRefused, wasRefused)
 	}
 	for n, i := range p.todo {
@@ -279,7 +279,7 @@ func (l *locator) propose(p *partitionPair, finder *match.Locator, m *allowance,
 			l.handleReadError(p, err, rest)
 			return found
 		}
-		if proposal.Verdict == match.Unverified {
+		if proposal.Verdict == search.Unverified {
 			l.narrow(p, a, offset, dst)
 		}
 		if p.syncs.Replication.PreservedFields != 0 {
@@ -328,7 +328,7 @@ func (p *partitionPair) usableSyncs() []syncstore.Sync {
 	return syncs
 }
 
-func (l *locator) newReader(ctx context.Context, at plan.ClusterPartition, cacheSize int, b match.Bounds, m *allowance) *partitionReader {
+func (l *locator) newReader(ctx context.Context, at plan.ClusterPartition, cacheSize int, b search.Bounds, m *allowance) *partitionReader {
 	f := l.fetchers[at.Cluster]
 	c := newCache(at.TopicPartition, f, l.opts.PageBytes, cacheSize)
 	c.stable = b.LastStable
@@ -356,18 +356,18 @@ func (l *locator) markFailed(p *partitionPair, is []int, err error) {
 
 // countDifferences sets a.Impacts to the duplicates and skipped records of a consumer that resumes at each of the given target offsets. If
 // the correct offset is unknown, a.Impacts is nil. If a read fails, the counts are upper bounds computed from the offsets.
-func countDifferences(finder *match.Locator, proposal *match.Proposal, a *plan.TranslationResult, also []int64) {
+func countDifferences(finder *search.Locator, proposal *search.Proposal, a *plan.TranslationResult, also []int64) {
 	found := *a.RecordMatch
-	if a.Impacts = nil; found.Verdict == match.Unverified {
+	if a.Impacts = nil; found.Verdict == search.Unverified {
 		if a.SyncBounds == nil || a.SyncBounds.Low != a.SyncBounds.High {
 			return
 		}
-		found = match.Translation{Offset: a.SyncBounds.Low, High: a.SyncBounds.Low}
+		found = search.Translation{Offset: a.SyncBounds.Low, High: a.SyncBounds.Low}
 	}
 	for _, offset := range also {
 		c, err := finder.ImpactOfResumingAt(found, offset)
 		if at := a.Target.Clamp(offset); err != nil {
-			c = match.OffsetImpact{
+			c = search.OffsetImpact{
 				Offset:     offset,
 				Duplicates: max(0, found.Offset-at) + found.MaxDuplicates,
 				Skipped:    max(0, at-found.Offset),

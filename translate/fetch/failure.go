@@ -8,8 +8,8 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
-	"github.com/mm2doctor/mm2doctor/translate/match"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
 // stalledAfter is how long a broker must have been unresponsive for a timeout to be blamed on the broker instead of the read budget.
@@ -28,7 +28,7 @@ func failureOf(err error) *plan.ReadFailure {
 	}
 	code := wire.ErrorCodeOf(err)
 	isNotThere := code == kafka.UnknownTopicOrPartition || code == kafka.OffsetOutOfRange
-	wasNotAsked := errors.As(err, new(*lostClusterError)) || errors.Is(err, match.ErrOverBudget)
+	wasNotAsked := errors.As(err, new(*lostClusterError)) || errors.Is(err, search.ErrOverBudget)
 	if isNotThere || wasNotAsked {
 		return nil
 	}

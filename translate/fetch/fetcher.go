@@ -10,7 +10,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
-	"github.com/mm2doctor/mm2doctor/translate/match"
+	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
 // ReadUsage counts what was read from one cluster's user topics.
@@ -51,14 +51,14 @@ func (f *fetcher) page(ctx context.Context, tp kafka.TopicPartition, from int64,
 }
 
 // recordBuffers collect a page's records while their number is unknown, so that each page is allocated once and has no spare capacity.
-var recordBuffers = sync.Pool{New: func() any { return new([]match.Record) }}
+var recordBuffers = sync.Pool{New: func() any { return new([]search.Record) }}
 
 func (f *fetcher) fetch(ctx context.Context, q wire.PageQuery) (*page, error) {
 	p := &page{from: q.From, size: int(q.MaxBytes)}
-	var buffer *[]match.Record
+	var buffer *[]search.Record
 	r := f.client.FetchPage(ctx, q, func(r *wire.PageRecord) error {
 		if buffer == nil {
-			buffer = recordBuffers.Get().(*[]match.Record)
+			buffer = recordBuffers.Get().(*[]search.Record)
 		}
 		*buffer = append(*buffer, toMatchRecord(r))
 		p.hasTransactions = p.hasTransactions || r.Transactional || r.Control
@@ -80,16 +80,16 @@ func (f *fetcher) fetch(ctx context.Context, q wire.PageQuery) (*page, error) {
 	return p, r.Err
 }
 
-func toMatchRecord(r *wire.PageRecord) match.Record {
-	var flags match.RecordFlags
+func toMatchRecord(r *wire.PageRecord) search.Record {
+	var flags search.RecordFlags
 	if r.LogAppendTime {
-		flags |= match.LogAppendTime
+		flags |= search.LogAppendTime
 	}
 	if r.Control {
-		flags |= match.TransactionMarker
+		flags |= search.TransactionMarker
 	}
 	if r.Aborted {
-		flags |= match.Aborted
+		flags |= search.Aborted
 	}
 	return fingerprint(&r.Record, flags)
 }

@@ -11,15 +11,15 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
-	"github.com/mm2doctor/mm2doctor/translate/match"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
 type TargetTopicQuery struct {
 	From, To        Cluster
-	Topics          []string           // source topics whose target topics are sought
-	TopicMap        map[string]string  // explicit source-to-target topic names (--topic-map)
-	PreservedFields match.RecordFields // record fields that the replicator preserves (--match); 0 if unspecified
+	Topics          []string            // source topics whose target topics are sought
+	TopicMap        map[string]string   // explicit source-to-target topic names (--topic-map)
+	PreservedFields search.RecordFields // record fields that the replicator preserves (--match); 0 if unspecified
 	Budget          ReadBudget
 	Progress        func(string) // may be nil; never called concurrently
 }
@@ -65,7 +65,7 @@ func FindTargetTopics(ctx context.Context, q TargetTopicQuery) (plan.TargetCandi
 	}
 	reading, cancel := s.beginReading(ctx, partitions)
 	defer cancel()
-	names := match.NewTopicNameIndex(s.topicsOn(q.From), s.topicsOn(q.To), q.TopicMap)
+	names := search.NewTopicNameIndex(s.topicsOn(q.From), s.topicsOn(q.To), q.TopicMap)
 	found := make([][]plan.SampledTargetTopic, len(q.Topics))
 	s.runSearches("sampling the records of", "topics", len(found), func(i int, memory *lease) {
 		for _, c := range names.TargetCandidates(q.Topics[i]) {
@@ -75,7 +75,7 @@ func FindTargetTopics(ctx context.Context, q TargetTopicQuery) (plan.TargetCandi
 	others := sync.OnceValue(func() unclaimedTopics { return s.sampleUnclaimed(reading, names) })
 	s.runSearches("choosing target topics for", "topics", len(found), func(i int, memory *lease) {
 		isDecided := slices.ContainsFunc(found[i], func(c plan.SampledTargetTopic) bool {
-			return c.IsReplica() || c.MatchingFields != 0 || c.PairedBy == match.PairedByTopicMap || c.Failure != nil
+			return c.IsReplica() || c.MatchingFields != 0 || c.PairedBy == search.PairedByTopicMap || c.Failure != nil
 		})
 		if isDecided {
 			return
@@ -96,17 +96,17 @@ func (s *sampler) topicsOn(c Cluster) []string {
 	return slices.Sorted(maps.Keys(s.partitions[c.Alias]))
 }
 
-func (s *sampler) open(ctx context.Context, c Cluster, topic string, memory *lease) ([]match.PartitionReader, error) {
+func (s *sampler) open(ctx context.Context, c Cluster, topic string, memory *lease) ([]search.PartitionReader, error) {
 	return s.topicReaders(ctx, c.Alias, topic, s.partitions[c.Alias][topic], memory)
 }
 
 // topicReaders returns a reader for each partition of a topic, up to its current log end. They may use all of the remaining budget.
-func (l *locator) topicReaders(ctx context.Context, alias, topic string, partitions int, memory *lease) ([]match.PartitionReader, error) {
+func (l *locator) topicReaders(ctx context.Context, alias, topic string, partitions int, memory *lease) ([]search.PartitionReader, error) {
 	places := make([]plan.ClusterPartition, partitions)
 	for p := range places {
 		places[p] = plan.ClusterPartition{Cluster: alias, TopicPartition: kafka.TopicPartition{Topic: topic, Partition: int32(p)}}
 	}
-	var sides []match.PartitionReader
+	var sides []search.PartitionReader
 	for p, x := range l.logOffsetsOn(ctx, alias, places) {
 		if x.err != nil {
 			return nil, x.err
@@ -117,13 +117,13 @@ func (l *locator) topicReaders(ctx context.Context, alias, topic string, partiti
 	return sides, nil
 }
 
-func (s *sampler) sample(ctx context.Context, topic string, c match.Candidate, memory *lease) plan.SampledTargetTopic {
+func (s *sampler) sample(ctx context.Context, topic string, c search.Candidate, memory *lease) plan.SampledTargetTopic {
 	out := plan.SampledTargetTopic{Candidate: c}
 	dst, dstErr := s.open(ctx, s.To, c.Topic, memory) // read the target's log bounds first, so that the source's bounds include the original of every replica
 	src, srcErr := s.open(ctx, s.From, topic, memory)
 	err := cmp.Or(dstErr, srcErr)
 	if err == nil {
-		out.TopicMatch, err = match.CompareTopics(src, dst, s.PreservedFields)
+		out.TopicMatch, err = search.CompareTopics(src, dst, s.PreservedFields)
 	}
 	out.Failure = s.failureOf(err)
 	return out
@@ -133,7 +133,7 @@ func (l *locator) failureOf(err error) *plan.ReadFailure {
 	switch {
 	case err == nil:
 		return nil
-	case errors.Is(err, match.ErrOverBudget) || l.budget.timedOut.Load():
+	case errors.Is(err, search.ErrOverBudget) || l.budget.timedOut.Load():
 		return &plan.ReadFailure{Reason: cmp.Or(l.budget.exhausted(), err.Error()), OverBudget: true}
 	}
 	return &plan.ReadFailure{Reason: err.Error(), Denied: wire.ErrorCodeOf(err).IsAuthorizationFailure()}
@@ -144,7 +144,7 @@ func (s *sampler) sampleFingerprints(ctx context.Context, c Cluster, topic strin
 	if err != nil {
 		return nil, err
 	}
-	return match.SampleFingerprints(sides, cmp.Or(s.PreservedFields, match.FieldValue))
+	return search.SampleFingerprints(sides, cmp.Or(s.PreservedFields, search.FieldValue))
 }
 
 // unclaimedTopics holds samples of the target topics whose names match no source topic. Only their content can pair
@@ -154,7 +154,7 @@ type unclaimedTopics struct {
 	unread []string
 }
 
-func (s *sampler) sampleUnclaimed(ctx context.Context, names *match.TopicNameIndex) unclaimedTopics {
+func (s *sampler) sampleUnclaimed(ctx context.Context, names *search.TopicNameIndex) unclaimedTopics {
 	claimed := map[string]bool{}
 	for _, topic := range s.topicsOn(s.From) {
 		for _, c := range names.TargetCandidates(topic) {
@@ -200,7 +200,7 @@ func (s *sampler) searchByContent(ctx context.Context, topic string, seenIn map[
 		if shared[name] == 1 { // one shared record, such as an empty value, can be coincidence
 			continue
 		}
-		if c := s.sample(ctx, topic, match.Candidate{Topic: name, PairedBy: match.PairedByContent}, memory); c.HasEnoughDistinctMatches() || c.MatchingFields != 0 || c.Failure != nil {
+		if c := s.sample(ctx, topic, search.Candidate{Topic: name, PairedBy: search.PairedByContent}, memory); c.HasEnoughDistinctMatches() || c.MatchingFields != 0 || c.Failure != nil {
 			out = append(out, c)
 		}
 	}

@@ -12,8 +12,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/offset/ranges"
-	"github.com/mm2doctor/mm2doctor/translate/match"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
 func locate(t testing.TB, w *testFlow, ps []plan.TranslationRequest, o Options) ([]plan.TranslationResult, Stats) {
@@ -46,7 +46,7 @@ func check(t *testing.T, w *testFlow, ps []plan.TranslationRequest, as []plan.Tr
 		case a.RecordMatch == nil:
 		case a.RecordMatch.Offset > want:
 			t.Errorf("%s: %d skips %d (%v, %s)", at, a.RecordMatch.Offset, a.RecordMatch.Offset-want, a.RecordMatch.Verdict, a.RecordMatch.Reason)
-		case exact && (a.RecordMatch.Offset != want || a.RecordMatch.Verdict != match.Exact):
+		case exact && (a.RecordMatch.Offset != want || a.RecordMatch.Verdict != search.Exact):
 			t.Errorf("%s: %d is not %d: %v, %s", at, a.RecordMatch.Offset, want, a.RecordMatch.Verdict, a.RecordMatch.Reason)
 		}
 	}
@@ -92,10 +92,10 @@ func TestOffsetsAtLogBoundaries(t *testing.T) {
 	ps := []plan.TranslationRequest{w.position("g", 0, 300), w.position("g", 0, 0), w.position("g", 0, 5000)}
 	ps[0].CompareOffsets = []int64{290, 303, 0}
 	as, _ := locate(t, w, ps, Options{CompareRecords: true})
-	if s := *as[0].Source; s != (match.Bounds{Start: 0, LastStable: 300, End: 300}) {
+	if s := *as[0].Source; s != (search.Bounds{Start: 0, LastStable: 300, End: 300}) {
 		t.Errorf("source %+v", s)
 	}
-	if d := *as[0].Target; d != (match.Bounds{Start: 0, LastStable: 303, End: 303}) {
+	if d := *as[0].Target; d != (search.Bounds{Start: 0, LastStable: 303, End: 303}) {
 		t.Errorf("target %+v", d)
 	}
 	if as[0].RecordMatch.Offset != 303 || as[2].RecordMatch.Offset != 0 || as[2].RecordMatch.Obstacle.Kind != proof.BeyondLogEnd || as[1].RecordMatch.Offset != 3 {

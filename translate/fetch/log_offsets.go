@@ -8,13 +8,13 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
-	"github.com/mm2doctor/mm2doctor/translate/match"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
 // logOffsets holds a partition's log start, last stable and log end offsets, or the error from listing them.
 type logOffsets struct {
-	match.Bounds
+	search.Bounds
 	err error
 }
 

@@ -7,7 +7,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
-	"github.com/mm2doctor/mm2doctor/translate/match"
+	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
 // LogReader reads a cluster's records as fingerprints, without cache or budget, for full scans of partitions.
@@ -61,17 +61,17 @@ func (l *LogReader) Describe(ctx context.Context, topic string) (cluster string,
 	return m.ClusterID, len(t.Partitions), t.Err
 }
 
-func (l *LogReader) Bounds(ctx context.Context, p kafka.TopicPartition) (match.Bounds, error) {
+func (l *LogReader) Bounds(ctx context.Context, p kafka.TopicPartition) (search.Bounds, error) {
 	ask := func(at int64, committed bool) wire.ListOffsetsQuery {
 		return wire.ListOffsetsQuery{Topic: p.Topic, Partition: p.Partition, Timestamp: at, ReadCommitted: committed}
 	}
 	// Read the end offset before the last stable offset. Otherwise a record produced in between would look like an open transaction.
 	a := l.Client.ListOffsetsBatched(ctx, ask(wire.EarliestTimestamp, false), ask(wire.LatestTimestamp, false))
 	if err := cmp.Or(a[0].Err, a[1].Err); err != nil {
-		return match.Bounds{}, err
+		return search.Bounds{}, err
 	}
 	stable := l.Client.ListOffsetsBatched(ctx, ask(wire.LatestTimestamp, true))[0]
-	return match.Bounds{Start: a[0].Offset, LastStable: stable.Offset, End: max(a[1].Offset, stable.Offset)}, stable.Err
+	return search.Bounds{Start: a[0].Offset, LastStable: stable.Offset, End: max(a[1].Offset, stable.Offset)}, stable.Err
 }
 
 func (l *LogReader) OffsetAt(ctx context.Context, p kafka.TopicPartition, ms int64) (int64, error) {
@@ -81,7 +81,7 @@ func (l *LogReader) OffsetAt(ctx context.Context, p kafka.TopicPartition, ms int
 
 // Page appends the records in [from, next) to buf, as far as its capacity allows. It flags transaction markers and, if committed is set,
 // aborted records. recordBytes is the average compressed size of the fetched records, or 0 if there were none.
-func (l *LogReader) Page(ctx context.Context, p kafka.TopicPartition, from int64, bytes int, committed bool, buf []match.Record) (_ []match.Record, next, recordBytes int64, _ error) {
+func (l *LogReader) Page(ctx context.Context, p kafka.TopicPartition, from int64, bytes int, committed bool, buf []search.Record) (_ []search.Record, next, recordBytes int64, _ error) {
 	query := wire.PageQuery{Topic: p.Topic, Partition: p.Partition, From: from, MaxBytes: int32(bytes), ReadCommitted: committed}
 	got := l.Client.FetchPage(ctx, query, func(r *wire.PageRecord) error {
 		if r.Offset >= from && len(buf) < cap(buf) {

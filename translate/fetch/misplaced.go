@@ -8,8 +8,8 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
-	"github.com/mm2doctor/mm2doctor/translate/match"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
 // checkMisplaced looks for unconsumed records that the replicator wrote to a different partition of the target topic. A consumer could skip
@@ -28,7 +28,7 @@ func (l *locator) checkMisplaced(ctx context.Context) {
 	}
 	for _, topic := range slices.Sorted(maps.Keys(topics)) {
 		groups := slices.Collect(maps.Values(topics[topic]))
-		var readers []match.GroupMissingRecords
+		var readers []search.GroupMissingRecords
 		var inDoubt []int
 		for _, at := range groups {
 			if r := l.groupOffsets(at, lacking); len(r.MissingRecords) > 0 {
@@ -38,7 +38,7 @@ func (l *locator) checkMisplaced(ctx context.Context) {
 		p, found := &l.positions[inDoubt[0]], false
 		dst, err := l.allPartitions(ctx, p.To)
 		if err == nil {
-			found, err = match.HasRecordsInOtherPartition(dst, p.Syncs.Replication.PreservedFields, readers)
+			found, err = search.HasRecordsInOtherPartition(dst, p.Syncs.Replication.PreservedFields, readers)
 		}
 		if found {
 			inDoubt, err = slices.Concat(groups...), l.translateMisplaced(ctx, groups, dst)
@@ -59,8 +59,8 @@ func (p *partitionPair) noteMissing(position int, rs []proof.Record) {
 	p.missing[position] = rs
 }
 
-func (l *locator) groupOffsets(at []int, lacking map[int][]proof.Record) match.GroupMissingRecords {
-	r := match.GroupMissingRecords{TargetOffsets: map[int]int64{}, MissingRecords: map[int][]proof.Record{}}
+func (l *locator) groupOffsets(at []int, lacking map[int][]proof.Record) search.GroupMissingRecords {
+	r := search.GroupMissingRecords{TargetOffsets: map[int]int64{}, MissingRecords: map[int][]proof.Record{}}
 	for _, i := range at {
 		part := int(l.positions[i].To.Partition)
 		if found := l.answers[i].RecordMatch; found != nil {
@@ -73,7 +73,7 @@ func (l *locator) groupOffsets(at []int, lacking map[int][]proof.Record) match.G
 	return r
 }
 
-func (l *locator) allPartitions(ctx context.Context, at plan.ClusterPartition) ([]match.PartitionReader, error) {
+func (l *locator) allPartitions(ctx context.Context, at plan.ClusterPartition) ([]search.PartitionReader, error) {
 	md, err := l.clusters[at.Cluster].Client.Metadata(ctx, []string{at.Topic})
 	if err != nil {
 		return nil, err
@@ -86,7 +86,7 @@ func (l *locator) allPartitions(ctx context.Context, at plan.ClusterPartition) (
 }
 
 // translateMisplaced translates a topic's offsets again as if it were repartitioned. groups holds indexes into l.positions, per group.
-func (l *locator) translateMisplaced(ctx context.Context, groups [][]int, dst []match.PartitionReader) error {
+func (l *locator) translateMisplaced(ctx context.Context, groups [][]int, dst []search.PartitionReader) error {
 	p := &l.positions[groups[0][0]]
 	src, err := l.allPartitions(ctx, p.From)
 	if err != nil {
@@ -103,7 +103,7 @@ func (l *locator) translateMisplaced(ctx context.Context, groups [][]int, dst []
 			readers[n][part] = l.positions[i].Offset
 		}
 	}
-	answers, err := match.TranslateRepartitioned(src, dst, p.Syncs.Replication.PreservedFields, readers)
+	answers, err := search.TranslateRepartitioned(src, dst, p.Syncs.Replication.PreservedFields, readers)
 	if err != nil {
 		return err
 	}
@@ -111,7 +111,7 @@ func (l *locator) translateMisplaced(ctx context.Context, groups [][]int, dst []
 		for _, i := range at {
 			a, part := &l.answers[i], l.positions[i].To.Partition
 			a.RecordMatch, a.Target, a.Impacts = &answers[n][part], new(dst[part].Bounds()), nil
-			a.RecordMatch.Misplaced = match.FoundInOtherPartition
+			a.RecordMatch.Misplaced = search.FoundInOtherPartition
 		}
 	}
 	return nil
@@ -122,13 +122,13 @@ func (l *locator) markUnverified(at []int, err error) {
 	failure := l.failureOf(err)
 	for _, i := range at {
 		a := &l.answers[i]
-		if !failure.OverBudget && !errors.Is(err, match.ErrSearchTooLong) {
+		if !failure.OverBudget && !errors.Is(err, search.ErrSearchTooLong) {
 			a.Failure = cmp.Or(a.Failure, failure)
 		}
-		if a.RecordMatch == nil || a.RecordMatch.Verdict == match.Unverified {
+		if a.RecordMatch == nil || a.RecordMatch.Verdict == search.Unverified {
 			continue
 		}
-		a.Impacts, a.RecordMatch.Verdict, a.RecordMatch.Misplaced = nil, match.Unverified, match.MaybeInOtherPartition
+		a.Impacts, a.RecordMatch.Verdict, a.RecordMatch.Misplaced = nil, search.Unverified, search.MaybeInOtherPartition
 		a.RecordMatch.Reason = "unconsumed records of the topic are missing at the expected offsets, and it is unknown whether they would be skipped in other partitions: " + failure.Reason
 	}
 }

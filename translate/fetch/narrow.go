@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/offset/ranges"
-	"github.com/mm2doctor/mm2doctor/translate/match"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
 // maxNarrowOffsets is the most target offsets that narrow reads between two offset syncs. Syncs are normally much closer: MirrorMaker 2
@@ -78,7 +78,7 @@ func (t *targetRecords) read(dst *partitionReader) error {
 			t.hasTransactions = t.hasTransactions || dst.cache.hasTransactions(rs[0].Offset)
 		}
 		for _, x := range rs {
-			if x.Flags&(match.TransactionMarker|match.Aborted) == 0 {
+			if x.Flags&(search.TransactionMarker|search.Aborted) == 0 {
 				t.offsets = append(t.offsets, x.Offset)
 			}
 		}

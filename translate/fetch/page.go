@@ -6,13 +6,13 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
-	"github.com/mm2doctor/mm2doctor/translate/match"
+	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
 // page is one fetch from a partition: every record in [from, next) in offset order, including transaction markers and aborted records.
 type page struct {
 	from, next      int64
-	recs            []match.Record
+	recs            []search.Record
 	size            int   // bytes requested
 	bytes           int64 // compressed bytes received
 	batch           int   // bytes of an oversized record batch that exceeded the requested size, or 0
@@ -20,7 +20,7 @@ type page struct {
 	lastUsed        uint64
 }
 
-func (p *page) slice(from, to int64) []match.Record {
+func (p *page) slice(from, to int64) []search.Record {
 	i := indexOfOffset(p.recs, from)
 	if to >= p.next {
 		return p.recs[i:len(p.recs):len(p.recs)]
@@ -50,13 +50,13 @@ func (p *page) keepAround(offset int64, limit int) {
 	p.recs = slices.Clone(p.recs[first:end])
 }
 
-func indexOfOffset(rs []match.Record, offset int64) int {
+func indexOfOffset(rs []search.Record, offset int64) int {
 	if len(rs) > 0 { // fast path: most pages have no offset gaps
 		if i := offset - rs[0].Offset; i >= 0 && i < int64(len(rs)) && rs[i].Offset == offset {
 			return int(i)
 		}
 	}
-	i, _ := slices.BinarySearchFunc(rs, offset, func(r match.Record, o int64) int {
+	i, _ := slices.BinarySearchFunc(rs, offset, func(r search.Record, o int64) int {
 		switch {
 		case r.Offset < o:
 			return -1
@@ -73,14 +73,14 @@ func indexOfOffset(rs []match.Record, offset int64) int {
 var seed = maphash.MakeSeed()
 
 // fingerprint hashes a record for comparison. Flags distinguish a null key or value from an empty one.
-func fingerprint(r *kafka.Record, flags match.RecordFlags) match.Record {
+func fingerprint(r *kafka.Record, flags search.RecordFlags) search.Record {
 	if r.Key == nil {
-		flags |= match.NullKey
+		flags |= search.NullKey
 	}
 	if r.Value == nil {
-		flags |= match.NullValue
+		flags |= search.NullValue
 	}
-	return match.Record{
+	return search.Record{
 		Offset:  r.Offset,
 		Time:    r.Timestamp,
 		Key:     maphash.Bytes(seed, r.Key),

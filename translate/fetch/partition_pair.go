@@ -6,8 +6,8 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/offset/ranges"
-	"github.com/mm2doctor/mm2doctor/translate/match"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
 // partitionPair is a source partition, its target partition and their offset syncs. All its offsets are translated together, in ascending
@@ -24,7 +24,7 @@ type partitionPair struct {
 	noSyncsReason string
 	syncsErr      error
 	src, dst      logOffsets
-	verified      *match.VerifiedRanges // nil unless offsets are translated round after round
+	verified      *search.VerifiedRanges // nil unless offsets are translated round after round
 
 	readErr error                  // a failed read, which is not worth repeating in this round
 	missing map[int][]proof.Record // unconsumed source records not found on the target, by index into locator.positions
@@ -45,8 +45,8 @@ func (p *partitionPair) locator() ranges.OffsetLocator {
 	return nil
 }
 
-func (p *partitionPair) matchOptions() match.Options {
-	return match.Options{Isolation: p.syncs.Isolation, HasOtherProducers: p.syncs.HasSameTopicName, Reverse: p.syncs.IsFailback,
+func (p *partitionPair) matchOptions() search.Options {
+	return search.Options{Isolation: p.syncs.Isolation, HasOtherProducers: p.syncs.HasSameTopicName, Reverse: p.syncs.IsFailback,
 		Replication: p.syncs.Replication, Verified: p.verified, Topics: p.syncs.Topics}
 }
 

@@ -4,7 +4,7 @@ import (
 	"context"
 	"errors"
 
-	"github.com/mm2doctor/mm2doctor/translate/match"
+	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
 // allowance is the share of the read budget for one source partition and its target partition together.
@@ -46,7 +46,7 @@ func (a *allowance) borrow(wanted, needed int64) {
 func (a *allowance) checkRemaining() error {
 	if a.borrow(minShareBytes, 1); a.left <= 0 && a.fetches <= 0 || a.budget.exhausted() != "" {
 		a.refused = true
-		return match.ErrOverBudget
+		return search.ErrOverBudget
 	}
 	return nil
 }
@@ -63,16 +63,16 @@ func (a *allowance) affords(bytes int64) bool {
 type partitionReader struct {
 	ctx           context.Context
 	cache         *cache
-	bounds        match.Bounds
+	bounds        search.Bounds
 	allowance     *allowance
 	offsetForTime func(ctx context.Context, ms int64) (offset int64, ok bool, err error)
 }
 
-func (p *partitionReader) Bounds() match.Bounds { return p.bounds }
+func (p *partitionReader) Bounds() search.Bounds { return p.bounds }
 
 // Read returns up to one page of the records in [from, to). It never returns records outside the bounds taken at the start of the
 // comparison, which keeps source and target consistent.
-func (p *partitionReader) Read(from, to int64) ([]match.Record, int64, error) {
+func (p *partitionReader) Read(from, to int64) ([]search.Record, int64, error) {
 	low, high := max(from, p.bounds.Start), min(to, p.bounds.End)
 	if low >= high {
 		return nil, max(from, to), nil
@@ -81,7 +81,7 @@ func (p *partitionReader) Read(from, to int64) ([]match.Record, int64, error) {
 	if err != nil {
 		if p.allowance.budget.timedOut.Load() && (errors.Is(err, context.Canceled) || errors.Is(err, errBudgetTimeout)) {
 			p.allowance.refused = true
-			return nil, from, match.ErrOverBudget
+			return nil, from, search.ErrOverBudget
 		}
 		p.allowance.failure = err
 		return nil, from, err
@@ -95,12 +95,12 @@ func (p *partitionReader) Read(from, to int64) ([]match.Record, int64, error) {
 func (p *partitionReader) OffsetAt(ms int64) (int64, bool, error) {
 	if p.allowance.budget.exhausted() != "" {
 		p.allowance.refused = true
-		return 0, false, match.ErrOverBudget
+		return 0, false, search.ErrOverBudget
 	}
 	o, ok, err := p.offsetForTime(p.ctx, ms)
 	if err != nil && p.allowance.budget.timedOut.Load() {
 		p.allowance.refused = true
-		return 0, false, match.ErrOverBudget
+		return 0, false, search.ErrOverBudget
 	}
 	if err != nil {
 		p.allowance.failure = err

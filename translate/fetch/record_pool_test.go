@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
-	"github.com/mm2doctor/mm2doctor/translate/match"
+	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
 // Each search would hold a tenth of the shared limit. All must finish, and only the deep ones may exceed it.
@@ -40,7 +40,7 @@ func TestSearchesStayWithinTheirMemory(t *testing.T) {
 }
 
 // oneLargeBatch returns a whole batch, whatever size is asked for, as wire.FetchPage does.
-type oneLargeBatch []match.Record
+type oneLargeBatch []search.Record
 
 func (b oneLargeBatch) page(_ context.Context, _ kafka.TopicPartition, from int64, size int, _ bool) (*page, error) {
 	time.Sleep(80 * time.Millisecond)

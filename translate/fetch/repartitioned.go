@@ -7,7 +7,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/mm2doctor/mm2doctor/translate/match"
+	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
 // translateRepartitioned translates offsets for topics that the replicator repartitioned. It handles one topic at a time, because a topic's
@@ -52,7 +52,7 @@ func (l *locator) locateRepartitioned(ctx context.Context, at []int) error {
 	if err := cmp.Or(dstErr, srcErr); err != nil {
 		return err
 	}
-	answers, err := match.TranslateRepartitioned(src, dst, p.Syncs.Replication.PreservedFields, readers)
+	answers, err := search.TranslateRepartitioned(src, dst, p.Syncs.Replication.PreservedFields, readers)
 	if err != nil {
 		return err
 	}

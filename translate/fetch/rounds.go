@@ -9,8 +9,8 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
-	"github.com/mm2doctor/mm2doctor/translate/match"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
 // RoundOptions are the options of SyncIndex.TranslateOffsets, for a caller that translates offsets repeatedly, such as
@@ -27,14 +27,14 @@ type LogIdentity struct {
 }
 
 type verifiedPartition struct {
-	match.VerifiedRanges
+	search.VerifiedRanges
 	logs        LogIdentity
 	usedInRound int
 }
 
 // verifiedRanges returns the offset ranges whose translation earlier rounds have proved for the same two logs. It
 // returns nil in a failback, and if logs is zero, so that a truncation or recreation would go unnoticed.
-func (si *SyncIndex) verifiedRanges(p *partitionPair, logs LogIdentity) *match.VerifiedRanges {
+func (si *SyncIndex) verifiedRanges(p *partitionPair, logs LogIdentity) *search.VerifiedRanges {
 	tp := p.from.TopicPartition
 	if logs == (LogIdentity{}) || p.syncs.IsFailback {
 		si.ForgetVerified(tp)
@@ -79,9 +79,9 @@ func (l *locator) translateVerified(ctx context.Context, p *partitionPair, syncs
 	}
 	src := l.newReader(ctx, p.from, maxRecordsPerCache, p.src.Bounds, m)
 	dst := l.newReader(ctx, p.to, maxRecordsPerCache, p.dst.Bounds, m)
-	finder := match.NewLocator(src, dst, syncs, p.matchOptions())
+	finder := search.NewLocator(src, dst, syncs, p.matchOptions())
 	var at []int
-	var proposals []*match.Proposal
+	var proposals []*search.Proposal
 	for _, i := range p.indexes {
 		if pos := &l.positions[i]; pos.Offset >= 0 && len(pos.CompareOffsets) == 0 && m.failure == nil {
 			if found, _ := finder.ProposeIfVerified(pos.Offset); found != nil { // m.failure has the error of a failed read

@@ -11,8 +11,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
+	"github.com/mm2doctor/mm2doctor/translate/exactness"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
-	"github.com/mm2doctor/mm2doctor/translate/precision"
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
@@ -356,13 +356,13 @@ func translatedStatus(r *plan.Row, t *translation) GroupStatus {
 	switch {
 	case t.isExact():
 		return GroupStatus{State: StateExact}
-	case r.Verdict == precision.ExactOnComparedFields:
+	case r.Verdict == exactness.ExactOnComparedFields:
 		return GroupStatus{State: StateExactOnComparedFields}
-	case r.Verdict == precision.Unreplicated:
+	case r.Verdict == exactness.Unreplicated:
 		return GroupStatus{State: StateWaitingForReplication}
 	}
 	cost := "up to " + finding.CountWithNoun(int(r.MaxDuplicates), "record") + " would be consumed again"
-	if r.Verdict == precision.DeletedOnTarget {
+	if r.Verdict == exactness.DeletedOnTarget {
 		cost = "unconsumed records are not on the target: deleted there, or never replicated"
 	} else if t.isCommitted && r.CurrentCommit.Offset > t.Target {
 		cost = fmt.Sprintf("offset %d could not be verified and was not changed; "+

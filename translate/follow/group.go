@@ -12,9 +12,9 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
-	"github.com/mm2doctor/mm2doctor/translate/match"
+	"github.com/mm2doctor/mm2doctor/translate/exactness"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
-	"github.com/mm2doctor/mm2doctor/translate/precision"
+	"github.com/mm2doctor/mm2doctor/translate/search"
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
@@ -96,21 +96,21 @@ func (t *translation) commit() int64 { return cmp.Or(t.TruncatedCommit, t.Offset
 
 // isExactFor reports whether t exactly translates the given source offset. After a log truncation, the truncation point matches too.
 func (t *translation) isExactFor(commit int64) bool {
-	return (t.isExact() || t.Verdict == precision.ExactOnComparedFields) && (t.commit() == commit || t.Offset == commit)
+	return (t.isExact() || t.Verdict == exactness.ExactOnComparedFields) && (t.commit() == commit || t.Offset == commit)
 }
 
-// asMatchTranslation converts t, which must be exact, to a match.Translation, as if the records had just been compared.
-func (t *translation) asMatchTranslation() *match.Translation {
-	a := &match.Translation{
+// asSearchTranslation converts t, which must be exact, to a search.Translation, as if the records had just been compared.
+func (t *translation) asSearchTranslation() *search.Translation {
+	a := &search.Translation{
 		Offset:        t.Target,
 		Low:           t.Target,
 		High:          t.Target + t.MaxDuplicates,
-		Verdict:       match.Exact,
+		Verdict:       search.Exact,
 		Safe:          t.safe,
 		MaxDuplicates: t.MaxDuplicates,
 	}
-	if t.Verdict != precision.Exact {
-		a.Verdict = match.ExactMayRepeat
+	if t.Verdict != exactness.Exact {
+		a.Verdict = search.ExactMayRepeat
 	}
 	return a
 }

@@ -8,8 +8,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/translate/fetch"
-	"github.com/mm2doctor/mm2doctor/translate/match"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
 // lookupResults pairs translation requests with their results, sorted by group, topic and partition.
@@ -38,7 +38,7 @@ func (l lookupResults) resultFor(r *plan.Row) *plan.TranslationResult {
 func (f *Follower) translateOffsets(ctx context.Context, positions []plan.TranslationRequest, options fetch.Options, now time.Time) ([]plan.TranslationResult, error) {
 	o := fetch.RoundOptions{Options: options, LogIdentity: f.logIdentity}
 	clusters := []fetch.Cluster{f.source.reader(), f.target.reader()}
-	offsets, known := make([]int64, len(positions)), make([]*match.Translation, len(positions))
+	offsets, known := make([]int64, len(positions)), make([]*search.Translation, len(positions))
 	for i := range positions {
 		p := &positions[i]
 		if p.Syncs.Replication.IsRepartitioned { // such topics cannot be followed, so skip their costly translation
@@ -101,14 +101,14 @@ func (f *Follower) logIdentity(source, target kafka.TopicPartition) fetch.LogIde
 
 // cachedTranslation returns the exact translation of an unchanged offset in unchanged topics, or nil. Translations restored from the state file
 // are not reused: the target log may have been truncated and have grown again.
-func (f *Follower) cachedTranslation(x *plan.TranslationRequest, now time.Time) *match.Translation {
+func (f *Follower) cachedTranslation(x *plan.TranslationRequest, now time.Time) *search.Translation {
 	g := f.groups[x.Group]
 	t := g.translationFor(x.From.Topic, x.From.Partition)
 	isExactAnswer := t != nil && t.isCurrent && t.Offset == x.Offset && t.isExact() && !isTimeReached(g.recheckAt, now)
 	if !isExactAnswer || !f.hasSameTopics(t, x.To.Topic) || t.TopicID == "" || t.TargetTopicID == "" || t.Assumptions&proof.AssumeSourceNotTruncated != 0 {
 		return nil
 	}
-	return t.asMatchTranslation()
+	return t.asSearchTranslation()
 }
 
 func (f *Follower) hasSameTopics(t *translation, targetTopic string) bool {

@@ -7,7 +7,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
-	"github.com/mm2doctor/mm2doctor/translate/match"
+	"github.com/mm2doctor/mm2doctor/translate/search"
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
@@ -60,7 +60,7 @@ func (f *Follower) recordLogEnds(from, to kafka.TopicPartition, source, target i
 
 // logsInUse returns the log start and end offsets of the topics that the followed groups use on this cluster. It omits
 // partitions without a leader or with an error.
-func (c *cluster) logsInUse(ctx context.Context) map[kafka.TopicPartition]match.Bounds {
+func (c *cluster) logsInUse(ctx context.Context) map[kafka.TopicPartition]search.Bounds {
 	var queries []wire.ListOffsetsQuery
 	for topic := range c.inUse {
 		for _, p := range c.topics[topic].Partitions {
@@ -69,10 +69,10 @@ func (c *cluster) logsInUse(ctx context.Context) map[kafka.TopicPartition]match.
 			}
 		}
 	}
-	logs := map[kafka.TopicPartition]match.Bounds{}
+	logs := map[kafka.TopicPartition]search.Bounds{}
 	for both := range slices.Chunk(c.client.ListOffsets(ctx, queries), 2) {
 		if start, end := both[0], both[1]; start.Err == nil && end.Err == nil {
-			logs[kafka.TopicPartition{Topic: start.Topic, Partition: start.Partition}] = match.Bounds{Start: start.Offset, End: end.Offset}
+			logs[kafka.TopicPartition{Topic: start.Topic, Partition: start.Partition}] = search.Bounds{Start: start.Offset, End: end.Offset}
 		}
 	}
 	return logs

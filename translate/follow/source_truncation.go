@@ -2,8 +2,8 @@ package follow
 
 import (
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
-	"github.com/mm2doctor/mm2doctor/translate/match"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
 // keepEarlierTranslation replaces the new translation in a with the group's previous one, if the source may have lost records through
@@ -20,9 +20,9 @@ func (f *Follower) keepEarlierTranslation(x *plan.TranslationRequest, a *plan.Tr
 	}
 	isSameCommit := earlier != nil && earlier.isExactFor(x.Offset)
 	if isSameCommit && f.isStillValid(earlier) && isEarlierTranslationBetter(earlier, x.Offset, a, found) {
-		kept := earlier.asMatchTranslation()
+		kept := earlier.asSearchTranslation()
 		if more := max(found.High, found.Offset+found.MaxDuplicates) - kept.Offset; more > kept.MaxDuplicates {
-			kept.Verdict, kept.MaxDuplicates = match.ExactMayRepeat, more
+			kept.Verdict, kept.MaxDuplicates = search.ExactMayRepeat, more
 		}
 		a.RecordMatch, a.SyncBounds, a.Impacts = kept, nil, nil
 		return
@@ -43,11 +43,11 @@ func (f *Follower) keepEarlierTranslation(x *plan.TranslationRequest, a *plan.Tr
 	if ceiling = a.Target.Clamp(ceiling); ceiling >= found.Offset {
 		return
 	}
-	lowered := &match.Translation{
+	lowered := &search.Translation{
 		Offset:        ceiling,
 		Low:           ceiling,
 		High:          found.High,
-		Verdict:       match.Ambiguous,
+		Verdict:       search.Ambiguous,
 		Safe:          found.Safe.AtMost(ceiling),
 		Obstacle:      found.Obstacle,
 		MaxDuplicates: found.MaxDuplicates + found.Offset - ceiling,
@@ -57,7 +57,7 @@ func (f *Follower) keepEarlierTranslation(x *plan.TranslationRequest, a *plan.Tr
 		lowered.Reason = "not advanced, because the source log was truncated below the committed offset"
 	}
 	if isSameCommit {
-		lowered.Verdict = match.ExactMayRepeat
+		lowered.Verdict = search.ExactMayRepeat
 	}
 	a.RecordMatch, a.SyncBounds = lowered, nil
 	if a.ResumeAt != nil {
@@ -79,7 +79,7 @@ func (f *Follower) isStillValid(t *translation) bool {
 
 // isEarlierTranslationBetter reports whether to keep the earlier translation instead of found, because the source has since lost the
 // consumed records. Kafka Streams, for example, purges its repartition topics after committing.
-func isEarlierTranslationBetter(earlier *translation, commit int64, a *plan.TranslationResult, found match.Translation) bool {
+func isEarlierTranslationBetter(earlier *translation, commit int64, a *plan.TranslationResult, found search.Translation) bool {
 	if found.Offset > earlier.Target {
 		return false
 	}

@@ -8,8 +8,8 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 	"github.com/mm2doctor/mm2doctor/translate/fetch"
-	"github.com/mm2doctor/mm2doctor/translate/match"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
 // A topic without a confirmed target topic is sampled again after a pause. The pause doubles each time, and is reset when a topic changes.
@@ -39,7 +39,7 @@ func (f *Follower) refreshTopicPairs(ctx context.Context, now time.Time) error {
 	if len(topics) == 0 {
 		return nil
 	}
-	mask, _ := match.ParseFields(sel.Options.MatchFields) // 0 without --match
+	mask, _ := search.ParseFields(sel.Options.MatchFields) // 0 without --match
 	found, _, err := fetch.FindTargetTopics(ctx, fetch.TargetTopicQuery{
 		From:            f.source.reader(),
 		To:              f.target.reader(),

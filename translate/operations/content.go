@@ -10,8 +10,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/collect"
 	"github.com/mm2doctor/mm2doctor/translate/fetch"
-	"github.com/mm2doctor/mm2doctor/translate/match"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
 func (o *Options) byContent() bool { return o.ByContent || len(o.MatchFields) > 0 }
@@ -52,7 +52,7 @@ func (p *Planner) selectOffsets(ctx context.Context, sel *plan.Selection, limit 
 		return clusters[slices.IndexFunc(clusters, func(c fetch.Cluster) bool { return c.Alias == alias })]
 	}
 	from, to := p.Flow.Source, p.Flow.Target
-	mask, err := match.ParseFields(p.opts.MatchFields...)
+	mask, err := search.ParseFields(p.opts.MatchFields...)
 	if err != nil {
 		return nil, problem.Usagef("--match: %v", err)
 	}

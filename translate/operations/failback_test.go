@@ -14,9 +14,9 @@ import (
 	"github.com/mm2doctor/mm2doctor/formatters"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/translate/exactness"
 	"github.com/mm2doctor/mm2doctor/translate/operations"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
-	"github.com/mm2doctor/mm2doctor/translate/precision"
 )
 
 // site is a fake cluster with the topic orders, which has one partition.
@@ -142,7 +142,7 @@ func TestFailbackUnderIdentityPolicy(t *testing.T) {
 					for _, g := range p.Groups {
 						r := g.Rows[0]
 						want := c.offsets[r.SourceCommit.Offset]
-						isExact := r.TargetOffset != nil && *r.TargetOffset == want && r.Verdict == precision.Exact
+						isExact := r.TargetOffset != nil && *r.TargetOffset == want && r.Verdict == exactness.Exact
 						if !isExact && (want != refused || r.Action != plan.ActionRefused) || c.unreplicated == 0 && r.MaxMissing+int64(len(g.Remarks)) > 0 {
 							t.Errorf("%s %v: want %d: %+v %v", input, flows, want, r, g.Remarks)
 						}

@@ -8,8 +8,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/translate/exactness"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
-	"github.com/mm2doctor/mm2doctor/translate/precision"
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
@@ -68,7 +68,7 @@ func BenchmarkPlanWithoutSource(b *testing.B) {
 			state := &statefile.State{Flow: "a->b"}
 			for i := range groups * 20 {
 				state.Positions = append(state.Positions, statefile.Entry{Group: fmt.Sprintf("g%04d", i/20), Topic: "orders", TargetTopic: "a.orders",
-					Partition: int32(i % 20), Offset: 400 + int64(i%97), Target: 400 + int64(i%97), Verdict: []precision.Verdict{"exact", "ambiguous"}[i/20%2], Time: s.TakenAt})
+					Partition: int32(i % 20), Offset: 400 + int64(i%97), Target: 400 + int64(i%97), Verdict: []exactness.Verdict{"exact", "ambiguous"}[i/20%2], Time: s.TakenAt})
 			}
 			for b.Loop() {
 				w, err := plan.NewDraft(s, nil, plan.Selection{SourceLost: true, State: state, Groups: []string{"g*"}})

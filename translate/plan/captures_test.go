@@ -11,8 +11,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/fixtures/snapshots"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/snapshotfile"
-	"github.com/mm2doctor/mm2doctor/translate/match"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
 type groupPartition struct {
@@ -56,7 +56,7 @@ func TestPlansOfCapturedRuns(t *testing.T) {
 				for _, p := range w.OffsetsToTranslate() {
 					a := plan.TranslationResult{Reason: "no records"}
 					if e, ok := exact[groupPartition{p.Group, p.From.Topic, p.From.Partition}]; ok && answered {
-						a.RecordMatch = &match.Translation{Offset: e.Exact, Low: e.Exact, High: e.Exact, Verdict: match.Exact}
+						a.RecordMatch = &search.Translation{Offset: e.Exact, Low: e.Exact, High: e.Exact, Verdict: search.Exact}
 					}
 					as = append(as, certify(a))
 				}

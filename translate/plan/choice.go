@@ -5,7 +5,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/offset/account"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
-	"github.com/mm2doctor/mm2doctor/translate/precision"
+	"github.com/mm2doctor/mm2doctor/translate/exactness"
 )
 
 // choice is a candidate for a group's target offset in one partition, with its evidence and its record counts. Each way
@@ -21,7 +21,7 @@ type choice struct {
 	refusal *Refusal
 
 	basis       TranslationMethod
-	verdict     precision.Verdict
+	verdict     exactness.Verdict
 	evidence    string
 	notCompared string // why comparing records did not give the offset
 	bound       *[2]int64
@@ -38,7 +38,7 @@ type choice struct {
 // says why the number of skipped records is only an upper bound.
 func uncheckedChoice(r *Row, basis TranslationMethod, offset int64, doubt string) *choice {
 	at := r.clampToTargetLog(offset)
-	return &choice{offset: proof.Unchecked(at), proposed: offset, basis: basis, verdict: precision.Unverified,
+	return &choice{offset: proof.Unchecked(at), proposed: offset, basis: basis, verdict: exactness.Unverified,
 		skipped: at - r.TargetLogStart, skippedIsAtMost: doubt, maxDuplicates: r.TargetLogEnd - at}
 }
 

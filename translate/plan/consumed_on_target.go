@@ -4,7 +4,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
-	"github.com/mm2doctor/mm2doctor/translate/precision"
+	"github.com/mm2doctor/mm2doctor/translate/exactness"
 )
 
 // A group that returns to a cluster has consumed records there before. The functions in this file keep it from getting
@@ -72,12 +72,12 @@ func (d *Draft) fromLogStart(x *rowDraft) *choice {
 		offset:   proof.LogStart(row.targetLog()),
 		proposed: row.TargetLogStart,
 		basis:    ByLogStart,
-		verdict:  precision.Exact,
+		verdict:  exactness.Exact,
 		bound:    &[2]int64{row.TargetLogStart, row.TargetLogStart},
 		evidence: "the group has no offset on " + d.from.Alias + " for these records",
 	}
 	if stay, _ := d.sel.Move.stayOf(x.owner.group.Group); stay.HasRun || d.sel.SourceLost || row.SourceOrigin != FromNowhere {
-		c.verdict, c.bound[1], c.maxDuplicates = precision.LowerBound, row.TargetLogEnd, row.TargetLogEnd-row.TargetLogStart
+		c.verdict, c.bound[1], c.maxDuplicates = exactness.LowerBound, row.TargetLogEnd, row.TargetLogEnd-row.TargetLogStart
 	}
 	return c
 }

@@ -3,7 +3,7 @@ package plan
 import (
 	"fmt"
 
-	"github.com/mm2doctor/mm2doctor/translate/precision"
+	"github.com/mm2doctor/mm2doctor/translate/exactness"
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
@@ -19,7 +19,7 @@ func storedDuplicates(s *statefile.Entry, targetEnd int64) int64 {
 // possibleRepeats returns how many duplicates to add to the estimate from offset syncs, in case records were replicated twice.
 func (d *Draft) possibleRepeats(r *Row, t *TranslationResult, c *choice) int64 {
 	switch b := t.SyncBounds; {
-	case b == nil || c.basis == ByState && c.verdict != precision.LowerBound && !b.IsReplicatedAgain:
+	case b == nil || c.basis == ByState && c.verdict != exactness.LowerBound && !b.IsReplicatedAgain:
 		return 0
 	case t.mayRepeatAboveRange():
 		return r.TargetLogEnd

@@ -10,9 +10,9 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/offset/account"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
-	"github.com/mm2doctor/mm2doctor/translate/match"
+	"github.com/mm2doctor/mm2doctor/translate/exactness"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
-	"github.com/mm2doctor/mm2doctor/translate/precision"
+	"github.com/mm2doctor/mm2doctor/translate/search"
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
@@ -40,8 +40,8 @@ func accountOf(syncs ...proof.OffsetPair) *account.Account {
 	return account.FromSyncs(account.Partitions{Source: log, Target: log, Syncs: syncs})
 }
 
-func exactAt(offset int64, g proof.Grade) *match.Translation {
-	return &match.Translation{Offset: offset, Low: offset, High: offset, Verdict: match.Exact, Safe: withGrade(offset, g)}
+func exactAt(offset int64, g proof.Grade) *search.Translation {
+	return &search.Translation{Offset: offset, Low: offset, High: offset, Verdict: search.Exact, Safe: withGrade(offset, g)}
 }
 
 func TestLevelAndDuplicatesOfARow(t *testing.T) {
@@ -49,7 +49,7 @@ func TestLevelAndDuplicatesOfARow(t *testing.T) {
 	unread := func(to int64, more proof.Assumptions) proof.Grade {
 		return proof.Grade{Level: proof.Assumed, Assumptions: proof.AssumeOnlyReplicas | more, AssumedRange: proof.Range{End: to}, AssumedOffsets: to}
 	}
-	repeated := &match.Translation{Offset: 400, Low: 400, High: 400, Verdict: match.ExactMayRepeat, Safe: plans.Proved(400), MaxDuplicates: 90}
+	repeated := &search.Translation{Offset: 400, Low: 400, High: 400, Verdict: search.ExactMayRepeat, Safe: plans.Proved(400), MaxDuplicates: 90}
 	earliest, strict := plan.Options{Fallback: "earliest", AllowRewind: true}, plan.Options{Fallback: "earliest", AllowRewind: true, RequireProof: true}
 	for name, c := range map[string]struct {
 		answer   plan.TranslationResult
@@ -65,7 +65,7 @@ func TestLevelAndDuplicatesOfARow(t *testing.T) {
 		"offset syncs":                 {answer: plan.TranslationResult{SyncBounds: syncs, Account: balanced}, grade: bounded, to: 350, most: 100},
 		"no account":                   {answer: plan.TranslationResult{SyncBounds: syncs}, grade: unread(350, 0), to: 350, most: 100},
 		"replicated again":             {answer: plan.TranslationResult{SyncBounds: &plan.SyncBounds{Low: 350, High: 450, IsReplicatedAgain: true}, Account: balanced}, grade: bounded, to: 350, most: 150},
-		"refuted syncs":                {answer: plan.TranslationResult{SyncBounds: syncs, Account: balanced, RecordMatch: &match.Translation{AreSyncsRefuted: true}}, grade: bounded.WithAssumptions(proof.AssumeSyncsCurrent), to: 350, most: 150},
+		"refuted syncs":                {answer: plan.TranslationResult{SyncBounds: syncs, Account: balanced, RecordMatch: &search.Translation{AreSyncsRefuted: true}}, grade: bounded.WithAssumptions(proof.AssumeSyncsCurrent), to: 350, most: 150},
 		"MirrorMaker 2":                {grade: unread(301, proof.AssumeCheckpointRight), to: 301, most: 199},
 		"MirrorMaker 2, accounted for": {answer: plan.TranslationResult{Account: balanced}, grade: bounded, to: 301, most: 199},
 		"log start":                    {answer: plan.TranslationResult{EpochUnchecked: true}, unmapped: true, options: earliest, grade: bounded, most: 500},
@@ -147,7 +147,7 @@ func TestATruncatedSource(t *testing.T) {
 }
 
 func TestLevelsFromAStateFile(t *testing.T) {
-	const repeat, storedLevel = precision.ExactMayRepeat, proof.AssumeStoredLevelRight
+	const repeat, storedLevel = exactness.ExactMayRepeat, proof.AssumeStoredLevelRight
 	for name, c := range map[string]struct {
 		stored      statefile.Entry
 		level       proof.Level
@@ -188,10 +188,10 @@ func TestStoredOffsetsBesideOffsetSyncs(t *testing.T) {
 	for name, c := range map[string]struct {
 		stored  statefile.Entry
 		syncs   *plan.SyncBounds
-		verdict precision.Verdict
+		verdict exactness.Verdict
 		most    int64
 	}{
-		"replicated again since":     {statefile.Entry{Offset: 400, Target: 390, Verdict: "exact", Grade: proved}, &plan.SyncBounds{Low: 350, High: 480, IsReplicatedAgain: true}, precision.ExactMayRepeat, 110},
+		"replicated again since":     {statefile.Entry{Offset: 400, Target: 390, Verdict: "exact", Grade: proved}, &plan.SyncBounds{Low: 350, High: 480, IsReplicatedAgain: true}, exactness.ExactMayRepeat, 110},
 		"an assumed one is no limit": {statefile.Entry{Offset: 410, Target: 360, Verdict: "exact", Grade: sampled}, &plan.SyncBounds{Low: 350, High: 480}, "bound", 130},
 		"deleted on both":            {statefile.Entry{Offset: 400, Verdict: "gone", Grade: proved}, nil, "gone", 0},
 	} {

@@ -11,8 +11,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
-	"github.com/mm2doctor/mm2doctor/translate/match"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
 var gap = &snapshot.UnknownReason{Code: "timeout", Cluster: "b", API: "Some", Why: "no answer"}
@@ -147,7 +147,7 @@ func build(t testing.TB, s *snapshot.Snapshot, sel plan.Selection, l lookupFunc)
 
 // certify gives a made-up record match the proof that the checker would have given it, unless the test has chosen one.
 func certify(a plan.TranslationResult) plan.TranslationResult {
-	if m := a.RecordMatch; m != nil && m.Safe == (proof.Offset{}) && m.Verdict != match.Unverified {
+	if m := a.RecordMatch; m != nil && m.Safe == (proof.Offset{}) && m.Verdict != search.Unverified {
 		a.RecordMatch = new(*m)
 		a.RecordMatch.Safe = plans.Proved(m.Offset)
 	}

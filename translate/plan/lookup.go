@@ -8,8 +8,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/offset/account"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/offset/ranges"
-	"github.com/mm2doctor/mm2doctor/translate/align"
-	"github.com/mm2doctor/mm2doctor/translate/match"
+	"github.com/mm2doctor/mm2doctor/translate/search"
+	"github.com/mm2doctor/mm2doctor/translate/search/align"
 )
 
 type ClusterPartition struct {
@@ -27,12 +27,12 @@ type OffsetSyncsRef struct {
 	HasSameTopicName bool // same topic name on both clusters (identity policy), so producers may write to either
 	Isolation        align.Isolation
 	// Replication holds what the replicator preserves, as found by sampling. If it is set, offset syncs are not used.
-	Replication match.ReplicationTraits
-	Topics      match.TopicFacts
+	Replication search.ReplicationTraits
+	Topics      search.TopicFacts
 }
 
 // Partitions describes two logs and their offset syncs to package account. source and syncs are nil if they are unknown.
-func (r OffsetSyncsRef) Partitions(source *match.Bounds, target match.Bounds, syncs ranges.OffsetLocator) account.Partitions {
+func (r OffsetSyncsRef) Partitions(source *search.Bounds, target search.Bounds, syncs ranges.OffsetLocator) account.Partitions {
 	sourceLog, ends := account.UnknownLog, ranges.LogEnds{Source: -1, Target: target.End}
 	if source != nil {
 		sourceLog, ends.Source = proof.Range{Start: source.Start, End: source.End}, source.End
@@ -77,7 +77,7 @@ type TranslationRequest struct {
 type TranslationResult struct {
 	// Source and Target are the partitions' log start, last stable and log end offsets; nil if the cluster was unreachable. The target's
 	// are read first.
-	Source, Target *match.Bounds
+	Source, Target *search.Bounds
 	// ResumeAt is set if the source log was truncated below the committed offset. A consumer would resume here (KIP-320), so this offset was
 	// translated instead.
 	ResumeAt *int64
@@ -89,7 +89,7 @@ type TranslationResult struct {
 	OverBudget bool
 	SyncBounds *SyncBounds
 	// RecordMatch is the result of comparing records; nil if none were compared.
-	RecordMatch *match.Translation
+	RecordMatch *search.Translation
 	// Account says where the ranges of the target log were replicated from. It is used to check that an offset which
 	// does not come from RecordMatch skips no record. It may be nil.
 	Account *account.Account
@@ -111,21 +111,21 @@ type TranslationResult struct {
 func (t *TranslationResult) WasNotReached() bool { return t.OverBudget && t.RecordMatch == nil }
 
 func (t *TranslationResult) hasRecordMatch() bool {
-	return t.RecordMatch != nil && t.RecordMatch.Verdict != match.Unverified
+	return t.RecordMatch != nil && t.RecordMatch.Verdict != search.Unverified
 }
 
 // BestTranslation returns the translation of a commit that was found by comparing records, or else the lower bound from the offset syncs.
-func (t *TranslationResult) BestTranslation(commit int64) (_ match.Translation, isFound bool) {
+func (t *TranslationResult) BestTranslation(commit int64) (_ search.Translation, isFound bool) {
 	if t.hasRecordMatch() {
 		return *t.RecordMatch, true
 	}
 	s := t.SyncBounds
 	if s == nil || t.Target == nil {
-		return match.Translation{}, false
+		return search.Translation{}, false
 	}
 	settled := t.settle(proof.Range{Start: t.Target.Start, End: t.Target.End}, *cmp.Or(t.ResumeAt, &commit), s.Low, proof.Stored{})
 	low := settled.Safe.Value()
-	found := match.Translation{
+	found := search.Translation{
 		Offset:        low,
 		Safe:          settled.Safe,
 		Obstacle:      settled.Obstacle,
@@ -159,7 +159,7 @@ func (t *TranslationResult) settle(target proof.Range, commit, offset int64, bef
 // accountOr returns t.Account. If there is none, it first creates one that knows only the log start and end offsets.
 func (t *TranslationResult) accountOr(target proof.Range) *account.Account {
 	if t.Account == nil {
-		t.Account = account.FromSyncs(OffsetSyncsRef{}.Partitions(t.Source, match.Bounds{Start: target.Start, End: target.End}, nil))
+		t.Account = account.FromSyncs(OffsetSyncsRef{}.Partitions(t.Source, search.Bounds{Start: target.Start, End: target.End}, nil))
 	}
 	return t.Account
 }

@@ -5,13 +5,13 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
-	"github.com/mm2doctor/mm2doctor/translate/match"
+	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
 // misplacement says whether records that are missing from x's target partition were found in another partition.
-func (x *rowDraft) misplacement(answers []TranslationResult) match.OtherPartitionSearchResult {
+func (x *rowDraft) misplacement(answers []TranslationResult) search.OtherPartitionSearchResult {
 	if x.lookupIndex < 0 || x.lookupIndex >= len(answers) || answers[x.lookupIndex].RecordMatch == nil {
-		return match.NotFoundInOtherPartition
+		return search.NotFoundInOtherPartition
 	}
 	return answers[x.lookupIndex].RecordMatch.Misplaced
 }
@@ -21,12 +21,12 @@ func (x *rowDraft) misplacement(answers []TranslationResult) match.OtherPartitio
 func (g *groupDraft) refuseIfRecordsMoved(answers []TranslationResult) {
 	hasStrays := map[string]bool{}
 	for _, x := range g.rows {
-		if x.misplacement(answers) == match.FoundInOtherPartition {
+		if x.misplacement(answers) == search.FoundInOtherPartition {
 			hasStrays[x.row.Topic] = true
 		}
 	}
 	for _, x := range g.rows {
-		if hasStrays[x.row.Topic] && x.refusal == nil && x.override == nil && x.misplacement(answers) != match.FoundInOtherPartition {
+		if hasStrays[x.row.Topic] && x.refusal == nil && x.override == nil && x.misplacement(answers) != search.FoundInOtherPartition {
 			x.refusal = &Refusal{
 				Code:   codes.Untranslatable,
 				Slug:   slugs.RecordsMoved,

@@ -7,30 +7,30 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
-	"github.com/mm2doctor/mm2doctor/translate/match"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
 func TestMisplacedRecords(t *testing.T) {
 	sel := plan.Selection{Groups: []string{"payments"}, Options: plan.Options{AllowRewind: true}, TargetCandidates: plan.TargetCandidates{"orders": {{
-		Candidate: match.Candidate{Topic: "a.orders", PairedBy: match.PairedByPrefix}, TopicMatch: match.TopicMatch{ReplicationTraits: match.ReplicationTraits{PreservedFields: match.FieldKey | match.FieldValue}}}}}}
-	with := func(verdict match.Verdict, strays match.OtherPartitionSearchResult) *plan.Plan {
+		Candidate: search.Candidate{Topic: "a.orders", PairedBy: search.PairedByPrefix}, TopicMatch: search.TopicMatch{ReplicationTraits: search.ReplicationTraits{PreservedFields: search.FieldKey | search.FieldValue}}}}}}
+	with := func(verdict search.Verdict, strays search.OtherPartitionSearchResult) *plan.Plan {
 		return build(t, snapshotWith(), sel, func(p plan.TranslationRequest) plan.TranslationResult {
 			a := plans.Truth(p)
 			if p.From.Partition == 1 {
-				a.RecordMatch = &match.Translation{Offset: 400, Low: 400, High: 400, Verdict: verdict, Misplaced: strays}
+				a.RecordMatch = &search.Translation{Offset: 400, Low: 400, High: 400, Verdict: verdict, Misplaced: strays}
 			}
 			return a
 		})
 	}
-	if r := rowOf(t, with(match.Ambiguous, match.FoundInOtherPartition), "payments", 0); r.RefusalCode != codes.Untranslatable {
+	if r := rowOf(t, with(search.Ambiguous, search.FoundInOtherPartition), "payments", 0); r.RefusalCode != codes.Untranslatable {
 		t.Errorf("placed alone beside moved records: %+v", r)
 	}
-	if r := rowOf(t, with(match.Unverified, match.MaybeInOtherPartition), "payments", 1); r.RefusalCode != codes.Untranslatable {
+	if r := rowOf(t, with(search.Unverified, search.MaybeInOtherPartition), "payments", 1); r.RefusalCode != codes.Untranslatable {
 		t.Errorf("after half a search: %+v", r)
 	}
 	sel.Options.AllowSkip = true
-	if r := rowOf(t, with(match.Unverified, match.MaybeInOtherPartition), "payments", 1); *r.TargetOffset != 400 || r.Verdict != "unverified" || r.Unknown["skipped"] == "" {
+	if r := rowOf(t, with(search.Unverified, search.MaybeInOtherPartition), "payments", 1); *r.TargetOffset != 400 || r.Verdict != "unverified" || r.Unknown["skipped"] == "" {
 		t.Errorf("with --allow-skip: %+v", r)
 	}
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/offset/account"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
-	"github.com/mm2doctor/mm2doctor/translate/precision"
+	"github.com/mm2doctor/mm2doctor/translate/exactness"
 )
 
 // IsCostly reports whether lowering an offset, so that it skips no record, may cause more duplicates than
@@ -23,7 +23,7 @@ func (o Options) IsCostly(obstacle *account.Obstacle) bool {
 // records. --allow-skip chooses it if the safe offset would cause too many duplicates.
 func beyondObstacle(safe *choice) *choice {
 	c, o := *safe, safe.obstacle
-	c.offset, c.proposed, c.verdict, c.maxDuplicates = proof.Unchecked(o.Proposed), o.Proposed, precision.Unverified, safe.maxDuplicates-o.Duplicates.Max
+	c.offset, c.proposed, c.verdict, c.maxDuplicates = proof.Unchecked(o.Proposed), o.Proposed, exactness.Unverified, safe.maxDuplicates-o.Duplicates.Max
 	c.duplicates, c.evidence = 0, fmt.Sprintf("--allow-skip: the highest safe offset is %d, %s", safe.offset.Value(), safe.evidence)
 	if c.skipped = o.Skipped.Max; o.Skipped.Min < o.Skipped.Max {
 		c.skippedIsAtMost = "not every record in between was compared"

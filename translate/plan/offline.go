@@ -10,7 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/offset/account"
 	"github.com/mm2doctor/mm2doctor/internal/offset/ranges"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
-	"github.com/mm2doctor/mm2doctor/translate/match"
+	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
 // TranslateOffline translates offsets offline, using only the offset syncs in a snapshot. The results are in the order of ps.
@@ -72,7 +72,7 @@ func translateFromSnapshot(s *snapshot.Snapshot, from, to *flow.Cluster, p Trans
 }
 
 // EstimateImpacts returns upper bounds on duplicates and skipped records for each start offset in at, from offset differences alone.
-func (s *SyncBounds) EstimateImpacts(log match.Bounds, at []int64) (out []OffsetImpact) {
+func (s *SyncBounds) EstimateImpacts(log search.Bounds, at []int64) (out []OffsetImpact) {
 	for _, o := range at {
 		out = append(out, OffsetImpact{
 			Offset:     o,
@@ -107,7 +107,7 @@ func partitionSyncs(s *snapshot.OffsetSyncSummary, tp kafka.TopicPartition) *sna
 }
 
 // boundsOf returns a partition's log start, last stable and log end offsets, or nil if unknown. The last stable offset defaults to the end.
-func boundsOf(s *flow.Cluster, tp kafka.TopicPartition) *match.Bounds {
+func boundsOf(s *flow.Cluster, tp kafka.TopicPartition) *search.Bounds {
 	p, st := s.Partition(tp.Topic, tp.Partition).Get()
 	if st != snapshot.Known {
 		return nil
@@ -117,5 +117,5 @@ func boundsOf(s *flow.Cluster, tp kafka.TopicPartition) *match.Bounds {
 	if sst != snapshot.Known || est != snapshot.Known {
 		return nil
 	}
-	return &match.Bounds{Start: start, LastStable: p.LastStable.ValueOr(end), End: end}
+	return &search.Bounds{Start: start, LastStable: p.LastStable.ValueOr(end), End: end}
 }

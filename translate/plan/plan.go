@@ -8,7 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/offset/account"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
-	"github.com/mm2doctor/mm2doctor/translate/precision"
+	"github.com/mm2doctor/mm2doctor/translate/exactness"
 )
 
 // SchemaVersion is the format version of plan files. Fields may only be added.
@@ -217,7 +217,7 @@ type Row struct {
 	// not have consumed, such as those of other producers.
 	Obstacle          *account.Obstacle `json:"obstacle,omitempty"`
 	Basis             TranslationMethod `json:"basis,omitempty"`
-	Verdict           precision.Verdict `json:"verdict,omitempty"`
+	Verdict           exactness.Verdict `json:"verdict,omitempty"`
 	Bound             *[2]int64         `json:"bound,omitempty"`
 	ClampNote         string            `json:"clamped,omitempty"` // how the offset was clamped to the target log's range
 	Evidence          string            `json:"evidence,omitempty"`

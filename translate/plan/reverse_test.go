@@ -6,8 +6,8 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
-	"github.com/mm2doctor/mm2doctor/translate/match"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/search"
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
@@ -24,7 +24,7 @@ func flowBack(s *snapshot.Snapshot) {
 }
 
 // lookupByTopic returns the answer for the topic that is searched.
-func lookupByTopic(by map[string]match.Translation, ends match.Bounds) lookupFunc {
+func lookupByTopic(by map[string]search.Translation, ends search.Bounds) lookupFunc {
 	return func(p plan.TranslationRequest) plan.TranslationResult {
 		a := plan.TranslationResult{Target: &ends}
 		if m, ok := by[p.To.Topic]; ok {
@@ -34,13 +34,13 @@ func lookupByTopic(by map[string]match.Translation, ends match.Bounds) lookupFun
 	}
 }
 
-func exactly(n int64) match.Translation {
-	return match.Translation{Offset: n, Low: n, High: n, Verdict: match.Exact}
+func exactly(n int64) search.Translation {
+	return search.Translation{Offset: n, Low: n, High: n, Verdict: search.Exact}
 }
 
 func TestReverse(t *testing.T) {
-	ends := match.Bounds{Start: 0, LastStable: 1000000, End: 1000000}
-	l := lookupByTopic(map[string]match.Translation{"orders": exactly(999000), "b.local": exactly(38)}, ends)
+	ends := search.Bounds{Start: 0, LastStable: 1000000, End: 1000000}
+	l := lookupByTopic(map[string]search.Translation{"orders": exactly(999000), "b.local": exactly(38)}, ends)
 	sel := plan.Selection{Flow: "a->b", Reverse: true, Groups: []string{"payments"}, Options: plan.Options{}}
 
 	w := draftOf(t, failback(flowBack), sel)
@@ -71,7 +71,7 @@ func TestReverse(t *testing.T) {
 
 // TestFailbackWithUnreplicatedRecords: records consumed on b are missing on a.
 func TestFailbackWithUnreplicatedRecords(t *testing.T) {
-	p := build(t, failback(flowBack), plan.Selection{Flow: "a->b", Reverse: true, Groups: []string{"payments"}}, lookupByTopic(map[string]match.Translation{"orders": exactly(999000), "b.local": {Offset: 90, Low: 90, High: 90, Verdict: match.NotReplicated, Unreplicated: 7, Reason: "7 records lack"}}, match.Bounds{End: 1000000, LastStable: 1000000}))
+	p := build(t, failback(flowBack), plan.Selection{Flow: "a->b", Reverse: true, Groups: []string{"payments"}}, lookupByTopic(map[string]search.Translation{"orders": exactly(999000), "b.local": {Offset: 90, Low: 90, High: 90, Verdict: search.NotReplicated, Unreplicated: 7, Reason: "7 records lack"}}, search.Bounds{End: 1000000, LastStable: 1000000}))
 	g := groupOf(t, p, "payments")
 	if r := g.Rows[1]; r.RefusalCode != 709 || !strings.Contains(r.Reason, "7 records of local-0 on b that are not on a") || g.Action != plan.ActionCommit {
 		t.Errorf("%+v", r)
@@ -107,7 +107,7 @@ func TestSourceLost(t *testing.T) {
 		if p.To.Partition == 1 {
 			end = 500
 		}
-		return plan.TranslationResult{Target: &match.Bounds{LastStable: end, End: end}, Reason: "the source is given up"}
+		return plan.TranslationResult{Target: &search.Bounds{LastStable: end, End: end}, Reason: "the source is given up"}
 	}
 	if _, err := plan.NewDraft(snapshotWith(sourceLost), nil, plan.Selection{}); err == nil || !strings.Contains(err.Error(), "--source-lost") {
 		t.Errorf("%v", err)
@@ -191,7 +191,7 @@ func TestShareGroups(t *testing.T) {
 		if p.From.Partition == 0 {
 			at -= 100
 		}
-		return plan.TranslationResult{Target: &match.Bounds{LastStable: 900000, End: 900000}, RecordMatch: &match.Translation{Offset: at, Low: at, High: at, Verdict: match.Exact}}
+		return plan.TranslationResult{Target: &search.Bounds{LastStable: 900000, End: 900000}, RecordMatch: &search.Translation{Offset: at, Low: at, High: at, Verdict: search.Exact}}
 	}
 	for _, c := range []struct {
 		name     string
@@ -249,7 +249,7 @@ func TestExistingShareGroup(t *testing.T) {
 		g.SharePositions = snapshot.KnownFact([]snapshot.SharePosition{{Topic: "orders", Partition: 0, Start: 0, Lag: 0, End: 300}, {Topic: "orders", Partition: 1, Start: 0, Lag: 0, End: 300}})
 	})
 	l := func(p plan.TranslationRequest) plan.TranslationResult {
-		return plan.TranslationResult{Target: &match.Bounds{LastStable: 500, End: 500}, RecordMatch: &match.Translation{Offset: p.Offset, Low: p.Offset, High: p.Offset, Verdict: match.Exact}}
+		return plan.TranslationResult{Target: &search.Bounds{LastStable: 500, End: 500}, RecordMatch: &search.Translation{Offset: p.Offset, Low: p.Offset, High: p.Offset, Verdict: search.Exact}}
 	}
 	at := func(n int64) *int64 { return &n }
 	for _, c := range []struct {
@@ -295,7 +295,7 @@ func TestStreamsAndExpiry(t *testing.T) {
 	s := snapshotWith(group(0, "payments", func(g *snapshot.Group) {
 		g.Offsets = snapshot.KnownFact([]snapshot.CommittedOffset{{Topic: "orders", Partition: 1, Offset: 301, LeaderEpoch: -1, Metadata: "AgAAAYvPf2gA"}})
 	}), group(1, "payments", func(g *snapshot.Group) { g.ProtocolType, g.StateSince = "consumer", 1_699_900_000_000 }))
-	l := only(plan.TranslationResult{Target: log500, RecordMatch: &match.Translation{Offset: 301, Low: 301, High: 301, Verdict: match.Exact}})
+	l := only(plan.TranslationResult{Target: log500, RecordMatch: &search.Translation{Offset: 301, Low: 301, High: 301, Verdict: search.Exact}})
 	g := groupOf(t, build(t, s, plan.Selection{}, l), "payments")
 	if g.Rows[0].Action != plan.ActionCommit || g.Rows[0].SourceCommit.Metadata != "AgAAAYvPf2gA" || len(g.Remarks) != 2 || !strings.Contains(g.Remarks[0], "for 27 h now") || !strings.Contains(g.Remarks[1], "have different names on b, so it does not restore its state from them") {
 		t.Errorf("%+v", g)

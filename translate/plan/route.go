@@ -14,8 +14,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
-	"github.com/mm2doctor/mm2doctor/translate/align"
-	"github.com/mm2doctor/mm2doctor/translate/match"
+	"github.com/mm2doctor/mm2doctor/translate/search"
+	"github.com/mm2doctor/mm2doctor/translate/search/align"
 )
 
 // route says which target topic a source topic is replicated to, and which offset syncs link the two. If there is no
@@ -68,8 +68,8 @@ func (p *planner) route(topic string) route {
 
 // topicFacts returns what the configuration says about a source topic and its target topic. A fact that is unknown is
 // false here, and may still be detected when the records are read.
-func (p *planner) topicFacts(topic, target string) match.TopicFacts {
-	facts := match.TopicFacts{IsCompacted: isCompacted(p.from, topic) || isCompacted(p.to, target),
+func (p *planner) topicFacts(topic, target string) search.TopicFacts {
+	facts := search.TopicFacts{IsCompacted: isCompacted(p.from, topic) || isCompacted(p.to, target),
 		IgnoresTargetOnly: len(p.sel.Options.IgnoreTargetOnly) > 0 && (p.ignoresTargetOnly(target) || p.ignoresTargetOnly(topic))}
 	if !p.sel.NoMirrorMaker && target != "" {
 		facts.IsFiltered = p.flow.HasTransforms() || p.flow.ToleratesErrors()

@@ -3,7 +3,7 @@ package plan
 import (
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
-	"github.com/mm2doctor/mm2doctor/translate/match"
+	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
 // ToRecordComparisons converts the results of comparing records into the form stored in a snapshot. Unverified results keep only their reason.
@@ -22,10 +22,10 @@ func ToRecordComparisons(positions []TranslationRequest, answers []TranslationRe
 		case t.Failure != nil:
 			c.InexactReason = t.Failure.Reason
 		case found == nil:
-		case found.Verdict == match.Unverified:
+		case found.Verdict == search.Unverified:
 			c.InexactReason = found.Reason
 		default:
-			c.TargetOffset, c.Exact, c.InexactReason = &found.Offset, found.Verdict == match.Exact, ""
+			c.TargetOffset, c.Exact, c.InexactReason = &found.Offset, found.Verdict == search.Exact, ""
 			grade := t.withEpochCheck(found.Safe).Grade()
 			names, _ := grade.Assumptions.MarshalText()
 			c.EvidenceLevel, c.Assumptions, c.AssumptionsText = string(grade.Level), string(names), FormatAssumptions(grade.Assumptions)

@@ -13,7 +13,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
-	"github.com/mm2doctor/mm2doctor/translate/precision"
+	"github.com/mm2doctor/mm2doctor/translate/exactness"
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
@@ -47,8 +47,8 @@ func (p *planner) addLastKnownOffsets() {
 			if x.TruncatedCommit > 0 {
 				truncated[rowKey{x.Group, x.Topic, x.Partition}] = x
 			}
-			isSafeBound := (x.Verdict == precision.Ambiguous || x.Verdict == precision.DeletedOnTarget) && (x.Level == proof.Proved || x.IsCertified) || x.Obstacle != ""
-			if x.Target >= 0 && (x.Verdict.FoundFirstUnconsumed() || x.Verdict == precision.ExactOnComparedFields || isSafeBound) {
+			isSafeBound := (x.Verdict == exactness.Ambiguous || x.Verdict == exactness.DeletedOnTarget) && (x.Level == proof.Proved || x.IsCertified) || x.Obstacle != ""
+			if x.Target >= 0 && (x.Verdict.FoundFirstUnconsumed() || x.Verdict == exactness.ExactOnComparedFields || isSafeBound) {
 				tp := kafka.TopicPartition{Topic: x.Topic, Partition: x.Partition}
 				if p.storedByPartition == nil {
 					p.storedByPartition = map[kafka.TopicPartition][]*statefile.Entry{}

@@ -7,8 +7,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/fixtures/plans"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
-	"github.com/mm2doctor/mm2doctor/translate/match"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/search"
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
@@ -17,7 +17,7 @@ func lookupWithoutSource(p plan.TranslationRequest) plan.TranslationResult {
 	if p.To.Partition == 1 {
 		end = 500
 	}
-	return plan.TranslationResult{Target: &match.Bounds{LastStable: end, End: end}, Reason: "the source is given up"}
+	return plan.TranslationResult{Target: &search.Bounds{LastStable: end, End: end}, Reason: "the source is given up"}
 }
 
 // TestSourceLostWithUnknownRelease: the release that wrote the checkpoints is unknown once the source is lost. An offset that may skip
@@ -263,7 +263,7 @@ func TestMapsThatCollide(t *testing.T) {
 func TestRewindingOverrideReportsDuplicates(t *testing.T) {
 	there := func(s *snapshot.Snapshot) { group(1, "payments", offsets(at("a.orders", 0, 899000)))(s) }
 	p := build(t, snapshotWith(there), plan.Selection{Overrides: []plan.OffsetOverride{{Group: "payments", Topic: "a.orders", Offset: 890000, Line: 1}}}, func(p plan.TranslationRequest) plan.TranslationResult {
-		return plan.TranslationResult{Target: &match.Bounds{LastStable: 900000, End: 900000}, RecordMatch: &match.Translation{Offset: 898400, Low: 898400, High: 898400, Verdict: match.Exact},
+		return plan.TranslationResult{Target: &search.Bounds{LastStable: 900000, End: 900000}, RecordMatch: &search.Translation{Offset: 898400, Low: 898400, High: 898400, Verdict: search.Exact},
 			Impacts: []plan.OffsetImpact{{Offset: 899000, Skipped: 600, IsExact: true}, {Offset: 890000, Duplicates: 8400, IsExact: true}}}
 	})
 	if r := rowOf(t, p, "payments", 0); r.RefusalCode != 704 || !strings.Contains(r.Reason, "from offset 899000 to 890000. The group would then consume 9000 records") {
@@ -280,8 +280,8 @@ func TestOffsetPastTransactionMarkerIsKept(t *testing.T) {
 	} {
 		there := group(1, "payments", offsets(at("a.orders", 0, 898401)))
 		p := build(t, snapshotWith(there), plan.Selection{Groups: []string{"payments"}}, func(plan.TranslationRequest) plan.TranslationResult {
-			return plan.TranslationResult{Target: &match.Bounds{LastStable: 900000, End: 900000}, Impacts: []plan.OffsetImpact{impact},
-				RecordMatch: &match.Translation{Offset: 898400, Low: 898400, High: 898400, Verdict: match.Exact}}
+			return plan.TranslationResult{Target: &search.Bounds{LastStable: 900000, End: 900000}, Impacts: []plan.OffsetImpact{impact},
+				RecordMatch: &search.Translation{Offset: 898400, Low: 898400, High: 898400, Verdict: search.Exact}}
 		})
 		if r := rowOf(t, p, "payments", 0); r.RefusalCode != want || want == 0 && *r.TargetOffset != 898401 {
 			t.Errorf("%+v: refusal %v, want %v: %s", impact, r.RefusalCode, want, r.Reason)
@@ -295,7 +295,7 @@ func TestStateFileKeepsOffsetOfRefusedGroup(t *testing.T) {
 		if p.From.Partition == 0 {
 			at -= 100000
 		}
-		return plan.TranslationResult{Target: &match.Bounds{LastStable: 900000, End: 900000}, RecordMatch: &match.Translation{Offset: at, Low: at, High: at, Verdict: match.Exact}}
+		return plan.TranslationResult{Target: &search.Bounds{LastStable: 900000, End: 900000}, RecordMatch: &search.Translation{Offset: at, Low: at, High: at, Verdict: search.Exact}}
 	})
 	if g := groupOf(t, p, "payments"); g.RefusalCode != 704 {
 		t.Fatalf("%+v", g)
@@ -310,7 +310,7 @@ func TestStateFileKeepsOffsetOfRefusedGroup(t *testing.T) {
 func TestUnreadableSourceIsRefusedNotLeft(t *testing.T) {
 	unreadable := func(unread string) lookupFunc {
 		return func(p plan.TranslationRequest) plan.TranslationResult {
-			return plan.TranslationResult{Target: &match.Bounds{LastStable: 900000, End: 900000}, Reason: "nothing was compared", SourceUnreadReason: unread}
+			return plan.TranslationResult{Target: &search.Bounds{LastStable: 900000, End: 900000}, Reason: "nothing was compared", SourceUnreadReason: unread}
 		}
 	}
 	gone := func(s *snapshot.Snapshot) {

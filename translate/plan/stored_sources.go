@@ -6,8 +6,8 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/offset/account"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
-	"github.com/mm2doctor/mm2doctor/translate/match"
-	"github.com/mm2doctor/mm2doctor/translate/precision"
+	"github.com/mm2doctor/mm2doctor/translate/exactness"
+	"github.com/mm2doctor/mm2doctor/translate/search"
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
@@ -15,7 +15,7 @@ import (
 // evidence can improve on it. If records were still unreplicated when it was saved, or it is only a lower bound, newer
 // offset syncs may give a higher offset.
 func isFinalTranslationOf(s *statefile.Entry, commit int64, t *TranslationResult) bool {
-	isFinal := s.Verdict != precision.Ambiguous || s.Level == proof.Proved || s.Obstacle != "" || isAtLeastSyncBound(t, s.Target)
+	isFinal := s.Verdict != exactness.Ambiguous || s.Level == proof.Proved || s.Obstacle != "" || isAtLeastSyncBound(t, s.Target)
 	return s.Offset == commit && s.Unreplicated == 0 && isFinal
 }
 
@@ -32,11 +32,11 @@ func (d *Draft) fromStoredOffset(x *rowDraft, t *TranslationResult, s *statefile
 	switch {
 	case s.Obstacle == proof.Unaccounted:
 		c.evidence = "before records that only the target has; " + c.evidence
-	case s.Verdict == precision.Ambiguous:
+	case s.Verdict == exactness.Ambiguous:
 		c.bound[1] = r.TargetLogEnd
 	}
 	if t.SyncBounds != nil && t.SyncBounds.IsReplicatedAgain && s.IsExact() { // duplicates may be newer than the state file
-		c.verdict = precision.ExactMayRepeat
+		c.verdict = exactness.ExactMayRepeat
 	}
 	return c
 }
@@ -52,7 +52,7 @@ func (d *Draft) fromStoredLowerBound(x *rowDraft, t *TranslationResult, s *state
 	if s.Unreplicated > 0 {
 		evidence = fmt.Sprintf("the state file shows how far replication had got %s ago", d.ageOf(s.Time))
 	}
-	return &choice{offset: d.storedOffset(x, t, s).AsLowerBound(), proposed: s.Target, basis: ByState, verdict: precision.LowerBound,
+	return &choice{offset: d.storedOffset(x, t, s).AsLowerBound(), proposed: s.Target, basis: ByState, verdict: exactness.LowerBound,
 		evidence: evidence, bound: &[2]int64{s.Target, high}, sync: x.row.Sync, maxDuplicates: max(0, high-s.Target)}
 }
 
@@ -147,7 +147,7 @@ func (d *Draft) belowStoredObstacle(x *rowDraft, c *choice) *choice {
 // adds.
 func (c *choice) lowerTo(safe proof.Offset, o *account.Obstacle) {
 	c.offset, c.proposed, c.obstacle = safe, safe.Value(), o
-	c.verdict, c.bound = precision.LowerBound, &[2]int64{safe.Value(), c.bound[1]}
+	c.verdict, c.bound = exactness.LowerBound, &[2]int64{safe.Value(), c.bound[1]}
 	c.duplicates, c.maxDuplicates = o.Duplicates.Min, c.maxDuplicates+o.Duplicates.Max
-	c.evidence = match.DescribeObstacle(o) + "; " + c.evidence
+	c.evidence = search.DescribeObstacle(o) + "; " + c.evidence
 }

@@ -9,8 +9,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
-	"github.com/mm2doctor/mm2doctor/translate/match"
-	"github.com/mm2doctor/mm2doctor/translate/precision"
+	"github.com/mm2doctor/mm2doctor/translate/exactness"
+	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
 // updateLogBounds stores the log start, last stable and end offsets that were read while translating. It also stores ResumeAt, which is set
@@ -146,7 +146,7 @@ func (d *Draft) dropInapplicableSyncs(x *rowDraft, t *TranslationResult) {
 	switch b, name := t.SyncBounds, x.row.TargetTopic; {
 	case x.isRemapped && t.RecordMatch == nil:
 		t.Reason = "no records were compared, and MirrorMaker 2's offset syncs describe its own target topic, not " + name
-	case x.isRemapped && t.RecordMatch.Verdict == match.Unverified:
+	case x.isRemapped && t.RecordMatch.Verdict == search.Unverified:
 		t.Reason = t.RecordMatch.Reason + ", and MirrorMaker 2's offset syncs describe its own target topic, not " + name
 	case b != nil && t.RecordMatch == nil && d.isRecreatedSince(x.row, b.syncTime()):
 		t.SyncBounds, t.Account, t.Impacts = nil, nil, nil
@@ -178,7 +178,7 @@ func (d *Draft) checkSkipAndRewind(g *groupDraft, x *rowDraft) {
 	}
 	if b := row.CurrentCommit; b != nil && to < b.Offset && to < row.TargetLogEnd && !o.AllowRewind && !d.rewindsOnlyMM2Commit(x) {
 		duplicates := "up to " + finding.CountWithNoun(int(min(b.Offset, row.TargetLogEnd)-to), "record")
-		if c := row.CurrentImpact; c != nil && c.IsExact && row.Verdict == precision.Exact {
+		if c := row.CurrentImpact; c != nil && c.IsExact && row.Verdict == exactness.Exact {
 			duplicates = finding.CountWithNoun(int(max(0, c.Skipped-row.Skipped)+max(0, row.Duplicates-c.Duplicates)), "record")
 		}
 		beyond := ""
@@ -196,7 +196,7 @@ func (d *Draft) checkSkipAndRewind(g *groupDraft, x *rowDraft) {
 		if mayBeRight := !isDoubtful && row.Bound != nil && row.Basis != ByFile && b.Offset <= row.Bound[1]; mayBeRight {
 			next = fmt.Sprintf("%d may be correct: the translated offset is between %d and %d. Keep it if translate, follow or a consumer on %s committed it; to be sure that nothing is skipped, use --allow-rewind", b.Offset, to, row.Bound[1], d.to.Alias)
 		}
-		if isCheckpoint && row.Verdict != precision.Exact {
+		if isCheckpoint && row.Verdict != exactness.Exact {
 			if may, must := d.extrapolates(); may && !must {
 				next = fmt.Sprintf("%d is MirrorMaker 2's own checkpoint, and the version that wrote it is unknown: specify it (--mm2-version 3.9.1), because from 3.4.1 on a checkpoint is used as a lower bound unless the logs contradict it; ", b.Offset) + next
 			}

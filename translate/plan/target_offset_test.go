@@ -12,8 +12,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
-	"github.com/mm2doctor/mm2doctor/translate/match"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
 // only returns a for payments on orders-1 (source offset 400, target offset 301, log [0, 500) on both clusters) and the true result for all
@@ -27,7 +27,7 @@ func only(a plan.TranslationResult) lookupFunc {
 	}
 }
 
-var log500 = &match.Bounds{Start: 0, LastStable: 500, End: 500}
+var log500 = &search.Bounds{Start: 0, LastStable: 500, End: 500}
 
 func noMM2(s *snapshot.Snapshot) {
 	syncs(func(y *snapshot.OffsetSyncSummary) { y.Partitions[1].Topic = "zother" })(s)
@@ -38,8 +38,8 @@ func noCheckpoint(s *snapshot.Snapshot) {
 }
 
 func TestTargetOffsetChoice(t *testing.T) {
-	records := func(v match.Verdict, at, high int64) *match.Translation {
-		return &match.Translation{Offset: at, Low: at, High: high, Verdict: v, MaxDuplicates: high - at, Reason: "because"}
+	records := func(v search.Verdict, at, high int64) *search.Translation {
+		return &search.Translation{Offset: at, Low: at, High: high, Verdict: v, MaxDuplicates: high - at, Reason: "because"}
 	}
 	for _, c := range []struct {
 		name       string
@@ -53,17 +53,17 @@ func TestTargetOffsetChoice(t *testing.T) {
 		refusal    finding.Code
 		action     plan.Action
 	}{
-		{name: "records, exact", answer: plan.TranslationResult{Target: log500, RecordMatch: records(match.Exact, 400, 400)}, to: 400, basis: "records", verdict: "exact"},
-		{name: "records, a repeat is possible", answer: plan.TranslationResult{Target: log500, RecordMatch: records(match.ExactMayRepeat, 400, 400)}, to: 400, basis: "records", verdict: "exact, a later repeat is not excluded"},
-		{name: "records, ambiguous: the low end", answer: plan.TranslationResult{Target: log500, RecordMatch: records(match.Ambiguous, 390, 400)}, to: 390, basis: "records", verdict: "ambiguous", upTo: 10},
-		{name: "records win over the range", answer: plan.TranslationResult{Target: log500, RecordMatch: records(match.Exact, 400, 400), SyncBounds: &plan.SyncBounds{Low: 350, High: 450}}, to: 400, basis: "records", verdict: "exact"},
-		{name: "records beyond the budget: the range", answer: plan.TranslationResult{Target: log500, RecordMatch: records(match.Unverified, 310, 500), SyncBounds: &plan.SyncBounds{Low: 350, High: 450, SyncBelow: &syncstore.Sync{Upstream: 300, Downstream: 349, Offset: 7}}}, to: 350, basis: "range", verdict: "bound", upTo: 100},
-		{name: "an unverified search does not raise the range", answer: plan.TranslationResult{Target: log500, RecordMatch: records(match.Unverified, 380, 500), SyncBounds: &plan.SyncBounds{Low: 350, High: 450}}, to: 350, basis: "range", verdict: "bound", upTo: 100},
-		{name: "records contradict the syncs, and so MirrorMaker 2's own number", answer: plan.TranslationResult{Target: log500, RecordMatch: &match.Translation{Offset: 120, Low: 120, High: 500, MaxDuplicates: 380, AreSyncsRefuted: true}}, to: -1, refusal: 709},
+		{name: "records, exact", answer: plan.TranslationResult{Target: log500, RecordMatch: records(search.Exact, 400, 400)}, to: 400, basis: "records", verdict: "exact"},
+		{name: "records, a repeat is possible", answer: plan.TranslationResult{Target: log500, RecordMatch: records(search.ExactMayRepeat, 400, 400)}, to: 400, basis: "records", verdict: "exact, a later repeat is not excluded"},
+		{name: "records, ambiguous: the low end", answer: plan.TranslationResult{Target: log500, RecordMatch: records(search.Ambiguous, 390, 400)}, to: 390, basis: "records", verdict: "ambiguous", upTo: 10},
+		{name: "records win over the range", answer: plan.TranslationResult{Target: log500, RecordMatch: records(search.Exact, 400, 400), SyncBounds: &plan.SyncBounds{Low: 350, High: 450}}, to: 400, basis: "records", verdict: "exact"},
+		{name: "records beyond the budget: the range", answer: plan.TranslationResult{Target: log500, RecordMatch: records(search.Unverified, 310, 500), SyncBounds: &plan.SyncBounds{Low: 350, High: 450, SyncBelow: &syncstore.Sync{Upstream: 300, Downstream: 349, Offset: 7}}}, to: 350, basis: "range", verdict: "bound", upTo: 100},
+		{name: "an unverified search does not raise the range", answer: plan.TranslationResult{Target: log500, RecordMatch: records(search.Unverified, 380, 500), SyncBounds: &plan.SyncBounds{Low: 350, High: 450}}, to: 350, basis: "range", verdict: "bound", upTo: 100},
+		{name: "records contradict the syncs, and so MirrorMaker 2's own number", answer: plan.TranslationResult{Target: log500, RecordMatch: &search.Translation{Offset: 120, Low: 120, High: 500, MaxDuplicates: 380, AreSyncsRefuted: true}}, to: -1, refusal: 709},
 		{name: "range, one place", answer: plan.TranslationResult{Target: log500, SyncBounds: &plan.SyncBounds{Low: 400, High: 400}}, to: 400, basis: "range", verdict: "exact"},
-		{name: "gone", answer: plan.TranslationResult{Target: &match.Bounds{Start: 420, LastStable: 500, End: 500}, RecordMatch: &match.Translation{Offset: 420, Low: 420, High: 420, Verdict: match.DeletedOnTarget, DeletedOnTarget: 20}}, to: 420, basis: "start", verdict: "gone", gone: 20},
-		{name: "below the log start", answer: plan.TranslationResult{Target: &match.Bounds{Start: 420, LastStable: 500, End: 500}, SyncBounds: &plan.SyncBounds{Low: 350, High: 450}}, to: 420, basis: "range", verdict: "bound", upTo: 80, gone: 70},
-		{name: "beyond the end", answer: plan.TranslationResult{Target: &match.Bounds{Start: 0, LastStable: 380, End: 380}, SyncBounds: &plan.SyncBounds{Low: 400, High: 450}}, to: 380, basis: "range", verdict: "bound"},
+		{name: "gone", answer: plan.TranslationResult{Target: &search.Bounds{Start: 420, LastStable: 500, End: 500}, RecordMatch: &search.Translation{Offset: 420, Low: 420, High: 420, Verdict: search.DeletedOnTarget, DeletedOnTarget: 20}}, to: 420, basis: "start", verdict: "gone", gone: 20},
+		{name: "below the log start", answer: plan.TranslationResult{Target: &search.Bounds{Start: 420, LastStable: 500, End: 500}, SyncBounds: &plan.SyncBounds{Low: 350, High: 450}}, to: 420, basis: "range", verdict: "bound", upTo: 80, gone: 70},
+		{name: "beyond the end", answer: plan.TranslationResult{Target: &search.Bounds{Start: 0, LastStable: 380, End: 380}, SyncBounds: &plan.SyncBounds{Low: 400, High: 450}}, to: 380, basis: "range", verdict: "bound"},
 		{name: "nothing but MirrorMaker 2", answer: plan.TranslationResult{Target: log500, Reason: "budget"}, to: 301, basis: "mm2", verdict: "bound", upTo: 199, action: plan.ActionAlreadyCorrect},
 		{name: "nothing but a checkpoint", change: []func(*snapshot.Snapshot){noMM2}, answer: plan.TranslationResult{Target: log500, Reason: "budget"}, to: 301, basis: "checkpoint", verdict: "bound", upTo: 199, action: plan.ActionAlreadyCorrect},
 		{name: "a checkpoint of a later position does not count", change: []func(*snapshot.Snapshot){noMM2, checkpoints(func(c *snapshot.CheckpointSummary) { c.Newest[2].Upstream = 401 })}, answer: plan.TranslationResult{Target: log500, Reason: "budget"}, to: -1, refusal: 709},
@@ -76,9 +76,9 @@ func TestTargetOffsetChoice(t *testing.T) {
 		{name: "nothing, a time", options: plan.Options{Fallback: "timestamp:1699999999000", AllowSkip: true}, change: []func(*snapshot.Snapshot){noMM2, noCheckpoint}, answer: plan.TranslationResult{Target: log500, OffsetAtTimestamp: ptr(320)}, to: 320, basis: "fallback", verdict: "unverified", upTo: 180},
 		{name: "nothing, a time that was not answered", options: plan.Options{Fallback: "timestamp:1699999999000", AllowSkip: true}, change: []func(*snapshot.Snapshot){noMM2, noCheckpoint}, answer: plan.TranslationResult{Target: log500}, to: -1, refusal: 709},
 		{name: "log ends not known", change: []func(*snapshot.Snapshot){topic(1, func(x *snapshot.Topic) { x.Partitions[1].End = snapshot.UnknownFact[int64](gap) })}, answer: plan.TranslationResult{SyncBounds: &plan.SyncBounds{Low: 400, High: 400}}, to: -1, refusal: 709},
-		{name: "back", answer: plan.TranslationResult{Target: log500, RecordMatch: records(match.Exact, 300, 300)}, to: -1, refusal: 704},
-		{name: "back, allowed", options: plan.Options{AllowRewind: true}, answer: plan.TranslationResult{Target: log500, RecordMatch: records(match.Exact, 300, 300)}, to: 300, basis: "records", verdict: "exact"},
-		{name: "below an offset beyond the end is no way back", change: []func(*snapshot.Snapshot){group(1, "payments", offsets(at("a.orders", 0, 896901), at("a.orders", 1, 700)))}, answer: plan.TranslationResult{Target: log500, RecordMatch: records(match.Exact, 500, 500)}, to: 500, basis: "records", verdict: "exact"},
+		{name: "back", answer: plan.TranslationResult{Target: log500, RecordMatch: records(search.Exact, 300, 300)}, to: -1, refusal: 704},
+		{name: "back, allowed", options: plan.Options{AllowRewind: true}, answer: plan.TranslationResult{Target: log500, RecordMatch: records(search.Exact, 300, 300)}, to: 300, basis: "records", verdict: "exact"},
+		{name: "below an offset beyond the end is no way back", change: []func(*snapshot.Snapshot){group(1, "payments", offsets(at("a.orders", 0, 896901), at("a.orders", 1, 700)))}, answer: plan.TranslationResult{Target: log500, RecordMatch: records(search.Exact, 500, 500)}, to: 500, basis: "records", verdict: "exact"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			p := build(t, snapshotWith(c.change...), plan.Selection{Options: c.options}, only(c.answer))
@@ -141,18 +141,18 @@ func TestTargetOffsetIsWithinLogAndNeverTooHigh(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
 		start := rapid.Int64Range(0, 600).Draw(rt, "start")
 		end := start + rapid.Int64Range(0, 600).Draw(rt, "length")
-		a := plan.TranslationResult{Target: &match.Bounds{Start: start, LastStable: end, End: end}}
+		a := plan.TranslationResult{Target: &search.Bounds{Start: start, LastStable: end, End: end}}
 		exact := int64(-1)
 		if rapid.Bool().Draw(rt, "records") {
 			at := rapid.Int64Range(0, 1200).Draw(rt, "T")
-			v := match.Verdict(rapid.IntRange(0, int(match.DeletedOnTarget)).Draw(rt, "verdict"))
+			v := search.Verdict(rapid.IntRange(0, int(search.DeletedOnTarget)).Draw(rt, "verdict"))
 			high := at
-			if v <= match.Ambiguous {
+			if v <= search.Ambiguous {
 				high += rapid.Int64Range(0, 100).Draw(rt, "width")
 			} else {
 				exact = at
 			}
-			a.RecordMatch = &match.Translation{Offset: at, Low: at, High: high, Verdict: v, MaxDuplicates: high - at}
+			a.RecordMatch = &search.Translation{Offset: at, Low: at, High: high, Verdict: v, MaxDuplicates: high - at}
 		}
 		if rapid.Bool().Draw(rt, "range") {
 			low := rapid.Int64Range(0, 1200).Draw(rt, "low")

@@ -6,14 +6,14 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
-	"github.com/mm2doctor/mm2doctor/translate/precision"
+	"github.com/mm2doctor/mm2doctor/translate/exactness"
 )
 
 // tighten narrows the bounds of a translation that is not based on compared records. Checkpoints of MirrorMaker 2 3.4.1 or later raise the
 // lower bound; stored translations of later offsets reduce the upper bound.
 func (d *Draft) tighten(x *rowDraft, t *TranslationResult, c *choice) *choice {
 	r := x.row
-	if c.bound[0] < c.bound[1] && c.verdict != precision.Unverified && c.obstacle == nil {
+	if c.bound[0] < c.bound[1] && c.verdict != exactness.Unverified && c.obstacle == nil {
 		if high, ok := d.storedUpperBound(x); ok && high >= c.proposed {
 			c.bound[1] = min(c.bound[1], high)
 		}

@@ -7,9 +7,9 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
-	"github.com/mm2doctor/mm2doctor/translate/match"
+	"github.com/mm2doctor/mm2doctor/translate/exactness"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
-	"github.com/mm2doctor/mm2doctor/translate/precision"
+	"github.com/mm2doctor/mm2doctor/translate/search"
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
@@ -25,7 +25,7 @@ func TestTighten(t *testing.T) {
 		})
 	}
 	later := func(verdict string) *statefile.State {
-		return &statefile.State{Flow: "a->b", TargetID: "cluster-of-b", Positions: []statefile.Entry{{Group: "other", Topic: "orders", TargetTopic: "a.orders", TargetTopicID: "orders-on-b", Offset: 998450, Target: 898300, Verdict: precision.Verdict(verdict), Time: checkpointed - 1}}}
+		return &statefile.State{Flow: "a->b", TargetID: "cluster-of-b", Positions: []statefile.Entry{{Group: "other", Topic: "orders", TargetTopic: "a.orders", TargetTopicID: "orders-on-b", Offset: 998450, Target: 898300, Verdict: exactness.Verdict(verdict), Time: checkpointed - 1}}}
 	}
 	plain := plan.TranslationResult{SyncBounds: &plan.SyncBounds{Low: 896000, High: 898500}}
 	for _, c := range []struct {
@@ -47,7 +47,7 @@ func TestTighten(t *testing.T) {
 		{name: "which release is not known", version: "", answer: plain, to: -1, high: 898500, advises: "--mm2-version 3.9.1"},
 		{name: "a release that counts on", version: "3.3.1", answer: plain, to: -1, high: 898500, advises: "Add --allow-rewind if a failover drill"},
 		{name: "copied again", version: "3.9.1", answer: plan.TranslationResult{SyncBounds: &plan.SyncBounds{Low: 896000, High: 898500, IsReplicatedAgain: true}}, to: -1, high: 898500, advises: "--allow-rewind"},
-		{name: "records were compared in vain", version: "3.9.1", answer: plan.TranslationResult{SyncBounds: plain.SyncBounds, RecordMatch: &match.Translation{Low: 0, High: 900000}}, to: -1, high: 898500, advises: "--allow-rewind"},
+		{name: "records were compared in vain", version: "3.9.1", answer: plan.TranslationResult{SyncBounds: plain.SyncBounds, RecordMatch: &search.Translation{Low: 0, High: 900000}}, to: -1, high: 898500, advises: "--allow-rewind"},
 		{name: "a later position is proved", version: "3.9.1", state: later("exact"), answer: plain, to: 896901, high: 898300, basis: "checkpoint", again: 1399, skip: 0},
 		{name: "a later position may stand there twice", version: "3.9.1", state: later("exact, a later repeat is not excluded"), answer: plain, to: 896901, high: 898500, basis: "checkpoint", again: 1599, skip: 0},
 		{name: "no syncs at all, a later position is proved", version: "3.9.1", state: later("exact"), to: 896901, high: 898300, basis: "checkpoint", again: 1399, skip: 0},

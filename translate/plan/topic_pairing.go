@@ -11,13 +11,13 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
-	"github.com/mm2doctor/mm2doctor/translate/match"
+	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
 // SampledTargetTopic is a candidate target topic, with the result of comparing a sample of its records with a source topic.
 type SampledTargetTopic struct {
-	match.Candidate
-	match.TopicMatch
+	search.Candidate
+	search.TopicMatch
 	Failure *ReadFailure
 	// UnreadableTopics lists the unreadable target topics. It is set only in the placeholder that stands for "no candidate found".
 	UnreadableTopics []string
@@ -25,7 +25,7 @@ type SampledTargetTopic struct {
 
 // isExcerpt reports whether c holds only a small part of the source records. It is false for topics paired by --topic-map or equal names.
 func (c SampledTargetTopic) isExcerpt() bool {
-	return c.LacksMostSourceRecords && c.PairedBy != match.PairedByTopicMap && c.PairedBy != match.PairedBySameName
+	return c.LacksMostSourceRecords && c.PairedBy != search.PairedByTopicMap && c.PairedBy != search.PairedBySameName
 }
 
 // TargetCandidates lists the possible target topics by source topic.
@@ -33,14 +33,14 @@ type TargetCandidates map[string][]SampledTargetTopic
 
 // TopicPair is a source topic and the target topic that sampled records show to be replicated from it.
 type TopicPair struct {
-	Topic           string                   `json:"topic"`
-	TargetTopic     string                   `json:"targetTopic"`
-	PairedBy        match.TopicPairingMethod `json:"pairedBy"`
-	ComparedFields  string                   `json:"compared"` // record fields, as named by --match
-	KeepsOffsets    bool                     `json:"keepsOffsets"`
-	Repartitioned   bool                     `json:"repartitioned"`
-	SampledRecords  int                      `json:"sampled"` // on the target
-	MatchingRecords int                      `json:"agree"`   // sampled target records that equal a sampled source record
+	Topic           string                    `json:"topic"`
+	TargetTopic     string                    `json:"targetTopic"`
+	PairedBy        search.TopicPairingMethod `json:"pairedBy"`
+	ComparedFields  string                    `json:"compared"` // record fields, as named by --match
+	KeepsOffsets    bool                      `json:"keepsOffsets"`
+	Repartitioned   bool                      `json:"repartitioned"`
+	SampledRecords  int                       `json:"sampled"` // on the target
+	MatchingRecords int                       `json:"agree"`   // sampled target records that equal a sampled source record
 }
 
 // TopicsNeedingTargetTopic returns the selected source topics that have offsets to translate, and so need a target topic found by content.
@@ -139,7 +139,7 @@ func (p *planner) samplingRefusal(topic string, c SampledTargetTopic) *Refusal {
 func (p *planner) routeUnmatched(topic string, all []SampledTargetTopic) route {
 	c := all[max(0, slices.IndexFunc(all, func(c SampledTargetTopic) bool { return c.MatchingFields != 0 }))]
 	if isOnlyPlace := c.SourceRecords+c.TargetRecords == 0 && len(all) == 1; isOnlyPlace {
-		return route{target: c.Topic, syncs: &OffsetSyncsRef{Replication: match.ReplicationTraits{PreservedFields: match.FieldKey | match.FieldValue}}}
+		return route{target: c.Topic, syncs: &OffsetSyncsRef{Replication: search.ReplicationTraits{PreservedFields: search.FieldKey | search.FieldValue}}}
 	}
 	r := &Refusal{
 		Code:   codes.WrongDirection,

@@ -9,8 +9,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
-	"github.com/mm2doctor/mm2doctor/translate/match"
-	"github.com/mm2doctor/mm2doctor/translate/precision"
+	"github.com/mm2doctor/mm2doctor/translate/exactness"
+	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
 // bestTranslation picks the target offset from the strongest evidence available: compared records, the state file, offset syncs, and
@@ -76,21 +76,21 @@ func (d *Draft) fromRecords(x *rowDraft, t *TranslationResult) *choice {
 		}
 	}
 	switch found.Verdict {
-	case match.NotReplicated:
+	case search.NotReplicated:
 		c.basis, c.unreplicated = ByLogEnd, found.Unreplicated
 		if d.sel.Reverse && (d.sel.Move == nil || !d.sel.Move.AcceptsLag) {
 			c.refusal = d.notReplicatedBackRefusal(x, found)
 		}
-	case match.Exact, match.ExactMayRepeat:
-		const content = match.FieldKey | match.FieldValue
+	case search.Exact, search.ExactMayRepeat:
+		const content = search.FieldKey | search.FieldValue
 		if keeps := x.Syncs.Replication.PreservedFields; keeps != 0 && keeps&content != content {
-			c.verdict, c.evidence = precision.ExactOnComparedFields, found.Reason+"; only "+keeps.String()+" compared"
+			c.verdict, c.evidence = exactness.ExactOnComparedFields, found.Reason+"; only "+keeps.String()+" compared"
 		}
 		if isDeletedOnBoth := found.Missing > 0 && t.Source != nil && r.SourceCommit != nil && r.sourceOffset() < t.Source.Start; isDeletedOnBoth {
-			c.basis, c.verdict, c.deletedOnTarget = ByLogStart, precision.DeletedOnTarget, found.Missing
+			c.basis, c.verdict, c.deletedOnTarget = ByLogStart, exactness.DeletedOnTarget, found.Missing
 			c.missing, c.maxMissing = 0, c.maxMissing-found.Missing
 		}
-	case match.DeletedOnTarget:
+	case search.DeletedOnTarget:
 		c.basis, c.deletedOnTarget = ByLogStart, found.DeletedOnTarget
 		if c.deletedOnTarget == 0 && t.SyncBounds != nil {
 			c.deletedOnTarget = max(0, r.TargetLogStart-t.SyncBounds.Low)
@@ -107,7 +107,7 @@ func (d *Draft) fromRecords(x *rowDraft, t *TranslationResult) *choice {
 // when a consumer has committed past a transaction marker. The lower offset would be refused as a rewind.
 func (c *choice) keepEquivalentOffset(r *Row) {
 	now := r.CurrentImpact
-	if now == nil || now.Safe == nil || c.basis != ByRecords || c.verdict != precision.Exact || c.offset.Grade().Level == proof.Unverified {
+	if now == nil || now.Safe == nil || c.basis != ByRecords || c.verdict != exactness.Exact || c.offset.Grade().Level == proof.Unverified {
 		return
 	}
 	if now.IsExact && now.Skipped == 0 && now.Duplicates == 0 && now.Offset > c.offset.Value() {
@@ -115,7 +115,7 @@ func (c *choice) keepEquivalentOffset(r *Row) {
 	}
 }
 
-func (d *Draft) notReplicatedBackRefusal(x *rowDraft, found *match.Translation) *Refusal {
+func (d *Draft) notReplicatedBackRefusal(x *rowDraft, found *search.Translation) *Refusal {
 	r, group := x.row, x.owner.group.Group
 	records := fmt.Sprintf("%s of %s-%d on %s", finding.CountWithNoun(int(found.Unreplicated), "record"), r.Topic, r.Partition, d.from.Alias)
 	reason := fmt.Sprintf("group %s has consumed %s that are not on %s: %s", group, records, d.to.Alias, found.Reason)
@@ -136,7 +136,7 @@ func (d *Draft) fromUnmatchedRecords(x *rowDraft, t *TranslationResult) (_ *choi
 	switch found := t.RecordMatch; {
 	case found == nil:
 		return nil, cmp.Or(d.unmatchedReasons[x.row.Topic], t.Reason)
-	case found.Misplaced == match.MaybeInOtherPartition:
+	case found.Misplaced == search.MaybeInOtherPartition:
 		return d.fromPossiblyMoved(x, t), found.Reason
 	default:
 		return nil, found.Reason
@@ -149,7 +149,7 @@ func (d *Draft) fromSyncBounds(x *rowDraft, t *TranslationResult) *choice {
 	c := &choice{
 		proposed:      b.Low,
 		basis:         BySyncs,
-		verdict:       precision.LowerBound,
+		verdict:       exactness.LowerBound,
 		bound:         &[2]int64{b.Low, max(b.Low, b.High)},
 		sync:          x.row.Sync,
 		maxDuplicates: max(0, b.High-b.Low),
@@ -158,9 +158,9 @@ func (d *Draft) fromSyncBounds(x *rowDraft, t *TranslationResult) *choice {
 	}
 	switch {
 	case b.Low == b.High && b.SnapshotTime > 0: // MirrorMaker 2 may have added duplicates since the snapshot
-		c.verdict = precision.ExactMayRepeat
+		c.verdict = exactness.ExactMayRepeat
 	case b.Low == b.High:
-		c.verdict = precision.Exact
+		c.verdict = exactness.Exact
 	}
 	if b.SnapshotTime > 0 {
 		c.evidence += fmt.Sprintf(" from the snapshot, %s old", d.ageOf(b.SnapshotTime))
@@ -206,7 +206,7 @@ func (d *Draft) fromMM2Offset(x *rowDraft, t *TranslationResult, basis Translati
 	if d.mayBeExtrapolated(written) && offset > r.TargetLogStart {
 		return d.fromExtrapolated(x, basis, offset, evidence)
 	}
-	return d.withCheckedOffset(x, t, &choice{proposed: offset, basis: basis, verdict: precision.LowerBound, evidence: evidence, sync: r.Sync,
+	return d.withCheckedOffset(x, t, &choice{proposed: offset, basis: basis, verdict: exactness.LowerBound, evidence: evidence, sync: r.Sync,
 		bound: &[2]int64{offset, max(offset, r.TargetLogEnd)}, maxDuplicates: max(0, r.TargetLogEnd-offset)})
 }
 

@@ -10,7 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
-	"github.com/mm2doctor/mm2doctor/translate/match"
+	"github.com/mm2doctor/mm2doctor/translate/search"
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
@@ -109,12 +109,12 @@ func (d *Draft) logEnds(answers []TranslationResult) []LogEnd {
 		start := d.from.Partition(e.From.Topic, e.From.Partition).ValueOr(snapshot.Partition{}).Start.ValueOr(0)
 		e.IsEmpty = p.sourceEnd == start
 		lag, hasSyncs := estimateReplicationLag(d.snap, p.Syncs, p.sourceEnd, p.targetEnd())
-		var m *match.Translation
+		var m *search.Translation
 		if p.lookupIndex >= 0 && p.lookupIndex < len(answers) {
 			m = answers[p.lookupIndex].RecordMatch
 		}
 		switch {
-		case m != nil && m.Verdict != match.Unverified && m.Verdict != match.Ambiguous:
+		case m != nil && m.Verdict != search.Unverified && m.Verdict != search.Ambiguous:
 			e.Unreplicated, e.IsKnown = m.Unreplicated, true
 		case hasSyncs && lag > 0:
 			e.Unreplicated, e.IsKnown, e.IsEstimate = lag, true, true

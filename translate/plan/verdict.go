@@ -1,18 +1,18 @@
 package plan
 
 import (
-	"github.com/mm2doctor/mm2doctor/translate/match"
-	"github.com/mm2doctor/mm2doctor/translate/precision"
+	"github.com/mm2doctor/mm2doctor/translate/exactness"
+	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
 // verdictsOfRecords maps the result of comparing records to the verdict that is stored in a plan.
-var verdictsOfRecords = map[match.Verdict]precision.Verdict{
-	match.Exact:           precision.Exact,
-	match.ExactMayRepeat:  precision.ExactMayRepeat,
-	match.Ambiguous:       precision.Ambiguous,
-	match.NotReplicated:   precision.Unreplicated,
-	match.DeletedOnTarget: precision.DeletedOnTarget,
-	match.Unverified:      precision.Unverified,
+var verdictsOfRecords = map[search.Verdict]exactness.Verdict{
+	search.Exact:           exactness.Exact,
+	search.ExactMayRepeat:  exactness.ExactMayRepeat,
+	search.Ambiguous:       exactness.Ambiguous,
+	search.NotReplicated:   exactness.Unreplicated,
+	search.DeletedOnTarget: exactness.DeletedOnTarget,
+	search.Unverified:      exactness.Unverified,
 }
 
 // TranslationMethod is the method that produced a translated offset. The values are stored in plans and must not change.

@@ -10,7 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
-	"github.com/mm2doctor/mm2doctor/translate/match"
+	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
 // reportContentMatching reports the problems of pairing topics by content: source topics without a target topic, and
@@ -181,7 +181,7 @@ func (d *Draft) reportLosses(answers []TranslationResult) {
 			if found.TargetOnly > 0 && !x.Syncs.Topics.IgnoresTargetOnly {
 				mixed, targetOnly = append(mixed, r.TargetTopic), max(targetOnly, found.TargetOnly)
 			}
-			if found.Misplaced == match.FoundInOtherPartition {
+			if found.Misplaced == search.FoundInOtherPartition {
 				moved = append(moved, r.Topic)
 			}
 			if most := max(found.Missing, found.MaxMissing); most > 0 {

@@ -11,9 +11,9 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/limit"
 	"github.com/mm2doctor/mm2doctor/internal/longjson"
+	"github.com/mm2doctor/mm2doctor/translate/exactness"
 	"github.com/mm2doctor/mm2doctor/translate/offsetsfile"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
-	"github.com/mm2doctor/mm2doctor/translate/precision"
 )
 
 // WritePlanJSON writes the plan as one JSON object and a newline. Empty lists are written as [], not null.
@@ -64,7 +64,7 @@ func WritePlanWarnings(w io.Writer, p *plan.Plan, o Options) {
 	}
 	var inexact, gone int
 	for _, r := range p.Rows() {
-		if r.HasAcceptedOffset() && r.Verdict != precision.Exact && r.Basis != plan.ByFile {
+		if r.HasAcceptedOffset() && r.Verdict != exactness.Exact && r.Basis != plan.ByFile {
 			inexact, gone = inexact+1, gone+int(r.DeletedOnTarget)
 		}
 	}

@@ -7,8 +7,8 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
+	"github.com/mm2doctor/mm2doctor/translate/exactness"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
-	"github.com/mm2doctor/mm2doctor/translate/precision"
 )
 
 // textOf renders a plan, an outcome or a verification on a narrow screen, and returns the lines.
@@ -91,7 +91,7 @@ func TestLongOutputRepeatsItsVerdict(t *testing.T) {
 }
 
 func TestStoredVerdictsAreShownInPlainWords(t *testing.T) {
-	for verdict, want := range map[precision.Verdict]string{"not yet mirrored": "not yet replicated", "bound": "lower bound", "gone": "deleted on target", "exact": "exact"} {
+	for verdict, want := range map[exactness.Verdict]string{"not yet mirrored": "not yet replicated", "bound": "lower bound", "gone": "deleted on target", "exact": "exact"} {
 		p := base(t)
 		row := &p.Groups[0].Rows[0]
 		row.Basis, row.Verdict = plan.BySyncs, verdict

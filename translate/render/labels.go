@@ -4,16 +4,16 @@ import (
 	"cmp"
 
 	"github.com/mm2doctor/mm2doctor/translate/apply"
+	"github.com/mm2doctor/mm2doctor/translate/exactness"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
-	"github.com/mm2doctor/mm2doctor/translate/precision"
 )
 
 // valueLabels maps JSON values that are unclear to a reader, such as "gone", to the text shown instead. The JSON formats cannot change.
 var valueLabels = map[any]string{
-	precision.ExactMayRepeat:          "exact, duplicates possible",
-	precision.Unreplicated:            "not yet replicated",
-	precision.DeletedOnTarget:         "deleted on target",
-	precision.LowerBound:              "lower bound",
+	exactness.ExactMayRepeat:          "exact, duplicates possible",
+	exactness.Unreplicated:            "not yet replicated",
+	exactness.DeletedOnTarget:         "deleted on target",
+	exactness.LowerBound:              "lower bound",
 	plan.ActionAlreadyCorrect:         "already correct",
 	plan.ActionLeaveUnchanged:         "left unchanged",
 	plan.FromState:                    "state file",

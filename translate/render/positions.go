@@ -11,8 +11,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/term"
+	"github.com/mm2doctor/mm2doctor/translate/exactness"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
-	"github.com/mm2doctor/mm2doctor/translate/precision"
 )
 
 // grouplessTranslation is the translation of an offset that belongs to no consumer group. The JSON field names are stable.
@@ -22,7 +22,7 @@ type grouplessTranslation struct {
 	Offset       *int64            `json:"offset"` // null if the partition exists only on the target
 	TargetTopic  string            `json:"targetTopic"`
 	TargetOffset *int64            `json:"targetOffset"`
-	Verdict      precision.Verdict `json:"verdict"`
+	Verdict      exactness.Verdict `json:"verdict"`
 	Because      string            `json:"because"`
 	Refusal      finding.Code      `json:"refusal,omitempty"`
 	*positionImpact
@@ -117,7 +117,7 @@ func WriteGrouplessOffsetsText(w io.Writer, p *plan.Plan, o Options) error {
 				again = FormatRange(x.ReRead, x.ReReadUpTo+x.NotMirrored)
 			}
 			tab.Add(t.clean(x.Topic), strconv.Itoa(int(x.Partition)), numberOrDash(x.Offset), t.clean(cmp.Or(x.TargetTopic, "-")), numberOrDash(x.TargetOffset), again, labelOf(x.Verdict))
-			if x.Verdict != precision.Exact && x.Refusal == 0 || o.Verbose {
+			if x.Verdict != exactness.Exact && x.Refusal == 0 || o.Verbose {
 				reasons.add(x.Because, fmt.Sprintf("%s-%d", x.Topic, x.Partition))
 			}
 		}

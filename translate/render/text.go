@@ -15,8 +15,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/term"
+	"github.com/mm2doctor/mm2doctor/translate/exactness"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
-	"github.com/mm2doctor/mm2doctor/translate/precision"
 )
 
 type Options struct {
@@ -59,7 +59,7 @@ func PlanSummaryLine(p *plan.Plan) string {
 
 // upToPrefix returns "up to " if r.DeletedOnTarget may be too high because the translated offset is only a lower bound, and "" otherwise.
 func upToPrefix(r *plan.Row) string {
-	if r.Bound != nil && r.Bound[0] < r.Bound[1] && (r.Verdict == precision.LowerBound || r.Verdict == precision.Unverified || r.Verdict == precision.Ambiguous) {
+	if r.Bound != nil && r.Bound[0] < r.Bound[1] && (r.Verdict == exactness.LowerBound || r.Verdict == exactness.Unverified || r.Verdict == exactness.Ambiguous) {
 		return "up to "
 	}
 	return ""

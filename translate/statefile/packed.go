@@ -7,7 +7,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/offset/ranges"
-	"github.com/mm2doctor/mm2doctor/translate/precision"
+	"github.com/mm2doctor/mm2doctor/translate/exactness"
 )
 
 // PackedGroupOffsets holds one group's state file entries for one topic as parallel arrays. That is about 15 times
@@ -27,8 +27,8 @@ type PackedGroupOffsets struct {
 	SourceOffsets []int64 `json:"offsets"`
 	TargetOffsets []int64 `json:"targets"`
 	// Verdicts has, by partition, how precisely the offset was translated. A partition that is not listed has
-	// precision.Exact.
-	Verdicts map[int32]precision.Verdict `json:"verdicts,omitempty"`
+	// exactness.Exact.
+	Verdicts map[int32]exactness.Verdict `json:"verdicts,omitempty"`
 	// Unreplicated and Metadata have, by partition, the Entry fields of the same names: the number of consumed records
 	// not yet replicated, and the metadata string of the offset commit.
 	Unreplicated map[int32]int64  `json:"uncopied,omitempty"`
@@ -73,7 +73,7 @@ func (s *State) AppendPacked(p *Entry) {
 	}
 	g := &s.PackedGroups[len(s.PackedGroups)-1]
 	g.Partitions, g.SourceOffsets, g.TargetOffsets = append(g.Partitions, p.Partition), append(g.SourceOffsets, p.Offset), append(g.TargetOffsets, p.Target)
-	putUnlessDefault(&g.Verdicts, p.Partition, p.Verdict, precision.Exact)
+	putUnlessDefault(&g.Verdicts, p.Partition, p.Verdict, exactness.Exact)
 	putUnlessDefault(&g.Unreplicated, p.Partition, p.Unreplicated, 0)
 	putUnlessDefault(&g.Metadata, p.Partition, p.Metadata, "")
 	putUnlessDefault(&g.Grades, p.Partition, p.Grade, g.Grade)
@@ -115,7 +115,7 @@ func (s *State) unpack() error {
 		for i, part := range g.Partitions {
 			verdict, isUnusual := g.Verdicts[part]
 			if !isUnusual {
-				verdict = precision.Exact
+				verdict = exactness.Exact
 			}
 			grade, isUnusual := g.Grades[part]
 			if !isUnusual {

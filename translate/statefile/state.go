@@ -10,8 +10,8 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/limit"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
+	"github.com/mm2doctor/mm2doctor/translate/exactness"
 	"github.com/mm2doctor/mm2doctor/translate/jsonfile"
-	"github.com/mm2doctor/mm2doctor/translate/precision"
 )
 
 // Schema versions of state files. Version 2 adds PackedGroups, which a version 1 reader would miss. Version 3 adds FailedOver; an older
@@ -77,7 +77,7 @@ type Entry struct {
 	// Target is the translated offset; -1 where none was found.
 	Target int64 `json:"target"`
 	// Verdict says how precise Target is, such as exact or only a lower bound.
-	Verdict precision.Verdict `json:"verdict,omitempty"`
+	Verdict exactness.Verdict `json:"verdict,omitempty"`
 	Time    int64             `json:"time"` // ms, when it was read
 	// Unreplicated counts consumed records not yet replicated at Time. If there are any, Target is the target's log end offset at Time.
 	Unreplicated int64 `json:"uncopied,omitempty"`
@@ -153,7 +153,7 @@ func (s *State) tryDecode(text []byte) bool {
 
 // IsExact reports whether the entry's target offset is the exact translation of its source offset, and not, for
 // example, a lower bound.
-func (p *Entry) IsExact() bool { return p.Verdict == precision.Exact }
+func (p *Entry) IsExact() bool { return p.Verdict == exactness.Exact }
 
 // IsForItsGroupOnly reports whether Target lies above records that the entry's group consumed before the source lost
 // them. Another group with the same source offset may never have seen those records, and would skip them.

@@ -25,7 +25,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/compare"
 	"github.com/mm2doctor/mm2doctor/translate/compare/render"
-	"github.com/mm2doctor/mm2doctor/translate/match"
+	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
 type compareOptions struct {
@@ -181,7 +181,7 @@ func (o *compareOptions) options() (out compare.Options, err error) {
 	if o.Wait < 0 {
 		return out, problem.Usagef("--wait %s: must not be negative", o.Wait)
 	}
-	if out.Fields, err = match.ParseFields(o.Match...); err != nil {
+	if out.Fields, err = search.ParseFields(o.Match...); err != nil {
 		return out, problem.Usagef("--match: %v", err)
 	}
 	if out.MaxTempBytes, err = cmdline.ParseSize(o.TempSpace); err != nil {

@@ -15,9 +15,9 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/fetch"
-	"github.com/mm2doctor/mm2doctor/translate/match"
 	"github.com/mm2doctor/mm2doctor/translate/operations"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/search"
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
@@ -85,7 +85,7 @@ func (o *Options) ParsePlanOptions() (plan.Options, error) {
 	if err != nil {
 		return out, problem.Usagef("%v", err)
 	}
-	mask, err := match.ParseFields(o.Match...)
+	mask, err := search.ParseFields(o.Match...)
 	if err != nil {
 		return out, problem.Usagef("--match: %v", err)
 	}

@@ -267,7 +267,7 @@ func (a *Account) HighestPossible(commit int64, safe proof.Offset, high int64) i
 }
 
 // EndOfDuplicates returns the target offset after the last record that was seen to be, or may be, a replica of a
-// consumed one. Unlike the search in translate/match, it does not assume that records were replicated in order. commit
+// consumed one. Unlike the search in translate/search, it does not assume that records were replicated in order. commit
 // is the group's committed source offset. The result is 0 if no such record is known.
 func (a *Account) EndOfDuplicates(commit int64) (end int64) {
 	for _, e := range a.ledger.Entries() {

@@ -1,0 +1,190 @@
+package search
+
+import (
+	"errors"
+
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
+	"github.com/mm2doctor/mm2doctor/translate/search/align"
+)
+
+// candidate is a possible translation of the committed offset, obtained by comparing one offset range of each partition.
+type candidate struct {
+	align.Result
+	// span has the source and target ranges that were compared.
+	span       rangePair
+	comparison *align.Comparison // nil if there is no candidate
+	// tail is the comparison at the end of the target log, which shows how far replication has got. If none was made,
+	// it is the same as comparison.
+	tail *align.Comparison
+	// shortfall estimates, from the offset syncs, how many records the replicator dropped beyond the compared ranges.
+	shortfall int64
+}
+
+// search holds the state of the search for one committed offset.
+type search struct {
+	*Locator
+	// committed is the committed offset to translate, capped at the end of the log that the group leaves.
+	committed int64
+	// width is how many offsets the current round reads on each side of a guessed offset.
+	width int64
+	// The best translations so far, without assumptions (safe) and with them (assumed).
+	safe, assumed candidate
+	// err is the first error. It ends the search.
+	err error
+}
+
+// run compares ever wider offset ranges, up to the whole partition, until reading more could not improve the translation.
+func (s *search) run() (candidate, error) {
+	s.width = widths[0]
+	from, to := s.last.from.source, s.last.to.source
+	if s.options.Reverse {
+		from, to = s.last.from.target, s.last.to.target
+	}
+	if s.comparisons[s.last] != nil && (from <= s.committed && s.committed <= to || s.last == s.wholeLogs()) {
+		s.try(s.last)
+	}
+	for n := 0; n < len(widths) && !s.isFinished(); n++ {
+		s.width = widths[n]
+		switch best := s.best(); {
+		case (!best.FoundFirstUnconsumed || n == 0) && s.options.Reverse:
+			s.fail(s.tryReverseGuesses(s.committed, s.width, s.try))
+		case !best.FoundFirstUnconsumed, n == 0:
+			s.fail(s.tryGuesses(s.committed, s.width, s.try))
+		case n == len(widths)-1, s.options.LimitReadsOnceFound && n > 1:
+		default:
+			from, to := best.span.from, best.span.to
+			s.try(s.clip(rangePair{offsetPair{from.source - s.width, from.target - s.width}, offsetPair{to.source + s.width, to.target + s.width}}, s.width))
+		}
+	}
+	whole := s.wholeLogs()
+	for _, wide := range []func() rangePair{s.rangesToLogEnds, func() rangePair { return whole }} {
+		if !s.isFinished() && !(s.options.LimitReadsOnceFound && s.best().FoundFirstUnconsumed) {
+			s.try(wide())
+		}
+	}
+	// Offset syncs show package proof where the replicator went back to a lower source offset. If there are none,
+	// sample the target log to test the assumption that records were replicated in order.
+	if s.best().Doubts&proof.AssumeInOrder != 0 && len(s.syncs) == 0 && !s.options.Reverse && !errors.Is(s.err, errStaleSyncs) {
+		s.fail(s.sample())
+		s.assumed.Result = s.verify(s.assumed)
+		s.keep(s.assumed)
+	}
+	if errors.Is(s.err, ErrOverBudget) && s.best().comparison != nil {
+		s.err, s.isOverBudget = nil, true
+	}
+	if s.err == nil && s.best().comparison == nil {
+		s.err = ErrOverBudget
+	}
+	return s.best(), s.err
+}
+
+// rangesToLogEnds returns offset ranges that reach from about the committed offset to the ends of both logs.
+func (s *search) rangesToLogEnds() rangePair {
+	rest, best := s.wholeLogs(), s.best()
+	if best.FoundFirstUnconsumed {
+		rest.from = best.span.from
+	} else if !s.options.Reverse {
+		lag := rest.to.source - s.committed
+		rest.from = offsetPair{s.committed - s.width, rest.to.target - lag - lag/4 - 2*s.width}
+	}
+	return s.clip(rest, 0)
+}
+
+// fail stores err, unless an earlier error is stored. A nil err changes nothing.
+func (s *search) fail(err error) {
+	if s.err == nil {
+		s.err = err
+	}
+}
+
+// try compares the given offset ranges. It returns true, to stop guessing, if it found the first unconsumed record or failed.
+func (s *search) try(at rangePair) bool {
+	if s.err != nil {
+		return true
+	}
+	c := candidate{span: at}
+	var err error
+	if n := len(s.syncs); n > 0 && !s.options.Reverse && !(at.to == s.wholeLogs().to && at.from.target <= s.syncs[n-1].Downstream) {
+		c.tail, err = s.compare(s.Locator.tail(min(s.width, widths[2])))
+	}
+	if err == nil || errors.Is(err, errTooLarge) {
+		c.comparison, err = s.compare(at)
+	}
+	if errors.Is(err, errTooLarge) {
+		return false
+	}
+	if s.fail(err); err != nil {
+		return true
+	}
+	if c.tail == nil {
+		c.tail = c.comparison
+	}
+	c.Result, c.shortfall = s.verify(c), s.estimateDroppedRecords(c)
+	s.hasSeenMatch = s.hasSeenMatch || c.comparison.HasMatchingRecords()
+	s.keep(c)
+	return c.FoundFirstUnconsumed
+}
+
+// verify translates the committed offset from c's records. If package align asks for a ListOffsets result, it fetches that and retries.
+func (s *search) verify(c candidate) align.Result {
+	for {
+		evidence, verify := align.EvidenceOutsideRange{Tail: c.tail, OffsetsByTimestamp: s.targetOffsetByTimestamp, Samples: s.samples}, c.comparison.TranslateOffset
+		if s.options.Reverse {
+			verify = c.comparison.TranslateOffsetBack
+		}
+		r := verify(s.committed, evidence)
+		if r.TimestampToLookUp < 0 || s.err != nil {
+			return r
+		}
+		_, err := s.targetOffsetAtTime(r.TimestampToLookUp)
+		s.fail(err)
+	}
+}
+
+// keep stores c if it is better than the best candidate so far. Candidates with and without assumptions are kept apart.
+func (s *search) keep(c candidate) {
+	if old := s.assumed; old.comparison != nil && c.span.contains(old.span) {
+		s.assumed = candidate{} // c's ranges contain those of the earlier candidate, so c supersedes it
+	}
+	best := &s.safe
+	if c.Doubts != 0 {
+		best = &s.assumed
+	}
+	if best.comparison == nil || c.Offset > best.Offset || c.Offset == best.Offset && (c.FoundFirstUnconsumed || !best.FoundFirstUnconsumed) && c.MaxDuplicates <= best.MaxDuplicates {
+		*best = c
+	}
+}
+
+// best returns the best translation so far. One that needs assumptions wins only if its offset is higher, or there is
+// no other.
+func (s *search) best() candidate {
+	if s.assumed.comparison != nil && (s.safe.comparison == nil || s.assumed.Offset > s.safe.Offset) {
+		return s.assumed
+	}
+	return s.safe
+}
+
+// isFinished reports whether the search should stop: it has failed, has compared the whole logs, or has a result that
+// more records cannot improve.
+func (s *search) isFinished() bool {
+	best := s.best()
+	if s.err != nil || best.span == s.wholeLogs() && best.comparison != nil {
+		return true
+	}
+	isDeletedOnSource := !s.options.Reverse && s.committed < s.partition.Source.Start
+	isAsCloseAsItGets := best.IsExact() || best.FoundFirstUnconsumed && best.HasDuplicates && best.span.to == s.wholeLogs().to || isDeletedOnSource && best.IsCertain() && best.High < best.span.to.target && s.width > widths[0]
+	return best.Doubts == 0 && isAsCloseAsItGets && best.shortfall == 0
+}
+
+// estimateDroppedRecords estimates how many records MirrorMaker 2 dropped beyond the ranges that c compared. Drops make
+// the offset syncs advance further on the source than on the target. Transaction markers and compaction have the same
+// effect, so it returns 0 if c's source range shows either.
+func (s *search) estimateDroppedRecords(c candidate) (n int64) {
+	syncs := s.partition.Syncs
+	for i := 1; i < len(syncs) && !s.options.Reverse && c.comparison.SourceHasNoOffsetGaps(); i++ {
+		if from, to := syncs[i-1], syncs[i]; to.Target >= c.span.to.target && from.Target >= c.span.from.target && from.Source >= s.partition.Source.Start {
+			n += max(0, to.Source-from.Source-(to.Target-from.Target))
+		}
+	}
+	return n
+}

@@ -1,0 +1,66 @@
+package search
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+
+	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
+)
+
+// Producers often move first, and write to the target while the consumers drain the source. However many records they have written after
+// the last one that the group consumed, it must get them all.
+func TestTargetOnlyRecordsAreNotSkipped(t *testing.T) {
+	const consumed, shift = 3000, 700 // the target offset of source offset 0
+	var syncs []syncstore.Sync
+	for at := int64(0); at < consumed; at += 101 {
+		syncs = append(syncs, syncstore.Sync{Upstream: at, Downstream: at + shift})
+	}
+	later := uniqueRecords(1_000_000, 1_000_020)
+	for _, source := range []struct {
+		name     string
+		start    int64
+		tail     []Record // after the consumed records
+		replicas []Record // of the tail, after the target-only records
+	}{
+		{name: "drained"},
+		{name: "drained up to a marker", tail: []Record{{Flags: TransactionMarker}}},
+		{name: "not replicated to its end", tail: later},
+		{name: "replicated to its end", tail: later, replicas: later},
+		{name: "deleted", start: consumed},
+		{name: "deleted up to the unconsumed", start: consumed, tail: later, replicas: later},
+	} {
+		for name, c := range map[string]struct {
+			syncs []syncstore.Sync
+			o     Options
+		}{
+			"offset syncs":    {syncs, Options{HasOtherProducers: true}},
+			"a prefixed name": {syncs, Options{}},
+			"one offset sync": {syncs[:1], Options{HasOtherProducers: true}},
+			"few reads":       {syncs, Options{HasOtherProducers: true, LimitReadsOnceFound: true}},
+			"small budget":    {syncs, Options{HasOtherProducers: true, FitsBudget: func(_, _ int64) bool { return false }}},
+			"by content":      {nil, Options{Replication: ReplicationTraits{PreservedFields: FieldKey | FieldValue | FieldTimestamp}}},
+		} {
+			for _, targetOnly := range []int64{5, 300, 5000, 70_000} {
+				t.Run(fmt.Sprintf("%s/%s/%d", source.name, name, targetOnly), func(t *testing.T) {
+					from := logFrom(source.start, slices.Concat(uniqueRecords(source.start, consumed), source.tail)...)
+					to := logFrom(shift, slices.Concat(uniqueRecords(0, consumed), uniqueRecords(10_000, 10_000+targetOnly), source.replicas)...)
+					a, err := NewLocator(from, to, c.syncs, c.o).Translate(consumed)
+					const want = consumed + shift
+					if source.start > 0 && c.syncs == nil { // they look like replicas of the deleted records, and the plan must say so
+						grade := a.Safe.Grade()
+						if err != nil || a.Offset != want+targetOnly || grade.Level != proof.Assumed || !grade.AssumedRange.Contains(want) {
+							t.Errorf("got %d (%+v), %v; want %d as assumed", a.Offset, grade, err, want+targetOnly)
+						}
+						return
+					}
+					mayBeLower := source.start > 0 // no record is left to compare
+					if err != nil || a.Offset > want || a.Offset < want && (!mayBeLower || a.Offset+a.MaxDuplicates < want) {
+						t.Errorf("got %d (%s, %s, up to %d duplicates), %v; want %d", a.Offset, a.Safe.Grade().Level, a.Reason, a.MaxDuplicates, err, want)
+					}
+				})
+			}
+		}
+	}
+}
