@@ -13,6 +13,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 	"github.com/mm2doctor/mm2doctor/translate/fetch"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/planner"
 	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
@@ -43,7 +44,7 @@ func (m Mirror) plan(ctx context.Context, positions []Position) (*plan.Plan, err
 	copies, rest, err := fetch.FindTargetTopics(ctx, fetch.TargetTopicQuery{
 		From:            source,
 		To:              target,
-		Topics:          plan.TopicsNeedingTargetTopic(snap, source.Alias, sel),
+		Topics:          planner.TopicsNeedingTargetTopic(snap, source.Alias, sel),
 		TopicMap:        m.Topics,
 		PreservedFields: fields,
 		Budget:          fetch.ReadBudget{Bytes: budget},
@@ -52,7 +53,7 @@ func (m Mirror) plan(ctx context.Context, positions []Position) (*plan.Plan, err
 		return nil, err
 	}
 	sel.Flow, sel.TargetCandidates = snap.Flows[0].Name(), copies
-	draft, err := plan.NewDraft(snap, nil, sel)
+	draft, err := planner.NewDraft(snap, nil, sel)
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrNotTranslated, err)
 	}
@@ -60,11 +61,11 @@ func (m Mirror) plan(ctx context.Context, positions []Position) (*plan.Plan, err
 	if err != nil {
 		return nil, err
 	}
-	return plan.Build(draft, answers, finding.ToolInfo{}), nil
+	return planner.Build(draft, answers, finding.ToolInfo{}), nil
 }
 
-func (m Mirror) selection(positions []Position, fields search.RecordFields) (plan.Selection, error) {
-	sel := plan.Selection{NoMirrorMaker: true, TopicMap: m.Topics, Now: time.Now().UTC().Format(time.RFC3339),
+func (m Mirror) selection(positions []Position, fields search.RecordFields) (planner.Selection, error) {
+	sel := planner.Selection{NoMirrorMaker: true, TopicMap: m.Topics, Now: time.Now().UTC().Format(time.RFC3339),
 		Options: plan.Options{ByContent: true, AllGroups: true, MatchFields: fields.String()}}
 	for _, p := range positions {
 		if p.Topic == "" || p.Partition < 0 || p.Offset < 0 {

@@ -9,7 +9,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
-	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/planner"
 	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
@@ -26,7 +26,7 @@ type TopicSelection struct {
 	ExplicitTopics             []string          // topics named explicitly, which bypass the flow's filters
 	TopicMap                   map[string]string // --topic-map
 	// FindTargetsByContent finds target topics by comparing records, for source topics whose names give no unique match.
-	FindTargetsByContent func(topics []string) (plan.TargetCandidates, error)
+	FindTargetsByContent func(topics []string) (planner.TargetCandidates, error)
 }
 
 func (t TopicSelection) ResolveTargetTopics(ctx context.Context, source, target Cluster) []TopicPair {
@@ -46,7 +46,7 @@ func (t TopicSelection) ResolveTargetTopics(ctx context.Context, source, target 
 			unclear = append(unclear, topic)
 		}
 	}
-	var found plan.TargetCandidates
+	var found planner.TargetCandidates
 	var searchErr error
 	if len(unclear) > 0 {
 		found, searchErr = t.FindTargetsByContent(unclear)
@@ -96,15 +96,15 @@ func (t TopicSelection) targetTopicByPolicy(view *flow.Flow, topic string) strin
 }
 
 // onlyMatch returns the one candidate whose sampled records match the source topic. It returns "" for none, several, or any failed read.
-func onlyMatch(candidates []plan.SampledTargetTopic) string {
-	possible := slices.DeleteFunc(slices.Clone(candidates), func(c plan.SampledTargetTopic) bool { return c.Failure == nil && !c.IsReplica() })
+func onlyMatch(candidates []planner.SampledTargetTopic) string {
+	possible := slices.DeleteFunc(slices.Clone(candidates), func(c planner.SampledTargetTopic) bool { return c.Failure == nil && !c.IsReplica() })
 	if len(possible) != 1 || possible[0].Failure != nil {
 		return ""
 	}
 	return possible[0].Topic
 }
 
-func noMatchMessage(topic string, candidates []plan.SampledTargetTopic, searchErr error) string {
+func noMatchMessage(topic string, candidates []planner.SampledTargetTopic, searchErr error) string {
 	const failed = "the search for the target topic failed: "
 	nameIt := "; specify it with --topic-map " + topic + "=TARGET_TOPIC"
 	switch {

@@ -12,6 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/planner"
 )
 
 // alertOnLoss matches the series on which the alert MM2DoctorWouldSkip fires.
@@ -37,11 +38,11 @@ func TestNoCommandIsSilentAboutALoss(t *testing.T) {
 			t.Errorf("%s: no alert of watch fires (%v)", name, err)
 		}
 		lost := report.Partitions[i]
-		draft, err := plan.NewDraft(s, func() *finding.Report { return report }, plan.Selection{Flow: lost.Flow, CountUnreplicated: true})
+		draft, err := planner.NewDraft(s, func() *finding.Report { return report }, planner.Selection{Flow: lost.Flow, CountUnreplicated: true})
 		if err != nil {
 			return // both commands end with this error
 		}
-		p := plan.Build(draft, plan.TranslateOffline(s, draft.OffsetsToTranslate()), finding.ToolInfo{})
+		p := planner.Build(draft, planner.TranslateOffline(s, draft.OffsetsToTranslate()), finding.ToolInfo{})
 		if len(p.Findings)+len(p.Caveats) == 0 && !setsOffsetOf(p, lost) {
 			t.Errorf("%s: translate is silent about %s of %s: %s", name, lost.Outcome, lost.Group, lost.Resume.Why)
 		}

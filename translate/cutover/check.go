@@ -20,6 +20,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/translate/operations"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/planner"
 )
 
 type Verdict string
@@ -301,7 +302,7 @@ func (r *route) checkWithoutSource(ctx context.Context) (*Readiness, error) {
 	x := r.newReadiness()
 	s := r.Session.Fork()
 	defer s.Close()
-	all, err := r.planWith(ctx, s, plan.Selection{Move: r.moveOf(r.history.groupsOn(r.fromInfo.Alias))}, false)
+	all, err := r.planWith(ctx, s, planner.Selection{Move: r.moveOf(r.history.groupsOn(r.fromInfo.Alias))}, false)
 	if err != nil {
 		return nil, err
 	}

@@ -7,6 +7,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/planner"
 )
 
 // history says where each group has run, by the moves of all waves between two clusters. A group may be in several
@@ -164,8 +165,8 @@ func (h *history) planOf(e entry) *storedPlan {
 
 // staysOn returns the last stay on a cluster of each of the groups that has been there. Without the plan of its move,
 // the offsets at which a group left count as not observed.
-func (h *history) staysOn(alias string, groups []string) map[string]plan.Stay {
-	stays := map[string]plan.Stay{}
+func (h *history) staysOn(alias string, groups []string) map[string]planner.Stay {
+	stays := map[string]planner.Stay{}
 	for _, id := range groups {
 		last, hasMoved := h.lastArrival(id)
 		if !hasMoved {
@@ -174,7 +175,7 @@ func (h *history) staysOn(alias string, groups []string) map[string]plan.Stay {
 		i, _ := last.findGroup(id)
 		planned := h.planOf(last).groups[id]
 		if last.To.Alias == alias { // it is moved there once more
-			stays[id] = plan.Stay{Topics: last.Groups[i].Topics, HasRun: !last.Groups[i].Resumed.IsZero()}
+			stays[id] = planner.Stay{Topics: last.Groups[i].Topics, HasRun: !last.Groups[i].Resumed.IsZero()}
 		} else {
 			stays[id] = stayBefore(last, planned)
 		}
@@ -183,13 +184,13 @@ func (h *history) staysOn(alias string, groups []string) map[string]plan.Stay {
 }
 
 // stayBefore returns the stay that ended with a move. planned is nil if the move's plan is missing.
-func stayBefore(e entry, planned *plan.Group) plan.Stay {
-	stay := plan.Stay{HasRun: true, WasLost: e.From.Lost}
+func stayBefore(e entry, planned *plan.Group) planner.Stay {
+	stay := planner.Stay{HasRun: true, WasLost: e.From.Lost}
 	if planned == nil {
 		return stay
 	}
 	if !e.From.Lost {
-		stay.Departure = map[kafka.TopicPartition]plan.Departure{}
+		stay.Departure = map[kafka.TopicPartition]planner.Departure{}
 	}
 	for _, row := range planned.Rows {
 		stay.Topics = append(stay.Topics, row.Topic)
@@ -199,7 +200,7 @@ func stayBefore(e entry, planned *plan.Group) plan.Stay {
 				offset = *row.ResumeAt
 			}
 			tp := kafka.TopicPartition{Topic: row.Topic, Partition: row.Partition}
-			stay.Departure[tp] = plan.Departure{Offset: offset, TopicID: row.TopicID}
+			stay.Departure[tp] = planner.Departure{Offset: offset, TopicID: row.TopicID}
 		}
 	}
 	stay.Topics = sortedSet(stay.Topics)

@@ -16,6 +16,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/operations"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/planner"
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
@@ -208,13 +209,13 @@ func (r *route) plan(ctx context.Context, set Set, allOrNothing bool) (*plan.Pla
 	s := r.sessionFor(set.Groups)
 	defer s.Close()
 	s.Request.AllReplicatedTopics = true
-	sel := plan.Selection{Groups: quotePatterns(set.Groups), ExtraTopics: set.Topics, Move: r.moveOf(set.Groups)}
+	sel := planner.Selection{Groups: quotePatterns(set.Groups), ExtraTopics: set.Topics, Move: r.moveOf(set.Groups)}
 	return r.planWith(ctx, s, sel, allOrNothing)
 }
 
 // moveOf tells a plan what the history and the operator know about the groups.
-func (r *route) moveOf(groups []string) *plan.Move {
-	return &plan.Move{
+func (r *route) moveOf(groups []string) *planner.Move {
+	return &planner.Move{
 		Subscriptions:        r.sourceTopics,
 		Stays:                r.history.staysOn(r.toInfo.Alias, groups),
 		StartsAtEnd:          r.isAccepted(AcceptStartAtEnd),
@@ -239,7 +240,7 @@ func (r *route) acceptedIDs() []string {
 
 func (r *route) isAccepted(id string) bool { return slices.Contains(r.acceptedIDs(), id) }
 
-func (r *route) planWith(ctx context.Context, s *session.Session, sel plan.Selection, allOrNothing bool) (*plan.Plan, error) {
+func (r *route) planWith(ctx context.Context, s *session.Session, sel planner.Selection, allOrNothing bool) (*plan.Plan, error) {
 	o := r.planningOptions()
 	if !o.Reverse {
 		keepOnlyFlow(s, o.Flow)
@@ -253,13 +254,13 @@ func (r *route) planWith(ctx context.Context, s *session.Session, sel plan.Selec
 			}
 		}
 	}
-	planner, err := operations.NewPlanner(ctx, s, o)
+	pl, err := operations.NewPlanner(ctx, s, o)
 	if err != nil {
 		return nil, err
 	}
 	sel.Options, sel.State, sel.Now = r.PlanOptions, r.State, r.Now().UTC().Format(time.RFC3339)
 	sel.Options.AllGroups, sel.Options.IncludeStreams, sel.Options.AllOrNothing = true, true, allOrNothing
-	p, _, err := planner.Plan(ctx, sel)
+	p, _, err := pl.Plan(ctx, sel)
 	if err == nil && (p.From.Alias != r.fromInfo.Alias || p.To.Alias != r.toInfo.Alias) {
 		return nil, problem.Usagef("the input has no flow along which offsets can be translated from %q to %q", r.fromInfo.Alias, r.toInfo.Alias)
 	}

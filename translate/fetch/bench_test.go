@@ -6,7 +6,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kadm"
 
-	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/planner"
 )
 
 // BenchmarkGroups translates 1,000 groups on 20 partitions of 5,000 records with an offset sync every 100, and compares that with the cost
@@ -14,7 +14,7 @@ import (
 func BenchmarkGroups(b *testing.B) {
 	const groups, partitions, records = 1000, 20, 5000
 	w := mirror(b, 1, flowSpec{partitions: partitions, records: records, every: 100})
-	var ps []plan.TranslationRequest
+	var ps []planner.TranslationRequest
 	adm := kadm.NewClient(w.a.client)
 	names := make([]string, groups)
 	for g := range groups {
@@ -43,7 +43,7 @@ func BenchmarkGroups(b *testing.B) {
 		b.Run(c.name, func(b *testing.B) {
 			var st Stats
 			for b.Loop() {
-				var as []plan.TranslationResult
+				var as []planner.TranslationResult
 				as, st = locate(b, w, ps, c.o)
 				for i, a := range as {
 					if c.o.CompareRecords && a.RecordMatch.Offset != w.want(ps[i]) {

@@ -14,6 +14,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/progress"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/planner"
 	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
@@ -132,7 +133,7 @@ func (l *locator) beginReading(ctx context.Context, partitions int) (context.Con
 func (l *locator) rejectIfUnreadable(p *partitionPair) bool {
 	for _, x := range []struct {
 		of   logOffsets
-		at   plan.ClusterPartition
+		at   planner.ClusterPartition
 		what string
 	}{{p.src, p.from, "records cannot be compared without reading the source"}, {p.dst, p.to, "the target log could not be read"}} {
 		if x.of.err == nil {
@@ -328,7 +329,7 @@ func (p *partitionPair) usableSyncs() []syncstore.Sync {
 	return syncs
 }
 
-func (l *locator) newReader(ctx context.Context, at plan.ClusterPartition, cacheSize int, b search.Bounds, m *allowance) *partitionReader {
+func (l *locator) newReader(ctx context.Context, at planner.ClusterPartition, cacheSize int, b search.Bounds, m *allowance) *partitionReader {
 	f := l.fetchers[at.Cluster]
 	c := newCache(at.TopicPartition, f, l.opts.PageBytes, cacheSize)
 	c.stable = b.LastStable
@@ -356,7 +357,7 @@ func (l *locator) markFailed(p *partitionPair, is []int, err error) {
 
 // countDifferences sets a.Impacts to the duplicates and skipped records of a consumer that resumes at each of the given target offsets. If
 // the correct offset is unknown, a.Impacts is nil. If a read fails, the counts are upper bounds computed from the offsets.
-func countDifferences(finder *search.Locator, proposal *search.Proposal, a *plan.TranslationResult, also []int64) {
+func countDifferences(finder *search.Locator, proposal *search.Proposal, a *planner.TranslationResult, also []int64) {
 	found := *a.RecordMatch
 	if a.Impacts = nil; found.Verdict == search.Unverified {
 		if a.SyncBounds == nil || a.SyncBounds.Low != a.SyncBounds.High {

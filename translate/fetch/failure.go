@@ -8,7 +8,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
-	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/planner"
 	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
@@ -16,13 +16,13 @@ import (
 const stalledAfter = 5 * time.Second
 
 // noteFailure stores a read error in a.Failure, to show that the translation may be less exact. err may be nil.
-func noteFailure(a *plan.TranslationResult, err error) {
+func noteFailure(a *planner.TranslationResult, err error) {
 	a.Failure = worseFailure(a.Failure, failureOf(err))
 }
 
-// failureOf converts a read error to a plan.ReadFailure. It returns nil if a retry would give the same result: the partition or offset does
+// failureOf converts a read error to a planner.ReadFailure. It returns nil if a retry would give the same result: the partition or offset does
 // not exist, the cluster is assumed lost, or the read budget ran out.
-func failureOf(err error) *plan.ReadFailure {
+func failureOf(err error) *planner.ReadFailure {
 	if err == nil {
 		return nil
 	}
@@ -32,11 +32,11 @@ func failureOf(err error) *plan.ReadFailure {
 	if isNotThere || wasNotAsked {
 		return nil
 	}
-	return &plan.ReadFailure{Reason: err.Error(), Denied: code.IsAuthorizationFailure()}
+	return &planner.ReadFailure{Reason: err.Error(), Denied: code.IsAuthorizationFailure()}
 }
 
 // worseFailure returns the more serious of two failures, or the first on a tie. Authorization errors are least serious. Either may be nil.
-func worseFailure(first, later *plan.ReadFailure) *plan.ReadFailure {
+func worseFailure(first, later *planner.ReadFailure) *planner.ReadFailure {
 	if first == nil || later != nil && first.Denied && !later.Denied {
 		return later
 	}

@@ -11,7 +11,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
-	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/planner"
 	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
@@ -36,7 +36,7 @@ type sampler struct {
 
 // FindTargetTopics finds each source topic's target topic, for any replicator. It searches by name, then by record content, and confirms
 // every candidate by sampling records. It returns the remaining budget, and fails only if it cannot list a cluster's topics or ctx ends.
-func FindTargetTopics(ctx context.Context, q TargetTopicQuery) (plan.TargetCandidates, ReadBudget, error) {
+func FindTargetTopics(ctx context.Context, q TargetTopicQuery) (planner.TargetCandidates, ReadBudget, error) {
 	s := &sampler{
 		TargetTopicQuery: q,
 		partitions:       map[string]map[string]int{},
@@ -66,7 +66,7 @@ func FindTargetTopics(ctx context.Context, q TargetTopicQuery) (plan.TargetCandi
 	reading, cancel := s.beginReading(ctx, partitions)
 	defer cancel()
 	names := search.NewTopicNameIndex(s.topicsOn(q.From), s.topicsOn(q.To), q.TopicMap)
-	found := make([][]plan.SampledTargetTopic, len(q.Topics))
+	found := make([][]planner.SampledTargetTopic, len(q.Topics))
 	s.runSearches("sampling the records of", "topics", len(found), func(i int, memory *lease) {
 		for _, c := range names.TargetCandidates(q.Topics[i]) {
 			found[i] = append(found[i], s.sample(reading, q.Topics[i], c, memory))
@@ -74,7 +74,7 @@ func FindTargetTopics(ctx context.Context, q TargetTopicQuery) (plan.TargetCandi
 	})
 	others := sync.OnceValue(func() unclaimedTopics { return s.sampleUnclaimed(reading, names) })
 	s.runSearches("choosing target topics for", "topics", len(found), func(i int, memory *lease) {
-		isDecided := slices.ContainsFunc(found[i], func(c plan.SampledTargetTopic) bool {
+		isDecided := slices.ContainsFunc(found[i], func(c planner.SampledTargetTopic) bool {
 			return c.IsReplica() || c.MatchingFields != 0 || c.PairedBy == search.PairedByTopicMap || c.Failure != nil
 		})
 		if isDecided {
@@ -82,10 +82,10 @@ func FindTargetTopics(ctx context.Context, q TargetTopicQuery) (plan.TargetCandi
 		}
 		found[i] = append(found[i], s.searchByContent(reading, q.Topics[i], others().seenIn, memory)...)
 		if len(found[i]) == 0 && len(others().unread) > 0 {
-			found[i] = []plan.SampledTargetTopic{{UnreadableTopics: others().unread}}
+			found[i] = []planner.SampledTargetTopic{{UnreadableTopics: others().unread}}
 		}
 	})
-	out := plan.TargetCandidates{}
+	out := planner.TargetCandidates{}
 	for i, topic := range q.Topics {
 		out[topic] = found[i]
 	}
@@ -102,9 +102,9 @@ func (s *sampler) open(ctx context.Context, c Cluster, topic string, memory *lea
 
 // topicReaders returns a reader for each partition of a topic, up to its current log end. They may use all of the remaining budget.
 func (l *locator) topicReaders(ctx context.Context, alias, topic string, partitions int, memory *lease) ([]search.PartitionReader, error) {
-	places := make([]plan.ClusterPartition, partitions)
+	places := make([]planner.ClusterPartition, partitions)
 	for p := range places {
-		places[p] = plan.ClusterPartition{Cluster: alias, TopicPartition: kafka.TopicPartition{Topic: topic, Partition: int32(p)}}
+		places[p] = planner.ClusterPartition{Cluster: alias, TopicPartition: kafka.TopicPartition{Topic: topic, Partition: int32(p)}}
 	}
 	var sides []search.PartitionReader
 	for p, x := range l.logOffsetsOn(ctx, alias, places) {
@@ -117,8 +117,8 @@ func (l *locator) topicReaders(ctx context.Context, alias, topic string, partiti
 	return sides, nil
 }
 
-func (s *sampler) sample(ctx context.Context, topic string, c search.Candidate, memory *lease) plan.SampledTargetTopic {
-	out := plan.SampledTargetTopic{Candidate: c}
+func (s *sampler) sample(ctx context.Context, topic string, c search.Candidate, memory *lease) planner.SampledTargetTopic {
+	out := planner.SampledTargetTopic{Candidate: c}
 	dst, dstErr := s.open(ctx, s.To, c.Topic, memory) // read the target's log bounds first, so that the source's bounds include the original of every replica
 	src, srcErr := s.open(ctx, s.From, topic, memory)
 	err := cmp.Or(dstErr, srcErr)
@@ -129,14 +129,14 @@ func (s *sampler) sample(ctx context.Context, topic string, c search.Candidate, 
 	return out
 }
 
-func (l *locator) failureOf(err error) *plan.ReadFailure {
+func (l *locator) failureOf(err error) *planner.ReadFailure {
 	switch {
 	case err == nil:
 		return nil
 	case errors.Is(err, search.ErrOverBudget) || l.budget.timedOut.Load():
-		return &plan.ReadFailure{Reason: cmp.Or(l.budget.exhausted(), err.Error()), OverBudget: true}
+		return &planner.ReadFailure{Reason: cmp.Or(l.budget.exhausted(), err.Error()), OverBudget: true}
 	}
-	return &plan.ReadFailure{Reason: err.Error(), Denied: wire.ErrorCodeOf(err).IsAuthorizationFailure()}
+	return &planner.ReadFailure{Reason: err.Error(), Denied: wire.ErrorCodeOf(err).IsAuthorizationFailure()}
 }
 
 func (s *sampler) sampleFingerprints(ctx context.Context, c Cluster, topic string, memory *lease) (map[uint64]bool, error) {
@@ -182,13 +182,13 @@ func (s *sampler) sampleUnclaimed(ctx context.Context, names *search.TopicNameIn
 	return out
 }
 
-func (s *sampler) searchByContent(ctx context.Context, topic string, seenIn map[uint64][]string, memory *lease) (out []plan.SampledTargetTopic) {
+func (s *sampler) searchByContent(ctx context.Context, topic string, seenIn map[uint64][]string, memory *lease) (out []planner.SampledTargetTopic) {
 	if len(seenIn) == 0 {
 		return nil
 	}
 	ids, err := s.sampleFingerprints(ctx, s.From, topic, memory)
 	if err != nil {
-		return []plan.SampledTargetTopic{{Failure: s.failureOf(err)}}
+		return []planner.SampledTargetTopic{{Failure: s.failureOf(err)}}
 	}
 	shared := map[string]int{}
 	for id := range ids {

@@ -14,7 +14,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
-	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/planner"
 )
 
 const syncsTopic = "mm2-offset-syncs.b.internal"
@@ -161,13 +161,13 @@ func (w *testFlow) clusters() []Cluster {
 	return []Cluster{{"a", w.a.read}, {"b", w.b.read}}
 }
 
-func (w *testFlow) position(group string, p int32, offset int64) plan.TranslationRequest {
+func (w *testFlow) position(group string, p int32, offset int64) planner.TranslationRequest {
 	tp := kafka.TopicPartition{Topic: "orders", Partition: p}
-	return plan.TranslationRequest{
-		PartitionPair: &plan.PartitionPair{
-			From:  plan.ClusterPartition{Cluster: "a", TopicPartition: tp},
-			To:    plan.ClusterPartition{Cluster: "b", TopicPartition: kafka.TopicPartition{Topic: "a.orders", Partition: p}},
-			Syncs: plan.OffsetSyncsRef{Flow: "a->b", Cluster: "a", Topic: syncsTopic, SyncedPartition: tp},
+	return planner.TranslationRequest{
+		PartitionPair: &planner.PartitionPair{
+			From:  planner.ClusterPartition{Cluster: "a", TopicPartition: tp},
+			To:    planner.ClusterPartition{Cluster: "b", TopicPartition: kafka.TopicPartition{Topic: "a.orders", Partition: p}},
+			Syncs: planner.OffsetSyncsRef{Flow: "a->b", Cluster: "a", Topic: syncsTopic, SyncedPartition: tp},
 		},
 		Group:  group,
 		Offset: offset,
@@ -175,9 +175,9 @@ func (w *testFlow) position(group string, p int32, offset int64) plan.Translatio
 }
 
 // positions returns n lookups of random offsets.
-func (w *testFlow) positions(seed uint64, n int) []plan.TranslationRequest {
+func (w *testFlow) positions(seed uint64, n int) []planner.TranslationRequest {
 	rnd := rand.New(rand.NewPCG(seed, 2))
-	var out []plan.TranslationRequest
+	var out []planner.TranslationRequest
 	for i := range n {
 		p := rnd.Int32N(w.partitions)
 		out = append(out, w.position(fmt.Sprintf("g%d", i), p, rnd.Int64N(int64(len(w.truth[p])))))
@@ -185,4 +185,6 @@ func (w *testFlow) positions(seed uint64, n int) []plan.TranslationRequest {
 	return out
 }
 
-func (w *testFlow) want(p plan.TranslationRequest) int64 { return w.truth[p.From.Partition][p.Offset] }
+func (w *testFlow) want(p planner.TranslationRequest) int64 {
+	return w.truth[p.From.Partition][p.Offset]
+}

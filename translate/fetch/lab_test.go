@@ -16,7 +16,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
-	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/planner"
 )
 
 // TestLab measures against real brokers and a real MirrorMaker 2. LAB_PAIR is SOURCE,TARGET (HOST:PORT, PLAINTEXT); the flow a->b
@@ -49,16 +49,16 @@ func TestLab(t *testing.T) {
 	}
 	far := "far-" + big // holds only the first offset sync
 
-	position := func(topic string, p int32, at int64, syncs string) plan.TranslationRequest {
+	position := func(topic string, p int32, at int64, syncs string) planner.TranslationRequest {
 		tp := kafka.TopicPartition{Topic: topic, Partition: p}
-		pos := plan.TranslationRequest{Group: "g", Offset: at, PartitionPair: &plan.PartitionPair{From: plan.ClusterPartition{Cluster: "a", TopicPartition: tp},
-			To: plan.ClusterPartition{Cluster: "b", TopicPartition: kafka.TopicPartition{Topic: "a." + topic, Partition: p}}}}
+		pos := planner.TranslationRequest{Group: "g", Offset: at, PartitionPair: &planner.PartitionPair{From: planner.ClusterPartition{Cluster: "a", TopicPartition: tp},
+			To: planner.ClusterPartition{Cluster: "b", TopicPartition: kafka.TopicPartition{Topic: "a." + topic, Partition: p}}}}
 		if syncs != "" {
-			pos.Syncs = plan.OffsetSyncsRef{Flow: "a->b", Cluster: "a", Topic: syncs, SyncedPartition: tp}
+			pos.Syncs = planner.OffsetSyncsRef{Flow: "a->b", Cluster: "a", Topic: syncs, SyncedPartition: tp}
 		}
 		return pos
 	}
-	ask := func(name string, ps []plan.TranslationRequest, o Options) Stats {
+	ask := func(name string, ps []planner.TranslationRequest, o Options) Stats {
 		t.Helper()
 		begun := time.Now()
 		as, st, err := TranslateOffsets(t.Context(), clusters, ps, o)
@@ -89,22 +89,22 @@ func TestLab(t *testing.T) {
 		return st
 	}
 	for range 2 { // the second time, connections are already open
-		ask("warm-up", []plan.TranslationRequest{position(many, 0, 2500, syncsTopic)}, Options{CompareRecords: true})
+		ask("warm-up", []planner.TranslationRequest{position(many, 0, 2500, syncsTopic)}, Options{CompareRecords: true})
 	}
 	for _, at := range []int64{250_017, 500_050, 999_950} {
-		ask(fmt.Sprintf("near sync, %d", at), []plan.TranslationRequest{position(big, 0, at, syncsTopic)}, Options{CompareRecords: true})
-		ask(fmt.Sprintf("only the first sync, %d", at), []plan.TranslationRequest{position(big, 0, at, far)}, Options{CompareRecords: true})
-		ask(fmt.Sprintf("no sync, %d", at), []plan.TranslationRequest{position(big, 0, at, "")}, Options{CompareRecords: true})
+		ask(fmt.Sprintf("near sync, %d", at), []planner.TranslationRequest{position(big, 0, at, syncsTopic)}, Options{CompareRecords: true})
+		ask(fmt.Sprintf("only the first sync, %d", at), []planner.TranslationRequest{position(big, 0, at, far)}, Options{CompareRecords: true})
+		ask(fmt.Sprintf("no sync, %d", at), []planner.TranslationRequest{position(big, 0, at, "")}, Options{CompareRecords: true})
 	}
-	ask("at the end", []plan.TranslationRequest{position(big, 0, bigN, syncsTopic)}, Options{CompareRecords: true})
+	ask("at the end", []planner.TranslationRequest{position(big, 0, bigN, syncsTopic)}, Options{CompareRecords: true})
 	rnd := rand.New(rand.NewPCG(1, uint64(run)))
-	var ps []plan.TranslationRequest
+	var ps []planner.TranslationRequest
 	for range 200 {
 		ps = append(ps, position(big, 0, rnd.Int64N(bigN), far))
 	}
 	ask("200, only the first sync", ps, Options{CompareRecords: true})
 	for i := range ps {
-		ps[i].Syncs = plan.OffsetSyncsRef{}
+		ps[i].Syncs = planner.OffsetSyncsRef{}
 	}
 	ask("200, no sync", ps, Options{CompareRecords: true})
 	ask("200, no sync, 8MB", ps, Options{CompareRecords: true, Budget: ReadBudget{Bytes: 8 << 20}})

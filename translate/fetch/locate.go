@@ -12,6 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/offset/ranges"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/planner"
 )
 
 type Options struct {
@@ -23,7 +24,7 @@ type Options struct {
 	Parallelism         int          // partitions compared at once; 0 chooses by the budget
 	// SnapshotSyncs may be nil. It returns a partition's offset syncs from a saved snapshot, their number, and the snapshot's time in ms.
 	// It is used if the source is lost and no live offset syncs are available.
-	SnapshotSyncs func(plan.TranslationRequest) (l ranges.OffsetLocator, syncs int, at int64)
+	SnapshotSyncs func(planner.TranslationRequest) (l ranges.OffsetLocator, syncs int, at int64)
 	// PageBytes is the size of the first fetch from a partition; default 64 KiB. Sequential scans double it up to 1 MiB.
 	PageBytes int
 }
@@ -49,8 +50,8 @@ type Stats struct {
 type locator struct {
 	opts      Options
 	clusters  map[string]Cluster
-	positions []plan.TranslationRequest
-	answers   []plan.TranslationResult
+	positions []planner.TranslationRequest
+	answers   []planner.TranslationResult
 	pairs     []*partitionPair
 	fetchers  map[string]*fetcher
 	budget    *budgetTracker
@@ -63,11 +64,11 @@ type locator struct {
 
 // newLocator groups the offsets to translate by partition. It first lowers any offset that a log truncation has invalidated, because all
 // later steps need the final offsets.
-func newLocator(ctx context.Context, clusters []Cluster, ps []plan.TranslationRequest, o Options) *locator {
+func newLocator(ctx context.Context, clusters []Cluster, ps []planner.TranslationRequest, o Options) *locator {
 	l := &locator{
 		opts:         o,
 		positions:    ps,
-		answers:      make([]plan.TranslationResult, len(ps)),
+		answers:      make([]planner.TranslationResult, len(ps)),
 		clusters:     map[string]Cluster{},
 		fetchers:     map[string]*fetcher{},
 		consumedLost: map[int]int64{},
@@ -94,7 +95,7 @@ func newLocator(ctx context.Context, clusters []Cluster, ps []plan.TranslationRe
 // It reads the offset syncs first, then the log bounds of the replicated topics, then those of the source topics, so that no sync or
 // replica refers to a record beyond those bounds. Partitions get equal shares of the read budget; offsets that need more are retried with
 // what is left.
-func TranslateOffsets(ctx context.Context, clusters []Cluster, ps []plan.TranslationRequest, o Options) ([]plan.TranslationResult, Stats, error) {
+func TranslateOffsets(ctx context.Context, clusters []Cluster, ps []planner.TranslationRequest, o Options) ([]planner.TranslationResult, Stats, error) {
 	l := newLocator(ctx, clusters, ps, o)
 	l.stats.RequestedOffsets, l.stats.Partitions = len(ps), len(l.pairs)
 	if l.opts.PageBytes < 1 {
@@ -194,12 +195,12 @@ func (l *locator) boundByOffsetSyncs() {
 			if p.snapshotTime > 0 {
 				end = target.End
 			}
-			a.SyncBounds = plan.NewSyncBounds(x, p.syncCount, p.snapshotTime, end)
+			a.SyncBounds = planner.NewSyncBounds(x, p.syncCount, p.snapshotTime, end)
 		}
 	}
 }
 
-func addReason(a *plan.TranslationResult, why string) {
+func addReason(a *planner.TranslationResult, why string) {
 	if a.Reason == "" {
 		a.Reason = why
 	} else if !strings.Contains(a.Reason, why) {
@@ -221,7 +222,7 @@ func (l *locator) estimateMissingImpacts() {
 			}
 			continue
 		}
-		r := cmp.Or(a.SyncBounds, &plan.SyncBounds{Low: a.Target.Start, High: a.Target.End})
+		r := cmp.Or(a.SyncBounds, &planner.SyncBounds{Low: a.Target.Start, High: a.Target.End})
 		a.Impacts = append(a.Impacts, r.EstimateImpacts(*a.Target, l.positions[i].CompareOffsets)...)
 	}
 }

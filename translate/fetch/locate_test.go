@@ -13,10 +13,11 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/offset/ranges"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/planner"
 	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
-func locate(t testing.TB, w *testFlow, ps []plan.TranslationRequest, o Options) ([]plan.TranslationResult, Stats) {
+func locate(t testing.TB, w *testFlow, ps []planner.TranslationRequest, o Options) ([]planner.TranslationResult, Stats) {
 	t.Helper()
 	as, st, err := TranslateOffsets(t.Context(), w.clusters(), ps, o)
 	if err != nil {
@@ -30,7 +31,7 @@ func locate(t testing.TB, w *testFlow, ps []plan.TranslationRequest, o Options) 
 
 // check compares results with the true offsets: record matches are exact if required, nothing is skipped, and offset sync bounds contain
 // the true offset.
-func check(t *testing.T, w *testFlow, ps []plan.TranslationRequest, as []plan.TranslationResult, exact bool) {
+func check(t *testing.T, w *testFlow, ps []planner.TranslationRequest, as []planner.TranslationResult, exact bool) {
 	t.Helper()
 	for i, a := range as {
 		want := w.want(ps[i])
@@ -89,7 +90,7 @@ func TestExact(t *testing.T) {
 
 func TestOffsetsAtLogBoundaries(t *testing.T) {
 	w := mirror(t, 3, flowSpec{partitions: 1, records: 300, every: 100})
-	ps := []plan.TranslationRequest{w.position("g", 0, 300), w.position("g", 0, 0), w.position("g", 0, 5000)}
+	ps := []planner.TranslationRequest{w.position("g", 0, 300), w.position("g", 0, 0), w.position("g", 0, 5000)}
 	ps[0].CompareOffsets = []int64{290, 303, 0}
 	as, _ := locate(t, w, ps, Options{CompareRecords: true})
 	if s := *as[0].Source; s != (search.Bounds{Start: 0, LastStable: 300, End: 300}) {
@@ -113,7 +114,7 @@ func TestWithoutRecords(t *testing.T) {
 	w := mirror(t, 3, flowSpec{partitions: 1, records: 300, every: 100})
 	p := w.position("g", 0, 150)
 	p.CompareOffsets = []int64{140}
-	as, st := locate(t, w, []plan.TranslationRequest{p}, Options{})
+	as, st := locate(t, w, []planner.TranslationRequest{p}, Options{})
 	a := as[0]
 	if a.RecordMatch != nil || a.SyncBounds == nil || a.SyncBounds.Low != 104 || a.SyncBounds.High != 203 || a.SyncBounds.IsOpenEnded || a.SyncBounds.SyncCount != 3 || a.Reason == "" {
 		t.Errorf("%+v %+v", a, a.SyncBounds)
@@ -133,7 +134,7 @@ func TestSourceLost(t *testing.T) {
 	w.b.produce(t, syncRecord(t, 0, 0, 3), syncRecord(t, 0, 100, 103), syncRecord(t, 0, 200, 203))
 	p := w.position("g", 0, 150)
 	p.Syncs.Cluster = "b"
-	as, _, err := TranslateOffsets(t.Context(), []Cluster{{Alias: "a"}, {"b", w.b.read}}, []plan.TranslationRequest{p}, Options{CompareRecords: true})
+	as, _, err := TranslateOffsets(t.Context(), []Cluster{{Alias: "a"}, {"b", w.b.read}}, []planner.TranslationRequest{p}, Options{CompareRecords: true})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -145,13 +146,13 @@ func TestSourceLost(t *testing.T) {
 		t.Errorf("the target's records between the syncs tell the place: %+v", r)
 	}
 	// The same with a saved snapshot, when the offset syncs were lost with the source. The bound is limited by the current log end offset.
-	older := Options{CompareRecords: true, SnapshotSyncs: func(plan.TranslationRequest) (ranges.OffsetLocator, int, int64) {
+	older := Options{CompareRecords: true, SnapshotSyncs: func(planner.TranslationRequest) (ranges.OffsetLocator, int, int64) {
 		return ranges.NewLocator([]syncstore.Sync{{Upstream: 0, Downstream: 3}, {Upstream: 100, Downstream: 103, Offset: 1}, {Upstream: 200, Downstream: 203, Offset: 2}}, ranges.EvictedRuns{}), 3, 77
 	}}
 	p.Syncs.Cluster = "a"
 	q := p
 	q.Offset = 250
-	if as, _, err = TranslateOffsets(t.Context(), []Cluster{{Alias: "a"}, {"b", w.b.read}}, []plan.TranslationRequest{p, q}, older); err != nil {
+	if as, _, err = TranslateOffsets(t.Context(), []Cluster{{Alias: "a"}, {"b", w.b.read}}, []planner.TranslationRequest{p, q}, older); err != nil {
 		t.Fatal(err)
 	}
 	if r := as[0].SyncBounds; r == nil || r.Low != 153 || r.High != 153 || !r.IsNarrowedByCount || r.SnapshotTime != 77 || r.SyncCount != 3 {
@@ -160,11 +161,11 @@ func TestSourceLost(t *testing.T) {
 	if r := as[1].SyncBounds; r == nil || !r.IsOpenEnded || r.Low != 204 || r.High > 303 || r.SnapshotTime != 77 {
 		t.Errorf("after its newest sync: %+v", r)
 	}
-	if as, _, err = TranslateOffsets(t.Context(), []Cluster{{"a", w.a.read}, {"b", w.b.read}}, []plan.TranslationRequest{{Group: "g", PartitionPair: &plan.PartitionPair{From: p.From, To: p.To}, Offset: 150}}, older); err != nil || as[0].SyncBounds != nil {
+	if as, _, err = TranslateOffsets(t.Context(), []Cluster{{"a", w.a.read}, {"b", w.b.read}}, []planner.TranslationRequest{{Group: "g", PartitionPair: &planner.PartitionPair{From: p.From, To: p.To}, Offset: 150}}, older); err != nil || as[0].SyncBounds != nil {
 		t.Errorf("a source that answers is not given up: %+v %v", as[0].SyncBounds, err)
 	}
 	p.Syncs.Cluster = "b"
-	if _, _, err = TranslateOffsets(t.Context(), []Cluster{{"a", w.a.read}, {Alias: "b"}}, []plan.TranslationRequest{p}, Options{}); err == nil {
+	if _, _, err = TranslateOffsets(t.Context(), []Cluster{{"a", w.a.read}, {Alias: "b"}}, []planner.TranslationRequest{p}, Options{}); err == nil {
 		t.Error("a target that is not there must fail")
 	}
 }
@@ -173,7 +174,7 @@ func TestTargetUnreachable(t *testing.T) {
 	t.Parallel()
 	w := mirror(t, 3, flowSpec{partitions: 1, records: 20, every: 10})
 	w.b.Close()
-	_, _, err := TranslateOffsets(t.Context(), w.clusters(), []plan.TranslationRequest{w.position("g", 0, 5)}, Options{CompareRecords: true})
+	_, _, err := TranslateOffsets(t.Context(), w.clusters(), []planner.TranslationRequest{w.position("g", 0, 5)}, Options{CompareRecords: true})
 	if err == nil || !strings.Contains(err.Error(), "cluster b") {
 		t.Errorf("%v", err)
 	}
@@ -185,7 +186,7 @@ func TestTopicMissing(t *testing.T) {
 	p, q := w.position("g", 0, 5), w.position("g", 0, 5)
 	p.To.Topic, p.CompareOffsets = "a.absent", []int64{7}
 	q.From.Topic = "absent"
-	as, _ := locate(t, w, []plan.TranslationRequest{p, q, w.position("g", 0, 5)}, Options{CompareRecords: true})
+	as, _ := locate(t, w, []planner.TranslationRequest{p, q, w.position("g", 0, 5)}, Options{CompareRecords: true})
 	if as[0].Target != nil || as[0].SyncBounds != nil || as[0].RecordMatch != nil || !strings.Contains(as[0].Reason, "a.absent-0 does not exist on cluster b") {
 		t.Errorf("%+v", as[0])
 	}
@@ -304,7 +305,7 @@ func TestBrokerDies(t *testing.T) {
 
 func TestReverse(t *testing.T) {
 	w := mirror(t, 3, flowSpec{partitions: 2, records: 900, every: 100})
-	var ps []plan.TranslationRequest
+	var ps []planner.TranslationRequest
 	for _, p := range w.positions(4, 50) {
 		p.From, p.To, p.Offset, p.Syncs.IsFailback = p.To, p.From, w.want(p), true
 		ps = append(ps, p)
@@ -396,7 +397,7 @@ func TestGroupsShareFetchedPages(t *testing.T) {
 	// One partition at a time: whether a small page holds an oversized batch depends on which partitions share its request (KIP-74).
 	inTurn := Options{CompareRecords: true, Parallelism: 1}
 	_, one := locate(t, w, ps, inTurn)
-	var many []plan.TranslationRequest
+	var many []planner.TranslationRequest
 	for range 50 {
 		many = append(many, ps...)
 	}

@@ -8,7 +8,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
-	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/planner"
 	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
@@ -21,7 +21,7 @@ type logOffsets struct {
 // readLogOffsets lists the log start, last stable and log end offsets of each source and target partition. It reads the cluster that
 // MirrorMaker 2 writes to first, so that every replicated record is also within the offsets read from the other cluster.
 func (l *locator) readLogOffsets(ctx context.Context, ps []*partitionPair) {
-	copies, originals := map[string][]plan.ClusterPartition{}, map[string][]plan.ClusterPartition{}
+	copies, originals := map[string][]planner.ClusterPartition{}, map[string][]planner.ClusterPartition{}
 	for _, p := range ps {
 		c, o := p.to, p.from
 		if p.syncs.IsFailback {
@@ -40,8 +40,8 @@ func (l *locator) readLogOffsets(ctx context.Context, ps []*partitionPair) {
 	}
 }
 
-func (l *locator) logOffsetsByPartition(ctx context.Context, by map[string][]plan.ClusterPartition) map[plan.ClusterPartition]logOffsets {
-	out := map[plan.ClusterPartition]logOffsets{}
+func (l *locator) logOffsetsByPartition(ctx context.Context, by map[string][]planner.ClusterPartition) map[planner.ClusterPartition]logOffsets {
+	out := map[planner.ClusterPartition]logOffsets{}
 	var mu sync.Mutex
 	var wg sync.WaitGroup
 	for alias, places := range by {
@@ -61,7 +61,7 @@ func (l *locator) logOffsetsByPartition(ctx context.Context, by map[string][]pla
 	return out
 }
 
-func (l *locator) logOffsetsOn(ctx context.Context, alias string, places []plan.ClusterPartition) []logOffsets {
+func (l *locator) logOffsetsOn(ctx context.Context, alias string, places []planner.ClusterPartition) []logOffsets {
 	out := make([]logOffsets, len(places))
 	cl := l.clusters[alias]
 	if cl.Client == nil {
@@ -101,7 +101,7 @@ func (e *lostClusterError) Error() string {
 	return fmt.Sprintf("cluster %q is assumed lost and was not contacted", e.alias)
 }
 
-func describeReadError(what string, p plan.ClusterPartition, err error) string {
+func describeReadError(what string, p planner.ClusterPartition, err error) string {
 	if wire.ErrorCodeOf(err) == kafka.UnknownTopicOrPartition {
 		return fmt.Sprintf("%s: %v does not exist on cluster %s (UNKNOWN_TOPIC_OR_PARTITION)", what, p.TopicPartition, p.Cluster)
 	}

@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
-	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/planner"
 	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
@@ -73,7 +73,7 @@ func (l *locator) groupOffsets(at []int, lacking map[int][]proof.Record) search.
 	return r
 }
 
-func (l *locator) allPartitions(ctx context.Context, at plan.ClusterPartition) ([]search.PartitionReader, error) {
+func (l *locator) allPartitions(ctx context.Context, at planner.ClusterPartition) ([]search.PartitionReader, error) {
 	md, err := l.clusters[at.Cluster].Client.Metadata(ctx, []string{at.Topic})
 	if err != nil {
 		return nil, err

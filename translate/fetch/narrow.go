@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/offset/ranges"
-	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/planner"
 	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
@@ -38,7 +38,7 @@ func (l *locator) narrowPair(ctx context.Context, p *partitionPair, memory *leas
 // narrow tightens the bounds of a translated offset by counting the target records between the two surrounding offset syncs. That requires
 // every target record to have a source record, which rules out failbacks and targets with other producers. A failed read leaves the bounds
 // unchanged.
-func (l *locator) narrow(p *partitionPair, a *plan.TranslationResult, sourceOffset int64, dst *partitionReader) {
+func (l *locator) narrow(p *partitionPair, a *planner.TranslationResult, sourceOffset int64, dst *partitionReader) {
 	if a.SyncBounds == nil || a.SyncBounds.IsNarrowedByCount || p.syncs.HasSameTopicName || p.syncs.IsFailback {
 		return
 	}

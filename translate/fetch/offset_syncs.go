@@ -12,7 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
 	"github.com/mm2doctor/mm2doctor/internal/offset/ranges"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
-	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/planner"
 )
 
 type SyncStats struct {
@@ -169,7 +169,7 @@ func (t *syncTopic) finish() {
 			p.syncCount = recipients.count
 			switch {
 			case t.stats.Err != nil: // a partial read must not be mistaken for the complete set
-				at := plan.ClusterPartition{Cluster: t.cluster, TopicPartition: kafka.TopicPartition{Topic: t.topic}}
+				at := planner.ClusterPartition{Cluster: t.cluster, TopicPartition: kafka.TopicPartition{Topic: t.topic}}
 				p.noSyncsReason = describeReadError("the offset syncs could not be read", at, t.stats.Err)
 				p.syncCount, p.syncsErr = 0, t.stats.Err
 			case hasTwoWriters:

@@ -6,15 +6,15 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/offset/ranges"
-	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/planner"
 	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
 // partitionPair is a source partition, its target partition and their offset syncs. All its offsets are translated together, in ascending
 // order, so that they share fetched records.
 type partitionPair struct {
-	from, to plan.ClusterPartition
-	syncs    plan.OffsetSyncsRef
+	from, to planner.ClusterPartition
+	syncs    planner.OffsetSyncsRef
 	indexes  []int // the offsets to translate, in ascending order, as indexes into locator.positions
 
 	nearbySyncs   *ranges.SyncSelector // the offset syncs near the offsets to translate; nil if none are usable
@@ -50,8 +50,8 @@ func (p *partitionPair) matchOptions() search.Options {
 		Replication: p.syncs.Replication, Verified: p.verified, Topics: p.syncs.Topics}
 }
 
-func groupByPair(ps []plan.TranslationRequest) []*partitionPair {
-	byValue, byAddress := map[plan.PartitionPair]*partitionPair{}, map[*plan.PartitionPair]*partitionPair{}
+func groupByPair(ps []planner.TranslationRequest) []*partitionPair {
+	byValue, byAddress := map[planner.PartitionPair]*partitionPair{}, map[*planner.PartitionPair]*partitionPair{}
 	var out []*partitionPair
 	for i := range ps {
 		of := ps[i].PartitionPair
@@ -73,6 +73,6 @@ func groupByPair(ps []plan.TranslationRequest) []*partitionPair {
 	return out
 }
 
-func comparePartitions(a, b plan.ClusterPartition) int {
+func comparePartitions(a, b planner.ClusterPartition) int {
 	return cmp.Or(cmp.Compare(a.Cluster, b.Cluster), a.TopicPartition.Compare(b.TopicPartition))
 }

@@ -9,7 +9,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
-	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/planner"
 	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
@@ -118,7 +118,7 @@ func (si *SyncIndex) ForgetVerified(tp kafka.TopicPartition) { delete(si.verifie
 
 // beginRound puts the partitions that have waited longest for the read budget first. The others follow group by group, so that a round
 // which ends early has served whole groups.
-func (si *SyncIndex) beginRound(pairs []*partitionPair, positions []plan.TranslationRequest) {
+func (si *SyncIndex) beginRound(pairs []*partitionPair, positions []planner.TranslationRequest) {
 	const keptRounds = 1000 // about an hour; this also removes the ranges of deleted topics
 	si.round++
 	maps.DeleteFunc(si.verified, func(_ kafka.TopicPartition, v *verifiedPartition) bool { return si.round-v.usedInRound > keptRounds })
@@ -129,7 +129,7 @@ func (si *SyncIndex) beginRound(pairs []*partitionPair, positions []plan.Transla
 }
 
 // endRound notes the partitions that the read budget did not reach, so that the next round starts with them.
-func (si *SyncIndex) endRound(pairs []*partitionPair, answers []plan.TranslationResult) {
+func (si *SyncIndex) endRound(pairs []*partitionPair, answers []planner.TranslationResult) {
 	if si.waitingSince == nil {
 		si.waitingSince = map[kafka.TopicPartition]int{}
 	}

@@ -12,7 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
 	"github.com/mm2doctor/mm2doctor/internal/offset/ranges"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
-	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/planner"
 	"github.com/mm2doctor/mm2doctor/translate/search/align"
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
@@ -153,7 +153,7 @@ func (si *SyncIndex) partition(tp kafka.TopicPartition) *partitionSyncs {
 }
 
 // TranslateOffsets translates source offsets by comparing records. It uses the cached offset syncs and does not read their topic again.
-func (si *SyncIndex) TranslateOffsets(ctx context.Context, clusters []Cluster, ps []plan.TranslationRequest, o RoundOptions) ([]plan.TranslationResult, error) {
+func (si *SyncIndex) TranslateOffsets(ctx context.Context, clusters []Cluster, ps []planner.TranslationRequest, o RoundOptions) ([]planner.TranslationResult, error) {
 	o.CompareRecords, o.LimitReadsOnceFound = true, true
 	l := newLocator(ctx, clusters, ps, o.Options)
 	l.opts.PageBytes = firstFetchBytes(len(ps) / max(1, len(l.pairs)))
@@ -176,7 +176,7 @@ func (si *SyncIndex) TranslateOffsets(ctx context.Context, clusters []Cluster, p
 }
 
 // assignSyncs stores in p the cached offset syncs that lie near the offsets to translate, or the reason why none are usable.
-func (si *SyncIndex) assignSyncs(p *partitionPair, ps []plan.TranslationRequest) {
+func (si *SyncIndex) assignSyncs(p *partitionPair, ps []planner.TranslationRequest) {
 	var at []int64
 	for _, i := range p.indexes {
 		if ps[i].Offset >= 0 {

@@ -3,7 +3,7 @@ package fetch
 import (
 	"testing"
 
-	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/planner"
 )
 
 // TestLookupWithoutOffset: a negative offset requests only the log start and end offsets and, if given, the offset of a timestamp. No
@@ -18,8 +18,8 @@ func TestLookupWithoutOffset(t *testing.T) {
 	late := bare
 	late.FallbackTimestamp = 1_700_003_600_000
 	unmapped := bare
-	unmapped.PartitionPair = &plan.PartitionPair{To: bare.To}
-	as, st := locate(t, w, []plan.TranslationRequest{bare, timed, late, unmapped, w.position("g", 0, 7)}, Options{CompareRecords: true})
+	unmapped.PartitionPair = &planner.PartitionPair{To: bare.To}
+	as, st := locate(t, w, []planner.TranslationRequest{bare, timed, late, unmapped, w.position("g", 0, 7)}, Options{CompareRecords: true})
 	for i, a := range as[:4] {
 		if a.Target == nil || a.Target.End != end {
 			t.Fatalf("%d: ends %+v", i, a.Target)

@@ -7,7 +7,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/planner"
 	"github.com/mm2doctor/mm2doctor/translate/search/align"
 )
 
@@ -59,7 +59,7 @@ func TestTransactions(t *testing.T) {
 			}
 			w.b.produce(t, copies...)
 			w.a.produce(t, syncs...)
-			var ps []plan.TranslationRequest
+			var ps []planner.TranslationRequest
 			for u := range last + 1 {
 				p := w.position("g", 0, u)
 				p.Syncs.Isolation = mode

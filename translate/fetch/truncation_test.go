@@ -11,7 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
-	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/planner"
 )
 
 // afterElection returns a flow whose source leader epoch 0 ends at offset 300 and whose epoch 1 continues to 600. The target is 3 offsets
@@ -31,7 +31,7 @@ func afterElection(t *testing.T) *testFlow {
 	return w
 }
 
-func (w *testFlow) withEpoch(offset int64, epoch int32) plan.TranslationRequest {
+func (w *testFlow) withEpoch(offset int64, epoch int32) planner.TranslationRequest {
 	p := w.position("g", 0, offset)
 	p.LeaderEpoch = &epoch
 	return p
@@ -40,7 +40,7 @@ func (w *testFlow) withEpoch(offset int64, epoch int32) plan.TranslationRequest 
 func TestACommitInATruncatedTailIsTranslatedWhereAConsumerResumes(t *testing.T) {
 	w := afterElection(t)
 	cases := []struct {
-		plan.TranslationRequest
+		planner.TranslationRequest
 		resume int64
 	}{
 		{w.withEpoch(550, 0), 300},
@@ -51,7 +51,7 @@ func TestACommitInATruncatedTailIsTranslatedWhereAConsumerResumes(t *testing.T) 
 		{w.withEpoch(450, 7), 0}, // an epoch that the log never had
 		{w.position("g", 0, 550), 550},
 	}
-	var ps []plan.TranslationRequest
+	var ps []planner.TranslationRequest
 	for _, c := range cases {
 		ps = append(ps, c.TranslationRequest)
 	}
@@ -66,7 +66,7 @@ func TestACommitInATruncatedTailIsTranslatedWhereAConsumerResumes(t *testing.T) 
 		t.Fatal(err)
 	}
 	for i, c := range cases {
-		for _, a := range []plan.TranslationResult{whole[i], indexed[i]} {
+		for _, a := range []planner.TranslationResult{whole[i], indexed[i]} {
 			want, isTruncated := c.resume+3, c.resume != c.Offset
 			if a.RecordMatch.Offset != want || a.SyncBounds.Low > want || a.SyncBounds.Low < want-100 || a.EpochUnchecked {
 				t.Errorf("case %d: want %d, got %+v, %+v", i, want, a.RecordMatch, a.SyncBounds)
@@ -89,7 +89,7 @@ func TestEachEndedEpochIsQueriedOnce(t *testing.T) {
 		return nil, nil, false
 	})
 	for want, epoch := range []int32{1, 0} {
-		_, _, err := TranslateOffsets(t.Context(), w.clusters(), []plan.TranslationRequest{w.withEpoch(100, epoch), w.withEpoch(200, epoch)}, Options{})
+		_, _, err := TranslateOffsets(t.Context(), w.clusters(), []planner.TranslationRequest{w.withEpoch(100, epoch), w.withEpoch(200, epoch)}, Options{})
 		if got := int(requests.Swap(0)); err != nil || got != want {
 			t.Errorf("epoch %d: %d requests, want %d; %v", epoch, got, want, err)
 		}
@@ -100,7 +100,7 @@ func TestAnEpochThatCannotBeCheckedIsReported(t *testing.T) {
 	w := afterElection(t)
 	w.a.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.OffsetForLeaderEpoch}, Err: kerr.TopicAuthorizationFailed, Count: -1})
 	for name, clusters := range map[string][]Cluster{"denied": w.clusters(), "lost": {{Alias: "a"}, {"b", w.b.read}}} {
-		as, _, err := TranslateOffsets(t.Context(), clusters, []plan.TranslationRequest{w.withEpoch(550, 0), w.position("g", 0, 550)}, Options{})
+		as, _, err := TranslateOffsets(t.Context(), clusters, []planner.TranslationRequest{w.withEpoch(550, 0), w.position("g", 0, 550)}, Options{})
 		if err != nil || !as[0].EpochUnchecked || as[0].ResumeAt != nil || as[1].EpochUnchecked {
 			t.Errorf("%s: %+v, %v", name, as, err)
 		}

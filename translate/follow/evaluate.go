@@ -13,6 +13,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/translate/exactness"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/planner"
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
@@ -147,7 +148,7 @@ func differsOnTarget(r plan.Row) bool {
 }
 
 // translationOf builds a group's translation for one partition.
-func (f *Follower) translationOf(g *group, r *plan.Row, a *plan.TranslationResult, now time.Time) translation {
+func (f *Follower) translationOf(g *group, r *plan.Row, a *planner.TranslationResult, now time.Time) translation {
 	var t translation
 	if was := g.translationFor(r.Topic, r.Partition); was != nil && f.hasSameTopics(was, r.TargetTopic) {
 		t = *was
@@ -199,7 +200,7 @@ func (f *Follower) translationOf(g *group, r *plan.Row, a *plan.TranslationResul
 // evaluateRow returns whether a group's offset in one partition must be committed, and the status that the partition
 // has afterwards.
 func (f *Follower) evaluateRow(
-	g *group, r *plan.Row, a *plan.TranslationResult, t *translation, now time.Time,
+	g *group, r *plan.Row, a *planner.TranslationResult, t *translation, now time.Time,
 ) (s GroupStatus, write bool) {
 	if !t.isCurrent {
 		s = untranslatedStatus(r, a)
@@ -242,7 +243,7 @@ func (f *Follower) evaluateRow(
 type partitionEvaluation struct {
 	group          *group
 	row            *plan.Row
-	result         *plan.TranslationResult
+	result         *planner.TranslationResult
 	translation    *translation
 	tp             kafka.TopicPartition // on the target
 	current        int64                // the group's offset on the target, or kafka.NoOffset
@@ -313,7 +314,7 @@ func (x *partitionEvaluation) decideCommit() (write bool) {
 
 // safeOffsetAt returns a target offset above the translated one with its evidence level, if a.Impacts shows that
 // resuming there skips no record either. Otherwise it returns nil.
-func safeOffsetAt(a *plan.TranslationResult, offset int64) *proof.Offset {
+func safeOffsetAt(a *planner.TranslationResult, offset int64) *proof.Offset {
 	for _, impact := range a.Impacts {
 		if impact.Offset == offset {
 			return impact.Safe
@@ -398,7 +399,7 @@ func describeEvidence(g proof.Grade) string {
 	return fmt.Sprintf("%s to skip nothing, which holds if %s", g.Level, plan.FormatAssumptions(g.Assumptions))
 }
 
-func untranslatedStatus(r *plan.Row, a *plan.TranslationResult) GroupStatus {
+func untranslatedStatus(r *plan.Row, a *planner.TranslationResult) GroupStatus {
 	if a.Failure != nil {
 		return failedStatus(a.Failure.Reason, a.Failure.Denied)
 	}

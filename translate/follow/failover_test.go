@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/planner"
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
@@ -52,7 +52,7 @@ func TestAnOffsetThatOnlyTheTargetHasIsAhead(t *testing.T) {
 
 func TestGroupIsRefusedWhileTargetTopicIsDeleted(t *testing.T) {
 	w, f := begin(t, careful)
-	f.config.Selection.TargetCandidates = plan.TargetCandidates{}
+	f.config.Selection.TargetCandidates = planner.TargetCandidates{}
 	_, err := w.b.admin.DeleteGroup(t.Context(), "billing")
 	must(t, err)
 	_, err = w.b.admin.DeleteTopic(t.Context(), "a.orders")
@@ -74,7 +74,7 @@ func TestGroupIsRefusedWhileTargetTopicIsDeleted(t *testing.T) {
 
 func TestGroupIsNotExactWhileATopicIsUnreplicated(t *testing.T) {
 	w, f := begin(t, careful)
-	f.config.Selection.TargetCandidates = plan.TargetCandidates{}
+	f.config.Selection.TargetCandidates = planner.TargetCandidates{}
 	w.a.topic = "clicks"
 	must(t, w.a.CreateTopic("clicks", 1, nil))
 	w.a.produce(records("clicks", 0, 1000, 1200)...)

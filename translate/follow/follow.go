@@ -1,5 +1,5 @@
 // Package follow continuously translates the committed offsets of source groups and commits them on the target, one polling round at a
-// time. It tracks what only shows over time: who changed a group's offsets, and how stale they are. It relies on translate/plan to select
+// time. It tracks what only shows over time: who changed a group's offsets, and how stale they are. It relies on translate/planner to select
 // groups and topics, translate/fetch to translate offsets, and translate/apply to commit them safely.
 //
 // A round reads target offsets, checkpoints, offset syncs and source offsets, in that order, so that an offset committed by MirrorMaker 2
@@ -23,6 +23,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/apply"
 	"github.com/mm2doctor/mm2doctor/translate/fetch"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/planner"
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
@@ -41,7 +42,7 @@ const (
 type Config struct {
 	// InitialSnapshot is a full snapshot taken at startup. MirrorMaker 2's topic names, filters and settings are read from it once.
 	InitialSnapshot *snapshot.Snapshot
-	Selection       plan.Selection
+	Selection       planner.Selection
 	Source, Target  *wire.Client  // used only for reading
 	FetchOptions    fetch.Options // applies per polling round
 	Tool            finding.ToolInfo

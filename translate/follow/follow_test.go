@@ -15,6 +15,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/apply"
 	"github.com/mm2doctor/mm2doctor/translate/fetch"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/planner"
 )
 
 var careful, rewinding = plan.Options{}, plan.Options{AllowRewind: true}
@@ -292,18 +293,18 @@ func TestThePlanWithoutTheSourceAgreesWithTheTarget(t *testing.T) {
 	w.a.commit("billing", 340)
 	f.after(2500 * time.Millisecond)
 	c := w.config(careful)
-	wants, err := plan.NewDraft(c.InitialSnapshot, nil, plan.Selection{SourceLost: true, State: c.SavedState, Now: w.now.Format(time.RFC3339)})
+	wants, err := planner.NewDraft(c.InitialSnapshot, nil, planner.Selection{SourceLost: true, State: c.SavedState, Now: w.now.Format(time.RFC3339)})
 	must(t, err)
 	answers, _, err := fetch.TranslateOffsets(t.Context(), []fetch.Cluster{{Alias: "b", Client: c.Target}}, wants.OffsetsToTranslate(), fetch.Options{})
 	must(t, err)
-	if p := plan.Build(wants, answers, c.Tool); p.Summary.AlreadyCorrect != 2 {
+	if p := planner.Build(wants, answers, c.Tool); p.Summary.AlreadyCorrect != 2 {
 		t.Errorf("%+v", p.Groups)
 	}
 }
 
 func TestTopicsOfOtherReplicatorAreDiscovered(t *testing.T) {
 	w, f := begin(t, careful)
-	f.config.Selection.TargetCandidates = plan.TargetCandidates{}
+	f.config.Selection.TargetCandidates = planner.TargetCandidates{}
 	w.a.commit("billing", 160)
 	f.expect(2, "billing", StateExact, 150, 190)
 

@@ -21,6 +21,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/apply"
 	"github.com/mm2doctor/mm2doctor/translate/follow/journal"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/planner"
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
@@ -159,7 +160,7 @@ func (w *testFlow) config(o plan.Options) Config {
 	setup, err := conf.ParseMM2Properties("mm2.properties", fmt.Appendf(nil, "clusters=a,b\na.bootstrap.servers=%s\nb.bootstrap.servers=%s\na->b.enabled=true\nsync.group.offsets.enabled=%t\n",
 		w.a.ListenAddrs()[0], w.b.ListenAddrs()[0], w.mm2Sync), mm2.Version{})
 	must(w.t, err)
-	c := Config{Source: w.a.open(wire.ReadOnlyGuard()), Target: w.b.open(wire.ReadOnlyGuard()), Selection: plan.Selection{Flow: "a->b", Options: o}, Now: func() time.Time { return w.now }}
+	c := Config{Source: w.a.open(wire.ReadOnlyGuard()), Target: w.b.open(wire.ReadOnlyGuard()), Selection: planner.Selection{Flow: "a->b", Options: o}, Now: func() time.Time { return w.now }}
 	c.InitialSnapshot = collect.TakeSnapshot(w.t.Context(), collect.Request{Now: c.Now, MM2Version: "3.9.1", Flows: []snapshot.Flow{collect.FlowFromConfig(setup.EnabledFlows()[0], "mm2.properties")},
 		Clusters: []collect.Cluster{{Alias: "a", Client: c.Source}, {Alias: "b", Client: c.Target}}})
 	c.SaveState = func(s *statefile.State) error {

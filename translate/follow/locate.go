@@ -9,13 +9,14 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/translate/fetch"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/planner"
 	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
 // lookupResults pairs translation requests with their results, sorted by group, topic and partition.
 type lookupResults struct {
-	positions []plan.TranslationRequest
-	answers   []plan.TranslationResult
+	positions []planner.TranslationRequest
+	answers   []planner.TranslationResult
 }
 
 func (l lookupResults) forGroup(group string) lookupResults {
@@ -25,17 +26,17 @@ func (l lookupResults) forGroup(group string) lookupResults {
 }
 
 // resultFor returns the translation result for r's partition, or an empty result if none was requested. l must contain only one group.
-func (l lookupResults) resultFor(r *plan.Row) *plan.TranslationResult {
+func (l lookupResults) resultFor(r *plan.Row) *planner.TranslationResult {
 	i, found := searchPartitions(len(l.positions), func(i int) (string, int32) { return l.positions[i].From.Topic, l.positions[i].From.Partition }, r.Topic, r.Partition)
 	if !found {
-		return &plan.TranslationResult{}
+		return &planner.TranslationResult{}
 	}
 	return &l.answers[i]
 }
 
 // translateOffsets translates source offsets, and reuses the cached translation of an unchanged offset. If the group's target offset or checkpoint is
 // slightly above the translated offset, it also counts the records between the two.
-func (f *Follower) translateOffsets(ctx context.Context, positions []plan.TranslationRequest, options fetch.Options, now time.Time) ([]plan.TranslationResult, error) {
+func (f *Follower) translateOffsets(ctx context.Context, positions []planner.TranslationRequest, options fetch.Options, now time.Time) ([]planner.TranslationResult, error) {
 	o := fetch.RoundOptions{Options: options, LogIdentity: f.logIdentity}
 	clusters := []fetch.Cluster{f.source.reader(), f.target.reader()}
 	offsets, known := make([]int64, len(positions)), make([]*search.Translation, len(positions))
@@ -58,7 +59,7 @@ func (f *Follower) translateOffsets(ctx context.Context, positions []plan.Transl
 		return nil, err
 	}
 	var again []int
-	var asked []plan.TranslationRequest
+	var asked []planner.TranslationRequest
 	for i := range positions {
 		p, a := &positions[i], &answers[i]
 		p.Offset = offsets[i]
@@ -101,7 +102,7 @@ func (f *Follower) logIdentity(source, target kafka.TopicPartition) fetch.LogIde
 
 // cachedTranslation returns the exact translation of an unchanged offset in unchanged topics, or nil. Translations restored from the state file
 // are not reused: the target log may have been truncated and have grown again.
-func (f *Follower) cachedTranslation(x *plan.TranslationRequest, now time.Time) *search.Translation {
+func (f *Follower) cachedTranslation(x *planner.TranslationRequest, now time.Time) *search.Translation {
 	g := f.groups[x.Group]
 	t := g.translationFor(x.From.Topic, x.From.Partition)
 	isExactAnswer := t != nil && t.isCurrent && t.Offset == x.Offset && t.isExact() && !isTimeReached(g.recheckAt, now)

@@ -13,6 +13,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/planner"
 )
 
 // baseSnapshotOf returns the initial snapshot without the clusters and checkpoints, which are refreshed in each round.
@@ -31,7 +32,7 @@ func baseSnapshotOf(survey *snapshot.Snapshot) snapshot.Snapshot {
 
 var notDescribed = &snapshot.UnknownReason{Code: "not-asked", Why: "follow does not describe source groups"}
 
-func (f *Follower) newPlanDraft(sel plan.Selection, groups []*group, now time.Time) (*plan.Draft, error) {
+func (f *Follower) newPlanDraft(sel planner.Selection, groups []*group, now time.Time) (*planner.Draft, error) {
 	sources, targets := make([]snapshot.Group, 0, len(groups)), make([]snapshot.Group, 0, len(groups))
 	for _, g := range groups {
 		// follow skips DescribeGroups on the source: whether a group has members there does not affect its translation.
@@ -45,7 +46,7 @@ func (f *Follower) newPlanDraft(sel plan.Selection, groups []*group, now time.Ti
 	s.StartedAt, s.TakenAt, s.Clusters = now.UnixMilli(), now.UnixMilli(), []snapshot.Cluster{f.source.snapshotWith(sources), f.target.snapshotWith(targets)}
 	sel.Now, sel.RefusePerPartition, sel.SkipMM2Translation, sel.AcceptsCostlySafeOffsets = "", true, true, true
 	sel.ReadsOnlyOwnSyncs = true
-	// Drop the mappings of idle groups and deleted topics: this round's snapshot omits them, so plan.NewDraft would reject them.
+	// Drop the mappings of idle groups and deleted topics: this round's snapshot omits them, so planner.NewDraft would reject them.
 	sel.GroupMap, sel.TopicMap = map[string]string{}, maps.Clone(sel.TopicMap)
 	for _, g := range groups {
 		if g.targetID != g.id {
@@ -55,7 +56,7 @@ func (f *Follower) newPlanDraft(sel plan.Selection, groups []*group, now time.Ti
 	maps.DeleteFunc(sel.TopicMap, func(topic, to string) bool {
 		return !f.source.has(topic) || sel.TargetCandidates != nil && !f.target.has(to)
 	})
-	return plan.NewDraft(&s, nil, sel)
+	return planner.NewDraft(&s, nil, sel)
 }
 
 func snapshotGroup(id string, d wire.GroupDescription, offsets []wire.CommittedOffset) snapshot.Group {
@@ -90,7 +91,7 @@ func (f *Follower) checkClusters() error {
 	if err != nil {
 		return err
 	}
-	for _, x := range plan.Build(w, nil, f.config.Tool).Findings {
+	for _, x := range planner.Build(w, nil, f.config.Tool).Findings {
 		if x.Code == codes.WrongCluster || x.Code == codes.WrongDirection {
 			return &plan.Refusal{Code: x.Code, Reason: x.Cause, Fix: fixOf(x)}
 		}
@@ -128,7 +129,7 @@ func (f *Follower) translate(ctx context.Context, c Config, groups []*group, now
 			f.recordLogEnds(x.From.TopicPartition, x.To.TopicPartition, a.Source.End, a.Target.End, now)
 		}
 	}
-	return plan.Build(w, answers, c.Tool), lookupResults{positions, answers}, nil
+	return planner.Build(w, answers, c.Tool), lookupResults{positions, answers}, nil
 }
 
 func groupIn(p *plan.Plan, id string) *plan.Group {
@@ -150,7 +151,7 @@ func (f *Follower) plan(ctx context.Context, due []*group, now time.Time) (*plan
 	}
 	for _, g := range due {
 		g.resetEvaluation(now)
-		g.isDue = slices.ContainsFunc(found.forGroup(g.id).answers, func(a plan.TranslationResult) bool { return a.WasNotReached() })
+		g.isDue = slices.ContainsFunc(found.forGroup(g.id).answers, func(a planner.TranslationResult) bool { return a.WasNotReached() })
 		before := g.translations
 		places, isExcluded := excluded[g]
 		switch planned := groupIn(p, g.id); {

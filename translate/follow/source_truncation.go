@@ -3,12 +3,13 @@ package follow
 import (
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/planner"
 	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
 // keepEarlierTranslation replaces the new translation in a with the group's previous one, if the source may have lost records through
 // truncation or DeleteRecords. After a truncation, the new translation could skip records.
-func (f *Follower) keepEarlierTranslation(x *plan.TranslationRequest, a *plan.TranslationResult) {
+func (f *Follower) keepEarlierTranslation(x *planner.TranslationRequest, a *planner.TranslationResult) {
 	found, isFound := a.BestTranslation(x.Offset)
 	if !isFound || a.Target == nil {
 		return
@@ -79,7 +80,7 @@ func (f *Follower) isStillValid(t *translation) bool {
 
 // isEarlierTranslationBetter reports whether to keep the earlier translation instead of found, because the source has since lost the
 // consumed records. Kafka Streams, for example, purges its repartition topics after committing.
-func isEarlierTranslationBetter(earlier *translation, commit int64, a *plan.TranslationResult, found search.Translation) bool {
+func isEarlierTranslationBetter(earlier *translation, commit int64, a *planner.TranslationResult, found search.Translation) bool {
 	if found.Offset > earlier.Target {
 		return false
 	}
@@ -90,7 +91,7 @@ func isEarlierTranslationBetter(earlier *translation, commit int64, a *plan.Tran
 // consumedOnTarget returns the target offset below which the group is known, from its earlier translation, to have
 // consumed all records. It returns 0 if there is no such translation. If the source log has since been truncated, those
 // records would otherwise look like target-only records.
-func (f *Follower) consumedOnTarget(x *plan.TranslationRequest) int64 {
+func (f *Follower) consumedOnTarget(x *planner.TranslationRequest) int64 {
 	earlier := f.groups[x.Group].translationFor(x.From.Topic, x.From.Partition)
 	if earlier == nil || !f.hasSameTopics(earlier, x.To.Topic) || x.Offset < earlier.Offset {
 		return 0

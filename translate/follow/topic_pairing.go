@@ -8,7 +8,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 	"github.com/mm2doctor/mm2doctor/translate/fetch"
-	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/planner"
 	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
@@ -25,10 +25,10 @@ func (f *Follower) refreshTopicPairs(ctx context.Context, now time.Time) error {
 		f.samplePause = minSamplePause
 	}
 	isTime := now.Sub(f.sampledAt) >= f.samplePause
-	maps.DeleteFunc(sel.TargetCandidates, func(topic string, copies []plan.SampledTargetTopic) bool {
-		hasChanged := f.source.changed[topic] || slices.ContainsFunc(copies, func(c plan.SampledTargetTopic) bool { return f.target.changed[c.Topic] })
-		hasFailed := slices.ContainsFunc(copies, func(c plan.SampledTargetTopic) bool { return c.Failure != nil })
-		return hasChanged || isTime && (hasFailed || !slices.ContainsFunc(copies, plan.SampledTargetTopic.HasEnoughDistinctMatches))
+	maps.DeleteFunc(sel.TargetCandidates, func(topic string, copies []planner.SampledTargetTopic) bool {
+		hasChanged := f.source.changed[topic] || slices.ContainsFunc(copies, func(c planner.SampledTargetTopic) bool { return f.target.changed[c.Topic] })
+		hasFailed := slices.ContainsFunc(copies, func(c planner.SampledTargetTopic) bool { return c.Failure != nil })
+		return hasChanged || isTime && (hasFailed || !slices.ContainsFunc(copies, planner.SampledTargetTopic.HasEnoughDistinctMatches))
 	})
 	var topics []string
 	for topic := range f.source.inUse {
@@ -65,5 +65,5 @@ func (f *Follower) refreshTopicPairs(ctx context.Context, now time.Time) error {
 
 // isRepartitioned reports whether the replicator moves a topic's records between partitions. Such a topic cannot be followed.
 func (f *Follower) isRepartitioned(topic string) bool {
-	return slices.ContainsFunc(f.config.Selection.TargetCandidates[topic], func(c plan.SampledTargetTopic) bool { return c.IsReplica() && c.IsRepartitioned })
+	return slices.ContainsFunc(f.config.Selection.TargetCandidates[topic], func(c planner.SampledTargetTopic) bool { return c.IsReplica() && c.IsRepartitioned })
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/collect"
 	"github.com/mm2doctor/mm2doctor/translate/fetch"
-	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/planner"
 	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
@@ -35,9 +35,9 @@ func (p *Planner) addFlowIfNoneFound() bool {
 
 // selectOffsets chooses the offsets to translate. If MirrorMaker 2's data does not identify the target topics, it finds them by sampling
 // records, adds them to the selection, and charges the bytes read to the read budget.
-func (p *Planner) selectOffsets(ctx context.Context, sel *plan.Selection, limit *fetch.ReadBudget) (*plan.Draft, error) {
+func (p *Planner) selectOffsets(ctx context.Context, sel *planner.Selection, limit *fetch.ReadBudget) (*planner.Draft, error) {
 	if !sel.NoMirrorMaker && !p.opts.byContent() {
-		wants, err := plan.NewDraft(p.snap, p.diagnose, *sel)
+		wants, err := planner.NewDraft(p.snap, p.diagnose, *sel)
 		if err != nil || !wants.IsDirectionUnproved() || !p.canSample() {
 			return wants, err
 		}
@@ -62,7 +62,7 @@ func (p *Planner) selectOffsets(ctx context.Context, sel *plan.Selection, limit 
 	copies, rest, err := fetch.FindTargetTopics(reading, fetch.TargetTopicQuery{
 		From:            reader(from),
 		To:              reader(to),
-		Topics:          plan.TopicsNeedingTargetTopic(p.snap, from, *sel),
+		Topics:          planner.TopicsNeedingTargetTopic(p.snap, from, *sel),
 		TopicMap:        sel.TopicMap,
 		PreservedFields: mask,
 		Budget:          *limit,
@@ -75,5 +75,5 @@ func (p *Planner) selectOffsets(ctx context.Context, sel *plan.Selection, limit 
 		return nil, problem.Wrap(problem.Incomplete, err)
 	}
 	sel.TargetCandidates, sel.Options.ByContent, *limit = copies, true, rest
-	return plan.NewDraft(p.snap, p.diagnose, *sel)
+	return planner.NewDraft(p.snap, p.diagnose, *sel)
 }

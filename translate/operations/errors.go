@@ -7,7 +7,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
-	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/planner"
 )
 
 // ToCodedError gives err a finding code, cause and advice. An error without a code counts as "unreachable", or "access denied" for an ACL.
@@ -25,12 +25,12 @@ func ToCodedError(err error) *problem.Error {
 	return problem.New(problem.KindOf(err), code, cause, advice)
 }
 
-// withKind classifies an error of plan.NewDraft as problem.Incomplete if a cluster could not be read, and as problem.Usage otherwise.
+// withKind classifies an error of planner.NewDraft as problem.Incomplete if a cluster could not be read, and as problem.Usage otherwise.
 func withKind(err error) error {
 	switch {
 	case err == nil || problem.KindOf(err) != 0:
 		return err
-	case errors.As(err, new(plan.ClusterReadError)):
+	case errors.As(err, new(planner.ClusterReadError)):
 		return problem.Wrap(problem.Incomplete, err)
 	}
 	return problem.Wrap(problem.Usage, err)

@@ -10,7 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/input"
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/translate/operations"
-	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/planner"
 )
 
 // Diagnose two embedded clusters, then plan a failover of some groups.
@@ -24,8 +24,8 @@ func Example() {
 	finding := must(diagnose.Run(ctx, s, diagnose.Options{})).Report.Findings[0]
 	fmt.Println(finding.CodeText, finding.Slug)
 
-	planner := must(operations.NewPlanner(ctx, s, operations.Options{}))
-	p, _, err := planner.Plan(ctx, plan.Selection{Groups: []string{"app-*"}})
+	pl := must(operations.NewPlanner(ctx, s, operations.Options{}))
+	p, _, err := pl.Plan(ctx, planner.Selection{Groups: []string{"app-*"}})
 	if err != nil {
 		panic(err)
 	}

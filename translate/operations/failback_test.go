@@ -17,6 +17,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/exactness"
 	"github.com/mm2doctor/mm2doctor/translate/operations"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/planner"
 )
 
 // site is a fake cluster with the topic orders, which has one partition.
@@ -134,8 +135,8 @@ func TestFailbackUnderIdentityPolicy(t *testing.T) {
 			for input, text := range map[string]string{"excluded": file + "a->b.enabled = true\na->b.topics.exclude = orders\n",
 				"disabled": file, "undescribed": connector} {
 				for _, flows := range [][]string{nil, {"a:b"}} {
-					planner := must(operations.NewPlanner(t.Context(), open(t, text, flows...), operations.Options{Flow: "a:b", Reverse: true}))
-					p, _, err := planner.Plan(t.Context(), plan.Selection{})
+					pl := must(operations.NewPlanner(t.Context(), open(t, text, flows...), operations.Options{Flow: "a:b", Reverse: true}))
+					p, _, err := pl.Plan(t.Context(), planner.Selection{})
 					if err != nil || p.From.Alias != "b" || p.To.Alias != "a" || len(p.Groups) != len(c.offsets) {
 						t.Fatalf("%s %v: %+v, %v", input, flows, p, err)
 					}
@@ -174,8 +175,8 @@ func TestFailbackAlongFlowThatNeverRan(t *testing.T) {
 	a.commit("billing", 100)
 	file := fmt.Sprintf("clusters = a, b\na.bootstrap.servers = %s\nb.bootstrap.servers = %s\na->b.enabled = true\n%s",
 		a.address, b.address, identity)
-	planner := must(operations.NewPlanner(t.Context(), open(t, file), operations.Options{Flow: "b:a", Reverse: true}))
-	p, _, err := planner.Plan(t.Context(), plan.Selection{})
+	pl := must(operations.NewPlanner(t.Context(), open(t, file), operations.Options{Flow: "b:a", Reverse: true}))
+	p, _, err := pl.Plan(t.Context(), planner.Selection{})
 	if err != nil || p.Groups[0].RefusalCode != codes.WrongDirection || !strings.Contains(p.Groups[0].Fix, "--flow a:b --reverse") {
 		t.Errorf("%+v, %v", p, err)
 	}

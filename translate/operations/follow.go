@@ -12,6 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/follow"
 	"github.com/mm2doctor/mm2doctor/translate/follow/journal"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/planner"
 )
 
 // NewFollower takes one full snapshot and returns a Follower for the flow, which writes nothing until EnableCommits is called. It sets
@@ -22,7 +23,7 @@ func (p *Planner) NewFollower(ctx context.Context, c follow.Config) (*follow.Fol
 	}
 	c.InitialSnapshot, c.FetchOptions.Progress = p.snap, p.session.Progress
 	p.fillSelection(&c.Selection)
-	if _, err := p.selectOffsets(ctx, &c.Selection, new(p.opts.Budget)); errors.As(err, new(plan.ClusterReadError)) {
+	if _, err := p.selectOffsets(ctx, &c.Selection, new(p.opts.Budget)); errors.As(err, new(planner.ClusterReadError)) {
 		return nil, problem.Wrap(problem.Incomplete, err)
 	} else if err != nil {
 		return nil, err

@@ -1,7 +1,7 @@
 // Package operations plans, applies, resumes, rolls back and verifies offsets on live clusters. translate, follow and
 // cutover all call it, so that they run the same steps.
 //
-// It only orders the steps and opens the clients that they need. Decisions belong to translate/plan and writes to translate/apply; flags,
+// It only orders the steps and opens the clients that they need. Decisions belong to translate/planner and writes to translate/apply; flags,
 // prompts, output and exit codes belong to cmd.
 package operations
 
@@ -22,6 +22,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/fetch"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/planner"
 )
 
 // Options say which flow is translated and what may be read for it. The zero value plans a failover of the session's only flow.
@@ -66,7 +67,7 @@ func NewPlanner(ctx context.Context, s *session.Session, o Options) (*Planner, e
 
 // Plan reads the clusters and returns the plan, with statistics of what was fetched. It writes nothing. The Planner's own settings override
 // sel.Flow, sel.Reverse and sel.SourceLost.
-func (p *Planner) Plan(ctx context.Context, sel plan.Selection) (*plan.Plan, fetch.Stats, error) {
+func (p *Planner) Plan(ctx context.Context, sel planner.Selection) (*plan.Plan, fetch.Stats, error) {
 	s, limit := p.session, p.opts.Budget
 	p.fillSelection(&sel)
 	sel.CountUnreplicated = true
@@ -103,14 +104,14 @@ func (p *Planner) Plan(ctx context.Context, sel plan.Selection) (*plan.Plan, fet
 	if err != nil {
 		return nil, p.stats, err
 	}
-	result := plan.Build(wants, answers, p.opts.Tool)
+	result := planner.Build(wants, answers, p.opts.Tool)
 	if w := wants.GroupSyncFlow(); w != nil {
 		result.ExpandMM2Actions(stepsFor(w))
 	}
 	return result, p.stats, nil
 }
 
-func (p *Planner) fillSelection(sel *plan.Selection) {
+func (p *Planner) fillSelection(sel *planner.Selection) {
 	sel.Flow, sel.Reverse, sel.SourceLost, sel.NoMirrorMaker = p.Flow.String(), p.opts.Reverse, p.opts.SourceLost, p.noMirrorMaker
 	sel.TranslatesReturnedTopics = p.session.IsLive() && !p.opts.NoRecords && p.opts.SavedSnapshot == nil
 }
@@ -127,7 +128,7 @@ func (p *Planner) diagnose() *finding.Report {
 	r, _ := engine.Run(p.snap, engine.Options{
 		Command:      "translate",
 		Tool:         p.opts.Tool,
-		OnlyCodes:    plan.RecreatedTopicCheckCodes,
+		OnlyCodes:    planner.RecreatedTopicCheckCodes,
 		FindingsOnly: true,
 	})
 	return r
@@ -203,12 +204,12 @@ func (p *Planner) checkReachable() error {
 }
 
 // locate translates offsets. It reads records and offset syncs from live clusters, and otherwise uses the stored snapshot.
-func (p *Planner) locate(ctx context.Context, ps []plan.TranslationRequest, limit fetch.ReadBudget, wantsProof bool) ([]plan.TranslationResult, error) {
+func (p *Planner) locate(ctx context.Context, ps []planner.TranslationRequest, limit fetch.ReadBudget, wantsProof bool) ([]planner.TranslationResult, error) {
 	if !p.session.IsLive() {
-		return plan.TranslateOffline(p.snap, ps), nil
+		return planner.TranslateOffline(p.snap, ps), nil
 	}
 	opts := fetch.Options{CompareRecords: !p.opts.NoRecords, Budget: limit, WantsProof: wantsProof, Progress: p.session.Progress}
-	older := plan.NewSnapshotSyncs(p.opts.SavedSnapshot, p.snap)
+	older := planner.NewSnapshotSyncs(p.opts.SavedSnapshot, p.snap)
 	if p.opts.SavedSnapshot != nil {
 		opts.SnapshotSyncs = older.LocatorForPartition
 	}
@@ -225,7 +226,7 @@ func (p *Planner) locate(ctx context.Context, ps []plan.TranslationRequest, limi
 	if err != nil {
 		return nil, problem.Wrap(problem.Incomplete, err)
 	}
-	if n := len(ps); n > 0 && !slices.ContainsFunc(answers, func(a plan.TranslationResult) bool { return a.SourceUnreadReason == "" }) {
+	if n := len(ps); n > 0 && !slices.ContainsFunc(answers, func(a planner.TranslationResult) bool { return a.SourceUnreadReason == "" }) {
 		cause := "cluster " + ps[0].From.Cluster + " became unreachable while it was being read: " + answers[0].SourceUnreadReason
 		err := problem.New(problem.Incomplete, 0, cause, "run again when it is reachable")
 		if ps[0].From.Cluster == p.Flow.Source {

@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/fetch"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/planner"
 )
 
 // AddRecordComparisons translates the committed offsets in snap by comparing records, and stores the results in each flow's RecordComparisons.
@@ -18,14 +19,14 @@ func AddRecordComparisons(ctx context.Context, s *session.Session, snap *snapsho
 	defer cancel()
 	for i := range snap.Flows {
 		f := &snap.Flows[i]
-		all := plan.Selection{
+		all := planner.Selection{
 			Flow:    f.Name(),
 			Groups:  snap.Scope.Groups,
 			Topics:  snap.Scope.Topics,
 			Options: plan.Options{IncludeStreams: true},
 		}
-		wants, err := plan.NewDraft(snap, func() *finding.Report { return r }, all)
-		if errors.As(err, &plan.ClusterReadError{}) {
+		wants, err := planner.NewDraft(snap, func() *finding.Report { return r }, all)
+		if errors.As(err, &planner.ClusterReadError{}) {
 			continue // the diagnosis already reports the cluster that could not be read
 		}
 		if err != nil {
@@ -34,12 +35,12 @@ func AddRecordComparisons(ctx context.Context, s *session.Session, snap *snapsho
 		positions := wants.OffsetsToTranslate()
 		answers, _, err := fetch.TranslateOffsets(reading, ClustersForFetch(s), positions, fetch.Options{CompareRecords: true, Budget: limit, Progress: s.Progress})
 		if err != nil {
-			answers = make([]plan.TranslationResult, len(positions))
+			answers = make([]planner.TranslationResult, len(positions))
 			for n := range answers {
 				answers[n].Reason = err.Error()
 			}
 		}
-		f.RecordComparisons = plan.ToRecordComparisons(positions, answers)
+		f.RecordComparisons = planner.ToRecordComparisons(positions, answers)
 	}
 	return ctx.Err()
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/planner"
 )
 
 // Executor applies, resumes, rolls back and verifies plans on the clusters of a session. Only Session is required. Apply, Resume and
@@ -279,7 +280,7 @@ func (e *Executor) mm2CommitExplainer(ctx context.Context, p *plan.Plan) func(st
 		if err != nil {
 			return out
 		}
-		r, _ := engine.Run(snap, engine.Options{Command: "translate", OnlyCodes: plan.RecreatedTopicCheckCodes})
+		r, _ := engine.Run(snap, engine.Options{Command: "translate", OnlyCodes: planner.RecreatedTopicCheckCodes})
 		for _, row := range r.Partitions {
 			if row.Flow == p.Flow {
 				out[key{row.TargetGroup, row.TargetTopic, row.Partition}] = row

@@ -1,6 +1,5 @@
-// Package plan decides which offsets to commit on the target cluster and why, before anything is written. NewDraft picks the groups and
-// offsets to translate, the caller looks them up on the clusters, and Build turns the results into a Plan, which can be printed, saved,
-// applied, verified and rolled back.
+// Package plan is the document that says which offsets to commit on the target cluster, and why. It can be printed,
+// saved, applied, verified and rolled back. Package planner makes it.
 //
 // The package does not connect to clusters, open files or read the clock. In its comments, "source" is the cluster that offsets come from
 // and "target" the one they are committed to, even in a failback.

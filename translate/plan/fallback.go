@@ -55,8 +55,8 @@ func parseFallbackTime(text string) (ms int64, err error) {
 	return ms, nil
 }
 
-// timestamp returns the time of "timestamp:MS", and false for any other fallback.
-func (f Fallback) timestamp() (ms int64, ok bool) {
+// Timestamp returns the time of "timestamp:MS", and false for any other fallback.
+func (f Fallback) Timestamp() (ms int64, ok bool) {
 	ms, err := parseFallbackTime(string(f))
 	return ms, err == nil
 }

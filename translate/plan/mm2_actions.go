@@ -1,14 +1,11 @@
 package plan
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
-	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
 // MM2Action is an operator action needed before or after applying a plan, such as stopping MirrorMaker 2. The concrete commands depend on
@@ -70,16 +67,6 @@ func (p *Plan) fillFix(f *finding.Finding) {
 		texts[i] = s.Text
 	}
 	f.Fixes = []finding.Fix{{Mode: f.Fixes[0].Mode, Text: "In this order: " + strings.Join(texts, "; ") + ".", Steps: steps}}
-}
-
-// GroupSyncFlow returns the flow whose group offset sync commits to the target, or nil if there is none.
-func (d *Draft) GroupSyncFlow() *flow.Flow {
-	return d.groupSyncFlow
-}
-
-// deploymentMode returns how the flow that syncs group offsets is deployed, or dedicated mode if that is unknown.
-func (d *Draft) deploymentMode() mm2.DeploymentMode {
-	return cmp.Or(d.groupSyncFlow.Mode, mm2.ModeDedicated)
 }
 
 // MustBeSavedFirst reports whether the plan must be saved first, because its steps delete the checkpoints or syncs it is based on.

@@ -1,14 +1,13 @@
 package plan
 
 import (
-	"cmp"
 	"iter"
+	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
-	"github.com/mm2doctor/mm2doctor/internal/offset/account"
-	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
-	"github.com/mm2doctor/mm2doctor/translate/exactness"
+	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
 // SchemaVersion is the format version of plan files. Fields may only be added.
@@ -42,9 +41,10 @@ type Plan struct {
 	// EmptyTopics are source topics of a failback that hold no record and have no target topic. It is not saved in plan files.
 	EmptyTopics []string `json:"-"`
 
+	// ExcludedGroups are the source groups that a filter excluded, kept for the state file. It is not saved in plan files.
+	ExcludedGroups []*snapshot.Group `json:"-"`
+
 	fileDigest string `json:"-"` // digest of the JSON that the plan was read from; "" if it was built in memory
-	// excluded are the source groups that a filter excluded, kept for the state file.
-	excluded []*snapshot.Group
 }
 
 // Cluster identifies the source or target of a plan. ID is empty if the cluster was not reachable (--source-lost).
@@ -153,119 +153,6 @@ func (p *Plan) GroupsActiveOnSource() []string {
 	return out
 }
 
-// OverwriteForecast predicts whether a group's offsets will survive MirrorMaker 2's group offset sync.
-type OverwriteForecast struct {
-	// Status is "holds" (MirrorMaker 2 does not change them), "raised" (it may advance but never rewind them), "overwritten" (it will
-	// replace them with its own offsets) or "unknown".
-	Status string `json:"status"`
-	Reason string `json:"because,omitempty"`
-	// Steps lists, in order, what the operator must do so that MirrorMaker 2 does not overwrite the offsets. It may be empty.
-	Steps []finding.FixStep `json:"first,omitempty"`
-	// Actions is the deployment-independent form of Steps. It is not saved in plan files.
-	Actions []MM2Action `json:"-"`
-	// IsPrevented is set in a move if the offsets hold only because group offset sync is stopped, or excludes the group.
-	IsPrevented bool `json:"-"`
-}
-
-// MayBeOverwritten reports whether MirrorMaker 2 will, or may, replace the offsets with its own.
-func (f OverwriteForecast) MayBeOverwritten() bool {
-	return f.Status == statusOverwritten || f.Status == statusUnknown
-}
-
-// IsOnlyRaised reports whether MirrorMaker 2 may advance the offsets, but only over records that the group has consumed.
-func (f OverwriteForecast) IsOnlyRaised() bool { return f.Status == statusRaised }
-
-type CommittedOffset struct {
-	Offset      int64  `json:"offset"`
-	LeaderEpoch int32  `json:"epoch"` // -1 if none
-	Metadata    string `json:"metadata,omitempty"`
-}
-
-// Row is the plan for one group in one partition: its source offset, the offset to commit on the target, and the evidence.
-type Row struct {
-	Topic         string `json:"topic"` // on the source
-	TargetTopic   string `json:"targetTopic"`
-	Partition     int32  `json:"partition"`
-	TopicID       string `json:"topicId,omitempty"`
-	TargetTopicID string `json:"targetTopicId,omitempty"`
-
-	Action      Action       `json:"action"`
-	RefusalCode finding.Code `json:"refusal,omitempty"`
-	Reason      string       `json:"because,omitempty"`
-
-	SourceCommit *CommittedOffset `json:"from"` // the source offset; null if the group has none
-	// ResumeAt is set if the source log was truncated below the committed offset. A consumer would resume here (KIP-320), so this offset is
-	// translated instead.
-	ResumeAt *int64 `json:"resumeAt,omitempty"`
-	// SourceOrigin says where SourceCommit was read from, such as a checkpoint or the state file. SourceOffsetAgeMs is its age.
-	SourceOrigin      SourceOffsetOrigin `json:"fromBasis"`
-	SourceOffsetAgeMs int64              `json:"fromAgeMs,omitempty"`
-	CurrentCommit     *CommittedOffset   `json:"before"` // the group's current offset on the target; null if none
-	// CurrentShareLag is a share group's current lag on the target; null if the broker does not report it.
-	CurrentShareLag *int64 `json:"beforeLag,omitempty"`
-	TargetOffset    *int64 `json:"to"` // the offset to commit; null if none
-	// RefusedOffset is the offset that would have been committed if the partition were not refused; null if unknown.
-	RefusedOffset *int64 `json:"wouldBe,omitempty"`
-	CommitEpoch   int32  `json:"epoch"` // leader epoch to commit; -1 if none
-	// TargetLeaderEpoch is the target partition's leader epoch before its records were read; null if the broker does not report it.
-	TargetLeaderEpoch *int32 `json:"leaderEpoch,omitempty"`
-
-	// NotComparedReason says why comparing records did not give the offset. Plan files include it in Evidence.
-	NotComparedReason string `json:"-"`
-	proof.Grade
-	// Obstacle is set if the replica of the first unconsumed source record lies above target records that the group may
-	// not have consumed, such as those of other producers.
-	Obstacle          *account.Obstacle `json:"obstacle,omitempty"`
-	Basis             TranslationMethod `json:"basis,omitempty"`
-	Verdict           exactness.Verdict `json:"verdict,omitempty"`
-	Bound             *[2]int64         `json:"bound,omitempty"`
-	ClampNote         string            `json:"clamped,omitempty"` // how the offset was clamped to the target log's range
-	Evidence          string            `json:"evidence,omitempty"`
-	Sync              *SyncRef          `json:"sync,omitempty"`
-	MM2Offset         *int64            `json:"mm2Expected,omitempty"` // MirrorMaker 2's own translation
-	NoMM2OffsetReason string            `json:"mm2Why,omitempty"`
-	// Unknown says why a field of this Row could not be determined. Its keys are JSON field names: before, mm2Expected, skipped,
-	// notMirrored. A nil field that is not listed here is known to have no value.
-	Unknown map[string]string `json:"unknown,omitempty"`
-
-	// Record counts for a consumer that starts at the translated offset. It gets between Duplicates and MaxDuplicates duplicates, not
-	// counting records that are replicated later. Skipped is only an upper bound if Unknown has the key "skipped".
-	Duplicates      int64 `json:"reRead"`
-	MaxDuplicates   int64 `json:"reReadUpTo"`
-	Skipped         int64 `json:"skipped"`
-	DeletedOnTarget int64 `json:"gone"`
-	Unreplicated    int64 `json:"notMirrored"`
-	// Missing counts unconsumed records that were seen to be absent on the target although later ones are there. MaxMissing is an upper
-	// bound from offset differences.
-	Missing    int64 `json:"missing,omitempty"`
-	MaxMissing int64 `json:"missingUpTo,omitempty"`
-	// CurrentImpact has the duplicates and skipped records at the group's current target offset, for comparison.
-	CurrentImpact *OffsetImpact `json:"beforeCount,omitempty"`
-
-	TargetLogStart   int64 `json:"targetLogStart"`
-	TargetLastStable int64 `json:"targetStable"`
-	TargetLogEnd     int64 `json:"targetEnd"`
-	SourceEnd        int64 `json:"sourceEnd"` // -1 where not known
-}
-
-// sourceOffset returns the offset to translate: the committed one, or ResumeAt after a truncation. SourceCommit must not be nil.
-func (r *Row) sourceOffset() int64 { return *cmp.Or(r.ResumeAt, &r.SourceCommit.Offset) }
-
-// SkippedRange returns the minimum and maximum number of records that the planned offset skips.
-func (r *Row) SkippedRange() (low, high int64) {
-	if r.Unknown["skipped"] != "" {
-		return 0, r.Skipped
-	}
-	return r.Skipped, r.Skipped
-}
-
-// SyncRef is the offset sync that a translation is based on. Offset is the record's offset in the offset-syncs topic.
-type SyncRef struct {
-	Upstream   int64 `json:"upstream"`
-	Downstream int64 `json:"downstream"`
-	Offset     int64 `json:"offset"`
-}
-
 func (p *Plan) Rows() iter.Seq2[*Group, *Row] {
 	return func(yield func(*Group, *Row) bool) {
 		for i := range p.Groups {
@@ -278,6 +165,28 @@ func (p *Plan) Rows() iter.Seq2[*Group, *Row] {
 	}
 }
 
-func (r *Row) HasAcceptedOffset() bool {
-	return r.TargetOffset != nil && (r.Action == ActionCommit || r.Action == ActionAlreadyCorrect)
+func (p *Plan) HasConnectionErrors() bool {
+	return slices.ContainsFunc(p.Findings, func(f finding.Finding) bool { return f.Severity == finding.Error && finding.IsConnectionCode(f.Code) })
+}
+
+// TopicPair is a source topic and the target topic that sampled records show to be replicated from it.
+type TopicPair struct {
+	Topic           string                    `json:"topic"`
+	TargetTopic     string                    `json:"targetTopic"`
+	PairedBy        search.TopicPairingMethod `json:"pairedBy"`
+	ComparedFields  string                    `json:"compared"` // record fields, as named by --match
+	KeepsOffsets    bool                      `json:"keepsOffsets"`
+	Repartitioned   bool                      `json:"repartitioned"`
+	SampledRecords  int                       `json:"sampled"` // on the target
+	MatchingRecords int                       `json:"agree"`   // sampled target records that equal a sampled source record
+}
+
+// LogEnd says how far the end of a source partition is replicated.
+type LogEnd struct {
+	From, To kafka.TopicPartition
+	// Unreplicated counts the records at the end of the source log that the target lacks. It is valid only if IsKnown is set.
+	Unreplicated int64
+	IsKnown      bool
+	IsEstimate   bool // Unreplicated is a difference of offsets, which also counts transaction markers
+	IsEmpty      bool // the source partition holds no records
 }

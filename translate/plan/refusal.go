@@ -2,7 +2,6 @@ package plan
 
 import (
 	"fmt"
-	"strings"
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
@@ -17,56 +16,13 @@ type Refusal struct {
 	Reason string
 	Fix    string
 
-	// isSeparable is set if the group's other partitions may still be committed when Selection.RefusePerPartition is set.
-	isSeparable bool
-	topics      []string                // affected topics; Slug and topics form the key that identifies a warning across plans
-	unread      *snapshot.UnknownReason // set if the only cause is data that could not be read
+	// IsSeparable is set if the group's other partitions may still be committed when Selection.RefusePerPartition is set.
+	IsSeparable bool
+	Topics      []string                // affected topics; Slug and Topics form the key that identifies a warning across plans
+	Unread      *snapshot.UnknownReason // set if the only cause is data that could not be read
 }
 
 func (r *Refusal) Error() string { return fmt.Sprintf("%s: %s; %s", r.Code, r.Reason, r.Fix) }
-
-// refusalForUnknown returns a refusal for required data that could not be read. Unknown data is never assumed to be harmless.
-func refusalForUnknown(code finding.Code, what string, reason *snapshot.UnknownReason) *Refusal {
-	next := "try again; -v shows what could not be read"
-	if reason != nil && reason.Code == "denied" {
-		next = "grant mm2doctor's user permission to read it (mm2doctor diagnose shows the ACL under MM2D-003), then plan again"
-	}
-	return &Refusal{Code: code, Reason: "cannot determine " + what + ": " + reason.String(), Fix: next, unread: reason}
-}
-
-// ActiveGroupRefusal returns the refusal for a group that has members on the target. The broker would reject the commit (UNKNOWN_MEMBER_ID), and
-// running consumers would not pick it up.
-func ActiveGroupRefusal(cluster, group, state string, members []snapshot.Member) *Refusal {
-	return &Refusal{
-		Code: codes.RefusedActiveGroup,
-		Reason: fmt.Sprintf("group %s is %s on %s, but must be Empty for its offsets to be set. %s",
-			group, state, cluster, describeMembers(members)),
-		Fix: fmt.Sprintf("Stop the consumers of %s on %s. When the group is Empty, create the plan again. A "+
-			"static or crashed member stays in the group until its session times out", group, cluster),
-	}
-}
-
-func describeMembers(members []snapshot.Member) string {
-	if len(members) == 0 {
-		return "Its members are unknown"
-	}
-	var out []string
-	for i, m := range members {
-		if i == 5 {
-			out = append(out, fmt.Sprintf("and %d more", len(members)-5))
-			break
-		}
-		s := m.ID
-		if m.InstanceID != "" {
-			s += " (group.instance.id " + m.InstanceID + ")"
-		}
-		if m.Host != "" {
-			s += " on " + strings.TrimPrefix(m.Host, "/")
-		}
-		out = append(out, s)
-	}
-	return "It is in use by " + strings.Join(out, ", ")
-}
 
 // CheckAge returns a refusal if the plan is older than limit, or dated that far in the future, and nil otherwise. A limit of 0 means MaxAge.
 func (p *Plan) CheckAge(now time.Time, limit time.Duration) *Refusal {

@@ -35,7 +35,7 @@ func StateFromPlan(p *Plan) *statefile.State {
 				Partition:     r.Partition,
 				TopicID:       r.TopicID,
 				TargetTopicID: r.TargetTopicID,
-				Offset:        r.sourceOffset(),
+				Offset:        r.SourceOffset(),
 				Metadata:      r.SourceCommit.Metadata,
 				Target:        -1,
 				Time:          at,
@@ -65,7 +65,7 @@ func StateFromPlan(p *Plan) *statefile.State {
 			s.Positions = append(s.Positions, x)
 		}
 	}
-	for _, g := range p.excluded {
+	for _, g := range p.ExcludedGroups {
 		s.ExcludedGroups = append(s.ExcludedGroups, g.ID)
 		if kind, _ := g.EffectiveType(); kind == kafka.TypeStreams { // omit its offsets: state files would restore it as a classic group
 			continue

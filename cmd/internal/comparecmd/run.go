@@ -21,7 +21,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/compare"
 	"github.com/mm2doctor/mm2doctor/translate/fetch"
 	"github.com/mm2doctor/mm2doctor/translate/operations"
-	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/planner"
 )
 
 type clusterPair struct {
@@ -82,7 +82,7 @@ func (o *compareOptions) compareClusters(ctx context.Context, sides *clusterPair
 	if err := checkTopicsExist(ctx, source, choice); err != nil {
 		return nil, err
 	}
-	choice.FindTargetsByContent = func(topics []string) (plan.TargetCandidates, error) {
+	choice.FindTargetsByContent = func(topics []string) (planner.TargetCandidates, error) {
 		limit, _ := cmdline.ParseBudget(cmdline.DefaultBudget)
 		copies, _, err := fetch.FindTargetTopics(ctx, fetch.TargetTopicQuery{
 			From:            sides.source,

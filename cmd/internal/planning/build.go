@@ -17,6 +17,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/fetch"
 	"github.com/mm2doctor/mm2doctor/translate/operations"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/planner"
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
@@ -50,18 +51,18 @@ func (o *Options) BuildPlan(ctx context.Context) (*Result, error) {
 		return nil, err
 	}
 	m := &Result{Session: s}
-	planner, err := operations.NewPlanner(ctx, s, o.PlannerOptions(limit, older))
+	pl, err := operations.NewPlanner(ctx, s, o.PlannerOptions(limit, older))
 	if err != nil {
 		return m, err
 	}
-	m.FlowName = planner.Flow.String()
+	m.FlowName = pl.Flow.String()
 	sel, err := o.planSelection()
 	if err != nil {
 		return m, err
 	}
 	sel.State = state
-	m.Plan, m.Stats, err = planner.Plan(ctx, sel)
-	if errors.As(err, new(*plan.OffsetsFileLineError)) {
+	m.Plan, m.Stats, err = pl.Plan(ctx, sel)
+	if errors.As(err, new(*planner.OffsetsFileLineError)) {
 		return m, problem.Usagef("--from-file %s: %v", o.FromFile, err)
 	}
 	return m, err

@@ -17,6 +17,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/fetch"
 	"github.com/mm2doctor/mm2doctor/translate/operations"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/planner"
 	"github.com/mm2doctor/mm2doctor/translate/search"
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
@@ -100,8 +101,8 @@ func (o *Options) ParsePlanOptions() (plan.Options, error) {
 	return out, nil
 }
 
-func (o *Options) planSelection() (plan.Selection, error) {
-	sel := plan.Selection{Groups: o.Groups, Topics: o.Topics, Now: o.Now().UTC().Format(time.RFC3339)}
+func (o *Options) planSelection() (planner.Selection, error) {
+	sel := planner.Selection{Groups: o.Groups, Topics: o.Topics, Now: o.Now().UTC().Format(time.RFC3339)}
 	var err error
 	if sel.Options, err = o.ParsePlanOptions(); err != nil {
 		return sel, err

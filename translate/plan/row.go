@@ -1,0 +1,127 @@
+package plan
+
+import (
+	"cmp"
+	"maps"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/offset/account"
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
+	"github.com/mm2doctor/mm2doctor/translate/exactness"
+)
+
+type CommittedOffset struct {
+	Offset      int64  `json:"offset"`
+	LeaderEpoch int32  `json:"epoch"` // -1 if none
+	Metadata    string `json:"metadata,omitempty"`
+}
+
+// Row is the plan for one group in one partition: its source offset, the offset to commit on the target, and the evidence.
+type Row struct {
+	Topic         string `json:"topic"` // on the source
+	TargetTopic   string `json:"targetTopic"`
+	Partition     int32  `json:"partition"`
+	TopicID       string `json:"topicId,omitempty"`
+	TargetTopicID string `json:"targetTopicId,omitempty"`
+
+	Action      Action       `json:"action"`
+	RefusalCode finding.Code `json:"refusal,omitempty"`
+	Reason      string       `json:"because,omitempty"`
+
+	SourceCommit *CommittedOffset `json:"from"` // the source offset; null if the group has none
+	// ResumeAt is set if the source log was truncated below the committed offset. A consumer would resume here (KIP-320), so this offset is
+	// translated instead.
+	ResumeAt *int64 `json:"resumeAt,omitempty"`
+	// SourceOrigin says where SourceCommit was read from, such as a checkpoint or the state file. SourceOffsetAgeMs is its age.
+	SourceOrigin      SourceOffsetOrigin `json:"fromBasis"`
+	SourceOffsetAgeMs int64              `json:"fromAgeMs,omitempty"`
+	CurrentCommit     *CommittedOffset   `json:"before"` // the group's current offset on the target; null if none
+	// CurrentShareLag is a share group's current lag on the target; null if the broker does not report it.
+	CurrentShareLag *int64 `json:"beforeLag,omitempty"`
+	TargetOffset    *int64 `json:"to"` // the offset to commit; null if none
+	// RefusedOffset is the offset that would have been committed if the partition were not refused; null if unknown.
+	RefusedOffset *int64 `json:"wouldBe,omitempty"`
+	CommitEpoch   int32  `json:"epoch"` // leader epoch to commit; -1 if none
+	// TargetLeaderEpoch is the target partition's leader epoch before its records were read; null if the broker does not report it.
+	TargetLeaderEpoch *int32 `json:"leaderEpoch,omitempty"`
+
+	// NotComparedReason says why comparing records did not give the offset. Plan files include it in Evidence.
+	NotComparedReason string `json:"-"`
+	proof.Grade
+	// Obstacle is set if the replica of the first unconsumed source record lies above target records that the group may
+	// not have consumed, such as those of other producers.
+	Obstacle          *account.Obstacle `json:"obstacle,omitempty"`
+	Basis             TranslationMethod `json:"basis,omitempty"`
+	Verdict           exactness.Verdict `json:"verdict,omitempty"`
+	Bound             *[2]int64         `json:"bound,omitempty"`
+	ClampNote         string            `json:"clamped,omitempty"` // how the offset was clamped to the target log's range
+	Evidence          string            `json:"evidence,omitempty"`
+	Sync              *SyncRef          `json:"sync,omitempty"`
+	MM2Offset         *int64            `json:"mm2Expected,omitempty"` // MirrorMaker 2's own translation
+	NoMM2OffsetReason string            `json:"mm2Why,omitempty"`
+	// Unknown says why a field of this Row could not be determined. Its keys are JSON field names: before, mm2Expected, skipped,
+	// notMirrored. A nil field that is not listed here is known to have no value.
+	Unknown map[string]string `json:"unknown,omitempty"`
+
+	// Record counts for a consumer that starts at the translated offset. It gets between Duplicates and MaxDuplicates duplicates, not
+	// counting records that are replicated later. Skipped is only an upper bound if Unknown has the key "skipped".
+	Duplicates      int64 `json:"reRead"`
+	MaxDuplicates   int64 `json:"reReadUpTo"`
+	Skipped         int64 `json:"skipped"`
+	DeletedOnTarget int64 `json:"gone"`
+	Unreplicated    int64 `json:"notMirrored"`
+	// Missing counts unconsumed records that were seen to be absent on the target although later ones are there. MaxMissing is an upper
+	// bound from offset differences.
+	Missing    int64 `json:"missing,omitempty"`
+	MaxMissing int64 `json:"missingUpTo,omitempty"`
+	// CurrentImpact has the duplicates and skipped records at the group's current target offset, for comparison.
+	CurrentImpact *OffsetImpact `json:"beforeCount,omitempty"`
+
+	TargetLogStart   int64 `json:"targetLogStart"`
+	TargetLastStable int64 `json:"targetStable"`
+	TargetLogEnd     int64 `json:"targetEnd"`
+	SourceEnd        int64 `json:"sourceEnd"` // -1 where not known
+}
+
+// SourceOffset returns the offset to translate: the committed one, or ResumeAt after a truncation. SourceCommit must not be nil.
+func (r *Row) SourceOffset() int64 { return *cmp.Or(r.ResumeAt, &r.SourceCommit.Offset) }
+
+// SkippedRange returns the minimum and maximum number of records that the planned offset skips.
+func (r *Row) SkippedRange() (low, high int64) {
+	if r.Unknown["skipped"] != "" {
+		return 0, r.Skipped
+	}
+	return r.Skipped, r.Skipped
+}
+
+// SyncRef is the offset sync that a translation is based on. Offset is the record's offset in the offset-syncs topic.
+type SyncRef struct {
+	Upstream   int64 `json:"upstream"`
+	Downstream int64 `json:"downstream"`
+	Offset     int64 `json:"offset"`
+}
+
+func (r *Row) HasAcceptedOffset() bool {
+	return r.TargetOffset != nil && (r.Action == ActionCommit || r.Action == ActionAlreadyCorrect)
+}
+
+// SetOffset is the only way in which a row gets an offset to commit, so that the offset and its evidence level cannot disagree.
+func (r *Row) SetOffset(o proof.Offset) {
+	r.TargetOffset, r.Grade = new(o.Value()), o.Grade()
+}
+
+func (r *Row) TargetLog() proof.Range {
+	return proof.Range{Start: r.TargetLogStart, End: r.TargetLogEnd}
+}
+
+func (r *Row) ClampToTargetLog(o int64) int64 { return max(r.TargetLogStart, min(o, r.TargetLogEnd)) }
+
+// TranslatedOffset returns the translated offset of this partition, even if committing it is refused. It is nil if there is none.
+func (r *Row) TranslatedOffset() *int64 { return cmp.Or(r.TargetOffset, r.RefusedOffset) }
+
+// MarkUnknown records why a field of the Row could not be determined. It copies r.Unknown first, since other Rows may share that map.
+func (r *Row) MarkUnknown(key, why string) {
+	all := map[string]string{}
+	maps.Copy(all, r.Unknown)
+	all[key], r.Unknown = why, all
+}

@@ -1,0 +1,79 @@
+package planner
+
+import (
+	"fmt"
+
+	"github.com/mm2doctor/mm2doctor/internal/offset/account"
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
+	"github.com/mm2doctor/mm2doctor/translate/exactness"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
+)
+
+// choice is a candidate for a group's target offset in one partition, with its evidence and its record counts. Each way
+// of finding an offset (records, offset syncs, state file, checkpoint, fallback) returns one, and fillRow copies the
+// chosen one into the plan.
+type choice struct {
+	offset proof.Offset
+	// proposed is the offset before it was clamped to the target log.
+	proposed int64
+	// obstacle is set if offset was lowered so that no record is skipped, and says why.
+	obstacle *account.Obstacle
+	// refusal is set if no offset may be committed. The other fields then only describe the case.
+	refusal *plan.Refusal
+
+	basis       plan.TranslationMethod
+	verdict     exactness.Verdict
+	evidence    string
+	notCompared string // why comparing records did not give the offset
+	bound       *[2]int64
+	sync        *plan.SyncRef
+
+	duplicates, maxDuplicates     int64
+	skipped                       int64
+	skippedIsAtMost               string // why skipped is only an upper bound; "" if it is exact
+	deletedOnTarget, unreplicated int64
+	missing, maxMissing           int64
+}
+
+// uncheckedChoice returns a choice for an offset that was not checked, so that it may skip any record below it. doubt
+// says why the number of skipped records is only an upper bound.
+func uncheckedChoice(r *plan.Row, basis plan.TranslationMethod, offset int64, doubt string) *choice {
+	at := r.ClampToTargetLog(offset)
+	return &choice{offset: proof.Unchecked(at), proposed: offset, basis: basis, verdict: exactness.Unverified,
+		skipped: at - r.TargetLogStart, skippedIsAtMost: doubt, maxDuplicates: r.TargetLogEnd - at}
+}
+
+// assumesNothing reports whether the offset is known to skip no record: its evidence level is proved or bounded.
+func (c *choice) assumesNothing() bool { return !c.offset.Grade().IsAssumedOrUnverified() }
+
+// fillRow copies a choice into the row. The row gets no offset if the choice has a refusal.
+func fillRow(r *plan.Row, c *choice) {
+	r.Basis, r.Verdict, r.Evidence, r.NotComparedReason, r.Bound = c.basis, c.verdict, c.evidence, c.notCompared, c.bound
+	r.Duplicates, r.MaxDuplicates, r.DeletedOnTarget, r.Unreplicated = c.duplicates, c.maxDuplicates, c.deletedOnTarget, c.unreplicated
+	r.Missing, r.MaxMissing, r.Obstacle = c.missing, c.maxMissing, c.obstacle
+	r.Sync = c.sync
+	if r.Skipped = c.skipped; c.skipped > 0 && c.skippedIsAtMost != "" {
+		r.MarkUnknown("skipped", "at most: "+c.skippedIsAtMost)
+	}
+	if c.basis == plan.ByFile {
+		r.SourceOrigin = plan.FromFile
+	}
+	if c.refusal != nil {
+		r.Grade = c.offset.Grade()
+		return
+	}
+	if c.offset.Value() < r.TargetLogStart {
+		c.offset = proof.LogStart(r.TargetLog())
+	}
+	r.SetOffset(c.offset.AtMost(r.TargetLogEnd))
+	switch start := r.TargetLogStart; {
+	case c.proposed < start:
+		r.DeletedOnTarget = max(r.DeletedOnTarget, start-c.proposed)
+		r.ClampNote = fmt.Sprintf("raised from %d to the log start offset %d: earlier records were deleted (at most %d)", c.proposed, start, start-c.proposed)
+	case c.proposed > r.TargetLogEnd:
+		r.ClampNote = fmt.Sprintf("lowered from %d to the log end offset %d", c.proposed, r.TargetLogEnd)
+	case r.DeletedOnTarget > 0:
+		r.ClampNote = fmt.Sprintf("at the log start offset %d: earlier records were deleted", start)
+	}
+	r.MaxDuplicates = max(r.Duplicates, min(r.MaxDuplicates, r.TargetLogEnd-*r.TargetOffset))
+}

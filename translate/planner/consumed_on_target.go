@@ -1,0 +1,138 @@
+package planner
+
+import (
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/translate/exactness"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
+)
+
+// A group that returns to a cluster has consumed records there before. The functions in this file keep it from getting
+// them again, and count what it may get again all the same.
+
+// consumedOnTarget returns a target offset below which the group has consumed every record on the target itself, or 0.
+func (p *drafter) consumedOnTarget(g *groupDraft, x *rowDraft) int64 {
+	row, move := x.row, p.sel.Move
+	var committed int64
+	if row.CurrentCommit != nil && !x.isCommitTruncated() {
+		committed = row.CurrentCommit.Offset
+	}
+	stay, hasStayed := move.stayOf(g.group.Group)
+	left, wasObserved := stay.Departure[kafka.TopicPartition{Topic: row.TargetTopic, Partition: row.Partition}]
+	switch {
+	case move == nil:
+		return 0
+	case move.keepsTargetOffset(row) && committed > left.Offset && !p.hasCommitOfMM2(g, row):
+		return committed
+	case wasObserved && !idsDiffer(left.TopicID, row.TargetTopicID) && !x.isCommitTruncated():
+		return left.Offset
+	case row.CurrentCommit == nil || stay.Departure != nil:
+		return 0
+	case hasStayed && stay.HasRun:
+		if !p.hasCommitOfMM2(g, row) {
+			return committed
+		}
+	// Without a recorded stay, the commit may be that of a drill, which --allow-rewind discards.
+	case p.wasCommittedByConsumers(g, row) && (hasStayed || row.SourceOrigin == plan.FromNowhere && !p.sel.Options.AllowRewind):
+		return committed
+	}
+	return 0
+}
+
+// hasCommitOfMM2 reports whether the group's current offset on the target is taken for that of MirrorMaker 2's group
+// offset sync, which commits a checkpoint and no leader epoch.
+func (p *drafter) hasCommitOfMM2(g *groupDraft, row *plan.Row) bool {
+	if row.CurrentCommit == nil || row.CurrentCommit.LeaderEpoch >= 0 {
+		return false
+	}
+	current := snapshot.CommittedOffset{Topic: row.TargetTopic, Partition: row.Partition, Offset: row.CurrentCommit.Offset}
+	return p.isCommittedByMM2(g.group.TargetGroup, current)
+}
+
+// isCommitTruncated reports whether the target log was truncated below the group's commit there (KIP-320). Other
+// records may since have taken those offsets.
+func (x *rowDraft) isCommitTruncated() bool {
+	commit := x.row.CurrentCommit
+	if commit == nil || commit.LeaderEpoch < 0 {
+		return false
+	}
+	for _, epoch := range x.target.OrZero().EpochEnds.OrZero() {
+		if epoch.RequestedEpoch == commit.LeaderEpoch && epoch.End >= 0 && epoch.End < commit.Offset {
+			return true
+		}
+	}
+	return false
+}
+
+// fromLogStart returns the choice for a partition in which no source offset says how far the group has come. If the
+// source is lost, or the group's offsets there have expired, it may have consumed any of the records.
+func (d *Draft) fromLogStart(x *rowDraft) *choice {
+	row := x.row
+	c := &choice{
+		offset:   proof.LogStart(row.TargetLog()),
+		proposed: row.TargetLogStart,
+		basis:    plan.ByLogStart,
+		verdict:  exactness.Exact,
+		bound:    &[2]int64{row.TargetLogStart, row.TargetLogStart},
+		evidence: "the group has no offset on " + d.from.Alias + " for these records",
+	}
+	if stay, _ := d.sel.Move.stayOf(x.owner.group.Group); stay.HasRun || d.sel.SourceLost || row.SourceOrigin != plan.FromNowhere {
+		c.verdict, c.bound[1], c.maxDuplicates = exactness.LowerBound, row.TargetLogEnd, row.TargetLogEnd-row.TargetLogStart
+	}
+	return c
+}
+
+// aboveConsumed raises a choice to the offset up to which the group has consumed on the target itself. A translation is
+// lower than that if the group has read records there that were never replicated, as after a failover.
+func (d *Draft) aboveConsumed(x *rowDraft, t *TranslationResult, c *choice) *choice {
+	row, consumed := x.row, x.consumedOnTarget
+	if consumed <= c.offset.Value() || consumed > row.TargetLogEnd || c.refusal != nil {
+		return c
+	}
+	earlier := proof.LogStart(row.TargetLog()).Stored().AssumingUpTo(consumed, proof.AssumeConsumedEarlier)
+	safe, isSafe := t.accountOr(row.TargetLog()).Check(0, consumed, earlier)
+	if !isSafe {
+		return c
+	}
+	raised := *c
+	raised.offset, raised.proposed, raised.obstacle = safe, consumed, nil
+	raised.basis, raised.duplicates, raised.skipped, raised.deletedOnTarget = plan.ByDeparture, 0, 0, 0
+	raised.evidence = "the group has consumed up to here on " + d.to.Alias
+	raised.bound = &[2]int64{consumed, consumed}
+	if c.bound != nil {
+		raised.bound[1] = max(consumed, c.bound[1])
+		raised.maxDuplicates = max(0, c.maxDuplicates-max(0, min(consumed, c.bound[1])-c.offset.Value()))
+	}
+	return &raised
+}
+
+// addCostsOfMove adds what a translation does not see to the counts of an accepted row of a move.
+func (d *Draft) addCostsOfMove(g *groupDraft, x *rowDraft) {
+	row := x.row
+	if d.sel.Move == nil || !row.HasAcceptedOffset() {
+		return
+	}
+	if row.SourceOrigin == plan.FromLogEnd {
+		row.SetOffset(proof.Unchecked(*row.TargetOffset))
+		row.Skipped += x.uncommittedRecords
+		row.MarkUnknown("skipped", "at most: the group has no commit, and starts at the log end")
+	}
+	stay, _ := d.sel.Move.stayOf(g.group.Group)
+	if row.SourceOrigin == plan.FromLogStart && stay.HasRun { // its move gave it an offset, which has expired
+		row.MaxDuplicates = max(row.MaxDuplicates, row.TargetLogEnd-*row.TargetOffset)
+	}
+	if row.CurrentCommit == nil {
+		return
+	}
+	// How far the group's consumers may have read on the target.
+	read := int64(0)
+	if stay.WasLost {
+		read = row.TargetLogEnd
+	} else if stay.HasRun || g.target != nil && g.target.ProtocolType != "" {
+		read = min(row.CurrentCommit.Offset, row.TargetLogEnd)
+	}
+	if again := read - *row.TargetOffset; again > 0 {
+		row.MaxDuplicates = max(row.MaxDuplicates, min(row.MaxDuplicates+again, row.TargetLogEnd-*row.TargetOffset))
+	}
+}

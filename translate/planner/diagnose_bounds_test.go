@@ -1,0 +1,54 @@
+package planner
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot/snapshotfile"
+)
+
+// On every stored snapshot, diagnose starts from the bound that a plan without records uses, and only narrows it.
+func TestDiagnoseAndTranslateShareTheSyncBound(t *testing.T) {
+	paths, _ := filepath.Glob("../../fixtures/codes/*/bundle.json")
+	near, _ := filepath.Glob("../../fixtures/codes/*/near.json")
+	compared := 0
+	for _, path := range append(paths, near...) {
+		file, err := os.Open(path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		snap, err := snapshotfile.ReadJSON(path, file)
+		file.Close()
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, f := range flow.NewModel(snap).Flows {
+			f.SelectGroupPartitions(nil, nil)
+			for _, row := range f.GroupPartitions {
+				offset := row.SourceOffset().ValueOr(-1)
+				if row.Part < 0 || offset < 0 {
+					continue
+				}
+				pair := &PartitionPair{From: ClusterPartition{Cluster: f.Source}, To: ClusterPartition{Cluster: f.Target}}
+				pair.From.Topic, pair.From.Partition, pair.To.Topic, pair.To.Partition = row.Topic, row.Part, row.TargetTopicName, row.Part
+				pair.Syncs = OffsetSyncsRef{Flow: f.Name(), SyncedPartition: pair.From.TopicPartition}
+				planned := TranslateOffline(snap, []TranslationRequest{{PartitionPair: pair, Offset: offset}})[0].SyncBounds
+				if planned == nil {
+					continue
+				}
+				compared++
+				if got, ok := row.BoundFromOffsetSyncs(offset); !ok || got.Low != planned.Low || got.High != planned.High {
+					t.Errorf("%s, %s-%d at %d: diagnose starts from %+v, translate has %+v", path, row.Topic, row.Part, offset, got, planned)
+				}
+				if got := row.OffsetBounds(offset); got.Low < planned.Low || got.High > planned.High {
+					t.Errorf("%s, %s-%d at %d: diagnose has %s, outside %+v", path, row.Topic, row.Part, offset, got, planned)
+				}
+			}
+		}
+	}
+	if compared < 600 {
+		t.Errorf("only %d rows were compared", compared)
+	}
+}

@@ -1,0 +1,6 @@
+// Package planner decides which offsets to commit on the target cluster and why, before anything is written. NewDraft picks the groups and
+// offsets to translate, the caller looks them up on the clusters, and Build turns the results into a plan.Plan.
+//
+// The package does not connect to clusters, open files or read the clock. In its comments, "source" is the cluster that offsets come from
+// and "target" the one they are committed to, even in a failback.
+package planner

@@ -1,0 +1,160 @@
+package planner_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/engine"
+	"github.com/mm2doctor/mm2doctor/fixtures/plans"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/planner"
+)
+
+func TestPersistenceUnderGroupOffsetSync(t *testing.T) {
+	down := func(n int64) func(*snapshot.Snapshot) {
+		return checkpoints(func(c *snapshot.CheckpointSummary) { c.Newest[2].Downstream = n })
+	}
+	up := func(n int64) func(*snapshot.Snapshot) {
+		return checkpoints(func(c *snapshot.CheckpointSummary) { c.Newest[2].Upstream = n })
+	}
+	kind := func(k kafka.GroupType) func(*snapshot.Snapshot) {
+		return group(1, "payments", func(g *snapshot.Group) { g.Type = snapshot.KnownFact(k) })
+	}
+	stopped := flow(func(f *snapshot.Flow) {
+		edit(&f.Tasks, func(ts *[]snapshot.TaskStatus) {
+			*ts = []snapshot.TaskStatus{{Connector: "MirrorCheckpointConnector", Task: -1, State: "STOPPED"}}
+		})
+	})
+	allow := plan.Options{AllowRewind: true, IncludeStreams: true}
+	for _, c := range []struct {
+		name   string
+		change []func(*snapshot.Snapshot)
+		status string
+		says   string
+		steps  string // texts expected in this order
+	}{
+		{name: "above the checkpoint", status: "raised", says: "never rewinds it"},
+		{name: "below a wrong checkpoint", change: []func(*snapshot.Snapshot){down(450)}, status: "overwritten", says: "with its checkpoint (450) within 60 s", steps: "capture a snapshot; stop MirrorMaker 2; delete the checkpoints topic; apply the plan that was saved; start MirrorMaker 2"},
+		{name: "below a wrong checkpoint that 3.4.0 finds again", change: []func(*snapshot.Snapshot){down(450), func(s *snapshot.Snapshot) { s.MM2Version = "3.4.0" }, lastSync(300, 350)}, status: "overwritten", says: "would compute it again", steps: "capture a snapshot; stop MirrorMaker 2; delete the checkpoints topic; apply the plan that was saved; upgrade MirrorMaker 2; start MirrorMaker 2"},
+		{name: "below a checkpoint of a later position", change: []func(*snapshot.Snapshot){down(450), up(450)}, status: "overwritten", says: "with its checkpoint (450)", steps: "stop MirrorMaker 2; apply the plan; leave it stopped until the consumers are running on b"},
+		{name: "at the checkpoint", change: []func(*snapshot.Snapshot){down(400)}, status: "raised"},
+		{name: "sync off", change: []func(*snapshot.Snapshot){down(450), setting("sync.group.offsets.enabled", "false")}, status: "holds", says: "does not sync group offsets"},
+		{name: "a release without the sync", change: []func(*snapshot.Snapshot){down(450), func(s *snapshot.Snapshot) { s.MM2Version = "2.6.0" }}, status: "holds", says: "before 2.7.0"},
+		{name: "stopped, wrong checkpoint", change: []func(*snapshot.Snapshot){down(450), stopped}, status: "overwritten", says: "applies once it is started"},
+		{name: "stopped", change: []func(*snapshot.Snapshot){stopped}, status: "holds", says: "is not running"},
+		{name: "streams group there", change: []func(*snapshot.Snapshot){kind(kafka.TypeStreams)}, status: "overwritten", says: "That is a rewind"},
+		{name: "consumer group there, 3.9", change: []func(*snapshot.Snapshot){kind(kafka.TypeConsumer)}, status: "raised"},
+		{name: "consumer group there, 3.7", change: []func(*snapshot.Snapshot){kind(kafka.TypeConsumer), func(s *snapshot.Snapshot) { s.MM2Version = "3.7.2" }}, status: "overwritten", says: "That is a rewind"},
+		{name: "no checkpoint", change: []func(*snapshot.Snapshot){checkpoints(func(c *snapshot.CheckpointSummary) { c.Newest = c.Newest[:1] })}, status: "holds", says: "no checkpoint"},
+		{name: "checkpoints not read", change: []func(*snapshot.Snapshot){flow(func(f *snapshot.Flow) { f.CheckpointSummary = snapshot.UnknownFact[snapshot.CheckpointSummary](gap) })}, status: "unknown", says: "no answer"},
+		{name: "a negative offset, 3.5.1", change: []func(*snapshot.Snapshot){func(s *snapshot.Snapshot) { s.MM2Version = "3.5.1" }, group(1, "payments", offsets(at("a.orders", 0, -1), at("a.orders", 1, 301)))}, status: "raised", says: "until MirrorMaker 2 is restarted", steps: "apply the plan; restart MirrorMaker 2"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			p := build(t, snapshotWith(c.change...), planner.Selection{Options: allow, Groups: []string{"payments"}}, nil)
+			g := groupOf(t, p, "payments")
+			if g.Action != plan.ActionCommit || g.Persistence.Status != c.status || !strings.Contains(g.Persistence.Reason, c.says) {
+				t.Errorf("%s %s: %s", g.Action, g.Persistence.Status, g.Persistence.Reason)
+			}
+			rest := g.Persistence.Steps
+			for _, want := range strings.Split(c.steps, "; ") {
+				i := slices.IndexFunc(rest, func(s finding.FixStep) bool { return strings.HasPrefix(s.Text, want) })
+				if want != "" && i < 0 {
+					t.Errorf("no step %q in its place: %+v", want, g.Persistence.Steps)
+					break
+				}
+				rest = rest[max(i, 0):]
+			}
+			if want := strings.Contains(c.steps, "delete the checkpoints topic"); c.steps != "" && p.MustBeSavedFirst() != want {
+				t.Errorf("keep the plan first: %v", !want)
+			}
+			bad := slices.IndexFunc(p.Findings, func(f finding.Finding) bool { return f.Code == 710 })
+			if (bad >= 0) != (c.status == "overwritten" || c.status == "unknown") {
+				t.Errorf("findings %+v", p.Findings)
+			} else if bad >= 0 && (p.Findings[bad].Severity == finding.Error) != (c.status == "overwritten") {
+				t.Errorf("severity %v", p.Findings[bad].Severity)
+			}
+		})
+	}
+}
+
+// TestPersistenceAfterTopicRecreation: if the report finds offsets of an earlier topic, the old offset syncs must be deleted too.
+func TestPersistenceAfterTopicRecreation(t *testing.T) {
+	for _, anew := range []bool{false, true} {
+		s := snapshotWith(checkpoints(func(c *snapshot.CheckpointSummary) { c.Newest[2].Downstream = 450 }))
+		r, _ := engine.Run(s, engine.Options{})
+		if anew {
+			r.Findings = append(r.Findings, finding.Finding{Code: 406, Subject: finding.Subject{Topic: "orders"}})
+			for i := range r.Partitions { // the old offset syncs also give MirrorMaker 2 an offset above the planned one
+				r.Partitions[i].MM2Expected = snapshot.KnownFact(int64(440))
+			}
+		}
+		w, err := planner.NewDraft(s, func() *finding.Report { return r }, planner.Selection{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		var as []planner.TranslationResult
+		for _, p := range w.OffsetsToTranslate() {
+			as = append(as, plans.Truth(p))
+		}
+		g := groupOf(t, planner.Build(w, as, finding.ToolInfo{}), "payments")
+		if got := slices.ContainsFunc(g.Persistence.Steps, func(x finding.FixStep) bool { return strings.Contains(x.Text, "delete the offset-syncs topic") }); got != anew {
+			t.Errorf("made anew %v: %+v", anew, g.Persistence)
+		}
+	}
+}
+
+// TestPersistenceOfOverride: an override below a checkpoint does not make the checkpoint wrong. A streams group, which MirrorMaker 2 does
+// not see, has no checkpoint.
+func TestPersistenceOfOverride(t *testing.T) {
+	wish := planner.Selection{Options: plan.Options{AllowRewind: true, AllowSkip: true}, Overrides: []plan.OffsetOverride{{Group: "payments", Topic: "a.orders", Partition: 1, Offset: 100}}}
+	for _, c := range []struct {
+		down int64
+		says string
+		step string
+	}{{301, "with its checkpoint (301) within 60 s", "stop MirrorMaker 2"}, {450, "that offset is wrong", "stop MirrorMaker 2"}} {
+		s := snapshotWith(checkpoints(func(c2 *snapshot.CheckpointSummary) { c2.Newest[2].Downstream = c.down }))
+		g := groupOf(t, build(t, s, wish, nil), "payments")
+		if g.Persistence.Status != "overwritten" || !strings.Contains(g.Persistence.Reason, c.says) || !strings.HasPrefix(g.Persistence.Steps[0].Text, c.step) || c.down == 301 && strings.Contains(g.Persistence.Reason, "wrong") {
+			t.Errorf("%d: %+v", c.down, g.Persistence)
+		}
+	}
+	s := snapshotWith(group(0, "app", func(g *snapshot.Group) {
+		g.Type, g.Offsets = snapshot.KnownFact(kafka.TypeStreams), snapshot.KnownFact([]snapshot.CommittedOffset{at("orders", 1, 301)})
+	}))
+	if g := groupOf(t, build(t, s, planner.Selection{Groups: []string{"app"}, Options: plan.Options{IncludeStreams: true}}, nil), "app"); g.Persistence.Status != "holds" {
+		t.Errorf("%+v", g.Persistence)
+	}
+}
+
+// TestPersistenceWithOnlyMarkersBetween: a checkpoint above the planned offset, with only markers in between, starts a consumer at the same
+// record.
+func TestPersistenceWithOnlyMarkersBetween(t *testing.T) {
+	for _, skipped := range []int64{0, 1} {
+		s := snapshotWith(checkpoints(func(c *snapshot.CheckpointSummary) { c.Newest[2].Downstream = 402 }))
+		g := groupOf(t, build(t, s, planner.Selection{Groups: []string{"payments"}, Options: plan.Options{AllowRewind: true}}, func(p planner.TranslationRequest) planner.TranslationResult {
+			a := plans.Truth(p)
+			for _, o := range p.CompareOffsets {
+				a.Impacts = append(slices.DeleteFunc(a.Impacts, func(c plan.OffsetImpact) bool { return c.Offset == o }), plan.OffsetImpact{Offset: o, IsExact: true, Skipped: skipped})
+			}
+			return a
+		}), "payments")
+		if want := map[int64]string{0: "raised", 1: "overwritten"}[skipped]; g.Persistence.Status != want {
+			t.Errorf("skips %d: %+v", skipped, g.Persistence)
+		}
+	}
+}
+
+// lastSync gives orders-1 a single offset sync.
+func lastSync(up, down int64) func(*snapshot.Snapshot) {
+	return syncs(func(y *snapshot.OffsetSyncSummary) {
+		x := &y.Partitions[1]
+		x.Count = 1
+		x.Newest.Upstream, x.Newest.Downstream, x.Newest.Offset = up, down, x.Oldest.Offset
+		x.Oldest = x.Newest
+		x.TwoPointerSlots = []snapshot.SyncStoreSlotSpan{{Slot: 0, Sync: x.Newest}}
+	})
+}

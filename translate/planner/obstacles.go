@@ -1,0 +1,74 @@
+package planner
+
+import (
+	"fmt"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
+	"github.com/mm2doctor/mm2doctor/translate/exactness"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
+)
+
+// beyondObstacle undoes the lowering of an offset: it returns the offset that was first proposed, which may skip
+// records. --allow-skip chooses it if the safe offset would cause too many duplicates.
+func beyondObstacle(safe *choice) *choice {
+	c, o := *safe, safe.obstacle
+	c.offset, c.proposed, c.verdict, c.maxDuplicates = proof.Unchecked(o.Proposed), o.Proposed, exactness.Unverified, safe.maxDuplicates-o.Duplicates.Max
+	c.duplicates, c.evidence = 0, fmt.Sprintf("--allow-skip: the highest safe offset is %d, %s", safe.offset.Value(), safe.evidence)
+	if c.skipped = o.Skipped.Max; o.Skipped.Min < o.Skipped.Max {
+		c.skippedIsAtMost = "not every record in between was compared"
+	}
+	return &c
+}
+
+// costlyRefusal returns the refusal for a safe offset that may cause more duplicates than --max-duplicates allows.
+func costlyRefusal(x *rowDraft) *plan.Refusal {
+	r, safe := x.row, *x.row.TargetOffset
+	reason, flags := r.DescribeObstacle(safe), fmt.Sprint("--max-duplicates ", r.Obstacle.Duplicates.Max)
+	if now := r.CurrentCommit; now != nil && now.Offset > safe {
+		reason, flags = fmt.Sprintf("%s. The group is already at offset %d there", reason, now.Offset), flags+" --allow-rewind"
+	}
+	return &plan.Refusal{Code: codes.PlanWouldSkip, Slug: slugs.SafeOffsetCostly, Reason: reason, Topics: []string{r.TargetTopic},
+		Fix: fmt.Sprintf("%s accepts offset %d%s; --allow-skip accepts offset %d%s",
+			flags, safe, x.owner.replayWarning(), r.Obstacle.Proposed, r.IgnoreTargetOnlyHint())}
+}
+
+// reportObstacles warns of the accepted offsets that were lowered so that they skip no record, and of those that
+// --allow-skip has kept from being lowered.
+func (d *Draft) reportObstacles() {
+	rows := map[finding.Slug][]*rowDraft{}
+	for _, g := range d.groups {
+		for _, x := range g.rows {
+			switch r := x.row; {
+			case r.Obstacle == nil || !r.HasAcceptedOffset():
+			case *r.TargetOffset == r.Obstacle.Proposed:
+				rows[slugs.SkipsRecords] = append(rows[slugs.SkipsRecords], x)
+			default:
+				rows[slugs.StartsEarlier] = append(rows[slugs.StartsEarlier], x)
+			}
+		}
+	}
+	for _, slug := range []finding.Slug{slugs.StartsEarlier, slugs.SkipsRecords} {
+		if len(rows[slug]) == 0 {
+			continue
+		}
+		var topics []string
+		for _, x := range rows[slug] {
+			topics = append(topics, x.row.TargetTopic)
+		}
+		first, count := rows[slug][0], finding.CountWithNoun(len(rows[slug]), "offset")
+		what, fix := "lowered so that no record is skipped", "use these offsets if the consumers tolerate the duplicates"+first.row.IgnoreTargetOnlyHint()
+		if slug == slugs.SkipsRecords {
+			what, fix = "accepted because of --allow-skip", "raise --max-duplicates instead, and no record is skipped"
+		}
+		d.warn(&plan.Refusal{
+			Code:   codes.PlanWouldSkip,
+			Slug:   slug,
+			Topics: topics,
+			Fix:    fix,
+			Reason: fmt.Sprintf("%s %s. For group %s, %s", count, what, first.owner.group.Group, first.row.DescribeObstacle(first.row.Bound[0])),
+		})
+	}
+}

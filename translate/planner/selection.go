@@ -1,0 +1,58 @@
+package planner
+
+import (
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/statefile"
+)
+
+// Selection specifies which groups and topics to translate. The zero value selects those that pass the filters of the snapshot's only flow.
+type Selection struct {
+	Flow    string   // "a->b" or "a:b"; empty: the snapshot's only one
+	Reverse bool     // failback: from the flow's target to its source
+	Groups  []string // --group, as given: a name, a glob, or a /Java regular expression/
+	Topics  []string // --topic: source topic names, globs or /Java regular expressions/
+	Options plan.Options
+	// GroupMap and TopicMap map source names to different target names.
+	GroupMap, TopicMap map[string]string
+	// Overrides are target offsets supplied with --from-file. If set, the plan contains only these.
+	Overrides []plan.OffsetOverride
+	// GrouplessOffsets are source offsets given with --position, which are translated instead of committed offsets. If Groups names a
+	// group, the plan commits them for it.
+	GrouplessOffsets []plan.GrouplessOffset
+	// If TargetCandidates is not nil, topics are paired by content, and the replication policy and offset syncs are ignored. NoMirrorMaker
+	// is set if another replicator is used; Flow then only says which cluster is the source.
+	TargetCandidates TargetCandidates
+	NoMirrorMaker    bool
+	// CountUnreplicated enables counting each partition's unreplicated records. That can mean one more offset to translate per partition.
+	CountUnreplicated bool
+	// ExtraTopics are source topics whose unreplicated records are counted although no group consumes them, such as changelogs.
+	ExtraTopics []string
+	// RefusePerPartition refuses only the affected partition, not the whole group, if an offset would rewind or fails --require-proof. The follow
+	// command sets it, so that the group's other partitions do not fall behind.
+	RefusePerPartition bool
+	// AcceptsCostlySafeOffsets accepts an offset that was lowered so that no record is skipped, however many duplicates that
+	// causes. The follow command sets it.
+	AcceptsCostlySafeOffsets bool
+	// SkipMM2Translation leaves Row.MM2Offset unset. The follow command sets it, because it takes its snapshot only at
+	// startup, and the offset syncs in it become outdated.
+	SkipMM2Translation bool
+	// TranslatesReturnedTopics also translates the commits in topics that were replicated from the target, such as
+	// b.orders on a, back to their origin. That needs records or a state file, so it is not set for a snapshot.
+	TranslatesReturnedTopics bool
+	// ReadsOnlyOwnSyncs is set by follow, which reads the offset syncs of no other flow.
+	ReadsOnlyOwnSyncs bool
+	// Move, if not nil, adds every partition that the groups will read on the target.
+	Move *Move
+	// SourceLost declares the source cluster lost, so its missing data causes no refusals. Source offsets then come from checkpoints, the
+	// state file or a saved snapshot of both clusters.
+	SourceLost    bool
+	State         *statefile.State
+	SavedSnapshot *snapshot.Snapshot
+	Now           string // RFC 3339 reference time for ages; defaults to the snapshot's time
+}
+
+// HasOffsetsWithoutGroup reports whether --position was given without --group. The translated offsets are then printed, not committed.
+func (s Selection) HasOffsetsWithoutGroup() bool {
+	return len(s.GrouplessOffsets) > 0 && len(s.Groups) == 0
+}

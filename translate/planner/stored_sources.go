@@ -1,0 +1,154 @@
+package planner
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/offset/account"
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
+	"github.com/mm2doctor/mm2doctor/translate/exactness"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/search"
+	"github.com/mm2doctor/mm2doctor/translate/statefile"
+)
+
+// isFinalTranslationOf reports whether a state file entry translates exactly this committed offset, and no other
+// evidence can improve on it. If records were still unreplicated when it was saved, or it is only a lower bound, newer
+// offset syncs may give a higher offset.
+func isFinalTranslationOf(s *statefile.Entry, commit int64, t *TranslationResult) bool {
+	isFinal := s.Verdict != exactness.Ambiguous || s.Level == proof.Proved || s.Obstacle != "" || isAtLeastSyncBound(t, s.Target)
+	return s.Offset == commit && s.Unreplicated == 0 && isFinal
+}
+
+// fromStoredOffset returns the target offset to use, with its evidence and bounds, from a state file entry that
+// translates the group's own source offset.
+func (d *Draft) fromStoredOffset(x *rowDraft, t *TranslationResult, s *statefile.Entry) *choice {
+	r := x.row
+	c := &choice{offset: d.storedOffset(x, t, s), proposed: s.Target, basis: plan.ByState, verdict: s.Verdict, sync: r.Sync,
+		evidence: fmt.Sprintf("translated %s ago, while both clusters were reachable", d.ageOf(s.Time)),
+		bound:    &[2]int64{s.Target, s.Target}, maxDuplicates: storedDuplicates(s, r.TargetLogEnd)}
+	if s.Level != proof.Proved {
+		c.offset = c.offset.AsLowerBound()
+	}
+	switch {
+	case s.Obstacle == proof.Unaccounted:
+		c.evidence = "before records that only the target has; " + c.evidence
+	case s.Verdict == exactness.Ambiguous:
+		c.bound[1] = r.TargetLogEnd
+	}
+	if t.SyncBounds != nil && t.SyncBounds.IsReplicatedAgain && s.IsExact() { // duplicates may be newer than the state file
+		c.verdict = exactness.ExactMayRepeat
+	}
+	return c
+}
+
+// fromStoredLowerBound returns the target offset to use, with its evidence and bounds, from a state file entry that is
+// only a lower bound, such as the translation of an earlier source offset.
+func (d *Draft) fromStoredLowerBound(x *rowDraft, t *TranslationResult, s *statefile.Entry) *choice {
+	high := x.row.TargetLogEnd
+	if t.SyncBounds != nil {
+		high = max(s.Target, t.SyncBounds.High)
+	}
+	evidence := fmt.Sprintf("the state file has a translation of the earlier offset %d, from %s ago", s.Offset, d.ageOf(s.Time))
+	if s.Unreplicated > 0 {
+		evidence = fmt.Sprintf("the state file shows how far replication had got %s ago", d.ageOf(s.Time))
+	}
+	return &choice{offset: d.storedOffset(x, t, s).AsLowerBound(), proposed: s.Target, basis: plan.ByState, verdict: exactness.LowerBound,
+		evidence: evidence, bound: &[2]int64{s.Target, high}, sync: x.row.Sync, maxDuplicates: max(0, high-s.Target)}
+}
+
+// storedOffset returns the target offset of the state file entry s, with how certain it is today that the offset skips
+// no record. That may be less certain than when it was saved, since the logs may have changed.
+func (d *Draft) storedOffset(x *rowDraft, t *TranslationResult, s *statefile.Entry) proof.Offset {
+	r := x.row
+	safe, isSafe := t.accountOr(r.TargetLog()).Check(r.SourceOffset(), s.Target, d.storedProof(x, s))
+	if !isSafe { // the entry has no level, or one that this release does not know
+		return proof.Unchecked(s.Target)
+	}
+	return safe
+}
+
+// storedProof converts a state file entry to a proof.Stored, and adds what must be assumed to rely on it now, such as
+// that the target log was not truncated. The result is empty if s is nil. Older releases called offsets proved without
+// checking all target records below those offsets, so the level of an entry without IsCertified is itself an
+// assumption.
+func (d *Draft) storedProof(x *rowDraft, s *statefile.Entry) proof.Stored {
+	if s == nil {
+		return proof.Stored{}
+	}
+	// An entry that lists assumptions gets the level Assumed, even if somebody edited the file to claim a proof.
+	grade := s.WithAssumptions(s.Assumptions)
+	if hasNamedAssumptions := s.Level != proof.Assumed || s.Assumptions != 0; !s.IsCertified || !hasNamedAssumptions {
+		grade = grade.WithAssumptions(proof.AssumeStoredLevelRight)
+	}
+	if s.Group != x.owner.group.Group { // after a truncation, the same source offset stands for other records
+		grade = grade.WithAssumptions(proof.AssumeSourceNotTruncated)
+	}
+	if !d.isTargetKnownIntact(x, s) {
+		grade = grade.WithAssumptions(proof.AssumeTargetNotTruncated)
+	}
+	return proof.Stored{Commit: s.Offset, Offset: s.Target, Grade: grade}
+}
+
+// isTargetKnownIntact reports whether the target partition has the topic id (KIP-516) and the leader epoch (KIP-320) that the state
+// file records. A recreated topic starts at epoch 0 again, so the epoch alone shows nothing.
+func (d *Draft) isTargetKnownIntact(x *rowDraft, s *statefile.Entry) bool {
+	if s.TargetTopicID == "" || s.TargetTopicID != x.row.TargetTopicID {
+		return false
+	}
+	stored := d.sel.State.Index().Ends[x.From.TopicPartition].TargetEpoch
+	return stored != nil && x.leaderEpoch != nil && *stored == *x.leaderEpoch
+}
+
+// advancesBeyondStored reports whether a target offset lies further above the state file's translation than the
+// committed offset has advanced on the source since then. Records were then replicated again, or other producers write
+// to the topic, and nothing shows which records lie in between. If the state file maps 100 to 500 and the group has
+// since committed 130, that holds for any target offset above 530. Records that were still unreplicated when the entry
+// was saved raise that limit by their number.
+func (d *Draft) advancesBeyondStored(x *rowDraft, offset int64) bool {
+	s := d.storedTranslation(x)
+	return s != nil && offset-s.Target > x.row.SourceOffset()-s.Offset+s.Unreplicated
+}
+
+// preferStoredIfSafer returns the state file's translation instead of c if c is not proved, and has advanced further on
+// the target than the group has on the source. Otherwise it returns c.
+func (d *Draft) preferStoredIfSafer(x *rowDraft, t *TranslationResult, c *choice) *choice {
+	if !c.assumesNothing() && d.advancesBeyondStored(x, c.offset.Value()) {
+		return d.fromStoredLowerBound(x, t, d.storedTranslation(x))
+	}
+	return c
+}
+
+// belowStoredObstacle lowers the chosen target offset c so that it does not skip records that, according to the state
+// file, only the target has. They were found while the source was reachable, and without the source they look like
+// replicated records.
+func (d *Draft) belowStoredObstacle(x *rowDraft, c *choice) *choice {
+	if d.sel.State == nil || x.Syncs.Topics.IgnoresTargetOnly {
+		return c
+	}
+	stored, passed := d.storedOffsetsOf(x), x.row.TargetLogStart
+	for _, own := range stored.byGroup[x.owner.group.Group] {
+		if own.Offset <= x.row.SourceOffset() {
+			passed = max(passed, own.ConsumedOnTarget())
+		}
+	}
+	next, _ := slices.BinarySearch(stored.held, passed)
+	if next == len(stored.held) || c.offset.Value() <= stored.held[next] {
+		return c
+	}
+	held := stored.held[next]
+	between := c.offset.Value() - held
+	c.lowerTo(c.offset.AtMost(held), &account.Obstacle{Kind: proof.Unaccounted, Proposed: c.offset.Value(),
+		Skipped: account.Count{Min: 1, Max: between}, Duplicates: account.Count{Max: between}})
+	c.bound[1] = held
+	return c
+}
+
+// lowerTo replaces the offset by a lower one that skips no record. o gives the reason, and the duplicates that this
+// adds.
+func (c *choice) lowerTo(safe proof.Offset, o *account.Obstacle) {
+	c.offset, c.proposed, c.obstacle = safe, safe.Value(), o
+	c.verdict, c.bound = exactness.LowerBound, &[2]int64{safe.Value(), c.bound[1]}
+	c.duplicates, c.maxDuplicates = o.Duplicates.Min, c.maxDuplicates+o.Duplicates.Max
+	c.evidence = search.DescribeObstacle(o) + "; " + c.evidence
+}
