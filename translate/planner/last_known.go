@@ -1,0 +1,119 @@
+package planner
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"sort"
+
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/statefile"
+)
+
+// lastKnownOffset is a committed offset of a lost source, recovered from a state file, a saved snapshot or a checkpoint.
+type lastKnownOffset struct {
+	at    int64 // ms
+	basis plan.SourceOffsetOrigin
+	from  plan.CommittedOffset
+}
+
+// lastKnownOffsets is what was saved about the groups of a lost source.
+type lastKnownOffsets struct {
+	newest     map[rowKey]lastKnownOffset
+	truncated  map[rowKey]*statefile.Entry // commits above the point at which the source log was truncated
+	groupTypes map[string]kafka.GroupType
+	// foreignTopics have checkpoints, but their names do not match the flow's replication policy.
+	foreignTopics []string
+}
+
+func (p *drafter) collectLastKnownOffsets() *lastKnownOffsets {
+	checkpoints := p.flow.CheckpointTopicSummary().OrZero().Newest
+	known := &lastKnownOffsets{
+		newest:     make(map[rowKey]lastKnownOffset, len(checkpoints)),
+		truncated:  map[rowKey]*statefile.Entry{},
+		groupTypes: map[string]kafka.GroupType{},
+	}
+	if p.sel.State != nil && !p.sel.Reverse {
+		known.addState(p.sel.State)
+	}
+	if p.sel.SavedSnapshot != nil {
+		known.addSnapshot(p.sel.SavedSnapshot, p.from.Alias)
+	}
+	if !p.sel.Reverse {
+		p.addCheckpointedOffsets(known, checkpoints)
+	}
+	return known
+}
+
+func (known *lastKnownOffsets) keepNewest(key rowKey, offset lastKnownOffset) {
+	if other, ok := known.newest[key]; !ok || offset.at > other.at {
+		known.newest[key] = offset
+	}
+}
+
+func (known *lastKnownOffsets) addState(s *statefile.State) {
+	for i := range s.Positions {
+		x := &s.Positions[i]
+		known.keepNewest(rowKey{x.Group, x.Topic, x.Partition}, lastKnownOffset{
+			at:    x.Time,
+			basis: plan.FromState,
+			from:  plan.CommittedOffset{Offset: cmp.Or(x.TruncatedCommit, x.Offset), LeaderEpoch: kafka.NoLeaderEpoch, Metadata: x.Metadata},
+		})
+		if x.TruncatedCommit > 0 {
+			known.truncated[rowKey{x.Group, x.Topic, x.Partition}] = x
+		}
+	}
+}
+
+func (known *lastKnownOffsets) addSnapshot(saved *snapshot.Snapshot, alias string) {
+	for _, g := range flow.ClusterByAlias(saved, alias).Groups().ValueOr(nil) {
+		known.groupTypes[g.ID], _ = g.EffectiveType()
+		if g.ProtocolType != "" && g.ProtocolType != "consumer" {
+			continue
+		}
+		for _, o := range g.Offsets.ValueOr(nil) {
+			known.keepNewest(rowKey{g.ID, o.Topic, o.Partition}, lastKnownOffset{
+				at:    saved.TakenAt,
+				basis: plan.FromSnapshot,
+				from:  plan.CommittedOffset{Offset: o.Offset, LeaderEpoch: o.LeaderEpoch, Metadata: o.Metadata},
+			})
+		}
+	}
+}
+
+func (p *drafter) addCheckpointedOffsets(known *lastKnownOffsets, checkpoints []snapshot.Checkpoint) {
+	for _, x := range checkpoints {
+		topic, ok := p.flow.SourceTopicOf(x.Topic)
+		if !ok {
+			if name, _ := p.flow.GuessTargetTopic(x.Topic); name != x.Topic {
+				p.exclude("checkpoints for topics whose names do not match this flow's replication policy", x.Group+" "+x.Topic)
+				known.foreignTopics = append(known.foreignTopics, x.Topic)
+				continue
+			}
+			topic = x.Topic
+		}
+		known.keepNewest(rowKey{x.Group, topic, x.Partition}, lastKnownOffset{
+			at:    x.Time,
+			basis: plan.FromCheckpoint,
+			from:  plan.CommittedOffset{Offset: x.Upstream, LeaderEpoch: kafka.NoLeaderEpoch, Metadata: x.Metadata},
+		})
+	}
+}
+
+// byGroup yields each group with its partitions, both in sorted order.
+func (known *lastKnownOffsets) byGroup(yield func(string, []rowKey) bool) {
+	keys := slices.SortedFunc(maps.Keys(known.newest), func(a, b rowKey) int {
+		return cmp.Or(cmp.Compare(a.group, b.group), cmp.Compare(a.topic, b.topic), cmp.Compare(a.part, b.part))
+	})
+	for len(keys) > 0 {
+		group := keys[0].group
+		count := sort.Search(len(keys), func(i int) bool { return keys[i].group != group })
+		if !yield(group, keys[:count]) {
+			return
+		}
+		keys = keys[count:]
+	}
+}
