@@ -53,7 +53,7 @@ func (m Mirror) plan(ctx context.Context, positions []Position) (*plan.Plan, err
 		return nil, err
 	}
 	sel.Flow, sel.TargetCandidates = snap.Flows[0].Name(), copies
-	draft, err := planner.NewDraft(snap, nil, sel)
+	draft, err := planner.NewDraft(snap, sel)
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrNotTranslated, err)
 	}

@@ -52,6 +52,25 @@ func (row GroupPartition) replicationStart() (start syncstore.Sync, ok bool) {
 	return syncstore.Sync{Upstream: stored.Offset + 1, Downstream: end}, state == snapshot.Known && end > 0
 }
 
+// PassedOver describes source records that a group has yet to consume, and that lie before the offset at which
+// replication began. If there is only a reason and no count, the target may lack some.
+type PassedOver struct {
+	Missing *finding.CountRange
+	Why     string
+	// IsOfRecreatedSource is set if replication began there because that offset was stored for an earlier topic. The
+	// offset syncs then describe that topic.
+	IsOfRecreatedSource bool
+}
+
+// RecordsPassedOver returns the zero value if replication is not seen to have begun above the group's source offset.
+func (row GroupPartition) RecordsPassedOver(b *OffsetBounds) PassedOver {
+	if missing, why := row.MissingAfterRecreation(); why != "" {
+		return PassedOver{Missing: missing, Why: why, IsOfRecreatedSource: true}
+	}
+	missing, why := row.checkRecordsBeforeStart(b)
+	return PassedOver{Missing: missing, Why: why}
+}
+
 // checkRecordsBeforeStart checks the source records that the group has yet to consume, but that lie before the offset
 // at which replication began (see replicationStart). The target may already have them, as in a failback, or it may lack
 // them.

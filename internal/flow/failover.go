@@ -229,7 +229,7 @@ func (row GroupPartition) decideOutcome(
 		out.Skipped = finding.CountBetween(0, 0)
 		out.Why = "the group has consumed every record on " + f.Source
 	}
-	missing, whyMissing := row.checkRecordsBeforeStart(bounds)
+	passed := row.RecordsPassedOver(bounds)
 	out.DuplicatesAfterSync = out.Duplicates
 	due := row.pendingCommit(sourceOffset)
 	if due > targetOffset && !row.isLeftUncommitted(targetOffset) {
@@ -243,12 +243,9 @@ func (row GroupPartition) decideOutcome(
 		return out
 	}
 	row.addAssessment(&out, row.assessTargetOffset(bounds, targetOffset, due))
-	neverReplicated, whyRecreated := row.MissingAfterRecreation()
 	switch {
-	case neverReplicated != nil: // the offset syncs are those of the old topic, so this comes before what they show
-		out.Outcome, out.Missing, out.Why = finding.OutcomeRecordsMissing, neverReplicated, whyRecreated
-	case whyRecreated != "":
-		out.setUndetermined("exact", whyRecreated)
+	case passed.IsOfRecreatedSource: // the offset syncs are those of the old topic, so this comes before what they show
+		out.setPassedOver(passed)
 	case !out.Skipped.IsZeroCount() && row.MayHaveMoved():
 		out.setUndetermined("committed.target", row.explainPossibleMove(targetOffset))
 	case out.Skipped.Min > 0 && row.syncsPredateSourceTopic():
@@ -258,12 +255,8 @@ func (row GroupPartition) decideOutcome(
 		return unknownFailover("sync", undetermined(why))
 	case out.Skipped.Min > 0:
 		out.Outcome = finding.OutcomeSkipsRecords
-	case missing != nil:
-		out.Outcome = finding.OutcomeRecordsMissing
-		out.Missing = missing
-		out.Why = whyMissing
-	case whyMissing != "":
-		out.setUndetermined("exact", whyMissing)
+	case passed.Why != "":
+		out.setPassedOver(passed)
 	case !out.Skipped.IsZeroCount():
 		out.setUndetermined("exact", row.explainUnconfirmedOffset(&out, bounds, targetOffset))
 	case row.mayBeDeletedOnTarget(bounds):
@@ -273,6 +266,14 @@ func (row GroupPartition) decideOutcome(
 		out.Outcome = finding.OutcomeResumes
 	}
 	return out
+}
+
+func (p *FailoverPrediction) setPassedOver(passed PassedOver) {
+	if passed.Missing == nil {
+		p.setUndetermined("exact", passed.Why)
+		return
+	}
+	p.Outcome, p.Missing, p.Why = finding.OutcomeRecordsMissing, passed.Missing, passed.Why
 }
 
 // setUndetermined makes the outcome unknown, but keeps the record counts.

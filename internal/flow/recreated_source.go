@@ -11,34 +11,34 @@ import (
 // the stored offset, it resumes at that offset. The offset syncs then continue without a trace of the change, but the
 // target has the old topic's records in the place of the new topic's first ones. Only the timestamps show that.
 
-// SourceRecreation describes a source partition whose replication continued at an offset of an earlier topic.
-type SourceRecreation struct {
+// LateStart describes a source partition whose replication continued at an offset of an earlier topic.
+type LateStart struct {
 	snapshot.FirstRecordTimes
 	// Replication of the new topic began at a source offset from MinStart to MaxStart. MinStart is 0 if the timestamps
 	// have another explanation.
 	MinStart, MaxStart int64
 }
 
-// MayHaveRecreatedSources is false if SourceRecreation is false for every partition of the flow.
+// MayHaveRecreatedSources is false if no partition of the flow has a LateStart.
 func (f *Flow) MayHaveRecreatedSources() bool {
 	return f != nil && len(f.snapshotFlow.LateFirstRecords) > 0
 }
 
-// SourceRecreation reports whether the source's first record is newer than both its supposed replica and the oldest
+// findLateStart returns nil unless the source's first record is newer than both its supposed replica and the oldest
 // offset sync. One of the two would not do: a target may keep older records, and a producer's clock may be ahead.
-func (row GroupPartition) SourceRecreation() (r SourceRecreation, isRecreated bool) {
+func findLateStart(row GroupPartition) *LateStart {
 	f := row.Flow
 	first := findPartition(f.snapshotFlow.LateFirstRecords, row.Topic, row.Part,
 		func(t *snapshot.FirstRecordTimes) (string, int32) { return t.Topic, t.Partition })
 	if first == nil || first.OnTarget >= first.OnSource || !row.keepsTimestamps() {
-		return r, false
+		return nil
 	}
 	syncs := row.SyncSummary().OrZero()
 	targetStart, isStartKnown := row.TargetPartition().OrZero().Start.Value()
 	if syncs == nil || !isStartKnown || syncs.Oldest.Downstream > max(syncs.Oldest.Upstream, targetStart) {
-		return r, false // the target's first record may be from another producer
+		return nil // the target's first record may be from another producer
 	}
-	r = SourceRecreation{FirstRecordTimes: *first, MaxStart: row.SourcePartition().OrZero().End.OrZero()}
+	r := &LateStart{FirstRecordTimes: *first, MaxStart: row.SourcePartition().OrZero().End.OrZero()}
 	for _, sync := range syncsSinceLastRewind(syncs) {
 		if sync.Time < first.OnSource {
 			r.MinStart = max(r.MinStart, sync.Upstream+1)
@@ -48,7 +48,7 @@ func (row GroupPartition) SourceRecreation() (r SourceRecreation, isRecreated bo
 	}
 	if rewind := syncs.LastRewind; rewind != nil && rewind.After.Time >= first.OnSource {
 		if rewind.After.Upstream == 0 || syncs.Rewinds > 1 {
-			return r, false // the new topic was replicated from its start, or may have been
+			return nil // the new topic was replicated from its start, or may have been
 		}
 		r.MaxStart = min(r.MaxStart, rewind.After.Upstream)
 	}
@@ -56,7 +56,7 @@ func (row GroupPartition) SourceRecreation() (r SourceRecreation, isRecreated bo
 		r.MinStart = 0 // a first record with a timestamp in the future looks the same
 	}
 	r.MinStart = min(r.MinStart, r.MaxStart)
-	return r, true
+	return r
 }
 
 // keepsTimestamps reports whether the replicas in the partition are known to have the timestamps of their originals.
@@ -69,8 +69,11 @@ func (row GroupPartition) keepsTimestamps() bool {
 // MissingAfterRecreation counts the records of a recreated source topic that the group has yet to consume, and that
 // were never replicated. If there is only a reason and no count, the target may lack some.
 func (row GroupPartition) MissingAfterRecreation() (missing *finding.CountRange, why string) {
-	r, isRecreated := row.SourceRecreation()
-	if !isRecreated {
+	if !row.Flow.MayHaveRecreatedSources() {
+		return nil, ""
+	}
+	r := row.Recreation().LateStart
+	if r == nil {
 		return nil, ""
 	}
 	from := row.SourceOffset().ValueOr(-1)

@@ -79,8 +79,6 @@ func (row GroupPartition) UnconsumedRecordsBeforeStart() (missing *finding.Count
 	if sourceOffset < 0 || row.Flow.ResidenceOf(row.Group) == LivesOnTarget {
 		return nil, ""
 	}
-	if missing, why = row.MissingAfterRecreation(); why != "" {
-		return missing, why
-	}
-	return row.checkRecordsBeforeStart(row.OffsetBounds(sourceOffset))
+	passed := row.RecordsPassedOver(row.OffsetBounds(sourceOffset))
+	return passed.Missing, passed.Why
 }

@@ -44,6 +44,7 @@ type partitionData struct {
 	source, target snapshot.Fact[*snapshot.Partition]
 	targetEnd      snapshot.Fact[int64]
 	syncs          snapshot.Fact[*snapshot.PartitionSyncs]
+	recreation     lazy[Recreation]
 	translators    lazy[[]translator]
 	translated     lazy[SimulatedTranslation] // cached translation; translatedAt is its source offset
 	translatedAt   int64

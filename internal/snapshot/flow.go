@@ -356,3 +356,17 @@ type BadRecord struct {
 	// Null is set if the key or value is null. A null can stop MirrorMaker 2's checkpoint task; other malformed records do not.
 	Null bool `json:"null,omitempty"`
 }
+
+// ForEach visits the offset syncs that a snapshot keeps for a partition: the newest, the oldest, and those that
+// MirrorMaker 2's OffsetSyncStore would hold, both in 3.4.1 to 3.5.1 and in 3.5.2 and later. It may visit a sync
+// several times.
+func (syncs *PartitionSyncs) ForEach(visit func(Sync)) {
+	visit(syncs.Newest)
+	visit(syncs.Oldest)
+	for _, span := range syncs.TwoPointerSlots {
+		visit(span.Sync)
+	}
+	for _, span := range syncs.GreedySlots {
+		visit(span.Sync)
+	}
+}

@@ -293,7 +293,7 @@ func TestThePlanWithoutTheSourceAgreesWithTheTarget(t *testing.T) {
 	w.a.commit("billing", 340)
 	f.after(2500 * time.Millisecond)
 	c := w.config(careful)
-	wants, err := planner.NewDraft(c.InitialSnapshot, nil, planner.Selection{SourceLost: true, State: c.SavedState, Now: w.now.Format(time.RFC3339)})
+	wants, err := planner.NewDraft(c.InitialSnapshot, planner.Selection{SourceLost: true, State: c.SavedState, Now: w.now.Format(time.RFC3339)})
 	must(t, err)
 	answers, _, err := fetch.TranslateOffsets(t.Context(), []fetch.Cluster{{Alias: "b", Client: c.Target}}, wants.OffsetsToTranslate(), fetch.Options{})
 	must(t, err)

@@ -56,7 +56,7 @@ func (f *Follower) newPlanDraft(sel planner.Selection, groups []*group, now time
 	maps.DeleteFunc(sel.TopicMap, func(topic, to string) bool {
 		return !f.source.has(topic) || sel.TargetCandidates != nil && !f.target.has(to)
 	})
-	return planner.NewDraft(&s, nil, sel)
+	return planner.NewDraft(&s, sel)
 }
 
 func snapshotGroup(id string, d wire.GroupDescription, offsets []wire.CommittedOffset) snapshot.Group {

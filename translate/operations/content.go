@@ -37,7 +37,7 @@ func (p *Planner) addFlowIfNoneFound() bool {
 // records, adds them to the selection, and charges the bytes read to the read budget.
 func (p *Planner) selectOffsets(ctx context.Context, sel *planner.Selection, limit *fetch.ReadBudget) (*planner.Draft, error) {
 	if !sel.NoMirrorMaker && !p.opts.byContent() {
-		wants, err := planner.NewDraft(p.snap, p.diagnose, *sel)
+		wants, err := planner.NewDraft(p.snap, *sel)
 		if err != nil || !wants.IsDirectionUnproved() || !p.canSample() {
 			return wants, err
 		}
@@ -75,5 +75,5 @@ func (p *Planner) selectOffsets(ctx context.Context, sel *planner.Selection, lim
 		return nil, problem.Wrap(problem.Incomplete, err)
 	}
 	sel.TargetCandidates, sel.Options.ByContent, *limit = copies, true, rest
-	return planner.NewDraft(p.snap, p.diagnose, *sel)
+	return planner.NewDraft(p.snap, *sel)
 }

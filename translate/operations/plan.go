@@ -12,7 +12,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/mm2doctor/mm2doctor/diagnose/engine"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/input"
@@ -121,17 +120,6 @@ func (p *Planner) takeSnapshot(ctx context.Context) (err error) {
 		return err
 	}
 	return p.checkReachable()
-}
-
-// diagnose runs only those checks on the snapshot whose findings affect a plan.
-func (p *Planner) diagnose() *finding.Report {
-	r, _ := engine.Run(p.snap, engine.Options{
-		Command:      "translate",
-		Tool:         p.opts.Tool,
-		OnlyCodes:    planner.RecreatedTopicCheckCodes,
-		FindingsOnly: true,
-	})
-	return r
 }
 
 // selectFlow returns the flow to translate, because a plan covers exactly one.

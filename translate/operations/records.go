@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 
-	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/fetch"
@@ -13,8 +12,8 @@ import (
 )
 
 // AddRecordComparisons translates the committed offsets in snap by comparing records, and stores the results in each flow's RecordComparisons.
-// The diagnose command can then count skipped records and duplicates exactly. r is the diagnosis so far; limit applies to each flow.
-func AddRecordComparisons(ctx context.Context, s *session.Session, snap *snapshot.Snapshot, r *finding.Report, limit fetch.ReadBudget) error {
+// The diagnose command can then count skipped records and duplicates exactly. limit applies to each flow.
+func AddRecordComparisons(ctx context.Context, s *session.Session, snap *snapshot.Snapshot, limit fetch.ReadBudget) error {
 	reading, cancel := s.ContextWithDeadline(ctx)
 	defer cancel()
 	for i := range snap.Flows {
@@ -25,7 +24,7 @@ func AddRecordComparisons(ctx context.Context, s *session.Session, snap *snapsho
 			Topics:  snap.Scope.Topics,
 			Options: plan.Options{IncludeStreams: true},
 		}
-		wants, err := planner.NewDraft(snap, func() *finding.Report { return r }, all)
+		wants, err := planner.NewDraft(snap, all)
 		if errors.As(err, &planner.ClusterReadError{}) {
 			continue // the diagnosis already reports the cluster that could not be read
 		}

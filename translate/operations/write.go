@@ -8,7 +8,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/mm2doctor/mm2doctor/diagnose/engine"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
@@ -17,7 +16,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
-	"github.com/mm2doctor/mm2doctor/translate/planner"
 )
 
 // Executor applies, resumes, rolls back and verifies plans on the clusters of a session. Only Session is required. Apply, Resume and
@@ -270,30 +268,23 @@ func (e *Executor) mm2CommitExplainer(ctx context.Context, p *plan.Plan) func(st
 	if !e.Session.IsLive() || len(e.Session.Request.Flows) == 0 || p.Direction == "reverse" {
 		return nil
 	}
-	type key struct {
-		group, topic string
-		partition    int32
-	}
-	rows := sync.OnceValue(func() map[key]finding.PartitionResult {
-		out := map[key]finding.PartitionResult{}
+	readCheckpoints := sync.OnceValue(func() []snapshot.Checkpoint {
 		snap, err := e.Session.TakeSnapshot(ctx)
 		if err != nil {
-			return out
+			return nil
 		}
-		r, _ := engine.Run(snap, engine.Options{Command: "translate", OnlyCodes: planner.RecreatedTopicCheckCodes})
-		for _, row := range r.Partitions {
-			if row.Flow == p.Flow {
-				out[key{row.TargetGroup, row.TargetTopic, row.Partition}] = row
+		for i := range snap.Flows {
+			if f := &snap.Flows[i]; f.Name() == p.Flow {
+				return f.CheckpointSummary.OrZero().Newest
 			}
 		}
-		return out
+		return nil
 	})
 	return func(group string, row plan.Row, now plan.CommittedOffset) string {
-		r, ok := rows()[key{group, row.TargetTopic, row.Partition}]
-		if !ok {
-			return ""
-		}
-		if cp, st := r.Checkpoint.Get(); st == snapshot.Known && cp.Downstream == now.Offset {
+		checkpoints := readCheckpoints()
+		wanted := snapshot.Checkpoint{Group: group, Topic: row.TargetTopic, Partition: row.Partition}
+		i, isFound := slices.BinarySearchFunc(checkpoints, wanted, snapshot.Checkpoint.Compare)
+		if isFound && checkpoints[i].Downstream == now.Offset {
 			return fmt.Sprintf("MirrorMaker 2 has since committed its checkpoint offset %d", now.Offset)
 		}
 		return ""

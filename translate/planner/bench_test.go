@@ -41,7 +41,7 @@ func BenchmarkPlan(b *testing.B) {
 	s := manyGroups(1000)
 	b.ReportAllocs()
 	for b.Loop() {
-		w, err := planner.NewDraft(s, nil, planner.Selection{})
+		w, err := planner.NewDraft(s, planner.Selection{})
 		if err != nil {
 			b.Fatal(err)
 		}
@@ -71,7 +71,7 @@ func BenchmarkPlanWithoutSource(b *testing.B) {
 					Partition: int32(i % 20), Offset: 400 + int64(i%97), Target: 400 + int64(i%97), Verdict: []exactness.Verdict{"exact", "ambiguous"}[i/20%2], Time: s.TakenAt})
 			}
 			for b.Loop() {
-				w, err := planner.NewDraft(s, nil, planner.Selection{SourceLost: true, State: state, Groups: []string{"g*"}})
+				w, err := planner.NewDraft(s, planner.Selection{SourceLost: true, State: state, Groups: []string{"g*"}})
 				if err != nil {
 					b.Fatal(err)
 				}

@@ -6,7 +6,6 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/mm2doctor/mm2doctor/diagnose/engine"
 	"github.com/mm2doctor/mm2doctor/fixtures/captures"
 	"github.com/mm2doctor/mm2doctor/fixtures/snapshots"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
@@ -47,9 +46,8 @@ func TestPlansOfCapturedRuns(t *testing.T) {
 				t.Fatal(err)
 			}
 			exact := truth[ph.Phase]
-			r, _ := engine.Run(s, engine.Options{Command: "translate"})
 			for _, answered := range []bool{true, false} {
-				w, err := planner.NewDraft(s, func() *finding.Report { return r }, planner.Selection{Options: plan.Options{AllowRewind: true}})
+				w, err := planner.NewDraft(s, planner.Selection{Options: plan.Options{AllowRewind: true}})
 				if err != nil {
 					t.Fatal(err)
 				}
@@ -102,11 +100,10 @@ func TestEveryCodeFixtureGivesValidPlan(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		r, _ := engine.Run(s, engine.Options{Command: "translate"})
 		for i := range s.Flows {
 			for _, sel := range []planner.Selection{{}, {Reverse: true}, {SourceLost: true}, {Options: plan.Options{AllGroups: true, IncludeStreams: true, AllowRewind: true, AllowSkip: true, Fallback: "earliest"}}} {
 				sel.Flow = s.Flows[i].Name()
-				w, err := planner.NewDraft(s, func() *finding.Report { return r }, sel)
+				w, err := planner.NewDraft(s, sel)
 				if err != nil {
 					continue // a cluster that does not list its groups
 				}

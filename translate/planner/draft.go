@@ -29,8 +29,7 @@ type inputs struct {
 // Draft holds the groups and offsets selected for a plan, before they are translated.
 type Draft struct {
 	*inputs
-	diagnose          func() *finding.Report // may be nil
-	capturedTo        *flow.Cluster          // the target cluster in the saved snapshot; filled on first use
+	capturedTo        *flow.Cluster // the target cluster in the saved snapshot; filled on first use
 	groups            []*groupDraft
 	positions         []TranslationRequest
 	rowPositions      int // positions[:rowPositions] are group offsets; the rest are log end offsets
@@ -151,13 +150,11 @@ type rowKey struct {
 
 // NewDraft picks the groups and offsets to translate from a snapshot. It fails if the selection is invalid or groups could not be listed; an
 // offset that cannot be translated becomes a refusal in the plan instead.
-//
-// diagnose returns the diagnosis of the snapshot. It is called at most once, and only if an offset depends on a checkpoint.
-func NewDraft(s *snapshot.Snapshot, diagnose func() *finding.Report, sel Selection) (*Draft, error) {
+func NewDraft(s *snapshot.Snapshot, sel Selection) (*Draft, error) {
 	in := &inputs{sel: sel, snap: s, now: s.TakenAt}
 	p := &drafter{
 		inputs:     in,
-		draft:      &Draft{inputs: in, diagnose: diagnose, unmatchedReasons: map[string]string{}},
+		draft:      &Draft{inputs: in, unmatchedReasons: map[string]string{}},
 		exclusions: map[string][]string{},
 		dropped:    map[string][]string{},
 		routes:     map[string]route{},

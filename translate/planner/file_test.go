@@ -196,7 +196,7 @@ func TestPlanWithOffsetOverrides(t *testing.T) {
 		t.Errorf("%+v", g)
 	}
 	ws := []plan.OffsetOverride{{Group: "g", Topic: "t", Line: 1}, {Group: "g", Topic: "t", Line: 4}}
-	if _, err := planner.NewDraft(snapshotWith(), nil, planner.Selection{Overrides: ws}); err == nil || !strings.Contains(err.Error(), "line 4") {
+	if _, err := planner.NewDraft(snapshotWith(), planner.Selection{Overrides: ws}); err == nil || !strings.Contains(err.Error(), "line 4") {
 		t.Errorf("%v", err)
 	}
 }

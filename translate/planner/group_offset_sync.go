@@ -5,9 +5,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/mm2doctor/mm2doctor/internal/finding"
-	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
-	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
@@ -176,27 +173,13 @@ func (d *Draft) purgeActions(g *groupDraft) []plan.MM2Action {
 	return []plan.MM2Action{plan.CaptureSnapshot, plan.StopGroupOffsetSync, plan.DeleteCheckpoints, plan.ApplySavedPlan, plan.StartGroupOffsetSync}
 }
 
-// RecreatedTopicCheckCodes lists the diagnosis checks whose findings affect a plan: those that detect recreated topics.
-var RecreatedTopicCheckCodes = []finding.Code{codes.OffsetSyncRewound, codes.OffsetFromEarlierTopic}
-
 func (d *Draft) hasRecreatedTopic(g *groupDraft) bool {
 	return slices.ContainsFunc(g.rows, func(x *rowDraft) bool { return d.isTopicRecreated(x.row.Topic) })
 }
 
+// isTopicRecreated asks both flows of a failback, since either may have the traces. groupSyncFlow must not be nil.
 func (d *Draft) isTopicRecreated(topic string) bool {
-	return d.diagnose != nil && flow.CachePerFlow(d.flow, "recreated topics", d.recreatedTopics)[topic]
-}
-
-func (d *Draft) recreatedTopics(*flow.Flow) map[string]bool {
-	topics := map[string]bool{}
-	for _, f := range d.diagnose().Findings {
-		if f.Code == codes.OffsetFromEarlierTopic || f.Code == codes.OffsetSyncRewound && f.Slug == slugs.TargetRecreated {
-			for _, s := range append(f.Subjects, f.Subject) {
-				topics[s.Topic] = true
-			}
-		}
-	}
-	return topics
+	return d.groupSyncFlow.MayHaveSyncsOfOldTopic(topic) || d.flow.MayHaveSyncsOfOldTopic(topic)
 }
 
 // GroupSyncFlow returns the flow whose group offset sync commits to the target, or nil if there is none.

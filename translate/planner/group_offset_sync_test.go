@@ -5,7 +5,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/mm2doctor/mm2doctor/diagnose/engine"
 	"github.com/mm2doctor/mm2doctor/fixtures/plans"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
@@ -81,18 +80,17 @@ func TestPersistenceUnderGroupOffsetSync(t *testing.T) {
 	}
 }
 
-// TestPersistenceAfterTopicRecreation: if the report finds offsets of an earlier topic, the old offset syncs must be deleted too.
+// TestPersistenceAfterTopicRecreation: if a topic was recreated, the old offset syncs must be deleted too.
 func TestPersistenceAfterTopicRecreation(t *testing.T) {
 	for _, anew := range []bool{false, true} {
 		s := snapshotWith(checkpoints(func(c *snapshot.CheckpointSummary) { c.Newest[2].Downstream = 450 }))
-		r, _ := engine.Run(s, engine.Options{})
 		if anew {
-			r.Findings = append(r.Findings, finding.Finding{Code: 406, Subject: finding.Subject{Topic: "orders"}})
-			for i := range r.Partitions { // the old offset syncs also give MirrorMaker 2 an offset above the planned one
-				r.Partitions[i].MM2Expected = snapshot.KnownFact(int64(440))
+			s.Previous = snapshotWith()
+			for i := range s.Previous.Clusters[1].Topics.OrZero() {
+				s.Previous.Clusters[1].Topics.OrZero()[i].ID = "of the old topic"
 			}
 		}
-		w, err := planner.NewDraft(s, func() *finding.Report { return r }, planner.Selection{})
+		w, err := planner.NewDraft(s, planner.Selection{})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/mm2doctor/mm2doctor/diagnose/engine"
 	"github.com/mm2doctor/mm2doctor/fixtures/plans"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
@@ -122,8 +121,7 @@ type lookupFunc func(planner.TranslationRequest) planner.TranslationResult
 
 func draftOf(t testing.TB, s *snapshot.Snapshot, sel planner.Selection) *planner.Draft {
 	t.Helper()
-	r, _ := engine.Run(s, engine.Options{Command: "translate"})
-	w, err := planner.NewDraft(s, func() *finding.Report { return r }, sel)
+	w, err := planner.NewDraft(s, sel)
 	if err != nil {
 		t.Fatal(err)
 	}

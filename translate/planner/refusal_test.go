@@ -239,7 +239,7 @@ func TestKnockOut(t *testing.T) {
 	}
 	for _, cluster := range []int{0, 1} {
 		s := snapshotWith(func(s *snapshot.Snapshot) { s.Clusters[cluster].Groups = snapshot.UnknownFact[[]snapshot.Group](gap) })
-		if _, err := planner.NewDraft(s, nil, planner.Selection{}); err == nil || !strings.Contains(err.Error(), "could not be listed") {
+		if _, err := planner.NewDraft(s, planner.Selection{}); err == nil || !strings.Contains(err.Error(), "could not be listed") {
 			t.Errorf("groups of cluster %d not listed: %v", cluster, err)
 		}
 	}

@@ -110,7 +110,7 @@ func TestSourceLost(t *testing.T) {
 		}
 		return planner.TranslationResult{Target: &search.Bounds{LastStable: end, End: end}, Reason: "the source is given up"}
 	}
-	if _, err := planner.NewDraft(snapshotWith(sourceLost), nil, planner.Selection{}); err == nil || !strings.Contains(err.Error(), "--source-lost") {
+	if _, err := planner.NewDraft(snapshotWith(sourceLost), planner.Selection{}); err == nil || !strings.Contains(err.Error(), "--source-lost") {
 		t.Errorf("%v", err)
 	}
 	// Checkpoints alone.

@@ -98,11 +98,11 @@ func TestScopeErrors(t *testing.T) {
 		{planner.Selection{Now: "noon"}, "noon"}, {planner.Selection{Options: plan.Options{Fallback: "sideways"}}, "--fallback"}, {planner.Selection{Options: plan.Options{Fallback: "timestamp:-1"}}, "--fallback"},
 		{planner.Selection{SourceLost: true, Reverse: true}, "no offsets to work from"},
 	} {
-		if _, err := planner.NewDraft(snapshotWith(), nil, c.sel); err == nil || !strings.Contains(err.Error(), c.want) {
+		if _, err := planner.NewDraft(snapshotWith(), c.sel); err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%+v: %v", c.sel, err)
 		}
 	}
-	if _, err := planner.NewDraft(snapshotWith(), nil, planner.Selection{Flow: "a:b"}); err != nil {
+	if _, err := planner.NewDraft(snapshotWith(), planner.Selection{Flow: "a:b"}); err != nil {
 		t.Error(err)
 	}
 }
@@ -120,7 +120,7 @@ func TestTopicFromThirdClusterIsExcludedUnlessNamed(t *testing.T) {
 	if p := build(t, s(), planner.Selection{Flow: "a->b", Topics: []string{"c.stock"}}, nil); ids(p) != "reader" || rowOf(t, p, "reader", 0).TargetTopic != "a.c.stock" {
 		t.Errorf("%q", ids(p))
 	}
-	if _, err := planner.NewDraft(s(), nil, planner.Selection{}); err == nil || !strings.Contains(err.Error(), "--flow") {
+	if _, err := planner.NewDraft(s(), planner.Selection{}); err == nil || !strings.Contains(err.Error(), "--flow") {
 		t.Errorf("two flows and none named: %v", err)
 	}
 }
@@ -183,7 +183,7 @@ func TestPositions(t *testing.T) {
 func TestPlanAndReportAgreeOnMM2(t *testing.T) {
 	s := snapshotWith()
 	r, _ := engine.Run(s, engine.Options{})
-	w, err := planner.NewDraft(s, nil, planner.Selection{})
+	w, err := planner.NewDraft(s, planner.Selection{})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -137,13 +137,13 @@ func (o *Options) DiagnoseOptions(failOn finding.Severity) diagnose.Options {
 	}
 	opts.AddStoredProofs = o.addStoredFacts
 	if o.Records {
-		opts.CompareRecords = func(ctx context.Context, s *session.Session, snap *snapshot.Snapshot, r *finding.Report) error {
+		opts.CompareRecords = func(ctx context.Context, s *session.Session, snap *snapshot.Snapshot, _ *finding.Report) error {
 			limit, err := cmdline.ParseBudget(o.ReadBudget)
 			if err != nil {
 				return err
 			}
 			// watch compares records only in some rounds, so a finding about their content would come and go.
-			if err := operations.AddRecordComparisons(ctx, s, snap, r, limit); err != nil || o.isWatching {
+			if err := operations.AddRecordComparisons(ctx, s, snap, limit); err != nil || o.isWatching {
 				return err
 			}
 			return operations.AddContentSamples(ctx, s, snap)

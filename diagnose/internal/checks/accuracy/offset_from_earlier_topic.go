@@ -24,11 +24,8 @@ var recreatedTopic = check.Check{
 // findRecreatedTopic reports a recreated topic. Offset syncs and checkpoints name topics without their ID, so
 // MirrorMaker 2 applies those of the deleted topic to the new one.
 func findRecreatedTopic(row flow.GroupPartition) check.Problem {
-	if !row.SyncSummary().Known() || hasSourceAliasMismatch(row.Flow) {
-		return nil
-	}
-	evidence := flow.CachePerPartition(row, "remade", detectRecreation)
-	if !evidence.showsSourceRecreated() && !evidence.showsTargetRecreated() {
+	evidence := row.Recreation()
+	if !evidence.HasSyncsOfOldSource() && !evidence.HasSyncsOfOldTarget() {
 		return nil
 	}
 	return partitionOfRecreatedTopic{
@@ -37,13 +34,6 @@ func findRecreatedTopic(row flow.GroupPartition) check.Problem {
 		stale:    findStaleOffsets(row, evidence),
 		resumes:  row.PredictFailover().Outcome == finding.OutcomeResumes,
 	}
-}
-
-// hasSourceAliasMismatch reports whether the source connector has a different source.cluster.alias than the checkpoint
-// connector. Its offset syncs then describe other target topics.
-func hasSourceAliasMismatch(f *flow.Flow) bool {
-	other, lacks := f.FindFlowWithMismatchedAliases()
-	return other != nil && lacks == flow.SourceConnectorClass && other.Source != f.Source
 }
 
 // staleOffsets says which of a group's offsets provably refer to the earlier, deleted version of a recreated topic.
@@ -55,13 +45,13 @@ type staleOffsets struct {
 	translationBeyondEnd int64 // the offset that the next checkpoint would have; 0 if it is not beyond the end
 }
 
-func findStaleOffsets(row flow.GroupPartition, evidence recreationEvidence) (stale staleOffsets) {
+func findStaleOffsets(row flow.GroupPartition, evidence flow.Recreation) (stale staleOffsets) {
 	sourceOffset, hasSourceOffset := row.SourceOffset().Value()
-	if end, ok := row.SourcePartition().OrZero().End.Value(); ok && hasSourceOffset && evidence.showsSourceRecreated() {
+	if end, ok := row.SourcePartition().OrZero().End.Value(); ok && hasSourceOffset && evidence.HasSyncsOfOldSource() {
 		stale.sourceBeyondEnd = sourceOffset > end
 	}
 	end, ok := row.TargetLogEndOffset()
-	if !ok || !evidence.showsTargetRecreated() {
+	if !ok || !evidence.HasSyncsOfOldTarget() {
 		return stale
 	}
 
@@ -85,7 +75,7 @@ func findStaleOffsets(row flow.GroupPartition, evidence recreationEvidence) (sta
 
 type partitionOfRecreatedTopic struct {
 	row      flow.GroupPartition
-	evidence recreationEvidence
+	evidence flow.Recreation
 	stale    staleOffsets
 	resumes  bool // the group is known to resume correctly on the target
 }
@@ -94,7 +84,7 @@ type partitionOfRecreatedTopic struct {
 // from offset syncs is weaker: syncs that describe a different topic look the same as those of a deleted one.
 func IsProvenByTopicID(p check.Problem) bool {
 	recreated, ok := p.(partitionOfRecreatedTopic)
-	return ok && (recreated.evidence.sourceID != nil || recreated.evidence.targetID != nil)
+	return ok && (recreated.evidence.SourceID != nil || recreated.evidence.TargetID != nil)
 }
 
 // Kinds of the finding about a recreated topic. Each kind needs a different fix.
@@ -108,7 +98,7 @@ const (
 
 func (p partitionOfRecreatedTopic) kind() string {
 	switch hasStaleOffset := p.stale != (staleOffsets{}); {
-	case hasStaleOffset && p.evidence.showsTargetRecreated():
+	case hasStaleOffset && p.evidence.HasSyncsOfOldTarget():
 		return kindOldTarget
 	case hasStaleOffset:
 		return kindOldSource
@@ -121,7 +111,7 @@ func (p partitionOfRecreatedTopic) kind() string {
 func (p partitionOfRecreatedTopic) Finding() *finding.Finding {
 	row, f := p.row, p.row.Flow
 	fd := &finding.Finding{Severity: finding.Warning, Kind: p.kind()}
-	p.evidence.describe(fd, row)
+	describeRecreation(fd, row, p.evidence)
 	fd.AddEvidence("U", row.SourceOffset().ValueOr(-1))
 	fd.Observed = append(fd.Observed, flow.TargetOffsetEvidence(row.TargetOffset().Value()))
 	if c, ok := row.Checkpoint().Value(); ok {

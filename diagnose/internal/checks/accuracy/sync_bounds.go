@@ -25,26 +25,12 @@ func findSyncsSinceRewind(row flow.GroupPartition) []snapshot.Sync {
 		from = syncs.LastRewind.After.Offset
 	}
 	out := make([]snapshot.Sync, 0, len(syncs.TwoPointerSlots)+1)
-	forEachSync(syncs, func(s snapshot.Sync) {
+	syncs.ForEach(func(s snapshot.Sync) {
 		if s.Offset >= from && !slices.Contains(out, s) {
 			out = append(out, s)
 		}
 	})
 	return out
-}
-
-// forEachSync visits the offset syncs that a snapshot keeps for a partition: the newest, the oldest, and those that
-// MirrorMaker 2's OffsetSyncStore would hold, both in 3.4.1 to 3.5.1 and in 3.5.2 and later. It may visit a sync
-// several times.
-func forEachSync(syncs *snapshot.PartitionSyncs, visit func(snapshot.Sync)) {
-	visit(syncs.Newest)
-	visit(syncs.Oldest)
-	for _, span := range syncs.TwoPointerSlots {
-		visit(span.Sync)
-	}
-	for _, span := range syncs.GreedySlots {
-		visit(span.Sync)
-	}
 }
 
 // targetOffsetBounds returns the lowest and highest target offset that the offset syncs allow for a source offset.

@@ -34,7 +34,7 @@ type recreatedSource struct {
 
 func (p recreatedSource) Finding() *finding.Finding {
 	row, f := p.row, p.row.Flow
-	r, _ := row.SourceRecreation()
+	r := row.Recreation().LateStart
 	fd := &finding.Finding{
 		Title:    "The source topic was recreated, and its first records were not replicated",
 		Severity: finding.Error,
