@@ -37,11 +37,14 @@ func TestGroupHasMovedOnlyWithFullEvidence(t *testing.T) {
 	}{
 		"stopped on the target":        {func(*state, *group, *commit) {}, true},
 		"running on the target":        {func(_ *state, g *group, _ *commit) { g.State = snapshot.KnownFact(kafka.StateStable) }, true},
-		"no leader epoch":              {func(_ *state, _ *group, c *commit) { c.LeaderEpoch = -1 }, false},
 		"never had members":            {func(_ *state, g *group, _ *commit) { g.ProtocolType = "" }, false},
 		"committed while empty":        {func(_ *state, g *group, c *commit) { c.Time = g.StateSince + 1 }, false},
 		"consumed on the source since": {func(s *state, _ *group, c *commit) { checkpointAt(s, 600, 500, c.Time+1) }, false},
 		"rewound on the source":        {func(s *state, _ *group, _ *commit) { setSourceOffset(s, "a", "orders", 300) }, false},
+		"a client without leader epochs": {func(s *state, _ *group, c *commit) {
+			_, onSource := billingOn(s, 0)
+			c.LeaderEpoch, onSource.LeaderEpoch = -1, -1
+		}, true},
 		"running on the source": {func(s *state, _ *group, _ *commit) {
 			source, _ := billingOn(s, 0)
 			source.State = snapshot.KnownFact(kafka.StateStable)
@@ -73,6 +76,18 @@ func TestMoveOrDrillWithoutCommitTime(t *testing.T) {
 	r, _ := Run(s, Options{})
 	if g := r.Groups[0]; g.Moved || g.Outcome != finding.OutcomeUnknown || !r.IsInconclusive() || severityOfCode(r, 303) != finding.Warning {
 		t.Errorf("moved %v, %s, MM2D-303 is %v: %s", g.Moved, g.Outcome, severityOfCode(r, 303), r.Summary.Text)
+	}
+}
+
+// The group's client sets leader epochs on the source, so a tool may have set this offset before the members joined.
+func TestCommitOfUnknownAuthorIsNoMove(t *testing.T) {
+	s := steadyFlow(t, "3.9.1", 0)
+	moveBilling(s)
+	_, stored := billingOn(s, 1)
+	stored.LeaderEpoch = -1
+	r, _ := Run(s, Options{})
+	if g := r.Groups[0]; g.Moved || g.Outcome != finding.OutcomeUnknown {
+		t.Errorf("moved %v, %s: %s", g.Moved, g.Outcome, r.Summary.Text)
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -36,12 +37,15 @@ func (row GroupPartition) IsGroupOffsetSyncProgressing() bool {
 }
 
 // hasSyncedAnyGroup reports whether group offset sync has worked at least once: some checkpointed partition has a committed offset on the
-// target that no consumer wrote.
+// target that MirrorMaker 2 may have written.
 func (f *Flow) hasSyncedAnyGroup() bool {
 	return CachePerFlow(f, "has committed", func(f *Flow) bool {
 		return slices.ContainsFunc(f.CheckpointTopicSummary().ValueOr(snapshot.CheckpointSummary{}).Newest, func(c snapshot.Checkpoint) bool {
 			stored, st := f.Dst.CommittedOffset(c.Group, c.Topic, c.Partition).Get()
-			return st == snapshot.Known && !committedByConsumer(stored)
+			if st != snapshot.Known {
+				return false
+			}
+			return residence.AuthorOf(CommitEvidence(f.Dst.groupByID[c.Group], stored, f)).MayBe(residence.MirrorMaker)
 		})
 	})
 }

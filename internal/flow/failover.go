@@ -466,21 +466,12 @@ func (row GroupPartition) UnprefixedTopicConsumed() (name string, yes bool) {
 	if unprefixed != nil && ignoresRemoteTopic {
 		return row.Topic, true
 	}
-	if unprefixed == nil || !committedByConsumer(*unprefixed) {
-		return "", false
-	}
-	remote, state := row.TargetCommit().Get()
-	usesRemoteTopic := state == snapshot.Known && (committedByConsumer(remote) || remote.Time > unprefixed.Time)
-	if state == snapshot.Unknown || usesRemoteTopic {
+	if unprefixed == nil || !row.consumesOnlyOwnTopic(*unprefixed) {
 		return "", false
 	}
 	end, known := row.TargetLogEndOffset()
-	return row.Topic, known && end > max(0, remote.Offset)
+	return row.Topic, known && end > max(0, row.TargetOffset().OrZero())
 }
-
-// committedByConsumer reports whether the commit has a leader epoch. Consumers set one (KIP-320); MirrorMaker 2 and
-// Kafka's tools do not.
-func committedByConsumer(c snapshot.CommittedOffset) bool { return c.LeaderEpoch >= 0 }
 
 // factLabels maps the JSON key of each value that can be unknown to its name in messages.
 var factLabels = map[string]string{

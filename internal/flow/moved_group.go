@@ -1,39 +1,49 @@
 package flow
 
 import (
-	"slices"
-
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 // HasMoved reports whether the group has left the source and continued to consume this partition on the target. Its
 // offset on the target then reflects its own progress there, and is not a translation of its source offset.
-func (row GroupPartition) HasMoved() bool {
-	if !row.ActiveOnTarget() && !row.WasConsumedOnTarget() && !row.wasConsumedAfterRecordedMove() {
-		return false
-	}
-	if !row.SourceOffset().Known() || row.isRunningOnSource() {
-		return false
+func (row GroupPartition) HasMoved() bool { return row.moved() == tristate.Yes }
+
+// MayHaveMoved reports whether the group may have moved to the target and then stopped, while nothing shows who
+// committed there, or on which cluster it consumed last.
+func (row GroupPartition) MayHaveMoved() bool { return row.moved() == tristate.Unknown }
+
+func (row GroupPartition) moved() tristate.Value {
+	f := row.Flow
+	mayHaveArrived := row.ActiveOnTarget() || row.HasRunOnTarget() || f.hasRecordedMove(row.Group)
+	if !mayHaveArrived || !row.SourceOffset().Known() || row.isRunningOnSource() {
+		return tristate.No
 	}
 	targetOffset := row.TargetOffset().ValueOr(-1)
 	if end, known := row.TargetLogEndOffset(); !known || targetOffset < 0 || targetOffset > end {
-		return false
+		return tristate.No
 	}
 	if row.ActiveOnTarget() {
-		return !row.Checkpoint().Unknown() && !CachePerFlow(row.Flow, "groups that block a commit", groupsBlockingCommit)[row.Group]
+		hasResumed := !row.Checkpoint().Unknown() && !CachePerFlow(f, "groups that block a commit", groupsBlockingCommit)[row.Group]
+		return residence.HasMoved(residence.Partition{HasMembers: true, HasResumed: hasResumed})
 	}
-	return !row.Flow.Moves.HasReturned(row.Group) && row.consumedAfterLastCheckpoint()
+	repeatsCheckpoints, _ := f.ExtrapolatesOffsets()
+	isSyncOff := f.IsGroupOffsetSyncOn() == tristate.No
+	return residence.HasMoved(residence.Partition{
+		Author:             row.TargetAuthor(),
+		CommitTime:         row.TargetCommit().OrZero().Time,
+		HasReturned:        f.Moves.HasReturned(row.Group),
+		IsPastCheckpoint:   row.continuedFromCheckpoint(),
+		IsAheadWithoutSync: isSyncOff && targetOffset > row.OffsetBounds(row.SourceOffset().OrZero()).High,
+		CheckpointTime:     row.Checkpoint().OrZero().Time,
+		RepeatsCheckpoints: repeatsCheckpoints,
+	})
 }
 
-// wasConsumedAfterRecordedMove covers a consumer that uses assign(). It never joins its group, so only the history
-// tells its commit from that of an admin tool.
-func (row GroupPartition) wasConsumedAfterRecordedMove() bool {
-	if !row.Flow.hasRecordedMove(row.Group) {
-		return false
-	}
-	stored, state := row.TargetCommit().Get()
-	return state == snapshot.Known && committedByConsumer(stored)
+// WasConsumedOnTarget reports whether one of the group's consumers is known to have committed its offset on the target.
+func (row GroupPartition) WasConsumedOnTarget() bool {
+	return row.TargetAuthor().Is(residence.Consumer)
 }
 
 // isRunningOnSource reports whether the group has members on the source, or commits there without any, as a consumer
@@ -55,39 +65,6 @@ func (row GroupPartition) isRunningOnSource() bool {
 	return hasConsumed && isStartKnown && lastSyncBelow > 0 && checkpoint.Time > expectedUntil
 }
 
-// MayHaveMoved reports whether the group may have moved to the target and then stopped, while nothing shows on which
-// cluster it consumed last. To decide that, mm2doctor needs the time of the group's commit on the target, and a release
-// that writes a checkpoint only when it changes (3.4.1 and later).
-func (row GroupPartition) MayHaveMoved() bool {
-	if row.ActiveOnTarget() || !row.HasRunOnTarget() || !row.IsIdleOnSource() || row.HasMoved() {
-		return false
-	}
-	if _, advances := row.PreviousSourceOffset(); advances {
-		return false
-	}
-	if row.mayHaveFailedBack() {
-		return true
-	}
-	if !row.WasConsumedOnTarget() || !row.continuedFromCheckpoint() {
-		return false
-	}
-	repeatsCheckpoints, _ := row.Flow.ExtrapolatesOffsets()
-	return repeatsCheckpoints || row.TargetCommit().ValueOr(snapshot.CommittedOffset{}).Time == 0
-}
-
-// mayHaveFailedBack reports whether the group may have failed back along this flow, so that its offset on the target is
-// its own progress. That is assumed if the reverse flow exists, this flow does not sync group offsets, and the offset
-// is within the target's log but above any correct translation. Better evidence may be lacking: without group offset
-// sync the checkpoints show nothing, and Kafka Streams commits no leader epoch.
-func (row GroupPartition) mayHaveFailedBack() bool {
-	if row.Flow.IsGroupOffsetSyncOn() != tristate.No || row.Flow.ReverseFlow() == nil || !row.SourceOffset().Known() {
-		return false
-	}
-	end, known := row.TargetLogEndOffset()
-	offset := row.TargetOffset().ValueOr(-1)
-	return known && offset <= end && offset > row.OffsetBounds(row.SourceOffset().ValueOr(0)).High
-}
-
 // HasRunOnTarget reports whether the group has had members on the target. A group that only tools commit to has no protocol type.
 func (row GroupPartition) HasRunOnTarget() bool {
 	return row.TargetGroup().ValueOr(snapshot.Group{}).ProtocolType != ""
@@ -107,47 +84,6 @@ func groupsBlockingCommit(f *Flow) map[string]bool {
 		}
 	}
 	return blocking
-}
-
-// WasConsumedOnTarget reports whether a member of the group committed its offset on the target. A leader epoch in the
-// commit is not enough, because an admin tool can commit one too. However, a tool can commit only while the group is
-// empty, and its commit does not give the group a protocol type.
-func (row GroupPartition) WasConsumedOnTarget() bool {
-	stored, state := row.TargetCommit().Get()
-	if state != snapshot.Known || !committedByConsumer(stored) {
-		return false
-	}
-	group := row.TargetGroup().ValueOr(snapshot.Group{})
-	committedWhileEmpty := !row.ActiveOnTarget() && group.StateSince > 0 && stored.Time > group.StateSince
-	return group.ProtocolType != "" && !committedWhileEmpty
-}
-
-// MayBeTranslatedByTool reports whether the target offset looks like one that mm2doctor's follow or translate command
-// committed: it has no leader epoch, and is not above the translation of the source offset. Such offsets change between
-// checkpoints although nobody consumes on the target.
-func (row GroupPartition) MayBeTranslatedByTool() bool {
-	stored, state := row.TargetCommit().Get()
-	if state != snapshot.Known || committedByConsumer(stored) || !row.SourceOffset().Known() {
-		return false
-	}
-	bounds := row.OffsetBounds(row.SourceOffset().ValueOr(0))
-	highest := bounds.High
-	for _, sync := range slices.Backward(bounds.syncs) {
-		// After this offset sync, the target gains at most as many offsets as the source, unless exactly-once adds
-		// transaction markers.
-		if sync.Upstream <= bounds.sourceOffset && !row.Flow.MayUseExactlyOnce() {
-			highest = min(highest, sync.Downstream+bounds.sourceOffset-sync.Upstream)
-			break
-		}
-	}
-	return stored.Offset <= highest
-}
-
-// consumedAfterLastCheckpoint reports whether the group continued on the target from a synced offset, and nothing has happened on the
-// source since. A later checkpoint means that the group went on consuming on the source, as after a drill.
-func (row GroupPartition) consumedAfterLastCheckpoint() bool {
-	written := row.Checkpoint().ValueOr(snapshot.Checkpoint{}).Time
-	return row.continuedFromCheckpoint() && 0 < written && written < row.TargetCommit().ValueOr(snapshot.CommittedOffset{}).Time
 }
 
 // continuedFromCheckpoint reports whether the group's offset on the target is above its checkpoint, and the group was

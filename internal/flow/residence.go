@@ -3,47 +3,34 @@ package flow
 import (
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
-// Residence says on which of a flow's clusters a group lives, whether or not it is running at the moment.
-type Residence int
-
-const (
-	ResidenceUnknown Residence = iota
-	LivesOnSource
-	LivesOnTarget
-)
-
-// ResidenceOf says where a group lives. Activity on a cluster outranks the history of cutover, and that outranks the
-// traces which a stopped group has left.
-func (f *Flow) ResidenceOf(group string) Residence {
+// ResidenceOf says where a group lives.
+func (f *Flow) ResidenceOf(group string) residence.Home {
 	rows := f.sourceRowsOf(group)
 	onSource, onTarget := LookupGroup(f.Src, group), LookupGroup(f.Dst, group)
-	isSourceUnreachable := f.Src.InitialConnectionFailure() != nil
 	hasUnreadState := onSource.Unknown() || onSource.Known() && onSource.OrZero().State.Unknown()
-	switch {
-	case hasUnreadState && !isSourceUnreachable:
-		return ResidenceUnknown
-	case f.Src.GroupHasMembers(group), slices.ContainsFunc(rows, GroupPartition.isRunningOnSource):
-		return LivesOnSource
-	case f.Dst.GroupHasMembers(group):
-		return LivesOnTarget
-	case len(onTarget.OrZero().Offsets.OrZero()) == 0:
-		return ResidenceUnknown // wherever it went, it cannot resume on the target
-	case f.isRecordedOnTarget(group):
-		// A failover leaves the offsets behind what the group had consumed. A planned move rarely does.
-		if !f.Moves.IsBehind(group) && slices.ContainsFunc(rows, isLeftBehindOnTarget) {
-			return LivesOnSource
-		}
-		return LivesOnTarget
-	case f.HasReturnedToSource(group):
-		return LivesOnSource
-	case f.isOnlySyncedToSource(group), f.Moves == nil && f.hasTracesOfMove(group, rows):
-		return LivesOnTarget
+	g := residence.Group{
+		IsSourceUnread:     hasUnreadState && f.Src.InitialConnectionFailure() == nil,
+		RunsOnSource:       f.Src.GroupHasMembers(group) || slices.ContainsFunc(rows, GroupPartition.isRunningOnSource),
+		RunsOnTarget:       f.Dst.GroupHasMembers(group),
+		HasOffsetsOnTarget: len(onTarget.OrZero().Offsets.OrZero()) > 0,
+		IsRecordedOnTarget: f.isRecordedOnTarget(group),
 	}
-	return ResidenceUnknown
+	// A failover leaves the offsets behind what the group had consumed. A planned move rarely does.
+	if g.IsRecordedOnTarget && !f.Moves.IsBehind(group) {
+		g.HasConsumedSinceMove = slices.ContainsFunc(rows, isLeftBehindOnTarget)
+	}
+	if g.NeedsTraces() {
+		g.Traces = residence.Traces{
+			HasReturnedToSource: f.HasReturnedToSource(group),
+			WasLastOnTarget:     f.isOnlySyncedToSource(group) || f.Moves == nil && f.hasTracesOfMove(group, rows),
+		}
+	}
+	return residence.HomeOf(g)
 }
 
 // sourceRowsOf returns the partitions in which a group has an offset on the source, whatever the filters say. It omits
@@ -69,7 +56,7 @@ func (f *Flow) hasRecordedMove(group string) bool {
 func groupsWithRecordedMove(f *Flow) map[string]bool {
 	moved := map[string]bool{}
 	for _, group := range f.Moves.OnTarget {
-		moved[group] = f.ResidenceOf(group) == LivesOnTarget
+		moved[group] = f.ResidenceOf(group) == residence.OnTarget
 	}
 	return moved
 }
@@ -149,7 +136,7 @@ func (f *Flow) isExcludedByUser(group string) bool {
 // HasFinishedMove reports whether the group lives on the target and the group filter excludes it. That is how a move
 // ends, since group offset sync could otherwise rewind the group (KAFKA-19794).
 func (f *Flow) HasFinishedMove(group string) bool {
-	if !f.isExcludedByUser(group) || f.ResidenceOf(group) != LivesOnTarget {
+	if !f.isExcludedByUser(group) || f.ResidenceOf(group) != residence.OnTarget {
 		return false
 	}
 	return !slices.ContainsFunc(f.sourceRowsOf(group), func(row GroupPartition) bool {

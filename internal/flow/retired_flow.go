@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -88,11 +89,11 @@ func (f *Flow) groupsThatLeft() (moved []string, areAll bool) {
 	}
 	for _, id := range ids {
 		isCovered := !f.GroupFilterDecision(id).IsExcluded()
-		residence := f.ResidenceOf(id)
+		home := f.ResidenceOf(id)
 		// A group that has come back may still be in groups.exclude, and needs the flow all the same.
-		isBack := residence == LivesOnSource && LookupGroup(f.Dst, id).Known()
+		isBack := home == residence.OnSource && LookupGroup(f.Dst, id).Known()
 		switch {
-		case residence == LivesOnTarget:
+		case home == residence.OnTarget:
 			moved = append(moved, id)
 		case isCovered, isBack:
 			return nil, false

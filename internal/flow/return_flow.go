@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
@@ -76,7 +77,7 @@ func (f *Flow) HasRecordsFromTarget() bool {
 // that the target lacks. If there is only a reason and no count, the target may lack some.
 func (row GroupPartition) UnconsumedRecordsBeforeStart() (missing *finding.CountRange, why string) {
 	sourceOffset := row.SourceOffset().ValueOr(-1)
-	if sourceOffset < 0 || row.Flow.ResidenceOf(row.Group) == LivesOnTarget {
+	if sourceOffset < 0 || row.Flow.ResidenceOf(row.Group) == residence.OnTarget {
 		return nil, ""
 	}
 	passed := row.RecordsPassedOver(row.OffsetBounds(sourceOffset))

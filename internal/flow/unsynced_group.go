@@ -3,6 +3,7 @@ package flow
 import (
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -10,7 +11,7 @@ import (
 // lives on the source alone, while no tool is seen to advance its offsets on the target. A failback leaves groups so.
 func (f *Flow) LivesOnSourceUnsynced(group string) bool {
 	rows := slices.DeleteFunc(f.sourceRowsOf(group), func(row GroupPartition) bool { return !row.Checkpoint().Known() })
-	if len(rows) == 0 || f.Dst.GroupHasMembers(group) || f.ResidenceOf(group) != LivesOnSource {
+	if len(rows) == 0 || f.Dst.GroupHasMembers(group) || f.ResidenceOf(group) != residence.OnSource {
 		return false
 	}
 	if !f.Src.GroupHasMembers(group) && f.hasCommittedLastOnTarget(group) {
@@ -38,10 +39,10 @@ func (f *Flow) hasCommittedLastOnTarget(group string) bool {
 }
 
 // isBeingSyncedByTool reports whether a tool has committed on the target since the previous snapshot, or since the
-// group's members joined on the source.
+// group's members joined on the source. A commit that may be a consumer's does not count.
 func (row GroupPartition) isBeingSyncedByTool() bool {
 	stored, state := row.TargetCommit().Get()
-	if state != snapshot.Known || !row.MayBeTranslatedByTool() {
+	if state != snapshot.Known || row.StandbyAuthor().MayBe(residence.Consumer) {
 		return false
 	}
 	before, exists := row.InPreviousSnapshot()

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -217,4 +218,14 @@ func clonePlan(p *plan.Plan) *plan.Plan {
 		c.Groups[i].Rows = slices.Clone(p.Groups[i].Rows)
 	}
 	return &c
+}
+
+// authorOf says who may have made a commit that the plan did not expect. A plan has MirrorMaker 2's translation, but
+// not its later checkpoints.
+func (p *partitionJob) authorOf(commit plan.CommittedOffset, g LiveGroup) residence.Author {
+	var sync residence.GroupOffsetSync
+	if p.plan.MM2Offset != nil {
+		sync.Checkpoints = []int64{*p.plan.MM2Offset}
+	}
+	return g.AuthorOf(commit, sync)
 }

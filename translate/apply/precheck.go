@@ -8,6 +8,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
@@ -372,11 +373,11 @@ func (e *engine) explainMM2CommitSincePlan(j *groupJob, p *partitionJob, now *pl
 	if now == nil || p.want == nil {
 		return ""
 	}
-	// MirrorMaker 2 commits through the admin client, without a leader epoch.
-	if now.LeaderEpoch != kafka.NoLeaderEpoch || now.Offset > p.want.Offset {
+	author := p.authorOf(*now, LiveGroup{})
+	if !author.MayBe(residence.MirrorMaker) || now.Offset > p.want.Offset {
 		return ""
 	}
-	if p.plan.MM2Offset != nil && *p.plan.MM2Offset == now.Offset {
+	if author.Is(residence.MirrorMaker) {
 		return fmt.Sprintf("MirrorMaker 2 has since committed its own translation %d, replacing %s",
 			now.Offset, formatCommit(p.before))
 	}

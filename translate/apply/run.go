@@ -9,6 +9,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/progress"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
@@ -432,13 +433,14 @@ func (j *groupJob) readBack(e *engine, now LiveGroup) {
 }
 
 func (e *engine) explainOverwrite(j *groupJob, p *partitionJob) string {
-	if e.isRollback || p.found == nil || p.found.LeaderEpoch != kafka.NoLeaderEpoch {
+	if e.isRollback || p.found == nil {
 		return ""
 	}
-	if p.plan.MM2Offset != nil && *p.plan.MM2Offset == p.found.Offset {
+	author := p.authorOf(*p.found, LiveGroup{})
+	if author.Is(residence.MirrorMaker) {
 		return "MirrorMaker 2 overwrote it with its own translation; stop its group offset sync first"
 	}
-	if e.opts.ExplainMM2Commit != nil {
+	if author.MayBe(residence.MirrorMaker) && e.opts.ExplainMM2Commit != nil {
 		return e.opts.ExplainMM2Commit(j.group, *p.plan, *p.found)
 	}
 	return ""

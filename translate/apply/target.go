@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -93,4 +94,15 @@ type WriteResult struct {
 
 func (a WriteResult) errorFor(tp kafka.TopicPartition) error {
 	return cmp.Or(a.Err, a.PartitionErrors[tp])
+}
+
+// AuthorOf says who may have made one of the group's commits, which must not be the one that mm2doctor wrote.
+func (g LiveGroup) AuthorOf(commit plan.CommittedOffset, sync residence.GroupOffsetSync) residence.Author {
+	return residence.AuthorOf(residence.Commit{
+		Offset:          commit.Offset,
+		LeaderEpoch:     commit.LeaderEpoch,
+		Group:           residence.Membership{HasMembers: len(g.Members) > 0, HadMembers: g.ProtocolType != ""},
+		Sync:            sync,
+		FollowsOwnWrite: true,
+	})
 }

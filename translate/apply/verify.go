@@ -6,6 +6,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -238,17 +239,17 @@ func (e *engine) verifyPartition(j *groupJob, p *partitionJob, g LiveGroup, t Li
 	if why := e.explainOverwrite(j, p); why != "" {
 		return say(VerdictOverwrittenByMM2, codes.WillBeOverwritten, "%s", why)
 	}
-	switch {
-	case p.want != nil && now.Offset > p.want.Offset && now.LeaderEpoch >= 0:
-		return say(VerdictTakenOverByConsumers, 0, "the offset advanced and has a leader epoch, as consumer commits do; the group has no members now")
-	case p.want != nil && now.Offset == p.want.Offset && now.LeaderEpoch >= 0:
-		return say(VerdictTakenOverByConsumers, 0, "a consumer committed the same offset, with its leader epoch")
-	}
-	if p.want == nil {
+	switch author := p.authorOf(*now, g); {
+	case p.want == nil:
 		return say(VerdictChangedByOtherClient, codes.VerifyMismatch, "no offset was expected here")
-	}
-	if now.Offset > p.want.Offset && g.ProtocolType != "" {
-		return say(VerdictTakenOverByConsumers, 0, "the offset advanced and the group has had consumers on this cluster; it has no members now")
+	case now.Offset > p.want.Offset && author.Is(residence.Consumer):
+		return say(VerdictTakenOverByConsumers, 0, "the offset advanced and has a leader epoch, as consumer commits do; the group has no members now")
+	case now.Offset == p.want.Offset && author.Is(residence.Consumer):
+		return say(VerdictTakenOverByConsumers, 0, "a consumer committed the same offset, with its leader epoch")
+	case now.Offset > p.want.Offset && author.MayBe(residence.Member):
+		// The author is unknown. A mismatch would invite the operator to apply the plan again, over the group's progress.
+		return say(VerdictTakenOverByConsumers, 0, "the offset advanced and the group has had consumers on this cluster; "+
+			"it has no members now, and without a leader epoch the commit may also be a tool's")
 	}
 	return say(VerdictChangedByOtherClient, codes.VerifyMismatch, "the planned offset was %s; the group has no members and this is not MirrorMaker 2's translation, so another client committed it", formatCommit(p.want))
 }

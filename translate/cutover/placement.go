@@ -5,39 +5,33 @@ import (
 	"sync"
 	"time"
 
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
-// placement is the result of comparing a group's history with the clusters.
-type placement int
-
-const (
-	asRecorded      placement = iota
-	runsOnBoth                // it has members, or is committing, on both clusters
-	runsElsewhere             // it runs, or last ran, only on the cluster where the history does not expect it
-	committedOnBoth           // it has consumed on its cluster, but has also committed on the one that it left
-	offsetsAreAmiss           // it does not run, and lacks offsets that it needs to resume where its move has put it
-)
-
 // sighting is what one cluster shows of some groups.
 type sighting struct {
-	groups     map[string]apply.LiveGroup // nil if the cluster could not be read
-	topics     []string
-	committing []string // the groups whose offsets changed between two observations
+	groups map[string]apply.LiveGroup // nil if the cluster could not be read
+	topics []string
+	// betweenLooks has, by group, the authors of the commits that changed between two observations.
+	betweenLooks map[string][]residence.Author
 	// isSyncedTo is set if MirrorMaker 2 may commit group offsets on this cluster.
 	isSyncedTo bool
 }
 
 func (s *sighting) isRead() bool { return s.groups != nil }
 
-func (s *sighting) shows(group string) bool {
-	return isRunning(s.groups[group]) || sortedContains(s.committing, group)
+func (s *sighting) of(group string) residence.Sighting {
+	return residence.Sighting{IsRead: s.isRead(), HasMembers: isRunning(s.groups[group]), BetweenLooks: s.betweenLooks[group]}
 }
 
-// look reads the groups. If it has read them before, it notes which have committed since. Commits that MirrorMaker 2
-// may have made do not count: unlike most consumers, it commits no leader epoch (KIP-320).
+func (s *sighting) authorOf(g apply.LiveGroup, commit apply.LiveOffset) residence.Author {
+	return g.AuthorOf(commit.CommittedOffset, residence.GroupOffsetSync{IsOff: !s.isSyncedTo})
+}
+
+// look reads the groups. If it has read them before, it notes which have committed since.
 func (s *sighting) look(ctx context.Context, c *cluster, ids []string) error {
 	groups, err := c.groups(ctx, ids)
 	if err != nil {
@@ -48,14 +42,17 @@ func (s *sighting) look(ctx context.Context, c *cluster, ids []string) error {
 			return err
 		}
 	}
+	if s.betweenLooks == nil {
+		s.betweenLooks = map[string][]residence.Author{}
+	}
 	for id, before := range s.groups {
 		for tp, now := range groups[id].Offsets {
-			if now.Offset != before.Offsets[tp].Offset && (now.LeaderEpoch >= 0 || !s.isSyncedTo) {
-				s.committing = append(s.committing, id)
+			if now.Offset != before.Offsets[tp].Offset {
+				s.betweenLooks[id] = append(s.betweenLooks[id], s.authorOf(groups[id], now))
 			}
 		}
 	}
-	s.groups, s.committing = groups, sortedSet(s.committing)
+	s.groups = groups
 	return nil
 }
 
@@ -72,36 +69,22 @@ func (s sightings) other(alias string) *sighting {
 }
 
 // place compares where a group runs, and its offsets, with its history.
-func (h *history) place(group string, seen sightings) placement {
+func (h *history) place(group string, seen sightings) residence.Placement {
 	location := h.location(group)
 	here, there := seen[location], seen.other(location)
-	switch {
-	case here.shows(group) && there.shows(group):
-		return runsOnBoth
-	case there.shows(group):
-		return runsElsewhere
+	expected, other := here.of(group), there.of(group)
+	if last, hasMoved := h.lastArrival(group); hasMoved && h.planOf(last).groups[group] != nil {
+		expected.SinceMove, expected.LacksOffsets = h.compareWithArrival(last, group, here)
+		other.SinceMove = h.authorsSinceDeparture(last, group, there)
 	}
-	last, hasMoved := h.lastArrival(group)
-	if !hasMoved || h.planOf(last).groups[group] == nil {
-		return asRecorded
-	}
-	hasAdvanced, lacksOffsets := h.compareWithArrival(last, group, here)
-	switch hasReturned := h.hasCommittedSinceDeparture(last, group, here, there); {
-	case hasReturned && (hasAdvanced || here.shows(group) || !here.isRead()):
-		return committedOnBoth
-	case hasReturned:
-		return runsElsewhere
-	case lacksOffsets && !here.shows(group):
-		return offsetsAreAmiss
-	}
-	return asRecorded
+	return residence.Place(expected, other)
 }
 
 // compareWithArrival compares a group's offsets with those that its move has written. It lacks offsets if one is lower or
 // gone, or if it has none in a producers' topic that was created after the move.
-func (h *history) compareWithArrival(e entry, group string, here *sighting) (hasAdvanced, lacksOffsets bool) {
+func (h *history) compareWithArrival(e entry, group string, here *sighting) (advancedBy []residence.Author, lacksOffsets bool) {
 	if !here.isRead() {
-		return false, false
+		return nil, false
 	}
 	stored, live := h.planOf(e), here.groups[group]
 	for _, row := range stored.groups[group].Rows {
@@ -109,34 +92,40 @@ func (h *history) compareWithArrival(e entry, group string, here *sighting) (has
 			continue
 		}
 		now, isCommitted := live.Offsets[kafka.TopicPartition{Topic: row.TargetTopic, Partition: row.Partition}]
-		hasAdvanced = hasAdvanced || isCommitted && now.Offset > *row.TargetOffset && (now.LeaderEpoch >= 0 || !here.isSyncedTo || live.ProtocolType != "")
+		if isCommitted && now.Offset > *row.TargetOffset {
+			advancedBy = append(advancedBy, here.authorOf(live, now))
+		}
 		lacksOffsets = lacksOffsets || !isCommitted || now.Offset < *row.TargetOffset
 	}
 	i, _ := e.findGroup(group)
 	for _, topic := range e.Groups[i].MissingTopics {
 		lacksOffsets = lacksOffsets || sortedContains(here.topics, topic) && !sortedContains(committedTopics(live), topic)
 	}
-	return hasAdvanced, lacksOffsets
+	return advancedBy, lacksOffsets
 }
 
-// hasCommittedSinceDeparture reports whether a group has committed on the cluster that it left. A consumer that uses
-// assign() shows in no other way. After a failover, nobody knows the offsets at which the group left.
-func (h *history) hasCommittedSinceDeparture(e entry, group string, here, there *sighting) bool {
+// authorsSinceDeparture says who has committed for a group on the cluster that it left. After a failover, nobody knows
+// the offsets at which the group left.
+func (h *history) authorsSinceDeparture(e entry, group string, there *sighting) (authors []residence.Author) {
 	live := there.groups[group]
-	// A commit without a leader epoch is that of a tool, if one keeps the cluster as a standby.
-	mayBeOfTool := there.isSyncedTo || isRunning(here.groups[group])
 	i, _ := e.findGroup(group)
 	if noticed := e.Groups[i].NoticedOffsetSum; noticed > 0 {
-		return offsetSum(live) > noticed && (!mayBeOfTool || hasLeaderEpoch(live))
+		if offsetSum(live) <= noticed {
+			return nil
+		}
+		for _, now := range live.Offsets { // the sum does not show which of them have changed
+			authors = append(authors, there.authorOf(live, now))
+		}
+		return authors
 	}
 	for _, row := range h.planOf(e).groups[group].Rows {
 		now, isCommitted := live.Offsets[kafka.TopicPartition{Topic: row.Topic, Partition: row.Partition}]
 		hasChanged := isCommitted && row.SourceOrigin == plan.FromCommit && now.Offset != row.SourceCommit.Offset
-		if hasChanged && live.Type != kafka.TypeShare && (now.LeaderEpoch >= 0 || !mayBeOfTool) {
-			return true
+		if hasChanged && live.Type != kafka.TypeShare {
+			authors = append(authors, there.authorOf(live, now))
 		}
 	}
-	return false
+	return authors
 }
 
 func offsetSum(g apply.LiveGroup) (sum int64) {
@@ -144,15 +133,6 @@ func offsetSum(g apply.LiveGroup) (sum int64) {
 		sum += max(0, o.Offset)
 	}
 	return sum
-}
-
-func hasLeaderEpoch(g apply.LiveGroup) bool {
-	for _, o := range g.Offsets {
-		if o.LeaderEpoch >= 0 {
-			return true
-		}
-	}
-	return false
 }
 
 // lookAtClusters reads the groups on both clusters, and returns the errors by alias. A nil cluster is lost. If one look
@@ -190,7 +170,7 @@ func (r *route) needsSecondLook(groups []string, seen sightings) bool {
 		last, hasMoved := r.history.lastArrival(id)
 		mayHaveReconnected := hasMoved && last.From.Lost && len(seen[last.From.Alias].groups[id].Offsets) > 0
 		_, wasRolledBack := r.history.rolledBack[id] // no departure says which offsets it should have on the target
-		if mayHaveReconnected || wasRolledBack || r.history.place(id, seen) == committedOnBoth {
+		if mayHaveReconnected || wasRolledBack || r.history.place(id, seen) == residence.CommittedOnBoth {
 			return true
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 )
 
@@ -124,9 +125,9 @@ func (r *runner) chooseGroups(ctx context.Context, changed []string) (hasNoticed
 	var late []string
 	for _, id := range arrived {
 		switch r.history.place(id, seen) {
-		case runsElsewhere, offsetsAreAmiss:
+		case residence.RunsElsewhere, residence.OffsetsAreAmiss:
 			displaced = append(displaced, id)
-		case committedOnBoth:
+		case residence.CommittedOnBoth:
 			late = append(late, id)
 		}
 	}

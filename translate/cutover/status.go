@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -237,15 +238,15 @@ func (g *GroupStatus) correct(h *history, seen sightings) {
 	}
 	g.SourceMembers, g.TargetMembers = members(h.home.Source), members(h.home.Target)
 	switch h.place(g.Group, seen) {
-	case runsOnBoth:
+	case residence.RunsOnBoth:
 		g.State = ActiveOnBoth
-	case runsElsewhere:
+	case residence.RunsElsewhere:
 		if g.State = WrongCluster; g.Wave == "" {
 			g.State, g.Cluster = OnTarget, h.home.Target
 		}
-	case committedOnBoth:
+	case residence.CommittedOnBoth:
 		g.Problem = CommittedOnBoth
-	case offsetsAreAmiss:
+	case residence.OffsetsAreAmiss:
 		g.Problem = OffsetsChanged
 	}
 }

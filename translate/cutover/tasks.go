@@ -234,8 +234,9 @@ func (r *route) idleGroupTasks(seen sightings) (tasks []Task) {
 				continue
 			}
 			i, _ := last.findGroup(id)
-			hasAdvanced, _ := h.compareWithArrival(last, id, seen[alias])
-			if last.Groups[i].Resumed.IsZero() && !hasAdvanced && !seen[alias].shows(id) {
+			here := seen[alias].of(id)
+			here.SinceMove, _ = h.compareWithArrival(last, id, seen[alias])
+			if last.Groups[i].Resumed.IsZero() && !here.MayHaveResumed() {
 				t.Groups = append(t.Groups, id)
 			}
 		}

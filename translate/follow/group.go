@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
@@ -189,19 +190,21 @@ func (g *group) observe(source, target []wire.CommittedOffset, there wire.GroupD
 
 // observeFirst compares a group's first poll with the state file, to detect consumers that ran on the target while mm2doctor was stopped.
 func (g *group) observeFirst(source, target []wire.CommittedOffset, there wire.GroupDescription, now time.Time) {
-	// Consumers set a protocol type or commit leader epochs (KIP-320); MirrorMaker 2 and mm2doctor do neither.
-	hasEpoch := func(o wire.CommittedOffset) bool { return o.Epoch != kafka.NoLeaderEpoch }
+	// A commit of unknown author may be one that follow made after it last saved its state, and so shows no failover. If
+	// the group has had members, usedOnTarget still keeps it from being rewound.
+	hadMembers := there.ProtocolType != ""
+	isOfConsumer := func(o wire.CommittedOffset) bool { return g.authorOf(o, hadMembers).Is(residence.Consumer) }
 	var hasMoved, wasConsumed bool
 	for _, t := range g.translations {
 		if i, found := findCommitted(source, t.Topic, t.Partition); found && source[i].Offset != t.commit() {
 			hasMoved = true
 		}
-		if i, found := findCommitted(target, t.TargetTopic, t.Partition); found && target[i].Offset != t.Target && hasEpoch(target[i]) {
+		if i, found := findCommitted(target, t.TargetTopic, t.Partition); found && target[i].Offset != t.Target && isOfConsumer(target[i]) {
 			wasConsumed = true
 		}
 	}
 	g.hasFailedOver = g.hasFailedOver && !hasMoved || wasConsumed && !g.usedOnTarget
-	g.usedOnTarget = g.usedOnTarget || slices.ContainsFunc(target, hasEpoch) || there.ProtocolType != ""
+	g.usedOnTarget = g.usedOnTarget || slices.ContainsFunc(target, isOfConsumer) || hadMembers
 	g.firstSeen, g.source, g.target, g.targetInfo = now, source, target, there
 }
 
@@ -210,19 +213,36 @@ func (g *group) isChangedSourceOffset(o wire.CommittedOffset) bool {
 	return !had || g.source[i].Offset != o.Offset
 }
 
+// authorOf says who may have made a commit on the target. follow itself never commits a leader epoch.
+func (g *group) authorOf(o wire.CommittedOffset, hadMembers bool) residence.Author {
+	sync := residence.GroupOffsetSync{IsRead: true}
+	if checkpoint, ok := g.checkpoints[kafka.TopicPartition{Topic: o.Topic, Partition: o.Partition}]; ok {
+		sync.Checkpoints = []int64{checkpoint}
+	}
+	return residence.AuthorOf(residence.Commit{
+		Offset:          o.Offset,
+		LeaderEpoch:     o.Epoch,
+		Group:           residence.Membership{HadMembers: hadMembers},
+		Sync:            sync,
+		FollowsOwnWrite: true,
+	})
+}
+
+// observeTargetCommits takes a commit of unknown author for a failover if members were seen since the last round, and
+// MirrorMaker 2 cannot have made it. Without members, it notes a raised offset, which is then checked for skipped records.
 func (g *group) observeTargetCommits(target []wire.CommittedOffset, hadMembers bool, now time.Time) {
 	for _, o := range target {
 		i, had := findCommitted(g.target, o.Topic, o.Partition)
+		if had && g.target[i] == o {
+			continue
+		}
 		tp := kafka.TopicPartition{Topic: o.Topic, Partition: o.Partition}
-		checkpoint, isCheckpointed := g.checkpoints[tp]
-		switch {
-		case had && g.target[i] == o:
-		case hadMembers:
-			mayBeMirrorMakers := o.Epoch == kafka.NoLeaderEpoch && isCheckpointed && o.Offset <= checkpoint // MirrorMaker 2 may have made this commit at a moment when the group had no members
-			g.hasFailedOver = g.hasFailedOver || !mayBeMirrorMakers
-		case o.Epoch != kafka.NoLeaderEpoch:
+		switch author := g.authorOf(o, hadMembers); {
+		case author.MayBe(residence.Member):
+			g.hasFailedOver = g.hasFailedOver || !author.MayBe(residence.MirrorMaker)
+		case author.Is(residence.Standalone):
 			g.consumedAt, g.usedOnTarget, g.hasFailedOver = now, true, true
-		case isCheckpointed && checkpoint == o.Offset, had && o.Offset <= g.target[i].Offset:
+		case author.Is(residence.MirrorMaker), had && o.Offset <= g.target[i].Offset:
 		case g.raised == nil:
 			g.raised = map[kafka.TopicPartition]bool{tp: true}
 		default:

@@ -346,17 +346,6 @@ func logEndOffset(s *flow.Cluster, topic string, part int32) int64 {
 	return x.End.ValueOr(-1)
 }
 
-func findCheckpoint(cs []snapshot.Checkpoint, group, topic string, part int32) (int, bool) {
-	wanted := snapshot.Checkpoint{Group: group, Topic: topic, Partition: part}
-	return slices.BinarySearchFunc(cs, wanted, func(a, b snapshot.Checkpoint) int {
-		return cmp.Or(
-			cmp.Compare(a.Group, b.Group),
-			cmp.Compare(a.Topic, b.Topic),
-			cmp.Compare(a.Partition, b.Partition),
-		)
-	})
-}
-
 func (p *drafter) translationRequestFor(g *groupDraft, w *rowDraft) TranslationRequest {
 	r := w.row
 	x := TranslationRequest{
@@ -372,13 +361,9 @@ func (p *drafter) translationRequestFor(g *groupDraft, w *rowDraft) TranslationR
 			x.LeaderEpoch = &r.SourceCommit.LeaderEpoch
 		}
 	}
-	if p.sel.Reverse && p.wasCommittedByConsumers(g, r) {
-		x.ConsumedOnTarget = r.CurrentCommit.Offset
+	if p.sel.Reverse || p.sel.Move != nil {
+		x.ConsumedOnTarget = p.noteEarlierConsumption(g, w)
 	}
-	w.consumedOnTarget = p.consumedOnTarget(g, w)
-	_, hasStayed := p.sel.Move.stayOf(g.group.Group)
-	w.isRaisedSinceStay = hasStayed && r.CurrentCommit != nil && r.CurrentCommit.LeaderEpoch < 0
-	x.ConsumedOnTarget = max(x.ConsumedOnTarget, w.consumedOnTarget)
 	add := func(at int64) {
 		if at >= 0 && !slices.Contains(x.CompareOffsets, at) {
 			x.CompareOffsets = append(x.CompareOffsets, at)

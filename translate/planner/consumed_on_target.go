@@ -1,9 +1,9 @@
 package planner
 
 import (
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
-	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/exactness"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -11,8 +11,22 @@ import (
 // A group that returns to a cluster has consumed records there before. The functions in this file keep it from getting
 // them again, and count what it may get again all the same.
 
+// noteEarlierConsumption returns the value for TranslationRequest.ConsumedOnTarget. A commit of unknown author does not
+// count by itself, so that the group gets duplicates rather than skip records.
+func (p *drafter) noteEarlierConsumption(g *groupDraft, x *rowDraft) int64 {
+	author := p.authorOf(g, x.row)
+	_, hasStayed := p.sel.Move.stayOf(g.group.Group)
+	x.consumedOnTarget = p.consumedOnTarget(g, x, author)
+	x.isRaisedSinceStay = hasStayed && x.row.CurrentCommit != nil && !author.Is(residence.Consumer)
+	if p.sel.Reverse && author.Is(residence.Consumer) {
+		return max(x.consumedOnTarget, x.row.CurrentCommit.Offset)
+	}
+	return x.consumedOnTarget
+}
+
 // consumedOnTarget returns a target offset below which the group has consumed every record on the target itself, or 0.
-func (p *drafter) consumedOnTarget(g *groupDraft, x *rowDraft) int64 {
+// A commit of unknown author counts only if the operator or the history says that the group has run there.
+func (p *drafter) consumedOnTarget(g *groupDraft, x *rowDraft, author residence.Author) int64 {
 	row, move := x.row, p.sel.Move
 	var committed int64
 	if row.CurrentCommit != nil && !x.isCommitTruncated() {
@@ -23,31 +37,21 @@ func (p *drafter) consumedOnTarget(g *groupDraft, x *rowDraft) int64 {
 	switch {
 	case move == nil:
 		return 0
-	case move.keepsTargetOffset(row) && committed > left.Offset && !p.hasCommitOfMM2(g, row):
+	case move.keepsTargetOffset(row) && committed > left.Offset && !author.Is(residence.MirrorMaker):
 		return committed
 	case wasObserved && !idsDiffer(left.TopicID, row.TargetTopicID) && !x.isCommitTruncated():
 		return left.Offset
 	case row.CurrentCommit == nil || stay.Departure != nil:
 		return 0
 	case hasStayed && stay.HasRun:
-		if !p.hasCommitOfMM2(g, row) {
+		if !author.MayBe(residence.MirrorMaker) {
 			return committed
 		}
 	// Without a recorded stay, the commit may be that of a drill, which --allow-rewind discards.
-	case p.wasCommittedByConsumers(g, row) && (hasStayed || row.SourceOrigin == plan.FromNowhere && !p.sel.Options.AllowRewind):
+	case author.Is(residence.Consumer) && (hasStayed || row.SourceOrigin == plan.FromNowhere && !p.sel.Options.AllowRewind):
 		return committed
 	}
 	return 0
-}
-
-// hasCommitOfMM2 reports whether the group's current offset on the target is taken for that of MirrorMaker 2's group
-// offset sync, which commits a checkpoint and no leader epoch.
-func (p *drafter) hasCommitOfMM2(g *groupDraft, row *plan.Row) bool {
-	if row.CurrentCommit == nil || row.CurrentCommit.LeaderEpoch >= 0 {
-		return false
-	}
-	current := snapshot.CommittedOffset{Topic: row.TargetTopic, Partition: row.Partition, Offset: row.CurrentCommit.Offset}
-	return p.isCommittedByMM2(g.group.TargetGroup, current)
 }
 
 // isCommitTruncated reports whether the target log was truncated below the group's commit there (KIP-320). Other

@@ -112,8 +112,8 @@ type rowDraft struct {
 
 	consumedOnTarget   int64 // in a move: the group has consumed the records below this offset on the target itself
 	uncommittedRecords int64 // in a move: the offsets that the source holds, if the group has no commit there
-	// isRaisedSinceStay is set in a move if the group has been on the target, and its offset there has no leader epoch. If
-	// that is above what the group is known to have consumed, MirrorMaker 2 has raised it.
+	// isRaisedSinceStay is set in a move if the group has been on the target, and its offset there is not known to be a
+	// consumer's. It may then be lowered to what the group is known to have consumed, at the cost of duplicates.
 	isRaisedSinceStay bool
 
 	isMM2Outdated bool // MirrorMaker 2's translation uses a sync from before the target topic was recreated
@@ -140,7 +140,6 @@ type drafter struct {
 	// first and earlier are older reads of the target cluster, and may be nil. first has its groups as read before the
 	// checkpoints, and earlier comes from the previous snapshot.
 	first, earlier *flow.Cluster
-	earlierWriter  *snapshot.Flow // groupSyncFlow as recorded in the previous snapshot
 }
 
 type rowKey struct {
@@ -251,11 +250,6 @@ func (p *drafter) resolveSelection(s *snapshot.Snapshot) error {
 	}
 	if e := s.Previous; e != nil {
 		p.earlier = flow.ClusterByAlias(e, to)
-		for i := range e.Flows {
-			if p.groupSyncFlow != nil && e.Flows[i].Name() == p.groupSyncFlow.Name() {
-				p.earlierWriter = &e.Flows[i]
-			}
-		}
 	}
 	if p.sel.Now != "" {
 		at, err := time.Parse(time.RFC3339, p.sel.Now)

@@ -8,6 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
@@ -97,7 +98,7 @@ func (p *drafter) checkOutsideCommits(g *snapshot.Group) *plan.Refusal {
 		for _, o := range g.Offsets.ValueOr(nil) {
 			tp := kafka.TopicPartition{Topic: o.Topic, Partition: o.Partition}
 			b, ok := was[tp]
-			if !ok || b == o.Offset || p.isCommittedByMM2(g.ID, o) {
+			if !ok || b == o.Offset || residence.AuthorOf(p.evidenceOf(g, o)).Is(residence.MirrorMaker) {
 				continue
 			}
 			return &plan.Refusal{
@@ -110,27 +111,27 @@ func (p *drafter) checkOutsideCommits(g *snapshot.Group) *plan.Refusal {
 	return nil
 }
 
-// wasCommittedByConsumers reports whether a group's offset on the target shows how far its own consumers have read there. They commit a
-// leader epoch (KIP-320) or at least leave a protocol type; MirrorMaker 2 does neither.
-func (p *drafter) wasCommittedByConsumers(g *groupDraft, r *plan.Row) bool {
-	c := r.CurrentCommit
-	if c == nil || g.target == nil {
-		return false
+// authorOf says who may have committed a row's current offset on the target.
+func (p *drafter) authorOf(g *groupDraft, r *plan.Row) residence.Author {
+	commit, hasCommit := p.to.CommittedOffset(g.group.TargetGroup, r.TargetTopic, r.Partition).Value()
+	if !hasCommit || r.CurrentCommit == nil || g.target == nil {
+		return 0
 	}
-	committed := snapshot.CommittedOffset{Topic: r.TargetTopic, Partition: r.Partition, Offset: c.Offset}
-	return c.LeaderEpoch >= 0 || g.target.ProtocolType != "" && !p.isCommittedByMM2(g.target.ID, committed)
+	evidence := p.evidenceOf(g.target, commit)
+	evidence.ClientSetsEpochs = r.SourceOrigin == plan.FromCommit && r.SourceCommit != nil && r.SourceCommit.LeaderEpoch >= 0
+	_, evidence.FollowsOwnWrite = p.sel.Move.stayOf(g.group.Group)
+	return residence.AuthorOf(evidence)
 }
 
-func (p *drafter) isCommittedByMM2(group string, o snapshot.CommittedOffset) bool {
-	if c := p.checkpointOf(group, o.Topic, o.Partition).ValueOr(nil); c != nil && c.Downstream == o.Offset {
-		return true
+// evidenceOf takes a commit on the target. If that cluster's groups were read twice, only the first read has times.
+func (p *drafter) evidenceOf(g *snapshot.Group, commit snapshot.CommittedOffset) residence.Commit {
+	if p.first != nil {
+		first, wasRead := p.first.CommittedOffset(g.ID, commit.Topic, commit.Partition).Value()
+		if wasRead && first.Offset == commit.Offset && first.LeaderEpoch == commit.LeaderEpoch {
+			g, commit = p.first.Group(g.ID), first
+		}
 	}
-	if p.earlierWriter == nil {
-		return false
-	}
-	older := p.earlierWriter.CheckpointSummary.ValueOr(snapshot.CheckpointSummary{}).Newest
-	i, ok := findCheckpoint(older, group, o.Topic, o.Partition)
-	return ok && older[i].Downstream == o.Offset
+	return flow.CommitEvidence(g, commit, p.groupSyncFlow)
 }
 
 // noteOffsetExpiry warns that a commit does not extend offset retention for an empty classic group that once had members (KIP-211).

@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
@@ -94,7 +95,7 @@ func firstExternalCommit(f *flow.Flow, group string, hasTargetMembers bool) (off
 		}
 		// If the group has no members on the target, a changed offset is weaker evidence of a consumer. It then counts
 		// only if neither an unseen checkpoint nor a translation tool can explain it.
-		if !hasTargetMembers && (mayBeFromUnseenCheckpoint(change, previous) || row.MayBeTranslatedByTool()) {
+		if !hasTargetMembers && (mayBeFromUnseenCheckpoint(change, previous) || !row.StandbyAuthor().MayBe(residence.Consumer)) {
 			continue
 		}
 		if !first.row.IsSet() {

@@ -1,0 +1,106 @@
+package residence
+
+import "slices"
+
+// Author is the set of clients that may have made a commit. The zero value means that there is no commit.
+type Author uint8
+
+const (
+	Member      Author = 1 << iota // a consumer that has joined the group
+	Standalone                     // a consumer that uses assign(), and never joins
+	MirrorMaker                    // MirrorMaker 2's group offset sync
+	Tool                           // mm2doctor, kafka-consumer-groups.sh or another admin client
+
+	Consumer = Member | Standalone
+)
+
+// Is reports whether the evidence leaves no other author.
+func (a Author) Is(who Author) bool { return a != 0 && a&^who == 0 }
+
+// MayBe reports whether the evidence leaves who as a possible author.
+func (a Author) MayBe(who Author) bool { return a&who != 0 }
+
+// Commit is what is known about one committed offset. Times are the broker's, in Unix ms, and 0 if they were not read.
+type Commit struct {
+	Offset      int64
+	LeaderEpoch int32 // negative if there is none
+	Time        int64
+
+	Group Membership
+	Sync  GroupOffsetSync
+
+	// FollowsOwnWrite is set if mm2doctor knows what it has written for the group, and so that a leader epoch does not
+	// come from --stamp-epoch. Kafka's own tools commit none.
+	FollowsOwnWrite bool
+	// ClientSetsEpochs is set if the group's commit on the other cluster has a leader epoch.
+	ClientSetsEpochs bool
+	// FitsTranslation is set if the offset is known not to exceed the translation of the group's source offset.
+	FitsTranslation bool
+}
+
+// Membership describes the group on the cluster that has the commit.
+type Membership struct {
+	HasMembers bool
+	// HadMembers is set if it has had members during the time in which the commit can have been made. A group gets a
+	// protocol type with its first member, and keeps it.
+	HadMembers bool
+	// Since is when it became empty, or when its present members joined. Only classic groups store that.
+	Since int64
+}
+
+// GroupOffsetSync describes what MirrorMaker 2 may have committed for the group in the partition (KIP-545).
+type GroupOffsetSync struct {
+	IsOff bool
+	// Checkpoints has the downstream offsets of the checkpoints that were seen. It includes the newest, if IsRead is set.
+	Checkpoints []int64
+	IsRead      bool
+}
+
+// AuthorOf says who may have made a commit.
+func AuthorOf(c Commit) Author {
+	// The coordinator accepts a commit from outside the group only while that is empty.
+	hasTimes := c.Time > 0 && c.Group.Since > 0
+	isInPresentState := hasTimes && c.Time > c.Group.Since
+	if isInPresentState && c.Group.HasMembers {
+		return Member
+	}
+	mayBeOfMember := (c.Group.HasMembers || c.Group.HadMembers) && !isInPresentState
+
+	// Most consumers commit a leader epoch (KIP-320). MirrorMaker 2, Kafka Streams and older clients do not.
+	if c.LeaderEpoch >= 0 {
+		switch {
+		case mayBeOfMember:
+			return Member
+		case c.FollowsOwnWrite:
+			return Standalone
+		}
+		return Standalone | Tool
+	}
+	if slices.Contains(c.Sync.Checkpoints, c.Offset) {
+		return MirrorMaker
+	}
+
+	authors := Tool
+	if c.Sync.mayHaveCommitted(c.Offset) {
+		authors |= MirrorMaker
+	}
+	if !c.FitsTranslation {
+		authors |= Standalone
+	}
+	if !mayBeOfMember {
+		return authors
+	}
+	// An offset that the members have left behind counts as theirs, although they may have found it there and consumed
+	// nothing. A client that sets leader epochs would have shown the difference.
+	wasLeftByMembers := hasTimes && !c.Group.HasMembers
+	if wasLeftByMembers && !c.ClientSetsEpochs && !authors.MayBe(MirrorMaker) {
+		return Member
+	}
+	return authors | Member
+}
+
+// mayHaveCommitted takes into account that earlier, lower checkpoints have been replaced.
+func (s GroupOffsetSync) mayHaveCommitted(offset int64) bool {
+	isBelowCheckpoint := len(s.Checkpoints) > 0 && offset < slices.Max(s.Checkpoints)
+	return !s.IsOff && (isBelowCheckpoint || !s.IsRead)
+}

@@ -1,0 +1,35 @@
+package residence
+
+import (
+	"testing"
+
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
+)
+
+func TestHasMoved(t *testing.T) {
+	for name, tc := range map[string]struct {
+		change func(*Partition)
+		want   tristate.Value
+	}{
+		"a member committed last":      {func(*Partition) {}, tristate.Yes},
+		"a consumer with assign() did": {func(p *Partition) { p.Author = Standalone }, tristate.Yes},
+		"a member or a tool did":       {func(p *Partition) { p.Author = Consumer | Tool }, tristate.Unknown},
+		"no member did":                {func(p *Partition) { p.Author = Standalone | Tool }, tristate.No},
+		"no commit":                    {func(p *Partition) { p.Author = 0 }, tristate.No},
+		"no commit time":               {func(p *Partition) { p.CommitTime = 0 }, tristate.Unknown},
+		"no checkpoint time":           {func(p *Partition) { p.CheckpointTime = 0 }, tristate.Unknown},
+		"a later checkpoint":           {func(p *Partition) { p.CheckpointTime = 3 }, tristate.No},
+		"a repeated checkpoint":        {func(p *Partition) { p.CheckpointTime, p.RepeatsCheckpoints = 3, true }, tristate.Unknown},
+		"moved back":                   {func(p *Partition) { p.HasReturned = true }, tristate.No},
+		"not past the checkpoint":      {func(p *Partition) { p.IsPastCheckpoint = false }, tristate.No},
+		"ahead without sync":           {func(p *Partition) { p.IsPastCheckpoint, p.IsAheadWithoutSync = false, true }, tristate.Unknown},
+		"running, but behind":          {func(p *Partition) { p.HasMembers = true }, tristate.No},
+		"running":                      {func(p *Partition) { *p = Partition{HasMembers: true, HasResumed: true} }, tristate.Yes},
+	} {
+		p := Partition{Author: Member, CommitTime: 2, CheckpointTime: 1, IsPastCheckpoint: true}
+		tc.change(&p)
+		if got := HasMoved(p); got != tc.want {
+			t.Errorf("%s: %v, want %v", name, got, tc.want)
+		}
+	}
+}
