@@ -22,7 +22,7 @@ func (e *InitialConnectionError) useOwnAdvice(err error) bool {
 		return false
 	}
 	e.Code = ConnectAuthFailed
-	if dialFailed(err) {
+	if dialFailed(err) || errors.As(err, new(*OtherClusterError)) {
 		e.Code = ConnectUnreachable
 	}
 	e.Cause, e.Fix = own.CauseAndFix()

@@ -141,8 +141,8 @@ func TestConnectionOfCancelledRequestIsNotReused(t *testing.T) {
 		if isCancelled {
 			conn.onRead = cancel
 		}
-		m := &rawExchange{ctx: hasty, req: kmsg.NewPtrMetadataRequest(), progress: func() {}}
-		if _, err := m.RawExchange(&brokerConn{Conn: conn}); errors.Is(err, context.Canceled) != isCancelled || err != nil && !isCancelled {
+		m := &rawExchange{client: &Client{}, ctx: hasty, req: kmsg.NewPtrMetadataRequest(), progress: func() {}}
+		if _, err := m.RawExchange(&brokerConn{isClusterChecked: true, Conn: conn}); errors.Is(err, context.Canceled) != isCancelled || err != nil && !isCancelled {
 			t.Errorf("cancelled %v: %v", isCancelled, err)
 		}
 	}

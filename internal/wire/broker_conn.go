@@ -19,13 +19,15 @@ import (
 //
 // The transport sends its own ApiVersions, Metadata and SASL requests. Its decoder trusts length fields and runs in goroutines where a
 // panic kills the process, so it must never see raw broker bytes. The wrapper therefore answers ApiVersions and Metadata itself, and
-// validates and re-encodes SASL responses. Client does its own version negotiation and routing, and sends its requests through the exchange
+// validates and re-encodes SASL responses. Client does its own version negotiation and routing, and sends its requests through the transmit
 // method.
 type brokerConn struct {
 	net.Conn
 	saslTimeout   time.Duration
 	onAuthFailure func(error)
 	usedAt        time.Time // when it was opened, or its last exchange ended
+
+	isClusterChecked bool // see clusterIDCheck
 
 	req      kmsg.Request // the SASL request whose response is still unread
 	id       int32
@@ -164,12 +166,20 @@ func (c *brokerConn) queueResponse(resp kmsg.Response, version int16) {
 	c.response.Write(frame)
 }
 
-// exchange writes one of Client's requests directly to the connection and reads the response.
-func (c *brokerConn) exchange(request, buf []byte, progress func()) ([]byte, error) {
-	defer func() { c.usedAt = time.Now() }()
-	if _, err := c.Conn.Write(request); err != nil {
-		return nil, err
+// transmit writes Client's own requests directly to the connection. A broker answers them in this order.
+func (c *brokerConn) transmit(clientID string, requests ...kmsg.Request) error {
+	formatter := kmsg.NewRequestFormatter(kmsg.FormatterClientID(clientID))
+	var frames []byte
+	for _, req := range requests {
+		frames = append(frames, formatter.AppendRequest(nil, req, correlationID)...)
 	}
+	_, err := c.Conn.Write(frames)
+	return err
+}
+
+// receive reads the response to the oldest unanswered request of transmit.
+func (c *brokerConn) receive(buf []byte, progress func()) ([]byte, error) {
+	defer func() { c.usedAt = time.Now() }()
 	return readFrame(c.Conn, correlationID, buf, progress)
 }
 

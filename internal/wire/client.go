@@ -82,7 +82,6 @@ type Client struct {
 	retryWindow        time.Duration
 	unknownTopicWindow time.Duration
 	transport          *kafkago.Transport
-	hasCustomDialer    bool
 
 	backgroundCtx    context.Context // cancelled by Close
 	cancelBackground context.CancelFunc
@@ -92,6 +91,8 @@ type Client struct {
 	latestDuration   atomic.Int64 // of the latest successful request, in nanoseconds
 	pageCalls        batcher[pageCall]
 	offsetsCalls     batcher[offsetsCall]
+
+	hasCheckedBrokers atomic.Bool // see findOtherCluster
 
 	mu                sync.Mutex
 	closed            bool
@@ -110,7 +111,7 @@ type Client struct {
 	firstDials        map[string]*firstDial              // by broker address
 	logins            map[string]loginState              // by broker address
 
-	firstCluster      struct{ addr, id string } // see checkSameCluster
+	firstCluster      struct{ addr, id string } // see expectClusterID
 	offsetsPartitions int                       // partition count of __consumer_offsets
 	probeDenied       bool
 }
@@ -139,7 +140,7 @@ func NewClient(cfg Config) (*Client, error) {
 	if c.cfg.ClientID == "" {
 		c.cfg.ClientID = "mm2doctor"
 	}
-	if c.hasCustomDialer = cfg.Dial != nil; !c.hasCustomDialer {
+	if c.cfg.Dial == nil {
 		c.cfg.Dial = new(net.Dialer).DialContext
 	}
 	if c.cfg.Credentials == nil {

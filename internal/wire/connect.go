@@ -1,6 +1,7 @@
 package wire
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
@@ -130,7 +131,8 @@ func (c *Client) connectFailureSummary(addr string) string {
 	return s + " failed"
 }
 
-// checkAdvertised returns an error if no broker is reachable at its advertised address, although the bootstrap address works.
+// checkAdvertised returns an error if no broker is reachable at its advertised address, although the bootstrap address works,
+// or if one of these addresses leads to another cluster.
 func (c *Client) checkAdvertised(ctx context.Context, home string) error {
 	c.mu.Lock()
 	nodes := make([]node, 0, len(c.brokers))
@@ -138,6 +140,7 @@ func (c *Client) checkAdvertised(ctx context.Context, home string) error {
 		nodes = append(nodes, node{id, a})
 	}
 	c.mu.Unlock()
+	slices.SortFunc(nodes, func(a, b node) int { return cmp.Compare(a.id, b.id) })
 	// The bootstrap address works and is an advertised one, so check the other brokers in the background.
 	if slices.ContainsFunc(nodes, func(n node) bool { return n.addr == home }) {
 		for _, n := range nodes {
@@ -173,7 +176,16 @@ func (c *Client) checkAdvertised(ctx context.Context, home string) error {
 			mu.Unlock()
 		}()
 	}
+	other := c.findOtherCluster(dctx, nodes)
 	wg.Wait()
+	what := "connection to the brokers behind " + home + " failed"
+	if c.alias != "" {
+		what = "cluster " + c.alias + ": " + what
+	}
+	if other != nil {
+		why, next := other.CauseAndFix()
+		return &InitialConnectionError{Alias: c.alias, Code: ConnectUnreachable, Summary: what, Cause: why, Fix: next, Err: other}
+	}
 	if len(bad) < len(nodes) || len(bad) == 0 {
 		return nil
 	}
@@ -186,10 +198,6 @@ func (c *Client) checkAdvertised(ctx context.Context, home string) error {
 	who := fmt.Sprintf("broker %d advertises %s", f.n.id, f.n.addr)
 	if len(bad) > 1 {
 		who = fmt.Sprintf("none of the %d advertised addresses is reachable, for example %s", len(bad), who)
-	}
-	what := "connection to the brokers behind " + home + " failed"
-	if c.alias != "" {
-		what = "cluster " + c.alias + ": " + what
 	}
 	if own, ok := errors.AsType[explainedError](f.err); ok {
 		why, next := own.CauseAndFix()

@@ -101,7 +101,7 @@ func FuzzAnswer(f *testing.F) {
 		if err != nil {
 			return
 		}
-		if m := (&rawExchange{req: req, resp: req.ResponseKind(), raw: body}); m.decodeResponse() == nil && len(b) > len(body)+8+4096 {
+		if _, err := decodeResponse(req, req.ResponseKind(), body); err == nil && len(b) > len(body)+8+4096 {
 			t.Errorf("%d bytes were read as %d", len(b), len(body))
 		}
 	})
@@ -118,8 +118,7 @@ func TestMutatedResponsesAreDecodedOrRejected(t *testing.T) {
 				b[rnd.Intn(len(b))] = byte(rnd.Intn(256))
 			}
 			runtime.ReadMemStats(&before)
-			m := rawExchange{req: req, resp: req.ResponseKind(), raw: b}
-			err := m.decodeResponse()
+			_, err := decodeResponse(req, req.ResponseKind(), b)
 			runtime.ReadMemStats(&after)
 			if grown := after.TotalAlloc - before.TotalAlloc; err != nil && !errors.As(err, new(malformedError)) || grown > 1<<20 {
 				t.Fatalf("v%d: %v, %d bytes of memory for %x", version, err, grown, b)

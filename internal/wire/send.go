@@ -16,8 +16,8 @@ import (
 type rawExchange struct {
 	ctx         context.Context
 	req         kmsg.Request
-	resp        kmsg.Response // nil: leave the body undecoded
-	clientID    string
+	client      *Client
+	broker      node
 	raw         []byte
 	progress    func()
 	onConnected func()      // called once the connection is established; may be nil
@@ -50,9 +50,7 @@ func (m *rawExchange) RawExchange(rw io.ReadWriter) (protocol.Message, error) {
 	if m.onConnected != nil {
 		m.onConnected()
 	}
-	m.begun.Store(true)
-	f := kmsg.NewRequestFormatter(kmsg.FormatterClientID(m.clientID))
-	m.raw, err = c.exchange(f.AppendRequest(nil, m.req, correlationID), m.raw, m.progress)
+	err = m.exchangeOn(c)
 	// Even if the response arrived, a cancellation has set the connection's deadline. An error makes the transport close the connection;
 	// in the pool, it would fail a later request with a timeout that looks like a silent broker.
 	if wasCancelled := !stop(); wasCancelled && err == nil {
@@ -61,19 +59,63 @@ func (m *rawExchange) RawExchange(rw io.ReadWriter) (protocol.Message, error) {
 	return m, err
 }
 
-func (m *rawExchange) decodeResponse() error {
-	// ApiVersions responses always use header version 0 (KIP-511); all other flexible responses have tagged fields in the header.
-	if m.req.IsFlexible() && m.req.Key() != 18 {
-		r := kbin.Reader{Src: m.raw}
-		if skipTags(&r); !r.Ok() {
-			return malformedError{io.ErrUnexpectedEOF}
+func (m *rawExchange) exchangeOn(conn *brokerConn) (err error) {
+	// ApiVersions tells which version of Metadata the check can use, and returns none of the cluster's data.
+	if conn.isClusterChecked || m.req.Key() == int16(kmsg.ApiVersions) {
+		err = m.transmit(conn)
+	} else {
+		err = m.checkClusterAndTransmit(conn)
+	}
+	if err == nil {
+		m.raw, err = conn.receive(m.raw, m.progress)
+	}
+	return err
+}
+
+// transmit sends the request, behind the given ones.
+func (m *rawExchange) transmit(conn *brokerConn, ahead ...kmsg.Request) error {
+	m.begun.Store(true)
+	if m.ctx.Err() != nil { // Client.send may have reported already that nothing was sent
+		return context.Cause(m.ctx)
+	}
+	return conn.transmit(m.client.cfg.ClientID, append(ahead, m.req)...)
+}
+
+// checkClusterAndTransmit sends a read together with the check, which thus costs no round trip. A write waits for the
+// check's result, because it must never reach another cluster.
+func (m *rawExchange) checkClusterAndTransmit(conn *brokerConn) error {
+	check, err := m.client.newClusterIDCheck(m.broker)
+	if err != nil {
+		return err
+	}
+	if !isWriteRequest(m.req) {
+		if err := m.transmit(conn, check.req); err != nil {
+			return err
 		}
-		m.raw = r.Src
+		return check.readResponse(conn, m.progress)
 	}
-	if m.resp == nil {
-		return nil
+	if err := conn.transmit(m.client.cfg.ClientID, check.req); err != nil {
+		return err
 	}
-	return decodeResponseBody(m.req, m.resp, m.raw)
+	if err := check.readResponse(conn, m.progress); err != nil {
+		return err
+	}
+	return m.transmit(conn)
+}
+
+// decodeResponse returns the body of a response frame, and decodes it into resp unless that is nil.
+func decodeResponse(req kmsg.Request, resp kmsg.Response, frame []byte) (body []byte, _ error) {
+	r := kbin.Reader{Src: frame}
+	// ApiVersions responses always use header version 0 (KIP-511); all other flexible responses have tagged fields in the header.
+	if req.IsFlexible() && req.Key() != 18 {
+		if skipTags(&r); !r.Ok() {
+			return nil, malformedError{io.ErrUnexpectedEOF}
+		}
+	}
+	if resp == nil {
+		return r.Src, nil
+	}
+	return r.Src, decodeResponseBody(req, resp, r.Src)
 }
 
 // skipTags skips the tagged fields of a flexible message (KIP-482).
@@ -104,7 +146,7 @@ func (c *Client) send(ctx context.Context, n node, req kmsg.Request, resp kmsg.R
 		quiet.Reset(limit)
 		lastProgress.Store(int64(time.Since(begun)))
 	}
-	m := &rawExchange{ctx: asked, req: req, resp: resp, clientID: c.cfg.ClientID, raw: buf, progress: progress, idleLimit: c.brokenAt(n.addr)}
+	m := &rawExchange{ctx: asked, req: req, client: c, broker: n, raw: buf, progress: progress, idleLimit: c.brokenAt(n.addr)}
 	if isFirstContact := n.id < 0 && req.Key() == 18; isFirstContact {
 		m.onConnected = func() { c.openSpareConnections(n.addr) }
 	}
@@ -119,7 +161,7 @@ func (c *Client) send(ctx context.Context, n node, req kmsg.Request, resp kmsg.R
 	}
 	if err == nil {
 		c.latestDuration.Store(int64(time.Since(begun)))
-		err = m.decodeResponse()
+		m.raw, err = decodeResponse(req, resp, m.raw)
 	}
 	if err != nil {
 		if isWriteRequest(req) && m.begun.Load() {

@@ -98,11 +98,6 @@ func (c *Client) apiVersions(ctx context.Context, n node) (map[int16][2]int16, e
 	if len(v) == 0 {
 		return nil, errors.New("ApiVersions lists no APIs")
 	}
-	if c.hasCustomDialer {
-		if err := c.checkSameCluster(ctx, n, v); err != nil {
-			return nil, err
-		}
-	}
 	c.mu.Lock()
 	c.versions[n.addr] = v
 	c.mu.Unlock()

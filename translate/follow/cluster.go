@@ -2,6 +2,7 @@ package follow
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -68,6 +69,14 @@ func (c *cluster) has(topic string) bool { return c.topics[topic].Name != "" }
 
 func (c *cluster) topicID(name string) string { return c.topics[name].ID }
 
+func (c *cluster) wrongCluster(id string) error {
+	return &plan.Refusal{
+		Code:   codes.WrongCluster,
+		Reason: fmt.Sprintf("the address of %s led to cluster %s, and now leads to %s", c.base.Alias, c.base.ID.ValueOr(""), id),
+		Fix:    "correct the address; nothing is written until then",
+	}
+}
+
 // readTopics refreshes the topic metadata and reports whether a topic was created, deleted, recreated or given more partitions. It fails if
 // the cluster id has changed.
 func (c *cluster) readTopics(ctx context.Context, now time.Time) (changed bool, err error) {
@@ -76,15 +85,14 @@ func (c *cluster) readTopics(ctx context.Context, now time.Time) (changed bool, 
 		names = nil
 	}
 	md, err := c.client.Metadata(ctx, names)
+	if other, ok := errors.AsType[*wire.OtherClusterError](err); ok {
+		return false, c.wrongCluster(other.ID)
+	}
 	if err != nil {
 		return false, err
 	}
-	if id := c.base.ID.ValueOr(""); md.ClusterID != id {
-		return false, &plan.Refusal{
-			Code:   codes.WrongCluster,
-			Reason: fmt.Sprintf("the address of %s led to cluster %s, and now leads to %s", c.base.Alias, id, md.ClusterID),
-			Fix:    "correct the address; nothing is written until then",
-		}
+	if md.ClusterID != c.base.ID.ValueOr("") { // a proxy can change clusters without closing its connections
+		return false, c.wrongCluster(md.ClusterID)
 	}
 	if names == nil {
 		c.listed = now
