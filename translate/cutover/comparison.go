@@ -3,8 +3,10 @@ package cutover
 import (
 	"context"
 	"math/rand/v2"
+	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/wire"
 	"github.com/mm2doctor/mm2doctor/translate/compare"
 	"github.com/mm2doctor/mm2doctor/translate/fetch"
 	"github.com/mm2doctor/mm2doctor/translate/search"
@@ -45,6 +47,17 @@ func (l pausedLog) OffsetAt(ctx context.Context, p kafka.TopicPartition, ms int6
 		offset = kafka.NoOffset
 	}
 	return offset, err
+}
+
+// mayHaveExpired reports whether retention may have deleted records of the topic that were to be compared.
+func (l pausedLog) mayHaveExpired(ctx context.Context, topic string) bool {
+	var queries []wire.ListOffsetsQuery
+	for id := range l.ends[topic] {
+		queries = append(queries, wire.ListOffsetsQuery{Topic: topic, Partition: int32(id), Timestamp: wire.EarliestTimestamp})
+	}
+	return slices.ContainsFunc(l.Client.ListOffsets(ctx, queries), func(start wire.ListedOffset) bool {
+		return start.Err != nil || start.Offset > offsetIn(l.starts, kafka.TopicPartition{Topic: topic, Partition: start.Partition})
+	})
 }
 
 func endsOf(topics []TopicMove, ofSource bool) map[string][]int64 {
@@ -90,9 +103,21 @@ func comparePausedLogs(ctx context.Context, from, to *cluster, topics, previous 
 	c := &Comparison{Verdict: report.Verdict, Counts: report.Counts}
 	for _, t := range report.Topics {
 		// After a previous move, pausedLog reports a raised log start offset. Package compare mistakes that for
-		// retention, so records that it counts as expired on the target may in fact be missing.
+		// retention, and counts the first records of the other log as expired.
+		var doubts []string
 		if previous != nil && t.Counts[compare.ExpiredOnTarget] > 0 {
-			t.InconclusiveReasons = append(t.InconclusiveReasons, "the first records are not on the target, and may never have been replicated")
+			doubts = append(doubts, "the first records are not on the target, and may never have been replicated")
+		}
+		if earlier := t.Counts[compare.ExpiredOnSource]; earlier > 0 && !source.mayHaveExpired(ctx, t.Topic) {
+			delete(t.Counts, compare.ExpiredOnSource)
+			c.Counts[compare.ExpiredOnSource] -= earlier
+			// A failover cannot record where the lost cluster's logs ended, so these then include all older records.
+			if isStartRecorded := target.starts[t.TargetTopic] != nil; isStartRecorded {
+				doubts = append(doubts, "since the previous move, the target got other records before the first replicated one")
+			}
+		}
+		if len(doubts) > 0 {
+			t.InconclusiveReasons = append(t.InconclusiveReasons, doubts...)
 			if t.Verdict != compare.VerdictDifferent {
 				t.Verdict = compare.VerdictUnknown
 			}

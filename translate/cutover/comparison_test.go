@@ -1,0 +1,46 @@
+package cutover
+
+import (
+	"maps"
+	"testing"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"github.com/mm2doctor/mm2doctor/translate/compare"
+)
+
+func TestRecordsBeforeAFailbackHaveNotExpired(t *testing.T) {
+	withTenRecords := func() *cluster {
+		k, c := newPipelineCluster(t)
+		producer, err := kgo.NewClient(kgo.SeedBrokers(k.ListenAddrs()...), kgo.RecordPartitioner(kgo.ManualPartitioner()))
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer producer.Close()
+		var records []*kgo.Record
+		for i := range int64(10) {
+			records = append(records, &kgo.Record{Topic: "orders", Value: []byte{byte(i)}, Timestamp: time.Unix(4e9+i, 0)})
+		}
+		if err := producer.ProduceSync(t.Context(), records...).FirstErr(); err != nil {
+			t.Fatal(err)
+		}
+		return c
+	}
+	from, to := withTenRecords(), withTenRecords()
+	back := []TopicMove{{"orders", "orders", []int64{10}, []int64{10}}}
+	for name, c := range map[string]struct {
+		endsWhenLeft   []int64
+		isInconclusive bool
+	}{
+		"after a failover":      {nil, false},
+		"after a cutover":       {[]int64{6}, false},
+		"with two late records": {[]int64{4}, true},
+	} {
+		got := comparePausedLogs(t.Context(), from, to, back, []TopicMove{{"orders", "orders", c.endsWhenLeft, []int64{6}}})
+		maps.DeleteFunc(got.Counts, func(_ compare.RecordStatus, n int64) bool { return n == 0 })
+		if !maps.Equal(got.Counts, compare.RecordCounts{compare.Same: 4}) || (got.Verdict == compare.VerdictUnknown) != c.isInconclusive {
+			t.Errorf("%s: %+v", name, got)
+		}
+	}
+}
