@@ -196,10 +196,15 @@ func (r *route) check(ctx context.Context) (*Readiness, error) {
 	}
 	obstacles = append(obstacles, r.addPlan(ctx, x)...)
 	if isUsed {
-		obstacles = explainByReturnLag(obstacles, x.plan)
-		if r.hasReplicatedBack(ctx, x.plan) { // the move waits for the rest, and then checks again
-			obstacles = slices.DeleteFunc(obstacles, func(o Obstacle) bool { return o.ID == AcceptLag })
+		if obstacles, err = r.withReturnLag(ctx, obstacles, x.plan); err != nil {
+			return nil, err
 		}
+	} else if remaining, _ := splitAccepted(obstacles, r.acceptedIDs()); len(remaining) == 0 { // otherwise not worth the wait
+		standing, err := r.arrivalObstacles(ctx, x.plan)
+		if err != nil {
+			return nil, err
+		}
+		obstacles = append(obstacles, standing...)
 	}
 	obstacles = append(obstacles, unreplicatedTopicsObstacle(x.Topics, x.plan, obstacles)...)
 	obstacles = append(obstacles, r.accessObstacles(ctx, x)...)
@@ -230,7 +235,7 @@ func (r *route) diagnose(ctx context.Context, x *Readiness, v *inventory) ([]Obs
 	s := r.sessionFor(x.Groups)
 	defer s.Close()
 	isFirst := r.previous == nil
-	if !keepOnlyFlow(s, r.direction().String()) || !isFirst && !x.usesReturnFlow {
+	if needsFlow := isFirst || x.usesReturnFlow; !needsFlow || !r.selectOwnFlow(s) {
 		return nil, nil
 	}
 	s.Request.AllReplicatedTopics = true

@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -48,6 +49,18 @@ func (r *route) enabledFlows() []snapshot.Flow {
 	return slices.DeleteFunc(r.flowsBetweenClusters(), func(f snapshot.Flow) bool {
 		return f.FileConfig.Known() && !f.FileConfig.OrZero().Enabled
 	})
+}
+
+// selectOwnFlow makes a session read only the flow in the direction of the move, and reports whether there is one. In a
+// failback, --flow names the opposite flow, so the session has not selected this one.
+func (r *route) selectOwnFlow(s *session.Session) bool {
+	name := r.direction().String()
+	if keepOnlyFlow(s, name) {
+		return true
+	}
+	s.Request.Flows = slices.DeleteFunc(r.enabledFlows(), func(f snapshot.Flow) bool { return f.Name() != name })
+	s.Request.UnselectedFlows = slices.DeleteFunc(s.Request.UnselectedFlows, func(f snapshot.Flow) bool { return f.Name() == name })
+	return len(s.Request.Flows) > 0
 }
 
 // pausedResourceObstacles returns an obstacle for each Strimzi resource of the route that the operator leaves alone.
@@ -95,8 +108,8 @@ func (r *route) loopObstacles(ctx context.Context) ([]Obstacle, error) {
 	return slices.DeleteFunc(obstacles, func(o Obstacle) bool { return o.ID != codes.FailbackReinjects.String() }), nil
 }
 
-// recheckDeployment stops a move that is resumed before its write, if a resource is paused or records loop. The steps
-// that set up a return flow are taken between two runs, and so after the readiness check.
+// recheckDeployment stops a move that is resumed before its write, if a resource is paused, or records loop or do not
+// arrive. The steps that set up a return flow are taken between two runs, and so after the readiness check.
 func (r *runner) recheckDeployment(ctx context.Context) error {
 	if r.from == nil || r.move.IsWritten() {
 		return nil
@@ -105,7 +118,10 @@ func (r *runner) recheckDeployment(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return r.stopOnObstacles(append(r.pausedResourceObstacles(), loops...), nil)
+	if err := r.stopOnObstacles(append(r.pausedResourceObstacles(), loops...), nil); err != nil {
+		return err
+	}
+	return r.recheckArrivals(ctx)
 }
 
 // withoutIDsOf returns the obstacles whose ID is not that of one in reported.

@@ -97,20 +97,6 @@ func (r *route) topicsGrownSinceMove(ctx context.Context) ([]string, error) {
 	return activity{ends: ends}.grownTopics(recorded), err
 }
 
-// hasReplicatedBack reports whether each topic with replication lag has got records on the target since the previous
-// move. The flow that brings them back has then started, and its lag is the usual one.
-func (r *route) hasReplicatedBack(ctx context.Context, p *plan.Plan) bool {
-	lagging := replicationLagWait(p).Names
-	_, targets := topicNames(slices.DeleteFunc(topicMoves(p), func(t TopicMove) bool { return !sortedContains(lagging, t.Topic) }))
-	ends, _, err := r.to.logEnds(ctx, targets)
-	before := endsOf(r.previous.topics, true)
-	hasNotGrown := func(topic string) bool {
-		isEmpty := !slices.ContainsFunc(ends[topic], func(end int64) bool { return end > 0 })
-		return isEmpty || slices.Equal(ends[topic], before[topic])
-	}
-	return err == nil && !slices.ContainsFunc(targets, hasNotGrown)
-}
-
 // explainByReturnLag replaces the obstacles about missing records and untranslatable offsets by one about replication
 // lag. They arise in a failback while the flow that replicates records back is still starting. A plan cannot tell its
 // records from ones that will never be replicated, and would advise giving them up.

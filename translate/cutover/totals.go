@@ -97,9 +97,16 @@ func (x *Offsets) add(other *Offsets) {
 
 // replicationLagWait returns the topics whose last records the target lacks. The result has no names if there are none.
 func replicationLagWait(p *plan.Plan) Wait {
+	if p.From.Lost {
+		return Wait{Kind: WaitLag}
+	}
+	return lagWaitOf(p.LogEnds)
+}
+
+func lagWaitOf(ends []plan.LogEnd) Wait {
 	w := Wait{Kind: WaitLag}
-	for _, e := range p.LogEnds {
-		if e.Unreplicated > 0 && !p.From.Lost {
+	for _, e := range ends {
+		if e.Unreplicated > 0 {
 			w.Names, w.Records = append(w.Names, e.From.Topic), w.Records+e.Unreplicated
 		}
 	}

@@ -187,6 +187,7 @@ type LogEnd struct {
 	// Unreplicated counts the records at the end of the source log that the target lacks. It is valid only if IsKnown is set.
 	Unreplicated int64
 	IsKnown      bool
-	IsEstimate   bool // Unreplicated is a difference of offsets, which also counts transaction markers
-	IsEmpty      bool // the source partition holds no records
+	IsEstimate   bool  // Unreplicated is a difference of offsets, which also counts transaction markers
+	IsEmpty      bool  // the source partition holds no records
+	TargetEnd    int64 // the target's log end offset when the plan was made; -1 if unknown
 }

@@ -95,7 +95,7 @@ func estimateReplicationLag(s *snapshot.Snapshot, ref OffsetSyncsRef, fromEnd, t
 func (d *Draft) logEnds(answers []TranslationResult) []plan.LogEnd {
 	out := make([]plan.LogEnd, len(d.partitionEnds))
 	for i, p := range d.partitionEnds {
-		e := plan.LogEnd{From: p.From.TopicPartition, To: p.To.TopicPartition}
+		e := plan.LogEnd{From: p.From.TopicPartition, To: p.To.TopicPartition, TargetEnd: p.targetEnd()}
 		start := d.from.Partition(e.From.Topic, e.From.Partition).ValueOr(snapshot.Partition{}).Start.ValueOr(0)
 		e.IsEmpty = p.sourceEnd == start
 		lag, hasSyncs := estimateReplicationLag(d.snap, p.Syncs, p.sourceEnd, p.targetEnd())
