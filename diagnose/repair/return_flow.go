@@ -20,6 +20,7 @@ type ReturnFlow struct {
 	StartOffsets   map[kafka.TopicPartition]int64 // the first offset that Flow is to replicate
 	Missing        []string                       // source topics that Flow does not replicate yet
 	Looping        []string                       // target topics that Opposite replicates
+	FilteredOut    []string                       // target topics that only the configured filters of Opposite keep from looping
 }
 
 // AddTopic notes what must change for a source topic. It fails if no change of the filters would replicate the topic.
@@ -46,8 +47,10 @@ func (r *ReturnFlow) AddTopic(topic string) error {
 	if !isEnabled(f) || !there.Passes {
 		r.Missing = append(r.Missing, topic)
 	}
-	if isEnabled(o) && back.Passes && !o.IsReplicatedFromTarget(target) {
+	if canLoop := isEnabled(o) && !o.IsReplicatedFromTarget(target); canLoop && back.Passes {
 		r.Looping = append(r.Looping, target)
+	} else if canLoop {
+		r.FilteredOut = append(r.FilteredOut, target)
 	}
 	return nil
 }
@@ -111,14 +114,15 @@ func (r *ReturnFlow) replicationSteps() []Step {
 			filters = slices.Concat(finding.NamedValues{{Name: keyEnabled, Value: "true"}}, filters, r.newFlowSettings())
 		}
 		steps := append(storeOffsetsInStoppedProcess(f, offsets), ConfigStep{Connectors: source, Values: filters})
-		return WrapInStopAndStart(source, steps...)
+		guard := stepOnFlow{r.Opposite, awaitFiltersStep(r.filtersReliedOn())}
+		return append([]Step{guard}, WrapInStopAndStart(source, steps...)...)
 	}
 
 	var steps []Step
 	if !isEnabled(f) {
 		steps = append(steps, createReturnFlowStep{r})
 	}
-	include := guardedStep{step: filterStep(f, filters), requires: r.exclusionInEffect()}
+	include := guardedStep{step: filterStep(f, filters), requires: r.loopGuards()}
 	if len(offsets) == 0 {
 		return append(steps, include)
 	}
@@ -129,18 +133,6 @@ func (r *ReturnFlow) replicationSteps() []Step {
 	}
 	include.requires = append(include.requires, api.offsetsStored(offsets))
 	return append(steps, WrapInStopAndStart(source, store, include)...)
-}
-
-// exclusionInEffect returns what a command must check before it lets the return flow replicate.
-func (r *ReturnFlow) exclusionInEffect() []condition {
-	host, isOnConnect := hostOf(r.Opposite)
-	if len(r.Looping) == 0 || !isOnConnect {
-		return nil
-	}
-	exclusion := r.exclusion()
-	isExcluded := host.filterInEffect(exclusion.Name, fmt.Sprint(exclusion.Value))
-	isExcluded.failure = r.Opposite.Name() + " does not exclude these topics yet, so they would loop; repeat the first step"
-	return []condition{isExcluded}
 }
 
 // inclusion returns the setting by which a command can tell that the return flow has been given the topics.
@@ -243,11 +235,16 @@ func filterStep(f *flow.Flow, values finding.NamedValues) ConfigStep {
 
 // filterList returns the patterns of a topic filter, or its default, which setting the key would replace.
 func filterList(f *flow.Flow, key string) []string {
+	return slices.DeleteFunc(mm2.SplitList(filterSetting(f, key).Value), func(pattern string) bool { return pattern == noTopic })
+}
+
+// filterSetting returns a topic filter of the source connector, under its current or its legacy name.
+func filterSetting(f *flow.Flow, key string) snapshot.ConfigEntry {
 	e := f.Setting(flow.SourceConnectorClass, key).ValueOr(snapshot.ConfigEntry{Default: true})
 	if legacy, st := f.Setting(flow.SourceConnectorClass, flow.LegacyKeyNames[key]).Get(); e.Default && st == snapshot.Known && !legacy.Default {
 		e = legacy
 	}
-	return slices.DeleteFunc(mm2.SplitList(e.Value), func(pattern string) bool { return pattern == noTopic })
+	return e
 }
 
 func matcher(list string) func(topic string) bool {

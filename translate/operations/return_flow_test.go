@@ -193,3 +193,36 @@ func TestReturnFlowOutsideTheInput(t *testing.T) {
 		}
 	}
 }
+
+// An interrupted attempt leaves the exclusion in the configuration, whether or not MirrorMaker 2 runs with it.
+func TestStepsPrintedAgainKeepTheirLoopGuard(t *testing.T) {
+	const config = `{"connector.class": "MirrorSourceConnector", "source.cluster.alias": "a", "target.cluster.alias": "b",
+		"source.cluster.bootstrap.servers": "127.0.0.1:1", "target.cluster.bootstrap.servers": "127.0.0.1:2",
+		"topics.exclude": "tmp,orders", "replication.policy.class": "` + mm2.IdentityPolicyClass + `"}`
+	const resource = `apiVersion: kafka.strimzi.io/v1
+kind: KafkaMirrorMaker2
+metadata: {name: dr}
+spec:
+  target: {alias: b, bootstrapServers: "127.0.0.1:2"}
+  mirrors:
+    - source: {alias: a, bootstrapServers: "127.0.0.1:1"}
+      sourceConnector:
+        config:
+          replication.policy.class: ` + mm2.IdentityPolicyClass + "\n"
+	const refusal, added = "so they would loop", "topicsPattern = orders"
+	for _, c := range []struct {
+		input string
+		want  []string
+	}{
+		{resource + "      topicsExcludePattern: tmp,orders", []string{"topicsExcludePattern}", "= tmp,orders ]", "Ready", refusal, added}},
+		{resource + "      topicsPattern: payments", []string{"= payments ]", "Ready", refusal, added}},
+		{resource + "          topics.exclude: orders", []string{"io dr -o", "Ready", refusal, added}},
+		{`{"name": "there", "config": ` + config + "}", []string{"= tmp,orders ]", "/there/tasks", refusal, `{"topics":"orders"}`}},
+		{`{"connectorArn": "arn:x", "connectorName": "there", "connectorConfiguration": ` + config + "}",
+			[]string{"= tmp,orders ]", refusal, "topics = orders"}},
+		{oneWay + identity + "a->b.topics.exclude = tmp,orders", []string{`"topics.exclude":"tmp,orders"`, "stop MirrorMaker 2", "b->a.topics = orders"}},
+	} {
+		steps, _ := script(must(operations.CheckReturnFlow(t.Context(), open(t, c.input), wave("b", "a", "orders"))))
+		assertInOrder(t, steps, c.want...)
+	}
+}

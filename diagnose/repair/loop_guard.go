@@ -1,0 +1,69 @@
+package repair
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+)
+
+// A return flow may get a topic only while the opposite flow runs without it. A file or a resource shows only what is
+// desired: an earlier attempt may have edited it, and ended before the change took effect.
+
+// filtersReliedOn returns the filters of the opposite flow that already keep topics out of a loop, and that this fix
+// does not set.
+func (r *ReturnFlow) filtersReliedOn() (filters []snapshot.ConfigEntry) {
+	exclusion := filterSetting(r.Opposite, mm2.KeyTopicsExclude)
+	notExcluded := slices.DeleteFunc(slices.Clone(r.FilteredOut), matcher(exclusion.Value))
+	if len(notExcluded) < len(r.FilteredOut) && len(r.Looping) == 0 {
+		filters = append(filters, exclusion)
+	}
+	if len(notExcluded) > 0 {
+		filters = append(filters, filterSetting(r.Opposite, mm2.KeyTopics))
+	}
+	return slices.DeleteFunc(filters, func(e snapshot.ConfigEntry) bool { return e.Default })
+}
+
+// loopGuards returns what a command must check before it lets the return flow replicate.
+func (r *ReturnFlow) loopGuards() (guards []condition) {
+	host, isOnConnect := hostOf(r.Opposite)
+	if !isOnConnect {
+		return nil
+	}
+	wouldLoop := r.Opposite.Name() + " does not exclude these topics yet, so they would loop; "
+	if len(r.Looping) > 0 {
+		exclusion := r.exclusion()
+		inEffect := host.filterInEffect(exclusion.Name, fmt.Sprint(exclusion.Value))
+		guards = append(guards, condition{inEffect.test, wouldLoop + "repeat the first step"})
+	}
+	for _, filter := range r.filtersReliedOn() {
+		inEffect := host.filterInEffect(filter.Key, filter.Value)
+		if d, isStrimzi := host.(strimzi); isStrimzi && filter.Rule == string(conf.RuleStrimziConnector) {
+			inEffect = d.reconciled() // filterInEffect reads the mirror's pattern, which this resource does not use
+		}
+		advice := fmt.Sprintf("make it run with %s=%s, and repeat this step", filter.Key, filter.Value)
+		guards = append(guards, condition{inEffect.test, wouldLoop + advice})
+	}
+	return guards
+}
+
+// awaitFiltersStep is the guard of dedicated mode, where the topics are added by hand and no command can refuse that.
+type awaitFiltersStep []snapshot.ConfigEntry
+
+func (s awaitFiltersStep) plan(m *flowModel) (a action) {
+	for _, filter := range s {
+		setting := settingChange{settingKey: settingKey{flow.SourceConnectorClass, filter.Key}, value: filter.Value}
+		a.instructions = append(a.instructions, finding.FixStep{
+			Text: fmt.Sprintf("wait until the tasks of %s have the %s of the file, or records would loop. If MirrorMaker 2 "+
+				"has not run since that line was changed, restart it first", m.Name(), filter.Key),
+			Command: await(dedicated{m}.settingLoaded(setting), dedicatedStartLimit),
+		})
+	}
+	return a
+}
+
+func (awaitFiltersStep) apply(*flowModel) {}
