@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/lazy"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 )
@@ -98,12 +99,31 @@ func (p *printer) printStep(n int, st *finding.FixStep, several bool) {
 	for _, l := range p.settingLines(st) {
 		p.Line(strings.Repeat(" ", indent) + l)
 	}
-	if note := undoNote(st); note != "" {
-		p.HangingIndent(strings.Repeat(" ", indent)+"undo: ", indent+6, p.prose(note))
-	} else if st.UndoCommand != "" {
-		p.Line(strings.Repeat(" ", indent) + "undo:")
+	p.printUndo(indent, st)
+}
+
+// printUndo prints a step's undo as shell comments, so that pasting the whole step does not take it back.
+func (p *printer) printUndo(indent int, st *finding.FixStep) {
+	note := undoNote(st)
+	if note == "" && st.UndoCommand == "" {
+		return
 	}
-	p.command(indent, st.UndoCommand)
+	head := strings.Repeat(" ", indent) + "# "
+	for _, line := range term.WrapText(strings.TrimSpace("undo: "+p.prose(note)), p.Screen.TextWidth()-len(head)) {
+		p.Line(head + strings.ReplaceAll(line, "\u00a0", " "))
+	}
+	p.command(indent, commentedOut(st.UndoCommand))
+}
+
+// optionalLineBreak matches a line break in a command that means the same as a space.
+var optionalLineBreak = lazy.MustCompile(`(&&|\||;| do| then)\n *`)
+
+// commentedOut turns a command into a comment. It joins the lines, so that the command can be copied without the #.
+func commentedOut(command string) string {
+	if command == "" {
+		return ""
+	}
+	return "# " + strings.ReplaceAll(optionalLineBreak.ReplaceAllString(command, "$1 "), "\n", "\n# ")
 }
 
 // command prints a command without wrapping. Unprintable characters are escaped, with a note saying so.
