@@ -9,7 +9,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
-	"github.com/mm2doctor/mm2doctor/internal/secret"
 )
 
 // checkEntries checks each line of an mm2.properties by itself: its syntax, its key and its value.
@@ -26,8 +25,7 @@ func checkEntries(s *setup) (found problems) {
 	}
 
 	earlier := map[string]confdoc.PropertyEntry{}
-	brokenValueEnd := 0        // the last line so far of a value whose continuation was cut off; 0 if there is none
-	isSecretContinued := false // the next line is part of a secret, even if it has an = or :
+	brokenValueEnd := 0 // the last line so far of a value whose continuation was cut off; 0 if there is none
 	for _, e := range s.props.Entries {
 		at := s.entryLocation(e)
 		switch {
@@ -38,15 +36,14 @@ func checkEntries(s *setup) (found problems) {
 			continue
 		case strings.HasPrefix(e.Key, conf.ByteOrderMarkAsLatin1):
 			continue // the byte order mark is reported separately
-		case brokenValueEnd > 0 && e.Line == brokenValueEnd+1 && (isSecretContinued || !hasSeparator(e)):
+		case brokenValueEnd > 0 && e.Line == brokenValueEnd+1 && !hasSeparator(e):
 			brokenValueEnd = e.EndLine
-			isSecretContinued = isSecretContinued && spaceAfterBackslashPattern.MatchString(e.Raw)
 			continue // it was meant as a continuation, and the whitespace after the backslash is already reported
 		}
 		if fault := findLineFault(e); fault != wellFormedLine {
 			found = append(found, malformedLine{setup: s, entry: e, fault: fault})
 			if fault == spaceAfterBackslash {
-				brokenValueEnd, isSecretContinued = e.EndLine, secret.IsKey(e.Key)
+				brokenValueEnd = e.EndLine
 			}
 			continue
 		}

@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
+	"github.com/mm2doctor/mm2doctor/internal/secret"
 )
 
 // lineFault is a reason why Java parses a line of a properties file differently than intended. Java rejects almost
@@ -26,6 +27,7 @@ const (
 	notASetting
 	foreignComment
 	noSeparator
+	restOfSecret
 )
 
 var (
@@ -40,6 +42,8 @@ func findLineFault(e confdoc.PropertyEntry) lineFault {
 	isSectionHeading := strings.HasPrefix(e.Key, "[") && strings.HasSuffix(strings.TrimSpace(e.Raw), "]")
 	looksLikeKey := strings.ContainsAny(e.Key, ".>") || e.Key == "clusters" || conf.IsConnectorKey(e.Key, mm2.Version{})
 	switch {
+	case e.Key == secret.Mask:
+		return restOfSecret
 	case spaceAfterBackslashPattern.MatchString(e.Raw):
 		return spaceAfterBackslash
 	case strings.HasPrefix(value, "->"), strings.HasSuffix(e.Key, "->") && value != "":
@@ -113,6 +117,10 @@ func (p malformedLine) describe() draft {
 	case foreignComment:
 		d.cause = fmt.Sprintf("Java does not treat this line as a comment; it reads the key %q.", key)
 		fix = "Begin comments with #, and write settings as key = value."
+	case restOfSecret:
+		d.cause = "Java reads this line as a key of its own. It is not shown, because it may be the rest of the secret above it."
+		d.consequence = "If it is, MirrorMaker 2 gets only a part of that secret."
+		fix = "Join the lines, or end each but the last with a backslash. If the line is a comment, begin it with #."
 	case noSeparator:
 		d.cause = fmt.Sprintf("The line has no = or :, so Java reads the key %q.", key)
 		fix = "Write key = value, or begin the line with #."

@@ -7,6 +7,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
+	"github.com/mm2doctor/mm2doctor/internal/jaas"
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/secret"
@@ -23,7 +24,8 @@ func mustRedact(key, value string) bool {
 		return false
 	}
 	if strings.HasSuffix(key, "sasl.jaas.config") && !isPlaintextSecret(key, value) && !finding.ContainsSecret(value) {
-		return false
+		_, err := jaas.Parse(value)
+		return err != nil // the name of a secret option may be what is broken
 	}
 	return secret.IsKey(key) || finding.ContainsSecret(value)
 }

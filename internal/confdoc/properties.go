@@ -93,6 +93,17 @@ func (p *Properties) WithEntry(key, value string) *Properties {
 	return out
 }
 
+// WithChangedEntries returns a copy of p whose entries have each been passed to change.
+func (p *Properties) WithChangedEntries(change func(*PropertyEntry)) *Properties {
+	out := &Properties{Name: p.Name, LineCount: p.LineCount, last: map[string]int{}, Entries: slices.Clone(p.Entries)}
+	for i := range out.Entries {
+		change(&out.Entries[i])
+		out.last[out.Entries[i].Key] = i
+	}
+	out.indexEffectiveEntries()
+	return out
+}
+
 func (p *Properties) indexEffectiveEntries() {
 	for i, e := range p.Entries {
 		if p.last[e.Key] == i {

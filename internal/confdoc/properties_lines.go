@@ -179,3 +179,8 @@ func (ix lineIndex) position(off int) (line, column int) {
 	line = max(1, sort.SearchInts(ix.starts, off+1))
 	return line, off - ix.lineStart(line) + 1
 }
+
+// SplitLines splits text at \n, \r and \r\n, as the parsers count lines.
+func SplitLines(text []byte) []string {
+	return strings.Split(strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(string(text)), "\n")
+}

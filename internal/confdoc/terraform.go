@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
+	"github.com/mm2doctor/mm2doctor/internal/secret"
 )
 
 // TerraformExpression is the placeholder for a value that Terraform computes. A map inside an expression, such as
@@ -40,6 +41,8 @@ type terraformParser struct {
 	text      []byte
 	lines     lineIndex
 	at, depth int
+	// secretFragments is set once a line break has cut a string. The rest of a secret would be read as attributes.
+	secretFragments map[int]int
 }
 
 func (p *terraformParser) rest() []byte { return p.text[p.at:] }
@@ -102,7 +105,9 @@ func (p *terraformParser) fields(n *Node) {
 		if p.skip(""); !p.isAt(",\n}])") {
 			value := p.value()
 			value.Line, value.Column = line, column
-			n.Fields = append(n.Fields, Field{Key: key, Line: line, Column: column, Value: value})
+			if p.secretFragments[line] == 0 {
+				n.Fields = append(n.Fields, Field{Key: key, Line: line, Column: column, Value: value})
+			}
 		}
 	})
 	n.markDuplicates()
@@ -199,6 +204,8 @@ func (p *terraformParser) quoted() string {
 	content := string(p.text[start:p.at])
 	if p.isAt(`"`) {
 		p.advance(1)
+	} else if p.secretFragments == nil {
+		p.secretFragments = secret.FindFragments(SplitLines(p.text))
 	}
 	return content
 }

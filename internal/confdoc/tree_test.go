@@ -101,7 +101,7 @@ func TestTreeErrors(t *testing.T) {
 		{"value behind a value", "a: 1\n b: 2\n", false, 2, 2, "mapping values"},
 		{"open flow list", "a: [1, 2\nb: 2\n", false, 2, 1, "',' or ']'"},
 		{"broken quotes", "spec:\n  clusters:\n  - alias: x\n    servers: \"h:1\"\"\n  - alias: y\n    servers: \"h:2\"\"\n", false, 3, 3, "did not find expected"},
-		{"unknown anchor", "a: 1\nb: *nope\n", false, 2, 4, "nope"},
+		{"unknown anchor", "a: 1\nb: *nope\n", false, 2, 4, "unknown anchor referenced"},
 		{"template value", "a: 1\nb: {{ .Values.x }}\n", false, 2, 4, "template"},
 		{"template line", "a: 1\n{{- if .x }}\nb: 1\n{{- end }}\n", false, 2, 1, "template"},
 		{"alias in itself", "a: &a\n  b: *a\n", false, 0, 0, "itself"},

@@ -105,6 +105,7 @@ func (r *yamlReader) fail(err error) error {
 		}
 	} else if m := unknownAnchor.FindStringSubmatch(err.Error()); m != nil {
 		off = bytes.Index(r.b, []byte("*"+m[1]))
+		e.Reason = "unknown anchor referenced" // without its name: an unquoted password that starts with * is read as one
 	}
 	if off >= 0 {
 		e.Line, e.Column = r.ix.position(off)

@@ -16,10 +16,11 @@ type SecretLines map[int]int
 // FindSecretLines parses a file of any format. All are also read as properties, since YAML, Terraform and scripts
 // embed those.
 func FindSecretLines(text []byte) SecretLines {
-	s := SecretLines{}
+	lines := confdoc.SplitLines(text)
+	s := SecretLines(secret.FindFragments(lines))
 	s.addProperties(text)
 	docs, _ := confdoc.ParseJSONOrYAML("", text) // the documents before a syntax error still count
-	s.addFields(docs, splitLines(text))
+	s.addFields(docs, lines)
 	return s
 }
 
@@ -41,7 +42,7 @@ func SecretLineMatcher(texts ...[]byte) func(line string) bool {
 	hidden := map[string]bool{}
 	for _, text := range texts {
 		secrets := FindSecretLines(text)
-		for i, line := range splitLines(text) {
+		for i, line := range confdoc.SplitLines(text) {
 			if line = strings.TrimSpace(line); secrets[i+1] > 0 && line != "" {
 				hidden[line] = true
 			}
@@ -51,10 +52,6 @@ func SecretLineMatcher(texts ...[]byte) func(line string) bool {
 	return func(line string) bool {
 		return ContainsSecret(line) || slices.ContainsFunc(strings.Split(line, "\r"), isHidden)
 	}
-}
-
-func splitLines(text []byte) []string {
-	return strings.Split(strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(string(text)), "\n")
 }
 
 func (s SecretLines) add(line, column, lastLine int) {

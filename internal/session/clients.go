@@ -112,7 +112,7 @@ func readClientProperties(file string) ([]security.Property, error) {
 	if err != nil {
 		return nil, problem.Usagef("%v; specify a Kafka client properties file", err)
 	}
-	p, diags := confdoc.ParseProperties(file, confdoc.PlainText(b))
+	p, diags := conf.ParseSettings(file, confdoc.PlainText(b))
 	if err := confdoc.FirstFatalError(diags); err != nil {
 		return nil, problem.Wrap(problem.Usage, err)
 	}

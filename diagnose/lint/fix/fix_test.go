@@ -59,13 +59,13 @@ func TestApplyAll(t *testing.T) {
 }
 
 func TestDiff(t *testing.T) {
-	before := []File{{"a.properties", []byte("x=1\npassword=p\ny=1\nz=1\n")}, {"same", []byte("1\n")}}
-	r, err := ApplySafeFixes(before[:1], requireSettings("y", "2", "new", "3"))
+	before := []File{{"a.properties", []byte("x=1\npassword=p\ntopics=1\nz=1\n")}, {"same", []byte("1\n")}}
+	r, err := ApplySafeFixes(before[:1], requireSettings("topics", "2", "new", "3"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	d := Diff(before, append(slices.Clone(r.Files), before[1]))
-	if want := "--- a/a.properties\n+++ b/a.properties\n@@ -3,2 +3,3 @@\n-y=1\n+y=2\n z=1\n+new=3\n"; err != nil || d != want {
+	if want := "--- a/a.properties\n+++ b/a.properties\n@@ -3,2 +3,3 @@\n-topics=1\n+topics=2\n z=1\n+new=3\n"; err != nil || d != want {
 		t.Errorf("%v\n%s\nwant\n%s", err, d, want)
 	}
 }

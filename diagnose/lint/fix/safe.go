@@ -7,6 +7,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
+	"github.com/mm2doctor/mm2doctor/internal/secret"
 )
 
 // editor returns the edits that fix finding f in file content b, or none if the fix is not safe.
@@ -118,7 +119,7 @@ func suggestedValue(f *finding.Finding) (string, bool) {
 		return "", false
 	}
 	value, ok := f.Fixes[0].Steps[0].Properties[0].Value.(string)
-	return value, ok
+	return value, ok && !strings.Contains(value, secret.Mask) // writing a masked value would destroy the secret in it
 }
 
 // suggestedKey returns the corrected key name that the first fix of f proposes. There is none if the correction is ambiguous.

@@ -15,7 +15,7 @@ func ParseMM2Properties(name string, b []byte, v mm2.Version) (*Deployment, erro
 	if err := checkIsProperties(name, b); err != nil {
 		return nil, err
 	}
-	p, diags := confdoc.ParseProperties(name, b)
+	p, diags := ParseSettings(name, b)
 	for _, d := range diags {
 		if d.Fatal {
 			return nil, &Error{File: name, Line: d.Line, Summary: "the properties file cannot be parsed", Reason: d.Text,

@@ -76,7 +76,7 @@ func (l *loader) loadEmbeddedProperties(f File, v *confdoc.Node) {
 	if isAligned {
 		text = padded
 	}
-	p, diagnostics := confdoc.ParseProperties(f.Name, maskToASCII(text))
+	p, diagnostics := conf.ParseSettings(f.Name, maskToASCII(text))
 	if !isAligned {
 		p.SetAllLinesAndColumns(v.Line, v.Column)
 		for i := range diagnostics {

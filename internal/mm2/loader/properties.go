@@ -20,7 +20,7 @@ func (l *loader) loadProperties(f File) {
 	}
 	text, placeholders := substituteAliases(f.Bytes)
 	l.Templates[f.Name].AliasPlaceholders = placeholders
-	p, diagnostics := confdoc.ParseProperties(f.Name, text)
+	p, diagnostics := conf.ParseSettings(f.Name, text)
 	l.addDedicated(Dedicated{File: f.Name, Properties: p, Diagnostics: diagnostics})
 }
 
@@ -39,12 +39,12 @@ func (l *loader) addDedicated(d Dedicated) {
 }
 
 func parseWorker(f File) Worker {
-	p, _ := confdoc.ParseProperties(f.Name, f.Bytes)
+	p, _ := conf.ParseSettings(f.Name, f.Bytes)
 	return Worker{File: f.Name, Properties: p}
 }
 
 func parseStandaloneConnector(f File) (conf.Connector, bool) {
-	p, diags := confdoc.ParseProperties(f.Name, f.Bytes)
+	p, diags := conf.ParseSettings(f.Name, f.Bytes)
 	if _, ok := p.Lookup("clusters"); ok && p.Value("connector.class") == "" || confdoc.FirstFatalError(diags) != nil {
 		return conf.Connector{}, false
 	}

@@ -36,7 +36,7 @@ func newParseError(f File, err error) SyntaxError {
 	if !ok {
 		return e
 	}
-	e.Reason, e.Fix = bad.Summary+": "+anchorName.ReplaceAllString(bad.Reason, "unknown anchor"), bad.Fix
+	e.Reason, e.Fix = bad.Summary+": "+bad.Reason, bad.Fix
 	if bad.Line > 0 {
 		e.At.Line, e.At.Column = bad.Line, bad.Column
 	}
@@ -47,9 +47,6 @@ func newParseError(f File, err error) SyntaxError {
 	}
 	return e
 }
-
-// anchorName matches a YAML parser error that may contain a secret: an unquoted password that starts with * is parsed as an anchor name.
-var anchorName = lazy.MustCompile(`unknown anchor '[^']*'`)
 
 var textAfterQuote = lazy.MustCompile(`:\s+(?:"[^"\\]*"|'[^']*')[^\s,}\]#]`)
 

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -141,7 +140,7 @@ func dedicatedFlowFromConfig(f *conf.Flow, file string) snapshot.Flow {
 
 // WorkerSettings returns the settings that snapshots store from a Connect worker file (connect-distributed.properties).
 func WorkerSettings(file string, text []byte) []snapshot.ConfigEntry {
-	p, _ := confdoc.ParseProperties(file, text)
+	p, _ := conf.ParseSettings(file, text)
 	var out []snapshot.ConfigEntry
 	for _, k := range slices.Concat(workerKeys, explicitOnlyKeys) { // connectors inherit the worker's converters
 		if e, ok := p.Lookup(k); ok {
