@@ -280,7 +280,7 @@ func TestOnlyReadsGoOverTheWire(t *testing.T) {
 	must(c.DescribeOneBrokerConfigs(ctx(t), "offsets.retention.minutes").Err)
 	_, err = c.DescribeAcls(ctx(t))
 	must(err)
-	c.ReadConsumerOffsetsTopic(ctx(t), []string{"billing", "nope"}, 1<<20, ConsumerOffsetsHandlers{func(OffsetCommitRecord) {}, func(GroupStateRecord) {}})
+	c.ReadRecentCommits(ctx(t), []string{"billing", "nope"}, 1<<20, ConsumerOffsetsHandlers{func(OffsetCommitRecord) {}, func(GroupStateRecord) {}})
 	_, err = c.ReadPartition(ctx(t), "orders", 0, 0, 3, ReadOptions{ReadCommitted: true}, func(*kafka.Record) error { return nil })
 	must(err)
 	must(c.OffsetForLeaderEpoch(ctx(t), []EpochQuery{{"orders", 0, 0}})[0].Err)

@@ -206,7 +206,7 @@ func TestLab(t *testing.T) {
 	}
 	before := time.Now()
 	at := map[int32]OffsetCommitRecord{}
-	if bad := c.ReadConsumerOffsetsTopic(ctx(t), []string{group, "nobody"}, 1<<20, ConsumerOffsetsHandlers{func(cm OffsetCommitRecord) { at[cm.Partition] = cm }, func(GroupStateRecord) {}}); len(bad) > 0 {
+	if bad := c.ReadRecentCommits(ctx(t), []string{group, "nobody"}, 1<<20, ConsumerOffsetsHandlers{func(cm OffsetCommitRecord) { at[cm.Partition] = cm }, func(GroupStateRecord) {}}); len(bad) > 0 {
 		t.Error(bad)
 	}
 	for p, want := range map[int32]int64{0: 7, 1: 3} {

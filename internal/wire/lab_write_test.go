@@ -80,7 +80,7 @@ func TestLabWrites(t *testing.T) {
 	good(commit(keep, CommitOptions{RetentionMs: 3_600_000}, OffsetCommit{topic, 0, 1, 5, "m"}))
 	has(keep, `t-0=1/-1 "m"`)
 	var logged []OffsetCommitRecord
-	if bad := l.c.ReadConsumerOffsetsTopic(ctx(t), []string{keep, g("absent")}, 1<<20, ConsumerOffsetsHandlers{func(cm OffsetCommitRecord) { logged = append(logged, cm) }, func(GroupStateRecord) {}}); len(bad) > 0 {
+	if bad := l.c.ReadRecentCommits(ctx(t), []string{keep, g("absent")}, 1<<20, ConsumerOffsetsHandlers{func(cm OffsetCommitRecord) { logged = append(logged, cm) }, func(GroupStateRecord) {}}); len(bad) > 0 {
 		t.Error(bad)
 	}
 	for _, cm := range logged {

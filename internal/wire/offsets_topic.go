@@ -5,9 +5,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"sync"
 
+	"github.com/twmb/franz-go/pkg/kbin"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
@@ -35,7 +37,7 @@ type GroupStateRecord struct {
 	Empty bool
 }
 
-// ConsumerOffsetsHandlers holds callbacks that ReadConsumerOffsetsTopic calls one at a time, in offset order within each partition.
+// ConsumerOffsetsHandlers holds callbacks that get the records of a partition one at a time, in offset order.
 type ConsumerOffsetsHandlers struct {
 	OnCommit     func(OffsetCommitRecord)
 	OnGroupState func(GroupStateRecord)
@@ -47,91 +49,102 @@ func (b *ByteLimitExceededError) Error() string {
 	return fmt.Sprintf("more than %d bytes would have to be read", b.MaxBytes)
 }
 
-// ReadConsumerOffsetsTopic reads the __consumer_offsets partitions of the given groups from start to end and passes the groups' records to the
-// callbacks. It stops after maxBytes of keys and values. The result has an error for each group whose partition was not read completely.
-func (c *Client) ReadConsumerOffsetsTopic(ctx context.Context, groups []string, maxBytes int64, to ConsumerOffsetsHandlers) map[string]error {
-	return c.ReadConsumerOffsetsTopicFrom(ctx, groups, maxBytes, func(p ConsumerOffsetsPartition) int64 { return p.Start }, to)
-}
-
-// ConsumerOffsetsPartition describes a partition of __consumer_offsets that is about to be read. Start is its log start
-// offset, and End the last stable offset, at which the read ends.
+// ConsumerOffsetsPartition describes a partition of __consumer_offsets. Start is its log start offset, and End its last
+// stable offset.
 type ConsumerOffsetsPartition struct {
 	TopicID         string
 	ID, LeaderEpoch int32
 	Start, End      int64
-	Groups          []string // those of the requested groups that the partition holds
+	Groups          []string // those of the requested groups that the partition holds, sorted
 }
 
-// ReadConsumerOffsetsTopicFrom is like ReadConsumerOffsetsTopic, but reads each partition from the offset that from returns. from is called
-// like the other callbacks, before the partition's first record.
-func (c *Client) ReadConsumerOffsetsTopicFrom(ctx context.Context, groups []string, maxBytes int64, from func(ConsumerOffsetsPartition) int64,
-	to ConsumerOffsetsHandlers) map[string]error {
+// ConsumerOffsetsPartitions returns the partitions of __consumer_offsets that hold the groups, and an error for each group
+// whose partition is unknown. Both are empty if the topic does not exist.
+func (c *Client) ConsumerOffsetsPartitions(ctx context.Context, groups []string) ([]ConsumerOffsetsPartition, map[string]error) {
+	failed := map[string]error{}
 	md, err := c.Metadata(ctx, []string{offsetsTopic})
 	if err != nil {
-		return failAll(groups, err)
+		return nil, failAll(groups, err)
 	}
 	t, _ := md.Topic(offsetsTopic)
 	switch {
 	case ErrorCodeOf(t.Err) == kafka.UnknownTopicOrPartition:
-		return nil
+		return nil, failed
 	case t.Err != nil:
-		return failAll(groups, t.Err)
+		return nil, failAll(groups, t.Err)
 	case !kafka.HashesGroupsLikeKafka(md.ClusterID):
-		return failAll(groups, errors.New("the cluster is Redpanda, which assigns groups to this topic's partitions differently from Kafka"))
+		return nil, failAll(groups, errors.New("the cluster is Redpanda, which assigns groups to this topic's partitions differently from Kafka"))
 	}
 	held := map[int32][]string{}
-	wanted := map[string]bool{}
-	var qs []ListOffsetsQuery
-	for _, g := range groups {
-		p := kafka.ConsumerOffsetsPartitionFor(g, int32(max(len(t.Partitions), 1)))
-		if held[p] == nil {
-			qs = append(qs, ListOffsetsQuery{Topic: offsetsTopic, Partition: p, Timestamp: EarliestTimestamp}, ListOffsetsQuery{Topic: offsetsTopic, Partition: p, Timestamp: LatestTimestamp, ReadCommitted: true})
+	var queries []ListOffsetsQuery
+	for _, g := range slices.Sorted(slices.Values(groups)) {
+		id := kafka.ConsumerOffsetsPartitionFor(g, int32(max(len(t.Partitions), 1)))
+		if held[id] == nil {
+			queries = append(queries, ListOffsetsQuery{Topic: offsetsTopic, Partition: id, Timestamp: EarliestTimestamp},
+				ListOffsetsQuery{Topic: offsetsTopic, Partition: id, Timestamp: LatestTimestamp, ReadCommitted: true})
 		}
-		held[p], wanted[g] = append(held[p], g), true
+		held[id] = append(held[id], g)
 	}
-	bad := map[string]error{}
+	var partitions []ConsumerOffsetsPartition
+	for bounds := range slices.Chunk(c.ListOffsets(ctx, queries), 2) {
+		start, end, id := bounds[0], bounds[1], bounds[0].Partition
+		if err := cmp.Or(start.Err, end.Err); err != nil {
+			maps.Copy(failed, failAll(held[id], err))
+			continue
+		}
+		epoch := int32(kafka.NoLeaderEpoch)
+		if i := slices.IndexFunc(t.Partitions, func(p Partition) bool { return p.ID == id }); i >= 0 {
+			epoch = t.Partitions[i].Epoch
+		}
+		partitions = append(partitions, ConsumerOffsetsPartition{t.ID, id, epoch, start.Offset, end.Offset, held[id]})
+	}
+	return partitions, failed
+}
+
+// Deliver passes a record of the partition to its handler, if it belongs to one of p.Groups.
+func (p ConsumerOffsetsPartition) Deliver(r *kafka.Record, to ConsumerOffsetsHandlers) {
+	// The keys of commits and of group metadata both begin with a version and the group. Most records are of other groups,
+	// and are not decoded any further.
+	key := kbin.Reader{Src: r.Key}
+	key.Int16()
+	if _, isWanted := slices.BinarySearch(p.Groups, key.UnsafeString()); !isWanted {
+		return
+	}
+	if commit, ok := decodeCommit(r); ok {
+		to.OnCommit(commit)
+	} else if state, ok := decodeGroupState(r); ok {
+		to.OnGroupState(state)
+	}
+}
+
+// recentOffsets is how much of the end of a partition of __consumer_offsets holds the commits of running applications.
+const recentOffsets = 10_000
+
+// ReadRecentCommits passes the groups' records at the end of __consumer_offsets to the handlers, one at a time. It stops
+// after maxBytes of keys and values. The result has an error for each group whose records were not all read.
+func (c *Client) ReadRecentCommits(ctx context.Context, groups []string, maxBytes int64, to ConsumerOffsetsHandlers) map[string]error {
+	partitions, failed := c.ConsumerOffsetsPartitions(ctx, groups)
 	var mu sync.Mutex
 	var read int64
-	as := c.ListOffsets(ctx, qs)
-	forEachParallel(slices.Collect(slices.Chunk(as, 2)), func(ext []ListedOffset) error {
-		p := ext[0].Partition
-		err := cmp.Or(ext[0].Err, ext[1].Err)
-		var first int64
-		if err == nil {
-			epoch := int32(kafka.NoLeaderEpoch)
-			if i := slices.IndexFunc(t.Partitions, func(x Partition) bool { return x.ID == p }); i >= 0 {
-				epoch = t.Partitions[i].Epoch
-			}
+	forEachParallel(partitions, func(p ConsumerOffsetsPartition) error {
+		o := ReadOptions{ReadCommitted: true, MaxBytes: 2 * defaultFetch / maxParallel} // each concurrent read holds a response
+		_, err := c.ReadPartition(ctx, offsetsTopic, p.ID, max(p.Start, p.End-recentOffsets), p.End, o, func(r *kafka.Record) error {
 			mu.Lock()
-			first = from(ConsumerOffsetsPartition{t.ID, p, epoch, ext[0].Offset, ext[1].Offset, held[p]})
-			mu.Unlock()
-		}
-		if err == nil && first < ext[1].Offset {
-			o := ReadOptions{ReadCommitted: true, MaxBytes: 2 * defaultFetch / maxParallel} // each concurrent read holds a response
-			_, err = c.ReadPartition(ctx, offsetsTopic, p, first, ext[1].Offset, o, func(r *kafka.Record) error {
-				mu.Lock()
-				defer mu.Unlock()
-				if read += int64(len(r.Key) + len(r.Value)); read > maxBytes {
-					return &ByteLimitExceededError{maxBytes}
-				}
-				if cm, ok := decodeCommit(r); ok && wanted[cm.Group] {
-					to.OnCommit(cm)
-				} else if e, ok := decodeGroupState(r); ok && wanted[e.Group] {
-					to.OnGroupState(e)
-				}
-				return nil
-			})
-		}
+			defer mu.Unlock()
+			if read += int64(len(r.Key) + len(r.Value)); read > maxBytes {
+				return &ByteLimitExceededError{maxBytes}
+			}
+			p.Deliver(r, to)
+			return nil
+		})
 		if err != nil {
 			mu.Lock()
 			defer mu.Unlock()
-			for _, g := range held[p] {
-				bad[g] = err
-			}
+			maps.Copy(failed, failAll(p.Groups, err))
 		}
 		return nil
 	})
-	return bad
+	return failed
 }
 
 // decodeCommit decodes an offset commit record (key version 0 or 1). It returns false for other records.

@@ -63,7 +63,7 @@ func TestReadCommits(t *testing.T) {
 	c := open(t, k.ListenAddrs(), nil)
 	var got []OffsetCommitRecord
 	var entered []GroupStateRecord
-	if bad := c.ReadConsumerOffsetsTopic(ctx(t), []string{"billing", "nobody"}, 1<<20, ConsumerOffsetsHandlers{func(cm OffsetCommitRecord) { got = append(got, cm) }, func(e GroupStateRecord) { entered = append(entered, e) }}); len(bad) > 0 {
+	if bad := c.ReadRecentCommits(ctx(t), []string{"billing", "nobody"}, 1<<20, ConsumerOffsetsHandlers{func(cm OffsetCommitRecord) { got = append(got, cm) }, func(e GroupStateRecord) { entered = append(entered, e) }}); len(bad) > 0 {
 		t.Fatal(bad)
 	}
 	if want := []GroupStateRecord{{"billing", 77, true}, {"billing", 88, false}}; !slices.Equal(entered, want) {
@@ -85,7 +85,7 @@ func TestReadCommits(t *testing.T) {
 	if cm := got[5]; !cm.Tombstone || cm.Time == 0 {
 		t.Errorf("tombstone %+v", cm)
 	}
-	bad := c.ReadConsumerOffsetsTopic(ctx(t), []string{"billing"}, 50, ConsumerOffsetsHandlers{func(OffsetCommitRecord) {}, func(GroupStateRecord) {}})
+	bad := c.ReadRecentCommits(ctx(t), []string{"billing"}, 50, ConsumerOffsetsHandlers{func(OffsetCommitRecord) {}, func(GroupStateRecord) {}})
 	var large *ByteLimitExceededError
 	if !errors.As(bad["billing"], &large) || large.MaxBytes != 50 {
 		t.Errorf("bound: %v", bad)
@@ -114,7 +114,7 @@ func TestBrokerConfigs(t *testing.T) {
 // On Redpanda, the partition that Kafka's hash names is another group's, and finding nothing there would prove nothing.
 func TestCommitsOnRedpandaAreUnknown(t *testing.T) {
 	k := fake(t, kfake.ClusterID("redpanda.1234"), kfake.SeedTopics(16, offsetsTopic))
-	bad := open(t, k.ListenAddrs(), nil).ReadConsumerOffsetsTopic(ctx(t), []string{"billing"}, 1<<20, ConsumerOffsetsHandlers{})
+	bad := open(t, k.ListenAddrs(), nil).ReadRecentCommits(ctx(t), []string{"billing"}, 1<<20, ConsumerOffsetsHandlers{})
 	if err := bad["billing"]; err == nil || !strings.Contains(err.Error(), "Redpanda") {
 		t.Errorf("%v", bad)
 	}

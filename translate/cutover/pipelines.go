@@ -24,12 +24,7 @@ const consumerOffsetsTopic = "__consumer_offsets"
 
 var errOffsetsTopicHidden = errors.New(consumerOffsetsTopic + " is not visible")
 
-// A partition of __consumer_offsets can hold 100 MB that are not compacted yet, so only its end is read. The commits of
-// a running application are there.
-const (
-	recentCommitRecords  = 10_000
-	maxRecentCommitBytes = 64 << 20
-)
+const maxRecentCommitBytes = 64 << 20
 
 // transactionEvidence links groups to topics by producer id. A producer that commits offsets in a transaction (KIP-98)
 // is an active producer of the group's partition of __consumer_offsets, and of the topics that it writes.
@@ -134,8 +129,7 @@ func (c *cluster) recentCommitters(ctx context.Context, groups []string) map[gro
 		return nil
 	}
 	committed := map[groupProducer]bool{}
-	from := func(p wire.ConsumerOffsetsPartition) int64 { return max(p.Start, p.End-recentCommitRecords) }
-	c.client.ReadConsumerOffsetsTopicFrom(ctx, groups, maxRecentCommitBytes, from, wire.ConsumerOffsetsHandlers{
+	c.client.ReadRecentCommits(ctx, groups, maxRecentCommitBytes, wire.ConsumerOffsetsHandlers{
 		OnCommit:     func(r wire.OffsetCommitRecord) { committed[groupProducer{r.Group, r.ProducerID}] = true },
 		OnGroupState: func(wire.GroupStateRecord) {},
 	})

@@ -220,7 +220,10 @@ func TestCacheReadsFromTheStartOnlyWhenItMust(t *testing.T) {
 		e.write(e.b, f.CheckpointsTopic, 0, checkpointRecord(t, "other", "a.orders", 6005, 6001))
 	}
 	expect("a recreated topic that is longer", 1, 0)
-	groups := e.cache.current[cacheKey{"b", offsetsTopic}].value.(map[string]*cachedCommits)
+	groups := recordsByGroup{}
+	for _, scan := range e.cache.current[cacheKey{"b", offsetsTopic}].value.([]*commitScan) {
+		maps.Copy(groups, scan.records)
+	}
 	if got := slices.Sorted(maps.Keys(groups)); !slices.Equal(got, []string{"billing", "other"}) {
 		t.Errorf("cached groups: %v", got)
 	}

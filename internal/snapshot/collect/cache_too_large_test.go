@@ -4,11 +4,8 @@ import (
 	"errors"
 	"testing"
 
-	"github.com/twmb/franz-go/pkg/kgo"
-
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
-	"github.com/mm2doctor/mm2doctor/internal/wire"
 )
 
 // The reader has a limit of three records, in place of maxWorkerRecords.
@@ -53,41 +50,4 @@ func TestTooLargeTopicIsNotReadAgainUntilItMayHaveShrunk(t *testing.T) {
 	}
 	e.now = e.now.Add(maxCacheAge / 2)
 	expect("shrunk, an hour after the last read", 2, nil)
-}
-
-func TestTooLargeConsumerOffsetsAreNotReadAgainUntilTheyShrink(t *testing.T) {
-	e := newEstate(t)
-	partition := kafka.ConsumerOffsetsPartitionFor("billing", 2)
-	cl := &cluster{Cluster: e.request.Clusters[1]}
-	expect := func(step string, wantOffset int64, wantTooLarge bool) {
-		t.Helper()
-		e.cache.beginSnapshot(e.now)
-		offset := kafka.NoOffset
-		err := e.cache.readConsumerOffsets(t.Context(), cl, []string{"billing"}, wire.ConsumerOffsetsHandlers{
-			OnCommit: func(r wire.OffsetCommitRecord) { offset = r.Offset }})["billing"]
-		if _, isTooLarge := errors.AsType[*wire.ByteLimitExceededError](err); offset != wantOffset || isTooLarge != wantTooLarge {
-			t.Errorf("%s: offset %d, %v; want %d, too large: %t", step, offset, err, wantOffset, wantTooLarge)
-		}
-	}
-	e.writeCommit("billing", "a.orders", 7)
-	expect("small", 7, false)
-
-	const recordBytes = 512 << 10
-	const fillers = maxCommitBytes/recordBytes + 1
-	filler := make([]byte, recordBytes)
-	for range fillers {
-		e.write(e.b, offsetsTopic, partition, &kgo.Record{Value: filler})
-	}
-	expect("grown beyond the limit", kafka.NoOffset, true)
-
-	e.writeCommit("billing", "a.orders", 8)
-	e.denyFetch.Store(true) // a read would now give another error
-	expect("a further commit", kafka.NoOffset, true)
-	e.denyFetch.Store(false)
-	expect("unchanged", kafka.NoOffset, true)
-
-	if err := e.b.DeleteRecords(offsetsTopic, partition, 1+fillers); err != nil {
-		t.Fatal(err)
-	}
-	expect("shrunk", 8, false)
 }

@@ -132,7 +132,9 @@ func TakeSnapshot(ctx context.Context, r Request) *snapshot.Snapshot {
 	c.chooseTopics(flows)
 	var background sync.WaitGroup // commit times take three round trips but can be read in any order, so they are read in the background
 	background.Go(func() {
-		c.eachCluster(func(cl *cluster) { cl.readCommitTimes(ctx, c.Cache, c.replicatedGroups(cl, flows)) })
+		c.eachCluster(func(cl *cluster) {
+			cl.readCommitTimes(ctx, c.Cache, c.replicatedGroups(cl, flows), defaultCommitBudget)
+		})
 	})
 	var storage sync.WaitGroup
 	isLocal := make([]map[string]bool, len(flows))

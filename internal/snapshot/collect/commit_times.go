@@ -9,118 +9,104 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
-	"github.com/mm2doctor/mm2doctor/internal/wire"
 )
-
-// maxCommitBytes limits the key and value bytes read from __consumer_offsets.
-const maxCommitBytes = 64 << 20
 
 // readCommitTimes reads commit times and deleted offsets from the target's __consumer_offsets, as no Kafka API reports them. It updates the
 // groups in place while readLogOffsets and readDetails run, so those two must not copy a whole group or offset struct (data race).
-func (cl *cluster) readCommitTimes(ctx context.Context, cache *Cache, groups map[string]*snapshot.Group) {
+//
+// If a group's partition was not read to its start, RemovedOffsets is unknown. Its reason is also that of any missing time.
+func (cl *cluster) readCommitTimes(ctx context.Context, cache *Cache, groups map[string]*snapshot.Group, budget commitBudget) {
 	if len(groups) == 0 {
 		return
 	}
-	logs := make(map[string]*commitTimeTracker, len(groups))
-	for id, g := range groups {
-		logs[id] = &commitTimeTracker{}
-		if g != nil {
-			logs[id].offsets = g.Offsets.ValueOr(nil)
+	partitions, failed := cl.Client.ConsumerOffsetsPartitions(ctx, slices.Collect(maps.Keys(groups)))
+	reader := &commitReader{client: cl.Client, groups: groups, budget: budget}
+	records := recordsByGroup{}
+	for _, scan := range cache.scanCommits(ctx, cl.Alias, reader, partitions) {
+		maps.Copy(records, scan.records)
+		if !scan.isComplete() {
+			for _, id := range scan.Groups {
+				failed[id] = cmp.Or(scan.err, errCommitBudget)
+			}
 		}
 	}
-	entered := map[string]wire.GroupStateRecord{}
-	bad := cache.readConsumerOffsets(ctx, cl, slices.Sorted(maps.Keys(groups)), wire.ConsumerOffsetsHandlers{
-		OnCommit:     func(c wire.OffsetCommitRecord) { logs[c.Group].observe(c) },
-		OnGroupState: func(e wire.GroupStateRecord) { entered[e.Group] = e },
-	})
-	gaps := map[string]*snapshot.UnknownReason{} // groups with the same error share one reason
+	reasons := map[string]*snapshot.UnknownReason{} // groups with the same error share one reason
 	for id, g := range groups {
-		log := logs[id]
-		if err := bad[id]; err != nil {
-			log.forgetTimes()
-			reason := gaps[err.Error()]
-			if reason == nil {
-				reason = unknownReason(cl.Alias, "Fetch", "__consumer_offsets", err)
-				var large *wire.ByteLimitExceededError
-				if errors.As(err, &large) {
-					reason.Code = "too-large"
-				}
-				gaps[err.Error()] = reason
-			}
-			if g != nil {
-				g.RemovedOffsets = snapshot.UnknownFact[[]snapshot.OffsetTombstone](reason)
-			}
-			continue
-		}
+		found, err := cmp.Or(records[id], &groupRecords{}), failed[id]
 		if g == nil {
-			if len(log.removed) > 0 {
-				cl.deletedGroups = append(cl.deletedGroups, snapshot.Group{
-					ID:             id,
-					State:          snapshot.AbsentFact[kafka.GroupState](),
-					Members:        snapshot.AbsentFact[[]snapshot.Member](),
-					Offsets:        snapshot.KnownFact([]snapshot.CommittedOffset{}),
-					RemovedOffsets: snapshot.KnownFact(log.sortedRemoved()),
-				})
-			}
+			cl.noteDeletedGroup(id, found.tombstones(nil))
 			continue
 		}
-		if e, ok := entered[id]; ok && e.Empty == (g.State.ValueOr("") == kafka.StateEmpty) {
-			g.StateSince = e.Time
+		found.setTimesOf(g)
+		if err == nil && len(found.commits) == 0 && len(g.Offsets.OrZero()) > 0 {
+			err = errNoCommitFound
 		}
-		if len(log.offsets) > 0 && !log.seen {
-			g.RemovedOffsets = snapshot.UnknownFact[[]snapshot.OffsetTombstone](&snapshot.UnknownReason{
-				Code:    "failed",
-				Cluster: cl.Alias,
-				API:     "Fetch __consumer_offsets",
-				Why: "the partition that should hold the " +
-					"group's commits contains none of them",
-			})
+		if err == nil {
+			g.RemovedOffsets = snapshot.KnownFact(found.tombstones(g.Offsets.OrZero()))
 			continue
 		}
-		g.RemovedOffsets = snapshot.KnownFact(log.sortedRemoved())
+		if reasons[err.Error()] == nil {
+			reasons[err.Error()] = cl.unreadCommitsReason(err)
+		}
+		g.RemovedOffsets = snapshot.UnknownFact[[]snapshot.OffsetTombstone](reasons[err.Error()])
 	}
 }
 
-// commitTimeTracker takes one group's records from __consumer_offsets and writes their commit times into the group's committed offsets.
-type commitTimeTracker struct {
-	offsets []snapshot.CommittedOffset // sorted
-	removed map[kafka.TopicPartition]int64
-	seen    bool
+var errNoCommitFound = errors.New("the partition that should hold the group's commits contains none of them")
+
+func (cl *cluster) unreadCommitsReason(err error) *snapshot.UnknownReason {
+	reason := unknownReason(cl.Alias, "Fetch", offsetsTopic, err)
+	if errors.Is(err, errCommitBudget) {
+		reason.Code = "too-large"
+	}
+	return reason
 }
 
-func (l *commitTimeTracker) observe(c wire.OffsetCommitRecord) {
-	l.seen = true
-	at := kafka.TopicPartition{Topic: c.Topic, Partition: c.Partition}
-	i, wasAnswered := slices.BinarySearchFunc(l.offsets, at, func(o snapshot.CommittedOffset, at kafka.TopicPartition) int {
-		return kafka.TopicPartition{Topic: o.Topic, Partition: o.Partition}.Compare(at)
-	})
-	switch {
-	case wasAnswered && !c.Tombstone && c.Offset == l.offsets[i].Offset:
-		l.offsets[i].Time, l.offsets[i].Expires = c.Time, c.Expires
-	case wasAnswered: // the record differs from the offset that OffsetFetch returned, so the commit time is unknown
-		l.offsets[i].Time, l.offsets[i].Expires = 0, 0
-	case !c.Tombstone:
-		delete(l.removed, at)
-	case l.removed == nil:
-		l.removed = map[kafka.TopicPartition]int64{at: c.Time}
-	default:
-		l.removed[at] = c.Time
+func (r *groupRecords) setTimesOf(g *snapshot.Group) {
+	offsets := g.Offsets.OrZero()
+	for i := range offsets {
+		o := &offsets[i]
+		commit, isFound := r.commits[kafka.TopicPartition{Topic: o.Topic, Partition: o.Partition}]
+		// A record with another offset was written after OffsetFetch, and does not tell the time of this one.
+		if isFound && !commit.Tombstone && commit.Offset == o.Offset {
+			o.Time, o.Expires = commit.Time, commit.Expires
+		}
+	}
+	if isEmpty := g.State.OrZero() == kafka.StateEmpty; r.state != nil && r.state.Empty == isEmpty {
+		g.StateSince = r.state.Time
 	}
 }
 
-// forgetTimes clears the commit times after an incomplete read, which may have missed newer commits.
-func (l *commitTimeTracker) forgetTimes() {
-	for i := range l.offsets {
-		l.offsets[i].Time, l.offsets[i].Expires = 0, 0
+// tombstones returns the removed offsets, sorted, without those that OffsetFetch still returned.
+func (r *groupRecords) tombstones(current []snapshot.CommittedOffset) []snapshot.OffsetTombstone {
+	removedAt := map[kafka.TopicPartition]int64{}
+	for p, commit := range r.commits {
+		if commit.Tombstone {
+			removedAt[p] = commit.Time
+		}
 	}
-}
-
-func (l *commitTimeTracker) sortedRemoved() []snapshot.OffsetTombstone {
+	for i := range current {
+		delete(removedAt, kafka.TopicPartition{Topic: current[i].Topic, Partition: current[i].Partition})
+	}
 	out := []snapshot.OffsetTombstone{}
-	for _, at := range slices.SortedFunc(maps.Keys(l.removed), kafka.TopicPartition.Compare) {
-		out = append(out, snapshot.OffsetTombstone{Topic: at.Topic, Partition: at.Partition, Time: l.removed[at]})
+	for _, p := range slices.SortedFunc(maps.Keys(removedAt), kafka.TopicPartition.Compare) {
+		out = append(out, snapshot.OffsetTombstone{Topic: p.Topic, Partition: p.Partition, Time: removedAt[p]})
 	}
 	return out
+}
+
+// noteDeletedGroup records a group that no longer exists, if its offsets have left tombstones.
+func (cl *cluster) noteDeletedGroup(id string, removed []snapshot.OffsetTombstone) {
+	if len(removed) == 0 {
+		return
+	}
+	cl.deletedGroups = append(cl.deletedGroups, snapshot.Group{
+		ID:             id,
+		State:          snapshot.AbsentFact[kafka.GroupState](),
+		Members:        snapshot.AbsentFact[[]snapshot.Member](),
+		Offsets:        snapshot.KnownFact([]snapshot.CommittedOffset{}),
+		RemovedOffsets: snapshot.KnownFact(removed),
+	})
 }
 
 func (cl *cluster) addDeletedGroups(gone []snapshot.Group) {

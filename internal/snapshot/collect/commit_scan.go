@@ -1,0 +1,183 @@
+package collect
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"sync/atomic"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/wire"
+)
+
+// __consumer_offsets can hold gigabytes: each of its 50 partitions has an active segment of up to 100 MB
+// (offsets.topic.segment.bytes) that is not compacted. Only the newest record of a key counts, so a partition is read
+// backwards, in windows. Whatever has been found is then valid, wherever the read ends.
+
+// commitBudget limits the key and value bytes that a snapshot reads from a cluster's __consumer_offsets. The first three
+// are totals over all partitions. Which one applies to a partition depends on what it is still searched for.
+type commitBudget struct {
+	forTombstones int64 // which only the whole partition can rule out
+	forTimes      int64
+	// forStoppedGroups is the largest, because only these times tell whether such a group has moved to the cluster.
+	forStoppedGroups int64
+	perPartition     int64 // two segments: the cleaner may not have reached the one that was closed last
+
+	firstWindow       int64 // in offsets
+	concurrentWindows int64 // the bytes that the later windows aim at, shared by those that are read at the same time
+}
+
+var defaultCommitBudget = commitBudget{
+	forTombstones:     64 << 20,
+	forTimes:          128 << 20,
+	forStoppedGroups:  512 << 20,
+	perPartition:      256 << 20,
+	firstWindow:       4096,
+	concurrentWindows: 24 << 20,
+}
+
+const (
+	maxParallelScans = 16
+	fetchesPerWindow = 4
+	// maxWindowGrowth lets a few windows cross the compacted part of a log, where a billion offsets hold a few records.
+	maxWindowGrowth = 16
+)
+
+var errCommitBudget = errors.New("the topic is too large, so only its newest records were read; with --group, the read goes further back")
+
+// groupRecords holds the newest record of each of a group's keys.
+type groupRecords struct {
+	commits map[kafka.TopicPartition]wire.OffsetCommitRecord
+	state   *wire.GroupStateRecord
+}
+
+// lacksTimesOf reports whether a commit time of the group, or the time of its state, is still to be found.
+func (r *groupRecords) lacksTimesOf(g *snapshot.Group) bool {
+	offsets := g.Offsets.OrZero()
+	for i := range offsets {
+		if _, isFound := r.commits[kafka.TopicPartition{Topic: offsets[i].Topic, Partition: offsets[i].Partition}]; !isFound {
+			return true
+		}
+	}
+	groupType, _ := g.EffectiveType()
+	hasStateRecord := groupType == kafka.TypeClassic && g.ProtocolType != ""
+	return hasStateRecord && r.state == nil
+}
+
+// recordsByGroup holds what a range of offsets says about each requested group of a partition.
+type recordsByGroup map[string]*groupRecords
+
+func newRecordsByGroup(ids []string) recordsByGroup {
+	records := make(recordsByGroup, len(ids))
+	for _, id := range ids {
+		records[id] = &groupRecords{commits: map[kafka.TopicPartition]wire.OffsetCommitRecord{}}
+	}
+	return records
+}
+
+// addOlder adds the keys that only the preceding range has. older must not be used afterwards.
+func (r recordsByGroup) addOlder(older recordsByGroup) {
+	for id, newer := range r {
+		maps.Copy(older[id].commits, newer.commits)
+		newer.commits, newer.state = older[id].commits, cmp.Or(newer.state, older[id].state)
+	}
+}
+
+// commitScan is the backward read of one partition of __consumer_offsets.
+type commitScan struct {
+	wire.ConsumerOffsetsPartition
+	records recordsByGroup // of the offsets from readFrom to End
+	err     error
+
+	readFrom int64
+	floor    int64 // where the read ends: the log start, or the end of the previous snapshot's read
+	window   int64 // how many offsets to read next
+	bytes    int64
+}
+
+func (s *commitScan) isComplete() bool { return s.readFrom <= s.Start }
+
+// commitReader runs the scans of one cluster within one budget.
+type commitReader struct {
+	client *wire.Client
+	groups map[string]*snapshot.Group // nil for a group that does not exist
+	budget commitBudget
+	bytes  atomic.Int64
+}
+
+func (r *commitReader) newScan(p wire.ConsumerOffsetsPartition) *commitScan {
+	return &commitScan{ConsumerOffsetsPartition: p, records: newRecordsByGroup(p.Groups), readFrom: p.End, floor: p.Start, window: r.budget.firstWindow}
+}
+
+// run reads one window of each partition in turn, so that a busy one cannot take the budget of the others.
+func (r *commitReader) run(ctx context.Context, scans []*commitScan) {
+	isOver := func(s *commitScan) bool {
+		isSpent := s.bytes >= r.budget.perPartition || r.bytes.Load() >= r.totalFor(s)
+		return s.err != nil || s.readFrom <= s.floor || isSpent
+	}
+	for open := slices.DeleteFunc(slices.Clone(scans), isOver); len(open) > 0; open = slices.DeleteFunc(open, isOver) {
+		var workers errgroup.Group
+		workers.SetLimit(maxParallelScans)
+		for _, s := range open {
+			workers.Go(func() error {
+				r.readWindow(ctx, s, len(open))
+				return nil
+			})
+		}
+		_ = workers.Wait() // each scan keeps its own error
+	}
+}
+
+// totalFor returns the total of all scans up to which this one goes on.
+func (r *commitReader) totalFor(s *commitScan) int64 {
+	total := r.budget.forTombstones
+	for id, records := range s.records {
+		g := r.groups[id]
+		if g == nil || !records.lacksTimesOf(g) {
+			continue
+		}
+		if hasStopped := g.ProtocolType != "" && !g.State.OrZero().Active(); hasStopped {
+			return r.budget.forStoppedGroups
+		}
+		total = r.budget.forTimes
+	}
+	return total
+}
+
+// readWindow extends a scan by one window. It drops a window that the budget cuts short, whose unread rest may replace
+// its records.
+func (r *commitReader) readWindow(ctx context.Context, s *commitScan, openScans int) {
+	found := newRecordsByGroup(s.Groups)
+	handlers := wire.ConsumerOffsetsHandlers{
+		OnCommit: func(c wire.OffsetCommitRecord) {
+			found[c.Group].commits[kafka.TopicPartition{Topic: c.Topic, Partition: c.Partition}] = c
+		},
+		OnGroupState: func(state wire.GroupStateRecord) { found[state.Group].state = &state },
+	}
+	windowBytes := r.budget.concurrentWindows / int64(min(openScans, maxParallelScans))
+	// A fetch cannot end at an offset, so the last one of a window also brings records that were read before.
+	options := wire.ReadOptions{ReadCommitted: true, MaxBytes: int(windowBytes / fetchesPerWindow)}
+	from, total, before := max(s.floor, s.readFrom-s.window), r.totalFor(s), s.bytes
+	_, err := r.client.ReadPartition(ctx, offsetsTopic, s.ID, from, s.readFrom, options, func(record *kafka.Record) error {
+		size := int64(len(record.Key) + len(record.Value))
+		s.bytes += size
+		if r.bytes.Add(size) > total || s.bytes > r.budget.perPartition {
+			return errCommitBudget
+		}
+		s.Deliver(record, handlers)
+		return nil
+	})
+	switch {
+	case err == nil:
+		s.records.addOlder(found)
+		growth := min(maxWindowGrowth, float64(windowBytes)/float64(max(1, s.bytes-before)))
+		s.readFrom, s.window = from, max(1, int64(growth*float64(s.window)))
+	case !errors.Is(err, errCommitBudget):
+		s.err = err
+	}
+}
