@@ -64,6 +64,7 @@ func buildReport(model *flow.Model, e *engine, o Options) *finding.Report {
 	}
 	sortRows(r.Partitions)
 	r.NotChecked = append(r.NotChecked, e.notChecked...)
+	r.NotChecked = append(r.NotChecked, unreadCommits(model)...)
 	r.Groups = withDepartedGroups(model, withoutFailoversToLostSource(model, groupOutcomes(r.Partitions)))
 	addFixedReleases(model, r.Findings)
 	moveWorstLossFirst(r)

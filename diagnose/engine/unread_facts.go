@@ -1,8 +1,11 @@
 package engine
 
 import (
+	"maps"
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -24,6 +27,9 @@ func unreadOptionalFacts(model *flow.Model) (names []string) {
 		if slices.ContainsFunc(c.Topics.OrZero(), hasUnreadSettings) {
 			names = append(names, "topic settings on "+c.Alias)
 		}
+		if len(groupsWithUnreadCommits(c)) > 0 {
+			names = append(names, "commit history on "+c.Alias)
+		}
 	}
 	// Offsets do not show a record that was changed, or that compaction has removed from the target alone.
 	hasReadRecords := func(f snapshot.Flow) bool { return len(f.ContentSamples)+len(f.RecordComparisons) > 0 }
@@ -31,4 +37,42 @@ func unreadOptionalFacts(model *flow.Model) (names []string) {
 		names = append(names, "the records themselves (--records)")
 	}
 	return names
+}
+
+// groupsWithUnreadCommits returns the groups whose records in __consumer_offsets were not all read, by what is missing
+// and why.
+func groupsWithUnreadCommits(c *snapshot.Cluster) map[string][]string {
+	groups, ids := c.GroupsBeforeCheckpoints.ValueOr(c.Groups.OrZero()), map[string][]string{}
+	lacksTime := func(o snapshot.CommittedOffset) bool { return o.Time == 0 }
+	for i := range groups {
+		g := &groups[i]
+		reason := g.RemovedOffsets.Reason()
+		if reason == nil {
+			continue
+		}
+		missing := "expired or deleted offsets"
+		if g.ProtocolType != "" && g.StateSince == 0 {
+			missing = "time of the last rebalance, " + missing
+		}
+		if slices.ContainsFunc(g.Offsets.OrZero(), lacksTime) {
+			missing = "commit times, " + missing
+		}
+		text := missing + " (" + reason.String() + ")"
+		ids[text] = append(ids[text], g.ID)
+	}
+	return ids
+}
+
+// unreadCommits lists what __consumer_offsets would have shown. Checks go on without it, so none of them would say so.
+func unreadCommits(model *flow.Model) (entries []finding.NotChecked) {
+	for i := range model.Snap.Clusters {
+		ids := groupsWithUnreadCommits(&model.Snap.Clusters[i])
+		for _, missing := range slices.Sorted(maps.Keys(ids)) {
+			entries = append(entries, finding.NotChecked{
+				Check: codes.TargetOffsetsExpired.String(),
+				Why:   "unknown for " + flow.JoinTruncated(ids[missing], 3) + ": " + missing,
+			})
+		}
+	}
+	return entries
 }
