@@ -5,13 +5,13 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/mm2doctor/mm2doctor/docs"
+	"github.com/mm2doctor/mm2doctor/internal/manual"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 )
 
 // Every page shows a fix and the --full hint within 80 columns and 24 lines, counting the wrapped lines of long commands.
 func TestExplainFitsAScreen(t *testing.T) {
-	for _, code := range docs.FindingCodes() {
+	for _, code := range manual.FindingCodes() {
 		var o, e bytes.Buffer
 		exit := Main([]string{"explain", code}, &term.Streams{In: strings.NewReader(""), Out: &o, Err: &e, Env: func(k string) string { return map[string]string{"COLUMNS": "80"}[k] }})
 		out, errs, rows := o.String(), e.String(), 0

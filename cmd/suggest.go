@@ -10,9 +10,9 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/mm2doctor/mm2doctor/cmd/internal/cmdline"
-	"github.com/mm2doctor/mm2doctor/docs"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/input"
+	"github.com/mm2doctor/mm2doctor/internal/manual"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 )
 
@@ -96,7 +96,7 @@ func suggestCommand(root *cobra.Command, args []string) error {
 			return problem.Usagef("unknown command %s. Use %s: %s", first, c.Name(), cmdline.ShellLine(append([]string{"mm2doctor", c.Name()}, rest...)))
 		}
 	}
-	if _, ok := docs.FindingPage(first); ok {
+	if _, ok := manual.FindingPage(first); ok {
 		return problem.Usagef("missing command; try: mm2doctor explain %s", finding.ShellQuote(first))
 	}
 	var all []string

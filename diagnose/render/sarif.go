@@ -8,9 +8,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/mm2doctor/mm2doctor/docs"
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/manual"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 )
 
@@ -185,7 +185,7 @@ func newSARIFRule(id string, f *finding.Finding) sarifRule {
 		x.Name, x.ShortDescription.Text, x.Default.Level = string(e.Slug), e.Title, sarifLevel(e.Severity)
 	}
 	x.FullDescription = x.ShortDescription
-	if page, ok := docs.FindingPage(id); ok {
+	if page, ok := manual.FindingPage(id); ok {
 		x.Help = &sarifText{Text: page, Markdown: page}
 	}
 	problem := map[string]string{"error": "error", "warning": "warning", "note": "recommendation"}[x.Default.Level]

@@ -20,9 +20,9 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose"
 	"github.com/mm2doctor/mm2doctor/diagnose/engine"
 	"github.com/mm2doctor/mm2doctor/diagnose/render"
-	"github.com/mm2doctor/mm2doctor/docs"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/kube"
+	"github.com/mm2doctor/mm2doctor/internal/manual"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/anonymous"
@@ -165,7 +165,8 @@ func (o *captureOptions) anonymize(snap *snapshot.Snapshot) (*snapshot.Snapshot,
 	if snap.Anonymous {
 		return snap, nil
 	}
-	hashed, behind, err := anonymous.Anonymize(snap, docs.AnonymizeAllowlistText())
+	// The guides are left out, because an example name in one could match a real topic or group.
+	hashed, behind, err := anonymous.Anonymize(snap, manual.FindingPagesText())
 	if err != nil {
 		return nil, problem.Wrap(problem.Usage, err)
 	}

@@ -10,9 +10,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/mm2doctor/mm2doctor/cmd/internal/cmdline"
-	"github.com/mm2doctor/mm2doctor/docs"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/limit"
+	"github.com/mm2doctor/mm2doctor/internal/manual"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 )
@@ -65,18 +65,18 @@ func explain(s *term.Streams, words string, full bool) error {
 		return explainExitCode(s, code)
 	}
 	// The glossary comes first, because a status word such as PARTIAL may also be the slug of a code.
-	if text := docs.GlossaryEntry(words); text != "" {
+	if text := manual.GlossaryEntry(words); text != "" {
 		return explainGlossaryTerm(s, words, text, full)
 	}
-	if page, ok := docs.FindingPage(words); ok {
+	if page, ok := manual.FindingPage(words); ok {
 		return showCode(s, page, nil, full)
 	}
-	if guide, ok := docs.Guide(words); ok {
+	if guide, ok := manual.Guide(words); ok {
 		_, err := io.WriteString(s.Out, guide)
 		return err
 	}
 	names, notes := pagesForLogLine(words)
-	for _, name := range docs.NewIndex(codeTitles()).Search(words) {
+	for _, name := range manual.NewIndex(codeTitles()).Search(words) {
 		if !slices.Contains(names, name) {
 			names = append(names, name)
 		}
@@ -84,7 +84,7 @@ func explain(s *term.Streams, words string, full bool) error {
 	if len(names) == 0 {
 		return problem.Usagef("no page about %.200q; see mm2doctor explain --list", words)
 	}
-	page, isCode := docs.FindingPage(names[0])
+	page, isCode := manual.FindingPage(names[0])
 	if !isCode {
 		return showGuide(s, names[0], names[1:], full)
 	}
@@ -122,17 +122,17 @@ func showCode(s *term.Streams, page string, others []string, full bool) error {
 
 // showGuide prints the start of a guide that a search found, because a whole guide does not fit on one screen.
 func showGuide(s *term.Streams, name string, others []string, full bool) error {
-	guide, _ := docs.Guide(name)
+	guide, _ := manual.Guide(name)
 	switch {
 	case full:
 		_, err := io.WriteString(s.Out, guide)
 		return err
-	case name == docs.TranslateGuideName:
+	case name == manual.TranslateGuideName:
 		fmt.Fprint(s.Out, failoverSummary)
 	default:
 		p := &markdownPrinter{screen: s.OutScreen()}
-		p.line(p.screen.ApplyStyle(term.StyleBold, docs.Heading(guide)))
-		p.text(docs.FirstParagraph(guide), 0)
+		p.line(p.screen.ApplyStyle(term.StyleBold, manual.Heading(guide)))
+		p.text(manual.FirstParagraph(guide), 0)
 		fmt.Fprintf(s.Out, "%s\nFull guide:  mm2doctor explain %s\n", p.String(), name)
 	}
 	printOtherPages(s, others)
@@ -147,8 +147,8 @@ func printOtherPages(s *term.Streams, names []string) {
 	p, titles := &markdownPrinter{screen: s.OutScreen()}, codeTitles()
 	p.line("No match?  mm2doctor diagnose mm2.properties --group GROUP  finds the cause. See:")
 	for _, name := range names[:min(maxOtherPages, len(names))] {
-		if guide, ok := docs.Guide(name); ok {
-			titles[name] = docs.Heading(guide)
+		if guide, ok := manual.Guide(name); ok {
+			titles[name] = manual.Heading(guide)
 		}
 		p.hangingIndent(fmt.Sprintf("  %-8s  ", name), titles[name])
 	}
@@ -157,7 +157,7 @@ func printOtherPages(s *term.Streams, names []string) {
 
 func explainGlossaryTerm(s *term.Streams, word, text string, full bool) error {
 	if full {
-		page, _ := docs.Guide("glossary")
+		page, _ := manual.Guide("glossary")
 		_, err := io.WriteString(s.Out, page)
 		return err
 	}
@@ -190,11 +190,11 @@ const (
 // explainCode prints a finding's title, its fix and one command to confirm it, truncated to a maximum number of lines.
 func explainCode(s *term.Streams, text string, most int) {
 	screen := s.OutScreen()
-	code, slug, _ := strings.Cut(docs.Heading(text), " ")
+	code, slug, _ := strings.Cut(manual.Heading(text), " ")
 	below := &markdownPrinter{screen: screen}
 	below.line("")
 	below.line(screen.ApplyStyle(term.StyleBold, "Verify"))
-	if c := firstCommand(docs.MarkdownSection(text, "Confirm by hand")); c == "" {
+	if c := firstCommand(manual.MarkdownSection(text, "Confirm by hand")); c == "" {
 		below.lines = nil
 	} else {
 		below.block("```\n"+c, 0)
@@ -203,10 +203,10 @@ func explainCode(s *term.Streams, text string, most int) {
 	below.line("Causes and other explanations:  mm2doctor explain " + strings.TrimPrefix(code, "MM2D-") + " --full")
 	p := &markdownPrinter{screen: screen}
 	p.line(screen.ApplyStyle(term.StyleBold, code) + "  " + slug)
-	p.text(docs.FirstParagraph(text), 0)
+	p.text(manual.FirstParagraph(text), 0)
 	p.line("")
 	p.line(screen.ApplyStyle(term.StyleBold, "What to do"))
-	p.excerpt(docs.MarkdownSection(text, "Fix"), 2, most-p.terminalRows()-below.terminalRows())
+	p.excerpt(manual.MarkdownSection(text, "Fix"), 2, most-p.terminalRows()-below.terminalRows())
 	fmt.Fprint(s.Out, p.String()+below.String())
 }
 

@@ -5,12 +5,12 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/mm2doctor/mm2doctor/docs"
+	"github.com/mm2doctor/mm2doctor/internal/manual"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 )
 
 func TestExplainFindsPageForSymptom(t *testing.T) {
-	index := docs.NewIndex(codeTitles())
+	index := manual.NewIndex(codeTitles())
 	for _, c := range []struct{ words, page string }{
 		{"group does not exist on target", "MM2D-301"},
 		{"consumer group is missing on DR cluster", "MM2D-301"},
@@ -22,8 +22,8 @@ func TestExplainFindsPageForSymptom(t *testing.T) {
 		{"duplicates after the move", "MM2D-402"},
 		{"connection refused", "MM2D-001"},
 		{"offsets sync, then freeze at an old value", "MM2D-206"},
-		{"fail over", docs.TranslateGuideName},
-		{"failback", docs.TranslateGuideName},
+		{"fail over", manual.TranslateGuideName},
+		{"failback", manual.TranslateGuideName},
 		{"what is a zebra", ""},
 	} {
 		if got := append(index.Search(c.words), "")[0]; got != c.page {

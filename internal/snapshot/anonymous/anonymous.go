@@ -7,6 +7,7 @@ import (
 	"bytes"
 	"cmp"
 	"crypto/rand"
+	_ "embed"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -18,6 +19,11 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
+// plainWords are ordinary words, which count as part of every public text.
+//
+//go:embed plain_words.txt
+var plainWords string
+
 // Anonymize returns a copy of s with hashed names, and a map from each hash to the original word. public is a text without secrets, such
 // as the documentation. Its words stay readable in error and log messages, unless they are also part of a name.
 func Anonymize(s *snapshot.Snapshot, public string) (*snapshot.Snapshot, map[string]string, error) {
@@ -26,7 +32,7 @@ func Anonymize(s *snapshot.Snapshot, public string) (*snapshot.Snapshot, map[str
 		return nil, nil, err
 	}
 	names := map[string]bool{}
-	h := newHasher(public)
+	h := newHasher(plainWords + public)
 	replaceStrings(tree, "", nil, func(k stringKind, text string) string {
 		if k == kindName {
 			names[text] = true

@@ -1,22 +1,22 @@
-package docs_test
+package manual_test
 
 import (
 	"strings"
 	"testing"
 
-	"github.com/mm2doctor/mm2doctor/docs"
+	"github.com/mm2doctor/mm2doctor/internal/manual"
 )
 
 func TestGlossaryKeepsItsFormerName(t *testing.T) {
 	for _, name := range []string{"glossary", "words"} {
-		if page, _ := docs.Guide(name); !strings.HasPrefix(page, "# Glossary\n") {
+		if page, _ := manual.Guide(name); !strings.HasPrefix(page, "# Glossary\n") {
 			t.Errorf("explain %s gives %.40q", name, page)
 		}
 	}
 }
 
 func TestGlossaryEntry(t *testing.T) {
-	page, _ := docs.Guide("glossary")
+	page, _ := manual.Guide("glossary")
 	for heading, aliases := range map[string][]string{
 		"flow":                nil,
 		"stage":               {"link", "links"},
@@ -42,21 +42,21 @@ func TestGlossaryEntry(t *testing.T) {
 		"state file":          nil,
 		"snapshot":            {"bundle"},
 	} {
-		want := docs.MarkdownSection(page, heading)
+		want := manual.MarkdownSection(page, heading)
 		if want == "" {
 			t.Errorf("the glossary has no entry %q", heading)
 		}
 		for _, term := range append(aliases, heading) {
-			if got := docs.GlossaryEntry(term); got != want+"\n" {
+			if got := manual.GlossaryEntry(term); got != want+"\n" {
 				t.Errorf("GlossaryEntry(%q) = %.40q, want the entry %q", term, got, heading)
 			}
-			if _, ok := docs.FindingPage(term); ok {
+			if _, ok := manual.FindingPage(term); ok {
 				t.Errorf("explain %s shows a code page instead of the glossary entry", term)
 			}
 		}
 	}
 	for _, term := range []string{"", "s", "-", "words", "glossary", "no such term"} {
-		if got := docs.GlossaryEntry(term); got != "" {
+		if got := manual.GlossaryEntry(term); got != "" {
 			t.Errorf("GlossaryEntry(%q) = %.40q, want none", term, got)
 		}
 	}
@@ -64,7 +64,7 @@ func TestGlossaryEntry(t *testing.T) {
 
 // explain tries the glossary before the guides, so a glossary match would hide the failover steps.
 func TestGlossaryDoesNotHideFailoverGuide(t *testing.T) {
-	if got := docs.GlossaryEntry("Failover"); got != "" {
+	if got := manual.GlossaryEntry("Failover"); got != "" {
 		t.Errorf("explain failover gives the glossary entry %.40q", got)
 	}
 }

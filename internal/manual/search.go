@@ -1,4 +1,4 @@
-package docs
+package manual
 
 import (
 	"cmp"
@@ -7,6 +7,8 @@ import (
 	"math"
 	"slices"
 	"strings"
+
+	"github.com/mm2doctor/mm2doctor/docs"
 )
 
 // The parts of a page that the search index weights separately.
@@ -56,7 +58,7 @@ func NewIndex(titles map[string]string) *Index {
 			symptomsField: slices.Concat(symptoms[code], strings.Split(MarkdownSection(page, "What you see"), "\n- ")),
 			textField:     {page}})
 	}
-	guides, _ := fs.Glob(files, "*.md") // Glob fails only on a malformed pattern
+	guides, _ := fs.Glob(docs.Pages, "*.md") // Glob fails only on a malformed pattern
 	for _, file := range guides {
 		name := strings.TrimSuffix(file, ".md")
 		page, _ := read(file)

@@ -1,4 +1,4 @@
-package docs_test
+package manual_test
 
 import (
 	"os"
@@ -7,16 +7,16 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/mm2doctor/mm2doctor/docs"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/manual"
 )
 
-var index = sync.OnceValue(func() *docs.Index {
+var index = sync.OnceValue(func() *manual.Index {
 	titles := map[string]string{}
 	for _, e := range finding.Codes {
 		titles[e.Code.String()] = e.Title
 	}
-	return docs.NewIndex(titles)
+	return manual.NewIndex(titles)
 })
 
 func TestSearch(t *testing.T) {
