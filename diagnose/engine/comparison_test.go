@@ -7,7 +7,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/fixtures/flows"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
-	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/access"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -136,7 +136,7 @@ func TestApplicationACLsAreCompared(t *testing.T) {
 		{name: "as MirrorMaker 2 syncs them", change: acls(app, synced), want: finding.Warning, inCause: lacksGroup},
 		{name: "a renamed topic is read-only", change: acls(app+"shop WRITE TOPIC orders", complete)},
 		{name: "denied", change: acls(app, complete+"!* ALL GROUP bill~"), want: finding.Warning, inCause: lacksGroup},
-		{name: "super user", change: acls(app, "", snapshot.ConfigEntry{Key: flow.KeySuperUsers, Value: "User:app"})},
+		{name: "super user", change: acls(app, "", snapshot.ConfigEntry{Key: access.KeySuperUsers, Value: "User:app"})},
 		{name: "an administrator", change: acls(app+"ops ALL GROUP *, ops ALL TOPIC *", complete)},
 		{name: "another reader of the topic", change: acls(app+"audit READ GROUP *, audit READ TOPIC orders", complete)},
 		{name: "MirrorMaker 2", change: acls(app+"mm READ GROUP billing, mm WRITE TOPIC mm2-~", complete)},
@@ -149,7 +149,7 @@ func TestApplicationACLsAreCompared(t *testing.T) {
 		},
 		{
 			name:       "perhaps open by default",
-			change:     acls(app, synced, snapshot.ConfigEntry{Key: flow.KeyAllowIfNoACL, Hidden: true}),
+			change:     acls(app, synced, snapshot.ConfigEntry{Key: access.KeyAllowIfNoACL, Hidden: true}),
 			notChecked: true,
 		},
 		{name: "a flow for records only", change: func(s *snapshot.Snapshot) {

@@ -7,6 +7,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/acl"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/access"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -26,8 +27,8 @@ func (aclStep) apply(*flowModel) {} // the model holds no ACLs
 
 // PlanACLChanges returns the missing permissions that need an ALLOW ACL, and the steps that remove the DENY ACLs, which no ALLOW overrides.
 // aclsOf gives at least the ACLs of an operation's resource. A DENY for one host stays unless removesHostDenials is set.
-func PlanACLChanges(c *flow.Cluster, aclsOf func(flow.ACLOperation) flow.Authorizer, principal string, missing []flow.ACLOperation,
-	removesHostDenials bool) (add []flow.ACLOperation, remove []Step) {
+func PlanACLChanges(c *flow.Cluster, aclsOf func(access.Operation) access.Authorizer, principal string, missing []access.Operation,
+	removesHostDenials bool) (add []access.Operation, remove []Step) {
 	isRemoved := map[string]bool{}
 	for _, op := range missing {
 		acls := aclsOf(op)
@@ -42,7 +43,7 @@ func PlanACLChanges(c *flow.Cluster, aclsOf func(flow.ACLOperation) flow.Authori
 				})
 			}
 		}
-		if len(denying) == 0 || acls.WithoutACLs(denying).Authorize(principal, op) == flow.ACLDenied {
+		if len(denying) == 0 || acls.WithoutACLs(denying).Authorize(principal, op) == access.Denied {
 			add = append(add, op)
 		}
 	}
@@ -69,7 +70,7 @@ func aclCommand(c *flow.Cluster, principal string, operations []string, resource
 	return acl.GrantCommand(strings.Join(c.Bootstrap, ","), config, principal, operations, acl.Resource{Kind: resource, Name: name})
 }
 
-func grants(rs []flow.ACLOperation) (out []acl.Grant) {
+func grants(rs []access.Operation) (out []acl.Grant) {
 	for _, r := range rs {
 		out = append(out, acl.Grant{Resource: acl.Resource{Kind: r.Resource, Name: r.Name}, Operations: []string{r.Operation}})
 	}
@@ -78,7 +79,7 @@ func grants(rs []flow.ACLOperation) (out []acl.Grant) {
 
 // GrantACLsFixes returns two alternative fixes that add ACLs: with kafka-acls.sh, or in a Strimzi KafkaUser resource. The second is needed
 // because the User Operator removes ACLs that the resource does not list.
-func GrantACLsFixes(c *flow.Cluster, principal, text string, rs []flow.ACLOperation) []Fix {
+func GrantACLsFixes(c *flow.Cluster, principal, text string, rs []access.Operation) []Fix {
 	var steps, resourceSteps []Step
 	for _, g := range grants(rs) {
 		resourceSteps = append(resourceSteps, ManualStep{

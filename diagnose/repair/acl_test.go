@@ -5,13 +5,14 @@ import (
 	"testing"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/access"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
 func TestGrantACLsAsCommandsAndKafkaUser(t *testing.T) {
 	cluster := snapshot.Cluster{Alias: "b", Bootstrap: []string{"b1:9092"}, CommandConfig: "b.properties"}
 	c := flow.NewModel(&snapshot.Snapshot{Clusters: []snapshot.Cluster{cluster}}).Clusters["b"]
-	rs := []flow.ACLOperation{{Operation: "READ", Resource: "GROUP", Name: "billing eu"}, {Operation: "DESCRIBE_CONFIGS", Resource: "TOPIC", Name: "a.orders"}, {Operation: "READ", Resource: "TOPIC", Name: "a.orders"}, {Operation: "CREATE", Resource: "CLUSTER", Name: flow.ClusterResourceName}}
+	rs := []access.Operation{{Operation: "READ", Resource: "GROUP", Name: "billing eu"}, {Operation: "DESCRIBE_CONFIGS", Resource: "TOPIC", Name: "a.orders"}, {Operation: "READ", Resource: "TOPIC", Name: "a.orders"}, {Operation: "CREATE", Resource: "CLUSTER", Name: access.ClusterResourceName}}
 	fixes := RenderFixes(nil, nil, GrantACLsFixes(c, "User:CN=mm2,O=x", "t", rs))
 	want := []string{
 		"kafka-acls.sh --bootstrap-server b1:9092 --command-config ADMIN.properties --add --allow-principal User:CN=mm2,O=x --operation Read --group 'billing eu'",

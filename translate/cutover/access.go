@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/access"
 )
 
 // accessObstacles returns obstacles for the ACLs that mm2doctor and the applications being moved lack on the target.
@@ -44,7 +45,7 @@ func (r *route) accessObstacles(ctx context.Context, x *Readiness) (obstacles []
 		x.Notes = append(x.Notes, fmt.Sprintf("mm2doctor could not check whether it is allowed to commit offsets "+
 			"on %q: %v", target.Alias, err))
 	}
-	obstacles = commitDeniedObstacle(model, target, deniedGroups, deniedTopics, r.Planning.Reverse)
+	obstacles = commitDeniedObstacle(target, deniedGroups, deniedTopics, r.Planning.Reverse)
 	if r.from == nil {
 		return obstacles
 	}
@@ -54,31 +55,31 @@ func (r *route) accessObstacles(ctx context.Context, x *Readiness) (obstacles []
 	for _, f := range slices.Concat(r.Session.Request.Flows, r.Session.Request.UnselectedFlows) {
 		apps.tools = append(apps.tools, f.Principal.Source, f.Principal.Target)
 	}
-	missing, notes := apps.aclObstacles(model, source, target)
+	missing, notes := apps.aclObstacles(source, target)
 	x.Notes = append(x.Notes, notes...)
 	return append(obstacles, missing...)
 }
 
 // aclLookup finds the ACLs of one resource.
-type aclLookup = func(flow.ACLOperation) flow.Authorizer
+type aclLookup = func(access.Operation) access.Authorizer
 
 // maxACLCommands limits the ACL commands, one for each group or topic, that a fix lists. Above it, the fix refers to
 // `mm2doctor acls` instead.
 const maxACLCommands = 10
 
-func commitDeniedObstacle(model *flow.Model, target *flow.Cluster, groups, topics []string, isReverse bool) []Obstacle {
-	var missing []flow.ACLOperation
+func commitDeniedObstacle(target *flow.Cluster, groups, topics []string, isReverse bool) []Obstacle {
+	var missing []access.Operation
 	for _, id := range groups {
-		missing = append(missing, flow.GroupOperation("READ", id))
+		missing = append(missing, access.GroupOperation("READ", id))
 	}
 	for _, name := range topics {
-		missing = append(missing, flow.TopicOperation("READ", name))
+		missing = append(missing, access.TopicOperation("READ", name))
 	}
 	if len(missing) == 0 {
 		return nil
 	}
 	principal := cmp.Or(target.Principal, "User:USER")
-	acls, reason := model.Authorizer(target)
+	acls, reason := target.Authorizer()
 	o := aclObstacle(target, acls.ByResource(), principal, missing)
 	o.ID, o.Title = CommitDenied, "mm2doctor is not allowed to commit offsets on the target"
 	o.Cause = fmt.Sprintf("the brokers of %q report that %s lacks READ on the listed groups or topics",
@@ -103,7 +104,7 @@ func commitDeniedObstacle(model *flow.Model, target *flow.Cluster, groups, topic
 
 // aclObstacle returns an obstacle for the operations that a principal may not perform on the target. Its fix first
 // removes the DENY ACLs, because no ALLOW overrides them, and then adds the ALLOW ACLs that are still missing.
-func aclObstacle(target *flow.Cluster, aclsOf aclLookup, principal string, missing []flow.ACLOperation) Obstacle {
+func aclObstacle(target *flow.Cluster, aclsOf aclLookup, principal string, missing []access.Operation) Obstacle {
 	o := Obstacle{IsAcceptable: true}
 	for _, op := range missing {
 		if op.Resource == "GROUP" {

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/access"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -37,7 +38,7 @@ func withSetting(c snapshot.Cluster, e snapshot.ConfigEntry) snapshot.Cluster {
 
 func checkACLs(apps applications, source, target snapshot.Cluster) ([]Obstacle, []string) {
 	model := flow.NewModel(&snapshot.Snapshot{Clusters: []snapshot.Cluster{source, target}})
-	return apps.aclObstacles(model, model.Clusters["a"], model.Clusters["b"])
+	return apps.aclObstacles(model.Clusters["a"], model.Clusters["b"])
 }
 
 // billingWave has the group billing, which consumes the first topic.
@@ -73,7 +74,7 @@ func TestApplicationACLs(t *testing.T) {
 	hidden, unnamed := b(), securedCluster("b")
 	hidden.Acls = snapshot.UnknownFact[[]snapshot.Acl](&snapshot.UnknownReason{Code: "denied", Why: "no Describe"})
 	unnamed.Settings = snapshot.KnownFact([]snapshot.ConfigEntry{})
-	hiddenDefault := snapshot.ConfigEntry{Key: flow.KeyAllowIfNoACL, Hidden: true}
+	hiddenDefault := snapshot.ConfigEntry{Key: access.KeyAllowIfNoACL, Hidden: true}
 	for name, c := range map[string]struct {
 		source, target snapshot.Cluster
 		want, note     string
@@ -98,7 +99,7 @@ func TestApplicationACLs(t *testing.T) {
 		"denied one host on the target":  {source, b(readsAll, "!billing READ GROUP billing 10.0.0.1"), "billing[billing][]", ""},
 		"allowed one host on the target": {source, b(readsAll, "billing READ GROUP billing 10.0.0.1"), "", "User:billing: some ACLs apply only"},
 		"super user":                     {source, withSetting(b(), snapshot.ConfigEntry{Key: "super.users", Value: "User:billing"}), "", ""},
-		"open by default":                {source, withSetting(b(readsAll), snapshot.ConfigEntry{Key: flow.KeyAllowIfNoACL, Value: "true"}), "", ""},
+		"open by default":                {source, withSetting(b(readsAll), snapshot.ConfigEntry{Key: access.KeyAllowIfNoACL, Value: "true"}), "", ""},
 		"hidden default":                 {source, withSetting(b(readsAll), hiddenDefault), "?billing[billing][]", ""},
 		"hidden default and other ACLs":  {source, withSetting(b(readsAll, "mm2 READ GROUP *"), hiddenDefault), "billing[billing][]", ""},
 	} {
@@ -139,7 +140,7 @@ func TestCommitDeniedForManyGroups(t *testing.T) {
 	target.Principal = "User:on call"
 	model := flow.NewModel(&snapshot.Snapshot{Clusters: []snapshot.Cluster{target}})
 	for isReverse, want := range map[bool]string{false: "--for apply --principal 'User:on call'", true: "--for failback --principal"} {
-		fix := commitDeniedObstacle(model, model.Clusters["b"], strings.Split("abcdefghijk", ""), nil, isReverse)[0].Fix
+		fix := commitDeniedObstacle(model.Clusters["b"], strings.Split("abcdefghijk", ""), nil, isReverse)[0].Fix
 		if !strings.Contains(fix.Text, want) {
 			t.Errorf("%q lacks %q", fix.Text, want)
 		}

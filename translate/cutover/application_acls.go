@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/access"
 )
 
 // applications describes the groups and topics that the applications being moved use.
@@ -19,12 +20,12 @@ type applications struct {
 
 // aclObstacles returns an obstacle for each principal that is allowed to consume or produce on the source, but lacks
 // the corresponding ACLs on the target.
-func (apps applications) aclObstacles(model *flow.Model, source, target *flow.Cluster) (obstacles []Obstacle, notes []string) {
+func (apps applications) aclObstacles(source, target *flow.Cluster) (obstacles []Obstacle, notes []string) {
 	notChecked := func(format string, args ...any) {
 		notes = append(notes, fmt.Sprintf("The applications' ACLs on %q were not checked", target.Alias)+fmt.Sprintf(format, args...))
 	}
-	onSource, sourceReason := model.Authorizer(source)
-	onTarget, targetReason := model.Authorizer(target)
+	onSource, sourceReason := source.Authorizer()
+	onTarget, targetReason := target.Authorizer()
 	switch {
 	case targetReason != nil && targetReason.Code == "none":
 		if len(source.Acls().ValueOr(nil))+len(target.Acls().ValueOr(nil)) > 0 {
@@ -39,7 +40,7 @@ func (apps applications) aclObstacles(model *flow.Model, source, target *flow.Cl
 		return nil, notes
 	}
 
-	moving := flow.Applications{
+	moving := access.Applications{
 		Groups:      apps.groups,
 		TopicsOf:    apps.topicsOf,
 		TargetNames: map[string]string{},
@@ -49,7 +50,7 @@ func (apps applications) aclObstacles(model *flow.Model, source, target *flow.Cl
 	for _, t := range apps.topics {
 		moving.TargetNames[t.Topic] = t.TargetTopic
 	}
-	compared, aclsOf := moving.CompareAccess(onSource, onTarget), onTarget.ByResource()
+	compared, aclsOf := moving.Compare(onSource, onTarget), onTarget.ByResource()
 	for _, principal := range slices.Sorted(maps.Keys(compared.Missing)) {
 		obstacles = append(obstacles, apps.obstacle(source, target, aclsOf, principal, compared.Missing[principal]))
 	}
@@ -68,14 +69,14 @@ func (apps applications) aclObstacles(model *flow.Model, source, target *flow.Cl
 }
 
 func (apps applications) obstacle(
-	source, target *flow.Cluster, aclsOf aclLookup, principal string, missing []flow.ACLOperation,
+	source, target *flow.Cluster, aclsOf aclLookup, principal string, missing []access.Operation,
 ) Obstacle {
 	o := aclObstacle(target, aclsOf, principal, missing)
 	o.ID, o.Title = ApplicationACLs, "An application lacks ACLs on the target"
 	o.Cause = fmt.Sprintf("%s needs the listed groups or topics, judging by its ACLs on %q. The ACLs on %q do not "+
 		"allow that access", principal, source.Alias, target.Alias)
 	o.Impact = fmt.Sprintf("An application that logs in to %q as this principal would be refused", target.Alias)
-	if target.HidesSetting(flow.KeySuperUsers) {
+	if target.HidesSetting(access.KeySuperUsers) {
 		o.Impact += ", unless the principal is in super.users, which the brokers do not show"
 	}
 	o.Impact += "."
@@ -95,11 +96,11 @@ func (apps applications) obstacle(
 		o.Fix.Text = fmt.Sprintf("Look up %s on %q: it is set, but brokers do not show its value. If the value is "+
 			"true, add no ACL for %s. Everyone may then use a resource that has no ACLs, and the first ACL locks "+
 			"all other principals out. %s",
-			flow.KeyAllowIfNoACL, target.Alias, strings.Join(sortedSet(bare), ", "), o.Fix.Text)
+			access.KeyAllowIfNoACL, target.Alias, strings.Join(sortedSet(bare), ", "), o.Fix.Text)
 	}
 	if !isCertain {
 		o.IsUnknown, o.Title = true, "An application may lack ACLs on the target"
-		o.Impact = fmt.Sprintf("This matters only if %s is false. %s", flow.KeyAllowIfNoACL, o.Impact)
+		o.Impact = fmt.Sprintf("This matters only if %s is false. %s", access.KeyAllowIfNoACL, o.Impact)
 	}
 	return o
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/access"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -70,7 +71,7 @@ func (p deniedReads) Fixes(check.MergedFinding) []repair.Fix {
 		principal = "User:PRINCIPAL"
 		text += " In the command, replace PRINCIPAL with the name that mm2doctor authenticates as."
 	}
-	var permissions []flow.ACLOperation
+	var permissions []access.Operation
 	for _, r := range p.requests {
 		permissions = append(permissions, permissionsFor(r)...)
 	}
@@ -82,23 +83,23 @@ func (p deniedReads) Fixes(check.MergedFinding) []repair.Fix {
 
 // permissionsFor returns the ACL operations that a denied request needs. request.API holds the name of the request, a
 // space, and the name of the group or topic.
-func permissionsFor(request *snapshot.UnknownReason) []flow.ACLOperation {
+func permissionsFor(request *snapshot.UnknownReason) []access.Operation {
 	api, name, ok := strings.Cut(request.API, " ")
 	if !ok {
 		return nil
 	}
-	describe := func(resource, name string) flow.ACLOperation {
-		return flow.ACLOperation{Operation: "DESCRIBE", Resource: resource, Name: name}
+	describe := func(resource, name string) access.Operation {
+		return access.Operation{Operation: "DESCRIBE", Resource: resource, Name: name}
 	}
 	switch api {
 	case "DescribeGroups", "OffsetFetch", "FindCoordinator", "ConsumerGroupDescribe":
-		return []flow.ACLOperation{describe("GROUP", name)}
+		return []access.Operation{describe("GROUP", name)}
 	case "Fetch", "ListOffsets", "Metadata":
-		return []flow.ACLOperation{{Operation: "READ", Resource: "TOPIC", Name: name}, describe("TOPIC", name)}
+		return []access.Operation{{Operation: "READ", Resource: "TOPIC", Name: name}, describe("TOPIC", name)}
 	case "ListGroups": // mm2doctor goes on to describe the listed groups, so it needs that permission too
-		return []flow.ACLOperation{describe("CLUSTER", flow.ClusterResourceName), describe("GROUP", "*")}
+		return []access.Operation{describe("CLUSTER", access.ClusterResourceName), describe("GROUP", "*")}
 	case "DescribeCluster":
-		return []flow.ACLOperation{describe("CLUSTER", flow.ClusterResourceName)}
+		return []access.Operation{describe("CLUSTER", access.ClusterResourceName)}
 	}
 	return nil
 }
@@ -107,7 +108,7 @@ func permissionsFor(request *snapshot.UnknownReason) []flow.ACLOperation {
 const maxNamedResources = 5
 
 // withWildcards replaces the names of groups or topics with "*" if there are too many for a readable command.
-func withWildcards(permissions []flow.ACLOperation) []flow.ACLOperation {
+func withWildcards(permissions []access.Operation) []access.Operation {
 	names := map[string]map[string]bool{} // by type of resource
 	for _, p := range permissions {
 		if names[p.Resource] == nil {
@@ -115,7 +116,7 @@ func withWildcards(permissions []flow.ACLOperation) []flow.ACLOperation {
 		}
 		names[p.Resource][p.Name] = true
 	}
-	var out []flow.ACLOperation
+	var out []access.Operation
 	for _, p := range permissions {
 		if p.Resource != "CLUSTER" && len(names[p.Resource]) > maxNamedResources {
 			p.Name = "*"

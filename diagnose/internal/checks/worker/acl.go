@@ -12,6 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/access"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
@@ -38,17 +39,17 @@ func findInternalTopicDenial(f *flow.Flow) check.Problem {
 	syncs, checkpoints := f.Syncs(), f.CheckpointTopicSummary()
 	d := aclDenial{flow: f}
 	d.addIfDenied(f.OffsetSyncsCluster(),
-		flow.TopicOperation("WRITE", f.SyncsTopic), flow.TopicOperation("READ", f.SyncsTopic))
+		access.TopicOperation("WRITE", f.SyncsTopic), access.TopicOperation("READ", f.SyncsTopic))
 	if syncs.Absent() {
-		d.addIfDenied(f.OffsetSyncsCluster(), flow.TopicOperation("CREATE", f.SyncsTopic))
+		d.addIfDenied(f.OffsetSyncsCluster(), access.TopicOperation("CREATE", f.SyncsTopic))
 	}
-	d.addIfDenied(f.Dst, flow.TopicOperation("WRITE", f.CheckpointsTopic))
+	d.addIfDenied(f.Dst, access.TopicOperation("WRITE", f.CheckpointsTopic))
 	if v := f.PossibleReleases().Version; !v.IsZero() && !v.Before(3, 7, 1) {
 		// Since 3.7.1, a starting task reloads its checkpoints (KAFKA-15905).
-		d.addIfDenied(f.Dst, flow.TopicOperation("READ", f.CheckpointsTopic))
+		d.addIfDenied(f.Dst, access.TopicOperation("READ", f.CheckpointsTopic))
 	}
 	if checkpoints.Absent() {
-		d.addIfDenied(f.Dst, flow.TopicOperation("CREATE", f.CheckpointsTopic))
+		d.addIfDenied(f.Dst, access.TopicOperation("CREATE", f.CheckpointsTopic))
 	}
 	d.addWorkerDenials()
 	d.addHiddenTopics()
@@ -72,7 +73,7 @@ func (d *aclDenial) addHiddenTopics() {
 	}
 	partitions := f.Syncs().OrZero().Partitions
 	isChecked := map[string]bool{}
-	var reads []flow.ACLOperation
+	var reads []access.Operation
 	for i := range partitions {
 		name, isRecent := partitions[i].Topic, f.Model.SnapshotStartMs-partitions[i].Newest.Time < flow.MaxPendingMs
 		if !isRecent || isChecked[name] {
@@ -81,7 +82,7 @@ func (d *aclDenial) addHiddenTopics() {
 		isChecked[name] = true
 		topic := f.Src.Topic(name)
 		if isHidden := topic == nil || topic.UnknownReason != nil; isHidden && f.SourceTopicFilterDecision(name).IsIncluded() {
-			reads = append(reads, flow.TopicOperation("READ", name))
+			reads = append(reads, access.TopicOperation("READ", name))
 		}
 	}
 	if len(reads) > 0 {
@@ -103,13 +104,13 @@ func findTopicDenial(_ *flow.Model, s flow.CheckSubject) check.Problem {
 		return nil
 	}
 	d := aclDenial{flow: f, slug: slugs.ACLMissingTopic, subject: finding.Subject{Topic: s.Topic}}
-	d.addIfDenied(f.Src, flow.TopicOperation("READ", row.Topic))
-	if describe := flow.TopicOperation("DESCRIBE_CONFIGS", row.Topic); f.IsDeniedToMM2(f.Src, describe) {
+	d.addIfDenied(f.Src, access.TopicOperation("READ", row.Topic))
+	if describe := access.TopicOperation("DESCRIBE_CONFIGS", row.Topic); isDeniedToMM2(f, f.Src, describe) {
 		d.addIfDenied(f.Src, describe)
 	}
-	d.addIfDenied(f.Dst, flow.TopicOperation("WRITE", row.TargetTopicName))
+	d.addIfDenied(f.Dst, access.TopicOperation("WRITE", row.TargetTopicName))
 	if row.TargetTopic().Absent() {
-		d.addIfDenied(f.Dst, flow.TopicOperation("CREATE", row.TargetTopicName))
+		d.addIfDenied(f.Dst, access.TopicOperation("CREATE", row.TargetTopicName))
 	}
 	d.fallBackOnLog(isAboutTopics(row.Topic, row.TargetTopicName))
 	if d.isEmpty() {
@@ -122,8 +123,8 @@ func findTopicDenial(_ *flow.Model, s flow.CheckSubject) check.Problem {
 // isStoppedByDenial reports whether records of the topic wait, and the brokers deny reading or writing them.
 func isStoppedByDenial(row flow.GroupPartition) bool {
 	f, source := row.Flow, row.SourceTopic().OrZero()
-	isDenied := f.IsDeniedToMM2(f.Src, flow.TopicOperation("READ", row.Topic)) ||
-		f.IsDeniedToMM2(f.Dst, flow.TopicOperation("WRITE", row.TargetTopicName))
+	isDenied := isDeniedToMM2(f, f.Src, access.TopicOperation("READ", row.Topic)) ||
+		isDeniedToMM2(f, f.Dst, access.TopicOperation("WRITE", row.TargetTopicName))
 	return isDenied && source != nil && slices.ContainsFunc(source.Partitions, func(p snapshot.Partition) bool {
 		_, waits := f.ResolveGroupPartition("", row.Topic, p.ID).Backlog()
 		return waits
@@ -148,7 +149,7 @@ func findGroupDenial(_ *flow.Model, s flow.CheckSubject) check.Problem {
 	// Without a usable group filter, the groups of other tenants would count.
 	running := f.Settings().Running
 	if lacksFilter := running != nil && (len(running.Checkpoint) == 0 || !f.GroupFilterDecision(group).Known); !lacksFilter {
-		d.addIfDenied(f.Src, flow.GroupOperation("DESCRIBE", group))
+		d.addIfDenied(f.Src, access.GroupOperation("DESCRIBE", group))
 	}
 	d.fallBackOnLog(func(m snapshot.LogMessage) bool { return m.Group == group && !isCommitFailure(m) })
 	if d.isEmpty() {
@@ -180,7 +181,7 @@ func findCommitDenial(row flow.GroupPartition) check.Problem {
 		return nil // MirrorMaker 2 does not try to commit
 	}
 	d := aclDenial{flow: f, subject: row.FindingSubject(), hasSymptom: true}
-	d.addIfDenied(f.Dst, flow.GroupOperation("READ", row.Group), flow.TopicOperation("READ", row.TargetTopicName))
+	d.addIfDenied(f.Dst, access.GroupOperation("READ", row.Group), access.TopicOperation("READ", row.TargetTopicName))
 	d.fallBackOnLog(func(m snapshot.LogMessage) bool {
 		return m.Group == row.Group && isCommitFailure(m) && (m.Topic == "" || m.Topic == row.TargetTopicName)
 	})
@@ -195,7 +196,7 @@ type aclDenial struct {
 	flow               *flow.Flow
 	slug               finding.Slug
 	subject            finding.Subject
-	onSource, onTarget []flow.ACLOperation
+	onSource, onTarget []access.Operation
 	log                *snapshot.LogMessage // authorization error in MirrorMaker 2's log, if the ACLs show no denial
 	hasSymptom         bool                 // the clusters show that the operation is failing now
 }
@@ -203,7 +204,7 @@ type aclDenial struct {
 func (d aclDenial) isEmpty() bool { return len(d.onSource)+len(d.onTarget) == 0 && d.log == nil }
 
 // addIfDenied records each of the operations that the cluster's ACLs deny to MirrorMaker 2.
-func (d *aclDenial) addIfDenied(c *flow.Cluster, operations ...flow.ACLOperation) {
+func (d *aclDenial) addIfDenied(c *flow.Cluster, operations ...access.Operation) {
 	if isPrincipalInDoubt(d.flow, c) {
 		return
 	}
@@ -259,15 +260,15 @@ func (d aclDenial) Finding() *finding.Finding {
 // isTolerated reports whether records and offsets are replicated without the denied operations: a worker goes on without
 // its status topic, and a checkpoint task without its old checkpoints.
 func (d aclDenial) isTolerated() bool {
-	isNeeded := func(op flow.ACLOperation) bool {
-		return op != flow.TopicOperation("WRITE", repair.WorkerStorageTopic(d.flow, "status")) &&
-			op != flow.TopicOperation("READ", d.flow.CheckpointsTopic)
+	isNeeded := func(op access.Operation) bool {
+		return op != access.TopicOperation("WRITE", repair.WorkerStorageTopic(d.flow, "status")) &&
+			op != access.TopicOperation("READ", d.flow.CheckpointsTopic)
 	}
 	return d.log == nil && len(d.onSource) == 0 && !slices.ContainsFunc(d.onTarget, isNeeded)
 }
 
 // describeACLs adds the evidence for the operations that one cluster denies, and returns the cause.
-func (d aclDenial) describeACLs(fd *finding.Finding, c *flow.Cluster, denied []flow.ACLOperation) string {
+func (d aclDenial) describeACLs(fd *finding.Finding, c *flow.Cluster, denied []access.Operation) string {
 	principal, missing := cmp.Or(principalOn(d.flow, c), unknownPrincipal), operationsText(denied, len(denied))
 	fd.AddEvidence("principal on "+c.Alias, principal)
 	fd.AddEvidence("missing on "+c.Alias, missing)
@@ -276,12 +277,12 @@ func (d aclDenial) describeACLs(fd *finding.Finding, c *flow.Cluster, denied []f
 		Command: listACLsCommand(c) + " --principal " + finding.ShellQuote(principal),
 		LookFor: "no ACL that allows it, or one that denies it",
 	})
-	if !slices.ContainsFunc(denied, func(op flow.ACLOperation) bool { return !d.flow.IsDeniedToMM2(c, op) }) {
+	if !slices.ContainsFunc(denied, func(op access.Operation) bool { return !isDeniedToMM2(d.flow, c, op) }) {
 		return fmt.Sprintf("the brokers of %s deny %s to the credentials in MirrorMaker 2's configuration",
 			c.Alias, missing)
 	}
 	return fmt.Sprintf("the ACLs on %s do not grant %s to %s", c.Alias, missing, principal) +
-		hiddenExceptionsText(d.flow, c, denied)
+		hiddenExceptionsText(c, denied)
 }
 
 // describeLog adds the logged failure as evidence, and returns the cause.
@@ -304,14 +305,14 @@ func listACLsCommand(c *flow.Cluster) string {
 // hiddenExceptionsText returns text that names the broker settings that could allow the denied operations despite the
 // ACLs, such as super.users. It names only those whose values the brokers do not report, and returns "" if there are
 // none.
-func hiddenExceptionsText(f *flow.Flow, c *flow.Cluster, denied []flow.ACLOperation) string {
+func hiddenExceptionsText(c *flow.Cluster, denied []access.Operation) string {
 	var exceptions []string
-	if c.HidesSetting(flow.KeySuperUsers) {
-		exceptions = append(exceptions, "the principal is in "+flow.KeySuperUsers)
+	if c.HidesSetting(access.KeySuperUsers) {
+		exceptions = append(exceptions, "the principal is in "+access.KeySuperUsers)
 	}
-	authorizer, _ := f.Model.Authorizer(c)
+	authorizer, _ := c.Authorizer()
 	if slices.ContainsFunc(denied, authorizer.MayAllowEveryone) {
-		exceptions = append(exceptions, flow.KeyAllowIfNoACL+" is true")
+		exceptions = append(exceptions, access.KeyAllowIfNoACL+" is true")
 	}
 	if len(exceptions) == 0 {
 		return ""
@@ -322,7 +323,7 @@ func hiddenExceptionsText(f *flow.Flow, c *flow.Cluster, denied []flow.ACLOperat
 // Fixes grants, per cluster, the permissions that any of the merged problems lacks.
 func (d aclDenial) Fixes(m check.MergedFinding) []repair.Fix {
 	f := d.flow
-	var onSource, onTarget []flow.ACLOperation
+	var onSource, onTarget []access.Operation
 	for _, p := range m.Problems {
 		switch p := p.(type) {
 		case aclDenial:
@@ -346,7 +347,7 @@ func (d aclDenial) Fixes(m check.MergedFinding) []repair.Fix {
 	return repair.KafkaFix(text, repair.RestartToFirstCommitMs(f), list, restart)
 }
 
-func grantACLsFixes(f *flow.Flow, c *flow.Cluster, denied []flow.ACLOperation) []repair.Fix {
+func grantACLsFixes(f *flow.Flow, c *flow.Cluster, denied []access.Operation) []repair.Fix {
 	if len(denied) == 0 {
 		return nil
 	}
@@ -356,17 +357,17 @@ func grantACLsFixes(f *flow.Flow, c *flow.Cluster, denied []flow.ACLOperation) [
 	if principal == unknownPrincipal {
 		text += " PRINCIPAL is the name that MirrorMaker 2 authenticates as."
 	}
-	authorizer, _ := f.Model.Authorizer(c)
+	authorizer, _ := c.Authorizer()
 	toAllow, removeDenyACLs := repair.PlanACLChanges(c, authorizer.ByResource(), principal, denied, true)
 	if len(removeDenyACLs) > 0 {
 		text += " A DENY ACL overrides every ALLOW ACL and must be removed."
 	}
 	if slices.ContainsFunc(denied, authorizer.MayAllowEveryone) {
-		text += " First check that " + flow.KeyAllowIfNoACL + " is false: otherwise the first ACL of a resource " +
+		text += " First check that " + access.KeyAllowIfNoACL + " is false: otherwise the first ACL of a resource " +
 			"locks all others out."
 	}
 	var setOffsets []repair.Step
-	if slices.Contains(denied, flow.TopicOperation("WRITE", f.SyncsTopic)) {
+	if slices.Contains(denied, access.TopicOperation("WRITE", f.SyncsTopic)) {
 		setOffsets = repair.SetExactOffsetsSteps(f, f.GroupPartitions)
 	}
 	if len(setOffsets) > 0 {
@@ -388,7 +389,7 @@ func grantACLsFixes(f *flow.Flow, c *flow.Cluster, denied []flow.ACLOperation) [
 
 // connectorsToRestart returns the connectors to restart after granting the operations. The source connector reads
 // source topics and writes target topics and offset syncs; all other permissions are the checkpoint connector's.
-func connectorsToRestart(f *flow.Flow, c *flow.Cluster, granted []flow.ACLOperation) repair.RestartStep {
+func connectorsToRestart(f *flow.Flow, c *flow.Cluster, granted []access.Operation) repair.RestartStep {
 	var source, checkpoint bool
 	for _, r := range granted {
 		readsTargetOrSyncs := r.Operation == "READ" && (c == f.Dst || r.Name == f.SyncsTopic)

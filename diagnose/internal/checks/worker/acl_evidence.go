@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/access"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -29,22 +30,22 @@ func principalOn(f *flow.Flow, c *flow.Cluster) string {
 // unknownPrincipal stands in commands for a principal that MirrorMaker 2's settings do not show.
 const unknownPrincipal = "User:PRINCIPAL"
 
-func isDenied(f *flow.Flow, c *flow.Cluster, operation flow.ACLOperation) bool {
-	return f.IsDeniedToMM2(c, operation) || isDeniedByACLs(f, c, operation)
+func isDenied(f *flow.Flow, c *flow.Cluster, operation access.Operation) bool {
+	return isDeniedToMM2(f, c, operation) || isDeniedByACLs(f, c, operation)
 }
 
-func isDeniedByACLs(f *flow.Flow, c *flow.Cluster, operation flow.ACLOperation) bool {
+func isDeniedByACLs(f *flow.Flow, c *flow.Cluster, operation access.Operation) bool {
 	principal := principalOn(f, c)
 	if principal == "" {
 		return false
 	}
-	authorizer, reason := f.Model.Authorizer(c)
-	return reason == nil && authorizer.Authorize(principal, operation) == flow.ACLDenied
+	authorizer, reason := c.Authorizer()
+	return reason == nil && authorizer.Authorize(principal, operation) == access.Denied
 }
 
 // deniedOperations returns those of the operations that are denied. CREATE on the cluster implies CREATE on a topic.
-func deniedOperations(f *flow.Flow, c *flow.Cluster, operations []flow.ACLOperation) (out []flow.ACLOperation) {
-	createAnyTopic := flow.ACLOperation{Operation: "CREATE", Resource: "CLUSTER", Name: flow.ClusterResourceName}
+func deniedOperations(f *flow.Flow, c *flow.Cluster, operations []access.Operation) (out []access.Operation) {
+	createAnyTopic := access.Operation{Operation: "CREATE", Resource: "CLUSTER", Name: access.ClusterResourceName}
 	for _, r := range operations {
 		describe := r.ImpliedDescribe()
 		switch {
@@ -63,7 +64,7 @@ func deniedOperations(f *flow.Flow, c *flow.Cluster, operations []flow.ACLOperat
 func isPrincipalInDoubt(f *flow.Flow, c *flow.Cluster) bool {
 	wasWrittenDespiteACLs := func(topic string, lastWrite, intervalMs int64) bool {
 		ageMs := f.Model.SnapshotEndMs - lastWrite
-		if lastWrite == 0 || ageMs >= recentWriteMaxAgeMs || !isDenied(f, c, flow.TopicOperation("WRITE", topic)) {
+		if lastWrite == 0 || ageMs >= recentWriteMaxAgeMs || !isDenied(f, c, access.TopicOperation("WRITE", topic)) {
 			return false
 		}
 		// Other ACLs show that the brokers know the name. The right may have been revoked since the last write.
@@ -127,14 +128,14 @@ func canEvaluateACLs(model *flow.Model, s flow.CheckSubject) bool {
 
 // aclsUnknownReason returns a reason if neither the log, a denied request nor the ACLs of either cluster show what
 // MirrorMaker 2 may do.
-func aclsUnknownReason(model *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
+func aclsUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
 	f := s.Flow
-	if hasLoggedDenial(f) || f.HasDenialsToMM2() {
+	if hasLoggedDenial(f) || hasDenialsToMM2(f) {
 		return nil
 	}
 	var first *snapshot.UnknownReason
 	for _, c := range []*flow.Cluster{f.Src, f.Dst} {
-		_, reason := model.Authorizer(c)
+		_, reason := c.Authorizer()
 		if reason == nil {
 			reason = principalUnknownReason(f, c)
 		}

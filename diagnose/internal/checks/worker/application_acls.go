@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/access"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -28,15 +29,15 @@ func mayServeFailover(_ *flow.Model, s flow.CheckSubject) bool {
 }
 
 func accessUndecidedReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
-	if access := s.Flow.CompareAccess(); len(access.Refused) == 0 {
-		return access.Undecided
+	if compared := failoverAccessOf(s.Flow); len(compared.Refused) == 0 {
+		return compared.Undecided
 	}
 	return nil
 }
 
 // findRefusedApplications reports the principals that may use a group or topic on the source, and not on the target.
 func findRefusedApplications(f *flow.Flow) check.Problem {
-	refused := f.CompareAccess().Refused
+	refused := failoverAccessOf(f).Refused
 	if len(refused) == 0 {
 		return nil
 	}
@@ -46,7 +47,7 @@ func findRefusedApplications(f *flow.Flow) check.Problem {
 type refusedApplications struct {
 	flow       *flow.Flow
 	principals []string
-	refused    map[string][]flow.ACLOperation
+	refused    map[string][]access.Operation
 }
 
 // maxListedPrincipals limits the principals for which a finding has evidence and commands.
@@ -68,8 +69,8 @@ func (p refusedApplications) Finding() *finding.Finding {
 	if others := p.principals[1:]; len(others) > 0 {
 		fd.Cause += "; likewise " + flow.JoinTruncated(others, 3)
 	}
-	if f.Dst.HidesSetting(flow.KeySuperUsers) {
-		fd.Consequence += ", unless that principal is in " + flow.KeySuperUsers + ", which the brokers do not show"
+	if f.Dst.HidesSetting(access.KeySuperUsers) {
+		fd.Consequence += ", unless that principal is in " + access.KeySuperUsers + ", which the brokers do not show"
 	}
 	fd.Consequence += "."
 	for _, principal := range p.listed() {
@@ -85,7 +86,7 @@ func (p refusedApplications) Finding() *finding.Finding {
 	return fd
 }
 
-func operationsText(operations []flow.ACLOperation, limit int) string {
+func operationsText(operations []access.Operation, limit int) string {
 	var names []string
 	for _, operation := range operations {
 		names = append(names, operation.String())
@@ -100,7 +101,7 @@ func (p refusedApplications) Fixes(check.MergedFinding) []repair.Fix {
 	if rest := len(p.principals) - len(p.listed()); rest > 0 {
 		text += " Then diagnose again for " + finding.CountWithNoun(rest, "more principal") + "."
 	}
-	authorizer, _ := p.flow.Model.Authorizer(target)
+	authorizer, _ := target.Authorizer()
 	aclsOf := authorizer.ByResource()
 	var steps []repair.Step
 	for _, principal := range p.listed() {

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/access"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -17,12 +18,12 @@ func (d *aclDenial) addWorkerDenials() {
 	topics := storageTopicsOnTarget(f)
 	state, _ := f.Liveness()
 	isSilent := state >= flow.LivenessSuspect
-	join := flow.GroupOperation("READ", workerGroup(f))
-	isReadable := func(t storageTopic) bool { return !isDenied(f, f.Dst, flow.TopicOperation("READ", t.name)) }
+	join := access.GroupOperation("READ", workerGroup(f))
+	isReadable := func(t storageTopic) bool { return !isDenied(f, f.Dst, access.TopicOperation("READ", t.name)) }
 	isSamePrincipal := f.Mode == mm2.ModeDedicated && slices.ContainsFunc(topics, isReadable)
 	for _, topic := range topics {
 		if isSamePrincipal || isSilent || findLoggedDenial(f, isAboutTopics(topic.name)) != nil {
-			d.addIfDenied(f.Dst, flow.TopicOperation("READ", topic.name), flow.TopicOperation("WRITE", topic.name))
+			d.addIfDenied(f.Dst, access.TopicOperation("READ", topic.name), access.TopicOperation("WRITE", topic.name))
 		}
 	}
 	namesGroup := func(m snapshot.LogMessage) bool { return m.Group == join.Name }

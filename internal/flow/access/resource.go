@@ -1,4 +1,4 @@
-package flow
+package access
 
 import (
 	"slices"
@@ -8,13 +8,13 @@ import (
 
 // ByResource returns a function that narrows the authorizer to the ACLs that match an operation's resource. For that
 // resource, the narrowed authorizer makes the same decisions, but need not search all ACLs of the cluster.
-func (authorizer Authorizer) ByResource() func(ACLOperation) Authorizer {
+func (authorizer Authorizer) ByResource() func(Operation) Authorizer {
 	byName := map[string][]snapshot.Acl{}
 	for _, a := range authorizer.rules {
 		byName[a.Name] = append(byName[a.Name], a)
 	}
-	known := map[ACLOperation]Authorizer{}
-	return func(r ACLOperation) Authorizer {
+	known := map[Operation]Authorizer{}
+	return func(r Operation) Authorizer {
 		narrow, ok := known[r]
 		if ok {
 			return narrow
@@ -36,18 +36,12 @@ func (authorizer Authorizer) ACLs() []snapshot.Acl { return authorizer.rules }
 
 // MayAllowEveryone reports whether the operation may be allowed although no ACL grants it. That is the case if no ACL
 // matches its resource, so that allow.everyone.if.no.acl.found decides, and the brokers hide the value of that setting.
-func (authorizer Authorizer) MayAllowEveryone(r ACLOperation) bool {
+func (authorizer Authorizer) MayAllowEveryone(r Operation) bool {
 	return authorizer.hidesAllowIfNoACL && !slices.ContainsFunc(authorizer.rules, func(a snapshot.Acl) bool { return matchesResource(a, r) })
 }
 
 // DependsOnHost reports whether the decision depends on the client's host, because a matching ACL applies to one host
 // only.
-func (authorizer Authorizer) DependsOnHost(principal string, r ACLOperation) bool {
-	return authorizer.Authorize(principal, r) == aclUndecided
-}
-
-// HidesSetting reports whether a broker setting is set to a value that the broker withholds. Kafka does so with every key that its own
-// configuration does not define (KIP-226, 1.1), and thus with super.users and allow.everyone.if.no.acl.found.
-func (c *Cluster) HidesSetting(key string) bool {
-	return LookupConfigEntry(c.Settings(), key).ValueOr(snapshot.ConfigEntry{}).Hidden
+func (authorizer Authorizer) DependsOnHost(principal string, r Operation) bool {
+	return authorizer.Authorize(principal, r) == undecided
 }

@@ -1,4 +1,5 @@
-package flow
+// Package access answers what the ACLs of a cluster allow, and what applications would be refused on another one.
+package access
 
 import (
 	"cmp"
@@ -6,12 +7,11 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-// ACLOperation is an operation on a resource that an ACL can allow or deny, spelled as in kafka-acls.sh.
-type ACLOperation struct {
+// Operation is an operation on a resource that an ACL can allow or deny, spelled as in kafka-acls.sh.
+type Operation struct {
 	Operation string // READ, WRITE, CREATE, DESCRIBE, DESCRIBE_CONFIGS
 	Resource  string // TOPIC, GROUP, CLUSTER
 	Name      string // the topic name or group ID, or "kafka-cluster" if Resource is CLUSTER
@@ -19,11 +19,11 @@ type ACLOperation struct {
 
 // ImpliedDescribe returns the DESCRIBE operation on the same resource. An ACL that allows Read or Write implies it, but
 // a DENY overrides that, and no client works without it.
-func (a ACLOperation) ImpliedDescribe() ACLOperation {
-	return ACLOperation{Operation: "DESCRIBE", Resource: a.Resource, Name: a.Name}
+func (a Operation) ImpliedDescribe() Operation {
+	return Operation{Operation: "DESCRIBE", Resource: a.Resource, Name: a.Name}
 }
 
-func (a ACLOperation) String() string {
+func (a Operation) String() string {
 	if a.Resource == "CLUSTER" {
 		return a.Operation + " on the cluster"
 	}
@@ -48,30 +48,34 @@ type Authorizer struct {
 	superUsers        []string // super.users
 }
 
-// Authorizer returns the cluster's ACLs and authorizer settings, or the reason why they cannot be evaluated. The reason has the code "none"
+// NewAuthorizer takes a cluster's ACLs and broker settings, or returns the reason why they cannot be evaluated. The reason has the code "none"
 // if the cluster has no authorizer.
-func (model *Model) Authorizer(c *Cluster) (Authorizer, *snapshot.UnknownReason) {
-	model.markRead(finding.AclRules | finding.BrokerSettings)
-	rules, st := c.Acls().Get()
+func NewAuthorizer(alias string, acls snapshot.Fact[[]snapshot.Acl], settings snapshot.Fact[[]snapshot.ConfigEntry]) (Authorizer, *snapshot.UnknownReason) {
+	rules, st := acls.Get()
 	switch st {
 	case snapshot.Absent:
 		return Authorizer{}, &snapshot.UnknownReason{Code: "none", Why: "the cluster has no authorizer"}
 	case snapshot.Unknown:
-		notAsked := &snapshot.UnknownReason{Code: "not-asked", Cluster: c.Alias, API: "DescribeAcls", Why: "not requested"}
-		return Authorizer{}, cmp.Or(c.Acls().Reason(), notAsked)
+		notAsked := &snapshot.UnknownReason{Code: "not-asked", Cluster: alias, API: "DescribeAcls", Why: "not requested"}
+		return Authorizer{}, cmp.Or(acls.Reason(), notAsked)
 	}
-	if !c.Settings().Known() {
+	if !settings.Known() {
 		notAsked := &snapshot.UnknownReason{
 			Code:    "not-asked",
-			Cluster: c.Alias,
+			Cluster: alias,
 			API:     "DescribeConfigs broker",
 			Why:     "the authorizer's settings were not requested",
 		}
-		return Authorizer{}, cmp.Or(c.Settings().Reason(), notAsked)
+		return Authorizer{}, cmp.Or(settings.Reason(), notAsked)
 	}
-	setting := func(key string) string {
-		return strings.TrimSpace(LookupConfigEntry(c.Settings(), key).ValueOr(snapshot.ConfigEntry{}).Value)
+	entries := settings.OrZero()
+	entry := func(key string) snapshot.ConfigEntry {
+		if i := slices.IndexFunc(entries, func(e snapshot.ConfigEntry) bool { return e.Key == key }); i >= 0 {
+			return entries[i]
+		}
+		return snapshot.ConfigEntry{}
 	}
+	setting := func(key string) string { return strings.TrimSpace(entry(key).Value) }
 	name := setting("authorizer.class.name")
 	if name == "" {
 		return Authorizer{}, &snapshot.UnknownReason{Code: "none", Why: "the cluster has no authorizer"}
@@ -79,12 +83,12 @@ func (model *Model) Authorizer(c *Cluster) (Authorizer, *snapshot.UnknownReason)
 	if !slices.Contains(authorizers, name) {
 		return Authorizer{}, &snapshot.UnknownReason{
 			Code:    "undetermined",
-			Cluster: c.Alias,
+			Cluster: alias,
 			Why:     fmt.Sprintf("the authorizer %q applies its own rules", name),
 		}
 	}
 	authorizer := Authorizer{rules: rules, allowIfNoACL: strings.EqualFold(setting(KeyAllowIfNoACL), "true"),
-		hidesAllowIfNoACL: c.HidesSetting(KeyAllowIfNoACL)}
+		hidesAllowIfNoACL: entry(KeyAllowIfNoACL).Hidden}
 	for u := range strings.SplitSeq(setting(KeySuperUsers), ";") {
 		if u = strings.TrimSpace(u); u != "" {
 			authorizer.superUsers = append(authorizer.superUsers, u)
@@ -104,20 +108,20 @@ var impliedBy = map[string][]string{
 	"DESCRIBE_CONFIGS": {"ALTER_CONFIGS"},
 }
 
-// aclVerdict is the result of an ACL evaluation. It is undecided if a matching ACL applies to specific hosts only.
-type aclVerdict int
+// verdict is the result of an ACL evaluation. It is undecided if a matching ACL applies to specific hosts only.
+type verdict int
 
 const (
-	aclUndecided aclVerdict = iota
-	aclAllowed
-	ACLDenied
+	undecided verdict = iota
+	allowed
+	Denied
 )
 
 // Authorize evaluates the ACLs as Kafka's authorizers do: super users are always allowed, a matching DENY beats a matching ALLOW, and
 // allow.everyone.if.no.acl.found decides for a resource that has no ACLs.
-func (authorizer Authorizer) Authorize(principal string, r ACLOperation) aclVerdict {
+func (authorizer Authorizer) Authorize(principal string, r Operation) verdict {
 	if slices.Contains(authorizer.superUsers, principal) {
-		return aclAllowed
+		return allowed
 	}
 	any, allow, maybe := false, false, false
 	for _, a := range authorizer.rules {
@@ -137,28 +141,28 @@ func (authorizer Authorizer) Authorize(principal string, r ACLOperation) aclVerd
 		case a.Host != "*" && a.Host != "":
 			maybe = true // the ACL applies to one host only, and mm2doctor does not know MirrorMaker 2's host
 		case deny:
-			return ACLDenied
+			return Denied
 		default:
 			allow = true
 		}
 	}
 	switch {
 	case maybe:
-		return aclUndecided
+		return undecided
 	case allow || !any && authorizer.allowIfNoACL:
-		return aclAllowed
+		return allowed
 	}
-	return ACLDenied
+	return Denied
 }
 
 // Grants reports whether an ACL allows the operation from at least one host. Unlike Authorize, it ignores super.users
 // and allow.everyone.if.no.acl.found.
-func (authorizer Authorizer) Grants(principal string, r ACLOperation) bool {
-	return Authorizer{rules: authorizer.rules}.Authorize(principal, r) != ACLDenied
+func (authorizer Authorizer) Grants(principal string, r Operation) bool {
+	return Authorizer{rules: authorizer.rules}.Authorize(principal, r) != Denied
 }
 
 // DenyACLs returns the DENY ACLs that match the principal and operation. No ALLOW can override them.
-func (authorizer Authorizer) DenyACLs(principal string, r ACLOperation) (out []snapshot.Acl) {
+func (authorizer Authorizer) DenyACLs(principal string, r Operation) (out []snapshot.Acl) {
 	for _, a := range authorizer.rules {
 		namesPrincipal := a.Principal == principal || a.Principal == "User:*"
 		namesOperation := a.Operation == r.Operation || a.Operation == "ALL"
@@ -174,7 +178,7 @@ func (authorizer Authorizer) WithoutACLs(rules []snapshot.Acl) Authorizer {
 	return authorizer
 }
 
-func matchesResource(a snapshot.Acl, r ACLOperation) bool {
+func matchesResource(a snapshot.Acl, r Operation) bool {
 	if a.Resource != r.Resource {
 		return false
 	}

@@ -1,4 +1,4 @@
-package flow
+package access
 
 import (
 	"maps"
@@ -9,12 +9,12 @@ import (
 
 const everyone = "User:*"
 
-func TopicOperation(operation, topic string) ACLOperation {
-	return ACLOperation{Operation: operation, Resource: "TOPIC", Name: topic}
+func TopicOperation(operation, topic string) Operation {
+	return Operation{Operation: operation, Resource: "TOPIC", Name: topic}
 }
 
-func GroupOperation(operation, group string) ACLOperation {
-	return ACLOperation{Operation: operation, Resource: "GROUP", Name: group}
+func GroupOperation(operation, group string) Operation {
+	return Operation{Operation: operation, Resource: "GROUP", Name: group}
 }
 
 // Applications describes the groups and topics that applications will use on the target. Brokers do not reveal the
@@ -30,26 +30,26 @@ type Applications struct {
 	AreMoving bool
 }
 
-// AccessComparison says what the applications may do on the source and not on the target.
-type AccessComparison struct {
-	Missing       map[string][]ACLOperation // on the target, by principal
-	HostBound     []string                  // principals that the target allows something only from certain hosts
-	UnnamedGroups []string                  // no ACL on the source names a principal for them
-	UnnamedTopics []string                  // no ACL on the source names a producer for them
+// Comparison says what the applications may do on the source and not on the target.
+type Comparison struct {
+	Missing       map[string][]Operation // on the target, by principal
+	HostBound     []string               // principals that the target allows something only from certain hosts
+	UnnamedGroups []string               // no ACL on the source names a principal for them
+	UnnamedTopics []string               // no ACL on the source names a producer for them
 }
 
-// CompareAccess compares the ACLs of two clusters.
-func (apps Applications) CompareAccess(source, target Authorizer) AccessComparison {
-	c := AccessComparison{Missing: map[string][]ACLOperation{}}
-	var needs map[string][]ACLOperation
+// Compare compares the ACLs of two clusters.
+func (apps Applications) Compare(source, target Authorizer) Comparison {
+	c := Comparison{Missing: map[string][]Operation{}}
+	var needs map[string][]Operation
 	needs, c.UnnamedGroups, c.UnnamedTopics = apps.needs(source)
 	onTarget := target.ByResource()
 	for principal, operations := range needs {
 		for _, op := range operations {
 			describe := op.ImpliedDescribe()
 			switch acls := onTarget(op); {
-			case acls.Authorize(principal, op) == aclAllowed:
-				if acls.Authorize(principal, describe) == ACLDenied && !slices.Contains(c.Missing[principal], describe) {
+			case acls.Authorize(principal, op) == allowed:
+				if acls.Authorize(principal, describe) == Denied && !slices.Contains(c.Missing[principal], describe) {
 					c.Missing[principal] = append(c.Missing[principal], describe)
 				}
 			case acls.DependsOnHost(principal, op) && mayUse(acls, principal, op):
@@ -66,12 +66,12 @@ func (apps Applications) CompareAccess(source, target Authorizer) AccessComparis
 // needs returns the operations that each application's principal must be allowed on the target. It also returns the
 // groups and topics for which the source's ACLs name no consumer or producer.
 func (apps Applications) needs(source Authorizer) (
-	needs map[string][]ACLOperation, unnamedGroups, unnamedTopics []string,
+	needs map[string][]Operation, unnamedGroups, unnamedTopics []string,
 ) {
 	isApplication, onSource := source.applicationPrincipals(apps.Tools), source.ByResource()
 	// holders returns the applications' principals that an ALLOW ACL on the source names for an operation. An ACL for
 	// the resource name "*" counts only if countsWildcard is set.
-	holders := func(op ACLOperation, countsWildcard bool) (principals []string) {
+	holders := func(op Operation, countsWildcard bool) (principals []string) {
 		for _, a := range onSource(op).ACLs() {
 			if aclAllowsOperation(a, op) && isApplication[a.Principal] && (countsWildcard || a.Name != "*") {
 				principals = append(principals, a.Principal)
@@ -86,20 +86,20 @@ func (apps Applications) needs(source Authorizer) (
 		return name == topic || apps.AreMoving && len(name) >= len(topic)
 	}
 
-	needs = map[string][]ACLOperation{}
+	needs = map[string][]Operation{}
 	type need struct {
 		principal string
-		op        ACLOperation
+		op        Operation
 	}
 	seen := map[need]bool{}
-	carryOver := func(principal string, before ACLOperation, names ...string) (wasAllowed bool) {
+	carryOver := func(principal string, before Operation, names ...string) (wasAllowed bool) {
 		key := need{principal, before}
 		if wasAllowed, ok := seen[key]; ok {
 			return wasAllowed
 		}
 		if seen[key] = mayUse(onSource(before), principal, before); seen[key] {
 			for _, name := range slices.Compact(names) {
-				needs[principal] = append(needs[principal], ACLOperation{before.Operation, before.Resource, name})
+				needs[principal] = append(needs[principal], Operation{before.Operation, before.Resource, name})
 			}
 		}
 		return seen[key]
@@ -161,12 +161,12 @@ func (authorizer Authorizer) applicationPrincipals(tools []string) map[string]bo
 
 // aclAllowsOperation reports whether a is an ALLOW ACL for the operation of op. It is correct only for READ and WRITE,
 // because it ignores implied operations, such as DESCRIBE by READ.
-func aclAllowsOperation(a snapshot.Acl, op ACLOperation) bool {
+func aclAllowsOperation(a snapshot.Acl, op Operation) bool {
 	return a.Permission == "ALLOW" && (a.Operation == op.Operation || a.Operation == "ALL")
 }
 
 // mayUse reports whether the ACLs of op's resource allow the principal to perform op from at least one host.
-func mayUse(acls Authorizer, principal string, op ACLOperation) bool {
+func mayUse(acls Authorizer, principal string, op Operation) bool {
 	isAllowing := func(a snapshot.Acl) bool {
 		return (a.Principal == principal || a.Principal == everyone) && aclAllowsOperation(a, op)
 	}

@@ -1,0 +1,83 @@
+package worker
+
+import (
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/access"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
+)
+
+// If mm2doctor connects with the credentials of MirrorMaker 2's configuration, what the brokers deny to it they deny to
+// MirrorMaker 2. That needs neither the ACLs nor the principal's name, and holds for any authorizer.
+
+type clusterOperation struct {
+	alias     string
+	operation access.Operation
+}
+
+// isDeniedToMM2 reports whether MirrorMaker 2 needs an operation, and the brokers deny it to its credentials.
+func isDeniedToMM2(f *flow.Flow, c *flow.Cluster, op access.Operation) bool {
+	return denialsToMM2(f)[clusterOperation{c.Alias, op}]
+}
+
+// hasDenialsToMM2 reports whether isDeniedToMM2 is true for any operation.
+func hasDenialsToMM2(f *flow.Flow) bool { return len(denialsToMM2(f)) > 0 }
+
+func denialsToMM2(f *flow.Flow) map[clusterOperation]bool {
+	return flow.CachePerFlow(f, "denials to MirrorMaker 2", findDenialsToMM2)
+}
+
+// findDenialsToMM2 returns nothing if MirrorMaker 2 evidently performs one of the denied operations. It then runs with
+// other credentials, as when the input is a copy of its file with those of the user.
+func findDenialsToMM2(f *flow.Flow) map[clusterOperation]bool {
+	if !f.Src.UsesMM2Credentials && !f.Dst.UsesMM2Credentials {
+		return nil
+	}
+	denials, isContradicted := map[clusterOperation]bool{}, false
+	need := func(c *flow.Cluster, op access.Operation, isPerformed bool) {
+		if c.UsesMM2Credentials && c.DeniesToMM2Doctor(op) {
+			denials[clusterOperation{c.Alias, op}], isContradicted = true, isContradicted || isPerformed
+		}
+	}
+	isRecent := func(ms int64) bool { return f.Model.SnapshotStartMs-ms <= f.OffsetFlushDeadlineMs() }
+	// On Kafka Connect, the worker produces records and checkpoints with its own credentials.
+	producesItself := f.Mode == mm2.ModeDedicated || f.Mode == mm2.ModeStrimzi
+	commits := f.IsGroupOffsetSyncOn() == tristate.Yes
+	syncsSettings, _, _ := f.BoolSetting(flow.SourceConnectorClass, mm2.KeySyncTopicConfigs)
+
+	checkpoints := f.CheckpointTopicSummary().OrZero()
+	need(f.OffsetSyncsCluster(), access.TopicOperation("WRITE", f.SyncsTopic), f.Syncs().OrZero().Records > 0)
+	need(f.OffsetSyncsCluster(), access.TopicOperation("READ", f.SyncsTopic), isRecent(checkpoints.LastRecordTime))
+	need(f.Dst, access.TopicOperation("READ", f.CheckpointsTopic), false)
+	if producesItself {
+		need(f.Dst, access.TopicOperation("WRITE", f.CheckpointsTopic), checkpoints.Records > 0)
+	}
+	for _, s := range f.Model.CheckSubjects(finding.PerPartition) {
+		row := s.Row
+		if s.Flow != f || !f.IsReplicatedTopic(row.Topic) {
+			continue
+		}
+		isReplicating := isRecent(row.LastProgressTime()) || row.HasAdvancedSincePreviousSnapshot()
+		need(f.Src, access.TopicOperation("READ", row.Topic), isReplicating)
+		if syncsSettings {
+			need(f.Src, access.TopicOperation("DESCRIBE_CONFIGS", row.Topic), false)
+		}
+		if producesItself {
+			need(f.Dst, access.TopicOperation("WRITE", row.TargetTopicName), isReplicating)
+		}
+		if commits {
+			need(f.Dst, access.TopicOperation("READ", row.TargetTopicName), false)
+		}
+	}
+	for _, row := range f.GroupPartitions {
+		if row.GroupFilterDecision().IsIncluded() {
+			hasNewCheckpoint := row.Part >= 0 && isRecent(row.Checkpoint().OrZero().Time)
+			need(f.Src, access.GroupOperation("DESCRIBE", row.Group), hasNewCheckpoint)
+		}
+	}
+	if isContradicted {
+		return nil
+	}
+	return denials
+}
