@@ -3,33 +3,16 @@ package search
 import (
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/internal/offset/ranges"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
 	"github.com/mm2doctor/mm2doctor/translate/search/align"
 )
 
-// currentSyncs drops the offset syncs that describe deleted topics or other flows. There are two signs of such syncs:
-//   - The downstream offset does not increase. All earlier syncs are then stale.
-//   - A sync is at or beyond a log end offset. All syncs are then stale, up to the next one in which an offset does not increase.
-func currentSyncs(syncs []syncstore.Sync, source, target Bounds) (out []syncstore.Sync) {
-	isStale := false
-	for i, s := range syncs {
-		if i > 0 {
-			before := syncs[i-1]
-			if before.Upstream == s.Upstream && before.Downstream == s.Downstream {
-				continue
-			}
-			if s.Downstream <= before.Downstream {
-				out = out[:0]
-			}
-			isStale = isStale && s.Upstream > before.Upstream && s.Downstream > before.Downstream
-		}
-		if isStale = isStale || s.Upstream >= source.End || s.Downstream >= target.End; isStale {
-			out = out[:0]
-		} else if s.Downstream < target.LastStable {
-			out = append(out, s)
-		}
-	}
-	return out
+// currentSyncs drops the offset syncs that describe deleted topics, other flows, or records of an open transaction.
+func currentSyncs(syncs []syncstore.Sync, source, target Bounds) []syncstore.Sync {
+	ends := ranges.LogEnds{Source: source.End, Target: target.End}
+	current := ranges.NewLocator(syncs, ranges.EvictedRuns{}).CurrentSyncs(ends)
+	return slices.DeleteFunc(current, func(s syncstore.Sync) bool { return s.Downstream >= target.LastStable })
 }
 
 // swapped returns the offset sync with its upstream and downstream offsets exchanged, as a failback needs it.
