@@ -1,6 +1,7 @@
 package proof_test
 
 import (
+	"errors"
 	"go/ast"
 	"go/parser"
 	"go/token"
@@ -15,16 +16,17 @@ import (
 // a row's offset, an earlier result made from parts, and a level written by hand.
 func TestOnlyTheseFunctionsGetPastTheChecker(t *testing.T) {
 	want := []string{
-		"plan/build.go refuse sets TargetOffset", // to nil
-		"plan/choice.go SetOffset sets TargetOffset",
-		"plan/snapshot_comparisons.go ToRecordComparisons sets TargetOffset", // of a snapshot, which is never committed
-		"plan/stored_sources.go storedProof makes a proof.Stored",
+		"plan/row.go SetOffset sets TargetOffset",
+		"planner/build.go refuse sets TargetOffset",                             // to nil
+		"planner/snapshot_comparisons.go ToRecordComparisons sets TargetOffset", // of a snapshot, which is never committed
+		"planner/stored_sources.go storedProof makes a proof.Stored",
 		"render/positions.go positionsOf sets TargetOffset", // copied from a row
 	}
 	var got []string
-	err := filepath.WalkDir("..", func(path string, _ fs.DirEntry, err error) error {
-		name := filepath.ToSlash(strings.TrimPrefix(path, ".."+string(filepath.Separator)))
-		if err != nil || !strings.HasSuffix(name, ".go") || strings.HasSuffix(name, "_test.go") || strings.HasPrefix(name, "proof/") {
+	const root = "../../../"
+	visit := func(path string, _ fs.DirEntry, err error) error {
+		name := strings.TrimPrefix(filepath.ToSlash(path), root+"translate/")
+		if err != nil || !strings.HasSuffix(name, ".go") || strings.HasSuffix(name, "_test.go") || strings.Contains(name, "/proof/") {
 			return err
 		}
 		file, err := parser.ParseFile(token.NewFileSet(), path, nil, 0)
@@ -39,8 +41,8 @@ func TestOnlyTheseFunctionsGetPastTheChecker(t *testing.T) {
 			}
 		}
 		return nil
-	})
-	if err != nil {
+	}
+	if err := errors.Join(filepath.WalkDir(root+"translate", visit), filepath.WalkDir(root+"internal/offset", visit)); err != nil {
 		t.Fatal(err)
 	}
 	if slices.Sort(got); !slices.Equal(got, want) {
