@@ -91,7 +91,7 @@ func (row GroupPartition) assessOffset(b *OffsetBounds, offset int64) offsetAsse
 	if a == nil {
 		return offsetAssessment{}
 	}
-	proposal := account.Proposal{Commit: b.sourceOffset, Offset: offset}
+	proposal := account.Proposal{Commit: b.sourceOffset, Offset: offset, IsLocated: b.lowKnown && offset <= b.Low}
 	settled := a.Settle(proposal)
 	if settled.Obstacle == nil {
 		return offsetAssessment{assumesRepeats: settled.Safe.Grade().Assumptions&proof.AssumeSurplusIsRepeat != 0}

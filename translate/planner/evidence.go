@@ -28,7 +28,7 @@ func (d *Draft) notProvedRefusal(x *rowDraft) *plan.Refusal {
 	switch {
 	case x.override != nil:
 		next = "offsets from a file are never verified: omit --from-file or --require-proof"
-	case r.Basis == plan.ByRecords && (r.SampleSpacing > 0 || r.Assumptions&(proof.AssumeOnlyReplicas|proof.AssumeSurplusIsRepeat) != 0):
+	case r.Basis == plan.ByRecords && r.Assumptions&(proof.AssumeOnlyReplicas|proof.AssumeSurplusIsRepeat|proof.AssumeInOrder) != 0:
 		next = "raise --read-budget until the whole partition is compared; or " + next
 	}
 	return &plan.Refusal{Code: codes.PlanWouldSkip, Slug: slugs.NotProved, Fix: next, IsSeparable: true,

@@ -32,7 +32,7 @@ func withGrade(offset int64, g proof.Grade) proof.Offset {
 	case proof.Bounded:
 		return plans.Proved(offset).AsLowerBound()
 	}
-	return plans.Proved(offset).Assuming(g.Assumptions).WithSampleSpacing(g.SampleSpacing)
+	return plans.Proved(offset).Assuming(g.Assumptions)
 }
 
 // accountOf returns what these offset syncs say about a source and a target of 500 offsets.

@@ -144,10 +144,11 @@ func (t *TranslationResult) BestTranslation(commit int64) (_ search.Translation,
 // the result of an earlier check, and may be empty.
 func (t *TranslationResult) settle(target proof.Range, commit, offset int64, before proof.Stored) account.Settlement {
 	found := t.accountOr(target)
-	settled := found.Settle(account.Proposal{Commit: commit, Offset: offset, Before: before})
+	settled := found.Settle(account.Proposal{Commit: commit, Offset: offset, IsLocated: true, Before: before})
 	// The offset syncs alone may prove what the earlier result only assumed, so also try without that result.
 	if before.Level == proof.Assumed {
-		if own := found.Settle(account.Proposal{Commit: commit, Offset: offset}); !own.Safe.Grade().IsAssumedOrUnverified() && own.Obstacle == nil {
+		own := found.Settle(account.Proposal{Commit: commit, Offset: offset, IsLocated: true})
+		if !own.Safe.Grade().IsAssumedOrUnverified() && own.Obstacle == nil {
 			settled = own
 		}
 	}

@@ -114,7 +114,8 @@ func (l *Locator) AccountFor(proposals []account.Proposal) (_ *account.Account, 
 // accountProposal converts p for package account, and adds the best result of an earlier check, so that the target log
 // below that result need not be checked again.
 func (l *Locator) accountProposal(p *Proposal) account.Proposal {
-	asked := account.Proposal{Commit: p.commit, Offset: p.Offset, ConsumedLost: p.ConsumedLost, ConsumedOnTarget: p.ConsumedOnTarget}
+	asked := account.Proposal{Commit: p.commit, Offset: p.Offset, IsLocated: true,
+		ConsumedLost: p.ConsumedLost, ConsumedOnTarget: p.ConsumedOnTarget}
 	if v := l.options.Verified; v != nil {
 		asked.Before = v.proofs.best(p.commit)
 	}
@@ -126,17 +127,6 @@ func (l *Locator) accountProposal(p *Proposal) account.Proposal {
 func (p *Proposal) settle(found *account.Account, asked account.Proposal) {
 	settled := found.Settle(asked)
 	p.Safe, p.Obstacle, p.isSettled = settled.Safe, settled.Obstacle, true
-	if p.Safe.Grade().Level == proof.Assumed {
-		p.Safe = p.Safe.WithSampleSpacing(p.confidence.SampleSpacing)
-	}
-	if p.Safe.Value() > found.LogStart() {
-		// Package proof trusts that offset syncs are current and that equal records are the same record. Where the
-		// search has found a reason to doubt that, add it as an assumption.
-		p.Safe = p.Safe.Assuming(p.confidence.Doubts & proof.AssumeSyncsCurrent)
-		if p.confidence.MayMatchByChance {
-			p.Safe = p.Safe.Assuming(proof.AssumeUniqueRecords)
-		}
-	}
 	if !p.confidence.IsCompared && p.Obstacle == nil {
 		p.Safe = p.Safe.AsLowerBound()
 	}

@@ -15,8 +15,8 @@ import (
 type Options struct {
 	// Isolation is the isolation.level with which the replicator reads the source.
 	Isolation align.Isolation
-	// HasOtherProducers is set if other producers are likely to write to the target topic too (identity policy). It
-	// only guides the search: Certify looks for records that only the target has in any topic.
+	// HasOtherProducers is set if other producers are likely to write to the target topic too (identity policy). The
+	// search then looks for the exact offset before their records. Certify is not told, and looks for them in any topic.
 	HasOtherProducers bool
 	// Reverse is set for a failback. Offsets are then translated from the remote topic to the original one, so each
 	// offset sync's Upstream must be an offset in the remote topic.
@@ -76,9 +76,6 @@ type Locator struct {
 	last        rangePair                       // the ranges that gave the previous result
 	// targetOffsetByTimestamp caches the results of ListOffsets on the target, by timestamp in ms.
 	targetOffsetByTimestamp map[int64]int64
-	// samples are short ranges from all over the target log, read to test whether it is in source order. It is nil
-	// until they are needed.
-	samples []proof.RecordRange
 	// isRefuted is set once compared records have contradicted an offset sync.
 	isRefuted bool
 	survey    *account.Survey  // nil until records were compared
@@ -307,25 +304,4 @@ func (l *Locator) targetOffsetAtTime(time int64) (int64, error) {
 		l.targetOffsetByTimestamp[time] = offset
 	}
 	return offset, nil
-}
-
-// sample reads a few records at evenly spaced offsets of the whole target partition, as many as the read budget allows.
-func (l *Locator) sample() error {
-	const most, fewest, offsetsPerRead = 64, 4, 512
-	if l.samples != nil {
-		return nil
-	}
-	log, n := l.partition.Target, int64(most)
-	for n > fewest && (l.options.LimitReadsOnceFound || l.options.FitsBudget != nil && !l.options.FitsBudget(0, 2*n*offsetsPerRead)) {
-		n /= 2
-	}
-	step := max(sampleWidth, (log.End-log.Start)/n+1)
-	for from := log.Start; from < log.End; from += step {
-		w, err := l.fields.window(l.target, from, min(log.End, from+sampleWidth))
-		if err != nil {
-			return err
-		}
-		l.samples = append(l.samples, w)
-	}
-	return nil
 }

@@ -78,8 +78,29 @@ func reverse(t *testing.T, seed uint64, long bool, got tally) {
 			details += fmt.Sprintf("\nU %d, %s: %+v, truth %d\n%s", u, kind, a, truth, w.truth().describe(m, m.last))
 		}
 	}
+	w.checkArbitraryFailback(t, seed, NewLocator(dst, src, syncs, o), us[1], g.between64(w.src.bounds.Start, w.src.bounds.End))
 	if duplicates != knownReverseDuplicates[seed] {
 		t.Errorf("seed %d, %s: exact offsets bring %d duplicates, want %d%s", seed, w.what, duplicates, knownReverseDuplicates[seed], details)
+	}
+}
+
+// checkArbitraryFailback proposes an offset that no search has found. Unless the result is assumed, it must not pass a
+// committed record beyond those that the group has read.
+func (w *testPair) checkArbitraryFailback(t *testing.T, seed uint64, l *Locator, commit, offset int64) {
+	t.Helper()
+	p := &Proposal{Translation: Translation{Offset: offset, Verdict: Exact}, commit: commit}
+	if err := l.Certify(p); err != nil {
+		t.Fatal(err)
+	}
+	firstUnread := w.original(commit)
+	for i, r := range w.dst.rs {
+		if r.Offset < commit {
+			firstUnread = max(firstUnread, w.origin[i]+1)
+		}
+	}
+	isSkipped := func(r Record) bool { return committed(r) && firstUnread <= r.Offset && r.Offset < p.Offset }
+	if p.Safe.Grade().Level != proof.Assumed && slices.ContainsFunc(w.src.rs, isSkipped) {
+		t.Errorf("seed %d, %s, recreated %v: %+v skips records from %d\n%s", seed, w.what, w.replaced, p.Safe, firstUnread, w.truth().describe(l, l.last))
 	}
 }
 

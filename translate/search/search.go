@@ -3,7 +3,6 @@ package search
 import (
 	"errors"
 
-	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/translate/search/align"
 )
 
@@ -61,13 +60,6 @@ func (s *search) run() (candidate, error) {
 		if !s.isFinished() && !(s.options.LimitReadsOnceFound && s.best().FoundFirstUnconsumed) {
 			s.try(wide())
 		}
-	}
-	// Offset syncs show package proof where the replicator went back to a lower source offset. If there are none,
-	// sample the target log to test the assumption that records were replicated in order.
-	if s.best().Doubts&proof.AssumeInOrder != 0 && len(s.syncs) == 0 && !s.options.Reverse && !errors.Is(s.err, errStaleSyncs) {
-		s.fail(s.sample())
-		s.assumed.Result = s.verify(s.assumed)
-		s.keep(s.assumed)
 	}
 	if errors.Is(s.err, ErrOverBudget) && s.best().comparison != nil {
 		s.err, s.isOverBudget = nil, true
@@ -128,7 +120,7 @@ func (s *search) try(at rangePair) bool {
 // verify translates the committed offset from c's records. If package align asks for a ListOffsets result, it fetches that and retries.
 func (s *search) verify(c candidate) align.Result {
 	for {
-		evidence, verify := align.EvidenceOutsideRange{Tail: c.tail, OffsetsByTimestamp: s.targetOffsetByTimestamp, Samples: s.samples}, c.comparison.TranslateOffset
+		evidence, verify := align.EvidenceOutsideRange{Tail: c.tail, OffsetsByTimestamp: s.targetOffsetByTimestamp}, c.comparison.TranslateOffset
 		if s.options.Reverse {
 			verify = c.comparison.TranslateOffsetBack
 		}

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
+	"github.com/mm2doctor/mm2doctor/internal/offset/account"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/offset/ranges"
 	"github.com/mm2doctor/mm2doctor/translate/search/align"
@@ -419,6 +420,7 @@ func TestSimulation(t *testing.T) {
 				}
 			}
 		}
+		counts["records read"] += s.source.records + s.target.records
 		counts["with a wrong bound or count"] += len(faults)
 		s.expectFaults(t, seed, faults, knownWrongBounds[seed].normal)
 	}
@@ -434,7 +436,27 @@ func TestSimulation(t *testing.T) {
 	}
 }
 
-// TestSabotage gives the checker randomly shifted windows, to simulate an arbitrarily wrong search.
+// checkArbitraryOffset proposes an offset that no search has found. The result may skip only records that it assumes.
+func (s *simulation) checkArbitraryOffset(t *testing.T, seed uint64, l *Locator, commit int64) {
+	t.Helper()
+	log, g := s.target.bounds, s.g
+	exact := s.truth.inOrder.of(commit, log.End)
+	offset := pick(g, []int64{exact + 1, exact + int64(s.Period), exact + g.Int64N(300), g.between64(log.Start, log.End), log.End})
+	p := account.Proposal{Commit: commit, Offset: offset, IsLocated: g.IntN(2) == 0}
+	found, err := l.AccountFor([]account.Proposal{p})
+	if err != nil {
+		t.Fatal(err)
+	}
+	safe := found.Settle(p).Safe
+	skipped, _ := s.truth.judge(commit, safe.Value())
+	grade := safe.Grade()
+	if slices.ContainsFunc(skipped, func(at int64) bool { return !grade.AssumedRange.Contains(at) }) {
+		t.Errorf("seed %d: %+v gives %+v, which skips %d records from %d; %+v\n%s", seed, p, safe, len(skipped), skipped[0], s.history, s.truth.describe(l, l.last))
+	}
+}
+
+// TestSabotage simulates an arbitrarily wrong search. It gives the checker the results of randomly shifted windows, and
+// arbitrary offsets without any window.
 func TestSabotage(t *testing.T) {
 	t.Parallel()
 	levels := map[proof.Level]int{}
@@ -472,6 +494,10 @@ func TestSabotage(t *testing.T) {
 			levels[p.Safe.Grade().Level]++
 		}
 		s.expectFaults(t, seed, faults, knownWrongBounds[seed].sabotaged)
+		withoutSearch := s.locator(offsets, &left)
+		for range 4 {
+			s.checkArbitraryOffset(t, seed, withoutSearch, pick(g, offsets))
+		}
 	}
 	if t.Log(levels); levels[proof.Proved] < int(*simulations) {
 		t.Errorf("a verifier that proves nothing passes too: %v", levels)

@@ -10,13 +10,10 @@ import (
 )
 
 // Producers often move first, and write to the target while the consumers drain the source. However many records they have written after
-// the last one that the group consumed, it must get them all.
+// the last one that the group consumed, it must get them all, even if the search does not expect other producers.
 func TestTargetOnlyRecordsAreNotSkipped(t *testing.T) {
 	const consumed, shift = 3000, 700 // the target offset of source offset 0
-	var syncs []syncstore.Sync
-	for at := int64(0); at < consumed; at += 101 {
-		syncs = append(syncs, syncstore.Sync{Upstream: at, Downstream: at + shift})
-	}
+	syncs := regularSyncs(consumed, shift)
 	later := uniqueRecords(1_000_000, 1_000_020)
 	for _, source := range []struct {
 		name     string
@@ -35,11 +32,10 @@ func TestTargetOnlyRecordsAreNotSkipped(t *testing.T) {
 			syncs []syncstore.Sync
 			o     Options
 		}{
-			"offset syncs":    {syncs, Options{HasOtherProducers: true}},
-			"a prefixed name": {syncs, Options{}},
-			"one offset sync": {syncs[:1], Options{HasOtherProducers: true}},
-			"few reads":       {syncs, Options{HasOtherProducers: true, LimitReadsOnceFound: true}},
-			"small budget":    {syncs, Options{HasOtherProducers: true, FitsBudget: func(_, _ int64) bool { return false }}},
+			"offset syncs":    {syncs, Options{}},
+			"one offset sync": {syncs[:1], Options{}},
+			"few reads":       {syncs, Options{LimitReadsOnceFound: true}},
+			"small budget":    {syncs, Options{FitsBudget: func(_, _ int64) bool { return false }}},
 			"by content":      {nil, Options{Replication: ReplicationTraits{PreservedFields: FieldKey | FieldValue | FieldTimestamp}}},
 		} {
 			for _, targetOnly := range []int64{5, 300, 5000, 70_000} {
@@ -48,7 +44,7 @@ func TestTargetOnlyRecordsAreNotSkipped(t *testing.T) {
 					to := logFrom(shift, slices.Concat(uniqueRecords(0, consumed), uniqueRecords(10_000, 10_000+targetOnly), source.replicas)...)
 					a, err := NewLocator(from, to, c.syncs, c.o).Translate(consumed)
 					const want = consumed + shift
-					if source.start > 0 && c.syncs == nil { // they look like replicas of the deleted records, and the plan must say so
+					if source.start > 0 && c.syncs == nil && source.tail != nil { // they look like replicas of the deleted records, and the plan must say so
 						grade := a.Safe.Grade()
 						if err != nil || a.Offset != want+targetOnly || grade.Level != proof.Assumed || !grade.AssumedRange.Contains(want) {
 							t.Errorf("got %d (%+v), %v; want %d as assumed", a.Offset, grade, err, want+targetOnly)
@@ -60,6 +56,46 @@ func TestTargetOnlyRecordsAreNotSkipped(t *testing.T) {
 						t.Errorf("got %d (%s, %s, up to %d duplicates), %v; want %d", a.Offset, a.Safe.Grade().Level, a.Reason, a.MaxDuplicates, err, want)
 					}
 				})
+			}
+		}
+	}
+}
+
+// regularSyncs returns the offset syncs of the source offsets below end, which are shift higher on the target.
+func regularSyncs(end, shift int64) (syncs []syncstore.Sync) {
+	for at := int64(0); at < end; at += 101 {
+		syncs = append(syncs, syncstore.Sync{Upstream: at, Downstream: at + shift})
+	}
+	return syncs
+}
+
+// The group has consumed all 10,000 source records, and the target has 5,000 more, too many for follow to read. The search
+// expects other producers if both topics have the same name, but only the logs may decide what the group passes.
+func TestTopicNameDoesNotDecideSafety(t *testing.T) {
+	const consumed, shift = 10_000, 700
+	syncs := regularSyncs(consumed-50, shift) // the last is 9898 -> 10598
+	targetOnly, repeated := uniqueRecords(20_000, 25_000), uniqueRecords(5000, consumed)
+	for name, c := range map[string]struct {
+		sourceStart int64
+		surplus     []Record
+		ignores     bool
+		want        int64
+	}{
+		"another producer":                        {surplus: targetOnly, want: 10_700},
+		"another producer, the source deleted":    {sourceStart: consumed, surplus: targetOnly, want: 10_599},
+		"an ignored producer, the source deleted": {sourceStart: consumed, surplus: targetOnly, ignores: true, want: 15_700},
+		"a restart, the source deleted":           {sourceStart: consumed, surplus: repeated, want: 15_700},
+	} {
+		for _, hasSameName := range []bool{true, false} {
+			source := logFrom(c.sourceStart, uniqueRecords(c.sourceStart, consumed)...)
+			target := logFrom(shift, slices.Concat(uniqueRecords(0, consumed), c.surplus)...)
+			o := Options{HasOtherProducers: hasSameName, LimitReadsOnceFound: true, Topics: TopicFacts{IgnoresTargetOnly: c.ignores}}
+			got, err := NewLocator(source, target, syncs, o).Translate(consumed)
+			if err != nil || got.Offset != c.want {
+				t.Errorf("%s, same name %v: got %+v, %v; want offset %d", name, hasSameName, got, err, c.want)
+			}
+			if mustBeExact := hasSameName && c.sourceStart == 0; mustBeExact && got.Verdict != Exact {
+				t.Errorf("%s: the verdict is %v, want exact", name, got.Verdict)
 			}
 		}
 	}

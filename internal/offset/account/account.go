@@ -20,12 +20,18 @@ type Account struct {
 	// mayHaveLostEquals is set if the source is compacted and has records with equal content. A target record may then
 	// be the replica of a record that compaction has removed, and not of the equal one that it was paired with.
 	mayHaveLostEquals bool
+	// mayMatchByChance is set if the records that were read do not tell the topic from a recreated one.
+	mayMatchByChance bool
 }
 
 // Proposal is a target offset at which a consumer group might resume. It has not yet been checked for skipped records.
 type Proposal struct {
 	// Commit is the group's committed offset on the source. Offset is the target offset proposed as its translation.
 	Commit, Offset int64
+	// IsLocated is set if Offset was derived from Commit, by records, offset syncs or a checkpoint. If Offset lies in a
+	// range that is only assumed to hold replicas, the part below it then counts as consumed. Leave it unset for an
+	// offset of unknown origin, such as one that a group has on the target.
+	IsLocated bool
 	// Before is a target offset that an earlier check of the same two logs found safe, with the committed source offset
 	// that it was checked for. The target log below it need not be checked again. It may be empty.
 	Before proof.Stored
@@ -77,8 +83,8 @@ type Count struct {
 // highest lower offset that passes the check, together with the reason.
 func (a *Account) Settle(p Proposal) Settlement {
 	p.Offset = min(p.Offset, a.target.End)
-	certificate := proof.Certificate{Commit: p.Commit, Offset: p.Offset, IsLocated: true, Before: p.Before}
-	safe, obstacle := a.ledger.Certify(certificate)
+	certificate := proof.Certificate{Commit: p.Commit, Offset: p.Offset, IsLocated: p.IsLocated, Before: p.Before}
+	safe, obstacle := a.certify(certificate)
 	switch {
 	case obstacle == nil:
 		return Settlement{Safe: safe}
@@ -97,12 +103,21 @@ func (a *Account) Settle(p Proposal) Settlement {
 	return Settlement{safe, a.describe(p, safe.Value(), obstacle.Kind)}
 }
 
+// certify has package proof check an offset, and adds the doubts about the evidence, which that package takes as true.
+func (a *Account) certify(c proof.Certificate) (proof.Offset, *proof.Obstacle) {
+	safe, obstacle := a.ledger.Certify(c)
+	if a.mayMatchByChance && safe.Value() > a.target.Start {
+		safe = safe.Assuming(proof.AssumeUniqueRecords)
+	}
+	return safe, obstacle
+}
+
 // Check reports whether a group with this committed offset skips no record if it starts at a target offset, and returns
-// that offset with its evidence level. Unlike Settle, it does not assume that the target offset is the translation of
-// the committed one, and does not look for a lower one. commit is a source offset. before is the result of an earlier
+// that offset with its evidence level. It never assumes that the target offset is the translation of the committed
+// one and, unlike Settle, does not look for a lower one. commit is a source offset. before is the result of an earlier
 // check of the same logs, and may be empty.
 func (a *Account) Check(commit, offset int64, before proof.Stored) (_ proof.Offset, isSafe bool) {
-	safe, obstacle := a.ledger.Certify(proof.Certificate{Commit: commit, Offset: offset, Before: before})
+	safe, obstacle := a.certify(proof.Certificate{Commit: commit, Offset: offset, Before: before})
 	return safe, obstacle == nil
 }
 
@@ -123,7 +138,7 @@ func (a *Account) highestSafe(c proof.Certificate, refused int64) proof.Offset {
 	proposed, low := c.Offset, a.target.Start
 	certify := func(offset int64) (proof.Offset, bool) {
 		c.Offset = offset
-		safe, obstacle := a.ledger.Certify(c)
+		safe, obstacle := a.certify(c)
 		return safe, obstacle == nil
 	}
 	if _, isSafe := certify(refused); isSafe {
@@ -155,7 +170,7 @@ func (a *Account) settleBeyondLogEnd(p Proposal) Settlement {
 	safe := proof.LogStart(a.target)
 	if i := slices.IndexFunc(a.gaps, func(g gap) bool { return g.isRefused }); i >= 0 {
 		g := a.gaps[i]
-		lost := Proposal{Commit: min(g.origins.Start, a.source.End), Offset: min(g.End, p.Offset)}
+		lost := Proposal{Commit: min(g.origins.Start, a.source.End), Offset: min(g.End, p.Offset), IsLocated: p.IsLocated}
 		if lost.Commit+g.Len() > a.source.End {
 			lost.ConsumedLost = p.Commit - lost.Commit
 			safe = a.Settle(lost).Safe.Assuming(proof.AssumeSourceNotTruncated)

@@ -170,9 +170,15 @@ func (s *Survey) narrow(g gap) bool {
 		// The source has deleted the records that this gap comes from. Only the end of the gap can show whether the
 		// replicator had also replicated records that the source still has, before it restarted.
 		s.probe(g, proof.Range{Start: g.End - probeWidth, End: g.End})
+		// If no record at all is paired, only the target can show that its surplus consists of duplicates.
+		if g.isTail && s.hasUnexplainedSurplus(g) && s.affords(proof.Range{}, g.Range) {
+			s.readTarget(g.Range)
+		}
 	case !s.hasRepeatedOrigins(g) && !g.isHead && (s.Source.Reader == nil || g.origins.End <= s.Source.Start):
 		if whole := g.surroundings(); !g.isRewind() && s.affords(proof.Range{}, whole) {
 			s.readTarget(whole)
+		} else if !g.isRewind() && s.hasUnexplainedSurplus(g) {
+			s.probeForRepeat(g)
 		}
 	case len(unread) > 0:
 		first, last := unread[0], unread[len(unread)-1]
@@ -185,6 +191,15 @@ func (s *Survey) narrow(g gap) bool {
 		}
 	}
 	return s.hasReadMore
+}
+
+// probeForRepeat reads two short parts of the target that hold the same records if the surplus of g comes from one
+// restart of the replicator. If source offsets 100-119 take up target offsets 100-619, a restart has repeated 500 records,
+// so those just below 600 are also just below 100.
+func (s *Survey) probeForRepeat(g gap) {
+	for _, at := range []int64{g.Start, g.Start + g.surplus()} {
+		s.readTarget(around(at, probeWidth))
+	}
 }
 
 // bisect reads a few records in the middle of r, an unread part of the unmatched target range g, and looks for them on

@@ -24,8 +24,8 @@ type gap struct {
 	isHead bool
 	// isTail is set if no target record after the gap is matched with a source record.
 	isTail bool
-	// isJump is set if the replicator had gone back to a lower source offset, and then advanced here by more source
-	// records than the gap has room for.
+	// isJump is set if the replicator had gone back to a lower source offset, and then left out source records here:
+	// the gap has no room for them, or was read and lacks them.
 	isJump bool
 	// withEdges is Range plus the offsets at both ends that hold nothing for a consumer: transaction markers, aborted
 	// records and offsets that compaction has emptied.
@@ -66,6 +66,8 @@ func (s *Survey) findGaps(paired *proof.Ledger) []gap {
 		next.isJump = !next.isHead && !next.isTail && progress.isJump(next)
 		if next.End >= next.Start {
 			next.withEdges, next.Range = next.Range, s.withoutEmptyEdges(next.Range)
+			wasReplicatedBefore := next.origins.Start < progress.reach
+			next.isJump = next.isJump || wasReplicatedBefore && s.lacksReplicas(next)
 			gaps = append(gaps, next)
 		}
 	}
@@ -118,6 +120,26 @@ func (p *replicationProgress) isJump(g gap) bool {
 	}
 	expectedLength := float64(g.origins.Len()) * float64(p.target) / float64(p.source)
 	return float64(g.Len()) < expectedLength/2
+}
+
+// lacksReplicas reports whether the target range g was read, and does not hold each source record that it should, in
+// order. A record that compaction has removed is not missed, since its earlier replicas are gone too.
+func (s *Survey) lacksReplicas(g gap) bool {
+	if g.Len() == 0 || s.targetIsCompacted || !s.target.IsRead(g.Range) {
+		return false
+	}
+	replicas := s.target.ReadFrom(g.Start)[0].Between(g.Range)
+	for r := range s.source.Records(s.plausibleOrigins(g)) {
+		if r.Kind == proof.TransactionMarker || r.Kind == proof.Aborted && s.SkipsAborted {
+			continue
+		}
+		i := slices.IndexFunc(replicas, func(x proof.Record) bool { return x.Kind == proof.Committed && x.Fingerprint == r.Fingerprint })
+		if i < 0 {
+			return true
+		}
+		replicas = replicas[i+1:]
+	}
+	return false
 }
 
 // withoutEmptyEdges removes from both ends of r the offsets that were read and hold nothing that a consumer gets.
@@ -180,9 +202,24 @@ func (s *Survey) replicaClaims(g gap, checker *proof.Checker) (claims []proof.Cl
 		claims = append(claims, g.claim(reason, s.plausibleOrigins(g), s.assumptionFor(g, checker)))
 	}
 	if g.isRewind() || !isRestartRuledOut {
-		claims = append(claims, g.claim(proof.AnyOrder, s.possibleOrigins(g), s.assumptionFor(g, checker)))
+		restart := g.claim(proof.AnyOrder, s.possibleOrigins(g), s.assumptionFor(g, checker))
+		restart.IsSuspect = s.hasSuspectSurplus(g, checker)
+		claims = append(claims, restart)
 	}
 	return claims
+}
+
+// hasSuspectSurplus reports whether the target range g is longer than its source range, and those of its records that
+// were read give no sign of a restart: some equal neither a source record nor another target record.
+func (s *Survey) hasSuspectSurplus(g gap, checker *proof.Checker) bool {
+	// Before the first pair, a surplus is normal: compaction has removed the offset syncs of all the old restarts.
+	precedesFirstPair := g.isHead && !g.isTail
+	if s.IgnoresTargetOnly || g.isRewind() || precedesFirstPair || !s.hasUnexplainedSurplus(g) {
+		return false
+	}
+	unmatched := s.unmatched(g.Range, checker, -1)
+	isRepeated := func(r proof.Record) bool { return checker.InTarget.Occurrences(r).Len() > 1 }
+	return len(unmatched) > 0 && !slices.ContainsFunc(unmatched, isRepeated)
 }
 
 // claimBeforeFirstUnmatched returns an explanation for only the first part of the target range g, up to the first

@@ -124,3 +124,42 @@ func (s *Survey) hasEqualNeighbour(p proof.OffsetPair, direction int64) bool {
 	}
 	return source.Fingerprint == target.Fingerprint
 }
+
+// mayMatchByChance reports whether, in a failback, a recreated topic could have the same records as those that were read.
+// The cluster that the groups return to may have been rebuilt. Distinct timestamps identify a topic, and so do several
+// distinct records, or a long sequence that does not repeat itself.
+func (s *Survey) mayMatchByChance() bool {
+	const enoughDistinct, longSequence = 8, 64
+	if !s.IsFailback {
+		return false
+	}
+	var (
+		sequence  []uint64
+		firstTime int64
+	)
+	distinct := map[uint64]bool{}
+	for r := range s.target.Records(s.Target.Range) {
+		if r.Kind != proof.Committed {
+			continue
+		}
+		if len(sequence) < longSequence {
+			sequence = append(sequence, r.Fingerprint)
+		}
+		distinct[r.Fingerprint], firstTime = true, cmp.Or(firstTime, r.Time)
+		hasDistinctTimes := s.KeepsTimestamps && r.Time != firstTime
+		if hasDistinctTimes || len(distinct) == enoughDistinct {
+			return false
+		}
+	}
+	return len(sequence) > 0 && (len(sequence) < longSequence || isPeriodic(sequence))
+}
+
+// isPeriodic reports whether a sequence repeats itself, as 1 2 3 1 2 3 1 does.
+func isPeriodic(sequence []uint64) bool {
+	for period := 1; period <= len(sequence)/2; period++ {
+		if slices.Equal(sequence[period:], sequence[:len(sequence)-period]) {
+			return true
+		}
+	}
+	return false
+}

@@ -214,7 +214,7 @@ func (s *Survey) assess() *Account {
 		claims = append(claims, s.claimsFor(g, checker)...)
 	}
 	a := &Account{ledger: checker.Verify(paired, claims), source: s.Source.Range, target: s.Target.Range,
-		mayHaveLostEquals: s.sourceIsCompacted && checker.InSource.HasEquals}
+		mayHaveLostEquals: s.sourceIsCompacted && checker.InSource.HasEquals, mayMatchByChance: s.mayMatchByChance()}
 	for _, g := range gaps {
 		if g.Len() > 0 || g.isRewind() {
 			s.describe(&g, a.ledger, checker)

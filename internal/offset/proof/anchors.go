@@ -129,21 +129,35 @@ func (c *Checker) assumptionsToTrustSync(sync OffsetPair, isTargetRead bool) (a 
 	return a
 }
 
-// findUnconfirmedRewinds returns the offset syncs whose source offset is not above that of the previous sync. That
-// happens when the replicator restarts, but also when the source was truncated or recreated and no longer has what was
-// replicated. A sync is left out if both records of the previous sync were read and are equal, which shows that it was
-// a restart.
+// findUnconfirmedRewinds returns where the offset syncs go back in the source log, or may have. That happens when the
+// replicator restarts, but also when the source was truncated or recreated and no longer has what was replicated. A
+// rewind is left out if both records of the previous sync were read and are equal, which shows that it was a restart.
+//
+// The offset sync of a rewind can be lost (KAFKA-12558). Between the syncs 5 -> 5 and 29 -> 193, the target has room for
+// source offsets 0-28 of a recreated topic. That counts as a rewind to 0, unless records confirm any earlier sync.
 func (c *Checker) findUnconfirmedRewinds() (rewinds []OffsetPair) {
+	isSameTopic := false
 	for i := 1; i < len(c.Syncs); i++ {
-		before := c.Syncs[i-1]
-		if c.Syncs[i].Source > before.Source {
-			continue
+		before, sync := c.Syncs[i-1], c.Syncs[i]
+		room := sync.Target - before.Target
+		if c.hasHoles {
+			room /= 2 // with exactly-once support, each record may have its own transaction marker (KIP-618)
 		}
-		source, _ := c.Source.At(before.Source)
-		target, _ := c.Target.At(before.Target)
-		if source == nil || target == nil || source.Fingerprint != target.Fingerprint {
-			rewinds = append(rewinds, c.Syncs[i])
+		switch {
+		case c.hasEqualRecordsAt(before):
+			isSameTopic = true
+		case sync.Source <= before.Source:
+			rewinds = append(rewinds, sync)
+		case room > sync.Source && !isSameTopic:
+			rewinds = append(rewinds, OffsetPair{0, sync.Target})
 		}
 	}
 	return rewinds
+}
+
+// hasEqualRecordsAt reports whether the records at both offsets were read, and are equal.
+func (c *Checker) hasEqualRecordsAt(p OffsetPair) bool {
+	source, _ := c.Source.At(p.Source)
+	target, _ := c.Target.At(p.Target)
+	return source != nil && target != nil && source.Fingerprint == target.Fingerprint
 }

@@ -62,3 +62,24 @@ func TestEarlierLedgerProvidesAnchors(t *testing.T) {
 		}
 	}
 }
+
+// The offset syncs ascend, but the target has room between them for a recreated source topic whose first sync was lost.
+func TestRoomForARecreatedTopicCastsDoubtOnEarlierOffsetSyncs(t *testing.T) {
+	const doubted = "2 assumed syncs-current for 2 of {0 2}"
+	for name, c := range map[string]struct {
+		source string
+		last   OffsetPair
+		want   string
+	}{
+		"room":                         {"????", OffsetPair{2, 4}, doubted},
+		"no room":                      {"????", OffsetPair{2, 3}, "2 proved"},
+		"an earlier sync is confirmed": {"A???", OffsetPair{2, 4}, "2 proved"},
+		"it may be markers":            {"???|", OffsetPair{2, 4}, "2 proved"},
+		"too much for markers":         {"???|", OffsetPair{2, 7}, doubted},
+	} {
+		t.Run(name, func(t *testing.T) {
+			checker := checkerFor(c.source, "AB??????", OffsetPair{0, 0}, OffsetPair{1, 1}, c.last)
+			assertVerdict(t, checker.Verify(nil, []Claim{paired(0, 2, 0)}), Certificate{Commit: 2, Offset: 2}, c.want)
+		})
+	}
+}

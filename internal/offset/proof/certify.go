@@ -65,6 +65,9 @@ func (l *Ledger) Certify(c Certificate) (Offset, *Obstacle) {
 		if next == c.Offset || e.Target.Start > next {
 			break
 		}
+		if e.IsSuspect && c.Commit <= e.Source.End {
+			break
+		}
 		passed := e.from(next).below(c.Offset)
 		next = passed.Target.End
 		assumptions := passed.AssumptionsFor(c.Commit)

@@ -36,6 +36,10 @@ type Claim struct {
 	// Assumptions are the conditions on which the statement rests. A claim with the Reason InOrder, AnyOrder or Excused
 	// is refused if it names none.
 	Assumptions Assumptions
+	// IsSuspect is set if the range looks like the work of other producers, which could not be settled. Producers often
+	// move to the target before their consumers do, and then write just after the last consumed record. So only a
+	// group that has consumed beyond Source may pass the range.
+	IsSuspect bool
 }
 
 // Entry says which source range a range of the target log comes from. It is a Claim, or the part of one, that the

@@ -30,8 +30,8 @@ type Grade struct {
 	// target log below the translated offset.
 	AssumedRange   Range `json:"assumedRange,omitzero"`
 	AssumedOffsets int64 `json:"assumedOffsets,omitempty"`
-	// SampleSpacing is set if the order of the target's records was checked only by sampling. The samples would have found any out-of-order
-	// range of at least this many offsets.
+	// SampleSpacing is set only in the files of earlier releases, if they checked the order of the target's records by
+	// sampling. The samples would have found any out-of-order range of at least this many offsets.
 	SampleSpacing int64 `json:"sampleSpacing,omitempty"`
 }
 

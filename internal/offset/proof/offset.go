@@ -55,13 +55,6 @@ func (o Offset) FromCheckpoint() Offset {
 	return o
 }
 
-// WithSampleSpacing notes that the order of the target's records was only sampled, and that the samples would have
-// found any out-of-order range of at least this many offsets.
-func (o Offset) WithSampleSpacing(offsets int64) Offset {
-	o.stored.SampleSpacing = offsets
-	return o
-}
-
 // Stored is the result of a check, kept for later ones. It says that a target offset skips no record for a committed
 // offset, and therefore for any higher one.
 type Stored struct {

@@ -92,6 +92,19 @@ func TestWorkedExample(t *testing.T) {
 	assertVerdict(t, ledger, Certificate{Commit: 8, Offset: 0}, "0 proved")
 }
 
+// Target offsets 1-3 stand for source offset 1. A group passes such a suspect surplus only once it has consumed C.
+func TestSuspectRange(t *testing.T) {
+	surplus := assumed(AnyOrder, Range{1, 4}, Range{0, 2})
+	const passed = "4 assumed only-replicas for 3 of {1 4}"
+	for isSuspect, want := range map[bool]string{true: "target-only at 1", false: passed} {
+		surplus.IsSuspect = isSuspect
+		checker := checkerFor("A?C", "A??XC", OffsetPair{0, 0}, OffsetPair{2, 4})
+		ledger := checker.Verify(nil, []Claim{paired(0, 1, 0), surplus, paired(4, 5, 2)})
+		assertVerdict(t, ledger, Certificate{Commit: 2, Offset: 4, IsLocated: true}, want)
+		assertVerdict(t, ledger, Certificate{Commit: 3, Offset: 4, IsLocated: true}, passed)
+	}
+}
+
 func TestEarlierResult(t *testing.T) {
 	ledger := checkerFor("??????GH", "--????GH").Verify(nil, []Claim{paired(6, 8, 6)}).Keep(func(e Entry) bool { return e.Target.Start == 6 })
 	proved := Grade{Level: Proved}

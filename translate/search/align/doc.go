@@ -3,7 +3,7 @@
 //
 //  1. Bound the origin of every target record, that is, the source offset it was replicated from (origins.go, unmatched.go).
 //  2. Choose the offset after the last record that seems consumed, and count the duplicates (verify.go).
-//  3. Judge whether records outside the windows may speak against that offset (premises.go).
+//  3. Judge whether records outside the windows may lead to a more exact offset (outside.go).
 //
 // A "window" is the offset range that was read. A "replica" is the copy of a record that the replicator wrote, never a
 // broker's replica of a partition. A "doubt" is an assumption that records outside the windows could refute.

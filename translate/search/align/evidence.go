@@ -26,7 +26,7 @@ type PartitionPair struct {
 	KeepsTimestamps bool // timestamps are preserved, and are part of the fingerprints
 	// Isolation is the isolation.level with which the replicator reads the source.
 	Isolation         Isolation
-	HasOtherProducers bool // other producers may write to the target partition
+	HasOtherProducers bool // unmatched records are likely to be those of other producers; a hint for exactness
 }
 
 // Isolation is the isolation.level of the replicator's consumer. It decides whether aborted source records reach the
@@ -52,8 +52,6 @@ type EvidenceOutsideRange struct {
 	// OffsetsByTimestamp maps timestamps to the target's ListOffsets results: all target records below the returned
 	// offset are older than the timestamp.
 	OffsetsByTimestamp map[int64]int64
-	// Samples are short offset ranges read from all over the target partition, in offset order.
-	Samples []proof.RecordRange
 }
 
 // Confidence says how sure this package is of a Result. translate/search uses it to decide whether to read more records.
@@ -62,11 +60,6 @@ type Confidence struct {
 	IsCompared bool
 	// Doubts are the assumptions behind the offset, which records outside the compared ranges could refute.
 	Doubts proof.Assumptions
-	// MayMatchByChance is set if there are so few records that those of a recreated topic could match them.
-	MayMatchByChance bool
-	// SampleSpacing is set if the order of the target's records was only sampled. The samples would have found any
-	// out-of-order range of at least this many offsets.
-	SampleSpacing int64
 }
 
 // IsCertain reports whether the offset was found by comparing records, and rests on no assumption.

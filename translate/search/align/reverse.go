@@ -68,7 +68,6 @@ func (a *alignment) verifyReverse(committed int64, outside EvidenceOutsideRange)
 	}
 	if !a.hasUsefulTimestamps() && len(a.source) < fewRecords { // too few records: a recreated topic could match by chance
 		r.Confidence = r.withDoubt(proof.AssumeUniqueRecords)
-		r.MayMatchByChance = true
 	}
 	r.FoundFirstUnconsumed = next.index >= 0 && (next.min == offset || previous.index >= 0 && previous.min+1 == offset) || next == unknownOrigin && previous.index >= 0
 	if r.FoundFirstUnconsumed && a.resumesWithoutDuplicates(&r, j, outside) {

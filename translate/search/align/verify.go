@@ -46,20 +46,21 @@ func (c *Comparison) addDoubtIfNeeded(earlier, r Result, premise proof.Assumptio
 func (a *alignment) verify(committed int64, outside EvidenceOutsideRange) Result {
 	j, offset, isCompared := a.resumeOffset(committed)
 	r := Result{Offset: offset, Confidence: Confidence{IsCompared: isCompared}, TimestampToLookUp: -1}
-	if offset > a.Target.Start {
-		if floor, isRefuted := a.checkEarlierRecords(&r, committed, j, outside); isRefuted {
-			return a.lowerBound(floor, r)
-		}
+	if a.mayFollowLongerPass(&r, committed, j, outside) {
+		r.Confidence = r.withDoubt(proof.AssumeInOrder)
 	}
 	a.countDuplicates(&r, committed, j, outside.Tail)
-	if !a.isOrdered() && committed < a.Source.Start && offset > a.Target.Start { // the source deleted unconsumed records: their order on the target is unknown
+	passesRecords, isCommitDeleted := offset > a.Target.Start, committed < a.Source.Start
+	if passesRecords && isCommitDeleted && !a.isOrdered() { // the order of the deleted records on the target is unknown
 		r.Confidence, r.High, r.MaxDuplicates = r.withDoubt(proof.AssumeInOrder), a.Target.End, a.Target.End-offset
 	}
-	if len(a.classes) < len(a.source) && a.reliesOnUnsyncedRestart(j, committed) {
+	hasEqualRecords := len(a.classes) < len(a.source)
+	if hasEqualRecords && a.reliesOnUnsyncedRestart(j, committed) {
 		r.Confidence = r.withDoubt(proof.AssumeUniqueRecords)
 	}
-	isUncompared := committed < a.Source.Start || j > 0 && a.origins[j-1].index < 0 && !r.FoundFirstUnconsumed
-	if a.isOrdered() && isUncompared && offset > a.Target.Start && !a.confirmsSync() && !outside.Tail.confirmsSync() {
+	followsUnmatched := j > 0 && a.origins[j-1].index < 0 && !r.FoundFirstUnconsumed
+	reliesOnSyncs := passesRecords && a.isOrdered() && (isCommitDeleted || followsUnmatched)
+	if reliesOnSyncs && !a.confirmsSync() && !outside.Tail.confirmsSync() {
 		r.Confidence = r.withDoubt(proof.AssumeSyncsCurrent)
 	}
 	if r.MaxDuplicates > 0 && a.hasExcessRecordsAtEnd(j) {
@@ -89,44 +90,30 @@ func (a *alignment) hasExcessRecordsAtEnd(j int) bool {
 		int64(n-j) > a.origins[n].max-a.origins[j].max
 }
 
-// lowerBound returns a Result for an offset that skips no record but may be far below the exact one.
-func (a *alignment) lowerBound(offset int64, r Result) Result {
-	if offset <= a.Target.Start {
-		offset, r.Confidence = a.Target.Start, Confidence{}
-	}
-	return Result{
-		Offset:            offset,
-		Confidence:        r.Confidence,
-		High:              a.Target.End,
-		MaxDuplicates:     a.Target.End - offset,
-		TimestampToLookUp: r.TimestampToLookUp,
-	}
-}
-
 // resumeOffset returns the target offset at which a consumer must start, and its index j in a.target. It uses only compared records and syncs.
 func (a *alignment) resumeOffset(committed int64) (j int, offset int64, isCompared bool) {
 	if committed >= a.sourceWindow.From || a.hasSourceStart() {
 		j = a.firstNeeded(committed)
 	}
 	needed := a.targetOffset(j)
-	for j > 0 {
-		if !a.isConsumed(j-1, committed) && !(a.isFirstUnconsumed(j, committed) && a.origins[j-1].index >= a.origins[j].index) {
-			j--
-		} else if from := a.firstOfOtherProducers(j, committed); from < j {
-			j = from
-		} else {
-			break
-		}
+	for j > 0 && !a.isConsumed(j-1, committed) && !a.isRestartAtFirstUnconsumed(j, committed) {
+		j--
+	}
+	if a.HasOtherProducers && a.missesLastConsumed(j, committed) {
+		j = 0
 	}
 	floor := a.Target.Start
 	for _, s := range a.Syncs {
-		if s.Source < committed && s.Target < needed {
+		isConsumed := s.Source < committed && s.Target < needed
+		isFirstUnconsumed := s.Source == committed && s.Target <= needed
+		if isConsumed {
 			floor = max(floor, s.Target+1)
-		} else if s.Source == committed && s.Target <= needed && !a.HasOtherProducers {
+		} else if isFirstUnconsumed && !a.HasOtherProducers {
 			floor = max(floor, s.Target)
 		}
 	}
-	if isShown := j > 0 || a.isFirstUnconsumed(j, committed) || a.hasTargetStart(); isShown && floor <= a.targetOffset(j) {
+	isShown := j > 0 || a.isFirstUnconsumed(j, committed) || a.hasTargetStart()
+	if isShown && floor <= a.targetOffset(j) {
 		return j, a.targetOffset(j), true
 	}
 	return firstFrom(a.target, floor), floor, false
@@ -135,42 +122,24 @@ func (a *alignment) resumeOffset(committed int64) (j int, offset int64, isCompar
 // isConsumed reports whether the group certainly consumed target record j on the source. Other producers' records count as unconsumed.
 func (a *alignment) isConsumed(j int, committed int64) bool {
 	o := a.origins[j]
-	return (o.max < committed || committed >= a.Source.End) && !(o.isTargetOnly && a.HasOtherProducers)
+	if o.isTargetOnly && a.HasOtherProducers {
+		return false
+	}
+	return o.max < committed || committed >= a.Source.End
 }
 
-// firstOfOtherProducers returns the index at which the unmatched records just before target[j] begin, if other
-// producers may have written some of them. Otherwise it returns j.
-//
-// Unmatched records may also be replicas of consumed records that the source has deleted. They count as such only if
-// the source has had enough offsets since the last known replica. If the unmatched records begin before the compared
-// range, the source must also have lost the last record that the group consumed.
-func (a *alignment) firstOfOtherProducers(j int, committed int64) int {
-	if !a.HasOtherProducers {
-		return j
-	}
-	known, hasKnown := proof.OffsetPair{Source: -1, Target: a.Target.Start - 1}, a.hasTargetStart() && a.Target.Start == 0
-	for _, s := range a.Syncs {
-		if s.Target < a.targetOffset(j) {
-			known, hasKnown = proof.OffsetPair{Source: s.Source, Target: s.Target}, true
-		}
-	}
-	from := j
-	for from > 0 && a.classOf[from-1] < 0 && a.target[from-1].Offset > known.Target {
-		from--
-	}
-	if from == j {
-		return j
-	}
-	if from > 0 && a.origins[from-1].max != unbounded {
-		known, hasKnown = proof.OffsetPair{Source: a.origins[from-1].min, Target: a.target[from-1].Offset}, true
-	}
-	records := int64(j-from) + max(0, a.targetWindow.From-known.Target-1) // any unread offset may hold one
+// missesLastConsumed reports whether the source has the last consumed record, but the compared target range begins after
+// its replica: no record before j matches. The search must then look further back to find the exact offset.
+func (a *alignment) missesLastConsumed(j int, committed int64) bool {
 	i := firstFrom(a.source, committed)
 	hasLastConsumed := i > 0 && a.countAbsent(a.source[i-1].Offset, committed) == 0
-	if hasKnown && records > committed-known.Source-1 || from == 0 && !a.hasTargetStart() && hasLastConsumed {
-		return from
-	}
-	return j
+	hasMatch := slices.ContainsFunc(a.classOf[:j], func(class int32) bool { return class >= 0 })
+	return hasLastConsumed && !hasMatch && !a.hasTargetStart()
+}
+
+// isRestartAtFirstUnconsumed reports whether target record j is the first unconsumed one, and the replicator went back to it.
+func (a *alignment) isRestartAtFirstUnconsumed(j int, committed int64) bool {
+	return a.isFirstUnconsumed(j, committed) && a.origins[j-1].index >= a.origins[j].index
 }
 
 // isFirstUnconsumed reports whether target record j is certainly the next record that the consumer would read on the source.
