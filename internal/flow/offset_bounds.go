@@ -3,7 +3,6 @@ package flow
 import (
 	"cmp"
 	"fmt"
-	"sort"
 	"strconv"
 	"strings"
 
@@ -117,33 +116,16 @@ func (b *OffsetBounds) raiseLow(low int64, why boundEvidence) {
 	}
 }
 
-// narrowByInterpolation narrows the bounds by interpolating between the offset syncs around the source offset. The log end offsets
-// stand in for a missing upper sync. Call it only if every target offset holds one replicated record.
+// narrowByInterpolation may be called only if every target offset holds one replicated record.
 func (row GroupPartition) narrowByInterpolation(b *OffsetBounds) {
-	below := syncstore.Sync{Upstream: -1, Downstream: -1}
-	above := below
-	sourceEnd, state := row.SourcePartition().ValueOr(snapshot.Partition{}).End.Get()
-	if targetEnd, ok := row.TargetLogEndOffset(); ok && state == snapshot.Known {
-		above = syncstore.Sync{Upstream: sourceEnd, Downstream: targetEnd}
-	}
-	next := sort.Search(len(b.syncs), func(i int) bool { return b.syncs[i].Upstream > b.sourceOffset })
-	if next > 0 {
-		below = b.syncs[next-1]
-	}
-	if next < len(b.syncs) {
-		above = b.syncs[next]
-	}
-	hasSameOffsets := len(b.syncs) == 0 && b.logStart == 0 && above.Upstream == above.Downstream
-	if above.Upstream < b.sourceOffset || next == 0 && !hasSameOffsets {
+	ends := ranges.LogEnds{Source: row.SourcePartition().OrZero().End.ValueOr(-1), Target: row.partition.targetEnd.ValueOr(-1)}
+	counted, ok := ranges.Interpolate(b.sourceOffset, b.syncs, b.logStart, ends)
+	if !ok || !b.repeats.noneBetween(counted.Below, counted.Above) {
 		return
 	}
-	hasExtraRecords := above.Downstream-below.Downstream > above.Upstream-below.Upstream
-	if hasExtraRecords || !b.repeats.noneBetween(below, above) {
-		return
-	}
-	b.High = min(b.High, below.Downstream+b.sourceOffset-below.Upstream)
-	if low := above.Downstream - (above.Upstream - b.sourceOffset); low >= 0 {
-		b.raiseLow(low, boundEvidence{"records counted back from", &above})
+	b.High = min(b.High, counted.High)
+	if counted.Low >= 0 {
+		b.raiseLow(counted.Low, boundEvidence{"records counted back from", new(counted.Above)})
 	}
 }
 
