@@ -45,6 +45,7 @@ func (p *printer) printReport() error {
 		p.printVerboseHeader()
 		p.printStageDetails()
 		p.printFindings()
+		p.printAssumedOffsets()
 		p.printNotChecked()
 		p.printExcludedGroups()
 	} else {

@@ -1,6 +1,10 @@
 package finding
 
-import "fmt"
+import (
+	"fmt"
+
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
+)
 
 // FailoverOutcome is what would happen to a consumer group if it failed over to the target at the time of the snapshot.
 type FailoverOutcome string
@@ -94,6 +98,10 @@ type ResumePoint struct {
 	Duplicates *CountRange `json:"readAgain,omitempty"`
 	// Skipped counts replicated records that the group would never consume.
 	Skipped *CountRange `json:"skipped,omitempty"`
+	// EvidenceLevel and Assumptions say how certain it is that TargetOffset skips no record. They are empty if it may
+	// skip some, or is the group's own progress on the target.
+	EvidenceLevel proof.Level       `json:"evidenceLevel,omitempty"`
+	Assumptions   proof.Assumptions `json:"assumptions,omitempty"`
 	// AssumesRepeats is set if the target has more offsets below TargetOffset than the source has. The Skipped count
 	// then assumes that the extra offsets hold records that were replicated twice, although other producers may have
 	// written them.

@@ -6,6 +6,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
@@ -226,7 +227,6 @@ func (row GroupPartition) decideOutcome(
 ) FailoverPrediction {
 	f, sourceOffset := row.Flow, bounds.sourceOffset
 	if row.SyncSummary().Absent() && row.hasConsumedAll(sourceOffset) {
-		out.Skipped = finding.CountBetween(0, 0)
 		out.Why = "the group has consumed every record on " + f.Source
 	}
 	passed := row.RecordsPassedOver(bounds)
@@ -242,7 +242,7 @@ func (row GroupPartition) decideOutcome(
 		out.Why = "its own consumers committed this offset on " + f.Target
 		return out
 	}
-	row.addAssessment(&out, row.assessTargetOffset(bounds, targetOffset, due))
+	row.addAssessment(&out, row.AssessTargetOffset(bounds, targetOffset, due))
 	switch {
 	case passed.IsOfRecreatedSource: // the offset syncs are those of the old topic, so this comes before what they show
 		out.setPassedOver(passed)
@@ -325,20 +325,16 @@ func (row GroupPartition) explainUnconfirmedOffset(
 	return why + "; use --records to find out"
 }
 
-// addAssessment adds the unconsumed records that lie below the target offset to a prediction that so far is based only
-// on the OffsetBounds.
-func (row GroupPartition) addAssessment(out *FailoverPrediction, a offsetAssessment) {
-	out.AssumesRepeats = a.assumesRepeats
-	o := a.obstacle
-	if o == nil {
-		return
+// addAssessment adds the assessment of the target offset to a prediction.
+func (row GroupPartition) addAssessment(out *FailoverPrediction, a OffsetAssessment) {
+	out.Skipped, out.Duplicates = a.Skipped, a.Duplicates
+	if a.Obstacle != nil {
+		out.Obstacle, out.Why = a.Obstacle, row.DescribeObstacle(a.Obstacle)
 	}
-	isPendingOrUncertain := o.IsPending || o.Skipped.Min == 0
-	if out.Skipped.Min > 0 && isPendingOrUncertain {
-		return // the bounds already prove that records are skipped now, which is worse
+	if a.Safe == *out.TargetOffset && a.Skipped.IsZeroCount() {
+		out.EvidenceLevel, out.Assumptions = a.Grade.Level, a.Grade.Assumptions
+		out.AssumesRepeats = a.Grade.Assumptions&proof.AssumeSurplusIsRepeat != 0
 	}
-	out.Obstacle, out.Why = o, row.DescribeObstacle(o)
-	out.Skipped = finding.CountBetween(max(out.Skipped.Min, o.Skipped.Min), max(*out.Skipped.Max, *o.Skipped.Max))
 }
 
 // NextCommitExceedsSafeOffset reports whether the offset that MirrorMaker 2 would commit next is above Obstacle.Safe,

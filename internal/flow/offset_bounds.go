@@ -110,6 +110,25 @@ func (row GroupPartition) boundBySyncs(b *OffsetBounds, pass replicationPass) {
 	}
 }
 
+// confirmTargetOffset raises the bounds to the group's offset on the target, as far as a stored proof or the accounting
+// of offset syncs shows that it skips nothing. translate and follow commit exact offsets, which lie above what
+// MirrorMaker 2 would commit.
+func (row GroupPartition) confirmTargetOffset(b *OffsetBounds) {
+	offset := row.TargetOffset().ValueOr(-1)
+	if offset <= max(b.Low, b.logStart) {
+		return
+	}
+	wasLowKnown := b.lowKnown
+	switch stored, isStored := row.storedSafeOffset(b.sourceOffset); {
+	case isStored && stored >= offset:
+		b.raiseLow(stored, boundEvidence{what: "a stored proof"})
+		b.High, b.provenHigh = max(b.High, stored), max(b.provenHigh, stored)
+	case offset <= b.High && row.isAccountedFor(b.sourceOffset, offset):
+		b.raiseLow(offset, boundEvidence{what: "offset syncs between which both logs advance equally"})
+	}
+	b.isOnlyConfirmed = b.lowKnown && !wasLowKnown
+}
+
 func (b *OffsetBounds) raiseLow(low int64, why boundEvidence) {
 	if !b.lowKnown || low > b.Low {
 		b.Low, b.lowKnown, b.basis = low, true, why

@@ -45,6 +45,7 @@ type partitionData struct {
 	targetEnd      snapshot.Fact[int64]
 	syncs          snapshot.Fact[*snapshot.PartitionSyncs]
 	recreation     lazy[Recreation]
+	account        lazy[*partitionAccount]
 	translators    lazy[[]translator]
 	translated     lazy[SimulatedTranslation] // cached translation; translatedAt is its source offset
 	translatedAt   int64

@@ -186,6 +186,12 @@ type Partition struct {
 	EpochEnds       Fact[[]LeaderEpochEndOffset] `json:"epochs,omitzero"` // end offset of each leader epoch that a group committed, sorted by epoch
 }
 
+// MayBeTruncatedSince reports whether the log may have lost records of a commit's leader epoch (KIP-320). A leader never
+// truncates its current epoch. A commit without an epoch is not checked, just as by a consumer.
+func (p Partition) MayBeTruncatedSince(commitEpoch int32) bool {
+	return commitEpoch >= 0 && p.LeaderEpoch.ValueOr(-1) != commitEpoch
+}
+
 // LeaderEpochEndOffset is an OffsetForLeaderEpoch response (KIP-320): the highest leader epoch at or below the requested one, and that epoch's end
 // offset. Both are -1 if there is none.
 type LeaderEpochEndOffset struct {

@@ -1,0 +1,123 @@
+package flow
+
+import (
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/offset/account"
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
+)
+
+// OffsetAssessment says whether a group can resume at a target offset, how certain that is, and what it costs.
+type OffsetAssessment struct {
+	// Safe is the assessed offset or, if the checker does not accept that, the highest one below it that it does. Grade is
+	// the evidence level of Safe, as translate would give it.
+	Safe  int64
+	Grade proof.Grade
+	// Skipped and Duplicates count the records at the assessed offset.
+	Skipped, Duplicates *finding.CountRange
+	// Obstacle is set if unconsumed records may lie below the offset, although it is within the OffsetBounds.
+	Obstacle *Obstacle
+}
+
+// AssessTargetOffset assesses the group's committed offset on the target. Unless that offset is known to skip records,
+// it also counts those that due would skip, the higher offset that MirrorMaker 2 is about to commit. due is -1 if there is none.
+func (row GroupPartition) AssessTargetOffset(b *OffsetBounds, offset, due int64) OffsetAssessment {
+	out := row.assessOffset(b, offset)
+	end, _ := row.TargetLogEndOffset()
+	isCertain := out.Obstacle != nil && out.Obstacle.Skipped.Min > 0
+	isDue := offset < due && due <= end && row.Flow.IsGroupOffsetSyncOn() != tristate.No
+	if isDue && !isCertain {
+		if next := row.assessOffset(b, due).Obstacle; next != nil && (out.Obstacle == nil || next.Skipped.Min > 0) {
+			next.IsPending, out.Obstacle = true, next
+		}
+	}
+	switch o := out.Obstacle; {
+	case o == nil:
+	case out.Skipped.Min > 0 && (o.IsPending || o.Skipped.Min == 0):
+		out.Obstacle = nil // the bounds already prove that records are skipped now, which is worse
+	default:
+		out.Skipped = finding.CountBetween(max(out.Skipped.Min, o.Skipped.Min), max(*out.Skipped.Max, *o.Skipped.Max))
+	}
+	return out
+}
+
+// assessOffset takes the counts from the bounds. It takes the rest from compared records (--records) if there are any,
+// and otherwise from a stored proof or the offset syncs.
+func (row GroupPartition) assessOffset(b *OffsetBounds, offset int64) OffsetAssessment {
+	out := OffsetAssessment{Safe: offset, Skipped: b.skippedIfResumedAt(offset), Duplicates: b.duplicatesIfResumedAt(offset)}
+	if row.SyncSummary().Absent() && row.hasConsumedAll(b.sourceOffset) {
+		out.Skipped = finding.CountBetween(0, 0)
+	}
+	if c := row.RecordComparison(); c != nil && c.TargetOffset != nil && c.SourceOffset == b.sourceOffset {
+		impact, isCounted := b.comparedImpactAt(offset)
+		switch {
+		case offset <= *c.TargetOffset, isCounted && impact.Skipped == 0:
+			out.Grade = gradeOfComparison(c)
+			return out
+		case c.TargetOnly != nil:
+			out.Safe, out.Grade, out.Obstacle = *c.TargetOffset, gradeOfComparison(c), targetOnlyObstacle(c, offset)
+			return out
+		}
+	}
+	a := row.account()
+	if a == nil {
+		return out
+	}
+	proposal := account.Proposal{Commit: b.sourceOffset, Offset: offset, IsLocated: out.Skipped.IsZeroCount()}
+	if stored, isStored := row.storedSafeOffset(b.sourceOffset); isStored && offset <= stored {
+		proposal.Before = proof.Stored{Commit: b.sourceOffset, Offset: offset, Grade: proof.Grade{Level: proof.Bounded}}
+	}
+	settled := a.Settle(proposal)
+	safe := settled.Safe.AsLowerBound()
+	if safe.Value() > b.logStart && row.SourcePartition().OrZero().MayBeTruncatedSince(row.SourceCommit().OrZero().LeaderEpoch) {
+		safe = safe.Assuming(proof.AssumeSourceNotTruncated)
+	}
+	out.Safe, out.Grade = safe.Value(), safe.Grade()
+	// Only a rewind of replication makes an Obstacle. An offset that is simply too high lies above b.High.
+	isUnconsumed := settled.Obstacle != nil && settled.Obstacle.Kind == proof.Unconsumed
+	isBeforeRewind := a.rewinds.last != nil && out.Safe < a.rewinds.last.After.Downstream
+	if isUnconsumed && isBeforeRewind && a.hasAnchors && offset <= b.High {
+		out.Obstacle = a.rewinds.rewindObstacle(a.Account, proposal, settled)
+	}
+	return out
+}
+
+// gradeOfComparison returns the grade that the checker gave when the records were compared.
+func gradeOfComparison(c *snapshot.RecordComparison) proof.Grade {
+	grade := proof.Grade{Level: proof.Level(c.EvidenceLevel)}
+	_ = grade.Assumptions.UnmarshalText([]byte(c.Assumptions)) // it ignores unknown names, and never fails
+	return grade.WithDefaultLevel()
+}
+
+// CheckpointSkipsRecords reports whether unconsumed records are known to lie below the offset that group offset sync
+// would commit next. It does not matter whether group offset sync is enabled.
+func (row GroupPartition) CheckpointSkipsRecords() bool {
+	sourceOffset := row.SourceOffset().ValueOr(-1)
+	if sourceOffset < 0 || row.Part < 0 {
+		return false
+	}
+	o := row.assessOffset(row.OffsetBounds(sourceOffset), row.pendingCommit(sourceOffset)).Obstacle
+	return o != nil && o.Skipped.Min > 0
+}
+
+// storedSafeOffset returns the highest target offset that a stored proof allows for the committed source offset.
+func (row GroupPartition) storedSafeOffset(sourceOffset int64) (offset int64, ok bool) {
+	if len(row.Flow.snapshotFlow.StoredProofs) == 0 {
+		return 0, false
+	}
+	proofs := CachePerFlow(row.Flow, "stored proofs", func(f *Flow) map[rowID][]snapshot.StoredProof {
+		out := map[rowID][]snapshot.StoredProof{}
+		for _, p := range f.snapshotFlow.StoredProofs {
+			id := rowID{p.Group, p.Topic, p.Partition}
+			out[id] = append(out[id], p)
+		}
+		return out
+	})
+	for _, p := range proofs[rowID{row.Group, row.Topic, row.Part}] {
+		if p.SourceOffset <= sourceOffset {
+			offset, ok = max(offset, p.SafeOffset), true
+		}
+	}
+	return offset, ok
+}
