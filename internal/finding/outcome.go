@@ -98,8 +98,8 @@ type ResumePoint struct {
 	Duplicates *CountRange `json:"readAgain,omitempty"`
 	// Skipped counts replicated records that the group would never consume.
 	Skipped *CountRange `json:"skipped,omitempty"`
-	// EvidenceLevel and Assumptions say how certain it is that TargetOffset skips no record. They are empty if it may
-	// skip some, or is the group's own progress on the target.
+	// EvidenceLevel and Assumptions say how certain it is that TargetOffset skips no record. They are empty if it
+	// cannot be accounted for, or is the group's own progress on the target.
 	EvidenceLevel proof.Level       `json:"evidenceLevel,omitempty"`
 	Assumptions   proof.Assumptions `json:"assumptions,omitempty"`
 	// AssumesRepeats is set if the target has more offsets below TargetOffset than the source has. The Skipped count

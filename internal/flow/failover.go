@@ -331,7 +331,7 @@ func (row GroupPartition) addAssessment(out *FailoverPrediction, a OffsetAssessm
 	if a.Obstacle != nil {
 		out.Obstacle, out.Why = a.Obstacle, row.DescribeObstacle(a.Obstacle)
 	}
-	if a.Safe == *out.TargetOffset && a.Skipped.IsZeroCount() {
+	if a.Accepts(*out.TargetOffset) {
 		out.EvidenceLevel, out.Assumptions = a.Grade.Level, a.Grade.Assumptions
 		out.AssumesRepeats = a.Grade.Assumptions&proof.AssumeSurplusIsRepeat != 0
 	}

@@ -3,6 +3,7 @@ package flow
 import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/offset/account"
+	"github.com/mm2doctor/mm2doctor/internal/offset/checkpoint"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
@@ -18,6 +19,13 @@ type OffsetAssessment struct {
 	Skipped, Duplicates *finding.CountRange
 	// Obstacle is set if unconsumed records may lie below the offset, although it is within the OffsetBounds.
 	Obstacle *Obstacle
+}
+
+// Accepts reports whether Grade applies to the assessed offset. If the bounds leave open whether it skips records, it can
+// only be assumed.
+func (a OffsetAssessment) Accepts(offset int64) bool {
+	isAssumed := a.Skipped.Min == 0 && a.Grade.Level == proof.Assumed
+	return a.Safe == offset && (a.Skipped.IsZeroCount() || isAssumed)
 }
 
 // AssessTargetOffset assesses the group's committed offset on the target. Unless that offset is known to skip records,
@@ -64,12 +72,18 @@ func (row GroupPartition) assessOffset(b *OffsetBounds, offset int64) OffsetAsse
 	if a == nil {
 		return out
 	}
-	proposal := account.Proposal{Commit: b.sourceOffset, Offset: offset, IsLocated: out.Skipped.IsZeroCount()}
+	isConfirmed := out.Skipped.IsZeroCount()
+	c, trust := row.checkpointFor(b.sourceOffset)
+	restsOnCheckpoint := !isConfirmed && c.Downstream == offset && trust == checkpoint.Doubtful
+	proposal := account.Proposal{Commit: b.sourceOffset, Offset: offset, IsLocated: isConfirmed || restsOnCheckpoint}
 	if stored, isStored := row.storedSafeOffset(b.sourceOffset); isStored && offset <= stored {
 		proposal.Before = proof.Stored{Commit: b.sourceOffset, Offset: offset, Grade: proof.Grade{Level: proof.Bounded}}
 	}
 	settled := a.Settle(proposal)
 	safe := settled.Safe.AsLowerBound()
+	if restsOnCheckpoint {
+		safe = safe.Assuming(proof.AssumeCheckpointRight)
+	}
 	if safe.Value() > b.logStart && row.SourcePartition().OrZero().MayBeTruncatedSince(row.SourceCommit().OrZero().LeaderEpoch) {
 		safe = safe.Assuming(proof.AssumeSourceNotTruncated)
 	}

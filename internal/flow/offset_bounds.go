@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
+	"github.com/mm2doctor/mm2doctor/internal/offset/checkpoint"
 	"github.com/mm2doctor/mm2doctor/internal/offset/ranges"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
@@ -81,7 +82,8 @@ func (row GroupPartition) OffsetBounds(sourceOffset int64) *OffsetBounds {
 	if b.dense {
 		row.narrowByInterpolation(b)
 	}
-	if c, ok := row.safeCheckpoint(sourceOffset); ok {
+	// A checkpoint narrows the bounds when compaction has removed the offset sync that it was translated from.
+	if c, trust := row.checkpointFor(sourceOffset); trust == checkpoint.LowerBound {
 		b.raiseLow(c.Downstream, boundEvidence{"checkpoint", &syncstore.Sync{Upstream: c.Upstream, Downstream: c.Downstream}})
 	}
 	b.Low = min(b.Low, b.High)
@@ -171,23 +173,26 @@ func (d duplicateStats) noneBetween(below, above syncstore.Sync) bool {
 	return d.times == 0 || below.Downstream >= d.last.After.Downstream || d.times == 1 && above.Downstream <= d.last.Before.Downstream
 }
 
-// safeCheckpoint returns the group's checkpoint if resuming there skips no records, which only 3.4.1 and later guarantee (KAFKA-12468). A
-// checkpoint can narrow the bounds when compaction has removed the offset sync that it was translated from.
-func (row GroupPartition) safeCheckpoint(sourceOffset int64) (snapshot.Checkpoint, bool) {
-	f := row.Flow
-	c, st := row.Checkpoint().Get()
-	mayExtrapolate := f.MayExtrapolate()
-	if st != snapshot.Known || c.Downstream < 0 || c.Upstream > sourceOffset || mayExtrapolate {
-		return c, false
+// checkpointFor returns the group's checkpoint, and how far it can be trusted for a committed source offset.
+func (row GroupPartition) checkpointFor(sourceOffset int64) (snapshot.Checkpoint, checkpoint.Trust) {
+	c, isKnown := row.Checkpoint().Value()
+	if !isKnown || c.Upstream > sourceOffset {
+		return c, checkpoint.MaySkip
 	}
-	if syncs, st := f.Syncs().Get(); st == snapshot.Known && syncs.ExtrapolatedLast >= c.Time {
-		return c, false
+	return c, row.Flow.CheckpointEvidence(row.Topic, row.Part).Trust(c.Downstream, c.Time)
+}
+
+// CheckpointEvidence returns what the snapshot says about the checkpoints of a source partition.
+func (f *Flow) CheckpointEvidence(topic string, partition int32) checkpoint.Evidence {
+	p, syncs := f.resolvePartition(topic, partition), f.Syncs().OrZero()
+	hasTargetGoneBack := p.syncs.Known() && p.syncs.OrZero().DownstreamRewinds > 0
+	return checkpoint.Evidence{
+		MayExtrapolate:    f.MayExtrapolate(),
+		LastExtrapolated:  syncs.ExtrapolatedLast,
+		AreSyncsCompacted: syncs.Records < syncs.End,
+		MayBeOfOldTopic:   hasTargetGoneBack || f.MayHaveSyncsOfOldTopic(topic),
+		TargetEnd:         p.targetEnd.ValueOr(-1),
 	}
-	if ps, st := row.SyncSummary().Get(); st == snapshot.Known && ps.DownstreamRewinds > 0 {
-		return c, false // the target topic may have been recreated since this checkpoint
-	}
-	end, ok := row.TargetLogEndOffset()
-	return c, ok && c.Downstream <= end
 }
 
 // targetOffsetsAreDense reports whether every target offset holds one replicated record: no other producers, markers or compaction.

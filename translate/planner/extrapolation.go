@@ -8,6 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/offset/checkpoint"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -33,11 +34,16 @@ func (d *Draft) extrapolates() (may, must bool) {
 	return may, must
 }
 
-// mayBeExtrapolated reports whether an offset that MirrorMaker 2 translated at the given time (ms) may be extrapolated. That is possible
-// even with a new release running, since old checkpoints survive an upgrade.
-func (d *Draft) mayBeExtrapolated(written int64) bool {
-	may, _ := d.extrapolates()
-	return may || written <= d.newestOvershoot().until
+// checkpointEvidence returns the flow's evidence on the checkpoints of a row's partition, with what only a plan knows:
+// the saved snapshot, and the log end offsets that it has read since.
+func (d *Draft) checkpointEvidence(r *plan.Row) (e checkpoint.Evidence) {
+	if d.groupSyncFlow != nil {
+		e = d.groupSyncFlow.CheckpointEvidence(r.Topic, r.Partition)
+		e.MayBeOfOldTopic = e.MayBeOfOldTopic || d.isTopicRecreated(r.Topic)
+	}
+	e.MayExtrapolate, _ = d.extrapolates()
+	e.OldReleaseUntil, e.TargetEnd = d.newestOvershoot().until, r.TargetLogEnd
+	return e
 }
 
 // overshoot is a checkpoint beyond the target's log end offset. Only MirrorMaker 2 before 3.4.1 writes such checkpoints.
@@ -103,7 +109,7 @@ func (d *Draft) maySkipRefusal(r *plan.Row, at int64) *plan.Refusal {
 	if d.sel.Options.RequireProof {
 		next += " and omit --require-proof"
 	}
-	_, must := d.extrapolates()
+	may, must := d.extrapolates()
 	const who = "either version 3.4.0 or earlier wrote that offset, or the target topic has since been recreated"
 	switch b := d.newestOvershoot(); {
 	case at > r.TargetLogEnd:
@@ -112,6 +118,8 @@ func (d *Draft) maySkipRefusal(r *plan.Row, at int64) *plan.Refusal {
 		because += fmt.Sprintf(": another checkpoint has offset %d for %s-%d, whose log end offset is %d; %s", b.checkpoint.Downstream, b.checkpoint.Topic, b.checkpoint.Partition, b.end, who)
 	case must:
 		because += ": versions up to 3.4.0 extrapolate offsets"
+	case !may:
+		because += ": it is no newer than checkpoints that version 3.4.0 or earlier has extrapolated"
 	default:
 		because = "the MirrorMaker 2 version is unknown, and checkpoints from version 3.4.0 or earlier can make a " +
 			"group skip records. The plan has no other way to translate the offsets"

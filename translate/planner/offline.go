@@ -29,7 +29,7 @@ func TranslateOffline(s *snapshot.Snapshot, ps []TranslationRequest) []Translati
 		out[i] = translateFromSnapshot(s, of(p.From.Cluster), of(p.To.Cluster), p, rangers)
 		t := &out[i]
 		if syncs, lack := syncsIn(s, p.Syncs); t.Target != nil && lack == "" && !p.Syncs.IsFailback && accounts[p.PartitionPair] == nil {
-			locator, _ := flow.NewOffsetSyncLocator(syncs)
+			locator := ranges.NewLocator(flow.CurrentSyncs(syncs, t.logEnds()), ranges.EvictedRuns{})
 			accounts[p.PartitionPair] = account.FromSyncs(p.Syncs.Partitions(t.Source, *t.Target, locator))
 		}
 		t.Account = accounts[p.PartitionPair]
@@ -41,7 +41,7 @@ func translateFromSnapshot(s *snapshot.Snapshot, from, to *flow.Cluster, p Trans
 	t := TranslationResult{
 		Source:         boundsOf(from, p.From.TopicPartition),
 		Target:         boundsOf(to, p.To.TopicPartition),
-		EpochUnchecked: p.LeaderEpoch != nil,
+		EpochUnchecked: p.LeaderEpoch != nil && from.Partition(p.From.Topic, p.From.Partition).OrZero().MayBeTruncatedSince(*p.LeaderEpoch),
 	}
 	switch {
 	case t.Target == nil:
@@ -56,20 +56,25 @@ func translateFromSnapshot(s *snapshot.Snapshot, from, to *flow.Cluster, p Trans
 		t.Reason = lack
 		return t
 	}
-	ends := ranges.LogEnds{Source: -1, Target: t.Target.End}
-	if t.Source != nil {
-		ends.Source = t.Source.End
-	}
 	if rangers[of] == nil {
 		rangers[of] = BoundsFuncFromSyncs(of)
 	}
-	t.SyncBounds, t.Reason = rangers[of](p.Offset, ends)
+	t.SyncBounds, t.Reason = rangers[of](p.Offset, t.logEnds())
 	if t.SyncBounds == nil {
 		return t
 	}
 	t.Reason = "a snapshot contains no records"
 	t.Impacts = t.SyncBounds.EstimateImpacts(*t.Target, p.CompareOffsets)
 	return t
+}
+
+// logEnds returns the log end offsets of both partitions. The target's must be known.
+func (t *TranslationResult) logEnds() ranges.LogEnds {
+	ends := ranges.LogEnds{Source: -1, Target: t.Target.End}
+	if t.Source != nil {
+		ends.Source = t.Source.End
+	}
+	return ends
 }
 
 // EstimateImpacts returns upper bounds on duplicates and skipped records for each start offset in at, from offset differences alone.

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"sort"
 
+	"github.com/mm2doctor/mm2doctor/internal/offset/checkpoint"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
@@ -103,9 +104,10 @@ func (d *Draft) checkpointFloorsOf(x *rowDraft) []checkpointFloor {
 		return x.floors
 	}
 	all := d.checkpoints(x.To.TopicPartition)
+	evidence := d.checkpointEvidence(x.row)
 	var order []int
 	for i, c := range all {
-		if c.Downstream >= 0 && !d.isRecreatedSince(x.row, c.Time) {
+		if evidence.Trust(c.Downstream, c.Time) == checkpoint.LowerBound && !d.isRecreatedSince(x.row, c.Time) {
 			order = append(order, i)
 		}
 	}

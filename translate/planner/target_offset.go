@@ -7,6 +7,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/offset/checkpoint"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/exactness"
@@ -193,7 +194,7 @@ func (d *Draft) checkSkipAndRewind(g *groupDraft, x *rowDraft) {
 			"groups are not affected", d.to.Alias, d.from.Alias, duplicates)
 		c, st := x.checkpoint.Get()
 		isCheckpoint := st == snapshot.Known && c.Downstream == b.Offset
-		isDoubtful := isCheckpoint && (d.mayBeExtrapolated(c.Time) || row.ResumeAt != nil)
+		isDoubtful := isCheckpoint && (d.checkpointEvidence(row).Trust(c.Downstream, c.Time) == checkpoint.MaySkip || row.ResumeAt != nil)
 		if mayBeRight := !isDoubtful && row.Bound != nil && row.Basis != plan.ByFile && b.Offset <= row.Bound[1]; mayBeRight {
 			next = fmt.Sprintf("%d may be correct: the translated offset is between %d and %d. Keep it if translate, follow or a consumer on %s committed it; to be sure that nothing is skipped, use --allow-rewind", b.Offset, to, row.Bound[1], d.to.Alias)
 		}

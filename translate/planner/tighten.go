@@ -55,13 +55,10 @@ func (d *Draft) raisedByCheckpoint(x *rowDraft, t *TranslationResult, c *choice)
 }
 
 // lowerBoundCheckpoint returns the checkpoint, of any group, that gives the highest lower bound for x's translated offset. It returns nil
-// if records were compared, or if checkpoints are unreliable: before MirrorMaker 2 3.4.1, or in a topic recreated or replicated again.
+// if records were compared, if the partition is being replicated again, or if no checkpoint can be trusted.
 func (d *Draft) lowerBoundCheckpoint(x *rowDraft, t *TranslationResult) *snapshot.Checkpoint {
 	r := x.row
 	if !d.isOfGroupSyncFlow(x) || r.SourceCommit == nil || t.RecordMatch != nil || t.SyncBounds != nil && t.SyncBounds.IsReplicatedAgain {
-		return nil
-	}
-	if may, _ := d.extrapolates(); may || d.isTopicRecreated(r.Topic) {
 		return nil
 	}
 	stairs := d.checkpointFloorsOf(x)

@@ -7,6 +7,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
+	"github.com/mm2doctor/mm2doctor/internal/offset/checkpoint"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/exactness"
@@ -204,11 +205,16 @@ func (d *Draft) fromMM2(x *rowDraft, t *TranslationResult) *choice {
 // fromMM2Offset returns the choice for an offset that MirrorMaker 2 translated at the given time (ms).
 func (d *Draft) fromMM2Offset(x *rowDraft, t *TranslationResult, basis plan.TranslationMethod, offset, written int64, evidence string) *choice {
 	r := x.row
-	if d.mayBeExtrapolated(written) && offset > r.TargetLogStart {
+	trust := d.checkpointEvidence(r).Trust(offset, written)
+	if trust == checkpoint.MaySkip && offset > r.TargetLogStart {
 		return d.fromExtrapolated(x, basis, offset, evidence)
 	}
-	return d.withCheckedOffset(x, t, &choice{proposed: offset, basis: basis, verdict: exactness.LowerBound, evidence: evidence, sync: r.Sync,
+	c := d.withCheckedOffset(x, t, &choice{proposed: offset, basis: basis, verdict: exactness.LowerBound, evidence: evidence, sync: r.Sync,
 		bound: &[2]int64{offset, max(offset, r.TargetLogEnd)}, maxDuplicates: max(0, r.TargetLogEnd-offset)})
+	if trust == checkpoint.Doubtful && c.offset.Value() > r.TargetLogStart {
+		c.offset = c.offset.Assuming(proof.AssumeCheckpointRight)
+	}
+	return c
 }
 
 func (d *Draft) describeCheckpoint(c *snapshot.Checkpoint) string {
