@@ -43,6 +43,9 @@ func FindFragments(lines []string) map[int]int {
 	for i, untrimmed := range lines {
 		line := strings.TrimSpace(untrimmed)
 		if neutralLine.MatchString(line) && !hasSecretKey(line) {
+			if word := strings.TrimLeft(line, "#!/ "); bareWord.MatchString(word) { // a key in a comment can be cut too
+				previous = word
+			}
 			continue
 		}
 		switch {
