@@ -20,13 +20,13 @@ func TestUnreadCommitsAreNamedWithTheirReason(t *testing.T) {
 	r, _ := Run(&snapshot.Snapshot{Clusters: []snapshot.Cluster{{Alias: "b", Groups: groups}}}, Options{})
 	var got []string
 	for _, n := range r.NotChecked {
-		if n.Check == "MM2D-307" {
+		if n.Check == "MM2D-307" && n.IsDetail {
 			got = append(got, n.Why)
 		}
 	}
 	want := []string{
-		"unknown for audit: commit times, expired or deleted offsets (" + reason.String() + ")",
-		"unknown for billing: expired or deleted offsets (" + reason.String() + ")",
+		"not read for audit: commit times, expired or deleted offsets (" + reason.String() + ")",
+		"not read for billing: expired or deleted offsets (" + reason.String() + ")",
 	}
 	if !slices.Equal(got, want) || !slices.Contains(r.Summary.NotRead, "commit history on b") {
 		t.Errorf("not checked %q, not read %q", got, r.Summary.NotRead)

@@ -70,7 +70,9 @@ func unreadCommits(model *flow.Model) (entries []finding.NotChecked) {
 		for _, missing := range slices.Sorted(maps.Keys(ids)) {
 			entries = append(entries, finding.NotChecked{
 				Check: codes.TargetOffsetsExpired.String(),
-				Why:   "unknown for " + flow.JoinTruncated(ids[missing], 3) + ": " + missing,
+				Why:   "not read for " + flow.JoinTruncated(ids[missing], 3) + ": " + missing,
+				// Managed services hide the topic, so this would be on every screen of their users.
+				IsDetail: true,
 			})
 		}
 	}

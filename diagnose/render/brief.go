@@ -51,8 +51,8 @@ func (p *printer) briefLines() []briefLine {
 		if again := cmp.Or(p.waitCommand(), p.recordsCommand()); again != "" {
 			out = append(out, briefLine{"Verify", p.clean(again)})
 		}
-		if len(p.report.NotChecked) > 0 {
-			say("Not checked", p.report.NotChecked[0].Why)
+		if notChecked := p.mainNotChecked(); len(notChecked) > 0 {
+			say("Not checked", notChecked[0].Why)
 		}
 		return out
 	}

@@ -44,7 +44,7 @@ func (p *printer) printOtherFindings() {
 	if n := len(told) - maxOtherFindings; n > 0 {
 		more, told = append(more, finding.CountWithNoun(n, "more finding")), told[:maxOtherFindings]
 	}
-	if len(told)+len(notices)+remarks > 0 || !omitsRemarks && len(p.report.NotChecked)+len(p.report.SkippedGroups) > 0 {
+	if len(told)+len(notices)+remarks > 0 || !omitsRemarks && len(p.mainNotChecked())+len(p.report.SkippedGroups) > 0 {
 		p.Blank()
 	}
 	for _, f := range told {
@@ -68,7 +68,7 @@ func (p *printer) printOtherFindings() {
 		more = append(more, finding.CountWithNoun(remarks, "info finding"))
 	}
 	explainsVerdict := p.primaryFinding() == nil
-	if len(p.report.NotChecked) > 0 && (!omitsRemarks || explainsVerdict) {
+	if len(p.mainNotChecked()) > 0 && (!omitsRemarks || explainsVerdict) {
 		p.firstNotChecked()
 	}
 	for i := 0; i < len(p.report.SkippedGroups) && !omitsRemarks; i++ {
@@ -79,11 +79,16 @@ func (p *printer) printOtherFindings() {
 	}
 }
 
+// mainNotChecked returns the checks that could not run, without those that only -v and JSON list.
+func (p *printer) mainNotChecked() []finding.NotChecked {
+	return slices.DeleteFunc(slices.Clone(p.report.NotChecked), func(n finding.NotChecked) bool { return n.IsDetail })
+}
+
 // firstNotChecked prints the reason for the first check that could not run, which may be why the verdict is unknown.
 func (p *printer) firstNotChecked() {
-	n := &p.report.NotChecked[0]
+	n := &p.mainNotChecked()[0]
 	text := strings.TrimRight(p.prose(n.Why), ".")
-	if more := len(p.report.NotChecked) - 1; more > 0 {
+	if more := len(p.mainNotChecked()) - 1; more > 0 {
 		text += ". -v lists " + finding.CountWithNoun(more, "more check") + " that could not run"
 	}
 	p.field("unknown", text)

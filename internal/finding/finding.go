@@ -188,4 +188,6 @@ type NotChecked struct {
 	Count   int      `json:"subjectCount,omitempty"`
 	Why     string   `json:"why"`
 	Needs   string   `json:"decidedBy,omitempty"`
+	// IsDetail keeps the entry off the first screen.
+	IsDetail bool `json:"-"`
 }
