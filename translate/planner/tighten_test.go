@@ -25,6 +25,11 @@ func TestTighten(t *testing.T) {
 			c.Newest = append([]snapshot.Checkpoint{{Group: "aaa", Topic: "a.orders", Upstream: up, Downstream: down, Time: checkpointed}}, c.Newest...)
 		})
 	}
+	extrapolatedAt := func(time int64) func(*snapshot.Snapshot) {
+		return func(s *snapshot.Snapshot) {
+			s.Flows[0].Syncs = snapshot.KnownFact(snapshot.OffsetSyncSummary{ExtrapolatedLast: time})
+		}
+	}
 	later := func(verdict string) *statefile.State {
 		return &statefile.State{Flow: "a->b", TargetID: "cluster-of-b", Positions: []statefile.Entry{{Group: "other", Topic: "orders", TargetTopic: "a.orders", TargetTopicID: "orders-on-b", Offset: 998450, Target: 898300, Verdict: exactness.Verdict(verdict), Time: checkpointed - 1}}}
 	}
@@ -47,6 +52,8 @@ func TestTighten(t *testing.T) {
 		{name: "beyond what the syncs allow", change: other(998000, 898501), version: "3.9.1", answer: plain, to: 896000, high: 898500, basis: "range", again: 1599, skip: 901},
 		{name: "which release is not known", version: "", answer: plain, to: -1, high: 898500, advises: "--mm2-version 3.9.1"},
 		{name: "a release that counts on", version: "3.3.1", answer: plain, to: -1, high: 898500, advises: "Add --allow-rewind if a failover drill"},
+		{name: "written before an upgrade", change: extrapolatedAt(checkpointed + 101_000), version: "3.9.1", answer: plain, to: -1, high: 898500, advises: "Add --allow-rewind if a failover drill"},
+		{name: "written after an upgrade", change: extrapolatedAt(checkpointed - 1), version: "3.9.1", answer: plain, to: 896901, high: 898500, basis: "checkpoint", again: 1599},
 		{name: "copied again", version: "3.9.1", answer: planner.TranslationResult{SyncBounds: &planner.SyncBounds{Low: 896000, High: 898500, IsReplicatedAgain: true}}, to: -1, high: 898500, advises: "--allow-rewind"},
 		{name: "records were compared in vain", version: "3.9.1", answer: planner.TranslationResult{SyncBounds: plain.SyncBounds, RecordMatch: &search.Translation{Low: 0, High: 900000}}, to: -1, high: 898500, advises: "--allow-rewind"},
 		{name: "a later position is proved", version: "3.9.1", state: later("exact"), answer: plain, to: 896901, high: 898300, basis: "checkpoint", again: 1399, skip: 0},
