@@ -5,7 +5,9 @@ import (
 	"context"
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/diagnose/engine"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/lag"
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -14,6 +16,7 @@ import (
 // also compared with a much older one, to show whether pending checkpoints or commits have missed their deadline.
 type Series struct {
 	options   Options
+	history   *lag.History
 	last      *Result // nil if no flow could be read
 	baselines []baseline
 	readable  []string // the flows that the last diagnosis could read
@@ -30,9 +33,16 @@ type baseline struct {
 	successor *snapshot.Snapshot
 }
 
-func NewSeries(o Options) *Series {
+// NewSeries returns a Series that continues the history of the replication lag.
+func NewSeries(o Options, history *lag.History) *Series {
 	o.setDefaults()
-	return &Series{options: o, baselines: []baseline{
+	load := o.LoadEngineOptions
+	o.LoadEngineOptions = func() (engine.Options, error) {
+		options, err := load()
+		options.LagHistory = history
+		return options, err
+	}
+	return &Series{options: o, history: history, baselines: []baseline{
 		{deadlineOf: func(f *flow.Flow) int64 { return f.CheckpointDeadlineMs() + f.GroupSyncDeadlineMs() }},
 		{deadlineOf: func(f *flow.Flow) int64 { return f.GroupDiscoveryDeadlineMs() + f.GroupSyncDeadlineMs() }},
 	}}
@@ -45,6 +55,7 @@ func (s *Series) Next(ctx context.Context, from *session.Session) (*Result, erro
 		s.startOver(nil)
 		return nil, err
 	}
+	defer s.history.FinishRound(r.Snapshot.TakenAt)
 	return s.add(r)
 }
 

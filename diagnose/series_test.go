@@ -7,6 +7,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/engine"
 	"github.com/mm2doctor/mm2doctor/fixtures/flows"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow/lag"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -28,7 +29,7 @@ func verdicts(t *testing.T, s *Series, edit func(*snapshot.Snapshot), minutesAgo
 }
 
 func TestSeriesReportsPendingWorkThatLasts(t *testing.T) {
-	s := NewSeries(Options{})
+	s := NewSeries(Options{}, new(lag.History))
 	got := verdicts(t, s, func(*snapshot.Snapshot) {}, 5, 4.95, 3, 0.05, 0)
 	if want := []string{"healthy MM2D-205", "healthy MM2D-205", "broken MM2D-205", "broken MM2D-205", "broken MM2D-205"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
@@ -49,7 +50,7 @@ func TestSeriesComparesOtherFlowsWhileOneIsUnreadable(t *testing.T) {
 		{"it has just returned", []bool{false, false, true}, finding.VerdictHealthy},
 		{"it has just gone", []bool{true, true, false}, finding.VerdictHealthy},
 	} {
-		s := NewSeries(Options{})
+		s := NewSeries(Options{}, new(lag.History))
 		var got *Result
 		for i, isReadable := range c.isReadable {
 			snap := flows.ReadSnapshot(t, "fixtures/codes/MM2D-205/bundle.json")
@@ -70,7 +71,7 @@ func TestSeriesComparesOtherFlowsWhileOneIsUnreadable(t *testing.T) {
 
 // By default, groups are discovered far less often than checkpoints are emitted.
 func TestSeriesWaitsForSlowGroupDiscovery(t *testing.T) {
-	got := verdicts(t, NewSeries(Options{}), func(snap *snapshot.Snapshot) {
+	got := verdicts(t, NewSeries(Options{}, new(lag.History)), func(snap *snapshot.Snapshot) {
 		for _, config := range []*snapshot.Fact[snapshot.ConnectorConfigs]{&snap.Flows[0].FileConfig, &snap.Flows[0].RunningConfig} {
 			c := config.ValueOr(snapshot.ConnectorConfigs{})
 			flows.SetConfig(&c.Checkpoint, "refresh.groups.interval.seconds", "600")

@@ -5,9 +5,11 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/lag"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
@@ -22,17 +24,24 @@ func pendingOutcome(
 	if offsetIsDue {
 		start.DueSeconds = offsetDueSeconds(row)
 	}
-	isOffsetStuck := offsetIsDue && (!row.IsGroupOffsetSyncProgressing() || start.DueSeconds*1000 > flow.MaxPendingMs)
+	isOffsetStuck := offsetIsDue && (!row.IsGroupOffsetSyncProgressing() || start.DueSeconds*1000 > lag.MaxPendingMs)
 	isActive := f.IsMM2Active(hasReplicationLag(row)) == tristate.Yes
-	start.Stalled = isRefuted || isOffsetStuck || row.IsReplicationStalled() || start.Unreplicated == nil || !isActive
+	progress := row.Progress()
+	hasNotBegun := progress.WasNeverReplicated && progress.Records > 0
+	lacksSignOfWork := start.Unreplicated == nil || hasNotBegun || isReplicationStalled(row)
+	start.Stalled = isRefuted || isOffsetStuck || lacksSignOfWork || !isActive
 
+	if !start.Stalled && progress.CatchUp.Length == lag.MayBeLong {
+		start.Why, start.DueSeconds = describeUndatedBacklog(row), 0
+		return finding.OutcomeUnknown, &start
+	}
 	if start.Stalled {
 		start.Why += stallReason(row)
 	}
 
-	lastWork := row.LastSignOfWork()
+	lastWork := lastSignOfWork(row)
 	idleMs := f.Model.SnapshotStartMs - lastWork
-	if idleMs <= f.PendingDeadlineMs() || f.Model.IsFromPaste() { // pasted output shows no times, and is never healthy
+	if idleMs <= pendingDeadlineMs(f) || f.Model.IsFromPaste() { // pasted output shows no times, and is never healthy
 		return finding.OutcomePending, &start
 	}
 	start.Stalled, start.DueSeconds = true, 0
@@ -40,7 +49,7 @@ func pendingOutcome(
 	if lastWork > 0 {
 		start.Why += " in the last " + finding.FormatAge(idleMs)
 	}
-	if isRefuted && row.IsReplicationStalled() {
+	if isRefuted && isReplicationStalled(row) {
 		return finding.OutcomeRecordsMissing, &start
 	}
 	return finding.OutcomeUnknown, &start
@@ -53,14 +62,14 @@ func stallReason(row flow.GroupPartition) string {
 	if state, why := f.Liveness(); state >= flow.LivenessSuspect {
 		reason = "; MirrorMaker 2 may be stopped, frozen or restarting: " + strings.Replace(why, "MirrorMaker 2", "it", 1)
 	}
-	if suspect := suspectOfStall(f); suspect != "" && row.IsReplicationStalled() {
+	if suspect := suspectOfStall(f); suspect != "" && isReplicationStalled(row) {
 		reason += "; look at " + suspect
 	}
 	if reason != "" {
 		return reason
 	}
 	for _, key := range slices.Sorted(maps.Keys(connectorOfInterval)) {
-		if seconds := f.SecondsSetting(connectorOfInterval[key], key, 0); 2*seconds*1000 > flow.MaxPendingMs {
+		if seconds := f.SecondsSetting(connectorOfInterval[key], key, 0); 2*seconds*1000 > lag.MaxPendingMs {
 			reason += fmt.Sprintf("; %s is %d", key, seconds)
 		}
 	}
@@ -109,4 +118,35 @@ func dueText(start *finding.ResumePoint) string {
 		return ""
 	}
 	return "; due within " + finding.FormatAge(start.DueSeconds*1000)
+}
+
+func describeUndatedBacklog(row flow.GroupPartition) string {
+	p := row.Progress()
+	text := fmt.Sprintf("%s-%d has a replication lag of %s, of unknown age", row.Topic, row.Part, flow.FormatBacklog(p))
+	if p.CatchUp.Ms > 0 {
+		text += ". At its recent throughput, MirrorMaker 2 needs " + finding.FormatAge(p.CatchUp.Ms) + " for them"
+	}
+	wait := time.Duration(row.Flow.ReplicationDeadlines().FaultMs) * time.Millisecond
+	return fmt.Sprintf("%s. Run again with --observe %s to see whether it catches up", text, wait)
+}
+
+// pendingDeadlineMs returns the time in which a working MirrorMaker 2 discovers a partition and a group, replicates,
+// emits a checkpoint and commits it. An unknown interval counts with its default, so there always is a deadline.
+func pendingDeadlineMs(f *flow.Flow) int64 {
+	discoveryMs := max(f.TopicDiscoveryDeadlineMs(), f.GroupDiscoveryDeadlineMs())
+	return min(discoveryMs+f.OffsetFlushDeadlineMs()+f.CheckpointDeadlineMs()+f.GroupSyncDeadlineMs(), lag.MaxPendingMs)
+}
+
+// lastSignOfWork returns the newest time (Unix ms) at which MirrorMaker 2 worked on this group partition, or got a reason
+// to: a task started, or the oldest unreplicated record arrived. It returns 0 if there is no such sign.
+func lastSignOfWork(row flow.GroupPartition) int64 {
+	f, p := row.Flow, row.Progress()
+	if areOnTheirWay := p.Records > 0 && p.State != lag.Stalled; areOnTheirWay || p.HasAdvanced {
+		return f.Model.SnapshotStartMs
+	}
+	at := max(p.LastProgressMs, p.OldestTimestampMs, f.LastStartTime())
+	if p.State == lag.Stalled || p.HasUnconfirmedGrowth {
+		return at // the group's checkpoints say nothing about its records
+	}
+	return max(at, row.Checkpoint().OrZero().Time, f.CheckpointTaskGroups().OrZero().Time)
 }

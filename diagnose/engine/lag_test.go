@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/mm2doctor/mm2doctor/fixtures/flows"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
@@ -27,7 +28,8 @@ func TestLagAgreesWithSimulation(t *testing.T) {
 			produced, gapBefore = produced+n, append(append(gapBefore, gap), make([]int64, n-1)...)
 			sim.Replicate(p, random.IntN(330), false)
 			sim.Tick(30_000)
-			r, _ := Run(sim.Collect(func() {}), Options{MeasureLag: true})
+			s := sim.Collect(func() {})
+			r, _ := Run(s, Options{MeasureLag: true})
 			all++
 			if len(r.Lag) != 1 {
 				t.Fatalf("seed %d: %+v", seed, r.Lag)
@@ -43,7 +45,8 @@ func TestLagAgreesWithSimulation(t *testing.T) {
 			for _, g := range gapBefore[len(p.Down):] {
 				offsets += 1 + g
 			}
-			if got := r.Lag[0]; got.Offsets != offsets || got.Records != offsets && (got.Records != 0 || records > 100) {
+			progress := flow.NewModel(s).Flows[0].ResolveGroupPartition("", "orders", 0).Progress()
+			if got := r.Lag[0]; progress.Offsets() != offsets || got.Records != offsets && (got.Records != 0 || records > 100) {
 				t.Errorf("seed %d, %s: %+v, but %d records wait in %d offsets", seed, version, got, records, offsets)
 			}
 		}

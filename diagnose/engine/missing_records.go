@@ -35,8 +35,8 @@ func missingRecordsReason(row flow.GroupPartition, outcome finding.FailoverOutco
 	if cause.finding.Code == codes.StreamsStateMissing {
 		return "its changelog topics are not replicated"
 	}
-	if backlog, waits := row.Backlog(); outcome == finding.OutcomeNoOffset && waits && backlog.LastProgress == 0 {
-		return fmt.Sprintf("%s-%d has %s, and none has been replicated", row.Topic, row.Part, backlog.RecordsText())
+	if backlog := row.Progress(); outcome == finding.OutcomeNoOffset && backlog.HasDatedBacklog() && backlog.WasNeverReplicated {
+		return fmt.Sprintf("%s-%d has %s, and none has been replicated", row.Topic, row.Part, flow.FormatBacklog(backlog))
 	}
 	return ""
 }

@@ -35,19 +35,19 @@ const syncsNoOffsets = "replicates only records and syncs no offsets"
 // returnFlowOutcome judges a group partition of a return flow. The group has an outcome only if its records may not
 // arrive, since where it would resume is not up to the flow.
 func returnFlowOutcome(row flow.GroupPartition) (finding.FailoverOutcome, *finding.ResumePoint) {
-	lag := row.ReplicationLag()
-	point := &finding.ResumePoint{Unreplicated: lag}
+	waiting := row.Progress().Waiting
+	point := &finding.ResumePoint{Unreplicated: waiting}
 	point.Missing, point.Why = row.UnconsumedRecordsBeforeStart()
 	switch {
 	case point.Missing != nil:
 		return finding.OutcomeRecordsMissing, point
 	case point.Why != "":
-	case lag == nil:
+	case waiting == nil:
 		point.Why = fmt.Sprintf("the replication lag of %s-%d is unknown", row.Topic, row.Part)
-	case row.IsReplicationStalled():
+	case isReplicationStalled(row):
 		point.Stalled = true
 		point.Why = fmt.Sprintf("replication lag of %s in %s-%d, with no visible progress",
-			lag.WithNoun("record"), row.Topic, row.Part)
+			waiting.WithNoun("record"), row.Topic, row.Part)
 	default:
 		point.Why = row.Flow.Name() + " " + syncsNoOffsets
 		return finding.OutcomeExcluded, point

@@ -3,6 +3,7 @@ package engine
 import (
 	"github.com/mm2doctor/mm2doctor/diagnose/lint"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow/lag"
 )
 
 type Options struct {
@@ -15,6 +16,8 @@ type Options struct {
 	MeasureLag   bool              // fill in Report.Lag
 	Expect       lint.Expectations // groups and topics that must be replicated
 	StateFile    string            // the state file that a suggested failover names; empty if none is known
+	// LagHistory, if not nil, has each partition's progress in earlier rounds. The run adds what it measures.
+	LagHistory *lag.History
 	// AcceptReason, if not nil, returns the user's reason for ignoring a finding, or "" to report it.
 	AcceptReason func(*finding.Finding) string
 	// SeverityOverride, if not nil, returns the user's severity override for a finding, or 0 to keep the default.

@@ -9,9 +9,9 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/lag"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
-	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 // outcomeOf returns what a failover now would mean for a group partition. If status is a finding code, cause is that finding.
@@ -82,19 +82,30 @@ func outcomeOf(row flow.GroupPartition, status, note string, cause *candidate, b
 	return failover.Outcome, &failover.ResumePoint
 }
 
-// lagTimeText returns text such as " and 5 min" for the age of the oldest unreplicated record, or "" if its timestamp
-// is unknown or in the future.
+// lagTimeText returns text such as " and 5 min" for the age of the oldest unreplicated record, or "" if it has no known
+// timestamp.
 func lagTimeText(row flow.GroupPartition) string {
-	backlog, ok := row.Backlog()
-	if !ok || backlog.OldestTime > row.Flow.Model.SnapshotEndMs {
-		return ""
+	if p := row.Progress(); p.HasDatedBacklog() {
+		return " and " + finding.FormatAge(p.AgeMs.OrZero())
 	}
-	return " and " + finding.FormatAge(row.Flow.Model.SnapshotEndMs-backlog.OldestTime)
+	return ""
 }
 
+// hasReplicationLag reports whether records wait, or may do so unseen: other producers may hide the lag, or neither the
+// source connector's progress is known nor whether MirrorMaker 2 runs.
 func hasReplicationLag(row flow.GroupPartition) bool {
-	waiting := row.PredictFailover().Unreplicated
-	return waiting != nil && waiting.Min > 0 || row.MayHaveUndetectedLag(waiting)
+	if row.PredictFailover().Unreplicated == nil {
+		return false
+	}
+	p := row.Progress()
+	liveness, _ := row.Flow.Liveness()
+	mayBeUnseen := liveness == flow.LivenessUnknown && p.NextUnknown != nil && !p.Waiting.IsAtMost(p.Allowance.ForFault)
+	return p.Records > 0 || p.HasUnconfirmedGrowth || mayBeUnseen
+}
+
+// isReplicationStalled reports whether the group waits for records that do not arrive.
+func isReplicationStalled(row flow.GroupPartition) bool {
+	return row.PredictFailover().Unreplicated != nil && row.Progress().State == lag.Stalled
 }
 
 // willDuplicatesFitLimit reports whether the number of duplicates will be at most budget (--max-duplicates) once the
@@ -437,23 +448,4 @@ func exclusionsText(r *finding.Report) string {
 		return ""
 	}
 	return "excluded: " + strings.Join(left, "; ")
-}
-
-// progressRechecks requests a second snapshot if work is pending and one snapshot cannot show whether MirrorMaker 2 is making progress.
-func progressRechecks(model *flow.Model, r *finding.Report) []flow.RecheckRequest {
-	for _, f := range model.Flows {
-		stands := slices.ContainsFunc(r.Partitions, func(row finding.PartitionResult) bool {
-			return row.Flow == f.Name() && row.Resume != nil && row.Resume.Stalled
-		})
-		if !stands || f.InPreviousSnapshot() != nil {
-			continue
-		}
-		if f.IsMM2Active(slices.ContainsFunc(f.GroupPartitions, hasReplicationLag)) == tristate.Yes && !slices.ContainsFunc(f.GroupPartitions, flow.GroupPartition.IsReplicationStalled) {
-			continue // replication is progressing, and waiting for the next checkpoint and commit would take too long
-		}
-		if after, ok := f.LivenessRecheckDelayMs(); ok {
-			return []flow.RecheckRequest{{Groups: []string{"*"}, AfterMs: after}}
-		}
-	}
-	return nil
 }

@@ -16,7 +16,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/checks/syncs"
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/checks/worker"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
-	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -24,8 +23,8 @@ import (
 // Run diagnoses a snapshot. It also returns what should be read again in a further snapshot, for example to confirm an error.
 func Run(s *snapshot.Snapshot, o Options) (*finding.Report, []flow.RecheckRequest) {
 	model := flow.NewModel(s)
+	model.StateFile, model.LagHistory = o.StateFile, o.LagHistory
 	groups, topics, invalid := model.SelectScope()
-	model.StateFile = o.StateFile
 	e := &engine{model: model, isWhole: o.OnlyCodes == nil}
 	if e.isWhole {
 		model.RetireStoppedFlows()
@@ -51,37 +50,10 @@ func Run(s *snapshot.Snapshot, o Options) (*finding.Report, []flow.RecheckReques
 		}
 	}
 	return r, slices.Concat(errorRechecks(r), model.RechecksForLateHeartbeats(), model.RechecksForProducers(),
-		progressRechecks(model, r), replication.RechecksForSuspectedStall(model))
+		progressRechecks(model, r), lagRechecks(model))
 }
 
 func allChecks() []check.Check {
 	return slices.Concat(connectivity.Checks, connectivity.CompatibilityChecks, worker.HealthChecks, checkpoints.WorkerOnWrongClusterChecks, replication.Checks, syncs.Checks,
 		checkpoints.Checks, commit.Checks, accuracy.Checks, worker.ACLChecks, bugs.Checks(), worker.Checks)
-}
-
-func errorRechecks(r *finding.Report) []flow.RecheckRequest {
-	var a flow.RecheckRequest
-	for _, f := range r.Findings {
-		if f.Severity != finding.Error || f.Code < 100 || f.Code == codes.GroupNotOnSource {
-			continue
-		}
-		for _, s := range append(f.Subjects, f.Subject) {
-			if s.Group != "" {
-				a.Groups = append(a.Groups, s.Group)
-			}
-			if s.Topic != "" {
-				a.Topics = append(a.Topics, s.Topic)
-			}
-		}
-		if len(a.Groups) == 0 && len(a.Topics) == 0 {
-			a.Groups = []string{"*"}
-		}
-	}
-	if len(a.Groups)+len(a.Topics) == 0 {
-		return nil
-	}
-	slices.Sort(a.Groups)
-	slices.Sort(a.Topics)
-	a.Groups, a.Topics = slices.Compact(a.Groups), slices.Compact(a.Topics)
-	return []flow.RecheckRequest{a}
 }

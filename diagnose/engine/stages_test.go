@@ -352,7 +352,8 @@ func TestReplicationLagging(t *testing.T) {
 	runCheckCases(t, 114, []checkCase{
 		{name: "at the head", before: long, change: func(s *snapshot.Snapshot) { setLog(s, "a", "orders", 100, 1200); setLog(s, "b", "a.orders", 0, 1090) }},
 		{name: "late", before: long, change: late, want: finding.Warning, inCause: "700 offsets of orders-0"},
-		{name: "the looks too near", before: flows.Minute, change: late},
+		{name: "a minute shows the throughput", before: flows.Minute, change: late, want: finding.Warning, inCause: "lag of 700 records. At its recent"},
+		{name: "the looks too near", before: 2000, change: late},
 		{name: "copies what was there when it started", before: long, want: finding.Info, change: func(s *snapshot.Snapshot) {
 			late(s)
 			ts, _ := s.Flows[0].Tasks.Get()

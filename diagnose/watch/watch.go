@@ -13,6 +13,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/diagnose"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow/lag"
 	"github.com/mm2doctor/mm2doctor/internal/session"
 )
 
@@ -62,10 +63,10 @@ type Watcher struct {
 	session    *session.Session
 	series     *diagnose.Series
 	stopBeside func()
-	lag        lagHistory
+	lagHistory lag.History // outlives a session, so that a changed configuration does not reset the age of the lag
 }
 
-func New(c Config) *Watcher { return &Watcher{config: c, lag: lagHistory{}} }
+func New(c Config) *Watcher { return &Watcher{config: c} }
 
 // Status returns the result of the latest diagnosis, or nil until the first one has finished.
 func (w *Watcher) Status() *Status { return w.status.Load() }
@@ -107,7 +108,6 @@ func (w *Watcher) diagnoseOnce(ctx context.Context) *Status {
 			status.Report = result.Report
 			// Neither the page nor the metrics show the partitions, and they take most of a report's memory.
 			status.Report.Partitions = nil
-			w.lag.refine(status.Report.Lag, result.Snapshot.TakenAt)
 			// Pod logs are large and only serve to explain problems, so do not read them while the flows are healthy.
 			w.session.ReadPodLogs = status.Report.Summary.Verdict != finding.VerdictHealthy
 		}
@@ -132,7 +132,7 @@ func (w *Watcher) openSessionIfNeeded(ctx context.Context) error {
 		return errors.New("the input is a snapshot, not a configuration; specify the configuration, or --source and --target")
 	}
 	w.closeSession()
-	w.session, w.series = s, diagnose.NewSeries(w.config.Diagnose)
+	w.session, w.series = s, diagnose.NewSeries(w.config.Diagnose, &w.lagHistory)
 	w.startBeside(ctx)
 	s.Request.AllReplicatedTopics = true
 	s.ReadIncrementally()

@@ -12,17 +12,8 @@ type PartitionLag struct {
 	Flow, Topic, TargetTopic string
 	Partition                int32
 
-	IsKnown              bool  // if false, the fields below are not set
-	SourceEnd, TargetEnd int64 // log end offsets; TargetEnd is 0 for a partition that does not exist
-	// Offsets counts the source offsets that replication has not reached yet. Some of them may hold transaction markers
-	// or aborted records.
-	Offsets int64
-	// MayBeFiltered is set if the connector may drop any record, as a transform does.
-	MayBeFiltered bool
-	// DiscoveryMs is how long the connector may need to find a new partition.
-	DiscoveryMs int64
-	// Records is the number of unreplicated records. It equals Offsets, except that it is 0 if Offsets is so small that
-	// all of those offsets may hold nothing to replicate, such as transaction markers.
+	IsKnown bool // if false, the fields below are not set
+	// Records counts the unreplicated source offsets. It is 0 if they are so few that all may be transaction markers.
 	Records int64
 	// AgeMs is how long the oldest unreplicated record has waited. It is 0 if there is none.
 	AgeMs     snapshot.Fact[int64]

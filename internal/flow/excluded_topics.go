@@ -25,7 +25,7 @@ func (row GroupPartition) CountStoppedByFilter() *finding.CountRange {
 	}
 	hasArrived := row.ActiveOnTarget() || row.HasRunOnTarget() || row.Flow.isRecordedOnTarget(row.Group)
 	hasLeft := row.IsIdleOnSource() && hasArrived
-	if lag := row.ReplicationLag(); !hasLeft && lag != nil && lag.Min > 0 {
+	if lag := row.Progress().Waiting; !hasLeft && lag != nil && lag.Min > 0 {
 		return lag
 	}
 	return nil

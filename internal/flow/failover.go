@@ -128,16 +128,10 @@ func (row GroupPartition) failoverWithoutPartition() FailoverPrediction {
 	out := FailoverPrediction{Outcome: finding.OutcomeRecordsMissing}
 	out.Why = fmt.Sprintf("partition %d of topic %s does not exist on %s", row.Part, row.TargetTopicName,
 		row.Flow.Target)
-	source, sourceState := row.SourcePartition().Get()
-	start, startState := source.Start.Get()
-	if end, ok := row.ReplicableEndOffset(); ok && sourceState == snapshot.Known && startState == snapshot.Known {
-		out.Unreplicated = finding.CountBetween(0, end-start)
-		if !row.SourceMayHaveOffsetGaps() {
-			out.Unreplicated = finding.CountBetween(end-start, end-start)
-		}
-		if end == start {
-			out.Outcome = finding.OutcomeNoOffset
-		}
+	out.Unreplicated = row.Progress().Waiting
+	source := row.SourcePartition().OrZero()
+	if isSourceEmpty := source.End.Known() && source.Start.ValueOr(-1) == row.Progress().End; isSourceEmpty {
+		out.Outcome = finding.OutcomeNoOffset
 	}
 	return out
 }
@@ -167,7 +161,7 @@ func (row GroupPartition) checkTargetOffset(sourceOffset int64, target snapshot.
 	end, start := target.End.ValueOr(0), target.Start.ValueOr(0)
 	bounds := row.OffsetBounds(sourceOffset)
 	deleted := row.CountDeletedOnTarget(bounds)
-	lag := row.ReplicationLag()
+	lag := row.Progress().Waiting
 	targetOffset, state := row.TargetOffset().Get()
 	if state == snapshot.Unknown {
 		return unknownFailover("committed.target", row.TargetOffset().Reason())
@@ -201,7 +195,7 @@ func (row GroupPartition) failoverWithoutUsableOffset(
 ) FailoverPrediction {
 	end, start := target.End.ValueOr(0), target.Start.ValueOr(0)
 	out := FailoverPrediction{Outcome: finding.OutcomeNoOffset}
-	out.Unreplicated = row.ReplicationLag()
+	out.Unreplicated = row.Progress().Waiting
 	out.SkippedIfLatest = bounds.UnconsumedCountRange(end)
 	out.DuplicatesIfEarliest = bounds.duplicatesIfResumedAt(start)
 	out.Missing = deleted
@@ -390,7 +384,7 @@ func (row GroupPartition) failoverOfActiveGroup() FailoverPrediction {
 		return unknownFailover("committed.target", row.TargetCommit().Reason())
 	}
 	out := FailoverPrediction{Outcome: finding.OutcomeResumes, ResumePoint: finding.ResumePoint{
-		Unreplicated: row.ReplicationLag(),
+		Unreplicated: row.Progress().Waiting,
 		Duplicates:   finding.CountBetween(0, 0),
 		Skipped:      finding.CountBetween(0, 0),
 		Why:          "its consumers are active on " + row.Flow.Target,
@@ -432,7 +426,7 @@ func (row GroupPartition) failoverOfActiveGroup() FailoverPrediction {
 func (row GroupPartition) failoverToWrongTopic(consumedTopic string) FailoverPrediction {
 	out := FailoverPrediction{Outcome: finding.OutcomeWrongTopic}
 	out.ConsumedTopic = consumedTopic
-	out.Unreplicated = row.ReplicationLag()
+	out.Unreplicated = row.Progress().Waiting
 	out.Why = fmt.Sprintf("the group's consumers on %s commit offsets for %s, and nothing consumes the target topic %s",
 		row.Flow.Target, consumedTopic, row.TargetTopicName)
 	end, isEndKnown := row.TargetLogEndOffset()

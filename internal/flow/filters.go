@@ -206,3 +206,15 @@ func AlmostMatchesFilter(list, name string) bool {
 }
 
 func hasNoRegexSyntax(p string) bool { return !strings.ContainsAny(p, `*+?()[]{}|^$\`) }
+
+// IsReplicatedTopic reports whether the source connector is known to replicate the topic. It is false for internal
+// topics.
+func (f *Flow) IsReplicatedTopic(topic string) bool {
+	if f.IsKafkaOrMM2InternalTopic(topic) || f.IsNeverReplicatedTopic(topic) || f.IsReplicatedFromTarget(topic) {
+		return false
+	}
+	if d := f.SourceTopicFilterDecision(topic); d.Known {
+		return d.Passes
+	}
+	return f.ResolveGroupPartition("", topic, 0).SyncSummary().Known()
+}

@@ -191,26 +191,11 @@ func (f *Flow) MM2DownReason() *snapshot.UnknownReason {
 	} else {
 		why += ": it is not running"
 	}
-	if n, parts := f.EstimateTotalReplicationLag(); n > 0 {
+	if n, parts := f.TotalLag(); n > 0 {
 		why += fmt.Sprintf(". According to its offset syncs, replication lag is %s in %s", finding.CountWithNoun(int(n), "source offset"), finding.CountWithNoun(parts, "partition"))
 	}
 	f.liveness.down = &snapshot.UnknownReason{Code: "one-look", Cluster: f.Target, Why: why}
 	return f.liveness.down
-}
-
-// EstimateTotalReplicationLag returns the flow's replication lag in offsets, estimated from the offset syncs, and the number of lagging partitions.
-func (f *Flow) EstimateTotalReplicationLag() (offsets int64, partitions int) {
-	for _, s := range f.Model.CheckSubjects(finding.PerPartition) {
-		if s.Flow != f || !MayBeReplicatedPartition(f.Model, s) {
-			continue
-		}
-		end, ok := s.Row.ReplicableEndOffset()
-		next, reason := s.Row.MaxNextOffsetToReplicate()
-		if ok && reason == nil && end-next > s.Row.LagExplainableByOffsetGaps() {
-			offsets, partitions = offsets+end-next, partitions+1
-		}
-	}
-	return offsets, partitions
 }
 
 // MM2DownMessageSuffix returns the sentence ending ", once it is running: REASON" if MirrorMaker 2 appears to be down, or else "".
@@ -255,14 +240,6 @@ func (f *Flow) LastActivityNote() string {
 		return ""
 	}
 	return fmt.Sprintf(" (its last activity was %s ago: %s)", finding.FormatAge(f.Model.SnapshotEndMs-s.At), finding.MM2ActivityLabel(s.What))
-}
-
-// StallCheckResult caches the result of checking whether replication has stopped making progress between two snapshots.
-type StallCheckResult struct {
-	// Reason describes the partitions that made no progress. It is nil if there are none.
-	Reason *snapshot.UnknownReason
-	// LagInFirstSnapshot is set if one of the stalled partitions already had replication lag in the first snapshot.
-	LagInFirstSnapshot bool
 }
 
 func (f *Flow) SourceConnectorDownReason() string { return f.ConnectorDownReason(SourceConnectorClass) }

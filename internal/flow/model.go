@@ -2,6 +2,7 @@ package flow
 
 import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow/lag"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/bugs"
@@ -26,6 +27,8 @@ type Model struct {
 
 	// StateFile is the state file that a suggested failover names. It is empty if none is known.
 	StateFile string
+	// LagHistory holds the progress in the earlier rounds of a long-running command. It is nil for other commands.
+	LagHistory *lag.History
 }
 
 // Flow is one source-to-target replication flow of a snapshot, with indexes and cached results.
@@ -60,10 +63,13 @@ type Flow struct {
 	UnreadableStages   map[finding.Stage]bool // categories of checks in which unreadable data made mm2doctor skip a check
 	byPartition        map[kafka.TopicPartition][]GroupPartition
 	byGroup            map[string][]GroupPartition
-	cache              map[string]any    // results stored by CachePerFlow
-	liveness           *livenessCache    // computed on first use
-	Retirement         *Retirement       // set by RetireStoppedFlows; nil unless the flow is retired
-	StallCheck         *StallCheckResult // nil until the stalled-replication check has run
+	cache              map[string]any // results stored by CachePerFlow
+	liveness           *livenessCache // computed on first use
+	Retirement         *Retirement    // set by RetireStoppedFlows; nil unless the flow is retired
+
+	sourceConnector      lazy[lag.Connector]
+	replicationDeadlines lazy[lag.Deadlines]
+	hasTargetGrown       lazy[bool]
 }
 
 func (f *Flow) Name() string { return f.name }

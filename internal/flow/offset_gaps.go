@@ -5,9 +5,9 @@ import (
 	"math"
 	"strings"
 
-	"github.com/mm2doctor/mm2doctor/internal/mm2"
-
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow/lag"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
@@ -138,7 +138,7 @@ func (row GroupPartition) CountDroppedRecords(offset int64) *finding.CountRange 
 }
 
 // maxTransactionOffsets returns how many offsets of a gap transactions can explain. Each transaction writes one marker
-// after at least one record, so there is at most one marker per replicated record. DefaultOffsetGapAllowance is added
+// after at least one record, so there is at most one marker per replicated record. lag.MaxGap is added
 // for transactions that began before the gap, and for those that added the partition but wrote nothing to it.
 func (f *Flow) maxTransactionOffsets(g OffsetGap) int64 {
 	switch {
@@ -147,5 +147,10 @@ func (f *Flow) maxTransactionOffsets(g OffsetGap) int64 {
 	case f.UsesReadCommitted() || f.Settings().UnknownReason != nil:
 		return g.Size() // an aborted transaction can be of any size
 	}
-	return g.After.Downstream - g.Before.Downstream + DefaultOffsetGapAllowance
+	return g.After.Downstream - g.Before.Downstream + lag.MaxGap
+}
+
+// SourceMayHaveOffsetGaps reports whether the source partition may have offsets with no record to replicate, due to compaction or aborted transactions.
+func (row GroupPartition) SourceMayHaveOffsetGaps() bool {
+	return row.Flow.UsesReadCommitted() || row.IsSourceCompacted() != tristate.No
 }

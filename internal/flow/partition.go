@@ -1,7 +1,6 @@
 package flow
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -9,7 +8,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
-	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
@@ -120,72 +118,6 @@ func (f *Flow) UsesReadCommitted() bool {
 		e, st := f.SourceConsumerSetting(mm2.KeyIsolation).Get()
 		return st == snapshot.Known && strings.TrimSpace(strings.ToLower(e.Value)) == "read_committed"
 	})
-}
-
-// ReplicableEndOffset returns the offset up to which the source connector can read: the end offset, or the last stable offset under read_committed.
-func (row GroupPartition) ReplicableEndOffset() (int64, bool) {
-	p, st := row.SourcePartition().Get()
-	if st != snapshot.Known || !p.End.Known() {
-		return 0, false
-	}
-	end := p.End.ValueOr(0)
-	if row.Flow.UsesReadCommitted() {
-		end = min(end, p.LastStable.ValueOr(end))
-	}
-	return end, true
-}
-
-// DefaultOffsetGapAllowance is the replication lag, in offsets, that is ignored if the source may have offset gaps. Transaction markers and
-// compacted records take up offsets but are never replicated.
-const DefaultOffsetGapAllowance = 100
-
-// oneTrailingMarker allows for one transaction marker at the end of a source partition that has had no offset gaps so far.
-const oneTrailingMarker = 1
-
-// LagExplainableByOffsetGaps returns how much replication lag could be just source offsets without records. The result is 1 if the offset
-// syncs rule out such gaps. They cannot under exactly-once, where transaction markers on the target can mask the gaps.
-func (row GroupPartition) LagExplainableByOffsetGaps() int64 {
-	ps, st := row.SyncSummary().Get()
-	if st == snapshot.Known && !row.Flow.UsesReadCommitted() && !row.Flow.MayUseExactlyOnce() && advancedEqually(ps) {
-		return oneTrailingMarker
-	}
-	return DefaultOffsetGapAllowance
-}
-
-// advancedEqually reports whether source and target advanced equally, by at least 100 offsets, from the oldest to the newest offset sync.
-func advancedEqually(ps *snapshot.PartitionSyncs) bool {
-	up, down := ps.Newest.Upstream-ps.Oldest.Upstream, ps.Newest.Downstream-ps.Oldest.Downstream
-	return ps.Rewinds == 0 && up >= syncstore.DefaultLagMax && up == down
-}
-
-// MaxNextOffsetToReplicate returns an upper bound for the next source offset to replicate: the newest offset sync's upstream offset, plus
-// the number of offsets that the target has gained since that sync.
-//
-// From 3.4.1 on, each offset gap on the source triggers an offset sync, so both logs advance equally after the newest sync. Transaction
-// markers and other producers on the target only raise the bound. The bound is too low if the source task had not yet sent the sync for a
-// gap when mm2doctor read offset-syncs (KAFKA-14610). So wait for one source offset commit before reporting unreplicated records.
-func (row GroupPartition) MaxNextOffsetToReplicate() (next int64, reason *snapshot.UnknownReason) {
-	f := row.Flow
-	if yes, _ := f.EmitsSyncEveryLagMax(); !yes {
-		return 0, &snapshot.UnknownReason{Code: "undetermined", Why: "up to 3.4.0, offset syncs do not show the source connector's progress, and its connector offsets are unknown"}
-	}
-	s := row.SyncSummary()
-	ps, st := s.Get()
-	if st != snapshot.Known {
-		return 0, cmp.Or(s.Reason(), &snapshot.UnknownReason{Code: "undetermined", Why: "the partition has no offset sync, and the source connector's offsets are unknown"})
-	}
-	p, st := row.TargetPartition().Get()
-	if st != snapshot.Known || !p.End.Known() {
-		return 0, cmp.Or(p.End.Reason(), row.TargetPartition().Reason())
-	}
-	if ps.Newest.Downstream >= p.End.ValueOr(0) {
-		return 0, &snapshot.UnknownReason{Code: "undetermined", Why: "the newest offset sync is beyond the target's log end offset"}
-	}
-	if row.hasUnconfirmedGrowth() {
-		return 0, undetermined("the target has grown, but neither an offset sync nor the connector's stored offset " +
-			"shows that MirrorMaker 2 wrote those records")
-	}
-	return ps.Newest.Upstream + p.End.ValueOr(0) - ps.Newest.Downstream, nil
 }
 
 // MsSincePreviousSnapshot returns the time from the end of the previous snapshot to the start of this one, or 0 if there is none.

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow/lag"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -143,13 +144,13 @@ func (row GroupPartition) isBeingProducedTo() bool {
 
 // recordsLeftOnSource is the replication lag of a stopped flow, without offsets that may hold no record.
 func (row GroupPartition) recordsLeftOnSource() *finding.CountRange {
-	lag := row.ReplicationLag()
-	if lag == nil || lag.Min > 0 {
-		return lag
+	waiting := row.Progress().Waiting
+	if waiting == nil || waiting.Min > 0 {
+		return waiting
 	}
 	// Under one name, producers on the target make it grow too, so its size does not show that the records arrived.
-	if row.TargetTopicName == row.Topic && !lag.IsAtMost(row.Flow.possibleTrailingMarkers()) {
-		return lag
+	if row.TargetTopicName == row.Topic && !waiting.IsAtMost(min(row.Progress().Allowance.ForStall, lag.MaxTrailingMarkers)) {
+		return waiting
 	}
 	return finding.CountBetween(0, 0)
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow/lag"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -46,6 +47,7 @@ type partitionData struct {
 	syncs          snapshot.Fact[*snapshot.PartitionSyncs]
 	recreation     lazy[Recreation]
 	account        lazy[*partitionAccount]
+	progress       lazy[lag.Progress]
 	translators    lazy[[]translator]
 	translated     lazy[SimulatedTranslation] // cached translation; translatedAt is its source offset
 	translatedAt   int64

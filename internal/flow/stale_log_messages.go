@@ -48,7 +48,7 @@ func (f *Flow) hasBurstEnded(s snapshot.LogMessage) bool {
 		return false
 	}
 	intervalMs := (s.LastSeen - s.FirstSeen) / int64(s.Count-1)
-	return f.logEndTime(s)-s.LastSeen > max(minSilenceMs, missedRepeats*intervalMs) && f.isReplicatingAnything()
+	return f.logEndTime(s)-s.LastSeen > max(minSilenceMs, missedRepeats*intervalMs) && f.observedConnector().IsReplicating
 }
 
 // IsLogErrorStale reports whether something newer shows that a logged error is over.

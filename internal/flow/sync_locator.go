@@ -218,3 +218,15 @@ func (row GroupPartition) findPass(sourceOffset int64) replicationPass {
 func isSourceReread(r *snapshot.OffsetSyncRewind) bool {
 	return r.After.Downstream > r.Before.Downstream
 }
+
+// ReplicatedBeyondSince returns the time (Unix ms) of the oldest known offset sync at or above a target offset, or 0.
+func (row GroupPartition) ReplicatedBeyondSince(targetOffset int64) int64 {
+	if summary := row.SyncSummary().OrZero(); summary != nil {
+		for _, sync := range syncsSinceLastRewind(summary) {
+			if sync.Downstream >= targetOffset {
+				return sync.Time
+			}
+		}
+	}
+	return 0
+}

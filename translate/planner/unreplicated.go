@@ -8,6 +8,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/lag"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/search"
@@ -38,8 +39,8 @@ func (p *drafter) addPartitionEnds() {
 		}
 		seen[c] = true
 		t := partitionEnd{c, -1}
-		lag, isKnown := estimateReplicationLag(p.snap, c.Syncs, c.sourceEnd, t.targetEnd())
-		if addsUp := isKnown && lag == 0; !addsUp && c.sourceEnd > 0 {
+		behind, isKnown := estimateReplicationLag(p.snap, c.Syncs, c.sourceEnd, t.targetEnd())
+		if addsUp := isKnown && behind == 0; !addsUp && c.sourceEnd > 0 {
 			t.lookupIndex = len(p.draft.positions)
 			p.draft.positions = append(p.draft.positions, TranslationRequest{PartitionPair: &c.PartitionPair, Offset: c.sourceEnd, IsLogEnd: true})
 		}
@@ -80,16 +81,16 @@ func (p *drafter) addPartitionEnds() {
 }
 
 // estimateReplicationLag estimates the replication lag: how many more offsets the source log has grown than the target log since the latest offset sync.
-func estimateReplicationLag(s *snapshot.Snapshot, ref OffsetSyncsRef, fromEnd, toEnd int64) (lag int64, isKnown bool) {
+func estimateReplicationLag(s *snapshot.Snapshot, ref OffsetSyncsRef, fromEnd, toEnd int64) (offsets int64, isKnown bool) {
 	syncs, _ := syncsIn(s, ref)
 	if syncs == nil || fromEnd < 0 || toEnd < 0 {
 		return 0, false
 	}
-	from, to := syncs.Newest.Upstream, syncs.Newest.Downstream
+	anchor := lag.AnchorOf(syncs.Newest)
 	if ref.IsFailback {
-		from, to = to, from
+		anchor.Source, anchor.Target = anchor.Target, anchor.Source
 	}
-	return (fromEnd - from) - (toEnd - to), true
+	return anchor.OffsetsBehind(fromEnd, toEnd), true
 }
 
 func (d *Draft) logEnds(answers []TranslationResult) []plan.LogEnd {
@@ -98,7 +99,7 @@ func (d *Draft) logEnds(answers []TranslationResult) []plan.LogEnd {
 		e := plan.LogEnd{From: p.From.TopicPartition, To: p.To.TopicPartition, TargetEnd: p.targetEnd()}
 		start := d.from.Partition(e.From.Topic, e.From.Partition).ValueOr(snapshot.Partition{}).Start.ValueOr(0)
 		e.IsEmpty = p.sourceEnd == start
-		lag, hasSyncs := estimateReplicationLag(d.snap, p.Syncs, p.sourceEnd, p.targetEnd())
+		behind, hasSyncs := estimateReplicationLag(d.snap, p.Syncs, p.sourceEnd, p.targetEnd())
 		var m *search.Translation
 		if p.lookupIndex >= 0 && p.lookupIndex < len(answers) {
 			m = answers[p.lookupIndex].RecordMatch
@@ -106,10 +107,10 @@ func (d *Draft) logEnds(answers []TranslationResult) []plan.LogEnd {
 		switch {
 		case m != nil && m.Verdict != search.Unverified && m.Verdict != search.Ambiguous:
 			e.Unreplicated, e.IsKnown = m.Unreplicated, true
-		case hasSyncs && lag > 0:
-			e.Unreplicated, e.IsKnown, e.IsEstimate = lag, true, true
+		case hasSyncs && behind > 0:
+			e.Unreplicated, e.IsKnown, e.IsEstimate = behind, true, true
 		default: // a target that has grown more than the source also holds other records, which may hide a lag
-			e.IsKnown = e.IsEmpty || hasSyncs && lag == 0
+			e.IsKnown = e.IsEmpty || hasSyncs && behind == 0
 		}
 		out[i] = e
 	}

@@ -3,6 +3,7 @@ package statefile
 import (
 	"cmp"
 
+	"github.com/mm2doctor/mm2doctor/internal/flow/lag"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 )
 
@@ -69,30 +70,29 @@ func (s *State) Lags() map[kafka.TopicPartition]Lag {
 	if s == nil {
 		return nil
 	}
-	type anchor struct{ source, target int64 }
-	highest := map[kafka.TopicPartition]anchor{}
-	offer := func(topic string, partition int32, a anchor) {
+	highest := map[kafka.TopicPartition]lag.Anchor{}
+	offer := func(topic string, partition int32, a lag.Anchor) {
 		tp := kafka.TopicPartition{Topic: topic, Partition: partition}
-		if old, ok := highest[tp]; !ok || a.source > old.source {
+		if old, ok := highest[tp]; !ok || a.Source > old.Source {
 			highest[tp] = a
 		}
 	}
 	for i := range s.Positions {
 		if x := &s.Positions[i]; x.Target >= 0 && (x.IsExact() || x.Unreplicated > 0) {
-			offer(x.Topic, x.Partition, anchor{x.Offset - x.Unreplicated, x.Target})
+			offer(x.Topic, x.Partition, lag.Anchor{Source: x.Offset - x.Unreplicated, Target: x.Target})
 		}
 	}
 	for _, p := range cmp.Or(s.Syncs, &StoredOffsetSyncs{}).Partitions {
 		if index, err := p.Unpack(); err == nil && len(index.Runs()) > 0 {
 			last := index.Runs()[len(index.Runs())-1].Last
-			offer(p.Topic, p.Partition, anchor{last.Upstream, last.Downstream})
+			offer(p.Topic, p.Partition, lag.Anchor{Source: last.Upstream, Target: last.Downstream})
 		}
 	}
 	out := map[kafka.TopicPartition]Lag{}
 	for _, end := range s.LogEnds {
 		tp := kafka.TopicPartition{Topic: end.Topic, Partition: end.Partition}
 		if a, ok := highest[tp]; ok {
-			out[tp] = Lag{Offsets: (end.Source - a.source) - (end.Target - a.target), MeasuredAt: end.Time}
+			out[tp] = Lag{Offsets: a.OffsetsBehind(end.Source, end.Target), MeasuredAt: end.Time}
 		}
 	}
 	return out

@@ -76,7 +76,7 @@ func (p partitionBelowMinISR) Fixes(m check.MergedFinding) []repair.Fix {
 	if !p.isPermanent() {
 		text := "Start the brokers of " + f.Target + " that host the missing replicas. Only if they cannot be " +
 			"recovered: move the partitions to other brokers, or lower min.insync.replicas."
-		return repair.KafkaFix(text, stallTimeoutMs(f))
+		return repair.KafkaFix(text, f.ReplicationDeadlines().FaultMs)
 	}
 	topics := []string{f.CheckpointsTopic, f.HeartbeatsTopic} // these may have too few replicas as well
 	for _, row := range m.GroupPartitions() {

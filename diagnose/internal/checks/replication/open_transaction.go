@@ -12,9 +12,10 @@ import (
 )
 
 var openTransaction = check.Check{
-	Code:        codes.ReplicationStalled,
-	Granularity: finding.PerPartition,
-	Applies:     hasUnstableRecords,
+	Code:          codes.ReplicationStalled,
+	Granularity:   finding.PerPartition,
+	OptionalFacts: finding.TopicConfigs,
+	Applies:       hasUnstableRecords,
 }.OnRow(findOpenTransaction)
 
 func hasUnstableRecords(_ *flow.Model, s flow.CheckSubject) bool {
@@ -34,13 +35,13 @@ func findOpenTransaction(row flow.GroupPartition) check.Problem {
 	f, target := row.Flow, row.TargetPartition().OrZero()
 	if isUnstable(target) {
 		since := row.ReplicatedBeyondSince(target.LastStable.OrZero())
-		if ageMs := f.Model.SnapshotStartMs - since; since > 0 && ageMs > stallTimeoutMs(f) {
+		if ageMs := f.Model.SnapshotStartMs - since; since > 0 && ageMs > f.ReplicationDeadlines().FaultMs {
 			return blockedPartition{row: row, cluster: f.Dst, topic: row.TargetTopicName, log: target, ageMs: ageMs}
 		}
 	}
-	if since := row.HeldBackByTransactionSince(); since > 0 && findStall(row) == nil {
+	if since := row.Progress().HeldBackSinceMs; since > 0 && findStall(row) == nil {
 		// The producer sets the timestamp, so the connector's own last progress must be that old too.
-		if ageMs := f.Model.SnapshotStartMs - max(since, row.LastProgressTime()); ageMs > maxTransactionMs {
+		if ageMs := f.Model.SnapshotStartMs - max(since, row.Progress().LastProgressMs); ageMs > maxTransactionMs {
 			return blockedPartition{row: row, cluster: f.Src, topic: row.Topic, log: row.SourcePartition().OrZero(), ageMs: ageMs}
 		}
 	}

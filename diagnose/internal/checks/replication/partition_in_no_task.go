@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/lag"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -31,12 +32,12 @@ func findUnassignedPartition(row flow.GroupPartition) check.Problem {
 	if row.IsInSourceTask().ValueOr(true) || !row.TargetPartition().Known() || !shouldBeReplicating(f) {
 		return nil
 	}
-	backlog, hasBacklog := row.Backlog()
-	if !hasBacklog {
+	backlog := row.Progress()
+	if !backlog.HasDatedBacklog() {
 		return nil
 	}
 	connectorStart, _ := f.ConnectorStartTime(flow.SourceConnectorClass)
-	waitingMs := f.Model.SnapshotEndMs - max(backlog.OldestTime, connectorStart)
+	waitingMs := f.Model.SnapshotEndMs - max(backlog.OldestTimestampMs, connectorStart)
 	logged := followerError(f)
 	if logged == nil && waitingMs < f.TopicDiscoveryDeadlineMs() {
 		return nil
@@ -75,7 +76,7 @@ const (
 
 type unassignedPartition struct {
 	row           flow.GroupPartition
-	backlog       flow.Backlog
+	backlog       *lag.Progress
 	followerError *snapshot.LogError // the cause, if the log shows it
 }
 
@@ -83,11 +84,11 @@ func (p unassignedPartition) Finding() *finding.Finding {
 	row, f, now := p.row, p.row.Flow, p.row.Flow.Model.SnapshotEndMs
 	fd := &finding.Finding{
 		Cause: fmt.Sprintf("%s-%d has %s to replicate, the oldest from %s, but no source task has been assigned "+
-			"this partition (task.assigned.partitions)", row.Topic, row.Part, p.backlog.RecordsText(), flow.FormatTimeAgo(now, p.backlog.OldestTime)),
+			"this partition (task.assigned.partitions)", row.Topic, row.Part, flow.FormatBacklog(p.backlog), flow.FormatTimeAgo(now, p.backlog.OldestTimestampMs)),
 		Consequence: "The partition's records and group offsets do not reach " + f.Target + ".",
 	}
 	fd.AddEvidence("replication lag", p.backlog.Records)
-	fd.AddEvidence("oldest record", finding.FormatAge(now-p.backlog.OldestTime))
+	fd.AddEvidence("oldest record", finding.FormatAge(now-p.backlog.OldestTimestampMs))
 	fd.Confirm(repair.ShowAssignedPartitionsCommand(f))
 	if e := p.followerError; e != nil {
 		fd.Kind, fd.Log = kindFollower, quoteError(*e)

@@ -50,5 +50,5 @@ func raiseQuotasFix(f *flow.Flow) []repair.Fix {
 		return nil
 	}
 	text := "Raise the quota if MirrorMaker 2's metric fetch-throttle-time-avg or produce-throttle-time-avg is above 0."
-	return repair.KafkaFix(text, stallTimeoutMs(f), steps...)
+	return repair.KafkaFix(text, f.ReplicationDeadlines().FaultMs, steps...)
 }

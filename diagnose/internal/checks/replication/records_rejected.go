@@ -100,8 +100,7 @@ func laggingTopics(f *flow.Flow, counts func(*finding.CountRange) bool) []string
 		if s.Flow != f || !f.SourceTopicFilterDecision(row.Topic).Passes || !row.TargetTopic().Known() {
 			continue
 		}
-		lag := row.ReplicationLag()
-		if _, hasBacklog := row.Backlog(); hasBacklog || lag != nil && counts(lag) {
+		if p := row.Progress(); p.HasDatedBacklog() || p.Waiting != nil && counts(p.Waiting) {
 			topics = append(topics, row.Topic)
 		}
 	}

@@ -254,7 +254,7 @@ func restoreReplicasFix(r rejectedRecords) []repair.Fix {
 	text := "Compare ReplicationFactor, Isr and min.insync.replicas of the target topic. Start the brokers whose " +
 		"replicas are out of sync. If the topic has too few replicas, add some or lower min.insync.replicas, and " +
 		"raise replication.factor for later topics."
-	return repair.MM2Fix(text, stallTimeoutMs(r.flow))
+	return repair.MM2Fix(text, r.flow.ReplicationDeadlines().FaultMs)
 }
 
 func upgradeMessageFormatFix(r rejectedRecords) []repair.Fix {

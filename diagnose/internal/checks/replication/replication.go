@@ -43,10 +43,6 @@ func partitionAgeUnknownReason(f *flow.Flow, source *snapshot.Topic, from int) (
 	return reason
 }
 
-// stallTimeoutMs returns how long a healthy source connector may need to replicate a record and commit its offset,
-// allowing for a worker restart.
-func stallTimeoutMs(f *flow.Flow) int64 { return max(f.OffsetFlushDeadlineMs(), 60_000) }
-
 // shouldBeReplicating reports whether nothing is known to have stopped the source connector. If something has, that has
 // its own finding (MM2D-112).
 func shouldBeReplicating(f *flow.Flow) bool {
@@ -102,4 +98,11 @@ func sourceOffsetsCommand(row flow.GroupPartition, lookFor string) finding.Sugge
 
 func targetOffsetsCommand(row flow.GroupPartition, lookFor string) finding.SuggestedCommand {
 	return repair.GetOffsetsCommand(row.Flow.Dst, row.TargetTopicName, "", lookFor)
+}
+
+// hasStoredNewOffset reports whether the source connector has committed another offset between two snapshots.
+func hasStoredNewOffset(row, previous flow.GroupPartition) bool {
+	before, wasStored := storedConnectorOffset(previous)
+	now, isStored := storedConnectorOffset(row)
+	return wasStored && isStored && now != before
 }

@@ -5,13 +5,13 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/mm2doctor/mm2doctor/internal/mm2"
-
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/lag"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -21,7 +21,7 @@ var lagging = check.Check{
 	Code:                  codes.ReplicationLagging,
 	Granularity:           finding.PerPartition,
 	RequiredFacts:         logOffsets | finding.EffectiveSettings,
-	OptionalFacts:         finding.BrokerSettings,
+	OptionalFacts:         finding.TopicConfigs | finding.BrokerSettings,
 	RequiredPreviousFacts: logOffsets,
 	Applies:               flow.MayBeReplicatedPartition,
 	SkipReason:            lagUnknownReason,
@@ -35,7 +35,7 @@ func findLastingLag(row flow.GroupPartition) check.Problem {
 		return nil
 	}
 	previous, _ := row.InPreviousSnapshot()
-	p := lastingLag{row: row, before: progressOf(previous), now: progressOf(row)}
+	p := lastingLag{row: row, before: previous.Progress(), now: row.Progress()}
 	if row.Flow.UsesReadCommitted() && p.isShrinking() {
 		return nil // the backlog may be only aborted records, which read_committed skips
 	}
@@ -43,53 +43,29 @@ func findLastingLag(row flow.GroupPartition) check.Problem {
 }
 
 // hasOldUnreplicatedRecords reports whether records that existed in the previous snapshot are still not replicated,
-// although the target partition has grown. It returns a reason if that is unknown. An offset counts as unreplicated
-// only if neither the offset syncs nor the source connector's stored offset show it as replicated. The stored offset
-// trails by up to one offset.flush.interval.ms.
+// although the target partition has grown. It returns a reason if that is unknown.
 func hasOldUnreplicatedRecords(row flow.GroupPartition) (bool, *snapshot.UnknownReason) {
-	f := row.Flow
-	if f.MsSincePreviousSnapshot() < stallTimeoutMs(f) || f.SourceConnectorDownReason() != "" {
+	f, deadlineMs := row.Flow, row.Flow.ReplicationDeadlines().FaultMs
+	if f.MsSincePreviousSnapshot() < deadlineMs || f.SourceConnectorDownReason() != "" {
 		return false, nil
 	}
 	previous, _ := row.InPreviousSnapshot()
-	oldEnd, hasOldEnd := previous.ReplicableEndOffset()
-	targetEnd, hasTargetEnd := row.TargetPartition().OrZero().End.Value()
-	oldTargetEnd, hadTargetEnd := previous.TargetPartition().OrZero().End.Value()
+	targetEnd, hasTargetEnd := row.TargetLogEndOffset()
+	oldTargetEnd, hadTargetEnd := previous.TargetLogEndOffset()
 	hasTargetGrown := hasTargetEnd && hadTargetEnd && targetEnd > oldTargetEnd // if not, it is stalled (MM2D-110)
-	if !hasOldEnd || !hasTargetGrown || !isSameSourceTopic(row, previous) {
+	if !hasTargetGrown || !isSameSourceTopic(row, previous) {
 		return false, nil
 	}
-
-	stored, isStored := storedConnectorOffset(row)
-	if isStored && stored+1 >= oldEnd {
+	before, now := previous.Progress(), row.Progress()
+	if before.End-max(before.Next, now.Next) <= now.Allowance.ForFault {
 		return false, nil
 	}
-	oldStored, wasStored := storedConnectorOffset(previous)
-	isStoredCurrent := isStored && wasStored && stored > oldStored && f.MsSincePreviousSnapshot() >= 2*stallTimeoutMs(f)
-	next, reason := row.MaxNextOffsetToReplicate()
-	switch {
-	case isStoredCurrent && reason == nil:
-		next = max(next, stored+1)
-	case isStoredCurrent:
-		next = stored + 1
-	case reason != nil:
-		return false, reason
+	// The stored offset trails by up to one offset.flush.interval.ms, so by itself it takes twice as long to show a lag.
+	isShownByStoredOffset := hasStoredNewOffset(row, previous) && f.MsSincePreviousSnapshot() >= 2*deadlineMs
+	if now.NextUnknown != nil && !isShownByStoredOffset {
+		return false, now.NextUnknown
 	}
-
-	gaps := row.LagExplainableByOffsetGaps()
-	if oldNext, ok := nextToReplicate(previous); ok && oldEnd-oldNext <= gaps {
-		return false, nil
-	}
-	return oldEnd-next > gaps, nil
-}
-
-// nextToReplicate returns the next source offset to replicate, from the offset syncs or else the stored offset.
-func nextToReplicate(row flow.GroupPartition) (int64, bool) {
-	if next, reason := row.MaxNextOffsetToReplicate(); reason == nil {
-		return next, true
-	}
-	stored, ok := storedConnectorOffset(row)
-	return stored + 1, ok
+	return true, nil
 }
 
 func lagUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
@@ -97,39 +73,28 @@ func lagUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReaso
 	return preferFailedRead(s.Flow, reason)
 }
 
-// replicationProgress is how far a partition has been replicated, in source offsets.
-type replicationProgress struct{ next, end int64 }
-
-func progressOf(row flow.GroupPartition) (p replicationProgress) {
-	p.next, _ = nextToReplicate(row)
-	p.end, _ = row.ReplicableEndOffset()
-	return p
-}
-
-func (p replicationProgress) lag() int64 { return p.end - p.next }
-
 type lastingLag struct {
 	row         flow.GroupPartition
-	before, now replicationProgress
+	before, now *lag.Progress
 }
 
-func (p lastingLag) isShrinking() bool { return p.now.lag() < p.before.lag() }
+func (p lastingLag) isShrinking() bool { return p.now.Offsets() < p.before.Offsets() }
 
 func (p lastingLag) Finding() *finding.Finding {
 	row, f, duration := p.row, p.row.Flow, finding.FormatAge(p.row.Flow.MsSincePreviousSnapshot())
 	fd := &finding.Finding{
 		Cause: fmt.Sprintf("%d offsets of %s-%d are not replicated yet. Records before offset %d have been waiting "+
 			"for at least %s. The lag was %d offsets %s ago",
-			p.now.lag(), row.Topic, row.Part, p.before.end, duration, p.before.lag(), duration),
+			p.now.Offsets(), row.Topic, row.Part, p.before.End, duration, p.before.Offsets(), duration),
 		Consequence: fmt.Sprintf("If you fail over now, the unreplicated records are missing on %s. A group that has "+
 			"consumed beyond source offset %d resumes at an earlier record and gets duplicates.", f.Target,
-			p.now.next-1),
+			p.now.Next-1),
 	}
-	fd.AddEvidence("source offsets not mirrored", p.now.lag())
-	fd.AddEvidence("in the look before", p.before.lag())
+	fd.AddEvidence("source offsets not mirrored", p.now.Offsets())
+	fd.AddEvidence("in the look before", p.before.Offsets())
 	fd.AddEvidence("waiting for at least", duration)
-	fd.AddEvidence("mirrored at most up to", p.now.next-1)
-	fd.AddEvidence("source end", p.now.end)
+	fd.AddEvidence("mirrored at most up to", p.now.Next-1)
+	fd.AddEvidence("source end", p.now.End)
 	fd.Confirm(sourceOffsetsCommand(row, "the log end offset"))
 	fd.Confirm(targetOffsetsCommand(row, "the log end offset, which grows more slowly or later"))
 	fd.Confirm(repair.ConnectorStatusCommand(f, flow.SourceConnectorClass))
@@ -167,9 +132,9 @@ func raiseThroughputFix(f *flow.Flow) []repair.Fix {
 	tasks, err := strconv.Atoi(strings.TrimSpace(f.Setting(flow.SourceConnectorClass, mm2.KeyTasksMax).OrZero().Value))
 	if err != nil || tasks >= max(minTasks, len(replicatedPartitions(f))) {
 		text := opening + "raise tasks.max if there are fewer tasks than partitions. " + others
-		return repair.MM2Fix(text, stallTimeoutMs(f))
+		return repair.MM2Fix(text, f.ReplicationDeadlines().FaultMs)
 	}
 	raised := strconv.Itoa(max(minTasks, 2*tasks))
 	text := opening + "raise tasks.max to " + raised + " (at most one task per partition is used). " + others
-	return repair.MM2Fix(text, stallTimeoutMs(f), repair.SetSourceConnectorConfigStep(f, mm2.KeyTasksMax, raised))
+	return repair.MM2Fix(text, f.ReplicationDeadlines().FaultMs, repair.SetSourceConnectorConfigStep(f, mm2.KeyTasksMax, raised))
 }

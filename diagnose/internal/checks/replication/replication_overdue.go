@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/lag"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
@@ -24,9 +25,8 @@ var overdue = check.Check{
 // findOverdueBacklog reports a partition whose unreplicated records have waited for longer than MirrorMaker 2 needs to
 // discover the partition and replicate them. It needs only one snapshot.
 func findOverdueBacklog(row flow.GroupPartition) check.Problem {
-	f := row.Flow
-	backlog, ok := waitingBacklog(row)
-	if !ok || findStall(row) != nil {
+	f, backlog := row.Flow, row.Progress()
+	if !backlog.HasDatedBacklog() || !canJudgeBacklog(f) || findStall(row) != nil {
 		return nil
 	}
 	taskStart, isTaskStartKnown := f.LastSourceTaskStartTime()
@@ -38,12 +38,13 @@ func findOverdueBacklog(row flow.GroupPartition) check.Problem {
 	p := overdueBacklog{
 		row:              row,
 		backlog:          backlog,
-		idleMs:           f.Model.SnapshotStartMs - max(backlog.OldestTime, backlog.LastProgress, taskStart),
+		idleMs:           f.Model.SnapshotStartMs - max(backlog.OldestTimestampMs, backlog.LastProgressMs, taskStart),
 		isTaskStartKnown: isTaskStartKnown,
 	}
 	p.cause = p.findCause(taskStart)
-	isOverdue := p.idleMs >= backlogDeadlineMs(f, backlog) || p.cause == causeNoResetPolicy
-	if !isOverdue || row.HasAdvancedSincePreviousSnapshot() {
+	isOverdue := backlog.State == lag.Stalled && p.idleMs >= backlogDeadlineMs(f, backlog)
+	cannotBegin := p.cause == causeNoResetPolicy && !backlog.HasAdvanced
+	if !isOverdue && !cannotBegin {
 		return nil
 	}
 	return p
@@ -51,19 +52,20 @@ func findOverdueBacklog(row flow.GroupPartition) check.Problem {
 
 // backlogDeadlineMs returns how long a backlog may show no progress. A partition of which nothing was replicated may
 // not have been discovered yet.
-func backlogDeadlineMs(f *flow.Flow, backlog flow.Backlog) int64 {
-	deadlineMs := stallTimeoutMs(f)
-	if backlog.LastProgress == 0 {
-		deadlineMs = max(f.TopicDiscoveryDeadlineMs(), f.OffsetFlushDeadlineMs())
+func backlogDeadlineMs(f *flow.Flow, backlog *lag.Progress) int64 {
+	d := f.ReplicationDeadlines()
+	deadlineMs := d.FaultMs
+	if backlog.LastProgressMs == 0 {
+		deadlineMs = max(d.DiscoveryMs, d.TraceMs)
 	}
-	return min(deadlineMs, flow.MaxPendingMs)
+	return min(deadlineMs, lag.MaxPendingMs)
 }
 
 func (p overdueBacklog) findCause(taskStart int64) overdueCause {
 	f := p.row.Flow
-	wasNeverReplicated := p.backlog.LastProgress == 0
+	wasNeverReplicated := p.backlog.LastProgressMs == 0
 	_, isLatest := startsAtLatest(f)
-	isNewerThanTasks := p.isTaskStartKnown && p.backlog.OldestTime > taskStart
+	isNewerThanTasks := p.isTaskStartKnown && p.backlog.OldestTimestampMs > taskStart
 	switch {
 	case wasNeverReplicated && lacksResetPolicy(p.row):
 		return causeNoResetPolicy
@@ -93,14 +95,15 @@ const longestTurnMs = 10 * 60_000
 // partitions. A consumer fetches its partitions in turn, and if thousands of them have a backlog, it takes minutes to
 // reach each one.
 func mayAwaitItsTurn(f *flow.Flow, idleMs int64) bool {
-	isRecent := func(ms int64) bool { return f.Model.SnapshotStartMs-ms < stallTimeoutMs(f) }
+	isRecent := func(ms int64) bool { return f.Model.SnapshotStartMs-ms < f.ReplicationDeadlines().FaultMs }
 	if idleMs < longestTurnMs {
 		return isRecent(f.Syncs().OrZero().LastRecordTime)
 	}
 	return flow.CachePerFlow(f, "is working off an old backlog", func(f *flow.Flow) bool {
 		for _, s := range f.Model.CheckSubjects(finding.PerPartition) {
-			backlog, ok := s.Row.Backlog()
-			if s.Flow == f && ok && isRecent(backlog.LastProgress) && !isRecent(backlog.OldestTime) {
+			backlog := s.Row.Progress()
+			isOld := backlog.HasDatedBacklog() && !isRecent(backlog.OldestTimestampMs)
+			if s.Flow == f && isOld && isRecent(backlog.LastProgressMs) {
 				return true
 			}
 		}
@@ -121,7 +124,7 @@ const (
 
 type overdueBacklog struct {
 	row              flow.GroupPartition
-	backlog          flow.Backlog
+	backlog          *lag.Progress
 	idleMs           int64
 	isTaskStartKnown bool
 	cause            overdueCause
@@ -133,7 +136,7 @@ func (p overdueBacklog) Finding() *finding.Finding {
 		Slug:     slugs.ReplicationOverdue,
 		Severity: finding.Error,
 		Kind:     string(p.cause),
-		Cause:    describeBacklog(row, p.backlog) + "; nothing was replicated for " + idle,
+		Cause:    describeBacklog(row) + "; nothing was replicated for " + idle,
 		Consequence: "The partition's pending records are not on " + f.Target + ", and waiting will not bring them " +
 			"there.",
 	}
@@ -153,7 +156,7 @@ func (p overdueBacklog) Finding() *finding.Finding {
 		origin := flow.ConfigOrigin(f.SourceConsumerSetting(mm2.KeyOffsetReset).OrZero())
 		fd.Severity = finding.Error
 		fd.Cause = fmt.Sprintf("with auto.offset.reset=none (%s), the source connector cannot begin to read a "+
-			"partition, and every poll of its task fails. %s", origin, describeBacklog(row, p.backlog))
+			"partition, and every poll of its task fails. %s", origin, describeBacklog(row))
 	case causeMayAwaitItsTurn:
 		fd.Title = "A partition is not being replicated, while others are"
 		fd.Cause += ". The partition has stalled, or is waiting while the connector catches up on other partitions"
@@ -208,5 +211,5 @@ func (p overdueBacklog) Fixes(m check.MergedFinding) []repair.Fix {
 			repair.DeploymentPhrasesFor(f).LogLocation + "."
 		steps = steps[:1]
 	}
-	return repair.SearchLogFix(flow.SourceConnectorClass, text, f.TaskStartupMs()+stallTimeoutMs(f), steps...)
+	return repair.SearchLogFix(flow.SourceConnectorClass, text, f.TaskStartupMs()+f.ReplicationDeadlines().FaultMs, steps...)
 }

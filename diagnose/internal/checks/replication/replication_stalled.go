@@ -15,6 +15,7 @@ var stalled = check.Check{
 	Code:                  codes.ReplicationStalled,
 	Granularity:           finding.PerPartition,
 	RequiredFacts:         logOffsets | finding.EffectiveSettings,
+	OptionalFacts:         finding.TopicConfigs,
 	RequiredPreviousFacts: logOffsets,
 	Applies:               flow.MayBeReplicatedPartition,
 	SkipReason:            stallUnknownReason,
@@ -24,7 +25,7 @@ var stalled = check.Check{
 // findStall reports a growing source partition whose backlog was not replicated at all between two snapshots.
 func findStall(row flow.GroupPartition) check.Problem {
 	p, ok := observeStall(row)
-	if !ok || p.nextUnknown != nil || p.isDropping || p.mayBeAborted() || !p.hadBacklog() {
+	if !ok || p.nextUnknown != nil || p.mayBeAborted() || !p.hadBacklog() {
 		return nil
 	}
 	return p
@@ -36,15 +37,14 @@ type stalledPartition struct {
 	oldEnd      int64 // the source's log end offset in the previous snapshot
 	next        int64 // the next source offset to replicate
 	nextUnknown *snapshot.UnknownReason
-	isDropping  bool  // the connector's stored offset advanced, so it reads records but drops them
 	blockedAt   int64 // where an open transaction blocks a read_committed connector; -1 if none does
 }
 
 // observeStall reports whether the source partition grew between two snapshots while the target partition did not. The
 // snapshots must be far enough apart for a healthy source connector to have replicated a record.
 func observeStall(row flow.GroupPartition) (stalledPartition, bool) {
-	previous, ok := previousIfTargetUnchanged(row, stallTimeoutMs(row.Flow))
-	if !ok {
+	previous, ok := previousIfTargetUnchanged(row)
+	if isDropping := hasStoredNewOffset(row, previous); !ok || isDropping {
 		return stalledPartition{}, false
 	}
 	oldEnd, hadEnd := previous.SourcePartition().OrZero().End.Value()
@@ -53,20 +53,18 @@ func observeStall(row flow.GroupPartition) (stalledPartition, bool) {
 		return stalledPartition{}, false
 	}
 
-	p := stalledPartition{row: row, oldEnd: oldEnd, blockedAt: openTransactionStart(row, previous)}
-	oldStored, wasStored := storedConnectorOffset(previous)
-	if stored, isStored := storedConnectorOffset(row); isStored && wasStored {
-		p.next, p.isDropping = stored+1, stored != oldStored
-		return p, true
-	}
-	next, reason := row.MaxNextOffsetToReplicate()
-	p.next, p.nextUnknown = next, preferFailedRead(row.Flow, reason)
-	return p, true
+	return stalledPartition{
+		row:         row,
+		oldEnd:      oldEnd,
+		next:        row.Progress().Next,
+		nextUnknown: preferFailedRead(row.Flow, row.Progress().NextUnknown),
+		blockedAt:   openTransactionStart(row, previous),
+	}, true
 }
 
 // hadBacklog reports whether records, not just offset gaps, were waiting in the previous snapshot.
 func (p stalledPartition) hadBacklog() bool {
-	return p.oldEnd-p.next > p.row.LagExplainableByOffsetGaps()
+	return p.oldEnd-p.next > p.row.Progress().Allowance.ForFault
 }
 
 // mayBeAborted reports whether the waiting records may all belong to aborted transactions, which read_committed skips.
@@ -87,20 +85,20 @@ func openTransactionStart(row, previous flow.GroupPartition) int64 {
 	return stable
 }
 
-// previousIfTargetUnchanged returns the same partition in the previous snapshot. ok is true if that snapshot is at
-// least minAgeMs old, and the target partition has not grown since, although the source connector should have been
+// previousIfTargetUnchanged returns the same partition in the previous snapshot. ok is true if that snapshot is old
+// enough to prove a fault, and the target partition has not grown since, although the source connector should have been
 // working.
-func previousIfTargetUnchanged(row flow.GroupPartition, minAgeMs int64) (previous flow.GroupPartition, ok bool) {
+func previousIfTargetUnchanged(row flow.GroupPartition) (previous flow.GroupPartition, ok bool) {
 	f := row.Flow
-	if f.MsSincePreviousSnapshot() < minAgeMs {
-		return previous, false
+	if f.MsSincePreviousSnapshot() < f.ReplicationDeadlines().FaultMs {
+		return row, false
 	}
 	previous, ok = row.InPreviousSnapshot()
 	if !ok || f.SourceConnectorDownReason() != "" || previous.Flow.SourceConnectorDownReason() != "" {
 		return previous, false // a source connector that is down has its own finding (MM2D-112)
 	}
 	start, isStartKnown := f.LastSourceTaskStartTime()
-	justStarted := isStartKnown && f.Model.SnapshotEndMs-start < stallTimeoutMs(f)
+	justStarted := isStartKnown && f.Model.SnapshotEndMs-start < f.ReplicationDeadlines().FaultMs
 	if justStarted || !isSameSourceTopic(row, previous) {
 		return previous, false
 	}
@@ -118,12 +116,12 @@ func stallUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownRea
 			return snapshot.Undetermined("the source is consumed with isolation.level=read_committed: the records " +
 				"after the last replicated one may be aborted, and those are never replicated")
 		}
-		if p.hadBacklog() || p.isDropping {
+		if p.hadBacklog() {
 			return nil
 		}
 	}
-	if backlog, _ := backlogDuringPause(s.Row); backlog > 0 && suspectedStallReason(s.Flow) != nil {
-		return suspectedStallReason(s.Flow)
+	if s.Row.Progress().Standstill.Offsets > 0 {
+		return standstillReason(s.Flow)
 	}
 	if p.nextUnknown != nil {
 		return p.nextUnknown
@@ -167,7 +165,7 @@ func (p stalledPartition) Fixes(check.MergedFinding) []repair.Fix {
 	text := "Check " + repair.DeploymentPhrasesFor(f).LogLocation + " for errors about this topic. Possible causes " +
 		"are an oversized record, a rejected write, or a task without a worker. Correct the cause, then restart the " +
 		"source connector."
-	return repair.SearchLogFix(flow.SourceConnectorClass, text, f.TaskStartupMs()+stallTimeoutMs(f), restartConnectorStep())
+	return repair.SearchLogFix(flow.SourceConnectorClass, text, f.TaskStartupMs()+f.ReplicationDeadlines().FaultMs, restartConnectorStep())
 }
 
 func (p stalledPartition) abortTransactionFix() []repair.Fix {
@@ -185,5 +183,5 @@ func (p stalledPartition) abortTransactionFix() []repair.Fix {
 	}
 	text := "Find the hanging transaction, and abort it if its producer is gone (kafka-transactions.sh from Kafka " +
 		"3.0 or newer)."
-	return repair.KafkaFix(text, stallTimeoutMs(f), show, abort)
+	return repair.KafkaFix(text, f.ReplicationDeadlines().FaultMs, show, abort)
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/access"
+	"github.com/mm2doctor/mm2doctor/internal/flow/lag"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
@@ -75,7 +76,7 @@ func (d *aclDenial) addHiddenTopics() {
 	isChecked := map[string]bool{}
 	var reads []access.Operation
 	for i := range partitions {
-		name, isRecent := partitions[i].Topic, f.Model.SnapshotStartMs-partitions[i].Newest.Time < flow.MaxPendingMs
+		name, isRecent := partitions[i].Topic, f.Model.SnapshotStartMs-partitions[i].Newest.Time < lag.MaxPendingMs
 		if !isRecent || isChecked[name] {
 			continue
 		}
@@ -126,8 +127,7 @@ func isStoppedByDenial(row flow.GroupPartition) bool {
 	isDenied := isDeniedToMM2(f, f.Src, access.TopicOperation("READ", row.Topic)) ||
 		isDeniedToMM2(f, f.Dst, access.TopicOperation("WRITE", row.TargetTopicName))
 	return isDenied && source != nil && slices.ContainsFunc(source.Partitions, func(p snapshot.Partition) bool {
-		_, waits := f.ResolveGroupPartition("", row.Topic, p.ID).Backlog()
-		return waits
+		return f.ResolveGroupPartition("", row.Topic, p.ID).Progress().HasDatedBacklog()
 	})
 }
 

@@ -58,7 +58,7 @@ func findDenialsToMM2(f *flow.Flow) map[clusterOperation]bool {
 		if s.Flow != f || !f.IsReplicatedTopic(row.Topic) {
 			continue
 		}
-		isReplicating := isRecent(row.LastProgressTime()) || row.HasAdvancedSincePreviousSnapshot()
+		isReplicating := isRecent(row.Progress().LastProgressMs) || row.Progress().HasAdvanced
 		need(f.Src, access.TopicOperation("READ", row.Topic), isReplicating)
 		if syncsSettings {
 			need(f.Src, access.TopicOperation("DESCRIBE_CONFIGS", row.Topic), false)

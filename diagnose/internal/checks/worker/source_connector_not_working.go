@@ -16,8 +16,9 @@ import (
 )
 
 var sourceConnector = check.Check{
-	Code:       codes.SourceConnectorNotWorking,
-	SkipReason: LivenessUnknownReason,
+	Code:          codes.SourceConnectorNotWorking,
+	OptionalFacts: finding.TopicConfigs,
+	SkipReason:    LivenessUnknownReason,
 }.OnFlow(findStoppedReplication)
 
 // findStoppedReplication reports a source connector that is down, or a MirrorMaker 2 that is not running at all. The
@@ -116,7 +117,7 @@ func (p stoppedProcess) Finding() *finding.Finding {
 		fd.Observed = f.TaskStateEvidence(flow.SourceConnectorClass)
 		fd.Confirm(repair.ConnectorStatusCommand(f, flow.SourceConnectorClass))
 	}
-	if lag, partitions := f.EstimateTotalReplicationLag(); lag > 0 {
+	if lag, partitions := f.TotalLag(); lag > 0 {
 		fd.AddEvidence("source offsets not mirrored, by the offset syncs",
 			fmt.Sprintf("%d, in %s", lag, finding.CountWithNoun(partitions, "partition")))
 	}

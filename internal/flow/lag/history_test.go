@@ -1,11 +1,8 @@
-package watch
+package lag
 
 import (
 	"fmt"
 	"testing"
-
-	"github.com/mm2doctor/mm2doctor/internal/finding"
-	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
 // step is one snapshot of a partition, 30 s after the one before. allowance is the lag that a single snapshot takes for markers.
@@ -15,24 +12,28 @@ type step struct {
 	want                                     string
 }
 
-func (s step) lag() finding.PartitionLag {
-	p := finding.PartitionLag{IsKnown: true, SourceEnd: s.sourceEnd, TargetEnd: s.targetEnd, Offsets: s.offsets, AgeMs: snapshot.KnownFact[int64](0)}
-	p.DiscoveryMs = 60_000
-	if s.offsets > s.allowance {
-		p.Records, p.AgeMs = s.offsets, snapshot.Fact[int64]{}
-	}
+// measure adds the step to the history as the given round.
+func (s step) measure(h *History, round int64, changes ...func(*Observation)) Progress {
+	o := observe(30_000*round, s.sourceEnd, s.sourceEnd-s.offsets, s.targetEnd)
+	o.MayHaveTransactions, o.ReadsCommitted = s.allowance > 0, s.allowance > 0
 	if s.stampedAge > 0 {
-		p.AgeMs = snapshot.KnownFact(1000 * s.stampedAge)
+		dated(s.sourceEnd-s.offsets, 1000*s.stampedAge)(o)
 	}
+	for _, change := range changes {
+		change(o)
+	}
+	p := Measure(o, h.Earlier(Key{}))
+	h.Add(Key{}, p)
+	h.FinishRound(o.SnapshotEndMs)
 	return p
 }
 
-func describe(p finding.PartitionLag) string {
+func describe(p Progress) string {
 	text := fmt.Sprintf("%d records", p.Records)
 	if p.AgeMs.Known() {
 		text += fmt.Sprintf(", %d s", p.AgeMs.ValueOr(0)/1000)
 	}
-	if p.IsStalled {
+	if p.State == Stalled {
 		text += ", stalled"
 	}
 	return text
@@ -64,11 +65,9 @@ func TestLagHistory(t *testing.T) {
 			{230, 120, 48, 100, 0, "120 records"}},
 		"a recreated topic": {{900, 500, 400, 0, 0, "500 records"}, {20, 20, 400, 0, 0, "20 records"}},
 	} {
-		h := lagHistory{}
+		h := &History{}
 		for i, s := range steps {
-			lag := []finding.PartitionLag{s.lag()}
-			h.refine(lag, 1e12+30_000*int64(i))
-			if got := describe(lag[0]); got != s.want {
+			if got := describe(s.measure(h, int64(i))); got != s.want {
 				t.Errorf("%s, snapshot %d: %s, want %s", name, i, got, s.want)
 			}
 		}
@@ -76,28 +75,27 @@ func TestLagHistory(t *testing.T) {
 }
 
 func TestLagHistoryIsBounded(t *testing.T) {
-	h := lagHistory{}
-	lag := make([]finding.PartitionLag, 1)
+	h := &History{}
+	var p Progress
 	const rounds = 10_000
 	for i := range int64(rounds + 1) {
-		lag[0] = step{sourceEnd: 200 + i, offsets: 100 + i, targetEnd: 100}.lag()
-		h.refine(lag, 1e12+30_000*i)
+		p = step{sourceEnd: 200 + i, offsets: 100 + i, targetEnd: 100}.measure(h, i)
 	}
-	if n, age := len(h[partitionKey{}].waiting), lag[0].AgeMs.ValueOr(0); n > maxObservations || age != 30_000*rounds {
+	if n, age := len(p.memory.waiting), p.AgeMs.ValueOr(0); n > maxLogEnds || age != 30_000*rounds {
 		t.Errorf("%d observations, age %d ms", n, age)
 	}
-	if h.refine(nil, 1e12+30_000*rounds+forgetAfterMs+1); len(h) != 0 {
+	if h.FinishRound(beginMs + 30_000*rounds + forgetAfterMs + 1); h.Earlier(Key{}) != nil {
 		t.Error("the history of a deleted topic stays")
 	}
 }
 
 func TestFilteredRecordsDoNotStall(t *testing.T) {
-	h := lagHistory{}
+	h := &History{}
 	for i, dropped := range []int64{0, 3, 3} {
-		lag := []finding.PartitionLag{step{sourceEnd: 100 + dropped, offsets: dropped, targetEnd: 100, allowance: 100}.lag()}
-		lag[0].MayBeFiltered = true
-		if h.refine(lag, 1e12+30_000*int64(i)); describe(lag[0]) != "0 records, 0 s" {
-			t.Errorf("snapshot %d: %s", i, describe(lag[0]))
+		s := step{sourceEnd: 100 + dropped, offsets: dropped, targetEnd: 100, allowance: 100}
+		p := s.measure(h, int64(i), func(o *Observation) { o.MayDropRecords = true })
+		if describe(p) != "0 records, 0 s" {
+			t.Errorf("snapshot %d: %s", i, describe(p))
 		}
 	}
 }

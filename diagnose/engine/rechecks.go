@@ -1,0 +1,75 @@
+package engine
+
+import (
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/lag"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
+)
+
+func errorRechecks(r *finding.Report) []flow.RecheckRequest {
+	var a flow.RecheckRequest
+	for _, f := range r.Findings {
+		if f.Severity != finding.Error || f.Code < 100 || f.Code == codes.GroupNotOnSource {
+			continue
+		}
+		for _, s := range append(f.Subjects, f.Subject) {
+			if s.Group != "" {
+				a.Groups = append(a.Groups, s.Group)
+			}
+			if s.Topic != "" {
+				a.Topics = append(a.Topics, s.Topic)
+			}
+		}
+		if len(a.Groups) == 0 && len(a.Topics) == 0 {
+			a.Groups = []string{"*"}
+		}
+	}
+	if len(a.Groups)+len(a.Topics) == 0 {
+		return nil
+	}
+	slices.Sort(a.Groups)
+	slices.Sort(a.Topics)
+	a.Groups, a.Topics = slices.Compact(a.Groups), slices.Compact(a.Topics)
+	return []flow.RecheckRequest{a}
+}
+
+// progressRechecks requests a second snapshot if work is pending and one snapshot cannot show whether MirrorMaker 2 is making progress.
+func progressRechecks(model *flow.Model, r *finding.Report) []flow.RecheckRequest {
+	for _, f := range model.Flows {
+		stands := slices.ContainsFunc(r.Partitions, func(row finding.PartitionResult) bool {
+			return row.Flow == f.Name() && row.Resume != nil && row.Resume.Stalled
+		})
+		if !stands || f.InPreviousSnapshot() != nil {
+			continue
+		}
+		if f.IsMM2Active(slices.ContainsFunc(f.GroupPartitions, hasReplicationLag)) == tristate.Yes && !slices.ContainsFunc(f.GroupPartitions, isReplicationStalled) {
+			continue // replication is progressing, and waiting for the next checkpoint and commit would take too long
+		}
+		if after, ok := f.LivenessRecheckDelayMs(); ok {
+			return []flow.RecheckRequest{{Groups: []string{"*"}, AfterMs: after}}
+		}
+	}
+	return nil
+}
+
+// lagRechecks requests another snapshot if the waiting records may have arrived just before this one. After a standstill,
+// that snapshot is compared with the first, so that the time of the standstill still counts.
+func lagRechecks(model *flow.Model) []flow.RecheckRequest {
+	var mayBeStalled, isStalled, mayBeSlow bool
+	for _, s := range model.CheckSubjects(finding.PerPartition) {
+		if flow.MayBeReplicatedPartition(model, s) {
+			p := s.Row.Progress()
+			mayBeStalled = mayBeStalled || p.Standstill.IsUnconfirmed()
+			isStalled = isStalled || p.Standstill.HadBacklog
+			mayBeSlow = mayBeSlow || p.CatchUp.Length == lag.MayBeLong && s.Flow.InPreviousSnapshot() == nil
+		}
+	}
+	if isStalled || !mayBeStalled && !mayBeSlow {
+		return nil
+	}
+	return []flow.RecheckRequest{{Groups: []string{"*"}, AfterMs: lag.PickupMs, CompareWithFirstSnapshot: mayBeStalled}}
+}

@@ -1,0 +1,65 @@
+package replication
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+)
+
+// ReasonNoProgress is the UnknownReason code for a partition that made no progress, for too short a time to be a fault.
+const ReasonNoProgress = "paused"
+
+// standstillReason returns one "not checked" reason for all partitions of the flow that stood still. There must be one.
+func standstillReason(f *flow.Flow) *snapshot.UnknownReason {
+	return flow.CachePerFlow(f, "standstill", func(f *flow.Flow) *snapshot.UnknownReason {
+		hasNone := func(row flow.GroupPartition) bool { return row.Progress().Standstill.Offsets == 0 }
+		rows := slices.DeleteFunc(replicatedPartitions(f), hasNone)
+		return &snapshot.UnknownReason{Code: ReasonNoProgress, Why: describeStandstill(f, rows)}
+	})
+}
+
+func describeStandstill(f *flow.Flow, rows []flow.GroupPartition) string {
+	first, history := rows[0], "arrived on the source in that time"
+	offsets, shortestMs := int64(0), first.Progress().Standstill.DurationMs
+	for _, row := range rows {
+		s := row.Progress().Standstill
+		offsets, shortestMs = offsets+s.Offsets, min(shortestMs, s.DurationMs)
+		if s.HadBacklog {
+			history = "on the source remained unreplicated according to the offset syncs, some since the first snapshot"
+		}
+	}
+	advice := "check MirrorMaker 2's log for errors about these topics"
+	if d := f.ReplicationDeadlines(); shortestMs < d.FaultMs {
+		advice = fmt.Sprintf("run again with --observe %s to find out which",
+			time.Duration(d.FaultMs+d.StandstillMs)*time.Millisecond)
+	}
+	return fmt.Sprintf("for %s nothing was replicated from %s (such as %s-%d), although %s %s: MirrorMaker 2 is "+
+		"restarting or has stopped replicating; %s",
+		finding.FormatAge(shortestMs), finding.CountWithNoun(len(rows), "partition"),
+		first.Topic, first.Part, finding.CountWithNoun(int(offsets), "offset"), history, advice)
+}
+
+// oldStoredOffsetReason returns a reason if a stall is possible but there is only one snapshot: the source connector
+// stored its offset long ago, and the source has later records. This proves no fault, because they may have just arrived.
+func oldStoredOffsetReason(row flow.GroupPartition) *snapshot.UnknownReason {
+	f, progress := row.Flow, row.Progress()
+	if f.InPreviousSnapshot() != nil || f.SourceConnectorDownReason() != "" {
+		return nil
+	}
+	stored := f.LastReplicatedOffset(row.Topic, row.Part).OrZero()
+	ageMs, deadlineMs := f.Model.SnapshotEndMs-stored.Time, f.ReplicationDeadlines().FaultMs
+	mayHaveBacklog := progress.End-1-stored.Offset > progress.Allowance.ForFault
+	if stored.Time <= 0 || ageMs < deadlineMs || !mayHaveBacklog {
+		return nil
+	}
+	return &snapshot.UnknownReason{
+		Code: "one-look",
+		Why: "the source connector stored its offset " + finding.FormatAge(ageMs) + " ago and the source has later " +
+			"offsets; run again with --observe " + (time.Duration(deadlineMs) * time.Millisecond).String() +
+			" to see whether those records have just arrived or replication has stalled",
+	}
+}

@@ -1,0 +1,99 @@
+package flow
+
+import (
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/flow/lag"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
+)
+
+// IsMM2Active reports whether MirrorMaker 2 is active, judging by heartbeats, other recent writes or changes between
+// two snapshots. Pass true for records if source records are waiting to be replicated. The test is then stricter: if no
+// new heartbeat arrived between the snapshots, a target partition must have grown.
+func (f *Flow) IsMM2Active(records bool) tristate.Value {
+	p, _ := f.Liveness()
+	if p >= LivenessSuspect || f.ConnectorDownReason(SourceConnectorClass) != "" {
+		return tristate.No
+	}
+	if elapsed, interval, ok := f.HeartbeatAgeAndIntervalMs(); ok {
+		sameBeat := f.InPreviousSnapshot() != nil && f.InPreviousSnapshot().LastHeartbeatTime().ValueOr(0) == f.LastHeartbeatTime().ValueOr(0)
+		missedOne := elapsed > interval+heartbeatJitterMs
+		switch {
+		case records && missedOne && f.InPreviousSnapshot() == nil:
+			return tristate.Unknown // a heartbeat is overdue, so MirrorMaker 2 may have just stopped
+		case records && sameBeat && f.MsSincePreviousSnapshot() >= min(2*interval, lag.PickupMs):
+			return tristate.Of(f.targetGrew())
+		case elapsed <= missedHeartbeatLimit*interval+1000:
+			return tristate.Yes
+		case f.InPreviousSnapshot() == nil || f.MsSincePreviousSnapshot() < 2*interval:
+			return tristate.Unknown
+		}
+		return tristate.No
+	}
+	if f.InPreviousSnapshot() != nil && records {
+		return tristate.Of(f.targetGrew())
+	}
+	newest, ok := f.LastActivity()
+	toldByConnect := f.RunsOnConnect() && p == LivenessRunning
+	if records && !toldByConnect && f.Model.SnapshotStartMs-newest.At > 1000+heartbeatJitterMs {
+		return tristate.Unknown
+	}
+	if p == LivenessRunning {
+		return tristate.Yes
+	}
+	at := max(newest.At, f.CheckpointTaskGroups().ValueOr(snapshot.AssignedGroups{}).Time)
+	if ok && f.Model.SnapshotStartMs-at < f.CheckpointDeadlineMs() {
+		return tristate.Yes
+	}
+	return tristate.Unknown
+}
+
+// LivenessRecheckDelayMs returns the wait before a second snapshot can show whether MirrorMaker 2 runs; ok is false if it is down.
+func (f *Flow) LivenessRecheckDelayMs() (ms int64, ok bool) {
+	if p, _ := f.Liveness(); p >= LivenessSuspect || f.ConnectorDownReason(SourceConnectorClass) != "" {
+		return 0, false
+	}
+	_, interval, beats := f.HeartbeatAgeAndIntervalMs()
+	if !beats {
+		return lag.PickupMs, true
+	}
+	if ms = missedHeartbeatLimit*interval + 1000; ms > maxAutoWaitMs {
+		return lag.PickupMs, true
+	}
+	return ms, true
+}
+
+// heartbeatJitterMs is how late a heartbeat may be before it counts as missed.
+const heartbeatJitterMs = 500
+
+// replicatedRecently reports whether the source connector wrote an offset sync or stored an offset within about two flush intervals.
+func (f *Flow) replicatedRecently() bool {
+	stored := f.SourceConnectorOffsets()
+	if e := f.InPreviousSnapshot(); e != nil && !slices.Equal(e.SourceConnectorOffsets().OrZero(), stored.OrZero()) {
+		return e.SourceConnectorOffsets().Known() && stored.Known()
+	}
+	newest := f.Syncs().OrZero().LastRecordTime
+	for _, p := range stored.OrZero() {
+		newest = max(newest, p.Time)
+	}
+	return f.Model.SnapshotStartMs-newest <= f.OffsetFlushDeadlineMs()
+}
+
+func (f *Flow) targetGrew() bool {
+	return *f.hasTargetGrown.get(f, func() bool { return anyTargetPartitionGrew(f) })
+}
+
+func anyTargetPartitionGrew(f *Flow) bool {
+	for _, row := range f.GroupPartitions {
+		e, ok := row.InPreviousSnapshot()
+		if !ok || row.Part < 0 {
+			continue
+		}
+		was, known := e.TargetLogEndOffset()
+		if is, ok := row.TargetLogEndOffset(); ok && known && is > was {
+			return true
+		}
+	}
+	return false
+}
