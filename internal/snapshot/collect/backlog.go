@@ -3,14 +3,11 @@ package collect
 import (
 	"context"
 
+	"github.com/mm2doctor/mm2doctor/internal/flow/lag"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 )
-
-// minBacklog is the replication lag, in offsets, above which the oldest unreplicated record is always looked up. A busy
-// flow often has a smaller lag, which is not worth two more ListOffsets requests.
-const minBacklog = 10
 
 // silentAfterMs is the time without an offset sync after which any lag above one transaction marker is looked into.
 const silentAfterMs = 2 * 60_000
@@ -21,18 +18,13 @@ const silentAfterMs = 2 * 60_000
 // request fails is omitted from the result.
 func (c *collector) readFirstUnreplicated(ctx context.Context, f *snapshot.Flow, nowMs int64) []snapshot.RecordTime {
 	src, dst := c.byAlias[f.Source], c.byAlias[f.Target]
-	policy := f.ReplicationPolicy(mm2.Version{})
 	var onSource, onTarget []wire.ListOffsetsQuery
-	for _, syncs := range f.Syncs.ValueOr(snapshot.OffsetSyncSummary{}).Partitions {
-		name, _ := policy.FormatRemoteTopic(f.Source, syncs.Topic)
-		from, to := src.partition(syncs.Topic, syncs.Partition), dst.partition(name, syncs.Partition)
-		if from == nil || to == nil || !from.End.Known() || !to.End.Known() {
-			continue
-		}
-		lag := from.End.ValueOr(0) - syncs.Newest.Upstream - (to.End.ValueOr(0) - syncs.Newest.Downstream)
-		if isSilent := nowMs-syncs.Newest.Time > silentAfterMs; lag > minBacklog || isSilent && lag > 1 {
-			onSource = append(onSource, wire.ListOffsetsQuery{Topic: syncs.Topic, Partition: syncs.Partition})
-			onTarget = append(onTarget, wire.ListOffsetsQuery{Topic: name, Partition: syncs.Partition, Timestamp: wire.MaxTimestamp})
+	for _, b := range c.backlogs(f) {
+		// A busy flow often has a small lag, which is not worth two more ListOffsets requests.
+		isSilent := nowMs-lag.UnlessFuture(b.lastSyncMs, nowMs) > silentAfterMs
+		if b.offsets > lag.MaxTrailingMarkers || isSilent && b.offsets > 1 {
+			onSource = append(onSource, wire.ListOffsetsQuery{Topic: b.topic, Partition: b.partition})
+			onTarget = append(onTarget, wire.ListOffsetsQuery{Topic: b.targetTopic, Partition: b.partition, Timestamp: wire.MaxTimestamp})
 		}
 	}
 	if len(onTarget) == 0 {
@@ -54,6 +46,30 @@ func (c *collector) readFirstUnreplicated(ctx context.Context, f *snapshot.Flow,
 				Offset:    first.Offset,
 				Time:      first.Timestamp,
 			})
+		}
+	}
+	return out
+}
+
+// backlog is a source partition that has grown further than its target since the newest offset sync.
+type backlog struct {
+	topic, targetTopic string
+	partition          int32
+	offsets            int64
+	lastSyncMs         int64
+}
+
+func (c *collector) backlogs(f *snapshot.Flow) (out []backlog) {
+	src, dst := c.byAlias[f.Source], c.byAlias[f.Target]
+	policy := f.ReplicationPolicy(mm2.Version{})
+	for _, syncs := range f.Syncs.OrZero().Partitions {
+		name, _ := policy.FormatRemoteTopic(f.Source, syncs.Topic)
+		from, to := src.partition(syncs.Topic, syncs.Partition), dst.partition(name, syncs.Partition)
+		if from == nil || to == nil || !from.End.Known() || !to.End.Known() {
+			continue
+		}
+		if offsets := lag.AnchorOf(syncs.Newest).OffsetsBehind(from.End.OrZero(), to.End.OrZero()); offsets > 0 {
+			out = append(out, backlog{syncs.Topic, name, syncs.Partition, offsets, syncs.Newest.Time})
 		}
 	}
 	return out
