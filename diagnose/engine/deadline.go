@@ -148,5 +148,6 @@ func lastSignOfWork(row flow.GroupPartition) int64 {
 	if p.State == lag.Stalled || p.HasUnconfirmedGrowth {
 		return at // the group's checkpoints say nothing about its records
 	}
-	return max(at, row.Checkpoint().OrZero().Time, f.CheckpointTaskGroups().OrZero().Time)
+	checkpointAt := lag.UnlessFuture(row.Checkpoint().OrZero().Time, f.Model.SnapshotEndMs)
+	return max(at, checkpointAt, f.CheckpointTaskGroups().OrZero().Time)
 }

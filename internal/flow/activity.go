@@ -73,9 +73,9 @@ func (f *Flow) replicatedRecently() bool {
 	if e := f.InPreviousSnapshot(); e != nil && !slices.Equal(e.SourceConnectorOffsets().OrZero(), stored.OrZero()) {
 		return e.SourceConnectorOffsets().Known() && stored.Known()
 	}
-	newest := f.Syncs().OrZero().LastRecordTime
+	newest := lag.UnlessFuture(f.Syncs().OrZero().LastRecordTime, f.Model.SnapshotEndMs)
 	for _, p := range stored.OrZero() {
-		newest = max(newest, p.Time)
+		newest = max(newest, lag.UnlessFuture(p.Time, f.Model.SnapshotEndMs))
 	}
 	return f.Model.SnapshotStartMs-newest <= f.OffsetFlushDeadlineMs()
 }

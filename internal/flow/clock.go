@@ -1,6 +1,10 @@
 package flow
 
-import "github.com/mm2doctor/mm2doctor/internal/snapshot"
+import (
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+)
 
 // MaxClockSkewMs is the tolerated difference between two clocks. It allows for NTP error and the time taken to read a
 // snapshot.
@@ -17,8 +21,11 @@ func clockCorrectionMs(s *snapshot.Snapshot) int64 {
 	if s.PastedInputs.IsOffline() { // the time of pasted output is a guess
 		return 0
 	}
+	if hasPunctualHeartbeats(s) { // any record from the future is then a stray one
+		return 0
+	}
 	newest := newestWriteTime(s)
-	if aheadMs := newest - s.TakenAt; aheadMs > minCorrectedSkewMs {
+	if aheadMs := newest - s.TakenAt; aheadMs > minCorrectedSkewMs && !hasPunctualNewWrite(s) {
 		return aheadMs
 	}
 	if s.Previous == nil {
@@ -33,15 +40,44 @@ func clockCorrectionMs(s *snapshot.Snapshot) int64 {
 	return 0
 }
 
-// newestWriteTime returns the newest timestamp that MirrorMaker 2 put on a heartbeat, offset sync or checkpoint, or 0.
-func newestWriteTime(s *snapshot.Snapshot) (at int64) {
+// hasPunctualHeartbeats reports whether the newest heartbeat is dated about now by this host's clock.
+func hasPunctualHeartbeats(s *snapshot.Snapshot) bool {
+	var newest int64
+	for i := range s.Flows {
+		newest = max(newest, s.Flows[i].LastHeartbeat.OrZero())
+	}
+	return isAboutBetween(newest, s.StartedAt, s.TakenAt)
+}
+
+// hasPunctualNewWrite reports whether MirrorMaker 2 wrote a record between two snapshots, and dated it between them too.
+func hasPunctualNewWrite(s *snapshot.Snapshot) bool {
+	if s.Previous == nil || !sawSameTopics(s, s.Previous) {
+		return false
+	}
+	before := writeTimes(s.Previous)
+	for i, at := range writeTimes(s) {
+		if at != before[i] && isAboutBetween(at, s.Previous.StartedAt, s.TakenAt) {
+			return true
+		}
+	}
+	return false
+}
+
+func isAboutBetween(at, from, to int64) bool {
+	return at >= from-minCorrectedSkewMs && at <= to+minCorrectedSkewMs
+}
+
+// writeTimes returns the timestamps of each flow's last heartbeat, offset sync and checkpoint; 0 where there is none.
+func writeTimes(s *snapshot.Snapshot) (times []int64) {
 	for i := range s.Flows {
 		f := &s.Flows[i]
-		at = max(at, f.LastHeartbeat.OrZero(), f.Syncs.OrZero().LastRecordTime,
+		times = append(times, f.LastHeartbeat.OrZero(), f.Syncs.OrZero().LastRecordTime,
 			f.CheckpointSummary.OrZero().LastRecordTime)
 	}
-	return at
+	return times
 }
+
+func newestWriteTime(s *snapshot.Snapshot) int64 { return slices.Max(append(writeTimes(s), 0)) }
 
 // sawSameTopics reports whether both snapshots could read the same internal topics. Otherwise an old record may look new.
 func sawSameTopics(s, previous *snapshot.Snapshot) bool {

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow/lag"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -226,7 +227,7 @@ func (f *Flow) LastActivity() (newest activity, ok bool) {
 		}
 	}
 	for _, s := range signs {
-		if s.At > newest.At {
+		if lag.UnlessFuture(s.At, f.Model.SnapshotEndMs) > newest.At {
 			newest = s
 		}
 	}

@@ -32,6 +32,8 @@ func isNullRecordError(err error) bool {
 	return errors.As(err, &e) && (e.Fault == formatters.NullKey || e.Fault == formatters.NullValue)
 }
 
+// extendTimeRange adds the timestamp of a topic's next record. The last time is that of the last record, and not the
+// highest: one record from a worker with a wrong clock would otherwise pass for the newest until its time has come.
 func extendTimeRange(first, last, ts int64) (int64, int64) {
 	if ts <= 0 {
 		return first, last
@@ -39,7 +41,7 @@ func extendTimeRange(first, last, ts int64) (int64, int64) {
 	if first == 0 || ts < first {
 		first = ts
 	}
-	return first, max(last, ts)
+	return first, ts
 }
 
 // CheckpointSummarizer summarizes a checkpoints topic record by record, keeping the newest checkpoint per group and partition.

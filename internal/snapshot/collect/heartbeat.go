@@ -28,7 +28,7 @@ func (c *collector) readHeartbeat(ctx context.Context, f *snapshot.Flow) {
 	var newest int64
 	err := readRecentHeartbeats(ctx, cl.Client, f.HeartbeatsTopic, func(h mm2.Heartbeat) {
 		if h.Source == f.Source && h.Target == f.Target {
-			newest = max(newest, h.Timestamp)
+			newest = h.Timestamp // by position, since an earlier one may be dated in the future
 		}
 	})
 	switch {

@@ -52,6 +52,10 @@ func (p clockSkew) Finding() *finding.Finding {
 		Consequence: "Ages in this report are counted from MirrorMaker 2's newest record, and may be too low. " +
 			"Translation itself does not use timestamps; retention and offset expiration do.",
 	}
+	if f.Model.ClockCorrectionMs == 0 {
+		fd.Consequence = "Ages in this report are counted by this host's clock. Translation itself does not use " +
+			"timestamps; retention and offset expiration do."
+	}
 	fd.AddEvidence("looked at", flow.FormatTimestamp(now))
 	fd.AddEvidence(p.latest.record, flow.FormatTimestamp(p.latest.at))
 	fd.AddEvidence("seconds ahead", aheadMs/1000)
