@@ -75,9 +75,9 @@ func TestLab(t *testing.T) {
 			case x.RecordMatch.Offset > want:
 				t.Errorf("%s: %d skips %d: %+v", name, ps[i].Offset, x.RecordMatch.Offset-want, x.RecordMatch)
 			case x.RecordMatch.Offset == want:
-				verdicts[x.RecordMatch.Verdict.String()]++
+				verdicts[fmt.Sprint("verdict ", x.RecordMatch.Verdict)]++
 			default:
-				verdicts["low, "+x.RecordMatch.Verdict.String()+": "+x.RecordMatch.Reason]++
+				verdicts["low, "+fmt.Sprint("verdict ", x.RecordMatch.Verdict)+": "+x.RecordMatch.Reason]++
 			}
 			if x.SyncBounds != nil && (x.SyncBounds.Low > want || x.SyncBounds.High < want) {
 				t.Errorf("%s: %d: range %+v", name, ps[i].Offset, *x.SyncBounds)

@@ -28,19 +28,6 @@ const (
 	DeletedOnTarget
 )
 
-// verdictWords has the text of each Verdict, for Verdict.String.
-var verdictWords = [...]string{
-	Unverified:      "unverified",
-	Ambiguous:       "ambiguous",
-	Exact:           "exact",
-	ExactMayRepeat:  "exact, a later repeat is not excluded",
-	NotReplicated:   "not yet mirrored",
-	DeletedOnTarget: "gone",
-}
-
-// String returns the verdict in words.
-func (v Verdict) String() string { return verdictWords[v] }
-
 // Translation is the translation of a committed offset. Counts are in records.
 type Translation struct {
 	// Offset is the offset at which the group resumes, in the partition that it moves to.
