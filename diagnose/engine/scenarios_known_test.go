@@ -12,7 +12,6 @@ import (
 var knownWrong = map[uint64]string{
 	1087: "audit-0: read again: 1228, and it is {1112 1199}",
 	1980: "billing-0: earliest repeats: 3401, and it is {3545 3545}",
-	2416: "audit-0: skipped: 1, and it is {203 649}",
 	3100: "reports-0: missing: 640, and it is {795 795}",
 	3663: "audit-0: missing: 1429, and it is {1648 1648}; reports-0: missing: 2893, and it is {3112 3112}",
 	4299: "reports-1: missing: 249, and it is {267 267}",
