@@ -10,7 +10,7 @@ import (
 )
 
 func (d *Draft) addCaveat(kind plan.CaveatKind, subjects []plan.CaveatSubject, format string, args ...any) {
-	d.caveats = append(d.caveats, plan.Caveat{kind, fmt.Sprintf(format, args...), subjects})
+	d.caveats = append(d.caveats, plan.Caveat{Kind: kind, Message: fmt.Sprintf(format, args...), Subjects: subjects})
 }
 
 func groupSubjects(ids []string) (out []plan.CaveatSubject) {

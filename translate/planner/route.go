@@ -407,7 +407,7 @@ func (p *drafter) setMM2Translation(g *groupDraft, w *rowDraft, rules *flow.Flow
 			r.NoMM2OffsetReason = cmp.Or(t.Why, "it has no translation for this offset")
 		default:
 			r.MM2Offset, w.isMM2Outdated = new(t.Offset), p.draft.isRecreatedSince(r, t.SyncTimeMs)
-			r.Sync = &plan.SyncRef{t.Sync.Upstream, t.Sync.Downstream, t.Sync.Offset}
+			r.Sync = &plan.SyncRef{Upstream: t.Sync.Upstream, Downstream: t.Sync.Downstream, Offset: t.Sync.Offset}
 		}
 	}
 }

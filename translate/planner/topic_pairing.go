@@ -106,7 +106,7 @@ func (p *drafter) routeByContent(topic string) route {
 	case c.IsTargetAhead:
 		p.ahead = append(p.ahead, c.Topic)
 	}
-	p.draft.topicPairs = append(p.draft.topicPairs, plan.TopicPair{topic, c.Topic, c.PairedBy, c.PreservedFields.String(), c.PreservesOffsets, c.IsRepartitioned, c.TargetRecords, c.MatchingRecords})
+	p.draft.topicPairs = append(p.draft.topicPairs, plan.TopicPair{Topic: topic, TargetTopic: c.Topic, PairedBy: c.PairedBy, ComparedFields: c.PreservedFields.String(), KeepsOffsets: c.PreservesOffsets, Repartitioned: c.IsRepartitioned, SampledRecords: c.TargetRecords, MatchingRecords: c.MatchingRecords})
 	return route{target: c.Topic, syncs: &OffsetSyncsRef{Replication: c.ReplicationTraits}}
 }
 

@@ -67,7 +67,7 @@ func (d *Draft) fromRecords(x *rowDraft, t *TranslationResult) *choice {
 		maxMissing:    max(found.Missing, found.MaxMissing),
 	}
 	if s := found.AnchorSync; s != nil {
-		c.sync = &plan.SyncRef{s.Upstream, s.Downstream, s.Offset}
+		c.sync = &plan.SyncRef{Upstream: s.Upstream, Downstream: s.Downstream, Offset: s.Offset}
 	}
 	if found.Obstacle != nil {
 		c.duplicates = found.Obstacle.Duplicates.Min
@@ -171,7 +171,7 @@ func (d *Draft) fromSyncBounds(x *rowDraft, t *TranslationResult) *choice {
 		c.evidence += " and the target's records between them"
 	}
 	if s := b.SyncBelow; s != nil {
-		c.sync = &plan.SyncRef{s.Upstream, s.Downstream, s.Offset}
+		c.sync = &plan.SyncRef{Upstream: s.Upstream, Downstream: s.Downstream, Offset: s.Offset}
 	}
 	if t.RecordMatch != nil {
 		c.notCompared = t.RecordMatch.Reason
