@@ -5,6 +5,10 @@ on:
     branches: [main]
   pull_request:
   workflow_call:
+    inputs:
+      steps:
+        description: The argument of .ci/run
+        type: string
 
 permissions:
   contents: read
@@ -12,7 +16,7 @@ permissions:
 jobs:
   run:
     runs-on: ubuntu-24.04 # comes with Java 17 and Maven
-    timeout-minutes: 60
+    timeout-minutes: ${{ inputs.steps == 'all' && 150 || 60 }}
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
@@ -23,8 +27,9 @@ jobs:
           go-version: 1.26.x
           check-latest: true
       - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
-      - run: .ci/run
+      - run: .ci/run ${STEPS:+"$STEPS"}
         env:
+          STEPS: ${{ inputs.steps }}
           MM2DOCTOR_CI_VULNDB: https://vuln.go.dev
 
   systems:
