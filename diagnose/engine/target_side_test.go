@@ -41,10 +41,6 @@ func TestGroupHasMovedOnlyWithFullEvidence(t *testing.T) {
 		"committed while empty":        {func(_ *state, g *group, c *commit) { c.Time = g.StateSince + 1 }, false},
 		"consumed on the source since": {func(s *state, _ *group, c *commit) { checkpointAt(s, 600, 500, c.Time+1) }, false},
 		"rewound on the source":        {func(s *state, _ *group, _ *commit) { setSourceOffset(s, "a", "orders", 300) }, false},
-		"a client without leader epochs": {func(s *state, _ *group, c *commit) {
-			_, onSource := billingOn(s, 0)
-			c.LeaderEpoch, onSource.LeaderEpoch = -1, -1
-		}, true},
 		"running on the source": {func(s *state, _ *group, _ *commit) {
 			source, _ := billingOn(s, 0)
 			source.State = snapshot.KnownFact(kafka.StateStable)
@@ -65,6 +61,19 @@ func TestGroupHasMovedOnlyWithFullEvidence(t *testing.T) {
 		if f := r.Findings[0]; tc.moved && (f.Severity != finding.Info || f.Bugs[0] != "KAFKA-19794" || f.Fixes[0].Steps[0].Properties[0].Name != "a->b.groups.exclude") {
 			t.Errorf("%s: %+v", name, f)
 		}
+	}
+}
+
+// A tool may have set the offset, and the members may have left without consuming.
+func TestCommitWithoutEpochShowsNoMove(t *testing.T) {
+	s := steadyFlow(t, "3.9.1", 0)
+	moveBilling(s)
+	for cluster := range 2 {
+		_, commit := billingOn(s, cluster)
+		commit.LeaderEpoch = kafka.NoLeaderEpoch
+	}
+	if r, _ := Run(s, Options{}); r.Groups[0].Moved || r.Groups[0].Outcome != finding.OutcomeUnknown {
+		t.Errorf("got %+v, want an unknown outcome", r.Groups[0])
 	}
 }
 

@@ -45,8 +45,6 @@ func CommitEvidence(group *snapshot.Group, commit snapshot.CommittedOffset, sync
 func (row GroupPartition) evidenceOf(commit snapshot.CommittedOffset) residence.Commit {
 	row.Flow.markRead(finding.TargetGroup)
 	evidence := CommitEvidence(row.group.target, commit, row.Flow)
-	onSource, hasSourceCommit := row.SourceCommit().Value()
-	evidence.ClientSetsEpochs = hasSourceCommit && onSource.LeaderEpoch >= 0
 	evidence.FollowsOwnWrite = row.Flow.hasRecordedMove(row.Group)
 	return evidence
 }

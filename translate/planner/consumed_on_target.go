@@ -18,7 +18,9 @@ func (p *drafter) noteEarlierConsumption(g *groupDraft, x *rowDraft) int64 {
 	_, hasStayed := p.sel.Move.stayOf(g.group.Group)
 	x.consumedOnTarget = p.consumedOnTarget(g, x, author)
 	x.isRaisedSinceStay = hasStayed && x.row.CurrentCommit != nil && !author.Is(residence.Consumer)
-	if p.sel.Reverse && author.Is(residence.Consumer) {
+	// A consumer that uses assign() looks like --stamp-epoch. That does not matter here: the group needs nothing below
+	// an offset that an earlier plan gave it.
+	if p.sel.Reverse && author.Is(residence.Consumer|residence.OwnTool) {
 		return max(x.consumedOnTarget, x.row.CurrentCommit.Offset)
 	}
 	return x.consumedOnTarget

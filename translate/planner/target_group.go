@@ -118,7 +118,6 @@ func (p *drafter) authorOf(g *groupDraft, r *plan.Row) residence.Author {
 		return 0
 	}
 	evidence := p.evidenceOf(g.target, commit)
-	evidence.ClientSetsEpochs = r.SourceOrigin == plan.FromCommit && r.SourceCommit != nil && r.SourceCommit.LeaderEpoch >= 0
 	_, evidence.FollowsOwnWrite = p.sel.Move.stayOf(g.group.Group)
 	return residence.AuthorOf(evidence)
 }

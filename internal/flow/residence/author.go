@@ -9,9 +9,11 @@ const (
 	Member      Author = 1 << iota // a consumer that has joined the group
 	Standalone                     // a consumer that uses assign(), and never joins
 	MirrorMaker                    // MirrorMaker 2's group offset sync
-	Tool                           // mm2doctor, kafka-consumer-groups.sh or another admin client
+	OwnTool                        // mm2doctor
+	OtherTool                      // kafka-consumer-groups.sh or another admin client
 
 	Consumer = Member | Standalone
+	Tool     = OwnTool | OtherTool
 )
 
 // Is reports whether the evidence leaves no other author.
@@ -32,8 +34,6 @@ type Commit struct {
 	// FollowsOwnWrite is set if mm2doctor knows what it has written for the group, and so that a leader epoch does not
 	// come from --stamp-epoch. Kafka's own tools commit none.
 	FollowsOwnWrite bool
-	// ClientSetsEpochs is set if the group's commit on the other cluster has a leader epoch.
-	ClientSetsEpochs bool
 	// FitsTranslation is set if the offset is known not to exceed the translation of the group's source offset.
 	FitsTranslation bool
 }
@@ -74,7 +74,7 @@ func AuthorOf(c Commit) Author {
 		case c.FollowsOwnWrite:
 			return Standalone
 		}
-		return Standalone | Tool
+		return Standalone | OwnTool
 	}
 	if slices.Contains(c.Sync.Checkpoints, c.Offset) {
 		return MirrorMaker
@@ -87,16 +87,11 @@ func AuthorOf(c Commit) Author {
 	if !c.FitsTranslation {
 		authors |= Standalone
 	}
-	if !mayBeOfMember {
-		return authors
+	// Members may have found the offset there and consumed nothing, so an offset that they left behind need not be theirs.
+	if mayBeOfMember {
+		authors |= Member
 	}
-	// An offset that the members have left behind counts as theirs, although they may have found it there and consumed
-	// nothing. A client that sets leader epochs would have shown the difference.
-	wasLeftByMembers := hasTimes && !c.Group.HasMembers
-	if wasLeftByMembers && !c.ClientSetsEpochs && !authors.MayBe(MirrorMaker) {
-		return Member
-	}
-	return authors | Member
+	return authors
 }
 
 // mayHaveCommitted takes into account that earlier, lower checkpoints have been replaced.

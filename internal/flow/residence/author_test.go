@@ -26,36 +26,34 @@ var syncsByRelation = map[string][]GroupOffsetSync{
 }
 
 // TestAuthorOf covers every combination of inputs. An authors' set is written with M for Member, S for Standalone, 2 for
-// MirrorMaker and T for Tool.
+// MirrorMaker, D for OwnTool and T for OtherTool.
 func TestAuthorOf(t *testing.T) {
 	const either, no, yes = tristate.Unknown, tristate.No, tristate.Yes
 	table := []struct {
-		hasEpoch, followsOwnWrite, clientSetsEpochs, fitsTranslation tristate.Value
-		sync, want                                                   string
+		hasEpoch, followsOwnWrite, fitsTranslation tristate.Value
+		sync, want                                 string
 	}{
-		{yes, no, either, either, "", "ST M M ST M M M"},
-		{yes, yes, either, either, "", "S M M S M M M"},
-		{no, either, either, either, "equal", "2 2 2 2 2 2 M"},
-		{no, either, either, no, "possible", "S2T MS2T MS2T S2T MS2T MS2T M"},
-		{no, either, either, yes, "possible", "2T M2T M2T 2T M2T M2T M"},
-		{no, either, no, no, "excluded", "ST MST M ST MST MST M"},
-		{no, either, no, yes, "excluded", "T MT M T MT MT M"},
-		{no, either, yes, no, "excluded", "ST MST MST ST MST MST M"},
-		{no, either, yes, yes, "excluded", "T MT MT T MT MT M"},
+		{yes, no, either, "", "SD M M SD M M M"},
+		{yes, yes, either, "", "S M M S M M M"},
+		{no, either, either, "equal", "2 2 2 2 2 2 M"},
+		{no, either, no, "possible", "S2DT MS2DT MS2DT S2DT MS2DT MS2DT M"},
+		{no, either, yes, "possible", "2DT M2DT M2DT 2DT M2DT M2DT M"},
+		{no, either, no, "excluded", "SDT MSDT MSDT SDT MSDT MSDT M"},
+		{no, either, yes, "excluded", "DT MDT MDT DT MDT MDT M"},
 	}
 	wanted := func(c Commit, relation string) string {
 		fits := func(v tristate.Value, b bool) bool { return v == either || v == tristate.Of(b) }
 		for _, row := range table {
 			fitsCommit := fits(row.hasEpoch, c.LeaderEpoch >= 0) && fits(row.fitsTranslation, c.FitsTranslation)
-			fitsContext := fits(row.followsOwnWrite, c.FollowsOwnWrite) && fits(row.clientSetsEpochs, c.ClientSetsEpochs)
+			fitsContext := fits(row.followsOwnWrite, c.FollowsOwnWrite)
 			if fitsCommit && fitsContext && (row.sync == "" || row.sync == relation) {
 				return row.want
 			}
 		}
 		return "a row in the table"
 	}
-	for bits := range int32(16) {
-		c := Commit{Offset: 10, LeaderEpoch: bits&1 - 1, FollowsOwnWrite: bits&2 != 0, ClientSetsEpochs: bits&4 != 0, FitsTranslation: bits&8 != 0}
+	for bits := range int32(8) {
+		c := Commit{Offset: 10, LeaderEpoch: bits&1 - 1, FollowsOwnWrite: bits&2 != 0, FitsTranslation: bits&4 != 0}
 		for relation, syncs := range syncsByRelation {
 			for _, c.Sync = range syncs {
 				if got, want := authorsByMembership(c), wanted(c, relation); got != want {
@@ -70,7 +68,7 @@ func authorsByMembership(c Commit) string {
 	var columns [len(memberships)]string
 	for i, m := range memberships {
 		c.Time, c.Group = m.Time, m.Group
-		for bit, letter := range "MS2T" {
+		for bit, letter := range "MS2DT" {
 			if AuthorOf(c).MayBe(1 << bit) {
 				columns[i] += string(letter)
 			}
