@@ -73,6 +73,7 @@ func observeConnector(f *Flow) lag.Connector {
 		MayHaveTransactions: f.Src.HasTransactions() != tristate.No,
 		IsDown:              liveness >= LivenessSuspect || f.SourceConnectorDownReason() != "",
 		IsReplicating:       f.replicatedRecently() || f.targetGrew(),
+		HasWritten:          hasNewHeartbeatOrSync(f),
 	}
 	c.OffsetLagMax, _ = f.OffsetLagMax()
 	c.SyncsEveryLagMax, _ = f.EmitsSyncEveryLagMax()
@@ -80,6 +81,16 @@ func observeConnector(f *Flow) lag.Connector {
 		c.TaskStartMs = start
 	}
 	return c
+}
+
+func hasNewHeartbeatOrSync(f *Flow) bool {
+	before := f.InPreviousSnapshot()
+	if before == nil {
+		return false
+	}
+	hasHeartbeat := before.LastHeartbeatTime().Known() && f.LastHeartbeatTime().OrZero() > before.LastHeartbeatTime().OrZero()
+	hasSync := before.Syncs().Known() && f.Syncs().OrZero().End > before.Syncs().OrZero().End
+	return hasHeartbeat || hasSync
 }
 
 // ReplicationDeadlines returns how long the flow's source connector may take, given its settings.

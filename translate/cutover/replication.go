@@ -7,40 +7,63 @@ import (
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/lag"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
 // A move waits for the replication lag while the applications are stopped. So before anything is stopped, each partition
-// with lag must be seen to get records. A diagnosis without findings does not show that: it allows MirrorMaker 2
+// with lag must be seen to get records from MirrorMaker 2. A diagnosis without findings does not show that: it allows
 // minutes for a restart.
 const (
 	arrivalTimeout = 10 * time.Second
-	arrivalPoll    = 250 * time.Millisecond
+	// maxConfirmationWait limits the wait for a connector that seldom stores its offsets.
+	maxConfirmationWait = 3 * time.Minute
+	minArrivalPoll      = time.Second
 )
 
-// awaitArrivals waits until the target of each partition with lag has grown since the plan was made. It returns those
-// whose target has not.
+// awaitArrivals waits until MirrorMaker 2 has replicated records of each partition that had lag when the plan was made. It
+// returns those for which that was not seen.
 func (r *route) awaitArrivals(ctx context.Context, p *plan.Plan) (standing []plan.LogEnd, _ error) {
 	standing = slices.DeleteFunc(slices.Clone(p.LogEnds), func(e plan.LogEnd) bool { return e.Unreplicated <= 0 })
-	for deadline := r.Now().Add(arrivalTimeout); len(standing) > 0; {
-		var topics []string
-		for _, e := range standing {
-			topics = append(topics, e.To.Topic)
+	s := r.sessionFor(nil)
+	defer s.Close()
+	if len(standing) == 0 || !r.selectOwnFlow(s) {
+		return standing, nil
+	}
+	s.Request.AllReplicatedTopics = true
+	s.ReadIncrementally()
+	first, err := s.TakeSnapshot(ctx)
+	for latest, began := first, r.Now(); err == nil; {
+		var timeout time.Duration
+		standing, timeout = withoutArrivals(standing, latest)
+		waited := r.Now().Sub(began)
+		if len(standing) == 0 || waited >= timeout {
+			return standing, nil
 		}
-		ends, _, err := r.to.logEnds(ctx, sortedSet(topics))
-		if err != nil {
-			return nil, err
-		}
-		hasGrown := func(e plan.LogEnd) bool { return e.TargetEnd >= 0 && offsetIn(ends, e.To) > e.TargetEnd }
-		standing = slices.DeleteFunc(standing, hasGrown)
-		if len(standing) == 0 || !r.Now().Before(deadline) {
-			break
-		}
-		if err := r.Sleep(ctx, arrivalPoll); err != nil {
-			return nil, r.to.wrapReadError(err)
+		if err = r.Sleep(ctx, max(minArrivalPoll, waited/4)); err == nil {
+			latest, err = s.TakeSnapshotWithPrevious(ctx, first)
 		}
 	}
-	return standing, nil
+	return nil, r.to.wrapReadError(err)
+}
+
+// withoutArrivals returns the partitions for which a snapshot of their flow confirms no arrival, and how long they are
+// worth waiting for. If all of them get records from somebody, that is until the connector must have stored its offsets.
+func withoutArrivals(ends []plan.LogEnd, s *snapshot.Snapshot) (standing []plan.LogEnd, timeout time.Duration) {
+	f := flow.NewModel(s).Flows[0]
+	timeout = time.Duration(f.ReplicationDeadlines().TraceMs) * time.Millisecond
+	timeout = min(max(timeout, arrivalTimeout), maxConfirmationWait)
+	for _, e := range ends {
+		switch f.ResolveGroupPartition("", e.From.Topic, e.From.Partition).Progress().ArrivalSince(e.TargetEnd) {
+		case lag.NoArrival:
+			standing, timeout = append(standing, e), arrivalTimeout
+		case lag.UnconfirmedArrival:
+			standing = append(standing, e)
+		}
+	}
+	return standing, timeout
 }
 
 // arrivalObstacles returns an obstacle if the move would wait for replication that is not seen to work.
@@ -56,17 +79,16 @@ func (r *route) noArrivalsObstacle(standing []plan.LogEnd) []Obstacle {
 	if len(standing) == 0 {
 		return nil
 	}
-	lag, flow := lagWaitOf(standing), r.direction()
+	waiting, id := lagWaitOf(standing), r.direction()
 	return []Obstacle{{
 		ID:     UnknownReplication,
 		Title:  "Replication was not seen to work",
-		Topics: lag.Names,
-		Cause: fmt.Sprintf("the replication lag is %s in %s, of which none arrived on %q within %s",
-			finding.CountWithNoun(int(lag.Records), "record"), finding.CountWithNoun(len(standing), "partition"),
-			flow.Target, finding.FormatAge(arrivalTimeout.Milliseconds())),
+		Topics: waiting.Names,
+		Cause: fmt.Sprintf("the replication lag is %s in %s, and MirrorMaker 2 was not seen to replicate any of them to %q",
+			finding.CountWithNoun(int(waiting.Records), "record"), finding.CountWithNoun(len(standing), "partition"), id.Target),
 		Impact: "The applications would stay stopped while the move waits for these records.",
 		Fix: textFix("Leave the applications running. Make sure that MirrorMaker 2 runs, and try again. A flow needs two "+
-			"or three minutes to start. If the lag stays, mm2doctor diagnose --flow %s:%s shows why.", flow.Source, flow.Target),
+			"or three minutes to start. If the lag stays, mm2doctor diagnose --flow %s:%s shows why.", id.Source, id.Target),
 		IsAcceptable: true,
 	}}
 }

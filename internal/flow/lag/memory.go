@@ -14,7 +14,8 @@ type memory struct {
 	sourceTopicID string
 	targetEnd     int64
 	hasTargetEnd  bool
-	stored        snapshot.Fact[snapshot.ConnectorOffset]
+	stored        snapshot.Fact[int64] // the connector's stored offset
+	synced        snapshot.Fact[int64] // the source offset of the newest offset sync
 	wasDown       bool
 
 	// waiting lists the source log ends that replication has not reached yet, oldest first.
@@ -60,17 +61,34 @@ func (m measurement) compareWithEarlier() {
 	}
 	before := *now
 	now.seenMs, now.sourceTopicID = o.SnapshotEndMs-o.ClockCorrectionMs, o.SourceTopicID
-	now.stored, now.wasDown = o.Stored, o.IsDown
+	now.stored = offsetIn(o.Stored, func(s snapshot.ConnectorOffset) int64 { return s.Offset })
+	now.synced = offsetIn(o.Syncs, func(s *snapshot.PartitionSyncs) int64 { return s.Newest.Upstream })
+	now.wasDown = o.IsDown
 	now.targetEnd, now.hasTargetEnd = o.targetEnd()
 
 	hasBothEnds := before.hasTargetEnd && now.hasTargetEnd
 	hasGrown := hasBothEnds && now.targetEnd > before.targetEnd && !m.HasUnconfirmedGrowth
-	stored, isStored := now.stored.Value()
-	hasStoredAnother := isStored && (before.stored.Absent() || before.stored.ValueOr(stored).Offset != stored.Offset)
-	m.HasAdvanced = hasGrown || hasStoredAnother
+	m.HasStoredNewOffset = isNewOffset(before.stored, now.stored)
+	m.HasAdvanced = hasGrown || m.HasStoredNewOffset
 	if m.HasAdvanced || !hasBothEnds {
 		now.idleSinceMs = now.seenMs
 	}
+}
+
+func offsetIn[T any](trace snapshot.Fact[T], offsetOf func(T) int64) snapshot.Fact[int64] {
+	switch {
+	case trace.Known():
+		return snapshot.KnownFact(offsetOf(trace.OrZero()))
+	case trace.Absent():
+		return snapshot.AbsentFact[int64]()
+	}
+	return snapshot.Fact[int64]{}
+}
+
+// isNewOffset is false if the earlier offset could not be read, because it may have been the same.
+func isNewOffset(before, now snapshot.Fact[int64]) bool {
+	offset, isKnown := now.Value()
+	return isKnown && (before.Absent() || before.ValueOr(offset) != offset)
 }
 
 // isStoredOffsetCurrent reports whether the connector has had time to flush since it last replicated a record.

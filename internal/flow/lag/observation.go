@@ -23,6 +23,7 @@ type Connector struct {
 
 	IsDown        bool // it has failed or was stopped, or MirrorMaker 2 appears to be down
 	IsReplicating bool // it has recently replicated records of any partition
+	HasWritten    bool // the flow has got a heartbeat or an offset sync since the previous snapshot
 }
 
 // Observation is what one snapshot shows about a source partition and its target partition.

@@ -31,8 +31,11 @@ type Progress struct {
 	// LastProgressMs is when the connector last wrote an offset sync or stored an offset for the partition.
 	LastProgressMs int64
 
-	// HasAdvanced is set if the connector has worked on the partition since the earlier observation.
+	// HasAdvanced is set if the connector appears to have worked on the partition since the earlier observation. For some
+	// time, another producer on the target looks the same; ArrivalSince tells them apart.
 	HasAdvanced bool
+	// HasStoredNewOffset is set if the connector has stored another offset since the earlier observation.
+	HasStoredNewOffset bool
 	// WasNeverReplicated is set if the target partition exists, and nothing shows that a record was ever sent to it.
 	WasNeverReplicated bool
 	// HasUnconfirmedGrowth is set if the target's newest records may be those of another producer, and hide a lag.
@@ -41,7 +44,8 @@ type Progress struct {
 	Standstill Standstill
 	CatchUp    CatchUp
 
-	memory memory
+	isWorkConfirmed bool
+	memory          memory
 }
 
 // Offsets counts the source offsets from Next on. Some may hold transaction markers or aborted records.
@@ -83,6 +87,7 @@ func Measure(o *Observation, earlier *Progress) Progress {
 	p.Standstill = m.standstill()
 	p.CatchUp = m.catchUp()
 	p.State = m.state()
+	p.isWorkConfirmed = m.confirmsWork()
 	return p
 }
 
