@@ -6,6 +6,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/flow/lag"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
@@ -25,24 +26,24 @@ func measureProgress(row GroupPartition) lag.Progress {
 	if previous, exists := row.InPreviousSnapshot(); exists && earlier == nil {
 		earlier = previous.Progress()
 	}
-	progress := lag.Measure(observePartition(row), earlier)
+	progress := lag.Measure(new(observePartition(row)), earlier)
 	if history != nil {
 		history.Add(key, progress)
 	}
 	return progress
 }
 
-func observePartition(row GroupPartition) *lag.Observation {
+func observePartition(row GroupPartition) lag.Observation {
 	f := row.Flow
 	partitionOfRecord := func(r *snapshot.RecordTime) (string, int32) { return r.Topic, r.Partition }
-	o := &lag.Observation{
+	o := lag.Observation{
 		Connector:      f.observedConnector(),
 		Source:         row.SourcePartition(),
 		Target:         row.TargetPartition(),
 		IsTargetDense:  row.targetOffsetsAreDense(),
 		MayBeCompacted: row.IsSourceCompacted() != tristate.No,
 		Syncs:          row.SyncSummary(),
-		RecentSyncs:    row.passCovering(UnboundedOffset).syncs,
+		RecentSyncs:    func() []syncstore.Sync { return row.passCovering(UnboundedOffset).syncs },
 		Stored:         f.LastReplicatedOffset(row.Topic, row.Part),
 		FirstNewer:     findPartition(f.FirstUnreplicated, row.Topic, row.Part, partitionOfRecord),
 	}

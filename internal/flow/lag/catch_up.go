@@ -68,7 +68,7 @@ func (m measurement) msAtObservedRate() (ms int64, ok bool) {
 
 // msAtRateOfSyncs estimates the time for a number of records from the newest offset syncs, which MirrorMaker 2 dates itself.
 func (o *Observation) msAtRateOfSyncs(records int64) (ms int64, ok bool) {
-	syncs := o.RecentSyncs
+	syncs := o.RecentSyncs()
 	if len(syncs) < 2 {
 		return 0, false
 	}

@@ -39,8 +39,8 @@ type Observation struct {
 	MayBeCompacted bool // the source topic
 
 	Syncs snapshot.Fact[*snapshot.PartitionSyncs]
-	// RecentSyncs holds offset syncs since replication last rewound, oldest first.
-	RecentSyncs []syncstore.Sync
+	// RecentSyncs returns offset syncs since replication last rewound, oldest first. It is costly, and only a backlog needs it.
+	RecentSyncs func() []syncstore.Sync
 	// Stored is the last source offset that the connector has committed to Connect.
 	Stored snapshot.Fact[snapshot.ConnectorOffset]
 	// FirstNewer is the first source record whose timestamp is above all those on the target, or nil.

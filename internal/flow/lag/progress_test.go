@@ -29,6 +29,7 @@ func observe(atMs, sourceEnd, next, targetEnd int64) *Observation {
 		},
 		Source:        log(sourceEnd),
 		Target:        log(targetEnd),
+		RecentSyncs:   func() []syncstore.Sync { return nil },
 		IsTargetEmpty: targetEnd == 0,
 		Syncs:         snapshot.AbsentFact[*snapshot.PartitionSyncs](),
 	}
@@ -57,7 +58,9 @@ func syncedAgo(ms int64) change {
 
 // slow gives the offset syncs a throughput of 100 records a minute.
 func slow(o *Observation) {
-	o.RecentSyncs = []syncstore.Sync{{Time: beginMs - 10*minute}, {Upstream: 1000, Downstream: 1000, Time: beginMs}}
+	o.RecentSyncs = func() []syncstore.Sync {
+		return []syncstore.Sync{{Time: beginMs - 10*minute}, {Upstream: 1000, Downstream: 1000, Time: beginMs}}
+	}
 }
 
 func transactional(o *Observation) { o.MayHaveTransactions = true }

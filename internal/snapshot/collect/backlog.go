@@ -16,10 +16,10 @@ const silentAfterMs = 2 * 60_000
 // MirrorMaker 2 preserves record timestamps, so a source record that is newer than all records of the target has not
 // been replicated. Looking up the target's highest timestamp needs Kafka 3.0 or newer (KIP-734). A partition whose
 // request fails is omitted from the result.
-func (c *collector) readFirstUnreplicated(ctx context.Context, f *snapshot.Flow, nowMs int64) []snapshot.RecordTime {
+func (c *collector) readFirstUnreplicated(ctx context.Context, f *snapshot.Flow, backlogs []backlog, nowMs int64) []snapshot.RecordTime {
 	src, dst := c.byAlias[f.Source], c.byAlias[f.Target]
 	var onSource, onTarget []wire.ListOffsetsQuery
-	for _, b := range c.backlogs(f) {
+	for _, b := range backlogs {
 		// A busy flow often has a small lag, which is not worth two more ListOffsets requests.
 		isSilent := nowMs-lag.UnlessFuture(b.lastSyncMs, nowMs) > silentAfterMs
 		if b.offsets > lag.MaxTrailingMarkers || isSilent && b.offsets > 1 {

@@ -144,18 +144,20 @@ func TakeSnapshot(ctx context.Context, r Request) *snapshot.Snapshot {
 	}
 	c.readLogOffsets(ctx)
 	storage.Wait()
-	backlogs := make([][]snapshot.RecordTime, len(flows))
+	backlogs := make([][]backlog, len(flows))
+	firstUnreplicated := make([][]snapshot.RecordTime, len(flows))
 	lateRecords := make([][]snapshot.FirstRecordTimes, len(flows))
 	for i, f := range flows {
-		background.Go(func() { backlogs[i] = c.readFirstUnreplicated(ctx, &f, s.StartedAt) })
+		backlogs[i] = c.backlogs(&f)
+		background.Go(func() { firstUnreplicated[i] = c.readFirstUnreplicated(ctx, &f, backlogs[i], s.StartedAt) })
 		background.Go(func() { lateRecords[i] = c.readLateFirstRecords(ctx, &f, isLocal[i]) })
 	}
 	c.readDetails(ctx, flows)
 	background.Wait()
 	for i := range flows {
-		flows[i].FirstUnreplicated, flows[i].LateFirstRecords = backlogs[i], lateRecords[i]
+		flows[i].FirstUnreplicated, flows[i].LateFirstRecords = firstUnreplicated[i], lateRecords[i]
 	}
-	c.readQuotas(ctx, flows, s.StartedAt)
+	c.readQuotas(ctx, flows, backlogs, s.StartedAt)
 	for _, cl := range c.clusters {
 		cl.addDeletedGroups(cl.deletedGroups)
 		cl.storeTopics()

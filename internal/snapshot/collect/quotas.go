@@ -15,12 +15,12 @@ import (
 const minLagForQuotasMs = 30_000
 
 // readQuotas reads the client quotas on both clusters of each flow that has replication lag at nowMs.
-func (c *collector) readQuotas(ctx context.Context, flows []snapshot.Flow, nowMs int64) {
+func (c *collector) readQuotas(ctx context.Context, flows []snapshot.Flow, backlogsByFlow [][]backlog, nowMs int64) {
 	isOld := func(r snapshot.RecordTime) bool { return nowMs-r.Time > minLagForQuotasMs }
 	isLarge := func(b backlog) bool { return b.offsets > lag.MinUndatedBacklog } // its timestamps may be out of order
 	hasLag := map[string]bool{}
 	for i := range flows {
-		if f := &flows[i]; slices.ContainsFunc(f.FirstUnreplicated, isOld) || slices.ContainsFunc(c.backlogs(f), isLarge) {
+		if f := &flows[i]; slices.ContainsFunc(f.FirstUnreplicated, isOld) || slices.ContainsFunc(backlogsByFlow[i], isLarge) {
 			hasLag[f.Source], hasLag[f.Target] = true, true
 		}
 	}
