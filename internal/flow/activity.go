@@ -12,8 +12,7 @@ import (
 // two snapshots. Pass true for records if source records are waiting to be replicated. The test is then stricter: if no
 // new heartbeat arrived between the snapshots, a target partition must have grown.
 func (f *Flow) IsMM2Active(records bool) tristate.Value {
-	p, _ := f.Liveness()
-	if p >= LivenessSuspect || f.ConnectorDownReason(SourceConnectorClass) != "" {
+	if f.IsReplicationDown() {
 		return tristate.No
 	}
 	if elapsed, interval, ok := f.HeartbeatAgeAndIntervalMs(); ok {
@@ -34,6 +33,7 @@ func (f *Flow) IsMM2Active(records bool) tristate.Value {
 	if f.InPreviousSnapshot() != nil && records {
 		return tristate.Of(f.targetGrew())
 	}
+	p, _ := f.Liveness()
 	newest, ok := f.LastActivity()
 	toldByConnect := f.RunsOnConnect() && p == LivenessRunning
 	if records && !toldByConnect && f.Model.SnapshotStartMs-newest.At > 1000+heartbeatJitterMs {
@@ -51,7 +51,7 @@ func (f *Flow) IsMM2Active(records bool) tristate.Value {
 
 // LivenessRecheckDelayMs returns the wait before a second snapshot can show whether MirrorMaker 2 runs; ok is false if it is down.
 func (f *Flow) LivenessRecheckDelayMs() (ms int64, ok bool) {
-	if p, _ := f.Liveness(); p >= LivenessSuspect || f.ConnectorDownReason(SourceConnectorClass) != "" {
+	if f.IsReplicationDown() {
 		return 0, false
 	}
 	_, interval, beats := f.HeartbeatAgeAndIntervalMs()

@@ -243,6 +243,12 @@ func (f *Flow) LastActivityNote() string {
 	return fmt.Sprintf(" (its last activity was %s ago: %s)", finding.FormatAge(f.Model.SnapshotEndMs-s.At), finding.MM2ActivityLabel(s.What))
 }
 
+// IsReplicationDown reports whether the source connector has failed or was stopped, or MirrorMaker 2 appears to be down.
+func (f *Flow) IsReplicationDown() bool {
+	state, _ := f.Liveness()
+	return state >= LivenessSuspect || f.SourceConnectorDownReason() != ""
+}
+
 func (f *Flow) SourceConnectorDownReason() string { return f.ConnectorDownReason(SourceConnectorClass) }
 
 // ConnectorDownReason returns why a connector is not running (it or a task is FAILED, PAUSED or STOPPED), or "".

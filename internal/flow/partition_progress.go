@@ -62,7 +62,6 @@ func (f *Flow) observedConnector() *lag.Connector {
 }
 
 func observeConnector(f *Flow) lag.Connector {
-	liveness, _ := f.Liveness()
 	c := lag.Connector{
 		SnapshotStartMs:     f.Model.SnapshotStartMs,
 		SnapshotEndMs:       f.Model.SnapshotEndMs,
@@ -72,7 +71,7 @@ func observeConnector(f *Flow) lag.Connector {
 		MayDropRecords:      f.MayDropRecords(),
 		MayUseExactlyOnce:   f.MayUseExactlyOnce(),
 		MayHaveTransactions: f.Src.HasTransactions() != tristate.No,
-		IsDown:              liveness >= LivenessSuspect || f.SourceConnectorDownReason() != "",
+		IsDown:              f.IsReplicationDown(),
 		IsReplicating:       f.replicatedRecently() || f.targetGrew(),
 		HasWritten:          hasNewHeartbeatOrSync(f),
 	}

@@ -32,7 +32,7 @@ func findLongBacklog(row flow.GroupPartition) check.Problem {
 }
 
 // canJudgeBacklog is false for pasted output, which shows no times, and if the source connector is known to be down.
-func canJudgeBacklog(f *flow.Flow) bool { return !f.Model.IsFromPaste() && shouldBeReplicating(f) }
+func canJudgeBacklog(f *flow.Flow) bool { return !f.Model.IsFromPaste() && !f.IsReplicationDown() }
 
 // backlogUnknownReason returns a reason if old records that appear to be unreplicated may have been left out on
 // purpose. A connector that drops records, or skips aborted ones, leaves no sign on the target that it has read them.

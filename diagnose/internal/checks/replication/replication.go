@@ -43,12 +43,6 @@ func partitionAgeUnknownReason(f *flow.Flow, source *snapshot.Topic, from int) (
 	return reason
 }
 
-// shouldBeReplicating reports whether nothing is known to have stopped the source connector. If something has, that has
-// its own finding (MM2D-112).
-func shouldBeReplicating(f *flow.Flow) bool {
-	return f.SourceConnectorDownReason() == "" && f.MM2DownReason() == nil
-}
-
 func topicRefreshSeconds(f *flow.Flow) int64 {
 	return f.SecondsSetting(flow.SourceConnectorClass, mm2.KeyRefreshTopics, 600)
 }
