@@ -256,6 +256,9 @@ func TestHangingTransactionOnTheSource(t *testing.T) {
 		if want == finding.VerdictDegraded && !strings.Contains(r.Findings[0].Consequence, "Up to 4790 records") {
 			t.Error(r.Findings[0].Consequence)
 		}
+		if r, _ = Run(s, Options{MeasureLag: true}); r.Lag[0].IsStalled != (want == finding.VerdictDegraded) {
+			t.Errorf("open for %d minutes: %+v", minutes, r.Lag[0])
+		}
 	}
 }
 

@@ -38,5 +38,6 @@ func (m measurement) confirmsWork() bool {
 	hasClearedBacklog := m.NextUnknown == nil && m.earlier.End-m.Next <= m.Allowance.ForLag
 	mayLackSync := hasClearedBacklog || !o.SyncsEveryLagMax
 	hasNewSync := isNewOffset(m.earlier.memory.synced, m.memory.synced)
-	return hasNewSync || m.HasStoredNewOffset || mayLackSync && o.HasWritten
+	hasStoredAnother := isNewOffset(m.earlier.memory.stored, m.memory.stored)
+	return hasNewSync || hasStoredAnother || mayLackSync && o.HasWritten
 }

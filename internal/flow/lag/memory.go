@@ -12,6 +12,8 @@ import (
 type memory struct {
 	seenMs        int64
 	sourceTopicID string
+	sourceEnd     int64
+	lastStable    int64 // on the source
 	targetEnd     int64
 	hasTargetEnd  bool
 	stored        snapshot.Fact[int64] // the connector's stored offset
@@ -24,6 +26,10 @@ type memory struct {
 	arrivedAfterMs int64
 	// idleSinceMs is the time since which nothing was replicated.
 	idleSinceMs int64
+	// unchangedSinceMs is later than that if another producer has written to the target.
+	unchangedSinceMs int64
+	// blocked is the source's log end when the present open transaction was first seen; the zero value if there is none.
+	blocked seenLogEnd
 
 	// wasCaughtUp is set if replication once reached the log end, whose last offset then held a record and no marker.
 	wasCaughtUp bool
@@ -44,8 +50,7 @@ const (
 
 // continuesIn reports whether o shows the same log as p. A recreated or truncated one has nothing to do with its past.
 func (p *Progress) continuesIn(o *Observation) bool {
-	end, _ := o.readableEnd()
-	return p.memory.seenMs != 0 && p.memory.sourceTopicID == o.SourceTopicID && end >= p.End
+	return p.memory.seenMs != 0 && p.memory.sourceTopicID == o.SourceTopicID && o.sourceEnd() >= p.memory.sourceEnd
 }
 
 // msSince returns the time from an earlier observation to the start of this one.
@@ -53,7 +58,7 @@ func (m measurement) msSince(timeMs int64) int64 {
 	return max(0, m.seen.SnapshotStartMs-m.seen.ClockCorrectionMs-timeMs)
 }
 
-// compareWithEarlier sets HasAdvanced, and carries the memory forward.
+// compareWithEarlier sets HasAdvanced and UnchangedMs, and carries the memory forward.
 func (m measurement) compareWithEarlier() {
 	o, now := m.seen, &m.memory
 	if m.earlier != nil {
@@ -64,14 +69,21 @@ func (m measurement) compareWithEarlier() {
 	now.stored = offsetIn(o.Stored, func(s snapshot.ConnectorOffset) int64 { return s.Offset })
 	now.synced = offsetIn(o.Syncs, func(s *snapshot.PartitionSyncs) int64 { return s.Newest.Upstream })
 	now.wasDown = o.IsDown
+	now.sourceEnd, now.lastStable = o.sourceEnd(), o.Source.OrZero().LastStable.ValueOr(o.sourceEnd())
 	now.targetEnd, now.hasTargetEnd = o.targetEnd()
 
 	hasBothEnds := before.hasTargetEnd && now.hasTargetEnd
 	hasGrown := hasBothEnds && now.targetEnd > before.targetEnd && !m.HasUnconfirmedGrowth
-	m.HasStoredNewOffset = isNewOffset(before.stored, now.stored)
-	m.HasAdvanced = hasGrown || m.HasStoredNewOffset
+	hasStoredAnother := isNewOffset(before.stored, now.stored)
+	m.HasAdvanced = hasGrown || hasStoredAnother
 	if m.HasAdvanced || !hasBothEnds {
 		now.idleSinceMs = now.seenMs
+	}
+	if m.HasAdvanced || !hasBothEnds || now.targetEnd != before.targetEnd {
+		now.unchangedSinceMs = now.seenMs
+	}
+	if !o.hasJustStarted() {
+		m.UnchangedMs = m.msSince(now.unchangedSinceMs)
 	}
 }
 

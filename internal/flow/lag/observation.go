@@ -26,6 +26,10 @@ type Connector struct {
 	HasWritten    bool // the flow has got a heartbeat or an offset sync since the previous snapshot
 }
 
+func (c *Connector) hasJustStarted() bool {
+	return c.TaskStartMs > 0 && c.SnapshotEndMs-c.TaskStartMs < c.Deadlines.FaultMs
+}
+
 // Observation is what one snapshot shows about a source partition and its target partition.
 type Observation struct {
 	*Connector
@@ -70,6 +74,7 @@ func (o *Observation) readableEnd() (int64, bool) {
 }
 
 func (o *Observation) sourceStart() int64 { return o.Source.OrZero().Start.OrZero() }
+func (o *Observation) sourceEnd() int64   { return o.Source.OrZero().End.OrZero() }
 
 // targetEnd returns the target's log end offset. It is 0 for a partition that does not exist.
 func (o *Observation) targetEnd() (int64, bool) {
@@ -117,14 +122,3 @@ func (o *Observation) wasNeverReplicated() bool {
 }
 
 func (o *Observation) hasNothingOnTarget() bool { return o.IsTargetEmpty || o.wasNeverReplicated() }
-
-// heldBackSinceMs returns the timestamp of the oldest record that lies behind an open transaction, or 0.
-func (o *Observation) heldBackSinceMs() int64 {
-	first := o.firstUnreplicated()
-	readableEnd, _ := o.readableEnd()
-	isBlocked := readableEnd < o.Source.OrZero().End.OrZero()
-	if first == nil || !isBlocked || first.Offset < readableEnd {
-		return 0
-	}
-	return first.Time
-}

@@ -26,23 +26,23 @@ type Progress struct {
 	AgeMs snapshot.Fact[int64]
 	// OldestTimestampMs is the timestamp of that record. It may have reached the broker later.
 	OldestTimestampMs int64
-	// HeldBackSinceMs is the timestamp of the oldest record that an open transaction keeps from a read_committed connector.
-	HeldBackSinceMs int64
 	// LastProgressMs is when the connector last wrote an offset sync or stored an offset for the partition.
 	LastProgressMs int64
 
 	// HasAdvanced is set if the connector appears to have worked on the partition since the earlier observation. For some
 	// time, another producer on the target looks the same; ArrivalSince tells them apart.
 	HasAdvanced bool
-	// HasStoredNewOffset is set if the connector has stored another offset since the earlier observation.
-	HasStoredNewOffset bool
+	// UnchangedMs is how long neither the target's log end nor the stored offset was seen to change. It is 0 if a source
+	// task has just started.
+	UnchangedMs int64
 	// WasNeverReplicated is set if the target partition exists, and nothing shows that a record was ever sent to it.
 	WasNeverReplicated bool
 	// HasUnconfirmedGrowth is set if the target's newest records may be those of another producer, and hide a lag.
 	HasUnconfirmedGrowth bool
 
-	Standstill Standstill
-	CatchUp    CatchUp
+	Standstill      Standstill
+	CatchUp         CatchUp
+	OpenTransaction OpenTransaction
 
 	isWorkConfirmed bool
 	memory          memory
@@ -71,7 +71,6 @@ func Measure(o *Observation, earlier *Progress) Progress {
 	p := Progress{
 		End:                  end,
 		OldestTimestampMs:    o.oldestTimestampMs(),
-		HeldBackSinceMs:      o.heldBackSinceMs(),
 		LastProgressMs:       o.lastProgressMs(),
 		WasNeverReplicated:   o.wasNeverReplicated(),
 		HasUnconfirmedGrowth: o.hasUnconfirmedGrowth(),
@@ -83,6 +82,8 @@ func Measure(o *Observation, earlier *Progress) Progress {
 	m.rememberPosition()
 	m.count(at)
 	m.rememberWaitingRecords()
+	m.rememberOpenTransaction()
+	p.OpenTransaction = m.openTransaction()
 	p.AgeMs = m.age()
 	p.Standstill = m.standstill()
 	p.CatchUp = m.catchUp()

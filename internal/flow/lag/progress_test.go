@@ -132,3 +132,28 @@ func TestUnreadLogIsNotCaughtUp(t *testing.T) {
 		}
 	}
 }
+
+func TestOpenTransactionStalls(t *testing.T) {
+	blocked := func(atMs, stable, end int64) *Observation {
+		o := observe(atMs, end, stable, stable)
+		source := o.Source.OrZero()
+		source.LastStable = snapshot.KnownFact(stable)
+		o.Source, o.ReadsCommitted = snapshot.KnownFact(source), true
+		return o
+	}
+	first := Measure(blocked(0, 1000, 1500), nil)
+	for name, c := range map[string]struct {
+		second *Observation
+		want   State
+	}{
+		"for a moment":        {blocked(minute, 1000, 2000), CaughtUp},
+		"records pile up":     {blocked(3*minute, 1000, 2000), Stalled},
+		"another transaction": {blocked(20*minute, 1500, 2000), CaughtUp},
+		"idle":                {blocked(3*minute, 1000, 1500), CaughtUp},
+		"idle, but it hangs":  {blocked(20*minute, 1000, 1500), Stalled},
+	} {
+		if got := Measure(c.second, &first).State; got != c.want {
+			t.Errorf("%s: %s, want %s", name, got, c.want)
+		}
+	}
+}

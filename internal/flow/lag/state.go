@@ -9,7 +9,8 @@ const (
 	CaughtUp
 	// Advancing means that records wait, and the connector works on them or has had no time to.
 	Advancing
-	// Stalled means that records wait, and nothing shows work on them.
+	// Stalled means that records wait, and nothing shows work on them. Records is 0 if they all wait behind an
+	// open transaction.
 	Stalled
 )
 
@@ -30,6 +31,8 @@ func (s Standstill) IsUnconfirmed() bool { return s.Offsets > 0 && !s.HadBacklog
 func (m measurement) state() State {
 	o := m.seen
 	switch {
+	case m.OpenTransaction.HasStoppedReplication:
+		return Stalled
 	case m.NextUnknown != nil:
 		return Unknown
 	case m.Records == 0:
@@ -97,15 +100,12 @@ func (m measurement) hasOnlyNewRecords() bool {
 }
 
 func (m measurement) standstill() Standstill {
-	if m.earlier == nil || m.HasAdvanced {
+	if m.earlier == nil || m.UnchangedMs == 0 {
 		return Standstill{}
 	}
 	o, before := m.seen, &m.earlier.memory
-	isTargetUnchanged := o.Target.Known() && before.hasTargetEnd && m.memory.hasTargetEnd &&
-		m.memory.targetEnd == before.targetEnd
-	hasJustStarted := o.TaskStartMs > 0 && o.SnapshotEndMs-o.TaskStartMs < o.Deadlines.FaultMs
-	shouldHaveWorked := !o.IsDown && !before.wasDown && !hasJustStarted
-	if !isTargetUnchanged || !shouldHaveWorked {
+	shouldHaveWorked := o.Target.Known() && !o.IsDown && !before.wasDown
+	if !shouldHaveWorked {
 		return Standstill{}
 	}
 	if m.hasStoodStill() && !m.mayBeOnlyGaps() {

@@ -26,9 +26,6 @@ func isUnstable(p snapshot.Partition) bool {
 	return p.LastStable.Known() && p.LastStable.OrZero() < p.End.OrZero()
 }
 
-// maxTransactionMs is the default of transaction.max.timeout.ms (KIP-98). A transaction that is open for longer hangs.
-const maxTransactionMs = 15 * 60_000
-
 // findOpenTransaction reports records that have long lain beyond a last stable offset, at which a read_committed consumer
 // stops (KIP-98). On the target that is the application's consumer, and on the source that of MirrorMaker 2.
 func findOpenTransaction(row flow.GroupPartition) check.Problem {
@@ -39,11 +36,8 @@ func findOpenTransaction(row flow.GroupPartition) check.Problem {
 			return blockedPartition{row: row, cluster: f.Dst, topic: row.TargetTopicName, log: target, ageMs: ageMs}
 		}
 	}
-	if since := row.Progress().HeldBackSinceMs; since > 0 && findStall(row) == nil {
-		// The producer sets the timestamp, so the connector's own last progress must be that old too.
-		if ageMs := f.Model.SnapshotStartMs - max(since, row.Progress().LastProgressMs); ageMs > maxTransactionMs {
-			return blockedPartition{row: row, cluster: f.Src, topic: row.Topic, log: row.SourcePartition().OrZero(), ageMs: ageMs}
-		}
+	if open := row.Progress().OpenTransaction; open.HasStoppedReplication && findStall(row) == nil {
+		return blockedPartition{row: row, cluster: f.Src, topic: row.Topic, log: row.SourcePartition().OrZero(), ageMs: open.AgeMs}
 	}
 	return nil
 }

@@ -93,10 +93,3 @@ func sourceOffsetsCommand(row flow.GroupPartition, lookFor string) finding.Sugge
 func targetOffsetsCommand(row flow.GroupPartition, lookFor string) finding.SuggestedCommand {
 	return repair.GetOffsetsCommand(row.Flow.Dst, row.TargetTopicName, "", lookFor)
 }
-
-// hasStoredNewOffset reports whether the source connector has committed another offset between two snapshots.
-func hasStoredNewOffset(row, previous flow.GroupPartition) bool {
-	before, wasStored := storedConnectorOffset(previous)
-	now, isStored := storedConnectorOffset(row)
-	return wasStored && isStored && now != before
-}

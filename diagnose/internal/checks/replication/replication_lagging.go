@@ -61,7 +61,8 @@ func hasOldUnreplicatedRecords(row flow.GroupPartition) (bool, *snapshot.Unknown
 		return false, nil
 	}
 	// The stored offset trails by up to one offset.flush.interval.ms, so by itself it takes twice as long to show a lag.
-	isShownByStoredOffset := hasStoredNewOffset(row, previous) && f.MsSincePreviousSnapshot() >= 2*deadlineMs
+	_, isStored := storedConnectorOffset(row)
+	isShownByStoredOffset := isStored && now.Next > before.Next && f.MsSincePreviousSnapshot() >= 2*deadlineMs
 	if now.NextUnknown != nil && !isShownByStoredOffset {
 		return false, now.NextUnknown
 	}

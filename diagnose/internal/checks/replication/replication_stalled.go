@@ -43,8 +43,13 @@ type stalledPartition struct {
 // observeStall reports whether the source partition grew between two snapshots while the target partition did not. The
 // snapshots must be far enough apart for a healthy source connector to have replicated a record.
 func observeStall(row flow.GroupPartition) (stalledPartition, bool) {
-	previous, ok := previousIfTargetUnchanged(row)
-	if isDropping := hasStoredNewOffset(row, previous); !ok || isDropping {
+	f, progress, apartMs := row.Flow, row.Progress(), row.Flow.MsSincePreviousSnapshot()
+	if apartMs < f.ReplicationDeadlines().FaultMs || progress.UnchangedMs < apartMs {
+		return stalledPartition{}, false
+	}
+	previous, _ := row.InPreviousSnapshot()
+	hasOwnFinding := f.SourceConnectorDownReason() != "" || previous.Flow.SourceConnectorDownReason() != "" // MM2D-112
+	if hasOwnFinding || !previous.TargetPartition().Known() || !row.TargetPartition().Known() {
 		return stalledPartition{}, false
 	}
 	oldEnd, hadEnd := previous.SourcePartition().OrZero().End.Value()
@@ -52,13 +57,16 @@ func observeStall(row flow.GroupPartition) (stalledPartition, bool) {
 	if !hadEnd || !hasEnd || end <= oldEnd {
 		return stalledPartition{}, false
 	}
-
+	blockedAt := int64(-1)
+	if progress.OpenTransaction.ObservedMs >= apartMs {
+		blockedAt = progress.End
+	}
 	return stalledPartition{
 		row:         row,
 		oldEnd:      oldEnd,
-		next:        row.Progress().Next,
-		nextUnknown: preferFailedRead(row.Flow, row.Progress().NextUnknown),
-		blockedAt:   openTransactionStart(row, previous),
+		next:        progress.Next,
+		nextUnknown: preferFailedRead(row.Flow, progress.NextUnknown),
+		blockedAt:   blockedAt,
 	}, true
 }
 
@@ -70,41 +78,6 @@ func (p stalledPartition) hadBacklog() bool {
 // mayBeAborted reports whether the waiting records may all belong to aborted transactions, which read_committed skips.
 func (p stalledPartition) mayBeAborted() bool {
 	return p.row.Flow.UsesReadCommitted() && p.blockedAt < 0
-}
-
-// openTransactionStart returns the source partition's last stable offset, where an open transaction begins, if it
-// blocked a read_committed connector in both snapshots. Otherwise it returns -1.
-func openTransactionStart(row, previous flow.GroupPartition) int64 {
-	old := previous.SourcePartition().OrZero()
-	oldStable, wasKnown := old.LastStable.Value()
-	stable, isKnown := row.SourcePartition().OrZero().LastStable.Value()
-	isStuck := wasKnown && isKnown && stable == oldStable && stable < old.End.OrZero()
-	if !isStuck || !row.Flow.UsesReadCommitted() {
-		return -1
-	}
-	return stable
-}
-
-// previousIfTargetUnchanged returns the same partition in the previous snapshot. ok is true if that snapshot is old
-// enough to prove a fault, and the target partition has not grown since, although the source connector should have been
-// working.
-func previousIfTargetUnchanged(row flow.GroupPartition) (previous flow.GroupPartition, ok bool) {
-	f := row.Flow
-	if f.MsSincePreviousSnapshot() < f.ReplicationDeadlines().FaultMs {
-		return row, false
-	}
-	previous, ok = row.InPreviousSnapshot()
-	if !ok || f.SourceConnectorDownReason() != "" || previous.Flow.SourceConnectorDownReason() != "" {
-		return previous, false // a source connector that is down has its own finding (MM2D-112)
-	}
-	start, isStartKnown := f.LastSourceTaskStartTime()
-	justStarted := isStartKnown && f.Model.SnapshotEndMs-start < f.ReplicationDeadlines().FaultMs
-	if justStarted || !isSameSourceTopic(row, previous) {
-		return previous, false
-	}
-	oldEnd, hadEnd := previous.TargetLogEndOffset()
-	end, hasEnd := row.TargetLogEndOffset()
-	return previous, hadEnd && hasEnd && end == oldEnd
 }
 
 // stallUnknownReason returns a reason if the partition may be stalled but the snapshots cannot prove it. Otherwise it
