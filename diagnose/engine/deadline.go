@@ -148,6 +148,5 @@ func lastSignOfWork(row flow.GroupPartition) int64 {
 	if p.State == lag.Stalled || p.HasUnconfirmedGrowth {
 		return at // the group's checkpoints say nothing about its records
 	}
-	checkpointAt := lag.UnlessFuture(row.Checkpoint().OrZero().Time, f.Model.SnapshotEndMs)
-	return max(at, checkpointAt, f.CheckpointTaskGroups().OrZero().Time)
+	return max(at, row.CheckpointTime(), f.CheckpointTaskGroups().OrZero().Time)
 }

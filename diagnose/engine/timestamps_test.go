@@ -51,3 +51,31 @@ func TestOffsetSyncFromTheFutureMovesNoClock(t *testing.T) {
 		wantVerdict(t, fmt.Sprint("heartbeats ", hasHeartbeats), s, finding.VerdictHealthy)
 	}
 }
+
+func TestOnlyTwoRecordsFromTheFutureMoveTheClock(t *testing.T) {
+	s := keepBusy(busyFlow(mm2.V(3, 9, 1)), 1)
+	f, future := &s.Flows[0], s.TakenAt+9*flows.Hour
+	f.LastHeartbeat = snapshot.AbsentFact[int64]()
+	flows.EditFact(&f.Syncs, func(syncs *snapshot.OffsetSyncSummary) { syncs.LastRecordTime = future })
+	if m := flow.NewModel(s); m.ClockCorrectionMs != 0 || m.Flows[0].LastSyncTime() != 0 {
+		t.Errorf("one record: the clock was moved by %d ms, last sync at %d", m.ClockCorrectionMs, m.Flows[0].LastSyncTime())
+	}
+	wantVerdict(t, "one record", s, finding.VerdictHealthy)
+
+	flows.EditFact(&f.CheckpointSummary, func(c *snapshot.CheckpointSummary) { c.LastRecordTime = future })
+	if ms := flow.NewModel(s).ClockCorrectionMs; ms != 9*flows.Hour {
+		t.Errorf("two records: the clock was moved by %d ms", ms)
+	}
+}
+
+func TestCheckpointFromTheFutureIsNoSignOfWork(t *testing.T) {
+	for leadMs, want := range map[int64]bool{0: true, 9 * flows.Hour: false} {
+		s := workingFlow(t)
+		c := &s.Flows[0].CheckpointSummary.OrZero().Newest[0]
+		c.Time = s.TakenAt + leadMs
+		row := flow.NewModel(s).Flows[0].ResolveGroupPartition(c.Group, "orders", c.Partition)
+		if got := row.IsGroupOffsetSyncProgressing(); got != want {
+			t.Errorf("%d ms ahead: progressing %v", leadMs, got)
+		}
+	}
+}

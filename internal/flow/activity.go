@@ -73,10 +73,7 @@ func (f *Flow) replicatedRecently() bool {
 	if e := f.InPreviousSnapshot(); e != nil && !slices.Equal(e.SourceConnectorOffsets().OrZero(), stored.OrZero()) {
 		return e.SourceConnectorOffsets().Known() && stored.Known()
 	}
-	newest := lag.UnlessFuture(f.Syncs().OrZero().LastRecordTime, f.Model.SnapshotEndMs)
-	for _, p := range stored.OrZero() {
-		newest = max(newest, lag.UnlessFuture(p.Time, f.Model.SnapshotEndMs))
-	}
+	newest := max(f.LastSyncTime(), f.lastStoredOffsetTime())
 	return f.Model.SnapshotStartMs-newest <= f.OffsetFlushDeadlineMs()
 }
 

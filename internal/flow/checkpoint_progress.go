@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/mm2doctor/mm2doctor/internal/flow/lag"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -30,11 +29,11 @@ func (row GroupPartition) IsGroupOffsetSyncProgressing() bool {
 		return true
 	case st != snapshot.Known:
 		awaitsDiscovery := !row.IsAssignedToCheckpointTask().ValueOr(true) || !row.TargetPartition().Known()
-		return awaitsDiscovery || f.Model.SnapshotStartMs-f.lastCheckpointTime() <= f.CheckpointDeadlineMs()
+		return awaitsDiscovery || f.Model.SnapshotStartMs-f.LastCheckpointTime() <= f.CheckpointDeadlineMs()
 	case row.TargetOffset().ValueOr(-1) < c.Downstream:
-		return f.Model.SnapshotStartMs-CheckpointUncommittedSince(c) <= f.GroupSyncDeadlineMs()
+		return f.Model.SnapshotStartMs-f.Model.writeTime(CheckpointUncommittedSince(c)) <= f.GroupSyncDeadlineMs()
 	}
-	return f.Model.SnapshotStartMs-c.Time <= f.CheckpointDeadlineMs()
+	return f.Model.SnapshotStartMs-row.CheckpointTime() <= f.CheckpointDeadlineMs()
 }
 
 // hasSyncedAnyGroup reports whether group offset sync has worked at least once: some checkpointed partition has a committed offset on the
@@ -64,7 +63,7 @@ func (f *Flow) SnapshotsRuleOutTransientState() bool {
 // written. If at is 0, it uses the time of the previous snapshot. Checkpoints can appear although the checkpoint
 // connector was seen to be missing or without tasks, because another Connect cluster may be running it.
 func (f *Flow) HasWrittenCheckpointsSince(at int64) bool {
-	last := f.lastCheckpointTime()
+	last := f.LastCheckpointTime()
 	if at == 0 && f.InPreviousSnapshot() != nil {
 		at = f.InPreviousSnapshot().Model.SnapshotEndMs
 	}
@@ -79,9 +78,4 @@ func (row GroupPartition) HasConsumedPastTargetOffset() bool {
 	isFromCheckpoint := row.TargetOffset().ValueOr(UnboundedOffset) <= c.Downstream // the newest may not be committed
 	isSynced := state == snapshot.Known && isFromCheckpoint && !row.ActiveOnTarget()
 	return isSynced && row.SourceOffset().ValueOr(-1) > c.Upstream
-}
-
-// lastCheckpointTime returns the timestamp (Unix ms) of the flow's last checkpoint, or 0 if it has no credible one.
-func (f *Flow) lastCheckpointTime() int64 {
-	return lag.UnlessFuture(f.CheckpointTopicSummary().OrZero().LastRecordTime, f.Model.SnapshotEndMs)
 }

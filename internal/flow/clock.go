@@ -25,7 +25,7 @@ func clockCorrectionMs(s *snapshot.Snapshot) int64 {
 		return 0
 	}
 	newest := newestWriteTime(s)
-	if aheadMs := newest - s.TakenAt; aheadMs > minCorrectedSkewMs && !hasPunctualNewWrite(s) {
+	if aheadMs := newest - s.TakenAt; aheadMs > minCorrectedSkewMs && isLeadConfirmed(s) && !hasPunctualNewWrite(s) {
 		return aheadMs
 	}
 	if s.Previous == nil {
@@ -38,6 +38,25 @@ func clockCorrectionMs(s *snapshot.Snapshot) int64 {
 		return -behindMs
 	}
 	return 0
+}
+
+// isLeadConfirmed reports whether more than a stray record says that MirrorMaker 2's clock is ahead. A heartbeat does,
+// because the next one would replace it within seconds. Any other record needs a second one from the future.
+func isLeadConfirmed(s *snapshot.Snapshot) bool {
+	isPast := func(at int64) bool { return at <= s.TakenAt+minCorrectedSkewMs }
+	times := writeTimes(s)
+	if s.Previous != nil && newestWriteTime(s.Previous) != newestWriteTime(s) {
+		times = append(times, newestWriteTime(s.Previous))
+	}
+	for i := range s.Flows {
+		if !isPast(s.Flows[i].LastHeartbeat.OrZero()) {
+			return true
+		}
+		for _, stored := range s.Flows[i].ConnectorOffsets.OrZero() {
+			times = append(times, stored.Time)
+		}
+	}
+	return len(slices.DeleteFunc(times, isPast)) > 1
 }
 
 // hasPunctualHeartbeats reports whether the newest heartbeat is dated about now by this host's clock.

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
-	"github.com/mm2doctor/mm2doctor/internal/flow/lag"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -217,17 +216,19 @@ type activity struct {
 // connector or task, whichever is the most recent.
 func (f *Flow) LastActivity() (newest activity, ok bool) {
 	f.markRead(finding.Heartbeats | finding.SyncsTopic | finding.CheckpointsTopic | finding.ConnectorOffsets | finding.TaskStates)
-	signs := []activity{{"heartbeat", f.LastHeartbeatTime().ValueOr(0)}, {"offset sync", f.Syncs().ValueOr(snapshot.OffsetSyncSummary{}).LastRecordTime}, {"checkpoint", f.CheckpointTopicSummary().ValueOr(snapshot.CheckpointSummary{}).LastRecordTime}}
-	for _, p := range f.SourceConnectorOffsets().ValueOr(nil) {
-		signs = append(signs, activity{finding.ActivityConnectorOffset, p.Time})
+	signs := []activity{
+		{"heartbeat", f.Model.writeTime(f.LastHeartbeatTime().OrZero())},
+		{"offset sync", f.LastSyncTime()},
+		{"checkpoint", f.LastCheckpointTime()},
+		{finding.ActivityConnectorOffset, f.lastStoredOffsetTime()},
 	}
 	for _, t := range f.Tasks().ValueOr(nil) {
 		if t.State == "RUNNING" {
-			signs = append(signs, activity{"start of a connector", t.Time})
+			signs = append(signs, activity{"start of a connector", f.Model.writeTime(t.Time)})
 		}
 	}
 	for _, s := range signs {
-		if lag.UnlessFuture(s.At, f.Model.SnapshotEndMs) > newest.At {
+		if s.At > newest.At {
 			newest = s
 		}
 	}
@@ -332,11 +333,9 @@ func (f *Flow) strimziPauses(connector string) (snapshot.ConfigEntry, bool) {
 func (f *Flow) wroteRecently(connector string) bool {
 	var last int64
 	if connector == SourceConnectorClass {
-		f.markRead(finding.SyncsTopic)
-		last = f.Syncs().ValueOr(snapshot.OffsetSyncSummary{}).LastRecordTime
+		last = f.LastSyncTime()
 	} else {
-		f.markRead(finding.CheckpointsTopic)
-		last = f.CheckpointTopicSummary().ValueOr(snapshot.CheckpointSummary{}).LastRecordTime
+		last = f.LastCheckpointTime()
 	}
 	return last > 0 && f.Model.SnapshotEndMs-last < f.CheckpointDeadlineMs()
 }

@@ -124,16 +124,16 @@ func (f *Flow) isGroupSynced(group string) bool {
 // lastWriteTime returns when MirrorMaker 2 last wrote to the topic, in Unix ms. For a replicated topic, it uses the time of that topic's
 // newest offset sync. An empty name means the offset-syncs topic.
 func (f *Flow) lastWriteTime(topic string) (at int64) {
-	syncs, checkpoints := f.Syncs().ValueOr(snapshot.OffsetSyncSummary{}), f.CheckpointTopicSummary().ValueOr(snapshot.CheckpointSummary{})
 	switch topic {
 	case "", f.SyncsTopic:
-		return syncs.LastRecordTime
+		return f.LastSyncTime()
 	case f.CheckpointsTopic:
-		return checkpoints.LastRecordTime
+		return f.LastCheckpointTime()
 	}
+	syncs := f.Syncs().OrZero()
 	for i := range syncs.Partitions {
 		if p := &syncs.Partitions[i]; p.Topic == topic || f.TargetTopicName(p.Topic) == topic {
-			at = max(at, p.Newest.Time)
+			at = max(at, f.Model.writeTime(p.Newest.Time))
 		}
 	}
 	return at

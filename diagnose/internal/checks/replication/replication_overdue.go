@@ -97,7 +97,7 @@ const longestTurnMs = 10 * 60_000
 func mayAwaitItsTurn(f *flow.Flow, idleMs int64) bool {
 	isRecent := func(ms int64) bool { return f.Model.SnapshotStartMs-ms < f.ReplicationDeadlines().FaultMs }
 	if idleMs < longestTurnMs {
-		return isRecent(f.Syncs().OrZero().LastRecordTime)
+		return isRecent(f.LastSyncTime())
 	}
 	return flow.CachePerFlow(f, "is working off an old backlog", func(f *flow.Flow) bool {
 		for _, s := range f.Model.CheckSubjects(finding.PerPartition) {

@@ -70,11 +70,10 @@ func isPrincipalInDoubt(f *flow.Flow, c *flow.Cluster) bool {
 		// Other ACLs show that the brokers know the name. The right may have been revoked since the last write.
 		return ageMs <= max(intervalMs, minRevokedAgeMs) || !isNamedInACLs(f, c)
 	}
-	syncs, checkpoints := f.Syncs().OrZero(), f.CheckpointTopicSummary().OrZero()
-	if c == f.OffsetSyncsCluster() && wasWrittenDespiteACLs(f.SyncsTopic, syncs.LastRecordTime, f.OffsetFlushDeadlineMs()) {
+	if c == f.OffsetSyncsCluster() && wasWrittenDespiteACLs(f.SyncsTopic, f.LastSyncTime(), f.OffsetFlushDeadlineMs()) {
 		return true
 	}
-	return c == f.Dst && wasWrittenDespiteACLs(f.CheckpointsTopic, checkpoints.LastRecordTime, f.CheckpointDeadlineMs())
+	return c == f.Dst && wasWrittenDespiteACLs(f.CheckpointsTopic, f.LastCheckpointTime(), f.CheckpointDeadlineMs())
 }
 
 // isNamedInACLs reports whether an ACL on the cluster allows something to MirrorMaker 2's principal by name.

@@ -48,7 +48,7 @@ func findDenialsToMM2(f *flow.Flow) map[clusterOperation]bool {
 
 	checkpoints := f.CheckpointTopicSummary().OrZero()
 	need(f.OffsetSyncsCluster(), access.TopicOperation("WRITE", f.SyncsTopic), f.Syncs().OrZero().Records > 0)
-	need(f.OffsetSyncsCluster(), access.TopicOperation("READ", f.SyncsTopic), isRecent(checkpoints.LastRecordTime))
+	need(f.OffsetSyncsCluster(), access.TopicOperation("READ", f.SyncsTopic), isRecent(f.LastCheckpointTime()))
 	need(f.Dst, access.TopicOperation("READ", f.CheckpointsTopic), false)
 	if producesItself {
 		need(f.Dst, access.TopicOperation("WRITE", f.CheckpointsTopic), checkpoints.Records > 0)
@@ -72,7 +72,7 @@ func findDenialsToMM2(f *flow.Flow) map[clusterOperation]bool {
 	}
 	for _, row := range f.GroupPartitions {
 		if row.GroupFilterDecision().IsIncluded() {
-			hasNewCheckpoint := row.Part >= 0 && isRecent(row.Checkpoint().OrZero().Time)
+			hasNewCheckpoint := row.Part >= 0 && isRecent(row.CheckpointTime())
 			need(f.Src, access.GroupOperation("DESCRIBE", row.Group), hasNewCheckpoint)
 		}
 	}

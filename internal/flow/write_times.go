@@ -1,0 +1,32 @@
+package flow
+
+import (
+	"github.com/mm2doctor/mm2doctor/internal/flow/lag"
+)
+
+// Whoever asks whether MirrorMaker 2 has worked recently takes the time from this file. Each is in Unix ms, and 0 if there
+// is no such record or if it is dated in the future, because it would then seem new for hours.
+//
+// The snapshot keeps the timestamps as they are. They still order a worker's records, and show that clocks differ.
+
+func (model *Model) writeTime(timestampMs int64) int64 {
+	return lag.UnlessFuture(timestampMs, model.SnapshotEndMs)
+}
+
+func (f *Flow) LastSyncTime() int64 { return f.Model.writeTime(f.Syncs().OrZero().LastRecordTime) }
+
+func (f *Flow) LastCheckpointTime() int64 {
+	return f.Model.writeTime(f.CheckpointTopicSummary().OrZero().LastRecordTime)
+}
+
+func (f *Flow) lastStoredOffsetTime() (at int64) {
+	for _, stored := range f.SourceConnectorOffsets().OrZero() {
+		at = max(at, f.Model.writeTime(stored.Time))
+	}
+	return at
+}
+
+// CheckpointTime returns when the group's newest checkpoint for the partition was written.
+func (row GroupPartition) CheckpointTime() int64 {
+	return row.Flow.Model.writeTime(row.Checkpoint().OrZero().Time)
+}
