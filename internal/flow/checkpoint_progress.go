@@ -36,10 +36,12 @@ func (row GroupPartition) IsGroupOffsetSyncProgressing() bool {
 	return f.Model.SnapshotStartMs-row.CheckpointTime() <= f.CheckpointDeadlineMs()
 }
 
+var syncedAnyGroupCache Cache[bool]
+
 // hasSyncedAnyGroup reports whether group offset sync has worked at least once: some checkpointed partition has a committed offset on the
 // target that MirrorMaker 2 may have written.
 func (f *Flow) hasSyncedAnyGroup() bool {
-	return CachePerFlow(f, "has committed", func(f *Flow) bool {
+	return syncedAnyGroupCache.PerFlow(f, func(f *Flow) bool {
 		return slices.ContainsFunc(f.CheckpointTopicSummary().ValueOr(snapshot.CheckpointSummary{}).Newest, func(c snapshot.Checkpoint) bool {
 			stored, st := f.Dst.CommittedOffset(c.Group, c.Topic, c.Partition).Get()
 			if st != snapshot.Known {

@@ -11,12 +11,14 @@ type rowID struct {
 	part         int32
 }
 
+var recordComparisonsCache Cache[map[rowID]*snapshot.RecordComparison]
+
 // RecordComparison returns the target offset that --records found by comparing source and target records, or nil if there is none.
 func (row GroupPartition) RecordComparison() *snapshot.RecordComparison {
 	if len(row.Flow.snapshotFlow.RecordComparisons) == 0 {
 		return nil
 	}
-	byRow := CachePerFlow(row.Flow, "compared", func(f *Flow) map[rowID]*snapshot.RecordComparison {
+	byRow := recordComparisonsCache.PerFlow(row.Flow, func(f *Flow) map[rowID]*snapshot.RecordComparison {
 		out := map[rowID]*snapshot.RecordComparison{}
 		for i, c := range f.snapshotFlow.RecordComparisons {
 			out[rowID{c.Group, c.Topic, c.Partition}] = &f.snapshotFlow.RecordComparisons[i]

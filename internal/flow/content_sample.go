@@ -30,14 +30,17 @@ func (row GroupPartition) ContentSampleStart() (start syncstore.Sync, ok bool) {
 // ContentSamples returns what --records found in the newest records of the flow's partitions.
 func (f *Flow) ContentSamples() []snapshot.ContentSample { return f.snapshotFlow.ContentSamples }
 
+type contentSampleIndex map[kafka.TopicPartition]*snapshot.ContentSample
+
+var contentSamplesCache Cache[contentSampleIndex]
+
 // ContentSample returns what --records found in the partition's newest records, or nil if it was not sampled.
 func (row GroupPartition) ContentSample() *snapshot.ContentSample {
 	if len(row.Flow.ContentSamples()) == 0 {
 		return nil
 	}
-	type index = map[kafka.TopicPartition]*snapshot.ContentSample
-	samples := CachePerFlow(row.Flow, "content samples", func(f *Flow) index {
-		out := index{}
+	samples := contentSamplesCache.PerFlow(row.Flow, func(f *Flow) contentSampleIndex {
+		out := contentSampleIndex{}
 		for i, s := range f.ContentSamples() {
 			out[kafka.TopicPartition{Topic: s.Topic, Partition: s.Partition}] = &f.ContentSamples()[i]
 		}

@@ -63,7 +63,7 @@ type Flow struct {
 	UnreadableStages   map[finding.Stage]bool // categories of checks in which unreadable data made mm2doctor skip a check
 	byPartition        map[kafka.TopicPartition][]GroupPartition
 	byGroup            map[string][]GroupPartition
-	cache              map[string]any // results stored by CachePerFlow
+	cache              []cacheEntry
 	liveness           *livenessCache // computed on first use
 	Retirement         *Retirement    // set by RetireStoppedFlows; nil unless the flow is retired
 

@@ -14,6 +14,8 @@ func (row GroupPartition) HasMoved() bool { return row.moved() == tristate.Yes }
 // committed there, or on which cluster it consumed last.
 func (row GroupPartition) MayHaveMoved() bool { return row.moved() == tristate.Unknown }
 
+var blockingGroupsCache Cache[map[string]bool]
+
 func (row GroupPartition) moved() tristate.Value {
 	f := row.Flow
 	mayHaveArrived := row.ActiveOnTarget() || row.HasRunOnTarget() || f.hasRecordedMove(row.Group)
@@ -25,7 +27,7 @@ func (row GroupPartition) moved() tristate.Value {
 		return tristate.No
 	}
 	if row.ActiveOnTarget() {
-		hasResumed := !row.Checkpoint().Unknown() && !CachePerFlow(f, "groups that block a commit", groupsBlockingCommit)[row.Group]
+		hasResumed := !row.Checkpoint().Unknown() && !blockingGroupsCache.PerFlow(f, groupsBlockingCommit)[row.Group]
 		return residence.HasMoved(residence.Partition{HasMembers: true, HasResumed: hasResumed})
 	}
 	repeatsCheckpoints, _ := f.ExtrapolatesOffsets()

@@ -85,8 +85,10 @@ func CompilePatterns(texts []string) ([]NamePattern, []finding.NotChecked) {
 	return out, bad
 }
 
+var groupMatcherCache Cache[func(string) bool]
+
 func (f *Flow) IsGroupSelected(group string) bool {
-	return len(f.GroupPatterns) == 0 || CachePerFlow(f, "matcher of --group", groupMatcher)(group)
+	return len(f.GroupPatterns) == 0 || groupMatcherCache.PerFlow(f, groupMatcher)(group)
 }
 
 func groupMatcher(f *Flow) func(string) bool { return matcherOfAny(f.GroupPatterns) }

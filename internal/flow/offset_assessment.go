@@ -115,12 +115,14 @@ func (row GroupPartition) CheckpointSkipsRecords() bool {
 	return o != nil && o.Skipped.Min > 0
 }
 
+var storedProofsCache Cache[map[rowID][]snapshot.StoredProof]
+
 // storedSafeOffset returns the highest target offset that a stored proof allows for the committed source offset.
 func (row GroupPartition) storedSafeOffset(sourceOffset int64) (offset int64, ok bool) {
 	if len(row.Flow.snapshotFlow.StoredProofs) == 0 {
 		return 0, false
 	}
-	proofs := CachePerFlow(row.Flow, "stored proofs", func(f *Flow) map[rowID][]snapshot.StoredProof {
+	proofs := storedProofsCache.PerFlow(row.Flow, func(f *Flow) map[rowID][]snapshot.StoredProof {
 		out := map[rowID][]snapshot.StoredProof{}
 		for _, p := range f.snapshotFlow.StoredProofs {
 			id := rowID{p.Group, p.Topic, p.Partition}

@@ -195,9 +195,11 @@ func (f *Flow) CheckpointEvidence(topic string, partition int32) checkpoint.Evid
 	}
 }
 
+var denseTargetCache Cache[bool]
+
 // targetOffsetsAreDense reports whether every target offset holds one replicated record: no other producers, markers or compaction.
 func (row GroupPartition) targetOffsetsAreDense() bool {
-	return CachePerPartition(row, "counts records", func(row GroupPartition) bool {
+	return denseTargetCache.PerPartition(row, func(row GroupPartition) bool {
 		f := row.Flow
 		if f.EffectiveReplicationPolicy().Kind != mm2.PolicyDefault || f.MayUseExactlyOnce() {
 			return false

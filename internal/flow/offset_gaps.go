@@ -56,9 +56,11 @@ func (g OffsetGap) sizeFrom(offset int64) int64 {
 	return max(0, g.Size()-max(0, offset-g.Before.Upstream-1))
 }
 
+var noOffsetGapsCache Cache[bool]
+
 // OffsetGapsFrom returns the gaps that end after a source offset, as far as the offset syncs and the connector's stored offset show them.
 func (row GroupPartition) OffsetGapsFrom(offset int64) []OffsetGap {
-	if CachePerPartition(row, "has no gaps", GroupPartition.hasNoOffsetGaps) {
+	if noOffsetGapsCache.PerPartition(row, GroupPartition.hasNoOffsetGaps) {
 		return nil
 	}
 	return row.findOffsetGaps(offset)

@@ -46,10 +46,12 @@ func (row GroupPartition) Recreation() Recreation {
 	return *row.partition.recreation.get(row.Flow, func() Recreation { return detectRecreation(row) })
 }
 
+var recreatedTopicsCache Cache[map[string]bool]
+
 // MayHaveSyncsOfOldTopic reports whether the offset syncs and checkpoints of a source topic may refer to records that
 // no longer exist. One partition is enough, because the others may have grown past their traces.
 func (f *Flow) MayHaveSyncsOfOldTopic(topic string) bool {
-	return CachePerFlow(f, "recreated topics", recreatedTopics)[topic]
+	return recreatedTopicsCache.PerFlow(f, recreatedTopics)[topic]
 }
 
 func recreatedTopics(f *Flow) map[string]bool {
@@ -62,6 +64,8 @@ func recreatedTopics(f *Flow) map[string]bool {
 	}
 	return topics
 }
+
+var oldCheckpointsCache Cache[map[kafka.TopicPartition]*snapshot.Checkpoint]
 
 // detectRecreation relies on the order of reads: the log end offsets are read after the offset syncs, so a sync at or
 // beyond the log end offset must refer to a deleted topic. A committed offset beyond the log end offset proves nothing,
@@ -94,7 +98,7 @@ func detectRecreation(row GroupPartition) (r Recreation) {
 	case wasTargetRewoundOnce(syncs):
 		r.DownstreamRewind = syncs.LastRewind
 	default:
-		early := CachePerFlow(row.Flow, "checkpoints of old target topics", checkpointsOfOldTargets)
+		early := oldCheckpointsCache.PerFlow(row.Flow, checkpointsOfOldTargets)
 		r.CheckpointBeforeFirstTargetRecord = early[kafka.TopicPartition{Topic: row.TargetTopicName, Partition: row.Part}]
 	}
 	return r

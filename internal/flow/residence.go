@@ -48,9 +48,11 @@ func (f *Flow) isRecordedOnTarget(group string) bool {
 	return f != nil && f.Moves != nil && f.Moves.IsOnTarget(group)
 }
 
+var recordedMovesCache Cache[map[string]bool]
+
 // hasRecordedMove reports whether the history has the group on the target, and the clusters do not contradict that.
 func (f *Flow) hasRecordedMove(group string) bool {
-	return f.isRecordedOnTarget(group) && CachePerFlow(f, "groups with a recorded move", groupsWithRecordedMove)[group]
+	return f.isRecordedOnTarget(group) && recordedMovesCache.PerFlow(f, groupsWithRecordedMove)[group]
 }
 
 func groupsWithRecordedMove(f *Flow) map[string]bool {

@@ -10,16 +10,18 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
+var returnFlowCache Cache[tristate.Value]
+
 // IsReturnFlow reports whether the flow only brings records back for a failback. It syncs no group offsets, because
 // cutover translates them when the groups move.
 func (f *Flow) IsReturnFlow() bool {
-	return CachePerFlow(f, "is a return flow", isReturnFlow) == tristate.Yes
+	return returnFlowCache.PerFlow(f, isReturnFlow) == tristate.Yes
 }
 
 // MayBeReturnFlow is also true if the flow is set up like a return flow, and what would confirm that could not be read.
 // It is then no fault that the flow syncs no offsets.
 func (f *Flow) MayBeReturnFlow() bool {
-	return CachePerFlow(f, "is a return flow", isReturnFlow) != tristate.No
+	return returnFlowCache.PerFlow(f, isReturnFlow) != tristate.No
 }
 
 func isReturnFlow(f *Flow) tristate.Value {

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow/lag"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -51,7 +50,7 @@ type partitionData struct {
 	translators    lazy[[]translator]
 	translated     lazy[SimulatedTranslation] // cached translation; translatedAt is its source offset
 	translatedAt   int64
-	cache          []cacheEntry // results stored by CachePerPartition; only a few
+	cache          []cacheEntry
 }
 
 type groupData struct {
@@ -136,38 +135,6 @@ func deref[T any](f snapshot.Fact[*T]) snapshot.Fact[T] {
 		return snapshot.AbsentFact[T]()
 	}
 	return snapshot.UnknownFact[T](f.Reason())
-}
-
-// lazy computes a value on first use. It also remembers which kinds of snapshot data the computation read, and records
-// them again at each later use, so that caching does not hide them from TrackFactsRead.
-type lazy[T any] struct {
-	value T
-	read  finding.FactKindSet
-	isSet bool
-}
-
-func (k *lazy[T]) get(f *Flow, answer func() T) *T {
-	if !k.isSet {
-		k.read = f.Model.TrackFactsRead(func() { k.value = answer() })
-		k.isSet = true
-	}
-	f.markRead(k.read)
-	return &k.value
-}
-
-type cacheEntry struct {
-	key   string
-	value any
-}
-
-// CachePerPartition caches a function's result per source partition, shared by all groups. The string argument is the cache key.
-func CachePerPartition[T any](row GroupPartition, question string, answer func(GroupPartition) T) T {
-	p := row.partition
-	i := slices.IndexFunc(p.cache, func(a cacheEntry) bool { return a.key == question })
-	if i < 0 {
-		i, p.cache = len(p.cache), append(p.cache, cacheEntry{question, new(lazy[T])})
-	}
-	return *p.cache[i].value.(*lazy[T]).get(row.Flow, func() T { return answer(row) })
 }
 
 // indexCheckpoints groups checkpoints by consumer group. They are already sorted, except in a hand-written snapshot.

@@ -156,9 +156,11 @@ func asStoreSync(s snapshot.Sync) syncstore.Sync {
 	return syncstore.Sync{Upstream: s.Upstream, Downstream: s.Downstream, Offset: s.Offset, Time: s.Time}
 }
 
+var syncLocatorCache Cache[ranges.OffsetLocator]
+
 // BoundFromOffsetSyncs returns the range of target offsets that the offset syncs alone prove for sourceOffset.
 func (row GroupPartition) BoundFromOffsetSyncs(sourceOffset int64) (ranges.TargetOffsetBounds, bool) {
-	locator := CachePerPartition(row, "sync locator", func(row GroupPartition) ranges.OffsetLocator {
+	locator := syncLocatorCache.PerPartition(row, func(row GroupPartition) ranges.OffsetLocator {
 		l, _ := NewOffsetSyncLocator(row.SyncSummary().ValueOr(nil))
 		return l
 	})
@@ -178,13 +180,15 @@ type replicationPass struct {
 	start int64            // lower bound for the first target offset written in this period; -1 if unknown
 }
 
+var onlyPassCache Cache[replicationPass]
+
 // passCovering returns the newest replicationPass that covers sourceOffset. Older offset syncs describe records that
 // have since been replicated again, or a topic that has since been recreated.
 func (row GroupPartition) passCovering(sourceOffset int64) replicationPass {
 	if ps := row.SyncSummary().ValueOr(nil); ps != nil && ps.Rewinds > 0 {
 		return row.findPass(sourceOffset)
 	}
-	return CachePerPartition(row, "only pass", func(row GroupPartition) replicationPass {
+	return onlyPassCache.PerPartition(row, func(row GroupPartition) replicationPass {
 		return replicationPass{syncs: row.findPass(0).syncs, start: 0}
 	})
 }

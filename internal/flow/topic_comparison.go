@@ -158,10 +158,12 @@ func (f *Flow) CountHeldOnlyBySource(topic string, counts func(partition int32) 
 	return records
 }
 
+var groupsByTopicCache Cache[map[string]map[string]bool]
+
 // HasUncommittedReader reports whether a group consumes the topic, but has no offset in this partition. With
 // auto.offset.reset=earliest, it has yet to consume all that the source holds there.
 func (f *Flow) HasUncommittedReader(topic string, partition int32) bool {
-	readers := CachePerFlow(f, "groups by topic", func(f *Flow) map[string]map[string]bool {
+	readers := groupsByTopicCache.PerFlow(f, func(f *Flow) map[string]map[string]bool {
 		byTopic := map[string]map[string]bool{}
 		for _, row := range f.GroupPartitions {
 			if row.Part >= 0 && row.SourceOffset().Known() {

@@ -136,19 +136,6 @@ func (f *Flow) InPreviousSnapshot() *Flow {
 	return f.earlier
 }
 
-// CachePerFlow caches a function's result per flow. The string argument is the cache key.
-func CachePerFlow[T any](f *Flow, question string, answer func(*Flow) T) T {
-	if f.cache == nil {
-		f.cache = map[string]any{}
-	}
-	if a, ok := f.cache[question]; ok {
-		return a.(T)
-	}
-	a := answer(f)
-	f.cache[question] = a
-	return a
-}
-
 // role says whether reads of a cluster's topics and groups are recorded as source or as target data. It is zero outside a flow.
 type role struct{ topic, group, groups finding.FactKindSet }
 

@@ -9,10 +9,12 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
+var syncsSinceRewindCache flow.Cache[[]snapshot.Sync]
+
 // syncsSinceRewind returns the partition's offset syncs, unordered. If their offsets ever went backwards, it omits the
 // syncs before that point, which describe other records. It returns nil if that point is unknown.
 func syncsSinceRewind(row flow.GroupPartition) []snapshot.Sync {
-	return flow.CachePerPartition(row, "epoch", findSyncsSinceRewind)
+	return syncsSinceRewindCache.PerPartition(row, findSyncsSinceRewind)
 }
 
 func findSyncsSinceRewind(row flow.GroupPartition) []snapshot.Sync {
@@ -33,6 +35,8 @@ func findSyncsSinceRewind(row flow.GroupPartition) []snapshot.Sync {
 	return out
 }
 
+var onlyReplicatedCache flow.Cache[bool]
+
 // targetOffsetBounds returns the lowest and highest target offset that the offset syncs allow for a source offset.
 // Without a sync at or above that offset, high is UnboundedOffset. Without one at or below it, ok is false.
 func targetOffsetBounds(row flow.GroupPartition, syncs *snapshot.PartitionSyncs, sourceOffset int64) (low, high int64, ok bool) {
@@ -50,7 +54,7 @@ func targetOffsetBounds(row flow.GroupPartition, syncs *snapshot.PartitionSyncs,
 	if low < 0 {
 		return 0, high, false
 	}
-	if flow.CachePerPartition(row, "only copies", hasOnlyReplicatedRecords) {
+	if onlyReplicatedCache.PerPartition(row, hasOnlyReplicatedRecords) {
 		low = max(low, lowerBoundFromLaterRecords(row, syncs, sourceOffset))
 	}
 	if end, ok := row.TargetLogEndOffset(); ok {

@@ -76,9 +76,11 @@ func findKeepsLess(row flow.GroupPartition) check.Problem {
 	return p
 }
 
+var deletedUnconsumedCache flow.Cache[map[string]bool]
+
 // topicsWithDeletedUnconsumedRecords returns the topics for which MM2D-605 reports the loss, and its setting.
 func topicsWithDeletedUnconsumedRecords(f *flow.Flow) map[string]bool {
-	return flow.CachePerFlow(f, "topics with deleted unconsumed records", func(f *flow.Flow) map[string]bool {
+	return deletedUnconsumedCache.PerFlow(f, func(f *flow.Flow) map[string]bool {
 		topics := map[string]bool{}
 		for _, row := range f.GroupPartitions {
 			if row.Part >= 0 && row.PassesCheckpointFilters().ValueOr(true) && findDeletedUnconsumedRecords(row) != nil {

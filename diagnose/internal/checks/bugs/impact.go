@@ -11,11 +11,13 @@ type bugImpact struct {
 	rows       []flow.GroupPartition
 }
 
+var partitionBugsCache flow.Cache[map[string]bugImpact]
+
 func assessBug(f *flow.Flow, rule ReportingRule, bug bugs.Bug) bugImpact {
 	if !rule.PerPartition {
 		return bugImpact{assessment: bug.Assess(f.KnownBugInputs())}
 	}
-	return flow.CachePerFlow(f, "partition bugs", assessPartitionBugs)[bug.ID]
+	return partitionBugsCache.PerFlow(f, assessPartitionBugs)[bug.ID]
 }
 
 // assessPartitionBugs returns, by bug ID, the impact of the per-partition bugs that the flow's release certainly has.

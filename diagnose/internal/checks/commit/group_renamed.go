@@ -23,6 +23,8 @@ var renamed = check.Check{
 	SkipReason:    targetOnlyGroupsUnknownReason,
 }.OnGroup(findRenamedGroup)
 
+var groupsByTopicsCache flow.Cache[groupsByTopics]
+
 // findRenamedGroup reports an application that may use another group ID on the target, and so misses its translated
 // offsets: MirrorMaker 2 commits them only under the source's group ID. The sign is an active group that exists only on
 // the target and consumes the same topics. It must have a similar ID, or else be the only such group while the source
@@ -32,7 +34,7 @@ func findRenamedGroup(f *flow.Flow, group string) check.Problem {
 	if len(topics) == 0 || !f.Src.GroupsComplete.OrZero() {
 		return nil
 	}
-	index := flow.CachePerFlow(f, "readers by topics", indexGroupsByTopics)
+	index := groupsByTopicsCache.PerFlow(f, indexGroupsByTopics)
 	candidates := index.targetOnly[topicsKey(topics)]
 	for _, candidate := range candidates {
 		if areSimilarIDs(f, group, candidate.ID) {
@@ -55,12 +57,14 @@ func mayBeRenamed(model *flow.Model, s flow.CheckSubject) bool {
 	return flow.AnyPartitionPassesFilters(model, s) && !target.GroupHasMembers(s.Group) && target.Groups().Known()
 }
 
+var unreadGroupsCache flow.Cache[*snapshot.UnknownReason]
+
 // targetOnlyGroupsUnknownReason returns a reason if the state or offsets of a group that exists only on the target are unknown.
 func targetOnlyGroupsUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
 	if s.Flow.Src.GroupHasMembers(s.Group) {
 		return nil // a group that still runs on the source is matched only against the groups that could be read
 	}
-	return flow.CachePerFlow(s.Flow, "names unread", func(f *flow.Flow) *snapshot.UnknownReason {
+	return unreadGroupsCache.PerFlow(s.Flow, func(f *flow.Flow) *snapshot.UnknownReason {
 		for _, g := range f.Dst.Groups().OrZero() {
 			if f.Src.Group(g.ID) != nil || isToolGroup(g.ID) {
 				continue

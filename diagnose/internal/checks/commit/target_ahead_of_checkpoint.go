@@ -220,6 +220,8 @@ func (p offsetAhead) whyItMayBeRight() string {
 		"precise than the previous one"
 }
 
+var otherWriterCache flow.Cache[string]
+
 // otherWriterHint returns text that names the checkpoints topic of another flow into the target, which may have
 // committed the offset, or "". This is possible only if the topic keeps its name on the target. Otherwise each flow
 // commits offsets for topics with its own prefix.
@@ -227,7 +229,7 @@ func otherWriterHint(row flow.GroupPartition) string {
 	if row.TargetTopicName != row.Topic || row.WasConsumedOnTarget() {
 		return ""
 	}
-	return flow.CachePerFlow(row.Flow, "other checkpoints topic", func(f *flow.Flow) string {
+	return otherWriterCache.PerFlow(row.Flow, func(f *flow.Flow) string {
 		suffix := strings.TrimPrefix(f.CheckpointsTopic, f.Source)
 		for _, topic := range f.Dst.Topics().OrZero() {
 			if alias, found := strings.CutSuffix(topic.Name, suffix); found && alias != f.Source && alias != f.Target {

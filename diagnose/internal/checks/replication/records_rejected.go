@@ -37,9 +37,11 @@ func findRejectedRecords(f *flow.Flow) check.Problem {
 	return nil
 }
 
+var rejectedTopicsCache flow.Cache[[]string]
+
 // mayHaveRejectedRecords reports whether a current error says that a record was rejected, possibly of this topic.
 func mayHaveRejectedRecords(f *flow.Flow, topic string) bool {
-	return slices.Contains(flow.CachePerFlow(f, "topics with rejected records", func(f *flow.Flow) []string {
+	return slices.Contains(rejectedTopicsCache.PerFlow(f, func(f *flow.Flow) []string {
 		p, _ := findRejectedRecords(f).(rejectedRecords)
 		return p.topics
 	}), topic)

@@ -91,6 +91,8 @@ func lacksResetPolicy(row flow.GroupPartition) bool {
 // longestTurnMs is how long a partition may wait while the source connector is seen to replicate others.
 const longestTurnMs = 10 * 60_000
 
+var oldBacklogCache flow.Cache[bool]
+
 // mayAwaitItsTurn reports whether a partition may be idle only because the source connector is busy with other
 // partitions. A consumer fetches its partitions in turn, and if thousands of them have a backlog, it takes minutes to
 // reach each one.
@@ -99,7 +101,7 @@ func mayAwaitItsTurn(f *flow.Flow, idleMs int64) bool {
 	if idleMs < longestTurnMs {
 		return isRecent(f.LastSyncTime())
 	}
-	return flow.CachePerFlow(f, "is working off an old backlog", func(f *flow.Flow) bool {
+	return oldBacklogCache.PerFlow(f, func(f *flow.Flow) bool {
 		for _, s := range f.Model.CheckSubjects(finding.PerPartition) {
 			backlog := s.Row.Progress()
 			isOld := backlog.HasDatedBacklog() && !isRecent(backlog.OldestTimestampMs)

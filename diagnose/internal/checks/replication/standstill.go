@@ -13,9 +13,11 @@ import (
 // ReasonNoProgress is the UnknownReason code for a partition that made no progress, for too short a time to be a fault.
 const ReasonNoProgress = "paused"
 
+var standstillCache flow.Cache[*snapshot.UnknownReason]
+
 // standstillReason returns one "not checked" reason for all partitions of the flow that stood still. There must be one.
 func standstillReason(f *flow.Flow) *snapshot.UnknownReason {
-	return flow.CachePerFlow(f, "standstill", func(f *flow.Flow) *snapshot.UnknownReason {
+	return standstillCache.PerFlow(f, func(f *flow.Flow) *snapshot.UnknownReason {
 		hasNone := func(row flow.GroupPartition) bool { return row.Progress().Standstill.Offsets == 0 }
 		rows := slices.DeleteFunc(replicatedPartitions(f), hasNone)
 		return &snapshot.UnknownReason{Code: ReasonNoProgress, Why: describeStandstill(f, rows)}

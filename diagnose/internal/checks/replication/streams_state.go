@@ -17,10 +17,12 @@ var streamsState = check.Check{
 	Applies: flow.AnyPartitionPassesFilters,
 }.OnGroup(findMissingStreamsState)
 
+var changelogsCache flow.Cache[map[string][]string]
+
 // findMissingStreamsState reports a Kafka Streams application that would resume on the target without the state that belongs
 // to its offsets. It restores its state stores from changelog topics whose names follow from its application.id.
 func findMissingStreamsState(f *flow.Flow, group string) check.Problem {
-	changelogs := flow.CachePerFlow(f, "changelogs", changelogsByGroup)[group]
+	changelogs := changelogsCache.PerFlow(f, changelogsByGroup)[group]
 	if len(changelogs) == 0 || f.Dst.GroupHasMembers(group) {
 		return nil
 	}

@@ -52,11 +52,13 @@ func findMissingTargetTopic(row flow.GroupPartition) check.Problem {
 	return p
 }
 
+var unifiedNamesCache flow.Cache[map[string]string]
+
 // collidingTopic returns a topic on the target that keeps the target topic from being created, or "". Kafka does not
 // allow two names that differ only in . and _, because their metrics would have the same name.
 func collidingTopic(row flow.GroupPartition) string {
 	unify := func(name string) string { return strings.ReplaceAll(name, ".", "_") }
-	byUnifiedName := flow.CachePerFlow(row.Flow, "target topics by unified name", func(f *flow.Flow) map[string]string {
+	byUnifiedName := unifiedNamesCache.PerFlow(row.Flow, func(f *flow.Flow) map[string]string {
 		names := map[string]string{}
 		for _, t := range f.Dst.Topics().OrZero() {
 			names[unify(t.Name)] = t.Name

@@ -74,6 +74,8 @@ func replicationJustBegan(row flow.GroupPartition) bool {
 	return !ok || f.MsSincePreviousSnapshot() < f.OffsetFlushDeadlineMs() || !hasTargetRecords(before)
 }
 
+var firstSyncsCache flow.Cache[bool]
+
 // maySyncBeQueued reports whether the partition's first offset sync may still be in the source task's queue. That is
 // possible even if the task and the records are old, because in an initial replication a task reaches some partitions
 // only after minutes. A task queues the syncs that exceed maxSyncsInFlight (KAFKA-12558, 3.4.1). Once no more records
@@ -90,7 +92,7 @@ func maySyncBeQueued(row flow.GroupPartition) bool {
 	if stored > 0 && f.Model.SnapshotStartMs-stored > commitsToDrain*f.OffsetFlushDeadlineMs() {
 		return false
 	}
-	return flow.CachePerFlow(f, "first syncs arrive", areFirstSyncsArriving)
+	return firstSyncsCache.PerFlow(f, areFirstSyncsArriving)
 }
 
 // areFirstSyncsArriving reports whether some partition got its first offset sync within the last two offset commits of

@@ -76,9 +76,15 @@ func isPrincipalInDoubt(f *flow.Flow, c *flow.Cluster) bool {
 	return c == f.Dst && wasWrittenDespiteACLs(f.CheckpointsTopic, f.LastCheckpointTime(), f.CheckpointDeadlineMs())
 }
 
+var namedOnSourceCache, namedOnTargetCache flow.Cache[bool]
+
 // isNamedInACLs reports whether an ACL on the cluster allows something to MirrorMaker 2's principal by name.
 func isNamedInACLs(f *flow.Flow, c *flow.Cluster) bool {
-	return flow.CachePerFlow(f, "is named in the ACLs on "+c.Alias, func(f *flow.Flow) bool {
+	cache := &namedOnSourceCache
+	if c.Alias == f.Target {
+		cache = &namedOnTargetCache
+	}
+	return cache.PerFlow(f, func(f *flow.Flow) bool {
 		return slices.ContainsFunc(c.Acls().OrZero(), func(a snapshot.Acl) bool {
 			return a.Permission == "ALLOW" && a.Principal == principalOn(f, c)
 		})
@@ -95,10 +101,12 @@ func findLoggedDenial(f *flow.Flow, matches func(snapshot.LogMessage) bool) *sna
 	return nil
 }
 
+var flowFailingCache flow.Cache[bool]
+
 // isFlowFailing reports whether a worker or connector is down, or the log has a current authorization failure. A missing
 // ACL is then more than a risk.
 func isFlowFailing(f *flow.Flow) bool {
-	return flow.CachePerFlow(f, "is failing", func(f *flow.Flow) bool {
+	return flowFailingCache.PerFlow(f, func(f *flow.Flow) bool {
 		state, _ := f.Liveness()
 		hasFailed := func(t snapshot.TaskStatus) bool { return t.State == "FAILED" }
 		return state >= flow.LivenessSuspect || slices.ContainsFunc(f.Tasks().OrZero(), hasFailed) ||

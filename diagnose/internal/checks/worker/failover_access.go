@@ -19,9 +19,11 @@ type failoverAccess struct {
 	Undecided *snapshot.UnknownReason
 }
 
+var failoverAccessCache flow.Cache[failoverAccess]
+
 // failoverAccessOf compares what the applications of the checked groups and replicated topics may do on both clusters.
 func failoverAccessOf(f *flow.Flow) failoverAccess {
-	return flow.CachePerFlow(f, "access after a failover", compareAccess)
+	return failoverAccessCache.PerFlow(f, compareAccess)
 }
 
 func compareAccess(f *flow.Flow) failoverAccess {

@@ -24,8 +24,10 @@ func isDeniedToMM2(f *flow.Flow, c *flow.Cluster, op access.Operation) bool {
 // hasDenialsToMM2 reports whether isDeniedToMM2 is true for any operation.
 func hasDenialsToMM2(f *flow.Flow) bool { return len(denialsToMM2(f)) > 0 }
 
+var denialsCache flow.Cache[map[clusterOperation]bool]
+
 func denialsToMM2(f *flow.Flow) map[clusterOperation]bool {
-	return flow.CachePerFlow(f, "denials to MirrorMaker 2", findDenialsToMM2)
+	return denialsCache.PerFlow(f, findDenialsToMM2)
 }
 
 // findDenialsToMM2 returns nothing if MirrorMaker 2 evidently performs one of the denied operations. It then runs with

@@ -1,0 +1,51 @@
+package flow
+
+import "github.com/mm2doctor/mm2doctor/internal/finding"
+
+// lazy computes a value on first use. It also remembers which kinds of snapshot data the computation read, and records
+// them again at each later use, so that caching does not hide them from TrackFactsRead.
+type lazy[T any] struct {
+	value T
+	read  finding.FactKindSet
+	isSet bool
+}
+
+func (k *lazy[T]) get(f *Flow, answer func() T) *T {
+	if !k.isSet {
+		k.read = f.Model.TrackFactsRead(func() { k.value = answer() })
+		k.isSet = true
+	}
+	f.markRead(k.read)
+	return &k.value
+}
+
+// Cache identifies a result of type T that is computed once for each flow, partition or group partition. Declare one
+// package-level variable for each result. The results are stored in the Model, so different models can use the variable
+// at the same time.
+type Cache[T any] struct {
+	_ byte // the variable's address is the key, and variables of size zero may share an address
+}
+
+// PerFlow returns compute(f), which it calls only once for the flow.
+func (c *Cache[T]) PerFlow(f *Flow, compute func(*Flow) T) T {
+	return *c.entryIn(&f.cache).get(f, func() T { return compute(f) })
+}
+
+// PerPartition returns compute(row), which it calls only once for the source partition. All groups share the result.
+func (c *Cache[T]) PerPartition(row GroupPartition, compute func(GroupPartition) T) T {
+	return *c.entryIn(&row.partition.cache).get(row.Flow, func() T { return compute(row) })
+}
+
+// cacheEntry pairs a *Cache[T] with its *lazy[T]. There are so few in one place that a list is faster than a map.
+type cacheEntry struct{ key, value any }
+
+func (c *Cache[T]) entryIn(entries *[]cacheEntry) *lazy[T] {
+	for _, entry := range *entries {
+		if entry.key == c {
+			return entry.value.(*lazy[T])
+		}
+	}
+	value := new(lazy[T])
+	*entries = append(*entries, cacheEntry{c, value})
+	return value
+}
