@@ -3,13 +3,13 @@ package engine
 import (
 	"fmt"
 
-	"github.com/mm2doctor/mm2doctor/internal/mm2"
-
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/checks/accuracy"
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/checks/checkpoints"
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/checks/commit"
+	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
@@ -43,7 +43,7 @@ func unknownAt(stage finding.Stage, missing string, reason *snapshot.UnknownReas
 		disposition:   finding.DispositionUnknown,
 		unknownKey:    missing,
 		unknownReason: reason,
-		note:          "the " + flow.FactLabel(missing) + " is unknown (" + reason.String() + ")",
+		note:          "the " + outcome.FactLabel(missing) + " is unknown (" + reason.String() + ")",
 	}
 }
 
@@ -209,7 +209,7 @@ func assessUntranslatable(row flow.GroupPartition, maxTargetOffset int64) assess
 	if row.TargetOffset().ValueOr(flow.UnboundedOffset) > maxTargetOffset {
 		return blockedAt(finding.StageCheckpoints, note)
 	}
-	if row.PredictFailover().Outcome != finding.OutcomeUnknown {
+	if outcome.Predict(row).Outcome != finding.OutcomeUnknown {
 		note += "; the offset on " + row.Flow.Target + " skips no records"
 	}
 	return okAt(finding.StageCheckpoints, note)

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/fixtures/flows"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
@@ -71,7 +72,7 @@ func TestFlowWithoutCheckpointConnectorIsJudgedOnItsOwnTopics(t *testing.T) {
 	f.SelectGroupPartitions(nil, nil)
 	isExcluded := map[string]bool{}
 	for _, row := range f.GroupPartitions {
-		isExcluded[row.Topic] = row.PredictFailover().Outcome == finding.OutcomeExcluded
+		isExcluded[row.Topic] = outcome.Predict(row).Outcome == finding.OutcomeExcluded
 	}
 	if !isExcluded["audit"] || isExcluded["orders"] {
 		t.Errorf("excluded: %v", isExcluded)

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
@@ -16,7 +17,7 @@ import (
 
 // outcomeOf returns what a failover now would mean for a group partition. If status is a finding code, cause is that finding.
 func outcomeOf(row flow.GroupPartition, status, note string, cause *candidate, budget int64) (finding.FailoverOutcome, *finding.ResumePoint) {
-	failover := row.PredictFailover()
+	failover := outcome.Predict(row)
 	start := failover.ResumePoint
 	if cause != nil && cause.acceptReason != "" {
 		return finding.OutcomeExcluded, &finding.ResumePoint{Why: acceptedPrefix + cause.acceptReason}
@@ -94,7 +95,7 @@ func lagTimeText(row flow.GroupPartition) string {
 // hasReplicationLag reports whether records wait, or may do so unseen: other producers may hide the lag, or neither the
 // source connector's progress is known nor whether MirrorMaker 2 runs.
 func hasReplicationLag(row flow.GroupPartition) bool {
-	if row.PredictFailover().Unreplicated == nil {
+	if outcome.Predict(row).Unreplicated == nil {
 		return false
 	}
 	p := row.Progress()
@@ -105,7 +106,7 @@ func hasReplicationLag(row flow.GroupPartition) bool {
 
 // isReplicationStalled reports whether the group waits for records that do not arrive.
 func isReplicationStalled(row flow.GroupPartition) bool {
-	return row.PredictFailover().Unreplicated != nil && row.Progress().State == lag.Stalled
+	return outcome.Predict(row).Unreplicated != nil && row.Progress().State == lag.Stalled
 }
 
 // willDuplicatesFitLimit reports whether the number of duplicates will be at most budget (--max-duplicates) once the

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
@@ -87,5 +88,5 @@ func translateHelps(j *assessedPartition) bool {
 
 // needsRecordComparison reports whether the offset syncs leave it open whether the target offset is correct, and comparing records would settle it.
 func needsRecordComparison(j assessedPartition) bool {
-	return j.result.Outcome == finding.OutcomeUnknown && j.partition.PredictFailover().MissingField == "exact" && !j.partition.Flow.Model.IsFromPaste()
+	return j.result.Outcome == finding.OutcomeUnknown && outcome.Predict(j.partition).MissingField == "exact" && !j.partition.Flow.Model.IsFromPaste()
 }

@@ -36,6 +36,11 @@ func (c *Cache[T]) PerPartition(row GroupPartition, compute func(GroupPartition)
 	return *c.entryIn(&row.partition.cache).get(row.Flow, func() T { return compute(row) })
 }
 
+// PerGroupPartition returns compute(row), which it calls only once for the group partition.
+func (c *Cache[T]) PerGroupPartition(row GroupPartition, compute func(GroupPartition) T) T {
+	return *c.entryIn(&row.cache).get(row.Flow, func() T { return compute(row) })
+}
+
 // cacheEntry pairs a *Cache[T] with its *lazy[T]. There are so few in one place that a list is faster than a map.
 type cacheEntry struct{ key, value any }
 

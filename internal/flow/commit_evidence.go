@@ -45,7 +45,7 @@ func CommitEvidence(group *snapshot.Group, commit snapshot.CommittedOffset, sync
 func (row GroupPartition) evidenceOf(commit snapshot.CommittedOffset) residence.Commit {
 	row.Flow.markRead(finding.TargetGroup)
 	evidence := CommitEvidence(row.group.target, commit, row.Flow)
-	evidence.FollowsOwnWrite = row.Flow.hasRecordedMove(row.Group)
+	evidence.FollowsOwnWrite = row.Flow.HasRecordedMove(row.Group)
 	return evidence
 }
 

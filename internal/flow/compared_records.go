@@ -47,7 +47,7 @@ func (b *OffsetBounds) applyRecordComparison(c *snapshot.RecordComparison, end i
 		b.Low, b.lowKnown, b.basis = at, true, why
 	}
 	b.raiseLow(at, why)
-	b.High, b.provenHigh = max(b.High, at), max(b.provenHigh, at)
+	b.High, b.ProvenHigh = max(b.High, at), max(b.ProvenHigh, at)
 }
 
 // comparedImpactAt returns the effect of resuming at target offset at, if comparing records (--records) has counted it.

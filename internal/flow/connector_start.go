@@ -110,18 +110,15 @@ func (row GroupPartition) checkRecordsBeforeStart(b *OffsetBounds) (missing *fin
 // MissingBeforeStart reports whether compared records show that the target lacks unconsumed records below the source connector's start
 // offset, and returns that offset.
 func (row GroupPartition) MissingBeforeStart() (start int64, yes bool) {
-	if row.RecordComparison() == nil || row.PredictFailover().Missing == nil {
-		return 0, false
-	}
 	missing, _ := row.checkRecordsBeforeStart(row.OffsetBounds(row.SourceOffset().ValueOr(0)))
 	first, _ := row.replicationStart()
 	return first.Upstream, missing != nil
 }
 
-// hasConsumedAll reports whether the group is at the source's log end offset. No offset within the target's log can
+// HasConsumedAll reports whether the group is at the source's log end offset. No offset within the target's log can
 // then skip a record, because mm2doctor reads the source's log end offset after the target's. It returns false for
 // pasted CLI output, which may have been taken in any order.
-func (row GroupPartition) hasConsumedAll(sourceOffset int64) bool {
+func (row GroupPartition) HasConsumedAll(sourceOffset int64) bool {
 	end, state := row.SourcePartition().ValueOr(snapshot.Partition{}).End.Get()
 	return state == snapshot.Known && sourceOffset == end && !row.Flow.Model.IsFromPaste()
 }

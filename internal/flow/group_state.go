@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/mm2doctor/mm2doctor/internal/mm2"
-
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
@@ -78,4 +78,10 @@ func (row GroupPartition) UntouchedOnTargetSince() (since int64, known bool) {
 	}
 	stored, state := row.TargetCommit().Get()
 	return max(group.StateSince, stored.Time), state == snapshot.Absent || stored.Time > 0
+}
+
+// IsIdleOnSource reports whether the group is Empty or nonexistent on the source.
+func (row GroupPartition) IsIdleOnSource() bool {
+	g, st := LookupGroup(row.Flow.Src, row.Group).Get()
+	return st == snapshot.Absent || st == snapshot.Known && g.State.ValueOr("") == kafka.StateEmpty
 }

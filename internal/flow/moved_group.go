@@ -18,8 +18,8 @@ var blockingGroupsCache Cache[map[string]bool]
 
 func (row GroupPartition) moved() tristate.Value {
 	f := row.Flow
-	mayHaveArrived := row.ActiveOnTarget() || row.HasRunOnTarget() || f.hasRecordedMove(row.Group)
-	if !mayHaveArrived || !row.SourceOffset().Known() || row.isRunningOnSource() {
+	mayHaveArrived := row.ActiveOnTarget() || row.HasRunOnTarget() || f.HasRecordedMove(row.Group)
+	if !mayHaveArrived || !row.SourceOffset().Known() || row.IsRunningOnSource() {
 		return tristate.No
 	}
 	targetOffset := row.TargetOffset().ValueOr(-1)
@@ -48,10 +48,10 @@ func (row GroupPartition) WasConsumedOnTarget() bool {
 	return row.TargetAuthor().Is(residence.Consumer)
 }
 
-// isRunningOnSource reports whether the group has members on the source, or commits there without any, as a consumer
+// IsRunningOnSource reports whether the group has members on the source, or commits there without any, as a consumer
 // that uses assign() does. A single snapshot shows that by a checkpoint that is much newer than the group's members on the
 // target: from 3.4.1 on, only a changed offset, a new offset sync below it or a starting task writes one.
-func (row GroupPartition) isRunningOnSource() bool {
+func (row GroupPartition) IsRunningOnSource() bool {
 	if _, advances := row.PreviousSourceOffset(); advances || !row.IsIdleOnSource() {
 		return true
 	}
@@ -81,7 +81,7 @@ func groupsBlockingCommit(f *Flow) map[string]bool {
 		if row.Part < 0 || !row.ActiveOnTarget() {
 			continue
 		}
-		if sourceOffset := row.SourceOffset().ValueOr(-1); sourceOffset >= 0 && row.TargetOffset().ValueOr(-1) < row.pendingCommit(sourceOffset) {
+		if sourceOffset := row.SourceOffset().ValueOr(-1); sourceOffset >= 0 && row.TargetOffset().ValueOr(-1) < row.PendingCommit(sourceOffset) {
 			blocking[row.Group] = true
 		}
 	}
@@ -98,4 +98,25 @@ func (row GroupPartition) continuedFromCheckpoint() bool {
 		return false
 	}
 	return row.TargetOffset().ValueOr(-1) > checkpoint.Downstream && checkpoint.Upstream <= row.SourceOffset().ValueOr(-1)
+}
+
+// UnprefixedTopicConsumed detects a group that failed over but consumes "orders" on the target instead of the remote
+// topic "a.orders". It returns the name of the topic that the group consumes.
+func (row GroupPartition) UnprefixedTopicConsumed() (name string, yes bool) {
+	f := row.Flow
+	if row.TargetTopicName == row.Topic {
+		return "", false
+	}
+	unprefixed := findCommit(row.group.target, row.Topic, row.Part)
+	// Pasted CLI output does not show who committed. With such input, a group is taken to consume the unprefixed
+	// topic if it is active and has no offset in the remote topic.
+	ignoresRemoteTopic := f.Model.IsFromPaste() && row.ActiveOnTarget() && row.TargetOffset().Absent()
+	if unprefixed != nil && ignoresRemoteTopic {
+		return row.Topic, true
+	}
+	if unprefixed == nil || !row.consumesOnlyOwnTopic(*unprefixed) {
+		return "", false
+	}
+	end, known := row.TargetLogEndOffset()
+	return row.Topic, known && end > max(0, row.TargetOffset().OrZero())
 }

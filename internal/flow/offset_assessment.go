@@ -53,8 +53,8 @@ func (row GroupPartition) AssessTargetOffset(b *OffsetBounds, offset, due int64)
 // assessOffset takes the counts from the bounds. It takes the rest from compared records (--records) if there are any,
 // and otherwise from a stored proof or the offset syncs.
 func (row GroupPartition) assessOffset(b *OffsetBounds, offset int64) OffsetAssessment {
-	out := OffsetAssessment{Safe: offset, Skipped: b.skippedIfResumedAt(offset), Duplicates: b.duplicatesIfResumedAt(offset)}
-	if row.SyncSummary().Absent() && row.hasConsumedAll(b.sourceOffset) {
+	out := OffsetAssessment{Safe: offset, Skipped: b.SkippedIfResumedAt(offset), Duplicates: b.DuplicatesIfResumedAt(offset)}
+	if row.SyncSummary().Absent() && row.HasConsumedAll(b.sourceOffset) {
 		out.Skipped = finding.CountBetween(0, 0)
 	}
 	if c := row.RecordComparison(); c != nil && c.TargetOffset != nil && c.SourceOffset == b.sourceOffset {
@@ -111,7 +111,7 @@ func (row GroupPartition) CheckpointSkipsRecords() bool {
 	if sourceOffset < 0 || row.Part < 0 {
 		return false
 	}
-	o := row.assessOffset(row.OffsetBounds(sourceOffset), row.pendingCommit(sourceOffset)).Obstacle
+	o := row.assessOffset(row.OffsetBounds(sourceOffset), row.PendingCommit(sourceOffset)).Obstacle
 	return o != nil && o.Skipped.Min > 0
 }
 

@@ -30,9 +30,9 @@ func (m *Model) MaxDuplicates() int64 {
 type OffsetBounds struct {
 	Low, High int64
 	basis     boundEvidence
-	// provenHigh is the upper bound without interpolation. Use it, not High, to report skipped records: interpolation is wrong
+	// ProvenHigh is the upper bound without interpolation. Use it, not High, to report skipped records: interpolation is wrong
 	// if an offset gap on the source and duplicates on the target cancel out.
-	provenHigh      int64
+	ProvenHigh      int64
 	lowKnown        bool
 	dense           bool // each target offset holds one replicated record, so subtracting offsets gives a record count
 	sourceOffset    int64
@@ -74,10 +74,10 @@ func (row GroupPartition) OffsetBounds(sourceOffset int64) *OffsetBounds {
 	b := &OffsetBounds{High: end, sourceOffset: sourceOffset, syncs: pass.syncs, logStart: target.Start.ValueOr(0),
 		dense: row.targetOffsetsAreDense(), repeats: row.duplicateStats()}
 	row.boundBySyncs(b, pass)
-	b.provenHigh = b.High
+	b.ProvenHigh = b.High
 	if ps := row.SyncSummary().ValueOr(nil); ps != nil && ps.LastRewind != nil && isSourceReread(ps.LastRewind) && sourceOffset < ps.LastRewind.After.Upstream {
 		// After the rewind, the source task may have replicated the unconsumed records again.
-		b.provenHigh = max(b.High, ps.LastRewind.After.Downstream)
+		b.ProvenHigh = max(b.High, ps.LastRewind.After.Downstream)
 	}
 	if b.dense {
 		row.narrowByInterpolation(b)
@@ -124,7 +124,7 @@ func (row GroupPartition) confirmTargetOffset(b *OffsetBounds) {
 	switch stored, isStored := row.storedSafeOffset(b.sourceOffset); {
 	case isStored && stored >= offset:
 		b.raiseLow(stored, boundEvidence{what: "a stored proof"})
-		b.High, b.provenHigh = max(b.High, stored), max(b.provenHigh, stored)
+		b.High, b.ProvenHigh = max(b.High, stored), max(b.ProvenHigh, stored)
 	case offset <= b.High && row.isAccountedFor(b.sourceOffset, offset):
 		b.raiseLow(offset, boundEvidence{what: "offset syncs between which both logs advance equally"})
 	}
@@ -209,8 +209,8 @@ func (row GroupPartition) targetOffsetsAreDense() bool {
 	})
 }
 
-// duplicatesIfResumedAt returns the number of duplicates for a consumer that resumes at target offset at.
-func (b *OffsetBounds) duplicatesIfResumedAt(at int64) *finding.CountRange {
+// DuplicatesIfResumedAt returns the number of duplicates for a consumer that resumes at target offset at.
+func (b *OffsetBounds) DuplicatesIfResumedAt(at int64) *finding.CountRange {
 	at = max(at, b.logStart)
 	if c, ok := b.comparedImpactAt(at); ok {
 		return finding.CountBetween(c.Duplicates, c.Duplicates)
@@ -246,18 +246,18 @@ func (b *OffsetBounds) lowestSourceOffset(at int64) (offset int64, ok bool) {
 	return offset, ok
 }
 
-// skippedIfResumedAt returns the number of unconsumed records that a consumer skips if it resumes at target offset at.
-func (b *OffsetBounds) skippedIfResumedAt(at int64) *finding.CountRange {
+// SkippedIfResumedAt returns the number of unconsumed records that a consumer skips if it resumes at target offset at.
+func (b *OffsetBounds) SkippedIfResumedAt(at int64) *finding.CountRange {
 	if c, ok := b.comparedImpactAt(at); ok {
 		return finding.CountBetween(c.Skipped, c.Skipped)
 	}
 	switch {
 	case b.lowKnown && at <= b.Low, at <= b.logStart:
 		return finding.CountBetween(0, 0)
-	case at > b.provenHigh:
+	case at > b.ProvenHigh:
 		least := int64(1)
 		if b.dense {
-			least = at - max(b.provenHigh, b.logStart)
+			least = at - max(b.ProvenHigh, b.logStart)
 		}
 		return finding.CountBetween(least, at-max(b.Low, b.logStart))
 	}
@@ -280,10 +280,10 @@ func (b *OffsetBounds) UnconsumedCountRange(end int64) *finding.CountRange {
 // CountDeletedOnTarget counts the unconsumed records that the target has deleted and the source still holds. It returns
 // nil unless the offset syncs prove that there is at least one.
 func (row GroupPartition) CountDeletedOnTarget(b *OffsetBounds) *finding.CountRange {
-	if b.provenHigh >= b.logStart || !b.dense || !row.sourceStillHasOffset(b.sourceOffset) {
+	if b.ProvenHigh >= b.logStart || !b.dense || !row.sourceStillHasOffset(b.sourceOffset) {
 		return nil
 	}
-	high := b.provenHigh
+	high := b.ProvenHigh
 	if b.repeats.times == 0 && row.sourceOffsetsAreDense() {
 		high = b.High // without offset gaps or duplicates, interpolation is exact
 	}
@@ -291,12 +291,12 @@ func (row GroupPartition) CountDeletedOnTarget(b *OffsetBounds) *finding.CountRa
 	return finding.CountBetween(least, max(least, b.logStart-b.Low))
 }
 
-// mayBeDeletedOnTarget reports whether the target's log starts above where the group's next record is estimated to be,
+// MayBeDeletedOnTarget reports whether the target's log starts above where the group's next record is estimated to be,
 // although the source still holds that record. The estimate counts back from the next offset sync, so it is too low if the
 // source has offset gaps. Compared records settle the question.
-func (row GroupPartition) mayBeDeletedOnTarget(b *OffsetBounds) bool {
+func (row GroupPartition) MayBeDeletedOnTarget(b *OffsetBounds) bool {
 	isSettled := row.RecordComparison() != nil || b.lowKnown && b.Low >= b.logStart && !b.isOnlyConfirmed
-	if b.logStart <= 0 || isSettled || !row.sourceStillHasOffset(b.sourceOffset) || row.hasConsumedAll(b.sourceOffset) {
+	if b.logStart <= 0 || isSettled || !row.sourceStillHasOffset(b.sourceOffset) || row.HasConsumedAll(b.sourceOffset) {
 		return false
 	}
 	if b.High < b.logStart {
@@ -314,4 +314,13 @@ func (row GroupPartition) mayBeDeletedOnTarget(b *OffsetBounds) bool {
 func (row GroupPartition) sourceOffsetsAreDense() bool {
 	f := row.Flow
 	return row.IsSourceCompacted() == tristate.No && f.Src.HasTransactions() == tristate.No && !f.MayDropRecords()
+}
+
+func (row GroupPartition) sourceStillHasOffset(sourceOffset int64) bool {
+	return row.SourcePartition().ValueOr(snapshot.Partition{}).Start.ValueOr(UnboundedOffset) <= sourceOffset
+}
+
+// SourceEndOrUnbounded returns the log end offset on the source, or UnboundedOffset if it is unknown.
+func (row GroupPartition) SourceEndOrUnbounded() int64 {
+	return row.SourcePartition().ValueOr(snapshot.Partition{}).End.ValueOr(UnboundedOffset)
 }

@@ -15,7 +15,7 @@ func (f *Flow) ResidenceOf(group string) residence.Home {
 	hasUnreadState := onSource.Unknown() || onSource.Known() && onSource.OrZero().State.Unknown()
 	g := residence.Group{
 		IsSourceUnread:     hasUnreadState && f.Src.InitialConnectionFailure() == nil,
-		RunsOnSource:       f.Src.GroupHasMembers(group) || slices.ContainsFunc(rows, GroupPartition.isRunningOnSource),
+		RunsOnSource:       f.Src.GroupHasMembers(group) || slices.ContainsFunc(rows, GroupPartition.IsRunningOnSource),
 		RunsOnTarget:       f.Dst.GroupHasMembers(group),
 		HasOffsetsOnTarget: len(onTarget.OrZero().Offsets.OrZero()) > 0,
 		IsRecordedOnTarget: f.isRecordedOnTarget(group),
@@ -50,8 +50,8 @@ func (f *Flow) isRecordedOnTarget(group string) bool {
 
 var recordedMovesCache Cache[map[string]bool]
 
-// hasRecordedMove reports whether the history has the group on the target, and the clusters do not contradict that.
-func (f *Flow) hasRecordedMove(group string) bool {
+// HasRecordedMove reports whether the history has the group on the target, and the clusters do not contradict that.
+func (f *Flow) HasRecordedMove(group string) bool {
 	return f.isRecordedOnTarget(group) && recordedMovesCache.PerFlow(f, groupsWithRecordedMove)[group]
 }
 

@@ -139,7 +139,7 @@ func (f *Flow) replicatedPartitions() (rows []GroupPartition) {
 // isBeingProducedTo reports whether the source partition has grown between two snapshots.
 func (row GroupPartition) isBeingProducedTo() bool {
 	previous, exists := row.InPreviousSnapshot()
-	return exists && row.SourcePartition().OrZero().End.ValueOr(0) > previous.sourceEndOrUnbounded()
+	return exists && row.SourcePartition().OrZero().End.ValueOr(0) > previous.SourceEndOrUnbounded()
 }
 
 // recordsLeftOnSource is the replication lag of a stopped flow, without offsets that may hold no record.

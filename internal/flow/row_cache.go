@@ -25,10 +25,8 @@ type rowData struct {
 	source, target commit
 	checkpoint     *snapshot.Checkpoint
 	earlier        *rowData
-	cache          struct {
-		eligible lazy[snapshot.Fact[bool]]
-		failover lazy[*FailoverPrediction]
-	}
+	eligible       lazy[snapshot.Fact[bool]]
+	cache          []cacheEntry
 }
 
 type topicData struct {

@@ -112,7 +112,7 @@ func (f *Flow) SelectGroupPartitions(groups, topics []NamePattern) {
 // PassesCheckpointFilters reports whether the group and topic pass the checkpoint connector's filters. If the filters are unknown, it accepts
 // indirect evidence, such as an existing checkpoint.
 func (row GroupPartition) PassesCheckpointFilters() snapshot.Fact[bool] {
-	return *row.cache.eligible.get(row.Flow, row.evaluateCheckpointFilters)
+	return *row.eligible.get(row.Flow, row.evaluateCheckpointFilters)
 }
 
 func (row GroupPartition) evaluateCheckpointFilters() snapshot.Fact[bool] {

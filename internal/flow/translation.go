@@ -181,3 +181,16 @@ func (f *Flow) CheckpointTaskJustStarted() bool {
 	given, st := f.CheckpointTaskGroups().Get()
 	return st == snapshot.Known && f.Model.SnapshotStartMs-given.Time < f.CheckpointDeadlineMs()
 }
+
+// PendingCommit returns the offset that MirrorMaker 2 will commit next, or -1: the higher of the checkpoint and the
+// translated offset.
+func (row GroupPartition) PendingCommit(sourceOffset int64) int64 {
+	at := int64(-1)
+	if c, st := row.Checkpoint().Get(); st == snapshot.Known {
+		at = c.Downstream
+	}
+	if tr, st, _ := row.SimulateTranslation(sourceOffset); st == snapshot.Known && tr.Known && !tr.Untranslatable {
+		at = max(at, tr.TargetOffset)
+	}
+	return at
+}

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
@@ -32,7 +33,7 @@ func findRecreatedTopic(row flow.GroupPartition) check.Problem {
 		row:      row,
 		evidence: evidence,
 		stale:    findStaleOffsets(row, evidence),
-		resumes:  row.PredictFailover().Outcome == finding.OutcomeResumes,
+		resumes:  outcome.Predict(row).Outcome == finding.OutcomeResumes,
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
@@ -16,7 +17,7 @@ import (
 // that do not appear again at a higher offset. MirrorMaker 2 commits such offsets itself, because it looks only at the
 // nearest offset sync.
 func findUnconsumedBelowOffset(row flow.GroupPartition) check.Problem {
-	failover := row.PredictFailover()
+	failover := outcome.Predict(row)
 	if failover.Outcome != finding.OutcomeSkipsRecords || failover.Obstacle == nil || failover.Obstacle.Skipped.Min == 0 {
 		return nil
 	}
@@ -70,7 +71,7 @@ func (p unconsumedBelowOffset) Fixes(m check.MergedFinding) (fixes []repair.Fix)
 		text += " If the groups do not need the records of other producers, leave the offsets and accept this finding."
 	}
 	steps := repair.SetExactOffsetsSteps(f, rows, "--allow-rewind")
-	if f.IsGroupOffsetSyncOn() == tristate.No || !slices.ContainsFunc(rows, flow.GroupPartition.NextCommitExceedsSafeOffset) {
+	if f.IsGroupOffsetSyncOn() == tristate.No || !slices.ContainsFunc(rows, outcome.NextCommitExceedsSafeOffset) {
 		return append(fixes, repair.KafkaFix(text, 0, steps...)...)
 	}
 	text = "Disable group offset sync, which would commit the wrong offsets again; mm2doctor follow can replace it. " + text

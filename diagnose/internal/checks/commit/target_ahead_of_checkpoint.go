@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
@@ -77,7 +78,7 @@ func maxExactTargetOffset(row flow.GroupPartition, targetOffset int64) int64 {
 	if row.RecordComparison() == nil {
 		return bound
 	}
-	failover := row.PredictFailover()
+	failover := outcome.Predict(row)
 	if failover.Obstacle != nil {
 		// The group would skip records, but they lie far below its target offset. They do not show that it consumed on
 		// the target, as in a failover drill, and have their own finding (MM2D-404).
@@ -209,7 +210,7 @@ func (p offsetAhead) whyItMayBeRight() string {
 	canCompareRecords := !f.Model.IsFromPaste() && row.RecordComparison() == nil
 	switch {
 	case p.predatesRewind:
-	case canCompareRecords && row.PredictFailover().Outcome == finding.OutcomeUnknown:
+	case canCompareRecords && outcome.Predict(row).Outcome == finding.OutcomeUnknown:
 		return "The offset syncs do not show whether the offset is too high. It may come from mm2doctor translate or " +
 			"follow, which are more precise than a checkpoint. Use --records to find out"
 	case generations.Has(mm2.Gen341) || generations.Has(mm2.Gen352):

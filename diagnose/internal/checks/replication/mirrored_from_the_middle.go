@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
@@ -48,6 +49,9 @@ func findLateStart(row flow.GroupPartition) check.Problem {
 }
 
 func findStartPastGroup(row flow.GroupPartition) check.Problem {
+	if row.RecordComparison() == nil || outcome.Predict(row).Missing == nil {
+		return nil
+	}
 	first, isMissing := row.MissingBeforeStart()
 	if !isMissing {
 		return nil
@@ -192,7 +196,7 @@ func (p startPastGroup) Finding() *finding.Finding {
 	fd := &finding.Finding{
 		Severity: finding.Error,
 		Kind:     "past a group",
-		Cause:    "replication began after the group's committed offset: " + row.PredictFailover().Why,
+		Cause:    "replication began after the group's committed offset: " + outcome.Predict(row).Why,
 		Consequence: "If the group's consumers move to " + f.Target + " now, they never receive the records that " +
 			"were not replicated.",
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
@@ -49,7 +50,7 @@ func findMissingSync(row flow.GroupPartition) check.Problem {
 // hasUsableTargetOffset reports whether the group has a target offset with no evidence of skipped records, duplicates
 // or an untranslated value.
 func hasUsableTargetOffset(row flow.GroupPartition) bool {
-	start := row.PredictFailover().ResumePoint
+	start := outcome.Predict(row).ResumePoint
 	if start.TargetOffset == nil || start.Skipped == nil || start.Duplicates == nil {
 		return false
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
@@ -243,9 +244,9 @@ func (r syncRewind) Fixes(m check.MergedFinding) []repair.Fix {
 }
 
 func skipsRecords(row flow.GroupPartition) bool {
-	return row.PredictFailover().Outcome == finding.OutcomeSkipsRecords
+	return outcome.Predict(row).Outcome == finding.OutcomeSkipsRecords
 }
 
 func hasUnconsumedBelowOffset(row flow.GroupPartition) bool {
-	return row.PredictFailover().Obstacle != nil
+	return outcome.Predict(row).Obstacle != nil
 }

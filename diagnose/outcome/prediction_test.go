@@ -1,9 +1,10 @@
-package flow_test
+package outcome_test
 
 import (
 	"fmt"
 	"testing"
 
+	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/fixtures/captures"
 	"github.com/mm2doctor/mm2doctor/fixtures/flows"
 	"github.com/mm2doctor/mm2doctor/fixtures/snapshots"
@@ -26,7 +27,7 @@ func TestFailoverPredictionMatchesCaptures(t *testing.T) {
 						if u, known := row.SourceOffset().Get(); !ok || row.Part < 0 || !row.SourceOffset().Known() || known != 0 && u != a.SourceOffset {
 							continue
 						}
-						out := *row.PredictFailover()
+						out := *outcome.Predict(row)
 						if wrong := predictionMismatch(out, a); wrong != "" {
 							t.Errorf("%s %s %v: %s %s-%d: %s, but %s", c.Name, p.Phase, o.WithVersion, row.Group, row.Topic, row.Part, formatPrediction(out), wrong)
 						}
@@ -42,7 +43,7 @@ func TestFailoverPredictionMatchesCaptures(t *testing.T) {
 	t.Logf("%d rows, what is read again is exact in %d", rows, exact)
 }
 
-func predictionMismatch(out flow.FailoverPrediction, a captures.Accuracy) string {
+func predictionMismatch(out outcome.Prediction, a captures.Accuracy) string {
 	truth := fmt.Sprintf("U %d, T %v, exact %d, read again %d, skipped %d, beyond the end %d", a.SourceOffset, a.TargetOffset, a.Exact, a.Duplicates, a.Skip, a.BeyondEnd)
 	switch out.Outcome {
 	case finding.OutcomeResumes, finding.OutcomeSkipsRecords, finding.OutcomeUnknown:
@@ -66,6 +67,6 @@ func rangeContains(s *finding.CountRange, n int64) bool {
 	return s == nil || s.Min <= n && (s.Max == nil || n <= *s.Max)
 }
 
-func formatPrediction(out flow.FailoverPrediction) string {
+func formatPrediction(out outcome.Prediction) string {
 	return fmt.Sprintf("%s at %v, reads again %v, skips %v, waiting %v (%s)", out.Outcome, out.TargetOffset, out.Duplicates, out.Skipped, out.Unreplicated, out.Why)
 }

@@ -1,0 +1,79 @@
+package outcome
+
+import (
+	"fmt"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+)
+
+// failoverOfActiveGroup returns the prediction for a group that already has members on the target.
+func failoverOfActiveGroup(row flow.GroupPartition) Prediction {
+	stored, state := row.TargetCommit().Get()
+	end, isEndKnown := row.TargetLogEndOffset()
+	if name, yes := row.UnprefixedTopicConsumed(); yes {
+		return failoverToWrongTopic(row, name)
+	}
+	if state == snapshot.Unknown {
+		return unknownFailover("committed.target", row.TargetCommit().Reason())
+	}
+	out := Prediction{Outcome: finding.OutcomeResumes, ResumePoint: finding.ResumePoint{
+		Unreplicated: row.Progress().Waiting,
+		Duplicates:   finding.CountBetween(0, 0),
+		Skipped:      finding.CountBetween(0, 0),
+		Why:          "its consumers are active on " + row.Flow.Target,
+	}}
+	if state != snapshot.Known {
+		return out
+	}
+	start := row.TargetPartition().ValueOr(snapshot.Partition{}).Start.ValueOr(0)
+	switch {
+	case isEndKnown && stored.Offset > end:
+		out.Outcome, out.Duplicates, out.Skipped = finding.OutcomeNoOffset, nil, nil
+		out.Why = fmt.Sprintf("offset %d is beyond the log end offset %d of %s-%d",
+			stored.Offset, end, row.TargetTopicName, row.Part)
+	case stored.Offset < start && !isPurgedByGroup(row):
+		out.Outcome, out.Duplicates, out.Skipped = finding.OutcomeNoOffset, nil, nil
+		out.Why = fmt.Sprintf("offset %d is below the log start offset of %s-%d",
+			stored.Offset, row.TargetTopicName, row.Part)
+	default:
+		out.TargetOffset, out.Moved = &stored.Offset, row.HasMoved()
+		if sourceOffset, sourceState := row.SourceOffset().Get(); sourceState == snapshot.Known && sourceOffset >= 0 {
+			bounds := row.OffsetBounds(sourceOffset)
+			out.Duplicates = bounds.DuplicatesIfResumedAt(stored.Offset)
+			if ahead := bounds.SkippedIfResumedAt(stored.Offset); ahead.Min > 0 && row.IsRunningOnSource() {
+				out.Skipped = finding.CountBetween(0, *ahead.Max)
+				out.setUndetermined("committed.target", fmt.Sprintf("it runs on both clusters, and is further ahead on "+
+					"%s: the records in between are skipped unless its consumers there have processed them. Stop "+
+					"its consumers on one cluster, then run this command again", row.Flow.Target))
+			}
+		}
+		if out.Moved && row.RecordComparison() != nil {
+			out.Duplicates.Min = 0 // the comparison also counts what producers have since written on the target
+		}
+	}
+	return out
+}
+
+// failoverToWrongTopic returns the prediction for a group that consumes another topic on the target than the
+// replicated one.
+func failoverToWrongTopic(row flow.GroupPartition, consumedTopic string) Prediction {
+	out := Prediction{Outcome: finding.OutcomeWrongTopic}
+	out.ConsumedTopic = consumedTopic
+	out.Unreplicated = row.Progress().Waiting
+	out.Why = fmt.Sprintf("the group's consumers on %s commit offsets for %s, and nothing consumes the target topic %s",
+		row.Flow.Target, consumedTopic, row.TargetTopicName)
+	end, isEndKnown := row.TargetLogEndOffset()
+	if sourceOffset, state := row.SourceOffset().Get(); isEndKnown && state == snapshot.Known {
+		out.Skipped = row.OffsetBounds(sourceOffset).UnconsumedCountRange(end)
+	}
+	return out
+}
+
+// isPurgedByGroup reports whether the topic is a repartition topic of the group. Kafka Streams deletes its records as
+// it commits them (KIP-204), so the log start offset can have passed an offset that was read a moment earlier.
+func isPurgedByGroup(row flow.GroupPartition) bool {
+	return kafka.IsRepartitionTopic(row.TargetTopicName, row.Group)
+}

@@ -1,0 +1,2 @@
+// Package outcome decides what a failover would mean for a consumer group.
+package outcome

@@ -1,0 +1,205 @@
+package outcome
+
+import (
+	"fmt"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
+)
+
+// checkTargetOffset compares the group's committed offset on the target with the bounds of the correct translated
+// offset.
+func checkTargetOffset(row flow.GroupPartition, sourceOffset int64, target snapshot.Partition) Prediction {
+	end, start := target.End.ValueOr(0), target.Start.ValueOr(0)
+	bounds := row.OffsetBounds(sourceOffset)
+	deleted := row.CountDeletedOnTarget(bounds)
+	lag := row.Progress().Waiting
+	targetOffset, state := row.TargetOffset().Get()
+	if state == snapshot.Unknown {
+		return unknownFailover("committed.target", row.TargetOffset().Reason())
+	}
+	isBelowLogStart := targetOffset < start && target.Start.Known()
+	isOutOfRange := targetOffset < 0 || targetOffset > end || isBelowLogStart
+	if state == snapshot.Absent || isOutOfRange {
+		return failoverWithoutUsableOffset(row, bounds, target, deleted)
+	}
+	out := Prediction{ResumePoint: finding.ResumePoint{
+		TargetOffset: new(targetOffset),
+		Duplicates:   bounds.DuplicatesIfResumedAt(targetOffset),
+		Skipped:      bounds.SkippedIfResumedAt(targetOffset),
+		Unreplicated: lag,
+		Why:          bounds.DescribeEvidence(),
+	}}
+	if deleted != nil {
+		out.Outcome = finding.OutcomeRecordsMissing
+		out.Missing = deleted
+		out.Why = fmt.Sprintf("the group's translated offset is at most %d in %s-%d, whose log start offset is %d",
+			bounds.ProvenHigh, row.TargetTopicName, row.Part, start)
+		return out
+	}
+	return judgeOffsetInRange(row, out, bounds, targetOffset)
+}
+
+// failoverWithoutUsableOffset predicts the failover of a group whose offset on the target is missing or out of range,
+// so that auto.offset.reset applies. deleted counts the unconsumed records that the target has deleted, or is nil.
+func failoverWithoutUsableOffset(
+	row flow.GroupPartition, bounds *flow.OffsetBounds, target snapshot.Partition, deleted *finding.CountRange,
+) Prediction {
+	end, start := target.End.ValueOr(0), target.Start.ValueOr(0)
+	out := Prediction{Outcome: finding.OutcomeNoOffset}
+	out.Unreplicated = row.Progress().Waiting
+	out.SkippedIfLatest = bounds.UnconsumedCountRange(end)
+	out.DuplicatesIfEarliest = bounds.DuplicatesIfResumedAt(start)
+	out.Missing = deleted
+	if deleted == nil && row.MayBeDeletedOnTarget(bounds) {
+		out.Missing = finding.CountBetween(0, start-min(bounds.Low, start-1))
+	}
+	if offset, state := row.TargetOffset().Get(); state == snapshot.Known && offset >= 0 {
+		out.Why = fmt.Sprintf("offset %d is out of range for %s-%d on %s, which has offsets %d to %d",
+			offset, row.TargetTopicName, row.Part, row.Flow.Target, start, end)
+	}
+	if end == start && out.Unreplicated.IsZeroCount() && deleted == nil {
+		// The target partition is empty and no records await replication, so no offset is needed.
+		out.Outcome = finding.OutcomeResumes
+		out.Duplicates, out.Skipped = finding.CountBetween(0, 0), finding.CountBetween(0, 0)
+	}
+	return out
+}
+
+// judgeOffsetInRange completes the prediction for a group whose committed offset on the target is within the target's log.
+// The caller has already filled out with the numbers of duplicate and skipped records that follow from bounds.
+func judgeOffsetInRange(
+	row flow.GroupPartition, out Prediction, bounds *flow.OffsetBounds, targetOffset int64,
+) Prediction {
+	f, sourceOffset := row.Flow, row.SourceOffset().OrZero()
+	if row.SyncSummary().Absent() && row.HasConsumedAll(sourceOffset) {
+		out.Why = "the group has consumed every record on " + f.Source
+	}
+	passed := row.RecordsPassedOver(bounds)
+	out.DuplicatesAfterSync = out.Duplicates
+	due := row.PendingCommit(sourceOffset)
+	if due > targetOffset && !isLeftUncommitted(row, targetOffset) {
+		out.DuplicatesAfterSync = bounds.DuplicatesIfResumedAt(due)
+	}
+	if row.HasMoved() {
+		out.Outcome = finding.OutcomeResumes
+		out.Moved = true
+		out.Skipped = finding.CountBetween(0, 0)
+		out.Why = "its own consumers committed this offset on " + f.Target
+		return out
+	}
+	addAssessment(row, &out, row.AssessTargetOffset(bounds, targetOffset, due))
+	switch {
+	case passed.IsOfRecreatedSource: // the offset syncs are those of the old topic, so this comes before what they show
+		out.setPassedOver(passed)
+	case !out.Skipped.IsZeroCount() && row.MayHaveMoved():
+		out.setUndetermined("committed.target", explainPossibleMove(row, targetOffset))
+	case out.Skipped.Min > 0 && syncsPredateSourceTopic(row):
+		why := fmt.Sprintf("the offset syncs of %s-%d refer to records that no longer exist on %s, "+
+			"so they cannot show whether offset %d on %s skips records",
+			row.Topic, row.Part, f.Source, targetOffset, f.Target)
+		return unknownFailover("sync", snapshot.Undetermined(why))
+	case out.Skipped.Min > 0:
+		out.Outcome = finding.OutcomeSkipsRecords
+	case passed.Why != "":
+		out.setPassedOver(passed)
+	case !out.Skipped.IsZeroCount():
+		out.setUndetermined("exact", explainUnconfirmedOffset(row, &out, bounds, targetOffset))
+	case row.MayBeDeletedOnTarget(bounds):
+		logStart := row.TargetPartition().OrZero().Start.OrZero()
+		out.setUndetermined("exact", fmt.Sprintf("%s-%d on %s starts at offset %d, and may no longer have records that "+
+			"the group has yet to consume; use --records to find out", row.TargetTopicName, row.Part, f.Target, logStart))
+	default:
+		out.Outcome = finding.OutcomeResumes
+	}
+	return out
+}
+
+func (p *Prediction) setPassedOver(passed flow.PassedOver) {
+	if passed.Missing == nil {
+		p.setUndetermined("exact", passed.Why)
+		return
+	}
+	p.Outcome, p.Missing, p.Why = finding.OutcomeRecordsMissing, passed.Missing, passed.Why
+}
+
+// explainPossibleMove says why the target offset of a group that has had members on the target cannot be judged: the
+// group may have moved there for good, or may have run there only for a failover drill.
+func explainPossibleMove(row flow.GroupPartition, targetOffset int64) string {
+	if row.WasConsumedOnTarget() {
+		return fmt.Sprintf("its own consumers committed offset %d on %s, which is correct if the group has moved, "+
+			"but may skip records if that was a drill", targetOffset, row.Flow.Target)
+	}
+	return fmt.Sprintf("it has run on %s, so offset %d is correct if the group has moved, "+
+		"but may skip records if that was a drill", row.Flow.Target, targetOffset)
+}
+
+// explainUnconfirmedOffset says why the group's offset on the target may skip records, and how to find out.
+func explainUnconfirmedOffset(
+	row flow.GroupPartition, out *Prediction, bounds *flow.OffsetBounds, targetOffset int64,
+) string {
+	f := row.Flow
+	if reason := row.SyncSummary().Reason(); reason != nil && f.Model.IsFromPaste() {
+		return fmt.Sprintf("only offset syncs can show whether offset %d on %s is correct: %s",
+			targetOffset, f.Target, reason.Why)
+	}
+	var why string
+	switch {
+	case out.Obstacle != nil:
+		why = out.Why
+	case targetOffset > bounds.High:
+		why = fmt.Sprintf("offset %d on %s may skip records: estimated from the offset syncs, "+
+			"the correct offset is at most %d", targetOffset, f.Target, bounds.High)
+	default:
+		why = fmt.Sprintf("offset %d on %s may skip records. The offset syncs show only that the correct offset is "+
+			"between %s", targetOffset, f.Target, bounds.String())
+	}
+	if len(f.RecordComparisons) > 0 || f.Model.IsFromPaste() {
+		return why
+	}
+	if out.Obstacle == nil {
+		return why + ". To check the offset, add --records, or pass the journal or state file from " +
+			"`translate` or `follow`"
+	}
+	return why + "; use --records to find out"
+}
+
+// addAssessment adds the assessment of the target offset to a prediction.
+func addAssessment(row flow.GroupPartition, out *Prediction, a flow.OffsetAssessment) {
+	out.Skipped, out.Duplicates = a.Skipped, a.Duplicates
+	if a.Obstacle != nil {
+		out.Obstacle, out.Why = a.Obstacle, row.DescribeObstacle(a.Obstacle)
+	}
+	if a.Accepts(*out.TargetOffset) {
+		out.EvidenceLevel, out.Assumptions = a.Grade.Level, a.Grade.Assumptions
+		out.AssumesRepeats = a.Grade.Assumptions&proof.AssumeSurplusIsRepeat != 0
+	}
+}
+
+// NextCommitExceedsSafeOffset reports whether the offset that MirrorMaker 2 would commit next is above Obstacle.Safe,
+// the highest target offset known to skip no records. If the user reset the group to that safe offset, group offset
+// sync (if enabled) would then move it forward again.
+func NextCommitExceedsSafeOffset(row flow.GroupPartition) bool {
+	o := Predict(row).Obstacle
+	return o != nil && row.PendingCommit(row.SourceOffset().ValueOr(-1)) > o.Safe
+}
+
+// syncsPredateSourceTopic reports whether even the newest offset sync is beyond the source's log end, as after the
+// topic was recreated.
+func syncsPredateSourceTopic(row flow.GroupPartition) bool {
+	syncs := row.SyncSummary().ValueOr(nil)
+	return syncs != nil && syncs.Newest.Upstream >= row.SourceEndOrUnbounded()
+}
+
+// isLeftUncommitted reports whether nothing updates the group's offset on the target: group offset sync is disabled,
+// and the offset is the same in two snapshots, so no other writer (such as mm2doctor follow) changes it either.
+func isLeftUncommitted(row flow.GroupPartition, targetOffset int64) bool {
+	if row.Flow.IsGroupOffsetSyncOn() != tristate.No {
+		return false
+	}
+	earlier, exists := row.InPreviousSnapshot()
+	return exists && earlier.TargetOffset().ValueOr(-1) == targetOffset
+}

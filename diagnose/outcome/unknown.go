@@ -1,0 +1,51 @@
+package outcome
+
+import (
+	"cmp"
+	"fmt"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+)
+
+// factLabels maps the JSON key of each value that can be unknown to its name in messages.
+var factLabels = map[string]string{
+	"committed.source": "source offset",
+	"committed.target": "target offset",
+	"exact":            "exact offset",
+	"mm2Expected":      "translated offset",
+	"mm2Running":       "MirrorMaker 2 status",
+	"source.start":     "source log start offset",
+	"sync":             "offset sync",
+	"target.end":       "target log end offset",
+	"target.start":     "target log start offset",
+	"targetGroup":      "target group",
+	"targetGroup.type": "target group type",
+	"targetTopic":      "target topic",
+}
+
+// FactLabel returns the name that messages use for the value with the given JSON key. A key without a label is returned
+// as is.
+func FactLabel(key string) string { return cmp.Or(factLabels[key], key) }
+
+func unknownFailover(missing string, reason *snapshot.UnknownReason) Prediction {
+	reason = cmp.Or(reason, &snapshot.UnknownReason{Code: "not-asked", Why: "not requested"})
+	why := reason.String()
+	if reason.Code != snapshot.ReasonNotPasted {
+		why = fmt.Sprintf("the %s is unknown (%s)", FactLabel(missing), why)
+	}
+	return Prediction{
+		Outcome:       finding.OutcomeUnknown,
+		MissingField:  missing,
+		UnknownReason: reason,
+		ResumePoint:   finding.ResumePoint{Why: why},
+	}
+}
+
+// setUndetermined makes the outcome unknown, but keeps the record counts.
+func (p *Prediction) setUndetermined(missingField, why string) {
+	p.Outcome = finding.OutcomeUnknown
+	p.MissingField = missingField
+	p.UnknownReason = snapshot.Undetermined(why)
+	p.Why = why
+}
