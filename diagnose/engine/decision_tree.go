@@ -3,11 +3,11 @@ package engine
 import (
 	"fmt"
 
-	"github.com/mm2doctor/mm2doctor/internal/mm2"
-
+	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
@@ -196,11 +196,11 @@ func problemRank(j *assessedPartition) int {
 	switch {
 	case j.result.Disposition == finding.DispositionFaulty:
 		return 4
-	case j.result.Status != statusOK && j.result.Status != statusPending && j.result.Status != statusUnknown:
+	case j.result.Status != outcome.StatusOK && j.result.Status != outcome.StatusPending && j.result.Status != outcome.StatusUnknown:
 		return 3
 	case j.result.Disposition == finding.DispositionUnknown:
 		return 2
-	case j.result.Status == statusPending:
+	case j.result.Status == outcome.StatusPending:
 		return 1
 	}
 	return 0

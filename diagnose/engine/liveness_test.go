@@ -4,11 +4,11 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/mm2doctor/mm2doctor/internal/mm2"
-
+	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/fixtures/flows"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -234,9 +234,10 @@ func TestPendingStatusRequiresRunningMM2(t *testing.T) {
 		has, not, fix string
 		status        string
 	}{
-		{"it works", 1000, "the group will appear on b within", "unknown whether MirrorMaker 2 is running", "Wait for one group refresh", statusPending},
-		{"silent for half a minute", 30_000, "not looking for new groups at present: MirrorMaker 2 has written no heartbeat for 30 s", "will appear", "Start MirrorMaker 2 again", statusUnknown},
-		{"nothing tells", 0, "unknown whether MirrorMaker 2 is running (its last activity was", "", "Wait for one group refresh", statusPending},
+		{"it works", 1000, "the group will appear on b within", "unknown whether MirrorMaker 2 is running", "Wait for one group refresh", outcome.StatusPending},
+		{"silent for half a minute", 30_000, "not looking for new groups at present: MirrorMaker 2 has written no heartbeat for 30 s",
+			"will appear", "Start MirrorMaker 2 again", outcome.StatusUnknown},
+		{"nothing tells", 0, "unknown whether MirrorMaker 2 is running (its last activity was", "", "Wait for one group refresh", outcome.StatusPending},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			s := workingFlow(t)

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/fixtures/captures"
 	"github.com/mm2doctor/mm2doctor/fixtures/flows"
 	"github.com/mm2doctor/mm2doctor/fixtures/snapshots"
@@ -150,10 +151,11 @@ func checkSkipsAreReported(t *testing.T, name string, v mm2.Version, r *finding.
 	}
 	for _, row := range r.Partitions {
 		a := truth[flows.SubjectKey{Group: row.Group, Topic: row.Topic, Part: row.Partition}]
-		if a.TargetOffset == nil && a.Phase != "" && row.Status == statusOK && row.Disposition != finding.DispositionIntended && !strings.Contains(row.Note, "log start") && !strings.Contains(row.Note, "is empty") {
+		if a.TargetOffset == nil && a.Phase != "" && row.Status == outcome.StatusOK && row.Disposition != finding.DispositionIntended &&
+			!strings.Contains(row.Note, "log start") && !strings.Contains(row.Note, "is empty") {
 			t.Errorf("%s: %s %s-%d has no offset and is ok (%s): %s", name, row.Group, row.Topic, row.Partition, row.Note, describeAccuracy(a))
 		}
-		if a.TargetOffset != nil && a.Skip > 0 && (row.Status == statusOK || row.Status == statusPending) {
+		if a.TargetOffset != nil && a.Skip > 0 && (row.Status == outcome.StatusOK || row.Status == outcome.StatusPending) {
 			t.Errorf("%s: %s %s-%d is %s, but %s", name, row.Group, row.Topic, row.Partition, row.Status, describeAccuracy(a))
 		}
 	}

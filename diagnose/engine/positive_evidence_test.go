@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/fixtures/flows"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
@@ -149,7 +150,7 @@ func TestOffsetThatStoppedAdvancingIsNamedWithinTheBudget(t *testing.T) {
 	setSourceOffset(s, "a", "orders", 205) // past an offset sync of 40 minutes ago
 	r, _ := Run(s, Options{})
 	fd := flows.FindingOf(r, "MM2D-207")
-	if fd == nil || !strings.Contains(fd.Notice, "has not advanced for") || r.Partitions[0].Status != statusPending {
+	if fd == nil || !strings.Contains(fd.Notice, "has not advanced for") || r.Partitions[0].Status != outcome.StatusPending {
 		t.Errorf("%+v, status %s", fd, r.Partitions[0].Status)
 	}
 }

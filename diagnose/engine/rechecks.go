@@ -3,6 +3,7 @@ package engine
 import (
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
@@ -46,7 +47,8 @@ func progressRechecks(model *flow.Model, r *finding.Report) []flow.RecheckReques
 		if !stands || f.InPreviousSnapshot() != nil {
 			continue
 		}
-		if f.IsMM2Active(slices.ContainsFunc(f.GroupPartitions, hasReplicationLag)) == tristate.Yes && !slices.ContainsFunc(f.GroupPartitions, isReplicationStalled) {
+		hasLag := slices.ContainsFunc(f.GroupPartitions, outcome.HasReplicationLag)
+		if f.IsMM2Active(hasLag) == tristate.Yes && !slices.ContainsFunc(f.GroupPartitions, outcome.IsReplicationStalled) {
 			continue // replication is progressing, and waiting for the next checkpoint and commit would take too long
 		}
 		if after, ok := f.LivenessRecheckDelayMs(); ok {

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
@@ -65,7 +65,7 @@ func buildReport(model *flow.Model, e *engine, o Options) *finding.Report {
 	sortRows(r.Partitions)
 	r.NotChecked = append(r.NotChecked, e.notChecked...)
 	r.NotChecked = append(r.NotChecked, unreadCommits(model)...)
-	r.Groups = withDepartedGroups(model, withoutFailoversToLostSource(model, groupOutcomes(r.Partitions)))
+	r.Groups = outcome.OfGroups(model, r.Partitions)
 	addFixedReleases(model, r.Findings)
 	moveWorstLossFirst(r)
 	r.PastedInputs, r.NextCommand = describePastedInputs(model), nextCommand(model)
@@ -90,9 +90,9 @@ func moveWorstLossFirst(r *finding.Report) {
 	}
 	loss := map[[2]string]int{} // by flow and code
 	for i := range r.Partitions {
-		if row := &r.Partitions[i]; outcomeRank[row.Outcome] >= outcomeRank[finding.OutcomeNoOffset] {
+		if row := &r.Partitions[i]; outcome.Rank(row.Outcome) >= outcome.Rank(finding.OutcomeNoOffset) {
 			key := [2]string{row.Flow, row.Status}
-			loss[key] = max(loss[key], outcomeRank[row.Outcome])
+			loss[key] = max(loss[key], outcome.Rank(row.Outcome))
 		}
 	}
 	lossOf := func(i int) int { return loss[[2]string{r.Findings[i].Flow, r.Findings[i].CodeText}] }
@@ -110,128 +110,11 @@ func moveWorstLossFirst(r *finding.Report) {
 	r.Findings[0] = lead
 }
 
-// buildRows assesses each group partition of a flow, and writes the results to the first len(f.GroupPartitions) elements of into.
-func buildRows(f *flow.Flow, e *engine, into []finding.PartitionResult) []assessedPartition {
-	own := map[subjectKey][]*candidate{}
-	wide := map[subjectKey][]int{} // findings on a flow, group or topic, as indexes into e.candidates
-	for n, x := range e.candidates {
-		if x.finding.Flow != f.Name() {
-			continue
-		}
-		if x.check.Granularity == finding.PerGroupPartition {
-			k := subjectKey{f.Name(), x.subject.Row.Group, x.subject.Row.Topic, x.subject.Row.Part}
-			own[k] = append(own[k], x)
-		} else {
-			wide[subjectKeyOf(x.finding)] = append(wide[subjectKeyOf(x.finding)], n)
-		}
-	}
-	out := make([]assessedPartition, 0, len(f.GroupPartitions))
-	usual := map[string]string{"exact": notCompared}
-	for i, partition := range f.GroupPartitions {
-		a := assess(partition)
-		row := &into[i]
-		*row = baseRow(f, partition, a, usual)
-		top := e.statusFinding(partition, a, own[subjectKey{f.Name(), partition.Group, partition.Topic, partition.Part}], wide)
-		if a.disposition != finding.DispositionIntended && (top == nil || top.finding.Severity < finding.Error) {
-			top = cmp.Or(e.missingStreamsState(wide[subjectKey{f.Name(), partition.Group, "", -1}]), top)
-		}
-		if top != nil && top.acceptReason != "" {
-			row.Status, row.Disposition, row.Note = top.finding.CodeText, finding.DispositionIntended, acceptedPrefix+top.acceptReason
-			row.Accepted = true
-			delete(row.Unknown, a.unknownKey)
-		} else if top != nil && (a.status != statusUnknown || top.finding.Severity >= finding.Warning) { // an info finding leaves the status unknown
-			row.Status = top.finding.CodeText
-			if a.status == statusUnknown && a.unknownReason != nil && a.unknownReason.Code == "one-look" {
-				delete(row.Unknown, a.unknownKey) // the finding replaces the remark that a second snapshot is needed
-				row.Note = ""
-			}
-			if top.finding.Severity >= finding.Warning {
-				row.Disposition = finding.DispositionFaulty
-			} else if row.Disposition == finding.DispositionUnknown {
-				row.Disposition = finding.DispositionExpected
-			}
-		} else if a.status == statusBlocked {
-			row.Status = statusUnknown
-			row.Disposition = finding.DispositionUnknown
-			a.unknownReason = &snapshot.UnknownReason{Code: "undetermined", Why: a.note + ", and no cause was found"}
-			if reason := startupUnknownReason(f, e, partition, a.stage); reason != nil {
-				a.unknownReason = reason
-			} else if a.stage == finding.StageOffsetSyncs || a.stage == finding.StageReplication {
-				row.Status, row.Disposition = statusPending, finding.DispositionExpected // no check found a fault, so assume that the flow has just started
-			}
-		}
-		row.Outcome, row.Resume = outcomeOf(partition, row.Status, cmp.Or(row.Note, a.note), top, e.model.MaxDuplicates())
-		if c := e.reportUnexplainedOutcome(partition, row, top); c != nil {
-			row.Status, row.Disposition = c.finding.CodeText, finding.DispositionFaulty
-		}
-		row.Duplicates, row.SkippedRecords, row.Unreplicated = exactValue(row.Resume.Duplicates), exactValue(row.Resume.Skipped), exactValue(row.Resume.Unreplicated)
-		if row.Status == statusUnknown {
-			e.recordUnknownRow(f, partition, a)
-		}
-		if lacksTheSame := i > 0 && len(row.Unknown) > len(usual) && maps.Equal(row.Unknown, into[i-1].Unknown); lacksTheSame {
-			row.Unknown = into[i-1].Unknown
-		}
-		out = append(out, assessedPartition{result: row, partition: partition, stage: a.stage})
-	}
-	return out
-}
-
-// startupUnknownReason returns why it is unknown whether a flow is broken or has only just started. It returns nil if that is known.
-func startupUnknownReason(f *flow.Flow, e *engine, row flow.GroupPartition, l finding.Stage) *snapshot.UnknownReason {
-	switch {
-	case l != finding.StageOffsetSyncs && l != finding.StageReplication:
-		return nil
-	case f.MM2DownReason() != nil:
-		return f.MM2DownReason()
-	case f.Settings().UnknownReason != nil:
-		return f.Settings().UnknownReason // MirrorMaker 2's deadlines depend on its settings
-	case l == finding.StageReplication:
-		return cmp.Or(e.skipReason(codes.TopicNotReplicated, row), e.skipReason(codes.PartitionCountDiffers, row))
-	}
-	return e.skipReason(codes.NoSyncForPartition, row)
-}
-
-// statusFinding picks the finding whose code becomes a group partition's status: the most severe root cause of the partition's findings. If
-// the partition has none, it picks a finding on the group, topic or flow that explains why the partition is not ok.
-func (e *engine) statusFinding(row flow.GroupPartition, a assessment, own []*candidate, wide map[subjectKey][]int) *candidate {
-	var best *candidate
-	better := func(t *candidate) bool {
-		if isRiskToRecords(t.finding) {
-			return false
-		}
-		return best == nil || t.finding.Severity > best.finding.Severity || t.finding.Severity == best.finding.Severity && t.finding.Stage < best.finding.Stage
-	}
-	for _, x := range own {
-		if t := x.rootCause(); t.finding.Kind != check.KindMayBePending && better(t) {
-			best = t
-		}
-	}
-	if best != nil || a.status != statusBlocked && a.status != statusPending && a.status != statusUnknown {
-		return best
-	}
-	around := covering(wide, subjectKey{row.Flow.Name(), row.Group, row.Topic, row.Part})
-	slices.Sort(around) // on a tie, the earliest finding wins
-	for _, n := range around {
-		x := e.candidates[n]
-		t := x.rootCause()
-		if x.finding.Kind == check.KindHarmless {
-			continue
-		}
-		if x.finding.Stage == finding.StageNone || x.finding.Stage > max(a.stage, finding.StageCheckpoints) || a.status == statusPending && x.finding.Severity < finding.Warning {
-			continue
-		}
-		if better(t) {
-			best = t
-		}
-	}
-	return best
-}
-
 const notCompared = "records were not compared"
 
 // baseRow builds a PartitionResult from the snapshot, ignoring findings. To save memory, many results share one map as their Unknown field,
 // so clone that field before modifying it.
-func baseRow(f *flow.Flow, partition flow.GroupPartition, a assessment, usual map[string]string) finding.PartitionResult {
+func baseRow(f *flow.Flow, partition flow.GroupPartition, a outcome.Assessment, usual map[string]string) finding.PartitionResult {
 	row := finding.PartitionResult{
 		Flow:        f.Name(),
 		Group:       partition.Group,
@@ -239,9 +122,9 @@ func baseRow(f *flow.Flow, partition flow.GroupPartition, a assessment, usual ma
 		TargetTopic: partition.TargetTopicName,
 		TargetGroup: partition.Group,
 		Partition:   partition.Part,
-		Disposition: a.disposition,
-		Status:      a.status,
-		Note:        a.note,
+		Disposition: a.Disposition,
+		Status:      a.Status,
+		Note:        a.Note,
 	}
 	unknown := map[string]string{}
 	row.Committed.Source = reportFact(partition.SourceOffset(), "committed.source", unknown)
@@ -258,8 +141,8 @@ func baseRow(f *flow.Flow, partition flow.GroupPartition, a assessment, usual ma
 	if g, st := partition.TargetGroup().Get(); st == snapshot.Known {
 		row.TargetState = string(g.State.ValueOr(""))
 	}
-	if a.status == statusUnknown && a.unknownKey != "" {
-		unknown[a.unknownKey] = a.unknownReason.String()
+	if a.Status == outcome.StatusUnknown && a.UnknownKey != "" {
+		unknown[a.UnknownKey] = a.UnknownReason.String()
 	}
 	row.Unknown = usual
 	if len(unknown) > 0 {
@@ -313,14 +196,14 @@ var notCheckedCodeByStage = map[finding.Stage]finding.Code{
 	finding.StageAccuracy:    codes.NegativeLag,
 }
 
-func (e *engine) recordUnknownRow(f *flow.Flow, row flow.GroupPartition, a assessment) {
+func (e *engine) recordUnknownRow(f *flow.Flow, row flow.GroupPartition, a outcome.Assessment) {
 	s := finding.Subject{Group: row.Group, Topic: row.Topic}
 	n := finding.NotChecked{
-		Check:   notCheckedCodeByStage[max(a.stage, 0)].String(),
+		Check:   notCheckedCodeByStage[max(a.Stage, 0)].String(),
 		Flow:    f.Name(),
 		Subject: &s,
 		Count:   1,
-		Why:     a.unknownReason.String(),
+		Why:     a.UnknownReason.String(),
 		Needs:   neededToDecideText(f, a),
 	}
 	if o := e.countNotChecked(n); o.Subject == nil {
@@ -330,19 +213,19 @@ func (e *engine) recordUnknownRow(f *flow.Flow, row flow.GroupPartition, a asses
 
 // neededToDecideText returns what the user must supply or check so that the unknown status of a group partition can be
 // determined, or "".
-func neededToDecideText(f *flow.Flow, a assessment) string {
+func neededToDecideText(f *flow.Flow, a outcome.Assessment) string {
 	switch {
-	case a.unknownReason != nil && a.unknownReason.Code == "denied":
+	case a.UnknownReason != nil && a.UnknownReason.Code == "denied":
 		return "the ACL named in MM2D-003"
-	case a.unknownKey == factRunning:
+	case a.UnknownKey == outcome.FactRunning:
 		return "checking MirrorMaker 2's process and its log (MM2D-112)"
-	case a.unknownReason != nil && a.unknownReason.Code == "one-look":
+	case a.UnknownReason != nil && a.UnknownReason.Code == "one-look":
 		return "two snapshots: --observe " + (time.Duration(f.CheckpointDeadlineMs()+f.GroupSyncDeadlineMs()) * time.Millisecond).String()
-	case a.unknownKey == "filters" || a.unknownKey == "settings":
+	case a.UnknownKey == "filters" || a.UnknownKey == "settings":
 		return "the configuration: mm2doctor diagnose mm2.properties"
-	case a.unknownKey == "mm2Expected":
+	case a.UnknownKey == "mm2Expected":
 		return "--mm2-version"
-	case a.unknownKey == "checkpoint":
+	case a.UnknownKey == "checkpoint":
 		return repair.ShowAssignedGroupsCommand(f).Command
 	}
 	return ""
@@ -434,9 +317,9 @@ func sortRows(rows []finding.PartitionResult) {
 			return 0
 		case r.Disposition == finding.DispositionUnknown:
 			return 1
-		case r.Status == statusPending:
+		case r.Status == outcome.StatusPending:
 			return 2
-		case r.Status != statusOK:
+		case r.Status != outcome.StatusOK:
 			return 3
 		case r.Disposition == finding.DispositionIntended:
 			return 5

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/checks/worker"
+	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
@@ -96,7 +97,7 @@ func stageStatus(f *flow.Flow, l finding.Stage, r *finding.Report, rows []assess
 	moving := false
 	for i := range rows {
 		j := &rows[i]
-		if j.result.Status == statusUnknown && (j.stage == l || j.stage < 0) {
+		if j.result.Status == outcome.StatusUnknown && (j.stage == l || j.stage < 0) {
 			return "unknown"
 		}
 		if f.Model.IsFromPaste() && j.result.Disposition != finding.DispositionIntended && j.partition.Part >= 0 && !isShownInPaste(l, j.partition) {
@@ -108,7 +109,7 @@ func stageStatus(f *flow.Flow, l finding.Stage, r *finding.Report, rows []assess
 		if l == finding.StageReplication && j.result.Resume != nil && j.result.Resume.Stalled && j.result.Resume.Unreplicated != nil && j.result.Resume.Unreplicated.Min > 0 {
 			return "unknown" // there is replication lag and no visible progress
 		}
-		moving = moving || j.result.Status == statusPending && j.stage == l
+		moving = moving || j.result.Status == outcome.StatusPending && j.stage == l
 	}
 	if moving {
 		return "moving"
@@ -278,7 +279,7 @@ func summarizeStages(f *flow.Flow, out []finding.StageStatus, rows []assessedPar
 		if s := &out[stage]; s.Status == "ok" && done == 0 {
 			s.Label = finding.LabelNothingChecked
 			if slices.ContainsFunc(rows, func(j assessedPartition) bool { return j.result.Outcome == finding.OutcomePending }) {
-				s.Label = statusPending
+				s.Label = outcome.StatusPending
 			}
 		}
 	}

@@ -3,6 +3,7 @@ package engine
 import (
 	"testing"
 
+	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/fixtures/flows"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
@@ -18,8 +19,8 @@ func TestFirstCheckpointIsDue(t *testing.T) {
 		verdict finding.Verdict
 		status  string
 	}{
-		{"tasks began 40 s ago", 2 * flows.Minute / 3, finding.VerdictUnknown, statusPending},
-		{"tasks began two minutes ago: two intervals and a margin are not over", 2 * flows.Minute, finding.VerdictUnknown, statusPending},
+		{"tasks began 40 s ago", 2 * flows.Minute / 3, finding.VerdictUnknown, outcome.StatusPending},
+		{"tasks began two minutes ago: two intervals and a margin are not over", 2 * flows.Minute, finding.VerdictUnknown, outcome.StatusPending},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			r, asks := Run(flows.JustStarted(t, tc.age), Options{})
@@ -41,7 +42,7 @@ func TestFirstCheckpointIsDue(t *testing.T) {
 		}
 	}
 	r, _ := Run(s, Options{})
-	if r.Summary.Verdict != finding.VerdictUnknown || r.Partitions[0].Status != statusPending {
+	if r.Summary.Verdict != finding.VerdictUnknown || r.Partitions[0].Status != outcome.StatusPending {
 		t.Errorf("a group given to the tasks five seconds ago: %s, incomplete %v, not checked %v", r.Summary.Verdict, r.IsInconclusive(), r.NotChecked)
 	}
 	r, _ = Run(flows.JustStarted(t, 10*flows.Minute), Options{})

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
@@ -122,7 +123,7 @@ func (e *engine) raiseSuspects(f *flow.Flow, rows []assessedPartition) {
 			continue
 		}
 		if slices.Contains(symptomCodes, fd.Code) {
-			fd.Suspect = cmp.Or(fd.Suspect, suspectOfStall(f))
+			fd.Suspect = cmp.Or(fd.Suspect, outcome.SuspectOfStall(f))
 		}
 		isCurrentLogError := fd.Slug == slugs.UnknownErrorInLog && fd.Kind == kindCauseKnown
 		if isCurrentLogError && !hasLogError || c.isLintError {

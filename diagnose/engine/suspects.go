@@ -1,14 +1,13 @@
 package engine
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
+	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
-	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
@@ -43,21 +42,8 @@ func (l *lintFinding) addAsSuspect(clusterFindings []*candidate) {
 // scheduler of a connector then never runs that job again.
 func (l *lintFinding) disablesAJob() bool {
 	f, key := l.candidate.subject.Flow, l.original.Setting
-	connector, isNeeded := connectorOfInterval[key]
+	connector, isNeeded := outcome.ConnectorOfInterval[key]
 	return isNeeded && f != nil && strings.HasPrefix(strings.TrimSpace(f.Setting(connector, key).OrZero().Value), "-")
-}
-
-// suspectOfStall names what can hold back the records of a flow without any error: a quota, or a transform that drops
-// or reroutes them.
-func suspectOfStall(f *flow.Flow) string {
-	var suspects []string
-	for _, q := range f.ReplicationQuotas() {
-		suspects = append(suspects, fmt.Sprintf("a quota on %s: %s is %d", q.Cluster.Alias, q.Key, q.BytesPerSecond))
-	}
-	if f.HasTransforms() {
-		suspects = append(suspects, "the source connector's transforms, which may drop or reroute records")
-	}
-	return strings.Join(suspects, "; ")
 }
 
 // suspectOfQuote names the settings that bear on the error which a finding quotes from the log.

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
@@ -52,7 +53,7 @@ func (e *engine) reportUnexplainedOutcome(partition flow.GroupPartition, row *fi
 			flow.TargetOffsetEvidence(t, st == snapshot.Known),
 			{Name: "position in the copy", Value: "between " + partition.OffsetBounds(sourceOffset).String()}},
 		Cause: fmt.Sprintf("in one partition, the group %s. No known cause explains this. Confirmed so far: %s",
-			outcomeText(row), ruledOutCauses(partition)),
+			outcome.Describe(row), ruledOutCauses(partition)),
 		Consequence:     "This group would not resume correctly after a failover now.",
 		ConfirmCommands: []finding.SuggestedCommand{repair.DescribeGroupCommand(f.Src, partition.Group), repair.DescribeGroupCommand(f.Dst, partition.Group), repair.ConsumeOffsetSyncsCommand(f), repair.ConsumeCheckpointsCommand(f)},
 	}
@@ -82,11 +83,6 @@ func (unexplainedOutcome) Fixes(m check.MergedFinding) []repair.Fix {
 		Command: repair.TranslateCommand(m.Flow, "--group", m.FirstGroupPartition().Group),
 	}
 	return repair.KafkaFix(text, 0, repair.CaptureSnapshotStep(m.Flow), review)
-}
-
-func outcomeText(row *finding.PartitionResult) string {
-	g := groupOutcomes([]finding.PartitionResult{*row})
-	return g[0].Text
 }
 
 func ruledOutCauses(row flow.GroupPartition) string {

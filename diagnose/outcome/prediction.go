@@ -25,6 +25,10 @@ type Prediction struct {
 	Obstacle *flow.Obstacle
 }
 
+func (p *Prediction) lacksOffsetOrRecords() bool {
+	return p.Outcome == finding.OutcomeNoOffset || p.Outcome == finding.OutcomeRecordsMissing
+}
+
 var predictionCache flow.Cache[*Prediction]
 
 // Predict checks whether the target holds the records that the group has yet to consume, and whether its

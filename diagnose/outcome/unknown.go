@@ -24,15 +24,15 @@ var factLabels = map[string]string{
 	"targetTopic":      "target topic",
 }
 
-// FactLabel returns the name that messages use for the value with the given JSON key. A key without a label is returned
+// factLabel returns the name that messages use for the value with the given JSON key. A key without a label is returned
 // as is.
-func FactLabel(key string) string { return cmp.Or(factLabels[key], key) }
+func factLabel(key string) string { return cmp.Or(factLabels[key], key) }
 
 func unknownFailover(missing string, reason *snapshot.UnknownReason) Prediction {
-	reason = cmp.Or(reason, &snapshot.UnknownReason{Code: "not-asked", Why: "not requested"})
+	reason = snapshot.OrNotRequested(reason)
 	why := reason.String()
 	if reason.Code != snapshot.ReasonNotPasted {
-		why = fmt.Sprintf("the %s is unknown (%s)", FactLabel(missing), why)
+		why = fmt.Sprintf("the %s is unknown (%s)", factLabel(missing), why)
 	}
 	return Prediction{
 		Outcome:       finding.OutcomeUnknown,

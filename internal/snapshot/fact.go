@@ -2,6 +2,7 @@ package snapshot
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"fmt"
 )
@@ -28,6 +29,11 @@ func NotAsked(why string) *UnknownReason { return &UnknownReason{Code: "not-aske
 
 // Undetermined returns the reason for a value that cannot be concluded from the known facts.
 func Undetermined(why string) *UnknownReason { return &UnknownReason{Code: "undetermined", Why: why} }
+
+// OrNotRequested returns reason or, if that is nil, the reason of a value that was not requested.
+func OrNotRequested(reason *UnknownReason) *UnknownReason {
+	return cmp.Or(reason, NotAsked("not requested"))
+}
 
 // IsRequestFailure reports whether the value is unknown because a request was denied, timed out, could not connect or failed otherwise.
 func (unknown *UnknownReason) IsRequestFailure() bool {

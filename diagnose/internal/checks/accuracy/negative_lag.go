@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
@@ -23,38 +24,14 @@ var negativeLag = check.Check{
 // Records that arrive during the snapshot cannot cause this: mm2doctor reads the log end offset after the committed
 // offset, and the log end offset only grows.
 func findNegativeLag(row flow.GroupPartition) check.Problem {
-	if p, ok := checkBeyondLogEnd(row); ok {
-		return p
+	if offset, end, yes := outcome.IsBeyondLogEnd(row); yes {
+		return offsetBeyondLogEnd{row: row, offset: offset, end: end}
 	}
 	return nil
 }
 
-// checkBeyondLogEnd returns the group's committed offset on the target and the target's log end offset. The boolean is
-// true if both are known and the committed offset is the higher one.
-func checkBeyondLogEnd(row flow.GroupPartition) (offsetBeyondLogEnd, bool) {
-	offset, hasOffset := row.TargetOffset().Value()
-	end, hasEnd := row.TargetLogEndOffset()
-	return offsetBeyondLogEnd{row: row, offset: offset, end: end}, hasOffset && hasEnd && offset > end
-}
-
 func replicationPendingReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
-	return TargetOffsetAwaitsReplicationReason(s.Row)
-}
-
-// TargetOffsetAwaitsReplicationReason returns why the target offset cannot be judged yet: it is beyond the log end
-// offset, but replication may still catch up with it. Otherwise it returns nil.
-func TargetOffsetAwaitsReplicationReason(row flow.GroupPartition) *snapshot.UnknownReason {
-	p, isBeyond := checkBeyondLogEnd(row)
-	if !isBeyond || isReplicatedUpTo(row, row.SourceOffset().ValueOr(flow.UnboundedOffset)) {
-		return nil
-	}
-	return &snapshot.UnknownReason{
-		Code:    "moving",
-		Cluster: row.Flow.Target,
-		Why: fmt.Sprintf("the offset on %s (%d) is beyond the log end offset of the target topic (%d), which is "+
-			"still growing. Versions up to 3.4.0 extrapolate offsets before their records arrive. Check again when "+
-			"the group or the producers are idle, or upgrade", row.Flow.Target, p.offset, p.end),
-	}
+	return outcome.TargetOffsetAwaitsReplicationReason(s.Row)
 }
 
 type offsetBeyondLogEnd struct {

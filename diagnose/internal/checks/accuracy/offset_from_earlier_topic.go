@@ -144,7 +144,7 @@ func (s staleOffsets) describe(row flow.GroupPartition) string {
 	add := func(format string, args ...any) { parts = append(parts, fmt.Sprintf(format, args...)) }
 	if s.sourceBeyondEnd {
 		add("a group still has offset %d on %s from the old source topic, but the partition now ends at %d",
-			sourceOffset, f.Source, logEnd(row.SourcePartition()))
+			sourceOffset, f.Source, row.SourcePartition().OrZero().End.ValueOr(-1))
 	}
 	if s.targetBeyondEnd {
 		end, _ := row.TargetLogEndOffset()

@@ -3,6 +3,7 @@ package accuracy
 import (
 	"fmt"
 
+	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -18,7 +19,7 @@ type targetOffsetLimit struct {
 // exceeds. The limit is either the target's log end offset, or an offset sync whose record the group has not consumed
 // and would skip.
 func exceededLimit(row flow.GroupPartition, targetOffset, sourceOffset int64) (targetOffsetLimit, bool) {
-	if end, ok := row.TargetLogEndOffset(); ok && targetOffset > end && isReplicatedUpTo(row, sourceOffset) {
+	if end, ok := row.TargetLogEndOffset(); ok && targetOffset > end && outcome.IsReplicatedUpTo(row, sourceOffset) {
 		return targetOffsetLimit{sourceOffset: sourceOffset, logEnd: end}, true
 	}
 	syncs, ok := row.SyncSummary().Value()
@@ -40,29 +41,6 @@ func (l targetOffsetLimit) String() string {
 	}
 	return fmt.Sprintf("offset sync %s maps source offset %d to at most %d",
 		formatSync(*l.sync), l.sourceOffset, l.sync.Downstream)
-}
-
-// isReplicatedUpTo reports whether all source records below the offset had been replicated when mm2doctor read the
-// target's log end. This matters only up to 3.4.0, where a correctly extrapolated offset is beyond the log end until
-// replication catches up. For newer versions it returns true.
-func isReplicatedUpTo(row flow.GroupPartition, sourceOffset int64) bool {
-	if !row.Flow.MayExtrapolate() {
-		return true
-	}
-	if last, ok := row.Flow.LastReplicatedOffset(row.Topic, row.Part).Value(); ok && sourceOffset <= last.Offset+1 {
-		return true
-	}
-	before, ok := row.InPreviousSnapshot()
-	if !ok {
-		return true // assume that replication has caught up; an error is rechecked with a second snapshot
-	}
-	return logEnd(before.SourcePartition()) == logEnd(row.SourcePartition()) &&
-		logEnd(before.TargetPartition()) == logEnd(row.TargetPartition())
-}
-
-// logEnd returns a partition's log end offset, or -1 if it is unknown.
-func logEnd(partition snapshot.Fact[snapshot.Partition]) int64 {
-	return partition.OrZero().End.ValueOr(-1)
 }
 
 // isCheckpointSuperseded reports whether a wrong checkpoint no longer matters: the group has since committed another

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
@@ -25,7 +26,7 @@ func findEmptyCheckpointsTopic(f *flow.Flow) check.Problem {
 		return nil
 	}
 	for _, row := range f.GroupPartitions {
-		if row.Part >= 0 && IsFirstCheckpointOverdue(row, false) {
+		if row.Part >= 0 && outcome.IsFirstCheckpointOverdue(row, false) {
 			return emptyCheckpointsTopic{flow: f, overdueGroup: row.Group}
 		}
 	}

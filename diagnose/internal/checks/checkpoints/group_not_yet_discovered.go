@@ -4,13 +4,13 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/mm2doctor/mm2doctor/internal/mm2"
-
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
 var notDiscovered = check.Check{
@@ -20,17 +20,10 @@ var notDiscovered = check.Check{
 	Applies:       flow.AnyPartitionPassesFilters,
 }.OnSubject(findUndiscoveredGroup)
 
-// findUndiscoveredGroup reports a group that passes the filters but is not yet assigned to a checkpoint task. The
-// connector lists the groups only at startup and every refresh.groups.interval.seconds.
+// findUndiscoveredGroup reports a group that passes the filters but is not yet assigned to a checkpoint task.
 func findUndiscoveredGroup(_ *flow.Model, s flow.CheckSubject) check.Problem {
 	f := s.Flow
-	if flow.UnsupportedGroupIDReason(s.Group) != "" || f.CheckpointTaskHasGroup(s.Group) {
-		return nil
-	}
-	if f.ConnectorDownReason(flow.CheckpointConnectorClass) != "" {
-		return nil // a checkpoint connector that is down has its own finding (MM2D-208)
-	}
-	if g := f.Src.Group(s.Group); g == nil || g.State.Absent() {
+	if !outcome.AwaitsDiscovery(f, s.Group) {
 		return nil
 	}
 	return undiscoveredGroup{flow: f, isOverdue: isDiscoveryOverdue(f, s.Group)}

@@ -72,7 +72,7 @@ func firstTranslatedPartition(f *flow.Flow, group string) (flow.GroupPartition, 
 func eitherSyncUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
 	for _, f := range []*flow.Flow{s.Flow, s.Flow.ReverseFlow()} {
 		if syncsGroup(f, s.Group) == tristate.Unknown {
-			return reasonOrNotRequested(f.Settings().UnknownReason)
+			return snapshot.OrNotRequested(f.Settings().UnknownReason)
 		}
 	}
 	return nil

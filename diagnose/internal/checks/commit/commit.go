@@ -1,16 +1,12 @@
 package commit
 
 import (
-	"cmp"
-
-	"github.com/mm2doctor/mm2doctor/internal/mm2"
-
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
-	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
@@ -27,13 +23,6 @@ const (
 	// commitFacts is the data that shows whether MirrorMaker 2 can commit a checkpoint, and whether it has.
 	commitFacts = flow.CheckpointAndTargetOffsetFacts | finding.TargetGroup
 )
-
-// isIdleWithOffset reports whether the group has a committed offset for the partition on the target, but no members there.
-func isIdleWithOffset(model *flow.Model, s flow.CheckSubject) bool {
-	row := s.Row
-	return flow.MayPassCheckpointFilters(model, s) && row.TargetOffset().ValueOr(-1) >= 0 &&
-		!row.ActiveOnTarget() && !row.TargetPartition().Absent()
-}
 
 // wouldBeRecommitted reports whether the next group offset sync would restore a missing target offset.
 func wouldBeRecommitted(row flow.GroupPartition) bool {
@@ -54,8 +43,4 @@ func groupTypeOnTarget(f *flow.Flow, group string) kafka.GroupType {
 	g := flow.LookupGroup(f.Dst, group).OrZero()
 	groupType, _ := g.EffectiveType()
 	return groupType
-}
-
-func reasonOrNotRequested(reason *snapshot.UnknownReason) *snapshot.UnknownReason {
-	return cmp.Or(reason, snapshot.NotAsked("not requested"))
 }

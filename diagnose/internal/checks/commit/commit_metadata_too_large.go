@@ -2,19 +2,13 @@ package commit
 
 import (
 	"fmt"
-	"unicode/utf16"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/snapshot"
-)
-
-const (
-	keyMetadataMax                = "offset.metadata.max.bytes"
-	DefaultOffsetMetadataMaxBytes = 4096
 )
 
 var metadataTooLarge = check.Check{
@@ -22,50 +16,19 @@ var metadataTooLarge = check.Check{
 	Granularity:   finding.PerGroupPartition,
 	RequiredFacts: commitFacts | finding.EffectiveSettings,
 	OptionalFacts: finding.BrokerSettings,
-	Applies:       MayCommitExceedMetadataLimit,
-	SkipReason:    MetadataLimitUnknownReason,
+	Applies:       outcome.MayCommitExceedMetadataLimit,
+	SkipReason:    outcome.MetadataLimitUnknownReason,
 }.OnRow(findOversizedMetadata)
 
 // findOversizedMetadata reports a commit that the target rejects. MirrorMaker 2 passes on the metadata of the source
 // commit, and the target's offset.metadata.max.bytes may be lower than the source's.
 func findOversizedMetadata(row flow.GroupPartition) check.Problem {
-	length := CommitMetadataLength(row.Checkpoint().OrZero())
-	limit := metadataLimit(row.Flow, row.Flow.Dst).OrZero()
+	length := outcome.CommitMetadataLength(row.Checkpoint().OrZero())
+	limit := outcome.MetadataLimit(row.Flow, row.Flow.Dst).OrZero()
 	if length <= limit {
 		return nil
 	}
 	return oversizedMetadata{row: row, length: length, limit: limit}
-}
-
-// MayCommitExceedMetadataLimit reports whether a checkpoint that carries commit metadata has not been committed on the
-// target. If offset.metadata.max.bytes is unknown, only metadata longer than the default limit counts.
-func MayCommitExceedMetadataLimit(model *flow.Model, s flow.CheckSubject) bool {
-	length := CommitMetadataLength(s.Row.Checkpoint().OrZero())
-	if length == 0 || !flow.AwaitsGroupOffsetSync(model, s) {
-		return false
-	}
-	return length > DefaultOffsetMetadataMaxBytes || metadataLimit(s.Flow, s.Flow.Dst).Known()
-}
-
-// CommitMetadataLength returns the length of a checkpoint's commit metadata as the broker measures it against
-// offset.metadata.max.bytes: in UTF-16 code units, not bytes.
-func CommitMetadataLength(c snapshot.Checkpoint) (n int64) {
-	for _, r := range c.Metadata {
-		n += int64(utf16.RuneLen(r))
-	}
-	return n
-}
-
-func metadataLimit(f *flow.Flow, c *flow.Cluster) snapshot.Fact[int64] {
-	return f.Model.BrokerConfigInt(c, keyMetadataMax)
-}
-
-// MetadataLimitUnknownReason returns why the target's offset.metadata.max.bytes is unknown, or nil if it is known.
-func MetadataLimitUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
-	if limit := metadataLimit(s.Flow, s.Flow.Dst); !limit.Known() {
-		return reasonOrNotRequested(limit.Reason())
-	}
-	return nil
 }
 
 type oversizedMetadata struct {
@@ -88,17 +51,17 @@ func (p oversizedMetadata) Finding() *finding.Finding {
 		fd.Cause += ". Versions up to 3.3.2 do not log the rejection (KAFKA-14095)"
 	}
 	fd.AddEvidence("length of the metadata", p.length)
-	fd.AddEvidence(keyMetadataMax+" on "+f.Target, p.limit)
+	fd.AddEvidence(outcome.KeyMetadataMax+" on "+f.Target, p.limit)
 	addCheckpointEvidence(fd, row)
 	addTargetOffset(fd, row)
 	fd.Confirm(repair.DescribeGroupCommand(f.Dst, row.Group), repair.ConsumeCheckpointsCommand(f))
-	fd.Confirm(repair.DescribeBrokerConfigsCommand(f.Dst, keyMetadataMax))
+	fd.Confirm(repair.DescribeBrokerConfigsCommand(f.Dst, outcome.KeyMetadataMax))
 	return fd
 }
 
 func (p oversizedMetadata) Fixes(m check.MergedFinding) []repair.Fix {
 	f := m.Flow
-	newLimit := max(DefaultOffsetMetadataMaxBytes, metadataLimit(f, f.Src).OrZero())
+	newLimit := max(outcome.DefaultOffsetMetadataMaxBytes, outcome.MetadataLimit(f, f.Src).OrZero())
 	for _, other := range check.ProblemsOfType[oversizedMetadata](m) {
 		for newLimit < other.length {
 			newLimit *= 2
@@ -107,5 +70,5 @@ func (p oversizedMetadata) Fixes(m check.MergedFinding) []repair.Fix {
 	text := fmt.Sprintf("Give the brokers of %s the same metadata limit as those of %s, or make the application "+
 		"commit less metadata. A change to the application helps only once the group commits a new offset.",
 		f.Target, f.Source)
-	return repair.KafkaFix(text, repair.NextCommitWaitMs(f), repair.SetBrokerConfigStep(f.Dst, keyMetadataMax, p.limit, newLimit))
+	return repair.KafkaFix(text, repair.NextCommitWaitMs(f), repair.SetBrokerConfigStep(f.Dst, outcome.KeyMetadataMax, p.limit, newLimit))
 }

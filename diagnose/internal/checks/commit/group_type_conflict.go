@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
@@ -21,7 +22,7 @@ var typeConflict = check.Check{
 	SplitBy:       finding.PerGroup,
 	RequiredFacts: finding.TargetGroup,
 	Applies:       flow.AnyPartitionPassesFilters,
-	SkipReason:    GroupTypeUnknownReason,
+	SkipReason:    outcome.GroupTypeUnknownReason,
 }.OnGroup(findTypeConflict)
 
 // otherTypeConflict checks for a share or streams group on the source whose ID belongs to a group of an incompatible
@@ -72,25 +73,6 @@ func typeConflictOf(f *flow.Flow, source *snapshot.Group) (conflictingTypes, boo
 	return c, exists && flow.GroupTypesIncompatible(c.onSource, c.onTarget, f.Dst.Version.OrZero())
 }
 
-// GroupTypeUnknownReason returns why the type of the group on the target is unknown, or nil if it is known. If that
-// group is a streams group, the type of the group on the source must be known too.
-func GroupTypeUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
-	target, exists := s.Row.TargetGroup().Value()
-	if !exists {
-		return nil
-	}
-	targetType, known := target.EffectiveType()
-	if !known {
-		return target.Type.Reason()
-	}
-	if source := s.Flow.Src.Group(s.Group); source != nil && targetType == kafka.TypeStreams {
-		if _, known := source.EffectiveType(); !known {
-			return source.Type.Reason()
-		}
-	}
-	return nil
-}
-
 func hasShareOrStreamsGroups(_ *flow.Model, s flow.CheckSubject) bool {
 	return len(shareAndStreamsGroups(s.Flow)) > 0
 }
@@ -110,7 +92,7 @@ func shareAndStreamsGroups(f *flow.Flow) (out []*snapshot.Group) {
 func targetGroupsUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
 	f := s.Flow
 	if f.Dst.Groups().Unknown() {
-		return reasonOrNotRequested(f.Dst.Groups().Reason())
+		return snapshot.OrNotRequested(f.Dst.Groups().Reason())
 	}
 	for _, g := range shareAndStreamsGroups(f) {
 		if target := f.Dst.Group(g.ID); target != nil && target.Type.Unknown() {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
@@ -16,7 +17,7 @@ var outOfRange = check.Check{
 	Code:          codes.TargetOffsetOutOfRange,
 	Granularity:   finding.PerGroupPartition,
 	RequiredFacts: commitFacts | finding.TargetLogOffsets,
-	Applies:       isIdleWithOffset,
+	Applies:       outcome.IsIdleWithOffset,
 	SkipReason:    logStartUnknownReason,
 }.OnRow(findOffsetBelowLogStart)
 
@@ -39,7 +40,7 @@ func findOffsetBelowLogStart(row flow.GroupPartition) check.Problem {
 func logStartUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
 	partition, ok := s.Row.TargetPartition().Value()
 	if ok && partition.Start.Unknown() && s.Row.TargetOffset().OrZero() > 0 {
-		return reasonOrNotRequested(partition.Start.Reason())
+		return snapshot.OrNotRequested(partition.Start.Reason())
 	}
 	return nil
 }

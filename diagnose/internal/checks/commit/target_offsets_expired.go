@@ -101,7 +101,7 @@ func offsetsRetentionMs(f *flow.Flow) (int64, *snapshot.UnknownReason) {
 	if minutes, ok := setting.Value(); ok {
 		return minutes * minuteMs, nil
 	}
-	return 0, reasonOrNotRequested(setting.Reason())
+	return 0, snapshot.OrNotRequested(setting.Reason())
 }
 
 // expiryTime returns when the broker expires the target offset.

@@ -5,12 +5,12 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
-	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
@@ -19,8 +19,8 @@ var rewound = check.Check{
 	Granularity:           finding.PerGroupPartition,
 	RequiredFacts:         commitFacts,
 	RequiredPreviousFacts: finding.TargetOffset,
-	Applies:               MayMM2LowerTargetOffset,
-	SkipReason:            OverwriteRiskUnknownReason,
+	Applies:               outcome.MayMM2LowerTargetOffset,
+	SkipReason:            outcome.OverwriteRiskUnknownReason,
 }.OnRow(findRepeatedRewind)
 
 // findRepeatedRewind reports a target offset that every group offset sync moves back to the checkpoint. MirrorMaker 2
@@ -29,69 +29,13 @@ func findRepeatedRewind(row flow.GroupPartition) check.Problem {
 	if row.Flow.IsGroupOffsetSyncOn() == tristate.No {
 		return nil
 	}
-	if before, hasDropped := droppedToCheckpoint(row); hasDropped {
+	if before, hasDropped := outcome.DroppedToCheckpoint(row); hasDropped {
 		return repeatedRewind{row: row, from: before, hasHappened: true}
 	}
 	if offset := row.TargetOffset().OrZero(); offset > row.Checkpoint().OrZero().Downstream {
 		return repeatedRewind{row: row, from: offset}
 	}
 	return nil
-}
-
-// MayMM2LowerTargetOffset reports whether MirrorMaker 2 may lower, or may have lowered, the group's target offset to the
-// checkpoint. This happens to groups without members whose type it cannot describe.
-func MayMM2LowerTargetOffset(model *flow.Model, s flow.CheckSubject) bool {
-	row := s.Row
-	g := row.TargetGroup().OrZero()
-	if !flow.MayPassCheckpointFilters(model, s) || g.State.OrZero() != kafka.StateEmpty {
-		return false
-	}
-	if groupType, known := g.EffectiveType(); known && s.Flow.CannotDescribeGroupType(groupType) == tristate.No {
-		return false
-	}
-	checkpoint, hasCheckpoint := row.Checkpoint().Value()
-	offset, hasOffset := row.TargetOffset().Value()
-	if !hasCheckpoint || !hasOffset {
-		return !row.Checkpoint().Absent() && !row.TargetOffset().Absent()
-	}
-	if offset != checkpoint.Downstream {
-		return offset > checkpoint.Downstream
-	}
-	_, hasDropped := droppedToCheckpoint(row)
-	previous, ok := row.InPreviousSnapshot()
-	return hasDropped || ok && previous.TargetOffset().Unknown()
-}
-
-// droppedToCheckpoint returns the previous snapshot's target offset, and whether it has since dropped to the checkpoint.
-func droppedToCheckpoint(row flow.GroupPartition) (before int64, hasDropped bool) {
-	previous, ok := row.InPreviousSnapshot()
-	offset := row.TargetOffset().ValueOr(-1)
-	if !ok || offset != row.Checkpoint().OrZero().Downstream {
-		return 0, false
-	}
-	before, hadOffset := previous.TargetOffset().Value()
-	return before, hadOffset && before > offset
-}
-
-// OverwriteRiskUnknownReason returns a reason if it is unknown whether MirrorMaker 2 overwrites the group's offsets
-// unconditionally.
-func OverwriteRiskUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
-	g, exists := s.Row.TargetGroup().Value()
-	if !exists {
-		return nil
-	}
-	groupType, known := g.EffectiveType()
-	if !known {
-		return g.Type.Reason()
-	}
-	if s.Flow.CannotDescribeGroupType(groupType) == tristate.Unknown {
-		return snapshot.Undetermined("MirrorMaker 2 before 3.8.0 overwrites the offsets of an empty KIP-848 group on " +
-			"every sync, but later versions do not. The version is unknown, so pass --mm2-version")
-	}
-	if _, hasDropped := droppedToCheckpoint(s.Row); hasDropped {
-		return nil
-	}
-	return s.Flow.Settings().UnknownReason // only the settings show whether group offset sync is on
 }
 
 type repeatedRewind struct {

@@ -1,6 +1,7 @@
-package engine
+package outcome
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -15,21 +16,22 @@ import (
 )
 
 // pendingOutcome returns the outcome of a group partition that waits for MirrorMaker 2. It is pending only until a
-// deadline, and counts as stalled unless there is visible work on it. offsetIsDue says that it waits for a commit, and
-// isRefuted that an error finding explains the wait.
-func pendingOutcome(
-	row flow.GroupPartition, start finding.ResumePoint, offsetIsDue, isRefuted bool,
-) (finding.FailoverOutcome, *finding.ResumePoint) {
-	f := row.Flow
+// deadline, and counts as stalled unless there is visible work on it. why says what it waits for, and
+// hasFault that a fault is known to hold it up.
+func pendingOutcome(row flow.GroupPartition, why string, hasFault bool) (finding.FailoverOutcome, *finding.ResumePoint) {
+	f, prediction := row.Flow, Predict(row)
+	start := prediction.ResumePoint
+	start.Why = cmp.Or(why, start.Why)
+	offsetIsDue := prediction.Outcome != finding.OutcomeResumes || hasTooManyDuplicates(row)
 	if offsetIsDue {
 		start.DueSeconds = offsetDueSeconds(row)
 	}
 	isOffsetStuck := offsetIsDue && (!row.IsGroupOffsetSyncProgressing() || start.DueSeconds*1000 > lag.MaxPendingMs)
-	isActive := f.IsMM2Active(hasReplicationLag(row)) == tristate.Yes
+	isActive := f.IsMM2Active(HasReplicationLag(row)) == tristate.Yes
 	progress := row.Progress()
 	hasNotBegun := progress.WasNeverReplicated && progress.Records > 0
-	lacksSignOfWork := start.Unreplicated == nil || hasNotBegun || isReplicationStalled(row)
-	start.Stalled = isRefuted || isOffsetStuck || lacksSignOfWork || !isActive
+	lacksSignOfWork := start.Unreplicated == nil || hasNotBegun || IsReplicationStalled(row)
+	start.Stalled = hasFault || isOffsetStuck || lacksSignOfWork || !isActive
 
 	if !start.Stalled && progress.CatchUp.Length == lag.MayBeLong {
 		start.Why, start.DueSeconds = describeUndatedBacklog(row), 0
@@ -49,7 +51,7 @@ func pendingOutcome(
 	if lastWork > 0 {
 		start.Why += " in the last " + finding.FormatAge(idleMs)
 	}
-	if isRefuted && isReplicationStalled(row) {
+	if hasFault && IsReplicationStalled(row) {
 		return finding.OutcomeRecordsMissing, &start
 	}
 	return finding.OutcomeUnknown, &start
@@ -62,22 +64,22 @@ func stallReason(row flow.GroupPartition) string {
 	if state, why := f.Liveness(); state >= flow.LivenessSuspect {
 		reason = "; MirrorMaker 2 may be stopped, frozen or restarting: " + strings.Replace(why, "MirrorMaker 2", "it", 1)
 	}
-	if suspect := suspectOfStall(f); suspect != "" && isReplicationStalled(row) {
+	if suspect := SuspectOfStall(f); suspect != "" && IsReplicationStalled(row) {
 		reason += "; look at " + suspect
 	}
 	if reason != "" {
 		return reason
 	}
-	for _, key := range slices.Sorted(maps.Keys(connectorOfInterval)) {
-		if seconds := f.SecondsSetting(connectorOfInterval[key], key, 0); 2*seconds*1000 > lag.MaxPendingMs {
+	for _, key := range slices.Sorted(maps.Keys(ConnectorOfInterval)) {
+		if seconds := f.SecondsSetting(ConnectorOfInterval[key], key, 0); 2*seconds*1000 > lag.MaxPendingMs {
 			reason += fmt.Sprintf("; %s is %d", key, seconds)
 		}
 	}
 	return reason
 }
 
-// connectorOfInterval has the intervals of the jobs that a failover depends on, and the connector that runs each.
-var connectorOfInterval = map[string]string{
+// ConnectorOfInterval has the intervals of the jobs that a failover depends on, and the connector that runs each.
+var ConnectorOfInterval = map[string]string{
 	"refresh.topics.interval.seconds": flow.SourceConnectorClass,
 	"refresh.groups.interval.seconds": flow.CheckpointConnectorClass,
 	mm2.KeyEmitCheckpointsInterval:    flow.CheckpointConnectorClass,
@@ -106,18 +108,6 @@ func offsetDueSeconds(row flow.GroupPartition) int64 {
 		checkpointMs = max(checkpointMs, f.GroupDiscoveryDeadlineMs()) // groups and topics are discovered at the same time
 	}
 	return (ms + checkpointMs) / 1000
-}
-
-// awaitsFirstOffset reports whether a partition is pending and has no usable offset on the target yet.
-func awaitsFirstOffset(row *finding.PartitionResult) bool {
-	return row.Outcome == finding.OutcomePending && row.Resume.Duplicates == nil
-}
-
-func dueText(start *finding.ResumePoint) string {
-	if start.DueSeconds == 0 || start.Stalled {
-		return ""
-	}
-	return "; due within " + finding.FormatAge(start.DueSeconds*1000)
 }
 
 func describeUndatedBacklog(row flow.GroupPartition) string {
@@ -149,4 +139,48 @@ func lastSignOfWork(row flow.GroupPartition) int64 {
 		return at // the group's checkpoints say nothing about its records
 	}
 	return max(at, row.CheckpointTime(), f.CheckpointTaskGroups().OrZero().Time)
+}
+
+// SuspectOfStall names what can hold back the records of a flow without any error: a quota, or a transform that drops
+// or reroutes them.
+func SuspectOfStall(f *flow.Flow) string {
+	var suspects []string
+	for _, q := range f.ReplicationQuotas() {
+		suspects = append(suspects, fmt.Sprintf("a quota on %s: %s is %d", q.Cluster.Alias, q.Key, q.BytesPerSecond))
+	}
+	if f.HasTransforms() {
+		suspects = append(suspects, "the source connector's transforms, which may drop or reroute records")
+	}
+	return strings.Join(suspects, "; ")
+}
+
+// describeLag words the replication lag, with the age of the oldest unreplicated record if that is known.
+func describeLag(row flow.GroupPartition) string {
+	amount := Predict(row).Unreplicated.WithNoun("record")
+	if p := row.Progress(); p.HasDatedBacklog() {
+		amount += " and " + finding.FormatAge(p.AgeMs.OrZero())
+	}
+	return fmt.Sprintf("replication lag of %s in %s-%d", amount, row.Topic, row.Part)
+}
+
+// awaitsRecords reports whether there is replication lag. Pasted output has to show at least one unreplicated record.
+func awaitsRecords(row flow.GroupPartition) bool {
+	return HasReplicationLag(row) && (Predict(row).Unreplicated.Min != 0 || !row.Flow.Model.IsFromPaste())
+}
+
+// HasReplicationLag reports whether records wait, or may do so unseen: other producers may hide the lag, or neither the
+// source connector's progress is known nor whether MirrorMaker 2 runs.
+func HasReplicationLag(row flow.GroupPartition) bool {
+	if Predict(row).Unreplicated == nil {
+		return false
+	}
+	p := row.Progress()
+	liveness, _ := row.Flow.Liveness()
+	mayBeUnseen := liveness == flow.LivenessUnknown && p.NextUnknown != nil && !p.Waiting.IsAtMost(p.Allowance.ForFault)
+	return p.Records > 0 || p.HasUnconfirmedGrowth || mayBeUnseen
+}
+
+// IsReplicationStalled reports whether the group waits for records that do not arrive.
+func IsReplicationStalled(row flow.GroupPartition) bool {
+	return Predict(row).Unreplicated != nil && row.Progress().State == lag.Stalled
 }

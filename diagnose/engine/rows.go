@@ -1,0 +1,216 @@
+package engine
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+)
+
+// assessedPartition pairs a group partition in the snapshot with its result in the report.
+type assessedPartition struct {
+	result    *finding.PartitionResult
+	partition flow.GroupPartition
+	stage     finding.Stage // the first stage that is not ok
+}
+
+// buildRows writes the result of each group partition of a flow to the first len(f.GroupPartitions) elements of into.
+func buildRows(f *flow.Flow, e *engine, into []finding.PartitionResult) []assessedPartition {
+	findings := e.findingsOfFlow(f)
+	rows := make([]assessedPartition, len(f.GroupPartitions))
+	usual := map[string]string{"exact": notCompared}
+	for i, partition := range f.GroupPartitions {
+		decision := outcome.Decide(partition)
+		a, row := decision.Assessment, &into[i]
+		*row = baseRow(f, partition, a, usual)
+		cause := e.causeOf(partition, a, findings)
+		if cause != nil {
+			attachCause(row, a, cause)
+		} else if a.Status == outcome.StatusBlocked {
+			a.UnknownReason = e.setStatusWithoutCause(row, partition, a)
+		}
+		setOutcome(row, decision.Worsen(objectionTo(row, a, cause)))
+		if c := e.reportUnexplainedOutcome(partition, row, cause); c != nil {
+			row.Status, row.Disposition = c.finding.CodeText, finding.DispositionFaulty
+		} else if row.Status == outcome.StatusUnknown {
+			e.recordUnknownRow(f, partition, a)
+		}
+		if lacksTheSame := i > 0 && len(row.Unknown) > len(usual) && maps.Equal(row.Unknown, into[i-1].Unknown); lacksTheSame {
+			row.Unknown = into[i-1].Unknown
+		}
+		rows[i] = assessedPartition{result: row, partition: partition, stage: a.Stage}
+	}
+	return rows
+}
+
+// flowFindings holds the findings of one flow by subject.
+type flowFindings struct {
+	own  map[subjectKey][]*candidate // on a group partition
+	wide map[subjectKey][]int        // on the flow, a group or a topic, as indexes into engine.candidates
+}
+
+func (e *engine) findingsOfFlow(f *flow.Flow) flowFindings {
+	own, wide := map[subjectKey][]*candidate{}, map[subjectKey][]int{}
+	for n, x := range e.candidates {
+		if x.finding.Flow != f.Name() {
+			continue
+		}
+		if x.check.Granularity == finding.PerGroupPartition {
+			k := subjectKey{f.Name(), x.subject.Row.Group, x.subject.Row.Topic, x.subject.Row.Part}
+			own[k] = append(own[k], x)
+		} else {
+			wide[subjectKeyOf(x.finding)] = append(wide[subjectKeyOf(x.finding)], n)
+		}
+	}
+	return flowFindings{own: own, wide: wide}
+}
+
+// causeOf returns the finding that explains the state of a group partition, or nil.
+func (e *engine) causeOf(row flow.GroupPartition, a outcome.Assessment, findings flowFindings) *candidate {
+	name := row.Flow.Name()
+	cause := e.statusFinding(row, a, findings.own[subjectKey{name, row.Group, row.Topic, row.Part}], findings.wide)
+	if a.Disposition != finding.DispositionIntended && (cause == nil || cause.finding.Severity < finding.Error) {
+		return cmp.Or(e.missingStreamsState(findings.wide[subjectKey{name, row.Group, "", -1}]), cause)
+	}
+	return cause
+}
+
+// statusFinding picks the finding whose code becomes a group partition's status: the most severe root cause of the partition's findings. If
+// the partition has none, it picks a finding on the group, topic or flow that explains why the partition is not ok.
+func (e *engine) statusFinding(row flow.GroupPartition, a outcome.Assessment, own []*candidate, wide map[subjectKey][]int) *candidate {
+	var best *candidate
+	better := func(t *candidate) bool {
+		if isRiskToRecords(t.finding) {
+			return false
+		}
+		return best == nil || t.finding.Severity > best.finding.Severity || t.finding.Severity == best.finding.Severity && t.finding.Stage < best.finding.Stage
+	}
+	for _, x := range own {
+		if t := x.rootCause(); t.finding.Kind != check.KindMayBePending && better(t) {
+			best = t
+		}
+	}
+	if best != nil || a.Status != outcome.StatusBlocked && a.Status != outcome.StatusPending && a.Status != outcome.StatusUnknown {
+		return best
+	}
+	around := covering(wide, subjectKey{row.Flow.Name(), row.Group, row.Topic, row.Part})
+	slices.Sort(around) // on a tie, the earliest finding wins
+	for _, n := range around {
+		x := e.candidates[n]
+		t := x.rootCause()
+		if x.finding.Kind == check.KindHarmless {
+			continue
+		}
+		isOfOtherStage := x.finding.Stage == finding.StageNone || x.finding.Stage > max(a.Stage, finding.StageCheckpoints)
+		if isOfOtherStage || a.Status == outcome.StatusPending && x.finding.Severity < finding.Warning {
+			continue
+		}
+		if better(t) {
+			best = t
+		}
+	}
+	return best
+}
+
+// isRiskToRecords reports whether a finding only warns that replicated records or Kafka Streams state may be wrong.
+// Such a finding never explains a wrong or missing offset.
+func isRiskToRecords(f *finding.Finding) bool {
+	risks := []finding.Code{codes.AbortedRecordsReplicated, codes.StreamsStateMissing, codes.SameCluster, codes.RecordsDropped}
+	return f.Severity == finding.Warning && slices.Contains(risks, f.Code)
+}
+
+// missingStreamsState returns the error that a Kafka Streams application lacks its changelogs, among the findings on a group.
+func (e *engine) missingStreamsState(onGroup []int) *candidate {
+	for _, n := range onGroup {
+		if c := e.candidates[n]; c.finding.Code == codes.StreamsStateMissing && c.finding.Severity == finding.Error && c.acceptReason == "" {
+			return c
+		}
+	}
+	return nil
+}
+
+const acceptedPrefix = "accepted: "
+
+// attachCause makes a finding's code the status of a row.
+func attachCause(row *finding.PartitionResult, a outcome.Assessment, cause *candidate) {
+	switch {
+	case cause.acceptReason != "":
+		row.Status, row.Disposition = cause.finding.CodeText, finding.DispositionIntended
+		row.Note, row.Accepted = acceptedPrefix+cause.acceptReason, true
+		delete(row.Unknown, a.UnknownKey)
+	case cause.finding.Severity >= finding.Warning:
+		row.Status, row.Disposition = cause.finding.CodeText, finding.DispositionFaulty
+		if a.UnknownReason != nil && a.UnknownReason.Code == "one-look" {
+			delete(row.Unknown, a.UnknownKey) // the finding replaces the remark that a second snapshot is needed
+			row.Note = ""
+		}
+	case a.Status != outcome.StatusUnknown: // an info finding leaves the status unknown
+		row.Status = cause.finding.CodeText
+	}
+}
+
+// setStatusWithoutCause sets the status of a blocked row that no finding explains. If that status is unknown, it returns why.
+func (e *engine) setStatusWithoutCause(row *finding.PartitionResult, partition flow.GroupPartition, a outcome.Assessment) *snapshot.UnknownReason {
+	reason := e.startupUnknownReason(partition, a)
+	if reason == nil && a.MayBeStarting() { // no check found a fault, so assume that the flow has just started
+		row.Status, row.Disposition = outcome.StatusPending, finding.DispositionExpected
+		return nil
+	}
+	row.Status, row.Disposition = outcome.StatusUnknown, finding.DispositionUnknown
+	return cmp.Or(reason, snapshot.Undetermined(a.Note+", and no cause was found"))
+}
+
+// startupUnknownReason returns why it is unknown whether a flow is broken or has only just started. It returns nil if that is known.
+func (e *engine) startupUnknownReason(row flow.GroupPartition, a outcome.Assessment) *snapshot.UnknownReason {
+	if !a.MayBeStarting() {
+		return nil
+	}
+	if reason := outcome.StartupUnknownReason(row.Flow); reason != nil {
+		return reason
+	}
+	if a.Stage == finding.StageReplication {
+		return cmp.Or(e.skipReason(codes.TopicNotReplicated, row), e.skipReason(codes.PartitionCountDiffers, row))
+	}
+	return e.skipReason(codes.NoSyncForPartition, row)
+}
+
+// objectionTo returns what the checks hold against the outcome of a row. cause may be nil.
+func objectionTo(row *finding.PartitionResult, a outcome.Assessment, cause *candidate) outcome.Objection {
+	switch {
+	case cause == nil && a.Status == outcome.StatusBlocked && row.Status == outcome.StatusUnknown:
+		return outcome.NotChecked
+	case cause == nil:
+		return outcome.NoObjection
+	case cause.finding.Severity == finding.Info:
+		return outcome.Info
+	case cause.finding.Severity == finding.Warning:
+		return outcome.Warning
+	case cause.finding.Code == codes.StreamsStateMissing:
+		return outcome.NoStreamsState
+	}
+	return outcome.Fault
+}
+
+// setOutcome writes a decision to a row, unless the user has taken the row out of the verdict by accepting its cause.
+func setOutcome(row *finding.PartitionResult, decision outcome.Decision) {
+	row.Outcome, row.Resume = decision.Outcome, decision.Resume
+	if row.Accepted {
+		row.Outcome, row.Resume = finding.OutcomeExcluded, &finding.ResumePoint{Why: row.Note}
+	}
+	row.Duplicates = exactValue(row.Resume.Duplicates)
+	row.SkippedRecords = exactValue(row.Resume.Skipped)
+	row.Unreplicated = exactValue(row.Resume.Unreplicated)
+}
+
+func exactValue(s *finding.CountRange) snapshot.Fact[int64] {
+	if !s.IsExact() {
+		return snapshot.Fact[int64]{}
+	}
+	return snapshot.KnownFact(s.Min)
+}

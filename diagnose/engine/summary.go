@@ -1,0 +1,174 @@
+package engine
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+)
+
+func summarizeOutcomes(r *finding.Report, budget int64) {
+	s := &r.Summary
+	s.MaxDuplicates, s.ExpectedGroups = budget, len(r.Groups)
+	if len(r.Groups) == 0 {
+		setSummaryText(s, "no group was checked, so the outcome of a failover is unknown", "; ", exclusionsText(r))
+		return
+	}
+	s.Duplicates, s.Unreplicated = finding.CountBetween(0, 0), finding.CountBetween(0, 0)
+	waiting, unknown := 0, 0
+	for i := range r.Groups {
+		g := &r.Groups[i]
+		s.Duplicates, s.Unreplicated = s.Duplicates.Plus(g.Duplicates), s.Unreplicated.Plus(g.Unreplicated)
+		if g.AwaitsOffset {
+			s.GroupsAwaitingOffset++
+		}
+		if g.Moved && outcome.Rank(g.Outcome) <= outcome.Rank(finding.OutcomePending) {
+			s.MovedGroups++
+		}
+		switch g.Outcome {
+		case finding.OutcomeResumes:
+			s.ResumingGroups++
+		case finding.OutcomePending:
+			waiting++
+		case finding.OutcomeUnknown:
+			unknown++
+		}
+	}
+	for i := range r.Partitions {
+		if start := r.Partitions[i].Resume; start != nil {
+			s.DueSeconds = max(s.DueSeconds, start.DueSeconds)
+		}
+	}
+	worst := r.Groups[0]
+	s.Outcome = worst.Outcome
+	resume := "would resume correctly on " + targetOf(r.Groups)
+	counts := outcome.ResumeCountsText(s.Duplicates, slices.ContainsFunc(r.Groups, func(g finding.GroupOutcome) bool { return g.AssumesRepeats }))
+	switch {
+	case s.ExpectedGroups == 1 && s.ResumingGroups == 1 && worst.Moved:
+		setSummaryText(s, "group "+worst.Group+" "+worst.Text, "", "")
+	case s.ResumingGroups == s.ExpectedGroups && s.MovedGroups == s.ExpectedGroups:
+		setSummaryText(s, fmt.Sprintf("all %d groups have moved to %s", s.MovedGroups, targetOf(r.Groups)), "", "")
+	case s.ResumingGroups == s.ExpectedGroups && s.MovedGroups > 0:
+		setSummaryText(s, fmt.Sprintf("all %d groups %s (%d already moved)", s.ExpectedGroups, resume, s.MovedGroups), ": ", counts)
+	case s.ExpectedGroups == 1 && s.ResumingGroups == 1:
+		setSummaryText(s, "group "+worst.Group+" "+resume, ": ", counts)
+	case s.ResumingGroups == s.ExpectedGroups:
+		setSummaryText(s, fmt.Sprintf("all %d groups %s", s.ExpectedGroups, resume), ": ", counts)
+	case s.ExpectedGroups == 1:
+		s.Text = "group " + worst.Group + " " + worst.Text
+		s.Headline, s.Detail = singleGroupHeadline(&worst), worst.Group+" "+worst.Text
+	default:
+		headline := fmt.Sprintf("%d of %d groups %s", s.ResumingGroups, s.ExpectedGroups, resume)
+		if waiting > 0 && s.GroupsAwaitingOffset > 0 {
+			headline += fmt.Sprintf(" (%d still without an offset there)", s.GroupsAwaitingOffset)
+		} else if waiting > 0 {
+			headline += fmt.Sprintf(" (%d waiting for MirrorMaker 2)", waiting)
+		}
+		if waiting == s.ExpectedGroups && s.GroupsAwaitingOffset == 0 { // "0 of 3 would resume" would read as a fault
+			headline = fmt.Sprintf("all %d groups are waiting for MirrorMaker 2 to catch up", waiting)
+		}
+		if unknown > 0 {
+			headline += fmt.Sprintf(" (%d unknown)", unknown)
+		}
+		example := "Group " + worst.Group + " " + worst.Text
+		if s.ExpectedGroups-s.ResumingGroups-waiting > 1 {
+			example = "For example, " + worst.Group + " " + worst.Text
+		}
+		setSummaryText(s, headline, ". ", example)
+	}
+}
+
+// nameExclusions adds to the summary what the filters exclude and a failover may need: the topics that a checked group
+// consumes, and the groups that consume a replicated topic. The verdict would promise too much without them.
+func nameExclusions(r *finding.Report, topics, groups []string) {
+	s := &r.Summary
+	if s.ExpectedGroups == 0 {
+		return
+	}
+	isChecked := map[string]bool{} // with two flows, each usually excludes the groups of the other
+	for _, g := range r.Groups {
+		isChecked[g.Group] = true
+	}
+	s.ExcludedTopics = slices.Compact(slices.Sorted(slices.Values(topics)))
+	names := slices.Clone(s.ExcludedTopics)
+	for _, id := range slices.Compact(slices.Sorted(slices.Values(groups))) {
+		if !isChecked[id] {
+			names = append(names, "group "+id)
+		}
+	}
+	if len(names) == 0 {
+		return
+	}
+	note := "MirrorMaker 2's filters exclude " + flow.JoinTruncated(names, 3) + ", which mm2doctor did not check"
+	s.Text += "; " + note
+	if s.Detail != "" {
+		note = s.Detail + ". " + note
+	}
+	s.Detail = note + ". If a failover needs an excluded topic or group, name it with --topic or --group to see " +
+		"how to include it"
+}
+
+func setSummaryText(s *finding.Summary, headline, separator, detail string) {
+	s.Text, s.Headline, s.Detail = headline, headline, detail
+	if detail != "" {
+		s.Text += separator + detail
+	}
+}
+
+func singleGroupHeadline(g *finding.GroupOutcome) string {
+	switch g.Outcome {
+	case finding.OutcomePending:
+		return "group " + g.Group + " is waiting for MirrorMaker 2"
+	case finding.OutcomeUnknown:
+		return "the failover outcome of group " + g.Group + " is unknown"
+	}
+	return "group " + g.Group + " would not resume correctly on " + mm2.ParseFlowID(g.Flow).Target
+}
+
+// targetOf returns the alias of the cluster that the groups would fail over to, or "their targets" if there are several.
+func targetOf(groups []finding.GroupOutcome) string {
+	target := mm2.ParseFlowID(groups[0].Flow).Target
+	if slices.ContainsFunc(groups, func(g finding.GroupOutcome) bool { return mm2.ParseFlowID(g.Flow).Target != target }) {
+		return "their targets"
+	}
+	return target
+}
+
+// isProvenHealthy reports whether every checked group would resume correctly or is making progress, and MirrorMaker 2 was seen running.
+func isProvenHealthy(model *flow.Model, r *finding.Report) bool {
+	switch s := r.Summary; {
+	case s.ExpectedGroups == 0 && needsNoGroups(model):
+		return true
+	case s.ExpectedGroups == 0: // no group is expected to fail over; that is healthy only if the user chose to ignore a finding
+		return slices.ContainsFunc(r.Partitions, func(row finding.PartitionResult) bool { return row.Accepted })
+	case s.Outcome != finding.OutcomeResumes && s.Outcome != finding.OutcomePending:
+		return false
+	case r.PastedInputs.IsOffline(): // pasted output cannot show progress, so a pending partition does not count as healthy
+		isPending := func(row finding.PartitionResult) bool { return row.Status == outcome.StatusPending }
+		return !r.HasStalledPartition() && !slices.ContainsFunc(r.Partitions, isPending)
+	}
+	return !r.HasStalledPartition() && !slices.ContainsFunc(r.Flows, func(f finding.FlowInfo) bool {
+		return f.LastActivity == nil && f.Running != "yes" && slices.ContainsFunc(r.Groups, func(g finding.GroupOutcome) bool { return g.Flow == f.Name })
+	})
+}
+
+func exclusionsText(r *finding.Report) string {
+	var left []string
+	for _, s := range r.SkippedGroups {
+		left = append(left, fmt.Sprintf("%s: %s (%s)", finding.CountWithNoun(s.Count, "group"), s.Reason, flow.JoinTruncated(s.Examples, 3)))
+	}
+	for i := range r.Partitions {
+		if p := &r.Partitions[i]; p.Outcome == finding.OutcomeExcluded && p.Resume != nil {
+			left = append(left, fmt.Sprintf("group %s, topic %s: %s", p.Group, p.Topic, p.Resume.Why))
+			break
+		}
+	}
+	if len(left) == 0 {
+		return ""
+	}
+	return "excluded: " + strings.Join(left, "; ")
+}

@@ -1,0 +1,130 @@
+package outcome
+
+import (
+	"fmt"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
+)
+
+// assessCommit assesses whether a group partition's checkpoint is committed on the target, and is up to date.
+func assessCommit(row flow.GroupPartition, checkpoint snapshot.Checkpoint, translation expectedTranslation) Assessment {
+	if a, isUnknown := assessUnknownCommitData(row, checkpoint, translation); isUnknown {
+		return a
+	}
+	f := row.Flow
+	targetOffset, state := row.TargetOffset().Get()
+	isUncommitted := state == snapshot.Absent || targetOffset < checkpoint.Downstream
+	isTranslatable := translation.isCertain() && !translation.Untranslatable
+	switch {
+	case f.IsGroupOffsetSyncOn() == tristate.No && isUncommitted:
+		return blockedAt(finding.StageCommit, "group offset sync is disabled")
+	case row.ActiveOnTarget():
+		return okAt(finding.StageCommit, "active on "+f.Target)
+	case isUncommitted:
+		return assessUncommittedCheckpoint(row, checkpoint)
+	case isTranslatable && translation.TargetOffset > checkpoint.Downstream:
+		interval := f.SecondsSetting(flow.CheckpointConnectorClass, mm2.KeyEmitCheckpointsInterval, 60)
+		note := fmt.Sprintf("translated offset %d is waiting for the next checkpoint (every %d s)",
+			translation.TargetOffset, interval)
+		return pendingAt(finding.StageCheckpoints, note)
+	}
+	return okAt(finding.StageNone, "")
+}
+
+// assessUnknownCommitData returns an assessment and true if data that is needed to judge the group's offset on the
+// target is unknown.
+func assessUnknownCommitData(
+	row flow.GroupPartition, checkpoint snapshot.Checkpoint, translation expectedTranslation,
+) (Assessment, bool) {
+	target := row.TargetOffset()
+	if target.Unknown() {
+		return unknownAt(finding.StageCommit, "committed.target", target.Reason()), true
+	}
+	if group := row.TargetGroup(); group.Unknown() {
+		return unknownAt(finding.StageCommit, "targetGroup", group.Reason()), true
+	}
+	if offset, hasOffset := target.Value(); hasOffset {
+		if offset > checkpoint.Downstream && translation.syncsState == snapshot.Unknown {
+			// Only the offset syncs show whether an offset above the checkpoint is too high.
+			return unknownAt(finding.StageCommit, "sync", row.SyncSummary().Reason()), true
+		}
+		if partition, exists := row.TargetPartition().Value(); exists && partition.End.Unknown() {
+			return unknownAt(finding.StageAccuracy, "target.end", partition.End.Reason()), true
+		}
+		if reason := targetLogStartUnknownReason(row); reason != nil {
+			return unknownAt(finding.StageAccuracy, "target.start", reason), true
+		}
+	}
+	subject := flow.CheckSubject{Flow: row.Flow, Group: row.Group, Row: row}
+	if reason := GroupTypeUnknownReason(row.Flow.Model, subject); reason != nil {
+		// With some group types, MirrorMaker 2's commit fails or rewinds the offset.
+		return unknownAt(finding.StageCommit, "targetGroup.type", reason), true
+	}
+	if reason := commitChecksUnknownReason(row, checkpoint); reason != nil {
+		return unknownAt(finding.StageCommit, "committed.target", reason), true
+	}
+	if reason := TargetOffsetAwaitsReplicationReason(row); reason != nil {
+		return unknownAt(finding.StageAccuracy, "exact", reason), true
+	}
+	return Assessment{}, false
+}
+
+// assessUncommittedCheckpoint assesses a group without members on the target, whose offset there is missing or below
+// its checkpoint.
+func assessUncommittedCheckpoint(row flow.GroupPartition, checkpoint snapshot.Checkpoint) Assessment {
+	const stage = finding.StageCommit
+	f := row.Flow
+	if f.IsGroupOffsetSyncOn() == tristate.Unknown {
+		return unknownAt(stage, "settings", f.Settings().UnknownReason)
+	}
+	if checkpoint.Time == 0 {
+		why := fmt.Sprintf("checkpoint offset %d is not committed, and the pasted output does not show since when: "+
+			"either the next group offset sync is pending, or the commit fails "+
+			"(MM2D-304, MM2D-306)", checkpoint.Downstream)
+		return unknownAt(stage, "committed.target", &snapshot.UnknownReason{Code: snapshot.ReasonNotPasted, Why: why})
+	}
+	if row.IsCommitOverdue(checkpoint) {
+		why := "MirrorMaker 2's commit is overdue; --observe 1m shows whether the group has just stopped on " +
+			f.Target + " or group offset sync is not running, as in MM2D-304"
+		return unknownAt(stage, "committed.target", &snapshot.UnknownReason{Code: "one-look", Why: why})
+	}
+	interval := f.SecondsSetting(flow.CheckpointConnectorClass, mm2.KeySyncGroupOffsetsInterval, 60)
+	note := fmt.Sprintf("checkpoint offset %d is waiting for the next group offset sync (every %d s)",
+		checkpoint.Downstream, interval)
+	return pendingAt(stage, note)
+}
+
+// targetLogStartUnknownReason returns why the log start offset of an existing target partition is unknown, or nil.
+func targetLogStartUnknownReason(row flow.GroupPartition) *snapshot.UnknownReason {
+	if partition, exists := row.TargetPartition().Value(); exists && partition.Start.Unknown() {
+		return partition.Start.Reason()
+	}
+	return nil
+}
+
+// commitChecksUnknownReason returns why it is unknown whether the offset on the target is out of range, has a wrong
+// leader epoch, will be rewound, or cannot be committed because of the size of its metadata. Otherwise it returns nil.
+func commitChecksUnknownReason(row flow.GroupPartition, checkpoint snapshot.Checkpoint) *snapshot.UnknownReason {
+	model := row.Flow.Model
+	subject := flow.CheckSubject{Flow: row.Flow, Group: row.Group, Topic: row.Topic, Row: row}
+	if reason := targetLogStartUnknownReason(row); reason != nil && row.TargetOffset().ValueOr(0) > 0 {
+		return reason
+	}
+	if HasTargetCommitWithLeaderEpoch(model, subject) {
+		if reason := LeaderEpochEndUnknownReason(model, subject); reason != nil {
+			return reason
+		}
+	}
+	if MayMM2LowerTargetOffset(model, subject) && row.TargetOffset().ValueOr(0) > checkpoint.Downstream {
+		return OverwriteRiskUnknownReason(model, subject)
+	}
+	exceedsDefaultLimit := CommitMetadataLength(checkpoint) > DefaultOffsetMetadataMaxBytes
+	if exceedsDefaultLimit && MayCommitExceedMetadataLimit(model, subject) {
+		return MetadataLimitUnknownReason(model, subject)
+	}
+	return nil
+}

@@ -1,0 +1,122 @@
+package outcome
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+)
+
+// OfGroups returns the outcome of each group in each flow, worst first. A group has the outcome of its worst partition.
+func OfGroups(model *flow.Model, rows []finding.PartitionResult) []finding.GroupOutcome {
+	return withDepartedGroups(model, withoutFailoversToLostSource(model, groupOutcomes(rows)))
+}
+
+// Rank ranks failover outcomes; higher is worse. An unknown outcome ranks below a proven loss.
+func Rank(o finding.FailoverOutcome) int { return ranks[o] }
+
+var ranks = map[finding.FailoverOutcome]int{
+	finding.OutcomeExcluded:       0,
+	finding.OutcomeResumes:        1,
+	finding.OutcomePending:        2,
+	finding.OutcomeDuplicates:     3,
+	finding.OutcomeUnknown:        4,
+	finding.OutcomeNoOffset:       5,
+	finding.OutcomeSkipsRecords:   6,
+	finding.OutcomeWrongTopic:     7,
+	finding.OutcomeRecordsMissing: 8,
+}
+
+func groupOutcomes(rows []finding.PartitionResult) []finding.GroupOutcome {
+	type id struct{ flow, group string }
+	at := map[id]int{}
+	var out []finding.GroupOutcome
+	var worst []*finding.PartitionResult // per group: the partitions with the worst outcome, combined into one
+	for i := range rows {
+		r := &rows[i]
+		if r.Outcome == finding.OutcomeExcluded || r.Outcome == "" {
+			continue
+		}
+		k := id{r.Flow, r.Group}
+		n, ok := at[k]
+		if !ok {
+			n = len(out)
+			at[k] = n
+			zero := func() *finding.CountRange { return finding.CountBetween(0, 0) }
+			out, worst = append(out, finding.GroupOutcome{
+				Flow:         r.Flow,
+				Group:        r.Group,
+				Outcome:      r.Outcome,
+				Duplicates:   zero(),
+				Skipped:      zero(),
+				Unreplicated: zero(),
+				Missing:      zero(),
+			}), append(worst, r)
+		}
+		g := &out[n]
+		g.Partitions++
+		g.Stalled = g.Stalled || r.Resume.Stalled
+		g.Moved = g.Moved || r.Resume.Moved
+		g.AwaitsOffset = g.AwaitsOffset || awaitsFirstOffset(r)
+		if Rank(r.Outcome) > Rank(g.Outcome) {
+			g.Outcome, g.Affected, worst[n] = r.Outcome, 0, r
+		}
+		if r.Outcome == g.Outcome {
+			if g.Affected++; g.Affected > 1 {
+				worst[n] = mergePartitionResults(worst[n], r)
+			}
+		}
+		g.Duplicates.Add(r.Resume.Duplicates)
+		g.Skipped.Add(r.Resume.Skipped)
+		g.AssumesRepeats = g.AssumesRepeats || r.Resume.AssumesRepeats
+		g.Unreplicated.Add(r.Resume.Unreplicated)
+		g.Missing.Add(r.Resume.Missing)
+	}
+	for i := range out {
+		out[i].Text = groupText(&out[i], worst[i])
+	}
+	slices.SortStableFunc(out, func(a, b finding.GroupOutcome) int {
+		return cmp.Or(cmp.Compare(Rank(b.Outcome), Rank(a.Outcome)), cmp.Compare(pendingRank(b.Stalled, b.AwaitsOffset), pendingRank(a.Stalled, a.AwaitsOffset)),
+			cmp.Compare(b.Missing.Min+b.Skipped.Min, a.Missing.Min+a.Skipped.Min), cmp.Compare(a.Flow, b.Flow), cmp.Compare(a.Group, b.Group))
+	})
+	return out
+}
+
+// pendingRank ranks groups or partitions that have the same failover outcome; higher is worse. Being stalled is worse
+// than still waiting for a first offset on the target.
+func pendingRank(stalled, awaitsOffset bool) (rank int) {
+	if stalled {
+		rank += 2
+	}
+	if awaitsOffset {
+		rank++
+	}
+	return rank
+}
+
+// mergePartitionResults combines two partitions of a group that have the same failover outcome into one result, from which groupText is written.
+func mergePartitionResults(a, b *finding.PartitionResult) *finding.PartitionResult {
+	if a.Outcome == finding.OutcomePending && pendingRank(b.Resume.Stalled, awaitsFirstOffset(b)) > pendingRank(a.Resume.Stalled, awaitsFirstOffset(a)) {
+		return b
+	}
+	if a.Outcome != finding.OutcomeNoOffset && a.Outcome != finding.OutcomeWrongTopic {
+		return a
+	}
+	row, sum := *a, *a.Resume
+	sum.Skipped = sum.Skipped.Plus(b.Resume.Skipped)
+	if b.Resume.Missing != nil {
+		sum.Missing = sum.Missing.Plus(b.Resume.Missing)
+	}
+	if sum.SkippedIfLatest != nil || b.Resume.SkippedIfLatest != nil {
+		sum.SkippedIfLatest = sum.SkippedIfLatest.Plus(b.Resume.SkippedIfLatest)
+		sum.DuplicatesIfEarliest = sum.DuplicatesIfEarliest.Plus(b.Resume.DuplicatesIfEarliest)
+	}
+	row.Resume = &sum
+	return &row
+}
+
+// awaitsFirstOffset reports whether a partition is pending and has no usable offset on the target yet.
+func awaitsFirstOffset(row *finding.PartitionResult) bool {
+	return row.Outcome == finding.OutcomePending && row.Resume.Duplicates == nil
+}

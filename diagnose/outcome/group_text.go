@@ -1,0 +1,86 @@
+package outcome
+
+import (
+	"fmt"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+)
+
+// Describe words the outcome of one group partition that is not excluded, such as "would skip 12 records on b".
+func Describe(row *finding.PartitionResult) string {
+	g := groupOutcomes([]finding.PartitionResult{*row})
+	return g[0].Text
+}
+
+// groupText describes a group's failover outcome, such as "would skip 12 records on b". The caller puts the group ID in front.
+func groupText(g *finding.GroupOutcome, worst *finding.PartitionResult) string {
+	target := mm2.ParseFlowID(g.Flow).Target
+	switch w := worst.Resume; g.Outcome {
+	case finding.OutcomeResumes:
+		if g.Moved {
+			return "has moved to " + target
+		}
+		return "would resume correctly: " + ResumeCountsText(g.Duplicates, g.AssumesRepeats)
+	case finding.OutcomePending:
+		if w.Duplicates == nil {
+			return "has no offset on " + target + " yet: " + w.Why + dueText(w)
+		}
+		if w.Stalled {
+			return "waits for MirrorMaker 2, which shows no progress: " + w.Why
+		}
+		return "would receive " + g.Duplicates.WithNoun("duplicate") + ", and is waiting for " +
+			"MirrorMaker 2: " + w.Why + dueText(w)
+	case finding.OutcomeDuplicates:
+		return "would skip no records, but receive " + g.Duplicates.WithNoun("duplicate") + ". The " +
+			"--max-duplicates limit is exceeded in at least one partition"
+	case finding.OutcomeSkipsRecords:
+		return fmt.Sprintf("would skip %s on %s", g.Skipped.WithNoun("record"), target)
+	case finding.OutcomeNoOffset:
+		if w.Missing != nil { // auto.offset.reset=earliest would look harmless, but cannot bring these back
+			return fmt.Sprintf("has no usable offset on %s, and would miss %s that the target has "+
+				"already deleted", target, w.Missing.WithNoun("record"))
+		}
+		if w.SkippedIfLatest == nil {
+			return "has no usable offset on " + target + ": auto.offset.reset decides where it starts"
+		}
+		return fmt.Sprintf("has no usable offset on %s, so it would skip %s with auto.offset.reset=latest, or "+
+			"receive %s with auto.offset.reset=earliest",
+			target, w.SkippedIfLatest.WithNoun("record"), w.DuplicatesIfEarliest.WithNoun("duplicate"))
+	case finding.OutcomeRecordsMissing:
+		if w.LacksState {
+			return fmt.Sprintf("would resume on %s with empty state stores, because %s", target, w.Why)
+		}
+		if w.Missing == nil && w.Unreplicated != nil && w.Unreplicated.Min > 0 && worst.Committed.Target.Known() {
+			return fmt.Sprintf("would find no new records on %s: %s", target, w.Why)
+		}
+		if w.Missing == nil {
+			return fmt.Sprintf("would find no records on %s: %s", target, w.Why)
+		}
+		return fmt.Sprintf("would miss %s, because they are not on %s and will not be "+
+			"replicated", g.Missing.WithNoun("record"), target)
+	case finding.OutcomeWrongTopic:
+		text := fmt.Sprintf("would consume %s on %s instead of the target topic %s",
+			w.ConsumedTopic, target, worst.TargetTopic)
+		if w.Skipped != nil {
+			text += ", which has " + w.Skipped.WithNoun("unconsumed record")
+		}
+		return text
+	}
+	return "may or may not resume correctly: " + worst.Resume.Why
+}
+
+func dueText(start *finding.ResumePoint) string {
+	if start.DueSeconds == 0 || start.Stalled {
+		return ""
+	}
+	return "; due within " + finding.FormatAge(start.DueSeconds*1000)
+}
+
+// ResumeCountsText words the record counts of groups that would resume correctly.
+func ResumeCountsText(duplicates *finding.CountRange, assumesRepeats bool) string {
+	if assumesRepeats {
+		return "0 skipped unless the target has other producers, " + duplicates.WithNoun("duplicate")
+	}
+	return "0 skipped, " + duplicates.WithNoun("duplicate")
+}

@@ -1,0 +1,84 @@
+package outcome
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+)
+
+// SyncsNoOffsets describes a return flow, after its name.
+const SyncsNoOffsets = "replicates only records and syncs no offsets"
+
+// isJudgedByRecords reports whether the prediction is about an offset, although the flow syncs none.
+func isJudgedByRecords(row flow.GroupPartition) bool {
+	predicted := Predict(row).Outcome
+	isAboutOffset := predicted != finding.OutcomeRecordsMissing && predicted != finding.OutcomeExcluded
+	return row.Flow.IsReturnFlow() && row.Part >= 0 && isAboutOffset
+}
+
+// returnFlowOutcome judges a group partition of a return flow. The group has an outcome only if its records may not
+// arrive, since where it would resume is not up to the flow.
+func returnFlowOutcome(row flow.GroupPartition) (finding.FailoverOutcome, *finding.ResumePoint) {
+	waiting := row.Progress().Waiting
+	point := &finding.ResumePoint{Unreplicated: waiting}
+	point.Missing, point.Why = row.UnconsumedRecordsBeforeStart()
+	switch {
+	case point.Missing != nil:
+		return finding.OutcomeRecordsMissing, point
+	case point.Why != "":
+	case waiting == nil:
+		point.Why = fmt.Sprintf("the replication lag of %s-%d is unknown", row.Topic, row.Part)
+	case IsReplicationStalled(row):
+		point.Stalled = true
+		point.Why = fmt.Sprintf("replication lag of %s in %s-%d, with no visible progress",
+			waiting.WithNoun("record"), row.Topic, row.Part)
+	default:
+		point.Why = row.Flow.Name() + " " + SyncsNoOffsets
+		return finding.OutcomeExcluded, point
+	}
+	return finding.OutcomeUnknown, point
+}
+
+// withoutFailoversToLostSource drops the outcomes along each flow that leads into an unreachable source. The question
+// is then where groups resume when they leave that cluster, and nobody fails over to it.
+func withoutFailoversToLostSource(model *flow.Model, out []finding.GroupOutcome) []finding.GroupOutcome {
+	for _, f := range model.Flows {
+		if f.LeadsToLostSource() {
+			out = slices.DeleteFunc(out, func(g finding.GroupOutcome) bool { return g.Flow == f.Name() })
+		}
+	}
+	return out
+}
+
+// withDepartedGroups adds an outcome for each group that has finished its move, and that no flow checks.
+func withDepartedGroups(model *flow.Model, out []finding.GroupOutcome) []finding.GroupOutcome {
+	isChecked := map[string]bool{} // with two flows, each usually excludes the groups of the other
+	for _, g := range out {
+		isChecked[g.Group] = true
+	}
+	for _, f := range model.Flows {
+		for _, id := range f.DepartedGroups() {
+			if isChecked[id] {
+				continue
+			}
+			moved := finding.GroupOutcome{
+				Flow:         f.Name(),
+				Group:        id,
+				Outcome:      finding.OutcomeResumes,
+				Moved:        true,
+				Text:         "has moved to " + f.Target,
+				Duplicates:   finding.CountBetween(0, 0),
+				Skipped:      finding.CountBetween(0, 0),
+				Unreplicated: finding.CountBetween(0, 0),
+				Missing:      finding.CountBetween(0, 0),
+			}
+			if r := f.Retirement; r != nil && !r.Unreplicated.IsZeroCount() {
+				moved.Unreplicated = &finding.CountRange{} // unknown: the flow's count may be of other topics
+			}
+			out = append(out, moved)
+		}
+	}
+	return out
+}

@@ -1,0 +1,75 @@
+package outcome
+
+import (
+	"fmt"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+)
+
+// Objection is what the checks hold against a Decision. That MirrorMaker 2 will not finish its work can follow from
+// any of them, such as from a failed task or a missing ACL, and from the severity that the user gives a finding.
+type Objection int
+
+const (
+	NoObjection Objection = iota
+	// NotChecked means that the checks which tell a broken flow from a new one could not run.
+	NotChecked
+	// Info, Warning and Fault stand for a finding of info, warning or error severity that explains the partition's state.
+	Info
+	Warning
+	Fault
+	// NoStreamsState is the fault that a Kafka Streams application would lack its changelog topics.
+	NoStreamsState
+)
+
+// Worsen is the only way in which findings bear on an outcome. It withdraws the expectation that MirrorMaker 2 will
+// catch up. If it changes an unknown or bad outcome, then to a fault or a stall, so it never makes a group healthy.
+func (d Decision) Worsen(objection Objection) Decision {
+	row, prediction := d.row, Predict(d.row)
+	switch {
+	case objection == NoObjection:
+		return d
+	case objection == NoStreamsState:
+		return d.with(finding.OutcomeRecordsMissing, &finding.ResumePoint{
+			Why:          "its changelog topics are not replicated",
+			Unreplicated: prediction.Unreplicated,
+			LacksState:   true,
+		})
+	case objection == Fault:
+		return d.withFault()
+	case isJudgedByRecords(row) || !prediction.lacksOffsetOrRecords() || d.Assessment.Status == StatusPending:
+		return d
+	case objection == Warning || prediction.Missing != nil:
+		resume := prediction.ResumePoint
+		resume.Stalled = d.Assessment.Status == StatusUnknown
+		return d.with(prediction.Outcome, &resume)
+	case objection == NotChecked:
+		return d.unknownWithoutOffset()
+	case d.Outcome == finding.OutcomeResumes: // with a finding, the lack of an offset no longer counts as harmless
+		return d.awaitingOffset()
+	}
+	return d
+}
+
+// withFault returns the outcome if no further records, checkpoints or commits can be expected.
+func (d Decision) withFault() Decision {
+	row, prediction := d.row, Predict(d.row)
+	backlog := row.Progress()
+	switch {
+	case prediction.Outcome == finding.OutcomeNoOffset && backlog.HasDatedBacklog() && backlog.WasNeverReplicated:
+		return d.with(finding.OutcomeRecordsMissing, &finding.ResumePoint{
+			Why:          fmt.Sprintf("%s-%d has %s, and none has been replicated", row.Topic, row.Part, flow.FormatBacklog(backlog)),
+			Unreplicated: prediction.Unreplicated,
+		})
+	case isJudgedByRecords(row):
+		return d
+	case prediction.Outcome != finding.OutcomeResumes:
+		return d.with(prediction.Outcome, &prediction.ResumePoint)
+	case hasTooManyDuplicates(row):
+		return d.with(finding.OutcomeDuplicates, &prediction.ResumePoint)
+	case awaitsRecords(row):
+		return d.with(pendingOutcome(row, describeLag(row), true))
+	}
+	return d
+}
