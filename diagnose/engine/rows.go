@@ -24,27 +24,36 @@ type assessedPartition struct {
 func buildRows(f *flow.Flow, e *engine, into []finding.PartitionResult) []assessedPartition {
 	findings := e.findingsOfFlow(f)
 	rows := make([]assessedPartition, len(f.GroupPartitions))
+	causes := make([]*candidate, len(rows))
+	unknown := map[int]outcome.Assessment{} // by index into rows
 	usual := map[string]string{"exact": notCompared}
 	for i, partition := range f.GroupPartitions {
 		decision := outcome.Decide(partition)
 		a, row := decision.Assessment, &into[i]
 		*row = baseRow(f, partition, a, usual)
-		cause := e.causeOf(partition, a, findings)
-		if cause != nil {
-			attachCause(row, a, cause)
+		causes[i] = e.causeOf(partition, a, findings)
+		if causes[i] != nil {
+			attachCause(row, a, causes[i])
 		} else if a.Status == outcome.StatusBlocked {
 			a.UnknownReason = e.setStatusWithoutCause(row, partition, a)
 		}
-		setOutcome(row, decision.Worsen(objectionTo(row, a, cause)))
-		if c := e.reportUnexplainedOutcome(partition, row, cause); c != nil {
-			row.Status, row.Disposition = c.finding.CodeText, finding.DispositionFaulty
-		} else if row.Status == outcome.StatusUnknown {
-			e.recordUnknownRow(f, partition, a)
+		setOutcome(row, decision.Worsen(objectionTo(row, a, causes[i])))
+		if row.Status == outcome.StatusUnknown {
+			unknown[i] = a
 		}
 		if lacksTheSame := i > 0 && len(row.Unknown) > len(usual) && maps.Equal(row.Unknown, into[i-1].Unknown); lacksTheSame {
 			row.Unknown = into[i-1].Unknown
 		}
 		rows[i] = assessedPartition{result: row, partition: partition, stage: a.Stage}
+	}
+	// A bad outcome can raise the severity of a finding that several rows share. All outcomes are final before that,
+	// so that none depends on the order of the rows.
+	for i, row := range rows {
+		if c := e.reportUnexplainedOutcome(row.partition, row.result, causes[i]); c != nil {
+			row.result.Status, row.result.Disposition = c.finding.CodeText, finding.DispositionFaulty
+		} else if a, isUnknown := unknown[i]; isUnknown {
+			e.recordUnknownRow(f, row.partition, a)
+		}
 	}
 	return rows
 }
