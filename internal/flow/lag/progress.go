@@ -28,6 +28,9 @@ type Progress struct {
 	OldestTimestampMs int64
 	// LastProgressMs is when the connector last wrote an offset sync or stored an offset for the partition.
 	LastProgressMs int64
+	// StaleStoredOffsetMs is the age of the connector's stored offset, if that is old and far below End. It proves no
+	// stall, because the later records may have just arrived.
+	StaleStoredOffsetMs int64
 
 	// HasAdvanced is set if the connector appears to have worked on the partition since the earlier observation. For some
 	// time, another producer on the target looks the same; ArrivalSince tells them apart.
@@ -85,6 +88,7 @@ func Measure(o *Observation, earlier *Progress) Progress {
 	m.rememberOpenTransaction()
 	p.OpenTransaction = m.openTransaction()
 	p.AgeMs = m.age()
+	p.StaleStoredOffsetMs = m.staleStoredOffsetMs()
 	p.Standstill = m.standstill()
 	p.CatchUp = m.catchUp()
 	p.State = m.state()

@@ -117,3 +117,13 @@ func (m measurement) standstill() Standstill {
 	}
 	return Standstill{Offsets: growth, DurationMs: durationMs}
 }
+
+func (m measurement) staleStoredOffsetMs() int64 {
+	stored := m.seen.Stored.OrZero()
+	ageMs := m.seen.SnapshotEndMs - stored.Time
+	mayHaveBacklog := m.End-1-stored.Offset > m.Allowance.ForFault
+	if stored.Time <= 0 || ageMs < m.seen.Deadlines.FaultMs || !mayHaveBacklog {
+		return 0
+	}
+	return ageMs
+}

@@ -48,16 +48,11 @@ func describeStandstill(f *flow.Flow, rows []flow.GroupPartition) string {
 // oldStoredOffsetReason returns a reason if a stall is possible but there is only one snapshot: the source connector
 // stored its offset long ago, and the source has later records. This proves no fault, because they may have just arrived.
 func oldStoredOffsetReason(row flow.GroupPartition) *snapshot.UnknownReason {
-	f, progress := row.Flow, row.Progress()
-	if f.InPreviousSnapshot() != nil || f.SourceConnectorDownReason() != "" {
+	f, ageMs := row.Flow, row.Progress().StaleStoredOffsetMs
+	if ageMs == 0 || f.InPreviousSnapshot() != nil || f.SourceConnectorDownReason() != "" {
 		return nil
 	}
-	stored := f.LastReplicatedOffset(row.Topic, row.Part).OrZero()
-	ageMs, deadlineMs := f.Model.SnapshotEndMs-stored.Time, f.ReplicationDeadlines().FaultMs
-	mayHaveBacklog := progress.End-1-stored.Offset > progress.Allowance.ForFault
-	if stored.Time <= 0 || ageMs < deadlineMs || !mayHaveBacklog {
-		return nil
-	}
+	deadlineMs := f.ReplicationDeadlines().FaultMs
 	return &snapshot.UnknownReason{
 		Code: "one-look",
 		Why: "the source connector stored its offset " + finding.FormatAge(ageMs) + " ago and the source has later " +
