@@ -3,6 +3,7 @@ package engine
 import (
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/checks/replication"
 	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
@@ -61,16 +62,18 @@ func progressRechecks(model *flow.Model, r *finding.Report) []flow.RecheckReques
 // lagRechecks requests another snapshot if the waiting records may have arrived just before this one. After a standstill,
 // that snapshot is compared with the first, so that the time of the standstill still counts.
 func lagRechecks(model *flow.Model) []flow.RecheckRequest {
-	var mayBeStalled, isStalled, mayBeSlow bool
+	var mayBeStalled, isStalled, mayBeBurst bool
 	for _, s := range model.CheckSubjects(finding.PerPartition) {
 		if flow.MayBeReplicatedPartition(model, s) {
 			p := s.Row.Progress()
 			mayBeStalled = mayBeStalled || p.Standstill.IsUnconfirmed()
 			isStalled = isStalled || p.Standstill.HadBacklog
-			mayBeSlow = mayBeSlow || p.CatchUp.Length == lag.MayBeLong && s.Flow.InPreviousSnapshot() == nil
+			if s.Flow.InPreviousSnapshot() == nil {
+				mayBeBurst = mayBeBurst || p.CatchUp.Length == lag.MayBeLong || replication.HasUnreportedStall(s.Row)
+			}
 		}
 	}
-	if isStalled || !mayBeStalled && !mayBeSlow {
+	if isStalled || !mayBeStalled && !mayBeBurst {
 		return nil
 	}
 	return []flow.RecheckRequest{{Groups: []string{"*"}, AfterMs: lag.PickupMs, CompareWithFirstSnapshot: mayBeStalled}}

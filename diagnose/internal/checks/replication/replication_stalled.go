@@ -96,6 +96,9 @@ func stallUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownRea
 	if s.Row.Progress().Standstill.Offsets > 0 {
 		return standstillReason(s.Flow)
 	}
+	if HasUnreportedStall(s.Row) {
+		return unreportedStallReason(s.Flow)
+	}
 	if p.nextUnknown != nil {
 		return p.nextUnknown
 	}

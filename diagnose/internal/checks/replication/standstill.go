@@ -7,6 +7,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/lag"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -43,6 +44,33 @@ func describeStandstill(f *flow.Flow, rows []flow.GroupPartition) string {
 		"restarting or has stopped replicating; %s",
 		finding.FormatAge(shortestMs), finding.CountWithNoun(len(rows), "partition"),
 		first.Topic, first.Part, finding.CountWithNoun(int(offsets), "offset"), history, advice)
+}
+
+// HasUnreportedStall reports whether a partition is stalled, although no group's outcome and no finding on a stall says so.
+func HasUnreportedStall(row flow.GroupPartition) bool {
+	f, progress := row.Flow, row.Progress()
+	if progress.State != lag.Stalled || len(f.GroupsOnPartition(row.Topic, row.Part)) > 0 || !canJudgeBacklog(f) {
+		return false
+	}
+	isProved := findOverdueBacklog(row) != nil && backlogUnknownReason(f.Model, flow.CheckSubject{Flow: f, Row: row}) == nil
+	return !isProved && !progress.OpenTransaction.HasStoppedReplication
+}
+
+var unreportedStallCache flow.Cache[*snapshot.UnknownReason]
+
+// unreportedStallReason returns one "not checked" reason for all such partitions of the flow. There must be one.
+func unreportedStallReason(f *flow.Flow) *snapshot.UnknownReason {
+	return unreportedStallCache.PerFlow(f, func(f *flow.Flow) *snapshot.UnknownReason {
+		rows := slices.DeleteFunc(replicatedPartitions(f), func(row flow.GroupPartition) bool { return !HasUnreportedStall(row) })
+		var records int64
+		for _, row := range rows {
+			records += row.Progress().Records
+		}
+		why := fmt.Sprintf("nothing shows work on about %s in %s that no group consumes (such as %s-%d); if that stays so, "+
+			"check MirrorMaker 2's log for errors about these topics", finding.CountWithNoun(int(records), "record"),
+			finding.CountWithNoun(len(rows), "partition"), rows[0].Topic, rows[0].Part)
+		return &snapshot.UnknownReason{Code: ReasonNoProgress, Why: why}
+	})
 }
 
 // oldStoredOffsetReason returns a reason if a stall is possible but there is only one snapshot: the source connector
