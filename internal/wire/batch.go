@@ -25,6 +25,7 @@ const (
 	atFirstTime  = 27
 	atMaxTime    = 35
 	atProducer   = 43
+	atSequence   = 53
 	atCount      = 57
 	headerSize   = 61
 
@@ -42,6 +43,7 @@ type batch struct {
 	firstTime  int64
 	maxTime    int64
 	producer   int64
+	sequence   int32
 	count      int
 	records    []byte
 }
@@ -74,6 +76,7 @@ func nextBatch(b []byte, from int64) (bt batch, rest []byte, ok bool, err error)
 	bt.firstTime = int64(binary.BigEndian.Uint64(raw[atFirstTime:]))
 	bt.maxTime = int64(binary.BigEndian.Uint64(raw[atMaxTime:]))
 	bt.producer = int64(binary.BigEndian.Uint64(raw[atProducer:]))
+	bt.sequence = int32(binary.BigEndian.Uint32(raw[atSequence:]))
 	bt.count = int(int32(binary.BigEndian.Uint32(raw[atCount:])))
 	bt.records = raw[headerSize:]
 	if delta < 0 || bt.base < 0 || bt.last < bt.base || bt.count < 0 {
@@ -152,6 +155,7 @@ func (d *recordDecoder) decodeRecord(bt *batch, b []byte) (int64, error) {
 	if at != len(b) {
 		return 0, errors.New("a record has extra bytes after its fields")
 	}
+	d.rec.Sequence = bt.sequence + int32(od)
 	r := &d.rec.Record
 	r.Offset, r.LeaderEpoch, r.ProducerID = bt.base+od, bt.epoch, bt.producer
 	if r.Timestamp = bt.firstTime + td; bt.attr&attrLogAppendTime != 0 {

@@ -30,7 +30,8 @@ type PageQuery struct {
 type PageRecord struct {
 	kafka.Record
 	Control, Aborted, LogAppendTime bool
-	Transactional                   bool // the batch is transactional; also set for markers
+	Transactional                   bool  // the batch is transactional; also set for markers
+	Sequence                        int32 // the producer's number for the record; meaningless without a producer id
 }
 
 // PageResult summarizes one fetch from one partition. All records from the requested offset up to NextOffset were passed to the callback.

@@ -81,7 +81,9 @@ func (l *locator) partitionsOf(p *partitionPair) account.Partitions {
 	if p.src.err == nil {
 		source = &p.src.Bounds
 	}
-	return p.syncs.Partitions(source, p.dst.Bounds, p.locator())
+	partitions := p.syncs.Partitions(source, p.dst.Bounds, p.locator())
+	partitions.Ledger = p.ledger
+	return partitions
 }
 
 // boundProposals proposes, for each of the given indexes in l.positions, the lower bound from the offset syncs.

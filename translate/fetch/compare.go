@@ -62,6 +62,7 @@ func (l *locator) translateByRecords(ctx context.Context) {
 			todo = append(todo, p)
 		}
 	}
+	l.readEpochStarts(bctx, todo)
 	for turn := 0; turn < maxAttempts && len(todo) > 0 && b.exhausted() == "" && bctx.Err() == nil; turn++ {
 		l.comparePendingPartitions(bctx, todo)
 		todo = slices.DeleteFunc(todo, func(p *partitionPair) bool { return len(p.todo) == 0 })
@@ -84,6 +85,7 @@ func (l *locator) translateByRecords(ctx context.Context) {
 	l.checkMisplaced(bctx)
 	l.translateRepartitioned(bctx)
 	l.narrowPairs(bctx, blind)
+	l.compareUnreadRanges(bctx)
 	cutShort := l.abortCause(ctx)
 	if cutShort == nil {
 		l.stats.ExhaustedLimit = b.exhausted()
@@ -200,16 +202,18 @@ func (l *locator) compare(ctx context.Context, p *partitionPair, cacheSize int, 
 	p.wasRefreshed = false
 	src := l.newReader(ctx, p.from, cacheSize, p.src.Bounds, m)
 	dst := l.newReader(ctx, p.to, cacheSize, p.dst.Bounds, m)
+	sizeOf := func(from, to int64) int64 { return src.cache.estimateBytes(from) + dst.cache.estimateBytes(to) }
 	isLarge := false
 	o := p.matchOptions()
 	o.LimitReadsOnceFound = l.opts.LimitReadsOnceFound
 	o.FitsBudget = func(from, to int64) bool {
-		return m.affords(src.cache.estimateBytes(from) + dst.cache.estimateBytes(to))
+		return m.affords(sizeOf(from, to))
 	}
 	o.FitsShare = func(from, to int64) bool {
-		return src.cache.estimateBytes(from)+dst.cache.estimateBytes(to) <= min(m.left, l.budget.left())
+		return sizeOf(from, to) <= min(m.left, l.budget.left())
 	}
-	o.WantsProof = l.opts.WantsProof
+	o.KeepsProgress = l.opts.KeepsProgress
+	o.MayCompare = func(from, to int64) bool { return o.FitsShare(from, to) && l.takeComparisonBytes(sizeOf(from, to)) }
 	o.BeforeLargeRead = func() {
 		if !isLarge {
 			m.memory.exemptFromSharedLimit()
@@ -234,8 +238,11 @@ func (l *locator) compare(ctx context.Context, p *partitionPair, cacheSize int, 
 		return
 	}
 	l.accountForBounds(finder, found.at)
+	p.unreadBytes = 0
 	for n, i := range found.at {
 		a := &l.answers[i]
+		a.UnreadBytes = sizeOf(a.RecordMatch.Unread.Source, a.RecordMatch.Unread.Target)
+		p.unreadBytes = max(p.unreadBytes, a.UnreadBytes)
 		isSettled := a.RecordMatch.Verdict == search.Exact && a.RecordMatch.Safe.Grade().Level != proof.Assumed
 		if noteFailure(a, m.failure); !isSettled && (found.wasRefused[n] || m.refused) {
 			p.todo = append(p.todo, i) // retry with a larger share of the budget; until then, keep this result

@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 	"github.com/mm2doctor/mm2doctor/translate/search"
 )
@@ -91,5 +92,7 @@ func toMatchRecord(r *wire.PageRecord) search.Record {
 	if r.Aborted {
 		flags |= search.Aborted
 	}
-	return fingerprint(&r.Record, flags)
+	record := fingerprint(&r.Record, flags)
+	record.Writer, record.Sequence = proof.WriterOf(r.ProducerID, r.Transactional), uint16(r.Sequence)
+	return record
 }

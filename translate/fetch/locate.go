@@ -7,8 +7,10 @@ import (
 	"fmt"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
+	"github.com/mm2doctor/mm2doctor/internal/offset/ledger"
 	"github.com/mm2doctor/mm2doctor/internal/offset/ranges"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
@@ -19,7 +21,6 @@ type Options struct {
 	CompareRecords      bool // compare user records; if false, use only offset syncs
 	Budget              ReadBudget
 	LimitReadsOnceFound bool         // read less once a matching record is found, at the cost of looser bounds; used by the follow command
-	WantsProof          bool         // read as much as the budget allows, where that may replace an assumption by a proof
 	Progress            func(string) // receives progress messages; never called concurrently
 	Parallelism         int          // partitions compared at once; 0 chooses by the budget
 	// SnapshotSyncs may be nil. It returns a partition's offset syncs from a saved snapshot, their number, and the snapshot's time in ms.
@@ -27,6 +28,13 @@ type Options struct {
 	SnapshotSyncs func(planner.TranslationRequest) (l ranges.OffsetLocator, syncs int, at int64)
 	// PageBytes is the size of the first fetch from a partition; default 64 KiB. Sequential scans double it up to 1 MiB.
 	PageBytes int
+	// Ledger returns what is known about two partitions, which the translation adds to. The caller must have checked
+	// that neither log was truncated or recreated since. Without it, or if it returns nil, nothing is known or kept.
+	Ledger func(from, to planner.ClusterPartition) *ledger.Partition
+	// KeepsProgress is set if the ledgers will be used again. The budget is then also spent on ranges that it cannot finish.
+	KeepsProgress bool
+	// ComparisonBytes, unless nil, limits the reading of ranges that nothing speaks against. What is read is subtracted.
+	ComparisonBytes *atomic.Int64
 }
 
 // Cluster is a cluster alias with its client. Client is nil if the cluster is assumed lost.
@@ -86,6 +94,7 @@ func newLocator(ctx context.Context, clusters []Cluster, ps []planner.Translatio
 	}
 	l.validateEpochs(ctx)
 	l.pairs = groupByPair(l.positions)
+	l.openLedgers()
 	return l
 }
 

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/internal/offset/ledger"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/offset/ranges"
 	"github.com/mm2doctor/mm2doctor/translate/planner"
@@ -25,6 +26,9 @@ type partitionPair struct {
 	syncsErr      error
 	src, dst      logOffsets
 	verified      *search.VerifiedRanges // nil unless offsets are translated round after round
+	ledger        *ledger.Partition
+	epochStarts   []int64 // of the log that the records were produced to
+	unreadBytes   int64   // what it would take to compare all that the offsets pass
 
 	readErr error                  // a failed read, which is not worth repeating in this round
 	missing map[int][]proof.Record // unconsumed source records not found on the target, by index into locator.positions
@@ -47,7 +51,7 @@ func (p *partitionPair) locator() ranges.OffsetLocator {
 
 func (p *partitionPair) matchOptions() search.Options {
 	return search.Options{Isolation: p.syncs.Isolation, HasOtherProducers: p.syncs.HasSameTopicName, Reverse: p.syncs.IsFailback,
-		Replication: p.syncs.Replication, Verified: p.verified, Topics: p.syncs.Topics}
+		Replication: p.syncs.Replication, Verified: p.verified, Topics: p.syncs.Topics, Ledger: p.ledger, EpochStarts: p.epochStarts}
 }
 
 func groupByPair(ps []planner.TranslationRequest) []*partitionPair {

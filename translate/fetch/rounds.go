@@ -9,6 +9,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
+	"github.com/mm2doctor/mm2doctor/internal/offset/ledger"
 	"github.com/mm2doctor/mm2doctor/translate/planner"
 	"github.com/mm2doctor/mm2doctor/translate/search"
 )
@@ -28,6 +29,7 @@ type LogIdentity struct {
 
 type verifiedPartition struct {
 	search.VerifiedRanges
+	ledger      ledger.Partition
 	logs        LogIdentity
 	usedInRound int
 }
@@ -47,6 +49,7 @@ func (si *SyncIndex) verifiedRanges(p *partitionPair, logs LogIdentity) *search.
 		si.verified[tp] = &verifiedPartition{logs: logs}
 	}
 	si.verified[tp].usedInRound = si.round
+	p.ledger, p.epochStarts = &si.verified[tp].ledger, si.verified[tp].EpochStarts
 	return &si.verified[tp].VerifiedRanges
 }
 

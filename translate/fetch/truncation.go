@@ -50,7 +50,11 @@ func epochLimits(ctx context.Context, c *wire.Client, queries []wire.EpochQuery)
 	if c == nil {
 		return nil
 	}
-	leaders := leaderEpochs(ctx, c, queries)
+	topics := make([]string, len(queries))
+	for i, q := range queries {
+		topics[i] = q.Topic
+	}
+	leaders := leaderEpochs(ctx, c, topics)
 	limits, isAsked := map[wire.EpochQuery]int64{}, map[wire.EpochQuery]bool{}
 	var ended []wire.EpochQuery
 	for _, q := range queries {
@@ -84,11 +88,7 @@ func epochLimits(ctx context.Context, c *wire.Client, queries []wire.EpochQuery)
 	return limits
 }
 
-func leaderEpochs(ctx context.Context, c *wire.Client, queries []wire.EpochQuery) map[kafka.TopicPartition]int32 {
-	topics := make([]string, len(queries))
-	for i, q := range queries {
-		topics[i] = q.Topic
-	}
+func leaderEpochs(ctx context.Context, c *wire.Client, topics []string) map[kafka.TopicPartition]int32 {
 	slices.Sort(topics)
 	md, err := c.Metadata(ctx, slices.Compact(topics))
 	if err != nil {

@@ -99,7 +99,7 @@ func (p *Planner) Plan(ctx context.Context, sel planner.Selection) (*plan.Plan, 
 	if err := cmp.Or(ctx.Err(), withKind(err)); err != nil {
 		return nil, p.stats, err
 	}
-	answers, err := p.locate(ctx, wants.OffsetsToTranslate(), limit, sel.Options.RequireProof)
+	answers, err := p.locate(ctx, wants.OffsetsToTranslate(), limit)
 	if err != nil {
 		return nil, p.stats, err
 	}
@@ -192,11 +192,11 @@ func (p *Planner) checkReachable() error {
 }
 
 // locate translates offsets. It reads records and offset syncs from live clusters, and otherwise uses the stored snapshot.
-func (p *Planner) locate(ctx context.Context, ps []planner.TranslationRequest, limit fetch.ReadBudget, wantsProof bool) ([]planner.TranslationResult, error) {
+func (p *Planner) locate(ctx context.Context, ps []planner.TranslationRequest, limit fetch.ReadBudget) ([]planner.TranslationResult, error) {
 	if !p.session.IsLive() {
 		return planner.TranslateOffline(p.snap, ps), nil
 	}
-	opts := fetch.Options{CompareRecords: !p.opts.NoRecords, Budget: limit, WantsProof: wantsProof, Progress: p.session.Progress}
+	opts := fetch.Options{CompareRecords: !p.opts.NoRecords, Budget: limit, Progress: p.session.Progress}
 	older := planner.NewSnapshotSyncs(p.opts.SavedSnapshot, p.snap)
 	if p.opts.SavedSnapshot != nil {
 		opts.SnapshotSyncs = older.LocatorForPartition

@@ -88,7 +88,9 @@ type TranslationResult struct {
 	HasStaleSyncs bool
 	// OverBudget is set if the record comparison is missing or inconclusive because the read budget ran out.
 	OverBudget bool
-	SyncBounds *SyncBounds
+	// UnreadBytes estimates the size of RecordMatch.Unread on both clusters. The groups of a partition share those ranges.
+	UnreadBytes int64
+	SyncBounds  *SyncBounds
 	// RecordMatch is the result of comparing records; nil if none were compared.
 	RecordMatch *search.Translation
 	// Account says where the ranges of the target log were replicated from. It is used to check that an offset which

@@ -69,7 +69,7 @@ func (p *drafter) route(topic string) route {
 // topicFacts returns what the configuration says about a source topic and its target topic. A fact that is unknown is
 // false here, and may still be detected when the records are read.
 func (p *drafter) topicFacts(topic, target string) search.TopicFacts {
-	facts := search.TopicFacts{IsCompacted: isCompacted(p.from, topic) || isCompacted(p.to, target),
+	facts := search.TopicFacts{IsReturn: p.sel.Reverse, IsCompacted: isCompacted(p.from, topic) || isCompacted(p.to, target),
 		IgnoresTargetOnly: len(p.sel.Options.IgnoreTargetOnly) > 0 && (p.ignoresTargetOnly(target) || p.ignoresTargetOnly(topic))}
 	if !p.sel.NoMirrorMaker && target != "" {
 		facts.IsFiltered = p.flow.HasTransforms() || p.flow.ToleratesErrors()

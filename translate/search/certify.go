@@ -7,6 +7,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
 	"github.com/mm2doctor/mm2doctor/internal/offset/account"
+	"github.com/mm2doctor/mm2doctor/internal/offset/ledger"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/translate/search/align"
 )
@@ -16,13 +17,14 @@ type TopicFacts struct {
 	IsCompacted       bool // the cleanup.policy of either includes compact
 	HasMarkers        bool // the replicator writes in transactions (KIP-618)
 	IsFiltered        bool // a transform may drop records
+	IsReturn          bool // the groups return to the cluster that their producers first wrote to
 	IgnoresTargetOnly bool // --ignore-target-only
 }
 
 // Partitions describes a source log and its target log to package account, without any records. The upstream offset of
 // each sync must be an offset of source.
 func (t TopicFacts) Partitions(source, target proof.Range, syncs []syncstore.Sync) account.Partitions {
-	p := account.Partitions{Source: account.Log{Range: source}, Target: account.Log{Range: target}, Effort: account.Normal,
+	p := account.Partitions{Source: account.Log{Range: source}, Target: account.Log{Range: target}, IsReturn: t.IsReturn,
 		IsCompacted: t.IsCompacted, HasMarkers: t.HasMarkers, MayHaveHoles: t.IsFiltered, IgnoresTargetOnly: t.IgnoresTargetOnly}
 	for _, s := range syncs {
 		p.Syncs = append(p.Syncs, proof.OffsetPair{Source: s.Upstream, Target: s.Downstream})
@@ -76,9 +78,6 @@ func (l *Locator) Certify(proposals ...*Proposal) error {
 		if v := l.options.Verified; v != nil && !isOverBudget && !isForOneGroup {
 			v.proofs.remember(p.Safe.Stored())
 		}
-	}
-	if v := l.options.Verified; v != nil {
-		v.proofs.ledger = found.ReusableEntries()
 	}
 	return nil
 }
@@ -143,6 +142,9 @@ func (p *Proposal) settle(found *account.Account, asked account.Proposal) {
 		}
 	}
 	p.High, p.TargetOnly = found.HighestPossible(asked.Commit, p.Safe, p.High), found.TargetOnlyBelow(p.Offset)
+	if p.Safe.Grade().IsAssumedOrUnverified() || p.Obstacle != nil {
+		p.Unread = found.UnreadBelow(asked.Offset)
+	}
 }
 
 // DescribeObstacle says why a translated offset was lowered to below the replica of the first unconsumed record.
@@ -190,17 +192,21 @@ func (l *Locator) openSurvey() *account.Survey {
 	p.Source.Reader, p.Target.Reader = fingerprintReader{from, l.fields, l.options.BeforeLargeRead}, fingerprintReader{to, l.fields, l.options.BeforeLargeRead}
 	p.Syncs, p.IsFailback, p.KeepsTimestamps = l.syncPairs(), l.options.Reverse, l.partition.KeepsTimestamps
 	p.SkipsAborted = l.options.Reverse || l.options.Isolation != align.ReadUncommitted
-	switch p.Affords = l.options.FitsShare; {
-	case l.options.WantsProof:
-		p.Effort, p.Affords = account.Thorough, l.options.FitsBudget
-	case l.options.LimitReadsOnceFound:
-		p.Effort = account.Quick
-	}
-	if p.Affords == nil {
+	if p.Affords = l.options.FitsShare; p.Affords == nil {
 		p.Affords = l.options.FitsBudget
 	}
-	if v := l.options.Verified; v != nil {
-		p.Earlier = v.proofs.ledger
+	if p.MayCompare = l.options.MayCompare; p.MayCompare == nil {
+		p.MayCompare = p.Affords
+	}
+	if l.options.Reverse {
+		p.Target.EpochStarts = l.options.EpochStarts
+	} else {
+		p.Source.EpochStarts = l.options.EpochStarts
+	}
+	p.Ledger, p.KeepsProgress, p.WidestRead = l.options.Ledger, l.options.KeepsProgress, l.options.WidestRead
+	if fields := uint8(l.fields &^ FieldHeaders); p.Ledger != nil && p.Ledger.Fields != fields {
+		// Whether headers are compared depends on what the source still holds, and that must not void a proof.
+		*p.Ledger = ledger.Partition{Fields: fields}
 	}
 	l.survey = account.NewSurvey(p)
 	return l.survey
@@ -247,8 +253,6 @@ func (r fingerprintReader) OffsetAt(ms int64) (int64, error) { return offsetAt(r
 // earlierProofs keeps the results of earlier checks of one partition. A caller that translates repeatedly then need not
 // check the whole target log each time.
 type earlierProofs struct {
-	// ledger lists target ranges that are known to be one-to-one copies of source ranges. It may be nil.
-	ledger  *proof.Ledger
 	results []proof.Stored // ascending by commit
 }
 

@@ -130,7 +130,8 @@ func TestQuickSearchReadsFewPages(t *testing.T) {
 			if c.timed {
 				s, d = timedSyntheticLog{src}, timedSyntheticLog{dst}
 			}
-			m := NewLocator(s, d, c.syncs, Options{Isolation: align.ReadUncommitted, LimitReadsOnceFound: true})
+			later := func(from, to int64) bool { return false } // ranges that nothing speaks against can wait
+			m := NewLocator(s, d, c.syncs, Options{Isolation: align.ReadUncommitted, LimitReadsOnceFound: true, MayCompare: later})
 			a, err := m.Translate(c.u)
 			if err != nil {
 				t.Fatal(err)

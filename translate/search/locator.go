@@ -7,6 +7,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
 	"github.com/mm2doctor/mm2doctor/internal/offset/account"
+	"github.com/mm2doctor/mm2doctor/internal/offset/ledger"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/translate/search/align"
 )
@@ -36,8 +37,16 @@ type Options struct {
 	// FitsShare is like FitsBudget, but is asked about optional reads, which can only raise the evidence level. If it
 	// refuses one, the offset need not be retried with a larger share of the read budget.
 	FitsShare func(from, to int64) bool
-	// WantsProof makes the Locator read as much as the budget allows, where that may replace an assumption by a proof.
-	WantsProof bool
+	// MayCompare is like FitsShare, for a range that nothing speaks against. The caller may put such reads off.
+	MayCompare func(from, to int64) bool
+	// Ledger, unless nil, has the known origins of the records in the log where the groups resume. Certify adds to it.
+	Ledger *ledger.Partition
+	// KeepsProgress is set if the Ledger will be used again, so that it pays to begin a comparison that cannot be finished.
+	KeepsProgress bool
+	// WidestRead, unless 0, is the most offsets that Certify compares in memory and not as a stream.
+	WidestRead int64
+	// EpochStarts has the first offset of each leader epoch of the log that the records were produced to.
+	EpochStarts []int64
 	// Topics is what the configuration and the operator say about the two topics, such as whether they are compacted.
 	Topics TopicFacts
 	// The Locator calls BeforeLargeRead before it loads more than largeWindow offsets, so that the caller can limit memory use.
@@ -281,7 +290,7 @@ func (l *Locator) evictComparisons() {
 func (f RecordFields) window(side PartitionReader, from, to int64) (proof.RecordRange, error) {
 	w := proof.RecordRange{From: from, To: to, Records: make([]proof.Record, 0, to-from)}
 	err := scan(side, from, to, func(r Record) {
-		x := proof.Record{Offset: r.Offset, Time: r.Time, Fingerprint: f.id(r)}
+		x := proof.Record{Offset: r.Offset, Time: r.Time, Fingerprint: f.id(r), Sequence: r.Sequence, Writer: r.Writer}
 		if r.HasFlags(TransactionMarker) {
 			x.Kind = proof.TransactionMarker
 		} else if r.HasFlags(Aborted) {

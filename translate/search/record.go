@@ -14,6 +14,9 @@ type Record struct {
 	Value   uint64
 	Headers uint64
 	Flags   RecordFlags
+	// Sequence and Writer come from the header of the batch, and are never compared.
+	Sequence uint16
+	Writer   proof.Writer
 }
 
 // RecordFlags is a set of properties of a record, such as having a null key or belonging to an aborted transaction.

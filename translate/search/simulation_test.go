@@ -40,12 +40,15 @@ type history struct {
 
 // writers are the faults that make the target log arbitrary: it is no longer the work of one replicator that only ever rewinds.
 type writers struct {
-	ProducersMoved bool // other producers write one block of records
-	FanIn          bool // another flow writes throughout
-	GivesUp        bool // a second pass is given up, and replication goes on where the first one stopped
-	SkipsAhead     bool // replication jumps over source records
-	Drops, Swaps   bool // a filter; retries with several requests in flight
-	Twice          bool // for a while, a second replicator writes the same records with a delay
+	ProducersMoved   bool // other producers write one block of records
+	FanIn            bool // another flow writes throughout
+	GivesUp          bool // a second pass is given up, and replication goes on where the first one stopped
+	SkipsAhead       bool // replication jumps over source records
+	Drops, Swaps     bool // a filter; retries with several requests in flight
+	Twice            bool // for a while, a second replicator writes the same records with a delay
+	MissesTruncation bool // replication goes on at its stored offset after the source has lost its tail
+	// Replicator and Others are the kinds of batch that MirrorMaker 2, unless it uses transactions, and other producers write.
+	Replicator, Others proof.Writer
 }
 
 func drawWriters(g *draw) writers {
@@ -80,6 +83,9 @@ type simulation struct {
 	origins        []int64 // source offset by target offset; -1 for markers, target-only records and records of a truncated tail
 	syncs          []syncstore.Sync
 	produced       int
+	epochStarts    []int64 // of the source
+	replicator     proof.Writer
+	sequence       uint16 // of the replicator's next record
 	truth          *truth
 }
 
@@ -137,7 +143,7 @@ func drawSimulations(yield func(uint64, *simulation) bool) {
 func simulate(seed uint64, mostRecords int, w writers) *simulation {
 	g := newDraw(seed)
 	s := &simulation{history: drawHistory(g, mostRecords), g: g, source: &indexedLog{mem: mem{page: 4096}}, target: &indexedLog{mem: mem{page: 4096}}}
-	s.writers = w
+	s.writers, s.replicator = w, w.Replicator
 	s.produce(s.Records)
 	at := int64(0)
 	if s.BeginsLate {
@@ -195,6 +201,9 @@ func (s *simulation) truncate(from int64) int64 {
 		}
 	}
 	s.produce(s.g.between(1, s.Records/2))
+	if s.epochStarts = append(s.epochStarts, cut); s.MissesTruncation && end <= s.source.bounds.End {
+		return end
+	}
 	return cut
 }
 
@@ -252,7 +261,7 @@ func (s *simulation) disturb(from, to, end int64) int64 {
 }
 
 func (s *simulation) writeTargetOnly(time int64) {
-	s.put(Record{Key: 1 << 40, Value: 1<<40 + s.g.Uint64N(1<<40), Time: time}, -1)
+	s.put(Record{Key: 1 << 40, Value: 1<<40 + s.g.Uint64N(1<<40), Time: time, Writer: s.Others}, -1)
 }
 
 func (s *simulation) put(r Record, origin int64) {
@@ -270,6 +279,11 @@ func (s *simulation) put(r Record, origin int64) {
 func (s *simulation) replicate(from, to int64) {
 	var waiting *syncstore.Sync
 	untilSync := 0
+	if s.Markers {
+		s.replicator = proof.Transactional
+	} else if s.replicator.Kind() == proof.Idempotent {
+		s.replicator, s.sequence = s.replicator+1, 0
+	}
 	records := s.source.rs[from:to]
 	if s.Swaps {
 		records = slices.Clone(records)
@@ -290,7 +304,8 @@ func (s *simulation) replicate(from, to int64) {
 		if waiting != nil && (s.Syncs != "bursty" || s.g.IntN(400) == 0) {
 			s.syncs, waiting = append(s.syncs, *waiting), nil
 		}
-		r.Flags = 0
+		r.Flags, r.Writer, r.Sequence = 0, s.replicator, s.sequence
+		s.sequence++
 		s.put(r, r.Offset)
 		if s.Markers && s.g.IntN(30) == 0 {
 			s.put(Record{Flags: TransactionMarker}, -1)

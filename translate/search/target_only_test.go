@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
-	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 )
 
 // Producers often move first, and write to the target while the consumers drain the source. However many records they have written after
@@ -44,13 +43,6 @@ func TestTargetOnlyRecordsAreNotSkipped(t *testing.T) {
 					to := logFrom(shift, slices.Concat(uniqueRecords(0, consumed), uniqueRecords(10_000, 10_000+targetOnly), source.replicas)...)
 					a, err := NewLocator(from, to, c.syncs, c.o).Translate(consumed)
 					const want = consumed + shift
-					if source.start > 0 && c.syncs == nil && source.tail != nil { // they look like replicas of the deleted records, and the plan must say so
-						grade := a.Safe.Grade()
-						if err != nil || a.Offset != want+targetOnly || grade.Level != proof.Assumed || !grade.AssumedRange.Contains(want) {
-							t.Errorf("got %d (%+v), %v; want %d as assumed", a.Offset, grade, err, want+targetOnly)
-						}
-						return
-					}
 					mayBeLower := source.start > 0 // no record is left to compare
 					if err != nil || a.Offset > want || a.Offset < want && (!mayBeLower || a.Offset+a.MaxDuplicates < want) {
 						t.Errorf("got %d (%s, %s, up to %d duplicates), %v; want %d", a.Offset, a.Safe.Grade().Level, a.Reason, a.MaxDuplicates, err, want)
@@ -69,7 +61,7 @@ func regularSyncs(end, shift int64) (syncs []syncstore.Sync) {
 	return syncs
 }
 
-// The group has consumed all 10,000 source records, and the target has 5,000 more, too many for follow to read. The search
+// The group has consumed all 10,000 source records, and the target has 5,000 more. The search
 // expects other producers if both topics have the same name, but only the logs may decide what the group passes.
 func TestTopicNameDoesNotDecideSafety(t *testing.T) {
 	const consumed, shift = 10_000, 700

@@ -58,6 +58,8 @@ type Translation struct {
 	// TargetOnly counts the records that were seen below Offset and that only the target has, such as those of other
 	// producers. The group is assumed not to need them.
 	TargetOnly int64
+	// Unread is what a larger read budget would compare, which could change the evidence level or the offset.
+	Unread account.Unread
 	// Missing counts unconsumed records that the target lacks although it has later ones. In a range that the source has deleted, it counts
 	// one record per offset.
 	Missing int64

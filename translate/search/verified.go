@@ -22,8 +22,10 @@ const (
 // value is empty.
 type VerifiedRanges struct {
 	align.Ranges
-	fields RecordFields // the fields that the ranges' records were compared in
-	pause  int          // searches until the next extension
+	// EpochStarts keeps Options.EpochStarts for the caller, until the next leader election.
+	EpochStarts []int64
+	fields      RecordFields // the fields that the ranges' records were compared in
+	pause       int          // searches until the next extension
 	// proofs keeps the results of earlier checks that an offset skips no record.
 	proofs earlierProofs
 }

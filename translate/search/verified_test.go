@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
+	"github.com/mm2doctor/mm2doctor/internal/offset/ledger"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/translate/search/align"
 )
@@ -56,7 +57,7 @@ func TestVerifiedRangesInSimulation(t *testing.T) {
 		if *firstSeed == 0 && seed%4 != 3 { // each partition is translated 25 times, so the default run takes fewer
 			continue
 		}
-		g, verified, observed := s.g, &VerifiedRanges{}, 0
+		g, verified, known, observed := s.g, &VerifiedRanges{}, &ledger.Partition{}, 0
 		targetEnd := max(s.earliestReplay(), s.target.bounds.End-g.between64(0, 3000))
 		sourceEnd, step := s.source.bounds.Start, pick(g, []int64{3, 40, 400})
 		var offsets []int64
@@ -80,7 +81,7 @@ func TestVerifiedRangesInSimulation(t *testing.T) {
 			left := int64(math.MaxInt64)
 			now.Quick = true
 			l := now.locator(offsets, &left)
-			l.options.Verified = verified
+			l.options.Verified, l.options.Ledger = verified, known
 			for _, offset := range offsets {
 				a, err := l.proposeByRanges(offset)
 				isFromRanges := a != nil
@@ -116,12 +117,17 @@ func plainReplication(records int) *simulation {
 	return s
 }
 
+type earlierRounds struct {
+	VerifiedRanges
+	ledger ledger.Partition
+}
+
 // translateCounting translates an offset of plainReplication at a moment, and returns the number of records that it read.
-func translateCounting(t *testing.T, s *simulation, v *VerifiedRanges, sourceEnd, committed int64) int {
+func translateCounting(t *testing.T, s *simulation, v *earlierRounds, sourceEnd, committed int64) int {
 	t.Helper()
 	now, left := s.upTo(sourceEnd, sourceEnd-50), int64(math.MaxInt64)
 	l := now.locator([]int64{committed}, &left)
-	l.options.Verified = v
+	l.options.Verified, l.options.Ledger = &v.VerifiedRanges, &v.ledger
 	if a, err := l.Translate(committed); err != nil || a.Offset != committed-50 || a.Verdict != Exact || a.Safe.Grade().Level != proof.Proved {
 		t.Fatalf("%d: %+v, %v", committed, a, err)
 	}
@@ -129,7 +135,7 @@ func translateCounting(t *testing.T, s *simulation, v *VerifiedRanges, sourceEnd
 }
 
 func TestVerifiedRangeReadsOnlyNewRecords(t *testing.T) {
-	s, v := plainReplication(20_000), &VerifiedRanges{}
+	s, v := plainReplication(20_000), &earlierRounds{}
 	translateCounting(t, s, v, 10_000, 9990)
 	for _, c := range []struct {
 		sourceEnd, committed int64
@@ -142,7 +148,7 @@ func TestVerifiedRangeReadsOnlyNewRecords(t *testing.T) {
 }
 
 func TestLaggingGroupReadsAhead(t *testing.T) {
-	s, v := plainReplication(20_000), &VerifiedRanges{}
+	s, v := plainReplication(20_000), &earlierRounds{}
 	translateCounting(t, s, v, 20_000, 1000)
 	translateCounting(t, s, v, 20_000, 1010)
 	for committed := int64(1020); committed < 1000+lookAhead; committed += 10 {
@@ -155,7 +161,7 @@ func TestLaggingGroupReadsAhead(t *testing.T) {
 func TestReadsDoNotGrowWithThroughput(t *testing.T) {
 	s := plainReplication(310_000)
 	for _, perRound := range []int64{10, 500, 1000, 5000, 100_000} {
-		v := &VerifiedRanges{}
+		v := &earlierRounds{}
 		for end := int64(10_000); end <= 10_000+3*perRound; end += perRound {
 			if got := translateCounting(t, s, v, end, end-20); got > 3*maxExtension {
 				t.Errorf("%d records a round: read %d", perRound, got)
@@ -177,7 +183,7 @@ func TestOffsetSyncOfRestartDropsRanges(t *testing.T) {
 		"of a restart":          {align.Sync{Source: 1110, Target: 1090}, true},
 		"later after a restart": {align.Sync{Source: 1200, Target: 1180}, true},
 	} {
-		s, v := plainReplication(1140), &VerifiedRanges{}
+		s, v := plainReplication(1140), &earlierRounds{}
 		translateCounting(t, s, v, 1140, 1100)
 		translateCounting(t, s, v, 1140, 1130)
 		v.Observe(c.sync)

@@ -17,6 +17,8 @@ type Account struct {
 	gaps []gap
 	// source and target reach from the log start offset to the log end offset of the two partitions.
 	source, target proof.Range
+	// hasHoles is set if there is a sign of transactions, compaction or a filter.
+	hasHoles bool
 	// mayHaveLostEquals is set if the source is compacted and has records with equal content. A target record may then
 	// be the replica of a record that compaction has removed, and not of the equal one that it was paired with.
 	mayHaveLostEquals bool
@@ -105,11 +107,26 @@ func (a *Account) Settle(p Proposal) Settlement {
 
 // certify has package proof check an offset, and adds the doubts about the evidence, which that package takes as true.
 func (a *Account) certify(c proof.Certificate) (proof.Offset, *proof.Obstacle) {
+	c.Before = a.uncontradicted(c.Before)
 	safe, obstacle := a.ledger.Certify(c)
 	if a.mayMatchByChance && safe.Value() > a.target.Start {
 		safe = safe.Assuming(proof.AssumeUniqueRecords)
 	}
 	return safe, obstacle
+}
+
+// uncontradicted lowers an earlier result to the first target-only record that was since found in its assumed range.
+func (a *Account) uncontradicted(before proof.Stored) proof.Stored {
+	if before.Level != proof.Assumed || before.Assumptions&proof.AssumeConsumedEarlier != 0 {
+		return before
+	}
+	for _, g := range a.gaps {
+		isAssumed := before.AssumedOffsets == 0 || before.AssumedRange.Contains(g.firstTargetOnly)
+		if g.isRefused && g.hasTargetOnly && isAssumed {
+			before.Offset = min(before.Offset, g.Start)
+		}
+	}
+	return before
 }
 
 // Check reports whether a group with this committed offset skips no record if it starts at a target offset, and returns
@@ -192,8 +209,13 @@ func (a *Account) settleBeyondLogEnd(p Proposal) Settlement {
 // source records, if package proof also accepted no other explanation for that whole range. Other producers may have
 // written such records.
 func (a *Account) refusedGapAt(offset int64) (gap, bool) {
+	g, isFound := a.gapAt(offset)
+	return g, isFound && g.isRefused
+}
+
+func (a *Account) gapAt(offset int64) (_ gap, isFound bool) {
 	i := sort.Search(len(a.gaps), func(i int) bool { return a.gaps[i].End > offset })
-	if i == len(a.gaps) || !a.gaps[i].isRefused || a.gaps[i].Start > offset {
+	if i == len(a.gaps) || a.gaps[i].Start > offset {
 		return gap{}, false
 	}
 	return a.gaps[i], true
@@ -214,6 +236,11 @@ func (a *Account) describe(p Proposal, safe int64, kind proof.ObstacleKind) *Obs
 		switch shift := e.Target.Start - e.Source.Start; e.Reason {
 		case proof.Empty:
 			empty += part.Len()
+		case proof.Compared:
+			if e.Source.End <= p.Commit && e.AssumptionsFor(p.Commit) == 0 {
+				consumed += part.Len()
+			}
+			reach = max(reach, e.Source.End)
 		case proof.Paired:
 			assumptions := e.AssumptionsFor(p.Commit)
 			if assumptions&proof.AssumeUniqueRecords == 0 {
@@ -289,6 +316,9 @@ func (a *Account) EndOfDuplicates(commit int64) (end int64) {
 		if e.IsIdentified() && e.Source.Start < commit {
 			end = min(e.Target.End, e.Target.Start+commit-e.Source.Start)
 		}
+		if e.Reason == proof.Compared && e.Source.End <= commit {
+			end = e.Target.End
+		}
 	}
 	for _, g := range a.gaps {
 		if g.hasLateReplica {
@@ -326,20 +356,6 @@ func (a *Account) TargetOnlyBelow(offset int64) (records int64) {
 		}
 	}
 	return records
-}
-
-// ReusableEntries returns the findings that a later Survey of the same two logs can use without reading the records
-// again (Partitions.Earlier). Of the newest 128 explained target ranges, it keeps those that are matched one to one
-// with source records, with certainty and without any assumption.
-func (a *Account) ReusableEntries() *proof.Ledger {
-	const most = 128
-	entries, from := a.ledger.Entries(), a.target.Start
-	if len(entries) > most {
-		from = entries[len(entries)-most].Target.Start
-	}
-	return a.ledger.Keep(func(e proof.Entry) bool {
-		return e.IsIdentified() && e.Assumptions == 0 && e.Target.End > from
-	})
 }
 
 // Assume returns an offset that is safe only on the assumptions a. It is for a target partition with records from

@@ -21,17 +21,21 @@ const (
 )
 
 // explore makes one round of reads for the gaps within needed, the target range that must be explained. A gap is a
-// target range whose records are not yet matched one to one with source records. explore tries its steps in order, and
-// stops after the first that has read anything.
+// target range whose records are not yet matched one to one with source records.
 func (s *Survey) explore(needed proof.Range) {
 	gaps := slices.DeleteFunc(slices.Clone(s.account.gaps), func(g gap) bool {
 		isNeeded := g.Intersect(needed).Len() > 0 || g.Len() == 0 && needed.Start <= g.Start && g.Start < needed.End
 		// A later gap matters too if replication went back there to below a committed offset. The source may have been
 		// truncated, which would make the earlier offset syncs wrong.
 		castsDoubt := g.isRewind() && g.Start >= needed.End && g.origins.End < s.highestCommit
-		return !isNeeded && !castsDoubt
+		return !isNeeded && !castsDoubt || g.isSettled
 	})
-	steps := []func([]gap, proof.Range){s.compareIfSmall, s.narrowSuspicious, s.findPairAtLogStart, s.compareIfAffordable, s.sample, s.identify}
+	s.takeFirstStep(gaps, needed, s.compareAtEpochStarts, s.compareIfSmall, s.narrowSuspicious, s.findPairAtLogStart,
+		s.compareIfAffordable, s.stream, s.followSequence, s.sample, s.identify)
+}
+
+// takeFirstStep tries the steps in order, and stops after the first that has read anything.
+func (s *Survey) takeFirstStep(gaps []gap, needed proof.Range, steps ...func([]gap, proof.Range)) {
 	for _, step := range steps {
 		if step(gaps, needed); s.hasReadMore || s.err != nil {
 			return
@@ -39,31 +43,74 @@ func (s *Survey) explore(needed proof.Range) {
 	}
 }
 
+// compareAtEpochStarts reads the first record of each leader epoch in the gaps that balance. If it agrees with the
+// record at its place in the other log, the checker counts across it.
+func (s *Survey) compareAtEpochStarts(gaps []gap, _ proof.Range) {
+	var pairs []proof.OffsetPair
+	for _, g := range gaps {
+		shift := g.End - g.origins.End
+		if s.account.hasHoles || g.isTail || g.surplus() != 0 && !(g.isHead && shift == 0) {
+			continue
+		}
+		for _, target := range s.epochStartsIn(g.Range, shift) {
+			if _, isRead := s.target.At(target); !isRead || !s.source.IsRead(proof.Range{Start: target - shift, End: target - shift + 1}) {
+				pairs = append(pairs, proof.OffsetPair{Source: target - shift, Target: target})
+			}
+		}
+	}
+	for _, p := range pairs {
+		if !permits(s.Affords, probeWidth, probeWidth) {
+			return
+		}
+		if s.readPair(p); s.differsAt(p) {
+			g, _ := s.account.gapAt(p.Target)
+			s.probe(g, proof.Range{Start: p.Target, End: p.Target + 1})
+			return
+		}
+	}
+}
+
+// epochStartsIn returns the offsets of a target range at which a leader epoch of either log begins. shift is a target
+// offset minus the source offset of the same record.
+func (s *Survey) epochStartsIn(r proof.Range, shift int64) []int64 {
+	starts := slices.Clone(s.Target.EpochStarts)
+	for _, source := range s.Source.EpochStarts {
+		starts = append(starts, source+shift)
+	}
+	return slices.DeleteFunc(starts, func(target int64) bool { return !r.Contains(target) })
+}
+
+// differsAt reports whether the records at both offsets were read, and are not equal.
+func (s *Survey) differsAt(p proof.OffsetPair) bool {
+	source, _ := s.source.At(p.Source)
+	target, _ := s.target.At(p.Target)
+	return source != nil && target != nil && source.Fingerprint != target.Fingerprint
+}
+
 // compareIfSmall reads the gaps (target ranges not yet matched with source records) and the source ranges that they
-// should come from, if that takes at most smallLog offsets of each log, and no more than s.Effort.
+// should come from, if that takes at most smallLog offsets of each log.
 func (s *Survey) compareIfSmall(gaps []gap, needed proof.Range) {
-	limit := min(smallLog, int64(s.Effort))
-	s.compare(gaps, needed, limit)
+	s.compare(gaps, needed, min(smallLog, s.WidestRead), s.Affords)
 	// A record is certainly target-only only if no source record equals it. To count such records, read the whole
 	// source log, if it is small enough.
 	isRefused := func(g gap) bool { return g.isRefused }
-	if slices.ContainsFunc(gaps, isRefused) && s.source.unreadCount(s.Source.Range) <= limit && s.affords(s.Source.Range, proof.Range{}) {
+	if slices.ContainsFunc(gaps, isRefused) && s.source.unreadCount(s.Source.Range) <= smallLog && s.affords(s.Source.Range, proof.Range{}) {
 		s.readSource(s.Source.Range)
 	}
 }
 
 // compareIfAffordable reads the gaps (target ranges not yet matched with source records) and the source ranges that
-// they should come from, if that takes at most s.Effort offsets of each log. It reads nothing if a gap has no accepted
+// they should come from, if that takes at most s.WidestRead offsets of each log. It reads nothing if a gap has no accepted
 // explanation, and so may hold records of other producers.
 func (s *Survey) compareIfAffordable(gaps []gap, needed proof.Range) {
 	if !slices.ContainsFunc(gaps, func(g gap) bool { return g.isRefused }) {
-		s.compare(gaps, needed, int64(s.Effort))
+		s.compare(gaps, needed, s.WidestRead, s.MayCompare)
 	}
 }
 
 // compare reads the given gaps of the target log and the source ranges that they should come from, if that takes at
 // most limit offsets of each log.
-func (s *Survey) compare(gaps []gap, needed proof.Range, limit int64) {
+func (s *Survey) compare(gaps []gap, needed proof.Range, limit int64, budget func(source, target int64) bool) {
 	if s.Source.Reader == nil {
 		return
 	}
@@ -71,12 +118,12 @@ func (s *Survey) compare(gaps []gap, needed proof.Range, limit int64) {
 	var onSource, onTarget int64
 	for _, g := range gaps {
 		read, isUseful := s.comparisonOf(g, needed)
-		if isUseful {
+		if wasStreamed := g.Len() > leafWidth && s.wasScanned(g); isUseful && !wasStreamed {
 			reads = append(reads, read)
 			onSource, onTarget = onSource+s.source.unreadCount(read.source), onTarget+s.target.unreadCount(read.target)
 		}
 	}
-	if onSource+onTarget == 0 || max(onSource, onTarget) > limit || s.Affords != nil && !s.Affords(onSource, onTarget) {
+	if onSource+onTarget == 0 || max(onSource, onTarget) > limit || !permits(budget, onSource, onTarget) {
 		return
 	}
 	for _, read := range reads {
@@ -258,15 +305,17 @@ func (s *Survey) findPairAtLogStart(gaps []gap, _ proof.Range) {
 // source, to detect records of other producers. That needs preserved timestamps: nothing else can locate a record in so
 // large a range.
 func (s *Survey) sample(gaps []gap, needed proof.Range) {
-	if s.isSampled || s.Effort == Quick || !s.KeepsTimestamps || s.Source.Reader == nil {
+	if s.isSampled || !s.KeepsTimestamps || s.Source.Reader == nil {
 		return
 	}
 	s.isSampled = true
 	needed = needed.Intersect(s.Target.Range)
 	for n := range int64(samples) {
 		r := around(needed.Start+needed.Len()*(2*n+1)/(2*samples), probeWidth/2)
-		i := slices.IndexFunc(gaps, func(g gap) bool { return g.Intersect(r).Len() > 0 && g.origins.End > s.Source.Start })
-		if i >= 0 && (s.Affords == nil || s.Affords(leafWidth, leafWidth)) {
+		i := slices.IndexFunc(gaps, func(g gap) bool {
+			return g.Intersect(r).Len() > 0 && g.origins.End > s.Source.Start && len(g.unread) > 0
+		})
+		if i >= 0 && permits(s.MayCompare, leafWidth, leafWidth) {
 			s.probe(gaps[i], r)
 		}
 	}
@@ -282,7 +331,7 @@ func (s *Survey) identify(_ []gap, needed proof.Range) {
 		log, read = &s.target, s.readTarget
 	}
 	for _, e := range s.account.ledger.Entries() {
-		if e.UnreadBelow <= s.lowestCommit || e.Target.Intersect(needed).Len() == 0 {
+		if e.Reason != proof.Paired || e.UnreadBelow <= s.lowestCommit || e.Target.Intersect(needed).Len() == 0 {
 			continue
 		}
 		at := e.Source
@@ -294,7 +343,7 @@ func (s *Survey) identify(_ []gap, needed proof.Range) {
 			size := parts[0].To - parts[0].From
 			wider = proof.Range{Start: parts[0].From - 2*size, End: parts[0].To + 2*size}
 		}
-		if n := log.unreadCount(wider); n <= int64(s.Effort) && (s.Affords == nil || s.Affords(n, n)) {
+		if n := log.unreadCount(wider); n <= s.WidestRead && permits(s.MayCompare, n, n) {
 			read(wider)
 		}
 		if s.hasReadMore {

@@ -27,10 +27,26 @@ type gap struct {
 	// isJump is set if the replicator had gone back to a lower source offset, and then left out source records here:
 	// the gap has no room for them, or was read and lacks them.
 	isJump bool
+	// hasLostOrigins is set if retention has deleted the origins. At the head, a few offsets may remain, such as markers.
+	hasLostOrigins bool
 	// withEdges is Range plus the offsets at both ends that hold nothing for a consumer: transaction markers, aborted
 	// records and offsets that compaction has emptied.
 	withEdges proof.Range
 
+	// hasTargetOnly is set if the record at firstTargetOnly is known not to come from the source.
+	hasTargetOnly   bool
+	firstTargetOnly int64
+	// isToldByWriter is set if that follows from the header of its batch.
+	isToldByWriter bool
+	// wasRefused is set if an earlier survey found no explanation, with origins that can no longer be read.
+	wasRefused bool
+	// hasOtherKindOfWriter is set if the gap begins or ends with batches that MirrorMaker 2 does not write at present.
+	hasOtherKindOfWriter bool
+
+	// isSettled is set if the ledger explains the gap.
+	isSettled bool
+	// unread has the parts of the gap that a stream could still tell more about.
+	unread []proof.Range
 	// isRefused is set if internal/offset/proof accepted no explanation for the whole gap, so it may hold records that only
 	// the target has.
 	isRefused bool
@@ -64,6 +80,7 @@ func (s *Survey) findGaps(paired *proof.Ledger) []gap {
 	add := func(end proof.OffsetPair) {
 		next.End, next.origins.End = end.Target, end.Source
 		next.isJump = !next.isHead && !next.isTail && progress.isJump(next)
+		next.hasLostOrigins = s.Source.Start > 0 && (end.Source <= s.Source.Start || next.isHead && end.Source <= s.Source.Start+probeWidth)
 		if next.End >= next.Start {
 			next.withEdges, next.Range = next.Range, s.withoutEmptyEdges(next.Range)
 			wasReplicatedBefore := next.origins.Start < progress.reach
@@ -157,114 +174,6 @@ func (s *Survey) withoutEmptyEdges(r proof.Range) proof.Range {
 	return r
 }
 
-// claimsFor returns the possible explanations (claims) of where the unmatched target range g comes from, for
-// internal/offset/proof to verify. They are in the order of the target log. Of several claims about the same range, the
-// strongest comes first, since the first that holds is accepted.
-func (s *Survey) claimsFor(g gap, checker *proof.Checker) []proof.Claim {
-	claims := []proof.Claim{{Reason: proof.Empty, Target: proof.Range{Start: g.withEdges.Start, End: g.Start}}}
-	if g.Len() == 0 {
-		return claims
-	}
-	if len(s.unmatched(g.Range, checker, 1)) > 0 && s.isTransformed(g) {
-		claims = append(claims, g.claim(proof.Excused, g.origins, proof.AssumeTransformed))
-	}
-	if !s.hasTargetOnlyRecord(g) {
-		claims = append(claims, s.replicaClaims(g, checker)...)
-	}
-	if s.predatesReplication(g, checker) {
-		claims = append(claims, g.claim(proof.Excused, proof.Range{}, proof.AssumeOlderRecordsNotNeeded))
-	}
-	if s.IgnoresTargetOnly {
-		claims = append(claims, g.claim(proof.Excused, proof.Range{}, proof.AssumeOtherProducersNotNeeded))
-	}
-	if claim, isPossible := s.claimBeforeFirstUnmatched(g, checker); isPossible {
-		claims = append(claims, claim)
-	}
-	return append(claims, proof.Claim{Reason: proof.Empty, Target: proof.Range{Start: g.End, End: g.withEdges.End}})
-}
-
-// claim returns, for internal/offset/proof to verify, the statement that the gap's whole target range comes from the given
-// source range, in the way that reason says and on the assumptions a.
-func (g gap) claim(reason proof.Reason, source proof.Range, a proof.Assumptions) proof.Claim {
-	return proof.Claim{Target: g.Range, Source: source, Reason: reason, Assumptions: a}
-}
-
-// replicaClaims returns the explanations, for internal/offset/proof to verify, by which the unmatched target range g holds
-// only copies of source records: first that the replicator went straight through it, and then that the replicator
-// restarted in it. It leaves out one that the evidence rules out.
-func (s *Survey) replicaClaims(g gap, checker *proof.Checker) (claims []proof.Claim) {
-	isRestartRuledOut, hasRoom := s.isRestartRuledOut(g, checker), !s.hasUnexplainedSurplus(g)
-	if !g.isRewind() && (hasRoom || isRestartRuledOut) {
-		reason := proof.InOrder
-		if g.isJump || !hasRoom {
-			reason = proof.AnyOrder
-		}
-		claims = append(claims, g.claim(reason, s.plausibleOrigins(g), s.assumptionFor(g, checker)))
-	}
-	if g.isRewind() || !isRestartRuledOut {
-		restart := g.claim(proof.AnyOrder, s.possibleOrigins(g), s.assumptionFor(g, checker))
-		restart.IsSuspect = s.hasSuspectSurplus(g, checker)
-		claims = append(claims, restart)
-	}
-	return claims
-}
-
-// hasSuspectSurplus reports whether the target range g is longer than its source range, and those of its records that
-// were read give no sign of a restart: some equal neither a source record nor another target record.
-func (s *Survey) hasSuspectSurplus(g gap, checker *proof.Checker) bool {
-	// Before the first pair, a surplus is normal: compaction has removed the offset syncs of all the old restarts.
-	precedesFirstPair := g.isHead && !g.isTail
-	if s.IgnoresTargetOnly || g.isRewind() || precedesFirstPair || !s.hasUnexplainedSurplus(g) {
-		return false
-	}
-	unmatched := s.unmatched(g.Range, checker, -1)
-	isRepeated := func(r proof.Record) bool { return checker.InTarget.Occurrences(r).Len() > 1 }
-	return len(unmatched) > 0 && !slices.ContainsFunc(unmatched, isRepeated)
-}
-
-// claimBeforeFirstUnmatched returns an explanation for only the first part of the target range g, up to the first
-// record that equals no source record: that this part holds copies of source records. Each of its records equals some
-// source record, even if it is unknown which one it was copied from. This matters only if internal/offset/proof refuses all
-// explanations of the whole range.
-func (s *Survey) claimBeforeFirstUnmatched(g gap, checker *proof.Checker) (_ proof.Claim, isPossible bool) {
-	first := s.unmatched(g.Range, checker, 1)
-	if len(first) == 0 || g.isRewind() {
-		return proof.Claim{}, false
-	}
-	matched := proof.Range{Start: g.Start, End: first[0].Offset}
-	if !s.target.IsRead(matched) {
-		return proof.Claim{}, false
-	}
-	origins := g.origins
-	if !g.isHead {
-		origins = s.nextOrigins(g, matched.Len())
-	}
-	return proof.Claim{
-		Target:      matched,
-		Source:      origins,
-		Reason:      proof.AnyOrder,
-		Assumptions: proof.AssumeReplicatedOnce,
-	}, true
-}
-
-// predatesReplication reports whether an unmatched range at the start of the target log can be taken for records that
-// were there before replication began. No replica may lie before or among them.
-func (s *Survey) predatesReplication(g gap, checker *proof.Checker) bool {
-	mayFollowDeletedReplicas := s.Target.Start > 0 && g.origins.End > s.Source.Start
-	if !g.isHead || g.isTail || mayFollowDeletedReplicas {
-		return false
-	}
-	hasSeenEqual := false
-	for r := range s.target.Records(g.Range) {
-		hasEqual := checker.InSource.Occurrences(r).Len() > 0
-		if r.Kind == proof.Committed && hasSeenEqual && !hasEqual {
-			return false
-		}
-		hasSeenEqual = hasSeenEqual || r.Kind == proof.Committed && hasEqual
-	}
-	return true
-}
-
 // hasUnexplainedSurplus reports whether the target range g has more offsets than the source range that it should come
 // from, and transaction markers cannot be the reason. With exactly-once support (KIP-618) the target has at most one
 // marker for each record.
@@ -315,26 +224,6 @@ func (s *Survey) possibleOrigins(g gap) proof.Range {
 	return r
 }
 
-// assumptionFor returns what must be assumed to accept the target range g as copies of source records. That depends on
-// why its records could not be matched one to one: for example, they were not read, or the source has deleted the
-// originals.
-func (s *Survey) assumptionFor(g gap, checker *proof.Checker) proof.Assumptions {
-	switch {
-	case !g.isHead && g.origins.Start < s.Source.Start && !s.hasUnexplainedSurplus(g),
-		g.isHead && s.Source.Start > 0 && g.origins.End <= s.Source.Start+probeWidth:
-		return proof.AssumeDeletedOriginsConsumed
-	case s.hasUnexplainedSurplus(g) && !g.isRewind():
-		return proof.AssumeSurplusIsRepeat
-	case !s.target.IsRead(g.Range):
-		return proof.AssumeOnlyReplicas
-	case len(s.unmatched(g.Range, checker, 1)) == 0:
-		return proof.AssumeReplicatedOnce
-	case s.source.IsRead(g.origins) && (s.Source.Start > 0 || s.sourceIsCompacted):
-		return proof.AssumeDeletedOriginsConsumed
-	}
-	return proof.AssumeOnlyReplicas
-}
-
 // unmatched returns up to limit target records in r that equal none of the source records read so far. A negative limit
 // means all.
 func (s *Survey) unmatched(r proof.Range, checker *proof.Checker, limit int) (records []proof.Record) {
@@ -346,13 +235,6 @@ func (s *Survey) unmatched(r proof.Range, checker *proof.Checker, limit int) (re
 		}
 	}
 	return records
-}
-
-// hasTargetOnlyRecord reports whether the target range g has a record that was searched for on the source, and
-// certainly is not there.
-func (s *Survey) hasTargetOnlyRecord(g gap) bool {
-	i := sort.Search(len(s.targetOnlyOffsets), func(i int) bool { return s.targetOnlyOffsets[i] >= g.Start })
-	return i < len(s.targetOnlyOffsets) && s.targetOnlyOffsets[i] < g.End
 }
 
 // isRestartRuledOut reports whether the target range g has records that match no source record, and enough was read to
@@ -398,6 +280,10 @@ func (g gap) surroundings() proof.Range {
 func (s *Survey) isTransformed(g gap) bool {
 	// Without timestamps only the number of records can be compared, and that takes a paired record on each side.
 	cannotCompare := !s.KeepsTimestamps && (g.isTail || g.isHead)
+	// A tail that the source lost and wrote again has as many records too.
+	if !s.KeepsTimestamps && len(s.epochStartsIn(proof.Range{Start: g.Start, End: g.Start + 1}, g.Start-g.origins.Start)) > 0 {
+		return false
+	}
 	if g.isRewind() || !s.target.IsRead(g.Range) || cannotCompare {
 		return false
 	}
@@ -435,10 +321,14 @@ func (s *Survey) describe(g *gap, ledger *proof.Ledger, checker *proof.Checker) 
 	if g.Len() > 0 && !g.isRefused {
 		g.reason, g.isTransformed = entries[i].Reason, entries[i].Assumptions == proof.AssumeTransformed
 	}
+	if g.isSettled = g.reason == proof.Compared || g.reason == proof.Empty; g.isSettled {
+		return
+	}
+	g.unread = s.unreadPartsOf(*g)
 	hasAllOrigins := s.Source.Start == 0 && s.source.IsRead(s.Source.Range) && !s.sourceIsCompacted
 	if g.isRefused && hasAllOrigins || g.reason == proof.Excused {
 		g.targetOnly = int64(len(s.unmatched(g.Range, checker, -1)))
-	} else if g.isRefused && s.hasTargetOnlyRecord(*g) {
+	} else if g.isRefused && g.hasTargetOnly {
 		g.targetOnly = 1
 	}
 	if g.reason != proof.InOrder {

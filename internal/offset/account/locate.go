@@ -101,9 +101,6 @@ func (s *Survey) searchByTime(wanted proof.Record, length int64, isFoundIn func(
 		if disorder := s.disorderIn(r); s.reachesBeyondTime(r, wanted.Time+disorder) {
 			return false, !s.IsCompacted && !s.source.isCompacted() && !s.mayHaveDeleted(wanted.Time-2*disorder)
 		}
-		if s.Effort == Quick {
-			break
-		}
 	}
 	return false, false
 }

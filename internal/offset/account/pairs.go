@@ -11,11 +11,11 @@ import (
 // checker accepts as one-to-one copies of source ranges.
 func (s *Survey) verifyPairs() (*proof.Checker, *proof.Ledger) {
 	checker := proof.NewChecker(proof.Evidence{Source: s.source.Log, Target: s.target.Log, Syncs: s.Syncs, IsFailback: s.IsFailback,
-		KeepsTimestamps: s.KeepsTimestamps, SkipsAborted: s.SkipsAborted, MayHaveHoles: s.MayHaveHoles})
+		KeepsTimestamps: s.KeepsTimestamps, SkipsAborted: s.SkipsAborted, MayHaveHoles: s.MayHaveHoles, Earlier: s.Ledger.Entries})
 	if s.SkipsAborted && !s.IsFailback { // the replicator's isolation.level may be unknown, or may have been changed
 		checker.SkipsAborted = !s.hasReplicaOfAborted(checker)
 	}
-	paired := checker.Verify(s.Earlier, s.pairingClaims(checker))
+	paired := checker.VerifyPairs(s.pairingClaims(checker))
 	if !checker.HasHoles() && lacksSourceRecords(paired) {
 		// Some source records have no replica, because they were filtered out or lost. Ranges that were paired only by
 		// their equal length may hide more such records, so start again without trusting lengths.
@@ -57,8 +57,10 @@ func lacksSourceRecords(paired *proof.Ledger) bool {
 // and records with equal content. The checker ignores those that begin within a range that it has already accepted.
 func (s *Survey) pairingClaims(checker *proof.Checker) []proof.Claim {
 	starts := slices.Concat(s.Syncs, []proof.OffsetPair{{}, {Source: s.Source.Start, Target: s.Target.Start}})
-	for _, e := range s.Earlier.Entries() {
-		starts = append(starts, proof.OffsetPair{Source: e.Source.Start + e.Target.Len(), Target: e.Target.End})
+	for _, e := range s.Ledger.Entries {
+		if e.Reason == proof.Paired {
+			starts = append(starts, proof.OffsetPair{Source: e.Source.Start + e.Target.Len(), Target: e.Target.End})
+		}
 	}
 	last := proof.OffsetPair{Source: -2}
 	for r := range s.target.Records(s.Target.Range) {

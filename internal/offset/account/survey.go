@@ -5,6 +5,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/internal/offset/ledger"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 )
 
@@ -20,22 +21,12 @@ type Reader interface {
 type Log struct {
 	proof.Range
 	Reader Reader
+	// EpochStarts has the first offset of each leader epoch, if they are known and the records were produced to this log.
+	EpochStarts []int64
 }
 
 // UnknownLog stands for a source whose log offsets could not be read.
 var UnknownLog = proof.Range{End: math.MaxInt64 / 4}
-
-// Effort is the most offsets that a Survey may compare for the sole purpose of replacing an assumption by a proof.
-type Effort int64
-
-const (
-	// Quick is the effort for callers that poll every few seconds.
-	Quick Effort = 1 << 12
-	// Normal is the default effort.
-	Normal Effort = 1 << 17
-	// Thorough is the effort for --require-proof.
-	Thorough Effort = 1 << 21
-)
 
 // Partitions describes a source partition and its target partition. The source is the log that the groups leave, and
 // the target the one in which they resume, also in a failback.
@@ -56,13 +47,18 @@ type Partitions struct {
 	// (--ignore-target-only).
 	IgnoresTargetOnly bool
 
-	// Effort limits how many offsets are compared only to replace an assumption by a proof.
-	Effort Effort
-	// Affords reports whether reading this many offsets of each log fits the read budget. Nil means yes.
-	Affords func(source, target int64) bool
-	// Earlier is the result of Account.ReusableEntries for an earlier survey of the same logs, neither of which was
-	// truncated since. It may be nil.
-	Earlier *proof.Ledger
+	// IsReturn is set if the groups return to the cluster that their producers first wrote to.
+	IsReturn bool
+
+	// Affords reports whether reading this many offsets of each log fits the read budget. MayCompare is asked instead
+	// for a range that nothing speaks against, where reading can wait. Nil means yes.
+	Affords, MayCompare func(source, target int64) bool
+	// WidestRead is the most offsets of a log that are compared in memory, by default 131,072. More are compared as a stream.
+	WidestRead int64
+	// Ledger has what earlier surveys of the same logs have found, and Cover adds to it. It may be nil.
+	Ledger *ledger.Partition
+	// KeepsProgress is set if the Ledger outlives the survey. A comparison is then begun even if it cannot be finished.
+	KeepsProgress bool
 }
 
 // Survey reads parts of a source log and its target log, to find out where the target's records come from. It is not
@@ -77,6 +73,8 @@ type Survey struct {
 	// record certainly is not there.
 	searched          map[int64]bool
 	targetOnlyOffsets []int64 // ascending
+	// unexplained is Ledger.Unexplained as earlier surveys have left it.
+	unexplained []int64
 
 	// targetHasMarkers, targetIsCompacted and sourceIsCompacted say whether the configuration or the records read so
 	// far point to transactions or compaction.
@@ -87,7 +85,13 @@ type Survey struct {
 	// lowestCommit and highestCommit are the extremes of the committed source offsets passed to the current call of
 	// Cover.
 	lowestCommit, highestCommit int64
-	hasReadMore                 bool // the current round has added to the evidence
+	// consumedBelow is the highest target offset below which one of the groups has read everything on the target itself.
+	consumedBelow int64
+	// streamedTo is the target offset at which the stream of the current call of Cover goes on.
+	streamedTo int64
+	// scans says who wrote the ranges of the target that this survey or an earlier one has read.
+	scans       ledger.Scans
+	hasReadMore bool // the current round has added to the evidence
 	// err is the error of a failed read. It stops further reads until the next call of Cover.
 	err     error
 	account *Account // nil if the evidence has grown since it was made
@@ -100,11 +104,20 @@ type expectedMatch struct{ source, target proof.Range }
 // fit the logs.
 func NewSurvey(p Partitions) *Survey {
 	p.Syncs, p.MayHaveHoles = usableSyncs(p), p.MayHaveHoles || p.IsCompacted || p.HasMarkers
+	p.WidestRead = cmp.Or(p.WidestRead, 1<<17)
+	if p.Ledger == nil {
+		p.Ledger = &ledger.Partition{}
+	}
+	p.Ledger.Restrict(p.Target.Range, p.Source.End)
+	if !p.IgnoresTargetOnly {
+		forgetIgnoredRecords(p.Ledger)
+	}
 	return &Survey{
-		Partitions: p,
-		source:     readLog{Log: proof.Log{Range: p.Source.Range}},
-		target:     readLog{Log: proof.Log{Range: p.Target.Range}},
-		searched:   map[int64]bool{},
+		Partitions:  p,
+		source:      readLog{Log: proof.Log{Range: p.Source.Range, EpochStarts: p.Source.EpochStarts}},
+		target:      readLog{Log: proof.Log{Range: p.Target.Range, EpochStarts: p.Target.EpochStarts}},
+		unexplained: p.Ledger.Unexplained,
+		searched:    map[int64]bool{},
 	}
 }
 
@@ -163,17 +176,22 @@ const maxRounds = 64
 // Cover reads the records that are needed to check the proposed offsets, and returns the resulting Account. If a read
 // fails, it returns the error together with an Account of what was read so far, which is still valid.
 func (s *Survey) Cover(proposals []Proposal) (*Account, error) {
-	s.err, s.lowestCommit, s.highestCommit = nil, s.Source.End, 0
+	s.err, s.lowestCommit, s.highestCommit, s.streamedTo = nil, s.Source.End, 0, 0
 	needed := proof.Range{Start: s.Target.End}
 	for _, p := range proposals {
 		needed.Start, needed.End = min(needed.Start, p.firstUnproved()), max(needed.End, p.Offset)
 		s.lowestCommit, s.highestCommit = min(s.lowestCommit, p.Commit), max(s.highestCommit, p.Commit)
+		s.consumedBelow = max(s.consumedBelow, p.ConsumedOnTarget)
 	}
-	s.coverRange(needed)
+	s.readInRounds(func() { s.explore(needed) })
 	// An offset with unconsumed records below it is safe only if they were replicated again above it. So the rest of
 	// the log must be examined too.
 	if slices.ContainsFunc(proposals, s.account.mayHaveUnconsumedBelow) {
-		s.coverRange(proof.Range{Start: needed.Start, End: s.Target.End})
+		needed.End = s.Target.End
+		s.readInRounds(func() { s.explore(needed) })
+	}
+	if s.canCompare() {
+		s.updateLedger()
 	}
 	return s.account, s.err
 }
@@ -186,13 +204,15 @@ func (s *Survey) Account() *Account {
 	return s.account
 }
 
-// coverRange reads records in rounds to explain a range of the target log, until a round reads nothing new or maxRounds
-// is reached.
-func (s *Survey) coverRange(needed proof.Range) {
+// canCompare reports whether the records of both logs can be read.
+func (s *Survey) canCompare() bool { return s.Source.Reader != nil && s.Target.Reader != nil }
+
+// readInRounds calls round with a current Account, until it reads nothing new or maxRounds is reached.
+func (s *Survey) readInRounds(round func()) {
 	for range maxRounds {
 		s.Account()
 		if s.hasReadMore = false; s.err == nil && s.Target.Reader != nil {
-			s.explore(needed)
+			round()
 		}
 		if !s.hasReadMore {
 			return
@@ -207,13 +227,19 @@ func (s *Survey) coverRange(needed proof.Range) {
 func (s *Survey) assess() *Account {
 	s.targetHasMarkers, s.targetIsCompacted = s.HasMarkers || s.target.hasMarkers(), s.IsCompacted || s.target.isCompacted()
 	s.sourceIsCompacted = s.IsCompacted || s.source.isCompacted()
+	s.forgetRefutedEntries()
+	if s.targetIsCompacted {
+		s.forgetCompactedRecords()
+	}
+	s.scans = s.Ledger.Scans.Union(s.scansOf(s.Target.Range))
 	checker, paired := s.verifyPairs()
 	gaps := s.findGaps(paired)
 	var claims []proof.Claim
-	for _, g := range gaps {
-		claims = append(claims, s.claimsFor(g, checker)...)
+	for i := range gaps {
+		s.findOtherWriters(&gaps[i], checker)
+		claims = append(claims, s.claimsFor(gaps[i], checker)...)
 	}
-	a := &Account{ledger: checker.Verify(paired, claims), source: s.Source.Range, target: s.Target.Range,
+	a := &Account{ledger: checker.Verify(paired, claims), source: s.Source.Range, target: s.Target.Range, hasHoles: checker.HasHoles(),
 		mayHaveLostEquals: s.sourceIsCompacted && checker.InSource.HasEquals, mayMatchByChance: s.mayMatchByChance()}
 	for _, g := range gaps {
 		if g.Len() > 0 || g.isRewind() {
@@ -222,91 +248,6 @@ func (s *Survey) assess() *Account {
 		}
 	}
 	return a
-}
-
-// readLog collects the parts of a log that were read.
-type readLog struct {
-	proof.Log
-	// records is the number of records held in memory.
-	records int
-}
-
-// maxHeldRecords limits a readLog to about 100 MB. Above that it discards all its records. Their ranges then count as
-// unread: they are read again, or what they hold is only assumed, as for any other unread range.
-const maxHeldRecords = 3 << 20
-
-// add merges the records of w into the parts of the log that were read. It reports whether w has offsets that were not
-// read before.
-func (l *readLog) add(w proof.RecordRange) bool {
-	if l.IsRead(proof.Range{Start: w.From, End: w.To}) {
-		return false
-	}
-	if l.records+len(w.Records) > maxHeldRecords {
-		l.Read, l.records = nil, 0
-	}
-	first, _ := slices.BinarySearchFunc(l.Read, w.From, func(part proof.RecordRange, from int64) int { return cmp.Compare(part.To, from) })
-	end := first
-	for ; end < len(l.Read) && l.Read[end].From <= w.To; end++ {
-		l.records -= len(l.Read[end].Records)
-	}
-	w.Records = slices.Clip(w.Records) // the caller may still use the array
-	if first < end {
-		w = join(join(l.Read[first], w), l.Read[end-1])
-	}
-	l.Read, l.records = slices.Replace(l.Read, first, end, w), l.records+len(w.Records)
-	return true
-}
-
-// join returns the union of two ranges that overlap or touch.
-func join(a, b proof.RecordRange) proof.RecordRange {
-	if b.From < a.From {
-		a, b = b, a
-	}
-	if b.To > a.To {
-		a.Records, a.To = append(a.Records, b.Between(proof.Range{Start: a.To, End: b.To})...), b.To
-	}
-	return a
-}
-
-// unread returns the parts of r that were not read.
-func (l *readLog) unread(r proof.Range) (parts []proof.Range) {
-	r = r.Intersect(l.Range)
-	for _, part := range l.ReadFrom(r.Start) {
-		if part.From >= r.End {
-			break
-		}
-		if part.From > r.Start {
-			parts = append(parts, proof.Range{Start: r.Start, End: part.From})
-		}
-		r.Start = part.To
-	}
-	if r.Len() > 0 {
-		parts = append(parts, r)
-	}
-	return parts
-}
-
-// isCompacted reports whether an offset that was read has no record, which is the sign of compaction.
-func (l *readLog) isCompacted() bool {
-	return slices.ContainsFunc(l.Read, func(part proof.RecordRange) bool { return int64(len(part.Records)) < part.To-part.From })
-}
-
-// hasMarkers reports whether a transaction marker or an aborted record was read.
-func (l *readLog) hasMarkers() bool {
-	for r := range l.Records(l.Range) {
-		if r.Kind != proof.Committed {
-			return true
-		}
-	}
-	return false
-}
-
-// unreadCount returns how many offsets of r lie in the log and were not read.
-func (l *readLog) unreadCount(r proof.Range) (n int64) {
-	for _, part := range l.unread(r) {
-		n += part.Len()
-	}
-	return n
 }
 
 // readSource reads the parts of a source range that were not read yet. A failure is stored in s.err.
@@ -329,9 +270,13 @@ func (s *Survey) read(log *readLog, reader Reader, r proof.Range) {
 	}
 }
 
-// affords reports whether the unread parts of a source range and a target range are each at most s.Effort offsets long,
-// and fit the read budget.
+// affords reports whether the unread parts of a source range and a target range fit into memory together, and
+// into the read budget.
 func (s *Survey) affords(source, target proof.Range) bool {
 	onSource, onTarget := s.source.unreadCount(source), s.target.unreadCount(target)
-	return max(onSource, onTarget) <= int64(s.Effort) && (s.Affords == nil || s.Affords(onSource, onTarget))
+	return max(onSource, onTarget) <= s.WidestRead && permits(s.Affords, onSource, onTarget)
+}
+
+func permits(budget func(source, target int64) bool, source, target int64) bool {
+	return budget == nil || budget(source, target)
 }

@@ -37,7 +37,7 @@ func TestRewindCastsDoubtOnEarlierOffsetSyncs(t *testing.T) {
 // The unread offsets 1 and 2 balance only between two anchors, one of which comes from an earlier ledger.
 func TestEarlierLedgerProvidesAnchors(t *testing.T) {
 	entry := func(target, source int64, reason Reason, unreadBelow int64) Entry {
-		return Entry{Claim{Target: Range{target, target + 1}, Source: Range{source, source + 1}, Reason: reason}, unreadBelow}
+		return Entry{Claim: Claim{Target: Range{target, target + 1}, Source: Range{source, source + 1}, Reason: reason}, UnreadBelow: unreadBelow}
 	}
 	for name, c := range map[string]struct {
 		known    Entry

@@ -68,7 +68,7 @@ func (l *Ledger) Certify(c Certificate) (Offset, *Obstacle) {
 		if e.IsSuspect && c.Commit <= e.Source.End {
 			break
 		}
-		passed := e.from(next).below(c.Offset)
+		passed := e.From(next).Below(c.Offset)
 		next = passed.Target.End
 		assumptions := passed.AssumptionsFor(c.Commit)
 		// The source has deleted the record at the committed offset, so no record shows where the consumed ones end.
@@ -78,7 +78,16 @@ func (l *Ledger) Certify(c Certificate) (Offset, *Obstacle) {
 		grade = grade.assuming(assumptions, passed.Target)
 
 		needed := passed.neededOrigins(c.Commit)
-		if needed.Len() == 0 || e.Reason != Paired && c.IsLocated && l.isEmpty(Range{next, c.Offset}) {
+		if e.Reason == Compared && e.Source.Contains(c.Commit) {
+			needed.Start = l.afterMarkers(needed.Start)
+		}
+		if needed.Len() == 0 {
+			continue
+		}
+		if e.Reason != Paired && c.IsLocated && l.isEmpty(Range{next, c.Offset}) {
+			if assumptions == 0 { // the range was compared, but only the caller says where the commit lies in it
+				grade = grade.assuming(AssumeOnlyReplicas, passed.Target)
+			}
 			continue
 		}
 		if later == nil {
@@ -96,8 +105,8 @@ func (l *Ledger) Certify(c Certificate) (Offset, *Obstacle) {
 	return Offset{Stored{c.Commit, c.Offset, grade}}, nil
 }
 
-// from returns the part of the entry that lies at or above a target offset.
-func (e Entry) from(target int64) Entry {
+// From returns the part of the entry that lies at or above a target offset.
+func (e Entry) From(target int64) Entry {
 	dropped := max(0, target-e.Target.Start)
 	if e.Target.Start += dropped; e.Reason == Paired {
 		e.Source.Start += dropped
@@ -105,8 +114,8 @@ func (e Entry) from(target int64) Entry {
 	return e
 }
 
-// below returns the part of the entry that lies below a target offset.
-func (e Entry) below(target int64) Entry {
+// Below returns the part of the entry that lies below a target offset.
+func (e Entry) Below(target int64) Entry {
 	if e.Target.End = min(e.Target.End, target); e.Reason == Paired {
 		e.Source.End = e.Source.Start + e.Target.Len()
 	}
@@ -127,7 +136,7 @@ func (e Entry) AssumptionsFor(commit int64) Assumptions {
 // 100-199 and commit 150, that is 150-199. It is empty for an Empty or Excused entry.
 func (e Entry) neededOrigins(commit int64) Range {
 	switch e.Reason {
-	case Paired, InOrder, AnyOrder:
+	case Paired, InOrder, AnyOrder, Compared:
 		return Range{max(e.Source.Start, commit), e.Source.End}
 	}
 	return Range{}
@@ -153,8 +162,14 @@ func (e Entry) firstPossibleOffsetOf(origin int64) int64 {
 func (l *Ledger) entriesReadAfterResuming(c Certificate) []Entry {
 	later := []Entry{}
 	for _, e := range l.entriesFrom(c.Offset) {
-		if e.Reason == Paired || e.Reason == InOrder && (e.Target.Start >= c.Offset || c.IsLocated) {
-			later = append(later, e.from(c.Offset))
+		isWhole := e.Target.Start >= c.Offset
+		if e.Reason == Compared {
+			if e.Reason = InOrder; e.HasOmissions || !isWhole {
+				e.Assumptions |= AssumeOnlyReplicas
+			}
+		}
+		if e.Reason == Paired || e.Reason == InOrder && (isWhole || c.IsLocated) {
+			later = append(later, e.From(c.Offset))
 		}
 	}
 	slices.SortStableFunc(later, func(a, b Entry) int { return cmp.Compare(a.Source.Start, b.Source.Start) })

@@ -23,6 +23,9 @@ const (
 	AnyOrder
 	// Excused: the records may exist only on the target, but it is assumed that the group does not need them.
 	Excused
+	// Compared: an earlier check has read the range. It holds counterparts of the source records, in their order, and
+	// nothing else. Which record is at which offset was not kept.
+	Compared
 )
 
 // Claim is an unverified statement that the records in a range of the target come from a range of the source, such as
@@ -52,6 +55,8 @@ type Entry struct {
 	// have consumed it, so for such a group the entry is only an assumption. If it is 100, the entry is certain for a
 	// group that committed 100 or more, which has consumed both candidates. 0 means that no such record can exist.
 	UnreadBelow int64
+	// HasOmissions is set in a Compared entry that lacks some source records, as after compaction or a filter.
+	HasOmissions bool
 }
 
 // IsIdentified reports whether the entry's target records are certainly the replicas of its source records: they are
@@ -75,7 +80,12 @@ func (l *Ledger) entriesFrom(target int64) []Entry {
 	if l == nil {
 		return nil
 	}
-	return l.entries[sort.Search(len(l.entries), func(i int) bool { return l.entries[i].Target.End > target }):]
+	return EntriesFrom(l.entries, target)
+}
+
+// EntriesFrom returns those of the ascending entries that end above a target offset.
+func EntriesFrom(entries []Entry, target int64) []Entry {
+	return entries[sort.Search(len(entries), func(i int) bool { return entries[i].Target.End > target }):]
 }
 
 // Keep returns a ledger with only the entries for which keep is true. Dropping entries is safe: it can only make
@@ -137,6 +147,8 @@ func (c *Checker) Verify(known *Ledger, claims []Claim) *Ledger {
 		case claim.Target.Len() == 0:
 		case claim.Reason == Paired:
 			added = append(added, c.verifyPaired(known, claim)...)
+		case claim.Reason == Compared:
+			added = append(added, c.recall(known, claim.Target)...)
 		case c.holds(claim):
 			added = append(added, Entry{Claim: claim})
 		}

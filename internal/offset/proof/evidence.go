@@ -11,6 +11,9 @@ type Record struct {
 	Time        int64  // ms
 	Fingerprint uint64 // hash of the fields that the replicator preserves
 	Kind        RecordKind
+	// Sequence has the low bits of the number that an idempotent producer gave the record (KIP-98).
+	Sequence uint16
+	Writer   Writer
 }
 
 // RecordKind says what an offset holds: a record that consumers get, an aborted record or a transaction marker.
@@ -69,6 +72,9 @@ type OffsetPair struct{ Source, Target int64 }
 type Log struct {
 	Range
 	Read []RecordRange // ascending; they neither overlap nor touch
+	// EpochStarts has the first offset of each leader epoch, ascending. A new leader may have lost records that were
+	// replicated, and reused their offsets (KIP-101). The logs then balance although they differ.
+	EpochStarts []int64
 }
 
 // ReadFrom returns the parts that were read and end above an offset.
@@ -140,6 +146,8 @@ type Evidence struct {
 	SkipsAborted bool
 	// MayHaveHoles is set if anything besides these records and syncs suggests transactions, compaction or a filter.
 	MayHaveHoles bool
+	// Earlier has what earlier checks of the same two logs have accepted, ascending. Neither log was truncated since (KIP-320).
+	Earlier []Entry
 }
 
 // syncsFrom returns the offset syncs at or above a target offset.

@@ -55,7 +55,7 @@ func (g Grade) WithAssumptions(a Assumptions) Grade {
 }
 
 // Assumptions is a set of conditions under which a translated offset skips no record. They were only sampled, or could not be checked.
-type Assumptions uint16
+type Assumptions uint32
 
 const (
 	// The single assumptions. assumptionTexts has, in the same order, the name of each in plans and state files, and a
@@ -76,7 +76,12 @@ const (
 	AssumeConsumedEarlier
 	AssumeCheckpointRight
 	AssumeStoredLevelRight
+	AssumeEarlierReplicator
+	AssumeUnknownProducerIsLater
 )
+
+// Suspect has the assumptions that a sign in the logs speaks against.
+const Suspect = AssumeEarlierReplicator | AssumeUnknownProducerIsLater
 
 // assumptionTexts is in the order of the constants above.
 var assumptionTexts = [...]struct{ name, sentence string }{
@@ -96,6 +101,8 @@ var assumptionTexts = [...]struct{ name, sentence string }{
 	{"consumed-earlier", "the group consumed the records that only the target has, before it left the target or before the source lost them"},
 	{"checkpoint", "MirrorMaker 2's own translation is right"},
 	{"stored-level", "the offset that an earlier release stored without a certificate is right"},
+	{"earlier-replicator", "the target's batches that differ from MirrorMaker 2's come from an earlier replicator or setting"},
+	{"unknown-producer", "a producer that has written to the target, and is not MirrorMaker 2, has no record in the unread ranges"},
 }
 
 // Descriptions returns each assumption as a clause that can follow "if".

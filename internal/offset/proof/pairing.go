@@ -1,5 +1,7 @@
 package proof
 
+import "slices"
+
 // verifyPaired checks the claim that, from a given source offset and target offset on, both logs hold the same records
 // one to one. It returns the parts for which that holds. known lists the ranges verified earlier. An anchor is a source
 // offset and a target offset that are known to hold the same record, from an offset sync or from unique content. A pair
@@ -81,7 +83,7 @@ func isAnchor(known *Ledger, p OffsetPair) bool {
 func (c *Checker) pairInStep(at OffsetPair, limit int64) (steps []Entry, end OffsetPair) {
 	pair := func(n int64, unreadBelow int64, assumptions Assumptions) {
 		claim := Claim{Target: Range{at.Target, at.Target + n}, Source: Range{at.Source, at.Source + n}, Assumptions: assumptions}
-		steps = appendEntry(steps, Entry{claim, unreadBelow})
+		steps = appendEntry(steps, Entry{Claim: claim, UnreadBelow: unreadBelow})
 		at = OffsetPair{claim.Source.End, claim.Target.End}
 	}
 	for {
@@ -104,6 +106,7 @@ func (c *Checker) pairInStep(at OffsetPair, limit int64) (steps []Entry, end Off
 		case at.Target >= limit, at.Source >= c.Source.End,
 			isTargetRead && target == nil,
 			source != nil && target != nil && !areEqual,
+			!areEqual && c.distanceToEpochStart(at) == 0,
 			hasSync && syncs[0].Source != at.Source:
 			return steps, at
 		case hasSync && areEqual:
@@ -117,7 +120,7 @@ func (c *Checker) pairInStep(at OffsetPair, limit int64) (steps []Entry, end Off
 		// The records cannot be compared here, so they are paired by counting, up to the next offset sync or the next
 		// offset that was read. verifyPaired accepts them only between records that are identified.
 		default:
-			n := limit - at.Target
+			n := min(limit-at.Target, c.distanceToEpochStart(at))
 			n = min(n, c.Source.End-at.Source, max(c.Source.distanceToRead(at.Source), c.Target.distanceToRead(at.Target)))
 			if len(syncs) > 0 {
 				n = min(n, syncs[0].Target-at.Target)
@@ -131,6 +134,18 @@ func (c *Checker) pairInStep(at OffsetPair, limit int64) (steps []Entry, end Off
 func (l *Log) distanceToRead(offset int64) int64 {
 	if parts := l.ReadFrom(offset); len(parts) > 0 {
 		return max(0, parts[0].From-offset)
+	}
+	return l.End - offset
+}
+
+// distanceToEpochStart returns how many offsets from p on can be paired without comparing any.
+func (c *Checker) distanceToEpochStart(p OffsetPair) int64 {
+	return min(c.Source.distanceToEpochStart(p.Source), c.Target.distanceToEpochStart(p.Target))
+}
+
+func (l *Log) distanceToEpochStart(offset int64) int64 {
+	if i, _ := slices.BinarySearch(l.EpochStarts, offset); i < len(l.EpochStarts) {
+		return l.EpochStarts[i] - offset
 	}
 	return l.End - offset
 }

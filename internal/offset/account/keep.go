@@ -1,0 +1,97 @@
+package account
+
+import (
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/offset/ledger"
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
+)
+
+// newestEntries is how many entries the ledger keeps as they are. Most groups are near the log end, and a caller that
+// translates round after round can then check their offsets without reading.
+const newestEntries = 128
+
+// updateLedger stores what the records read so far have shown. What is assumed only for lack of reading is left out.
+func (s *Survey) updateLedger() {
+	var entries []proof.Entry
+	for _, e := range s.Account().ledger.Entries() {
+		if kept, isLasting := s.lastingFormOf(e); isLasting {
+			entries = append(entries, kept)
+		}
+	}
+	s.Ledger.Entries = entries
+	s.Ledger.Condense(newestEntries)
+	for _, g := range s.account.gaps {
+		switch {
+		case g.hasTargetOnly && !g.isSettled && !g.isTransformed:
+			s.Ledger.TargetOnly = ledger.WithOffset(s.Ledger.TargetOnly, g.firstTargetOnly)
+		case g.isRefused && len(g.unmatchedEdges) > 0 && !g.hasLostOrigins && !g.wasRefused && s.err == nil:
+			s.Ledger.Unexplained = ledger.WithOffset(s.Ledger.Unexplained, g.unmatchedEdges[0].Start)
+		}
+	}
+}
+
+// lastingFormOf returns an entry as the ledger stores it. isLasting is false if reading more could change the entry.
+func (s *Survey) lastingFormOf(e proof.Entry) (_ proof.Entry, isLasting bool) {
+	switch e.Reason {
+	case proof.Empty, proof.Compared:
+		return e, true
+	case proof.Paired:
+		return e, e.Assumptions&^proof.AssumeUniqueRecords == 0
+	}
+	g, _ := s.account.gapAt(e.Target.Start)
+	isBetweenPairs := !g.isHead && !g.isTail && !g.isRewind() && !g.isRefused
+	wasCompared := s.target.IsRead(g.Range) && s.source.IsRead(g.origins)
+	isInOrder := e.Reason != proof.AnyOrder
+	e.Reason, e.Source, e.HasOmissions = proof.Compared, g.origins, e.Reason == proof.Excused
+	// The entry before it may have taken in the markers that follow its last record.
+	if before := proof.EntriesFrom(s.account.ledger.Entries(), g.withEdges.Start-1); isBetweenPairs {
+		e.Source.Start = min(max(e.Source.Start, before[0].Source.End), e.Source.End)
+	}
+	return e, isBetweenPairs && wasCompared && isInOrder
+}
+
+// forgetIgnoredRecords makes a survey look again at what an earlier one has passed because of --ignore-target-only.
+func forgetIgnoredRecords(p *ledger.Partition) {
+	isIgnored := func(e proof.Entry) bool { return e.Assumptions&proof.AssumeOtherProducersNotNeeded != 0 }
+	if i := slices.IndexFunc(p.Entries, isIgnored); i >= 0 {
+		start := p.Entries[i].Target.Start
+		p.Entries, p.Scans = p.Entries[:i:i], p.Scans.Within(proof.Range{End: start})
+	}
+}
+
+// forgetRefutedEntries empties the ledger if records contradict one of its pairs. A broker before Kafka 4.0 that is
+// the only replica can lose records in a crash without beginning a new leader epoch, so nothing else shows that.
+func (s *Survey) forgetRefutedEntries() {
+	for _, e := range s.Ledger.Entries {
+		if e.Reason != proof.Paired {
+			continue
+		}
+		for r := range s.target.Records(e.Target) {
+			if s.differsAt(proof.OffsetPair{Source: e.Source.Start + r.Offset - e.Target.Start, Target: r.Offset}) {
+				s.Ledger.Entries, s.Ledger.Scans = nil, nil
+				return
+			}
+		}
+	}
+}
+
+// forgetCompactedRecords removes from the ledger's pairs the target offsets that are seen to be empty by now. Otherwise
+// a group would be held back for a record that it can no longer get.
+func (s *Survey) forgetCompactedRecords() {
+	var entries []proof.Entry
+	for _, e := range s.Ledger.Entries {
+		if e.Reason == proof.Paired {
+			for hole := range s.target.holesIn(e.Target) {
+				if before := e.Below(hole.Start); before.Target.Len() > 0 {
+					entries = append(entries, before)
+				}
+				e = e.From(hole.End)
+			}
+		}
+		if e.Target.Len() > 0 {
+			entries = append(entries, e)
+		}
+	}
+	s.Ledger.Entries = entries
+}

@@ -1,0 +1,179 @@
+package account
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
+)
+
+// wasScanned reports whether a stream has passed over all of g.
+func (s *Survey) wasScanned(g gap) bool { return len(s.Ledger.Scans.Missing(g.Range)) == 0 }
+
+// unreadPartsOf returns the parts of g that were not compared, or not scanned if their origins are deleted. No group
+// passes a target-only record, so what follows the first one does not count.
+func (s *Survey) unreadPartsOf(g gap) []proof.Range {
+	origins := s.plausibleOrigins(g).Intersect(s.Source.Range)
+	if g.isHead {
+		origins.Start = max(origins.Start, origins.End-g.Len())
+	}
+	isInMemory := s.target.IsRead(g.withNeighbours().Intersect(s.Target.Range)) && (g.hasLostOrigins || s.source.IsRead(origins))
+	showsNothing := g.hasLostOrigins && (!s.judgesWriters() || s.IgnoresTargetOnly)
+	if !s.canCompare() || isInMemory || showsNothing {
+		return nil
+	}
+	if g.hasTargetOnly && !s.IgnoresTargetOnly && g.firstTargetOnly >= s.consumedBelow {
+		g.End = g.firstTargetOnly
+	}
+	return s.Ledger.Scans.Missing(g.Range)
+}
+
+// stream compares the unread gaps window by window, oldest first, and keeps only what the ledger needs. It ends at the
+// first record that holds all groups back.
+func (s *Survey) stream(_ []gap, needed proof.Range) {
+	total := s.account.unreadIn(needed, s.consumedBelow)
+	if total.Target == 0 || !s.KeepsProgress && !permits(s.Affords, total.Source, total.Target) {
+		return
+	}
+	s.updateLedger()
+	for rest := (proof.Range{Start: max(needed.Start, s.streamedTo), End: needed.End}); s.err == nil; rest.Start = s.streamedTo {
+		w := s.withoutRecords()
+		g, window, isFound := w.nextWindow(rest)
+		if !isFound || s.account.holdsBackBelow(window.Start, s.consumedBelow) {
+			return
+		}
+		s.streamedTo = w.compareWindow(g, window)
+		s.err, s.hasReadMore = w.err, true
+		s.MayHaveHoles, s.HasMarkers = w.account.hasHoles, w.targetHasMarkers
+		s.IsCompacted = w.sourceIsCompacted
+		if refused, isFound := w.firstRefusedIn(window); isFound && refused.holdsBack(s.consumedBelow) {
+			s.takeRecordsOf(w) // a refusal that is not certain stays out of the ledger
+			return
+		}
+	}
+}
+
+func (s *Survey) firstRefusedIn(r proof.Range) (_ gap, isFound bool) {
+	for _, g := range s.account.gaps {
+		if g.isRefused && g.Intersect(r).Len() > 0 && (!g.hasTargetOnly || g.firstTargetOnly < r.End) {
+			return g, true
+		}
+	}
+	return gap{}, false
+}
+
+func (s *Survey) takeRecordsOf(other *Survey) {
+	for _, part := range other.source.Read {
+		s.source.add(part)
+	}
+	for _, part := range other.target.Read {
+		s.target.add(part)
+	}
+	s.guesses = append(s.guesses, other.guesses...)
+	maps.Copy(s.searched, other.searched)
+}
+
+// withoutRecords returns a survey of the same logs that shares the ledger.
+func (s *Survey) withoutRecords() *Survey {
+	p := s.Partitions
+	p.MayHaveHoles, p.HasMarkers = p.MayHaveHoles || s.account.hasHoles, p.HasMarkers || s.targetHasMarkers
+	p.IsCompacted = p.IsCompacted || s.sourceIsCompacted
+	w := NewSurvey(p)
+	w.consumedBelow = s.consumedBelow
+	return w
+}
+
+// nextWindow returns the first unread offsets of a target range, as many as the read budget allows, and their gap.
+func (s *Survey) nextWindow(rest proof.Range) (_ gap, window proof.Range, isFound bool) {
+	for g, part := range s.Account().unreadParts(rest, s.consumedBelow) {
+		size := min(max(1, s.WidestRead/8), max(part.End, rest.End)-part.Start)
+		if !s.account.hasHoles { // otherwise the window takes in the next gaps too: there is one after each offset sync
+			size = min(size, part.Len())
+		}
+		for ; size > 0; size /= 2 {
+			onSource := size
+			if g.hasLostOrigins {
+				onSource = 0
+			}
+			if permits(s.MayCompare, onSource, size) {
+				return g, proof.Range{Start: part.Start, End: part.Start + size}, true
+			}
+			if size <= probeWidth {
+				break
+			}
+		}
+		break
+	}
+	return gap{}, proof.Range{}, false
+}
+
+// compareWindow compares a target range that begins in g, and updates the ledger. It returns the offset at which the
+// next window begins, which is after the last pair if there is one.
+func (s *Survey) compareWindow(g gap, window proof.Range) (next int64) {
+	if g.hasLostOrigins {
+		if next := slices.IndexFunc(s.account.gaps, func(x gap) bool { return x.Start >= g.End && !x.hasLostOrigins }); next >= 0 {
+			window.End = min(window.End, s.account.gaps[next].Start)
+		}
+		s.readTarget(widened(window, 1))
+		s.account = nil
+	} else {
+		window.End = s.pairWindow(g, window)
+	}
+	s.readInRounds(func() {
+		gaps := slices.DeleteFunc(slices.Clone(s.account.gaps), func(x gap) bool {
+			return x.isSettled || x.Start < window.Start || x.End > window.End
+		})
+		s.takeFirstStep(gaps, window, s.compareIfSmall, s.narrowSuspicious)
+	})
+	if s.err == nil {
+		scanned := widened(window, 1)
+		if refused, isFound := s.firstRefusedIn(window); isFound && !refused.hasTargetOnly {
+			scanned.End = refused.Start // a later survey must come to that refusal itself
+		}
+		s.Ledger.AddScans(s.scansOf(scanned))
+		s.updateLedger()
+	}
+	return window.End
+}
+
+// pairWindow reads a target range and the source records that it should hold. It returns the end of the last pair in
+// the range, or of the range if it has none.
+func (s *Survey) pairWindow(g gap, window proof.Range) (end int64) {
+	origin := g.origins.Start + window.Start - g.Start
+	if g.isHead {
+		origin = max(s.Source.Start, g.origins.End-(g.End-window.Start))
+	}
+	// A pair is identified only if the records with the same timestamp were read too, hence the margin.
+	margin := max(probeWidth, window.Len()/8)
+	s.readBoth(expectedMatch{widened(proof.Range{Start: origin, End: origin + window.Len()}, margin), widened(window, 1)})
+	if last, isPaired := s.lastPairIn(window); isPaired {
+		return min(window.End, last.Target.End)
+	}
+	// The replicator has restarted or left out records here, or the records are another producer's.
+	records := s.withoutEmptyEdges(window)
+	for _, edge := range []int64{records.Start, records.End} {
+		s.locate(g, around(edge, probeWidth).Intersect(records))
+	}
+	if last, isPaired := s.lastPairIn(window); isPaired {
+		s.readBoth(expectedMatch{widened(last.Source, 2*window.Len()), window})
+		last, _ = s.lastPairIn(window)
+		return min(window.End, max(window.Start+1, last.Target.End))
+	}
+	return window.End
+}
+
+// lastPairIn returns the last entry that pairs records in a target range, among those whose origins were read.
+func (s *Survey) lastPairIn(window proof.Range) (_ proof.Entry, isFound bool) {
+	s.account = s.assess()
+	for _, e := range slices.Backward(s.account.ledger.Entries()) {
+		part := e.Target.Intersect(window)
+		if _, isRead := s.source.At(e.Source.Start + part.Start - e.Target.Start); e.Reason == proof.Paired && part.Len() > 0 && isRead {
+			return e, true
+		}
+	}
+	return proof.Entry{}, false
+}
+
+func widened(r proof.Range, margin int64) proof.Range {
+	return proof.Range{Start: r.Start - margin, End: r.End + margin}
+}

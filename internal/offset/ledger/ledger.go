@@ -1,0 +1,81 @@
+// Package ledger keeps what is known about the origins of a target partition's records, so that no range is read
+// twice. The knowledge belongs to the partition: it serves every group and command, and a state file can store it. Its
+// size does not depend on the length of the logs. Package account adds to it, and package proof takes it as true.
+package ledger
+
+import (
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
+)
+
+// Partition is the ledger of one target partition. It is valid while neither topic is recreated and neither log is
+// truncated, which its owner must check. The zero value knows nothing. Methods replace the slices and never modify
+// them, so a copy of the struct stays as it is.
+type Partition struct {
+	// Fields identifies the record fields that were compared.
+	Fields uint8
+	// Entries are the ranges whose origins are known, ascending. Their reason is Paired, Compared or Empty.
+	Entries []proof.Entry
+	// TargetOnly has offsets of records that the source does not have, ascending. There may be more after each.
+	TargetOnly []int64
+	// Unexplained has offsets at which no explanation held, although no record was certainly missing on the source.
+	// They are examined again while the source has the origins, and stand once it has not.
+	Unexplained []int64
+	// Scans are the ranges that were read as a stream, whether or not the source still had their origins.
+	Scans Scans
+}
+
+// maxItems limits each list of a condensed ledger. A range whose entry or scan is dropped counts as unread.
+const maxItems = 96
+
+// WithOffset adds an offset to Partition.TargetOnly or Unexplained. The lowest are kept, since they hold groups back.
+func WithOffset(offsets []int64, offset int64) []int64 {
+	if i, isKnown := slices.BinarySearch(offsets, offset); !isKnown && i < maxItems {
+		offsets = slices.Insert(slices.Clone(offsets), i, offset)
+	}
+	return offsets[:min(len(offsets), maxItems)]
+}
+
+// AddScans notes ranges that were read as a stream.
+func (p *Partition) AddScans(scans Scans) {
+	all := p.Scans.Union(scans)
+	p.Scans = all[:min(len(all), maxItems)]
+}
+
+// Restrict forgets the records that lie outside a range of the target log, or come from sourceEnd or above. Call it
+// when retention has moved the target's log start, or with the offset at which a log was truncated.
+func (p *Partition) Restrict(target proof.Range, sourceEnd int64) {
+	var kept []proof.Entry
+	intact := target
+	for _, e := range proof.EntriesFrom(p.Entries, target.Start) {
+		if e.Target.End <= target.End && e.Source.End <= sourceEnd {
+			kept = append(kept, e)
+			continue
+		}
+		intact.End = min(target.End, e.Target.Start)
+		if n := min(e.Target.Len(), target.End-e.Target.Start, sourceEnd-e.Source.Start); e.Reason == proof.Paired && n > 0 {
+			e.Target.End, e.Source.End = e.Target.Start+n, e.Source.Start+n
+			kept = append(kept, e)
+		}
+		break
+	}
+	p.Entries, p.Scans = kept, p.Scans.Within(intact)
+	isGone := func(offset int64) bool { return !target.Contains(offset) }
+	p.TargetOnly = slices.DeleteFunc(slices.Clone(p.TargetOnly), isGone)
+	p.Unexplained = slices.DeleteFunc(slices.Clone(p.Unexplained), isGone)
+}
+
+// Reach returns the source and target offsets below which all that the ledger knows lies.
+func (p *Partition) Reach() (reach proof.OffsetPair) {
+	for _, e := range p.Entries {
+		reach = proof.OffsetPair{Source: max(reach.Source, e.Source.End), Target: e.Target.End}
+	}
+	for _, scan := range p.Scans {
+		reach.Target = max(reach.Target, scan.End)
+	}
+	for _, offset := range slices.Concat(p.TargetOnly, p.Unexplained) {
+		reach.Target = max(reach.Target, offset+1)
+	}
+	return reach
+}
