@@ -43,6 +43,7 @@ const (
 	MissingTopics      = "missing-topics"
 	LostOffsets        = "lost-offsets"
 	MissingRecords     = "missing-records"
+	SuspectRecords     = "suspect-records"
 	UnknownReplication = "unknown-replication"
 	CommitDenied       = "commit-denied"
 	ApplicationACLs    = "application-acls"
@@ -54,7 +55,8 @@ const (
 )
 
 var namedObstacles = []string{SharedTopics, UnreplicatedTopics, MissingTopics, LostOffsets, MissingRecords,
-	UnknownReplication, CommitDenied, ApplicationACLs, AcceptLag, AcceptTargetWrites, AcceptStartAtEnd, AcceptKeepOffsets, AcceptResumed}
+	UnknownReplication, CommitDenied, ApplicationACLs, AcceptLag, AcceptTargetWrites, AcceptStartAtEnd, AcceptKeepOffsets, AcceptResumed,
+	SuspectRecords, plan.AcceptOriginsDeleted, plan.AcceptStaleEpoch}
 
 // formerObstacle is no obstacle any more, since such partitions get an offset. Scripts may still accept it.
 const formerObstacle = "no-committed-offset"
@@ -63,6 +65,8 @@ const formerObstacle = "no-committed-offset"
 var statements = []Obstacle{
 	{ID: AcceptStartAtEnd, Title: "Partitions without a commit start at the end", Cause: "the operator chose so", IsAcceptable: true},
 	{ID: AcceptKeepOffsets, Title: "The groups have consumed up to their offsets on the target", Cause: "the operator said so", IsAcceptable: true},
+	{ID: plan.AcceptOriginsDeleted, Title: "Records that the source has deleted need no proof", Cause: "the operator chose so", IsAcceptable: true},
+	{ID: plan.AcceptStaleEpoch, Title: "The consumers commit stale leader epochs", Cause: "the operator said so", IsAcceptable: true},
 	{ID: AcceptResumed, Title: "The groups run on the target", Cause: "the operator said so", IsAcceptable: true},
 }
 
@@ -177,6 +181,8 @@ func planObstacles(p *plan.Plan) (obstacles []Obstacle, notes []string) {
 			}
 		case f.Slug == slugs.RecordsMissing && p.Summary.Missing > 0, f.Slug == slugs.ForeignRecords:
 			o.ID, o.Title, o.IsAcceptable = MissingRecords, "Consumers would not get every record", true
+		case f.Slug == slugs.SuspectRecords && !p.From.Lost: // a failover cannot wait, and gets a note
+			o.ID, o.Title, o.IsAcceptable = SuspectRecords, "Consumers may skip records of other producers", true
 		case f.Slug == slugs.ReplicationBehind: // not an obstacle: the cutover waits for replication
 			continue
 		case f.Severity < finding.Error:
@@ -192,8 +198,8 @@ func planObstacles(p *plan.Plan) (obstacles []Obstacle, notes []string) {
 				c.Message += ". To skip these records, add --accept " + AcceptStartAtEnd
 			}
 			notes = append(notes, c.Message)
-		case plan.CaveatExcludedGroups, plan.CaveatUnknownGroups, plan.CaveatExcludedTopics:
-			notes = append(notes, c.Message)
+		case plan.CaveatExcludedGroups, plan.CaveatUnknownGroups, plan.CaveatExcludedTopics, plan.CaveatUnreadRanges:
+			notes = append(notes, c.Text())
 		}
 	}
 	return obstacles, notes

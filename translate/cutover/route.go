@@ -260,6 +260,7 @@ func (r *route) planWith(ctx context.Context, s *session.Session, sel planner.Se
 	}
 	sel.Options, sel.State, sel.Now = r.PlanOptions, r.State, r.Now().UTC().Format(time.RFC3339)
 	sel.Options.AllGroups, sel.Options.IncludeStreams, sel.Options.AllOrNothing = true, true, allOrNothing
+	sel.Options.Accept = slices.DeleteFunc(slices.Clone(plan.Acceptable), func(id string) bool { return !r.isAccepted(id) })
 	p, _, err := pl.Plan(ctx, sel)
 	if err == nil && (p.From.Alias != r.fromInfo.Alias || p.To.Alias != r.toInfo.Alias) {
 		return nil, problem.Usagef("the input has no flow along which offsets can be translated from %q to %q", r.fromInfo.Alias, r.toInfo.Alias)

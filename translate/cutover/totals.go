@@ -30,6 +30,7 @@ func sumOffsets(from plan.Cluster, groups ...plan.Group) *Offsets {
 			sum.Duplicates, sum.MaxDuplicates = sum.Duplicates+r.Duplicates, sum.MaxDuplicates+maxDuplicates
 			unrecorded += max(0, r.TargetLogEnd-*r.TargetOffset-maxDuplicates)
 			sum.Skipped, sum.MaxSkipped = sum.Skipped+low, sum.MaxSkipped+high+r.DeletedOnTarget
+			sum.IsSkippedUnknown = sum.IsSkippedUnknown || r.IsSkippedUnknown()
 			sum.Evidence.Add(r.Level)
 			assumptions |= r.Assumptions
 		}
@@ -83,6 +84,7 @@ func (x *Offsets) add(other *Offsets) {
 	x.MaxDuplicates += other.MaxDuplicates
 	x.Skipped += other.Skipped
 	x.MaxSkipped += other.MaxSkipped
+	x.IsSkippedUnknown = x.IsSkippedUnknown || other.IsSkippedUnknown
 	x.Evidence.AddAll(other.Evidence)
 	switch {
 	case !other.IsFromLostSource:

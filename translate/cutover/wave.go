@@ -269,6 +269,8 @@ type Offsets struct {
 	MaxSkipped    int64               `json:"maxSkipped"` // includes unconsumed records that the target has deleted
 	Evidence      plan.EvidenceCounts `json:"evidenceLevels"`
 	Assumptions   string              `json:"assumptions,omitempty"`
+	// IsSkippedUnknown is set if a warning of the plan says that more records than MaxSkipped may be skipped.
+	IsSkippedUnknown bool `json:"skippedUnknown,omitempty"`
 	// IsFromLostSource means that the group may have consumed further after its offsets were last recorded. Those are duplicates too.
 	IsFromLostSource bool `json:"sourceLost,omitempty"`
 	// MaxUnrecordedDuplicates is the most that those add to MaxDuplicates: a group cannot get more records twice than

@@ -134,6 +134,11 @@ func TranslateOffsets(ctx context.Context, clusters []Cluster, ps []planner.Tran
 		return nil, l.stats, err
 	}
 	l.estimateMissingImpacts()
+	if l.budget != nil {
+		for i := range l.answers {
+			l.answers[i].SpentBytes = l.budget.spent.Load()
+		}
+	}
 	return l.answers, l.stats, nil
 }
 

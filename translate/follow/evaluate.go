@@ -383,12 +383,16 @@ func unprovedStatus(r *plan.Row, t *translation, wouldWrite bool) GroupStatus {
 	if wouldRewind := wouldWrite && r.CurrentCommit != nil && r.CurrentCommit.Offset > t.Target; wouldRewind {
 		state = StateWouldSkipRecords
 	}
+	fix := "raise --read-budget, or omit --require-proof to accept this offset"
+	if plan.IsUnknowable(t.Grade) {
+		fix = plan.AcceptOriginsDeletedHint
+	}
 	return GroupStatus{
 		State: state,
 		Code:  codes.PlanWouldSkip,
 		Reason: fmt.Sprintf("%v is not written because of --require-proof: offset %d is %s",
 			t.to(), t.Target, describeEvidence(t.Grade)),
-		Fix: "its other partitions are followed; raise --read-budget, or omit --require-proof to accept this offset",
+		Fix: "its other partitions are followed; " + fix,
 	}
 }
 
@@ -396,7 +400,7 @@ func describeEvidence(g proof.Grade) string {
 	if g.Assumptions == 0 {
 		return string(g.WithDefaultLevel().Level)
 	}
-	return fmt.Sprintf("%s to skip nothing, which holds if %s", g.Level, plan.FormatAssumptions(g.Assumptions))
+	return fmt.Sprintf("%s to skip nothing, which holds if %s", g.Level, plan.SummarizeAssumptions(g.Assumptions))
 }
 
 func untranslatedStatus(r *plan.Row, a *planner.TranslationResult) GroupStatus {

@@ -45,6 +45,10 @@ type noteKey struct {
 	assumptions proof.Assumptions
 }
 
+// loggedWarnings are the warnings of a plan that no group's status shows.
+var loggedWarnings = []finding.Slug{slugs.TargetGoesOn, slugs.NoTargetTopic, slugs.ForeignRecords, slugs.RecordsMoved,
+	slugs.RecordsMissing, slugs.SuspectRecords}
+
 // topicNotes returns log messages about topics: which target topic is used, which assumptions their offsets rely on, and replication
 // warnings. Each is repeated at most once a day.
 func (f *Follower) topicNotes(p *plan.Plan, planned []*group, now time.Time) (out []GroupStatus) {
@@ -56,7 +60,7 @@ func (f *Follower) topicNotes(p *plan.Plan, planned []*group, now time.Time) (ou
 		}
 	}
 	for _, x := range p.Findings {
-		if slices.Contains([]finding.Slug{slugs.TargetGoesOn, slugs.NoTargetTopic, slugs.ForeignRecords, slugs.RecordsMoved, slugs.RecordsMissing}, x.Slug) {
+		if slices.Contains(loggedWarnings, x.Slug) {
 			say(noteKey{slug: x.Slug, topics: x.Kind, severity: x.Severity}, noteOf(x))
 		}
 	}
@@ -64,10 +68,19 @@ func (f *Follower) topicNotes(p *plan.Plan, planned []*group, now time.Time) (ou
 		if c.Kind == plan.CaveatProducerTopics || c.Kind == plan.CaveatUncommittedPartitions {
 			say(noteKey{caveat: c.Kind, topics: c.Subjects[0].Topic}, GroupStatus{Reason: c.Message})
 		}
+		if c.Kind == plan.CaveatUnreadRanges {
+			fix := "with --state-out, follow reads them in the background; mm2doctor translate --read-budget " + c.ReadBudget + " reads them at once"
+			say(noteKey{caveat: c.Kind, topics: c.Subjects[0].Topic}, GroupStatus{Reason: c.Message, Fix: fix})
+		}
 	}
 	for _, g := range planned {
 		for i := range g.translations {
-			if at := &g.translations[i]; at.Level == proof.Assumed && !g.isExcluded {
+			switch at := &g.translations[i]; {
+			case at.Level != proof.Assumed || g.isExcluded:
+			case plan.IsUnknowable(at.Grade): // normal in any log that retention has cut, so one line serves all topics
+				say(noteKey{slug: slugs.Assumed, assumptions: at.Assumptions},
+					GroupStatus{Reason: "some offsets are assumed only because the source has deleted older records"})
+			default:
 				say(noteKey{slug: slugs.Assumed, topics: at.TargetTopic, assumptions: at.Assumptions},
 					GroupStatus{Reason: fmt.Sprintf("offsets in %s are %s", at.TargetTopic, describeEvidence(at.Grade))})
 			}

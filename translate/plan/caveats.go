@@ -5,6 +5,8 @@ type Caveat struct {
 	Kind     CaveatKind      `json:"kind"`
 	Message  string          `json:"because"`
 	Subjects []CaveatSubject `json:"subjects,omitempty"` // the full list; the message names only the first few
+	// ReadBudget is a value of --read-budget that covers the ranges of a CaveatUnreadRanges.
+	ReadBudget string `json:"readBudget,omitempty"`
 }
 
 // CaveatKind classifies a caveat. A plan has at most one caveat of each kind, except for CaveatStreamsState.
@@ -21,6 +23,7 @@ const (
 	CaveatUnreplicatedRecords   CaveatKind = "unreplicated-records"
 	CaveatUnknownDataLoss       CaveatKind = "unreplicated-unknown" // the source is lost; only the last known replication lag is given
 	CaveatStreamsState          CaveatKind = "streams-state"
+	CaveatUnreadRanges          CaveatKind = "unread-ranges" // records below the offsets were beyond the read budget
 )
 
 // CaveatSubject is a group, topic or set of partitions that a caveat applies to, named as on the source cluster.
@@ -29,7 +32,16 @@ type CaveatSubject struct {
 	Topic      string  `json:"topic,omitempty"`
 	Partitions []int32 `json:"partitions,omitempty"`
 	Records    *int64  `json:"records,omitempty"`
+	Bytes      int64   `json:"bytes,omitempty"` // the estimated size of the unread ranges on both clusters; omitted if unknown
 	// Estimated is set if Records is a difference of offsets, which also counts transaction markers.
 	Estimated  bool   `json:"estimated,omitempty"`
 	MeasuredAt string `json:"at,omitempty"` // RFC 3339: when Records was measured, if earlier than the plan
+}
+
+// Text returns the message, with the flag that removes the caveat if there is one.
+func (c Caveat) Text() string {
+	if c.ReadBudget == "" {
+		return c.Message
+	}
+	return c.Message + ". To read them, add --read-budget " + c.ReadBudget
 }

@@ -43,3 +43,11 @@ func FormatAssumedRange(g proof.Grade) string {
 	}
 	return fmt.Sprintf(" (%d of the offsets %d to %d)", g.AssumedOffsets, g.AssumedRange.Start, g.AssumedRange.End-1)
 }
+
+// SummarizeAssumptions is FormatAssumptions for a screen. It leaves out each assumption that another one covers.
+func SummarizeAssumptions(a proof.Assumptions) string {
+	if a&proof.AssumeOnlyReplicas != 0 { // all of these are about records that were not compared
+		a &^= proof.AssumeSurplusIsRepeat | proof.AssumeDeletedOriginsConsumed | proof.AssumeUnknownProducerIsLater
+	}
+	return FormatAssumptions(a)
+}

@@ -28,8 +28,14 @@ func (r *Row) DescribeObstacle(safe int64) string {
 		cause = fmt.Sprintf("the committed offset %d is beyond the log end offset %d of %s-%d, so the source was truncated or recreated and may have new records below it",
 			r.SourceOffset(), r.SourceEnd, r.Topic, r.Partition)
 	}
-	return fmt.Sprintf("%s. Offset %d skips nothing and causes %s; offset %d skips %s", cause,
-		safe, formatCount(o.Duplicates, "duplicate"), o.Proposed, formatCount(o.Skipped, "record"))
+	effect := "causes " + formatCount(o.Duplicates, "duplicate")
+	switch {
+	case !r.IsAssumedOrUnverified():
+		effect = "skips nothing and " + effect
+	case r.Assumptions != 0:
+		effect += ", and skips nothing only if " + SummarizeAssumptions(r.Assumptions)
+	}
+	return fmt.Sprintf("%s. Offset %d %s; offset %d skips %s", cause, safe, effect, o.Proposed, formatCount(o.Skipped, "record"))
 }
 
 func formatCount(c account.Count, noun string) string {

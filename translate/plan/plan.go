@@ -60,6 +60,8 @@ type Options struct {
 	AllowRewind  bool `json:"allowRewind,omitempty"`
 	AllowSkip    bool `json:"allowSkip,omitempty"`
 	RequireProof bool `json:"requireProof,omitempty"` // refuse offsets that are assumed or unverified
+	// Accept has the values of --accept, which are among Acceptable.
+	Accept []string `json:"accept,omitempty"`
 	// MaxDuplicates is how many duplicates are accepted in a partition whose offset must be lowered so that no record
 	// is skipped. 0 selects the default.
 	MaxDuplicates int64 `json:"maxDuplicates,omitempty"`

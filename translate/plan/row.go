@@ -64,7 +64,7 @@ type Row struct {
 	Unknown map[string]string `json:"unknown,omitempty"`
 
 	// Record counts for a consumer that starts at the translated offset. It gets between Duplicates and MaxDuplicates duplicates, not
-	// counting records that are replicated later. Skipped is only an upper bound if Unknown has the key "skipped".
+	// counting records that are replicated later. If Unknown has the key "skipped", Skipped is an upper bound, or 0 if there is none.
 	Duplicates      int64 `json:"reRead"`
 	MaxDuplicates   int64 `json:"reReadUpTo"`
 	Skipped         int64 `json:"skipped"`
@@ -93,6 +93,9 @@ func (r *Row) SkippedRange() (low, high int64) {
 	}
 	return r.Skipped, r.Skipped
 }
+
+// IsSkippedUnknown reports whether no skipped record was counted, although a warning says that there may be some.
+func (r *Row) IsSkippedUnknown() bool { return r.Skipped == 0 && r.Unknown["skipped"] != "" }
 
 // SyncRef is the offset sync that a translation is based on. Offset is the record's offset in the offset-syncs topic.
 type SyncRef struct {

@@ -63,6 +63,7 @@ func Build(draft *Draft, answers []TranslationResult, tool finding.ToolInfo) *pl
 	draft.reportLosses(answers)
 	draft.reportRecreatedSources()
 	draft.reportObstacles()
+	draft.reportSuspect()
 	draft.reportTruncated()
 	draft.reportRewoundConsumers()
 	draft.reportUnprovedMaps()
@@ -76,6 +77,7 @@ func Build(draft *Draft, answers []TranslationResult, tool finding.ToolInfo) *pl
 		draft.reportUnreplicated(p.LogEnds)
 		draft.reportActiveProducers(answers)
 	}
+	draft.reportUnread(answers)
 	p.Caveats = slices.Concat(draft.caveats[ofSelection:], draft.caveats[:ofSelection]) // data caveats go first: -o brief may cut the list
 	p.ExcludedGroups, p.EmptyTopics = draft.excluded, slices.Sorted(slices.Values(draft.emptyTopics))
 	reporter := &refusalReporter{draft: draft, indexByKey: map[string]int{}}

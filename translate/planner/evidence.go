@@ -9,15 +9,11 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
-func (d *Draft) lacksRequiredProof(r *plan.Row) bool {
-	return d.sel.Options.RequireProof && r.IsAssumedOrUnverified()
-}
-
 func (d *Draft) notProvedRefusal(x *rowDraft) *plan.Refusal {
 	r := x.row
 	because := "is not verified"
 	if r.Level == proof.Assumed {
-		because = "skips nothing only if " + plan.FormatAssumptions(r.Assumptions) + plan.FormatAssumedRange(r.Grade)
+		because = "skips nothing only if " + plan.SummarizeAssumptions(r.Assumptions) + plan.FormatAssumedRange(r.Grade)
 	}
 	flags := "--fallback earliest"
 	if r.CurrentCommit != nil {
@@ -28,6 +24,8 @@ func (d *Draft) notProvedRefusal(x *rowDraft) *plan.Refusal {
 	switch {
 	case x.override != nil:
 		next = "offsets from a file are never verified: omit --from-file or --require-proof"
+	case plan.IsUnknowable(r.Grade):
+		next = plan.AcceptOriginsDeletedHint + "; or " + next
 	case r.Basis == plan.ByRecords && r.Assumptions&(proof.AssumeOnlyReplicas|proof.AssumeSurplusIsRepeat|proof.AssumeInOrder) != 0:
 		next = "raise --read-budget until the whole partition is compared; or " + next
 	}

@@ -90,7 +90,9 @@ type TranslationResult struct {
 	OverBudget bool
 	// UnreadBytes estimates the size of RecordMatch.Unread on both clusters. The groups of a partition share those ranges.
 	UnreadBytes int64
-	SyncBounds  *SyncBounds
+	// SpentBytes is how much of the read budget all translations of the call have used together.
+	SpentBytes int64
+	SyncBounds *SyncBounds
 	// RecordMatch is the result of comparing records; nil if none were compared.
 	RecordMatch *search.Translation
 	// Account says where the ranges of the target log were replicated from. It is used to check that an offset which

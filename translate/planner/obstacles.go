@@ -59,9 +59,9 @@ func (d *Draft) reportObstacles() {
 			topics = append(topics, x.row.TargetTopic)
 		}
 		first, count := rows[slug][0], finding.CountWithNoun(len(rows[slug]), "offset")
-		what, fix := "lowered so that no record is skipped", "use these offsets if the consumers tolerate the duplicates"+first.row.IgnoreTargetOnlyHint()
+		what, fix := "lowered to avoid skipping records", "use these offsets if the consumers tolerate the duplicates"+first.row.IgnoreTargetOnlyHint()
 		if slug == slugs.SkipsRecords {
-			what, fix = "accepted because of --allow-skip", "raise --max-duplicates instead, and no record is skipped"
+			what, fix = "accepted because of --allow-skip", "raise --max-duplicates instead, and these records are not skipped"
 		}
 		d.warn(&plan.Refusal{
 			Code:   codes.PlanWouldSkip,

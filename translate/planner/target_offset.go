@@ -58,7 +58,7 @@ func (d *Draft) resolveRow(g *groupDraft, x *rowDraft, t *TranslationResult) {
 		x.refusal = c.refusal
 	case d.sel.Options.IsCostly(c.obstacle) && c.skipped == 0 && !d.sel.AcceptsCostlySafeOffsets:
 		x.refusal = costlyRefusal(x)
-	case d.lacksRequiredProof(row):
+	case d.sel.Options.LacksRequiredProof(row.Grade):
 		x.refusal = d.notProvedRefusal(x)
 	default:
 		d.checkSkipAndRewind(g, x)
@@ -90,7 +90,7 @@ func (d *Draft) choose(x *rowDraft, t *TranslationResult) (_ *choice, whyNot str
 	if options.IsCostly(c.obstacle) && options.AllowSkip {
 		c = beyondObstacle(c)
 	}
-	if options.RequireProof && !c.assumesNothing() && options.Fallback == plan.FallbackEarliest {
+	if options.LacksRequiredProof(c.offset.Grade()) && options.Fallback == plan.FallbackEarliest {
 		return nil, fmt.Sprintf("offset %d is %s, and --require-proof was given", c.offset.Value(), c.offset.Grade().Level)
 	}
 	return c, ""
@@ -105,6 +105,9 @@ func (d *Draft) addCaveatsOfEvidence(x *rowDraft, t *TranslationResult, c *choic
 		c.notCompared = cmp.Or(t.ReadError, c.notCompared)
 	}
 	c.offset = t.withEpochCheck(c.offset)
+	if c.offset.Value() > row.TargetLogStart && d.mayLackRecordsOfRecreatedSource(x) {
+		c.offset = c.offset.Assuming(proof.AssumeSyncsCurrent)
+	}
 	if c.offset.Value() > row.TargetLogStart && d.hadElectionSinceStored(x) {
 		c.offset = c.offset.Assuming(proof.AssumeTargetNotTruncated)
 	}

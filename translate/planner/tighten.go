@@ -42,7 +42,8 @@ func (d *Draft) raisedByCheckpoint(x *rowDraft, t *TranslationResult, c *choice)
 	raised := *c
 	raised.proposed, raised.basis, raised.bound = checkpoint.Downstream, plan.ByCheckpoint, &[2]int64{checkpoint.Downstream, c.bound[1]}
 	d.withCheckedOffset(x, t, &raised)
-	if raised.obstacle != nil || !raised.assumesNothing() && (d.advancesBeyondStored(x, raised.proposed) || d.sel.Options.RequireProof) {
+	isDoubtful := !raised.assumesNothing() && d.advancesBeyondStored(x, raised.proposed)
+	if raised.obstacle != nil || isDoubtful || d.sel.Options.LacksRequiredProof(raised.offset.Grade()) {
 		return c
 	}
 	raised.evidence += "; " + d.describeCheckpoint(checkpoint) + ", gives a tighter bound"

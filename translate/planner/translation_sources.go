@@ -92,6 +92,8 @@ func (d *Draft) fromRecords(x *rowDraft, t *TranslationResult) *choice {
 			c.basis, c.verdict, c.deletedOnTarget = plan.ByLogStart, exactness.DeletedOnTarget, found.Missing
 			c.missing, c.maxMissing = 0, c.maxMissing-found.Missing
 		}
+	case search.Ambiguous:
+		c.deletedOnTarget = deletedOnBoth(r, t)
 	case search.DeletedOnTarget:
 		c.basis, c.deletedOnTarget = plan.ByLogStart, found.DeletedOnTarget
 		if c.deletedOnTarget == 0 && t.SyncBounds != nil {
@@ -103,6 +105,18 @@ func (d *Draft) fromRecords(x *rowDraft, t *TranslationResult) *choice {
 	}
 	c.keepEquivalentOffset(r)
 	return c
+}
+
+// deletedOnBoth estimates the unconsumed records that neither cluster has, for a group that starts at the target's log
+// start. If it committed 1,000, the source starts at 5,100, and the target has 100 older records, that is 4,000. It is a
+// difference of offsets, which also counts transaction markers.
+func deletedOnBoth(r *plan.Row, t *TranslationResult) int64 {
+	found := t.RecordMatch
+	if t.Source == nil || r.SourceCommit == nil || found.Obstacle != nil || found.Offset > r.TargetLogStart {
+		return 0
+	}
+	deletedOnSource, keptOnTarget := t.Source.Start-r.SourceOffset(), found.High-r.TargetLogStart
+	return max(0, min(deletedOnSource-keptOnTarget-found.Missing, r.TargetLogStart))
 }
 
 // keepEquivalentOffset takes the group's current target offset instead of a lower one that leads to the same record, as

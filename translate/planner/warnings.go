@@ -136,14 +136,11 @@ func (d *Draft) reportRewoundConsumers() {
 // reportRecreatedSources warns of unconsumed records that MirrorMaker 2 passed over in a recreated source topic. No
 // offset on the target leads to them.
 func (d *Draft) reportRecreatedSources() {
-	if d.sel.Reverse || !d.flow.MayHaveRecreatedSources() {
-		return
-	}
 	var topics []string
 	for _, g := range d.groups {
 		for _, x := range g.rows {
-			row := d.flow.ResolveGroupPartition(g.group.Group, x.row.Topic, x.row.Partition)
-			if _, why := row.MissingAfterRecreation(); why != "" {
+			if d.mayLackRecordsOfRecreatedSource(x) {
+				x.doubtSkipped("the source topic seems to have been recreated")
 				topics = append(topics, x.row.Topic)
 			}
 		}
@@ -157,6 +154,21 @@ func (d *Draft) reportRecreatedSources() {
 				"seems to have been recreated on %s", d.to.Alias, abbreviatedList(topics), d.from.Alias),
 			Fix: "run mm2doctor diagnose, which counts these records and shows how to replicate them",
 		})
+	}
+}
+
+func (d *Draft) mayLackRecordsOfRecreatedSource(x *rowDraft) bool {
+	if d.sel.Reverse || !d.flow.MayHaveRecreatedSources() {
+		return false
+	}
+	_, why := d.flow.ResolveGroupPartition(x.owner.group.Group, x.row.Topic, x.row.Partition).MissingAfterRecreation()
+	return why != ""
+}
+
+// doubtSkipped keeps a count of 0 skipped records from being shown beside a warning that there may be some.
+func (x *rowDraft) doubtSkipped(why string) {
+	if x.row.HasAcceptedOffset() && x.row.Skipped == 0 {
+		x.row.MarkUnknown("skipped", why)
 	}
 }
 
@@ -180,6 +192,7 @@ func (d *Draft) reportLosses(answers []TranslationResult) {
 			}
 			found := answers[x.lookupIndex].RecordMatch
 			if found.TargetOnly > 0 && !x.Syncs.Topics.IgnoresTargetOnly {
+				x.doubtSkipped("there are target-only records below the offset")
 				mixed, targetOnly = append(mixed, r.TargetTopic), max(targetOnly, found.TargetOnly)
 			}
 			if found.Misplaced == search.FoundInOtherPartition {
@@ -237,7 +250,7 @@ func (d *Draft) reportLosses(answers []TranslationResult) {
 			Slug:   slugs.ForeignRecords,
 			Topics: mixed,
 			Reason: fmt.Sprintf("there are target-only records below the offsets in %s (%d found below one offset): they were there before replication began, "+
-				"and consumers will not read them", abbreviatedList(mixed), targetOnly),
+				"and consumers will not read them. They are skipped unless the groups consumed them on %s", abbreviatedList(mixed), targetOnly, d.to.Alias),
 			Fix: "if they must be consumed, set lower offsets with --from-file",
 		})
 	}

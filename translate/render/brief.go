@@ -88,7 +88,7 @@ func planReport(p *plan.Plan, next *NextCommands) *report {
 		m.addLine("Warning", "a running MirrorMaker 2 would overwrite these offsets (%s)", codes.WillBeOverwritten)
 	}
 	for _, c := range p.Caveats {
-		m.addLine(caveatLabels[c.Kind], "%s", c.Message)
+		m.addLine(caveatLabels[c.Kind], "%s", c.Text())
 	}
 	m.rows = [][]string{{"group", "partitions", "to set", "duplicates now", "duplicates after plan", "skipped after plan"}}
 	for i := range p.Groups {

@@ -12,6 +12,7 @@ import (
 // evidence sums up how certain it is that a set of offsets skips no record: their evidence levels and assumptions.
 type evidence struct {
 	plan.EvidenceCounts
+	unknowable     int // assumed offsets that no reading could prove; the fields below leave them out
 	assumptions    proof.Assumptions
 	assumedOffsets int64 // maximum over the partitions
 	sampleSpacing  int64 // maximum over the partitions
@@ -19,6 +20,10 @@ type evidence struct {
 
 func (e *evidence) add(r *plan.Row) {
 	e.Add(r.Level)
+	if plan.IsUnknowable(r.Grade) {
+		e.unknowable++
+		return
+	}
 	e.assumedOffsets = max(e.assumedOffsets, r.AssumedOffsets)
 	e.assumptions, e.sampleSpacing = e.assumptions|r.Assumptions, max(e.sampleSpacing, r.SampleSpacing)
 }
@@ -58,6 +63,8 @@ func (e evidence) skippedCell(skipped countRange) string {
 func (e evidence) skippedSentence(p *plan.Plan, skipped countRange) string {
 	out := skipped.String()
 	switch {
+	case skipped.unbounded:
+		out += " (see the warning)"
 	case e.Bounded+e.Assumed+e.Unverified == 0 && p.From.Lost:
 		return out + ", proved while both clusters were reachable"
 	case e.Bounded+e.Assumed+e.Unverified == 0:
@@ -65,15 +72,22 @@ func (e evidence) skippedSentence(p *plan.Plan, skipped countRange) string {
 	case e.Unverified > 0 && skipped == countRange{}:
 		out = "not verified"
 	case e.assumptions != 0:
-		out += " if " + plan.FormatAssumptions(e.assumptions)
+		out += " if " + plan.SummarizeAssumptions(e.assumptions)
 	}
 	counts := labeledCounts{{e.Proved, "proved"}, {e.Bounded, "bounded"}, {e.Assumed, "assumed"}, {e.Unverified, "unverified"}}
 	out += ". Evidence: " + strings.TrimPrefix(counts.String(), ", ")
+	if e.unknowable > 0 {
+		out += fmt.Sprintf(". %s assumed only because %q has deleted older records", offsetsAre(e.unknowable), p.From.Alias)
+	}
 	if e.assumptions != 0 && e.Unverified > 0 && skipped == (countRange{}) {
-		out += ". Assumed: " + plan.FormatAssumptions(e.assumptions)
+		out += ". Assumed: " + plan.SummarizeAssumptions(e.assumptions)
 	}
 	if e.assumedOffsets > 0 {
-		out += fmt.Sprintf(". The assumptions concern up to %s of a partition", finding.CountWithNoun(int(e.assumedOffsets), "offset"))
+		which := "The"
+		if e.unknowable > 0 {
+			which = "The other"
+		}
+		out += fmt.Sprintf(". %s assumptions concern up to %s of a partition", which, finding.CountWithNoun(int(e.assumedOffsets), "offset"))
 	}
 	if e.sampleSpacing > 0 {
 		out += fmt.Sprintf(". Record order was sampled, which detects a misplaced range of %d offsets or more", e.sampleSpacing)
@@ -96,4 +110,5 @@ var caveatLabels = map[plan.CaveatKind]string{
 	plan.CaveatUnreplicatedRecords:   "Lag",
 	plan.CaveatUnknownDataLoss:       "Data loss",
 	plan.CaveatStreamsState:          "Streams",
+	plan.CaveatUnreadRanges:          "Unread",
 }

@@ -46,11 +46,13 @@ func groupImpact(g *plan.Group) impact {
 		}
 		c.duplicates.add(r.Duplicates, r.MaxDuplicates)
 		c.skipped.add(r.SkippedRange())
+		c.skipped.unbounded = c.skipped.unbounded || r.IsSkippedUnknown()
 		c.evidence.add(r)
 		if r.Action == plan.ActionAlreadyCorrect { // the offset does not change, so neither does its impact
 			c.correct++
 			c.duplicatesNow.add(r.Duplicates, r.MaxDuplicates)
 			c.skippedNow.add(r.SkippedRange())
+			c.skippedNow.unbounded = c.skippedNow.unbounded || r.IsSkippedUnknown()
 			continue
 		}
 		c.set++

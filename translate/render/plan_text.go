@@ -123,7 +123,12 @@ func (t *printer) writeCaveats() {
 		if i == 0 {
 			t.Blank()
 		}
-		t.label(caveatLabels[c.Kind], term.StyleWarning, c.Message)
+		if next := t.opts.NextCommands; c.Kind == plan.CaveatUnreadRanges && next != nil && next.ReadAll != "" {
+			t.label(caveatLabels[c.Kind], term.StyleWarning, c.Message+". To read them:")
+			t.Line(strings.Repeat(" ", labelWidth) + t.clean(next.ReadAll))
+			continue
+		}
+		t.label(caveatLabels[c.Kind], term.StyleWarning, c.Text())
 	}
 }
 

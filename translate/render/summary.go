@@ -51,6 +51,7 @@ type NextCommands struct {
 	SaveBeforeStop string // saves the source offsets, which Kafka may expire once the consumers stop
 	SavePlan       string // needed before checkpoints or offset syncs are deleted (Plan.MustBeSavedFirst)
 	ApplySaved     string
+	ReadAll        string // plans again, with a read budget that covers the unread ranges
 }
 
 func summarize(p *plan.Plan, next *NextCommands) planSummary {

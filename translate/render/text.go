@@ -30,7 +30,7 @@ type Options struct {
 // PlanSummaryLine returns a one-line summary of the plan: "118 to set, 4 already correct, 3 refused, 0 duplicates, 0 skipped".
 func PlanSummaryLine(p *plan.Plan) string {
 	s := &p.Summary
-	most, skip := "", int64(0)
+	most := ""
 	for _, r := range p.Rows() {
 		if !r.HasAcceptedOffset() {
 			continue
@@ -38,10 +38,9 @@ func PlanSummaryLine(p *plan.Plan) string {
 		if r.DeletedOnTarget > 0 {
 			most = cmp.Or(most, upToPrefix(r))
 		}
-		low, high := r.SkippedRange()
-		skip += high - low
 	}
-	out := fmt.Sprintf("%d to set, %d already correct, %d refused, %s duplicates, %s skipped", s.ToCommit, s.AlreadyCorrect, s.Refused, FormatRange(s.Duplicates, s.MaxDuplicates), FormatRange(s.Skipped-skip, s.Skipped))
+	out := fmt.Sprintf("%d to set, %d already correct, %d refused, %s duplicates, %s skipped",
+		s.ToCommit, s.AlreadyCorrect, s.Refused, FormatRange(s.Duplicates, s.MaxDuplicates), planImpact(p).skipped)
 	for _, x := range []struct {
 		n          int64
 		most, what string

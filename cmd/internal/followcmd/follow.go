@@ -76,7 +76,7 @@ EVIDENCE is the same as for translate.`,
 	f.StringVar(&o.Journal, "journal", "", "directory that records the previous offsets of each write (default ./mm2doctor-FLOW-follow)")
 	f.StringVar(&o.JournalSize, "journal-size", "256MB", "discard the oldest journal entries above this size")
 	f.StringVar(&o.Listen, "listen", "", "serve /metrics, /healthz and the page of watch on this [HOST]:PORT; default: no port is opened")
-	o.PlanFlags().Only("allow-rewind", "all-groups", "include-streams", "require-proof", "max-duplicates", "ignore-target-only",
+	o.PlanFlags().Only("allow-rewind", "all-groups", "include-streams", "require-proof", "accept", "max-duplicates", "ignore-target-only",
 		"group-map", "topic-map", "by-content", "match", "read-budget").AddTo(c)
 	cmdline.SetDefault(c, "read-budget", planning.FollowBudget)
 	f.Lookup("read-budget").Usage = "start no new fetch after this many bytes of records in a round, or after this long" + cmdline.AutoBudgetUsage

@@ -48,6 +48,12 @@ func (o *Options) PlanFlags() cmdline.FlagTable {
 			Usage: "refuse offsets that are unverified or rely on an assumption",
 		},
 		{
+			Name:  "accept",
+			Value: cmdline.ListValue(&o.PlanOptions.Accept),
+			Usage: "origins-deleted: let --require-proof pass that assumption; stale-epoch: ignore a commit's leader epoch " +
+				"if it ended below the offset; repeatable",
+		},
+		{
 			Name:       "by-content",
 			FormerName: "any-copier",
 			Value:      cmdline.BoolValue(&o.ByContent),

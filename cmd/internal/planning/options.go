@@ -82,6 +82,11 @@ func (o *Options) ParsePlanOptions() (plan.Options, error) {
 	if _, err := flow.CompileNameMatcher(out.IgnoreTargetOnly); err != nil {
 		return out, problem.Usagef("--ignore-target-only: %v", err)
 	}
+	for _, value := range out.Accept {
+		if !slices.Contains(plan.Acceptable, value) {
+			return out, problem.Usagef("--accept %s: must be %s", value, strings.Join(plan.Acceptable, " or "))
+		}
+	}
 	fallback, err := plan.ParseFallback(o.Fallback)
 	if err != nil {
 		return out, problem.Usagef("%v", err)

@@ -32,7 +32,7 @@ func (o *translateOptions) nextCommands(p *plan.Plan, live bool) *render.NextCom
 	if o.FromFile == "-" || slices.Contains(o.Files, "-") { // the input came from stdin, so no confirmation can be read from it
 		replan = append(replan, "--yes")
 	}
-	n := &render.NextCommands{ReplanAndApply: cmdline.ShellLine(replan)}
+	n := &render.NextCommands{ReplanAndApply: cmdline.ShellLine(replan), ReadAll: o.readAllCommand(p)}
 	if o.PlanOut != "" {
 		n.Apply = apply(o.PlanOut, o.ConnectionArgs()...)
 		n.ApplySaved = n.Apply
@@ -40,4 +40,16 @@ func (o *translateOptions) nextCommands(p *plan.Plan, live bool) *render.NextCom
 	}
 	n.Apply, n.SaveBeforeStop, n.SavePlan, n.ApplySaved = n.ReplanAndApply, keep("before.json"), keep("plan.json"), apply("plan.json", o.ConnectionArgs()...)
 	return n
+}
+
+// readAllCommand returns the command that also compares what a plan has left unread, or "" if there is nothing.
+func (o *translateOptions) readAllCommand(p *plan.Plan) string {
+	for _, c := range p.Caveats {
+		if c.Kind == plan.CaveatUnreadRanges {
+			again := o.Options
+			again.ReadBudget = c.ReadBudget
+			return cmdline.ShellLine(append([]string{"mm2doctor", "translate"}, again.RepeatArgs(p)...))
+		}
+	}
+	return ""
 }

@@ -255,6 +255,7 @@ const (
 	SourceTruncated     Slug = "source-truncated"
 	SparseTarget        Slug = "sparse-copy"
 	StartsEarlier       Slug = "starts-earlier"
+	SuspectRecords      Slug = "suspect-records"
 	TargetGoesOn        Slug = "target-goes-on"
 	TwoInOne            Slug = "two-in-one"
 )

@@ -231,6 +231,9 @@ func skippedCell(x *cutover.Offsets) string {
 	if x.Evidence.Unverified+x.Unchanged > 0 {
 		return "not verified"
 	}
+	if x.IsSkippedUnknown {
+		return "unknown"
+	}
 	return planrender.FormatRange(x.Skipped, x.MaxSkipped)
 }
 

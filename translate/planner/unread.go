@@ -1,0 +1,80 @@
+package planner
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
+)
+
+const (
+	megabyte = 1 << 20
+	gigabyte = 1 << 30
+)
+
+// reportUnread adds a caveat about the ranges that a larger read budget would compare, with a budget that suffices.
+func (d *Draft) reportUnread(answers []TranslationResult) {
+	unread := map[kafka.TopicPartition]int64{} // the groups of a partition share its ranges
+	var offsets int
+	var needed int64
+	for _, g := range d.groups {
+		for _, x := range g.rows {
+			isInDoubt := x.row.Level == proof.Assumed || x.row.Obstacle != nil
+			if !isInDoubt || x.lookupIndex < 0 || x.lookupIndex >= len(answers) {
+				continue
+			}
+			if t := &answers[x.lookupIndex]; t.UnreadBytes > 0 || t.OverBudget && !t.hasRecordMatch() {
+				unread[x.From.TopicPartition] = max(unread[x.From.TopicPartition], t.UnreadBytes)
+				offsets, needed = offsets+1, max(needed, t.SpentBytes)
+			}
+		}
+	}
+	if offsets == 0 {
+		return
+	}
+	subjects := unreadByTopic(unread)
+	var names []string
+	for _, s := range subjects {
+		size := "size unknown"
+		if s.Bytes > 0 {
+			size = "about " + roundUpBytes(s.Bytes)
+		}
+		names, needed = append(names, fmt.Sprintf("%s (%s)", s.Topic, size)), needed+cmp.Or(s.Bytes, gigabyte)
+	}
+	// The sizes are estimates, and each partition's search is repeated.
+	needed += needed/2 + int64(len(unread))*megabyte
+	d.caveats = append(d.caveats, plan.Caveat{
+		Kind: plan.CaveatUnreadRanges,
+		Message: fmt.Sprintf("the read budget did not cover the records below %s, in %s",
+			finding.CountWithNoun(offsets, "offset"), flow.JoinTruncated(names, 5)),
+		Subjects:   subjects,
+		ReadBudget: roundUpBytes(needed),
+	})
+}
+
+// unreadByTopic sums up the unread bytes of each topic, the largest first.
+func unreadByTopic(unread map[kafka.TopicPartition]int64) (subjects []plan.CaveatSubject) {
+	for _, tp := range slices.SortedFunc(maps.Keys(unread), kafka.TopicPartition.Compare) {
+		if n := len(subjects); n == 0 || subjects[n-1].Topic != tp.Topic {
+			subjects = append(subjects, plan.CaveatSubject{Topic: tp.Topic})
+		}
+		s := &subjects[len(subjects)-1]
+		s.Partitions, s.Bytes = append(s.Partitions, tp.Partition), s.Bytes+unread[tp]
+	}
+	slices.SortStableFunc(subjects, func(a, b plan.CaveatSubject) int { return cmp.Compare(b.Bytes, a.Bytes) })
+	return subjects
+}
+
+// roundUpBytes formats a size as a whole number in a unit that --read-budget takes.
+func roundUpBytes(n int64) string {
+	if n > 4*gigabyte {
+		return fmt.Sprint((n+gigabyte-1)/gigabyte, "GB")
+	}
+	return fmt.Sprint((n+megabyte-1)/megabyte, "MB")
+}
