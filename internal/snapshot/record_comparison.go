@@ -16,6 +16,8 @@ type RecordComparison struct {
 	AssumptionsText string `json:"premises,omitempty"` // the assumptions as readable text
 	// ResumeAt is set if log truncation left SourceOffset invalid. It is the lower source offset that mm2doctor translated instead.
 	ResumeAt *int64 `json:"resumeAt,omitempty"`
+	// MayHaveStaleEpoch is set if a client that commits a stale leader epoch would explain ResumeAt as well as a truncation.
+	MayHaveStaleEpoch bool `json:"mayHaveStaleEpoch,omitempty"`
 	// Impacts counts the duplicates and skipped records for each candidate target offset, such as the committed or checkpointed one.
 	Impacts []ResumeImpact `json:"counts,omitempty"`
 	// TargetOnly is set if TargetOffset was kept lower so that a consumer does not skip records that exist only on the

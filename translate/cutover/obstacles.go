@@ -185,6 +185,9 @@ func planObstacles(p *plan.Plan) (obstacles []Obstacle, notes []string) {
 			o.ID, o.Title, o.IsAcceptable = SuspectRecords, "Consumers may skip records of other producers", true
 		case f.Slug == slugs.ReplicationBehind: // not an obstacle: the cutover waits for replication
 			continue
+		case f.Slug == slugs.SourceTruncated:
+			notes = append(notes, f.Cause+"; "+o.Fix.Text)
+			continue
 		case f.Severity < finding.Error:
 			notes = append(notes, f.Cause)
 			continue

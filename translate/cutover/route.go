@@ -62,6 +62,8 @@ type route struct {
 	movesAgain   bool
 	accepted     []Obstacle          // by earlier runs of the move
 	sourceTopics map[string][]string // by group: the topics in which it has committed, or to which it subscribes
+	// staleEpochs can be seen only while the consumers run, and are needed after they have stopped.
+	staleEpochs map[planner.CommittedEpoch]bool
 
 	fromInfo, toInfo plan.Cluster
 	from, to         *cluster // from is nil if it is lost
@@ -72,7 +74,7 @@ func newRoute(ctx context.Context, q *Request, w *Wave, waves []*Wave) (*route, 
 	if !q.Session.IsLive() {
 		return nil, problem.Usagef("cutover observes live clusters, but the input is a snapshot; pass the configuration of MirrorMaker 2")
 	}
-	r := &route{Request: q, wave: w, waves: waves}
+	r := &route{Request: q, wave: w, waves: waves, staleEpochs: map[planner.CommittedEpoch]bool{}}
 	if w.Flow == "" {
 		id, err := r.selectFlow(ctx)
 		if err != nil {
@@ -210,7 +212,16 @@ func (r *route) plan(ctx context.Context, set Set, allOrNothing bool) (*plan.Pla
 	defer s.Close()
 	s.Request.AllReplicatedTopics = true
 	sel := planner.Selection{Groups: quotePatterns(set.Groups), ExtraTopics: set.Topics, Move: r.moveOf(set.Groups)}
-	return r.planWith(ctx, s, sel, allOrNothing)
+	p, err := r.planWith(ctx, s, sel, allOrNothing)
+	if err != nil {
+		return nil, err
+	}
+	for g, row := range p.Rows() {
+		if row.HasStaleEpoch {
+			r.staleEpochs[planner.CommittedEpochOf(g.Group, row)] = true
+		}
+	}
+	return p, nil
 }
 
 // moveOf tells a plan what the history and the operator know about the groups.
@@ -218,6 +229,7 @@ func (r *route) moveOf(groups []string) *planner.Move {
 	return &planner.Move{
 		Subscriptions:        r.sourceTopics,
 		Stays:                r.history.staysOn(r.toInfo.Alias, groups),
+		StaleEpochs:          r.staleEpochs,
 		StartsAtEnd:          r.isAccepted(AcceptStartAtEnd),
 		KeepsTargetOffsets:   r.isAccepted(AcceptKeepOffsets),
 		KeepsRestoredOffsets: r.isAccepted(LostOffsets),

@@ -2,6 +2,7 @@ package fetch
 
 import (
 	"context"
+	"maps"
 	"math"
 	"slices"
 
@@ -26,10 +27,17 @@ func (l *locator) validateEpochs(ctx context.Context) {
 			queries[n] = wire.EpochQuery{Topic: p.From.Topic, Partition: p.From.Partition, Epoch: *p.LeaderEpoch}
 		}
 		limits := epochLimits(ctx, l.clusters[alias].Client, queries)
+		ends := map[int]int64{} // by index into l.positions, for the commits beyond the end of their epoch
 		for n, i := range indices {
 			limit, isKnown := limits[queries[n]]
 			l.answers[i].EpochUnchecked = !isKnown
-			if !isKnown || limit >= l.positions[i].Offset {
+			if isKnown && limit < l.positions[i].Offset {
+				ends[i], l.answers[i].HasStaleEpoch = limit, l.positions[i].HasStaleEpoch
+			}
+		}
+		l.watchForStaleEpochs(ctx, l.clusters[alias].Client, slices.Collect(maps.Keys(ends)))
+		for i, limit := range ends {
+			if l.answers[i].HasStaleEpoch {
 				continue
 			}
 			if !isCloned { // do not modify the caller's slice

@@ -70,6 +70,9 @@ func (f *Follower) evaluate(g *group, planned *plan.Group, found lookupResults, 
 			continue
 		}
 		status, write := f.evaluateRow(g, r, a, t, now)
+		if a.MayHaveStaleEpoch(r.SourceCommit.Offset) {
+			status = endedEpochStatus(status, r)
+		}
 		if r.RefusalCode == codes.PlanWouldSkip && t.isCurrent {
 			status.worsen(unprovedStatus(r, t, write))
 		}
@@ -178,6 +181,9 @@ func (f *Follower) translationOf(g *group, r *plan.Row, a *planner.TranslationRe
 	}
 	if a.ResumeAt != nil {
 		t.Offset, t.TruncatedCommit = *a.ResumeAt, r.SourceCommit.Offset
+	}
+	if a.ResumeAt != nil || a.HasStaleEpoch {
+		t.endedEpoch, t.hasStaleEpoch = new(r.SourceCommit.LeaderEpoch), a.HasStaleEpoch
 	}
 	if !isSameCommit {
 		t.sourceEpoch = f.source.leaders[t.from()].epoch

@@ -70,6 +70,11 @@ type translation struct {
 	// mm2doctor restarts, sourceEpoch is 0, so any past election counts as a new leader.
 	sourceEpoch, targetEpoch int32
 
+	// endedEpoch is the commit's leader epoch if that ended below the offset. hasStaleEpoch is set once the group has
+	// advanced under it.
+	endedEpoch    *int32
+	hasStaleEpoch bool
+
 	// asOf is the last time at which the group's target offset was up to date with its source offset; zero if that was never observed.
 	asOf time.Time
 	// awaited is a source offset that the group had committed at awaitedAt, and that was not yet replicated then. follow measures

@@ -1,6 +1,8 @@
 package follow
 
 import (
+	"fmt"
+
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/planner"
@@ -14,6 +16,7 @@ func (f *Follower) keepEarlierTranslation(x *planner.TranslationRequest, a *plan
 	if !isFound || a.Target == nil {
 		return
 	}
+	a.IsTruncationKnown = a.ResumeAt != nil && !a.MayHaveStaleEpoch(x.Offset)
 	g := f.groups[x.Group]
 	earlier := g.translationFor(x.From.Topic, x.From.Partition)
 	if earlier != nil && (earlier.Target < 0 || !f.hasSameTopics(earlier, x.To.Topic)) {
@@ -97,4 +100,25 @@ func (f *Follower) consumedOnTarget(x *planner.TranslationRequest) int64 {
 		return 0
 	}
 	return earlier.ConsumedOnTarget()
+}
+
+// hasStaleEpoch reports whether the group has advanced under a leader epoch that an earlier round saw ended. Its client
+// then does not update the epoch, which therefore shows no truncation.
+func (f *Follower) hasStaleEpoch(x *planner.TranslationRequest) bool {
+	earlier := f.groups[x.Group].translationFor(x.From.Topic, x.From.Partition)
+	if earlier == nil || earlier.endedEpoch == nil || x.LeaderEpoch == nil || !f.hasSameTopics(earlier, x.To.Topic) {
+		return false
+	}
+	return *x.LeaderEpoch == *earlier.endedEpoch && (earlier.hasStaleEpoch || x.Offset > earlier.commit())
+}
+
+// endedEpochStatus words the status of a partition so that it holds after a truncation and for a stale leader epoch.
+func endedEpochStatus(s GroupStatus, r *plan.Row) GroupStatus {
+	readings := fmt.Sprintf("in %s-%d, %s", r.Topic, r.Partition, planner.DescribeEndedEpoch(r.SourceCommit.Offset, *r.ResumeAt))
+	if s.State.skips() {
+		s.Reason, s.Fix = readings+". If it was truncated: "+s.Reason, planner.EndedEpochAdvice+"; "+s.Fix
+	} else if s.State.rank() <= StateInexact.rank() {
+		s = GroupStatus{State: StateInexact, Reason: readings, Fix: planner.EndedEpochAdvice}
+	}
+	return s
 }

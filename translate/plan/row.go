@@ -32,6 +32,8 @@ type Row struct {
 	// ResumeAt is set if the source log was truncated below the committed offset. A consumer would resume here (KIP-320), so this offset is
 	// translated instead.
 	ResumeAt *int64 `json:"resumeAt,omitempty"`
+	// HasStaleEpoch is set if the commit lies beyond the end of its leader epoch because the client does not update the epoch.
+	HasStaleEpoch bool `json:"staleEpoch,omitempty"`
 	// SourceOrigin says where SourceCommit was read from, such as a checkpoint or the state file. SourceOffsetAgeMs is its age.
 	SourceOrigin      SourceOffsetOrigin `json:"fromBasis"`
 	SourceOffsetAgeMs int64              `json:"fromAgeMs,omitempty"`

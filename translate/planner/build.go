@@ -64,7 +64,7 @@ func Build(draft *Draft, answers []TranslationResult, tool finding.ToolInfo) *pl
 	draft.reportRecreatedSources()
 	draft.reportObstacles()
 	draft.reportSuspect()
-	draft.reportTruncated()
+	draft.reportEndedEpochs()
 	draft.reportRewoundConsumers()
 	draft.reportUnprovedMaps()
 	ofSelection := len(draft.caveats)

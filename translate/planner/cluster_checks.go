@@ -359,6 +359,7 @@ func (p *drafter) translationRequestFor(g *groupDraft, w *rowDraft) TranslationR
 		x.PartitionPair = p.pairAt(w.partitionMapping, x.Offset)
 		if r.SourceCommit.LeaderEpoch >= 0 && r.ResumeAt == nil {
 			x.LeaderEpoch = &r.SourceCommit.LeaderEpoch
+			x.HasStaleEpoch, x.IsGroupActive = p.isEpochKnownToBeStale(g.group.Group, r), g.group.IsActiveOnSource
 		}
 	}
 	if p.sel.Reverse || p.sel.Move != nil {

@@ -116,7 +116,8 @@ type rowDraft struct {
 	// consumer's. It may then be lowered to what the group is known to have consumed, at the cost of duplicates.
 	isRaisedSinceStay bool
 
-	isMM2Outdated bool // MirrorMaker 2's translation uses a sync from before the target topic was recreated
+	mayHaveStaleEpoch bool // the row was translated at ResumeAt, although the source log may be intact
+	isMM2Outdated     bool // MirrorMaker 2's translation uses a sync from before the target topic was recreated
 }
 
 // drafter selects the groups and offsets of a Draft, and holds what is needed only for that.

@@ -61,6 +61,10 @@ type TranslationRequest struct {
 	Group       string
 	Offset      int64
 	LeaderEpoch *int32
+	// HasStaleEpoch is set if the group's client is known to commit LeaderEpoch for records of later epochs too.
+	HasStaleEpoch bool
+	// IsGroupActive is set if the group has members on the source, whose next commit can show that.
+	IsGroupActive bool
 	// ConsumedOnTarget is a target offset below which the group is known to have consumed everything. It is set in a
 	// failback, to the offset that the group's consumers had committed on that cluster before they left it.
 	ConsumedOnTarget int64
@@ -79,9 +83,13 @@ type TranslationResult struct {
 	// Source and Target are the partitions' log start, last stable and log end offsets; nil if the cluster was unreachable. The target's
 	// are read first.
 	Source, Target *search.Bounds
-	// ResumeAt is set if the source log was truncated below the committed offset. A consumer would resume here (KIP-320), so this offset was
-	// translated instead.
+	// ResumeAt is set if the commit's leader epoch ended below the committed offset, as after a truncation. A consumer would resume
+	// here (KIP-320), so this offset was translated instead.
 	ResumeAt *int64
+	// IsTruncationKnown is set by a caller that replaces a RecordMatch which showed the truncation.
+	IsTruncationKnown bool
+	// HasStaleEpoch is set if the commit lies beyond the end of its leader epoch, and the epoch was ignored.
+	HasStaleEpoch bool
 	// EpochUnchecked is set if the commit's leader epoch could not be validated against the source.
 	EpochUnchecked bool
 	// HasStaleSyncs is set if some offset syncs describe a target log that was since truncated or recreated.

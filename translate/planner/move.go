@@ -22,6 +22,8 @@ type Move struct {
 	Subscriptions map[string][]string
 	// Stays has the last stay on the target of each group that has been there before.
 	Stays map[string]Stay
+	// StaleEpochs has what earlier plans have seen while the groups still ran.
+	StaleEpochs map[CommittedEpoch]bool
 
 	StartsAtEnd          bool // a partition without a commit starts after its present records, not before them
 	KeepsTargetOffsets   bool // the operator confirms that the groups have consumed up to their offsets on the target

@@ -34,6 +34,9 @@ func ToRecordComparisons(positions []TranslationRequest, answers []TranslationRe
 			if !c.Exact {
 				c.InexactReason = string(verdictsOfRecords[found.Verdict]) + ": " + found.Reason
 			}
+			if t.MayHaveStaleEpoch(p.Offset) {
+				c.Exact, c.MayHaveStaleEpoch, c.InexactReason = false, true, DescribeEndedEpoch(p.Offset, *t.ResumeAt)
+			}
 			if o := found.Obstacle; o != nil && o.Kind == proof.Unaccounted {
 				c.TargetOnly = &snapshot.TargetOnlyRecords{Highest: found.High, Beyond: o.Proposed,
 					MinSkipped: o.Skipped.Min, MaxSkipped: o.Skipped.Max}

@@ -24,7 +24,7 @@ func updateLogBounds(r *plan.Row, t *TranslationResult) {
 	if t.Source != nil && r.SourceOrigin != plan.FromNowhere {
 		r.SourceEnd = t.Source.End
 	}
-	r.ResumeAt = cmp.Or(t.ResumeAt, r.ResumeAt)
+	r.ResumeAt, r.HasStaleEpoch = cmp.Or(t.ResumeAt, r.ResumeAt), t.HasStaleEpoch
 }
 
 // resolveRow sets the offset to commit for one partition of a group, or refuses the partition.
@@ -116,9 +116,7 @@ func (d *Draft) addCaveatsOfEvidence(x *rowDraft, t *TranslationResult, c *choic
 	if c.basis == plan.BySyncs && t.SyncBounds.SnapshotTime > 0 && row.SourceOrigin == plan.FromCheckpoint && c.offset.Value() > row.TargetLogStart {
 		c.offset = c.offset.Assuming(proof.AssumeSourceNotTruncated)
 	}
-	if row.ResumeAt != nil {
-		c.evidence = fmt.Sprintf("the source log was truncated, so %d was translated instead of %d; %s", *row.ResumeAt, row.SourceCommit.Offset, c.evidence)
-	}
+	d.allowForEndedEpoch(x, t, c)
 	if b := x.sourceBounds; b != nil { // a share group has acknowledged some records beyond its start offset
 		c.maxDuplicates += b[1] - b[0]
 	}
@@ -205,6 +203,9 @@ func (d *Draft) checkSkipAndRewind(g *groupDraft, x *rowDraft) {
 			if may, must := d.extrapolates(); may && !must {
 				next = fmt.Sprintf("%d is MirrorMaker 2's own checkpoint, and the version that wrote it is unknown: specify it (--mm2-version 3.9.1), because from 3.4.1 on a checkpoint is used as a lower bound unless the logs contradict it; ", b.Offset) + next
 			}
+		}
+		if x.mayHaveStaleEpoch {
+			next = "add --allow-rewind if the source log was truncated, or --accept " + plan.AcceptStaleEpoch + " if it was not; see the warning"
 		}
 		x.refusal = &plan.Refusal{
 			Code: codes.PlanWouldRewind,

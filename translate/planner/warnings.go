@@ -83,25 +83,6 @@ func (d *Draft) reportUnprovedMaps() {
 	}
 }
 
-func (d *Draft) reportTruncated() {
-	var names []string
-	for _, g := range d.groups {
-		for _, x := range g.rows {
-			if r := x.row; r.ResumeAt != nil {
-				names = append(names, fmt.Sprintf("%s in %s-%d (%d, resumes at %d)", g.group.Group, r.Topic, r.Partition, r.SourceCommit.Offset, *r.ResumeAt))
-			}
-		}
-	}
-	if len(names) > 0 {
-		d.warn(&plan.Refusal{
-			Code:   codes.PlanWouldSkip,
-			Slug:   slugs.SourceTruncated,
-			Reason: fmt.Sprintf("the log on %s was truncated below the committed offset of %s: the offset at which a consumer would resume there was translated instead", d.from.Alias, abbreviatedList(names)),
-			Fix:    "use these offsets: MirrorMaker 2 translates the committed offset, and its checkpoint may skip the records written after the truncation",
-		})
-	}
-}
-
 // reportRewoundConsumers warns of groups that have had members on the target, and that --allow-rewind moves back there. The plan counts
 // duplicates by the source offset, and so leaves out whatever those members have processed.
 func (d *Draft) reportRewoundConsumers() {

@@ -1,0 +1,115 @@
+package planner
+
+import (
+	"fmt"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
+	"github.com/mm2doctor/mm2doctor/translate/exactness"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
+)
+
+// A commit beyond the end of its leader epoch has two readings, which can leave the same traces. Either the log was
+// truncated (KIP-320), or the client commits a stale epoch, as sarama does (IBM/sarama#3418). The end of the epoch is
+// safe under both, so it is translated unless the second reading is known to be true.
+
+// CommittedEpoch is the leader epoch that a group commits in a source partition.
+type CommittedEpoch struct {
+	group     string
+	partition kafka.TopicPartition
+	epoch     int32
+}
+
+// CommittedEpochOf returns the leader epoch of a row's source commit, which must not be nil.
+func CommittedEpochOf(group string, r *plan.Row) CommittedEpoch {
+	return CommittedEpoch{group, kafka.TopicPartition{Topic: r.Topic, Partition: r.Partition}, r.SourceCommit.LeaderEpoch}
+}
+
+func (p *drafter) isEpochKnownToBeStale(group string, r *plan.Row) bool {
+	wasSeen := p.sel.Move != nil && p.sel.Move.StaleEpochs[CommittedEpochOf(group, r)]
+	return wasSeen || p.sel.Options.Accepts(plan.AcceptStaleEpoch)
+}
+
+// MayHaveStaleEpoch reports whether ResumeAt was translated instead of a commit, although nothing but the leader epoch
+// speaks for a truncation.
+func (t *TranslationResult) MayHaveStaleEpoch(commit int64) bool {
+	if t.ResumeAt == nil || t.IsTruncationKnown {
+		return false
+	}
+	isBeyondLogEnd := t.Source != nil && commit > t.Source.End
+	hasLostTailOnTarget := t.RecordMatch != nil && t.RecordMatch.Safe.Grade().Assumptions&proof.AssumeConsumedEarlier != 0
+	return !isBeyondLogEnd && !hasLostTailOnTarget
+}
+
+// DescribeEndedEpoch names both readings of a commit whose leader epoch ends at a lower offset.
+func DescribeEndedEpoch(commit, epochEnd int64) string {
+	return fmt.Sprintf("the committed offset %d is beyond the end of its leader epoch at %d, which was translated instead. "+
+		"Either the source log was truncated there, or the client commits a stale epoch and gets up to %s",
+		commit, epochEnd, finding.CountWithNoun(int(commit-epochEnd), "duplicate"))
+}
+
+// EndedEpochAdvice says how to choose between the readings of DescribeEndedEpoch.
+const EndedEpochAdvice = "after an unclean leader election, or if you are unsure, keep the lower offset; if the source has " +
+	"lost no records, add --accept " + plan.AcceptStaleEpoch + " (sarama and kafka-go can commit stale epochs)"
+
+// allowForEndedEpoch adds to c what follows from a commit beyond the end of its leader epoch.
+func (d *Draft) allowForEndedEpoch(x *rowDraft, t *TranslationResult, c *choice) {
+	r := x.row
+	switch {
+	case t.HasStaleEpoch && d.sel.Options.Accepts(plan.AcceptStaleEpoch):
+		c.offset = c.offset.Assuming(proof.AssumeSourceNotTruncated)
+	case r.ResumeAt == nil:
+	case t.MayHaveStaleEpoch(r.SourceCommit.Offset):
+		x.mayHaveStaleEpoch = true
+		c.evidence = fmt.Sprintf("the commit's leader epoch ends at %d, which was translated instead of %d; %s", *r.ResumeAt, r.SourceCommit.Offset, c.evidence)
+		c.maxDuplicates = max(c.maxDuplicates, c.duplicates+r.SourceCommit.Offset-*r.ResumeAt)
+		if c.verdict == exactness.Exact {
+			c.verdict = exactness.ExactMayRepeat
+		}
+		if now := r.CurrentImpact; now != nil && now.Duplicates >= 0 { // it was counted for a truncation
+			now.IsExact = false
+			now.Duplicates += max(0, r.SourceCommit.Offset-*r.ResumeAt-now.Skipped)
+		}
+	default:
+		c.evidence = fmt.Sprintf("the source log was truncated, so %d was translated instead of %d; %s", *r.ResumeAt, r.SourceCommit.Offset, c.evidence)
+	}
+}
+
+func (d *Draft) reportEndedEpochs() {
+	var truncated []string
+	var undecided []*rowDraft
+	for _, g := range d.groups {
+		for _, x := range g.rows {
+			if r := x.row; x.mayHaveStaleEpoch {
+				undecided = append(undecided, x)
+			} else if r.ResumeAt != nil {
+				truncated = append(truncated, fmt.Sprintf("%s in %s (%d, resumes at %d)", g.group.Group, x.From.TopicPartition, r.SourceCommit.Offset, *r.ResumeAt))
+			}
+		}
+	}
+	if len(truncated) > 0 {
+		d.warn(&plan.Refusal{
+			Code: codes.PlanWouldSkip,
+			Slug: slugs.SourceTruncated,
+			Reason: fmt.Sprintf("the log on %s was truncated below the committed offset of %s: "+
+				"the offset at which a consumer would resume there was translated instead", d.from.Alias, abbreviatedList(truncated)),
+			Fix: "use these offsets: MirrorMaker 2 translates the committed offset, and its checkpoint may skip the records written after the truncation",
+		})
+	}
+	if len(undecided) == 0 {
+		return
+	}
+	var names []string
+	for _, x := range undecided {
+		names = append(names, fmt.Sprintf("%s in %s", x.owner.group.Group, x.From.TopicPartition))
+	}
+	first := undecided[0].row
+	reason := fmt.Sprintf("for group %s, %s", names[0], DescribeEndedEpoch(first.SourceCommit.Offset, *first.ResumeAt))
+	if len(names) > 1 {
+		reason += ". Also affected: " + abbreviatedList(names[1:])
+	}
+	d.warn(&plan.Refusal{Code: codes.PlanWouldSkip, Slug: slugs.SourceTruncated, Reason: reason, Fix: EndedEpochAdvice})
+}
