@@ -183,6 +183,22 @@ func (h *history) staysOn(alias string, groups []string) map[string]planner.Stay
 	return stays
 }
 
+// failoversFrom returns, by partition, the planned offsets of the groups whose last move was a failover from a cluster.
+func (h *history) failoversFrom(alias string, groups []string) map[kafka.TopicPartition][]*plan.Row {
+	rows := map[kafka.TopicPartition][]*plan.Row{}
+	for _, id := range groups {
+		last, hasMoved := h.lastArrival(id)
+		if !hasMoved || !last.From.Lost || last.From.Alias != alias || h.planOf(last).groups[id] == nil {
+			continue
+		}
+		for _, row := range h.planOf(last).groups[id].Rows {
+			tp := kafka.TopicPartition{Topic: row.Topic, Partition: row.Partition}
+			rows[tp] = append(rows[tp], &row)
+		}
+	}
+	return rows
+}
+
 // stayBefore returns the stay that ended with a move. planned is nil if the move's plan is missing.
 func stayBefore(e entry, planned *plan.Group) planner.Stay {
 	stay := planner.Stay{HasRun: true, WasLost: e.From.Lost}

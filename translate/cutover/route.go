@@ -229,6 +229,7 @@ func (r *route) moveOf(groups []string) *planner.Move {
 	return &planner.Move{
 		Subscriptions:        r.sourceTopics,
 		Stays:                r.history.staysOn(r.toInfo.Alias, groups),
+		Failovers:            r.history.failoversFrom(r.toInfo.Alias, groups),
 		StaleEpochs:          r.staleEpochs,
 		StartsAtEnd:          r.isAccepted(AcceptStartAtEnd),
 		KeepsTargetOffsets:   r.isAccepted(AcceptKeepOffsets),

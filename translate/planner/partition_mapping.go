@@ -51,6 +51,9 @@ func (p *drafter) mappingFor(r route, topic string, part int32) *partitionMappin
 	if r.returnSyncs != nil {
 		p.chooseSyncs(c, *r.returnSyncs)
 	}
+	if p.sel.Move != nil && c.Syncs.HasSameTopicName && r.syncs.IsFailback {
+		p.addFailover(c, *r.syncs)
+	}
 	p.mappings[key] = c
 	return c
 }

@@ -19,12 +19,14 @@ type TopicFacts struct {
 	IsFiltered        bool // a transform may drop records
 	IsReturn          bool // the groups return to the cluster that their producers first wrote to
 	IgnoresTargetOnly bool // --ignore-target-only
+
+	Failover account.Failover // of one partition, from the history of cutover
 }
 
 // Partitions describes a source log and its target log to package account, without any records. The upstream offset of
 // each sync must be an offset of source.
 func (t TopicFacts) Partitions(source, target proof.Range, syncs []syncstore.Sync) account.Partitions {
-	p := account.Partitions{Source: account.Log{Range: source}, Target: account.Log{Range: target}, IsReturn: t.IsReturn,
+	p := account.Partitions{Source: account.Log{Range: source}, Target: account.Log{Range: target}, IsReturn: t.IsReturn, Failover: t.Failover,
 		IsCompacted: t.IsCompacted, HasMarkers: t.HasMarkers, MayHaveHoles: t.IsFiltered, IgnoresTargetOnly: t.IgnoresTargetOnly}
 	for _, s := range syncs {
 		p.Syncs = append(p.Syncs, proof.OffsetPair{Source: s.Upstream, Target: s.Downstream})

@@ -49,6 +49,7 @@ type Partitions struct {
 
 	// IsReturn is set if the groups return to the cluster that their producers first wrote to.
 	IsReturn bool
+	Failover Failover
 
 	// Affords reports whether reading this many offsets of each log fits the read budget. MayCompare is asked instead
 	// for a range that nothing speaks against, where reading can wait. Nil means yes.
@@ -183,6 +184,7 @@ func (s *Survey) Cover(proposals []Proposal) (*Account, error) {
 		s.lowestCommit, s.highestCommit = min(s.lowestCommit, p.Commit), max(s.highestCommit, p.Commit)
 		s.consumedBelow = max(s.consumedBelow, p.ConsumedOnTarget)
 	}
+	s.readAtFailover()
 	s.readInRounds(func() { s.explore(needed) })
 	// An offset with unconsumed records below it is safe only if they were replicated again above it. So the rest of
 	// the log must be examined too.
@@ -237,7 +239,7 @@ func (s *Survey) assess() *Account {
 	var claims []proof.Claim
 	for i := range gaps {
 		s.findOtherWriters(&gaps[i], checker)
-		claims = append(claims, s.claimsFor(gaps[i], checker)...)
+		claims = append(claims, s.limitToReplicated(gaps[i], s.claimsFor(gaps[i], checker))...)
 	}
 	a := &Account{ledger: checker.Verify(paired, claims), source: s.Source.Range, target: s.Target.Range, hasHoles: checker.HasHoles(),
 		mayHaveLostEquals: s.sourceIsCompacted && checker.InSource.HasEquals, mayMatchByChance: s.mayMatchByChance()}
