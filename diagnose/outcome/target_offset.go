@@ -104,6 +104,9 @@ func judgeOffsetInRange(
 		return unknownFailover("sync", snapshot.Undetermined(why))
 	case out.Skipped.Min > 0:
 		out.Outcome = finding.OutcomeSkipsRecords
+	case isAboveEndedEpoch(row, targetOffset):
+		out.setUndetermined("exact", fmt.Sprintf("offset %d on %s skips records if the source log was truncated: %s",
+			targetOffset, f.Target, row.RecordComparison().InexactReason))
 	case passed.Why != "":
 		out.setPassedOver(passed)
 	case !out.Skipped.IsZeroCount():
@@ -116,6 +119,12 @@ func judgeOffsetInRange(
 		out.Outcome = finding.OutcomeResumes
 	}
 	return out
+}
+
+// isAboveEndedEpoch reports whether a target offset is safe only if the group's client commits a stale leader epoch.
+func isAboveEndedEpoch(row flow.GroupPartition, targetOffset int64) bool {
+	c := row.RecordComparison()
+	return c != nil && c.MayHaveStaleEpoch && c.TargetOffset != nil && targetOffset > *c.TargetOffset
 }
 
 func (p *Prediction) setPassedOver(passed flow.PassedOver) {

@@ -101,6 +101,9 @@ var partitionColumns = []struct {
 		return ifTranslated(r, FormatRange(r.Duplicates, r.MaxDuplicates))
 	}},
 	{term.Column{Title: "skipped", IsNumeric: true}, func(_ *plan.Group, r *plan.Row) string {
+		if r.IsSkippedUnknown() {
+			return "?"
+		}
 		return ifTranslated(r, FormatRange(r.SkippedRange()))
 	}},
 	{term.Column{Title: "action"}, func(_ *plan.Group, r *plan.Row) string {

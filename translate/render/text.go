@@ -30,7 +30,7 @@ type Options struct {
 // PlanSummaryLine returns a one-line summary of the plan: "118 to set, 4 already correct, 3 refused, 0 duplicates, 0 skipped".
 func PlanSummaryLine(p *plan.Plan) string {
 	s := &p.Summary
-	most := ""
+	most, skipped := "", countRange{low: s.Skipped, high: s.Skipped}
 	for _, r := range p.Rows() {
 		if !r.HasAcceptedOffset() {
 			continue
@@ -38,9 +38,12 @@ func PlanSummaryLine(p *plan.Plan) string {
 		if r.DeletedOnTarget > 0 {
 			most = cmp.Or(most, upToPrefix(r))
 		}
+		low, high := r.SkippedRange()
+		skipped.low -= high - low
+		skipped.unbounded = skipped.unbounded || r.IsSkippedUnknown()
 	}
 	out := fmt.Sprintf("%d to set, %d already correct, %d refused, %s duplicates, %s skipped",
-		s.ToCommit, s.AlreadyCorrect, s.Refused, FormatRange(s.Duplicates, s.MaxDuplicates), planImpact(p).skipped)
+		s.ToCommit, s.AlreadyCorrect, s.Refused, FormatRange(s.Duplicates, s.MaxDuplicates), skipped)
 	for _, x := range []struct {
 		n          int64
 		most, what string

@@ -1,0 +1,57 @@
+package planner_test
+
+import (
+	"reflect"
+	"strings"
+	"testing"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/planner"
+	"github.com/mm2doctor/mm2doctor/translate/render"
+)
+
+func assuming(a proof.Assumptions) planner.TranslationResult {
+	return planner.TranslationResult{Target: log500, RecordMatch: exactAt(400, proved.WithAssumptions(a))}
+}
+
+func TestAcceptAdmitsOnlyDeletedOrigins(t *testing.T) {
+	const deleted = proof.AssumeDeletedOriginsConsumed
+	accept := []string{plan.AcceptOriginsDeleted}
+	for _, c := range []struct {
+		assumptions proof.Assumptions
+		accept      []string
+		want        plan.Action
+	}{
+		{deleted, nil, plan.ActionRefused},
+		{deleted, accept, plan.ActionCommit},
+		{deleted | proof.AssumeOnlyReplicas, accept, plan.ActionRefused},
+		{deleted | proof.AssumeEarlierReplicator, accept, plan.ActionRefused},
+	} {
+		sel := planner.Selection{Options: plan.Options{RequireProof: true, Accept: c.accept}}
+		g := groupOf(t, build(t, snapshotWith(), sel, only(assuming(c.assumptions))), "payments")
+		if isSuggested := strings.Contains(g.Fix, "--accept origins-deleted"); g.Action != c.want || isSuggested != (c.accept == nil) {
+			t.Errorf("%+v: %s, %s", c, g.Action, g.Fix)
+		}
+	}
+}
+
+func TestUnreadRangesComeWithABudget(t *testing.T) {
+	answer := assuming(proof.AssumeOnlyReplicas)
+	answer.UnreadBytes, answer.SpentBytes = 300<<20, 100<<20
+	c := build(t, snapshotWith(), planner.Selection{}, only(answer)).Caveats[0]
+	want := []plan.CaveatSubject{{Topic: "orders", Partitions: []int32{1}, Bytes: 300 << 20}}
+	if c.Kind != plan.CaveatUnreadRanges || c.ReadBudget != "601MB" || !reflect.DeepEqual(c.Subjects, want) {
+		t.Errorf("%+v", c)
+	}
+}
+
+func TestSkippedIsUnknownBesideASuspectRange(t *testing.T) {
+	for _, sign := range []proof.Assumptions{proof.AssumeEarlierReplicator, proof.AssumeUnknownProducerIsLater} {
+		p := build(t, snapshotWith(), planner.Selection{}, only(assuming(sign)))
+		if len(p.Findings) != 1 || p.Findings[0].Slug != slugs.SuspectRecords || !strings.Contains(render.PlanSummaryLine(p), "unknown skipped") {
+			t.Errorf("%s: %+v", render.PlanSummaryLine(p), p.Findings)
+		}
+	}
+}
