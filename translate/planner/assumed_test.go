@@ -42,7 +42,7 @@ func TestUnreadRangesComeWithABudget(t *testing.T) {
 	answer.UnreadBytes, answer.SpentBytes = 300<<20, 100<<20
 	c := build(t, snapshotWith(), planner.Selection{}, only(answer)).Caveats[0]
 	want := []plan.CaveatSubject{{Topic: "orders", Partitions: []int32{1}, Bytes: 300 << 20}}
-	if c.Kind != plan.CaveatUnreadRanges || c.ReadBudget != "601MB" || !reflect.DeepEqual(c.Subjects, want) {
+	if c.Kind != plan.CaveatUnreadRanges || c.ReadBudget != "2GB" || !reflect.DeepEqual(c.Subjects, want) {
 		t.Errorf("%+v", c)
 	}
 }

@@ -47,8 +47,8 @@ func (d *Draft) reportUnread(answers []TranslationResult) {
 		}
 		names, needed = append(names, fmt.Sprintf("%s (%s)", s.Topic, size)), needed+cmp.Or(s.Bytes, gigabyte)
 	}
-	// The sizes are estimates, and each partition's search is repeated.
-	needed += needed/2 + int64(len(unread))*megabyte
+	// Searches that the budget has cut short read more too. A wide margin costs nothing, since the budget is only a limit.
+	needed = 4*needed + int64(len(unread))*megabyte
 	d.caveats = append(d.caveats, plan.Caveat{
 		Kind: plan.CaveatUnreadRanges,
 		Message: fmt.Sprintf("the read budget did not cover the records below %s, in %s",
@@ -73,7 +73,7 @@ func unreadByTopic(unread map[kafka.TopicPartition]int64) (subjects []plan.Cavea
 
 // roundUpBytes formats a size as a whole number in a unit that --read-budget takes.
 func roundUpBytes(n int64) string {
-	if n > 4*gigabyte {
+	if n > gigabyte {
 		return fmt.Sprint((n+gigabyte-1)/gigabyte, "GB")
 	}
 	return fmt.Sprint((n+megabyte-1)/megabyte, "MB")
