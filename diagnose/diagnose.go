@@ -32,7 +32,7 @@ type Options struct {
 	// CompareRecords, if not nil, compares source and target records and adds the result to the last snapshot. The checks then run again.
 	CompareRecords func(context.Context, *session.Session, *snapshot.Snapshot, *finding.Report) error
 	// AddStoredProofs, if not nil, adds the proofs of earlier translations, and earlier moves, to each snapshot before the checks run.
-	AddStoredProofs func(*snapshot.Snapshot) error
+	AddStoredProofs func(context.Context, *session.Session, *snapshot.Snapshot) error
 
 	Now   func() time.Time                           // default: time.Now
 	Sleep func(context.Context, time.Duration) error // default: session.Sleep
@@ -201,7 +201,7 @@ func (o *Options) takeSnapshot(
 		snap, err = s.TakeSnapshotWithPrevious(ctx, before)
 	}
 	if err == nil && o.AddStoredProofs != nil {
-		err = o.AddStoredProofs(snap)
+		err = o.AddStoredProofs(ctx, s, snap)
 	}
 	return snap, err
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"os"
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
@@ -15,6 +16,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/planner"
 	"github.com/mm2doctor/mm2doctor/translate/search"
+	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
 const defaultMaxBytes = 1 << 30
@@ -28,6 +30,10 @@ func (m Mirror) plan(ctx context.Context, positions []Position) (*plan.Plan, err
 	sel, err := m.selection(positions, fields)
 	if err != nil {
 		return nil, err
+	}
+	ledgers, err := m.readLedgers()
+	if err != nil {
+		return nil, fmt.Errorf("Mirror.StateFile: %w", err)
 	}
 	source, err := m.connect(ctx, "source", m.Source)
 	if err != nil {
@@ -57,11 +63,26 @@ func (m Mirror) plan(ctx context.Context, positions []Position) (*plan.Plan, err
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrNotTranslated, err)
 	}
-	answers, _, err := fetch.TranslateOffsets(ctx, []fetch.Cluster{source, target}, draft.OffsetsToTranslate(), fetch.Options{CompareRecords: true, Budget: rest})
+	options := fetch.Options{CompareRecords: true, Budget: rest, Ledgers: ledgers}
+	answers, _, err := fetch.TranslateOffsets(ctx, []fetch.Cluster{source, target}, draft.OffsetsToTranslate(), options)
 	if err != nil {
 		return nil, err
 	}
 	return planner.Build(draft, answers, finding.ToolInfo{}), nil
+}
+
+// readLedgers returns nil without a state file.
+func (m Mirror) readLedgers() (*fetch.Ledgers, error) {
+	if m.StateFile == "" {
+		return nil, nil
+	}
+	file, err := os.Open(m.StateFile)
+	if err != nil {
+		return nil, err
+	}
+	defer file.Close()
+	state, err := statefile.Read(file)
+	return fetch.LedgersOf(state), err
 }
 
 func (m Mirror) selection(positions []Position, fields search.RecordFields) (planner.Selection, error) {

@@ -38,6 +38,9 @@ type Mirror struct {
 	MaxBytes int64
 	// Timeout aborts a request that makes no progress; 0 means one minute. Use the context to limit the whole call.
 	Timeout time.Duration
+	// StateFile names a file that mm2doctor has written with --state-out. Records that it accounts for are not read again. Each call
+	// reads the file, and none changes it.
+	StateFile string
 }
 
 // Position is the next record that a consumer reads. As in a Kafka commit, Offset is the last consumed offset plus 1.

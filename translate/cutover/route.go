@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/diagnose"
@@ -14,6 +15,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/translate/fetch"
 	"github.com/mm2doctor/mm2doctor/translate/operations"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/planner"
@@ -73,6 +75,9 @@ type route struct {
 func newRoute(ctx context.Context, q *Request, w *Wave, waves []*Wave) (*route, error) {
 	if !q.Session.IsLive() {
 		return nil, problem.Usagef("cutover observes live clusters, but the input is a snapshot; pass the configuration of MirrorMaker 2")
+	}
+	if q.Planning.Ledgers == nil { // the plan in the downtime must not read again what the readiness check has read
+		q.Planning.Ledgers = &fetch.Ledgers{}
 	}
 	r := &route{Request: q, wave: w, waves: waves, staleEpochs: map[planner.CommittedEpoch]bool{}}
 	if w.Flow == "" {
@@ -253,8 +258,16 @@ func (r *route) acceptedIDs() []string {
 
 func (r *route) isAccepted(id string) bool { return slices.Contains(r.acceptedIDs(), id) }
 
+// downtimeComparisonBytes limits the final plan's reading of ranges that nothing speaks against, if the readiness check
+// could not afford them all. It would otherwise spend a second read budget on them while the clients are stopped.
+const downtimeComparisonBytes = 64 << 20
+
 func (r *route) planWith(ctx context.Context, s *session.Session, sel planner.Selection, allOrNothing bool) (*plan.Plan, error) {
 	o := r.planningOptions()
+	if isFinal := allOrNothing; isFinal && o.Ledgers.HasUnreadRanges() && !r.PlanOptions.RequireProof {
+		o.ComparisonBytes = new(atomic.Int64)
+		o.ComparisonBytes.Store(downtimeComparisonBytes)
+	}
 	if !o.Reverse {
 		keepOnlyFlow(s, o.Flow)
 		// A group that has been on the target may read topics that either flow has written, and neither need still exist.

@@ -15,6 +15,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
+	"github.com/mm2doctor/mm2doctor/translate/operations"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
@@ -264,6 +265,7 @@ func (r *runner) runSteps(ctx, waiting context.Context) error {
 	if err := r.useSavedOffsets(); err != nil {
 		return err
 	}
+	r.useSavedLedgers()
 	if r.needsCheck() {
 		if err := r.begin(waiting); errors.Is(err, errNoGroupLeft) && r.wave.hasWritten() {
 			return r.alreadyMovedError()
@@ -411,7 +413,7 @@ func (r *runner) begin(ctx context.Context) error {
 // another wave meanwhile, so it checks for that again once its own file is visible.
 func (r *runner) storeNewMove(m *Move, p *plan.Plan) error {
 	if !m.From.Lost {
-		state := plan.StateFromPlan(p)
+		state := operations.StateOf(p, r.Planning.Ledgers)
 		state.Flow = r.direction().String() // the plan of a failback names the opposite flow
 		if err := disk.WriteAtomic(r.Store.movePath(r.wave, stateSuffix), state.Write); err != nil {
 			return problem.Errorf(problem.WriteRefused, "saving the offsets: %w; nothing was written to Kafka; free some space, or use --dir", err)
@@ -450,8 +452,20 @@ func (r *runner) useSavedOffsets() error {
 	if err != nil && !errors.Is(err, os.ErrNotExist) {
 		return problem.Usagef("%s: %v; restore the file, or pass another with --state", path, err)
 	}
-	r.State = state
+	if r.State = state; state != nil {
+		r.Planning.Ledgers.Restore(state.Ledgers)
+	}
 	return nil
+}
+
+// useSavedLedgers spares an interrupted move the reading that its readiness check has done.
+func (r *runner) useSavedLedgers() {
+	if r.from == nil || r.move == nil || r.move.IsWritten() {
+		return
+	}
+	if state, err := readFile(r.Store.movePath(r.wave, stateSuffix), statefile.Read); err == nil { // lostOffsets reports an error
+		r.Planning.Ledgers.Restore(state.Ledgers)
+	}
 }
 
 func (r *runner) stopUnlessReady(x *Readiness) error {

@@ -57,15 +57,18 @@ func (l *locator) accountByTarget(p *partitionPair, dst *partitionReader) {
 	l.setAccount(p.indexes, found)
 }
 
-// accountBySyncs builds an account.Account from the offset syncs alone, for every offset that has neither a translation
+// accountBySyncs builds an account.Account from the offset syncs and the ledger, for every offset that has neither a translation
 // nor an Account yet. The plan needs one to check that an offset skips no record.
 func (l *locator) accountBySyncs() {
 	for _, p := range l.pairs {
+		if p.locator() == nil && p.ledger.Reach().Target == 0 {
+			continue
+		}
 		var found *account.Account
 		for _, i := range p.indexes {
 			a := &l.answers[i]
 			isLocated := a.RecordMatch != nil && a.RecordMatch.Verdict != search.Unverified
-			if isLocated || a.Account != nil || a.Target == nil || l.positions[i].Offset < 0 || p.locator() == nil {
+			if isLocated || a.Account != nil || a.Target == nil || l.positions[i].Offset < 0 {
 				continue
 			}
 			if found == nil {

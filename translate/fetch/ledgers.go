@@ -5,25 +5,8 @@ import (
 	"context"
 	"slices"
 
-	"github.com/mm2doctor/mm2doctor/internal/offset/ledger"
 	"github.com/mm2doctor/mm2doctor/translate/planner"
 )
-
-// openLedgers gives each pair of partitions a ledger, so that a later attempt goes on where an earlier one stopped.
-func (l *locator) openLedgers() {
-	isTaken := map[*ledger.Partition]bool{} // pairs that differ only in their options are searched concurrently
-	for _, p := range l.pairs {
-		if l.opts.Ledger != nil {
-			p.ledger = l.opts.Ledger(p.from, p.to)
-		}
-		if p.ledger == nil {
-			p.ledger = &ledger.Partition{}
-		} else if isTaken[p.ledger] {
-			p.ledger = new(*p.ledger)
-		}
-		isTaken[p.ledger] = true
-	}
-}
 
 // takeComparisonBytes reports whether Options.ComparisonBytes allows a read, and subtracts it if so.
 func (l *locator) takeComparisonBytes(bytes int64) bool {

@@ -5,16 +5,17 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
 
-	"github.com/mm2doctor/mm2doctor/internal/offset/ledger"
 	"github.com/mm2doctor/mm2doctor/internal/offset/ranges"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/planner"
+	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
 type Options struct {
@@ -28,9 +29,8 @@ type Options struct {
 	SnapshotSyncs func(planner.TranslationRequest) (l ranges.OffsetLocator, syncs int, at int64)
 	// PageBytes is the size of the first fetch from a partition; default 64 KiB. Sequential scans double it up to 1 MiB.
 	PageBytes int
-	// Ledger returns what is known about two partitions, which the translation adds to. The caller must have checked
-	// that neither log was truncated or recreated since. Without it, or if it returns nil, nothing is known or kept.
-	Ledger func(from, to planner.ClusterPartition) *ledger.Partition
+	// Ledgers has what earlier translations have found, and this one adds to it. If it is nil, nothing is known or kept.
+	Ledgers *Ledgers
 	// KeepsProgress is set if the ledgers will be used again. The budget is then also spent on ranges that it cannot finish.
 	KeepsProgress bool
 	// ComparisonBytes, unless nil, limits the reading of ranges that nothing speaks against. What is read is subtracted.
@@ -94,7 +94,6 @@ func newLocator(ctx context.Context, clusters []Cluster, ps []planner.Translatio
 	}
 	l.validateEpochs(ctx)
 	l.pairs = groupByPair(l.positions)
-	l.openLedgers()
 	return l
 }
 
@@ -115,6 +114,11 @@ func TranslateOffsets(ctx context.Context, clusters []Cluster, ps []planner.Tran
 		if l.clusters[p.to.Cluster].Client == nil {
 			return nil, l.stats, fmt.Errorf("cannot translate offsets to cluster %q: there is no connection to it, and target offsets can only be looked up on the target cluster", p.to.Cluster)
 		}
+	}
+	if o.Ledgers != nil {
+		versions := l.readLogVersions(ctx)
+		takeBack := o.Ledgers.lend(ctx, l, func(at planner.ClusterPartition) statefile.LogVersion { return versions[at] })
+		defer takeBack()
 	}
 	begun := time.Now()
 	l.readSyncs(ctx)
@@ -172,6 +176,10 @@ func (l *locator) boundByOffsetSyncs() {
 		}
 		failure := worseFailure(worseFailure(failureOf(p.syncsErr), failureOf(p.dst.err)), failureOf(p.src.err))
 		isSourceLost := errors.As(p.src.err, new(*lostClusterError))
+		var obstacles []int64
+		if isSourceLost {
+			obstacles = slices.Concat(p.ledger.TargetOnly, p.ledger.Unexplained)
+		}
 		for _, i := range p.indexes {
 			a := &l.answers[i]
 			a.Failure = worseFailure(a.Failure, failure)
@@ -184,7 +192,7 @@ func (l *locator) boundByOffsetSyncs() {
 				addReason(a, describeReadError("the target log could not be read", p.to, p.dst.err))
 				continue
 			}
-			a.Target = &target
+			a.Target, a.StoredObstacles = &target, obstacles
 			if l.positions[i].Offset < 0 {
 				addReason(a, "there is no source offset to translate")
 				continue

@@ -62,7 +62,7 @@ func groupByPair(ps []planner.TranslationRequest) []*partitionPair {
 		p := byAddress[of]
 		if p == nil {
 			if byValue[*of] == nil {
-				byValue[*of] = &partitionPair{from: of.From, to: of.To, syncs: of.Syncs}
+				byValue[*of] = &partitionPair{from: of.From, to: of.To, syncs: of.Syncs, ledger: &ledger.Partition{}}
 				out = append(out, byValue[*of])
 			}
 			p = byValue[*of]

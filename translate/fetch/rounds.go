@@ -9,36 +9,32 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
-	"github.com/mm2doctor/mm2doctor/internal/offset/ledger"
 	"github.com/mm2doctor/mm2doctor/translate/planner"
 	"github.com/mm2doctor/mm2doctor/translate/search"
+	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
 // RoundOptions are the options of SyncIndex.TranslateOffsets, for a caller that translates offsets repeatedly, such as
 // the follow command. Each call is one round.
 type RoundOptions struct {
 	Options
-	LogIdentity func(source, target kafka.TopicPartition) LogIdentity
+	// LogVersion returns what the caller has read of a log's metadata in this round, or the zero value.
+	LogVersion func(planner.ClusterPartition) statefile.LogVersion
 }
 
-// LogIdentity changes whenever a source or target log may have been truncated or recreated. The zero value means that this is unknown.
-type LogIdentity struct {
-	SourceTopicID, TargetTopicID string
-	SourceEpoch, TargetEpoch     int32 // leader epochs
-}
+type logVersions struct{ source, target statefile.LogVersion }
 
 type verifiedPartition struct {
 	search.VerifiedRanges
-	ledger      ledger.Partition
-	logs        LogIdentity
+	logs        logVersions
 	usedInRound int
 }
 
 // verifiedRanges returns the offset ranges whose translation earlier rounds have proved for the same two logs. It
-// returns nil in a failback, and if logs is zero, so that a truncation or recreation would go unnoticed.
-func (si *SyncIndex) verifiedRanges(p *partitionPair, logs LogIdentity) *search.VerifiedRanges {
+// returns nil in a failback, and if a version is unknown, so that a truncation or recreation would go unnoticed.
+func (si *SyncIndex) verifiedRanges(p *partitionPair, logs logVersions) *search.VerifiedRanges {
 	tp := p.from.TopicPartition
-	if logs == (LogIdentity{}) || p.syncs.IsFailback {
+	if !logs.source.IsKnown() || !logs.target.IsKnown() || p.syncs.IsFailback {
 		si.ForgetVerified(tp)
 		return nil
 	}
@@ -49,7 +45,7 @@ func (si *SyncIndex) verifiedRanges(p *partitionPair, logs LogIdentity) *search.
 		si.verified[tp] = &verifiedPartition{logs: logs}
 	}
 	si.verified[tp].usedInRound = si.round
-	p.ledger, p.epochStarts = &si.verified[tp].ledger, si.verified[tp].EpochStarts
+	p.epochStarts = si.verified[tp].EpochStarts
 	return &si.verified[tp].VerifiedRanges
 }
 
@@ -116,7 +112,7 @@ func (si *SyncIndex) newestSyncs(p *partitionPair) []syncstore.Sync {
 	return kept.Newest()
 }
 
-// ForgetVerified makes the next translation in a source partition compare its records again.
+// ForgetVerified makes the next translation in a source partition search again, and take no earlier result for granted.
 func (si *SyncIndex) ForgetVerified(tp kafka.TopicPartition) { delete(si.verified, tp) }
 
 // beginRound puts the partitions that have waited longest for the read budget first. The others follow group by group, so that a round

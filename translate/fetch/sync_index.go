@@ -158,7 +158,11 @@ func (si *SyncIndex) TranslateOffsets(ctx context.Context, clusters []Cluster, p
 	l := newLocator(ctx, clusters, ps, o.Options)
 	l.opts.PageBytes = firstFetchBytes(len(ps) / max(1, len(l.pairs)))
 	for _, p := range l.pairs {
-		p.verified = si.verifiedRanges(p, o.LogIdentity(p.from.TopicPartition, p.to.TopicPartition))
+		p.verified = si.verifiedRanges(p, logVersions{o.LogVersion(p.from), o.LogVersion(p.to)})
+	}
+	if o.Ledgers != nil {
+		takeBack := o.Ledgers.lend(ctx, l, o.LogVersion)
+		defer takeBack()
 	}
 	si.beginRound(l.pairs, l.positions)
 	defer si.endRound(slices.Clone(l.pairs), l.answers)

@@ -10,8 +10,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/translate/planner"
+	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
 // afterElection returns a flow whose source leader epoch 0 ends at offset 300 and whose epoch 1 continues to 600. The target is 3 offsets
@@ -60,8 +60,9 @@ func TestACommitInATruncatedTailIsTranslatedWhereAConsumerResumes(t *testing.T) 
 		t.Fatal(err)
 	}
 	var index SyncIndex
+	unknown := func(planner.ClusterPartition) statefile.LogVersion { return statefile.LogVersion{} }
 	index.ReadNewSyncs(t.Context(), w.a.read, syncsTopic)
-	indexed, err := index.TranslateOffsets(t.Context(), w.clusters(), ps, RoundOptions{LogIdentity: func(_, _ kafka.TopicPartition) LogIdentity { return LogIdentity{} }})
+	indexed, err := index.TranslateOffsets(t.Context(), w.clusters(), ps, RoundOptions{LogVersion: unknown})
 	if err != nil {
 		t.Fatal(err)
 	}

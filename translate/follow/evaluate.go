@@ -188,7 +188,7 @@ func (f *Follower) translationOf(g *group, r *plan.Row, a *planner.TranslationRe
 	if !isSameCommit {
 		t.sourceEpoch = f.source.leaders[t.from()].epoch
 	}
-	t.targetEpoch = f.target.leaders[t.to()].epoch
+	t.targetEpoch, t.targetEnd, t.isOutdated = f.target.leaders[t.to()].epoch, r.TargetLogEnd, false
 	if t.isCurrent {
 		r.StoreTranslation(&t.Entry)
 		// If the plan chose an equivalent offset past a transaction marker, use the evidence for that offset, if there

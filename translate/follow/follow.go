@@ -64,6 +64,8 @@ type Follower struct {
 	source, target *cluster
 	mm2            mm2Sync
 	syncs          fetch.SyncIndex
+	ledgers        *fetch.Ledgers
+	backlog        backlog
 	groups         map[string]*group
 	sorted         []*group          // groups by id; nil after a group was added or removed
 	sourceTopics   map[string]string // source topic by target topic
@@ -98,6 +100,8 @@ func New(c Config) (*Follower, error) {
 		sourceTopics: map[string]string{}, ends: map[kafka.TopicPartition]statefile.LogEnds{},
 		notedAt: map[noteKey]time.Time{}, sampledAt: c.Now(), samplePause: minSamplePause,
 		source: newCluster(c.Source, c.InitialSnapshot, view.Source), target: newCluster(c.Target, c.InitialSnapshot, view.Target)}
+	f.ledgers = fetch.LedgersOf(c.SavedState)
+	f.backlog.unread, f.backlog.inTurn = map[kafka.TopicPartition]unreadPartition{}, map[kafka.TopicPartition]int64{}
 	f.config.InitialSnapshot, f.config.SavedState = nil, nil
 	if c.Selection.NoMirrorMaker {
 		f.mm2 = mm2Sync{note: "no MirrorMaker 2 was found: topics and offsets are matched by record content alone"}
@@ -137,11 +141,13 @@ func (f *Follower) SyncOnce(ctx context.Context) *Report {
 	r := &Report{StartedAt: f.config.Now(), Flow: f.config.Selection.Flow, DryRun: f.writer == nil}
 	r.Err = f.runRound(ctx, r)
 	f.summarise(r)
+	r.Reading = f.backlog.reading()
 	r.Duration = f.config.Now().Sub(r.StartedAt)
 	return r
 }
 
 func (f *Follower) runRound(ctx context.Context, r *Report) error {
+	f.scheduleBacklog(r.StartedAt)
 	unlisted, err := f.poll(ctx, r.StartedAt)
 	if err != nil {
 		return err
@@ -153,6 +159,8 @@ func (f *Follower) runRound(ctx context.Context, r *Report) error {
 			return err
 		}
 	}
+	f.backlog.endTurn(r.StartedAt)
+	f.ledgers.Retain(f.target.has)
 	if f.rounds++; f.rounds == 1 {
 		r.Notes, r.HasUnmatchedName = f.startupNotes(p), slices.ContainsFunc(p.Findings, isUnmatchedName)
 	}
@@ -161,7 +169,7 @@ func (f *Follower) runRound(ctx context.Context, r *Report) error {
 		g.updateTimes(r.StartedAt)
 	}
 	r.isEvaluated = true
-	unstored := f.saveState(r.StartedAt, len(due) > 0)
+	unstored := f.saveState(ctx, r.StartedAt, len(due) > 0)
 	return errors.Join(f.write(ctx, p, r), unstored, unlisted)
 }
 

@@ -246,7 +246,11 @@ func TestRestartReverifiesStoredOffsets(t *testing.T) {
 		if !bytes.Contains(w.state, []byte("[140,190]")) {
 			t.Fatalf("%s", w.state)
 		}
-		w.state = bytes.Replace(w.state, []byte("[140,190]"), []byte("[240,190]"), 1)
+		s := w.readState()
+		s.Positions[0].Target = 240
+		var file bytes.Buffer
+		must(t, s.Write(&file))
+		w.state = file.Bytes()
 	}
 	storeTooHigh()
 	w.follow(careful).expect(2, "billing", StateExact, 140, 190)

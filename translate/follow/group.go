@@ -64,11 +64,13 @@ type translation struct {
 	isCurrent   bool // the translated offset belongs to the group's latest source offset
 	wasRewound  bool // the group was rewound on the source, but not yet on the target
 	isCommitted bool // the group's offset on the target needs no further commit
+	isOutdated  bool // more may be known about the records below the translated offset by now
 	distance    int64
 
 	// The partitions' leader epochs when follow translated this source offset; a new leader may have truncated the log. After
 	// mm2doctor restarts, sourceEpoch is 0, so any past election counts as a new leader.
 	sourceEpoch, targetEpoch int32
+	targetEnd                int64 // the log end offset in targetEpoch
 
 	// endedEpoch is the commit's leader epoch if that ended below the offset. hasStaleEpoch is set once the group has
 	// advanced under it.

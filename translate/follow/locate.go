@@ -6,11 +6,11 @@ import (
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
-	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/translate/fetch"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/planner"
 	"github.com/mm2doctor/mm2doctor/translate/search"
+	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
 // lookupResults pairs translation requests with their results, sorted by group, topic and partition.
@@ -37,7 +37,7 @@ func (l lookupResults) resultFor(r *plan.Row) *planner.TranslationResult {
 // translateOffsets translates source offsets, and reuses the cached translation of an unchanged offset. If the group's target offset or checkpoint is
 // slightly above the translated offset, it also counts the records between the two.
 func (f *Follower) translateOffsets(ctx context.Context, positions []planner.TranslationRequest, options fetch.Options, now time.Time) ([]planner.TranslationResult, error) {
-	o := fetch.RoundOptions{Options: options, LogIdentity: f.logIdentity}
+	o := f.roundOptions(options)
 	clusters := []fetch.Cluster{f.source.reader(), f.target.reader()}
 	offsets, known := make([]int64, len(positions)), make([]*search.Translation, len(positions))
 	for i := range positions {
@@ -78,6 +78,7 @@ func (f *Follower) translateOffsets(ctx context.Context, positions []planner.Tra
 	if len(asked) == 0 {
 		return answers, nil
 	}
+	o.KeepsProgress = false // that has had its share of this round
 	counted, err := f.syncs.TranslateOffsets(ctx, clusters, asked, o)
 	for i, a := range counted {
 		answers[again[i]] = a
@@ -85,20 +86,11 @@ func (f *Follower) translateOffsets(ctx context.Context, positions []planner.Tra
 	return answers, err
 }
 
-// logIdentity identifies both logs by topic ID and leader epoch. Brokers before Kafka 2.8 have no topic IDs (KIP-516).
-func (f *Follower) logIdentity(source, target kafka.TopicPartition) fetch.LogIdentity {
-	from, hasSource := f.source.leaders[source]
-	to, hasTarget := f.target.leaders[target]
-	id := fetch.LogIdentity{
-		SourceTopicID: f.source.topicID(source.Topic),
-		TargetTopicID: f.target.topicID(target.Topic),
-		SourceEpoch:   from.epoch,
-		TargetEpoch:   to.epoch,
+func (f *Follower) logVersion(at planner.ClusterPartition) statefile.LogVersion {
+	if at.Cluster == f.source.base.Alias {
+		return f.source.logVersion(at.TopicPartition)
 	}
-	if !hasSource || !hasTarget || min(from.epoch, to.epoch) < 0 || id.SourceTopicID == "" || id.TargetTopicID == "" {
-		return fetch.LogIdentity{}
-	}
-	return id
+	return f.target.logVersion(at.TopicPartition)
 }
 
 // cachedTranslation returns the exact translation of an unchanged offset in unchanged topics, or nil. Translations restored from the state file
@@ -106,8 +98,8 @@ func (f *Follower) logIdentity(source, target kafka.TopicPartition) fetch.LogIde
 func (f *Follower) cachedTranslation(x *planner.TranslationRequest, now time.Time) *search.Translation {
 	g := f.groups[x.Group]
 	t := g.translationFor(x.From.Topic, x.From.Partition)
-	isExactAnswer := t != nil && t.isCurrent && t.Offset == x.Offset && t.isExact() && !isTimeReached(g.recheckAt, now)
-	if !isExactAnswer || !f.hasSameTopics(t, x.To.Topic) || t.TopicID == "" || t.TargetTopicID == "" || t.Assumptions&proof.AssumeSourceNotTruncated != 0 {
+	isExactAnswer := t != nil && f.isStillValid(t) && !t.isOutdated && t.Offset == x.Offset && t.isExact() && !isTimeReached(g.recheckAt, now)
+	if !isExactAnswer || !f.hasSameTopics(t, x.To.Topic) || t.TopicID == "" || t.TargetTopicID == "" {
 		return nil
 	}
 	return t.asSearchTranslation()

@@ -83,6 +83,14 @@ type leader struct {
 	isMissing bool
 }
 
+// logVersion is unknown for a partition without a leader, since asking about its epochs would stall the round.
+func (c *cluster) logVersion(tp kafka.TopicPartition) statefile.LogVersion {
+	if l, isListed := c.leaders[tp]; isListed && !l.isMissing {
+		return statefile.LogVersion{TopicID: c.topicID(tp.Topic), Epoch: l.epoch}
+	}
+	return statefile.LogVersion{}
+}
+
 // trackLeaders records the current partition leaders and which of them changed, even for topics not yet in use.
 func (c *cluster) trackLeaders(topics []wire.Topic) {
 	now := make(map[kafka.TopicPartition]leader, len(c.leaders))

@@ -87,6 +87,9 @@ func (m *Monitor) WriteMetrics(w io.Writer) {
 		return
 	}
 	prometheus.Gauge(w, "follow_round_seconds", "How long the last round took.").Add(seconds(t.last.Duration), m.Flow)
+	if !t.lastSuccess.IsZero() {
+		t.last.Reading.WriteMetrics(w, m.Flow)
+	}
 	groups := prometheus.Gauge(w, "follow_groups", "Groups by their state on the target.")
 	for _, s := range states {
 		groups.Add(float64(t.last.CountGroupsInState(s)), m.Flow, "state", string(s))
@@ -113,6 +116,14 @@ func (m *Monitor) WriteMetrics(w io.Writer) {
 			distance.Add(float64(g.OffsetDistance), m.Flow, "group", g.ID, "state", string(g.State))
 		}
 	}
+}
+
+// WriteMetrics writes the metrics that follow and watch --state-out share.
+func (r Reading) WriteMetrics(w io.Writer, flow string) {
+	prometheus.Gauge(w, "ledger_unread_bytes", "Estimated size of the records below translated offsets that are still to be compared.").
+		Add(float64(r.UnreadBytes), flow)
+	prometheus.Counter(w, "ledger_compared_bytes_total", "Estimated size of the records that were compared in the background.").
+		Add(float64(r.ComparedBytes), flow)
 }
 
 func seconds(d time.Duration) float64 { return float64(d.Milliseconds()) / 1000 }

@@ -69,7 +69,7 @@ func (f *Follower) topicNotes(p *plan.Plan, planned []*group, now time.Time) (ou
 			say(noteKey{caveat: c.Kind, topics: c.Subjects[0].Topic}, GroupStatus{Reason: c.Message})
 		}
 		if c.Kind == plan.CaveatUnreadRanges {
-			fix := "with --state-out, follow reads them in the background; mm2doctor translate --read-budget " + c.ReadBudget + " reads them at once"
+			fix := "follow reads them in the background; mm2doctor translate --read-budget " + c.ReadBudget + " reads them at once"
 			say(noteKey{caveat: c.Kind, topics: c.Subjects[0].Topic}, GroupStatus{Reason: c.Message, Fix: fix})
 		}
 	}

@@ -124,6 +124,7 @@ func (f *Follower) translate(ctx context.Context, c Config, groups []*group, now
 	}
 	for i := range positions {
 		x, a := &positions[i], &answers[i]
+		f.backlog.note(x.From.TopicPartition, a, now)
 		f.keepEarlierTranslation(x, a)
 		if a.Source != nil && a.Target != nil {
 			f.recordLogEnds(x.From.TopicPartition, x.To.TopicPartition, a.Source.End, a.Target.End, now)

@@ -98,6 +98,7 @@ type Report struct {
 	// HasUnmatchedName is set, in the first report only, if a name given with --group or --topic does not exist or is not replicated.
 	HasUnmatchedName bool
 	EvidenceLevels   map[proof.Level]int
+	Reading          Reading
 
 	isEvaluated bool
 	grades      map[groupPartition]proof.Grade // how well each offset in Changes is proved

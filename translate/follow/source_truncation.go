@@ -88,7 +88,8 @@ func isEarlierTranslationBetter(earlier *translation, commit int64, a *planner.T
 		return false
 	}
 	isPurged := a.Source != nil && commit <= a.Source.Start
-	return a.ResumeAt != nil || isPurged && earlier.Target <= found.High
+	isRefuted := found.Obstacle != nil && found.Obstacle.Kind == proof.Unaccounted && earlier.ConsumedOnTarget() == 0
+	return a.ResumeAt != nil || isPurged && !isRefuted && earlier.Target <= found.High
 }
 
 // consumedOnTarget returns the target offset below which the group is known, from its earlier translation, to have

@@ -1,6 +1,7 @@
 package follow
 
 import (
+	"context"
 	"fmt"
 	"maps"
 	"slices"
@@ -9,7 +10,9 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
+	"github.com/mm2doctor/mm2doctor/translate/fetch"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/planner"
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
@@ -36,7 +39,7 @@ func (f *Follower) restore(s *statefile.State) error {
 	for _, p := range s.Positions {
 		t := translation{Entry: p, distance: unknownDistance, targetEpoch: kafka.NoLeaderEpoch}
 		if epoch := f.ends[t.from()].TargetEpoch; epoch != nil {
-			t.targetEpoch = *epoch
+			t.targetEpoch, t.targetEnd = *epoch, f.ends[t.from()].Target
 		}
 		if g := f.group(p.Group); g != nil && f.isTopicNamed(p.Topic) {
 			g.translations = append(g.translations, t)
@@ -72,10 +75,11 @@ func (f *Follower) restore(s *statefile.State) error {
 	return nil
 }
 
-func (f *Follower) saveState(now time.Time, changed bool) error {
+func (f *Follower) saveState(ctx context.Context, now time.Time, changed bool) error {
 	if f.config.SaveState == nil || !changed && now.Sub(f.storedAt) < storeIdleEvery {
 		return nil
 	}
+	f.carryOverElections(ctx)
 	from, to := f.Clusters()
 	s := &statefile.State{
 		Tool:         f.config.Tool.Name + " " + f.config.Tool.Version,
@@ -84,6 +88,7 @@ func (f *Follower) saveState(now time.Time, changed bool) error {
 		TargetID:     to.ID,
 		WrittenAt:    now.UnixMilli(),
 		Syncs:        f.syncs.ExportState(),
+		Ledgers:      f.ledgers.Export(),
 		PackedGroups: make([]statefile.PackedGroupOffsets, 0, len(f.groups)),
 	}
 	for _, g := range f.sortedGroups() {
@@ -114,16 +119,47 @@ func (f *Follower) saveState(now time.Time, changed bool) error {
 }
 
 // appendTranslations adds entries to a state file. The file stores one leader epoch for each target partition, and a
-// reader assumes that all entries of that partition were translated in this epoch. An entry from before the latest
-// leader election is therefore saved with the assumption that the target log was not truncated, until it is translated
+// reader assumes that all entries of that partition were translated in this epoch. An entry that could not be carried
+// over an election is therefore saved with the assumption that the target log was not truncated, until it is translated
 // again.
 func (f *Follower) appendTranslations(s *statefile.State, translations []translation) {
 	for i := range translations {
 		t := &translations[i]
 		entry := t.Entry
-		if epoch := f.ends[t.from()].TargetEpoch; epoch != nil && *epoch != t.targetEpoch {
+		if f.predatesElection(t) {
 			entry.Grade = entry.WithAssumptions(proof.AssumeTargetNotTruncated)
 		}
 		s.AppendPacked(&entry)
+	}
+}
+
+func (f *Follower) predatesElection(t *translation) bool {
+	epoch := f.ends[t.from()].TargetEpoch
+	return epoch != nil && *epoch != t.targetEpoch
+}
+
+// carryOverElections moves translations to the target's new leader epoch, if the election has truncated nothing.
+func (f *Follower) carryOverElections(ctx context.Context) {
+	earlier, logs := map[*translation]planner.SeenLog{}, map[planner.SeenLog]statefile.LogVersion{}
+	collect := func(translations []translation) {
+		for i := range translations {
+			if t := &translations[i]; f.predatesElection(t) {
+				seen := planner.SeenLog{TopicPartition: t.to()}
+				seen.TopicID, seen.Epoch, seen.End = t.TargetTopicID, t.targetEpoch, t.targetEnd
+				earlier[t], logs[seen] = seen, f.target.logVersion(t.to())
+			}
+		}
+	}
+	collect(f.unselectedTranslations)
+	for _, g := range f.groups {
+		collect(g.translations)
+	}
+	intact := fetch.CheckLogs(ctx, f.target.client, logs)
+	for t, seen := range earlier {
+		if ends := f.ends[t.from()]; intact.Holds(seen, t.Target) {
+			t.targetEpoch, t.targetEnd = *ends.TargetEpoch, ends.Target
+		} else if _, isTruncated := intact[seen]; isTruncated {
+			t.targetEpoch = kafka.NoLeaderEpoch // asking again would not help
+		}
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"errors"
 	"slices"
 	"strings"
+	"sync/atomic"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
@@ -36,6 +37,11 @@ type Options struct {
 	ByContent   bool             // find target topics and offsets by comparing records; works with any replicator
 	MatchFields []string         // the parts of a record that the replicator preserves; implies ByContent
 	Budget      fetch.ReadBudget // limits the fetching of user records
+
+	// These are passed on as fetch.Options. Several Planners may share the Ledgers.
+	Ledgers         *fetch.Ledgers
+	KeepsProgress   bool
+	ComparisonBytes *atomic.Int64
 
 	Tool finding.ToolInfo
 }
@@ -99,7 +105,9 @@ func (p *Planner) Plan(ctx context.Context, sel planner.Selection) (*plan.Plan, 
 	if err := cmp.Or(ctx.Err(), withKind(err)); err != nil {
 		return nil, p.stats, err
 	}
-	answers, err := p.locate(ctx, wants.OffsetsToTranslate(), limit)
+	requests := wants.OffsetsToTranslate()
+	wants.SetIntactLogs(checkLogs(ctx, s, writtenTo, wants.StoredTargetLogs(requests)))
+	answers, err := p.locate(ctx, requests, limit)
 	if err != nil {
 		return nil, p.stats, err
 	}
@@ -197,6 +205,7 @@ func (p *Planner) locate(ctx context.Context, ps []planner.TranslationRequest, l
 		return planner.TranslateOffline(p.snap, ps), nil
 	}
 	opts := fetch.Options{CompareRecords: !p.opts.NoRecords, Budget: limit, Progress: p.session.Progress}
+	opts.Ledgers, opts.KeepsProgress, opts.ComparisonBytes = p.opts.Ledgers, p.opts.KeepsProgress, p.opts.ComparisonBytes
 	older := planner.NewSnapshotSyncs(p.opts.SavedSnapshot, p.snap)
 	if p.opts.SavedSnapshot != nil {
 		opts.SnapshotSyncs = older.LocatorForPartition

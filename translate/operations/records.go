@@ -3,17 +3,59 @@ package operations
 import (
 	"context"
 	"errors"
+	"slices"
+	"sync/atomic"
 
+	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/fetch"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/planner"
+	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
-// AddRecordComparisons translates the committed offsets in snap by comparing records, and stores the results in each flow's RecordComparisons.
-// The diagnose command can then count skipped records and duplicates exactly. limit applies to each flow.
-func AddRecordComparisons(ctx context.Context, s *session.Session, snap *snapshot.Snapshot, limit fetch.ReadBudget) error {
+// RecordComparer compares records for a diagnosis.
+type RecordComparer struct {
+	Budget fetch.ReadBudget // for each flow
+	// Files may have ledgers, once AddStoredProofs has read them.
+	Files []*ProofFile
+	// IsRepeated spreads the reading of long logs over the diagnoses of watch.
+	IsRepeated bool
+
+	ledgers map[string]*fetch.Ledgers // by flow
+}
+
+// repeatedComparisonBytes is how much each repeated diagnosis reads of ranges that nothing speaks against.
+const repeatedComparisonBytes = 32 << 20
+
+func (c *RecordComparer) optionsFor(name string, target *flow.Cluster) fetch.Options {
+	o := fetch.Options{CompareRecords: true, Budget: c.Budget, KeepsProgress: c.IsRepeated}
+	if !c.IsRepeated && len(c.Files) == 0 {
+		return o
+	}
+	if c.ledgers == nil {
+		c.ledgers = map[string]*fetch.Ledgers{}
+	}
+	if c.ledgers[name] == nil {
+		c.ledgers[name] = &fetch.Ledgers{}
+		isOfOtherTarget := func(l statefile.Ledger) bool { return l.Target.TopicID != target.TopicID(l.TargetTopic) }
+		for _, file := range c.Files {
+			c.ledgers[name].Restore(slices.DeleteFunc(slices.Clone(file.ledgers), isOfOtherTarget))
+		}
+	}
+	o.Ledgers = c.ledgers[name]
+	o.Ledgers.Retain(func(topic string) bool { return target.TopicID(topic) != "" })
+	if c.IsRepeated {
+		o.ComparisonBytes = new(atomic.Int64)
+		o.ComparisonBytes.Store(repeatedComparisonBytes)
+	}
+	return o
+}
+
+// AddComparisons translates the committed offsets in snap by comparing records, and stores the results in each flow's RecordComparisons.
+// The diagnose command can then count skipped records and duplicates exactly.
+func (c *RecordComparer) AddComparisons(ctx context.Context, s *session.Session, snap *snapshot.Snapshot) error {
 	reading, cancel := s.ContextWithDeadline(ctx)
 	defer cancel()
 	for i := range snap.Flows {
@@ -32,7 +74,9 @@ func AddRecordComparisons(ctx context.Context, s *session.Session, snap *snapsho
 			return withKind(err)
 		}
 		positions := wants.OffsetsToTranslate()
-		answers, _, err := fetch.TranslateOffsets(reading, ClustersForFetch(s), positions, fetch.Options{CompareRecords: true, Budget: limit, Progress: s.Progress})
+		o := c.optionsFor(f.Name(), flow.ClusterByAlias(snap, f.Target))
+		o.Progress = s.Progress
+		answers, _, err := fetch.TranslateOffsets(reading, ClustersForFetch(s), positions, o)
 		if err != nil {
 			answers = make([]planner.TranslationResult, len(positions))
 			for n := range answers {

@@ -1,6 +1,7 @@
 package operations
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -13,9 +14,11 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/limit"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/planner"
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
@@ -37,6 +40,7 @@ type ProofFile struct {
 	isUnused     bool
 	read         os.FileInfo // the file as it was last read
 	translations []storedTranslation
+	ledgers      []statefile.Ledger
 }
 
 // storedTranslation is a proof, with what identifies the logs for which it holds.
@@ -45,6 +49,7 @@ type storedTranslation struct {
 	flow                   string
 	topicID, targetTopicID string
 	targetEpoch            *int32
+	targetEnd              int64
 }
 
 // IsProofFile tells a ProofFile by its content. It leaves a pipe unread.
@@ -63,10 +68,10 @@ func IsProofFile(path string) bool {
 }
 
 // AddStoredProofs sets the StoredProofs of each flow of snap to those in the files that still hold.
-func AddStoredProofs(snap *snapshot.Snapshot, files []*ProofFile) error {
+func AddStoredProofs(ctx context.Context, s *session.Session, snap *snapshot.Snapshot, files []*ProofFile) error {
 	for _, file := range files {
 		if err := file.refresh(); err != nil && file.IsOptional {
-			file.translations, file.read = nil, nil
+			file.translations, file.ledgers, file.read = nil, nil, nil
 		} else if err != nil {
 			return problem.Usagef("%s: %v; specify a readable plan, journal or state file, or leave it out", file.Path, err)
 		}
@@ -75,10 +80,8 @@ func AddStoredProofs(snap *snapshot.Snapshot, files []*ProofFile) error {
 	for i, f := range flow.NewModel(snap).Flows {
 		var proofs []snapshot.StoredProof
 		for _, file := range files {
-			for _, t := range file.translations {
-				if t.flow == f.Name() && t.stillHolds(f) {
-					proofs, isUsed[file] = append(proofs, t.StoredProof), true
-				}
+			if valid := file.validProofs(ctx, s, f); len(valid) > 0 {
+				proofs, isUsed[file] = append(proofs, valid...), true
 			}
 		}
 		snap.Flows[i].StoredProofs = proofs
@@ -92,17 +95,25 @@ func AddStoredProofs(snap *snapshot.Snapshot, files []*ProofFile) error {
 	return nil
 }
 
-// stillHolds reports whether neither topic was recreated, and the target was not truncated. Only a change of leader
-// truncates a log, and each raises the leader epoch (KIP-101).
-func (t storedTranslation) stillHolds(f *flow.Flow) bool {
-	row := f.ResolveGroupPartition(t.Group, t.Topic, t.Partition)
-	source, target := f.Src.Topic(t.Topic), f.Dst.Topic(row.TargetTopicName)
-	if source == nil || target == nil || t.topicID == "" || t.targetTopicID == "" {
-		return false
+// validProofs returns the file's proofs for a flow, unless a topic was recreated or the target may have been truncated.
+func (p *ProofFile) validProofs(ctx context.Context, s *session.Session, f *flow.Flow) (proofs []snapshot.StoredProof) {
+	seen, logs := make([]planner.SeenLog, len(p.translations)), map[planner.SeenLog]statefile.LogVersion{}
+	for i, t := range p.translations {
+		if t.flow != f.Name() || t.topicID == "" || t.topicID != f.Src.TopicID(t.Topic) || t.targetEpoch == nil {
+			continue
+		}
+		log := &seen[i]
+		log.Topic, log.Partition = f.ResolveGroupPartition(t.Group, t.Topic, t.Partition).TargetTopicName, t.Partition
+		log.TopicID, log.Epoch, log.End = t.targetTopicID, *t.targetEpoch, t.targetEnd
+		logs[*log] = planner.LogVersionIn(f.Dst, log.TopicPartition)
 	}
-	epoch, hasEpoch := row.TargetPartition().OrZero().LeaderEpoch.Value()
-	hasSameLeader := hasEpoch && t.targetEpoch != nil && *t.targetEpoch == epoch
-	return source.ID == t.topicID && target.ID == t.targetTopicID && hasSameLeader
+	intact := checkLogs(ctx, s, f.Target, logs)
+	for i, t := range p.translations {
+		if intact.Holds(seen[i], t.SafeOffset) {
+			proofs = append(proofs, t.StoredProof)
+		}
+	}
+	return proofs
 }
 
 // refresh reads the file if it has changed, as a state file does while follow runs.
@@ -116,37 +127,37 @@ func (p *ProofFile) refresh() error {
 	if err != nil || p.read != nil && info.Size() == p.read.Size() && info.ModTime().Equal(p.read.ModTime()) {
 		return err
 	}
-	if p.translations, err = readTranslations(f); err != nil {
+	if p.translations, p.ledgers, err = readTranslations(f); err != nil {
 		return fmt.Errorf("reading its proofs: %w", err)
 	}
 	p.read = info
 	return nil
 }
 
-func readTranslations(file io.Reader) ([]storedTranslation, error) {
+func readTranslations(file io.Reader) ([]storedTranslation, []statefile.Ledger, error) {
 	encoded, r := limit.Peek(file)
 	switch head := confdoc.PlainText(encoded); {
 	case apply.IsJournal(head):
 		if _, isUTF16 := confdoc.DecodeUTF16(encoded); isUTF16 {
-			return nil, errors.New("the journal was converted to UTF-16; convert it back to UTF-8")
+			return nil, nil, errors.New("the journal was converted to UTF-16; convert it back to UTF-8")
 		}
 		journal, err := apply.ReadJournal(r)
 		if err != nil {
-			return nil, err
+			return nil, nil, err
 		}
-		return translationsOfPlan(journal.Header.Plan), nil
+		return translationsOfPlan(journal.Header.Plan), nil, nil
 	case planStart.Match(head):
 		p, err := plan.Read(r)
 		if err != nil {
-			return nil, err
+			return nil, nil, err
 		}
-		return translationsOfPlan(p), nil
+		return translationsOfPlan(p), nil, nil
 	default:
 		state, err := statefile.Read(r)
 		if err != nil {
-			return nil, err
+			return nil, nil, err
 		}
-		return translationsOfState(state), nil
+		return translationsOfState(state), state.Ledgers, nil
 	}
 }
 
@@ -173,6 +184,7 @@ func translationsOfPlan(p *plan.Plan) (out []storedTranslation) {
 				topicID:       row.TopicID,
 				targetTopicID: row.TargetTopicID,
 				targetEpoch:   row.TargetLeaderEpoch,
+				targetEnd:     row.TargetLogEnd,
 			})
 		}
 	}
@@ -180,14 +192,11 @@ func translationsOfPlan(p *plan.Plan) (out []storedTranslation) {
 }
 
 func translationsOfState(s *statefile.State) (out []storedTranslation) {
-	epochs := map[kafka.TopicPartition]*int32{}
-	for _, ends := range s.LogEnds {
-		epochs[kafka.TopicPartition{Topic: ends.Topic, Partition: ends.Partition}] = ends.TargetEpoch
-	}
 	for _, e := range s.Positions {
 		if !e.IsCertified || !isProved(e.Grade) || e.Target < 0 {
 			continue
 		}
+		ends := s.Index().Ends[kafka.TopicPartition{Topic: e.Topic, Partition: e.Partition}]
 		out = append(out, storedTranslation{
 			StoredProof: snapshot.StoredProof{
 				Group:        e.Group,
@@ -199,7 +208,8 @@ func translationsOfState(s *statefile.State) (out []storedTranslation) {
 			flow:          s.Flow,
 			topicID:       e.TopicID,
 			targetTopicID: e.TargetTopicID,
-			targetEpoch:   epochs[kafka.TopicPartition{Topic: e.Topic, Partition: e.Partition}],
+			targetEpoch:   ends.TargetEpoch,
+			targetEnd:     ends.Target,
 		})
 	}
 	return out

@@ -30,6 +30,7 @@ type inputs struct {
 type Draft struct {
 	*inputs
 	capturedTo        *flow.Cluster // the target cluster in the saved snapshot; filled on first use
+	intactLogs        IntactLogs
 	groups            []*groupDraft
 	positions         []TranslationRequest
 	rowPositions      int // positions[:rowPositions] are group offsets; the rest are log end offsets

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/mm2doctor/mm2doctor/fixtures/plans"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/offset/account"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
@@ -234,6 +235,38 @@ func TestAnElectionSinceTheStateFile(t *testing.T) {
 	} {
 		r := rowOf(t, planFromState(t, inEpoch4(), c.state, plan.Options{}), "payments", 1)
 		if r.Level != proved.WithAssumptions(c.want).Level || r.Assumptions != c.want {
+			t.Errorf("%s: %+v", name, r)
+		}
+	}
+}
+
+func TestWhatTheTargetAndTheLedgerAddToTheStateFile(t *testing.T) {
+	stored := statefile.Entry{Group: "payments", Topic: "orders", TargetTopic: "a.orders", Partition: 1, Offset: 400, Target: 390,
+		Verdict: "exact", Grade: proved, IsCertified: true, Time: 1}
+	unread := stored
+	unread.Grade = proved.WithAssumptions(proof.AssumeOnlyReplicas)
+	for name, c := range map[string]struct {
+		entry            statefile.Entry
+		obstacles        []int64
+		epochEnd, offset int64
+		assumes          proof.Assumptions
+	}{
+		"a clean election":     {stored, nil, 500, 390, 0},
+		"an unclean election":  {stored, nil, 380, 390, proof.AssumeTargetNotTruncated},
+		"a target-only record": {unread, []int64{370}, 500, 370, proof.AssumeOnlyReplicas},
+	} {
+		d := draftOf(t, inEpoch4(), planner.Selection{SourceLost: true, State: stateInEpoch(3, c.entry), Options: plan.Options{AllowRewind: true}})
+		requests, intact := d.OffsetsToTranslate(), planner.IntactLogs{}
+		for seen := range d.StoredTargetLogs(requests) {
+			intact[seen] = c.epochEnd
+		}
+		d.SetIntactLogs(intact)
+		var answers []planner.TranslationResult
+		for _, q := range requests {
+			answers = append(answers, planner.TranslationResult{Target: plans.Truth(q).Target, StoredObstacles: c.obstacles})
+		}
+		r := rowOf(t, planner.Build(d, answers, finding.ToolInfo{}), "payments", 1)
+		if *r.TranslatedOffset() != c.offset || r.Assumptions != c.assumes {
 			t.Errorf("%s: %+v", name, r)
 		}
 	}

@@ -100,7 +100,9 @@ type TranslationResult struct {
 	UnreadBytes int64
 	// SpentBytes is how much of the read budget all translations of the call have used together.
 	SpentBytes int64
-	SyncBounds *SyncBounds
+	// StoredObstacles has, if the source is lost, the target offsets at which the ledger knows records without an origin.
+	StoredObstacles []int64
+	SyncBounds      *SyncBounds
 	// RecordMatch is the result of comparing records; nil if none were compared.
 	RecordMatch *search.Translation
 	// Account says where the ranges of the target log were replicated from. It is used to check that an offset which

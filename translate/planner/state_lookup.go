@@ -5,7 +5,6 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/offset/ranges"
-	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
@@ -74,20 +73,6 @@ func (d *Draft) isRecreatedSince(r *plan.Row, at int64) bool {
 		return idsDiffer(d.capturedTarget().TopicID(r.TargetTopic), r.TargetTopicID)
 	}
 	return false
-}
-
-// hadElectionSinceStored reports whether the source is lost and the target partition's leader epoch has changed since the state file or
-// snapshot was saved. An unclean election may have truncated the target log, and without the source mm2doctor cannot check that.
-func (d *Draft) hadElectionSinceStored(x *rowDraft) bool {
-	if !d.sel.SourceLost || x.leaderEpoch == nil {
-		return false
-	}
-	if s := d.sel.State; s != nil {
-		if stored := s.Index().Ends[x.From.TopicPartition].TargetEpoch; stored != nil {
-			return *stored != *x.leaderEpoch
-		}
-	}
-	return d.sel.SavedSnapshot != nil && d.capturedTarget().Partition(x.To.Topic, x.To.Partition).ValueOr(snapshot.Partition{}).LeaderEpoch.ValueOr(*x.leaderEpoch) != *x.leaderEpoch
 }
 
 // capturedTarget returns the target cluster as the saved snapshot recorded it. The result is cached.

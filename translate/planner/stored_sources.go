@@ -90,14 +90,14 @@ func (d *Draft) storedProof(x *rowDraft, s *statefile.Entry) proof.Stored {
 	return proof.Stored{Commit: s.Offset, Offset: s.Target, Grade: grade}
 }
 
-// isTargetKnownIntact reports whether the target partition has the topic id (KIP-516) and the leader epoch (KIP-320) that the state
-// file records. A recreated topic starts at epoch 0 again, so the epoch alone shows nothing.
+// isTargetKnownIntact reports whether the target partition has the topic id (KIP-516) that the state file records, and was not
+// truncated since. A recreated topic starts at epoch 0 again, so the epoch alone shows nothing.
 func (d *Draft) isTargetKnownIntact(x *rowDraft, s *statefile.Entry) bool {
 	if s.TargetTopicID == "" || s.TargetTopicID != x.row.TargetTopicID {
 		return false
 	}
 	stored := d.sel.State.Index().Ends[x.From.TopicPartition].TargetEpoch
-	return stored != nil && x.leaderEpoch != nil && *stored == *x.leaderEpoch
+	return stored != nil && x.leaderEpoch != nil && !d.mayBeTruncatedSinceStored(x, s.Target)
 }
 
 // advancesBeyondStored reports whether a target offset lies further above the state file's translation than the
@@ -122,7 +122,7 @@ func (d *Draft) preferStoredIfSafer(x *rowDraft, t *TranslationResult, c *choice
 // belowStoredObstacle lowers the chosen target offset c so that it does not skip records that, according to the state
 // file, only the target has. They were found while the source was reachable, and without the source they look like
 // replicated records.
-func (d *Draft) belowStoredObstacle(x *rowDraft, c *choice) *choice {
+func (d *Draft) belowStoredObstacle(x *rowDraft, t *TranslationResult, c *choice) *choice {
 	if d.sel.State == nil || x.Syncs.Topics.IgnoresTargetOnly {
 		return c
 	}
@@ -132,11 +132,13 @@ func (d *Draft) belowStoredObstacle(x *rowDraft, c *choice) *choice {
 			passed = max(passed, own.ConsumedOnTarget())
 		}
 	}
-	next, _ := slices.BinarySearch(stored.held, passed)
-	if next == len(stored.held) || c.offset.Value() <= stored.held[next] {
+	obstacles := slices.Concat(stored.held, t.StoredObstacles)
+	slices.Sort(obstacles)
+	next, _ := slices.BinarySearch(obstacles, passed)
+	if next == len(obstacles) || c.offset.Value() <= obstacles[next] {
 		return c
 	}
-	held := stored.held[next]
+	held := obstacles[next]
 	between := c.offset.Value() - held
 	c.lowerTo(c.offset.AtMost(held), &account.Obstacle{Kind: proof.Unaccounted, Proposed: c.offset.Value(),
 		Skipped: account.Count{Min: 1, Max: between}, Duplicates: account.Count{Max: between}})

@@ -108,7 +108,7 @@ func (d *Draft) addCaveatsOfEvidence(x *rowDraft, t *TranslationResult, c *choic
 	if c.offset.Value() > row.TargetLogStart && d.mayLackRecordsOfRecreatedSource(x) {
 		c.offset = c.offset.Assuming(proof.AssumeSyncsCurrent)
 	}
-	if c.offset.Value() > row.TargetLogStart && d.hadElectionSinceStored(x) {
+	if c.offset.Value() > row.TargetLogStart && d.mayBeTruncatedSinceStored(x, c.offset.Value()) {
 		c.offset = c.offset.Assuming(proof.AssumeTargetNotTruncated)
 	}
 	// The offset syncs come from a snapshot, and the source offset from a later checkpoint. The source is lost, so

@@ -45,7 +45,7 @@ func (d *Draft) bestTranslation(x *rowDraft, t *TranslationResult) (_ *choice, w
 		}
 	}
 	if c.refusal == nil {
-		c = d.belowStoredObstacle(x, d.tighten(x, t, c))
+		c = d.belowStoredObstacle(x, t, d.tighten(x, t, c))
 	}
 	return c, ""
 }

@@ -41,6 +41,22 @@ func TestAStateOfFormat3IsRead(t *testing.T) {
 	}
 }
 
+// The file was written by translate between two real brokers, whose logs retention had cut.
+func TestAStateOfFormat4IsRead(t *testing.T) {
+	text, err := os.ReadFile("../../fixtures/formats/4/state.json")
+	if err != nil {
+		t.Fatal(err)
+	}
+	s, err := Read(bytes.NewReader(text))
+	if err != nil {
+		t.Fatal(err)
+	}
+	l, err := s.Ledgers[0].Unpack()
+	if err != nil || len(s.Ledgers) != 17 || l.Entries[0].Target != (proof.Range{Start: 91802, End: 91803}) || s.Positions[0].Target != 2000 {
+		t.Errorf("%+v, %+v, %v", s.Positions[0], l, err)
+	}
+}
+
 func TestPackedPositionsRoundTrip(t *testing.T) {
 	want := []Entry{
 		{Group: "g", Topic: "t", Offset: 5, Target: 3, Verdict: "exact", Metadata: "\"\n", Time: 1},

@@ -1,10 +1,11 @@
 // Package statefile reads and writes the state file, which keeps translated offsets for the day that the source
-// cluster is lost. translate --state-out, follow --state and watch --state write it.
+// cluster is lost, and the ledgers, so that no record is compared twice. translate, follow and watch write it with --state-out.
 package statefile
 
 import (
 	"cmp"
 	"encoding/json"
+	"fmt"
 	"io"
 	"slices"
 
@@ -15,11 +16,10 @@ import (
 )
 
 // Schema versions of state files. Version 2 adds PackedGroups, which a version 1 reader would miss. Version 3 adds FailedOver; an older
-// release of the follow command would wrongly advance the offsets of those groups.
+// release of the follow command would wrongly advance the offsets of those groups. Version 4 adds Ledgers and Checksum.
 const (
-	Version                = 1
-	packedStateVersion     = 2
-	failedOverStateVersion = 3
+	Version         = 4
+	checksumVersion = 4
 )
 
 // State is the content of a state file: each group's latest source offsets and their translations, saved while both clusters are reachable.
@@ -47,6 +47,10 @@ type State struct {
 	ExcludedGroups []string `json:"excluded,omitempty"`
 	// LogEnds are the log end offsets on both clusters. If the source is lost, they give the last known replication lag.
 	LogEnds []LogEnds `json:"ends,omitempty"`
+	// Ledgers say where the records of each target partition came from. Nothing else is used while the source is reachable.
+	Ledgers []Ledger `json:"ledgers,omitempty"`
+	// Checksum covers all other fields. Write computes it.
+	Checksum string `json:"checksum,omitempty"`
 
 	// index caches the result of Index.
 	index *Index
@@ -108,8 +112,7 @@ func (p Entry) compare(o Entry) int {
 	return cmp.Or(cmp.Compare(p.Group, o.Group), cmp.Compare(p.Topic, o.Topic), cmp.Compare(p.Partition, o.Partition))
 }
 
-// Write writes the state as JSON, with Positions sorted. It uses the lowest schema version that can express the
-// content, so that older releases can read the file where possible. It does not change s.
+// Write writes the state as JSON, with Positions sorted. It does not change s.
 func (s *State) Write(w io.Writer) error {
 	c := *s
 	c.SchemaVersion = Version
@@ -117,18 +120,11 @@ func (s *State) Write(w io.Writer) error {
 	if c.Positions == nil {
 		c.Positions = []Entry{}
 	}
-	indent := " "
-	if len(c.PackedGroups) > 0 {
-		c.SchemaVersion, indent = packedStateVersion, ""
-	}
-	if len(c.FailedOver) > 0 {
-		c.SchemaVersion = failedOverStateVersion
-	}
-	b, err := jsonfile.Encode(&c, indent)
+	text, err := c.textWithoutChecksum()
 	if err != nil {
 		return err
 	}
-	_, err = limit.State.Writer("", w).Write(b)
+	_, err = limit.State.Writer("", w).Write(withChecksum(text))
 	return err
 }
 
@@ -136,8 +132,16 @@ func (s *State) Write(w io.Writer) error {
 // group, topic and partition.
 func Read(r io.Reader) (*State, error) {
 	var s State
-	if err := jsonfile.Decode(r, jsonfile.KindState, limit.State, failedOverStateVersion, &s, s.tryDecode); err != nil {
+	var text []byte
+	tryDecode := func(plain []byte) bool {
+		text = plain
+		return s.tryDecode(plain)
+	}
+	if err := jsonfile.Decode(r, jsonfile.KindState, limit.State, Version, &s, tryDecode); err != nil {
 		return nil, err
+	}
+	if err := s.verify(text); err != nil {
+		return nil, fmt.Errorf("the state file is damaged: %w", err)
 	}
 	if err := s.unpack(); err != nil {
 		return nil, err
@@ -146,9 +150,21 @@ func Read(r io.Reader) (*State, error) {
 	return &s, nil
 }
 
+func (s *State) verify(text []byte) error {
+	if err := s.verifyChecksum(text); err != nil {
+		return err
+	}
+	for i := range s.Ledgers {
+		if _, err := s.Ledgers[i].Unpack(); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // tryDecode parses text into s, and reports whether it is a state file of a schema version that this release can read.
 func (s *State) tryDecode(text []byte) bool {
-	return json.Unmarshal(text, s) == nil && s.Positions != nil && s.SchemaVersion >= 1 && s.SchemaVersion <= failedOverStateVersion
+	return json.Unmarshal(text, s) == nil && s.Positions != nil && s.SchemaVersion >= 1 && s.SchemaVersion <= Version
 }
 
 // IsExact reports whether the entry's target offset is the exact translation of its source offset, and not, for

@@ -6,11 +6,13 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"path/filepath"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/lint"
 	"github.com/mm2doctor/mm2doctor/diagnose/lint/suppress"
 	"github.com/mm2doctor/mm2doctor/internal/limit"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/internal/term"
 )
 
 // SettingsFile is the default of --settings: the file with a project's accepted findings and severity overrides.
@@ -31,6 +33,22 @@ func ReadSettings(given string) (*suppress.ProjectConfig, error) {
 		return nil, problem.Usagef("--settings: %v; specify a readable settings file", err)
 	}
 	return nil, nil
+}
+
+// ConfiguredStateFile returns the state file that the settings file names, or "". Invalid settings only get a note,
+// since they must not stand in the way of a failover.
+func ConfiguredStateFile(settings string, notes io.Writer) string {
+	s, err := ReadSettings(settings)
+	switch {
+	case err != nil:
+		fmt.Fprintf(term.NewEscapingWriter(notes), "note: no state file is taken from the settings: %v\n", err)
+		return ""
+	case s == nil || s.StateFile == "":
+		return ""
+	case filepath.IsAbs(s.StateFile):
+		return s.StateFile
+	}
+	return filepath.Join(filepath.Dir(s.File), s.StateFile)
 }
 
 // Expectations returns the expect section of the settings file, and prints a warning for each entry that was not understood.

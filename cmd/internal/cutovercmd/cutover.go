@@ -107,7 +107,7 @@ func (o *cutoverOptions) request(ctx context.Context) (q cutover.Request, err er
 	if len(o.Flows) > 1 {
 		return q, problem.Usagef("--flow: a wave moves along one flow")
 	}
-	if stopped := input.RunOrAbandon(ctx, func() { q.State, err = o.ReadState() }); stopped != nil { // may block on a pipe
+	if stopped := input.RunOrAbandon(ctx, func() { q.State, err = o.ReadState(o.Settings) }); stopped != nil { // may block on a pipe
 		return q, stopped
 	}
 	if err != nil {
@@ -157,7 +157,7 @@ func (o *cutoverOptions) waveCommandLine(w *cutover.Wave, flags ...string) strin
 
 // runCommandLine returns a command line for cutover run on the same clusters.
 func (o *cutoverOptions) runCommandLine(wave string, flags ...string) string {
-	if slices.Contains(flags, "--source-lost") && o.StateIn != "" {
+	if o.StateIn != "" && (slices.Contains(flags, "--source-lost") || !o.SourceLost) {
 		flags = append(slices.Clip(flags), "--state", o.StateIn)
 	}
 	return o.commandLine([]string{"run", wave}, flags)

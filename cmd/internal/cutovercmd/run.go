@@ -73,7 +73,6 @@ deadline passed, 4 refused with nothing written, and 5 partly written, or interr
 	o.PlanFlags().Only("reverse", "source-lost", "state").AddTo(c)
 	f.Lookup("reverse").Usage = "move the wave back, or give up a move that has not set its offsets"
 	f.Lookup("source-lost").Usage = "unplanned failover: do not contact the source"
-	f.Lookup("state").Usage = "with --source-lost: the state file of watch or follow"
 	f.DurationVar(&o.QuietPeriod, "quiet-period", defaultQuietPeriod, "how long nothing may be produced or committed before the offsets are set; "+
 		"choose more than the longest pause of a producer")
 	f.BoolVar(&o.DryRun, "dry-run", false, "check, and show what the move would wait for; write no offset and no file")
@@ -92,8 +91,6 @@ func (o *cutoverRunOptions) checkFlags(name string) error {
 		return problem.Usagef("-o: must be text or json, without a file; cutover report writes files")
 	case o.QuietPeriod <= 0:
 		return problem.Usagef("--quiet-period %s: must be greater than zero", o.QuietPeriod)
-	case o.StateIn != "" && !o.SourceLost:
-		return problem.Usagef("--state is for a lost source: add --source-lost")
 	}
 	return cmp.Or(cutover.CheckName(name), o.CheckCanConfirm(o.Streams))
 }

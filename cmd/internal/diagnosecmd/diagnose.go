@@ -109,6 +109,7 @@ func BuildReport(ctx context.Context, o *diagnosing.Options) (*finding.Report, [
 	if err != nil {
 		return nil, nil, 0, err
 	}
+	o.AddConfiguredStateFile()
 	if err := output.CheckPaths(o.InputFiles(cmp.Or(o.Settings, cli.SettingsFile)), outs); err != nil {
 		return nil, nil, 0, err
 	}

@@ -86,7 +86,7 @@ func (o *Options) SetArguments(files []string) {
 // adding the file that the user has just added.
 func (o *Options) unusedProofsNote(name string) func(proofs int) {
 	return func(proofs int) {
-		why := "its topics are not those that were read, or the target's partitions have changed leaders since"
+		why := "its topics are not those that were read, or the target's partitions may have been truncated since"
 		if proofs == 0 {
 			why = "it holds no proved offset"
 		}
@@ -137,13 +137,15 @@ func (o *Options) DiagnoseOptions(failOn finding.Severity) diagnose.Options {
 	}
 	opts.AddStoredProofs = o.addStoredFacts
 	if o.Records {
+		comparer := &operations.RecordComparer{IsRepeated: o.isWatching}
 		opts.CompareRecords = func(ctx context.Context, s *session.Session, snap *snapshot.Snapshot, _ *finding.Report) error {
 			limit, err := cmdline.ParseBudget(o.ReadBudget)
 			if err != nil {
 				return err
 			}
+			comparer.Budget, comparer.Files = limit, o.proofFiles
 			// watch compares records only in some rounds, so a finding about their content would come and go.
-			if err := operations.AddRecordComparisons(ctx, s, snap, limit); err != nil || o.isWatching {
+			if err := comparer.AddComparisons(ctx, s, snap); err != nil || o.isWatching {
 				return err
 			}
 			return operations.AddContentSamples(ctx, s, snap)

@@ -2,10 +2,12 @@ package diagnosing
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"io"
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/cutover"
 	"github.com/mm2doctor/mm2doctor/translate/operations"
@@ -64,7 +66,7 @@ func (w *waveDirectory) proofFiles(waves []*cutover.Wave) (files []*operations.P
 
 // addStoredFacts adds to a snapshot what the files among the arguments know: earlier moves, and proofs of offsets. It
 // reads them again for each snapshot, because watch outlasts them.
-func (o *Options) addStoredFacts(snap *snapshot.Snapshot) error {
+func (o *Options) addStoredFacts(ctx context.Context, s *session.Session, snap *snapshot.Snapshot) error {
 	if o.waves == nil && !o.fromFile { // today's history says nothing about a stored snapshot
 		o.waves = defaultWaveDirectory()
 	}
@@ -79,5 +81,5 @@ func (o *Options) addStoredFacts(snap *snapshot.Snapshot) error {
 	if len(files) == 0 {
 		return nil
 	}
-	return operations.AddStoredProofs(snap, files)
+	return operations.AddStoredProofs(ctx, s, snap, files)
 }

@@ -58,6 +58,9 @@ EVIDENCE is the same as for translate.`,
 		Args: cobra.ArbitraryArgs,
 		RunE: func(c *cobra.Command, args []string) error {
 			o.Files = args
+			if o.State == "" && !c.Flags().Changed("state-out") {
+				o.State = cli.ConfiguredStateFile("", o.Streams.Err)
+			}
 			return runFollow(c.Context(), o)
 		},
 	}

@@ -27,6 +27,7 @@ type Result struct {
 	FlowName string
 	Plan     *plan.Plan
 	Stats    fetch.Stats
+	Ledgers  *fetch.Ledgers // nil unless a state file is read or saved
 }
 
 // BuildPlan opens a session and builds the plan. If the result is not nil, the caller must close its session, even on error.
@@ -40,7 +41,7 @@ func (o *Options) BuildPlan(ctx context.Context) (*Result, error) {
 		return nil, err
 	}
 	var state *statefile.State
-	if stopped := input.RunOrAbandon(ctx, func() { state, err = o.ReadState() }); stopped != nil { // may block on a pipe
+	if stopped := input.RunOrAbandon(ctx, func() { state, err = o.ReadState("") }); stopped != nil { // may block on a pipe
 		return nil, stopped
 	}
 	if err != nil {
@@ -50,7 +51,7 @@ func (o *Options) BuildPlan(ctx context.Context) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	m := &Result{Session: s}
+	m := &Result{Session: s, Ledgers: o.ledgers}
 	pl, err := operations.NewPlanner(ctx, s, o.PlannerOptions(limit, older))
 	if err != nil {
 		return m, err
@@ -120,7 +121,7 @@ func (o *Options) openWithoutSource(ctx context.Context, state *statefile.State)
 // Replan builds a new plan for the given groups from their current source offsets, for --refresh.
 func (o *Options) Replan(ctx context.Context, groups []string) ([]plan.Group, error) {
 	again := *o
-	again.Groups = groups
+	again.Groups, again.SavesState = groups, false
 	fresh, err := again.BuildPlan(ctx)
 	if fresh != nil {
 		defer fresh.Session.Close()

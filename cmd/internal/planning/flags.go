@@ -132,7 +132,7 @@ func (o *Options) PlanFlags() cmdline.FlagTable {
 		{
 			Name:  "state",
 			Value: cmdline.StringValue(&o.StateIn, ""),
-			Usage: "with --source-lost: state file written by --state-out",
+			Usage: "state file written by --state-out: saves reading records again, and has the offsets for --source-lost",
 		},
 		{
 			Name:  "read-budget",

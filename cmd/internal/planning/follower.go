@@ -28,12 +28,7 @@ func (o *Options) FollowerConfig(stateFile string) (c follow.Config, err error) 
 	if info, err := os.Stat(stateFile); err != nil || info.Size() == 0 {
 		return c, nil
 	}
-	file, err := os.Open(stateFile)
-	if err == nil {
-		defer file.Close()
-		c.SavedState, err = statefile.Read(file)
-	}
-	if err != nil {
+	if c.SavedState, err = readStateFile(stateFile); err != nil {
 		return c, problem.Usagef("--state-out %s: %v; the file was not changed: specify another file, or remove it", stateFile, err)
 	}
 	return c, nil

@@ -3,7 +3,6 @@
 package planning
 
 import (
-	"os"
 	"slices"
 	"strings"
 	"time"
@@ -19,7 +18,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/planner"
 	"github.com/mm2doctor/mm2doctor/translate/search"
-	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
 // RepeatArgs returns the command-line arguments that would produce the same plan again.
@@ -67,7 +65,11 @@ type Options struct {
 	Overrides        []plan.OffsetOverride
 	GrouplessOffsets []plan.GrouplessOffset
 
-	snapshotFile string // stands in for a lost source cluster
+	// SavesState is set if the plan will be saved as a state file.
+	SavesState bool
+
+	ledgers      *fetch.Ledgers // nil unless a state file is read or saved
+	snapshotFile string         // stands in for a lost source cluster
 }
 
 // MatchesByContent reports whether the flags request translation by record content alone, without offset syncs.
@@ -122,24 +124,6 @@ func (o *Options) planSelection() (planner.Selection, error) {
 	return sel, nil
 }
 
-// ReadState reads the --state file, which holds the offsets that were saved while the source was reachable. It returns
-// nil if the flag is not set.
-func (o *Options) ReadState() (*statefile.State, error) {
-	if o.StateIn == "" {
-		return nil, nil
-	}
-	f, err := os.Open(o.StateIn)
-	if err != nil {
-		return nil, problem.Usagef("--state: %v", err)
-	}
-	defer f.Close()
-	state, err := statefile.Read(f)
-	if err != nil {
-		return nil, problem.Usagef("--state %s: %v", o.StateIn, err)
-	}
-	return state, nil
-}
-
 // PlannerOptions converts the flags to the options of operations.NewPlanner. older is a snapshot that stands in for a
 // lost source cluster, or nil.
 func (o *Options) PlannerOptions(limit fetch.ReadBudget, older *snapshot.Snapshot) operations.Options {
@@ -150,6 +134,8 @@ func (o *Options) PlannerOptions(limit fetch.ReadBudget, older *snapshot.Snapsho
 		ByContent:     o.ByContent,
 		MatchFields:   o.Match,
 		Budget:        limit,
+		Ledgers:       o.ledgers,
+		KeepsProgress: o.SavesState,
 		SavedSnapshot: older,
 		Tool:          cli.Tool(),
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/disk"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/term"
+	"github.com/mm2doctor/mm2doctor/translate/operations"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/render"
 )
@@ -68,7 +69,7 @@ func (o *translateOptions) saveFiles(m *planning.Result) error {
 		// Do not overwrite a complete state file with a partial one: it is needed most when the source is failing.
 		fmt.Fprintf(o.Streams.Err, "%s was not updated, because some data could not be read; specify a new file to save the partial state\n", o.StateOut)
 	} else if o.StateOut != "" {
-		if err := disk.WriteAtomic(o.StateOut, plan.StateFromPlan(m.Plan).Write); err != nil {
+		if err := disk.WriteAtomic(o.StateOut, operations.StateOf(m.Plan, m.Ledgers).Write); err != nil {
 			return problem.Usagef("--state-out: %v", err)
 		}
 		if !o.Quiet {

@@ -116,8 +116,6 @@ func (o *translateOptions) checkFlags() error {
 		return problem.Usagef("--by-content and --match compare the records of both clusters; omit them with --no-records or --source-lost")
 	case o.MatchesByContent() && o.Reverse:
 		return problem.Usagef("--reverse needs a MirrorMaker 2 flow; with --by-content or --match, swap --source and --target instead")
-	case o.StateIn != "" && !o.SourceLost:
-		return problem.Usagef("--state is for a lost source: add --source-lost; to save offsets, use --state-out")
 	case o.StateOut != "" && (o.Reverse || o.SourceLost):
 		return problem.Usagef("--state-out saves the offsets of the flow's source while it is reachable; omit it with --reverse or --source-lost")
 	case o.Reverse && o.SourceLost:
@@ -144,7 +142,11 @@ func runTranslate(ctx context.Context, o *translateOptions) error {
 	if err != nil {
 		return err
 	}
-	if err := output.CheckPaths(o.InputFiles(o.FromFile, o.StateIn, o.Journal), outs, o.PlanOut, o.StateOut); err != nil {
+	inputs := o.InputFiles(o.FromFile, o.Journal)
+	if isUpdated := o.StateIn == o.StateOut; !isUpdated {
+		inputs = append(inputs, o.StateIn)
+	}
+	if err := output.CheckPaths(inputs, outs, o.PlanOut, o.StateOut); err != nil {
 		return err
 	}
 	for flag, path := range map[string]string{"--state-out": o.StateOut, "--plan-out": o.PlanOut} {
@@ -173,7 +175,7 @@ func runTranslate(ctx context.Context, o *translateOptions) error {
 			}
 		}
 	}
-	o.KnownStateFile = o.StateOut
+	o.KnownStateFile, o.SavesState = o.StateOut, o.StateOut != ""
 	m, err := o.BuildPlan(ctx)
 	if m != nil {
 		defer m.Session.Close()

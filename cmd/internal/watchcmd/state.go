@@ -7,11 +7,13 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/mm2doctor/mm2doctor/cmd/internal/cmdline"
 	"github.com/mm2doctor/mm2doctor/cmd/internal/planning"
 	"github.com/mm2doctor/mm2doctor/diagnose/watch"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/prometheus"
 	"github.com/mm2doctor/mm2doctor/internal/session"
+	"github.com/mm2doctor/mm2doctor/translate/follow"
 )
 
 // stateKeeper keeps the file of watch --state-out up to date. It translates the group offsets at every interval, as the
@@ -21,7 +23,8 @@ type stateKeeper struct {
 	planning *planning.Options
 	log      *watch.Log
 
-	status atomic.Pointer[stateStatus] // nil until the first round has ended
+	status  atomic.Pointer[stateStatus]    // nil until the first round has ended
+	reading atomic.Pointer[follow.Reading] // nil until a round has succeeded
 }
 
 type stateStatus struct {
@@ -35,6 +38,9 @@ func newStateKeeper(o *watchOptions, log *watch.Log) (*stateKeeper, error) {
 		watch:    o,
 		planning: &planning.Options{CommonOptions: o.CommonOptions, ReadBudget: planning.FollowBudget},
 		log:      log,
+	}
+	if o.ReadBudget != cmdline.DefaultBudget {
+		k.planning.ReadBudget = o.ReadBudget
 	}
 	_, err := k.planning.FollowerConfig(o.State) // fail at startup if the file exists but is not a state file
 	return k, err
@@ -76,6 +82,9 @@ func (k *stateKeeper) runRounds(ctx context.Context, s *session.Session) error {
 		if ctx.Err() != nil {
 			return nil
 		}
+		if round.Err == nil {
+			k.reading.Store(new(round.Reading))
+		}
 		k.report(flowNameOf(s), round.Err)
 		if k.watch.Sleep(ctx, max(k.watch.Interval-round.Duration, k.watch.Interval/10)) != nil {
 			return nil
@@ -114,6 +123,9 @@ func (k *stateKeeper) writeMetrics(w io.Writer) {
 		return
 	}
 	prometheus.Gauge(w, "state_up", "1 if the last round brought the state file up to date.").Add(prometheus.Bool(!status.isFailing), status.flow)
+	if reading := k.reading.Load(); reading != nil {
+		reading.WriteMetrics(w, status.flow)
+	}
 	if !status.savedAt.IsZero() {
 		gauge := prometheus.Gauge(w, "state_last_success_timestamp_seconds", "When the state file was last brought up to date.")
 		gauge.Add(float64(status.savedAt.Unix()), status.flow)

@@ -54,6 +54,9 @@ EVIDENCE is the same as for diagnose, except for snapshots and pasted output.`,
   mm2doctor watch mm2.properties --listen :9464 --records --state-out state.json`,
 		RunE: func(c *cobra.Command, args []string) error {
 			o.SetArguments(args)
+			if o.State == "" && !c.Flags().Changed("state-out") {
+				o.State = cli.ConfiguredStateFile(o.Settings, o.Streams.Err)
+			}
 			return runWatch(c.Context(), o)
 		},
 	}
@@ -61,6 +64,8 @@ EVIDENCE is the same as for diagnose, except for snapshots and pasted output.`,
 	o.AddRecordFlags(c)
 	f := c.Flags()
 	cmdline.SetDefault(c, "timeout", watchTimeout.String())
+	f.Lookup("read-budget").Usage = "with --records or --state-out: start no new fetch after this many bytes of records in a round, " +
+		"or after this long" + cmdline.AutoBudgetUsage
 	f.Lookup("deadline").Hidden = true
 	f.DurationVar(&o.Interval, "interval", watch.DefaultInterval, "interval between diagnoses")
 	f.StringVar(&o.Listen, "listen", "", "serve the page, /metrics and /healthz on this [HOST]:PORT; default: no port is opened")

@@ -17,6 +17,7 @@ type ProjectConfig struct {
 	SeverityOverrides map[FindingSelector]finding.Severity
 	MinSeverity       finding.Severity // less severe findings are not shown; 0 if unset
 	Expect            Expectations
+	StateFile         string // relative to the directory of File; empty if unset
 	// Warnings describes content of the `expect` section that was ignored. For backward compatibility, that is not an error.
 	Warnings []string
 }
@@ -61,11 +62,15 @@ func ParseProjectConfig(name string, b []byte) (*ProjectConfig, error) {
 					err = p.fail(f.Value, fmt.Sprintf("%q is not a severity", f.Value.ScalarText()),
 						"use error, warning or info")
 				}
+			case "state":
+				if s.StateFile = f.Value.ScalarText(); s.StateFile == "" {
+					err = p.failAt(f.Line, f.Column, "state names no file", "use the path of the state file")
+				}
 			case "expect":
 				p.parseExpect(s, f.Value)
 			default:
 				err = p.failAt(f.Line, f.Column, fmt.Sprintf("unknown setting %q", f.Key),
-					"use ignore, severity, minSeverity or expect")
+					"use ignore, severity, minSeverity, expect or state")
 			}
 			if err != nil {
 				return nil, err

@@ -1,0 +1,76 @@
+package planning
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+
+	"github.com/mm2doctor/mm2doctor/cmd/internal/cli"
+	"github.com/mm2doctor/mm2doctor/internal/input"
+	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/internal/term"
+	"github.com/mm2doctor/mm2doctor/translate/fetch"
+	"github.com/mm2doctor/mm2doctor/translate/statefile"
+)
+
+const withoutState = "the offsets then come from MirrorMaker 2's checkpoints, with more duplicates"
+
+// ReadState reads the file of --state, or else the one that the settings file names, and keeps its ledgers for
+// PlannerOptions. It returns the state only with --source-lost, since its offsets are stale while the source lives.
+func (o *Options) ReadState(settings string) (state *statefile.State, err error) {
+	if o.StateIn != "" {
+		state, err = o.readGivenState()
+	} else if path := cli.ConfiguredStateFile(settings, o.Streams.Err); path != "" && !o.Reverse {
+		state, err = o.readConfiguredState(path, cmp.Or(settings, cli.SettingsFile))
+	}
+	if o.ledgers == nil && (state != nil || o.SavesState) {
+		o.ledgers = fetch.LedgersOf(state)
+	}
+	if !o.SourceLost {
+		o.KnownStateFile = cmp.Or(o.KnownStateFile, o.StateIn)
+		return nil, err
+	}
+	return state, err
+}
+
+func (o *Options) readGivenState() (*statefile.State, error) {
+	state, err := readStateFile(o.StateIn)
+	switch {
+	case err == nil:
+		return state, nil
+	case errors.As(err, new(*fs.PathError)):
+		return nil, problem.Usagef("--state: %v", err)
+	case o.SourceLost:
+		return nil, problem.Usagef("--state %s: %v; use another copy, or omit --state to fail over without it: %s", o.StateIn, err, withoutState)
+	}
+	return nil, problem.Usagef("--state %s: %v; omit --state, and the records are read again", o.StateIn, err)
+}
+
+// readConfiguredState goes on without a file that is not written yet or is about another flow, and, while the source
+// lives, without one that cannot be read.
+func (o *Options) readConfiguredState(path, settings string) (*statefile.State, error) {
+	state, err := readStateFile(path)
+	switch {
+	case err != nil && o.SourceLost && !errors.Is(err, fs.ErrNotExist):
+		return nil, problem.Usagef("%s, the state file in %s: %v; pass another copy with --state, or rename the file to fail over without it: %s",
+			path, settings, err, withoutState)
+	case err == nil && len(o.Flows) == 1 && input.FormatFlowFlag(o.Flows[0]) != input.FormatFlowFlag(state.Flow):
+		err = fmt.Errorf("it is for flow %s", state.Flow)
+	case err == nil:
+		o.KnownStateFile = cmp.Or(o.KnownStateFile, path)
+		return state, nil
+	}
+	fmt.Fprintf(term.NewEscapingWriter(o.Streams.Err), "note: %s, the state file in %s, is not used: %v\n", path, settings, err)
+	return nil, nil
+}
+
+func readStateFile(path string) (*statefile.State, error) {
+	file, err := os.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	defer file.Close()
+	return statefile.Read(file)
+}

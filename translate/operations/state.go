@@ -1,0 +1,36 @@
+package operations
+
+import (
+	"context"
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/session"
+	"github.com/mm2doctor/mm2doctor/internal/wire"
+	"github.com/mm2doctor/mm2doctor/translate/fetch"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/planner"
+	"github.com/mm2doctor/mm2doctor/translate/statefile"
+)
+
+// StateOf returns the state file for a plan, with the ledgers of the plan's topics.
+func StateOf(p *plan.Plan, ledgers *fetch.Ledgers) *statefile.State {
+	s, isPlanned := plan.StateFromPlan(p), map[string]bool{}
+	for _, row := range p.Rows() {
+		isPlanned[row.TargetTopic] = true
+	}
+	s.Ledgers = slices.DeleteFunc(ledgers.Export(), func(l statefile.Ledger) bool { return !isPlanned[l.TargetTopic] })
+	return s
+}
+
+// checkLogs is fetch.CheckLogs for one of a session's clusters. With a stored snapshot, no election can be checked.
+func checkLogs(ctx context.Context, s *session.Session, alias string, logs map[planner.SeenLog]statefile.LogVersion) planner.IntactLogs {
+	var client *wire.Client
+	for _, c := range s.Request.Clusters {
+		if c.Alias == alias {
+			client = c.Client
+		}
+	}
+	reading, cancel := s.ContextWithDeadline(ctx)
+	defer cancel()
+	return fetch.CheckLogs(reading, client, logs)
+}
