@@ -43,3 +43,6 @@ type Record struct {
 	Key, Value  []byte
 	Headers     []Header
 }
+
+// KeyRemoteStorage is the topic setting that turns on tiered storage (KIP-405, 3.6).
+const KeyRemoteStorage = "remote.storage.enable"

@@ -77,7 +77,7 @@ func serveCold(t *testing.T, isTiered bool) (c *Client, isWarm *atomic.Bool) {
 		k.KeepControl()
 		resp := r.ResponseKind().(*kmsg.DescribeConfigsResponse)
 		resp.Resources = []kmsg.DescribeConfigsResponseResource{{ResourceType: kmsg.ConfigResourceTypeTopic, ResourceName: "log",
-			Configs: []kmsg.DescribeConfigsResponseResourceConfig{{Name: keyRemoteStorage, Value: new(fmt.Sprint(isTiered))}}}}
+			Configs: []kmsg.DescribeConfigsResponseResourceConfig{{Name: kafka.KeyRemoteStorage, Value: new(fmt.Sprint(isTiered))}}}}
 		return resp, nil, true
 	})
 	c = open(t, k.ListenAddrs(), nil)

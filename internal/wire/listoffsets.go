@@ -12,9 +12,11 @@ import (
 )
 
 const (
-	LatestTimestamp   int64 = -1 // log end offset; for read_committed, the last stable offset
-	EarliestTimestamp int64 = -2 // log start offset
-	MaxTimestamp      int64 = -3 // record with the greatest timestamp; Kafka 3.0 (KIP-734)
+	FirstRecordTimestamp   int64 = 0  // first record, with its timestamp
+	LatestTimestamp        int64 = -1 // log end offset; for read_committed, the last stable offset
+	EarliestTimestamp      int64 = -2 // log start offset
+	MaxTimestamp           int64 = -3 // record with the greatest timestamp; Kafka 3.0 (KIP-734)
+	EarliestLocalTimestamp int64 = -4 // first offset on the broker's own disk; Kafka 3.5 (KIP-405)
 )
 
 // ListOffsetsQuery requests a partition's offset for a timestamp in ms, or for one of the special timestamps.
@@ -116,6 +118,8 @@ func splitOffsetQueries(queries []ListOffsetsQuery, part []int) [][]int {
 
 func minListOffsetsVersion(q ListOffsetsQuery) int16 {
 	switch {
+	case q.Timestamp == EarliestLocalTimestamp:
+		return 8
 	case q.Timestamp == MaxTimestamp:
 		return 7
 	case q.ReadCommitted:

@@ -13,6 +13,8 @@ const (
 	// firstPageBytes is the default size of the first fetch from a partition. In benchmarks, 16 KB was slower with any
 	// network latency, and 256 KB only transferred more bytes.
 	firstPageBytes = 64 << 10
+	// singleRecordBytes has room for one batch of a Java producer with the default batch.size.
+	singleRecordBytes = 17 << 10
 	// maxScanPageBytes is the size up to which fetches double during a sequential scan.
 	maxScanPageBytes = 1 << 20
 	// batchesPerPage sizes a sequential fetch, as a multiple of the largest record batch seen. The last batch of a fetch response is
@@ -57,7 +59,7 @@ func newCache(tp kafka.TopicPartition, pages pager, first, most int) *cache {
 func (c *cache) read(ctx context.Context, from, to int64, a *allowance) (rs []search.Record, next int64, err error) {
 	p := c.find(from)
 	if p == nil {
-		if p, err = c.fetch(ctx, from, a); err != nil {
+		if p, err = c.fetch(ctx, from, to, a); err != nil {
 			return nil, from, err
 		}
 	}
@@ -66,8 +68,8 @@ func (c *cache) read(ctx context.Context, from, to int64, a *allowance) (rs []se
 	return p.slice(from, to), min(p.next, to), nil
 }
 
-func (c *cache) fetch(ctx context.Context, from int64, a *allowance) (*page, error) {
-	size, before, fetched := c.fetchSize(from), c.count, 0
+func (c *cache) fetch(ctx context.Context, from, to int64, a *allowance) (*page, error) {
+	size, before, fetched := c.fetchSize(from, to), c.count, 0
 	limit, settle := a.memory.reserve(size)
 	defer func() { settle(fetched, c.count-before) }()
 	if err := a.checkRemaining(); err != nil { // check after the wait for memory, during which other searches spend the budget
@@ -123,12 +125,18 @@ func (c *cache) indexAbove(offset int64) int {
 }
 
 // fetchSize returns how many bytes to fetch at from: more during a sequential scan, fewer if the next cached page is near.
-func (c *cache) fetchSize(from int64) int {
+func (c *cache) fetchSize(from, to int64) int {
 	n := c.firstSize
 	i := c.indexAbove(from)
 	if i > 0 && from-c.cached[i-1].next <= (c.cached[i-1].next-c.cached[i-1].from)/2 {
 		n = max(n, min(2*c.cached[i-1].size, max(maxScanPageBytes, c.firstSize)))
 		n = max(n, min(batchesPerPage*c.maxBatch, maxPageBytes))
+		before := c.cached[i-1]
+		needed := float64(to-from) * float64(before.bytes) / float64(max(1, before.next-before.from))
+		n = min(n, max(c.firstSize, int(min(2*needed, maxPageBytes))+c.maxBatch))
+	}
+	if to == from+1 {
+		n = min(n, max(singleRecordBytes, c.maxBatch))
 	}
 	if i < len(c.cached) && c.span > 0 {
 		gap := float64(c.cached[i].from-from) * float64(c.bytes) / float64(c.span)

@@ -63,6 +63,7 @@ func (l *locator) translateByRecords(ctx context.Context) {
 		}
 	}
 	l.readEpochStarts(bctx, todo)
+	l.avoidRemoteTiers(bctx, todo)
 	for turn := 0; turn < maxAttempts && len(todo) > 0 && b.exhausted() == "" && bctx.Err() == nil; turn++ {
 		l.comparePendingPartitions(bctx, todo)
 		todo = slices.DeleteFunc(todo, func(p *partitionPair) bool { return len(p.todo) == 0 })
@@ -86,6 +87,7 @@ func (l *locator) translateByRecords(ctx context.Context) {
 	l.translateRepartitioned(bctx)
 	l.narrowPairs(bctx, blind)
 	l.compareUnreadRanges(bctx)
+	l.markUnknownProducers(ctx)
 	cutShort := l.abortCause(ctx)
 	if cutShort == nil {
 		l.stats.ExhaustedLimit = b.exhausted()

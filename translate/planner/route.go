@@ -71,6 +71,7 @@ func (p *drafter) route(topic string) route {
 func (p *drafter) topicFacts(topic, target string) search.TopicFacts {
 	facts := search.TopicFacts{IsReturn: p.sel.Reverse, IsCompacted: isCompacted(p.from, topic) || isCompacted(p.to, target),
 		IgnoresTargetOnly: len(p.sel.Options.IgnoreTargetOnly) > 0 && (p.ignoresTargetOnly(target) || p.ignoresTargetOnly(topic))}
+	facts.IsSourceTiered, facts.IsTargetTiered = isTiered(p.from, topic), isTiered(p.to, target)
 	if !p.sel.NoMirrorMaker && target != "" {
 		facts.IsFiltered = p.flow.HasTransforms() || p.flow.ToleratesErrors()
 		facts.HasMarkers = !p.sel.Reverse && p.flow.IsKnownToUseExactlyOnce()
@@ -83,6 +84,11 @@ func holdsNoRecord(c *flow.Cluster, topic string) bool {
 	return t != nil && len(t.Partitions) > 0 && !slices.ContainsFunc(t.Partitions, func(x snapshot.Partition) bool {
 		return !x.End.Known() || x.Start.ValueOr(-1) != x.End.OrZero()
 	})
+}
+
+func isTiered(c *flow.Cluster, topic string) bool {
+	t := c.Topic(topic)
+	return t != nil && flow.LookupConfigEntry(t.Config, kafka.KeyRemoteStorage).OrZero().Value == "true"
 }
 
 func isCompacted(c *flow.Cluster, topic string) bool {

@@ -21,6 +21,8 @@ type TopicFacts struct {
 	IgnoresTargetOnly bool // --ignore-target-only
 
 	Failover account.Failover // of one partition, from the history of cutover
+	// IsSourceTiered and IsTargetTiered are set for a topic with remote storage (KIP-405).
+	IsSourceTiered, IsTargetTiered bool
 }
 
 // Partitions describes a source log and its target log to package account, without any records. The upstream offset of
@@ -48,6 +50,8 @@ type Proposal struct {
 	commit int64
 	// confidence says whether the search compared records, and what it had to assume.
 	confidence align.Confidence
+	// needsRest is set if the search has not looked at the rest of the target log.
+	needsRest bool
 	// isSettled is set once the offset needs no further check for skipped records.
 	isSettled bool
 }
@@ -60,11 +64,8 @@ func (l *Locator) Certify(proposals ...*Proposal) error {
 	if len(proposals) == 0 {
 		return nil
 	}
-	asked := make([]account.Proposal, len(proposals))
-	for i, p := range proposals {
-		asked[i] = l.accountProposal(p)
-	}
-	found, err := l.AccountFor(asked)
+	found, err := l.finishSearches(proposals)
+	asked := l.accountProposals(proposals)
 	isOverBudget := errors.Is(err, ErrOverBudget)
 	if err != nil && !isOverBudget {
 		return err
@@ -112,10 +113,18 @@ func (l *Locator) AccountFor(proposals []account.Proposal) (_ *account.Account, 
 	return l.account, err
 }
 
+func (l *Locator) accountProposals(proposals []*Proposal) []account.Proposal {
+	asked := make([]account.Proposal, len(proposals))
+	for i, p := range proposals {
+		asked[i] = l.accountProposal(p)
+	}
+	return asked
+}
+
 // accountProposal converts p for package account, and adds the best result of an earlier check, so that the target log
 // below that result need not be checked again.
 func (l *Locator) accountProposal(p *Proposal) account.Proposal {
-	asked := account.Proposal{Commit: p.commit, Offset: p.Offset, IsLocated: true,
+	asked := account.Proposal{Commit: p.commit, Offset: p.Offset, IsLocated: true, NeedsRest: p.needsRest,
 		ConsumedLost: p.ConsumedLost, ConsumedOnTarget: p.ConsumedOnTarget}
 	if v := l.options.Verified; v != nil {
 		asked.Before = v.proofs.best(p.commit)
@@ -145,7 +154,7 @@ func (p *Proposal) settle(found *account.Account, asked account.Proposal) {
 	}
 	p.High, p.TargetOnly = found.HighestPossible(asked.Commit, p.Safe, p.High), found.TargetOnlyBelow(p.Offset)
 	if p.Safe.Grade().IsAssumedOrUnverified() || p.Obstacle != nil {
-		p.Unread = found.UnreadBelow(asked.Offset)
+		p.Unread, p.ExpectsNoProducerID = found.UnreadIn(proof.Range{End: asked.Offset}), found.ExpectsNoProducerID()
 	}
 }
 
@@ -205,6 +214,7 @@ func (l *Locator) openSurvey() *account.Survey {
 	} else {
 		p.Source.EpochStarts = l.options.EpochStarts
 	}
+	p.StreamFrom = l.options.StreamFrom
 	p.Ledger, p.KeepsProgress, p.WidestRead = l.options.Ledger, l.options.KeepsProgress, l.options.WidestRead
 	if fields := uint8(l.fields &^ FieldHeaders); p.Ledger != nil && p.Ledger.Fields != fields {
 		// Whether headers are compared depends on what the source still holds, and that must not void a proof.

@@ -1,6 +1,10 @@
 package search
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
+)
 
 // OffsetImpact counts duplicates and skipped records for a consumer starting at Offset. Unless IsExact, they are upper bounds.
 type OffsetImpact struct {
@@ -16,7 +20,11 @@ type OffsetImpact struct {
 // ImpactOfResumingAt counts the duplicates and skipped records for a consumer that starts at offset, given the translation a.
 func (l *Locator) ImpactOfResumingAt(a Translation, offset int64) (OffsetImpact, error) {
 	log := l.counter.side.Bounds()
-	n, err := l.counter.count(log.Clamp(min(offset, a.Offset)), log.Clamp(max(offset, a.Offset)))
+	between := proof.Range{Start: log.Clamp(min(offset, a.Offset)), End: log.Clamp(max(offset, a.Offset))}
+	n, err := between.Len(), error(nil)
+	if l.account == nil || between.Len() <= nearSync || !l.account.IsDense(between) {
+		n, err = l.counter.count(between.Start, between.End)
+	}
 	c := OffsetImpact{Offset: offset, Duplicates: a.MaxDuplicates, IsExact: a.MaxDuplicates == 0}
 	if offset < a.Offset {
 		c.Duplicates += n

@@ -50,7 +50,12 @@ func (l *Locator) clip(r rangePair, near int64) rangePair {
 
 // around returns the offset ranges to compare around a guessed match. The target range is wider, since the guess may be off.
 func (l *Locator) around(p offsetPair, width int64) rangePair {
-	if deleted := l.partition.Source.Start - p.source; deleted > 0 {
+	deleted, syncs := l.partition.Source.Start-p.source, l.partition.Syncs
+	// The replicas of deleted records can only be counted, which takes an offset sync below them or the very first record.
+	canCount := l.partition.Target.Start == 0 || len(syncs) > 0 && syncs[0].Source < l.partition.Source.Start
+	if deleted > nearSync && !canCount {
+		p = offsetPair{p.source + deleted, p.target + deleted}
+	} else if deleted > 0 {
 		return l.clip(rangePair{offsetPair{p.source, p.target - 2*width}, offsetPair{p.source + deleted + width, p.target + deleted + 2*width}}, width)
 	}
 	return l.clip(rangePair{offsetPair{p.source - width, p.target - 2*width}, offsetPair{p.source + width, p.target + 2*width}}, width)

@@ -45,6 +45,8 @@ type Options struct {
 	KeepsProgress bool
 	// WidestRead, unless 0, is the most offsets that Certify compares in memory and not as a stream.
 	WidestRead int64
+	// StreamFrom is an offset of the log where the groups resume, below which Certify compares no long range.
+	StreamFrom int64
 	// EpochStarts has the first offset of each leader epoch of the log that the records were produced to.
 	EpochStarts []int64
 	// Topics is what the configuration and the operator say about the two topics, such as whether they are compacted.
@@ -127,12 +129,22 @@ func (l *Locator) Propose(committed int64) (*Proposal, error) {
 	case err != nil && !errors.Is(err, ErrOverBudget):
 		return nil, err
 	}
-	return l.search(committed)
+	return l.search(committed, l.firstDepth())
+}
+
+// firstDepth leaves a long log to the ledger. That cannot count duplicates in a failback, or records that another
+// replicator has put into another partition.
+func (l *Locator) firstDepth() depth {
+	isShort := l.wholeLogs().size().target <= cmp.Or(l.options.WidestRead, nearSync*2)
+	if isShort || l.options.Reverse || l.options.Replication.PreservedFields != 0 {
+		return toLogEnds
+	}
+	return firstMatch
 }
 
 // search translates a committed offset by comparing records of both partitions, without using the ranges verified
 // earlier. If the records contradict some offset syncs, it starts again without those.
-func (l *Locator) search(committed int64) (*Proposal, error) {
+func (l *Locator) search(committed int64, d depth) (*Proposal, error) {
 	from, to := l.sides()
 	if committed > from.Bounds().End && l.options.Replication.PreservedFields != 0 {
 		return &Proposal{Translation: unverified(to.Bounds(), "the committed offset is beyond the source's log end offset")}, nil
@@ -143,11 +155,11 @@ func (l *Locator) search(committed int64) (*Proposal, error) {
 	if err := l.prepare(); err != nil {
 		return nil, err
 	}
-	s := &search{Locator: l, committed: min(committed, from.Bounds().End)}
+	s := &search{Locator: l, depth: d, committed: min(committed, from.Bounds().End)}
 	l.isOverBudget, l.hasSeenMatch = false, false
 	best, err := s.run()
 	if errors.Is(err, errStaleSyncs) {
-		return l.search(committed)
+		return l.search(committed, d)
 	}
 	if err != nil {
 		return nil, err
@@ -156,7 +168,7 @@ func (l *Locator) search(committed int64) (*Proposal, error) {
 	l.addEvidence(best.comparison.Windows())
 	l.addEvidence(best.tail.Windows())
 
-	p := &Proposal{commit: committed, confidence: best.Confidence}
+	p := &Proposal{commit: committed, confidence: best.Confidence, needsRest: d < toLogEnds && !s.isFinished()}
 	if l.options.Reverse {
 		p.Translation = l.reverseTranslation(best.Result)
 	} else {

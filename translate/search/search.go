@@ -19,11 +19,22 @@ type candidate struct {
 	shortfall int64
 }
 
+// depth is how many of the widths a search tries even if it has found the first unconsumed record. Reading on can only
+// rule out duplicates, or find a later pass of the replicator.
+type depth int
+
+const (
+	// firstMatch leaves the rest of the log to the ledger, which reads it once for all groups.
+	firstMatch depth = 1
+	toLogEnds        = depth(len(widths))
+)
+
 // search holds the state of the search for one committed offset.
 type search struct {
 	*Locator
 	// committed is the committed offset to translate, capped at the end of the log that the group leaves.
 	committed int64
+	depth     depth
 	// width is how many offsets the current round reads on each side of a guessed offset.
 	width int64
 	// The best translations so far, without assumptions (safe) and with them (assumed).
@@ -42,7 +53,7 @@ func (s *search) run() (candidate, error) {
 	if s.comparisons[s.last] != nil && (from <= s.committed && s.committed <= to || s.last == s.wholeLogs()) {
 		s.try(s.last)
 	}
-	for n := 0; n < len(widths) && !s.isFinished(); n++ {
+	for n := 0; n < len(widths) && !s.isFinished() && !s.isDeepEnough(n); n++ {
 		s.width = widths[n]
 		switch best := s.best(); {
 		case (!best.FoundFirstUnconsumed || n == 0) && s.options.Reverse:
@@ -56,8 +67,11 @@ func (s *search) run() (candidate, error) {
 		}
 	}
 	whole := s.wholeLogs()
+	if s.depth != toLogEnds && s.hasPassedDeletedCommit() && whole.from.target == 0 && !s.isFinished() {
+		s.try(rangePair{whole.from, s.best().span.to}) // the records can be counted from the very first one
+	}
 	for _, wide := range []func() rangePair{s.rangesToLogEnds, func() rangePair { return whole }} {
-		if !s.isFinished() && !(s.options.LimitReadsOnceFound && s.best().FoundFirstUnconsumed) {
+		if !s.isFinished() && !s.isDeepEnough(len(widths)) {
 			s.try(wide())
 		}
 	}
@@ -68,6 +82,20 @@ func (s *search) run() (candidate, error) {
 		s.err = ErrOverBudget
 	}
 	return s.best(), s.err
+}
+
+// isDeepEnough reports whether the search has read what its depth allows, after trying a number of widths.
+func (s *search) isDeepEnough(tried int) bool {
+	isFound := s.best().FoundFirstUnconsumed
+	if s.depth < toLogEnds {
+		return depth(tried) >= s.depth && (isFound || s.hasPassedDeletedCommit())
+	}
+	return isFound && s.options.LimitReadsOnceFound && tried == len(widths)
+}
+
+// hasPassedDeletedCommit reports whether the source has deleted the committed offset, and later records were matched.
+func (s *search) hasPassedDeletedCommit() bool {
+	return s.committed < s.partition.Source.Start && s.hasSeenMatch
 }
 
 // rangesToLogEnds returns offset ranges that reach from about the committed offset to the ends of both logs.

@@ -519,14 +519,13 @@ func TestSabotage(t *testing.T) {
 	}
 }
 
-// TestKnownFalseExact pins offsets that are called exact and cause duplicates, and fails when one is fixed. Neither skips a record.
+// TestKnownFalseExact pins offsets that are called exact and cause duplicates, and fails when one is fixed. None skips a record.
 func TestKnownFalseExact(t *testing.T) {
 	for name, c := range map[string]struct {
 		*simulation
 		commit, duplicates int64
 	}{
 		"without timestamps, a truncated tail that equals earlier records hides a later pass": {simulate(3006113, 30_000, writers{}), 230, 61},
-		"two replicators write identical records, and their offset syncs are gone":            {simulate(38003472, 30_000, drawWriters(newDraw(^uint64(38003472)))), 2421, 343},
 	} {
 		left := c.Budget
 		a, err := c.locator(c.offsets(), &left).Translate(c.commit)

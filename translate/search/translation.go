@@ -60,6 +60,8 @@ type Translation struct {
 	TargetOnly int64
 	// Unread is what a larger read budget would compare, which could change the evidence level or the offset.
 	Unread account.Unread
+	// ExpectsNoProducerID is set if a producer id in the target partition would cast doubt on the unread ranges.
+	ExpectsNoProducerID bool
 	// Missing counts unconsumed records that the target lacks although it has later ones. In a range that the source has deleted, it counts
 	// one record per offset.
 	Missing int64
@@ -104,6 +106,8 @@ func (l *Locator) reverseTranslation(r align.Result) Translation {
 	return a
 }
 
+const reasonExact = "the first unconsumed record, or the end of the log"
+
 // reasonMayRepeat is the explanation shown for the verdict ExactMayRepeat.
 const reasonMayRepeat = "the first unconsumed record; consumed ones may have been replicated again after it"
 
@@ -113,7 +117,7 @@ func (l *Locator) newTranslation(r align.Result) Translation {
 	a := Translation{Offset: r.Offset, Low: r.Offset, High: r.High, MaxDuplicates: r.MaxDuplicates, AreSyncsRefuted: l.isRefuted}
 	switch {
 	case r.IsExact():
-		a.Verdict, a.Reason = Exact, "the first unconsumed record, or the end of the log"
+		a.Verdict, a.Reason = Exact, reasonExact
 	case r.FoundFirstUnconsumed && r.HasDuplicates:
 		a.Verdict, a.Reason = Ambiguous, "records that look consumed follow the first unconsumed one: a range was replicated again"
 	case r.FoundFirstUnconsumed:

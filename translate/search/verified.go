@@ -78,7 +78,7 @@ func (l *Locator) proposeByRanges(committed int64) (*Proposal, error) {
 	if !isNear || to.Target-from.Target <= maxExtension || len(l.syncs) == 0 {
 		return nil, nil
 	}
-	if _, err := l.search(min(from.Source+lookAhead, l.partition.Source.End)); err != nil {
+	if _, err := l.search(min(from.Source+lookAhead, l.partition.Source.End), toLogEnds); err != nil {
 		return nil, err
 	}
 	return l.ProposeIfVerified(committed)

@@ -86,7 +86,7 @@ func TestVerifiedRangesInSimulation(t *testing.T) {
 				a, err := l.proposeByRanges(offset)
 				isFromRanges := a != nil
 				if err == nil && !isFromRanges {
-					a, err = l.search(offset)
+					a, err = l.search(offset, l.firstDepth())
 				}
 				if err != nil || l.Certify(a) != nil {
 					t.Fatal(err)

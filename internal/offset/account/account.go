@@ -17,8 +17,14 @@ type Account struct {
 	gaps []gap
 	// source and target reach from the log start offset to the log end offset of the two partitions.
 	source, target proof.Range
+	// replicator is the writer of the record at the newest offset sync, or nil.
+	replicator *proof.Writer
 	// hasHoles is set if there is a sign of transactions, compaction or a filter.
 	hasHoles bool
+	// hasEqualRecords is set if two source records that were read have the same content.
+	hasEqualRecords bool
+	// isCompacted is set if either log is, and keepsTimestamps if the producers' timestamps are preserved.
+	isCompacted, keepsTimestamps bool
 	// mayHaveLostEquals is set if the source is compacted and has records with equal content. A target record may then
 	// be the replica of a record that compaction has removed, and not of the equal one that it was paired with.
 	mayHaveLostEquals bool
@@ -34,6 +40,8 @@ type Proposal struct {
 	// range that is only assumed to hold replicas, the part below it then counts as consumed. Leave it unset for an
 	// offset of unknown origin, such as one that a group has on the target.
 	IsLocated bool
+	// NeedsRest asks for the log above Offset to be examined too, so that Account.RestFor can rule out duplicates.
+	NeedsRest bool
 	// Before is a target offset that an earlier check of the same two logs found safe, with the committed source offset
 	// that it was checked for. The target log below it need not be checked again. It may be empty.
 	Before proof.Stored

@@ -103,10 +103,14 @@ func (s *Survey) compareIfSmall(gaps []gap, needed proof.Range) {
 // they should come from, if that takes at most s.WidestRead offsets of each log. It reads nothing if a gap has no accepted
 // explanation, and so may hold records of other producers.
 func (s *Survey) compareIfAffordable(gaps []gap, needed proof.Range) {
-	if !slices.ContainsFunc(gaps, func(g gap) bool { return g.isRefused }) {
+	if s.needsWholeLogs() && !slices.ContainsFunc(gaps, func(g gap) bool { return g.isRefused }) {
 		s.compare(gaps, needed, s.WidestRead, s.MayCompare)
 	}
 }
+
+// needsWholeLogs reports whether a record cannot be identified from its surroundings. Otherwise a stream proves as much
+// as a comparison in memory, and is faster.
+func (s *Survey) needsWholeLogs() bool { return !s.KeepsTimestamps || s.account.hasEqualRecords }
 
 // compare reads the given gaps of the target log and the source ranges that they should come from, if that takes at
 // most limit offsets of each log.
@@ -331,7 +335,10 @@ func (s *Survey) identify(_ []gap, needed proof.Range) {
 		log, read = &s.target, s.readTarget
 	}
 	for _, e := range s.account.ledger.Entries() {
-		if e.Reason != proof.Paired || e.UnreadBelow <= s.lowestCommit || e.Target.Intersect(needed).Len() == 0 {
+		if s.sourceIsCompacted && e.IsCertainOnceConsumed() && !s.needsWholeLogs() {
+			continue // no read shows what compaction has removed
+		}
+		if e.Reason != proof.Paired || e.UnreadBelow <= max(s.lowestCommit, s.Source.Start) || e.Target.Intersect(needed).Len() == 0 {
 			continue
 		}
 		at := e.Source
@@ -342,6 +349,9 @@ func (s *Survey) identify(_ []gap, needed proof.Range) {
 		if parts := log.ReadFrom(at.Start); s.KeepsTimestamps && len(parts) > 0 && parts[0].To-parts[0].From < smallLog {
 			size := parts[0].To - parts[0].From
 			wider = proof.Range{Start: parts[0].From - 2*size, End: parts[0].To + 2*size}
+		}
+		if !log.IsRead(proof.Range{Start: at.Start, End: at.Start + 1}) {
+			continue // an earlier survey has paired it
 		}
 		if n := log.unreadCount(wider); n <= s.WidestRead && permits(s.MayCompare, n, n) {
 			read(wider)

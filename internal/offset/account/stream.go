@@ -31,6 +31,7 @@ func (s *Survey) unreadPartsOf(g gap) []proof.Range {
 // stream compares the unread gaps window by window, oldest first, and keeps only what the ledger needs. It ends at the
 // first record that holds all groups back.
 func (s *Survey) stream(_ []gap, needed proof.Range) {
+	needed.Start = max(needed.Start, s.StreamFrom)
 	total := s.account.unreadIn(needed, s.consumedBelow)
 	if total.Target == 0 || !s.KeepsProgress && !permits(s.Affords, total.Source, total.Target) {
 		return

@@ -56,6 +56,8 @@ type Partitions struct {
 	Affords, MayCompare func(source, target int64) bool
 	// WidestRead is the most offsets of a log that are compared in memory, by default 131,072. More are compared as a stream.
 	WidestRead int64
+	// StreamFrom is a target offset below which nothing is compared as a stream.
+	StreamFrom int64
 	// Ledger has what earlier surveys of the same logs have found, and Cover adds to it. It may be nil.
 	Ledger *ledger.Partition
 	// KeepsProgress is set if the Ledger outlives the survey. A comparison is then begun even if it cannot be finished.
@@ -88,7 +90,7 @@ type Survey struct {
 	lowestCommit, highestCommit int64
 	// consumedBelow is the highest target offset below which one of the groups has read everything on the target itself.
 	consumedBelow int64
-	// streamedTo is the target offset at which the stream of the current call of Cover goes on.
+	// streamedTo is the target offset at which the stream of the current call of coverRange goes on.
 	streamedTo int64
 	// scans says who wrote the ranges of the target that this survey or an earlier one has read.
 	scans       ledger.Scans
@@ -177,7 +179,7 @@ const maxRounds = 64
 // Cover reads the records that are needed to check the proposed offsets, and returns the resulting Account. If a read
 // fails, it returns the error together with an Account of what was read so far, which is still valid.
 func (s *Survey) Cover(proposals []Proposal) (*Account, error) {
-	s.err, s.lowestCommit, s.highestCommit, s.streamedTo = nil, s.Source.End, 0, 0
+	s.err, s.lowestCommit, s.highestCommit = nil, s.Source.End, 0
 	needed := proof.Range{Start: s.Target.End}
 	for _, p := range proposals {
 		needed.Start, needed.End = min(needed.Start, p.firstUnproved()), max(needed.End, p.Offset)
@@ -185,12 +187,17 @@ func (s *Survey) Cover(proposals []Proposal) (*Account, error) {
 		s.consumedBelow = max(s.consumedBelow, p.ConsumedOnTarget)
 	}
 	s.readAtFailover()
-	s.readInRounds(func() { s.explore(needed) })
+	s.coverRange(needed)
 	// An offset with unconsumed records below it is safe only if they were replicated again above it. So the rest of
 	// the log must be examined too.
 	if slices.ContainsFunc(proposals, s.account.mayHaveUnconsumedBelow) {
 		needed.End = s.Target.End
-		s.readInRounds(func() { s.explore(needed) })
+		s.coverRange(needed)
+	}
+	for _, p := range slices.Backward(proposals) { // the budget may suffice for the groups that lag least
+		if p.NeedsRest {
+			s.coverRange(proof.Range{Start: p.Offset, End: s.Target.End})
+		}
 	}
 	if s.canCompare() {
 		s.updateLedger()
@@ -208,6 +215,12 @@ func (s *Survey) Account() *Account {
 
 // canCompare reports whether the records of both logs can be read.
 func (s *Survey) canCompare() bool { return s.Source.Reader != nil && s.Target.Reader != nil }
+
+// coverRange reads records to explain a range of the target log.
+func (s *Survey) coverRange(needed proof.Range) {
+	s.streamedTo = 0
+	s.readInRounds(func() { s.explore(needed) })
+}
 
 // readInRounds calls round with a current Account, until it reads nothing new or maxRounds is reached.
 func (s *Survey) readInRounds(round func()) {
@@ -242,6 +255,8 @@ func (s *Survey) assess() *Account {
 		claims = append(claims, s.limitToReplicated(gaps[i], s.claimsFor(gaps[i], checker))...)
 	}
 	a := &Account{ledger: checker.Verify(paired, claims), source: s.Source.Range, target: s.Target.Range, hasHoles: checker.HasHoles(),
+		hasEqualRecords: checker.InSource.HasEquals,
+		isCompacted:     s.sourceIsCompacted || s.targetIsCompacted, keepsTimestamps: s.KeepsTimestamps, replicator: s.replicator(),
 		mayHaveLostEquals: s.sourceIsCompacted && checker.InSource.HasEquals, mayMatchByChance: s.mayMatchByChance()}
 	for _, g := range gaps {
 		if g.Len() > 0 || g.isRewind() {

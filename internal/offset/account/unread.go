@@ -10,8 +10,8 @@ import (
 // Unread is a number of offsets in each log that a larger read budget would compare.
 type Unread struct{ Source, Target int64 }
 
-// UnreadBelow returns what was not read of the ranges that a group passes if it starts at a target offset.
-func (a *Account) UnreadBelow(offset int64) Unread { return a.unreadIn(proof.Range{End: offset}, 0) }
+// UnreadIn returns what was not read of a target range.
+func (a *Account) UnreadIn(r proof.Range) Unread { return a.unreadIn(r, 0) }
 
 func (a *Account) unreadIn(r proof.Range, consumedBelow int64) (total Unread) {
 	for g, part := range a.unreadParts(r, consumedBelow) {

@@ -147,3 +147,20 @@ func areInSequence(a, b *proof.Record) bool {
 	isNumbered := a.Writer.Kind() == proof.Idempotent
 	return a.Writer == b.Writer && (!isNumbered || uint16(b.Offset-a.Offset) == b.Sequence-a.Sequence)
 }
+
+// replicator returns how MirrorMaker 2 writes at present, or nil if that is unknown or other writers do not matter.
+func (s *Survey) replicator() *proof.Writer {
+	if !s.judgesWriters() || s.IgnoresTargetOnly {
+		return nil
+	}
+	if r, _ := s.target.At(s.Syncs[len(s.Syncs)-1].Target); r != nil {
+		return new(r.Writer)
+	}
+	return nil
+}
+
+// ExpectsNoProducerID reports whether any producer id in the target partition is a sign of another writer. If
+// MirrorMaker 2 has ids itself, an unknown one is usually its own from before a restart.
+func (a *Account) ExpectsNoProducerID() bool {
+	return a.replicator != nil && *a.replicator == proof.Anonymous
+}

@@ -77,10 +77,7 @@ func (l *Ledger) Certify(c Certificate) (Offset, *Obstacle) {
 		}
 		grade = grade.assuming(assumptions, passed.Target)
 
-		needed := passed.neededOrigins(c.Commit)
-		if e.Reason == Compared && e.Source.Contains(c.Commit) {
-			needed.Start = l.afterMarkers(needed.Start)
-		}
+		needed := l.withoutLeadingMarkers(passed.neededOrigins(c.Commit), e)
 		if needed.Len() == 0 {
 			continue
 		}

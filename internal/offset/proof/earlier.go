@@ -21,7 +21,20 @@ func (c *Checker) VerifyPairs(claims []Claim) *Ledger {
 	}
 	paired.entries = append(paired.entries, rest...)
 	slices.SortFunc(paired.entries, func(a, b Entry) int { return cmp.Compare(a.Target.Start, b.Target.Start) })
+	for i := range paired.entries {
+		paired.entries[i].Source.End = c.afterMarkers(paired.entries[i].Source.End)
+	}
 	return paired
+}
+
+// afterMarkers passes over the source offsets that are not replicated. An earlier check may not have read them.
+func (c *Checker) afterMarkers(offset int64) int64 {
+	for {
+		if r, _ := c.Source.At(offset); !c.isLeftOut(r) {
+			return offset
+		}
+		offset++
+	}
 }
 
 // uncovered returns the parts of e for which the ledger has no entry.
@@ -80,11 +93,15 @@ func (c *Checker) recall(paired *Ledger, r Range) []Entry {
 // records that could be mistaken for those.
 func (e Entry) IsCertainOnceConsumed() bool { return e.UnreadBelow <= e.Source.End }
 
-// afterMarkers returns the first source offset from this one on that is not known to hold a marker or an aborted record.
-func (l *Ledger) afterMarkers(source int64) int64 {
-	for _, e := range l.entries {
-		if markers := (Range{e.Source.Start + e.Target.Len(), e.Source.End}); e.Reason == Paired && markers.Contains(source) {
-			return markers.End
+// withoutLeadingMarkers takes source offsets of e. A Compared entry has not kept which of them are markers or aborted
+// records, but a pair elsewhere in the log may show that.
+func (l *Ledger) withoutLeadingMarkers(source Range, e Entry) Range {
+	if e.Reason != Compared || source.Len() == 0 {
+		return source
+	}
+	for _, pair := range l.entries {
+		if markers := (Range{pair.Source.Start + pair.Target.Len(), pair.Source.End}); pair.Reason == Paired && markers.Contains(source.Start) {
+			source.Start = markers.End
 		}
 	}
 	return source

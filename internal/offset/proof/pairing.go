@@ -96,7 +96,7 @@ func (c *Checker) pairInStep(at OffsetPair, limit int64) (steps []Entry, end Off
 		switch {
 		case target != nil && target.Kind != Committed:
 			at.Target++
-		case source != nil && (source.Kind == TransactionMarker || source.Kind == Aborted && c.SkipsAborted):
+		case c.isLeftOut(source):
 			if n := len(steps); n > 0 && steps[n-1].Source.End == at.Source {
 				steps[n-1].Source.End++
 			}
@@ -148,4 +148,9 @@ func (l *Log) distanceToEpochStart(offset int64) int64 {
 		return l.EpochStarts[i] - offset
 	}
 	return l.End - offset
+}
+
+// isLeftOut reports whether the replicator passes over a source record. source may be nil.
+func (c *Checker) isLeftOut(source *Record) bool {
+	return source != nil && (source.Kind == TransactionMarker || source.Kind == Aborted && c.SkipsAborted)
 }

@@ -25,7 +25,7 @@ var brokerKeys = []string{
 var topicKeys = []string{
 	"cleanup.policy", "retention.ms", "retention.bytes", "delete.retention.ms", "min.compaction.lag.ms", "segment.ms",
 	"min.insync.replicas", "max.message.bytes", "message.timestamp.type", "message.timestamp.difference.max.ms",
-	"message.timestamp.before.max.ms", "message.timestamp.after.max.ms",
+	"message.timestamp.before.max.ms", "message.timestamp.after.max.ms", kafka.KeyRemoteStorage,
 }
 
 func configEntries(es []wire.ConfigEntry) []snapshot.ConfigEntry {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
@@ -54,13 +55,13 @@ func (c *collector) readLateFirstRecords(
 }
 
 func firstRecordQuery(topic string, partition int32) wire.ListOffsetsQuery {
-	return wire.ListOffsetsQuery{Topic: topic, Partition: partition, Timestamp: firstRecordTimestamp}
+	return wire.ListOffsetsQuery{Topic: topic, Partition: partition, Timestamp: wire.FirstRecordTimestamp}
 }
 
 // localTopics returns those of the topics that are known not to use tiered storage (KIP-405). Before Kafka 4.0, a
 // lookup in remote storage blocks one of the broker's request handlers (KIP-1075).
 func (cl *cluster) localTopics(ctx context.Context, names []string) map[string]bool {
-	const key = "remote.storage.enable"
+	const key = kafka.KeyRemoteStorage
 	isEnabled := func(e wire.ConfigEntry) bool { return e.Name == key && e.Value != nil && *e.Value == "true" }
 	isLocal := map[string]bool{}
 	if len(names) == 0 {

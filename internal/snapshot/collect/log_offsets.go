@@ -178,7 +178,7 @@ func (cl *cluster) logOffsetQueries(names []string) []wire.ListOffsetsQuery {
 			add(wire.EarliestTimestamp, false)
 			add(wire.LatestTimestamp, false)
 			if cl.needsOldestTime[n] {
-				add(firstRecordTimestamp, false)
+				add(wire.FirstRecordTimestamp, false)
 			}
 			if cl.needsStableOffset[n] {
 				add(wire.LatestTimestamp, true)
@@ -187,9 +187,6 @@ func (cl *cluster) logOffsetQueries(names []string) []wire.ListOffsetsQuery {
 	}
 	return qs
 }
-
-// firstRecordTimestamp is the ListOffsets timestamp that finds a partition's first record.
-const firstRecordTimestamp int64 = 0
 
 func (cl *cluster) topicIDs() map[string]string {
 	out := map[string]string{}
@@ -217,7 +214,7 @@ func (cl *cluster) setLogOffsets(ctx context.Context, names []string, earlier fu
 			a, fresh = &fresh[0], fresh[1:]
 		}
 		v := snapshot.KnownFact(a.Offset)
-		if q.Timestamp == firstRecordTimestamp {
+		if q.Timestamp == wire.FirstRecordTimestamp {
 			v = snapshot.KnownFact(a.Timestamp)
 			if a.Timestamp < 0 {
 				v = snapshot.AbsentFact[int64]()
@@ -229,7 +226,7 @@ func (cl *cluster) setLogOffsets(ctx context.Context, names []string, earlier fu
 		switch {
 		case q.Timestamp == wire.EarliestTimestamp:
 			p.Start = v
-		case q.Timestamp == firstRecordTimestamp:
+		case q.Timestamp == wire.FirstRecordTimestamp:
 			p.FirstRecordTime = v
 		case q.ReadCommitted:
 			p.LastStable = v
