@@ -51,7 +51,7 @@ func (ls *Ledgers) Restore(stored []statefile.Ledger) {
 			continue
 		}
 		if content, err := s.Unpack(); err == nil { // statefile.Read has refused the others
-			ls.put(s.LedgerKey, keptLedger{source: s.Source, target: s.Target, content: content})
+			ls.put(s.LedgerKey, keptLedger{source: s.Source, target: s.Target, content: content, hasUnread: s.HasUnread})
 		}
 	}
 }
@@ -70,6 +70,7 @@ func (ls *Ledgers) Export() (stored []statefile.Ledger) {
 	for key, k := range ls.kept {
 		if k.packed == nil && k.isCheckable() && k.content.Reach().Target > 0 {
 			k.packed = new(statefile.PackLedger(key, k.source, k.target, k.content))
+			k.packed.HasUnread = k.hasUnread
 			ls.kept[key] = k
 		}
 		if k.packed != nil {

@@ -46,6 +46,8 @@ type Ledger struct {
 	Scans       []ledgerScan  `json:"scans,omitempty"`
 	TargetOnly  []int64       `json:"targetOnly,omitempty"`
 	Unexplained []int64       `json:"unexplained,omitempty"`
+	// HasUnread is set if the last translation passed records that it could not afford to read.
+	HasUnread bool `json:"unread,omitempty"`
 }
 
 // span is the first offset of a range, and the offset after its last.
