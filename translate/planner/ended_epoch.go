@@ -86,7 +86,8 @@ func (d *Draft) reportEndedEpochs() {
 			if r := x.row; x.mayHaveStaleEpoch {
 				undecided = append(undecided, x)
 			} else if r.ResumeAt != nil {
-				truncated = append(truncated, fmt.Sprintf("%s in %s (%d, resumes at %d)", g.group.Group, x.From.TopicPartition, r.SourceCommit.Offset, *r.ResumeAt))
+				truncated = append(truncated, fmt.Sprintf("%s in %s (%d, resumes at %d)",
+					g.group.Group, x.From.TopicPartition, r.SourceCommit.Offset, *r.ResumeAt))
 			}
 		}
 	}
