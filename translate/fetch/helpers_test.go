@@ -15,6 +15,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 	"github.com/mm2doctor/mm2doctor/translate/planner"
+	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
 const syncsTopic = "mm2-offset-syncs.b.internal"
@@ -112,7 +113,7 @@ func mirror(t testing.TB, seed uint64, s flowSpec, opts ...kfake.Opt) *testFlow 
 	for p := range s.partitions {
 		truth := make([]int64, 0, s.records+1)
 		var down int64
-		// Start with target-only records, so that source and target offsets differ.
+		// Start with target-only records, so that source and target offsets differ. The requests ignore them.
 		for range int(p) + 3 {
 			bs = append(bs, &kgo.Record{Topic: "a.orders", Partition: p, Value: []byte("earlier"), Timestamp: base.Add(-time.Hour)})
 			down++
@@ -165,9 +166,10 @@ func (w *testFlow) position(group string, p int32, offset int64) planner.Transla
 	tp := kafka.TopicPartition{Topic: "orders", Partition: p}
 	return planner.TranslationRequest{
 		PartitionPair: &planner.PartitionPair{
-			From:  planner.ClusterPartition{Cluster: "a", TopicPartition: tp},
-			To:    planner.ClusterPartition{Cluster: "b", TopicPartition: kafka.TopicPartition{Topic: "a.orders", Partition: p}},
-			Syncs: planner.OffsetSyncsRef{Flow: "a->b", Cluster: "a", Topic: syncsTopic, SyncedPartition: tp},
+			From: planner.ClusterPartition{Cluster: "a", TopicPartition: tp},
+			To:   planner.ClusterPartition{Cluster: "b", TopicPartition: kafka.TopicPartition{Topic: "a.orders", Partition: p}},
+			Syncs: planner.OffsetSyncsRef{Topics: search.TopicFacts{IgnoresTargetOnly: true},
+				Flow: "a->b", Cluster: "a", Topic: syncsTopic, SyncedPartition: tp},
 		},
 		Group:  group,
 		Offset: offset,
