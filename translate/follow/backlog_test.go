@@ -61,7 +61,9 @@ func (r *testFollower) workOffBacklog() (report *Report) {
 func TestIdleGroupIsProvedInTheBackgroundAndStaysSo(t *testing.T) {
 	w, f := beginBeyondBudget(t, -1)
 	r := f.workOffBacklog()
-	if got := w.stored("billing"); got.Level != proof.Proved || r.Reading.ComparedBytes < 4<<20 {
+	// The first round and the searches of each turn read the rest, and do not count.
+	const halfOfBothLogs = longLog * 110
+	if got := w.stored("billing"); got.Level != proof.Proved || r.Reading.ComparedBytes < halfOfBothLogs {
 		t.Errorf("%+v after %+v", got, r.Reading)
 	}
 	var metrics strings.Builder
