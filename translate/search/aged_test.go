@@ -168,3 +168,11 @@ func TestLostTailThatBalances(t *testing.T) {
 		}
 	}
 }
+
+func TestDeletedCommitIsCountedFromTheFirstRecord(t *testing.T) {
+	source, target := logFrom(12_000, uniqueRecords(12_000, 20_000)...), logFrom(0, uniqueRecords(0, 20_000)...)
+	found, err := NewLocator(source, target, []syncstore.Sync{{Upstream: 19_990, Downstream: 19_990}}, Options{}).Translate(5000)
+	if err != nil || found.Offset != 5000 || found.Safe.Grade().Assumptions != proof.AssumeDeletedOriginsConsumed {
+		t.Errorf("got %+v, %v; want 5000 with origins-deleted", found, err)
+	}
+}

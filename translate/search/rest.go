@@ -61,18 +61,23 @@ func (l *Locator) boundByRest(p *Proposal, found *account.Account) (isFinal bool
 	if rest.HasOmissions && !isDeleted || settled.Obstacle != nil && settled.Obstacle.Kind != proof.Unaccounted {
 		return false
 	}
-	isFound := !isDeleted && (p.Verdict == ExactMayRepeat || p.Verdict == Ambiguous)
-	if isFound && rest.Start > p.Offset && rest.Start < found.LogEnd() {
-		// The search has found the first replica of a record that a restart has repeated.
+	isInexact := p.Verdict == ExactMayRepeat || p.Verdict == Ambiguous
+	if isInexact && rest.Start > p.Offset && rest.Start < found.LogEnd() {
+		// The search has found the first replica of a record that a restart has repeated, or could not count deleted records.
 		later, isSafe := found.Check(p.commit, rest.Start, settled.Safe.Stored())
-		if isSafe && later.Grade().AssumedRange.End <= p.Offset {
+		isCounted := isDeleted && later.Grade().Assumptions == proof.AssumeDeletedOriginsConsumed
+		if isSafe && (later.Grade().AssumedRange.End <= p.Offset || isCounted) {
 			p.Offset, p.Low, p.High = rest.Start, rest.Start, rest.Start
 		}
 	}
 	high := max(p.Offset, rest.Start)
 	p.High, p.MaxDuplicates = min(p.High, high), min(p.MaxDuplicates, high-p.Offset)
-	if p.MaxDuplicates == 0 && (isFound || p.Verdict == ExactMayRepeat) {
+	if p.MaxDuplicates == 0 && isInexact {
 		p.Verdict, p.Reason = Exact, reasonExact
 	}
-	return p.MaxDuplicates == 0 || isDeleted
+	isFinal = p.MaxDuplicates == 0 || isDeleted
+	if isFinal && !rest.HasOmissions && found.UnreadIn(proof.Range{Start: p.Offset, End: found.LogEnd()}).Target == 0 {
+		p.MaxMissing = p.Missing // what the offset syncs lack are transaction markers
+	}
+	return isFinal
 }

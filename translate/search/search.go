@@ -67,9 +67,6 @@ func (s *search) run() (candidate, error) {
 		}
 	}
 	whole := s.wholeLogs()
-	if s.depth != toLogEnds && s.hasPassedDeletedCommit() && whole.from.target == 0 && !s.isFinished() {
-		s.try(rangePair{whole.from, s.best().span.to}) // the records can be counted from the very first one
-	}
 	for _, wide := range []func() rangePair{s.rangesToLogEnds, func() rangePair { return whole }} {
 		if !s.isFinished() && !s.isDeepEnough(len(widths)) {
 			s.try(wide())

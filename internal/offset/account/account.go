@@ -21,10 +21,11 @@ type Account struct {
 	replicator *proof.Writer
 	// hasHoles is set if there is a sign of transactions, compaction or a filter.
 	hasHoles bool
-	// hasEqualRecords is set if two source records that were read have the same content.
-	hasEqualRecords bool
-	// isCompacted is set if either log is, and keepsTimestamps if the producers' timestamps are preserved.
-	isCompacted, keepsTimestamps bool
+	// needsWholeLogs is set if a record cannot be identified from its surroundings: timestamps are not preserved, or
+	// some source records are equal.
+	needsWholeLogs bool
+	// isCompacted is set if either log is.
+	isCompacted bool
 	// mayHaveLostEquals is set if the source is compacted and has records with equal content. A target record may then
 	// be the replica of a record that compaction has removed, and not of the equal one that it was paired with.
 	mayHaveLostEquals bool

@@ -100,17 +100,13 @@ func (s *Survey) compareIfSmall(gaps []gap, needed proof.Range) {
 }
 
 // compareIfAffordable reads the gaps (target ranges not yet matched with source records) and the source ranges that
-// they should come from, if that takes at most s.WidestRead offsets of each log. It reads nothing if a gap has no accepted
-// explanation, and so may hold records of other producers.
+// they should come from, if that takes at most s.WidestRead offsets of each log. It leaves the work to a
+// stream where that proves as much, and reads nothing if a gap may hold records of other producers.
 func (s *Survey) compareIfAffordable(gaps []gap, needed proof.Range) {
-	if s.needsWholeLogs() && !slices.ContainsFunc(gaps, func(g gap) bool { return g.isRefused }) {
+	if s.account.needsWholeLogs && !slices.ContainsFunc(gaps, func(g gap) bool { return g.isRefused }) {
 		s.compare(gaps, needed, s.WidestRead, s.MayCompare)
 	}
 }
-
-// needsWholeLogs reports whether a record cannot be identified from its surroundings. Otherwise a stream proves as much
-// as a comparison in memory, and is faster.
-func (s *Survey) needsWholeLogs() bool { return !s.KeepsTimestamps || s.account.hasEqualRecords }
 
 // compare reads the given gaps of the target log and the source ranges that they should come from, if that takes at
 // most limit offsets of each log.
@@ -335,7 +331,7 @@ func (s *Survey) identify(_ []gap, needed proof.Range) {
 		log, read = &s.target, s.readTarget
 	}
 	for _, e := range s.account.ledger.Entries() {
-		if s.sourceIsCompacted && e.IsCertainOnceConsumed() && !s.needsWholeLogs() {
+		if s.sourceIsCompacted && e.IsCertainOnceConsumed() && !s.account.needsWholeLogs {
 			continue // no read shows what compaction has removed
 		}
 		if e.Reason != proof.Paired || e.UnreadBelow <= max(s.lowestCommit, s.Source.Start) || e.Target.Intersect(needed).Len() == 0 {
@@ -345,14 +341,10 @@ func (s *Survey) identify(_ []gap, needed proof.Range) {
 		if s.IsFailback {
 			at = e.Target
 		}
-		wider := log.Range
-		if parts := log.ReadFrom(at.Start); s.KeepsTimestamps && len(parts) > 0 && parts[0].To-parts[0].From < smallLog {
-			size := parts[0].To - parts[0].From
-			wider = proof.Range{Start: parts[0].From - 2*size, End: parts[0].To + 2*size}
-		}
 		if !log.IsRead(proof.Range{Start: at.Start, End: at.Start + 1}) {
 			continue // an earlier survey has paired it
 		}
+		wider := s.surroundingsToRead(log, at)
 		if n := log.unreadCount(wider); n <= s.WidestRead && permits(s.MayCompare, n, n) {
 			read(wider)
 		}
@@ -360,4 +352,14 @@ func (s *Survey) identify(_ []gap, needed proof.Range) {
 			return
 		}
 	}
+}
+
+// surroundingsToRead returns the nearest unread records that could equal those in r.
+func (s *Survey) surroundingsToRead(log *readLog, r proof.Range) proof.Range {
+	for margin := int64(8 * probeWidth); s.KeepsTimestamps && margin <= 2*smallLog; margin *= 4 {
+		if wider := widened(r, margin); log.unreadCount(wider) > 0 {
+			return wider
+		}
+	}
+	return log.Range
 }

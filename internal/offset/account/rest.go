@@ -43,10 +43,10 @@ func (a *Account) RestFor(commit int64) Rest {
 	return rest
 }
 
-// isInSourceOrder reports whether an entry's records certainly come from its source range, in order. Compaction leaves
-// doubt about most records, but they matter only if the source has equal ones.
+// isInSourceOrder reports whether an entry's records certainly come from its source range, in order. That an older
+// record may be equal matters only where records are not told apart by their timestamps.
 func (a *Account) isInSourceOrder(e proof.Entry) bool {
-	isIdentified := e.UnreadBelow == 0 || a.isCompacted && a.keepsTimestamps && !a.mayHaveLostEquals && e.IsCertainOnceConsumed()
+	isIdentified := e.UnreadBelow == 0 || !a.needsWholeLogs && e.IsCertainOnceConsumed()
 	return isIdentified && e.Assumptions == 0
 }
 

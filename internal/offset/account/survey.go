@@ -254,10 +254,17 @@ func (s *Survey) assess() *Account {
 		s.findOtherWriters(&gaps[i], checker)
 		claims = append(claims, s.limitToReplicated(gaps[i], s.claimsFor(gaps[i], checker))...)
 	}
-	a := &Account{ledger: checker.Verify(paired, claims), source: s.Source.Range, target: s.Target.Range, hasHoles: checker.HasHoles(),
-		hasEqualRecords: checker.InSource.HasEquals,
-		isCompacted:     s.sourceIsCompacted || s.targetIsCompacted, keepsTimestamps: s.KeepsTimestamps, replicator: s.replicator(),
-		mayHaveLostEquals: s.sourceIsCompacted && checker.InSource.HasEquals, mayMatchByChance: s.mayMatchByChance()}
+	a := &Account{
+		ledger:            checker.Verify(paired, claims),
+		source:            s.Source.Range,
+		target:            s.Target.Range,
+		replicator:        s.replicator(),
+		hasHoles:          checker.HasHoles(),
+		needsWholeLogs:    !s.KeepsTimestamps || checker.InSource.HasEquals,
+		isCompacted:       s.sourceIsCompacted || s.targetIsCompacted,
+		mayHaveLostEquals: s.sourceIsCompacted && checker.InSource.HasEquals,
+		mayMatchByChance:  s.mayMatchByChance(),
+	}
 	for _, g := range gaps {
 		if g.Len() > 0 || g.isRewind() {
 			s.describe(&g, a.ledger, checker)
