@@ -107,16 +107,19 @@ func (d *Draft) fromRecords(x *rowDraft, t *TranslationResult) *choice {
 	return c
 }
 
-// deletedOnBoth estimates the unconsumed records that neither cluster has, for a group that starts at the target's log
-// start. If it committed 1,000, the source starts at 5,100, and the target has 100 older records, that is 4,000. It is a
-// difference of offsets, which also counts transaction markers.
+// deletedOnBoth bounds the unconsumed records that neither cluster has, for a group that starts at the target's log
+// start. If it committed 1,000, the source starts at 5,100, and the target has 100 older records, some are lost. It is
+// at most 4,100, since those 100 may be duplicates.
 func deletedOnBoth(r *plan.Row, t *TranslationResult) int64 {
 	found := t.RecordMatch
 	if t.Source == nil || r.SourceCommit == nil || found.Obstacle != nil || found.Offset > r.TargetLogStart {
 		return 0
 	}
 	deletedOnSource, keptOnTarget := t.Source.Start-r.SourceOffset(), found.High-r.TargetLogStart
-	return max(0, min(deletedOnSource-keptOnTarget-found.Missing, r.TargetLogStart))
+	if deletedOnSource <= keptOnTarget+found.Missing {
+		return 0
+	}
+	return min(deletedOnSource, r.TargetLogStart)
 }
 
 // keepEquivalentOffset takes the group's current target offset instead of a lower one that leads to the same record, as

@@ -176,3 +176,13 @@ func TestDeletedCommitIsCountedFromTheFirstRecord(t *testing.T) {
 		t.Errorf("got %+v, %v; want 5000 with origins-deleted", found, err)
 	}
 }
+
+func TestOffsetSyncsOfDeletedRecordsAssumeNothingElse(t *testing.T) {
+	a := newAgedLogs(0, proof.Anonymous, always(proof.Anonymous))
+	a.syncs = nil
+	for n := range int64(60) {
+		a.syncs = append(a.syncs, syncstore.Sync{Upstream: 101 * n, Downstream: 100 * n})
+	}
+	a.expire(4000)
+	a.expect(t, agedEnd, Options{}, "6000 origins-deleted")
+}

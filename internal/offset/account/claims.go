@@ -82,7 +82,7 @@ func (s *Survey) claimBeforeTargetOnly(g gap, checker *proof.Checker) (_ proof.C
 		return proof.Claim{}, false
 	}
 	g.End = g.firstTargetOnly
-	return g.claim(proof.AnyOrder, g.origins, s.assumptionFor(g, checker)), s.wasScanned(g) || s.target.IsRead(g.Range)
+	return g.claim(proof.AnyOrder, g.origins, s.assumptionFor(g, checker)), s.wasScanned(g.Range) || s.target.IsRead(g.Range)
 }
 
 // claimBeforeFirstUnmatched returns an explanation for only the first part of the target range g, up to the first
@@ -150,7 +150,7 @@ func (s *Survey) reasonForAssuming(g gap, checker *proof.Checker) proof.Assumpti
 	switch {
 	case !g.isHead && g.origins.Start < s.Source.Start && !s.hasUnexplainedSurplus(g),
 		g.isHead && g.hasLostOrigins,
-		mayHaveLostOrigins && s.wasScanned(g) && (g.isHead || !s.hasUnexplainedSurplus(g)):
+		mayHaveLostOrigins && s.wasScanned(g.Range) && (g.isHead || !s.hasUnexplainedSurplus(g)):
 		return proof.AssumeDeletedOriginsConsumed
 	case s.hasUnexplainedSurplus(g) && !g.isRewind():
 		return proof.AssumeSurplusIsRepeat

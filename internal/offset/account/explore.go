@@ -118,7 +118,7 @@ func (s *Survey) compare(gaps []gap, needed proof.Range, limit int64, budget fun
 	var onSource, onTarget int64
 	for _, g := range gaps {
 		read, isUseful := s.comparisonOf(g, needed)
-		if wasStreamed := g.Len() > leafWidth && s.wasScanned(g); isUseful && !wasStreamed {
+		if wasStreamed := g.Len() > leafWidth && s.wasScanned(g.Range); isUseful && !wasStreamed {
 			reads = append(reads, read)
 			onSource, onTarget = onSource+s.source.unreadCount(read.source), onTarget+s.target.unreadCount(read.target)
 		}

@@ -15,7 +15,7 @@ func (s *Survey) verifyPairs() (*proof.Checker, *proof.Ledger) {
 	if s.SkipsAborted && !s.IsFailback { // the replicator's isolation.level may be unknown, or may have been changed
 		checker.SkipsAborted = !s.hasReplicaOfAborted(checker)
 	}
-	paired := checker.VerifyPairs(s.pairingClaims(checker))
+	paired := checker.VerifyPairs(s.pairingClaims(checker), s.wasScanned)
 	if !checker.HasHoles() && lacksSourceRecords(paired) {
 		// Some source records have no replica, because they were filtered out or lost. Ranges that were paired only by
 		// their equal length may hide more such records, so start again without trusting lengths.

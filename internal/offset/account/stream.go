@@ -7,8 +7,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 )
 
-// wasScanned reports whether a stream has passed over all of g.
-func (s *Survey) wasScanned(g gap) bool { return len(s.Ledger.Scans.Missing(g.Range)) == 0 }
+// wasScanned reports whether a stream has passed over all of a target range.
+func (s *Survey) wasScanned(r proof.Range) bool { return len(s.Ledger.Scans.Missing(r)) == 0 }
 
 // unreadPartsOf returns the parts of g that were not compared, or not scanned if their origins are deleted. No group
 // passes a target-only record, so what follows the first one does not count.

@@ -7,7 +7,8 @@ import (
 
 // VerifyPairs is Verify for Paired claims, with the pairs of earlier checks. Where both cover a record, an identified
 // earlier pair counts first, so that a proof outlives the source's retention. An uncertain one counts last.
-func (c *Checker) VerifyPairs(claims []Claim) *Ledger {
+// wasScanned reports whether an earlier check has read a target range, with or without its origins.
+func (c *Checker) VerifyPairs(claims []Claim, wasScanned func(Range) bool) *Ledger {
 	earlier := &Ledger{entries: c.Earlier}
 	paired := c.Verify(earlier.Keep(Entry.IsIdentified), claims).Keep(func(e Entry) bool {
 		_, wasCompared := c.comparedAt(e.Target)
@@ -22,7 +23,11 @@ func (c *Checker) VerifyPairs(claims []Claim) *Ledger {
 	paired.entries = append(paired.entries, rest...)
 	slices.SortFunc(paired.entries, func(a, b Entry) int { return cmp.Compare(a.Target.Start, b.Target.Start) })
 	for i := range paired.entries {
-		paired.entries[i].Source.End = c.afterMarkers(paired.entries[i].Source.End)
+		e := &paired.entries[i]
+		e.Source.End = c.afterMarkers(e.Source.End)
+		if e.Assumptions&AssumeDeletedOriginsConsumed != 0 && wasScanned(e.Target) {
+			e.Assumptions &^= AssumeOnlyReplicas
+		}
 	}
 	return paired
 }

@@ -26,7 +26,7 @@ func compared(target, source Range) Entry {
 // recalled verifies pairs, and fills the ranges between them from earlier entries.
 func recalled(checker *Checker, earlier []Entry, pairs ...Claim) *Ledger {
 	checker.Earlier, checker.hasHoles = earlier, true
-	known := checker.VerifyPairs(pairs)
+	known := checker.VerifyPairs(pairs, func(Range) bool { return false })
 	var claims []Claim
 	for _, e := range earlier {
 		for _, part := range known.uncovered(e) {
