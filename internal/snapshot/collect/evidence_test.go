@@ -42,7 +42,7 @@ func TestQuotasAreReadOnlyDuringLag(t *testing.T) {
 			t.Fatal(err)
 		}
 		flows := []snapshot.Flow{{Source: "a", Target: "b", FirstUnreplicated: []snapshot.RecordTime{{Time: 0}}}}
-		(&collector{clusters: []*cluster{cl}}).readQuotas(t.Context(), flows, lagMs)
+		(&collector{clusters: []*cluster{cl}}).readQuotas(t.Context(), flows, [][]backlog{nil}, lagMs)
 		if got := cl.out.Quotas; !slices.Equal(got.OrZero(), want) || got.IsZero() != (want == nil) {
 			t.Errorf("lag of %d ms: %+v, %v", lagMs, got.OrZero(), got.Reason())
 		}
