@@ -36,7 +36,9 @@ func (l *locator) readEpochStarts(ctx context.Context, pairs []*partitionPair) {
 				p.epochStarts = append(p.epochStarts, log.Start)
 			}
 			slices.Sort(p.epochStarts)
-			if p.epochStarts = slices.Compact(p.epochStarts); p.verified != nil && ctx.Err() == nil {
+			if p.epochStarts = slices.Compact(p.epochStarts); p.lacksEpochs {
+				p.verified = nil // the next round must ask again
+			} else if p.verified != nil {
 				p.verified.EpochStarts = p.epochStarts
 			}
 		}
@@ -79,12 +81,15 @@ func walkEpochs(ctx context.Context, c *wire.Client, pairs []*partitionPair) {
 	current := leaderEpochs(ctx, c, topics)
 	for _, p := range pairs {
 		at, _ := p.origin()
-		askBelow(p, current[at.TopicPartition])
+		epoch, hasLeader := current[at.TopicPartition]
+		p.lacksEpochs = !hasLeader
+		askBelow(p, epoch)
 	}
 	for len(queries) > 0 {
 		answers, pairs := c.OffsetForLeaderEpoch(ctx, queries), asked
 		queries, asked = nil, nil
 		for i, a := range answers {
+			pairs[i].lacksEpochs = a.Err != nil && !wire.ErrorCodeOf(a.Err).IsAuthorizationFailure()
 			if _, log := pairs[i].origin(); a.Err == nil && a.EndOffset > log.Start {
 				pairs[i].epochStarts = append(pairs[i].epochStarts, a.EndOffset)
 				askBelow(pairs[i], min(a.FoundEpoch, a.Epoch))

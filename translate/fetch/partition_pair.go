@@ -28,6 +28,7 @@ type partitionPair struct {
 	verified      *search.VerifiedRanges // nil unless offsets are translated round after round
 	ledger        *ledger.Partition
 	epochStarts   []int64 // of the log that the records were produced to
+	lacksEpochs   bool    // a request for them has failed
 	localFrom     int64   // the target offset from which neither log needs its remote tier
 	unreadBytes   int64   // what it would take to compare all that the offsets pass
 
@@ -51,8 +52,10 @@ func (p *partitionPair) locator() ranges.OffsetLocator {
 }
 
 func (p *partitionPair) matchOptions() search.Options {
+	topics := p.syncs.Topics
+	topics.IsFiltered = topics.IsFiltered || p.lacksEpochs // either way, ranges must be compared although they balance
 	return search.Options{Isolation: p.syncs.Isolation, HasOtherProducers: p.syncs.HasSameTopicName, Reverse: p.syncs.IsFailback,
-		Replication: p.syncs.Replication, Verified: p.verified, Topics: p.syncs.Topics, Ledger: p.ledger, EpochStarts: p.epochStarts,
+		Replication: p.syncs.Replication, Verified: p.verified, Topics: topics, Ledger: p.ledger, EpochStarts: p.epochStarts,
 		StreamFrom: p.localFrom}
 }
 

@@ -186,3 +186,47 @@ func TestOffsetSyncsOfDeletedRecordsAssumeNothingElse(t *testing.T) {
 	a.expire(4000)
 	a.expect(t, agedEnd, Options{}, "6000 origins-deleted")
 }
+
+func TestKnownTargetOnlyRecordsStayKnown(t *testing.T) {
+	for name, c := range map[string]struct {
+		wereIgnored bool
+		change      func(*agedLogs)
+		want        string
+	}{
+		"the source is emptied":  {change: func(a *agedLogs) { a.expire(agedEnd) }, want: "2000 proved"},
+		"they were ignored once": {wereIgnored: true, change: func(*agedLogs) {}, want: "2000 proved"},
+		"the target deletes the first of them": {want: "2010 proved", change: func(a *agedLogs) {
+			a.target.cut(2010)
+			a.target.latest = nil
+		}},
+		"the target changes to LogAppendTime": {want: "2000 proved", change: func(a *agedLogs) {
+			a.syncs = []syncstore.Sync{{Upstream: a.source.bounds.End, Downstream: a.target.bounds.End}}
+			a.source.put(Record{Key: 9000, Time: 9000})
+			a.target.put(Record{Key: 9000, Time: 9500, Flags: LogAppendTime})
+		}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			a, known := newAgedLogs(100, proof.Anonymous, always(proof.Anonymous)), &ledger.Partition{}
+			a.translate(t, agedEnd, Options{Ledger: known, Topics: TopicFacts{IgnoresTargetOnly: c.wereIgnored}})
+			a.expire(4000)
+			c.change(&a)
+			a.expect(t, a.source.bounds.End, Options{Ledger: known}, c.want)
+		})
+	}
+}
+
+func TestHundredsOfRestartsWithNewProducerIDs(t *testing.T) {
+	for others, want := range map[int]string{0: "6000 origins-deleted", 5: "2000 origins-deleted"} {
+		a := newAgedLogs(others, proof.Anonymous, func(n int) proof.Writer { return proof.Idempotent + proof.Writer(n/15) })
+		a.expire(4000)
+		a.expect(t, agedEnd, Options{}, want)
+	}
+}
+
+func TestStreamWithoutTimestampsKeepsItsPlace(t *testing.T) {
+	a := newAgedLogs(5, proof.Anonymous, always(proof.Anonymous))
+	for i := range a.target.rs {
+		a.target.rs[i].Flags |= LogAppendTime
+	}
+	a.expect(t, agedEnd, Options{Topics: TopicFacts{IsCompacted: true}}, "2000 unique-records")
+}

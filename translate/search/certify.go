@@ -7,7 +7,6 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
 	"github.com/mm2doctor/mm2doctor/internal/offset/account"
-	"github.com/mm2doctor/mm2doctor/internal/offset/ledger"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/translate/search/align"
 )
@@ -216,9 +215,9 @@ func (l *Locator) openSurvey() *account.Survey {
 	}
 	p.StreamFrom = l.options.StreamFrom
 	p.Ledger, p.KeepsProgress, p.WidestRead = l.options.Ledger, l.options.KeepsProgress, l.options.WidestRead
-	if fields := uint8(l.fields &^ FieldHeaders); p.Ledger != nil && p.Ledger.Fields != fields {
+	if p.Ledger != nil {
 		// Whether headers are compared depends on what the source still holds, and that must not void a proof.
-		*p.Ledger = ledger.Partition{Fields: fields}
+		p.Ledger.UseFields(uint8(l.fields &^ FieldHeaders))
 	}
 	l.survey = account.NewSurvey(p)
 	return l.survey

@@ -135,7 +135,8 @@ func (s *Survey) predatesReplication(g gap, checker *proof.Checker) bool {
 func (s *Survey) assumptionFor(g gap, checker *proof.Checker) proof.Assumptions {
 	a := s.reasonForAssuming(g, checker)
 	// A stream pairs nothing among records that look alike, although the source has their origins.
-	hasUncomparedOrigins := s.canCompare() && !s.sourceIsCompacted && s.source.unreadCount(s.plausibleOrigins(g)) > leafWidth
+	isExplainedByCompaction := s.sourceIsCompacted && !s.needsWholeLogs(checker)
+	hasUncomparedOrigins := s.canCompare() && !isExplainedByCompaction && s.source.unreadCount(s.plausibleOrigins(g)) > leafWidth
 	if a == proof.AssumeDeletedOriginsConsumed && (hasUncomparedOrigins || len(s.unreadPartsOf(g)) > 0) {
 		a |= proof.AssumeOnlyReplicas
 	}
@@ -146,7 +147,8 @@ func (s *Survey) assumptionFor(g gap, checker *proof.Checker) proof.Assumptions 
 }
 
 func (s *Survey) reasonForAssuming(g gap, checker *proof.Checker) proof.Assumptions {
-	mayHaveLostOrigins := g.origins.Start < s.Source.Start || s.sourceIsCompacted
+	// Without telling timestamps, a stream that pairs nothing may just have looked at the wrong source offsets.
+	mayHaveLostOrigins := g.origins.Start < s.Source.Start || s.sourceIsCompacted && !s.needsWholeLogs(checker)
 	switch {
 	case !g.isHead && g.origins.Start < s.Source.Start && !s.hasUnexplainedSurplus(g),
 		g.isHead && g.hasLostOrigins,

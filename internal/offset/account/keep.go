@@ -21,13 +21,32 @@ func (s *Survey) updateLedger() {
 	}
 	s.Ledger.Entries = entries
 	s.Ledger.Condense(newestEntries)
+	isPaired := func(offset int64) bool {
+		later := proof.EntriesFrom(entries, offset)
+		return len(later) > 0 && later[0].Target.Contains(offset) && later[0].Assumptions == 0
+	}
+	s.Ledger.TargetOnly = slices.DeleteFunc(slices.Clone(s.Ledger.TargetOnly), isPaired)
+	s.Ledger.Unexplained = slices.DeleteFunc(slices.Clone(s.Ledger.Unexplained), isPaired)
 	for _, g := range s.account.gaps {
-		switch {
-		case g.hasTargetOnly && !g.isSettled && !g.isTransformed:
-			s.Ledger.TargetOnly = ledger.WithOffset(s.Ledger.TargetOnly, g.firstTargetOnly)
-		case g.isRefused && len(g.unmatchedEdges) > 0 && !g.hasLostOrigins && !g.wasRefused && s.err == nil:
-			s.Ledger.Unexplained = ledger.WithOffset(s.Ledger.Unexplained, g.unmatchedEdges[0].Start)
-		}
+		s.keepDoubts(g)
+	}
+}
+
+// keepDoubts stores the first and the last record that speak against a gap. The target's retention deletes the first
+// one earlier.
+func (s *Survey) keepDoubts(g gap) {
+	known := s.Ledger
+	if g.hasTargetOnly && !g.isSettled && !g.isTransformed {
+		known.TargetOnly = ledger.WithOffset(known.TargetOnly, g.firstTargetOnly)
+	}
+	if !g.isRefused || len(g.unmatchedEdges) == 0 || g.hasLostOrigins || g.wasRefused || s.err != nil {
+		return
+	}
+	if !g.hasTargetOnly {
+		known.Unexplained = ledger.WithOffset(known.Unexplained, g.unmatchedEdges[0].Start)
+	}
+	if !g.isTail { // that would add an offset in every round
+		known.Unexplained = ledger.WithOffset(known.Unexplained, g.unmatchedEdges[len(g.unmatchedEdges)-1].End-1)
 	}
 }
 
@@ -43,6 +62,9 @@ func (s *Survey) lastingFormOf(e proof.Entry) (_ proof.Entry, isLasting bool) {
 	isBetweenPairs := !g.isHead && !g.isTail && !g.isRewind() && !g.isRefused
 	wasCompared := s.target.IsRead(g.Range) && s.source.IsRead(g.origins)
 	isInOrder := e.Reason != proof.AnyOrder
+	if e.Assumptions&proof.AssumeDeletedOriginsConsumed != 0 {
+		e.Assumptions &^= proof.AssumeOnlyReplicas // it stood for a neighbour that was not read yet
+	}
 	e.Reason, e.Source, e.HasOmissions = proof.Compared, g.origins, e.Reason == proof.Excused
 	// The entry before it may have taken in the markers that follow its last record.
 	if before := proof.EntriesFrom(s.account.ledger.Entries(), g.withEdges.Start-1); isBetweenPairs {
@@ -52,11 +74,12 @@ func (s *Survey) lastingFormOf(e proof.Entry) (_ proof.Entry, isLasting bool) {
 }
 
 // forgetIgnoredRecords makes a survey look again at what an earlier one has passed because of --ignore-target-only.
-func forgetIgnoredRecords(p *ledger.Partition) {
+func forgetIgnoredRecords(p *ledger.Partition, logStart int64) {
 	isIgnored := func(e proof.Entry) bool { return e.Assumptions&proof.AssumeOtherProducersNotNeeded != 0 }
 	if i := slices.IndexFunc(p.Entries, isIgnored); i >= 0 {
-		start := p.Entries[i].Target.Start
-		p.Entries, p.Scans = p.Entries[:i:i], p.Scans.Within(proof.Range{End: start})
+		start := max(logStart, p.Entries[i].Target.Start)
+		p.Entries, p.Scans = slices.DeleteFunc(slices.Clone(p.Entries), isIgnored), p.Scans.Within(proof.Range{End: start})
+		p.Unexplained = ledger.WithOffset(p.Unexplained, start)
 	}
 }
 

@@ -54,6 +54,7 @@ func (s *Survey) stream(_ []gap, needed proof.Range) {
 	}
 }
 
+// firstRefusedIn leaves out a gap that is refused for a record beyond r, since the stream has yet to get there.
 func (s *Survey) firstRefusedIn(r proof.Range) (_ gap, isFound bool) {
 	for _, g := range s.account.gaps {
 		if g.isRefused && g.Intersect(r).Len() > 0 && (!g.hasTargetOnly || g.firstTargetOnly < r.End) {
@@ -80,7 +81,7 @@ func (s *Survey) withoutRecords() *Survey {
 	p.MayHaveHoles, p.HasMarkers = p.MayHaveHoles || s.account.hasHoles, p.HasMarkers || s.targetHasMarkers
 	p.IsCompacted = p.IsCompacted || s.sourceIsCompacted
 	w := NewSurvey(p)
-	w.consumedBelow = s.consumedBelow
+	w.consumedBelow, w.lowestCommit = s.consumedBelow, s.Source.End
 	return w
 }
 
@@ -125,6 +126,9 @@ func (s *Survey) compareWindow(g gap, window proof.Range) (next int64) {
 			return x.isSettled || x.Start < window.Start || x.End > window.End
 		})
 		s.takeFirstStep(gaps, window, s.compareIfSmall, s.narrowSuspicious)
+		if !s.hasReadMore && !s.account.needsWholeLogs {
+			s.identify(nil, window) // the last pair may be the last source record that was read
+		}
 	})
 	if s.err == nil {
 		scanned := widened(window, 1)

@@ -113,7 +113,7 @@ func NewSurvey(p Partitions) *Survey {
 	}
 	p.Ledger.Restrict(p.Target.Range, p.Source.End)
 	if !p.IgnoresTargetOnly {
-		forgetIgnoredRecords(p.Ledger)
+		forgetIgnoredRecords(p.Ledger, p.Target.Start)
 	}
 	return &Survey{
 		Partitions:  p,
@@ -260,7 +260,7 @@ func (s *Survey) assess() *Account {
 		target:            s.Target.Range,
 		replicator:        s.replicator(),
 		hasHoles:          checker.HasHoles(),
-		needsWholeLogs:    !s.KeepsTimestamps || checker.InSource.HasEquals,
+		needsWholeLogs:    s.needsWholeLogs(checker),
 		isCompacted:       s.sourceIsCompacted || s.targetIsCompacted,
 		mayHaveLostEquals: s.sourceIsCompacted && checker.InSource.HasEquals,
 		mayMatchByChance:  s.mayMatchByChance(),
@@ -272,6 +272,10 @@ func (s *Survey) assess() *Account {
 		}
 	}
 	return a
+}
+
+func (s *Survey) needsWholeLogs(checker *proof.Checker) bool {
+	return !s.KeepsTimestamps || checker.InSource.HasEquals
 }
 
 // readSource reads the parts of a source range that were not read yet. A failure is stored in s.err.

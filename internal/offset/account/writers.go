@@ -68,7 +68,8 @@ func (s *Survey) hasCounterpart(target int64, checker *proof.Checker) bool {
 }
 
 // firstOfOtherWriter returns the first offset of a writer that interrupts MirrorMaker 2, which wrote the last scan. A
-// restart gives MirrorMaker 2 a new producer id, and a changed setting another kind of batch, but neither changes back.
+// restart gives MirrorMaker 2 a new producer id, and a changed setting another kind of batch, but an id never comes
+// back. A setting that was rolled back cannot be told from another producer.
 func firstOfOtherWriter(scans ledger.Scans) (offset int64, isFound bool) {
 	replicator := scans[len(scans)-1].Writer
 	firstOf, lastOf := map[proof.Writer]int64{}, map[proof.Writer]int{}

@@ -14,7 +14,8 @@ func (p *Partition) Condense(newest int) {
 	identifyBetweenAnchors(entries)
 	var kept []proof.Entry
 	for _, r := range findRuns(entries) {
-		if !r.mayMatchByChance() {
+		// A stream goes on from its last pair, however few it has made so far.
+		if wasStreamed := len(p.Scans.Within(r[0].Target)) > 0; wasStreamed || !r.mayMatchByChance() {
 			kept = append(kept, r.summary(entries[max(0, len(entries)-1-newest)].Target.Start)...)
 		}
 	}

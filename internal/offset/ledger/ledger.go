@@ -26,7 +26,7 @@ type Partition struct {
 	Scans Scans
 }
 
-// maxItems limits each list of a condensed ledger. A range whose entry or scan is dropped counts as unread.
+// maxItems limits each list of a condensed ledger. A range whose entry is dropped is only assumed.
 const maxItems = 96
 
 // WithOffset adds an offset to Partition.TargetOnly or Unexplained. The lowest are kept, since they hold groups back.
@@ -37,10 +37,33 @@ func WithOffset(offsets []int64, offset int64) []int64 {
 	return offsets[:min(len(offsets), maxItems)]
 }
 
-// AddScans notes ranges that were read as a stream.
+// AddScans notes ranges that were read as a stream. Each restart of an idempotent replicator begins a scan, so the oldest
+// of those are joined if there are too many.
 func (p *Partition) AddScans(scans Scans) {
 	all := p.Scans.Union(scans)
+	for i := 1; i < len(all) && len(all) > maxItems; {
+		if before := all[i-1]; before.End == all[i].Start && before.Writer.Kind() == all[i].Writer.Kind() {
+			all[i].Start = before.Start
+			all = slices.Delete(all, i-1, i)
+		} else {
+			i++
+		}
+	}
 	p.Scans = all[:min(len(all), maxItems)]
+}
+
+// UseFields says which record fields are compared from now on. If some were not compared before, only the doubts remain.
+func (p *Partition) UseFields(fields uint8) {
+	if fields&^p.Fields != 0 {
+		p.Entries, p.Scans = nil, nil
+	}
+	if p.Fields&^fields != 0 { // the records may have differed only in a field that no longer counts
+		for _, offset := range p.TargetOnly {
+			p.Unexplained = WithOffset(p.Unexplained, offset)
+		}
+		p.TargetOnly = nil
+	}
+	p.Fields = fields
 }
 
 // Restrict forgets the records that lie outside a range of the target log, or come from sourceEnd or above. Call it
