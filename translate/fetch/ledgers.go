@@ -32,6 +32,9 @@ func (l *locator) compareUnreadRanges(ctx context.Context) {
 				p.todo, before[i] = append(p.todo, i), l.answers[i]
 			}
 		}
+		if p.verified != nil {
+			p.verified.ForgetResults()
+		}
 		l.compare(ctx, p, maxRecordsPerCache, &allowance{budget: l.budget, memory: memory, left: l.budget.left()})
 		for i, earlier := range before {
 			if found := l.answers[i].RecordMatch; found.Obstacle == nil && found.IsOverBudget {

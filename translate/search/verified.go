@@ -30,6 +30,9 @@ type VerifiedRanges struct {
 	proofs earlierProofs
 }
 
+// ForgetResults makes the next check look at the ranges that earlier ones have only assumed.
+func (v *VerifiedRanges) ForgetResults() { v.proofs = earlierProofs{} }
+
 // ProposeIfVerified proposes the translation of an offset that lies in or just above a verified range, a range of
 // source offsets whose exact translations earlier Locators have found. It never searches, so the Locator needs only the
 // newest offset syncs. It returns nil if the offset needs Propose.
