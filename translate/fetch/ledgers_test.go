@@ -1,9 +1,12 @@
 package fetch
 
 import (
+	"errors"
 	"slices"
 	"sync/atomic"
 	"testing"
+
+	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/mm2doctor/mm2doctor/internal/offset/account"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
@@ -65,7 +68,11 @@ func TestCheapestPartitionsAreComparedFirst(t *testing.T) {
 }
 
 func TestProducerIDMakesUnreadRangesSuspect(t *testing.T) {
-	w := mirror(t, 1, flowSpec{partitions: 1, records: 10, every: 5}) // the test's producer is idempotent
+	w := mirror(t, 1, flowSpec{partitions: 1, records: 10, every: 5})
+	other := producer(t, w.b.Cluster, kgo.TransactionalID("other"))
+	if err := errors.Join(other.BeginTransaction(), other.ProduceSync(t.Context(), &kgo.Record{Topic: "a.orders"}).FirstErr()); err != nil {
+		t.Fatal(err)
+	}
 	for unread, want := range map[int64]proof.Assumptions{0: 0, 5: proof.AssumeUnknownProducerIsLater} {
 		l := newLocator(t.Context(), w.clusters(), []planner.TranslationRequest{w.position("g", 0, 10)}, Options{})
 		found := &search.Translation{Unread: account.Unread{Target: unread}, ExpectsNoProducerID: true}

@@ -56,10 +56,10 @@ const EndedEpochAdvice = "after an unclean leader election, or if you are unsure
 	"lost no records, add --accept " + plan.AcceptStaleEpoch + " (sarama and kafka-go can commit stale epochs)"
 
 // allowForEndedEpoch adds to c what follows from a commit beyond the end of its leader epoch.
-func (d *Draft) allowForEndedEpoch(x *rowDraft, t *TranslationResult, c *choice) {
+func allowForEndedEpoch(x *rowDraft, t *TranslationResult, c *choice) {
 	r := x.row
 	switch {
-	case t.HasStaleEpoch && d.sel.Options.Accepts(plan.AcceptStaleEpoch):
+	case t.HasStaleEpoch: // a slow consumer also advances like that, through records that it fetched before a truncation
 		c.offset = c.offset.Assuming(proof.AssumeSourceNotTruncated)
 	case r.ResumeAt == nil:
 	case t.MayHaveStaleEpoch(r.SourceCommit.Offset):

@@ -116,7 +116,7 @@ func (d *Draft) addCaveatsOfEvidence(x *rowDraft, t *TranslationResult, c *choic
 	if c.basis == plan.BySyncs && t.SyncBounds.SnapshotTime > 0 && row.SourceOrigin == plan.FromCheckpoint && c.offset.Value() > row.TargetLogStart {
 		c.offset = c.offset.Assuming(proof.AssumeSourceNotTruncated)
 	}
-	d.allowForEndedEpoch(x, t, c)
+	allowForEndedEpoch(x, t, c)
 	if b := x.sourceBounds; b != nil { // a share group has acknowledged some records beyond its start offset
 		c.maxDuplicates += b[1] - b[0]
 	}
