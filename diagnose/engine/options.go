@@ -15,7 +15,7 @@ type Options struct {
 	FindingsOnly bool
 	MeasureLag   bool              // fill in Report.Lag
 	Expect       lint.Expectations // groups and topics that must be replicated
-	StateFile    string            // the state file that a suggested failover names; empty if none is known
+	StateFile    string            // the state file that suggested commands name; empty if none is known
 	// LagHistory, if not nil, has each partition's progress in earlier rounds. The run adds what it measures.
 	LagHistory *lag.History
 	// AcceptReason, if not nil, returns the user's reason for ignoring a finding, or "" to report it.

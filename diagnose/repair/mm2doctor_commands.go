@@ -143,6 +143,9 @@ func clusterArgs(flag, alias string, c *flow.Cluster) string {
 // TranslateCommand returns the mm2doctor translate command for a flow. args are flag and value pairs; a boolean flag has the value "".
 func TranslateCommand(f *flow.Flow, args ...string) string {
 	words := []string{"mm2doctor translate", MM2DoctorInputArgs(f), "--flow", finding.ShellQuote(f.Source + ":" + f.Target)}
+	if f.Model.StateFile != "" {
+		words = append(words, "--state", finding.ShellQuote(f.Model.StateFile))
+	}
 	for i := 0; i+1 < len(args); i += 2 {
 		words = append(words, args[i])
 		if args[i+1] != "" {

@@ -25,7 +25,7 @@ type Model struct {
 	SnapshotStartMs   int64
 	ClockCorrectionMs int64
 
-	// StateFile is the state file that a suggested failover names. It is empty if none is known.
+	// StateFile is the state file that suggested commands name. It is empty if none is known.
 	StateFile string
 	// LagHistory holds the progress in the earlier rounds of a long-running command. It is nil for other commands.
 	LagHistory *lag.History

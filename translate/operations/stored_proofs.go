@@ -54,17 +54,24 @@ type storedTranslation struct {
 
 // IsProofFile tells a ProofFile by its content. It leaves a pipe unread.
 func IsProofFile(path string) bool {
+	head := headOfRegularFile(path)
+	return apply.IsJournal(head) || planStart.Match(head) || stateStart.Match(head)
+}
+
+// IsStateFile tells a state file by its content. It leaves a pipe unread.
+func IsStateFile(path string) bool { return stateStart.Match(headOfRegularFile(path)) }
+
+func headOfRegularFile(path string) []byte {
 	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
-		return false
+		return nil
 	}
 	f, err := os.Open(path)
 	if err != nil {
-		return false
+		return nil
 	}
 	defer f.Close()
 	head, _ := limit.Peek(f)
-	head = confdoc.PlainText(head)
-	return apply.IsJournal(head) || planStart.Match(head) || stateStart.Match(head)
+	return confdoc.PlainText(head)
 }
 
 // AddStoredProofs sets the StoredProofs of each flow of snap to those in the files that still hold.

@@ -45,6 +45,8 @@ Exit code 0 means READY, 1 NOT READY, and 3 UNKNOWN.`,
 		},
 	}
 	o.addWaveFlags(c)
+	o.PlanFlags().Only("state").AddTo(c)
+	c.Flags().Lookup("state").Usage = "state file written by --state-out: saves reading records again, and knows target-only records"
 	o.addQuietFlag(c)
 	output.AddFlag(c, &o.Output, "text", "json")
 	cmdline.SetShortHelp(c, "group", "exclude-group", "topic", "accept", "output", "verbose")

@@ -157,7 +157,8 @@ func (o *cutoverOptions) waveCommandLine(w *cutover.Wave, flags ...string) strin
 
 // runCommandLine returns a command line for cutover run on the same clusters.
 func (o *cutoverOptions) runCommandLine(wave string, flags ...string) string {
-	if o.StateIn != "" && (slices.Contains(flags, "--source-lost") || !o.SourceLost) {
+	lacksState := o.StateIn != "" && !slices.Contains(flags, "--state")
+	if lacksState && (slices.Contains(flags, "--source-lost") || !o.SourceLost) {
 		flags = append(slices.Clip(flags), "--state", o.StateIn)
 	}
 	return o.commandLine([]string{"run", wave}, flags)

@@ -75,6 +75,11 @@ func (o *Options) RepeatCommand() string {
 		return o.captureCommand
 	}
 	args := append([]string{"mm2doctor", "diagnose"}, o.ConnectionArgs()...)
+	for _, file := range o.proofFiles {
+		if !file.IsOptional {
+			args = append(args, file.Path)
+		}
+	}
 	if o.Records {
 		args = append(args, "--records")
 	}

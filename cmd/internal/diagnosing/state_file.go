@@ -5,19 +5,17 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/cmd/internal/cli"
-	"github.com/mm2doctor/mm2doctor/cmd/internal/output"
 	"github.com/mm2doctor/mm2doctor/diagnose"
 	"github.com/mm2doctor/mm2doctor/diagnose/engine"
 	"github.com/mm2doctor/mm2doctor/translate/operations"
-	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
-// WithStateFile returns opts for a diagnosis that names the state file in the failover that it offers: the one that
+// WithStateFile returns opts for a diagnosis that names the state file in the commands that it offers: the one that
 // the command keeps, or else one among its arguments.
 func (o *Options) WithStateFile(opts diagnose.Options) diagnose.Options {
 	state := o.KnownStateFile
 	for _, file := range o.InputFiles() {
-		if state == "" && operations.IsProofFile(file) && !output.FileHasFormat(file, plan.IsPlanFile) {
+		if state == "" && operations.IsStateFile(file) {
 			state = file
 		}
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/cmd/internal/planning"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/term"
+	"github.com/mm2doctor/mm2doctor/translate/operations"
 )
 
 const (
@@ -94,6 +95,11 @@ EVIDENCE is the same as for translate.`,
 }
 
 func (o *followOptions) validate() (err error) {
+	for _, file := range o.Files {
+		if operations.IsStateFile(file) {
+			return problem.Usagef("%s is a state file, which follow both reads and replaces; pass it with --state-out", file)
+		}
+	}
 	switch o.journalBytes, err = cmdline.ParseSize(o.JournalSize); {
 	case err != nil || o.journalBytes < minJournalBytes:
 		return problem.Usagef("--journal-size %s: must be a size of at least 64KB, such as 256MB", o.JournalSize)

@@ -6,20 +6,42 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"path/filepath"
 
 	"github.com/mm2doctor/mm2doctor/cmd/internal/cli"
 	"github.com/mm2doctor/mm2doctor/internal/input"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/fetch"
+	"github.com/mm2doctor/mm2doctor/translate/operations"
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
 const withoutState = "the offsets then come from MirrorMaker 2's checkpoints, with more duplicates"
 
+// TakeStateArgument treats a state file among the arguments as --state, since diagnose takes it in that place.
+func (o *Options) TakeStateArgument() error {
+	var others []string
+	for _, file := range o.Files {
+		switch {
+		case !operations.IsStateFile(file):
+			others = append(others, file)
+		case o.StateIn == "":
+			o.StateIn = file
+		case filepath.Clean(o.StateIn) != filepath.Clean(file):
+			return problem.Usagef("%s and %s: only one state file can be used; specify the newest", o.StateIn, file)
+		}
+	}
+	o.Files = others
+	return nil
+}
+
 // ReadState reads the file of --state, or else the one that the settings file names, and keeps its ledgers for
 // PlannerOptions. It returns the state only with --source-lost, since its offsets are stale while the source lives.
 func (o *Options) ReadState(settings string) (state *statefile.State, err error) {
+	if err := o.TakeStateArgument(); err != nil {
+		return nil, err
+	}
 	if o.StateIn != "" {
 		state, err = o.readGivenState()
 	} else if path := cli.ConfiguredStateFile(settings, o.Streams.Err); path != "" && !o.Reverse {

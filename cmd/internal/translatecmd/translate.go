@@ -135,6 +135,9 @@ func (o *translateOptions) checkFlags() error {
 }
 
 func runTranslate(ctx context.Context, o *translateOptions) error {
+	if err := o.TakeStateArgument(); err != nil {
+		return err
+	}
 	if err := o.checkFlags(); err != nil {
 		return err
 	}
