@@ -30,7 +30,7 @@ type ObstacleKind int
 const (
 	UnfinishedPass    ObstacleKind = iota // replication rewound, and has not yet caught up with the earlier pass
 	AbandonedPass                         // replication rewound, and then jumped forward over source offsets
-	TargetOnlyRecords                     // compared records show that another producer wrote to the target
+	TargetOnlyRecords                     // compared records or a state file show that another producer wrote to the target
 )
 
 // DescribeObstacle returns a sentence that says which unconsumed records lie below the obstacle's offset, and why.

@@ -50,9 +50,19 @@ func (row GroupPartition) AssessTargetOffset(b *OffsetBounds, offset, due int64)
 	return out
 }
 
-// assessOffset takes the counts from the bounds. It takes the rest from compared records (--records) if there are any,
-// and otherwise from a stored proof or the offset syncs.
+// assessOffset adds what a state file knows to what the logs show now. Offset syncs often cannot show a target-only record.
 func (row GroupPartition) assessOffset(b *OffsetBounds, offset int64) OffsetAssessment {
+	out := row.assessByLogs(b, offset)
+	stored := row.storedObstacle(b, offset)
+	if stored != nil && (out.Obstacle == nil || out.Obstacle.Skipped.Min < stored.Skipped.Min) {
+		out.Safe, out.Obstacle = min(out.Safe, stored.Safe), stored
+	}
+	return out
+}
+
+// assessByLogs takes the counts from the bounds. It takes the rest from compared records (--records) if there are any,
+// and otherwise from a stored proof or the offset syncs.
+func (row GroupPartition) assessByLogs(b *OffsetBounds, offset int64) OffsetAssessment {
 	out := OffsetAssessment{Safe: offset, Skipped: b.SkippedIfResumedAt(offset), Duplicates: b.DuplicatesIfResumedAt(offset)}
 	if row.SyncSummary().Absent() && row.HasConsumedAll(b.sourceOffset) {
 		out.Skipped = finding.CountBetween(0, 0)

@@ -66,6 +66,8 @@ type Flow struct {
 	ContentSamples []ContentSample `json:"contentSamples,omitempty"`
 	// StoredProofs holds the translations in the plans, journals and state files that were given as input.
 	StoredProofs []StoredProof `json:"storedProofs,omitempty"`
+	// StoredObstacles holds the target-only records that those state files know.
+	StoredObstacles []StoredObstacle `json:"storedObstacles,omitempty"`
 	// Moves is what the history of cutover, if it was given as input, says about this flow.
 	Moves *RecordedMoves `json:"moves,omitempty"`
 	// FirstUnreplicated holds the offset and timestamp of the oldest source record that is not yet on the target, for

@@ -10,3 +10,14 @@ type StoredProof struct {
 	SourceOffset int64 `json:"sourceOffset"`
 	SafeOffset   int64 `json:"safeOffset"`
 }
+
+// StoredObstacle is a target offset at which a state file that was given as input knows of a target-only record.
+type StoredObstacle struct {
+	Topic     string `json:"topic"` // source topic name
+	Partition int32  `json:"partition"`
+	Offset    int64  `json:"offset"`
+	// IsCertain is false if the records from Offset on are only unexplained, or if a log may have been truncated since.
+	IsCertain bool `json:"certain,omitempty"`
+	// ConsumedBy lists the groups that have consumed the record on the target.
+	ConsumedBy []string `json:"groups,omitempty"`
+}

@@ -37,9 +37,15 @@ type ProofFile struct {
 	// ReportUnused, if not nil, is called when none of the file's proofs holds, and again only after one has.
 	ReportUnused func(proofs int)
 
-	isUnused     bool
-	read         os.FileInfo // the file as it was last read
+	isUnused bool
+	read     os.FileInfo // the file as it was last read
+	storedEvidence
+}
+
+// storedEvidence is the content of a ProofFile. Only a state file has ledgers and obstacles.
+type storedEvidence struct {
 	translations []storedTranslation
+	obstacles    []ledgerObstacles
 	ledgers      []statefile.Ledger
 }
 
@@ -74,11 +80,11 @@ func headOfRegularFile(path string) []byte {
 	return confdoc.PlainText(head)
 }
 
-// AddStoredProofs sets the StoredProofs of each flow of snap to those in the files that still hold.
+// AddStoredProofs sets the StoredProofs and StoredObstacles of each flow of snap to those in the files that still hold.
 func AddStoredProofs(ctx context.Context, s *session.Session, snap *snapshot.Snapshot, files []*ProofFile) error {
 	for _, file := range files {
 		if err := file.refresh(); err != nil && file.IsOptional {
-			file.translations, file.ledgers, file.read = nil, nil, nil
+			file.storedEvidence, file.read = storedEvidence{}, nil
 		} else if err != nil {
 			return problem.Usagef("%s: %v; specify a readable plan, journal or state file, or leave it out", file.Path, err)
 		}
@@ -86,12 +92,16 @@ func AddStoredProofs(ctx context.Context, s *session.Session, snap *snapshot.Sna
 	isUsed := map[*ProofFile]bool{}
 	for i, f := range flow.NewModel(snap).Flows {
 		var proofs []snapshot.StoredProof
+		var obstacles []snapshot.StoredObstacle
 		for _, file := range files {
+			if valid := file.validObstacles(ctx, s, f); len(valid) > 0 {
+				obstacles, isUsed[file] = append(obstacles, valid...), true
+			}
 			if valid := file.validProofs(ctx, s, f); len(valid) > 0 {
 				proofs, isUsed[file] = append(proofs, valid...), true
 			}
 		}
-		snap.Flows[i].StoredProofs = proofs
+		snap.Flows[i].StoredProofs, snap.Flows[i].StoredObstacles = proofs, obstacles
 	}
 	for _, file := range files {
 		if !isUsed[file] && !file.isUnused && file.ReportUnused != nil {
@@ -134,37 +144,37 @@ func (p *ProofFile) refresh() error {
 	if err != nil || p.read != nil && info.Size() == p.read.Size() && info.ModTime().Equal(p.read.ModTime()) {
 		return err
 	}
-	if p.translations, p.ledgers, err = readTranslations(f); err != nil {
+	if p.storedEvidence, err = readEvidence(f); err != nil {
 		return fmt.Errorf("reading its proofs: %w", err)
 	}
 	p.read = info
 	return nil
 }
 
-func readTranslations(file io.Reader) ([]storedTranslation, []statefile.Ledger, error) {
+func readEvidence(file io.Reader) (none storedEvidence, _ error) {
 	encoded, r := limit.Peek(file)
 	switch head := confdoc.PlainText(encoded); {
 	case apply.IsJournal(head):
 		if _, isUTF16 := confdoc.DecodeUTF16(encoded); isUTF16 {
-			return nil, nil, errors.New("the journal was converted to UTF-16; convert it back to UTF-8")
+			return none, errors.New("the journal was converted to UTF-16; convert it back to UTF-8")
 		}
 		journal, err := apply.ReadJournal(r)
 		if err != nil {
-			return nil, nil, err
+			return none, err
 		}
-		return translationsOfPlan(journal.Header.Plan), nil, nil
+		return storedEvidence{translations: translationsOfPlan(journal.Header.Plan)}, nil
 	case planStart.Match(head):
 		p, err := plan.Read(r)
 		if err != nil {
-			return nil, nil, err
+			return none, err
 		}
-		return translationsOfPlan(p), nil, nil
+		return storedEvidence{translations: translationsOfPlan(p)}, nil
 	default:
 		state, err := statefile.Read(r)
 		if err != nil {
-			return nil, nil, err
+			return none, err
 		}
-		return translationsOfState(state), state.Ledgers, nil
+		return storedEvidence{translations: translationsOfState(state), obstacles: obstaclesOfState(state), ledgers: state.Ledgers}, nil
 	}
 }
 

@@ -15,6 +15,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/term"
+	"github.com/mm2doctor/mm2doctor/translate/operations"
 )
 
 // WatchedOptions returns the options for the diagnosis that watch and follow repeat at every interval. With --records,
@@ -22,6 +23,9 @@ import (
 // records.
 func (o *Options) WatchedOptions() diagnose.Options {
 	o.isWatching, o.measuresLag = true, true
+	if o.KnownStateFile != "" { // optional, since the first round has yet to write it
+		o.proofFiles = append(o.proofFiles, &operations.ProofFile{Path: o.KnownStateFile, IsOptional: true})
+	}
 	opts := o.WithStateFile(o.DiagnoseOptions(finding.Error))
 	opts.ValidateSnapshot = nil // a group that --group names may come and go
 	opts.LoadEngineOptions = o.keepLastValidSettings(opts.LoadEngineOptions)

@@ -1,0 +1,90 @@
+package operations
+
+import (
+	"context"
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
+	"github.com/mm2doctor/mm2doctor/internal/session"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/translate/planner"
+	"github.com/mm2doctor/mm2doctor/translate/statefile"
+)
+
+// ledgerObstacles are the obstacles in one ledger, with what identifies the logs for which they hold.
+type ledgerObstacles struct {
+	flow           string
+	source, target planner.SeenLog
+	obstacles      []snapshot.StoredObstacle
+}
+
+// obstaclesOfState leaves out the topics that were translated with --ignore-target-only.
+func obstaclesOfState(s *statefile.State) (out []ledgerObstacles) {
+	entries, isIgnored, isHeld := map[kafka.TopicPartition][]*statefile.Entry{}, map[string]bool{}, map[string]bool{}
+	for i, e := range s.Positions {
+		target := kafka.TopicPartition{Topic: e.TargetTopic, Partition: e.Partition}
+		entries[target] = append(entries[target], &s.Positions[i])
+		isIgnored[e.Topic] = isIgnored[e.Topic] || e.Assumptions&proof.AssumeOtherProducersNotNeeded != 0
+		isHeld[e.Topic] = isHeld[e.Topic] || e.Obstacle == proof.Unaccounted
+	}
+	for _, l := range s.Ledgers {
+		if l.IsFailback || isIgnored[l.Topic] && !isHeld[l.Topic] {
+			continue
+		}
+		source := planner.SeenLog{TopicPartition: kafka.TopicPartition{Topic: l.Topic, Partition: l.Partition}, LogMark: l.Source}
+		target := planner.SeenLog{TopicPartition: kafka.TopicPartition{Topic: l.TargetTopic, Partition: l.Partition}, LogMark: l.Target}
+		if found := obstaclesOfLedger(l, entries[target.TopicPartition]); len(found) > 0 {
+			out = append(out, ledgerObstacles{flow: s.Flow, source: source, target: target, obstacles: found})
+		}
+	}
+	return out
+}
+
+// obstaclesOfLedger also returns the offsets at which the partition's entries are held for a reason that the ledger lacks.
+func obstaclesOfLedger(l statefile.Ledger, entries []*statefile.Entry) (out []snapshot.StoredObstacle) {
+	entries = slices.DeleteFunc(slices.Clone(entries), func(e *statefile.Entry) bool { return e.TargetTopicID != l.Target.TopicID })
+	offsets := slices.Concat(l.TargetOnly, l.Unexplained)
+	for _, e := range entries {
+		if e.Obstacle == proof.Unaccounted && e.Target >= 0 {
+			offsets = append(offsets, e.Target)
+		}
+	}
+	slices.Sort(offsets)
+	for _, offset := range slices.Compact(offsets) {
+		o := snapshot.StoredObstacle{Topic: l.Topic, Partition: l.Partition, Offset: offset, IsCertain: slices.Contains(l.TargetOnly, offset)}
+		for _, e := range entries {
+			if e.ConsumedOnTarget() > offset {
+				o.ConsumedBy = append(o.ConsumedBy, e.Group)
+			}
+		}
+		out = append(out, o)
+	}
+	return out
+}
+
+// validObstacles returns the file's obstacles for a flow, unless a topic was recreated or the record was truncated. If
+// that cannot be checked, they stay, but are not certain.
+func (p *ProofFile) validObstacles(ctx context.Context, s *session.Session, f *flow.Flow) (valid []snapshot.StoredObstacle) {
+	var own []ledgerObstacles
+	logs := map[planner.SeenLog]statefile.LogVersion{}
+	for _, l := range p.obstacles {
+		sourceID := f.Src.TopicID(l.source.Topic)
+		isSameSource := sourceID == "" || sourceID == l.source.TopicID
+		isSameTarget := f.ResolveGroupPartition("", l.source.Topic, l.source.Partition).TargetTopicName == l.target.Topic
+		if l.flow == f.Name() && isSameSource && isSameTarget {
+			own, logs[l.target] = append(own, l), planner.LogVersionIn(f.Dst, l.target.TopicPartition)
+		}
+	}
+	intact := checkLogs(ctx, s, f.Target, logs)
+	for _, l := range own {
+		intactBelow, isChecked := intact[l.target]
+		for _, o := range l.obstacles {
+			if o.IsCertain = o.IsCertain && isChecked; !isChecked || o.Offset < intactBelow {
+				valid = append(valid, o)
+			}
+		}
+	}
+	return valid
+}
