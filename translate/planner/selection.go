@@ -50,6 +50,8 @@ type Selection struct {
 	State         *statefile.State
 	SavedSnapshot *snapshot.Snapshot
 	Now           string // RFC 3339 reference time for ages; defaults to the snapshot's time
+	// EarlierState is a state file that was given while the source is reachable. Only its topic ids are used.
+	EarlierState *statefile.State
 }
 
 // HasOffsetsWithoutGroup reports whether --position was given without --group. The translated offsets are then printed, not committed.

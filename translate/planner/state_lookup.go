@@ -4,7 +4,9 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/offset/ranges"
+	"github.com/mm2doctor/mm2doctor/translate/exactness"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
@@ -71,6 +73,25 @@ func (d *Draft) isRecreatedSince(r *plan.Row, at int64) bool {
 	}
 	if b := d.sel.SavedSnapshot; b != nil && b.TakenAt >= at {
 		return idsDiffer(d.capturedTarget().TopicID(r.TargetTopic), r.TargetTopicID)
+	}
+	return false
+}
+
+// restsOnRecreatedTarget reports whether an offset lacks the support of matching records, although the target topic
+// had another id in EarlierState. The time of an offset sync does not help, since the old topic may have outlasted the file.
+func (d *Draft) restsOnRecreatedTarget(r *plan.Row, c *choice) bool {
+	s := d.sel.EarlierState
+	isOfThisFlow := s != nil && s.Flow == d.sel.Flow && !d.sel.Reverse
+	grade := c.offset.Grade()
+	isMatched := c.verdict == exactness.Exact && grade.Assumptions&proof.AssumeSyncsCurrent == 0
+	isSupported := c.basis == plan.ByRecords && (isMatched || grade.Level == proof.Proved)
+	if !isOfThisFlow || isSupported || c.offset.Value() <= r.TargetLogStart {
+		return false
+	}
+	for id := range s.Index().Seen[r.TargetTopic] {
+		if idsDiffer(id, r.TargetTopicID) {
+			return true
+		}
 	}
 	return false
 }

@@ -85,6 +85,8 @@ func (d *Draft) choose(x *rowDraft, t *TranslationResult) (_ *choice, whyNot str
 		return nil, cmp.Or(why, "no offset sync, no checkpoint and no matching records")
 	case c.refusal != nil:
 		return c, ""
+	case d.restsOnRecreatedTarget(row, c):
+		return nil, row.TargetTopic + " was recreated since the state file was saved, and the offset syncs may describe the previous topic"
 	}
 	d.addCaveatsOfEvidence(x, t, c)
 	if options.IsCostly(c.obstacle) && options.AllowSkip {

@@ -47,7 +47,7 @@ type State struct {
 	ExcludedGroups []string `json:"excluded,omitempty"`
 	// LogEnds are the log end offsets on both clusters. If the source is lost, they give the last known replication lag.
 	LogEnds []LogEnds `json:"ends,omitempty"`
-	// Ledgers say where the records of each target partition came from. Nothing else is used while the source is reachable.
+	// Ledgers say where the records of each target partition came from. Unlike the offsets, they serve while the source is reachable.
 	Ledgers []Ledger `json:"ledgers,omitempty"`
 	// Checksum covers all other fields. Write computes it.
 	Checksum string `json:"checksum,omitempty"`

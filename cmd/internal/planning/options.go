@@ -18,6 +18,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/planner"
 	"github.com/mm2doctor/mm2doctor/translate/search"
+	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
 // RepeatArgs returns the command-line arguments that would produce the same plan again.
@@ -68,8 +69,9 @@ type Options struct {
 	// SavesState is set if the plan will be saved as a state file.
 	SavesState bool
 
-	ledgers      *fetch.Ledgers // nil unless a state file is read or saved
-	snapshotFile string         // stands in for a lost source cluster
+	ledgers      *fetch.Ledgers   // nil unless a state file is read or saved
+	earlierState *statefile.State // nil unless a state file is read while the source is reachable
+	snapshotFile string           // stands in for a lost source cluster
 }
 
 // MatchesByContent reports whether the flags request translation by record content alone, without offset syncs.
@@ -136,6 +138,7 @@ func (o *Options) PlannerOptions(limit fetch.ReadBudget, older *snapshot.Snapsho
 		Budget:        limit,
 		Ledgers:       o.ledgers,
 		KeepsProgress: o.SavesState,
+		EarlierState:  o.earlierState,
 		SavedSnapshot: older,
 		Tool:          cli.Tool(),
 	}

@@ -51,7 +51,7 @@ func (o *Options) ReadState(settings string) (state *statefile.State, err error)
 		o.ledgers = fetch.LedgersOf(state)
 	}
 	if !o.SourceLost {
-		o.KnownStateFile = cmp.Or(o.KnownStateFile, o.StateIn)
+		o.KnownStateFile, o.earlierState = cmp.Or(o.KnownStateFile, o.StateIn), state
 		return nil, err
 	}
 	return state, err
