@@ -35,6 +35,7 @@ func (row GroupPartition) moved() tristate.Value {
 	return residence.HasMoved(residence.Partition{
 		Author:             row.TargetAuthor(),
 		CommitTime:         row.TargetCommit().OrZero().Time,
+		HasArrived:         f.HasRecordedMove(row.Group),
 		HasReturned:        f.Moves.HasReturned(row.Group),
 		IsPastCheckpoint:   row.continuedFromCheckpoint(),
 		IsAheadWithoutSync: isSyncOff && targetOffset > row.OffsetBounds(row.SourceOffset().OrZero()).High,

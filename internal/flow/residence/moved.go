@@ -11,6 +11,9 @@ type Partition struct {
 	HasMembers bool // on the target
 	// HasResumed is set if those members are at or above the translated offsets in all partitions.
 	HasResumed bool
+	// HasArrived is set if the history of cutover has the group on the target. An offset that its members have left
+	// there then counts as theirs, even without a leader epoch.
+	HasArrived bool
 	// HasReturned is set if the history of cutover has the group back on the source.
 	HasReturned bool
 
@@ -41,7 +44,7 @@ func HasMoved(p Partition) tristate.Value {
 	hasTimes := p.CommitTime > 0 && p.CheckpointTime > 0
 	isLastOnTarget := hasTimes && p.CommitTime > p.CheckpointTime
 	switch {
-	case isLastOnTarget && !p.HasReturned && p.Author.Is(Consumer):
+	case isLastOnTarget && !p.HasReturned && (p.Author.Is(Consumer) || p.HasArrived):
 		return tristate.Yes
 	case !hasTimes, p.RepeatsCheckpoints, isLastOnTarget && !p.HasReturned:
 		return tristate.Unknown

@@ -11,20 +11,21 @@ func TestHasMoved(t *testing.T) {
 		change func(*Partition)
 		want   tristate.Value
 	}{
-		"a member committed last":      {func(*Partition) {}, tristate.Yes},
-		"a consumer with assign() did": {func(p *Partition) { p.Author = Standalone }, tristate.Yes},
-		"a member or a tool did":       {func(p *Partition) { p.Author = Consumer | Tool }, tristate.Unknown},
-		"no member did":                {func(p *Partition) { p.Author = Standalone | Tool }, tristate.No},
-		"no commit":                    {func(p *Partition) { p.Author = 0 }, tristate.No},
-		"no commit time":               {func(p *Partition) { p.CommitTime = 0 }, tristate.Unknown},
-		"no checkpoint time":           {func(p *Partition) { p.CheckpointTime = 0 }, tristate.Unknown},
-		"a later checkpoint":           {func(p *Partition) { p.CheckpointTime = 3 }, tristate.No},
-		"a repeated checkpoint":        {func(p *Partition) { p.CheckpointTime, p.RepeatsCheckpoints = 3, true }, tristate.Unknown},
-		"moved back":                   {func(p *Partition) { p.HasReturned = true }, tristate.No},
-		"not past the checkpoint":      {func(p *Partition) { p.IsPastCheckpoint = false }, tristate.No},
-		"ahead without sync":           {func(p *Partition) { p.IsPastCheckpoint, p.IsAheadWithoutSync = false, true }, tristate.Unknown},
-		"running, but behind":          {func(p *Partition) { p.HasMembers = true }, tristate.No},
-		"running":                      {func(p *Partition) { *p = Partition{HasMembers: true, HasResumed: true} }, tristate.Yes},
+		"a member committed last":         {func(*Partition) {}, tristate.Yes},
+		"a consumer with assign() did":    {func(p *Partition) { p.Author = Standalone }, tristate.Yes},
+		"a member or a tool did":          {func(p *Partition) { p.Author = Consumer | Tool }, tristate.Unknown},
+		"no epoch, after a recorded move": {func(p *Partition) { p.Author, p.HasArrived = Consumer|Tool, true }, tristate.Yes},
+		"no member did":                   {func(p *Partition) { p.Author = Standalone | Tool }, tristate.No},
+		"no commit":                       {func(p *Partition) { p.Author = 0 }, tristate.No},
+		"no commit time":                  {func(p *Partition) { p.CommitTime = 0 }, tristate.Unknown},
+		"no checkpoint time":              {func(p *Partition) { p.CheckpointTime = 0 }, tristate.Unknown},
+		"a later checkpoint":              {func(p *Partition) { p.CheckpointTime = 3 }, tristate.No},
+		"a repeated checkpoint":           {func(p *Partition) { p.CheckpointTime, p.RepeatsCheckpoints = 3, true }, tristate.Unknown},
+		"moved back":                      {func(p *Partition) { p.HasReturned = true }, tristate.No},
+		"not past the checkpoint":         {func(p *Partition) { p.IsPastCheckpoint = false }, tristate.No},
+		"ahead without sync":              {func(p *Partition) { p.IsPastCheckpoint, p.IsAheadWithoutSync = false, true }, tristate.Unknown},
+		"running, but behind":             {func(p *Partition) { p.HasMembers = true }, tristate.No},
+		"running":                         {func(p *Partition) { *p = Partition{HasMembers: true, HasResumed: true} }, tristate.Yes},
 	} {
 		p := Partition{Author: Member, CommitTime: 2, CheckpointTime: 1, IsPastCheckpoint: true}
 		tc.change(&p)
