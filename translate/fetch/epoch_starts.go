@@ -51,7 +51,8 @@ func (l *locator) firstRecords(ctx context.Context, pairs []*partitionPair, side
 	queries, indexes := map[string][]wire.ListOffsetsQuery{}, map[string][]int{}
 	for i, p := range pairs {
 		if at := side(p); !p.isTiered() {
-			queries[at.Cluster] = append(queries[at.Cluster], wire.ListOffsetsQuery{Topic: at.Topic, Partition: at.Partition, Timestamp: wire.FirstRecordTimestamp})
+			query := wire.ListOffsetsQuery{Topic: at.Topic, Partition: at.Partition, Timestamp: wire.FirstRecordTimestamp}
+			queries[at.Cluster] = append(queries[at.Cluster], query)
 			indexes[at.Cluster] = append(indexes[at.Cluster], i)
 		}
 	}

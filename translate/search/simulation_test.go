@@ -525,6 +525,7 @@ func TestKnownFalseExact(t *testing.T) {
 		*simulation
 		commit, duplicates int64
 	}{
+		"without timestamps, replicas of deleted records equal unconsumed ones":               {simulateWithBatches(102664), 94, 35},
 		"without timestamps, a truncated tail that equals earlier records hides a later pass": {simulate(3006113, 30_000, writers{}), 230, 61},
 	} {
 		left := c.Budget
