@@ -230,3 +230,34 @@ func TestStreamWithoutTimestampsKeepsItsPlace(t *testing.T) {
 	}
 	a.expect(t, agedEnd, Options{Topics: TopicFacts{IsCompacted: true}}, "2000 unique-records")
 }
+
+// Two replicators write every record, in turns. Many records share a timestamp, so the edge of a window identifies none.
+func TestInterleavedReplicatorsAreProved(t *testing.T) {
+	for seed := range uint64(8) {
+		g := newDraw(seed)
+		source, target := &indexedLog{mem: mem{page: 256}}, &indexedLog{mem: mem{page: 256}}
+		perTimestamp := pick(g, []int{1, 100, 200, 2000})
+		for n := range 4000 {
+			source.put(Record{Key: uint64(n), Time: int64(1000 + n/perTimestamp)})
+		}
+		var next [2]int64
+		var syncs []syncstore.Sync
+		for end := int64(2000); end <= 4000; end += 200 {
+			for next != [2]int64{end, end} {
+				who := g.IntN(2)
+				if who == 0 && next[who] < end && g.IntN(3) > 0 {
+					syncs = append(syncs, syncstore.Sync{Upstream: next[who], Downstream: target.bounds.End})
+				}
+				for to := min(end, max(2000, next[who]+g.between64(1, 300))); next[who] < to; next[who]++ {
+					target.put(source.rs[next[who]])
+				}
+			}
+		}
+		for _, commit := range []int64{1000, 3100, 4000} {
+			found, err := NewLocator(source, target, syncs, Options{HasOtherProducers: true}).Translate(commit)
+			if err != nil || found.Safe.Grade().Level != proof.Proved || found.Obstacle != nil {
+				t.Errorf("seed %d, commit %d: %+v, %v", seed, commit, found, err)
+			}
+		}
+	}
+}

@@ -341,8 +341,13 @@ func (s *Survey) identify(_ []gap, needed proof.Range) {
 		if s.IsFailback {
 			at = e.Target
 		}
-		if !log.IsRead(proof.Range{Start: at.Start, End: at.Start + 1}) {
-			continue // an earlier survey has paired it
+		// A pair from a stream or an earlier survey is no longer in memory.
+		if !s.account.needsWholeLogs && e.Target.Len() <= smallLog && s.affords(e.Source, e.Target) {
+			s.readSource(e.Source)
+			s.readTarget(e.Target)
+		}
+		if _, isRead := log.At(at.Start); !isRead {
+			continue
 		}
 		wider := s.surroundingsToRead(log, at)
 		if n := log.unreadCount(wider); n <= s.WidestRead && permits(s.MayCompare, n, n) {
