@@ -14,8 +14,8 @@ import (
 const longLog = 30_300
 
 // beginBeyondBudget follows an idle group near the end of 7 MB of records, with a budget of 2 MB. The source is
-// compacted, so counting proves nothing. Another producer's record replaces the replica of the source offset foreign.
-func beginBeyondBudget(t *testing.T, foreign int64) (*testFlow, *testFollower) {
+// compacted, so counting proves nothing. Another producer's record replaces the replica of the source offset targetOnly.
+func beginBeyondBudget(t *testing.T, targetOnly int64) (*testFlow, *testFollower) {
 	t.Parallel()
 	w := newTestFlow(t, 1)
 	_, err := w.a.admin.AlterTopicConfigs(t.Context(), []kadm.AlterConfig{{Name: "cleanup.policy", Value: new("compact")}}, w.a.topic)
@@ -23,12 +23,12 @@ func beginBeyondBudget(t *testing.T, foreign int64) (*testFlow, *testFollower) {
 	for from := int64(300); from < longLog; from += 200 {
 		w.write(0, 200)
 		replicas := records(w.b.topic, 0, from, from+200)
-		if from <= foreign && foreign < from+200 {
-			w.b.produce(replicas[:foreign-from]...)
+		if from <= targetOnly && targetOnly < from+200 {
+			w.b.produce(replicas[:targetOnly-from]...)
 			other := *w.b
 			other.dial()
 			other.produce(records(w.b.topic, 0, 2*longLog, 2*longLog+1)...)
-			replicas = replicas[foreign-from+1:]
+			replicas = replicas[targetOnly-from+1:]
 		}
 		w.b.produce(replicas...)
 	}
@@ -80,13 +80,13 @@ func TestIdleGroupIsProvedInTheBackgroundAndStaysSo(t *testing.T) {
 }
 
 func TestTargetOnlyRecordBelowAWrittenOffsetRaisesAnAlert(t *testing.T) {
-	const foreign = 20_777
-	w, f := beginBeyondBudget(t, foreign)
+	const targetOnly = 20_777
+	w, f := beginBeyondBudget(t, targetOnly)
 	f.workOffBacklog()
 	f.expect(2, "billing", StateWouldSkipRecords, longLog-60)
 	w.a.commit("billing", longLog-20)
 	f.expect(2, "billing", StateWouldSkipRecords, longLog-60)
-	if got := w.stored("billing"); got.Target != foreign-10 || got.Obstacle != proof.Unaccounted {
+	if got := w.stored("billing"); got.Target != targetOnly-10 || got.Obstacle != proof.Unaccounted {
 		t.Errorf("stored %+v", got)
 	}
 }

@@ -5,7 +5,8 @@
 //
 // A Survey works in rounds. It "pairs" the source and target records that it has read, that is, matches them one to one
 // (pairs.go), looks at the target ranges that remain unpaired, called gaps (gaps.go), and reads more where a gap is
-// small or suspicious (explore.go, locate.go). The result is an Account, which finds the highest safe offset for any
+// small or suspicious (explore.go, locate.go, writers.go). It compares long gaps as a stream (stream.go), and stores
+// what lasts in a ledger.Partition (keep.go). The result is an Account, which finds the highest safe offset for any
 // number of proposals (account.go). If no records can be read, a Survey does the same with offset syncs alone.
 //
 // "Source" is the log that the group leaves and "target" the one in which it resumes, also in a failback. The "origin"
