@@ -167,6 +167,9 @@ func (f *Follower) translationOf(g *group, r *plan.Row, a *planner.TranslationRe
 	if !t.isCurrent && isNotRewound && t.Target >= 0 {
 		return t // the translation failed, so keep the previous one
 	}
+	// A cached result keeps its assumptions, but not the sign that spoke against them.
+	staysSuspect := t.isSuspect && r.Assumptions != 0 && r.Assumptions == t.Assumptions
+	t.isSuspect = staysSuspect || r.IsSkippedUnknown()
 	t.Entry = statefile.Entry{
 		Group:         g.id,
 		Topic:         r.Topic,
@@ -264,11 +267,27 @@ func (x *partitionEvaluation) skipsAt(offset int64) bool {
 	return x.row.MaySkipAt(offset, impacts) && (x.translation.wasRewound || x.row.IsKnownToSkipAt(offset, impacts))
 }
 
+// whyHeld returns sentences, to append to a reason, on why the translated offset was lowered. It is "" if it was not.
+func (x *partitionEvaluation) whyHeld() string {
+	if x.row.Obstacle == nil {
+		return ""
+	}
+	return ". " + x.row.DescribeObstacle(x.translation.Target)
+}
+
 // checkForSkippedRecords reports whether a failover would skip records and follow cannot correct that now: the group's
 // target offset is too high and may not be rewound, or MirrorMaker 2's checkpoint is too high. If another client has
 // just raised the offset too far, it also marks the group as used on the target.
 func (f *Follower) checkForSkippedRecords(x *partitionEvaluation, now time.Time) (_ GroupStatus, wouldSkip bool) {
 	g, t := x.group, x.translation
+	isHeld := x.row.Obstacle != nil && !t.wasRewound
+	isMovedByMM2 := x.isCheckpointed && (!g.usedOnTarget || x.current == x.checkpoint)
+	if isHeld && isMovedByMM2 && x.skipsAt(x.current) && x.skipsAt(x.checkpoint) {
+		because := fmt.Sprintf("%v is at offset %d, so a failover would skip records. follow cannot hold it at %d, "+
+			"because MirrorMaker 2 moves it to its checkpoint %d%s", x.tp, x.current, t.Target, x.checkpoint, x.whyHeld())
+		next := disableSyncHint + "; then " + manualRewindHint + x.row.IgnoreTargetOnlyHint()
+		return GroupStatus{StateWouldSkipRecords, codes.PlanWouldRewind, because, next}, true
+	}
 	mayBeCommitByMM2 := x.isCheckpointed && !g.usedOnTarget && !t.wasRewound
 	if mayBeCommitByMM2 && x.skipsAt(x.current) && x.skipsAt(x.checkpoint) {
 		// Without an earlier commit to compare with, a rewind on the source looks the same as a wrong checkpoint.
@@ -284,13 +303,13 @@ func (f *Follower) checkForSkippedRecords(x *partitionEvaluation, now time.Time)
 		}
 		if next := f.rewindBlockedAdvice(g, now); next != "" {
 			because := fmt.Sprintf("%v is at offset %d, above the translated offset %d: "+
-				"a failover would skip the records in between", x.tp, x.current, t.Target)
+				"a failover would skip the records in between%s", x.tp, x.current, t.Target, x.whyHeld())
 			return GroupStatus{StateWouldSkipRecords, codes.PlanWouldRewind, because, next}, true
 		}
 	}
 	if x.skipsAt(x.checkpoint) {
 		because := fmt.Sprintf("MirrorMaker 2's checkpoint offset for %v is %d, above the translated offset %d: "+
-			"it overwrites any lower offset, and a failover would skip records", x.tp, x.checkpoint, t.Target)
+			"it overwrites any lower offset, and a failover would skip records%s", x.tp, x.checkpoint, t.Target, x.whyHeld())
 		next := "if its next checkpoint does not resolve this, " + disableSyncHint
 		return GroupStatus{StateOverwrittenByMM2, codes.WillBeOverwritten, because, next}, true
 	}
@@ -332,12 +351,15 @@ func safeOffsetAt(a *planner.TranslationResult, offset int64) *proof.Offset {
 // heldBackStatus returns the status of a group whose target offset is kept below records that it may not have consumed,
 // such as target-only records, although that causes more duplicates than --max-duplicates allows.
 func heldBackStatus(r *plan.Row, t *translation) GroupStatus {
+	where := fmt.Sprint("the group is held at offset ", t.Target)
+	if t.isCommitted && r.CurrentCommit.Offset > t.Target {
+		where = fmt.Sprintf("the group is already at offset %d, and follow does not advance it", r.CurrentCommit.Offset)
+	}
 	return GroupStatus{
 		State:  StateRefused,
 		Code:   codes.PlanWouldSkip,
 		Reason: r.DescribeObstacle(t.Target),
-		Fix: fmt.Sprintf("the group is held at offset %d; "+
-			"raise --max-duplicates if the consumers tolerate the duplicates%s", t.Target, r.IgnoreTargetOnlyHint()),
+		Fix:    where + "; raise --max-duplicates if the consumers tolerate the duplicates" + r.IgnoreTargetOnlyHint(),
 	}
 }
 

@@ -51,3 +51,31 @@ func TestRequireProofLeavesOnlyTheAssumedPartitionUnwritten(t *testing.T) {
 	f.expect(0, "billing", StateRefused, 190)
 	f.assertLogged("DEGRADED billing (refused): a.orders-0 is not written because of --require-proof: offset 140 is assumed")
 }
+
+func TestSummaryIsDegradedWhileAnOffsetIsSuspect(t *testing.T) {
+	w, f := begin(t, careful)
+	cached := &f.groups["billing"].translations[0]
+	cached.safe = cached.safe.Assuming(proof.AssumeEarlierReplicator)
+	w.a.commit("billing", 150, 210)
+	for range 2 { // the second round translates nothing
+		if r := f.expect(60, "billing", StateExact, 140, 200); r.health() != degraded {
+			t.Errorf("%s\n%s", r.health(), f.output.String())
+		}
+	}
+	f.assertLogged("may skip records of other producers")
+	f.assertLogged("1 partition suspect")
+}
+
+func TestSaysWhenMirrorMakerHasMovedAHeldGroup(t *testing.T) {
+	w, f := begin(t, careful)
+	w.b.produce(records(w.b.topic, 0, 9000, 9005)...)
+	w.write(0, 100)
+	w.mirror(0, 300, 400)
+	w.a.commit("billing", 350)
+	f.expect(2, "billing", StateInexact, 290, 190)
+	w.checkpoint("billing", 350, 345)
+	w.b.commit("billing", 345)
+	f.expect(2, "billing", StateWouldSkipRecords, 345, 190)
+	f.assertLogged("follow cannot hold it at 290, because MirrorMaker 2 moves it to its checkpoint 345. " +
+		"a.orders-0 has records that the source does not have")
+}

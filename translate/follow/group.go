@@ -65,6 +65,7 @@ type translation struct {
 	wasRewound  bool // the group was rewound on the source, but not yet on the target
 	isCommitted bool // the group's offset on the target needs no further commit
 	isOutdated  bool // more may be known about the records below the translated offset by now
+	isSuspect   bool // a warning says that the translated offset may skip records
 	distance    int64
 
 	// The partitions' leader epochs when follow translated this source offset; a new leader may have truncated the log. After

@@ -33,7 +33,7 @@ func (r *Report) health() (worst health) {
 		return broken
 	case len(r.Groups) == 0:
 		return unknown
-	case r.EvidenceLevels[proof.Unverified] > 0:
+	case r.EvidenceLevels[proof.Unverified] > 0, r.suspectPartitions > 0:
 		worst = degraded
 	}
 	for _, g := range r.Groups {

@@ -197,6 +197,9 @@ func (l *EventLog) logSummary(r *Report) {
 			text += fmt.Sprintf("; %s %s (%s)", finding.CountWithNoun(n, "partition"), level, levelMeanings[level])
 		}
 	}
+	if n := r.suspectPartitions; n > 0 {
+		text += fmt.Sprintf("; %s suspect (may skip records; mm2doctor translate shows why)", finding.CountWithNoun(n, "partition"))
+	}
 	text = fmt.Sprintf("%s %s", r.health(), text)
 	l.line(r, event{Event: "summary", Groups: counts, Written: &l.written, Levels: r.EvidenceLevels}, text)
 	l.written = 0

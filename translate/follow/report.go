@@ -100,8 +100,9 @@ type Report struct {
 	EvidenceLevels   map[proof.Level]int
 	Reading          Reading
 
-	isEvaluated bool
-	grades      map[groupPartition]proof.Grade // how well each offset in Changes is proved
+	isEvaluated       bool
+	suspectPartitions int                            // counted once for each group
+	grades            map[groupPartition]proof.Grade // how well each offset in Changes is proved
 }
 
 // groupPartition identifies a group's partition by its names on the target.
@@ -150,6 +151,9 @@ func (f *Follower) summarise(r *Report) {
 		for i := range g.translations {
 			if t := &g.translations[i]; t.isCurrent {
 				r.EvidenceLevels[t.WithDefaultLevel().Level]++
+				if t.isSuspect && !g.isExcluded {
+					r.suspectPartitions++
+				}
 			}
 		}
 		out := g.report(r.StartedAt)
