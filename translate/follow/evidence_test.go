@@ -79,3 +79,18 @@ func TestSaysWhenMirrorMakerHasMovedAHeldGroup(t *testing.T) {
 	f.assertLogged("follow cannot hold it at 290, because MirrorMaker 2 moves it to its checkpoint 345. " +
 		"a.orders-0 has records that the source does not have")
 }
+
+func TestRefilledTargetIsSuspectWithoutAStateFile(t *testing.T) {
+	t.Parallel()
+	w := newTestFlow(t, 1)
+	w.a.commit("billing", 150)
+	_, err := w.b.admin.DeleteTopic(t.Context(), w.b.topic)
+	must(t, err)
+	must(t, w.b.CreateTopic(w.b.topic, 1, nil))
+	w.b.dial()
+	w.b.produce(records(w.b.topic, 0, 9000, 9400)...)
+	f := w.follow(careful)
+	f.log.WriteReport(f.after(0))
+	f.assertLogged("as after a topic was recreated")
+	f.assertLogged("1 partition suspect")
+}

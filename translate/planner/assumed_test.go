@@ -7,9 +7,11 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/planner"
 	"github.com/mm2doctor/mm2doctor/translate/render"
+	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
 func assuming(a proof.Assumptions) planner.TranslationResult {
@@ -52,6 +54,28 @@ func TestSkippedIsUnknownBesideASuspectRange(t *testing.T) {
 		p := build(t, snapshotWith(), planner.Selection{}, only(assuming(sign)))
 		if len(p.Findings) != 1 || p.Findings[0].Slug != slugs.SuspectRecords || !strings.Contains(render.PlanSummaryLine(p), "unknown skipped") {
 			t.Errorf("%s: %+v", render.PlanSummaryLine(p), p.Findings)
+		}
+	}
+}
+
+func TestSignsOfARecreatedTargetMakeSkippedUnknown(t *testing.T) {
+	otherIsShort := topic(1, func(t *snapshot.Topic) { t.Partitions[0].End = snapshot.KnownFact(int64(10)) })
+	doubted := bounded.WithAssumptions(proof.AssumeSyncsCurrent)
+	for name, c := range map[string]struct {
+		snap  *snapshot.Snapshot
+		match *search.Translation
+		want  proof.Grade
+	}{
+		"no sign":           {snapshotWith(), nil, bounded},
+		"records differ":    {snapshotWith(), &search.Translation{AreSyncsRefuted: true}, doubted},
+		"another partition": {snapshotWith(otherIsShort), nil, doubted},
+		"records match":     {snapshotWith(otherIsShort), exactAt(400, proved), proved},
+	} {
+		answer := planner.TranslationResult{Target: log500, RecordMatch: c.match, SyncBounds: &planner.SyncBounds{Low: 350, High: 450},
+			Account: accountOf(proof.OffsetPair{Source: 349, Target: 349}, proof.OffsetPair{Source: 450, Target: 450})}
+		r := rowOf(t, build(t, c.snap, planner.Selection{}, only(answer)), "payments", 1)
+		if r.Grade != c.want || r.IsSkippedUnknown() != (c.want == doubted) {
+			t.Errorf("%s: %+v", name, r)
 		}
 	}
 }

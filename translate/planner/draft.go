@@ -54,6 +54,7 @@ type Draft struct {
 
 	// confirmedMaps holds the source topics for which a group's first unconsumed record was found in the topic that --topic-map names.
 	confirmedMaps map[string]bool
+	shrunkByTopic map[string]map[int32]bool // caches shrunkTargetPartitions
 }
 
 // groupDraft is a group of the plan while its offsets are being translated.
@@ -118,6 +119,7 @@ type rowDraft struct {
 	isRaisedSinceStay bool
 
 	mayHaveStaleEpoch bool // the row was translated at ResumeAt, although the source log may be intact
+	hasDoubtfulSyncs  bool // the translation relies on offset syncs that may describe an earlier target topic
 	isMM2Outdated     bool // MirrorMaker 2's translation uses a sync from before the target topic was recreated
 }
 

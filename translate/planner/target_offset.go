@@ -107,7 +107,8 @@ func (d *Draft) addCaveatsOfEvidence(x *rowDraft, t *TranslationResult, c *choic
 		c.notCompared = cmp.Or(t.ReadError, c.notCompared)
 	}
 	c.offset = t.withEpochCheck(c.offset)
-	if c.offset.Value() > row.TargetLogStart && d.mayLackRecordsOfRecreatedSource(x) {
+	x.hasDoubtfulSyncs = d.mayRestOnOldTarget(x, t, c)
+	if x.hasDoubtfulSyncs || c.offset.Value() > row.TargetLogStart && d.mayLackRecordsOfRecreatedSource(x) {
 		c.offset = c.offset.Assuming(proof.AssumeSyncsCurrent)
 	}
 	if c.offset.Value() > row.TargetLogStart && d.mayBeTruncatedSinceStored(x, c.offset.Value()) {
