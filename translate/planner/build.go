@@ -64,6 +64,7 @@ func Build(draft *Draft, answers []TranslationResult, tool finding.ToolInfo) *pl
 	draft.reportRecreatedSources()
 	draft.reportRecreatedTargets()
 	draft.reportObstacles()
+	draft.reportStoredHolds()
 	draft.reportSuspect()
 	draft.reportEndedEpochs()
 	draft.reportRewoundConsumers()

@@ -72,3 +72,31 @@ func (d *Draft) reportObstacles() {
 		})
 	}
 }
+
+// reportStoredHolds warns of the accepted offsets that were already lowered when the state file was saved. Their rows
+// have no Obstacle, because the file does not keep the offset that was first proposed.
+func (d *Draft) reportStoredHolds() {
+	var groups, topics []string
+	var duplicates int64
+	for _, g := range d.groups {
+		for _, x := range g.rows {
+			r := x.row
+			if r.Basis != plan.ByState || r.Obstacle != nil || !r.HasAcceptedOffset() {
+				continue
+			}
+			if s := d.storedTranslation(x); s != nil && s.Obstacle == proof.Unaccounted && s.Target == *r.TargetOffset {
+				groups, topics, duplicates = append(groups, g.group.Group), append(topics, r.TargetTopic), duplicates+r.MaxDuplicates
+			}
+		}
+	}
+	if len(groups) > 0 {
+		d.warn(&plan.Refusal{
+			Code:   codes.PlanWouldSkip,
+			Slug:   slugs.StartsEarlier,
+			Topics: topics,
+			Reason: fmt.Sprintf("the state file holds %s before records of %s that only the target has, which causes up to %s",
+				abbreviatedList(groups), abbreviatedList(topics), finding.CountWithNoun(int(duplicates), "duplicate")),
+			Fix: "use these offsets if the consumers tolerate the duplicates; higher ones would skip those records",
+		})
+	}
+}
