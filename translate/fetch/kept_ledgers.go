@@ -120,7 +120,7 @@ type versionLookup func(planner.ClusterPartition) statefile.LogVersion
 func (ls *Ledgers) lend(ctx context.Context, l *locator, versionOf versionLookup) (takeBack func()) {
 	earlier := ls.copiesFor(l.pairs)
 	intact := checkLogsOf(ctx, l.clusters, earlier, versionOf)
-	var toReplace []*partitionPair
+	var toReplace, toAmend []*partitionPair
 	for _, p := range l.pairs {
 		k, isLost := earlier[p], l.clusters[p.from.Cluster].Client == nil
 		targetEnd, isTargetChecked := intact[p.to.Cluster][seenLog(p.to, k.target)]
@@ -136,12 +136,17 @@ func (ls *Ledgers) lend(ctx context.Context, l *locator, versionOf versionLookup
 			*p.ledger = k.content
 			p.ledger.Restrict(proof.Range{End: targetEnd}, sourceEnd)
 		}
-		// One that a later check may confirm stays as it is, since it may know records that the source has deleted.
+		// One that a later check may confirm only gains doubts, since it may know records that the source has deleted.
 		if isChecked || !k.isCheckable() {
 			toReplace = append(toReplace, p)
+		} else {
+			toAmend = append(toAmend, p)
 		}
 	}
-	return func() { ls.takeBack(toReplace, versionOf) }
+	return func() {
+		ls.takeBack(toReplace, versionOf)
+		ls.addDoubts(toAmend)
+	}
 }
 
 func (ls *Ledgers) copiesFor(pairs []*partitionPair) map[*partitionPair]keptLedger {
@@ -182,8 +187,7 @@ func (ls *Ledgers) takeBack(pairs []*partitionPair, versionOf versionLookup) {
 	isTaken := map[statefile.LedgerKey]bool{} // pairs that differ only in their options share a key
 	for _, p := range pairs {
 		key := p.ledgerKey()
-		before := ls.kept[key].content
-		isContradicted := hasNew(p.ledger.TargetOnly, before.TargetOnly) || hasNew(p.ledger.Unexplained, before.Unexplained)
+		isContradicted := hasNewDoubts(*p.ledger, ls.kept[key].content)
 		if p.src.err != nil || p.dst.err != nil || isTaken[key] && !isContradicted {
 			continue
 		}
@@ -198,6 +202,35 @@ func (ls *Ledgers) takeBack(pairs []*partitionPair, versionOf versionLookup) {
 			ls.contradicted[p.from.TopicPartition] = true
 		}
 	}
+}
+
+// addDoubts adds the target-only and unexplained records that a translation has found to ledgers that it could not check.
+func (ls *Ledgers) addDoubts(pairs []*partitionPair) {
+	ls.mu.Lock()
+	defer ls.mu.Unlock()
+	for _, p := range pairs {
+		k, isKept := ls.kept[p.ledgerKey()]
+		if !isKept || p.src.err != nil || p.dst.err != nil {
+			continue
+		}
+		before, found := k.content, *p.ledger
+		found.UseFields(before.Fields)
+		for _, offset := range found.TargetOnly {
+			k.content.TargetOnly = ledger.WithOffset(k.content.TargetOnly, offset)
+		}
+		for _, offset := range found.Unexplained {
+			k.content.Unexplained = ledger.WithOffset(k.content.Unexplained, offset)
+		}
+		if hasNewDoubts(k.content, before) {
+			k.packed = nil
+			ls.put(p.ledgerKey(), k)
+			ls.contradicted[p.from.TopicPartition] = true
+		}
+	}
+}
+
+func hasNewDoubts(now, before ledger.Partition) bool {
+	return hasNew(now.TargetOnly, before.TargetOnly) || hasNew(now.Unexplained, before.Unexplained)
 }
 
 func hasNew(offsets, before []int64) bool {

@@ -78,3 +78,27 @@ func TestTargetOnlyRecordsAreKnownWithoutTheSource(t *testing.T) {
 		}
 	}
 }
+
+func TestUncheckedLedgerGainsDoubtsAndKeepsItsEntries(t *testing.T) {
+	w := afterElection(t)
+	l := newLocator(t.Context(), w.clusters(), []planner.TranslationRequest{w.position("g", 0, 10)}, Options{})
+	p, versions := l.pairs[0], l.readLogVersions(t.Context())
+	source, target := statefile.LogMark{LogVersion: versions[p.from], End: 100}, statefile.LogMark{LogVersion: versions[p.to], End: 103}
+	target.Epoch++ // the metadata is stale
+	pairs := proof.Entry{Claim: proof.Claim{Target: proof.Range{Start: 3, End: 103}, Source: proof.Range{End: 100}}}
+	ls := &Ledgers{}
+	ls.Restore([]statefile.Ledger{statefile.PackLedger(p.ledgerKey(), source, target, ledger.Partition{Entries: []proof.Entry{pairs}})})
+	ls.Export()
+	for _, contradicted := range []int{1, 0} {
+		takeBack := ls.lend(t.Context(), l, func(at planner.ClusterPartition) statefile.LogVersion { return versions[at] })
+		p.ledger.TargetOnly, p.ledger.Unexplained = []int64{200}, []int64{210}
+		takeBack()
+		kept, err := ls.Export()[0].Unpack()
+		if err != nil || len(kept.Entries) != 1 || !slices.Equal(slices.Concat(kept.TargetOnly, kept.Unexplained), []int64{200, 210}) {
+			t.Errorf("%+v, %v", kept, err)
+		}
+		if got := ls.TakeContradicted(); len(got) != contradicted {
+			t.Errorf("contradicted: %v, want %d", got, contradicted)
+		}
+	}
+}
