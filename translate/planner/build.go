@@ -55,6 +55,9 @@ func Build(draft *Draft, answers []TranslationResult, tool finding.ToolInfo) *pl
 			draft.resolveRow(g, x, &t)
 			draft.addCostsOfMove(g, x)
 		}
+	}
+	draft.adviseOnCostlyOffsets()
+	for _, g := range draft.groups {
 		draft.decideGroupAction(g)
 	}
 	if draft.sel.Options.AllOrNothing {

@@ -24,15 +24,39 @@ func beyondObstacle(safe *choice) *choice {
 }
 
 // costlyRefusal returns the refusal for a safe offset that may cause more duplicates than --max-duplicates allows.
+// adviseOnCostlyOffsets adds the fix, once all rows are known.
 func costlyRefusal(x *rowDraft) *plan.Refusal {
 	r, safe := x.row, *x.row.TargetOffset
-	reason, flags := r.DescribeObstacle(safe), fmt.Sprint("--max-duplicates ", r.Obstacle.Duplicates.Max)
+	reason := r.DescribeObstacle(safe)
 	if now := r.CurrentCommit; now != nil && now.Offset > safe {
-		reason, flags = fmt.Sprintf("%s. The group is already at offset %d there", reason, now.Offset), flags+" --allow-rewind"
+		reason = fmt.Sprintf("%s. The group is already at offset %d there", reason, now.Offset)
 	}
-	return &plan.Refusal{Code: codes.PlanWouldSkip, Slug: slugs.SafeOffsetCostly, Reason: reason, Topics: []string{r.TargetTopic},
-		Fix: fmt.Sprintf("%s accepts offset %d%s; --allow-skip accepts offset %d%s",
-			flags, safe, x.owner.replayWarning(), r.Obstacle.Proposed, r.IgnoreTargetOnlyHint())}
+	return &plan.Refusal{Code: codes.PlanWouldSkip, Slug: slugs.SafeOffsetCostly, Reason: reason, Topics: []string{r.TargetTopic}}
+}
+
+// adviseOnCostlyOffsets suggests one value of --max-duplicates that covers all rows, since only the first row's fix may be shown.
+func (d *Draft) adviseOnCostlyOffsets() {
+	var costly []*rowDraft
+	var most int64
+	for _, g := range d.groups {
+		for _, x := range g.rows {
+			if x.refusal != nil && x.refusal.Slug == slugs.SafeOffsetCostly {
+				costly, most = append(costly, x), max(most, x.row.Obstacle.Duplicates.Max)
+			}
+		}
+	}
+	for _, x := range costly {
+		r, safe := x.row, *x.row.TargetOffset
+		flags := fmt.Sprint("--max-duplicates ", most)
+		if now := r.CurrentCommit; now != nil && now.Offset > safe {
+			flags += " --allow-rewind"
+		}
+		if r.Obstacle.Duplicates.Max < most {
+			flags += " covers the costliest offset of the plan, and"
+		}
+		x.refusal.Fix += fmt.Sprintf("%s accepts offset %d%s; --allow-skip accepts offset %d%s",
+			flags, safe, x.owner.replayWarning(), r.Obstacle.Proposed, r.IgnoreTargetOnlyHint())
+	}
 }
 
 // reportObstacles warns of the accepted offsets that were lowered so that they skip no record, and of those that

@@ -42,3 +42,12 @@ func TestHoldIsReportedWithoutTheSource(t *testing.T) {
 		t.Error(cause)
 	}
 }
+
+func TestSuggestedMaxDuplicatesCoversAllGroups(t *testing.T) {
+	s := snapshotWith(group(0, "shipping", offsets(at("orders", 1, 470))))
+	sel := planner.Selection{Groups: []string{"payments", "shipping"}, Options: plan.Options{MaxDuplicates: 10}}
+	f := findingWithSlug(t, build(t, s, sel, heldAt350), slugs.SafeOffsetCostly)
+	if f.Subject.Group != "payments" || !strings.HasPrefix(f.Fixes[0].Text, "--max-duplicates 120 ") {
+		t.Errorf("%+v", f)
+	}
+}
