@@ -201,7 +201,7 @@ func planObstacles(p *plan.Plan) (obstacles []Obstacle, notes []string) {
 				c.Message += ". To skip these records, add --accept " + AcceptStartAtEnd
 			}
 			notes = append(notes, c.Message)
-		case plan.CaveatExcludedGroups, plan.CaveatUnknownGroups, plan.CaveatExcludedTopics, plan.CaveatUnreadRanges:
+		case plan.CaveatExcludedGroups, plan.CaveatUnknownGroups, plan.CaveatExcludedTopics, plan.CaveatUnreadRanges, plan.CaveatUnusedState:
 			notes = append(notes, c.Text())
 		}
 	}

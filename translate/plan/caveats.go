@@ -23,6 +23,7 @@ const (
 	CaveatUnreplicatedRecords   CaveatKind = "unreplicated-records"
 	CaveatUnknownDataLoss       CaveatKind = "unreplicated-unknown" // the source is lost; only the last known replication lag is given
 	CaveatStreamsState          CaveatKind = "streams-state"
+	CaveatUnusedState           CaveatKind = "unused-state"  // the state file is of another flow
 	CaveatUnreadRanges          CaveatKind = "unread-ranges" // records below the offsets were beyond the read budget
 )
 

@@ -12,6 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/planner"
 	"github.com/mm2doctor/mm2doctor/translate/render"
 	"github.com/mm2doctor/mm2doctor/translate/search"
+	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
 func assuming(a proof.Assumptions) planner.TranslationResult {
@@ -76,6 +77,26 @@ func TestSignsOfARecreatedTargetMakeSkippedUnknown(t *testing.T) {
 		r := rowOf(t, build(t, c.snap, planner.Selection{}, only(answer)), "payments", 1)
 		if r.Grade != c.want || r.IsSkippedUnknown() != (c.want == doubted) {
 			t.Errorf("%s: %+v", name, r)
+		}
+	}
+}
+
+func TestStateOfAnotherFlowIsReported(t *testing.T) {
+	own := plan.StateFromPlan(build(t, snapshotWith(), planner.Selection{}, nil))
+	for state, want := range map[*statefile.State]string{
+		own: "",
+		{Flow: "x->y", SourceID: own.SourceID, TargetID: own.TargetID}: "",
+		{Flow: "a->c"}: "the state file is not used: it is for flow a->c, not a->b",
+		{Flow: "a->b", SourceID: "s", TargetID: "t"}: "the state file proves nothing: it is for the clusters s and t",
+	} {
+		got := ""
+		for _, c := range build(t, snapshotWith(), planner.Selection{EarlierState: state}, nil).Caveats {
+			if c.Kind == plan.CaveatUnusedState {
+				got, _, _ = strings.Cut(c.Message, ";")
+			}
+		}
+		if got != want {
+			t.Errorf("%q, want %q", got, want)
 		}
 	}
 }

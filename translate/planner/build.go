@@ -82,6 +82,7 @@ func Build(draft *Draft, answers []TranslationResult, tool finding.ToolInfo) *pl
 		draft.reportUnreplicated(p.LogEnds)
 		draft.reportActiveProducers(answers)
 	}
+	draft.reportUnusedState()
 	draft.reportUnread(answers)
 	p.Caveats = slices.Concat(draft.caveats[ofSelection:], draft.caveats[:ofSelection]) // data caveats go first: -o brief may cut the list
 	p.ExcludedGroups, p.EmptyTopics = draft.excluded, slices.Sorted(slices.Values(draft.emptyTopics))

@@ -81,7 +81,7 @@ func (d *Draft) isRecreatedSince(r *plan.Row, at int64) bool {
 // had another id in EarlierState. The time of an offset sync does not help, since the old topic may have outlasted the file.
 func (d *Draft) restsOnRecreatedTarget(r *plan.Row, c *choice) bool {
 	s := d.sel.EarlierState
-	isOfThisFlow := s != nil && s.Flow == d.sel.Flow && !d.sel.Reverse
+	isOfThisFlow := s != nil && d.isStateOfFlow(s) && !d.sel.Reverse
 	grade := c.offset.Grade()
 	isMatched := c.verdict == exactness.Exact && grade.Assumptions&proof.AssumeSyncsCurrent == 0
 	isSupported := c.basis == plan.ByRecords && (isMatched || grade.Level == proof.Proved)
@@ -94,6 +94,24 @@ func (d *Draft) restsOnRecreatedTarget(r *plan.Row, c *choice) bool {
 		}
 	}
 	return false
+}
+
+// isStateOfFlow reports whether a state file has the flow's name, or its clusters under other aliases.
+func (d *Draft) isStateOfFlow(s *statefile.State) bool {
+	hasIDs := s.SourceID != "" && s.TargetID != ""
+	return s.Flow == d.flow.Name() || hasIDs && s.SourceID == d.flow.Src.ID.OrZero() && s.TargetID == d.flow.Dst.ID.OrZero()
+}
+
+// reportUnusedState says if EarlierState is of no help. That is no reason to refuse, since the source can still be read.
+func (d *Draft) reportUnusedState() {
+	const advice = "pass this flow's file with --state"
+	switch s := d.sel.EarlierState; {
+	case s == nil:
+	case !d.isStateOfFlow(s):
+		d.addCaveat(plan.CaveatUnusedState, nil, "the state file is not used: it is for flow %s, not %s; %s", s.Flow, d.flow.Name(), advice)
+	case idsDiffer(s.SourceID, d.flow.Src.ID.OrZero()), idsDiffer(s.TargetID, d.flow.Dst.ID.OrZero()):
+		d.addCaveat(plan.CaveatUnusedState, nil, "the state file proves nothing: it is for the clusters %s and %s; %s", s.SourceID, s.TargetID, advice)
+	}
 }
 
 // capturedTarget returns the target cluster as the saved snapshot recorded it. The result is cached.

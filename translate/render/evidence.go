@@ -110,5 +110,6 @@ var caveatLabels = map[plan.CaveatKind]string{
 	plan.CaveatUnreplicatedRecords:   "Lag",
 	plan.CaveatUnknownDataLoss:       "Data loss",
 	plan.CaveatStreamsState:          "Streams",
+	plan.CaveatUnusedState:           "State",
 	plan.CaveatUnreadRanges:          "Unread",
 }
