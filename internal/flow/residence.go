@@ -8,29 +8,52 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
-// ResidenceOf says where a group lives.
+// ResidenceOf says where a group lives. If the source cannot be reached, a group of an active/active pair lives on the
+// target only by its members there, the history or a declaration.
 func (f *Flow) ResidenceOf(group string) residence.Home {
-	rows := f.sourceRowsOf(group)
 	onSource, onTarget := LookupGroup(f.Src, group), LookupGroup(f.Dst, group)
 	hasUnreadState := onSource.Unknown() || onSource.Known() && onSource.OrZero().State.Unknown()
 	g := residence.Group{
 		IsSourceUnread:     hasUnreadState && f.Src.InitialConnectionFailure() == nil,
-		RunsOnSource:       f.Src.GroupHasMembers(group) || slices.ContainsFunc(rows, GroupPartition.IsRunningOnSource),
-		RunsOnTarget:       f.Dst.GroupHasMembers(group),
 		HasOffsetsOnTarget: len(onTarget.OrZero().Offsets.OrZero()) > 0,
+		Declared:           f.DeclaredHome(group),
+		IsRecordedOnSource: f.Moves.HasReturned(group),
 		IsRecordedOnTarget: f.isRecordedOnTarget(group),
 	}
+	g.RunsOnSource, g.RunsOnTarget = f.whereRuns(group)
 	// A failover leaves the offsets behind what the group had consumed. A planned move rarely does.
 	if g.IsRecordedOnTarget && !f.Moves.IsBehind(group) {
-		g.HasConsumedSinceMove = slices.ContainsFunc(rows, isLeftBehindOnTarget)
+		g.HasConsumedSinceMove = slices.ContainsFunc(f.sourceRowsOf(group), isLeftBehindOnTarget)
 	}
-	if g.NeedsTraces() {
-		g.Traces = residence.Traces{
-			HasReturnedToSource: f.HasReturnedToSource(group),
-			WasLastOnTarget:     f.isOnlySyncedToSource(group) || f.Moves == nil && f.hasTracesOfMove(group, rows),
-		}
+	switch {
+	case !g.NeedsTraces():
+	case f.IsTwoWay():
+		g.Traces = f.tracesInTwoWayPair(group)
+	case !g.HasOffsetsOnTarget:
+	case f.HasReturnedToSource(group):
+		g.Traces.PointToSource = true
+	default:
+		g.Traces.PointToTarget = f.isOnlySyncedToSource(group) || f.Moves == nil && f.hasTracesOfMove(group, f.sourceRowsOf(group))
 	}
 	return residence.HomeOf(g)
+}
+
+func (f *Flow) whereRuns(group string) (onSource, onTarget bool) {
+	onSource, onTarget = f.Src.GroupHasMembers(group), f.Dst.GroupHasMembers(group)
+	if !f.IsTwoWay() {
+		return onSource || slices.ContainsFunc(f.sourceRowsOf(group), GroupPartition.IsRunningOnSource), onTarget
+	}
+	// Offsets advance on the standby too, so only a consumer's commit counts.
+	if previous := f.InPreviousSnapshot(); previous != nil && !onSource && !onTarget {
+		return f.Src.hasConsumedSince(previous.Src, group), f.Dst.hasConsumedSince(previous.Dst, group)
+	}
+	return onSource, onTarget
+}
+
+// DeclaredHome returns where the settings file places the group.
+func (f *Flow) DeclaredHome(group string) residence.Home {
+	clusters := f.Model.Snap.Scope.Homes.Of(group)
+	return residence.HomeOn(slices.Contains(clusters, f.Source), slices.Contains(clusters, f.Target))
 }
 
 // sourceRowsOf returns the partitions in which a group has an offset on the source, whatever the filters say. It omits

@@ -92,7 +92,7 @@ func (f *Flow) groupsThatLeft() (moved []string, areAll bool) {
 		isCovered := !f.GroupFilterDecision(id).IsExcluded()
 		home := f.ResidenceOf(id)
 		// A group that has come back may still be in groups.exclude, and needs the flow all the same.
-		isBack := home == residence.OnSource && LookupGroup(f.Dst, id).Known()
+		isBack := home == residence.OnBoth || home == residence.OnSource && LookupGroup(f.Dst, id).Known()
 		switch {
 		case home == residence.OnTarget:
 			moved = append(moved, id)

@@ -29,7 +29,7 @@ func isReturnFlow(f *Flow) tristate.Value {
 		return tristate.No
 	}
 	if f.Moves != nil {
-		return tristate.Of(f.Moves.IsReturnFlow)
+		return tristate.Of(f.Moves.IsReturnFlow && !f.hasGroupsOfItsOwn())
 	}
 	if f.hasOnlySourceConnector() {
 		opposes := f.opposesFlowWithCheckpoints()
@@ -84,4 +84,16 @@ func (row GroupPartition) UnconsumedRecordsBeforeStart() (missing *finding.Count
 	}
 	passed := row.RecordsPassedOver(row.OffsetBounds(sourceOffset))
 	return passed.Missing, passed.Why
+}
+
+// hasGroupsOfItsOwn reports whether the flow writes checkpoints for a group that no recorded move has brought to its
+// source. It is then one half of an active/active pair, whichever way the first move went.
+func (f *Flow) hasGroupsOfItsOwn() bool {
+	for group := range f.checkpointsByGroup {
+		hasMoved := f.Moves.HasReturned(group) || f.Moves.IsOnTarget(group)
+		if !hasMoved && f.Src.GroupHasRun(group) && !f.Dst.GroupHasRun(group) {
+			return true
+		}
+	}
+	return false
 }

@@ -12,12 +12,13 @@ import (
 )
 
 func (o *Config) selectionFlags(inputs *input.LoadedFiles) snapshot.SelectionFlags {
-	return snapshot.SelectionFlags{Flows: inputs.Flows, Groups: o.Groups, Topics: o.Topics, MaxDuplicates: o.MaxDuplicates}
+	return snapshot.SelectionFlags{Flows: inputs.Flows, Groups: o.Groups, Topics: o.Topics, MaxDuplicates: o.MaxDuplicates, Homes: o.Homes}
 }
 
 // applyScopeFlags returns a copy of the loaded snapshot with --flow, --group, --topic, --max-duplicates and --mm2-version applied.
 func (o *Config) applyScopeFlags(inputs *input.LoadedFiles) (*snapshot.Snapshot, error) {
 	s := *inputs.Snapshot
+	s.Scope.Homes = o.Homes
 	if len(o.Groups) > 0 {
 		s.Scope.Groups = o.Groups
 	}

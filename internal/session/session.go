@@ -36,6 +36,8 @@ type Config struct {
 	Deadline       time.Duration // time limit for all reads together; 0 for none
 	AllowPasted    bool          // accept pasted CLI output and anonymized snapshots instead of live clusters
 
+	Homes snapshot.DeclaredHomes
+
 	Linter   Linter            // may be nil
 	Tool     string            // mm2doctor's name and version, recorded in each snapshot
 	Now      func() time.Time  // default: time.Now

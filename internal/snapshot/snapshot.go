@@ -60,6 +60,8 @@ type SelectionFlags struct {
 	Topics []string `json:"topics,omitempty"`
 	// MaxDuplicates is the number of duplicates allowed by --max-duplicates. Zero selects the default.
 	MaxDuplicates int64 `json:"maxReread,omitempty"`
+	// Homes comes from the settings file of the run that judges the snapshot, so it is not stored.
+	Homes DeclaredHomes `json:"-"`
 }
 
 // UnresolvedFlow describes a requested flow that could not be found. Code is a finding code, such as 5 for flow-not-found.
@@ -223,6 +225,8 @@ type Group struct {
 	ProtocolType string                  `json:"protocolType,omitempty"`
 	Members      Fact[[]Member]          `json:"members,omitzero"`
 	Offsets      Fact[[]CommittedOffset] `json:"offsets,omitzero"` // sorted by topic, partition
+	// Subscriptions has the topics that the members subscribe to or are assigned. It is empty if they are not known.
+	Subscriptions []string `json:"subscriptions,omitempty"`
 	// Partial is set if Offsets may be incomplete because the user pasted truncated CLI output.
 	Partial *UnknownReason `json:"partial,omitempty"`
 	// RemovedOffsets lists the partitions whose newest record in __consumer_offsets is a tombstone: the offset expired or was deleted.

@@ -20,6 +20,8 @@ type CommonOptions struct {
 	Output  []string
 	Verbose bool
 	Quiet   bool
+	// Settings names the settings file. It is empty for the default.
+	Settings string
 
 	IsFailback bool // --flow may name a flow that no longer runs
 	// KnownStateFile is the state file that the command keeps. A suggested failover names it.
@@ -42,7 +44,7 @@ func NewCommonOptions(s *term.Streams) CommonOptions {
 func (o *CommonOptions) SessionConfig() session.Config {
 	c := o.Config
 	c.Stdin, c.Tool, c.Now, c.Progress = o.Streams.In, "mm2doctor "+Version, o.Now, ProgressReporter(o.Streams, o.Quiet)
-	c.Linter = diagnose.Linter{}
+	c.Linter, c.Homes = diagnose.Linter{}, declaredHomes(o.Settings)
 	c.Note = func(text string) { fmt.Fprintln(o.Streams.Err, "note: "+text) }
 	return c
 }
@@ -60,6 +62,7 @@ func (o *CommonOptions) Connect(ctx context.Context) (*session.Session, error) {
 		return nil, o.ambiguousClusterError(u)
 	}
 	if err == nil {
+		o.noteUnknownHomes(s)
 		o.rememberKubernetesScope(ctx, s)
 		s.RecordAccessFlags(o.argsForFixes())
 	}

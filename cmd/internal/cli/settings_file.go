@@ -7,11 +7,14 @@ import (
 	"io"
 	"io/fs"
 	"path/filepath"
+	"slices"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/lint"
 	"github.com/mm2doctor/mm2doctor/diagnose/lint/suppress"
 	"github.com/mm2doctor/mm2doctor/internal/limit"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/internal/session"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 )
 
@@ -41,7 +44,7 @@ func ConfiguredStateFile(settings string, notes io.Writer) string {
 	s, err := ReadSettings(settings)
 	switch {
 	case err != nil:
-		fmt.Fprintf(term.NewEscapingWriter(notes), "note: no state file is taken from the settings: %v\n", err)
+		fmt.Fprintf(term.NewEscapingWriter(notes), "note: no state file and no homes are taken from the settings: %v\n", err)
 		return ""
 	case s == nil || s.StateFile == "":
 		return ""
@@ -57,4 +60,28 @@ func Expectations(s *suppress.ProjectConfig, stderr io.Writer) lint.Expectations
 		fmt.Fprintln(stderr, note)
 	}
 	return lint.Expectations(s.Expect)
+}
+
+// declaredHomes returns nil for invalid settings, which ConfiguredStateFile or the diagnosis reports.
+func declaredHomes(settings string) snapshot.DeclaredHomes {
+	if s, err := ReadSettings(settings); err == nil && s != nil {
+		return s.Homes
+	}
+	return nil
+}
+
+// noteUnknownHomes points out a misspelt alias, which would silently leave groups without a home.
+func (o *CommonOptions) noteUnknownHomes(s *session.Session) {
+	isKnown := map[string]bool{}
+	for _, f := range slices.Concat(s.Flows(), s.Request.UnselectedFlows) {
+		isKnown[f.Source], isKnown[f.Target] = true, true
+	}
+	for _, home := range declaredHomes(o.Settings) {
+		for _, alias := range home.Clusters {
+			if !isKnown[alias] {
+				isKnown[alias] = true
+				fmt.Fprintf(o.Streams.Err, "note: %s declares a home on %q, but no flow has that cluster\n", cmp.Or(o.Settings, SettingsFile), alias)
+			}
+		}
+	}
 }

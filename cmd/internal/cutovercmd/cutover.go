@@ -26,7 +26,6 @@ type cutoverOptions struct {
 	Dir            string
 	ExcludedGroups []string
 	Accept         []string
-	Settings       string
 }
 
 func newCutoverOptions(s *term.Streams) *cutoverOptions {
@@ -114,7 +113,7 @@ func (o *cutoverOptions) request(ctx context.Context) (q cutover.Request, err er
 		return q, err
 	}
 	q.Planning = o.PlannerOptions(budget, nil)
-	d := &diagnosing.Options{CommonOptions: o.CommonOptions, Settings: o.Settings}
+	d := &diagnosing.Options{CommonOptions: o.CommonOptions}
 	q.Diagnosis = d.DiagnoseOptions(0)
 	q.Diagnosis.ValidateSnapshot = nil
 	if q.Session, err = o.openForWave(ctx, q); err != nil {

@@ -54,7 +54,6 @@ type Options struct {
 	Tree       bool
 	ShowGroups bool
 	Partitions string
-	Settings   string
 
 	captureCommand string // the diagnose command line stored in the input snapshot, if any
 	fromFile       bool   // the input is a snapshot or pasted output, not live clusters

@@ -8,6 +8,9 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
 // ProjectConfig is the content of .mm2doctor.yaml.
@@ -17,6 +20,7 @@ type ProjectConfig struct {
 	SeverityOverrides map[FindingSelector]finding.Severity
 	MinSeverity       finding.Severity // less severe findings are not shown; 0 if unset
 	Expect            Expectations
+	Homes             snapshot.DeclaredHomes
 	StateFile         string // relative to the directory of File; empty if unset
 	// Warnings describes content of the `expect` section that was ignored. For backward compatibility, that is not an error.
 	Warnings []string
@@ -66,11 +70,13 @@ func ParseProjectConfig(name string, b []byte) (*ProjectConfig, error) {
 				if s.StateFile = f.Value.ScalarText(); s.StateFile == "" {
 					err = p.failAt(f.Line, f.Column, "state names no file", "use the path of the state file")
 				}
+			case "homes":
+				err = p.parseHomes(s, f.Value)
 			case "expect":
 				p.parseExpect(s, f.Value)
 			default:
 				err = p.failAt(f.Line, f.Column, fmt.Sprintf("unknown setting %q", f.Key),
-					"use ignore, severity, minSeverity, expect or state")
+					"use ignore, severity, minSeverity, expect, homes or state")
 			}
 			if err != nil {
 				return nil, err
@@ -99,6 +105,25 @@ func (p settingsParser) parseExpect(s *ProjectConfig, n *confdoc.Node) {
 			unread(f.Line, strconv.Quote(f.Key))
 		}
 	}
+}
+
+func (p settingsParser) parseHomes(s *ProjectConfig, n *confdoc.Node) error {
+	const example = "use lines such as nightly: east, or edge-*: [east, west]"
+	if !n.IsKind(confdoc.MapNode) && !n.IsKind(confdoc.NullNode) {
+		return p.fail(n, "homes is not a map", example)
+	}
+	for _, f := range n.EffectiveFields() {
+		matches, err := flow.CompileNameMatcher([]string{f.Key})
+		if err != nil {
+			return p.failAt(f.Line, f.Column, err.Error(), "use a name, a glob, or /java regex/")
+		}
+		clusters := mm2.SplitList(strings.Join(stringList(f.Value), ","))
+		if len(clusters) == 0 {
+			return p.failAt(f.Line, f.Column, fmt.Sprintf("the home of %q names no cluster", f.Key), example)
+		}
+		s.Homes = append(s.Homes, snapshot.DeclaredHome{Matches: matches, Clusters: clusters})
+	}
+	return nil
 }
 
 // stringList returns the non-empty items of a list, treating a scalar as a list of one.

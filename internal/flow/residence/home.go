@@ -7,6 +7,7 @@ const (
 	HomeUnknown Home = iota
 	OnSource
 	OnTarget
+	OnBoth
 )
 
 // Group is what a flow's clusters, and the history of cutover, show of a group.
@@ -16,44 +17,63 @@ type Group struct {
 	RunsOnSource, RunsOnTarget bool
 	HasOffsetsOnTarget         bool
 
-	IsRecordedOnTarget bool
-	// HasConsumedSinceMove is set if it has gone on on the source after that recorded move, and never ran on the target.
+	// Declared is the operator's word, from the settings file.
+	Declared Home
+
+	IsRecordedOnSource, IsRecordedOnTarget bool
+	// HasConsumedSinceMove is set if it has gone on on the source after a recorded move to the target, and never ran on the target.
 	HasConsumedSinceMove bool
 
 	// Traces are consulted only if NeedsTraces is true.
 	Traces Traces
 }
 
-// Traces are what the offsets of a stopped group show.
+// Traces are what the offsets of a stopped group show. An offset that only MirrorMaker 2 or a tool wrote is no trace.
 type Traces struct {
-	HasReturnedToSource bool
-	WasLastOnTarget     bool
+	PointToSource, PointToTarget bool
 }
 
 // NeedsTraces lets a caller save the work of collecting the traces.
 func (g Group) NeedsTraces() bool {
 	isStopped := !g.IsSourceUnread && !g.RunsOnSource && !g.RunsOnTarget
-	return isStopped && g.HasOffsetsOnTarget && !g.IsRecordedOnTarget
+	return isStopped && !g.IsRecordedOnTarget && !g.IsRecordedOnSource && g.Declared == HomeUnknown
 }
 
-// HomeOf says where a group lives. Activity on a cluster outranks the history, and that outranks the traces.
+// HomeOf says where a group lives. Activity outranks the history, the history a declaration, and that the traces. Only a
+// group that is declared on both clusters keeps its home while it runs on one.
 func HomeOf(g Group) Home {
 	switch {
+	case g.Declared == OnBoth, g.RunsOnSource && g.RunsOnTarget:
+		return OnBoth
 	case g.IsSourceUnread:
 		return HomeUnknown
 	case g.RunsOnSource:
 		return OnSource
 	case g.RunsOnTarget:
 		return OnTarget
-	case !g.HasOffsetsOnTarget:
+	case g.IsRecordedOnTarget && !g.HasOffsetsOnTarget:
 		return HomeUnknown // wherever it went, it cannot resume on the target
-	case g.IsRecordedOnTarget && g.HasConsumedSinceMove:
+	case g.IsRecordedOnSource, g.IsRecordedOnTarget && g.HasConsumedSinceMove:
 		return OnSource
 	case g.IsRecordedOnTarget:
 		return OnTarget
-	case g.Traces.HasReturnedToSource:
+	case g.Declared != HomeUnknown:
+		return g.Declared
+	}
+	if home := HomeOn(g.Traces.PointToSource, g.Traces.PointToTarget && g.HasOffsetsOnTarget); home != OnBoth {
+		return home
+	}
+	return HomeUnknown // a drill and a move leave the same traces
+}
+
+// HomeOn returns the home that consists of the given clusters.
+func HomeOn(source, target bool) Home {
+	switch {
+	case source && target:
+		return OnBoth
+	case source:
 		return OnSource
-	case g.Traces.WasLastOnTarget:
+	case target:
 		return OnTarget
 	}
 	return HomeUnknown

@@ -187,6 +187,7 @@ func snapshotGroup(alias, id string, g wire.ListedGroup, d wire.GroupDescription
 		}
 		slices.SortFunc(ms, func(a, b snapshot.Member) int { return cmp.Compare(a.ID, b.ID) })
 		out.Members = snapshot.KnownFact(ms)
+		out.Subscriptions = slices.Compact(slices.Sorted(slices.Values(d.SubscribedTopics)))
 	}
 	o, asked := offsets[id]
 	switch {
