@@ -251,6 +251,7 @@ var causesOf = map[finding.Code][]possibleCause{
 		{codes.ReadsAnotherTopic, nil},
 	},
 	codes.TargetAheadOfCheckpoint: {
+		{codes.GroupHomeUnknown, nil},
 		{codes.OffsetSyncsShared, whenPartition(hasTwoSyncWriters)},
 		{codes.OffsetSyncRewound, whenPartition(refersToDeletedTargetTopic)},
 		{codes.CheckpointsOnWrongCluster, nil},

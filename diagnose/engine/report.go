@@ -27,15 +27,16 @@ func buildReport(model *flow.Model, e *engine, o Options) *finding.Report {
 		Stages:        []finding.StageStatus{},
 		NotChecked:    []finding.NotChecked{},
 	}
-	groups, rowCount := 0, 0
+	rowCount := 0
 	for _, f := range model.Flows {
-		rowCount += len(f.GroupPartitions)
+		rowCount += len(f.GroupPartitions) + len(f.ReturnedPartitions)
 	}
 	r.Partitions = make([]finding.PartitionResult, rowCount)
 	free := r.Partitions
-	all := make([][]assessedPartition, len(model.Flows))
+	all, returned := make([][]assessedPartition, len(model.Flows)), make([][]assessedPartition, len(model.Flows))
 	for i, f := range model.Flows {
 		all[i], free = buildRows(f, e, free), free[len(f.GroupPartitions):]
+		returned[i], free = e.buildReturnedRows(f, free), free[len(f.ReturnedPartitions):]
 		e.raiseSuspects(f, all[i])
 	}
 	r.Findings = e.findings()
@@ -48,16 +49,17 @@ func buildReport(model *flow.Model, e *engine, o Options) *finding.Report {
 		if r.Workaround == nil {
 			r.Workaround = translateWorkaround(rows)
 		}
-		r.Summary.NeedsRecords = r.Summary.NeedsRecords || slices.ContainsFunc(rows, needsRecordComparison)
+		r.Summary.NeedsRecords = r.Summary.NeedsRecords || slices.ContainsFunc(rows, needsRecordComparison) ||
+			slices.ContainsFunc(returned[i], awaitsRecordComparison)
+		e.addComparedOffsets(returned[i])
 		e.addComparedOffsets(rows)
 		e.addAssumedDuplicates(rows)
-		r.Stages = append(r.Stages, stageStatuses(f, r, rows)...)
+		stages := stageStatuses(f, r, rows)
+		addReturnedToStages(f, stages, returned[i])
+		r.Stages = append(r.Stages, stages...)
 		r.Trees = append(r.Trees, buildDecisionTree(f, rows))
 		for n := range rows {
-			if beginsGroup := n == 0 || rows[n].result.Group != rows[n-1].result.Group; beginsGroup {
-				groups++
-			}
-			if row := rows[n].partition; row.Part >= 0 && row.IsTopicExcludedOnPurpose() {
+			if row := rows[n].partition; row.Part >= 0 && row.IsTopicExcludedOnPurpose() && !f.IsReturnFlow() {
 				excludedTopics = append(excludedTopics, row.Topic)
 			}
 		}
@@ -75,7 +77,8 @@ func buildReport(model *flow.Model, e *engine, o Options) *finding.Report {
 	summarizeOutcomes(r, model.MaxDuplicates())
 	nameExclusions(r, excludedTopics, excludedGroups)
 	nameFlowRoles(model, &r.Summary)
-	summarizeVerdict(model, r, groups)
+	nameLimitsOfProtection(model, r)
+	summarizeVerdict(model, r)
 	r.Summary.NotRead = unreadOptionalFacts(model)
 	return r
 }
@@ -337,9 +340,12 @@ func sortRows(rows []finding.PartitionResult) {
 }
 
 // summarizeVerdict counts the report's findings, and sets its verdict and first broken stage.
-func summarizeVerdict(model *flow.Model, r *finding.Report, groups int) {
-	s := &r.Summary
-	s.FirstBrokenStage, s.Groups, s.Partitions, s.NotChecked = finding.StageNone, groups, len(r.Partitions), len(r.NotChecked)
+func summarizeVerdict(model *flow.Model, r *finding.Report) {
+	s, groups := &r.Summary, map[string]bool{}
+	for i := range r.Partitions {
+		groups[r.Partitions[i].Group] = true
+	}
+	s.FirstBrokenStage, s.Groups, s.Partitions, s.NotChecked = finding.StageNone, len(groups), len(r.Partitions), len(r.NotChecked)
 	first := finding.Stage(99)
 	own := false
 	faults, warns := 0, 0

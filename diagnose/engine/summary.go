@@ -12,17 +12,18 @@ import (
 )
 
 func summarizeOutcomes(r *finding.Report, budget int64) {
-	s := &r.Summary
-	s.MaxDuplicates, s.ExpectedGroups = budget, len(r.Groups)
+	s, groups := &r.Summary, outcome.WorstOfEachGroup(r.Groups)
+	s.MaxDuplicates, s.ExpectedGroups = budget, len(groups)
 	if len(r.Groups) == 0 {
 		setSummaryText(s, "no group was checked, so the outcome of a failover is unknown", "; ", exclusionsText(r))
 		return
 	}
 	s.Duplicates, s.Unreplicated = finding.CountBetween(0, 0), finding.CountBetween(0, 0)
 	waiting, unknown := 0, 0
-	for i := range r.Groups {
-		g := &r.Groups[i]
+	for _, g := range r.Groups {
 		s.Duplicates, s.Unreplicated = s.Duplicates.Plus(g.Duplicates), s.Unreplicated.Plus(g.Unreplicated)
+	}
+	for _, g := range groups {
 		if g.AwaitsOffset {
 			s.GroupsAwaitingOffset++
 		}
@@ -43,7 +44,7 @@ func summarizeOutcomes(r *finding.Report, budget int64) {
 			s.DueSeconds = max(s.DueSeconds, start.DueSeconds)
 		}
 	}
-	worst := r.Groups[0]
+	worst := groups[0]
 	s.Outcome = worst.Outcome
 	resume := "would resume correctly on " + targetOf(r.Groups)
 	counts := outcome.ResumeCountsText(s.Duplicates, slices.ContainsFunc(r.Groups, func(g finding.GroupOutcome) bool { return g.AssumesRepeats }))
@@ -51,7 +52,7 @@ func summarizeOutcomes(r *finding.Report, budget int64) {
 	case s.ExpectedGroups == 1 && s.ResumingGroups == 1 && worst.Moved:
 		setSummaryText(s, "group "+worst.Group+" "+worst.Text, "", "")
 	case s.ResumingGroups == s.ExpectedGroups && s.MovedGroups == s.ExpectedGroups:
-		setSummaryText(s, fmt.Sprintf("all %d groups have moved to %s", s.MovedGroups, targetOf(r.Groups)), "", "")
+		setSummaryText(s, fmt.Sprintf("all %d groups have moved to %s", s.MovedGroups, targetOf(groups)), "", "")
 	case s.ResumingGroups == s.ExpectedGroups && s.MovedGroups > 0:
 		setSummaryText(s, fmt.Sprintf("all %d groups %s (%d already moved)", s.ExpectedGroups, resume, s.MovedGroups), ": ", counts)
 	case s.ExpectedGroups == 1 && s.ResumingGroups == 1:
@@ -110,6 +111,31 @@ func nameExclusions(r *finding.Report, topics, groups []string) {
 	}
 	s.Detail = note + ". If a failover needs an excluded topic or group, name it with --topic or --group to see " +
 		"how to include it"
+}
+
+// nameLimitsOfProtection adds to the headline what an operator must know before relying on it.
+func nameLimitsOfProtection(model *flow.Model, r *finding.Report) {
+	s := &r.Summary
+	var unprotected, onBoth []string
+	for _, f := range model.Flows {
+		onBoth = append(onBoth, f.GroupsOfBoth...)
+		unprotected = append(unprotected, f.GroupsWithoutStandby()...)
+	}
+	list := func(ids []string) string {
+		return flow.JoinTruncated(slices.Compact(slices.Sorted(slices.Values(ids))), 3)
+	}
+	limits := ""
+	if slices.ContainsFunc(r.Groups, func(g finding.GroupOutcome) bool { return g.NeedsCutover }) {
+		limits += "; a failover must go through cutover"
+	}
+	if len(unprotected) > 0 {
+		limits += "; no standby for " + list(unprotected)
+	}
+	s.Headline, s.Text = s.Headline+limits, s.Text+limits
+	if len(onBoth) > 0 && s.ExpectedGroups > 0 {
+		note := "; on both clusters by design, and not checked: " + list(onBoth)
+		s.Text, s.Detail = s.Text+note, strings.TrimPrefix(s.Detail+note, "; ")
+	}
 }
 
 func setSummaryText(s *finding.Summary, headline, separator, detail string) {

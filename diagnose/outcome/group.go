@@ -13,6 +13,20 @@ func OfGroups(model *flow.Model, rows []finding.PartitionResult) []finding.Group
 	return withDepartedGroups(model, withoutFailoversToLostSource(model, groupOutcomes(rows)))
 }
 
+// WorstOfEachGroup takes the result of OfGroups. A group has an outcome for each standby, but is counted once.
+func WorstOfEachGroup(outcomes []finding.GroupOutcome) (worst []finding.GroupOutcome) {
+	at := map[string]int{}
+	for _, g := range outcomes {
+		switch i, isSeen := at[g.Group]; {
+		case !isSeen:
+			at[g.Group], worst = len(worst), append(worst, g)
+		case g.Moved && g.Outcome == worst[i].Outcome:
+			worst[i] = g
+		}
+	}
+	return worst
+}
+
 // Rank ranks failover outcomes; higher is worse. An unknown outcome ranks below a proven loss.
 func Rank(o finding.FailoverOutcome) int { return ranks[o] }
 
@@ -58,6 +72,7 @@ func groupOutcomes(rows []finding.PartitionResult) []finding.GroupOutcome {
 		g.Partitions++
 		g.Stalled = g.Stalled || r.Resume.Stalled
 		g.Moved = g.Moved || r.Resume.Moved
+		g.NeedsCutover = g.NeedsCutover || r.Resume.NeedsCutover
 		g.AwaitsOffset = g.AwaitsOffset || awaitsFirstOffset(r)
 		if Rank(r.Outcome) > Rank(g.Outcome) {
 			g.Outcome, g.Affected, worst[n] = r.Outcome, 0, r

@@ -21,6 +21,9 @@ func groupText(g *finding.GroupOutcome, worst *finding.PartitionResult) string {
 		if g.Moved {
 			return "has moved to " + target
 		}
+		if g.NeedsCutover {
+			return "would resume correctly through cutover: " + ResumeCountsText(g.Duplicates, g.AssumesRepeats)
+		}
 		return "would resume correctly: " + ResumeCountsText(g.Duplicates, g.AssumesRepeats)
 	case finding.OutcomePending:
 		if w.Duplicates == nil {

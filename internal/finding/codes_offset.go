@@ -124,6 +124,7 @@ var offsetCodes = []CodeInfo{
 	{
 		Code:     codes.CommitOnForeignRemoteTopic,
 		Slug:     slugs.CommitOnForeignRemoteTopic,
+		Slugs:    []Slug{slugs.NoStandbyOffset},
 		Severity: Info,
 		Stage:    StageCheckpoints,
 		Title:    "Offsets in topics that came from the target are not translated",
@@ -269,6 +270,13 @@ var offsetCodes = []CodeInfo{
 		Severity: Error,
 		Stage:    StageCommit,
 		Title:    "The application consumes a different topic on the target",
+	},
+	{
+		Code:     codes.GroupHomeUnknown,
+		Slug:     slugs.GroupHomeUnknown,
+		Severity: Warning,
+		Stage:    StageCommit,
+		Title:    "It is not known on which cluster a group lives",
 	},
 	{
 		Code:     codes.NegativeLag,

@@ -122,6 +122,8 @@ type ResumePoint struct {
 	DueSeconds int64 `json:"dueSeconds,omitempty"`
 	// Moved means that the group has left the source, and the target offset is its own progress on the target.
 	Moved bool `json:"moved,omitempty"`
+	// NeedsCutover means that TargetOffset is only in a state file. The group resumes there if cutover makes the failover.
+	NeedsCutover bool `json:"needsCutover,omitempty"`
 	// ConsumedTopic is set for OutcomeWrongTopic: it is the topic that the group consumes on the target instead of the replicated topic.
 	ConsumedTopic string `json:"instead,omitempty"`
 	// Why explains the outcome. It gives the evidence, the data that could not be read, or the filter that excludes the group.
@@ -145,6 +147,8 @@ type GroupOutcome struct {
 	AssumesRepeats bool `json:"assumesRepeats,omitempty"`
 	// Moved means that the group has left the source and continued on the target.
 	Moved bool `json:"moved,omitempty"`
+	// NeedsCutover is set if ResumePoint.NeedsCutover is set for any partition of the group.
+	NeedsCutover bool `json:"needsCutover,omitempty"`
 	// AwaitsOffset means that a partition has no committed offset on the target yet, and MirrorMaker 2 is expected to
 	// commit one.
 	AwaitsOffset bool `json:"awaitsOffset,omitempty"`

@@ -54,8 +54,11 @@ type Flow struct {
 	naming             *mm2.Policy
 	generations        PossibleReleases
 	earlier            *Flow
-	bugFacts           *bugs.FlowFacts  // cache of KnownBugInputs
-	GroupPartitions    []GroupPartition // the groups and partitions to diagnose; set by SelectGroupPartitions
+	bugFacts           *bugs.FlowFacts     // cache of KnownBugInputs
+	GroupPartitions    []GroupPartition    // the groups and partitions to diagnose; set by SelectGroupPartitions
+	ReturnedPartitions []ReturnedPartition // their offsets in topics that came from the target
+	GroupsOfTarget     []string            // selected groups that are not diagnosed here, because they live on the target
+	GroupsOfBoth       []string            // likewise, because they run on both clusters by design
 	SkippedGroups      []finding.SkippedGroups
 	GroupPatterns      []NamePattern // the values of --group
 	SelectedByFlag     struct{ Groups, Topics bool }

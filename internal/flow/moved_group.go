@@ -1,6 +1,8 @@
 package flow
 
 import (
+	"slices"
+
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
@@ -105,7 +107,9 @@ func (row GroupPartition) continuedFromCheckpoint() bool {
 // topic "a.orders". It returns the name of the topic that the group consumes.
 func (row GroupPartition) UnprefixedTopicConsumed() (name string, yes bool) {
 	f := row.Flow
-	if row.TargetTopicName == row.Topic {
+	// A consumer that works off a backlog in one topic may not commit in the other for a long time.
+	isSubscribed := slices.Contains(row.TargetGroup().OrZero().Subscriptions, row.TargetTopicName)
+	if row.TargetTopicName == row.Topic || isSubscribed {
 		return "", false
 	}
 	unprefixed := findCommit(row.group.target, row.Topic, row.Part)

@@ -11,6 +11,10 @@ import (
 // ResidenceOf says where a group lives. If the source cannot be reached, a group of an active/active pair lives on the
 // target only by its members there, the history or a declaration.
 func (f *Flow) ResidenceOf(group string) residence.Home {
+	return *f.resolveGroup(group).home.get(f, func() residence.Home { return f.findResidence(group) })
+}
+
+func (f *Flow) findResidence(group string) residence.Home {
 	onSource, onTarget := LookupGroup(f.Src, group), LookupGroup(f.Dst, group)
 	hasUnreadState := onSource.Unknown() || onSource.Known() && onSource.OrZero().State.Unknown()
 	g := residence.Group{
@@ -161,12 +165,14 @@ func (f *Flow) isExcludedByUser(group string) bool {
 // HasFinishedMove reports whether the group lives on the target and the group filter excludes it. That is how a move
 // ends, since group offset sync could otherwise rewind the group (KAFKA-19794).
 func (f *Flow) HasFinishedMove(group string) bool {
-	if !f.isExcludedByUser(group) || f.ResidenceOf(group) != residence.OnTarget {
-		return false
-	}
-	return !slices.ContainsFunc(f.sourceRowsOf(group), func(row GroupPartition) bool {
-		_, ignoresRemoteTopic := row.UnprefixedTopicConsumed()
-		return ignoresRemoteTopic && row.ActiveOnTarget()
+	return f.isExcludedByUser(group) && f.ResidenceOf(group) == residence.OnTarget && !f.ignoresRemoteTopic(group)
+}
+
+// ignoresRemoteTopic reports whether the group's members on the target read a topic of that cluster instead of the replica.
+func (f *Flow) ignoresRemoteTopic(group string) bool {
+	return slices.ContainsFunc(f.sourceRowsOf(group), func(row GroupPartition) bool {
+		_, readsOwnTopic := row.UnprefixedTopicConsumed()
+		return readsOwnTopic && row.ActiveOnTarget()
 	})
 }
 
@@ -180,7 +186,11 @@ func (f *Flow) DepartedGroups() (ids []string) {
 		return f.Retirement.MovedGroups
 	}
 	for _, g := range f.Src.Groups().OrZero() {
-		if f.IsGroupSelected(g.ID) && f.HasFinishedMove(g.ID) && f.hasReplicatedFor(g.ID) {
+		hasLeft := f.HasFinishedMove(g.ID)
+		if f.leadsHome(g.ID) {
+			hasLeft = f.Src.hasConsumed(g.ID) || f.isRecordedOnTarget(g.ID)
+		}
+		if hasLeft && f.IsGroupSelected(g.ID) && f.hasReplicatedFor(g.ID) {
 			ids = append(ids, g.ID)
 		}
 	}

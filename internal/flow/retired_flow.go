@@ -27,7 +27,7 @@ type Retirement struct {
 func (model *Model) RetireStoppedFlows() {
 	for _, f := range model.Flows {
 		if f.Retirement = f.findRetirement(); f.Retirement != nil {
-			f.GroupPartitions, model.subjects = nil, nil
+			f.GroupPartitions, f.ReturnedPartitions, model.subjects = nil, nil, nil
 		}
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow/lag"
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -56,6 +57,7 @@ type groupData struct {
 	checkpoints    []snapshot.Checkpoint
 	onTarget       snapshot.Fact[snapshot.Group]
 	activeOnTarget bool
+	home           lazy[residence.Home]
 	filter         lazy[FilterDecision]
 }
 
@@ -88,7 +90,9 @@ func (f *Flow) resolveTopic(topic string) *topicData {
 		return t
 	}
 	t := &topicData{flow: f, partitions: map[int32]*partitionData{}}
-	if topic != "" {
+	if origin, isReturned := f.EffectiveReplicationPolicy().OriginOn(f.Target, topic); isReturned {
+		t.remote = origin
+	} else if topic != "" {
 		t.remote = f.TargetTopicName(topic)
 	}
 	t.sourceTopic, t.targetTopic = f.Src.findTopic(topic), f.Dst.findTopic(t.remote)

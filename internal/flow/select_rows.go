@@ -4,6 +4,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
@@ -59,6 +60,14 @@ func (f *Flow) SelectGroupPartitions(groups, topics []NamePattern) {
 			workers = append(workers, g.ID)
 			continue
 		}
+		if f.RunsOnBothByDesign(g.ID) {
+			f.GroupsOfBoth = append(f.GroupsOfBoth, g.ID)
+			continue
+		}
+		if f.leadsHome(g.ID) {
+			f.GroupsOfTarget = append(f.GroupsOfTarget, g.ID)
+			continue
+		}
 		d := f.GroupFilterDecision(g.ID)
 		if !named && d.Known && !d.Passes {
 			if d.Excluded && d.Entry.Default {
@@ -68,30 +77,12 @@ func (f *Flow) SelectGroupPartitions(groups, topics []NamePattern) {
 			}
 			continue
 		}
-		os, ost := g.Offsets.Get()
-		if ost == snapshot.Unknown {
-			f.GroupPartitions = append(f.GroupPartitions, f.ResolveGroupPartition(g.ID, "", -1))
-			continue
+		hasInternal, hasReturned := f.selectOffsetsOf(g, topics, isSpelledOut[g.ID])
+		if hasInternal {
+			own = append(own, g.ID)
 		}
-		// A group that --group names exactly is also checked on internal topics.
-		byName := isSpelledOut[g.ID]
-		var inScope, cameBack, isOwn bool
-		for n, o := range os {
-			if beginsTopic := n == 0 || o.Topic != os[n-1].Topic; beginsTopic {
-				inScope, cameBack, isOwn = len(topics) == 0 || anyMatch(topics, o.Topic), f.IsReplicatedFromTarget(o.Topic), f.IsKafkaOrMM2InternalTopic(o.Topic)
-			}
-			if !inScope {
-				continue
-			}
-			if cameBack {
-				foreign = append(foreign, g.ID)
-				continue
-			}
-			if isOwn && (!byName || strings.HasPrefix(o.Topic, "__")) {
-				own = append(own, g.ID)
-				continue
-			}
-			f.GroupPartitions = append(f.GroupPartitions, f.ResolveGroupPartition(g.ID, o.Topic, o.Partition))
+		if hasReturned {
+			foreign = append(foreign, g.ID)
 		}
 	}
 	add := func(reason string, ids []string) {
@@ -107,6 +98,41 @@ func (f *Flow) SelectGroupPartitions(groups, topics []NamePattern) {
 	add("share and streams groups, which MirrorMaker 2 does not see", typed)
 	add("offsets for Kafka's and MirrorMaker 2's internal topics, or topics named like them, which are checked only for groups named with --group", own)
 	add("their offsets in topics that came from "+f.Target+", which this flow does not replicate back", foreign)
+	add("groups that run on both clusters by design", f.GroupsOfBoth)
+	if f.ReverseFlow() == nil {
+		add("groups that live on "+f.Target, f.GroupsOfTarget)
+	}
+}
+
+// selectOffsetsOf adds a group's offsets in the selected topics, and reports which kinds of topics it has omitted. A group
+// that --group names exactly is also checked on internal topics.
+func (f *Flow) selectOffsetsOf(g *snapshot.Group, topics []NamePattern, isNamed bool) (omitsInternal, omitsReturned bool) {
+	offsets, state := g.Offsets.Get()
+	if state == snapshot.Unknown {
+		f.GroupPartitions = append(f.GroupPartitions, f.ResolveGroupPartition(g.ID, "", -1))
+		return false, false
+	}
+	mayFailOver := sync.OnceValue(func() bool { return f.mayFailOverToOrigin(g.ID) })
+	var inScope, cameBack, hasOrigin, isInternal bool
+	for n, o := range offsets {
+		if beginsTopic := n == 0 || o.Topic != offsets[n-1].Topic; beginsTopic {
+			inScope = len(topics) == 0 || anyMatch(topics, o.Topic)
+			cameBack, isInternal = f.IsReplicatedFromTarget(o.Topic), f.IsKafkaOrMM2InternalTopic(o.Topic)
+			_, hasOrigin = f.EffectiveReplicationPolicy().OriginOn(f.Target, o.Topic)
+		}
+		switch {
+		case !inScope:
+		case hasOrigin && !isInternal && o.Offset >= 0 && mayFailOver():
+			f.ReturnedPartitions = append(f.ReturnedPartitions, ReturnedPartition{f.ResolveGroupPartition(g.ID, o.Topic, o.Partition)})
+		case cameBack:
+			omitsReturned = true
+		case isInternal && (!isNamed || strings.HasPrefix(o.Topic, "__")):
+			omitsInternal = true
+		default:
+			f.GroupPartitions = append(f.GroupPartitions, f.ResolveGroupPartition(g.ID, o.Topic, o.Partition))
+		}
+	}
+	return omitsInternal, omitsReturned
 }
 
 // PassesCheckpointFilters reports whether the group and topic pass the checkpoint connector's filters. If the filters are unknown, it accepts

@@ -147,6 +147,14 @@ func (p Policy) UpstreamTopic(topic string) (name string, remote, known bool) {
 	return "", false, false
 }
 
+// OriginOn returns the name that a remote topic has on the cluster that it was replicated from, if that is alias. It
+// finds none if the policy keeps names.
+func (p Policy) OriginOn(alias, topic string) (name string, isFromAlias bool) {
+	source, _, _ := p.TopicSource(topic)
+	name, isRemote, _ := p.UpstreamTopic(topic)
+	return name, isRemote && source == alias && name != topic
+}
+
 // IsCycle reports whether the topic has already passed through the target cluster, in which case the source connector skips it. The
 // identity policy has no such protection.
 func (p Policy) IsCycle(topic, target string) (yes, known bool) {

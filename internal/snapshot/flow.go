@@ -68,6 +68,10 @@ type Flow struct {
 	StoredProofs []StoredProof `json:"storedProofs,omitempty"`
 	// StoredObstacles holds the target-only records that those state files know.
 	StoredObstacles []StoredObstacle `json:"storedObstacles,omitempty"`
+	// SavedOffsets holds their offsets that MirrorMaker 2 does not translate.
+	SavedOffsets []SavedOffset `json:"savedOffsets,omitempty"`
+	// StateWrittenAt is when the newest of them was written, in Unix ms; 0 if there is none.
+	StateWrittenAt int64 `json:"stateWritten,omitempty"`
 	// Moves is what the history of cutover, if it was given as input, says about this flow.
 	Moves *RecordedMoves `json:"moves,omitempty"`
 	// FirstUnreplicated holds the offset and timestamp of the oldest source record that is not yet on the target, for

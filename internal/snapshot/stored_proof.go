@@ -11,6 +11,20 @@ type StoredProof struct {
 	SafeOffset   int64 `json:"safeOffset"`
 }
 
+// SavedOffset is the translation that a state file keeps for a group, in a topic that was replicated from the target.
+// Unlike a StoredProof, it may rest on assumptions.
+type SavedOffset struct {
+	Group         string `json:"group"`
+	Topic         string `json:"topic"` // source topic name
+	Partition     int32  `json:"partition"`
+	SourceOffset  int64  `json:"sourceOffset"`
+	TargetOffset  int64  `json:"targetOffset"`
+	IsExact       bool   `json:"exact,omitempty"`
+	EvidenceLevel string `json:"evidenceLevel"`
+	Assumptions   string `json:"assumptions,omitempty"`
+	Time          int64  `json:"time"` // when SourceOffset was last read, in Unix ms
+}
+
 // StoredObstacle is a target offset at which a state file that was given as input knows of a target-only record.
 type StoredObstacle struct {
 	Topic     string `json:"topic"` // source topic name

@@ -65,6 +65,8 @@ func (c *RecordComparer) AddComparisons(ctx context.Context, s *session.Session,
 			Groups:  snap.Scope.Groups,
 			Topics:  snap.Scope.Topics,
 			Options: plan.Options{IncludeStreams: true},
+
+			TranslatesReturnedTopics: true,
 		}
 		wants, err := planner.NewDraft(snap, all)
 		if errors.As(err, &planner.ClusterReadError{}) {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
@@ -17,6 +18,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
+	"github.com/mm2doctor/mm2doctor/translate/exactness"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/planner"
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
@@ -35,7 +37,7 @@ type ProofFile struct {
 	IsOptional bool
 
 	// ReportUnused, if not nil, is called when none of the file's proofs holds, and again only after one has.
-	ReportUnused func(proofs int)
+	ReportUnused func(hasProofs bool)
 
 	isUnused bool
 	read     os.FileInfo // the file as it was last read
@@ -47,15 +49,18 @@ type storedEvidence struct {
 	translations []storedTranslation
 	obstacles    []ledgerObstacles
 	ledgers      []statefile.Ledger
+	writtenAt    map[string]int64 // by flow, in Unix ms
 }
 
-// storedTranslation is a proof, with what identifies the logs for which it holds.
+// storedTranslation is a translation, with what identifies the logs for which it holds.
 type storedTranslation struct {
 	snapshot.StoredProof
 	flow                   string
 	topicID, targetTopicID string
 	targetEpoch            *int32
 	targetEnd              int64
+	grade                  proof.Grade
+	entry                  *statefile.Entry // nil unless it is from a state file
 }
 
 // IsProofFile tells a ProofFile by its content. It leaves a pipe unread.
@@ -80,7 +85,7 @@ func headOfRegularFile(path string) []byte {
 	return confdoc.PlainText(head)
 }
 
-// AddStoredProofs sets the StoredProofs and StoredObstacles of each flow of snap to those in the files that still hold.
+// AddStoredProofs gives each flow of snap the proofs, obstacles and saved offsets in the files that still hold.
 func AddStoredProofs(ctx context.Context, s *session.Session, snap *snapshot.Snapshot, files []*ProofFile) error {
 	for _, file := range files {
 		if err := file.refresh(); err != nil && file.IsOptional {
@@ -91,29 +96,51 @@ func AddStoredProofs(ctx context.Context, s *session.Session, snap *snapshot.Sna
 	}
 	isUsed := map[*ProofFile]bool{}
 	for i, f := range flow.NewModel(snap).Flows {
-		var proofs []snapshot.StoredProof
-		var obstacles []snapshot.StoredObstacle
+		into := &snap.Flows[i]
+		into.StoredProofs, into.StoredObstacles, into.SavedOffsets, into.StateWrittenAt = nil, nil, nil, 0
 		for _, file := range files {
 			if valid := file.validObstacles(ctx, s, f); len(valid) > 0 {
-				obstacles, isUsed[file] = append(obstacles, valid...), true
+				into.StoredObstacles, isUsed[file] = append(into.StoredObstacles, valid...), true
 			}
-			if valid := file.validProofs(ctx, s, f); len(valid) > 0 {
-				proofs, isUsed[file] = append(proofs, valid...), true
+			for _, t := range file.validTranslations(ctx, s, f) {
+				if t.isProof() {
+					into.StoredProofs, isUsed[file] = append(into.StoredProofs, t.StoredProof), true
+				}
+				if t.entry != nil && f.IsReplicatedFromTarget(t.Topic) {
+					into.SavedOffsets, isUsed[file] = append(into.SavedOffsets, savedOffset(t.entry)), true
+				}
 			}
+			into.StateWrittenAt = max(into.StateWrittenAt, file.writtenAt[f.Name()])
 		}
-		snap.Flows[i].StoredProofs, snap.Flows[i].StoredObstacles = proofs, obstacles
 	}
 	for _, file := range files {
 		if !isUsed[file] && !file.isUnused && file.ReportUnused != nil {
-			file.ReportUnused(len(file.translations))
+			file.ReportUnused(slices.ContainsFunc(file.translations, storedTranslation.isProof))
 		}
 		file.isUnused = !isUsed[file]
 	}
 	return nil
 }
 
-// validProofs returns the file's proofs for a flow, unless a topic was recreated or the target may have been truncated.
-func (p *ProofFile) validProofs(ctx context.Context, s *session.Session, f *flow.Flow) (proofs []snapshot.StoredProof) {
+func (t storedTranslation) isProof() bool { return isProved(t.grade) }
+
+func savedOffset(e *statefile.Entry) snapshot.SavedOffset {
+	assumptions, _ := e.Assumptions.MarshalText()
+	return snapshot.SavedOffset{
+		Group:         e.Group,
+		Topic:         e.Topic,
+		Partition:     e.Partition,
+		SourceOffset:  e.Offset,
+		TargetOffset:  e.Target,
+		IsExact:       e.Verdict == exactness.Exact,
+		EvidenceLevel: string(e.Level),
+		Assumptions:   string(assumptions),
+		Time:          e.Time,
+	}
+}
+
+// validTranslations returns those for a flow, unless a topic was recreated or the target may have been truncated.
+func (p *ProofFile) validTranslations(ctx context.Context, s *session.Session, f *flow.Flow) (valid []storedTranslation) {
 	seen, logs := make([]planner.SeenLog, len(p.translations)), map[planner.SeenLog]statefile.LogVersion{}
 	for i, t := range p.translations {
 		if t.flow != f.Name() || t.topicID == "" || t.topicID != f.Src.TopicID(t.Topic) || t.targetEpoch == nil {
@@ -127,10 +154,10 @@ func (p *ProofFile) validProofs(ctx context.Context, s *session.Session, f *flow
 	intact := checkLogs(ctx, s, f.Target, logs)
 	for i, t := range p.translations {
 		if intact.Holds(seen[i], t.SafeOffset) {
-			proofs = append(proofs, t.StoredProof)
+			valid = append(valid, t)
 		}
 	}
-	return proofs
+	return valid
 }
 
 // refresh reads the file if it has changed, as a state file does while follow runs.
@@ -174,7 +201,8 @@ func readEvidence(file io.Reader) (none storedEvidence, _ error) {
 		if err != nil {
 			return none, err
 		}
-		return storedEvidence{translations: translationsOfState(state), obstacles: obstaclesOfState(state), ledgers: state.Ledgers}, nil
+		return storedEvidence{translations: translationsOfState(state), obstacles: obstaclesOfState(state), ledgers: state.Ledgers,
+			writtenAt: map[string]int64{state.Flow: state.WrittenAt}}, nil
 	}
 }
 
@@ -202,6 +230,7 @@ func translationsOfPlan(p *plan.Plan) (out []storedTranslation) {
 				targetTopicID: row.TargetTopicID,
 				targetEpoch:   row.TargetLeaderEpoch,
 				targetEnd:     row.TargetLogEnd,
+				grade:         row.Grade,
 			})
 		}
 	}
@@ -209,8 +238,8 @@ func translationsOfPlan(p *plan.Plan) (out []storedTranslation) {
 }
 
 func translationsOfState(s *statefile.State) (out []storedTranslation) {
-	for _, e := range s.Positions {
-		if !e.IsCertified || !isProved(e.Grade) || e.Target < 0 {
+	for i, e := range s.Positions {
+		if !e.IsCertified || !isProved(e.Grade) && e.Level != proof.Assumed || e.Target < 0 {
 			continue
 		}
 		ends := s.Index().Ends[kafka.TopicPartition{Topic: e.Topic, Partition: e.Partition}]
@@ -227,6 +256,8 @@ func translationsOfState(s *statefile.State) (out []storedTranslation) {
 			targetTopicID: e.TargetTopicID,
 			targetEpoch:   ends.TargetEpoch,
 			targetEnd:     ends.Target,
+			grade:         e.Grade,
+			entry:         &s.Positions[i],
 		})
 	}
 	return out

@@ -125,7 +125,7 @@ func (p *drafter) streamsOf(g *groupDraft) map[string]bool {
 		}
 	}
 	for _, topic := range stay.Topics {
-		if origin, isReplica := p.originName(topic, p.from.Alias); isReplica {
+		if origin, isReplica := p.flow.EffectiveReplicationPolicy().OriginOn(p.from.Alias, topic); isReplica {
 			topic = origin
 		}
 		streams[topic] = true

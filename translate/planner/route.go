@@ -128,7 +128,7 @@ func (p *drafter) findRoute(topic string) route {
 	if kept := p.storedTargetTopic(topic); kept != "" && p.to.LookupTopic(name).Absent() {
 		name, sure = kept, true
 	}
-	origin, isReturned := p.originName(topic, p.to.Alias)
+	origin, isReturned := f.EffectiveReplicationPolicy().OriginOn(p.to.Alias, topic)
 	switch {
 	case isReturned && p.sel.TranslatesReturnedTopics && p.to.LookupTopic(origin).Known():
 		return p.returnRoute(origin)
@@ -151,15 +151,6 @@ func (p *drafter) findRoute(topic string) route {
 		return route{exclusion: excludedWithoutTarget + p.to.Alias}
 	}
 	return route{target: name, flow: f, syncs: p.syncsOf(f, topic, false, name == topic)}
-}
-
-// originName returns the name that a remote topic has on the cluster that it was replicated from, if that is alias.
-// It finds none if the replication policy keeps names.
-func (p *drafter) originName(topic, alias string) (name string, isRemote bool) {
-	policy := p.flow.EffectiveReplicationPolicy()
-	source, _, _ := policy.TopicSource(topic)
-	name, isRemote, _ = policy.UpstreamTopic(topic)
-	return name, isRemote && source == alias && name != topic
 }
 
 // returnRoute leads from a topic that was replicated from the target back to its origin. Without the offset syncs of

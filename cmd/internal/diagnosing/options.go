@@ -83,10 +83,10 @@ func (o *Options) SetArguments(files []string) {
 
 // unusedProofsNote returns a function that says why a file confirms no offset. Without it, the report would advise
 // adding the file that the user has just added.
-func (o *Options) unusedProofsNote(name string) func(proofs int) {
-	return func(proofs int) {
+func (o *Options) unusedProofsNote(name string) func(hasProofs bool) {
+	return func(hasProofs bool) {
 		why := "its topics are not those that were read, or the target's partitions may have been truncated since"
-		if proofs == 0 {
+		if !hasProofs {
 			why = "it holds no proved offset"
 		}
 		fmt.Fprintf(o.Streams.Err, "note: %q confirms nothing: %s\n", name, why)

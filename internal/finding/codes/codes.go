@@ -88,6 +88,7 @@ const (
 	CommitMetadataTooLarge  Code = 315
 	TargetRewoundEveryPass  Code = 316
 	ReadsAnotherTopic       Code = 317
+	GroupHomeUnknown        Code = 318
 )
 
 // The accuracy of committed offsets.

@@ -26,6 +26,9 @@ func (c *collector) chooseTopics(flows []snapshot.Flow) {
 		for _, t := range topicsToRead(f, src, c.AllReplicatedTopics) {
 			src.needed[t] = true
 			src.needsStableOffset[t] = src.needsStableOffset[t] || committed
+			if origin, isReturned := p.OriginOn(f.Target, t); isReturned && dst.topics[origin] != nil {
+				dst.needed[origin] = true
+			}
 			if name, known := p.FormatRemoteTopic(f.Source, t); known {
 				dst.needed[name], dst.replicatedTopics[name], dst.needsStableOffset[name] = true, true, true
 				if dst.topics[name] == nil {

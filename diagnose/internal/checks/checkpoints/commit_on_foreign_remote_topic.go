@@ -17,6 +17,7 @@ import (
 var foreignRemoteTopic = check.Check{
 	Code:          codes.CommitOnForeignRemoteTopic,
 	RequiredFacts: finding.SourceGroups,
+	OptionalFacts: finding.OtherFlows | finding.TopicConfigs,
 }.OnFlow(findCommitsOnRemoteTopics)
 
 // findCommitsOnRemoteTopics reports groups on the source that consume topics replicated from the target. This flow
@@ -40,7 +41,9 @@ func findCommitsOnRemoteTopics(f *flow.Flow) check.Problem {
 			p.untranslated = cmp.Or(p.untranslated, untranslatedCheckpoint(f, g.ID, o))
 		}
 	}
-	if p.count == 0 {
+	isOnlyStandby := f.IsTwoWay() && len(f.ReturnedPartitions) == 0
+	isWorthNoting := p.count > 0 && !isOnlyStandby && findUnprotectedOffsets(f) == nil
+	if p.untranslated == nil && !isWorthNoting {
 		return nil
 	}
 	p.groups, p.topics = sortedSet(p.groups), sortedSet(p.topics)

@@ -8,6 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
@@ -20,24 +21,18 @@ var bothFlows = check.Check{
 }.OnGroup(findSyncInBothDirections)
 
 // findSyncInBothDirections reports a group whose offsets are synced in both directions (KAFKA-18995). Only one of the
-// two flows gets the finding: preferably the one that commits on the cluster where the group has members, or has had
-// some. The fix excludes the group from that flow.
+// two flows gets the finding: never the one that leads away from the group's home, since the fix excludes the group from it.
 func findSyncInBothDirections(f *flow.Flow, group string) check.Problem {
 	reverse := f.ReverseFlow()
 	if syncsGroup(f, group) != tristate.Yes || syncsGroup(reverse, group) != tristate.Yes {
 		return nil
 	}
-	runsOnTarget, runsOnSource := f.Dst.GroupHasMembers(group), reverse.Dst.GroupHasMembers(group)
-	isReportedHere := f.Name() <= reverse.Name()
-	if runsOnTarget != runsOnSource {
-		isReportedHere = runsOnTarget
-	} else if hasRunOnTarget := f.Dst.GroupHasRun(group); hasRunOnTarget != reverse.Dst.GroupHasRun(group) {
-		isReportedHere = hasRunOnTarget
-	}
-	if !isReportedHere {
+	home := f.ResidenceOf(group)
+	isReportedHere := home == residence.OnTarget || home != residence.OnSource && f.Name() <= reverse.Name()
+	if !isReportedHere || f.HasUnclearHome(group) {
 		return nil
 	}
-	return syncInBothDirections{flow: f, group: group, runsOnlyOnTarget: runsOnTarget && !runsOnSource}
+	return syncInBothDirections{flow: f, group: group}
 }
 
 // isTranslatedBothWays reports whether both this flow and its reverse flow translate the group's offsets. This is false
@@ -95,9 +90,8 @@ func syncsGroup(f *flow.Flow, group string) tristate.Value {
 }
 
 type syncInBothDirections struct {
-	flow             *flow.Flow
-	group            string
-	runsOnlyOnTarget bool
+	flow  *flow.Flow
+	group string
 }
 
 func (p syncInBothDirections) Finding() *finding.Finding {
@@ -108,10 +102,6 @@ func (p syncInBothDirections) Finding() *finding.Finding {
 			"group's offsets on %[2]s. If the group runs on %[4]s, the flow %[3]s may do the same there.",
 			f.Name(), f.Target, reverse.Name(), f.Source),
 		Bugs: []string{"KAFKA-18995", "KAFKA-19794"},
-	}
-	if p.runsOnlyOnTarget {
-		fd.Cause = fmt.Sprintf("the group runs on %s, yet the flow %s commits offsets for it there. Only %s should "+
-			"sync this group", f.Target, f.Name(), reverse.Name())
 	}
 	fd.Cause += ". Both flows write checkpoints for the group, and MirrorMaker 2 does not know which cluster is ahead"
 	fd.AddEvidence(f.Name(), p.offsetsText(f))

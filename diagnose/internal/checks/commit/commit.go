@@ -11,9 +11,9 @@ import (
 )
 
 var Checks = []check.Check{
-	syncDisabled, activeOnTarget, aheadOfCheckpoint, behindCheckpoint, movedAndRunning, movedAndStopped,
+	syncDisabled, activeOnTarget, aheadOfCheckpoint, behindCheckpoint, movedAndRunning, movedAndStopped, homeUnknown,
 	// Conflicts with other users of the group.
-	typeConflict, otherTypeConflict, activeOnBoth, bothFlows, twoFlows, renamed, rewound, otherTopic,
+	typeConflict, otherTypeConflict, activeOnBoth, bothFlows, towardsHome, twoFlows, renamed, rewound, otherTopic,
 	// Offsets that the broker expires, rejects or cannot serve.
 	expired, outOfRange, negativeOffset, metadataTooLarge, leaderEpoch,
 }

@@ -1,0 +1,92 @@
+package checkpoints
+
+import (
+	"cmp"
+	"fmt"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
+	"github.com/mm2doctor/mm2doctor/diagnose/repair"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+)
+
+var noStandbyOffset = check.Check{
+	Code:          codes.CommitOnForeignRemoteTopic,
+	OptionalFacts: finding.OtherFlows | finding.TopicConfigs,
+}.OnFlow(findUnprotectedOffsets)
+
+// findUnprotectedOffsets reports the groups that would not resume in the origin of a topic that came from the target.
+func findUnprotectedOffsets(f *flow.Flow) check.Problem {
+	p := unprotectedOffsets{}
+	for _, returned := range f.ReturnedPartitions {
+		d := outcome.DecideReturned(returned)
+		if !d.IsFault() || f.HasUnclearHome(returned.Row.Group) { // MM2D-318 asks for the home first
+			continue
+		}
+		p.groups = append(p.groups, returned.Row.Group)
+		if outcome.Rank(d.Outcome) > outcome.Rank(p.outcome) {
+			p.worst, p.outcome = returned.Row, d.Outcome
+		}
+	}
+	if len(p.groups) == 0 {
+		return nil
+	}
+	p.groups = sortedSet(p.groups)
+	return p
+}
+
+type unprotectedOffsets struct {
+	groups  []string
+	worst   flow.GroupPartition
+	outcome finding.FailoverOutcome // of worst
+}
+
+func (p unprotectedOffsets) Finding() *finding.Finding {
+	row, f := p.worst, p.worst.Flow
+	fd := &finding.Finding{
+		Slug:     slugs.NoStandbyOffset,
+		Severity: finding.Warning,
+		Subject:  finding.Subject{Group: row.Group, Topic: row.Topic},
+		Subjects: check.SubjectsFromGroupIDs(p.groups),
+		Cause: fmt.Sprintf("%s reads %s on %s, and would read %s on %s. MirrorMaker 2 never translates an offset that way (KIP-1098)",
+			row.Group, row.Topic, f.Source, row.TargetTopicName, f.Target),
+		Consequence: "After a failover, these groups resume there at an old offset, or where auto.offset.reset decides.",
+	}
+	switch {
+	case p.outcome == finding.OutcomeSkipsRecords:
+		fd.Cause += ". The group's offset there is too high, as after a drill or a rewind"
+		fd.Consequence = "After a failover, the group skips the records in between."
+	case p.outcome == finding.OutcomeRecordsMissing:
+		fd.Cause += ". Besides, " + outcome.DecideReturned(flow.ReturnedPartition{Row: row}).Resume.Why
+		fd.Consequence = "After a failover, the group misses the records that only " + row.Topic + " still has."
+	case f.HasFreshState():
+		fd.Cause += ". The state file has no usable offset for it"
+	case f.StateWrittenAt > 0:
+		fd.Cause += ". The state file was last written " + finding.FormatAge(f.Model.Snap.TakenAt-f.StateWrittenAt) + " ago"
+	}
+	fd.AddEvidence("groups", flow.JoinTruncated(p.groups, 5))
+	fd.Confirm(repair.DescribeGroupCommand(f.Src, row.Group), repair.DescribeGroupCommand(f.Dst, row.Group))
+	return fd
+}
+
+func (p unprotectedOffsets) Fixes(check.MergedFinding) []repair.Fix {
+	row, f := p.worst, p.worst.Flow
+	switch p.outcome {
+	case finding.OutcomeSkipsRecords:
+		text := "Rewind the group on " + f.Target + " with mm2doctor translate. You can undo the rewind."
+		return repair.KafkaFix(text, 0, repair.SetExactOffsetsSteps(f, []flow.GroupPartition{row}, "--allow-rewind")...)
+	case finding.OutcomeRecordsMissing:
+		text := fmt.Sprintf("Let the group catch up in %s before a failover, and keep %s on %s as long as its replica.", row.Topic, row.TargetTopicName, f.Target)
+		return repair.KafkaFix(text, 0, repair.ManualStep{Text: "see its lag", Command: repair.DescribeGroupCommand(f.Src, row.Group).Command})
+	}
+	args := repair.MM2DoctorInputArgs(f) + " --state-out " + finding.ShellQuote(cmp.Or(f.Model.StateFile, "state.json"))
+	save := repair.KafkaFix("Keep a state file, give it to diagnose too, and fail over with mm2doctor cutover.", 0,
+		repair.ManualStep{Text: "run this as a service; it writes nothing to Kafka", Command: "mm2doctor watch " + args})
+	follow := repair.KafkaFix("So that consumers can simply start on "+f.Target+", run mm2doctor follow instead of MirrorMaker 2's "+
+		"group offset sync, which would send its offsets back to "+f.Source+".", 0,
+		repair.ManualStep{Text: "set sync.group.offsets.enabled to false in both flows, then run this as a service", Command: "mm2doctor follow " + args})
+	return append(save, follow...)
+}

@@ -1,0 +1,102 @@
+package flow
+
+import (
+	"sort"
+
+	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+)
+
+// ReturnedPartition is a group's offset in a source topic that was replicated from the target, such as b.orders in a->b.
+// After a failover, the group reads the origin of that topic, orders on b. MirrorMaker 2 never translates an offset
+// that way (KIP-1098 is a proposal), so the row has no checkpoint, no offset syncs and no replication lag of its own.
+type ReturnedPartition struct{ Row GroupPartition }
+
+// Bounds returns the range that contains the group's correct offset in the origin, whose log end offset must be known.
+func (r ReturnedPartition) Bounds() *OffsetBounds {
+	row := r.Row
+	origin := row.TargetPartition().OrZero()
+	end := origin.End.OrZero()
+	b := &OffsetBounds{High: end, sourceOffset: row.SourceOffset().OrZero(), logStart: origin.Start.OrZero()}
+	if opposite := row.Flow.ReverseFlow(); opposite != nil {
+		b.narrowByOppositeSyncs(opposite.ResolveGroupPartition("", row.TargetTopicName, row.Part))
+	}
+	if stored, isStored := row.storedSafeOffset(b.sourceOffset); isStored {
+		b.raiseLow(stored, boundEvidence{what: "a stored proof"})
+	}
+	if row.Flow.Moves.HasReturned(row.Group) && row.WasConsumedOnTarget() {
+		b.raiseLow(row.TargetOffset().OrZero(), boundEvidence{what: "its own commit before its last move"})
+	}
+	b.High = max(b.High, b.Low)
+	b.ProvenHigh = b.High
+	compared := row.RecordComparison()
+	if compared != nil && compared.TargetOnly != nil {
+		b.lowKnown = false // the origin has records that never reached the group, which the offset syncs do not show
+	}
+	b.applyRecordComparison(compared, end)
+	return b
+}
+
+// narrowByOppositeSyncs reads the offset syncs of the origin from downstream to upstream.
+func (b *OffsetBounds) narrowByOppositeSyncs(origin GroupPartition) {
+	f, commit, summary := origin.Flow, b.sourceOffset, origin.SyncSummary().OrZero()
+	replicaEnd, isEndKnown := origin.TargetLogEndOffset()
+	if summary == nil || f.MayHaveSyncsOfOldTopic(origin.Topic) || summary.Newest.Upstream >= b.High || !isEndKnown || commit > replicaEnd {
+		return
+	}
+	syncs := origin.passCovering(summary.Newest.Upstream).syncs
+	next := sort.Search(len(syncs), func(i int) bool { return syncs[i].Downstream > commit })
+	above := syncstore.Sync{Upstream: b.High, Downstream: replicaEnd}
+	if next < len(syncs) {
+		above = syncs[next]
+	}
+	b.dense = origin.sourceOffsetsAreDense()
+	high := above.Upstream
+	if next > 0 {
+		below := syncs[next-1]
+		low := below.Upstream
+		hasExtraRecords := above.Downstream-below.Downstream > above.Upstream-below.Upstream
+		if !hasExtraRecords && !f.MayUseExactlyOnce() && origin.duplicateStats().noneBetween(below, above) {
+			// Each offset in between holds the replica of another record.
+			low, high = low+commit-below.Downstream, high-(above.Downstream-commit)
+		}
+		b.raiseLow(low, boundEvidence{"offset sync of " + f.Name(), &below})
+	}
+	if rewind := summary.LastRewind; rewind != nil { // the group may have got further in the earlier pass
+		high = max(high, rewind.Before.Upstream+rewind.After.Downstream-rewind.Before.Downstream)
+	}
+	b.High = min(b.High, high)
+}
+
+// FreshStateMs is the age up to which a state file counts as being kept current: ten rounds of watch.
+const FreshStateMs = 5 * 60_000
+
+// HasFreshState reports whether a state file of this flow was read, and is being kept current.
+func (f *Flow) HasFreshState() bool {
+	return f.StateWrittenAt > 0 && f.Model.Snap.TakenAt-f.StateWrittenAt <= FreshStateMs
+}
+
+var savedOffsetsCache Cache[map[rowID]*snapshot.SavedOffset]
+
+// Saved returns the offset that a failover with a fresh state file would set, or nil.
+func (r ReturnedPartition) Saved() *snapshot.SavedOffset {
+	row, f := r.Row, r.Row.Flow
+	byRow := savedOffsetsCache.PerFlow(f, func(f *Flow) map[rowID]*snapshot.SavedOffset {
+		out := map[rowID]*snapshot.SavedOffset{}
+		for i, s := range f.SavedOffsets {
+			out[rowID{s.Group, s.Topic, s.Partition}] = &f.SavedOffsets[i]
+		}
+		return out
+	})
+	saved := byRow[rowID{row.Group, row.Topic, row.Part}]
+	if saved == nil || !f.HasFreshState() {
+		return nil
+	}
+	commit := row.SourceOffset().OrZero()
+	isOutdated := saved.SourceOffset != commit && f.Model.Snap.TakenAt-saved.Time > FreshStateMs
+	wasRewoundSince := saved.SourceOffset > commit && saved.Time < f.Model.Snap.StartedAt
+	if isOutdated || wasRewoundSince {
+		return nil
+	}
+	return saved
+}
