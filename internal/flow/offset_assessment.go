@@ -97,6 +97,9 @@ func (row GroupPartition) assessByLogs(b *OffsetBounds, offset int64) OffsetAsse
 	if safe.Value() > b.logStart && row.SourcePartition().OrZero().MayBeTruncatedSince(row.SourceCommit().OrZero().LeaderEpoch) {
 		safe = safe.Assuming(proof.AssumeSourceNotTruncated)
 	}
+	if safe.Value() > max(b.logStart, proposal.Before.Offset) && row.MayHaveOutgrownOldSyncs() {
+		safe = safe.Assuming(proof.AssumeSyncsCurrent)
+	}
 	out.Safe, out.Grade = safe.Value(), safe.Grade()
 	// Only a rewind of replication makes an Obstacle. An offset that is simply too high lies above b.High.
 	isUnconsumed := settled.Obstacle != nil && settled.Obstacle.Kind == proof.Unconsumed

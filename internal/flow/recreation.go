@@ -1,6 +1,8 @@
 package flow
 
 import (
+	"slices"
+
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -186,4 +188,16 @@ func predatesTargetTopic(c snapshot.Checkpoint, first snapshot.Sync) bool {
 	}
 	isOlder := 0 < c.Time && c.Time < first.Time
 	return c.Upstream <= first.Upstream && isOlder
+}
+
+// MayHaveOutgrownOldSyncs reports whether another partition of the topic was once longer on the target. If the topic was
+// recreated, this one has grown past its old offset syncs, which then look valid.
+func (row GroupPartition) MayHaveOutgrownOldSyncs() bool {
+	f, target := row.Flow, row.TargetTopic().OrZero()
+	hasShrunk := func(p snapshot.Partition) bool {
+		traces := f.ResolveGroupPartition("", row.Topic, p.ID).Recreation()
+		return traces.BeyondTargetEnd != nil || traces.DownstreamRewind != nil
+	}
+	hasAnyShrunk := *row.partition.hasShrunkPartition.get(f, func() bool { return target != nil && slices.ContainsFunc(target.Partitions, hasShrunk) })
+	return hasAnyShrunk && !hasShrunk(snapshot.Partition{ID: row.Part})
 }

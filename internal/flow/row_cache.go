@@ -35,6 +35,7 @@ type topicData struct {
 	remote                   string
 	sourceTopic, targetTopic snapshot.Fact[*snapshot.Topic]
 	filter                   lazy[FilterDecision]
+	hasShrunkPartition       lazy[bool]
 	partitions               map[int32]*partitionData
 }
 

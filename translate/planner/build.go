@@ -32,7 +32,7 @@ func Build(draft *Draft, answers []TranslationResult, tool finding.ToolInfo) *pl
 	if draft.sel.Reverse {
 		p.Direction = "reverse"
 	}
-	draft.confirmedMaps, draft.shrunkByTopic = map[string]bool{}, map[string]map[int32]bool{}
+	draft.confirmedMaps = map[string]bool{}
 	answer := func(x *rowDraft) TranslationResult {
 		if x.lookupIndex >= 0 && x.lookupIndex < len(answers) {
 			return answers[x.lookupIndex]

@@ -54,7 +54,6 @@ type Draft struct {
 
 	// confirmedMaps holds the source topics for which a group's first unconsumed record was found in the topic that --topic-map names.
 	confirmedMaps map[string]bool
-	shrunkByTopic map[string]map[int32]bool // caches shrunkTargetPartitions
 }
 
 // groupDraft is a group of the plan while its offsets are being translated.

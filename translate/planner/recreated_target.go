@@ -20,25 +20,7 @@ func (d *Draft) mayRestOnOldTarget(x *rowDraft, t *TranslationResult, c *choice)
 	case t.hasRecordMatch(), c.basis == plan.ByState, d.sel.Reverse:
 		return false
 	}
-	// A partition that has the trace itself does not use its old offset syncs. The others may have grown past theirs.
-	shrunk := d.shrunkTargetPartitions(x.row)
-	return len(shrunk) > 0 && !shrunk[x.row.Partition]
-}
-
-// shrunkTargetPartitions returns the partitions of a row's topic whose offset syncs show that the target log was once longer.
-func (d *Draft) shrunkTargetPartitions(r *plan.Row) map[int32]bool {
-	if shrunk, isKnown := d.shrunkByTopic[r.Topic]; isKnown {
-		return shrunk
-	}
-	shrunk := map[int32]bool{}
-	for partition := range int32(partitionsOf(d.to, r.TargetTopic)) {
-		traces := d.flow.ResolveGroupPartition("", r.Topic, partition).Recreation()
-		if traces.BeyondTargetEnd != nil || traces.DownstreamRewind != nil {
-			shrunk[partition] = true
-		}
-	}
-	d.shrunkByTopic[r.Topic] = shrunk
-	return shrunk
+	return d.flow.ResolveGroupPartition("", x.row.Topic, x.row.Partition).MayHaveOutgrownOldSyncs()
 }
 
 // reportRecreatedTargets warns of the accepted offsets that may be those of an earlier target topic.
