@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -18,10 +19,13 @@ func summarizeOutcomes(r *finding.Report, budget int64) {
 		setSummaryText(s, "no group was checked, so the outcome of a failover is unknown", "; ", exclusionsText(r))
 		return
 	}
-	s.Duplicates, s.Unreplicated = finding.CountBetween(0, 0), finding.CountBetween(0, 0)
+	s.Duplicates, s.Unreplicated = finding.CountBetween(0, 0), unreplicatedRecords(r.Partitions)
 	waiting, unknown := 0, 0
 	for _, g := range r.Groups {
-		s.Duplicates, s.Unreplicated = s.Duplicates.Plus(g.Duplicates), s.Unreplicated.Plus(g.Unreplicated)
+		s.Duplicates = s.Duplicates.Plus(g.Duplicates)
+		if hasDeparted := g.Partitions == 0; hasDeparted {
+			s.Unreplicated = s.Unreplicated.Plus(g.Unreplicated)
+		}
 	}
 	for _, g := range groups {
 		if g.AwaitsOffset {
@@ -197,4 +201,33 @@ func exclusionsText(r *finding.Report) string {
 		return ""
 	}
 	return "excluded: " + strings.Join(left, "; ")
+}
+
+// unreplicatedRecords counts the unreplicated records of each partition once, however many groups wait for them.
+func unreplicatedRecords(rows []finding.PartitionResult) *finding.CountRange {
+	byPartition := map[subjectKey]*finding.CountRange{}
+	for i := range rows {
+		r := &rows[i]
+		if r.Outcome == finding.OutcomeExcluded || r.Resume == nil {
+			continue
+		}
+		key := subjectKey{flow: r.Flow, topic: r.Topic, part: r.Partition}
+		count := cmp.Or(r.Resume.Unreplicated, finding.CountAtLeast(0))
+		if other := byPartition[key]; other != nil && other != count {
+			count = largerCount(count, other)
+		}
+		byPartition[key] = count
+	}
+	sum := finding.CountBetween(0, 0)
+	for _, count := range byPartition {
+		sum.Add(count)
+	}
+	return sum
+}
+
+func largerCount(a, b *finding.CountRange) *finding.CountRange {
+	if a.Max == nil || b.Max == nil {
+		return finding.CountAtLeast(max(a.Min, b.Min))
+	}
+	return finding.CountBetween(max(a.Min, b.Min), max(*a.Max, *b.Max))
 }

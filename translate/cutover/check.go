@@ -261,7 +261,7 @@ func (r *route) diagnose(ctx context.Context, x *Readiness, v *inventory) ([]Obs
 			Text:           sum.Text,
 			ResumingGroups: sum.ResumingGroups,
 			Duplicates:     sum.Duplicates,
-			Unreplicated:   unreplicatedRecords(result.Report.Partitions),
+			Unreplicated:   sum.Unreplicated,
 		}
 		namesLoss := sum.Outcome == finding.OutcomeSkipsRecords || sum.Outcome == finding.OutcomeRecordsMissing
 		if !namesLoss && (sum.ResumingGroups == 0 || sum.ResumingGroups < sum.ExpectedGroups) {

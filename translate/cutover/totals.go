@@ -1,12 +1,9 @@
 package cutover
 
 import (
-	"cmp"
 	"strings"
 	"time"
 
-	"github.com/mm2doctor/mm2doctor/internal/finding"
-	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -138,34 +135,4 @@ func lastKnownLag(p *plan.Plan) *LastKnownLag {
 		return nil
 	}
 	return lag
-}
-
-// unreplicatedRecords counts the unreplicated records of one flow's partitions once, however many groups wait for them.
-// It returns nil if no group was evaluated.
-func unreplicatedRecords(rows []finding.PartitionResult) *finding.CountRange {
-	byPartition := map[kafka.TopicPartition]*finding.CountRange{}
-	for i := range rows {
-		r := &rows[i]
-		if r.Outcome == finding.OutcomeExcluded || r.Resume == nil {
-			continue
-		}
-		tp := kafka.TopicPartition{Topic: r.Topic, Partition: r.Partition}
-		count := cmp.Or(r.Resume.Unreplicated, finding.CountAtLeast(0))
-		byPartition[tp] = largerCount(count, cmp.Or(byPartition[tp], count))
-	}
-	if len(byPartition) == 0 {
-		return nil
-	}
-	sum := finding.CountBetween(0, 0)
-	for _, count := range byPartition {
-		sum.Add(count)
-	}
-	return sum
-}
-
-func largerCount(a, b *finding.CountRange) *finding.CountRange {
-	if a.Max == nil || b.Max == nil {
-		return finding.CountAtLeast(max(a.Min, b.Min))
-	}
-	return finding.CountBetween(max(a.Min, b.Min), max(*a.Max, *b.Max))
 }
