@@ -31,7 +31,7 @@ func (m Mirror) plan(ctx context.Context, positions []Position) (*plan.Plan, err
 	if err != nil {
 		return nil, err
 	}
-	ledgers, err := m.readLedgers()
+	saved, err := m.readState()
 	if err != nil {
 		return nil, fmt.Errorf("Mirror.StateFile: %w", err)
 	}
@@ -63,7 +63,7 @@ func (m Mirror) plan(ctx context.Context, positions []Position) (*plan.Plan, err
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrNotTranslated, err)
 	}
-	options := fetch.Options{CompareRecords: true, Budget: rest, Ledgers: ledgers}
+	options := fetch.Options{CompareRecords: true, Budget: rest, Ledgers: ledgersFor(saved, snap)}
 	answers, _, err := fetch.TranslateOffsets(ctx, []fetch.Cluster{source, target}, draft.OffsetsToTranslate(), options)
 	if err != nil {
 		return nil, err
@@ -71,8 +71,8 @@ func (m Mirror) plan(ctx context.Context, positions []Position) (*plan.Plan, err
 	return planner.Build(draft, answers, finding.ToolInfo{}), nil
 }
 
-// readLedgers returns nil without a state file.
-func (m Mirror) readLedgers() (*fetch.Ledgers, error) {
+// readState returns nil without a state file.
+func (m Mirror) readState() (statefile.Flows, error) {
 	if m.StateFile == "" {
 		return nil, nil
 	}
@@ -81,8 +81,21 @@ func (m Mirror) readLedgers() (*fetch.Ledgers, error) {
 		return nil, err
 	}
 	defer file.Close()
-	state, err := statefile.Read(file)
-	return fetch.LedgersOf(state), err
+	return statefile.ReadFlows(file)
+}
+
+// ledgersFor tells the flows of a state file apart by their cluster IDs, since a Mirror has no aliases.
+func ledgersFor(saved statefile.Flows, snap *snapshot.Snapshot) *fetch.Ledgers {
+	ids := map[string]string{}
+	for _, c := range snap.Clusters {
+		ids[c.Alias] = c.ID.OrZero()
+	}
+	for _, s := range saved {
+		if len(saved) == 1 || s.IsBetween(ids[snap.Flows[0].Source], ids[snap.Flows[0].Target]) {
+			return fetch.LedgersOf(s)
+		}
+	}
+	return nil
 }
 
 func (m Mirror) selection(positions []Position, fields search.RecordFields) (planner.Selection, error) {

@@ -67,7 +67,8 @@ func TestIdleGroupIsProvedInTheBackgroundAndStaysSo(t *testing.T) {
 		t.Errorf("%+v after %+v", got, r.Reading)
 	}
 	var metrics strings.Builder
-	if r.Reading.WriteMetrics(&metrics, "a->b"); !strings.Contains(metrics.String(), `mm2doctor_ledger_unread_bytes{flow="a->b"} 0`) {
+	WriteReadingMetrics(&metrics, map[string]Reading{"a->b": r.Reading})
+	if !strings.Contains(metrics.String(), `mm2doctor_ledger_unread_bytes{flow="a->b"} 0`) {
 		t.Error(metrics.String())
 	}
 

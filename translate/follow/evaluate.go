@@ -24,6 +24,7 @@ const manualRewindHint = "mm2doctor translate --allow-rewind --apply rewinds it"
 
 func (g *group) resetEvaluation(now time.Time) {
 	g.isDue, g.retryAt, g.status, g.planned = false, time.Time{}, GroupStatus{}, 0
+	g.logStarts = nil
 	if g.recheckAt.IsZero() || isTimeReached(g.recheckAt, now) {
 		g.recheckAt = now.Add(recheckEvery/2 + g.jitter(recheckEvery)).Truncate(recheckBatch)
 	}
@@ -66,7 +67,7 @@ func (f *Follower) evaluate(g *group, planned *plan.Group, found lookupResults, 
 			continue
 		}
 		*t = f.translationOf(g, r, a, now)
-		if blocked.State != "" {
+		if blocked.State != "" || !g.role.isWritten() {
 			continue
 		}
 		status, write := f.evaluateRow(g, r, a, t, now)
@@ -75,6 +76,10 @@ func (f *Follower) evaluate(g *group, planned *plan.Group, found lookupResults, 
 		}
 		if r.RefusalCode == codes.PlanWouldSkip && t.isCurrent {
 			status.worsen(unprovedStatus(r, t, write))
+		}
+		if withheld := f.withheldStatus(g, r); withheld.State != "" {
+			status.worsen(withheld)
+			write = false
 		}
 		g.status.worsen(status)
 		g.isDue = g.isDue || status.State == StateWaitingForReplication
@@ -85,6 +90,9 @@ func (f *Follower) evaluate(g *group, planned *plan.Group, found lookupResults, 
 	g.translations = slices.DeleteFunc(translations, func(t translation) bool { return t.Topic == "" })
 	g.planned = len(planned.Rows)
 	g.status = cmp.Or(blocked, g.status)
+	if !g.role.isWritten() {
+		g.status = f.unwrittenStatus(g)
+	}
 	if g.status.State != StateReadOrCommitFailed {
 		g.raised = nil
 	}

@@ -36,7 +36,12 @@ func (f *Follower) translateExcluded(ctx context.Context, groups []*group, now t
 
 func (g *group) exclude(places []translation, now time.Time) {
 	g.translations, g.isExcluded = places, len(places) > 0
-	if slices.ContainsFunc(places, func(t translation) bool { return !t.isCurrent || !t.isExactFor(t.Offset) }) {
+	g.retryIfInexact(now)
+}
+
+// retryIfInexact is for a group whose offsets are only saved, and whose status therefore causes no retry.
+func (g *group) retryIfInexact(now time.Time) {
+	if slices.ContainsFunc(g.translations, func(t translation) bool { return !t.isCurrent || !t.isExactFor(t.Offset) }) {
 		g.retryAt = now.Add(inexactRetryDelay)
 	}
 }

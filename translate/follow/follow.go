@@ -50,6 +50,13 @@ type Config struct {
 
 	SavedState *statefile.State // state of an earlier run; may be nil
 	SaveState  func(*statefile.State) error
+
+	// IsStateOnly is set if no offset will be written or shown, so that it does not matter where a group lives.
+	IsStateOnly bool
+	// IsOneOfSeveral is set if the process follows other flows too.
+	IsOneOfSeveral bool
+	// AddMoves adds the history of cutover to a snapshot. It may be nil.
+	AddMoves func(*snapshot.Snapshot)
 }
 
 // Journal records offset changes durably before they are committed.
@@ -77,6 +84,11 @@ type Follower struct {
 	ends    map[kafka.TopicPartition]statefile.LogEnds // last known log end offsets on both clusters, by source partition
 	notedAt map[noteKey]time.Time
 
+	isTwoWay bool
+	pair     *flow.Flow // the flow as this round has read it; nil unless isTwoWay
+	// namedOnTarget has the values of --group that the opposite flow's follower looks after.
+	namedOnTarget []string
+
 	isGroupNamed, isTopicNamed func(string) bool
 
 	rounds                 int
@@ -90,16 +102,19 @@ type Follower struct {
 
 // New returns a Follower in dry-run mode. It fails with a *plan.Refusal if the clusters do not match the flow or the state file.
 func New(c Config) (*Follower, error) {
-	views := flow.NewModel(c.InitialSnapshot).Flows
-	at := slices.IndexFunc(views, func(v *flow.Flow) bool { return v.Name() == c.Selection.Flow })
-	if at < 0 {
+	view := findFlow(c.InitialSnapshot, c.Selection.Flow)
+	if view == nil {
 		return nil, fmt.Errorf("there is no flow %s", c.Selection.Flow)
 	}
-	view := views[at]
 	f := &Follower{config: c, base: baseSnapshotOf(c.InitialSnapshot), mm2: mm2SyncOf(view), groups: map[string]*group{},
 		sourceTopics: map[string]string{}, ends: map[kafka.TopicPartition]statefile.LogEnds{},
 		notedAt: map[noteKey]time.Time{}, sampledAt: c.Now(), samplePause: minSamplePause,
 		source: newCluster(c.Source, c.InitialSnapshot, view.Source), target: newCluster(c.Target, c.InitialSnapshot, view.Target)}
+	isFollowedBothWays := c.IsOneOfSeveral && view.ReverseFlow() != nil
+	f.isTwoWay = (isFollowedBothWays || view.IsTwoWay()) && !c.IsStateOnly && c.Selection.TargetCandidates == nil
+	if isFollowedBothWays {
+		f.namedOnTarget = patternsWithGroupOn(view.Dst, c.Selection.Groups)
+	}
 	f.ledgers = fetch.LedgersOf(c.SavedState)
 	f.backlog.unread, f.backlog.inTurn = map[kafka.TopicPartition]unreadPartition{}, map[kafka.TopicPartition]int64{}
 	f.config.InitialSnapshot, f.config.SavedState = nil, nil
@@ -120,6 +135,15 @@ func New(c Config) (*Follower, error) {
 		return f, f.restore(c.SavedState)
 	}
 	return f, nil
+}
+
+func findFlow(s *snapshot.Snapshot, name string) *flow.Flow {
+	for _, v := range flow.NewModel(s).Flows {
+		if v.Name() == name {
+			return v
+		}
+	}
+	return nil
 }
 
 func compileNameFilter(patterns []string) (func(string) bool, error) {
@@ -152,6 +176,7 @@ func (f *Follower) runRound(ctx context.Context, r *Report) error {
 	if err != nil {
 		return err
 	}
+	r.Notes = f.assignRoles(r.StartedAt)
 	due := f.dueGroups(r.StartedAt)
 	p := &plan.Plan{}
 	if len(due) > 0 || f.rounds == 0 {
@@ -162,7 +187,8 @@ func (f *Follower) runRound(ctx context.Context, r *Report) error {
 	f.backlog.endTurn(r.StartedAt)
 	f.ledgers.Retain(f.target.has)
 	if f.rounds++; f.rounds == 1 {
-		r.Notes, r.HasUnmatchedName = f.startupNotes(p), slices.ContainsFunc(p.Findings, isUnmatchedName)
+		p.Findings = slices.DeleteFunc(p.Findings, f.isAboutGroupOfTarget)
+		r.Notes, r.HasUnmatchedName = append(f.startupNotes(p), r.Notes...), slices.ContainsFunc(p.Findings, isUnmatchedName)
 	}
 	r.Notes = append(r.Notes, f.topicNotes(p, due, r.StartedAt)...)
 	for _, g := range f.groups {

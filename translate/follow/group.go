@@ -47,6 +47,12 @@ type group struct {
 	// nor advances the group: it may have unread target-only records, or the operator may have rewound it on purpose.
 	hasFailedOver bool
 
+	// These are used only in a two-way flow.
+	role        role
+	onSource    sourceActivity
+	ranOnBothAt time.Time
+	logStarts   map[kafka.TopicPartition]int64 // of the target partitions for which the group has no commit on the source
+
 	isDue              bool
 	retryAt, recheckAt time.Time
 
@@ -150,7 +156,8 @@ func searchPartitions(n int, at func(int) (string, int32), topic string, partiti
 
 func (g *group) markReadFailed(err error) {
 	g.isRead, g.isDue, g.vanishedAt = false, true, time.Time{}
-	if isOutside := g.isExcluded || len(g.translations) == 0 && g.status.State == "" && !g.firstSeen.IsZero(); !isOutside && !g.status.State.isKeptWhileUnreadable() {
+	isOutside := g.isExcluded || !g.role.isWritten() || len(g.translations) == 0 && g.status.State == "" && !g.firstSeen.IsZero()
+	if !isOutside && !g.status.State.isKeptWhileUnreadable() {
 		g.status = failedStatus(err.Error(), wire.ErrorCodeOf(err).IsAuthorizationFailure())
 	}
 }
@@ -282,6 +289,8 @@ func (g *group) updateTimes(now time.Time) {
 	}
 }
 
+func (g *group) wasReadAt(now time.Time) bool { return g.isRead && g.lastSeen.Equal(now) }
+
 func (g *group) isPending() bool { return g.planned > 0 }
 
 // markCommitted records the offsets that the broker confirmed. The next poll reads them back.
@@ -300,8 +309,9 @@ func (g *group) markCommitted(rows []plan.Row, now time.Time) {
 		} else {
 			g.target = slices.Insert(g.target, at, value)
 		}
-		t := g.translationFor(r.Topic, r.Partition)
-		t.isCommitted, t.wasRewound, t.distance = true, false, r.Unreplicated+r.MaxDuplicates
+		if t := g.translationFor(r.Topic, r.Partition); t != nil { // a log start offset translates nothing
+			t.isCommitted, t.wasRewound, t.distance = true, false, r.Unreplicated+r.MaxDuplicates
+		}
 	}
 	g.planned = 0
 	g.updateTimes(now)

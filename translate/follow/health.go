@@ -31,7 +31,7 @@ func (r *Report) health() (worst health) {
 	switch {
 	case r.Err != nil:
 		return broken
-	case len(r.Groups) == 0:
+	case len(r.Groups)+r.groupsOfTarget == 0:
 		return unknown
 	case r.EvidenceLevels[proof.Unverified] > 0, r.suspectPartitions > 0:
 		worst = degraded

@@ -26,6 +26,8 @@ type EventLog struct {
 	JSON    bool
 	Verbose bool // log every commit, and do not limit similar lines
 	Quiet   bool // omit summaries and informational notes
+	// NamesFlow adds the flow to each line of text, for a Writer that several flows share.
+	NamesFlow bool
 
 	Err error
 
@@ -185,6 +187,8 @@ func (l *EventLog) logSummary(r *Report) {
 	}
 	text := fmt.Sprintf("%s: %s: %s; ", r.Flow, finding.CountWithNoun(len(r.Groups), "group"), strings.Join(words, ", "))
 	switch {
+	case len(r.Groups) == 0 && r.groupsOfTarget > 0:
+		text = r.Flow + ": no group to follow, since all live on the target"
 	case len(r.Groups) == 0:
 		text = r.Flow + ": no group to follow yet"
 	case r.DryRun:
@@ -209,6 +213,9 @@ func (l *EventLog) logSummary(r *Report) {
 func (l *EventLog) line(r *Report, e event, text string) {
 	e.Time, e.Flow, e.DryRun = r.StartedAt.UTC().Format(time.RFC3339), r.Flow, r.DryRun
 	if !l.JSON {
+		if l.NamesFlow && e.Event != "summary" { // a summary names it anyway
+			text = r.Flow + ": " + text
+		}
 		_, err := fmt.Fprintln(l.Writer, e.Time, strings.ReplaceAll(text, "\n", `\n`))
 		l.Err = cmp.Or(l.Err, err)
 		return

@@ -2,6 +2,7 @@ package follow
 
 import (
 	"context"
+	"maps"
 	"slices"
 	"time"
 
@@ -61,12 +62,22 @@ func (f *Follower) recordLogEnds(from, to kafka.TopicPartition, source, target i
 // logsInUse returns the log start and end offsets of the topics that the followed groups use on this cluster. It omits
 // partitions without a leader or with an error.
 func (c *cluster) logsInUse(ctx context.Context) map[kafka.TopicPartition]search.Bounds {
-	var queries []wire.ListOffsetsQuery
+	partitions := map[kafka.TopicPartition]bool{}
 	for topic := range c.inUse {
 		for _, p := range c.topics[topic].Partitions {
-			if !c.leaders[kafka.TopicPartition{Topic: topic, Partition: p.ID}].isMissing { // ListOffsets for a leaderless partition would stall the polling round
-				queries = append(queries, wire.ListOffsetsQuery{Topic: topic, Partition: p.ID, Timestamp: wire.EarliestTimestamp}, wire.ListOffsetsQuery{Topic: topic, Partition: p.ID, Timestamp: wire.LatestTimestamp})
-			}
+			partitions[kafka.TopicPartition{Topic: topic, Partition: p.ID}] = true
+		}
+	}
+	return c.logsOf(ctx, partitions)
+}
+
+func (c *cluster) logsOf(ctx context.Context, partitions map[kafka.TopicPartition]bool) map[kafka.TopicPartition]search.Bounds {
+	var queries []wire.ListOffsetsQuery
+	for _, tp := range slices.SortedFunc(maps.Keys(partitions), kafka.TopicPartition.Compare) {
+		if !c.leaders[tp].isMissing { // ListOffsets for a leaderless partition would stall the polling round
+			queries = append(queries,
+				wire.ListOffsetsQuery{Topic: tp.Topic, Partition: tp.Partition, Timestamp: wire.EarliestTimestamp},
+				wire.ListOffsetsQuery{Topic: tp.Topic, Partition: tp.Partition, Timestamp: wire.LatestTimestamp})
 		}
 	}
 	logs := map[kafka.TopicPartition]search.Bounds{}

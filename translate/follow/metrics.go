@@ -4,7 +4,9 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"maps"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -76,54 +78,119 @@ func (m *Monitor) healthProblem(t roundStats) string {
 	return ""
 }
 
+// Monitors has a Monitor for each flow of the process.
+type Monitors []*Monitor
+
+// Health reports whether the rounds of all flows keep completing, with a line for each.
+func (ms Monitors) Health() (text string, isHealthy bool) {
+	if len(ms) == 1 {
+		return ms[0].Health()
+	}
+	var lines []string
+	isHealthy = true
+	for _, m := range ms {
+		line, isFlowHealthy := m.Health()
+		lines, isHealthy = append(lines, m.Flow+": "+line), isHealthy && isFlowHealthy
+	}
+	return strings.Join(lines, "\n"), isHealthy
+}
+
+// flowStats is what one scrape shows of a flow.
+type flowStats struct {
+	roundStats
+	flow string
+	now  time.Time
+	isUp bool
+}
+
 // WriteMetrics writes the metrics in Prometheus' text format.
-func (m *Monitor) WriteMetrics(w io.Writer) {
-	t, now := m.current(), m.Now()
-	prometheus.Gauge(w, "follow_up", "1 while rounds keep completing successfully.").Add(prometheus.Bool(m.healthProblem(t) == ""), m.Flow)
-	prometheus.Counter(w, "follow_rounds_total", "Rounds.").Add(float64(t.rounds), m.Flow)
-	prometheus.Counter(w, "follow_failed_rounds_total", "Rounds that failed, wholly or in part.").Add(float64(t.failed), m.Flow)
-	prometheus.Counter(w, "follow_offsets_written_total", "Offsets committed on the target.").Add(float64(t.written), m.Flow)
-	if t.rounds == 0 {
+func (ms Monitors) WriteMetrics(w io.Writer) {
+	var flows []flowStats
+	readings := map[string]Reading{}
+	for _, m := range ms {
+		t := m.current()
+		flows = append(flows, flowStats{t, m.Flow, m.Now(), m.healthProblem(t) == ""})
+		if !t.lastSuccess.IsZero() {
+			readings[m.Flow] = t.last.Reading
+		}
+	}
+	write := func(family *prometheus.Family, value func(flowStats) float64) {
+		for _, t := range flows {
+			family.Add(value(t), t.flow)
+		}
+	}
+	write(prometheus.Gauge(w, "follow_up", "1 while rounds keep completing successfully."),
+		func(t flowStats) float64 { return prometheus.Bool(t.isUp) })
+	write(prometheus.Counter(w, "follow_rounds_total", "Rounds."),
+		func(t flowStats) float64 { return float64(t.rounds) })
+	write(prometheus.Counter(w, "follow_failed_rounds_total", "Rounds that failed, wholly or in part."),
+		func(t flowStats) float64 { return float64(t.failed) })
+	write(prometheus.Counter(w, "follow_offsets_written_total", "Offsets committed on the target."),
+		func(t flowStats) float64 { return float64(t.written) })
+	if flows = slices.DeleteFunc(flows, func(t flowStats) bool { return t.rounds == 0 }); len(flows) == 0 {
 		return
 	}
-	prometheus.Gauge(w, "follow_round_seconds", "How long the last round took.").Add(seconds(t.last.Duration), m.Flow)
-	if !t.lastSuccess.IsZero() {
-		t.last.Reading.WriteMetrics(w, m.Flow)
-	}
+	write(prometheus.Gauge(w, "follow_round_seconds", "How long the last round took."),
+		func(t flowStats) float64 { return seconds(t.last.Duration) })
+	WriteReadingMetrics(w, readings)
+	writeGroupTotals(w, flows)
+	writeUnhealthyGroups(w, flows)
+}
+
+func writeGroupTotals(w io.Writer, flows []flowStats) {
 	groups := prometheus.Gauge(w, "follow_groups", "Groups by their state on the target.")
-	for _, s := range states {
-		groups.Add(float64(t.last.CountGroupsInState(s)), m.Flow, "state", string(s))
+	for _, t := range flows {
+		for _, s := range states {
+			groups.Add(float64(t.last.CountGroupsInState(s)), t.flow, "state", string(s))
+		}
 	}
-	standby := slices.DeleteFunc(slices.Clone(t.last.Groups), func(g GroupReport) bool { return g.State == StateInUseOnTarget || g.State == StateFailedOver })
-	if len(standby) > 0 {
-		oldest := slices.MinFunc(standby, func(a, b GroupReport) int { return a.LastInSync.Compare(b.LastInSync) })
-		prometheus.Gauge(w, "follow_oldest_position_age_seconds", "Age of the oldest synced offset among groups that are not in use on the target.").
-			Add(seconds(now.Sub(oldest.LastInSync)), m.Flow)
-	}
-	unwell := slices.DeleteFunc(slices.Clone(t.last.Groups), func(g GroupReport) bool { return g.State.IsHealthy() || g.State == StateUnknown })
-	slices.SortStableFunc(unwell, func(a, b GroupReport) int { return cmp.Compare(b.State.rank(), a.State.rank()) })
-	unwell = unwell[:min(len(unwell), maxGroupSeries)]
-	age := prometheus.Gauge(w, "follow_group_age_seconds", "Time since an unhealthy group's target offsets were last in sync with the source.")
-	age.Declare()
-	for _, g := range unwell {
-		age.Add(seconds(now.Sub(g.LastInSync)), m.Flow, "group", g.ID, "state", string(g.State))
-	}
-	distance := prometheus.Gauge(w, "follow_group_distance_offsets",
-		"Distance between an unhealthy group's target offsets and its translated offsets; absent if unknown.")
-	distance.Declare()
-	for _, g := range unwell {
-		if g.OffsetDistance != unknownDistance {
-			distance.Add(float64(g.OffsetDistance), m.Flow, "group", g.ID, "state", string(g.State))
+	age := prometheus.Gauge(w, "follow_oldest_position_age_seconds", "Age of the oldest synced offset among groups that are not in use on the target.")
+	isOnTarget := func(g GroupReport) bool { return g.State == StateInUseOnTarget || g.State == StateFailedOver }
+	for _, t := range flows {
+		if standby := slices.DeleteFunc(slices.Clone(t.last.Groups), isOnTarget); len(standby) > 0 {
+			oldest := slices.MinFunc(standby, func(a, b GroupReport) int { return a.LastInSync.Compare(b.LastInSync) })
+			age.Add(seconds(t.now.Sub(oldest.LastInSync)), t.flow)
 		}
 	}
 }
 
-// WriteMetrics writes the metrics that follow and watch --state-out share.
-func (r Reading) WriteMetrics(w io.Writer, flow string) {
-	prometheus.Gauge(w, "ledger_unread_bytes", "Estimated size of the records below translated offsets that are still to be compared.").
-		Add(float64(r.UnreadBytes), flow)
-	prometheus.Counter(w, "ledger_compared_bytes_total", "Estimated size of the records that were compared in the background.").
-		Add(float64(r.ComparedBytes), flow)
+func writeUnhealthyGroups(w io.Writer, flows []flowStats) {
+	age := prometheus.Gauge(w, "follow_group_age_seconds", "Time since an unhealthy group's target offsets were last in sync with the source.")
+	age.Declare()
+	for _, t := range flows {
+		for _, g := range t.worstGroups() {
+			age.Add(seconds(t.now.Sub(g.LastInSync)), t.flow, "group", g.ID, "state", string(g.State))
+		}
+	}
+	distance := prometheus.Gauge(w, "follow_group_distance_offsets",
+		"Distance between an unhealthy group's target offsets and its translated offsets; absent if unknown.")
+	distance.Declare()
+	for _, t := range flows {
+		for _, g := range t.worstGroups() {
+			if g.OffsetDistance != unknownDistance {
+				distance.Add(float64(g.OffsetDistance), t.flow, "group", g.ID, "state", string(g.State))
+			}
+		}
+	}
+}
+
+func (t roundStats) worstGroups() []GroupReport {
+	unwell := slices.DeleteFunc(slices.Clone(t.last.Groups), func(g GroupReport) bool { return g.State.IsHealthy() || g.State == StateUnknown })
+	slices.SortStableFunc(unwell, func(a, b GroupReport) int { return cmp.Compare(b.State.rank(), a.State.rank()) })
+	return unwell[:min(len(unwell), maxGroupSeries)]
+}
+
+// WriteReadingMetrics writes the metrics that follow and watch --state-out share.
+func WriteReadingMetrics(w io.Writer, byFlow map[string]Reading) {
+	flows := slices.Sorted(maps.Keys(byFlow))
+	unread := prometheus.Gauge(w, "ledger_unread_bytes", "Estimated size of the records below translated offsets that are still to be compared.")
+	for _, flow := range flows {
+		unread.Add(float64(byFlow[flow].UnreadBytes), flow)
+	}
+	compared := prometheus.Counter(w, "ledger_compared_bytes_total", "Estimated size of the records that were compared in the background.")
+	for _, flow := range flows {
+		compared.Add(float64(byFlow[flow].ComparedBytes), flow)
+	}
 }
 
 func seconds(d time.Duration) float64 { return float64(d.Milliseconds()) / 1000 }

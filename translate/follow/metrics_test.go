@@ -16,7 +16,7 @@ func TestMonitor(t *testing.T) {
 		t.Helper()
 		w := httptest.NewRecorder()
 		if text, isHealthy := m.Health(); path == "/metrics" {
-			m.WriteMetrics(w)
+			Monitors{m}.WriteMetrics(w)
 		} else if isHealthy {
 			fmt.Fprintln(w, text)
 		} else {
@@ -51,7 +51,7 @@ func TestGroupMetricsAreDeclaredWithoutSeries(t *testing.T) {
 	m := &Monitor{Flow: "a->b", Interval: time.Second, Now: time.Now}
 	m.Observe(&Report{})
 	var out strings.Builder
-	m.WriteMetrics(&out)
+	Monitors{m}.WriteMetrics(&out)
 	for _, name := range []string{"age_seconds", "distance_offsets"} {
 		if !strings.Contains(out.String(), "# TYPE mm2doctor_follow_group_"+name+" gauge\n") {
 			t.Errorf("no %s in:\n%s", name, &out)

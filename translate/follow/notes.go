@@ -9,12 +9,45 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
 func isUnmatchedName(x finding.Finding) bool {
 	return x.Code == codes.GroupNotOnSource || x.Slug == slugs.NotCovered && x.Severity == finding.Error
+}
+
+func (f *Follower) isAboutGroupOfTarget(x finding.Finding) bool {
+	return x.Code == codes.GroupNotOnSource && slices.Contains(f.namedOnTarget, x.Subject.Group)
+}
+
+func patternsWithGroupOn(c *flow.Cluster, patterns []string) (found []string) {
+	for _, pattern := range patterns {
+		matches, err := flow.CompileNameMatcher([]string{pattern})
+		isMatch := func(g snapshot.Group) bool { return matches(g.ID) && !flow.IsDeadGroupWithoutOffsets(&g) }
+		if err == nil && slices.ContainsFunc(c.Groups().OrZero(), isMatch) {
+			found = append(found, pattern)
+		}
+	}
+	return found
+}
+
+// isLeftToReset reports whether a caveat names a followed group for which auto.offset.reset would decide.
+func (f *Follower) isLeftToReset(c plan.Caveat) bool {
+	if c.Kind != plan.CaveatProducerTopics && c.Kind != plan.CaveatUncommittedPartitions {
+		return false
+	}
+	return slices.ContainsFunc(c.Subjects, func(s plan.CaveatSubject) bool {
+		g := f.groups[s.Group]
+		_, hasLogStart := g.logStarts[kafka.TopicPartition{Topic: s.Topic}]
+		if c.Kind == plan.CaveatUncommittedPartitions {
+			hasLogStart = len(g.logStarts) > 0
+		}
+		return g.role.isWritten() && !hasLogStart
+	})
 }
 
 // startupNotes returns the lines that follow prints once, when it starts: whether MirrorMaker 2 commits offsets too,
@@ -65,7 +98,7 @@ func (f *Follower) topicNotes(p *plan.Plan, planned []*group, now time.Time) (ou
 		}
 	}
 	for _, c := range p.Caveats {
-		if c.Kind == plan.CaveatProducerTopics || c.Kind == plan.CaveatUncommittedPartitions {
+		if f.isLeftToReset(c) {
 			say(noteKey{caveat: c.Kind, topics: c.Subjects[0].Topic}, GroupStatus{Reason: c.Message})
 		}
 		if c.Kind == plan.CaveatUnreadRanges {
@@ -76,7 +109,7 @@ func (f *Follower) topicNotes(p *plan.Plan, planned []*group, now time.Time) (ou
 	for _, g := range planned {
 		for i := range g.translations {
 			switch at := &g.translations[i]; {
-			case at.Level != proof.Assumed || g.isExcluded:
+			case at.Level != proof.Assumed || g.isExcluded || !g.role.isWritten():
 			case plan.IsUnknowable(at.Grade): // normal in any log that retention has cut, so one line serves all topics
 				say(noteKey{slug: slugs.Assumed, assumptions: at.Assumptions},
 					GroupStatus{Reason: "some offsets are assumed only because the source has deleted older records"})

@@ -35,15 +35,13 @@ var notDescribed = &snapshot.UnknownReason{Code: "not-asked", Why: "follow does 
 func (f *Follower) newPlanDraft(sel planner.Selection, groups []*group, now time.Time) (*planner.Draft, error) {
 	sources, targets := make([]snapshot.Group, 0, len(groups)), make([]snapshot.Group, 0, len(groups))
 	for _, g := range groups {
-		// follow skips DescribeGroups on the source: whether a group has members there does not affect its translation.
+		// Whether a group has members on the source does not affect its translation.
 		source := snapshotGroup(g.id, wire.GroupDescription{ProtocolType: g.protocol}, g.source)
 		source.Type = snapshot.KnownFact(g.kind)
 		source.State = snapshot.UnknownFact[kafka.GroupState](notDescribed)
 		sources, targets = append(sources, source), append(targets, snapshotGroup(g.targetID, g.targetInfo, g.target))
 	}
 	slices.SortFunc(targets, func(a, b snapshot.Group) int { return cmp.Compare(a.ID, b.ID) })
-	s := f.base
-	s.StartedAt, s.TakenAt, s.Clusters = now.UnixMilli(), now.UnixMilli(), []snapshot.Cluster{f.source.snapshotWith(sources), f.target.snapshotWith(targets)}
 	sel.Now, sel.RefusePerPartition, sel.SkipMM2Translation, sel.AcceptsCostlySafeOffsets = "", true, true, true
 	sel.ReadsOnlyOwnSyncs = true
 	// Drop the mappings of idle groups and deleted topics: this round's snapshot omits them, so planner.NewDraft would reject them.
@@ -56,7 +54,14 @@ func (f *Follower) newPlanDraft(sel planner.Selection, groups []*group, now time
 	maps.DeleteFunc(sel.TopicMap, func(topic, to string) bool {
 		return !f.source.has(topic) || sel.TargetCandidates != nil && !f.target.has(to)
 	})
-	return planner.NewDraft(&s, sel)
+	return planner.NewDraft(f.snapshotWith(sources, targets, now), sel)
+}
+
+func (f *Follower) snapshotWith(sources, targets []snapshot.Group, now time.Time) *snapshot.Snapshot {
+	s := f.base
+	s.StartedAt, s.TakenAt = now.UnixMilli(), now.UnixMilli()
+	s.Clusters = []snapshot.Cluster{f.source.snapshotWith(sources), f.target.snapshotWith(targets)}
+	return &s
 }
 
 func snapshotGroup(id string, d wire.GroupDescription, offsets []wire.CommittedOffset) snapshot.Group {
@@ -150,6 +155,11 @@ func (f *Follower) plan(ctx context.Context, due []*group, now time.Time) (*plan
 	if err != nil {
 		return nil, err
 	}
+	starts, err := f.planLogStarts(ctx, due, now)
+	if err != nil {
+		return nil, err
+	}
+	var needed []plan.Group
 	for _, g := range due {
 		g.resetEvaluation(now)
 		g.isDue = slices.ContainsFunc(found.forGroup(g.id).answers, func(a planner.TranslationResult) bool { return a.WasNotReached() })
@@ -165,9 +175,18 @@ func (f *Follower) plan(ctx context.Context, due []*group, now time.Time) (*plan
 		default:
 			g.translations = nil
 		}
+		if !g.role.isWritten() {
+			g.retryIfInexact(now)
+			continue
+		}
+		if planned := groupIn(starts, g.id); planned != nil {
+			f.evaluateLogStarts(g, planned, now)
+			needed = append(needed, *planned)
+		}
 		f.evaluateUnplanned(g, before)
 		g.scheduleRetry(now)
 	}
+	addRows(p, needed)
 	p.Groups = slices.DeleteFunc(p.Groups, func(g plan.Group) bool { return len(g.Rows) == 0 })
 	return p, nil
 }

@@ -39,6 +39,7 @@ func (f *Follower) poll(ctx context.Context, now time.Time) (unlisted, err error
 	}
 	f.readSyncs(ctx, now)
 	positions := f.source.client.FetchCommittedOffsets(ctx, ids)
+	sourceStates := f.describeOnSource(ctx, watched)
 	f.trackSourceTopics(positions)
 	// readTopics also verifies the cluster ids, so call it before using any offsets from this round.
 	if err := f.readTopics(ctx, now); err != nil {
@@ -46,7 +47,7 @@ func (f *Follower) poll(ctx context.Context, now time.Time) (unlisted, err error
 	}
 	for _, g := range watched {
 		source, target := positions[g.id], targetOffsets[g.targetID]
-		err := cmp.Or(firstError(source), firstError(target), states[g.targetID].Err)
+		err := cmp.Or(firstError(source), firstError(target), states[g.targetID].Err, sourceStates[g.id].Err)
 		switch isGone := !g.isListed && len(source.Offsets) == 0; {
 		case err != nil:
 			g.markReadFailed(err)
@@ -56,10 +57,25 @@ func (f *Follower) poll(ctx context.Context, now time.Time) (unlisted, err error
 			delete(f.groups, g.id)
 			f.sorted = nil
 		default:
+			if f.isTwoWay {
+				g.observeSource(source.Offsets, sourceStates[g.id], now)
+			}
 			g.observe(source.Offsets, target.Offsets, states[g.targetID], now)
 		}
 	}
 	return list.Err(), nil
+}
+
+// describeOnSource returns nil for a one-way flow, in which the members on the source decide nothing.
+func (f *Follower) describeOnSource(ctx context.Context, groups []*group) map[string]wire.GroupDescription {
+	if !f.isTwoWay {
+		return nil
+	}
+	refs := make([]wire.GroupIDAndType, len(groups))
+	for i, g := range groups {
+		refs[i] = wire.GroupIDAndType{ID: g.id, Type: g.kind}
+	}
+	return f.source.client.DescribeGroups(ctx, refs)
 }
 
 // Idle groups take turns being read on the target. Each poll reads at least idleGroupsPerRound of them, and more if needed to read them all
@@ -74,7 +90,7 @@ func (f *Follower) groupsToPoll(ctx context.Context, now time.Time) (out []*grou
 		switch {
 		case f.isDue(g, now), !g.isListed:
 			out = append(out, g)
-		case g.status.State == "":
+		case g.status.State == "" && !f.isTwoWay:
 			outside = append(outside, g)
 		case f.active[g.targetID] != g.targetInfo.State.Active(), now.Sub(g.changedAt) < idlePeriod:
 			out = append(out, g)
@@ -124,6 +140,8 @@ func (f *Follower) trackListedGroups(listed []wire.ListedGroup) {
 	for _, l := range listed {
 		if g := f.group(l.ID); g != nil {
 			g.isListed, g.kind, g.protocol = true, l.Type, l.ProtocolType
+			hasStartedOrStopped := f.isTwoWay && l.State != "" && l.State.Active() != g.onSource.hasMembers
+			g.isDue = g.isDue || hasStartedOrStopped
 		}
 	}
 	// If two source groups map to one target group, put both in this round's plan, so that it detects and refuses the collision.
@@ -217,7 +235,7 @@ func (f *Follower) sortedGroups() []*group {
 
 func (f *Follower) dueGroups(now time.Time) (out []*group) {
 	for _, g := range f.sortedGroups() {
-		if g.isRead && g.lastSeen.Equal(now) && f.isDue(g, now) {
+		if g.wasReadAt(now) && f.isDue(g, now) {
 			out = append(out, g)
 		}
 	}

@@ -101,6 +101,7 @@ type Report struct {
 	Reading          Reading
 
 	isEvaluated       bool
+	groupsOfTarget    int                            // not in Groups, because they live on the target
 	suspectPartitions int                            // counted once for each group
 	grades            map[groupPartition]proof.Grade // how well each offset in Changes is proved
 }
@@ -146,6 +147,10 @@ func (f *Follower) summarise(r *Report) {
 	r.Groups, r.EvidenceLevels = make([]GroupReport, 0, len(f.groups)), map[proof.Level]int{}
 	for _, g := range f.sortedGroups() {
 		if g.status.State == "" {
+			if !g.role.isWritten() {
+				r.groupsOfTarget++
+				g.reportedStatus = GroupStatus{}
+			}
 			continue
 		}
 		for i := range g.translations {

@@ -65,7 +65,9 @@ func (f *Follower) unpairedTopicStatus(g *group) GroupStatus {
 func (f *Follower) orphanOffsetStatus(g *group) GroupStatus {
 	for _, o := range g.target {
 		topic := f.sourceTopics[o.Topic]
-		if _, isCommitted := findCommitted(g.source, topic, o.Partition); isCommitted || o.Offset <= 0 || int(o.Partition) >= len(f.source.topics[topic].Partitions) {
+		_, isCommitted := findCommitted(g.source, topic, o.Partition)
+		isAtLogStart := o.Offset <= g.logStarts[kafka.TopicPartition{Topic: o.Topic, Partition: o.Partition}]
+		if isCommitted || isAtLogStart || int(o.Partition) >= len(f.source.topics[topic].Partitions) {
 			continue
 		}
 		return GroupStatus{StateWouldSkipRecords, codes.PlanWouldSkip,

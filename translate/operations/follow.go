@@ -3,10 +3,12 @@ package operations
 import (
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/session"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot/collect"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
 	"github.com/mm2doctor/mm2doctor/translate/follow"
@@ -15,9 +17,30 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/planner"
 )
 
+// SessionsByFlow returns a fork of the session for each of its flows, as if --flow had selected that. A session without a
+// flow gives one fork too. The caller closes them.
+func SessionsByFlow(s *session.Session) (forks []*session.Session) {
+	flows := s.Request.Flows
+	if len(flows) <= 1 {
+		return []*session.Session{s.Fork()}
+	}
+	for i, f := range flows {
+		fork := s.Fork()
+		r := &fork.Request
+		r.Flows, r.UnselectedFlows = slices.Clone(flows[i:i+1]), slices.Concat(r.UnselectedFlows, flows[:i], flows[i+1:])
+		r.Clusters = slices.DeleteFunc(r.Clusters, func(c collect.Cluster) bool { return c.Alias != f.Source && c.Alias != f.Target })
+		forks = append(forks, fork)
+	}
+	return forks
+}
+
 // NewFollower takes one full snapshot and returns a Follower for the flow, which writes nothing until EnableCommits is called. It sets
 // c.Source, c.Target and c.InitialSnapshot. The session must be connected to live clusters.
 func (p *Planner) NewFollower(ctx context.Context, c follow.Config) (*follow.Follower, error) {
+	if selected := p.session.Request.Flows; !c.IsStateOnly {
+		p.session.IncludeReverseFlow(p.Flow) // its settings decide what may be written
+		defer func() { p.session.Request.Flows = selected }()
+	}
 	if err := p.takeSnapshot(ctx); err != nil {
 		return nil, err
 	}

@@ -33,7 +33,7 @@ type Options struct {
 	Reverse       bool               // failback: from the flow's target to its source
 	SourceLost    bool               // the source is never contacted
 	SavedSnapshot *snapshot.Snapshot // with SourceLost: a snapshot taken while the source was reachable; may be nil
-	EarlierState  *statefile.State   // without SourceLost: shows which target topics were recreated; may be nil
+	EarlierState  statefile.Flows    // without SourceLost: shows which target topics were recreated; may be nil
 
 	NoRecords   bool             // use offset syncs only, and fetch no user records
 	ByContent   bool             // find target topics and offsets by comparing records; works with any replicator
@@ -122,7 +122,7 @@ func (p *Planner) Plan(ctx context.Context, sel planner.Selection) (*plan.Plan, 
 
 func (p *Planner) fillSelection(sel *planner.Selection) {
 	sel.Flow, sel.Reverse, sel.SourceLost, sel.NoMirrorMaker = p.Flow.String(), p.opts.Reverse, p.opts.SourceLost, p.noMirrorMaker
-	sel.EarlierState = p.opts.EarlierState
+	sel.EarlierState = p.opts.EarlierState.Pick(sel.Flow)
 	sel.TranslatesReturnedTopics = p.session.IsLive() && !p.opts.NoRecords && p.opts.SavedSnapshot == nil
 }
 

@@ -4,7 +4,9 @@ import (
 	"context"
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/session"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 	"github.com/mm2doctor/mm2doctor/translate/fetch"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
@@ -33,4 +35,23 @@ func checkLogs(ctx context.Context, s *session.Session, alias string, logs map[p
 	reading, cancel := s.ContextWithDeadline(ctx)
 	defer cancel()
 	return fetch.CheckLogs(reading, client, logs)
+}
+
+// FlowsWithUnsavedOffsets takes a snapshot after AddStoredProofs. It returns the readable flows in which the state file
+// lacks a commit that MirrorMaker 2 does not translate.
+func FlowsWithUnsavedOffsets(snap *snapshot.Snapshot) (names []string) {
+	for _, f := range flow.NewModel(snap).Flows {
+		hasUnsavedOffset := func(g snapshot.Group) bool {
+			return slices.ContainsFunc(g.Offsets.OrZero(), func(o snapshot.CommittedOffset) bool {
+				if !f.IsReplicatedFromTarget(o.Topic) {
+					return false
+				}
+				return flow.ReturnedPartition{Row: f.ResolveGroupPartition(g.ID, o.Topic, o.Partition)}.Saved() == nil
+			})
+		}
+		if f.Dst.Groups().Known() && slices.ContainsFunc(f.Src.Groups().OrZero(), hasUnsavedOffset) {
+			names = append(names, f.Name())
+		}
+	}
+	return names
 }

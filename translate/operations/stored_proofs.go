@@ -27,7 +27,7 @@ import (
 // The first fields of a plan and of a state file, which mm2doctor always writes in this order.
 var (
 	planStart  = lazy.MustCompile(`^\W*"schemaVersion": ?\d+,\s*"tool": ?\{[^}]*\},\s*"command": ?"translate"`)
-	stateStart = lazy.MustCompile(`^\W*"schemaVersion": ?\d+,\s*"tool": ?"[^"]*",\s*"flow":`)
+	stateStart = lazy.MustCompile(`^\W*"schemaVersion": ?\d+,\s*"tool": ?"[^"]*",\s*"flows?":`)
 )
 
 // ProofFile is a plan, a journal of translate or a state file that a diagnosis takes as evidence.
@@ -197,13 +197,20 @@ func readEvidence(file io.Reader) (none storedEvidence, _ error) {
 		}
 		return storedEvidence{translations: translationsOfPlan(p)}, nil
 	default:
-		state, err := statefile.Read(r)
-		if err != nil {
-			return none, err
-		}
-		return storedEvidence{translations: translationsOfState(state), obstacles: obstaclesOfState(state), ledgers: state.Ledgers,
-			writtenAt: map[string]int64{state.Flow: state.WrittenAt}}, nil
+		flows, err := statefile.ReadFlows(r)
+		return evidenceOfState(flows), err
 	}
+}
+
+func evidenceOfState(flows statefile.Flows) storedEvidence {
+	e := storedEvidence{writtenAt: map[string]int64{}}
+	for _, s := range flows {
+		e.translations = append(e.translations, translationsOfState(s)...)
+		e.obstacles = append(e.obstacles, obstaclesOfState(s)...)
+		e.ledgers = append(e.ledgers, s.Ledgers...)
+		e.writtenAt[s.Flow] = s.WrittenAt
+	}
+	return e
 }
 
 func isProved(g proof.Grade) bool { return g.Level == proof.Proved || g.Level == proof.Bounded }

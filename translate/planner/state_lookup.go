@@ -98,8 +98,7 @@ func (d *Draft) restsOnRecreatedTarget(r *plan.Row, c *choice) bool {
 
 // isStateOfFlow reports whether a state file has the flow's name, or its clusters under other aliases.
 func (d *Draft) isStateOfFlow(s *statefile.State) bool {
-	hasIDs := s.SourceID != "" && s.TargetID != ""
-	return s.Flow == d.flow.Name() || hasIDs && s.SourceID == d.flow.Src.ID.OrZero() && s.TargetID == d.flow.Dst.ID.OrZero()
+	return s.Flow == d.flow.Name() || s.IsBetween(d.flow.Src.ID.OrZero(), d.flow.Dst.ID.OrZero())
 }
 
 // reportUnusedState says if EarlierState is of no help. That is no reason to refuse, since the source can still be read.

@@ -4,25 +4,24 @@ package statefile
 
 import (
 	"cmp"
-	"encoding/json"
 	"fmt"
 	"io"
 	"slices"
 
-	"github.com/mm2doctor/mm2doctor/internal/limit"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/translate/exactness"
-	"github.com/mm2doctor/mm2doctor/translate/jsonfile"
 )
 
 // Schema versions of state files. Version 2 adds PackedGroups, which a version 1 reader would miss. Version 3 adds FailedOver; an older
 // release of the follow command would wrongly advance the offsets of those groups. Version 4 adds Ledgers and Checksum.
+// Version 5 is a list of flows in version 4, and is written only if there are several.
 const (
-	Version         = 4
-	checksumVersion = 4
+	Version             = 4
+	checksumVersion     = 4
+	severalFlowsVersion = 5
 )
 
-// State is the content of a state file: each group's latest source offsets and their translations, saved while both clusters are reachable.
+// State is one flow of a state file: each group's latest source offsets and their translations, saved while both clusters are reachable.
 // If the source is lost, it is more exact than MirrorMaker 2's last checkpoint. Writers replace the file atomically.
 type State struct {
 	SchemaVersion int `json:"schemaVersion"`
@@ -114,6 +113,14 @@ func (p Entry) compare(o Entry) int {
 
 // Write writes the state as JSON, with Positions sorted. It does not change s.
 func (s *State) Write(w io.Writer) error {
+	text, err := s.encode()
+	if err != nil {
+		return err
+	}
+	return writeFlows(w, s.Tool, [][]byte{text})
+}
+
+func (s *State) encode() ([]byte, error) {
 	c := *s
 	c.SchemaVersion = Version
 	c.Positions = slices.SortedFunc(slices.Values(s.Positions), Entry.compare)
@@ -122,32 +129,21 @@ func (s *State) Write(w io.Writer) error {
 	}
 	text, err := c.textWithoutChecksum()
 	if err != nil {
-		return err
+		return nil, err
 	}
-	_, err = limit.State.Writer("", w).Write(withChecksum(text))
-	return err
+	return withChecksum(text), nil
 }
 
-// Read parses a state file. In the result all entries are in Positions, including those saved in packed form, sorted by
-// group, topic and partition.
-func Read(r io.Reader) (*State, error) {
-	var s State
-	var text []byte
-	tryDecode := func(plain []byte) bool {
-		text = plain
-		return s.tryDecode(plain)
-	}
-	if err := jsonfile.Decode(r, jsonfile.KindState, limit.State, Version, &s, tryDecode); err != nil {
-		return nil, err
-	}
+// verifyAndUnpack takes the text from which s was decoded.
+func (s *State) verifyAndUnpack(text []byte) error {
 	if err := s.verify(text); err != nil {
-		return nil, fmt.Errorf("the state file is damaged: %w", err)
+		return fmt.Errorf("the state file is damaged: %w", err)
 	}
 	if err := s.unpack(); err != nil {
-		return nil, err
+		return err
 	}
 	slices.SortStableFunc(s.Positions, Entry.compare)
-	return &s, nil
+	return nil
 }
 
 func (s *State) verify(text []byte) error {
@@ -162,9 +158,9 @@ func (s *State) verify(text []byte) error {
 	return nil
 }
 
-// tryDecode parses text into s, and reports whether it is a state file of a schema version that this release can read.
-func (s *State) tryDecode(text []byte) bool {
-	return json.Unmarshal(text, s) == nil && s.Positions != nil && s.SchemaVersion >= 1 && s.SchemaVersion <= Version
+// IsBetween reports whether the state is known to be about these clusters, whatever their aliases.
+func (s *State) IsBetween(sourceID, targetID string) bool {
+	return sourceID != "" && targetID != "" && s.SourceID == sourceID && s.TargetID == targetID
 }
 
 // IsExact reports whether the entry's target offset is the exact translation of its source offset, and not, for

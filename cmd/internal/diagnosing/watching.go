@@ -4,12 +4,15 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"io"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/cmd/internal/cli"
 	"github.com/mm2doctor/mm2doctor/diagnose"
 	"github.com/mm2doctor/mm2doctor/diagnose/engine"
+	"github.com/mm2doctor/mm2doctor/diagnose/watch"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/limit"
 	"github.com/mm2doctor/mm2doctor/internal/session"
@@ -42,6 +45,48 @@ func (o *Options) WatchedOptions() diagnose.Options {
 		}
 	}
 	return opts
+}
+
+// MaxRoundWait is how long a diagnosis waits for offsets to be translated. A round may spend 30 s on reading records.
+const MaxRoundWait = 45 * time.Second
+
+// AwaitingState returns opts for a diagnosis whose own process keeps the state file. If a snapshot has a commit that the
+// file lacks, it waits for one more round, instead of reporting a new group as unprotected.
+func AwaitingState(opts diagnose.Options, rounds *watch.Rounds) diagnose.Options {
+	addStored := opts.AddStoredProofs
+	opts.AddStoredProofs = func(ctx context.Context, s *session.Session, snap *snapshot.Snapshot) error {
+		if err := addStored(ctx, s, snap); err != nil {
+			return err
+		}
+		flows := operations.FlowsWithUnsavedOffsets(snap)
+		if len(flows) == 0 {
+			return nil
+		}
+		waiting, cancel := context.WithTimeout(ctx, MaxRoundWait)
+		defer cancel()
+		for _, flow := range flows {
+			rounds.Await(waiting, flow)
+		}
+		return addStored(ctx, s, snap)
+	}
+	return opts
+}
+
+// DefaultHistory returns a function that adds the moves in cutover's default directory to a snapshot. It reads them
+// afresh each time, and is safe for concurrent use.
+func DefaultHistory(notes io.Writer) func(*snapshot.Snapshot) {
+	var mu sync.Mutex
+	var waves *waveDirectory
+	return func(snap *snapshot.Snapshot) {
+		mu.Lock()
+		defer mu.Unlock()
+		if waves == nil {
+			waves = defaultWaveDirectory()
+		}
+		if waves != nil {
+			_, _ = waves.addMoves(snap, notes) // a default directory gives a note instead of an error
+		}
+	}
 }
 
 // keepLastValidSettings wraps load, which reads the settings file. The result calls load only if the file or the date

@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/cmd/internal/cmdline"
 	"github.com/mm2doctor/mm2doctor/cmd/internal/output"
 	"github.com/mm2doctor/mm2doctor/cmd/internal/planning"
+	"github.com/mm2doctor/mm2doctor/diagnose/watch"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/operations"
@@ -38,6 +39,7 @@ type followOptions struct {
 	Format      string
 
 	journalBytes int64
+	rounds       watch.Rounds
 }
 
 func New(s *term.Streams) *cobra.Command {
@@ -47,7 +49,8 @@ func New(s *term.Streams) *cobra.Command {
 		Use:   "follow [EVIDENCE...]",
 		Short: "Continuously sync exact group offsets to the target",
 		Long: `Reads the committed offsets on the source and moves each group on the target to the same record, every few seconds, until
-it is stopped. It can run alongside MirrorMaker 2's group offset sync, or replace it.
+it is stopped. It can run alongside MirrorMaker 2's group offset sync, or replace it. It covers all flows; where they lead
+both ways, each group is followed away from the cluster on which it lives.
 
 Groups with active consumers on the target are not changed. No group is rewound without --allow-rewind. Every write is
 journaled first, and follow rollback restores the offsets of an earlier time. --dry-run shows what would be written.
@@ -68,7 +71,6 @@ EVIDENCE is the same as for translate.`,
 	o.ConnectionFlags.AddConnectionFlags(c)
 	f := c.Flags()
 	cmdline.SetDefault(c, "timeout", followTimeout.String())
-	f.Lookup("flow").Usage += cli.SingleFlowUsage
 	f.Lookup("deadline").Hidden = true
 	f.BoolVar(&o.DryRun, "dry-run", false, "show what would be written; write nothing to Kafka")
 	f.BoolVar(&o.Once, "once", false, "run one round and exit; the exit code shows whether every group is healthy")

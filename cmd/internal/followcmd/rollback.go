@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -68,6 +69,8 @@ func runRollback(ctx context.Context, o *applying.PlanFileOptions, dir, to strin
 	old, err := journal.Open(dir)
 	if errors.Is(err, journal.ErrLocked) {
 		return problem.Wrap(problem.WriteRefused, err)
+	} else if dirs := journal.Subdirectories(dir); err != nil && len(dirs) > 0 {
+		return problem.Usagef("%s has a journal for each flow; roll back one at a time: %s", dir, strings.Join(dirs, ", "))
 	} else if err != nil {
 		return err
 	}

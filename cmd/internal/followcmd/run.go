@@ -4,7 +4,9 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"io"
 	"net"
+	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
@@ -24,6 +26,14 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/operations"
 )
 
+// followedFlow is one flow of the process. Each has its own rounds, so that a lost cluster delays no other flow.
+type followedFlow struct {
+	name     string
+	session  *session.Session
+	follower *follow.Follower
+	monitor  *follow.Monitor
+}
+
 func runFollow(ctx context.Context, o *followOptions) error {
 	if err := o.validate(); err != nil {
 		return err
@@ -34,7 +44,7 @@ func runFollow(ctx context.Context, o *followOptions) error {
 	}
 	defer unlock()
 	o.KnownStateFile = o.State
-	config, err := o.FollowerConfig(o.State)
+	config, saved, err := o.FollowerConfig(o.State)
 	if err != nil {
 		return err
 	}
@@ -43,40 +53,58 @@ func runFollow(ctx context.Context, o *followOptions) error {
 		return err
 	}
 	defer s.Close()
-	watched := s.Fork() // before planning changes the session
-	f, flow, err := o.NewFollower(ctx, s, config)
-	if err != nil {
-		return o.OfferFailover(s, err)
+	sessions := operations.SessionsByFlow(s)
+	config.IsOneOfSeveral, config.AddMoves = len(sessions) > 1, diagnosing.DefaultHistory(o.Streams.Err)
+	if config.IsOneOfSeveral && (len(o.GroupMap)+len(o.TopicMap) > 0 || o.MatchesByContent()) {
+		return problem.Usagef("--group-map, --topic-map, --by-content and --match describe one flow, but there are %d; add --flow", len(sessions))
+	}
+	flows := make([]followedFlow, len(sessions))
+	for i, own := range sessions {
+		defer own.Close()
+		f, name, err := o.NewFollower(ctx, own, config, saved)
+		if err != nil {
+			return o.OfferFailover(own, err)
+		}
+		flows[i] = followedFlow{name, own, f, &follow.Monitor{Flow: name, Interval: o.Interval, Now: o.Now}}
 	}
 	o.Streams.EndProgress()
-	monitor := &follow.Monitor{Flow: flow, Interval: o.Interval, Now: o.Now}
-	stop, err := o.serveAndWatch(ctx, watched, monitor)
+	stop, err := o.serveAndWatch(ctx, s.Fork(), flows)
 	if err != nil {
 		return err
 	}
 	defer stop()
 	if !o.DryRun {
-		j, err := o.enableWrites(ctx, s, f, flow)
-		if err != nil {
-			return err
+		for _, f := range flows {
+			j, err := o.enableWrites(ctx, f, o.journalDir(f.name, config.IsOneOfSeveral))
+			if err != nil {
+				return err
+			}
+			defer j.Close()
 		}
-		defer j.Close()
 	}
-	return o.runRounds(ctx, s, f, monitor)
+	return o.runFlows(ctx, flows)
 }
 
 // serveAndWatch serves follow's metrics if --listen is set. Unless --once is set, it then also diagnoses the session's
 // flows in the background, and serves the metrics and the page that the watch command would.
-func (o *followOptions) serveAndWatch(ctx context.Context, s *session.Session, monitor *follow.Monitor) (stop func(), err error) {
-	server := &watch.Server{WriteOwnMetrics: monitor.WriteMetrics, Health: monitor.Health}
+func (o *followOptions) serveAndWatch(ctx context.Context, s *session.Session, flows []followedFlow) (stop func(), err error) {
+	var monitors follow.Monitors
+	for _, f := range flows {
+		monitors = append(monitors, f.monitor)
+	}
+	server := &watch.Server{WriteOwnMetrics: monitors.WriteMetrics, Health: monitors.Health}
 	if o.Listen != "" && !o.Once && len(s.Flows()) > 0 {
 		s.Progress, s.Request.Progress = func(string) {}, func(string) {}
 		// Offset syncs alone are too coarse to confirm the offsets that follow commits, so the diagnosis compares
 		// records. That takes no extra ACLs, because follow must be allowed to read the records anyway.
 		d := &diagnosing.Options{CommonOptions: o.CommonOptions, Records: true, ReadBudget: o.ReadBudget}
+		diagnosis := d.WatchedOptions()
+		if o.State != "" {
+			diagnosis = diagnosing.AwaitingState(diagnosis, &o.rounds)
+		}
 		server.Watcher = watch.New(watch.Config{
 			Interval: watch.DefaultInterval,
-			Diagnose: d.WatchedOptions(),
+			Diagnose: diagnosis,
 			Now:      o.Now,
 			Sleep:    session.Sleep,
 			Open:     func(context.Context) (*session.Session, error) { return s, nil },
@@ -89,11 +117,30 @@ func (o *followOptions) serveAndWatch(ctx context.Context, s *session.Session, m
 	ctx, cancel := context.WithCancel(ctx)
 	var watching sync.WaitGroup
 	watching.Go(func() {
+		o.awaitRounds(ctx, flows)
 		if err := server.Watcher.Run(ctx); err != nil {
 			o.logf("the metrics lack lag and findings: %v", err)
 		}
 	})
 	return func() { stopServing(); cancel(); watching.Wait() }, nil
+}
+
+// awaitRounds keeps the first diagnosis from reporting the offsets that follow is about to write as missing.
+func (o *followOptions) awaitRounds(ctx context.Context, flows []followedFlow) {
+	ctx, cancel := context.WithTimeout(ctx, diagnosing.MaxRoundWait)
+	defer cancel()
+	for _, f := range flows {
+		o.rounds.Await(ctx, f.name)
+	}
+}
+
+// journalDir gives each flow its own journal, since a rollback writes to one cluster.
+func (o *followOptions) journalDir(flow string, isOneOfSeveral bool) string {
+	name := strings.NewReplacer("->", "-", "/", "_", `\`, "_").Replace(flow)
+	if o.Journal != "" && isOneOfSeveral {
+		return filepath.Join(o.Journal, name)
+	}
+	return cmp.Or(o.Journal, "mm2doctor-"+name+"-follow")
 }
 
 func (o *followOptions) logf(format string, args ...any) {
@@ -103,7 +150,8 @@ func (o *followOptions) logf(format string, args ...any) {
 }
 
 // enableWrites asks for confirmation, opens the journal and lets the follower commit offsets on the target.
-func (o *followOptions) enableWrites(ctx context.Context, s *session.Session, f *follow.Follower, flow string) (*journal.Journal, error) {
+func (o *followOptions) enableWrites(ctx context.Context, flow followedFlow, dir string) (*journal.Journal, error) {
+	s, f := flow.session, flow.follower
 	from, to := f.Clusters()
 	if err := o.Confirm(ctx, o.Streams, "This continuously commits offsets", to, s.KubernetesContextOf(to.Alias)); err != nil {
 		return nil, err
@@ -113,8 +161,7 @@ func (o *followOptions) enableWrites(ctx context.Context, s *session.Session, f 
 		return nil, err
 	}
 	cli.IgnoreClosedPipe()
-	dir := cmp.Or(o.Journal, "mm2doctor-"+strings.NewReplacer("->", "-", "/", "_", `\`, "_").Replace(flow)+"-follow")
-	j, err := journal.OpenForAppend(dir, journal.Header{Tool: cli.Tool(), Flow: flow, From: from, To: to}, o.journalBytes)
+	j, err := journal.OpenForAppend(dir, journal.Header{Tool: cli.Tool(), Flow: flow.name, From: from, To: to}, o.journalBytes)
 	if err != nil {
 		return nil, problem.Errorf(problem.WriteRefused, "%s: nothing is written without a journal: %w", codes.JournalUnwritable, err)
 	}
@@ -128,31 +175,65 @@ func (o *followOptions) enableWrites(ctx context.Context, s *session.Session, f 
 	return j, nil
 }
 
-// runRounds syncs the group offsets once per --interval. A signal is the normal way to stop it and is not an error.
-func (o *followOptions) runRounds(ctx context.Context, s *session.Session, f *follow.Follower, monitor *follow.Monitor) error {
-	events := term.NewEscapingWriter(term.NewWorkflowCommandGuard(o.Streams.Out))
-	outage := o.newSourceOutage(s, f, monitor.Flow)
-	last, err := f.Run(ctx, follow.LoopConfig{
-		Interval: o.Interval, Once: o.Once, Monitor: monitor, Clients: s.Clients,
-		Log:         &follow.EventLog{Writer: events, JSON: o.Format == "json", Verbose: o.Verbose, Quiet: o.Quiet},
+// runFlows syncs the group offsets once per --interval. A signal is the normal way to stop it and is not an error.
+func (o *followOptions) runFlows(ctx context.Context, flows []followedFlow) error {
+	events := &lockedWriter{out: term.NewEscapingWriter(term.NewWorkflowCommandGuard(o.Streams.Out))}
+	reports, errs := make([]*follow.Report, len(flows)), make([]error, len(flows))
+	var running sync.WaitGroup
+	for i, f := range flows {
+		log := &follow.EventLog{Writer: events, JSON: o.Format == "json", Verbose: o.Verbose, Quiet: o.Quiet, NamesFlow: len(flows) > 1}
+		running.Go(func() { reports[i], errs[i] = o.runRounds(ctx, f, log) })
+		if o.Once {
+			running.Wait() // keeps each flow's lines together
+		}
+	}
+	running.Wait()
+	if !o.Once && !slices.Contains(reports, nil) {
+		o.logf("stopped; the committed offsets remain on the target")
+	}
+	if err := cmp.Or(errs...); err != nil || !o.Once {
+		return err
+	}
+	all := combineReports(reports)
+	if all.HasUnmatchedName && !o.Quiet {
+		diagnosing.ReportUnknownGroup(ctx, o.Streams, flows[0].session, o.Groups, o.Reverse)
+	}
+	return onceExitError(all)
+}
+
+func (o *followOptions) runRounds(ctx context.Context, f followedFlow, log *follow.EventLog) (*follow.Report, error) {
+	outage := o.newSourceOutage(f.session, f.follower, f.name)
+	return f.follower.Run(ctx, follow.LoopConfig{
+		Interval: o.Interval, Once: o.Once, Monitor: f.monitor, Clients: f.session.Clients, Log: log,
 		LogRequired: o.DryRun && (o.Once || o.State == "" && o.Listen == ""),
 		Sleep: func(ctx context.Context, d time.Duration) error {
 			o.Streams.EndProgress()
-			_, isHealthy := monitor.Health()
+			_, isHealthy := f.monitor.Health()
 			outage.afterRound(ctx, isHealthy)
-			return o.Sleep(ctx, d)
+			return o.rounds.Pause(ctx, f.name, d, o.Sleep)
 		},
 	})
-	if last != nil && !o.Once {
-		o.logf("stopped; the committed offsets remain on the target")
+}
+
+type lockedWriter struct {
+	mu  sync.Mutex
+	out io.Writer
+}
+
+func (w *lockedWriter) Write(line []byte) (int, error) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.out.Write(line)
+}
+
+// combineReports returns what decides the exit code. A --group or --topic need not match in every flow.
+func combineReports(reports []*follow.Report) *follow.Report {
+	all := &follow.Report{DryRun: reports[0].DryRun, HasUnmatchedName: true}
+	for _, r := range reports {
+		all.Groups, all.Changes = append(all.Groups, r.Groups...), append(all.Changes, r.Changes...)
+		all.Err, all.HasUnmatchedName = cmp.Or(all.Err, r.Err), all.HasUnmatchedName && r.HasUnmatchedName
 	}
-	if err == nil && o.Once {
-		if last.HasUnmatchedName && !o.Quiet {
-			diagnosing.ReportUnknownGroup(ctx, o.Streams, s, o.Groups, o.Reverse)
-		}
-		return onceExitError(last)
-	}
-	return err
+	return all
 }
 
 // onceExitError returns the exit status of follow --once. The exit codes mean the same as for the translate command.

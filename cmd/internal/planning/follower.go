@@ -3,12 +3,13 @@ package planning
 import (
 	"context"
 	"os"
+	"slices"
 
 	"github.com/mm2doctor/mm2doctor/cmd/internal/cli"
 	"github.com/mm2doctor/mm2doctor/cmd/internal/cmdline"
-	"github.com/mm2doctor/mm2doctor/internal/disk"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/session"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/follow"
 	"github.com/mm2doctor/mm2doctor/translate/operations"
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
@@ -17,25 +18,47 @@ import (
 // FollowBudget is the default --read-budget for one round of follow.
 const FollowBudget = "auto,30s"
 
-// FollowerConfig builds the follower configuration from the flags and the state file. An invalid state file is an error, so that an unrelated file
-// is never overwritten.
-func (o *Options) FollowerConfig(stateFile string) (c follow.Config, err error) {
+// FollowerConfig builds the configuration that the followers of all flows share. An invalid state file is an error, so
+// that an unrelated file is never overwritten.
+func (o *Options) FollowerConfig(stateFile string) (c follow.Config, saved statefile.Flows, err error) {
 	c = follow.Config{Tool: cli.Tool(), Now: o.Now}
 	if c.FetchOptions.Budget, err = cmdline.ParseBudget(o.ReadBudget); err != nil || stateFile == "" {
-		return c, err
+		return c, nil, err
 	}
-	c.SaveState = func(s *statefile.State) error { return disk.WriteAtomic(stateFile, s.Write) }
-	if info, err := os.Stat(stateFile); err != nil || info.Size() == 0 {
-		return c, nil
+	if saved, err = ReadKeptState(stateFile); err != nil {
+		return c, nil, err
 	}
-	if c.SavedState, err = readStateFile(stateFile); err != nil {
-		return c, problem.Usagef("--state-out %s: %v; the file was not changed: specify another file, or remove it", stateFile, err)
-	}
-	return c, nil
+	writer, err := statefile.NewWriter(stateFile, saved)
+	c.SaveState = writer.Save
+	return c, saved, err
 }
 
-// NewFollower returns the follower, which syncs group offsets to the target in rounds, and the name of its flow.
-func (o *Options) NewFollower(ctx context.Context, s *session.Session, c follow.Config) (*follow.Follower, string, error) {
+// ReadKeptState reads the file of --state-out, which need not exist yet.
+func ReadKeptState(path string) (statefile.Flows, error) {
+	if info, err := os.Stat(path); err != nil || info.Size() == 0 {
+		return nil, nil
+	}
+	saved, err := readStateFile(path)
+	if err != nil {
+		return nil, problem.Usagef("--state-out %s: %v; the file was not changed: specify another file, or remove it", path, err)
+	}
+	return saved, nil
+}
+
+// SaveState replaces one flow of a state file, and keeps the others. A file that cannot be read is replaced as a whole.
+func SaveState(path string, s *statefile.State) error {
+	saved, _ := ReadKeptState(path)
+	isReplaced := func(old *statefile.State) bool { return old.Flow == s.Flow || old.IsBetween(s.SourceID, s.TargetID) }
+	writer, err := statefile.NewWriter(path, slices.DeleteFunc(saved, isReplaced))
+	if err != nil {
+		return err
+	}
+	return writer.Save(s)
+}
+
+// NewFollower takes one of operations.SessionsByFlow. It returns the follower, which syncs group offsets to the target in
+// rounds, and the name of its flow.
+func (o *Options) NewFollower(ctx context.Context, s *session.Session, c follow.Config, saved statefile.Flows) (*follow.Follower, string, error) {
 	if !s.IsLive() {
 		return nil, "", problem.Usagef("follow needs live clusters, but the input is a snapshot; specify the configuration, or --source and --target")
 	}
@@ -46,6 +69,13 @@ func (o *Options) NewFollower(ctx context.Context, s *session.Session, c follow.
 	if c.Selection, err = o.planSelection(); err != nil {
 		return nil, "", err
 	}
+	// The follower refuses the state of another flow. But a flow may join the file of the others in its process.
+	name := planner.Flow.String()
+	c.SavedState = saved.Pick(name)
+	isSaved := func(f snapshot.Flow) bool { return saved.Find(f.Name()) != nil }
+	if c.IsOneOfSeveral && slices.ContainsFunc(s.Request.UnselectedFlows, isSaved) {
+		c.SavedState = saved.Find(name)
+	}
 	f, err := planner.NewFollower(ctx, c)
-	return f, planner.Flow.String(), err
+	return f, name, err
 }

@@ -69,9 +69,9 @@ type Options struct {
 	// SavesState is set if the plan will be saved as a state file.
 	SavesState bool
 
-	ledgers      *fetch.Ledgers   // nil unless a state file is read or saved
-	earlierState *statefile.State // nil unless a state file is read while the source is reachable
-	snapshotFile string           // stands in for a lost source cluster
+	ledgers      *fetch.Ledgers  // nil unless a state file is read or saved
+	earlierState statefile.Flows // nil unless a state file is read while the source is reachable
+	snapshotFile string          // stands in for a lost source cluster
 }
 
 // MatchesByContent reports whether the flags request translation by record content alone, without offset syncs.

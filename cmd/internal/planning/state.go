@@ -7,9 +7,11 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"strings"
 
 	"github.com/mm2doctor/mm2doctor/cmd/internal/cli"
 	"github.com/mm2doctor/mm2doctor/internal/input"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/fetch"
@@ -38,26 +40,65 @@ func (o *Options) TakeStateArgument() error {
 
 // ReadState reads the file of --state, or else the one that the settings file names, and keeps its ledgers for
 // PlannerOptions. It returns the state only with --source-lost, since its offsets are stale while the source lives.
-func (o *Options) ReadState(settings string) (state *statefile.State, err error) {
+func (o *Options) ReadState(settings string) (_ *statefile.State, err error) {
 	if err := o.TakeStateArgument(); err != nil {
 		return nil, err
 	}
+	var saved statefile.Flows
 	if o.StateIn != "" {
-		state, err = o.readGivenState()
+		saved, err = o.readGivenState()
 	} else if path := cli.ConfiguredStateFile(settings, o.Streams.Err); path != "" && !o.Reverse {
-		state, err = o.readConfiguredState(path, cmp.Or(settings, cli.SettingsFile))
+		saved, err = o.readConfiguredState(path, cmp.Or(settings, cli.SettingsFile))
 	}
-	if o.ledgers == nil && (state != nil || o.SavesState) {
-		o.ledgers = fetch.LedgersOf(state)
+	candidates := o.flowsToUse(saved)
+	if o.ledgers == nil && (saved != nil || o.SavesState) {
+		o.ledgers = &fetch.Ledgers{}
+		for _, s := range candidates {
+			o.ledgers.Restore(s.Ledgers)
+		}
 	}
-	if !o.SourceLost {
-		o.KnownStateFile, o.earlierState = cmp.Or(o.KnownStateFile, o.StateIn), state
-		return nil, err
+	switch {
+	case !o.SourceLost:
+		o.KnownStateFile, o.earlierState = cmp.Or(o.KnownStateFile, o.StateIn), saved
+	case len(candidates) == 1:
+		return candidates[0], nil
+	case len(candidates) > 1:
+		return nil, o.lostClusterUnknown(candidates)
 	}
-	return state, err
+	return nil, err
 }
 
-func (o *Options) readGivenState() (*statefile.State, error) {
+// flowsToUse returns the state that leads away from the cluster which the groups leave, or all if no flag names that.
+func (o *Options) flowsToUse(saved statefile.Flows) statefile.Flows {
+	if len(o.Flows) != 1 || len(saved) == 0 {
+		return saved
+	}
+	id := o.namedFlow()
+	if o.Reverse && saved.Find(id.Reversed().String()) != nil {
+		id = id.Reversed()
+	}
+	return statefile.Flows{saved.Pick(id.String())}
+}
+
+func (o *Options) namedFlow() mm2.FlowID {
+	name, _ := input.ParseFlowFlag(o.Flows[0]) // opening the session reports an invalid one
+	return mm2.ParseFlowID(name)
+}
+
+func (o *Options) lostClusterUnknown(saved statefile.Flows) error {
+	var choices []string
+	for _, s := range saved {
+		id := mm2.ParseFlowID(s.Flow)
+		lost := id.Source
+		if o.Reverse {
+			id = id.Reversed()
+		}
+		choices = append(choices, fmt.Sprintf("--flow %s if %s is lost", id.FlagValue(), lost))
+	}
+	return problem.Usagef("the state file holds %d flows; add %s", len(saved), strings.Join(choices, ", or "))
+}
+
+func (o *Options) readGivenState() (statefile.Flows, error) {
 	state, err := readStateFile(o.StateIn)
 	switch {
 	case err == nil:
@@ -72,14 +113,14 @@ func (o *Options) readGivenState() (*statefile.State, error) {
 
 // readConfiguredState goes on without a file that is not written yet or is about another flow, and, while the source
 // lives, without one that cannot be read.
-func (o *Options) readConfiguredState(path, settings string) (*statefile.State, error) {
+func (o *Options) readConfiguredState(path, settings string) (statefile.Flows, error) {
 	state, err := readStateFile(path)
 	switch {
 	case err != nil && o.SourceLost && !errors.Is(err, fs.ErrNotExist):
 		return nil, problem.Usagef("%s, the state file in %s: %v; pass another copy with --state, or rename the file to fail over without it: %s",
 			path, settings, err, withoutState)
-	case err == nil && len(o.Flows) == 1 && input.FormatFlowFlag(o.Flows[0]) != input.FormatFlowFlag(state.Flow):
-		err = fmt.Errorf("it is for flow %s", state.Flow)
+	case err == nil && len(o.Flows) == 1 && state.Find(o.namedFlow().String()) == nil:
+		err = fmt.Errorf("it is for flow %s", state[0].Flow)
 	case err == nil:
 		o.KnownStateFile = cmp.Or(o.KnownStateFile, path)
 		return state, nil
@@ -88,11 +129,11 @@ func (o *Options) readConfiguredState(path, settings string) (*statefile.State, 
 	return nil, nil
 }
 
-func readStateFile(path string) (*statefile.State, error) {
+func readStateFile(path string) (statefile.Flows, error) {
 	file, err := os.Open(path)
 	if err != nil {
 		return nil, err
 	}
 	defer file.Close()
-	return statefile.Read(file)
+	return statefile.ReadFlows(file)
 }

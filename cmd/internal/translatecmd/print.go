@@ -69,7 +69,7 @@ func (o *translateOptions) saveFiles(m *planning.Result) error {
 		// Do not overwrite a complete state file with a partial one: it is needed most when the source is failing.
 		fmt.Fprintf(o.Streams.Err, "%s was not updated, because some data could not be read; specify a new file to save the partial state\n", o.StateOut)
 	} else if o.StateOut != "" {
-		if err := disk.WriteAtomic(o.StateOut, operations.StateOf(m.Plan, m.Ledgers).Write); err != nil {
+		if err := planning.SaveState(o.StateOut, operations.StateOf(m.Plan, m.Ledgers)); err != nil {
 			return problem.Usagef("--state-out: %v", err)
 		}
 		if !o.Quiet {

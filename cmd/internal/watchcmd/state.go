@@ -4,76 +4,96 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"sync/atomic"
+	"maps"
+	"slices"
+	"sync"
 	"time"
 
+	"github.com/mm2doctor/mm2doctor/cmd/internal/cli"
 	"github.com/mm2doctor/mm2doctor/cmd/internal/cmdline"
 	"github.com/mm2doctor/mm2doctor/cmd/internal/planning"
 	"github.com/mm2doctor/mm2doctor/diagnose/watch"
-	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/prometheus"
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/translate/follow"
+	"github.com/mm2doctor/mm2doctor/translate/operations"
 )
 
 // stateKeeper keeps the file of watch --state-out up to date. It translates the group offsets at every interval, as the
-// follow command does, but commits nothing.
+// follow command does, but commits nothing. Each flow has its own rounds, so that a lost cluster delays no other flow.
 type stateKeeper struct {
 	watch    *watchOptions
 	planning *planning.Options
+	config   follow.Config
 	log      *watch.Log
+	rounds   watch.Rounds
 
-	status  atomic.Pointer[stateStatus]    // nil until the first round has ended
-	reading atomic.Pointer[follow.Reading] // nil until a round has succeeded
+	mu       sync.Mutex
+	statuses map[string]stateStatus    // by flow, once its first round has ended
+	readings map[string]follow.Reading // by flow, once a round has succeeded
 }
 
 type stateStatus struct {
-	flow      string
 	isFailing bool
-	savedAt   time.Time // zero if the file was never saved
+	savedAt   time.Time // zero if the flow was never saved
 }
 
-func newStateKeeper(o *watchOptions, log *watch.Log) (*stateKeeper, error) {
-	k := &stateKeeper{
+func newStateKeeper(o *watchOptions, log *watch.Log) (k *stateKeeper, err error) {
+	k = &stateKeeper{
 		watch:    o,
 		planning: &planning.Options{CommonOptions: o.CommonOptions, ReadBudget: planning.FollowBudget},
 		log:      log,
+		statuses: map[string]stateStatus{},
+		readings: map[string]follow.Reading{},
 	}
 	if o.ReadBudget != cmdline.DefaultBudget {
 		k.planning.ReadBudget = o.ReadBudget
 	}
-	_, err := k.planning.FollowerConfig(o.State) // fail at startup if the file exists but is not a state file
+	k.config, _, err = k.planning.FollowerConfig(o.State)
+	k.config.IsStateOnly = true
 	return k, err
 }
 
-func (k *stateKeeper) open(ctx context.Context) (*session.Session, error) {
-	s, err := k.watch.open(ctx)
-	if err == nil && len(s.Flows()) > 1 {
-		s.Close()
-		return nil, problem.Usagef("--state-out keeps the offsets of one flow, and there are %d; add --flow, and run watch once for each", len(s.Flows()))
+func (k *stateKeeper) run(ctx context.Context, all *session.Session) {
+	sessions := operations.SessionsByFlow(all)
+	k.config.IsOneOfSeveral = len(sessions) > 1
+	k.forgetRemovedFlows(sessions)
+	var flows sync.WaitGroup
+	for _, s := range sessions {
+		flows.Go(func() {
+			defer s.Close()
+			for name := cli.OnlyFlowName(s); ctx.Err() == nil; {
+				if err := k.runRounds(ctx, s); ctx.Err() == nil {
+					k.report(name, &follow.Report{Err: err})
+					_ = k.rounds.Pause(ctx, name, k.watch.Interval, k.watch.Sleep) // the loop ends if ctx does
+				}
+			}
+		})
 	}
-	return s, err
+	flows.Wait()
 }
 
-func (k *stateKeeper) run(ctx context.Context, s *session.Session) {
-	for ctx.Err() == nil {
-		if err := k.runRounds(ctx, s); ctx.Err() == nil {
-			k.report(flowNameOf(s), err)
-			_ = k.watch.Sleep(ctx, k.watch.Interval) // the loop ends if ctx does
+func (k *stateKeeper) forgetRemovedFlows(sessions []*session.Session) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	for name := range k.statuses {
+		if !slices.ContainsFunc(sessions, func(s *session.Session) bool { return cli.OnlyFlowName(s) == name }) {
+			delete(k.statuses, name)
+			delete(k.readings, name)
 		}
 	}
 }
 
-// runRounds saves translated offsets at every interval until ctx ends. It returns earlier only if the state file cannot
-// be read or the follower cannot be created.
+// runRounds saves a flow's translated offsets at every interval until ctx ends. It returns earlier only if the state file
+// cannot be read or the follower cannot be created.
 func (k *stateKeeper) runRounds(ctx context.Context, s *session.Session) error {
-	config, err := k.planning.FollowerConfig(k.watch.State)
+	saved, err := planning.ReadKeptState(k.watch.State)
 	if err != nil {
 		return err
 	}
 	s = s.Fork() // planning changes a session's flows
 	defer s.Close()
-	f, _, err := k.planning.NewFollower(ctx, s, config)
+	f, name, err := k.planning.NewFollower(ctx, s, k.config, saved)
 	if err != nil {
 		return err
 	}
@@ -82,52 +102,47 @@ func (k *stateKeeper) runRounds(ctx context.Context, s *session.Session) error {
 		if ctx.Err() != nil {
 			return nil
 		}
-		if round.Err == nil {
-			k.reading.Store(new(round.Reading))
-		}
-		k.report(flowNameOf(s), round.Err)
-		if k.watch.Sleep(ctx, max(k.watch.Interval-round.Duration, k.watch.Interval/10)) != nil {
+		k.report(name, round)
+		if k.rounds.Pause(ctx, name, max(k.watch.Interval-round.Duration, k.watch.Interval/10), k.watch.Sleep) != nil {
 			return nil
 		}
 	}
 }
 
-func flowNameOf(s *session.Session) string {
-	if len(s.Flows()) == 0 {
-		return ""
-	}
-	return s.Flows()[0].Name()
-}
-
 // report records the result of a round. It logs when rounds begin to fail, and when they succeed again.
-func (k *stateKeeper) report(flow string, err error) {
-	before, status := k.status.Load(), &stateStatus{flow: flow, isFailing: err != nil}
-	if err == nil {
-		status.savedAt = k.watch.Now()
-	} else if before != nil {
-		status.savedAt = before.savedAt
+func (k *stateKeeper) report(flow string, round *follow.Report) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	before, wasReported := k.statuses[flow]
+	status := stateStatus{isFailing: round.Err != nil, savedAt: before.savedAt}
+	if round.Err == nil {
+		status.savedAt, k.readings[flow] = k.watch.Now(), round.Reading
 	}
-	if k.status.Store(status); before != nil && before.isFailing == status.isFailing {
+	delete(k.statuses, "") // a failure from before the flow was found
+	if k.statuses[flow] = status; wasReported && before.isFailing == status.isFailing {
 		return
 	}
 	message := k.watch.State + " is kept up to date"
-	if err != nil {
-		message = fmt.Sprintf("%s is not kept up to date: %v; trying again", k.watch.State, err)
+	if round.Err != nil {
+		message = fmt.Sprintf("%s is not kept up to date: %v; trying again", k.watch.State, round.Err)
 	}
-	k.log.Write(watch.Event{Time: k.watch.Now(), Kind: "state", Message: message})
+	k.log.Write(watch.Event{Time: k.watch.Now(), Kind: "state", Flow: flow, Message: message})
 }
 
 func (k *stateKeeper) writeMetrics(w io.Writer) {
-	status := k.status.Load()
-	if status == nil {
-		return
+	k.mu.Lock()
+	statuses, readings := maps.Clone(k.statuses), maps.Clone(k.readings)
+	k.mu.Unlock()
+	flows := slices.Sorted(maps.Keys(statuses))
+	up := prometheus.Gauge(w, "state_up", "1 if the last round brought the state file up to date.")
+	for _, flow := range flows {
+		up.Add(prometheus.Bool(!statuses[flow].isFailing), flow)
 	}
-	prometheus.Gauge(w, "state_up", "1 if the last round brought the state file up to date.").Add(prometheus.Bool(!status.isFailing), status.flow)
-	if reading := k.reading.Load(); reading != nil {
-		reading.WriteMetrics(w, status.flow)
-	}
-	if !status.savedAt.IsZero() {
-		gauge := prometheus.Gauge(w, "state_last_success_timestamp_seconds", "When the state file was last brought up to date.")
-		gauge.Add(float64(status.savedAt.Unix()), status.flow)
+	follow.WriteReadingMetrics(w, readings)
+	saved := prometheus.Gauge(w, "state_last_success_timestamp_seconds", "When the state file was last brought up to date.")
+	for _, flow := range flows {
+		if at := statuses[flow].savedAt; !at.IsZero() {
+			saved.Add(float64(at.Unix()), flow)
+		}
 	}
 }

@@ -126,7 +126,8 @@ func runWatch(ctx context.Context, o *watchOptions) error {
 		if err != nil {
 			return err
 		}
-		config.Open, config.RunAlongside, server.WriteOwnMetrics = keeper.open, keeper.run, keeper.writeMetrics
+		config.RunAlongside, server.WriteOwnMetrics = keeper.run, keeper.writeMetrics
+		config.Diagnose = diagnosing.AwaitingState(config.Diagnose, &keeper.rounds)
 	}
 	server.Watcher = watch.New(config)
 	stop, err := diagnosing.Serve(o.Listen, server, func(addr net.Addr) { fmt.Fprintln(o.Streams.Err, diagnosing.DescribePaths(server, addr)) })

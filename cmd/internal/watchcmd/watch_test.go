@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/cmd/internal/cli"
 	"github.com/mm2doctor/mm2doctor/cmd/internal/diagnosing"
 	"github.com/mm2doctor/mm2doctor/internal/term"
+	"github.com/mm2doctor/mm2doctor/translate/follow"
 )
 
 func TestWatchKeepsItsSettingsAfterAMistake(t *testing.T) {
@@ -32,12 +33,12 @@ func TestWatchKeepsItsSettingsAfterAMistake(t *testing.T) {
 }
 
 func TestStateMetrics(t *testing.T) {
-	k := stateKeeper{watch: &watchOptions{}}
+	k := stateKeeper{watch: &watchOptions{}, statuses: map[string]stateStatus{}, readings: map[string]follow.Reading{}}
 	k.watch.Now = func() time.Time { return time.Unix(1700, 0) }
 	series := func() string {
 		var out strings.Builder
 		k.writeMetrics(&out)
-		return strings.Join(regexp.MustCompile(`(?m)^mm2doctor_.*`).FindAllString(out.String(), -1), " ")
+		return strings.Join(regexp.MustCompile(`(?m)^mm2doctor_state_.*`).FindAllString(out.String(), -1), " ")
 	}
 	if got := series(); got != "" {
 		t.Errorf("before the first round: %s", got)
@@ -47,7 +48,7 @@ func TestStateMetrics(t *testing.T) {
 		err  error
 		want string
 	}{{os.ErrPermission, up + "0"}, {nil, up + "1" + saved}, {os.ErrPermission, up + "0" + saved}} {
-		if k.report("a->b", round.err); series() != round.want {
+		if k.report("a->b", &follow.Report{Err: round.err}); series() != round.want {
 			t.Errorf("round %d: %s, want %s", i, series(), round.want)
 		}
 	}

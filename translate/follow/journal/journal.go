@@ -75,6 +75,17 @@ func Open(dir string) (*Journal, error) {
 	return j, j.acquireLock("stop that process first, or it would write the rolled-back offsets again")
 }
 
+// Subdirectories returns the journals directly below dir that contain writes.
+func Subdirectories(dir string) (paths []string) {
+	entries, _ := os.ReadDir(dir) // Open reports why it cannot be read
+	for _, e := range entries {
+		if j := (&Journal{dir: filepath.Join(dir, e.Name())}); j.listFiles() == nil && len(j.files) > 0 {
+			paths = append(paths, j.dir)
+		}
+	}
+	return paths
+}
+
 // OpenForAppend opens or creates a journal for appending. The journal is limited to maxBytes, but always keeps the newest round.
 func OpenForAppend(dir string, head Header, maxBytes int64) (*Journal, error) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {

@@ -1,0 +1,244 @@
+package follow
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot/collect"
+	"github.com/mm2doctor/mm2doctor/internal/wire"
+	"github.com/mm2doctor/mm2doctor/translate/apply"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/planner"
+	"github.com/mm2doctor/mm2doctor/translate/statefile"
+)
+
+// testPair replicates orders both ways: from a at offset 10, and from b at offset 20. Its only group is billing.
+type testPair struct {
+	t         *testing.T
+	a, b      *testCluster
+	now       time.Time
+	followers []*Follower
+	saved     map[string]*statefile.State
+	log       strings.Builder
+}
+
+func newTestPair(t *testing.T) *testPair {
+	t.Parallel()
+	p := &testPair{t: t, now: time.Now(), saved: map[string]*statefile.State{}}
+	p.a = newTestCluster(t, "a", "orders", syncsTopic, 1, kfake.SeedTopics(1, "b.orders", "b.checkpoints.internal"))
+	p.b = newTestCluster(t, "b", "orders", "mm2-offset-syncs.a.internal", 1, kfake.SeedTopics(1, "a.orders", checkpointsTopic))
+	p.a.produce(append(records("orders", 0, 0, 300), records("b.orders", 0, 1020, 1300)...)...)
+	p.b.produce(append(records("orders", 0, 1000, 1300), records("a.orders", 0, 10, 300)...)...)
+	return p
+}
+
+type noJournal struct{}
+
+func (noJournal) AppendRound(time.Time, []apply.GroupOffsetChange, func(string) string) error {
+	return nil
+}
+
+func (p *testPair) follow(settings string, changes ...func(*Config)) {
+	const both = "clusters=a,b\na.bootstrap.servers=%s\nb.bootstrap.servers=%s\na->b.enabled=true\nb->a.enabled=true\n%s\n"
+	setup, err := conf.ParseMM2Properties("mm2.properties", fmt.Appendf(nil, both, p.a.ListenAddrs()[0], p.b.ListenAddrs()[0], settings), mm2.Version{})
+	must(p.t, err)
+	a, b := p.a.open(wire.ReadOnlyGuard()), p.b.open(wire.ReadOnlyGuard())
+	request := collect.Request{Now: func() time.Time { return p.now }, MM2Version: "3.9.1"}
+	request.Clusters = []collect.Cluster{{Alias: "a", Client: a}, {Alias: "b", Client: b}}
+	for _, f := range setup.EnabledFlows() {
+		request.Flows = append(request.Flows, collect.FlowFromConfig(f, "mm2.properties"))
+	}
+	start := func(name string, source, target *wire.Client, written *testCluster) *Follower {
+		c := Config{InitialSnapshot: collect.TakeSnapshot(p.t.Context(), request), Source: source, Target: target, Now: request.Now, IsOneOfSeveral: true}
+		c.Selection = planner.Selection{Flow: name, TranslatesReturnedTopics: true, Options: plan.Options{AllowRewind: true}}
+		c.SaveState = func(s *statefile.State) error { p.saved[name] = s; return nil }
+		for _, change := range changes {
+			change(&c)
+		}
+		f, err := New(c)
+		must(p.t, err)
+		f.EnableCommits(apply.NewTarget(written.open(wire.AllowOffsetWritesGuard())), noJournal{})
+		return f
+	}
+	p.followers = []*Follower{start("a->b", a, b, p.b), start("b->a", b, a, p.a)}
+}
+
+func declaredOn(clusters ...string) func(*Config) {
+	return func(c *Config) {
+		c.InitialSnapshot.Scope.Homes = []snapshot.DeclaredHome{{Matches: func(string) bool { return true }, Clusters: clusters}}
+	}
+}
+
+// expect runs two rounds of both flows, so that an echo would show. It checks the offsets of a and b, each with the remote
+// topic first, and the state in each flow that reports the group.
+func (p *testPair) expect(want string) {
+	p.t.Helper()
+	var states string
+	for range 2 {
+		p.now, states = p.now.Add(idlePeriod), ""
+		for _, f := range p.followers {
+			r := f.SyncOnce(p.t.Context())
+			must(p.t, r.Err)
+			(&EventLog{Writer: &p.log, Verbose: true, NamesFlow: true}).WriteReport(r)
+			for _, g := range r.Groups {
+				states += fmt.Sprint(" ", r.Flow, " ", g.State)
+			}
+		}
+	}
+	if got := fmt.Sprint(p.a.offsets("billing"), p.b.offsets("billing"), states); got != want {
+		p.t.Fatalf("got %s, want %s\n%s", got, want, &p.log)
+	}
+}
+
+func (p *testPair) assertLogged(text string) {
+	p.t.Helper()
+	if !strings.Contains(p.log.String(), text) {
+		p.t.Errorf("the log lacks %q:\n%s", text, &p.log)
+	}
+}
+
+// run starts a member that subscribes to the topics, and commits the offsets that are not negative.
+func (s *testCluster) run(offsets map[string]int64) (stop func()) {
+	var topics []string
+	var consumed []*kgo.Record
+	for topic, offset := range offsets {
+		if topics = append(topics, topic); offset >= 0 {
+			consumed = append(consumed, &kgo.Record{Topic: topic, Offset: offset - 1})
+		}
+	}
+	joined, markJoined := context.WithCancel(s.t.Context())
+	defer markJoined()
+	c, err := kgo.NewClient(kgo.SeedBrokers(s.ListenAddrs()...), kgo.ConsumerGroup("billing"), kgo.ConsumeTopics(topics...), kgo.DisableAutoCommit(),
+		kgo.OnPartitionsAssigned(func(context.Context, *kgo.Client, map[string][]int32) { markJoined() }))
+	must(s.t, err)
+	s.t.Cleanup(c.Close)
+	<-joined.Done()
+	must(s.t, c.CommitRecords(s.t.Context(), consumed...))
+	return c.Close
+}
+
+func (s *testCluster) reset(offsets map[string]int64) {
+	os := kadm.Offsets{}
+	for topic, offset := range offsets {
+		os.AddOffset(topic, 0, offset, -1)
+	}
+	must(s.t, s.admin.CommitAllOffsets(s.t.Context(), "billing", os))
+}
+
+func onA(remote, own int64) map[string]int64 {
+	return map[string]int64{"b.orders": remote, "orders": own}
+}
+func onB(remote, own int64) map[string]int64 {
+	return map[string]int64{"a.orders": remote, "orders": own}
+}
+
+func TestDirectionFollowsTheMembers(t *testing.T) {
+	p := newTestPair(t)
+	stop := p.a.run(onA(100, 150))
+	p.follow("")
+	p.expect("[100 150] [140 120] a->b exact")
+	stop()
+	stop = p.b.run(onB(200, 220))
+	p.expect("[200 210] [200 220] b->a exact")
+	stop()
+	p.b.reset(onB(50, 50))
+	p.expect("[200 210] [50 50] a->b refused b->a refused")
+	p.assertLogged("(MM2D-318); declare its home")
+	for flow, want := range map[string]int64{"a->b": 220, "b->a": 60} {
+		if got := p.saved[flow].PackedGroups[0].TargetOffsets[0]; got != want {
+			t.Errorf("%s has saved %d, want %d", flow, got, want)
+		}
+	}
+}
+
+func TestOwnersRewindIsNotUndone(t *testing.T) {
+	p := newTestPair(t)
+	p.a.run(onA(100, 150))()
+	p.follow("")
+	p.expect("[100 150] [140 120] a->b exact")
+	p.a.reset(onA(30, 40))
+	p.follow("", func(c *Config) { c.Selection.Options.AllowRewind = false })
+	p.expect("[30 40] [140 120] a->b ahead")
+	p.follow("")
+	p.expect("[30 40] [30 50] a->b exact")
+}
+
+func TestNothingIsWrittenThatMirrorMakerWouldEcho(t *testing.T) {
+	p := newTestPair(t)
+	p.a.run(onA(100, 150))
+	p.follow("sync.group.offsets.enabled=true")
+	p.expect("[100 150] [140] a->b refused")
+	p.assertLogged("set sync.group.offsets.enabled = false for b->a")
+	p.follow("sync.group.offsets.enabled=true\nb->a.groups.exclude=billing")
+	p.expect("[100 150] [140 120] a->b exact")
+}
+
+func TestDrillIsNotCarriedHome(t *testing.T) {
+	p := newTestPair(t)
+	p.a.run(onA(100, 150))()
+	p.follow("", declaredOn("a"))
+	p.expect("[100 150] [140 120] a->b exact")
+	stop := p.b.run(onB(200, 220))
+	p.expect("[100 150] [200 220] a->b in-use b->a refused")
+	stop()
+	p.expect("[100 150] [200 220] a->b failed-over")
+
+	p.follow("", declaredOn("a"), func(c *Config) {
+		c.AddMoves = func(s *snapshot.Snapshot) {
+			s.Flows[0].Moves = &snapshot.RecordedMoves{OnTarget: []string{"billing"}}
+			s.Flows[1].Moves = &snapshot.RecordedMoves{Returned: []string{"billing"}, IsReturnFlow: true}
+		}
+	})
+	p.expect("[200 210] [200 220] b->a exact")
+}
+
+func TestGroupOnBothClustersIsLeftAloneDuringARestart(t *testing.T) {
+	p := newTestPair(t)
+	p.a.run(onA(100, 150))
+	stop := p.b.run(onB(50, 60))
+	p.follow("")
+	p.expect("[100 150] [50 60]")
+	stop()
+	p.expect("[100 150] [50 60]")
+	p.assertLogged("billing lives on both clusters")
+	p.follow("", declaredOn("a", "b"))
+	p.expect("[100 150] [50 60]")
+}
+
+func TestGroupWithoutConsumersIsFollowedOneWay(t *testing.T) {
+	p := newTestPair(t)
+	p.a.reset(onA(100, 150))
+	p.follow("")
+	p.expect("[100 150] [140] a->b refused")
+	p.follow("", declaredOn("a"))
+	p.expect("[100 150] [140 120] a->b exact")
+}
+
+func TestPartitionsWithoutACommitStartAtTheLogStart(t *testing.T) {
+	p := newTestPair(t)
+	stop := p.a.run(onA(-1, -1))
+	p.follow("", func(c *Config) { c.IsOneOfSeveral = false })
+	p.expect("[] []")
+	p.follow("")
+	p.expect("[] [0 0] a->b exact")
+	stop()
+
+	cut := kadm.Offsets{}
+	cut.AddOffset("orders", 0, 25, -1)
+	_, err := p.b.admin.DeleteRecords(t.Context(), cut)
+	must(t, err)
+	_, err = p.b.admin.CreatePartitions(t.Context(), 1, "orders")
+	must(t, err)
+	p.a.run(onA(-1, 150))
+	p.expect("[150] [140 25 0] a->b exact")
+}
