@@ -16,7 +16,8 @@ import (
 
 func TestWatchKeepsItsSettingsAfterAMistake(t *testing.T) {
 	var stderr strings.Builder
-	o := &diagnosing.Options{CommonOptions: cli.NewCommonOptions(&term.Streams{Err: &stderr}), Settings: filepath.Join(t.TempDir(), "settings.yaml")}
+	o := &diagnosing.Options{CommonOptions: cli.NewCommonOptions(&term.Streams{Err: &stderr})}
+	o.Settings = filepath.Join(t.TempDir(), "settings.yaml")
 	load := o.WatchedOptions().LoadEngineOptions
 	const good, bad = "severity:\n  MM2D-402: info\n", "severity: [\n"
 	for i, text := range []string{bad, good, bad, bad} {
