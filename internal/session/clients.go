@@ -77,6 +77,7 @@ func (o *Config) openCluster(s *Session, inputs *input.LoadedFiles, alias string
 		TLS:             set.TLS,
 		SASL:            set.SASL,
 		Timeout:         o.Timeout,
+		SilenceLimit:    o.SilenceLimit,
 		Alias:           alias,
 		AddressMap:      inputs.AddressMap,
 		SettingOrigins:  set.Origins,

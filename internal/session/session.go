@@ -33,6 +33,7 @@ type Config struct {
 	Groups, Topics []string      // names, globs or /java regex/; empty for all
 	MaxDuplicates  int64         // duplicates tolerated per partition; 0 for the default
 	Timeout        time.Duration // a request fails after this long without progress; must be positive
+	SilenceLimit   time.Duration // gives up sooner on a cluster that has never sent anything; 0 for Timeout
 	Deadline       time.Duration // time limit for all reads together; 0 for none
 	AllowPasted    bool          // accept pasted CLI output and anonymized snapshots instead of live clusters
 

@@ -34,6 +34,7 @@ type Config struct {
 	AddressMap      map[string]string // advertised HOST:PORT → HOST:PORT to dial instead; TLS still checks the advertised name
 	Dial            DialFunc          // opens the connections, after AddressMap is applied; default: plain TCP
 	Timeout         time.Duration     // a request fails after this long without progress; default 60s
+	SilenceLimit    time.Duration     // if set, the first requests fail once no bootstrap address has sent anything for this long
 	Guard           RequestGuard
 	OnRequest       func(SentRequest) // called before each request is sent, possibly concurrently
 	Progress        func(string)      // receives the progress of long partition reads, possibly concurrently; may be nil
@@ -114,6 +115,8 @@ type Client struct {
 	firstCluster      struct{ addr, id string } // see expectClusterID
 	offsetsPartitions int                       // partition count of __consumer_offsets
 	probeDenied       bool
+
+	silence silenceWatch
 }
 
 // NewClient validates the configuration and returns a client. It does not connect yet.

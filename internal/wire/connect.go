@@ -73,6 +73,9 @@ func (c *Client) Connect(ctx context.Context) error {
 			}
 		}
 		ce := c.lastConnectError(addr)
+		if ce == nil && first != nil && errors.Is(err, errUnresponsive) { // found silent together with the first
+			continue
+		}
 		if ce == nil || !errors.Is(err, errUnresponsive) {
 			ce = c.explainConnectError(ctx, addr, err)
 			ce.Fix = c.withSettingOrigins(ce.Fix)

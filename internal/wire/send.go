@@ -141,6 +141,7 @@ func (c *Client) send(ctx context.Context, n node, req kmsg.Request, resp kmsg.R
 	defer cancel(nil)
 	quiet := time.AfterFunc(limit, func() { cancel(errNoProgress) })
 	defer quiet.Stop()
+	defer c.onSilence(func() { cancel(errNoProgress) })()
 	var lastProgress atomic.Int64 // nanoseconds since begun
 	progress := func() {
 		quiet.Reset(limit)

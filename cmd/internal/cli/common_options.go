@@ -46,6 +46,9 @@ func (o *CommonOptions) SessionConfig() session.Config {
 	c.Stdin, c.Tool, c.Now, c.Progress = o.Streams.In, "mm2doctor "+Version, o.Now, ProgressReporter(o.Streams, o.Quiet)
 	c.Linter, c.Homes = diagnose.Linter{}, declaredHomes(o.Settings)
 	c.Note = func(text string) { fmt.Fprintln(o.Streams.Err, "note: "+text) }
+	if !o.isTimeoutGiven() {
+		c.SilenceLimit = silenceLimit
+	}
 	return c
 }
 

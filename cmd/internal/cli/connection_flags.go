@@ -11,16 +11,27 @@ import (
 )
 
 // ConnectionFlags holds the flags that locate the clusters, give the credentials, and select flows, groups and topics.
-type ConnectionFlags struct{ session.Config }
+type ConnectionFlags struct {
+	session.Config
+	command *cobra.Command // that has the flags; may be nil
+}
 
 // DefaultTimeout is the default of --timeout: how long a command waits without progress.
 const DefaultTimeout = 60 * time.Second
+
+// silenceLimit applies unless --timeout is given. In a disaster, nobody should wait a minute for each command.
+const silenceLimit = 8 * time.Second
+
+func (cf *ConnectionFlags) isTimeoutGiven() bool {
+	return cf.command != nil && cf.command.Flags().Changed("timeout")
+}
 
 // SingleFlowUsage is appended to the help of --flow by the commands that work on one flow only.
 const SingleFlowUsage = "; this command takes one flow, so specify it if there are several"
 
 // AddConnectionFlags adds the connection flags to a command.
 func (cf *ConnectionFlags) AddConnectionFlags(c *cobra.Command) {
+	cf.command = c
 	slices.Concat(cf.accessFlags(), cf.selectionFlags()).AddTo(c)
 	c.Flags().DurationVar(&cf.Deadline, "deadline", 0,
 		"stop reading after this long and report what was read so far; default: no limit while there is progress")
@@ -28,11 +39,13 @@ func (cf *ConnectionFlags) AddConnectionFlags(c *cobra.Command) {
 
 // AddInputFlags adds the flags that name a command's inputs, for a command that reads no groups or topics.
 func (cf *ConnectionFlags) AddInputFlags(c *cobra.Command) {
+	cf.command = c
 	slices.Concat(cf.accessFlags(), cf.selectionFlags().Only("flow")).AddTo(c)
 }
 
 // AddAccessFlags adds only the flags that say where the clusters are and how to log in.
 func (cf *ConnectionFlags) AddAccessFlags(c *cobra.Command) {
+	cf.command = c
 	cf.accessFlags().AddTo(c)
 }
 
