@@ -45,6 +45,9 @@ type Options struct {
 	KeepsProgress   bool
 	ComparisonBytes *atomic.Int64
 
+	// AddMoves, if not nil, adds the history of cutover to a snapshot of live clusters.
+	AddMoves func(*snapshot.Snapshot)
+
 	Tool finding.ToolInfo
 }
 
@@ -78,6 +81,7 @@ func (p *Planner) Plan(ctx context.Context, sel planner.Selection) (*plan.Plan, 
 	s, limit := p.session, p.opts.Budget
 	p.fillSelection(&sel)
 	sel.CountUnreplicated = true
+	sel.LeavesOutResidents = sel.Move == nil // cutover chooses its groups itself
 	if sel.HasOffsetsWithoutGroup() {
 		s.Request.GroupFilter = func(string) bool { return false }
 	}
@@ -129,6 +133,9 @@ func (p *Planner) fillSelection(sel *planner.Selection) {
 func (p *Planner) takeSnapshot(ctx context.Context) (err error) {
 	if p.snap, err = p.session.TakeSnapshot(ctx); err != nil {
 		return err
+	}
+	if p.opts.AddMoves != nil && p.session.IsLive() {
+		p.opts.AddMoves(p.snap)
 	}
 	return p.checkReachable()
 }

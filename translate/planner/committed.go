@@ -124,6 +124,8 @@ func (p *drafter) exclusionReason(g *snapshot.Group) (reason, unsure string) {
 		return "Connect workers and other non-consumer groups", ""
 	case kafka.IsConsoleConsumer(g.ID) && !slices.Contains(p.sel.Groups, g.ID):
 		return "console consumers", ""
+	case p.isLeftOutAsResident(g.ID):
+		return excludedAsResident, ""
 	case kind == kafka.TypeStreams && !p.sel.Options.IncludeStreams:
 		return excludedAsStreams, ""
 	case named || p.sel.Options.AllGroups:

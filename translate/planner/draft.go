@@ -199,6 +199,7 @@ func NewDraft(s *snapshot.Snapshot, sel Selection) (*Draft, error) {
 	}
 	p.indexLookups()
 	p.addPartitionEnds()
+	p.reportResidents()
 	p.reportExcluded()
 	p.reportUncommitted()
 	p.reportProducerTopics()

@@ -42,6 +42,8 @@ type Selection struct {
 	TranslatesReturnedTopics bool
 	// ReadsOnlyOwnSyncs is set by follow, which reads the offset syncs of no other flow.
 	ReadsOnlyOwnSyncs bool
+	// LeavesOutResidents omits the groups that live on the target, unless Groups names them.
+	LeavesOutResidents bool
 	// Move, if not nil, adds every partition that the groups will read on the target.
 	Move *Move
 	// SourceLost declares the source cluster lost, so its missing data causes no refusals. Source offsets then come from checkpoints, the

@@ -104,7 +104,7 @@ func (p *drafter) addGroupsWithoutSavedOffsets(seen map[string]bool) {
 		}
 	}
 	for _, id := range cmp.Or(p.sel.State, &statefile.State{}).ExcludedGroups {
-		if !seen[id] && p.isGroupSelected(id) {
+		if !seen[id] && p.isGroupSelected(id) && !p.isLeftOutAsResident(id) {
 			p.draft.scope.TotalGroups++
 			p.exclude(excludedWithoutStoredOffsets, id)
 		}
@@ -140,6 +140,9 @@ func (p *drafter) reportNothingSaved(foreignTopics []string) {
 		Fix:    "provide what was saved while " + p.from.Alias + " was reachable (--state FILE, a snapshot), or set your own offsets with --from-file",
 	}
 	switch {
+	case len(p.exclusions[excludedAsResident]) > 0:
+		r.Reason = fmt.Sprintf("all groups with saved offsets from %s live on %s", p.from.Alias, p.to.Alias)
+		r.Fix = "name a group with --group if it must fail over all the same; for other groups, " + r.Fix
 	case len(foreignTopics) > 0:
 		r.Reason = fmt.Sprintf("the checkpoints of %s are for topics such as %s, whose names do not match this flow's replication policy: they were written under a different policy", f.Name(), foreignTopics[0])
 		r.Fix = "provide the configuration that sets the policy (mm2.properties with replication.policy.class) instead of only addresses"

@@ -14,6 +14,7 @@ import (
 const (
 	excludedByFilter             = "excluded by groups or groups.exclude"
 	excludedByDefault            = "excluded by the default value of groups.exclude"
+	excludedAsResident           = "groups that live on the target"
 	excludedAsStreams            = "streams groups, which --include-streams adds"
 	excludedWithoutStoredOffsets = "excluded when the state file was written, so it has no offsets for them"
 	excludedWithoutTarget        = "topics without a target topic on "

@@ -3,6 +3,7 @@ package planning
 import (
 	"context"
 	"errors"
+	"fmt"
 	"os"
 	"slices"
 
@@ -14,6 +15,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/snapshotfile"
+	"github.com/mm2doctor/mm2doctor/translate/cutover"
 	"github.com/mm2doctor/mm2doctor/translate/fetch"
 	"github.com/mm2doctor/mm2doctor/translate/operations"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
@@ -52,7 +54,9 @@ func (o *Options) BuildPlan(ctx context.Context) (*Result, error) {
 		return nil, err
 	}
 	m := &Result{Session: s, Ledgers: o.ledgers}
-	pl, err := operations.NewPlanner(ctx, s, o.PlannerOptions(limit, older))
+	options := o.PlannerOptions(limit, older)
+	options.AddMoves = o.addMoves
+	pl, err := operations.NewPlanner(ctx, s, options)
 	if err != nil {
 		return m, err
 	}
@@ -67,6 +71,16 @@ func (o *Options) BuildPlan(ctx context.Context) (*Result, error) {
 		return m, problem.Usagef("--from-file %s: %v", o.FromFile, err)
 	}
 	return m, err
+}
+
+// addMoves adds the history in cutover's default directory, which says where stopped groups live.
+func (o *Options) addMoves(snap *snapshot.Snapshot) {
+	store := cutover.Store{Dir: cutover.DefaultDir}
+	if waves, err := store.Waves(); err != nil {
+		fmt.Fprintf(o.Streams.Err, "note: the history in %q is not used: %v\n", store.Dir, err)
+	} else if len(waves) > 0 {
+		store.AddMoves(snap, waves)
+	}
 }
 
 // extractSnapshotArg removes a snapshot file from the arguments of translate --source-lost and loads it. The snapshot replaces only the

@@ -1,0 +1,97 @@
+package planner
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
+)
+
+// IsResident reports whether a group lives on the flow's target, so that a move of all groups leaves it out.
+//
+// A group that is wrongly left out of a failover stays down, so the traces of a stopped group do not count then.
+func IsResident(f *flow.Flow, group string, isSourceLost bool) bool {
+	isDeclared := f.DeclaredHome(group) != residence.HomeUnknown
+	if !isSourceLost {
+		return (isDeclared || f.IsTwoWay()) && (f.ResidenceOf(group) == residence.OnTarget || f.RunsOnBothByDesign(group))
+	}
+	home, isRecorded := f.ResidenceOf(group), f.Moves != nil && f.Moves.IsOnTarget(group)
+	return (home == residence.OnTarget || home == residence.OnBoth) && (isDeclared || isRecorded || f.Dst.GroupHasMembers(group))
+}
+
+// Survivors returns the residents of the target that consume a topic of the lost source, under either of its names.
+// A state file need not know them.
+func Survivors(f *flow.Flow) (ids []string) {
+	isOfFlow := func(topic string) bool {
+		_, isReplica := f.SourceTopicOf(topic)
+		return isReplica || f.Dst.Topic(f.TargetTopicName(topic)) != nil
+	}
+	for _, g := range f.Dst.Groups().OrZero() {
+		if IsResident(f, g.ID, true) && slices.ContainsFunc(topicsReadOnTarget(f, g.ID), isOfFlow) {
+			ids = append(ids, g.ID)
+		}
+	}
+	return ids
+}
+
+// topicsReadOnTarget prefers the subscriptions, since group offset sync also commits in topics that nobody reads.
+func topicsReadOnTarget(f *flow.Flow, group string) (topics []string) {
+	g := flow.LookupGroup(f.Dst, group).OrZero()
+	if len(g.Subscriptions) > 0 {
+		return g.Subscriptions
+	}
+	for _, o := range g.Offsets.OrZero() {
+		topics = append(topics, o.Topic)
+	}
+	return topics
+}
+
+// DescribeResidents names all residents that were left out. For a lost source, it says what those miss that may also
+// have run there.
+func DescribeResidents(f *flow.Flow, ids []string, isSourceLost bool) string {
+	text := fmt.Sprintf("these groups live on %q, and are left out: %s", f.Target, strings.Join(ids, ", "))
+	if !isSourceLost {
+		return text
+	}
+	var onBoth, unread []string
+	for _, id := range ids {
+		topics, before := topicsReadOnTarget(f, id), len(unread)
+		for _, topic := range topics {
+			if replica := f.TargetTopicName(topic); f.Dst.Topic(replica) != nil && !slices.Contains(topics, replica) {
+				unread = append(unread, replica)
+			}
+		}
+		if len(unread) > before || f.DeclaredHome(id) == residence.OnBoth {
+			onBoth = append(onBoth, id)
+		}
+	}
+	if len(onBoth) > 0 {
+		text += fmt.Sprintf(". If %s also ran on %q, the records that were unconsumed there wait until it returns", abbreviatedList(onBoth), f.Source)
+	}
+	if len(unread) > 0 {
+		text += fmt.Sprintf(", because the consumers on %q do not read %s", f.Target, abbreviatedList(unread))
+	}
+	return text + fmt.Sprintf(". If one belongs to %q and was started too early, name it with --group", f.Source)
+}
+
+func (p *drafter) leavesOutResidents() bool {
+	namesOffsets := len(p.sel.Groups)+len(p.sel.Overrides)+len(p.sel.GrouplessOffsets) > 0
+	return p.sel.LeavesOutResidents && !namesOffsets && !p.sel.Reverse
+}
+
+func (p *drafter) isLeftOutAsResident(group string) bool {
+	return p.leavesOutResidents() && p.sel.GroupMap[group] == "" && IsResident(p.flow, group, p.sel.SourceLost)
+}
+
+func (p *drafter) reportResidents() {
+	ids := slices.Clone(p.exclusions[excludedAsResident])
+	if p.sel.SourceLost && p.leavesOutResidents() {
+		ids = append(ids, slices.DeleteFunc(Survivors(p.flow), func(id string) bool { return !p.isLeftOutAsResident(id) })...)
+	}
+	if ids = slices.Compact(slices.Sorted(slices.Values(ids))); len(ids) > 0 {
+		p.draft.addCaveat(plan.CaveatResidentGroups, groupSubjects(ids), "%s", DescribeResidents(p.flow, ids, p.sel.SourceLost))
+	}
+}
