@@ -88,6 +88,10 @@ type Wait struct {
 type activityHistory struct {
 	quiet               time.Duration
 	ignoresTargetWrites bool
+	// These topics may grow, because their producers do not move.
+	liveOnSource, liveOnTarget map[string]bool
+	// groupsAreProducers is set if the other topics are the groups' own output, which ends when they stop.
+	groupsAreProducers bool
 
 	last *observation
 	// When each source topic last grew, each target topic last grew, and each group last committed on the source without having members.
@@ -108,6 +112,7 @@ func (h *activityHistory) add(o *observation) (isStill bool) {
 	if h.last = o; before == nil {
 		before = &observation{}
 	}
+	o.from.withTransaction = withoutLive(o.from.withTransaction, h.liveOnSource)
 	isStill = !before.time.IsZero() && len(o.from.withTransaction) == 0 && len(o.to.runningGroups()) == 0
 	mark := func(times map[string]time.Time, names []string) {
 		for _, name := range names {
@@ -119,11 +124,15 @@ func (h *activityHistory) add(o *observation) (isStill bool) {
 	mark(h.committed, slices.DeleteFunc(committing, func(id string) bool {
 		return isRunning(o.from.groups[id]) || isRunning(before.from.groups[id])
 	}))
-	mark(h.grew, o.from.grownTopics(before.from.ends))
+	mark(h.grew, withoutLive(o.from.grownTopics(before.from.ends), h.liveOnSource))
 	if !h.ignoresTargetWrites {
-		mark(h.targetGrew, o.to.grownTopics(before.to.ends))
+		mark(h.targetGrew, withoutLive(o.to.grownTopics(before.to.ends), h.liveOnTarget))
 	}
 	return isStill
+}
+
+func withoutLive(topics []string, isLive map[string]bool) []string {
+	return slices.DeleteFunc(topics, func(topic string) bool { return isLive[topic] })
 }
 
 // waits returns what the applications must still do, in the order in which they should do it.
@@ -140,8 +149,10 @@ func (h *activityHistory) waits() (waits []Wait) {
 		waits = append(waits, w)
 	}
 	written := h.recent(h.grew)
-	add(WaitProducers, written, nil)
-	add(WaitTransactions, slices.DeleteFunc(slices.Clone(o.from.withTransaction), func(t string) bool { return sortedContains(written, t) }), nil)
+	if isOwnOutput := h.groupsAreProducers && len(h.recent(h.active)) > 0; !isOwnOutput {
+		add(WaitProducers, written, nil)
+		add(WaitTransactions, slices.DeleteFunc(slices.Clone(o.from.withTransaction), func(t string) bool { return sortedContains(written, t) }), nil)
+	}
 	add(WaitConsumers, o.from.runningGroups(), o.from.groups)
 	add(WaitCommits, h.recent(h.committed), nil)
 	add(WaitTargetConsumers, o.to.runningGroups(), o.to.groups)

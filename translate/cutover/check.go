@@ -42,6 +42,9 @@ type Readiness struct {
 	From          plan.Cluster     `json:"from"`
 	To            plan.Cluster     `json:"to"`
 	Set
+	IsConsumersOnly bool `json:"consumersOnly,omitempty"`
+	// Residents are the groups that were left out because they live on the target, or on both clusters by design.
+	Residents  []string   `json:"residents,omitempty"`
 	Obstacles  []Obstacle `json:"obstacles"`
 	Accepted   []Obstacle `json:"accepted,omitempty"`
 	Notes      []string   `json:"notes"`
@@ -82,7 +85,7 @@ func Check(ctx context.Context, q Request) (*Readiness, error) {
 	}
 	reading, cancel := q.Session.ContextWithDeadline(ctx)
 	defer cancel()
-	r, err := newRoute(reading, &q, &Wave{Selection: q.Selection}, waves)
+	r, err := newRoute(reading, &q, &Wave{Selection: q.Selection, IsConsumersOnly: q.IsConsumersOnly}, waves)
 	var ready *Readiness
 	if err == nil {
 		ready, err = r.check(reading)
@@ -128,6 +131,8 @@ func (r *route) newReadiness() *Readiness {
 		Set:           Set{[]string{}, []string{}},
 		LinkedSets:    []Set{},
 		FreeName:      r.freeName("wave"),
+
+		IsConsumersOnly: r.wave.IsConsumersOnly,
 	}
 }
 
@@ -148,6 +153,7 @@ func (x *Readiness) setVerdict(obstacles []Obstacle, accept []string) {
 }
 
 func (r *route) check(ctx context.Context) (*Readiness, error) {
+	r.readPair(ctx)
 	if r.from == nil {
 		return r.checkWithoutSource(ctx)
 	}
@@ -162,7 +168,9 @@ func (r *route) check(ctx context.Context) (*Readiness, error) {
 		return nil, err
 	}
 	r.sourceTopics = v.consumed
-	x.LinkedSets = v.linkedSets(x.Groups)
+	if !x.IsConsumersOnly {
+		x.LinkedSets = v.linkedSets(x.Groups)
+	}
 	returnFlow, isUsed, err := r.checkReturnFlow(ctx, x.Topics)
 	if err != nil {
 		return nil, err
@@ -195,7 +203,7 @@ func (r *route) check(ctx context.Context) (*Readiness, error) {
 		obstacles = slices.DeleteFunc(obstacles, func(o Obstacle) bool { return o.IsFailoverOnly })
 	}
 	obstacles = append(obstacles, r.addPlan(ctx, x)...)
-	if isUsed {
+	if isUsed && !r.isActiveActive() {
 		if obstacles, err = r.withReturnLag(ctx, obstacles, x.plan); err != nil {
 			return nil, err
 		}
@@ -206,11 +214,19 @@ func (r *route) check(ctx context.Context) (*Readiness, error) {
 		}
 		obstacles = append(obstacles, standing...)
 	}
-	obstacles = append(obstacles, unreplicatedTopicsObstacle(x.Topics, x.plan, obstacles)...)
+	obstacles = append(obstacles, unreplicatedTopicsObstacle(r.outgoingTopics(x.Topics), x.plan, obstacles)...)
 	obstacles = append(obstacles, r.accessObstacles(ctx, x)...)
-	obstacles = append(obstacles, sharedTopicsObstacle(v.sharedWithOthers(x.Set, r.isElsewhere), x, r.wave.hasWritten())...)
-	x.Notes = append(x.Notes, externalOffsetsNotes(x.Groups, v.uncommitted)...)
-	x.Notes = append(x.Notes, pipelineNotes(pipelines, pipelinesErr, x.Set)...)
+	moving := Set{x.Groups, r.movingTopics(x.Topics)}
+	unsubscribed, err := r.unsubscribedObstacle(ctx, moving.Topics)
+	if err != nil {
+		return nil, err
+	}
+	obstacles = slices.Concat(obstacles, sharedTopicsObstacle(v.sharedWithOthers(moving, r.isUnaffected), x, r.wave.hasWritten()), unsubscribed)
+	r.noteResidents(x, v)
+	x.Notes = slices.Concat(x.Notes, externalOffsetsNotes(x.Groups, v.uncommitted), pipelineNotes(pipelines, pipelinesErr, moving))
+	if r.isActiveActive() && !x.IsConsumersOnly && len(x.Groups) > 0 {
+		x.Notes = append(x.Notes, "Records are replicated in both directions, so the producers need not move. To leave them running, add --consumers-only.")
+	}
 	x.setVerdict(obstacles, r.acceptedIDs())
 	return x, nil
 }
@@ -219,10 +235,14 @@ func hasObstacle(obstacles []Obstacle, id string) bool {
 	return slices.ContainsFunc(obstacles, func(o Obstacle) bool { return o.ID == id })
 }
 
-// isElsewhere reports whether a group runs on another cluster than the one that this wave leaves, judging by the
-// history. Such a group may still have offsets on the cluster being left.
-func (r *route) isElsewhere(group string) bool {
-	return (r.history.hasMoved(group) || r.previous != nil) && r.history.location(group) != r.fromInfo.Alias
+// isUnaffected reports whether a group outside the wave loses nothing if the producers of a topic move. One that lives on
+// the other cluster may still have offsets on the cluster being left.
+func (r *route) isUnaffected(group, topic string) bool {
+	isPlacedByHistory := r.history.hasMoved(group) || r.previous != nil && !r.pair.isTwoWay
+	isElsewhere := isPlacedByHistory && r.history.location(group) != r.fromInfo.Alias
+	producers := r.history.producers[topic]
+	haveStayedOnTarget := !r.pair.isTwoWay && producers.cluster == r.toInfo.Alias && slices.Contains(producers.readers, group)
+	return isElsewhere || haveStayedOnTarget || r.isResident(group) || r.getsRecordsOfTarget(group, topic)
 }
 
 // returnFlowCodes are the diagnostic checks that apply to a return flow, which replicates records back for a failback.
@@ -234,8 +254,8 @@ var returnFlowCodes = []finding.Code{codes.ClusterUnreachable, codes.Authenticat
 func (r *route) diagnose(ctx context.Context, x *Readiness, v *inventory) ([]Obstacle, error) {
 	s := r.sessionFor(x.Groups)
 	defer s.Close()
-	isFirst := r.previous == nil
-	if needsFlow := isFirst || x.usesReturnFlow; !needsFlow || !r.selectOwnFlow(s) {
+	isFirst := r.previous == nil && len(x.Groups) > 0
+	if needsFlow := r.previous == nil || x.usesReturnFlow; !needsFlow || !r.selectOwnFlow(s) {
 		return nil, nil
 	}
 	s.Request.AllReplicatedTopics = true
@@ -250,6 +270,9 @@ func (r *route) diagnose(ctx context.Context, x *Readiness, v *inventory) ([]Obs
 	result, err := diagnose.Run(ctx, s, o)
 	if err != nil {
 		return nil, err
+	}
+	if len(r.wave.Selection.Groups) > 0 { // naming a group says where it lives
+		result.Report.Findings = slices.DeleteFunc(result.Report.Findings, func(f finding.Finding) bool { return f.Code == codes.GroupHomeUnknown })
 	}
 	obstacles, notes := diagnosisObstacles(result.Report, isFirst)
 	if !isFirst { // a return flow that is starting looks like that, and the plan shows whether records are missing
@@ -318,7 +341,8 @@ func (r *route) checkWithoutSource(ctx context.Context) (*Readiness, error) {
 	for id, topics := range v.topicsOf {
 		v.topicsOf[id] = sortedSet(topics)
 	}
-	if x.plan = all; len(v.topicsOf) > 0 {
+	if x.plan = all; len(v.topicsOf) > 0 || len(r.followingTopics()) > 0 {
+		r.addSurvivors(v)
 		v.topics = sortedSet(v.topics)
 		if x.Set, err = r.selectSet(v); err != nil {
 			return nil, err
@@ -329,6 +353,7 @@ func (r *route) checkWithoutSource(ctx context.Context) (*Readiness, error) {
 		// Only the plan for all groups has the caveat about groups that may be missing from the state file and the
 		// checkpoints.
 		_, x.Notes = planObstacles(&plan.Plan{Caveats: all.Caveats})
+		r.noteResidents(x, v)
 	}
 	x.LinkedSets = v.linkedSets(x.Groups)
 	obstacles := append(r.addPlan(ctx, x), r.accessObstacles(ctx, x)...)

@@ -28,7 +28,7 @@ func TestRecordsBeforeAFailbackHaveNotExpired(t *testing.T) {
 		return c
 	}
 	from, to := withTenRecords(), withTenRecords()
-	back := []TopicMove{{"orders", "orders", []int64{10}, []int64{10}}}
+	back := []TopicMove{{"orders", "orders", []int64{10}, []int64{10}, ProducersMove}}
 	for name, c := range map[string]struct {
 		endsWhenLeft   []int64
 		isInconclusive bool
@@ -37,7 +37,7 @@ func TestRecordsBeforeAFailbackHaveNotExpired(t *testing.T) {
 		"after a cutover":       {[]int64{6}, false},
 		"with two late records": {[]int64{4}, true},
 	} {
-		got := comparePausedLogs(t.Context(), from, to, back, []TopicMove{{"orders", "orders", c.endsWhenLeft, []int64{6}}})
+		got := comparePausedLogs(t.Context(), from, to, back, []TopicMove{{"orders", "orders", c.endsWhenLeft, []int64{6}, ProducersMove}})
 		maps.DeleteFunc(got.Counts, func(_ compare.RecordStatus, n int64) bool { return n == 0 })
 		if !maps.Equal(got.Counts, compare.RecordCounts{compare.Same: 4}) || (got.Verdict == compare.VerdictUnknown) != c.isInconclusive {
 			t.Errorf("%s: %+v", name, got)

@@ -114,6 +114,7 @@ func (r *runner) recheckDeployment(ctx context.Context) error {
 	if r.from == nil || r.move.IsWritten() {
 		return nil
 	}
+	r.readPair(ctx)
 	loops, err := r.loopObstacles(ctx)
 	if err != nil {
 		return err

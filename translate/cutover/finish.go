@@ -5,8 +5,10 @@ import (
 	"slices"
 	"time"
 
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/translate/apply"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
@@ -25,15 +27,17 @@ func (r *runner) finish(ctx, waiting context.Context) error {
 	if wantsComparison {
 		var previous []TopicMove
 		if r.previous != nil {
-			previous = r.previous.topics
+			previous = append(previous, pausedTopics(r.previous.topics)...)
 		}
 		topics := r.comparableTopics(previous)
 		go func() { compared <- comparePausedLogs(comparing, r.from, r.to, topics, previous) }()
 	}
-	if err := r.awaitConsumers(ctx, waiting, p); err != nil {
-		return err
+	if !r.move.IsProducersOnly() {
+		if err := r.awaitConsumers(ctx, waiting, p); err != nil {
+			return err
+		}
+		r.report(Event{Kind: EventResumed})
 	}
-	r.report(Event{Kind: EventResumed})
 	if wantsComparison {
 		r.Session.Progress("comparing the records of both clusters")
 		c := <-compared
@@ -60,8 +64,9 @@ func (r *runner) comparableTopics(previous []TopicMove) []TopicMove {
 	for _, t := range previous {
 		hasUnknownStart[t.Topic] = t.Topic == t.TargetTopic && t.SourceEnds == nil
 	}
-	topics := slices.DeleteFunc(slices.Clone(r.move.Topics), func(t TopicMove) bool { return hasUnknownStart[t.Topic] })
-	if len(topics) < len(r.move.Topics) {
+	replicated := slices.DeleteFunc(pausedTopics(r.move.Topics), TopicMove.isFromReplica)
+	topics := slices.DeleteFunc(slices.Clone(replicated), func(t TopicMove) bool { return hasUnknownStart[t.Topic] })
+	if len(topics) < len(replicated) {
 		r.move.Notes = sortedSet(append(r.move.Notes, "topics with the same name on both clusters were not "+
 			"compared, because their offsets at the time of the failover are unknown"))
 	}
@@ -101,14 +106,14 @@ func (r *runner) awaitConsumers(ctx, waiting context.Context, p *plan.Plan) erro
 	}
 }
 
-// topicsThatMustNotGrow returns the move's source topics, except those that are replicated from the target. They grow
-// when the producers write there, as they should.
+// topicsThatMustNotGrow returns the source topics whose producers have moved, except those that are replicated from the
+// target. They grow when the producers write there, as they should.
 func (r *runner) topicsThatMustNotGrow(ctx context.Context) []string {
 	if r.from == nil {
 		return nil
 	}
 	back := r.readFlows(ctx)[r.toInfo.Alias]
-	topics, _ := topicNames(slices.DeleteFunc(slices.Clone(r.move.Topics), func(t TopicMove) bool {
+	topics, _ := topicNames(slices.DeleteFunc(pausedTopics(r.move.Topics), func(t TopicMove) bool {
 		return t.isFromReplica() || t.Topic == t.TargetTopic && back != nil && back.SourceTopicFilterDecision(t.Topic).IsIncluded()
 	}))
 	return topics
@@ -143,7 +148,8 @@ func (r *runner) watchSource(ctx context.Context, p *plan.Plan, topics []string,
 	groups := a.runningGroups()
 	for g, row := range p.Rows() {
 		o, ok := a.groups[g.Group].Offsets[kafka.TopicPartition{Topic: row.Topic, Partition: row.Partition}]
-		if ok && row.SourceOrigin == plan.FromCommit && o.Offset != row.SourceCommit.Offset && g.Type != string(kafka.TypeShare) {
+		hasChanged := ok && row.SourceOrigin == plan.FromCommit && o.Offset != row.SourceCommit.Offset
+		if hasChanged && g.Type != string(kafka.TypeShare) && !r.mayKeepStandby(a.groups[g.Group], o) {
 			groups = append(groups, g.Group)
 		}
 	}
@@ -153,13 +159,18 @@ func (r *runner) watchSource(ctx context.Context, p *plan.Plan, topics []string,
 	r.recordIncident(LateRecords, a.grownTopics(endsOf(r.move.Topics, true)), "")
 }
 
+// mayKeepStandby reports whether a commit on the source may be that of the opposite flow, or of follow.
+func (r *runner) mayKeepStandby(g apply.LiveGroup, commit apply.LiveOffset) bool {
+	return r.move.IsTwoWay && !g.AuthorOf(commit.CommittedOffset, residence.GroupOffsetSync{}).Is(residence.Consumer)
+}
+
 func (r *runner) recordIncident(kind IncidentKind, names []string, detail string) {
 	if incident := r.move.addIncident(kind, r.Now(), names, detail); incident != nil {
 		r.report(Event{Kind: EventIncident, Incident: incident})
 	}
 }
 
-// reportRemaining reports the changes to MirrorMaker 2 without which it could undo the move.
+// reportRemaining reports the changes to MirrorMaker 2 without which it could undo the move, or would keep no standby.
 func (r *runner) reportRemaining(ctx context.Context) {
 	// groups.exclude is one list, so its new value must also have the groups of waves that ran beside this one.
 	if waves, err := r.Store.Waves(); err == nil {
@@ -167,7 +178,8 @@ func (r *runner) reportRemaining(ctx context.Context) {
 	}
 	groups := r.history.groupsOn(r.toInfo.Alias)
 	d := aftermath{route: r.route, id: r.direction(), flows: r.readFlows(ctx), groups: groups, canBeRead: r.from != nil}
-	if tasks := d.protectingTasks(); len(tasks) > 0 {
+	d.isTwoWay = r.move.IsTwoWay
+	if tasks := append(d.protectingTasks(), d.inclusionTasks()...); len(tasks) > 0 {
 		r.report(Event{Kind: EventRemaining, Tasks: tasks})
 	}
 }

@@ -20,10 +20,14 @@ type flowsBySource map[string]*flow.Flow
 // readFlows reads the settings and the state of the flows between the route's clusters. What it cannot read is unknown
 // in the result, which then leads to advice that may be needless, never to silence.
 func (r *route) readFlows(ctx context.Context) flowsBySource {
+	return r.readFlowsWithGroups(ctx, false)
+}
+
+func (r *route) readFlowsWithGroups(ctx context.Context, withGroups bool) flowsBySource {
 	s := r.Session.Fork()
 	defer s.Close()
 	s.Request.Flows, s.Request.UnselectedFlows = r.enabledFlows(), nil
-	s.Request.GroupFilter = func(string) bool { return false }
+	s.Request.GroupFilter = func(string) bool { return withGroups }
 	if r.from == nil {
 		s.MarkClusterLost(r.fromInfo.Alias)
 	}
@@ -32,6 +36,7 @@ func (r *route) readFlows(ctx context.Context) flowsBySource {
 	}
 	flows := flowsBySource{}
 	if snap, err := s.TakeSnapshot(ctx); err == nil { // it fails only if ctx has ended, which the caller reports
+		r.Store.AddMoves(snap, r.waves)
 		for _, f := range flow.NewModel(snap).Flows {
 			flows[f.Source] = f
 		}
@@ -70,7 +75,7 @@ func (r *route) flowTasks(ctx context.Context, flows flowsBySource, groups []Gro
 			_, hasMoved := h.lastArrival(g.Group)
 			switch {
 			case g.Flow != h.home.String():
-			case g.Cluster == id.Source || g.NeedsAttention() || isPending:
+			case g.Cluster != id.Target || g.NeedsAttention() || isPending:
 				staying = append(staying, g.Group)
 			case hasMoved:
 				arrived = append(arrived, g.Group)
@@ -79,8 +84,8 @@ func (r *route) flowTasks(ctx context.Context, flows flowsBySource, groups []Gro
 		if len(arrived) == 0 || !seen[id.Target].isRead() { // if their cluster is lost, only a failover matters
 			continue
 		}
-		d := aftermath{r, id, flows, sortedSet(arrived), sortedSet(staying), seen[id.Source].isRead()}
-		tasks = slices.Concat(tasks, d.protectingTasks(), d.standbyTasks(), d.closingTasks(ctx, seen[id.Source].topics))
+		d := aftermath{r, id, flows, sortedSet(arrived), sortedSet(staying), seen[id.Source].isRead(), r.pair.isTwoWay}
+		tasks = slices.Concat(tasks, d.protectingTasks(), d.supplyTasks(), d.standbyTasks(), d.closingTasks(ctx, seen[id.Source].topics))
 	}
 	return tasks
 }
@@ -93,6 +98,7 @@ type aftermath struct {
 	groups    []string // that have left
 	staying   []string // that have not, or whose place is in doubt
 	canBeRead bool     // the cluster that they have left
+	isTwoWay  bool
 }
 
 func (d aftermath) newTask(kind TaskKind) Task {
@@ -146,7 +152,7 @@ func (d aftermath) protectingTasks() (tasks []Task) {
 		t.Fix = renderFix(f, repair.ExcludeGroupsFix(f, t.Groups, "Add these groups to groups.exclude"))
 		t.ReplicatesLostRecords, t.OldTaskSeconds = d.wasFailover(), f.StoppedCheckpointTaskLifetimeMs()/1000
 		// In dedicated mode it stays urgent, because the process must run for the way back.
-		if f.RunsOnConnect() && f.PausedOrStoppedState(flow.CheckpointConnectorClass) != "" {
+		if f.RunsOnConnect() && f.PausedOrStoppedState(flow.CheckpointConnectorClass) != "" && !d.needsFlow() {
 			t.Kind = TaskExcludeBeforeResume
 		}
 		return []Task{t}
@@ -173,24 +179,17 @@ func (d aftermath) oldTaskWarning(f *flow.Flow) []Task {
 // standbyTasks make the cluster that the groups have left ready for their return.
 func (d aftermath) standbyTasks() (tasks []Task) {
 	back := d.flows[d.id.Target]
-	add := func(kind TaskKind, groups []string, fix finding.Fix) {
-		tasks = append(tasks, Task{Kind: kind, From: d.id.Target, To: d.id.Source, Groups: groups, Fix: fix})
-	}
 	if !d.canBeRead {
 		return nil
 	}
-	if isHome := d.id.Target == d.history.home.Source; isHome && back != nil {
-		if isHalted(back) {
-			add(TaskResumeFlow, nil, resumeFix(back))
-		}
-		if excluded := d.excludedSinceMove(back); len(excluded) > 0 {
-			fix := repair.UndoGroupExclusionFix(back, excluded, "Remove these groups from groups.exclude")
-			add(TaskIncludeGroups, excluded, renderFix(back, fix))
-		}
+	if d.hasStandbyFlow() && isHalted(back) {
+		tasks = append(tasks, Task{Kind: TaskResumeFlow, From: d.id.Target, To: d.id.Source, Fix: resumeFix(back)})
 	}
+	tasks = append(tasks, d.inclusionTasks()...)
 	t := Task{Kind: TaskKeepStandby, From: d.id.Target, To: d.id.Source}
 	for _, topic := range d.producerTopics(d.groups) {
-		if back == nil || !back.SourceTopicFilterDecision(topic).Passes {
+		isReplicated := back != nil && back.SourceTopicFilterDecision(topic).Passes
+		if !isReplicated && d.history.producers[topic].cluster != d.id.Source {
 			t.Topics = append(t.Topics, topic)
 		}
 	}
@@ -199,6 +198,42 @@ func (d aftermath) standbyTasks() (tasks []Task) {
 		tasks = append(tasks, t)
 	}
 	return tasks
+}
+
+// hasStandbyFlow reports whether the opposite flow is an ordinary one, which looks after the groups from now on.
+func (d aftermath) hasStandbyFlow() bool {
+	return d.canBeRead && d.flows[d.id.Target] != nil && (d.isTwoWay || d.id.Target == d.history.home.Source)
+}
+
+// inclusionTasks undo the exclusion with which the groups' previous move ended.
+func (d aftermath) inclusionTasks() []Task {
+	if !d.hasStandbyFlow() {
+		return nil
+	}
+	back := d.flows[d.id.Target]
+	excluded := d.excludedSinceMove(back)
+	if len(excluded) == 0 {
+		return nil
+	}
+	fix := renderFix(back, repair.UndoGroupExclusionFix(back, excluded, "Remove these groups from groups.exclude"))
+	return []Task{{Kind: TaskIncludeGroups, From: d.id.Target, To: d.id.Source, Groups: excluded, Fix: fix}}
+}
+
+// supplyTasks resume the flow that the groups came along, if producers may still run on its source. The groups'
+// exclusion comes first.
+func (d aftermath) supplyTasks() []Task {
+	f := d.flows[d.id.Source]
+	if f == nil || !d.canBeRead || !d.needsFlow() || !isHalted(f) || len(d.protectingTasks()) > 0 {
+		return nil
+	}
+	t := d.newTask(TaskResumeFlow)
+	t.Groups, t.Fix, t.ReplicatesLostRecords = d.groups, resumeFix(f), d.wasFailover()
+	return []Task{t}
+}
+
+// needsFlow reports whether the cluster that the groups have left, and its flow, stay in use.
+func (d aftermath) needsFlow() bool {
+	return d.isTwoWay || len(d.history.producersLeftOn(d.id.Source).Topics) > 0
 }
 
 // resumeFix resumes the connectors that are paused or stopped. If there is none, it is the process that was stopped.
@@ -227,11 +262,7 @@ func (d aftermath) excludedSinceMove(f *flow.Flow) []string {
 // producerTopics returns the names under which producers write the groups' topics, on either cluster.
 func (d aftermath) producerTopics(groups []string) (topics []string) {
 	for _, t := range d.history.arrivalOn(d.id.Target, groups).topics {
-		if t.isToReplica() {
-			topics = append(topics, t.Topic)
-		} else {
-			topics = append(topics, t.TargetTopic)
-		}
+		topics = append(topics, t.producersTopic())
 	}
 	return sortedSet(topics)
 }
@@ -246,11 +277,13 @@ func (d aftermath) closingTasks(ctx context.Context, existing []string) (tasks [
 		tasks = append(tasks, d.exportTask())
 	}
 	f := d.flows[d.id.Source]
-	if d.id == d.history.home {
+	switch {
+	case d.needsFlow():
+	case d.id == d.history.home:
 		t := d.newTask(TaskSwitchOff)
 		t.Groups, t.Topics = d.staying, d.topicsInUse(ctx, existing)
 		tasks = append(tasks, t)
-	} else if f != nil && !isHalted(f) && len(d.staying) == 0 {
+	case f != nil && !isHalted(f) && len(d.staying) == 0:
 		t := d.newTask(TaskRemoveReturnFlow)
 		t.Topics = slices.DeleteFunc(d.topicsInUse(ctx, existing), func(topic string) bool {
 			return !f.SourceTopicFilterDecision(topic).Passes
@@ -260,20 +293,39 @@ func (d aftermath) closingTasks(ctx context.Context, existing []string) (tasks [
 		}
 		tasks = append(tasks, t)
 	}
-	back := Task{Kind: TaskMoveBack, From: d.id.Target, To: d.id.Source, Groups: d.groups}
-	if d.id == d.history.home {
-		back.Command = d.newWaveCommand("back", back.To, nil)
-		tasks = append(tasks, back)
+	return append(tasks, d.wayBackTasks()...)
+}
+
+func (d aftermath) wayBackTasks() []Task {
+	t := Task{Kind: TaskMoveBack, From: d.id.Target, To: d.id.Source}
+	movesProducers := false
+	for _, id := range d.groups {
+		if last, _ := d.history.lastArrival(id); d.history.origin(id) == t.To {
+			t.Groups = append(t.Groups, id)
+			movesProducers = movesProducers || !last.IsConsumersOnly && !last.IsActiveActive()
+		}
 	}
-	return tasks
+	if len(t.Groups) == 0 || !d.isTwoWay && d.id != d.history.home {
+		return nil
+	}
+	var named, flags []string
+	if d.isTwoWay { // the cluster has groups of its own
+		named = t.Groups
+	}
+	if d.needsFlow() && !movesProducers {
+		flags = []string{"--consumers-only"}
+	}
+	t.Command = d.newWaveCommand("back", t.To, named, flags...)
+	return []Task{t}
 }
 
 // exportTask saves the records that a failover has left behind. It includes the topics of groups whose place is in
 // doubt, as it is for all that were running: a cluster that has just returned still lists their members.
 func (d aftermath) exportTask() Task {
 	t := d.newTask(TaskExportLost)
-	t.Topics = d.producerTopics(slices.Concat(d.groups, d.staying))
-	t.Command = d.CompareCommand(ExportFlags("lost.jsonl", d.id.Source, d.id.Target, t.Topics)...)
+	groups := slices.Concat(d.groups, d.staying)
+	t.Topics = d.producerTopics(groups)
+	t.Command = d.CompareCommand(ExportFlags("lost.jsonl", d.id.Source, d.id.Target, d.history.arrivalOn(d.id.Target, groups).topics)...)
 	return t
 }
 
@@ -282,7 +334,7 @@ func (d aftermath) exportTask() Task {
 func (d aftermath) topicsInUse(ctx context.Context, existing []string) (inUse []string) {
 	recorded := map[string][]int64{}
 	for _, e := range d.history.written {
-		for _, t := range e.Topics {
+		for _, t := range pausedTopics(e.Topics) {
 			if e.From.Alias == d.id.Source && t.SourceEnds != nil {
 				recorded[t.Topic] = t.SourceEnds
 			}
@@ -316,11 +368,15 @@ const maxTopicFlags = 20
 
 // ExportFlags returns the flags of `compare --export` that save the records which a lost source did not replicate. They
 // allow target-only records, because producers have written to the target since.
-func ExportFlags(file, source, target string, topics []string) []string {
+//
+// They cover all topics of the flow. Those of the move that keep their names are also named, because the way back
+// excludes them from the flow.
+func ExportFlags(file, source, target string, topics []TopicMove) []string {
 	flags := []string{"--flow", source + ":" + target, "--accept", "target-only", "--export", file}
-	if len(topics) <= maxTopicFlags {
-		for _, topic := range topics {
-			flags = append(flags, "--topic", topic)
+	if len(topics) > 0 && len(topics) <= maxTopicFlags && !renamesTopics(topics) {
+		flags = append(flags, "--topic", "*")
+		for _, t := range topics {
+			flags = append(flags, "--topic", t.Topic)
 		}
 	}
 	return flags

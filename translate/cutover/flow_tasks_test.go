@@ -53,7 +53,14 @@ func TestExportCoversGroupsWhosePlaceIsInDoubt(t *testing.T) {
 		t.Errorf("the topics of nightly are %v", got)
 	}
 	d.staying = slices.DeleteFunc(waves[0].groupIDs(), func(group string) bool { return group == "nightly" })
-	if got := d.exportTask(); strings.Count(got.Command, "--topic ") != 12 {
+	if got := d.exportTask(); len(got.Topics) != 12 || strings.Contains(got.Command, "--topic") {
 		t.Errorf("the export of all 12 topics is %s", got.Command)
+	}
+}
+
+func TestExportCoversTopicsOutsideTheWave(t *testing.T) {
+	flags := ExportFlags("lost.jsonl", "a", "b", []TopicMove{{Topic: "orders", TargetTopic: "orders"}})
+	if got := strings.Join(flags, " "); !strings.HasSuffix(got, "lost.jsonl --topic * --topic orders") {
+		t.Error(got)
 	}
 }

@@ -15,13 +15,15 @@ import (
 type history struct {
 	store Store
 	waves []*Wave
-	// home is the flow of the first wave. A group that has never moved is on its source.
+	// home is the flow of the first wave. On a one-way pair, a group that has never moved is on its source.
 	home mm2.FlowID
 
 	written    []entry            // oldest first
 	arrivals   map[string][]entry // by group, oldest first, without the moves that were rolled back for it
 	rolledBack map[string]entry   // the groups whose last move was rolled back
 	pending    map[string]entry   // the groups in a move that has not written its offsets yet
+
+	producers map[string]producerPlace // by the name under which they write their topic
 
 	plans map[*Move]*storedPlan
 }
@@ -48,6 +50,7 @@ func newHistory(store Store, all []*Wave, id mm2.FlowID) *history {
 		arrivals:   map[string][]entry{},
 		rolledBack: map[string]entry{},
 		pending:    map[string]entry{},
+		producers:  map[string]producerPlace{},
 		plans:      map[*Move]*storedPlan{},
 	}
 	for _, w := range all {
@@ -68,6 +71,7 @@ func newHistory(store Store, all []*Wave, id mm2.FlowID) *history {
 	}
 	for _, e := range h.written {
 		h.addWritten(e)
+		h.addProducers(e)
 	}
 	for _, w := range h.waves {
 		if m := w.LastMove(); m.IsPending() {
@@ -100,6 +104,14 @@ func (h *history) addPending(e entry) {
 
 // isUnderWay reports whether a move is unfinished, and still the last one of any of its groups.
 func (h *history) isUnderWay(m *Move) bool {
+	if m.IsProducersOnly() {
+		expected := m.From.Alias
+		if m.IsWritten() {
+			expected = m.To.Alias
+		}
+		isAsLeft := func(t TopicMove) bool { return h.producers[t.producersTopic()].cluster == expected }
+		return !m.IsFinished() && !m.IsGivenUp() && slices.ContainsFunc(m.Topics, isAsLeft)
+	}
 	return !m.IsFinished() && slices.ContainsFunc(m.Groups, func(g GroupMove) bool {
 		last, _ := h.lastArrival(g.ID)
 		return h.pending[g.ID].Move == m || last.Move == m || h.rolledBack[g.ID].Move == m
@@ -122,7 +134,18 @@ func (h *history) location(group string) string {
 	if undone, ok := h.rolledBack[group]; ok {
 		return undone.From.Alias
 	}
+	if e, isPending := h.pending[group]; isPending {
+		return e.From.Alias
+	}
 	return h.home.Source
+}
+
+// origin returns the alias of the cluster on which a group ran before its first move.
+func (h *history) origin(group string) string {
+	if arrivals := h.arrivals[group]; len(arrivals) > 0 {
+		return arrivals[0].From.Alias
+	}
+	return h.location(group)
 }
 
 // hasMoved reports whether any move has ever written offsets for the group.
@@ -261,6 +284,15 @@ func (h *history) arrivalOn(alias string, groups []string) *arrival {
 	return a
 }
 
+// arrivalBefore returns how the groups of a move came to its source. For a move of producers, it takes their consumers.
+func (h *history) arrivalBefore(from string, set Set) *arrival {
+	readers := h.groupsAheadOf(from, set.Topics...)
+	if len(set.Groups) > 0 {
+		readers = set.Groups
+	}
+	return h.arrivalOn(from, readers)
+}
+
 // topicsCarriedBy returns the topics of a move, without those that only its other groups consume. groups is sorted.
 func (m *Move) topicsCarriedBy(groups []string) (topics []string) {
 	isOwn := map[string]bool{} // lacks the topics that no group consumes
@@ -292,6 +324,10 @@ func (h *history) addHandovers(a *arrival, topics map[string]bool) {
 		for _, t := range e.Topics {
 			earlier, hasEarlier := handovers[t.Topic]
 			switch {
+			case t.Producers != ProducersMove:
+				if e.To.Alias == a.to && topics[t.Topic] && earlier.move == nil {
+					handovers[t.Topic] = handover{TopicMove: t}
+				}
 			case e.To.Alias != a.to:
 				if hasEarlier {
 					earlier.move = nil // the producers have gone back since

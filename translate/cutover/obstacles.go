@@ -93,6 +93,7 @@ func diagnosisObstacles(r *finding.Report, ranAllChecks bool) (obstacles []Obsta
 		}, f.Code)
 		switch {
 		case f.Severity == finding.Info:
+		case f.Slug == slugs.NoStandbyOffset: // the move sets these offsets
 		case f.Code == codes.ApplicationACLMissing: // accessObstacles makes the same comparison, for the wave
 		case f.Severity == finding.Error || isAboutRecords || f.Code == codes.GroupFilteredOut || finding.IsConnectionCode(f.Code):
 			o := obstacleOf(&f, modeOf(r))
@@ -260,13 +261,24 @@ func sharedTopicsObstacle(shared Set, x *Readiness, hasMoved bool) []Obstacle {
 	if hasMoved { // groups cannot be added to a wave that has already moved
 		remedy = "Move all groups together: run cutover with a new wave name and without --group."
 	}
+	if x.IsConsumersOnly {
+		return []Obstacle{{
+			ID:           SharedTopics,
+			Title:        "Groups outside this move consume its output",
+			Groups:       shared.Groups,
+			Topics:       shared.Topics,
+			Cause:        fmt.Sprintf("these groups stay on %q, and the moving groups will write these topics on %q", from, to),
+			Impact:       "These groups get no more records from the moving groups.",
+			Fix:          textFix("Move these groups first, or in the same wave."),
+			IsAcceptable: true,
+		}}
+	}
 	return []Obstacle{{ID: SharedTopics, Title: "Groups outside this move consume the same topics",
 		Groups: shared.Groups, Topics: shared.Topics,
 		IsAcceptable: true,
 		Cause:        fmt.Sprintf("these groups stay on %q", from),
 		Impact:       fmt.Sprintf("These groups get no more records once the producers write to %q.", to),
-		Fix: textFix("%s Or accept this obstacle, and restart the producers of these topics on %q, not on "+
-			"%q.", remedy, from, to)}}
+		Fix:          textFix("%s Or leave the producers on %q with --consumers-only.", remedy, from)}}
 }
 
 // unreplicatedTopicsObstacle names the topics that have no target topic, unless another obstacle already does.

@@ -43,7 +43,7 @@ func (r *runner) awaitQuietAndWrite(ctx, waiting context.Context) error {
 // subscription. If it adds any, the quiet period must start again, because their producers have not been watched.
 func (r *runner) addTopics(p *plan.Plan) (hasAdded bool) {
 	known, _ := topicNames(r.move.Topics)
-	for _, t := range topicMoves(p) {
+	for _, t := range r.withRoles(topicMoves(p)) {
 		if !sortedContains(known, t.Topic) {
 			r.move.Topics, hasAdded = append(r.move.Topics, t), true
 		}
@@ -53,7 +53,9 @@ func (r *runner) addTopics(p *plan.Plan) (hasAdded bool) {
 }
 
 func (r *runner) newActivityHistory() *activityHistory {
-	return newActivityHistory(r.Quiet, r.from == nil || r.isAccepted(AcceptTargetWrites))
+	h := newActivityHistory(r.Quiet, r.from == nil || r.isAccepted(AcceptTargetWrites))
+	h.groupsAreProducers = r.move.IsConsumersOnly
+	return h
 }
 
 // observe adds an observation of both clusters to the history.
@@ -72,6 +74,13 @@ func (r *runner) observe(ctx context.Context, h *activityHistory) (isStill bool,
 	if wg.Wait(); fromErr != nil || toErr != nil {
 		return false, cmp.Or(fromErr, toErr)
 	}
+	h.liveOnSource, h.liveOnTarget = map[string]bool{}, map[string]bool{}
+	for _, topic := range from {
+		h.liveOnSource[topic] = r.roleOf(topic) != ProducersMove
+	}
+	for _, t := range r.move.Topics {
+		h.liveOnTarget[t.TargetTopic] = h.liveOnSource[t.Topic]
+	}
 	isStill = h.add(o)
 	times := &r.move.Times
 	times.LastRecord = laterTime(times.LastRecord, latestTime(h.grew)).UTC()
@@ -83,12 +92,12 @@ func (r *runner) observe(ctx context.Context, h *activityHistory) (isStill bool,
 	return isStill, nil
 }
 
-// watchedTopics returns the source topics whose producers must be stopped. In a failback, it adds the topics of the
+// watchedTopics returns the source topics of the move. In a failback, it adds the topics of the
 // previous move that now exist on the source: producers may have begun to write to one that did not exist at the
 // readiness check, or had no target topic.
 func (r *runner) watchedTopics(ctx context.Context) ([]string, error) {
 	topics, _ := topicNames(r.move.Topics)
-	if r.previous == nil || r.from == nil {
+	if r.previous == nil || r.from == nil || r.move.IsProducersOnly() {
 		return topics, nil
 	}
 	earlier, _ := topicNames(r.previous.topics)
@@ -135,7 +144,9 @@ func (r *runner) awaitQuiet(ctx context.Context, h *activityHistory) (*plan.Plan
 				err = r.requireReturnFlow(ctx, slices.Sorted(maps.Keys(h.last.from.ends)))
 			}
 		case c == nil, c.lag.Records > 0 && h.last.time.Sub(c.started) >= r.Quiet:
-			c, err = r.newCandidatePlan(ctx)
+			if c, err = r.newCandidatePlan(ctx); err == nil {
+				r.setAwaitedLag(c)
+			}
 		case h.last.time.Sub(c.started) >= r.Quiet:
 			r.move.Times.Replicated, r.move.QuietMs = c.started.UTC(), h.last.time.Sub(c.started).Milliseconds()
 			return c.plan, nil
@@ -189,10 +200,14 @@ func (r *runner) newCandidatePlan(ctx context.Context) (*candidatePlan, error) {
 	if c.plan.HasConnectionErrors() {
 		return nil, problem.Errorf(problem.Incomplete, "%s", c.plan.Findings[0].Cause)
 	}
+	return c, nil
+}
+
+func (r *runner) setAwaitedLag(c *candidatePlan) {
+	r.limitLagToCommits(c.plan)
 	if !r.isAccepted(AcceptLag) {
 		c.lag = replicationLagWait(c.plan)
 	}
-	return c, nil
 }
 
 func (r *runner) stopOnObstacles(obstacles []Obstacle, notes []string) error {
@@ -219,7 +234,9 @@ func (r *runner) checkFinalPlan(ctx context.Context, p *plan.Plan, o *observatio
 		for _, g := range o.from.groups {
 			consumed = append(consumed, committedTopics(g)...)
 		}
-		obstacles = slices.Concat(obstacles, unknownEndsObstacle(p, o.from.ends), lost,
+		outgoing := maps.Clone(o.from.ends)
+		maps.DeleteFunc(outgoing, func(topic string, _ []int64) bool { return r.isFilledFromTarget(topic) })
+		obstacles = slices.Concat(obstacles, unknownEndsObstacle(p, outgoing), lost,
 			unreplicatedTopicsObstacle(sortedSet(consumed), p, slices.Concat(obstacles, r.move.Accepted)))
 	}
 	r.move.Notes = sortedSet(append(r.move.Notes, notes...))

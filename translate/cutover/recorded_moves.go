@@ -54,7 +54,8 @@ func (h *history) isAboutClustersOf(f *flow.Flow) bool {
 }
 
 func (h *history) movesAlong(id mm2.FlowID) *snapshot.RecordedMoves {
-	moves := &snapshot.RecordedMoves{OnTarget: h.groupsOn(id.Target), Returned: h.groupsOn(id.Source), IsReturnFlow: id != h.home}
+	moves := &snapshot.RecordedMoves{OnTarget: h.groupsOn(id.Target), Returned: h.groupsOn(id.Source)}
+	moves.IsReturnFlow = id != h.home && !h.written[0].IsTwoWay
 	for _, group := range moves.OnTarget {
 		last, _ := h.lastArrival(group)
 		i, _ := last.findGroup(group)

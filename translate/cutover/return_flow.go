@@ -20,7 +20,7 @@ func (r *route) checkReturnFlow(ctx context.Context, topics []string) (_ []Obsta
 	if r.previous == nil || r.from == nil {
 		return nil, false, nil
 	}
-	ends, _, err := r.from.logEnds(ctx, topics)
+	ends, _, err := r.from.logEnds(ctx, r.outgoingTopics(topics))
 	if err != nil {
 		return nil, false, err
 	}
@@ -89,7 +89,7 @@ func (r *route) topicsGrownSinceMove(ctx context.Context) ([]string, error) {
 	var names []string
 	recorded := map[string][]int64{}
 	for _, t := range r.previous.topics {
-		if t.Topic == t.TargetTopic && t.SourceEnds != nil {
+		if t.Topic == t.TargetTopic && t.SourceEnds != nil && t.Producers == ProducersMove {
 			names, recorded[t.Topic] = append(names, t.Topic), t.SourceEnds
 		}
 	}

@@ -36,7 +36,8 @@ type Request struct {
 	State       *statefile.State // the state file of watch or follow, used if the source is lost; may be nil
 	Diagnosis   diagnose.Options
 
-	IsRehearsal bool // nothing will be written
+	IsConsumersOnly bool // the producers keep running
+	IsRehearsal     bool // nothing will be written
 
 	// PausedResources names the KafkaMirrorMaker2 resources of the input whose reconciliation is paused.
 	PausedResources []string
@@ -56,6 +57,7 @@ type route struct {
 	wave     *Wave   // has no name for a check
 	waves    []*Wave // all in the directory
 	history  *history
+	pair     pair
 	previous *arrival // how the groups came to the source; nil if no move has brought them there
 
 	// ownGroups are the groups that a wave which has moved before is to move now. movesAgain is set if an earlier move
@@ -64,6 +66,8 @@ type route struct {
 	movesAgain   bool
 	accepted     []Obstacle          // by earlier runs of the move
 	sourceTopics map[string][]string // by group: the topics in which it has committed, or to which it subscribes
+	outputs      []string            // the topics that the groups themselves write, sorted
+	takesAll     bool                // see Move.TakesAll
 	// staleEpochs can be seen only while the consumers run, and are needed after they have stopped.
 	staleEpochs map[planner.CommittedEpoch]bool
 
@@ -200,12 +204,13 @@ func (r *route) direction() mm2.FlowID {
 
 // planningOptions returns the options for translating the offsets of this move. If the move reverses an earlier one, it
 // is planned as a failback of the flow that the earlier move used. Such a plan covers both the records that this flow
-// has replicated, and those produced since.
+// has replicated, and those produced since. On an active/active pair, both directions are alike.
 func (r *route) planningOptions() operations.Options {
 	o := r.Planning
 	o.Flow, o.Reverse = r.direction().String(), false
 	isEnabled := slices.ContainsFunc(r.enabledFlows(), func(f snapshot.Flow) bool { return f.Source == r.toInfo.Alias })
-	if r.previous != nil && !o.SourceLost && (r.previous.wasReplicated || isEnabled) {
+	isWayBack := r.previous != nil && (r.previous.wasReplicated || isEnabled)
+	if isWayBack && !o.SourceLost && !r.isActiveActive() {
 		o.Flow, o.Reverse = r.direction().Reversed().String(), true
 	}
 	return o
@@ -217,6 +222,7 @@ func (r *route) plan(ctx context.Context, set Set, allOrNothing bool) (*plan.Pla
 	defer s.Close()
 	s.Request.AllReplicatedTopics = true
 	sel := planner.Selection{Groups: quotePatterns(set.Groups), ExtraTopics: set.Topics, Move: r.moveOf(set.Groups)}
+	sel.Move.IsProducersOnly = len(set.Groups) == 0
 	p, err := r.planWith(ctx, s, sel, allOrNothing)
 	if err != nil {
 		return nil, err
@@ -272,7 +278,7 @@ func (r *route) planWith(ctx context.Context, s *session.Session, sel planner.Se
 		keepOnlyFlow(s, o.Flow)
 		// A group that has been on the target may read topics that either flow has written, and neither need still exist.
 		for _, id := range []mm2.FlowID{r.direction(), r.direction().Reversed()} {
-			if len(sel.Move.Stays) == 0 {
+			if len(sel.Move.Stays) == 0 && !r.isActiveActive() {
 				break
 			}
 			if err := s.IncludeFormerFlow(ctx, id); err != nil {

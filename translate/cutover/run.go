@@ -119,6 +119,7 @@ func (run Run) Execute(ctx context.Context) (*Wave, error) {
 	if len(w.Moves) > 0 && w.LastMove().IsPending() && w.LastMove().IsReverse != run.Planning.Reverse {
 		return run.giveUp(w)
 	}
+	w.IsConsumersOnly = (w.IsConsumersOnly || run.IsConsumersOnly) && !run.Planning.SourceLost
 	waiting, cancel := run.Session.ContextWithDeadline(ctx)
 	defer cancel()
 	r, err := newRunner(waiting, &run, w, waves)
@@ -232,7 +233,8 @@ func newRunner(ctx context.Context, run *Run, w *Wave, waves []*Wave) (*runner, 
 	}
 	if r.move != nil {
 		r.accepted, r.sourceTopics = r.move.Accepted, map[string][]string{}
-		r.previous = r.history.arrivalOn(r.fromInfo.Alias, r.move.groupIDs())
+		r.outputs, _ = topicNames(pausedTopics(r.move.Topics))
+		r.previous = r.history.arrivalBefore(r.fromInfo.Alias, Set{r.move.groupIDs(), r.outputs})
 		for _, g := range r.move.Groups {
 			r.sourceTopics[g.ID] = g.SourceTopics
 		}
@@ -320,7 +322,7 @@ func (r *runner) findNextMove(ctx context.Context) (isDone bool, _ error) {
 		return false, nil
 	}
 	var changed []string
-	if r.move != nil {
+	if r.move != nil && !r.move.IsProducersOnly() {
 		var reason string
 		var err error
 		if changed, reason, err = r.changedSinceWrite(ctx); err != nil {
@@ -355,6 +357,7 @@ func (r *runner) needsCheck() bool {
 		return m == nil
 	}
 	hasChanged := m.From.Lost != r.fromInfo.Lost || len(r.ownGroups) != len(m.Groups) || r.hasNewSelection
+	hasChanged = hasChanged || m.IsConsumersOnly != r.wave.IsConsumersOnly
 	return r.DryRun || hasChanged || r.Now().Sub(m.Times.Checked) > recheckAfter
 }
 
@@ -376,14 +379,18 @@ func (r *runner) begin(ctx context.Context) error {
 		}
 	}
 	m := &Move{
-		IsReverse:      r.Planning.Reverse,
-		From:           r.fromInfo,
-		To:             r.toInfo,
-		Topics:         topicMoves(x.plan),
-		Accepted:       x.Accepted,
-		Notes:          x.Notes,
-		UsesReturnFlow: x.usesReturnFlow,
-		Times:          Times{Started: started, Checked: r.history.after(r.Now())},
+		IsReverse:       r.Planning.Reverse,
+		From:            r.fromInfo,
+		To:              r.toInfo,
+		Topics:          r.withRoles(topicMoves(x.plan)),
+		Groups:          []GroupMove{},
+		IsConsumersOnly: x.IsConsumersOnly,
+		IsTwoWay:        r.pair.isTwoWay,
+		TakesAll:        r.takesAll,
+		Accepted:        x.Accepted,
+		Notes:           x.Notes,
+		UsesReturnFlow:  x.usesReturnFlow,
+		Times:           Times{Started: started, Checked: r.history.after(r.Now())},
 	}
 	for _, id := range x.Groups {
 		m.Groups = append(m.Groups, GroupMove{ID: id, SourceTopics: r.sourceTopics[id]})
@@ -440,7 +447,7 @@ func (r *runner) useSavedOffsets() error {
 	}
 	var interrupted *Wave
 	for _, w := range r.history.waves {
-		if m := w.LastMove(); m.IsPending() && m.From.Alias == r.fromInfo.Alias && (interrupted == nil || w == r.wave) {
+		if m := w.LastMove(); m.IsPending() && !m.IsProducersOnly() && m.From.Alias == r.fromInfo.Alias && (interrupted == nil || w == r.wave) {
 			interrupted = w
 		}
 	}

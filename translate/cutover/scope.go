@@ -71,7 +71,7 @@ func (v *inventory) selectSet(sel Selection, isFree func(group string) bool) (Se
 	}
 	groups := slices.DeleteFunc(named, func(id string) bool { return sortedContains(excluded, id) })
 	if len(groups) == 0 {
-		return Set{}, v.noGroupLeft()
+		return Set{Topics: topics}, v.noGroupLeft()
 	}
 	return v.setOf(groups, topics), nil
 }
@@ -142,10 +142,10 @@ func (v *inventory) linkedSets(groups []string) []Set {
 }
 
 // sharedWithOthers returns the groups outside a set that consume its topics, and those topics.
-func (v *inventory) sharedWithOthers(set Set, isElsewhere func(group string) bool) (shared Set) {
+func (v *inventory) sharedWithOthers(set Set, isUnaffected func(group, topic string) bool) (shared Set) {
 	for id, topics := range v.topicsOf {
-		common := slices.DeleteFunc(slices.Clone(topics), func(t string) bool { return !sortedContains(set.Topics, t) })
-		if len(common) > 0 && !sortedContains(set.Groups, id) && !isElsewhere(id) {
+		common := slices.DeleteFunc(slices.Clone(topics), func(t string) bool { return !sortedContains(set.Topics, t) || isUnaffected(id, t) })
+		if len(common) > 0 && !sortedContains(set.Groups, id) {
 			shared.Groups, shared.Topics = append(shared.Groups, id), append(shared.Topics, common...)
 		}
 	}

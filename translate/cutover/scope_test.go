@@ -45,7 +45,7 @@ func TestGroupsAreLinkedThroughOthers(t *testing.T) {
 	if got := v.linkedSets(words("app billing ledger web")); !reflect.DeepEqual(got, want) {
 		t.Errorf("linked: %v", got)
 	}
-	shared := v.sharedWithOthers(v.setOf(words("billing"), nil), func(id string) bool { return id == "app" })
+	shared := v.sharedWithOthers(v.setOf(words("billing"), nil), func(id, _ string) bool { return id == "app" })
 	if !reflect.DeepEqual(shared, Set{words("ledger"), words("payments")}) {
 		t.Errorf("shared: %v", shared)
 	}

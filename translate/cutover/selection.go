@@ -18,25 +18,30 @@ import (
 // errNoGroupLeft is returned if the selection matches only groups that are not on the source.
 var errNoGroupLeft = errors.New("no group is left to move")
 
-// selectSet returns the groups of the next move, with their topics. It also sets r.previous.
+// selectSet returns the groups of the next move, with their topics. It also sets r.previous and r.outputs.
 func (r *route) selectSet(v *inventory) (Set, error) {
 	groups, topics := r.ownGroups, []string(nil)
 	// A failover takes all that its selection matches today, since its name may have been used for an earlier one.
 	if !r.wave.hasWritten() || r.fromInfo.Lost && !r.movesAgain {
+		following := r.followingTopics()
+		if r.fromInfo.Lost {
+			v.topics = sortedSet(append(v.topics, following...))
+		}
 		selected, err := r.selectByFlags(v)
-		if err != nil && (len(groups) == 0 || !errors.Is(err, errNoGroupLeft)) {
+		if err != nil && (len(groups)+len(following) == 0 || !errors.Is(err, errNoGroupLeft)) {
 			return Set{}, err
 		}
-		groups, topics = sortedSet(slices.Concat(groups, selected.Groups)), selected.Topics
+		groups, topics = sortedSet(slices.Concat(groups, selected.Groups)), slices.Concat(selected.Topics, following)
 	}
 	if err := r.refusePending(groups); err != nil {
 		return Set{}, err
 	}
-	if r.previous = r.history.arrivalOn(r.fromInfo.Alias, groups); r.previous != nil {
+	if r.previous = r.history.arrivalBefore(r.fromInfo.Alias, Set{groups, topics}); r.previous != nil && len(groups) > 0 {
 		from, to := topicNames(r.previous.topics)
 		topics = slices.Concat(topics, from, to)
 	}
-	return v.setOf(groups, topics), nil
+	r.outputs = r.outputsOf(groups, v)
+	return v.setOf(append([]string{}, groups...), topics), nil
 }
 
 // selectByFlags returns the groups on the source that --group, --exclude-group and --topic select.
@@ -55,8 +60,20 @@ func (r *route) selectByFlags(v *inventory) (Set, error) {
 	// MirrorMaker 2 gives a group offsets on a cluster where it has never run. So a move against the first direction takes
 	// only the groups that came from there, unless --flow and --group say that others are at home there.
 	isWayBack := r.Planning.Reverse || from != h.home.Source && len(arrived) > 0 && len(sel.Groups) == 0
-	isHere := func(id string) bool { return h.location(id) == from || !isWayBack && !h.hasMoved(id) }
-	set, err := v.selectSet(sel, func(id string) bool { return isHere(id) && !r.isPendingElsewhere(id) })
+	isHere := func(id string) bool {
+		return h.location(id) == from || (!isWayBack || r.pair.isTwoWay) && !h.hasMoved(id)
+	}
+	// On a two-way pair, the source has groups of its own, which --reverse does not take.
+	takesOnlyGuests := r.pair.isTwoWay && r.Planning.Reverse && !r.fromInfo.Lost
+	isFree := func(id string) bool {
+		isGuest := h.hasMoved(id) && h.origin(id) != from
+		return isHere(id) && !r.isResident(id) && !r.isPendingElsewhere(id) && (isGuest || !takesOnlyGuests)
+	}
+	set, err := v.selectSet(sel, isFree)
+	r.takesAll = r.fromInfo.Lost
+	for id := range v.topicsOf {
+		r.takesAll = r.takesAll && (!isFree(id) || sortedContains(set.Groups, id))
+	}
 	if err != nil {
 		return set, err
 	}
@@ -158,6 +175,10 @@ func (r *runner) recordLateCommits(groups []string, source *sighting) error {
 
 // alreadyMovedError refuses a run that has nothing to do.
 func (r *runner) alreadyMovedError() error {
+	if last := r.wave.LastMove(); len(r.wave.groupIDs()) == 0 {
+		return problem.Errorf(problem.WriteRefused, "wave %s has moved only producers, to %q; nothing was written. They go "+
+			"back together with their consumers, and mm2doctor cutover status shows how", r.wave.Name, last.To.Alias)
+	}
 	to, since := r.toInfo.Alias, ""
 	for _, m := range r.wave.Moves {
 		if m.IsWritten() && m.To.Alias == to {

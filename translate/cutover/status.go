@@ -25,6 +25,10 @@ const (
 	RolledBack   GroupState = "rolled-back" // it is on the source again, by a failback or a rollback
 	ActiveOnBoth GroupState = "active-on-both"
 	WrongCluster GroupState = "on-wrong-cluster" // it runs only on the cluster that it has left, or has not moved to yet
+
+	AtHomeOnTarget GroupState = "at-home-on-target" // it belongs there, and has never moved
+	AtHomeOnBoth   GroupState = "at-home-on-both"   // it runs on both clusters by design
+	HomeUnknown    GroupState = "home-unknown"      // nothing shows to which cluster of a two-way pair it belongs
 )
 
 // GroupProblem is something wrong with a group that is on the right cluster.
@@ -55,7 +59,7 @@ type GroupStatus struct {
 	Flow    string       `json:"flow"`
 	State   GroupState   `json:"state"`
 	Problem GroupProblem `json:"problem,omitempty"`
-	Cluster string       `json:"cluster"` // the alias of the cluster on which it should run
+	Cluster string       `json:"cluster"` // the alias of the cluster on which it should run; empty for both, or if unknown
 	Since   time.Time    `json:"since,omitzero"`
 	// The numbers of members on the flow's source and target; nil if unknown.
 	SourceMembers *int `json:"sourceMembers"`
@@ -97,6 +101,9 @@ func ReadStatus(ctx context.Context, q Request) (*Status, error) {
 	if n := len(waves); n > 0 && q.Planning.Flow == "" {
 		live = mm2.ParseFlowID(waves[n-1].Flow)
 	} else if q.Session != nil {
+		if flows := q.Session.Flows(); len(flows) == 2 && flows[0].Source == flows[1].Target && flows[0].Target == flows[1].Source {
+			q.Planning.Flow = cmp.Or(q.Planning.Flow, flows[0].Name()) // either shows the whole pair
+		}
 		if live, err = r.selectFlow(ctx); err != nil {
 			return nil, err
 		}
@@ -141,13 +148,13 @@ func (h *history) recordedStatus() (groups []GroupStatus) {
 // statusOf returns the status of a group, and the wave that decides it. That is nil if all its moves were given up.
 func (h *history) statusOf(group string) (GroupStatus, *Wave) {
 	s := GroupStatus{Group: group, Flow: h.home.String(), Cluster: h.location(group), State: Moved}
-	isHome := s.Cluster == h.home.Source
+	isHome := s.Cluster == h.origin(group)
 	if isHome {
 		s.State = RolledBack
 	}
 	e, isPending := h.pending[group]
 	switch undone, wasRolledBack := h.rolledBack[group]; {
-	case isPending && e.From.Alias == h.home.Source:
+	case isPending && e.From.Alias == h.origin(group):
 		s.State, s.Since = Moving, e.Times.Started
 	case isPending:
 		s.State, s.Since = MovingBack, e.Times.Started
@@ -181,15 +188,20 @@ func (s *Status) compareWithClusters(ctx context.Context, r *route) error {
 		return err
 	}
 	r.from, r.to = clusters[h.home.Source], clusters[h.home.Target]
-	var source *inventory
-	if r.from != nil {
-		var err error
-		if source, err = r.from.inventory(ctx); err != nil {
-			errs[h.home.Source], clusters[h.home.Source], r.from = err, nil, nil
+	r.readPair(ctx)
+	var listed []string
+	for alias, c := range clusters {
+		if c == nil || alias != h.home.Source && !r.pair.isTwoWay {
+			continue
+		}
+		if v, err := c.inventory(ctx); err != nil {
+			errs[alias], clusters[alias] = err, nil
 		} else {
-			s.addGroupsInNoWave(h, source)
+			listed = slices.AppendSeq(listed, maps.Keys(v.topicsOf))
 		}
 	}
+	r.from, r.to = clusters[h.home.Source], clusters[h.home.Target]
+	s.addGroupsInNoWave(r, sortedSet(listed))
 
 	var ids []string
 	for _, g := range s.Groups {
@@ -197,12 +209,12 @@ func (s *Status) compareWithClusters(ctx context.Context, r *route) error {
 			ids = append(ids, g.Group)
 		}
 	}
-	flows := r.readFlows(ctx)
+	flows := r.pair.flows
 	seen := r.newSightings(flows)
 	maps.Copy(errs, r.lookAtClusters(ctx, clusters, seen, sortedSet(ids), commitPause))
 	for i := range s.Groups {
 		if g := &s.Groups[i]; g.Flow == h.home.String() {
-			g.correct(h, seen)
+			g.correct(r, seen)
 		}
 	}
 	for _, alias := range slices.Sorted(maps.Keys(errs)) {
@@ -214,22 +226,32 @@ func (s *Status) compareWithClusters(ctx context.Context, r *route) error {
 		}
 	}
 	s.Tasks = slices.Concat(s.Tasks, r.groupTasks(s.Groups), r.failoverTasks(s.Groups, seen), r.unfinishedMoveTasks(s.Groups),
-		r.idleGroupTasks(seen), r.flowTasks(ctx, flows, s.Groups, seen))
+		r.idleGroupTasks(seen), r.flowTasks(ctx, flows, s.Groups, seen), r.producerTasks(seen))
 	rank := map[bool]int{true: 1}
 	slices.SortStableFunc(s.Tasks, func(a, b Task) int { return rank[a.Kind.IsOptional()] - rank[b.Kind.IsOptional()] })
 	return nil
 }
 
-func (s *Status) addGroupsInNoWave(h *history, source *inventory) {
-	for _, id := range slices.Sorted(maps.Keys(source.topicsOf)) {
-		if _, w := h.statusOf(id); w == nil {
-			s.Groups = append(s.Groups, GroupStatus{Group: id, Flow: h.home.String(), Cluster: h.home.Source, State: OnSource})
+func (s *Status) addGroupsInNoWave(r *route, ids []string) {
+	h := r.history
+	for _, id := range ids {
+		if _, w := h.statusOf(id); w != nil {
+			continue
 		}
+		g := GroupStatus{Group: id, Flow: h.home.String(), Cluster: h.home.Source, State: OnSource}
+		switch home := r.pair.homeOf(id); {
+		case home == h.home.Target:
+			g.State, g.Cluster = AtHomeOnTarget, home
+		case home == "" && r.pair.isTwoWay:
+			g.State, g.Cluster = HomeUnknown, ""
+		}
+		s.Groups = append(s.Groups, g)
 	}
 }
 
 // correct counts the group's members, and changes its state if the clusters contradict its history.
-func (g *GroupStatus) correct(h *history, seen sightings) {
+func (g *GroupStatus) correct(r *route, seen sightings) {
+	h := r.history
 	members := func(alias string) *int {
 		if !seen[alias].isRead() {
 			return nil
@@ -237,11 +259,17 @@ func (g *GroupStatus) correct(h *history, seen sightings) {
 		return new(len(seen[alias].groups[g.Group].Members))
 	}
 	g.SourceMembers, g.TargetMembers = members(h.home.Source), members(h.home.Target)
+	if r.pair.runsOnBothByDesign(g.Group) {
+		g.State, g.Cluster = AtHomeOnBoth, ""
+		return
+	}
 	switch h.place(g.Group, seen) {
 	case residence.RunsOnBoth:
 		g.State = ActiveOnBoth
 	case residence.RunsElsewhere:
-		if g.State = WrongCluster; g.Wave == "" {
+		if g.Wave != "" {
+			g.State = WrongCluster
+		} else if g.State != AtHomeOnTarget {
 			g.State, g.Cluster = OnTarget, h.home.Target
 		}
 	case residence.CommittedOnBoth:

@@ -61,7 +61,7 @@ func TestOnlyAnUnchangedWaveIsRead(t *testing.T) {
 		"edited":          {replace("pay-crm", "pay-erp"), "changed after mm2doctor wrote it"},
 		"truncated":       {text[:len(text)/2], "not the file of a wave"},
 		"foreign":         {[]byte(`{"schemaVersion": 1, "command": "translate", "digest": "x"}`), "not the file of a wave"},
-		"newer":           {replace(`"schemaVersion":1`, `"schemaVersion":3`), "needs a newer mm2doctor"},
+		"newer":           {replace(`"schemaVersion":1`, `"schemaVersion":4`), "needs a newer mm2doctor"},
 	} {
 		if _, err := parseWave(c.text); (err == nil) != (c.want == "") || err != nil && !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%s: %v; want %q", name, err, c.want)

@@ -44,8 +44,9 @@ const (
 	TaskStopFlow      TaskKind = "stop-flow"      // its source is lost
 	TaskExcludeGroups TaskKind = "exclude-groups" // its group offset sync can still change their offsets
 	TaskAwaitOldTask  TaskKind = "await-old-task" // it excludes them, but a task with the earlier settings may still run
-	TaskResumeFlow    TaskKind = "resume-flow"    // the groups are back on its source, and it is stopped
+	TaskResumeFlow    TaskKind = "resume-flow"    // it is stopped, but keeps a standby, or brings Groups their records
 	TaskIncludeGroups TaskKind = "include-groups" // they are back on its source, and it excludes them
+	TaskMoveProducers TaskKind = "move-producers" // those of Topics have yet to follow Groups
 
 	TaskStartOthers         TaskKind = "start-others"          // they have not run since their failover, and may not have run before
 	TaskExcludeBeforeResume TaskKind = "exclude-before-resume" // as TaskExcludeGroups, but the connector is stopped
@@ -121,6 +122,9 @@ func (r *route) groupTasks(groups []GroupStatus) []Task {
 	var tasks []Task
 	for k, ids := range byKey {
 		t := Task{Kind: k.kind, From: r.history.otherCluster(k.cluster), To: k.cluster, Wave: k.wave, Groups: ids}
+		if k.cluster == "" { // their home is unknown
+			t.From = ""
+		}
 		if k.wasRolledBack && k.kind == TaskMoveAgain {
 			t.Command = r.commandTo(r.waveNamed(k.wave), t.From) // it runs where its move was to take it
 			t.Kind, t.From, t.To = TaskContinueMove, t.To, t.From
@@ -158,9 +162,10 @@ func (r *route) failoverTasks(groups []GroupStatus, seen sightings) (tasks []Tas
 				t.Groups = append(t.Groups, g.Group)
 			}
 		}
-		// The groups that are in no wave are on the first source, and cannot be listed without it.
-		mayHaveOthers := alias == r.history.home.Source && !r.history.hasFailedOverAllFrom(alias)
-		if len(t.Groups) > 0 || mayHaveOthers {
+		t.Topics = r.history.producersLeftOn(alias).Topics
+		// The groups that are in no wave cannot be listed without their cluster.
+		mayHaveOthers := (alias == r.history.home.Source || r.pair.isTwoWay) && !r.history.hasFailedOverAllFrom(alias)
+		if len(t.Groups)+len(t.Topics) > 0 || mayHaveOthers {
 			t.Command = r.failoverCommand(t.To)
 			tasks = append(tasks, t)
 		}
@@ -168,13 +173,15 @@ func (r *route) failoverTasks(groups []GroupStatus, seen sightings) (tasks []Tas
 	return tasks
 }
 
-// hasFailedOverAllFrom reports whether the last move that touched a cluster was a failover of all its groups.
+// hasFailedOverAllFrom reports whether the last move that touched a cluster was a failover of all its groups,
+// apart from those that the operator has excluded.
 func (h *history) hasFailedOverAllFrom(alias string) bool {
 	if len(h.written) == 0 {
 		return false
 	}
 	last := h.written[len(h.written)-1]
-	return last.From.Alias == alias && last.From.Lost && last.wave.Selection.isEmpty()
+	sel := last.wave.Selection
+	return last.From.Alias == alias && last.From.Lost && (last.TakesAll || len(sel.Groups)+len(sel.Topics) == 0)
 }
 
 // FailoverWave is the name that all commands suggest for a failover.
@@ -207,13 +214,19 @@ func (r *route) unfinishedMoveTasks(groups []GroupStatus) (tasks []Task) {
 				t.Groups = append(t.Groups, g.ID)
 			}
 		}
-		if len(t.Groups) == 0 || m.IsWritten() && needsAttention[w.Name] {
+		if m.IsProducersOnly() && h.isUnderWay(m) {
+			t.Topics, _ = topicNames(m.Topics)
+		}
+		if len(t.Groups)+len(t.Topics) == 0 || m.IsWritten() && needsAttention[w.Name] {
 			continue
 		}
 		if m.IsWritten() {
 			t.Kind = TaskStartConsumers
 		}
 		t.Command, t.BackCommand = r.commandTo(w, t.To), r.commandTo(w, t.From)
+		if m.IsProducersOnly() && m.IsWritten() {
+			t.BackCommand = ""
+		}
 		if m.From.Lost {
 			t.Command = r.commandTo(w, t.To, "--source-lost")
 		}

@@ -18,8 +18,9 @@ import (
 const SchemaVersion = 1
 
 // WaveFormat is the format version of a wave's file. In format 1, a group belongs to one wave, and the moves alternate
-// in direction. In format 2, a move may take only some of the wave's groups, be given up, or be rolled back.
-const WaveFormat = 2
+// in direction. In format 2, a move may take only some of the wave's groups, be given up, or be rolled back. In format 3,
+// it may take only consumers, or only producers.
+const WaveFormat = 3
 
 // Wave is a set of groups that move together, with the history of their moves. It holds no secrets.
 type Wave struct {
@@ -28,8 +29,10 @@ type Wave struct {
 	Name          string    `json:"name"`
 	Flow          string    `json:"flow"` // "a->b", the direction of the first move
 	Selection     Selection `json:"selection"`
-	Moves         []*Move   `json:"moves"`  // oldest first
-	Digest        string    `json:"digest"` // SHA-256 of the other fields
+	// IsConsumersOnly is set if the wave leaves its producers running.
+	IsConsumersOnly bool    `json:"consumersOnly,omitempty"`
+	Moves           []*Move `json:"moves"`  // oldest first
+	Digest          string  `json:"digest"` // SHA-256 of the other fields
 }
 
 func (w *Wave) LastMove() *Move { return w.Moves[len(w.Moves)-1] }
@@ -72,8 +75,14 @@ type Move struct {
 	Runs      []Invocation `json:"runs"`
 	Times     Times        `json:"times"`
 	QuietMs   int64        `json:"quietMs,omitempty"` // how long all clients were inactive before the write
-	Groups    []GroupMove  `json:"groups"`            // sorted by ID
+	Groups    []GroupMove  `json:"groups"`            // sorted by ID; empty if only producers move
 	Topics    []TopicMove  `json:"topics"`            // sorted by name
+	// IsConsumersOnly is set if no producer moved, apart from the groups themselves.
+	IsConsumersOnly bool `json:"consumersOnly,omitempty"`
+	// IsTwoWay is set if each cluster was the standby of the other.
+	IsTwoWay bool `json:"twoWay,omitempty"`
+	// TakesAll is set for a failover that left no known group on the lost cluster.
+	TakesAll bool `json:"takesAll,omitempty"`
 	// UsesReturnFlow is set if records that were produced since the previous move had to be replicated back.
 	UsesReturnFlow bool `json:"usesReturnFlow,omitempty"`
 	// MayMissEarlyWrites is set if producers may have written to the target before its log end offsets were recorded.
@@ -92,6 +101,12 @@ type Move struct {
 func (m *Move) IsWritten() bool  { return !m.Times.Written.IsZero() }
 func (m *Move) IsFinished() bool { return !m.Times.Finished.IsZero() }
 func (m *Move) IsGivenUp() bool  { return !m.Times.GivenUp.IsZero() }
+
+// IsProducersOnly reports whether the move takes producers whose consumers have gone ahead, and so sets no offset.
+func (m *Move) IsProducersOnly() bool { return len(m.Groups) == 0 }
+
+// IsActiveActive reports whether the groups get all records, on whichever cluster the producers run.
+func (m *Move) IsActiveActive() bool { return m.IsTwoWay && renamesTopics(m.Topics) }
 
 // IsPending reports whether the move has begun, and has yet to write its offsets.
 func (m *Move) IsPending() bool { return !m.IsWritten() && !m.IsGivenUp() }
@@ -251,6 +266,16 @@ type TopicMove struct {
 	TargetTopic string  `json:"targetTopic"`
 	SourceEnds  []int64 `json:"sourceEnds,omitempty"`
 	TargetEnds  []int64 `json:"targetEnds,omitempty"`
+	// Unless the producers move, the logs were growing, and their ends do not correspond.
+	Producers ProducerRole `json:"producers,omitempty"`
+}
+
+// producersTopic returns the name under which producers write the topic, on either cluster.
+func (t TopicMove) producersTopic() string {
+	if t.isToReplica() {
+		return t.Topic
+	}
+	return t.TargetTopic
 }
 
 // isToReplica reports whether the target topic is a remote topic such as a.orders, which only MirrorMaker 2 writes.

@@ -25,7 +25,7 @@ func (r *runner) write(ctx, waiting context.Context, p *plan.Plan, h *activityHi
 	p.SetDigest()
 	// Applying a plan without commits reads nothing from the target. Verify it here, to notice a commit during the
 	// quiet period.
-	if p.Summary.ToCommit == 0 {
+	if p.Summary.ToCommit == 0 && !r.move.IsProducersOnly() {
 		v, err := r.verify(waiting, p, nil)
 		if err != nil {
 			return false, err
@@ -39,6 +39,10 @@ func (r *runner) write(ctx, waiting context.Context, p *plan.Plan, h *activityHi
 		return false, problem.Errorf(problem.WriteRefused, "saving the plan: %w; free some space, then run the same command again", err)
 	}
 	r.move.Times.Confirmed = r.Now().UTC()
+	if r.move.IsProducersOnly() {
+		r.recordWrite(p, h.last)
+		return true, r.save()
+	}
 	result, err := r.apply(ctx, p, func(question string, to plan.Cluster) error { return r.confirm(waiting, question, to, h) })
 	switch {
 	case errors.Is(err, errActiveAgain):

@@ -173,6 +173,7 @@ func NewDraft(s *snapshot.Snapshot, sel Selection) (*Draft, error) {
 	}
 	var err error
 	switch {
+	case sel.Move != nil && sel.Move.IsProducersOnly:
 	case len(sel.GrouplessOffsets) > 0:
 		err = p.addGrouplessOffsets()
 	case len(sel.Overrides) > 0:

@@ -104,7 +104,8 @@ func (p *drafter) addGroupsWithoutSavedOffsets(seen map[string]bool) {
 		}
 	}
 	for _, id := range cmp.Or(p.sel.State, &statefile.State{}).ExcludedGroups {
-		if !seen[id] && p.isGroupSelected(id) && !p.isLeftOutAsResident(id) {
+		needsNoOffsets := len(p.sel.Groups) == 0 && IsResident(p.flow, id, true)
+		if !seen[id] && p.isGroupSelected(id) && !needsNoOffsets {
 			p.draft.scope.TotalGroups++
 			p.exclude(excludedWithoutStoredOffsets, id)
 		}

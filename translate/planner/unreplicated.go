@@ -51,7 +51,11 @@ func (p *drafter) addPartitionEnds() {
 			return
 		}
 		seenTopics[topic] = true
-		for partition := range int32(partitionsOf(p.from, topic)) {
+		count := partitionsOf(p.from, topic)
+		if p.sel.SourceLost && p.sel.Move != nil { // the way back starts at the target's log ends
+			count = partitionsOf(p.to, way.target)
+		}
+		for partition := range int32(count) {
 			add(p.mappingFor(way, topic, partition))
 		}
 	}

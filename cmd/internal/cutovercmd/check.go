@@ -25,6 +25,9 @@ func (o *cutoverOptions) waveArgs() (args []string) {
 	add("--topic", o.Topics...)
 	add("--accept", o.Accept...)
 	add("--settings", o.Settings)
+	if o.ConsumersOnly {
+		args = append(args, "--consumers-only")
+	}
 	return append(args, o.PlanFlags().Args()...)
 }
 
@@ -49,7 +52,7 @@ Exit code 0 means READY, 1 NOT READY, and 3 UNKNOWN.`,
 	c.Flags().Lookup("state").Usage = "state file written by --state-out: saves reading records again, and knows target-only records"
 	o.addQuietFlag(c)
 	output.AddFlag(c, &o.Output, "text", "json")
-	cmdline.SetShortHelp(c, "group", "exclude-group", "topic", "accept", "output", "verbose")
+	cmdline.SetShortHelp(c, "group", "exclude-group", "topic", "consumers-only", "accept", "output", "verbose")
 	return c
 }
 

@@ -26,6 +26,7 @@ type cutoverOptions struct {
 	Dir            string
 	ExcludedGroups []string
 	Accept         []string
+	ConsumersOnly  bool
 }
 
 func newCutoverOptions(s *term.Streams) *cutoverOptions {
@@ -70,6 +71,7 @@ func (o *cutoverOptions) addWaveFlags(c *cobra.Command) {
 	f.Lookup("group").Usage += "; default: all groups that are on the source"
 	f.Lookup("topic").Usage += "; added to those that the groups consume; without --group, it also selects the groups that consume it"
 	f.StringArrayVar(&o.ExcludedGroups, "exclude-group", nil, "leave out this group: a name, glob, or /java regex/; repeatable")
+	f.BoolVar(&o.ConsumersOnly, "consumers-only", false, "leave the producers running where they are; the wave remembers it")
 	f.StringSliceVar(&o.Accept, "accept", nil, "move despite the obstacle with this ID; repeatable")
 	f.StringVar(&o.Settings, "settings", "", "settings file with ignored findings (default ./"+cli.SettingsFile+", if it exists)")
 	o.PlanFlags().Only("fallback", "allow-rewind", "allow-skip", "require-proof", "max-duplicates", "ignore-target-only", "read-budget").AddTo(c)
@@ -86,7 +88,7 @@ func (o *cutoverOptions) addQuietFlag(c *cobra.Command) {
 
 // request converts the flags to a cutover.Request and opens its session, which the caller must close.
 func (o *cutoverOptions) request(ctx context.Context) (q cutover.Request, err error) {
-	q = cutover.Request{Store: cutover.Store{Dir: o.Dir}, Now: o.Now, Sleep: o.Sleep,
+	q = cutover.Request{Store: cutover.Store{Dir: o.Dir}, Now: o.Now, Sleep: o.Sleep, IsConsumersOnly: o.ConsumersOnly,
 		RunCommand: o.waveCommandLine, CompareCommand: o.compareCommandLine,
 		Selection: cutover.Selection{Groups: o.Groups, ExcludedGroups: o.ExcludedGroups, Topics: o.Topics}}
 	for _, text := range o.Accept {

@@ -81,7 +81,7 @@ deadline passed, 4 refused with nothing written, and 5 partly written, or interr
 	f.BoolVar(&o.NoComparison, "no-compare", false, "do not compare the records of both clusters for the report")
 	output.AddFlag(c, &o.Output, "text", "json")
 	f.Lookup("output").Usage = "text, or json for one event on each line"
-	cmdline.SetShortHelp(c, "group", "accept", "reverse", "source-lost", "quiet-period", "dry-run", "no-wait")
+	cmdline.SetShortHelp(c, "group", "consumers-only", "accept", "reverse", "source-lost", "dry-run", "no-wait")
 	return c
 }
 
@@ -89,6 +89,8 @@ func (o *cutoverRunOptions) checkFlags(name string) error {
 	switch {
 	case len(o.Output) > 1 || len(o.Output) == 1 && o.Output[0] != "text" && o.Output[0] != "json":
 		return problem.Usagef("-o: must be text or json, without a file; cutover report writes files")
+	case o.ConsumersOnly && o.SourceLost:
+		return problem.Usagef("--consumers-only leaves the producers on the source, which --source-lost says is gone; omit one of them")
 	case o.QuietPeriod <= 0:
 		return problem.Usagef("--quiet-period %s: must be greater than zero", o.QuietPeriod)
 	}

@@ -149,8 +149,11 @@ func (c *Checklist) printStep(w stepWriter, e cutover.Event) {
 	m := e.Wave.LastMove()
 	switch e.Kind {
 	case cutover.EventChecked, cutover.EventContinued:
-		w.Headline("Wave", term.StyleBold, fmt.Sprintf("%s: %s and %s, from %q to %q", e.Wave.Name, count(len(m.Groups), "group"),
-			count(len(m.Topics), "topic"), m.From.Alias, m.To.Alias))
+		size := describeSize(len(m.Groups), len(m.Topics))
+		if m.IsConsumersOnly {
+			size = count(len(m.Groups), "group") + " without the producers"
+		}
+		w.Headline("Wave", term.StyleBold, fmt.Sprintf("%s: %s, from %q to %q", e.Wave.Name, size, m.From.Alias, m.To.Alias))
 		c.printCheck(w, e, m)
 	case cutover.EventWaiting:
 		// What the operator must do comes last, where the eye is.
@@ -167,10 +170,7 @@ func (c *Checklist) printStep(w stepWriter, e cutover.Event) {
 	case cutover.EventQuiet:
 		c.printQuiet(w, e, m)
 	case cutover.EventWritten:
-		w.ok(stepOffsets, "%d written to %q and read back, %d already correct",
-			m.Offsets.Written, m.To.Alias, m.Offsets.Partitions-m.Offsets.Written)
-		w.line("YOU", term.StyleWarning, stepResume, "Start your consumers now on %q, then the producers.", m.To.Alias)
-		writeSubscriptions(w.FieldWriter, m.Subscriptions(), c.Options)
+		c.printWritten(w, m)
 		c.shown = map[cutover.WaitKind]shownWait{}
 	case cutover.EventRewritten:
 		w.ok(stepOffsets, "MirrorMaker 2 had just lowered the offsets of these groups, so they were written again "+
@@ -192,6 +192,21 @@ func (c *Checklist) printStep(w stepWriter, e cutover.Event) {
 	}
 }
 
+func (c *Checklist) printWritten(w stepWriter, m *cutover.Move) {
+	if m.IsProducersOnly() {
+		w.line("YOU", term.StyleWarning, stepResume, "Start the producers now on %q.", m.To.Alias)
+		return
+	}
+	w.ok(stepOffsets, "%d written to %q and read back, %d already correct",
+		m.Offsets.Written, m.To.Alias, m.Offsets.Partitions-m.Offsets.Written)
+	producers := ", then the producers."
+	if m.IsConsumersOnly {
+		producers = ". Leave the producers and MirrorMaker 2 running."
+	}
+	w.line("YOU", term.StyleWarning, stepResume, "Start your consumers now on %q%s", m.To.Alias, producers)
+	writeSubscriptions(w.FieldWriter, m.Subscriptions(), c.Options)
+}
+
 func (c *Checklist) printCheck(w stepWriter, e cutover.Event, m *cutover.Move) {
 	text := "no obstacle"
 	if len(m.Accepted) > 0 {
@@ -200,11 +215,11 @@ func (c *Checklist) printCheck(w stepWriter, e cutover.Event, m *cutover.Move) {
 	switch {
 	case e.Kind == cutover.EventContinued:
 		text = "continuing the move that was checked at " + formatTime(m.Times.Checked)
-	case !m.From.Lost && !c.IsDryRun:
+	case !m.From.Lost && !c.IsDryRun && !m.IsProducersOnly():
 		text += ". The groups' source offsets are saved"
 	}
 	w.ok(stepCheck, "%s", text)
-	if e.Readiness != nil && c.IsDryRun {
+	if e.Readiness != nil && c.IsDryRun && !m.IsProducersOnly() {
 		x := e.Readiness.Offsets
 		w.line("plan", term.StylePlain, stepOffsets, "right now: %d to set, %d already correct; %s",
 			x.Written, x.Partitions-x.Written, describeCounts(x))
@@ -228,16 +243,24 @@ func acceptedIDs(m *cutover.Move) string {
 func (c *Checklist) printQuiet(w stepWriter, e cutover.Event, m *cutover.Move) {
 	c.shown = nil
 	if m.From.Lost {
-		w.ok(stepQuiet, "no consumer runs on %q; %q is assumed lost, and was not contacted", m.To.Alias, m.From.Alias)
+		w.ok(stepQuiet, "no consumer of this wave runs on %q; %q is assumed lost, and was not contacted", m.To.Alias, m.From.Alias)
 		w.line("warn", term.StyleWarning, stepQuiet, "%s", describeLastLag(m.LastLag, m.From.Alias))
 	} else {
-		w.ok(stepQuiet, "no new records, open transactions, group members or offset commits for "+
-			"%s", formatDuration(c.Quiet))
+		absent := "new records, open transactions, group members or offset commits"
+		if m.IsConsumersOnly {
+			absent = "group members or offset commits"
+		} else if m.IsProducersOnly() {
+			absent = "new records or open transactions"
+		}
+		w.ok(stepQuiet, "no %s for %s", absent, formatDuration(c.Quiet))
 		status, style := "ok", term.StyleSuccess
 		if n := e.Offsets.Unreplicated; n == nil || *n > 0 {
 			status, style = "warn", term.StyleWarning
 		}
-		w.line(status, style, stepQuiet, "%s", describeUnreplicated(e.Offsets))
+		w.line(status, style, stepQuiet, "%s", describeUnreplicated(e.Offsets, m))
+	}
+	if m.IsProducersOnly() {
+		return
 	}
 	w.line("plan", term.StylePlain, stepOffsets, "%d to set, %d already correct; %s",
 		e.Offsets.Written, e.Offsets.Partitions-e.Offsets.Written, describeCounts(e.Offsets))
@@ -271,6 +294,10 @@ func (c *Checklist) describeWait(w cutover.Wait, m *cutover.Move) (status, text 
 		return "wait", fmt.Sprintf("Records still arrive on %q: %s. If MirrorMaker 2 is catching up, wait. "+
 			"Otherwise stop the producers on that cluster, or add --accept %s.", to, names, cutover.AcceptTargetWrites)
 	case cutover.WaitLag:
+		if m.IsConsumersOnly {
+			return "wait", fmt.Sprintf("MirrorMaker 2 has yet to replicate %s that the groups have consumed or written: %s. If "+
+				"this lag does not shrink, mm2doctor diagnose shows why.", count(int(w.Records), "record"), names)
+		}
 		return "wait", fmt.Sprintf("MirrorMaker 2 has yet to replicate %s: %s. If this lag does not shrink, "+
 			"mm2doctor diagnose shows why. To move without these records, add --accept %s.",
 			count(int(w.Records), "record"), names, cutover.AcceptLag)

@@ -44,8 +44,19 @@ func (o Options) writeVerdictLine(w io.Writer, word string, style term.Style, te
 
 func count(n int, noun string) string { return finding.CountWithNoun(n, noun) }
 
-func describeSet(s cutover.Set) string {
-	return count(len(s.Groups), "group") + " and " + count(len(s.Topics), "topic")
+// describeMovers names the groups of a move, or its producers if it has no group.
+func describeMovers(groups, topics int) string {
+	if groups == 0 && topics > 0 {
+		return "the producers of " + count(topics, "topic")
+	}
+	return count(groups, "group")
+}
+
+func describeSize(groups, topics int) string {
+	if groups == 0 {
+		return describeMovers(groups, topics)
+	}
+	return count(groups, "group") + " and " + count(topics, "topic")
 }
 
 func WriteReadiness(w io.Writer, x *cutover.Readiness, o Options) error {
@@ -121,9 +132,12 @@ func readinessVerdict(x *cutover.Readiness) (word string, style term.Style, text
 	way := fmt.Sprintf("from %q to %q", x.From.Alias, x.To.Alias)
 	switch x.Verdict {
 	case cutover.Ready:
-		return "READY", term.StyleSuccess, describeSet(x.Set) + " can move " + way
+		if x.IsConsumersOnly {
+			return "READY", term.StyleSuccess, count(len(x.Groups), "group") + " can move " + way + ", while the producers keep running"
+		}
+		return "READY", term.StyleSuccess, describeSize(len(x.Groups), len(x.Topics)) + " can move " + way
 	case cutover.NotReady:
-		text = fmt.Sprintf("%s to moving %s %s", count(len(x.Obstacles), "obstacle"), count(len(x.Groups), "group"), way)
+		text = fmt.Sprintf("%s to moving %s %s", count(len(x.Obstacles), "obstacle"), describeMovers(len(x.Groups), len(x.Topics)), way)
 		return "NOT READY", term.StyleError, text
 	}
 	return "UNKNOWN", term.StyleUnknown, "the move " + way + " could not be checked"
@@ -182,7 +196,7 @@ func writeLinkedSets(out *layout.FieldWriter, x *cutover.Readiness, o Options) {
 	if len(rest) > 0 {
 		out.Field(layout.Field{Label: label, Text: strings.Join(rest, ", and ") + "; -v lists them"})
 	}
-	if len(x.UnconsumedTopics) > 0 {
+	if len(x.UnconsumedTopics) > 0 && !x.IsConsumersOnly {
 		out.Field(layout.Field{Label: "topics", Text: "no group consumes " + o.names(x.UnconsumedTopics) +
 			". To include such a topic and its producers in the move, name it with --topic."})
 	}

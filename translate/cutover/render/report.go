@@ -50,7 +50,7 @@ func formatDuration(d time.Duration) string {
 // verdictOf describes a wave by its last move.
 func verdictOf(w *cutover.Wave) (word string, style term.Style, text string) {
 	m := w.LastMove()
-	groups := count(len(m.Groups), "group")
+	groups := describeMovers(len(m.Groups), len(m.Topics))
 	word, style = "DONE", term.StyleSuccess
 	verb := "moved"
 	switch {
@@ -59,6 +59,8 @@ func verdictOf(w *cutover.Wave) (word string, style term.Style, text string) {
 			"%q", w.Name, groups, m.To.Alias)
 	case m.IsWritten() && m.IsRolledBack():
 		return word, term.StyleWarning, fmt.Sprintf("wave %s is rolled back: %s did not move to %q", w.Name, groups, m.To.Alias)
+	case m.IsProducersOnly() && !m.IsFinished():
+		return "PARTIAL", term.StyleUnknown, fmt.Sprintf("wave %s: the move of %s to %q is not finished", w.Name, groups, m.To.Alias)
 	case !m.IsWritten():
 		return "PARTIAL", term.StyleUnknown, fmt.Sprintf("wave %s: the offsets of %s are not set on %q yet", w.Name, groups, m.To.Alias)
 	case m.HasTrouble():
@@ -71,6 +73,9 @@ func verdictOf(w *cutover.Wave) (word string, style term.Style, text string) {
 		verb = "moved back"
 	}
 	counts := describeCounts(m.Offsets)
+	if m.IsProducersOnly() {
+		counts = "no offset had to be set"
+	}
 	if len(m.Incidents) > 0 {
 		counts = "the warnings may raise these numbers: " + counts
 	}
@@ -197,7 +202,7 @@ func originFields(m *cutover.Move) []layout.Field {
 		fields = append(fields, layout.Field{Label: "run by",
 			Text: fmt.Sprintf("%s at %s, with %s %s", run.Operator, formatTime(run.Time), run.Tool.Name, run.Tool.Version)})
 	}
-	if m.IsWritten() {
+	if m.IsWritten() && !m.IsProducersOnly() {
 		fields = append(fields, layout.Field{Label: "offsets", Text: fmt.Sprintf(
 			"%d written and read back, %d already correct; %s. The counts come from plan %s; the applications were not audited.",
 			m.Offsets.Written, m.Offsets.Partitions-m.Offsets.Written, describeCounts(m.Offsets), m.PlanDigest)})
@@ -229,13 +234,13 @@ func outcomeFields(m *cutover.Move, o Options) (fields []layout.Field) {
 			text += " Nothing was observed between the runs of this move, so the downtime may have been shorter."
 		}
 		add("downtime", text)
-	} else if m.IsFinished() {
+	} else if m.IsFinished() && !m.IsProducersOnly() {
 		add("downtime", "unknown, because no group was seen running both before and after the move")
 	}
 	if m.From.Lost {
 		add("RPO", describeLastLag(m.LastLag, m.From.Alias))
 	} else {
-		add("RPO", describeUnreplicated(m.Offsets))
+		add("RPO", describeUnreplicated(m.Offsets, m))
 	}
 	if m.Comparison != nil {
 		add("records", describeComparison(m.Comparison))
@@ -277,10 +282,18 @@ func (r *Report) nextFields(w *cutover.Wave) []layout.Field {
 	if m.From.Lost {
 		same = append(same, "--source-lost")
 	}
+	if m.From.Lost && m.IsWritten() && m.IsActiveActive() { // the survivor's own producers write the same topics
+		opposite = append(opposite, "--consumers-only")
+	}
 	again, back := r.RunCommand(w, same...), r.RunCommand(w, opposite...)
 	next := layout.Field{Label: "next", Text: "See what is left to do:", Command: r.StatusCommand}
 	wayBack := layout.Field{Label: "way back", Text: fmt.Sprintf("to %q, including the records produced on %q "+
 		"since the move:", m.From.Alias, m.To.Alias), Command: back}
+	if m.IsConsumersOnly {
+		wayBack.Text = fmt.Sprintf("to %q, again without the producers:", m.From.Alias)
+	} else if m.IsProducersOnly() && m.IsWritten() {
+		wayBack.Text, wayBack.Command = "together with the consumers; cutover status shows how", ""
+	}
 	switch {
 	case r.HasMovedOn != nil && r.HasMovedOn(w):
 		next.Text = "Another wave has moved some of these groups since. See where they are:"
@@ -298,6 +311,8 @@ func (r *Report) nextFields(w *cutover.Wave) []layout.Field {
 		wayBack.Text = fmt.Sprintf("Abandon the move, and restart the applications on %q:", m.From.Alias)
 	case !m.IsFinished() && m.HasTrouble():
 		next.Text, next.Command = "Resolve the warnings, then continue the move:", again
+	case !m.IsFinished() && m.IsProducersOnly():
+		next.Text, next.Command = fmt.Sprintf("Start the producers on %q. This command completes the report:", m.To.Alias), again
 	case !m.IsFinished():
 		next.Text, next.Command = fmt.Sprintf("Start the consumers on %q. This command watches them resume, and "+
 			"completes the report:", m.To.Alias), again
@@ -305,11 +320,7 @@ func (r *Report) nextFields(w *cutover.Wave) []layout.Field {
 	if !m.From.Lost || !m.IsWritten() {
 		return []layout.Field{next, wayBack}
 	}
-	topics := make([]string, len(m.Topics))
-	for i, t := range m.Topics {
-		topics[i] = t.Topic
-	}
-	export := cutover.ExportFlags(w.Name+"-lost.jsonl", m.From.Alias, m.To.Alias, topics)
+	export := cutover.ExportFlags(w.Name+"-lost.jsonl", m.From.Alias, m.To.Alias, m.Topics)
 	lost := layout.Field{
 		Label: "lost",
 		Text: fmt.Sprintf("When %q returns, this command counts and saves the records that were "+
@@ -319,9 +330,12 @@ func (r *Report) nextFields(w *cutover.Wave) []layout.Field {
 	return []layout.Field{next, lost, wayBack}
 }
 
-func describeUnreplicated(x *cutover.Offsets) string {
+func describeUnreplicated(x *cutover.Offsets, m *cutover.Move) string {
 	if x.Unreplicated == nil {
 		return "it is unknown whether the last records of every partition were replicated"
+	}
+	if m.IsConsumersOnly {
+		return count(int(*x.Unreplicated), "unreplicated record") + " among those that the groups had consumed or written; later ones need MirrorMaker 2"
 	}
 	return count(int(*x.Unreplicated), "unreplicated record") + " at the time of the move"
 }

@@ -25,10 +25,16 @@ var stateLabels = []struct{ state, label string }{
 	{string(cutover.RolledBack), "back on the source"},
 	{string(cutover.OnTarget), "on the target without a wave"},
 	{string(cutover.OnSource), "on the source"},
+	{string(cutover.AtHomeOnTarget), "at home on the target"},
+	{string(cutover.AtHomeOnBoth), "on both by design"},
+	{string(cutover.HomeUnknown), "with an unknown home"},
 }
 
 func labelOf(g cutover.GroupStatus) string {
 	state := cmp.Or(string(g.Problem), string(g.State))
+	if state == string(cutover.RolledBack) && strings.HasSuffix(g.Flow, "->"+g.Cluster) {
+		state = string(cutover.AtHomeOnTarget)
+	}
 	for _, x := range stateLabels {
 		if x.state == state {
 			return x.label
@@ -62,6 +68,12 @@ func WriteStatus(w io.Writer, s *cutover.Status, o Options) error {
 			"so nothing is known about their offsets. If their move was recorded in another directory, copy its " +
 			"files into " + s.Dir + "."})
 	}
+	if slices.ContainsFunc(s.Groups, hasUnknownHome) {
+		out.Field(layout.Field{Label: "note", Text: "Declare where a group with an unknown home lives, under homes in .mm2doctor.yaml."})
+	}
+	if i := slices.IndexFunc(s.Groups, func(g cutover.GroupStatus) bool { return g.State == cutover.AtHomeOnTarget }); i >= 0 {
+		out.Field(layout.Field{Label: "note", Text: "Source and target are those of " + s.Groups[i].Flow + "."})
+	}
 	if !s.IsLive {
 		out.Field(layout.Field{Label: "note", Text: "This status comes only from the recorded moves. To check the " +
 			"clusters and see what is left to do, add the MirrorMaker 2 configuration to the command."})
@@ -74,6 +86,8 @@ func WriteStatus(w io.Writer, s *cutover.Status, o Options) error {
 }
 
 func hasMovedWithoutWave(g cutover.GroupStatus) bool { return g.State == cutover.OnTarget }
+
+func hasUnknownHome(g cutover.GroupStatus) bool { return g.State == cutover.HomeUnknown }
 
 func isAboutUnknownOldTask(t cutover.Task) bool { return t.Kind == cutover.TaskMindOldTask }
 
@@ -142,7 +156,7 @@ func statusVerdict(s *cutover.Status) (word string, style term.Style, text strin
 		return "UNKNOWN", term.StyleUnknown, text + "; the clusters were not read"
 	case left > 0:
 		return "PARTIAL", term.StyleWarning, text
-	case s.Waves == 0, slices.ContainsFunc(s.Groups, hasMovedWithoutWave): // there is no history to compare with
+	case s.Waves == 0, slices.ContainsFunc(s.Groups, hasMovedWithoutWave), slices.ContainsFunc(s.Groups, hasUnknownHome): // nothing to compare with
 		return "UNKNOWN", term.StyleUnknown, text
 	}
 	return "HEALTHY", term.StyleSuccess, text

@@ -45,6 +45,10 @@ func describeTask(t *cutover.Task, o Options) (text, back string) {
 	oldTaskTime := fmt.Sprintf("%d s", t.OldTaskSeconds)
 	switch t.Kind {
 	case cutover.TaskStopSecondCopy:
+		if t.To == "" {
+			return fmt.Sprintf("These groups run on both clusters: %s. Stop them where they do not belong. If that is "+
+				"intended, declare both clusters under homes in .mm2doctor.yaml.", groups), ""
+		}
 		return fmt.Sprintf("These groups run on both clusters: %s. Stop them on %q, and leave them running on %q. A consumer that "+
 			"was killed counts as running until its session times out, by default after 45 s.", groups, t.From, t.To), ""
 	case cutover.TaskMoveAgain:
@@ -60,10 +64,17 @@ func describeTask(t *cutover.Task, o Options) (text, back string) {
 	case cutover.TaskFailOver:
 		return repair.Failover{Source: strconv.Quote(t.From)}.Condition(), ""
 	case cutover.TaskContinueMove:
+		if len(t.Groups) == 0 {
+			return fmt.Sprintf("Wave %s has yet to move the producers of %s to %q. Continue the move:", t.Wave, topics, t.To),
+				fmt.Sprintf("Abandon the move, and keep the producers on %q:", t.From)
+		}
 		return fmt.Sprintf("Wave %s has yet to set the offsets of %s on %q. Continue the move:", t.Wave, groups, t.To),
 			fmt.Sprintf("Abandon the move, and keep the applications on %q:", t.From)
 	case cutover.TaskStartConsumers:
-		return fmt.Sprintf("Start the consumers of wave %s on %q, then the producers. This command watches the "+
+		if len(t.Groups) == 0 {
+			return fmt.Sprintf("Start the producers of %s on %q. This command completes the report:", topics, t.To), ""
+		}
+		return fmt.Sprintf("Start the consumers of wave %s on %q, then any producers that move. This command watches the "+
 				"consumers resume:", t.Wave, t.To),
 			fmt.Sprintf("Move the wave back to %q:", t.From)
 	case cutover.TaskStopFlow:
@@ -84,11 +95,17 @@ func describeTask(t *cutover.Task, o Options) (text, back string) {
 	case cutover.TaskExcludeBeforeResume:
 		return fmt.Sprintf("Before you resume %s, add these groups to groups.exclude, so that MirrorMaker 2 does "+
 			"not change their offsets on %q: %s.", flow, t.To, groups), ""
+	case cutover.TaskMoveProducers:
+		return fmt.Sprintf("The producers of these topics are still on %q: %s. Keep %s running until they have followed "+
+			"their consumers. This command moves them, with any group that still consumes the topics there:", t.From, topics, flow), ""
 	case cutover.TaskResumeFlow:
-		return fmt.Sprintf("The groups are on %q again, but %s is stopped, so %q is not kept up to date as a "+
+		if len(t.Groups) > 0 {
+			return fmt.Sprintf("%s is stopped, so these groups get nothing that is produced on %q: %s.", flow, t.From, groups), ""
+		}
+		return fmt.Sprintf("The groups are on %q now, but %s is stopped, so %q is not kept up to date as a "+
 			"standby.", t.From, flow, t.To), ""
 	case cutover.TaskIncludeGroups:
-		return fmt.Sprintf("These groups are on %q again, but %s syncs no offsets for them: %s.", t.From, flow, groups), ""
+		return fmt.Sprintf("These groups are on %q now, but %s syncs no offsets for them: %s.", t.From, flow, groups), ""
 	case cutover.TaskStartOthers:
 		return fmt.Sprintf("These groups have not run on %q since the failover: %s. Start those that should run.", t.To, groups), ""
 	case cutover.TaskExportLost:

@@ -1,0 +1,116 @@
+package cutover
+
+import (
+	"context"
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/translate/planner"
+)
+
+// pair is what the flows between a route's clusters show: whether each is the other's standby, and where groups live.
+type pair struct {
+	flows    flowsBySource
+	isTwoWay bool
+	// showsHomes is set if the groups were read. Otherwise a group that no wave has moved is taken for one of the source.
+	showsHomes bool
+}
+
+// readPair sets r.pair. It spares a one-way pair the reading of all groups.
+func (r *route) readPair(ctx context.Context) {
+	described, enabled := len(r.flowsBetweenClusters()), len(r.enabledFlows())
+	needsHomes := r.Planning.SourceLost || len(r.Session.Request.Scope.Homes) > 0
+	hasGroups := needsHomes || enabled == 2
+	r.pair = pair{flows: r.readFlowsWithGroups(ctx, hasGroups)}
+	for _, f := range r.pair.flows {
+		r.pair.isTwoWay = f.IsTwoWay() && enabled == described
+	}
+	if r.pair.showsHomes = needsHomes || r.pair.isTwoWay; r.pair.showsHomes && !hasGroups {
+		r.pair.flows = r.readFlowsWithGroups(ctx, true)
+	}
+}
+
+// isResident reports whether a group lives on the move's target, or on both clusters by design.
+func (r *route) isResident(group string) bool {
+	f := r.pair.flows[r.fromInfo.Alias]
+	if f == nil {
+		return r.pair.runsOnBothByDesign(group)
+	}
+	return r.pair.showsHomes && planner.IsResident(f, group, r.fromInfo.Lost)
+}
+
+func (p pair) runsOnBothByDesign(group string) bool {
+	for _, f := range p.flows {
+		if p.showsHomes && f.RunsOnBothByDesign(group) {
+			return true
+		}
+	}
+	return false
+}
+
+// homeOf returns the alias of the one cluster on which a group belongs, or "".
+func (p pair) homeOf(group string) (alias string) {
+	for _, f := range p.flows { // both give the same answer
+		home := f.DeclaredHome(group)
+		if p.isTwoWay && f.ResidenceOf(group) != residence.OnBoth {
+			home = f.ResidenceOf(group)
+		}
+		alias = map[residence.Home]string{residence.OnSource: f.Source, residence.OnTarget: f.Target}[home]
+	}
+	return alias
+}
+
+// isActiveActive reports whether records can be produced on either cluster, and reach the other under a name of their own.
+func (r *route) isActiveActive() bool {
+	f := r.pair.flows[r.fromInfo.Alias]
+	if f == nil || !r.pair.isTwoWay {
+		return false
+	}
+	const topic = "topic"
+	replica, isKnown := f.EffectiveReplicationPolicy().FormatRemoteTopic(f.Source, topic)
+	return isKnown && replica != topic
+}
+
+// getsRecordsOfTarget reports whether a group that stays on the source also consumes what is produced to a topic on the target.
+func (r *route) getsRecordsOfTarget(group, topic string) bool {
+	back := r.pair.flows[r.toInfo.Alias]
+	if back == nil || !r.isActiveActive() || !back.IsReplicatedTopic(topic) {
+		return false
+	}
+	g, replica := flow.LookupGroup(back.Dst, group).OrZero(), back.TargetTopicName(topic)
+	if len(g.Subscriptions) > 0 {
+		return slices.Contains(g.Subscriptions, replica)
+	}
+	for _, o := range g.Offsets.OrZero() {
+		if o.Topic == replica && !residence.AuthorOf(flow.CommitEvidence(&g, o, back)).MayBe(residence.MirrorMaker) {
+			return true
+		}
+	}
+	return false
+}
+
+// noteResidents names the groups that a move without --group has left out, because they live on the target.
+func (r *route) noteResidents(x *Readiness, v *inventory) {
+	f := r.pair.flows[r.fromInfo.Alias]
+	if f == nil || len(r.wave.Selection.Groups) > 0 {
+		return
+	}
+	for id := range v.topicsOf {
+		if r.isResident(id) && !sortedContains(x.Groups, id) {
+			x.Residents = append(x.Residents, id)
+		}
+	}
+	if slices.Sort(x.Residents); len(x.Residents) > 0 {
+		x.Notes = append(x.Notes, planner.DescribeResidents(f, x.Residents, r.fromInfo.Lost))
+	}
+}
+
+// addSurvivors adds the target's own groups to what is known of a lost source, so that --exclude-group can name them.
+func (r *route) addSurvivors(v *inventory) {
+	if f := r.pair.flows[r.fromInfo.Alias]; f != nil && len(r.wave.Selection.Groups) == 0 {
+		for _, id := range planner.Survivors(f) {
+			v.topicsOf[id] = []string{}
+		}
+	}
+}

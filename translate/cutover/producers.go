@@ -1,0 +1,275 @@
+package cutover
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
+)
+
+// Consumers and producers move separately. This file decides whose producers a move stops, and what it then waits for.
+
+// ProducerRole says what a move does with the producers of one of its source topics.
+type ProducerRole string
+
+const (
+	ProducersMove      ProducerRole = ""          // they are stopped, and start again on the target
+	ProducersStay      ProducerRole = "stay"      // they keep running on the source
+	ProducersOnTarget  ProducerRole = "on-target" // MirrorMaker 2 writes the topic, with records of the target
+	ProducersElsewhere ProducerRole = "elsewhere" // MirrorMaker 2 writes it, with its own records or those of a third cluster
+)
+
+func (r *route) roleOf(topic string) ProducerRole {
+	switch {
+	case r.fromInfo.Lost:
+		return ProducersMove
+	case r.isFilledFromTarget(topic):
+		return ProducersOnTarget
+	case r.isFilledFromElsewhere(topic):
+		return ProducersElsewhere
+	case r.wave.IsConsumersOnly && !sortedContains(r.outputs, topic):
+		return ProducersStay
+	}
+	return ProducersMove
+}
+
+func (r *route) isFilledFromTarget(topic string) bool {
+	own, back := r.pair.flows[r.fromInfo.Alias], r.pair.flows[r.toInfo.Alias]
+	if back == nil { // the input may have only one direction
+		return own != nil && r.pair.isTwoWay && own.IsReplicatedFromTarget(topic)
+	}
+	if origin, isReplica := back.SourceTopicOf(topic); isReplica && origin != topic {
+		return true
+	}
+	// With one name on both clusters, the flow still covers a topic whose producers have left its source.
+	comesOneWay := back.TargetTopicName(topic) == topic && back.IsReplicatedTopic(topic) && (own == nil || !own.IsReplicatedTopic(topic))
+	producers := r.history.producers[topic].cluster
+	return comesOneWay && (producers == r.toInfo.Alias || producers == "" && r.pair.isTwoWay)
+}
+
+func (r *route) isFilledFromElsewhere(topic string) bool {
+	own := r.pair.flows[r.fromInfo.Alias]
+	if own == nil {
+		return false
+	}
+	fills := func(f snapshot.Flow) bool {
+		_, isReplica := own.EffectiveReplicationPolicy().OriginOn(f.Source, topic)
+		return isReplica && f.Target == own.Source && f.Source != own.Target
+	}
+	return own.IsKafkaOrMM2InternalTopic(topic) || slices.ContainsFunc(slices.Concat(r.Session.Flows(), r.Session.Request.UnselectedFlows), fills)
+}
+
+// movingTopics returns those of the source topics whose producers move.
+func (r *route) movingTopics(topics []string) []string {
+	return slices.DeleteFunc(slices.Clone(topics), func(topic string) bool { return r.roleOf(topic) != ProducersMove })
+}
+
+// outgoingTopics returns those of the source topics that must be replicated to the target, and have not come from there.
+func (r *route) outgoingTopics(topics []string) []string {
+	return slices.DeleteFunc(slices.Clone(topics), r.isFilledFromTarget)
+}
+
+func (r *route) withRoles(topics []TopicMove) []TopicMove {
+	for i := range topics {
+		topics[i].Producers = r.roleOf(topics[i].Topic)
+	}
+	return topics
+}
+
+// pausedTopics returns the topics that stand still during their move.
+func pausedTopics(topics []TopicMove) []TopicMove {
+	return slices.DeleteFunc(slices.Clone(topics), func(t TopicMove) bool { return t.Producers != ProducersMove })
+}
+
+// outputsOf returns the topics that the groups themselves write: in their transactions, as Kafka Streams applications,
+// or by the operator's word. What has come with them goes back with them, even if they have not written it since.
+func (r *route) outputsOf(groups []string, v *inventory) (topics []string) {
+	if sel := r.wave.Selection; len(sel.Groups) > 0 {
+		topics, _ = namesMatching("--topic", sel.Topics, v.topics, "") // the selection reports a pattern without a match
+	}
+	isSeen := map[*Move]bool{}
+	for _, id := range groups {
+		topics = append(topics, v.outputs[id]...)
+		for _, topic := range v.topicsOf[id] {
+			_, isChangelog := kafka.ChangelogOwner(topic, func(owner string) bool { return owner == id })
+			if isChangelog || kafka.IsRepartitionTopic(topic, id) {
+				topics = append(topics, topic)
+			}
+		}
+		if last, hasMoved := r.history.lastArrival(id); hasMoved && last.IsConsumersOnly && last.wave == r.wave && !isSeen[last.Move] {
+			brought, _ := topicNames(pausedTopics(last.Topics))
+			topics, isSeen[last.Move] = append(topics, brought...), true
+		}
+	}
+	return sortedSet(topics)
+}
+
+// limitLagToCommits reduces the plan's lag in each topic that is still being written to the records that the groups have
+// consumed. They would get those again. The others reach them through MirrorMaker 2.
+func (r *route) limitLagToCommits(p *plan.Plan) {
+	rows := map[kafka.TopicPartition][]*plan.Row{}
+	for _, row := range p.Rows() {
+		if row.SourceCommit != nil {
+			tp := kafka.TopicPartition{Topic: row.Topic, Partition: row.Partition}
+			rows[tp] = append(rows[tp], row)
+		}
+	}
+	for i := range p.LogEnds {
+		e := &p.LogEnds[i]
+		if role := r.roleOf(e.From.Topic); role == ProducersStay || role == ProducersElsewhere {
+			e.Unreplicated, e.IsKnown = consumedLag(*e, rows[e.From])
+		}
+	}
+}
+
+func consumedLag(e plan.LogEnd, rows []*plan.Row) (records int64, isKnown bool) {
+	isKnown = true
+	for _, row := range rows {
+		switch {
+		case row.Verdict.FoundFirstUnconsumed():
+		case row.Unreplicated > 0:
+			records = max(records, row.Unreplicated)
+		case e.IsKnown:
+			records = max(records, e.Unreplicated-(row.SourceEnd-row.SourceOffset()))
+		default:
+			isKnown = false
+		}
+	}
+	if e.IsKnown { // a commit beyond the log end is never replicated
+		records = min(records, e.Unreplicated)
+	}
+	return records, isKnown
+}
+
+// producerPlace is where the history has the producers of a topic.
+type producerPlace struct {
+	cluster string
+	// readers are the groups that have moved without these producers.
+	readers []string
+}
+
+// addProducers takes the written moves in their order.
+func (h *history) addProducers(e entry) {
+	if e.IsRolledBack() {
+		return
+	}
+	for _, t := range e.Topics {
+		name := t.producersTopic()
+		switch {
+		case t.Producers == ProducersMove:
+			h.producers[name] = producerPlace{cluster: e.To.Alias}
+		case t.Producers == ProducersStay && h.producers[name].cluster == "":
+			h.producers[name] = producerPlace{cluster: e.From.Alias}
+		}
+	}
+	for _, g := range e.Groups { // a topic without records, or of a lost cluster, may be missing from e.Topics
+		for _, name := range g.Topics {
+			if place, isKnown := h.producers[name]; isKnown && e.IsConsumersOnly {
+				h.producers[name] = producerPlace{place.cluster, append(place.readers, g.ID)}
+			} else if isKnown {
+				h.producers[name] = producerPlace{cluster: e.To.Alias}
+			}
+		}
+	}
+}
+
+// producersLeftOn returns the topics whose producers are still on a cluster, and the groups that have gone ahead of them.
+func (h *history) producersLeftOn(alias string) (left Set) {
+	for topic := range h.producers {
+		if ahead := h.groupsAheadOf(alias, topic); len(ahead) > 0 {
+			left.Groups, left.Topics = append(left.Groups, ahead...), append(left.Topics, topic)
+		}
+	}
+	return Set{sortedSet(left.Groups), sortedSet(left.Topics)}
+}
+
+// groupsAheadOf returns the groups that have left the producers of the topics behind on a cluster.
+func (h *history) groupsAheadOf(alias string, topics ...string) (groups []string) {
+	for _, topic := range topics {
+		if place := h.producers[topic]; place.cluster == alias {
+			groups = append(groups, place.readers...)
+		}
+	}
+	return slices.DeleteFunc(sortedSet(groups), func(id string) bool { return h.location(id) == alias })
+}
+
+// followingTopics returns the topics whose producers follow their consumers with this wave. On a two-way pair they can
+// stay for good, so only --topic or a failover takes them.
+func (r *route) followingTopics() []string {
+	sel, left := r.wave.Selection, r.history.producersLeftOn(r.fromInfo.Alias).Topics
+	switch {
+	case r.wave.IsConsumersOnly || len(sel.Groups) > 0:
+		return nil
+	case len(sel.Topics) == 0 && (r.fromInfo.Lost || !r.pair.isTwoWay):
+		return left
+	}
+	var named []string
+	for _, pattern := range sel.Topics {
+		matches, _ := namesMatching("--topic", []string{pattern}, left, "") // it may match other topics instead
+		named = append(named, matches...)
+	}
+	return sortedSet(named)
+}
+
+// unsubscribedObstacle names the groups that have gone ahead, and would not read what the producers write on the target.
+func (r *route) unsubscribedObstacle(ctx context.Context, topics []string) ([]Obstacle, error) {
+	ahead := r.history.groupsAheadOf(r.fromInfo.Alias, topics...)
+	if len(ahead) == 0 {
+		return nil, nil
+	}
+	live, err := r.to.groups(ctx, ahead)
+	if err != nil {
+		return nil, err
+	}
+	var deaf Set
+	for _, topic := range topics {
+		for _, id := range r.history.groupsAheadOf(r.fromInfo.Alias, topic) {
+			reads := live[id].SubscribedTopics
+			if len(reads) == 0 {
+				reads = committedTopics(live[id])
+			}
+			if !slices.Contains(reads, topic) {
+				deaf.Groups, deaf.Topics = append(deaf.Groups, id), append(deaf.Topics, topic)
+			}
+		}
+	}
+	if len(deaf.Groups) == 0 {
+		return nil, nil
+	}
+	return []Obstacle{{
+		ID:           SharedTopics,
+		Title:        "Groups that have moved do not consume the producers' topics",
+		Groups:       sortedSet(deaf.Groups),
+		Topics:       sortedSet(deaf.Topics),
+		Cause:        fmt.Sprintf("these groups do not subscribe to these topics on %q, or are stopped and have no offset in them", r.toInfo.Alias),
+		Impact:       fmt.Sprintf("They would miss what the producers write to %q.", r.toInfo.Alias),
+		Fix:          textFix("Make sure that the topics exist on %q, and run the groups with these topics in their subscriptions.", r.toInfo.Alias),
+		IsAcceptable: true,
+	}}, nil
+}
+
+// producerTasks name the producers that have yet to follow their consumers.
+func (r *route) producerTasks(seen sightings) (tasks []Task) {
+	h := r.history
+	isBusy := slices.ContainsFunc(h.waves, func(w *Wave) bool { return w.LastMove().IsPending() && h.isUnderWay(w.LastMove()) })
+	if r.pair.isTwoWay || isBusy || !seen[h.home.Source].isRead() || !seen[h.home.Target].isRead() {
+		return nil
+	}
+	for _, alias := range []string{h.home.Source, h.home.Target} {
+		left := h.producersLeftOn(alias)
+		if len(left.Topics) == 0 {
+			continue
+		}
+		t := Task{Kind: TaskMoveProducers, From: alias, To: h.otherCluster(alias), Groups: left.Groups, Topics: left.Topics}
+		var flags []string
+		for _, topic := range left.Topics {
+			flags = append(flags, "--topic", topic)
+		}
+		t.Command = r.newWaveCommand("producers", t.To, nil, flags...)
+		tasks = append(tasks, t)
+	}
+	return tasks
+}
