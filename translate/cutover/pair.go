@@ -2,10 +2,12 @@ package cutover
 
 import (
 	"context"
+	"errors"
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/translate/planner"
 )
 
@@ -90,20 +92,35 @@ func (r *route) getsRecordsOfTarget(group, topic string) bool {
 	return false
 }
 
-// noteResidents names the groups that a move without --group has left out, because they live on the target.
-func (r *route) noteResidents(x *Readiness, v *inventory) {
+// leftOutResidents returns the groups that a move without --group leaves out because they live on the target, and a
+// note that names them.
+func (r *route) leftOutResidents(v *inventory, moving []string) (ids, notes []string) {
 	f := r.pair.flows[r.fromInfo.Alias]
 	if f == nil || len(r.wave.Selection.Groups) > 0 {
-		return
+		return nil, nil
 	}
 	for id := range v.topicsOf {
-		if r.isResident(id) && !sortedContains(x.Groups, id) {
-			x.Residents = append(x.Residents, id)
+		if r.isResident(id) && !sortedContains(moving, id) {
+			ids = append(ids, id)
 		}
 	}
-	if slices.Sort(x.Residents); len(x.Residents) > 0 {
-		x.Notes = append(x.Notes, planner.DescribeResidents(f, x.Residents, r.fromInfo.Lost))
+	if slices.Sort(ids); len(ids) > 0 {
+		notes = append(notes, planner.DescribeResidents(f, ids, r.fromInfo.Lost))
 	}
+	return ids, notes
+}
+
+func (r *route) noteResidents(x *Readiness, v *inventory) {
+	ids, notes := r.leftOutResidents(v, x.Groups)
+	x.Residents, x.Notes = ids, append(x.Notes, notes...)
+}
+
+// withResidents names them in an error that says that no group is left.
+func (r *route) withResidents(err error, v *inventory) error {
+	if _, notes := r.leftOutResidents(v, nil); len(notes) > 0 && errors.Is(err, errNoGroupLeft) {
+		return problem.Errorf(problem.WriteRefused, "%w: %s", errNoGroupLeft, notes[0])
+	}
+	return err
 }
 
 // addSurvivors adds the target's own groups to what is known of a lost source, so that --exclude-group can name them.

@@ -64,7 +64,7 @@ func TestReturnFlowStartsAtTheEndsOfThePause(t *testing.T) {
 		{"default, only replicated records", "a.orders", map[string][]int64{"a.orders": {45}, "orders": {0}}, false, 0},
 		{"default", "a.orders", map[string][]int64{"a.orders": {40}, "orders": {3}}, true, 0},
 	} {
-		previous := &arrival{from: "a", to: "b", topics: []TopicMove{{"orders", c.target, []int64{70}, []int64{40}}}}
+		previous := &arrival{from: "a", to: "b", topics: []TopicMove{{"orders", c.target, []int64{70}, []int64{40}, ProducersMove}}}
 		q, isNeeded := returnFlowQuery(previous, c.ends)
 		if isNeeded != c.isNeeded || !reflect.DeepEqual(q.Topics, words("orders")) || q.StartOffsets[kafka.TopicPartition{Topic: "orders"}] != c.start {
 			t.Errorf("%s: %+v, needed %v", c.name, q, isNeeded)

@@ -29,7 +29,7 @@ func (r *route) selectSet(v *inventory) (Set, error) {
 		}
 		selected, err := r.selectByFlags(v)
 		if err != nil && (len(groups)+len(following) == 0 || !errors.Is(err, errNoGroupLeft)) {
-			return Set{}, err
+			return Set{}, r.withResidents(err, v)
 		}
 		groups, topics = sortedSet(slices.Concat(groups, selected.Groups)), slices.Concat(selected.Topics, following)
 	}

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
 var format1 = Store{Dir: "../../fixtures/formats/1"}
@@ -47,6 +49,17 @@ func TestFormat2Opens(t *testing.T) {
 	i, _ := m.findGroup("nightly")
 	if topics := m.Groups[i].Topics; !m.From.Lost || m.Offsets.MaxDuplicates != 2199 || !reflect.DeepEqual(topics, words("dc1.invoices invoices")) {
 		t.Errorf("from %+v, offsets %+v, topics %v", m.From, m.Offsets, topics)
+	}
+}
+
+func TestFormat3Opens(t *testing.T) {
+	waves, err := Store{Dir: "../../fixtures/formats/3"}.Waves()
+	if err != nil || len(waves) != 1 {
+		t.Fatal(waves, err)
+	}
+	left := newHistory(Store{}, waves, mm2.ParseFlowID(waves[0].Flow)).producersLeftOn("a")
+	if !waves[0].IsConsumersOnly || !reflect.DeepEqual(left, Set{words("group-2"), words("payments")}) {
+		t.Errorf("%+v leaves %v", waves[0], left)
 	}
 }
 

@@ -52,7 +52,7 @@ func TestVerdictKeepsWhatEarlierMovesLeftBehind(t *testing.T) {
 	a, b, done := plan.Cluster{Alias: "a"}, plan.Cluster{Alias: "b"}, cutover.Times{Written: time.Unix(1, 0), Finished: time.Unix(2, 0)}
 	wave := &cutover.Wave{Name: "pay", Moves: []*cutover.Move{
 		{From: a, To: b, Times: done, Comparison: aborted, Incidents: []cutover.Incident{{Kind: cutover.LateConsumers}}},
-		{From: b, To: a, Times: done, IsReverse: true, UsesReturnFlow: true, Offsets: &cutover.Offsets{},
+		{From: b, To: a, Times: done, IsReverse: true, UsesReturnFlow: true, Offsets: &cutover.Offsets{}, Groups: []cutover.GroupMove{{ID: "billing"}},
 			Topics: []cutover.TopicMove{{Topic: "orders", TargetTopic: "orders"}}}}}
 	const want = `. Record comparison after move 1 (to "b"): 270 records aborted on the source but readable on the target; move 1 had warnings`
 	if word, _, text := verdictOf(wave); word != "DONE" || !strings.Contains(text, "moved back") || !strings.HasSuffix(text, want) {
