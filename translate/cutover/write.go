@@ -51,6 +51,7 @@ func (r *runner) write(ctx, waiting context.Context, p *plan.Plan, h *activityHi
 		return false, problem.Wrap(cmp.Or(problem.KindOf(err), problem.Incomplete), err)
 	case result.Outcome.Result == apply.ResultDone && err == nil:
 		r.recordWrite(p, h.last)
+		r.move.discountUnwritten(p, result.Outcome)
 		return true, r.save()
 	}
 	if changed, ok := changedGroups(result.Outcome); ok {
@@ -159,6 +160,21 @@ func (r *runner) recordWrite(p *plan.Plan, o *observation) {
 		m.Offsets.Written += earlier[g.Group]
 	}
 	r.history = newHistory(r.Store, r.waves, r.direction())
+}
+
+// discountUnwritten corrects the counts of the groups that group offset sync has brought to their planned offsets since
+// the plan was made. A rollback finds nothing to restore for them, and must know that they go back all the same.
+func (m *Move) discountUnwritten(p *plan.Plan, out *apply.Outcome) {
+	wasCorrect := map[string]bool{}
+	for _, g := range out.Groups {
+		wasCorrect[g.Group] = g.State == apply.StateAlreadyCorrect
+	}
+	for g, row := range p.Rows() {
+		if i, found := m.findGroup(g.Group); found && wasCorrect[g.Group] && row.Action == plan.ActionCommit {
+			m.Groups[i].Offsets.Written--
+			m.Offsets.Written--
+		}
+	}
 }
 
 // writtenByEarlierAttempts counts, by group, the offsets that the plan finds already correct because an interrupted
