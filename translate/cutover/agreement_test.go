@@ -38,7 +38,7 @@ func TestNoCommandIsSilentAboutALoss(t *testing.T) {
 			t.Errorf("%s: no alert of watch fires (%v)", name, err)
 		}
 		lost := report.Partitions[i]
-		draft, err := planner.NewDraft(s, planner.Selection{Flow: lost.Flow, CountUnreplicated: true})
+		draft, err := planner.NewDraft(s, planner.Selection{Flow: lost.Flow, CountUnreplicated: true, TranslatesReturnedTopics: true})
 		if err != nil {
 			return // both commands end with this error
 		}

@@ -87,13 +87,14 @@ func ParseObstacleID(text string) (string, error) {
 // a flow that diagnose reports as BROKEN is never ready. So are the warnings about records, excluded groups and
 // connections.
 func diagnosisObstacles(r *finding.Report, ranAllChecks bool) (obstacles []Obstacle, notes []string) {
+	lacksRecords := slices.ContainsFunc(r.Partitions, func(p finding.PartitionResult) bool { return p.Outcome == finding.OutcomeRecordsMissing })
 	for _, f := range r.Findings {
 		isAboutRecords := f.Stage == finding.StageReplication || slices.Contains([]finding.Code{
 			codes.GroupTopicFilteredOut, codes.ACLMissing, codes.TargetRetentionShorter, codes.TargetKeepsLess,
-		}, f.Code)
+		}, f.Code) || f.Slug == slugs.NoStandbyOffset && lacksRecords
 		switch {
 		case f.Severity == finding.Info:
-		case f.Slug == slugs.NoStandbyOffset: // the move sets these offsets
+		case f.Slug == slugs.NoStandbyOffset && !isAboutRecords: // the move sets these offsets
 		case f.Code == codes.ApplicationACLMissing: // accessObstacles makes the same comparison, for the wave
 		case f.Severity == finding.Error || isAboutRecords || f.Code == codes.GroupFilteredOut || finding.IsConnectionCode(f.Code):
 			o := obstacleOf(&f, modeOf(r))
