@@ -30,19 +30,28 @@ func (p *ClusterPair) EmitHeartbeats(ctx context.Context) error {
 	}
 }
 
-func (p *ClusterPair) emitHeartbeat(ctx context.Context, now time.Time) error {
-	k, v, err := formatters.EncodeHeartbeat(mm2.Heartbeat{Source: sourceAlias, Target: targetAlias, Timestamp: now.UnixMilli()})
+func (c *cluster) writeHeartbeat(ctx context.Context, beat mm2.Heartbeat) error {
+	k, v, err := formatters.EncodeHeartbeat(beat)
 	if err != nil {
 		return err
 	}
-	target := p.clusters[1].client
-	if err := target.newProducer(heartbeatsTopic, 0).write(ctx, kafka.Record{Key: k, Value: v, Timestamp: now.UnixMilli()}); err != nil {
+	return c.client.newProducer(heartbeatsTopic, 0).write(ctx, kafka.Record{Key: k, Value: v, Timestamp: beat.Timestamp})
+}
+
+func (p *ClusterPair) emitHeartbeat(ctx context.Context, now time.Time) error {
+	source, target := p.clusters[Source], p.clusters[Target]
+	if err := target.writeHeartbeat(ctx, mm2.Heartbeat{Source: sourceAlias, Target: targetAlias, Timestamp: now.UnixMilli()}); err != nil {
 		return err
+	}
+	if p.isTwoWay {
+		if err := source.writeHeartbeat(ctx, mm2.Heartbeat{Source: targetAlias, Target: sourceAlias, Timestamp: now.UnixMilli()}); err != nil {
+			return err
+		}
 	}
 	for i := range p.reemitted {
 		p.reemitted[i].Timestamp = now.UnixMilli()
 	}
-	return target.newProducer(checkpointsTopic, 0).write(ctx, p.reemitted...)
+	return target.client.newProducer(checkpointsTopic, 0).write(ctx, p.reemitted...)
 }
 
 // reemittedCheckpoints returns the checkpoints that MirrorMaker 2 emits again at every interval: all of them up to 3.4.0, and none in later

@@ -35,7 +35,8 @@ type simulation struct {
 	source, target   *clusterState
 	worker           worker
 	props            properties
-	addressesSwapped bool // mm2.properties has the two bootstrap addresses swapped
+	addressesSwapped bool        // mm2.properties has the two bootstrap addresses swapped
+	opposite         *simulation // the flow b->a, if there is one
 }
 
 type clusterState struct {

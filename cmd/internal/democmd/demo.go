@@ -129,7 +129,7 @@ func runDemo(ctx context.Context, o *demoOptions) error {
 	args := append([]string{filepath.Base(p.PropertiesPath)}, s.DiagnoseArgs(o.Fixed)...)
 	symptom := s.Symptom
 	if o.Fixed {
-		symptom = "after the fix"
+		symptom = cmp.Or(s.Cure, "after the fix")
 	}
 	fmt.Fprintf(o.streams.Err, "demo %s: %s\n$ mm2doctor diagnose %s\n", s.Name, symptom, strings.Join(args, " "))
 	recognised := false
