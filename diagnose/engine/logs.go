@@ -157,11 +157,11 @@ func (e *engine) addLogFinding(f *flow.Flow, message snapshot.LogMessage) {
 	code := finding.Code(message.Codes[0])
 	unopposed := isLogOnlyEvidence(f) || e.model.IsFromPaste() && message.Group != "" && flow.LookupGroup(f.Dst, message.Group).Unknown()
 	ofOtherConnector := message.Kind == mm2.LineTaskFailed && strings.Contains(message.Text, "{id=") &&
-		!strings.Contains(message.Text, f.ConnectorName(flow.SourceConnectorClass)) && !strings.Contains(message.Text, f.ConnectorName(flow.CheckpointConnectorClass))
+		!namesConnector(message.Text, f, flow.SourceConnectorClass) && !namesConnector(message.Text, f, flow.CheckpointConnectorClass)
 	if isFailure := message.BlocksOffsetSync || message.Kind == mm2.LineTargetGroupActive; !isFailure && !unopposed || ofOtherConnector && f.FileConnectorConfigs().Known() {
 		return
 	}
-	if message.Kind == mm2.LineTaskFailed && strings.Contains(message.Text, f.ConnectorName(flow.CheckpointConnectorClass)) {
+	if message.Kind == mm2.LineTaskFailed && namesConnector(message.Text, f, flow.CheckpointConnectorClass) {
 		code = codes.CheckpointConnectorNotWorking
 	}
 	if !unopposed || ofOtherConnector || logChecks[code] == nil || message.Kind == mm2.LineCommitRefused {
@@ -190,4 +190,8 @@ func (e *engine) addLogFinding(f *flow.Flow, message snapshot.LogMessage) {
 		fd.Severity = finding.Warning
 	}
 	e.add(logChecks[code], flow.CheckSubject{Flow: f, Group: message.Group}, prebuiltProblem{fd, repair.MM2Fix(means.fix, repair.NextCommitWaitMs(f))})
+}
+
+func namesConnector(text string, f *flow.Flow, class string) bool {
+	return slices.ContainsFunc(f.PerConnector(class), func(own *flow.Flow) bool { return strings.Contains(text, own.ConnectorName(class)) })
 }

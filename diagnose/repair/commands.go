@@ -84,6 +84,7 @@ func CheckpointConnectorStatusCommand(f *flow.Flow) finding.SuggestedCommand {
 
 // ConnectorStatusCommand returns a command that shows the status of a connector and its tasks; in dedicated mode, of all three connectors.
 func ConnectorStatusCommand(f *flow.Flow, connector string) finding.SuggestedCommand {
+	f = f.DownConnector(connector)
 	switch f.Mode {
 	case mm2.ModeConnect:
 		return restCommand(f, connector, "/status", "state and trace of the connector and its tasks")

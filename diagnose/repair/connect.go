@@ -150,10 +150,18 @@ func fileOf(f *flow.Flow, connector string) string {
 	return ""
 }
 
+// which returns the connector's name after a space, if the flow has several of its class.
+func (d connect) which(connector string) string {
+	if len(d.EffectiveConfigs().SeveralOf(connector)) == 0 {
+		return ""
+	}
+	return " " + d.ConnectorName(connector)
+}
+
 func (d connect) restart(connectors []string) action {
 	return action{instructions: forEachConnector(connectors, func(connector string) finding.FixStep {
 		return finding.FixStep{
-			Text:       "restart the connector and its tasks",
+			Text:       "restart the connector" + d.which(connector) + " and its tasks",
 			Interrupts: []string{d.ConnectorName(connector)},
 			Command:    chain(d.restartCommand(connector), d.awaitRunning(connector)),
 			Undo:       finding.UndoNotNeeded,
@@ -189,7 +197,7 @@ func (d connect) stopsByDeleting() bool { return workerAtLeast(d.Flow, 3, 5, 0) 
 func (d connect) stop(connectors []string) action {
 	return action{instructions: forEachConnector(connectors, func(connector string) finding.FixStep {
 		instruction := finding.FixStep{
-			Text:        "stop the connector",
+			Text:        "stop the connector" + d.which(connector),
 			Interrupts:  []string{d.ConnectorName(connector)},
 			Command:     d.stopCommand(connector),
 			Undo:        "resume it",

@@ -130,5 +130,8 @@ func workerAtLeast(f *flow.Flow, major, minor, patch int) tristate.Value {
 
 // backupFile names the file in which a connector is saved while it is deleted.
 func backupFile(f *flow.Flow, connector string) string {
+	if len(f.EffectiveConfigs().SeveralOf(connector)) > 0 {
+		connector = url.PathEscape(f.ConnectorName(connector))
+	}
 	return "saved-" + url.PathEscape(f.Source+"-"+f.Target) + "-" + connector + ".json"
 }

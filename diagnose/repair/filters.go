@@ -5,12 +5,92 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
 // IncludeInFilterSteps returns steps that edit the groups or topics filter so that it also matches the given names, and nothing else new.
 func IncludeInFilterSteps(f *flow.Flow, names []string, decide func(string) flow.FilterDecision) (steps []Step) {
+	if f.HasSeveralConnectors() && len(names) > 0 {
+		if strings.HasPrefix(decide(names[0]).Entry.Key, mm2.KeyGroups) {
+			return includeInClosest(f, flow.CheckpointConnectorClass, names, (*flow.Flow).GroupFilterDecision)
+		}
+		return append(includeInClosest(f, flow.SourceConnectorClass, names, (*flow.Flow).SourceTopicFilterDecision),
+			includeInCheckpoints(f, names)...)
+	}
+	for _, list := range listsThatInclude(names, decide) {
+		steps = append(steps, ConfigStep{f.ConnectorsUsingKey(list.Name), finding.NamedValues{list}})
+	}
+	return steps
+}
+
+// includeInClosest gives each name that no connector of the class has to one of them.
+func includeInClosest(f *flow.Flow, class string, names []string, decide func(*flow.Flow, string) flow.FilterDecision) (steps []Step) {
+	for _, own := range f.PerConnector(class) {
+		added := slices.DeleteFunc(slices.Clone(names), func(name string) bool {
+			d := decide(f, name)
+			return !d.IsExcluded() || f.DecidingConnector(class, d) != own
+		})
+		if lists := listsThatInclude(added, func(name string) flow.FilterDecision { return decide(own, name) }); len(lists) > 0 {
+			steps = append(steps, OnConnector(f, own, ConfigStep{[]string{class}, lists}))
+		}
+	}
+	return steps
+}
+
+// includeInCheckpoints gives the topics to every checkpoint connector, since each may have a group that reads them.
+func includeInCheckpoints(f *flow.Flow, topics []string) (steps []Step) {
+	const class = flow.CheckpointConnectorClass
+	for _, own := range f.PerConnector(class) {
+		if own.Setting(class, mm2.KeyTopics).Known() {
+			for _, step := range includeInClosest(own, class, topics, (*flow.Flow).CheckpointTopicFilterDecision) {
+				steps = append(steps, OnConnector(f, own, step))
+			}
+		}
+	}
+	return steps
+}
+
+// ExcludeTopicsStep adds topics to topics.exclude of the connectors that have them.
+func ExcludeTopicsStep(f *flow.Flow, topics []string) Step {
+	if !f.HasSeveralConnectors() {
+		return filterStep(f, finding.NamedValues{exclusionOf(f, flow.SourceConnectorClass, topics)})
+	}
+	var steps independentSteps
+	for _, class := range flow.SourceAndCheckpointConnectors {
+		for _, own := range f.PerConnector(class) {
+			if passing := topicsOfConnector(own, class, topics); len(passing) > 0 {
+				steps = append(steps, stepOnFlow{own, ExcludeFromConnectorStep(own, class, passing)})
+			}
+		}
+	}
+	return steps
+}
+
+// ExcludeFromConnectorStep adds topics to topics.exclude of the only connector of a class.
+func ExcludeFromConnectorStep(own *flow.Flow, class string, topics []string) Step {
+	return ConfigStep{[]string{class}, finding.NamedValues{exclusionOf(own, class, topics)}}
+}
+
+func exclusionOf(own *flow.Flow, class string, topics []string) snapshot.NameValue {
+	patterns := slices.Concat(filterList(own, class, mm2.KeyTopicsExclude), literalPatterns(topics))
+	return snapshot.NameValue{Name: mm2.KeyTopicsExclude, Value: strings.Join(patterns, ", ")}
+}
+
+// topicsOfConnector returns those of the topics that may pass the filter of the only connector of a class.
+func topicsOfConnector(own *flow.Flow, class string, topics []string) []string {
+	decide := own.SourceTopicFilterDecision
+	if class == flow.CheckpointConnectorClass {
+		decide = own.CheckpointTopicFilterDecision
+	}
+	exists := own.Setting(class, mm2.KeyTopics).Known()
+	return slices.DeleteFunc(slices.Clone(topics), func(topic string) bool { return !exists || decide(topic).IsExcluded() })
+}
+
+// listsThatInclude returns the new value of each list that rejects some of the names.
+func listsThatInclude(names []string, decide func(string) flow.FilterDecision) (lists finding.NamedValues) {
 	byList := map[string][]string{}
 	for _, name := range names {
 		key := decide(name).Entry.Key
@@ -26,9 +106,9 @@ func IncludeInFilterSteps(f *flow.Flow, names []string, decide func(string) flow
 				list = append(list, LiteralPattern(name))
 			}
 		}
-		steps = append(steps, SetConfigStep(f, key, strings.Join(list, ", ")))
+		lists = append(lists, snapshot.NameValue{Name: key, Value: strings.Join(list, ", ")})
 	}
-	return steps
+	return lists
 }
 
 // withoutExclusionOf returns an exclude list that matches none of the names. It drops each entry that is one of them,

@@ -17,34 +17,42 @@ func LiteralPattern(name string) string {
 // ExcludeGroupsFix returns a fix that adds the groups to groups.exclude. Setting that key replaces its default, so the
 // fix repeats the current patterns or, if they are unknown, the default ones.
 func ExcludeGroupsFix(f *flow.Flow, groups []string, text string) Fix {
-	var patterns []string
-	if current, known := f.Setting(flow.CheckpointConnectorClass, mm2.KeyGroupsExclude).Value(); !known {
-		patterns = append(patterns, mm2.DefaultGroupsExclude)
-		text += " (keep the existing entries of groups.exclude)"
-	} else if current.Value != "" {
-		patterns = append(patterns, current.Value)
+	var steps []Step
+	for _, own := range f.PerConnector(flow.CheckpointConnectorClass) {
+		added := slices.Sorted(slices.Values(groups))
+		if own != f {
+			if added = slices.DeleteFunc(added, func(id string) bool { return own.GroupFilterDecision(id).IsExcluded() }); len(added) == 0 {
+				continue
+			}
+		}
+		var patterns []string
+		if current, known := own.Setting(flow.CheckpointConnectorClass, mm2.KeyGroupsExclude).Value(); !known {
+			patterns = append(patterns, mm2.DefaultGroupsExclude)
+			text += " (keep the existing entries of groups.exclude)"
+		} else if current.Value != "" {
+			patterns = append(patterns, current.Value)
+		}
+		steps = append(steps, groupsExcludeStep(f, own, append(patterns, literalPatterns(added)...)))
 	}
-	for _, group := range slices.Sorted(slices.Values(groups)) {
-		patterns = append(patterns, LiteralPattern(group))
-	}
-	return groupsExcludeFix(f, patterns, text)
+	return groupsExcludeFix(f, steps, text)
 }
 
 // UndoGroupExclusionFix returns a fix that takes the entries which ExcludeGroupsFix has added out of groups.exclude.
 func UndoGroupExclusionFix(f *flow.Flow, groups []string, text string) Fix {
-	wasAdded := map[string]bool{}
-	for _, group := range groups {
-		wasAdded[LiteralPattern(group)] = true
+	var steps []Step
+	for _, own := range f.PerConnector(flow.CheckpointConnectorClass) {
+		current := mm2.SplitList(own.Setting(flow.CheckpointConnectorClass, mm2.KeyGroupsExclude).OrZero().Value)
+		if kept := without(current, literalPatterns(groups)); own == f || len(kept) < len(current) {
+			steps = append(steps, groupsExcludeStep(f, own, kept))
+		}
 	}
-	current := mm2.SplitList(f.Setting(flow.CheckpointConnectorClass, mm2.KeyGroupsExclude).OrZero().Value)
-	return groupsExcludeFix(f, slices.DeleteFunc(current, func(pattern string) bool { return wasAdded[pattern] }), text)
+	return groupsExcludeFix(f, steps, text)
 }
 
-func groupsExcludeFix(f *flow.Flow, patterns []string, text string) Fix {
-	return Fix{
-		Flow:   f,
-		Text:   text + DeploymentPhrasesFor(f).ApplyConfigHint + ".",
-		WaitMs: RestartToFirstCommitMs(f),
-		Steps:  []Step{SetConfigStep(f, mm2.KeyGroupsExclude, strings.Join(patterns, ", "))},
-	}
+func groupsExcludeStep(f, own *flow.Flow, patterns []string) Step {
+	return OnConnector(f, own, SetConfigStep(own, mm2.KeyGroupsExclude, strings.Join(patterns, ", ")))
+}
+
+func groupsExcludeFix(f *flow.Flow, steps []Step, text string) Fix {
+	return Fix{Flow: f, Text: text + DeploymentPhrasesFor(f).ApplyConfigHint + ".", WaitMs: RestartToFirstCommitMs(f), Steps: steps}
 }

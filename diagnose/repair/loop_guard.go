@@ -17,26 +17,35 @@ import (
 // filtersReliedOn returns the filters of the opposite flow that already keep topics out of a loop, and that this fix
 // does not set.
 func (r *ReturnFlow) filtersReliedOn() (filters []snapshot.ConfigEntry) {
-	exclusion := filterSetting(r.Opposite, mm2.KeyTopicsExclude)
+	exclusion := filterSetting(r.Opposite, flow.SourceConnectorClass, mm2.KeyTopicsExclude)
 	notExcluded := slices.DeleteFunc(slices.Clone(r.FilteredOut), matcher(exclusion.Value))
 	if len(notExcluded) < len(r.FilteredOut) && len(r.Looping) == 0 {
 		filters = append(filters, exclusion)
 	}
 	if len(notExcluded) > 0 {
-		filters = append(filters, filterSetting(r.Opposite, mm2.KeyTopics))
+		filters = append(filters, filterSetting(r.Opposite, flow.SourceConnectorClass, mm2.KeyTopics))
 	}
 	return slices.DeleteFunc(filters, func(e snapshot.ConfigEntry) bool { return e.Default })
 }
 
 // loopGuards returns what a command must check before it lets the return flow replicate.
 func (r *ReturnFlow) loopGuards() (guards []condition) {
+	for _, own := range r.Opposite.PerConnector(flow.SourceConnectorClass) {
+		part := *r
+		part.Opposite, part.Looping = own, topicsOfConnector(own, flow.SourceConnectorClass, r.Looping)
+		guards = append(guards, part.loopGuardsOfConnector()...)
+	}
+	return guards
+}
+
+func (r *ReturnFlow) loopGuardsOfConnector() (guards []condition) {
 	host, isOnConnect := hostOf(r.Opposite)
 	if !isOnConnect {
 		return nil
 	}
 	wouldLoop := r.Opposite.Name() + " does not exclude these topics yet, so they would loop; "
 	if len(r.Looping) > 0 {
-		exclusion := r.exclusion()
+		exclusion := exclusionOf(r.Opposite, flow.SourceConnectorClass, r.Looping)
 		inEffect := host.filterInEffect(exclusion.Name, fmt.Sprint(exclusion.Value))
 		guards = append(guards, condition{inEffect.test, wouldLoop + "repeat the first step"})
 	}

@@ -159,13 +159,34 @@ func (f topicFilter) passing(topics []string) []string {
 	return slices.DeleteFunc(slices.Clone(topics), func(topic string) bool { return !compiled.Decide(topic).Passes() })
 }
 
+// topicFilters are the filters of all source connectors of a flow.
+type topicFilters []topicFilter
+
+func (m *flowModel) topicFilters() (filters topicFilters) {
+	for _, own := range m.perConnector(flow.SourceConnectorClass) {
+		filters = append(filters, own.topicFilter())
+	}
+	return filters
+}
+
+// passing returns those of the topics that are known to pass any of the filters.
+func (filters topicFilters) passing(topics []string) []string {
+	rejected := topics
+	for _, filter := range filters {
+		rejected = without(rejected, filter.passing(rejected))
+	}
+	return without(topics, rejected)
+}
+
 // keepsTopicNames reports whether target topics have the names of their source topics. Only a prefix tells
 // MirrorMaker 2 that a topic is a replica, so two such flows in opposite directions can loop.
 func (m *flowModel) keepsTopicNames() bool {
-	if class, isChanged := m.settings[settingKey{flow.SourceConnectorClass, mm2.KeyPolicyClass}]; isChanged {
-		return class == mm2.IdentityPolicyClass
-	}
-	return m.EffectiveReplicationPolicy().KeepsNames()
+	return slices.ContainsFunc(m.perConnector(flow.SourceConnectorClass), func(own *flowModel) bool {
+		if class, isChanged := own.settings[settingKey{flow.SourceConnectorClass, mm2.KeyPolicyClass}]; isChanged {
+			return class == mm2.IdentityPolicyClass
+		}
+		return m.EffectiveReplicationPolicy().KeepsNames()
+	})
 }
 
 // isEnabled reports whether the flow is configured to replicate. The user's file decides, because a disabled flow
@@ -182,7 +203,7 @@ func (m *flowModel) editedFlows() []snapshot.Flow {
 	}
 	flows := slices.Clone(m.Model.Snap.Flows)
 	own := &flows[slices.IndexFunc(flows, func(f snapshot.Flow) bool { return f.Name() == m.Name() })]
-	configs := own.RunningConfig.ValueOr(own.FileConfig.OrZero())
+	configs := own.EffectiveConfigs()
 	configs.Enabled = configs.Enabled && m.settings[settingKey{flow.SourceConnectorClass, keyEnabled}] != "false"
 	configs.Source = m.editedEntries(flow.SourceConnectorClass, configs.Source)
 	configs.Checkpoint = m.editedEntries(flow.CheckpointConnectorClass, configs.Checkpoint)

@@ -20,7 +20,7 @@ func NewReturnFlow(f, opposite snapshot.Flow) snapshot.Flow {
 		f.Resource = &snapshot.StrimziResource{
 			APIVersion: opposite.Resource.APIVersion,
 			Namespace:  opposite.Resource.Namespace,
-			Name:       opposite.Resource.Name + "-return",
+			Name:       snapshot.ReturnName(opposite.Resource.Name),
 			Live:       opposite.Resource.Live,
 			Sections:   []string{"sourceConnector", "sourceConnector.config"},
 		}
@@ -30,7 +30,7 @@ func NewReturnFlow(f, opposite snapshot.Flow) snapshot.Flow {
 		offsets := snapshot.ConfigEntry{Key: "offset.storage.topic", Value: f.Resource.Name + "-offsets"}
 		f.FileConfig = snapshot.KnownFact(snapshot.ConnectorConfigs{Worker: []snapshot.ConfigEntry{offsets}})
 	case opposite.SourceConnector != "":
-		f.SourceConnector = opposite.SourceConnector + "-return"
+		f.SourceConnector = snapshot.ReturnName(opposite.SourceConnector)
 	}
 	return f
 }

@@ -70,8 +70,15 @@ type stepOnFlow struct {
 	step Step
 }
 
-func (s stepOnFlow) plan(m *flowModel) action { return s.step.plan(m.model.of(s.flow)) }
-func (s stepOnFlow) apply(m *flowModel)       { s.step.apply(m.model.of(s.flow)) }
+func (s stepOnFlow) plan(m *flowModel) action {
+	other := m.model.of(s.flow)
+	return other.resolve(s.step).plan(other)
+}
+
+func (s stepOnFlow) apply(m *flowModel) {
+	other := m.model.of(s.flow)
+	other.resolve(s.step).apply(other)
+}
 
 // guardedStep is a step whose commands refuse to run unless a condition holds. People skip steps and overlook errors,
 // so a step that is only safe after another one checks that for itself.
@@ -81,14 +88,14 @@ type guardedStep struct {
 }
 
 func (s guardedStep) plan(m *flowModel) action {
-	a := s.step.plan(m)
+	a := m.resolve(s.step).plan(m)
 	for i := range a.instructions {
 		a.instructions[i].Command = guard(s.requires, a.instructions[i].Command)
 	}
 	return a
 }
 
-func (s guardedStep) apply(m *flowModel) { s.step.apply(m) }
+func (s guardedStep) apply(m *flowModel) { m.resolve(s.step).apply(m) }
 
 // stepWithRiskyUndo is a step whose undo is safe only under a condition that no command can test. It gets no undo
 // command, and caveat is added to the description of its undo.
@@ -98,7 +105,7 @@ type stepWithRiskyUndo struct {
 }
 
 func (s stepWithRiskyUndo) plan(m *flowModel) action {
-	a := s.step.plan(m)
+	a := m.resolve(s.step).plan(m)
 	for i := range a.instructions {
 		a.instructions[i].Undo += s.caveat
 		a.instructions[i].UndoCommand = ""
@@ -106,7 +113,7 @@ func (s stepWithRiskyUndo) plan(m *flowModel) action {
 	return a
 }
 
-func (s stepWithRiskyUndo) apply(m *flowModel) { s.step.apply(m) }
+func (s stepWithRiskyUndo) apply(m *flowModel) { m.resolve(s.step).apply(m) }
 
 // SearchLogFix is an MM2Fix whose text asks the user to look for the cause in a connector's log. If that log is part of
 // the diagnosis, the text is replaced by the result of the search.

@@ -87,17 +87,11 @@ func (r *ReturnFlow) Fix() finding.Fix {
 	}
 }
 
-// exclusion returns the topics.exclude of the opposite flow, with the topics that change direction.
-func (r *ReturnFlow) exclusion() snapshot.NameValue {
-	patterns := slices.Concat(filterList(r.Opposite, mm2.KeyTopicsExclude), literalPatterns(r.Looping))
-	return snapshot.NameValue{Name: mm2.KeyTopicsExclude, Value: strings.Join(patterns, ", ")}
-}
-
 // excludeStep takes the topics away from the opposite flow. If that flow got them back, it would continue at its stored
 // offsets, and so replicate the records that the return flow has written since.
 func (r *ReturnFlow) excludeStep() Step {
 	return stepWithRiskyUndo{
-		step: stepOnFlow{r.Opposite, filterStep(r.Opposite, finding.NamedValues{r.exclusion()})},
+		step: stepOnFlow{r.Opposite, ExcludeTopicsStep(r.Opposite, r.Looping)},
 		caveat: fmt.Sprintf("; but only if %s does not have these topics and has brought back no record, or records "+
 			"loop or are replicated twice. To change direction again, use mm2doctor cutover run", r.Flow.Name()),
 	}
@@ -107,6 +101,9 @@ func (r *ReturnFlow) excludeStep() Step {
 // when it starts.
 func (r *ReturnFlow) replicationSteps() []Step {
 	f, source := r.Flow, []string{flow.SourceConnectorClass}
+	if f.HasSeveralConnectors() {
+		return r.replicationStepsPerConnector()
+	}
 	offsets, filters := r.startOffsets(), r.filterSettings()
 	host, isOnConnect := hostOf(f)
 	if !isOnConnect {
@@ -133,6 +130,18 @@ func (r *ReturnFlow) replicationSteps() []Step {
 	}
 	include.requires = append(include.requires, api.offsetsStored(offsets))
 	return append(steps, WrapInStopAndStart(source, store, include)...)
+}
+
+// replicationStepsPerConnector gives each topic back to the source connector that had it, which holds its stored offsets.
+func (r *ReturnFlow) replicationStepsPerConnector() (steps []Step) {
+	for _, topics := range groupBy(r.Missing, func(topic string) string { return r.Flow.SourceConnectorsOf(topic)[0].SourceConnector }) {
+		part := *r
+		part.Flow, part.Missing = r.Flow.SourceConnectorsOf(topics[0])[0], topics
+		for _, step := range part.replicationSteps() {
+			steps = append(steps, OnConnector(r.Flow, part.Flow, step))
+		}
+	}
+	return append(steps, includeInCheckpoints(r.Flow, r.Missing)...)
 }
 
 // inclusion returns the setting by which a command can tell that the return flow has been given the topics.
@@ -166,14 +175,14 @@ func (r *ReturnFlow) startOffsets() (offsets []sourceOffset) {
 func (r *ReturnFlow) filterSettings() finding.NamedValues {
 	var included []string
 	if isEnabled(r.Flow) {
-		included = filterList(r.Flow, mm2.KeyTopics)
+		included = filterList(r.Flow, flow.SourceConnectorClass, mm2.KeyTopics)
 	}
 	isIncluded := matcher(strings.Join(included, ", "))
 	included = append(included, literalPatterns(slices.DeleteFunc(slices.Clone(r.Missing), isIncluded))...)
 	values := finding.NamedValues{{Name: mm2.KeyTopics, Value: strings.Join(included, ", ")}}
 
 	var excluded []string
-	before := filterList(r.Flow, mm2.KeyTopicsExclude)
+	before := filterList(r.Flow, flow.SourceConnectorClass, mm2.KeyTopicsExclude)
 	for _, pattern := range before {
 		isExcluded := matcher(pattern)
 		names := slices.DeleteFunc(slices.Clone(r.Missing), func(topic string) bool { return !isExcluded(topic) })
@@ -225,23 +234,24 @@ func (r *ReturnFlow) newFlowSettings() finding.NamedValues {
 	return values
 }
 
-// filterStep sets filters on the source connector, and on the checkpoint connector if there is one.
+// filterStep sets filters on the source connector, and on the checkpoint connector if there is one that serves
+// only that.
 func filterStep(f *flow.Flow, values finding.NamedValues) ConfigStep {
-	if f.Setting(flow.CheckpointConnectorClass, mm2.KeyTopics).Known() {
+	if f.Setting(flow.CheckpointConnectorClass, mm2.KeyTopics).Known() && len(f.EffectiveConfigs().Several) == 0 {
 		return ConfigStep{Connectors: flow.SourceAndCheckpointConnectors, Values: values}
 	}
 	return ConfigStep{Connectors: []string{flow.SourceConnectorClass}, Values: values}
 }
 
 // filterList returns the patterns of a topic filter, or its default, which setting the key would replace.
-func filterList(f *flow.Flow, key string) []string {
-	return slices.DeleteFunc(mm2.SplitList(filterSetting(f, key).Value), func(pattern string) bool { return pattern == noTopic })
+func filterList(f *flow.Flow, class, key string) []string {
+	return slices.DeleteFunc(mm2.SplitList(filterSetting(f, class, key).Value), func(pattern string) bool { return pattern == noTopic })
 }
 
-// filterSetting returns a topic filter of the source connector, under its current or its legacy name.
-func filterSetting(f *flow.Flow, key string) snapshot.ConfigEntry {
-	e := f.Setting(flow.SourceConnectorClass, key).ValueOr(snapshot.ConfigEntry{Default: true})
-	if legacy, st := f.Setting(flow.SourceConnectorClass, flow.LegacyKeyNames[key]).Get(); e.Default && st == snapshot.Known && !legacy.Default {
+// filterSetting returns a topic filter of a connector, under its current or its legacy name.
+func filterSetting(f *flow.Flow, class, key string) snapshot.ConfigEntry {
+	e := f.Setting(class, key).ValueOr(snapshot.ConfigEntry{Default: true})
+	if legacy, st := f.Setting(class, flow.LegacyKeyNames[key]).Get(); e.Default && st == snapshot.Known && !legacy.Default {
 		e = legacy
 	}
 	return e

@@ -68,8 +68,10 @@ func (deleteSourceOffsetsStep) apply(*flowModel) {} // the model holds no offset
 // checkStopped objects to deleting something unless earlier steps have stopped the connectors that use it.
 func (m *flowModel) checkStopped(connectors []string, what string) *objection {
 	for _, connector := range connectors {
-		if m.states[connector] != stateStopped {
-			return objectf("This fix is withheld: it would delete %s while %s runs.", what, m.ConnectorName(connector))
+		for _, own := range m.perConnector(connector) {
+			if own.states[connector] != stateStopped {
+				return objectf("This fix is withheld: it would delete %s while %s runs.", what, own.ConnectorName(connector))
+			}
 		}
 	}
 	return nil

@@ -38,7 +38,7 @@ func DeleteOffsetSyncsTopicStep() Step {
 
 func (s deleteInternalTopicStep) plan(m *flowModel) action {
 	cluster, topic := s.location(m.Flow)
-	deletion := guard(m.deployment.stopped(s.users), deleteTopicCommand(cluster, topic))
+	deletion := guard(m.allStopped(s.users), deleteTopicCommand(cluster, topic))
 	a := action{
 		objection: m.checkStopped(s.users, topic),
 		instructions: []finding.FixStep{{

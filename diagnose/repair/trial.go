@@ -83,13 +83,13 @@ func (t *trial) describe(text string) string {
 func (t *trial) run(steps []Step) *objection {
 	if t.main.Flow == nil || t.isPartial {
 		for _, step := range t.withRestarts(steps) {
-			t.take(step, step.plan(t.main))
+			t.take(step, t.main.resolve(step).plan(t.main))
 		}
 		return nil
 	}
 	before := t.replicationNow()
 	for _, step := range t.withRestarts(t.settingsBeforeRemoval(steps)) {
-		a := step.plan(t.main)
+		a := t.main.resolve(step).plan(t.main)
 		if a.objection != nil {
 			return a.objection
 		}
@@ -114,7 +114,7 @@ func (t *trial) take(step Step, a action) {
 	t.instructions = append(t.instructions, a.instructions...)
 	t.warnings = appendSentence(t.warnings, a.warning)
 	t.notes = appendSentence(t.notes, a.note)
-	step.apply(t.main)
+	t.main.resolve(step).apply(t.main)
 	if a.recordEdit != nil {
 		a.recordEdit()
 	}
@@ -157,13 +157,23 @@ func (t *trial) settingsBeforeRemoval(steps []Step) []Step {
 	}
 	var changes, others []Step
 	for _, step := range steps[stop:start] {
-		if isStep[ConfigStep](step) {
+		if changesSettings(step) {
 			changes = append(changes, step)
 		} else {
 			others = append(others, step)
 		}
 	}
 	return slices.Concat(steps[:stop], changes, others, steps[start:])
+}
+
+func changesSettings(step Step) bool {
+	switch s := step.(type) {
+	case independentSteps:
+		return slices.ContainsFunc(s, changesSettings)
+	case stepOnFlow:
+		return changesSettings(s.step)
+	}
+	return isStep[ConfigStep](step)
 }
 
 func isStep[T Step](s Step) bool {

@@ -11,15 +11,15 @@ import (
 
 // replication holds the settings that decide what a flow and its opposite flow replicate, at one point of a trial.
 type replication struct {
-	there, back   topicFilter
+	there, back   topicFilters
 	bothKeepNames bool
 }
 
 func (t *trial) replicationNow() replication {
-	now := replication{there: t.main.topicFilter()}
+	now := replication{there: t.main.topicFilters()}
 	if reverse := t.main.ReverseFlow(); reverse != nil {
 		back := t.main.model.of(reverse)
-		now.back = back.topicFilter()
+		now.back = back.topicFilters()
 		now.bothKeepNames = t.main.keepsTopicNames() && back.keepsTopicNames()
 	}
 	return now
@@ -35,7 +35,7 @@ func (r replication) looping(topics []string) []string {
 
 func (t *trial) checkForNewLoop(before replication) *objection {
 	now := t.replicationNow()
-	if now == before {
+	if slices.Equal(now.there, before.there) && slices.Equal(now.back, before.back) && now.bothKeepNames == before.bothKeepNames {
 		return nil
 	}
 	topics := slices.Concat(t.applicationTopics(), t.handedOver)
@@ -51,8 +51,8 @@ const causesFinding = "Changing only this flow's settings would cause %s: %s"
 // warnOfStoppedTopics names the topics that the flow replicates now and would not after the fix. Even a plain restart
 // can do that, if the user's file has another filter than the running MirrorMaker 2.
 func (t *trial) warnOfStoppedTopics(before replication) {
-	after := t.main.topicFilter()
-	if after == before.there {
+	after := t.main.topicFilters()
+	if slices.Equal(after, before.there) {
 		return
 	}
 	replicated := before.there.passing(t.applicationTopics())

@@ -323,7 +323,7 @@ var offsetCodes = []CodeInfo{
 	{
 		Code:     codes.FailbackReinjects,
 		Slug:     slugs.FailbackReinjects,
-		Slugs:    []Slug{slugs.IdentityLoop, slugs.AliasLoop},
+		Slugs:    []Slug{slugs.IdentityLoop, slugs.AliasLoop, slugs.UnseenOppositeFlow},
 		Severity: Error,
 		Stage:    StageReplication,
 		Title:    "Records are replicated in a loop",
@@ -334,5 +334,13 @@ var offsetCodes = []CodeInfo{
 		Severity: Error,
 		Stage:    StageAccuracy,
 		Title:    "A failover would go wrong, and no known cause explains it",
+	},
+	{
+		Code:     codes.RecordsArriveTwice,
+		Slug:     slugs.RecordsArriveTwice,
+		Slugs:    []Slug{slugs.ConnectorsOverlap},
+		Severity: Warning,
+		Stage:    StageReplication,
+		Title:    "The same records reach a cluster by two paths",
 	},
 }

@@ -11,12 +11,13 @@ import (
 
 // FilterDecision says whether a topic or group name passes a connector's include and exclude lists, and why.
 type FilterDecision struct {
-	Known    bool
-	Passes   bool
-	Excluded bool                 // matched the exclude list, as opposed to missing the include list
-	Pattern  string               // the list entry that matched
-	Entry    snapshot.ConfigEntry // the include or exclude setting that determined Passes
-	why      string               // why the result is unknown
+	Known     bool
+	Passes    bool
+	Excluded  bool                 // matched the exclude list, as opposed to missing the include list
+	Pattern   string               // the list entry that matched
+	Entry     snapshot.ConfigEntry // the include or exclude setting that determined Passes
+	why       string               // why the result is unknown
+	connector int                  // index of the deciding connector in PerConnector
 }
 
 // IsIncluded reports whether the name is known to pass the filter. If the filter is unknown, so is the answer, and both
@@ -41,7 +42,7 @@ func (d FilterDecision) ExclusionReason(what string) string {
 }
 
 type filters struct {
-	compiled        map[[2]string]*compiledFilter
+	compiled        map[[2]string][]*compiledFilter  // one for each connector of a class
 	olderExclusions map[string]*lazy[FilterDecision] // by topic
 }
 
@@ -51,22 +52,69 @@ const maxCachedDecisions = 100_000
 type compiledFilter struct {
 	include, exclude snapshot.ConfigEntry
 	filter           *mm2.Filter
+	includeList      *mm2.Filter // without the exclusions
 	why              string
 	decisions        map[string]FilterDecision
 }
 
 func newFilters() filters {
-	return filters{compiled: map[[2]string]*compiledFilter{}, olderExclusions: map[string]*lazy[FilterDecision]{}}
+	return filters{compiled: map[[2]string][]*compiledFilter{}, olderExclusions: map[string]*lazy[FilterDecision]{}}
 }
 
+// applyFilter returns the decision of the connector that comes closest to passing the name.
 func (f *Flow) applyFilter(connector, include, exclude, name string) FilterDecision {
+	each := f.compiledFilters(connector, include, exclude)
+	best := 0
+	for i := 1; i < len(each); i++ {
+		if each[i].closeness(name) > each[best].closeness(name) {
+			best = i
+		}
+	}
+	d := each[best].decide(name)
+	d.connector = best
+	return d
+}
+
+func (f *Flow) compiledFilters(connector, include, exclude string) []*compiledFilter {
 	f.markRead(finding.EffectiveSettings)
 	key := [2]string{connector, include}
-	c := f.filters.compiled[key]
-	if c == nil {
-		c = f.compileFilter(connector, include, exclude)
-		f.filters.compiled[key] = c
+	each := f.filters.compiled[key]
+	if each == nil {
+		for _, own := range f.Settings().ofEach(connector) {
+			each = append(each, f.compileFilter(own, connector, include, exclude))
+		}
+		f.filters.compiled[key] = each
 	}
+	return each
+}
+
+// closeness says how close a filter comes to passing a name.
+type closeness int
+
+const (
+	notListed closeness = iota
+	listedButExcluded
+	mayPass
+	passes
+)
+
+func (c *compiledFilter) closeness(name string) closeness {
+	switch d := c.decide(name); {
+	case !d.Known:
+		return mayPass
+	case d.Passes:
+		return passes
+	case d.Excluded && c.lists(name):
+		return listedButExcluded
+	}
+	return notListed
+}
+
+func (c *compiledFilter) lists(name string) bool {
+	return c.includeList != nil && c.includeList.Decide(name).Passes()
+}
+
+func (c *compiledFilter) decide(name string) FilterDecision {
 	if c.filter == nil {
 		return FilterDecision{why: c.why}
 	}
@@ -84,10 +132,10 @@ func (f *Flow) applyFilter(connector, include, exclude, name string) FilterDecis
 	return out
 }
 
-func (f *Flow) compileFilter(connector, include, exclude string) *compiledFilter {
-	inc, exc := f.Settings().Get(connector, include), f.Settings().Get(connector, exclude)
+func (f *Flow) compileFilter(own Settings, connector, include, exclude string) *compiledFilter {
+	inc, exc := own.Get(connector, include), own.Get(connector, exclude)
 	// Up to 3.9, the older name applies unless the newer one is set (KAFKA-17529).
-	legacy, version := f.Settings().Get(connector, LegacyKeyNames[exclude]), f.PossibleReleases().Version
+	legacy, version := own.Get(connector, LegacyKeyNames[exclude]), f.PossibleReleases().Version
 	setsOnlyLegacy := exc.OrZero().Default && legacy.Known() && !legacy.OrZero().Default
 	if exc.Absent() || setsOnlyLegacy && !version.IsZero() && version.Before(4, 0, 0) {
 		exc = legacy
@@ -101,6 +149,7 @@ func (f *Flow) compileFilter(connector, include, exclude string) *compiledFilter
 		c.why = inc.Reason().String()
 		return c
 	}
+	c.includeList, _ = mm2.NewFilter(c.include.Value, "", false) // the whole filter fails for the same reason
 	var err error
 	if c.filter, err = mm2.NewFilter(c.include.Value, c.exclude.Value, c.exclude.Default); err != nil {
 		c.filter, c.why = nil, err.Error()
@@ -132,7 +181,8 @@ func (f *Flow) applyCheckpointTopicFilter(topic string) FilterDecision {
 	return f.applyOlderDefaultExclude(topic, f.applyFilter(CheckpointConnectorClass, mm2.KeyTopics, mm2.KeyTopicsExclude, topic))
 }
 
-// SourceTopicFilterDecision applies the source connector's topics and topics.exclude settings. Internal topics and cycles are not considered.
+// SourceTopicFilterDecision applies topics and topics.exclude. A topic passes if it does so in any source connector.
+// Internal topics and cycles are not considered.
 func (f *Flow) SourceTopicFilterDecision(topic string) FilterDecision {
 	return f.applyOlderDefaultExclude(topic, f.applyFilter(SourceConnectorClass, mm2.KeyTopics, mm2.KeyTopicsExclude, topic))
 }
@@ -147,8 +197,8 @@ func (row GroupPartition) IsExcludedUnintentionally() bool {
 	if row.SourceTopic().Absent() || row.TargetTopic().Known() {
 		return false
 	}
-	included, err := mm2.NewFilter(f.Setting(SourceConnectorClass, mm2.KeyTopics).ValueOr(snapshot.ConfigEntry{}).Value, "", false)
-	return err == nil && included.Decide(topic).Passes()
+	each := f.compiledFilters(SourceConnectorClass, mm2.KeyTopics, mm2.KeyTopicsExclude)
+	return each[f.SourceTopicFilterDecision(topic).connector].lists(topic)
 }
 
 var olderTopicFilter = sync.OnceValues(func() (*mm2.Filter, error) {
@@ -167,7 +217,9 @@ func (f *Flow) applyOlderDefaultExclude(topic string, d FilterDecision) FilterDe
 		f.filters.olderExclusions[topic] = corrected
 	}
 	if older := corrected.get(f, func() FilterDecision { return f.olderDefaultExclusion(topic) }); older.Excluded {
-		return *older
+		excluded := *older
+		excluded.connector = d.connector
+		return excluded
 	}
 	return d
 }

@@ -258,9 +258,18 @@ func (f *Flow) ConnectorDownReason(name string) string {
 	return why
 }
 
-// PausedOrStoppedState returns "PAUSED" or "STOPPED" if the named connector is in that state, and otherwise "".
-func (f *Flow) PausedOrStoppedState(name string) string {
-	state, _ := f.connectorDown(name)
+// PausedOrStoppedState returns "STOPPED" if all connectors of a class are stopped, "PAUSED" if the others are paused, and
+// otherwise "".
+func (f *Flow) PausedOrStoppedState(class string) (state string) {
+	for _, own := range f.PerConnector(class) {
+		atRest, _ := own.connectorDown(class)
+		if atRest == "" {
+			return ""
+		}
+		if state != "PAUSED" {
+			state = atRest
+		}
+	}
 	return state
 }
 
@@ -281,17 +290,21 @@ func (f *Flow) connectorDown(name string) (atRest, why string) {
 		if t.Connector != name {
 			continue
 		}
+		connector, task := "the connector", fmt.Sprintf("task %d", t.Task)
+		if t.Name != "" {
+			connector, task = connector+" "+t.Name, task+" of "+t.Name
+		}
 		switch t.State {
 		case "FAILED":
 			if t.Task < 0 {
-				return "", "the connector failed: " + t.Trace
+				return "", connector + " failed: " + t.Trace
 			}
-			return "", fmt.Sprintf("task %d failed: %s", t.Task, t.Trace)
+			return "", task + " failed: " + t.Trace
 		case "PAUSED", "STOPPED":
 			if asked {
 				return t.State, fmt.Sprintf("the connector is %s, as set in the resource (%s)", t.State, ConfigOrigin(e))
 			}
-			return t.State, "the connector is " + t.State
+			return t.State, connector + " is " + t.State
 		}
 	}
 	return "", ""

@@ -44,6 +44,7 @@ type Flow struct {
 	assignedGroups     map[string]bool
 	settings           Settings
 	filters            filters
+	perConnector       map[string][]*Flow // cache of PerConnector
 	commitsGroups      lazy[tristate.Value]
 	readsCommitted     lazy[bool]
 	mayDropRecords     lazy[bool]
@@ -142,5 +143,6 @@ func (model *Model) newFlow(f *snapshot.Flow, src, dst *Cluster) *Flow {
 	fv.generations = inferPossibleReleases(fv)
 	fv.naming = new(f.ReplicationPolicy(fv.generations.Version))
 	fv.upstreams = map[string]sourceTopicName{}
+	fv.perConnector = nil // any that were made so far lack the release
 	return fv
 }

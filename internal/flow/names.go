@@ -150,6 +150,9 @@ func (f *Flow) TaskStateEvidence(connector string) finding.NamedValues {
 		if t.Task >= 0 {
 			name = fmt.Sprintf("task %d", t.Task)
 		}
+		if t.Name != "" {
+			name += " (" + t.Name + ")"
+		}
 		state := t.State
 		if t.Time > 0 {
 			state += ", " + finding.FormatAge(f.Model.SnapshotEndMs-t.Time) + " ago"

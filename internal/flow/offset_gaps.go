@@ -13,14 +13,14 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
-// ToleratesErrors reports whether the source connector drops the records that it cannot convert or produce.
+// ToleratesErrors reports whether a source connector drops the records that it cannot convert or produce.
 func (f *Flow) ToleratesErrors() bool {
-	return strings.EqualFold(strings.TrimSpace(f.Setting(SourceConnectorClass, mm2.KeyErrorsTolerance).ValueOr(snapshot.ConfigEntry{}).Value), "all")
+	return f.anySourceConnectorHas(mm2.KeyErrorsTolerance, func(value string) bool { return strings.EqualFold(value, "all") })
 }
 
-// HasTransforms reports whether the source connector is known to have transforms, which may drop records or send them elsewhere.
+// HasTransforms reports whether a source connector is known to have transforms, which may drop records or send them elsewhere.
 func (f *Flow) HasTransforms() bool {
-	return strings.TrimSpace(f.Setting(SourceConnectorClass, mm2.KeyTransforms).ValueOr(snapshot.ConfigEntry{}).Value) != ""
+	return f.anySourceConnectorHas(mm2.KeyTransforms, func(value string) bool { return value != "" })
 }
 
 // MayDropRecords reports whether the source connector may drop records, through a transform or errors.tolerance=all.
@@ -125,7 +125,7 @@ func (row GroupPartition) IsSourceCompacted() tristate.Value {
 // transforms, which may drop records on purpose.
 func (row GroupPartition) CountDroppedRecords(offset int64) *finding.CountRange {
 	gaps := row.OffsetGapsFrom(offset)
-	if len(gaps) == 0 || row.IsSourceCompacted() != tristate.No || row.Flow.HasTransforms() {
+	if len(gaps) == 0 || row.IsSourceCompacted() != tristate.No || row.SourceConnector().HasTransforms() {
 		return nil
 	}
 	var least, most int64
@@ -146,7 +146,7 @@ func (f *Flow) maxTransactionOffsets(g OffsetGap) int64 {
 	switch {
 	case f.Src.HasTransactions() == tristate.No:
 		return 0
-	case f.UsesReadCommitted() || f.Settings().UnknownReason != nil:
+	case f.UsesReadCommitted() || f.SourceConsumerSetting(mm2.KeyIsolation).Unknown():
 		return g.Size() // an aborted transaction can be of any size
 	}
 	return g.After.Downstream - g.Before.Downstream + lag.MaxGap
@@ -154,5 +154,5 @@ func (f *Flow) maxTransactionOffsets(g OffsetGap) int64 {
 
 // SourceMayHaveOffsetGaps reports whether the source partition may have offsets with no record to replicate, due to compaction or aborted transactions.
 func (row GroupPartition) SourceMayHaveOffsetGaps() bool {
-	return row.Flow.UsesReadCommitted() || row.IsSourceCompacted() != tristate.No
+	return row.SourceConnector().UsesReadCommitted() || row.IsSourceCompacted() != tristate.No
 }

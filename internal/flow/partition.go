@@ -98,10 +98,15 @@ func (f *Flow) IsKnownToUseExactlyOnce() bool {
 // consumer., in that order; under source.cluster., Kafka reads only connection settings. If the running configuration is
 // known, a key that it lacks counts as unset, even if the user's file has that key.
 func (f *Flow) SourceConsumerSetting(key string) snapshot.Fact[snapshot.ConfigEntry] {
-	running := ConnectorConfig(f.Settings().Running, SourceConnectorClass)
+	read := func(own Settings) snapshot.Fact[snapshot.ConfigEntry] { return own.ofSourceConsumer(key) }
+	return f.Settings().agreed(SourceConnectorClass, "consumer."+key, read)
+}
+
+func (s Settings) ofSourceConsumer(key string) snapshot.Fact[snapshot.ConfigEntry] {
+	running := ConnectorConfig(s.Running, SourceConnectorClass)
 	var last snapshot.Fact[snapshot.ConfigEntry]
 	for _, prefix := range []string{"source.consumer.", "consumer."} {
-		if last = f.Setting(SourceConnectorClass, prefix+key); len(running) > 0 && FindConfigEntry(running, prefix+key) == nil {
+		if last = s.Get(SourceConnectorClass, prefix+key); len(running) > 0 && FindConfigEntry(running, prefix+key) == nil {
 			last = snapshot.AbsentFact[snapshot.ConfigEntry]()
 		}
 		if last.Known() {

@@ -37,7 +37,7 @@ func observePartition(row GroupPartition) lag.Observation {
 	f := row.Flow
 	partitionOfRecord := func(r *snapshot.RecordTime) (string, int32) { return r.Topic, r.Partition }
 	o := lag.Observation{
-		Connector:      f.observedConnector(),
+		Connector:      row.observedConnector(),
 		Source:         row.SourcePartition(),
 		Target:         row.TargetPartition(),
 		IsTargetDense:  row.targetOffsetsAreDense(),
@@ -55,6 +55,18 @@ func observePartition(row GroupPartition) lag.Observation {
 	// A transform may send the records to another topic.
 	o.IsTargetEmpty = isEmptyOrAbsent && row.TargetTopicName != "" && !f.HasTransforms()
 	return o
+}
+
+// observedConnector takes the settings and the state from the source connector that has the partition.
+func (row GroupPartition) observedConnector() *lag.Connector {
+	own, ofFlow := row.SourceConnector(), row.Flow.observedConnector()
+	if own == row.Flow {
+		return ofFlow
+	}
+	c := *ofFlow
+	c.ReadsCommitted, c.MayDropRecords, c.IsDown = own.UsesReadCommitted(), own.MayDropRecords(), own.IsReplicationDown()
+	c.OffsetLagMax, _ = own.OffsetLagMax()
+	return &c
 }
 
 func (f *Flow) observedConnector() *lag.Connector {

@@ -50,11 +50,11 @@ func (c *Cluster) BrokerRelease() mm2.Version {
 
 // WaitsForAllReplicas reports whether the source tasks produce with acks=all, as Connect does unless it is told otherwise.
 func (f *Flow) WaitsForAllReplicas() bool {
-	value := func(connector, key string) string {
-		return strings.TrimSpace(f.Setting(connector, key).ValueOr(snapshot.ConfigEntry{}).Value)
-	}
-	acks := cmp.Or(value(SourceConnectorClass, "producer.override.acks"), value(WorkerComponent, "producer.acks"))
-	return acks != "0" && acks != "1"
+	ofWorker := strings.TrimSpace(f.Setting(WorkerComponent, "producer.acks").OrZero().Value)
+	return !f.anySourceConnectorHas("producer.override.acks", func(own string) bool {
+		acks := cmp.Or(own, ofWorker)
+		return acks == "0" || acks == "1"
+	})
 }
 
 // IsInSourceTask reports whether the partition is among the task.assigned.partitions of a source task.

@@ -57,7 +57,10 @@ func (f *Flow) findRetirement() *Retirement {
 		r.Unreplicated = nil
 	}
 	r.IsAccountedFor = r.Unreplicated.IsZeroCount() || f.HasRecordedFailover()
-	syncsOffsets, _, _ := f.BoolSetting(CheckpointConnectorClass, mm2.KeySyncGroupOffsetsEnabled)
+	syncsOffsets := slices.ContainsFunc(f.PerConnector(CheckpointConnectorClass), func(own *Flow) bool {
+		isOn, _, _ := own.BoolSetting(CheckpointConnectorClass, mm2.KeySyncGroupOffsetsEnabled)
+		return isOn
+	})
 	isSyncRunning := syncsOffsets && f.RunsOnConnect() && f.PausedOrStoppedState(CheckpointConnectorClass) != "STOPPED"
 	r.MayRewindGroups = isSyncRunning && slices.ContainsFunc(moved, func(id string) bool {
 		return !f.GroupFilterDecision(id).IsExcluded()

@@ -3,6 +3,7 @@ package flow
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"strconv"
 	"strings"
 
@@ -77,7 +78,11 @@ func (f *Flow) Setting(connector, key string) snapshot.Fact[snapshot.ConfigEntry
 	return f.Settings().Get(connector, key)
 }
 
+// Get returns a setting of a class of connectors. It is unknown if the flow has several of them, and they differ in it.
 func (s Settings) Get(connector, key string) snapshot.Fact[snapshot.ConfigEntry] {
+	if len(s.effective().SeveralOf(connector)) > 0 {
+		return s.agreed(connector, key, func(own Settings) snapshot.Fact[snapshot.ConfigEntry] { return own.Get(connector, key) })
+	}
 	run, file := FindConfigEntry(ConnectorConfig(s.Running, connector), key), FindConfigEntry(ConnectorConfig(s.Configured, connector), key)
 	switch {
 	case run != nil && file != nil && run.Value == file.Value:
@@ -107,14 +112,18 @@ func (f *Flow) SecondsSetting(connector, key string, def int64) int64 {
 	return f.nonNegativeSetting(connector, key, def)
 }
 
-// nonNegativeSetting returns an integer setting, or def if it is unknown, invalid or negative.
+// nonNegativeSetting returns an integer setting, or def if it is unknown, invalid or negative. Of several connectors it
+// takes the highest, because a deadline or a bound must hold for all.
 func (f *Flow) nonNegativeSetting(connector, key string, def int64) int64 {
-	e, st := f.Setting(connector, key).Get()
-	n, err := strconv.ParseInt(strings.TrimSpace(e.Value), 10, 64)
-	if st != snapshot.Known || err != nil || n < 0 {
-		return def
+	highest := int64(math.MinInt64)
+	for _, own := range f.Settings().ofEach(connector) {
+		n, err := strconv.ParseInt(strings.TrimSpace(own.Get(connector, key).OrZero().Value), 10, 64)
+		if err != nil || n < 0 {
+			n = def
+		}
+		highest = max(highest, n)
 	}
-	return n
+	return highest
 }
 
 // DeadlineMarginMs is the time in ms added to each deadline below, to allow for scheduling delays and for taking the snapshot.

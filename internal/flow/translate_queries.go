@@ -2,6 +2,7 @@ package flow
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
@@ -129,9 +130,10 @@ func (f *Flow) ExplainGroupOffsetSyncEnabled() (on, known bool, why string) {
 	return false, false, mm2.KeySyncGroupOffsetsEnabled + " is unknown"
 }
 
-// CheckpointConnectorRunning reports whether the checkpoint connector is running, judging by task states, heartbeats and progress of the source offsets.
+// CheckpointConnectorRunning reports whether a checkpoint connector is running, judging by task states, heartbeats and progress of the source offsets.
 func (f *Flow) CheckpointConnectorRunning() (yes, known bool, why string) {
-	if down := f.ConnectorDownReason(CheckpointConnectorClass); down != "" {
+	mayRun := func(own *Flow) bool { return own.ConnectorDownReason(CheckpointConnectorClass) == "" }
+	if down := f.ConnectorDownReason(CheckpointConnectorClass); !slices.ContainsFunc(f.PerConnector(CheckpointConnectorClass), mayRun) {
 		return false, true, down
 	}
 	if beat, st := f.LastHeartbeatTime().Get(); st == snapshot.Known && beat > 0 {

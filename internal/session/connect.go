@@ -107,7 +107,7 @@ func (o *Config) newConnectClient() (*collect.ConnectClient, error) {
 }
 
 func connectorConfigsFromFiles(inputs *input.LoadedFiles, f *snapshot.Flow) snapshot.Fact[snapshot.ConnectorConfigs] {
-	cs := collect.FlowFromConnectors(f.Source, f.Target, inputs.Connectors, inputs.Version).RunningConfig.ValueOr(snapshot.ConnectorConfigs{})
+	cs := collect.ConfigsFromConnectorFiles(f, inputs.Connectors, inputs.Version)
 	cs.Enabled = true
 	if len(inputs.Workers) == 1 { // with several worker files, it is unknown which one runs the flow
 		cs.Worker = collect.WorkerSettings(inputs.Workers[0].Name, inputs.Workers[0].Bytes)

@@ -161,7 +161,7 @@ func mergePasted(snap *snapshot.Snapshot, texts []assemble.LabeledFile) {
 func addLogs(snap *snapshot.Snapshot, texts []assemble.LabeledFile) {
 	for i := range snap.Flows {
 		f := &snap.Flows[i]
-		if inputs, ok := logs.SummarizeForFlow(logsOf(texts), f.Name(), f.SourceConnector, f.CheckpointConnector); ok {
+		if inputs, ok := logs.SummarizeForFlow(logsOf(texts), f.Name(), f.NamesOfConnectors()...); ok {
 			f.Log = snapshot.KnownFact(inputs)
 		}
 		if at, none := logs.CheckpointConnectorFoundNoGroups(f.Log.ValueOr(snapshot.LogSummary{})); none && snap.PastedInputs.IsOffline() && f.AssignedGroups.Unknown() && !f.CheckpointSummary.Known() {

@@ -21,7 +21,8 @@ type Flow struct {
 	Resource            *StrimziResource `json:"resource,omitempty"`
 	// ConnectAccess says what requests to ConnectURL need.
 	ConnectAccess ConnectAccess `json:"connectAccess,omitzero"`
-	// ConnectorARNs holds the ARN of each connector class on MSK Connect, if the input is a saved description.
+	// ConnectorARNs holds the ARN of each connector class on MSK Connect, if the input is a saved description. Each of
+	// several connectors of a class is also listed under its name.
 	ConnectorARNs map[string]string `json:"connectorArns,omitempty"`
 
 	// FileConfig holds each connector's settings from the user's configuration file. It is unknown if the user gave only addresses.
@@ -120,6 +121,9 @@ type StrimziResource struct {
 	Live          *LiveResource `json:"live,omitempty"`       // nil if the resource came from a file
 }
 
+// ReturnName returns the name of the resource or connector that a failback creates beside the named one.
+func ReturnName(name string) string { return name + "-return" }
+
 // LiveResource describes a KafkaMirrorMaker2 resource that was read from Kubernetes. Context and SourceContext are the
 // kubectl contexts to use in suggested commands.
 type LiveResource struct {
@@ -173,11 +177,15 @@ type ConnectorConfigs struct {
 	Heartbeat  []ConfigEntry `json:"heartbeat,omitempty"`
 	Worker     []ConfigEntry `json:"worker,omitempty"`
 	Time       int64         `json:"time,omitempty"` // Flow.RunningConfig only: when the configuration last changed (ms)
+	// Several lists the connectors of each class of which the flow has more than one, as Kafka Connect allows. Source and
+	// Checkpoint then hold the last of them.
+	Several []NamedConnector `json:"several,omitempty"`
 }
 
 // TaskStatus is one entry of mm2-status. Task is -1 for the connector itself.
 type TaskStatus struct {
-	Connector string `json:"connector"` // short class: MirrorSourceConnector, MirrorCheckpointConnector, MirrorHeartbeatConnector
+	Connector string `json:"connector"`      // short class: MirrorSourceConnector, MirrorCheckpointConnector, MirrorHeartbeatConnector
+	Name      string `json:"name,omitempty"` // set if the flow has several connectors of this class
 	Task      int    `json:"task"`
 	State     string `json:"state"` // RUNNING, PAUSED, FAILED, UNASSIGNED, STOPPED, RESTARTING, DESTROYED
 	Worker    string `json:"worker,omitempty"`

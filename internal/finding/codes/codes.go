@@ -101,6 +101,7 @@ const (
 	OffsetFromEarlierTopic   Code = 406
 	FailbackReinjects        Code = 407
 	NoKnownCause             Code = 408
+	RecordsArriveTwice       Code = 409
 )
 
 // Configuration files.

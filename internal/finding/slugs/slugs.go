@@ -116,6 +116,9 @@ const (
 	OffsetFromEarlierTopic        Slug = "offset-from-earlier-topic"
 	FailbackReinjects             Slug = "failback-reinjects"
 	IdentityLoop                  Slug = "identity-loop"
+	UnseenOppositeFlow            Slug = "unseen-opposite-flow"
+	RecordsArriveTwice            Slug = "records-arrive-twice"
+	ConnectorsOverlap             Slug = "connectors-overlap"
 	AliasLoop                     Slug = "alias-loop"
 	NoKnownCause                  Slug = "no-known-cause"
 )

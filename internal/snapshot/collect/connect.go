@@ -374,13 +374,11 @@ func FlowFromConnectors(source, target string, ms []MirrorConnector, v mm2.Versi
 	assigned := snapshot.UnknownFact[snapshot.AssignedGroups](&snapshot.UnknownReason{Code: "absent", Why: "the Connect cluster has no MirrorCheckpointConnector for " + source + "->" + target})
 	props := map[string]string{}
 	var names [2]string
-	var partitions []snapshot.Fact[[]snapshot.TopicPartitions]
+	var sources, checkpoints []MirrorConnector
 	var noStatus *snapshot.UnknownReason
 	managed := false
+	ms = connectorsOfFlow(source, target, ms)
 	for _, m := range ms {
-		if m.SourceAlias() != source || m.TargetAlias() != target {
-			continue
-		}
 		cs.Enabled = true
 		tasks, noStatus = append(tasks, m.Status...), cmp.Or(noStatus, m.StatusUnknown)
 		managed = managed || m.IsMSKConnect
@@ -391,21 +389,26 @@ func FlowFromConnectors(source, target string, ms []MirrorConnector, v mm2.Versi
 			arns[m.Class] = m.ARN
 		}
 		es := m.withPositions(NonSecretSettings(m.Class, m.Properties, v))
+		if m.isOneOfSeveral(ms) {
+			cs.Several = append(cs.Several, snapshot.NamedConnector{Class: m.Class, Name: m.Name, Settings: es})
+			for i := len(tasks) - len(m.Status); i < len(tasks); i++ {
+				tasks[i].Name = m.Name
+			}
+			if m.ARN != "" {
+				arns[m.Name] = m.ARN
+			}
+		}
 		switch m.Class {
 		case "MirrorSourceConnector":
 			cs.Source = es
-			names[0], partitions = m.Name, append(partitions, m.Partitions)
+			names[0], sources = m.Name, append(sources, m)
 			if len(cs.Checkpoint) == 0 {
 				props = m.Properties
 			}
 		case "MirrorCheckpointConnector":
 			cs.Checkpoint = es
 			props = m.Properties
-			names[1] = m.Name
-			assigned = snapshot.KnownFact(snapshot.AssignedGroups{Groups: append([]string{}, m.Groups...), Tasks: m.TaskCount})
-			if m.TasksUnknown != nil {
-				assigned = snapshot.UnknownFact[snapshot.AssignedGroups](m.TasksUnknown)
-			}
+			names[1], checkpoints = m.Name, append(checkpoints, m)
 		default:
 			cs.Heartbeat = es
 		}
@@ -429,8 +432,11 @@ func FlowFromConnectors(source, target string, ms []MirrorConnector, v mm2.Versi
 	}
 	f.SourceConnector, f.CheckpointConnector, f.ConnectorARNs = names[0], names[1], arns
 	f.RunningConfig, f.Tasks, f.AssignedGroups = snapshot.KnownFact(cs), snapshot.KnownFact(tasks), assigned
-	if len(partitions) == 1 { // several source connectors may share the topics among them
-		f.AssignedPartitions = partitions[0]
+	if len(sources) > 0 {
+		f.AssignedPartitions = partitionsOfAll(sources)
+	}
+	if len(checkpoints) > 0 {
+		f.AssignedGroups = groupsOfAll(checkpoints)
 	}
 	if noStatus != nil {
 		f.Tasks = snapshot.UnknownFact[[]snapshot.TaskStatus](noStatus)
@@ -447,9 +453,9 @@ var noStartTimes = &snapshot.UnknownReason{Code: "not-asked", API: "Connect REST
 func (c *collector) readConnect(ctx context.Context, f *snapshot.Flow) {
 	f.CheckpointTaskStarts = snapshot.UnknownFact[[]int64](noStartTimes)
 	f.AssignedPartitions = snapshot.Fact[[]snapshot.TopicPartitions]{}
-	c.fetchSourceOffsets(ctx, f)
 	ms, err := c.Connect.ListMirrorConnectors(ctx)
 	if err != nil {
+		c.fetchSourceOffsets(ctx, f) // of the connectors that were last known
 		unknown := restFailureReason(err)
 		f.RunningConfig, f.AssignedGroups, f.Tasks = snapshot.UnknownFact[snapshot.ConnectorConfigs](unknown), snapshot.UnknownFact[snapshot.AssignedGroups](unknown), snapshot.UnknownFact[[]snapshot.TaskStatus](unknown)
 		return
@@ -457,4 +463,6 @@ func (c *collector) readConnect(ctx context.Context, f *snapshot.Flow) {
 	v := mm2.LowestApacheReleaseOf(c.MM2Version)
 	n := FlowFromConnectors(f.Source, f.Target, ms, v)
 	f.RunningConfig, f.AssignedGroups, f.AssignedPartitions, f.Tasks = n.RunningConfig, n.AssignedGroups, n.AssignedPartitions, n.Tasks
+	f.SourceConnector, f.CheckpointConnector = cmp.Or(n.SourceConnector, f.SourceConnector), cmp.Or(n.CheckpointConnector, f.CheckpointConnector)
+	c.fetchSourceOffsets(ctx, f)
 }

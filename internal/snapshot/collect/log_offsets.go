@@ -59,13 +59,8 @@ func (c *collector) chooseTopics(flows []snapshot.Flow) {
 // when the flow was just set up.
 func topicsToRead(f *snapshot.Flow, src *cluster, all bool) []string {
 	topics := committedTopics(src.out.Groups)
-	settings := map[string]string{}
-	for _, e := range f.RunningConfig.ValueOr(f.FileConfig.ValueOr(snapshot.ConnectorConfigs{})).Source {
-		settings[e.Key] = e.Value
-	}
-	filter, err := mm2.NewFilter(settings["topics"], settings["topics.exclude"], false)
-	passes := func(topic string) bool { return filter.Decide(topic).Passes() }
-	if err != nil || !all && (!src.out.Groups.Known() || slices.ContainsFunc(topics, passes)) {
+	passes := topicMatcher(sourceConnectors(f)...)
+	if !all && (!src.out.Groups.Known() || slices.ContainsFunc(topics, passes)) {
 		return topics
 	}
 	for name := range src.topics {
@@ -120,10 +115,10 @@ func (c *collector) readLogOffsets(ctx context.Context) {
 	}
 }
 
-// readsCommitted reports whether the source connector uses read_committed. Only then is the last stable offset needed.
+// readsCommitted reports whether a source connector uses read_committed. Only then is the last stable offset needed.
 func readsCommitted(f *snapshot.Flow) bool {
-	for _, of := range []snapshot.Fact[snapshot.ConnectorConfigs]{f.RunningConfig, f.FileConfig} {
-		for _, e := range of.ValueOr(snapshot.ConnectorConfigs{}).Source {
+	for _, connector := range sourceConnectors(f) {
+		for _, e := range slices.Concat(connector.Settings, f.FileConfig.OrZero().Source) {
 			if strings.HasSuffix(e.Key, "isolation.level") && strings.TrimSpace(e.Value) == "read_committed" {
 				return true
 			}

@@ -25,12 +25,12 @@ func ApplyPastedConnectStatus(f *snapshot.Flow, n *confdoc.Node) bool {
 	case lookUpField(n, "connector", "state") != nil:
 		return applyStatus(f, n)
 	case n.AtPath("connectorState") != nil:
-		class := connectorClassNamed(f, n.AtPath("connectorName").ScalarText())
-		return setTaskStatus(f, taskStatus(class, -1, restState{State: n.AtPath("connectorState").ScalarText(), Trace: n.AtPath("stateDescription", "message").ScalarText()}))
+		state := restState{State: n.AtPath("connectorState").ScalarText(), Trace: n.AtPath("stateDescription", "message").ScalarText()}
+		return setTaskStatus(f, statusOfNamed(f, n.AtPath("connectorName").ScalarText(), -1, state))
 	case n.AtPath("offsets").ListItems() != nil:
-		return applySourceOffsets(f, n.AtPath("offsets").ListItems())
+		return !hasSeveral(f, "MirrorSourceConnector") && applySourceOffsets(f, n.AtPath("offsets").ListItems())
 	case len(n.ListItems()) > 0 && n.ListItems()[0].AtPath("config", "task.assigned.groups") != nil:
-		return applyTasks(f, n.ListItems())
+		return !hasSeveral(f, "MirrorCheckpointConnector") && applyTasks(f, n.ListItems())
 	}
 	taken := false
 	for _, item := range n.ListItems() {
@@ -60,6 +60,22 @@ func connectorClassNamed(f *snapshot.Flow, name string) string {
 	return ""
 }
 
+// statusOfNamed returns the status of a connector or task. It has no class if the connector is not of this flow.
+func statusOfNamed(f *snapshot.Flow, name string, task int, state restState) snapshot.TaskStatus {
+	status := taskStatus(connectorClassNamed(f, name), task, state)
+	for _, connector := range f.EffectiveConfigs().Several {
+		if connector.Name == name {
+			status.Connector, status.Name = connector.Class, name
+		}
+	}
+	return status
+}
+
+// hasSeveral reports whether what one connector says of its offsets or groups is only a part of the flow's.
+func hasSeveral(f *snapshot.Flow, class string) bool {
+	return len(f.EffectiveConfigs().SeveralOf(class)) > 0
+}
+
 var (
 	checkpointNamePattern = lazy.MustCompile(`(?i)checkpoint|\bcpc\b`)
 	sourceNamePattern     = lazy.MustCompile(`(?i)(?:mirror|mm2).?(?:source|src|msc)`)
@@ -78,8 +94,9 @@ func adoptConnector(f *snapshot.Flow, name string) {
 }
 
 func applyStatus(f *snapshot.Flow, n *confdoc.Node) bool {
-	adoptConnector(f, lookUpField(n, "name").ScalarText())
-	class := connectorClassNamed(f, lookUpField(n, "name").ScalarText())
+	name := lookUpField(n, "name").ScalarText()
+	adoptConnector(f, name)
+	class := connectorClassNamed(f, name)
 	stateOf := func(n *confdoc.Node) restState {
 		return restState{
 			State:    lookUpField(n, "state").ScalarText(),
@@ -91,14 +108,14 @@ func applyStatus(f *snapshot.Flow, n *confdoc.Node) bool {
 	tasks := lookUpField(n, "tasks")
 	for _, t := range tasks.ListItems() {
 		id, _ := strconv.Atoi(t.AtPath("id").ScalarText())
-		setTaskStatus(f, taskStatus(class, id, stateOf(t)))
+		setTaskStatus(f, statusOfNamed(f, name, id, stateOf(t)))
 	}
 	if tasks.IsKind(confdoc.MapNode) { // kubectl describe omits YAML's dashes, so a task list parses as a map
-		setTaskStatus(f, taskStatus(class, 0, stateOf(tasks)))
-	} else if class == "MirrorCheckpointConnector" && tasks != nil && len(tasks.ListItems()) == 0 {
+		setTaskStatus(f, statusOfNamed(f, name, 0, stateOf(tasks)))
+	} else if class == "MirrorCheckpointConnector" && !hasSeveral(f, class) && tasks != nil && len(tasks.ListItems()) == 0 {
 		f.AssignedGroups = snapshot.KnownFact(snapshot.AssignedGroups{Groups: []string{}})
 	}
-	return setTaskStatus(f, taskStatus(class, -1, stateOf(lookUpField(n, "connector"))))
+	return setTaskStatus(f, statusOfNamed(f, name, -1, stateOf(lookUpField(n, "connector"))))
 }
 
 func setTaskStatus(f *snapshot.Flow, t snapshot.TaskStatus) bool {
@@ -107,7 +124,7 @@ func setTaskStatus(f *snapshot.Flow, t snapshot.TaskStatus) bool {
 	}
 	all := f.Tasks.ValueOr(nil)
 	at, there := slices.BinarySearchFunc(all, t, func(a, b snapshot.TaskStatus) int {
-		return cmp.Or(cmp.Compare(a.Connector, b.Connector), cmp.Compare(a.Task, b.Task))
+		return cmp.Or(cmp.Compare(a.Connector, b.Connector), cmp.Compare(a.Name, b.Name), cmp.Compare(a.Task, b.Task))
 	})
 	if there {
 		all = slices.Delete(all, at, at+1)
@@ -165,12 +182,12 @@ func ApplyConnectTopicRecords(f *snapshot.Flow, records []kafka.Record, whole bo
 		var connector string
 		var where sourcePartition
 		if t, isStatus := parseStatusKey(string(r.Key)); isStatus {
-			t = taskStatus(connectorClassNamed(f, t.Connector), t.Task, restState{State: value.State, WorkerID: value.WorkerID, Trace: value.Trace, Version: value.Version})
+			t = statusOfNamed(f, t.Connector, t.Task, restState{State: value.State, WorkerID: value.WorkerID, Trace: value.Trace, Version: value.Version})
 			t.Time = r.Timestamp
 			setTaskStatus(f, t)
 		} else if json.Unmarshal(r.Key, &[]any{&connector, &where}) != nil {
 			configs[string(r.Key)] = configRecord{config, r.Timestamp}
-		} else if connectorClassNamed(f, connector) == "MirrorSourceConnector" {
+		} else if class := connectorClassNamed(f, connector); class == "MirrorSourceConnector" && !hasSeveral(f, class) {
 			found.put(f.Source, where, &value.sourceOffset, r.Timestamp)
 		}
 	}

@@ -99,13 +99,34 @@ func decodeSourcePartition(data []byte, connector string) (*sourcePartition, err
 	return p, json.Unmarshal(key[1], p)
 }
 
-// fetchSourceOffsets reads the source connector's offsets from the Connect REST API (KIP-875).
+// fetchSourceOffsets reads the offsets of all source connectors from the Connect REST API (KIP-875).
 func (c *collector) fetchSourceOffsets(ctx context.Context, f *snapshot.Flow) {
 	if f.SourceConnector == "" {
 		f.ConnectorOffsets = snapshot.UnknownFact[[]snapshot.ConnectorOffset](&snapshot.UnknownReason{Code: "absent", Why: "the Connect cluster has no MirrorSourceConnector for " + f.Name()})
 		return
 	}
-	path := "/connectors/" + url.PathEscape(f.SourceConnector) + "/offsets"
+	all, connectors := sourceOffsets{}, sourceConnectors(f)
+	isReplicated := topicMatcher(connectors...)
+	for _, connector := range connectors {
+		own, reason := c.fetchOffsetsOf(ctx, f, connector.Name)
+		if reason != nil {
+			f.ConnectorOffsets = snapshot.UnknownFact[[]snapshot.ConnectorOffset](reason)
+			return
+		}
+		isOwn := topicMatcher(connector)
+		for partition, offset := range own {
+			// Connect keeps the offsets of a topic that has since been given to another connector.
+			isLeftOver := !isOwn(partition.Topic) && isReplicated(partition.Topic)
+			if other, isShared := all[partition]; !isLeftOver && (!isShared || offset.Offset > other.Offset) {
+				all[partition] = offset
+			}
+		}
+	}
+	f.ConnectorOffsets = all.fact()
+}
+
+func (c *collector) fetchOffsetsOf(ctx context.Context, f *snapshot.Flow, connector string) (sourceOffsets, *snapshot.UnknownReason) {
+	path := "/connectors/" + url.PathEscape(connector) + "/offsets"
 	var answer struct {
 		Offsets []struct {
 			Partition sourcePartition `json:"partition"`
@@ -122,12 +143,11 @@ func (c *collector) fetchSourceOffsets(ctx context.Context, f *snapshot.Flow) {
 		if errors.As(err, &he) && he.status == http.StatusNotFound {
 			unknown.Code, unknown.Why = "unsupported", "Kafka Connect reports connector offsets from 3.5 on (KIP-875): "+err.Error()
 		}
-		f.ConnectorOffsets = snapshot.UnknownFact[[]snapshot.ConnectorOffset](unknown)
-		return
+		return nil, unknown
 	}
 	ps := sourceOffsets{}
 	for _, o := range answer.Offsets {
 		ps.put(f.Source, o.Partition, o.Offset, 0)
 	}
-	f.ConnectorOffsets = ps.fact()
+	return ps, nil
 }

@@ -58,7 +58,7 @@ type recentSyncs struct {
 func newSpacingTracker(f *snapshot.Flow) *spacingTracker {
 	lag := numericSetting(f, "offset.lag.max", defaultLagMax, -1, sourceEntries)
 	r := &spacingTracker{out: snapshot.SyncSpacing{Step: 1 + defaultLagMax}}
-	if lag >= 0 {
+	if lag >= 0 && !sourceConnectorsDifferIn(f, "offset.lag.max") {
 		r.out.Step, r.out.StepKnown = 1+lag, true
 	}
 	r.out.DelayThreshold = 2*numericSetting(f, "offset.flush.interval.ms", defaultFlush, unknownFlush, workerEntries) + 1000

@@ -42,10 +42,14 @@ func parseTaskPartitions(lists []string) snapshot.Fact[[]snapshot.TopicPartition
 			byTopic[name[:dash]] = append(byTopic[name[:dash]], int32(partition))
 		}
 	}
+	return sortedPartitions(byTopic)
+}
+
+func sortedPartitions(byTopic map[string][]int32) snapshot.Fact[[]snapshot.TopicPartitions] {
 	out := []snapshot.TopicPartitions{}
 	for _, topic := range slices.Sorted(maps.Keys(byTopic)) {
 		slices.Sort(byTopic[topic])
-		out = append(out, snapshot.TopicPartitions{Topic: topic, Partitions: byTopic[topic]})
+		out = append(out, snapshot.TopicPartitions{Topic: topic, Partitions: slices.Compact(byTopic[topic])})
 	}
 	return snapshot.KnownFact(out)
 }

@@ -39,9 +39,11 @@ func loopUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReas
 		if reason := f.Settings().UnknownReason; reason != nil {
 			return reason
 		}
-		if transforms := f.Setting(flow.SourceConnectorClass, mm2.KeyTransforms).OrZero().Value; strings.TrimSpace(transforms) != "" {
-			return snapshot.Undetermined(fmt.Sprintf("%s has transforms (%s), which may drop records replicated "+
-				"from the other cluster", f.Name(), transforms))
+		for _, own := range f.PerConnector(flow.SourceConnectorClass) {
+			if transforms := own.Setting(flow.SourceConnectorClass, mm2.KeyTransforms).OrZero().Value; strings.TrimSpace(transforms) != "" {
+				return snapshot.Undetermined(fmt.Sprintf("%s has transforms (%s), which may drop records replicated "+
+					"from the other cluster", f.Name(), transforms))
+			}
 		}
 		if f.Src.Topics().Unknown() {
 			return f.Src.Topics().Reason()

@@ -118,7 +118,7 @@ func (excessDuplicates) MergedEvidence(m check.MergedFinding) finding.NamedValue
 func (p excessDuplicates) whyImprecise() (why string, bugs []string) {
 	possible := p.row.Flow.PossibleReleases()
 	version, generations := possible.Version, possible.TranslationGenerations
-	lagMax, _ := p.row.Flow.OffsetLagMax()
+	lagMax, _ := p.row.SourceConnector().OffsetLagMax()
 	behind := p.sourceOffset - p.row.SyncSummary().OrZero().Newest.Upstream
 	leavesLastRecordsUnsynced := !version.IsZero() && version.AtLeast(3, 4, 1) && version.Before(3, 7, 0)
 	switch {

@@ -39,7 +39,7 @@ func findConnectorNotWorking(f *flow.Flow) check.Problem {
 		return missingConnectorSection{f}
 	}
 	if reason := f.ConnectorDownReason(flow.CheckpointConnectorClass); reason != "" {
-		return downConnector{f, reason}
+		return downConnector{f.DownConnector(flow.CheckpointConnectorClass), reason}
 	}
 	if ms, isLong := timeWithoutTasks(f); isLong {
 		return connectorWithoutTasks{f, ms}
@@ -53,7 +53,7 @@ func findFailedConnector(f *flow.Flow) check.Problem {
 	if reason == "" || f.PausedOrStoppedState(flow.CheckpointConnectorClass) != "" {
 		return nil
 	}
-	return downConnector{f, reason}
+	return downConnector{f.DownConnector(flow.CheckpointConnectorClass), reason}
 }
 
 // timeWithoutTasks returns how long the checkpoint connector has had no task. isLong is true if it should have

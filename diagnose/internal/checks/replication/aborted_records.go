@@ -47,7 +47,7 @@ func countPossibleTxnMarkers(row flow.GroupPartition) (markers int64) {
 	start, hasStart := row.SourcePartition().OrZero().Start.Value()
 	transactions := f.Src.HasTransactions()
 	explainsGaps := transactions == tristate.Yes || transactions == tristate.Unknown && !f.MayDropRecords()
-	if !hasStart || !explainsGaps || f.UsesReadCommitted() || f.Settings().UnknownReason != nil {
+	if !hasStart || !explainsGaps || row.SourceConnector().UsesReadCommitted() || f.Settings().UnknownReason != nil {
 		return 0
 	}
 	for _, gap := range row.OffsetGapsFrom(start) {

@@ -63,7 +63,7 @@ func isExplicitlySelected(f *flow.Flow, topic string) bool {
 	if isOfBrokers || isOfMirrorMaker || isExcludedOnPurpose {
 		return false
 	}
-	filter, err := mm2.NewFilter(f.Setting(flow.SourceConnectorClass, mm2.KeyTopics).OrZero().Value, "", false)
+	filter, err := mm2.NewFilter(f.SourceConnectorsOf(topic)[0].Setting(flow.SourceConnectorClass, mm2.KeyTopics).OrZero().Value, "", false)
 	return err == nil && !slices.Contains(filter.IncludePatterns(), ".*") && filter.Decide(topic).Passes()
 }
 

@@ -42,7 +42,7 @@ func backlogUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownR
 	if !isOld || !canJudgeBacklog(f) {
 		return nil
 	}
-	maySkipAborted := f.UsesReadCommitted() && f.Src.HasTransactions() != tristate.No
+	maySkipAborted := s.Row.SourceConnector().UsesReadCommitted() && f.Src.HasTransactions() != tristate.No
 	if !maySkipAborted && !f.MayDropRecords() {
 		return nil
 	}

@@ -41,8 +41,8 @@ func findLateStart(row flow.GroupPartition) check.Problem {
 	if !ok || first-logStart <= 1 { // one offset may be a transaction marker
 		return nil
 	}
-	setting, isLatest := startsAtLatest(row.Flow)
-	if !isLatest && (row.Flow.UsesReadCommitted() || isSourceCompacted(row).ValueOr(true)) {
+	setting, isLatest := startsAtLatest(row.SourceConnector())
+	if !isLatest && (row.SourceConnector().UsesReadCommitted() || isSourceCompacted(row).ValueOr(true)) {
 		return nil
 	}
 	return lateStart{row: row, first: first, logStart: logStart, offsetReset: setting, isDueToSetting: isLatest}

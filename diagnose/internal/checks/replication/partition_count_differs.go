@@ -113,5 +113,5 @@ func (p partitionCounts) Fixes(m check.MergedFinding) []repair.Fix {
 		Count:   p.onSource,
 	}
 	return repair.SearchLogFix(flow.SourceConnectorClass, text, f.TopicDiscoveryDeadlineMs(),
-		addPartitions, restartConnectorStep())
+		addPartitions, repair.RestartSourceConnectorsStep(m.Flow, m.GroupPartitions()))
 }

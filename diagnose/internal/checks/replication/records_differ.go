@@ -72,7 +72,7 @@ func (p differingRecords) severity() finding.Severity {
 	fields := p.row.ContentSample().ChangedFields
 	losesContent := p.kind == differenceMissing || p.kind == differenceChanged && (fields.Key || fields.Value)
 	switch {
-	case losesContent && !p.row.Flow.HasTransforms():
+	case losesContent && !p.row.SourceConnector().HasTransforms():
 		return finding.Error
 	case p.kind == differenceDuplicated && p.records.Count <= p.row.Flow.Model.MaxDuplicates():
 		return finding.Info
@@ -101,7 +101,7 @@ func (p differingRecords) changedFields() (out []changedField) {
 func (p differingRecords) suspects() (out []string) {
 	f := p.row.Flow
 	describe := func(key string) string {
-		if value := f.Setting(flow.SourceConnectorClass, key).OrZero().Value; value != "" {
+		if value := p.row.SourceConnector().Setting(flow.SourceConnectorClass, key).OrZero().Value; value != "" {
 			return key + "=" + mm2.ShortClass(value)
 		}
 		return key
@@ -112,11 +112,11 @@ func (p differingRecords) suspects() (out []string) {
 	case differenceDuplicated:
 		return []string{"a restart, a producer retry, or a second MirrorMaker 2"}
 	}
-	if f.HasTransforms() {
+	if p.row.SourceConnector().HasTransforms() {
 		out = append(out, describe(mm2.KeyTransforms))
 	}
 	if p.kind == differenceMissing {
-		if f.ToleratesErrors() {
+		if p.row.SourceConnector().ToleratesErrors() {
 			out = append(out, describe(mm2.KeyErrorsTolerance))
 		}
 		for _, d := range f.CompareTopic(p.row.Topic).DifferencesWith(flow.RefusesRecords, flow.CompactsSooner) {
@@ -135,7 +135,7 @@ func (p differingRecords) suspects() (out []string) {
 }
 
 func (p differingRecords) hasByteArrayConverter(key string) bool {
-	return p.row.Flow.Setting(flow.SourceConnectorClass, key).OrZero().Value == mm2.ByteArrayConverterClass
+	return p.row.SourceConnector().Setting(flow.SourceConnectorClass, key).OrZero().Value == mm2.ByteArrayConverterClass
 }
 
 func (p differingRecords) Finding() *finding.Finding {

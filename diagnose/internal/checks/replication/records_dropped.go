@@ -34,7 +34,7 @@ func findDroppedRecords(row flow.GroupPartition) check.Problem {
 		return nil
 	}
 	lost := row.CountDroppedRecords(from)
-	if lost == nil && !row.Flow.ToleratesErrors() && !row.Flow.HasTransforms() {
+	if lost == nil && !row.SourceConnector().ToleratesErrors() && !row.SourceConnector().HasTransforms() {
 		return nil
 	}
 	largest := slices.MaxFunc(gaps, func(a, b flow.OffsetGap) int { return cmp.Compare(a.Size(), b.Size()) })
@@ -95,9 +95,9 @@ func (p droppedRecords) Finding() *finding.Finding {
 	fd.AddEvidence("after the gap", finding.FormatOffsetPair(gap.After.Upstream, gap.After.Downstream))
 	fd.Confirm(repair.CompareTopicCommand(f, row.Topic, "the records that are missing on the target"))
 	switch {
-	case f.HasTransforms():
+	case p.row.SourceConnector().HasTransforms():
 		fd.Cause += ". The source connector has transforms, which may drop records on purpose"
-	case f.ToleratesErrors():
+	case p.row.SourceConnector().ToleratesErrors():
 		fd.Cause += ". With errors.tolerance=all, the source connector drops the records that the target rejects"
 	default:
 		fd.Cause += ". The usual cause is that errors.tolerance=all is set, or once was"
@@ -117,7 +117,7 @@ func (p droppedRecords) Fixes(m check.MergedFinding) []repair.Fix {
 	steps := []repair.Step{
 		repair.ManualStep{Text: "list the missing records", Command: repair.CompareTopicCommand(f, p.row.Topic, "").Command},
 	}
-	if f.ToleratesErrors() {
+	if p.row.SourceConnector().ToleratesErrors() {
 		steps = append(steps, repair.SetSourceConnectorConfigStep(f, mm2.KeyErrorsTolerance, "none"))
 	}
 	text := "Let the groups consume past the missing records on " + f.Source + " before a failover: MirrorMaker 2 " +

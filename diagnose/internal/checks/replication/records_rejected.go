@@ -122,7 +122,7 @@ func (p rejectedRecords) Finding() *finding.Finding {
 	f, e, advice := p.flow, p.logged, rejectionAdvice[p.rejection]
 	fd := &finding.Finding{
 		Slug:        advice.slug,
-		Subject:     finding.Subject{Connector: f.ConnectorName(flow.SourceConnectorClass)},
+		Subject:     finding.Subject{Connector: f.DownConnector(flow.SourceConnectorClass).ConnectorName(flow.SourceConnectorClass)},
 		Cause:       advice.cause,
 		Consequence: p.consequence(),
 		Log:         quoteError(e),

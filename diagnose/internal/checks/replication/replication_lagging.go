@@ -36,7 +36,7 @@ func findLastingLag(row flow.GroupPartition) check.Problem {
 	}
 	previous, _ := row.InPreviousSnapshot()
 	p := lastingLag{row: row, before: previous.Progress(), now: row.Progress()}
-	if row.Flow.UsesReadCommitted() && p.isShrinking() {
+	if row.SourceConnector().UsesReadCommitted() && p.isShrinking() {
 		return nil // the backlog may be only aborted records, which read_committed skips
 	}
 	return p

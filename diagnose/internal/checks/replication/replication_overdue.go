@@ -207,7 +207,7 @@ func (p overdueBacklog) Fixes(m check.MergedFinding) []repair.Fix {
 	text := "The remaining causes (an unreachable broker, a quota, a corrupt batch, a worker that hangs) show only " +
 		"in " + repair.DeploymentPhrasesFor(f).LogLocation + ". Run diagnose again with that log, then restart the " +
 		"source connector."
-	steps := []repair.Step{repair.DiagnoseWithLogStep(f), restartConnectorStep()}
+	steps := []repair.Step{repair.DiagnoseWithLogStep(f), repair.RestartSourceConnectorsStep(m.Flow, m.GroupPartitions())}
 	if p.cause == causeMayAwaitItsTurn {
 		text = "If a large backlog is being replicated, wait for it. Otherwise run diagnose again with " +
 			repair.DeploymentPhrasesFor(f).LogLocation + "."

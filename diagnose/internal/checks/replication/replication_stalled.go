@@ -77,7 +77,7 @@ func (p stalledPartition) hadBacklog() bool {
 
 // mayBeAborted reports whether the waiting records may all belong to aborted transactions, which read_committed skips.
 func (p stalledPartition) mayBeAborted() bool {
-	return p.row.Flow.UsesReadCommitted() && p.blockedAt < 0
+	return p.row.SourceConnector().UsesReadCommitted() && p.blockedAt < 0
 }
 
 // stallUnknownReason returns a reason if the partition may be stalled but the snapshots cannot prove it. Otherwise it
@@ -133,7 +133,7 @@ func (p stalledPartition) Finding() *finding.Finding {
 	return fd
 }
 
-func (p stalledPartition) Fixes(check.MergedFinding) []repair.Fix {
+func (p stalledPartition) Fixes(m check.MergedFinding) []repair.Fix {
 	f := p.row.Flow
 	if p.blockedAt >= 0 {
 		return p.abortTransactionFix()
@@ -141,7 +141,8 @@ func (p stalledPartition) Fixes(check.MergedFinding) []repair.Fix {
 	text := "Check " + repair.DeploymentPhrasesFor(f).LogLocation + " for errors about this topic. Possible causes " +
 		"are an oversized record, a rejected write, or a task without a worker. Correct the cause, then restart the " +
 		"source connector."
-	return repair.SearchLogFix(flow.SourceConnectorClass, text, f.TaskStartupMs()+f.ReplicationDeadlines().FaultMs, restartConnectorStep())
+	return repair.SearchLogFix(flow.SourceConnectorClass, text, f.TaskStartupMs()+f.ReplicationDeadlines().FaultMs,
+		repair.RestartSourceConnectorsStep(m.Flow, m.GroupPartitions()))
 }
 
 func (p stalledPartition) abortTransactionFix() []repair.Fix {

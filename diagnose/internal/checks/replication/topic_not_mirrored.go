@@ -147,7 +147,7 @@ func (p missingTargetTopic) Fixes(m check.MergedFinding) []repair.Fix {
 		return changeTopicNameFix(f)
 	case connectorDown:
 		text := "Correct what made the connector fail (its log has the stack trace), then restart " + words.WhatToRestart + "."
-		return repair.MM2Fix(text, f.TopicDiscoveryDeadlineMs(), restartConnectorStep())
+		return repair.MM2Fix(text, f.TopicDiscoveryDeadlineMs(), repair.RestartSourceConnectorsStep(m.Flow, m.GroupPartitions()))
 	}
 	if partitions := repair.SourcePartitionsWhere(f, []string{p.row.Topic}, repair.WasReplicated); len(partitions) > 0 {
 		// The topic was replicated before, so merely restarting the connector would recreate the target topic without
@@ -159,5 +159,5 @@ func (p missingTargetTopic) Fixes(m check.MergedFinding) []repair.Fix {
 	}
 	text := fmt.Sprintf("Check %s for errors about this topic. The usual cause is a missing Create or Describe ACL. "+
 		"Correct the error, then restart %s.", words.LogLocation, words.WhatToRestart)
-	return repair.SearchLogFix(flow.SourceConnectorClass, text, f.TopicDiscoveryDeadlineMs(), restartConnectorStep())
+	return repair.SearchLogFix(flow.SourceConnectorClass, text, f.TopicDiscoveryDeadlineMs(), repair.RestartSourceConnectorsStep(m.Flow, m.GroupPartitions()))
 }

@@ -146,5 +146,5 @@ func (p overdueSync) Fixes(m check.MergedFinding) []repair.Fix {
 		"to flush` and `Timed out waiting to flush`. The usual causes are a missing Write ACL on the offset-syncs " +
 		"topic and too few in-sync replicas. Correct the cause, then restart the source connector."
 	waitMs := f.TaskStartupMs() + f.OffsetFlushDeadlineMs()
-	return repair.SearchLogFix(flow.SourceConnectorClass, text, waitMs, repair.RestartStep{flow.SourceConnectorClass})
+	return repair.SearchLogFix(flow.SourceConnectorClass, text, waitMs, repair.RestartSourceConnectorsStep(m.Flow, m.GroupPartitions()))
 }

@@ -34,7 +34,7 @@ type sharedTopic struct {
 func findSharedTopic(f *flow.Flow) check.Problem {
 	var rewound []snapshot.PartitionSyncs
 	for _, p := range f.Syncs().OrZero().Partitions {
-		if p.DownstreamRewinds >= MinRewindsIndicatingTwoWriters {
+		if p.DownstreamRewinds >= MinRewindsIndicatingTwoWriters && !isWrittenBySeveralConnectors(f, p.Topic) {
 			rewound = append(rewound, p)
 		}
 	}
@@ -42,6 +42,12 @@ func findSharedTopic(f *flow.Flow) check.Problem {
 		return nil
 	}
 	return sharedTopic{f, rewound}
+}
+
+// isWrittenBySeveralConnectors reports whether the flow's own connectors explain the alternating offset syncs of a topic.
+func isWrittenBySeveralConnectors(f *flow.Flow, topic string) bool {
+	isOverlap := len(f.SourceConnectorsOf(topic)) > 1 && !f.HasTransforms() // MM2D-409
+	return f.SharesHeartbeats(topic) || isOverlap
 }
 
 func (s sharedTopic) Finding() *finding.Finding {

@@ -1,6 +1,7 @@
 package worker
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -37,6 +38,7 @@ func findUnreadableCheckpoints(f *flow.Flow) check.Problem {
 
 // converterFault is a converter setting that makes a connector's records unreadable.
 type converterFault struct {
+	of             *flow.Flow // one of PerConnector
 	connector, key string
 	entry          snapshot.ConfigEntry
 	isInherited    bool // the connector has no such setting, and entry is the worker's
@@ -45,29 +47,32 @@ type converterFault struct {
 // converterFaults returns the converter settings that make records unreadable: at most one per connector, beginning
 // with the checkpoint connector. It examines the running settings if they are known, and otherwise those in the file.
 func converterFaults(f *flow.Flow) (out []converterFault) {
-	settings := f.Settings().Running
-	if settings == nil {
-		settings = f.Settings().Configured
-	}
-	worker := flow.ConnectorConfig(f.Settings().Configured, flow.WorkerComponent)
-	for _, connector := range []string{flow.CheckpointConnectorClass, flow.SourceConnectorClass} {
-		own := flow.ConnectorConfig(settings, connector)
-		if len(own) == 0 {
-			continue
-		}
-		for _, key := range []string{mm2.KeyKeyConverter, mm2.KeyValueConverter} {
-			entry := flow.FindConfigEntry(own, key)
-			isInherited := entry == nil
-			if isInherited {
-				entry = flow.FindConfigEntry(worker, key)
-			}
-			if entry != nil && mm2.EffectOfConverter(entry.Value) == mm2.ReencodesBytes {
-				out = append(out, converterFault{connector, key, *entry, isInherited})
-				break
+	for _, class := range []string{flow.CheckpointConnectorClass, flow.SourceConnectorClass} {
+		for _, own := range f.PerConnector(class) {
+			if fault := firstConverterFault(own, class); fault != nil {
+				out = append(out, *fault)
 			}
 		}
 	}
 	return out
+}
+
+func firstConverterFault(f *flow.Flow, class string) *converterFault {
+	own := flow.ConnectorConfig(cmp.Or(f.Settings().Running, f.Settings().Configured), class)
+	if len(own) == 0 {
+		return nil
+	}
+	for _, key := range []string{mm2.KeyKeyConverter, mm2.KeyValueConverter} {
+		entry := flow.FindConfigEntry(own, key)
+		isInherited := entry == nil
+		if isInherited {
+			entry = flow.FindConfigEntry(flow.ConnectorConfig(f.Settings().Configured, flow.WorkerComponent), key)
+		}
+		if entry != nil && mm2.EffectOfConverter(entry.Value) == mm2.ReencodesBytes {
+			return &converterFault{f, class, key, *entry, isInherited}
+		}
+	}
+	return nil
 }
 
 // badRecordsAreOld reports whether a valid checkpoint follows the last undecodable record in the checkpoints topic. It
@@ -112,15 +117,15 @@ func (p wrongConverters) Finding() *finding.Finding {
 		fd.Slug = slugs.ConverterMissing
 	}
 	fd.Subject = finding.Subject{
-		Connector: f.ConnectorName(first.connector),
+		Connector: first.of.ConnectorName(first.connector),
 		File:      first.entry.File,
 		Line:      first.entry.Line,
 		Key:       first.key,
 	}
 	var causes []string
 	for _, fault := range p.faults {
-		causes = append(causes, fault.describe(f))
-		fd.AddEvidence(f.ConnectorName(fault.connector)+" "+fault.key, fault.entry.Value)
+		causes = append(causes, fault.describe())
+		fd.AddEvidence(fault.of.ConnectorName(fault.connector)+" "+fault.key, fault.entry.Value)
 	}
 	fd.Cause = strings.Join(causes, "; ") +
 		". MirrorMaker 2 writes raw bytes, and only ByteArrayConverter leaves them unchanged"
@@ -134,13 +139,13 @@ func (p wrongConverters) Finding() *finding.Finding {
 			f.Target + " cannot read them as they do on " + f.Source + ". " + fd.Consequence
 	}
 	if f.RunsOnConnect() {
-		fd.Confirm(repair.ShowConnectorConfigCommand(f, first.connector, "key.converter and value.converter"))
+		fd.Confirm(repair.ShowConnectorConfigCommand(first.of, first.connector, "key.converter and value.converter"))
 	}
 	return fd
 }
 
-func (c converterFault) describe(f *flow.Flow) string {
-	connector, class, origin := f.ConnectorName(c.connector), mm2.ShortClass(c.entry.Value), flow.ConfigOrigin(c.entry)
+func (c converterFault) describe() string {
+	connector, class, origin := c.of.ConnectorName(c.connector), mm2.ShortClass(c.entry.Value), flow.ConfigOrigin(c.entry)
 	if c.isInherited {
 		return fmt.Sprintf("%s does not set %s, and the worker's is %s (%s)", connector, c.key, class, origin)
 	}
@@ -157,7 +162,7 @@ func (p wrongConverters) Fixes(check.MergedFinding) []repair.Fix {
 	}
 	var steps []repair.Step
 	for _, fault := range p.faults {
-		steps = append(steps, byteArrayConvertersStep(fault.connector))
+		steps = append(steps, repair.OnConnector(f, fault.of, byteArrayConvertersStep(fault.connector)))
 	}
 	text := "Set the three converters. Checkpoints are rewritten; records that were already replicated do not change."
 	return repair.MM2Fix(text, wait, steps...)

@@ -85,6 +85,7 @@ var TopicNamingKeys = append([]string{mm2.KeySourceAlias, mm2.KeyTargetAlias}, m
 type settingDiff struct {
 	key, connector string
 	file, running  snapshot.ConfigEntry
+	of             *flow.Flow // the one of PerConnector that differs
 }
 
 // settingDiffs compares the running settings with the file. Values are parsed as ConfigDef does, list order is ignored,
@@ -97,16 +98,26 @@ func settingDiffs(f *flow.Flow) (out []settingDiff) {
 			continue
 		}
 		for _, connector := range setting.readBy {
-			file := flow.ConnectorConfig(f.Settings().Configured, connector)
-			running := flow.ConnectorConfig(f.Settings().Running, connector)
-			if usesLegacyName(file, key) || usesLegacyName(running, key) {
-				continue
-			}
-			a, b := flow.FindConfigEntry(file, key), flow.FindConfigEntry(running, key)
-			if a != nil && b != nil && !isEquivalent(f, definition, a, b) {
-				out = append(out, settingDiff{key, connector, *a, *b})
+			if diffs := diffsOfClass(f, connector, key, definition); len(diffs) > 0 {
+				out = append(out, diffs...)
 				break
 			}
+		}
+	}
+	return out
+}
+
+// diffsOfClass compares one setting of each connector of a class with that connector's file.
+func diffsOfClass(f *flow.Flow, class, key string, definition conf.MM2Key) (out []settingDiff) {
+	for _, own := range f.PerConnector(class) {
+		file := flow.ConnectorConfig(own.Settings().Configured, class)
+		running := flow.ConnectorConfig(own.Settings().Running, class)
+		if usesLegacyName(file, key) || usesLegacyName(running, key) {
+			continue
+		}
+		a, b := flow.FindConfigEntry(file, key), flow.FindConfigEntry(running, key)
+		if a != nil && b != nil && !isEquivalent(f, definition, a, b) {
+			out = append(out, settingDiff{key, class, *a, *b, own})
 		}
 	}
 	return out
@@ -275,14 +286,16 @@ func (p driftedConfig) Fixes(check.MergedFinding) []repair.Fix {
 func (p driftedConfig) submitToConnectFix() []repair.Fix {
 	var steps []repair.Step
 	for _, connector := range bothConnectors {
-		var values finding.NamedValues
-		for _, d := range p.diffs {
-			if d.connector == connector {
-				values = append(values, snapshot.NameValue{Name: d.key, Value: d.file.Value})
+		for _, own := range p.flow.PerConnector(connector) {
+			var values finding.NamedValues
+			for _, d := range p.diffs {
+				if d.connector == connector && d.of == own {
+					values = append(values, snapshot.NameValue{Name: d.key, Value: d.file.Value})
+				}
 			}
-		}
-		if len(values) > 0 {
-			steps = append(steps, repair.ConfigStep{Connectors: []string{connector}, Values: values})
+			if len(values) > 0 {
+				steps = append(steps, repair.OnConnector(p.flow, own, repair.ConfigStep{Connectors: []string{connector}, Values: values}))
+			}
 		}
 	}
 	text := "If the file is correct, submit it to Connect; the connector restarts automatically. Otherwise correct " +

@@ -28,7 +28,7 @@ func findStoppedReplication(f *flow.Flow) check.Problem {
 		return retiredFlow{f}
 	}
 	if why := f.ConnectorDownReason(flow.SourceConnectorClass); why != "" {
-		return stoppedSourceConnector{flow: f, why: why}
+		return stoppedSourceConnector{flow: f.DownConnector(flow.SourceConnectorClass), why: why}
 	}
 	if liveness, why := f.Liveness(); liveness == flow.LivenessDown {
 		return stoppedProcess{flow: f, why: why}
@@ -75,6 +75,9 @@ func (p stoppedSourceConnector) Finding() *finding.Finding {
 		Cause:       p.why,
 		Consequence: "Records are no longer replicated, and no new offset syncs are written.",
 		Observed:    f.TaskStateEvidence(flow.SourceConnectorClass),
+	}
+	if len(f.EffectiveConfigs().SeveralOf(flow.SourceConnectorClass)) > 0 {
+		fd.Consequence = "The topics of this connector are no longer replicated, and get no new offset syncs."
 	}
 	if state := f.PausedOrStoppedState(flow.SourceConnectorClass); state != "" {
 		fd.Title = "MirrorSourceConnector is " + strings.ToLower(state)
