@@ -1,17 +1,20 @@
 package lint
 
 import (
+	"strings"
+
 	"fmt"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
 // findMissingCheckpointConnector reports a flow that replicates records but has nothing that translates offsets.
 func findMissingCheckpointConnector(f *flow) problems {
-	if f.HasComponent(conf.CheckpointConnector) || !f.HasComponent(conf.SourceConnector) || f.mayGetConnectorLater() {
+	if f.HasComponent(conf.CheckpointConnector) || !f.HasComponent(conf.SourceConnector) || f.mayGetConnectorLater() || f.isReturnResource() {
 		return nil
 	}
 	found := problems{missingCheckpointConnector{f}}
@@ -19,6 +22,13 @@ func findMissingCheckpointConnector(f *flow) problems {
 		found = append(found, groupOffsetSyncUnsupported{f})
 	}
 	return found
+}
+
+// isReturnResource reports whether a failback has created the flow's resource. It needs no checkpoints, because cutover
+// translates the offsets.
+func (f *flow) isReturnResource() bool {
+	return f.StrimziMirror != nil && strings.HasSuffix(f.StrimziMirror.Name, snapshot.ReturnName("")) &&
+		f.setting(conf.SourceConnector, mm2.KeyGroups).IsDefault()
 }
 
 // mayGetConnectorLater reports whether a template or a Kustomize overlay may add a connector that the files do not

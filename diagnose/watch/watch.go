@@ -134,6 +134,7 @@ func (w *Watcher) openSessionIfNeeded(ctx context.Context) error {
 	w.closeSession()
 	w.session, w.series = s, diagnose.NewSeries(w.config.Diagnose, &w.lagHistory)
 	w.startBeside(ctx)
+	s.CoverWholeDeployment() // after the fork, so that a state file keeps the flows that the user has named
 	s.Request.AllReplicatedTopics = true
 	s.ReadIncrementally()
 	if hasChanged {

@@ -54,6 +54,9 @@ type LoadedFiles struct {
 	Configs      []loader.File // every configuration file, for the lint rules
 	Workers      []loader.File // Connect worker files; also in Configs
 
+	ReturnResources   []ReturnResource
+	returnDeployments []*conf.Deployment // of those that are not in Resources
+
 	ConfiguredByPaste          bool // the configuration was embedded in pasted CLI output or logs
 	offline                    bool
 	connectorConfigs           []conf.Connector // the source of Connectors
@@ -67,15 +70,16 @@ func Load(ctx context.Context, o Options) (*LoadedFiles, error) {
 	if err != nil {
 		return nil, err
 	}
+	returns := FindReturnResources(ctx, resources)
 	var l *LoadedFiles
-	if stopped := RunOrAbandon(ctx, func() { l, err = o.load(resources) }); stopped != nil {
+	if stopped := RunOrAbandon(ctx, func() { l, err = o.load(resources, returns) }); stopped != nil {
 		return nil, stopped
 	}
 	return l, err
 }
 
-func (o *Options) load(resources []*kube.Resource) (*LoadedFiles, error) {
-	l := &LoadedFiles{Resources: resources, offline: o.Offline, AddressMap: map[string]string{}}
+func (o *Options) load(resources []*kube.Resource, returns []ReturnResource) (*LoadedFiles, error) {
+	l := &LoadedFiles{Resources: resources, ReturnResources: returns, offline: o.Offline, AddressMap: map[string]string{}}
 	var err error
 	if l.Version, err = ParseMM2Version(o.MM2Version); err != nil {
 		return nil, err

@@ -64,7 +64,7 @@ func (l *LoadedFiles) addResources() error {
 			return err
 		}
 	}
-	return nil
+	return l.addReturnResources()
 }
 
 // SecretReferences returns the Secrets with the credentials and CAs of a cluster.
@@ -138,5 +138,5 @@ func (l *LoadedFiles) KubernetesRoles(flows []*conf.Flow) []kube.Role {
 		}
 		brokers = append(brokers, c)
 	}
-	return kube.Roles(l.Resources, l.SecretNames(aliases), brokers)
+	return kube.Roles(l.Resources[0], l.resourceNames(), l.SecretNames(aliases), brokers)
 }

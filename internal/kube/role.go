@@ -23,16 +23,11 @@ type Rule struct {
 	Why           string   `json:"why"`
 }
 
-// Roles returns the Kubernetes Roles that mm2doctor needs. The first allows reading the KafkaMirrorMaker2 resources,
-// which must share a namespace, with their Secrets and pod logs. The Roles also allow port forwarding wherever Kafka
+// Roles returns the Kubernetes Roles that mm2doctor needs. The first allows reading the named KafkaMirrorMaker2
+// resources beside first, with their Secrets and pod logs. The Roles also allow port forwarding wherever Kafka
 // brokers run; each element of brokers gives such a context and namespace.
-func Roles(resources []*Resource, secrets []string, brokers []Client) []Role {
-	first := resources[0]
+func Roles(first *Resource, names, secrets []string, brokers []Client) []Role {
 	own := Role{Context: first.Client.Context, Namespace: first.Client.Namespace}
-	var names []string
-	for _, r := range resources {
-		names = append(names, r.Metadata.Name)
-	}
 	own.Rules = []Rule{{first.APIGroup(), "kafkamirrormaker2s", names, []string{"get"}, "the settings and the status"}}
 	if len(secrets) > 0 { // a rule without names would cover every Secret
 		own.Rules = append(own.Rules, Rule{"", "secrets", secrets, []string{"get"},

@@ -111,7 +111,7 @@ func (o *Config) openWithoutSecret(s *Session, inputs *input.LoadedFiles, alias 
 // also records the kubectl contexts, which the commands in suggested fixes need.
 func (o *Config) flowFromConfig(inputs *input.LoadedFiles, f *conf.Flow) snapshot.Flow {
 	flow := collect.FlowFromConfig(f, inputs.MainFileName)
-	for _, r := range inputs.Resources {
+	for _, r := range inputs.AllResources() {
 		if r.Metadata.Name == f.StrimziMirror.Name {
 			flow.File = r.Reference
 			flow.Resource.Live = &snapshot.LiveResource{Context: r.Client.Context, SourceContext: o.Kubernetes.SourceContext}
@@ -152,8 +152,8 @@ func (s *Session) startReadingEvidence(ctx context.Context) func() input.Kuberne
 		return func() input.KubernetesEvidence { return input.KubernetesEvidence{} }
 	}
 	read := make(chan input.KubernetesEvidence, 1)
-	passwords := s.kubernetes.secrets.Passwords()
-	go func() { read <- input.ReadKubernetesEvidence(ctx, s.kubernetes.resources, passwords...) }()
+	resources, passwords := s.diagnosedResources(), s.kubernetes.secrets.Passwords()
+	go func() { read <- input.ReadKubernetesEvidence(ctx, resources, passwords...) }()
 	return func() input.KubernetesEvidence { return <-read }
 }
 

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"os"
-	"reflect"
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/kube"
@@ -37,8 +36,8 @@ func (s *Session) HasConfigurationChanged(ctx context.Context) bool {
 	if s.kubernetes != nil {
 		return slices.ContainsFunc(s.kubernetes.resources, func(r *kube.Resource) bool {
 			now, err := r.Client.Resource(ctx, r.Reference)
-			return err == nil && (now.Metadata != r.Metadata || !reflect.DeepEqual(now.Status, r.Status))
-		})
+			return err == nil && !isSameResource(now, r)
+		}) || s.hasReturnResourceChanged(ctx)
 	}
 	return slices.ContainsFunc(s.configFiles, func(f loader.File) bool {
 		if info, err := os.Stat(f.Name); err != nil || !info.Mode().IsRegular() { // a pipe can be read only once

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/input"
-	"github.com/mm2doctor/mm2doctor/internal/kube"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -129,25 +128,4 @@ func unselectedConnectFlows(inputs *input.LoadedFiles, ms []collect.MirrorConnec
 	all := *inputs
 	all.Flows = nil
 	return slices.DeleteFunc(flowsFromConnectors(&all, ms, w), func(f snapshot.Flow) bool { return slices.Contains(inputs.Flows, f.Name()) })
-}
-
-// AddOppositeFlows adds those flows of KafkaMirrorMaker2 resources that are the opposite of one that the session has.
-// The resources were loaded from arg, which is a file, or kmm2/NAME in the given kubectl context.
-func (s *Session) AddOppositeFlows(loaded *input.LoadedFiles, arg, kubeContext string) {
-	for _, selected := range slices.Clone(s.Request.Flows) {
-		id := mm2.FlowID{Source: selected.Target, Target: selected.Source}
-		if _, isKnown := s.FindFlow(id); isKnown || len(loaded.Strimzi) == 0 {
-			continue
-		}
-		configured, ok := loaded.Deployment.Flow(id.String())
-		if !ok {
-			continue
-		}
-		opposite := collect.FlowFromConfig(configured, arg)
-		if kube.IsReference(arg) {
-			opposite.Resource.Live = &snapshot.LiveResource{Context: kubeContext}
-		}
-		isInferred := func(f snapshot.Flow) bool { return f.Name() == id.String() }
-		s.Request.Flows = append(slices.DeleteFunc(s.Request.Flows, isInferred), opposite)
-	}
 }

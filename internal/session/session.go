@@ -67,6 +67,7 @@ type Session struct {
 	dialers         map[string]wire.DialFunc // by cluster alias; none for plain TCP
 	kubernetes      *kubernetesAccess        // nil unless the configuration is kmm2/NAME
 	deployment      *deployment              // nil unless the configuration is an mm2.properties or a Strimzi resource
+	oppositeFlows   []snapshot.Flow          // those of other Strimzi resources; also in Request.UnselectedFlows
 	pasted          []assemble.LabeledFile
 	lintFindings    snapshot.Fact[[]snapshot.LintFinding]
 }
@@ -225,6 +226,9 @@ func Open(ctx context.Context, o Config) (*Session, error) {
 			o.Note("only the log is diagnosed: " + why.Error())
 		}
 		return o.openOffline(ctx, s, inputs)
+	}
+	if o.AllowPasted { // only commands that diagnose accept pasted output
+		s.CoverWholeDeployment()
 	}
 	return s.closeOnError(err)
 }

@@ -48,6 +48,7 @@ func (o *Config) fromDeployment(ctx context.Context, s *Session, inputs *input.L
 			s.Request.UnselectedFlows = append(s.Request.UnselectedFlows, o.flowFromConfig(inputs, f))
 		}
 	}
+	o.addOppositeResources(s, inputs, flows)
 	var aliases []string
 	for _, f := range flows {
 		cf := o.flowFromConfig(inputs, f)

@@ -167,6 +167,11 @@ func (o *checkOptions) readInterruptibly(ctx context.Context) ([]loader.File, er
 	if stopped := input.RunOrAbandon(ctx, func() { files, err = o.read(resources) }); stopped != nil {
 		return nil, stopped
 	}
+	for _, back := range input.FindReturnResources(ctx, resources) {
+		if back.Resource != nil {
+			files = append(files, loader.File{Name: back.Reference, Bytes: back.Resource.YAML})
+		}
+	}
 	return files, err
 }
 

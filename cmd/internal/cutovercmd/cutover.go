@@ -121,10 +121,8 @@ func (o *cutoverOptions) request(ctx context.Context) (q cutover.Request, err er
 	if q.Session, err = o.openForWave(ctx, q); err != nil {
 		return q, err
 	}
-	if err = o.completeStrimziInput(ctx, &q); err != nil {
-		q.Session.Close()
-	}
-	return q, err
+	o.completeStrimziInput(&q)
+	return q, nil
 }
 
 // openForWave opens a session that reads all groups and topics, regardless of --group and --topic, because groups

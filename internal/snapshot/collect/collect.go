@@ -30,6 +30,7 @@ type Request struct {
 	Clusters        []Cluster
 	Flows           []snapshot.Flow // the caller sets names, replication policy and configuration; TakeSnapshot reads the rest
 	UnselectedFlows []snapshot.Flow // configured but not selected; their offset-syncs topics must not count as leftovers
+	OnOtherWorkers  []string        // names of flows that Connect does not run
 	UnresolvedFlows []snapshot.UnresolvedFlow
 	UnknownReasons  []snapshot.UnknownReason // failures during flow discovery
 	Scope           snapshot.SelectionFlags

@@ -22,7 +22,7 @@ import (
 // readWorker reads the flow's effective connector configuration, assigned groups, task states and source offsets, from the Connect REST API
 // or the worker's internal topics.
 func (c *collector) readWorker(ctx context.Context, f *snapshot.Flow) {
-	if (f.Mode == mm2.ModeConnect || f.Mode == mm2.ModeStrimzi) && c.Connect != nil {
+	if (f.Mode == mm2.ModeConnect || f.Mode == mm2.ModeStrimzi) && c.Connect != nil && !slices.Contains(c.OnOtherWorkers, f.Name()) {
 		c.readConnect(ctx, f)
 		return
 	}
