@@ -77,7 +77,7 @@ func (e *engine) crossGroupCauses(ed causeRule, i candidateIndex) []*candidate {
 func isBackgroundFinding(f *finding.Finding) bool {
 	isRisk := f.Severity == finding.Warning && slices.Contains([]finding.Code{
 		codes.OffsetSyncRewound, codes.KnownBug, codes.AbortedRecordsReplicated, codes.TargetKeepsLess,
-		codes.ApplicationACLMissing,
+		codes.ApplicationACLMissing, codes.RecordsArriveTwice,
 	}, f.Code)
 	isFromFile := f.Stage == finding.StageNone && finding.LookupCode(f.Code).Stage != finding.StageNone // only the linter leaves out a code's stage
 	return isRisk || isFromFile || f.Code.IsLintCode() || f.Code == codes.ConfigNotInForce

@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -113,7 +114,7 @@ func (e *engine) statusFinding(row flow.GroupPartition, a outcome.Assessment, ow
 	for _, n := range around {
 		x := e.candidates[n]
 		t := x.rootCause()
-		if x.finding.Kind == check.KindHarmless {
+		if x.finding.Kind == check.KindHarmless || isOfOtherPath(x.finding, row) {
 			continue
 		}
 		isOfOtherStage := x.finding.Stage == finding.StageNone || x.finding.Stage > max(a.Stage, finding.StageCheckpoints)
@@ -125,6 +126,17 @@ func (e *engine) statusFinding(row flow.GroupPartition, a outcome.Assessment, ow
 		}
 	}
 	return best
+}
+
+// isOfOtherPath reports whether a finding on the flow concerns only how other records than the partition's travel.
+func isOfOtherPath(f *finding.Finding, row flow.GroupPartition) bool {
+	switch f.Code {
+	case codes.SourceConnectorNotWorking:
+		return row.Flow.IsReplicationDown() && !row.SourceConnector().IsReplicationDown()
+	case codes.RecordsArriveTwice:
+		return len(row.Flow.SourceConnectorsOf(row.Topic)) == 1
+	}
+	return f.Slug == slugs.UnseenOppositeFlow
 }
 
 // isRiskToRecords reports whether a finding only warns that replicated records or Kafka Streams state may be wrong.

@@ -21,7 +21,7 @@ var connectorsOverlap = check.Check{
 
 // overlap holds topics that two source connectors of a flow both replicate.
 type overlap struct {
-	first, second *flow.Flow // of PerConnector
+	first, second *flow.Flow // of PerConnector; the second has the wider filter, which the fix narrows
 	topics        []string
 }
 
@@ -40,7 +40,19 @@ func findOverlappingConnectors(f *flow.Flow) check.Problem {
 	if p.first == nil {
 		return nil
 	}
+	if countTopics(p.first) > countTopics(p.second) {
+		p.first, p.second = p.second, p.first
+	}
 	return p
+}
+
+func countTopics(own *flow.Flow) (n int) {
+	for _, t := range own.Src.Topics().OrZero() {
+		if own.SourceTopicFilterDecision(t.Name).IsIncluded() {
+			n++
+		}
+	}
+	return n
 }
 
 // writesWholeTopic is false with transforms, which may share out the records or send them to another topic.

@@ -29,7 +29,7 @@ var reconfigurationFails = check.Check{
 // connector must have had time to discover the partition, or have logged that it cannot reconfigure its tasks.
 func findUnassignedPartition(row flow.GroupPartition) check.Problem {
 	f := row.Flow
-	if row.IsInSourceTask().ValueOr(true) || !row.TargetPartition().Known() || f.IsReplicationDown() {
+	if row.IsInSourceTask().ValueOr(true) || !row.TargetPartition().Known() || row.SourceConnector().IsReplicationDown() {
 		return nil
 	}
 	backlog := row.Progress()

@@ -46,7 +46,7 @@ func findLastingLag(row flow.GroupPartition) check.Problem {
 // although the target partition has grown. It returns a reason if that is unknown.
 func hasOldUnreplicatedRecords(row flow.GroupPartition) (bool, *snapshot.UnknownReason) {
 	f, deadlineMs := row.Flow, row.Flow.ReplicationDeadlines().FaultMs
-	if f.MsSincePreviousSnapshot() < deadlineMs || f.SourceConnectorDownReason() != "" {
+	if f.MsSincePreviousSnapshot() < deadlineMs || row.SourceConnector().SourceConnectorDownReason() != "" {
 		return false, nil
 	}
 	previous, _ := row.InPreviousSnapshot()

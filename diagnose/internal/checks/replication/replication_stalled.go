@@ -48,7 +48,8 @@ func observeStall(row flow.GroupPartition) (stalledPartition, bool) {
 		return stalledPartition{}, false
 	}
 	previous, _ := row.InPreviousSnapshot()
-	hasOwnFinding := f.SourceConnectorDownReason() != "" || previous.Flow.SourceConnectorDownReason() != "" // MM2D-112
+	hasOwnFinding := row.SourceConnector().SourceConnectorDownReason() != "" ||
+		previous.SourceConnector().SourceConnectorDownReason() != "" // MM2D-112
 	if hasOwnFinding || !previous.TargetPartition().Known() || !row.TargetPartition().Known() {
 		return stalledPartition{}, false
 	}

@@ -77,7 +77,7 @@ func unreportedStallReason(f *flow.Flow) *snapshot.UnknownReason {
 // stored its offset long ago, and the source has later records. This proves no fault, because they may have just arrived.
 func oldStoredOffsetReason(row flow.GroupPartition) *snapshot.UnknownReason {
 	f, ageMs := row.Flow, row.Progress().StaleStoredOffsetMs
-	if ageMs == 0 || f.InPreviousSnapshot() != nil || f.SourceConnectorDownReason() != "" {
+	if ageMs == 0 || f.InPreviousSnapshot() != nil || row.SourceConnector().SourceConnectorDownReason() != "" {
 		return nil
 	}
 	deadlineMs := f.ReplicationDeadlines().FaultMs

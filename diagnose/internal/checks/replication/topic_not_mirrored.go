@@ -38,7 +38,7 @@ func findMissingTargetTopic(row flow.GroupPartition) check.Problem {
 	switch {
 	case f.IsNeverReplicatedTopic(row.Topic):
 		p.cause = internalName
-	case f.SourceConnectorDownReason() != "":
+	case row.SourceConnector().SourceConnectorDownReason() != "":
 		p.cause = connectorDown
 	case collidingTopic(row) != "":
 		p.cause = nameCollision
@@ -72,7 +72,7 @@ func collidingTopic(row flow.GroupPartition) string {
 func topicAgeUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
 	f := s.Flow
 	source, exists := s.Row.SourceTopic().Value()
-	if !exists || f.IsNeverReplicatedTopic(s.Topic) || f.SourceConnectorDownReason() != "" {
+	if !exists || f.IsNeverReplicatedTopic(s.Topic) || s.Row.SourceConnector().SourceConnectorDownReason() != "" {
 		return nil
 	}
 	return partitionAgeUnknownReason(f, source, 0)
@@ -117,7 +117,7 @@ func (p missingTargetTopic) Finding() *finding.Finding {
 		fd.Cause = fmt.Sprintf("MirrorMaker 2 treats `%s` as an internal topic because of its name and never "+
 			"replicates it, regardless of `topics`", row.Topic)
 	case connectorDown:
-		fd.Cause = "MirrorSourceConnector is not working: " + f.SourceConnectorDownReason()
+		fd.Cause = "MirrorSourceConnector is not working: " + p.row.SourceConnector().SourceConnectorDownReason()
 	case nameCollision:
 		fd.Cause = fmt.Sprintf("%s refuses to create %s, because it has the topic %s, whose name differs only in . and _",
 			f.Target, row.TargetTopicName, collidingTopic(row))

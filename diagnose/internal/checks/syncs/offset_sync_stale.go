@@ -82,7 +82,7 @@ func recordsWithoutSync(row flow.GroupPartition) (newest snapshot.Sync, n int64,
 	if !ok || f.MsSincePreviousSnapshot() < f.OffsetFlushDeadlineMs() {
 		return newest, 0, nil
 	}
-	if f.SourceConnectorDownReason() != "" || sourceTaskJustStarted(f) {
+	if row.SourceConnector().SourceConnectorDownReason() != "" || sourceTaskJustStarted(f) {
 		return newest, 0, nil
 	}
 	syncs, syncsBefore := row.SyncSummary().OrZero(), before.SyncSummary().OrZero()
