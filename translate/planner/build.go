@@ -28,6 +28,7 @@ func Build(draft *Draft, answers []TranslationResult, tool finding.ToolInfo) *pl
 		Groups:        make([]plan.Group, 0, len(draft.groups)),
 	}
 	p.IsCertified = true
+	draft.discountReturnLag(answers)
 	draft.positions = nil // frees memory for a large plan
 	if draft.sel.Reverse {
 		p.Direction = "reverse"

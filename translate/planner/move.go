@@ -27,6 +27,7 @@ type Move struct {
 	// StaleEpochs has what earlier plans have seen while the groups still ran.
 	StaleEpochs map[CommittedEpoch]bool
 
+	IsConsumersOnly      bool // the producers keep running, so the source logs are always ahead
 	IsProducersOnly      bool // the plan has no group, and only measures the lag of Selection.ExtraTopics
 	StartsAtEnd          bool // a partition without a commit starts after its present records, not before them
 	KeepsTargetOffsets   bool // the operator confirms that the groups have consumed up to their offsets on the target

@@ -97,6 +97,32 @@ func estimateReplicationLag(s *snapshot.Snapshot, ref OffsetSyncsRef, fromEnd, t
 	return anchor.OffsetsBehind(fromEnd, toEnd), true
 }
 
+// discountReturnLag applies to groups that return while their producers keep running. A commit among the records that
+// came from the target is translated against that flow, so all that the target lacks counts as missing. No more records
+// than the return flow's lag are merely on their way.
+func (d *Draft) discountReturnLag(answers []TranslationResult) {
+	if d.sel.Move == nil || !d.sel.Move.IsConsumersOnly {
+		return
+	}
+	for _, g := range d.groups {
+		for _, x := range g.rows {
+			if x.lookupIndex < 0 || x.lookupIndex >= len(answers) {
+				continue
+			}
+			t := &answers[x.lookupIndex]
+			isBeforeReturnFlow := d.positions[x.lookupIndex].Syncs.IsFailback && !x.Syncs.IsFailback
+			if !isBeforeReturnFlow || t.RecordMatch == nil || t.Source == nil {
+				continue
+			}
+			behind, _ := estimateReplicationLag(d.snap, x.Syncs, t.Source.End, x.target.OrZero().End.ValueOr(-1))
+			if found := *t.RecordMatch; max(found.Missing, found.MaxMissing) <= behind {
+				found.Missing, found.MaxMissing = 0, 0
+				t.RecordMatch = &found
+			}
+		}
+	}
+}
+
 func (d *Draft) logEnds(answers []TranslationResult) []plan.LogEnd {
 	out := make([]plan.LogEnd, len(d.partitionEnds))
 	for i, p := range d.partitionEnds {
