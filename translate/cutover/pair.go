@@ -52,15 +52,19 @@ func (p pair) runsOnBothByDesign(group string) bool {
 }
 
 // homeOf returns the alias of the one cluster on which a group belongs, or "".
-func (p pair) homeOf(group string) (alias string) {
-	for _, f := range p.flows { // both give the same answer
+func (p pair) homeOf(group string) string {
+	var aliases []string
+	for _, f := range p.flows {
 		home := f.DeclaredHome(group)
 		if p.isTwoWay && f.ResidenceOf(group) != residence.OnBoth {
 			home = f.ResidenceOf(group)
 		}
-		alias = map[residence.Home]string{residence.OnSource: f.Source, residence.OnTarget: f.Target}[home]
+		aliases = append(aliases, map[residence.Home]string{residence.OnSource: f.Source, residence.OnTarget: f.Target}[home])
 	}
-	return alias
+	if aliases = sortedSet(aliases); len(aliases) != 1 { // the flows differ if one cannot read the group
+		return ""
+	}
+	return aliases[0]
 }
 
 // isActiveActive reports whether records can be produced on either cluster, and reach the other under a name of their own.

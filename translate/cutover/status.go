@@ -113,7 +113,11 @@ func ReadStatus(ctx context.Context, q Request) (*Status, error) {
 		if isListed[w] {
 			continue
 		}
-		h := newHistory(q.Store, waves, mm2.ParseFlowID(w.Flow))
+		id := mm2.ParseFlowID(w.Flow)
+		if id == live.Reversed() { // until a move has written offsets, the history has no direction of its own
+			id = live
+		}
+		h := newHistory(q.Store, waves, id)
 		s.Groups = append(s.Groups, h.recordedStatus()...)
 		for _, w := range h.waves {
 			isListed[w] = true
