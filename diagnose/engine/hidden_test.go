@@ -68,7 +68,8 @@ func TestGroupsOnInternalTopicsAreSkipped(t *testing.T) {
 	}{
 		{"heartbeats", "", "internal topics", 0},
 		{"x.checkpoints.internal", "", "internal topics", 0},
-		{"b.orders", "", "that came from b", 0},
+		{"b.orders", "", "", 1},
+		{"c.b.orders", "", "that came from b", 0},
 		{"heartbeats", "monitor", "", 1},
 		{"__consumer_offsets", "monitor", "internal topics", 0},
 	} {

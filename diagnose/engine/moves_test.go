@@ -271,11 +271,11 @@ func TestReturnFlowIsJudgedByItsRecords(t *testing.T) {
 		changes     []change
 		alarm, says string
 	}{
-		{"no offsets on a", "connect", []change{noOffsetsOnA}, "", noOffsets},
-		{"no offsets on a", "dedicated", []change{noOffsetsOnA}, "", noOffsets},
+		{"no offsets on a", "connect", []change{noOffsetsOnA}, "", noOffsets + "; no standby for idle"},
+		{"no offsets on a", "dedicated", []change{noOffsetsOnA}, "", noOffsets + "; no standby for idle"},
 		{"no opposite flow", "connect", []change{noOffsetsOnA, hasNoOpposite}, "MM2D-208", ""},
 		{"the history has it as the first flow", "connect", []change{isFirstFlow}, "MM2D-208", ""},
-		{"stopped after the failback", "connect", []change{stopped, failedBack}, "", "b->a is stopped"},
+		{"stopped after the failback", "connect", []change{stopped, failedBack}, "", "b->a is stopped; no standby for billing, idle"},
 		{"stopped before the failback", "connect", []change{stopped}, "MM2D-112", ""},
 	} {
 		t.Run(tc.file+", "+tc.name, func(t *testing.T) {

@@ -545,7 +545,9 @@ func TestSummaryText(t *testing.T) {
 	skips := group("ledger", finding.OutcomeSkipsRecords, "would skip 127 records on b")
 	pending := group("fraud", finding.OutcomePending, "has no offset on b yet")
 	resumes := group("billing", finding.OutcomeResumes, "")
-	back := resumes
+	other, alsoPending := resumes, pending
+	other.Group, alsoPending.Group = "search", "mailer"
+	back := other
 	back.Flow = "b->a"
 	for _, tc := range []struct {
 		groups           groups
@@ -555,7 +557,9 @@ func TestSummaryText(t *testing.T) {
 		{nil, "no group was checked, so the outcome of a failover is unknown", "", "no group was checked, so the outcome of a failover is unknown"},
 		{groups{resumes}, "group billing would resume correctly on b", "0 skipped, 10-12 duplicates",
 			"group billing would resume correctly on b: 0 skipped, 10-12 duplicates"},
-		{groups{resumes, resumes}, "all 2 groups would resume correctly on b", "0 skipped, 20-24 duplicates",
+		{groups{other, back}, "group search would resume correctly on each standby", "0 skipped, 20-24 duplicates",
+			"group search would resume correctly on each standby: 0 skipped, 20-24 duplicates"},
+		{groups{resumes, other}, "all 2 groups would resume correctly on b", "0 skipped, 20-24 duplicates",
 			"all 2 groups would resume correctly on b: 0 skipped, 20-24 duplicates"},
 		{groups{resumes, back}, "all 2 groups would resume correctly on their targets", "0 skipped, 20-24 duplicates",
 			"all 2 groups would resume correctly on their targets: 0 skipped, 20-24 duplicates"},
@@ -563,7 +567,7 @@ func TestSummaryText(t *testing.T) {
 			"group ledger would skip 127 records on b"},
 		{groups{pending}, "group fraud is waiting for MirrorMaker 2", "fraud has no offset on b yet",
 			"group fraud has no offset on b yet"},
-		{groups{skips, pending, pending, resumes}, "1 of 4 groups would resume correctly on b (2 waiting for MirrorMaker 2)", "Group ledger would skip 127 records on b",
+		{groups{skips, pending, alsoPending, resumes}, "1 of 4 groups would resume correctly on b (2 waiting for MirrorMaker 2)", "Group ledger would skip 127 records on b",
 			"1 of 4 groups would resume correctly on b (2 waiting for MirrorMaker 2). Group ledger would skip 127 records on b"},
 	} {
 		r := &finding.Report{Groups: tc.groups}

@@ -51,6 +51,9 @@ func summarizeOutcomes(r *finding.Report, budget int64) {
 	worst := groups[0]
 	s.Outcome = worst.Outcome
 	resume := "would resume correctly on " + targetOf(r.Groups)
+	if len(groups) == 1 && targetOf(r.Groups) != targetOf(groups) {
+		resume = "would resume correctly on each standby"
+	}
 	counts := outcome.ResumeCountsText(s.Duplicates, slices.ContainsFunc(r.Groups, func(g finding.GroupOutcome) bool { return g.AssumesRepeats }))
 	switch {
 	case s.ExpectedGroups == 1 && s.ResumingGroups == 1 && worst.Moved:

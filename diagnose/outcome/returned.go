@@ -34,7 +34,7 @@ func decideReturned(r flow.ReturnedPartition) Decision {
 		return d.lacking("target.end", snapshot.OrNotRequested(cmp.Or(origin.Reason(), origin.OrZero().End.Reason())))
 	}
 	bounds := r.Bounds()
-	d = d.decideInOrigin(bounds)
+	d = d.decideInOrigin(r, bounds)
 	if d.Outcome == finding.OutcomeResumes || d.Outcome == finding.OutcomeSkipsRecords || d.Outcome == finding.OutcomeRecordsMissing {
 		return d
 	}
@@ -55,7 +55,7 @@ func (d Decision) lacking(key string, reason *snapshot.UnknownReason) Decision {
 }
 
 // decideInOrigin decides for a consumer that simply starts on the target.
-func (d Decision) decideInOrigin(bounds *flow.OffsetBounds) Decision {
+func (d Decision) decideInOrigin(r flow.ReturnedPartition, bounds *flow.OffsetBounds) Decision {
 	row, origin := d.row, d.row.TargetPartition().OrZero()
 	start, end, offset := origin.Start.OrZero(), origin.End.OrZero(), row.TargetOffset().ValueOr(-1)
 	resume := &finding.ResumePoint{Unreplicated: finding.CountBetween(0, 0), Why: bounds.DescribeEvidence()}
@@ -69,6 +69,13 @@ func (d Decision) decideInOrigin(bounds *flow.OffsetBounds) Decision {
 		return d.with(finding.OutcomeNoOffset, resume)
 	}
 	resume.TargetOffset, resume.Duplicates, resume.Skipped = &offset, bounds.DuplicatesIfResumedAt(offset), bounds.SkippedIfResumedAt(offset)
+	if resume.Skipped.IsZeroCount() {
+		if grade, isAccepted := r.Grade(offset); isAccepted {
+			resume.EvidenceLevel, resume.Assumptions = grade.Level, grade.Assumptions
+		} else {
+			resume.Skipped = finding.CountBetween(0, offset-start)
+		}
+	}
 	switch {
 	case resume.Skipped.Min > 0:
 		return d.with(finding.OutcomeSkipsRecords, resume)

@@ -4,6 +4,9 @@ import (
 	"sort"
 
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
+	"github.com/mm2doctor/mm2doctor/internal/offset/account"
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
+	"github.com/mm2doctor/mm2doctor/internal/offset/ranges"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -21,11 +24,8 @@ func (r ReturnedPartition) Bounds() *OffsetBounds {
 	if opposite := row.Flow.ReverseFlow(); opposite != nil {
 		b.narrowByOppositeSyncs(opposite.ResolveGroupPartition("", row.TargetTopicName, row.Part))
 	}
-	if stored, isStored := row.storedSafeOffset(b.sourceOffset); isStored {
-		b.raiseLow(stored, boundEvidence{what: "a stored proof"})
-	}
-	if row.Flow.Moves.HasReturned(row.Group) && row.WasConsumedOnTarget() {
-		b.raiseLow(row.TargetOffset().OrZero(), boundEvidence{what: "its own commit before its last move"})
+	if earlier, why := r.provedEarlier(); earlier > 0 {
+		b.raiseLow(earlier, why)
 	}
 	b.High = max(b.High, b.Low)
 	b.ProvenHigh = b.High
@@ -35,6 +35,49 @@ func (r ReturnedPartition) Bounds() *OffsetBounds {
 	}
 	b.applyRecordComparison(compared, end)
 	return b
+}
+
+// provedEarlier returns an offset in the origin below which the group is known to have had every record, or 0.
+func (r ReturnedPartition) provedEarlier() (int64, boundEvidence) {
+	row := r.Row
+	stored, _ := row.storedSafeOffset(row.SourceOffset().OrZero())
+	if left := row.TargetOffset().OrZero(); left > stored && row.Flow.Moves.HasReturned(row.Group) && row.WasConsumedOnTarget() {
+		return left, boundEvidence{what: "its own commit before its last move"}
+	}
+	return stored, boundEvidence{what: "a stored proof"}
+}
+
+// Grade asks the checker about an offset that skips nothing by the Bounds.
+func (r ReturnedPartition) Grade(offset int64) (_ proof.Grade, isAccepted bool) {
+	row, commit := r.Row, r.Row.SourceOffset().OrZero()
+	if c := row.RecordComparison(); c != nil && c.TargetOffset != nil && c.SourceOffset == commit && offset <= *c.TargetOffset {
+		return gradeOfComparison(c), true
+	}
+	proposal := account.Proposal{Commit: commit, Offset: offset, IsLocated: true}
+	if earlier, _ := r.provedEarlier(); offset <= earlier {
+		proposal.Before = proof.Stored{Commit: commit, Offset: offset, Grade: proof.Grade{Level: proof.Bounded}}
+	}
+	safe := returnAccountCache.PerPartition(row, returnAccount).Settle(proposal).Safe.AsLowerBound()
+	return safe.Grade(), safe.Value() == offset
+}
+
+var returnAccountCache Cache[*account.Account]
+
+// returnAccount describes the two logs as those of a failback.
+func returnAccount(row GroupPartition) *account.Account {
+	replica, _ := logRange(row.SourcePartition())
+	origin, _ := logRange(row.TargetPartition())
+	var logs account.Partitions
+	if opposite := row.Flow.ReverseFlow(); opposite != nil {
+		forward := opposite.ResolveGroupPartition("", row.TargetTopicName, row.Part)
+		syncs := CurrentSyncs(forward.SyncSummary().OrZero(), ranges.LogEnds{Source: origin.End, Target: replica.End})
+		logs = forward.describeLogs(origin, replica, syncs)
+	}
+	for i, sync := range logs.Syncs {
+		logs.Syncs[i] = proof.OffsetPair{Source: sync.Target, Target: sync.Source}
+	}
+	logs.Source, logs.Target, logs.IsFailback = account.Log{Range: replica}, account.Log{Range: origin}, true
+	return account.FromSyncs(logs)
 }
 
 // narrowByOppositeSyncs reads the offset syncs of the origin from downstream to upstream.

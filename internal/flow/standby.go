@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
@@ -21,7 +22,9 @@ func (f *Flow) leadsHome(group string) bool {
 	}
 	rows := f.sourceRowsOf(group)
 	isSynced := len(rows) > 0 && f.IsGroupOffsetSyncOn() != tristate.No && !f.GroupFilterDecision(group).IsExcluded()
-	return !isSynced || f.DeclaredHome(group) == residence.OnTarget || f.readsTopicOfTarget(group)
+	// With one name on both clusters, the opposite flow judges only the topics that it replicates.
+	isHandedOver := !isSynced && f.EffectiveReplicationPolicy().Kind == mm2.PolicyDefault
+	return isHandedOver || f.DeclaredHome(group) == residence.OnTarget || f.readsTopicOfTarget(group)
 }
 
 // readsTopicOfTarget reports whether the group has an offset on the target in a topic that the opposite flow replicates.

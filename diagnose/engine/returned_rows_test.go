@@ -1,0 +1,50 @@
+package engine
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/mm2doctor/mm2doctor/fixtures/flows"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+)
+
+// In this snapshot, app-00 runs on a, and is at offset 480 of b.orders, whose offsets equal those of orders on b.
+func TestOutcomeInTopicFromTarget(t *testing.T) {
+	const noOffset, noState = -1, -1
+	for name, tc := range map[string]struct {
+		onStandby, stateAgeMs int64
+		outcome               finding.FailoverOutcome
+		needsCutover          bool
+	}{
+		"exact":                 {480, noState, finding.OutcomeResumes, false},
+		"one too high":          {481, noState, finding.OutcomeSkipsRecords, false},
+		"too high, fresh state": {481, 1000, finding.OutcomeSkipsRecords, false},
+		"missing":               {noOffset, noState, finding.OutcomeNoOffset, false},
+		"missing, fresh state":  {noOffset, 1000, finding.OutcomeResumes, true},
+		"missing, old state":    {noOffset, flow.FreshStateMs + 1, finding.OutcomeNoOffset, false},
+	} {
+		s := flows.ReadSnapshot(t, "fixtures/codes/MM2D-310/near.json")
+		for _, g := range s.Clusters[clusterB].Groups.OrZero() {
+			for i, o := range g.Offsets.OrZero() {
+				if o.Topic == "orders" {
+					g.Offsets.OrZero()[i].Offset = tc.onStandby
+				}
+			}
+		}
+		if f := &s.Flows[0]; tc.stateAgeMs != noState {
+			f.StateWrittenAt = s.TakenAt - tc.stateAgeMs
+			f.SavedOffsets = []snapshot.SavedOffset{{Group: "app-00", Topic: "b.orders", SourceOffset: 480, TargetOffset: 480,
+				IsExact: true, EvidenceLevel: "proved", Time: f.StateWrittenAt}}
+		}
+		r, _ := Run(s, Options{})
+		isHealthy, namesCutover := r.Summary.Verdict == finding.VerdictHealthy, strings.Contains(r.Summary.Headline, "through cutover")
+		if r.Summary.Outcome != tc.outcome || isHealthy != (tc.outcome == finding.OutcomeResumes) || namesCutover != tc.needsCutover {
+			t.Errorf("%s: %s, %s: %s", name, r.Summary.Verdict, r.Summary.Outcome, r.Summary.Text)
+		}
+		if len(r.Groups) != 1 || r.Groups[0].Partitions != 4 {
+			t.Errorf("%s: want one group with four partitions, got %+v", name, r.Groups)
+		}
+	}
+}
