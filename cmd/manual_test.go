@@ -35,6 +35,8 @@ var setupCommands = map[string][]string{
 	"translate.md": {"mm2doctor translate mm2.properties --state-out positions.json", "mm2doctor capture snapshot.json mm2.properties"},
 	"snapshot.md":  {"mm2doctor capture snapshot.json mm2.properties"},
 	"security.md":  {"mkdir secrets"},
+
+	"active-active.md": {"mm2doctor translate mm2.properties --state-out state.json"},
 }
 
 // nonZeroExits maps a substring of a command to its exit code, for commands that do not exit with 0 on healthy clusters.
