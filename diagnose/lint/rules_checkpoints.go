@@ -1,9 +1,8 @@
 package lint
 
 import (
-	"strings"
-
 	"fmt"
+	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"

@@ -42,6 +42,9 @@ func (f *Follower) isLeftToReset(c plan.Caveat) bool {
 	}
 	return slices.ContainsFunc(c.Subjects, func(s plan.CaveatSubject) bool {
 		g := f.groups[s.Group]
+		if g == nil {
+			return true
+		}
 		_, hasLogStart := g.logStarts[kafka.TopicPartition{Topic: s.Topic}]
 		if c.Kind == plan.CaveatUncommittedPartitions {
 			hasLogStart = len(g.logStarts) > 0
