@@ -264,3 +264,10 @@ func TestConsumedRecordsNeedNoLookAtTheLaterLog(t *testing.T) {
 		t.Errorf("%v allocations", n)
 	}
 }
+
+func TestNothingIsPairedBeyondTheSourceLog(t *testing.T) {
+	start := OffsetPair{3, 1}
+	if steps, end := checkerFor("??", "???").pairInStep(start, 3); len(steps) > 0 || end != start {
+		t.Errorf("paired %+v up to %v", steps, end)
+	}
+}
