@@ -567,7 +567,8 @@ func TestSummaryText(t *testing.T) {
 			"group ledger would skip 127 records on b"},
 		{groups{pending}, "group fraud is waiting for MirrorMaker 2", "fraud has no offset on b yet",
 			"group fraud has no offset on b yet"},
-		{groups{skips, pending, alsoPending, resumes}, "1 of 4 groups would resume correctly on b (2 waiting for MirrorMaker 2)", "Group ledger would skip 127 records on b",
+		{groups{skips, pending, alsoPending, resumes}, "1 of 4 groups would resume correctly on b (2 waiting for MirrorMaker 2)",
+			"Group ledger would skip 127 records on b",
 			"1 of 4 groups would resume correctly on b (2 waiting for MirrorMaker 2). Group ledger would skip 127 records on b"},
 	} {
 		r := &finding.Report{Groups: tc.groups}

@@ -79,7 +79,8 @@ func (p unprotectedOffsets) Fixes(check.MergedFinding) []repair.Fix {
 		text := "Rewind the group on " + f.Target + " with mm2doctor translate. You can undo the rewind."
 		return repair.KafkaFix(text, 0, repair.SetExactOffsetsSteps(f, []flow.GroupPartition{row}, "--allow-rewind")...)
 	case finding.OutcomeRecordsMissing:
-		text := fmt.Sprintf("Let the group catch up in %s before a failover, and keep %s on %s as long as its replica.", row.Topic, row.TargetTopicName, f.Target)
+		text := fmt.Sprintf("Let the group catch up in %s before a failover, and keep %s on %s as long as its replica.",
+			row.Topic, row.TargetTopicName, f.Target)
 		return repair.KafkaFix(text, 0, repair.ManualStep{Text: "see its lag", Command: repair.DescribeGroupCommand(f.Src, row.Group).Command})
 	}
 	args := repair.MM2DoctorInputArgs(f) + " --state-out " + finding.ShellQuote(cmp.Or(f.Model.StateFile, "state.json"))
