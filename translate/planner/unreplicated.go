@@ -98,8 +98,8 @@ func estimateReplicationLag(s *snapshot.Snapshot, ref OffsetSyncsRef, fromEnd, t
 }
 
 // discountReturnLag applies to groups that return while their producers keep running. A commit among the records that
-// came from the target is translated against that flow, so all that the target lacks counts as missing. No more records
-// than the return flow's lag are merely on their way.
+// came from the target is translated against that flow, so all that the target lacks counts as missing. Records that the
+// return flow has not reached yet are only pending.
 func (d *Draft) discountReturnLag(answers []TranslationResult) {
 	if d.sel.Move == nil || !d.sel.Move.IsConsumersOnly {
 		return
@@ -115,12 +115,17 @@ func (d *Draft) discountReturnLag(answers []TranslationResult) {
 				continue
 			}
 			behind, _ := estimateReplicationLag(d.snap, x.Syncs, t.Source.End, x.target.OrZero().End.ValueOr(-1))
-			if found := *t.RecordMatch; max(found.Missing, found.MaxMissing) <= behind {
-				found.Missing, found.MaxMissing = 0, 0
-				t.RecordMatch = &found
-			}
+			t.RecordMatch = withoutPending(*t.RecordMatch, t.Source.End, behind)
 		}
 	}
+}
+
+// withoutPending drops the count of missing records if all of them lie within the lag at the end of the source log.
+func withoutPending(found search.Translation, sourceEnd, lag int64) *search.Translation {
+	if found.FirstMissing >= sourceEnd-lag && found.MaxMissing <= lag {
+		found.Missing, found.MaxMissing = 0, 0
+	}
+	return &found
 }
 
 func (d *Draft) logEnds(answers []TranslationResult) []plan.LogEnd {

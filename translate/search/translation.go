@@ -65,6 +65,8 @@ type Translation struct {
 	// Missing counts unconsumed records that the target lacks although it has later ones. In a range that the source has deleted, it counts
 	// one record per offset.
 	Missing int64
+	// FirstMissing is, in a failback, the offset of the first of those records on the cluster that the group leaves.
+	FirstMissing int64
 	// MaxMissing is Missing plus an estimate, from offset syncs, of the records missing beyond the compared ranges.
 	MaxMissing int64
 	// IsOverBudget is set if a larger read budget might give a more exact result.
@@ -96,7 +98,8 @@ func (l *Locator) forwardTranslation(committed int64, r align.Result, c *align.C
 // reverseTranslation builds the translation for a failback from r, the result of TranslateOffsetBack.
 func (l *Locator) reverseTranslation(r align.Result) Translation {
 	a := l.newTranslation(r)
-	switch a.Missing = r.TargetOnly; {
+	a.Missing, a.FirstMissing = r.TargetOnly, r.FirstTargetOnly
+	switch {
 	case r.IsLowerBound():
 		return unverified(l.source.Bounds(), "the records at the committed offset could not be matched")
 	case r.Unreplicated > 0:

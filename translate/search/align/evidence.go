@@ -95,6 +95,8 @@ type Result struct {
 	BeforeTargetStart int64
 	// TargetOnly counts, in a failback, the records of other producers from the committed offset on.
 	TargetOnly int64
+	// FirstTargetOnly is the target offset of the first of them.
+	FirstTargetOnly int64
 	// TimestampToLookUp, unless negative, is a timestamp for the caller to look up on the target with ListOffsets. Translating again with
 	// the result in EvidenceOutsideRange may prove more.
 	TimestampToLookUp int64

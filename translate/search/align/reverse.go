@@ -75,9 +75,10 @@ func (a *alignment) verifyReverse(committed int64, outside EvidenceOutsideRange)
 		r.MaxDuplicates = int64(firstFrom(a.source, r.High) - firstFrom(a.source, offset))
 	}
 	r.HasDuplicates = r.MaxDuplicates > 0 && (a.highestSync(0, committed) >= offset || j < len(a.target) && a.hasSurplus(a.classOf[j]))
-	for _, o := range a.origins[j:] {
-		if o.isTargetOnly {
+	for n := len(a.origins) - 1; n >= j; n-- {
+		if a.origins[n].isTargetOnly {
 			r.TargetOnly++
+			r.FirstTargetOnly = a.target[n].Offset
 		}
 	}
 	for n := len(a.origins) - 1; next == unknownOrigin && n >= 0 && a.origins[n].isTargetOnly; n-- {
