@@ -3,6 +3,7 @@ package outcome
 import (
 	"cmp"
 	"fmt"
+	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
@@ -39,6 +40,11 @@ func decideReturned(r flow.ReturnedPartition) Decision {
 		return d
 	}
 	if resume := resumeThroughCutover(r, bounds); resume != nil {
+		if suspect := resume.Assumptions & proof.Suspect; suspect != 0 {
+			why := "the offset in the state file is safe only if " + strings.Join(suspect.Descriptions(), ", and ")
+			d.Assessment = unknownAt(finding.StageAccuracy, "exact", snapshot.Undetermined(why))
+			return d.with(finding.OutcomeUnknown, &finding.ResumePoint{Why: why})
+		}
 		d.Assessment = okAt(finding.StageNone, "the state file has its offset")
 		return d.with(finding.OutcomeResumes, resume)
 	}
@@ -76,6 +82,13 @@ func (d Decision) decideInOrigin(r flow.ReturnedPartition, bounds *flow.OffsetBo
 			resume.Skipped = finding.CountBetween(0, offset-start)
 		}
 	}
+	isOpen := resume.Skipped.Min == 0 && !resume.Skipped.IsZeroCount()
+	if saved := r.Saved(); isOpen && saved != nil && saved.SourceOffset <= row.SourceOffset().OrZero() && offset <= saved.TargetOffset {
+		if grade := gradeOfSaved(saved); grade.Assumptions&proof.Suspect == 0 {
+			resume.Skipped, resume.Why = finding.CountBetween(0, 0), "the state file"
+			resume.EvidenceLevel, resume.Assumptions = grade.Level, grade.Assumptions
+		}
+	}
 	switch {
 	case resume.Skipped.Min > 0:
 		return d.with(finding.OutcomeSkipsRecords, resume)
@@ -105,13 +118,15 @@ func resumeThroughCutover(r flow.ReturnedPartition, bounds *flow.OffsetBounds) *
 	if saved == nil {
 		return nil
 	}
+	grade := gradeOfSaved(saved)
 	resume := &finding.ResumePoint{
 		NeedsCutover:  true,
 		TargetOffset:  new(saved.TargetOffset),
 		Duplicates:    bounds.DuplicatesIfResumedAt(saved.TargetOffset),
 		Skipped:       finding.CountBetween(0, 0),
 		Unreplicated:  finding.CountBetween(0, 0),
-		EvidenceLevel: proof.Level(saved.EvidenceLevel),
+		EvidenceLevel: grade.Level,
+		Assumptions:   grade.Assumptions,
 		Why:           "the state file",
 	}
 	if saved.IsExact {
@@ -119,10 +134,17 @@ func resumeThroughCutover(r flow.ReturnedPartition, bounds *flow.OffsetBounds) *
 		resume.Duplicates = finding.CountBetween(min(resume.Duplicates.Min, consumedSince), consumedSince)
 	}
 	isTooLow := !saved.IsExact && !resume.Duplicates.IsAtMost(r.Row.Flow.Model.MaxDuplicates())
-	if err := resume.Assumptions.UnmarshalText([]byte(saved.Assumptions)); err != nil || isTooLow {
+	isRefuted := saved.SourceOffset <= r.Row.SourceOffset().OrZero() && bounds.SkippedIfResumedAt(saved.TargetOffset).Min > 0
+	if isTooLow || isRefuted {
 		return nil
 	}
 	return resume
+}
+
+func gradeOfSaved(saved *snapshot.SavedOffset) proof.Grade {
+	grade := proof.Grade{Level: proof.Level(saved.EvidenceLevel)}
+	_ = grade.Assumptions.UnmarshalText([]byte(saved.Assumptions)) // it accepts every text
+	return grade
 }
 
 func isNewCommit(row flow.GroupPartition) bool {
