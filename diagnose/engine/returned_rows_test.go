@@ -11,6 +11,18 @@ import (
 )
 
 // In this snapshot, app-00 runs on a, and is at offset 480 of b.orders, whose offsets equal those of orders on b.
+func withStandbyOffset(t *testing.T, offset int64) *snapshot.Snapshot {
+	s := flows.ReadSnapshot(t, "fixtures/codes/MM2D-310/near.json")
+	for _, g := range s.Clusters[clusterB].Groups.OrZero() {
+		for i, o := range g.Offsets.OrZero() {
+			if o.Topic == "orders" {
+				g.Offsets.OrZero()[i].Offset = offset
+			}
+		}
+	}
+	return s
+}
+
 func TestOutcomeInTopicFromTarget(t *testing.T) {
 	const noOffset, noState = -1, -1
 	for name, tc := range map[string]struct {
@@ -25,14 +37,7 @@ func TestOutcomeInTopicFromTarget(t *testing.T) {
 		"missing, fresh state":  {noOffset, 1000, finding.OutcomeResumes, true},
 		"missing, old state":    {noOffset, flow.FreshStateMs + 1, finding.OutcomeNoOffset, false},
 	} {
-		s := flows.ReadSnapshot(t, "fixtures/codes/MM2D-310/near.json")
-		for _, g := range s.Clusters[clusterB].Groups.OrZero() {
-			for i, o := range g.Offsets.OrZero() {
-				if o.Topic == "orders" {
-					g.Offsets.OrZero()[i].Offset = tc.onStandby
-				}
-			}
-		}
+		s := withStandbyOffset(t, tc.onStandby)
 		if f := &s.Flows[0]; tc.stateAgeMs != noState {
 			f.StateWrittenAt = s.TakenAt - tc.stateAgeMs
 			f.SavedOffsets = []snapshot.SavedOffset{{Group: "app-00", Topic: "b.orders", SourceOffset: 480, TargetOffset: 480,
@@ -45,6 +50,31 @@ func TestOutcomeInTopicFromTarget(t *testing.T) {
 		}
 		if len(r.Groups) != 1 || r.Groups[0].Partitions != 4 {
 			t.Errorf("%s: want one group with four partitions, got %+v", name, r.Groups)
+		}
+	}
+}
+
+func TestWhatDoesNotVouchForAStandbyOffset(t *testing.T) {
+	for name, tc := range map[string]struct {
+		onStandby, saved int64
+		assumptions      string
+		outcome          finding.FailoverOutcome
+	}{
+		"a quiet assumption":   {-1, 480, "origins-deleted", finding.OutcomeResumes},
+		"a suspect assumption": {-1, 480, "unknown-producer", finding.OutcomeUnknown},
+		"a refuted offset":     {-1, 481, "origins-deleted", finding.OutcomeNoOffset},
+		"a drill after a move": {490, 480, "origins-deleted", finding.OutcomeSkipsRecords},
+	} {
+		s := withStandbyOffset(t, tc.onStandby)
+		if tc.onStandby >= 0 {
+			s.Clusters[clusterB].Groups.OrZero()[0].ProtocolType = "consumer"
+		}
+		f := &s.Flows[0]
+		f.StateWrittenAt, f.Moves = s.TakenAt, &snapshot.RecordedMoves{Returned: []string{"app-00"}}
+		f.SavedOffsets = []snapshot.SavedOffset{{Group: "app-00", Topic: "b.orders", SourceOffset: 480, TargetOffset: tc.saved,
+			IsExact: true, EvidenceLevel: "assumed", Assumptions: tc.assumptions, Time: s.TakenAt}}
+		if r, _ := Run(s, Options{}); r.Summary.Outcome != tc.outcome {
+			t.Errorf("%s: %s, want %s: %s", name, r.Summary.Outcome, tc.outcome, r.Summary.Text)
 		}
 	}
 }

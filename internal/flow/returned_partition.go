@@ -24,8 +24,8 @@ func (r ReturnedPartition) Bounds() *OffsetBounds {
 	if opposite := row.Flow.ReverseFlow(); opposite != nil {
 		b.narrowByOppositeSyncs(opposite.ResolveGroupPartition("", row.TargetTopicName, row.Part))
 	}
-	if earlier, why := r.provedEarlier(); earlier > 0 {
-		b.raiseLow(earlier, why)
+	if stored, _ := row.storedSafeOffset(b.sourceOffset); stored > 0 {
+		b.raiseLow(stored, boundEvidence{what: "a stored proof"})
 	}
 	b.High = max(b.High, b.Low)
 	b.ProvenHigh = b.High
@@ -37,15 +37,6 @@ func (r ReturnedPartition) Bounds() *OffsetBounds {
 	return b
 }
 
-// provedEarlier returns an offset in the origin below which the group is known to have had every record, or 0.
-func (r ReturnedPartition) provedEarlier() (int64, boundEvidence) {
-	row := r.Row
-	stored, _ := row.storedSafeOffset(row.SourceOffset().OrZero())
-	if left := row.TargetOffset().OrZero(); left > stored && row.Flow.Moves.HasReturned(row.Group) && row.WasConsumedOnTarget() {
-		return left, boundEvidence{what: "its own commit before its last move"}
-	}
-	return stored, boundEvidence{what: "a stored proof"}
-}
 
 // Grade asks the checker about an offset that skips nothing by the Bounds.
 func (r ReturnedPartition) Grade(offset int64) (_ proof.Grade, isAccepted bool) {
@@ -54,7 +45,7 @@ func (r ReturnedPartition) Grade(offset int64) (_ proof.Grade, isAccepted bool) 
 		return gradeOfComparison(c), true
 	}
 	proposal := account.Proposal{Commit: commit, Offset: offset, IsLocated: true}
-	if earlier, _ := r.provedEarlier(); offset <= earlier {
+	if stored, _ := row.storedSafeOffset(commit); offset <= stored {
 		proposal.Before = proof.Stored{Commit: commit, Offset: offset, Grade: proof.Grade{Level: proof.Bounded}}
 	}
 	safe := returnAccountCache.PerPartition(row, returnAccount).Settle(proposal).Safe.AsLowerBound()

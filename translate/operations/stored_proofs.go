@@ -87,6 +87,9 @@ func headOfRegularFile(path string) []byte {
 
 // AddStoredProofs gives each flow of snap the proofs, obstacles and saved offsets in the files that still hold.
 func AddStoredProofs(ctx context.Context, s *session.Session, snap *snapshot.Snapshot, files []*ProofFile) error {
+	if len(files) == 0 {
+		return nil // a stored snapshot keeps its own
+	}
 	for _, file := range files {
 		if err := file.refresh(); err != nil && file.IsOptional {
 			file.storedEvidence, file.read = storedEvidence{}, nil

@@ -70,16 +70,16 @@ func (o *Options) addStoredFacts(ctx context.Context, s *session.Session, snap *
 	if o.waves == nil && !o.fromFile { // today's history says nothing about a stored snapshot
 		o.waves = defaultWaveDirectory()
 	}
-	files := o.proofFiles
-	if o.waves != nil {
-		waves, err := o.waves.addMoves(snap, o.Streams.Err)
-		if err != nil {
-			return err
-		}
-		files = slices.Concat(files, o.waves.proofFiles(waves))
+	if o.waves == nil {
+		return operations.AddStoredProofs(ctx, s, snap, o.proofFiles)
 	}
-	if len(files) == 0 {
-		return nil
+	waves, err := o.waves.addMoves(snap, o.Streams.Err)
+	if err != nil {
+		return err
 	}
-	return operations.AddStoredProofs(ctx, s, snap, files)
+	if err := operations.AddStoredProofs(ctx, s, snap, slices.Concat(o.proofFiles, o.waves.proofFiles(waves))); err != nil {
+		return err
+	}
+	o.waves.store.AddDepartures(snap, waves)
+	return nil
 }

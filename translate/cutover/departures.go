@@ -1,0 +1,45 @@
+package cutover
+
+import (
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+)
+
+// AddDepartures follows AddMoves. A group has consumed all records below the offsets at which it left a cluster, so these
+// are added as proofs for its way back. Its present commits there prove nothing, since a drill may have made them.
+func (s Store) AddDepartures(snap *snapshot.Snapshot, waves []*Wave) {
+	for i, f := range flow.NewModel(snap).Flows {
+		if f.Moves == nil {
+			continue
+		}
+		h := newHistory(s, waves, mm2.FlowID{Source: f.Source, Target: f.Target})
+		for _, group := range f.Moves.Returned {
+			snap.Flows[i].StoredProofs = append(snap.Flows[i].StoredProofs, h.departuresFromTarget(f, group)...)
+		}
+	}
+}
+
+func (h *history) departuresFromTarget(f *flow.Flow, group string) (proofs []snapshot.StoredProof) {
+	last, hasMoved := h.lastArrival(group)
+	if !hasMoved || h.planOf(last).groups[group] == nil {
+		return nil
+	}
+	planned := h.planOf(last).groups[group]
+	stay := stayBefore(last, planned)
+	for _, row := range planned.Rows {
+		left, wasObserved := stay.Departure[kafka.TopicPartition{Topic: row.Topic, Partition: row.Partition}]
+		isSameTopic := left.TopicID != "" && left.TopicID == f.Dst.TopicID(row.Topic)
+		if wasObserved && isSameTopic && row.TargetOffset != nil && f.IsReplicatedFromTarget(row.TargetTopic) {
+			proofs = append(proofs, snapshot.StoredProof{
+				Group:        group,
+				Topic:        row.TargetTopic,
+				Partition:    row.Partition,
+				SourceOffset: *row.TargetOffset,
+				SafeOffset:   left.Offset,
+			})
+		}
+	}
+	return proofs
+}
