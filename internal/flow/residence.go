@@ -60,6 +60,17 @@ func (f *Flow) DeclaredHome(group string) residence.Home {
 	return residence.HomeOn(slices.Contains(clusters, f.Source), slices.Contains(clusters, f.Target))
 }
 
+// AssignedHome returns where the history or a declaration places the group, wherever it runs at the moment. Unlike
+// ResidenceOf, it does not change during a drill.
+func (f *Flow) AssignedHome(group string) residence.Home {
+	return residence.HomeOf(residence.Group{
+		Declared:           f.DeclaredHome(group),
+		IsRecordedOnSource: f.Moves.HasReturned(group),
+		IsRecordedOnTarget: f.isRecordedOnTarget(group),
+		HasOffsetsOnTarget: true,
+	})
+}
+
 // sourceRowsOf returns the partitions in which a group has an offset on the source, whatever the filters say. It omits
 // internal topics, and those that came from the target.
 func (f *Flow) sourceRowsOf(group string) (rows []GroupPartition) {
@@ -188,7 +199,7 @@ func (f *Flow) DepartedGroups() (ids []string) {
 	for _, g := range f.Src.Groups().OrZero() {
 		hasLeft := f.HasFinishedMove(g.ID)
 		if f.leadsHome(g.ID) {
-			hasLeft = f.Src.hasConsumed(g.ID) || f.isRecordedOnTarget(g.ID)
+			hasLeft = f.Src.GroupHasConsumed(g.ID) || f.isRecordedOnTarget(g.ID)
 		}
 		if hasLeft && f.IsGroupSelected(g.ID) && f.hasReplicatedFor(g.ID) {
 			ids = append(ids, g.ID)

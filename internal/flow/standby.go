@@ -17,7 +17,7 @@ func (f *Flow) leadsHome(group string) bool {
 	if !f.IsTwoWay() || f.ResidenceOf(group) != residence.OnTarget {
 		return false
 	}
-	if f.Src.hasConsumed(group) && f.DeclaredHome(group) != residence.OnTarget && f.ignoresRemoteTopic(group) {
+	if f.Src.GroupHasConsumed(group) && f.DeclaredHome(group) != residence.OnTarget && f.ignoresRemoteTopic(group) {
 		return false
 	}
 	rows := f.sourceRowsOf(group)
@@ -48,7 +48,7 @@ func (f *Flow) mayFailOverToOrigin(group string) bool {
 		return home == residence.OnSource
 	}
 	// The opposite flow's group offset sync commits only in the topics that came from the target.
-	return f.Src.hasConsumed(group) || len(f.sourceRowsOf(group)) > 0
+	return f.Src.GroupHasConsumed(group) || len(f.sourceRowsOf(group)) > 0
 }
 
 // HasUnclearHome reports whether a stopped group has run on both clusters of an active/active pair, and nothing shows
@@ -58,7 +58,7 @@ func (f *Flow) HasUnclearHome(group string) bool {
 		return false
 	}
 	isStopped := LookupGroup(f.Src, group).OrZero().State.Known() && LookupGroup(f.Dst, group).OrZero().State.Known()
-	hasRunOnBoth := f.Src.hasConsumed(group) && f.Dst.hasConsumed(group)
+	hasRunOnBoth := f.Src.GroupHasConsumed(group) && f.Dst.GroupHasConsumed(group)
 	return isStopped && hasRunOnBoth && len(f.PartitionsOfGroup(group)) > 0 && f.readsTopicOfTarget(group)
 }
 

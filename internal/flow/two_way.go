@@ -27,7 +27,7 @@ func (f *Flow) tracesInTwoWayPair(group string) residence.Traces {
 	if LookupGroup(f.Src, group).Unknown() || LookupGroup(f.Dst, group).Unknown() {
 		return residence.Traces{}
 	}
-	traces := residence.Traces{PointToSource: f.Src.hasConsumed(group), PointToTarget: f.Dst.hasConsumed(group)}
+	traces := residence.Traces{PointToSource: f.Src.GroupHasConsumed(group), PointToTarget: f.Dst.GroupHasConsumed(group)}
 	if traces.PointToSource && traces.PointToTarget {
 		// An operator excludes a group from the flow that leads to its home.
 		opposite := f.ReverseFlow()
@@ -36,8 +36,8 @@ func (f *Flow) tracesInTwoWayPair(group string) residence.Traces {
 	return traces
 }
 
-// hasConsumed reports whether the group's own consumers have run on the cluster.
-func (c *Cluster) hasConsumed(group string) bool {
+// GroupHasConsumed reports whether the group's own consumers have run on the cluster.
+func (c *Cluster) GroupHasConsumed(group string) bool {
 	g := LookupGroup(c, group).OrZero()
 	return c.GroupHasRun(group) || slices.ContainsFunc(g.Offsets.OrZero(), func(o snapshot.CommittedOffset) bool { return isOfConsumer(&g, o) })
 }

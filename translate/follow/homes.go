@@ -131,17 +131,9 @@ func describeActivity(protocol string, isRunning bool) wire.GroupDescription {
 }
 
 func (g *group) roleIn(v *flow.Flow, now time.Time) role {
-	home := v.ResidenceOf(g.id)
-	// The home that it will have again when it stops. Running elsewhere may be a drill, whose progress must not count.
-	assigned := residence.HomeOf(residence.Group{
-		Declared:           v.DeclaredHome(g.id),
-		IsRecordedOnSource: v.Moves.HasReturned(g.id),
-		IsRecordedOnTarget: v.Moves.IsOnTarget(g.id),
-		HasOffsetsOnTarget: true,
-	})
+	home, assigned := v.ResidenceOf(g.id), v.AssignedHome(g.id)
 	runsOnSource, _ := g.whereRuns(now)
-	hasRunOnSource := g.protocol != "" || slices.ContainsFunc(g.source, g.isConsumerCommit)
-	hasRunOnTarget := g.targetInfo.ProtocolType != "" || slices.ContainsFunc(g.target, g.isConsumerCommit)
+	hasRunOnSource, hasRunOnTarget := v.Src.GroupHasConsumed(g.id), v.Dst.GroupHasConsumed(g.id)
 	awaitsFirstStart := v.Moves.HasReturned(g.id) && hasRunOnTarget && !hasRunOnSource
 	switch {
 	case assigned == residence.OnTarget && runsOnSource:
