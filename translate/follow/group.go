@@ -48,10 +48,9 @@ type group struct {
 	hasFailedOver bool
 
 	// These are used only in a two-way flow.
-	role        role
-	onSource    sourceActivity
-	ranOnBothAt time.Time
-	logStarts   map[kafka.TopicPartition]int64 // of the target partitions for which the group has no commit on the source
+	role      role
+	onSource  sourceActivity
+	logStarts map[kafka.TopicPartition]int64 // of the target partitions for which the group has no commit on the source
 
 	isDue              bool
 	retryAt, recheckAt time.Time

@@ -20,12 +20,8 @@ import (
 // Where each cluster is the other's standby, a group has offsets on both. This file decides which of them are written.
 // All are translated and saved, since a failover may take any group.
 
-const (
-	// standalonePeriod is how long a consumer that uses assign() counts as running after a commit.
-	standalonePeriod = 30 * time.Second
-	// restartPeriod is how long a group that ran on both clusters may be stopped on one, without counting as moved.
-	restartPeriod = 5 * time.Minute
-)
+// standalonePeriod is how long a consumer that uses assign() counts as running after a commit.
+const standalonePeriod = 30 * time.Second
 
 // role is what a flow does with a group.
 type role int
@@ -84,14 +80,10 @@ func (f *Follower) assignRoles(now time.Time) (notes []GroupStatus) {
 	groups := slices.DeleteFunc(slices.Clone(f.sortedGroups()), func(g *group) bool { return !g.wasReadAt(now) || g.targetID != g.id })
 	f.pair = f.viewOfPair(groups, now)
 	for _, g := range groups {
-		onSource, onTarget := g.whereRuns(now)
-		if onSource && onTarget {
-			g.ranOnBothAt = now
-		}
 		before := g.role
 		g.role = g.roleIn(f.pair, now)
 		g.isDue = g.isDue || g.role != before
-		if g.onSource.hasMembers && !onTarget && g.role == followed {
+		if g.onSource.hasMembers && !g.targetInfo.State.Active() && g.role == followed {
 			g.hasFailedOver = false // it has come from the target
 		}
 		if g.role == runsOnBoth && before != runsOnBoth && len(g.source) > 0 {
@@ -130,6 +122,8 @@ func describeActivity(protocol string, isRunning bool) wire.GroupDescription {
 	return d
 }
 
+// roleIn allows a write to a cluster on which the group's consumers have run only if the history or a declaration places
+// it on the other. A drill looks like a move, and with the drill's progress the group would skip records at home.
 func (g *group) roleIn(v *flow.Flow, now time.Time) role {
 	home, assigned := v.ResidenceOf(g.id), v.AssignedHome(g.id)
 	runsOnSource, _ := g.whereRuns(now)
@@ -142,14 +136,14 @@ func (g *group) roleIn(v *flow.Flow, now time.Time) role {
 		return standbyOnSource
 	case assigned == residence.OnSource:
 		return followed // while it runs on the target, it is reported as in use
-	case home == residence.OnBoth, now.Sub(g.ranOnBothAt) < restartPeriod:
+	case home == residence.OnBoth:
 		return runsOnBoth
-	case home == residence.OnSource:
-		return followed
 	case home == residence.OnTarget:
 		return standbyOnSource
 	case hasRunOnTarget:
 		return homeUnknown
+	case home == residence.OnSource:
+		return followed
 	}
 	return g.roleWithoutConsumers(v)
 }
@@ -181,6 +175,9 @@ func (f *Follower) unwrittenStatus(g *group) GroupStatus {
 		return GroupStatus{State: StateRefused, Reason: because, Fix: "if it has moved, " + declareHomeHint}
 	case homeUnknown:
 		because := fmt.Sprintf("nothing shows whether it lives on %s or on %s, so it is left unchanged", v.Source, v.Target)
+		if v.Src.GroupHasConsumed(g.id) && v.Dst.GroupHasConsumed(g.id) {
+			because = fmt.Sprintf("it has run on both %s and %s, and a drill looks like a move, so it is left unchanged", v.Source, v.Target)
+		}
 		return GroupStatus{StateRefused, codes.GroupHomeUnknown, because, declareHomeHint}
 	}
 	return GroupStatus{}

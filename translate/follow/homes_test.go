@@ -142,23 +142,28 @@ func onB(remote, own int64) map[string]int64 {
 	return map[string]int64{"a.orders": remote, "orders": own}
 }
 
-func TestDirectionFollowsTheMembers(t *testing.T) {
+func TestUndeclaredDrillIsNotCarriedHome(t *testing.T) {
 	p := newTestPair(t)
 	stop := p.a.run(onA(100, 150))
 	p.follow("")
 	p.expect("[100 150] [140 120] a->b exact")
 	stop()
 	stop = p.b.run(onB(200, 220))
-	p.expect("[200 210] [200 220] b->a exact")
+	p.expect("[100 150] [200 220] b->a refused")
+	p.follow("")
+	p.expect("[100 150] [200 220] b->a refused")
 	stop()
 	p.b.reset(onB(50, 50))
-	p.expect("[200 210] [50 50] a->b refused b->a refused")
+	p.expect("[100 150] [50 50] a->b refused b->a refused")
 	p.assertLogged("(MM2D-318); declare its home")
-	for flow, want := range map[string]int64{"a->b": 220, "b->a": 60} {
+	for flow, want := range map[string]int64{"a->b": 120, "b->a": 60} {
 		if got := p.saved[flow].PackedGroups[0].TargetOffsets[0]; got != want {
 			t.Errorf("%s has saved %d, want %d", flow, got, want)
 		}
 	}
+	p.b.run(onB(200, 220))
+	p.follow("", declaredOn("b"))
+	p.expect("[200 210] [200 220] b->a exact")
 }
 
 func TestOwnersRewindIsNotUndone(t *testing.T) {
@@ -202,14 +207,15 @@ func TestDrillIsNotCarriedHome(t *testing.T) {
 	p.expect("[200 210] [200 220] b->a exact")
 }
 
-func TestGroupOnBothClustersIsLeftAloneDuringARestart(t *testing.T) {
+func TestGroupOnBothClustersIsLeftAloneWhenOneSideStops(t *testing.T) {
 	p := newTestPair(t)
 	p.a.run(onA(100, 150))
 	stop := p.b.run(onB(50, 60))
 	p.follow("")
 	p.expect("[100 150] [50 60]")
 	stop()
-	p.expect("[100 150] [50 60]")
+	p.now = p.now.Add(time.Hour)
+	p.expect("[100 150] [50 60] a->b refused")
 	p.assertLogged("billing lives on both clusters")
 	p.follow("", declaredOn("a", "b"))
 	p.expect("[100 150] [50 60]")
