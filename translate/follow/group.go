@@ -51,6 +51,8 @@ type group struct {
 	role      role
 	onSource  sourceActivity
 	logStarts map[kafka.TopicPartition]int64 // of the target partitions for which the group has no commit on the source
+	// mayFailBack is set if a failback in the history would be newer than follow's last look at the group.
+	mayFailBack bool
 
 	isDue              bool
 	retryAt, recheckAt time.Time
@@ -219,6 +221,7 @@ func (g *group) observeFirst(source, target []wire.CommittedOffset, there wire.G
 	}
 	g.hasFailedOver = g.hasFailedOver && !hasMoved || wasConsumed && !g.usedOnTarget
 	g.usedOnTarget = g.usedOnTarget || slices.ContainsFunc(target, isOfConsumer) || hadMembers
+	g.mayFailBack = hasMoved
 	g.firstSeen, g.source, g.target, g.targetInfo = now, source, target, there
 }
 

@@ -83,14 +83,23 @@ func (f *Follower) assignRoles(now time.Time) (notes []GroupStatus) {
 		before := g.role
 		g.role = g.roleIn(f.pair, now)
 		g.isDue = g.isDue || g.role != before
-		if g.onSource.hasMembers && !g.targetInfo.State.Active() && g.role == followed {
-			g.hasFailedOver = false // it has come from the target
-		}
+		g.reviseFailover(f.pair.Moves)
 		if g.role == runsOnBoth && before != runsOnBoth && len(g.source) > 0 {
 			notes = append(notes, GroupStatus{Reason: fmt.Sprintf("group %s lives on both clusters, so it is left unchanged", g.id)})
 		}
 	}
 	return notes
+}
+
+// reviseFailover clears hasFailedOver if the group is back on the source, or the history explains its commits on the target.
+// A failback explains only those made before it: later ones come from a drill or another failover.
+func (g *group) reviseFailover(moves *snapshot.RecordedMoves) {
+	runsAtHome := g.role == followed && g.onSource.hasMembers && !g.targetInfo.State.Active()
+	hasJustReturned := g.mayFailBack && moves.HasReturned(g.id)
+	if g.hasFailedOver && (runsAtHome || hasJustReturned || moves.IsOnTarget(g.id)) {
+		g.hasFailedOver, g.isDue = false, true
+	}
+	g.mayFailBack = !moves.HasReturned(g.id)
 }
 
 // viewOfPair returns the flow with the present state of the groups, and the history of cutover.

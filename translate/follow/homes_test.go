@@ -1,6 +1,7 @@
 package follow
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"strings"
@@ -247,4 +248,46 @@ func TestPartitionsWithoutACommitStartAtTheLogStart(t *testing.T) {
 	must(t, err)
 	p.a.run(onA(-1, 150))
 	p.expect("[150] [140 25 0] a->b exact")
+}
+
+// withSavedState restarts a flow from its state file.
+func (p *testPair) withSavedState(c *Config) {
+	var file bytes.Buffer
+	must(p.t, p.saved[c.Selection.Flow].Write(&file))
+	state, err := statefile.Read(&file)
+	must(p.t, err)
+	c.SavedState = state
+}
+
+func TestRecordedFailbackEndsAFailover(t *testing.T) {
+	for name, isRestarted := range map[string]bool{"while follow runs": false, "while follow is stopped": true} {
+		t.Run(name, func(t *testing.T) {
+			p := newTestPair(t)
+			var returned []string
+			withHistory := func(c *Config) {
+				c.AddMoves = func(s *snapshot.Snapshot) {
+					s.Flows[0].Moves, s.Flows[1].Moves = &snapshot.RecordedMoves{Returned: returned}, &snapshot.RecordedMoves{OnTarget: returned}
+				}
+			}
+			p.a.run(onA(100, 150))()
+			p.follow("", withHistory)
+			p.expect("[100 150] [140 120] a->b exact")
+
+			p.b.run(onB(200, 220))()
+			p.a.run(onA(205, 215))()
+			returned = []string{"billing"}
+			if isRestarted {
+				p.follow("", withHistory, p.withSavedState)
+			}
+			p.expect("[205 215] [205 225] a->b exact")
+
+			// The failback does not explain later commits.
+			stop := p.b.run(onB(50, 60))
+			p.expect("[205 215] [50 60] a->b in-use b->a refused")
+			stop()
+			p.expect("[205 215] [50 60] a->b failed-over")
+			p.follow("", withHistory, p.withSavedState)
+			p.expect("[205 215] [50 60] a->b failed-over")
+		})
+	}
 }
