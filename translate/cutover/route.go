@@ -242,6 +242,7 @@ func (r *route) moveOf(groups []string) *planner.Move {
 		Stays:                r.history.staysOn(r.toInfo.Alias, groups),
 		Failovers:            r.history.failoversFrom(r.toInfo.Alias, groups),
 		StaleEpochs:          r.staleEpochs,
+		IsTwoWay:             r.pair.isTwoWay,
 		IsConsumersOnly:      r.wave.IsConsumersOnly,
 		StartsAtEnd:          r.isAccepted(AcceptStartAtEnd),
 		KeepsTargetOffsets:   r.isAccepted(AcceptKeepOffsets),

@@ -67,6 +67,8 @@ type groupDraft struct {
 	isUnnamed     bool
 	isStreams     bool
 	repartitioned map[string]map[int32]*plan.CommittedOffset // source offsets by topic and partition, for addRepartitionedRows
+
+	mayLiveOnTarget bool // the source is lost, and may have been only its standby
 }
 
 func (g *groupDraft) reserveRows(rows int) {

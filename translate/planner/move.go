@@ -27,6 +27,7 @@ type Move struct {
 	// StaleEpochs has what earlier plans have seen while the groups still ran.
 	StaleEpochs map[CommittedEpoch]bool
 
+	IsTwoWay             bool // each cluster is the standby of the other
 	IsConsumersOnly      bool // the producers keep running, so the source logs are always ahead
 	IsProducersOnly      bool // the plan has no group, and only measures the lag of Selection.ExtraTopics
 	StartsAtEnd          bool // a partition without a commit starts after its present records, not before them
@@ -44,6 +45,9 @@ type Stay struct {
 	HasRun    bool // its consumers have run there
 	WasLost   bool // it left because the cluster was lost, and so may have consumed more than it has committed
 }
+
+// hasEnded reports whether the group is known to have left the cluster.
+func (s Stay) hasEnded() bool { return s.WasLost || s.Departure != nil }
 
 // Departure is a committed offset with the id of its topic (KIP-516), which shows whether that was recreated since.
 type Departure struct {

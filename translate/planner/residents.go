@@ -7,6 +7,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/translate/exactness"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
@@ -94,4 +95,59 @@ func (p *drafter) reportResidents() {
 	if ids = slices.Compact(slices.Sorted(slices.Values(ids))); len(ids) > 0 {
 		p.draft.addCaveat(plan.CaveatResidentGroups, groupSubjects(ids), "%s", DescribeResidents(p.flow, ids, p.sel.SourceLost))
 	}
+}
+
+// mayLiveOnTarget reports whether the saved offsets of a lost source may be mere translations of the group's earlier
+// offsets on the target.
+func (p *drafter) mayLiveOnTarget(g *groupDraft, saved []rowKey) bool {
+	f, id := p.flow, g.group.Group
+	stay, _ := p.sel.Move.stayOf(id)
+	isPlacedOnSource := p.sel.Reverse || stay.hasEnded() || f.AssignedHome(id) == residence.OnSource
+	if isPlacedOnSource || g.group.TargetGroup != id {
+		return false
+	}
+	inRemoteTopics := 0
+	for _, k := range saved {
+		if f.IsReplicatedFromTarget(k.topic) {
+			inRemoteTopics++
+		}
+	}
+	// If the input has only this flow, the saved offsets are all that shows the opposite one.
+	isTwoWay := f.IsTwoWay() || p.sel.Move != nil && p.sel.Move.IsTwoWay || inRemoteTopics > 0
+	if !isTwoWay {
+		return false
+	}
+	// A rewind erases the traces of consumers that use assign(), but group offset sync commits only in remote topics.
+	mayBeOnlySynced := inRemoteTopics == len(saved)
+	isAssignedToTarget := f.AssignedHome(id) != residence.HomeUnknown
+	return f.Dst.GroupHasConsumed(id) || mayBeOnlySynced || isAssignedToTarget
+}
+
+// withoutAdvance lowers a choice to the group's offset on the target, to which its owner may have rewound it.
+func (d *Draft) withoutAdvance(g *groupDraft, x *rowDraft, c *choice) *choice {
+	row := x.row
+	if row.CurrentCommit == nil || x.override != nil || c.refusal != nil {
+		return c
+	}
+	current, translated := row.ClampToTargetLog(row.CurrentCommit.Offset), c.offset.Value()
+	if translated <= current {
+		return c
+	}
+	held := *c
+	held.offset, held.proposed, held.obstacle = c.offset.AtMost(current).AsLowerBound(), current, nil
+	held.duplicates, held.maxDuplicates = 0, c.maxDuplicates+translated-current
+	held.skipped = min(c.skipped, current-row.TargetLogStart)
+	held.evidence = fmt.Sprintf("not advanced to %d, because the group may live on %s", translated, d.to.Alias)
+	if c.verdict != exactness.Unverified {
+		held.verdict = exactness.LowerBound
+	}
+	if c.bound != nil {
+		held.bound = &[2]int64{min(current, c.bound[0]), c.bound[1]}
+	}
+	remark := fmt.Sprintf("it may live on %s, so its offsets there are not advanced, which could undo a rewind. "+
+		"If it lived on %s, declare that under homes: in .mm2doctor.yaml for fewer duplicates", d.to.Alias, d.from.Alias)
+	if !slices.Contains(g.group.Remarks, remark) {
+		g.group.Remarks = append(g.group.Remarks, remark)
+	}
+	return &held
 }

@@ -70,6 +70,7 @@ func (p *drafter) isGroupSelected(id string) bool {
 
 func (p *drafter) addLastKnownGroup(w *groupDraft, partitions []rowKey, known *lastKnownOffsets) {
 	w.reserveRows(len(partitions))
+	w.mayLiveOnTarget = p.mayLiveOnTarget(w, partitions)
 	for _, k := range partitions {
 		if p.excludesTopic(k.group, k.topic) {
 			continue

@@ -52,6 +52,9 @@ func (d *Draft) resolveRow(g *groupDraft, x *rowDraft, t *TranslationResult) {
 		}
 	}
 	c = d.aboveConsumed(x, t, c)
+	if g.mayLiveOnTarget {
+		c = d.withoutAdvance(g, x, c)
+	}
 	fillRow(row, c)
 	switch {
 	case c.refusal != nil:
