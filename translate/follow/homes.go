@@ -28,13 +28,14 @@ type role int
 
 const (
 	followed role = iota
-	// followedOneWay is for a group whose commits show no consumer. With offsets in the target's own topics, both
-	// clusters would look alike, so it gets none there.
+	// followedOneWay is for a group that has never had members. With offsets in the target's own topics, both
+	// clusters would look alike once a reset has erased its leader epochs, so it gets none there.
 	followedOneWay
 	standbyOnSource // its offsets on the source are only translations
 	runsOnBoth
 	awayFromHome // it runs on the source, although a declaration or the history places it on the target
 	homeUnknown
+	homeInDoubt // within this pair, its consumers have run only away from its declared home
 )
 
 func (r role) isWritten() bool { return r == followed || r == followedOneWay }
@@ -137,12 +138,17 @@ func (g *group) roleIn(v *flow.Flow, now time.Time) role {
 	home, assigned := v.ResidenceOf(g.id), v.AssignedHome(g.id)
 	runsOnSource, _ := g.whereRuns(now)
 	hasRunOnSource, hasRunOnTarget := v.Src.GroupHasConsumed(g.id), v.Dst.GroupHasConsumed(g.id)
-	awaitsFirstStart := v.Moves.HasReturned(g.id) && hasRunOnTarget && !hasRunOnSource
+	hasRunOnlyOnTarget := hasRunOnTarget && !hasRunOnSource
+	awaitsFirstStart := v.Moves.HasReturned(g.id) && hasRunOnlyOnTarget
+	contradictsDeclaration := assigned == residence.OnSource && hasRunOnlyOnTarget && g.targetInfo.ProtocolType != ""
+	livesOnThirdCluster := assigned == residence.HomeUnknown && len(v.Model.Snap.Scope.Homes.Of(g.id)) > 0
 	switch {
 	case assigned == residence.OnTarget && runsOnSource:
 		return awayFromHome
 	case assigned == residence.OnTarget, awaitsFirstStart:
 		return standbyOnSource
+	case contradictsDeclaration, livesOnThirdCluster && hasRunOnSource:
+		return homeInDoubt
 	case assigned == residence.OnSource:
 		return followed // while it runs on the target, it is reported as in use
 	case home == residence.OnBoth:
@@ -151,14 +157,14 @@ func (g *group) roleIn(v *flow.Flow, now time.Time) role {
 		return standbyOnSource
 	case hasRunOnTarget:
 		return homeUnknown
-	case home == residence.OnSource:
+	case home == residence.OnSource && g.protocol != "":
 		return followed
 	}
-	return g.roleWithoutConsumers(v)
+	return g.roleWithoutMembers(v)
 }
 
-// roleWithoutConsumers relies on the fact that MirrorMaker 2 commits only in remote topics.
-func (g *group) roleWithoutConsumers(v *flow.Flow) role {
+// roleWithoutMembers relies on the fact that MirrorMaker 2 commits only in remote topics.
+func (g *group) roleWithoutMembers(v *flow.Flow) role {
 	opposite := v.ReverseFlow()
 	isInTopicOfSource := func(o wire.CommittedOffset) bool { return !v.IsReplicatedFromTarget(o.Topic) }
 	isInTopicOfTarget := func(o wire.CommittedOffset) bool { return opposite != nil && opposite.IsReplicatedTopic(o.Topic) }
@@ -182,6 +188,9 @@ func (f *Follower) unwrittenStatus(g *group) GroupStatus {
 			return GroupStatus{State: StateRefused, Reason: because, Fix: "if it has moved, mm2doctor cutover status shows what to do"}
 		}
 		return GroupStatus{State: StateRefused, Reason: because, Fix: "if it has moved, " + declareHomeHint}
+	case homeInDoubt:
+		because := "its consumers have run on another cluster than its declared home, so it is left unchanged"
+		return GroupStatus{StateRefused, codes.GroupHomeUnknown, because, "if it lives there, " + declareHomeHint}
 	case homeUnknown:
 		because := fmt.Sprintf("nothing shows whether it lives on %s or on %s, so it is left unchanged", v.Source, v.Target)
 		if v.Src.GroupHasConsumed(g.id) && v.Dst.GroupHasConsumed(g.id) {
@@ -206,7 +215,7 @@ func (f *Follower) withheldStatus(g *group, r *plan.Row) GroupStatus {
 		return GroupStatus{StateRefused, codes.BothFlowsSyncGroup, fmt.Sprintf(consequence, r.TargetTopic, v.Target, why), fix}
 	}
 	if g.role == followedOneWay {
-		const why = "no commit shows where its consumers run"
+		const why = "it has never had members, so nothing lasting shows its home"
 		return GroupStatus{StateRefused, codes.GroupHomeUnknown, fmt.Sprintf(consequence, r.TargetTopic, v.Target, why), declareHomeHint}
 	}
 	return GroupStatus{}

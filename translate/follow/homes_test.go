@@ -291,3 +291,24 @@ func TestRecordedFailbackEndsAFailover(t *testing.T) {
 		})
 	}
 }
+
+func TestDoubtfulDeclarationCausesNoWrite(t *testing.T) {
+	p := newTestPair(t)
+	p.a.run(onA(100, 150))()
+	p.b.reset(onB(200, 220))
+	p.follow("", declaredOn("b"))
+	p.expect("[100 150] [200 220] b->a refused")
+	p.follow("", declaredOn("c"))
+	p.expect("[100 150] [200 220] a->b refused")
+}
+
+func TestDrillWithoutMembersIsNotCarriedHome(t *testing.T) {
+	p := newTestPair(t)
+	p.a.reset(onA(100, 150))
+	drill := kadm.Offsets{}
+	drill.AddOffset("a.orders", 0, 200, 0)
+	drill.AddOffset("orders", 0, 220, 0)
+	must(t, p.b.admin.CommitAllOffsets(t.Context(), "billing", drill))
+	p.follow("")
+	p.expect("[100 150] [200 220] b->a refused")
+}
