@@ -119,6 +119,7 @@ type rowDraft struct {
 	// consumer's. It may then be lowered to what the group is known to have consumed, at the cost of duplicates.
 	isRaisedSinceStay bool
 
+	predatesRewind    bool // the source is lost, and the group was rewound there after this offset was saved
 	mayHaveStaleEpoch bool // the row was translated at ResumeAt, although the source log may be intact
 	hasDoubtfulSyncs  bool // the translation relies on offset syncs that may describe an earlier target topic
 	isMM2Outdated     bool // MirrorMaker 2's translation uses a sync from before the target topic was recreated

@@ -25,6 +25,9 @@ type lastKnownOffsets struct {
 	newest     map[rowKey]lastKnownOffset
 	truncated  map[rowKey]*statefile.Entry // commits above the point at which the source log was truncated
 	groupTypes map[string]kafka.GroupType
+	// rewoundBy has, by group, the time of the last checkpoint that lies below an offset which was saved before it.
+	rewoundBy      map[string]int64
+	isCheckpointed map[rowKey]bool
 	// foreignTopics have checkpoints, but their names do not match the flow's replication policy.
 	foreignTopics []string
 }
@@ -32,9 +35,11 @@ type lastKnownOffsets struct {
 func (p *drafter) collectLastKnownOffsets() *lastKnownOffsets {
 	checkpoints := p.flow.CheckpointTopicSummary().OrZero().Newest
 	known := &lastKnownOffsets{
-		newest:     make(map[rowKey]lastKnownOffset, len(checkpoints)),
-		truncated:  map[rowKey]*statefile.Entry{},
-		groupTypes: map[string]kafka.GroupType{},
+		newest:         make(map[rowKey]lastKnownOffset, len(checkpoints)),
+		truncated:      map[rowKey]*statefile.Entry{},
+		groupTypes:     map[string]kafka.GroupType{},
+		rewoundBy:      map[string]int64{},
+		isCheckpointed: map[rowKey]bool{},
 	}
 	if p.sel.State != nil && !p.sel.Reverse {
 		known.addState(p.sel.State)
@@ -95,12 +100,29 @@ func (p *drafter) addCheckpointedOffsets(known *lastKnownOffsets, checkpoints []
 			}
 			topic = x.Topic
 		}
-		known.keepNewest(rowKey{x.Group, topic, x.Partition}, lastKnownOffset{
+		key := rowKey{x.Group, topic, x.Partition}
+		if saved, isSaved := known.newest[key]; isSaved {
+			known.isCheckpointed[key] = true
+			if x.Upstream < saved.from.Offset && x.Time > saved.at+checkpointDelayMs {
+				known.rewoundBy[x.Group] = max(known.rewoundBy[x.Group], x.Time)
+			}
+		}
+		known.keepNewest(key, lastKnownOffset{
 			at:    x.Time,
 			basis: plan.FromCheckpoint,
 			from:  plan.CommittedOffset{Offset: x.Upstream, LeaderEpoch: kafka.NoLeaderEpoch, Metadata: x.Metadata},
 		})
 	}
+}
+
+// checkpointDelayMs allows for the time between MirrorMaker 2's reading of an offset and its checkpoint, and for its clock.
+const checkpointDelayMs = 5000
+
+// predatesRewind reports whether an offset was saved before its group was rewound, and no checkpoint would show whether
+// the rewind included this partition.
+func (known *lastKnownOffsets) predatesRewind(key rowKey) bool {
+	saved := known.newest[key]
+	return saved.basis != plan.FromCheckpoint && !known.isCheckpointed[key] && saved.at < known.rewoundBy[key.group]
 }
 
 // byGroup yields each group with its partitions, both in sorted order.

@@ -81,8 +81,12 @@ func (p *drafter) addLastKnownGroup(w *groupDraft, partitions []rowKey, known *l
 			continue
 		}
 		x := p.addRow(w, k.topic, k.part, new(l.from), l.basis, max(0, p.now-l.at))
+		if x == nil {
+			continue
+		}
+		x.predatesRewind = known.predatesRewind(k)
 		// Even if the offset came from a checkpoint, the group resumes where the source log was truncated.
-		if s := known.truncated[k]; x != nil && s != nil && s.TruncatedCommit == l.from.Offset {
+		if s := known.truncated[k]; s != nil && s.TruncatedCommit == l.from.Offset {
 			x.row.ResumeAt = &s.Offset
 		}
 	}

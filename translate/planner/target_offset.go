@@ -75,6 +75,8 @@ func (x *rowDraft) mayStartAtLogStart(isSourceLost bool) bool {
 	return hasNoCommit || isSourceLost && x.consumedOnTarget > 0
 }
 
+const rewoundSinceSaved = "a newer checkpoint shows that the group was rewound after this offset was saved"
+
 // choose returns the translation, or the offset that the operator has chosen instead. If there is neither, it returns the reason.
 func (d *Draft) choose(x *rowDraft, t *TranslationResult) (_ *choice, whyNot string) {
 	row, options := x.row, d.sel.Options
@@ -88,6 +90,10 @@ func (d *Draft) choose(x *rowDraft, t *TranslationResult) (_ *choice, whyNot str
 		return nil, cmp.Or(why, "no offset sync, no checkpoint and no matching records")
 	case c.refusal != nil:
 		return c, ""
+	case x.predatesRewind && options.AllowSkip:
+		return uncheckedChoice(row, c.basis, c.offset.Value(), rewoundSinceSaved), ""
+	case x.predatesRewind:
+		return nil, rewoundSinceSaved + " (if this topic was not rewound, --allow-skip uses the saved offset)"
 	case d.restsOnRecreatedTarget(row, c):
 		return nil, row.TargetTopic + " was recreated since the state file was saved, and the offset syncs may describe the previous topic"
 	}
