@@ -97,8 +97,9 @@ func AddStoredProofs(ctx context.Context, s *session.Session, snap *snapshot.Sna
 			return problem.Usagef("%s: %v; specify a readable plan, journal or state file, or leave it out", file.Path, err)
 		}
 	}
-	isUsed := map[*ProofFile]bool{}
+	isUsed, areTopicsRead := map[*ProofFile]bool{}, true
 	for i, f := range flow.NewModel(snap).Flows {
+		areTopicsRead = areTopicsRead && f.Src.Topics().Known() && f.Dst.Topics().Known()
 		into := &snap.Flows[i]
 		into.StoredProofs, into.StoredObstacles, into.SavedOffsets, into.StateWrittenAt = nil, nil, nil, 0
 		for _, file := range files {
@@ -115,6 +116,9 @@ func AddStoredProofs(ctx context.Context, s *session.Session, snap *snapshot.Sna
 			}
 			into.StateWrittenAt = max(into.StateWrittenAt, file.writtenAt[f.Name()])
 		}
+	}
+	if !areTopicsRead {
+		return nil // nothing is known against the files, which a failover may be about to need
 	}
 	for _, file := range files {
 		if !isUsed[file] && !file.isUnused && file.ReportUnused != nil {

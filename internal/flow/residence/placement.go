@@ -48,8 +48,8 @@ func Place(expected, other Sighting) Placement {
 		return RunsElsewhere
 	}
 	hasReturned := slices.ContainsFunc(other.SinceMove, func(a Author) bool {
-		// While the group has members, a tool may be keeping the other cluster as its standby.
-		return a.Is(Consumer) || isSignOfConsumer(a) && !expected.HasMembers
+		// While the group may have members, a tool may be keeping the other cluster as its standby.
+		return a.Is(Consumer) || isSignOfConsumer(a) && expected.IsRead && !expected.HasMembers
 	})
 	switch {
 	case hasReturned && (expected.MayHaveResumed() || !expected.IsRead):
