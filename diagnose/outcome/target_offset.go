@@ -169,7 +169,7 @@ func explainUnconfirmedOffset(
 	if len(f.RecordComparisons) > 0 || f.Model.IsFromPaste() {
 		return why
 	}
-	if out.Obstacle == nil {
+	if out.Obstacle == nil && f.StateWrittenAt == 0 {
 		return why + ". To check the offset, add --records, or pass the journal or state file from " +
 			"`translate` or `follow`"
 	}

@@ -13,7 +13,8 @@ import (
 // Groups that consume the same topics share a command.
 func SetExactOffsetsSteps(f *flow.Flow, rows []flow.GroupPartition, flags ...string) (out []Step) {
 	rows = slices.DeleteFunc(slices.Clone(rows), func(row flow.GroupPartition) bool {
-		return !row.KnownToPassCheckpointFilters() || row.ActiveOnTarget() || row.SourceOffset().ValueOr(-1) < 0
+		isTranslated := row.KnownToPassCheckpointFilters() || f.IsTwoWay() && f.IsReplicatedFromTarget(row.Topic)
+		return !isTranslated || row.ActiveOnTarget() || row.SourceOffset().ValueOr(-1) < 0
 	})
 	topicsOf := map[string]string{}
 	for _, ofTopic := range groupBy(rows, func(row flow.GroupPartition) [2]string { return [2]string{row.Group, row.Topic} }) {

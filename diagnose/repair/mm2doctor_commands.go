@@ -192,3 +192,8 @@ func IsDiagnoseWithLogStep(step Step) bool {
 	_, yes := step.(diagnoseWithLogStep)
 	return yes
 }
+
+// StateKeeperCommand returns the command line of watch or follow that keeps a state file for all flows.
+func StateKeeperCommand(f *flow.Flow, command string) string {
+	return "mm2doctor " + command + " " + MM2DoctorInputArgs(f) + " --state-out " + finding.ShellQuote(cmp.Or(f.Model.StateFile, "state.json"))
+}

@@ -1,7 +1,6 @@
 package checkpoints
 
 import (
-	"cmp"
 	"fmt"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
@@ -83,11 +82,13 @@ func (p unprotectedOffsets) Fixes(check.MergedFinding) []repair.Fix {
 			row.Topic, row.TargetTopicName, f.Target)
 		return repair.KafkaFix(text, 0, repair.ManualStep{Text: "see its lag", Command: repair.DescribeGroupCommand(f.Src, row.Group).Command})
 	}
-	args := repair.MM2DoctorInputArgs(f) + " --state-out " + finding.ShellQuote(cmp.Or(f.Model.StateFile, "state.json"))
 	save := repair.KafkaFix("Keep a state file, give it to diagnose too, and fail over with mm2doctor cutover.", 0,
-		repair.ManualStep{Text: "run this as a service; it writes nothing to Kafka", Command: "mm2doctor watch " + args})
+		repair.ManualStep{Text: "run this as a service; it writes nothing to Kafka", Command: repair.StateKeeperCommand(f, "watch")})
 	follow := repair.KafkaFix("So that consumers can simply start on "+f.Target+", run mm2doctor follow instead of MirrorMaker 2's "+
 		"group offset sync, which would send its offsets back to "+f.Source+".", 0,
-		repair.ManualStep{Text: "set sync.group.offsets.enabled to false in both flows, then run this as a service", Command: "mm2doctor follow " + args})
+		repair.ManualStep{
+			Text:    "set sync.group.offsets.enabled to false in both flows, then run this as a service",
+			Command: repair.StateKeeperCommand(f, "follow"),
+		})
 	return append(save, follow...)
 }

@@ -114,7 +114,7 @@ func (p unsyncedOffset) Finding() *finding.Finding {
 	return fd
 }
 
-func (unsyncedOffset) Fixes(m check.MergedFinding) []repair.Fix {
+func (p unsyncedOffset) Fixes(m check.MergedFinding) []repair.Fix {
 	f, rows, words := m.Flow, m.GroupPartitions(), repair.DeploymentPhrasesFor(m.Flow)
 	if slices.ContainsFunc(rows, flow.GroupPartition.CheckpointSkipsRecords) {
 		text := "Keep group offset sync disabled for now: it would commit checkpoints that skip records (MM2D-404). " +
@@ -126,6 +126,11 @@ func (unsyncedOffset) Fixes(m check.MergedFinding) []repair.Fix {
 		text := "Upgrade " + words.WhatToUpgrade + " to " + mm2.RecommendedRelease.String() +
 			" or newer and set sync.group.offsets.enabled = true."
 		return repair.MM2Fix(text, wait, repair.UpgradeStep(mm2.RecommendedRelease), enable)
+	}
+	if !p.setting.Default && len(f.ReturnedPartitions) > 0 {
+		// Group offset sync would cover only half of what these groups read, and was probably disabled for follow.
+		text := "Keep the offsets on " + f.Target + " current with mm2doctor follow. If it runs, its output says why it leaves these groups out."
+		return repair.KafkaFix(text, 0, repair.ManualStep{Text: "run this as a service", Command: repair.StateKeeperCommand(f, "follow")})
 	}
 	if reverse := f.ReverseFlow(); reverse != nil {
 		text := fmt.Sprintf("If these groups run on %s: enable group offset sync%s. Keep it disabled for them in %s.",
