@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -80,4 +81,21 @@ func (row GroupPartition) HasConsumedPastTargetOffset() bool {
 	isFromCheckpoint := row.TargetOffset().ValueOr(UnboundedOffset) <= c.Downstream // the newest may not be committed
 	isSynced := state == snapshot.Known && isFromCheckpoint && !row.ActiveOnTarget()
 	return isSynced && row.SourceOffset().ValueOr(-1) > c.Upstream
+}
+
+// MayBeFrozenByRestart reports whether the group's checkpoint stands where KAFKA-15905 would leave it, if the release is
+// not known: the restarted task has written others, and with all offset syncs it would have advanced this one too. It
+// returns the only offset sync that an affected task has loaded.
+func (row GroupPartition) MayBeFrozenByRestart() (loaded snapshot.Sync, mayBeFrozen bool) {
+	f, checkpoint, syncs := row.Flow, row.Checkpoint().OrZero(), row.SyncSummary().OrZero()
+	start, isStartKnown := f.LastCheckpointTaskStartTime()
+	mayHaveBug := f.PossibleReleases().TranslationGenerations&mm2.GenerationsBetween(mm2.Gen341, mm2.Gen352) != 0
+	wasPassedOver := isStartKnown && checkpoint.Time < start && start < f.LastCheckpointTime()
+	if syncs == nil || !mayHaveBug || !wasPassedOver || !row.HasConsumedPastTargetOffset() {
+		return loaded, false
+	}
+	commit := row.SourceOffset().OrZero()
+	affected := translatorForGeneration(f, mm2.Gen352, syncs).translate(commit)
+	fixed := translatorForGeneration(f, mm2.Gen371, syncs).translate(commit)
+	return affected.OldestSync, affected.Untranslatable && fixed.Known && fixed.TargetOffset > checkpoint.Downstream
 }

@@ -28,7 +28,10 @@ func findUntranslatableOffset(row flow.GroupPartition) check.Problem {
 		return nil
 	}
 	translation, _, _ := row.SimulateTranslation(sourceOffset)
-	if !translation.Known || !translation.Untranslatable {
+	if !translation.Known {
+		return findProbablyFrozenOffset(row)
+	}
+	if !translation.Untranslatable {
 		return nil
 	}
 	if sourceOffset < row.SourcePartition().OrZero().Start.OrZero() {
@@ -55,6 +58,14 @@ func findUntranslatableOffset(row flow.GroupPartition) check.Problem {
 		hasSafeOffset: hasSafeOffset,
 		isFarBehind:   isFarBehind,
 	}
+}
+
+func findProbablyFrozenOffset(row flow.GroupPartition) check.Problem {
+	loaded, mayBeFrozen := row.MayBeFrozenByRestart()
+	if !mayBeFrozen {
+		return nil
+	}
+	return untranslatableOffset{row: row, sourceOffset: row.SourceOffset().OrZero(), oldestSync: loaded, hasSafeOffset: true, dependsOnRelease: true}
 }
 
 // isOutdatedInPaste reports whether a checkpoint in pasted output of Kafka's tools is outdated. Such output has no
@@ -84,6 +95,8 @@ type untranslatableOffset struct {
 	oldestSync    snapshot.Sync
 	hasSafeOffset bool // the group has an older offset that skips no records
 	isFarBehind   bool // its checkpoint in pasted output is outdated
+	// dependsOnRelease is set if only the releases with KAFKA-15905 lack an older offset sync.
+	dependsOnRelease bool
 }
 
 func (p untranslatableOffset) Finding() *finding.Finding {
@@ -119,8 +132,15 @@ func (p untranslatableOffset) Finding() *finding.Finding {
 		fd.Severity = finding.Info // its offset will become translatable
 		fd.Cause += fmt.Sprintf(". The committed offset is changing (it was %d a moment ago)", before)
 	}
-	if f.PossibleReleases().TranslationGenerations&^mm2.GenerationsBetween(mm2.Gen341, mm2.Gen352) == 0 {
-		fd.Bugs = []string{"KAFKA-15905"}
+	const bug = "KAFKA-15905"
+	switch {
+	case p.dependsOnRelease:
+		fd.Cause = "if MirrorMaker 2 is older than 3.7.1 (--mm2-version), its restart has dropped the older offset syncs, and " + fd.Cause
+		fd.Bugs, fd.Notice = []string{bug}, "the offset on "+f.Target+" is probably frozen since MirrorMaker 2 restarted ("+bug+")"
+	case f.PossibleReleases().TranslationGenerations&^mm2.GenerationsBetween(mm2.Gen341, mm2.Gen352) == 0:
+		if fd.Bugs = []string{bug}; fd.Notice != "" {
+			fd.Notice += " (" + bug + ")"
+		}
 	}
 	return fd
 }
