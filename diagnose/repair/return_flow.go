@@ -63,7 +63,7 @@ func (r *ReturnFlow) Fix() finding.Fix {
 	fix := Fix{WaitMs: f.TaskStartupMs()}
 	var sentences []string
 	if len(r.Looping) > 0 {
-		fix.Steps = WaitForNewSettings(r.excludeStep())
+		fix.Steps = WaitForNewSettings(BreakLoopStep(r.Opposite, f, ExcludeTopicsStep(r.Opposite, r.Looping)))
 		sentences = append(sentences, fmt.Sprintf("Exclude %s from %s, to prevent a loop.",
 			flow.JoinTruncated(r.Looping, 3), r.Opposite.Name()))
 	}
@@ -87,13 +87,13 @@ func (r *ReturnFlow) Fix() finding.Fix {
 	}
 }
 
-// excludeStep takes the topics away from the opposite flow. If that flow got them back, it would continue at its stored
-// offsets, and so replicate the records that the return flow has written since.
-func (r *ReturnFlow) excludeStep() Step {
+// BreakLoopStep marks a step by which f leaves topics to the other flow. If f got them back, it would continue at its
+// stored offsets, and so replicate the records that the other flow has written since.
+func BreakLoopStep(f, other *flow.Flow, step Step) Step {
 	return stepWithRiskyUndo{
-		step: stepOnFlow{r.Opposite, ExcludeTopicsStep(r.Opposite, r.Looping)},
+		step: stepOnFlow{f, step},
 		caveat: fmt.Sprintf("; but only if %s does not have these topics and has brought back no record, or records "+
-			"loop or are replicated twice. To change direction again, use mm2doctor cutover run", r.Flow.Name()),
+			"loop or are replicated twice. To change direction again, use mm2doctor cutover run", other.Name()),
 	}
 }
 

@@ -2,7 +2,6 @@ package accuracy
 
 import (
 	"fmt"
-	"net/url"
 	"slices"
 	"strings"
 
@@ -89,6 +88,9 @@ func (p loopingTopics) Finding() *finding.Finding {
 			f.ReverseFlow().Name() + " starts from the beginning, it first sends all old records back. Group offsets " +
 			"on both clusters become meaningless.",
 	}
+	if stopped := p.stoppedFlow(); stopped != nil {
+		fd.Title = "Records would loop if the source connector of " + stopped.Name() + " were resumed"
+	}
 	fd.AddEvidence("policy of both", policy)
 	fd.AddEvidence("topics in both", flow.JoinTruncated(p.topics, 5))
 	for _, c := range []*flow.Cluster{f.Src, f.Dst} {
@@ -103,30 +105,33 @@ func (p loopingTopics) Finding() *finding.Finding {
 	return fd
 }
 
-func (p loopingTopics) Fixes(check.MergedFinding) []repair.Fix {
-	reverse := p.flow.ReverseFlow()
-	steps := []repair.Step{repair.StopStep{flow.SourceConnectorClass}}
-	if repair.DeploymentMode(reverse) == mm2.ModeDedicated {
-		steps = []repair.Step{repair.DisableFlowStep()}
+// Fixes offers both directions, since nothing shows where the producers write.
+func (p loopingTopics) Fixes(check.MergedFinding) (fixes []repair.Fix) {
+	flows := []*flow.Flow{p.flow.ReverseFlow(), p.flow}
+	if p.stoppedFlow() == p.flow {
+		slices.Reverse(flows)
 	}
-	text := "Replicate a topic in only one direction at a time. For a failback, stop " + p.flow.Name() +
-		" and note the log end offsets of the topics on " + p.flow.Target + ". While " + reverse.Name() +
-		" is stopped, make its source connector start from those offsets (" + howToAlterOffsets(reverse) +
-		"). Only then start " + reverse.Name() + ". To replicate in both directions at once, use the default " +
-		"replication policy, which prefixes target topic names. First stop the loop:"
-	return []repair.Fix{{Flow: reverse, Text: text, Steps: steps}}
+	for _, f := range flows {
+		action, step := "exclude these topics from", repair.ExcludeTopicsStep(f, p.topics)
+		if repair.DeploymentMode(f) == mm2.ModeDedicated {
+			action, step = "disable", repair.DisableFlowStep()
+		}
+		text := fmt.Sprintf("If the producers write to %s, %s %s.", f.Target, action, f.Name())
+		if len(fixes) == 0 {
+			text += " To change direction later, use mm2doctor cutover."
+		}
+		steps := []repair.Step{repair.BreakLoopStep(f, f.ReverseFlow(), step)}
+		fixes = append(fixes, repair.Fix{Flow: f, Text: text, Steps: steps, WaitMs: f.TaskStartupMs()})
+	}
+	return fixes
 }
 
-// howToAlterOffsets describes how to alter a stopped source connector's offsets (KIP-875, 3.6.0).
-func howToAlterOffsets(f *flow.Flow) string {
-	switch repair.DeploymentMode(f) {
-	case mm2.ModeStrimzi:
-		return "alterOffsets of the sourceConnector, Strimzi 0.44 or newer with Kafka 3.6 or newer"
-	case mm2.ModeMSKConnect:
-		return "not possible on MSK Connect; it requires a self-managed Connect cluster"
-	case mm2.ModeConnect:
-		connector := url.PathEscape(f.ConnectorName(flow.SourceConnectorClass))
-		return "PATCH /connectors/" + connector + "/offsets, Connect 3.6 or newer"
+// stoppedFlow returns the flow whose paused or stopped source connector interrupts the loop, or nil.
+func (p loopingTopics) stoppedFlow() *flow.Flow {
+	for _, f := range []*flow.Flow{p.flow.ReverseFlow(), p.flow} {
+		if f.PausedOrStoppedState(flow.SourceConnectorClass) != "" {
+			return f
+		}
 	}
-	return "by writing one record for each partition to " + repair.WorkerStorageTopic(f, "offset")
+	return nil
 }

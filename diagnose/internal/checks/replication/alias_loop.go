@@ -23,6 +23,7 @@ var aliasLoop = check.Check{Code: codes.FailbackReinjects, SkipReason: topicList
 // other one "source".
 func findAliasLoop(f *flow.Flow) check.Problem {
 	var returned []string
+	hasUnreturnedRecords := false
 	for _, t := range f.Src.Topics().OrZero() {
 		if f.IsKafkaOrMM2InternalTopic(t.Name) || strings.HasSuffix(t.Name, mm2.HeartbeatsTopic) {
 			continue
@@ -31,12 +32,16 @@ func findAliasLoop(f *flow.Flow) check.Problem {
 		backOnSource := f.TargetTopicName(onTarget)
 		if onTarget != t.Name && f.Dst.Topic(onTarget) != nil && f.Src.Topic(backOnSource) != nil {
 			returned = append(returned, backOnSource)
+			hasUnreturnedRecords = hasUnreturnedRecords || isLonger(f.Dst.Topic(onTarget), f.Src.Topic(backOnSource))
 		}
 	}
 	if len(returned) == 0 {
 		return findNestedPrefixes(f)
 	}
 	slices.SortFunc(returned, func(a, b string) int { return len(a) - len(b) })
+	if hasUnreturnedRecords && (hasWriterOnSourceStopped(f) || haveStoppedGrowing(f, returned)) {
+		return loopLeftovers{flow: f, names: returned}
+	}
 	return returnedTopics{flow: f, names: returned}
 }
 
