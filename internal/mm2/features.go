@@ -27,6 +27,9 @@ var (
 	// NarrowInternalNames means that a topic is no longer internal just because its name ends in ".internal" or
 	// "-internal" (KIP-1074).
 	NarrowInternalNames = Feature{V(4, 0, 0)}
+	// SourceAliasIsCycle means that the source connector also skips a topic whose name has the alias of its own source
+	// (KAFKA-9914). This was read in the source of the 4.4 branch, and not run.
+	SourceAliasIsCycle = Feature{V(4, 4, 0)}
 )
 
 // Has reports whether v is known and has the feature.

@@ -177,6 +177,13 @@ func (p Policy) IsCycle(topic, target string) (yes, known bool) {
 	}
 }
 
+// SkipsForSourceAlias reports whether release v is known to take a topic for a cycle because its name has the alias of
+// the flow's source, as prod.orders and shop.prod.payments do on "prod". IdentityReplicationPolicy is exempt (KAFKA-9914).
+func (p Policy) SkipsForSourceAlias(topic string, v Version) bool {
+	hasAlias, _ := p.IsCycle(topic, p.SourceAlias)
+	return v.Has(SourceAliasIsCycle) && p.Kind == PolicyDefault && hasAlias
+}
+
 // ShortClass returns a Java class name without its package.
 func ShortClass(class string) string {
 	return strings.TrimSpace(class[strings.LastIndexByte(class, '.')+1:])

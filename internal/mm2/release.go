@@ -53,6 +53,7 @@ func (v Version) AtLeast(major, minor, patch int) bool { return v.Compare(V(majo
 func (v Version) Before(major, minor, patch int) bool { return !v.AtLeast(major, minor, patch) }
 
 // releases lists each minor version with its last patch release: {3, 6, 2} stands for 3.6.0 to 3.6.2.
+// An entry silences the warning about newer releases, so add one only after comparing its settings and connect/mirror.
 var releases = []struct{ major, minor, last int }{
 	{2, 4, 1}, {2, 5, 1}, {2, 6, 3}, {2, 7, 2}, {2, 8, 2}, {3, 0, 2}, {3, 1, 2}, {3, 2, 3}, {3, 3, 2}, {3, 4, 1}, {3, 5, 2},
 	{3, 6, 2}, {3, 7, 2}, {3, 8, 1}, {3, 9, 2}, {4, 0, 2}, {4, 1, 2}, {4, 2, 1}, {4, 3, 2}, {4, 4, 0},

@@ -48,6 +48,7 @@ func ValueConstraints(key string, v mm2.Version) []ValueConstraint {
 // is validated by the client's constructor instead.
 var constraintsByKey = sync.OnceValue(func() map[string][]ValueConstraint {
 	out := map[string][]ValueConstraint{
+		"bootstrap.resolve.timeout.ms":                 {{Since: mm2.V(4, 4, 0), Min: 0}},
 		"acks":                                         {{AllowedValues: []string{"all", "-1", "0", "1"}}},
 		"compression.type":                             {{AllowedValues: []string{"none", "gzip", "snappy", "lz4", "zstd"}}},
 		"isolation.level":                              {{AllowedValues: []string{"read_committed", "read_uncommitted"}}},

@@ -26,7 +26,7 @@ type KafkaKey struct {
 }
 
 // LookupKafkaKey looks up a Kafka client or Connect setting by name. The table is the union of the ConfigDefs of 2.8.2, 3.3.1, 3.9.1 and
-// 4.3.1, extracted by reflection.
+// 4.3.1, extracted by reflection, and of the settings that the source of 4.4 adds.
 func LookupKafkaKey(name string) (KafkaKey, bool) {
 	k, ok := kafkaKeys()[name]
 	return k, ok
@@ -47,7 +47,7 @@ func IsKeySupported(name string, v mm2.Version) bool {
 	return !(ok && v.Compare(last) <= 0) && !(name == "auto.include.jmx.reporter" && v.AtLeast(4, 0, 0))
 }
 
-// lastReleaseWithout maps a setting to the newest release known to lack it. Only 2.8.2, 3.4.0, 3.6.2, 3.9.1 and 4.1.1 were examined.
+// lastReleaseWithout maps a setting to the newest release known to lack it. Only 2.8.2, 3.4.0, 3.6.2, 3.9.1, 4.1.1 and 4.3 were examined.
 var lastReleaseWithout = sync.OnceValue(func() map[string]mm2.Version {
 	out := map[string]mm2.Version{}
 	for _, row := range []struct {
@@ -74,6 +74,9 @@ var lastReleaseWithout = sync.OnceValue(func() map[string]mm2.Version {
 			sasl.oauthbearer.jwt.retriever.class sasl.oauthbearer.jwt.validator.class sasl.oauthbearer.scope share.acknowledgement.mode
 			transaction.two.phase.commit.enable value.converter.plugin.version`},
 		{mm2.V(4, 1, 1), `share.acquire.mode`},
+		{mm2.V(4, 3, 2), `bootstrap.resolve.timeout.ms buffer.memory.allocation.strategy internal.topics.automatic.creation.enable
+			metadata.cluster.check.enable partitioner.rack.aware sasl.oauthbearer.allow.unverified.audience
+			sasl.oauthbearer.allow.unverified.issuer`},
 	} {
 		for name := range strings.FieldsSeq(row.names) {
 			out[name] = row.last
@@ -144,7 +147,7 @@ var kafkaKeyRows = []struct {
 		`sasl.login.refresh.buffer.seconds sasl.login.refresh.min.period.seconds`},
 	{Short, ForWorker, `config.storage.replication.factor offset.storage.replication.factor status.storage.replication.factor`},
 	{String, ForConnector, `config.action.reload connector.class connector.plugin.version errors.deadletterqueue.topic.name errors.tolerance exactly.once.support header.converter.plugin.version key.converter.plugin.version name offsets.storage.topic transaction.boundary value.converter.plugin.version`},
-	{String, ForConsumer, `auto.offset.reset client.rack group.instance.id group.protocol group.remote.assignor isolation.level share.acknowledgement.mode share.acquire.mode`},
+	{String, ForConsumer, `auto.offset.reset group.instance.id group.protocol group.remote.assignor isolation.level share.acknowledgement.mode share.acquire.mode`},
 	{String, ForConsumer | ForWorker, `group.id`},
 	{String, ForProducer, `acks compression.type transactional.id`},
 	{String, ForProducer | ForConsumer | ForAdmin,
@@ -152,4 +155,14 @@ var kafkaKeyRows = []struct {
 	{String, ForProducer | ForConsumer | ForAdmin | ForWorker,
 		`client.dns.lookup client.id metrics.recording.level sasl.kerberos.kinit.cmd sasl.kerberos.service.name sasl.mechanism sasl.oauthbearer.expected.issuer sasl.oauthbearer.jwks.endpoint.url sasl.oauthbearer.scope.claim.name sasl.oauthbearer.sub.claim.name sasl.oauthbearer.token.endpoint.url security.protocol ssl.endpoint.identification.algorithm ssl.keymanager.algorithm ssl.keystore.location ssl.keystore.type ssl.protocol ssl.provider ssl.secure.random.implementation ssl.trustmanager.algorithm ssl.truststore.location ssl.truststore.type`},
 	{String, ForWorker, `access.control.allow.methods access.control.allow.origin config.storage.topic connect.protocol connector.client.config.override.policy exactly.once.source.support inter.worker.key.generation.algorithm inter.worker.signature.algorithm offset.storage.file.filename offset.storage.topic plugin.discovery response.http.headers.config rest.advertised.host.name rest.advertised.listener rest.host.name ssl.client.auth status.storage.topic worker.id`},
+
+	// Added in 4.4.
+	{Boolean, ForProducer, `partitioner.rack.aware`},
+	{Boolean, ForProducer | ForConsumer | ForAdmin | ForWorker, `metadata.cluster.check.enable`}, // KIP-1242
+	{Boolean, ForProducer | ForConsumer | ForAdmin | ForWorker,
+		`sasl.oauthbearer.allow.unverified.audience sasl.oauthbearer.allow.unverified.issuer`},
+	{Boolean, ForWorker, `internal.topics.automatic.creation.enable`},                        // KIP-1209
+	{Long, ForProducer | ForConsumer | ForAdmin | ForWorker, `bootstrap.resolve.timeout.ms`}, // KIP-909
+	{String, ForProducer, `buffer.memory.allocation.strategy`},
+	{String, ForProducer | ForConsumer, `client.rack`}, // older releases have it only for the consumer
 }

@@ -150,6 +150,7 @@ var clientKeys = func() map[string]mm2.Version {
 			"assertion.private.key.file assertion.private.key.passphrase assertion.template.file "+
 			"client.credentials.client.id client.credentials.client.secret jwt.retriever.class "+
 			"jwt.validator.class scope") // OAuth jwt-bearer grant (KIP-1139)
+	add(mm2.V(4, 4, 0), "sasl.oauthbearer.", "allow.unverified.audience allow.unverified.issuer")
 	return m
 }()
 
