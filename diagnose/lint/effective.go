@@ -43,9 +43,21 @@ type FlowSettings struct {
 func EffectiveSettings(files []loader.File, o Options) (flows []FlowSettings) {
 	all, _ := loadFiles(files, o)
 	for _, s := range all.setups {
-		for _, f := range s.flows {
+		for _, f := range s.flowsOfAllPairs() {
 			flows = append(flows, f.allSettings())
 		}
+	}
+	return flows
+}
+
+// flowsOfAllPairs includes the idle pairs of clusters, of which the rules see only a few.
+func (s *setup) flowsOfAllPairs() (flows []*flow) {
+	if s.props == nil || s.Deployment == nil {
+		return s.flows
+	}
+	whole, _ := conf.ResolveMM2Properties(s.props, s.version)
+	for _, resolved := range whole.Flows {
+		flows = append(flows, newFlow(s, resolved))
 	}
 	return flows
 }

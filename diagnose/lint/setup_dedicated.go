@@ -23,7 +23,7 @@ func addDedicated(all *fileSet, d loader.Dedicated) (found problems) {
 	}
 	if list := inferClusters(s.props); list != "" {
 		s.props, s.clustersInferred = s.props.WithEntry("clusters", list), true
-		d.Deployment, _ = conf.ResolveMM2Properties(s.props, s.version)
+		d.Deployment, _ = conf.ResolveDistinctFlows(s.props, s.version)
 	}
 	tooMany := conf.CheckClusterCount(s.props)
 

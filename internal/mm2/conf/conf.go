@@ -141,7 +141,7 @@ type Deployment struct {
 	Version         mm2.Version // the release whose rules resolved the settings; zero means the newest
 	DeclaredVersion string      // the Kafka version declared by a Strimzi resource
 	Clusters        []Cluster   // in file order
-	Flows           []*Flow     // every ordered pair of clusters, in the order of Clusters
+	Flows           []*Flow     // ordered pairs of clusters, in the order of Clusters
 	Warnings        []Warning   // only for a Strimzi resource
 	Problems        []*Error    // errors that prevent MirrorMaker 2 from working
 }

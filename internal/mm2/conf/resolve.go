@@ -30,6 +30,10 @@ func ParseMM2Properties(name string, b []byte, v mm2.Version) (*Deployment, erro
 // If the "clusters" property is unusable, it returns only an *Error. For other problems it returns the complete result and the first
 // problem.
 func ResolveMM2Properties(p *confdoc.Properties, v mm2.Version) (*Deployment, error) {
+	return resolvePairs(p, v, func(mm2.FlowID) bool { return true })
+}
+
+func resolvePairs(p *confdoc.Properties, v mm2.Version, isWanted func(mm2.FlowID) bool) (*Deployment, error) {
 	r := &resolver{props: p, version: v, file: p.Name, entries: p.EffectiveEntries()}
 	d := &Deployment{File: p.Name, Version: v}
 	aliases, err := r.clusterAliases()
@@ -44,7 +48,7 @@ func ResolveMM2Properties(p *confdoc.Properties, v mm2.Version) (*Deployment, er
 	r.collectCommonSettings()
 	for i, a := range d.Clusters {
 		for j, b := range d.Clusters {
-			if i != j {
+			if i != j && isWanted(mm2.FlowID{Source: a.Alias, Target: b.Alias}) {
 				d.Flows = append(d.Flows, r.resolveFlow(a, b))
 			}
 		}

@@ -34,7 +34,7 @@ func (l *loader) addDedicated(d Dedicated) {
 			l.add(Placeholder{d.File, e.Line, e.Column})
 		}
 	}
-	d.Deployment, _ = conf.ResolveMM2Properties(d.Properties, l.version) // its problems are in Deployment.Problems
+	d.Deployment, _ = conf.ResolveDistinctFlows(d.Properties, l.version) // its problems are in Deployment.Problems
 	l.add(d)
 }
 
