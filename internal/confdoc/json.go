@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"unicode"
 )
 
 // maxDepth limits the nesting of documents, so that the recursive parsers cannot overflow the stack.
@@ -58,8 +59,18 @@ func (r *jsonReader) fail(err error) error {
 		e.Reason, e.Fix = "unexpected end of input", "pass the complete file"
 	default: // point at the next token; json.SyntaxError.Offset is unusable because it omits the bytes that Decoder.Token consumed
 		e.Line, e.Column = r.ix.position(min(r.nextTokenOffset(), len(r.b)))
+		if startsWithBareWord(r.b[min(r.nextTokenOffset(), len(r.b)):]) {
+			e.Reason = "this text is not in double quotes"
+			e.Fix = "put it in double quotes; if it is a placeholder, replace it with its value"
+		}
 	}
 	return e
+}
+
+// startsWithBareWord reports whether b starts with a word that is not one of JSON's literals.
+func startsWithBareWord(b []byte) bool {
+	word := string(b[:len(b)-len(bytes.TrimLeftFunc(b, unicode.IsLetter))])
+	return word != "" && word != "true" && word != "false" && word != "null"
 }
 
 // value parses the JSON value whose first token is t, which starts at byte offset at.
