@@ -84,8 +84,12 @@ func (p *Properties) SetAllLinesAndColumns(line, column int) {
 
 // WithEntry returns a copy of p with one more entry. The new entry has no line or column.
 func (p *Properties) WithEntry(key, value string) *Properties {
-	out := &Properties{Name: p.Name, LineCount: p.LineCount, last: map[string]int{},
-		Entries: append(slices.Clone(p.Entries), PropertyEntry{Key: key, Value: value})}
+	return p.WithEntries(append(slices.Clone(p.Entries), PropertyEntry{Key: key, Value: value}))
+}
+
+// WithEntries returns properties of the same file that have only the given entries.
+func (p *Properties) WithEntries(entries []PropertyEntry) *Properties {
+	out := &Properties{Name: p.Name, LineCount: p.LineCount, last: map[string]int{}, Entries: entries}
 	for i, e := range out.Entries {
 		out.last[e.Key] = i
 	}

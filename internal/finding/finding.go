@@ -149,6 +149,16 @@ type Fix struct {
 	WaitSeconds int                `json:"waitSeconds"` // time until the fix takes visible effect
 	// Edits are the file changes that implement the fix. They are only set if they are safe to apply without review.
 	Edits []confdoc.Edit `json:"edits,omitempty"`
+	Trial FixTrial       `json:"-"`
+}
+
+// FixTrial is the result of applying a fix to the model of a configuration. It is zero if the fix was not tried.
+type FixTrial struct {
+	// IsHarmless is true if the fix is known to change nothing but tuning.
+	IsHarmless bool
+	// SideEffects warns of changes to what runs and what is replicated. Most fixes are meant to make such changes, but
+	// nobody expects them from a corrected spelling.
+	SideEffects string
 }
 
 type FixStep struct {
@@ -157,6 +167,7 @@ type FixStep struct {
 	Properties  NamedValues `json:"properties,omitempty"`
 	File        string      `json:"file,omitempty"`   // file to which the properties are added
 	Rename      string      `json:"rename,omitempty"` // correct spelling of a wrong configuration key, if there is only one candidate
+	Remove      string      `json:"remove,omitempty"` // configuration key to remove, as written in File
 	Interrupts  []string    `json:"stops,omitempty"`  // what stops while the step runs, such as "consumers of billing on b"
 	Destructive bool        `json:"destructive"`
 	Undo        string      `json:"undo,omitempty"` // how to take the step back; starts with "none" if that is impossible or needless
