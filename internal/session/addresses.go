@@ -32,11 +32,11 @@ func (o *Config) fromAddresses(ctx context.Context, s *Session, inputs *input.Lo
 		id := mm2.ParseFlowID(inputs.Flows[0])
 		sa, ta = cmp.Or(sa, id.Source), cmp.Or(ta, id.Target)
 	}
-	src, err := o.openCluster(s, inputs, cmp.Or(sa, "source"), saddrs, nil, o.SourceConfig)
+	src, err := o.openCluster(s, inputs, cmp.Or(sa, "source"), saddrs, mm2Client{}, o.SourceConfig)
 	if err != nil {
 		return err
 	}
-	dst, err := o.openCluster(s, inputs, cmp.Or(ta, "target"), taddrs, nil, o.TargetConfig)
+	dst, err := o.openCluster(s, inputs, cmp.Or(ta, "target"), taddrs, mm2Client{}, o.TargetConfig)
 	if err != nil {
 		return err
 	}
@@ -102,7 +102,7 @@ func OpenEndpoints(ctx context.Context, o Config, ends []ClusterEndpoint) (*Sess
 		if len(addrs) == 0 || c.Lost {
 			continue
 		}
-		cl, err := o.openCluster(s, inputs, c.Alias, addrs, nil, config)
+		cl, err := o.openCluster(s, inputs, c.Alias, addrs, mm2Client{}, config)
 		if err != nil {
 			return s.closeOnError(err)
 		}

@@ -20,6 +20,7 @@ import (
 // openConfigured opens a cluster of the configuration with MirrorMaker 2's own client settings, or with those in file if given.
 func (o *Config) openConfigured(s *Session, inputs *input.LoadedFiles, alias string, addrs []string, file string) (collect.Cluster, error) {
 	entries, _ := inputs.Deployment.AdminClientSettings(alias)
+	isAddressGiven := len(addrs) > 0
 	var props []security.Property
 	for _, e := range entries {
 		if e.Key == "bootstrap.servers" {
@@ -45,11 +46,33 @@ func (o *Config) openConfigured(s *Session, inputs *input.LoadedFiles, alias str
 	if len(addrs) == 0 {
 		return collect.Cluster{}, problem.Usagef("%s: cluster %s has no %s.bootstrap.servers; add it", inputs.MainFileName, alias, alias)
 	}
-	return o.openCluster(s, inputs, alias, addrs, props, file)
+	own := mm2Client{props: props}
+	if len(inputs.Strimzi) == 0 && !isAddressGiven {
+		own.writtenKey = func(key string) string { return keyOfCluster(alias, key, entries) }
+	}
+	return o.openCluster(s, inputs, alias, addrs, own, file)
 }
 
-// openCluster creates a cluster's client without connecting. If file is given, its properties replace props.
-func (o *Config) openCluster(s *Session, inputs *input.LoadedFiles, alias string, addrs []string, props []security.Property, file string) (collect.Cluster, error) {
+// mm2Client is how MirrorMaker 2 itself connects to a cluster. It is zero if that is unknown.
+type mm2Client struct {
+	props []security.Property
+	// writtenKey adds the prefix that a client setting needs. It is nil for Strimzi, whose operator derives these settings,
+	// and for an address from the command line, which may be of another listener than MirrorMaker 2 uses.
+	writtenKey func(key string) string
+}
+
+// keyOfCluster returns the key of mm2.properties that changes a client setting for one cluster only.
+func keyOfCluster(alias, key string, effective []conf.EffectiveSetting) string {
+	ofAdmin := alias + ".admin." + key
+	if slices.ContainsFunc(effective, func(e conf.EffectiveSetting) bool { return e.OriginalKey == ofAdmin }) {
+		return ofAdmin // it outranks the cluster's own key
+	}
+	return alias + "." + key
+}
+
+// openCluster creates a cluster's client without connecting. If file is given, its properties replace own.
+func (o *Config) openCluster(s *Session, inputs *input.LoadedFiles, alias string, addrs []string, own mm2Client, file string) (collect.Cluster, error) {
+	props := own.props
 	load := func() ([]security.Property, error) { return props, nil }
 	if file != "" {
 		var err error
@@ -85,6 +108,9 @@ func (o *Config) openCluster(s *Session, inputs *input.LoadedFiles, alias string
 		Progress:        s.Progress,
 		Dial:            s.dialers[alias],
 		Credentials:     renewer.Current,
+	}
+	if file == "" {
+		cfg.WrittenKey = own.writtenKey
 	}
 	if s.KubernetesContextOf(alias) != "" {
 		cfg.TimeoutHint = "check the broker and, if its port is forwarded, the Kubernetes API server and the broker's node; or increase --timeout"

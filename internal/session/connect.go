@@ -186,6 +186,10 @@ func (o *Config) openConnectorCluster(s *Session, inputs *input.LoadedFiles, ms 
 	if err != nil {
 		return collect.Cluster{}, err
 	}
+	var writtenKey func(string) string
+	if len(addrs) == 0 {
+		writtenKey = func(key string) string { return prefix + key }
+	}
 	var props []security.Property
 	for _, m := range ms {
 		if m.SourceAlias() != f.Source || m.TargetAlias() != f.Target {
@@ -213,5 +217,5 @@ func (o *Config) openConnectorCluster(s *Session, inputs *input.LoadedFiles, ms 
 	if len(addrs) == 0 {
 		return collect.Cluster{}, problem.Usagef("no connector of %s has %sbootstrap.servers; specify the address with %s HOST:PORT", f.Name(), prefix, flag)
 	}
-	return o.openCluster(s, inputs, alias, addrs, props, config)
+	return o.openCluster(s, inputs, alias, addrs, mm2Client{props, writtenKey}, config)
 }

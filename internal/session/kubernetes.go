@@ -104,7 +104,7 @@ func (o *Config) openWithoutSecret(s *Session, inputs *input.LoadedFiles, alias 
 			addrs, _ = input.ParseBootstrapServers(c.Bootstrap.Value) // open reports a missing address
 		}
 	}
-	return o.openCluster(s, inputs, alias, addrs, nil, "")
+	return o.openCluster(s, inputs, alias, addrs, mm2Client{}, "")
 }
 
 // flowFromConfig converts a configured flow to a snapshot.Flow. If the flow's resource was read from Kubernetes, it

@@ -147,6 +147,10 @@ type ConnectionFailure struct {
 	Why      string `json:"why"`
 	Advice   string `json:"next"`
 	Listener string `json:"listener,omitempty"` // what an unauthenticated probe found out about the listener
+	// ProtocolKey is security.protocol as MirrorMaker 2's configuration has to write it for this cluster, and Protocol is
+	// the value that the listener needs. They are set only if that change is all that the probe found missing.
+	ProtocolKey string `json:"protocolKey,omitempty"`
+	Protocol    string `json:"protocol,omitempty"`
 }
 
 type Broker struct {

@@ -65,7 +65,26 @@ func (c *Client) expiredCertificateAdvice() string {
 	return ""
 }
 
-func (c *Client) withSettingOrigins(advice string) string {
+// advisedKeys are the client settings that advice may tell the user to change.
+var advisedKeys = []string{
+	"security.protocol", "sasl.mechanism", "sasl.jaas.config", "ssl.truststore.location", "ssl.keystore.location",
+	"ssl.keystore.password", "ssl.endpoint.identification.algorithm",
+}
+
+// withWrittenKeys gives each setting in advice its prefix. Without one, a connector ignores the setting, and
+// connect-mirror-maker applies it to all clusters.
+func (c *Client) withWrittenKeys(advice string) string {
+	if c.cfg.WrittenKey == nil {
+		return advice
+	}
+	for _, key := range advisedKeys {
+		advice = strings.ReplaceAll(advice, key, c.cfg.WrittenKey(key))
+	}
+	return advice
+}
+
+// settingOrigins returns a clause that says where the settings in advice are set, or "".
+func (c *Client) settingOrigins(advice string) string {
 	var at []string
 	for key, origin := range c.cfg.SettingOrigins {
 		if origin != "" && mentionsKey(advice, key) {
@@ -73,13 +92,13 @@ func (c *Client) withSettingOrigins(advice string) string {
 		}
 	}
 	if origin := c.cfg.SettingOrigins["security.protocol"]; len(at) == 0 && origin != "" && strings.Contains(advice, "ssl.") {
-		return advice + "; add it next to security.protocol at " + origin
+		return "; add it next to security.protocol at " + origin
 	}
 	if len(at) == 0 {
-		return advice
+		return ""
 	}
 	slices.Sort(at)
-	return advice + "; " + strings.Join(at, ", ")
+	return "; " + strings.Join(at, ", ")
 }
 
 // mentionsKey reports whether text contains the config key other than as the prefix of a longer key.

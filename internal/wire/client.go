@@ -26,22 +26,25 @@ import (
 )
 
 type Config struct {
-	Bootstrap       []string    // HOST:PORT, tried in order
-	TLS             *tls.Config // nil: no TLS; an empty ServerName is filled in per broker
-	SASL            sasl.Mechanism
-	Credentials     CredentialsFunc   // default: TLS and SASL are never renewed
-	ClientID        string            // default mm2doctor
-	AddressMap      map[string]string // advertised HOST:PORT → HOST:PORT to dial instead; TLS still checks the advertised name
-	Dial            DialFunc          // opens the connections, after AddressMap is applied; default: plain TCP
-	Timeout         time.Duration     // a request fails after this long without progress; default 60s
-	SilenceLimit    time.Duration     // if set, the first requests fail once no bootstrap address has sent anything for this long
-	Guard           RequestGuard
-	OnRequest       func(SentRequest) // called before each request is sent, possibly concurrently
-	Progress        func(string)      // receives the progress of long partition reads, possibly concurrently; may be nil
-	Alias           string            // cluster name for error messages
-	SettingOrigins  map[string]string // file:line of each TLS and SASL setting, for error hints; may be nil
-	TimeoutHint     string            // optional; replaces the default hint for a broker that does not respond, if Dial's route may be the cause
-	AuthFailureHint string            // optional; replaces the default hint for a rejected password
+	Bootstrap      []string    // HOST:PORT, tried in order
+	TLS            *tls.Config // nil: no TLS; an empty ServerName is filled in per broker
+	SASL           sasl.Mechanism
+	Credentials    CredentialsFunc   // default: TLS and SASL are never renewed
+	ClientID       string            // default mm2doctor
+	AddressMap     map[string]string // advertised HOST:PORT → HOST:PORT to dial instead; TLS still checks the advertised name
+	Dial           DialFunc          // opens the connections, after AddressMap is applied; default: plain TCP
+	Timeout        time.Duration     // a request fails after this long without progress; default 60s
+	SilenceLimit   time.Duration     // if set, the first requests fail once no bootstrap address has sent anything for this long
+	Guard          RequestGuard
+	OnRequest      func(SentRequest) // called before each request is sent, possibly concurrently
+	Progress       func(string)      // receives the progress of long partition reads, possibly concurrently; may be nil
+	Alias          string            // cluster name for error messages
+	SettingOrigins map[string]string // file:line of each TLS and SASL setting, for error hints; may be nil
+	// WrittenKey returns a client setting with the prefix that it needs in MirrorMaker 2's configuration. It is nil if the
+	// client's settings come from elsewhere.
+	WrittenKey      func(key string) string
+	TimeoutHint     string // optional; replaces the default hint for a broker that does not respond, if Dial's route may be the cause
+	AuthFailureHint string // optional; replaces the default hint for a rejected password
 }
 
 // CredentialsFunc is called before each new connection. config replaces Config.TLS. generation changes whenever the TLS

@@ -31,6 +31,8 @@ type InitialConnectionError struct {
 	Fix         string
 	ProbeResult string // result of an unauthenticated probe of the address; empty if not probed
 	Err         error
+	// ProtocolKey and Protocol are the setting that Fix advises for MirrorMaker 2's configuration, if it advises no other.
+	ProtocolKey, Protocol string
 }
 
 func (e *InitialConnectionError) Error() string {
@@ -78,7 +80,7 @@ func (c *Client) Connect(ctx context.Context) error {
 		}
 		if ce == nil || !errors.Is(err, errUnresponsive) {
 			ce = c.explainConnectError(ctx, addr, err)
-			ce.Fix = c.withSettingOrigins(ce.Fix)
+			ce.Fix = c.withWrittenKeys(ce.Fix) + c.settingOrigins(ce.Fix)
 			c.setLastConnectError(addr, ce)
 		}
 		if first == nil || ce.Code != ConnectUnreachable {
@@ -329,6 +331,11 @@ func (c *Client) diagnoseListener(e *InitialConnectionError, l listenerProbeResu
 		{true, true}:   "SASL_SSL",
 	}
 	e.Code = ConnectAuthFailed
+	isOtherProtocol := l.kafka && !l.controller && (l.tls != wantTLS || l.sasl != wantSASL)
+	needsCredentials := l.asksCert || l.sasl && !wantSASL
+	if isOtherProtocol && !needsCredentials && c.cfg.WrittenKey != nil {
+		e.ProtocolKey, e.Protocol = c.cfg.WrittenKey("security.protocol"), protocol[[2]bool{l.tls, l.sasl}]
+	}
 	switch {
 	case l.tls && !wantTLS && !l.controller && !l.http:
 		e.Fix = "the listener uses TLS: set security.protocol=SSL (the configuration has " + protocol[[2]bool{wantTLS, wantSASL}] + ")"

@@ -29,7 +29,10 @@ func (c *collector) connectAndReadMetadata(ctx context.Context, cl *cluster) {
 	if err := cl.Client.Connect(ctx); err != nil {
 		var ce *wire.InitialConnectionError
 		if errors.As(err, &ce) {
-			fail(&snapshot.ConnectionFailure{Code: ce.Code, Summary: ce.Summary, Why: ce.Cause, Advice: ce.Fix, Listener: ce.ProbeResult})
+			fail(&snapshot.ConnectionFailure{
+				Code: ce.Code, Summary: ce.Summary, Why: ce.Cause, Advice: ce.Fix, Listener: ce.ProbeResult,
+				ProtocolKey: ce.ProtocolKey, Protocol: ce.Protocol,
+			})
 			return
 		}
 		fail(&snapshot.ConnectionFailure{

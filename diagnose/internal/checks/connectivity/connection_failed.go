@@ -53,6 +53,9 @@ func (p failedConnection) Finding() *finding.Finding {
 }
 
 func (p failedConnection) Fixes(m check.MergedFinding) []repair.Fix {
+	if fixes := p.protocolFix(m.Model); fixes != nil {
+		return fixes
+	}
 	fixes := repair.KafkaFix(p.cluster.InitialConnectionFailure().Advice, 0)
 	if !p.mayBeLost {
 		return fixes
@@ -65,6 +68,41 @@ func (p failedConnection) Fixes(m check.MergedFinding) []repair.Fix {
 		}
 	}
 	return fixes
+}
+
+// protocolFix sets the security.protocol that the listener needs in MirrorMaker 2's configuration. It is nil if that is
+// not the fault.
+func (p failedConnection) protocolFix(model *flow.Model) []repair.Fix {
+	failure := p.cluster.InitialConnectionFailure()
+	if failure.Protocol == "" {
+		return nil
+	}
+	var steps []finding.FixStep
+	for _, f := range model.Flows {
+		if f.Src != p.cluster && f.Dst != p.cluster {
+			continue
+		}
+		if f.Mode == mm2.ModeDedicated { // one line serves all flows
+			return repair.KafkaFix(failure.Advice, 0, repair.ManualStep{
+				Text:       "set this in " + f.File + ", and restart MirrorMaker 2",
+				File:       f.File,
+				Properties: finding.NamedValues{{Name: failure.ProtocolKey, Value: failure.Protocol}},
+			})
+		}
+		key := "target.cluster.security.protocol"
+		if f.Src == p.cluster {
+			key = "source.cluster.security.protocol"
+		}
+		steps = append(steps, repair.RenderSteps(f, repair.ConfigStep{
+			Connectors: flow.SourceAndCheckpointConnectors,
+			Values:     finding.NamedValues{{Name: key, Value: failure.Protocol}},
+		})...)
+	}
+	var planned []repair.Step
+	for _, step := range steps {
+		planned = append(planned, repair.ManualStep(step))
+	}
+	return repair.KafkaFix(failure.Advice, 0, planned...)
 }
 
 func failoverFix(failovers []repair.Failover) []repair.Fix {
