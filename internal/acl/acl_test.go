@@ -70,15 +70,15 @@ func TestRequiredACLsDependOnSettings(t *testing.T) {
 		{"topics=orders", PurposeCompare, "b", kindTopic, read, "a.orders"},
 		{"", PurposeCompare, "b", kindGroup, describe, ""},
 		{"", PurposeFailback, "a", kindGroup, read, "*"},
-		{"", PurposeMirrorMaker, "b", kindTopic, alter, "a.+"},
-		{"replication.policy.separator=_", PurposeMirrorMaker, "b", kindTopic, alter, "a_+"},
-		{"topics=orders\n" + identity, PurposeMirrorMaker, "b", kindTopic, alter, "orders a.heartbeats"},
-		{"topics=orders\nreplication.policy.class=com.example.Own", PurposeMirrorMaker, "b", kindTopic, alter, "*"},
+		{"", PurposeMirrorMaker, "b", kindTopic, "ALTER", "a.+"},
+		{"replication.policy.separator=_", PurposeMirrorMaker, "b", kindTopic, "ALTER", "a_+"},
+		{"topics=orders\n" + identity, PurposeMirrorMaker, "b", kindTopic, "ALTER", "orders a.heartbeats"},
+		{"topics=orders\nreplication.policy.class=com.example.Own", PurposeMirrorMaker, "b", kindTopic, "ALTER", "*"},
 		{"", PurposeMirrorMaker, "b", kindGroup, read, "a-mm2"},
 		{"", PurposeMirrorMaker, "a", kindGroup, read, "b-mm2"},
 		{"b->a.emit.heartbeats.enabled=false", PurposeMirrorMaker, "a", kindGroup, read, ""},
 		{"groups=billing\nsync.group.offsets.enabled=true", PurposeMirrorMaker, "b", kindGroup, read, "a-mm2 billing"},
-		{"b.exactly.once.source.support=enabled", PurposeMirrorMaker, "b", kindTransaction, write, "connect-cluster-a-mm2 a-mm2-+"},
+		{"b.exactly.once.source.support=enabled", PurposeMirrorMaker, "b", kindTransaction, "WRITE", "connect-cluster-a-mm2 a-mm2-+"},
 	} {
 		text := "clusters=a,b\na.bootstrap.servers=a:1\nb.bootstrap.servers=b:1\na->b.enabled=true\n" + c.lines
 		setup, err := conf.ParseMM2Properties("mm2.properties", []byte(text), mm2.Version{})

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/steps"
 )
 
 // addMirrorMaker adds the ACLs that MirrorMaker 2's principal needs for the flow's worker and connectors.
@@ -14,9 +15,11 @@ func (b builder) addMirrorMaker() {
 	}
 	b.addWorker()
 	if b.isEnabled(conf.HeartbeatConnector, "emit.heartbeats.enabled") {
-		b.add(b.Target, "heartbeats", literalResources(kindTopic, b.names.Heartbeats), create, write)
+		b.add(b.Target, "heartbeats", literalResources(kindTopic, b.names.Heartbeats),
+			steps.Operations(steps.HeartbeatsTopic, steps.CreateHeartbeatsTopic, steps.WriteHeartbeats)...)
 	} else if b.HasComponent(conf.HeartbeatConnector) {
-		b.add(b.Target, "the heartbeats topic is created even if no heartbeats are emitted", literalResources(kindTopic, b.names.Heartbeats), create)
+		b.add(b.Target, "the heartbeats topic is created even if no heartbeats are emitted", literalResources(kindTopic, b.names.Heartbeats),
+			steps.Operations(steps.HeartbeatsTopic, steps.CreateHeartbeatsTopic)...)
 	}
 	if b.Enabled && b.HasComponent(conf.SourceConnector) {
 		b.addSourceConnector()
@@ -37,12 +40,12 @@ func (b builder) addWorker() {
 		worker += ", which runs only for heartbeats"
 	}
 	storage := literalResources(kindTopic, b.names.ConnectConfigs, b.names.ConnectStatus, b.names.ConnectOffsets)
-	b.add(b.workerCluster(), "topics of "+worker, storage, create, read, write, describeConfigs)
-	b.add(b.workerCluster(), "group of "+worker, literalResources(kindGroup, group), read)
-	// Exactly-once (KIP-618, 3.3) uses the transactional IDs connect-cluster-GROUP (leader worker) and GROUP-CONNECTOR-TASK (each task).
+	b.add(b.workerCluster(), "topics of "+worker, storage,
+		steps.Operations(steps.ConfigTopic, steps.CreateStorage, steps.ReadStorage, steps.StartConnectors, steps.VerifyStorage)...)
+	b.add(b.workerCluster(), "group of "+worker, literalResources(kindGroup, group), steps.Operations(steps.WorkerGroup, steps.JoinGroup)...)
 	if support, _ := b.StringSetting(conf.Worker, "exactly.once.source.support"); support != "" && !strings.EqualFold(support, "disabled") {
-		ids := []Resource{{kindTransaction, "connect-cluster-" + group, false}, {kindTransaction, group + "-", true}}
-		b.add(b.workerCluster(), "exactly.once.source.support", ids, write)
+		ids := []Resource{{kindTransaction, steps.LeaderID(group), false}, {kindTransaction, steps.TaskIDPrefix(group), true}}
+		b.add(b.workerCluster(), "exactly.once.source.support", ids, steps.Operations(steps.TaskTransactionalID, steps.StartTasks)...)
 	}
 }
 
@@ -60,17 +63,18 @@ func (b builder) heartbeatTopics() []Resource {
 
 func (b builder) addSourceConnector() {
 	topics := append(b.replicatedTopics(), b.heartbeatTopics()...)
-	b.add(b.Source, "read the topics and their configs", topics, read, describeConfigs)
-	onCopies := []string{create, write, alter}
+	b.add(b.Source, "read the topics and their configs", topics, steps.Operations(steps.SourceTopic, steps.Fetch, steps.CreateTargetTopics)...)
+	onCopies := steps.Operations(steps.TargetTopic, steps.CreateTargetTopics, steps.Produce, steps.AddPartitions)
 	if b.isEnabled(conf.SourceConnector, "sync.topic.configs.enabled") {
-		onCopies = append(onCopies, alterConfigs)
+		onCopies = append(onCopies, steps.Operations(steps.TargetTopic, steps.SyncTopicSettings)...)
 	}
 	b.add(b.Target, "create and write the target topics; Alter adds partitions", b.remoteTopics(topics), onCopies...)
-	b.add(b.names.OffsetSyncsCluster, "offset syncs", literalResources(kindTopic, b.names.OffsetSyncs), create, write, read)
+	b.add(b.names.OffsetSyncsCluster, "offset syncs", literalResources(kindTopic, b.names.OffsetSyncs),
+		steps.Operations(steps.SyncsTopic, steps.CreateSyncsTopic, steps.WriteSyncs, steps.ReadSyncs)...)
 	if b.isEnabled(conf.SourceConnector, "sync.topic.acls.enabled") {
-		b.add(b.Source, "read the ACLs to replicate", wholeCluster, describe)
+		b.add(b.Source, "read the ACLs to replicate", wholeCluster, steps.Operations(steps.SourceCluster, steps.SyncACLs)...)
 		b.addRisky(b.Target, "replicate ACLs", "a principal with this permission can grant any other; not needed with sync.topic.acls.enabled = false",
-			wholeCluster, alter)
+			wholeCluster, steps.Operations(steps.TargetCluster, steps.SyncACLs)...)
 	}
 }
 
@@ -79,12 +83,13 @@ func (b builder) addCheckpointConnector() {
 	if !b.HasComponent(conf.SourceConnector) {
 		seen = append(seen, b.replicatedTopics()...)
 	}
-	b.add(b.Source, "read the groups' committed offsets", seen, describe)
-	b.add(b.names.OffsetSyncsCluster, "offset syncs", literalResources(kindTopic, b.names.OffsetSyncs), read)
-	// Since 3.7.1, a task reads the checkpoints topic at startup (KAFKA-15905).
-	b.add(b.Target, "checkpoints", literalResources(kindTopic, b.names.Checkpoints), create, write, read)
+	b.add(b.Source, "read the groups' committed offsets", seen, steps.Operations(steps.SourceGroup, steps.ListGroups)...)
+	b.add(b.names.OffsetSyncsCluster, "offset syncs", literalResources(kindTopic, b.names.OffsetSyncs),
+		steps.Operations(steps.SyncsTopic, steps.ReadSyncs)...)
+	b.add(b.Target, "checkpoints", literalResources(kindTopic, b.names.Checkpoints),
+		steps.Operations(steps.CheckpointsTopic, steps.CreateCheckpointsTopic, steps.WriteCheckpoints, steps.ReloadCheckpoints)...)
 	if b.isEnabled(conf.CheckpointConnector, "sync.group.offsets.enabled") {
 		b.add(b.Target, "commit translated offsets: Kafka requires Read on both the group and the topic",
-			slices.Concat(b.replicatedGroups(), b.remoteTopics(b.replicatedTopics())), read)
+			slices.Concat(b.replicatedGroups(), b.remoteTopics(b.replicatedTopics())), steps.Operations(steps.TargetGroup, steps.Commit)...)
 	}
 }

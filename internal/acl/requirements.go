@@ -40,13 +40,9 @@ func (p Purpose) includes(other Purpose) bool {
 // ACL operations. READ, WRITE, DELETE and ALTER each imply DESCRIBE.
 const (
 	read            = "READ"
-	write           = "WRITE"
-	create          = "CREATE"
 	remove          = "DELETE"
-	alter           = "ALTER"
 	describe        = "DESCRIBE"
 	describeConfigs = "DESCRIBE_CONFIGS"
-	alterConfigs    = "ALTER_CONFIGS"
 )
 
 // Requirement is a set of ACLs required on one cluster for one reason.
