@@ -14,6 +14,7 @@ const (
 	CoordinatorLoadInProgress  ErrorCode = 14
 	CoordinatorNotAvailable    ErrorCode = 15
 	NotCoordinator             ErrorCode = 16
+	InvalidTopic               ErrorCode = 17
 	IllegalGeneration          ErrorCode = 22
 	InvalidGroupID             ErrorCode = 24
 	UnknownMemberID            ErrorCode = 25
@@ -26,6 +27,7 @@ const (
 	IllegalSASLState           ErrorCode = 34
 	UnsupportedVersion         ErrorCode = 35
 	InvalidRequest             ErrorCode = 42
+	TransactionalIDDenied      ErrorCode = 53
 	SecurityDisabled           ErrorCode = 54
 	SASLAuthenticationFailed   ErrorCode = 58
 	NonEmptyGroup              ErrorCode = 68
@@ -85,6 +87,14 @@ var names = map[ErrorCode]string{
 	110: "FENCED_MEMBER_EPOCH",
 	113: "STALE_MEMBER_EPOCH",
 	124: "FENCED_STATE_EPOCH",
+
+	// Answers to CreateTopics and DescribeTransactions.
+	36: "TOPIC_ALREADY_EXISTS",
+	37: "INVALID_PARTITIONS",
+	38: "INVALID_REPLICATION_FACTOR",
+	40: "INVALID_CONFIG",
+	44: "POLICY_VIOLATION",
+	53: "TRANSACTIONAL_ID_AUTHORIZATION_FAILED",
 }
 
 // Name returns the code's name in Kafka's protocol guide, or its number if the name is unknown.

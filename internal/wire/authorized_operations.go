@@ -18,6 +18,15 @@ type ACLOperations uint32
 
 func (o ACLOperations) Has(op int) bool { return o>>op&1 == 1 }
 
+// HasNamed is Has for an operation as Kafka's protocol spells it.
+func (o ACLOperations) HasNamed(name string) bool {
+	op, err := kmsg.ParseACLOperation(name)
+	return err == nil && o.Has(int(op))
+}
+
+// NotDescribable stands for the operations on a resource that the broker refuses to describe. It has none of them.
+const NotDescribable ACLOperations = 1 << 31
+
 // Kafka's AclOperation codes.
 const (
 	ACLOperationRead     = 3 // a commit needs it on the group and on each topic
@@ -54,13 +63,15 @@ func (c *Client) AuthorizedClusterOperations(ctx context.Context) (ops ACLOperat
 // the client has the permission.
 var errNoOperations = errors.New("the broker does not report authorized operations")
 
-func deniesRead(errorCode int16, operations int32) bool {
-	return kafka.ErrorCode(errorCode).IsAuthorizationFailure() ||
-		errorCode == 0 && operations != operationsOmitted && !ACLOperations(operations).Has(ACLOperationRead)
+// GroupsWithoutRead returns the groups, existing or not, for which the broker says that this client lacks READ. They are sorted.
+func (c *Client) GroupsWithoutRead(ctx context.Context, groups []string) ([]string, error) {
+	authorized, err := c.AuthorizedGroupOperations(ctx, groups)
+	return withoutRead(authorized), err
 }
 
-// GroupsWithoutRead returns the groups, existing or not, for which the broker says that this client lacks READ. They are sorted.
-func (c *Client) GroupsWithoutRead(ctx context.Context, groups []string) (denied []string, _ error) {
+// AuthorizedGroupOperations returns what this client may do on each group, existing or not, for which the broker says so.
+func (c *Client) AuthorizedGroupOperations(ctx context.Context, groups []string) (map[string]ACLOperations, error) {
+	authorized := map[string]ACLOperations{}
 	var mu sync.Mutex
 	var omitted error
 	failed := c.sendToCoordinators(ctx, groups, groupsPerRequest, func(ctx context.Context, n node, part []string) map[string]error {
@@ -74,12 +85,15 @@ func (c *Client) GroupsWithoutRead(ctx context.Context, groups []string) (denied
 		mu.Lock()
 		defer mu.Unlock()
 		for _, g := range r.(*kmsg.DescribeGroupsResponse).Groups {
-			if deniesRead(g.ErrorCode, g.AuthorizedOperations) {
-				denied = append(denied, g.Group)
-			} else if g.ErrorCode != 0 {
+			switch {
+			case kafka.ErrorCode(g.ErrorCode).IsAuthorizationFailure():
+				authorized[g.Group] = NotDescribable
+			case g.ErrorCode != 0:
 				bad[g.Group] = c.codeError("DescribeGroups", n, g.ErrorCode, nil)
-			} else if g.AuthorizedOperations == operationsOmitted {
+			case g.AuthorizedOperations == operationsOmitted:
 				omitted = errNoOperations
+			default:
+				authorized[g.Group] = ACLOperations(g.AuthorizedOperations)
 			}
 		}
 		return bad
@@ -87,28 +101,32 @@ func (c *Client) GroupsWithoutRead(ctx context.Context, groups []string) (denied
 	for _, id := range groups {
 		switch err := failed[id]; {
 		case ErrorCodeOf(err).IsAuthorizationFailure(): // FindCoordinator was refused
-			denied = append(denied, id)
+			authorized[id] = NotDescribable
 		case err != nil:
 			return nil, c.groupError(err, id)
 		}
 	}
-	slices.Sort(denied)
-	return slices.Compact(denied), omitted
+	return authorized, omitted
 }
 
 // TopicsWithoutRead returns the topics for which the broker says that this client lacks READ. They are sorted.
-func (c *Client) TopicsWithoutRead(ctx context.Context, topics []string) (denied []string, _ error) {
+func (c *Client) TopicsWithoutRead(ctx context.Context, topics []string) ([]string, error) {
 	authorized, err := c.AuthorizedTopicOperations(ctx, topics)
-	for topic, operations := range authorized {
+	return withoutRead(authorized), err
+}
+
+func withoutRead(authorized map[string]ACLOperations) (denied []string) {
+	for name, operations := range authorized {
 		if !operations.Has(ACLOperationRead) {
-			denied = append(denied, topic)
+			denied = append(denied, name)
 		}
 	}
 	slices.Sort(denied)
-	return denied, err
+	return denied
 }
 
-// AuthorizedTopicOperations returns what this client may do on each topic for which the broker says so.
+// AuthorizedTopicOperations returns what this client may do on each topic for which the broker says so. Apache Kafka
+// does so also for a topic that does not exist.
 func (c *Client) AuthorizedTopicOperations(ctx context.Context, topics []string) (map[string]ACLOperations, error) {
 	authorized := map[string]ACLOperations{}
 	req := &kmsg.MetadataRequest{IncludeTopicAuthorizedOperations: true, Topics: []kmsg.MetadataRequestTopic{}}
@@ -125,8 +143,8 @@ func (c *Client) AuthorizedTopicOperations(ctx context.Context, topics []string)
 		for _, t := range r.(*kmsg.MetadataResponse).Topics {
 			switch {
 			case kafka.ErrorCode(t.ErrorCode).IsAuthorizationFailure():
-				authorized[stringOrEmpty(t.Topic)] = 0
-			case t.ErrorCode != 0:
+				authorized[stringOrEmpty(t.Topic)] = NotDescribable
+			case t.ErrorCode != 0 && !ACLOperations(t.AuthorizedOperations).Has(ACLOperationDescribe):
 			case t.AuthorizedOperations == operationsOmitted:
 				omitted = errNoOperations
 			default:
@@ -136,4 +154,20 @@ func (c *Client) AuthorizedTopicOperations(ctx context.Context, topics []string)
 		return nil
 	})
 	return authorized, cmp.Or(err, omitted)
+}
+
+// TransactionalIDsWithoutDescribe returns the ids that this client may not describe (KIP-664, 3.0). Any broker tests the
+// ACLs first. Looking up the coordinator would create __transaction_state.
+func (c *Client) TransactionalIDsWithoutDescribe(ctx context.Context, ids []string) (denied []string, _ error) {
+	n := c.anyNode(0)
+	r, err := c.request(ctx, n, &kmsg.DescribeTransactionsRequest{TransactionalIDs: ids})
+	if err != nil {
+		return nil, c.wrapError("DescribeTransactions", n, err)
+	}
+	for _, state := range r.(*kmsg.DescribeTransactionsResponse).TransactionStates {
+		if kafka.ErrorCode(state.ErrorCode) == kafka.TransactionalIDDenied {
+			denied = append(denied, state.TransactionalID)
+		}
+	}
+	return denied, nil
 }

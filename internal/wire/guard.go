@@ -63,7 +63,15 @@ func (g RequestGuard) check(req kmsg.Request, c clusterState) error {
 		*kmsg.ListGroupsRequest, *kmsg.DescribeGroupsRequest, *kmsg.ConsumerGroupDescribeRequest, *kmsg.ShareGroupDescribeRequest,
 		*kmsg.StreamsGroupDescribeRequest, *kmsg.OffsetFetchRequest, *kmsg.DescribeConfigsRequest, *kmsg.DescribeACLsRequest,
 		*kmsg.DescribeClusterRequest, *kmsg.DescribeProducersRequest, *kmsg.ListTransactionsRequest, *kmsg.DescribeLogDirsRequest,
-		*kmsg.DescribeTopicPartitionsRequest, *kmsg.DescribeClientQuotasRequest:
+		*kmsg.DescribeTopicPartitionsRequest, *kmsg.DescribeClientQuotasRequest, *kmsg.DescribeTransactionsRequest:
+		return nil
+	case *kmsg.CreateTopicsRequest:
+		if r.Version < 1 {
+			return no("version 0 has no validateOnly, and would create the topics")
+		}
+		if !r.ValidateOnly {
+			return no("without validateOnly it would create the topics")
+		}
 		return nil
 	case *kmsg.MetadataRequest:
 		if r.Version < 4 {

@@ -26,6 +26,7 @@ var supportedVersions = map[int16]versionRange{
 	16: {0, 5},  // ListGroups
 	17: {1, 1},  // SaslHandshake
 	18: {0, 3},  // ApiVersions
+	19: {1, 7},  // CreateTopics: v1 adds validateOnly
 	23: {2, 4},  // OffsetForLeaderEpoch
 	29: {1, 3},  // DescribeAcls: v1 adds the pattern type
 	32: {1, 4},  // DescribeConfigs
@@ -34,6 +35,7 @@ var supportedVersions = map[int16]versionRange{
 	48: {0, 1},  // DescribeClientQuotas
 	60: {0, 1},  // DescribeCluster
 	61: {0, 0},  // DescribeProducers
+	65: {0, 0},  // DescribeTransactions
 	69: {0, 1},  // ConsumerGroupDescribe
 	77: {1, 1},  // ShareGroupDescribe
 	84: {0, 0},  // ReadShareGroupState
