@@ -1,6 +1,7 @@
 package session
 
 import (
+	"cmp"
 	"context"
 	"net/http"
 	"net/url"
@@ -31,7 +32,14 @@ func (o *Config) fromConnect(ctx context.Context, s *Session, inputs *input.Load
 		if worker, err = s.Request.Connect.Worker(ctx); err == nil {
 			ms, err = s.Request.Connect.ListMirrorConnectors(ctx)
 		}
+		// The files and the clusters can show why a worker has not come as far as running connectors.
+		hasAllFiles := len(inputs.Workers) == 1 && len(inputs.Connectors) > 0
+		runsNothing := err == nil && len(ms) == 0 || collect.IsWorkerSilent(err)
 		switch passing := collect.IsTransientConnectError(err); {
+		case hasAllFiles && runsNothing:
+			ms, worker.URL = inputs.Connectors, cmp.Or(worker.URL, strings.TrimRight(o.ConnectURL[0].WithoutLogin(), "/"))
+		case len(inputs.Workers) == 1 && collect.IsWorkerSilent(err):
+			return problem.Errorf(problem.Incomplete, "%w. To find out why it does not start, add the connectors' JSON", err)
 		case err == nil:
 		case passing && len(inputs.Connectors) > 0:
 			ms = inputs.Connectors
@@ -61,6 +69,9 @@ func (o *Config) fromConnect(ctx context.Context, s *Session, inputs *input.Load
 		f.ConnectAccess = o.connectAccess(worker)
 		if len(inputs.Connectors) > 0 || len(inputs.Workers) == 1 {
 			f.FileConfig = connectorConfigsFromFiles(inputs, &f)
+		}
+		if len(inputs.Workers) == 1 {
+			f.Workers = []snapshot.Worker{collect.WorkerFromFile(inputs.Workers[0].Name, inputs.Workers[0].Bytes, &f, ms)}
 		}
 		s.Request.Flows = append(s.Request.Flows, f)
 		for _, end := range []struct {

@@ -52,7 +52,7 @@ func (o *Config) fromDeployment(ctx context.Context, s *Session, inputs *input.L
 	var aliases []string
 	for _, f := range flows {
 		cf := o.flowFromConfig(inputs, f)
-		cf.Principal = collect.Principals(inputs.Deployment, f)
+		cf.Principal, cf.Workers = collect.Principals(inputs.Deployment, f), collect.Workers(inputs.Deployment, f)
 		s.Request.Flows = append(s.Request.Flows, cf)
 		aliases = append(aliases, f.Source, f.Target)
 	}

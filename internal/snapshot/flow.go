@@ -83,6 +83,8 @@ type Flow struct {
 	LateFirstRecords []FirstRecordTimes `json:"lateFirstRecords,omitempty"`
 	// Principal holds MirrorMaker 2's Kafka principals, such as "User:mm2", as derived from its configuration.
 	Principal Principals `json:"principal,omitzero"`
+	// Workers has the flow's own worker first. It is empty if the worker's configuration was not given.
+	Workers []Worker `json:"workers,omitempty"`
 	// Log summarises MirrorMaker 2's log files, if any were given.
 	Log Fact[LogSummary] `json:"log,omitzero"`
 }

@@ -115,6 +115,12 @@ type Cluster struct {
 	// UsesMM2Credentials is set if mm2doctor connected with the credentials in MirrorMaker 2's configuration.
 	UsesMM2Credentials bool               `json:"mm2Credentials,omitempty"`
 	ConnectionFailure  *ConnectionFailure `json:"contact,omitempty"`
+	// Permissions is read only with MirrorMaker 2's credentials, from a cluster that has an authorizer.
+	Permissions []Permission `json:"permissions,omitempty"`
+	// HiddenTopics lists topics that a flow uses, that are not in Topics, and that may exist nevertheless.
+	HiddenTopics []string `json:"hiddenTopics,omitempty"`
+	// Probes holds the answers to --probe.
+	Probes []TopicProbe `json:"probes,omitempty"`
 	// GroupPartitions maps each group to its __consumer_offsets partition. Only anonymised snapshots need it, as their IDs are hashed.
 	GroupPartitions map[string]int32 `json:"groupPartitions,omitempty"`
 }

@@ -18,6 +18,7 @@ var brokerKeys = []string{
 	"log.retention.hours", "log.retention.minutes", "log.retention.ms", "log.retention.bytes", "log.retention.check.interval.ms",
 	"group.min.session.timeout.ms", "group.max.session.timeout.ms",
 	"group.coordinator.rebalance.protocols", "group.coordinator.new.enable", "group.share.enable",
+	"transaction.state.log.replication.factor", "transaction.max.timeout.ms", "remote.log.storage.system.enable", "create.topic.policy.class.name",
 	"authorizer.class.name", "allow.everyone.if.no.acl.found", "super.users",
 }
 
@@ -82,20 +83,6 @@ func (cl *cluster) readACLs(ctx context.Context, names aclResources) {
 			cmp.Compare(a.Host, b.Host), cmp.Compare(a.Operation, b.Operation), cmp.Compare(a.Permission, b.Permission))
 	})
 	cl.out.Acls = snapshot.KnownFact(out)
-}
-
-// readAuthorizedOperations records which of the topics mm2doctor may not read or write, without trying either. If the
-// request fails, nothing counts as denied.
-func (cl *cluster) readAuthorizedOperations(ctx context.Context, topics []string) {
-	isMissing := func(name string) bool { return cl.topics[name] == nil || cl.topics[name].UnknownReason != nil }
-	authorized, _ := cl.Client.AuthorizedTopicOperations(ctx, slices.DeleteFunc(slices.Clone(topics), isMissing))
-	for name, operations := range authorized {
-		// The topic was just described, so a broker that leaves out Describe does not implement KIP-430.
-		if t := cl.topics[name]; t != nil && operations.Has(wire.ACLOperationDescribe) {
-			t.IsReadDenied = !operations.Has(wire.ACLOperationRead)
-			t.IsWriteDenied = !operations.Has(wire.ACLOperationWrite)
-		}
-	}
 }
 
 // ReadACLs returns a snapshot of nothing but the clusters' authorizer settings and their ACLs for these topics and groups.

@@ -60,6 +60,9 @@ func (c *collector) connectAndReadMetadata(ctx context.Context, cl *cluster) {
 		})
 	}
 	ops, known, err := cl.Client.AuthorizedClusterOperations(ctx)
+	if known {
+		cl.clusterOperations = &ops
+	}
 	switch {
 	case err != nil:
 		cl.out.GroupsComplete = snapshot.UnknownFact[bool](unknownReason(cl.Alias, "DescribeCluster", "", err))
@@ -149,7 +152,7 @@ func (cl *cluster) readMetadata(ctx context.Context, c *collector) {
 }
 
 func (cl *cluster) addTopic(t *wire.Topic) {
-	if wire.ErrorCodeOf(t.Err) == kafka.UnknownTopicOrPartition {
+	if isNoSuchTopic(t.Err) {
 		return
 	}
 	out := &snapshot.Topic{Name: t.Name, ID: t.ID, Internal: t.Internal}

@@ -47,6 +47,8 @@ type Request struct {
 	AllReplicatedTopics bool
 	// TopicsConsumedOnTargets also reads the log offsets of all topics in which a group on a target has committed.
 	TopicsConsumedOnTargets bool
+	// Probe asks the brokers whether they would create the topics that are missing.
+	Probe bool
 	// Cache, if not nil, lets a snapshot read only the records that were written since the previous snapshot with the same Cache.
 	Cache *Cache
 	// MM2VersionFrom names the Strimzi resource that declares MM2Version. It is empty if the user gave --mm2-version.
@@ -74,7 +76,8 @@ type cluster struct {
 	needsStableOffset  map[string]bool
 	replicatedTopics   map[string]bool // target topics whose source topic has committed offsets
 	leftoverSyncs      snapshot.Fact[[]snapshot.TopicLocation]
-	deletedGroups      []snapshot.Group // target groups of which only offset tombstones remain
+	deletedGroups      []snapshot.Group    // target groups of which only offset tombstones remain
+	clusterOperations  *wire.ACLOperations // nil if the broker does not report them
 	contactFailed      bool
 	absent             map[string]bool // internal topics that the broker reported as nonexistent when the collector connected
 	listed             *groupListing   // prefetched ListGroups result; used once
@@ -157,6 +160,7 @@ func TakeSnapshot(ctx context.Context, r Request) *snapshot.Snapshot {
 	background.Wait()
 	for i := range flows {
 		flows[i].FirstUnreplicated, flows[i].LateFirstRecords = firstUnreplicated[i], lateRecords[i]
+		c.readMissingTopics(ctx, &flows[i])
 	}
 	c.readQuotas(ctx, flows, backlogs, s.StartedAt)
 	for _, cl := range c.clusters {

@@ -9,6 +9,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"net"
 	"net/http"
 	"net/url"
 	"slices"
@@ -90,6 +91,12 @@ var transientStatuses = []int{http.StatusNotFound, http.StatusConflict, http.Sta
 func IsTransientConnectError(err error) bool {
 	var answer *httpError
 	return errors.As(err, &answer) && slices.Contains(transientStatuses, answer.status)
+}
+
+// IsWorkerSilent reports whether a worker's REST port refused the connection, or did not answer in time.
+func IsWorkerSilent(err error) bool {
+	failed, isOfNetwork := errors.AsType[*net.OpError](err)
+	return isOfNetwork && failed.Op == "dial" || errors.Is(err, context.DeadlineExceeded)
 }
 
 // get decodes the response to a GET of path, retrying transient failures within the retry budget. It returns the URL of

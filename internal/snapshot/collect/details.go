@@ -8,7 +8,9 @@ import (
 	"sync"
 
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/steps"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot/resources"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 )
 
@@ -31,9 +33,10 @@ func (c *collector) readDetails(ctx context.Context, flows []snapshot.Flow) {
 		wg.Go(func() {
 			cl.readACLs(ctx, aclResources{topics, groups})
 			if cl.UsesMM2Credentials && !cl.out.Acls.Absent() {
-				cl.readAuthorizedOperations(ctx, topics)
+				cl.readPermissions(ctx, resourcesUsedOn(cl.Alias, flows, topics))
 			}
 		})
+		wg.Go(func() { cl.readHiddenTopics(ctx, topics) })
 		wg.Go(func() { cl.readTopicConfigs(ctx, topics, at) })
 		wg.Go(func() { cl.readEpochEnds(ctx, epochs) })
 		wg.Go(func() { cl.readLeftoverSyncTopics(ctx, at) })
@@ -50,8 +53,19 @@ func (c *collector) topicsUsedOn(cl *cluster, flows []snapshot.Flow) []string {
 	for i := range flows {
 		f := &flows[i]
 		p := f.ReplicationPolicy(mm2.Version{})
-		if f.SyncsCluster == cl.Alias {
-			names[f.SyncsTopic] = true
+		for _, t := range internalTopicsToCreate(f, cl.Alias) {
+			names[t.Name] = true
+		}
+		addReplicated := func(topic string) {
+			if f.Source == cl.Alias {
+				names[topic] = true
+			}
+			if target, known := p.FormatRemoteTopic(f.Source, topic); known && f.Target == cl.Alias {
+				names[target] = true
+			}
+		}
+		for _, t := range f.AssignedPartitions.OrZero() {
+			addReplicated(t.Topic)
 		}
 		if r, st := f.MisplacedSyncsTopic.Get(); st == snapshot.Known && r.Cluster == cl.Alias {
 			names[r.Topic] = true
@@ -71,12 +85,7 @@ func (c *collector) topicsUsedOn(cl *cluster, flows []snapshot.Flow) []string {
 			}
 		}
 		for _, ps := range f.Syncs.ValueOr(snapshot.OffsetSyncSummary{}).Partitions {
-			if f.Source == cl.Alias {
-				names[ps.Topic] = true
-			}
-			if copied, known := p.FormatRemoteTopic(f.Source, ps.Topic); known && f.Target == cl.Alias {
-				names[copied] = true
-			}
+			addReplicated(ps.Topic)
 		}
 	}
 	return slices.Sorted(maps.Keys(names))
@@ -93,6 +102,9 @@ func (c *collector) groupNames(flows []snapshot.Flow) []string {
 	}
 	for i := range flows {
 		names[flows[i].Source+"-mm2"] = true
+		for _, w := range flows[i].Workers {
+			names[resources.OfWorker(w, steps.WorkerGroup, "")] = true
+		}
 		for _, e := range flows[i].FileConfig.ValueOr(snapshot.ConnectorConfigs{}).Worker {
 			if e.Key == "group.id" {
 				names[e.Value] = true

@@ -22,14 +22,15 @@ func Principals(s *conf.Deployment, f *conf.Flow) snapshot.Principals {
 }
 
 func principalsOf(props map[string]string) snapshot.Principals {
-	of := func(prefix string) string {
-		var es []security.Property
-		for k, v := range props {
-			if key, ok := strings.CutPrefix(k, prefix); ok {
-				es = append(es, security.Property{Key: key, Value: v})
-			}
-		}
-		return security.PrincipalOf(es)
-	}
+	of := func(prefix string) string { return security.PrincipalOf(propertiesUnder(prefix, props)) }
 	return snapshot.Principals{Source: of("source.cluster."), Target: of("target.cluster.")}
+}
+
+func propertiesUnder(prefix string, props map[string]string) (found []security.Property) {
+	for k, v := range props {
+		if key, ok := strings.CutPrefix(k, prefix); ok {
+			found = append(found, security.Property{Key: key, Value: v})
+		}
+	}
+	return found
 }
