@@ -23,6 +23,7 @@ type Options struct {
 	ObserveInterval time.Duration              // if set, two snapshots are taken this far apart and compared
 	ConfirmAfter    time.Duration              // wait before a second snapshot confirms errors; if 0, the checks choose it
 	WaitTimeout     time.Duration              // how long to repeat the diagnosis until IsAcceptable returns true
+	Probe           bool                       // ask the brokers whether they would create the missing topics
 	IsAcceptable    func(*finding.Report) bool // default: the report is complete, has no error, and no group awaits an offset
 
 	// LoadEngineOptions, if not nil, is called before each diagnosis, so that a change to the settings file takes effect while waiting.
@@ -72,6 +73,10 @@ func Run(ctx context.Context, s *session.Session, o Options) (*Result, error) {
 	if len(s.Request.Scope.Groups) == 0 { // a diagnosis of the whole flow also covers the topics that no group consumes
 		s.Request.AllReplicatedTopics = true
 	}
+	if o.Probe && !s.IsLive() {
+		return nil, problem.Usagef("--probe needs a connection to the clusters, but this input is read offline; add it to mm2doctor capture instead")
+	}
+	s.Request.Probe = o.Probe
 	end := o.Now().Add(o.WaitTimeout)
 	r, err := o.diagnoseOnce(ctx, s, nil)
 	if err != nil {

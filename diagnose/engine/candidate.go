@@ -65,6 +65,9 @@ type candidate struct {
 	check   *check.Check
 	cause   *candidate
 	effects []*candidate
+	// fallbackCause is what stops an earlier step of MirrorMaker 2. It becomes the cause unless a closer one is found.
+	fallbackCause *candidate
+	isUnmetNeed   bool
 	// acceptReason is the user's reason for ignoring this finding and its consequences.
 	acceptReason       string
 	severityOverridden bool

@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
@@ -35,7 +36,8 @@ func (e *engine) linkCauses() {
 	index := e.indexCandidates()
 	for _, ed := range causeRules {
 		for _, effect := range index.byCode[ed.Effect] {
-			if effect.cause != nil {
+			isExplained := effect.isUnmetNeed || effect.finding.Leads && ed.Cause != codes.PodNotRunning
+			if effect.cause != nil || isExplained {
 				continue
 			}
 			for _, cause := range append(index.covering(ed.Cause, effect.finding), e.crossGroupCauses(ed, index)...) {
@@ -47,6 +49,11 @@ func (e *engine) linkCauses() {
 					break
 				}
 			}
+		}
+	}
+	for _, c := range e.candidates {
+		if lead := c.fallbackCause; c.cause == nil && lead != nil && lead.rootCause() != c {
+			c.cause, lead.finding.Log = lead, cmp.Or(lead.finding.Log, c.finding.Log)
 		}
 	}
 	for _, c := range e.candidates {

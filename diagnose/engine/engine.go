@@ -218,7 +218,10 @@ func logEndState(f snapshot.Fact[snapshot.Partition]) (snapshot.FactState, *snap
 func sortFindings(fs []finding.Finding) {
 	alone := func(f finding.Finding) int {
 		if f.Code == codes.FailbackReinjects {
-			return -1 // a replication loop sorts first: fixing another finding before it could start the endless duplication
+			return -2 // a replication loop sorts first: fixing another finding before it could start the endless duplication
+		}
+		if f.Leads && !f.IsInconclusive() {
+			return -1
 		}
 		if f.Kind == finding.KindTransient || isBackgroundFinding(&f) && len(f.Consequences) == 0 {
 			return 2

@@ -8,6 +8,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/checks/bugs"
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/walk"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
@@ -236,9 +237,8 @@ func (g *errorGroup) baseProblem(f *flow.Flow) prebuiltProblem {
 		return prebuiltProblem{bug.Finding(), bug.Fixes(check.MergedFinding{Flow: f})}
 	}
 	code := g.failureCode(f)
-	state, _ := f.Liveness()
 	isFatal := g.Stops != "" || g.cause != nil && g.cause.Blocks
-	isDown := isFatal && code != 0 && (isLogOnlyEvidence(f) || state >= flow.LivenessSuspect) && !g.isOver
+	isDown := isFatal && code != 0 && (isLogOnlyEvidence(f) || walk.Of(f).IsWorkerDown()) && !g.isOver
 	switch {
 	case isDown:
 		fd.Code, fd.Slug, fd.Severity, fd.Consequence = code, "", finding.Error, consequenceOfFailure(f, code)

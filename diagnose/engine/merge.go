@@ -94,6 +94,7 @@ func (e *engine) merge(rs []*candidate) finding.Finding {
 		}
 	}
 	for _, r := range rs {
+		f.Leads = f.Leads || r.finding.Leads
 		for _, ef := range r.effects {
 			addConsequence(&f, ef)
 			for _, c := range ef.finding.CausedBy {
@@ -125,8 +126,11 @@ func (e *engine) merge(rs []*candidate) finding.Finding {
 		own := repair.RenderFixes(x.Flow, e.lintErrors, fixes)
 		f.Fixes = append(withModeAndWaitOf(f.Fixes, own), own...)
 	}
-	e.quoteLogInSymptom(x.Flow, &f)
-	f.Suspect = cmp.Or(f.Suspect, suspectOfQuote(&f))
+	if !first.isUnmetNeed {
+		e.quoteLogInSymptom(x.Flow, &f)
+		addUntestedNeeds(first, &f)
+		f.Suspect = cmp.Or(f.Suspect, suspectOfQuote(&f))
+	}
 	noteOtherSubjects(&f, others)
 	return f
 }

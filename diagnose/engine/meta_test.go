@@ -177,8 +177,8 @@ func reportBytes(t testing.TB, s *snapshot.Snapshot) []byte {
 	b, err := json.Marshal(struct {
 		R *finding.Report
 		A []flow.RecheckRequest
-		T []finding.DecisionTree
-	}{r, asks, r.Trees})
+		T []finding.Walk
+	}{r, asks, r.Walks})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -57,7 +57,7 @@ func buildReport(model *flow.Model, e *engine, o Options) *finding.Report {
 		stages := stageStatuses(f, r, rows)
 		addReturnedToStages(f, stages, returned[i])
 		r.Stages = append(r.Stages, stages...)
-		r.Trees = append(r.Trees, buildDecisionTree(f, rows))
+		r.Walks = append(r.Walks, describeWalk(f, r.Findings))
 		for n := range rows {
 			if row := rows[n].partition; row.Part >= 0 && row.IsTopicExcludedOnPurpose() && !f.IsReturnFlow() {
 				excludedTopics = append(excludedTopics, row.Topic)
@@ -88,7 +88,7 @@ func buildReport(model *flow.Model, e *engine, o Options) *finding.Report {
 // Findings about replication, a connector or mm2doctor's own connection stay first, because the other fixes depend on
 // them.
 func moveWorstLossFirst(r *finding.Report) {
-	if len(r.Findings) < 2 || r.Findings[0].Stage <= finding.StageReplication || r.Findings[0].Subject.Connector != "" {
+	if len(r.Findings) < 2 || r.Findings[0].Leads || r.Findings[0].Stage <= finding.StageReplication || r.Findings[0].Subject.Connector != "" {
 		return
 	}
 	loss := map[[2]string]int{} // by flow and code

@@ -34,6 +34,11 @@ func Run(s *snapshot.Snapshot, o Options) (*finding.Report, []flow.RecheckReques
 	e.checkRequestedNames(groups, topics)
 	e.checkExpectations(o.Expect, groups, topics)
 	e.mergeKnownBugsIntoSymptoms()
+	for _, f := range model.Flows {
+		if e.isWhole {
+			e.explainByWalk(f)
+		}
+	}
 	e.linkCauses()
 	e.mergeLintFindings()
 	e.applyUserOverrides(o)

@@ -4,12 +4,13 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/walk"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/steps"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -113,7 +114,8 @@ func (e *engine) raiseSuspects(f *flow.Flow, rows []assessedPartition) {
 		resume := row.result.Resume
 		return resume != nil && resume.Stalled && row.result.Disposition != finding.DispositionFaulty
 	}
-	if !slices.ContainsFunc(rows, isStuck) {
+	stuck := slices.IndexFunc(rows, isStuck)
+	if stuck < 0 {
 		return
 	}
 	hasLogError := false
@@ -122,8 +124,8 @@ func (e *engine) raiseSuspects(f *flow.Flow, rows []assessedPartition) {
 		if fd.Flow != "" && fd.Flow != f.Name() || c.severityOverridden {
 			continue
 		}
-		if slices.Contains(symptomCodes, fd.Code) {
-			fd.Suspect = cmp.Or(fd.Suspect, outcome.SuspectOfStall(f))
+		if slices.Contains(symptomCodes, fd.Code) && !c.isUnmetNeed {
+			fd.Suspect = cmp.Or(fd.Suspect, walk.Needs(rows[stuck].partition, steps.Fetch, steps.Produce).Suspects())
 		}
 		isCurrentLogError := fd.Slug == slugs.UnknownErrorInLog && fd.Kind == kindCauseKnown
 		if isCurrentLogError && !hasLogError || c.isLintError {

@@ -18,7 +18,7 @@ import (
 var symptomCodes = []finding.Code{
 	codes.TopicNotReplicated, codes.ReplicationStalled, codes.SourceConnectorNotWorking, codes.RecordsDropped,
 	codes.PartitionInNoTask, codes.OffsetSyncStale, codes.CheckpointBehind, codes.CheckpointConnectorNotWorking,
-	codes.TargetBehindCheckpoint, codes.TooManyDuplicates, codes.TroubleInLog,
+	codes.TargetBehindCheckpoint, codes.TooManyDuplicates, codes.TroubleInLog, codes.FlowNotFound,
 }
 
 // addAsSuspect names an invalid setting in the symptoms of its flow that have no cause in the configuration yet.
@@ -32,7 +32,7 @@ func (l *lintFinding) addAsSuspect(clusterFindings []*candidate) {
 	for _, c := range clusterFindings {
 		fd := c.finding
 		isSymptom := fd.Severity > finding.Info && slices.Contains(symptomCodes, fd.Code)
-		if isSymptom && len(fd.CausedBy) == 0 && l.appliesToFlow(fd.Flow) {
+		if isSymptom && !c.isUnmetNeed && len(fd.CausedBy) == 0 && l.appliesToFlow(fd.Flow) {
 			fd.Suspect = key + ": " + l.original.Cause
 		}
 	}

@@ -5,13 +5,14 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/walk"
 	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/steps"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
-	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 // dataLossCodes lists the warnings that become errors if they leave a group's unread records missing from the target.
@@ -52,8 +53,8 @@ func (e *engine) reportUnexplainedOutcome(partition flow.GroupPartition, row *fi
 		Observed: finding.NamedValues{{Name: "U", Value: sourceOffset},
 			flow.TargetOffsetEvidence(t, st == snapshot.Known),
 			{Name: "position in the copy", Value: "between " + partition.OffsetBounds(sourceOffset).String()}},
-		Cause: fmt.Sprintf("in one partition, the group %s. No known cause explains this. Confirmed so far: %s",
-			outcome.Describe(row), ruledOutCauses(partition)),
+		Cause: fmt.Sprintf("in one partition, the group %s. No known cause explains this%s",
+			outcome.Describe(row), walk.Needs(partition, steps.WriteSyncs, steps.ListGroups, steps.WriteCheckpoints).Summary()),
 		Consequence:     "This group would not resume correctly after a failover now.",
 		ConfirmCommands: []finding.SuggestedCommand{repair.DescribeGroupCommand(f.Src, partition.Group), repair.DescribeGroupCommand(f.Dst, partition.Group), repair.ConsumeOffsetSyncsCommand(f), repair.ConsumeCheckpointsCommand(f)},
 	}
@@ -83,25 +84,4 @@ func (unexplainedOutcome) Fixes(m check.MergedFinding) []repair.Fix {
 		Command: repair.TranslateCommand(m.Flow, "--group", m.FirstGroupPartition().Group),
 	}
 	return repair.KafkaFix(text, 0, repair.CaptureSnapshotStep(m.Flow), review)
-}
-
-func ruledOutCauses(row flow.GroupPartition) string {
-	f := row.Flow
-	var out []string
-	if f.IsMM2Active(false) == tristate.Yes {
-		out = append(out, "MirrorMaker 2 is running")
-	}
-	if row.KnownToPassCheckpointFilters() {
-		out = append(out, "the filters include the group and the topic")
-	}
-	if row.SyncSummary().Known() {
-		out = append(out, "the partition has offset syncs")
-	}
-	if row.Checkpoint().Known() {
-		out = append(out, "the group has a checkpoint")
-	}
-	if len(out) == 0 {
-		return "nothing, because too little could be read"
-	}
-	return flow.JoinTruncated(out, len(out))
 }

@@ -8,10 +8,12 @@ import (
 	"strings"
 	"time"
 
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/walk"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/lag"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/steps"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
@@ -64,8 +66,10 @@ func stallReason(row flow.GroupPartition) string {
 	if state, why := f.Liveness(); state >= flow.LivenessSuspect {
 		reason = "; MirrorMaker 2 may be stopped, frozen or restarting: " + strings.Replace(why, "MirrorMaker 2", "it", 1)
 	}
-	if suspect := SuspectOfStall(f); suspect != "" && IsReplicationStalled(row) {
-		reason += "; look at " + suspect
+	if IsReplicationStalled(row) {
+		if suspects := walk.Needs(row, steps.Fetch, steps.Produce).Suspects(); suspects != "" {
+			reason += "; look at " + suspects
+		}
 	}
 	if reason != "" {
 		return reason
@@ -139,19 +143,6 @@ func lastSignOfWork(row flow.GroupPartition) int64 {
 		return at // the group's checkpoints say nothing about its records
 	}
 	return max(at, row.CheckpointTime(), f.CheckpointTaskGroups().OrZero().Time)
-}
-
-// SuspectOfStall names what can hold back the records of a flow without any error: a quota, or a transform that drops
-// or reroutes them.
-func SuspectOfStall(f *flow.Flow) string {
-	var suspects []string
-	for _, q := range f.ReplicationQuotas() {
-		suspects = append(suspects, fmt.Sprintf("a quota on %s: %s is %d", q.Cluster.Alias, q.Key, q.BytesPerSecond))
-	}
-	if f.HasTransforms() {
-		suspects = append(suspects, "the source connector's transforms, which may drop or reroute records")
-	}
-	return strings.Join(suspects, "; ")
 }
 
 // describeLag words the replication lag, with the age of the oldest unreplicated record if that is known.

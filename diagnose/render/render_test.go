@@ -174,7 +174,7 @@ func TestTreeGolden(t *testing.T) {
 		for file, verbose := range map[string]bool{".tree": false, ".whole.tree": true} {
 			r := broken()
 			p := &printer{Printer: term.Printer{Screen: s}, opts: Options{Screen: s, Verbose: verbose}, report: r}
-			p.printDecisionTrees()
+			p.printWalks()
 			golden(t, "broken."+name+file, bytes.TrimLeft(p.Bytes(), "\n"))
 		}
 	}

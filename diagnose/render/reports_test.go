@@ -5,6 +5,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 // Hand-built reports for testing layout. Their findings need not be plausible.
@@ -83,26 +84,8 @@ func broken() *finding.Report {
 	r.Partitions = []finding.PartitionResult{partitionRow("billing", "orders", 0, 1000500, 1000405, 996900, "MM2D-302"), partitionRow("billing", "orders", 1, 900, 888, 12, "MM2D-302"), ok}
 	r.SkippedGroups = []finding.SkippedGroups{{Flow: "a->b", Reason: "excluded by default", Count: 2, Examples: []string{"console-consumer-1", "connect-mm2"}}}
 	r.Summary = finding.Summary{Verdict: finding.VerdictBroken, FirstBrokenStage: finding.StageCommit, Errors: 1, NotChecked: 2, Groups: 4, Partitions: 36}
-	r.Trees = []finding.DecisionTree{tree()}
+	r.Walks = []finding.Walk{tree()}
 	return r
-}
-
-func tree() finding.DecisionTree {
-	leaf := func(answer, text string, taken bool, codes ...string) *finding.DecisionNode {
-		return &finding.DecisionNode{Answer: answer, Text: text, Taken: taken, Codes: codes}
-	}
-	commit := &finding.DecisionNode{Answer: "yes", Text: "Does the target hold the checkpoint as committed offset?", Taken: true, Children: []*finding.DecisionNode{
-		leaf("no, sync is off", "group-offset-sync-disabled", false, "MM2D-301"),
-		leaf("no, members there", "group-active-on-target", true, "MM2D-302"),
-		leaf("no, it is above", "target-ahead-of-checkpoint", false, "MM2D-303"),
-		leaf("yes", "the chain works", false)}}
-	checkpoint := &finding.DecisionNode{Answer: "yes", Text: "Is there a checkpoint for the group?", Taken: true, Children: []*finding.DecisionNode{
-		leaf("no", "filtered, not discovered, or before the oldest sync", false, "MM2D-203", "MM2D-205", "MM2D-206"), commit}}
-	syncs := &finding.DecisionNode{Answer: "yes", Text: "Does the partition have offset syncs where the checkpoint connector reads them?", Taken: true, Children: []*finding.DecisionNode{
-		leaf("no topic", "offset-syncs-missing", false, "MM2D-101"),
-		leaf("other cluster", "location-mismatch", false, "MM2D-102"), checkpoint}}
-	return finding.DecisionTree{Flow: "a->b", Group: "billing", Root: &finding.DecisionNode{Text: "Does the source topic have a copy on the target?", Taken: true, Children: []*finding.DecisionNode{
-		leaf("no", "topic-not-mirrored", false, "MM2D-109"), syncs}}}
 }
 
 func healthy() *finding.Report {
@@ -198,4 +181,13 @@ func hostile() *finding.Report {
 	f.Cause = "Line one\nline two \x1b[31mred " + names[0] + " → ≤ 5 … “quoted”"
 	f.ConfirmCommands[0].Command = "kafka-consumer-groups.sh --bootstrap-server kafka-b1:9092 --describe --group '訂單處理' \\\n  --members"
 	return r
+}
+
+func tree() finding.Walk {
+	return finding.Walk{Flow: "a->b", Steps: []finding.WalkStep{
+		{Action: "write checkpoints", HasTrace: tristate.Yes},
+		{Action: "commit group offsets on the target", Trace: "each checkpoint is committed", HasTrace: tristate.No, Codes: []string{"MM2D-302"},
+			Needs: []finding.WalkNeed{{Text: "READ on group billing on b", State: "met"}}, UnlistedNeeds: 2},
+		{Action: "store its source offsets", HasTrace: tristate.Unknown, Needs: []finding.WalkNeed{{Text: "quotas", State: "untested"}}},
+	}}
 }

@@ -15,9 +15,9 @@ type Options struct {
 	Verbose  bool // show all affected groups and partitions, all fixes, and the commands that confirm each finding
 	ExitCode int  // the exit code to print at the end; negative prints none
 	// RerunCommand is the command line that repeats this run, or empty if it cannot be repeated.
-	RerunCommand     string
-	ShowDecisionTree bool // also print the path through the decision tree
-	ShowGroups       bool // also print the table of groups
+	RerunCommand string
+	ShowWalk     bool // also print the steps of each flow
+	ShowGroups   bool // also print the table of groups
 	// FeedbackHint is a closing line of -v about where to report a wrong diagnosis. A healthy report omits it.
 	FeedbackHint       string
 	HasComparedRecords bool // the diagnosis ran with --records
@@ -61,8 +61,8 @@ func (p *printer) printReport() error {
 	if err := p.printPartitionTable(); err != nil {
 		return err
 	}
-	if before = p.rows(); o.ShowDecisionTree {
-		p.printDecisionTrees()
+	if before = p.rows(); o.ShowWalk {
+		p.printWalks()
 	}
 	p.requestedRows += p.rows() - before
 	p.pastedInputs()

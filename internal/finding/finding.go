@@ -108,6 +108,8 @@ type Finding struct {
 
 	// Title replaces the title of the code in the headline, where the finding knows more than that title says.
 	Title string `json:"-"`
+	// Leads puts the finding before all others of its severity, because it stops the first step that fails.
+	Leads bool `json:"-"`
 	// Notice is an optional phrase for a finding of severity Info. The short report prints the phrase, whereas it only
 	// counts the info findings that have none.
 	Notice string `json:"-"`

@@ -4,6 +4,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 // Report is the result of a diagnosis. Every list is sorted by importance. Within JSON schema version 1, fields may only be added.
@@ -25,8 +26,8 @@ type Report struct {
 
 	PastedInputs *snapshot.PastedInputs `json:"texts,omitempty"` // the Kafka CLI output and logs that the user pasted
 	NextCommand  *SuggestedCommand      `json:"next,omitempty"`  // the command whose output would help most, if the user only pasted CLI output
-	// Trees holds the troubleshooting decision tree of each flow, with the answers for this diagnosis. It is not part of the JSON.
-	Trees []DecisionTree `json:"-"`
+	// Walks holds MirrorMaker 2's steps in each flow, for --tree. It is not part of the JSON.
+	Walks []Walk `json:"-"`
 	// Lag holds the replication lag of each replicated partition, by flow and topic, if it was asked for. It is not part of the JSON.
 	Lag []PartitionLag `json:"-"`
 	// SkippedGroups counts groups omitted from the report: those excluded by default, and MirrorMaker 2's own worker groups.
@@ -255,21 +256,23 @@ type SkippedGroups struct {
 	Examples []string `json:"some"` // the first few group IDs
 }
 
-// DecisionTree is one flow's troubleshooting tree, answered for one group and partition. Group names both, as in "billing, orders-0".
-type DecisionTree struct {
+// Walk lists the steps that MirrorMaker 2 takes in one flow.
+type Walk struct {
 	Flow  string
-	Group string
-	Root  *DecisionNode
+	Steps []WalkStep
 }
 
-// DecisionNode is a question in the decision tree, or a leaf with finding codes. Taken marks the path that this diagnosis followed.
-type DecisionNode struct {
-	Text     string
-	Answer   string // the answer that leads here from the parent: "yes", "no", ...
-	Taken    bool
-	Codes    []string
-	Children []*DecisionNode
+// WalkStep has needs only if it is not known to have left its trace.
+type WalkStep struct {
+	Action, Trace string
+	HasTrace      tristate.Value
+	Codes         []string
+	Needs         []WalkNeed
+	UnlistedNeeds int
 }
+
+// WalkNeed is a need of a step. State is "met", "unmet" or "untested".
+type WalkNeed struct{ Text, State string }
 
 // IsConnectionCode reports whether c is about mm2doctor's own connection. Such findings do not show that a flow is broken.
 func IsConnectionCode(c Code) bool {

@@ -127,6 +127,8 @@ func (c *Cluster) findTopic(topic string) snapshot.Fact[*snapshot.Topic] {
 	switch {
 	case t == nil && slices.Contains(c.AbsentTopics, topic):
 		return snapshot.AbsentFact[*snapshot.Topic]()
+	case t == nil && slices.Contains(c.HiddenTopics, topic):
+		return snapshot.UnknownFact[*snapshot.Topic](snapshot.Undetermined(c.Alias + " does not show whether " + topic + " exists"))
 	case t == nil:
 		return absentIfListComplete[*snapshot.Topic](c.snapshotCluster.Topics, c.TopicsComplete)
 	case t.UnknownReason != nil && len(t.Partitions) == 0:

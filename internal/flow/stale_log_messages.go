@@ -53,6 +53,9 @@ func (f *Flow) hasBurstEnded(s snapshot.LogMessage) bool {
 
 // IsLogErrorStale reports whether something newer shows that a logged error is over.
 func (f *Flow) IsLogErrorStale(x snapshot.LogError) bool {
+	if f.WasEndedBy(x) {
+		return false
+	}
 	s := snapshot.LogMessage{
 		Kind:       x.Kind,
 		Topic:      x.Topic,
@@ -68,6 +71,22 @@ func (f *Flow) IsLogErrorStale(x snapshot.LogError) bool {
 		s.Codes = []int{112}
 	}
 	return f.IsLogMessageStale(s)
+}
+
+// WasEndedBy reports whether a logged error ended the process, and neither the log nor the clusters show work after its
+// shutdown. The task states that it stored do not count, because they outlive it.
+func (f *Flow) WasEndedBy(x snapshot.LogError) bool {
+	if x.Stops != mm2.StoppedWorker || x.LastSeen == 0 || f.Model.IsFromPaste() {
+		return false
+	}
+	const shutdownMs = 2 * 60_000 // each herder may take a minute to stop
+	line := snapshot.LogMessage{LastSeen: x.LastSeen, LogEndTime: x.LogEndTime}
+	isFromREST := func(t snapshot.TaskStatus) bool { return t.Time == 0 && t.State == "RUNNING" }
+	if f.logEndTime(line)-x.LastSeen > shutdownMs || slices.ContainsFunc(f.Tasks().OrZero(), isFromREST) {
+		return false
+	}
+	last, _ := f.LastActivity()
+	return last.At <= f.lastSeenInUTC(line)+suspectAfterMs
 }
 
 // ConnectorOfTask returns the class of the flow's connector that a task or connector name in a log belongs to, or "".

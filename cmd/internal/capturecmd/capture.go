@@ -57,6 +57,7 @@ an existing snapshot.`,
 	}
 	o.ConnectionFlags.AddConnectionFlags(c)
 	o.AddRecordFlags(c)
+	o.AddProbeFlag(c)
 	f := c.Flags()
 	f.DurationVar(&o.Observe, "observe", 0, "take two snapshots this far apart")
 	f.BoolVarP(&o.Quiet, "quiet", "q", false, "do not show progress")

@@ -50,6 +50,7 @@ type Options struct {
 	Observe    time.Duration
 	Wait       time.Duration
 	Records    bool
+	Probe      bool
 	ReadBudget string
 	Tree       bool
 	ShowGroups bool
@@ -108,6 +109,11 @@ func (o *Options) AddRecordFlags(c *cobra.Command) {
 	c.Flags().StringVar(&o.ReadBudget, "read-budget", cmdline.DefaultBudget, "with --records: start no more fetches after this many bytes of records per flow, or after this long"+cmdline.AutoBudgetUsage)
 }
 
+// AddProbeFlag adds --probe.
+func (o *Options) AddProbeFlag(c *cobra.Command) {
+	c.Flags().BoolVar(&o.Probe, "probe", false, "ask the brokers whether they would create the missing topics; creates nothing (validateOnly)")
+}
+
 // MeasureLagFor makes the diagnosis measure the replication lag of all replicated topics if outs includes the format
 // prometheus or html, which show that lag.
 func (o *Options) MeasureLagFor(outs []output.Destination, s *session.Session) {
@@ -121,6 +127,7 @@ func (o *Options) DiagnoseOptions(failOn finding.Severity) diagnose.Options {
 	opts := diagnose.Options{
 		ObserveInterval:  o.Observe,
 		ConfirmAfter:     o.ConfirmAfter,
+		Probe:            o.Probe,
 		WaitTimeout:      o.Wait,
 		ValidateSnapshot: o.checkNamesExist,
 		Now:              o.Now,

@@ -51,7 +51,7 @@ func (o *Options) printOne(w io.Writer, screen term.Screen, r *finding.Report, f
 		Verbose:            o.Verbose || o.Partitions == "all",
 		ExitCode:           code,
 		RerunCommand:       o.RepeatCommand(),
-		ShowDecisionTree:   o.Tree,
+		ShowWalk:           o.Tree,
 		HasComparedRecords: o.Records,
 		ShowGroups:         o.ShowGroups,
 	}

@@ -57,7 +57,7 @@ func (p missingCheckpoint) Finding() *finding.Finding {
 
 func (missingCheckpoint) Fixes(m check.MergedFinding) []repair.Fix {
 	words := repair.DeploymentPhrasesFor(m.Flow)
-	text := fmt.Sprintf("Search for `Error querying offsets for consumer group` in %s. The usual cause is a missing "+
-		"Describe ACL on the group. Correct the error, then restart %s.", words.LogLocation, words.WhatToRestart)
+	text := fmt.Sprintf("Search for `Error querying offsets for consumer group` in %s. "+
+		"Correct the error, then restart %s.", words.LogLocation, words.WhatToRestart)
 	return repair.SearchLogFix(flow.CheckpointConnectorClass, text, repair.NextCommitWaitMs(m.Flow), restartConnectorStep())
 }

@@ -115,8 +115,7 @@ func (p flowWithoutTopics) Fixes(check.MergedFinding) []repair.Fix {
 			Command: repair.KubectlCommand(f, "get", "-o jsonpath='{.status.conditions}'"),
 		})
 	}
-	text := "Start MirrorMaker 2 with this configuration. If MirrorMaker 2 already runs with other aliases, put " +
-		"those aliases " +
-		"in `clusters`."
+	text := "Start MirrorMaker 2 with this configuration; if it exits, diagnose again with its log. If it already runs " +
+		"with other aliases, put those aliases in `clusters`."
 	return repair.MM2Fix(text, wait, repair.RestartStep{flow.CheckpointConnectorClass})
 }

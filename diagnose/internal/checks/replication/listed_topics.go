@@ -98,8 +98,7 @@ func (p topicsMissingOnTarget) Finding() *finding.Finding {
 
 func (p topicsMissingOnTarget) Fixes(check.MergedFinding) []repair.Fix {
 	text := "A new topic is discovered within " + mm2.KeyRefreshTopics + ". If the topic is older than that, check " +
-		repair.DeploymentPhrasesFor(p.flow).LogLocation + " for errors about the topic. The usual causes are a " +
-		"missing Describe or Create ACL, or a replication.factor above the number of brokers."
+		repair.DeploymentPhrasesFor(p.flow).LogLocation + " for errors about the topic. Or diagnose the clusters themselves, with --probe."
 	if len(p.withInternalName) > 0 {
 		text = "Rename the topic, or use a replication policy that overrides isInternalTopic. Names that begin with " +
 			"__ or a dot are internal in every version. Names that end in .internal or -internal are internal up to " +

@@ -100,7 +100,7 @@ func (p droppedRecords) Finding() *finding.Finding {
 	case p.row.SourceConnector().ToleratesErrors():
 		fd.Cause += ". With errors.tolerance=all, the source connector drops the records that the target rejects"
 	default:
-		fd.Cause += ". The usual cause is that errors.tolerance=all is set, or once was"
+		fd.Cause += ". The cause was not found. An earlier errors.tolerance=all or transform would have left no trace"
 	}
 	if p.lost != nil {
 		fd.Consequence = fmt.Sprintf("After a failover the group never receives %s records that it has not consumed.", p.lost)

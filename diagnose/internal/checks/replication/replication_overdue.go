@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/walk"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
@@ -12,12 +13,13 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/lag"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/steps"
 )
 
 var overdue = check.Check{
 	Code:          codes.ReplicationStalled,
 	Granularity:   finding.PerPartition,
-	OptionalFacts: finding.AclRules | finding.TopicConfigs,
+	OptionalFacts: walk.Facts,
 	Applies:       flow.MayBeReplicatedPartition,
 	SkipReason:    backlogUnknownReason,
 }.OnRow(findOverdueBacklog)
@@ -167,28 +169,9 @@ func (p overdueBacklog) Finding() *finding.Finding {
 		fd.Cause += ". The source tasks are older than the partition's first record, so probably no task is assigned " +
 			"to it (MM2D-124)"
 	case causeNotFound:
-		fd.Cause += ". The cause was not found. These causes were ruled out: " + strings.Join(ruledOutCauses(row), ", ")
+		fd.Cause += ". The cause was not found" + walk.Needs(row, steps.Fetch, steps.Produce).Summary()
 	}
 	return fd
-}
-
-// ruledOutCauses lists, along the path of a record, the causes of a stall that the facts rule out.
-func ruledOutCauses(row flow.GroupPartition) (names []string) {
-	f, source, target := row.Flow, row.SourcePartition().OrZero(), row.TargetPartition().OrZero()
-	minISR, hasMinISR := f.Dst.MinInSyncReplicas(row.TargetTopic().OrZero(), target)
-	add := func(name string, isRuledOut bool) {
-		if isRuledOut {
-			names = append(names, name)
-		}
-	}
-	add("the topic filter", f.SourceTopicFilterDecision(row.Topic).Passes)
-	add("a missing target partition", true)
-	add("a partition in no task", row.IsInSourceTask().OrZero())
-	add("a failed task", f.Tasks().Known())
-	add("ACLs", f.Src.Acls().Absent() && f.Dst.Acls().Absent())
-	add("a missing leader", source.Leader >= 0 && target.Leader >= 0)
-	add("min.insync.replicas", hasMinISR && target.ISR >= minISR)
-	return names
 }
 
 func (p overdueBacklog) Fixes(m check.MergedFinding) []repair.Fix {
@@ -204,14 +187,13 @@ func (p overdueBacklog) Fixes(m check.MergedFinding) []repair.Fix {
 		text := "Let the source connector start new partitions at the beginning."
 		return repair.MM2Fix(text, repair.RestartToFirstCommitMs(f), startAtEarliestStep(f))
 	}
-	text := "The remaining causes (an unreachable broker, a quota, a corrupt batch, a worker that hangs) show only " +
-		"in " + repair.DeploymentPhrasesFor(f).LogLocation + ". Run diagnose again with that log, then restart the " +
-		"source connector."
-	steps := []repair.Step{repair.DiagnoseWithLogStep(f), repair.RestartSourceConnectorsStep(m.Flow, m.GroupPartitions())}
+	text := "The remaining causes show only in " + repair.DeploymentPhrasesFor(f).LogLocation +
+		". Run diagnose again with that log, then restart the source connector."
+	actions := []repair.Step{repair.DiagnoseWithLogStep(f), repair.RestartSourceConnectorsStep(m.Flow, m.GroupPartitions())}
 	if p.cause == causeMayAwaitItsTurn {
 		text = "If a large backlog is being replicated, wait for it. Otherwise run diagnose again with " +
 			repair.DeploymentPhrasesFor(f).LogLocation + "."
-		steps = steps[:1]
+		actions = actions[:1]
 	}
-	return repair.SearchLogFix(flow.SourceConnectorClass, text, f.TaskStartupMs()+f.ReplicationDeadlines().FaultMs, steps...)
+	return repair.SearchLogFix(flow.SourceConnectorClass, text, f.TaskStartupMs()+f.ReplicationDeadlines().FaultMs, actions...)
 }

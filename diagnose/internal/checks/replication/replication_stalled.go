@@ -139,9 +139,8 @@ func (p stalledPartition) Fixes(m check.MergedFinding) []repair.Fix {
 	if p.blockedAt >= 0 {
 		return p.abortTransactionFix()
 	}
-	text := "Check " + repair.DeploymentPhrasesFor(f).LogLocation + " for errors about this topic. Possible causes " +
-		"are an oversized record, a rejected write, or a task without a worker. Correct the cause, then restart the " +
-		"source connector."
+	text := "Check " + repair.DeploymentPhrasesFor(f).LogLocation + " for errors about this topic. Correct the cause, " +
+		"then restart the source connector."
 	return repair.SearchLogFix(flow.SourceConnectorClass, text, f.TaskStartupMs()+f.ReplicationDeadlines().FaultMs,
 		repair.RestartSourceConnectorsStep(m.Flow, m.GroupPartitions()))
 }

@@ -2,13 +2,14 @@ package replication
 
 import (
 	"fmt"
-	"strings"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/walk"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/steps"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -17,6 +18,7 @@ var notReplicated = check.Check{
 	Granularity:   finding.PerTopic,
 	SplitBy:       finding.PerTopic,
 	RequiredFacts: finding.SourceTopic | finding.TargetTopic | finding.EffectiveSettings,
+	OptionalFacts: walk.Facts,
 	Applies:       mayLackTargetTopic,
 	SkipReason:    topicAgeUnknownReason,
 }.OnRow(findMissingTargetTopic)
@@ -40,8 +42,6 @@ func findMissingTargetTopic(row flow.GroupPartition) check.Problem {
 		p.cause = internalName
 	case row.SourceConnector().SourceConnectorDownReason() != "":
 		p.cause = connectorDown
-	case collidingTopic(row) != "":
-		p.cause = nameCollision
 	case f.ConnectorJustStarted(flow.SourceConnectorClass):
 		p.cause = connectorStarting
 	case !hasRecords || p.ageMs < f.TopicDiscoveryDeadlineMs():
@@ -50,22 +50,6 @@ func findMissingTargetTopic(row flow.GroupPartition) check.Problem {
 		p.cause = discoveryOverdue
 	}
 	return p
-}
-
-var unifiedNamesCache flow.Cache[map[string]string]
-
-// collidingTopic returns a topic on the target that keeps the target topic from being created, or "". Kafka does not
-// allow two names that differ only in . and _, because their metrics would have the same name.
-func collidingTopic(row flow.GroupPartition) string {
-	unify := func(name string) string { return strings.ReplaceAll(name, ".", "_") }
-	byUnifiedName := unifiedNamesCache.PerFlow(row.Flow, func(f *flow.Flow) map[string]string {
-		names := map[string]string{}
-		for _, t := range f.Dst.Topics().OrZero() {
-			names[unify(t.Name)] = t.Name
-		}
-		return names
-	})
-	return byUnifiedName[unify(row.TargetTopicName)]
 }
 
 // topicAgeUnknownReason returns why it is unknown whether MirrorMaker 2 has had time to discover the topic, or nil.
@@ -93,7 +77,6 @@ type missingTopicCause int
 const (
 	internalName missingTopicCause = iota
 	connectorDown
-	nameCollision
 	connectorStarting
 	notYetDiscovered
 	discoveryOverdue
@@ -118,9 +101,6 @@ func (p missingTargetTopic) Finding() *finding.Finding {
 			"replicates it, regardless of `topics`", row.Topic)
 	case connectorDown:
 		fd.Cause = "MirrorSourceConnector is not working: " + p.row.SourceConnector().SourceConnectorDownReason()
-	case nameCollision:
-		fd.Cause = fmt.Sprintf("%s refuses to create %s, because it has the topic %s, whose name differs only in . and _",
-			f.Target, row.TargetTopicName, collidingTopic(row))
 	case connectorStarting:
 		fd.Severity, fd.Kind = finding.Info, check.KindHarmless
 		fd.Cause = "MirrorMaker 2 has just started and is creating the target topics"
@@ -133,6 +113,7 @@ func (p missingTargetTopic) Finding() *finding.Finding {
 		fd.Cause = fmt.Sprintf("the source topic has had records for %s, but MirrorMaker 2 has not created the "+
 			"target topic. MirrorMaker 2 is configured to look for new topics every %d s",
 			age, topicRefreshSeconds(f))
+		fd.Cause += walk.Needs(row, steps.ListTopics, steps.CreateTargetTopics).Summary()
 		fd.AddEvidence("oldest record", age)
 	}
 	return fd
@@ -143,8 +124,6 @@ func (p missingTargetTopic) Fixes(m check.MergedFinding) []repair.Fix {
 	switch p.cause {
 	case internalName:
 		return internalNameFix(f)
-	case nameCollision:
-		return changeTopicNameFix(f)
 	case connectorDown:
 		text := "Correct what made the connector fail (its log has the stack trace), then restart " + words.WhatToRestart + "."
 		return repair.MM2Fix(text, f.TopicDiscoveryDeadlineMs(), repair.RestartSourceConnectorsStep(m.Flow, m.GroupPartitions()))
@@ -157,7 +136,7 @@ func (p missingTargetTopic) Fixes(m check.MergedFinding) []repair.Fix {
 			"another name: " + again.Text
 		return []repair.Fix{again}
 	}
-	text := fmt.Sprintf("Check %s for errors about this topic. The usual cause is a missing Create or Describe ACL. "+
+	text := fmt.Sprintf("Check %s for errors about this topic. "+
 		"Correct the error, then restart %s.", words.LogLocation, words.WhatToRestart)
 	return repair.SearchLogFix(flow.SourceConnectorClass, text, f.TopicDiscoveryDeadlineMs(), repair.RestartSourceConnectorsStep(m.Flow, m.GroupPartitions()))
 }

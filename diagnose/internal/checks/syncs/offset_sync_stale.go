@@ -143,8 +143,7 @@ func (p overdueSync) Finding() *finding.Finding {
 func (p overdueSync) Fixes(m check.MergedFinding) []repair.Fix {
 	f := m.Flow
 	text := "Search " + repair.DeploymentPhrasesFor(f).LogLocation + " for `Failure sending offset sync.`, `Failed " +
-		"to flush` and `Timed out waiting to flush`. The usual causes are a missing Write ACL on the offset-syncs " +
-		"topic and too few in-sync replicas. Correct the cause, then restart the source connector."
+		"to flush` and `Timed out waiting to flush`. Correct the cause, then restart the source connector."
 	waitMs := f.TaskStartupMs() + f.OffsetFlushDeadlineMs()
 	return repair.SearchLogFix(flow.SourceConnectorClass, text, waitMs, repair.RestartSourceConnectorsStep(m.Flow, m.GroupPartitions()))
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/walk"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
@@ -15,6 +16,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow/access"
 	"github.com/mm2doctor/mm2doctor/internal/flow/lag"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/steps"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
@@ -24,12 +26,9 @@ import (
 // authorizer settings, and MirrorMaker 2's principal.
 var ACLChecks = []check.Check{internalTopicACLs, topicACLs, groupACLs, commitACLs}
 
-const aclFacts = finding.AclRules | finding.BrokerSettings | finding.LogMessages | finding.InternalTopics |
-	finding.TopicConfigs
-
 var internalTopicACLs = check.Check{
 	Code:          codes.ACLMissing,
-	OptionalFacts: aclFacts,
+	OptionalFacts: walk.Facts,
 	Applies:       hasACLEvidence,
 	SkipReason:    aclsUnknownReason,
 }.OnFlow(findInternalTopicDenial)
@@ -39,18 +38,17 @@ var internalTopicACLs = check.Check{
 func findInternalTopicDenial(f *flow.Flow) check.Problem {
 	syncs, checkpoints := f.Syncs(), f.CheckpointTopicSummary()
 	d := aclDenial{flow: f}
-	d.addIfDenied(f.OffsetSyncsCluster(),
-		access.TopicOperation("WRITE", f.SyncsTopic), access.TopicOperation("READ", f.SyncsTopic))
+	d.addIfDenied(f.OffsetSyncsCluster(), walk.Operations(steps.SyncsTopic, f.SyncsTopic, steps.WriteSyncs, steps.ReadSyncs)...)
 	if syncs.Absent() {
-		d.addIfDenied(f.OffsetSyncsCluster(), access.TopicOperation("CREATE", f.SyncsTopic))
+		d.addIfDenied(f.OffsetSyncsCluster(), walk.Operations(steps.SyncsTopic, f.SyncsTopic, steps.CreateSyncsTopic)...)
 	}
-	d.addIfDenied(f.Dst, access.TopicOperation("WRITE", f.CheckpointsTopic))
+	d.addIfDenied(f.Dst, walk.Operations(steps.CheckpointsTopic, f.CheckpointsTopic, steps.WriteCheckpoints)...)
 	if v := f.PossibleReleases().Version; !v.IsZero() && !v.Before(3, 7, 1) {
 		// Since 3.7.1, a starting task reloads its checkpoints (KAFKA-15905).
-		d.addIfDenied(f.Dst, access.TopicOperation("READ", f.CheckpointsTopic))
+		d.addIfDenied(f.Dst, walk.Operations(steps.CheckpointsTopic, f.CheckpointsTopic, steps.ReloadCheckpoints)...)
 	}
 	if checkpoints.Absent() {
-		d.addIfDenied(f.Dst, access.TopicOperation("CREATE", f.CheckpointsTopic))
+		d.addIfDenied(f.Dst, walk.Operations(steps.CheckpointsTopic, f.CheckpointsTopic, steps.CreateCheckpointsTopic)...)
 	}
 	d.addWorkerDenials()
 	d.addHiddenTopics()
@@ -83,7 +81,7 @@ func (d *aclDenial) addHiddenTopics() {
 		isChecked[name] = true
 		topic := f.Src.Topic(name)
 		if isHidden := topic == nil || topic.UnknownReason != nil; isHidden && f.SourceTopicFilterDecision(name).IsIncluded() {
-			reads = append(reads, access.TopicOperation("READ", name))
+			reads = append(reads, walk.Operations(steps.SourceTopic, name, steps.Fetch)...)
 		}
 	}
 	if len(reads) > 0 {
@@ -94,7 +92,7 @@ func (d *aclDenial) addHiddenTopics() {
 var topicACLs = check.Check{
 	Code:          codes.ACLMissing,
 	Granularity:   finding.PerTopic,
-	OptionalFacts: aclFacts,
+	OptionalFacts: walk.Facts,
 	Applies:       canEvaluateACLs,
 }.OnSubject(findTopicDenial)
 
@@ -105,13 +103,15 @@ func findTopicDenial(_ *flow.Model, s flow.CheckSubject) check.Problem {
 		return nil
 	}
 	d := aclDenial{flow: f, slug: slugs.ACLMissingTopic, subject: finding.Subject{Topic: s.Topic}}
-	d.addIfDenied(f.Src, access.TopicOperation("READ", row.Topic))
-	if describe := access.TopicOperation("DESCRIBE_CONFIGS", row.Topic); isDeniedToMM2(f, f.Src, describe) {
-		d.addIfDenied(f.Src, describe)
+	d.addIfDenied(f.Src, walk.Operations(steps.SourceTopic, row.Topic, steps.Fetch)...)
+	for _, op := range walk.Operations(steps.SourceTopic, row.Topic, steps.SyncTopicSettings) {
+		if walk.IsDeniedToMM2(f, f.Src, op) {
+			d.addIfDenied(f.Src, op)
+		}
 	}
-	d.addIfDenied(f.Dst, access.TopicOperation("WRITE", row.TargetTopicName))
+	d.addIfDenied(f.Dst, walk.Operations(steps.TargetTopic, row.TargetTopicName, steps.Produce)...)
 	if row.TargetTopic().Absent() {
-		d.addIfDenied(f.Dst, access.TopicOperation("CREATE", row.TargetTopicName))
+		d.addIfDenied(f.Dst, walk.Operations(steps.TargetTopic, row.TargetTopicName, steps.CreateTargetTopics)...)
 	}
 	d.fallBackOnLog(isAboutTopics(row.Topic, row.TargetTopicName))
 	if d.isEmpty() {
@@ -124,8 +124,8 @@ func findTopicDenial(_ *flow.Model, s flow.CheckSubject) check.Problem {
 // isStoppedByDenial reports whether records of the topic wait, and the brokers deny reading or writing them.
 func isStoppedByDenial(row flow.GroupPartition) bool {
 	f, source := row.Flow, row.SourceTopic().OrZero()
-	isDenied := isDeniedToMM2(f, f.Src, access.TopicOperation("READ", row.Topic)) ||
-		isDeniedToMM2(f, f.Dst, access.TopicOperation("WRITE", row.TargetTopicName))
+	isDenied := walk.IsDeniedToMM2(f, f.Src, access.TopicOperation("READ", row.Topic)) ||
+		walk.IsDeniedToMM2(f, f.Dst, access.TopicOperation("WRITE", row.TargetTopicName))
 	return isDenied && source != nil && slices.ContainsFunc(source.Partitions, func(p snapshot.Partition) bool {
 		return f.ResolveGroupPartition("", row.Topic, p.ID).Progress().HasDatedBacklog()
 	})
@@ -134,7 +134,7 @@ func isStoppedByDenial(row flow.GroupPartition) bool {
 var groupACLs = check.Check{
 	Code:          codes.ACLMissing,
 	Granularity:   finding.PerGroup,
-	OptionalFacts: aclFacts,
+	OptionalFacts: walk.Facts,
 	Applies:       canEvaluateACLs,
 }.OnSubject(findGroupDenial)
 
@@ -149,7 +149,7 @@ func findGroupDenial(_ *flow.Model, s flow.CheckSubject) check.Problem {
 	// Without a usable group filter, the groups of other tenants would count.
 	running := f.Settings().Running
 	if lacksFilter := running != nil && (len(running.Checkpoint) == 0 || !f.GroupFilterDecision(group).Known); !lacksFilter {
-		d.addIfDenied(f.Src, access.GroupOperation("DESCRIBE", group))
+		d.addIfDenied(f.Src, walk.Operations(steps.SourceGroup, group, steps.ListGroups)...)
 	}
 	d.fallBackOnLog(func(m snapshot.LogMessage) bool { return m.Group == group && !isCommitFailure(m) })
 	if d.isEmpty() {
@@ -165,7 +165,7 @@ var commitACLs = check.Check{
 	Code:          codes.GroupOffsetCommitDenied,
 	Granularity:   finding.PerGroupPartition,
 	RequiredFacts: flow.CheckpointAndTargetOffsetFacts | finding.TargetGroup,
-	OptionalFacts: aclFacts,
+	OptionalFacts: walk.Facts,
 	Applies:       mayLackCommitACLs,
 }.OnRow(findCommitDenial)
 
@@ -181,7 +181,8 @@ func findCommitDenial(row flow.GroupPartition) check.Problem {
 		return nil // MirrorMaker 2 does not try to commit
 	}
 	d := aclDenial{flow: f, subject: row.FindingSubject(), hasSymptom: true}
-	d.addIfDenied(f.Dst, access.GroupOperation("READ", row.Group), access.TopicOperation("READ", row.TargetTopicName))
+	d.addIfDenied(f.Dst, walk.Operations(steps.TargetGroup, row.Group, steps.Commit)...)
+	d.addIfDenied(f.Dst, walk.Operations(steps.TargetTopic, row.TargetTopicName, steps.Commit)...)
 	d.fallBackOnLog(func(m snapshot.LogMessage) bool {
 		return m.Group == row.Group && isCommitFailure(m) && (m.Topic == "" || m.Topic == row.TargetTopicName)
 	})
@@ -205,10 +206,10 @@ func (d aclDenial) isEmpty() bool { return len(d.onSource)+len(d.onTarget) == 0 
 
 // addIfDenied records each of the operations that the cluster's ACLs deny to MirrorMaker 2.
 func (d *aclDenial) addIfDenied(c *flow.Cluster, operations ...access.Operation) {
-	if isPrincipalInDoubt(d.flow, c) {
+	if walk.IsPrincipalInDoubt(d.flow, c) {
 		return
 	}
-	denied := deniedOperations(d.flow, c, operations)
+	denied := walk.DeniedOperations(d.flow, c, operations)
 	list := &d.onTarget
 	if c == d.flow.Src {
 		list = &d.onSource
@@ -269,20 +270,24 @@ func (d aclDenial) isTolerated() bool {
 
 // describeACLs adds the evidence for the operations that one cluster denies, and returns the cause.
 func (d aclDenial) describeACLs(fd *finding.Finding, c *flow.Cluster, denied []access.Operation) string {
-	principal, missing := cmp.Or(principalOn(d.flow, c), unknownPrincipal), operationsText(denied, len(denied))
-	fd.AddEvidence("principal on "+c.Alias, principal)
-	fd.AddEvidence("missing on "+c.Alias, missing)
-	fd.Confirm(finding.SuggestedCommand{
-		Cluster: c.Alias,
-		Command: listACLsCommand(c) + " --principal " + finding.ShellQuote(principal),
-		LookFor: "no ACL that allows it, or one that denies it",
-	})
-	if !slices.ContainsFunc(denied, func(op access.Operation) bool { return !isDeniedToMM2(d.flow, c, op) }) {
+	principal, missing := cmp.Or(walk.PrincipalOn(d.flow, c), unknownPrincipal), operationsText(denied, len(denied))
+	addDenialEvidence(fd, c, principal, denied)
+	if !slices.ContainsFunc(denied, func(op access.Operation) bool { return !walk.IsDeniedToMM2(d.flow, c, op) }) {
 		return fmt.Sprintf("the brokers of %s deny %s to the credentials in MirrorMaker 2's configuration",
 			c.Alias, missing)
 	}
 	return fmt.Sprintf("the ACLs on %s do not grant %s to %s", c.Alias, missing, principal) +
 		hiddenExceptionsText(c, denied)
+}
+
+func addDenialEvidence(fd *finding.Finding, c *flow.Cluster, principal string, denied []access.Operation) {
+	fd.AddEvidence("principal on "+c.Alias, principal)
+	fd.AddEvidence("missing on "+c.Alias, operationsText(denied, len(denied)))
+	fd.Confirm(finding.SuggestedCommand{
+		Cluster: c.Alias,
+		Command: listACLsCommand(c) + " --principal " + finding.ShellQuote(principal),
+		LookFor: "no ACL that allows it, or one that denies it",
+	})
 }
 
 // describeLog adds the logged failure as evidence, and returns the cause.
@@ -332,7 +337,8 @@ func (d aclDenial) Fixes(m check.MergedFinding) []repair.Fix {
 			onSource, onTarget = append(onSource, p.onSource...), append(onTarget, p.onTarget...)
 		}
 	}
-	if fixes := append(grantACLsFixes(f, f.Src, onSource), grantACLsFixes(f, f.Dst, onTarget)...); len(fixes) > 0 {
+	fixes := grantACLsFixes(f, f.Src, walk.PrincipalOn(f, f.Src), onSource)
+	if fixes = append(fixes, grantACLsFixes(f, f.Dst, walk.PrincipalOn(f, f.Dst), onTarget)...); len(fixes) > 0 {
 		return fixes
 	}
 	// The denial is known only from MirrorMaker 2's log, so the fix cannot name the exact ACLs to grant.
@@ -347,13 +353,13 @@ func (d aclDenial) Fixes(m check.MergedFinding) []repair.Fix {
 	return repair.KafkaFix(text, repair.RestartToFirstCommitMs(f), list, restart)
 }
 
-func grantACLsFixes(f *flow.Flow, c *flow.Cluster, denied []access.Operation) []repair.Fix {
+func grantACLsFixes(f *flow.Flow, c *flow.Cluster, principal string, denied []access.Operation) []repair.Fix {
 	if len(denied) == 0 {
 		return nil
 	}
 	text := fmt.Sprintf("Grant MirrorMaker 2 the missing permissions on %s. Run the commands as a principal that may "+
 		"alter ACLs. Then restart the connectors, because they do not retry every denied request.", c.Alias)
-	principal := cmp.Or(principalOn(f, c), unknownPrincipal)
+	principal = cmp.Or(principal, unknownPrincipal)
 	if principal == unknownPrincipal {
 		text += " PRINCIPAL is the name that MirrorMaker 2 authenticates as."
 	}
@@ -374,7 +380,7 @@ func grantACLsFixes(f *flow.Flow, c *flow.Cluster, denied []access.Operation) []
 		text += " MirrorMaker 2 does not write rejected offset syncs again. Set the groups' offsets using a " +
 			"principal that may read the topics and commit on " + f.Target + "."
 	}
-	restart := []repair.Step{connectorsToRestart(f, c, denied)}
+	restart := []repair.Step{restartStep(f, connectorsToRestart(f, c, denied))}
 	var out []repair.Fix
 	for _, fix := range repair.GrantACLsFixes(c, principal, text, toAllow) {
 		if fix.Mode == mm2.ModeStrimzi && (len(toAllow) == 0 || f.Mode != mm2.ModeStrimzi) {
@@ -393,6 +399,10 @@ func connectorsToRestart(f *flow.Flow, c *flow.Cluster, granted []access.Operati
 	var source, checkpoint bool
 	for _, r := range granted {
 		readsTargetOrSyncs := r.Operation == "READ" && (c == f.Dst || r.Name == f.SyncsTopic)
+		isOfWorker := r.Resource == "TRANSACTIONAL_ID" || r.Name == repair.WorkerStorageTopic(f, "offset")
+		if isOfWorker {
+			return flow.SourceAndCheckpointConnectors
+		}
 		if r.Resource == "TOPIC" && r.Name != f.CheckpointsTopic && !readsTargetOrSyncs {
 			source = true
 		} else {

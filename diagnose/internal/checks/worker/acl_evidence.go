@@ -6,90 +6,15 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/walk"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/access"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
 const logKindACLDenied = "acl-denied"
 
-// recentWriteMaxAgeMs is how recent a successful write by MirrorMaker 2 must be to overrule ACLs that appear to deny
-// it.
-const recentWriteMaxAgeMs = 600_000
-
-// minRevokedAgeMs is how long ago the last write must be before a right can count as revoked since then.
-const minRevokedAgeMs = 60_000
-
-func principalOn(f *flow.Flow, c *flow.Cluster) string {
-	if c == f.Src || c.Alias == f.Source {
-		return f.Principal.Source
-	}
-	return f.Principal.Target
-}
-
 // unknownPrincipal stands in commands for a principal that MirrorMaker 2's settings do not show.
 const unknownPrincipal = "User:PRINCIPAL"
-
-func isDenied(f *flow.Flow, c *flow.Cluster, operation access.Operation) bool {
-	return isDeniedToMM2(f, c, operation) || isDeniedByACLs(f, c, operation)
-}
-
-func isDeniedByACLs(f *flow.Flow, c *flow.Cluster, operation access.Operation) bool {
-	principal := principalOn(f, c)
-	if principal == "" {
-		return false
-	}
-	authorizer, reason := c.Authorizer()
-	return reason == nil && authorizer.Authorize(principal, operation) == access.Denied
-}
-
-// deniedOperations returns those of the operations that are denied. CREATE on the cluster implies CREATE on a topic.
-func deniedOperations(f *flow.Flow, c *flow.Cluster, operations []access.Operation) (out []access.Operation) {
-	createAnyTopic := access.Operation{Operation: "CREATE", Resource: "CLUSTER", Name: access.ClusterResourceName}
-	for _, r := range operations {
-		describe := r.ImpliedDescribe()
-		switch {
-		case isDenied(f, c, r) && (r.Operation != "CREATE" || isDenied(f, c, createAnyTopic)):
-			out = append(out, r)
-		case r.Operation != "CREATE" && isDeniedByACLs(f, c, describe) && !slices.Contains(out, describe):
-			out = append(out, describe)
-		}
-	}
-	return out
-}
-
-// isPrincipalInDoubt reports whether the ACLs appear to deny a write that MirrorMaker 2 has just made. If so, mm2doctor
-// is checking the wrong principal (the broker may use mapping rules or a principal builder), and the ACLs prove
-// nothing.
-func isPrincipalInDoubt(f *flow.Flow, c *flow.Cluster) bool {
-	wasWrittenDespiteACLs := func(topic string, lastWrite, intervalMs int64) bool {
-		ageMs := f.Model.SnapshotEndMs - lastWrite
-		if lastWrite == 0 || ageMs >= recentWriteMaxAgeMs || !isDenied(f, c, access.TopicOperation("WRITE", topic)) {
-			return false
-		}
-		// Other ACLs show that the brokers know the name. The right may have been revoked since the last write.
-		return ageMs <= max(intervalMs, minRevokedAgeMs) || !isNamedInACLs(f, c)
-	}
-	if c == f.OffsetSyncsCluster() && wasWrittenDespiteACLs(f.SyncsTopic, f.LastSyncTime(), f.OffsetFlushDeadlineMs()) {
-		return true
-	}
-	return c == f.Dst && wasWrittenDespiteACLs(f.CheckpointsTopic, f.LastCheckpointTime(), f.CheckpointDeadlineMs())
-}
-
-var namedOnSourceCache, namedOnTargetCache flow.Cache[bool]
-
-// isNamedInACLs reports whether an ACL on the cluster allows something to MirrorMaker 2's principal by name.
-func isNamedInACLs(f *flow.Flow, c *flow.Cluster) bool {
-	cache := &namedOnSourceCache
-	if c.Alias == f.Target {
-		cache = &namedOnTargetCache
-	}
-	return cache.PerFlow(f, func(f *flow.Flow) bool {
-		return slices.ContainsFunc(c.Acls().OrZero(), func(a snapshot.Acl) bool {
-			return a.Permission == "ALLOW" && a.Principal == principalOn(f, c)
-		})
-	})
-}
 
 // findLoggedDenial returns a matching authorization failure in MirrorMaker 2's log that is not outdated, or nil.
 func findLoggedDenial(f *flow.Flow, matches func(snapshot.LogMessage) bool) *snapshot.LogMessage {
@@ -137,7 +62,7 @@ func canEvaluateACLs(model *flow.Model, s flow.CheckSubject) bool {
 // MirrorMaker 2 may do.
 func aclsUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
 	f := s.Flow
-	if hasLoggedDenial(f) || hasDenialsToMM2(f) {
+	if hasLoggedDenial(f) || walk.HasDenialsToMM2(f) {
 		return nil
 	}
 	var first *snapshot.UnknownReason
@@ -158,10 +83,10 @@ func aclsUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReas
 
 func principalUnknownReason(f *flow.Flow, c *flow.Cluster) *snapshot.UnknownReason {
 	var why string
-	switch principal := principalOn(f, c); {
+	switch principal := walk.PrincipalOn(f, c); {
 	case principal == "":
 		why = "MirrorMaker 2's principal is unknown, so its permissions cannot be derived from the ACLs"
-	case isPrincipalInDoubt(f, c):
+	case walk.IsPrincipalInDoubt(f, c):
 		why = fmt.Sprintf("the ACLs deny %s an operation that MirrorMaker 2 has just performed: the brokers know it "+
 			"as a different principal", principal)
 	default:

@@ -86,11 +86,13 @@ func (p unusableStorageTopic) Finding() *finding.Finding {
 	return fd
 }
 
+const newConfigTopicText = "Partitions cannot be removed. Save the connectors' configurations, set " +
+	"config.storage.topic to a new name on all workers, and submit the configurations again. Dedicated mode " +
+	"submits them itself."
+
 func (p unusableStorageTopic) Fixes(check.MergedFinding) []repair.Fix {
 	if p.partitions > 0 {
-		return repair.KafkaFix("Partitions cannot be removed. Save the connectors' configurations, set "+
-			"config.storage.topic to a new name on all workers, and submit the configurations again. Dedicated mode "+
-			"submits them itself.", 0)
+		return repair.KafkaFix(newConfigTopicText, 0)
 	}
 	return repair.KafkaFix("Make the topic compacted only, then start any worker that has exited.", 0, repair.TopicConfigStep{
 		Text:    "keep the newest record of each key",

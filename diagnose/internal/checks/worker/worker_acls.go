@@ -4,9 +4,11 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/walk"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/access"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/steps"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -18,17 +20,16 @@ func (d *aclDenial) addWorkerDenials() {
 	topics := storageTopicsOnTarget(f)
 	state, _ := f.Liveness()
 	isSilent := state >= flow.LivenessSuspect
-	join := access.GroupOperation("READ", workerGroup(f))
-	isReadable := func(t storageTopic) bool { return !isDenied(f, f.Dst, access.TopicOperation("READ", t.name)) }
+	isReadable := func(t storageTopic) bool { return !walk.IsDenied(f, f.Dst, access.TopicOperation("READ", t.name)) }
 	isSamePrincipal := f.Mode == mm2.ModeDedicated && slices.ContainsFunc(topics, isReadable)
 	for _, topic := range topics {
 		if isSamePrincipal || isSilent || findLoggedDenial(f, isAboutTopics(topic.name)) != nil {
-			d.addIfDenied(f.Dst, access.TopicOperation("READ", topic.name), access.TopicOperation("WRITE", topic.name))
+			d.addIfDenied(f.Dst, walk.Operations(steps.ConfigTopic, topic.name, steps.ReadStorage, steps.StartConnectors)...) // the same for all three
 		}
 	}
-	namesGroup := func(m snapshot.LogMessage) bool { return m.Group == join.Name }
+	namesGroup := func(m snapshot.LogMessage) bool { return m.Group == workerGroup(f) }
 	if len(topics) > 0 && (isSilent || findLoggedDenial(f, namesGroup) != nil) {
-		d.addIfDenied(f.Dst, join)
+		d.addIfDenied(f.Dst, walk.Operations(steps.WorkerGroup, workerGroup(f), steps.JoinGroup)...)
 	}
 }
 

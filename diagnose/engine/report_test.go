@@ -5,52 +5,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/mm2doctor/mm2doctor/internal/mm2"
-
 	"github.com/mm2doctor/mm2doctor/fixtures/flows"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
-
-func TestDecisionTreeLeafMatchesPartitionResult(t *testing.T) {
-	for _, tc := range []struct {
-		name   string
-		change func(*snapshot.Snapshot)
-		leaf   string
-		row    finding.PartitionCondition
-	}{
-		{"every stage works", func(*snapshot.Snapshot) {}, "every stage works", finding.DispositionExpected},
-		{"translated once, left out by a filter since", func(s *snapshot.Snapshot) {
-			s.Scope.Groups = []string{"billing"}
-			for _, c := range []*snapshot.Fact[snapshot.ConnectorConfigs]{&s.Flows[0].FileConfig, &s.Flows[0].RunningConfig} {
-				flows.EditFact(c, func(c *snapshot.ConnectorConfigs) { flows.SetConfig(&c.Checkpoint, mm2.KeyGroupsExclude, "billing") })
-			}
-		}, "excluded by a filter or by default: the offset is left over from before, or was committed by something else", finding.DispositionIntended},
-		{"MirrorMaker 2 is dead, and the group was never found", func(s *snapshot.Snapshot) {
-			s.Flows[0].LastHeartbeat = snapshot.KnownFact(s.TakenAt - 10*flows.Minute)
-			s.Flows[0].CheckpointSummary = snapshot.KnownFact(snapshot.CheckpointSummary{Topic: s.Flows[0].CheckpointsTopic})
-			s.Flows[0].AssignedGroups = snapshot.KnownFact(snapshot.AssignedGroups{Groups: []string{}, Time: s.TakenAt - 60*flows.Minute})
-			s.Clusters[1].Groups = snapshot.KnownFact([]snapshot.Group{})
-		}, "the checkpoint connector is missing, disabled, failed or has no tasks, or MirrorMaker 2 is not running", finding.DispositionFaulty},
-	} {
-		t.Run(tc.name, func(t *testing.T) {
-			s := workingFlow(t)
-			tc.change(s)
-			r, _ := Run(s, Options{})
-			n := r.Trees[0].Root
-			for len(n.Children) > 0 {
-				i := slices.IndexFunc(n.Children, func(c *finding.DecisionNode) bool { return c.Taken })
-				if i < 0 {
-					break
-				}
-				n = n.Children[i]
-			}
-			if n.Text != tc.leaf || r.Partitions[0].Disposition != tc.row {
-				t.Errorf("leaf %q, want %q; row %s %s (%s)", n.Text, tc.leaf, r.Partitions[0].Disposition, r.Partitions[0].Status, r.Partitions[0].Note)
-			}
-		})
-	}
-}
 
 // Configuration drift comes first only if it explains another finding.
 func TestConfigDriftSortsAfterObservedProblems(t *testing.T) {

@@ -1,10 +1,11 @@
-package worker
+package walk
 
 import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/access"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/steps"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
@@ -16,13 +17,16 @@ type clusterOperation struct {
 	operation access.Operation
 }
 
-// isDeniedToMM2 reports whether MirrorMaker 2 needs an operation, and the brokers deny it to its credentials.
-func isDeniedToMM2(f *flow.Flow, c *flow.Cluster, op access.Operation) bool {
+// IsDeniedToMM2 reports whether MirrorMaker 2 needs an operation, and the brokers deny it to its credentials.
+func IsDeniedToMM2(f *flow.Flow, c *flow.Cluster, op access.Operation) bool {
 	return denialsToMM2(f)[clusterOperation{c.Alias, op}]
 }
 
-// hasDenialsToMM2 reports whether isDeniedToMM2 is true for any operation.
-func hasDenialsToMM2(f *flow.Flow) bool { return len(denialsToMM2(f)) > 0 }
+// HasDenialsToMM2 reports whether IsDeniedToMM2 is true for any operation.
+func HasDenialsToMM2(f *flow.Flow) bool { return len(denialsToMM2(f)) > 0 }
+
+// areCredentialsInDoubt reports whether MirrorMaker 2 does something that the credentials in its configuration may not.
+func areCredentialsInDoubt(f *flow.Flow) bool { return denialsToMM2(f) == nil }
 
 var denialsCache flow.Cache[map[clusterOperation]bool]
 
@@ -30,16 +34,18 @@ func denialsToMM2(f *flow.Flow) map[clusterOperation]bool {
 	return denialsCache.PerFlow(f, findDenialsToMM2)
 }
 
-// findDenialsToMM2 returns nothing if MirrorMaker 2 evidently performs one of the denied operations. It then runs with
+// findDenialsToMM2 returns nil if MirrorMaker 2 evidently performs one of the denied operations. It then runs with
 // other credentials, as when the input is a copy of its file with those of the user.
 func findDenialsToMM2(f *flow.Flow) map[clusterOperation]bool {
 	if !f.Src.UsesMM2Credentials && !f.Dst.UsesMM2Credentials {
-		return nil
+		return map[clusterOperation]bool{}
 	}
 	denials, isContradicted := map[clusterOperation]bool{}, false
-	need := func(c *flow.Cluster, op access.Operation, isPerformed bool) {
-		if c.UsesMM2Credentials && c.DeniesToMM2Doctor(op) {
-			denials[clusterOperation{c.Alias, op}], isContradicted = true, isContradicted || isPerformed
+	need := func(c *flow.Cluster, operations []access.Operation, isPerformed bool) {
+		for _, op := range operations {
+			if c.UsesMM2Credentials && c.DeniesToMM2Doctor(op) {
+				denials[clusterOperation{c.Alias, op}], isContradicted = true, isContradicted || isPerformed
+			}
 		}
 	}
 	isRecent := func(ms int64) bool { return f.Model.SnapshotStartMs-ms <= f.OffsetFlushDeadlineMs() }
@@ -49,11 +55,11 @@ func findDenialsToMM2(f *flow.Flow) map[clusterOperation]bool {
 	syncsSettings, _, _ := f.BoolSetting(flow.SourceConnectorClass, mm2.KeySyncTopicConfigs)
 
 	checkpoints := f.CheckpointTopicSummary().OrZero()
-	need(f.OffsetSyncsCluster(), access.TopicOperation("WRITE", f.SyncsTopic), f.Syncs().OrZero().Records > 0)
-	need(f.OffsetSyncsCluster(), access.TopicOperation("READ", f.SyncsTopic), isRecent(f.LastCheckpointTime()))
-	need(f.Dst, access.TopicOperation("READ", f.CheckpointsTopic), false)
+	need(f.OffsetSyncsCluster(), Operations(steps.SyncsTopic, f.SyncsTopic, steps.WriteSyncs), f.Syncs().OrZero().Records > 0)
+	need(f.OffsetSyncsCluster(), Operations(steps.SyncsTopic, f.SyncsTopic, steps.ReadSyncs), isRecent(f.LastCheckpointTime()))
+	need(f.Dst, Operations(steps.CheckpointsTopic, f.CheckpointsTopic, steps.ReloadCheckpoints), false)
 	if producesItself {
-		need(f.Dst, access.TopicOperation("WRITE", f.CheckpointsTopic), checkpoints.Records > 0)
+		need(f.Dst, Operations(steps.CheckpointsTopic, f.CheckpointsTopic, steps.WriteCheckpoints), checkpoints.Records > 0)
 	}
 	for _, s := range f.Model.CheckSubjects(finding.PerPartition) {
 		row := s.Row
@@ -61,21 +67,21 @@ func findDenialsToMM2(f *flow.Flow) map[clusterOperation]bool {
 			continue
 		}
 		isReplicating := isRecent(row.Progress().LastProgressMs) || row.Progress().HasAdvanced
-		need(f.Src, access.TopicOperation("READ", row.Topic), isReplicating)
+		need(f.Src, Operations(steps.SourceTopic, row.Topic, steps.Fetch), isReplicating)
 		if syncsSettings {
-			need(f.Src, access.TopicOperation("DESCRIBE_CONFIGS", row.Topic), false)
+			need(f.Src, Operations(steps.SourceTopic, row.Topic, steps.SyncTopicSettings), false)
 		}
 		if producesItself {
-			need(f.Dst, access.TopicOperation("WRITE", row.TargetTopicName), isReplicating)
+			need(f.Dst, Operations(steps.TargetTopic, row.TargetTopicName, steps.Produce), isReplicating)
 		}
 		if commits {
-			need(f.Dst, access.TopicOperation("READ", row.TargetTopicName), false)
+			need(f.Dst, Operations(steps.TargetTopic, row.TargetTopicName, steps.Commit), false)
 		}
 	}
 	for _, row := range f.GroupPartitions {
 		if row.GroupFilterDecision().IsIncluded() {
 			hasNewCheckpoint := row.Part >= 0 && isRecent(row.CheckpointTime())
-			need(f.Src, access.GroupOperation("DESCRIBE", row.Group), hasNewCheckpoint)
+			need(f.Src, Operations(steps.SourceGroup, row.Group, steps.ListGroups), hasNewCheckpoint)
 		}
 	}
 	if isContradicted {

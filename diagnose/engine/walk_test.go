@@ -1,0 +1,96 @@
+package engine
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/mm2doctor/mm2doctor/fixtures/flows"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/steps"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
+)
+
+// beforeFirstStart returns a dedicated flow between clusters of one broker, on which MirrorMaker 2 has left nothing.
+func beforeFirstStart(t *testing.T) *snapshot.Snapshot {
+	s := flows.ReadSnapshot(t, "fixtures/outcomes/storage-replicas.json")
+	s.Previous, s.LintFindings, s.Clusters[1].Probes = nil, snapshot.KnownFact([]snapshot.LintFinding{}), nil
+	for i := range s.Flows[0].Workers {
+		for _, r := range steps.StorageTopics {
+			flows.SetConfig(&s.Flows[0].Workers[i].Settings, steps.Creations[r].FactorKey, "1")
+		}
+	}
+	return s
+}
+
+func TestStorageFactorIsSetWhereItTakesEffect(t *testing.T) {
+	r, _ := Run(flows.ReadSnapshot(t, "fixtures/outcomes/storage-replicas.json"), Options{})
+	fd := r.Findings[0]
+	const want = "[{offset.storage.replication.factor 1} {status.storage.replication.factor 1} {config.storage.replication.factor 1}]"
+	if !strings.Contains(fd.Cause, "but west has 1 broker") || r.Summary.Verdict != finding.VerdictBroken {
+		t.Fatalf("%s: %s", r.Summary.Verdict, fd.Cause)
+	}
+	if got := fmt.Sprint([]snapshot.NameValue(fd.Fixes[0].Steps[0].Properties)); got != want {
+		t.Errorf("the fix sets %s", got)
+	}
+	if step := r.Walks[0].Steps[0]; step.HasTrace != tristate.No || step.Needs[0].State != "unmet" {
+		t.Errorf("first step: %+v", step)
+	}
+}
+
+func TestCauseBeforeTheFirstStart(t *testing.T) {
+	probe := func(code, text string, isOfMM2 bool) func(*snapshot.Snapshot) {
+		return func(s *snapshot.Snapshot) {
+			s.Clusters[1].Probes = []snapshot.TopicProbe{{Topic: "mm2-status.east.internal", Code: code, Text: text}}
+			s.Clusters[1].UsesMM2Credentials = isOfMM2
+		}
+	}
+	broker := func(key, value string) func(*snapshot.Snapshot) {
+		return func(s *snapshot.Snapshot) {
+			flows.EditFact(&s.Clusters[1].Settings, func(all *[]snapshot.ConfigEntry) { flows.SetConfig(all, key, value) })
+		}
+	}
+	for _, c := range []struct {
+		name   string
+		change func(*snapshot.Snapshot)
+		code   finding.Code
+		cause  string
+	}{
+		{"nothing is wrong", func(*snapshot.Snapshot) {}, 5, "has never run"},
+		{"probe denied to the operator", probe("TOPIC_AUTHORIZATION_FAILED", "", false), 5, "has never run"},
+		{"probe denied to MirrorMaker 2", probe("TOPIC_AUTHORIZATION_FAILED", "", true), 602, "CREATE on topic mm2-status.east.internal"},
+		{"probe unanswered", probe(snapshot.ProbeUnanswered, "timeout", true), 5, "has never run"},
+		{"policy", probe("POLICY_VIOLATION", "too many partitions", false), 112, "too many partitions"},
+		{"no coordinator", broker("offsets.topic.replication.factor", "3"), 112, "offsets.topic.replication.factor is 3"},
+		{"session timeout", broker("group.min.session.timeout.ms", "20000"), 112, "group.min.session.timeout.ms on west is 20000"},
+		{"opposite worker", func(s *snapshot.Snapshot) {
+			s.Clusters[0].UsesMM2Credentials = true
+			s.Clusters[0].Permissions = []snapshot.Permission{{Resource: "GROUP", Name: "west-mm2", Denied: []string{"READ"}}}
+		}, 602, "READ on group west-mm2 on east. This fails the worker of west->east"},
+		{"logged exit", func(s *snapshot.Snapshot) {
+			exit := snapshot.LogError{Exception: "OddException", Text: "odd", Level: "ERROR", Count: 1, Stops: mm2.StoppedWorker, LastSeen: s.TakenAt - 90_000}
+			s.Flows[0].Tasks = snapshot.KnownFact([]snapshot.TaskStatus{})
+			s.Flows[0].Log = snapshot.KnownFact(snapshot.LogSummary{LastTime: exit.LastSeen, Errors: []snapshot.LogError{exit}})
+		}, 112, "the worker exits"},
+	} {
+		s := beforeFirstStart(t)
+		c.change(s)
+		if r, _ := Run(s, Options{}); r.Findings[0].Code != c.code || !strings.Contains(r.Findings[0].Cause, c.cause) {
+			t.Errorf("%s: %v: %s", c.name, r.Findings[0].Code, r.Findings[0].Cause)
+		}
+	}
+}
+
+func TestMissingTargetTopicIsExplained(t *testing.T) {
+	for file, want := range map[string]struct{ cause, fix string }{
+		"heartbeats-topic-missing": {"east.heartbeats does not exist on west", "--topic east.heartbeats"},
+		"unknown-topic-setting":    {"b refuses a.orders3 with message.downconversion.enable", "a->b.config.properties.exclude"},
+	} {
+		r, _ := Run(flows.ReadSnapshot(t, "fixtures/outcomes/"+file+".json"), Options{})
+		if fd := r.Findings[0]; !strings.Contains(fd.Cause, want.cause) || !strings.Contains(fmt.Sprint(fd.Fixes), want.fix) {
+			t.Errorf("%s: %s; %v", file, fd.Cause, fd.Fixes)
+		}
+	}
+}
