@@ -59,6 +59,8 @@ type behavior struct {
 	values map[settingID]string
 	// compared has the lines that give one of these settings to a flow, whether or not the flow runs.
 	compared map[position]bool
+	// hasWrittenKeys is true if keys are taken as they are written, because flows are missing or incomplete.
+	hasWrittenKeys bool
 }
 
 type settingID struct {
@@ -68,36 +70,26 @@ type settingID struct {
 	key       string
 }
 
-// GuardFlows returns a function that judges an edited version of a file. The edit is harmless only if each setting that
-// it touches is known to be tuning, or is shown to leave the effective settings as they are. If it is known to change
-// where a flow keeps its state or what it replicates, the warning says what would happen.
-func GuardFlows(name string, original []byte, o Options) func(edited []byte) (warning string, isHarmless bool) {
-	written := writtenSettings(original)
-	guard := func(version mm2.Version) (changesBy func([]byte) ([]aspect, bool), isDeclared bool) {
-		load := func(b []byte) *loader.Result { return loader.Load([]loader.File{{Name: name, Bytes: b}}, version) }
-		loaded := load(original)
-		before := behaviorOf(loaded, version)
-		return func(edited []byte) (changes []aspect, isHarmless bool) {
-			after := behaviorOf(load(edited), version)
-			isSame := maps.Equal(before.values, after.values)
-			isHarmless = isSame && areEditsAccountedFor(written, writtenSettings(edited), after.compared)
-			return before.changesTo(after), isHarmless
-		}, slices.ContainsFunc(loaded.Items, declaresVersion)
-	}
-	changesBy, isDeclared := guard(o.Version)
-	if !o.Version.IsZero() || isDeclared {
-		return func(edited []byte) (string, bool) {
-			changes, isHarmless := changesBy(edited)
-			return warnOfChanges(changes, changes), isHarmless
+// locatesState reports whether the setting decides where records, stored offsets or offset syncs are. The checkpoint
+// and heartbeat connectors only follow the source connector in that.
+func (id settingID) locatesState() bool {
+	isOfState := slices.Contains([]aspect{sourceOffsets, clusterAddresses, topicNaming, workerState, offsetSyncs}, id.aspect)
+	return isOfState && id.component&(conf.CheckpointConnector|conf.HeartbeatConnector) == 0
+}
+
+// KeepsFlows reports whether the flows of an edited file keep their state where it is, and replicate the same.
+func KeepsFlows(original loader.File, edited []byte, o Options) bool {
+	for _, release := range releasesToTry(o.Version) {
+		before := loader.Load([]loader.File{original}, release).Items
+		after := loader.Load([]loader.File{{Name: original.Name, Bytes: edited}}, release).Items
+		if !maps.Equal(behaviorOf(before, release).values, behaviorOf(after, release).values) {
+			return false
+		}
+		if slices.ContainsFunc(before, declaresVersion) {
+			break
 		}
 	}
-	// An unknown release may or may not read old names such as topics.blacklist, which 4.0 removed (KAFKA-17529).
-	changesBefore4, _ := guard(mm2.V(3, 9, 1))
-	return func(edited []byte) (string, bool) {
-		from4, isHarmlessFrom4 := changesBy(edited)
-		before4, isHarmlessBefore4 := changesBefore4(edited)
-		return warnOfChanges(from4, before4), isHarmlessFrom4 && isHarmlessBefore4
-	}
+	return true
 }
 
 func declaresVersion(item loader.Item) bool {
@@ -105,14 +97,15 @@ func declaresVersion(item loader.Item) bool {
 	return ok && resource.Deployment != nil && !resource.Deployment.Version.IsZero()
 }
 
-func behaviorOf(loaded *loader.Result, version mm2.Version) behavior {
+func behaviorOf(items []loader.Item, version mm2.Version) behavior {
 	b := behavior{values: map[settingID]string{}, compared: map[position]bool{}}
 	count := 0 // the position of a configuration in the file tells apart flows with the same name
-	for _, item := range loaded.Items {
+	for _, item := range items {
 		switch item := item.(type) {
 		case loader.Dedicated:
 			count++
 			if owner := fmt.Sprint(count); !b.addFlows(owner, item.Deployment, mayBeEnabled) || item.IsPartial {
+				b.hasWrittenKeys = true
 				for _, e := range item.Properties.EffectiveEntries() {
 					b.addWritten(owner, e.Key, e.Value)
 				}
@@ -120,6 +113,7 @@ func behaviorOf(loaded *loader.Result, version mm2.Version) behavior {
 		case loader.Strimzi:
 			count++
 			if owner := fmt.Sprint(count); !b.addFlows(owner, item.Deployment, anyFlow) {
+				b.hasWrittenKeys = true
 				item.Resource.Walk(func(path []string, f confdoc.Field) {
 					b.addWritten(owner+strings.Join(path, "."), f.Key, f.Value.ScalarText())
 				})
@@ -179,28 +173,49 @@ func (b behavior) addComponent(owner string, f *conf.Flow, component conf.Compon
 			if hasOldName && readsOldName && (e.IsDefault() || !k.IsSupportedIn(version)) {
 				e = old
 			}
+			if key == mm2.KeyPolicyClass && namesLikeIdentityPolicy(f, component) {
+				e.Value = mm2.IdentityPolicyClass
+			}
 			b.values[settingID{owner, component, aspect(a), key}] = normalizeValue(key, e.Value)
 			b.compared[position{e.Line, e.Column}] = true
 		}
 	}
 }
 
+// namesLikeIdentityPolicy is true for the identity policies of AWS and Strimzi, unless a separator is set, which only
+// Kafka's own puts into the names of internal topics.
+func namesLikeIdentityPolicy(f *conf.Flow, component conf.Component) bool {
+	class, _ := f.StringSetting(component, mm2.KeyPolicyClass)
+	separator, _ := f.StringSetting(component, mm2.KeySeparator)
+	return separator == mm2.DefaultSeparator && (class == mm2.AWSIdentityPolicyClass || class == mm2.StrimziIdentityPolicyClass)
+}
+
 // addWritten adds a key as it is written, if it ends like a setting that matters. That is the best evidence if the
 // flows cannot be resolved, as in a template or an overlay.
 func (b behavior) addWritten(owner, written, value string) {
+	a, key, ok := aspectOfWritten(written)
+	if !ok {
+		return
+	}
+	if key != "enabled" { // connect-mirror-maker does not trim that value
+		value = normalizeValue(key, value)
+	}
+	b.values[settingID{owner: owner, aspect: a, key: written}] = value
+}
+
+// aspectOfWritten returns the setting with which a key ends, and the aspect that it decides.
+func aspectOfWritten(written string) (_ aspect, key string, ok bool) {
 	for a, keys := range settingsOfAspect {
 		for _, key := range keys {
 			k, _ := conf.LookupMM2Key(key)
 			if isWrittenAs(written, key) || k.FormerName != "" && isWrittenAs(written, k.FormerName) {
-				b.values[settingID{owner: owner, aspect: aspect(a), key: written}] = normalizeValue(key, value)
-				return
+				return aspect(a), key, true
 			}
 		}
 	}
 	_, afterArrow, _ := strings.Cut(written, "->")
-	if _, key, _ := strings.Cut(afterArrow, "."); written == "enabled" || key == "enabled" {
-		b.values[settingID{owner: owner, aspect: runningConnectors, key: written}] = value
-	}
+	_, key, _ = strings.Cut(afterArrow, ".")
+	return runningConnectors, "enabled", written == "enabled" || key == "enabled"
 }
 
 // isWrittenAs reports whether written is the key, with or without a prefix, or its field in a Strimzi resource, such as
@@ -226,22 +241,23 @@ func normalizeValue(key, value string) string {
 	return value
 }
 
-// changesTo returns the aspects that differ, the most serious first.
-func (b behavior) changesTo(after behavior) (changes []aspect) {
+// changesTo returns the settings that differ.
+func (b behavior) changesTo(after behavior) (changes []settingID) {
+	areWrittenKeysComparable := b.hasWrittenKeys == after.hasWrittenKeys // not so if the first flow gets enabled
 	for _, side := range []behavior{b, after} {
 		for id := range side.values {
 			was, existed := b.values[id]
 			is, exists := after.values[id]
 			// The settings of a connector that appears or disappears are not changes of their own.
 			isOfOtherConnector := id.component != 0 && existed != exists && id.aspect != runningConnectors
-			// A flow cannot have connected to an address that is missing, or that includes quotes or a comment.
-			neverConnected := id.aspect == clusterAddresses && (was == "" || strings.ContainsAny(was, `"'#`))
+			// A flow cannot have connected to an address that is missing, has no port, or includes quotes or a comment.
+			neverConnected := id.aspect == clusterAddresses && (!strings.Contains(was, ":") && !isUnresolved(was) || strings.ContainsAny(was, `"'#`))
 			isChanged := was != is || existed != exists
-			if isChanged && !isOfOtherConnector && !neverConnected {
-				changes = append(changes, id.aspect)
+			isComparable := id.component != 0 || areWrittenKeysComparable
+			if isChanged && isComparable && !isOfOtherConnector && !neverConnected {
+				changes = append(changes, id)
 			}
 		}
 	}
-	slices.Sort(changes)
-	return slices.Compact(changes)
+	return changes
 }

@@ -40,12 +40,13 @@ type misspeltClass struct {
 }
 
 func (p misspeltClass) describe() draft {
+	class := mirrorPackage + p.meant
 	return draft{
 		slug:        slugs.MalformedValue,
 		severity:    finding.Error,
 		at:          p.at,
 		cause:       fmt.Sprintf("There is no class %s; did you mean %s?", printable(p.class), p.meant),
 		consequence: "Connect rejects the connector, and its other settings could not be checked.",
-		fixes:       textFix(mm2.ModeConnect, "Use "+mirrorPackage+p.meant+"."),
+		fixes:       []remedy{{mode: mm2.ModeConnect, text: "Use " + class + ".", changes: []change{newValue(p.at, class)}}},
 	}
 }

@@ -107,5 +107,8 @@ func (p repeatedEntry) describe() draft {
 		d.severity = finding.Info
 		d.cause = fmt.Sprintf("%s is already set to the same value on line %d.", key, p.first.Line)
 	}
+	if strings.TrimSpace(p.first.Value) == strings.TrimSpace(s.props.Value(p.first.Key)) {
+		d.fixes[0].changes = []change{{kind: removeRepeat, at: s.entryLocation(p.first)}}
+	}
 	return d
 }

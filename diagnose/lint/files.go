@@ -45,6 +45,7 @@ func loadFiles(files []loader.File, o Options) (*fileSet, *report) {
 	}
 
 	r := newReport(all)
+	r.trial.excerpts = excerptIndex{items: loaded.Items, version: o.Version}
 	for _, item := range loaded.Items {
 		if e, ok := item.(loader.SyntaxError); ok && e.IsEmbedded && len(r.placeholders[e.At.File]) > 0 {
 			continue // a placeholder of the enclosing file may have broken the embedded text

@@ -3,6 +3,7 @@ package lint
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
@@ -10,59 +11,116 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 )
 
-func textFix(mode mm2.DeploymentMode, text string) []finding.Fix {
-	return []finding.Fix{{Mode: mode, Text: text}}
+// remedy is the advice of a finding. report.addDraft tries its changes on the model, and turns it into a finding.Fix.
+type remedy struct {
+	mode    mm2.DeploymentMode
+	setup   *setup // may be nil outside mm2.properties
+	text    string
+	changes []change
 }
 
-// textOnlyFix returns advice that check --fix cannot apply.
-func (s *setup) textOnlyFix(format string, args ...any) []finding.Fix {
+func textFix(mode mm2.DeploymentMode, text string) []remedy {
+	return []remedy{{mode: mode, text: text}}
+}
+
+// textOnlyFix returns advice that names no definite change, because it is about something else than a key, or because
+// only the user can choose the key or the value. Advice that does name one must use fixBy.
+func (s *setup) textOnlyFix(format string, args ...any) []remedy {
 	return textFix(s.mode, fmt.Sprintf(format, args...))
 }
 
-func (s *setup) upgradeFix() []finding.Fix {
+// fixBy returns advice to make a change.
+func (s *setup) fixBy(c change, format string, args ...any) []remedy {
+	return []remedy{{mode: s.mode, setup: s, text: fmt.Sprintf(format, args...), changes: []change{c}}}
+}
+
+func (s *setup) upgradeFix() []remedy {
 	return s.textOnlyFix("Upgrade to %s or later.", mm2.RecommendedRelease)
 }
 
-func (s *setup) changeValueFix(at location, value string) []finding.Fix {
-	fix := s.textOnlyFix("Set %s = %s", at.key, s.escapeValue(value))
-	fix[0].Steps = []finding.FixStep{{Text: fmt.Sprintf("in %s set", at), File: at.file, Properties: property(at.key, value)}}
-	return fix
+func (s *setup) changeValueFix(at location, value string) []remedy {
+	return s.fixBy(newValue(at, value), "Set %s = %s", at.key, s.escapeValue(value))
+}
+
+func (s *setup) renameFix(at location, key string) []remedy {
+	return s.fixBy(newName(at, key), "Use %s instead of %s.", key, printable(at.key))
+}
+
+// addLineFix returns a fix that adds a line to mm2.properties.
+func (s *setup) addLineFix(key, value string) []remedy {
+	return s.fixBy(newLine(s.file, key, value), "Set %s = %s", key, value)
 }
 
 // changeFix returns a fix that gives the setting another value where it is written.
-func (s setting) changeFix(value string) []finding.Fix {
+func (s setting) changeFix(value string) []remedy {
 	return s.flow.setup.changeValueFix(s.location(), value)
 }
 
 // addFix returns a fix that adds the setting to its connector.
-func (s setting) addFix(value string) []finding.Fix {
+func (s setting) addFix(value string) []remedy {
 	return s.flow.addSettingFix(s.component, s.key, value)
 }
 
-// addLineFix returns a fix that adds a line to mm2.properties.
-func addLineFix(text, file, key, value string) []finding.Fix {
-	step := finding.FixStep{Text: "add to " + file, File: file, Properties: property(key, value)}
-	return []finding.Fix{{Mode: mm2.ModeDedicated, Text: text, Steps: []finding.FixStep{step}}}
+func (s setting) removeFix(format string, args ...any) []remedy {
+	return s.flow.setup.fixBy(removal(s.location()), format, args...)
+}
+
+// withoutElements returns the change that removes elements from a list.
+func (s setting) withoutElements(isUnwanted func(string) bool) change {
+	return newValue(s.location(), strings.Join(slices.DeleteFunc(mm2.SplitList(s.Value), isUnwanted), ", "))
 }
 
 // addSettingFix returns a fix that adds a setting to one connector of the flow, in the syntax of the deployment mode.
-func (f *flow) addSettingFix(component conf.Component, key, value string) []finding.Fix {
-	s, file := f.setup, cmp.Or(f.at[component].file, f.location().file)
-	if s.mode == mm2.ModeDedicated {
-		key = f.Name() + "." + key
-		return addLineFix(fmt.Sprintf("Set %s = %s and restart MirrorMaker 2.", key, s.escapeValue(value)), file, key, value)
+func (f *flow) addSettingFix(component conf.Component, key, value string) []remedy {
+	s, c := f.setup, f.newSettingOf(component, key, value)
+	switch {
+	case s.mode == mm2.ModeDedicated:
+		return s.fixBy(c, "Set %s = %s and restart MirrorMaker 2.", c.key, s.escapeValue(value))
+	case c.key == "":
+		return s.textOnlyFix("Set the provider's equivalent of %s to %s.", key, displayValue(value))
+	case f.providerKeys() != nil:
+		return s.fixBy(c, "Set %s = %s %s.", c.key, displayValue(value), c.place)
+	case s.mode == mm2.ModeStrimzi:
+		return s.fixBy(c, "Set %s: %s %s %s.", key, displayValue(value), c.place, f.Name())
 	}
-	if arguments := f.providerKeys(); arguments != nil {
-		return f.addArgumentFix(file, arguments[key], key, value)
+	return s.fixBy(c, "Set %s = %s on the %s.", key, displayValue(value), component)
+}
+
+// newSettingOf returns the change that adds a setting to a connector. Its key is empty if a hosting provider configures
+// the connector, and has no argument for the setting.
+func (f *flow) newSettingOf(component conf.Component, key, value string) change {
+	c := change{kind: addKey, at: cmp.Or(f.at[component], location{file: f.location().file}), key: key, value: value}
+	switch {
+	case f.setup.mode == mm2.ModeDedicated:
+		return newLine(c.at.file, f.Name()+"."+key, value)
+	case f.providerKeys() != nil:
+		c.key, c.place = f.providerKeys()[key], "in the resource of "+f.Name()
+	case f.setup.mode == mm2.ModeStrimzi:
+		c.place = "under " + strimziSectionOf(component) + ".config of the mirror"
+	default:
+		c.place = "in the configuration of " + component.String()
 	}
-	fix := s.textOnlyFix("Set %s = %s on the %s.", key, displayValue(value), component)
-	place := "in the configuration of " + component.String()
-	if s.mode == mm2.ModeStrimzi {
-		place = "under " + strimziSectionOf(component) + ".config of the mirror"
-		fix = s.textOnlyFix("Set %s: %s %s %s.", key, displayValue(value), place, f.Name())
+	return c
+}
+
+// newWorkerSetting returns the change that gives a setting to the flow's worker.
+func (f *flow) newWorkerSetting(key, value string) change {
+	s := f.setup
+	if written := f.setting(conf.Worker, key); !written.IsDefault() {
+		return newValue(written.location(), value)
 	}
-	fix[0].Steps = []finding.FixStep{{Text: place, File: file, Properties: property(key, value)}}
-	return fix
+	c := newLine(s.file, key, value)
+	switch {
+	case s.mode == mm2.ModeDedicated:
+		c.key = f.Target + "." + key
+	case s.mode == mm2.ModeStrimzi:
+		c.place = "under the config of the cluster " + f.Target
+	case s.worker != nil:
+		c = newLine(s.worker.file, key, value)
+	default:
+		c.at, c.place = location{}, "in the worker's configuration"
+	}
+	return c
 }
 
 // providerKeys maps connector settings to the arguments of a hosting provider's resource. It is nil for other flows.
@@ -71,18 +129,6 @@ func (f *flow) providerKeys() map[string]string {
 		return nil
 	}
 	return f.connectors[0].ProviderKeys
-}
-
-// addArgumentFix returns a fix for a flow whose connectors a hosting provider configures. argument is empty if the
-// flow's resource has none for the key.
-func (f *flow) addArgumentFix(file, argument, key, value string) []finding.Fix {
-	if argument == "" {
-		return f.setup.textOnlyFix("Set the provider's equivalent of %s to %s.", key, displayValue(value))
-	}
-	place := "in the resource of " + f.Name()
-	fix := f.setup.textOnlyFix("Set %s = %s %s.", argument, displayValue(value), place)
-	fix[0].Steps = []finding.FixStep{{Text: place, File: file, Properties: property(argument, value)}}
-	return fix
 }
 
 func property(name, value string) finding.NamedValues {

@@ -29,6 +29,15 @@ func HarmsLater(slug finding.Slug) bool {
 	}, slug)
 }
 
+// MayPreventStart reports whether an error with this slug can keep a worker, a connector or a task from starting.
+func MayPreventStart(slug finding.Slug) bool {
+	return slices.Contains([]finding.Slug{
+		slugs.SyntaxError, slugs.MalformedValue, slugs.QuotedValue, slugs.CommentAfterValue, slugs.RegexComma,
+		slugs.BootstrapServersMissing, slugs.BootstrapPortMissing, slugs.CredentialsMissing, slugs.VersionTooOldForKey,
+		slugs.OffsetSyncsConflict, slugs.ExactlyOnceIncomplete, slugs.WorkerGroupCollision,
+	}, slug)
+}
+
 // severityOf lowers harm to offset translation to an info, if no flow concerned is meant to translate offsets.
 func (all *fileSet) severityOf(d draft) finding.Severity {
 	if !d.harmsOnlyOffsets {
@@ -107,7 +116,7 @@ func (f *flow) runsWith(key, value string) bool {
 	ofMM2, isOfMM2 := conf.LookupMM2Key(key)
 	ofKafka, _ := conf.LookupKafkaKey(key)
 	for _, component := range allComponents {
-		if ofMM2.ReadBy&component != 0 {
+		if ofMM2.ReadBy&component != 0 && f.HasComponent(component) {
 			effective = append(effective, f.setting(component, key))
 		}
 	}

@@ -66,7 +66,7 @@ func TestExclusionThatPreventsLoopIsKept(t *testing.T) {
 			{name: "no opposite flow", file: kept, slug: slug, want: "6:warning", text: warning},
 			{name: "other topics come back", file: kept + back + "y", slug: slug, want: "6:warning", text: warning},
 			{name: "prefixed names", file: forth + back + "orders", slug: slug, want: "6:warning",
-				text: "Set topics.exclude to a list"},
+				text: "Set a->b.topics.exclude to a list"},
 		} {
 			c.run(t)
 		}

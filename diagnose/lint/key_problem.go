@@ -22,6 +22,9 @@ type ineffectiveKey struct {
 func (v keyVerdict) slug() finding.Slug { return keyWordings[v.fault].slug }
 
 func (p ineffectiveKey) describe() draft {
+	if p.isMissingOnOwner() {
+		p.severity, p.belongsTo = finding.Warning, ownerOf(p.definition)
+	}
 	wording := keyWordings[p.fault]
 	severity, lack := p.rank()
 	d := draft{
@@ -68,24 +71,54 @@ func (p ineffectiveKey) fillIn(text string) string {
 	).Replace(text)
 }
 
-func (p ineffectiveKey) fixes() []finding.Fix {
+func (p ineffectiveKey) fixes() []remedy {
 	s, advice := p.setup, keyWordings[p.fault].advice
 	harm := harmOfValue(p.meantSetting(), p.value)
 	switch {
 	case p.belongsTo != 0:
-		return s.textOnlyFix("Move it to the %s, as %s.", p.belongsTo, cmp.Or(p.similar, p.key))
+		return p.moveFix()
 	case p.replacement != "" && harm != "":
-		return s.textOnlyFix("Remove the line. Where this value takes effect, %s.", harm)
+		advice = "Remove the line. Where this value takes effect, " + harm + "."
+	case p.fault == flowPrefixOnValidKey:
+		return s.fixBy(newName(p.at, p.similar), "%s", p.fillIn(advice))
 	case advice != "":
-		return textFix(s.mode, p.fillIn(advice))
+		advice = p.fillIn(advice)
 	case p.replacement != "":
 		return p.replacementFix()
 	case p.slug() == slugs.RemovedKey:
-		return s.textOnlyFix("Remove the line once you run a version that no longer has the setting.")
+		advice = "Remove the line once you run a version that no longer has the setting."
 	case p.slug() == slugs.UnknownKey && p.severity == finding.Info:
-		return s.textOnlyFix("Keep the line if a custom class reads it; otherwise remove it.")
+		advice = "Keep the line if a custom class reads it; otherwise remove it."
+	default:
+		advice = "Remove the line; it has no effect."
 	}
-	return s.textOnlyFix("Remove the line; it has no effect.")
+	return s.fixBy(removal(p.at), "%s", advice)
+}
+
+func (p ineffectiveKey) moveFix() []remedy {
+	key := cmp.Or(p.similar, p.key)
+	addition := change{kind: addKey, key: key, value: p.value, place: "in the configuration of " + p.belongsTo.String()}
+	if flows := p.setup.files.runningFlowsAt(p.at); len(flows) == 1 && flows[0].HasComponent(p.belongsTo) {
+		addition = flows[0].newSettingOf(p.belongsTo, key, p.value)
+	}
+	fix := p.setup.fixBy(removal(p.at), "Move it to the %s, as %s.", p.belongsTo, key)
+	fix[0].changes = append(fix[0].changes, addition)
+	return fix
+}
+
+// isMissingOnOwner reports whether a setting on the wrong connector asks for another value than the default with which
+// the right connector runs. replication.factor is left out: it may be meant for the connector's own internal topic.
+func (p ineffectiveKey) isMissingOnOwner() bool {
+	if p.fault != keyOnWrongConnector || p.name == "replication.factor" {
+		return false
+	}
+	owner, flows := ownerOf(p.definition), p.setup.files.runningFlowsAt(p.at)
+	if len(flows) != 1 || !flows[0].HasComponent(owner) || p.definition.ReadBy != owner {
+		return false
+	}
+	effective := flows[0].setting(owner, p.name)
+	hasDefault := effective.Rule == conf.RuleDefault && !effective.mayBeSetLater()
+	return hasDefault && !isUnresolved(p.value) && !flows[0].runsWith(p.name, p.value)
 }
 
 // replacementKey returns the replacement as it has to be written, with its flow or cluster prefix.
@@ -93,26 +126,39 @@ func (p ineffectiveKey) replacementKey() string {
 	return p.scope + strings.TrimPrefix(p.replacement, p.scope)
 }
 
-func (p ineffectiveKey) replacementFix() []finding.Fix {
-	written, meant := printable(p.at.key), p.replacementKey()
-	fix := p.setup.textOnlyFix("Use %s instead of %s.", meant, written)
-	if p.newValue != "" {
-		fix = p.setup.textOnlyFix("Use %s = %s instead of %s. The two settings have different units.",
-			meant, p.newValue, written)
+// definiteReplacement returns the one key that can replace the written one, or "" if the user has to choose.
+func (p ineffectiveKey) definiteReplacement() string {
+	name, key := cmp.Or(p.similar, p.name), p.replacementKey()
+	if key == (keyContext{}).asConnectorKey(name) {
+		return name // without a prefix, it applies to all flows
 	}
-	if isRenaming := p.slug() == slugs.MisspeltKey || p.slug() == slugs.RemovedKey; isRenaming || p.canRename {
-		step := finding.FixStep{Text: fmt.Sprintf("in %s rename the key %s to %s", p.at, written, meant), File: p.at.file}
-		if p.canRename {
-			step.Rename = meant
-		}
-		fix[0].Steps = []finding.FixStep{step}
+	if strings.Contains(key, " ") || strings.HasPrefix(key, "SOURCE->TARGET.") {
+		return ""
+	}
+	return key
+}
+
+func (p ineffectiveKey) replacementFix() []remedy {
+	written, meant := printable(p.at.key), p.replacementKey()
+	rename := change{kind: renameKey, at: p.at, key: p.definiteReplacement(), value: p.value, isCertain: p.canRename}
+	if rename.key == "" {
+		return p.setup.textOnlyFix("Use %s instead of %s.", meant, written)
+	}
+	fix := p.setup.fixBy(rename, "Use %s instead of %s.", meant, written)
+	alsoSet := func(key, value string) {
+		c := newLine(p.at.file, key, value)
+		c.place = "in the same place set"
+		fix[0].changes = append(fix[0].changes, c)
+	}
+	if p.newValue != "" {
+		fix[0].text = fmt.Sprintf("Use %s = %s instead of %s. The two settings have different units.", meant, p.newValue, written)
+		alsoSet(rename.key, p.newValue)
 	}
 	if p.disablesCheckpoints {
 		sync := p.scope + mm2.KeySyncGroupOffsetsEnabled
-		fix[0].Text += fmt.Sprintf(" Do this only if no consumers will fail over, and also set %s = false. Otherwise "+
+		fix[0].text += fmt.Sprintf(" Do this only if no consumers will fail over, and also set %s = false. Otherwise "+
 			"remove the line.", sync)
-		step := finding.FixStep{Text: "in the same place set", File: p.at.file, Properties: property(sync, "false")}
-		fix[0].Steps = append(fix[0].Steps, step)
+		alsoSet(sync, "false")
 	}
 	return fix
 }

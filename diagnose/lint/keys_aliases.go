@@ -68,7 +68,7 @@ func (s *setup) withoutWordsBeforeAlias(key string) string {
 func (p unknownAlias) describe() draft {
 	fixes := p.setup.textOnlyFix("Use an alias listed in clusters, or add %s to clusters.", p.alias)
 	if p.meant != "" {
-		fixes = p.setup.textOnlyFix("Use %s instead of %s.", p.meant, printable(p.at.key))
+		fixes = p.setup.renameFix(p.at, p.meant)
 	}
 	return draft{
 		slug:     slugs.UnknownAliasInFlow,
@@ -139,9 +139,9 @@ func (p unknownFlow) describe() draft {
 	}
 	switch {
 	case p.isUnknownKey:
-		d.fixes = p.setup.textOnlyFix("Remove the line: %s is not a flow setting.", printable(p.key))
+		d.fixes = p.setup.fixBy(removal(p.at), "Remove the line: %s is not a flow setting.", printable(p.key))
 	case p.likelyFlow != "":
-		d.fixes = p.setup.textOnlyFix("If you meant %s, use %[1]s.%s.", p.likelyFlow, p.key)
+		d.fixes = p.setup.fixBy(newName(p.at, p.likelyFlow+"."+p.key), "If you meant %s, use %[1]s.%s.", p.likelyFlow, p.key)
 	}
 	return d
 }

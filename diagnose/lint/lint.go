@@ -19,6 +19,8 @@ type Options struct {
 	// have are reported.
 	VersionRange mm2.VersionRange
 	Expect       Expectations
+	// upgradesFrom is the release that runs now, if Version is the goal of an upgrade.
+	upgradesFrom mm2.Version
 }
 
 // Run lints all files together, since the connectors of a flow may be spread over several. Findings are sorted by input
@@ -73,9 +75,11 @@ var flowRules = []func(*flow) problems{
 	findUnsharedTopicFilters,
 	whenRunning(findLostDefaultExcludes),
 	whenRunning(findListedInternalTopics),
+	whenRunning(findSourceAliasInTopics),
 	whenRunning(findCancelledIncludes),
 	whenRunning(findSuspectReplicationFactors),
 	whenRunning(findWrongConverters),
+	whenRunning(findChangedHeaders),
 	whenRunning(findOutrankedSettings),
 	whenRunning(findSettingsMissingOnWorker),
 	whenRunning(findClientConflicts),

@@ -57,7 +57,7 @@ func restoreAliasPlaceholders(f *finding.Finding, placeholderByName map[string]s
 		restore(&f.Fixes[i].Text)
 		for j := range f.Fixes[i].Steps {
 			step := &f.Fixes[i].Steps[j]
-			restore(&step.Text, &step.Rename)
+			restore(&step.Text, &step.Rename, &step.Remove)
 			for k := range step.Properties {
 				restore(&step.Properties[k].Name)
 			}

@@ -19,7 +19,7 @@ type draft struct {
 	consequence    string
 	observed       finding.NamedValues
 	bugs           []string
-	fixes          []finding.Fix
+	fixes          []remedy
 	// leadsTo is the slug of a finding that follows from this one, and is merged into it.
 	leadsTo finding.Slug
 	// harmsOnlyOffsets is true if the problem does not affect the replication of records.
@@ -29,6 +29,7 @@ type draft struct {
 // report collects the findings for all files that are linted together.
 type report struct {
 	files    *fileSet
+	trial    trial
 	findings []finding.Finding
 	seen     map[findingKey]int // index into findings
 	// Placeholders and secrets are collected by file, which gets one finding for each kind.
@@ -108,7 +109,9 @@ func (r *report) addDraft(d draft) {
 		Cause:        d.cause,
 		Consequence:  d.consequence,
 		Bugs:         d.bugs,
-		Fixes:        d.fixes,
+	}
+	for _, advice := range d.fixes {
+		f.Fixes = append(f.Fixes, r.trial.fixOf(advice))
 	}
 	if entry := finding.LookupSlug(d.slug); entry != nil {
 		f.Code, f.Stage = entry.Code, entry.Stage

@@ -65,5 +65,7 @@ func (r *report) mergeAsConsequence(cause *finding.Finding, effect finding.Findi
 	if cause.Flow == "" && len(effect.Fixes) > 0 && slices.ContainsFunc(r.files.flowsByName[effect.Flow], hasReverse) {
 		cause.Fixes = effect.Fixes
 		cause.Fixes[0].Text = "Remove the line. " + cause.Fixes[0].Text
+		at := location{cause.Subject.File, cause.Subject.Line, cause.Subject.Column, cause.Subject.Key}
+		cause.Fixes[0].Steps = append(cause.Fixes[0].Steps, removal(at).step())
 	}
 }

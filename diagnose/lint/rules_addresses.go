@@ -98,10 +98,11 @@ func (p aliasWithoutAddress) describe() draft {
 		at:          s.entryLocation(clusters).withKey(key),
 		cause:       "Cluster " + alias + " has no " + key + " setting.",
 		consequence: "MirrorMaker 2 cannot connect to " + alias + ".",
-		fixes:       addLineFix("Set "+key+" = HOST:9092.", s.file, key, "HOST:9092"),
+		fixes:       s.fixBy(newLine(s.file, key, "HOST:9092"), "Set %s = HOST:9092.", key),
 	}
 	if p.misplaced != "" {
-		d.fixes = s.textOnlyFix("Use %s instead of %s.", key, printable(p.misplaced))
+		misplaced, _ := s.props.Lookup(p.misplaced)
+		d.fixes = s.renameFix(s.entryLocation(misplaced), key)
 	}
 	if written := p.cluster.Bootstrap; !written.IsDefault() {
 		d.at, d.cause = settingLocation(written), written.OriginalKey+" is empty."

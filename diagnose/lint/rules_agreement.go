@@ -99,19 +99,19 @@ func (p disagreeingConnectors) describe() draft {
 }
 
 // fixes prefers the source connector's value, because that determined the names of the existing target topics.
-func (p disagreeingConnectors) fixes() []finding.Fix {
+func (p disagreeingConnectors) fixes() []remedy {
 	f, key := p.source.flow, p.source.key
 	switch {
 	case key == mm2.KeySeparator && p.sourceValue == "":
-		return f.setup.textOnlyFix("Remove %s from the %s.", key, conf.SourceConnector)
+		return p.source.removeFix("Remove %s from the %s.", key, conf.SourceConnector)
 	case key == mm2.KeySeparator && p.checkpointValue == "":
-		return f.setup.textOnlyFix("Remove %s from the %s.", key, conf.CheckpointConnector)
+		return p.checkpoint.removeFix("Remove %s from the %s.", key, conf.CheckpointConnector)
 	case p.checkpoint.IsDefault():
 		return p.checkpoint.addFix(p.sourceValue)
 	case !p.source.IsDefault():
 		return p.checkpoint.changeFix(p.sourceValue)
 	case key == mm2.KeyPolicyClass, key == mm2.KeySeparator:
-		return f.setup.textOnlyFix("Remove %s from the %s. Only if the topics on %s are already named using %s, set it on the %s instead.",
+		return p.checkpoint.removeFix("Remove %s from the %s. Only if the topics on %s are already named using %s, set it on the %s instead.",
 			key, conf.CheckpointConnector, f.Target, shortName(p.checkpointValue), conf.SourceConnector)
 	}
 	return p.source.addFix(p.checkpointValue)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"math"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
@@ -17,7 +18,7 @@ type clientRule struct {
 	key      string // the setting to report
 	isBroken func(c client) bool
 	cause    string // {value} stands for the setting's value
-	advice   string
+	fix      clientFix
 	// consequence is empty if it is that the client does not start.
 	consequence string
 }
@@ -26,7 +27,31 @@ const (
 	defaultRequestTimeoutMs = 30000
 	defaultAPITimeoutMs     = 60000
 	maxIdempotentInFlight   = 5
+	defaultLingerMsFrom4    = 5 // KIP-1030
 )
+
+// clientFix returns the advice for the setting of a client that breaks a clientRule.
+type clientFix func(client, setting) []remedy
+
+func removeSetting(_ client, s setting) []remedy { return s.removeFix("Remove the line.") }
+
+func setOnSameClient(key, value string) clientFix {
+	return func(c client, s setting) []remedy {
+		if c.has(key) {
+			return c.setting(key).changeFix(value)
+		}
+		line := newLine(s.File, s.writtenPrefix()+key, value)
+		return c.flow.setup.fixBy(line, "Set %s = %s", line.key, value)
+	}
+}
+
+func raiseTo(minimum func(client) int) clientFix {
+	return func(c client, s setting) []remedy {
+		fix := s.changeFix(strconv.Itoa(minimum(c)))
+		fix[0].text += " or more, or lower " + s.writtenPrefix() + "request.timeout.ms."
+		return fix
+	}
+}
 
 // clientRules lists, for each kind of client, the combinations of settings that it rejects. Those that it rejects on
 // creation were verified on Kafka 2.8.2, 3.4.0, 3.9.1 and 4.3.1.
@@ -37,27 +62,27 @@ var clientRules = map[clientKind][]clientRule{
 			isBroken: func(c client) bool {
 				return c.isIdempotent() && !slices.Contains([]string{"", "all", "-1"}, c.text("acks"))
 			},
-			cause:  "A producer with enable.idempotence = true or exactly-once rejects acks = {value}.",
-			advice: "Set acks = all.",
+			cause: "A producer with enable.idempotence = true or exactly-once rejects acks = {value}.",
+			fix:   setOnSameClient("acks", "all"),
 		},
 		{
 			key:      "retries",
 			isBroken: func(c client) bool { return c.isIdempotent() && c.number("retries", 1) == 0 },
 			cause:    "A producer with enable.idempotence = true or exactly-once rejects retries = 0.",
-			advice:   "Remove the line.",
+			fix:      removeSetting,
 		},
 		{
 			key:      "max.in.flight.requests.per.connection",
 			isBroken: hasTooManyInFlight,
 			cause:    "An idempotent producer (the default) rejects more than 5 in-flight requests.",
-			advice:   "Set it to 5 or less.",
+			fix:      setOnSameClient("max.in.flight.requests.per.connection", strconv.Itoa(maxIdempotentInFlight)),
 		},
 		{
 			key:      "delivery.timeout.ms",
 			isBroken: hasShortDeliveryTimeout,
 			cause: "The producer rejects a delivery.timeout.ms lower than the sum of request.timeout.ms (default 30000) " +
 				"and linger.ms (default 5 from 4.0 on).",
-			advice: "Raise it, or lower request.timeout.ms.",
+			fix: raiseTo(func(c client) int { return c.requestTimeoutMs() + c.number("linger.ms", defaultLingerMsFrom4) }),
 		},
 		serializerRule("key.serializer"),
 		serializerRule("value.serializer"),
@@ -67,14 +92,14 @@ var clientRules = map[clientKind][]clientRule{
 		isBroken: func(c client) bool {
 			return c.number("default.api.timeout.ms", defaultAPITimeoutMs) < c.requestTimeoutMs()
 		},
-		cause:  "The admin client rejects a default.api.timeout.ms lower than request.timeout.ms (default 30000).",
-		advice: "Raise it, or lower request.timeout.ms.",
+		cause: "The admin client rejects a default.api.timeout.ms lower than request.timeout.ms (default 30000).",
+		fix:   raiseTo(client.requestTimeoutMs),
 	}},
 	consumerClient: {{
 		key:      "group.remote.assignor",
 		isBroken: hasAssignorWithClassicProtocol,
 		cause:    "The consumer rejects group.remote.assignor unless group.protocol is consumer.",
-		advice:   "Remove the line.",
+		fix:      removeSetting,
 	}},
 }
 
@@ -83,7 +108,7 @@ func findClientConflicts(f *flow) (found problems) {
 	for _, c := range clientsOf(f) {
 		for _, rule := range slices.Concat(clientRules[c.kind], tlsRulesFor(c)) {
 			if s := c.setting(rule.key); s.isGiven() && rule.isBroken(c) {
-				found = append(found, clientConflict{s, rule})
+				found = append(found, clientConflict{c, s, rule})
 			}
 		}
 		// Since Kafka 4.0, the token endpoint URL must be listed in a JVM property (CVE-2025-27817). The files do not
@@ -112,7 +137,7 @@ func serializerRule(key string) clientRule {
 		},
 		cause:       "Connect passes byte arrays to its producer, and {value} cannot serialize them.",
 		consequence: "The task fails at its first record.",
-		advice:      "Remove the line.",
+		fix:         removeSetting,
 	}
 }
 
@@ -129,7 +154,7 @@ func hasTooManyInFlight(c client) bool {
 func hasShortDeliveryTimeout(c client) bool {
 	defaultLingerMs := 0
 	if c.isKnownToBeAtLeast4() {
-		defaultLingerMs = 5 // KIP-1030
+		defaultLingerMs = defaultLingerMsFrom4
 	}
 	return c.number("delivery.timeout.ms", math.MaxInt32) < c.requestTimeoutMs()+c.number("linger.ms", defaultLingerMs)
 }
@@ -141,6 +166,7 @@ func hasAssignorWithClassicProtocol(c client) bool {
 }
 
 type clientConflict struct {
+	client  client
 	setting setting
 	rule    clientRule
 }
@@ -154,7 +180,7 @@ func (p clientConflict) describe() draft {
 		flow:        f.Name(),
 		cause:       strings.ReplaceAll(p.rule.cause, "{value}", printable(strings.TrimSpace(p.setting.Value))),
 		consequence: cmp.Or(p.rule.consequence, "The client does not start, nor does anything that depends on it."),
-		fixes:       textFix(f.setup.mode, p.rule.advice),
+		fixes:       p.rule.fix(p.client, p.setting),
 	}
 }
 
@@ -187,7 +213,7 @@ func (p forbiddenOverride) describe() draft {
 		flow:        f.Name(),
 		cause:       "The worker's " + p.policy.key + " is None (the default before 3.0), so it allows no overrides.",
 		consequence: "Connect rejects the source connector.",
-		fixes:       f.setup.textOnlyFix("Set %s = All on the worker.", p.policy.key),
+		fixes:       f.setup.fixBy(f.newWorkerSetting(p.policy.key, "All"), "Set %s = All on the worker.", p.policy.key),
 	}
 }
 

@@ -132,7 +132,7 @@ func (p missingClusters) describe() draft {
 		d.cause += fmt.Sprintf(" %s is not a setting; did you mean clusters?", p.misspelt.Key)
 		aliases = strings.TrimSpace(p.misspelt.Value)
 	}
-	d.fixes = addLineFix("Set clusters = "+aliases, s.file, "clusters", aliases)
+	d.fixes = s.addLineFix("clusters", aliases)
 	return d
 }
 

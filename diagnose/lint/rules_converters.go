@@ -1,6 +1,7 @@
 package lint
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -20,8 +21,7 @@ func findWrongConverters(f *flow) (found problems) {
 		for _, key := range []string{mm2.KeyKeyConverter, mm2.KeyValueConverter, mm2.KeyHeaderConverter} {
 			e, _ := f.ExplicitSetting(component, key)
 			converter, class := f.newSetting(component, key, e), strings.TrimSpace(e.Value)
-			isConnectDefault := key == mm2.KeyHeaderConverter && strings.HasSuffix(class, "SimpleHeaderConverter")
-			if converter.isGiven() && mm2.EffectOfConverter(class) != mm2.KeepsBytes && !isConnectDefault {
+			if converter.isGiven() && mm2.EffectOfConverter(class) != mm2.KeepsBytes {
 				found = append(found, wrongConverter{converter, class})
 			}
 		}
@@ -51,6 +51,39 @@ func findInheritedConverters(f *flow, component conf.Component) (found problems)
 		}
 	}
 	return found
+}
+
+// findChangedHeaders reports a source connector that gets a header converter which changes the bytes from its Connect
+// worker. Connect's default, SimpleHeaderConverter, writes bytes as Base64.
+func findChangedHeaders(f *flow) problems {
+	worker := f.setup.worker
+	_, isGiven := f.ExplicitSetting(conf.SourceConnector, mm2.KeyHeaderConverter)
+	if worker == nil || isGiven || !f.HasComponent(conf.SourceConnector) || !f.isComplete(conf.SourceConnector) {
+		return nil
+	}
+	class := cmp.Or(worker.value(mm2.KeyHeaderConverter), "org.apache.kafka.connect.storage.SimpleHeaderConverter")
+	if isUnresolved(class) || mm2.EffectOfConverter(class) == mm2.KeepsBytes {
+		return nil
+	}
+	return problems{inheritedHeaderConverter{f.setting(conf.SourceConnector, mm2.KeyHeaderConverter), class}}
+}
+
+type inheritedHeaderConverter struct {
+	converter setting
+	class     string
+}
+
+func (p inheritedHeaderConverter) describe() draft {
+	c := p.converter
+	return draft{
+		slug:        slugs.ConverterMissing,
+		severity:    finding.Warning,
+		at:          c.location(),
+		flow:        c.flow.Name(),
+		cause:       fmt.Sprintf("The %s has no %s, and the worker's is %s, which re-encodes header values.", c.component, c.key, shortName(p.class)),
+		consequence: "If records have headers, consumers on " + c.flow.Target + " read other values than on " + c.flow.Source + ".",
+		fixes:       c.addFix(mm2.ByteArrayConverterClass),
+	}
 }
 
 type wrongConverter struct {
@@ -97,10 +130,9 @@ func (p missingConverter) describe() draft {
 	c, missing, fixes := p.converter, p.converter.key, p.converter.addFix(mm2.ByteArrayConverterClass)
 	if p.lacksBoth {
 		missing += " and no " + mm2.KeyValueConverter
-		fixes[0].Text = fmt.Sprintf("Set %s and %s to %s on the %s.",
+		fixes[0].text = fmt.Sprintf("Set %s and %s to %s on the %s.",
 			c.key, mm2.KeyValueConverter, mm2.ByteArrayConverterClass, c.component)
-		step := &fixes[0].Steps[0]
-		step.Properties = append(step.Properties, property(mm2.KeyValueConverter, mm2.ByteArrayConverterClass)...)
+		fixes[0].changes = append(fixes[0].changes, c.flow.newSettingOf(c.component, mm2.KeyValueConverter, mm2.ByteArrayConverterClass))
 	}
 	return draft{
 		slug:     slugs.ConverterMissing,

@@ -187,7 +187,7 @@ func (p unsafeDelivery) describe() draft {
 	if !f.setup.mayBeAtLeast(3, 6, 2) { // the source task seeks to offset 0 if none is stored (KAFKA-13988)
 		unpositioned = "a new partition whose first records are deleted, or one whose stored offset is out of range"
 	}
-	fixes := f.setup.textOnlyFix("Remove the line.")
+	fixes := p.setting.removeFix("Remove the line.")
 	if p.rule.safeValue != "" {
 		fixes = p.setting.changeFix(p.rule.safeValue)
 	}

@@ -44,9 +44,13 @@ type exactlyOnceNotOnWorker struct{ required setting }
 
 func (p exactlyOnceNotOnWorker) describe() draft {
 	f, s := p.required.flow, p.required.flow.setup
-	which, fixes := "that writes to "+f.Target, s.textOnlyFix("Set %s.exactly.once.source.support = enabled", f.Target)
+	enable := f.newWorkerSetting(mm2.KeyExactlyOnce, "enabled")
+	which, fixes := "that writes to "+f.Target, s.fixBy(enable, "Set %s = enabled", enable.key)
 	if s.worker != nil {
-		which, fixes = "("+s.worker.file+")", s.textOnlyFix("Set exactly.once.source.support = enabled in %s.", s.worker.file)
+		which = "(" + s.worker.file + ")"
+		fixes[0].text += " in " + s.worker.file + "."
+	} else if s.mode != mm2.ModeDedicated && enable.kind == addKey {
+		fixes[0].text += " " + enable.place + "."
 	}
 	return draft{
 		slug:        slugs.ExactlyOnceIncomplete,

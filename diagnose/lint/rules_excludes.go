@@ -96,7 +96,7 @@ func (p lostDefaultExcludes) describe() draft {
 }
 
 // fixes restores only the lost patterns. The others may match groups that the user has asked for by name.
-func (p lostDefaultExcludes) fixes() []finding.Fix {
+func (p lostDefaultExcludes) fixes() []remedy {
 	var missing []string
 	for _, d := range p.lost {
 		missing = append(missing, d.pattern())
@@ -108,7 +108,7 @@ func (p lostDefaultExcludes) fixes() []finding.Fix {
 	own := slices.DeleteFunc(mm2.SplitList(p.exclude.Value), func(pattern string) bool { return pattern == "" })
 	fixes := p.exclude.changeFix(strings.Join(slices.Concat(missing, own), ", "))
 	if sinks := sinkGroupPrefix + ".*"; slices.Contains(missing, sinks) {
-		fixes[0].Text = "If sink connectors have to fail over, omit " + sinks + " from this list. " + fixes[0].Text
+		fixes[0].text = "If sink connectors have to fail over, omit " + sinks + " from this list. " + fixes[0].text
 	}
 	return fixes
 }
@@ -211,14 +211,14 @@ func (n nameFilter) preventsLoop(pattern string) bool {
 
 // removeExclusionFix advises to stop excluding the given names. Unless the flow prefixes topic names, it first warns of
 // a loop, because an opposite flow may be defined in a file that was not provided.
-func (n nameFilter) removeExclusionFix(names string) []finding.Fix {
+func (n nameFilter) removeExclusionFix(names string) []remedy {
 	f := n.include.flow
 	if n.kind != topicNames || f.Policy().PrefixesNames() {
-		return f.setup.textOnlyFix("Set %s to a list that does not match %s.", n.exclude.key, names)
+		return f.setup.textOnlyFix("Set %s to a list that does not match %s.", n.exclude.writtenKey(), names)
 	}
 	return f.setup.textOnlyFix("Keep the exclusion if any flow replicates %s from %s to %s under the same name, as "+
 		"during a failback: removing it would start an endless replication loop. Otherwise set %s to a list that does "+
-		"not match %[1]s.", names, f.Target, f.Source, n.exclude.key)
+		"not match %[1]s.", names, f.Target, f.Source, n.exclude.writtenKey())
 }
 
 type cancelledPattern struct {

@@ -101,7 +101,7 @@ func (p expectedButFiltered) describe() draft {
 		list = p.filter.exclude
 	}
 	by := list.key + " = " + printable(list.Value)
-	fixes := list.flow.setup.textOnlyFix("Change %s so that %s is included.", list.key, p.name)
+	fixes := list.flow.setup.textOnlyFix("Change %s so that %s is included.", list.writtenKey(), p.name)
 	if p.decision.Verdict == mm2.Excluded && p.filter.kind == topicNames && !list.flow.Policy().PrefixesNames() {
 		fixes = p.filter.removeExclusionFix(p.name)
 	}

@@ -98,16 +98,16 @@ func (p disabledGroupOffsetSync) describe() draft {
 	return d
 }
 
-func (p disabledGroupOffsetSync) fixes() []finding.Fix {
+func (p disabledGroupOffsetSync) fixes() []remedy {
 	f, sync := p.flow, p.flow.groupOffsetSync()
 	switch {
 	case p.reverse == nil && sync.IsDefault():
 		fix := sync.addFix("true")
-		fix[0].Text += " " + f.recordsOnlyAdvice()
+		fix[0].text += " " + f.recordsOnlyAdvice()
 		return fix
 	case p.reverse == nil:
 		fix := sync.changeFix("true")
-		fix[0].Text += ". " + f.recordsOnlyAdvice()
+		fix[0].text += ". " + f.recordsOnlyAdvice()
 		return fix
 	case p.reverseSyncs || p.belongsToReverse:
 		return f.setup.textOnlyFix("Leave group offset sync disabled while the groups run on %s: only %s should "+
@@ -115,7 +115,7 @@ func (p disabledGroupOffsetSync) fixes() []finding.Fix {
 			"instead.", f.Target, p.reverse.Name(), f.Source, f.Name())
 	}
 	fix := sync.addFix("true")
-	fix[0].Text += fmt.Sprintf(" This fix assumes that your consumer groups run on %s. Leave group offset sync "+
+	fix[0].text += fmt.Sprintf(" This fix assumes that your consumer groups run on %s. Leave group offset sync "+
 		"disabled for %s.", f.Source, p.reverse.Name())
 	return fix
 }

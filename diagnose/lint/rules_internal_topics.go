@@ -3,6 +3,7 @@ package lint
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
@@ -74,5 +75,9 @@ func (p listedInternalTopics) describe() draft {
 	d.cause = fmt.Sprintf("The list names %s, but MirrorMaker 2 never replicates internal topics, regardless of the "+
 		"filters. Group offsets are replicated through checkpoints.", names)
 	d.fixes = f.setup.textOnlyFix("Remove %s from the list.", names)
+	isListed := func(pattern string) bool { return slices.Contains(p.topics, exampleName.Replace(pattern)) }
+	if shorter := p.include.withoutElements(isListed); shorter.value != "" && !strings.Contains(p.include.Value, "|") {
+		d.fixes = f.setup.fixBy(shorter, "%s", d.fixes[0].text)
+	}
 	return d
 }

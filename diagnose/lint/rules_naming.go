@@ -89,13 +89,13 @@ func (f *flow) usesSeparatorInInternalNames(component conf.Component) bool {
 }
 
 // keepNamesFix says how to keep source topic names on the target, which is the usual aim of an empty alias or separator.
-func (s *setup) keepNamesFix() []finding.Fix {
-	if s.version.Lacks(mm2.IdentityPolicy) {
-		return s.textOnlyFix("Remove the line. To keep topic names unchanged, use IdentityReplicationPolicy, which " +
+func (s setting) keepNamesFix() []remedy {
+	if s.flow.setup.version.Lacks(mm2.IdentityPolicy) {
+		return s.removeFix("Remove the line. To keep topic names unchanged, use IdentityReplicationPolicy, which " +
 			"needs version 3.0 or later.")
 	}
-	return s.textOnlyFix("Remove the line. To keep topic names unchanged on the target, use "+
-		"replication.policy.class = %s.", mm2.IdentityPolicyClass)
+	return s.removeFix("Remove the line. To keep topic names unchanged on the target, use "+
+		"%sreplication.policy.class = %s.", s.flowPrefix(), mm2.IdentityPolicyClass)
 }
 
 type blankAlias struct{ alias setting }
@@ -109,7 +109,7 @@ func (p blankAlias) describe() draft {
 		cause: p.alias.key + " is empty. Without the alias, the offset-syncs and checkpoints topics of different " +
 			"flows get the same names. MirrorMaker 2 also needs the alias to prevent replication loops.",
 		consequence: "Flows share internal topics, and tools that look them up by name cannot find them.",
-		fixes:       p.alias.flow.setup.keepNamesFix(),
+		fixes:       p.alias.keepNamesFix(),
 	}
 }
 
@@ -128,7 +128,7 @@ func (p overriddenAlias) describe() draft {
 		cause: fmt.Sprintf("%s = %s overrides the alias %s that flow %s has in clusters, and topics are named after it.",
 			p.alias.key, p.value, p.aliasOfFlow, f.Name()),
 		consequence: "The target topics, offset-syncs topics and checkpoints topics of several flows get the same names.",
-		fixes:       f.setup.textOnlyFix("Remove the line: connect-mirror-maker sets the aliases."),
+		fixes:       p.alias.removeFix("Remove the line: connect-mirror-maker sets the aliases."),
 	}
 }
 
@@ -147,12 +147,12 @@ func (p blankSeparator) describe() draft {
 		cause: "replication.policy.separator is empty, so nothing separates the alias from the topic in target " +
 			"topic names. MirrorMaker 2 then cannot tell the alias from the topic, or detect replication loops.",
 		consequence: "The internal topic names change, and tools cannot find them.",
-		fixes:       f.setup.keepNamesFix(),
+		fixes:       p.separator.keepNamesFix(),
 	}
 	if p.keepsNames {
 		d.cause = "replication.policy.separator is empty. That is unnecessary, because your replication " +
 			"policy already keeps topic names unchanged."
-		d.fixes = f.setup.textOnlyFix("Remove the line.")
+		d.fixes = p.separator.removeFix("Remove the line.")
 	}
 	if p.isInInternalNames {
 		d.cause += " From version 3.1 on, the empty value also removes the separators from internal topic names, " +

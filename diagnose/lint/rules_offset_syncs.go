@@ -73,6 +73,7 @@ func (p offsetSyncsConflict) describe() draft {
 			"rejects this combination: `MirrorSourceConnector can't setup offset-syncs feature while "+
 			"emit.offset-syncs.enabled set to false`.", p.other.Key, p.emit.location()),
 		consequence: "The source connector does not start, so no topics are replicated.",
-		fixes:       append(p.emit.changeFix("true"), f.setup.textOnlyFix("To replicate only data, remove %s.", p.other.OriginalKey)...),
+		fixes: append(p.emit.changeFix("true"),
+			f.setup.fixBy(removal(settingLocation(p.other)), "To replicate only data, remove %s.", p.other.OriginalKey)...),
 	}
 }

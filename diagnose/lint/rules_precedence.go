@@ -89,15 +89,17 @@ type outrankedLine struct {
 	winner conf.EffectiveSetting
 }
 
-func (p outrankedLine) draft(cause, advice string) draft {
+func (p outrankedLine) location() location { return p.flow.setup.entryLocation(p.entry) }
+
+func (p outrankedLine) draft(cause string, c change, advice string) draft {
 	return draft{
 		slug:        slugs.SettingOutranked,
 		severity:    finding.Warning,
-		at:          p.flow.setup.entryLocation(p.entry),
+		at:          p.location(),
 		flow:        p.flow.Name(),
 		cause:       cause,
 		consequence: "The setting has no effect.",
-		fixes:       textFix(mm2.ModeDedicated, advice),
+		fixes:       p.flow.setup.fixBy(c, "%s", advice),
 	}
 }
 
@@ -107,14 +109,15 @@ type outrankedByCopy struct{ outrankedLine }
 
 func (p outrankedByCopy) describe() draft {
 	cause := fmt.Sprintf("%s (%s) is copied to source.%s, which overrides %[3]s.", p.winner.OriginalKey, p.winner.Origin(), p.key)
-	return p.draft(cause, fmt.Sprintf("Use %s.source.%s instead.", p.flow.Name(), p.key))
+	meant := p.flow.Name() + ".source." + p.key
+	return p.draft(cause, newName(p.location(), meant), "Use "+meant+" instead.")
 }
 
 type outrankedByUnprefixed struct{ outrankedLine }
 
 func (p outrankedByUnprefixed) describe() draft {
 	cause := fmt.Sprintf("%s without a prefix (%s) overrides %s, so the worker gets %s.", p.key, p.winner.Origin(), p.entry.Key, p.winner.Value)
-	return p.draft(cause, "Remove one of the two lines.")
+	return p.draft(cause, removal(settingLocation(p.winner)), "Remove "+p.winner.OriginalKey+" for this line to take effect, or else remove this line.")
 }
 
 type outrankedByCluster struct{ outrankedLine }
@@ -122,7 +125,7 @@ type outrankedByCluster struct{ outrankedLine }
 func (p outrankedByCluster) describe() draft {
 	cause := fmt.Sprintf("%s (%s) applies to the worker and every client of %s, and overrides this line.",
 		p.winner.OriginalKey, p.winner.Origin(), p.flow.Target)
-	return p.draft(cause, "Remove the line, or change "+p.winner.OriginalKey+".")
+	return p.draft(cause, removal(p.location()), "Remove the line, or change "+p.winner.OriginalKey+".")
 }
 
 type missingOnWorker struct {
@@ -142,6 +145,6 @@ func (p missingOnWorker) describe() draft {
 		cause: fmt.Sprintf("The worker that writes records and checkpoints to %s ignores this line. The "+
 			"worker reads only %s.", f.Target, meant),
 		consequence: "Nothing is written to " + f.Target + ".",
-		fixes:       f.setup.textOnlyFix("Use %s instead of %s.", meant, printable(p.entry.Key)),
+		fixes:       f.setup.renameFix(f.setup.entryLocation(p.entry), meant),
 	}
 }

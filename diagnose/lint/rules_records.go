@@ -35,7 +35,7 @@ func (p toleratedErrors) describe() draft {
 		severity = finding.Info // ByteArrayConverter does not fail
 	}
 	fixes := p.tolerance.changeFix("none")
-	fixes[0].Text += "; such a record then stops the task until its cause is fixed. " +
+	fixes[0].text += "; such a record then stops the task until its cause is fixed. " +
 		"`mm2doctor compare` finds records that are already missing."
 	return draft{
 		slug:     slugs.ErrorsTolerated,
@@ -88,6 +88,7 @@ var transformEffects = map[conf.TransformEffect]string{
 
 func (p changingTransform) describe() draft {
 	f, alias := p.typ.flow, printable(p.alias)
+	unlist := f.setting(conf.SourceConnector, mm2.KeyTransforms).withoutElements(func(a string) bool { return a == p.alias })
 	d := draft{
 		slug:        slugs.RecordsTransformed,
 		severity:    finding.Info,
@@ -95,7 +96,7 @@ func (p changingTransform) describe() draft {
 		flow:        f.Name(),
 		cause:       fmt.Sprintf("The transform %s (%s) %s", alias, printable(shortName(p.class)), transformEffects[p.effect]),
 		consequence: "After a failover, consumers do not get the same records as on " + f.Source + ".",
-		fixes:       f.setup.textOnlyFix("If consumers on %s need every record unchanged, remove %s from transforms.", f.Target, alias),
+		fixes:       f.setup.fixBy(unlist, "If consumers on %s need every record unchanged, remove %s from transforms.", f.Target, alias),
 	}
 	if p.effect == conf.UnknownEffect {
 		d.consequence = "After a failover, consumers may not get the same records as on " + f.Source + "."
@@ -107,7 +108,7 @@ func (p changingTransform) describe() draft {
 		d.severity = finding.Warning
 		d.cause += ", and without a predicate it drops all of them"
 		d.consequence = "Nothing is replicated to " + f.Target + "."
-		d.fixes = f.setup.textOnlyFix("Name a predicate in transforms.%s.predicate, or remove %[1]s from transforms.", alias)
+		d.fixes = f.setup.fixBy(unlist, "Name a predicate in %stransforms.%s.predicate, or remove %[2]s from transforms.", p.typ.flowPrefix(), alias)
 	}
 	d.cause += "."
 	return d

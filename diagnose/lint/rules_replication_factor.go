@@ -240,7 +240,7 @@ type highDefaultFactor struct{ replicationFactor }
 
 func (p highDefaultFactor) describe() draft {
 	fixes := p.addFix(fmt.Sprint(max(p.highestInFlow, p.addresses)))
-	fixes[0].Text += fmt.Sprintf(" Do this only if %s has fewer than %d brokers; the configuration does not show "+
+	fixes[0].text += fmt.Sprintf(" Do this only if %s has fewer than %d brokers; the configuration does not show "+
 		"how many it has.", p.cluster, p.replicas)
 	return draft{
 		slug:     slugs.ReplicationFactorDefault,
@@ -261,6 +261,16 @@ type defaultStorageFactors struct {
 
 func (p defaultStorageFactors) describe() draft {
 	f, keys := p.flow, strings.Join(p.keys, ", ")
+	fix := remedy{mode: f.setup.mode, setup: f.setup}
+	for _, key := range p.keys {
+		c := f.newWorkerSetting(key, "1")
+		if f.setup.mode == mm2.ModeDedicated {
+			c.key = key // the worker of the opposite direction needs it too, even if that flow is disabled
+		}
+		fix.changes = append(fix.changes, c)
+	}
+	fix.text = fmt.Sprintf("For the worker, set each of these to 1: %s. Do this only if %s has fewer than "+
+		"3 brokers; the configuration does not show how many it has.", keys, f.Target)
 	return draft{
 		slug:     slugs.ReplicationFactorDefault,
 		severity: finding.Warning,
@@ -269,8 +279,7 @@ func (p defaultStorageFactors) describe() draft {
 		cause: fmt.Sprintf("The worker's storage topics default to 3 replicas (%s), while every other replication "+
 			"factor is 1.", keys),
 		consequence: "With fewer brokers than that, the topics cannot be created and the worker does not start.",
-		fixes: f.setup.textOnlyFix("For the worker, set each of these to 1: %s. Do this only if %s has fewer than "+
-			"3 brokers; the configuration does not show how many it has.", keys, f.Target),
+		fixes:       []remedy{fix},
 	}
 }
 

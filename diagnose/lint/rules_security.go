@@ -167,9 +167,9 @@ func (p unusableCredentials) describe() draft {
 	return d
 }
 
-func (c connection) addFix(key, value string) []finding.Fix {
+func (c connection) addFix(key, value string) []remedy {
 	if s := c.flow.setup; s.mode == mm2.ModeDedicated {
-		return s.textOnlyFix("Set %s.%s = %s", c.alias, key, value)
+		return s.addLineFix(c.alias+"."+key, value)
 	}
 	return c.flow.addSettingFix(c.component, c.side+"cluster."+key, value)
 }

@@ -31,7 +31,9 @@ var tlsFormatRules = slices.Concat(
 			key:      "ssl.keystore.key",
 			isBroken: func(c client) bool { return nonPKCS8PrivateKey.MatchString(c.text("ssl.keystore.key")) },
 			cause:    "Kafka reads only PKCS#8 private keys, which begin with BEGIN PRIVATE KEY or BEGIN ENCRYPTED PRIVATE KEY.",
-			advice:   "Convert it: openssl pkcs8 -topk8 -in KEY.",
+			fix: func(c client, _ setting) []remedy {
+				return c.flow.setup.textOnlyFix("Convert it: openssl pkcs8 -topk8 -in KEY.")
+			},
 		},
 		{
 			key: "ssl.key.password",
@@ -39,8 +41,8 @@ var tlsFormatRules = slices.Concat(
 				isUnencrypted := strings.Contains(c.text("ssl.keystore.key"), "-----BEGIN PRIVATE KEY-----")
 				return isUnencrypted && c.text("ssl.key.password") != ""
 			},
-			cause:  "The private key is not encrypted, so Kafka fails when it tries to decrypt it with the password.",
-			advice: "Remove the line.",
+			cause: "The private key is not encrypted, so Kafka fails when it tries to decrypt it with the password.",
+			fix:   removeSetting,
 		},
 	},
 )
@@ -55,19 +57,19 @@ func pemRules(store, inlineKey string) []clientRule {
 			key:      store + "type",
 			isBroken: func(c client) bool { return !isPEM(c) && isPEMInAnyCase(c) && hasContent(c) },
 			cause:    "Kafka recognizes the PEM store type only in upper case.",
-			advice:   "Set " + store + "type = PEM.",
+			fix:      setOnSameClient(store+"type", "PEM"),
 		},
 		{
 			key:      inlineKey,
 			isBroken: func(c client) bool { return !isPEMInAnyCase(c) },
 			cause:    inlineKey + " is read only with " + store + "type = PEM; the default type is JKS.",
-			advice:   "Set " + store + "type = PEM.",
+			fix:      setOnSameClient(store+"type", "PEM"),
 		},
 		{
 			key:      store + "password",
 			isBroken: func(c client) bool { return isPEM(c) && c.text(store+"password") != "" },
 			cause:    "A PEM store has no password of its own, and Kafka clients fail if one is set.",
-			advice:   "Remove the line.",
+			fix:      removeSetting,
 		},
 	}
 }
@@ -85,6 +87,8 @@ func needsOneOf(key string, others ...string) clientRule {
 		key:      key,
 		isBroken: func(c client) bool { return !slices.ContainsFunc(others, c.has) },
 		cause:    "Kafka clients reject " + key + " without " + others[0] + ".",
-		advice:   "Add " + others[0] + ", or remove the line.",
+		fix: func(_ client, s setting) []remedy {
+			return s.removeFix("Add %s, or remove the line.", s.writtenPrefix()+others[0])
+		},
 	}
 }

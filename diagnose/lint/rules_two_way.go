@@ -54,6 +54,9 @@ func (p twoWayGroupSync) describe() draft {
 		at, other = other, at
 	}
 	key := cmp.Or(p.second.providerKeys()[mm2.KeySyncGroupOffsetsEnabled], mm2.KeySyncGroupOffsetsEnabled)
+	if p.second.setup.mode == mm2.ModeDedicated {
+		key = "STANDBY->ACTIVE." + key // without a prefix, it would stop both directions
+	}
 	return draft{
 		slug:           slugs.TwoWayGroupSync,
 		severity:       finding.Warning,

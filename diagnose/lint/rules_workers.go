@@ -172,7 +172,7 @@ func (p dedicatedWorkerCollision) describe() draft {
 		cause: fmt.Sprintf("The workers of %s and %s both connect to %s and have the same %s, %s.",
 			p.other.Name(), f.Name(), f.Target, p.shared.key, p.shared.Value),
 		consequence: workerCollisionConsequence,
-		fixes:       f.setup.textOnlyFix("Remove %s: by default it is different for each source.", p.shared.OriginalKey),
+		fixes:       p.shared.removeFix("Remove %s: by default it is different for each source.", p.shared.OriginalKey),
 	}
 	for _, idle := range []*flow{p.other, f} {
 		if !idle.runs() {

@@ -1,6 +1,9 @@
 package lint
 
 import (
+	"cmp"
+	"strings"
+
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 )
 
@@ -66,4 +69,20 @@ func (s setting) location() location {
 		at = s.flow.location()
 	}
 	return at.withKey(s.key)
+}
+
+// writtenPrefix returns what precedes the setting's name in its file, such as "b.producer.".
+func (s setting) writtenPrefix() string { return strings.TrimSuffix(s.OriginalKey, s.key) }
+
+// writtenKey returns the key that changes a connector's setting: the one that is written, or else the one to add.
+func (s setting) writtenKey() string {
+	return cmp.Or(s.OriginalKey, s.flow.newSettingOf(s.component, s.key, "").key, s.key)
+}
+
+// flowPrefix returns a prefix such as "a->b." if the setting is written with it, and otherwise "".
+func (s setting) flowPrefix() string {
+	if prefix := s.flow.Name() + "."; strings.HasPrefix(s.OriginalKey, prefix) {
+		return prefix
+	}
+	return ""
 }

@@ -2,6 +2,7 @@ package lint
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
@@ -51,8 +52,9 @@ func declaredReason(f *finding.Finding) string {
 func toSnapshotFixes(fixes []finding.Fix) (stored []snapshot.LintFix) {
 	for _, fix := range fixes {
 		s := snapshot.LintFix{Mode: fix.Mode, Text: fix.Text}
-		if len(fix.Steps) == 1 {
-			s.Where, s.File, s.Properties = fix.Steps[0].Text, fix.Steps[0].File, fix.Steps[0].Properties
+		isRemoval := func(step finding.FixStep) bool { return step.Remove != "" } // the text says all about it
+		if steps := slices.DeleteFunc(slices.Clone(fix.Steps), isRemoval); len(steps) == 1 {
+			s.Where, s.File, s.Properties = steps[0].Text, steps[0].File, steps[0].Properties
 		}
 		stored = append(stored, s)
 	}

@@ -101,7 +101,7 @@ type unknownField struct {
 func (p unknownField) describe() draft {
 	hint, fixes := p.guessIntent()
 	var observed finding.NamedValues
-	if similar := suggestName(p.field.Key, p.known); similar != "" && len(fixes[0].Steps) == 0 {
+	if similar := suggestName(p.field.Key, p.known); similar != "" && !fixes[0].changes[0].isCertain {
 		observed = property("meantKey", p.path+similar)
 	}
 	cause := fmt.Sprintf("KafkaMirrorMaker2 (API version %s) has no field %s%s. %s",
@@ -109,7 +109,7 @@ func (p unknownField) describe() draft {
 	return draft{
 		slug:        slugs.StrimziUnknownField,
 		severity:    finding.Error,
-		at:          p.setup.fieldLocation(&p.field, p.path+p.field.Key),
+		at:          p.location(),
 		cause:       strings.TrimSpace(cause),
 		consequence: "Kubernetes drops the field or rejects the resource.",
 		observed:    observed,
@@ -117,13 +117,13 @@ func (p unknownField) describe() draft {
 	}
 }
 
-func (p unknownField) guessIntent() (hint string, fixes []finding.Fix) {
+func (p unknownField) guessIntent() (hint string, fixes []remedy) {
 	s, name := p.setup, p.field.Key
 	similar, filter := suggestName(name, p.known), cmp.Or(patternFields[name], name+"Pattern")
 	switch {
 	case similar == "" && slices.Contains(p.known, filter):
 		return "The filter is called " + filter + ".",
-			s.textOnlyFix("Use %s instead of %s, with one string of comma-separated patterns.", filter, name)
+			s.fixBy(newName(p.location(), p.path+filter), "Use %s instead of %s, with one string of comma-separated patterns.", filter, name)
 	case strings.HasSuffix(name, "BlacklistPattern"):
 		current := strings.Replace(name, "Blacklist", "Exclude", 1)
 		return "Its new name is " + current + ".", p.renameFix(current, true)
@@ -140,17 +140,12 @@ func (p unknownField) guessIntent() (hint string, fixes []finding.Fix) {
 	case slices.Contains([]string{"connectCluster", "clusters", "sourceCluster", "targetCluster"}, name):
 		hint = "v1 uses spec.target, and a source in each mirror."
 	}
-	return hint, s.textOnlyFix("Remove the field.")
+	return hint, s.fixBy(removal(p.location()), "Remove the field.")
 }
 
-func (p unknownField) renameFix(name string, isAutomatic bool) []finding.Fix {
-	fix := p.setup.textOnlyFix("Use %s instead of %s.", name, p.field.Key)
-	if isAutomatic {
-		fix[0].Steps = []finding.FixStep{{
-			Text:   fmt.Sprintf("rename %s to %s", p.path+p.field.Key, p.path+name),
-			File:   p.setup.file,
-			Rename: p.path + name,
-		}}
-	}
-	return fix
+func (p unknownField) location() location { return p.setup.fieldLocation(&p.field, p.path+p.field.Key) }
+
+func (p unknownField) renameFix(name string, isCertain bool) []remedy {
+	rename := change{kind: renameKey, at: p.location(), key: p.path + name, value: p.field.Value.ScalarText(), isCertain: isCertain}
+	return p.setup.fixBy(rename, "Use %s instead of %s.", name, p.field.Key)
 }

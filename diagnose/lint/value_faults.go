@@ -35,6 +35,7 @@ const (
 	notAClassName
 	classWithoutPackage
 	unknownKafkaClass
+	classOfOtherKind
 	identityPolicyTooNew
 	oauthHandlerTooNew
 	movedOAuthClass

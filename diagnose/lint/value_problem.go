@@ -84,9 +84,12 @@ func (p invalidValue) faultToFix() invalidValue {
 	return p
 }
 
-func (p invalidValue) fixes() []finding.Fix {
+func (p invalidValue) fixes() []remedy {
 	if p.correction != nil {
 		return p.setup.changeValueFix(p.at, *p.correction)
+	}
+	if wording := valueWordings[p.fault]; wording.removesKey {
+		return p.setup.fixBy(removal(p.at), "%s", p.fillIn(wording.advice))
 	}
 	if advice := valueWordings[p.fault].advice; advice != "" {
 		return textFix(p.setup.mode, p.fillIn(advice))

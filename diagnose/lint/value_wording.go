@@ -7,10 +7,11 @@ import (
 
 // valueWording is what a finding says about a valueFault. invalidValue.fillIn replaces the names in braces with facts.
 type valueWording struct {
-	slug     finding.Slug
-	severity finding.Severity
-	cause    string
-	advice   string // used if the correct value is unknown
+	slug       finding.Slug
+	severity   finding.Severity
+	cause      string
+	advice     string // used if the correct value is unknown
+	removesKey bool   // the advice offers to remove the line
 }
 
 var valueWordings = map[valueFault]valueWording{
@@ -50,16 +51,18 @@ var valueWordings = map[valueFault]valueWording{
 		advice:   `Write {key} as one entry: CLASS required KEY="VALUE" …;`,
 	},
 	emptyValue: {
-		slug:     slugs.MalformedValue,
-		severity: finding.Error,
-		cause:    "{key} is empty, which Kafka rejects.",
-		advice:   "Give {key} a value, or remove the line.",
+		slug:       slugs.MalformedValue,
+		severity:   finding.Error,
+		cause:      "{key} is empty, which Kafka rejects.",
+		advice:     "Give {key} a value, or remove the line.",
+		removesKey: true,
 	},
 	emptyTypedValue: {
-		slug:     slugs.MalformedValue,
-		severity: finding.Error,
-		cause:    "{key} is empty, but must be {expected}.",
-		advice:   "Give {key} a value, or remove the line.",
+		slug:       slugs.MalformedValue,
+		severity:   finding.Error,
+		cause:      "{key} is empty, but must be {expected}.",
+		advice:     "Give {key} a value, or remove the line.",
+		removesKey: true,
 	},
 	notABoolean: {
 		slug:     slugs.MalformedValue,
@@ -127,16 +130,18 @@ var valueWordings = map[valueFault]valueWording{
 		cause:    "{name} is in seconds: {number} is {duration}. The value appears to be in milliseconds.",
 	},
 	emptyPolicy: {
-		slug:     slugs.MalformedValue,
-		severity: finding.Error,
-		cause:    "{key} is empty.",
-		advice:   "Remove the line, or specify a class.",
+		slug:       slugs.MalformedValue,
+		severity:   finding.Error,
+		cause:      "{key} is empty.",
+		advice:     "Remove the line, or specify a class.",
+		removesKey: true,
 	},
 	emptyClass: {
-		slug:     slugs.MalformedValue,
-		severity: finding.Error,
-		cause:    "{key} is empty, which is not a valid class name.",
-		advice:   "Remove the line, or specify a class.",
+		slug:       slugs.MalformedValue,
+		severity:   finding.Error,
+		cause:      "{key} is empty, which is not a valid class name.",
+		advice:     "Remove the line, or specify a class.",
+		removesKey: true,
 	},
 	notAClassName: {
 		slug:     slugs.MalformedValue,
@@ -153,6 +158,13 @@ var valueWordings = map[valueFault]valueWording{
 		slug:     slugs.MalformedValue,
 		severity: finding.Error,
 		cause:    "Kafka has no class {class}.",
+	},
+	classOfOtherKind: {
+		slug:       slugs.MalformedValue,
+		severity:   finding.Error,
+		cause:      "{class} is not a {expected}, which {name} needs. What reads this setting does not start.",
+		advice:     "Remove the line, or specify a {expected}.",
+		removesKey: true,
 	},
 	identityPolicyTooNew: {
 		slug:     slugs.VersionTooOldForKey,
@@ -194,7 +206,8 @@ var valueWordings = map[valueFault]valueWording{
 		severity: finding.Error,
 		cause: "The admin client rejects bootstrap.controllers together with the bootstrap.servers that " +
 			"MirrorMaker 2 passes to it.",
-		advice: "Remove the line.",
+		advice:     "Remove the line.",
+		removesKey: true,
 	},
 	noBreakSpaceInAliases: {
 		slug:     slugs.MalformedValue,

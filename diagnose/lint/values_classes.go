@@ -24,6 +24,8 @@ func (v value) checkClass() problems {
 		return v.invalid(notAClassName, valueFacts{})
 	case isPolicy:
 		return v.checkPolicyClass(isKafkas)
+	case v.isBuiltInClassOfOtherKind():
+		return v.invalid(classOfOtherKind, valueFacts{expected: interfaceOfSetting[v.name]})
 	case isOAuthHandler && !v.setup.mayBeAtLeast(3, 1, 0):
 		return v.invalid(oauthHandlerTooNew, valueFacts{})
 	case strings.HasPrefix(v.text, oldOAuthPackage) && v.setup.mayBeAtLeast(4, 0, 0):
@@ -31,6 +33,23 @@ func (v value) checkClass() problems {
 		return v.invalid(movedOAuthClass, valueFacts{correction: &current, isOnlyPossible: v.setup.version.IsZero()})
 	}
 	return nil
+}
+
+// interfaceOfSetting names the interface that a setting's class must implement. The names of Kafka's own implementations
+// all end with it.
+var interfaceOfSetting = map[string]string{
+	"topic.filter.class":           "TopicFilter",
+	"group.filter.class":           "GroupFilter",
+	"config.property.filter.class": "ConfigPropertyFilter",
+	"forwarding.admin.class":       "ForwardingAdmin",
+	"partitioner.class":            "Partitioner",
+	mm2.KeyKeyConverter:            "Converter",
+	mm2.KeyValueConverter:          "Converter",
+	mm2.KeyHeaderConverter:         "Converter",
+}
+
+func (v value) isBuiltInClassOfOtherKind() bool {
+	return hasAnyPrefix(v.text, "org.apache.kafka.", "java.") && !strings.HasSuffix(v.text, interfaceOfSetting[v.name])
 }
 
 func (v value) checkPolicyClass(isKafkas bool) problems {

@@ -15,6 +15,7 @@ value.converter=org.apache.kafka.connect.json.JsonConverter
 offset.storage.topic=connect-offsets
 config.storage.topic=connect-configs
 status.storage.topic=connect-status
+header.converter=org.apache.kafka.connect.converters.ByteArrayConverter
 `
 
 func sourceJSON(more string) string {
@@ -45,6 +46,7 @@ func TestWorkerFileWithConnectorJSON(t *testing.T) {
 		want  string
 	}{
 		{"no worker", []loader.File{json("")}, "j:2 converter-missing warning"},
+		{"the default header converter", []loader.File{json(own), file(strings.Replace(worker, "header.", "#", 1))}, "j:2 converter-missing warning"},
 		{"converters of its own", []loader.File{json(own), file(worker)}, ""},
 		{"the worker decides", []loader.File{json(""), file(worker)}, "j:2 converter-missing error"},
 		{"the worker's are right", []loader.File{json(""), file(strings.Replace(worker, "json.JsonConverter", "converters.ByteArrayConverter", 1))}, ""},

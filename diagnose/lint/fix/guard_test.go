@@ -107,13 +107,8 @@ func TestOnlyHarmlessFixesAreWritten(t *testing.T) {
 
 func TestEditsThatHarmOnlyTogetherAreSeparated(t *testing.T) {
 	texts := []File{{"f", []byte(running + "tasks.max = 2 # one\noffset.lag.max = 3 # two\n")}}
-	guard := func(File) func([]byte) (string, bool) {
-		return func(edited []byte) (string, bool) {
-			if strings.Contains(string(edited), "= 2\n") && strings.Contains(string(edited), "= 3\n") {
-				return "Harm.", false
-			}
-			return "", true
-		}
+	guard := func(_ File, edited []byte) bool {
+		return !strings.Contains(string(edited), "= 2\n") || !strings.Contains(string(edited), "= 3\n")
 	}
 	found := AttachSafeEdits(texts, lint.Run([]loader.File{loader.File(texts[0])}, lint.Options{}), guard)
 	if len(found) != 2 || len(editsOf(&found[0])) == 0 || len(editsOf(&found[1])) > 0 {

@@ -1,6 +1,7 @@
 package fix
 
 import (
+	"bytes"
 	"slices"
 	"strings"
 
@@ -10,39 +11,68 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/secret"
 )
 
-// editor returns the edits that fix finding f in file content b, or none if the fix is not safe.
-type editor func(b []byte, f *finding.Finding) ([]confdoc.Edit, error)
+// editor returns the edits that fix finding f in a file, or none if the fix is not safe.
+type editor[F any] func(file F, f *finding.Finding) ([]confdoc.Edit, error)
 
 // The automatic fixes, by finding slug. A fix is automatic only if the file shows beyond doubt what was intended and the setting cannot
 // work without it. Choosing a number, enabling an unset feature and choosing between two values for one key are left to the user.
 var (
-	propertiesEditors = map[finding.Slug]editor{slugs.CommentAfterValue: moveTrailingComment,
+	propertiesEditors = map[finding.Slug]editor[propertiesFile]{slugs.CommentAfterValue: moveTrailingComment,
 		slugs.QuotedValue: setProperty, slugs.MalformedValue: setProperty,
 		slugs.DuplicateKey: removeEqualDuplicate, slugs.MisspeltKey: renameProperty, slugs.RemovedKey: renameProperty,
 		slugs.WrongPrefix: renameProperty}
-	jsonOrYAMLEditors = map[finding.Slug]editor{slugs.QuotedValue: setField, slugs.MalformedValue: setField,
+	jsonOrYAMLEditors = map[finding.Slug]editor[[]byte]{slugs.QuotedValue: setField, slugs.MalformedValue: setField,
 		slugs.MisspeltKey: renameField, slugs.RemovedKey: renameField, slugs.StrimziUnknownField: renameField}
 )
 
-func moveTrailingComment(b []byte, f *finding.Finding) ([]confdoc.Edit, error) {
+type propertiesFile struct {
+	*confdoc.Properties
+	bytes []byte
+}
+
+// entryOf returns the entry that a finding is about. It is not effective if a later line overrides the key.
+func (p propertiesFile) entryOf(f *finding.Finding) (e confdoc.PropertyEntry, isEffective bool) {
+	e, ok := p.Lookup(f.Subject.Key)
+	return e, ok && e.Line == f.Subject.Line
+}
+
+// editEntry edits the lines of one entry as if they were a file, because an edit is verified by parsing its whole file.
+func (p propertiesFile) editEntry(e confdoc.PropertyEntry, edit func(lines []byte) ([]confdoc.Edit, error)) ([]confdoc.Edit, error) {
+	end := min(e.End+1, len(p.bytes))
+	if bytes.HasPrefix(p.bytes[e.End:], []byte("\r\n")) {
+		end++
+	}
+	lines := p.bytes[e.Start:end]
+	if isUnterminated := end == e.End; isUnterminated && bytes.Contains(p.bytes, []byte("\r\n")) {
+		lines = slices.Concat(lines, []byte("\r\n")) // an added line gets the file's line ending
+	}
+	edits, err := edit(lines)
+	for i := range edits {
+		edits[i].Start += e.Start
+		edits[i].End += e.Start
+	}
+	return edits, err
+}
+
+func moveTrailingComment(p propertiesFile, f *finding.Finding) ([]confdoc.Edit, error) {
 	value, ok := suggestedValue(f)
-	if !ok {
+	e, isEffective := p.entryOf(f)
+	if !ok || !isEffective {
 		return nil, nil
 	}
-	return confdoc.EditsToMoveTrailingComment(f.Subject.File, b, f.Subject.Line, value)
+	return p.editEntry(e, func(b []byte) ([]confdoc.Edit, error) { return confdoc.EditsToMoveTrailingComment(p.Name, b, 1, value) })
 }
 
-func setProperty(b []byte, f *finding.Finding) ([]confdoc.Edit, error) {
+func setProperty(p propertiesFile, f *finding.Finding) ([]confdoc.Edit, error) {
 	value, ok := suggestedValue(f)
-	p, _ := confdoc.ParseProperties(f.Subject.File, b)
-	if e, there := p.Lookup(f.Subject.Key); !ok || !there || e.Line != f.Subject.Line || isGuess(f, e.Value, value) {
-		return nil, nil // e.Line differs if a later line overrides the key
+	e, isEffective := p.entryOf(f)
+	if !ok || !isEffective || isGuess(f, e.Value, value) {
+		return nil, nil
 	}
-	return confdoc.EditsToSetProperty(f.Subject.File, b, f.Subject.Key, value)
+	return p.editEntry(e, func(b []byte) ([]confdoc.Edit, error) { return confdoc.EditsToSetProperty(p.Name, b, e.Key, value) })
 }
 
-func removeEqualDuplicate(b []byte, f *finding.Finding) ([]confdoc.Edit, error) {
-	p, _ := confdoc.ParseProperties(f.Subject.File, b)
+func removeEqualDuplicate(p propertiesFile, f *finding.Finding) ([]confdoc.Edit, error) {
 	last, ok := p.Lookup(f.Subject.Key)
 	i := -1 // index of the nearest earlier entry with the same key, which is the one to remove
 	for at, e := range p.Entries {
@@ -53,18 +83,16 @@ func removeEqualDuplicate(b []byte, f *finding.Finding) ([]confdoc.Edit, error) 
 	if !ok || i < 0 || p.Entries[i].Value != last.Value {
 		return nil, nil
 	}
-	return confdoc.EditsToRemoveProperty(f.Subject.File, b, p.Entries[i].Line)
+	return p.editEntry(p.Entries[i], func(b []byte) ([]confdoc.Edit, error) { return confdoc.EditsToRemoveProperty(p.Name, b, 1) })
 }
 
-func renameProperty(b []byte, f *finding.Finding) ([]confdoc.Edit, error) {
+func renameProperty(p propertiesFile, f *finding.Finding) ([]confdoc.Edit, error) {
 	name, ok := suggestedKey(f)
-	p, _ := confdoc.ParseProperties(f.Subject.File, b)
-	e, there := p.Lookup(f.Subject.Key)
-	inForce := there && e.Line == f.Subject.Line
-	if _, taken := p.Lookup(name); !ok || taken || !inForce {
+	e, isEffective := p.entryOf(f)
+	if _, isTaken := p.Lookup(name); !ok || isTaken || !isEffective {
 		return nil, nil
 	}
-	return confdoc.EditsToRenameProperty(f.Subject.File, b, e.Line, name)
+	return p.editEntry(e, func(b []byte) ([]confdoc.Edit, error) { return confdoc.EditsToRenameProperty(p.Name, b, 1, name) })
 }
 
 // isGuess reports whether a fix changes more than the quoting or letter case of a value.
@@ -141,9 +169,12 @@ func countRenames(found []finding.Finding) map[string]int {
 	return out
 }
 
-// maxVerifyBytes limits the total bytes parsed to verify edits; each finding's edits need a parse of the whole file. That allows about
-// 1,600 findings in a 10 KB file. --fix handles the rest when it lints the file again.
-const maxVerifyBytes = 16 << 20
+// These limit the work for one file. --fix handles the rest when it lints the file again.
+const (
+	// maxVerifyBytes limits the bytes of JSON or YAML that are parsed to verify edits; each needs a parse of the whole file.
+	maxVerifyBytes = 2 << 20
+	maxEdits       = 1600
+)
 
 // misplacedSecurityKeys returns the security settings that the user copied for another cluster without changing the alias prefix. Such a
 // copy needs the other alias, so it must not be removed as a duplicate.
@@ -161,12 +192,12 @@ func misplacedSecurityKeys(found []finding.Finding) map[string]bool {
 }
 
 // AttachSafeEdits returns a copy of found in which each finding that is safe to fix automatically has edits attached to
-// its first fix. Only a fix that the guard finds harmless gets edits. The guard's warning, if any, precedes the advice.
+// its first fix. Only a fix that its trial and the guard find harmless gets edits. A correction's side effects precede the advice.
 func AttachSafeEdits(texts []File, found []finding.Finding, guard Guard) []finding.Finding {
 	out := slices.Clone(found)
 	files := make(map[string]*fileReview, len(texts))
 	for _, t := range slices.Backward(texts) {
-		files[t.Name] = &fileReview{File: t, guard: guard}
+		files[t.Name] = newFileReview(t, guard)
 	}
 	mixed, names := misplacedSecurityKeys(found), countRenames(found)
 	for i := range out {

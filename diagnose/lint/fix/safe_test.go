@@ -8,9 +8,7 @@ import (
 )
 
 // allowAll leaves the decision to the editors.
-func allowAll(File) func([]byte) (string, bool) {
-	return func([]byte) (string, bool) { return "", true }
-}
+func allowAll(File, []byte) bool { return true }
 
 func TestAttachSafeEdits(t *testing.T) {
 	for _, tc := range []struct {
@@ -32,6 +30,7 @@ func TestAttachSafeEdits(t *testing.T) {
 	} {
 		texts := []File{{"f", []byte(tc.text)}}
 		found := []finding.Finding{{Slug: finding.Slug(tc.slug), Subject: finding.Subject{File: "f", Line: tc.line, Key: tc.key}, Fixes: []finding.Fix{{Text: "t", Steps: []finding.FixStep{{Properties: finding.NamedValues{{Name: tc.key, Value: tc.value}}}}}}}}
+		found[0].Fixes[0].Trial.IsHarmless = true
 		got := AttachSafeEdits(texts, found, allowAll)
 		if len(found[0].Fixes[0].Edits) > 0 {
 			t.Error("the finding given was changed")

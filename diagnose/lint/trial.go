@@ -1,0 +1,122 @@
+package lint
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+)
+
+// maxTrialSize limits the total size of the excerpts that one run resolves, so that a file with thousands of mistakes
+// that each concern all flows is still checked quickly. A fix beyond it says that it was not tried.
+const maxTrialSize = 500_000
+
+// trial applies remedies to the model of the files, and compares the effective settings before and after.
+type trial struct {
+	excerpts excerptIndex
+	spent    int
+}
+
+// trialResult is what a remedy changes from release 4.0 on, and before.
+type trialResult struct {
+	from4, before4 []settingID
+	isHarmless     bool
+	isIncomplete   bool
+}
+
+// fixOf tries a remedy, and returns it as a fix. Its text begins with a warning if it moves the state of a flow.
+func (t *trial) fixOf(r remedy) finding.Fix {
+	fix := finding.Fix{Mode: r.mode, Text: r.text}
+	if len(r.changes) == 0 {
+		return fix
+	}
+	for _, c := range r.changes {
+		fix.Steps = appendStep(fix.Steps, c.step())
+	}
+	result := t.try(r)
+	stateFrom4, otherFrom4 := splitAspects(result.from4)
+	stateBefore4, otherBefore4 := splitAspects(result.before4)
+	fix.Text = strings.TrimSpace(warnOfChanges(stateFrom4, stateBefore4) + " " + fix.Text)
+	if result.isIncomplete {
+		fix.Text = "There are too many findings to check what this fix does to a running flow. " + fix.Text
+	}
+	fix.Trial = finding.FixTrial{IsHarmless: result.isHarmless, SideEffects: warnOfChanges(otherFrom4, otherBefore4)}
+	return fix
+}
+
+// appendStep joins settings for the same place into one step.
+func appendStep(steps []finding.FixStep, step finding.FixStep) []finding.FixStep {
+	if last := len(steps) - 1; last >= 0 && steps[last].Text == step.Text {
+		steps[last].Properties = append(steps[last].Properties, step.Properties...)
+		return steps
+	}
+	return append(steps, step)
+}
+
+func (t *trial) try(r remedy) trialResult {
+	result := trialResult{isHarmless: true}
+	byExcerpt := map[*excerpt][]change{}
+	for _, c := range r.changes {
+		if c.kind == removeRepeat {
+			continue
+		}
+		if !c.mayChangeBehavior(r.mode) {
+			result.isHarmless = result.isHarmless && c.isTuning()
+		} else if x := t.excerpts.find(r, c); x != nil {
+			byExcerpt[x] = append(byExcerpt[x], c)
+		} else {
+			result.isHarmless = false
+		}
+	}
+	for x, changes := range byExcerpt {
+		if t.spent += x.size; t.spent > maxTrialSize {
+			return trialResult{isIncomplete: true}
+		}
+		var changed []settingID
+		for i, release := range releasesToTry(x.version) {
+			before, after := x.original(release), x.behaviorAfter(changes, release)
+			isUnaccounted := func(c change) bool { return !c.isTuning() && !after.compared[position{c.at.line, c.at.col}] }
+			isSame := maps.Equal(before.values, after.values)
+			result.isHarmless = result.isHarmless && isSame && !slices.ContainsFunc(changes, isUnaccounted)
+			if changed = before.changesTo(after); i == 0 {
+				result.from4 = append(result.from4, changed...)
+			}
+		}
+		result.before4 = append(result.before4, changed...)
+	}
+	return result
+}
+
+// releasesToTry returns the newest release first. An unknown release may or may not read old names such as
+// topics.blacklist, which 4.0 removed (KAFKA-17529).
+func releasesToTry(v mm2.Version) []mm2.Version {
+	if v.IsZero() {
+		return []mm2.Version{v, mm2.V(3, 9, 1)}
+	}
+	return []mm2.Version{v}
+}
+
+// mayChangeBehavior is false if neither the old nor the new key is one that a behavior depends on.
+func (c change) mayChangeBehavior(mode mm2.DeploymentMode) bool {
+	isFieldOfResource := mode == mm2.ModeStrimzi && c.kind != addKey && !strings.Contains(c.at.key, ".config.")
+	return isFieldOfResource || decidesBehavior(c.key) || c.kind != addKey && decidesBehavior(c.at.key)
+}
+
+func decidesBehavior(written string) bool {
+	_, _, isOfAspect := aspectOfWritten(written)
+	return isOfAspect || written == "clusters" || isWrittenAs(written, "emit.heartbeats.enabled")
+}
+
+// splitAspects separates the aspects in which a flow's state moves from the others that change.
+func splitAspects(changed []settingID) (state, other []aspect) {
+	for _, id := range changed {
+		if id.locatesState() {
+			state = append(state, id.aspect)
+		} else {
+			other = append(other, id.aspect)
+		}
+	}
+	return state, slices.DeleteFunc(other, func(a aspect) bool { return slices.Contains(state, a) })
+}
