@@ -59,3 +59,16 @@ func TestConnectErrorAdvice(t *testing.T) {
 		})
 	}
 }
+
+func TestAdviceHasThePrefixOfTheConfiguration(t *testing.T) {
+	cert, _ := certFor(t, "broker")
+	broker := fake(t, kfake.TLS(&tls.Config{Certificates: []tls.Certificate{cert}}))
+	c := open(t, broker.ListenAddrs()[:1], func(cfg *Config) {
+		cfg.WrittenKey = func(key string) string { return "source.cluster." + key }
+	})
+	const want = "source.cluster.security.protocol=SSL"
+	ce, ok := errors.AsType[*InitialConnectionError](c.Connect(ctx(t)))
+	if !ok || !strings.Contains(ce.Fix, "set "+want) || ce.ProtocolKey+"="+ce.Protocol != want {
+		t.Errorf("%#v", ce)
+	}
+}
