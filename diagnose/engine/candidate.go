@@ -72,6 +72,7 @@ type candidate struct {
 	acceptReason       string
 	severityOverridden bool
 	isLintError        bool // mm2doctor check reports it as an error, whatever its severity is here
+	isStartupError     bool // it is an error in the configuration of a connector that has never worked
 }
 
 // prebuiltProblem is a check.Problem whose finding and fixes are already written, and are returned unchanged.

@@ -101,6 +101,8 @@ type lintFinding struct {
 	// isAttached is true once this problem has been added to a finding about the clusters, as that finding's cause or
 	// file location.
 	isAttached bool
+	// isShownAsCause is true if that finding is an error which is not itself listed under another.
+	isShownAsCause bool
 }
 
 // mergeLintFindings attaches findings about the configuration file to findings about the running clusters, as their
@@ -117,13 +119,16 @@ func (e *engine) mergeLintFindings() {
 		e.mergeSameCode(l, clusterFindings)
 	}
 	for _, l := range lintFindings {
-		if l.isAttached || l.original.SuppressionReason != "" || !e.shouldListSeparately(l, clusterFindings) {
+		startupSeverity := e.severityAsStartupError(l, clusterFindings)
+		l.candidate.isStartupError = startupSeverity != 0
+		isSeparate := !l.isAttached && l.original.SuppressionReason == "" && e.shouldListSeparately(l, clusterFindings)
+		if !isSeparate && !l.candidate.isStartupError {
 			continue
 		}
 		l.addAsSuspect(clusterFindings)
 		fd := l.candidate.finding
 		l.candidate.isLintError = fd.Severity == finding.Error && l.isSettingInEffect()
-		fd.Severity = e.separateSeverity(l, clusterFindings)
+		fd.Severity = max(startupSeverity, e.separateSeverity(l, clusterFindings))
 		fd.Fixes = withRestartStep(fd.Fixes, l.candidate.subject.Flow)
 		e.candidates = append(e.candidates, l.candidate)
 	}
@@ -238,6 +243,7 @@ func (e *engine) addAsCause(l *lintFinding, clusterFindings []*candidate) {
 			continue
 		}
 		l.isAttached = true
+		l.isShownAsCause = l.isShownAsCause || c.cause == nil && c.finding.Severity == finding.Error
 		c.finding.CausedBy = append(c.finding.CausedBy, finding.RelatedFinding{
 			Code:     cause.CodeText,
 			Slug:     cause.Slug,
@@ -374,7 +380,7 @@ func (e *engine) shouldListSeparately(l *lintFinding, clusterFindings []*candida
 	if l.candidate.finding.Severity == finding.Info || l.code() == codes.KnownBug {
 		return false
 	}
-	if l.hasLiveCheck() && e.isCoveredByLiveCheck(l) && !isAboutResetPolicy(l) {
+	if l.hasLiveCheck() && e.isCoveredByLiveCheck(l) && !isAboutResetPolicy(l) && !isAboutHeaders(l.candidate.finding) {
 		return false
 	}
 	// MirrorMaker 2 never replicates a topic whose name looks internal, so no change to the filters would help.
@@ -402,6 +408,9 @@ func (e *engine) separateSeverity(l *lintFinding, clusterFindings []*candidate) 
 		return finding.Warning // the log shows a failure, and nothing rules out the lint finding as its cause
 	}
 	if (lint.HarmsLater(l.original.Slug) || l.disablesAJob()) && l.isSettingInEffect() {
+		return finding.Warning
+	}
+	if e.leavesNoGroup(l) {
 		return finding.Warning
 	}
 	isProblemOfFlow := func(c *candidate) bool {

@@ -1,12 +1,14 @@
 package engine
 
 import (
+	"fmt"
+	"slices"
+	"strings"
 	"testing"
-
-	"github.com/mm2doctor/mm2doctor/internal/mm2"
 
 	"github.com/mm2doctor/mm2doctor/fixtures/flows"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -91,5 +93,47 @@ func TestStoredConfigIsLintedWithoutFile(t *testing.T) {
 	s.LintFindings = snapshot.KnownFact([]snapshot.LintFinding{}) // a file was linted and has no findings
 	if f := has(); f.Slug != "" {
 		t.Errorf("%+v", f)
+	}
+}
+
+func TestInvalidSettingLeadsIfTheFlowNeverWorked(t *testing.T) {
+	for bundle, leads := range map[string]bool{"MM2D-005": true, "MM2D-101": true, "MM2D-301": false} {
+		s := *flows.ReadSnapshot(t, "fixtures/codes/"+bundle+"/bundle.json")
+		s.LintFindings = snapshot.KnownFact([]snapshot.LintFinding{
+			{Code: 504, Slug: "malformed-value", Severity: "error", File: "m", Line: 7, Key: "b.producer.acks", Cause: "x"},
+		})
+		r, _ := Run(&s, Options{})
+		if first := r.Findings[0]; (first.Subject.Key == "b.producer.acks") != leads {
+			t.Errorf("%s: %s leads", bundle, first.Slug)
+		}
+	}
+}
+
+func TestUnintendedSettingIsNamedInAHealthyVerdict(t *testing.T) {
+	for _, found := range []snapshot.LintFinding{
+		{Code: 507, Slug: "unknown-key", Severity: "warning", Key: "topics.rename.format", Cause: "topics.rename.format is ignored."},
+		{Code: 210, Slug: "converter-missing", Severity: "warning", Key: "header.converter", Cause: "There is no header.converter."},
+	} {
+		s := *flows.ReadSnapshot(t, "fixtures/codes/MM2D-302/near.json")
+		s.LintFindings = snapshot.KnownFact([]snapshot.LintFinding{found})
+		if r, _ := Run(&s, Options{}); r.Summary.Verdict != finding.VerdictHealthy || !strings.Contains(r.Summary.Detail, found.Key) {
+			t.Errorf("%s: %+v", found.Key, r.Summary)
+		}
+	}
+}
+
+func TestWrongProtocolIsFixedWithItsPrefix(t *testing.T) {
+	for mode, want := range map[mm2.DeploymentMode]string{
+		mm2.ModeDedicated: "{a.security.protocol SSL}",
+		mm2.ModeConnect:   `"source.cluster.security.protocol":"SSL"`,
+	} {
+		s := *flows.ReadSnapshot(t, "fixtures/codes/MM2D-002/bundle.json")
+		s.Flows, s.Clusters = slices.Clone(s.Flows), slices.Clone(s.Clusters)
+		s.Flows[0].Mode = mode
+		s.Clusters[0].ConnectionFailure = &snapshot.ConnectionFailure{Code: 2, Advice: "x", ProtocolKey: "a.security.protocol", Protocol: "SSL"}
+		r, _ := Run(&s, Options{})
+		if got := fmt.Sprint(r.Findings[0].Fixes[0].Steps); !strings.Contains(got, want) {
+			t.Errorf("%s: %s", mode, got)
+		}
 	}
 }

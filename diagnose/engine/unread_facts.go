@@ -7,6 +7,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -36,7 +37,18 @@ func unreadOptionalFacts(model *flow.Model) (names []string) {
 	if !model.IsFromPaste() && !slices.ContainsFunc(model.Snap.Flows, hasReadRecords) {
 		names = append(names, "the records themselves (--records)")
 	}
+	if slices.ContainsFunc(model.Flows, hasUnknownHeaderConverter) {
+		names = append(names, "the worker's header.converter (its default changes header values)")
+	}
 	return names
+}
+
+// hasUnknownHeaderConverter reports whether the source connector takes its header converter from a Connect worker whose
+// settings are unknown. Connect's default writes each value as Base64, which only a sample of the content would show.
+func hasUnknownHeaderConverter(f *flow.Flow) bool {
+	isOnConnect := f.Mode == mm2.ModeConnect || f.Mode == mm2.ModeMSKConnect
+	isWorkerKnown := len(f.FileConnectorConfigs().OrZero().Worker)+len(f.RunningConnectorConfigs().OrZero().Worker) > 0
+	return isOnConnect && !isWorkerKnown && len(f.ContentSamples()) == 0 && !f.Setting(flow.SourceConnectorClass, mm2.KeyHeaderConverter).Known()
 }
 
 // groupsWithUnreadCommits returns the groups whose records in __consumer_offsets were not all read, by what is missing

@@ -1,0 +1,103 @@
+package engine
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/lint"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+)
+
+// This file decides which problems in the configuration are shown without -v, although no finding about the clusters
+// names them as its cause.
+
+// severityAsStartupError returns the severity of the gravest symptom if l can keep a connector from starting, and that
+// connector has never written anything. Otherwise it returns 0.
+func (e *engine) severityAsStartupError(l *lintFinding, clusterFindings []*candidate) (severity finding.Severity) {
+	mayPreventStart := l.candidate.finding.Severity == finding.Error && lint.MayPreventStart(l.original.Slug)
+	if !mayPreventStart || l.isShownAsCause || l.original.SuppressionReason != "" {
+		return 0
+	}
+	for _, f := range e.model.Flows {
+		if !l.appliesToFlow(f.Name()) || l.isSettingOverriddenIn(f) || !l.concernsSilentConnector(f) {
+			continue
+		}
+		severity = max(severity, finding.Warning)
+		for _, c := range clusterFindings {
+			if c.finding.Flow == f.Name() && !c.finding.IsInconclusive() {
+				severity = max(severity, c.finding.Severity)
+			}
+		}
+	}
+	return severity
+}
+
+// concernsSilentConnector reports whether a connector that may read l's setting is known never to have written to its
+// internal topic. A setting of the worker or of a client may concern any connector.
+func (l *lintFinding) concernsSilentConnector(f *flow.Flow) bool {
+	readers := connectorsReading(l.original.Setting)
+	mayBeReadBy := func(connector string) bool { return len(readers) == 0 || slices.Contains(readers, connector) }
+	syncs, hasSyncsTopic := f.Syncs().Value()
+	checkpoints, hasCheckpointsTopic := f.CheckpointTopicSummary().Value()
+	lacksSyncs := f.Syncs().Absent() || hasSyncsTopic && syncs.End == 0 && syncs.Records == 0
+	lacksCheckpoints := f.CheckpointTopicSummary().Absent() || hasCheckpointsTopic && checkpoints.End == 0 && checkpoints.Records == 0
+	return lacksSyncs && mayBeReadBy(flow.SourceConnectorClass) || lacksCheckpoints && mayBeReadBy(flow.CheckpointConnectorClass)
+}
+
+// moveStartupErrorFirst lets an error lead the report that no other fix can get past.
+func (e *engine) moveStartupErrorFirst(r *finding.Report) {
+	for _, c := range e.candidates {
+		if !c.isStartupError || c.severityOverridden {
+			continue
+		}
+		isSame := func(f finding.Finding) bool { return f.Slug == c.finding.Slug && f.Subject == c.finding.Subject }
+		if i := slices.IndexFunc(r.Findings, isSame); i >= 0 && r.Findings[i].Severity >= r.Findings[0].Severity {
+			r.Findings = slices.Concat(r.Findings[i:i+1], r.Findings[:i], r.Findings[i+1:])
+			return
+		}
+	}
+}
+
+// leavesNoGroup reports whether l is a mistake in a group filter of a flow whose filters exclude every consumer.
+func (e *engine) leavesNoGroup(l *lintFinding) bool {
+	isOfGroupFilter := l.original.Setting == mm2.KeyGroups || l.original.Setting == mm2.KeyGroupsExclude
+	isMisread := lint.MayPreventStart(l.original.Slug) || l.original.Slug == slugs.FilterTooNarrow || l.original.Slug == slugs.BackslashLost
+	return isOfGroupFilter && isMisread && slices.ContainsFunc(e.model.Flows, func(f *flow.Flow) bool {
+		return l.appliesToFlow(f.Name()) && !l.isSettingOverriddenIn(f) && len(f.GroupPartitions) == 0 && len(f.ExcludedConsumers()) > 0
+	})
+}
+
+// isAboutHeaders reports whether a finding is about the header converter, whose effect no offset shows.
+func isAboutHeaders(f *finding.Finding) bool {
+	isOfConverter := f.Slug == slugs.ConverterMissing || f.Slug == slugs.NonBytearrayConverter
+	return isOfConverter && strings.HasSuffix(f.Subject.Key, mm2.KeyHeaderConverter)
+}
+
+// nameUnintendedSettings adds to the summary the settings that do not do what their author wanted. They leave the
+// verdict as it is, but are often the very reason for the diagnosis. Only check's warnings and errors get this far.
+func nameUnintendedSettings(r *finding.Report) {
+	var unintended []*finding.Finding
+	for i := range r.Findings {
+		f := &r.Findings[i]
+		if isIgnored := f.Code == codes.UnknownKey || f.Code == codes.NoEffectKey; f.Severity == finding.Info && (isIgnored || isAboutHeaders(f)) {
+			unintended = append(unintended, f)
+		}
+	}
+	if len(unintended) == 0 {
+		return
+	}
+	note := "In the configuration: " + strings.TrimSuffix(unintended[0].Cause, ".") + " (" + unintended[0].CodeText + ")"
+	var others []string
+	for _, f := range unintended[1:] {
+		others = append(others, f.Subject.Key)
+	}
+	if len(others) > 0 {
+		note += ". Also check " + flow.JoinTruncated(others, 3)
+	}
+	s := &r.Summary
+	s.Text, s.Detail = s.Text+". "+note, strings.TrimPrefix(s.Detail+". "+note, ". ")
+}
