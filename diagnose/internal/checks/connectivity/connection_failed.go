@@ -79,7 +79,7 @@ func (p failedConnection) protocolFix(model *flow.Model) []repair.Fix {
 	}
 	var steps []finding.FixStep
 	for _, f := range model.Flows {
-		if f.Src != p.cluster && f.Dst != p.cluster {
+		if f.Source != p.cluster.Alias && f.Target != p.cluster.Alias {
 			continue
 		}
 		if f.Mode == mm2.ModeDedicated { // one line serves all flows
@@ -90,7 +90,7 @@ func (p failedConnection) protocolFix(model *flow.Model) []repair.Fix {
 			})
 		}
 		key := "target.cluster.security.protocol"
-		if f.Src == p.cluster {
+		if f.Source == p.cluster.Alias {
 			key = "source.cluster.security.protocol"
 		}
 		steps = append(steps, repair.RenderSteps(f, repair.ConfigStep{
