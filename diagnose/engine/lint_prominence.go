@@ -83,7 +83,8 @@ func nameUnintendedSettings(r *finding.Report) {
 	var unintended []*finding.Finding
 	for i := range r.Findings {
 		f := &r.Findings[i]
-		if isIgnored := f.Code == codes.UnknownKey || f.Code == codes.NoEffectKey; f.Severity == finding.Info && (isIgnored || isAboutHeaders(f)) {
+		isIgnored := f.Code == codes.UnknownKey || f.Code == codes.NoEffectKey || f.Slug == slugs.StrimziUnknownField
+		if f.Severity == finding.Info && (isIgnored || isAboutHeaders(f)) {
 			unintended = append(unintended, f)
 		}
 	}

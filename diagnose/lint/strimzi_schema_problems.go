@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
 type missingSpec struct{ setup *setup }
@@ -122,7 +123,12 @@ func (p unknownField) guessIntent() (hint string, fixes []remedy) {
 	similar, filter := suggestName(name, p.known), cmp.Or(patternFields[name], name+"Pattern")
 	switch {
 	case similar == "" && slices.Contains(p.known, filter):
-		return "The filter is called " + filter + ".",
+		hint = "The filter is called " + filter + "."
+		if name == mm2.KeyTopics && strings.HasPrefix(p.field.Value.ScalarText(), "__") {
+			hint += " It would not help here: MirrorMaker 2 never replicates a topic whose name begins with __."
+			return hint, s.fixBy(removal(p.location()), "Remove the field, and use other topic names.")
+		}
+		return hint,
 			s.fixBy(newName(p.location(), p.path+filter), "Use %s instead of %s, with one string of comma-separated patterns.", filter, name)
 	case strings.HasSuffix(name, "BlacklistPattern"):
 		current := strings.Replace(name, "Blacklist", "Exclude", 1)

@@ -33,7 +33,7 @@ func TestAdviceIsAStepThatWasTried(t *testing.T) {
 		{runningFlow + "b.producer.enable.idempotence = true\nb.producer.acks = 1", finding.Error, "[{b.producer.acks all}]", "b.producer.acks"},
 		{runningFlow + "a.admin.default.api.timeout.ms = 5", finding.Error, "[{a.admin.default.api.timeout.ms 30000}]", "lower a.admin.request"},
 		{runningFlow + "topic.filter.class = java.lang.String", finding.Error, "topic.filter.class[]", "specify a TopicFilter"},
-		{runningFlow + "groups.blacklist = console-consumer-.*,connect-.*,__.*", finding.Info, "[]", "Use groups.exclude"},
+		{runningMirror + "\n    topics: __orders.*", finding.Error, "spec.mirrors[0].topics[]", "use other topic names"},
 		{runningMirror + "offset.lag.max: 10", finding.Warning, "[{offset.lag.max 10}]", "Move it to the MirrorSourceConnector"},
 		{runningMirror + "offset-syncs.topic.location: target", finding.Error, "[{offset-syncs.topic.location target}]", "existing offset syncs"},
 	} {
