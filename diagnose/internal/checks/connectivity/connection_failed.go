@@ -100,6 +100,9 @@ func (p failedConnection) protocolFix(model *flow.Model) []repair.Fix {
 	}
 	var planned []repair.Step
 	for _, step := range steps {
+		if len(step.Properties) > 0 { // a snapshot has no client settings, so the model takes this one for unset
+			step.Undo, step.UndoCommand = "set it back to its previous value", ""
+		}
 		planned = append(planned, repair.ManualStep(step))
 	}
 	return repair.KafkaFix(failure.Advice, 0, planned...)
