@@ -66,9 +66,15 @@ func TestAdviceHasThePrefixOfTheConfiguration(t *testing.T) {
 	c := open(t, broker.ListenAddrs()[:1], func(cfg *Config) {
 		cfg.WrittenKey = func(key string) string { return "source.cluster." + key }
 	})
-	const want = "source.cluster.security.protocol=SSL"
+	// The embedded broker always offers SASL, so the protocol is not all that is missing.
+	const want = "set source.cluster.security.protocol=SASL_SSL (the configuration has PLAINTEXT), source.cluster.sasl.jaas.config"
 	ce, ok := errors.AsType[*InitialConnectionError](c.Connect(ctx(t)))
-	if !ok || !strings.Contains(ce.Fix, "set "+want) || ce.ProtocolKey+"="+ce.Protocol != want {
+	if !ok || !strings.HasPrefix(ce.Fix, want) || ce.Protocol != "" {
 		t.Errorf("%#v", ce)
+	}
+	var onlyTLS InitialConnectionError
+	c.diagnoseListener(&onlyTLS, listenerProbeResult{kafka: true, tls: true})
+	if onlyTLS.ProtocolKey != "source.cluster.security.protocol" || onlyTLS.Protocol != "SSL" {
+		t.Errorf("%#v", onlyTLS)
 	}
 }
