@@ -15,6 +15,10 @@ func (p *printer) printWalks() {
 	for _, w := range p.report.Walks {
 		p.Blank()
 		p.Line(p.Screen.ApplyStyle(term.StyleBold, p.clean(w.Flow)+": MirrorMaker 2's steps"))
+		if !slices.ContainsFunc(w.Steps, func(s finding.WalkStep) bool { return s.HasTrace != tristate.Unknown }) {
+			p.Line("  too little was read to tell whether any was done")
+			continue
+		}
 		stop := slices.IndexFunc(w.Steps, func(s finding.WalkStep) bool { return s.HasTrace == tristate.No })
 		for i, step := range w.Steps {
 			p.printWalkStep(step, i == stop || p.opts.Verbose)

@@ -105,6 +105,9 @@ func (t *tracer) of(step *steps.Step) trace {
 	found := trace{state: tristate.Yes}
 	switch step.ID {
 	case steps.ListTopics, steps.CreateTargetTopics, steps.AddPartitions, steps.Fetch, steps.Produce:
+		if len(t.topics) == 0 {
+			found.state = tristate.Unknown
+		}
 		for _, topic := range t.topics {
 			found.add(subject{topic: topic, mayBeIdle: isEmpty(t.Src.Topic(topic))}, t.ofTopic(step.ID, topic))
 		}
@@ -170,6 +173,9 @@ func (t *tracer) ofTopic(id steps.ID, topic string) tristate.Value {
 }
 
 func (t *tracer) addGroups(found *trace, id steps.ID) {
+	if !slices.ContainsFunc(t.GroupPartitions, flow.GroupPartition.KnownToPassCheckpointFilters) {
+		found.state = tristate.Unknown
+	}
 	previous := ""
 	for _, row := range t.GroupPartitions {
 		switch {
