@@ -8,7 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 )
 
-func TestTracesOfEarlierEventsAreExplained(t *testing.T) {
+func TestCausesInCapturedFlows(t *testing.T) {
 	for _, tc := range []struct {
 		file, code string
 		verdict    finding.Verdict
@@ -16,6 +16,7 @@ func TestTracesOfEarlierEventsAreExplained(t *testing.T) {
 	}{
 		{"frozen-by-restart", "MM2D-206", finding.VerdictHealthy, "probably frozen since MirrorMaker 2 restarted (KAFKA-15905)"},
 		{"policy-changed", "MM2D-106", finding.VerdictBroken, "orders continues where a.orders ends"},
+		{"one-of-two-locations", "MM2D-102", finding.VerdictBroken, "writes offset syncs to the source cluster"},
 		{"loop-ended", "MM2D-407", finding.VerdictHealthy, "a loop has stopped, and has left topics such as east.east.events"},
 	} {
 		r, _ := Run(flows.ReadSnapshot(t, "fixtures/outcomes/"+tc.file+".json"), Options{})

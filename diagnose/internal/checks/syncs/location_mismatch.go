@@ -28,10 +28,23 @@ type locationMismatch struct {
 	written        *snapshot.TopicLocation // nil if the settings show it
 }
 
+// locationSettings looks for a source connector whose location no checkpoint connector has.
 func locationSettings(f *flow.Flow) (writer, reader snapshot.ConfigEntry, differ bool) {
-	writer, writerKnown := f.Setting(flow.SourceConnectorClass, mm2.KeyOffsetSyncsLocation).Value()
-	reader, readerKnown := f.Setting(flow.CheckpointConnectorClass, mm2.KeyOffsetSyncsLocation).Value()
-	return writer, reader, writerKnown && readerKnown && writer.Value != reader.Value
+	isRead := map[string]bool{}
+	for _, own := range f.PerConnector(flow.CheckpointConnectorClass) {
+		setting := own.Setting(flow.CheckpointConnectorClass, mm2.KeyOffsetSyncsLocation)
+		if !setting.Known() {
+			return writer, reader, false
+		}
+		reader = setting.OrZero()
+		isRead[reader.Value] = true
+	}
+	for _, own := range f.PerConnector(flow.SourceConnectorClass) {
+		if writer, isKnown := own.Setting(flow.SourceConnectorClass, mm2.KeyOffsetSyncsLocation).Value(); isKnown && !isRead[writer.Value] {
+			return writer, reader, true
+		}
+	}
+	return writer, reader, false
 }
 
 func isSyncsTopicEmptyOrAbsent(f *flow.Flow) bool {
@@ -110,6 +123,9 @@ func (p locationMismatch) Finding() *finding.Finding {
 	fd.Cause = fmt.Sprintf("MirrorSourceConnector writes offset syncs to the %s cluster (%s), "+
 		"but MirrorCheckpointConnector reads them from the %s cluster (%s)",
 		p.writer.Value, flow.ConfigOrigin(p.writer), p.reader.Value, flow.ConfigOrigin(p.reader))
+	if f.HasSeveralConnectors() {
+		fd.Consequence = "No offset in the topics of that source connector can be translated."
+	}
 	fd.AddEvidence("source connector", p.writer.Value)
 	fd.AddEvidence("checkpoint connector", p.reader.Value)
 	return fd
@@ -117,6 +133,11 @@ func (p locationMismatch) Finding() *finding.Finding {
 
 func (p locationMismatch) Fixes(check.MergedFinding) []repair.Fix {
 	f, written := p.f, p.writer.Value
+	wait := repair.NextCommitWaitMs(f) + f.OffsetFlushDeadlineMs()
+	if p.written == nil && f.HasSeveralConnectors() { // the offset syncs of the others are in use
+		text := "Give all connectors the same offset-syncs.topic.location. Then set the group offsets with mm2doctor translate."
+		return repair.MM2Fix(text, wait, thenSetExactOffsets(f, repair.SetConfigStep(f, mm2.KeyOffsetSyncsLocation, p.reader.Value))...)
+	}
 	if p.written != nil {
 		written = locationSettingFor(f, p.written.Cluster)
 	}
@@ -124,7 +145,6 @@ func (p locationMismatch) Fixes(check.MergedFinding) []repair.Fix {
 	if written == "target" {
 		on, free = f.Target, "source"
 	}
-	wait := repair.NextCommitWaitMs(f) + f.OffsetFlushDeadlineMs()
 	if !reverseFlowWritesSyncsOn(f, on) {
 		return repair.MM2Fix("Give both connectors the same offset-syncs.topic.location.", wait,
 			repair.SetConfigStep(f, mm2.KeyOffsetSyncsLocation, written))
