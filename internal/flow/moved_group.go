@@ -32,6 +32,9 @@ func (row GroupPartition) moved() tristate.Value {
 		hasResumed := !row.Checkpoint().Unknown() && !blockingGroupsCache.PerFlow(f, groupsBlockingCommit)[row.Group]
 		return residence.HasMoved(residence.Partition{HasMembers: true, HasResumed: hasResumed})
 	}
+	if f.DeclaredHome(row.Group) == residence.OnSource && !f.isRecordedOnTarget(row.Group) {
+		return tristate.No // its run on the target was a drill
+	}
 	repeatsCheckpoints, _ := f.ExtrapolatesOffsets()
 	isSyncOff := f.IsGroupOffsetSyncOn() == tristate.No
 	return residence.HasMoved(residence.Partition{
