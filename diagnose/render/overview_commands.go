@@ -41,10 +41,14 @@ func (p *printer) verifyCommand(f *finding.Finding) string {
 	if p.opts.RerunCommand == "" || len(show) == 0 {
 		return ""
 	}
-	if wait := f.Fixes[show[0]].WaitSeconds; wait > 0 {
-		return p.rerunCommand(f) + "   # after " + finding.FormatAge(int64(wait)*1000)
+	fix, command := f.Fixes[show[0]], p.rerunCommand(f)
+	if fix.NewInput != "" {
+		command += " " + finding.ShellQuote(fix.NewInput)
 	}
-	return p.rerunCommand(f)
+	if fix.WaitSeconds > 0 {
+		command += "   # after " + finding.FormatAge(int64(fix.WaitSeconds)*1000)
+	}
+	return command
 }
 
 // rerunCommand returns the command line that repeats this diagnosis. It adds --group if the finding concerns a single group.

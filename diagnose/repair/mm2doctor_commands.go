@@ -193,7 +193,13 @@ func IsDiagnoseWithLogStep(step Step) bool {
 	return yes
 }
 
-// StateKeeperCommand returns the command line of watch or follow that keeps a state file for all flows.
-func StateKeeperCommand(f *flow.Flow, command string) string {
-	return "mm2doctor " + command + " " + MM2DoctorInputArgs(f) + " --state-out " + finding.ShellQuote(cmp.Or(f.Model.StateFile, "state.json"))
+// KeepStateFix runs watch or follow with a state file for all flows.
+func KeepStateFix(f *flow.Flow, command, text, stepText string) Fix {
+	fix := Fix{Mode: mm2.ModeKafka, Text: text}
+	if f.Model.StateFile == "" {
+		fix.NewInput = "state.json"
+	}
+	line := "mm2doctor " + command + " " + MM2DoctorInputArgs(f) + " --state-out " + finding.ShellQuote(cmp.Or(f.Model.StateFile, fix.NewInput))
+	fix.Steps = []Step{ManualStep{Text: stepText, Command: line}}
+	return fix
 }

@@ -18,6 +18,8 @@ type Fix struct {
 
 	// LogToSearch is the class of a connector, if Text asks the user to look for the cause in that connector's log.
 	LogToSearch string
+	// NewInput is a file that the fix creates, and that the next diagnosis needs.
+	NewInput string
 }
 
 // Step is one action of a fix.

@@ -71,6 +71,7 @@ func (t *trial) render(fix Fix) finding.Fix {
 		Text:        t.describe(fix.Text),
 		Steps:       t.instructions,
 		WaitSeconds: int(fix.WaitMs / 1000),
+		NewInput:    fix.NewInput,
 	}
 }
 

@@ -152,6 +152,8 @@ type Fix struct {
 	// Edits are the file changes that implement the fix. They are only set if they are safe to apply without review.
 	Edits []confdoc.Edit `json:"edits,omitempty"`
 	Trial FixTrial       `json:"-"`
+	// NewInput is a file that the fix creates, and without which a diagnosis would not see that it has worked.
+	NewInput string `json:"-"`
 }
 
 // FixTrial is the result of applying a fix to the model of a configuration. It is zero if the fix was not tried.

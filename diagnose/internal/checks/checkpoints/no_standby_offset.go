@@ -82,13 +82,11 @@ func (p unprotectedOffsets) Fixes(check.MergedFinding) []repair.Fix {
 			row.Topic, row.TargetTopicName, f.Target)
 		return repair.KafkaFix(text, 0, repair.ManualStep{Text: "see its lag", Command: repair.DescribeGroupCommand(f.Src, row.Group).Command})
 	}
-	save := repair.KafkaFix("Keep a state file, give it to diagnose too, and fail over with mm2doctor cutover.", 0,
-		repair.ManualStep{Text: "run this as a service; it writes nothing to Kafka", Command: repair.StateKeeperCommand(f, "watch")})
-	follow := repair.KafkaFix("So that consumers can simply start on "+f.Target+", run mm2doctor follow instead of MirrorMaker 2's "+
-		"group offset sync, which would send its offsets back to "+f.Source+".", 0,
-		repair.ManualStep{
-			Text:    "set sync.group.offsets.enabled to false in both flows, then run this as a service",
-			Command: repair.StateKeeperCommand(f, "follow"),
-		})
-	return append(save, follow...)
+	const save = "Keep a state file, give it to diagnose too, and fail over with mm2doctor cutover."
+	follow := "So that consumers can simply start on " + f.Target + ", run mm2doctor follow instead of MirrorMaker 2's " +
+		"group offset sync, which would send its offsets back to " + f.Source + "."
+	return []repair.Fix{
+		repair.KeepStateFix(f, "watch", save, "run this as a service; it writes nothing to Kafka"),
+		repair.KeepStateFix(f, "follow", follow, "set sync.group.offsets.enabled to false in both flows, then run this as a service"),
+	}
 }

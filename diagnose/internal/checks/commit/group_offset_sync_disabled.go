@@ -130,7 +130,7 @@ func (p unsyncedOffset) Fixes(m check.MergedFinding) []repair.Fix {
 	if !p.setting.Default && len(f.ReturnedPartitions) > 0 {
 		// Group offset sync would cover only half of what these groups read, and was probably disabled for follow.
 		text := "Keep the offsets on " + f.Target + " current with mm2doctor follow. If it runs, its output says why it leaves these groups out."
-		return repair.KafkaFix(text, 0, repair.ManualStep{Text: "run this as a service", Command: repair.StateKeeperCommand(f, "follow")})
+		return []repair.Fix{repair.KeepStateFix(f, "follow", text, "run this as a service")}
 	}
 	if reverse := f.ReverseFlow(); reverse != nil {
 		text := fmt.Sprintf("If these groups run on %s: enable group offset sync%s. Keep it disabled for them in %s.",
