@@ -233,7 +233,8 @@ func (e *engine) verifyPartition(j *groupJob, p *partitionJob, g LiveGroup, t Li
 		return say(VerdictTakenOverByConsumers, 0, "the group has members (%s)", formatMembers(g.Members))
 	}
 	p.found = now
-	if b := p.plan.CurrentCommit; b != nil && b.Offset == now.Offset {
+	// After a rewind, a consumer comes past the earlier offset again. Its leader epoch may tell the two commits apart.
+	if b := p.plan.CurrentCommit; b != nil && b.Offset == now.Offset && now.LeaderEpoch <= b.LeaderEpoch {
 		return say(VerdictChangedByOtherClient, codes.VerifyMismatch, "this is the offset from before the plan: the plan was never applied, or was rolled back")
 	}
 	if why := e.explainOverwrite(j, p); why != "" {
