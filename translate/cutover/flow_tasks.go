@@ -283,7 +283,7 @@ func (d aftermath) closingTasks(ctx context.Context, existing []string) (tasks [
 		t := d.newTask(TaskSwitchOff)
 		t.Groups, t.Topics = d.staying, d.topicsInUse(ctx, existing)
 		tasks = append(tasks, t)
-	case f != nil && !isHalted(f) && len(d.staying) == 0:
+	case f != nil && !isHalted(f) && len(d.staying) == 0 && !slices.ContainsFunc(d.groups, d.mayStillRollBack):
 		t := d.newTask(TaskRemoveReturnFlow)
 		t.Topics = slices.DeleteFunc(d.topicsInUse(ctx, existing), func(topic string) bool {
 			return !f.SourceTopicFilterDecision(topic).Passes
@@ -294,6 +294,12 @@ func (d aftermath) closingTasks(ctx context.Context, existing []string) (tasks [
 		tasks = append(tasks, t)
 	}
 	return append(tasks, d.wayBackTasks()...)
+}
+
+// mayStillRollBack reports whether a group's planned move has not finished. After a rollback, its flow is needed again.
+func (d aftermath) mayStillRollBack(group string) bool {
+	last, hasMoved := d.history.lastArrival(group)
+	return hasMoved && !last.From.Lost && last.Times.Finished.IsZero()
 }
 
 func (d aftermath) wayBackTasks() []Task {
