@@ -13,15 +13,20 @@ var symptomsFile string
 
 // symptomsByPage returns the ways in which users describe the subject of a page, by code or guide name.
 func symptomsByPage() map[string][]string {
-	symptoms, page := map[string][]string{}, ""
-	for _, line := range dataLines(symptomsFile) {
+	return linesBySection(symptomsFile)
+}
+
+// linesBySection returns the lines of a data file under each heading in square brackets.
+func linesBySection(file string) map[string][]string {
+	lines, section := map[string][]string{}, ""
+	for _, line := range dataLines(file) {
 		if strings.HasPrefix(line, "[") {
-			page = strings.Trim(line, "[]")
+			section = strings.Trim(line, "[]")
 		} else {
-			symptoms[page] = append(symptoms[page], line)
+			lines[section] = append(lines[section], line)
 		}
 	}
-	return symptoms
+	return lines
 }
 
 // dataLines returns the lines of a data file that are neither blank nor comments.

@@ -23,8 +23,8 @@ func New(s *term.Streams) *cobra.Command {
 		Use:   "explain [CODE|WORDS...]",
 		Short: "Explain a finding code, term or symptom, and what to do; offline",
 		Long: `Shows the fix first, on one screen. --full shows the whole page: causes, evidence and other possible explanations.
-WORDS may be a symptom, a term from a report, an exit code (exit 3), or a log line with its exception;
-- reads them from standard input.`,
+WORDS may be a symptom, a term from a report, a setting, a group state, an exception, an exit code (exit 3),
+or a log line; - reads them from standard input.`,
 		Example: "  mm2doctor explain 302\n  mm2doctor explain group does not exist on target\n  mm2doctor explain checkpoint\n  mm2doctor explain --list",
 		RunE: func(_ *cobra.Command, args []string) error {
 			if list || len(args) == 0 {
@@ -74,6 +74,13 @@ func explain(s *term.Streams, words string, full bool) error {
 	if guide, ok := manual.Guide(words); ok {
 		_, err := io.WriteString(s.Out, guide)
 		return err
+	}
+	if exception, ok := manual.Exception(words); ok && len(strings.Fields(words)) == 1 {
+		page, _ := manual.FindingPage(exception.Codes[0])
+		return showCode(s, page, exception.Codes[1:], full)
+	}
+	if d, ok := define(words); ok {
+		return d.print(s)
 	}
 	names, notes := pagesForLogLine(words)
 	for _, name := range manual.NewIndex(codeTitles()).Search(words) {
