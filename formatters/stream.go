@@ -34,7 +34,7 @@ func (e *LineError) Error() string { return "not a record: " + e.Reason }
 
 // Read iterates over the records in r. Each line is either a JSON object {partition, offset, timestamp, key_b64, value_b64} or output of
 // Kafka's console formatter. Every non-blank line yields an Entry, with Err set if it is not a valid record of the given kind. The
-// iterator's own error is only set, as the last item, if r fails or contains UTF-16.
+// iterator's own error is only set, as the last item, if r fails or contains UTF-16. A record that was wrapped counts as its first line.
 func Read(r io.Reader, kind Kind) iter.Seq2[Entry, error] {
 	return func(yield func(Entry, error) bool) {
 		lines := bufio.NewReaderSize(r, 64<<10)
@@ -57,7 +57,9 @@ func Read(r io.Reader, kind Kind) iter.Seq2[Entry, error] {
 				}
 			} else if text := strings.TrimSpace(line); text != "" {
 				e := Entry{Line: n, Kind: kind}
-				e.decode(line)
+				whole, taken := rejoin(line, lines, kind)
+				n += taken
+				e.decode(whole)
 				if !yield(e, nil) {
 					return
 				}

@@ -7,15 +7,13 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/bugs"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot/logs"
 )
-
-// maxWraps is the number of line breaks that a terminal or a mail program may have put into a pasted log line.
-const maxWraps = 3
 
 // pagesForLogLine returns the finding codes that explain a log line (with or without stack trace), best match first,
 // plus notes about affected versions and known bugs.
 func pagesForLogLine(text string) (pages, notes []string) {
-	for _, reading := range unwrappings(text, maxWraps) {
+	for _, reading := range logs.Unwrappings(text, logs.MaxWraps) {
 		// A reading that leaves a word split may still match a more general message, so the narrowest answer wins.
 		found, itsNotes := pagesForWholeLine(reading)
 		if len(found) > 0 && (len(pages) == 0 || len(found) < len(pages)) {
@@ -23,21 +21,6 @@ func pagesForLogLine(text string) (pages, notes []string) {
 		}
 	}
 	return pages, notes
-}
-
-// unwrappings returns text as it is, then with its first line breaks undone. A break may have replaced a space or split
-// a word, and the text does not show which.
-func unwrappings(text string, wraps int) []string {
-	readings := []string{text}
-	first, rest, isWrapped := strings.Cut(text, "\n")
-	if !isWrapped || wraps == 0 {
-		return readings
-	}
-	for _, gap := range []string{" ", ""} {
-		joined := strings.TrimSpace(first) + gap + strings.TrimSpace(rest)
-		readings = append(readings, unwrappings(joined, wraps-1)...)
-	}
-	return readings
 }
 
 func pagesForWholeLine(text string) (pages, notes []string) {

@@ -83,6 +83,7 @@ func eachEvent(r io.Reader, see func(*event)) (lines int64, err error) {
 	flush := func() {
 		if now.level != "" {
 			now.trace += strings.TrimSuffix(string(trace), "\n")
+			now.rejoin()
 			see(&now)
 		}
 	}

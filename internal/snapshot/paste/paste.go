@@ -60,8 +60,9 @@ type CommandOutput struct {
 	JSONRecords   []kafka.Record // JSON records, as in Connect's config, status and offset topics
 	InspectorRows []InspectorRow
 
-	hasTotal bool     // the console consumer printed "Processed a total of N messages"
-	names    []string // group or topic names in the order printed
+	hasTotal        bool     // the console consumer printed "Processed a total of N messages"
+	sawUnknownTopic bool     // it logged that its topic does not exist
+	names           []string // group or topic names in the order printed
 }
 
 type Group struct {

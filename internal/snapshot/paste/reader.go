@@ -260,6 +260,7 @@ func (r *reader) parseLogLine(s string) lineResult {
 		return noMatch
 	}
 	from := r.pos
+	s = r.joinKnownMessage(s)
 	s = r.joinLines(s, " ", func(sofar, below string) bool { // rejoin a line that was wrapped before the logger name
 		return !loggerEnd.MatchString(sofar) && below != "" && !startsBlock(below) && r.pos-from < 4 &&
 			(!frame.MatchString(below) || below[0] == '(') && r.loggerNameFollows()
@@ -276,6 +277,23 @@ func (r *reader) parseLogLine(s string) lineResult {
 	r.log.WriteString(s + "\n")
 	r.logLines++
 	return lineUsed
+}
+
+// joinKnownMessage consumes the following lines if they are the rest of a wrapped message that mm2doctor knows.
+func (r *reader) joinKnownMessage(s string) string {
+	if loggerEnd.MatchString(s) {
+		return s
+	}
+	var below []string
+	for _, l := range r.lines[r.pos+1 : min(r.pos+1+logs.MaxWraps, len(r.lines))] {
+		if startsBlock(l.text) {
+			break
+		}
+		below = append(below, l.text)
+	}
+	s, taken := logs.Rejoin(s, below)
+	r.pos += taken
+	return s
 }
 
 func (r *reader) loggerNameFollows() bool {
@@ -351,6 +369,7 @@ func (r *reader) recordToolError(s string) {
 		o.topic(m[1]).Absent = true
 		return
 	}
+	o.sawUnknownTopic = o.sawUnknownTopic || strings.Contains(s, "{"+o.Option("topic")+"=UNKNOWN_TOPIC_OR_PARTITION")
 	if notConnected.MatchString(s) && o.Tool == ToolConsoleConsumer {
 		r.markIncomplete("the tool had trouble reaching the topic")
 	}

@@ -167,6 +167,9 @@ func (r *reader) markIncompleteDumps() {
 		if o.Tool != ToolConsoleConsumer {
 			continue
 		}
+		if o.sawUnknownTopic && o.InternalRecordCount() == 0 && !o.printsUserRecords() {
+			o.topic(o.Option("topic")).Absent = true
+		}
 		fromStart := o.HasOption("from-beginning") || o.Option("offset") == "earliest" || o.Option("offset") == "0"
 		most, limited := parseNumber(o.Option("max-messages"))
 		stopped := limited && (int64(o.InternalRecordCount()) >= most || len(o.filters) > 0) || slices.Contains(o.filters, "head")
