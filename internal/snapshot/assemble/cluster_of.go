@@ -52,6 +52,7 @@ func assignClusters(s *snapshot.Snapshot, all []*toolOutput) error {
 			}
 		}
 	}
+	a.assignByRole(all)
 	for _, p := range all {
 		byAddress, byContent := a.byAddress(p), a.byContent(p)
 		switch other := cmp.Or(byAddress, byContent, p.cluster); {
@@ -72,10 +73,10 @@ func newClusterResolver(s *snapshot.Snapshot, all []*toolOutput) *clusterResolve
 	for _, f := range s.Flows {
 		sources, targets = append(sources, f.Source), append(targets, f.Target)
 	}
-	for _, role := range strings.Fields("source src upstream quelle origen origem") {
+	for _, role := range sourceWords {
 		a.names[normalizeWords(role)] = soleName(sources)
 	}
-	for _, role := range strings.Fields("target tgt dst dest destination downstream ziel cible destino") {
+	for _, role := range targetWords {
 		a.names[normalizeWords(role)] = soleName(targets)
 	}
 	for _, c := range s.Clusters {
@@ -243,6 +244,9 @@ func normalizeWords(text string) string {
 
 // byContent identifies the cluster by topics that exist on only one side: remote topics and MirrorMaker 2's internal topics.
 func (a *clusterResolver) byContent(p *toolOutput) string {
+	if foundNothing := p.Tool == paste.ToolConsoleConsumer && p.InternalRecordCount() == 0 && p.IncompleteReason != ""; foundNothing && len(a.Flows) > 1 {
+		return "" // the user may have asked for the topic of the opposite flow
+	}
 	var found []string
 	names := p.topicNames()
 	for _, f := range a.Flows {
