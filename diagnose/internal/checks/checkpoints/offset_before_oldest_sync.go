@@ -133,7 +133,10 @@ func (p untranslatableOffset) Finding() *finding.Finding {
 		fd.Cause += fmt.Sprintf(". The committed offset is changing (it was %d a moment ago)", before)
 	}
 	const bug = "KAFKA-15905"
+	keepsOnlyNewest := f.PossibleReleases().TranslationGenerations&^mm2.GenerationsOf(mm2.Gen24, mm2.Gen33) == 0
 	switch {
+	case keepsOnlyNewest && p.sourceOffset >= row.SyncSummary().OrZero().Oldest.Upstream:
+		fd.Bugs = []string{"KAFKA-14666"}
 	case p.dependsOnRelease:
 		fd.Cause = "if MirrorMaker 2 is older than 3.7.1 (--mm2-version), its restart has dropped the older offset syncs, and " + fd.Cause
 		fd.Bugs, fd.Notice = []string{bug}, "the offset on "+f.Target+" is probably frozen since MirrorMaker 2 restarted ("+bug+")"
