@@ -223,6 +223,9 @@ func sortFindings(fs []finding.Finding) {
 		if f.Leads && !f.IsInconclusive() {
 			return -1
 		}
+		if f.IsLikely {
+			return 1
+		}
 		if f.Kind == finding.KindTransient || isBackgroundFinding(&f) && len(f.Consequences) == 0 {
 			return 2
 		}

@@ -79,11 +79,7 @@ func suggestRecords(f *flow.Flow, on *flow.Cluster, topic, formatter, shows stri
 	if f.Mode == mm2.ModeDiscovered && on.Topic(topic) == nil && !on.TopicsComplete.ValueOr(false) {
 		return new(repair.ListTopicsCommand(on, "the names of MirrorMaker 2's internal topics; its configuration file shows them too. The next step is to read "+shows))
 	}
-	c := repair.ConsumeTopicCommand(on, topic, 0, formatter, shows)
-	if on.Topic(topic) == nil {
-		c.Command += " --consumer-property allow.auto.create.topics=false"
-	}
-	return &c
+	return new(repair.ConsumeWholeTopicCommand(on, topic, formatter, shows))
 }
 
 func suggestLogEnds(f *flow.Flow) *finding.SuggestedCommand {
@@ -97,10 +93,19 @@ func suggestLogEnds(f *flow.Flow) *finding.SuggestedCommand {
 	if row, lacks := firstPartitionWhere(f, func(row flow.GroupPartition) bool { return endUnknown(row.SourcePartition()) }); lacks {
 		return new(repair.GetOffsetsCommand(f.Src, row.Topic, "", "the log end offsets of the source topic"))
 	}
+	if row, lacks := firstPartitionWhere(f, mayBeBelowLogStart); lacks && !slices.ContainsFunc(f.GroupPartitions, awaitsWorker) {
+		return new(repair.GetOffsetsCommand(f.Dst, row.TargetTopicName, " --time -2", "whether the target still has the unconsumed records"))
+	}
 	if slices.ContainsFunc(f.GroupPartitions, func(row flow.GroupPartition) bool { return row.Part < 0 }) {
 		return describeAllGroupsCommand(f.Src, "the offsets of the groups that are listed only by name")
 	}
 	return nil
+}
+
+// awaitsWorker reports whether a checkpoint or its commit is missing, which matters more than where a log starts.
+func awaitsWorker(row flow.GroupPartition) bool {
+	isExpected := row.Part >= 0 && row.PassesCheckpointFilters().ValueOr(true)
+	return isExpected && (row.Checkpoint().Absent() || flow.AwaitsGroupOffsetSync(row.Flow.Model, flow.CheckSubject{Flow: row.Flow, Row: row}))
 }
 
 // propagationDelayMs returns how long, in ms, a commit on the source may take to reach the target: the sum of the offset flush, checkpoint

@@ -75,6 +75,9 @@ func buildReport(model *flow.Model, e *engine, o Options) *finding.Report {
 	if len(r.Partitions) == 0 && len(r.Findings) > 0 && r.Findings[0].Log != "" && r.Findings[0].Severity == finding.Error {
 		r.NextCommand = nil // the log has named the fault, and the groups' offsets would add nothing
 	}
+	if len(r.Findings) > 0 && r.Findings[0].IsLikely {
+		r.NextCommand = &r.Findings[0].ConfirmCommands[0]
+	}
 	summarizeOutcomes(r, model.MaxDuplicates())
 	nameExclusions(r, excludedTopics, excludedGroups)
 	nameFlowRoles(model, &r.Summary)

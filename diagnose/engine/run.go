@@ -41,6 +41,7 @@ func Run(s *snapshot.Snapshot, o Options) (*finding.Report, []flow.RecheckReques
 	}
 	e.linkCauses()
 	e.mergeLintFindings()
+	e.addLikelyCauses(topics)
 	e.applyUserOverrides(o)
 	if o.FindingsOnly {
 		return &finding.Report{Findings: e.findings()}, nil

@@ -133,6 +133,15 @@ func isShownInPaste(l finding.Stage, row flow.GroupPartition) bool {
 	return row.TargetOffset().Known() && row.Checkpoint().Known()
 }
 
+// mayBeBelowLogStart reports whether a group has records left to consume, and pasted output does not show that the target still
+// has them. kafka-consumer-groups prints only the end of a log.
+func mayBeBelowLogStart(row flow.GroupPartition) bool {
+	offset, hasOffset := row.TargetOffset().Value()
+	log := row.TargetPartition().OrZero()
+	hasConsumedAll := row.SourceOffset().OrZero() >= row.SourceEndOrUnbounded()
+	return hasOffset && offset < log.End.OrZero() && log.Start.Unknown() && !hasConsumedAll
+}
+
 // isStageUnreadable reports whether data that is needed to judge stage l of the flow, such as a cluster's groups or the
 // checkpoints topic, is unknown.
 func isStageUnreadable(f *flow.Flow, l finding.Stage) bool {
@@ -232,7 +241,10 @@ func summarizeStages(f *flow.Flow, out []finding.StageStatus, rows []assessedPar
 	case snapshot.Absent:
 		out[1].Text = fmt.Sprintf("%s does not exist on %s", f.SyncsTopic, f.SyncsCluster)
 	default:
-		setNotChecked(&out[1], f.SyncsCluster, f.Syncs().Reason())
+		setNotChecked(&out[1], "records of "+f.SyncsTopic, f.SyncsCluster, f.Syncs().Reason())
+		if f.Excerpts.SyncCount > 0 {
+			out[1].SetText("", f.SyncsTopic+" has offset syncs; the newest may not be shown")
+		}
 	}
 	switch c, st := f.CheckpointTopicSummary().Get(); st {
 	case snapshot.Known:
@@ -249,7 +261,10 @@ func summarizeStages(f *flow.Flow, out []finding.StageStatus, rows []assessedPar
 	case snapshot.Absent:
 		out[2].Text = fmt.Sprintf("%s does not exist on %s", f.CheckpointsTopic, f.Target)
 	default:
-		setNotChecked(&out[2], f.Target, f.CheckpointTopicSummary().Reason())
+		setNotChecked(&out[2], "records of "+f.CheckpointsTopic, f.Target, f.CheckpointTopicSummary().Reason())
+		if len(f.Excerpts.Checkpoints) > 0 {
+			out[2].SetText("", f.CheckpointsTopic+" has checkpoints; the newest may not be shown")
+		}
 	}
 	out[3].Facts = finding.NamedValues{{Name: "rows", Value: judgedRows}, {Name: "committed", Value: withTargetOffset}}
 	out[3].SetCounts("", fmt.Sprintf("%d of %d partitions have an offset on %s", withTargetOffset, judgedRows, f.Target))
@@ -261,7 +276,7 @@ func summarizeStages(f *flow.Flow, out []finding.StageStatus, rows []assessedPar
 	}
 	if reason := f.Dst.Topics().Reason(); f.Dst.Topics().Unknown() {
 		out[0].Facts = out[0].Facts[:1]
-		setNotChecked(&out[0], f.Target, reason)
+		setNotChecked(&out[0], "topics", f.Target, reason)
 	}
 	if judgedRows == 0 {
 		for _, i := range []int{0, 3} {
@@ -298,13 +313,13 @@ func summarizeStages(f *flow.Flow, out []finding.StageStatus, rows []assessedPar
 	}
 	if f.Src.Groups().Unknown() {
 		for _, i := range []int{0, 3, 4} {
-			setNotChecked(&out[i], f.Source, f.Src.Groups().Reason())
+			setNotChecked(&out[i], "groups", f.Source, f.Src.Groups().Reason())
 		}
 		return
 	}
 	if f.Dst.Groups().Unknown() {
-		setNotChecked(&out[3], f.Target, f.Dst.Groups().Reason())
-		setNotChecked(&out[4], f.Target, f.Dst.Groups().Reason())
+		setNotChecked(&out[3], "groups", f.Target, f.Dst.Groups().Reason())
+		setNotChecked(&out[4], "groups", f.Target, f.Dst.Groups().Reason())
 		out[3].Facts = out[3].Facts[:1]
 		return
 	}
@@ -314,6 +329,9 @@ func summarizeStages(f *flow.Flow, out []finding.StageStatus, rows []assessedPar
 		if out[4].Text = "no offset to check"; out[4].Status == "ok" {
 			out[4].Label = finding.LabelNothingChecked
 		}
+	}
+	if f.Model.IsFromPaste() && slices.ContainsFunc(rows, func(j assessedPartition) bool { return isChecked(j) && mayBeBelowLogStart(j.partition) }) {
+		out[4].Text += "; whether " + f.Target + " has deleted unconsumed records was not checked"
 	}
 	if n := countUnknownLogEnds(rows); n > 0 {
 		out[4].Text = fmt.Sprintf("%s could not be checked: the log end "+
@@ -344,12 +362,15 @@ func stageOfStatus(status string) finding.Stage {
 	return finding.StageNone
 }
 
-func setNotChecked(stage *finding.StageStatus, cluster string, reason *snapshot.UnknownReason) {
+func setNotChecked(stage *finding.StageStatus, facts, cluster string, reason *snapshot.UnknownReason) {
 	why := reason.String()
 	if reason != nil && reason.Code == "unreachable" {
 		why = cluster + " could not be reached"
 	}
 	stage.SetText("not checked", why)
+	if reason != nil && reason.Code == snapshot.ReasonNotPasted {
+		stage.NotPasted = "the " + facts + " on " + cluster
+	}
 }
 
 func newestAgeText(ms, now int64) string {

@@ -99,7 +99,7 @@ func (p *printer) impact(f *finding.Finding) string {
 	if s := p.report.Summary; s.Outcome == finding.OutcomePending && isSeparate {
 		return f.Consequence + " Separately: " + s.Headline + "."
 	}
-	if text := p.failoverSummary(); text != "" && !p.allGroupsResume() {
+	if text := p.failoverSummary(); text != "" && !p.allGroupsResume() && !f.IsLikely {
 		return failoverLead + text
 	}
 	return f.Consequence

@@ -68,7 +68,11 @@ func (p *printer) printOtherFindings() {
 		more = append(more, finding.CountWithNoun(remarks, "info finding"))
 	}
 	explainsVerdict := p.primaryFinding() == nil
-	if len(p.mainNotChecked()) > 0 && (!omitsRemarks || explainsVerdict) {
+	switch count := len(p.mainNotChecked()); {
+	case count == 0, omitsRemarks && !explainsVerdict:
+	case slices.ContainsFunc(p.report.Stages, func(s finding.StageStatus) bool { return s.NotPasted != "" }): // the stages have said why
+		more = append(more, finding.CountWithNoun(count, "check")+" that could not run")
+	default:
 		p.firstNotChecked()
 	}
 	for i := 0; i < len(p.report.SkippedGroups) && !omitsRemarks; i++ {

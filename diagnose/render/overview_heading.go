@@ -90,6 +90,13 @@ func (p *printer) flowPrefix() string {
 
 // title returns the one-line title of the finding or its code, or the words of its slug if the code is unknown.
 func title(f *finding.Finding) string {
+	if f.IsLikely {
+		return "Likely: " + plainTitle(f)
+	}
+	return plainTitle(f)
+}
+
+func plainTitle(f *finding.Finding) string {
 	if f.Title != "" {
 		return f.Title
 	}

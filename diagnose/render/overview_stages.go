@@ -44,6 +44,7 @@ func (p *printer) stageSummaries() {
 
 func (p *printer) stageLines(flow string) (lines []stageLine) {
 	hasFinding := p.primaryFinding() != nil
+	var waiting, notPasted []string // the stages that lack pasted output, and what they lack
 	for i := range p.report.Stages {
 		stage := &p.report.Stages[i]
 		if stage.Flow != flow {
@@ -58,6 +59,9 @@ func (p *printer) stageLines(flow string) (lines []stageLine) {
 			text = "could not be confirmed (" + text + ")"
 		}
 		switch {
+		case status == "unknown" && stage.NotPasted != "":
+			waiting, notPasted = append(waiting, name), appendUnique(notPasted, p.clean(stage.NotPasted))
+			continue
 		case !hasFinding:
 			lines = append(lines, stageLine{status, text, []string{name}})
 			continue
@@ -73,6 +77,9 @@ func (p *printer) stageLines(flow string) (lines []stageLine) {
 		} else {
 			lines = append(lines, stageLine{status, text, []string{name}})
 		}
+	}
+	if len(waiting) > 0 {
+		lines = append(lines, stageLine{"unknown", "the pasted output does not show " + strings.Join(notPasted, ", or "), waiting})
 	}
 	return lines
 }

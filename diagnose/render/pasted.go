@@ -18,6 +18,9 @@ func (p *printer) pastedEvidence() {
 	for i := range p.report.Findings[:min(len(p.report.Findings), maxOtherFindings)] {
 		f := &p.report.Findings[i]
 		if f == p.primaryFinding() { // the overview has it
+			if p.omits(omitPastedValues) { // these values name the bugs
+				p.field("Bug", p.clean(strings.Join(f.Bugs, ", ")))
+			}
 			p.printEffects(f)
 			continue
 		}
@@ -38,7 +41,11 @@ func (p *printer) pastedEvidence() {
 
 func (p *printer) printEffects(f *finding.Finding) {
 	for _, effect := range f.Consequences {
-		p.field("", "leads to "+p.clean(effect.Code)+" "+strings.ReplaceAll(formatObserved(p.Screen, effect.Observed), "\u00a0", " "))
+		text := "leads to " + p.clean(effect.Code)
+		if p.subjectsOf(f) == "" && len(effect.Subjects) > 0 && effect.Subjects[0].Topic != "" {
+			text += " in " + p.clean(effect.Subjects[0].Topic) + ":"
+		}
+		p.field("", text+" "+strings.ReplaceAll(formatObserved(p.Screen, effect.Observed), "\u00a0", " "))
 	}
 }
 

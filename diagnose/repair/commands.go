@@ -158,6 +158,15 @@ func WorkerStorageTopic(f *flow.Flow, kind string) string {
 	return "mm2-" + kind + "." + f.Source + ".internal"
 }
 
+// ConsumeWholeTopicCommand returns a command that prints a topic, and does not create it if it is missing.
+func ConsumeWholeTopicCommand(on *flow.Cluster, topic, formatter, shows string) finding.SuggestedCommand {
+	c := ConsumeTopicCommand(on, topic, 0, formatter, shows)
+	if on.Topic(topic) == nil {
+		c.Command += " --consumer-property allow.auto.create.topics=false"
+	}
+	return c
+}
+
 func restCommand(f *flow.Flow, connector, path, shows string) finding.SuggestedCommand {
 	return finding.SuggestedCommand{Cluster: f.Target, LookFor: shows, Command: CurlCommand(f, "", connector, path)}
 }

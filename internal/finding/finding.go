@@ -106,6 +106,9 @@ type Finding struct {
 	Fixes           []Fix              `json:"fixes,omitempty"`
 	Docs            string             `json:"docs,omitempty"`
 
+	// IsLikely is set if pasted output shows a sign of the fault, and lacks the facts that would prove it.
+	IsLikely bool `json:"likely,omitempty"`
+
 	// Title replaces the title of the code in the headline, where the finding knows more than that title says.
 	Title string `json:"-"`
 	// Leads puts the finding before all others of its severity, because it stops the first step that fails.

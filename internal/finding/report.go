@@ -162,6 +162,8 @@ type StageStatus struct {
 	Label string `json:"-"`
 	// HasOnlyCounts is set if Text counts what the stage has, and so does not explain a status other than ok.
 	HasOnlyCounts bool `json:"-"`
+	// NotPasted names the facts, such as "the groups on a", if Text says only that pasted output lacks them.
+	NotPasted string `json:"-"`
 }
 
 // LabelNothingChecked is the Label of a stage that had nothing to check.
@@ -176,7 +178,7 @@ func (s *StageStatus) SetCounts(prefix, text string) {
 // SetText sets Text to "prefix: text" and ShortText to text. If prefix is empty, it sets Text to text and clears
 // ShortText.
 func (s *StageStatus) SetText(prefix, text string) {
-	s.HasOnlyCounts = false
+	s.HasOnlyCounts, s.NotPasted = false, ""
 	s.Text, s.ShortText = text, ""
 	if prefix != "" {
 		s.Text, s.ShortText = prefix+": "+text, text

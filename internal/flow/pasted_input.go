@@ -17,3 +17,9 @@ func CheckpointUnknownReason(model *Model, s CheckSubject) *snapshot.UnknownReas
 	}
 	return nil
 }
+
+// MayHaveGroupPartitions is HasGroupPartitions, but also true if pasted output does not show the source's groups. It is for checks
+// that need no group to see their fault.
+func MayHaveGroupPartitions(model *Model, s CheckSubject) bool {
+	return HasGroupPartitions(model, s) || model.IsFromPaste() && s.Flow.Src.Groups().Unknown()
+}

@@ -48,6 +48,8 @@ type Flow struct {
 	MisplacedSyncsTopic Fact[TopicLocation] `json:"syncsElsewhere,omitzero"`
 	// CheckpointSummary summarises the checkpoints topic. It is absent if the topic does not exist on the target.
 	CheckpointSummary Fact[CheckpointSummary] `json:"checkpoints,omitzero"`
+	// Excerpts is set if pasted output has some records of the two topics, but too few for their summaries.
+	Excerpts RecordExcerpts `json:"excerpts,omitzero"`
 	// LastHeartbeat is the timestamp (ms) of the flow's latest heartbeat.
 	LastHeartbeat Fact[int64] `json:"heartbeat,omitzero"`
 

@@ -24,6 +24,13 @@ type InputNote struct {
 	MissingData bool   `json:"doubt,omitempty"` // the pasted text is incomplete, so it cannot prove a flow healthy
 }
 
+// RecordExcerpts holds pasted records that may not be the newest, as with --max-messages 5. They prove that such records were
+// written, but their offsets may be long outdated.
+type RecordExcerpts struct {
+	SyncCount   int          `json:"syncCount,omitempty"`
+	Checkpoints []Checkpoint `json:"checkpoints,omitempty"`
+}
+
 // ReasonNotPasted is the UnknownReason code for a value that the pasted command output does not show.
 const ReasonNotPasted = "not-pasted"
 

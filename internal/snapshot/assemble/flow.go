@@ -90,7 +90,7 @@ func factWithoutRecords[T any](c *cluster, topic string, o *toolOutput) (fact sn
 	case o == nil:
 		return snapshot.UnknownFact[T](notPastedReason(c.Alias, "the pasted output does not show the records of %s", topic)), true
 	case o.NewestMissing && len(o.JSONRecords) == 0, o.IncompleteReason != "" && o.InternalRecordCount() == 0:
-		o.text.AddNote(o.Line, "not used, because the newest records may be missing: "+o.IncompleteReason)
+		o.text.AddNote(o.Line, "its offsets are not used, because the newest records may be missing: "+o.IncompleteReason)
 		return snapshot.UnknownFact[T](o.incompleteReason()), true
 	}
 	return fact, false
@@ -106,8 +106,15 @@ func (f *flowBuilder) fillCheckpoints() {
 	o := f.target.consumerOutput(f.CheckpointsTopic, func(o *toolOutput) bool { return len(o.Checkpoints) > 0 })
 	if fact, ok := factWithoutRecords[snapshot.CheckpointSummary](f.target, f.CheckpointsTopic, o); ok {
 		f.CheckpointSummary = fact
+		if o != nil {
+			f.Excerpts.Checkpoints = f.summarizeCheckpoints(o).Newest
+		}
 		return
 	}
+	f.CheckpointSummary, f.checkpoints = snapshot.KnownFact(f.summarizeCheckpoints(o)), o
+}
+
+func (f *flowBuilder) summarizeCheckpoints(o *toolOutput) snapshot.CheckpointSummary {
 	fold := collect.NewCheckpointSummarizer(f.CheckpointsTopic)
 	for i, c := range o.Checkpoints {
 		key, value, _ := formatters.EncodeCheckpoint(c) // encoding fails only for an oversized name; Add then counts a bad record
@@ -118,7 +125,7 @@ func (f *flowBuilder) fillCheckpoints() {
 	}
 	folded := fold.Result(f.target.offsetRangeOf(f.CheckpointsTopic, o))
 	folded.Partial = o.incompleteReason()
-	f.CheckpointSummary, f.checkpoints = snapshot.KnownFact(folded), o
+	return folded
 }
 
 func (f *flowBuilder) fillSyncs() {
@@ -129,6 +136,9 @@ func (f *flowBuilder) fillSyncs() {
 	o := on.consumerOutput(f.SyncsTopic, func(o *toolOutput) bool { return len(o.Syncs) > 0 })
 	if fact, ok := factWithoutRecords[snapshot.OffsetSyncSummary](on, f.SyncsTopic, o); ok {
 		f.Syncs = fact
+		if o != nil {
+			f.Excerpts.SyncCount = len(o.Syncs)
+		}
 		return
 	}
 	fold := collect.NewOffsetSyncSummarizer(f.SyncsCluster, f.Flow)

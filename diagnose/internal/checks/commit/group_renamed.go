@@ -31,7 +31,8 @@ var groupsByTopicsCache flow.Cache[groupsByTopics]
 // group is the only idle one on those topics.
 func findRenamedGroup(f *flow.Flow, group string) check.Problem {
 	topics := targetTopicsOf(f, group)
-	if len(topics) == 0 || !f.Src.GroupsComplete.OrZero() {
+	hasAllGroups := f.Src.GroupsComplete.OrZero()
+	if len(topics) == 0 || !hasAllGroups && !f.Model.IsFromPaste() {
 		return nil
 	}
 	index := groupsByTopicsCache.PerFlow(f, indexGroupsByTopics)
@@ -44,7 +45,7 @@ func findRenamedGroup(f *flow.Flow, group string) check.Problem {
 
 	// On a topic that keeps its name, a target group may be consuming locally produced records.
 	keepsName := func(row flow.GroupPartition) bool { return row.TargetTopicName == row.Topic }
-	isOnlyMatch := len(candidates) == 1 && index.idleOnSource[topicsKey(topics)] == 1
+	isOnlyMatch := hasAllGroups && len(candidates) == 1 && index.idleOnSource[topicsKey(topics)] == 1
 	if !isOnlyMatch || f.Src.GroupHasMembers(group) || slices.ContainsFunc(f.PartitionsOfGroup(group), keepsName) {
 		return nil
 	}
@@ -175,11 +176,15 @@ type renamedGroup struct {
 
 func (p renamedGroup) Finding() *finding.Finding {
 	f, other := p.flow, p.onTarget.ID
+	absence := "does not exist"
+	if !f.Src.GroupsComplete.OrZero() {
+		absence = "is not shown"
+	}
 	fd := &finding.Finding{
 		Notice: "may run on " + f.Target + " under another group ID; MirrorMaker 2 syncs no offsets to that ID",
 		Cause: fmt.Sprintf("the group has no members on %[1]s, but %[2]s may be the same application under another "+
-			"group ID. %[2]s is active on %[4]s, has offsets for the corresponding target topics, and does not exist "+
-			"on %[3]s", f.Target, other, f.Source, f.Target),
+			"group ID. %[2]s is active on %[4]s, has offsets for the corresponding target topics, and %[5]s "+
+			"on %[3]s", f.Target, other, f.Source, f.Target, absence),
 		Consequence: fmt.Sprintf("If %[1]s and %[2]s are the same application, the translated offsets are unused, "+
 			"and %[2]s started according to auto.offset.reset.", p.group, other),
 	}

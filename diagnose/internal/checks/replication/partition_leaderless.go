@@ -16,7 +16,7 @@ import (
 var internalNoLeader = check.Check{
 	Code:          codes.PartitionLeaderless,
 	OptionalFacts: finding.InternalTopics | finding.OtherTargetGroups,
-	Applies:       flow.HasGroupPartitions,
+	Applies:       flow.MayHaveGroupPartitions,
 }.OnFlow(findLeaderlessInternalTopics)
 var noLeader = check.Check{
 	Code:        codes.PartitionLeaderless,

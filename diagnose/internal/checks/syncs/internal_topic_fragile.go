@@ -19,7 +19,7 @@ import (
 var fragile = check.Check{
 	Code:               codes.InternalTopicFragile,
 	OptionalFacts:      finding.InternalTopics | finding.BrokerSettings,
-	Applies:            flow.HasGroupPartitions,
+	Applies:            flow.MayHaveGroupPartitions,
 	SkipReason:         replicationFactorUnknownReason,
 	RequiredForVerdict: true,
 }.OnFlow(findFragileTopics)

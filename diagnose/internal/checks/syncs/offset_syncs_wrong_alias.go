@@ -15,7 +15,7 @@ import (
 var wrongAlias = check.Check{
 	Code:               codes.OffsetSyncsWrongAlias,
 	RequiredFacts:      finding.OtherSyncsTopics | finding.SyncsTopic,
-	Applies:            flow.HasGroupPartitions,
+	Applies:            flow.MayHaveGroupPartitions,
 	RequiredForVerdict: true,
 }.OnFlow(findMisnamedTopic)
 
