@@ -82,10 +82,20 @@ func (e *twoFlows) startCluster(alias, other string) (address string) {
 	offsets.AddOffset("orders", 0, 10, -1)
 	_, err = e.admins[alias].DeleteRecords(e.Context(), offsets)
 	e.check(err)
-	offsets.AddOffset("orders", 0, 40, 0)
-	offsets.AddOffset(remote, 0, 40, 0)
-	e.check(e.admins[alias].CommitAllOffsets(e.Context(), "on-"+alias, offsets))
+	e.consumeAsMember(k, "on-"+alias, remote)
 	return k.ListenAddrs()[0]
+}
+
+// consumeAsMember leaves a stopped group that has had a member, which shows its home.
+func (e *twoFlows) consumeAsMember(k *kfake.Cluster, group, remote string) {
+	joined, markJoined := context.WithCancel(e.Context())
+	defer markJoined()
+	c, err := kgo.NewClient(kgo.SeedBrokers(k.ListenAddrs()...), kgo.ConsumerGroup(group), kgo.ConsumeTopics("orders", remote),
+		kgo.DisableAutoCommit(), kgo.OnPartitionsAssigned(func(context.Context, *kgo.Client, map[string][]int32) { markJoined() }))
+	e.check(err)
+	defer c.Close()
+	<-joined.Done()
+	e.check(c.CommitRecords(e.Context(), &kgo.Record{Topic: "orders", Offset: 39}, &kgo.Record{Topic: remote, Offset: 39}))
 }
 
 var twoFlowsStart = time.Now()
