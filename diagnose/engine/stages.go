@@ -129,6 +129,8 @@ func isShownInPaste(l finding.Stage, row flow.GroupPartition) bool {
 		return row.SyncSummary().Known()
 	case l == finding.StageCheckpoints:
 		return row.Checkpoint().Known()
+	case l == finding.StageAccuracy && mayBeBelowLogStart(row):
+		return false
 	}
 	return row.TargetOffset().Known() && row.Checkpoint().Known()
 }
