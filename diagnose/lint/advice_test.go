@@ -65,3 +65,19 @@ func TestOneMistakeGivesOneFix(t *testing.T) {
 		t.Errorf("each site calls the other one a: %s", got)
 	}
 }
+
+func TestConnectorsAndTheirWorker(t *testing.T) {
+	const shared = "source.cluster.alias = a\ntarget.cluster.alias = b\nsource.cluster.bootstrap.servers = a:9092\n" +
+		"target.cluster.bootstrap.servers = b:9092\nkey.converter = ByteArrayConverter\nvalue.converter = ByteArrayConverter\n" +
+		"header.converter = ByteArrayConverter\nsync.group.offsets.enabled = true\nconnector.class = "
+	const worker = "\nbootstrap.servers = b:9092\ngroup.id = c\nconfig.storage.topic = c\noffset.storage.topic = o\nstatus.storage.topic = s\n"
+	for line, want := range map[string]string{
+		"heartbeat.interval.ms = 9999":      "",
+		"heartbeat.interval.ms = 10000":     "1 malformed-value: Set heartbeat.interval.ms = 3333",
+		`offset.flush.interval.ms = "5000"`: "1 quoted-value: Set offset.flush.interval.ms = 5000",
+	} {
+		if got := firstFixes(Options{}, shared+"MirrorSourceConnector", shared+"MirrorCheckpointConnector", line+worker); got != want {
+			t.Errorf("%s: got %q, want %q", line, got, want)
+		}
+	}
+}

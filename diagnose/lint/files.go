@@ -52,6 +52,9 @@ func loadFiles(files []loader.File, o Options) (*fileSet, *report) {
 		}
 		r.add(all.addItem(item)...)
 	}
+	for _, w := range all.workerFiles {
+		r.add(w.checkValues(all)...)
+	}
 	for _, c := range loaded.Connect {
 		all.addSetup(newConnectSetup(all, c))
 	}

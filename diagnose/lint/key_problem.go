@@ -24,6 +24,8 @@ func (v keyVerdict) slug() finding.Slug { return keyWordings[v.fault].slug }
 func (p ineffectiveKey) describe() draft {
 	if p.isMissingOnOwner() {
 		p.severity, p.belongsTo = finding.Warning, ownerOf(p.definition)
+	} else if p.isRepeatedOnOwner() {
+		p.severity, p.belongsTo = finding.Info, 0
 	}
 	wording := keyWordings[p.fault]
 	severity, lack := p.rank()
@@ -119,6 +121,19 @@ func (p ineffectiveKey) isMissingOnOwner() bool {
 	effective := flows[0].setting(owner, p.name)
 	hasDefault := effective.Rule == conf.RuleDefault && !effective.mayBeSetLater()
 	return hasDefault && !isUnresolved(p.value) && !flows[0].runsWith(p.name, p.value)
+}
+
+// isRepeatedOnOwner reports whether the right connector is given the same value, as when all share one configuration.
+func (p ineffectiveKey) isRepeatedOnOwner() bool {
+	if p.fault != keyOnWrongConnector || p.belongsTo == 0 {
+		return false
+	}
+	flows := p.setup.files.runningFlowsAt(p.at)
+	if len(flows) != 1 {
+		return false
+	}
+	onOwner, isSet := flows[0].ExplicitSetting(p.belongsTo, p.name)
+	return isSet && strings.TrimSpace(onOwner.Value) == strings.TrimSpace(p.value)
 }
 
 // replacementKey returns the replacement as it has to be written, with its flow or cluster prefix.

@@ -83,6 +83,7 @@ var flowRules = []func(*flow) problems{
 	whenRunning(findOutrankedSettings),
 	whenRunning(findSettingsMissingOnWorker),
 	whenRunning(findClientConflicts),
+	whenRunning(findLateHeartbeat),
 	whenRunning(findUnmetExpectations),
 	whenRunning(findIncompleteExactlyOnce),
 	whenRunning(findUnsafeDelivery),
