@@ -47,6 +47,7 @@ var (
 
 // exceptionLines returns the lines of a stack trace that name an exception, outermost first.
 func exceptionLines(trace string) (out []string) {
+	trace = strings.ReplaceAll(trace, " error(s):\n", " error(s): ") // Connect names an invalid setting on the next line
 	for line := range strings.Lines(trace) {
 		line = strings.TrimSpace(line)
 		if !strings.HasPrefix(line, "at ") && !strings.HasPrefix(line, "Suppressed: ") && exceptionName.MatchString(line) {
