@@ -197,7 +197,7 @@ func (e *engine) reportUnstartedWorker(f *flow.Flow, w walk.Walk) {
 	saysSo := func(fd *finding.Finding) bool {
 		return slices.Contains(symptomsOfStep(stop.ID), fd.Code) || fd.Code == codes.PodNotRunning
 	}
-	areStatesRead := f.Tasks().Known() || f.ConnectURL != "" && len(f.Workers) > 0
+	areStatesRead := f.Tasks().Known() || len(f.Workers) > 0 && (f.ConnectURL != "" || stop.ID == steps.CreateStorage)
 	if _, hasRun := f.LastActivity(); hasRun || !areStatesRead || f.Syncs().Unknown() || e.findCandidate(f, saysSo) != nil {
 		return
 	}
@@ -227,8 +227,8 @@ func addUntestedNeeds(c *candidate, fd *finding.Finding) {
 	for _, v := range walk.Of(f) {
 		if v.HasTrace == tristate.No && v.Role != steps.Bookkeeping && slices.Contains(symptomsOfStep(v.ID), fd.Code) {
 			if results = append(results, v.Results...); v.ID == steps.CreateStorage {
-				break
-			} // the later steps were never reached
+				break // the later steps were never reached
+			}
 		}
 	}
 	if _, hasRun := f.LastActivity(); hasRun && walk.Of(f).IsWorkerDown() && fd.Log == "" {

@@ -124,6 +124,10 @@ func (o *Config) openCluster(s *Session, inputs *input.LoadedFiles, alias string
 		s.ClientConfigs = map[string]wire.Config{}
 	}
 	s.ClientConfigs[alias] = cfg
+	if s.connections == nil {
+		s.connections = map[string]connection{}
+	}
+	s.connections[alias] = ownConnection(addrs, props)
 	return collect.Cluster{
 		Alias:              alias,
 		Bootstrap:          addrs,

@@ -12,6 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/input"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/security"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -87,6 +88,11 @@ func (o *Config) fromConnect(ctx context.Context, s *Session, inputs *input.Load
 				return err
 			}
 			s.Request.Clusters = append(s.Request.Clusters, cl)
+		}
+		for _, m := range ms {
+			if m.Class == conf.SourceConnector.String() && m.Name == f.SourceConnector {
+				s.addOddClients(&s.Request.Flows[len(s.Request.Flows)-1], m.Properties, nil)
+			}
 		}
 	}
 	return nil

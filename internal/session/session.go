@@ -65,6 +65,7 @@ type Session struct {
 	isFork          bool                     // made by Fork; borrowedClients cannot show that, because it may be 0
 	borrowedClients int                      // in a fork: how many of the first Clients belong to the original session
 	dialers         map[string]wire.DialFunc // by cluster alias; none for plain TCP
+	connections     map[string]connection    // mm2doctor's own, by cluster alias
 	kubernetes      *kubernetesAccess        // nil unless the configuration is kmm2/NAME
 	deployment      *deployment              // nil unless the configuration is an mm2.properties or a Strimzi resource
 	oppositeFlows   []snapshot.Flow          // those of other Strimzi resources; also in Request.UnselectedFlows

@@ -50,6 +50,7 @@ func (o *Config) fromDeployment(ctx context.Context, s *Session, inputs *input.L
 	}
 	o.addOppositeResources(s, inputs, flows)
 	var aliases []string
+	first := len(s.Request.Flows)
 	for _, f := range flows {
 		cf := o.flowFromConfig(inputs, f)
 		cf.Principal, cf.Workers = collect.Principals(inputs.Deployment, f), collect.Workers(inputs.Deployment, f)
@@ -57,7 +58,15 @@ func (o *Config) fromDeployment(ctx context.Context, s *Session, inputs *input.L
 		aliases = append(aliases, f.Source, f.Target)
 	}
 	slices.Sort(aliases)
-	return o.openClusters(ctx, s, inputs, flows, slices.Compact(aliases), over)
+	if err := o.openClusters(ctx, s, inputs, flows, slices.Compact(aliases), over); err != nil {
+		return err
+	}
+	for i, f := range flows {
+		if f.StrimziMirror == nil { // otherwise the operator derives the settings of all clients
+			s.addOddClients(&s.Request.Flows[first+i], explicitValues(f, conf.SourceConnector), explicitValues(f, conf.Worker))
+		}
+	}
+	return nil
 }
 
 // openClusters opens the clusters of the flows. addresses maps a cluster alias to the bootstrap servers that --source

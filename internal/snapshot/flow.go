@@ -87,6 +87,8 @@ type Flow struct {
 	Principal Principals `json:"principal,omitzero"`
 	// Workers has the flow's own worker first. It is empty if the worker's configuration was not given.
 	Workers []Worker `json:"workers,omitempty"`
+	// OddClients lists the source connector's clients about which mm2doctor's own connection says least.
+	OddClients []OddClient `json:"oddClients,omitempty"`
 	// Log summarises MirrorMaker 2's log files, if any were given.
 	Log Fact[LogSummary] `json:"log,omitzero"`
 }

@@ -32,3 +32,44 @@ const (
 	ProbeAccepted   = "NONE"
 	ProbeUnanswered = "unanswered"
 )
+
+// OddClient is a client of MirrorMaker 2 that connects in another way than its others, or than mm2doctor has connected to
+// the same address. The values are not stored.
+type OddClient struct {
+	Cluster   string           `json:"cluster"`
+	Type      ClientType       `json:"type"`
+	DiffersIn ConnectionAspect `json:"kind"`
+	Principal string           `json:"principal,omitempty"` // for AspectLogin, if it is known
+}
+
+// ClientType is a kind of Kafka client, as the prefix of its settings names it.
+type ClientType string
+
+const (
+	Consumer    ClientType = "consumer"
+	Producer    ClientType = "producer"
+	AdminClient ClientType = "admin"
+)
+
+// ConnectionAspect is something that a client must get right to connect.
+type ConnectionAspect string
+
+const (
+	AspectAddress   ConnectionAspect = "address"
+	AspectProtocol  ConnectionAspect = "protocol"
+	AspectMechanism ConnectionAspect = "mechanism"
+	AspectLogin     ConnectionAspect = "login"
+)
+
+// Key returns the client setting that decides the aspect.
+func (a ConnectionAspect) Key() string {
+	switch a {
+	case AspectAddress:
+		return "bootstrap.servers"
+	case AspectProtocol:
+		return "security.protocol"
+	case AspectMechanism:
+		return "sasl.mechanism"
+	}
+	return "sasl.jaas.config"
+}

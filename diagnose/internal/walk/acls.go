@@ -14,7 +14,9 @@ import (
 
 // principal returns that of the client which has the need, or "".
 func (t *test) principal() string {
-	switch {
+	switch own, hasOwn := t.ownLogin(); {
+	case hasOwn:
+		return own
 	case t.usesConnectorCredentials():
 		return PrincipalOn(t.flow, t.Cluster)
 	case t.Client == steps.Worker:
@@ -24,6 +26,9 @@ func (t *test) principal() string {
 }
 
 func (t *test) usesConnectorCredentials() bool {
+	if _, hasOwn := t.ownLogin(); hasOwn {
+		return false
+	}
 	return t.Client == steps.Connector || t.flow.Mode == mm2.ModeDedicated || t.flow.Mode == mm2.ModeStrimzi
 }
 

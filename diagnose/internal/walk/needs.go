@@ -1,6 +1,7 @@
 package walk
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -109,8 +110,10 @@ func (t *test) run() State {
 		return t.quota()
 	case steps.Transforms:
 		return t.transforms()
+	case steps.NoCycle:
+		return t.noCycle()
 	}
-	return Untested // that mm2doctor reaches a broker says nothing about MirrorMaker 2's host
+	return t.connection()
 }
 
 func (t *test) topic() snapshot.Fact[*snapshot.Topic] { return t.Cluster.LookupTopic(t.Name) }
@@ -208,4 +211,17 @@ func (t *test) transforms() State {
 		return t.suspect("the source connector's transforms, which may drop or reroute records")
 	}
 	return metIf(t.flow.Settings().Running != nil)
+}
+
+func (t *test) noCycle() State {
+	f := t.flow
+	const rule = "from 4.4 on, MirrorMaker 2 skips %s, because its name has the source's own alias (KAFKA-9914)"
+	release, isAssigned := f.PossibleReleases().Version, f.ResolveGroupPartition("", t.Name, 0).IsInSourceTask().OrZero()
+	switch {
+	case isAssigned, !f.EffectiveReplicationPolicy().SkipsForSourceAlias(t.Name, cmp.Or(release, mm2.SourceAliasIsCycle.Since)):
+		return notNeeded
+	case release.IsZero():
+		return t.suspect(rule, t.Name)
+	}
+	return t.unmet(rule, t.Name)
 }

@@ -62,6 +62,7 @@ var kindNames = map[steps.Kind]string{
 	steps.AcceptedRecords:  "the topic's limits on records",
 	steps.Quota:            "quotas",
 	steps.Transforms:       "transforms",
+	steps.NoCycle:          "the rule against cycles",
 }
 
 // String names the need, or gives its Detail.

@@ -140,7 +140,7 @@ func (t *tracer) ofFlow(id steps.ID) tristate.Value {
 		}
 		return holds(tasks, slices.ContainsFunc(tasks.OrZero(), isRunning) && !hasFailedTask(t.Flow))
 	case steps.WriteSyncs:
-		if syncs.Unknown() && checkpoints.OrZero().Records > 0 {
+		if syncs.Unknown() && checkpoints.OrZero().Records > 0 || t.Excerpts.SyncCount > 0 {
 			return tristate.Yes
 		}
 		return holds(syncs, syncs.OrZero().Records > 0)
@@ -148,6 +148,9 @@ func (t *tracer) ofFlow(id steps.ID) tristate.Value {
 		return holds(t.SourceConnectorOffsets(), len(t.SourceConnectorOffsets().OrZero()) > 0)
 	case steps.ReportStatus:
 		return holds(tasks, len(tasks.OrZero()) > 0)
+	}
+	if len(t.Excerpts.Checkpoints) > 0 {
+		return tristate.Yes
 	}
 	return holds(checkpoints, checkpoints.OrZero().Records > 0)
 }

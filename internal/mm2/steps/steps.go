@@ -54,6 +54,7 @@ const (
 	AcceptedRecords // by their size, key and timestamp
 	Quota
 	Transforms // which pass records on to their target topic
+	NoCycle    // the name does not look like that of a topic which has been on the source before (KAFKA-9914, 4.4)
 )
 
 // Client is who sends a request. On Kafka Connect, each has its own credentials.

@@ -88,13 +88,13 @@ var Table = []Step{
 		ID:     ListTopics,
 		Action: "list the source topics",
 		Trace:  "tasks have their partitions",
-		Needs:  slices.Concat(of(SourceCluster, ReachableBrokers), allow(Connector, "DESCRIBE", SourceTopic)),
+		Needs:  slices.Concat(of(SourceCluster, ReachableBrokers), allow(Connector, "DESCRIBE", SourceTopic), of(SourceTopic, NoCycle)),
 	},
 	{
 		ID:     CreateTargetTopics,
 		Action: "create a target topic",
 		Trace:  "each target topic exists",
-		Needs:  slices.Concat(allow(Connector, "DESCRIBE_CONFIGS", SourceTopic), create(Connector, TargetTopic)),
+		Needs:  slices.Concat(allow(Connector, "DESCRIBE_CONFIGS", SourceTopic), create(Connector, TargetTopic), of(TargetTopic, ReachableBrokers)),
 	},
 	{
 		ID:     AddPartitions,
@@ -112,7 +112,7 @@ var Table = []Step{
 		ID:     Fetch,
 		Action: "fetch records from the source",
 		Trace:  "records arrive",
-		Needs:  slices.Concat(of(SourceCluster, ReachableBrokers), read(Connector, SourceTopic), of(SourceTopic, Quota)),
+		Needs:  slices.Concat(of(SourceCluster, ReachableBrokers), read(Connector, SourceTopic), of(SourceTopic, Quota, NoCycle)),
 	},
 	{
 		ID:     Produce,
@@ -127,7 +127,7 @@ var Table = []Step{
 		ID:     WriteSyncs,
 		Action: "write offset syncs",
 		Trace:  "the topic has offset syncs",
-		Needs:  write(Connector, SyncsTopic),
+		Needs:  slices.Concat(of(SyncsTopic, ReachableBrokers), write(Connector, SyncsTopic)),
 	},
 	{
 		ID:     CreateCheckpointsTopic,
@@ -145,7 +145,7 @@ var Table = []Step{
 		ID:     ReadSyncs,
 		Action: "read offset syncs",
 		Trace:  "the topic has checkpoints",
-		Needs:  read(Connector, SyncsTopic),
+		Needs:  slices.Concat(of(SyncsTopic, ReachableBrokers), read(Connector, SyncsTopic)),
 	},
 	{
 		ID:     WriteCheckpoints,

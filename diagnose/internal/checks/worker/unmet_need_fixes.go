@@ -41,6 +41,8 @@ func (p UnmetNeed) Fixes(check.MergedFinding) []repair.Fix {
 		if r.Limit > 0 {
 			return p.setOnTopics("Accept the replicas that the topic has, and add more later.", "min.insync.replicas", r.Limit)
 		}
+	case steps.NoCycle:
+		return repair.MM2Fix("Run a version before 4.4 while you need such topics, or produce to a topic with another name.", wait)
 	case steps.OnePartition:
 		return repair.KafkaFix(newConfigTopicText, 0)
 	case steps.FreeName:
