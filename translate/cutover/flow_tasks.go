@@ -278,12 +278,12 @@ func (d aftermath) closingTasks(ctx context.Context, existing []string) (tasks [
 	}
 	f := d.flows[d.id.Source]
 	switch {
-	case d.needsFlow():
+	case d.needsFlow(), len(d.staying) == 0 && slices.ContainsFunc(d.groups, d.mayStillRollBack):
 	case d.id == d.history.home:
 		t := d.newTask(TaskSwitchOff)
 		t.Groups, t.Topics = d.staying, d.topicsInUse(ctx, existing)
 		tasks = append(tasks, t)
-	case f != nil && !isHalted(f) && len(d.staying) == 0 && !slices.ContainsFunc(d.groups, d.mayStillRollBack):
+	case f != nil && !isHalted(f) && len(d.staying) == 0:
 		t := d.newTask(TaskRemoveReturnFlow)
 		t.Topics = slices.DeleteFunc(d.topicsInUse(ctx, existing), func(topic string) bool {
 			return !f.SourceTopicFilterDecision(topic).Passes
@@ -296,7 +296,7 @@ func (d aftermath) closingTasks(ctx context.Context, existing []string) (tasks [
 	return append(tasks, d.wayBackTasks()...)
 }
 
-// mayStillRollBack reports whether a group's planned move has not finished. After a rollback, its flow is needed again.
+// mayStillRollBack reports whether a group's planned move has not finished. A rollback needs its cluster and flow.
 func (d aftermath) mayStillRollBack(group string) bool {
 	last, hasMoved := d.history.lastArrival(group)
 	return hasMoved && !last.From.Lost && last.Times.Finished.IsZero()
