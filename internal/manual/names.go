@@ -11,7 +11,7 @@ var namesFile string
 // NameEntry is what the manual says about one of Kafka's names.
 type NameEntry struct {
 	Name    string
-	Meaning string   // empty for an exception
+	Meaning string   // may be empty for an exception
 	Codes   []string // such as "MM2D-302", the most relevant first
 }
 

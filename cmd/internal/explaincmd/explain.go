@@ -76,6 +76,9 @@ func explain(s *term.Streams, words string, full bool) error {
 		return err
 	}
 	if exception, ok := manual.Exception(words); ok && len(strings.Fields(words)) == 1 {
+		if exception.Meaning != "" {
+			return definition{NameEntry: exception, kind: "exception"}.print(s)
+		}
 		page, _ := manual.FindingPage(exception.Codes[0])
 		return showCode(s, page, exception.Codes[1:], full)
 	}
