@@ -35,7 +35,7 @@ func (o *checkOptions) reportUpgrade(files []loader.File, opts lint.Options) err
 	}
 	to, err := input.ParseMM2Version(o.UpgradeTo)
 	if err != nil {
-		return err
+		return problem.Usagef("--upgrade-to %q: not a Kafka version; specify one such as 4.1.1", o.UpgradeTo)
 	}
 	cli.WarnIfVersionIsNewer(o.streams.Err, "--upgrade-to", o.UpgradeTo)
 	u, err := lint.CheckUpgrade(files, opts, to)
