@@ -181,7 +181,8 @@ func (g group) wrongOffsets() (found []Sign) {
 			confirm: g.firstMissingOutput(row),
 		}
 		checkpoint, hasCheckpoint := row.Checkpoint().Value()
-		mayBeCurrent := hasCheckpoint && (!g.hasSourceOffsets() || row.SourceOffset().ValueOr(flow.UnboundedOffset) <= checkpoint.Upstream)
+		isNewest := hasCheckpoint && g.flow.CheckpointTopicSummary().OrZero().Partial == nil
+		mayBeCurrent := isNewest && (!g.hasSourceOffsets() || row.SourceOffset().ValueOr(flow.UnboundedOffset) <= checkpoint.Upstream)
 		switch {
 		case offset > log.End.ValueOr(offset):
 			s.Code, s.unless = codes.NegativeLag, "a release up to 3.4.0 has translated it before its records arrived"
