@@ -55,17 +55,36 @@ func (p *printer) firstFix(f *finding.Finding) {
 		p.field("", "Run this command again with -v for the steps.")
 		return
 	}
-	for i, st := range x.Steps {
-		if len(x.Steps) == 1 && len(st.Properties) > 0 {
+	steps := joinSettings(x.Steps)
+	for i, st := range steps {
+		if len(steps) == 1 && len(st.Properties) > 0 {
 			st.Text = "" // the only step's text would repeat the fix's text
 		}
-		if i+1 == len(x.Steps) { // the line that says how to verify the fix takes the place of the wait
+		if i+1 == len(steps) { // the line that says how to verify the fix takes the place of the wait
 			st.Command = st.CommandWithoutWait()
 		}
-		for _, line := range p.stepLines(i+1, &st, len(x.Steps) > 1) {
+		for _, line := range p.stepLines(i+1, &st, len(steps) > 1) {
 			p.Line(line)
 		}
 	}
+}
+
+// joinSettings makes one step of three or more leading steps that only add settings to the same file, so that they fit the screen.
+func joinSettings(steps []finding.FixStep) []finding.FixStep {
+	joined := finding.FixStep{Text: "set in " + steps[0].File, File: steps[0].File}
+	count := 0
+	for _, st := range steps {
+		onlyAdds := len(st.Properties) > 0 && st.Command == "" && st.Remove == "" && !st.Destructive
+		if !onlyAdds || st.File == "" || st.File != joined.File {
+			break
+		}
+		joined.Properties = append(joined.Properties, st.Properties...)
+		count++
+	}
+	if count < 3 {
+		return steps
+	}
+	return append([]finding.FixStep{joined}, steps[count:]...)
 }
 
 // changesOnlyOneSetting reports whether a fix consists of one setting, followed by at most one step that has no command
