@@ -197,7 +197,8 @@ func (e *engine) reportUnstartedWorker(f *flow.Flow, w walk.Walk) {
 	saysSo := func(fd *finding.Finding) bool {
 		return slices.Contains(symptomsOfStep(stop.ID), fd.Code) || fd.Code == codes.PodNotRunning
 	}
-	areStatesRead := f.Tasks().Known() || len(f.Workers) > 0 && (f.ConnectURL != "" || stop.ID == steps.CreateStorage)
+	isUnstartedConnect := f.Mode == mm2.ModeConnect && stop.ID == steps.CreateStorage
+	areStatesRead := f.Tasks().Known() || len(f.Workers) > 0 && (f.ConnectURL != "" || isUnstartedConnect)
 	if _, hasRun := f.LastActivity(); hasRun || !areStatesRead || f.Syncs().Unknown() || e.findCandidate(f, saysSo) != nil {
 		return
 	}

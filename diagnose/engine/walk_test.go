@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"encoding/json"
 	"fmt"
 	"strings"
 	"testing"
@@ -91,6 +92,63 @@ func TestMissingTargetTopicIsExplained(t *testing.T) {
 		r, _ := Run(flows.ReadSnapshot(t, "fixtures/outcomes/"+file+".json"), Options{})
 		if fd := r.Findings[0]; !strings.Contains(fd.Cause, want.cause) || !strings.Contains(fmt.Sprint(fd.Fixes), want.fix) {
 			t.Errorf("%s: %s; %v", file, fd.Cause, fd.Fixes)
+		}
+	}
+}
+
+// allowOnly gives a cluster an authorizer that allows MirrorMaker 2 all topics, and the groups that match.
+func allowOnly(s *snapshot.Snapshot, c *snapshot.Cluster, group string) {
+	var acls []snapshot.Acl
+	for _, on := range [][2]string{{"TOPIC", "*"}, {"GROUP", group}} {
+		acls = append(acls, snapshot.Acl{
+			Principal: "User:mm2", Host: "*", Resource: on[0], Name: on[1], Pattern: "LITERAL", Operation: "ALL", Permission: "ALLOW",
+		})
+	}
+	c.Acls, s.Flows[0].Principal = snapshot.KnownFact(acls), snapshot.Principals{Source: "User:mm2", Target: "User:mm2"}
+	flows.EditFact(&c.Settings, func(all *[]snapshot.ConfigEntry) {
+		flows.SetConfig(all, "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer")
+	})
+}
+
+func TestOnlyAGroupOfReplicatedTopicsNeedsAnACL(t *testing.T) {
+	for topic, isNeeded := range map[string]bool{"orders": true, "private": false} {
+		s := flows.ReadSnapshot(t, "fixtures/outcomes/json-checkpoints-mended.json")
+		allowOnly(s, &s.Clusters[0], "billing")
+		flows.EditFact(&s.Flows[0].RunningConfig, func(c *snapshot.ConnectorConfigs) { flows.SetConfig(&c.Checkpoint, "topics", "orders") })
+		flows.EditFact(&s.Clusters[0].Groups, func(all *[]snapshot.Group) {
+			other := (*all)[0]
+			other.ID, other.Offsets = "hr", snapshot.KnownFact([]snapshot.CommittedOffset{{Topic: topic, Offset: 1}})
+			*all = append(*all, other)
+		})
+		if r, _ := Run(s, Options{}); (flows.FindingOf(r, "MM2D-602") != nil) != isNeeded {
+			t.Errorf("a group of %s: %s", topic, r.Summary.Text)
+		}
+	}
+}
+
+func TestRefusedRetentionIsNotExcludedForAllTopics(t *testing.T) {
+	s := flows.ReadSnapshot(t, "fixtures/outcomes/unknown-topic-setting.json")
+	s.Clusters[1].Probes = []snapshot.TopicProbe{{Topic: "a.orders3", Code: "INVALID_CONFIG", Text: "Invalid value 1 for configuration retention.ms"}}
+	r, _ := Run(s, Options{})
+	if fixes := fmt.Sprint(r.Findings[0].Fixes); strings.Contains(fixes, "properties.exclude") || !strings.Contains(fixes, "a value of retention.ms") {
+		t.Error(fixes)
+	}
+}
+
+func TestSourceAliasInATopicIsACauseFrom44(t *testing.T) {
+	for release, isSkipped := range map[string]bool{"4.3.1": false, "4.4.0": true} {
+		s := flows.ReadSnapshot(t, "fixtures/outcomes/unknown-topic-setting.json")
+		text, err := json.Marshal(s)
+		if err != nil {
+			t.Fatal(err)
+		}
+		s = &snapshot.Snapshot{}
+		if err := json.Unmarshal([]byte(strings.ReplaceAll(string(text), "orders3", "orders3.a.x")), s); err != nil {
+			t.Fatal(err)
+		}
+		s.MM2Version, s.Flows[0].AssignedPartitions = release, snapshot.KnownFact([]snapshot.TopicPartitions{})
+		if r, _ := Run(s, Options{}); strings.Contains(r.Findings[0].Cause, "KAFKA-9914") != isSkipped {
+			t.Errorf("%s: %s", release, r.Findings[0].Cause)
 		}
 	}
 }

@@ -69,6 +69,8 @@ func (f *Flow) IsLogErrorStale(x snapshot.LogError) bool {
 	}
 	if f.ConnectorOfTask(x.Task) != CheckpointConnectorClass {
 		s.Codes = []int{112}
+	} else if f.CheckpointTopicSummary().Absent() { // newer offset syncs say nothing about this connector
+		s.Topic = cmp.Or(s.Topic, f.CheckpointsTopic)
 	}
 	return f.IsLogMessageStale(s)
 }

@@ -8,7 +8,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow/access"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/steps"
-	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
@@ -81,19 +80,30 @@ func (t *test) isAllowed(op access.Operation) tristate.Value {
 	if t.usesConnectorCredentials() && IsDeniedToMM2(f, c, op) {
 		return tristate.No
 	}
-	authorizer, reason := c.Authorizer()
-	if reason != nil || t.Principal == "" || IsPrincipalInDoubt(f, c) || authorizer.DependsOnHost(t.Principal, op) {
+	acls := aclsOf(f, c)
+	if acls.authorizerFor == nil || t.Principal == "" || IsPrincipalInDoubt(f, c) || t.isProducerInDoubt() {
 		return tristate.Unknown
 	}
-	if authorizer.Authorize(t.Principal, op) != access.Denied {
+	authorizer := acls.authorizerFor(op)
+	if authorizer.DependsOnHost(t.Principal, op) {
+		return tristate.Unknown
+	}
+	if !acls.denies(t.Principal, op) {
 		return tristate.Yes
 	}
-	isNamed := slices.ContainsFunc(authorizer.ACLs(), func(a snapshot.Acl) bool { return a.Principal == t.Principal })
-	if mayBeSuperUser := c.HidesSetting(access.KeySuperUsers) && !isNamed; mayBeSuperUser {
+	if mayBeSuperUser := c.HidesSetting(access.KeySuperUsers) && !acls.isNamed[t.Principal]; mayBeSuperUser {
 		return tristate.Unknown
 	}
 	t.MayBeAllowed = t.MayBeAllowed || authorizer.MayAllowEveryone(op)
 	return tristate.No
+}
+
+// isProducerInDoubt reports whether the worker's producer has just written a checkpoint that the ACLs appear to deny it.
+func (t *test) isProducerInDoubt() bool {
+	f := t.flow
+	isOfWorker := t.Client == steps.TaskProducer && t.Principal == t.worker.ProducerPrincipal
+	hasJustWritten := f.Model.SnapshotEndMs-f.LastCheckpointTime() <= max(f.CheckpointDeadlineMs(), minRevokedAgeMs)
+	return isOfWorker && hasJustWritten && aclsOf(f, t.Cluster).denies(t.Principal, access.TopicOperation("WRITE", f.CheckpointsTopic))
 }
 
 var answersCache flow.Cache[map[clusterOperation]bool]

@@ -1,6 +1,7 @@
 package walk
 
 import (
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/steps"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -19,16 +20,20 @@ func (t *test) connection() State {
 	return Untested
 }
 
+// isDoneBy reports whether a client of the source connector has the need. In dedicated mode, all connectors share its settings.
 func (t *test) isDoneBy(c snapshot.OddClient) bool {
-	client := snapshot.AdminClient
-	switch t.Step.ID {
-	case steps.Fetch, steps.ReadSyncs:
+	id, client := t.Step.ID, snapshot.AdminClient
+	switch {
+	case id >= steps.CreateCheckpointsTopic && t.flow.Mode != mm2.ModeDedicated:
+		return false
+	case id == steps.WriteSyncs && t.Cluster == t.flow.Dst:
+		return false // that is not the producer of the records
+	case id == steps.Fetch, id == steps.ReadSyncs:
 		client = snapshot.Consumer
-	case steps.Produce, steps.WriteSyncs:
+	case id == steps.Produce, id == steps.WriteSyncs, t.Client == steps.TaskProducer:
 		client = snapshot.Producer
 	}
-	writesSyncsOnTarget := t.Step.ID == steps.WriteSyncs && t.Cluster == t.flow.Dst // not with the producer of the records
-	return c.Type == client && c.Cluster == t.Cluster.Alias && !writesSyncsOnTarget
+	return c.Type == client && c.Cluster == t.Cluster.Alias
 }
 
 // ownLogin reports whether the step's client has credentials of its own. Their principal may be unknown.

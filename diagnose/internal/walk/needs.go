@@ -68,6 +68,8 @@ func newTest(f *flow.Flow, step *steps.Step, need steps.Need, s subject) *test {
 		t.Cluster, t.Name = f.OffsetSyncsCluster(), f.SyncsTopic
 	case steps.CheckpointsTopic:
 		t.Name = f.CheckpointsTopic
+	case steps.HeartbeatsTopic:
+		t.Name = f.HeartbeatsTopic
 	default:
 		connector := flow.SourceConnectorClass
 		if step.ID == steps.WriteCheckpoints {
@@ -84,7 +86,7 @@ func (t *test) isDue() bool {
 	switch t.Step.ID {
 	case steps.CreateTargetTopics:
 		return t.flow.Dst.LookupTopic(t.flow.TargetTopicName(t.SourceTopic)).Absent()
-	case steps.CreateStorage, steps.CreateSyncsTopic, steps.CreateCheckpointsTopic:
+	case steps.CreateStorage, steps.CreateSyncsTopic, steps.CreateCheckpointsTopic, steps.CreateHeartbeatsTopic:
 		return t.Kind == steps.ReachableBrokers || t.topic().Absent()
 	case steps.AddPartitions:
 		return t.topic().Known() && t.flow.Src.LookupTopic(t.SourceTopic).Known()

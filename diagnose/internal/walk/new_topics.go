@@ -94,6 +94,8 @@ func (t *test) newTopic() resources.NewTopic {
 		return resources.InternalTopic(t.On, t.Name, f.EffectiveConfigs().Source)
 	case steps.CheckpointsTopic:
 		return resources.InternalTopic(t.On, t.Name, f.EffectiveConfigs().Checkpoint)
+	case steps.HeartbeatsTopic:
+		return resources.InternalTopic(t.On, t.Name, f.EffectiveConfigs().Heartbeat)
 	}
 	return resources.InternalTopic(t.On, t.Name, t.worker.Settings)
 }
@@ -122,6 +124,7 @@ func (t *test) creation() State {
 	if t.Kind == steps.ValidSettings {
 		t.Settings = settingsNamedIn(a.text, topic.Settings.OrZero())
 	}
+	t.Limit = 0 // the facts show no limit that the topic exceeds
 	var with string
 	switch {
 	case len(t.Settings) > 0:

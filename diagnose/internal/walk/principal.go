@@ -5,7 +5,6 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/access"
-	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
@@ -30,12 +29,7 @@ func IsDenied(f *flow.Flow, c *flow.Cluster, operation access.Operation) bool {
 }
 
 func isDeniedByACLs(f *flow.Flow, c *flow.Cluster, operation access.Operation) bool {
-	principal := PrincipalOn(f, c)
-	if principal == "" {
-		return false
-	}
-	authorizer, reason := c.Authorizer()
-	return reason == nil && authorizer.Authorize(principal, operation) == access.Denied
+	return aclsOf(f, c).denies(PrincipalOn(f, c), operation)
 }
 
 // DeniedOperations returns those of the operations that are denied. CREATE on the cluster implies CREATE on a topic.
@@ -65,25 +59,10 @@ func IsPrincipalInDoubt(f *flow.Flow, c *flow.Cluster) bool {
 			return false
 		}
 		// Other ACLs show that the brokers know the name. The right may have been revoked since the last write.
-		return ageMs <= max(intervalMs, minRevokedAgeMs) || !isNamedInACLs(f, c)
+		return ageMs <= max(intervalMs, minRevokedAgeMs) || !aclsOf(f, c).isNamed[PrincipalOn(f, c)]
 	}
 	if c == f.OffsetSyncsCluster() && wasWrittenDespiteACLs(f.SyncsTopic, f.LastSyncTime(), f.OffsetFlushDeadlineMs()) {
 		return true
 	}
 	return c == f.Dst && wasWrittenDespiteACLs(f.CheckpointsTopic, f.LastCheckpointTime(), f.CheckpointDeadlineMs())
-}
-
-var namedOnSourceCache, namedOnTargetCache flow.Cache[bool]
-
-// isNamedInACLs reports whether an ACL on the cluster allows something to MirrorMaker 2's principal by name.
-func isNamedInACLs(f *flow.Flow, c *flow.Cluster) bool {
-	cache := &namedOnSourceCache
-	if c.Alias == f.Target {
-		cache = &namedOnTargetCache
-	}
-	return cache.PerFlow(f, func(f *flow.Flow) bool {
-		return slices.ContainsFunc(c.Acls().OrZero(), func(a snapshot.Acl) bool {
-			return a.Permission == "ALLOW" && a.Principal == PrincipalOn(f, c)
-		})
-	})
 }

@@ -182,7 +182,7 @@ func (t *tracer) addGroups(found *trace, id steps.ID) {
 	previous := ""
 	for _, row := range t.GroupPartitions {
 		switch {
-		case !row.GroupFilterDecision().IsIncluded():
+		case !row.GroupFilterDecision().IsIncluded(), !MayNeedCheckpoint(row):
 		case id == steps.ListGroups && row.Group != previous:
 			previous = row.Group
 			hasCheckpoint := func(r flow.GroupPartition) bool { return r.Part >= 0 && r.Checkpoint().Known() }
@@ -201,6 +201,11 @@ func (t *tracer) addGroups(found *trace, id steps.ID) {
 			}
 		}
 	}
+}
+
+// MayNeedCheckpoint is false for an offset that the filters are known to leave out.
+func MayNeedCheckpoint(row flow.GroupPartition) bool {
+	return row.Part < 0 || row.PassesCheckpointFilters().ValueOr(true)
 }
 
 // addHiddenNames adds the topics or groups that the filters list by name, and that the source refuses to describe.

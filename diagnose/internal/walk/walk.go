@@ -85,6 +85,23 @@ func (w Walk) Cause() Results {
 	})
 }
 
+// ExcessiveFactors returns the missing topics that need more replicas than their cluster has brokers. It includes the steps
+// that were never reached, so that one restart is enough.
+func ExcessiveFactors(f *flow.Flow) Results {
+	workers := []subject{{}}
+	if w := oppositeWorker(f); w != nil {
+		workers = append(workers, subject{opposite: w})
+	}
+	all := testStep(f, steps.CreateStorage.Step(), workers...)
+	all = append(all, testStep(f, steps.CreateTargetTopics.Step(), newTracer(f).of(steps.CreateTargetTopics.Step()).lacking...)...)
+	for _, id := range []steps.ID{steps.CreateSyncsTopic, steps.CreateCheckpointsTopic, steps.CreateHeartbeatsTopic} {
+		if id == steps.CreateHeartbeatsTopic || isMeantToRun(f, id.Step()) {
+			all = append(all, testStep(f, id.Step(), subject{})...)
+		}
+	}
+	return all.where(func(r Result) bool { return r.State == Unmet && r.Kind == steps.Replicas && r.Limit > 0 })
+}
+
 type needsKey struct {
 	step    steps.ID
 	subject subject

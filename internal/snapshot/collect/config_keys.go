@@ -41,7 +41,7 @@ func isUsedBy(key string, component conf.Component) bool {
 // explicitOnlyKeys are connector settings that a snapshot stores only if the user set them.
 // producer.override.bootstrap.servers shows that a connector writes to a cluster other than the worker's.
 var explicitOnlyKeys = []string{"key.converter", "value.converter", "header.converter", "producer.override.bootstrap.servers",
-	"errors.tolerance", "transforms", "config.properties.exclude",
+	"errors.tolerance", "transforms", "config.properties.exclude", "config.properties.blacklist", "config.property.filter.class",
 	"producer.override.max.request.size", "producer.max.request.size"}
 
 // workerKeys lists the Connect worker settings that affect offset translation.

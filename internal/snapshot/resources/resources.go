@@ -84,8 +84,10 @@ func TargetTopic(source *snapshot.Topic, name string, connector []snapshot.Confi
 		Partitions: int32(len(source.Partitions)),
 		Factor:     Setting(connector, steps.Creations[steps.TargetTopic].FactorKey),
 	}
-	excluded, err := mm2.NewFilter(ExcludedSettings(connector, v), "", false)
-	if all, isKnown := source.Config.Value(); isKnown && err == nil {
+	excluded, err := mm2.NewFilter(ExcludedSettings(connector, v).Value, "", false)
+	class := Setting(connector, "config.property.filter.class").Value
+	isBuiltInFilter := class == "" || mm2.ShortClass(class) == "DefaultConfigPropertyFilter"
+	if all, isKnown := source.Config.Value(); isKnown && isBuiltInFilter && err == nil {
 		t.Settings = snapshot.KnownFact(slices.DeleteFunc(slices.Clone(all), func(e snapshot.ConfigEntry) bool {
 			return e.Hidden || e.Default && !CopiesDefaults(connector) || excluded.Decide(e.Key).Passes()
 		}))
@@ -93,19 +95,19 @@ func TargetTopic(source *snapshot.Topic, name string, connector []snapshot.Confi
 	return t
 }
 
-// KeyExcludedSettings lists the settings of a source topic that its target topic does not get.
-const KeyExcludedSettings = "config.properties.exclude"
-
-// ExcludedSettings returns the effective value of KeyExcludedSettings.
-func ExcludedSettings(connector []snapshot.ConfigEntry, v mm2.Version) string {
-	for _, e := range connector {
-		if e.Key == KeyExcludedSettings {
-			return e.Value
-		}
+// ExcludedSettings returns the list of a source topic's settings that its target topic does not get. Its former name
+// is the fallback in the releases that read it.
+func ExcludedSettings(connector []snapshot.ConfigEntry, v mm2.Version) snapshot.ConfigEntry {
+	key, _ := conf.LookupMM2Key("config.properties.exclude")
+	if i := slices.IndexFunc(connector, func(e snapshot.ConfigEntry) bool { return e.Key == key.Name }); i >= 0 {
+		return connector[i]
 	}
-	key, _ := conf.LookupMM2Key(KeyExcludedSettings)
+	former, _ := conf.LookupMM2Key(key.FormerName)
+	if e := Setting(connector, former.Name); e.Value != "" && (v.IsZero() || former.IsSupportedIn(v)) {
+		return e
+	}
 	byDefault, _ := key.Default(cmp.Or(v, mm2.RecommendedRelease))
-	return byDefault
+	return snapshot.ConfigEntry{Key: key.Name, Value: byDefault, Default: true}
 }
 
 // CopiesDefaults reports whether target topics also get the settings that the source topics do not set (KIP-894, 3.5).

@@ -67,7 +67,7 @@ func (p missingTopic) Finding() *finding.Finding {
 
 func (p missingTopic) Fixes(check.MergedFinding) []repair.Fix {
 	text := "Restart " + repair.DeploymentPhrasesFor(p.f).WhatToRestart + ": the source connector creates the topic " +
-		"on startup. If the topic does not appear, the connector's principal lacks the Create ACL. Then create the " +
+		"on startup. If the topic does not appear, the log says why. You can also create the " +
 		"topic yourself, with one partition and cleanup.policy=compact. Lost offset syncs cannot be recovered, so " +
 		"set the group offsets with mm2doctor translate."
 	restart := repair.RestartStep(flow.SourceAndCheckpointConnectors)

@@ -142,7 +142,9 @@ var groupACLs = check.Check{
 // group and fetch its offsets.
 func findGroupDenial(_ *flow.Model, s flow.CheckSubject) check.Problem {
 	f, group := s.Flow, s.Group
-	if isExcludedGroup(f, group) {
+	rows := f.PartitionsOfGroup(group)
+	readsOnlyOtherTopics := len(rows) > 0 && !slices.ContainsFunc(rows, walk.MayNeedCheckpoint)
+	if isExcludedGroup(f, group) || readsOnlyOtherTopics {
 		return nil
 	}
 	d := aclDenial{flow: f, slug: slugs.ACLMissingGroup, subject: finding.Subject{Group: group}}

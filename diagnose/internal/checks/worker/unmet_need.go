@@ -52,6 +52,7 @@ func (p UnmetNeed) Finding() *finding.Finding {
 	case r.Step.ID == steps.ReportStatus:
 		fd.Consequence = "Nobody can see whether a task has failed."
 	case r.MayBeHarmless:
+		fd.Title = "MirrorMaker 2 could not replicate " + cmp.Or(r.SourceTopic, r.Name) + ", which may be unused"
 		fd.Consequence = "If " + cmp.Or(r.SourceTopic, r.Name) + " is in use on " + f.Source + ", now or later, it is not replicated."
 	}
 	if r.MayBeHarmless {

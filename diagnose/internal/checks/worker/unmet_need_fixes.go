@@ -2,6 +2,7 @@ package worker
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
@@ -23,9 +24,10 @@ func (p UnmetNeed) Fixes(check.MergedFinding) []repair.Fix {
 		return grantACLsFixes(f, r.Cluster, r.Principal, p.denied())
 	case steps.Replicas:
 		if r.Limit == 0 {
-			return repair.KafkaFix("Start the brokers of "+alias+" that are down, or lower "+r.Settings[0].Key+".", wait, p.restart())
+			return repair.KafkaFix("Start any broker of "+alias+" that is down, or set "+r.Settings[0].Key+" to a value that it allows.", wait, p.restart())
 		}
-		return repair.MM2Fix("Ask for no more replicas than "+alias+" has brokers, or add brokers.", wait, p.setToLimit())
+		text := "Ask for no more replicas than there are brokers" + repair.DeploymentPhrasesFor(f).ApplyConfigHint + "."
+		return repair.MM2Fix(text, wait, p.lowerFactors()...)
 	case steps.Timeout:
 		return repair.MM2Fix("Choose a timeout that "+alias+" allows, or change the brokers' limit.", wait, p.setToLimit())
 	case steps.ValidSettings:
@@ -49,7 +51,11 @@ func (p UnmetNeed) Fixes(check.MergedFinding) []repair.Fix {
 		text := "Delete a colliding topic if nobody needs it. Otherwise choose an alias and a replication.policy.separator that " +
 			"give a free and legal name. Changing them renames every target topic."
 		return repair.KafkaFix(text, wait, repair.ManualStep{Text: "make the name of the topic available and legal"}, p.restart())
-	case steps.PolicyConsent, steps.Partitions:
+	case steps.PolicyConsent:
+		text := fmt.Sprintf("Meet the policy, for example with another %s, or have an administrator of %s create the topic.",
+			steps.Creations[r.On].FactorKey, alias)
+		return repair.KafkaFix(text, wait, p.restart())
+	case steps.Partitions:
 		return repair.KafkaFix("Create the topic yourself, as a principal and with settings that "+alias+" allows.", wait, p.createTopic(), p.restart())
 	}
 	return repair.KafkaFix("Start the brokers of "+alias+" that host the topic's replicas.", wait, p.restart())
@@ -79,6 +85,22 @@ func (p UnmetNeed) settings() (all []snapshot.ConfigEntry) {
 	return all
 }
 
+// lowerFactors has one step for each worker, and one for each factor of the connectors.
+func (p UnmetNeed) lowerFactors() (changes []repair.Step) {
+	var alike []walk.Results
+	for _, r := range slices.Concat(p.Results, walk.ExcessiveFactors(p.Flow)) {
+		i := slices.IndexFunc(alike, func(rs walk.Results) bool { return rs[0].Step == r.Step && rs[0].Cluster == r.Cluster })
+		if i < 0 {
+			i, alike = len(alike), append(alike, nil)
+		}
+		alike[i] = append(alike[i], r)
+	}
+	for _, results := range alike {
+		changes = append(changes, UnmetNeed{p.Flow, results}.setToLimit())
+	}
+	return changes
+}
+
 func (p UnmetNeed) setToLimit() repair.Step {
 	r := p.Results[0]
 	if r.Step.Role == steps.WorkerStart {
@@ -92,22 +114,33 @@ func (p UnmetNeed) leaveOutSettings() []repair.Fix {
 	switch prefix := steps.Creations[r.On].Prefix; {
 	case len(r.Settings) == 0 || r.On != steps.TargetTopic && prefix == "":
 		return repair.KafkaFix("Create the topic yourself, with settings that "+r.Cluster.Alias+" allows.", wait, p.createTopic(), p.restart())
+	case prefix == "" && slices.ContainsFunc(p.settings(), decidesWhatIsKept):
+		text := fmt.Sprintf("Create the topic yourself, with the source topic's settings and a value of %s that %s allows. "+
+			"Do not exclude the setting: other target topics could then lose records.", r.Settings[0].Key, r.Cluster.Alias)
+		return repair.KafkaFix(text, wait, p.restart())
 	case prefix != "":
 		correct := repair.ManualStep{Text: "remove or correct " + prefix + r.Settings[0].Key + " (" + flow.ConfigOrigin(r.Settings[0]) + ")"}
 		return repair.MM2Fix("A worker gives the topic each setting that begins with "+prefix+"*.", wait, correct, p.restart())
 	}
 	own := f.SourceConnectorsOf(r.SourceTopic)[0]
-	excluded := mm2.SplitList(resources.ExcludedSettings(own.EffectiveConfigs().Source, f.PossibleReleases().Version))
+	list := resources.ExcludedSettings(own.EffectiveConfigs().Source, f.PossibleReleases().Version)
+	excluded := mm2.SplitList(list.Value)
 	for _, e := range p.settings() {
 		excluded = append(excluded, repair.LiteralPattern(e.Key))
 	}
-	text := "Add the setting to config.properties.exclude, and keep the entries of its default."
+	text := "Add the setting to " + list.Key + " and keep its present entries" + repair.DeploymentPhrasesFor(f).ApplyConfigHint + "."
 	if v := f.PossibleReleases().Version; !v.IsZero() && v.Before(3, 0, 0) {
 		text = "Create the topic yourself: this release ignores config.properties.exclude for new topics."
 		return repair.KafkaFix(text, wait, p.createTopic(), p.restart())
 	}
-	exclude := repair.SetSourceConnectorConfigStep(own, resources.KeyExcludedSettings, strings.Join(excluded, ", "))
+	exclude := repair.SetSourceConnectorConfigStep(own, list.Key, strings.Join(excluded, ", "))
 	return repair.MM2Fix(text, wait, repair.OnConnector(f, own, exclude))
+}
+
+func decidesWhatIsKept(e snapshot.ConfigEntry) bool {
+	return slices.Contains([]string{
+		"cleanup.policy", "retention.ms", "retention.bytes", "delete.retention.ms", "min.compaction.lag.ms", "max.message.bytes",
+	}, e.Key)
 }
 
 func (p UnmetNeed) setOnTopics(text, key string, value any) []repair.Fix {
