@@ -37,7 +37,6 @@ func (r ReturnedPartition) Bounds() *OffsetBounds {
 	return b
 }
 
-
 // Grade asks the checker about an offset that skips nothing by the Bounds.
 func (r ReturnedPartition) Grade(offset int64) (_ proof.Grade, isAccepted bool) {
 	row, commit := r.Row, r.Row.SourceOffset().OrZero()
