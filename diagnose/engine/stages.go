@@ -38,6 +38,11 @@ func stageStatuses(f *flow.Flow, r *finding.Report, rows []assessedPartition) []
 			}
 		}
 	}
+	// While replication is broken, the missing offset-syncs topic is no finding of its own.
+	replication, syncs := out[finding.StageReplication], &out[finding.StageOffsetSyncs]
+	if replication.Status == "broken" && syncs.Status == "ok" && f.Syncs().Absent() {
+		syncs.Status, syncs.Codes = "broken", replication.Codes
+	}
 	summarizeStages(f, out, rows)
 	describeUnusedStages(f, out)
 	for i := range out {

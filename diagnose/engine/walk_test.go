@@ -41,6 +41,13 @@ func TestStorageFactorIsSetWhereItTakesEffect(t *testing.T) {
 	}
 }
 
+func TestOffsetSyncsAreNotOKBeforeTheFirstStart(t *testing.T) {
+	r, _ := Run(flows.ReadSnapshot(t, "fixtures/outcomes/storage-replicas.json"), Options{})
+	if stage := r.Stages[finding.StageOffsetSyncs]; stage.Status != "broken" {
+		t.Errorf("%+v", stage)
+	}
+}
+
 func TestCauseBeforeTheFirstStart(t *testing.T) {
 	probe := func(code, text string, isOfMM2 bool) func(*snapshot.Snapshot) {
 		return func(s *snapshot.Snapshot) {
