@@ -281,6 +281,9 @@ func (l *lintFinding) shouldBeFixedFirst(f *flow.Flow) bool {
 	isIgnoredOrMisread := isKeyIgnored || slices.Contains(fixFirstRules, fd.Slug)
 	hasSteps := len(fd.Fixes) > 0 && len(fd.Fixes[0].Steps) > 0
 	isDedicated := repair.DeploymentMode(f) == mm2.ModeDedicated
+	if isOfRunningConnector := l.original.Connector != ""; isKeyIgnored && isOfRunningConnector && !isDedicated {
+		return false // there is no file to edit, and the other finding's fix has a command that sets the key
+	}
 	return isIgnoredOrMisread && (hasSteps || isDedicated)
 }
 

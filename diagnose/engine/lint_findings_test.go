@@ -137,3 +137,19 @@ func TestWrongProtocolIsFixedWithItsPrefix(t *testing.T) {
 		}
 	}
 }
+
+func TestMisplacedKeyOfRunningConnectorIsFixedByCommand(t *testing.T) {
+	s := *flows.ReadSnapshot(t, "fixtures/codes/MM2D-301/bundle.json")
+	s.Flows = slices.Clone(s.Flows)
+	s.Flows[0].Mode = mm2.ModeConnect
+	for connector, want := range map[string]string{"source": "curl ", "": "in the other connector"} {
+		s.LintFindings = snapshot.KnownFact([]snapshot.LintFinding{{
+			Code: 507, Slug: "unknown-key", Severity: "warning", Connector: connector, Setting: mm2.KeySyncGroupOffsetsEnabled,
+			Fixes: []snapshot.LintFix{{Mode: mm2.ModeConnect, Text: "Move it.", Where: "in the other connector"}},
+		}})
+		r, _ := Run(&s, Options{})
+		if got := fmt.Sprint(r.Findings[0].Fixes[0].Steps); !strings.Contains(got, want) {
+			t.Errorf("connector %q: %s", connector, got)
+		}
+	}
+}
