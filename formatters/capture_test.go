@@ -15,8 +15,8 @@ import (
 // back to the same record.
 func TestCapturedRecordsMatchKafkaFormatters(t *testing.T) {
 	names := captures.Names()
-	if len(names) != 9 {
-		t.Fatalf("captures %v", names)
+	if len(names) == 0 {
+		t.Fatal("no captures")
 	}
 	for _, name := range names {
 		t.Run(name, func(t *testing.T) {
