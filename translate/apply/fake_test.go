@@ -338,3 +338,18 @@ pool share: a.t-0=75 a.t-1=76
 pool2 share: a.t-0=75 a.t-1=76
 same classic: a.t-0=100/-1/"m"
 `
+
+// appliedFixture returns the target of newFixture after its plan was applied, and the journal of that run.
+func appliedFixture(t *testing.T) (*fakeTarget, *JournalContents) {
+	t.Helper()
+	w, p := newFixture()
+	j := &memJournal{crashPoint: w.crashPoint}
+	if _, err := Run(t.Context(), p, w, nil, j, testOptions()); err != nil {
+		t.Fatal(err)
+	}
+	_, l, err := j.reopen(t, w.crashPoint)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return w, l
+}

@@ -159,20 +159,12 @@ func TestKilledDuringResumeAndRollback(t *testing.T) {
 }
 
 func TestRollbackOfRollback(t *testing.T) {
-	w, p := newFixture()
-	j := &memJournal{crashPoint: w.crashPoint}
-	if _, err := Run(t.Context(), p, w, nil, j, testOptions()); err != nil {
-		t.Fatal(err)
-	}
-	_, l, err := j.reopen(t, w.crashPoint)
-	if err != nil {
-		t.Fatal(err)
-	}
+	w, l := appliedFixture(t)
 	r := &memJournal{crashPoint: w.crashPoint}
 	if _, err := Rollback(t.Context(), l, w, r, testOptions()); err != nil {
 		t.Fatal(err)
 	}
-	_, l, err = r.reopen(t, w.crashPoint)
+	_, l, err := r.reopen(t, w.crashPoint)
 	if err != nil {
 		t.Fatal(err)
 	}

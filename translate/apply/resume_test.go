@@ -11,15 +11,7 @@ import (
 )
 
 func TestRollbackRestoresOnlyUnchangedOffsets(t *testing.T) {
-	w, p := newFixture()
-	j := &memJournal{crashPoint: w.crashPoint}
-	if _, err := Run(t.Context(), p, w, nil, j, testOptions()); err != nil {
-		t.Fatal(err)
-	}
-	_, l, err := j.reopen(t, w.crashPoint)
-	if err != nil {
-		t.Fatal(err)
-	}
+	w, l := appliedFixture(t)
 	w.groups["full"].offsets[tp("a.t", 0)] = *at(58, 3, "")    // consumed
 	w.groups["absent"].offsets[tp("a.t", 1)] = *at(99, -1, "") // changed by another client
 	w.groups["half"].members = []string{"c at /h"}             // taken over by consumers
