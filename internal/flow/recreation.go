@@ -58,10 +58,13 @@ func (f *Flow) MayHaveSyncsOfOldTopic(topic string) bool {
 
 func recreatedTopics(f *Flow) map[string]bool {
 	topics := map[string]bool{}
-	for tp := range f.syncsByPartition {
-		r := f.ResolveGroupPartition("", tp.Topic, tp.Partition).Recreation()
+	// This allocates the data of every partition. In a map's random order, each later pass would miss the CPU's cache.
+	syncs := f.snapshotFlow.Syncs.OrZero()
+	for i := range syncs.Partitions {
+		p := &syncs.Partitions[i]
+		r := f.ResolveGroupPartition("", p.Topic, p.Partition).Recreation()
 		if r.HasSyncsOfOldSource() || r.HasSyncsOfOldTarget() || r.hasTargetGoneBack {
-			topics[tp.Topic] = true
+			topics[p.Topic] = true
 		}
 	}
 	return topics
