@@ -149,10 +149,13 @@ type offsetsRow struct {
 	lagConsistent  bool // LAG equals LOG-END-OFFSET minus CURRENT-OFFSET, so no digits were cut off
 }
 
-// isPositionalRow reports whether cells are a row without a header, with a lag that is consistent with the two offsets.
+// isPositionalRow reports whether cells are a row without a header: its lag is consistent with the two offsets, or
+// there is neither a committed offset nor a lag.
 func isPositionalRow(cells []string) bool {
-	row, ok := (&table{columns: offsetColumns}).parseOffsets(cells)
-	return ok && row.lagConsistent
+	t := &table{columns: offsetColumns}
+	row, ok := t.parseOffsets(cells)
+	isUncommitted := row.committed.Absent() && row.end.Known() && isDash(t.cell(cells, "LAG"))
+	return ok && (row.lagConsistent || isUncommitted)
 }
 
 func (t *table) parseOffsets(cells []string) (row offsetsRow, ok bool) {

@@ -249,6 +249,7 @@ func (r *reader) parseDate(s string) lineResult {
 var (
 	toolLogMarker = lazy.MustCompile(`kafka\.(?:tools|admin)\.|terminating consumer process|clientId=(?:consumer-)?console-consumer`)
 	frame         = lazy.MustCompile(`^(?:at \S+\(|at$|Caused by:|Suppressed: |\.\.\. \d+ |\(?[a-z]+(?:\.[\w$]+){2,}(?:[:()/]|$))`)
+	traceKeyword  = lazy.MustCompile(`^\s*(?:at \S+\(|at$|Caused by:)`)
 	exception     = lazy.MustCompile(`\w+Exception\b`)
 	loggerEnd     = lazy.MustCompile(`[)\]}]$`)
 )
@@ -263,7 +264,7 @@ func (r *reader) parseLogLine(s string) lineResult {
 	s = r.joinKnownMessage(s)
 	s = r.joinLines(s, " ", func(sofar, below string) bool { // rejoin a line that was wrapped before the logger name
 		return !loggerEnd.MatchString(sofar) && below != "" && !startsBlock(below) && r.pos-from < 4 &&
-			(!frame.MatchString(below) || below[0] == '(') && r.loggerNameFollows()
+			(!frame.MatchString(below) || below[0] == '(') && r.isFollowedBy(loggerEnd)
 	})
 	inOutput := r.out != nil && r.out.HasCommandLine() && !r.out.hasTotal && !strings.Contains(s, "connect.") && !strings.Contains(s, "Mirror")
 	if toolLogMarker.MatchString(s) || inOutput {
@@ -296,8 +297,9 @@ func (r *reader) joinKnownMessage(s string) string {
 	return s
 }
 
-func (r *reader) loggerNameFollows() bool {
-	return slices.ContainsFunc(r.lines[r.pos+1:min(r.pos+4, len(r.lines))], func(l line) bool { return loggerEnd.MatchString(l.text) })
+// isFollowedBy reports whether one of the next three lines matches.
+func (r *reader) isFollowedBy(pattern *lazy.Regexp) bool {
+	return slices.ContainsFunc(r.lines[r.pos+1:min(r.pos+4, len(r.lines))], func(l line) bool { return pattern.MatchString(l.text) })
 }
 
 func (r *reader) parseTraceLine(s string) lineResult {
@@ -314,10 +316,19 @@ func (r *reader) parseTraceLine(s string) lineResult {
 	if r.traceResult == lineUsed {
 		r.log.WriteString(s + "\n")
 		r.logLines++
-	} else if r.out != nil {
+	} else if s = r.joinWrappedTraceLine(s); r.out != nil {
 		r.recordToolError(s)
 	}
 	return r.traceResult
+}
+
+// joinWrappedTraceLine consumes the rest of a wrapped line in a CLI tool's stack trace. It would otherwise end the
+// trace, and the remaining lines would pass for MirrorMaker 2's log.
+func (r *reader) joinWrappedTraceLine(s string) string {
+	return r.joinLines(s, " ", func(_, below string) bool {
+		isText := below != "" && !startsBlock(below) && !frame.MatchString(below)
+		return isText && r.isFollowedBy(traceKeyword)
+	})
 }
 
 // parseBareError parses a stack trace or a Kafka client's error message that was pasted without a timestamp and log
