@@ -47,9 +47,14 @@ type action struct {
 }
 
 // objection is the reason why a fix is withheld. Its text is printed in place of the fix.
-type objection struct{ text string }
+type objection struct {
+	text      string
+	lacksStop bool // it would not hold if an earlier step had stopped a connector
+}
 
-func objectf(format string, args ...any) *objection { return &objection{fmt.Sprintf(format, args...)} }
+func objectf(format string, args ...any) *objection {
+	return &objection{text: fmt.Sprintf(format, args...)}
+}
 
 // withUndoCommand returns the instruction with an undo that needs no description.
 func withUndoCommand(instruction finding.FixStep, undo shell.Statement) finding.FixStep {

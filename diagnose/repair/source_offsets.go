@@ -85,7 +85,8 @@ func (m *flowModel) checkStopped(connectors []string, what string) *objection {
 	for _, connector := range connectors {
 		for _, own := range m.perConnector(connector) {
 			if own.states[connector] != stateStopped {
-				return objectf("This fix is withheld: it would delete %s while %s runs.", what, own.ConnectorName(connector))
+				text := fmt.Sprintf("This fix is withheld: it would delete %s while %s runs.", what, own.ConnectorName(connector))
+				return &objection{text: text, lacksStop: true}
 			}
 		}
 	}

@@ -27,12 +27,14 @@ func RenderFixes(f *flow.Flow, lint Linter, fixes []Fix) []finding.Fix {
 	return out
 }
 
-// RenderSteps renders steps that are only a part of a procedure. Their preconditions cannot be judged without the rest,
-// so only their commands check them.
+// RenderSteps renders steps that are only a part of a procedure. Whether the connectors are stopped depends on the rest,
+// so only the commands check that. Any other objection is printed in place of the steps.
 func RenderSteps(f *flow.Flow, steps ...Step) []finding.FixStep {
 	t := newTrial(f, "")
 	t.isPartial = true
-	_ = t.run(steps) // a partial trial has no objections
+	if objection := t.run(steps); objection != nil {
+		return []finding.FixStep{{Text: objection.text}}
+	}
 	return t.instructions
 }
 
@@ -85,7 +87,11 @@ func (t *trial) describe(text string) string {
 func (t *trial) run(steps []Step) *objection {
 	if t.main.Flow == nil || t.isPartial {
 		for _, step := range t.withRestarts(steps) {
-			t.take(step, t.main.resolve(step).plan(t.main))
+			a := t.main.resolve(step).plan(t.main)
+			if a.objection != nil && !a.objection.lacksStop {
+				return a.objection
+			}
+			t.take(step, a)
 		}
 		return nil
 	}

@@ -204,9 +204,12 @@ func TestOwnedResourceGetsADiff(t *testing.T) {
 
 func TestFilterTooLongForACommandIsWithheld(t *testing.T) {
 	f := estate(mm2.ModeConnect, nil)
-	fix := try(f, SetConfigStep(f, mm2.KeyTopics, strings.Repeat("orders, ", 16_000)))
-	if len(fix.Steps) > 0 || !strings.Contains(fix.Text, "longer than 120 KB") {
+	step := SetConfigStep(f, mm2.KeyTopics, strings.Repeat("orders, ", 16_000))
+	if fix := try(f, step); len(fix.Steps) > 0 || !strings.Contains(fix.Text, "longer than 120 KB") {
 		t.Errorf("%d steps: %s", len(fix.Steps), fix.Text)
+	}
+	if steps := RenderSteps(f, step); len(steps) != 1 || steps[0].Command != "" || !strings.Contains(steps[0].Text, "longer than 120 KB") {
+		t.Errorf("as part of a procedure: %+v", steps)
 	}
 }
 
@@ -216,5 +219,21 @@ func TestScriptExpectsASettingThatTheConnectorHad(t *testing.T) {
 	const want = `[[ $now == *'"topics":"orders, payments"'* ||` + "\n" + `$now == *'"topics":".*"'* ]]`
 	if !strings.HasSuffix(expected.Test, want) {
 		t.Errorf("got %s", expected.Test)
+	}
+}
+
+func TestPartOfAProcedureDeletesNoSharedTopic(t *testing.T) {
+	alone := estate(mm2.ModeDedicated, nil)
+	if steps := RenderSteps(alone, DeleteCheckpointsTopicStep()); len(steps) != 1 || !strings.Contains(steps[0].Command, "--delete") {
+		t.Errorf("a topic of its own: %+v", steps)
+	}
+	sharing := estate(mm2.ModeDedicated, func(s *snapshot.Snapshot, f *snapshot.Flow) {
+		other := *f
+		other.Source = "c"
+		s.Flows, s.Clusters = append(s.Flows, other), append(s.Clusters, snapshot.Cluster{Alias: "c"})
+	})
+	steps := RenderSteps(sharing, DeleteCheckpointsTopicStep())
+	if len(steps) != 1 || steps[0].Command != "" || !strings.Contains(steps[0].Text, "which c->b uses too") {
+		t.Errorf("a shared topic: %+v", steps)
 	}
 }
