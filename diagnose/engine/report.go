@@ -83,6 +83,7 @@ func buildReport(model *flow.Model, e *engine, o Options) *finding.Report {
 	nameLimitsOfProtection(model, r)
 	nameUnintendedSettings(r)
 	summarizeVerdict(model, r)
+	qualifyUnconfirmedResume(r)
 	r.Summary.NotRead = unreadOptionalFacts(model)
 	return r
 }

@@ -145,6 +145,19 @@ func nameLimitsOfProtection(model *flow.Model, r *finding.Report) {
 	}
 }
 
+// qualifyUnconfirmedResume keeps the headline from promising that nothing is skipped while a check of that could not run.
+func qualifyUnconfirmedResume(r *finding.Report) {
+	s := &r.Summary
+	promisesResume := s.ResumingGroups == s.ExpectedGroups && s.MovedGroups < s.ExpectedGroups
+	isAccuracyUnknown := slices.ContainsFunc(r.Stages, func(stage finding.StageStatus) bool {
+		return stage.Stage == finding.StageAccuracy && stage.Status == "unknown"
+	})
+	if promisesResume && isAccuracyUnknown {
+		const qualifier = "as far as checked, "
+		s.Headline, s.Text = qualifier+s.Headline, qualifier+s.Text
+	}
+}
+
 func setSummaryText(s *finding.Summary, headline, separator, detail string) {
 	s.Text, s.Headline, s.Detail = headline, headline, detail
 	if detail != "" {
