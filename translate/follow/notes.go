@@ -62,7 +62,7 @@ func (f *Follower) startupNotes(p *plan.Plan) []GroupStatus {
 		if l.Count > 1 {
 			affected += fmt.Sprintf(" and %d more", l.Count-1)
 		}
-		out = append(out, GroupStatus{Reason: fmt.Sprintf("offsets are not translated for %s; this affects %s", l.Reason, affected)})
+		out = append(out, GroupStatus{Reason: fmt.Sprintf("offsets are not translated: %s; this affects %s", l.Reason, affected)})
 	}
 	for _, x := range p.Findings {
 		if x.Code == codes.GroupNotOnSource || x.Slug == slugs.NotCovered {
