@@ -64,12 +64,12 @@ func TestConnectErrors(t *testing.T) {
 	mtlsBroker := fake(t, kfake.TLS(&tls.Config{Certificates: []tls.Certificate{cert}, ClientAuth: tls.RequireAndVerifyClientCert, ClientCAs: pool})).ListenAddrs()[0]
 	saslBroker := fake(t, kfake.EnableSASL(), kfake.Superuser("PLAIN", "admin", "s3cret")).ListenAddrs()[0]
 	web := httptest.NewServer(http.NotFoundHandler())
-	defer web.Close()
+	t.Cleanup(web.Close)
 	silent, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer silent.Close()
+	t.Cleanup(func() { silent.Close() })
 	go func() {
 		for {
 			c, err := silent.Accept()
@@ -105,6 +105,7 @@ func TestConnectErrors(t *testing.T) {
 		{"wrong password", saslBroker, func(c *Config) { c.SASL = saslplain.Mechanism{Username: "admin", Password: "hidden-word"} }, ConnectAuthFailed, "check the username and password", "Kafka with SASL"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
+			t.Parallel()
 			c := open(t, []string{tt.addr}, func(cfg *Config) {
 				cfg.Timeout = 2 * time.Second
 				if tt.name == "silent" { // waits for the full timeout

@@ -14,6 +14,7 @@ import (
 
 // TestCorruptResponsesGiveErrorOrCorrectValue: errors must have all three parts, and no call may exceed its timeout by much.
 func TestCorruptResponsesGiveErrorOrCorrectValue(t *testing.T) {
+	t.Parallel()
 	k := fake(t, kfake.NumBrokers(1), kfake.SeedTopics(1, "orders"))
 	produce(t, k, "orders", 20)
 	commit(t, k, "billing", "orders", 7)
