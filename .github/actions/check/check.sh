@@ -9,6 +9,12 @@ say() {
   echo "::$1 title=mm2doctor check::${text//$'\n'/'%0A'}"
 }
 
+refuse() {
+  say error "$1"
+  echo "exit-code=2" >>"$GITHUB_OUTPUT"
+  exit 2
+}
+
 trim() {
   local text=${1#"${1%%[![:space:]]*}"}
   printf '%s' "${text%"${text##*[![:space:]]}"}"
@@ -17,11 +23,14 @@ trim() {
 # A line that names an existing file is used as is. Any other line is split into words, and glob patterns are expanded.
 files=()
 add() {
-  local found
-  if [ ! -e "$1" ] && found=$(compgen -G "$1"); then
-    while IFS= read -r name; do files+=("$name"); done < <(LC_ALL=C sort <<<"$found")
-  else
+  local IFS='' LC_ALL=C
+  if [ -e "$1" ]; then
     files+=("$1")
+  elif [[ $1 == *'**'* ]] && ! shopt -s globstar 2>/dev/null; then # bash 3.2 of macOS would take it for *, and miss files
+    refuse "$1: this bash cannot expand **; name the directory instead"
+  else
+    # shellcheck disable=SC2206 # it is a pattern
+    files+=($1)
   fi
 }
 while IFS= read -r line; do
@@ -33,11 +42,7 @@ while IFS= read -r line; do
     for word in ${words[@]+"${words[@]}"}; do add "$word"; done
   fi
 done <<<"${MM2DOCTOR_FILES:-}"
-if [ ${#files[@]} -eq 0 ]; then
-  say error "the input files is empty: name the configurations to check"
-  echo "exit-code=2" >>"$GITHUB_OUTPUT"
-  exit 2
-fi
+[ ${#files[@]} -gt 0 ] || refuse "the input files is empty: name the configurations to check"
 
 scratch=$(mktemp -d "${RUNNER_TEMP:-/tmp}/mm2doctor.XXXXXX")
 report=$scratch/report.md
