@@ -222,6 +222,9 @@ func (o *checkOptions) read(resources []*kube.Resource) ([]loader.File, error) {
 		}
 	}
 	if len(files) == 0 {
+		if !o.Quiet {
+			fmt.Fprintln(o.streams.Err, "nothing was checked: no file has a MirrorMaker 2 configuration")
+		}
 		return nil, nil
 	}
 	if !slices.ContainsFunc(files, func(f loader.File) bool { return !loader.IsConnectWorkerConfig(f.Bytes) }) {

@@ -60,7 +60,8 @@ func TestCheckWithUnrelatedFiles(t *testing.T) {
 		c := New(&term.Streams{Out: &out, Err: &errs, Env: func(string) string { return "" }})
 		c.SetArgs(args)
 		c.SilenceErrors, c.SilenceUsage = true, true
-		return out.String(), errs.String(), c.Execute()
+		err := c.Execute()
+		return out.String(), errs.String(), err
 	}
 	var exitErr *exit.Error
 	if _, _, err := run("mirror.yaml", ".mm2doctor.yaml", "mm2.properties"); !errors.As(err, &exitErr) || exitErr.Code != exit.Finding {
@@ -69,8 +70,8 @@ func TestCheckWithUnrelatedFiles(t *testing.T) {
 	if _, _, err := run("mirror.yaml"); problem.KindOf(err) != problem.Usage {
 		t.Errorf("alone: %v", err)
 	}
-	if _, _, err := run("--skip-others", "mirror.yaml", "broken.yaml"); err != nil {
-		t.Errorf("--skip-others: %v", err)
+	if _, errs, err := run("--skip-others", "mirror.yaml", "broken.yaml"); err != nil || !strings.Contains(errs, "nothing was checked") {
+		t.Errorf("--skip-others: %v, %s", err, errs)
 	}
 }
 
