@@ -75,7 +75,7 @@ func writeUpgradeText(w io.Writer, u lint.UpgradeReport) error {
 	for _, list := range []struct {
 		title string
 		bugs  []lint.KnownBug
-	}{{"Known bugs fixed", u.FixedBugs}, {"Known bugs introduced", u.NewBugs}} {
+	}{{"Known bugs fixed", u.FixedBugs}, {"Known bugs and changes", u.NewBugs}} {
 		l.line("\n%s: %s", list.title, countOrNone(len(list.bugs)))
 		for _, b := range list.bugs {
 			l.line("  %s  %s", b.ID, b.Title)
