@@ -55,7 +55,8 @@ var otherToolFlags = map[string]flagHint{
 
 // suggestCommand returns a usage error with the most likely command if args do not start with a valid one.
 func suggestCommand(root *cobra.Command, args []string) error {
-	if len(args) == 0 || strings.HasPrefix(args[0], "__") {
+	asksForVersion := slices.Equal(args, []string{"-v"}) // with more arguments, it is meant as diagnose's --verbose
+	if len(args) == 0 || asksForVersion || strings.HasPrefix(args[0], "__") {
 		return nil
 	}
 	if c, _, _ := root.Find(args); c != nil && c != root {
