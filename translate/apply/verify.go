@@ -235,7 +235,11 @@ func (e *engine) verifyPartition(j *groupJob, p *partitionJob, g LiveGroup, t Li
 	p.found = now
 	// After a rewind, a consumer comes past the earlier offset again. Its leader epoch may tell the two commits apart.
 	if b := p.plan.CurrentCommit; b != nil && b.Offset == now.Offset && now.LeaderEpoch <= b.LeaderEpoch {
-		return say(VerdictChangedByOtherClient, codes.VerifyMismatch, "this is the offset from before the plan: the plan was never applied, or was rolled back")
+		why := "this is the offset from before the plan: the plan was never applied, or was rolled back"
+		if mayBeRestored := j.plan.Persistence.Status != plan.StatusHolds && e.explainOverwrite(j, p) != ""; mayBeRestored {
+			why += ". Or MirrorMaker 2 has restored it; then stop its group offset sync first"
+		}
+		return say(VerdictChangedByOtherClient, codes.VerifyMismatch, "%s", why)
 	}
 	if why := e.explainOverwrite(j, p); why != "" {
 		return say(VerdictOverwrittenByMM2, codes.WillBeOverwritten, "%s", why)
