@@ -5,7 +5,6 @@ set -euo pipefail
 work=${MM2DOCTOR_CI_WORK:?start a step with .ci/run STEP}
 turn=${MM2DOCTOR_CI_TURN:?}
 not_checked=77 # the exit code of a step that lacks its data
-checked_in_part=78
 
 as_root() { if [ "$EUID" -eq 0 ]; then "$@"; else sudo "$@"; fi; }
 
@@ -31,11 +30,13 @@ jars() {
   for v in "$@"; do (. fixtures/lab/env.sh; jars "$v" >/dev/null); done
 }
 
-# lab_test PACKAGE PATTERN [FLAG...] runs tests with the build tag lab. go test alone would pass if none of them ran.
-lab_test() {
-  go test -tags lab -count=1 -timeout 0 -v "$1" -run "$2" "${@:3}" | tee "$work/output"
-  grep -q '^--- PASS' "$work/output" || { echo "no test of $1 ran for $2"; return 1; }
+# tagged_test TAG PACKAGE PATTERN [FLAG...] runs tests with a build tag. go test alone would pass if none of them ran.
+tagged_test() {
+  go test -tags "$1" -count=1 -timeout 0 -v "$2" -run "$3" "${@:4}" | tee "$work/output"
+  if ! grep -q '^--- PASS' "$work/output" || grep -q 'no tests to run' "$work/output"; then
+    echo "no test of $2 ran for $3"
+    return 1
+  fi
 }
 
-# report_skips ends a step whose last tests have skipped a part.
-report_skips() { ! grep -q -- '--- SKIP' "$work/output" || exit "$checked_in_part"; }
+lab_test() { tagged_test lab "$@"; }

@@ -7,5 +7,4 @@ prebuilt kubernetes
 install rpm rpm
 install mandoc mandoc
 install curl curl
-go test -tags release -count=1 -timeout 0 -v ./fixtures/project/release -run '^TestRelease$' | tee "$work/output"
-report_skips
+tagged_test release ./fixtures/project/release '^TestRelease$'

@@ -7,4 +7,4 @@ other=${others[turn % ${#others[@]}]}
 jars 4.1.1 3.9.1 4.3.1 "$other"
 export MM2DOCTOR_LAB_AT_ONCE=3
 MM2DOCTOR_LAB_MM2=3.9.1,4.3.1 lab_test ./fixtures/lab '^TestLab$' -parts 30 -part "$turn"
-MM2DOCTOR_LAB_MM2=$other lab_test ./fixtures/lab '^TestLab$/.*/^(healthy-plain|206-restart|314|403|405)$'
+MM2DOCTOR_LAB_MM2=$other lab_test ./fixtures/lab '^TestLab$/.*/^(healthy-plain|206-restart|314|403|405|406-connect)$'

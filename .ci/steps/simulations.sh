@@ -2,5 +2,7 @@
 # The randomized tests that "proofs" does not run, at their full size.
 . .ci/common.sh
 
+install jq jq # tests of printed commands skip without these
+install curl curl
 mapfile -t packages < <(go list ./... | grep -vE '/(internal/offset|translate)(/|$)|/(exhaustive|lives)$')
 MM2DOCTOR_TEST_LONG=1 go test -count=1 -timeout 0 "${packages[@]}"
