@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"os/exec"
 	"slices"
 	"strconv"
@@ -15,15 +14,7 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 
 	"github.com/mm2doctor/mm2doctor/cmd/internal/exit"
-	"github.com/mm2doctor/mm2doctor/fixtures/support/pace"
-	"github.com/mm2doctor/mm2doctor/internal/term"
 )
-
-// TestMain lets scripts run the test binary as mm2doctor, in a separate process.
-func TestMain(m *testing.M) {
-	pace.Configure()
-	testscript.Main(m, map[string]func(){"mm2doctor": func() { os.Exit(Main(os.Args[1:], term.StandardStreams())) }})
-}
 
 // TestScripts runs testdata/*.txtar. It adds these commands to those of testscript:
 //
