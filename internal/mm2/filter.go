@@ -3,6 +3,7 @@ package mm2
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"sync"
 
@@ -64,6 +65,24 @@ type patternList struct {
 	patterns []string
 	joined   *javaregex.Regexp // nil for an empty list
 	single   *patternFinder
+}
+
+// defaultExcludes holds the lists that most filters share, so that each is compiled only once.
+var defaultExcludes = map[string]func() (patternList, error){
+	DefaultGroupsExclude:    compileOnFirstUse(DefaultGroupsExclude),
+	defaultTopicsExclude:    compileOnFirstUse(defaultTopicsExclude),
+	defaultTopicsExcludeOld: compileOnFirstUse(defaultTopicsExcludeOld),
+}
+
+func compileOnFirstUse(exclude string) func() (patternList, error) {
+	return sync.OnceValues(func() (patternList, error) { return compileList(exclude, true) })
+}
+
+func compileExcludeList(s string) (patternList, error) {
+	if shared, ok := defaultExcludes[s]; ok {
+		return shared()
+	}
+	return compileList(s, true)
 }
 
 func compileList(s string, exclude bool) (patternList, error) {
@@ -202,7 +221,7 @@ func NewFilter(include, exclude string, excludeIsDefault bool) (*Filter, error) 
 	if f.include, err = compileList(include, false); err != nil {
 		return nil, err
 	}
-	if f.exclude, err = compileList(exclude, true); err != nil {
+	if f.exclude, err = compileExcludeList(exclude); err != nil {
 		return nil, err
 	}
 	return f, nil
@@ -210,7 +229,7 @@ func NewFilter(include, exclude string, excludeIsDefault bool) (*Filter, error) 
 
 func (f *Filter) IncludePatterns() []string { return f.include.patterns }
 
-func (f *Filter) ExcludePatterns() []string { return f.exclude.patterns }
+func (f *Filter) ExcludePatterns() []string { return slices.Clone(f.exclude.patterns) }
 
 func (f *Filter) Decide(name string) FilterDecision {
 	out, outKnown, by := f.exclude.match(name)
