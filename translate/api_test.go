@@ -10,6 +10,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/mm2doctor/mm2doctor/fixtures/support/pace"
 )
 
 // TestPublicAPIExposesNoOtherPackageOfTheModule checks signatures, fields, aliases, constants and variables.
@@ -60,8 +62,8 @@ func leaks(t *testing.T, name string, source any) (found string) {
 
 // TestLibraryDocExample builds the program in docs/library.md outside the module directory, where internal packages cannot be imported.
 func TestLibraryDocExample(t *testing.T) {
-	if testing.Short() {
-		t.Skip("it runs the compiler")
+	if !pace.IsLongRun() {
+		t.Skip("it links a program; set MM2DOCTOR_TEST_LONG=1")
 	}
 	page, err := os.ReadFile("../docs/library.md")
 	if err != nil {

@@ -9,7 +9,6 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/fixtures/support/flows"
-	"github.com/mm2doctor/mm2doctor/fixtures/support/pace"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -50,7 +49,7 @@ var placeholder = regexp.MustCompile(`\b(?:NAME|FILE|CONNECT|BOOTSTRAP|PRINCIPAL
 // In every deployment mode, each fix of each fixture refers only to things that exist in that mode, and each step has a command or settings
 // with their location.
 func TestRepairsFitTheMode(t *testing.T) {
-	for _, x := range pace.Sample(flows.FixturesOf(t, "bundle"), 5) {
+	for _, x := range flows.SampleFixturesOf(t, "bundle", 5) {
 		for _, m := range flows.Modes {
 			s := m.Of(x.Snap)
 			r, _ := Run(s, Options{})

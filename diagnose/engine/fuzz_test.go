@@ -11,7 +11,6 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/mm2doctor/mm2doctor/fixtures/support/flows"
-	"github.com/mm2doctor/mm2doctor/fixtures/support/pace"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -29,7 +28,7 @@ func bundleBytes(t testing.TB, s *snapshot.Snapshot) []byte {
 
 // FuzzRun checks that diagnosing any input that parses as a snapshot does not panic.
 func FuzzRun(f *testing.F) {
-	for _, x := range pace.Sample(flows.FixturesOf(f, "bundle"), 10) {
+	for _, x := range flows.SampleFixturesOf(f, "bundle", 10) {
 		f.Add(bundleBytes(f, x.Snap))
 	}
 	f.Add([]byte(`{"schemaVersion":1,"taken":0,"clusters":[],"flows":[{"source":"a","target":"a"}]}`))
@@ -45,7 +44,7 @@ func FuzzRun(f *testing.F) {
 // A snapshot with impossible values or missing parts is either rejected or diagnosed.
 func TestMutatedSnapshotsDoNotPanic(t *testing.T) {
 	var docs []any
-	for _, x := range flows.FixturesOf(t, "bundle") {
+	for _, x := range flows.SampleFixturesOf(t, "bundle", 4) {
 		var v any
 		if err := json.Unmarshal(bundleBytes(t, x.Snap), &v); err != nil {
 			t.Fatal(err)

@@ -10,7 +10,6 @@ import (
 	"unsafe"
 
 	"github.com/mm2doctor/mm2doctor/fixtures/support/flows"
-	"github.com/mm2doctor/mm2doctor/fixtures/support/pace"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -73,7 +72,7 @@ func (f factRef) makeUnknown() (undo func()) {
 // TestKnockOut makes each fact unknown in turn. That must never cause a new error, and never make a faulty flow healthy.
 func TestKnockOut(t *testing.T) {
 	// Flows that have just started are included: they must not be reported as broken when their start time is unknown.
-	all := pace.Sample(flows.AllFixtures(t), 40)
+	all := flows.SampleFixtures(t, 40)
 	for _, f := range append(all, flows.Fixture{Name: "young", Snap: flows.JustStarted(t, 20_000)}, flows.Fixture{Name: "younger", Snap: withoutCheckpoints(flows.JustStarted(t, 20_000))}) {
 		t.Run(f.Name, func(t *testing.T) {
 			base, _ := Run(f.Snap, Options{})

@@ -148,7 +148,7 @@ func namesOfFacts(k finding.FactKindSet) []string {
 
 // The report depends only on the snapshot, and is the same after the snapshot is written and read back.
 func TestReportIsDeterministic(t *testing.T) {
-	for _, f := range pace.Sample(flows.AllFixtures(t), 10) {
+	for _, f := range flows.SampleFixtures(t, 10) {
 		first := reportBytes(t, f.Snap)
 		if second := reportBytes(t, f.Snap); !bytes.Equal(first, second) {
 			t.Errorf("%s: two runs differ", f.Name)

@@ -51,7 +51,7 @@ func TestNothingIsPendingAfterSixHours(t *testing.T) {
 			pending++
 		}
 	}
-	for _, f := range pace.Sample(flows.AllFixtures(t), 3) {
+	for _, f := range flows.SampleFixtures(t, 3) {
 		check(f.Name, f.Snap)
 	}
 	for seed := range pace.Size[uint64](20, 100) {

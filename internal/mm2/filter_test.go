@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"github.com/mm2doctor/mm2doctor/fixtures/support/pace"
 )
 
 func TestFilterDecide(t *testing.T) {
@@ -86,7 +88,7 @@ func TestDefaultTopicsExclude(t *testing.T) {
 
 // TestFilterWithThousandsOfNames: such lists occur in practice; each decision must report the matching pattern.
 func TestFilterWithThousandsOfNames(t *testing.T) {
-	const n = 20_000
+	n := pace.Size(2000, 20_000)
 	for _, form := range []string{"orders-%d.events", `orders-%d\.events`} {
 		var names []string
 		for i := range n {

@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 
 	"github.com/mm2doctor/mm2doctor/fixtures/simulation/network/fault"
+	"github.com/mm2doctor/mm2doctor/fixtures/support/pace"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 )
 
@@ -25,7 +26,7 @@ func TestCorruptResponsesGiveErrorOrCorrectValue(t *testing.T) {
 		}
 		t.Run(kind.Name, func(t *testing.T) {
 			t.Parallel()
-			for at := 1; at < 10; at += 1 + at/3 {
+			for at := 1; at < 10; at += pace.Size(3, 1+at/3) {
 				p, err := fault.Start(broker, kind, at, int64(at))
 				if err != nil {
 					t.Fatal(err)

@@ -4,6 +4,8 @@ import (
 	"errors"
 	"fmt"
 	"testing"
+
+	"github.com/mm2doctor/mm2doctor/fixtures/support/pace"
 )
 
 // crashes runs f and reports whether it panicked with a crash.
@@ -49,7 +51,7 @@ func TestKilledAtEveryStep(t *testing.T) {
 		t.Fatalf("only %d steps", total)
 	}
 	wrote, nothing := 0, 0
-	for k := 1; k <= total; k++ {
+	for k := 1; k <= total; k += pace.Size(3, 1) {
 		for _, b := range crashModes {
 			for _, resume := range []bool{true, false} {
 				name := fmt.Sprintf("step %d, %s, resume %v", k, b.name, resume)

@@ -247,7 +247,7 @@ func TestCorrectReplicaNeverDiffers(t *testing.T) {
 func TestSample(t *testing.T) {
 	n := numbers
 	thinned := slices.DeleteFunc(n(0, 20000), func(r search.Record) bool { return r.Key%50 == 0 })
-	for name, c := range map[string]struct {
+	cases := map[string]struct {
 		target *fakeLog
 		want   Verdict
 	}{
@@ -262,7 +262,8 @@ func TestSample(t *testing.T) {
 		"foreign before":          {logOf(n(-5000, 20000)), VerdictDifferent},
 		"behind":                  {logOf(n(0, 15000)), VerdictLagging},
 		"fails":                   {logOf(n(0, 20000)).failing(9000), VerdictUnknown},
-	} {
+	}
+	for name, c := range pace.SampleMap(cases, 4) {
 		got := runCompare(t, logs{logOf(n(0, 20000))}, logs{c.target}, Options{SampleBlocks: 10, Seed: 1, window: defaultWindow})
 		if got.Verdict != c.want || (got.Sample.MaxFaultyFraction > 0) != (c.want == VerdictSampleMatches) || got.Partitions[0].Source.Records > 12*blockOffsets {
 			t.Errorf("%s: %s %+v %q, want %s", name, formatCounts(got), got.Sample, got.InconclusiveReasons, c.want)
@@ -286,7 +287,7 @@ func TestSampleOfTransactions(t *testing.T) {
 	all := n(0, 60000)
 	longAbort := slices.Concat(n(0, 20000), flagged(search.Aborted, n(-9000, 0)), n(20000, 60000))
 	thinned := slices.DeleteFunc(n(0, 60000), func(r search.Record) bool { return r.Key%50 == 0 })
-	for name, c := range map[string]struct {
+	cases := map[string]struct {
 		source, target records
 		want           Verdict
 	}{
@@ -299,7 +300,8 @@ func TestSampleOfTransactions(t *testing.T) {
 		"every fiftieth lost": {inTransactions(all, 10), thinned, VerdictDifferent},
 		// These records cannot be located on the target, which does not prove that they are missing.
 		"broker's time, long abort": {inTransactions(longAbort, 1000), each(appended(all), func(r *search.Record) { r.Time += 1e6 }), VerdictUnknown},
-	} {
+	}
+	for name, c := range pace.SampleMap(cases, 4) {
 		for seed := range pace.Size[uint64](1, 4) {
 			got := runCompare(t, logs{logOf(c.source)}, logs{logOf(c.target)}, Options{SampleBlocks: 20, Seed: seed, window: defaultWindow, rowsInMemory: defaultRowsInMemory})
 			if got.Verdict != c.want || (got.Counts[NotYetReplicated] > 0) != (c.want == VerdictLagging) {

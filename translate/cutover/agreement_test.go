@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/engine"
 	"github.com/mm2doctor/mm2doctor/diagnose/render"
 	"github.com/mm2doctor/mm2doctor/fixtures/support/flows"
+	"github.com/mm2doctor/mm2doctor/fixtures/support/pace"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
@@ -52,14 +53,14 @@ func TestNoCommandIsSilentAboutALoss(t *testing.T) {
 			t.Errorf("%s: cutover check has no obstacle for %s of %s: %s", name, lost.Outcome, lost.Group, lost.Resume.Why)
 		}
 	}
-	for _, f := range flows.AllFixtures(t) {
+	for _, f := range flows.SampleFixtures(t, 4) {
 		check(f.Name, f.Snap)
 	}
-	for seed := range uint64(100) {
+	for seed := range pace.Size[uint64](25, 100) {
 		w := flows.NewWorld(seed)
 		check(w.FaultNames(), w.Collect(func() {}))
 	}
-	if losses < 30 {
+	if losses < pace.Size(7, 30) {
 		t.Errorf("only %d snapshots had a loss", losses)
 	}
 	losses = 0

@@ -159,7 +159,7 @@ func (w *testPair) kind(u, budget int64) string {
 func TestShareOfProvedResults(t *testing.T) {
 	proved := []Verdict{Exact, NotReplicated, DeletedOnTarget}
 	safe := append(slices.Clone(proved), ExactMayRepeat)
-	for _, c := range []struct {
+	cases := []struct {
 		name  string
 		life  pairOptions
 		kind  string
@@ -174,7 +174,8 @@ func TestShareOfProvedResults(t *testing.T) {
 		{"few syncs", pairOptions{keep: []int{8, 10, 12}}, "unique, once true, all syncs false", 90, safe},
 		{"few syncs, mirrored again", pairOptions{crash: true, keep: []int{8, 10, 12}}, "unique, once false, all syncs false", 70, safe},
 		{"no syncs", pairOptions{keep: []int{0}}, "unique, once true, all syncs false", 90, safe},
-	} {
+	}
+	for _, c := range pace.Sample(cases, 4) {
 		t.Run(c.name, func(t *testing.T) {
 			got := tally{}
 			for seed := range uint64(500) {

@@ -307,7 +307,7 @@ func judgeCopier(t *testing.T, seed int, verdicts map[Verdict]int) (faults map[s
 
 func TestResultWithoutSyncsDependsOnReadBudget(t *testing.T) {
 	const n, u, repeat = 300_000, 290_000, 5000
-	for _, c := range []struct {
+	cases := []struct {
 		name              string
 		keeps             RecordFields
 		datedAhead, quick bool
@@ -320,7 +320,8 @@ func TestResultWithoutSyncsDependsOnReadBudget(t *testing.T) {
 		{"without timestamps", FieldKey | FieldValue, false, false, n / 2, "exact, a later repeat is not excluded: assumed unique-records", 70_000},
 		{"without timestamps, all of it", FieldKey | FieldValue, false, false, 3 * n, "exact: assumed unique-records", 700_000},
 		{"behind a record that is dated ahead", defaultFields, true, false, n / 2, "exact: proved ", 70_000},
-	} {
+	}
+	for _, c := range pace.Sample(cases, 5) {
 		src, dst := &truthLog{}, &truthLog{}
 		src.rs, dst.rs = slices.Grow(src.rs, n), slices.Grow(dst.rs, n+repeat)
 		for i := range n {

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/mm2doctor/mm2doctor/fixtures/support/pace"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 )
@@ -14,9 +15,9 @@ func TestCommitBeyondAnUnfinishedSecondPass(t *testing.T) {
 	const length, commit = 200_000, 150_000
 	records := uniqueRecords(0, length)
 	from := logFrom(0, records...)
-	for _, again := range []int64{40, 1000, 40_000} {
+	for _, again := range pace.Sample([]int64{40, 1000, 40_000}, 3) {
 		to := logFrom(0, slices.Concat(records, records[:again])...)
-		for _, syncEvery := range []int64{101, 20_000} {
+		for _, syncEvery := range pace.Sample([]int64{101, 20_000}, 2) {
 			for _, readsLittle := range []bool{false, true} {
 				t.Run(fmt.Sprint(again, "/", syncEvery, "/", readsLittle), func(t *testing.T) {
 					var syncs []syncstore.Sync

@@ -6,6 +6,7 @@ import (
 	"io"
 	"testing"
 
+	"github.com/mm2doctor/mm2doctor/fixtures/support/pace"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/translate/search/align"
 )
@@ -37,7 +38,7 @@ func TestOlderRecordsReplicatedLater(t *testing.T) {
 	} {
 		src, dst := copyInOrder(2000, order...)
 		for _, keeps := range []RecordFields{defaultFields, FieldKey | FieldValue} {
-			for u := int64(0); u <= src.end; u += 50 {
+			for u := int64(0); u <= src.end; u += pace.Size[int64](450, 50) {
 				a, err := scenario{long: true}.finder(src, dst, ReplicationTraits{PreservedFields: keeps}).Translate(u)
 				if skipped, again := dst.consume(a.Offset, []int64{u}, []*truthLog{src}); err != nil || skipped > 0 || a.Verdict == Exact && again > 0 {
 					t.Errorf("%v by %v at %d: %d, %v skips %d and reads %d again; %v", order, keeps, u, a.Offset, a.Verdict, skipped, again, err)
