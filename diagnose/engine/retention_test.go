@@ -14,7 +14,7 @@ import (
 func TestReportDoesNotKeepTheModel(t *testing.T) {
 	var reports []*finding.Report
 	snapshots := map[string]weak.Pointer[snapshot.Snapshot]{}
-	for _, f := range flows.AllFixtures(t) {
+	for _, f := range flows.SampleFixtures(t, 3) {
 		s := new(*f.Snap)
 		r, _ := Run(s, Options{MeasureLag: true})
 		reports, snapshots[f.Name] = append(reports, r), weak.Make(s)

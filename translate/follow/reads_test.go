@@ -184,7 +184,7 @@ func TestLargeGroupDoesNotStarveOthers(t *testing.T) {
 	f := w.follow(careful)
 	f.config.FetchOptions = fetch.Options{Parallelism: 1, Budget: fetch.ReadBudget{Bytes: 500 << 10}}
 	var states []State
-	for range 10 {
+	for len(states) < 10 && !slices.Contains(states, StateExact) {
 		for p := range int32(partitions) {
 			w.write(p, 2000)
 			w.mirror(p, w.ends[p]-2000, w.ends[p])

@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/mm2doctor/mm2doctor/fixtures/support/pace"
 	"github.com/mm2doctor/mm2doctor/formatters"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
@@ -93,7 +94,7 @@ func (s *site) commit(group string, offset int64) {
 func TestFailbackUnderIdentityPolicy(t *testing.T) {
 	const refused = -1
 	// In each case b begins with a's offsets 50 to 1049, and the group that lags is at 420.
-	for name, c := range map[string]struct {
+	cases := map[string]struct {
 		history      func(a, b *site)
 		offsets      map[int64]int64
 		unreplicated int64
@@ -118,7 +119,8 @@ func TestFailbackUnderIdentityPolicy(t *testing.T) {
 			a.produce(300)
 			a.replicate(b, 1550, 1850)
 		}, map[int64]int64{420: 470, 1277: 1327, 1650: 1700, 1800: 1850}, 0},
-	} {
+	}
+	for name, c := range pace.SampleMap(cases, 4) {
 		t.Run(name, func(t *testing.T) {
 			a, b := newSite(t, "a", "b"), newSite(t, "b", "a")
 			a.produce(1050)

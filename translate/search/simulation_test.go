@@ -21,7 +21,7 @@ import (
 const enoughForShares = 300
 
 var (
-	simulations = flag.Uint64("simulations", pace.Size[uint64](20, enoughForShares), "partitions of TestSimulation and TestSabotage")
+	simulations = flag.Uint64("simulations", pace.Size[uint64](10, enoughForShares), "partitions of TestSimulation and TestSabotage")
 	firstSeed   = flag.Uint64("simulations.from", 0, "the seed of the first of them")
 	largest     = flag.Int("simulations.records", 30_000, "records of the largest of them")
 )

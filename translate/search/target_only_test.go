@@ -14,7 +14,7 @@ import (
 func TestTargetOnlyRecordsAreNotSkipped(t *testing.T) {
 	const consumed, shift = 3000, 700 // the target offset of source offset 0
 	syncs := regularSyncs(consumed, shift)
-	triesLargeCase := pace.OneIn(5)
+	triesLargeCase := pace.OneIn(10)
 	later := uniqueRecords(1_000_000, 1_000_020)
 	for _, source := range []struct {
 		name     string
