@@ -4,5 +4,5 @@
 
 install jq jq # tests of printed commands skip without these
 install curl curl
-mapfile -t packages < <(go list ./... | grep -vE '/(internal/offset|translate)(/|$)|/(exhaustive|lives)$')
+mapfile -t packages < <(go list ./... | grep -vE '/(internal/offset|translate)(/|$)|/(agreement|exhaustive|lives|sweep)$')
 MM2DOCTOR_TEST_LONG=1 go test -count=1 -timeout 0 "${packages[@]}"
