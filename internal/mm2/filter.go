@@ -3,7 +3,6 @@ package mm2
 import (
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"sync"
 
@@ -229,7 +228,8 @@ func NewFilter(include, exclude string, excludeIsDefault bool) (*Filter, error) 
 
 func (f *Filter) IncludePatterns() []string { return f.include.patterns }
 
-func (f *Filter) ExcludePatterns() []string { return slices.Clone(f.exclude.patterns) }
+// ExcludePatterns returns a list that other filters may share. Do not modify it.
+func (f *Filter) ExcludePatterns() []string { return f.exclude.patterns }
 
 func (f *Filter) Decide(name string) FilterDecision {
 	out, outKnown, by := f.exclude.match(name)
