@@ -90,6 +90,17 @@ func TestLoopHalfWayWithholdsTheFix(t *testing.T) {
 	}
 }
 
+func TestLoopWithAnUnselectedFlowWithholdsTheFix(t *testing.T) {
+	f := estate(mm2.ModeConnect, func(s *snapshot.Snapshot, f *snapshot.Flow) {
+		f.RunningConfig = configs("topics=orders")
+		back := *f
+		back.Source, back.Target, back.RunningConfig = "b", "a", configs("topics=payments")
+		s.UnselectedFlows = []snapshot.Flow{back}
+	})
+	wantFix(t, try(f, SetSourceConnectorConfigStep(f, "topics", "orders, payments")),
+		"Changing only this flow's settings would cause MM2D-407: a->b and b->a would replicate payments in a loop.")
+}
+
 func TestTopicSettingOutlastsTheConfigSync(t *testing.T) {
 	retain := func(f *flow.Flow, value string) finding.Fix {
 		values := finding.NamedValues{{Name: "retention.ms", Value: value}}

@@ -99,6 +99,26 @@ func (f *Flow) ReverseFlow() *Flow {
 	return nil
 }
 
+var unselectedReverseCache Cache[*Flow]
+
+// ConfiguredReverseFlow is like ReverseFlow, but also finds a flow that --flow leaves out. Of such a flow, only the
+// settings may be known.
+func (f *Flow) ConfiguredReverseFlow() *Flow {
+	if reverse := f.ReverseFlow(); reverse != nil {
+		return reverse
+	}
+	return unselectedReverseCache.PerFlow(f, findUnselectedReverse)
+}
+
+func findUnselectedReverse(f *Flow) *Flow {
+	for _, other := range f.Model.Snap.UnselectedFlows {
+		if other.Source == f.Target && other.Target == f.Source {
+			return f.Model.newFlow(&other, f.Dst, f.Src)
+		}
+	}
+	return nil
+}
+
 func (f *Flow) OffsetSyncsCluster() *Cluster {
 	if f.SyncsCluster == f.Target {
 		return f.Dst

@@ -120,6 +120,16 @@ func (s *Session) BootstrapOf(alias string) (addresses []string, commandConfig s
 	return nil, ""
 }
 
+// unselectedFlows returns the enabled flows of an mm2.properties or Strimzi resource that --flow does not select.
+func (o *Config) unselectedFlows(inputs *input.LoadedFiles, selected []*conf.Flow) (flows []snapshot.Flow) {
+	for _, f := range inputs.Deployment.EnabledFlows() {
+		if !slices.Contains(selected, f) {
+			flows = append(flows, o.flowFromConfig(inputs, f))
+		}
+	}
+	return flows
+}
+
 // unselectedConnectFlows returns the flows of the connectors that --flow does not select.
 func unselectedConnectFlows(inputs *input.LoadedFiles, ms []collect.MirrorConnector, w collect.ConnectWorker) []snapshot.Flow {
 	if len(inputs.Flows) == 0 {

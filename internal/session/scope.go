@@ -43,6 +43,7 @@ func (o *Config) applyScopeFlags(inputs *input.LoadedFiles) (*snapshot.Snapshot,
 			}
 		}
 		s.Flows = slices.DeleteFunc(slices.Clone(s.Flows), func(f snapshot.Flow) bool { return !slices.Contains(inputs.Flows, f.Name()) })
+		s.UnselectedFlows = snapshot.OppositeFlows(s.Flows, slices.Concat(inputs.Snapshot.Flows, s.UnselectedFlows))
 	}
 	return &s, nil
 }

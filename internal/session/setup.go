@@ -43,11 +43,7 @@ func (o *Config) fromDeployment(ctx context.Context, s *Session, inputs *input.L
 			}
 		}
 	}
-	for _, f := range inputs.Deployment.EnabledFlows() {
-		if !slices.Contains(flows, f) {
-			s.Request.UnselectedFlows = append(s.Request.UnselectedFlows, o.flowFromConfig(inputs, f))
-		}
-	}
+	s.Request.UnselectedFlows = append(s.Request.UnselectedFlows, o.unselectedFlows(inputs, flows)...)
 	o.addOppositeResources(s, inputs, flows)
 	var aliases []string
 	first := len(s.Request.Flows)

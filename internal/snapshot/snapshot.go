@@ -33,6 +33,9 @@ type Snapshot struct {
 	Anonymous       bool                 `json:"anonymous,omitempty"`  // names have been replaced by hashes
 	Timings         []CollectionStepTime `json:"timings,omitempty"`
 	PastedInputs    *PastedInputs        `json:"texts,omitempty"`
+	// UnselectedFlows are the flows opposite to Flows that --flow leaves out. Only their settings need to be known: they
+	// show whether a fix would start a loop.
+	UnselectedFlows []Flow `json:"unselected,omitempty"`
 	// Inputs is nil in an anonymized snapshot, and in one that an earlier release captured.
 	Inputs *RunInputs `json:"inputs,omitempty"`
 	// LintFindings holds the lint findings for the given or running configuration. It is unknown if no configuration was read.

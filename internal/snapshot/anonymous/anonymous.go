@@ -46,9 +46,7 @@ func Anonymize(s *snapshot.Snapshot, public string) (*snapshot.Snapshot, map[str
 		return nil, nil, err
 	}
 	out.Anonymous, out.RerunCommand, out.CaptureCommand = true, "", ""
-	for i := range out.Flows {
-		out.Flows[i].ConnectorARNs = nil // an ARN holds the number of the AWS account
-	}
+	removeARNs(&out)
 	for i := range s.Clusters {
 		out.Clusters[i].GroupPartitions = map[string]int32{}
 		for group, part := range groupPartitions(s, &s.Clusters[i]) {
@@ -56,6 +54,17 @@ func Anonymize(s *snapshot.Snapshot, public string) (*snapshot.Snapshot, map[str
 		}
 	}
 	return &out, h.originals, nil
+}
+
+// removeARNs removes the connectors' ARNs, which hold the number of the AWS account.
+func removeARNs(s *snapshot.Snapshot) {
+	for ; s != nil; s = s.Previous {
+		for _, flows := range [][]snapshot.Flow{s.Flows, s.UnselectedFlows} {
+			for i := range flows {
+				flows[i].ConnectorARNs = nil
+			}
+		}
+	}
 }
 
 // withoutInputs returns a copy of s that lacks the arguments of the run. With hashed names they would reach nothing.

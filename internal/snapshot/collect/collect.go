@@ -106,6 +106,7 @@ func TakeSnapshot(ctx context.Context, r Request) *snapshot.Snapshot {
 		MM2VersionFrom:  r.MM2VersionFrom,
 		Scope:           r.Scope,
 		UnresolvedFlows: r.UnresolvedFlows,
+		UnselectedFlows: snapshot.OppositeFlows(r.Flows, r.UnselectedFlows),
 	}
 	r.Cache.beginSnapshot(time.UnixMilli(s.StartedAt))
 	for _, rc := range r.Clusters {
