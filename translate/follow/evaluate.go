@@ -140,6 +140,8 @@ func (g *group) blockingStatus(planned *plan.Group, now time.Time) GroupStatus {
 		return inUseStatus(codes.CommitsWithoutMembers,
 			"it has no members on the target, but a consumer is committing to it there, "+
 				"as consumers that use assign() do")
+	case g.hasFailedOver && len(g.target) == 0:
+		return deletedAfterMoveStatus(StateFailedOver)
 	case g.hasFailedOver && slices.ContainsFunc(planned.Rows, differsOnTarget):
 		return GroupStatus{
 			State: StateFailedOver,

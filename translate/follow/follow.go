@@ -88,6 +88,8 @@ type Follower struct {
 	pair     *flow.Flow // the flow as this round has read it; nil unless isTwoWay
 	// namedOnTarget has the values of --group that the opposite flow's follower looks after.
 	namedOnTarget []string
+	// checkpointedOnTarget has the groups in the opposite flow's checkpoints at startup, each until it is first read.
+	checkpointedOnTarget map[string]bool
 
 	isGroupNamed, isTopicNamed func(string) bool
 
@@ -115,6 +117,7 @@ func New(c Config) (*Follower, error) {
 	if isFollowedBothWays {
 		f.namedOnTarget = patternsWithGroupOn(view.Dst, c.Selection.Groups)
 	}
+	f.checkpointedOnTarget = groupsCheckpointedBy(view.ReverseFlow())
 	f.ledgers = fetch.LedgersOf(c.SavedState)
 	f.backlog.unread, f.backlog.inTurn = map[kafka.TopicPartition]unreadPartition{}, map[kafka.TopicPartition]int64{}
 	f.config.InitialSnapshot, f.config.SavedState = nil, nil

@@ -47,12 +47,17 @@ type group struct {
 	// nor advances the group: it may have unread target-only records, or the operator may have rewound it on purpose.
 	hasFailedOver bool
 
+	role role
+
 	// These are used only in a two-way flow.
-	role      role
 	onSource  sourceActivity
 	logStarts map[kafka.TopicPartition]int64 // of the target partitions for which the group has no commit on the source
 	// mayFailBack is set if a failback in the history would be newer than follow's last look at the group.
 	mayFailBack bool
+	// mayLiveOnTarget outlasts the group on the target. It forbids writes there, and never allows one in the other direction.
+	mayLiveOnTarget bool
+	// hasOwnersCommit is set if a source offset has changed while the target had none that it could be a translation of.
+	hasOwnersCommit bool
 
 	isDue              bool
 	retryAt, recheckAt time.Time
@@ -199,7 +204,6 @@ func (g *group) observe(source, target []wire.CommittedOffset, there wire.GroupD
 		g.target, g.changedAt, g.isDue = target, now, true
 	}
 	g.usedOnTarget = g.usedOnTarget || hadMembers
-	g.hasFailedOver = g.hasFailedOver && len(target) > 0
 	g.isDue = g.isDue || there.State.Active() != g.targetInfo.State.Active() || g.targetInfo.Exists && there.Type != g.targetInfo.Type
 	g.targetInfo, g.lastSeen, g.vanishedAt, g.isRead = there, now, time.Time{}, true
 }

@@ -35,7 +35,9 @@ const (
 	runsOnBoth
 	awayFromHome // it runs on the source, although a declaration or the history places it on the target
 	homeUnknown
-	homeInDoubt // within this pair, its consumers have run only away from its declared home
+	homeInDoubt          // within this pair, its consumers have run only away from its declared home
+	maybeDeletedOnTarget // its offsets on the source may be left over from a life on the target
+	deletedAfterMove     // in a one-way flow, the history places it on the target, where it has no offsets
 )
 
 func (r role) isWritten() bool { return r == followed || r == followedOneWay }
@@ -75,6 +77,7 @@ func (g *group) whereRuns(now time.Time) (onSource, onTarget bool) {
 // assignRoles decides for the groups that this round has read, and returns notes on those that it begins to leave alone.
 func (f *Follower) assignRoles(now time.Time) (notes []GroupStatus) {
 	if !f.isTwoWay {
+		f.assignOneWayRoles(now)
 		return nil
 	}
 	// A group that --group-map renames cannot meet its own offsets.
@@ -82,6 +85,7 @@ func (f *Follower) assignRoles(now time.Time) (notes []GroupStatus) {
 	f.pair = f.viewOfPair(groups, now)
 	for _, g := range groups {
 		before := g.role
+		f.rememberTraces(g)
 		g.role = g.roleIn(f.pair, now)
 		g.isDue = g.isDue || g.role != before
 		g.reviseFailover(f.pair.Moves)
@@ -157,6 +161,8 @@ func (g *group) roleIn(v *flow.Flow, now time.Time) role {
 		return standbyOnSource
 	case hasRunOnTarget:
 		return homeUnknown
+	case g.mayLiveOnTarget:
+		return maybeDeletedOnTarget
 	case home == residence.OnSource && g.protocol != "":
 		return followed
 	}
@@ -168,7 +174,10 @@ func (g *group) roleWithoutMembers(v *flow.Flow) role {
 	opposite := v.ReverseFlow()
 	isInTopicOfSource := func(o wire.CommittedOffset) bool { return !v.IsReplicatedFromTarget(o.Topic) }
 	isInTopicOfTarget := func(o wire.CommittedOffset) bool { return opposite != nil && opposite.IsReplicatedTopic(o.Topic) }
+	mayHaveOnlyTranslations := len(g.source) > 0 && !g.hasOwnersCommit && !v.Src.GroupHasConsumed(g.id)
 	switch {
+	case len(g.target) == 0 && mayHaveOnlyTranslations:
+		return maybeDeletedOnTarget
 	case len(g.target) > 0 && !slices.ContainsFunc(g.source, isInTopicOfSource):
 		return standbyOnSource
 	case slices.ContainsFunc(g.target, isInTopicOfTarget):
@@ -188,6 +197,10 @@ func (f *Follower) unwrittenStatus(g *group) GroupStatus {
 			return GroupStatus{State: StateRefused, Reason: because, Fix: "if it has moved, mm2doctor cutover status shows what to do"}
 		}
 		return GroupStatus{State: StateRefused, Reason: because, Fix: "if it has moved, " + declareHomeHint}
+	case maybeDeletedOnTarget:
+		return deletedOnTargetStatus(v)
+	case deletedAfterMove:
+		return deletedAfterMoveStatus(StateRefused)
 	case homeInDoubt:
 		because := "its consumers have run on another cluster than its declared home, so it is left unchanged"
 		return GroupStatus{StateRefused, codes.GroupHomeUnknown, because, "if it lives there, " + declareHomeHint}

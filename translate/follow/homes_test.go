@@ -224,8 +224,10 @@ func TestGroupOnBothClustersIsLeftAloneWhenOneSideStops(t *testing.T) {
 
 func TestGroupWithoutConsumersIsFollowedOneWay(t *testing.T) {
 	p := newTestPair(t)
-	p.a.reset(onA(100, 150))
+	p.a.reset(onA(100, 130))
 	p.follow("")
+	p.expect("[100 130] [] a->b refused") // a group that was deleted on b leaves the same offsets
+	p.a.reset(onA(100, 150))
 	p.expect("[100 150] [140] a->b refused")
 	p.follow("", declaredOn("a"))
 	p.expect("[100 150] [140 120] a->b exact")

@@ -48,6 +48,9 @@ func (f *Follower) poll(ctx context.Context, now time.Time) (unlisted, err error
 	for _, g := range watched {
 		source, target := positions[g.id], targetOffsets[g.targetID]
 		err := cmp.Or(firstError(source), firstError(target), states[g.targetID].Err, sourceStates[g.id].Err)
+		if isGoneFromBoth := err == nil && len(source.Offsets)+len(target.Offsets) == 0; isGoneFromBoth && f.isTwoWay {
+			g.forgetTraces()
+		}
 		switch isGone := !g.isListed && len(source.Offsets) == 0; {
 		case err != nil:
 			g.markReadFailed(err)
@@ -60,6 +63,7 @@ func (f *Follower) poll(ctx context.Context, now time.Time) (unlisted, err error
 			if f.isTwoWay {
 				g.observeSource(source.Offsets, sourceStates[g.id], now)
 			}
+			f.observeDeletion(g, target.Offsets)
 			g.observe(source.Offsets, target.Offsets, states[g.targetID], now)
 		}
 	}
