@@ -85,6 +85,7 @@ func (r *ReturnFlow) Fix() finding.Fix {
 	if objection := t.run(fix.Steps); objection != nil {
 		return finding.Fix{Mode: DeploymentMode(f), Text: objection.text}
 	}
+	r.protectOtherWaves(t.instructions)
 	r.confirmLastingExclusion(t.instructions)
 	return finding.Fix{
 		Mode:        DeploymentMode(f),
@@ -100,9 +101,13 @@ func BreakLoopStep(f, other *flow.Flow, step Step) Step {
 	return stepWithRiskyUndo{
 		step:    stepOnFlow{f, step},
 		warning: loopWarning(f),
-		caveat: fmt.Sprintf("; but only if %s does not have these topics and has brought back no record, or records "+
-			"loop or are replicated twice. To change direction again, use mm2doctor cutover run", other.Name()),
+		caveat:  loopCaveat(other),
 	}
+}
+
+func loopCaveat(other *flow.Flow) string {
+	return fmt.Sprintf("; but only if %s does not have these topics and has brought back no record, or records "+
+		"loop or are replicated twice. To change direction again, use mm2doctor cutover run", other.Name())
 }
 
 // replicationSteps store the start offsets before the topics pass the filter, since a task reads stored offsets only

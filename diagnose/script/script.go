@@ -99,7 +99,7 @@ func backwardStep(number int, step finding.FixStep) shell.Step {
 	}
 	switch {
 	case step.UndoCommand != "" && step.UndoProgram != nil:
-		out.Program = shell.Sequence{shell.Expectations(step.Program), step.UndoProgram}
+		out.Program = guardedUndo(step)
 	case step.UndoCommand != "":
 		out.Offered = step.UndoCommand
 	case step.Undo == "":
@@ -107,7 +107,15 @@ func backwardStep(number int, step finding.FixStep) shell.Step {
 	case step.HasUndo() && step.Warning != "":
 		out.Program = shell.Confirm{step.Warning, "The script leaves this step as it is. Undo it yourself only if that is safe."}
 	case step.HasUndo():
-		out.Program = shell.Confirm{byHand}
+		out.Program = shell.Sequence{shell.Expectations(step.UndoProgram), shell.Confirm{byHand}}
 	}
 	return out
+}
+
+// guardedUndo gives an undo the expectations of its step, unless it has its own.
+func guardedUndo(step finding.FixStep) shell.Statement {
+	if len(shell.Expectations(step.UndoProgram)) > 0 {
+		return step.UndoProgram
+	}
+	return shell.Sequence{shell.Expectations(step.Program), step.UndoProgram}
 }

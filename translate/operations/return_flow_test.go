@@ -158,7 +158,8 @@ spec:
   target: {alias: b, bootstrapServers: "127.0.0.1:2"}
   mirrors: [{source: {alias: a, bootstrapServers: "127.0.0.1:1"}, sourceConnector: {}}]
 `
-	// In dedicated mode, the same undo disables the flow.
+	// In dedicated mode, the same undo disables the flow, unless another wave needs it.
+	const ifLast = "remove orders from b->a.topics, and keep its other entries. Only if none is left: "
 	const removeTheRest = ", remove topics, remove consumer.isolation.level, remove sync.topic.configs.enabled, " +
 		"remove sync.topic.acls.enabled, remove sync.group.offsets.enabled"
 	for _, c := range []struct{ mode, input, filter, want string }{
@@ -166,8 +167,8 @@ spec:
 		{"connect", `{"name": "there", "config": ` + config + "}", "topics", `set it back to "__no-topic"`},
 		{"msk-connect", `{"connectorArn": "arn:x", "connectorName": "there", "connectorConfiguration": ` + config + "}",
 			"topics", `set it back to "__no-topic"`},
-		{"dedicated", oneWay, "b->a.topics", "remove enabled" + removeTheRest},
-		{"dedicated", oneWay + "b->a.enabled = false\n", "b->a.topics", `set enabled back to "false"` + removeTheRest},
+		{"dedicated", oneWay, "b->a.topics", ifLast + "remove enabled" + removeTheRest},
+		{"dedicated", oneWay + "b->a.enabled = false\n", "b->a.topics", ifLast + `set enabled back to "false"` + removeTheRest},
 	} {
 		fix := must(operations.CheckReturnFlow(t.Context(), open(t, c.input), wave("b", "a", "orders"))).Fixes[0]
 		var undos []string
