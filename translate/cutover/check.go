@@ -396,8 +396,8 @@ func pipelineNotes(pipelines []pipeline, err error, wave Set) (notes []string) {
 			notes = append(notes, fmt.Sprintf("%s %s %s in its transactions. Move the consumers of that output "+
 				"together with this group, or earlier.", p.Group, verb, outputs))
 		case overlaps(p.Outputs, wave.Topics):
-			notes = append(notes, fmt.Sprintf("%s is not in this move, but %s %s. Stop this group when you stop "+
-				"the producers, then restart it on the same cluster.",
+			notes = append(notes, fmt.Sprintf("%s is not in this move, but %s %s. During the move, this group has to stop "+
+				"with the producers, and then restart on the same cluster.",
 				p.Group, verb, outputs))
 		}
 	}

@@ -62,7 +62,7 @@ func (c *Checklist) Print(e cutover.Event) {
 	out := layout.NewFieldWriter(c.Screen)
 	switch e.Kind {
 	case cutover.EventBlocked:
-		_ = WriteReadiness(c.Out, e.Readiness, c.Options)
+		_ = writeReadiness(c.Out, e.Readiness, c.Options, c.obstaclePreface())
 	case cutover.EventRemaining:
 		if isUrgent := e.Wave.LastMove().From.Lost; !isUrgent && !c.Verbose {
 			c.Remaining = e.Tasks
@@ -77,6 +77,14 @@ func (c *Checklist) Print(e cutover.Event) {
 		c.printStep(stepWriter{out, e.Time}, e)
 	}
 	_ = out.Flush(c.Out)
+}
+
+// obstaclePreface is needed because the steps of a fix may stop a connector or an application.
+func (c *Checklist) obstaclePreface() string {
+	if !c.IsDryRun {
+		return ""
+	}
+	return "Do not stop or start anything just for this dry run. The real run would ask for the fixes below."
 }
 
 // PrintDryRunVerdict ends a dry run that has met no obstacle.
@@ -263,13 +271,36 @@ func (c *Checklist) printQuiet(w stepWriter, e cutover.Event, m *cutover.Move) {
 		e.Offsets.Written, e.Offsets.Partitions-e.Offsets.Written, describeCounts(e.Offsets))
 }
 
+// previewWait describes, for a dry run, a wait in which the real run tells the operator to stop something. It returns ""
+// for any other wait.
+func previewWait(kind cutover.WaitKind, from, to string) string {
+	switch kind {
+	case cutover.WaitProducers:
+		return fmt.Sprintf("for the producers on %q to stop. These topics get records", from)
+	case cutover.WaitTransactions:
+		return fmt.Sprintf("for the open transactions on %q to end", from)
+	case cutover.WaitConsumers:
+		return fmt.Sprintf("for the consumers on %q to stop. These groups have members", from)
+	case cutover.WaitCommits:
+		return fmt.Sprintf("for the commits on %q to stop. These groups commit without members", from)
+	case cutover.WaitTargetConsumers:
+		return fmt.Sprintf("for the consumers on %q to stop. These groups have members", to)
+	case cutover.WaitTargetRecords:
+		return fmt.Sprintf("until no more records arrive on %q, unless you add --accept %s. Topics", to, cutover.AcceptTargetWrites)
+	}
+	return ""
+}
+
 // describeWait returns the checklist line for a condition that the cutover waits for. status is "YOU" if the operator
-// must act, and "wait" otherwise.
+// must act, "plan" if only the real run would ask for that, and "wait" otherwise.
 func (c *Checklist) describeWait(w cutover.Wait, m *cutover.Move) (status, text string) {
 	from, to, names := m.From.Alias, m.To.Alias, c.names(w.Names)
 	member := ""
 	if w.Detail != "" && len(w.Names) > 0 {
 		member = fmt.Sprintf(" (in %s: %s)", w.Names[0], w.Detail)
+	}
+	if preview := previewWait(w.Kind, from, to); c.IsDryRun && preview != "" {
+		return "plan", "The real run would wait " + preview + ": " + names + member
 	}
 	switch w.Kind {
 	case cutover.WaitProducers:

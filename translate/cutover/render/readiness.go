@@ -61,12 +61,18 @@ func describeSize(groups, topics int) string {
 }
 
 func WriteReadiness(w io.Writer, x *cutover.Readiness, o Options) error {
+	return writeReadiness(w, x, o, "")
+}
+
+// writeReadiness puts the preface, if there is one, between the verdict and the obstacles.
+func writeReadiness(w io.Writer, x *cutover.Readiness, o Options, preface string) error {
 	if o.IsVerdictOnly {
 		word, style, text := readinessVerdict(x)
 		return o.writeVerdictLine(w, word, style, text)
 	}
 	out := layout.NewFieldWriter(o.Screen)
 	out.Headline(readinessVerdict(x))
+	out.Field(layout.Field{Label: "note", Text: preface})
 	for i := range x.Obstacles {
 		out.Blank()
 		writeObstacle(out, i+1, &x.Obstacles[i], o)
