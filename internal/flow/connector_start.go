@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
@@ -23,13 +24,30 @@ func (f *Flow) hasOnlySourceConnector() bool {
 // IsBeingEnabled reports whether MirrorMaker 2 is restarting with a file that enables the flow, while its config topic still has the flow
 // as disabled. Dedicated mode stores the connectors of a disabled flow too, but they create no topics until the leader submits the file.
 func (f *Flow) IsBeingEnabled() bool {
-	file := f.Settings().Configured
-	stored := FindConfigEntry(ConnectorConfig(f.Settings().Running, SourceConnectorClass), "enabled")
-	if file == nil || !file.Enabled || stored == nil || stored.Value != "false" {
+	if file := f.Settings().Configured; file == nil || !file.Enabled || !f.isStoredAsDisabled() {
 		return false
 	}
 	_, isRunning := f.ConnectorStartTime(SourceConnectorClass)
 	return f.Tasks().Known() && !isRunning || f.ConnectorJustStarted(SourceConnectorClass)
+}
+
+// EnablingUnknownReason returns the failed read that leaves IsBeingEnabled open, or nil if a known fact decides it.
+func (f *Flow) EnablingUnknownReason() *snapshot.UnknownReason {
+	file, running := f.Settings().Configured, f.Settings().Running
+	hasCreatedTopic := f.Syncs().Known() || f.CheckpointTopicSummary().Known()
+	isDisabledInFile, isStoredAsEnabled := file != nil && !file.Enabled, running != nil && !f.isStoredAsDisabled()
+	if f.Mode != mm2.ModeDedicated || hasCreatedTopic || isDisabledInFile || isStoredAsEnabled {
+		return nil
+	}
+	if _, isRunning := f.ConnectorStartTime(SourceConnectorClass); isRunning && !f.ConnectorJustStarted(SourceConnectorClass) {
+		return nil
+	}
+	return snapshot.FirstRequestFailure(f.FileConnectorConfigs().Reason(), f.RunningConnectorConfigs().Reason(), f.Tasks().Reason())
+}
+
+func (f *Flow) isStoredAsDisabled() bool {
+	stored := FindConfigEntry(ConnectorConfig(f.Settings().Running, SourceConnectorClass), "enabled")
+	return stored != nil && stored.Value == "false"
 }
 
 // replicationStart returns the source and target offsets at which the source connector began to replicate the

@@ -40,6 +40,16 @@ func (unknown *UnknownReason) IsRequestFailure() bool {
 	return unknown != nil && (unknown.Code == "denied" || unknown.Code == "timeout" || unknown.Code == "unreachable" || unknown.Code == "failed")
 }
 
+// FirstRequestFailure returns the first of the reasons that is a failed request, or nil.
+func FirstRequestFailure(reasons ...*UnknownReason) *UnknownReason {
+	for _, reason := range reasons {
+		if reason.IsRequestFailure() {
+			return reason
+		}
+	}
+	return nil
+}
+
 func (unknown *UnknownReason) String() string {
 	if unknown == nil {
 		return "not requested"

@@ -38,7 +38,7 @@ func startTimeUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.Unknow
 	_, hasStartTime := f.ConnectorStartTime(flow.CheckpointConnectorClass)
 	isAgeUnknown := !hasStartTime && f.RunningConnectorConfigs().Unknown() && f.Syncs().Unknown()
 	if !isAgeUnknown || !f.CheckpointTopicSummary().Absent() {
-		return nil
+		return f.EnablingUnknownReason()
 	}
 	hasTargetTopic := func(row flow.GroupPartition) bool { return row.TargetTopic().Known() }
 	if f.Model.IsFromPaste() && slices.ContainsFunc(f.GroupPartitions, hasTargetTopic) {

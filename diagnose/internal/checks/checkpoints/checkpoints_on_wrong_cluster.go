@@ -115,6 +115,11 @@ func workerClusterUnknownReason(model *flow.Model, s flow.CheckSubject) *snapsho
 	if f.CheckpointTopicSummary().Unknown() && f.CheckpointTopicSummary().Reason() != nil {
 		return f.CheckpointTopicSummary().Reason()
 	}
+	// A flow without a checkpoint connector works from any worker, if its source connector overrides the producer's servers.
+	mayOverride := !f.Setting(flow.SourceConnectorClass, mm2.KeyProducerOverrideBootstrap).Absent()
+	if mayOverride && f.CheckpointsTopicOnSource().OrZero().Records == 0 && findMisplacedWorker(f) != nil {
+		return snapshot.FirstRequestFailure(f.RunningConnectorConfigs().Reason())
+	}
 	return nil
 }
 

@@ -18,7 +18,18 @@ var beforeOldest = check.Check{
 	RequiredFacts: finding.PartitionSyncs | finding.SourceOffset,
 	OptionalFacts: finding.TargetGroup | finding.OtherFlows,
 	Applies:       flow.MayPassCheckpointFilters,
+	SkipReason:    logStartUnknownReason,
 }.OnRow(findUntranslatableOffset)
+
+// logStartUnknownReason returns a reason if an untranslatable offset may be out of range on the source too.
+func logStartUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
+	partition := s.Row.SourcePartition()
+	reason := snapshot.FirstRequestFailure(partition.Reason(), partition.OrZero().Start.Reason())
+	if reason == nil || findUntranslatableOffset(s.Row) == nil {
+		return nil
+	}
+	return reason
+}
 
 // findUntranslatableOffset reports a source offset that cannot be translated because it precedes every offset sync in
 // the OffsetSyncStore.

@@ -23,6 +23,7 @@ var aliasLoop = check.Check{Code: codes.FailbackReinjects, SkipReason: topicList
 // other one "source".
 func findAliasLoop(f *flow.Flow) check.Problem {
 	var returned []string
+	var unread *snapshot.UnknownReason
 	hasUnreturnedRecords := false
 	for _, t := range f.Src.Topics().OrZero() {
 		if f.IsKafkaOrMM2InternalTopic(t.Name) || strings.HasSuffix(t.Name, mm2.HeartbeatsTopic) {
@@ -33,14 +34,20 @@ func findAliasLoop(f *flow.Flow) check.Problem {
 		if onTarget != t.Name && f.Dst.Topic(onTarget) != nil && f.Src.Topic(backOnSource) != nil {
 			returned = append(returned, backOnSource)
 			hasUnreturnedRecords = hasUnreturnedRecords || isLonger(f.Dst.Topic(onTarget), f.Src.Topic(backOnSource))
+			unread = cmp.Or(unread, logEndFailure(f.Dst.Topic(onTarget)), logEndFailure(f.Src.Topic(backOnSource)))
 		}
 	}
 	if len(returned) == 0 {
 		return findNestedPrefixes(f)
 	}
 	slices.SortFunc(returned, func(a, b string) int { return len(a) - len(b) })
-	if hasUnreturnedRecords && (hasWriterOnSourceStopped(f) || haveStoppedGrowing(f, returned)) {
+	switch isAtRest := hasWriterOnSourceStopped(f) || haveStoppedGrowing(f, returned); {
+	case hasUnreturnedRecords && isAtRest:
 		return loopLeftovers{flow: f, names: returned}
+	case hasUnreturnedRecords:
+		return returnedTopics{flow: f, names: returned, unread: writerStateFailure(f)}
+	case isAtRest:
+		return returnedTopics{flow: f, names: returned, unread: unread}
 	}
 	return returnedTopics{flow: f, names: returned}
 }
@@ -79,6 +86,8 @@ func topicListUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.Unknow
 type returnedTopics struct {
 	flow  *flow.Flow
 	names []string // the shortest first
+	// unread is set if there is one sign that the loop has ended, and the other could not be read.
+	unread *snapshot.UnknownReason
 }
 
 func (p returnedTopics) Finding() *finding.Finding {
@@ -90,6 +99,10 @@ func (p returnedTopics) Finding() *finding.Finding {
 			p.names[0], f.Source, f.Source),
 		Consequence: "Replicated topics are replicated again endlessly: topics, traffic and storage grow on both " +
 			"clusters until they are full.",
+	}
+	if p.unread != nil {
+		fd.Severity = finding.Warning
+		fd.Cause += ". It is unknown whether the loop still runs: " + p.unread.String()
 	}
 	fd.AddEvidence("came back to "+f.Source, p.names[0])
 	fd.AddEvidence("topics that came back", len(p.names))

@@ -24,9 +24,29 @@ func isLonger(topic, other *snapshot.Topic) bool {
 	return false
 }
 
-// hasWriterOnSourceStopped looks for a dedicated worker with the flow's aliases whose target is the flow's source.
+func logEndFailure(topic *snapshot.Topic) *snapshot.UnknownReason {
+	for _, p := range topic.Partitions {
+		if p.End.Reason().IsRequestFailure() {
+			return p.End.Reason()
+		}
+	}
+	return nil
+}
+
+// writerOnSource returns the group of a dedicated worker with the flow's aliases whose target is the flow's source.
+func writerOnSource(f *flow.Flow) snapshot.Fact[snapshot.Group] {
+	return flow.LookupGroup(f.Src, f.Source+"-mm2")
+}
+
 func hasWriterOnSourceStopped(f *flow.Flow) bool {
-	return flow.LookupGroup(f.Src, f.Source+"-mm2").OrZero().State.OrZero() == kafka.StateEmpty
+	return writerOnSource(f).OrZero().State.OrZero() == kafka.StateEmpty
+}
+
+func writerStateFailure(f *flow.Flow) *snapshot.UnknownReason {
+	if isUnlisted := f.Src.Groups().Known() && f.Src.Group(f.Source+"-mm2") == nil; isUnlisted {
+		return nil
+	}
+	return snapshot.FirstRequestFailure(writerOnSource(f).Reason())
 }
 
 // haveStoppedGrowing reports whether the flow has long written offset syncs only for other topics than these.

@@ -16,7 +16,12 @@ var missing = check.Check{
 	Code:          codes.OffsetSyncsMissing,
 	RequiredFacts: finding.SyncsTopic,
 	OptionalFacts: finding.OtherFlows | finding.InternalTopics,
+	SkipReason:    enablingUnknownReason,
 }.OnFlow(findMissingTopic)
+
+func enablingUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
+	return s.Flow.EnablingUnknownReason()
+}
 
 // missingTopic is an offset-syncs topic that does not exist, although the flow has records or checkpoints.
 type missingTopic struct {

@@ -150,7 +150,7 @@ func findGroupDenial(_ *flow.Model, s flow.CheckSubject) check.Problem {
 	d := aclDenial{flow: f, slug: slugs.ACLMissingGroup, subject: finding.Subject{Group: group}}
 	// Without a usable group filter, the groups of other tenants would count.
 	running := f.Settings().Running
-	if lacksFilter := running != nil && (len(running.Checkpoint) == 0 || !f.GroupFilterDecision(group).Known); !lacksFilter {
+	if lacksFilter := running != nil && len(running.Checkpoint) == 0 || !f.GroupFilterDecision(group).Known; !lacksFilter {
 		d.addIfDenied(f.Src, walk.Operations(steps.SourceGroup, group, steps.ListGroups)...)
 	}
 	d.fallBackOnLog(func(m snapshot.LogMessage) bool { return m.Group == group && !isCommitFailure(m) })
