@@ -58,12 +58,14 @@ func isFact(t reflect.Type) bool {
 	return strings.HasPrefix(t.Name(), "Fact[") && strings.HasSuffix(t.PkgPath(), "/snapshot")
 }
 
+const noAnswer = "no answer within 60 s"
+
 // makeUnknown makes the fact unknown and returns a function that restores it.
 func (f factRef) makeUnknown() (undo func()) {
 	old := reflect.New(f.value.Type()).Elem()
 	old.Set(f.value)
 	fact := f.value.Addr().Interface().(json.Unmarshaler)
-	if err := fact.UnmarshalJSON([]byte(`{"$unknown":{"code":"timeout","why":"no answer within 60 s"}}`)); err != nil {
+	if err := fact.UnmarshalJSON([]byte(`{"$unknown":{"code":"timeout","why":"` + noAnswer + `"}}`)); err != nil {
 		panic(err)
 	}
 	return func() { f.value.Set(old) }
