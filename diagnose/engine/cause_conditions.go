@@ -52,7 +52,7 @@ func hasTwoSyncWriters(row flow.GroupPartition) bool {
 }
 
 func wereSyncsDeleted(cause, _ *candidate) bool {
-	return cause.subject.Flow.Syncs().ValueOr(snapshot.OffsetSyncSummary{}).Start > 0
+	return cause.subject.Flow.Syncs.ValueOr(snapshot.OffsetSyncSummary{}).Start > 0
 }
 
 // isBeforeOldestSync reports whether the source offset precedes the oldest remaining offset sync, and earlier records were replicated.
@@ -121,7 +121,7 @@ func failedOnDenial(cause, effect *candidate) bool {
 	}
 	f := effect.subject.Flow
 	return f != nil && cause.finding.Kind != kindCauseKnown && isNotGroupACL(cause, effect) &&
-		slices.ContainsFunc(f.Tasks().OrZero(), isDenial)
+		slices.ContainsFunc(f.Tasks.OrZero(), isDenial)
 }
 
 // isGroupACL reports whether the missing ACLs concern reading a group's offsets on the source.
@@ -133,7 +133,7 @@ func isCauseAnError(cause, _ *candidate) bool { return cause.finding.Severity ==
 
 // failedOnRejection reports whether a source task failed because a record was rejected. If the task states are unknown, the log decides.
 func failedOnRejection(cause, effect *candidate) bool {
-	tasks := cause.subject.Flow.Tasks().ValueOr(nil)
+	tasks := cause.subject.Flow.Tasks.ValueOr(nil)
 	return len(tasks) == 0 && effect.finding.Slug != slugs.MM2NotRunning || slices.ContainsFunc(tasks, func(t snapshot.TaskStatus) bool {
 		return t.Connector == flow.SourceConnectorClass && mm2.RejectionIn(t.Trace) != mm2.NotRejected
 	})

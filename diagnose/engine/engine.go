@@ -163,31 +163,31 @@ func factState(s *flow.CheckSubject, k finding.FactKindSet) (snapshot.FactState,
 	case finding.SourceGroups:
 		return stateOf(f.Src.Groups())
 	case finding.AssignedGroups:
-		return stateOf(f.CheckpointTaskGroups())
+		return stateOf(f.AssignedGroups)
 	case finding.TaskStates:
-		return stateOf(f.Tasks())
+		return stateOf(f.Tasks)
 	case finding.RunningConfig:
-		return stateOf(f.RunningConnectorConfigs())
+		return stateOf(f.RunningConfig)
 	case finding.FileConfig:
-		return stateOf(f.FileConnectorConfigs())
+		return stateOf(f.FileConfig)
 	case finding.SyncsTopic:
-		return stateOf(f.Syncs())
+		return stateOf(f.Syncs)
 	case finding.MisplacedSyncsTopic:
-		return stateOf(f.SyncsTopicOnWrongCluster())
+		return stateOf(f.MisplacedSyncsTopic)
 	case finding.CheckpointsTopic:
-		return stateOf(f.CheckpointTopicSummary())
+		return stateOf(f.CheckpointSummary)
 	case finding.OtherSyncsTopics:
-		return stateOf(f.UnexpectedSyncsTopics())
+		return stateOf(f.OtherSyncsTopics)
 	case finding.MisplacedCheckpointsTopic:
-		return stateOf(f.CheckpointsTopicOnSource())
+		return stateOf(f.MisplacedCheckpointsTopic)
 	case finding.CheckpointTaskStartTimes:
-		return stateOf(f.CheckpointTaskStartTimes())
+		return stateOf(f.CheckpointTaskStarts)
 	case finding.ConnectorOffsets:
-		return stateOf(f.SourceConnectorOffsets())
+		return stateOf(f.ConnectorOffsets)
 	case finding.LogMessages:
-		return stateOf(f.Log())
+		return stateOf(f.Log)
 	case finding.Heartbeats:
-		return stateOf(f.LastHeartbeatTime())
+		return stateOf(f.LastHeartbeat)
 	case finding.EffectiveSettings:
 		if f.Settings().UnknownReason != nil {
 			return snapshot.Unknown, f.Settings().UnknownReason

@@ -109,7 +109,7 @@ func (e *engine) checkExpectedGroup(f *flow.Flow, group string, runsOnSource boo
 // checkExpectedTopic reports an expected topic that has no target topic. The regular checks cover only topics that a group consumes.
 func (e *engine) checkExpectedTopic(f *flow.Flow, topic string) {
 	d := f.CheckpointTopicFilterDecision(topic)
-	if d.Known && !d.Passes || !e.model.LookupTopic(f.Dst, f.TargetTopicName(topic)).Absent() {
+	if d.Known && !d.Passes || !f.Dst.LookupTopic(f.TargetTopicName(topic)).Absent() {
 		return
 	}
 	if f.ConnectorJustStarted(flow.SourceConnectorClass) {

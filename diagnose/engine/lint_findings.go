@@ -403,7 +403,7 @@ func isAboutResetPolicy(l *lintFinding) bool {
 // separateSeverity returns the severity of a lint warning or error that is listed on its own. It is a warning if the
 // problem may be doing harm, now or later, and otherwise info.
 func (e *engine) separateSeverity(l *lintFinding, clusterFindings []*candidate) finding.Severity {
-	hasCheckpointsTopic := func(f *flow.Flow) bool { return f.CheckpointTopicSummary().Known() }
+	hasCheckpointsTopic := func(f *flow.Flow) bool { return f.CheckpointSummary.Known() }
 	if e.model.IsFromPaste() && l.mayBreakOffsetSync() && !slices.ContainsFunc(e.model.Flows, hasCheckpointsTopic) {
 		return finding.Warning // the pasted CLI output has no checkpoints to show that the flow works
 	}

@@ -41,10 +41,10 @@ func (e *engine) severityAsStartupError(l *lintFinding, clusterFindings []*candi
 func (l *lintFinding) concernsSilentConnector(f *flow.Flow) bool {
 	readers := connectorsReading(l.original.Setting)
 	mayBeReadBy := func(connector string) bool { return len(readers) == 0 || slices.Contains(readers, connector) }
-	syncs, hasSyncsTopic := f.Syncs().Value()
-	checkpoints, hasCheckpointsTopic := f.CheckpointTopicSummary().Value()
-	lacksSyncs := f.Syncs().Absent() || hasSyncsTopic && syncs.End == 0 && syncs.Records == 0
-	lacksCheckpoints := f.CheckpointTopicSummary().Absent() || hasCheckpointsTopic && checkpoints.End == 0 && checkpoints.Records == 0
+	syncs, hasSyncsTopic := f.Syncs.Value()
+	checkpoints, hasCheckpointsTopic := f.CheckpointSummary.Value()
+	lacksSyncs := f.Syncs.Absent() || hasSyncsTopic && syncs.End == 0 && syncs.Records == 0
+	lacksCheckpoints := f.CheckpointSummary.Absent() || hasCheckpointsTopic && checkpoints.End == 0 && checkpoints.Records == 0
 	return lacksSyncs && mayBeReadBy(flow.SourceConnectorClass) || lacksCheckpoints && mayBeReadBy(flow.CheckpointConnectorClass)
 }
 

@@ -26,7 +26,7 @@ const (
 // reportChurn reports the longest ongoing series of rebalances, or of starts of one task, in the log.
 func (e *engine) reportChurn(f *flow.Flow) {
 	var longest snapshot.LogMessage
-	for _, s := range f.Log().ValueOr(snapshot.LogSummary{}).Events {
+	for _, s := range f.Log.ValueOr(snapshot.LogSummary{}).Events {
 		isOwn := s.Kind == mm2.LineRebalance || s.Kind == mm2.LineTaskStarted && f.ConnectorOfTask(s.Text[strings.LastIndexByte(s.Text, ' ')+1:]) != ""
 		isLong := s.Count >= churnCount && s.LastSeen-s.FirstSeen >= churnSpanMs || s.Count >= churnInExcerpt && isLogOnlyEvidence(f)
 		if isOwn && isLong && s.Count > longest.Count && !f.IsLogMessageStale(s) {
@@ -79,7 +79,7 @@ func (p workerChurn) Finding() *finding.Finding {
 	}
 	// In dedicated mode, only the nodes themselves change connectors. An excerpt does not show how long a series has lasted.
 	mayBeDeliberate := p.flow.RunsOnConnect() && !isLogOnlyEvidence(p.flow)
-	if mayBeDeliberate && followsChanges(p.series, p.flow.Log().OrZero().Events) {
+	if mayBeDeliberate && followsChanges(p.series, p.flow.Log.OrZero().Events) {
 		fd.Severity, fd.Title = finding.Info, "Changes to the connectors have restarted their tasks"
 		fd.Cause = "MirrorMaker 2's log shows repeated rebalances or task starts, and enough changes to its connectors to explain them"
 		return fd

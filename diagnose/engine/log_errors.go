@@ -48,7 +48,7 @@ func logErrorRank(x snapshot.LogError) int {
 // groupLogErrors groups the errors in the flow's log by root cause, the most severe first. It leaves out those that
 // applyLogMessages handles, and routine ones.
 func (e *engine) groupLogErrors(f *flow.Flow) (groups []*errorGroup) {
-	all := f.Log().ValueOr(snapshot.LogSummary{}).Errors
+	all := f.Log.ValueOr(snapshot.LogSummary{}).Errors
 	for _, x := range all {
 		if mm2.IsRESTCallDuringRebalance(x.Text, x.Exception) {
 			continue
@@ -63,7 +63,7 @@ func (e *engine) groupLogErrors(f *flow.Flow) (groups []*errorGroup) {
 		if isVague {
 			x.Cause = cause.ID
 		}
-		ofOtherConnector := x.Task != "" && f.ConnectorOfTask(x.Task) == "" && f.FileConnectorConfigs().Known()
+		ofOtherConnector := x.Task != "" && f.ConnectorOfTask(x.Task) == "" && f.FileConfig.Known()
 		if ofOtherConnector || x.Kind != "" && (cause == nil || isOver) || cause == nil && e.isExceptionReported(f, x.Exception) {
 			continue
 		}
@@ -143,7 +143,7 @@ func (e *engine) reportLogErrors(f *flow.Flow) {
 // that task's connector. It returns the changed findings by the ID of their cause.
 func (e *engine) explainFailedTasks(f *flow.Flow) map[string]*candidate {
 	out := map[string]*candidate{}
-	for _, t := range f.Tasks().ValueOr(nil) {
+	for _, t := range f.Tasks.ValueOr(nil) {
 		if cause := mm2.MatchFailureCause(t.Trace); t.State == "FAILED" && cause != nil {
 			if x := e.addFailureCause(f, failureCodes[t.Connector], cause); x != nil {
 				out[cause.ID] = x
@@ -215,7 +215,7 @@ func (g *errorGroup) problem(f *flow.Flow) prebuiltProblem {
 	if g.Exception != "" {
 		fd.AddEvidence("root cause", g.Exception)
 	}
-	fd.AddEvidence("log files", flow.JoinTruncated(f.Log().ValueOr(snapshot.LogSummary{}).Files, 3))
+	fd.AddEvidence("log files", flow.JoinTruncated(f.Log.ValueOr(snapshot.LogSummary{}).Files, 3))
 	bugs.AddCandidates(f, fd, g.Bugs)
 	if g.isOver {
 		fd.Severity, fd.Kind, fd.Consequence = finding.Info, check.KindHarmless, "None now: the error is old, or superseded by newer data."

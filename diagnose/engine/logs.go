@@ -20,7 +20,7 @@ import (
 // no finding may become a new one.
 func (e *engine) applyLogMessages() {
 	for _, f := range e.model.Flows {
-		log := f.Log().ValueOr(snapshot.LogSummary{})
+		log := f.Log.ValueOr(snapshot.LogSummary{})
 		for i, message := range slices.Concat(log.Problems, log.Events) {
 			if !isLogMessageRelevant(f, message) || f.IsLogMessageStale(message) {
 				continue
@@ -42,7 +42,7 @@ func describePastedInputs(model *flow.Model) *snapshot.PastedInputs {
 	texts := *model.Snap.PastedInputs
 	texts.Files = slices.Clone(texts.Files)
 	for _, f := range model.Flows {
-		log := f.Log().ValueOr(snapshot.LogSummary{})
+		log := f.Log.ValueOr(snapshot.LogSummary{})
 		over := slices.DeleteFunc(slices.Clone(log.Problems), func(message snapshot.LogMessage) bool {
 			return !isLogMessageRelevant(f, message) || !f.IsLogMessageStale(message)
 		})
@@ -138,11 +138,11 @@ var logChecks = func() map[finding.Code]*check.Check {
 // the log can show a failure. In all other cases the checks have looked for the effects of a logged failure, and a log
 // message alone is not reported as an error.
 func isLogOnlyEvidence(f *flow.Flow) bool {
-	return f.Model.IsFromPaste() && (f.CheckpointTopicSummary().Unknown() || len(f.GroupPartitions) == 0)
+	return f.Model.IsFromPaste() && (f.CheckpointSummary.Unknown() || len(f.GroupPartitions) == 0)
 }
 
 func hasRunningTask(f *flow.Flow, connector string) bool {
-	return slices.ContainsFunc(f.Tasks().ValueOr(nil), func(t snapshot.TaskStatus) bool {
+	return slices.ContainsFunc(f.Tasks.ValueOr(nil), func(t snapshot.TaskStatus) bool {
 		return t.Connector == connector && t.Task >= 0 && t.State == "RUNNING"
 	})
 }
@@ -158,7 +158,7 @@ func (e *engine) addLogFinding(f *flow.Flow, message snapshot.LogMessage) {
 	unopposed := isLogOnlyEvidence(f) || e.model.IsFromPaste() && message.Group != "" && flow.LookupGroup(f.Dst, message.Group).Unknown()
 	ofOtherConnector := message.Kind == mm2.LineTaskFailed && strings.Contains(message.Text, "{id=") &&
 		!namesConnector(message.Text, f, flow.SourceConnectorClass) && !namesConnector(message.Text, f, flow.CheckpointConnectorClass)
-	if isFailure := message.BlocksOffsetSync || message.Kind == mm2.LineTargetGroupActive; !isFailure && !unopposed || ofOtherConnector && f.FileConnectorConfigs().Known() {
+	if isFailure := message.BlocksOffsetSync || message.Kind == mm2.LineTargetGroupActive; !isFailure && !unopposed || ofOtherConnector && f.FileConfig.Known() {
 		return
 	}
 	if message.Kind == mm2.LineTaskFailed && namesConnector(message.Text, f, flow.CheckpointConnectorClass) {
@@ -178,7 +178,7 @@ func (e *engine) addLogFinding(f *flow.Flow, message snapshot.LogMessage) {
 		Subject:         finding.Subject{Group: message.Group, Topic: message.Topic},
 		Log:             quoteLogMessage(f, message),
 		Kind:            message.Kind,
-		Observed:        finding.NamedValues{{Name: "log files", Value: flow.JoinTruncated(f.Log().ValueOr(snapshot.LogSummary{}).Files, 3)}},
+		Observed:        finding.NamedValues{{Name: "log files", Value: flow.JoinTruncated(f.Log.ValueOr(snapshot.LogSummary{}).Files, 3)}},
 		Cause:           "MirrorMaker 2's log shows that " + means.what + ". There is no later sign of recovery",
 		Consequence:     "While the logged failure lasts, group offsets on " + f.Target + " may fall behind.",
 		ConfirmCommands: []finding.SuggestedCommand{repair.CheckpointConnectorStatusCommand(f)},

@@ -43,7 +43,7 @@ func describeAllGroupsCommand(c *flow.Cluster, shows string) *finding.SuggestedC
 func suggestSourceGroups(f *flow.Flow) *finding.SuggestedCommand {
 	isCut := slices.ContainsFunc(f.Src.Groups().ValueOr(nil), func(g snapshot.Group) bool { return g.Partial != nil && f.IsGroupSelected(g.ID) })
 	hasRows := slices.ContainsFunc(f.GroupPartitions, func(row flow.GroupPartition) bool { return row.Part >= 0 })
-	if (hasRows || len(f.GroupPartitions) == 0 && len(f.SkippedGroups) > 0) && (!isCut || f.CheckpointTopicSummary().Unknown()) {
+	if (hasRows || len(f.GroupPartitions) == 0 && len(f.SkippedGroups) > 0) && (!isCut || f.CheckpointSummary.Unknown()) {
 		return nil
 	}
 	return describeAllGroupsCommand(f.Src, "the groups' committed offsets on "+f.Source)
@@ -65,7 +65,7 @@ func suggestCheckpoints(f *flow.Flow) *finding.SuggestedCommand {
 }
 
 func suggestOffsetSyncs(f *flow.Flow) *finding.SuggestedCommand {
-	isPart := f.Syncs().ValueOr(snapshot.OffsetSyncSummary{}).Partial != nil
+	isPart := f.Syncs.ValueOr(snapshot.OffsetSyncSummary{}).Partial != nil
 	if _, lacks := firstPartitionWhere(f, func(row flow.GroupPartition) bool {
 		return row.SyncSummary().Unknown() || isPart && row.SourceOffset().ValueOr(0) < row.SyncSummary().ValueOr(&snapshot.PartitionSyncs{}).Oldest.Upstream
 	}); !lacks {
@@ -131,7 +131,7 @@ func suggestWorkerState(f *flow.Flow) *finding.SuggestedCommand {
 		c.LookFor = "whether the checkpoint has been committed, if you wait " + finding.FormatAge(propagationDelayMs(f)) + " before you run it again (the flush, emit and sync intervals). " +
 			"If it has not, add MirrorMaker 2's log (MM2D-304)"
 		return &c
-	case f.Tasks().Unknown():
+	case f.Tasks.Unknown():
 		return new(repair.CheckpointConnectorStatusCommand(f))
 	}
 	return nil

@@ -60,7 +60,7 @@ func groupIDs(f *flow.Flow) []string {
 }
 
 func sourceTopicNames(f *flow.Flow) []string {
-	ts, _ := f.Src.Topics().Get()
+	ts, _ := f.Src.Topics.Get()
 	var names []string
 	for i := range ts {
 		names = append(names, ts[i].Name)
@@ -115,15 +115,15 @@ func (e *engine) checkGroupExists(f *flow.Flow, m flow.NamePattern) {
 }
 
 func (e *engine) checkTopicExists(f *flow.Flow, m flow.NamePattern) {
-	if f.Src.Topics().State() != snapshot.Known {
-		e.skip(&check.Check{Code: codes.GroupNotOnSource}, flow.CheckSubject{Flow: f}, f.Src.Topics().Reason())
+	if f.Src.Topics.State() != snapshot.Known {
+		e.skip(&check.Check{Code: codes.GroupNotOnSource}, flow.CheckSubject{Flow: f}, f.Src.Topics.Reason())
 		return
 	}
 	names := sourceTopicNames(f)
 	if slices.ContainsFunc(names, m.Matches) {
 		return
 	}
-	if reason := f.Src.TopicsComplete.Reason(); reason != nil && e.model.IsFromPaste() && !e.model.LookupTopic(f.Src, m.Text).Absent() {
+	if reason := f.Src.TopicsComplete.Reason(); reason != nil && e.model.IsFromPaste() && !f.Src.LookupTopic(m.Text).Absent() {
 		e.skip(&check.Check{Code: codes.GroupNotOnSource}, flow.CheckSubject{Flow: f}, reason)
 		return
 	}

@@ -40,7 +40,7 @@ func stageStatuses(f *flow.Flow, r *finding.Report, rows []assessedPartition) []
 	}
 	// While replication is broken, the missing offset-syncs topic is no finding of its own.
 	replication, syncs := out[finding.StageReplication], &out[finding.StageOffsetSyncs]
-	if replication.Status == "broken" && syncs.Status == "ok" && f.Syncs().Absent() {
+	if replication.Status == "broken" && syncs.Status == "ok" && f.Syncs.Absent() {
 		syncs.Status, syncs.Codes = "broken", replication.Codes
 	}
 	summarizeStages(f, out, rows)
@@ -96,7 +96,7 @@ func stageStatus(f *flow.Flow, l finding.Stage, r *finding.Report, rows []assess
 	case finding.Warning:
 		return "degraded"
 	}
-	if f.UnreadableStages[l] || isStageUnreadable(f, l) || l == finding.StageAccuracy && (countUnknownLogEnds(rows) > 0 || f.Syncs().Unknown() && hasTargetOffsets(rows)) {
+	if f.UnreadableStages[l] || isStageUnreadable(f, l) || l == finding.StageAccuracy && (countUnknownLogEnds(rows) > 0 || f.Syncs.Unknown() && hasTargetOffsets(rows)) {
 		return "unknown"
 	}
 	moving := false
@@ -163,11 +163,11 @@ func isStageUnreadable(f *flow.Flow, l finding.Stage) bool {
 	}
 	switch l {
 	case finding.StageReplication:
-		return f.Src.Topics().Unknown() || f.Dst.Topics().Unknown() || worker.LivenessUnknownReason(f.Model, flow.CheckSubject{Flow: f}) != nil
+		return f.Src.Topics.Unknown() || f.Dst.Topics.Unknown() || worker.LivenessUnknownReason(f.Model, flow.CheckSubject{Flow: f}) != nil
 	case finding.StageOffsetSyncs:
-		return f.Syncs().Unknown() && !everyRowHasCheckpoint(f)
+		return f.Syncs.Unknown() && !everyRowHasCheckpoint(f)
 	case finding.StageCheckpoints:
-		return f.CheckpointTopicSummary().Unknown() || f.Log().Reason().IsRequestFailure() || f.UnreadableStages[finding.StageNone]
+		return f.CheckpointSummary.Unknown() || f.Log.Reason().IsRequestFailure() || f.UnreadableStages[finding.StageNone]
 	case finding.StageCommit, finding.StageAccuracy:
 		return f.Dst.Groups().Unknown()
 	}
@@ -239,7 +239,7 @@ func summarizeStages(f *flow.Flow, out []finding.StageStatus, rows []assessedPar
 	}
 	out[0].Facts = finding.NamedValues{{Name: "topics", Value: len(topics)}, {Name: "copies", Value: len(copies)}}
 	out[0].SetCounts("", fmt.Sprintf("%s has %d of %s", f.Target, len(copies), finding.CountWithNoun(len(topics), "consumed topic")))
-	switch s, st := f.Syncs().Get(); st {
+	switch s, st := f.Syncs.Get(); st {
 	case snapshot.Known:
 		out[1].Facts = finding.NamedValues{{Name: "topic", Value: s.Topic}, {Name: "cluster", Value: s.Cluster}, {Name: "records", Value: s.Records}, {Name: "partitions", Value: len(s.Partitions)}, {Name: "newest", Value: s.LastRecordTime}}
 		syncs := finding.CountWithNoun(int(s.Records), "sync")
@@ -248,12 +248,12 @@ func summarizeStages(f *flow.Flow, out []finding.StageStatus, rows []assessedPar
 	case snapshot.Absent:
 		out[1].Text = fmt.Sprintf("%s does not exist on %s", f.SyncsTopic, f.SyncsCluster)
 	default:
-		setNotChecked(&out[1], "records of "+f.SyncsTopic, f.SyncsCluster, f.Syncs().Reason())
+		setNotChecked(&out[1], "records of "+f.SyncsTopic, f.SyncsCluster, f.Syncs.Reason())
 		if f.Excerpts.SyncCount > 0 {
 			out[1].SetText("", f.SyncsTopic+" has offset syncs; the newest may not be shown")
 		}
 	}
-	switch c, st := f.CheckpointTopicSummary().Get(); st {
+	switch c, st := f.CheckpointSummary.Get(); st {
 	case snapshot.Known:
 		gs := map[string]bool{}
 		for i := range c.Newest {
@@ -268,7 +268,7 @@ func summarizeStages(f *flow.Flow, out []finding.StageStatus, rows []assessedPar
 	case snapshot.Absent:
 		out[2].Text = fmt.Sprintf("%s does not exist on %s", f.CheckpointsTopic, f.Target)
 	default:
-		setNotChecked(&out[2], "records of "+f.CheckpointsTopic, f.Target, f.CheckpointTopicSummary().Reason())
+		setNotChecked(&out[2], "records of "+f.CheckpointsTopic, f.Target, f.CheckpointSummary.Reason())
 		if len(f.Excerpts.Checkpoints) > 0 {
 			out[2].SetText("", f.CheckpointsTopic+" has checkpoints; the newest may not be shown")
 		}
@@ -281,7 +281,7 @@ func summarizeStages(f *flow.Flow, out []finding.StageStatus, rows []assessedPar
 	if wrong > 0 {
 		out[3].Text += fmt.Sprintf(", %d of them with a problem", wrong)
 	}
-	if reason := f.Dst.Topics().Reason(); f.Dst.Topics().Unknown() {
+	if reason := f.Dst.Topics.Reason(); f.Dst.Topics.Unknown() {
 		out[0].Facts = out[0].Facts[:1]
 		setNotChecked(&out[0], "topics", f.Target, reason)
 	}
@@ -344,7 +344,7 @@ func summarizeStages(f *flow.Flow, out []finding.StageStatus, rows []assessedPar
 		out[4].Text = fmt.Sprintf("%s could not be checked: the log end "+
 			"offset is unknown", finding.CountWithNoun(n, "offset"))
 	}
-	if withTargetOffset > 0 && beyond == 0 && f.Syncs().Unknown() {
+	if withTargetOffset > 0 && beyond == 0 && f.Syncs.Unknown() {
 		out[4].Text = "no offset is beyond its log end offset; further checks need the offset syncs"
 	}
 	if withTargetOffset > 0 && out[4].Status == "degraded" {

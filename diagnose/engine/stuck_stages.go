@@ -20,7 +20,7 @@ import (
 // searchLog does the search in MirrorMaker 2's log that a fix asks for, if the log was given. It adds the gravest
 // current error to the finding, and returns the fix that follows from it.
 func (e *engine) searchLog(f *flow.Flow, fd *finding.Finding, fix repair.Fix) repair.Fix {
-	if fix.LogToSearch == "" || !f.Log().Known() {
+	if fix.LogToSearch == "" || !f.Log.Known() {
 		return fix
 	}
 	words := repair.DeploymentPhrasesFor(f)
@@ -46,7 +46,7 @@ func (e *engine) searchLog(f *flow.Flow, fd *finding.Finding, fix repair.Fix) re
 // quoteLogInSymptom adds the gravest current error of the log to a finding that says only what has stopped.
 func (e *engine) quoteLogInSymptom(f *flow.Flow, fd *finding.Finding) {
 	isOpen := fd.Log == "" && fd.Severity > finding.Info && len(fd.CausedBy) == 0
-	if !isOpen || f == nil || !f.Log().Known() || !slices.Contains(symptomCodes, fd.Code) {
+	if !isOpen || f == nil || !f.Log.Known() || !slices.Contains(symptomCodes, fd.Code) {
 		return
 	}
 	connector := flow.SourceConnectorClass

@@ -47,8 +47,8 @@ func unreadOptionalFacts(model *flow.Model) (names []string) {
 // settings are unknown. Connect's default writes each value as Base64, which only a sample of the content would show.
 func hasUnknownHeaderConverter(f *flow.Flow) bool {
 	isOnConnect := f.Mode == mm2.ModeConnect || f.Mode == mm2.ModeMSKConnect
-	isWorkerKnown := len(f.FileConnectorConfigs().OrZero().Worker)+len(f.RunningConnectorConfigs().OrZero().Worker) > 0
-	return isOnConnect && !isWorkerKnown && len(f.ContentSamples()) == 0 && !f.Setting(flow.SourceConnectorClass, mm2.KeyHeaderConverter).Known()
+	isWorkerKnown := len(f.FileConfig.OrZero().Worker)+len(f.RunningConfig.OrZero().Worker) > 0
+	return isOnConnect && !isWorkerKnown && len(f.ContentSamples) == 0 && !f.Setting(flow.SourceConnectorClass, mm2.KeyHeaderConverter).Known()
 }
 
 // groupsWithUnreadCommits returns the groups whose records in __consumer_offsets were not all read, by what is missing

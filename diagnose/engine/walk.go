@@ -201,8 +201,8 @@ func (e *engine) reportUnstartedWorker(f *flow.Flow, w walk.Walk) {
 		return slices.Contains(symptomsOfStep(stop.ID), fd.Code) || fd.Code == codes.PodNotRunning
 	}
 	isUnstartedConnect := f.Mode == mm2.ModeConnect && stop.ID == steps.CreateStorage
-	areStatesRead := f.Tasks().Known() || len(f.Workers) > 0 && (f.ConnectURL != "" || isUnstartedConnect)
-	if _, hasRun := f.LastActivity(); hasRun || !areStatesRead || f.Syncs().Unknown() || e.findCandidate(f, saysSo) != nil {
+	areStatesRead := f.Tasks.Known() || len(f.Workers) > 0 && (f.ConnectURL != "" || isUnstartedConnect)
+	if _, hasRun := f.LastActivity(); hasRun || !areStatesRead || f.Syncs.Unknown() || e.findCandidate(f, saysSo) != nil {
 		return
 	}
 	fd := &finding.Finding{

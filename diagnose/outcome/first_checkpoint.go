@@ -10,7 +10,7 @@ import (
 // AwaitsDiscovery reports whether the checkpoint connector has yet to assign a group to a task, and nothing is known to
 // keep it from that. It lists the groups only at startup and every refresh.groups.interval.seconds.
 func AwaitsDiscovery(f *flow.Flow, group string) bool {
-	if f.CheckpointTaskGroups().Unknown() || f.CheckpointTaskHasGroup(group) {
+	if f.AssignedGroups.Unknown() || f.CheckpointTaskHasGroup(group) {
 		return false
 	}
 	if flow.UnsupportedGroupIDReason(group) != "" || f.ConnectorDownReason(flow.CheckpointConnectorClass) != "" {
@@ -31,7 +31,7 @@ func IsFirstCheckpointOverdue(row flow.GroupPartition, needTwoSnapshots bool) bo
 	if !row.PassesCheckpointFilters().OrZero() || !row.IsAssignedToCheckpointTask().OrZero() {
 		return false
 	}
-	if c := f.CheckpointTopicSummary().OrZero(); c.BadCount > 0 && len(c.Newest) == 0 {
+	if c := f.CheckpointSummary.OrZero(); c.BadCount > 0 && len(c.Newest) == 0 {
 		return false // the checkpoint may be among the unreadable records (MM2D-210)
 	}
 	sourceOffset := row.SourceOffset().ValueOr(-1)
@@ -45,7 +45,7 @@ func IsFirstCheckpointOverdue(row flow.GroupPartition, needTwoSnapshots bool) bo
 	if !taskHadTimeToCheckpoint(f, translation.Sync) {
 		return false
 	}
-	hasAssignmentTime := f.CheckpointTaskGroups().OrZero().Time != 0 // the Connect REST API does not report it
+	hasAssignmentTime := f.AssignedGroups.OrZero().Time != 0 // the Connect REST API does not report it
 	if !needTwoSnapshots && hasAssignmentTime {
 		if start, known := row.SourcePartition().OrZero().Start.Value(); known && translation.OldestSync.Upstream <= start {
 			return true // the offset syncs cover the whole log, so even the group's first commit was translatable
@@ -65,5 +65,5 @@ func taskHadTimeToCheckpoint(f *flow.Flow, sync snapshot.Sync) bool {
 	if start, known := f.LastCheckpointTaskStartTime(); known && start > cutoff {
 		return false
 	}
-	return f.CheckpointTaskGroups().OrZero().Time < cutoff && sync.Time < cutoff
+	return f.AssignedGroups.OrZero().Time < cutoff && sync.Time < cutoff
 }

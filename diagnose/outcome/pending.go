@@ -142,7 +142,7 @@ func lastSignOfWork(row flow.GroupPartition) int64 {
 	if p.State == lag.Stalled || p.HasUnconfirmedGrowth {
 		return at // the group's checkpoints say nothing about its records
 	}
-	return max(at, row.CheckpointTime(), f.CheckpointTaskGroups().OrZero().Time)
+	return max(at, row.CheckpointTime(), f.AssignedGroups.OrZero().Time)
 }
 
 // describeLag words the replication lag, with the age of the oldest unreplicated record if that is known.

@@ -60,17 +60,17 @@ func listCommand(c *flow.Cluster, topic string) finding.SuggestedCommand {
 }
 
 func ConsumeOffsetSyncsCommand(f *flow.Flow) finding.SuggestedCommand {
-	if f.Syncs().Absent() {
+	if f.Syncs.Absent() {
 		return listCommand(f.OffsetSyncsCluster(), f.SyncsTopic)
 	}
-	return ConsumeTopicCommand(f.OffsetSyncsCluster(), f.SyncsTopic, f.Syncs().ValueOr(snapshot.OffsetSyncSummary{}).Records, "OffsetSyncFormatter", "the offset syncs of each partition")
+	return ConsumeTopicCommand(f.OffsetSyncsCluster(), f.SyncsTopic, f.Syncs.ValueOr(snapshot.OffsetSyncSummary{}).Records, "OffsetSyncFormatter", "the offset syncs of each partition")
 }
 
 func ConsumeCheckpointsCommand(f *flow.Flow) finding.SuggestedCommand {
-	if f.CheckpointTopicSummary().Absent() {
+	if f.CheckpointSummary.Absent() {
 		return listCommand(f.Dst, f.CheckpointsTopic)
 	}
-	held := f.CheckpointTopicSummary().ValueOr(snapshot.CheckpointSummary{})
+	held := f.CheckpointSummary.ValueOr(snapshot.CheckpointSummary{})
 	c := ConsumeTopicCommand(f.Dst, f.CheckpointsTopic, held.Records, "CheckpointFormatter", "the checkpoints of each group")
 	if held.BadCount > 0 {
 		c.Command += " --skip-message-on-error"

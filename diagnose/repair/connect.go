@@ -199,7 +199,7 @@ func (d connect) restartCommand(connector string) shell.Statement {
 		return d.send(post, connector, "/restart?includeTasks=true")
 	}
 	commands := shell.Sequence{d.send(post, connector, "/restart")}
-	for _, status := range d.Tasks().ValueOr(nil) {
+	for _, status := range d.Tasks.ValueOr(nil) {
 		if status.Connector == connector && status.Task >= 0 {
 			commands = append(commands, d.send(post, connector, fmt.Sprintf("/tasks/%d/restart", status.Task)))
 		}

@@ -94,7 +94,7 @@ func (m *flowModel) stateOf(connector string) connectorState {
 	if state, isChanged := m.states[connector]; isChanged {
 		return state
 	}
-	for _, status := range m.Tasks().ValueOr(nil) {
+	for _, status := range m.Tasks.ValueOr(nil) {
 		if isConnector := status.Task < 0; isConnector && status.Connector == connector {
 			return connectorState(status.State)
 		}

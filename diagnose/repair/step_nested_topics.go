@@ -23,7 +23,7 @@ func DeleteNestedTopicsSteps(f *flow.Flow) []Step {
 		origin, hasPrefix := strings.CutPrefix(t.Name, prefix)
 		return hasPrefix && f.Src.Topic(origin) != nil
 	}
-	if prefix == "" || !slices.ContainsFunc(f.Src.Topics().OrZero(), isOwnReplica) {
+	if prefix == "" || !slices.ContainsFunc(f.Src.Topics.OrZero(), isOwnReplica) {
 		return nil
 	}
 	// The loop may begin or go on after the diagnosis, so the topics are named by patterns. These have no {n,}, because

@@ -117,7 +117,7 @@ func (m *flowModel) sourceTopicOf(c *flow.Cluster, topic string) (name string, i
 	if c.Alias != m.Target || m.IsKafkaOrMM2InternalTopic(topic) {
 		return "", false
 	}
-	for _, source := range m.Src.Topics().ValueOr(nil) {
+	for _, source := range m.Src.Topics.ValueOr(nil) {
 		if m.TargetTopicName(source.Name) == topic {
 			return source.Name, true
 		}

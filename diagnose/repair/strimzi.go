@@ -156,7 +156,7 @@ func (d strimzi) restartPods() finding.FixStep {
 // taskCount returns a connector's number of tasks. If the snapshot lists none, it returns tasks.max.
 func taskCount(f *flow.Flow, connector string) int {
 	count := 0
-	for _, status := range f.Tasks().ValueOr(nil) {
+	for _, status := range f.Tasks.ValueOr(nil) {
 		if status.Connector == connector && status.Task >= 0 {
 			count++
 		}

@@ -66,7 +66,7 @@ func (t *trial) warnOfStoppedTopics(before replication) {
 // replicas of the target's own topics, which MirrorMaker 2 never replicates back.
 func (t *trial) applicationTopics() (names []string) {
 	f := t.main.Flow
-	for _, topic := range f.Src.Topics().ValueOr(nil) {
+	for _, topic := range f.Src.Topics.ValueOr(nil) {
 		names = append(names, topic.Name)
 	}
 	for _, assigned := range f.AssignedPartitions.ValueOr(nil) {

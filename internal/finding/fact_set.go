@@ -1,45 +1,35 @@
 package finding
 
-// FactKindSet is a bit set of the kinds of snapshot data that a check reads, such as committed offsets or task states. Each check declares its
-// set, and a test compares the declaration with what the check really reads.
+// FactKindSet is a bit set of the kinds of snapshot data that a check can require, such as committed offsets or task states.
 type FactKindSet uint64
 
 const (
-	FileConfig          FactKindSet = 1 << iota // the user's configuration file
-	RunningConfig                               // the running configuration, which MirrorMaker 2 stores in Kafka Connect
-	EffectiveSettings                           // each setting's running value, else its value in the file, else its default
-	TaskStates                                  // connector and task states
-	AssignedGroups                              // groups assigned to the checkpoint tasks
-	SyncsTopic                                  // the offset-syncs topic as a whole
-	PartitionSyncs                              // the offset syncs of one partition
-	MisplacedSyncsTopic                         // an offset-syncs topic on the wrong cluster
-	PartitionCheckpoint                         // the checkpoint of one group and partition
-	CheckpointsTopic                            // the checkpoints topic as a whole
-	SourceTopic                                 // the source topic's metadata
-	SourceLogOffsets                            // source log start and end offsets
-	TargetTopic                                 // the target topic's metadata
-	TargetLogOffsets                            // target log start and end offsets
-	SourceGroups                                // the list of groups on the source
-	SourceGroup                                 // a group's state and type on the source
-	SourceOffset                                // the committed offset on the source
-	TargetGroup                                 // a group's state and members on the target
-	TargetOffset                                // the committed offset on the target
-	PreviousSnapshot                            // the snapshot taken before the one being diagnosed
-	InitialConnection                           // the result of the initial connection to a cluster
-	MM2VersionRange                             // the MirrorMaker 2 releases that may be running
-	InternalTopics                              // MirrorMaker 2's internal topics: settings, replicas, leaders
-	TopicConfigs                                // settings of a data topic on either cluster
-	BrokerSettings
-	AclRules
-	ConnectorOffsets          // the source connector's stored offsets
-	TargetLeaderEpochs        // leader epochs of the target topic
-	OtherSyncsTopics          // offset-syncs topics left from an earlier cluster alias, separator or offset-syncs.topic.location
-	MisplacedCheckpointsTopic // a checkpoints topic on the source cluster instead of the target
-	CheckpointTaskStartTimes  // start times of the checkpoint tasks
-	LogMessages               // recognised messages in MirrorMaker 2's log
-	OtherFlows                // the other flows of the snapshot
+	FileConfig                FactKindSet = 1 << iota // the user's configuration file
+	RunningConfig                                     // the running configuration, which MirrorMaker 2 stores in Kafka Connect
+	EffectiveSettings                                 // each setting's running value, else its value in the file, else its default
+	TaskStates                                        // connector and task states
+	AssignedGroups                                    // groups assigned to the checkpoint tasks
+	SyncsTopic                                        // the offset-syncs topic as a whole
+	PartitionSyncs                                    // the offset syncs of one partition
+	MisplacedSyncsTopic                               // an offset-syncs topic on the wrong cluster
+	PartitionCheckpoint                               // the checkpoint of one group and partition
+	CheckpointsTopic                                  // the checkpoints topic as a whole
+	SourceTopic                                       // the source topic's metadata
+	SourceLogOffsets                                  // source log start and end offsets
+	TargetTopic                                       // the target topic's metadata
+	TargetLogOffsets                                  // target log start and end offsets
+	SourceGroups                                      // the list of groups on the source
+	SourceGroup                                       // a group's state and type on the source
+	SourceOffset                                      // the committed offset on the source
+	TargetGroup                                       // a group's state and members on the target
+	TargetOffset                                      // the committed offset on the target
+	PreviousSnapshot                                  // the snapshot taken before the one being diagnosed
+	ConnectorOffsets                                  // the source connector's stored offsets
+	OtherSyncsTopics                                  // offset-syncs topics left from an earlier cluster alias, separator or offset-syncs.topic.location
+	MisplacedCheckpointsTopic                         // a checkpoints topic on the source cluster instead of the target
+	CheckpointTaskStartTimes                          // start times of the checkpoint tasks
+	LogMessages                                       // recognised messages in MirrorMaker 2's log
 	Heartbeats
-	OtherTargetGroups // groups on the target other than the one being checked
 )
 
 // Granularity says how often a check runs: once per snapshot, cluster, flow, topic, group and so on.

@@ -23,7 +23,7 @@ type partitionAccount struct {
 
 // account returns the account of the row's partition, or nil if the target's log end offset is unknown.
 func (row GroupPartition) account() *partitionAccount {
-	return *row.partition.account.get(row.Flow, func() *partitionAccount {
+	return *row.partition.account.get(func() *partitionAccount {
 		target, isTargetKnown := logRange(row.TargetPartition())
 		if !isTargetKnown {
 			return nil

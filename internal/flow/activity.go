@@ -16,7 +16,7 @@ func (f *Flow) IsMM2Active(records bool) tristate.Value {
 		return tristate.No
 	}
 	if elapsed, interval, ok := f.HeartbeatAgeAndIntervalMs(); ok {
-		sameBeat := f.InPreviousSnapshot() != nil && f.InPreviousSnapshot().LastHeartbeatTime().ValueOr(0) == f.LastHeartbeatTime().ValueOr(0)
+		sameBeat := f.InPreviousSnapshot() != nil && f.InPreviousSnapshot().LastHeartbeat.ValueOr(0) == f.LastHeartbeat.ValueOr(0)
 		missedOne := elapsed > interval+heartbeatJitterMs
 		switch {
 		case records && missedOne && f.InPreviousSnapshot() == nil:
@@ -42,7 +42,7 @@ func (f *Flow) IsMM2Active(records bool) tristate.Value {
 	if p == LivenessRunning {
 		return tristate.Yes
 	}
-	at := max(newest.At, f.CheckpointTaskGroups().ValueOr(snapshot.AssignedGroups{}).Time)
+	at := max(newest.At, f.AssignedGroups.ValueOr(snapshot.AssignedGroups{}).Time)
 	if ok && f.Model.SnapshotStartMs-at < f.CheckpointDeadlineMs() {
 		return tristate.Yes
 	}
@@ -69,16 +69,16 @@ const heartbeatJitterMs = 500
 
 // replicatedRecently reports whether the source connector wrote an offset sync or stored an offset within about two flush intervals.
 func (f *Flow) replicatedRecently() bool {
-	stored := f.SourceConnectorOffsets()
-	if e := f.InPreviousSnapshot(); e != nil && !slices.Equal(e.SourceConnectorOffsets().OrZero(), stored.OrZero()) {
-		return e.SourceConnectorOffsets().Known() && stored.Known()
+	stored := f.ConnectorOffsets
+	if e := f.InPreviousSnapshot(); e != nil && !slices.Equal(e.ConnectorOffsets.OrZero(), stored.OrZero()) {
+		return e.ConnectorOffsets.Known() && stored.Known()
 	}
 	newest := max(f.LastSyncTime(), f.lastStoredOffsetTime())
 	return f.Model.SnapshotStartMs-newest <= f.OffsetFlushDeadlineMs()
 }
 
 func (f *Flow) targetGrew() bool {
-	return *f.hasTargetGrown.get(f, func() bool { return anyTargetPartitionGrew(f) })
+	return *f.hasTargetGrown.get(func() bool { return anyTargetPartitionGrew(f) })
 }
 
 func anyTargetPartitionGrew(f *Flow) bool {

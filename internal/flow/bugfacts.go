@@ -5,7 +5,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/bugs"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -38,13 +37,12 @@ func (f *Flow) KnownBugInputs() bugs.FlowFacts {
 	f.addConfigKeyFacts(&x)
 	x.SourceTask, x.SourceTrace = f.worstTask(SourceConnectorClass)
 	x.CheckpointTask, x.CheckpointTrace = f.worstTask(CheckpointConnectorClass)
-	if sy, st := f.Syncs().Get(); st == snapshot.Known {
+	if sy, st := f.Syncs.Get(); st == snapshot.Known {
 		x.BadSyncRecord = tristate.Of(sy.BadCount > 0)
 	}
-	f.markRead(finding.SyncsTopic | finding.TaskStates)
 	x.SourceNullOffset = f.hasNegativeCommit(f.Src)
 	x.TargetNullOffset = f.hasNegativeCommit(f.Dst)
-	for _, s := range f.Log().ValueOr(snapshot.LogSummary{}).Problems {
+	for _, s := range f.Log.ValueOr(snapshot.LogSummary{}).Problems {
 		// Ignore a problem last logged over a day ago, as it may have been fixed. The 14 hours allow for the log's unknown time zone.
 		if logMatch, ok := bugs.LogMatchFromBugID(s.Kind); ok && (s.LastSeen == 0 || f.Model.SnapshotEndMs-s.LastSeen < DayMs+14*3_600_000) {
 			x.Logs = append(x.Logs, logMatch)
@@ -94,7 +92,6 @@ func (f *Flow) intSetting(connector, key string) bugs.Fact[int64] {
 
 // addConfigKeyFacts adds the explicitly set config keys to x, and notes a lower-case security.protocol and any config providers.
 func (f *Flow) addConfigKeyFacts(x *bugs.FlowFacts) {
-	f.markRead(finding.FileConfig | finding.EffectiveSettings)
 	var keys []string
 	known := false
 	for _, c := range []*snapshot.ConnectorConfigs{f.Settings().Configured, f.Settings().Running} {
@@ -124,7 +121,7 @@ func (f *Flow) addConfigKeyFacts(x *bugs.FlowFacts) {
 
 // worstTask returns the state and stack trace of the connector's least healthy task.
 func (f *Flow) worstTask(connector string) (state, trace bugs.Fact[string]) {
-	ts, st := f.Tasks().Get()
+	ts, st := f.Tasks.Get()
 	if st != snapshot.Known {
 		return
 	}
@@ -141,7 +138,6 @@ func (f *Flow) worstTask(connector string) (state, trace bugs.Fact[string]) {
 
 // hasNegativeCommit reports whether any group assigned to the checkpoint tasks has a negative committed offset on the cluster.
 func (f *Flow) hasNegativeCommit(c *Cluster) tristate.Value {
-	f.markRead(finding.AssignedGroups | finding.SourceOffset | finding.TargetOffset)
 	gs, st := c.Groups().Get()
 	if st != snapshot.Known {
 		return tristate.Unknown
@@ -151,7 +147,7 @@ func (f *Flow) hasNegativeCommit(c *Cluster) tristate.Value {
 		out = tristate.Unknown // kafka-consumer-groups prints a negative offset like a missing one
 	}
 	for i := range gs {
-		if f.CheckpointTaskGroups().Known() && !f.CheckpointTaskHasGroup(gs[i].ID) {
+		if f.AssignedGroups.Known() && !f.CheckpointTaskHasGroup(gs[i].ID) {
 			continue
 		}
 		os, st := gs[i].Offsets.Get()
@@ -160,7 +156,7 @@ func (f *Flow) hasNegativeCommit(c *Cluster) tristate.Value {
 		}
 		for _, o := range os {
 			if o.Offset < 0 {
-				if f.CheckpointTaskGroups().Known() {
+				if f.AssignedGroups.Known() {
 					return tristate.Yes
 				}
 				out = tristate.Unknown // the negative offset matters only if a checkpoint task handles this group, which is unknown

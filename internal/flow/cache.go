@@ -1,21 +1,16 @@
 package flow
 
-import "github.com/mm2doctor/mm2doctor/internal/finding"
-
-// lazy computes a value on first use. It also remembers which kinds of snapshot data the computation read, and records
-// them again at each later use, so that caching does not hide them from TrackFactsRead.
+// lazy computes a value on first use.
 type lazy[T any] struct {
 	value T
-	read  finding.FactKindSet
 	isSet bool
 }
 
-func (k *lazy[T]) get(f *Flow, answer func() T) *T {
+func (k *lazy[T]) get(answer func() T) *T {
 	if !k.isSet {
-		k.read = f.Model.TrackFactsRead(func() { k.value = answer() })
+		k.value = answer()
 		k.isSet = true
 	}
-	f.markRead(k.read)
 	return &k.value
 }
 
@@ -28,17 +23,17 @@ type Cache[T any] struct {
 
 // PerFlow returns compute(f), which it calls only once for the flow.
 func (c *Cache[T]) PerFlow(f *Flow, compute func(*Flow) T) T {
-	return *c.entryIn(&f.cache).get(f, func() T { return compute(f) })
+	return *c.entryIn(&f.cache).get(func() T { return compute(f) })
 }
 
 // PerPartition returns compute(row), which it calls only once for the source partition. All groups share the result.
 func (c *Cache[T]) PerPartition(row GroupPartition, compute func(GroupPartition) T) T {
-	return *c.entryIn(&row.partition.cache).get(row.Flow, func() T { return compute(row) })
+	return *c.entryIn(&row.partition.cache).get(func() T { return compute(row) })
 }
 
 // PerGroupPartition returns compute(row), which it calls only once for the group partition.
 func (c *Cache[T]) PerGroupPartition(row GroupPartition, compute func(GroupPartition) T) T {
-	return *c.entryIn(&row.cache).get(row.Flow, func() T { return compute(row) })
+	return *c.entryIn(&row.cache).get(func() T { return compute(row) })
 }
 
 // cacheEntry pairs a *Cache[T] with its *lazy[T]. There are so few in one place that a list is faster than a map.

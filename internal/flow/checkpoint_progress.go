@@ -43,7 +43,7 @@ var syncedAnyGroupCache Cache[bool]
 // target that MirrorMaker 2 may have written.
 func (f *Flow) hasSyncedAnyGroup() bool {
 	return syncedAnyGroupCache.PerFlow(f, func(f *Flow) bool {
-		return slices.ContainsFunc(f.CheckpointTopicSummary().ValueOr(snapshot.CheckpointSummary{}).Newest, func(c snapshot.Checkpoint) bool {
+		return slices.ContainsFunc(f.CheckpointSummary.ValueOr(snapshot.CheckpointSummary{}).Newest, func(c snapshot.Checkpoint) bool {
 			stored, st := f.Dst.CommittedOffset(c.Group, c.Topic, c.Partition).Get()
 			if st != snapshot.Known {
 				return false

@@ -10,17 +10,15 @@ import (
 // Cluster gives access to the topics and groups of one cluster in a snapshot. A target's committed offsets are read before its
 // checkpoints topic, so they cannot be newer than the checkpoints.
 type Cluster struct {
-	*snapshotCluster
-	model       *Model
-	role        role
+	*snapshot.Cluster
 	topicByName map[string]*snapshot.Topic
 	groupByID   map[string]*snapshot.Group
 	groups      snapshot.Fact[[]snapshot.Group]
 }
 
-func newCluster(model *Model, sc *snapshot.Cluster, groups snapshot.Fact[[]snapshot.Group]) *Cluster {
+func newCluster(sc *snapshot.Cluster, groups snapshot.Fact[[]snapshot.Group]) *Cluster {
 	c := &Cluster{
-		snapshotCluster: sc, model: model, groups: groups,
+		Cluster: sc, groups: groups,
 		topicByName: map[string]*snapshot.Topic{}, groupByID: map[string]*snapshot.Group{},
 	}
 	if ts, st := sc.Topics.Get(); st == snapshot.Known {
@@ -36,14 +34,12 @@ func newCluster(model *Model, sc *snapshot.Cluster, groups snapshot.Fact[[]snaps
 	return c
 }
 
-// withRole returns a copy of c for use as the source or target of a flow. For a nil c it returns an empty cluster with that alias.
-func (c *Cluster) withRole(r role, model *Model, alias string) *Cluster {
+// forFlow returns a copy of c for use as the source or target of a flow. For a nil c it returns an empty cluster with that alias.
+func (c *Cluster) forFlow(alias string) *Cluster {
 	if c == nil {
-		c = newCluster(model, &snapshot.Cluster{Alias: alias}, snapshot.Fact[[]snapshot.Group]{})
+		c = newCluster(&snapshot.Cluster{Alias: alias}, snapshot.Fact[[]snapshot.Group]{})
 	}
-	in := *c
-	in.role = r
-	return &in
+	return new(*c)
 }
 
 func (c *Cluster) CommittedOffset(group, topic string, part int32) snapshot.Fact[snapshot.CommittedOffset] {
@@ -65,7 +61,7 @@ func (c *Cluster) lookupCommit(g *snapshot.Group, topic string, part int32) snap
 		return snapshot.UnknownFact[*snapshot.CommittedOffset](g.Partial)
 	}
 	// OffsetFetch silently omits topics that the principal may not describe.
-	if t := c.findTopic(topic); t.Unknown() && t.Reason() != nil && t.Reason().Code == "denied" {
+	if t := c.LookupTopic(topic); t.Unknown() && t.Reason() != nil && t.Reason().Code == "denied" {
 		return snapshot.UnknownFact[*snapshot.CommittedOffset](t.Reason())
 	}
 	return snapshot.AbsentFact[*snapshot.CommittedOffset]()
@@ -116,13 +112,8 @@ func absentIfListComplete[T, L any](list snapshot.Fact[L], complete snapshot.Fac
 	return snapshot.UnknownFact[T](complete.Reason())
 }
 
-// LookupTopic looks up a topic on c. If ACLs may be hiding the topic, the result is unknown rather than absent.
-func (model *Model) LookupTopic(c *Cluster, name string) snapshot.Fact[*snapshot.Topic] {
-	c.markRead(c.role.topic)
-	return c.findTopic(name)
-}
-
-func (c *Cluster) findTopic(topic string) snapshot.Fact[*snapshot.Topic] {
+// LookupTopic looks up a topic. If ACLs may be hiding the topic, the result is unknown rather than absent.
+func (c *Cluster) LookupTopic(topic string) snapshot.Fact[*snapshot.Topic] {
 	t := c.topicByName[topic]
 	switch {
 	case t == nil && slices.Contains(c.AbsentTopics, topic):
@@ -130,7 +121,7 @@ func (c *Cluster) findTopic(topic string) snapshot.Fact[*snapshot.Topic] {
 	case t == nil && slices.Contains(c.HiddenTopics, topic):
 		return snapshot.UnknownFact[*snapshot.Topic](snapshot.Undetermined(c.Alias + " does not show whether " + topic + " exists"))
 	case t == nil:
-		return absentIfListComplete[*snapshot.Topic](c.snapshotCluster.Topics, c.TopicsComplete)
+		return absentIfListComplete[*snapshot.Topic](c.Topics, c.TopicsComplete)
 	case t.UnknownReason != nil && len(t.Partitions) == 0:
 		return snapshot.UnknownFact[*snapshot.Topic](t.UnknownReason)
 	}
@@ -167,11 +158,6 @@ func absentUnlessPartial[T any](partial *snapshot.UnknownReason) snapshot.Fact[T
 
 // LookupGroup looks up a group on c. The result is absent only if the group is known not to exist.
 func LookupGroup(c *Cluster, id string) snapshot.Fact[snapshot.Group] {
-	c.markRead(c.role.group)
-	return c.findGroup(id)
-}
-
-func (c *Cluster) findGroup(id string) snapshot.Fact[snapshot.Group] {
 	g := c.groupByID[id]
 	if g == nil {
 		return absentIfListComplete[snapshot.Group](c.groups, c.GroupsComplete)
@@ -194,4 +180,19 @@ func (c *Cluster) GroupsMayBeHiddenReason() *snapshot.UnknownReason {
 }
 
 // IsListed reports whether the cluster's topics and groups are known.
-func (c *Cluster) IsListed() bool { return c.snapshotCluster.Topics.Known() && c.Groups().Known() }
+func (c *Cluster) IsListed() bool { return c.Topics.Known() && c.Groups().Known() }
+
+// Topic returns the named topic, or nil if it is not listed.
+func (c *Cluster) Topic(name string) *snapshot.Topic {
+	return c.topicByName[name]
+}
+
+// Groups returns all groups visible to the principal.
+func (c *Cluster) Groups() snapshot.Fact[[]snapshot.Group] {
+	return c.groups
+}
+
+// Group returns the group with this ID, or nil if it is not listed.
+func (c *Cluster) Group(id string) *snapshot.Group {
+	return c.groupByID[id]
+}

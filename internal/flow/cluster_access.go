@@ -1,20 +1,19 @@
 package flow
 
 import (
-	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow/access"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
 // Authorizer returns the cluster's ACLs and authorizer settings, or the reason why they cannot be evaluated.
 func (c *Cluster) Authorizer() (access.Authorizer, *snapshot.UnknownReason) {
-	return access.NewAuthorizer(c.Alias, c.Acls(), c.Settings())
+	return access.NewAuthorizer(c.Alias, c.Acls, c.Settings)
 }
 
 // HidesSetting reports whether a broker setting is set to a value that the broker withholds. Kafka does so with every key that its own
 // configuration does not define (KIP-226, 1.1), and thus with super.users and allow.everyone.if.no.acl.found.
 func (c *Cluster) HidesSetting(key string) bool {
-	return LookupConfigEntry(c.Settings(), key).ValueOr(snapshot.ConfigEntry{}).Hidden
+	return LookupConfigEntry(c.Settings, key).ValueOr(snapshot.ConfigEntry{}).Hidden
 }
 
 // DeniesToMM2Doctor reports whether a response showed that mm2doctor may not perform the operation. Read and Write
@@ -33,7 +32,6 @@ func (c *Cluster) DeniesToMM2Doctor(op access.Operation) bool {
 	case op.Operation == "WRITE":
 		return t.IsWriteDenied || isDenial(t.UnknownReason)
 	default:
-		c.markRead(finding.TopicConfigs)
 		return isDenial(t.Config.Reason())
 	}
 }

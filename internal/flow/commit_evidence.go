@@ -3,7 +3,6 @@ package flow
 import (
 	"slices"
 
-	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
@@ -29,7 +28,7 @@ func CommitEvidence(group *snapshot.Group, commit snapshot.CommittedOffset, sync
 	}
 	sync.IsOff = syncing.IsGroupOffsetSyncOn() == tristate.No
 	newest := syncing.CheckpointFor(group.ID, commit.Topic, commit.Partition)
-	sync.IsRead = !entryFact(syncing.snapshotFlow.CheckpointSummary, newest).Unknown()
+	sync.IsRead = !entryFact(syncing.CheckpointSummary, newest).Unknown()
 	if newest != nil {
 		sync.Checkpoints = append(sync.Checkpoints, newest.Downstream)
 	}
@@ -43,7 +42,6 @@ func CommitEvidence(group *snapshot.Group, commit snapshot.CommittedOffset, sync
 
 // evidenceOf takes one of the group's commits on the target.
 func (row GroupPartition) evidenceOf(commit snapshot.CommittedOffset) residence.Commit {
-	row.Flow.markRead(finding.TargetGroup)
 	evidence := CommitEvidence(row.group.target, commit, row.Flow)
 	evidence.FollowsOwnWrite = row.Flow.HasRecordedMove(row.Group)
 	return evidence

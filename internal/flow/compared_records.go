@@ -15,13 +15,13 @@ var recordComparisonsCache Cache[map[rowID]*snapshot.RecordComparison]
 
 // RecordComparison returns the target offset that --records found by comparing source and target records, or nil if there is none.
 func (row GroupPartition) RecordComparison() *snapshot.RecordComparison {
-	if len(row.Flow.snapshotFlow.RecordComparisons) == 0 {
+	if len(row.Flow.RecordComparisons) == 0 {
 		return nil
 	}
 	byRow := recordComparisonsCache.PerFlow(row.Flow, func(f *Flow) map[rowID]*snapshot.RecordComparison {
 		out := map[rowID]*snapshot.RecordComparison{}
-		for i, c := range f.snapshotFlow.RecordComparisons {
-			out[rowID{c.Group, c.Topic, c.Partition}] = &f.snapshotFlow.RecordComparisons[i]
+		for i, c := range f.RecordComparisons {
+			out[rowID{c.Group, c.Topic, c.Partition}] = &f.RecordComparisons[i]
 		}
 		return out
 	})

@@ -13,7 +13,7 @@ import (
 // ReplicatesOnlyRecords reports whether the flow has a source connector and has never had a checkpoint connector. A
 // checkpoint connector that had run on any worker would have created the checkpoints topic on the target.
 func (f *Flow) ReplicatesOnlyRecords() bool {
-	return f.hasOnlySourceConnector() && f.CheckpointTopicSummary().Absent()
+	return f.hasOnlySourceConnector() && f.CheckpointSummary.Absent()
 }
 
 func (f *Flow) hasOnlySourceConnector() bool {
@@ -28,13 +28,13 @@ func (f *Flow) IsBeingEnabled() bool {
 		return false
 	}
 	_, isRunning := f.ConnectorStartTime(SourceConnectorClass)
-	return f.Tasks().Known() && !isRunning || f.ConnectorJustStarted(SourceConnectorClass)
+	return f.Tasks.Known() && !isRunning || f.ConnectorJustStarted(SourceConnectorClass)
 }
 
 // EnablingUnknownReason returns the failed read that leaves IsBeingEnabled open, or nil if a known fact decides it.
 func (f *Flow) EnablingUnknownReason() *snapshot.UnknownReason {
 	file, running := f.Settings().Configured, f.Settings().Running
-	hasCreatedTopic := f.Syncs().Known() || f.CheckpointTopicSummary().Known()
+	hasCreatedTopic := f.Syncs.Known() || f.CheckpointSummary.Known()
 	isDisabledInFile, isStoredAsEnabled := file != nil && !file.Enabled, running != nil && !f.isStoredAsDisabled()
 	if f.Mode != mm2.ModeDedicated || hasCreatedTopic || isDisabledInFile || isStoredAsEnabled {
 		return nil
@@ -42,7 +42,7 @@ func (f *Flow) EnablingUnknownReason() *snapshot.UnknownReason {
 	if _, isRunning := f.ConnectorStartTime(SourceConnectorClass); isRunning && !f.ConnectorJustStarted(SourceConnectorClass) {
 		return nil
 	}
-	return snapshot.FirstRequestFailure(f.FileConnectorConfigs().Reason(), f.RunningConnectorConfigs().Reason(), f.Tasks().Reason())
+	return snapshot.FirstRequestFailure(f.FileConfig.Reason(), f.RunningConfig.Reason(), f.Tasks.Reason())
 }
 
 func (f *Flow) isStoredAsDisabled() bool {
@@ -58,7 +58,7 @@ func (f *Flow) isStoredAsDisabled() bool {
 // offset-syncs topic was recreated, the result is later than the real start.
 func (row GroupPartition) replicationStart() (start syncstore.Sync, ok bool) {
 	f := row.Flow
-	all, state := f.Syncs().Get()
+	all, state := f.Syncs.Get()
 	if state != snapshot.Known || all.Records != all.End || f.Model.IsFromPaste() {
 		return start, false // retention or compaction may have removed the first offset sync
 	}
@@ -108,7 +108,7 @@ func (row GroupPartition) checkRecordsBeforeStart(b *OffsetBounds) (missing *fin
 		from, start.Upstream-1, row.Topic, row.Part, f.Name())
 	if compared == nil || !compared.Exact || compared.SourceOffset != b.sourceOffset {
 		why += fmt.Sprintf("; %s may have these records already, or lack them", f.Target)
-		if len(f.snapshotFlow.RecordComparisons) == 0 {
+		if len(f.RecordComparisons) == 0 {
 			why += "; use --records to find out"
 		}
 		return nil, why

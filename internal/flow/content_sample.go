@@ -27,22 +27,19 @@ func (row GroupPartition) ContentSampleStart() (start syncstore.Sync, ok bool) {
 	return start, ok
 }
 
-// ContentSamples returns what --records found in the newest records of the flow's partitions.
-func (f *Flow) ContentSamples() []snapshot.ContentSample { return f.snapshotFlow.ContentSamples }
-
 type contentSampleIndex map[kafka.TopicPartition]*snapshot.ContentSample
 
 var contentSamplesCache Cache[contentSampleIndex]
 
 // ContentSample returns what --records found in the partition's newest records, or nil if it was not sampled.
 func (row GroupPartition) ContentSample() *snapshot.ContentSample {
-	if len(row.Flow.ContentSamples()) == 0 {
+	if len(row.Flow.ContentSamples) == 0 {
 		return nil
 	}
 	samples := contentSamplesCache.PerFlow(row.Flow, func(f *Flow) contentSampleIndex {
 		out := contentSampleIndex{}
-		for i, s := range f.ContentSamples() {
-			out[kafka.TopicPartition{Topic: s.Topic, Partition: s.Partition}] = &f.ContentSamples()[i]
+		for i, s := range f.ContentSamples {
+			out[kafka.TopicPartition{Topic: s.Topic, Partition: s.Partition}] = &f.ContentSamples[i]
 		}
 		return out
 	})

@@ -1,7 +1,6 @@
 package flow
 
 import (
-	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 )
 
@@ -10,7 +9,6 @@ const ReasonCoordinatorUnavailable = "coordinator"
 
 // CoordinatorPartitionAndLeader returns the group's __consumer_offsets partition (-1 if unknown) and that partition's leader (-2 if unknown).
 func (model *Model) CoordinatorPartitionAndLeader(c *Cluster, group string) (part, leader int32) {
-	model.markRead(finding.InternalTopics)
 	t := c.Topic("__consumer_offsets")
 	if t == nil || len(t.Partitions) == 0 || t.Partial != nil || !kafka.HashesGroupsLikeKafka(c.ID.ValueOr("")) {
 		return -1, -2

@@ -42,7 +42,7 @@ func (f *Flow) MayBeReplicatedBack(topic string) bool {
 		return reverse.TargetTopicName(topic) == topic && reverse.SourceTopicFilterDecision(topic).IsIncluded()
 	}
 	hasRecords := func(t snapshot.TopicLocation) bool { return t.Records > 0 }
-	return slices.ContainsFunc(f.UnexpectedSyncsTopics().OrZero(), hasRecords)
+	return slices.ContainsFunc(f.OtherSyncsTopics.OrZero(), hasRecords)
 }
 
 // topicsStoppedByFilter returns the consumed topics for which CountStoppedByFilter finds records.

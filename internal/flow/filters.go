@@ -4,7 +4,6 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -76,7 +75,6 @@ func (f *Flow) applyFilter(connector, include, exclude, name string) FilterDecis
 }
 
 func (f *Flow) compiledFilters(connector, include, exclude string) []*compiledFilter {
-	f.markRead(finding.EffectiveSettings)
 	key := [2]string{connector, include}
 	each := f.filters.compiled[key]
 	if each == nil {
@@ -216,7 +214,7 @@ func (f *Flow) applyOlderDefaultExclude(topic string, d FilterDecision) FilterDe
 		corrected = new(lazy[FilterDecision])
 		f.filters.olderExclusions[topic] = corrected
 	}
-	if older := corrected.get(f, func() FilterDecision { return f.olderDefaultExclusion(topic) }); older.Excluded {
+	if older := corrected.get(func() FilterDecision { return f.olderDefaultExclusion(topic) }); older.Excluded {
 		excluded := *older
 		excluded.connector = d.connector
 		return excluded

@@ -28,7 +28,7 @@ func inferPossibleReleases(f *Flow) PossibleReleases {
 	g := PossibleReleases{RecordEvidence: inferRelease(f)}
 	f.PossibleReleases().RecordEvidence = g.RecordEvidence
 	g.Evidence = append(g.RecordEvidence.evidence, f.conflictingVersions()...)
-	if l, st := f.Log().Get(); st == snapshot.Known && l.Version != "" && f.logPredatesRestart(l) {
+	if l, st := f.Log.Get(); st == snapshot.Known && l.Version != "" && f.logPredatesRestart(l) {
 		g.Evidence = append(g.Evidence, fmt.Sprintf("MirrorMaker 2's log reports version %s, but was ignored: it ends at %s, before the running instance started", l.Version, FormatTimestamp(l.LastTime)))
 	}
 	build, basis, told := f.BestReportedVersion()
@@ -114,13 +114,13 @@ func (f *Flow) ReportedVersions() []reportedVersion {
 		worker := "the Connect worker at " + f.ConnectURL
 		out = append(out, reportedVersion{s, worker + " reports version " + s, worker})
 	}
-	for _, t := range f.Tasks().ValueOr(nil) {
+	for _, t := range f.Tasks.ValueOr(nil) {
 		if t.Version != "" {
 			out = append(out, reportedVersion{t.Version, fmt.Sprintf("%s reports version %s in mm2-status.%s.internal", t.Connector, t.Version, f.Source), t.Connector})
 			break
 		}
 	}
-	if l, st := f.Log().Get(); st == snapshot.Known && l.Version != "" && !f.logPredatesRestart(l) {
+	if l, st := f.Log.Get(); st == snapshot.Known && l.Version != "" && !f.logPredatesRestart(l) {
 		who := "MirrorMaker 2's log reports version " + l.Version
 		if l.LastTime > 0 {
 			who += ", last line at " + FormatTimestamp(l.LastTime)

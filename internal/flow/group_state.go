@@ -13,7 +13,7 @@ import (
 
 // IsGroupOffsetSyncOn reports whether sync.group.offsets.enabled is true.
 func (f *Flow) IsGroupOffsetSyncOn() tristate.Value {
-	return *f.commitsGroups.get(f, f.readSyncEnabled)
+	return *f.commitsGroups.get(f.readSyncEnabled)
 }
 
 func (f *Flow) readSyncEnabled() tristate.Value {
@@ -39,7 +39,6 @@ func (c *Cluster) GroupHasRun(group string) bool {
 }
 
 func (row GroupPartition) ActiveOnTarget() bool {
-	row.Flow.markRead(finding.TargetGroup)
 	return row.group.activeOnTarget
 }
 

@@ -4,7 +4,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -30,7 +29,6 @@ func GroupTypesIncompatible(src, dst kafka.GroupType, targetVersion string) bool
 // CannotDescribeGroupType reports whether MirrorMaker 2's admin client fails on groups of type t: always on streams groups, and before
 // 3.8.0 on new-protocol consumer groups (KIP-848). While such a target group is empty, its offsets are committed again at every interval.
 func (f *Flow) CannotDescribeGroupType(t kafka.GroupType) tristate.Value {
-	f.markRead(finding.MM2VersionRange)
 	switch {
 	case t == kafka.TypeStreams:
 		return tristate.Yes

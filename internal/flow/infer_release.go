@@ -55,7 +55,7 @@ const MinOccurrencesToInferRelease = 3
 // syncs are, and whether the checkpoint task used syncs from before its start.
 func inferRelease(f *Flow) releaseEvidence {
 	e := releaseEvidence{generations: mm2.AllGenerations, emissions: mm2.AllSyncEmissionRules, LagMax: -1}
-	syncs, state := f.Syncs().Get()
+	syncs, state := f.Syncs.Get()
 	if state != snapshot.Known {
 		return e
 	}
@@ -197,7 +197,7 @@ func (e *releaseEvidence) checkCommitSyncs(f *Flow, spacing *snapshot.SyncSpacin
 func findCommitSyncs(f *Flow, spacing *snapshot.SyncSpacing) *VersionEvidence {
 	// Task restarts also cause extra offset syncs. Up to 3.7.0, they cause repeated checkpoints too. So if the
 	// uncompacted part of the checkpoints topic has no repeats, restarts do not explain the extra syncs.
-	checkpoints := f.CheckpointTopicSummary().ValueOr(snapshot.CheckpointSummary{})
+	checkpoints := f.CheckpointSummary.ValueOr(snapshot.CheckpointSummary{})
 	hasCheckpointHistory := checkpoints.Records >= int64(2*len(checkpoints.Newest)+20) &&
 		checkpoints.FirstRecordTime < spacing.FrequentShortStepsLast
 	areRestartsRuledOut := checkpoints.Unchanged == 0 && hasCheckpointHistory
@@ -291,7 +291,7 @@ func (e *releaseEvidence) checkSyncHistory(f *Flow, syncs *snapshot.OffsetSyncSu
 // countCheckpointsFromOlderSyncs counts the checkpoints that were written after the checkpoint task started, and that
 // need an offset sync older than the one that was newest at that start. It also returns the last of them.
 func (f *Flow) countCheckpointsFromOlderSyncs(taskStart int64) (count int64, last *snapshot.Checkpoint) {
-	all := f.snapshotFlow.CheckpointSummary.ValueOr(snapshot.CheckpointSummary{}).Newest
+	all := f.CheckpointSummary.ValueOr(snapshot.CheckpointSummary{}).Newest
 	var topic string
 	var isReplicated bool
 	for i := range all {
@@ -325,14 +325,14 @@ func needsSyncFromBeforeStart(c *snapshot.Checkpoint, syncs *snapshot.PartitionS
 // target's log end offset. Only 3.2.3 and older write such checkpoints, for partitions without offset syncs
 // (KAFKA-12635).
 func (e *releaseEvidence) checkUntranslatedOffsets(f *Flow, since int64) {
-	for _, c := range f.CheckpointTopicSummary().ValueOr(snapshot.CheckpointSummary{}).Newest {
+	for _, c := range f.CheckpointSummary.ValueOr(snapshot.CheckpointSummary{}).Newest {
 		topic, known := f.SourceTopicNameOf(c.Topic, mm2.Version{})
 		hasSync := f.syncsByPartition[kafka.TopicPartition{Topic: topic, Partition: c.Partition}] != nil
 		looksUntranslated := !hasSync && c.Upstream == c.Downstream && c.Downstream != 0
 		if !known || !looksUntranslated || c.Time < since {
 			continue
 		}
-		p, st := LookupPartition(f.Model.LookupTopic(f.Dst, c.Topic), c.Partition).Get()
+		p, st := LookupPartition(f.Dst.LookupTopic(c.Topic), c.Partition).Get()
 		end, ok := p.End.Get()
 		if st == snapshot.Known && ok == snapshot.Known && c.Downstream > end {
 			e.generations = mm2.GenerationsOf(mm2.Gen24)

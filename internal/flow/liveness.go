@@ -41,7 +41,6 @@ type livenessCache struct {
 
 // Liveness reports whether MirrorMaker 2 is running the flow and, if it is not, describes the evidence.
 func (f *Flow) Liveness() (p liveness, why string) {
-	f.markRead(finding.Heartbeats | finding.PreviousSnapshot | finding.TaskStates | finding.EffectiveSettings | finding.SyncsTopic | finding.CheckpointsTopic | finding.ConnectorOffsets)
 	if f.liveness == nil {
 		f.liveness = &livenessCache{}
 		f.liveness.state, f.liveness.why = f.detectLiveness()
@@ -67,7 +66,7 @@ func (f *Flow) detectLiveness() (p liveness, why string) {
 		return LivenessRunning, ""
 	}
 	// A task state without a timestamp comes from the Connect REST API and is current, so RUNNING can be trusted.
-	for _, t := range f.Tasks().ValueOr(nil) {
+	for _, t := range f.Tasks.ValueOr(nil) {
 		if f.RunsOnConnect() && t.Time == 0 && t.Connector == SourceConnectorClass && t.Task >= 0 && t.State == "RUNNING" {
 			return LivenessRunning, ""
 		}
@@ -82,9 +81,8 @@ func (f *Flow) detectLiveness() (p liveness, why string) {
 // HeartbeatAgeAndIntervalMs returns a lower bound for the age of the last heartbeat, and the heartbeat interval, both in ms. It corrects for clock
 // skew if the previous snapshot saw an earlier heartbeat. ok is false on Kafka Connect, and if heartbeats are unknown or disabled.
 func (f *Flow) HeartbeatAgeAndIntervalMs() (elapsed, interval int64, ok bool) {
-	f.markRead(finding.Heartbeats | finding.PreviousSnapshot | finding.TaskStates | finding.EffectiveSettings)
 	interval = 1000 * f.SecondsSetting(HeartbeatConnectorClass, keyHeartbeatInterval, 1)
-	beat, st := f.LastHeartbeatTime().Get()
+	beat, st := f.LastHeartbeat.Get()
 	if on, _, told := f.BoolSetting(HeartbeatConnectorClass, mm2.KeyEmitHeartbeatsEnabled); st != snapshot.Known || f.RunsOnConnect() || told && !on {
 		return 0, interval, false
 	}
@@ -92,10 +90,10 @@ func (f *Flow) HeartbeatAgeAndIntervalMs() (elapsed, interval int64, ok bool) {
 	if f.InPreviousSnapshot() == nil {
 		return elapsed, interval, true
 	}
-	before, st := f.InPreviousSnapshot().LastHeartbeatTime().Get()
+	before, st := f.InPreviousSnapshot().LastHeartbeat.Get()
 	switch {
 	case st != snapshot.Known:
-	case before != f.LastHeartbeatTime().ValueOr(0):
+	case before != f.LastHeartbeat.ValueOr(0):
 		elapsed -= f.InPreviousSnapshot().Model.SnapshotEndMs - before
 	case f.MsSincePreviousSnapshot() > missedHeartbeatLimit*interval:
 		elapsed = max(elapsed, f.MsSincePreviousSnapshot())
@@ -105,7 +103,7 @@ func (f *Flow) HeartbeatAgeAndIntervalMs() (elapsed, interval int64, ok bool) {
 
 // LastStartTime returns when any connector or task last entered RUNNING, in Unix ms, or 0 if unknown.
 func (f *Flow) LastStartTime() (at int64) {
-	for _, t := range f.Tasks().ValueOr(nil) {
+	for _, t := range f.Tasks.ValueOr(nil) {
 		if t.State == "RUNNING" {
 			at = max(at, t.Time)
 		}
@@ -141,10 +139,10 @@ func (f *Flow) heartbeatStalled(interval int64) bool {
 	if f.InPreviousSnapshot() == nil || f.MsSincePreviousSnapshot() < max(suspectAfterMs, missedHeartbeatLimit*interval) {
 		return false
 	}
-	before, st := f.InPreviousSnapshot().LastHeartbeatTime().Get()
+	before, st := f.InPreviousSnapshot().LastHeartbeat.Get()
 	// Right after MirrorMaker 2 starts, its first heartbeat is not due yet.
 	began := before >= f.LastStartTime() || f.InPreviousSnapshot().Model.SnapshotStartMs-f.LastStartTime() >= suspectAfterMs
-	return st == snapshot.Known && before == f.LastHeartbeatTime().ValueOr(0) && began
+	return st == snapshot.Known && before == f.LastHeartbeat.ValueOr(0) && began
 }
 
 // missedHeartbeatLimit is the number of heartbeats that must be missed between two snapshots to rule out jitter.
@@ -153,10 +151,9 @@ const missedHeartbeatLimit = 4
 // unassignedLiveness checks whether the source connector and all its tasks are UNASSIGNED. A worker sets that state on clean shutdown; in a
 // rebalance, another worker replaces it with RUNNING within seconds.
 func (f *Flow) unassignedLiveness() (liveness, string) {
-	f.markRead(finding.TaskStates)
 	var since int64
 	n := 0
-	for _, t := range f.Tasks().ValueOr(nil) {
+	for _, t := range f.Tasks.ValueOr(nil) {
 		if t.Connector != SourceConnectorClass {
 			continue
 		}
@@ -215,14 +212,13 @@ type activity struct {
 // LastActivity returns MirrorMaker 2's newest heartbeat, offset sync, checkpoint, stored source offset or start of a
 // connector or task, whichever is the most recent.
 func (f *Flow) LastActivity() (newest activity, ok bool) {
-	f.markRead(finding.Heartbeats | finding.SyncsTopic | finding.CheckpointsTopic | finding.ConnectorOffsets | finding.TaskStates)
 	signs := []activity{
-		{"heartbeat", f.Model.writeTime(f.LastHeartbeatTime().OrZero())},
+		{"heartbeat", f.Model.writeTime(f.LastHeartbeat.OrZero())},
 		{"offset sync", f.LastSyncTime()},
 		{"checkpoint", f.LastCheckpointTime()},
 		{finding.ActivityConnectorOffset, f.lastStoredOffsetTime()},
 	}
-	for _, t := range f.Tasks().ValueOr(nil) {
+	for _, t := range f.Tasks.ValueOr(nil) {
 		if t.State == "RUNNING" {
 			signs = append(signs, activity{"start of a connector", f.Model.writeTime(t.Time)})
 		}
@@ -276,8 +272,7 @@ func (f *Flow) PausedOrStoppedState(class string) (state string) {
 // connectorDown returns why a connector is not running, and its state if it is PAUSED or STOPPED. If the task states are unknown, it uses
 // the state requested in the Strimzi resource.
 func (f *Flow) connectorDown(name string) (atRest, why string) {
-	f.markRead(finding.TaskStates)
-	ts, st := f.Tasks().Get()
+	ts, st := f.Tasks.Get()
 	e, asked := f.strimziPauses(name)
 	if st != snapshot.Known {
 		if asked && !f.wroteRecently(name) {
@@ -329,7 +324,6 @@ func (f *Flow) strimziPauses(connector string) (snapshot.ConfigEntry, bool) {
 	if f.Mode != mm2.ModeStrimzi {
 		return snapshot.ConfigEntry{}, false
 	}
-	f.markRead(finding.EffectiveSettings)
 	e := FindConfigEntry(ConnectorConfig(f.Settings().Configured, connector), keyState)
 	if e == nil || e.Value != "paused" && e.Value != "stopped" {
 		return snapshot.ConfigEntry{}, false

@@ -4,19 +4,13 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-func (f *Flow) LookupInternalTopic(c *Cluster, name string) snapshot.Fact[*snapshot.Topic] {
-	f.markRead(finding.InternalTopics)
-	return c.findTopic(name)
-}
-
 // TopicSetting returns a config entry of a non-internal topic.
 func (f *Flow) TopicSetting(c *Cluster, topic, key string) snapshot.Fact[snapshot.ConfigEntry] {
-	f.markRead(finding.TopicConfigs)
-	return TopicConfigEntry(c.findTopic(topic), key)
+	return TopicConfigEntry(c.LookupTopic(topic), key)
 }
 
 func TopicConfigEntry(topic snapshot.Fact[*snapshot.Topic], key string) snapshot.Fact[snapshot.ConfigEntry] {
@@ -39,7 +33,7 @@ func LookupConfigEntry(es snapshot.Fact[[]snapshot.ConfigEntry], key string) sna
 }
 
 func (model *Model) BrokerConfigInt(c *Cluster, key string) snapshot.Fact[int64] {
-	e := LookupConfigEntry(c.Settings(), key)
+	e := LookupConfigEntry(c.Settings, key)
 	x, st := e.Get()
 	if st != snapshot.Known {
 		return snapshot.ConvertMissingFact[int64](e)
@@ -58,9 +52,9 @@ func (model *Model) BrokerConfigInt(c *Cluster, key string) snapshot.Fact[int64]
 
 // LastReplicatedOffset returns the source connector's stored offset for a partition: the offset of the last record that it replicated.
 func (f *Flow) LastReplicatedOffset(topic string, part int32) snapshot.Fact[snapshot.ConnectorOffset] {
-	ps, st := f.SourceConnectorOffsets().Get()
+	ps, st := f.ConnectorOffsets.Get()
 	if st != snapshot.Known {
-		return snapshot.ConvertMissingFact[snapshot.ConnectorOffset](f.SourceConnectorOffsets())
+		return snapshot.ConvertMissingFact[snapshot.ConnectorOffset](f.ConnectorOffsets)
 	}
 	if p := findPartition(ps, topic, part, func(p *snapshot.ConnectorOffset) (string, int32) { return p.Topic, p.Partition }); p != nil {
 		return snapshot.KnownFact(*p)
@@ -69,9 +63,8 @@ func (f *Flow) LastReplicatedOffset(topic string, part int32) snapshot.Fact[snap
 }
 
 func (f *Flow) LogMessages(kind string) []snapshot.LogMessage {
-	f.markRead(finding.LogMessages)
 	var out []snapshot.LogMessage
-	for _, s := range f.Log().ValueOr(snapshot.LogSummary{}).Problems {
+	for _, s := range f.Log.ValueOr(snapshot.LogSummary{}).Problems {
 		if s.Kind == kind {
 			out = append(out, s)
 		}
@@ -80,7 +73,6 @@ func (f *Flow) LogMessages(kind string) []snapshot.LogMessage {
 }
 
 func (f *Flow) OtherFlows() []*Flow {
-	f.markRead(finding.OtherFlows)
 	var out []*Flow
 	for _, o := range f.Model.Flows {
 		if o != f {
@@ -124,4 +116,18 @@ func (f *Flow) OffsetSyncsCluster() *Cluster {
 		return f.Dst
 	}
 	return f.Src
+}
+
+func (f *Flow) CheckpointTaskHasGroup(group string) bool {
+	return f.assignedGroups[group]
+}
+
+// PartitionSyncSummary returns the summary of a source partition's offset syncs, or nil if it has none.
+func (f *Flow) PartitionSyncSummary(topic string, part int32) *snapshot.PartitionSyncs {
+	return f.syncsByPartition[kafka.TopicPartition{Topic: topic, Partition: part}]
+}
+
+// CheckpointFor returns a group's newest checkpoint for a target partition, or nil.
+func (f *Flow) CheckpointFor(group, copied string, part int32) *snapshot.Checkpoint {
+	return findCheckpoint(f.checkpointsByGroup[group], copied, part)
 }

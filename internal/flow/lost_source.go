@@ -5,7 +5,7 @@ import "slices"
 // LeadsToLostSource reports whether the flow's target is unreachable, and is the source of the opposite flow. A return
 // flow implies such a flow, even if the input lacks it.
 func (f *Flow) LeadsToLostSource() bool {
-	if f.Dst.InitialConnectionFailure() == nil || f.Src.InitialConnectionFailure() != nil {
+	if f.Dst.ConnectionFailure == nil || f.Src.ConnectionFailure != nil {
 		return false
 	}
 	if opposite := f.ReverseFlow(); opposite != nil {

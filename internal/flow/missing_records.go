@@ -52,7 +52,7 @@ func (row GroupPartition) CountMissingOnTarget(sourceOffset int64) *finding.Coun
 // sync's upstream offset. It applies only when the source connector's stored offsets are unknown.
 func (row GroupPartition) syncedToEmptyTarget() (passed int64, yes bool) {
 	end, known := row.TargetLogEndOffset()
-	if !known || end > 0 || !row.Flow.SourceConnectorOffsets().Unknown() {
+	if !known || end > 0 || !row.Flow.ConnectorOffsets.Unknown() {
 		return 0, false
 	}
 	ps := row.SyncSummary().ValueOr(nil)

@@ -10,13 +10,11 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
-// Model indexes a snapshot for the diagnostic checks. It also records which kinds of data (finding.FactKindSet) are read, so that a test can
-// verify that each check reads only what it declares.
+// Model indexes a snapshot. It caches results, so it is not safe for concurrent use.
 type Model struct {
 	Snap     *snapshot.Snapshot
 	Clusters map[string]*Cluster
 	Flows    []*Flow
-	read     finding.FactKindSet
 	subjects map[finding.Granularity][]CheckSubject // cache of CheckSubjects; SelectGroupPartitions resets it
 
 	// SnapshotEndMs and SnapshotStartMs say when the snapshot was completed and started, in Unix ms by MirrorMaker 2's
@@ -33,7 +31,7 @@ type Model struct {
 
 // Flow is one source-to-target replication flow of a snapshot, with indexes and cached results.
 type Flow struct {
-	*snapshotFlow
+	*snapshot.Flow
 	name               string
 	Model              *Model
 	Src, Dst           *Cluster
@@ -93,16 +91,16 @@ func newModel(s *snapshot.Snapshot, clockCorrectionMs int64) *Model {
 	}
 	targets := map[string]*Cluster{}
 	for i := range s.Clusters {
-		c := newCluster(model, &s.Clusters[i], s.Clusters[i].Groups)
+		c := newCluster(&s.Clusters[i], s.Clusters[i].Groups)
 		model.Clusters[c.Alias] = c
 		targets[c.Alias] = c
 		if !c.GroupsBeforeCheckpoints.IsZero() {
-			targets[c.Alias] = newCluster(model, &s.Clusters[i], c.GroupsBeforeCheckpoints)
+			targets[c.Alias] = newCluster(&s.Clusters[i], c.GroupsBeforeCheckpoints)
 		}
 	}
 	for i := range s.Flows {
 		f := &s.Flows[i]
-		model.Flows = append(model.Flows, model.newFlow(f, model.Clusters[f.Source].withRole(asSource, model, f.Source), targets[f.Target].withRole(asTarget, model, f.Target)))
+		model.Flows = append(model.Flows, model.newFlow(f, model.Clusters[f.Source].forFlow(f.Source), targets[f.Target].forFlow(f.Target)))
 	}
 	if s.Previous != nil {
 		e := newModel(s.Previous, clockCorrectionMs)
@@ -119,7 +117,7 @@ func newModel(s *snapshot.Snapshot, clockCorrectionMs int64) *Model {
 
 func (model *Model) newFlow(f *snapshot.Flow, src, dst *Cluster) *Flow {
 	fv := &Flow{
-		snapshotFlow: f, name: f.Name(), Model: model, Src: src, Dst: dst,
+		Flow: f, name: f.Name(), Model: model, Src: src, Dst: dst,
 		checkpointsByGroup: indexCheckpoints(f.CheckpointSummary.ValueOr(snapshot.CheckpointSummary{}).Newest),
 		topics:             map[string]*topicData{},
 		groups:             map[string]*groupData{},
@@ -145,4 +143,16 @@ func (model *Model) newFlow(f *snapshot.Flow, src, dst *Cluster) *Flow {
 	fv.upstreams = map[string]sourceTopicName{}
 	fv.perConnector = nil // any that were made so far lack the release
 	return fv
+}
+
+func (f *Flow) Settings() Settings {
+	return f.settings
+}
+
+func (f *Flow) PossibleReleases() *PossibleReleases {
+	return &f.generations
+}
+
+func (f *Flow) InPreviousSnapshot() *Flow {
+	return f.earlier
 }

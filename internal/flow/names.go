@@ -18,7 +18,6 @@ func (f *Flow) EffectiveReplicationPolicy() mm2.Policy {
 	if f.naming == nil { // not cached yet: inferring the release itself needs topic names
 		return f.ReplicationPolicy(f.PossibleReleases().Version)
 	}
-	f.markRead(finding.MM2VersionRange)
 	return *f.naming
 }
 
@@ -101,7 +100,7 @@ func (f *Flow) IsReleaseBefore330() bool {
 // LastTaskStartTime returns when one of the connector's tasks last entered RUNNING, in Unix ms.
 func (f *Flow) LastTaskStartTime(connector string) (int64, bool) {
 	var at int64
-	for _, t := range f.Tasks().ValueOr(nil) {
+	for _, t := range f.Tasks.ValueOr(nil) {
 		if t.Connector == connector && t.Task >= 0 && t.State == "RUNNING" {
 			at = max(at, t.Time)
 		}
@@ -111,7 +110,7 @@ func (f *Flow) LastTaskStartTime(connector string) (int64, bool) {
 
 // ConnectorStartTime returns when the connector last entered RUNNING, in Unix ms. The Connect REST API does not report this time.
 func (f *Flow) ConnectorStartTime(connector string) (int64, bool) {
-	ts, _ := f.Tasks().Get()
+	ts, _ := f.Tasks.Get()
 	for _, t := range ts {
 		if t.Connector == connector && t.Task < 0 && t.State == "RUNNING" {
 			return t.Time, t.Time > 0
@@ -125,22 +124,21 @@ const StartupGraceMs = 60_000
 
 // ConnectorJustStarted reports whether the connector is known to have started within the last minute.
 func (f *Flow) ConnectorJustStarted(connector string) bool {
-	f.markRead(finding.TaskStates | finding.RunningConfig)
 	if at, ok := f.ConnectorStartTime(connector); ok {
 		return f.Model.SnapshotEndMs-at < StartupGraceMs
 	}
-	if run, st := f.RunningConnectorConfigs().Get(); st == snapshot.Known && run.Time > 0 {
+	if run, st := f.RunningConfig.Get(); st == snapshot.Known && run.Time > 0 {
 		return f.Model.SnapshotEndMs-run.Time < StartupGraceMs
 	}
 	// Connect's status and config topics gave no start time. Estimate it from the first offset sync, which the source connector writes with
 	// the first replicated record.
-	s, st := f.Syncs().Get()
+	s, st := f.Syncs.Get()
 	return st == snapshot.Known && s.FirstRecordTime > 0 && f.Model.SnapshotEndMs-s.FirstRecordTime < StartupGraceMs
 }
 
 // TaskStateEvidence returns the states of a connector and its tasks, as evidence for a finding.
 func (f *Flow) TaskStateEvidence(connector string) finding.NamedValues {
-	ts, _ := f.Tasks().Get()
+	ts, _ := f.Tasks.Get()
 	var o finding.NamedValues
 	for _, t := range ts {
 		if t.Connector != connector {
@@ -187,7 +185,7 @@ func matcherOfAny(patterns []NamePattern) func(name string) bool {
 // FindFlowWithMismatchedAliases detects a source and a checkpoint connector on Kafka Connect that link the same clusters under different aliases, and so
 // appear as two incomplete flows. It returns the other flow and the connector that f lacks.
 func (f *Flow) FindFlowWithMismatchedAliases() (other *Flow, lacks string) {
-	run, st := f.RunningConnectorConfigs().Get()
+	run, st := f.RunningConfig.Get()
 	if st != snapshot.Known || !f.RunsOnConnect() || !hasSourceXorCheckpoint(&run) {
 		return nil, ""
 	}
@@ -196,7 +194,7 @@ func (f *Flow) FindFlowWithMismatchedAliases() (other *Flow, lacks string) {
 		lacks = SourceConnectorClass
 	}
 	for _, o := range f.OtherFlows() {
-		or, st := o.RunningConnectorConfigs().Get()
+		or, st := o.RunningConfig.Get()
 		fills := st == snapshot.Known && hasSourceXorCheckpoint(&or) && len(ConnectorConfig(&or, lacks)) > 0
 		if !fills || o.ConnectURL != f.ConnectURL {
 			continue

@@ -132,12 +132,12 @@ var storedProofsCache Cache[map[rowID][]snapshot.StoredProof]
 
 // storedSafeOffset returns the highest target offset that a stored proof allows for the committed source offset.
 func (row GroupPartition) storedSafeOffset(sourceOffset int64) (offset int64, ok bool) {
-	if len(row.Flow.snapshotFlow.StoredProofs) == 0 {
+	if len(row.Flow.StoredProofs) == 0 {
 		return 0, false
 	}
 	proofs := storedProofsCache.PerFlow(row.Flow, func(f *Flow) map[rowID][]snapshot.StoredProof {
 		out := map[rowID][]snapshot.StoredProof{}
-		for _, p := range f.snapshotFlow.StoredProofs {
+		for _, p := range f.StoredProofs {
 			id := rowID{p.Group, p.Topic, p.Partition}
 			out[id] = append(out[id], p)
 		}

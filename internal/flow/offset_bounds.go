@@ -184,7 +184,7 @@ func (row GroupPartition) checkpointFor(sourceOffset int64) (snapshot.Checkpoint
 
 // CheckpointEvidence returns what the snapshot says about the checkpoints of a source partition.
 func (f *Flow) CheckpointEvidence(topic string, partition int32) checkpoint.Evidence {
-	p, syncs := f.resolvePartition(topic, partition), f.Syncs().OrZero()
+	p, syncs := f.resolvePartition(topic, partition), f.Syncs.OrZero()
 	hasTargetGoneBack := p.syncs.Known() && p.syncs.OrZero().DownstreamRewinds > 0
 	return checkpoint.Evidence{
 		MayExtrapolate:    f.MayExtrapolate(),

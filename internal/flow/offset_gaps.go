@@ -25,7 +25,7 @@ func (f *Flow) HasTransforms() bool {
 
 // MayDropRecords reports whether the source connector may drop records, through a transform or errors.tolerance=all.
 func (f *Flow) MayDropRecords() bool {
-	return *f.mayDropRecords.get(f, func() bool { return f.Settings().UnknownReason != nil || f.HasTransforms() || f.ToleratesErrors() })
+	return *f.mayDropRecords.get(func() bool { return f.Settings().UnknownReason != nil || f.HasTransforms() || f.ToleratesErrors() })
 }
 
 // HasTransactions reports whether a transactional producer has ever used the cluster: the first one makes Kafka create
@@ -35,7 +35,7 @@ func (c *Cluster) HasTransactions() tristate.Value {
 	switch {
 	case c.Topic("__transaction_state") != nil:
 		return tristate.Yes
-	case c.Topic(ConsumerOffsetsTopic) != nil && c.snapshotCluster.Acls.Absent():
+	case c.Topic(ConsumerOffsetsTopic) != nil && c.Acls.Absent():
 		return tristate.No
 	}
 	return tristate.Unknown

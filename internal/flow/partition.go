@@ -63,11 +63,10 @@ func (row GroupPartition) GroupsCommittedBelow(up int64) (groups []string, least
 
 // SyncEmissionRules returns the rules for emitting offset syncs of all releases that may be running.
 func (f *Flow) SyncEmissionRules() []mm2.SyncEmissionRule {
-	f.markRead(finding.MM2VersionRange)
 	if v := f.PossibleReleases().Version; !v.IsZero() {
 		return []mm2.SyncEmissionRule{v.SyncEmissionRule()}
 	}
-	return *f.emissionRules.get(f, func() (out []mm2.SyncEmissionRule) {
+	return *f.emissionRules.get(func() (out []mm2.SyncEmissionRule) {
 		for _, v := range mm2.Releases() {
 			if e := v.SyncEmissionRule(); f.PossibleReleases().TranslationGenerations.Has(v.TranslationGeneration()) && !slices.Contains(out, e) {
 				out = append(out, e)
@@ -119,7 +118,7 @@ func (s Settings) ofSourceConsumer(key string) snapshot.Fact[snapshot.ConfigEntr
 // UsesReadCommitted reports whether the source is read with isolation.level=read_committed. Aborted records are then not replicated, and an
 // open transaction blocks replication.
 func (f *Flow) UsesReadCommitted() bool {
-	return *f.readsCommitted.get(f, func() bool {
+	return *f.readsCommitted.get(func() bool {
 		e, st := f.SourceConsumerSetting(mm2.KeyIsolation).Get()
 		return st == snapshot.Known && strings.TrimSpace(strings.ToLower(e.Value)) == "read_committed"
 	})
@@ -127,7 +126,6 @@ func (f *Flow) UsesReadCommitted() bool {
 
 // MsSincePreviousSnapshot returns the time from the end of the previous snapshot to the start of this one, or 0 if there is none.
 func (f *Flow) MsSincePreviousSnapshot() int64 {
-	f.markRead(finding.PreviousSnapshot)
 	if f.InPreviousSnapshot() == nil {
 		return 0
 	}
@@ -152,7 +150,6 @@ func (row GroupPartition) IsCommitOverdue(c snapshot.Checkpoint) bool {
 }
 
 func (row GroupPartition) TargetLogEndOffset() (int64, bool) {
-	row.Flow.markRead(finding.TargetLogOffsets)
 	end, st := row.partition.targetEnd.Get()
 	return end, st == snapshot.Known
 }

@@ -10,7 +10,7 @@ import (
 // measured. The partitions of a topic are adjacent in the result.
 func (f *Flow) MeasureLag(topics []NamePattern) (out []finding.PartitionLag) {
 	stopped := f.topicsStoppedByFilter()
-	for _, t := range f.Src.snapshotCluster.Topics.ValueOr(nil) {
+	for _, t := range f.Src.Topics.ValueOr(nil) {
 		isSelected := len(topics) == 0 || anyMatch(topics, t.Name)
 		if !isSelected || !f.IsReplicatedTopic(t.Name) && !stopped[t.Name] {
 			continue

@@ -14,7 +14,7 @@ import (
 // Progress returns how far the source partition has been replicated, and whether that advances. The result is shared and
 // must not be modified.
 func (row GroupPartition) Progress() *lag.Progress {
-	return row.partition.progress.get(row.Flow, func() lag.Progress { return measureProgress(row) })
+	return row.partition.progress.get(func() lag.Progress { return measureProgress(row) })
 }
 
 func measureProgress(row GroupPartition) lag.Progress {
@@ -70,7 +70,7 @@ func (row GroupPartition) observedConnector() *lag.Connector {
 }
 
 func (f *Flow) observedConnector() *lag.Connector {
-	return f.sourceConnector.get(f, func() lag.Connector { return observeConnector(f) })
+	return f.sourceConnector.get(func() lag.Connector { return observeConnector(f) })
 }
 
 func observeConnector(f *Flow) lag.Connector {
@@ -100,14 +100,14 @@ func hasNewHeartbeatOrSync(f *Flow) bool {
 	if before == nil {
 		return false
 	}
-	hasHeartbeat := before.LastHeartbeatTime().Known() && f.LastHeartbeatTime().OrZero() > before.LastHeartbeatTime().OrZero()
-	hasSync := before.Syncs().Known() && f.Syncs().OrZero().End > before.Syncs().OrZero().End
+	hasHeartbeat := before.LastHeartbeat.Known() && f.LastHeartbeat.OrZero() > before.LastHeartbeat.OrZero()
+	hasSync := before.Syncs.Known() && f.Syncs.OrZero().End > before.Syncs.OrZero().End
 	return hasHeartbeat || hasSync
 }
 
 // ReplicationDeadlines returns how long the flow's source connector may take, given its settings.
 func (f *Flow) ReplicationDeadlines() lag.Deadlines {
-	return *f.replicationDeadlines.get(f, func() lag.Deadlines {
+	return *f.replicationDeadlines.get(func() lag.Deadlines {
 		fetchWait := f.SourceConsumerSetting(mm2.KeyFetchMaxWait).OrZero().Value
 		fetchWaitMs, _ := strconv.ParseInt(strings.TrimSpace(fetchWait), 10, 32) // 0 if it is not set
 		return lag.NewDeadlines(f.OffsetFlushDeadlineMs(), f.TopicDiscoveryDeadlineMs(), fetchWaitMs)

@@ -1,7 +1,6 @@
 package flow
 
 import (
-	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -42,8 +41,7 @@ func (row GroupPartition) ExpectedCheckpoint(sourceOffset int64) (expectedCheckp
 	if sourceOffset >= ps.Newest.Upstream {
 		return expectedCheckpoint{translated, true}, true
 	}
-	f.markRead(finding.SyncsTopic)
-	sy, _ := f.Syncs().Get()
+	sy, _ := f.Syncs.Get()
 	g, one := f.PossibleReleases().TranslationGenerations.SingleMember()
 	keepsHistory := one && g == mm2.Gen371
 	neverCleaned := sy.Start <= 0 && sy.Records >= sy.End-sy.Start
@@ -76,7 +74,7 @@ func (row GroupPartition) OverdueCheckpoint() (t expectedCheckpoint, c snapshot.
 	if start, ok := f.LastCheckpointTaskStartTime(); ok && previous.Flow.Model.SnapshotEndMs-start < f.CheckpointDeadlineMs() {
 		return t, c, 0, false // the task may still have been loading offset syncs
 	}
-	if a, st := row.IsAssignedToCheckpointTask().Get(); st != snapshot.Known || !a || f.CheckpointTaskGroups().ValueOr(snapshot.AssignedGroups{}).Time > previous.Flow.Model.SnapshotEndMs {
+	if a, st := row.IsAssignedToCheckpointTask().Get(); st != snapshot.Known || !a || f.AssignedGroups.ValueOr(snapshot.AssignedGroups{}).Time > previous.Flow.Model.SnapshotEndMs {
 		return t, c, 0, false
 	}
 	if a, st := previous.IsAssignedToCheckpointTask().Get(); st != snapshot.Known || !a {

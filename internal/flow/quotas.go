@@ -4,7 +4,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -19,7 +18,6 @@ type ReplicationQuota struct {
 // ReplicationQuotas returns the quotas on fetching from the source and on producing to the target, as far as they are
 // known. If MirrorMaker 2's principal is unknown, only a quota that names no user can be found.
 func (f *Flow) ReplicationQuotas() (quotas []ReplicationQuota) {
-	f.markRead(finding.BrokerSettings)
 	add := func(c *Cluster, key, principal, clientIDPart string, rate func(snapshot.ClientQuota) int64) {
 		applying := slices.DeleteFunc(slices.Clone(c.Quotas.OrZero()), func(q snapshot.ClientQuota) bool {
 			isOfOtherUser := q.Principal != "" && q.Principal != principal

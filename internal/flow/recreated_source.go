@@ -21,14 +21,14 @@ type LateStart struct {
 
 // MayHaveRecreatedSources is false if no partition of the flow has a LateStart.
 func (f *Flow) MayHaveRecreatedSources() bool {
-	return f != nil && len(f.snapshotFlow.LateFirstRecords) > 0
+	return f != nil && len(f.LateFirstRecords) > 0
 }
 
 // findLateStart returns nil unless the source's first record is newer than both its supposed replica and the oldest
 // offset sync. One of the two would not do: a target may keep older records, and a producer's clock may be ahead.
 func findLateStart(row GroupPartition) *LateStart {
 	f := row.Flow
-	first := findPartition(f.snapshotFlow.LateFirstRecords, row.Topic, row.Part,
+	first := findPartition(f.LateFirstRecords, row.Topic, row.Part,
 		func(t *snapshot.FirstRecordTimes) (string, int32) { return t.Topic, t.Partition })
 	if first == nil || first.OnTarget >= first.OnSource || !row.keepsTimestamps() {
 		return nil

@@ -45,7 +45,7 @@ func (r Recreation) HasSyncsOfOldTarget() bool {
 
 // Recreation returns the evidence for the row's partition. It is the same for all groups.
 func (row GroupPartition) Recreation() Recreation {
-	return *row.partition.recreation.get(row.Flow, func() Recreation { return detectRecreation(row) })
+	return *row.partition.recreation.get(func() Recreation { return detectRecreation(row) })
 }
 
 var recreatedTopicsCache Cache[map[string]bool]
@@ -59,7 +59,7 @@ func (f *Flow) MayHaveSyncsOfOldTopic(topic string) bool {
 func recreatedTopics(f *Flow) map[string]bool {
 	topics := map[string]bool{}
 	// This allocates the data of every partition. In a map's random order, each later pass would miss the CPU's cache.
-	syncs := f.snapshotFlow.Syncs.OrZero()
+	syncs := f.Syncs.OrZero()
 	for i := range syncs.Partitions {
 		p := &syncs.Partitions[i]
 		r := f.ResolveGroupPartition("", p.Topic, p.Partition).Recreation()
@@ -170,7 +170,7 @@ func checkpointsOfOldTargets(f *Flow) map[kafka.TopicPartition]*snapshot.Checkpo
 		}
 	}
 	early := map[kafka.TopicPartition]*snapshot.Checkpoint{}
-	for _, c := range f.snapshotFlow.CheckpointSummary.OrZero().Newest {
+	for _, c := range f.CheckpointSummary.OrZero().Newest {
 		tp := kafka.TopicPartition{Topic: c.Topic, Partition: c.Partition}
 		syncs := fromStart[tp]
 		if syncs == nil || !predatesTargetTopic(c, syncs.Oldest) || early[tp] != nil {
@@ -201,6 +201,6 @@ func (row GroupPartition) MayHaveOutgrownOldSyncs() bool {
 		traces := f.ResolveGroupPartition("", row.Topic, p.ID).Recreation()
 		return traces.BeyondTargetEnd != nil || traces.DownstreamRewind != nil
 	}
-	hasAnyShrunk := *row.partition.hasShrunkPartition.get(f, func() bool { return target != nil && slices.ContainsFunc(target.Partitions, hasShrunk) })
+	hasAnyShrunk := *row.partition.hasShrunkPartition.get(func() bool { return target != nil && slices.ContainsFunc(target.Partitions, hasShrunk) })
 	return hasAnyShrunk && !hasShrunk(snapshot.Partition{ID: row.Part})
 }

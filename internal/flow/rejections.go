@@ -14,12 +14,12 @@ import (
 // that do not appear to be over (see IsLogErrorStale).
 func (f *Flow) SourceTaskErrors() []snapshot.LogError {
 	var out []snapshot.LogError
-	for _, t := range f.Tasks().ValueOr(nil) {
+	for _, t := range f.Tasks.ValueOr(nil) {
 		if t.Connector == SourceConnectorClass && t.State == "FAILED" {
 			out = append(out, snapshot.LogError{Text: t.Trace, Task: t.Connector, Count: 1, Stops: mm2.StoppedTask})
 		}
 	}
-	for _, e := range f.Log().ValueOr(snapshot.LogSummary{}).Errors {
+	for _, e := range f.Log.ValueOr(snapshot.LogSummary{}).Errors {
 		if !f.IsLogErrorStale(e) {
 			out = append(out, e)
 		}
@@ -59,7 +59,7 @@ func (f *Flow) WaitsForAllReplicas() bool {
 
 // IsInSourceTask reports whether the partition is among the task.assigned.partitions of a source task.
 func (row GroupPartition) IsInSourceTask() snapshot.Fact[bool] {
-	assigned := row.Flow.SourceTaskPartitions()
+	assigned := row.Flow.AssignedPartitions
 	topics, st := assigned.Get()
 	if st != snapshot.Known {
 		return snapshot.UnknownFact[bool](assigned.Reason())

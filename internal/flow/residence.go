@@ -11,14 +11,14 @@ import (
 // ResidenceOf says where a group lives. If the source cannot be reached, a group of an active/active pair lives on the
 // target only by its members there, the history or a declaration.
 func (f *Flow) ResidenceOf(group string) residence.Home {
-	return *f.resolveGroup(group).home.get(f, func() residence.Home { return f.findResidence(group) })
+	return *f.resolveGroup(group).home.get(func() residence.Home { return f.findResidence(group) })
 }
 
 func (f *Flow) findResidence(group string) residence.Home {
 	onSource, onTarget := LookupGroup(f.Src, group), LookupGroup(f.Dst, group)
 	hasUnreadState := onSource.Unknown() || onSource.Known() && onSource.OrZero().State.Unknown()
 	g := residence.Group{
-		IsSourceUnread:     hasUnreadState && f.Src.InitialConnectionFailure() == nil,
+		IsSourceUnread:     hasUnreadState && f.Src.ConnectionFailure == nil,
 		HasOffsetsOnTarget: len(onTarget.OrZero().Offsets.OrZero()) > 0,
 		Declared:           f.DeclaredHome(group),
 		IsRecordedOnSource: f.Moves.HasReturned(group),

@@ -53,7 +53,7 @@ func (f *Flow) findRetirement() *Retirement {
 		}
 		r.Unreplicated = r.Unreplicated.Plus(left)
 	}
-	if f.Src.snapshotCluster.Topics.Unknown() {
+	if f.Src.Topics.Unknown() {
 		r.Unreplicated = nil
 	}
 	r.IsAccountedFor = r.Unreplicated.IsZeroCount() || f.HasRecordedFailover()
@@ -70,7 +70,7 @@ func (f *Flow) findRetirement() *Retirement {
 
 // mayBeStoppedOnPurpose reports whether the flow is in a state into which an operator puts it. FAILED is not one.
 func (f *Flow) mayBeStoppedOnPurpose() bool {
-	if slices.ContainsFunc(f.Tasks().OrZero(), func(t snapshot.TaskStatus) bool { return t.State == "FAILED" }) {
+	if slices.ContainsFunc(f.Tasks.OrZero(), func(t snapshot.TaskStatus) bool { return t.State == "FAILED" }) {
 		return false
 	}
 	if f.PausedOrStoppedState(SourceConnectorClass) != "" {
@@ -112,8 +112,8 @@ func (f *Flow) groupsSeenOnSource() (ids []string, isComplete bool) {
 	if f.SelectedByFlag.Groups || f.SelectedByFlag.Topics || f.Model.IsFromPaste() {
 		return nil, false
 	}
-	if f.Src.InitialConnectionFailure() != nil {
-		for _, c := range f.CheckpointTopicSummary().OrZero().Newest {
+	if f.Src.ConnectionFailure != nil {
+		for _, c := range f.CheckpointSummary.OrZero().Newest {
 			ids = append(ids, c.Group)
 		}
 		return slices.Compact(ids), len(ids) > 0
@@ -129,7 +129,7 @@ func (f *Flow) groupsSeenOnSource() (ids []string, isComplete bool) {
 }
 
 func (f *Flow) replicatedPartitions() (rows []GroupPartition) {
-	for _, t := range f.Src.snapshotCluster.Topics.OrZero() {
+	for _, t := range f.Src.Topics.OrZero() {
 		if f.IsReplicatedTopic(t.Name) {
 			for _, p := range t.Partitions {
 				rows = append(rows, f.ResolveGroupPartition("", t.Name, p.ID))

@@ -36,7 +36,7 @@ func isReturnFlow(f *Flow) tristate.Value {
 		switch {
 		case f.ReplicatesOnlyRecords():
 			return opposes
-		case f.CheckpointTopicSummary().Unknown() && opposes != tristate.No:
+		case f.CheckpointSummary.Unknown() && opposes != tristate.No:
 			return tristate.Unknown // a connector that is deployed elsewhere may write checkpoints
 		}
 	}
@@ -55,7 +55,7 @@ func (f *Flow) opposesFlowWithCheckpoints() tristate.Value {
 	if opposite := f.ReverseFlow(); opposite != nil {
 		return tristate.Of(!opposite.ReplicatesOnlyRecords())
 	}
-	if f.Src.InitialConnectionFailure() != nil {
+	if f.Src.ConnectionFailure != nil {
 		return tristate.Unknown
 	}
 	// On Connect and Strimzi, each direction is deployed by itself, so the input often has only one.
@@ -70,7 +70,7 @@ func (f *Flow) isSwitchedOff(connector, key string) bool {
 // HasRecordsFromTarget reports whether the source has a remote topic of the target, which only an opposite flow
 // creates.
 func (f *Flow) HasRecordsFromTarget() bool {
-	return slices.ContainsFunc(f.Src.snapshotCluster.Topics.OrZero(), func(t snapshot.Topic) bool {
+	return slices.ContainsFunc(f.Src.Topics.OrZero(), func(t snapshot.Topic) bool {
 		return f.IsReplicatedFromTarget(t.Name) && !f.IsKafkaOrMM2InternalTopic(t.Name)
 	})
 }

@@ -17,22 +17,18 @@ func (row GroupPartition) FindingSubject() finding.Subject {
 }
 
 func (row GroupPartition) SourceOffset() snapshot.Fact[int64] {
-	row.Flow.markRead(finding.SourceOffset)
 	return row.source.offset
 }
 
 func (row GroupPartition) TargetOffset() snapshot.Fact[int64] {
-	row.Flow.markRead(finding.TargetOffset)
 	return row.target.offset
 }
 
 func (row GroupPartition) TargetCommit() snapshot.Fact[snapshot.CommittedOffset] {
-	row.Flow.markRead(finding.TargetOffset)
 	return row.target.fact()
 }
 
 func (row GroupPartition) SourceCommit() snapshot.Fact[snapshot.CommittedOffset] {
-	row.Flow.markRead(finding.SourceOffset)
 	return row.source.fact()
 }
 
@@ -57,65 +53,56 @@ func (c *commit) fact() snapshot.Fact[snapshot.CommittedOffset] {
 }
 
 func (row GroupPartition) Checkpoint() snapshot.Fact[snapshot.Checkpoint] {
-	row.Flow.markRead(finding.PartitionCheckpoint)
 	if c := row.checkpoint; c != nil {
 		return snapshot.KnownFact(*c)
 	}
-	return deref(entryFact[snapshot.Checkpoint](row.Flow.snapshotFlow.CheckpointSummary, nil))
+	return deref(entryFact[snapshot.Checkpoint](row.Flow.CheckpointSummary, nil))
 }
 
 func (row GroupPartition) SyncSummary() snapshot.Fact[*snapshot.PartitionSyncs] {
-	row.Flow.markRead(finding.PartitionSyncs)
 	return row.partition.syncs
 }
 
 func (row GroupPartition) SourceTopic() snapshot.Fact[*snapshot.Topic] {
-	row.Flow.markRead(finding.SourceTopic)
 	return row.partition.sourceTopic
 }
 
 func (row GroupPartition) TargetTopic() snapshot.Fact[*snapshot.Topic] {
-	row.Flow.markRead(finding.TargetTopic)
 	return row.partition.targetTopic
 }
 
 func (row GroupPartition) SourcePartition() snapshot.Fact[snapshot.Partition] {
-	row.Flow.markRead(finding.SourceLogOffsets)
 	return deref(row.partition.source)
 }
 
 func (row GroupPartition) TargetPartition() snapshot.Fact[snapshot.Partition] {
-	row.Flow.markRead(finding.TargetLogOffsets)
 	return deref(row.partition.target)
 }
 
 // TargetGroup returns the group on the target, or absent if it does not exist there.
 func (row GroupPartition) TargetGroup() snapshot.Fact[snapshot.Group] {
-	row.Flow.markRead(finding.TargetGroup)
 	return row.group.onTarget
 }
 
 func (row GroupPartition) GroupFilterDecision() *FilterDecision {
-	return row.group.filter.get(row.Flow, func() FilterDecision { return row.Flow.GroupFilterDecision(row.Group) })
+	return row.group.filter.get(func() FilterDecision { return row.Flow.GroupFilterDecision(row.Group) })
 }
 
 // TopicFilterDecision applies the checkpoint connector's topics and topics.exclude settings to the source topic.
 func (row GroupPartition) TopicFilterDecision() *FilterDecision {
-	return row.partition.filter.get(row.Flow, func() FilterDecision { return row.Flow.CheckpointTopicFilterDecision(row.Topic) })
+	return row.partition.filter.get(func() FilterDecision { return row.Flow.CheckpointTopicFilterDecision(row.Topic) })
 }
 
 func (row GroupPartition) IsAssignedToCheckpointTask() snapshot.Fact[bool] {
 	f := row.Flow
-	f.markRead(finding.AssignedGroups)
-	if f.CheckpointTaskGroups().Unknown() {
-		return snapshot.UnknownFact[bool](f.CheckpointTaskGroups().Reason())
+	if f.AssignedGroups.Unknown() {
+		return snapshot.UnknownFact[bool](f.AssignedGroups.Reason())
 	}
 	return snapshot.KnownFact(f.CheckpointTaskHasGroup(row.Group))
 }
 
 // InPreviousSnapshot returns the same group and partition in the previous snapshot, and false if there is no such snapshot.
 func (row GroupPartition) InPreviousSnapshot() (GroupPartition, bool) {
-	row.Flow.markRead(finding.PreviousSnapshot)
 	if row.Flow.InPreviousSnapshot() == nil {
 		return row, false
 	}

@@ -79,7 +79,7 @@ func (f *Flow) resolvePartition(topic string, part int32) *partitionData {
 		return p
 	}
 	syncs := f.syncsByPartition[kafka.TopicPartition{Topic: topic, Partition: part}]
-	p := &partitionData{topicData: t, syncs: entryFact(f.snapshotFlow.Syncs, syncs)}
+	p := &partitionData{topicData: t, syncs: entryFact(f.Syncs, syncs)}
 	p.source, p.target = partitionOf(t.sourceTopic, part), partitionOf(t.targetTopic, part)
 	p.targetEnd = logEnd(deref(p.target))
 	t.partitions[part] = p
@@ -96,7 +96,7 @@ func (f *Flow) resolveTopic(topic string) *topicData {
 	} else if topic != "" {
 		t.remote = f.TargetTopicName(topic)
 	}
-	t.sourceTopic, t.targetTopic = f.Src.findTopic(topic), f.Dst.findTopic(t.remote)
+	t.sourceTopic, t.targetTopic = f.Src.LookupTopic(topic), f.Dst.LookupTopic(t.remote)
 	f.topics[topic] = t
 	return t
 }
@@ -108,7 +108,7 @@ func (f *Flow) resolveGroup(id string) *groupData {
 			source:      f.Src.groupByID[id],
 			target:      f.Dst.groupByID[id],
 			checkpoints: f.checkpointsByGroup[id],
-			onTarget:    f.Dst.findGroup(id),
+			onTarget:    LookupGroup(f.Dst, id),
 		}
 		g.activeOnTarget = g.onTarget.ValueOr(snapshot.Group{}).State.ValueOr("").Active()
 		f.groups[id] = g

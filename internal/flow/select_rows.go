@@ -29,7 +29,6 @@ func (model *Model) SelectScope() (groups, topics []NamePattern, invalid []findi
 func (f *Flow) SelectGroupPartitions(groups, topics []NamePattern) {
 	f.Model.subjects = nil
 	gs, st := f.Src.Groups().Get()
-	f.markRead(finding.SourceGroups)
 	if st != snapshot.Known {
 		return
 	}
@@ -138,7 +137,7 @@ func (f *Flow) selectOffsetsOf(g *snapshot.Group, topics []NamePattern, isNamed 
 // PassesCheckpointFilters reports whether the group and topic pass the checkpoint connector's filters. If the filters are unknown, it accepts
 // indirect evidence, such as an existing checkpoint.
 func (row GroupPartition) PassesCheckpointFilters() snapshot.Fact[bool] {
-	return *row.eligible.get(row.Flow, row.evaluateCheckpointFilters)
+	return *row.eligible.get(row.evaluateCheckpointFilters)
 }
 
 func (row GroupPartition) evaluateCheckpointFilters() snapshot.Fact[bool] {

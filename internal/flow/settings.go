@@ -131,7 +131,7 @@ const DeadlineMarginMs = 5_000
 
 // CheckpointDeadlineMs returns the time in ms within which a healthy task emits a checkpoint: two emit intervals plus a margin.
 func (f *Flow) CheckpointDeadlineMs() int64 {
-	return *f.emitBudget.get(f, func() int64 {
+	return *f.emitBudget.get(func() int64 {
 		return 2*1000*f.SecondsSetting(CheckpointConnectorClass, mm2.KeyEmitCheckpointsInterval, DefaultCheckpointIntervalSeconds) + DeadlineMarginMs
 	})
 }
@@ -144,7 +144,7 @@ func (f *Flow) StoppedCheckpointTaskLifetimeMs() int64 { return f.CheckpointDead
 // GroupSyncDeadlineMs returns the time in ms within which a checkpoint is committed on the target: one interval to refresh the idle groups, one to
 // sync their offsets, plus a margin.
 func (f *Flow) GroupSyncDeadlineMs() int64 {
-	return *f.commitBudget.get(f, func() int64 {
+	return *f.commitBudget.get(func() int64 {
 		return 2*1000*f.SecondsSetting(CheckpointConnectorClass, mm2.KeySyncGroupOffsetsInterval, 60) + DeadlineMarginMs
 	})
 }

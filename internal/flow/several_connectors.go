@@ -103,7 +103,7 @@ func (f *Flow) PerConnector(class string) []*Flow {
 }
 
 func (f *Flow) withOnly(class, name string) *Flow {
-	own := *f.snapshotFlow
+	own := *f.Flow
 	if name != "" {
 		if class == SourceConnectorClass {
 			own.SourceConnector = name
@@ -117,7 +117,7 @@ func (f *Flow) withOnly(class, name string) *Flow {
 		own.Tasks = snapshot.KnownFact(slices.DeleteFunc(slices.Clone(tasks), isOfOther))
 	}
 	return &Flow{
-		snapshotFlow: &own, name: f.name, Model: f.Model, Src: f.Src, Dst: f.Dst,
+		Flow: &own, name: f.name, Model: f.Model, Src: f.Src, Dst: f.Dst,
 		syncsByPartition:   f.syncsByPartition,
 		checkpointsByGroup: f.checkpointsByGroup,
 		assignedGroups:     f.assignedGroups,
@@ -175,7 +175,7 @@ func (f *Flow) SharesHeartbeats(topic string) bool {
 		return false
 	}
 	reporting := 0 // an older snapshot shows its connectors only by their states
-	for _, t := range f.Tasks().OrZero() {
+	for _, t := range f.Tasks.OrZero() {
 		if t.Connector == SourceConnectorClass && t.Task < 0 {
 			reporting++
 		}

@@ -69,7 +69,7 @@ func (f *Flow) IsLogErrorStale(x snapshot.LogError) bool {
 	}
 	if f.ConnectorOfTask(x.Task) != CheckpointConnectorClass {
 		s.Codes = []int{112}
-	} else if f.CheckpointTopicSummary().Absent() { // newer offset syncs say nothing about this connector
+	} else if f.CheckpointSummary.Absent() { // newer offset syncs say nothing about this connector
 		s.Topic = cmp.Or(s.Topic, f.CheckpointsTopic)
 	}
 	return f.IsLogMessageStale(s)
@@ -84,7 +84,7 @@ func (f *Flow) WasEndedBy(x snapshot.LogError) bool {
 	const shutdownMs = 2 * 60_000 // each herder may take a minute to stop
 	line := snapshot.LogMessage{LastSeen: x.LastSeen, LogEndTime: x.LogEndTime}
 	isFromREST := func(t snapshot.TaskStatus) bool { return t.Time == 0 && t.State == "RUNNING" }
-	if f.logEndTime(line)-x.LastSeen > shutdownMs || slices.ContainsFunc(f.Tasks().OrZero(), isFromREST) {
+	if f.logEndTime(line)-x.LastSeen > shutdownMs || slices.ContainsFunc(f.Tasks.OrZero(), isFromREST) {
 		return false
 	}
 	last, _ := f.LastActivity()
@@ -103,7 +103,7 @@ func (f *Flow) ConnectorOfTask(task string) string {
 }
 
 func (f *Flow) logEndTime(s snapshot.LogMessage) int64 {
-	return cmp.Or(s.LogEndTime, f.Log().ValueOr(snapshot.LogSummary{}).LastTime)
+	return cmp.Or(s.LogEndTime, f.Log.ValueOr(snapshot.LogSummary{}).LastTime)
 }
 
 // lastSeenInUTC converts s.LastSeen to UTC. It guesses the log's time zone by assuming that the log ends when the snapshot was taken.
@@ -120,14 +120,14 @@ func (f *Flow) recoveredSince(s snapshot.LogMessage) bool {
 		connector, started, written = SourceConnectorClass, mm2.LineReplicating, f.lastWriteTime(f.SyncsTopic)
 	}
 	start, _ := f.LastTaskStartTime(connector)
-	for _, e := range f.Log().ValueOr(snapshot.LogSummary{}).Events {
+	for _, e := range f.Log.ValueOr(snapshot.LogSummary{}).Events {
 		if e.Kind == started && e.LastSeen > s.LastSeen+DeadlineMarginMs {
 			return true
 		}
 	}
 	// A worker that has exited leaves RUNNING or UNASSIGNED in its status topic, and no FAILED.
 	state, _ := f.Liveness()
-	hasNoFailure := f.Tasks().Known() && f.ConnectorDownReason(connector) == "" && state < LivenessSuspect
+	hasNoFailure := f.Tasks.Known() && f.ConnectorDownReason(connector) == "" && state < LivenessSuspect
 	runsNow := s.Kind == mm2.LineTaskFailed && !f.Model.IsFromPaste() && hasNoFailure
 	return max(start, written) > f.lastSeenInUTC(s)+DeadlineMarginMs || runsNow && f.Model.SnapshotEndMs-s.LastSeen > f.GroupSyncDeadlineMs()
 }
@@ -151,7 +151,7 @@ func (f *Flow) lastWriteTime(topic string) (at int64) {
 	case f.CheckpointsTopic:
 		return f.LastCheckpointTime()
 	}
-	syncs := f.Syncs().OrZero()
+	syncs := f.Syncs.OrZero()
 	for i := range syncs.Partitions {
 		if p := &syncs.Partitions[i]; p.Topic == topic || f.TargetTopicName(p.Topic) == topic {
 			at = max(at, f.Model.writeTime(p.Newest.Time))

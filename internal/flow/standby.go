@@ -82,7 +82,7 @@ func (f *Flow) GroupsWithoutStandby() (ids []string) {
 		return nil
 	}
 	isCutOff := map[string]bool{}
-	for _, synced := range f.Syncs().OrZero().Partitions {
+	for _, synced := range f.Syncs.OrZero().Partitions {
 		topic := synced.Topic
 		if _, isDecided := isCutOff[topic]; !isDecided {
 			reachesStandby := func(other *Flow) bool { return other.Source == f.Source && other.IsReplicatedTopic(topic) }

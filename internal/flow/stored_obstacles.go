@@ -14,12 +14,12 @@ var storedObstaclesCache Cache[map[kafka.TopicPartition][]snapshot.StoredObstacl
 // storedObstacle returns the Obstacle for resuming at offset if a state file knows of target-only records below it that
 // the group has yet to consume, and otherwise nil.
 func (row GroupPartition) storedObstacle(b *OffsetBounds, offset int64) *Obstacle {
-	if len(row.Flow.snapshotFlow.StoredObstacles) == 0 {
+	if len(row.Flow.StoredObstacles) == 0 {
 		return nil
 	}
 	byPartition := storedObstaclesCache.PerFlow(row.Flow, func(f *Flow) map[kafka.TopicPartition][]snapshot.StoredObstacle {
 		out := map[kafka.TopicPartition][]snapshot.StoredObstacle{}
-		for _, o := range f.snapshotFlow.StoredObstacles {
+		for _, o := range f.StoredObstacles {
 			tp := kafka.TopicPartition{Topic: o.Topic, Partition: o.Partition}
 			out[tp] = append(out[tp], o)
 		}

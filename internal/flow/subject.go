@@ -102,7 +102,7 @@ func (f *Flow) subjectsWithoutGroups(g finding.Granularity) (out []CheckSubject)
 	for _, row := range f.GroupPartitions {
 		consumedTopics[row.Topic], consumedPartitions[row.partition] = true, true
 	}
-	for _, t := range f.Src.snapshotCluster.Topics.ValueOr(nil) {
+	for _, t := range f.Src.Topics.ValueOr(nil) {
 		isListed := g == finding.PerTopic && consumedTopics[t.Name]
 		if isListed || !f.IsReplicatedTopic(t.Name) || !f.SourceTopicFilterDecision(t.Name).Passes {
 			continue

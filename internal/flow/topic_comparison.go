@@ -6,7 +6,6 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -42,10 +41,9 @@ type TopicComparison struct {
 
 // CompareTopic compares the settings of a source topic and of its target topic.
 func (f *Flow) CompareTopic(topic string) TopicComparison {
-	f.markRead(finding.TopicConfigs)
 	var c TopicComparison
 	read := func(on *Cluster, name string) TopicSettings {
-		t := on.findTopic(name)
+		t := on.LookupTopic(name)
 		config := snapshot.ConvertMissingFact[[]snapshot.ConfigEntry](t)
 		if t.Known() {
 			config = t.OrZero().Config

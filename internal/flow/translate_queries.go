@@ -13,16 +13,10 @@ import (
 func ClusterByAlias(s *snapshot.Snapshot, alias string) *Cluster {
 	for i := range s.Clusters {
 		if s.Clusters[i].Alias == alias {
-			return newCluster(nil, &s.Clusters[i], s.Clusters[i].Groups)
+			return newCluster(&s.Clusters[i], s.Clusters[i].Groups)
 		}
 	}
-	return newCluster(nil, &snapshot.Cluster{Alias: alias}, snapshot.Fact[[]snapshot.Group]{})
-}
-
-// LookupTopic looks up a topic. If ACLs may be hiding the topic, the result is unknown rather than absent.
-func (c *Cluster) LookupTopic(name string) snapshot.Fact[*snapshot.Topic] {
-	c.markRead(c.role.topic)
-	return c.findTopic(name)
+	return newCluster(&snapshot.Cluster{Alias: alias}, snapshot.Fact[[]snapshot.Group]{})
 }
 
 func (c *Cluster) Partition(topic string, part int32) snapshot.Fact[snapshot.Partition] {
@@ -136,7 +130,7 @@ func (f *Flow) CheckpointConnectorRunning() (yes, known bool, why string) {
 	if down := f.ConnectorDownReason(CheckpointConnectorClass); !slices.ContainsFunc(f.PerConnector(CheckpointConnectorClass), mayRun) {
 		return false, true, down
 	}
-	if beat, st := f.LastHeartbeatTime().Get(); st == snapshot.Known && beat > 0 {
+	if beat, st := f.LastHeartbeat.Get(); st == snapshot.Known && beat > 0 {
 		if old := f.Model.SnapshotStartMs - beat; old < downAfterMs {
 			return true, true, fmt.Sprintf("its newest heartbeat is %s old", finding.FormatAge(max(0, old)))
 		} else if on, _, ok := f.BoolSetting(HeartbeatConnectorClass, mm2.KeyEmitHeartbeatsEnabled); ok && on && !f.RunsOnConnect() {
@@ -144,18 +138,18 @@ func (f *Flow) CheckpointConnectorRunning() (yes, known bool, why string) {
 		}
 	}
 	if e := f.InPreviousSnapshot(); e != nil {
-		if a, st := f.SourceConnectorOffsets().Get(); st == snapshot.Known {
-			if b, st := e.SourceConnectorOffsets().Get(); st == snapshot.Known && fmt.Sprint(a) != fmt.Sprint(b) {
+		if a, st := f.ConnectorOffsets.Get(); st == snapshot.Known {
+			if b, st := e.ConnectorOffsets.Get(); st == snapshot.Known && fmt.Sprint(a) != fmt.Sprint(b) {
 				return true, true, "its connector offsets are advancing"
 			}
 		}
 	}
-	for _, t := range f.Tasks().ValueOr(nil) {
+	for _, t := range f.Tasks.ValueOr(nil) {
 		if t.Connector == CheckpointConnectorClass && t.Task >= 0 && t.State == "RUNNING" {
 			return true, true, fmt.Sprintf("its checkpoint task %d reports RUNNING", t.Task)
 		}
 	}
-	return false, false, "it is unknown whether MirrorMaker 2 is running: " + f.Tasks().Reason().String()
+	return false, false, "it is unknown whether MirrorMaker 2 is running: " + f.Tasks.Reason().String()
 }
 
 func (f *Flow) GroupSyncIntervalSeconds() int64 {

@@ -3,7 +3,6 @@ package flow
 import (
 	"cmp"
 
-	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -39,8 +38,6 @@ func (row GroupPartition) NextTranslation(sourceOffset int64) (targetOffset int6
 }
 
 func (p *partitionData) translate(up int64) (SimulatedTranslation, snapshot.FactState, *snapshot.UnknownReason) {
-	f := p.flow
-	f.markRead(finding.PartitionSyncs)
 	ps, st := p.syncs.Get()
 	if st != snapshot.Known {
 		return SimulatedTranslation{}, st, p.syncs.Reason()
@@ -48,12 +45,12 @@ func (p *partitionData) translate(up int64) (SimulatedTranslation, snapshot.Fact
 	if up != p.translatedAt {
 		p.translatedAt, p.translated.isSet = up, false
 	}
-	return *p.translated.get(f, func() SimulatedTranslation { return p.translateWithEachGeneration(ps, up) }), snapshot.Known, nil
+	return *p.translated.get(func() SimulatedTranslation { return p.translateWithEachGeneration(ps, up) }), snapshot.Known, nil
 }
 
 func (p *partitionData) translateWithEachGeneration(ps *snapshot.PartitionSyncs, up int64) SimulatedTranslation {
 	f := p.flow
-	translators := *p.translators.get(f, func() (out []translator) {
+	translators := *p.translators.get(func() (out []translator) {
 		for _, g := range f.PossibleReleases().TranslationGenerations.All() {
 			out = append(out, translatorForGeneration(f, g, ps))
 		}
@@ -62,7 +59,7 @@ func (p *partitionData) translateWithEachGeneration(ps *snapshot.PartitionSyncs,
 	t := SimulatedTranslation{MaxTargetOffset: maxTargetOffset(ps, up)}
 	if up < ps.Newest.Upstream && f.Model.IsFromPaste() {
 		// The user pasted only part of the offset-syncs topic, which is not enough to simulate the OffsetSyncStore.
-		if lacks := f.snapshotFlow.Syncs.ValueOr(snapshot.OffsetSyncSummary{}).Partial; lacks != nil {
+		if lacks := f.Syncs.ValueOr(snapshot.OffsetSyncSummary{}).Partial; lacks != nil {
 			t.Why = lacks.Why
 			return t
 		}
@@ -128,7 +125,7 @@ func translatorForGeneration(f *Flow, g mm2.TranslationGeneration, ps *snapshot.
 		if g == mm2.Gen341 {
 			after = ps.GreedySlotsSinceStart
 		}
-		if sy, _ := f.Syncs().Get(); sy.TaskStart == started && len(after) > 0 {
+		if sy, _ := f.Syncs.Get(); sy.TaskStart == started && len(after) > 0 {
 			return newTranslator(g, after)
 		}
 		if ps.Newest.Time > 0 && ps.Newest.Time <= started {
@@ -174,11 +171,10 @@ func (f *Flow) LastCheckpointTaskStartTime() (int64, bool) {
 // task.assigned.groups counts as a start, because Connect restarts the tasks a few seconds later.
 func (f *Flow) CheckpointTaskJustStarted() bool {
 	start, ok := f.LastCheckpointTaskStartTime()
-	f.markRead(finding.AssignedGroups)
 	if ok && f.Model.SnapshotStartMs-start < f.CheckpointDeadlineMs() {
 		return true
 	}
-	given, st := f.CheckpointTaskGroups().Get()
+	given, st := f.AssignedGroups.Get()
 	return st == snapshot.Known && f.Model.SnapshotStartMs-given.Time < f.CheckpointDeadlineMs()
 }
 

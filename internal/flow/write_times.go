@@ -13,14 +13,14 @@ func (model *Model) writeTime(timestampMs int64) int64 {
 	return lag.UnlessFuture(timestampMs, model.SnapshotEndMs)
 }
 
-func (f *Flow) LastSyncTime() int64 { return f.Model.writeTime(f.Syncs().OrZero().LastRecordTime) }
+func (f *Flow) LastSyncTime() int64 { return f.Model.writeTime(f.Syncs.OrZero().LastRecordTime) }
 
 func (f *Flow) LastCheckpointTime() int64 {
-	return f.Model.writeTime(f.CheckpointTopicSummary().OrZero().LastRecordTime)
+	return f.Model.writeTime(f.CheckpointSummary.OrZero().LastRecordTime)
 }
 
 func (f *Flow) lastStoredOffsetTime() (at int64) {
-	for _, stored := range f.SourceConnectorOffsets().OrZero() {
+	for _, stored := range f.ConnectorOffsets.OrZero() {
 		at = max(at, f.Model.writeTime(stored.Time))
 	}
 	return at

@@ -25,7 +25,7 @@ func (r *route) accessObstacles(ctx context.Context, x *Readiness) (obstacles []
 	target := model.Clusters[r.toInfo.Alias]
 	// Skip the checks only if the brokers answered SECURITY_DISABLED. A missing authorizer.class.name is not enough,
 	// because a broker that is not Apache Kafka may enforce ACLs without that setting.
-	if target.Acls().Absent() {
+	if target.Acls.Absent() {
 		return nil
 	}
 

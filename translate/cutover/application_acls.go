@@ -28,7 +28,7 @@ func (apps applications) aclObstacles(source, target *flow.Cluster) (obstacles [
 	onTarget, targetReason := target.Authorizer()
 	switch {
 	case targetReason != nil && targetReason.Code == "none":
-		if len(source.Acls().ValueOr(nil))+len(target.Acls().ValueOr(nil)) > 0 {
+		if len(source.Acls.ValueOr(nil))+len(target.Acls.ValueOr(nil)) > 0 {
 			notChecked(": its brokers do not name their authorizer")
 		}
 	case targetReason != nil:

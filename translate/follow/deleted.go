@@ -18,7 +18,7 @@ import (
 func groupsCheckpointedBy(v *flow.Flow) map[string]bool {
 	groups := map[string]bool{}
 	if v != nil {
-		for _, c := range v.CheckpointTopicSummary().OrZero().Newest {
+		for _, c := range v.CheckpointSummary.OrZero().Newest {
 			groups[c.Group] = true
 		}
 	}

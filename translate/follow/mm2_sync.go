@@ -41,7 +41,7 @@ func mm2SyncOf(v *flow.Flow) mm2Sync {
 		cannotDescribe:   map[kafka.GroupType]bool{},
 		checkpoints:      map[string]map[kafka.TopicPartition]int64{},
 	}
-	if s, st := v.Syncs().Get(); st == snapshot.Known {
+	if s, st := v.Syncs.Get(); st == snapshot.Known {
 		m.syncsOn, m.syncsTopic = s.Cluster, s.Topic
 	}
 	for _, t := range []kafka.GroupType{kafka.TypeConsumer, kafka.TypeStreams} {

@@ -99,7 +99,7 @@ func AddStoredProofs(ctx context.Context, s *session.Session, snap *snapshot.Sna
 	}
 	isUsed, areTopicsRead := map[*ProofFile]bool{}, true
 	for i, f := range flow.NewModel(snap).Flows {
-		areTopicsRead = areTopicsRead && f.Src.Topics().Known() && f.Dst.Topics().Known()
+		areTopicsRead = areTopicsRead && f.Src.Topics.Known() && f.Dst.Topics.Known()
 		into := &snap.Flows[i]
 		into.StoredProofs, into.StoredObstacles, into.SavedOffsets, into.StateWrittenAt = nil, nil, nil, 0
 		for _, file := range files {

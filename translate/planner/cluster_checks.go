@@ -171,10 +171,10 @@ func (p *drafter) checkDirection() *plan.Refusal {
 		return r
 	}
 	isWayBack := p.sel.Move != nil && len(p.sel.Move.Stays) > 0 // the groups' history shows the direction
-	if isWayBack || hasOffsetSyncs(f.Syncs()) || hasCheckpoints(f.CheckpointTopicSummary()) {
+	if isWayBack || hasOffsetSyncs(f.Syncs) || hasCheckpoints(f.CheckpointSummary) {
 		return nil
 	}
-	if x, ok := f.CheckpointsTopicOnSource().Get(); ok == snapshot.Known {
+	if x, ok := f.MisplacedCheckpointsTopic.Get(); ok == snapshot.Known {
 		return &plan.Refusal{
 			Code: codes.WrongDirection,
 			Reason: fmt.Sprintf("the checkpoints topic of %s should be on the target cluster, but is on the source "+
@@ -224,10 +224,10 @@ func (p *drafter) evidenceOfReverseFlow() (found []string) {
 	if back == nil {
 		return nil
 	}
-	if syncs := back.Syncs().OrZero(); len(syncs.Partitions) > 0 {
+	if syncs := back.Syncs.OrZero(); len(syncs.Partitions) > 0 {
 		found = append(found, "offset syncs of "+back.Name()+" in "+syncs.Topic+" on "+syncs.Cluster)
 	}
-	if checkpoints := back.CheckpointTopicSummary().OrZero(); len(checkpoints.Newest) > 0 {
+	if checkpoints := back.CheckpointSummary.OrZero(); len(checkpoints.Newest) > 0 {
 		found = append(found, "checkpoints of "+back.Name()+" in "+checkpoints.Topic)
 	}
 	return found
@@ -254,7 +254,7 @@ func (p *drafter) unprovedDirectionRefusal() *plan.Refusal {
 		}
 		return "there are no " + name
 	}
-	syncs, checkpoints := f.Syncs(), f.CheckpointTopicSummary()
+	syncs, checkpoints := f.Syncs, f.CheckpointSummary
 	return &plan.Refusal{
 		Code: codes.WrongDirection,
 		Reason: fmt.Sprintf("there is no proof that %s is replicated to %s: %s, and %s", f.Source, f.Target,
@@ -274,7 +274,7 @@ func (p *drafter) checkSwappedClusters(src, dst *flow.Cluster) *plan.Refusal {
 	f := p.flow
 	compared, swapped := map[string]bool{}, map[string]bool{}
 	partitions, shown := 0, ""
-	for _, x := range f.Syncs().ValueOr(snapshot.OffsetSyncSummary{}).Partitions {
+	for _, x := range f.Syncs.ValueOr(snapshot.OffsetSyncSummary{}).Partitions {
 		name, _ := f.GuessTargetTopic(x.Topic)
 		a, b := logEndOffset(src, x.Topic, x.Partition), logEndOffset(dst, name, x.Partition)
 		if a < 0 || b < 0 {
@@ -300,9 +300,9 @@ func (p *drafter) checkSwappedClusters(src, dst *flow.Cluster) *plan.Refusal {
 	hasOtherTopics := len(compared) > len(swapped) || slices.ContainsFunc(p.draft.groups, func(g *groupDraft) bool {
 		return slices.ContainsFunc(g.rows, func(x *rowDraft) bool { return !swapped[x.row.Topic] })
 	})
-	isDirectionShown := hasCheckpoints(f.CheckpointTopicSummary()) || p.hasHeartbeats() ||
+	isDirectionShown := hasCheckpoints(f.CheckpointSummary) || p.hasHeartbeats() ||
 		p.hasPrefixedRemoteTopic(src, dst)
-	isOnlySign := len(swapped) == 1 && !f.CheckpointsTopicOnSource().Known()
+	isOnlySign := len(swapped) == 1 && !f.MisplacedCheckpointsTopic.Known()
 	if hasOtherTopics && (isDirectionShown || isOnlySign) {
 		return nil // the offset syncs of these topics are stale, and no translation uses them
 	}
@@ -317,7 +317,7 @@ func (p *drafter) checkSwappedClusters(src, dst *flow.Cluster) *plan.Refusal {
 // hasPrefixedRemoteTopic reports whether the target has a non-empty remote topic named with the source's alias. A flow
 // in the opposite direction cannot create such a topic.
 func (p *drafter) hasPrefixedRemoteTopic(src, dst *flow.Cluster) bool {
-	return slices.ContainsFunc(src.Topics().ValueOr(nil), func(t snapshot.Topic) bool {
+	return slices.ContainsFunc(src.Topics.ValueOr(nil), func(t snapshot.Topic) bool {
 		name, sure := p.flow.GuessTargetTopic(t.Name)
 		isRenamed := sure && name != t.Name
 		if !isRenamed || p.flow.IsKafkaOrMM2InternalTopic(t.Name) || p.flow.IsReplicatedFromTarget(t.Name) {
@@ -332,7 +332,7 @@ func (p *drafter) hasPrefixedRemoteTopic(src, dst *flow.Cluster) bool {
 // hasHeartbeats reports whether the target has heartbeats of this flow. They cannot have been replicated from
 // elsewhere: Kafka's replication policies, even IdentityReplicationPolicy, rename replicated heartbeats.
 func (p *drafter) hasHeartbeats() bool {
-	_, known := p.flow.LastHeartbeatTime().Get()
+	_, known := p.flow.LastHeartbeat.Get()
 	_, sure := p.flow.GuessTargetTopic("heartbeats")
 	return known == snapshot.Known && sure
 }

@@ -69,7 +69,7 @@ func (d *Draft) newestOvershoot() overshoot {
 			ends[kafka.TopicPartition{Topic: x.row.TargetTopic, Partition: x.row.Partition}] = x.row.TargetLogEnd
 		}
 	}
-	newest := d.groupSyncFlow.CheckpointTopicSummary().ValueOr(snapshot.CheckpointSummary{}).Newest
+	newest := d.groupSyncFlow.CheckpointSummary.ValueOr(snapshot.CheckpointSummary{}).Newest
 	for i := range newest {
 		c := &newest[i]
 		end, read := ends[kafka.TopicPartition{Topic: c.Topic, Partition: c.Partition}]

@@ -33,7 +33,7 @@ type lastKnownOffsets struct {
 }
 
 func (p *drafter) collectLastKnownOffsets() *lastKnownOffsets {
-	checkpoints := p.flow.CheckpointTopicSummary().OrZero().Newest
+	checkpoints := p.flow.CheckpointSummary.OrZero().Newest
 	known := &lastKnownOffsets{
 		newest:         make(map[rowKey]lastKnownOffset, len(checkpoints)),
 		truncated:      map[rowKey]*statefile.Entry{},

@@ -38,7 +38,7 @@ func (p *drafter) validateMaps() error {
 }
 
 func (p *drafter) reportNoSuchTopics() {
-	ts, st := p.from.Topics().Get()
+	ts, st := p.from.Topics.Get()
 	if st != snapshot.Known || p.sel.SourceLost || len(p.sel.Overrides) > 0 {
 		return
 	}

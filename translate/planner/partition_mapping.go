@@ -93,7 +93,7 @@ func (p *drafter) pairAt(c *partitionMapping, offset int64) *PartitionPair {
 		return back
 	}
 	// Compaction may have removed the reverse flow's first syncs. Counting back from the oldest one shows whether the offset was among them.
-	summary := p.reverseFlow.Syncs().ValueOr(snapshot.OffsetSyncSummary{})
+	summary := p.reverseFlow.Syncs.ValueOr(snapshot.OffsetSyncSummary{})
 	if syncs, _ := syncsIn(p.snap, back.Syncs); summary.Records < summary.End && offset < syncs.Oldest.Upstream {
 		if syncs.Oldest.Downstream-(syncs.Oldest.Upstream-offset) > p.syncedTargetOffset(forward.Syncs, math.MaxInt64) {
 			return back

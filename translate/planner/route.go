@@ -239,7 +239,7 @@ func (p *drafter) syncsOf(r *flow.Flow, topic string, swapped, one bool) *Offset
 		IsFailback:       swapped,
 		HasSameTopicName: one,
 	}
-	switch v, st := f.Syncs().Get(); st {
+	switch v, st := f.Syncs.Get(); st {
 	case snapshot.Known:
 		s.Cluster, s.Topic = v.Cluster, v.Topic
 	case snapshot.Absent:
@@ -416,7 +416,7 @@ func (p *drafter) checkpointOf(group, topic string, part int32) snapshot.Fact[*s
 	if c := p.groupSyncFlow.CheckpointFor(group, topic, part); c != nil {
 		return snapshot.KnownFact(c)
 	}
-	if all := p.groupSyncFlow.CheckpointTopicSummary(); all.Unknown() {
+	if all := p.groupSyncFlow.CheckpointSummary; all.Unknown() {
 		return snapshot.UnknownFact[*snapshot.Checkpoint](cmp.Or(all.Reason(), notAsked))
 	}
 	return snapshot.AbsentFact[*snapshot.Checkpoint]()

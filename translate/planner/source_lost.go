@@ -120,7 +120,7 @@ func (p *drafter) addGroupsWithoutSavedOffsets(seen map[string]bool) {
 func (p *drafter) describeScopeOfLostSource(unknownFilter string) {
 	p.describeScope(unknownFilter)
 	p.draft.scope.Rule += "; " + p.from.Alias + " is assumed lost: source offsets are the latest found in the state file, snapshot and checkpoints"
-	if checkpoints := p.flow.CheckpointTopicSummary(); checkpoints.Unknown() {
+	if checkpoints := p.flow.CheckpointSummary; checkpoints.Unknown() {
 		p.draft.scope.Rule += fmt.Sprintf("; checkpoints could not be read (%s)", checkpoints.Reason())
 	}
 }
@@ -152,8 +152,8 @@ func (p *drafter) reportNothingSaved(foreignTopics []string) {
 	case len(foreignTopics) > 0:
 		r.Reason = fmt.Sprintf("the checkpoints of %s are for topics such as %s, whose names do not match this flow's replication policy: they were written under a different policy", f.Name(), foreignTopics[0])
 		r.Fix = "provide the configuration that sets the policy (mm2.properties with replication.policy.class) instead of only addresses"
-	case f.CheckpointTopicSummary().Unknown():
-		r.Reason += fmt.Sprintf("; checkpoints could not be read (%s)", f.CheckpointTopicSummary().Reason())
+	case f.CheckpointSummary.Unknown():
+		r.Reason += fmt.Sprintf("; checkpoints could not be read (%s)", f.CheckpointSummary.Reason())
 	}
 	p.draft.findings = append(p.draft.findings, p.draft.finding(r))
 }

@@ -79,7 +79,7 @@ func (d *Draft) isOfGroupSyncFlow(x *rowDraft) bool {
 func (d *Draft) checkpoints(tp kafka.TopicPartition) []*snapshot.Checkpoint {
 	if d.checkpointsByPartition == nil {
 		d.checkpointsByPartition = map[kafka.TopicPartition][]*snapshot.Checkpoint{}
-		seen := []snapshot.Fact[snapshot.CheckpointSummary]{d.groupSyncFlow.CheckpointTopicSummary()}
+		seen := []snapshot.Fact[snapshot.CheckpointSummary]{d.groupSyncFlow.CheckpointSummary}
 		if b := d.sel.SavedSnapshot; b != nil {
 			for i := range b.Flows {
 				if b.Flows[i].Name() == d.groupSyncFlow.Name() {

@@ -64,7 +64,7 @@ func (p *drafter) reportUncoveredTopics(pattern string, planned map[string]bool)
 	isNamed := matcherOf([]string{pattern})
 	getsNothing := !slices.ContainsFunc(slices.Collect(maps.Keys(planned)), isNamed)
 	var unmirrored, unread []string
-	for _, t := range p.from.Topics().ValueOr(nil) {
+	for _, t := range p.from.Topics.ValueOr(nil) {
 		switch {
 		case !isNamed(t.Name) || planned[t.Name] || t.Name != pattern && p.flow.IsKafkaOrMM2InternalTopic(t.Name):
 		case slices.Contains(p.unpaired, t.Name): // reported by reportContentMatching

@@ -42,7 +42,7 @@ func (p *drafter) unlistedGroupsWithCheckpoints() []string {
 		return nil
 	}
 	var out []string
-	for _, c := range p.groupSyncFlow.CheckpointTopicSummary().ValueOr(snapshot.CheckpointSummary{}).Newest {
+	for _, c := range p.groupSyncFlow.CheckpointSummary.ValueOr(snapshot.CheckpointSummary{}).Newest {
 		if p.from.Group(c.Group) == nil && (len(p.sel.Groups) == 0 || p.isGroupNamed(c.Group)) {
 			out = append(out, c.Group)
 		}

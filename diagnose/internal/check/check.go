@@ -13,8 +13,6 @@ type Check struct {
 	Granularity finding.Granularity
 	// RequiredFacts is the data that Detect needs. If any is unknown, the check is skipped and listed as not checked.
 	RequiredFacts finding.FactKindSet
-	// OptionalFacts is the data that Detect also reads. The check runs even if it is unknown.
-	OptionalFacts finding.FactKindSet
 	// Generations limits the check to some MirrorMaker 2 versions. Zero means all.
 	Generations mm2.TranslationGenerationSet
 	// Applies, if set, selects the flows, topics, groups or partitions to check. The report does not list the others as "not checked".
@@ -30,15 +28,6 @@ type Check struct {
 	// SplitBy reports a separate finding per group (PerGroup) or topic (PerTopic) instead of merging them.
 	SplitBy finding.Granularity
 }
-
-// ImplicitlyDeclaredFacts is the data that every check may read without listing it in RequiredFacts or OptionalFacts.
-const ImplicitlyDeclaredFacts = finding.FileConfig | finding.RunningConfig | finding.EffectiveSettings |
-	finding.TaskStates | finding.AssignedGroups | finding.MM2VersionRange | finding.Heartbeats |
-	finding.PreviousSnapshot | finding.InitialConnection |
-	finding.SyncsTopic | finding.PartitionSyncs | finding.MisplacedSyncsTopic | finding.ConnectorOffsets |
-	finding.PartitionCheckpoint | finding.CheckpointsTopic |
-	finding.SourceTopic | finding.SourceLogOffsets | finding.SourceGroups | finding.SourceGroup | finding.SourceOffset |
-	finding.TargetTopic | finding.TargetLogOffsets | finding.TargetGroup | finding.TargetOffset
 
 // MergedFinding combines findings of one check that have the same flow, slug, severity and kind, and are reported as one.
 type MergedFinding struct {

@@ -23,7 +23,7 @@ func aclsOf(f *flow.Flow, c *flow.Cluster) aclIndex {
 		if authorizer, reason := c.Authorizer(); reason == nil {
 			index.authorizerFor = authorizer.ByResource()
 		}
-		for _, a := range c.Acls().OrZero() {
+		for _, a := range c.Acls.OrZero() {
 			index.isNamed[a.Principal] = index.isNamed[a.Principal] || a.Permission == "ALLOW"
 		}
 		return index

@@ -39,7 +39,7 @@ func (t *test) hasSameCredentials() bool {
 
 func (t *test) acl() State {
 	t.Principal = t.principal()
-	if t.Cluster.Acls().Absent() {
+	if t.Cluster.Acls.Absent() {
 		return Met
 	}
 	op := t.operation()

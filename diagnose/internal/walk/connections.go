@@ -13,7 +13,7 @@ func (t *test) connection() State {
 			return t.suspect("MirrorMaker 2's %s client for %s has a value of %s that mm2doctor did not connect with", c.Type, c.Cluster, c.DiffersIn.Key())
 		}
 	}
-	isFirstContact := t.Step.ID == steps.CreateStorage || t.Step.ID == steps.ListTopics && t.flow.Syncs().Absent()
+	isFirstContact := t.Step.ID == steps.CreateStorage || t.Step.ID == steps.ListTopics && t.flow.Syncs.Absent()
 	if file := t.Cluster.CommandConfig; isFirstContact && file != "" && PrincipalOn(t.flow, t.Cluster) != "" {
 		return t.suspect("MirrorMaker 2's own credentials for %s, which mm2doctor tries if you leave out %s", t.Cluster.Alias, file)
 	}

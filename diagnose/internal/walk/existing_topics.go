@@ -85,7 +85,7 @@ func (t *test) partitions() State {
 	isAssigned := f.ResolveGroupPartition("", t.SourceTopic, 0).IsInSourceTask().OrZero()
 	// Other topics may be hidden, deleted or rerouted, which the check of missing topics tells apart.
 	isNewHeartbeats := f.IsKafkaOrMM2InternalTopic(t.SourceTopic) && f.PartitionSyncSummary(t.SourceTopic, 0) == nil
-	hasWrittenNothing := f.Syncs().Known() && f.Syncs().OrZero().Records == 0
+	hasWrittenNothing := f.Syncs.Known() && f.Syncs.OrZero().Records == 0
 	switch {
 	case !isAssigned:
 		return Untested
@@ -98,7 +98,7 @@ func (t *test) partitions() State {
 var hasAllPartitionsCache flow.Cache[bool]
 
 func hasAllPartitions(f *flow.Flow) bool {
-	assigned, isKnown := f.SourceTaskPartitions().Value()
+	assigned, isKnown := f.AssignedPartitions.Value()
 	return isKnown && !slices.ContainsFunc(assigned, func(t snapshot.TopicPartitions) bool {
 		target := f.Dst.LookupTopic(f.TargetTopicName(t.Topic))
 		return slices.ContainsFunc(t.Partitions, func(id int32) bool { return !flow.LookupPartition(target, id).Known() })

@@ -54,8 +54,8 @@ func findDenialsToMM2(f *flow.Flow) map[clusterOperation]bool {
 	commits := f.IsGroupOffsetSyncOn() == tristate.Yes
 	syncsSettings, _, _ := f.BoolSetting(flow.SourceConnectorClass, mm2.KeySyncTopicConfigs)
 
-	checkpoints := f.CheckpointTopicSummary().OrZero()
-	need(f.OffsetSyncsCluster(), Operations(steps.SyncsTopic, f.SyncsTopic, steps.WriteSyncs), f.Syncs().OrZero().Records > 0)
+	checkpoints := f.CheckpointSummary.OrZero()
+	need(f.OffsetSyncsCluster(), Operations(steps.SyncsTopic, f.SyncsTopic, steps.WriteSyncs), f.Syncs.OrZero().Records > 0)
 	need(f.OffsetSyncsCluster(), Operations(steps.SyncsTopic, f.SyncsTopic, steps.ReadSyncs), isRecent(f.LastCheckpointTime()))
 	need(f.Dst, Operations(steps.CheckpointsTopic, f.CheckpointsTopic, steps.ReloadCheckpoints), false)
 	if producesItself {

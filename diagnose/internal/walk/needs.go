@@ -138,7 +138,7 @@ func metIf(isProved bool) State {
 }
 
 func (t *test) brokerSetting(key string) snapshot.ConfigEntry {
-	return resources.Setting(t.Cluster.Settings().OrZero(), key)
+	return resources.Setting(t.Cluster.Settings.OrZero(), key)
 }
 
 func numberOf(e snapshot.ConfigEntry) (n int64, isKnown bool) {

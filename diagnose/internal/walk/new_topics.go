@@ -70,7 +70,7 @@ var creationErrorsCache flow.Cache[[]string]
 
 // creationErrors returns the current messages in the log that may be about creating a topic.
 func creationErrors(f *flow.Flow) (texts []string) {
-	log := f.Log().OrZero()
+	log := f.Log.OrZero()
 	for _, x := range log.Errors {
 		if !f.IsLogErrorStale(x) {
 			texts = append(texts, x.Text)
@@ -149,7 +149,7 @@ var widestTopicCache flow.Cache[map[string]int]
 func widestTopics(f *flow.Flow) map[string]int {
 	replicas := map[string]int{}
 	for _, c := range []*flow.Cluster{f.Src, f.Dst} {
-		for _, topic := range c.Topics().OrZero() {
+		for _, topic := range c.Topics.OrZero() {
 			if len(topic.Partitions) > 0 {
 				replicas[c.Alias] = max(replicas[c.Alias], topic.Partitions[0].Replicas)
 			}
@@ -197,7 +197,7 @@ func (t *test) freeName() State {
 	case !legalName.MatchString(t.Name):
 		return t.unmet("%q is not a legal topic name; see the cluster aliases and %s", t.Name, mm2.KeySeparator)
 	}
-	return metIf(t.Cluster.Acls().Absent()) // ACLs may hide a topic that collides
+	return metIf(t.Cluster.Acls.Absent()) // ACLs may hide a topic that collides
 }
 
 var unifiedNamesCache flow.Cache[map[[2]string]string]
@@ -211,7 +211,7 @@ func collidingTopic(f *flow.Flow, c *flow.Cluster, name string) string {
 	return unifiedNamesCache.PerFlow(f, func(f *flow.Flow) map[[2]string]string {
 		names := map[[2]string]string{}
 		for _, c := range []*flow.Cluster{f.Src, f.Dst} {
-			for _, t := range c.Topics().OrZero() {
+			for _, t := range c.Topics.OrZero() {
 				if t.UnknownReason == nil {
 					names[unify(c, t.Name)] = t.Name
 				}

@@ -70,7 +70,7 @@ func newTracer(f *flow.Flow) *tracer {
 		isStuck = isStuck || t.arrivals[s.Topic] == tristate.No
 	}
 	// One partition can block or fail its whole task, whether or not anybody consumes it.
-	for _, assigned := range f.SourceTaskPartitions().OrZero() {
+	for _, assigned := range f.AssignedPartitions.OrZero() {
 		name := assigned.Topic
 		_, isListed := t.arrivals[name]
 		isNewHeartbeats := f.IsKafkaOrMM2InternalTopic(name) && f.PartitionSyncSummary(name, 0) == nil
@@ -83,7 +83,7 @@ func newTracer(f *flow.Flow) *tracer {
 }
 
 func hasFailedTask(f *flow.Flow) bool {
-	return slices.ContainsFunc(f.Tasks().OrZero(), func(t snapshot.TaskStatus) bool {
+	return slices.ContainsFunc(f.Tasks.OrZero(), func(t snapshot.TaskStatus) bool {
 		return t.Connector == flow.SourceConnectorClass && t.State == "FAILED"
 	})
 }
@@ -125,7 +125,7 @@ func isEmpty(t *snapshot.Topic) bool {
 }
 
 func (t *tracer) ofFlow(id steps.ID) tristate.Value {
-	syncs, checkpoints, tasks := t.Syncs(), t.CheckpointTopicSummary(), t.Tasks()
+	syncs, checkpoints, tasks := t.Syncs, t.CheckpointSummary, t.Tasks
 	switch id {
 	case steps.CreateSyncsTopic:
 		return exists(t.OffsetSyncsCluster().LookupTopic(t.SyncsTopic))
@@ -145,7 +145,7 @@ func (t *tracer) ofFlow(id steps.ID) tristate.Value {
 		}
 		return holds(syncs, syncs.OrZero().Records > 0)
 	case steps.StoreOffsets:
-		return holds(t.SourceConnectorOffsets(), len(t.SourceConnectorOffsets().OrZero()) > 0)
+		return holds(t.ConnectorOffsets, len(t.ConnectorOffsets.OrZero()) > 0)
 	case steps.ReportStatus:
 		return holds(tasks, len(tasks.OrZero()) > 0)
 	}
@@ -186,7 +186,7 @@ func (t *tracer) addGroups(found *trace, id steps.ID) {
 		case id == steps.ListGroups && row.Group != previous:
 			previous = row.Group
 			hasCheckpoint := func(r flow.GroupPartition) bool { return r.Part >= 0 && r.Checkpoint().Known() }
-			found.add(subject{group: row.Group}, holds(t.CheckpointTopicSummary(), slices.ContainsFunc(t.PartitionsOfGroup(row.Group), hasCheckpoint)))
+			found.add(subject{group: row.Group}, holds(t.CheckpointSummary, slices.ContainsFunc(t.PartitionsOfGroup(row.Group), hasCheckpoint)))
 		case id != steps.Commit || row.Part < 0 || !row.KnownToPassCheckpointFilters():
 		case !row.Checkpoint().Known():
 			found.state = both(found.state, exists(row.TargetOffset()))

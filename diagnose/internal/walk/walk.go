@@ -5,16 +5,12 @@ package walk
 import (
 	"slices"
 
-	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/steps"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
-
-// Facts is the optional data that the tests of needs read.
-const Facts = finding.AclRules | finding.BrokerSettings | finding.LogMessages | finding.InternalTopics | finding.TopicConfigs
 
 // Walk has the steps that the flow is meant to take, in their order. It ends after the worker's start if that failed.
 type Walk []Visit

@@ -14,7 +14,7 @@ import (
 // ownWorker returns the flow's worker. Without Flow.Workers, only some of its settings are known, and its cluster only
 // in dedicated mode.
 func ownWorker(f *flow.Flow) snapshot.Worker {
-	w := snapshot.Worker{Settings: f.FileConnectorConfigs().OrZero().Worker}
+	w := snapshot.Worker{Settings: f.FileConfig.OrZero().Worker}
 	if len(f.Workers) > 0 {
 		w = f.Workers[0]
 	}
@@ -38,9 +38,9 @@ func clusterOf(f *flow.Flow, w snapshot.Worker) *flow.Cluster {
 // workerRuns says whether a worker has come as far as running connectors, and has not stopped since.
 func workerRuns(f *flow.Flow) tristate.Value {
 	liveness, _ := f.Liveness()
-	tasks, hasWritten := f.Tasks(), f.Syncs().OrZero().Records > 0
+	tasks, hasWritten := f.Tasks, f.Syncs.OrZero().Records > 0
 	switch {
-	case liveness >= flow.LivenessSuspect, slices.ContainsFunc(f.Log().OrZero().Errors, f.WasEndedBy):
+	case liveness >= flow.LivenessSuspect, slices.ContainsFunc(f.Log.OrZero().Errors, f.WasEndedBy):
 		return tristate.No
 	case liveness == flow.LivenessRunning:
 		return tristate.Yes
@@ -52,8 +52,8 @@ func workerRuns(f *flow.Flow) tristate.Value {
 	case f.Model.IsFromPaste():
 		return tristate.Unknown
 	}
-	hasNoConnector := f.RunningConnectorConfigs().Absent() || tasks.Known() && len(f.RunningConnectorConfigs().OrZero().Source) == 0
-	isRESTSilent := f.ConnectURL != "" && f.RunningConnectorConfigs().Reason().IsRequestFailure() && f.Syncs().Absent()
+	hasNoConnector := f.RunningConfig.Absent() || tasks.Known() && len(f.RunningConfig.OrZero().Source) == 0
+	isRESTSilent := f.ConnectURL != "" && f.RunningConfig.Reason().IsRequestFailure() && f.Syncs.Absent()
 	if hasNoConnector || isRESTSilent || hasStorage(f, ownWorker(f)) == tristate.No {
 		return tristate.No
 	}
@@ -99,7 +99,7 @@ func oppositeWorker(f *flow.Flow) *snapshot.Worker {
 		return nil
 	}
 	last, _ := f.LastActivity()
-	began := f.Syncs().OrZero().FirstRecordTime
+	began := f.Syncs.OrZero().FirstRecordTime
 	if began > 0 && last.At-began > longestStartMs && hasStorageTopic(f, f.Workers[1], steps.OffsetsTopic) != tristate.Yes {
 		return nil
 	}

@@ -15,10 +15,9 @@ import (
 )
 
 var replicationLoop = check.Check{
-	Code:          codes.FailbackReinjects,
-	OptionalFacts: finding.OtherFlows,
-	Applies:       isIdentityPair,
-	SkipReason:    loopUnknownReason,
+	Code:       codes.FailbackReinjects,
+	Applies:    isIdentityPair,
+	SkipReason: loopUnknownReason,
 }.OnFlow(findLoopingTopics)
 
 // isIdentityPair reports whether the flow and its reverse flow both use an identity replication policy, which has no
@@ -44,8 +43,8 @@ func loopUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReas
 					"from the other cluster", f.Name(), transforms))
 			}
 		}
-		if f.Src.Topics().Unknown() {
-			return f.Src.Topics().Reason()
+		if f.Src.Topics.Unknown() {
+			return f.Src.Topics.Reason()
 		}
 	}
 	return nil
@@ -55,7 +54,7 @@ func loopUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReas
 func findLoopingTopics(f *flow.Flow) check.Problem {
 	reverse := f.ReverseFlow()
 	var topics []string
-	for _, t := range f.Src.Topics().OrZero() {
+	for _, t := range f.Src.Topics.OrZero() {
 		isHeartbeats := strings.HasSuffix(t.Name, mm2.HeartbeatsTopic) // it gets a prefix under every policy
 		if isHeartbeats || f.IsKafkaOrMM2InternalTopic(t.Name) || f.IsNeverReplicatedTopic(t.Name) {
 			continue

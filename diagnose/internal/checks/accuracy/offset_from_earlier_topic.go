@@ -17,7 +17,6 @@ var recreatedTopic = check.Check{
 	Code:          codes.OffsetFromEarlierTopic,
 	Granularity:   finding.PerGroupPartition,
 	RequiredFacts: finding.SourceOffset | finding.PartitionSyncs | finding.SourceLogOffsets | finding.TargetLogOffsets,
-	OptionalFacts: finding.OtherFlows | finding.TopicConfigs,
 	Applies:       flow.MayPassCheckpointFilters,
 	SplitBy:       finding.PerTopic,
 }.OnRow(findRecreatedTopic)

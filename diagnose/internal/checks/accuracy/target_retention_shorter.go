@@ -14,7 +14,6 @@ var retention = check.Check{
 	Code:          codes.TargetRetentionShorter,
 	Granularity:   finding.PerGroupPartition,
 	RequiredFacts: finding.SourceOffset | finding.PartitionSyncs | finding.TargetLogOffsets,
-	OptionalFacts: finding.TopicConfigs,
 	Applies:       flow.MayPassCheckpointFilters,
 }.OnRow(findDeletedUnconsumedRecords)
 

@@ -24,18 +24,17 @@ func topicCheck(
 	skipReason func(*flow.Model, flow.CheckSubject) *snapshot.UnknownReason,
 ) check.Check {
 	return check.Check{
-		Code:          codes.TargetKeepsLess,
-		Granularity:   finding.PerTopic,
-		OptionalFacts: finding.TopicConfigs,
-		Applies:       func(_ *flow.Model, s flow.CheckSubject) bool { return s.Flow.IsReplicatedTopic(s.Topic) },
-		SkipReason:    skipReason,
+		Code:        codes.TargetKeepsLess,
+		Granularity: finding.PerTopic,
+		Applies:     func(_ *flow.Model, s flow.CheckSubject) bool { return s.Flow.IsReplicatedTopic(s.Topic) },
+		SkipReason:  skipReason,
 	}.OnRow(detect)
 }
 
 // settingsUnreadReason gives the same reason for all topics of a cluster, so that the report lists it once.
 func settingsUnreadReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
 	compared := s.Flow.CompareTopic(s.Topic)
-	if compared.UnreadReason == nil || compared.UnreadOn.Topics().Unknown() {
+	if compared.UnreadReason == nil || compared.UnreadOn.Topics.Unknown() {
 		return nil
 	}
 	reason := snapshot.Undetermined("topic settings could not be read, so source and target topics were not compared")

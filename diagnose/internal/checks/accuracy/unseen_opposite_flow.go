@@ -14,8 +14,7 @@ import (
 )
 
 var unseenLoop = check.Check{
-	Code:          codes.FailbackReinjects,
-	OptionalFacts: finding.OtherFlows | finding.OtherSyncsTopics,
+	Code: codes.FailbackReinjects,
 }.OnFlow(findUnseenOppositeFlow)
 
 // unseenFlow holds the traces of a flow from the target back to the source, whose filters are not in the snapshot.
@@ -36,8 +35,8 @@ func findUnseenOppositeFlow(f *flow.Flow) check.Problem {
 		location = mm2.OnTarget
 	}
 	back := mm2.InternalTopicsOf(f.EffectiveReplicationPolicy(), f.Target, f.Source, location, f.PossibleReleases().Version)
-	ownSince := f.Syncs().OrZero().FirstRecordTime
-	for _, t := range f.UnexpectedSyncsTopics().OrZero() {
+	ownSince := f.Syncs.OrZero().FirstRecordTime
+	for _, t := range f.OtherSyncsTopics.OrZero() {
 		// An older topic may be this flow's own, from before a change of offset-syncs.topic.location.
 		if t.Cluster == back.OffsetSyncsCluster && t.Topic == back.OffsetSyncs && ownSince > 0 && t.LastRecordTime > ownSince {
 			p.syncs = &t

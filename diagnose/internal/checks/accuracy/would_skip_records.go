@@ -16,8 +16,7 @@ var wouldSkipRecords = check.Check{
 	Granularity: finding.PerGroupPartition,
 	RequiredFacts: finding.SourceOffset | finding.TargetOffset | finding.PartitionSyncs | finding.TargetLogOffsets |
 		finding.TargetGroup | finding.PartitionCheckpoint,
-	OptionalFacts: finding.OtherFlows | finding.TopicConfigs,
-	Applies:       flow.MayPassCheckpointFilters,
+	Applies: flow.MayPassCheckpointFilters,
 }.OnRow(findSkippedRecords)
 
 // findSkippedRecords reports a target offset that, according to an offset sync, is past a record that the group has not

@@ -21,9 +21,7 @@ func knownBugChecks() []check.Check {
 			continue // cannot happen: a test checks that bugs.Lookup knows the ID of every rule
 		}
 		c := check.Check{
-			Code: codes.KnownBug,
-			OptionalFacts: finding.CheckpointTaskStartTimes | finding.LogMessages | finding.OtherTargetGroups |
-				finding.TopicConfigs,
+			Code:    codes.KnownBug,
 			Applies: func(_ *flow.Model, s flow.CheckSubject) bool { return mayBeAffected(s.Flow, bug) },
 		}
 		checks = append(checks, c.OnFlow(func(f *flow.Flow) check.Problem { return findKnownBug(f, rule, bug) }))
@@ -86,7 +84,7 @@ const minStartIntervalMs = 10 * 60_000
 
 func countTaskStartsInLastDay(f *flow.Flow) int {
 	n, last := 0, int64(0)
-	for _, at := range f.CheckpointTaskStartTimes().OrZero() {
+	for _, at := range f.CheckpointTaskStarts.OrZero() {
 		if f.Model.SnapshotEndMs-at < flow.DayMs && at-last >= minStartIntervalMs {
 			n++
 			last = at

@@ -16,9 +16,8 @@ import (
 )
 
 var versionMismatch = check.Check{
-	Code:          codes.MixedMM2Generations,
-	OptionalFacts: finding.LogMessages,
-	SkipReason:    contradictionUnknownReason,
+	Code:       codes.MixedMM2Generations,
+	SkipReason: contradictionUnknownReason,
 }.OnFlow(findVersionMismatch)
 
 // findVersionMismatch reports evidence of more than one MirrorMaker 2 version. Releases translate offsets by different
@@ -88,7 +87,7 @@ func contradictionUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.Un
 	if _, known := lastTaskStart(s.Flow); known {
 		return nil
 	}
-	return cmp.Or(s.Flow.Tasks().Reason(), snapshot.NotAsked("the records contradict the stated version, and it is "+
+	return cmp.Or(s.Flow.Tasks.Reason(), snapshot.NotAsked("the records contradict the stated version, and it is "+
 		"unknown whether they were written before MirrorMaker 2 last started"))
 }
 
@@ -104,7 +103,7 @@ func findConflictingVersion(f *flow.Flow) check.Problem {
 		return nil
 	}
 	for _, r := range reported[1:] {
-		if log, ok := f.Log().Value(); ok && r.Text == log.Version {
+		if log, ok := f.Log.Value(); ok && r.Text == log.Version {
 			continue // a log may predate an upgrade
 		}
 		if running, err := mm2.ParseVendorBuild(r.Text); err == nil && !mayBehaveAlike(given, running) {
@@ -195,7 +194,7 @@ type upgradeAcross341 struct {
 }
 
 func (p upgradeAcross341) Finding() *finding.Finding {
-	syncs, old := p.flow.Syncs().OrZero(), p.flow.PossibleReleases().RecordEvidence.Upgraded.Checkpoint
+	syncs, old := p.flow.Syncs.OrZero(), p.flow.PossibleReleases().RecordEvidence.Upgraded.Checkpoint
 	fd := &finding.Finding{
 		Kind: check.KindHarmless,
 		Cause: fmt.Sprintf("MirrorMaker 2 was upgraded to version 3.4.1 or later. Of the groups' newest checkpoints, "+

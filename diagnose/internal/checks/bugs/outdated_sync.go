@@ -15,9 +15,8 @@ import (
 // outdatedSync is a check that runs only on pasted output of Kafka's command-line tools. On a live cluster, the next
 // checkpoint corrects an offset that was translated from an outdated offset sync.
 var outdatedSync = check.Check{
-	Code:          codes.KnownBug,
-	OptionalFacts: finding.LogMessages,
-	Applies:       isFromPaste,
+	Code:    codes.KnownBug,
+	Applies: isFromPaste,
 }.OnFlow(findEarlyTranslations)
 
 // findEarlyTranslations reports checkpoints that are too low because, up to 3.4.0, a starting task translates offsets
@@ -38,7 +37,7 @@ func findEarlyTranslations(f *flow.Flow) check.Problem {
 // lastCheckpointTaskStart returns the last start of the checkpoint task, from its status or the log, or 0 if unknown.
 func lastCheckpointTaskStart(f *flow.Flow) int64 {
 	at, _ := f.LastCheckpointTaskStartTime()
-	for _, e := range f.Log().OrZero().Events {
+	for _, e := range f.Log.OrZero().Events {
 		if e.Kind == mm2.LineGroupsFound {
 			at = max(at, e.LastSeen)
 		}

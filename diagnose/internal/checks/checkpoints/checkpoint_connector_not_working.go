@@ -16,8 +16,7 @@ import (
 )
 
 var connector = check.Check{
-	Code:          codes.CheckpointConnectorNotWorking,
-	OptionalFacts: finding.OtherFlows,
+	Code: codes.CheckpointConnectorNotWorking,
 }.OnFlow(findConnectorNotWorking)
 
 // findConnectorNotWorking reports why the checkpoint connector does no work. It is the only connector that translates
@@ -29,12 +28,12 @@ func findConnectorNotWorking(f *flow.Flow) check.Problem {
 	if isOn, setting, known := f.BoolSetting(flow.CheckpointConnectorClass, mm2.KeyEmitCheckpointsEnabled); known && !isOn {
 		return disabledCheckpoints{f, setting}
 	}
-	running := f.RunningConnectorConfigs().OrZero()
+	running := f.RunningConfig.OrZero()
 	hasOnlySourceConnector := len(running.Checkpoint) == 0 && len(running.Source) > 0
 	if hasOnlySourceConnector && !f.HasWrittenCheckpointsSince(running.Time) {
 		return missingConnector{f}
 	}
-	hasOnlyPastedResource := f.Model.IsFromPaste() && f.RunningConnectorConfigs().Unknown() && f.Resource != nil
+	hasOnlyPastedResource := f.Model.IsFromPaste() && f.RunningConfig.Unknown() && f.Resource != nil
 	if hasOnlyPastedResource && !slices.Contains(f.Resource.Sections, "checkpointConnector") {
 		return missingConnectorSection{f}
 	}
@@ -60,7 +59,7 @@ func findFailedConnector(f *flow.Flow) check.Problem {
 // discovered groups by now. The Connect REST API does not report when a connector started; in that case, two snapshots
 // must both show the connector running with no task.
 func timeWithoutTasks(f *flow.Flow) (ms int64, isLong bool) {
-	assigned, known := f.CheckpointTaskGroups().Value()
+	assigned, known := f.AssignedGroups.Value()
 	if !known || assigned.Tasks > 0 || countEligibleGroups(f) == 0 {
 		return 0, false
 	}
@@ -75,12 +74,12 @@ func timeWithoutTasks(f *flow.Flow) (ms int64, isLong bool) {
 	if !isConnectorRunning(f) || !isConnectorRunning(f.InPreviousSnapshot()) {
 		return 0, false
 	}
-	before, known := f.InPreviousSnapshot().CheckpointTaskGroups().Value()
+	before, known := f.InPreviousSnapshot().AssignedGroups.Value()
 	return f.MsSincePreviousSnapshot(), known && before.Tasks == 0
 }
 
 func isConnectorRunning(f *flow.Flow) bool {
-	return slices.ContainsFunc(f.Tasks().OrZero(), func(t snapshot.TaskStatus) bool {
+	return slices.ContainsFunc(f.Tasks.OrZero(), func(t snapshot.TaskStatus) bool {
 		return t.Connector == flow.CheckpointConnectorClass && t.Task < 0 && t.State == "RUNNING"
 	})
 }

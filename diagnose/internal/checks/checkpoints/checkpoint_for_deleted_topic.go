@@ -15,7 +15,6 @@ import (
 
 var deletedTopic = check.Check{
 	Code:               codes.CheckpointForDeletedTopic,
-	OptionalFacts:      finding.OtherFlows | finding.LogMessages,
 	SkipReason:         deletionUnknownReason,
 	RequiredForVerdict: true,
 }.OnFlow(findDeletedTopics)
@@ -102,7 +101,7 @@ func taskStillCommits(f *flow.Flow, c *snapshot.Checkpoint) bool {
 // isAssigned reports whether the group is assigned to a checkpoint task. If assignments are unknown, it checks the
 // filters instead.
 func isAssigned(f *flow.Flow, group string) bool {
-	if f.CheckpointTaskGroups().Known() {
+	if f.AssignedGroups.Known() {
 		return f.CheckpointTaskHasGroup(group)
 	}
 	return slices.ContainsFunc(f.PartitionsOfGroup(group), flow.GroupPartition.KnownToPassCheckpointFilters)

@@ -24,7 +24,7 @@ var orphaned = check.Check{
 // MirrorMaker 2 does not replicate deletions or expirations, and never removes a checkpoint.
 func findOrphanedCheckpoints(f *flow.Flow) check.Problem {
 	p := orphanedCheckpoints{flow: f}
-	all := f.CheckpointTopicSummary().OrZero().Newest
+	all := f.CheckpointSummary.OrZero().Newest
 	groupOnSource := snapshot.Unknown
 	for i := range all {
 		c := &all[i]
@@ -42,7 +42,7 @@ func findOrphanedCheckpoints(f *flow.Flow) check.Problem {
 		case groupOnSource == snapshot.Known && isOfFlow && f.Src.CommittedOffset(c.Group, topic, c.Partition).Absent():
 			p.count++
 			p.groupsWithoutOffset = append(p.groupsWithoutOffset, c.Group)
-			if f.Model.LookupTopic(f.Src, topic).Absent() {
+			if f.Src.LookupTopic(topic).Absent() {
 				p.deletedTopics = append(p.deletedTopics, topic)
 			}
 		}
@@ -54,7 +54,7 @@ func findOrphanedCheckpoints(f *flow.Flow) check.Problem {
 }
 
 func holdsCheckpoints(_ *flow.Model, s flow.CheckSubject) bool {
-	summary, known := s.Flow.CheckpointTopicSummary().Value()
+	summary, known := s.Flow.CheckpointSummary.Value()
 	return !known || len(summary.Newest) > 0
 }
 
@@ -62,7 +62,7 @@ func holdsCheckpoints(_ *flow.Model, s flow.CheckSubject) bool {
 // incomplete.
 func incompleteGroupListReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
 	f := s.Flow
-	all := f.CheckpointTopicSummary().ValueOr(snapshot.CheckpointSummary{}).Newest
+	all := f.CheckpointSummary.ValueOr(snapshot.CheckpointSummary{}).Newest
 	for i, c := range all {
 		if i > 0 && c.Group == all[i-1].Group {
 			continue

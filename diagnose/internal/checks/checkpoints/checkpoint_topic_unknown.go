@@ -17,7 +17,6 @@ import (
 
 var topicUnknown = check.Check{
 	Code:               codes.CheckpointTopicUnknown,
-	OptionalFacts:      finding.OtherFlows,
 	SkipReason:         namesUnknownReason,
 	RequiredForVerdict: true,
 }.OnFlow(findNameMismatch)
@@ -167,7 +166,7 @@ func (p misnamedCheckpoints) Finding() *finding.Finding {
 			fd.Cause += ". In addition, "
 		}
 		fd.Cause += fmt.Sprintf("the checkpoints refer to %s, which does not exist on %s", p.missing[0].topic, f.Target)
-	} else if shown := f.CheckpointTopicSummary().OrZero().Newest; len(shown) > 0 && f.Model.IsFromPaste() {
+	} else if shown := f.CheckpointSummary.OrZero().Newest; len(shown) > 0 && f.Model.IsFromPaste() {
 		fd.AddEvidence("a checkpoint names", shown[0].Topic)
 	}
 	if p.actualName != "" {

@@ -14,14 +14,13 @@ import (
 var topicEmpty = check.Check{
 	Code:          codes.CheckpointsEmpty,
 	RequiredFacts: finding.CheckpointsTopic | finding.EffectiveSettings,
-	OptionalFacts: ^finding.FactKindSet(0),
 	Applies:       flow.HasGroupPartitions,
 }.OnFlow(findEmptyCheckpointsTopic)
 
 // findEmptyCheckpointsTopic reports a checkpoints topic without checkpoints. That is normal until a task has had time
 // to translate an offset, so at least one checkpoint must be overdue.
 func findEmptyCheckpointsTopic(f *flow.Flow) check.Problem {
-	summary, known := f.CheckpointTopicSummary().Value()
+	summary, known := f.CheckpointSummary.Value()
 	if !known || len(summary.Newest) > 0 {
 		return nil
 	}
@@ -45,8 +44,8 @@ func (p emptyCheckpointsTopic) Finding() *finding.Finding {
 			"be translated", f.CheckpointsTopic, p.overdueGroup),
 		Consequence: "No group has a translated offset.",
 	}
-	assignedAt := f.CheckpointTaskGroups().OrZero().Time
-	fd.AddEvidence("records in "+f.CheckpointsTopic, f.CheckpointTopicSummary().OrZero().Records)
+	assignedAt := f.AssignedGroups.OrZero().Time
+	fd.AddEvidence("records in "+f.CheckpointsTopic, f.CheckpointSummary.OrZero().Records)
 	fd.AddEvidence("group given to a task", flow.FormatTimeAgo(f.Model.SnapshotEndMs, assignedAt))
 	fd.Confirm(repair.ConsumeCheckpointsCommand(f), repair.CheckpointConnectorStatusCommand(f))
 	return fd

@@ -23,7 +23,7 @@ var topicMissing = check.Check{
 // findMissingCheckpointsTopic reports a target without the checkpoints topic. The checkpoint connector creates the
 // topic when it starts, so it may be missing only just after that.
 func findMissingCheckpointsTopic(f *flow.Flow) check.Problem {
-	if !f.CheckpointTopicSummary().Absent() || countEligibleGroups(f) == 0 {
+	if !f.CheckpointSummary.Absent() || countEligibleGroups(f) == 0 {
 		return nil
 	}
 	if f.ConnectorJustStarted(flow.CheckpointConnectorClass) || f.IsBeingEnabled() {
@@ -36,8 +36,8 @@ func findMissingCheckpointsTopic(f *flow.Flow) check.Problem {
 func startTimeUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
 	f := s.Flow
 	_, hasStartTime := f.ConnectorStartTime(flow.CheckpointConnectorClass)
-	isAgeUnknown := !hasStartTime && f.RunningConnectorConfigs().Unknown() && f.Syncs().Unknown()
-	if !isAgeUnknown || !f.CheckpointTopicSummary().Absent() {
+	isAgeUnknown := !hasStartTime && f.RunningConfig.Unknown() && f.Syncs.Unknown()
+	if !isAgeUnknown || !f.CheckpointSummary.Absent() {
 		return f.EnablingUnknownReason()
 	}
 	hasTargetTopic := func(row flow.GroupPartition) bool { return row.TargetTopic().Known() }
@@ -46,7 +46,7 @@ func startTimeUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.Unknow
 	}
 	return &snapshot.UnknownReason{
 		Code: "unknown-age",
-		Why:  "the start time of MirrorMaker 2 is unknown: " + f.Syncs().Reason().String(),
+		Why:  "the start time of MirrorMaker 2 is unknown: " + f.Syncs.Reason().String(),
 	}
 }
 

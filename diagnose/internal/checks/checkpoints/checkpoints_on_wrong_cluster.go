@@ -18,7 +18,6 @@ import (
 
 var workerCluster = check.Check{
 	Code:               codes.CheckpointsOnWrongCluster,
-	OptionalFacts:      finding.MisplacedCheckpointsTopic,
 	Applies:            isNotDedicatedMode,
 	SkipReason:         workerClusterUnknownReason,
 	RequiredForVerdict: true,
@@ -28,7 +27,7 @@ var workerCluster = check.Check{
 // records and checkpoints to that cluster regardless of target.cluster.bootstrap.servers, while group offsets go to the
 // target.
 func findMisplacedWorker(f *flow.Flow) check.Problem {
-	if targetHasCheckpoints(f) || f.CheckpointTopicSummary().Unknown() {
+	if targetHasCheckpoints(f) || f.CheckpointSummary.Unknown() {
 		return nil // if the target has checkpoints, any on the source may be mere leftovers
 	}
 	writer := flow.CheckpointConnectorClass
@@ -39,14 +38,14 @@ func findMisplacedWorker(f *flow.Flow) check.Problem {
 		return nil // the connector overrides its producer's bootstrap servers, so the worker's do not matter
 	}
 	alias, isClusterKnown := workerClusterAlias(f)
-	onSource := f.CheckpointsTopicOnSource().OrZero()
+	onSource := f.MisplacedCheckpointsTopic.OrZero()
 	sourceHasCheckpoints := onSource.Records > 0
 	switch {
 	case isClusterKnown && alias == f.Target:
 		return nil
 	case !isClusterKnown && !sourceHasCheckpoints:
 		return nil
-	case !sourceHasCheckpoints && !f.CheckpointTopicSummary().Absent() && countEligibleGroups(f) == 0:
+	case !sourceHasCheckpoints && !f.CheckpointSummary.Absent() && countEligibleGroups(f) == 0:
 		return nil // no group passes the filters, so no checkpoints are expected
 	}
 	return misplacedWorker{flow: f, isClusterKnown: isClusterKnown, alias: alias, checkpointsOnSource: onSource}
@@ -93,7 +92,7 @@ func workerClusterFromResource(f *flow.Flow, alias string) (string, bool) {
 	return "", true
 }
 
-func targetHasCheckpoints(f *flow.Flow) bool { return f.CheckpointTopicSummary().OrZero().Records > 0 }
+func targetHasCheckpoints(f *flow.Flow) bool { return f.CheckpointSummary.OrZero().Records > 0 }
 
 // workerClusterUnknownReason returns why the worker's cluster cannot be identified: a cluster ID or a checkpoints topic could
 // not be read.
@@ -109,16 +108,16 @@ func workerClusterUnknownReason(model *flow.Model, s flow.CheckSubject) *snapsho
 			}
 		}
 	}
-	if reason := f.CheckpointsTopicOnSource().Reason(); f.WorkerCluster == "" && reason != nil && reason.Code != "not-asked" {
+	if reason := f.MisplacedCheckpointsTopic.Reason(); f.WorkerCluster == "" && reason != nil && reason.Code != "not-asked" {
 		return reason
 	}
-	if f.CheckpointTopicSummary().Unknown() && f.CheckpointTopicSummary().Reason() != nil {
-		return f.CheckpointTopicSummary().Reason()
+	if f.CheckpointSummary.Unknown() && f.CheckpointSummary.Reason() != nil {
+		return f.CheckpointSummary.Reason()
 	}
 	// A flow without a checkpoint connector works from any worker, if its source connector overrides the producer's servers.
 	mayOverride := !f.Setting(flow.SourceConnectorClass, mm2.KeyProducerOverrideBootstrap).Absent()
-	if mayOverride && f.CheckpointsTopicOnSource().OrZero().Records == 0 && findMisplacedWorker(f) != nil {
-		return snapshot.FirstRequestFailure(f.RunningConnectorConfigs().Reason())
+	if mayOverride && f.MisplacedCheckpointsTopic.OrZero().Records == 0 && findMisplacedWorker(f) != nil {
+		return snapshot.FirstRequestFailure(f.RunningConfig.Reason())
 	}
 	return nil
 }
@@ -295,7 +294,7 @@ func mirrorWithOtherTarget(f *flow.Flow) *flow.Flow {
 // syncedTopics returns the source topics that have offset syncs. It leaves out internal topics, and topics with the
 // source's own alias as a prefix: a worker that is connected to the wrong cluster has created those on the source.
 func syncedTopics(f *flow.Flow) (topics []string) {
-	for _, p := range f.Syncs().ValueOr(snapshot.OffsetSyncSummary{}).Partitions {
+	for _, p := range f.Syncs.ValueOr(snapshot.OffsetSyncSummary{}).Partitions {
 		if !f.IsKafkaOrMM2InternalTopic(p.Topic) && !strings.HasPrefix(p.Topic, f.Source+f.Policy.Separator) {
 			topics = append(topics, p.Topic)
 		}

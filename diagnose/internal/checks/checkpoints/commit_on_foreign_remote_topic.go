@@ -17,7 +17,6 @@ import (
 var foreignRemoteTopic = check.Check{
 	Code:          codes.CommitOnForeignRemoteTopic,
 	RequiredFacts: finding.SourceGroups,
-	OptionalFacts: finding.OtherFlows | finding.TopicConfigs,
 }.OnFlow(findCommitsOnRemoteTopics)
 
 // findCommitsOnRemoteTopics reports groups on the source that consume topics replicated from the target. This flow

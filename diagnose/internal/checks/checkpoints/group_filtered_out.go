@@ -17,7 +17,6 @@ import (
 var groupFilter = check.Check{
 	Code:          codes.GroupFilteredOut,
 	RequiredFacts: finding.SourceGroups,
-	OptionalFacts: finding.OtherFlows,
 }.OnFlow(findFilteredGroups)
 
 // findFilteredGroups reports groups that the group filter leaves out, so that they get no checkpoints. An exclusion

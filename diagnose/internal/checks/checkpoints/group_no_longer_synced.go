@@ -14,7 +14,6 @@ import (
 var noLongerSynced = check.Check{
 	Code:          codes.GroupFilteredOut,
 	RequiredFacts: finding.SourceGroups,
-	OptionalFacts: finding.OtherFlows,
 }.OnFlow(findGroupsStoppedByFilter)
 
 // findGroupsStoppedByFilter reports groups that had checkpoints until the group filter changed, and that live on the

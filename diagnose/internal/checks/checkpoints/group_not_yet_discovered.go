@@ -53,7 +53,7 @@ func (p undiscoveredGroup) refreshSeconds() int64 {
 
 func (p undiscoveredGroup) Finding() *finding.Finding {
 	f, interval := p.flow, p.refreshSeconds()
-	assigned := f.CheckpointTaskGroups().OrZero()
+	assigned := f.AssignedGroups.OrZero()
 	fd := &finding.Finding{
 		Cause: fmt.Sprintf("the group passes the filters but is not among those assigned to checkpoint tasks (%d)",
 			len(assigned.Groups)),

@@ -14,7 +14,6 @@ var topicFilter = check.Check{
 	Code:          codes.GroupTopicFilteredOut,
 	Granularity:   finding.PerGroup,
 	RequiredFacts: finding.EffectiveSettings,
-	OptionalFacts: finding.OtherFlows | finding.OtherSyncsTopics | finding.TopicConfigs,
 }.OnSubject(findFilteredTopics)
 
 // findFilteredTopics reports a group whose offsets are not translated because of the topic filter. If only some of its
@@ -63,7 +62,7 @@ func FindExcludedTopics(f *flow.Flow, topics []string) check.Problem {
 // missing.
 func isReplicated(f *flow.Flow, topic string) bool {
 	d := f.SourceTopicFilterDecision(topic)
-	return d.Known && d.Passes && !f.Model.LookupTopic(f.Dst, f.TargetTopicName(topic)).Absent()
+	return d.Known && d.Passes && !f.Dst.LookupTopic(f.TargetTopicName(topic)).Absent()
 }
 
 // wouldLoop reports whether including the topic would start a replication loop (MM2D-407): it keeps its name in both
@@ -139,7 +138,7 @@ func (p filteredTopics) Finding() *finding.Finding {
 }
 
 func hasNoGroupsOrTasks(f *flow.Flow) bool {
-	assigned, known := f.CheckpointTaskGroups().Value()
+	assigned, known := f.AssignedGroups.Value()
 	return known && assigned.Tasks == 0 && countEligibleGroups(f) == 0
 }
 

@@ -32,7 +32,7 @@ func lacksCheckpoint(model *flow.Model, s flow.CheckSubject) bool {
 	if !flow.MayPassCheckpointFilters(model, s) || !s.Row.Checkpoint().Absent() {
 		return false
 	}
-	return s.Flow.CheckpointTopicSummary().Known() && !s.Row.SyncSummary().Absent()
+	return s.Flow.CheckpointSummary.Known() && !s.Row.SyncSummary().Absent()
 }
 
 // missingCheckpoint is a group partition whose first checkpoint is overdue.

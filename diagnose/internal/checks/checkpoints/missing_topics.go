@@ -18,7 +18,7 @@ type missingTopic struct {
 // Checkpoints written while the snapshot was taken are ignored, because their topic may have been created after the
 // topics were listed.
 func missingTopics(f *flow.Flow) (out []missingTopic, others int) {
-	c, st := f.CheckpointTopicSummary().Get()
+	c, st := f.CheckpointSummary.Get()
 	if st != snapshot.Known {
 		return nil, 0
 	}
@@ -28,7 +28,7 @@ func missingTopics(f *flow.Flow) (out []missingTopic, others int) {
 		j, seen := at[n.Topic]
 		if !seen {
 			j = -1
-			switch t := f.Model.LookupTopic(f.Dst, n.Topic); {
+			switch t := f.Dst.LookupTopic(n.Topic); {
 			case t.Absent() && n.Time < f.Model.SnapshotStartMs-flow.DeadlineMarginMs:
 				j = len(out)
 				out = append(out, missingTopic{topic: n.Topic, upstream: guessSourceTopic(f, n.Topic)})
@@ -83,7 +83,7 @@ func fitsOffsetSyncs(f *flow.Flow, upstream string, candidate *snapshot.Topic) b
 	fits := false
 	for _, p := range candidate.Partitions {
 		syncs := f.PartitionSyncSummary(upstream, p.ID)
-		source := flow.LookupPartition(f.Model.LookupTopic(f.Src, upstream), p.ID).OrZero()
+		source := flow.LookupPartition(f.Src.LookupTopic(upstream), p.ID).OrZero()
 		sourceEnd, hasSourceEnd := source.End.Value()
 		end, hasEnd := p.End.Value()
 		if syncs == nil || !hasEnd || !hasSourceEnd || syncs.Newest.Downstream == 0 {
@@ -102,7 +102,7 @@ func fitsOffsetSyncs(f *flow.Flow, upstream string, candidate *snapshot.Topic) b
 // target, or if such a topic is missing and the request for the connectors' settings failed. Otherwise it returns nil.
 func targetTopicsUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
 	f := s.Flow
-	c, st := f.CheckpointTopicSummary().Get()
+	c, st := f.CheckpointSummary.Get()
 	if st != snapshot.Known {
 		return nil
 	}
@@ -110,7 +110,7 @@ func targetTopicsUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.Unk
 		return f.Settings().UnknownReason // the check needs each connector's policy and sync.group.offsets.enabled
 	}
 	for i := range c.Newest {
-		if t := f.Model.LookupTopic(f.Dst, c.Newest[i].Topic); t.Unknown() && t.Reason() != nil {
+		if t := f.Dst.LookupTopic(c.Newest[i].Topic); t.Unknown() && t.Reason() != nil {
 			return t.Reason()
 		}
 	}

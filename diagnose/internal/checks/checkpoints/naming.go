@@ -47,7 +47,7 @@ func namingMismatch(f *flow.Flow) namingConflict {
 	if !hasSourcePolicy || !hasCheckpointPolicy {
 		return namingConflict{}
 	}
-	configuredAt := f.RunningConnectorConfigs().OrZero().Time
+	configuredAt := f.RunningConfig.OrZero().Time
 	if configuredAt > 0 && f.Model.SnapshotEndMs-configuredAt < flow.StartupGraceMs {
 		return namingConflict{} // a configuration change may have reached only one connector so far
 	}

@@ -13,8 +13,7 @@ import (
 )
 
 var noStandbyOffset = check.Check{
-	Code:          codes.CommitOnForeignRemoteTopic,
-	OptionalFacts: finding.OtherFlows | finding.TopicConfigs,
+	Code: codes.CommitOnForeignRemoteTopic,
 }.OnFlow(findUnprotectedOffsets)
 
 // findUnprotectedOffsets reports the groups that would not resume in the origin of a topic that came from the target.

@@ -16,7 +16,6 @@ var beforeOldest = check.Check{
 	Code:          codes.OffsetBeforeOldestSync,
 	Granularity:   finding.PerGroupPartition,
 	RequiredFacts: finding.PartitionSyncs | finding.SourceOffset,
-	OptionalFacts: finding.TargetGroup | finding.OtherFlows,
 	Applies:       flow.MayPassCheckpointFilters,
 	SkipReason:    logStartUnknownReason,
 }.OnRow(findUntranslatableOffset)
@@ -95,7 +94,7 @@ func taskHoldsCheckpoint(f *flow.Flow, c snapshot.Checkpoint) bool {
 	if start, ok := f.LastCheckpointTaskStartTime(); ok {
 		return c.Time >= start
 	}
-	sy, _ := f.Syncs().Get()
+	sy, _ := f.Syncs.Get()
 	return sy.Records < sy.End-sy.Start
 }
 

@@ -12,10 +12,9 @@ import (
 )
 
 var notAdvancing = check.Check{
-	Code:          codes.CheckpointBehind,
-	Granularity:   finding.PerGroupPartition,
-	OptionalFacts: finding.TopicConfigs,
-	Applies:       flow.MayPassCheckpointFilters,
+	Code:        codes.CheckpointBehind,
+	Granularity: finding.PerGroupPartition,
+	Applies:     flow.MayPassCheckpointFilters,
 }.OnRow(findOldCheckpoint)
 
 // findOldCheckpoint reports a group that has consumed past an old offset sync, while its checkpoint is older than the

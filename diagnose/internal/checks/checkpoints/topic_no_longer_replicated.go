@@ -11,9 +11,8 @@ import (
 )
 
 var noLongerReplicated = check.Check{
-	Code:          codes.GroupTopicFilteredOut,
-	Granularity:   finding.PerGroupPartition,
-	OptionalFacts: finding.OtherFlows | finding.OtherSyncsTopics | finding.TopicConfigs,
+	Code:        codes.GroupTopicFilteredOut,
+	Granularity: finding.PerGroupPartition,
 }.OnRow(findTopicStoppedByFilter)
 
 // findTopicStoppedByFilter reports a consumed topic that was replicated until the topic filter changed. The target topic

@@ -14,10 +14,9 @@ import (
 )
 
 var bothFlows = check.Check{
-	Code:          codes.BothFlowsSyncGroup,
-	OptionalFacts: finding.OtherFlows,
-	Applies:       isTranslatedBothWays,
-	SkipReason:    eitherSyncUnknownReason,
+	Code:       codes.BothFlowsSyncGroup,
+	Applies:    isTranslatedBothWays,
+	SkipReason: eitherSyncUnknownReason,
 }.OnGroup(findSyncInBothDirections)
 
 // findSyncInBothDirections reports a group whose offsets are synced in both directions (KAFKA-18995). Only one of the

@@ -15,7 +15,6 @@ var metadataTooLarge = check.Check{
 	Code:          codes.CommitMetadataTooLarge,
 	Granularity:   finding.PerGroupPartition,
 	RequiredFacts: commitFacts | finding.EffectiveSettings,
-	OptionalFacts: finding.BrokerSettings,
 	Applies:       outcome.MayCommitExceedMetadataLimit,
 	SkipReason:    outcome.MetadataLimitUnknownReason,
 }.OnRow(findOversizedMetadata)

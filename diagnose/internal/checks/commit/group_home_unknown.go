@@ -12,8 +12,7 @@ import (
 )
 
 var homeUnknown = check.Check{
-	Code:          codes.GroupHomeUnknown,
-	OptionalFacts: finding.OtherFlows,
+	Code: codes.GroupHomeUnknown,
 }.OnGroup(findUnclearHome)
 
 // findUnclearHome reports a group for which the two flows of a pair would give opposite advice.

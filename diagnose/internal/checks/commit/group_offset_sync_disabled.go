@@ -18,7 +18,6 @@ var syncDisabled = check.Check{
 	Code:          codes.GroupOffsetSyncDisabled,
 	Granularity:   finding.PerGroupPartition,
 	RequiredFacts: finding.TargetOffset | finding.EffectiveSettings,
-	OptionalFacts: finding.OtherFlows,
 	Applies:       flow.MayPassCheckpointFilters,
 	SkipReason:    neededCheckpointUnknownReason,
 }.OnRow(findUnsyncedOffset)

@@ -18,7 +18,7 @@ import (
 var renamed = check.Check{
 	Code:          codes.GroupRenamed,
 	SplitBy:       finding.PerGroup,
-	RequiredFacts: bothGroups | finding.SourceGroups | finding.OtherTargetGroups,
+	RequiredFacts: bothGroups | finding.SourceGroups,
 	Applies:       mayBeRenamed,
 	SkipReason:    targetOnlyGroupsUnknownReason,
 }.OnGroup(findRenamedGroup)

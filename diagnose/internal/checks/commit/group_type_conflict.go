@@ -33,7 +33,6 @@ var otherTypeConflict = check.Check{
 	Code:          codes.GroupTypeConflict,
 	SplitBy:       finding.PerGroup,
 	RequiredFacts: finding.SourceGroups,
-	OptionalFacts: finding.OtherTargetGroups,
 	Applies:       hasShareOrStreamsGroups,
 	SkipReason:    targetGroupsUnknownReason,
 }.OnFlow(findShareOrStreamsConflicts)

@@ -16,7 +16,6 @@ var twoFlows = check.Check{
 	Code:          codes.GroupWrittenByTwoFlows,
 	Granularity:   finding.PerGroupPartition,
 	RequiredFacts: finding.PartitionCheckpoint | finding.EffectiveSettings,
-	OptionalFacts: finding.OtherFlows,
 	Applies:       isTranslatedTwice,
 	SkipReason:    competingFlowUnknownReason,
 }.OnRow(findCompetingFlow)

@@ -15,7 +15,6 @@ var otherTopic = check.Check{
 	Granularity:   finding.PerGroupPartition,
 	SplitBy:       finding.PerGroup,
 	RequiredFacts: finding.TargetGroup | finding.TargetOffset | finding.TargetLogOffsets,
-	OptionalFacts: finding.TopicConfigs | finding.OtherFlows,
 	Applies:       flow.MayPassCheckpointFilters,
 }.OnRow(findUnprefixedSubscription)
 

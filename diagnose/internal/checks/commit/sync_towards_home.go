@@ -14,8 +14,7 @@ import (
 )
 
 var towardsHome = check.Check{
-	Code:          codes.BothFlowsSyncGroup,
-	OptionalFacts: finding.OtherFlows,
+	Code: codes.BothFlowsSyncGroup,
 }.OnFlow(findSyncTowardsHome)
 
 // findSyncTowardsHome reports the groups that live on the target, and whose standby offsets the flow commits there

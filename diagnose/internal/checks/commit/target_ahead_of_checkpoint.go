@@ -21,7 +21,6 @@ var aheadOfCheckpoint = check.Check{
 	Granularity:   finding.PerGroupPartition,
 	SplitBy:       finding.PerGroup,
 	RequiredFacts: commitFacts | finding.PartitionSyncs,
-	OptionalFacts: finding.TopicConfigs,
 	Applies:       flow.MayPassCheckpointFilters,
 }.OnRow(findOffsetAhead)
 
@@ -232,7 +231,7 @@ func otherWriterHint(row flow.GroupPartition) string {
 	}
 	return otherWriterCache.PerFlow(row.Flow, func(f *flow.Flow) string {
 		suffix := strings.TrimPrefix(f.CheckpointsTopic, f.Source)
-		for _, topic := range f.Dst.Topics().OrZero() {
+		for _, topic := range f.Dst.Topics.OrZero() {
 			if alias, found := strings.CutSuffix(topic.Name, suffix); found && alias != f.Source && alias != f.Target {
 				return fmt.Sprintf(". Cluster %s also has %s, so a second flow may be committing offsets for this "+
 					"group (MM2D-312)", f.Target, topic.Name)

@@ -15,7 +15,6 @@ var leaderEpoch = check.Check{
 	Code:          codes.TargetLeaderEpochWrong,
 	Granularity:   finding.PerGroupPartition,
 	RequiredFacts: finding.TargetOffset | finding.TargetLogOffsets | finding.TargetGroup,
-	OptionalFacts: finding.TargetLeaderEpochs,
 	Applies:       outcome.HasTargetCommitWithLeaderEpoch,
 	SkipReason:    outcome.LeaderEpochEndUnknownReason,
 }.OnRow(findWrongEpoch)

@@ -24,7 +24,6 @@ var expired = check.Check{
 	Code:          codes.TargetOffsetsExpired,
 	Granularity:   finding.PerGroupPartition,
 	RequiredFacts: commitFacts | finding.EffectiveSettings,
-	OptionalFacts: finding.BrokerSettings,
 	Applies:       mayExpire,
 	SkipReason:    expiryUnknownReason,
 }.OnRow(findExpiry)

@@ -13,10 +13,8 @@ import (
 )
 
 var apiUnsupported = check.Check{
-	Code:          codes.APIUnsupported,
-	Granularity:   finding.PerCluster,
-	RequiredFacts: finding.InitialConnection,
-	OptionalFacts: finding.BrokerSettings | finding.AclRules,
+	Code:        codes.APIUnsupported,
+	Granularity: finding.PerCluster,
 }.OnSubject(findUnsupportedReads)
 
 // findUnsupportedReads reports requests that the brokers do not offer in any version that mm2doctor can use.

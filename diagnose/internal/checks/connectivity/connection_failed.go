@@ -19,14 +19,13 @@ var authenticationFailed = connectionCheck(codes.AuthenticationFailed)
 // given finding code.
 func connectionCheck(code finding.Code) check.Check {
 	return check.Check{
-		Code:          code,
-		Granularity:   finding.PerCluster,
-		RequiredFacts: finding.InitialConnection,
+		Code:        code,
+		Granularity: finding.PerCluster,
 	}.OnSubject(func(_ *flow.Model, s flow.CheckSubject) check.Problem { return findFailedConnection(s.Cluster, code) })
 }
 
 func findFailedConnection(c *flow.Cluster, code finding.Code) check.Problem {
-	if failure := c.InitialConnectionFailure(); failure == nil || failure.Code != int(code) {
+	if failure := c.ConnectionFailure; failure == nil || failure.Code != int(code) {
 		return nil
 	}
 	return failedConnection{cluster: c, mayBeLost: code == codes.ClusterUnreachable}
@@ -39,7 +38,7 @@ type failedConnection struct {
 }
 
 func (p failedConnection) Finding() *finding.Finding {
-	c, failure := p.cluster, p.cluster.InitialConnectionFailure()
+	c, failure := p.cluster, p.cluster.ConnectionFailure
 	fd := &finding.Finding{
 		Cause:       failure.Summary + ": " + failure.Why,
 		Consequence: "Nothing on " + c.Alias + " could be read; checks that need it were skipped.",
@@ -56,7 +55,7 @@ func (p failedConnection) Fixes(m check.MergedFinding) []repair.Fix {
 	if fixes := p.protocolFix(m.Model); fixes != nil {
 		return fixes
 	}
-	fixes := repair.KafkaFix(p.cluster.InitialConnectionFailure().Advice, 0)
+	fixes := repair.KafkaFix(p.cluster.ConnectionFailure.Advice, 0)
 	if !p.mayBeLost {
 		return fixes
 	}
@@ -73,7 +72,7 @@ func (p failedConnection) Fixes(m check.MergedFinding) []repair.Fix {
 // protocolFix sets the security.protocol that the listener needs in MirrorMaker 2's configuration. It is nil if that is
 // not the fault.
 func (p failedConnection) protocolFix(model *flow.Model) []repair.Fix {
-	failure := p.cluster.InitialConnectionFailure()
+	failure := p.cluster.ConnectionFailure
 	if failure.Protocol == "" {
 		return nil
 	}
@@ -136,7 +135,7 @@ func signOfFailover(f *flow.Flow) string {
 // flowsFrom returns the flows that lead from the lost cluster to a reachable one.
 func flowsFrom(model *flow.Model, lost *flow.Cluster) (flows []*flow.Flow) {
 	for _, f := range model.Flows {
-		if f.Source == lost.Alias && f.Dst.InitialConnectionFailure() == nil {
+		if f.Source == lost.Alias && f.Dst.ConnectionFailure == nil {
 			flows = append(flows, f)
 		}
 	}
@@ -173,7 +172,7 @@ func failoverWithoutFlow(model *flow.Model, lost *flow.Cluster) []repair.Failove
 	if other == lost {
 		other = model.Clusters[model.Snap.Clusters[1].Alias]
 	}
-	if other.InitialConnectionFailure() != nil || lost.Alias != sourceAlias {
+	if other.ConnectionFailure != nil || lost.Alias != sourceAlias {
 		return nil
 	}
 	return []repair.Failover{{

@@ -34,12 +34,12 @@ func failedReads(model *flow.Model, c *flow.Cluster, code string) []*snapshot.Un
 	for i := range model.Snap.FailedReads {
 		add(&model.Snap.FailedReads[i])
 	}
-	add(c.Topics().Reason())
+	add(c.Topics.Reason())
 	add(c.Groups().Reason())
 	if code == unsupportedByBrokers {
 		add(c.GroupsComplete.Reason()) // denied requests are not added here: the loop below adds them per group
-		add(c.Acls().Reason())
-		add(c.Settings().Reason())
+		add(c.Acls.Reason())
+		add(c.Settings.Reason())
 	}
 	isChecked := checkedGroups(model)
 	for _, g := range c.Groups().OrZero() {
@@ -48,15 +48,15 @@ func failedReads(model *flow.Model, c *flow.Cluster, code string) []*snapshot.Un
 			add(g.Offsets.Reason())
 		}
 	}
-	for _, t := range c.Topics().OrZero() {
+	for _, t := range c.Topics.OrZero() {
 		add(t.UnknownReason)
 		for _, p := range t.Partitions {
 			add(p.End.Reason())
 		}
 	}
 	for _, f := range model.Flows {
-		add(f.Syncs().Reason())
-		add(f.CheckpointTopicSummary().Reason())
+		add(f.Syncs.Reason())
+		add(f.CheckpointSummary.Reason())
 	}
 
 	// ListGroups leaves out the groups that the principal may not describe, without an error.

@@ -15,9 +15,8 @@ import (
 )
 
 var evidenceDenied = check.Check{
-	Code:          codes.EvidenceDenied,
-	Granularity:   finding.PerCluster,
-	RequiredFacts: finding.InitialConnection,
+	Code:        codes.EvidenceDenied,
+	Granularity: finding.PerCluster,
 }.OnSubject(findDeniedReads)
 
 // findDeniedReads reports the requests that a cluster's ACLs denied to mm2doctor itself.

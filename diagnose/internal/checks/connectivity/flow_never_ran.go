@@ -23,17 +23,17 @@ var flowNeverRan = check.Check{
 
 func isReachableDedicatedOrStrimzi(_ *flow.Model, s flow.CheckSubject) bool {
 	f := s.Flow
-	isReachable := f.Src.InitialConnectionFailure() == nil && f.Dst.InitialConnectionFailure() == nil
+	isReachable := f.Src.ConnectionFailure == nil && f.Dst.ConnectionFailure == nil
 	hasKnownTopicNames := f.Mode == mm2.ModeDedicated || f.Mode == mm2.ModeStrimzi
-	return isReachable && hasKnownTopicNames && f.FileConnectorConfigs().Known()
+	return isReachable && hasKnownTopicNames && f.FileConfig.Known()
 }
 
 // findFlowThatNeverRan reports that none of the topics which MirrorMaker 2 creates at startup exists.
 func findFlowThatNeverRan(f *flow.Flow) check.Problem {
-	reason := f.RunningConnectorConfigs().Reason()
+	reason := f.RunningConfig.Reason()
 	lacksConfigTopic := reason != nil && reason.Code == "absent"
-	lacksSyncsTopic := f.Syncs().Absent() && !f.SyncsTopicOnWrongCluster().Known()
-	if !lacksConfigTopic || !lacksSyncsTopic || !f.CheckpointTopicSummary().Absent() {
+	lacksSyncsTopic := f.Syncs.Absent() && !f.MisplacedSyncsTopic.Known()
+	if !lacksConfigTopic || !lacksSyncsTopic || !f.CheckpointSummary.Absent() {
 		return nil
 	}
 	if f.Src.Topic(f.CheckpointsTopic) != nil {
@@ -48,7 +48,7 @@ func mayBeStarting(f *flow.Flow) bool {
 	isOfOtherFlow := func(t snapshot.Topic) bool {
 		return strings.Contains(t.Name, "checkpoints") && f.IsKafkaOrMM2InternalTopic(t.Name)
 	}
-	return !f.SnapshotsRuleOutTransientState() && !slices.ContainsFunc(f.Dst.Topics().OrZero(), isOfOtherFlow)
+	return !f.SnapshotsRuleOutTransientState() && !slices.ContainsFunc(f.Dst.Topics.OrZero(), isOfOtherFlow)
 }
 
 // swappedClusters is a flow whose configuration has the bootstrap servers of source and target the wrong way round. The

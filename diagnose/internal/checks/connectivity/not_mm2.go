@@ -84,7 +84,7 @@ func sameNamedTopics(model *flow.Model) (names []string) {
 		return nil
 	}
 	a, b := model.Clusters[model.Snap.Clusters[0].Alias], model.Clusters[model.Snap.Clusters[1].Alias]
-	for _, t := range a.Topics().OrZero() {
+	for _, t := range a.Topics.OrZero() {
 		isInternal := t.Internal || strings.HasPrefix(t.Name, "_")
 		if !isInternal && b.Topic(t.Name) != nil {
 			names = append(names, t.Name)

@@ -17,7 +17,6 @@ import (
 var abortedRecords = check.Check{
 	Code:               codes.AbortedRecordsReplicated,
 	Granularity:        finding.PerPartition,
-	OptionalFacts:      finding.TopicConfigs | finding.LogMessages,
 	Applies:            flow.MayBeReplicatedPartition,
 	SkipReason:         markersUnknownReason,
 	RequiredForVerdict: true,

@@ -25,7 +25,7 @@ func findAliasLoop(f *flow.Flow) check.Problem {
 	var returned []string
 	var unread *snapshot.UnknownReason
 	hasUnreturnedRecords := false
-	for _, t := range f.Src.Topics().OrZero() {
+	for _, t := range f.Src.Topics.OrZero() {
 		if f.IsKafkaOrMM2InternalTopic(t.Name) || strings.HasSuffix(t.Name, mm2.HeartbeatsTopic) {
 			continue
 		}
@@ -62,7 +62,7 @@ func findNestedPrefixes(f *flow.Flow) check.Problem {
 	}
 	threeTimes := strings.Repeat(prefix, 3)
 	for _, c := range []*flow.Cluster{f.Src, f.Dst} {
-		for _, t := range c.Topics().OrZero() {
+		for _, t := range c.Topics.OrZero() {
 			if strings.HasPrefix(t.Name, threeTimes) && c.Topic(t.Name[len(prefix):]) != nil {
 				return nestedPrefixes{flow: f, cluster: c, topic: t.Name}
 			}
@@ -73,8 +73,8 @@ func findNestedPrefixes(f *flow.Flow) check.Problem {
 
 func topicListUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
 	for _, c := range []*flow.Cluster{s.Flow.Src, s.Flow.Dst} {
-		if c.Topics().Unknown() && findNestedPrefixes(s.Flow) == nil {
-			return cmp.Or(c.Topics().Reason(), &snapshot.UnknownReason{
+		if c.Topics.Unknown() && findNestedPrefixes(s.Flow) == nil {
+			return cmp.Or(c.Topics.Reason(), &snapshot.UnknownReason{
 				Code: "not-asked", Cluster: c.Alias, API: "Metadata", Why: "the topic list was not requested",
 			})
 		}

@@ -28,7 +28,7 @@ type overlap struct {
 // findOverlappingConnectors reports the first such pair.
 func findOverlappingConnectors(f *flow.Flow) check.Problem {
 	var p overlap
-	for _, t := range f.Src.Topics().OrZero() {
+	for _, t := range f.Src.Topics.OrZero() {
 		if !f.IsReplicatedTopic(t.Name) || f.SharesHeartbeats(t.Name) {
 			continue
 		}
@@ -47,7 +47,7 @@ func findOverlappingConnectors(f *flow.Flow) check.Problem {
 }
 
 func countTopics(own *flow.Flow) (n int) {
-	for _, t := range own.Src.Topics().OrZero() {
+	for _, t := range own.Src.Topics.OrZero() {
 		if own.SourceTopicFilterDecision(t.Name).IsIncluded() {
 			n++
 		}

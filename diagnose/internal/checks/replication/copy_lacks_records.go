@@ -15,7 +15,6 @@ var emptyTarget = check.Check{
 	Granularity:   finding.PerPartition,
 	SplitBy:       finding.PerTopic,
 	RequiredFacts: finding.SourceLogOffsets | finding.TargetLogOffsets | finding.ConnectorOffsets,
-	OptionalFacts: finding.TopicConfigs,
 	Applies:       isTargetEmpty,
 }.OnRow(findEmptiedTarget)
 

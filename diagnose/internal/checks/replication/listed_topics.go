@@ -25,7 +25,7 @@ func isPasteWithoutGroups(model *flow.Model, s flow.CheckSubject) bool {
 // findTopicsMissingOnTarget reports source topics that match the `topics` setting but have no target topic.
 func findTopicsMissingOnTarget(f *flow.Flow) check.Problem {
 	p := topicsMissingOnTarget{flow: f}
-	for _, t := range f.Src.Topics().OrZero() {
+	for _, t := range f.Src.Topics.OrZero() {
 		target := f.Dst.LookupTopic(f.TargetTopicName(t.Name))
 		if target.Known() || f.IsReplicatedFromTarget(t.Name) {
 			continue
@@ -50,7 +50,7 @@ func findTopicsMissingOnTarget(f *flow.Flow) check.Problem {
 // mayHaveOtherName reports whether the name of any topic on the target ends in the source topic's name. Another
 // replication policy may have replicated the topic under that name, with a different prefix or with none.
 func mayHaveOtherName(f *flow.Flow, topic string) bool {
-	return slices.ContainsFunc(f.Dst.Topics().OrZero(), func(t snapshot.Topic) bool { return strings.HasSuffix(t.Name, topic) })
+	return slices.ContainsFunc(f.Dst.Topics.OrZero(), func(t snapshot.Topic) bool { return strings.HasSuffix(t.Name, topic) })
 }
 
 // isExplicitlySelected reports whether the `topics` setting selects the topic and does not contain the pattern ".*". It

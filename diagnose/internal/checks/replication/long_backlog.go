@@ -14,11 +14,10 @@ import (
 )
 
 var longBacklog = check.Check{
-	Code:          codes.ReplicationLagging,
-	Granularity:   finding.PerPartition,
-	OptionalFacts: finding.TopicConfigs | finding.BrokerSettings,
-	Applies:       flow.MayBeReplicatedPartition,
-	SkipReason:    backlogUnknownReason,
+	Code:        codes.ReplicationLagging,
+	Granularity: finding.PerPartition,
+	Applies:     flow.MayBeReplicatedPartition,
+	SkipReason:  backlogUnknownReason,
 }.OnRow(findLongBacklog)
 
 // findLongBacklog reports a partition that is being replicated but is far behind.

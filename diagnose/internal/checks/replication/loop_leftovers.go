@@ -54,7 +54,7 @@ func haveStoppedGrowing(f *flow.Flow, topics []string) bool {
 	const quietMs = 10 * 60_000
 	sorted := slices.Sorted(slices.Values(topics))
 	var last int64
-	for _, p := range f.Syncs().OrZero().Partitions {
+	for _, p := range f.Syncs.OrZero().Partitions {
 		if _, isListed := slices.BinarySearch(sorted, p.Topic); isListed {
 			last = max(last, p.Newest.Time)
 		}

@@ -19,7 +19,6 @@ var startedMidLog = check.Check{
 	Code:               codes.ReplicatedFromTheMiddle,
 	Granularity:        finding.PerPartition,
 	RequiredFacts:      finding.PartitionSyncs | finding.SourceLogOffsets,
-	OptionalFacts:      finding.TopicConfigs,
 	Applies:            flow.MayBeReplicatedPartition,
 	SkipReason:         lateStartUnknownReason,
 	RequiredForVerdict: true,
@@ -28,10 +27,9 @@ var startedMidLog = check.Check{
 // startedPastGroup checks whether replication began after a group's committed offset. It covers a target topic that had
 // records before replication began, where the offset syncs alone do not show that source records were left out.
 var startedPastGroup = check.Check{
-	Code:          codes.ReplicatedFromTheMiddle,
-	Granularity:   finding.PerGroupPartition,
-	OptionalFacts: finding.TopicConfigs | finding.TargetGroup,
-	Applies:       flow.MayPassCheckpointFilters,
+	Code:        codes.ReplicatedFromTheMiddle,
+	Granularity: finding.PerGroupPartition,
+	Applies:     flow.MayPassCheckpointFilters,
 }.OnRow(findStartPastGroup)
 
 // findLateStart reports a partition whose replication began after the source's log start offset. Compaction or

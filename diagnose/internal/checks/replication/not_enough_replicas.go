@@ -14,10 +14,9 @@ import (
 )
 
 var tooFewReplicas = check.Check{
-	Code:          codes.RecordsRejected,
-	Granularity:   finding.PerPartition,
-	OptionalFacts: finding.InternalTopics,
-	Applies:       flow.MayBeReplicatedPartition,
+	Code:        codes.RecordsRejected,
+	Granularity: finding.PerPartition,
+	Applies:     flow.MayBeReplicatedPartition,
 }.OnRow(findTooFewReplicas)
 
 // findTooFewReplicas reports a target partition that rejects writes with acks=all.
@@ -92,7 +91,7 @@ func (p partitionBelowMinISR) Fixes(m check.MergedFinding) []repair.Fix {
 
 func lowerMinISRSteps(f *flow.Flow, topics []string) (steps []repair.Step) {
 	for _, name := range topics {
-		t := f.LookupInternalTopic(f.Dst, name).OrZero()
+		t := f.Dst.LookupTopic(name).OrZero()
 		if t == nil || len(t.Partitions) == 0 || len(steps) == maxTopicSteps {
 			continue
 		}

@@ -12,10 +12,9 @@ import (
 )
 
 var openTransaction = check.Check{
-	Code:          codes.ReplicationStalled,
-	Granularity:   finding.PerPartition,
-	OptionalFacts: finding.TopicConfigs,
-	Applies:       hasUnstableRecords,
+	Code:        codes.ReplicationStalled,
+	Granularity: finding.PerPartition,
+	Applies:     hasUnstableRecords,
 }.OnRow(findOpenTransaction)
 
 func hasUnstableRecords(_ *flow.Model, s flow.CheckSubject) bool {

@@ -15,14 +15,12 @@ import (
 )
 
 var unassigned = check.Check{
-	Code:          codes.PartitionInNoTask,
-	Granularity:   finding.PerPartition,
-	OptionalFacts: finding.LogMessages | finding.TopicConfigs,
-	Applies:       flow.MayBeReplicatedPartition,
+	Code:        codes.PartitionInNoTask,
+	Granularity: finding.PerPartition,
+	Applies:     flow.MayBeReplicatedPartition,
 }.OnRow(findUnassignedPartition)
 var reconfigurationFails = check.Check{
-	Code:          codes.PartitionInNoTask,
-	OptionalFacts: finding.LogMessages | finding.TopicConfigs,
+	Code: codes.PartitionInNoTask,
 }.OnFlow(findFailedReconfiguration)
 
 // findUnassignedPartition reports a partition that has unreplicated records and is assigned to no source task. The

@@ -14,9 +14,8 @@ import (
 )
 
 var internalNoLeader = check.Check{
-	Code:          codes.PartitionLeaderless,
-	OptionalFacts: finding.InternalTopics | finding.OtherTargetGroups,
-	Applies:       flow.MayHaveGroupPartitions,
+	Code:    codes.PartitionLeaderless,
+	Applies: flow.MayHaveGroupPartitions,
 }.OnFlow(findLeaderlessInternalTopics)
 var noLeader = check.Check{
 	Code:        codes.PartitionLeaderless,
@@ -32,7 +31,7 @@ func findLeaderlessInternalTopics(f *flow.Flow) check.Problem {
 		topic := leaderlessTopic{
 			cluster:    internal.Cluster,
 			name:       internal.Name,
-			partitions: leaderlessPartitions(f.LookupInternalTopic(internal.Cluster, internal.Name)),
+			partitions: leaderlessPartitions(internal.Cluster.LookupTopic(internal.Name)),
 		}
 		isNeeded := slices.Contains(topic.partitions, 0)
 		if topic.name == flow.ConsumerOffsetsTopic && len(topic.partitions) > 0 {

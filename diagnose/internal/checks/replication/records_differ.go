@@ -14,12 +14,11 @@ import (
 )
 
 var recordsDiffer = check.Check{
-	Code:          codes.RecordsDiffer,
-	Granularity:   finding.PerPartition,
-	SplitBy:       finding.PerTopic,
-	OptionalFacts: finding.TopicConfigs,
-	Applies:       func(_ *flow.Model, s flow.CheckSubject) bool { return s.Row.ContentSample() != nil },
-	SkipReason:    unreadSampleReason,
+	Code:        codes.RecordsDiffer,
+	Granularity: finding.PerPartition,
+	SplitBy:     finding.PerTopic,
+	Applies:     func(_ *flow.Model, s flow.CheckSubject) bool { return s.Row.ContentSample() != nil },
+	SkipReason:  unreadSampleReason,
 }.OnRow(findDifferingRecords)
 
 // difference is the way in which replicas differ from their source records.

@@ -20,7 +20,6 @@ var dropped = check.Check{
 	Code:               codes.RecordsDropped,
 	Granularity:        finding.PerGroupPartition,
 	SplitBy:            finding.PerTopic,
-	OptionalFacts:      finding.TopicConfigs,
 	Applies:            flow.MayPassCheckpointFilters,
 	SkipReason:         droppedUnknownReason,
 	RequiredForVerdict: true,

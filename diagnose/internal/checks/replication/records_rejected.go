@@ -15,8 +15,7 @@ import (
 )
 
 var rejected = check.Check{
-	Code:          codes.RecordsRejected,
-	OptionalFacts: finding.LogMessages | finding.TopicConfigs,
+	Code: codes.RecordsRejected,
 }.OnFlow(findRejectedRecords)
 
 // findRejectedRecords reports the first error that says that a replicated record was rejected. It looks in the stack
@@ -27,7 +26,7 @@ func findRejectedRecords(f *flow.Flow) check.Problem {
 		if _, isRejection := rejectionAdvice[rejection]; !isRejection || f.IsKafkaOrMM2InternalTopic(e.Topic) {
 			continue
 		}
-		if e.Task != "" && f.ConnectorOfTask(e.Task) != flow.SourceConnectorClass && f.FileConnectorConfigs().Known() {
+		if e.Task != "" && f.ConnectorOfTask(e.Task) != flow.SourceConnectorClass && f.FileConfig.Known() {
 			continue // the error is of another connector on the same worker
 		}
 		if f.Model.IsFromPaste() || isRejectionCurrent(f, e) {

@@ -74,8 +74,8 @@ func storedConnectorOffset(row flow.GroupPartition) (int64, bool) {
 // offset syncs are inconclusive, and the source connector's stored offsets could not be read, it returns why they could
 // not: they would have shown the progress.
 func preferFailedRead(f *flow.Flow, reason *snapshot.UnknownReason) *snapshot.UnknownReason {
-	if reason != nil && reason.Code == "undetermined" && f.SourceConnectorOffsets().Unknown() {
-		return cmp.Or(f.SourceConnectorOffsets().Reason(), reason)
+	if reason != nil && reason.Code == "undetermined" && f.ConnectorOffsets.Unknown() {
+		return cmp.Or(f.ConnectorOffsets.Reason(), reason)
 	}
 	return reason
 }

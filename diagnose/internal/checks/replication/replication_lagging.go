@@ -21,7 +21,6 @@ var lagging = check.Check{
 	Code:                  codes.ReplicationLagging,
 	Granularity:           finding.PerPartition,
 	RequiredFacts:         logOffsets | finding.EffectiveSettings,
-	OptionalFacts:         finding.TopicConfigs | finding.BrokerSettings,
 	RequiredPreviousFacts: logOffsets,
 	Applies:               flow.MayBeReplicatedPartition,
 	SkipReason:            lagUnknownReason,

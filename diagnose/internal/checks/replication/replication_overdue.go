@@ -17,11 +17,10 @@ import (
 )
 
 var overdue = check.Check{
-	Code:          codes.ReplicationStalled,
-	Granularity:   finding.PerPartition,
-	OptionalFacts: walk.Facts,
-	Applies:       flow.MayBeReplicatedPartition,
-	SkipReason:    backlogUnknownReason,
+	Code:        codes.ReplicationStalled,
+	Granularity: finding.PerPartition,
+	Applies:     flow.MayBeReplicatedPartition,
+	SkipReason:  backlogUnknownReason,
 }.OnRow(findOverdueBacklog)
 
 // findOverdueBacklog reports a partition whose unreplicated records have waited for longer than MirrorMaker 2 needs to
@@ -35,7 +34,7 @@ func findOverdueBacklog(row flow.GroupPartition) check.Problem {
 	if !isTaskStartKnown {
 		// Connect's REST API does not say when a task started. The first offset sync shows that the flow is not new,
 		// but not that its tasks have run ever since. A worker that is still starting has run only other connectors.
-		taskStart = max(f.Syncs().OrZero().FirstRecordTime, f.LastStartTime())
+		taskStart = max(f.Syncs.OrZero().FirstRecordTime, f.LastStartTime())
 	}
 	p := overdueBacklog{
 		row:              row,

@@ -15,7 +15,6 @@ var stalled = check.Check{
 	Code:                  codes.ReplicationStalled,
 	Granularity:           finding.PerPartition,
 	RequiredFacts:         logOffsets | finding.EffectiveSettings,
-	OptionalFacts:         finding.TopicConfigs,
 	RequiredPreviousFacts: logOffsets,
 	Applies:               flow.MayBeReplicatedPartition,
 	SkipReason:            stallUnknownReason,

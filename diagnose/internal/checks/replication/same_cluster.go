@@ -47,14 +47,14 @@ func isOneCluster(f *flow.Flow) bool {
 	if !flow.SameCluster(f.Src, f.Dst) {
 		return false
 	}
-	topics := f.Src.Topics().OrZero()
+	topics := f.Src.Topics.OrZero()
 	for _, t := range topics {
 		if other := f.Dst.Topic(t.Name); other != nil && t.ID != "" && other.ID != "" {
 			return t.ID == other.ID
 		}
 	}
 	haveSameName := func(a, b snapshot.Topic) bool { return a.Name == b.Name }
-	return len(topics) > 0 && slices.EqualFunc(topics, f.Dst.Topics().OrZero(), haveSameName)
+	return len(topics) > 0 && slices.EqualFunc(topics, f.Dst.Topics.OrZero(), haveSameName)
 }
 
 // shortestLoopingTopic returns a source topic whose target topic passes the topic filter too, or "".
@@ -63,7 +63,7 @@ func shortestLoopingTopic(f *flow.Flow) (shortest string) {
 		return f.SourceTopicFilterDecision(topic).Passes && !f.IsKafkaOrMM2InternalTopic(topic) &&
 			!f.IsReplicatedFromTarget(topic)
 	}
-	for _, t := range f.Src.Topics().OrZero() {
+	for _, t := range f.Src.Topics.OrZero() {
 		isShorter := shortest == "" || len(t.Name) < len(shortest)
 		if isShorter && isReplicated(t.Name) && isReplicated(f.TargetTopicName(t.Name)) {
 			shortest = t.Name

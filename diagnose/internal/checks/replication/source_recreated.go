@@ -11,10 +11,9 @@ import (
 )
 
 var sourceRecreated = check.Check{
-	Code:          codes.ReplicatedFromTheMiddle,
-	Granularity:   finding.PerGroupPartition,
-	OptionalFacts: finding.TopicConfigs | finding.TargetGroup,
-	Applies:       flow.MayPassCheckpointFilters,
+	Code:        codes.ReplicatedFromTheMiddle,
+	Granularity: finding.PerGroupPartition,
+	Applies:     flow.MayPassCheckpointFilters,
 }.OnRow(findRecreatedSource)
 
 // findRecreatedSource reports a group that has yet to consume records of a recreated source topic which MirrorMaker 2

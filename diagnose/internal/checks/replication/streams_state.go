@@ -44,7 +44,7 @@ func findMissingStreamsState(f *flow.Flow, group string) check.Problem {
 func changelogsByGroup(f *flow.Flow) map[string][]string {
 	isGroup := func(id string) bool { return f.Src.Group(id) != nil }
 	changelogs := map[string][]string{}
-	for _, t := range f.Src.Topics().OrZero() {
+	for _, t := range f.Src.Topics.OrZero() {
 		if group, ok := kafka.ChangelogOwner(t.Name, isGroup); ok {
 			changelogs[group] = append(changelogs[group], t.Name)
 		}
@@ -81,7 +81,7 @@ func (p missingStreamsState) Finding() *finding.Finding {
 	fd.Cause = fmt.Sprintf("the application's offsets are synced, but its changelog topic %s is not replicated. "+
 		"The reason is that %s",
 		first, f.SourceTopicFilterDecision(first).ExclusionReason("topic name"))
-	if !f.Model.LookupTopic(f.Dst, first).Absent() || !f.IsStreamsApplication(p.group) {
+	if !f.Dst.LookupTopic(first).Absent() || !f.IsStreamsApplication(p.group) {
 		// The changelog may exist on the target and be filled by something else, or the group may not be a Kafka
 		// Streams application at all.
 		fd.Severity = finding.Warning

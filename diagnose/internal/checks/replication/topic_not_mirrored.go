@@ -18,7 +18,6 @@ var notReplicated = check.Check{
 	Granularity:   finding.PerTopic,
 	SplitBy:       finding.PerTopic,
 	RequiredFacts: finding.SourceTopic | finding.TargetTopic | finding.EffectiveSettings,
-	OptionalFacts: walk.Facts,
 	Applies:       mayLackTargetTopic,
 	SkipReason:    topicAgeUnknownReason,
 }.OnRow(findMissingTargetTopic)

@@ -13,7 +13,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
-var twoPaths = check.Check{Code: codes.RecordsArriveTwice, OptionalFacts: finding.OtherTargetGroups}.OnFlow(findDetours)
+var twoPaths = check.Check{Code: codes.RecordsArriveTwice}.OnFlow(findDetours)
 
 // detour is a topic that the flow replicates, although the target gets its records by a path that is no longer.
 // MirrorMaker 2 prevents only cycles (KIP-382), so a mesh of three clusters has both a.orders and b.a.orders on c.
@@ -58,12 +58,12 @@ func listDetours(f *flow.Flow) (found []detour) {
 		hops int
 	}
 	aliases, shortest := knownAliases(f), map[string]replica{}
-	for _, t := range f.Dst.Topics().OrZero() {
+	for _, t := range f.Dst.Topics.OrZero() {
 		if origin, hops := originOf(f, aliases, t.Name); hops > 0 && (shortest[origin].hops == 0 || hops < shortest[origin].hops) {
 			shortest[origin] = replica{t.Name, hops}
 		}
 	}
-	for _, t := range f.Dst.Topics().OrZero() {
+	for _, t := range f.Dst.Topics.OrZero() {
 		origin, hops := originOf(f, aliases, t.Name)
 		if hops < 2 || shortest[origin].name == t.Name || strings.HasSuffix(t.Name, mm2.HeartbeatsTopic) {
 			continue
@@ -83,7 +83,7 @@ func knownAliases(f *flow.Flow) map[string]bool {
 		aliases[alias] = true
 	}
 	suffix := mm2.CheckpointsTopic("", f.Policy.InternalSeparator)
-	for _, t := range f.Dst.Topics().OrZero() {
+	for _, t := range f.Dst.Topics.OrZero() {
 		if alias, isCheckpoints := strings.CutSuffix(t.Name, suffix); isCheckpoints {
 			aliases[alias] = true
 		}

@@ -14,7 +14,7 @@ import (
 
 func sourceConnectorWithoutTasks(f *flow.Flow) []Sign {
 	hasStatus := func(ofTask bool) bool {
-		return slices.ContainsFunc(f.Tasks().OrZero(), func(t snapshot.TaskStatus) bool {
+		return slices.ContainsFunc(f.Tasks.OrZero(), func(t snapshot.TaskStatus) bool {
 			return t.Connector == flow.SourceConnectorClass && (t.Task >= 0) == ofTask
 		})
 	}
@@ -33,7 +33,7 @@ func sourceConnectorWithoutTasks(f *flow.Flow) []Sign {
 }
 
 func checkpointConnectorWithoutTasks(f *flow.Flow) []Sign {
-	assigned, isKnown := f.CheckpointTaskGroups().Value()
+	assigned, isKnown := f.AssignedGroups.Value()
 	awaitsNextSearch := assigned.Time > 0 && f.Model.SnapshotEndMs-assigned.Time < f.GroupDiscoveryDeadlineMs()
 	if !isKnown || assigned.Tasks > 0 || awaitsNextSearch {
 		return nil

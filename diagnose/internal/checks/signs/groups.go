@@ -30,7 +30,7 @@ func ofGroups(f *flow.Flow) (found []Sign) {
 	for _, g := range slices.Concat(f.Src.Groups().OrZero(), f.Dst.Groups().OrZero()) {
 		hasCheckpoint[g.ID] = false
 	}
-	for _, c := range slices.Concat(f.CheckpointTopicSummary().OrZero().Newest, f.Excerpts.Checkpoints) {
+	for _, c := range slices.Concat(f.CheckpointSummary.OrZero().Newest, f.Excerpts.Checkpoints) {
 		hasCheckpoint[c.Group] = true
 	}
 	for _, id := range slices.Sorted(maps.Keys(hasCheckpoint)) {
@@ -71,7 +71,7 @@ func (g group) missingOnTarget() []Sign {
 		impact:    "After a failover, the group would start according to auto.offset.reset.",
 		confirm:   g.describeOnSource(),
 	}
-	checkpoints, areKnown := f.CheckpointTopicSummary().Value()
+	checkpoints, areKnown := f.CheckpointSummary.Value()
 	wasAskedFor := f.Dst.Group(g.id) != nil && g.onSource.Unknown()
 	switch filter := f.GroupFilterDecision(g.id); {
 	case filter.IsExcluded() && wasAskedFor:
@@ -110,7 +110,7 @@ func (g group) missingOnTarget() []Sign {
 func (g group) ignoredByOldRelease(s Sign) []Sign {
 	f, release := g.flow, g.flow.PossibleReleases().Version
 	bug, _ := bugs.Lookup("MINOR-9545")
-	othersHaveCheckpoints := len(f.CheckpointTopicSummary().OrZero().Newest)+len(f.Excerpts.Checkpoints) > 0
+	othersHaveCheckpoints := len(f.CheckpointSummary.OrZero().Newest)+len(f.Excerpts.Checkpoints) > 0
 	isAffected := !release.IsZero() && bug.AffectsVersion(release) && !f.Src.GroupHasMembers(g.id)
 	if !isAffected || !othersHaveCheckpoints {
 		return nil
@@ -181,7 +181,7 @@ func (g group) wrongOffsets() (found []Sign) {
 			confirm: g.firstMissingOutput(row),
 		}
 		checkpoint, hasCheckpoint := row.Checkpoint().Value()
-		isNewest := hasCheckpoint && g.flow.CheckpointTopicSummary().OrZero().Partial == nil
+		isNewest := hasCheckpoint && g.flow.CheckpointSummary.OrZero().Partial == nil
 		mayBeCurrent := isNewest && (!g.hasSourceOffsets() || row.SourceOffset().ValueOr(flow.UnboundedOffset) <= checkpoint.Upstream)
 		switch {
 		case offset > log.End.ValueOr(offset):

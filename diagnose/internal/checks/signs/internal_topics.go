@@ -23,8 +23,8 @@ func missingSyncs(f *flow.Flow) []Sign {
 		advice:    "make sure that the source connector runs and may create and write the topic, and check offset-syncs.topic.location.",
 		confirm:   showing(repair.ConnectorStatusCommand(f, flow.SourceConnectorClass), "whether the source connector, which writes them, has a running task"),
 	}
-	switch syncs, isKnown := f.Syncs().Value(); {
-	case f.Syncs().Absent():
+	switch syncs, isKnown := f.Syncs.Value(); {
+	case f.Syncs.Absent():
 		s.Code, s.seen, s.unless = codes.OffsetSyncsMissing, f.SyncsTopic+" was not found on "+f.SyncsCluster, unlessNotCreatedYet
 	case isKnown && syncs.Records == 0:
 		s.Code, s.title = codes.NoSyncForPartition, "The offset-syncs topic is empty"
@@ -36,9 +36,9 @@ func missingSyncs(f *flow.Flow) []Sign {
 }
 
 func expiringSyncs(f *flow.Flow) []Sign {
-	topic := f.LookupInternalTopic(f.OffsetSyncsCluster(), f.SyncsTopic)
+	topic := f.OffsetSyncsCluster().LookupTopic(f.SyncsTopic)
 	policy := flow.TopicConfigEntry(topic, "cleanup.policy").OrZero().Value
-	if f.Syncs().Known() || !strings.Contains(policy, "delete") || flow.TopicConfigEntry(topic, "retention.ms").OrZero().Value == "-1" {
+	if f.Syncs.Known() || !strings.Contains(policy, "delete") || flow.TopicConfigEntry(topic, "retention.ms").OrZero().Value == "-1" {
 		return nil
 	}
 	return []Sign{{
@@ -58,8 +58,8 @@ func missingCheckpoints(f *flow.Flow) []Sign {
 		advice:    "make sure that the checkpoint connector has a running task, and that its groups and topics select your groups.",
 		confirm:   showing(repair.CheckpointConnectorStatusCommand(f), "whether the checkpoint connector has a running task"),
 	}
-	switch checkpoints, isKnown := f.CheckpointTopicSummary().Value(); {
-	case f.CheckpointTopicSummary().Absent():
+	switch checkpoints, isKnown := f.CheckpointSummary.Value(); {
+	case f.CheckpointSummary.Absent():
 		s.Code, s.seen, s.unless = codes.CheckpointsMissing, f.CheckpointsTopic+" was not found on "+f.Target, unlessNotCreatedYet
 	case isKnown && checkpoints.Records == 0:
 		s.Code, s.seen = codes.CheckpointsEmpty, f.CheckpointsTopic+" on "+f.Target+" shows no records"
@@ -75,7 +75,7 @@ func missingCheckpoints(f *flow.Flow) []Sign {
 
 // rewoundSyncs finds offset syncs that went back further than a crash explains. A crash repeats only the records since the last flush.
 func rewoundSyncs(f *flow.Flow) (found []Sign) {
-	for _, p := range f.Syncs().OrZero().Partitions {
+	for _, p := range f.Syncs.OrZero().Partitions {
 		if p.LastRewind == nil {
 			continue
 		}

@@ -15,7 +15,7 @@ import (
 func topicsWithoutLeader(f *flow.Flow) (found []Sign) {
 	lacksLeader := func(p snapshot.Partition) bool { return p.Replicas > 0 && p.Leader < 0 }
 	for _, c := range []*flow.Cluster{f.Src, f.Dst} {
-		for _, t := range c.Topics().OrZero() {
+		for _, t := range c.Topics.OrZero() {
 			topic, isOfFlow := t.Name, true
 			if c == f.Dst {
 				topic, isOfFlow = f.SourceTopicOf(t.Name)
@@ -39,7 +39,7 @@ func topicsWithoutLeader(f *flow.Flow) (found []Sign) {
 }
 
 func missingTargetTopics(f *flow.Flow) (found []Sign) {
-	for _, t := range f.Src.Topics().OrZero() {
+	for _, t := range f.Src.Topics.OrZero() {
 		name, isSure := f.GuessTargetTopic(t.Name)
 		if !isSure || !f.IsReplicatedTopic(t.Name) || !f.Dst.LookupTopic(name).Absent() || hasSourceOffsets(f) {
 			continue
@@ -63,7 +63,7 @@ var platformTopic = lazy.MustCompile(`(?i)^__(?:consumer_|transaction_|share_|cl
 
 // topicsTakenForInternal finds a source on which all topics of applications are named like Kafka's own.
 func topicsTakenForInternal(f *flow.Flow) (found []Sign) {
-	for _, t := range f.Src.Topics().OrZero() {
+	for _, t := range f.Src.Topics.OrZero() {
 		if !f.IsKafkaOrMM2InternalTopic(t.Name) {
 			return nil
 		}

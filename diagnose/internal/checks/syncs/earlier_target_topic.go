@@ -24,7 +24,7 @@ func (r syncRewind) earlierTargetTopic() string {
 
 func lastCheckpointByTopic(f *flow.Flow) map[string]int64 {
 	times := map[string]int64{}
-	for _, c := range f.CheckpointTopicSummary().OrZero().Newest {
+	for _, c := range f.CheckpointSummary.OrZero().Newest {
 		times[c.Topic] = max(times[c.Topic], c.Time)
 	}
 	return times

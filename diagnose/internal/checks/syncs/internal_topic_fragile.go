@@ -18,7 +18,6 @@ import (
 
 var fragile = check.Check{
 	Code:               codes.InternalTopicFragile,
-	OptionalFacts:      finding.InternalTopics | finding.BrokerSettings,
 	Applies:            flow.MayHaveGroupPartitions,
 	SkipReason:         replicationFactorUnknownReason,
 	RequiredForVerdict: true,
@@ -36,7 +35,7 @@ type internalTopic struct {
 // dedicated mode it adds the Connect worker's three storage topics. Topics that are missing or unknown are left out.
 func internalTopics(f *flow.Flow) (out []internalTopic) {
 	add := func(c *flow.Cluster, name string) {
-		t, ok := f.LookupInternalTopic(c, name).Value()
+		t, ok := c.LookupTopic(name).Value()
 		if !ok || len(t.Partitions) == 0 {
 			return
 		}
@@ -64,7 +63,7 @@ func minISR(c *flow.Cluster, t *snapshot.Topic, p snapshot.Partition) int {
 // IsInternalPartitionBelowMinISR reports whether a partition of an internal topic has fewer in-sync replicas than
 // min.insync.replicas, so that it rejects writes with acks=all.
 func IsInternalPartitionBelowMinISR(f *flow.Flow, c *flow.Cluster, topic string, part int32) bool {
-	t := f.LookupInternalTopic(c, topic).OrZero()
+	t := c.LookupTopic(topic).OrZero()
 	return t != nil && slices.ContainsFunc(t.Partitions, func(p snapshot.Partition) bool {
 		return p.ID == part && p.ISR < minISR(c, t, p)
 	})

@@ -15,9 +15,8 @@ import (
 )
 
 var location = check.Check{
-	Code:          codes.LocationMismatch,
-	OptionalFacts: finding.OtherFlows | finding.InternalTopics,
-	SkipReason:    otherLocationUnknownReason,
+	Code:       codes.LocationMismatch,
+	SkipReason: otherLocationUnknownReason,
 }.OnFlow(findLocationMismatch)
 
 // locationMismatch is a source connector that writes offset syncs to one cluster, while the checkpoint connector reads
@@ -48,7 +47,7 @@ func locationSettings(f *flow.Flow) (writer, reader snapshot.ConfigEntry, differ
 }
 
 func isSyncsTopicEmptyOrAbsent(f *flow.Flow) bool {
-	return !f.Syncs().Unknown() && f.Syncs().OrZero().Records == 0
+	return !f.Syncs.Unknown() && f.Syncs.OrZero().Records == 0
 }
 
 // otherLocationUnknownReason returns a reason if the expected offset-syncs topic is empty or missing, and it is unknown
@@ -59,7 +58,7 @@ func otherLocationUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.Un
 	if _, _, differ := locationSettings(f); differ || !isSyncsTopicEmptyOrAbsent(f) || len(f.GroupPartitions) == 0 {
 		return nil
 	}
-	if other := f.SyncsTopicOnWrongCluster(); other.Unknown() {
+	if other := f.MisplacedSyncsTopic; other.Unknown() {
 		return cmp.Or(other.Reason(), snapshot.NotAsked("not requested"))
 	}
 	return nil
@@ -69,14 +68,14 @@ func findLocationMismatch(f *flow.Flow) check.Problem {
 	if writer, reader, differ := locationSettings(f); differ {
 		return locationMismatch{f: f, writer: writer, reader: reader}
 	}
-	other := f.SyncsTopicOnWrongCluster().OrZero()
+	other := f.MisplacedSyncsTopic.OrZero()
 	if other.Records == 0 || !isSyncsTopicEmptyOrAbsent(f) {
 		return nil
 	}
 	if reverseFlowWritesSyncsOn(f, other.Cluster) || runsWithExpectedLocation(f) {
 		return nil
 	}
-	if c := f.CheckpointTopicSummary().OrZero(); c.Records > 0 && c.LastRecordTime > syncsTopicOf(f).LastRecordTime {
+	if c := f.CheckpointSummary.OrZero(); c.Records > 0 && c.LastRecordTime > syncsTopicOf(f).LastRecordTime {
 		return nil // checkpoints are being written, so the running connectors agree; only the file is wrong
 	}
 	return locationMismatch{f: f, written: &other}

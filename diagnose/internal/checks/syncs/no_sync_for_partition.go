@@ -18,7 +18,6 @@ var noSync = check.Check{
 	Code:          codes.NoSyncForPartition,
 	Granularity:   finding.PerGroupPartition,
 	RequiredFacts: finding.PartitionSyncs | finding.TargetLogOffsets | finding.SourceOffset,
-	OptionalFacts: finding.TopicConfigs | finding.OtherFlows,
 	Applies:       flow.MayPassCheckpointFilters,
 }.OnRow(findMissingSync)
 
@@ -30,7 +29,7 @@ type missingSync struct {
 
 func findMissingSync(row flow.GroupPartition) check.Problem {
 	f := row.Flow
-	if !row.SyncSummary().Absent() || !f.Syncs().Known() {
+	if !row.SyncSummary().Absent() || !f.Syncs.Known() {
 		return nil // a missing offset-syncs topic has its own finding (MM2D-101)
 	}
 	if !hasTargetRecords(row) || !row.SourceOffset().Known() {
@@ -88,7 +87,7 @@ func maySyncBeQueued(row flow.GroupPartition) bool {
 			return true
 		}
 	}
-	commitsToDrain := int64(1 + len(f.SourceConnectorOffsets().OrZero())/maxSyncsInFlight)
+	commitsToDrain := int64(1 + len(f.ConnectorOffsets.OrZero())/maxSyncsInFlight)
 	stored := f.LastReplicatedOffset(row.Topic, row.Part).OrZero().Time
 	if stored > 0 && f.Model.SnapshotStartMs-stored > commitsToDrain*f.OffsetFlushDeadlineMs() {
 		return false
@@ -100,8 +99,8 @@ func maySyncBeQueued(row flow.GroupPartition) bool {
 // the source connector. If the offset-syncs topic has lost records or was recreated, a partition's oldest sync may not
 // be its first. It then counts as the first only if its downstream offset is 0.
 func areFirstSyncsArriving(f *flow.Flow) bool {
-	syncs := f.Syncs().OrZero()
-	firstCheckpoint := f.CheckpointTopicSummary().OrZero().FirstRecordTime
+	syncs := f.Syncs.OrZero()
+	firstCheckpoint := f.CheckpointSummary.OrZero().FirstRecordTime
 	isComplete := syncs.Records == syncs.End && (firstCheckpoint == 0 || firstCheckpoint >= syncs.FirstRecordTime)
 	return slices.ContainsFunc(syncs.Partitions, func(p snapshot.PartitionSyncs) bool {
 		isFirst := isComplete || p.Oldest.Downstream == 0

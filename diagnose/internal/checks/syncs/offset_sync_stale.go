@@ -132,7 +132,7 @@ func (p overdueSync) Finding() *finding.Finding {
 		return fd
 	}
 	fd.Cause += ", and also each time the source connector stores its offsets"
-	if n := len(f.Syncs().OrZero().Partitions); n > maxSyncsInFlight {
+	if n := len(f.Syncs.OrZero().Partitions); n > maxSyncsInFlight {
 		fd.Severity = finding.Info
 		fd.Cause += fmt.Sprintf(". With %d partitions, an offset sync may be several offset flushes late, because "+
 			"only ten are sent at a time", n)

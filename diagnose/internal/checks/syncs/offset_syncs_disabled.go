@@ -50,8 +50,8 @@ func settingSupportUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.U
 // disablingTookEffect reports whether emit.offset-syncs.enabled=false took effect: 3.9.0+ creates neither the
 // offset-syncs topic nor the checkpoint connector, while older versions create both.
 func disablingTookEffect(f *flow.Flow) bool {
-	running := f.RunningConnectorConfigs().OrZero()
-	return f.Syncs().Absent() && len(running.Source) > 0 && len(running.Checkpoint) == 0
+	running := f.RunningConfig.OrZero()
+	return f.Syncs.Absent() && len(running.Source) > 0 && len(running.Checkpoint) == 0
 }
 
 func (p disabledSyncs) Finding() *finding.Finding {

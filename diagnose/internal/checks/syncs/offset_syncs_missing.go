@@ -15,7 +15,6 @@ import (
 var missing = check.Check{
 	Code:          codes.OffsetSyncsMissing,
 	RequiredFacts: finding.SyncsTopic,
-	OptionalFacts: finding.OtherFlows | finding.InternalTopics,
 	SkipReason:    enablingUnknownReason,
 }.OnFlow(findMissingTopic)
 
@@ -31,14 +30,14 @@ type missingTopic struct {
 }
 
 func findMissingTopic(f *flow.Flow) check.Problem {
-	if !f.Syncs().Absent() || f.IsBeingEnabled() {
+	if !f.Syncs.Absent() || f.IsBeingEnabled() {
 		return nil
 	}
 	p := missingTopic{f: f, hasRecords: slices.ContainsFunc(f.GroupPartitions, hasTargetRecords)}
-	if !p.hasRecords && f.CheckpointTopicSummary().OrZero().Records == 0 {
+	if !p.hasRecords && f.CheckpointSummary.OrZero().Records == 0 {
 		return nil
 	}
-	if other, ok := f.SyncsTopicOnWrongCluster().Value(); ok && !reverseFlowWritesSyncsOn(f, other.Cluster) {
+	if other, ok := f.MisplacedSyncsTopic.Value(); ok && !reverseFlowWritesSyncsOn(f, other.Cluster) {
 		p.elsewhere = &other
 	}
 	return p

@@ -16,7 +16,6 @@ import (
 var notCompacted = check.Check{
 	Code:               codes.OffsetSyncsNotCompacted,
 	RequiredFacts:      finding.SyncsTopic,
-	OptionalFacts:      finding.InternalTopics,
 	Applies:            flow.HasGroupPartitions,
 	SkipReason:         cleanupPolicyUnknownReason,
 	RequiredForVerdict: true,
@@ -30,12 +29,12 @@ type expiringSyncs struct {
 }
 
 func syncsTopicSetting(f *flow.Flow, key string) snapshot.Fact[snapshot.ConfigEntry] {
-	return flow.TopicConfigEntry(f.LookupInternalTopic(f.OffsetSyncsCluster(), f.SyncsTopic), key)
+	return flow.TopicConfigEntry(f.OffsetSyncsCluster().LookupTopic(f.SyncsTopic), key)
 }
 
 func cleanupPolicyUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
 	f := s.Flow
-	if policy := syncsTopicSetting(f, "cleanup.policy"); f.Syncs().Known() && policy.Unknown() {
+	if policy := syncsTopicSetting(f, "cleanup.policy"); f.Syncs.Known() && policy.Unknown() {
 		return cmp.Or(policy.Reason(), topicConfigNotRequestedReason(f.SyncsCluster, f.SyncsTopic))
 	}
 	return nil
@@ -49,14 +48,14 @@ func topicConfigNotRequestedReason(cluster, topic string) *snapshot.UnknownReaso
 
 func findExpiringSyncs(f *flow.Flow) check.Problem {
 	setting := func(key string) string { return syncsTopicSetting(f, key).OrZero().Value }
-	if !f.Syncs().Known() || !strings.Contains(setting("cleanup.policy"), "delete") {
+	if !f.Syncs.Known() || !strings.Contains(setting("cleanup.policy"), "delete") {
 		return nil
 	}
 	return expiringSyncs{f, setting("cleanup.policy"), setting("retention.ms"), setting("retention.bytes")}
 }
 
 func (p expiringSyncs) Finding() *finding.Finding {
-	cluster, topic, syncs := p.f.OffsetSyncsCluster(), p.f.SyncsTopic, p.f.Syncs().OrZero()
+	cluster, topic, syncs := p.f.OffsetSyncsCluster(), p.f.SyncsTopic, p.f.Syncs.OrZero()
 	fd := &finding.Finding{
 		Cause: fmt.Sprintf("%s on %s has cleanup.policy=%s (retention.ms=%s): the broker deletes offset syncs by age",
 			topic, cluster.Alias, p.policy, cmp.Or(p.retentionMs, "unknown")),

@@ -33,7 +33,7 @@ type sharedTopic struct {
 
 func findSharedTopic(f *flow.Flow) check.Problem {
 	var rewound []snapshot.PartitionSyncs
-	for _, p := range f.Syncs().OrZero().Partitions {
+	for _, p := range f.Syncs.OrZero().Partitions {
 		if p.DownstreamRewinds >= MinRewindsIndicatingTwoWriters && !isWrittenBySeveralConnectors(f, p.Topic) {
 			rewound = append(rewound, p)
 		}

@@ -16,7 +16,6 @@ import (
 var secondTopic = check.Check{
 	Code:               codes.OffsetSyncsTwice,
 	RequiredFacts:      finding.OtherSyncsTopics | finding.SyncsTopic,
-	OptionalFacts:      finding.OtherFlows | finding.InternalTopics,
 	Applies:            flow.HasGroupPartitions,
 	SkipReason:         secondTopicUnknownReason,
 	RequiredForVerdict: true,
@@ -37,7 +36,7 @@ func (a abandonedTopic) wasRenamed() bool { return a.topic.Cluster == a.f.SyncsC
 // isWrittenAlongside reports whether the topic received a record after the flow had begun to use its current topic.
 // During a rolling upgrade, old and new nodes write under both names for a moment, which does not count.
 func (a abandonedTopic) isWrittenAlongside() bool {
-	switchedAt := a.f.Syncs().OrZero().FirstRecordTime
+	switchedAt := a.f.Syncs.OrZero().FirstRecordTime
 	if switchedAt <= 0 {
 		return false
 	}
@@ -68,13 +67,13 @@ func (a abandonedTopic) mayBeOfUnseenReturnFlow() bool {
 
 // isProvedUnused reports whether the topic's records end where the current topic's begin, and no other flow may own it.
 func (a abandonedTopic) isProvedUnused() bool {
-	areTimesKnown := a.topic.LastRecordTime > 0 && a.f.Syncs().OrZero().FirstRecordTime > 0
+	areTimesKnown := a.topic.LastRecordTime > 0 && a.f.Syncs.OrZero().FirstRecordTime > 0
 	return areTimesKnown && !a.isWrittenAlongside() && !a.mayBeOfUnseenReturnFlow()
 }
 
 // otherSyncsTopics returns the non-empty topics that the flow would use with another separator or location.
 func otherSyncsTopics(f *flow.Flow) (out []abandonedTopic) {
-	for _, t := range f.UnexpectedSyncsTopics().OrZero() {
+	for _, t := range f.OtherSyncsTopics.OrZero() {
 		if separator, ok := isSyncsTopicFor(t.Topic, otherAlias(f, t.Cluster)); ok && t.Records > 0 {
 			out = append(out, abandonedTopic{f, t, separator})
 		}
@@ -88,8 +87,8 @@ func hasReverseFlow(f *flow.Flow) snapshot.Fact[bool] {
 	if f.ReverseFlow() != nil {
 		return snapshot.KnownFact(true)
 	}
-	t := f.LookupInternalTopic(f.Src, mm2.CheckpointsTopic(f.Target, f.Policy.InternalSeparator))
-	if t.Unknown() && f.Model.IsFromPaste() && f.FileConnectorConfigs().Known() {
+	t := f.Src.LookupTopic(mm2.CheckpointsTopic(f.Target, f.Policy.InternalSeparator))
+	if t.Unknown() && f.Model.IsFromPaste() && f.FileConfig.Known() {
 		return snapshot.KnownFact(false) // the pasted configuration has no opposite flow
 	}
 	if t.Unknown() {
@@ -102,7 +101,7 @@ func hasReverseFlow(f *flow.Flow) snapshot.Fact[bool] {
 // whether there is a reverse flow to which that topic could belong. Otherwise it returns nil.
 func secondTopicUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
 	f := s.Flow
-	if !f.Syncs().Known() {
+	if !f.Syncs.Known() {
 		return nil
 	}
 	for _, a := range otherSyncsTopics(f) {
@@ -115,7 +114,7 @@ func secondTopicUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.Unkn
 }
 
 func findAbandonedTopic(f *flow.Flow) check.Problem {
-	syncs := f.Syncs().OrZero()
+	syncs := f.Syncs.OrZero()
 	if syncs.Records == 0 {
 		return nil // other checks report a missing or empty topic (MM2D-101, 102, 115)
 	}

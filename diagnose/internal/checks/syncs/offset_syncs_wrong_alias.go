@@ -28,11 +28,11 @@ type misnamedTopic struct {
 }
 
 func findMisnamedTopic(f *flow.Flow) check.Problem {
-	if f.Syncs().Unknown() {
+	if f.Syncs.Unknown() {
 		return nil
 	}
 	mayUseDefaultAlias := f.Target != "target" && f.RunsOnConnect() && f.Mode != mm2.ModeStrimzi
-	for _, t := range f.UnexpectedSyncsTopics().OrZero() {
+	for _, t := range f.OtherSyncsTopics.OrZero() {
 		wrong, key := f.Source, "target.cluster.alias"
 		if t.Cluster == f.Target {
 			wrong, key = f.Target, "source.cluster.alias"

@@ -39,7 +39,7 @@ func otherAlias(f *flow.Flow, cluster string) string {
 
 // syncsTopicOf returns the offset-syncs topic that the flow's configuration implies.
 func syncsTopicOf(f *flow.Flow) snapshot.TopicLocation {
-	syncs := f.Syncs().OrZero()
+	syncs := f.Syncs.OrZero()
 	return snapshot.TopicLocation{
 		Cluster: f.SyncsCluster, Topic: f.SyncsTopic, Records: syncs.Records, LastRecordTime: syncs.LastRecordTime,
 	}

@@ -27,16 +27,15 @@ import (
 var ACLChecks = []check.Check{internalTopicACLs, topicACLs, groupACLs, commitACLs}
 
 var internalTopicACLs = check.Check{
-	Code:          codes.ACLMissing,
-	OptionalFacts: walk.Facts,
-	Applies:       hasACLEvidence,
-	SkipReason:    aclsUnknownReason,
+	Code:       codes.ACLMissing,
+	Applies:    hasACLEvidence,
+	SkipReason: aclsUnknownReason,
 }.OnFlow(findInternalTopicDenial)
 
 // findInternalTopicDenial checks that MirrorMaker 2 may use its offset-syncs and checkpoints topics, and create them if
 // they do not exist; and that the worker may use its own topics and group.
 func findInternalTopicDenial(f *flow.Flow) check.Problem {
-	syncs, checkpoints := f.Syncs(), f.CheckpointTopicSummary()
+	syncs, checkpoints := f.Syncs, f.CheckpointSummary
 	d := aclDenial{flow: f}
 	d.addIfDenied(f.OffsetSyncsCluster(), walk.Operations(steps.SyncsTopic, f.SyncsTopic, steps.WriteSyncs, steps.ReadSyncs)...)
 	if syncs.Absent() {
@@ -67,10 +66,10 @@ func findInternalTopicDenial(f *flow.Flow) check.Problem {
 // it as a subject.
 func (d *aclDenial) addHiddenTopics() {
 	f := d.flow
-	if !f.Src.Topics().Known() {
+	if !f.Src.Topics.Known() {
 		return
 	}
-	partitions := f.Syncs().OrZero().Partitions
+	partitions := f.Syncs.OrZero().Partitions
 	isChecked := map[string]bool{}
 	var reads []access.Operation
 	for i := range partitions {
@@ -90,10 +89,9 @@ func (d *aclDenial) addHiddenTopics() {
 }
 
 var topicACLs = check.Check{
-	Code:          codes.ACLMissing,
-	Granularity:   finding.PerTopic,
-	OptionalFacts: walk.Facts,
-	Applies:       canEvaluateACLs,
+	Code:        codes.ACLMissing,
+	Granularity: finding.PerTopic,
+	Applies:     canEvaluateACLs,
 }.OnSubject(findTopicDenial)
 
 // findTopicDenial checks that the source connector may read a topic, and create and write its target topic.
@@ -132,10 +130,9 @@ func isStoppedByDenial(row flow.GroupPartition) bool {
 }
 
 var groupACLs = check.Check{
-	Code:          codes.ACLMissing,
-	Granularity:   finding.PerGroup,
-	OptionalFacts: walk.Facts,
-	Applies:       canEvaluateACLs,
+	Code:        codes.ACLMissing,
+	Granularity: finding.PerGroup,
+	Applies:     canEvaluateACLs,
 }.OnSubject(findGroupDenial)
 
 // findGroupDenial checks that the checkpoint connector may describe a group on the source, which it needs to list the
@@ -157,7 +154,7 @@ func findGroupDenial(_ *flow.Model, s flow.CheckSubject) check.Problem {
 	if d.isEmpty() {
 		return nil
 	}
-	checkpoints, known := f.CheckpointTopicSummary().Value()
+	checkpoints, known := f.CheckpointSummary.Value()
 	isOfGroup := func(c snapshot.Checkpoint) bool { return c.Group == group }
 	d.hasSymptom = known && !slices.ContainsFunc(checkpoints.Newest, isOfGroup)
 	return d
@@ -167,7 +164,6 @@ var commitACLs = check.Check{
 	Code:          codes.GroupOffsetCommitDenied,
 	Granularity:   finding.PerGroupPartition,
 	RequiredFacts: flow.CheckpointAndTargetOffsetFacts | finding.TargetGroup,
-	OptionalFacts: walk.Facts,
 	Applies:       mayLackCommitACLs,
 }.OnRow(findCommitDenial)
 

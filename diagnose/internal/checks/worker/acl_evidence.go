@@ -34,7 +34,7 @@ func isFlowFailing(f *flow.Flow) bool {
 	return flowFailingCache.PerFlow(f, func(f *flow.Flow) bool {
 		state, _ := f.Liveness()
 		hasFailed := func(t snapshot.TaskStatus) bool { return t.State == "FAILED" }
-		return state >= flow.LivenessSuspect || slices.ContainsFunc(f.Tasks().OrZero(), hasFailed) ||
+		return state >= flow.LivenessSuspect || slices.ContainsFunc(f.Tasks.OrZero(), hasFailed) ||
 			findLoggedDenial(f, func(snapshot.LogMessage) bool { return true }) != nil
 	})
 }
@@ -47,10 +47,10 @@ func hasACLEvidence(_ *flow.Model, s flow.CheckSubject) bool {
 }
 
 func wereACLsRequested(c *flow.Cluster) bool {
-	if c.InitialConnectionFailure() != nil {
+	if c.ConnectionFailure != nil {
 		return false
 	}
-	acls := c.Acls()
+	acls := c.Acls
 	return acls.Known() || acls.Unknown() && acls.Reason() != nil
 }
 

@@ -16,10 +16,9 @@ import (
 )
 
 var applicationACLs = check.Check{
-	Code:          codes.ApplicationACLMissing,
-	OptionalFacts: finding.AclRules | finding.BrokerSettings,
-	Applies:       mayServeFailover,
-	SkipReason:    accessUndecidedReason,
+	Code:       codes.ApplicationACLMissing,
+	Applies:    mayServeFailover,
+	SkipReason: accessUndecidedReason,
 }.OnFlow(findRefusedApplications)
 
 // mayServeFailover is false for a flow without checkpoints, which replicates only records.

@@ -21,7 +21,7 @@ var storm = check.Check{
 
 // wereTaskStartsRequested reports whether mm2doctor tried to read the start times of the checkpoint tasks.
 func wereTaskStartsRequested(_ *flow.Model, s flow.CheckSubject) bool {
-	return wasRequested(s.Flow.CheckpointTaskStartTimes())
+	return wasRequested(s.Flow.CheckpointTaskStarts)
 }
 
 // Thresholds for reporting that the checkpoint tasks restart too often. Each group refresh that finds a change restarts
@@ -54,7 +54,7 @@ func findFrequentTaskRestarts(f *flow.Flow) check.Problem {
 // taskStartsSince returns the times at which the checkpoint tasks have started since the given time. Starts less than
 // sameStartWindow apart count as one. latest is the time of the very last start, whether or not it was counted.
 func taskStartsSince(f *flow.Flow, since int64) (starts []int64, latest int64) {
-	for _, at := range f.CheckpointTaskStartTimes().OrZero() {
+	for _, at := range f.CheckpointTaskStarts.OrZero() {
 		if at < since {
 			continue
 		}
@@ -69,15 +69,15 @@ func taskStartsSince(f *flow.Flow, since int64) (starts []int64, latest int64) {
 // changedGroups returns the groups that the checkpoint tasks gained or lost since the previous snapshot.
 func changedGroups(f *flow.Flow) (out []string) {
 	before := f.InPreviousSnapshot()
-	if before == nil || !f.CheckpointTaskGroups().Known() || !before.CheckpointTaskGroups().Known() {
+	if before == nil || !f.AssignedGroups.Known() || !before.AssignedGroups.Known() {
 		return nil
 	}
-	for _, g := range f.CheckpointTaskGroups().OrZero().Groups {
+	for _, g := range f.AssignedGroups.OrZero().Groups {
 		if !before.CheckpointTaskHasGroup(g) {
 			out = append(out, g)
 		}
 	}
-	for _, g := range before.CheckpointTaskGroups().OrZero().Groups {
+	for _, g := range before.AssignedGroups.OrZero().Groups {
 		if !f.CheckpointTaskHasGroup(g) {
 			out = append(out, g)
 		}
@@ -107,7 +107,7 @@ func (p frequentTaskRestarts) medianGapMs() int64 {
 // tasks gained or lost groups since the previous snapshot, or if a task started at about the time when the groups were
 // last reassigned.
 func (p frequentTaskRestarts) isCausedByGroupChanges() bool {
-	changedAt := p.flow.CheckpointTaskGroups().OrZero().Time
+	changedAt := p.flow.AssignedGroups.OrZero().Time
 	followsChange := func(start int64) bool {
 		return start >= changedAt-flow.DeadlineMarginMs && start-changedAt < flow.StartupGraceMs
 	}
@@ -129,7 +129,7 @@ func (p frequentTaskRestarts) Finding() *finding.Finding {
 	fd.AddEvidence("starts", fmt.Sprintf("%d in %s", len(p.starts), period))
 	fd.AddEvidence("usual time between two", gap)
 	fd.AddEvidence(mm2.KeyRefreshGroups, p.refreshMs/1000)
-	if assigned, ok := f.CheckpointTaskGroups().Value(); ok {
+	if assigned, ok := f.AssignedGroups.Value(); ok {
 		fd.AddEvidence("groups of the tasks", len(assigned.Groups))
 		fd.AddEvidence("list last changed", flow.FormatTimeAgo(now, assigned.Time))
 	}

@@ -21,7 +21,7 @@ var checkpointsUnreadable = check.Check{Code: codes.CheckpointsUnreadable}.OnFlo
 // findUnreadableCheckpoints reports records in the checkpoints topic that are not checkpoints, and converters that
 // would produce such records. MirrorMaker 2 hands raw bytes to Connect, so only ByteArrayConverter works.
 func findUnreadableCheckpoints(f *flow.Flow) check.Problem {
-	checkpoints := f.CheckpointTopicSummary().OrZero()
+	checkpoints := f.CheckpointSummary.OrZero()
 	hasBadRecords := checkpoints.BadCount > 0
 	faults := converterFaults(f)
 	// In dedicated mode, a wrong converter in the file may be harmless: some releases ignore the setting if its key has

@@ -17,11 +17,11 @@ var clocks = check.Check{Code: codes.ClocksDiffer}.OnFlow(findClockSkew)
 // findClockSkew reports timestamps in the future. A slow clock cannot be detected, because it looks like old records.
 func findClockSkew(f *flow.Flow) check.Problem {
 	timestamps := []recordTimestamp{
-		{"newest offset sync", f.Syncs().OrZero().LastRecordTime},
-		{"newest checkpoint", f.CheckpointTopicSummary().OrZero().LastRecordTime},
-		{"newest heartbeat", f.LastHeartbeatTime().OrZero()},
+		{"newest offset sync", f.Syncs.OrZero().LastRecordTime},
+		{"newest checkpoint", f.CheckpointSummary.OrZero().LastRecordTime},
+		{"newest heartbeat", f.LastHeartbeat.OrZero()},
 	}
-	for _, task := range f.Tasks().OrZero() {
+	for _, task := range f.Tasks.OrZero() {
 		timestamps = append(timestamps, recordTimestamp{"state of " + task.Connector, task.Time})
 	}
 	latest := slices.MaxFunc(timestamps, func(a, b recordTimestamp) int { return cmp.Compare(a.at, b.at) })
@@ -59,7 +59,7 @@ func (p clockSkew) Finding() *finding.Finding {
 	fd.AddEvidence("looked at", flow.FormatTimestamp(now))
 	fd.AddEvidence(p.latest.record, flow.FormatTimestamp(p.latest.at))
 	fd.AddEvidence("seconds ahead", aheadMs/1000)
-	if !f.CheckpointTopicSummary().Known() {
+	if !f.CheckpointSummary.Known() {
 		fd.Confirm(repair.ConsumeOffsetSyncsCommand(f))
 		return fd
 	}

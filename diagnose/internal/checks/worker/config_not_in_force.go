@@ -18,7 +18,6 @@ import (
 var configDrift = check.Check{
 	Code:               codes.ConfigNotInForce,
 	RequiredFacts:      finding.RunningConfig | finding.FileConfig,
-	OptionalFacts:      finding.LogMessages,
 	Applies:            wereBothConfigsRequested,
 	RequiredForVerdict: true,
 }.OnFlow(findConfigDrift)
@@ -26,16 +25,16 @@ var configDrift = check.Check{
 // wereBothConfigsRequested reports whether mm2doctor tried to read both a configuration file and the running configuration of
 // the flow.
 func wereBothConfigsRequested(_ *flow.Model, s flow.CheckSubject) bool {
-	file := s.Flow.FileConnectorConfigs()
+	file := s.Flow.FileConfig
 	mayBeEnabled := file.Unknown() || file.OrZero().Enabled
-	return wasRequested(file) && wasRequested(s.Flow.RunningConnectorConfigs()) && mayBeEnabled
+	return wasRequested(file) && wasRequested(s.Flow.RunningConfig) && mayBeEnabled
 }
 
 // findConfigDrift reports running settings that differ from the file. It ignores the first minute after a start,
 // because the previously stored configuration runs until the leader submits the new one.
 func findConfigDrift(f *flow.Flow) check.Problem {
 	diffs := settingDiffs(f)
-	if !f.RunningConnectorConfigs().Known() || len(diffs) == 0 {
+	if !f.RunningConfig.Known() || len(diffs) == 0 {
 		return nil
 	}
 	start, isRunning := f.ConnectorStartTime(flow.CheckpointConnectorClass)
@@ -50,7 +49,7 @@ func findConfigDrift(f *flow.Flow) check.Problem {
 // connector has had a value of the file for a while that the checkpoint connector lacks.
 func hasSubmittedFile(f *flow.Flow, diffs []settingDiff, startMs int64) bool {
 	const submissionMs = 15_000
-	running := f.RunningConnectorConfigs().OrZero()
+	running := f.RunningConfig.OrZero()
 	isSettled := running.Time > 0 && f.Model.SnapshotEndMs-max(startMs, running.Time) > submissionMs
 	return f.Mode == mm2.ModeDedicated && isSettled && slices.ContainsFunc(diffs, func(d settingDiff) bool {
 		ofSource := flow.FindConfigEntry(running.Source, d.key)
@@ -199,7 +198,7 @@ func (p driftedConfig) Finding() *finding.Finding {
 		fd.AddEvidence(d.key,
 			fmt.Sprintf("file %q (%s), running %q", d.file.Value, flow.ConfigOrigin(d.file), valueText(d.running)))
 	}
-	if stored := f.RunningConnectorConfigs().OrZero().Time; stored > 0 {
+	if stored := f.RunningConfig.OrZero().Time; stored > 0 {
 		fd.AddEvidence("stored", finding.FormatAge(now-stored)+" ago")
 	}
 	if start, isRunning := f.ConnectorStartTime(flow.CheckpointConnectorClass); isRunning {

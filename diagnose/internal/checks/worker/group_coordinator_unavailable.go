@@ -13,9 +13,8 @@ import (
 )
 
 var coordinator = check.Check{
-	Code:          codes.GroupCoordinatorUnavailable,
-	Granularity:   finding.PerGroup,
-	OptionalFacts: finding.InternalTopics | finding.PreviousSnapshot | finding.LogMessages,
+	Code:        codes.GroupCoordinatorUnavailable,
+	Granularity: finding.PerGroup,
 }.OnSubject(findUnavailableCoordinator)
 
 // findUnavailableCoordinator reports a group without a coordinator. Neither mm2doctor nor MirrorMaker 2 can read its

@@ -19,7 +19,7 @@ var syncsUnreadable = check.Check{Code: codes.OffsetSyncsUnreadable}.OnFlow(find
 // SchemaException and loses the rest of that poll (verified on 3.6.2, 3.9.1 and 4.3.1). A null key or value causes a
 // NullPointerException; since 3.4.1, a starting checkpoint task then never loads the offset syncs (verified on 3.9.1).
 func findUnreadableSyncs(f *flow.Flow) check.Problem {
-	syncs, ok := f.Syncs().Value()
+	syncs, ok := f.Syncs.Value()
 	if !ok || syncs.BadCount == 0 {
 		return nil
 	}

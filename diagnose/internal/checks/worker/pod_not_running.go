@@ -15,8 +15,7 @@ import (
 )
 
 var podNotRunning = check.Check{
-	Code:          codes.PodNotRunning,
-	OptionalFacts: finding.LogMessages,
+	Code: codes.PodNotRunning,
 }.OnFlow(findFailedPods)
 
 // findFailedPods reports worker pods that Kubernetes says are not running. Other checks can miss this: a worker that is
@@ -54,7 +53,7 @@ func (p failedPods) Finding() *finding.Finding {
 	if len(p.pods) == p.total {
 		fd.Severity, fd.Consequence = finding.Error, "Neither records nor offsets are replicated."
 	}
-	for _, e := range p.flow.Log().OrZero().Errors {
+	for _, e := range p.flow.Log.OrZero().Errors {
 		if e.Stops == mm2.StoppedWorker {
 			fd.Cause += "; the log shows " + strings.TrimPrefix(e.Exception+": "+e.Text, ": ")
 			break

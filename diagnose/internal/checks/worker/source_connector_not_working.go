@@ -16,9 +16,8 @@ import (
 )
 
 var sourceConnector = check.Check{
-	Code:          codes.SourceConnectorNotWorking,
-	OptionalFacts: finding.TopicConfigs,
-	SkipReason:    LivenessUnknownReason,
+	Code:       codes.SourceConnectorNotWorking,
+	SkipReason: LivenessUnknownReason,
 }.OnFlow(findStoppedReplication)
 
 // findStoppedReplication reports a source connector that is down, or a MirrorMaker 2 that is not running at all. The
@@ -49,8 +48,8 @@ func LivenessUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.Unknown
 		return nil
 	}
 	expectsHeartbeats := !f.RunsOnConnect() && !isDisabled(f, flow.HeartbeatConnectorClass, mm2.KeyEmitHeartbeatsEnabled)
-	if expectsHeartbeats && f.LastHeartbeatTime().Unknown() {
-		return f.LastHeartbeatTime().Reason()
+	if expectsHeartbeats && f.LastHeartbeat.Unknown() {
+		return f.LastHeartbeat.Reason()
 	}
 	return nil
 }

@@ -14,8 +14,7 @@ import (
 )
 
 var storageTopics = check.Check{
-	Code:          codes.InternalTopicFragile,
-	OptionalFacts: finding.InternalTopics,
+	Code: codes.InternalTopicFragile,
 }.OnFlow(findUnusableStorageTopic)
 
 // storageTopic is one of the three topics in which a worker keeps its state.
@@ -41,7 +40,7 @@ func storageTopicsOnTarget(f *flow.Flow) (topics []storageTopic) {
 // or a config topic with several partitions (KAFKA-9216, 2.6).
 func findUnusableStorageTopic(f *flow.Flow) check.Problem {
 	for _, storage := range storageTopicsOnTarget(f) {
-		topic := f.LookupInternalTopic(f.Dst, storage.name)
+		topic := f.Dst.LookupTopic(storage.name)
 		if !topic.Known() {
 			continue
 		}

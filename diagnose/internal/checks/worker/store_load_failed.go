@@ -16,7 +16,6 @@ import (
 var storeLoad = check.Check{
 	Code:               codes.StoreLoadFailed,
 	RequiredFacts:      finding.CheckpointsTopic,
-	OptionalFacts:      finding.LogMessages,
 	Generations:        mm2.GenerationsOf(mm2.Gen341, mm2.Gen352, mm2.Gen371),
 	SkipReason:         storeLoadUnknownReason,
 	RequiredForVerdict: true,
@@ -30,7 +29,7 @@ const logKindStoreLoadFailed = "store-load-failed"
 // startup failed or hangs (3.4.1+). The evidence is a log message, or that the task has written no checkpoint although
 // at least two groups need one.
 func findFailedStoreLoad(f *flow.Flow) check.Problem {
-	checkpoints, ok := f.CheckpointTopicSummary().Value()
+	checkpoints, ok := f.CheckpointSummary.Value()
 	if !ok || f.ConnectorDownReason(flow.CheckpointConnectorClass) != "" {
 		return nil
 	}
@@ -59,14 +58,14 @@ func findFailedStoreLoad(f *flow.Flow) check.Problem {
 // storeLoadUnknownReason returns why mm2doctor cannot tell whether the checkpoint task loaded its offset syncs, or nil if it can.
 func storeLoadUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
 	f := s.Flow
-	if reason := f.Tasks().Reason(); reason.IsRequestFailure() {
+	if reason := f.Tasks.Reason(); reason.IsRequestFailure() {
 		return reason
 	}
-	if !hasNoCheckpointSince(f, f.CheckpointTopicSummary().OrZero(), firstTaskStart(f)) {
+	if !hasNoCheckpointSince(f, f.CheckpointSummary.OrZero(), firstTaskStart(f)) {
 		return nil
 	}
 	reasons := []*snapshot.UnknownReason{
-		f.CheckpointTaskGroups().Reason(), f.Syncs().Reason(), f.Settings().UnknownReason,
+		f.AssignedGroups.Reason(), f.Syncs.Reason(), f.Settings().UnknownReason,
 	}
 	for _, reason := range reasons {
 		if reason.IsRequestFailure() {
@@ -79,7 +78,7 @@ func storeLoadUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.Unknow
 // firstTaskStart returns when the longest-running checkpoint task entered RUNNING, in Unix milliseconds, or 0 if that
 // is unknown.
 func firstTaskStart(f *flow.Flow) (at int64) {
-	for _, t := range f.Tasks().OrZero() {
+	for _, t := range f.Tasks.OrZero() {
 		isRunningTask := t.Connector == flow.CheckpointConnectorClass && t.Task >= 0 && t.State == "RUNNING"
 		if isRunningTask && t.Time > 0 && (at == 0 || t.Time < at) {
 			at = t.Time
@@ -108,7 +107,7 @@ func isCheckpointDueSince(row flow.GroupPartition, start int64) bool {
 	if !row.KnownToPassCheckpointFilters() {
 		return false
 	}
-	justAssigned := isTooRecentForCheckpoint(f, f.CheckpointTaskGroups().OrZero().Time)
+	justAssigned := isTooRecentForCheckpoint(f, f.AssignedGroups.OrZero().Time)
 	if !row.IsAssignedToCheckpointTask().OrZero() || justAssigned {
 		return false
 	}

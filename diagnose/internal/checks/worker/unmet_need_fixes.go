@@ -67,7 +67,7 @@ func (p UnmetNeed) restart() repair.Step {
 
 // restartStep restarts the connectors, or a Connect worker that runs none and so cannot be asked to.
 func restartStep(f *flow.Flow, connectors repair.RestartStep) repair.Step {
-	if f.Mode == mm2.ModeConnect && len(f.Tasks().OrZero()) == 0 && walk.Of(f).IsWorkerDown() {
+	if f.Mode == mm2.ModeConnect && len(f.Tasks.OrZero()) == 0 && walk.Of(f).IsWorkerDown() {
 		return repair.ManualStep{Text: "restart the Connect worker, and submit the connectors if it has none"}
 	}
 	return connectors
