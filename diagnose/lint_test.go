@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/mm2doctor/mm2doctor/internal/collect"
 	"github.com/mm2doctor/mm2doctor/internal/input"
-	"github.com/mm2doctor/mm2doctor/internal/snapshot/collect"
 )
 
 // TestLintRunningConnectors: connectors of a Connect cluster are linted like their JSON, with the connector as the location.

@@ -6,4 +6,4 @@
 install gcc gcc libc6-dev
 CGO_ENABLED=1 go test -race -short -parallel "$(nproc)" -timeout 0 \
   ./cmd/... ./diagnose/watch ./translate/{apply,compare/...,cutover,fetch,follow,operations} \
-  ./internal/{demo,input,kube,security,serialqueue,session,snapshot/collect,snapshot/logs,wire} ./fixtures/simulation/network
+  ./internal/{demo,input,kube,security,serialqueue,session,collect,snapshot/logs,wire} ./fixtures/simulation/network

@@ -11,6 +11,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/mm2doctor/mm2doctor/internal/collect"
+	"github.com/mm2doctor/mm2doctor/internal/collect/assemble"
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/kube"
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
@@ -20,8 +22,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
-	"github.com/mm2doctor/mm2doctor/internal/snapshot/assemble"
-	"github.com/mm2doctor/mm2doctor/internal/snapshot/collect"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/logs"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/paste"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/snapshotfile"

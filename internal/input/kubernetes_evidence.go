@@ -9,10 +9,10 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/mm2doctor/mm2doctor/internal/collect/assemble"
 	"github.com/mm2doctor/mm2doctor/internal/kube"
 	"github.com/mm2doctor/mm2doctor/internal/secret"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
-	"github.com/mm2doctor/mm2doctor/internal/snapshot/assemble"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/logs"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/paste"
 )

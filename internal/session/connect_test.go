@@ -11,8 +11,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/mm2doctor/mm2doctor/internal/collect"
 	"github.com/mm2doctor/mm2doctor/internal/secret"
-	"github.com/mm2doctor/mm2doctor/internal/snapshot/collect"
 )
 
 // TestConnectTLS: the CA from --connect-config is trusted; without it, the error explains how to provide it.

@@ -4,9 +4,9 @@ import (
 	"context"
 
 	"github.com/mm2doctor/mm2doctor/formatters"
+	"github.com/mm2doctor/mm2doctor/internal/collect"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
-	"github.com/mm2doctor/mm2doctor/internal/snapshot/collect"
 )
 
 // InternalTopic is MirrorMaker 2's checkpoints, offset-syncs or heartbeats topic, on a cluster that was reachable.

@@ -1,9 +1,9 @@
 package session
 
 import (
+	"github.com/mm2doctor/mm2doctor/internal/collect"
 	"github.com/mm2doctor/mm2doctor/internal/input"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
-	"github.com/mm2doctor/mm2doctor/internal/snapshot/collect"
 )
 
 // Linter checks configurations for mistakes. The session stores its findings in each snapshot, because a snapshot

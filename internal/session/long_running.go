@@ -7,11 +7,11 @@ import (
 	"os"
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/internal/collect"
 	"github.com/mm2doctor/mm2doctor/internal/kube"
 	"github.com/mm2doctor/mm2doctor/internal/limit"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
-	"github.com/mm2doctor/mm2doctor/internal/snapshot/collect"
 )
 
 // Fork returns a session that shares the clients of s but has its own Request, so that the two can be used

@@ -5,10 +5,10 @@ import (
 	"context"
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/internal/collect"
 	"github.com/mm2doctor/mm2doctor/internal/input"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
-	"github.com/mm2doctor/mm2doctor/internal/snapshot/collect"
 )
 
 // fromDeployment takes the clusters and flows from an mm2.properties or a Strimzi resource. With a single flow, --source and --target override

@@ -5,9 +5,9 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/cmd/internal/cmdline"
+	"github.com/mm2doctor/mm2doctor/internal/collect/assemble"
 	"github.com/mm2doctor/mm2doctor/internal/input"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
-	"github.com/mm2doctor/mm2doctor/internal/snapshot/assemble"
 )
 
 // ambiguousClusterError builds the usage error for pasted tool output that could come from either cluster. It suggests a command line for

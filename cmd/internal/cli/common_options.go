@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/diagnose"
+	"github.com/mm2doctor/mm2doctor/internal/collect/assemble"
 	"github.com/mm2doctor/mm2doctor/internal/session"
-	"github.com/mm2doctor/mm2doctor/internal/snapshot/assemble"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 )
 

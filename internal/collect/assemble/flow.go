@@ -7,10 +7,10 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/formatters"
+	"github.com/mm2doctor/mm2doctor/internal/collect"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
-	"github.com/mm2doctor/mm2doctor/internal/snapshot/collect"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/paste"
 )
 
