@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/committer"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -48,7 +48,7 @@ func (f *Flow) hasSyncedAnyGroup() bool {
 			if st != snapshot.Known {
 				return false
 			}
-			return residence.AuthorOf(CommitEvidence(f.Dst.groupByID[c.Group], stored, f)).MayBe(residence.MirrorMaker)
+			return committer.AuthorOf(CommitEvidence(f.Dst.groupByID[c.Group], stored, f)).MayBe(committer.MirrorMaker)
 		})
 	})
 }

@@ -1,7 +1,7 @@
 package flow
 
 import (
-	"github.com/mm2doctor/mm2doctor/internal/flow/access"
+	"github.com/mm2doctor/mm2doctor/internal/acl/access"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 

@@ -3,19 +3,19 @@ package flow
 import (
 	"slices"
 
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/committer"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 // CommitEvidence returns what a snapshot knows about the author of one of a group's commits. syncing is the flow into
 // the cluster that has the commit, or nil if there is none.
-func CommitEvidence(group *snapshot.Group, commit snapshot.CommittedOffset, syncing *Flow) residence.Commit {
-	evidence := residence.Commit{
+func CommitEvidence(group *snapshot.Group, commit snapshot.CommittedOffset, syncing *Flow) committer.Commit {
+	evidence := committer.Commit{
 		Offset:      commit.Offset,
 		LeaderEpoch: commit.LeaderEpoch,
 		Time:        commit.Time,
-		Group: residence.Membership{
+		Group: committer.Membership{
 			HasMembers: group.State.OrZero().Active(),
 			HadMembers: group.ProtocolType != "",
 			Since:      group.StateSince,
@@ -41,24 +41,24 @@ func CommitEvidence(group *snapshot.Group, commit snapshot.CommittedOffset, sync
 }
 
 // evidenceOf takes one of the group's commits on the target.
-func (row GroupPartition) evidenceOf(commit snapshot.CommittedOffset) residence.Commit {
+func (row GroupPartition) evidenceOf(commit snapshot.CommittedOffset) committer.Commit {
 	evidence := CommitEvidence(row.group.target, commit, row.Flow)
 	evidence.FollowsOwnWrite = row.Flow.HasRecordedMove(row.Group)
 	return evidence
 }
 
 // TargetAuthor says who may have committed the group's offset on the target.
-func (row GroupPartition) TargetAuthor() residence.Author {
+func (row GroupPartition) TargetAuthor() committer.Author {
 	commit, hasCommit := row.TargetCommit().Value()
 	if !hasCommit {
 		return 0
 	}
-	return residence.AuthorOf(row.evidenceOf(commit))
+	return committer.AuthorOf(row.evidenceOf(commit))
 }
 
 // StandbyAuthor is TargetAuthor for a commit that is known to be from a time when the group ran on the source, and had
 // no members on the target. mm2doctor follow makes such commits.
-func (row GroupPartition) StandbyAuthor() residence.Author {
+func (row GroupPartition) StandbyAuthor() committer.Author {
 	commit, hasCommit := row.TargetCommit().Value()
 	if !hasCommit {
 		return 0
@@ -68,7 +68,7 @@ func (row GroupPartition) StandbyAuthor() residence.Author {
 	if sourceOffset, ok := row.SourceOffset().Value(); ok {
 		evidence.FitsTranslation = commit.Offset <= row.highestTranslation(sourceOffset)
 	}
-	return residence.AuthorOf(evidence)
+	return committer.AuthorOf(evidence)
 }
 
 func (row GroupPartition) highestTranslation(sourceOffset int64) int64 {
@@ -89,7 +89,7 @@ func (row GroupPartition) consumesOnlyOwnTopic(own snapshot.CommittedOffset) boo
 	isOfConsumer := func(commit snapshot.CommittedOffset) bool {
 		evidence := row.evidenceOf(commit)
 		evidence.FollowsOwnWrite = true // only a move writes offsets in both topics, and it sets no leader epoch
-		return residence.AuthorOf(evidence).Is(residence.Consumer)
+		return committer.AuthorOf(evidence).Is(committer.Consumer)
 	}
 	if !isOfConsumer(own) {
 		return false

@@ -3,6 +3,7 @@ package flow
 import (
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/internal/committer"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
@@ -51,7 +52,7 @@ func (row GroupPartition) moved() tristate.Value {
 
 // WasConsumedOnTarget reports whether one of the group's consumers is known to have committed its offset on the target.
 func (row GroupPartition) WasConsumedOnTarget() bool {
-	return row.TargetAuthor().Is(residence.Consumer)
+	return row.TargetAuthor().Is(committer.Consumer)
 }
 
 // IsRunningOnSource reports whether the group has members on the source, or commits there without any, as a consumer

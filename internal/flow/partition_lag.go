@@ -2,7 +2,7 @@ package flow
 
 import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
-	"github.com/mm2doctor/mm2doctor/internal/flow/lag"
+	"github.com/mm2doctor/mm2doctor/internal/lag"
 )
 
 // MeasureLag returns the replication lag of every partition that the flow replicates, whether or not a group consumes

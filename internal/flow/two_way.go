@@ -3,6 +3,7 @@ package flow
 import (
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/internal/committer"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -53,7 +54,7 @@ func (c *Cluster) hasConsumedSince(earlier *Cluster, group string) bool {
 
 // isOfConsumer takes a commit with --stamp-epoch for a consumer's, since nothing tells them apart.
 func isOfConsumer(g *snapshot.Group, commit snapshot.CommittedOffset) bool {
-	return residence.AuthorOf(CommitEvidence(g, commit, nil)).Is(residence.Consumer | residence.OwnTool)
+	return committer.AuthorOf(CommitEvidence(g, commit, nil)).Is(committer.Consumer | committer.OwnTool)
 }
 
 // RunsOnBothByDesign reports whether the group has a life of its own on each cluster, and so never fails over: it is

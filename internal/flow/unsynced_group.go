@@ -3,6 +3,7 @@ package flow
 import (
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/internal/committer"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -42,7 +43,7 @@ func (f *Flow) hasCommittedLastOnTarget(group string) bool {
 // group's members joined on the source. A commit that may be a consumer's does not count.
 func (row GroupPartition) isBeingSyncedByTool() bool {
 	stored, state := row.TargetCommit().Get()
-	if state != snapshot.Known || row.StandbyAuthor().MayBe(residence.Consumer) {
+	if state != snapshot.Known || row.StandbyAuthor().MayBe(committer.Consumer) {
 		return false
 	}
 	before, exists := row.InPreviousSnapshot()

@@ -1,7 +1,7 @@
 package flow
 
 import (
-	"github.com/mm2doctor/mm2doctor/internal/flow/lag"
+	"github.com/mm2doctor/mm2doctor/internal/lag"
 )
 
 // Whoever asks whether MirrorMaker 2 has worked recently takes the time from this file. Each is in Unix ms, and 0 if there

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/mm2doctor/mm2doctor/internal/committer"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -222,8 +222,8 @@ func clonePlan(p *plan.Plan) *plan.Plan {
 
 // authorOf says who may have made a commit that the plan did not expect. A plan has MirrorMaker 2's translation, but
 // not its later checkpoints.
-func (p *partitionJob) authorOf(commit plan.CommittedOffset, g LiveGroup) residence.Author {
-	var sync residence.GroupOffsetSync
+func (p *partitionJob) authorOf(commit plan.CommittedOffset, g LiveGroup) committer.Author {
+	var sync committer.GroupOffsetSync
 	if p.plan.MM2Offset != nil {
 		sync.Checkpoints = []int64{*p.plan.MM2Offset}
 	}

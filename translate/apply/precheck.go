@@ -6,9 +6,9 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/internal/committer"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
@@ -374,10 +374,10 @@ func (e *engine) explainMM2CommitSincePlan(j *groupJob, p *partitionJob, now *pl
 		return ""
 	}
 	author := p.authorOf(*now, LiveGroup{})
-	if !author.MayBe(residence.MirrorMaker) || now.Offset > p.want.Offset {
+	if !author.MayBe(committer.MirrorMaker) || now.Offset > p.want.Offset {
 		return ""
 	}
-	if author.Is(residence.MirrorMaker) {
+	if author.Is(committer.MirrorMaker) {
 		return fmt.Sprintf("MirrorMaker 2 has since committed its own translation %d, replacing %s",
 			now.Offset, formatCommit(p.before))
 	}

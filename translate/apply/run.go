@@ -7,9 +7,9 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/internal/committer"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/progress"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
@@ -437,10 +437,10 @@ func (e *engine) explainOverwrite(j *groupJob, p *partitionJob) string {
 		return ""
 	}
 	author := p.authorOf(*p.found, LiveGroup{})
-	if author.Is(residence.MirrorMaker) {
+	if author.Is(committer.MirrorMaker) {
 		return "MirrorMaker 2 overwrote it with its own translation; stop its group offset sync first"
 	}
-	if author.MayBe(residence.MirrorMaker) && e.opts.ExplainMM2Commit != nil {
+	if author.MayBe(committer.MirrorMaker) && e.opts.ExplainMM2Commit != nil {
 		return e.opts.ExplainMM2Commit(j.group, *p.plan, *p.found)
 	}
 	return ""

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"context"
 
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/committer"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -97,11 +97,11 @@ func (a WriteResult) errorFor(tp kafka.TopicPartition) error {
 }
 
 // AuthorOf says who may have made one of the group's commits, which must not be the one that mm2doctor wrote.
-func (g LiveGroup) AuthorOf(commit plan.CommittedOffset, sync residence.GroupOffsetSync) residence.Author {
-	return residence.AuthorOf(residence.Commit{
+func (g LiveGroup) AuthorOf(commit plan.CommittedOffset, sync committer.GroupOffsetSync) committer.Author {
+	return committer.AuthorOf(committer.Commit{
 		Offset:          commit.Offset,
 		LeaderEpoch:     commit.LeaderEpoch,
-		Group:           residence.Membership{HasMembers: len(g.Members) > 0, HadMembers: g.ProtocolType != ""},
+		Group:           committer.Membership{HasMembers: len(g.Members) > 0, HadMembers: g.ProtocolType != ""},
 		Sync:            sync,
 		FollowsOwnWrite: true,
 	})

@@ -4,9 +4,9 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/mm2doctor/mm2doctor/internal/committer"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -247,11 +247,11 @@ func (e *engine) verifyPartition(j *groupJob, p *partitionJob, g LiveGroup, t Li
 	switch author := p.authorOf(*now, g); {
 	case p.want == nil:
 		return say(VerdictChangedByOtherClient, codes.VerifyMismatch, "no offset was expected here")
-	case now.Offset > p.want.Offset && author.Is(residence.Consumer):
+	case now.Offset > p.want.Offset && author.Is(committer.Consumer):
 		return say(VerdictTakenOverByConsumers, 0, "the offset advanced and has a leader epoch, as consumer commits do; the group has no members now")
-	case now.Offset == p.want.Offset && author.Is(residence.Consumer):
+	case now.Offset == p.want.Offset && author.Is(committer.Consumer):
 		return say(VerdictTakenOverByConsumers, 0, "a consumer committed the same offset, with its leader epoch")
-	case now.Offset > p.want.Offset && author.MayBe(residence.Member):
+	case now.Offset > p.want.Offset && author.MayBe(committer.Member):
 		// The author is unknown. A mismatch would invite the operator to apply the plan again, over the group's progress.
 		return say(VerdictTakenOverByConsumers, 0, "the offset advanced and the group has had consumers on this cluster; "+
 			"it has no members now, and without a leader epoch the commit may also be a tool's")

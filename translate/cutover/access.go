@@ -7,9 +7,9 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
+	"github.com/mm2doctor/mm2doctor/internal/acl/access"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/access"
 )
 
 // accessObstacles returns obstacles for the ACLs that mm2doctor and the applications being moved lack on the target.

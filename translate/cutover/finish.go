@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/committer"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
@@ -161,7 +161,7 @@ func (r *runner) watchSource(ctx context.Context, p *plan.Plan, topics []string,
 
 // mayKeepStandby reports whether a commit on the source may be that of the opposite flow, or of follow.
 func (r *runner) mayKeepStandby(g apply.LiveGroup, commit apply.LiveOffset) bool {
-	return r.move.IsTwoWay && !g.AuthorOf(commit.CommittedOffset, residence.GroupOffsetSync{}).Is(residence.Consumer)
+	return r.move.IsTwoWay && !g.AuthorOf(commit.CommittedOffset, committer.GroupOffsetSync{}).Is(committer.Consumer)
 }
 
 func (r *runner) recordIncident(kind IncidentKind, names []string, detail string) {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/internal/committer"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
@@ -89,7 +90,7 @@ func (r *route) getsRecordsOfTarget(group, topic string) bool {
 		return slices.Contains(g.Subscriptions, replica)
 	}
 	for _, o := range g.Offsets.OrZero() {
-		if o.Topic == replica && !residence.AuthorOf(flow.CommitEvidence(&g, o, back)).MayBe(residence.MirrorMaker) {
+		if o.Topic == replica && !committer.AuthorOf(flow.CommitEvidence(&g, o, back)).MayBe(committer.MirrorMaker) {
 			return true
 		}
 	}

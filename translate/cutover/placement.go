@@ -5,6 +5,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/mm2doctor/mm2doctor/internal/committer"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
@@ -16,7 +17,7 @@ type sighting struct {
 	groups map[string]apply.LiveGroup // nil if the cluster could not be read
 	topics []string
 	// betweenLooks has, by group, the authors of the commits that changed between two observations.
-	betweenLooks map[string][]residence.Author
+	betweenLooks map[string][]committer.Author
 	// isSyncedTo is set if MirrorMaker 2 may commit group offsets on this cluster.
 	isSyncedTo bool
 }
@@ -27,8 +28,8 @@ func (s *sighting) of(group string) residence.Sighting {
 	return residence.Sighting{IsRead: s.isRead(), HasMembers: isRunning(s.groups[group]), BetweenLooks: s.betweenLooks[group]}
 }
 
-func (s *sighting) authorOf(g apply.LiveGroup, commit apply.LiveOffset) residence.Author {
-	return g.AuthorOf(commit.CommittedOffset, residence.GroupOffsetSync{IsOff: !s.isSyncedTo})
+func (s *sighting) authorOf(g apply.LiveGroup, commit apply.LiveOffset) committer.Author {
+	return g.AuthorOf(commit.CommittedOffset, committer.GroupOffsetSync{IsOff: !s.isSyncedTo})
 }
 
 // look reads the groups. If it has read them before, it notes which have committed since.
@@ -43,7 +44,7 @@ func (s *sighting) look(ctx context.Context, c *cluster, ids []string) error {
 		}
 	}
 	if s.betweenLooks == nil {
-		s.betweenLooks = map[string][]residence.Author{}
+		s.betweenLooks = map[string][]committer.Author{}
 	}
 	for id, before := range s.groups {
 		for tp, now := range groups[id].Offsets {
@@ -82,7 +83,7 @@ func (h *history) place(group string, seen sightings) residence.Placement {
 
 // compareWithArrival compares a group's offsets with those that its move has written. It lacks offsets if one is lower or
 // gone, or if it has none in a producers' topic that was created after the move.
-func (h *history) compareWithArrival(e entry, group string, here *sighting) (advancedBy []residence.Author, lacksOffsets bool) {
+func (h *history) compareWithArrival(e entry, group string, here *sighting) (advancedBy []committer.Author, lacksOffsets bool) {
 	if !here.isRead() {
 		return nil, false
 	}
@@ -106,7 +107,7 @@ func (h *history) compareWithArrival(e entry, group string, here *sighting) (adv
 
 // authorsSinceDeparture says who has committed for a group on the cluster that it left. After a failover, nobody knows
 // the offsets at which the group left.
-func (h *history) authorsSinceDeparture(e entry, group string, there *sighting) (authors []residence.Author) {
+func (h *history) authorsSinceDeparture(e entry, group string, there *sighting) (authors []committer.Author) {
 	live := there.groups[group]
 	i, _ := e.findGroup(group)
 	if noticed := e.Groups[i].NoticedOffsetSum; noticed > 0 {

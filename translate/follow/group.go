@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/mm2doctor/mm2doctor/internal/committer"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
@@ -213,7 +213,7 @@ func (g *group) observeFirst(source, target []wire.CommittedOffset, there wire.G
 	// A commit of unknown author may be one that follow made after it last saved its state, and so shows no failover. If
 	// the group has had members, usedOnTarget still keeps it from being rewound.
 	hadMembers := there.ProtocolType != ""
-	isOfConsumer := func(o wire.CommittedOffset) bool { return g.authorOf(o, hadMembers).Is(residence.Consumer) }
+	isOfConsumer := func(o wire.CommittedOffset) bool { return g.authorOf(o, hadMembers).Is(committer.Consumer) }
 	var hasMoved, wasConsumed bool
 	for _, t := range g.translations {
 		if i, found := findCommitted(source, t.Topic, t.Partition); found && source[i].Offset != t.commit() {
@@ -235,15 +235,15 @@ func (g *group) isChangedSourceOffset(o wire.CommittedOffset) bool {
 }
 
 // authorOf says who may have made a commit on the target. follow itself never commits a leader epoch.
-func (g *group) authorOf(o wire.CommittedOffset, hadMembers bool) residence.Author {
-	sync := residence.GroupOffsetSync{IsRead: true}
+func (g *group) authorOf(o wire.CommittedOffset, hadMembers bool) committer.Author {
+	sync := committer.GroupOffsetSync{IsRead: true}
 	if checkpoint, ok := g.checkpoints[kafka.TopicPartition{Topic: o.Topic, Partition: o.Partition}]; ok {
 		sync.Checkpoints = []int64{checkpoint}
 	}
-	return residence.AuthorOf(residence.Commit{
+	return committer.AuthorOf(committer.Commit{
 		Offset:          o.Offset,
 		LeaderEpoch:     o.Epoch,
-		Group:           residence.Membership{HadMembers: hadMembers},
+		Group:           committer.Membership{HadMembers: hadMembers},
 		Sync:            sync,
 		FollowsOwnWrite: true,
 	})
@@ -259,11 +259,11 @@ func (g *group) observeTargetCommits(target []wire.CommittedOffset, hadMembers b
 		}
 		tp := kafka.TopicPartition{Topic: o.Topic, Partition: o.Partition}
 		switch author := g.authorOf(o, hadMembers); {
-		case author.MayBe(residence.Member):
-			g.hasFailedOver = g.hasFailedOver || !author.MayBe(residence.MirrorMaker)
-		case author.Is(residence.Standalone):
+		case author.MayBe(committer.Member):
+			g.hasFailedOver = g.hasFailedOver || !author.MayBe(committer.MirrorMaker)
+		case author.Is(committer.Standalone):
 			g.consumedAt, g.usedOnTarget, g.hasFailedOver = now, true, true
-		case author.Is(residence.MirrorMaker), had && o.Offset <= g.target[i].Offset:
+		case author.Is(committer.MirrorMaker), had && o.Offset <= g.target[i].Offset:
 		case g.raised == nil:
 			g.raised = map[kafka.TopicPartition]bool{tp: true}
 		default:

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/mm2doctor/mm2doctor/internal/committer"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
@@ -64,7 +65,7 @@ func (g *group) observeSource(offsets []wire.CommittedOffset, d wire.GroupDescri
 }
 
 func (g *group) isConsumerCommit(o wire.CommittedOffset) bool {
-	return g.authorOf(o, false).Is(residence.Consumer)
+	return g.authorOf(o, false).Is(committer.Consumer)
 }
 
 func (g *group) whereRuns(now time.Time) (onSource, onTarget bool) {

@@ -1,7 +1,7 @@
 package planner
 
 import (
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/committer"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/translate/exactness"
@@ -17,10 +17,10 @@ func (p *drafter) noteEarlierConsumption(g *groupDraft, x *rowDraft) int64 {
 	author := p.authorOf(g, x.row)
 	_, hasStayed := p.sel.Move.stayOf(g.group.Group)
 	x.consumedOnTarget = p.consumedOnTarget(g, x, author)
-	x.isRaisedSinceStay = hasStayed && x.row.CurrentCommit != nil && !author.Is(residence.Consumer)
+	x.isRaisedSinceStay = hasStayed && x.row.CurrentCommit != nil && !author.Is(committer.Consumer)
 	// A consumer that uses assign() looks like --stamp-epoch. That does not matter here: the group needs nothing below
 	// an offset that an earlier plan gave it.
-	if p.sel.Reverse && author.Is(residence.Consumer|residence.OwnTool) {
+	if p.sel.Reverse && author.Is(committer.Consumer|committer.OwnTool) {
 		return max(x.consumedOnTarget, x.row.CurrentCommit.Offset)
 	}
 	return x.consumedOnTarget
@@ -28,7 +28,7 @@ func (p *drafter) noteEarlierConsumption(g *groupDraft, x *rowDraft) int64 {
 
 // consumedOnTarget returns a target offset below which the group has consumed every record on the target itself, or 0.
 // A commit of unknown author counts only if the operator or the history says that the group has run there.
-func (p *drafter) consumedOnTarget(g *groupDraft, x *rowDraft, author residence.Author) int64 {
+func (p *drafter) consumedOnTarget(g *groupDraft, x *rowDraft, author committer.Author) int64 {
 	row, move := x.row, p.sel.Move
 	var committed int64
 	if row.CurrentCommit != nil && !x.isCommitTruncated() {
@@ -39,18 +39,18 @@ func (p *drafter) consumedOnTarget(g *groupDraft, x *rowDraft, author residence.
 	switch {
 	case move == nil:
 		return 0
-	case move.keepsTargetOffset(row) && committed > left.Offset && !author.Is(residence.MirrorMaker):
+	case move.keepsTargetOffset(row) && committed > left.Offset && !author.Is(committer.MirrorMaker):
 		return committed
 	case wasObserved && !idsDiffer(left.TopicID, row.TargetTopicID) && !x.isCommitTruncated():
 		return left.Offset
 	case row.CurrentCommit == nil || stay.Departure != nil:
 		return 0
 	case hasStayed && stay.HasRun:
-		if !author.MayBe(residence.MirrorMaker) {
+		if !author.MayBe(committer.MirrorMaker) {
 			return committed
 		}
 	// Without a recorded stay, the commit may be that of a drill, which --allow-rewind discards.
-	case author.Is(residence.Consumer) && (hasStayed || row.SourceOrigin == plan.FromNowhere && !p.sel.Options.AllowRewind):
+	case author.Is(committer.Consumer) && (hasStayed || row.SourceOrigin == plan.FromNowhere && !p.sel.Options.AllowRewind):
 		return committed
 	}
 	return 0

@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/internal/committer"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
@@ -98,7 +98,7 @@ func (p *drafter) checkOutsideCommits(g *snapshot.Group) *plan.Refusal {
 		for _, o := range g.Offsets.ValueOr(nil) {
 			tp := kafka.TopicPartition{Topic: o.Topic, Partition: o.Partition}
 			b, ok := was[tp]
-			if !ok || b == o.Offset || residence.AuthorOf(p.evidenceOf(g, o)).Is(residence.MirrorMaker) {
+			if !ok || b == o.Offset || committer.AuthorOf(p.evidenceOf(g, o)).Is(committer.MirrorMaker) {
 				continue
 			}
 			return &plan.Refusal{
@@ -112,18 +112,18 @@ func (p *drafter) checkOutsideCommits(g *snapshot.Group) *plan.Refusal {
 }
 
 // authorOf says who may have committed a row's current offset on the target.
-func (p *drafter) authorOf(g *groupDraft, r *plan.Row) residence.Author {
+func (p *drafter) authorOf(g *groupDraft, r *plan.Row) committer.Author {
 	commit, hasCommit := p.to.CommittedOffset(g.group.TargetGroup, r.TargetTopic, r.Partition).Value()
 	if !hasCommit || r.CurrentCommit == nil || g.target == nil {
 		return 0
 	}
 	evidence := p.evidenceOf(g.target, commit)
 	_, evidence.FollowsOwnWrite = p.sel.Move.stayOf(g.group.Group)
-	return residence.AuthorOf(evidence)
+	return committer.AuthorOf(evidence)
 }
 
 // evidenceOf takes a commit on the target. If that cluster's groups were read twice, only the first read has times.
-func (p *drafter) evidenceOf(g *snapshot.Group, commit snapshot.CommittedOffset) residence.Commit {
+func (p *drafter) evidenceOf(g *snapshot.Group, commit snapshot.CommittedOffset) committer.Commit {
 	if p.first != nil {
 		first, wasRead := p.first.CommittedOffset(g.ID, commit.Topic, commit.Partition).Value()
 		if wasRead && first.Offset == commit.Offset && first.LeaderEpoch == commit.LeaderEpoch {

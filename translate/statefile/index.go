@@ -3,8 +3,8 @@ package statefile
 import (
 	"cmp"
 
-	"github.com/mm2doctor/mm2doctor/internal/flow/lag"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/lag"
 )
 
 // Index finds the contents of a state file by topic, partition or group.

@@ -1,8 +1,8 @@
 package walk
 
 import (
+	"github.com/mm2doctor/mm2doctor/internal/acl/access"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/access"
 )
 
 // aclIndex spares each question a search through all ACLs of a cluster.

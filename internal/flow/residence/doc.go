@@ -1,5 +1,2 @@
-// Package residence decides who made a commit, and from that where a consumer group lives.
-//
-// Kafka does not record the author of a commit, so "unknown" is a regular answer, and each caller says what it does
-// with it. The package takes plain values, which may come from a snapshot, a journal or two polls of a cluster.
+// Package residence decides where a consumer group lives.
 package residence

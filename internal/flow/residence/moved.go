@@ -1,12 +1,15 @@
 package residence
 
-import "github.com/mm2doctor/mm2doctor/internal/tristate"
+import (
+	"github.com/mm2doctor/mm2doctor/internal/committer"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
+)
 
 // Partition is what a flow's clusters show of a group in one partition. The group does not run on the source, and its
 // offset on the target is within the log.
 type Partition struct {
-	Author     Author // of the commit on the target
-	CommitTime int64  // Unix ms; 0 if it was not read
+	Author     committer.Author // of the commit on the target
+	CommitTime int64            // Unix ms; 0 if it was not read
 
 	HasMembers bool // on the target
 	// HasResumed is set if those members are at or above the translated offsets in all partitions.
@@ -33,7 +36,7 @@ func HasMoved(p Partition) tristate.Value {
 	switch {
 	case p.HasMembers:
 		return tristate.Of(p.HasResumed)
-	case !p.Author.Is(Consumer) && !p.Author.MayBe(Member):
+	case !p.Author.Is(committer.Consumer) && !p.Author.MayBe(committer.Member):
 		return tristate.No
 	case p.IsAheadWithoutSync:
 		return tristate.Unknown // nothing shows where the consumers began, which auto.offset.reset may have decided
@@ -44,7 +47,7 @@ func HasMoved(p Partition) tristate.Value {
 	hasTimes := p.CommitTime > 0 && p.CheckpointTime > 0
 	isLastOnTarget := hasTimes && p.CommitTime > p.CheckpointTime
 	switch {
-	case isLastOnTarget && !p.HasReturned && (p.Author.Is(Consumer) || p.HasArrived):
+	case isLastOnTarget && !p.HasReturned && (p.Author.Is(committer.Consumer) || p.HasArrived):
 		return tristate.Yes
 	case !hasTimes, p.RepeatsCheckpoints, isLastOnTarget && !p.HasReturned:
 		return tristate.Unknown

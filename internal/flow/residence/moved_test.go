@@ -3,6 +3,7 @@ package residence
 import (
 	"testing"
 
+	"github.com/mm2doctor/mm2doctor/internal/committer"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
@@ -12,10 +13,10 @@ func TestHasMoved(t *testing.T) {
 		want   tristate.Value
 	}{
 		"a member committed last":         {func(*Partition) {}, tristate.Yes},
-		"a consumer with assign() did":    {func(p *Partition) { p.Author = Standalone }, tristate.Yes},
-		"a member or a tool did":          {func(p *Partition) { p.Author = Consumer | Tool }, tristate.Unknown},
-		"no epoch, after a recorded move": {func(p *Partition) { p.Author, p.HasArrived = Consumer|Tool, true }, tristate.Yes},
-		"no member did":                   {func(p *Partition) { p.Author = Standalone | Tool }, tristate.No},
+		"a consumer with assign() did":    {func(p *Partition) { p.Author = committer.Standalone }, tristate.Yes},
+		"a member or a tool did":          {func(p *Partition) { p.Author = committer.Consumer | committer.Tool }, tristate.Unknown},
+		"no epoch, after a recorded move": {func(p *Partition) { p.Author, p.HasArrived = committer.Consumer|committer.Tool, true }, tristate.Yes},
+		"no member did":                   {func(p *Partition) { p.Author = committer.Standalone | committer.Tool }, tristate.No},
 		"no commit":                       {func(p *Partition) { p.Author = 0 }, tristate.No},
 		"no commit time":                  {func(p *Partition) { p.CommitTime = 0 }, tristate.Unknown},
 		"no checkpoint time":              {func(p *Partition) { p.CheckpointTime = 0 }, tristate.Unknown},
@@ -27,7 +28,7 @@ func TestHasMoved(t *testing.T) {
 		"running, but behind":             {func(p *Partition) { p.HasMembers = true }, tristate.No},
 		"running":                         {func(p *Partition) { *p = Partition{HasMembers: true, HasResumed: true} }, tristate.Yes},
 	} {
-		p := Partition{Author: Member, CommitTime: 2, CheckpointTime: 1, IsPastCheckpoint: true}
+		p := Partition{Author: committer.Member, CommitTime: 2, CheckpointTime: 1, IsPastCheckpoint: true}
 		tc.change(&p)
 		if got := HasMoved(p); got != tc.want {
 			t.Errorf("%s: %v, want %v", name, got, tc.want)

@@ -1,6 +1,10 @@
 package residence
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/committer"
+)
 
 // Placement is the result of comparing a group's history with the clusters.
 type Placement int
@@ -19,7 +23,7 @@ type Sighting struct {
 	HasMembers bool
 	// BetweenLooks has the authors of the commits that changed while the cluster was watched, and SinceMove those of the
 	// commits since the group's last move.
-	BetweenLooks, SinceMove []Author
+	BetweenLooks, SinceMove []committer.Author
 	// LacksOffsets is set if an offset that the group needs after its last move is too low or missing.
 	LacksOffsets bool
 }
@@ -33,11 +37,13 @@ func (s Sighting) IsRunning() bool {
 // MayHaveResumed reports whether the group runs, or may have consumed since its last move. A commit of unknown author
 // counts if the group has had members, so that nobody is told to move it again over its own progress.
 func (s Sighting) MayHaveResumed() bool {
-	mayBeProgress := func(a Author) bool { return a.MayBe(Member) || isSignOfConsumer(a) }
+	mayBeProgress := func(a committer.Author) bool { return a.MayBe(committer.Member) || isSignOfConsumer(a) }
 	return s.IsRunning() || slices.ContainsFunc(s.SinceMove, mayBeProgress)
 }
 
-func isSignOfConsumer(a Author) bool { return a.MayBe(Consumer) && !a.MayBe(MirrorMaker) }
+func isSignOfConsumer(a committer.Author) bool {
+	return a.MayBe(committer.Consumer) && !a.MayBe(committer.MirrorMaker)
+}
 
 // Place compares the cluster on which the history expects a group with the other one.
 func Place(expected, other Sighting) Placement {
@@ -47,9 +53,9 @@ func Place(expected, other Sighting) Placement {
 	case other.IsRunning():
 		return RunsElsewhere
 	}
-	hasReturned := slices.ContainsFunc(other.SinceMove, func(a Author) bool {
+	hasReturned := slices.ContainsFunc(other.SinceMove, func(a committer.Author) bool {
 		// While the group may have members, a tool may be keeping the other cluster as its standby.
-		return a.Is(Consumer) || isSignOfConsumer(a) && expected.IsRead && !expected.HasMembers
+		return a.Is(committer.Consumer) || isSignOfConsumer(a) && expected.IsRead && !expected.HasMembers
 	})
 	switch {
 	case hasReturned && (expected.MayHaveResumed() || !expected.IsRead):

@@ -6,10 +6,10 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
+	"github.com/mm2doctor/mm2doctor/internal/committer"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
@@ -26,7 +26,7 @@ func findSyncTowardsHome(f *flow.Flow) check.Problem {
 	var rows []flow.GroupPartition
 	for _, group := range slices.Concat(f.GroupsOfTarget, f.GroupsOfBoth) {
 		row, hasCheckpoint := f.SyncedTowardsHome(group)
-		if hasCheckpoint && (f.IsGroupOffsetSyncOn() == tristate.Yes || row.TargetAuthor().Is(residence.MirrorMaker)) {
+		if hasCheckpoint && (f.IsGroupOffsetSyncOn() == tristate.Yes || row.TargetAuthor().Is(committer.MirrorMaker)) {
 			rows = append(rows, row)
 		}
 	}

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/mm2doctor/mm2doctor/internal/flow/access"
+	"github.com/mm2doctor/mm2doctor/internal/acl/access"
 )
 
 // A few resources are listed by name; more are replaced by one wildcard. Each resource type is counted separately.

@@ -1,4 +1,4 @@
-package residence
+package committer
 
 import "slices"
 

@@ -1,0 +1,5 @@
+// Package committer decides who made an offset commit: a consumer, MirrorMaker 2 or a tool.
+//
+// Kafka does not record the author of a commit, so "unknown" is a regular answer, and each caller says what it does
+// with it. The package takes plain values, which may come from a snapshot, a journal or two polls of a cluster.
+package committer
