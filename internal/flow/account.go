@@ -21,9 +21,11 @@ type partitionAccount struct {
 	hasAnchors bool
 }
 
+var accountCache Cache[*partitionAccount]
+
 // account returns the account of the row's partition, or nil if the target's log end offset is unknown.
 func (row GroupPartition) account() *partitionAccount {
-	return *row.partition.account.get(func() *partitionAccount {
+	return accountCache.PerPartition(row, func(row GroupPartition) *partitionAccount {
 		target, isTargetKnown := logRange(row.TargetPartition())
 		if !isTargetKnown {
 			return nil

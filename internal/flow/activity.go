@@ -77,8 +77,10 @@ func (f *Flow) replicatedRecently() bool {
 	return f.Model.SnapshotStartMs-newest <= f.OffsetFlushDeadlineMs()
 }
 
+var targetGrowthCache Cache[bool]
+
 func (f *Flow) targetGrew() bool {
-	return *f.hasTargetGrown.get(func() bool { return anyTargetPartitionGrew(f) })
+	return targetGrowthCache.PerFlow(f, anyTargetPartitionGrew)
 }
 
 func anyTargetPartitionGrew(f *Flow) bool {

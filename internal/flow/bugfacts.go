@@ -11,11 +11,14 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
+var bugFactsCache Cache[bugs.FlowFacts]
+
 // KnownBugInputs returns the flow's version, settings, task states and log messages, which decide whether a known Kafka bug applies.
 func (f *Flow) KnownBugInputs() bugs.FlowFacts {
-	if f.bugFacts != nil {
-		return *f.bugFacts
-	}
+	return bugFactsCache.PerFlow(f, findBugFacts)
+}
+
+func findBugFacts(f *Flow) bugs.FlowFacts {
 	x := bugs.FlowFacts{MM2: f.PossibleReleases().Range}
 	switch f.Mode {
 	case mm2.ModeDedicated:
@@ -48,7 +51,6 @@ func (f *Flow) KnownBugInputs() bugs.FlowFacts {
 			x.Logs = append(x.Logs, logMatch)
 		}
 	}
-	f.bugFacts = &x
 	return x
 }
 
@@ -208,8 +210,8 @@ func (row GroupPartition) addChangeFacts(x *bugs.FlowFacts) {
 		w, also := b.Get()
 		return st == also && st != snapshot.Unknown && v == w
 	}
-	hasTargetChanged := !same(row.partition.targetEnd, earlier.resolvePartition(row.Topic, row.Part).targetEnd)
-	if hasTargetChanged && !earlier.resolveGroup(row.Group).activeOnTarget {
+	hasTargetChanged := !same(row.TargetEnd(), earlier.TargetEndOf(row.Topic, row.Part))
+	if hasTargetChanged && !earlier.Dst.GroupHasMembers(row.Group) {
 		return // the usual case with traffic, for which the previous offsets need not be looked up
 	}
 	previous, _ := row.InPreviousSnapshot()

@@ -14,7 +14,7 @@ func (k *lazy[T]) get(answer func() T) *T {
 	return &k.value
 }
 
-// Cache identifies a result of type T that is computed once for each flow, partition or group partition. Declare one
+// Cache identifies a result of type T that is computed once for each flow, group, partition or group partition. Declare one
 // package-level variable for each result. The results are stored in the Model, so different models can use the variable
 // at the same time.
 type Cache[T any] struct {
@@ -24,6 +24,11 @@ type Cache[T any] struct {
 // PerFlow returns compute(f), which it calls only once for the flow.
 func (c *Cache[T]) PerFlow(f *Flow, compute func(*Flow) T) T {
 	return *c.entryIn(&f.cache).get(func() T { return compute(f) })
+}
+
+// PerGroup returns compute(f, group), which it calls only once for the group.
+func (c *Cache[T]) PerGroup(f *Flow, group string, compute func(*Flow, string) T) T {
+	return *c.entryIn(&f.resolveGroup(group).cache).get(func() T { return compute(f, group) })
 }
 
 // PerPartition returns compute(row), which it calls only once for the source partition. All groups share the result.

@@ -42,7 +42,7 @@ func CommitEvidence(group *snapshot.Group, commit snapshot.CommittedOffset, sync
 
 // evidenceOf takes one of the group's commits on the target.
 func (row GroupPartition) evidenceOf(commit snapshot.CommittedOffset) committer.Commit {
-	evidence := CommitEvidence(row.group.target, commit, row.Flow)
+	evidence := CommitEvidence(row.ListedOnTarget(), commit, row.Flow)
 	evidence.FollowsOwnWrite = row.Flow.HasRecordedMove(row.Group)
 	return evidence
 }

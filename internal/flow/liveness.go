@@ -33,19 +33,23 @@ const (
 // scheduled.rebalance.max.delay.ms, 5 minutes by default (KIP-415).
 const orphanedAfterMs = 6 * 60_000
 
-type livenessCache struct {
+type livenessEvidence struct {
 	state liveness
 	why   string
 	down  *snapshot.UnknownReason
 }
 
+var livenessCache Cache[*livenessEvidence]
+
 // Liveness reports whether MirrorMaker 2 is running the flow and, if it is not, describes the evidence.
 func (f *Flow) Liveness() (p liveness, why string) {
-	if f.liveness == nil {
-		f.liveness = &livenessCache{}
-		f.liveness.state, f.liveness.why = f.detectLiveness()
-	}
-	return f.liveness.state, f.liveness.why
+	found := livenessCache.PerFlow(f, findLiveness)
+	return found.state, found.why
+}
+
+func findLiveness(f *Flow) *livenessEvidence {
+	state, why := f.detectLiveness()
+	return &livenessEvidence{state: state, why: why}
 }
 
 func (f *Flow) detectLiveness() (p liveness, why string) {
@@ -179,9 +183,10 @@ func (f *Flow) unassignedLiveness() (liveness, string) {
 
 // MM2DownReason returns the reason that a check gives for an unknown result while MirrorMaker 2 appears to be down, and otherwise nil.
 func (f *Flow) MM2DownReason() *snapshot.UnknownReason {
-	p, why := f.Liveness()
-	if p < LivenessSuspect || f.liveness.down != nil {
-		return f.liveness.down
+	found := livenessCache.PerFlow(f, findLiveness)
+	p, why := found.state, found.why
+	if p < LivenessSuspect || found.down != nil {
+		return found.down
 	}
 	if p == LivenessSuspect {
 		why += ": it is restarting, or it is down (MM2D-112); check again in a minute"
@@ -191,8 +196,8 @@ func (f *Flow) MM2DownReason() *snapshot.UnknownReason {
 	if n, parts := f.TotalLag(); n > 0 {
 		why += fmt.Sprintf(". According to its offset syncs, replication lag is %s in %s", finding.CountWithNoun(int(n), "source offset"), finding.CountWithNoun(parts, "partition"))
 	}
-	f.liveness.down = &snapshot.UnknownReason{Code: "one-look", Cluster: f.Target, Why: why}
-	return f.liveness.down
+	found.down = &snapshot.UnknownReason{Code: "one-look", Cluster: f.Target, Why: why}
+	return found.down
 }
 
 // MM2DownMessageSuffix returns the sentence ending ", once it is running: REASON" if MirrorMaker 2 appears to be down, or else "".

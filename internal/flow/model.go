@@ -5,7 +5,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/lag"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
-	"github.com/mm2doctor/mm2doctor/internal/mm2/bugs"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
@@ -15,7 +14,7 @@ type Model struct {
 	Snap     *snapshot.Snapshot
 	Clusters map[string]*Cluster
 	Flows    []*Flow
-	subjects map[finding.Granularity][]CheckSubject // cache of CheckSubjects; SelectGroupPartitions resets it
+	subjects map[finding.Granularity][]CheckSubject // cache of CheckSubjects
 
 	// SnapshotEndMs and SnapshotStartMs say when the snapshot was completed and started, in Unix ms by MirrorMaker 2's
 	// clock. ClockCorrectionMs is how far that clock is known to be ahead of this host's.
@@ -53,7 +52,6 @@ type Flow struct {
 	naming             *mm2.Policy
 	generations        PossibleReleases
 	earlier            *Flow
-	bugFacts           *bugs.FlowFacts     // cache of KnownBugInputs
 	GroupPartitions    []GroupPartition    // the groups and partitions to diagnose; set by SelectGroupPartitions
 	ReturnedPartitions []ReturnedPartition // their offsets in topics that came from the target
 	GroupsOfTarget     []string            // selected groups that are not diagnosed here, because they live on the target
@@ -66,12 +64,8 @@ type Flow struct {
 	byPartition        map[kafka.TopicPartition][]GroupPartition
 	byGroup            map[string][]GroupPartition
 	cache              []cacheEntry
-	liveness           *livenessCache // computed on first use
-	Retirement         *Retirement    // set by RetireStoppedFlows; nil unless the flow is retired
+	Retirement         *Retirement // set by RetireStoppedFlows; nil unless the flow is retired
 
-	sourceConnector      lazy[lag.Connector]
-	replicationDeadlines lazy[lag.Deadlines]
-	hasTargetGrown       lazy[bool]
 }
 
 func (f *Flow) Name() string { return f.name }

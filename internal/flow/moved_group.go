@@ -116,7 +116,7 @@ func (row GroupPartition) UnprefixedTopicConsumed() (name string, yes bool) {
 	if row.TargetTopicName == row.Topic || isSubscribed {
 		return "", false
 	}
-	unprefixed := findCommit(row.group.target, row.Topic, row.Part)
+	unprefixed := findCommit(row.ListedOnTarget(), row.Topic, row.Part)
 	// Pasted CLI output does not show who committed. With such input, a group is taken to consume the unprefixed
 	// topic if it is active and has no offset in the remote topic.
 	ignoresRemoteTopic := f.Model.IsFromPaste() && row.ActiveOnTarget() && row.TargetOffset().Absent()

@@ -139,7 +139,7 @@ func (b *OffsetBounds) raiseLow(low int64, why boundEvidence) {
 
 // narrowByInterpolation may be called only if every target offset holds one replicated record.
 func (row GroupPartition) narrowByInterpolation(b *OffsetBounds) {
-	ends := ranges.LogEnds{Source: row.SourcePartition().OrZero().End.ValueOr(-1), Target: row.partition.targetEnd.ValueOr(-1)}
+	ends := ranges.LogEnds{Source: row.SourcePartition().OrZero().End.ValueOr(-1), Target: row.TargetEnd().ValueOr(-1)}
 	counted, ok := ranges.Interpolate(b.sourceOffset, b.syncs, b.logStart, ends)
 	if !ok || !b.repeats.noneBetween(counted.Below, counted.Above) {
 		return

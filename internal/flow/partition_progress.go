@@ -11,10 +11,16 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
+var (
+	progressCache  Cache[*lag.Progress]
+	connectorCache Cache[*lag.Connector]
+	deadlinesCache Cache[lag.Deadlines]
+)
+
 // Progress returns how far the source partition has been replicated, and whether that advances. The result is shared and
 // must not be modified.
 func (row GroupPartition) Progress() *lag.Progress {
-	return row.partition.progress.get(func() lag.Progress { return measureProgress(row) })
+	return progressCache.PerPartition(row, func(row GroupPartition) *lag.Progress { return new(measureProgress(row)) })
 }
 
 func measureProgress(row GroupPartition) lag.Progress {
@@ -70,7 +76,7 @@ func (row GroupPartition) observedConnector() *lag.Connector {
 }
 
 func (f *Flow) observedConnector() *lag.Connector {
-	return f.sourceConnector.get(func() lag.Connector { return observeConnector(f) })
+	return connectorCache.PerFlow(f, func(f *Flow) *lag.Connector { return new(observeConnector(f)) })
 }
 
 func observeConnector(f *Flow) lag.Connector {
@@ -107,7 +113,7 @@ func hasNewHeartbeatOrSync(f *Flow) bool {
 
 // ReplicationDeadlines returns how long the flow's source connector may take, given its settings.
 func (f *Flow) ReplicationDeadlines() lag.Deadlines {
-	return *f.replicationDeadlines.get(func() lag.Deadlines {
+	return deadlinesCache.PerFlow(f, func(f *Flow) lag.Deadlines {
 		fetchWait := f.SourceConsumerSetting(mm2.KeyFetchMaxWait).OrZero().Value
 		fetchWaitMs, _ := strconv.ParseInt(strings.TrimSpace(fetchWait), 10, 32) // 0 if it is not set
 		return lag.NewDeadlines(f.OffsetFlushDeadlineMs(), f.TopicDiscoveryDeadlineMs(), fetchWaitMs)

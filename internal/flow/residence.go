@@ -8,10 +8,12 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
+var homeCache Cache[residence.Home]
+
 // ResidenceOf says where a group lives. If the source cannot be reached, a group of an active/active pair lives on the
 // target only by its members there, the history or a declaration.
 func (f *Flow) ResidenceOf(group string) residence.Home {
-	return *f.resolveGroup(group).home.get(func() residence.Home { return f.findResidence(group) })
+	return homeCache.PerGroup(f, group, (*Flow).findResidence)
 }
 
 func (f *Flow) findResidence(group string) residence.Home {
@@ -163,7 +165,7 @@ func (f *Flow) hasTracesOfMove(group string, rows []GroupPartition) bool {
 			return row.WasConsumedOnTarget() && !f.MayBeReplicatedBack(row.Topic)
 		}
 		// MirrorMaker 2 commits only in the remote topic. A move also sets an offset in the target's own topic.
-		hasBothOffsets := row.TargetOffset().Known() && findCommit(row.group.target, row.Topic, row.Part) != nil
+		hasBothOffsets := row.TargetOffset().Known() && findCommit(row.ListedOnTarget(), row.Topic, row.Part) != nil
 		return row.WasConsumedOnTarget() || hasBothOffsets
 	})
 }

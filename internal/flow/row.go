@@ -79,6 +79,17 @@ func (row GroupPartition) TargetPartition() snapshot.Fact[snapshot.Partition] {
 	return deref(row.partition.target)
 }
 
+// TargetEnd returns the log end offset of the target partition.
+func (row GroupPartition) TargetEnd() snapshot.Fact[int64] { return row.partition.targetEnd }
+
+// TargetEndOf is like TargetEnd for a source partition, and saves looking up a group's offsets.
+func (f *Flow) TargetEndOf(topic string, part int32) snapshot.Fact[int64] {
+	return f.resolvePartition(topic, part).targetEnd
+}
+
+// ListedOnTarget returns the group as the target lists it, or nil.
+func (row GroupPartition) ListedOnTarget() *snapshot.Group { return row.group.target }
+
 // TargetGroup returns the group on the target, or absent if it does not exist there.
 func (row GroupPartition) TargetGroup() snapshot.Fact[snapshot.Group] {
 	return row.group.onTarget

@@ -4,9 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
-	"github.com/mm2doctor/mm2doctor/internal/lag"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -45,8 +43,6 @@ type partitionData struct {
 	targetEnd      snapshot.Fact[int64]
 	syncs          snapshot.Fact[*snapshot.PartitionSyncs]
 	recreation     lazy[Recreation]
-	account        lazy[*partitionAccount]
-	progress       lazy[lag.Progress]
 	translators    lazy[[]translator]
 	translated     lazy[SimulatedTranslation] // cached translation; translatedAt is its source offset
 	translatedAt   int64
@@ -58,7 +54,7 @@ type groupData struct {
 	checkpoints    []snapshot.Checkpoint
 	onTarget       snapshot.Fact[snapshot.Group]
 	activeOnTarget bool
-	home           lazy[residence.Home]
+	cache          []cacheEntry
 	filter         lazy[FilterDecision]
 }
 

@@ -27,7 +27,7 @@ func (model *Model) SelectScope() (groups, topics []NamePattern, invalid []findi
 // SelectGroupPartitions fills f.GroupPartitions with the source groups and partitions that match the --group and --topic patterns. Without patterns it
 // selects all that MirrorMaker 2 could translate. Omitted groups are listed in f.SkippedGroups with the reason.
 func (f *Flow) SelectGroupPartitions(groups, topics []NamePattern) {
-	f.Model.subjects = nil
+	f.Model.ForgetSubjects()
 	gs, st := f.Src.Groups().Get()
 	if st != snapshot.Known {
 		return

@@ -118,3 +118,6 @@ func (f *Flow) subjectsWithoutGroups(g finding.Granularity) (out []CheckSubject)
 	}
 	return out
 }
+
+// ForgetSubjects must be called when the selected group partitions change.
+func (model *Model) ForgetSubjects() { model.subjects = nil }
