@@ -8,9 +8,11 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/checks/replication"
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/checks/syncs"
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/checks/worker"
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/clues"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -39,9 +41,9 @@ func mayEndWithSourceFix(_, effect *candidate) bool {
 	if f == nil {
 		return true
 	}
-	isSourceHalted := f.PausedOrStoppedState(flow.SourceConnectorClass) != ""
-	isCheckpointHalted := f.PausedOrStoppedState(flow.CheckpointConnectorClass) != ""
-	isCheckpointDown := f.ConnectorDownReason(flow.CheckpointConnectorClass) != ""
+	isSourceHalted := activity.PausedOrStoppedState(f, flow.SourceConnectorClass) != ""
+	isCheckpointHalted := activity.PausedOrStoppedState(f, flow.CheckpointConnectorClass) != ""
+	isCheckpointDown := activity.ConnectorDownReason(f, flow.CheckpointConnectorClass) != ""
 	return !isCheckpointHalted && (!isSourceHalted || !isCheckpointDown)
 }
 
@@ -165,7 +167,7 @@ func isDisabledByRunningConfig(cause, effect *candidate) bool {
 }
 
 func committedByOtherFlow(row flow.GroupPartition) bool {
-	_, c := row.CompetingFlow()
+	_, c := clues.CompetingFlow(row)
 	t, st := row.TargetOffset().Get()
 	return c != nil && st == snapshot.Known && t == c.Downstream
 }

@@ -6,13 +6,14 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
 // addComparedOffsets adds the exact target offsets found by --records to the report. Failed comparisons are listed as not checked.
 func (e *engine) addComparedOffsets(rows []assessedPartition) {
 	for i := range rows {
-		row, c := rows[i].result, rows[i].partition.RecordComparison()
+		row, c := rows[i].result, offsetbounds.RecordComparison(rows[i].partition)
 		if c == nil {
 			continue
 		}
@@ -45,7 +46,7 @@ func (e *engine) addAssumedDuplicates(rows []assessedPartition) {
 		if row := rows[i].result; row.Resume != nil && row.Resume.AssumesRepeats {
 			why := "the target has more offsets than the source. The extra records are either duplicates, or come " +
 				"from other producers and would be skipped in a failover"
-			if rows[i].partition.RecordComparison() == nil {
+			if offsetbounds.RecordComparison(rows[i].partition) == nil {
 				why += "; use --records to find out"
 			}
 			e.countNotChecked(finding.NotChecked{Check: finding.Code(codes.WouldSkipRecords).String(), Flow: row.Flow, Count: 1, Why: why})

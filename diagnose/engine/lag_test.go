@@ -7,6 +7,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/fixtures/support/flows"
 	"github.com/mm2doctor/mm2doctor/fixtures/support/pace"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
@@ -46,7 +47,7 @@ func TestLagAgreesWithSimulation(t *testing.T) {
 			for _, g := range gapBefore[len(p.Down):] {
 				offsets += 1 + g
 			}
-			progress := flow.NewModel(s).Flows[0].ResolveGroupPartition("", "orders", 0).Progress()
+			progress := activity.Progress(flow.NewModel(s).Flows[0].ResolveGroupPartition("", "orders", 0))
 			if got := r.Lag[0]; progress.Offsets() != offsets || got.Records != offsets && (got.Records != 0 || records > 100) {
 				t.Errorf("seed %d, %s: %+v, but %d records wait in %d offsets", seed, version, got, records, offsets)
 			}

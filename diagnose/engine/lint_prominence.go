@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/selection"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
@@ -53,7 +54,7 @@ func (e *engine) leavesNoGroup(l *lintFinding) bool {
 	isOfGroupFilter := l.original.Setting == mm2.KeyGroups || l.original.Setting == mm2.KeyGroupsExclude
 	isMisread := lint.MayPreventStart(l.original.Slug) || l.original.Slug == slugs.FilterTooNarrow || l.original.Slug == slugs.BackslashLost
 	return isOfGroupFilter && isMisread && slices.ContainsFunc(e.model.Flows, func(f *flow.Flow) bool {
-		return l.appliesToFlow(f.Name()) && !l.isSettingOverriddenIn(f) && len(f.GroupPartitions) == 0 && len(f.ExcludedConsumers()) > 0
+		return l.appliesToFlow(f.Name()) && !l.isSettingOverriddenIn(f) && len(f.GroupPartitions) == 0 && len(selection.ExcludedConsumers(f)) > 0
 	})
 }
 

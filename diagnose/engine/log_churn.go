@@ -5,6 +5,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/checks/bugs"
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/clues"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
@@ -27,9 +28,9 @@ const (
 func (e *engine) reportChurn(f *flow.Flow) {
 	var longest snapshot.LogMessage
 	for _, s := range f.Log.ValueOr(snapshot.LogSummary{}).Events {
-		isOwn := s.Kind == mm2.LineRebalance || s.Kind == mm2.LineTaskStarted && f.ConnectorOfTask(s.Text[strings.LastIndexByte(s.Text, ' ')+1:]) != ""
+		isOwn := s.Kind == mm2.LineRebalance || s.Kind == mm2.LineTaskStarted && clues.ConnectorOfTask(f, s.Text[strings.LastIndexByte(s.Text, ' ')+1:]) != ""
 		isLong := s.Count >= churnCount && s.LastSeen-s.FirstSeen >= churnSpanMs || s.Count >= churnInExcerpt && isLogOnlyEvidence(f)
-		if isOwn && isLong && s.Count > longest.Count && !f.IsLogMessageStale(s) {
+		if isOwn && isLong && s.Count > longest.Count && !clues.IsLogMessageStale(f, s) {
 			longest = s
 		}
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/checks/bugs"
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/clues"
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/walk"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
@@ -53,17 +54,17 @@ func (e *engine) groupLogErrors(f *flow.Flow) (groups []*errorGroup) {
 		if mm2.IsRESTCallDuringRebalance(x.Text, x.Exception) {
 			continue
 		}
-		isOver := f.IsLogErrorStale(x)
+		isOver := clues.IsLogErrorStale(f, x)
 		cause := mm2.LookupFailureCause(x.Cause).Refine(func(id string) bool {
 			return slices.ContainsFunc(all, func(o snapshot.LogError) bool {
-				return o.Cause == id && (o.Broker == x.Broker || o.Broker == "" || x.Broker == "") && f.IsLogErrorStale(o) == isOver
+				return o.Cause == id && (o.Broker == x.Broker || o.Broker == "" || x.Broker == "") && clues.IsLogErrorStale(f, o) == isOver
 			})
 		})
 		isVague := cause != nil && cause.ID != x.Cause
 		if isVague {
 			x.Cause = cause.ID
 		}
-		ofOtherConnector := x.Task != "" && f.ConnectorOfTask(x.Task) == "" && f.FileConfig.Known()
+		ofOtherConnector := x.Task != "" && clues.ConnectorOfTask(f, x.Task) == "" && f.FileConfig.Known()
 		if ofOtherConnector || x.Kind != "" && (cause == nil || isOver) || cause == nil && e.isExceptionReported(f, x.Exception) {
 			continue
 		}
@@ -198,7 +199,7 @@ func (g *errorGroup) failureCode(f *flow.Flow) finding.Code {
 	if g.Stops == mm2.StoppedWorker {
 		return codes.SourceConnectorNotWorking
 	}
-	return failureCodes[cmp.Or(f.ConnectorOfTask(g.Task), flow.SourceConnectorClass)]
+	return failureCodes[cmp.Or(clues.ConnectorOfTask(f, g.Task), flow.SourceConnectorClass)]
 }
 
 func (g *errorGroup) quote(f *flow.Flow) string {

@@ -7,10 +7,12 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/clues"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -22,7 +24,7 @@ func (e *engine) applyLogMessages() {
 	for _, f := range e.model.Flows {
 		log := f.Log.ValueOr(snapshot.LogSummary{})
 		for i, message := range slices.Concat(log.Problems, log.Events) {
-			if !isLogMessageRelevant(f, message) || f.IsLogMessageStale(message) {
+			if !isLogMessageRelevant(f, message) || clues.IsLogMessageStale(f, message) {
 				continue
 			}
 			if isOwnTrouble := i < len(log.Problems); !e.attachLogMessage(f, message) && isOwnTrouble {
@@ -44,7 +46,7 @@ func describePastedInputs(model *flow.Model) *snapshot.PastedInputs {
 	for _, f := range model.Flows {
 		log := f.Log.ValueOr(snapshot.LogSummary{})
 		over := slices.DeleteFunc(slices.Clone(log.Problems), func(message snapshot.LogMessage) bool {
-			return !isLogMessageRelevant(f, message) || !f.IsLogMessageStale(message)
+			return !isLogMessageRelevant(f, message) || !clues.IsLogMessageStale(f, message)
 		})
 		at := slices.IndexFunc(texts.Files, func(t snapshot.InputFile) bool { return slices.Contains(log.Files, t.File) })
 		if len(over) == 0 || at < 0 {
@@ -171,7 +173,7 @@ func (e *engine) addLogFinding(f *flow.Flow, message snapshot.LogMessage) {
 		code = codes.ACLMissing
 	}
 	means := logAdvice[message.Kind]
-	if message.Kind == mm2.LineGroupLoadTimedOut && (hasRunningTask(f, flow.CheckpointConnectorClass) || f.HasWrittenCheckpointsSince(0)) {
+	if message.Kind == mm2.LineGroupLoadTimedOut && (hasRunningTask(f, flow.CheckpointConnectorClass) || offsetbounds.HasWrittenCheckpointsSince(f, 0)) {
 		code, means.what = codes.TroubleInLog, "loading the groups takes longer than admin.timeout.ms (60 s by default), so the running checkpoint tasks get no new groups"
 	}
 	fd := &finding.Finding{

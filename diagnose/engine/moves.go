@@ -9,6 +9,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 )
 
 // This file holds what a move changes in a diagnosis: a return flow is checked for its records alone, and a retired
@@ -21,7 +23,7 @@ func isPointlessAfterMove(c *check.Check, f *flow.Flow) bool {
 		return false
 	case f.Retirement != nil:
 		return c.Code != codes.EvidenceDenied
-	case !f.MayBeReturnFlow(), c.Code == codes.CheckpointConnectorNotWorking, c.Code == codes.CheckpointsOnWrongCluster:
+	case !residence.MayBeReturnFlow(f), c.Code == codes.CheckpointConnectorNotWorking, c.Code == codes.CheckpointsOnWrongCluster:
 		return false // a worker that writes to the wrong cluster does so with the records too
 	}
 	stage := finding.LookupCode(c.Code).Stage
@@ -37,7 +39,7 @@ func nameFlowRoles(model *flow.Model, s *finding.Summary) {
 	for _, f := range model.Flows {
 		if f.Retirement != nil {
 			notes = append(notes, f.Name()+" is stopped")
-		} else if f.IsReturnFlow() {
+		} else if residence.IsReturnFlow(f) {
 			notes = append(notes, f.Name()+" "+outcome.SyncsNoOffsets)
 		}
 	}
@@ -59,14 +61,14 @@ func needsNoGroups(model *flow.Model) bool {
 		if f.Retirement != nil {
 			return false
 		}
-		if f.IsReturnFlow() {
-			liveness, _ := f.Liveness()
-			_, hasWritten := f.LastActivity()
-			return liveness != flow.LivenessRunning && !hasWritten
+		if residence.IsReturnFlow(f) {
+			liveness, _ := activity.Liveness(f)
+			_, hasWritten := activity.LastActivity(f)
+			return liveness != activity.LivenessRunning && !hasWritten
 		}
-		isKept := func(row flow.GroupPartition) bool { return !f.MayBeReplicatedBack(row.Topic) }
+		isKept := func(row flow.GroupPartition) bool { return !activity.MayBeReplicatedBack(f, row.Topic) }
 		opposite := f.ReverseFlow()
-		hasReturnFlow := opposite != nil && opposite.IsReturnFlow()
+		hasReturnFlow := opposite != nil && residence.IsReturnFlow(opposite)
 		return !hasReturnFlow || len(f.GroupPartitions) == 0 || slices.ContainsFunc(f.GroupPartitions, isKept)
 	}
 	return len(model.Flows) > 0 && !slices.ContainsFunc(model.Flows, isUnexplained)
@@ -76,7 +78,7 @@ func needsNoGroups(model *flow.Model) bool {
 func describeUnusedStages(f *flow.Flow, stages []finding.StageStatus) {
 	first, text := finding.StageReplication, "the flow is stopped"
 	if f.Retirement == nil {
-		if !f.IsReturnFlow() {
+		if !residence.IsReturnFlow(f) {
 			return
 		}
 		first, text = finding.StageCheckpoints, "not used: the flow syncs no offsets"

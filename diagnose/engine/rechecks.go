@@ -8,6 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/lag"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
@@ -49,10 +50,10 @@ func progressRechecks(model *flow.Model, r *finding.Report) []flow.RecheckReques
 			continue
 		}
 		hasLag := slices.ContainsFunc(f.GroupPartitions, outcome.HasReplicationLag)
-		if f.IsMM2Active(hasLag) == tristate.Yes && !slices.ContainsFunc(f.GroupPartitions, outcome.IsReplicationStalled) {
+		if activity.IsMM2Active(f, hasLag) == tristate.Yes && !slices.ContainsFunc(f.GroupPartitions, outcome.IsReplicationStalled) {
 			continue // replication is progressing, and waiting for the next checkpoint and commit would take too long
 		}
-		if after, ok := f.LivenessRecheckDelayMs(); ok {
+		if after, ok := activity.LivenessRecheckDelayMs(f); ok {
 			return []flow.RecheckRequest{{Groups: []string{"*"}, AfterMs: after}}
 		}
 	}
@@ -65,7 +66,7 @@ func lagRechecks(model *flow.Model) []flow.RecheckRequest {
 	var mayBeStalled, isStalled, mayBeBurst bool
 	for _, s := range model.CheckSubjects(finding.PerPartition) {
 		if flow.MayBeReplicatedPartition(model, s) {
-			p := s.Row.Progress()
+			p := activity.Progress(s.Row)
 			mayBeStalled = mayBeStalled || p.Standstill.IsUnconfirmed()
 			isStalled = isStalled || p.Standstill.HadBacklog
 			if s.Flow.InPreviousSnapshot() == nil {

@@ -13,6 +13,9 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/selection"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -44,7 +47,7 @@ func buildReport(model *flow.Model, e *engine, o Options) *finding.Report {
 	for i, f := range model.Flows {
 		r.Flows = append(r.Flows, flowInfo(f))
 		r.SkippedGroups = append(r.SkippedGroups, f.SkippedGroups...)
-		excludedGroups = append(excludedGroups, f.ExcludedConsumers()...)
+		excludedGroups = append(excludedGroups, selection.ExcludedConsumers(f)...)
 		rows := all[i]
 		if r.Workaround == nil {
 			r.Workaround = translateWorkaround(rows)
@@ -59,7 +62,7 @@ func buildReport(model *flow.Model, e *engine, o Options) *finding.Report {
 		r.Stages = append(r.Stages, stages...)
 		r.Walks = append(r.Walks, describeWalk(f, r.Findings))
 		for n := range rows {
-			if row := rows[n].partition; row.Part >= 0 && row.IsTopicExcludedOnPurpose() && !f.IsReturnFlow() {
+			if row := rows[n].partition; row.Part >= 0 && residence.IsTopicExcludedOnPurpose(row) && !residence.IsReturnFlow(f) {
 				excludedTopics = append(excludedTopics, row.Topic)
 			}
 		}
@@ -256,17 +259,17 @@ func flowInfo(f *flow.Flow) finding.FlowInfo {
 		File:   f.File,
 		MM2:    releaseInfo(f.PossibleReleases()),
 	}
-	p, _ := f.Liveness()
+	p, _ := activity.Liveness(f)
 	out.Running = [...]string{
-		flow.LivenessUnknown: "untold",
-		flow.LivenessRunning: "yes",
-		flow.LivenessSuspect: "unknown",
-		flow.LivenessDown:    "no",
+		activity.LivenessUnknown: "untold",
+		activity.LivenessRunning: "yes",
+		activity.LivenessSuspect: "unknown",
+		activity.LivenessDown:    "no",
 	}[p]
-	if f.ConnectorDownReason(flow.SourceConnectorClass) != "" {
+	if activity.ConnectorDownReason(f, flow.SourceConnectorClass) != "" {
 		out.Running = "no"
 	}
-	if s, ok := f.LastActivity(); ok {
+	if s, ok := activity.LastActivity(f); ok {
 		out.LastActivity = &finding.MM2Activity{
 			What:       s.What,
 			At:         flow.FormatTimestamp(s.At),

@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 )
 
 // buildReturnedRows writes the result of each of f.ReturnedPartitions to the first elements of into.
@@ -63,5 +64,5 @@ func addReturnedToStages(f *flow.Flow, stages []finding.StageStatus, rows []asse
 }
 
 func awaitsRecordComparison(row assessedPartition) bool {
-	return row.stage == finding.StageAccuracy && row.partition.RecordComparison() == nil
+	return row.stage == finding.StageAccuracy && offsetbounds.RecordComparison(row.partition) == nil
 }

@@ -6,7 +6,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/fixtures/support/flows"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
-	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -35,7 +35,7 @@ func TestOutcomeInTopicFromTarget(t *testing.T) {
 		"too high, fresh state": {481, 1000, finding.OutcomeSkipsRecords, false},
 		"missing":               {noOffset, noState, finding.OutcomeNoOffset, false},
 		"missing, fresh state":  {noOffset, 1000, finding.OutcomeResumes, true},
-		"missing, old state":    {noOffset, flow.FreshStateMs + 1, finding.OutcomeNoOffset, false},
+		"missing, old state":    {noOffset, offsetbounds.FreshStateMs + 1, finding.OutcomeNoOffset, false},
 	} {
 		s := withStandbyOffset(t, tc.onStandby)
 		if f := &s.Flows[0]; tc.stateAgeMs != noState {

@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -132,7 +133,7 @@ func (e *engine) statusFinding(row flow.GroupPartition, a outcome.Assessment, ow
 func isOfOtherPath(f *finding.Finding, row flow.GroupPartition) bool {
 	switch f.Code {
 	case codes.SourceConnectorNotWorking:
-		return row.Flow.IsReplicationDown() && !row.SourceConnector().IsReplicationDown()
+		return activity.IsReplicationDown(row.Flow) && !activity.IsReplicationDown(row.SourceConnector())
 	case codes.RecordsArriveTwice:
 		return len(row.Flow.SourceConnectorsOf(row.Topic)) == 1
 	}

@@ -17,6 +17,9 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/checks/worker"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/flow/selection"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -24,10 +27,10 @@ import (
 func Run(s *snapshot.Snapshot, o Options) (*finding.Report, []flow.RecheckRequest) {
 	model := flow.NewModel(s)
 	model.StateFile, model.LagHistory = o.StateFile, o.LagHistory
-	groups, topics, invalid := model.SelectScope()
+	groups, topics, invalid := selection.Apply(model)
 	e := &engine{model: model, isWhole: o.OnlyCodes == nil}
 	if e.isWhole {
-		model.RetireStoppedFlows()
+		residence.RetireStoppedFlows(model)
 	}
 	e.notChecked = append(e.notChecked, invalid...)
 	e.run(slices.DeleteFunc(allChecks(), func(c check.Check) bool { return o.OnlyCodes != nil && !slices.Contains(o.OnlyCodes, c.Code) }))
@@ -52,10 +55,10 @@ func Run(s *snapshot.Snapshot, o Options) (*finding.Report, []flow.RecheckReques
 		r.Flows[i].IsReadable = f.Src.IsListed() && f.Dst.IsListed()
 		// The lag of a retired flow never shrinks, and would keep alerts firing.
 		if isAtRest := f.Retirement != nil && f.Retirement.IsAccountedFor; o.MeasureLag && !isAtRest {
-			r.Lag = append(r.Lag, f.MeasureLag(topics)...)
+			r.Lag = append(r.Lag, activity.MeasureLag(f, topics)...)
 		}
 	}
-	return r, slices.Concat(errorRechecks(r), model.RechecksForLateHeartbeats(), model.RechecksForProducers(),
+	return r, slices.Concat(errorRechecks(r), activity.RechecksForLateHeartbeats(model), residence.RechecksForProducers(model),
 		progressRechecks(model, r), lagRechecks(model))
 }
 

@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -145,7 +146,7 @@ func isShownInPaste(l finding.Stage, row flow.GroupPartition) bool {
 func mayBeBelowLogStart(row flow.GroupPartition) bool {
 	offset, hasOffset := row.TargetOffset().Value()
 	log := row.TargetPartition().OrZero()
-	hasConsumedAll := row.SourceOffset().OrZero() >= row.SourceEndOrUnbounded()
+	hasConsumedAll := row.SourceOffset().OrZero() >= offsetbounds.SourceEndOrUnbounded(row)
 	return hasOffset && offset < log.End.OrZero() && log.Start.Unknown() && !hasConsumedAll
 }
 

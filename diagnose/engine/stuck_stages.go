@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/clues"
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/walk"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
@@ -72,7 +73,7 @@ func (e *engine) gravestCurrentError(f *flow.Flow, connector string, fd *finding
 		})
 	}
 	mayConcern := func(x snapshot.LogError) bool {
-		loggedBy := f.ConnectorOfTask(x.Task)
+		loggedBy := clues.ConnectorOfTask(f, x.Task)
 		namesOther := x.Group != "" || x.Topic != "" && !f.IsKafkaOrMM2InternalTopic(x.Topic)
 		return namesSubject(x) || (loggedBy == "" || loggedBy == connector) && !namesOther
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
@@ -126,7 +127,7 @@ func nameLimitsOfProtection(model *flow.Model, r *finding.Report) {
 	var unprotected, onBoth []string
 	for _, f := range model.Flows {
 		onBoth = append(onBoth, f.GroupsOfBoth...)
-		unprotected = append(unprotected, f.GroupsWithoutStandby()...)
+		unprotected = append(unprotected, residence.GroupsWithoutStandby(f)...)
 	}
 	list := func(ids []string) string {
 		return flow.JoinTruncated(slices.Compact(slices.Sorted(slices.Values(ids))), 3)

@@ -8,6 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/fixtures/support/flows"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/lag"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -74,7 +75,7 @@ func TestCheckpointFromTheFutureIsNoSignOfWork(t *testing.T) {
 		c := &s.Flows[0].CheckpointSummary.OrZero().Newest[0]
 		c.Time = s.TakenAt + leadMs
 		row := flow.NewModel(s).Flows[0].ResolveGroupPartition(c.Group, "orders", c.Partition)
-		if got := row.IsGroupOffsetSyncProgressing(); got != want {
+		if got := offsetbounds.IsGroupOffsetSyncProgressing(row); got != want {
 			t.Errorf("%d ms ahead: progressing %v", leadMs, got)
 		}
 	}

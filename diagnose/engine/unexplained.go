@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/steps"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -52,7 +53,7 @@ func (e *engine) reportUnexplainedOutcome(partition flow.GroupPartition, row *fi
 		Severity: severity,
 		Observed: finding.NamedValues{{Name: "U", Value: sourceOffset},
 			flow.TargetOffsetEvidence(t, st == snapshot.Known),
-			{Name: "position in the copy", Value: "between " + partition.OffsetBounds(sourceOffset).String()}},
+			{Name: "position in the copy", Value: "between " + offsetbounds.Of(partition, sourceOffset).String()}},
 		Cause: fmt.Sprintf("in one partition, the group %s. No known cause explains this%s",
 			outcome.Describe(row), walk.Needs(partition, steps.WriteSyncs, steps.ListGroups, steps.WriteCheckpoints).Summary()),
 		Consequence:     "This group would not resume correctly after a failover now.",

@@ -12,6 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/steps"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
@@ -180,7 +181,7 @@ func heldUpBy(failed steps.ID, cause walk.Results) func(*candidate) bool {
 		case failed.Step().Role == steps.WorkerStart:
 			return slices.Contains(symptoms, fd.Code) || fd.Code == codes.TroubleInLog
 		case fd.Code == codes.SourceConnectorNotWorking || fd.Code == codes.CheckpointConnectorNotWorking:
-			return failed == steps.StartTasks && f.PausedOrStoppedState(flow.SourceConnectorClass) == "" // otherwise its own error says why
+			return failed == steps.StartTasks && activity.PausedOrStoppedState(f, flow.SourceConnectorClass) == "" // otherwise its own error says why
 		case fd.Code == codes.TopicNotReplicated || fd.Code == codes.PartitionCountDiffers || fd.Code == codes.CheckpointsMissing:
 			return slices.Contains(symptoms, fd.Code) && (isNamed[fd.Subject.Topic] || failed == steps.CreateCheckpointsTopic)
 		}
@@ -202,7 +203,7 @@ func (e *engine) reportUnstartedWorker(f *flow.Flow, w walk.Walk) {
 	}
 	isUnstartedConnect := f.Mode == mm2.ModeConnect && stop.ID == steps.CreateStorage
 	areStatesRead := f.Tasks.Known() || len(f.Workers) > 0 && (f.ConnectURL != "" || isUnstartedConnect)
-	if _, hasRun := f.LastActivity(); hasRun || !areStatesRead || f.Syncs.Unknown() || e.findCandidate(f, saysSo) != nil {
+	if _, hasRun := activity.LastActivity(f); hasRun || !areStatesRead || f.Syncs.Unknown() || e.findCandidate(f, saysSo) != nil {
 		return
 	}
 	fd := &finding.Finding{
@@ -235,7 +236,7 @@ func addUntestedNeeds(c *candidate, fd *finding.Finding) {
 			}
 		}
 	}
-	if _, hasRun := f.LastActivity(); hasRun && walk.Of(f).IsWorkerDown() && fd.Log == "" {
+	if _, hasRun := activity.LastActivity(f); hasRun && walk.Of(f).IsWorkerDown() && fd.Log == "" {
 		return // it did start, and may just have been stopped
 	}
 	fd.Suspect = cmp.Or(fd.Suspect, results.Suspects())

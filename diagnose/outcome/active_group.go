@@ -5,6 +5,9 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
+	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -13,14 +16,14 @@ import (
 func failoverOfActiveGroup(row flow.GroupPartition) Prediction {
 	stored, state := row.TargetCommit().Get()
 	end, isEndKnown := row.TargetLogEndOffset()
-	if name, yes := row.UnprefixedTopicConsumed(); yes {
+	if name, yes := residence.UnprefixedTopicConsumed(row); yes {
 		return failoverToWrongTopic(row, name)
 	}
 	if state == snapshot.Unknown {
 		return unknownFailover("committed.target", row.TargetCommit().Reason())
 	}
 	out := Prediction{Outcome: finding.OutcomeResumes, ResumePoint: finding.ResumePoint{
-		Unreplicated: row.Progress().Waiting,
+		Unreplicated: activity.Progress(row).Waiting,
 		Duplicates:   finding.CountBetween(0, 0),
 		Skipped:      finding.CountBetween(0, 0),
 		Why:          "its consumers are active on " + row.Flow.Target,
@@ -39,9 +42,9 @@ func failoverOfActiveGroup(row flow.GroupPartition) Prediction {
 		out.Why = fmt.Sprintf("offset %d is below the log start offset of %s-%d",
 			stored.Offset, row.TargetTopicName, row.Part)
 	default:
-		out.TargetOffset, out.Moved = &stored.Offset, row.HasMoved()
+		out.TargetOffset, out.Moved = &stored.Offset, residence.HasMoved(row)
 		if sourceOffset, sourceState := row.SourceOffset().Get(); sourceState == snapshot.Known && sourceOffset >= 0 {
-			bounds := row.OffsetBounds(sourceOffset)
+			bounds := offsetbounds.Of(row, sourceOffset)
 			out.Duplicates = bounds.DuplicatesIfResumedAt(stored.Offset)
 			if ahead := bounds.SkippedIfResumedAt(stored.Offset); ahead.Min > 0 && row.IsRunningOnSource() {
 				out.Skipped = finding.CountBetween(0, *ahead.Max)
@@ -50,7 +53,7 @@ func failoverOfActiveGroup(row flow.GroupPartition) Prediction {
 					"its consumers on one cluster, then run this command again", row.Flow.Target))
 			}
 		}
-		if out.Moved && row.RecordComparison() != nil {
+		if out.Moved && offsetbounds.RecordComparison(row) != nil {
 			out.Duplicates.Min = 0 // the comparison also counts what producers have since written on the target
 		}
 	}
@@ -62,12 +65,12 @@ func failoverOfActiveGroup(row flow.GroupPartition) Prediction {
 func failoverToWrongTopic(row flow.GroupPartition, consumedTopic string) Prediction {
 	out := Prediction{Outcome: finding.OutcomeWrongTopic}
 	out.ConsumedTopic = consumedTopic
-	out.Unreplicated = row.Progress().Waiting
+	out.Unreplicated = activity.Progress(row).Waiting
 	out.Why = fmt.Sprintf("the group's consumers on %s commit offsets for %s, and nothing consumes the target topic %s",
 		row.Flow.Target, consumedTopic, row.TargetTopicName)
 	end, isEndKnown := row.TargetLogEndOffset()
 	if sourceOffset, state := row.SourceOffset().Get(); isEndKnown && state == snapshot.Known {
-		out.Skipped = row.OffsetBounds(sourceOffset).UnconsumedCountRange(end)
+		out.Skipped = offsetbounds.Of(row, sourceOffset).UnconsumedCountRange(end)
 	}
 	return out
 }

@@ -6,6 +6,8 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -37,7 +39,7 @@ func (a Assessment) MayBeStarting() bool {
 
 // StartupUnknownReason returns why the facts cannot show whether a flow is broken or has only just started, or nil.
 func StartupUnknownReason(f *flow.Flow) *snapshot.UnknownReason {
-	return cmp.Or(f.MM2DownReason(), f.Settings().UnknownReason) // MirrorMaker 2's deadlines depend on its settings
+	return cmp.Or(activity.MM2DownReason(f), f.Settings().UnknownReason) // MirrorMaker 2's deadlines depend on its settings
 }
 
 // unknownAt returns an assessment that ends at a stage because the value with the JSON key missing is unknown.
@@ -77,7 +79,7 @@ func excludedOnPurpose(note string) Assessment {
 func assess(row flow.GroupPartition) Assessment {
 	a := assessStages(row)
 	if a.Status == StatusPending {
-		if reason := row.Flow.MM2DownReason(); reason != nil {
+		if reason := activity.MM2DownReason(row.Flow); reason != nil {
 			return unknownAt(a.Stage, FactRunning, reason)
 		}
 	}
@@ -114,7 +116,7 @@ func assessFilters(row flow.GroupPartition) (Assessment, bool) {
 		return excludedOnPurpose(decision.ExclusionReason("group id")), true
 	}
 	if decision := row.TopicFilterDecision(); decision.Known && !decision.Passes {
-		if !row.IsTopicExcludedOnPurpose() {
+		if !residence.IsTopicExcludedOnPurpose(row) {
 			return blockedAt(finding.StageReplication, decision.ExclusionReason("topic name")), true
 		}
 		return excludedOnPurpose(decision.ExclusionReason("topic name")), true
@@ -157,7 +159,7 @@ func assessNoOffsetSync(row flow.GroupPartition) Assessment {
 
 // assessCheckpoint assesses the checkpoint stage and, if the group partition has a checkpoint, the commit stage.
 func assessCheckpoint(row flow.GroupPartition, sourceOffset int64) Assessment {
-	if row.Flow.IsReturnFlow() {
+	if residence.IsReturnFlow(row.Flow) {
 		return okAt(finding.StageNone, "the flow "+SyncsNoOffsets)
 	}
 	if row.Flow.ReplicatesOnlyRecords() {

@@ -5,6 +5,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
@@ -87,7 +88,7 @@ func assessUncommittedCheckpoint(row flow.GroupPartition, checkpoint snapshot.Ch
 			"(MM2D-304, MM2D-306)", checkpoint.Downstream)
 		return unknownAt(stage, "committed.target", &snapshot.UnknownReason{Code: snapshot.ReasonNotPasted, Why: why})
 	}
-	if row.IsCommitOverdue(checkpoint) {
+	if offsetbounds.IsCommitOverdue(row, checkpoint) {
 		why := "MirrorMaker 2's commit is overdue; --observe 1m shows whether the group has just stopped on " +
 			f.Target + " or group offset sync is not running, as in MM2D-304"
 		return unknownAt(stage, "committed.target", &snapshot.UnknownReason{Code: "one-look", Why: why})

@@ -6,6 +6,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 )
 
 // Decision is what a failover now would mean for a group in one partition.
@@ -52,7 +53,7 @@ func (d Decision) isNewToMM2() bool {
 	if d.Assessment.MayBeStarting() && StartupUnknownReason(f) == nil {
 		return true
 	}
-	isMeantToSyncOffsets := f.Retirement == nil && !f.MayBeReturnFlow()
+	isMeantToSyncOffsets := f.Retirement == nil && !residence.MayBeReturnFlow(f)
 	return isMeantToSyncOffsets && AwaitsDiscovery(f, d.row.Group)
 }
 

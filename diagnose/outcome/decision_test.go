@@ -10,12 +10,13 @@ import (
 	"github.com/mm2doctor/mm2doctor/fixtures/support/flows"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/selection"
 )
 
 func decideAll(t *testing.T, file string) (decisions []outcome.Decision) {
 	t.Helper()
 	model := flow.NewModel(flows.ReadSnapshot(t, file))
-	model.SelectScope()
+	selection.Apply(model)
 	for _, f := range model.Flows {
 		for _, row := range f.GroupPartitions {
 			decisions = append(decisions, outcome.Decide(row))

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -13,7 +14,7 @@ func AwaitsDiscovery(f *flow.Flow, group string) bool {
 	if f.AssignedGroups.Unknown() || f.CheckpointTaskHasGroup(group) {
 		return false
 	}
-	if flow.UnsupportedGroupIDReason(group) != "" || f.ConnectorDownReason(flow.CheckpointConnectorClass) != "" {
+	if flow.UnsupportedGroupIDReason(group) != "" || activity.ConnectorDownReason(f, flow.CheckpointConnectorClass) != "" {
 		return false
 	}
 	if g := f.Src.Group(group); g == nil || g.State.Absent() {

@@ -6,6 +6,8 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 )
 
 // SyncsNoOffsets describes a return flow, after its name.
@@ -15,15 +17,15 @@ const SyncsNoOffsets = "replicates only records and syncs no offsets"
 func isJudgedByRecords(row flow.GroupPartition) bool {
 	predicted := Predict(row).Outcome
 	isAboutOffset := predicted != finding.OutcomeRecordsMissing && predicted != finding.OutcomeExcluded
-	return row.Flow.IsReturnFlow() && row.Part >= 0 && isAboutOffset
+	return residence.IsReturnFlow(row.Flow) && row.Part >= 0 && isAboutOffset
 }
 
 // returnFlowOutcome judges a group partition of a return flow. The group has an outcome only if its records may not
 // arrive, since where it would resume is not up to the flow.
 func returnFlowOutcome(row flow.GroupPartition) (finding.FailoverOutcome, *finding.ResumePoint) {
-	waiting := row.Progress().Waiting
+	waiting := activity.Progress(row).Waiting
 	point := &finding.ResumePoint{Unreplicated: waiting}
-	point.Missing, point.Why = row.UnconsumedRecordsBeforeStart()
+	point.Missing, point.Why = residence.UnconsumedRecordsBeforeStart(row)
 	switch {
 	case point.Missing != nil:
 		return finding.OutcomeRecordsMissing, point
@@ -45,7 +47,7 @@ func returnFlowOutcome(row flow.GroupPartition) (finding.FailoverOutcome, *findi
 // is then where groups resume when they leave that cluster, and nobody fails over to it.
 func withoutFailoversToLostSource(model *flow.Model, out []finding.GroupOutcome) []finding.GroupOutcome {
 	for _, f := range model.Flows {
-		if f.LeadsToLostSource() {
+		if residence.LeadsToLostSource(f) {
 			out = slices.DeleteFunc(out, func(g finding.GroupOutcome) bool { return g.Flow == f.Name() })
 		}
 	}
@@ -59,7 +61,7 @@ func withDepartedGroups(model *flow.Model, out []finding.GroupOutcome) []finding
 		isChecked[g.Group] = true
 	}
 	for _, f := range model.Flows {
-		for _, id := range f.DepartedGroups() {
+		for _, id := range residence.DepartedGroups(f) {
 			if isChecked[id] {
 				continue
 			}

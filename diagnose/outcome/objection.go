@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
-	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 )
 
 // Objection is what the checks hold against a Decision. That MirrorMaker 2 will not finish its work can follow from
@@ -55,11 +55,11 @@ func (d Decision) Worsen(objection Objection) Decision {
 // withFault returns the outcome if no further records, checkpoints or commits can be expected.
 func (d Decision) withFault() Decision {
 	row, prediction := d.row, Predict(d.row)
-	backlog := row.Progress()
+	backlog := activity.Progress(row)
 	switch {
 	case prediction.Outcome == finding.OutcomeNoOffset && backlog.HasDatedBacklog() && backlog.WasNeverReplicated:
 		return d.with(finding.OutcomeRecordsMissing, &finding.ResumePoint{
-			Why:          fmt.Sprintf("%s-%d has %s, and none has been replicated", row.Topic, row.Part, flow.FormatBacklog(backlog)),
+			Why:          fmt.Sprintf("%s-%d has %s, and none has been replicated", row.Topic, row.Part, activity.FormatBacklog(backlog)),
 			Unreplicated: prediction.Unreplicated,
 		})
 	case isJudgedByRecords(row):

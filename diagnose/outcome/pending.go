@@ -11,6 +11,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/walk"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
+	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/lag"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/steps"
@@ -28,9 +30,9 @@ func pendingOutcome(row flow.GroupPartition, why string, hasFault bool) (finding
 	if offsetIsDue {
 		start.DueSeconds = offsetDueSeconds(row)
 	}
-	isOffsetStuck := offsetIsDue && (!row.IsGroupOffsetSyncProgressing() || start.DueSeconds*1000 > lag.MaxPendingMs)
-	isActive := f.IsMM2Active(HasReplicationLag(row)) == tristate.Yes
-	progress := row.Progress()
+	isOffsetStuck := offsetIsDue && (!offsetbounds.IsGroupOffsetSyncProgressing(row) || start.DueSeconds*1000 > lag.MaxPendingMs)
+	isActive := activity.IsMM2Active(f, HasReplicationLag(row)) == tristate.Yes
+	progress := activity.Progress(row)
 	hasNotBegun := progress.WasNeverReplicated && progress.Records > 0
 	lacksSignOfWork := start.Unreplicated == nil || hasNotBegun || IsReplicationStalled(row)
 	start.Stalled = hasFault || isOffsetStuck || lacksSignOfWork || !isActive
@@ -63,7 +65,7 @@ func pendingOutcome(row flow.GroupPartition, why string, hasFault bool) (finding
 func stallReason(row flow.GroupPartition) string {
 	f := row.Flow
 	var reason string
-	if state, why := f.Liveness(); state >= flow.LivenessSuspect {
+	if state, why := activity.Liveness(f); state >= activity.LivenessSuspect {
 		reason = "; MirrorMaker 2 may be stopped, frozen or restarting: " + strings.Replace(why, "MirrorMaker 2", "it", 1)
 	}
 	if IsReplicationStalled(row) {
@@ -115,12 +117,12 @@ func offsetDueSeconds(row flow.GroupPartition) int64 {
 }
 
 func describeUndatedBacklog(row flow.GroupPartition) string {
-	p := row.Progress()
-	text := fmt.Sprintf("%s-%d has a replication lag of %s, of unknown age", row.Topic, row.Part, flow.FormatBacklog(p))
+	p := activity.Progress(row)
+	text := fmt.Sprintf("%s-%d has a replication lag of %s, of unknown age", row.Topic, row.Part, activity.FormatBacklog(p))
 	if p.CatchUp.Ms > 0 {
 		text += ". At its recent throughput, MirrorMaker 2 needs " + finding.FormatAge(p.CatchUp.Ms) + " for them"
 	}
-	wait := time.Duration(row.Flow.ReplicationDeadlines().FaultMs) * time.Millisecond
+	wait := time.Duration(activity.ReplicationDeadlines(row.Flow).FaultMs) * time.Millisecond
 	return fmt.Sprintf("%s. Run again with --observe %s to see whether it catches up", text, wait)
 }
 
@@ -134,11 +136,11 @@ func pendingDeadlineMs(f *flow.Flow) int64 {
 // lastSignOfWork returns the newest time (Unix ms) at which MirrorMaker 2 worked on this group partition, or got a reason
 // to: a task started, or the oldest unreplicated record arrived. It returns 0 if there is no such sign.
 func lastSignOfWork(row flow.GroupPartition) int64 {
-	f, p := row.Flow, row.Progress()
+	f, p := row.Flow, activity.Progress(row)
 	if areOnTheirWay := p.Records > 0 && p.State != lag.Stalled; areOnTheirWay || p.HasAdvanced {
 		return f.Model.SnapshotStartMs
 	}
-	at := max(p.LastProgressMs, p.OldestTimestampMs, f.LastStartTime())
+	at := max(p.LastProgressMs, p.OldestTimestampMs, activity.LastStartTime(f))
 	if p.State == lag.Stalled || p.HasUnconfirmedGrowth {
 		return at // the group's checkpoints say nothing about its records
 	}
@@ -148,7 +150,7 @@ func lastSignOfWork(row flow.GroupPartition) int64 {
 // describeLag words the replication lag, with the age of the oldest unreplicated record if that is known.
 func describeLag(row flow.GroupPartition) string {
 	amount := Predict(row).Unreplicated.WithNoun("record")
-	if p := row.Progress(); p.HasDatedBacklog() {
+	if p := activity.Progress(row); p.HasDatedBacklog() {
 		amount += " and " + finding.FormatAge(p.AgeMs.OrZero())
 	}
 	return fmt.Sprintf("replication lag of %s in %s-%d", amount, row.Topic, row.Part)
@@ -165,13 +167,13 @@ func HasReplicationLag(row flow.GroupPartition) bool {
 	if Predict(row).Unreplicated == nil {
 		return false
 	}
-	p := row.Progress()
-	liveness, _ := row.Flow.Liveness()
-	mayBeUnseen := liveness == flow.LivenessUnknown && p.NextUnknown != nil && !p.Waiting.IsAtMost(p.Allowance.ForFault)
+	p := activity.Progress(row)
+	liveness, _ := activity.Liveness(row.Flow)
+	mayBeUnseen := liveness == activity.LivenessUnknown && p.NextUnknown != nil && !p.Waiting.IsAtMost(p.Allowance.ForFault)
 	return p.Records > 0 || p.HasUnconfirmedGrowth || mayBeUnseen
 }
 
 // IsReplicationStalled reports whether the group waits for records that do not arrive.
 func IsReplicationStalled(row flow.GroupPartition) bool {
-	return Predict(row).Unreplicated != nil && row.Progress().State == lag.Stalled
+	return Predict(row).Unreplicated != nil && activity.Progress(row).State == lag.Stalled
 }

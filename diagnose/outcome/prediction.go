@@ -5,6 +5,9 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
+	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -22,7 +25,7 @@ type Prediction struct {
 	DuplicatesAfterSync *finding.CountRange
 	// Obstacle is set if unconsumed records may lie below the group's offset on the target, or below the offset that
 	// MirrorMaker 2 commits next.
-	Obstacle *flow.Obstacle
+	Obstacle *offsetbounds.Obstacle
 }
 
 func (p *Prediction) lacksOffsetOrRecords() bool {
@@ -49,7 +52,7 @@ func computeFailover(row flow.GroupPartition) Prediction {
 	if state == snapshot.Unknown {
 		return unknownFailover("committed.source", row.SourceOffset().Reason())
 	}
-	if unreplicated := row.CountStoppedByFilter(); unreplicated != nil {
+	if unreplicated := activity.CountStoppedByFilter(row); unreplicated != nil {
 		return failoverAfterExclusion(row, sourceOffset, unreplicated)
 	}
 	if row.ActiveOnTarget() {
@@ -69,7 +72,7 @@ func computeFailover(row flow.GroupPartition) Prediction {
 	case lacksLogEnd:
 		return unknownFailover("target.end", partition.End.Reason())
 	}
-	if lost := row.CountMissingOnTarget(sourceOffset); lost != nil && lost.Min > 0 {
+	if lost := offsetbounds.CountMissingOnTarget(row, sourceOffset); lost != nil && lost.Min > 0 {
 		out := Prediction{Outcome: finding.OutcomeRecordsMissing}
 		out.Missing = lost
 		out.Why = fmt.Sprintf("%s records from source offset %d on are missing from %s-%d on %s, "+
@@ -78,7 +81,7 @@ func computeFailover(row flow.GroupPartition) Prediction {
 		return out
 	}
 	out := weakenIfBeyondSourceEnd(row, checkTargetOffset(row, sourceOffset, partition), sourceOffset)
-	if out.Outcome == finding.OutcomeResumes && row.Flow.HasRecordedMove(row.Group) {
+	if out.Outcome == finding.OutcomeResumes && residence.HasRecordedMove(row.Flow, row.Group) {
 		out.Moved = true // although it has no members, and may have yet to commit on the target
 	}
 	return out
@@ -90,7 +93,7 @@ func failoverAfterExclusion(row flow.GroupPartition, sourceOffset int64, unrepli
 	out.Unreplicated = unreplicated
 	out.Why = row.Flow.SourceTopicFilterDecision(row.Topic).ExclusionReason("topic name")
 	// The group has already consumed the unreplicated records below its source offset.
-	unconsumed := max(0, row.SourceEndOrUnbounded()-sourceOffset)
+	unconsumed := max(0, offsetbounds.SourceEndOrUnbounded(row)-sourceOffset)
 	if unconsumed > 0 {
 		out.Missing = finding.CountBetween(min(unreplicated.Min, unconsumed), min(*unreplicated.Max, unconsumed))
 	}
@@ -100,7 +103,7 @@ func failoverAfterExclusion(row flow.GroupPartition, sourceOffset int64, unrepli
 // weakenIfBeyondSourceEnd withdraws the claim that no records are skipped if the committed offset is beyond the
 // source's log end offset. The source has then lost records, and may since have written new ones below that offset.
 func weakenIfBeyondSourceEnd(row flow.GroupPartition, out Prediction, sourceOffset int64) Prediction {
-	end := row.SourceEndOrUnbounded()
+	end := offsetbounds.SourceEndOrUnbounded(row)
 	if sourceOffset <= end {
 		return out
 	}
@@ -122,9 +125,9 @@ func failoverWithoutPartition(row flow.GroupPartition) Prediction {
 	out := Prediction{Outcome: finding.OutcomeRecordsMissing}
 	out.Why = fmt.Sprintf("partition %d of topic %s does not exist on %s", row.Part, row.TargetTopicName,
 		row.Flow.Target)
-	out.Unreplicated = row.Progress().Waiting
+	out.Unreplicated = activity.Progress(row).Waiting
 	source := row.SourcePartition().OrZero()
-	if isSourceEmpty := source.End.Known() && source.Start.ValueOr(-1) == row.Progress().End; isSourceEmpty {
+	if isSourceEmpty := source.End.Known() && source.Start.ValueOr(-1) == activity.Progress(row).End; isSourceEmpty {
 		out.Outcome = finding.OutcomeNoOffset
 	}
 	return out
@@ -137,7 +140,7 @@ func exclusionReason(row flow.GroupPartition) (why string, yes bool) {
 	if d := row.GroupFilterDecision(); d.Known && !d.Passes {
 		return d.ExclusionReason("group id"), true
 	}
-	if row.IsTopicExcludedOnPurpose() {
+	if residence.IsTopicExcludedOnPurpose(row) {
 		return row.TopicFilterDecision().ExclusionReason("topic name"), true
 	}
 	switch u, st := row.SourceOffset().Get(); {

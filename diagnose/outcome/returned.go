@@ -7,6 +7,8 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -34,7 +36,7 @@ func decideReturned(r flow.ReturnedPartition) Decision {
 	case !origin.OrZero().End.Known() || !origin.OrZero().Start.Known():
 		return d.lacking("target.end", snapshot.OrNotRequested(cmp.Or(origin.Reason(), origin.OrZero().End.Reason())))
 	}
-	bounds := r.Bounds()
+	bounds := offsetbounds.OfReturned(r)
 	d = d.decideInOrigin(r, bounds)
 	if d.Outcome == finding.OutcomeResumes || d.Outcome == finding.OutcomeSkipsRecords || d.Outcome == finding.OutcomeRecordsMissing {
 		return d
@@ -48,7 +50,7 @@ func decideReturned(r flow.ReturnedPartition) Decision {
 		d.Assessment = okAt(finding.StageNone, "the state file has its offset")
 		return d.with(finding.OutcomeResumes, resume)
 	}
-	if d.Outcome == finding.OutcomeNoOffset && row.Flow.HasFreshState() && isNewCommit(row) {
+	if d.Outcome == finding.OutcomeNoOffset && offsetbounds.HasFreshState(row.Flow) && isNewCommit(row) {
 		d.Assessment = pendingAt(finding.StageCommit, "its first commit is not in the state file yet")
 		d.Outcome, d.Resume.Why = finding.OutcomePending, d.Assessment.Note
 	}
@@ -61,11 +63,11 @@ func (d Decision) lacking(key string, reason *snapshot.UnknownReason) Decision {
 }
 
 // decideInOrigin decides for a consumer that simply starts on the target.
-func (d Decision) decideInOrigin(r flow.ReturnedPartition, bounds *flow.OffsetBounds) Decision {
+func (d Decision) decideInOrigin(r flow.ReturnedPartition, bounds *offsetbounds.Bounds) Decision {
 	row, origin := d.row, d.row.TargetPartition().OrZero()
 	start, end, offset := origin.Start.OrZero(), origin.End.OrZero(), row.TargetOffset().ValueOr(-1)
 	resume := &finding.ResumePoint{Unreplicated: finding.CountBetween(0, 0), Why: bounds.DescribeEvidence()}
-	if bounds.ProvenHigh < start && !row.HasConsumedAll(row.SourceOffset().OrZero()) {
+	if bounds.ProvenHigh < start && !offsetbounds.HasConsumedAll(row, row.SourceOffset().OrZero()) {
 		resume.Missing = finding.CountBetween(1, start-bounds.Low)
 		resume.Why = fmt.Sprintf("%s-%d on %s begins at offset %d, after the group's next record", row.TargetTopicName, row.Part, row.Flow.Target, start)
 		return d.with(finding.OutcomeRecordsMissing, resume)
@@ -76,14 +78,14 @@ func (d Decision) decideInOrigin(r flow.ReturnedPartition, bounds *flow.OffsetBo
 	}
 	resume.TargetOffset, resume.Duplicates, resume.Skipped = &offset, bounds.DuplicatesIfResumedAt(offset), bounds.SkippedIfResumedAt(offset)
 	if resume.Skipped.IsZeroCount() {
-		if grade, isAccepted := r.Grade(offset); isAccepted {
+		if grade, isAccepted := offsetbounds.GradeReturned(r, offset); isAccepted {
 			resume.EvidenceLevel, resume.Assumptions = grade.Level, grade.Assumptions
 		} else {
 			resume.Skipped = finding.CountBetween(0, offset-start)
 		}
 	}
 	isOpen := resume.Skipped.Min == 0 && !resume.Skipped.IsZeroCount()
-	if saved := r.Saved(); isOpen && saved != nil && saved.SourceOffset <= row.SourceOffset().OrZero() && offset <= saved.TargetOffset {
+	if saved := offsetbounds.SavedReturned(r); isOpen && saved != nil && saved.SourceOffset <= row.SourceOffset().OrZero() && offset <= saved.TargetOffset {
 		if grade := gradeOfSaved(saved); grade.Assumptions&proof.Suspect == 0 {
 			resume.Skipped, resume.Why = finding.CountBetween(0, 0), "the state file"
 			resume.EvidenceLevel, resume.Assumptions = grade.Level, grade.Assumptions
@@ -109,12 +111,12 @@ const followedMs = 30_000
 func isKeptCurrent(row flow.GroupPartition) bool {
 	commit := row.TargetCommit().OrZero()
 	isRecent := commit.Time > 0 && row.Flow.Model.SnapshotStartMs-commit.Time <= followedMs
-	return isRecent && !row.WasConsumedOnTarget()
+	return isRecent && !residence.WasConsumedOnTarget(row)
 }
 
 // resumeThroughCutover returns where the state file would start the group, or nil if that does not protect it.
-func resumeThroughCutover(r flow.ReturnedPartition, bounds *flow.OffsetBounds) *finding.ResumePoint {
-	saved := r.Saved()
+func resumeThroughCutover(r flow.ReturnedPartition, bounds *offsetbounds.Bounds) *finding.ResumePoint {
+	saved := offsetbounds.SavedReturned(r)
 	if saved == nil {
 		return nil
 	}

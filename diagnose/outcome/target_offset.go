@@ -5,6 +5,9 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
+	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
@@ -14,9 +17,9 @@ import (
 // offset.
 func checkTargetOffset(row flow.GroupPartition, sourceOffset int64, target snapshot.Partition) Prediction {
 	end, start := target.End.ValueOr(0), target.Start.ValueOr(0)
-	bounds := row.OffsetBounds(sourceOffset)
-	deleted := row.CountDeletedOnTarget(bounds)
-	lag := row.Progress().Waiting
+	bounds := offsetbounds.Of(row, sourceOffset)
+	deleted := offsetbounds.CountDeletedOnTarget(row, bounds)
+	lag := activity.Progress(row).Waiting
 	targetOffset, state := row.TargetOffset().Get()
 	if state == snapshot.Unknown {
 		return unknownFailover("committed.target", row.TargetOffset().Reason())
@@ -46,15 +49,15 @@ func checkTargetOffset(row flow.GroupPartition, sourceOffset int64, target snaps
 // failoverWithoutUsableOffset predicts the failover of a group whose offset on the target is missing or out of range,
 // so that auto.offset.reset applies. deleted counts the unconsumed records that the target has deleted, or is nil.
 func failoverWithoutUsableOffset(
-	row flow.GroupPartition, bounds *flow.OffsetBounds, target snapshot.Partition, deleted *finding.CountRange,
+	row flow.GroupPartition, bounds *offsetbounds.Bounds, target snapshot.Partition, deleted *finding.CountRange,
 ) Prediction {
 	end, start := target.End.ValueOr(0), target.Start.ValueOr(0)
 	out := Prediction{Outcome: finding.OutcomeNoOffset}
-	out.Unreplicated = row.Progress().Waiting
+	out.Unreplicated = activity.Progress(row).Waiting
 	out.SkippedIfLatest = bounds.UnconsumedCountRange(end)
 	out.DuplicatesIfEarliest = bounds.DuplicatesIfResumedAt(start)
 	out.Missing = deleted
-	if deleted == nil && row.MayBeDeletedOnTarget(bounds) {
+	if deleted == nil && offsetbounds.MayBeDeletedOnTarget(row, bounds) {
 		out.Missing = finding.CountBetween(0, start-min(bounds.Low, start-1))
 	}
 	if offset, state := row.TargetOffset().Get(); state == snapshot.Known && offset >= 0 {
@@ -72,30 +75,30 @@ func failoverWithoutUsableOffset(
 // judgeOffsetInRange completes the prediction for a group whose committed offset on the target is within the target's log.
 // The caller has already filled out with the numbers of duplicate and skipped records that follow from bounds.
 func judgeOffsetInRange(
-	row flow.GroupPartition, out Prediction, bounds *flow.OffsetBounds, targetOffset int64,
+	row flow.GroupPartition, out Prediction, bounds *offsetbounds.Bounds, targetOffset int64,
 ) Prediction {
 	f, sourceOffset := row.Flow, row.SourceOffset().OrZero()
-	if row.SyncSummary().Absent() && row.HasConsumedAll(sourceOffset) {
+	if row.SyncSummary().Absent() && offsetbounds.HasConsumedAll(row, sourceOffset) {
 		out.Why = "the group has consumed every record on " + f.Source
 	}
-	passed := row.RecordsPassedOver(bounds)
+	passed := offsetbounds.RecordsPassedOver(row, bounds)
 	out.DuplicatesAfterSync = out.Duplicates
 	due := row.PendingCommit(sourceOffset)
 	if due > targetOffset && !isLeftUncommitted(row, targetOffset) {
 		out.DuplicatesAfterSync = bounds.DuplicatesIfResumedAt(due)
 	}
-	if row.HasMoved() {
+	if residence.HasMoved(row) {
 		out.Outcome = finding.OutcomeResumes
 		out.Moved = true
 		out.Skipped = finding.CountBetween(0, 0)
 		out.Why = "its own consumers committed this offset on " + f.Target
 		return out
 	}
-	addAssessment(row, &out, row.AssessTargetOffset(bounds, targetOffset, due))
+	addAssessment(row, &out, offsetbounds.AssessTargetOffset(row, bounds, targetOffset, due))
 	switch {
 	case passed.IsOfRecreatedSource: // the offset syncs are those of the old topic, so this comes before what they show
 		out.setPassedOver(passed)
-	case !out.Skipped.IsZeroCount() && row.MayHaveMoved():
+	case !out.Skipped.IsZeroCount() && residence.MayHaveMoved(row):
 		out.setUndetermined("committed.target", explainPossibleMove(row, targetOffset))
 	case out.Skipped.Min > 0 && syncsPredateSourceTopic(row):
 		why := fmt.Sprintf("the offset syncs of %s-%d refer to records that no longer exist on %s, "+
@@ -106,12 +109,12 @@ func judgeOffsetInRange(
 		out.Outcome = finding.OutcomeSkipsRecords
 	case isAboveEndedEpoch(row, targetOffset):
 		out.setUndetermined("exact", fmt.Sprintf("offset %d on %s skips records if the source log was truncated: %s",
-			targetOffset, f.Target, row.RecordComparison().InexactReason))
+			targetOffset, f.Target, offsetbounds.RecordComparison(row).InexactReason))
 	case passed.Why != "":
 		out.setPassedOver(passed)
 	case !out.Skipped.IsZeroCount():
 		out.setUndetermined("exact", explainUnconfirmedOffset(row, &out, bounds, targetOffset))
-	case row.MayBeDeletedOnTarget(bounds):
+	case offsetbounds.MayBeDeletedOnTarget(row, bounds):
 		logStart := row.TargetPartition().OrZero().Start.OrZero()
 		out.setUndetermined("exact", fmt.Sprintf("%s-%d on %s starts at offset %d, and may no longer have records that "+
 			"the group has yet to consume; use --records to find out", row.TargetTopicName, row.Part, f.Target, logStart))
@@ -123,11 +126,11 @@ func judgeOffsetInRange(
 
 // isAboveEndedEpoch reports whether a target offset is safe only if the group's client commits a stale leader epoch.
 func isAboveEndedEpoch(row flow.GroupPartition, targetOffset int64) bool {
-	c := row.RecordComparison()
+	c := offsetbounds.RecordComparison(row)
 	return c != nil && c.MayHaveStaleEpoch && c.TargetOffset != nil && targetOffset > *c.TargetOffset
 }
 
-func (p *Prediction) setPassedOver(passed flow.PassedOver) {
+func (p *Prediction) setPassedOver(passed offsetbounds.PassedOver) {
 	if passed.Missing == nil {
 		p.setUndetermined("exact", passed.Why)
 		return
@@ -138,7 +141,7 @@ func (p *Prediction) setPassedOver(passed flow.PassedOver) {
 // explainPossibleMove says why the target offset of a group that has had members on the target cannot be judged: the
 // group may have moved there for good, or may have run there only for a failover drill.
 func explainPossibleMove(row flow.GroupPartition, targetOffset int64) string {
-	if row.WasConsumedOnTarget() {
+	if residence.WasConsumedOnTarget(row) {
 		return fmt.Sprintf("its own consumers committed offset %d on %s, which is correct if the group has moved, "+
 			"but may skip records if that was a drill", targetOffset, row.Flow.Target)
 	}
@@ -148,7 +151,7 @@ func explainPossibleMove(row flow.GroupPartition, targetOffset int64) string {
 
 // explainUnconfirmedOffset says why the group's offset on the target may skip records, and how to find out.
 func explainUnconfirmedOffset(
-	row flow.GroupPartition, out *Prediction, bounds *flow.OffsetBounds, targetOffset int64,
+	row flow.GroupPartition, out *Prediction, bounds *offsetbounds.Bounds, targetOffset int64,
 ) string {
 	f := row.Flow
 	if reason := row.SyncSummary().Reason(); reason != nil && f.Model.IsFromPaste() {
@@ -177,10 +180,10 @@ func explainUnconfirmedOffset(
 }
 
 // addAssessment adds the assessment of the target offset to a prediction.
-func addAssessment(row flow.GroupPartition, out *Prediction, a flow.OffsetAssessment) {
+func addAssessment(row flow.GroupPartition, out *Prediction, a offsetbounds.OffsetAssessment) {
 	out.Skipped, out.Duplicates = a.Skipped, a.Duplicates
 	if a.Obstacle != nil {
-		out.Obstacle, out.Why = a.Obstacle, row.DescribeObstacle(a.Obstacle)
+		out.Obstacle, out.Why = a.Obstacle, offsetbounds.DescribeObstacle(row, a.Obstacle)
 	}
 	if a.Accepts(*out.TargetOffset) {
 		out.EvidenceLevel, out.Assumptions = a.Grade.Level, a.Grade.Assumptions
@@ -200,7 +203,7 @@ func NextCommitExceedsSafeOffset(row flow.GroupPartition) bool {
 // topic was recreated.
 func syncsPredateSourceTopic(row flow.GroupPartition) bool {
 	syncs := row.SyncSummary().ValueOr(nil)
-	return syncs != nil && syncs.Newest.Upstream >= row.SourceEndOrUnbounded()
+	return syncs != nil && syncs.Newest.Upstream >= offsetbounds.SourceEndOrUnbounded(row)
 }
 
 // isLeftUncommitted reports whether nothing updates the group's offset on the target: group offset sync is disabled,

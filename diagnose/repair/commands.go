@@ -6,6 +6,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -84,7 +85,7 @@ func CheckpointConnectorStatusCommand(f *flow.Flow) finding.SuggestedCommand {
 
 // ConnectorStatusCommand returns a command that shows the status of a connector and its tasks; in dedicated mode, of all three connectors.
 func ConnectorStatusCommand(f *flow.Flow, connector string) finding.SuggestedCommand {
-	f = f.DownConnector(connector)
+	f = activity.DownConnector(f, connector)
 	switch f.Mode {
 	case mm2.ModeConnect:
 		return restCommand(f, connector, "/status", "state and trace of the connector and its tasks")

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -93,7 +94,7 @@ func TestConnectorStateFromStrimziResource(t *testing.T) {
 		if c.version != "" {
 			f.PossibleReleases().Version, _ = mm2.ParseVersion(c.version)
 		}
-		if got := f.ConnectorDownReason(flow.CheckpointConnectorClass); got != c.because {
+		if got := activity.ConnectorDownReason(f, flow.CheckpointConnectorClass); got != c.because {
 			t.Errorf("%s: %q, want %q", c.name, got, c.because)
 		}
 	}

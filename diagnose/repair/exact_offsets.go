@@ -7,13 +7,14 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 )
 
 // SetExactOffsetsSteps returns the mm2doctor translate steps that find and commit exact target offsets. It skips groups with members on the target.
 // Groups that consume the same topics share a command.
 func SetExactOffsetsSteps(f *flow.Flow, rows []flow.GroupPartition, flags ...string) (out []Step) {
 	rows = slices.DeleteFunc(slices.Clone(rows), func(row flow.GroupPartition) bool {
-		isTranslated := row.KnownToPassCheckpointFilters() || f.IsTwoWay() && f.IsReplicatedFromTarget(row.Topic)
+		isTranslated := row.KnownToPassCheckpointFilters() || residence.IsTwoWay(f) && f.IsReplicatedFromTarget(row.Topic)
 		return !isTranslated || row.ActiveOnTarget() || row.SourceOffset().ValueOr(-1) < 0
 	})
 	topicsOf := map[string]string{}

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
@@ -89,20 +90,20 @@ func (s StopStep) split(m *flowModel) Step {
 // split leaves a connector alone that somebody had stopped before the fix, while others ran.
 func (s StartStep) split(m *flowModel) Step {
 	wasInUse := func(own *flow.Flow, class string) bool {
-		return own.PausedOrStoppedState(class) != string(stateStopped)
+		return activity.PausedOrStoppedState(own, class) != string(stateStopped)
 	}
 	return m.onEach(s, wasInUse, func(class string) Step { return StartStep{class} })
 }
 
 func (s RestartStep) split(m *flowModel) Step {
 	hasFailed := func(own *flow.Flow, class string) bool {
-		return own.ConnectorDownReason(class) != "" && own.PausedOrStoppedState(class) == ""
+		return activity.ConnectorDownReason(own, class) != "" && activity.PausedOrStoppedState(own, class) == ""
 	}
 	return m.onEach(s, hasFailed, func(class string) Step { return RestartStep{class} })
 }
 
 func (s ResumeStep) split(m *flowModel) Step {
-	isHalted := func(own *flow.Flow, class string) bool { return own.PausedOrStoppedState(class) != "" }
+	isHalted := func(own *flow.Flow, class string) bool { return activity.PausedOrStoppedState(own, class) != "" }
 	return m.onEach([]string{string(s)}, isHalted, func(string) Step { return s })
 }
 

@@ -8,6 +8,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -109,8 +110,8 @@ func TestFlowClaimsOnlyWhatHoldsForAllConnectors(t *testing.T) {
 		"but known for a partition":      f.ResolveGroupPartition("", "payments", 0).SourceConnector().UsesReadCommitted(),
 		"records may be transformed":     f.HasTransforms(),
 		"the widest spacing counts":      lagMax == 500,
-		"the flow is not stopped":        f.PausedOrStoppedState(flow.SourceConnectorClass) == "",
-		"the stopped one is named":       f.SourceConnectorDownReason() == "the connector pay is STOPPED",
+		"the flow is not stopped":        activity.PausedOrStoppedState(f, flow.SourceConnectorClass) == "",
+		"the stopped one is named":       activity.SourceConnectorDownReason(f) == "the connector pay is STOPPED",
 	} {
 		if !holds {
 			t.Errorf("false: %s", claim)

@@ -6,6 +6,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
@@ -80,7 +81,7 @@ func WrapInStopAndStart(connectors []string, steps ...Step) []Step {
 
 // StartMM2Fix returns the fix for a finding that exists only because MirrorMaker 2 is down.
 func StartMM2Fix(f *flow.Flow) []Fix {
-	_, why := f.Liveness()
+	_, why := activity.Liveness(f)
 	text := "Start " + DeploymentPhrasesFor(f).WhatToRestart + " again, unless it is already starting: " + why + "."
 	var start Step = RestartStep{flow.CheckpointConnectorClass}
 	if f.RunsOnConnect() && newModel().of(f).isHalted(flow.CheckpointConnectorClass) {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/shell"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -66,7 +67,7 @@ func (t *trial) render(fix Fix) finding.Fix {
 	}
 	if t.main.hasStarted {
 		fix.WaitMs = max(fix.WaitMs, RestartToFirstCommitMs(f))
-	} else if fix.WaitMs > 0 && f != nil && f.MM2DownReason() != nil {
+	} else if fix.WaitMs > 0 && f != nil && activity.MM2DownReason(f) != nil {
 		t.notes = append(t.notes, "The result will be visible once MirrorMaker 2 is running again.")
 	}
 	return finding.Fix{

@@ -2,8 +2,11 @@ package flow
 
 import (
 	"slices"
+	"strconv"
+	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -50,7 +53,7 @@ func (c *Cluster) lookupCommit(g *snapshot.Group, topic string, part int32) snap
 	if g == nil {
 		return absentIfListComplete[*snapshot.CommittedOffset](c.groups, c.GroupsComplete)
 	}
-	switch o := findCommit(g, topic, part); {
+	switch o := FindCommit(g, topic, part); {
 	case o != nil:
 		return snapshot.KnownFact(o)
 	case IsDeadGroupWithoutOffsets(g), g.Offsets.Absent():
@@ -67,11 +70,11 @@ func (c *Cluster) lookupCommit(g *snapshot.Group, topic string, part int32) snap
 	return snapshot.AbsentFact[*snapshot.CommittedOffset]()
 }
 
-func findCommit(g *snapshot.Group, topic string, part int32) *snapshot.CommittedOffset {
+func FindCommit(g *snapshot.Group, topic string, part int32) *snapshot.CommittedOffset {
 	if g == nil {
 		return nil
 	}
-	return findPartition(g.Offsets.ValueOr(nil), topic, part, func(o *snapshot.CommittedOffset) (string, int32) { return o.Topic, o.Partition })
+	return FindPartition(g.Offsets.ValueOr(nil), topic, part, func(o *snapshot.CommittedOffset) (string, int32) { return o.Topic, o.Partition })
 }
 
 // effectiveGroup returns the group with its effective state, or absent if it does not exist. Up to version 5, DescribeGroups reports every
@@ -195,4 +198,29 @@ func (c *Cluster) Groups() snapshot.Fact[[]snapshot.Group] {
 // Group returns the group with this ID, or nil if it is not listed.
 func (c *Cluster) Group(id string) *snapshot.Group {
 	return c.groupByID[id]
+}
+
+func LogEnd(p snapshot.Fact[snapshot.Partition]) snapshot.Fact[int64] {
+	return p.ValueOr(snapshot.Partition{}).End
+}
+
+// MinInSyncReplicas returns how many in-sync replicas a partition needs to accept a write with acks=all. From 3.7.0 on, the broker lowers
+// min.insync.replicas to the number of replicas (KAFKA-15583). ok is false if the answer is unknown.
+func (c *Cluster) MinInSyncReplicas(t *snapshot.Topic, p snapshot.Partition) (needed int, ok bool) {
+	needed, err := strconv.Atoi(LookupConfigEntry(t.Config, "min.insync.replicas").ValueOr(snapshot.ConfigEntry{}).Value)
+	if err != nil || p.Replicas == 0 {
+		return 0, false
+	}
+	v := c.BrokerRelease()
+	if !v.IsZero() && v.Before(3, 7, 0) {
+		return needed, true
+	}
+	return min(needed, p.Replicas), !v.IsZero() || needed <= p.Replicas || p.ISR < p.Replicas
+}
+
+// BrokerRelease returns the oldest release that fits the brokers' API versions, or the zero Version if it is unknown.
+func (c *Cluster) BrokerRelease() mm2.Version {
+	oldest, _, _ := strings.Cut(c.Version.ValueOr(""), " ")
+	v, _ := mm2.ParseVersion(oldest + ".0")
+	return v
 }

@@ -40,64 +40,38 @@ func CommitEvidence(group *snapshot.Group, commit snapshot.CommittedOffset, sync
 	return evidence
 }
 
-// evidenceOf takes one of the group's commits on the target.
-func (row GroupPartition) evidenceOf(commit snapshot.CommittedOffset) committer.Commit {
-	evidence := CommitEvidence(row.ListedOnTarget(), commit, row.Flow)
-	evidence.FollowsOwnWrite = row.Flow.HasRecordedMove(row.Group)
-	return evidence
+var syncedAnyGroupCache Cache[bool]
+
+// HasSyncedAnyGroup reports whether group offset sync has worked at least once: some checkpointed partition has a committed offset on the
+// target that MirrorMaker 2 may have written.
+func (f *Flow) HasSyncedAnyGroup() bool {
+	return syncedAnyGroupCache.PerFlow(f, func(f *Flow) bool {
+		return slices.ContainsFunc(f.CheckpointSummary.ValueOr(snapshot.CheckpointSummary{}).Newest, func(c snapshot.Checkpoint) bool {
+			stored, st := f.Dst.CommittedOffset(c.Group, c.Topic, c.Partition).Get()
+			if st != snapshot.Known {
+				return false
+			}
+			return committer.AuthorOf(CommitEvidence(f.Dst.groupByID[c.Group], stored, f)).MayBe(committer.MirrorMaker)
+		})
+	})
 }
 
-// TargetAuthor says who may have committed the group's offset on the target.
-func (row GroupPartition) TargetAuthor() committer.Author {
-	commit, hasCommit := row.TargetCommit().Value()
-	if !hasCommit {
-		return 0
-	}
-	return committer.AuthorOf(row.evidenceOf(commit))
+// GroupHasConsumed reports whether the group's own consumers have run on the cluster.
+func (c *Cluster) GroupHasConsumed(group string) bool {
+	g := LookupGroup(c, group).OrZero()
+	return c.GroupHasRun(group) || slices.ContainsFunc(g.Offsets.OrZero(), func(o snapshot.CommittedOffset) bool { return isOfConsumer(&g, o) })
 }
 
-// StandbyAuthor is TargetAuthor for a commit that is known to be from a time when the group ran on the source, and had
-// no members on the target. mm2doctor follow makes such commits.
-func (row GroupPartition) StandbyAuthor() committer.Author {
-	commit, hasCommit := row.TargetCommit().Value()
-	if !hasCommit {
-		return 0
-	}
-	evidence := row.evidenceOf(commit)
-	evidence.Group.HadMembers = false
-	if sourceOffset, ok := row.SourceOffset().Value(); ok {
-		evidence.FitsTranslation = commit.Offset <= row.highestTranslation(sourceOffset)
-	}
-	return committer.AuthorOf(evidence)
+// HasConsumedSince takes the cluster in an earlier snapshot.
+func (c *Cluster) HasConsumedSince(earlier *Cluster, group string) bool {
+	g := LookupGroup(c, group).OrZero()
+	return slices.ContainsFunc(g.Offsets.OrZero(), func(o snapshot.CommittedOffset) bool {
+		before := FindCommit(earlier.groupByID[group], o.Topic, o.Partition)
+		return before != nil && before.Offset != o.Offset && isOfConsumer(&g, o)
+	})
 }
 
-func (row GroupPartition) highestTranslation(sourceOffset int64) int64 {
-	bounds := row.OffsetBounds(sourceOffset)
-	for _, sync := range slices.Backward(bounds.syncs) {
-		// After this offset sync, the target gains at most as many offsets as the source, unless exactly-once adds
-		// transaction markers.
-		if sync.Upstream <= bounds.sourceOffset && !row.Flow.MayUseExactlyOnce() {
-			return min(bounds.High, sync.Downstream+bounds.sourceOffset-sync.Upstream)
-		}
-	}
-	return bounds.High
-}
-
-// consumesOnlyOwnTopic takes the group's commit in the target's own topic. It reports whether a consumer made that, and
-// nothing shows that it also reads the remote topic. An unknown author is no evidence for either.
-func (row GroupPartition) consumesOnlyOwnTopic(own snapshot.CommittedOffset) bool {
-	isOfConsumer := func(commit snapshot.CommittedOffset) bool {
-		evidence := row.evidenceOf(commit)
-		evidence.FollowsOwnWrite = true // only a move writes offsets in both topics, and it sets no leader epoch
-		return committer.AuthorOf(evidence).Is(committer.Consumer)
-	}
-	if !isOfConsumer(own) {
-		return false
-	}
-	remote, state := row.TargetCommit().Get()
-	if state != snapshot.Known {
-		return state == snapshot.Absent
-	}
-	isAsRecent := remote.Time > 0 && remote.Time >= own.Time
-	return !isOfConsumer(remote) && !isAsRecent
+// isOfConsumer takes a commit with --stamp-epoch for a consumer's, since nothing tells them apart.
+func isOfConsumer(g *snapshot.Group, commit snapshot.CommittedOffset) bool {
+	return committer.AuthorOf(CommitEvidence(g, commit, nil)).Is(committer.Consumer | committer.OwnTool)
 }

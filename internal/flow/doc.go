@@ -1,5 +1,14 @@
-// Package flow answers questions about each replication flow in a snapshot, following MirrorMaker 2's rules: which topics and groups are
-// replicated, how an offset is translated and whether the connectors are running.
+// Package flow holds the facts of each replication flow in a snapshot: its settings and release, the names and filters of
+// its topics and groups, their offsets, and how MirrorMaker 2 translates one. Every fact is known, known to be absent, or
+// unknown with a reason.
 //
-// Every result is known, known to be absent, or unknown with a reason. Severities, findings and fixes do not belong here.
+// A question that weighs several facts belongs in a package above this one, as a function that takes a Flow or a
+// GroupPartition. A Cache keeps its answer. Each of these packages may use those before it:
+//
+//   - offsetbounds: where on the target does a committed offset belong?
+//   - activity: does MirrorMaker 2 run, and does each partition advance?
+//   - residence: where does a group live?
+//   - selection: which groups and partitions does a run judge?
+//
+// Severities, findings and fixes belong in none of them.
 package flow

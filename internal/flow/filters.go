@@ -268,3 +268,8 @@ func (f *Flow) IsReplicatedTopic(topic string) bool {
 	}
 	return f.ResolveGroupPartition("", topic, 0).SyncSummary().Known()
 }
+
+func (f *Flow) IsExcludedByUser(group string) bool {
+	d := f.GroupFilterDecision(group)
+	return d.IsExcluded() && !d.Entry.Default
+}

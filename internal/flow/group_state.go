@@ -84,3 +84,54 @@ func (row GroupPartition) IsIdleOnSource() bool {
 	g, st := LookupGroup(row.Flow.Src, row.Group).Get()
 	return st == snapshot.Absent || st == snapshot.Known && g.State.ValueOr("") == kafka.StateEmpty
 }
+
+// IsRunningOnSource reports whether the group has members on the source, or commits there without any, as a consumer
+// that uses assign() does. A single snapshot shows that by a checkpoint that is much newer than the group's members on the
+// target: from 3.4.1 on, only a changed offset, a new offset sync below it or a starting task writes one.
+func (row GroupPartition) IsRunningOnSource() bool {
+	if _, advances := row.PreviousSourceOffset(); advances || !row.IsIdleOnSource() {
+		return true
+	}
+	f, joined := row.Flow, row.TargetGroup().OrZero().StateSince
+	if mayRepeatCheckpoints, _ := f.ExtrapolatesOffsets(); mayRepeatCheckpoints || joined == 0 || !row.ActiveOnTarget() {
+		return false
+	}
+	taskStart, isStartKnown := f.LastCheckpointTaskStartTime()
+	checkpoint := row.Checkpoint().OrZero()
+	lastSyncBelow := row.ReplicatedBeyondSince(checkpoint.Downstream - 1)
+	expectedUntil := max(joined, lastSyncBelow, taskStart+f.TaskStartupMs()) + f.CheckpointDeadlineMs()
+	hasConsumed := checkpoint.Upstream > 0 // an empty partition gets its first checkpoint with its first record
+	return hasConsumed && isStartKnown && lastSyncBelow > 0 && checkpoint.Time > expectedUntil
+}
+
+// HasRunOnTarget reports whether the group has had members on the target. A group that only tools commit to has no protocol type.
+func (row GroupPartition) HasRunOnTarget() bool {
+	return row.TargetGroup().ValueOr(snapshot.Group{}).ProtocolType != ""
+}
+
+func (f *Flow) IsRecordedOnTarget(group string) bool {
+	return f != nil && f.Moves != nil && f.Moves.IsOnTarget(group)
+}
+
+// SourceRowsOf returns the partitions in which a group has an offset on the source, whatever the filters say. It omits
+// internal topics, and those that came from the target.
+func (f *Flow) SourceRowsOf(group string) (rows []GroupPartition) {
+	for _, o := range LookupGroup(f.Src, group).OrZero().Offsets.OrZero() {
+		if !f.IsKafkaOrMM2InternalTopic(o.Topic) && !f.IsReplicatedFromTarget(o.Topic) {
+			rows = append(rows, f.ResolveGroupPartition(group, o.Topic, o.Partition))
+		}
+	}
+	return rows
+}
+
+// HasGroupsOfItsOwn reports whether the flow writes checkpoints for a group that no recorded move has brought to its
+// source. It is then one half of an active/active pair, whichever way the first move went.
+func (f *Flow) HasGroupsOfItsOwn() bool {
+	for group := range f.checkpointsByGroup {
+		hasMoved := f.Moves.HasReturned(group) || f.Moves.IsOnTarget(group)
+		if !hasMoved && f.Src.GroupHasRun(group) && !f.Dst.GroupHasRun(group) {
+			return true
+		}
+	}
+	return false
+}

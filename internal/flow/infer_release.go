@@ -246,7 +246,7 @@ func lacksCommitSyncs(f *Flow, spacing *snapshot.SyncSpacing) bool {
 // offsets on the target, which can hide a source offset gap. The offset sync for that gap would then look like one that
 // only 3.7.0 and later emit.
 func (f *Flow) targetHasOnlyReplicas() bool {
-	return f.settingEquals(WorkerComponent, "exactly.once.source.support", "enabled") == tristate.No &&
+	return f.SettingEquals(WorkerComponent, "exactly.once.source.support", "enabled") == tristate.No &&
 		f.Policy.Class != mm2.IdentityPolicyClass
 }
 

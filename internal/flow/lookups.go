@@ -8,6 +8,12 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
+const (
+	KeyCleanupPolicy   = "cleanup.policy"
+	KeyMaxMessageBytes = "max.message.bytes"
+	KeyTimestampType   = "message.timestamp.type"
+)
+
 // TopicSetting returns a config entry of a non-internal topic.
 func (f *Flow) TopicSetting(c *Cluster, topic, key string) snapshot.Fact[snapshot.ConfigEntry] {
 	return TopicConfigEntry(c.LookupTopic(topic), key)
@@ -56,7 +62,7 @@ func (f *Flow) LastReplicatedOffset(topic string, part int32) snapshot.Fact[snap
 	if st != snapshot.Known {
 		return snapshot.ConvertMissingFact[snapshot.ConnectorOffset](f.ConnectorOffsets)
 	}
-	if p := findPartition(ps, topic, part, func(p *snapshot.ConnectorOffset) (string, int32) { return p.Topic, p.Partition }); p != nil {
+	if p := FindPartition(ps, topic, part, func(p *snapshot.ConnectorOffset) (string, int32) { return p.Topic, p.Partition }); p != nil {
 		return snapshot.KnownFact(*p)
 	}
 	return snapshot.AbsentFact[snapshot.ConnectorOffset]()

@@ -1,6 +1,8 @@
 package flow
 
 import (
+	"cmp"
+
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/lag"
@@ -149,4 +151,25 @@ func (f *Flow) PossibleReleases() *PossibleReleases {
 
 func (f *Flow) InPreviousSnapshot() *Flow {
 	return f.earlier
+}
+
+// DefaultMaxDuplicates is the default of --max-duplicates: how many duplicates a failover may cause in a partition before that is reported.
+// It deliberately does not scale with offset.lag.max, because a large offset.lag.max is what causes the duplicates.
+const DefaultMaxDuplicates = 1000
+
+// MaxDuplicates returns the value of --max-duplicates with which the snapshot is judged.
+func (m *Model) MaxDuplicates() int64 {
+	return cmp.Or(m.Snap.Scope.MaxDuplicates, DefaultMaxDuplicates)
+}
+
+// Retirement describes a flow that is stopped and no longer needed: its groups have left the source, and no producer
+// is seen to write there. cutover asks for that after a failover, and for the return flow after a failback.
+type Retirement struct {
+	MovedGroups []string // sorted
+	// Unreplicated counts the records that are left on the source. It is nil if that is unknown.
+	Unreplicated *finding.CountRange
+	// IsAccountedFor is set if no record is left on the source, or the history has a failover that explains them.
+	IsAccountedFor bool
+	// MayRewindGroups is set if group offset sync still runs for a moved group (KAFKA-19794).
+	MayRewindGroups bool
 }

@@ -2,13 +2,11 @@ package flow
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
-	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
-	"github.com/mm2doctor/mm2doctor/internal/javaregex"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -65,32 +63,13 @@ func (f *Flow) IsKafkaOrMM2InternalTopic(topic string) bool {
 		strings.HasSuffix(topic, "checkpoints.internal") || topic == mm2.HeartbeatsTopic || strings.HasSuffix(topic, "."+mm2.HeartbeatsTopic)
 }
 
-// CompilePatterns compiles --group and --topic values: a glob, or a Java regular expression between slashes.
-func CompilePatterns(texts []string) ([]NamePattern, []finding.NotChecked) {
-	var out []NamePattern
-	var bad []finding.NotChecked
-	for _, t := range texts {
-		if IsLiteralPattern(t) || !strings.HasPrefix(t, "/") {
-			out = append(out, NamePattern{t, func(s string) bool { return s == t || matchesGlob(t, s) }})
-			continue
-		}
-		re, err := javaregex.Compile(t[1 : len(t)-1])
-		if err != nil {
-			bad = append(bad, finding.NotChecked{Check: finding.Code(codes.GroupNotOnSource).String(), Why: fmt.Sprintf("%s is not a valid Java regular expression: %v", t, err)})
-			continue
-		}
-		out = append(out, NamePattern{t, func(s string) bool { m, known := re.MatchWhole(s); return m && known }})
-	}
-	return out, bad
-}
-
 var groupMatcherCache Cache[func(string) bool]
 
 func (f *Flow) IsGroupSelected(group string) bool {
 	return len(f.GroupPatterns) == 0 || groupMatcherCache.PerFlow(f, groupMatcher)(group)
 }
 
-func groupMatcher(f *Flow) func(string) bool { return matcherOfAny(f.GroupPatterns) }
+func groupMatcher(f *Flow) func(string) bool { return MatcherOfAny(f.GroupPatterns) }
 
 func (f *Flow) IsReleaseBefore330() bool {
 	g, one := f.PossibleReleases().TranslationGenerations.SingleMember()
@@ -160,28 +139,6 @@ func (f *Flow) TaskStateEvidence(connector string) finding.NamedValues {
 	return o
 }
 
-func CompileNameMatcher(texts []string) (func(string) bool, error) {
-	patterns, bad := CompilePatterns(texts)
-	if len(bad) > 0 {
-		return nil, errors.New(bad[0].Why)
-	}
-	return matcherOfAny(patterns), nil
-}
-
-// matcherOfAny looks up plain names in a set, because a wave names each of its groups, which may be thousands.
-func matcherOfAny(patterns []NamePattern) func(name string) bool {
-	isNamed := map[string]bool{}
-	var others []NamePattern
-	for _, p := range patterns {
-		if IsLiteralPattern(p.Text) {
-			isNamed[p.Text] = true
-		} else {
-			others = append(others, p)
-		}
-	}
-	return func(name string) bool { return isNamed[name] || anyMatch(others, name) }
-}
-
 // FindFlowWithMismatchedAliases detects a source and a checkpoint connector on Kafka Connect that link the same clusters under different aliases, and so
 // appear as two incomplete flows. It returns the other flow and the connector that f lacks.
 func (f *Flow) FindFlowWithMismatchedAliases() (other *Flow, lacks string) {
@@ -242,4 +199,12 @@ type InternalTopic struct {
 // and __consumer_offsets of both clusters.
 func (f *Flow) OffsetTranslationTopics() []InternalTopic {
 	return []InternalTopic{{f.OffsetSyncsCluster(), f.SyncsTopic}, {f.Dst, f.CheckpointsTopic}, {f.Src, ConsumerOffsetsTopic}, {f.Dst, ConsumerOffsetsTopic}}
+}
+
+// HasRecordsFromTarget reports whether the source has a remote topic of the target, which only an opposite flow
+// creates.
+func (f *Flow) HasRecordsFromTarget() bool {
+	return slices.ContainsFunc(f.Src.Topics.OrZero(), func(t snapshot.Topic) bool {
+		return f.IsReplicatedFromTarget(t.Name) && !f.IsKafkaOrMM2InternalTopic(t.Name)
+	})
 }

@@ -15,12 +15,12 @@ import (
 
 // ToleratesErrors reports whether a source connector drops the records that it cannot convert or produce.
 func (f *Flow) ToleratesErrors() bool {
-	return f.anySourceConnectorHas(mm2.KeyErrorsTolerance, func(value string) bool { return strings.EqualFold(value, "all") })
+	return f.AnySourceConnectorHas(mm2.KeyErrorsTolerance, func(value string) bool { return strings.EqualFold(value, "all") })
 }
 
 // HasTransforms reports whether a source connector is known to have transforms, which may drop records or send them elsewhere.
 func (f *Flow) HasTransforms() bool {
-	return f.anySourceConnectorHas(mm2.KeyTransforms, func(value string) bool { return value != "" })
+	return f.AnySourceConnectorHas(mm2.KeyTransforms, func(value string) bool { return value != "" })
 }
 
 // MayDropRecords reports whether the source connector may drop records, through a transform or errors.tolerance=all.
@@ -74,7 +74,7 @@ func (row GroupPartition) hasNoOffsetGaps() bool {
 }
 
 func (row GroupPartition) findOffsetGaps(offset int64) []OffsetGap {
-	points := row.passCovering(offset).syncs
+	points := row.PassCovering(offset).Syncs
 	if len(points) == 0 {
 		return nil
 	}
@@ -106,9 +106,9 @@ func (row GroupPartition) wasReplicatedEarlier(g OffsetGap) bool {
 	if r == nil || syncs.DownstreamRewinds > 0 || g.Before.Downstream < r.After.Downstream {
 		return false
 	}
-	first := OffsetGap{asStoreSync(syncs.Oldest), asStoreSync(r.Before)}
+	first := OffsetGap{AsStoreSync(syncs.Oldest), AsStoreSync(r.Before)}
 	reached := r.Before.Upstream + r.After.Downstream - r.Before.Downstream
-	return g.Size() <= reached-g.Before.Upstream && first.Size() <= row.Flow.maxTransactionOffsets(first)
+	return g.Size() <= reached-g.Before.Upstream && first.Size() <= row.Flow.MaxTransactionOffsets(first)
 }
 
 // IsSourceCompacted reports whether the source topic's cleanup.policy includes compact.
@@ -131,7 +131,7 @@ func (row GroupPartition) CountDroppedRecords(offset int64) *finding.CountRange 
 	var least, most int64
 	for _, g := range gaps {
 		most += g.Size()
-		least += max(0, g.sizeFrom(offset)-row.Flow.maxTransactionOffsets(g))
+		least += max(0, g.sizeFrom(offset)-row.Flow.MaxTransactionOffsets(g))
 	}
 	if least == 0 {
 		return nil
@@ -139,10 +139,10 @@ func (row GroupPartition) CountDroppedRecords(offset int64) *finding.CountRange 
 	return finding.CountBetween(least, most)
 }
 
-// maxTransactionOffsets returns how many offsets of a gap transactions can explain. Each transaction writes one marker
+// MaxTransactionOffsets returns how many offsets of a gap transactions can explain. Each transaction writes one marker
 // after at least one record, so there is at most one marker per replicated record. lag.MaxGap is added
 // for transactions that began before the gap, and for those that added the partition but wrote nothing to it.
-func (f *Flow) maxTransactionOffsets(g OffsetGap) int64 {
+func (f *Flow) MaxTransactionOffsets(g OffsetGap) int64 {
 	switch {
 	case f.Src.HasTransactions() == tristate.No:
 		return 0

@@ -139,16 +139,6 @@ func FormatOffsetSync(s snapshot.Sync) string {
 	return fmt.Sprintf("%d -> %d (offset %d)", s.Upstream, s.Downstream, s.Offset)
 }
 
-// IsCommitOverdue reports whether a healthy MirrorMaker 2 would have committed the checkpoint by now. It is false just after a task start.
-func (row GroupPartition) IsCommitOverdue(c snapshot.Checkpoint) bool {
-	f := row.Flow
-	budget := f.GroupSyncDeadlineMs() + f.CheckpointDeadlineMs()
-	if start, ok := f.LastCheckpointTaskStartTime(); ok && f.Model.SnapshotEndMs-start < budget+f.TaskStartupMs() {
-		return false
-	}
-	return f.Model.SnapshotStartMs-CheckpointUncommittedSince(c) > budget
-}
-
 func (row GroupPartition) TargetLogEndOffset() (int64, bool) {
 	end, st := row.partition.targetEnd.Get()
 	return end, st == snapshot.Known

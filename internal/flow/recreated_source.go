@@ -28,7 +28,7 @@ func (f *Flow) MayHaveRecreatedSources() bool {
 // offset sync. One of the two would not do: a target may keep older records, and a producer's clock may be ahead.
 func findLateStart(row GroupPartition) *LateStart {
 	f := row.Flow
-	first := findPartition(f.LateFirstRecords, row.Topic, row.Part,
+	first := FindPartition(f.LateFirstRecords, row.Topic, row.Part,
 		func(t *snapshot.FirstRecordTimes) (string, int32) { return t.Topic, t.Partition })
 	if first == nil || first.OnTarget >= first.OnSource || !row.keepsTimestamps() {
 		return nil
@@ -39,7 +39,7 @@ func findLateStart(row GroupPartition) *LateStart {
 		return nil // the target's first record may be from another producer
 	}
 	r := &LateStart{FirstRecordTimes: *first, MaxStart: row.SourcePartition().OrZero().End.OrZero()}
-	for _, sync := range syncsSinceLastRewind(syncs) {
+	for _, sync := range SyncsSinceLastRewind(syncs) {
 		if sync.Time < first.OnSource {
 			r.MinStart = max(r.MinStart, sync.Upstream+1)
 		} else if sync.Time > first.OnSource+f.OffsetFlushDeadlineMs() { // an earlier one may have been queued
@@ -62,7 +62,7 @@ func findLateStart(row GroupPartition) *LateStart {
 // keepsTimestamps reports whether the replicas in the partition are known to have the timestamps of their originals.
 func (row GroupPartition) keepsTimestamps() bool {
 	f := row.Flow
-	timestampType := f.TopicSetting(f.Dst, row.TargetTopicName, keyTimestampType).OrZero().Value
+	timestampType := f.TopicSetting(f.Dst, row.TargetTopicName, KeyTimestampType).OrZero().Value
 	return timestampType == "CreateTime" && !f.HasTransforms()
 }
 

@@ -122,3 +122,8 @@ func (row GroupPartition) InPreviousSnapshot() (GroupPartition, bool) {
 	}
 	return GroupPartition{row.earlier}, true
 }
+
+// ReturnedPartition is a group's offset in a source topic that was replicated from the target, such as b.orders in a->b.
+// After a failover, the group reads the origin of that topic, orders on b. MirrorMaker 2 never translates an offset
+// that way (KIP-1098 is a proposal), so the row has no checkpoint, no offset syncs and no replication lag of its own.
+type ReturnedPartition struct{ Row GroupPartition }

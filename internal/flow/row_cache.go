@@ -43,7 +43,7 @@ type partitionData struct {
 	targetEnd      snapshot.Fact[int64]
 	syncs          snapshot.Fact[*snapshot.PartitionSyncs]
 	recreation     lazy[Recreation]
-	translators    lazy[[]translator]
+	translators    lazy[[]Translator]
 	translated     lazy[SimulatedTranslation] // cached translation; translatedAt is its source offset
 	translatedAt   int64
 	cache          []cacheEntry
@@ -77,7 +77,7 @@ func (f *Flow) resolvePartition(topic string, part int32) *partitionData {
 	syncs := f.syncsByPartition[kafka.TopicPartition{Topic: topic, Partition: part}]
 	p := &partitionData{topicData: t, syncs: entryFact(f.Syncs, syncs)}
 	p.source, p.target = partitionOf(t.sourceTopic, part), partitionOf(t.targetTopic, part)
-	p.targetEnd = logEnd(deref(p.target))
+	p.targetEnd = LogEnd(deref(p.target))
 	t.partitions[part] = p
 	return p
 }
@@ -152,11 +152,11 @@ func indexCheckpoints(all []snapshot.Checkpoint) map[string][]snapshot.Checkpoin
 }
 
 func findCheckpoint(ofGroup []snapshot.Checkpoint, copied string, part int32) *snapshot.Checkpoint {
-	return findPartition(ofGroup, copied, part, func(c *snapshot.Checkpoint) (string, int32) { return c.Topic, c.Partition })
+	return FindPartition(ofGroup, copied, part, func(c *snapshot.Checkpoint) (string, int32) { return c.Topic, c.Partition })
 }
 
-// findPartition returns the last entry for a partition in a list sorted by topic and partition, or nil.
-func findPartition[T any](sorted []T, topic string, part int32, placeOf func(*T) (string, int32)) *T {
+// FindPartition returns the last entry for a partition in a list sorted by topic and partition, or nil.
+func FindPartition[T any](sorted []T, topic string, part int32, placeOf func(*T) (string, int32)) *T {
 	var found *T
 	for low, high, at := 0, len(sorted), len(sorted)/2; low < high; {
 		t, p := placeOf(&sorted[at])

@@ -11,10 +11,11 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 const (
-	keyHeartbeatInterval             = "emit.heartbeats.interval.seconds"
+	KeyHeartbeatInterval             = "emit.heartbeats.interval.seconds"
 	SourceConnectorClass             = "MirrorSourceConnector"
 	CheckpointConnectorClass         = "MirrorCheckpointConnector"
 	HeartbeatConnectorClass          = "MirrorHeartbeatConnector"
@@ -258,3 +259,20 @@ func StrimziConnectorField(connector string) string {
 
 // VersionOrigin returns where the snapshot's MirrorMaker 2 version came from, by default the --mm2-version flag.
 func (f *Flow) VersionOrigin() string { return cmp.Or(f.Model.Snap.MM2VersionFrom, "--mm2-version") }
+
+func (s Settings) IsUnknown() bool { return s.UnknownReason != nil }
+
+// SettingEquals reports whether a setting has the given value, ignoring case. It returns No for an unset setting.
+func (f *Flow) SettingEquals(connector, key, value string) tristate.Value {
+	if connector == WorkerComponent && len(ConnectorConfig(f.Settings().Running, WorkerComponent))+len(ConnectorConfig(f.Settings().Configured, WorkerComponent)) == 0 {
+		return tristate.Unknown // the Connect REST API does not expose worker settings
+	}
+	e, st := f.Setting(connector, key).Get()
+	switch st {
+	case snapshot.Known:
+		return tristate.Of(strings.EqualFold(strings.TrimSpace(e.Value), value))
+	case snapshot.Absent:
+		return tristate.No
+	}
+	return tristate.Unknown
+}

@@ -74,8 +74,8 @@ func (s Settings) agreed(class, key string, read func(Settings) snapshot.Fact[sn
 	return first
 }
 
-// anySourceConnectorHas reports whether the value of some source connector, "" if it has none, satisfies is.
-func (f *Flow) anySourceConnectorHas(key string, is func(value string) bool) bool {
+// AnySourceConnectorHas reports whether the value of some source connector, "" if it has none, satisfies is.
+func (f *Flow) AnySourceConnectorHas(key string, is func(value string) bool) bool {
 	return slices.ContainsFunc(f.Settings().ofEach(SourceConnectorClass), func(own Settings) bool {
 		return is(strings.TrimSpace(own.Get(SourceConnectorClass, key).OrZero().Value))
 	})
@@ -132,16 +132,6 @@ func (f *Flow) withOnly(class, name string) *Flow {
 	}
 }
 
-// DownConnector returns the first of PerConnector that has failed, or is paused or stopped. Without one, it returns f.
-func (f *Flow) DownConnector(class string) *Flow {
-	for _, own := range f.PerConnector(class) {
-		if own.ConnectorDownReason(class) != "" {
-			return own
-		}
-	}
-	return f
-}
-
 // SourceConnectorsOf returns those of PerConnector that may replicate a topic. If none does, it returns the one that
 // comes closest, since that has the topic's stored offsets if any has.
 func (f *Flow) SourceConnectorsOf(topic string) []*Flow {
@@ -181,4 +171,15 @@ func (f *Flow) SharesHeartbeats(topic string) bool {
 		}
 	}
 	return max(reporting, len(f.PerConnector(SourceConnectorClass))) > 1
+}
+
+// ReplicatesOnlyRecords reports whether the flow has a source connector and has never had a checkpoint connector. A
+// checkpoint connector that had run on any worker would have created the checkpoints topic on the target.
+func (f *Flow) ReplicatesOnlyRecords() bool {
+	return f.HasOnlySourceConnector() && f.CheckpointSummary.Absent()
+}
+
+func (f *Flow) HasOnlySourceConnector() bool {
+	running := f.Settings().Running
+	return running != nil && len(running.Source) > 0 && len(running.Checkpoint) == 0
 }

@@ -1,11 +1,9 @@
 package flow
 
 import (
-	"fmt"
-	"slices"
-
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/offset/checkpoint"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -124,34 +122,19 @@ func (f *Flow) ExplainGroupOffsetSyncEnabled() (on, known bool, why string) {
 	return false, false, mm2.KeySyncGroupOffsetsEnabled + " is unknown"
 }
 
-// CheckpointConnectorRunning reports whether a checkpoint connector is running, judging by task states, heartbeats and progress of the source offsets.
-func (f *Flow) CheckpointConnectorRunning() (yes, known bool, why string) {
-	mayRun := func(own *Flow) bool { return own.ConnectorDownReason(CheckpointConnectorClass) == "" }
-	if down := f.ConnectorDownReason(CheckpointConnectorClass); !slices.ContainsFunc(f.PerConnector(CheckpointConnectorClass), mayRun) {
-		return false, true, down
-	}
-	if beat, st := f.LastHeartbeat.Get(); st == snapshot.Known && beat > 0 {
-		if old := f.Model.SnapshotStartMs - beat; old < downAfterMs {
-			return true, true, fmt.Sprintf("its newest heartbeat is %s old", finding.FormatAge(max(0, old)))
-		} else if on, _, ok := f.BoolSetting(HeartbeatConnectorClass, mm2.KeyEmitHeartbeatsEnabled); ok && on && !f.RunsOnConnect() {
-			return false, true, fmt.Sprintf("its newest heartbeat is %s old", finding.FormatAge(old))
-		}
-	}
-	if e := f.InPreviousSnapshot(); e != nil {
-		if a, st := f.ConnectorOffsets.Get(); st == snapshot.Known {
-			if b, st := e.ConnectorOffsets.Get(); st == snapshot.Known && fmt.Sprint(a) != fmt.Sprint(b) {
-				return true, true, "its connector offsets are advancing"
-			}
-		}
-	}
-	for _, t := range f.Tasks.ValueOr(nil) {
-		if t.Connector == CheckpointConnectorClass && t.Task >= 0 && t.State == "RUNNING" {
-			return true, true, fmt.Sprintf("its checkpoint task %d reports RUNNING", t.Task)
-		}
-	}
-	return false, false, "it is unknown whether MirrorMaker 2 is running: " + f.Tasks.Reason().String()
-}
-
 func (f *Flow) GroupSyncIntervalSeconds() int64 {
 	return f.SecondsSetting(CheckpointConnectorClass, mm2.KeySyncGroupOffsetsInterval, 60)
+}
+
+// CheckpointEvidence returns what the snapshot says about the checkpoints of a source partition.
+func (f *Flow) CheckpointEvidence(topic string, partition int32) checkpoint.Evidence {
+	p, syncs := f.resolvePartition(topic, partition), f.Syncs.OrZero()
+	hasTargetGoneBack := p.syncs.Known() && p.syncs.OrZero().DownstreamRewinds > 0
+	return checkpoint.Evidence{
+		MayExtrapolate:    f.MayExtrapolate(),
+		LastExtrapolated:  syncs.ExtrapolatedLast,
+		AreSyncsCompacted: syncs.Records < syncs.End,
+		MayBeOfOldTopic:   hasTargetGoneBack || f.MayHaveSyncsOfOldTopic(topic),
+		TargetEnd:         p.targetEnd.ValueOr(-1),
+	}
 }

@@ -50,9 +50,9 @@ func (p *partitionData) translate(up int64) (SimulatedTranslation, snapshot.Fact
 
 func (p *partitionData) translateWithEachGeneration(ps *snapshot.PartitionSyncs, up int64) SimulatedTranslation {
 	f := p.flow
-	translators := *p.translators.get(func() (out []translator) {
+	translators := *p.translators.get(func() (out []Translator) {
 		for _, g := range f.PossibleReleases().TranslationGenerations.All() {
-			out = append(out, translatorForGeneration(f, g, ps))
+			out = append(out, TranslatorForGeneration(f, g, ps))
 		}
 		return out
 	})
@@ -65,7 +65,7 @@ func (p *partitionData) translateWithEachGeneration(ps *snapshot.PartitionSyncs,
 		}
 	}
 	for i := range translators {
-		o := translators[i].translate(up)
+		o := translators[i].Translate(up)
 		if i == 0 {
 			t.Known, t.Untranslatable, t.TargetOffset, t.Sync, t.Why, t.OldestSync = o.Known, o.Untranslatable, o.TargetOffset, o.Sync, o.Why, o.OldestSync
 			continue
@@ -95,8 +95,8 @@ func maxTargetOffset(ps *snapshot.PartitionSyncs, up int64) int64 {
 	return most
 }
 
-// translator simulates one version of MirrorMaker 2's OffsetSyncStore for one partition.
-type translator struct {
+// Translator simulates one version of MirrorMaker 2's OffsetSyncStore for one partition.
+type Translator struct {
 	generation    mm2.TranslationGeneration
 	spans         []snapshot.SyncStoreSlotSpan
 	unknownReason string // why the OffsetSyncStore cannot be simulated
@@ -104,19 +104,19 @@ type translator struct {
 	sureFrom *int64
 }
 
-func translatorForGeneration(f *Flow, g mm2.TranslationGeneration, ps *snapshot.PartitionSyncs) translator {
+func TranslatorForGeneration(f *Flow, g mm2.TranslationGeneration, ps *snapshot.PartitionSyncs) Translator {
 	if g <= mm2.Gen33 {
-		return newTranslator(g, []snapshot.SyncStoreSlotSpan{{Sync: ps.Newest}})
+		return NewTranslator(g, []snapshot.SyncStoreSlotSpan{{Sync: ps.Newest}})
 	}
 	runs := ps.TwoPointerSlots
 	if g == mm2.Gen341 {
 		runs = ps.GreedySlots
 	}
 	if len(runs) == 0 {
-		return translator{unknownReason: "the offset syncs were read without their history"}
+		return Translator{unknownReason: "the offset syncs were read without their history"}
 	}
 	if g == mm2.Gen371 {
-		return newTranslator(g, runs)
+		return NewTranslator(g, runs)
 	}
 	// From 3.4.1 to 3.7.0, a starting checkpoint task keeps only the newest offset sync (KAFKA-15905), plus those that arrive later.
 	// mm2doctor can tell which arrived later only if it knew the task's start time while reading the offset-syncs topic.
@@ -126,26 +126,26 @@ func translatorForGeneration(f *Flow, g mm2.TranslationGeneration, ps *snapshot.
 			after = ps.GreedySlotsSinceStart
 		}
 		if sy, _ := f.Syncs.Get(); sy.TaskStart == started && len(after) > 0 {
-			return newTranslator(g, after)
+			return NewTranslator(g, after)
 		}
 		if ps.Newest.Time > 0 && ps.Newest.Time <= started {
-			return newTranslator(g, []snapshot.SyncStoreSlotSpan{{Sync: ps.Newest}})
+			return NewTranslator(g, []snapshot.SyncStoreSlotSpan{{Sync: ps.Newest}})
 		}
 	}
-	all := newTranslator(g, runs)
+	all := NewTranslator(g, runs)
 	all.sureFrom = &ps.Newest.Upstream
 	return all
 }
 
-func newTranslator(g mm2.TranslationGeneration, spans []snapshot.SyncStoreSlotSpan) translator {
-	return translator{generation: g, spans: spans}
+func NewTranslator(g mm2.TranslationGeneration, spans []snapshot.SyncStoreSlotSpan) Translator {
+	return Translator{generation: g, spans: spans}
 }
 
 func asStoreSpan(s *snapshot.SyncStoreSlotSpan) syncstore.SlotSpan {
-	return syncstore.SlotSpan{Slot: s.Slot, Sync: asStoreSync(s.Sync)}
+	return syncstore.SlotSpan{Slot: s.Slot, Sync: AsStoreSync(s.Sync)}
 }
 
-func (t translator) translate(up int64) SimulatedTranslation {
+func (t Translator) Translate(up int64) SimulatedTranslation {
 	const invalid = "the offset syncs in the snapshot are not a valid state of MirrorMaker 2's offset sync store"
 	out := SimulatedTranslation{Why: cmp.Or(t.unknownReason, invalid)}
 	if res, ok := syncstore.TranslateSpans(t.generation, t.spans, asStoreSpan, up); ok {

@@ -9,24 +9,24 @@ import (
 //
 // The snapshot keeps the timestamps as they are. They still order a worker's records, and show that clocks differ.
 
-func (model *Model) writeTime(timestampMs int64) int64 {
+func (model *Model) WriteTime(timestampMs int64) int64 {
 	return lag.UnlessFuture(timestampMs, model.SnapshotEndMs)
 }
 
-func (f *Flow) LastSyncTime() int64 { return f.Model.writeTime(f.Syncs.OrZero().LastRecordTime) }
+func (f *Flow) LastSyncTime() int64 { return f.Model.WriteTime(f.Syncs.OrZero().LastRecordTime) }
 
 func (f *Flow) LastCheckpointTime() int64 {
-	return f.Model.writeTime(f.CheckpointSummary.OrZero().LastRecordTime)
+	return f.Model.WriteTime(f.CheckpointSummary.OrZero().LastRecordTime)
 }
 
-func (f *Flow) lastStoredOffsetTime() (at int64) {
+func (f *Flow) LastStoredOffsetTime() (at int64) {
 	for _, stored := range f.ConnectorOffsets.OrZero() {
-		at = max(at, f.Model.writeTime(stored.Time))
+		at = max(at, f.Model.WriteTime(stored.Time))
 	}
 	return at
 }
 
 // CheckpointTime returns when the group's newest checkpoint for the partition was written.
 func (row GroupPartition) CheckpointTime() int64 {
-	return row.Flow.Model.writeTime(row.Checkpoint().OrZero().Time)
+	return row.Flow.Model.WriteTime(row.Checkpoint().OrZero().Time)
 }

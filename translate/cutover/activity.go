@@ -8,8 +8,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/apply"
 )
 
-// activity is the state of a wave's groups and topics on one cluster.
-type activity struct {
+// clusterActivity is the state of a wave's groups and topics on one cluster.
+type clusterActivity struct {
 	groups          map[string]apply.LiveGroup
 	ends            map[string][]int64 // log end offsets by topic and partition
 	withTransaction []string           // topics with an open transaction
@@ -18,12 +18,12 @@ type activity struct {
 // observation is the activity on both clusters. Its time is when the reads began, with the monotonic reading.
 type observation struct {
 	time     time.Time
-	from, to activity
+	from, to clusterActivity
 }
 
 func isRunning(g apply.LiveGroup) bool { return len(g.Members) > 0 || g.State.Active() }
 
-func (a activity) runningGroups() (ids []string) {
+func (a clusterActivity) runningGroups() (ids []string) {
 	for id, g := range a.groups {
 		if isRunning(g) {
 			ids = append(ids, id)
@@ -33,7 +33,7 @@ func (a activity) runningGroups() (ids []string) {
 }
 
 // grownTopics returns the topics whose log end offsets differ from the earlier ones.
-func (a activity) grownTopics(earlier map[string][]int64) (topics []string) {
+func (a clusterActivity) grownTopics(earlier map[string][]int64) (topics []string) {
 	for topic, ends := range a.ends {
 		if before, ok := earlier[topic]; ok && !slices.Equal(ends, before) {
 			topics = append(topics, topic)
@@ -44,7 +44,7 @@ func (a activity) grownTopics(earlier map[string][]int64) (topics []string) {
 
 // committingGroups returns the groups whose committed offsets differ from the earlier ones. This is the only sign of a
 // consumer that uses assign(), because it is not a group member.
-func (a activity) committingGroups(earlier activity) (ids []string) {
+func (a clusterActivity) committingGroups(earlier clusterActivity) (ids []string) {
 	for id, g := range a.groups {
 		before, ok := earlier.groups[id]
 		if ok && !maps.EqualFunc(g.Offsets, before.Offsets, func(a, b apply.LiveOffset) bool { return a.Offset == b.Offset }) {

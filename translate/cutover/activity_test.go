@@ -17,8 +17,8 @@ func committed(offset int64, members ...string) map[string]apply.LiveGroup {
 
 func stillObservation(second int) *observation {
 	return &observation{time: time.Unix(1000+int64(second), 0),
-		from: activity{groups: committed(5), ends: map[string][]int64{"orders": {7, 9}}},
-		to:   activity{groups: committed(3), ends: map[string][]int64{"a.orders": {5, 9}}}}
+		from: clusterActivity{groups: committed(5), ends: map[string][]int64{"orders": {7, 9}}},
+		to:   clusterActivity{groups: committed(3), ends: map[string][]int64{"a.orders": {5, 9}}}}
 }
 
 func TestEveryKindOfActivityIsNamed(t *testing.T) {

@@ -162,7 +162,7 @@ func (c *cluster) logEnds(ctx context.Context, topics []string) (ends map[string
 
 // observe reads a wave's groups and the log end offsets of its topics. c is nil for a lost cluster, and the result is
 // then empty.
-func (c *cluster) observe(ctx context.Context, groups, topics []string, previous time.Time) (a activity, err error) {
+func (c *cluster) observe(ctx context.Context, groups, topics []string, previous time.Time) (a clusterActivity, err error) {
 	if c == nil {
 		return a, nil
 	}

@@ -7,6 +7,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
@@ -60,8 +61,8 @@ func (r *route) newSightings(flows flowsBySource) sightings {
 
 // isHalted reports whether somebody has stopped a flow. One that has failed is not halted: it may come back any time.
 func isHalted(f *flow.Flow) bool {
-	state, _ := f.Liveness()
-	return f.PausedOrStoppedState(flow.SourceConnectorClass) != "" || !f.RunsOnConnect() && state == flow.LivenessDown
+	state, _ := activity.Liveness(f)
+	return activity.PausedOrStoppedState(f, flow.SourceConnectorClass) != "" || !f.RunsOnConnect() && state == activity.LivenessDown
 }
 
 // flowTasks returns the tasks about both flows.
@@ -152,7 +153,7 @@ func (d aftermath) protectingTasks() (tasks []Task) {
 		t.Fix = renderFix(f, repair.ExcludeGroupsFix(f, t.Groups, "Add these groups to groups.exclude"))
 		t.ReplicatesLostRecords, t.OldTaskSeconds = d.wasFailover(), f.StoppedCheckpointTaskLifetimeMs()/1000
 		// In dedicated mode it stays urgent, because the process must run for the way back.
-		if f.RunsOnConnect() && f.PausedOrStoppedState(flow.CheckpointConnectorClass) != "" && !d.needsFlow() {
+		if f.RunsOnConnect() && activity.PausedOrStoppedState(f, flow.CheckpointConnectorClass) != "" && !d.needsFlow() {
 			t.Kind = TaskExcludeBeforeResume
 		}
 		return []Task{t}
@@ -240,7 +241,7 @@ func (d aftermath) needsFlow() bool {
 func resumeFix(f *flow.Flow) finding.Fix {
 	var steps []repair.Step
 	for _, connector := range flow.SourceAndCheckpointConnectors {
-		if f.PausedOrStoppedState(connector) != "" {
+		if activity.PausedOrStoppedState(f, connector) != "" {
 			steps = append(steps, repair.ResumeStep(connector))
 		}
 	}

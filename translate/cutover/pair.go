@@ -27,7 +27,7 @@ func (r *route) readPair(ctx context.Context) {
 	hasGroups := needsHomes || enabled == 2
 	r.pair = pair{flows: r.readFlowsWithGroups(ctx, hasGroups)}
 	for _, f := range r.pair.flows {
-		r.pair.isTwoWay = f.IsTwoWay() && enabled == described
+		r.pair.isTwoWay = residence.IsTwoWay(f) && enabled == described
 	}
 	if r.pair.showsHomes = needsHomes || r.pair.isTwoWay; r.pair.showsHomes && !hasGroups {
 		r.pair.flows = r.readFlowsWithGroups(ctx, true)
@@ -45,7 +45,7 @@ func (r *route) isResident(group string) bool {
 
 func (p pair) runsOnBothByDesign(group string) bool {
 	for _, f := range p.flows {
-		if p.showsHomes && f.RunsOnBothByDesign(group) {
+		if p.showsHomes && residence.RunsOnBothByDesign(f, group) {
 			return true
 		}
 	}
@@ -56,9 +56,9 @@ func (p pair) runsOnBothByDesign(group string) bool {
 func (p pair) homeOf(group string) string {
 	var aliases []string
 	for _, f := range p.flows {
-		home := f.DeclaredHome(group)
-		if p.isTwoWay && f.ResidenceOf(group) != residence.OnBoth {
-			home = f.ResidenceOf(group)
+		home := residence.DeclaredHome(f, group)
+		if p.isTwoWay && residence.Of(f, group) != residence.OnBoth {
+			home = residence.Of(f, group)
 		}
 		aliases = append(aliases, map[residence.Home]string{residence.OnSource: f.Source, residence.OnTarget: f.Target}[home])
 	}

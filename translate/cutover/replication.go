@@ -8,6 +8,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/lag"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
@@ -53,10 +54,10 @@ func (r *route) awaitArrivals(ctx context.Context, p *plan.Plan) (standing []pla
 // worth waiting for. If all of them get records from somebody, that is until the connector must have stored its offsets.
 func withoutArrivals(ends []plan.LogEnd, s *snapshot.Snapshot) (standing []plan.LogEnd, timeout time.Duration) {
 	f := flow.NewModel(s).Flows[0]
-	timeout = time.Duration(f.ReplicationDeadlines().TraceMs) * time.Millisecond
+	timeout = time.Duration(activity.ReplicationDeadlines(f).TraceMs) * time.Millisecond
 	timeout = min(max(timeout, arrivalTimeout), maxConfirmationWait)
 	for _, e := range ends {
-		switch f.ResolveGroupPartition("", e.From.Topic, e.From.Partition).Progress().ArrivalSince(e.TargetEnd) {
+		switch activity.Progress(f.ResolveGroupPartition("", e.From.Topic, e.From.Partition)).ArrivalSince(e.TargetEnd) {
 		case lag.NoArrival:
 			standing, timeout = append(standing, e), arrivalTimeout
 		case lag.UnconfirmedArrival:
@@ -113,7 +114,7 @@ func (r *route) withReturnLag(ctx context.Context, obstacles []Obstacle, p *plan
 // stopped, that would only prolong the downtime.
 func (r *runner) recheckArrivals(ctx context.Context) error {
 	groups, err := r.from.groups(ctx, r.move.groupIDs())
-	if err != nil || len(activity{groups: groups}.runningGroups()) == 0 {
+	if err != nil || len(clusterActivity{groups: groups}.runningGroups()) == 0 {
 		return err
 	}
 	c, err := r.newCandidatePlan(ctx)

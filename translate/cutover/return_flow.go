@@ -95,7 +95,7 @@ func (r *route) topicsGrownSinceMove(ctx context.Context) ([]string, error) {
 		}
 	}
 	ends, _, err := r.to.logEnds(ctx, names)
-	return activity{ends: ends}.grownTopics(recorded), err
+	return clusterActivity{ends: ends}.grownTopics(recorded), err
 }
 
 // explainByReturnLag replaces the obstacles about missing records and untranslatable offsets by one about replication

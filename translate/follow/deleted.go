@@ -27,7 +27,7 @@ func groupsCheckpointedBy(v *flow.Flow) map[string]bool {
 
 // rememberTraces keeps what a two-way pair shows of a group's home, since a deletion erases that.
 func (f *Follower) rememberTraces(g *group) {
-	assigned := f.pair.AssignedHome(g.id)
+	assigned := residence.AssignedHome(f.pair, g.id)
 	// A standby's offsets are checkpointed too, so a checkpoint counts only if follow knows nothing else of the group.
 	hasLeftOnlyCheckpoints := f.checkpointedOnTarget[g.id] && len(g.target) == 0 && len(g.translations) == 0
 	delete(f.checkpointedOnTarget, g.id)

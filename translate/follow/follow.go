@@ -16,6 +16,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -113,7 +114,7 @@ func New(c Config) (*Follower, error) {
 		notedAt: map[noteKey]time.Time{}, sampledAt: c.Now(), samplePause: minSamplePause,
 		source: newCluster(c.Source, c.InitialSnapshot, view.Source), target: newCluster(c.Target, c.InitialSnapshot, view.Target)}
 	isFollowedBothWays := c.IsOneOfSeveral && view.ReverseFlow() != nil
-	f.isTwoWay = (isFollowedBothWays || view.IsTwoWay()) && !c.IsStateOnly && c.Selection.TargetCandidates == nil
+	f.isTwoWay = (isFollowedBothWays || residence.IsTwoWay(view)) && !c.IsStateOnly && c.Selection.TargetCandidates == nil
 	if isFollowedBothWays {
 		f.namedOnTarget = patternsWithGroupOn(view.Dst, c.Selection.Groups)
 	}

@@ -140,7 +140,7 @@ func describeActivity(protocol string, isRunning bool) wire.GroupDescription {
 // roleIn allows a write to a cluster on which the group's consumers have run only if the history or a declaration places
 // it on the other. A drill looks like a move, and with the drill's progress the group would skip records at home.
 func (g *group) roleIn(v *flow.Flow, now time.Time) role {
-	home, assigned := v.ResidenceOf(g.id), v.AssignedHome(g.id)
+	home, assigned := residence.Of(v, g.id), residence.AssignedHome(v, g.id)
 	runsOnSource, _ := g.whereRuns(now)
 	hasRunOnSource, hasRunOnTarget := v.Src.GroupHasConsumed(g.id), v.Dst.GroupHasConsumed(g.id)
 	hasRunOnlyOnTarget := hasRunOnTarget && !hasRunOnSource

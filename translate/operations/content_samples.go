@@ -9,6 +9,8 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
+	"github.com/mm2doctor/mm2doctor/internal/flow/selection"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -33,14 +35,14 @@ func AddContentSamples(ctx context.Context, s *session.Session, snap *snapshot.S
 		logs[c.Alias] = &fetch.LogReader{Client: c.Client}
 	}
 	model := flow.NewModel(snap)
-	model.SelectScope() // the diagnosis reports a pattern that is not valid
+	selection.Apply(model) // the diagnosis reports a pattern that is not valid
 	for i, f := range model.Flows {
 		rows := partitionsToSample(f)
 		samples := make([]snapshot.ContentSample, len(rows))
 		var reads errgroup.Group
 		reads.SetLimit(samplesAtOnce)
 		for n, row := range rows {
-			sync, _ := row.ContentSampleStart()
+			sync, _ := offsetbounds.ContentSampleStart(row)
 			anchor := compare.Anchor{
 				Source:       kafka.TopicPartition{Topic: row.Topic, Partition: row.Part},
 				Target:       kafka.TopicPartition{Topic: row.TargetTopicName, Partition: row.Part},
@@ -66,7 +68,7 @@ func stableEnd(partition snapshot.Fact[snapshot.Partition]) int64 {
 
 func partitionsToSample(f *flow.Flow) (rows []flow.GroupPartition) {
 	for _, subject := range f.Model.CheckSubjects(finding.PerPartition) {
-		if _, hasStart := subject.Row.ContentSampleStart(); hasStart && subject.Flow == f {
+		if _, hasStart := offsetbounds.ContentSampleStart(subject.Row); hasStart && subject.Flow == f {
 			rows = append(rows, subject.Row)
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
@@ -46,7 +47,7 @@ func FlowsWithUnsavedOffsets(snap *snapshot.Snapshot) (names []string) {
 				if !f.IsReplicatedFromTarget(o.Topic) {
 					return false
 				}
-				return flow.ReturnedPartition{Row: f.ResolveGroupPartition(g.ID, o.Topic, o.Partition)}.Saved() == nil
+				return offsetbounds.SavedReturned(flow.ReturnedPartition{Row: f.ResolveGroupPartition(g.ID, o.Topic, o.Partition)}) == nil
 			})
 		}
 		if f.Dst.Groups().Known() && slices.ContainsFunc(f.Src.Groups().OrZero(), hasUnsavedOffset) {

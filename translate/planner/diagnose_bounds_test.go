@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
+	"github.com/mm2doctor/mm2doctor/internal/flow/selection"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/snapshotfile"
 )
 
@@ -25,7 +27,7 @@ func TestDiagnoseAndTranslateShareTheSyncBound(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, f := range flow.NewModel(snap).Flows {
-			f.SelectGroupPartitions(nil, nil)
+			selection.SelectGroupPartitions(f, nil, nil)
 			for _, row := range f.GroupPartitions {
 				offset := row.SourceOffset().ValueOr(-1)
 				if row.Part < 0 || offset < 0 {
@@ -39,10 +41,10 @@ func TestDiagnoseAndTranslateShareTheSyncBound(t *testing.T) {
 					continue
 				}
 				compared++
-				if got, ok := row.BoundFromOffsetSyncs(offset); !ok || got.Low != planned.Low || got.High != planned.High {
+				if got, ok := offsetbounds.BoundFromOffsetSyncs(row, offset); !ok || got.Low != planned.Low || got.High != planned.High {
 					t.Errorf("%s, %s-%d at %d: diagnose starts from %+v, translate has %+v", path, row.Topic, row.Part, offset, got, planned)
 				}
-				if got := row.OffsetBounds(offset); got.Low < planned.Low || got.High > planned.High {
+				if got := offsetbounds.Of(row, offset); got.Low < planned.Low || got.High > planned.High {
 					t.Errorf("%s, %s-%d at %d: diagnose has %s, outside %+v", path, row.Topic, row.Part, offset, got, planned)
 				}
 			}

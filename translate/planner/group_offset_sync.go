@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -40,10 +41,10 @@ func (d *Draft) forecastOverwrite(g *groupDraft) plan.OverwriteForecast {
 			Actions: applyWhileStopped,
 		}
 	}
-	works, told, state := d.groupSyncFlow.CheckpointConnectorRunning()
+	works, told, state := activity.CheckpointConnectorRunning(d.groupSyncFlow)
 	filter := d.groupSyncFlow.ExplainGroupFilter(g.group.Group)
-	liveness, _ := d.groupSyncFlow.Liveness()
-	cannotRestart := d.sel.SourceLost && liveness >= flow.LivenessSuspect // it does not start without its source
+	liveness, _ := activity.Liveness(d.groupSyncFlow)
+	cannotRestart := d.sel.SourceLost && liveness >= activity.LivenessSuspect // it does not start without its source
 	switch isPrevented := told && !works || filter.Known && !filter.Passes || cannotRestart; {
 	// A move ends with the group's exclusion, so it does not matter what a restarted connector would do.
 	case d.sel.Move != nil && isPrevented && h.Status != plan.StatusRaised:

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/offset/account"
 	"github.com/mm2doctor/mm2doctor/internal/offset/ranges"
@@ -29,7 +30,7 @@ func TranslateOffline(s *snapshot.Snapshot, ps []TranslationRequest) []Translati
 		out[i] = translateFromSnapshot(s, of(p.From.Cluster), of(p.To.Cluster), p, rangers)
 		t := &out[i]
 		if syncs, lack := syncsIn(s, p.Syncs); t.Target != nil && lack == "" && !p.Syncs.IsFailback && accounts[p.PartitionPair] == nil {
-			locator := ranges.NewLocator(flow.CurrentSyncs(syncs, t.logEnds()), ranges.EvictedRuns{})
+			locator := ranges.NewLocator(offsetbounds.CurrentSyncs(syncs, t.logEnds()), ranges.EvictedRuns{})
 			accounts[p.PartitionPair] = account.FromSyncs(p.Syncs.Partitions(t.Source, *t.Target, locator))
 		}
 		t.Account = accounts[p.PartitionPair]

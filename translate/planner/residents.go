@@ -15,11 +15,11 @@ import (
 //
 // A group that is wrongly left out of a failover stays down, so the traces of a stopped group do not count then.
 func IsResident(f *flow.Flow, group string, isSourceLost bool) bool {
-	isDeclared := f.DeclaredHome(group) != residence.HomeUnknown
+	isDeclared := residence.DeclaredHome(f, group) != residence.HomeUnknown
 	if !isSourceLost {
-		return (isDeclared || f.IsTwoWay()) && (f.ResidenceOf(group) == residence.OnTarget || f.RunsOnBothByDesign(group))
+		return (isDeclared || residence.IsTwoWay(f)) && (residence.Of(f, group) == residence.OnTarget || residence.RunsOnBothByDesign(f, group))
 	}
-	home, isRecorded := f.ResidenceOf(group), f.Moves != nil && f.Moves.IsOnTarget(group)
+	home, isRecorded := residence.Of(f, group), f.Moves != nil && f.Moves.IsOnTarget(group)
 	return (home == residence.OnTarget || home == residence.OnBoth) && (isDeclared || isRecorded || f.Dst.GroupHasMembers(group))
 }
 
@@ -65,7 +65,7 @@ func DescribeResidents(f *flow.Flow, ids []string, isSourceLost bool) string {
 				unread = append(unread, replica)
 			}
 		}
-		if len(unread) > before || f.DeclaredHome(id) == residence.OnBoth {
+		if len(unread) > before || residence.DeclaredHome(f, id) == residence.OnBoth {
 			onBoth = append(onBoth, id)
 		}
 	}
@@ -102,7 +102,7 @@ func (p *drafter) reportResidents() {
 func (p *drafter) mayLiveOnTarget(g *groupDraft, saved []rowKey) bool {
 	f, id := p.flow, g.group.Group
 	stay, _ := p.sel.Move.stayOf(id)
-	isPlacedOnSource := p.sel.Reverse || stay.hasEnded() || f.AssignedHome(id) == residence.OnSource
+	isPlacedOnSource := p.sel.Reverse || stay.hasEnded() || residence.AssignedHome(f, id) == residence.OnSource
 	if isPlacedOnSource || g.group.TargetGroup != id {
 		return false
 	}
@@ -113,13 +113,13 @@ func (p *drafter) mayLiveOnTarget(g *groupDraft, saved []rowKey) bool {
 		}
 	}
 	// If the input has only this flow, the saved offsets are all that shows the opposite one.
-	isTwoWay := f.IsTwoWay() || p.sel.Move != nil && p.sel.Move.IsTwoWay || inRemoteTopics > 0
+	isTwoWay := residence.IsTwoWay(f) || p.sel.Move != nil && p.sel.Move.IsTwoWay || inRemoteTopics > 0
 	if !isTwoWay {
 		return false
 	}
 	// A rewind erases the traces of consumers that use assign(), but group offset sync commits only in remote topics.
 	mayBeOnlySynced := inRemoteTopics == len(saved)
-	isAssignedToTarget := f.AssignedHome(id) != residence.HomeUnknown
+	isAssignedToTarget := residence.AssignedHome(f, id) != residence.HomeUnknown
 	return f.Dst.GroupHasConsumed(id) || mayBeOnlySynced || isAssignedToTarget
 }
 

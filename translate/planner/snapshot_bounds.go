@@ -3,7 +3,7 @@ package planner
 import (
 	"fmt"
 
-	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/offset/ranges"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -12,7 +12,7 @@ import (
 type BoundsFunc func(sourceOffset int64, ends ranges.LogEnds) (*SyncBounds, string)
 
 func BoundsFuncFromSyncs(ps *snapshot.PartitionSyncs) BoundsFunc {
-	l, why := flow.NewOffsetSyncLocator(ps)
+	l, why := offsetbounds.NewOffsetSyncLocator(ps)
 	return func(sourceOffset int64, ends ranges.LogEnds) (*SyncBounds, string) {
 		if l == nil {
 			return nil, why

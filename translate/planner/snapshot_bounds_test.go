@@ -9,7 +9,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/formatters"
 	"github.com/mm2doctor/mm2doctor/internal/collect"
-	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
@@ -116,7 +116,7 @@ func TestSnapshotBoundIsNeverNarrower(t *testing.T) {
 		ends := ranges.LogEnds{Source: rapid.Int64Range(100, 2000).Draw(t, "source end"), Target: rapid.Int64Range(100, 4000).Draw(t, "target end")}
 		for _, keep := range []bool{false, true} {
 			ps := fold(t, all, keep)
-			l, why := flow.NewOffsetSyncLocator(ps)
+			l, why := offsetbounds.NewOffsetSyncLocator(ps)
 			if l == nil {
 				t.Fatal(why)
 			}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/offset/account"
 	"github.com/mm2doctor/mm2doctor/internal/offset/ranges"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -61,7 +62,7 @@ func (ss *SnapshotSyncs) find(p PartitionPair) capturedSyncs {
 	if lack != "" {
 		return capturedSyncs{}
 	}
-	l, why := flow.NewOffsetSyncLocator(ps)
+	l, why := offsetbounds.NewOffsetSyncLocator(ps)
 	if l == nil {
 		return capturedSyncs{why: why}
 	}

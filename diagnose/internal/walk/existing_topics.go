@@ -3,6 +3,7 @@ package walk
 import (
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/clues"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
@@ -45,7 +46,7 @@ func (t *test) existingTopic() State {
 func isLeaderless(p snapshot.Partition) bool { return p.Leader < 0 }
 
 func (t *test) inSyncReplicas(topic *snapshot.Topic) State {
-	if !t.flow.WaitsForAllReplicas() {
+	if !clues.WaitsForAllReplicas(t.flow) {
 		return Untested
 	}
 	areAllKnown := true
@@ -82,7 +83,7 @@ func (t *test) partitions() State {
 	if !t.topic().Absent() {
 		return metIf(hasAllPartitionsCache.PerFlow(f, hasAllPartitions))
 	}
-	isAssigned := f.ResolveGroupPartition("", t.SourceTopic, 0).IsInSourceTask().OrZero()
+	isAssigned := clues.IsInSourceTask(f.ResolveGroupPartition("", t.SourceTopic, 0)).OrZero()
 	// Other topics may be hidden, deleted or rerouted, which the check of missing topics tells apart.
 	isNewHeartbeats := f.IsKafkaOrMM2InternalTopic(t.SourceTopic) && f.PartitionSyncSummary(t.SourceTopic, 0) == nil
 	hasWrittenNothing := f.Syncs.Known() && f.Syncs.OrZero().Records == 0

@@ -4,6 +4,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/acl/access"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/steps"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
@@ -66,7 +67,7 @@ func findDenialsToMM2(f *flow.Flow) map[clusterOperation]bool {
 		if s.Flow != f || !f.IsReplicatedTopic(row.Topic) {
 			continue
 		}
-		isReplicating := isRecent(row.Progress().LastProgressMs) || row.Progress().HasAdvanced
+		isReplicating := isRecent(activity.Progress(row).LastProgressMs) || activity.Progress(row).HasAdvanced
 		need(f.Src, Operations(steps.SourceTopic, row.Topic, steps.Fetch), isReplicating)
 		if syncsSettings {
 			need(f.Src, Operations(steps.SourceTopic, row.Topic, steps.SyncTopicSettings), false)

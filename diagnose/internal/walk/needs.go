@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/clues"
 	"github.com/mm2doctor/mm2doctor/internal/acl/access"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
@@ -199,7 +200,7 @@ func (t *test) timeout() State {
 }
 
 func (t *test) quota() State {
-	for _, q := range t.flow.ReplicationQuotas() {
+	for _, q := range clues.ReplicationQuotas(t.flow) {
 		if q.Cluster == t.Cluster {
 			return t.suspect("a quota on %s: %s is %d", q.Cluster.Alias, q.Key, q.BytesPerSecond)
 		}
@@ -218,7 +219,7 @@ func (t *test) transforms() State {
 func (t *test) noCycle() State {
 	f := t.flow
 	const rule = "from 4.4 on, MirrorMaker 2 skips %s, because its name has the source's own alias (KAFKA-9914)"
-	release, isAssigned := f.PossibleReleases().Version, f.ResolveGroupPartition("", t.Name, 0).IsInSourceTask().OrZero()
+	release, isAssigned := f.PossibleReleases().Version, clues.IsInSourceTask(f.ResolveGroupPartition("", t.Name, 0)).OrZero()
 	switch {
 	case isAssigned, !f.EffectiveReplicationPolicy().SkipsForSourceAlias(t.Name, cmp.Or(release, mm2.SourceAliasIsCycle.Since)):
 		return notNeeded

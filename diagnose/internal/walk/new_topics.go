@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/clues"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
@@ -72,12 +73,12 @@ var creationErrorsCache flow.Cache[[]string]
 func creationErrors(f *flow.Flow) (texts []string) {
 	log := f.Log.OrZero()
 	for _, x := range log.Errors {
-		if !f.IsLogErrorStale(x) {
+		if !clues.IsLogErrorStale(f, x) {
 			texts = append(texts, x.Text)
 		}
 	}
 	for _, m := range log.Problems {
-		if !f.IsLogMessageStale(m) {
+		if !clues.IsLogMessageStale(f, m) {
 			texts = append(texts, m.Text)
 		}
 	}

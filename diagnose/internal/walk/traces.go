@@ -4,9 +4,11 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/clues"
 	"github.com/mm2doctor/mm2doctor/internal/acl/access"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/lag"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/steps"
@@ -89,7 +91,7 @@ func hasFailedTask(f *flow.Flow) bool {
 }
 
 func doRecordsArrive(row flow.GroupPartition) tristate.Value {
-	switch p := row.Progress(); {
+	switch p := activity.Progress(row); {
 	case row.TargetPartition().Absent(), p.State == lag.Stalled, p.WasNeverReplicated && p.Records > 0:
 		return tristate.No
 	case row.TargetPartition().Unknown() && !row.SyncSummary().Known():
@@ -162,7 +164,7 @@ func (t *tracer) ofTopic(id steps.ID, topic string) tristate.Value {
 		if t.PartitionSyncSummary(topic, 0) != nil {
 			return tristate.Yes
 		}
-		isAssigned := t.ResolveGroupPartition("", topic, 0).IsInSourceTask()
+		isAssigned := clues.IsInSourceTask(t.ResolveGroupPartition("", topic, 0))
 		return holds(isAssigned, isAssigned.OrZero())
 	case steps.CreateTargetTopics:
 		return exists(target)

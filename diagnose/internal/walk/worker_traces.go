@@ -3,7 +3,9 @@ package walk
 import (
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/clues"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/steps"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -37,12 +39,12 @@ func clusterOf(f *flow.Flow, w snapshot.Worker) *flow.Cluster {
 
 // workerRuns says whether a worker has come as far as running connectors, and has not stopped since.
 func workerRuns(f *flow.Flow) tristate.Value {
-	liveness, _ := f.Liveness()
+	liveness, _ := activity.Liveness(f)
 	tasks, hasWritten := f.Tasks, f.Syncs.OrZero().Records > 0
 	switch {
-	case liveness >= flow.LivenessSuspect, slices.ContainsFunc(f.Log.OrZero().Errors, f.WasEndedBy):
+	case liveness >= activity.LivenessSuspect, slices.ContainsFunc(f.Log.OrZero().Errors, func(x snapshot.LogError) bool { return clues.WasEndedBy(f, x) }):
 		return tristate.No
-	case liveness == flow.LivenessRunning:
+	case liveness == activity.LivenessRunning:
 		return tristate.Yes
 	case len(tasks.OrZero()) > 0:
 		hasLeft := f.Mode == mm2.ModeDedicated && isInGroup(f, ownWorker(f)) == tristate.No
@@ -98,7 +100,7 @@ func oppositeWorker(f *flow.Flow) *snapshot.Worker {
 	if len(f.Workers) < 2 {
 		return nil
 	}
-	last, _ := f.LastActivity()
+	last, _ := activity.LastActivity(f)
 	began := f.Syncs.OrZero().FirstRecordTime
 	if began > 0 && last.At-began > longestStartMs && hasStorageTopic(f, f.Workers[1], steps.OffsetsTopic) != tristate.Yes {
 		return nil

@@ -29,10 +29,10 @@ type Partition struct {
 	RepeatsCheckpoints bool
 }
 
-// HasMoved says whether the group has left the source and continued on the target. Its offset there is then its own
+// decideMove says whether the group has left the source and continued on the target. Its offset there is then its own
 // progress, and no translation. If the answer is unknown, that offset is correct after a move, but skips records after
 // a drill: do not call it safe, and do not advise a rewind.
-func HasMoved(p Partition) tristate.Value {
+func decideMove(p Partition) tristate.Value {
 	switch {
 	case p.HasMembers:
 		return tristate.Of(p.HasResumed)

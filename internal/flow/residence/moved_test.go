@@ -7,7 +7,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
-func TestHasMoved(t *testing.T) {
+func TestDecideMove(t *testing.T) {
 	for name, tc := range map[string]struct {
 		change func(*Partition)
 		want   tristate.Value
@@ -30,7 +30,7 @@ func TestHasMoved(t *testing.T) {
 	} {
 		p := Partition{Author: committer.Member, CommitTime: 2, CheckpointTime: 1, IsPastCheckpoint: true}
 		tc.change(&p)
-		if got := HasMoved(p); got != tc.want {
+		if got := decideMove(p); got != tc.want {
 			t.Errorf("%s: %v, want %v", name, got, tc.want)
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -128,7 +129,7 @@ func (p loopingTopics) Fixes(check.MergedFinding) (fixes []repair.Fix) {
 // stoppedFlow returns the flow whose paused or stopped source connector interrupts the loop, or nil.
 func (p loopingTopics) stoppedFlow() *flow.Flow {
 	for _, f := range []*flow.Flow{p.flow.ReverseFlow(), p.flow} {
-		if f.PausedOrStoppedState(flow.SourceConnectorClass) != "" {
+		if activity.PausedOrStoppedState(f, flow.SourceConnectorClass) != "" {
 			return f
 		}
 	}

@@ -4,10 +4,12 @@ import (
 	"fmt"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/clues"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 )
 
 var retention = check.Check{
@@ -33,12 +35,12 @@ func findDeletedUnconsumedRecords(row flow.GroupPartition) check.Problem {
 	if exactAtMost >= logStart {
 		return nil
 	}
-	compared := row.Flow.CompareTopic(row.Topic)
+	compared := clues.CompareTopic(row.Flow, row.Topic)
 	return deletedUnconsumedRecords{
 		row:              row,
 		exactAtMost:      exactAtMost,
 		logStart:         logStart,
-		shorter:          compared.DifferencesWith(flow.DeletesSooner),
+		shorter:          compared.DifferencesWith(clues.DeletesSooner),
 		isRetentionKnown: compared.UnreadOn == nil,
 	}
 }
@@ -47,7 +49,7 @@ type deletedUnconsumedRecords struct {
 	row              flow.GroupPartition
 	exactAtMost      int64 // the upper bound of the exact target offset
 	logStart         int64 // on the target
-	shorter          []flow.SettingDifference
+	shorter          []clues.SettingDifference
 	isRetentionKnown bool
 }
 
@@ -60,7 +62,7 @@ func (p deletedUnconsumedRecords) Finding() *finding.Finding {
 		Consequence: fmt.Sprintf("At least %d offsets that the group has not consumed were deleted on %s. After a "+
 			"failover they are never consumed.", p.logStart-p.exactAtMost, f.Target),
 	}
-	if deleted := row.CountDeletedOnTarget(row.OffsetBounds(row.SourceOffset().OrZero())); deleted != nil {
+	if deleted := offsetbounds.CountDeletedOnTarget(row, offsetbounds.Of(row, row.SourceOffset().OrZero())); deleted != nil {
 		fd.Consequence = fmt.Sprintf("%s records that the group has not consumed were deleted on %s. After a "+
 			"failover they are never consumed.", deleted, f.Target)
 	}

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/clues"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
@@ -15,8 +16,8 @@ import (
 
 var (
 	keepsLess          = topicCheck(findKeepsLess, settingsUnreadReason)
-	acceptsLess        = topicCheck(differenceFinder(slugs.TargetAcceptsLess, flow.RefusesRecords), nil)
-	replacesTimestamps = topicCheck(differenceFinder(slugs.TargetReplacesTimestamps, flow.ReplacesTimestamps), nil)
+	acceptsLess        = topicCheck(differenceFinder(slugs.TargetAcceptsLess, clues.RefusesRecords), nil)
+	replacesTimestamps = topicCheck(differenceFinder(slugs.TargetReplacesTimestamps, clues.ReplacesTimestamps), nil)
 )
 
 func topicCheck(
@@ -33,7 +34,7 @@ func topicCheck(
 
 // settingsUnreadReason gives the same reason for all topics of a cluster, so that the report lists it once.
 func settingsUnreadReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
-	compared := s.Flow.CompareTopic(s.Topic)
+	compared := clues.CompareTopic(s.Flow, s.Topic)
 	if compared.UnreadReason == nil || compared.UnreadOn.Topics.Unknown() {
 		return nil
 	}
@@ -44,9 +45,9 @@ func settingsUnreadReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownR
 	return reason
 }
 
-func differenceFinder(slug finding.Slug, effect flow.TopicEffect) func(flow.GroupPartition) check.Problem {
+func differenceFinder(slug finding.Slug, effect clues.TopicEffect) func(flow.GroupPartition) check.Problem {
 	return func(row flow.GroupPartition) check.Problem {
-		differences := row.Flow.CompareTopic(row.Topic).DifferencesWith(effect)
+		differences := clues.CompareTopic(row.Flow, row.Topic).DifferencesWith(effect)
 		if len(differences) == 0 {
 			return nil
 		}
@@ -59,15 +60,15 @@ func differenceFinder(slug finding.Slug, effect flow.TopicEffect) func(flow.Grou
 // Streams purges its repartition topics itself.
 func findKeepsLess(row flow.GroupPartition) check.Problem {
 	f := row.Flow
-	compared := f.CompareTopic(row.Topic)
+	compared := clues.CompareTopic(f, row.Topic)
 	p := differingTopic{
 		row:         row,
 		slug:        slugs.TargetKeepsLess,
-		differences: compared.DifferencesWith(flow.DeletesSooner, flow.CompactsSooner),
+		differences: compared.DifferencesWith(clues.DeletesSooner, clues.CompactsSooner),
 	}
 	isArchive := compared.Source.KeepsEveryRecord() && !strings.HasSuffix(row.Topic, "-repartition")
-	p.deleted = f.CountHeldOnlyBySource(row.Topic, func(partition int32) bool {
-		return len(p.differences) > 0 || isArchive || f.HasUncommittedReader(row.Topic, partition)
+	p.deleted = clues.CountHeldOnlyBySource(f, row.Topic, func(partition int32) bool {
+		return len(p.differences) > 0 || isArchive || clues.HasUncommittedReader(f, row.Topic, partition)
 	})
 	if len(p.differences) == 0 && p.deleted == 0 || topicsWithDeletedUnconsumedRecords(f)[row.Topic] {
 		return nil
@@ -93,7 +94,7 @@ func topicsWithDeletedUnconsumedRecords(f *flow.Flow) map[string]bool {
 type differingTopic struct {
 	row         flow.GroupPartition
 	slug        finding.Slug
-	differences []flow.SettingDifference
+	differences []clues.SettingDifference
 	deleted     int64 // at least this many records are gone from the target, and still on the source
 }
 
@@ -156,7 +157,7 @@ func (differingTopic) Fixes(m check.MergedFinding) []repair.Fix {
 	return repair.KafkaFix(text, 0, steps...)
 }
 
-func matchSourceSettingsStep(row flow.GroupPartition, differences []flow.SettingDifference) repair.Step {
+func matchSourceSettingsStep(row flow.GroupPartition, differences []clues.SettingDifference) repair.Step {
 	step := repair.TopicConfigStep{Cluster: row.Flow.Dst, Topic: row.TargetTopicName}
 	var keys []string
 	for _, d := range differences {

@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
@@ -26,27 +27,27 @@ func findUnconsumedBelowOffset(row flow.GroupPartition) check.Problem {
 
 type unconsumedBelowOffset struct {
 	row      flow.GroupPartition
-	obstacle *flow.Obstacle
+	obstacle *offsetbounds.Obstacle
 }
 
 // obstacleKinds gives the finding's Kind for each reason why unconsumed records lie below a target offset. Findings of
 // different kinds are not merged, because their fixes differ. A "pass" is a repeated replication of the same source
 // records.
-var obstacleKinds = map[flow.ObstacleKind]string{
-	flow.UnfinishedPass:    "unfinished pass",
-	flow.AbandonedPass:     "abandoned pass",
-	flow.TargetOnlyRecords: "target-only records",
+var obstacleKinds = map[offsetbounds.ObstacleKind]string{
+	offsetbounds.UnfinishedPass:    "unfinished pass",
+	offsetbounds.AbandonedPass:     "abandoned pass",
+	offsetbounds.TargetOnlyRecords: "target-only records",
 }
 
 func (p unconsumedBelowOffset) Finding() *finding.Finding {
 	row, f, obstacle := p.row, p.row.Flow, p.obstacle
 	who := "A consumer that fails over"
-	if obstacle.Kind == flow.UnfinishedPass {
+	if obstacle.Kind == offsetbounds.UnfinishedPass {
 		who = fmt.Sprintf("If %s is lost before replication catches up, a consumer that fails over", f.Source)
 	}
 	fd := &finding.Finding{
 		Kind:  obstacleKinds[obstacle.Kind],
-		Cause: row.DescribeObstacle(obstacle),
+		Cause: offsetbounds.DescribeObstacle(row, obstacle),
 		Consequence: fmt.Sprintf("%s skips %s records; they exist on %s but are never consumed.",
 			who, obstacle.Skipped, f.Target),
 	}
@@ -60,14 +61,14 @@ func (p unconsumedBelowOffset) Finding() *finding.Finding {
 // Fixes does not delete the checkpoints, because MirrorMaker 2 would translate the same offsets again.
 func (p unconsumedBelowOffset) Fixes(m check.MergedFinding) (fixes []repair.Fix) {
 	f, rows := m.Flow, m.GroupPartitions()
-	if p.obstacle.Kind == flow.UnfinishedPass {
+	if p.obstacle.Kind == offsetbounds.UnfinishedPass {
 		wait := fmt.Sprintf("Keep MirrorMaker 2 running and the groups on %s until replication has caught up; "+
 			"this finding then disappears. To fail over sooner, use the next fix.", f.Source)
 		fixes = repair.KafkaFix(wait, 0)
 	}
 
 	text := fmt.Sprintf("Set offsets that skip nothing, while the groups are empty on %s. This causes duplicates.", f.Target)
-	if p.obstacle.Kind == flow.TargetOnlyRecords {
+	if p.obstacle.Kind == offsetbounds.TargetOnlyRecords {
 		text += " If the groups do not need the records of other producers, leave the offsets and accept this finding."
 	}
 	steps := repair.SetExactOffsetsSteps(f, rows, "--allow-rewind")

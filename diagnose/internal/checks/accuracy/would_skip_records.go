@@ -8,6 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -43,7 +44,7 @@ func findSkippedRecords(row flow.GroupPartition) check.Problem {
 	evidence := skippedRecord{row: row, sourceOffset: sourceOffset, targetOffset: targetOffset, sync: skipped}
 	checkpoint, hasCheckpoint := row.Checkpoint().Value()
 	switch {
-	case !hasCheckpoint && row.MayHaveMoved():
+	case !hasCheckpoint && residence.MayHaveMoved(row):
 		return nil // the group may have failed over to the target, which its failover outcome already says
 	case !hasCheckpoint:
 		return skippingCommit{evidence}

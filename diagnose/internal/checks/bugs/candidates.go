@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/clues"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
@@ -40,7 +41,7 @@ func AddCandidates(f *flow.Flow, fd *finding.Finding, ids []string) {
 }
 
 func isRuledOut(f *flow.Flow, bug bugs.Bug) bool {
-	return bug.Assess(f.KnownBugInputs()).Applicability == bugs.DoesNotApply
+	return bug.Assess(clues.KnownBugInputs(f)).Applicability == bugs.DoesNotApply
 }
 
 // FindLoggedBug is called with the IDs of the bugs that could have caused a message in MirrorMaker 2's log. It reports

@@ -1,6 +1,7 @@
 package bugs
 
 import (
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/clues"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/bugs"
 )
@@ -15,7 +16,7 @@ var partitionBugsCache flow.Cache[map[string]bugImpact]
 
 func assessBug(f *flow.Flow, rule ReportingRule, bug bugs.Bug) bugImpact {
 	if !rule.PerPartition {
-		return bugImpact{assessment: bug.Assess(f.KnownBugInputs())}
+		return bugImpact{assessment: bug.Assess(clues.KnownBugInputs(f))}
 	}
 	return partitionBugsCache.PerFlow(f, assessPartitionBugs)[bug.ID]
 }
@@ -25,7 +26,7 @@ func assessBug(f *flow.Flow, rule ReportingRule, bug bugs.Bug) bugImpact {
 // longer than testing it against a bug.
 func assessPartitionBugs(f *flow.Flow) map[string]bugImpact {
 	var ratings []*impactCollector
-	flowFacts := f.KnownBugInputs()
+	flowFacts := clues.KnownBugInputs(f)
 	for _, rule := range ReportingRules {
 		bug, _ := bugs.Lookup(rule.ID)
 		if rankOf, isAffected := bug.ApplicabilityFunc(flowFacts); rule.PerPartition && isAffected {
@@ -41,7 +42,7 @@ func assessPartitionBugs(f *flow.Flow) map[string]bugImpact {
 		if row.Part < 0 || row.Topic == "" || isBeforeLogStart(row) {
 			continue
 		}
-		rowFacts = row.KnownBugInputs(flowFacts)
+		rowFacts = clues.KnownBugInputsOf(row, flowFacts)
 		for _, r := range ratings {
 			r.add(row, &rowFacts)
 		}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/clues"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
@@ -62,7 +63,7 @@ func isSeenWithoutLog(f *flow.Flow, rule ReportingRule, bug bugs.Bug) bool {
 	if rule.PerPartition {
 		return true // per-partition bugs are never detected from the log
 	}
-	facts := f.KnownBugInputs()
+	facts := clues.KnownBugInputs(f)
 	facts.Logs = nil
 	return bug.Assess(facts).Applicability == bugs.DoesDamageNow
 }
@@ -127,7 +128,7 @@ func (p knownBug) describeRows(fd *finding.Finding) {
 	fd.Subjects = check.SubjectsFromRows(p.rows)
 	fd.AddEvidence("group-partitions", len(p.rows))
 	fd.AddEvidence("first", fmt.Sprintf("%s %s-%d: %s", first.Group, first.Topic, first.Part, offsetsText(first)))
-	later, known := first.KnownBugInputs(f.KnownBugInputs()).TwoPointerTranslation.Get()
+	later, known := clues.KnownBugInputsOf(first, clues.KnownBugInputs(f)).TwoPointerTranslation.Get()
 	if known && p.bug.ID == "KAFKA-15202" {
 		fd.AddEvidence("later releases translate it to", later)
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/bugs"
 )
@@ -51,7 +52,7 @@ func usesOutdatedSync(row flow.GroupPartition) bool {
 	if row.Part < 0 || !row.KnownToPassCheckpointFilters() {
 		return false
 	}
-	_, checkpoint, isTooLow := row.PendingCheckpoint(row.Checkpoint().OrZero().Upstream)
+	_, checkpoint, isTooLow := offsetbounds.PendingCheckpoint(row, row.Checkpoint().OrZero().Upstream)
 	if !isTooLow || row.TargetOffset().ValueOr(-1) != checkpoint.Downstream {
 		return false
 	}

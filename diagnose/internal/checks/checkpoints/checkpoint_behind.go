@@ -3,13 +3,14 @@ package checkpoints
 import (
 	"fmt"
 
-	"github.com/mm2doctor/mm2doctor/internal/mm2"
-
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
+	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -32,7 +33,7 @@ func hasPendingTranslation(model *flow.Model, s flow.CheckSubject) bool {
 	if ust == snapshot.Unknown || s.Row.SyncSummary().Unknown() {
 		return true
 	}
-	_, _, yes := s.Row.PendingCheckpoint(sourceOffset)
+	_, _, yes := offsetbounds.PendingCheckpoint(s.Row, sourceOffset)
 	return yes && ust == snapshot.Known
 }
 
@@ -40,10 +41,10 @@ func hasPendingTranslation(model *flow.Model, s flow.CheckSubject) bool {
 // every emit.checkpoints.interval.seconds, so an offset that was translatable in the previous snapshot should have a
 // checkpoint by now.
 func findOverdueCheckpoint(row flow.GroupPartition) check.Problem {
-	if row.Flow.ConnectorDownReason(flow.CheckpointConnectorClass) != "" {
+	if activity.ConnectorDownReason(row.Flow, flow.CheckpointConnectorClass) != "" {
 		return nil // a checkpoint connector that is down has its own finding (MM2D-208)
 	}
-	expected, checkpoint, sourceOffsetBefore, isOverdue := row.OverdueCheckpoint()
+	expected, checkpoint, sourceOffsetBefore, isOverdue := offsetbounds.OverdueCheckpoint(row)
 	if !isOverdue {
 		return nil
 	}
@@ -98,7 +99,7 @@ func (p overdueCheckpoint) Finding() *finding.Finding {
 
 func (overdueCheckpoint) Fixes(m check.MergedFinding) []repair.Fix {
 	f := m.Flow
-	if f.MM2DownReason() != nil {
+	if activity.MM2DownReason(f) != nil {
 		return repair.StartMM2Fix(f)
 	}
 	words := repair.DeploymentPhrasesFor(f)

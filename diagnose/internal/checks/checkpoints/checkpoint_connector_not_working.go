@@ -11,6 +11,9 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
+	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -22,7 +25,7 @@ var connector = check.Check{
 // findConnectorNotWorking reports why the checkpoint connector does no work. It is the only connector that translates
 // group offsets, and records are replicated without it, so its absence is easily missed.
 func findConnectorNotWorking(f *flow.Flow) check.Problem {
-	if f.MayBeReturnFlow() {
+	if residence.MayBeReturnFlow(f) {
 		return findFailedConnector(f)
 	}
 	if isOn, setting, known := f.BoolSetting(flow.CheckpointConnectorClass, mm2.KeyEmitCheckpointsEnabled); known && !isOn {
@@ -30,15 +33,15 @@ func findConnectorNotWorking(f *flow.Flow) check.Problem {
 	}
 	running := f.RunningConfig.OrZero()
 	hasOnlySourceConnector := len(running.Checkpoint) == 0 && len(running.Source) > 0
-	if hasOnlySourceConnector && !f.HasWrittenCheckpointsSince(running.Time) {
+	if hasOnlySourceConnector && !offsetbounds.HasWrittenCheckpointsSince(f, running.Time) {
 		return missingConnector{f}
 	}
 	hasOnlyPastedResource := f.Model.IsFromPaste() && f.RunningConfig.Unknown() && f.Resource != nil
 	if hasOnlyPastedResource && !slices.Contains(f.Resource.Sections, "checkpointConnector") {
 		return missingConnectorSection{f}
 	}
-	if reason := f.ConnectorDownReason(flow.CheckpointConnectorClass); reason != "" {
-		return downConnector{f.DownConnector(flow.CheckpointConnectorClass), reason}
+	if reason := activity.ConnectorDownReason(f, flow.CheckpointConnectorClass); reason != "" {
+		return downConnector{activity.DownConnector(f, flow.CheckpointConnectorClass), reason}
 	}
 	if ms, isLong := timeWithoutTasks(f); isLong {
 		return connectorWithoutTasks{f, ms}
@@ -48,11 +51,11 @@ func findConnectorNotWorking(f *flow.Flow) check.Problem {
 
 // findFailedConnector is for a return flow, which needs no checkpoint connector. One that has failed is still a fault.
 func findFailedConnector(f *flow.Flow) check.Problem {
-	reason := f.ConnectorDownReason(flow.CheckpointConnectorClass)
-	if reason == "" || f.PausedOrStoppedState(flow.CheckpointConnectorClass) != "" {
+	reason := activity.ConnectorDownReason(f, flow.CheckpointConnectorClass)
+	if reason == "" || activity.PausedOrStoppedState(f, flow.CheckpointConnectorClass) != "" {
 		return nil
 	}
-	return downConnector{f.DownConnector(flow.CheckpointConnectorClass), reason}
+	return downConnector{activity.DownConnector(f, flow.CheckpointConnectorClass), reason}
 }
 
 // timeWithoutTasks returns how long the checkpoint connector has had no task. isLong is true if it should have
@@ -64,7 +67,7 @@ func timeWithoutTasks(f *flow.Flow) (ms int64, isLong bool) {
 		return 0, false
 	}
 	deadline := f.GroupDiscoveryDeadlineMs()
-	if f.MsSincePreviousSnapshot() <= deadline || f.HasWrittenCheckpointsSince(assigned.Time) {
+	if f.MsSincePreviousSnapshot() <= deadline || offsetbounds.HasWrittenCheckpointsSince(f, assigned.Time) {
 		return 0, false
 	}
 	if start, known := f.ConnectorStartTime(flow.CheckpointConnectorClass); known {
@@ -179,7 +182,7 @@ func (p downConnector) Finding() *finding.Finding {
 	fd := connectorFinding(f, slugs.CheckpointConnectorFailed)
 	fd.Cause = p.reason
 	fd.Observed = f.TaskStateEvidence(flow.CheckpointConnectorClass)
-	if f.PausedOrStoppedState(flow.CheckpointConnectorClass) == "PAUSED" {
+	if activity.PausedOrStoppedState(f, flow.CheckpointConnectorClass) == "PAUSED" {
 		fd.Consequence = "No new checkpoints are written. A paused task still commits its existing checkpoints from " +
 			"a separate thread, so group offsets on " + f.Target + " stay at those checkpoints."
 	}
@@ -189,7 +192,7 @@ func (p downConnector) Finding() *finding.Finding {
 func (p downConnector) Fixes(check.MergedFinding) []repair.Fix {
 	f := p.flow
 	wait := repair.RestartToFirstCommitMs(f)
-	if f.PausedOrStoppedState(flow.CheckpointConnectorClass) != "" {
+	if activity.PausedOrStoppedState(f, flow.CheckpointConnectorClass) != "" {
 		return repair.MM2Fix("Resume the connector.", wait, repair.ResumeStep(flow.CheckpointConnectorClass))
 	}
 	text := "Correct what made the connector fail (its log has the stack trace), then restart " +

@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -26,7 +27,7 @@ func findMissingCheckpointsTopic(f *flow.Flow) check.Problem {
 	if !f.CheckpointSummary.Absent() || countEligibleGroups(f) == 0 {
 		return nil
 	}
-	if f.ConnectorJustStarted(flow.CheckpointConnectorClass) || f.IsBeingEnabled() {
+	if f.ConnectorJustStarted(flow.CheckpointConnectorClass) || activity.IsBeingEnabled(f) {
 		return nil
 	}
 	return missingCheckpointsTopic{f}
@@ -38,7 +39,7 @@ func startTimeUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.Unknow
 	_, hasStartTime := f.ConnectorStartTime(flow.CheckpointConnectorClass)
 	isAgeUnknown := !hasStartTime && f.RunningConfig.Unknown() && f.Syncs.Unknown()
 	if !isAgeUnknown || !f.CheckpointSummary.Absent() {
-		return f.EnablingUnknownReason()
+		return activity.EnablingUnknownReason(f)
 	}
 	hasTargetTopic := func(row flow.GroupPartition) bool { return row.TargetTopic().Known() }
 	if f.Model.IsFromPaste() && slices.ContainsFunc(f.GroupPartitions, hasTargetTopic) {

@@ -4,13 +4,13 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/mm2doctor/mm2doctor/internal/mm2"
-
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -58,7 +58,7 @@ func findFilteredGroups(f *flow.Flow) check.Problem {
 // excludes although they have not moved.
 func FindExcludedGroups(f *flow.Flow, groups []string) check.Problem {
 	excluded := slices.DeleteFunc(slices.Clone(groups), func(group string) bool {
-		return !f.GroupFilterDecision(group).IsExcluded() || f.HasFinishedMove(group)
+		return !f.GroupFilterDecision(group).IsExcluded() || residence.HasFinishedMove(f, group)
 	})
 	if len(excluded) == 0 {
 		return nil

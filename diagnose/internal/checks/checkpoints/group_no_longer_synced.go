@@ -4,10 +4,13 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/clues"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -29,13 +32,13 @@ func findGroupsStoppedByFilter(f *flow.Flow) check.Problem {
 		g := &groups[i]
 		isLeftBehind := func(o snapshot.CommittedOffset) bool {
 			row := f.ResolveGroupPartition(g.ID, o.Topic, o.Partition)
-			return row.HasConsumedPastTargetOffset() && !row.HasRunOnTarget()
+			return offsetbounds.HasConsumedPastTargetOffset(row) && !row.HasRunOnTarget()
 		}
 		if !f.GroupFilterDecision(g.ID).IsExcluded() {
 			continue
 		}
-		hasOldOffsets := slices.ContainsFunc(g.Offsets.OrZero(), isLeftBehind) && !f.IsSyncedByCompetingFlow(g.ID)
-		if (hasOldOffsets || f.LivesOnSourceUnsynced(g.ID)) && !f.HasFinishedMove(g.ID) {
+		hasOldOffsets := slices.ContainsFunc(g.Offsets.OrZero(), isLeftBehind) && !clues.IsSyncedByCompetingFlow(f, g.ID)
+		if (hasOldOffsets || residence.LivesOnSourceUnsynced(f, g.ID)) && !residence.HasFinishedMove(f, g.ID) {
 			ids = append(ids, g.ID)
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
@@ -66,18 +67,18 @@ func (p undiscoveredGroup) Finding() *finding.Finding {
 	fd.Confirm(repair.ShowAssignedGroupsCommand(f))
 
 	within := finding.FormatAge(interval*1000 + f.CheckpointDeadlineMs() + f.GroupSyncDeadlineMs())
-	switch liveness, why := f.Liveness(); {
-	case liveness >= flow.LivenessSuspect:
+	switch liveness, why := activity.Liveness(f); {
+	case liveness >= activity.LivenessSuspect:
 		fd.Cause += ". MirrorMaker 2 is not looking for new groups at present: " + why
 		fd.Consequence = "If the group fails over, auto.offset.reset decides where its consumers start."
 	case p.isOverdue:
 		fd.Severity = finding.Error
 		fd.Cause += fmt.Sprintf(". The group already had offsets %s ago, and MirrorMaker 2 should discover new "+
 			"groups every %d s", finding.FormatAge(f.MsSincePreviousSnapshot()), interval)
-	case liveness == flow.LivenessUnknown:
+	case liveness == activity.LivenessUnknown:
 		fd.Cause += fmt.Sprintf(". MirrorMaker 2 discovers new groups every %d s, but it is unknown whether "+
 			"MirrorMaker 2 is running%s. If it is, the group will appear on %s within %s", interval,
-			f.LastActivityNote(), f.Target, within)
+			activity.LastActivityNote(f), f.Target, within)
 	default:
 		fd.Cause += fmt.Sprintf(". MirrorMaker 2 discovers new groups every %d s, so the group will appear on %s "+
 			"within %s", interval, f.Target, within)
@@ -87,7 +88,7 @@ func (p undiscoveredGroup) Finding() *finding.Finding {
 
 func (p undiscoveredGroup) Fixes(m check.MergedFinding) []repair.Fix {
 	f, process := p.flow, repair.DeploymentPhrasesFor(p.flow).WhatToRestart
-	if liveness, _ := f.Liveness(); liveness >= flow.LivenessSuspect {
+	if liveness, _ := activity.Liveness(f); liveness >= activity.LivenessSuspect {
 		text := "Start " + process + " again: it discovers groups on startup."
 		return repair.MM2Fix(text, repair.RestartToFirstCommitMs(f), restartConnectorStep())
 	}

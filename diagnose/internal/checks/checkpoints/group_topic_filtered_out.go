@@ -8,6 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 )
 
 var topicFilter = check.Check{
@@ -26,7 +27,7 @@ func findFilteredTopics(_ *flow.Model, s flow.CheckSubject) check.Problem {
 	var excluded []string
 	var somePass bool
 	for _, row := range f.PartitionsOfGroup(s.Group) {
-		if row.CountStoppedByFilter() != nil {
+		if activity.CountStoppedByFilter(row) != nil {
 			return nil // findTopicStoppedByFilter reports it
 		}
 		if d := row.TopicFilterDecision(); d.Known && !d.Passes {
@@ -68,7 +69,7 @@ func isReplicated(f *flow.Flow, topic string) bool {
 // wouldLoop reports whether including the topic would start a replication loop (MM2D-407): it keeps its name in both
 // directions, and only the reverse flow replicates it so far.
 func wouldLoop(f *flow.Flow, topic string) bool {
-	return f.MayBeReplicatedBack(topic) && !f.SourceTopicFilterDecision(topic).Passes
+	return activity.MayBeReplicatedBack(f, topic) && !f.SourceTopicFilterDecision(topic).Passes
 }
 
 // oppositeFlowText names the flow that wouldLoop has found.

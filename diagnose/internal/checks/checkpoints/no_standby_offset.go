@@ -10,6 +10,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 )
 
 var noStandbyOffset = check.Check{
@@ -21,7 +23,7 @@ func findUnprotectedOffsets(f *flow.Flow) check.Problem {
 	p := unprotectedOffsets{}
 	for _, returned := range f.ReturnedPartitions {
 		d := outcome.DecideReturned(returned)
-		if !d.IsFault() || f.HasUnclearHome(returned.Row.Group) { // MM2D-318 asks for the home first
+		if !d.IsFault() || residence.HasUnclearHome(f, returned.Row.Group) { // MM2D-318 asks for the home first
 			continue
 		}
 		p.groups = append(p.groups, returned.Row.Group)
@@ -60,7 +62,7 @@ func (p unprotectedOffsets) Finding() *finding.Finding {
 	case p.outcome == finding.OutcomeRecordsMissing:
 		fd.Cause += ". Besides, " + outcome.DecideReturned(flow.ReturnedPartition{Row: row}).Resume.Why
 		fd.Consequence = "After a failover, the group misses the records that only " + row.Topic + " still has."
-	case f.HasFreshState():
+	case offsetbounds.HasFreshState(f):
 		fd.Cause += ". The state file has no usable offset for it"
 	case f.StateWrittenAt > 0:
 		fd.Cause += ". The state file was last written " + finding.FormatAge(f.Model.Snap.TakenAt-f.StateWrittenAt) + " ago"

@@ -8,6 +8,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -47,7 +49,7 @@ func findUntranslatableOffset(row flow.GroupPartition) check.Problem {
 	if sourceOffset < row.SourcePartition().OrZero().Start.OrZero() {
 		return nil // the offset is out of range on the source too, which is not MirrorMaker 2's fault
 	}
-	if row.HasMoved() || row.MayHaveMoved() {
+	if residence.HasMoved(row) || residence.MayHaveMoved(row) {
 		return nil // the group has, or may have, failed over; a translated offset would rewind it on the target
 	}
 	// An untranslatable offset does no harm if the group already has a target offset that skips no records, either from
@@ -58,7 +60,7 @@ func findUntranslatableOffset(row flow.GroupPartition) check.Problem {
 	skipsNothing := targetOffset >= 0 && (wasTranslated || targetOffset <= translation.MaxTargetOffset)
 	hasSafeOffset := skipsNothing || wasTranslated && taskHoldsCheckpoint(row.Flow, checkpoint)
 	isFarBehind := wasTranslated && isOutdatedInPaste(row.Flow.Model, sourceOffset-checkpoint.Upstream)
-	if hasSafeOffset && !isFarBehind && !row.HasConsumedPastTargetOffset() {
+	if hasSafeOffset && !isFarBehind && !offsetbounds.HasConsumedPastTargetOffset(row) {
 		return nil
 	}
 	return untranslatableOffset{
@@ -71,7 +73,7 @@ func findUntranslatableOffset(row flow.GroupPartition) check.Problem {
 }
 
 func findProbablyFrozenOffset(row flow.GroupPartition) check.Problem {
-	loaded, mayBeFrozen := row.MayBeFrozenByRestart()
+	loaded, mayBeFrozen := offsetbounds.MayBeFrozenByRestart(row)
 	if !mayBeFrozen {
 		return nil
 	}

@@ -8,6 +8,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
+	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -23,13 +25,13 @@ var notAdvancing = check.Check{
 func findOldCheckpoint(row flow.GroupPartition) check.Problem {
 	f := row.Flow
 	isDecided := f.MsSincePreviousSnapshot() >= f.CheckpointDeadlineMs()
-	if isDecided || f.Model.IsFromPaste() || !row.HasConsumedPastTargetOffset() {
+	if isDecided || f.Model.IsFromPaste() || !offsetbounds.HasConsumedPastTargetOffset(row) {
 		return nil
 	}
-	if f.ConnectorDownReason(flow.CheckpointConnectorClass) != "" || f.MM2DownReason() != nil {
+	if activity.ConnectorDownReason(f, flow.CheckpointConnectorClass) != "" || activity.MM2DownReason(f) != nil {
 		return nil // these have their own findings
 	}
-	expected, checkpoint, isPending := row.PendingCheckpoint(row.SourceOffset().OrZero())
+	expected, checkpoint, isPending := offsetbounds.PendingCheckpoint(row, row.SourceOffset().OrZero())
 	taskStart, _ := f.LastCheckpointTaskStartTime()
 	dueSince := max(checkpoint.Time, expected.Sync.Time, taskStart)
 	if !isPending || f.Model.SnapshotStartMs-dueSince < f.CheckpointDeadlineMs() {

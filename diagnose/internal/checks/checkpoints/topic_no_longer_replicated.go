@@ -8,6 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 )
 
 var noLongerReplicated = check.Check{
@@ -18,7 +19,7 @@ var noLongerReplicated = check.Check{
 // findTopicStoppedByFilter reports a consumed topic that was replicated until the topic filter changed. The target topic
 // and the group's offset remain, so after a failover the application starts normally and misses the newer records.
 func findTopicStoppedByFilter(row flow.GroupPartition) check.Problem {
-	unreplicated := row.CountStoppedByFilter()
+	unreplicated := activity.CountStoppedByFilter(row)
 	if unreplicated == nil || row.GroupFilterDecision().IsExcluded() {
 		return nil
 	}

@@ -26,9 +26,9 @@ func findSyncInBothDirections(f *flow.Flow, group string) check.Problem {
 	if syncsGroup(f, group) != tristate.Yes || syncsGroup(reverse, group) != tristate.Yes {
 		return nil
 	}
-	home := f.ResidenceOf(group)
+	home := residence.Of(f, group)
 	isReportedHere := home == residence.OnTarget || home != residence.OnSource && f.Name() <= reverse.Name()
-	if !isReportedHere || f.HasUnclearHome(group) {
+	if !isReportedHere || residence.HasUnclearHome(f, group) {
 		return nil
 	}
 	return syncInBothDirections{flow: f, group: group}

@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
@@ -24,7 +25,7 @@ var activeOnTarget = check.Check{
 // findMembersOnTarget reports a group that has members on the target. The broker accepts commits for such a group only
 // from its members, so MirrorMaker 2 cannot update its offsets.
 func findMembersOnTarget(row flow.GroupPartition) check.Problem {
-	if !row.ActiveOnTarget() || row.HasMoved() {
+	if !row.ActiveOnTarget() || residence.HasMoved(row) {
 		return nil
 	}
 	p := membersOnTarget{row: row}

@@ -8,6 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
@@ -31,7 +32,7 @@ var (
 )
 
 func hasMoved(model *flow.Model, s flow.CheckSubject) bool {
-	return flow.MayPassCheckpointFilters(model, s) && s.Row.HasMoved()
+	return flow.MayPassCheckpointFilters(model, s) && residence.HasMoved(s.Row)
 }
 
 func newMovedGroup(row flow.GroupPartition) check.Problem {

@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
@@ -115,7 +116,7 @@ func (p unsyncedOffset) Finding() *finding.Finding {
 
 func (p unsyncedOffset) Fixes(m check.MergedFinding) []repair.Fix {
 	f, rows, words := m.Flow, m.GroupPartitions(), repair.DeploymentPhrasesFor(m.Flow)
-	if slices.ContainsFunc(rows, flow.GroupPartition.CheckpointSkipsRecords) {
+	if slices.ContainsFunc(rows, offsetbounds.CheckpointSkipsRecords) {
 		text := "Keep group offset sync disabled for now: it would commit checkpoints that skip records (MM2D-404). " +
 			"Set the offsets with mm2doctor translate, or keep them current with mm2doctor follow."
 		return repair.KafkaFix(text, 0, repair.SetExactOffsetsSteps(f, rows)...)

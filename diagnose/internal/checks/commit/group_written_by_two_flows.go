@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/clues"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
@@ -27,9 +28,9 @@ func findCompetingFlow(row flow.GroupPartition) check.Problem {
 	if !ok {
 		return nil
 	}
-	other, theirs := row.CompetingFlow()
+	other, theirs := clues.CompetingFlow(row)
 	order := cmp.Or(cmp.Compare(own.Downstream, theirs.Downstream), cmp.Compare(row.Flow.Name(), other.Name()))
-	if order > 0 || !row.Flow.StillCommits(row.Group) || !other.StillCommits(row.Group) {
+	if order > 0 || !clues.StillCommits(row.Flow, row.Group) || !clues.StillCommits(other, row.Group) {
 		return nil
 	}
 	return competingFlow{row: row, other: other, checkpoint: *theirs}
@@ -38,12 +39,12 @@ func findCompetingFlow(row flow.GroupPartition) check.Problem {
 // isTranslatedTwice reports whether a group partition may pass this flow's filters while another flow has a checkpoint
 // for the same group and target partition.
 func isTranslatedTwice(model *flow.Model, s flow.CheckSubject) bool {
-	other, _ := s.Row.CompetingFlow()
+	other, _ := clues.CompetingFlow(s.Row)
 	return other != nil && flow.MayPassCheckpointFilters(model, s)
 }
 
 func competingFlowUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
-	other, _ := s.Row.CompetingFlow()
+	other, _ := clues.CompetingFlow(s.Row)
 	return other.Settings().UnknownReason
 }
 

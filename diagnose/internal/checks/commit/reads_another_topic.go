@@ -8,6 +8,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 )
 
 var otherTopic = check.Check{
@@ -21,9 +23,9 @@ var otherTopic = check.Check{
 // findUnprefixedSubscription reports a group that, on the target, subscribes to the source topic's name. The default
 // replication policy puts the records in a topic with the source's alias as a prefix.
 func findUnprefixedSubscription(row flow.GroupPartition) check.Problem {
-	topic, ok := row.UnprefixedTopicConsumed()
+	topic, ok := residence.UnprefixedTopicConsumed(row)
 	// After a failback, the group keeps the commits of its time on the target.
-	if !ok || !row.ActiveOnTarget() && row.Flow.HasReturnedToSource(row.Group) {
+	if !ok || !row.ActiveOnTarget() && residence.HasReturnedToSource(row.Flow, row.Group) {
 		return nil
 	}
 	return unprefixedSubscription{row: row, consumedTopic: topic}
@@ -37,7 +39,7 @@ type unprefixedSubscription struct {
 func (p unprefixedSubscription) Finding() *finding.Finding {
 	row, f := p.row, p.row.Flow
 	end, _ := row.TargetLogEndOffset()
-	unconsumed := row.OffsetBounds(row.SourceOffset().OrZero()).UnconsumedCountRange(end)
+	unconsumed := offsetbounds.Of(row, row.SourceOffset().OrZero()).UnconsumedCountRange(end)
 	fd := &finding.Finding{}
 	fd.AddEvidence("read on "+f.Target, p.consumedTopic)
 	fd.AddEvidence("copy", row.TargetTopicName)

@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
@@ -25,8 +26,8 @@ func findSyncTowardsHome(f *flow.Flow) check.Problem {
 	}
 	var rows []flow.GroupPartition
 	for _, group := range slices.Concat(f.GroupsOfTarget, f.GroupsOfBoth) {
-		row, hasCheckpoint := f.SyncedTowardsHome(group)
-		if hasCheckpoint && (f.IsGroupOffsetSyncOn() == tristate.Yes || row.TargetAuthor().Is(committer.MirrorMaker)) {
+		row, hasCheckpoint := residence.SyncedTowardsHome(f, group)
+		if hasCheckpoint && (f.IsGroupOffsetSyncOn() == tristate.Yes || residence.TargetAuthor(row).Is(committer.MirrorMaker)) {
 			rows = append(rows, row)
 		}
 	}

@@ -11,6 +11,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
@@ -36,7 +38,7 @@ func findOffsetAhead(row flow.GroupPartition) check.Problem {
 	if !isAbove && !predatesRewind(row, offset, checkpoint) {
 		return nil
 	}
-	if !isOffsetFrozen(row) || row.HasMoved() {
+	if !isOffsetFrozen(row) || residence.HasMoved(row) {
 		return nil
 	}
 	p := offsetAhead{
@@ -74,7 +76,7 @@ func maxExactTargetOffset(row flow.GroupPartition, targetOffset int64) int64 {
 			bound = translation.MaxTargetOffset
 		}
 	}
-	if row.RecordComparison() == nil {
+	if offsetbounds.RecordComparison(row) == nil {
 		return bound
 	}
 	failover := outcome.Predict(row)
@@ -83,7 +85,7 @@ func maxExactTargetOffset(row flow.GroupPartition, targetOffset int64) int64 {
 		// the target, as in a failover drill, and have their own finding (MM2D-404).
 		return bound
 	}
-	maySkip := failover.Outcome == finding.OutcomeSkipsRecords || row.MayHaveMoved()
+	maySkip := failover.Outcome == finding.OutcomeSkipsRecords || residence.MayHaveMoved(row)
 	if maySkip && failover.Skipped != nil && failover.Skipped.Min > 0 {
 		bound = min(bound, targetOffset-failover.Skipped.Min)
 	}
@@ -172,13 +174,13 @@ func (p offsetAhead) Describe(fd *finding.Finding) {
 // possible, the text says how to tell them apart.
 func (p offsetAhead) likelyReason() string {
 	row, f := p.row, p.row.Flow
-	isOwnCommit := row.WasConsumedOnTarget() && !p.isBeyondLogEnd()
+	isOwnCommit := residence.WasConsumedOnTarget(row) && !p.isBeyondLogEnd()
 	switch {
 	case isOwnCommit && (p.isConsumingOnSource || f.Src.GroupHasMembers(row.Group)):
 		return fmt.Sprintf("The group's own consumers committed the higher offset. The group now runs on %s, as "+
 			"after a failback or a drill. Unless its progress on %s was translated back, it consumes those records "+
 			"again", f.Source, f.Target)
-	case isOwnCommit && row.MayHaveMoved():
+	case isOwnCommit && residence.MayHaveMoved(row):
 		return fmt.Sprintf("The group's own consumers committed the higher offset, and the group is idle on %s. If "+
 			"it has moved to %s, %d is correct. If that was a drill, a failover skips what the drill consumed",
 			f.Source, f.Target, p.offset)
@@ -206,7 +208,7 @@ func (p offsetAhead) likelyReason() string {
 func (p offsetAhead) whyItMayBeRight() string {
 	row, f := p.row, p.row.Flow
 	generations := f.PossibleReleases().TranslationGenerations
-	canCompareRecords := !f.Model.IsFromPaste() && row.RecordComparison() == nil
+	canCompareRecords := !f.Model.IsFromPaste() && offsetbounds.RecordComparison(row) == nil
 	switch {
 	case p.predatesRewind:
 	case canCompareRecords && outcome.Predict(row).Outcome == finding.OutcomeUnknown:
@@ -226,7 +228,7 @@ var otherWriterCache flow.Cache[string]
 // committed the offset, or "". This is possible only if the topic keeps its name on the target. Otherwise each flow
 // commits offsets for topics with its own prefix.
 func otherWriterHint(row flow.GroupPartition) string {
-	if row.TargetTopicName != row.Topic || row.WasConsumedOnTarget() {
+	if row.TargetTopicName != row.Topic || residence.WasConsumedOnTarget(row) {
 		return ""
 	}
 	return otherWriterCache.PerFlow(row.Flow, func(f *flow.Flow) string {

@@ -3,13 +3,14 @@ package commit
 import (
 	"fmt"
 
-	"github.com/mm2doctor/mm2doctor/internal/mm2"
-
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
+	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -25,7 +26,7 @@ var behindCheckpoint = check.Check{
 // group without members there each sync.group.offsets.interval.seconds.
 func findOverdueCommit(row flow.GroupPartition) check.Problem {
 	checkpoint := row.Checkpoint().OrZero()
-	dueSince := flow.CheckpointUncommittedSince(checkpoint)
+	dueSince := offsetbounds.CheckpointUncommittedSince(checkpoint)
 	if !hasCommitDeadlinePassed(row.Flow, dueSince) || !wasIdleAndBehind(row) {
 		return nil
 	}
@@ -61,7 +62,7 @@ func wasIdleAndBehind(row flow.GroupPartition) bool {
 func hasLongBeenIdle(row flow.GroupPartition) bool {
 	checkpoint := row.Checkpoint().OrZero()
 	since, known := row.UntouchedOnTargetSince()
-	return known && checkpoint.Time > 0 && row.IsCommitOverdue(checkpoint) && hasCommitDeadlinePassed(row.Flow, since)
+	return known && checkpoint.Time > 0 && offsetbounds.IsCommitOverdue(row, checkpoint) && hasCommitDeadlinePassed(row.Flow, since)
 }
 
 type overdueCommit struct {
@@ -87,7 +88,7 @@ func (p overdueCommit) Finding() *finding.Finding {
 }
 
 func (overdueCommit) Fixes(m check.MergedFinding) []repair.Fix {
-	if m.Flow.MM2DownReason() != nil {
+	if activity.MM2DownReason(m.Flow) != nil {
 		return repair.StartMM2Fix(m.Flow)
 	}
 	words := repair.DeploymentPhrasesFor(m.Flow)

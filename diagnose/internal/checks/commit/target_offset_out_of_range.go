@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
@@ -30,7 +31,7 @@ func findOffsetBelowLogStart(row flow.GroupPartition) check.Problem {
 		return nil
 	}
 	if c, ok := row.Checkpoint().Value(); ok && c.Downstream >= start {
-		if row.Flow.IsGroupOffsetSyncOn() != tristate.No && !row.IsCommitOverdue(c) {
+		if row.Flow.IsGroupOffsetSyncOn() != tristate.No && !offsetbounds.IsCommitOverdue(row, c) {
 			return nil
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
@@ -124,9 +125,9 @@ func failoverFix(failovers []repair.Failover) []repair.Fix {
 // signOfFailover returns a sentence about what shows that groups have left the flow's source, or "" if nothing does.
 func signOfFailover(f *flow.Flow) string {
 	switch {
-	case f.HasRecordedFailover():
+	case residence.HasRecordedFailover(f):
 		return "The history has a failover from " + f.Source + " to " + f.Target + "."
-	case f.AllKnownGroupsRunOnTarget():
+	case residence.AllKnownGroupsRunOnTarget(f):
 		return "Every known group of " + f.Source + " has members on " + f.Target + "."
 	}
 	return ""

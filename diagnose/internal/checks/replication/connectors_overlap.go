@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
@@ -57,7 +58,7 @@ func countTopics(own *flow.Flow) (n int) {
 
 // writesWholeTopic is false with transforms, which may share out the records or send them to another topic.
 func writesWholeTopic(own *flow.Flow, topic string) bool {
-	isHalted := own.PausedOrStoppedState(flow.SourceConnectorClass) != ""
+	isHalted := activity.PausedOrStoppedState(own, flow.SourceConnectorClass) != ""
 	return own.SourceTopicFilterDecision(topic).IsIncluded() && !own.HasTransforms() && !isHalted
 }
 

@@ -8,6 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 )
 
 var emptyTarget = check.Check{
@@ -26,7 +27,7 @@ func isTargetEmpty(model *flow.Model, s flow.CheckSubject) bool {
 // findEmptiedTarget reports a target partition that is empty although the source connector has a stored offset: the
 // topic was recreated, and the connector will not replicate the earlier records again.
 func findEmptiedTarget(row flow.GroupPartition) check.Problem {
-	lost, isEmpty := row.LostRecordsIfTargetEmpty()
+	lost, isEmpty := offsetbounds.LostRecordsIfTargetEmpty(row)
 	if !isEmpty {
 		return nil
 	}

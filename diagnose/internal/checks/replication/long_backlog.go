@@ -8,6 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/lag"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
@@ -23,21 +24,23 @@ var longBacklog = check.Check{
 // findLongBacklog reports a partition that is being replicated but is far behind.
 func findLongBacklog(row flow.GroupPartition) check.Problem {
 	f := row.Flow
-	isMeasuredDirectly := f.MsSincePreviousSnapshot() >= f.ReplicationDeadlines().FaultMs
-	if row.Progress().CatchUp.Length != lag.Long || isMeasuredDirectly || !canJudgeBacklog(f) {
+	isMeasuredDirectly := f.MsSincePreviousSnapshot() >= activity.ReplicationDeadlines(f).FaultMs
+	if activity.Progress(row).CatchUp.Length != lag.Long || isMeasuredDirectly || !canJudgeBacklog(f) {
 		return nil
 	}
-	return slowBacklog{row: row, backlog: row.Progress()}
+	return slowBacklog{row: row, backlog: activity.Progress(row)}
 }
 
 // canJudgeBacklog is false for pasted output, which shows no times, and if the source connector is known to be down.
-func canJudgeBacklog(f *flow.Flow) bool { return !f.Model.IsFromPaste() && !f.IsReplicationDown() }
+func canJudgeBacklog(f *flow.Flow) bool {
+	return !f.Model.IsFromPaste() && !activity.IsReplicationDown(f)
+}
 
 // backlogUnknownReason returns a reason if old records that appear to be unreplicated may have been left out on
 // purpose. A connector that drops records, or skips aborted ones, leaves no sign on the target that it has read them.
 func backlogUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
-	f, backlog := s.Flow, s.Row.Progress()
-	isOld := backlog.HasDatedBacklog() && backlog.AgeMs.OrZero() >= f.ReplicationDeadlines().FaultMs
+	f, backlog := s.Flow, activity.Progress(s.Row)
+	isOld := backlog.HasDatedBacklog() && backlog.AgeMs.OrZero() >= activity.ReplicationDeadlines(f).FaultMs
 	if !isOld || !canJudgeBacklog(f) {
 		return nil
 	}
@@ -50,8 +53,8 @@ func backlogUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownR
 }
 
 func describeBacklog(row flow.GroupPartition) string {
-	backlog := row.Progress()
-	text := fmt.Sprintf("%s-%d has a replication lag of %s", row.Topic, row.Part, flow.FormatBacklog(backlog))
+	backlog := activity.Progress(row)
+	text := fmt.Sprintf("%s-%d has a replication lag of %s", row.Topic, row.Part, activity.FormatBacklog(backlog))
 	if backlog.OldestTimestampMs == 0 {
 		return text
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -47,10 +48,10 @@ func findLateStart(row flow.GroupPartition) check.Problem {
 }
 
 func findStartPastGroup(row flow.GroupPartition) check.Problem {
-	if row.RecordComparison() == nil || outcome.Predict(row).Missing == nil {
+	if offsetbounds.RecordComparison(row) == nil || outcome.Predict(row).Missing == nil {
 		return nil
 	}
-	first, isMissing := row.MissingBeforeStart()
+	first, isMissing := offsetbounds.MissingBeforeStart(row)
 	if !isMissing {
 		return nil
 	}

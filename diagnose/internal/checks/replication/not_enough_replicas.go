@@ -5,11 +5,13 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/clues"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -26,7 +28,7 @@ func findTooFewReplicas(row flow.GroupPartition) check.Problem {
 		return nil
 	}
 	minISR, isBelow := belowMinISR(row.Flow.Dst, row.TargetTopic().OrZero(), partition)
-	if !isBelow || !row.Flow.WaitsForAllReplicas() {
+	if !isBelow || !clues.WaitsForAllReplicas(row.Flow) {
 		return nil
 	}
 	return partitionBelowMinISR{row: row, partition: partition, minISR: minISR}
@@ -75,7 +77,7 @@ func (p partitionBelowMinISR) Fixes(m check.MergedFinding) []repair.Fix {
 	if !p.isPermanent() {
 		text := "Start the brokers of " + f.Target + " that host the missing replicas. Only if they cannot be " +
 			"recovered: move the partitions to other brokers, or lower min.insync.replicas."
-		return repair.KafkaFix(text, f.ReplicationDeadlines().FaultMs)
+		return repair.KafkaFix(text, activity.ReplicationDeadlines(f).FaultMs)
 	}
 	topics := []string{f.CheckpointsTopic, f.HeartbeatsTopic} // these may have too few replicas as well
 	for _, row := range m.GroupPartitions() {

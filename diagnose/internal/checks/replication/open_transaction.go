@@ -8,6 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -31,11 +32,11 @@ func findOpenTransaction(row flow.GroupPartition) check.Problem {
 	f, target := row.Flow, row.TargetPartition().OrZero()
 	if isUnstable(target) {
 		since := row.ReplicatedBeyondSince(target.LastStable.OrZero())
-		if ageMs := f.Model.SnapshotStartMs - since; since > 0 && ageMs > f.ReplicationDeadlines().FaultMs {
+		if ageMs := f.Model.SnapshotStartMs - since; since > 0 && ageMs > activity.ReplicationDeadlines(f).FaultMs {
 			return blockedPartition{row: row, cluster: f.Dst, topic: row.TargetTopicName, log: target, ageMs: ageMs}
 		}
 	}
-	if open := row.Progress().OpenTransaction; open.HasStoppedReplication && findStall(row) == nil {
+	if open := activity.Progress(row).OpenTransaction; open.HasStoppedReplication && findStall(row) == nil {
 		return blockedPartition{row: row, cluster: f.Src, topic: row.Topic, log: row.SourcePartition().OrZero(), ageMs: open.AgeMs}
 	}
 	return nil

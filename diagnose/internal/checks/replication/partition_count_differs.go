@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -82,7 +83,7 @@ func (p partitionCounts) Finding() *finding.Finding {
 	case p.overdue == nil:
 		fd.Cause = fmt.Sprintf("the target topic lacks %s of the source topic; MirrorMaker 2 adds partitions at "+
 			"its next topic refresh (%d s)%s",
-			finding.CountWithNoun(missing, "partition"), topicRefreshSeconds(f), f.MM2DownMessageSuffix())
+			finding.CountWithNoun(missing, "partition"), topicRefreshSeconds(f), activity.MM2DownMessageSuffix(f))
 	default:
 		age := finding.FormatAge(f.Model.SnapshotEndMs - p.overdue.FirstRecordTime.OrZero())
 		fd.Severity, fd.Kind = finding.Error, ""

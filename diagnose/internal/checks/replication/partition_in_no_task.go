@@ -5,10 +5,12 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/clues"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/lag"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -27,10 +29,10 @@ var reconfigurationFails = check.Check{
 // connector must have had time to discover the partition, or have logged that it cannot reconfigure its tasks.
 func findUnassignedPartition(row flow.GroupPartition) check.Problem {
 	f := row.Flow
-	if row.IsInSourceTask().ValueOr(true) || !row.TargetPartition().Known() || row.SourceConnector().IsReplicationDown() {
+	if clues.IsInSourceTask(row).ValueOr(true) || !row.TargetPartition().Known() || activity.IsReplicationDown(row.SourceConnector()) {
 		return nil
 	}
-	backlog := row.Progress()
+	backlog := activity.Progress(row)
 	if !backlog.HasDatedBacklog() {
 		return nil
 	}
@@ -57,8 +59,8 @@ func findFailedReconfiguration(f *flow.Flow) check.Problem {
 // followerError returns the log's error that a worker other than the leader could not publish new task configurations
 // (KAFKA-10586), or nil.
 func followerError(f *flow.Flow) *snapshot.LogError {
-	for _, e := range f.SourceTaskErrors() {
-		mayBeOfFlow := e.Task == "" || f.ConnectorOfTask(e.Task) != "" || f.Model.IsFromPaste()
+	for _, e := range clues.SourceTaskErrors(f) {
+		mayBeOfFlow := e.Task == "" || clues.ConnectorOfTask(f, e.Task) != "" || f.Model.IsFromPaste()
 		if mayBeOfFlow && mm2.IsFollowerUnableToReconfigure(e.Text) {
 			return &e
 		}
@@ -82,7 +84,7 @@ func (p unassignedPartition) Finding() *finding.Finding {
 	row, f, now := p.row, p.row.Flow, p.row.Flow.Model.SnapshotEndMs
 	fd := &finding.Finding{
 		Cause: fmt.Sprintf("%s-%d has %s to replicate, the oldest from %s, but no source task has been assigned "+
-			"this partition (task.assigned.partitions)", row.Topic, row.Part, flow.FormatBacklog(p.backlog), flow.FormatTimeAgo(now, p.backlog.OldestTimestampMs)),
+			"this partition (task.assigned.partitions)", row.Topic, row.Part, activity.FormatBacklog(p.backlog), flow.FormatTimeAgo(now, p.backlog.OldestTimestampMs)),
 		Consequence: "The partition's records and group offsets do not reach " + f.Target + ".",
 	}
 	fd.AddEvidence("replication lag", p.backlog.Records)

@@ -4,16 +4,18 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/clues"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
 // noteQuotas adds the client quotas on replication to a finding of lag. mm2doctor does not know the size of the
 // records, so it cannot show that a quota is exhausted.
 func noteQuotas(f *flow.Flow, fd *finding.Finding) {
-	for _, q := range f.ReplicationQuotas() {
+	for _, q := range clues.ReplicationQuotas(f) {
 		fd.Cause += fmt.Sprintf(". A quota on %s may be the cause: %s is %d for %s",
 			q.Cluster.Alias, q.Key, q.BytesPerSecond, quotaEntityText(q.Entity))
 		fd.AddEvidence(q.Key+" on "+q.Cluster.Alias, q.BytesPerSecond)
@@ -39,7 +41,7 @@ func quotaEntityText(q snapshot.ClientQuota) string {
 // cluster can spare is its operator's decision.
 func raiseQuotasFix(f *flow.Flow) []repair.Fix {
 	var steps []repair.Step
-	for _, q := range f.ReplicationQuotas() {
+	for _, q := range clues.ReplicationQuotas(f) {
 		steps = append(steps, repair.ManualStep{
 			Text: fmt.Sprintf("give MirrorMaker 2 a higher %s on %s (kafka-configs.sh, or spec.quotas of its KafkaUser)",
 				q.Key, q.Cluster.Alias),
@@ -50,5 +52,5 @@ func raiseQuotasFix(f *flow.Flow) []repair.Fix {
 		return nil
 	}
 	text := "Raise the quota if MirrorMaker 2's metric fetch-throttle-time-avg or produce-throttle-time-avg is above 0."
-	return repair.KafkaFix(text, f.ReplicationDeadlines().FaultMs, steps...)
+	return repair.KafkaFix(text, activity.ReplicationDeadlines(f).FaultMs, steps...)
 }

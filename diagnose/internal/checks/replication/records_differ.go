@@ -5,10 +5,12 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/clues"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -17,7 +19,7 @@ var recordsDiffer = check.Check{
 	Code:        codes.RecordsDiffer,
 	Granularity: finding.PerPartition,
 	SplitBy:     finding.PerTopic,
-	Applies:     func(_ *flow.Model, s flow.CheckSubject) bool { return s.Row.ContentSample() != nil },
+	Applies:     func(_ *flow.Model, s flow.CheckSubject) bool { return offsetbounds.ContentSample(s.Row) != nil },
 	SkipReason:  unreadSampleReason,
 }.OnRow(findDifferingRecords)
 
@@ -35,7 +37,7 @@ const (
 const recentOffsets = 100
 
 func unreadSampleReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
-	if why := s.Row.ContentSample().Unread; why != "" {
+	if why := offsetbounds.ContentSample(s.Row).Unread; why != "" {
 		return snapshot.Undetermined("the content of the newest records was not compared: " + why)
 	}
 	return nil
@@ -44,7 +46,7 @@ func unreadSampleReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownRea
 // findDifferingRecords reports the worst difference that --records found among a partition's newest records, unless it
 // has ended and every group has consumed past it.
 func findDifferingRecords(row flow.GroupPartition) check.Problem {
-	sample := row.ContentSample()
+	sample := offsetbounds.ContentSample(row)
 	for _, p := range []differingRecords{
 		{row, differenceMissing, sample.Missing},
 		{row, differenceChanged, sample.Changed},
@@ -68,7 +70,7 @@ type differingRecords struct {
 
 // severity is Error if consumers lose records or their content, and no transform asks for that.
 func (p differingRecords) severity() finding.Severity {
-	fields := p.row.ContentSample().ChangedFields
+	fields := offsetbounds.ContentSample(p.row).ChangedFields
 	losesContent := p.kind == differenceMissing || p.kind == differenceChanged && (fields.Key || fields.Value)
 	switch {
 	case losesContent && !p.row.SourceConnector().HasTransforms():
@@ -88,7 +90,7 @@ func (p differingRecords) changedFields() (out []changedField) {
 			out = append(out, changedField{name, converterKey})
 		}
 	}
-	fields := p.row.ContentSample().ChangedFields
+	fields := offsetbounds.ContentSample(p.row).ChangedFields
 	add(fields.Key, "key", "key.converter")
 	add(fields.Value, "value", "value.converter")
 	add(fields.Headers, "headers", "header.converter")
@@ -118,7 +120,7 @@ func (p differingRecords) suspects() (out []string) {
 		if p.row.SourceConnector().ToleratesErrors() {
 			out = append(out, describe(mm2.KeyErrorsTolerance))
 		}
-		for _, d := range f.CompareTopic(p.row.Topic).DifferencesWith(flow.RefusesRecords, flow.CompactsSooner) {
+		for _, d := range clues.CompareTopic(f, p.row.Topic).DifferencesWith(clues.RefusesRecords, clues.CompactsSooner) {
 			out = append(out, "the target topic's "+d.Key+"="+d.OnTarget)
 		}
 		return append(out, "earlier compaction on the target", "the producer's acks and max.request.size")
@@ -162,7 +164,7 @@ func (p differingRecords) Finding() *finding.Finding {
 		fd.Notice = "records were replicated twice"
 	}
 	fd.Cause = fmt.Sprintf("in a sample of the %d newest records of %s-%d, %d %s. Check these possible causes: %s",
-		row.ContentSample().Compared.Count, row.Topic, row.Part, p.records.Count, what, strings.Join(p.suspects(), ", "))
+		offsetbounds.ContentSample(row).Compared.Count, row.Topic, row.Part, p.records.Count, what, strings.Join(p.suspects(), ", "))
 	fd.AddEvidence("last source offset", p.records.LastOffset)
 	fd.Confirm(repair.CompareTopicCommand(f, row.Topic, "every record that differs"))
 	return fd

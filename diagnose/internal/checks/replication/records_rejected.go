@@ -6,10 +6,12 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/clues"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -21,12 +23,12 @@ var rejected = check.Check{
 // findRejectedRecords reports the first error that says that a replicated record was rejected. It looks in the stack
 // traces of failed source tasks and in MirrorMaker 2's log.
 func findRejectedRecords(f *flow.Flow) check.Problem {
-	for _, e := range specificErrorsFirst(f.SourceTaskErrors()) {
+	for _, e := range specificErrorsFirst(clues.SourceTaskErrors(f)) {
 		rejection := rejectionOf(e)
 		if _, isRejection := rejectionAdvice[rejection]; !isRejection || f.IsKafkaOrMM2InternalTopic(e.Topic) {
 			continue
 		}
-		if e.Task != "" && f.ConnectorOfTask(e.Task) != flow.SourceConnectorClass && f.FileConfig.Known() {
+		if e.Task != "" && clues.ConnectorOfTask(f, e.Task) != flow.SourceConnectorClass && f.FileConfig.Known() {
 			continue // the error is of another connector on the same worker
 		}
 		if f.Model.IsFromPaste() || isRejectionCurrent(f, e) {
@@ -55,7 +57,7 @@ func isRejectionCurrent(f *flow.Flow, e snapshot.LogError) bool {
 	case rejection == mm2.TopicRefused && e.Topic != "":
 		return f.Dst.Topic(e.Topic) == nil
 	}
-	hasStopped := e.Stops != "" || f.SourceConnectorDownReason() != ""
+	hasStopped := e.Stops != "" || activity.SourceConnectorDownReason(f) != ""
 	return hasStopped || f.ToleratesErrors() || len(laggingTopics(f, isLagCertain)) > 0
 }
 
@@ -101,7 +103,7 @@ func laggingTopics(f *flow.Flow, counts func(*finding.CountRange) bool) []string
 		if s.Flow != f || !f.SourceTopicFilterDecision(row.Topic).Passes || !row.TargetTopic().Known() {
 			continue
 		}
-		if p := row.Progress(); p.HasDatedBacklog() || p.Waiting != nil && counts(p.Waiting) {
+		if p := activity.Progress(row); p.HasDatedBacklog() || p.Waiting != nil && counts(p.Waiting) {
 			topics = append(topics, row.Topic)
 		}
 	}
@@ -121,14 +123,14 @@ func (p rejectedRecords) Finding() *finding.Finding {
 	f, e, advice := p.flow, p.logged, rejectionAdvice[p.rejection]
 	fd := &finding.Finding{
 		Slug:        advice.slug,
-		Subject:     finding.Subject{Connector: f.DownConnector(flow.SourceConnectorClass).ConnectorName(flow.SourceConnectorClass)},
+		Subject:     finding.Subject{Connector: activity.DownConnector(f, flow.SourceConnectorClass).ConnectorName(flow.SourceConnectorClass)},
 		Cause:       advice.cause,
 		Consequence: p.consequence(),
 		Log:         quoteError(e),
 		Observed:    f.TaskStateEvidence(flow.SourceConnectorClass),
 	}
 	for _, topic := range p.topics[:min(1, len(p.topics))] {
-		for _, d := range f.CompareTopic(topic).DifferencesWith(flow.RefusesRecords) {
+		for _, d := range clues.CompareTopic(f, topic).DifferencesWith(clues.RefusesRecords) {
 			fd.Suspect = fmt.Sprintf("%s of %s is %s", d.Key, f.TargetTopicName(topic), d.OnTarget)
 		}
 	}
@@ -145,7 +147,7 @@ func (p rejectedRecords) Finding() *finding.Finding {
 		fd.AddEvidence("topics", flow.JoinTruncated(p.topics, 5))
 	}
 	fd.Confirm(repair.ConnectorStatusCommand(f, flow.SourceConnectorClass))
-	if e.Task != "" && f.ConnectorOfTask(e.Task) == "" {
+	if e.Task != "" && clues.ConnectorOfTask(f, e.Task) == "" {
 		fd.Subject.Connector = e.Task
 		fd.Cause += " (logged by " + e.Task + ", which may be a connector other than MirrorMaker 2's)"
 	}

@@ -6,10 +6,12 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/clues"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -134,7 +136,7 @@ func raiseSizeLimitsFix(r rejectedRecords) []repair.Fix {
 	// A producer with the default limit sends nothing that a topic with the default limit rejects.
 	isProducerLimitHidden := !isByProducer && producerMaxRequestSize(f) == 0 && len(r.topics) > 0
 	for _, topic := range r.topics {
-		compared := f.CompareTopic(topic)
+		compared := clues.CompareTopic(f, topic)
 		onTarget := compared.Target.MaxMessageBytes()
 		isProducerLimitHidden = isProducerLimitHidden && onTarget >= mm2.DefaultMaxRequestSize
 		if !isByProducer {
@@ -187,7 +189,7 @@ func producerMaxRequestSize(f *flow.Flow) (size int64) {
 func (r rejectedRecords) wasCompressedOnSource() bool {
 	size, isByProducer := mm2.RejectedRecordSize(r.logged.Text)
 	for _, topic := range r.topics {
-		compared := r.flow.CompareTopic(topic)
+		compared := clues.CompareTopic(r.flow, topic)
 		if !isByProducer {
 			size = compared.Target.MaxMessageBytes()
 		}
@@ -254,7 +256,7 @@ func restoreReplicasFix(r rejectedRecords) []repair.Fix {
 	text := "Compare ReplicationFactor, Isr and min.insync.replicas of the target topic. Start the brokers whose " +
 		"replicas are out of sync. If the topic has too few replicas, add some or lower min.insync.replicas, and " +
 		"raise replication.factor for later topics."
-	return repair.MM2Fix(text, r.flow.ReplicationDeadlines().FaultMs)
+	return repair.MM2Fix(text, activity.ReplicationDeadlines(r.flow).FaultMs)
 }
 
 func upgradeMessageFormatFix(r rejectedRecords) []repair.Fix {

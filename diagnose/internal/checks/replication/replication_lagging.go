@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/lag"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -34,7 +35,7 @@ func findLastingLag(row flow.GroupPartition) check.Problem {
 		return nil
 	}
 	previous, _ := row.InPreviousSnapshot()
-	p := lastingLag{row: row, before: previous.Progress(), now: row.Progress()}
+	p := lastingLag{row: row, before: activity.Progress(previous), now: activity.Progress(row)}
 	if row.SourceConnector().UsesReadCommitted() && p.isShrinking() {
 		return nil // the backlog may be only aborted records, which read_committed skips
 	}
@@ -44,8 +45,8 @@ func findLastingLag(row flow.GroupPartition) check.Problem {
 // hasOldUnreplicatedRecords reports whether records that existed in the previous snapshot are still not replicated,
 // although the target partition has grown. It returns a reason if that is unknown.
 func hasOldUnreplicatedRecords(row flow.GroupPartition) (bool, *snapshot.UnknownReason) {
-	f, deadlineMs := row.Flow, row.Flow.ReplicationDeadlines().FaultMs
-	if f.MsSincePreviousSnapshot() < deadlineMs || row.SourceConnector().SourceConnectorDownReason() != "" {
+	f, deadlineMs := row.Flow, activity.ReplicationDeadlines(row.Flow).FaultMs
+	if f.MsSincePreviousSnapshot() < deadlineMs || activity.SourceConnectorDownReason(row.SourceConnector()) != "" {
 		return false, nil
 	}
 	previous, _ := row.InPreviousSnapshot()
@@ -55,7 +56,7 @@ func hasOldUnreplicatedRecords(row flow.GroupPartition) (bool, *snapshot.Unknown
 	if !hasTargetGrown || !isSameSourceTopic(row, previous) {
 		return false, nil
 	}
-	before, now := previous.Progress(), row.Progress()
+	before, now := activity.Progress(previous), activity.Progress(row)
 	if before.End-max(before.Next, now.Next) <= now.Allowance.ForFault {
 		return false, nil
 	}
@@ -132,9 +133,9 @@ func raiseThroughputFix(f *flow.Flow) []repair.Fix {
 	tasks, err := strconv.Atoi(strings.TrimSpace(f.Setting(flow.SourceConnectorClass, mm2.KeyTasksMax).OrZero().Value))
 	if err != nil || tasks >= max(minTasks, len(replicatedPartitions(f))) {
 		text := opening + "raise tasks.max if there are fewer tasks than partitions. " + others
-		return repair.MM2Fix(text, f.ReplicationDeadlines().FaultMs)
+		return repair.MM2Fix(text, activity.ReplicationDeadlines(f).FaultMs)
 	}
 	raised := strconv.Itoa(max(minTasks, 2*tasks))
 	text := opening + "raise tasks.max to " + raised + " (at most one task per partition is used). " + others
-	return repair.MM2Fix(text, f.ReplicationDeadlines().FaultMs, repair.SetSourceConnectorConfigStep(f, mm2.KeyTasksMax, raised))
+	return repair.MM2Fix(text, activity.ReplicationDeadlines(f).FaultMs, repair.SetSourceConnectorConfigStep(f, mm2.KeyTasksMax, raised))
 }

@@ -5,12 +5,14 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/clues"
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/walk"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/lag"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/steps"
@@ -26,7 +28,7 @@ var overdue = check.Check{
 // findOverdueBacklog reports a partition whose unreplicated records have waited for longer than MirrorMaker 2 needs to
 // discover the partition and replicate them. It needs only one snapshot.
 func findOverdueBacklog(row flow.GroupPartition) check.Problem {
-	f, backlog := row.Flow, row.Progress()
+	f, backlog := row.Flow, activity.Progress(row)
 	if !backlog.HasDatedBacklog() || !canJudgeBacklog(f) || findStall(row) != nil {
 		return nil
 	}
@@ -34,7 +36,7 @@ func findOverdueBacklog(row flow.GroupPartition) check.Problem {
 	if !isTaskStartKnown {
 		// Connect's REST API does not say when a task started. The first offset sync shows that the flow is not new,
 		// but not that its tasks have run ever since. A worker that is still starting has run only other connectors.
-		taskStart = max(f.Syncs.OrZero().FirstRecordTime, f.LastStartTime())
+		taskStart = max(f.Syncs.OrZero().FirstRecordTime, activity.LastStartTime(f))
 	}
 	p := overdueBacklog{
 		row:              row,
@@ -54,7 +56,7 @@ func findOverdueBacklog(row flow.GroupPartition) check.Problem {
 // backlogDeadlineMs returns how long a backlog may show no progress. A partition of which nothing was replicated may
 // not have been discovered yet.
 func backlogDeadlineMs(f *flow.Flow, backlog *lag.Progress) int64 {
-	d := f.ReplicationDeadlines()
+	d := activity.ReplicationDeadlines(f)
 	deadlineMs := d.FaultMs
 	if backlog.LastProgressMs == 0 {
 		deadlineMs = max(d.DiscoveryMs, d.TraceMs)
@@ -74,7 +76,7 @@ func (p overdueBacklog) findCause(taskStart int64) overdueCause {
 		return causeMayAwaitItsTurn
 	case wasNeverReplicated && isLatest:
 		return causeStartsAtLatest
-	case wasNeverReplicated && isNewerThanTasks && p.row.IsInSourceTask().Unknown():
+	case wasNeverReplicated && isNewerThanTasks && clues.IsInSourceTask(p.row).Unknown():
 		return causeProbablyUnassigned
 	}
 	return causeNotFound
@@ -98,13 +100,13 @@ var oldBacklogCache flow.Cache[bool]
 // partitions. A consumer fetches its partitions in turn, and if thousands of them have a backlog, it takes minutes to
 // reach each one.
 func mayAwaitItsTurn(f *flow.Flow, idleMs int64) bool {
-	isRecent := func(ms int64) bool { return f.Model.SnapshotStartMs-ms < f.ReplicationDeadlines().FaultMs }
+	isRecent := func(ms int64) bool { return f.Model.SnapshotStartMs-ms < activity.ReplicationDeadlines(f).FaultMs }
 	if idleMs < longestTurnMs {
 		return isRecent(f.LastSyncTime())
 	}
 	return oldBacklogCache.PerFlow(f, func(f *flow.Flow) bool {
 		for _, s := range f.Model.CheckSubjects(finding.PerPartition) {
-			backlog := s.Row.Progress()
+			backlog := activity.Progress(s.Row)
 			isOld := backlog.HasDatedBacklog() && !isRecent(backlog.OldestTimestampMs)
 			if s.Flow == f && isOld && isRecent(backlog.LastProgressMs) {
 				return true
@@ -194,5 +196,5 @@ func (p overdueBacklog) Fixes(m check.MergedFinding) []repair.Fix {
 			repair.DeploymentPhrasesFor(f).LogLocation + "."
 		actions = actions[:1]
 	}
-	return repair.SearchLogFix(flow.SourceConnectorClass, text, f.TaskStartupMs()+f.ReplicationDeadlines().FaultMs, actions...)
+	return repair.SearchLogFix(flow.SourceConnectorClass, text, f.TaskStartupMs()+activity.ReplicationDeadlines(f).FaultMs, actions...)
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -42,13 +43,13 @@ type stalledPartition struct {
 // observeStall reports whether the source partition grew between two snapshots while the target partition did not. The
 // snapshots must be far enough apart for a healthy source connector to have replicated a record.
 func observeStall(row flow.GroupPartition) (stalledPartition, bool) {
-	f, progress, apartMs := row.Flow, row.Progress(), row.Flow.MsSincePreviousSnapshot()
-	if apartMs < f.ReplicationDeadlines().FaultMs || progress.UnchangedMs < apartMs {
+	f, progress, apartMs := row.Flow, activity.Progress(row), row.Flow.MsSincePreviousSnapshot()
+	if apartMs < activity.ReplicationDeadlines(f).FaultMs || progress.UnchangedMs < apartMs {
 		return stalledPartition{}, false
 	}
 	previous, _ := row.InPreviousSnapshot()
-	hasOwnFinding := row.SourceConnector().SourceConnectorDownReason() != "" ||
-		previous.SourceConnector().SourceConnectorDownReason() != "" // MM2D-112
+	hasOwnFinding := activity.SourceConnectorDownReason(row.SourceConnector()) != "" ||
+		activity.SourceConnectorDownReason(previous.SourceConnector()) != "" // MM2D-112
 	if hasOwnFinding || !previous.TargetPartition().Known() || !row.TargetPartition().Known() {
 		return stalledPartition{}, false
 	}
@@ -72,7 +73,7 @@ func observeStall(row flow.GroupPartition) (stalledPartition, bool) {
 
 // hadBacklog reports whether records, not just offset gaps, were waiting in the previous snapshot.
 func (p stalledPartition) hadBacklog() bool {
-	return p.oldEnd-p.next > p.row.Progress().Allowance.ForFault
+	return p.oldEnd-p.next > activity.Progress(p.row).Allowance.ForFault
 }
 
 // mayBeAborted reports whether the waiting records may all belong to aborted transactions, which read_committed skips.
@@ -93,7 +94,7 @@ func stallUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownRea
 			return nil
 		}
 	}
-	if s.Row.Progress().Standstill.Offsets > 0 {
+	if activity.Progress(s.Row).Standstill.Offsets > 0 {
 		return standstillReason(s.Flow)
 	}
 	if HasUnreportedStall(s.Row) {
@@ -140,7 +141,7 @@ func (p stalledPartition) Fixes(m check.MergedFinding) []repair.Fix {
 	}
 	text := "Check " + repair.DeploymentPhrasesFor(f).LogLocation + " for errors about this topic. Correct the cause, " +
 		"then restart the source connector."
-	return repair.SearchLogFix(flow.SourceConnectorClass, text, f.TaskStartupMs()+f.ReplicationDeadlines().FaultMs,
+	return repair.SearchLogFix(flow.SourceConnectorClass, text, f.TaskStartupMs()+activity.ReplicationDeadlines(f).FaultMs,
 		repair.RestartSourceConnectorsStep(m.Flow, m.GroupPartitions()))
 }
 
@@ -159,5 +160,5 @@ func (p stalledPartition) abortTransactionFix() []repair.Fix {
 	}
 	text := "Find the hanging transaction, and abort it if its producer is gone (kafka-transactions.sh from Kafka " +
 		"3.0 or newer)."
-	return repair.KafkaFix(text, f.ReplicationDeadlines().FaultMs, show, abort)
+	return repair.KafkaFix(text, activity.ReplicationDeadlines(f).FaultMs, show, abort)
 }

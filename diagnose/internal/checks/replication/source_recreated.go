@@ -8,6 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 )
 
 var sourceRecreated = check.Check{
@@ -20,7 +21,7 @@ var sourceRecreated = check.Check{
 // passed over, because it resumed at the offset that it had stored for the old topic.
 func findRecreatedSource(row flow.GroupPartition) check.Problem {
 	missing, why := row.MissingAfterRecreation()
-	if why == "" || row.HasMoved() {
+	if why == "" || residence.HasMoved(row) {
 		return nil
 	}
 	return recreatedSource{row: row, isProved: missing != nil}

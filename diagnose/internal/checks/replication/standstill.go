@@ -7,6 +7,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/lag"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -19,7 +20,7 @@ var standstillCache flow.Cache[*snapshot.UnknownReason]
 // standstillReason returns one "not checked" reason for all partitions of the flow that stood still. There must be one.
 func standstillReason(f *flow.Flow) *snapshot.UnknownReason {
 	return standstillCache.PerFlow(f, func(f *flow.Flow) *snapshot.UnknownReason {
-		hasNone := func(row flow.GroupPartition) bool { return row.Progress().Standstill.Offsets == 0 }
+		hasNone := func(row flow.GroupPartition) bool { return activity.Progress(row).Standstill.Offsets == 0 }
 		rows := slices.DeleteFunc(replicatedPartitions(f), hasNone)
 		return &snapshot.UnknownReason{Code: ReasonNoProgress, Why: describeStandstill(f, rows)}
 	})
@@ -27,16 +28,16 @@ func standstillReason(f *flow.Flow) *snapshot.UnknownReason {
 
 func describeStandstill(f *flow.Flow, rows []flow.GroupPartition) string {
 	first, history := rows[0], "arrived on the source in that time"
-	offsets, shortestMs := int64(0), first.Progress().Standstill.DurationMs
+	offsets, shortestMs := int64(0), activity.Progress(first).Standstill.DurationMs
 	for _, row := range rows {
-		s := row.Progress().Standstill
+		s := activity.Progress(row).Standstill
 		offsets, shortestMs = offsets+s.Offsets, min(shortestMs, s.DurationMs)
 		if s.HadBacklog {
 			history = "on the source remained unreplicated according to the offset syncs, some since the first snapshot"
 		}
 	}
 	advice := "check MirrorMaker 2's log for errors about these topics"
-	if d := f.ReplicationDeadlines(); shortestMs < d.FaultMs {
+	if d := activity.ReplicationDeadlines(f); shortestMs < d.FaultMs {
 		advice = fmt.Sprintf("run again with --observe %s to find out which",
 			time.Duration(d.FaultMs+d.StandstillMs)*time.Millisecond)
 	}
@@ -48,7 +49,7 @@ func describeStandstill(f *flow.Flow, rows []flow.GroupPartition) string {
 
 // HasUnreportedStall reports whether a partition is stalled, although no group's outcome and no finding on a stall says so.
 func HasUnreportedStall(row flow.GroupPartition) bool {
-	f, progress := row.Flow, row.Progress()
+	f, progress := row.Flow, activity.Progress(row)
 	if progress.State != lag.Stalled || len(f.GroupsOnPartition(row.Topic, row.Part)) > 0 || !canJudgeBacklog(f) {
 		return false
 	}
@@ -64,7 +65,7 @@ func unreportedStallReason(f *flow.Flow) *snapshot.UnknownReason {
 		rows := slices.DeleteFunc(replicatedPartitions(f), func(row flow.GroupPartition) bool { return !HasUnreportedStall(row) })
 		var records int64
 		for _, row := range rows {
-			records += row.Progress().Records
+			records += activity.Progress(row).Records
 		}
 		why := fmt.Sprintf("nothing shows work on about %s in %s that no group consumes (such as %s-%d); if that stays so, "+
 			"check MirrorMaker 2's log for errors about these topics", finding.CountWithNoun(int(records), "record"),
@@ -76,11 +77,11 @@ func unreportedStallReason(f *flow.Flow) *snapshot.UnknownReason {
 // oldStoredOffsetReason returns a reason if a stall is possible but there is only one snapshot: the source connector
 // stored its offset long ago, and the source has later records. This proves no fault, because they may have just arrived.
 func oldStoredOffsetReason(row flow.GroupPartition) *snapshot.UnknownReason {
-	f, ageMs := row.Flow, row.Progress().StaleStoredOffsetMs
-	if ageMs == 0 || f.InPreviousSnapshot() != nil || row.SourceConnector().SourceConnectorDownReason() != "" {
+	f, ageMs := row.Flow, activity.Progress(row).StaleStoredOffsetMs
+	if ageMs == 0 || f.InPreviousSnapshot() != nil || activity.SourceConnectorDownReason(row.SourceConnector()) != "" {
 		return nil
 	}
-	deadlineMs := f.ReplicationDeadlines().FaultMs
+	deadlineMs := activity.ReplicationDeadlines(f).FaultMs
 	return &snapshot.UnknownReason{
 		Code: "one-look",
 		Why: "the source connector stored its offset " + finding.FormatAge(ageMs) + " ago and the source has later " +

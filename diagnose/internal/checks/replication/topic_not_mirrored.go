@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/steps"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -39,7 +40,7 @@ func findMissingTargetTopic(row flow.GroupPartition) check.Problem {
 	switch {
 	case f.IsNeverReplicatedTopic(row.Topic):
 		p.cause = internalName
-	case row.SourceConnector().SourceConnectorDownReason() != "":
+	case activity.SourceConnectorDownReason(row.SourceConnector()) != "":
 		p.cause = connectorDown
 	case f.ConnectorJustStarted(flow.SourceConnectorClass):
 		p.cause = connectorStarting
@@ -55,7 +56,7 @@ func findMissingTargetTopic(row flow.GroupPartition) check.Problem {
 func topicAgeUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
 	f := s.Flow
 	source, exists := s.Row.SourceTopic().Value()
-	if !exists || f.IsNeverReplicatedTopic(s.Topic) || s.Row.SourceConnector().SourceConnectorDownReason() != "" {
+	if !exists || f.IsNeverReplicatedTopic(s.Topic) || activity.SourceConnectorDownReason(s.Row.SourceConnector()) != "" {
 		return nil
 	}
 	return partitionAgeUnknownReason(f, source, 0)
@@ -99,14 +100,14 @@ func (p missingTargetTopic) Finding() *finding.Finding {
 		fd.Cause = fmt.Sprintf("MirrorMaker 2 treats `%s` as an internal topic because of its name and never "+
 			"replicates it, regardless of `topics`", row.Topic)
 	case connectorDown:
-		fd.Cause = "MirrorSourceConnector is not working: " + p.row.SourceConnector().SourceConnectorDownReason()
+		fd.Cause = "MirrorSourceConnector is not working: " + activity.SourceConnectorDownReason(p.row.SourceConnector())
 	case connectorStarting:
 		fd.Severity, fd.Kind = finding.Info, check.KindHarmless
 		fd.Cause = "MirrorMaker 2 has just started and is creating the target topics"
 	case notYetDiscovered:
 		fd.Severity, fd.Kind = finding.Info, check.KindHarmless
 		fd.Cause = fmt.Sprintf("the topic is new or empty; MirrorMaker 2 discovers new topics every %d s%s",
-			topicRefreshSeconds(f), f.MM2DownMessageSuffix())
+			topicRefreshSeconds(f), activity.MM2DownMessageSuffix(f))
 	case discoveryOverdue:
 		age := finding.FormatAge(p.ageMs)
 		fd.Cause = fmt.Sprintf("the source topic has had records for %s, but MirrorMaker 2 has not created the "+

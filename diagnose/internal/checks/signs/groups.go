@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/bugs"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
@@ -45,7 +46,7 @@ func ofGroups(f *flow.Flow) (found []Sign) {
 func (g group) mayBelongToFlow() bool {
 	f, onSource, onTarget := g.flow, g.onSource.OrZero(), g.onTarget.OrZero()
 	isConsumer := onSource.UsesConsumerProtocol() && onTarget.UsesConsumerProtocol()
-	livesElsewhere := g.onSource.Absent() || slices.Contains(f.GroupsOfTarget, g.id) || f.RunsOnBothByDesign(g.id)
+	livesElsewhere := g.onSource.Absent() || slices.Contains(f.GroupsOfTarget, g.id) || residence.RunsOnBothByDesign(f, g.id)
 	// Whoever pastes some groups of the source asks about those.
 	isBystander := f.Src.Groups().Known() && g.onSource.Unknown()
 	return f.IsGroupSelected(g.id) && isConsumer && !livesElsewhere && !isBystander

@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
@@ -41,7 +42,7 @@ func Find(f *flow.Flow) []Sign {
 
 // isOnlyForRecords reports whether the flow is the way back of an active/standby pair, which has no offsets to translate.
 func isOnlyForRecords(f *flow.Flow) bool {
-	return f.MayBeReturnFlow() || f.IsGroupOffsetSyncOn() == tristate.No && f.ReverseFlow() != nil && f.ReverseFlow().IsGroupOffsetSyncOn() == tristate.Yes
+	return residence.MayBeReturnFlow(f) || f.IsGroupOffsetSyncOn() == tristate.No && f.ReverseFlow() != nil && f.ReverseFlow().IsGroupOffsetSyncOn() == tristate.Yes
 }
 
 func (s Sign) Finding() *finding.Finding {

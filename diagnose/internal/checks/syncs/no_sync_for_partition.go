@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -37,7 +38,7 @@ func findMissingSync(row flow.GroupPartition) check.Problem {
 	}
 	// A checkpoint proves that a sync existed, except before 3.3.0 (KAFKA-12635).
 	hadSync := row.Checkpoint().Known() && !f.PossibleReleases().TranslationGenerations.Has(mm2.Gen24)
-	if hadSync && !row.HasConsumedPastTargetOffset() {
+	if hadSync && !offsetbounds.HasConsumedPastTargetOffset(row) {
 		return nil
 	}
 	if sourceTaskJustStarted(f) || replicationJustBegan(row) || maySyncBeQueued(row) {

@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -82,7 +83,7 @@ func recordsWithoutSync(row flow.GroupPartition) (newest snapshot.Sync, n int64,
 	if !ok || f.MsSincePreviousSnapshot() < f.OffsetFlushDeadlineMs() {
 		return newest, 0, nil
 	}
-	if row.SourceConnector().SourceConnectorDownReason() != "" || sourceTaskJustStarted(f) {
+	if activity.SourceConnectorDownReason(row.SourceConnector()) != "" || sourceTaskJustStarted(f) {
 		return newest, 0, nil
 	}
 	syncs, syncsBefore := row.SyncSummary().OrZero(), before.SyncSummary().OrZero()

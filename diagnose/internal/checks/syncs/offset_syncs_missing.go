@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -19,7 +20,7 @@ var missing = check.Check{
 }.OnFlow(findMissingTopic)
 
 func enablingUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
-	return s.Flow.EnablingUnknownReason()
+	return activity.EnablingUnknownReason(s.Flow)
 }
 
 // missingTopic is an offset-syncs topic that does not exist, although the flow has records or checkpoints.
@@ -30,7 +31,7 @@ type missingTopic struct {
 }
 
 func findMissingTopic(f *flow.Flow) check.Problem {
-	if !f.Syncs.Absent() || f.IsBeingEnabled() {
+	if !f.Syncs.Absent() || activity.IsBeingEnabled(f) {
 		return nil
 	}
 	p := missingTopic{f: f, hasRecords: slices.ContainsFunc(f.GroupPartitions, hasTargetRecords)}

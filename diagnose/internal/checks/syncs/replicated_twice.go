@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 )
 
 var replicatedTwice = check.Check{
@@ -63,6 +64,6 @@ func (p repeatedRecords) Finding() *finding.Finding {
 func (repeatedRecords) Fixes(check.MergedFinding) []repair.Fix { return nil }
 
 func hasTargetOnlyRecords(row flow.GroupPartition) bool {
-	c := row.RecordComparison()
+	c := offsetbounds.RecordComparison(row)
 	return c != nil && c.TargetOnly != nil
 }

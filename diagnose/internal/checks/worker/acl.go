@@ -14,6 +14,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/lag"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/steps"
@@ -125,7 +126,7 @@ func isStoppedByDenial(row flow.GroupPartition) bool {
 	isDenied := walk.IsDeniedToMM2(f, f.Src, access.TopicOperation("READ", row.Topic)) ||
 		walk.IsDeniedToMM2(f, f.Dst, access.TopicOperation("WRITE", row.TargetTopicName))
 	return isDenied && source != nil && slices.ContainsFunc(source.Partitions, func(p snapshot.Partition) bool {
-		return f.ResolveGroupPartition("", row.Topic, p.ID).Progress().HasDatedBacklog()
+		return activity.Progress(f.ResolveGroupPartition("", row.Topic, p.ID)).HasDatedBacklog()
 	})
 }
 

@@ -6,8 +6,10 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/clues"
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/walk"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -19,7 +21,7 @@ const unknownPrincipal = "User:PRINCIPAL"
 // findLoggedDenial returns a matching authorization failure in MirrorMaker 2's log that is not outdated, or nil.
 func findLoggedDenial(f *flow.Flow, matches func(snapshot.LogMessage) bool) *snapshot.LogMessage {
 	for _, m := range f.LogMessages(logKindACLDenied) {
-		if matches(m) && !f.IsLogMessageStale(m) {
+		if matches(m) && !clues.IsLogMessageStale(f, m) {
 			return &m
 		}
 	}
@@ -32,9 +34,9 @@ var flowFailingCache flow.Cache[bool]
 // ACL is then more than a risk.
 func isFlowFailing(f *flow.Flow) bool {
 	return flowFailingCache.PerFlow(f, func(f *flow.Flow) bool {
-		state, _ := f.Liveness()
+		state, _ := activity.Liveness(f)
 		hasFailed := func(t snapshot.TaskStatus) bool { return t.State == "FAILED" }
-		return state >= flow.LivenessSuspect || slices.ContainsFunc(f.Tasks.OrZero(), hasFailed) ||
+		return state >= activity.LivenessSuspect || slices.ContainsFunc(f.Tasks.OrZero(), hasFailed) ||
 			findLoggedDenial(f, func(snapshot.LogMessage) bool { return true }) != nil
 	})
 }

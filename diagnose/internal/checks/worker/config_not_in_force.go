@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -39,7 +40,7 @@ func findConfigDrift(f *flow.Flow) check.Problem {
 	}
 	start, isRunning := f.ConnectorStartTime(flow.CheckpointConnectorClass)
 	justStarted := isRunning && f.Model.SnapshotEndMs-start < flow.StartupGraceMs
-	if justStarted && !hasSubmittedFile(f, diffs, start) || f.IsBeingEnabled() {
+	if justStarted && !hasSubmittedFile(f, diffs, start) || activity.IsBeingEnabled(f) {
 		return nil
 	}
 	return driftedConfig{flow: f, diffs: diffs}

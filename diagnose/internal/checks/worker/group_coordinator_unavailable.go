@@ -4,10 +4,12 @@ import (
 	"fmt"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/clues"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -53,11 +55,11 @@ func clusterWithoutCoordinator(f *flow.Flow, group string) (*flow.Cluster, *snap
 // broker restart takes.
 func isCoordinatorOutageLasting(f *flow.Flow, group string) bool {
 	for _, s := range f.LogMessages(mm2.LineOffsetFetchFailed) {
-		if s.Group == group && s.LastSeen-s.FirstSeen >= flow.MaxTransientStateMs && !f.IsLogMessageStale(s) {
+		if s.Group == group && s.LastSeen-s.FirstSeen >= offsetbounds.MaxTransientStateMs && !clues.IsLogMessageStale(f, s) {
 			return true
 		}
 	}
-	if !f.SnapshotsRuleOutTransientState() {
+	if !offsetbounds.SnapshotsRuleOutTransientState(f) {
 		return false
 	}
 	_, before := clusterWithoutCoordinator(f.InPreviousSnapshot(), group)

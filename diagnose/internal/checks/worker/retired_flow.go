@@ -7,6 +7,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 )
 
 // retiredFlow is a flow that is stopped after its groups have left the source.
@@ -59,7 +60,7 @@ func (p retiredFlow) Fixes(check.MergedFinding) []repair.Fix {
 // afterFailoverCaveat returns a sentence for a fix that starts a flow, if the history has a failover along it.
 // Otherwise it returns "".
 func afterFailoverCaveat(f *flow.Flow) string {
-	if !f.HasRecordedFailover() {
+	if !residence.HasRecordedFailover(f) {
 		return ""
 	}
 	return fmt.Sprintf("Groups have failed over along this flow, and it would send them old records. If you "+

@@ -4,14 +4,14 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/mm2doctor/mm2doctor/internal/mm2"
-
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -26,10 +26,10 @@ func findStoppedReplication(f *flow.Flow) check.Problem {
 	if f.Retirement != nil {
 		return retiredFlow{f}
 	}
-	if why := f.ConnectorDownReason(flow.SourceConnectorClass); why != "" {
-		return stoppedSourceConnector{flow: f.DownConnector(flow.SourceConnectorClass), why: why}
+	if why := activity.ConnectorDownReason(f, flow.SourceConnectorClass); why != "" {
+		return stoppedSourceConnector{flow: activity.DownConnector(f, flow.SourceConnectorClass), why: why}
 	}
-	if liveness, why := f.Liveness(); liveness == flow.LivenessDown {
+	if liveness, why := activity.Liveness(f); liveness == activity.LivenessDown {
 		return stoppedProcess{flow: f, why: why}
 	}
 	return nil
@@ -38,13 +38,13 @@ func findStoppedReplication(f *flow.Flow) check.Problem {
 // LivenessUnknownReason returns why heartbeats and task states do not show whether MirrorMaker 2 is running, or nil.
 func LivenessUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
 	f := s.Flow
-	if f.Retirement != nil || f.ConnectorDownReason(flow.SourceConnectorClass) != "" {
+	if f.Retirement != nil || activity.ConnectorDownReason(f, flow.SourceConnectorClass) != "" {
 		return nil
 	}
-	switch liveness, _ := f.Liveness(); liveness {
-	case flow.LivenessSuspect:
-		return f.MM2DownReason()
-	case flow.LivenessDown:
+	switch liveness, _ := activity.Liveness(f); liveness {
+	case activity.LivenessSuspect:
+		return activity.MM2DownReason(f)
+	case activity.LivenessDown:
 		return nil
 	}
 	expectsHeartbeats := !f.RunsOnConnect() && !isDisabled(f, flow.HeartbeatConnectorClass, mm2.KeyEmitHeartbeatsEnabled)
@@ -78,7 +78,7 @@ func (p stoppedSourceConnector) Finding() *finding.Finding {
 	if len(f.EffectiveConfigs().SeveralOf(flow.SourceConnectorClass)) > 0 {
 		fd.Consequence = "The topics of this connector are no longer replicated, and get no new offset syncs."
 	}
-	if state := f.PausedOrStoppedState(flow.SourceConnectorClass); state != "" {
+	if state := activity.PausedOrStoppedState(f, flow.SourceConnectorClass); state != "" {
 		fd.Title = "MirrorSourceConnector is " + strings.ToLower(state)
 	}
 	fd.Confirm(repair.ConnectorStatusCommand(f, flow.SourceConnectorClass))
@@ -87,7 +87,7 @@ func (p stoppedSourceConnector) Finding() *finding.Finding {
 
 func (p stoppedSourceConnector) Fixes(check.MergedFinding) []repair.Fix {
 	f := p.flow
-	if f.PausedOrStoppedState(flow.SourceConnectorClass) != "" {
+	if activity.PausedOrStoppedState(f, flow.SourceConnectorClass) != "" {
 		text := afterFailoverCaveat(f) + "Resume the connector."
 		return repair.MM2Fix(text, resumeWaitMs(f), repair.ResumeStep(flow.SourceConnectorClass))
 	}
@@ -110,7 +110,7 @@ func (p stoppedProcess) Finding() *finding.Finding {
 		Cause:       p.why + ". This shows that MirrorMaker 2 is not running",
 		Consequence: "Neither records nor offsets are being replicated; the data on " + f.Target + " is stale.",
 	}
-	if ageMs, intervalMs, ok := f.HeartbeatAgeAndIntervalMs(); ok {
+	if ageMs, intervalMs, ok := activity.HeartbeatAgeAndIntervalMs(f); ok {
 		fd.AddEvidence("newest heartbeat", finding.FormatAge(ageMs)+" old")
 		fd.AddEvidence("heartbeat interval", finding.FormatAge(intervalMs))
 		fd.Confirm(repair.ConsumeTopicCommand(f.Dst, f.HeartbeatsTopic, 0, "HeartbeatFormatter",
@@ -119,7 +119,7 @@ func (p stoppedProcess) Finding() *finding.Finding {
 		fd.Observed = f.TaskStateEvidence(flow.SourceConnectorClass)
 		fd.Confirm(repair.ConnectorStatusCommand(f, flow.SourceConnectorClass))
 	}
-	if lag, partitions := f.TotalLag(); lag > 0 {
+	if lag, partitions := activity.TotalLag(f); lag > 0 {
 		fd.AddEvidence("source offsets not mirrored, by the offset syncs",
 			fmt.Sprintf("%d, in %s", lag, finding.CountWithNoun(partitions, "partition")))
 	}

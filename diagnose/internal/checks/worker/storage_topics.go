@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -77,7 +78,7 @@ func (p unusableStorageTopic) Finding() *finding.Finding {
 		Cause:       fmt.Sprintf("the %s storage topic %s on %s has %s", p.kind, p.name, f.Target, fault),
 		Consequence: "A worker that starts or restarts exits at once.",
 	}
-	if state, why := f.Liveness(); state >= flow.LivenessSuspect {
+	if state, why := activity.Liveness(f); state >= activity.LivenessSuspect {
 		fd.Severity, fd.Cause = finding.Error, fd.Cause+"; "+why
 	}
 	fd.AddEvidence("topic", p.name)

@@ -9,6 +9,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
+	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -30,7 +32,7 @@ const logKindStoreLoadFailed = "store-load-failed"
 // at least two groups need one.
 func findFailedStoreLoad(f *flow.Flow) check.Problem {
 	checkpoints, ok := f.CheckpointSummary.Value()
-	if !ok || f.ConnectorDownReason(flow.CheckpointConnectorClass) != "" {
+	if !ok || activity.ConnectorDownReason(f, flow.CheckpointConnectorClass) != "" {
 		return nil
 	}
 	task := idleTask{flow: f, start: firstTaskStart(f), lastCheckpoint: checkpoints.LastRecordTime}
@@ -111,7 +113,7 @@ func isCheckpointDueSince(row flow.GroupPartition, start int64) bool {
 	if !row.IsAssignedToCheckpointTask().OrZero() || justAssigned {
 		return false
 	}
-	if expected, _, _, isOverdue := row.OverdueCheckpoint(); isOverdue && expected.Certain {
+	if expected, _, _, isOverdue := offsetbounds.OverdueCheckpoint(row); isOverdue && expected.Certain {
 		return true
 	}
 	generations := f.PossibleReleases().TranslationGenerations
@@ -125,7 +127,7 @@ func isCheckpointDueSince(row flow.GroupPartition, start int64) bool {
 	}
 	// The restarted task must write the checkpoint again if it can translate its upstream offset with an offset sync
 	// written before the restart.
-	expected, ok := row.ExpectedCheckpoint(checkpoint.Upstream)
+	expected, ok := offsetbounds.ExpectedCheckpoint(row, checkpoint.Upstream)
 	return ok && expected.Certain && expected.Sync.Time <= start
 }
 
@@ -192,7 +194,7 @@ func (p silentTask) groups() (out []string) {
 
 func (p silentTask) Finding() *finding.Finding {
 	first, groups := p.due[0], p.groups()
-	expected, _ := first.ExpectedCheckpoint(first.Checkpoint().OrZero().Upstream)
+	expected, _ := offsetbounds.ExpectedCheckpoint(first, first.Checkpoint().OrZero().Upstream)
 	fd := p.findingWithCause(fmt.Sprintf("the checkpoint task has been running for %s without writing any "+
 		"checkpoint, although %s should have received one. For example, %s should have a checkpoint for %s-%d with "+
 		"target offset %d. Either the task did not load its offset syncs, or its poll loop is failing",

@@ -7,6 +7,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/walk"
 	"github.com/mm2doctor/mm2doctor/internal/acl/access"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/steps"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -18,8 +19,8 @@ import (
 func (d *aclDenial) addWorkerDenials() {
 	f := d.flow
 	topics := storageTopicsOnTarget(f)
-	state, _ := f.Liveness()
-	isSilent := state >= flow.LivenessSuspect
+	state, _ := activity.Liveness(f)
+	isSilent := state >= activity.LivenessSuspect
 	isReadable := func(t storageTopic) bool { return !walk.IsDenied(f, f.Dst, access.TopicOperation("READ", t.name)) }
 	isSamePrincipal := f.Mode == mm2.ModeDedicated && slices.ContainsFunc(topics, isReadable)
 	for _, topic := range topics {

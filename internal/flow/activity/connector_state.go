@@ -1,0 +1,149 @@
+package activity
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+)
+
+// IsReplicationDown reports whether the source connector has failed or was stopped, or MirrorMaker 2 appears to be down.
+func IsReplicationDown(f *flow.Flow) bool {
+	state, _ := Liveness(f)
+	return state >= LivenessSuspect || SourceConnectorDownReason(f) != ""
+}
+
+func SourceConnectorDownReason(f *flow.Flow) string {
+	return ConnectorDownReason(f, flow.SourceConnectorClass)
+}
+
+// ConnectorDownReason returns why a connector is not running (it or a task is FAILED, PAUSED or STOPPED), or "".
+func ConnectorDownReason(f *flow.Flow, name string) string {
+	_, why := connectorDown(f, name)
+	return why
+}
+
+// PausedOrStoppedState returns "STOPPED" if all connectors of a class are stopped, "PAUSED" if the others are paused, and
+// otherwise "".
+func PausedOrStoppedState(f *flow.Flow, class string) (state string) {
+	for _, own := range f.PerConnector(class) {
+		atRest, _ := connectorDown(own, class)
+		if atRest == "" {
+			return ""
+		}
+		if state != "PAUSED" {
+			state = atRest
+		}
+	}
+	return state
+}
+
+// connectorDown returns why a connector is not running, and its state if it is PAUSED or STOPPED. If the task states are unknown, it uses
+// the state requested in the Strimzi resource.
+func connectorDown(f *flow.Flow, name string) (atRest, why string) {
+	ts, st := f.Tasks.Get()
+	e, asked := strimziPauses(f, name)
+	if st != snapshot.Known {
+		if asked && !wroteRecently(f, name) {
+			state := strings.ToUpper(e.Value)
+			return state, fmt.Sprintf("the resource sets the connector to %s (%s)", state, flow.ConfigOrigin(e))
+		}
+		return "", ""
+	}
+	for _, t := range ts {
+		if t.Connector != name {
+			continue
+		}
+		connector, task := "the connector", fmt.Sprintf("task %d", t.Task)
+		if t.Name != "" {
+			connector, task = connector+" "+t.Name, task+" of "+t.Name
+		}
+		switch t.State {
+		case "FAILED":
+			if t.Task < 0 {
+				return "", connector + " failed: " + t.Trace
+			}
+			return "", task + " failed: " + t.Trace
+		case "PAUSED", "STOPPED":
+			if asked {
+				return t.State, fmt.Sprintf("the connector is %s, as set in the resource (%s)", t.State, flow.ConfigOrigin(e))
+			}
+			return t.State, connector + " is " + t.State
+		}
+	}
+	return "", ""
+}
+
+// keyState is a pseudo-setting for the connector state requested in a Strimzi resource (state, or pause up to v1beta2).
+const keyState = "state"
+
+// strimziPauses reports whether the Strimzi resource pauses or stops the connector. Kafka before 3.5 implies an
+// operator older than 0.38, which supports only the pause field and not the state field.
+func strimziPauses(f *flow.Flow, connector string) (snapshot.ConfigEntry, bool) {
+	if f.Mode != mm2.ModeStrimzi {
+		return snapshot.ConfigEntry{}, false
+	}
+	e := flow.FindConfigEntry(flow.ConnectorConfig(f.Settings().Configured, connector), keyState)
+	if e == nil || e.Value != "paused" && e.Value != "stopped" {
+		return snapshot.ConfigEntry{}, false
+	}
+	v := f.PossibleReleases().Version
+	if !v.IsZero() && v.Before(3, 5, 0) && !slices.Contains(f.StrimziResource().Sections, flow.StrimziConnectorField(connector)+".pause") {
+		return snapshot.ConfigEntry{}, false
+	}
+	return *e, true
+}
+
+// wroteRecently reports whether the connector recently wrote an offset sync or checkpoint. If so, a Strimzi resource that pauses the
+// connector cannot be the one that is deployed.
+func wroteRecently(f *flow.Flow, connector string) bool {
+	var last int64
+	if connector == flow.SourceConnectorClass {
+		last = f.LastSyncTime()
+	} else {
+		last = f.LastCheckpointTime()
+	}
+	return last > 0 && f.Model.SnapshotEndMs-last < f.CheckpointDeadlineMs()
+}
+
+// DownConnector returns the first of PerConnector that has failed, or is paused or stopped. Without one, it returns f.
+func DownConnector(f *flow.Flow, class string) *flow.Flow {
+	for _, own := range f.PerConnector(class) {
+		if ConnectorDownReason(own, class) != "" {
+			return own
+		}
+	}
+	return f
+}
+
+// CheckpointConnectorRunning reports whether a checkpoint connector is running, judging by task states, heartbeats and progress of the source offsets.
+func CheckpointConnectorRunning(f *flow.Flow) (yes, known bool, why string) {
+	mayRun := func(own *flow.Flow) bool { return ConnectorDownReason(own, flow.CheckpointConnectorClass) == "" }
+	if down := ConnectorDownReason(f, flow.CheckpointConnectorClass); !slices.ContainsFunc(f.PerConnector(flow.CheckpointConnectorClass), mayRun) {
+		return false, true, down
+	}
+	if beat, st := f.LastHeartbeat.Get(); st == snapshot.Known && beat > 0 {
+		if old := f.Model.SnapshotStartMs - beat; old < downAfterMs {
+			return true, true, fmt.Sprintf("its newest heartbeat is %s old", finding.FormatAge(max(0, old)))
+		} else if on, _, ok := f.BoolSetting(flow.HeartbeatConnectorClass, mm2.KeyEmitHeartbeatsEnabled); ok && on && !f.RunsOnConnect() {
+			return false, true, fmt.Sprintf("its newest heartbeat is %s old", finding.FormatAge(old))
+		}
+	}
+	if e := f.InPreviousSnapshot(); e != nil {
+		if a, st := f.ConnectorOffsets.Get(); st == snapshot.Known {
+			if b, st := e.ConnectorOffsets.Get(); st == snapshot.Known && fmt.Sprint(a) != fmt.Sprint(b) {
+				return true, true, "its connector offsets are advancing"
+			}
+		}
+	}
+	for _, t := range f.Tasks.ValueOr(nil) {
+		if t.Connector == flow.CheckpointConnectorClass && t.Task >= 0 && t.State == "RUNNING" {
+			return true, true, fmt.Sprintf("its checkpoint task %d reports RUNNING", t.Task)
+		}
+	}
+	return false, false, "it is unknown whether MirrorMaker 2 is running: " + f.Tasks.Reason().String()
+}

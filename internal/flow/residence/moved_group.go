@@ -1,0 +1,114 @@
+package residence
+
+import (
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/committer"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
+	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
+)
+
+// HasMoved reports whether the group has left the source and continued to consume this partition on the target. Its
+// offset on the target then reflects its own progress there, and is not a translation of its source offset.
+func HasMoved(row flow.GroupPartition) bool { return moved(row) == tristate.Yes }
+
+// MayHaveMoved reports whether the group may have moved to the target and then stopped, while nothing shows who
+// committed there, or on which cluster it consumed last.
+func MayHaveMoved(row flow.GroupPartition) bool { return moved(row) == tristate.Unknown }
+
+var blockingGroupsCache flow.Cache[map[string]bool]
+
+func moved(row flow.GroupPartition) tristate.Value {
+	f := row.Flow
+	mayHaveArrived := row.ActiveOnTarget() || row.HasRunOnTarget() || HasRecordedMove(f, row.Group)
+	if !mayHaveArrived || !row.SourceOffset().Known() || row.IsRunningOnSource() {
+		return tristate.No
+	}
+	targetOffset := row.TargetOffset().ValueOr(-1)
+	if end, known := row.TargetLogEndOffset(); !known || targetOffset < 0 || targetOffset > end {
+		return tristate.No
+	}
+	if row.ActiveOnTarget() {
+		hasResumed := !row.Checkpoint().Unknown() && !blockingGroupsCache.PerFlow(f, groupsBlockingCommit)[row.Group]
+		return decideMove(Partition{HasMembers: true, HasResumed: hasResumed})
+	}
+	if DeclaredHome(f, row.Group) == OnSource && !f.IsRecordedOnTarget(row.Group) {
+		return tristate.No // its run on the target was a drill
+	}
+	repeatsCheckpoints, _ := f.ExtrapolatesOffsets()
+	isSyncOff := f.IsGroupOffsetSyncOn() == tristate.No
+	return decideMove(Partition{
+		Author:             TargetAuthor(row),
+		CommitTime:         row.TargetCommit().OrZero().Time,
+		HasArrived:         HasRecordedMove(f, row.Group),
+		HasReturned:        f.Moves.HasReturned(row.Group),
+		IsPastCheckpoint:   continuedFromCheckpoint(row),
+		IsAheadWithoutSync: isSyncOff && targetOffset > offsetbounds.Of(row, row.SourceOffset().OrZero()).High,
+		CheckpointTime:     row.Checkpoint().OrZero().Time,
+		RepeatsCheckpoints: repeatsCheckpoints,
+	})
+}
+
+// WasConsumedOnTarget reports whether one of the group's consumers is known to have committed its offset on the target.
+func WasConsumedOnTarget(row flow.GroupPartition) bool {
+	return TargetAuthor(row).Is(committer.Consumer)
+}
+
+// groupsBlockingCommit returns the groups that have members on the target but are behind their translated offset in
+// some partition. Such a group did not resume where it left off on the source, and its members keep MirrorMaker 2 from
+// committing the translated offset.
+func groupsBlockingCommit(f *flow.Flow) map[string]bool {
+	blocking := map[string]bool{}
+	for _, row := range f.GroupPartitions {
+		if row.Part < 0 || !row.ActiveOnTarget() {
+			continue
+		}
+		if sourceOffset := row.SourceOffset().ValueOr(-1); sourceOffset >= 0 && row.TargetOffset().ValueOr(-1) < row.PendingCommit(sourceOffset) {
+			blocking[row.Group] = true
+		}
+	}
+	return blocking
+}
+
+// continuedFromCheckpoint reports whether the group's offset on the target is above its checkpoint, and the group was
+// not rewound on the source. It is false unless group offset sync is enabled, because the consumers may otherwise have
+// started according to auto.offset.reset, and so have skipped records.
+func continuedFromCheckpoint(row flow.GroupPartition) bool {
+	checkpoint, state := row.Checkpoint().Get()
+	syncs := row.SyncSummary().ValueOr(nil)
+	if state != snapshot.Known || syncs == nil || syncs.DownstreamRewinds > 0 || row.Flow.IsGroupOffsetSyncOn() != tristate.Yes {
+		return false
+	}
+	return row.TargetOffset().ValueOr(-1) > checkpoint.Downstream && checkpoint.Upstream <= row.SourceOffset().ValueOr(-1)
+}
+
+// UnprefixedTopicConsumed detects a group that failed over but consumes "orders" on the target instead of the remote
+// topic "a.orders". It returns the name of the topic that the group consumes.
+func UnprefixedTopicConsumed(row flow.GroupPartition) (name string, yes bool) {
+	f := row.Flow
+	// A consumer that works off a backlog in one topic may not commit in the other for a long time.
+	isSubscribed := slices.Contains(row.TargetGroup().OrZero().Subscriptions, row.TargetTopicName)
+	if row.TargetTopicName == row.Topic || isSubscribed {
+		return "", false
+	}
+	unprefixed := flow.FindCommit(row.ListedOnTarget(), row.Topic, row.Part)
+	// Pasted CLI output does not show who committed. With such input, a group is taken to consume the unprefixed
+	// topic if it is active and has no offset in the remote topic.
+	ignoresRemoteTopic := f.Model.IsFromPaste() && row.ActiveOnTarget() && row.TargetOffset().Absent()
+	if unprefixed != nil && ignoresRemoteTopic {
+		return row.Topic, true
+	}
+	if unprefixed == nil || !consumesOnlyOwnTopic(row, *unprefixed) {
+		return "", false
+	}
+	end, known := row.TargetLogEndOffset()
+	return row.Topic, known && end > max(0, row.TargetOffset().OrZero())
+}
+
+// IsTopicExcludedOnPurpose reports whether the topic filter excludes the topic, and nothing suggests a mistake.
+func IsTopicExcludedOnPurpose(row flow.GroupPartition) bool {
+	return row.TopicFilterDecision().IsExcluded() && !row.IsExcludedUnintentionally() && activity.CountStoppedByFilter(row) == nil
+}

@@ -1,0 +1,165 @@
+package residence
+
+import (
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
+	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
+	"github.com/mm2doctor/mm2doctor/internal/lag"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+)
+
+// RetireStoppedFlows sets Retirement on each retired flow, and deselects its group partitions: their offsets on the
+// source no longer matter. Call it after Apply.
+func RetireStoppedFlows(model *flow.Model) {
+	for _, f := range model.Flows {
+		if f.Retirement = findRetirement(f); f.Retirement != nil {
+			f.GroupPartitions, f.ReturnedPartitions = nil, nil
+			model.ForgetSubjects()
+		}
+	}
+}
+
+func findRetirement(f *flow.Flow) *flow.Retirement {
+	if !mayBeStoppedOnPurpose(f) {
+		return nil
+	}
+	moved, haveAllLeft := groupsThatLeft(f)
+	if !haveAllLeft || len(moved) == 0 && !IsReturnFlow(f) {
+		return nil
+	}
+	partitions := replicatedPartitions(f)
+	if slices.ContainsFunc(partitions, isBeingProducedTo) {
+		return nil
+	}
+	r := &flow.Retirement{MovedGroups: moved, Unreplicated: finding.CountBetween(0, 0)}
+	for _, row := range partitions {
+		left := recordsLeftOnSource(row)
+		if left == nil {
+			r.Unreplicated = nil
+			break
+		}
+		r.Unreplicated = r.Unreplicated.Plus(left)
+	}
+	if f.Src.Topics.Unknown() {
+		r.Unreplicated = nil
+	}
+	r.IsAccountedFor = r.Unreplicated.IsZeroCount() || HasRecordedFailover(f)
+	syncsOffsets := slices.ContainsFunc(f.PerConnector(flow.CheckpointConnectorClass), func(own *flow.Flow) bool {
+		isOn, _, _ := own.BoolSetting(flow.CheckpointConnectorClass, mm2.KeySyncGroupOffsetsEnabled)
+		return isOn
+	})
+	isSyncRunning := syncsOffsets && f.RunsOnConnect() && activity.PausedOrStoppedState(f, flow.CheckpointConnectorClass) != "STOPPED"
+	r.MayRewindGroups = isSyncRunning && slices.ContainsFunc(moved, func(id string) bool {
+		return !f.GroupFilterDecision(id).IsExcluded()
+	})
+	return r
+}
+
+// mayBeStoppedOnPurpose reports whether the flow is in a state into which an operator puts it. FAILED is not one.
+func mayBeStoppedOnPurpose(f *flow.Flow) bool {
+	if slices.ContainsFunc(f.Tasks.OrZero(), func(t snapshot.TaskStatus) bool { return t.State == "FAILED" }) {
+		return false
+	}
+	if activity.PausedOrStoppedState(f, flow.SourceConnectorClass) != "" {
+		return true
+	}
+	if f.RunsOnConnect() {
+		return false
+	}
+	enabled := flow.FindConfigEntry(flow.ConnectorConfig(f.Settings().Running, flow.SourceConnectorClass), "enabled")
+	isDisabled := enabled != nil && enabled.Value == "false" && !activity.IsBeingEnabled(f)
+	liveness, _ := activity.Liveness(f)
+	return isDisabled || liveness == activity.LivenessDown
+}
+
+// groupsThatLeft returns the groups that have moved to the target, and whether those are all that the flow covers.
+func groupsThatLeft(f *flow.Flow) (moved []string, areAll bool) {
+	ids, isComplete := groupsSeenOnSource(f)
+	if !isComplete {
+		return nil, false
+	}
+	for _, id := range ids {
+		isCovered := !f.GroupFilterDecision(id).IsExcluded()
+		home := Of(f, id)
+		// A group that has come back may still be in groups.exclude, and needs the flow all the same.
+		isBack := home == OnBoth || home == OnSource && flow.LookupGroup(f.Dst, id).Known()
+		switch {
+		case home == OnTarget:
+			moved = append(moved, id)
+		case isCovered, isBack:
+			return nil, false
+		}
+	}
+	return moved, true
+}
+
+// groupsSeenOnSource returns the groups that consume a replicated topic, sorted. For an unreachable source it returns
+// those that have a checkpoint.
+func groupsSeenOnSource(f *flow.Flow) (ids []string, isComplete bool) {
+	if f.SelectedByFlag.Groups || f.SelectedByFlag.Topics || f.Model.IsFromPaste() {
+		return nil, false
+	}
+	if f.Src.ConnectionFailure != nil {
+		for _, c := range f.CheckpointSummary.OrZero().Newest {
+			ids = append(ids, c.Group)
+		}
+		return slices.Compact(ids), len(ids) > 0
+	}
+	mayBeReplicated := func(row flow.GroupPartition) bool { return !f.SourceTopicFilterDecision(row.Topic).IsExcluded() }
+	for _, g := range f.Src.Groups().OrZero() {
+		consumes := g.Offsets.Unknown() || slices.ContainsFunc(f.SourceRowsOf(g.ID), mayBeReplicated)
+		if consumes && g.UsesConsumerProtocol() {
+			ids = append(ids, g.ID)
+		}
+	}
+	return ids, f.Src.Groups().Known() && f.SourceListGroupsError() == nil && !f.AllSourceGroupsMayBeHidden()
+}
+
+func replicatedPartitions(f *flow.Flow) (rows []flow.GroupPartition) {
+	for _, t := range f.Src.Topics.OrZero() {
+		if f.IsReplicatedTopic(t.Name) {
+			for _, p := range t.Partitions {
+				rows = append(rows, f.ResolveGroupPartition("", t.Name, p.ID))
+			}
+		}
+	}
+	return rows
+}
+
+// isBeingProducedTo reports whether the source partition has grown between two snapshots.
+func isBeingProducedTo(row flow.GroupPartition) bool {
+	previous, exists := row.InPreviousSnapshot()
+	return exists && row.SourcePartition().OrZero().End.ValueOr(0) > offsetbounds.SourceEndOrUnbounded(previous)
+}
+
+// recordsLeftOnSource is the replication lag of a stopped flow, without offsets that may hold no record.
+func recordsLeftOnSource(row flow.GroupPartition) *finding.CountRange {
+	waiting := activity.Progress(row).Waiting
+	if waiting == nil || waiting.Min > 0 {
+		return waiting
+	}
+	// Under one name, producers on the target make it grow too, so its size does not show that the records arrived.
+	if row.TargetTopicName == row.Topic && !waiting.IsAtMost(min(activity.Progress(row).Allowance.ForStall, lag.MaxTrailingMarkers)) {
+		return waiting
+	}
+	return finding.CountBetween(0, 0)
+}
+
+// producerRecheckMs is how long to wait before looking again for producers on the source of a retired flow.
+const producerRecheckMs = 5000
+
+// RechecksForProducers requests a second snapshot if a retired flow has unreplicated records. One snapshot does not
+// show whether more are arriving.
+func RechecksForProducers(model *flow.Model) []flow.RecheckRequest {
+	for _, f := range model.Flows {
+		r := f.Retirement
+		if r != nil && !r.Unreplicated.IsZeroCount() && f.Src.IsListed() && f.InPreviousSnapshot() == nil {
+			return []flow.RecheckRequest{{Groups: []string{"*"}, AfterMs: producerRecheckMs}}
+		}
+	}
+	return nil
+}

@@ -1,0 +1,151 @@
+package selection
+
+import (
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+)
+
+// Apply selects the group partitions of every flow by the snapshot's --group and --topic patterns. It returns the
+// patterns, and a note for each that is not valid.
+func Apply(model *flow.Model) (groups, topics []flow.NamePattern, invalid []finding.NotChecked) {
+	groups, invalidGroups := flow.CompilePatterns(model.Snap.Scope.Groups)
+	topics, invalidTopics := flow.CompilePatterns(model.Snap.Scope.Topics)
+	for _, f := range model.Flows {
+		f.SelectedByFlag.Groups, f.SelectedByFlag.Topics = len(groups) > 0, len(topics) > 0
+		f.GroupPatterns = groups
+		SelectGroupPartitions(f, groups, topics)
+	}
+	return groups, topics, append(invalidGroups, invalidTopics...)
+}
+
+// SelectGroupPartitions fills f.GroupPartitions with the source groups and partitions that match the --group and --topic patterns. Without patterns it
+// selects all that MirrorMaker 2 could translate. Omitted groups are listed in f.SkippedGroups with the reason.
+func SelectGroupPartitions(f *flow.Flow, groups, topics []flow.NamePattern) {
+	f.Model.ForgetSubjects()
+	gs, st := f.Src.Groups().Get()
+	if st != snapshot.Known {
+		return
+	}
+	most := 0
+	for i := range gs {
+		most += len(gs[i].Offsets.ValueOr(nil))
+	}
+	f.GroupPartitions = slices.Grow(f.GroupPartitions, most)
+	var workers, excluded, filtered, foreign, typed, own []string
+	isNamed, isSpelledOut := flow.MatcherOfAny(groups), map[string]bool{}
+	for _, pattern := range groups {
+		isSpelledOut[pattern.Text] = true
+	}
+	for i := range gs {
+		g := &gs[i]
+		named := len(groups) > 0
+		if named && !isNamed(g.ID) {
+			continue
+		}
+		if flow.IsDeadGroupWithoutOffsets(g) {
+			continue
+		}
+		if t := g.Type.ValueOr(""); t == kafka.TypeShare || t == kafka.TypeStreams {
+			typed = append(typed, g.ID)
+			continue
+		}
+		if g.ProtocolType != "" && g.ProtocolType != "consumer" {
+			workers = append(workers, g.ID)
+			continue
+		}
+		if residence.RunsOnBothByDesign(f, g.ID) {
+			f.GroupsOfBoth = append(f.GroupsOfBoth, g.ID)
+			continue
+		}
+		if residence.LeadsHome(f, g.ID) {
+			f.GroupsOfTarget = append(f.GroupsOfTarget, g.ID)
+			continue
+		}
+		d := f.GroupFilterDecision(g.ID)
+		if !named && d.Known && !d.Passes {
+			if d.Excluded && d.Entry.Default {
+				excluded = append(excluded, g.ID)
+			} else {
+				filtered = append(filtered, g.ID)
+			}
+			continue
+		}
+		hasInternal, hasReturned := selectOffsetsOf(f, g, topics, isSpelledOut[g.ID])
+		if hasInternal {
+			own = append(own, g.ID)
+		}
+		if hasReturned {
+			foreign = append(foreign, g.ID)
+		}
+	}
+	add := func(reason string, ids []string) {
+		slices.Sort(ids)
+		ids = slices.Compact(ids)
+		if len(ids) > 0 {
+			f.SkippedGroups = append(f.SkippedGroups, finding.SkippedGroups{Flow: f.Name(), Reason: reason, Count: len(ids), Examples: ids[:min(len(ids), 10)]})
+		}
+	}
+	add("excluded by the default groups.exclude", excluded)
+	add("excluded by groups or groups.exclude", filtered)
+	add("Connect workers and other non-consumer groups", workers)
+	add("share and streams groups, which MirrorMaker 2 does not see", typed)
+	add("offsets for Kafka's and MirrorMaker 2's internal topics, or topics named like them, which are checked only for groups named with --group", own)
+	add("their offsets in topics that came from "+f.Target+", which this flow does not replicate back", foreign)
+	add("groups that run on both clusters by design", f.GroupsOfBoth)
+	if f.ReverseFlow() == nil {
+		add("groups that live on "+f.Target, f.GroupsOfTarget)
+	}
+}
+
+// selectOffsetsOf adds a group's offsets in the selected topics, and reports which kinds of topics it has omitted. A group
+// that --group names exactly is also checked on internal topics.
+func selectOffsetsOf(f *flow.Flow, g *snapshot.Group, topics []flow.NamePattern, isNamed bool) (omitsInternal, omitsReturned bool) {
+	offsets, state := g.Offsets.Get()
+	if state == snapshot.Unknown {
+		f.GroupPartitions = append(f.GroupPartitions, f.ResolveGroupPartition(g.ID, "", -1))
+		return false, false
+	}
+	mayFailOver := sync.OnceValue(func() bool { return residence.MayFailOverToOrigin(f, g.ID) })
+	var inScope, cameBack, hasOrigin, isInternal bool
+	for n, o := range offsets {
+		if beginsTopic := n == 0 || o.Topic != offsets[n-1].Topic; beginsTopic {
+			inScope = len(topics) == 0 || flow.AnyMatch(topics, o.Topic)
+			cameBack, isInternal = f.IsReplicatedFromTarget(o.Topic), f.IsKafkaOrMM2InternalTopic(o.Topic)
+			_, hasOrigin = f.EffectiveReplicationPolicy().OriginOn(f.Target, o.Topic)
+		}
+		switch {
+		case !inScope:
+		case hasOrigin && !isInternal && o.Offset >= 0 && mayFailOver():
+			f.ReturnedPartitions = append(f.ReturnedPartitions, flow.ReturnedPartition{f.ResolveGroupPartition(g.ID, o.Topic, o.Partition)})
+		case cameBack:
+			omitsReturned = true
+		case isInternal && (!isNamed || strings.HasPrefix(o.Topic, "__")):
+			omitsInternal = true
+		default:
+			f.GroupPartitions = append(f.GroupPartitions, f.ResolveGroupPartition(g.ID, o.Topic, o.Partition))
+		}
+	}
+	return omitsInternal, omitsReturned
+}
+
+// ExcludedConsumers returns the groups that consume a replicated topic, and that the user's group filter excludes
+// although they have not moved. It returns nothing if the user has named the groups to check, or the flow syncs none.
+func ExcludedConsumers(f *flow.Flow) (ids []string) {
+	if f.SelectedByFlag.Groups || f.SelectedByFlag.Topics || residence.IsReturnFlow(f) {
+		return nil
+	}
+	isReplicated := func(o snapshot.CommittedOffset) bool { return f.IsReplicatedTopic(o.Topic) }
+	for _, g := range f.Src.Groups().OrZero() {
+		if f.IsExcludedByUser(g.ID) && slices.ContainsFunc(g.Offsets.OrZero(), isReplicated) && !residence.HasFinishedMove(f, g.ID) {
+			ids = append(ids, g.ID)
+		}
+	}
+	return ids
+}
