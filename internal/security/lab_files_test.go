@@ -122,6 +122,9 @@ func (s secured) ask(t *testing.T, name string, listener int, lines string, want
 			var out bytes.Buffer
 			cmd.Main(strings.Fields("records heartbeats --resolve-secrets --secrets-dir .. "+evidence), &term.Streams{Out: &out, Err: &out})
 			for _, pattern := range want {
+				if evidence == "mm2.properties" { // there, the key to set has the cluster's prefix
+					pattern = strings.Replace(pattern, `set security\.`, `set b\.security\.`, 1)
+				}
 				if !regexp.MustCompile(pattern).Match(out.Bytes()) {
 					t.Errorf("%s: no %s in: %s", evidence, pattern, &out)
 				}

@@ -433,6 +433,7 @@ func TestLabPagesOfASlowBroker(t *testing.T) {
 		t.Errorf("it took %v", d)
 	}
 	end()
+	time.Sleep(c.timeout)                                     // an unresponsive broker is skipped for that long
 	if r := c.FetchPages(ctx(t), qs, none); r[0].Err != nil { // opens a connection for the next commit
 		t.Error(r[0].Err)
 	}
