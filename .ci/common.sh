@@ -3,7 +3,7 @@
 set -euo pipefail
 
 work=${MM2DOCTOR_CI_WORK:?start a step with .ci/run STEP}
-turn=${MM2DOCTOR_CI_TURN:?}
+part=${MM2DOCTOR_CI_PART:?} parts=${MM2DOCTOR_CI_PARTS:?} # part counts from 0
 not_checked=77 # the exit code of a step that lacks its data
 
 as_root() { if [ "$EUID" -eq 0 ]; then "$@"; else sudo "$@"; fi; }
@@ -40,3 +40,15 @@ tagged_test() {
 }
 
 lab_test() { tagged_test lab "$@"; }
+
+# stop_lab ends the lab's processes and deletes their data.
+stop_lab() {
+  fixtures/lab/lab.sh down
+  rm -rf "${MM2DOCTOR_LAB_DIR:?}"
+}
+
+# on_new_brokers PACKAGE TEST [FLAG...] runs a test that needs the brokers to itself.
+on_new_brokers() {
+  lab_test "$1" "^$2\$" "${@:3}"
+  stop_lab
+}

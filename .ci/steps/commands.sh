@@ -2,12 +2,6 @@
 # Short tests of single commands on real Kafka, each with its own pair of brokers.
 . .ci/common.sh
 
-on_new_brokers() {
-  lab_test "$1" "^$2\$"
-  fixtures/lab/lab.sh down
-  rm -rf "${MM2DOCTOR_LAB_DIR:?}"
-}
-
 jars 4.1.1 3.9.1
 on_new_brokers ./fixtures/lab TestCopiers
 on_new_brokers ./fixtures/lab TestStandby

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Verifies translations on real Kafka with numbered records. fixtures/lab/exact.sh covers all situations.
+# Verifies translations on real Kafka with numbered records. The step "situations" covers more.
 . .ci/common.sh
 
 jars 4.1.1 3.9.1

@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
 # The scripts of fixes, run twice, interrupted and undone: in dedicated mode, on Connect and through a real API server.
-# The versions of the workers and tools take turns.
+# Each part has another version of the workers and tools.
 . .ci/common.sh
 
 versions=(3.9.1 4.3.1)
-version=${versions[turn % 2]}
+version=${versions[part]}
 prebuilt kubernetes
 prebuilt tools
 install curl curl

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# The randomized tests that "proofs" does not run, at their full size.
+# The randomized tests that "proofs" and "tables" do not run, at their full size.
 . .ci/common.sh
 
 install jq jq # tests of printed commands skip without these
 install curl curl
-mapfile -t packages < <(go list ./... | grep -vE '/(internal/offset|translate)(/|$)|/(agreement|exhaustive|lives|sweep)$')
+mapfile -t packages < <(go list ./... | grep -vE '/(internal/offset|translate)(/|$)|/(agreement|exhaustive|lives|sweep|fixes|fix|anonymous)$')
 MM2DOCTOR_TEST_LONG=1 go test -count=1 -timeout 0 "${packages[@]}"

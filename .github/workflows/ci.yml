@@ -5,10 +5,6 @@ on:
     branches: [main]
   pull_request:
   workflow_call:
-    inputs:
-      steps:
-        description: The argument of .ci/run
-        type: string
 
 permissions:
   contents: read
@@ -16,20 +12,15 @@ permissions:
 jobs:
   run:
     runs-on: ubuntu-24.04 # comes with Java 17 and Maven
-    timeout-minutes: ${{ inputs.steps == 'release' && 180 || 60 }}
+    timeout-minutes: 60
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           fetch-depth: 0
           persist-credentials: false
-      - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
-        with:
-          go-version: 1.26.x
-          check-latest: true
-      - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
-      - run: .ci/run ${STEPS:+"$STEPS"}
+      - uses: ./.github/actions/lab
+      - run: .ci/run
         env:
-          STEPS: ${{ inputs.steps }}
           MM2DOCTOR_CI_VULNDB: https://vuln.go.dev
 
   systems:

@@ -10,11 +10,12 @@ permissions:
 jobs:
   ci:
     uses: ./.github/workflows/ci.yml
-    with:
-      steps: release
+
+  everything:
+    uses: ./.github/workflows/everything.yml
 
   release:
-    needs: ci
+    needs: [ci, everything]
     runs-on: ubuntu-24.04
     timeout-minutes: 45
     permissions:
