@@ -65,6 +65,8 @@ func TestOneDoubtPreventsTheWrite(t *testing.T) {
 		"empty partition gone":          func(r *reads) { r.topic.Partitions, r.row.TargetLogEnd, *r.row.TargetOffset = nil, 0, 0 },
 		"offset beyond the log end":     func(r *reads) { *r.row.TargetOffset = 1001 },
 		"election not checked":          func(r *reads) { r.epochEnd.Err = failed },
+		"epoch unknown to the leader":   func(r *reads) { r.epochEnd.End = -1 },
+		"logs have diverged":            func(r *reads) { r.epochEnd = EpochEnd{End: r.row.TargetLogEnd + 1, IsOfEarlierEpoch: true} },
 		"source topic recreated":        func(r *reads) { r.source.ids["t"] = "new" },
 		"source offset 0 deleted":       func(r *reads) { r.row.SourceCommit.Offset = 0; clear(r.source.offsets["full"].Offsets) },
 		"source offset rewound":         func(r *reads) { r.row.SourceCommit.Offset++ },

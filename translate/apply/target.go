@@ -83,8 +83,9 @@ type EpochQuery struct {
 // EpochEnd holds the offset at which a leader epoch ends. If the log skipped that epoch, End is the end of the closest earlier one. End is
 // -1 if the log has neither that epoch nor a later one.
 type EpochEnd struct {
-	End int64
-	Err error
+	End              int64
+	IsOfEarlierEpoch bool
+	Err              error
 }
 
 type WriteResult struct {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
 )
 
 // refuseTruncated refuses groups whose target log was truncated after the plan was made, even if it has since grown back. The sign is that
@@ -33,6 +34,8 @@ func (e *engine) refuseTruncated(ctx context.Context, js []*groupJob, topics map
 			j.refuse(codes.PlanStale, fmt.Sprintf("%s has a new leader, and its log could not be checked for truncation: %v", p.tp, a.Err), adviceReplan)
 		case a.End >= 0 && a.End < p.plan.TargetLogEnd:
 			j.refuse(codes.PlanStale, fmt.Sprintf("the log of %s was truncated to %d after the plan was created, when it ended at %d", p.tp, a.End, p.plan.TargetLogEnd), adviceReplan)
+		case kafka.IntactBelow(p.plan.TargetLogEnd, a.End, a.IsOfEarlierEpoch) < p.plan.TargetLogEnd:
+			j.refuse(codes.PlanStale, fmt.Sprintf("the new leader of %s lacks the leader epoch of the plan, so its log may have other records", p.tp), adviceReplan)
 		}
 	}
 }

@@ -155,7 +155,7 @@ func (w wireCluster) Epochs(ctx context.Context, queries []EpochQuery) []EpochEn
 	}
 	out := make([]EpochEnd, 0, len(qs))
 	for _, a := range w.c.OffsetForLeaderEpoch(ctx, qs) {
-		out = append(out, EpochEnd{a.EndOffset, a.Err})
+		out = append(out, EpochEnd{End: a.EndOffset, IsOfEarlierEpoch: a.FoundEpoch != a.Epoch, Err: a.Err})
 	}
 	return out
 }

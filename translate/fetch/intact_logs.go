@@ -42,14 +42,8 @@ func CheckLogs(ctx context.Context, c *wire.Client, logs map[planner.SeenLog]sta
 	return intact
 }
 
-// intactBelow interprets the end of the epoch in which a log was seen (KIP-320). A leader that has no record of that
-// epoch answers for an earlier one. Either the partition was idle, and that epoch ends where the log was seen to end, or
-// the logs have diverged at an unknown offset (KIP-279).
 func intactBelow(seen statefile.LogMark, answer wire.LeaderEpochEndOffset) int64 {
-	if wasIdle := answer.EndOffset == seen.End; answer.FoundEpoch == seen.Epoch || wasIdle {
-		return max(0, answer.EndOffset)
-	}
-	return 0
+	return kafka.IntactBelow(seen.End, answer.EndOffset, answer.FoundEpoch != seen.Epoch)
 }
 
 // readLogVersions returns the versions of the pairs' logs. It omits partitions without a leader.
