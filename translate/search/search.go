@@ -60,7 +60,7 @@ func (s *search) run() (candidate, error) {
 			s.fail(s.tryReverseGuesses(s.committed, s.width, s.try))
 		case !best.FoundFirstUnconsumed, n == 0:
 			s.fail(s.tryGuesses(s.committed, s.width, s.try))
-		case n == len(widths)-1, s.options.LimitReadsOnceFound && n > 1:
+		case n == len(widths)-1, s.options.LimitReadsOnceFound && n > 1 && !s.mayFindLaterPass():
 		default:
 			from, to := best.span.from, best.span.to
 			s.try(s.clip(rangePair{offsetPair{from.source - s.width, from.target - s.width}, offsetPair{to.source + s.width, to.target + s.width}}, s.width))
@@ -80,6 +80,9 @@ func (s *search) run() (candidate, error) {
 	}
 	return s.best(), s.err
 }
+
+// mayFindLaterPass reports whether duplicates follow the best translation, and no offset sync points to where they end.
+func (s *search) mayFindLaterPass() bool { return s.best().HasDuplicates && len(s.syncs) == 0 }
 
 // isDeepEnough reports whether the search has read what its depth allows, after trying a number of widths.
 func (s *search) isDeepEnough(tried int) bool {

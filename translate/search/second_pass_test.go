@@ -7,6 +7,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/fixtures/support/pace"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
+	"github.com/mm2doctor/mm2doctor/internal/offset/ledger"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 )
 
@@ -34,5 +35,26 @@ func TestCommitBeyondAnUnfinishedSecondPass(t *testing.T) {
 				})
 			}
 		}
+	}
+}
+
+// Another replicator was killed after 1,900 records, and went on from the 1,100th with new timestamps.
+func TestSecondPassIsFoundWithoutOffsetSyncs(t *testing.T) {
+	records := uniqueRecords(0, 2750)
+	var inTransactions []Record
+	for transaction := range slices.Chunk(records, 250) {
+		inTransactions = slices.Concat(inTransactions, transaction, []Record{{Flags: TransactionMarker}})
+	}
+	from, to := logFrom(0, inTransactions...), logFrom(0, slices.Concat(records[:1900], records[1100:])...)
+	fields, _ := ParseFields("key,value")
+	o := Options{Replication: ReplicationTraits{PreservedFields: fields}, LimitReadsOnceFound: true, Ledger: &ledger.Partition{}}
+	// The first is a known miss, also without a limit on reads: it is safe, but 1937 would be exact.
+	for _, c := range [][2]int64{{1137, 1137}, {1327, 2127}, {1507, 2307}, {1800, 2600}} {
+		consumed, want := c[0], c[1]
+		got, err := NewLocator(from, to, nil, o).Translate(consumed + consumed/250)
+		if err != nil || got.Offset != want {
+			t.Errorf("%d: got %d (%s), %v; want %d", consumed, got.Offset, got.Reason, err, want)
+		}
+		o.Ledger.Condense(0) // as a state file does
 	}
 }
