@@ -102,7 +102,7 @@ func ConnectorStatusCommand(f *flow.Flow, connector string) finding.SuggestedCom
 			Command: MSKConnectorCommand(f, "describe-connector", connector),
 		}
 	}
-	return ConsumeTopicCommand(f.Dst, WorkerStorageTopic(f, "status"), 0, "", "state and trace of connectors and tasks, newest last")
+	return ConsumeTopicCommand(f.Dst, f.WorkerName(mm2.StatusStorageTopic), 0, "", "state and trace of connectors and tasks, newest last")
 }
 
 func ShowAssignedGroupsCommand(f *flow.Flow) finding.SuggestedCommand {
@@ -110,11 +110,11 @@ func ShowAssignedGroupsCommand(f *flow.Flow) finding.SuggestedCommand {
 	case mm2.ModeConnect:
 		return restCommand(f, flow.CheckpointConnectorClass, "/tasks", "task.assigned.groups of each task")
 	case mm2.ModeStrimzi:
-		return ConsumeTopicCommand(f.Dst, WorkerStorageTopic(f, "config"), 0, "", "task.assigned.groups in the newest records of task-"+f.ConnectorName(flow.CheckpointConnectorClass))
+		return ConsumeTopicCommand(f.Dst, f.WorkerName(mm2.ConfigStorageTopic), 0, "", "task.assigned.groups in the newest records of task-"+f.ConnectorName(flow.CheckpointConnectorClass))
 	case mm2.ModeMSKConnect:
 		return ConnectorStatusCommand(f, flow.CheckpointConnectorClass)
 	}
-	return ConsumeTopicCommand(f.Dst, WorkerStorageTopic(f, "config"), 0, "", "task.assigned.groups in the newest task-MirrorCheckpointConnector records")
+	return ConsumeTopicCommand(f.Dst, f.WorkerName(mm2.ConfigStorageTopic), 0, "", "task.assigned.groups in the newest task-MirrorCheckpointConnector records")
 }
 
 func ShowAssignedPartitionsCommand(f *flow.Flow) finding.SuggestedCommand {
@@ -124,7 +124,7 @@ func ShowAssignedPartitionsCommand(f *flow.Flow) finding.SuggestedCommand {
 	case mm2.ModeMSKConnect:
 		return ConnectorStatusCommand(f, flow.SourceConnectorClass)
 	}
-	return ConsumeTopicCommand(f.Dst, WorkerStorageTopic(f, "config"), 0, "", "task.assigned.partitions in the newest records of task-"+f.ConnectorName(flow.SourceConnectorClass))
+	return ConsumeTopicCommand(f.Dst, f.WorkerName(mm2.ConfigStorageTopic), 0, "", "task.assigned.partitions in the newest records of task-"+f.ConnectorName(flow.SourceConnectorClass))
 }
 
 func ShowConnectorConfigCommand(f *flow.Flow, connector, shows string) finding.SuggestedCommand {
@@ -142,21 +142,7 @@ func ShowConnectorConfigCommand(f *flow.Flow, connector, shows string) finding.S
 	if f.Mode == mm2.ModeStrimzi {
 		name = f.ConnectorName(connector)
 	}
-	return ConsumeTopicCommand(f.Dst, WorkerStorageTopic(f, "config"), 0, "", shows+", in the newest record of connector-"+name)
-}
-
-// WorkerStorageTopic returns the name of the worker's "config", "status" or "offset" storage topic, as configured or by default.
-func WorkerStorageTopic(f *flow.Flow, kind string) string {
-	if e := flow.FindConfigEntry(flow.ConnectorConfig(f.Settings().Configured, flow.WorkerComponent), kind+".storage.topic"); e != nil && e.Value != "" {
-		return e.Value
-	}
-	if kind != "status" {
-		kind += "s"
-	}
-	if f.Mode == mm2.ModeStrimzi {
-		return "mirrormaker2-cluster-" + kind // Strimzi's default topic name
-	}
-	return "mm2-" + kind + "." + f.Source + ".internal"
+	return ConsumeTopicCommand(f.Dst, f.WorkerName(mm2.ConfigStorageTopic), 0, "", shows+", in the newest record of connector-"+name)
 }
 
 // ConsumeWholeTopicCommand returns a command that prints a topic, and does not create it if it is missing.

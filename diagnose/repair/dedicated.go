@@ -85,7 +85,7 @@ func (dedicated) upgrade(to mm2.Version) finding.FixStep {
 func (d dedicated) resume(connector string) action {
 	setState := func(state string) shell.Statement {
 		record := fmt.Sprintf(`target-state-%s|{"state":%[2]q,"state.v2":%[2]q}`, connector, state)
-		topic := finding.ShellQuote(WorkerStorageTopic(d.Flow, "config"))
+		topic := finding.ShellQuote(d.WorkerName(mm2.ConfigStorageTopic))
 		return shell.Pipeline("echo " + finding.ShellQuote(record) + " | " + produceKeyedRecordsCommand(d.Dst, topic))
 	}
 	return action{instructions: []finding.FixStep{{
@@ -111,7 +111,7 @@ func (d dedicated) settingLoaded(change settingChange) condition {
 		`/^commit-%[1]s/ { loaded = has; idle = /"tasks":0/ } END { exit !(loaded || has && idle) }`, change.connector)
 	// The consumer stops only when the topic is idle or at a number of records. Frequent changes of the tasks keep the
 	// topic busy, and the time limit of a wait is tested only between reads.
-	topic := WorkerStorageTopic(d.Flow, "config")
+	topic := d.WorkerName(mm2.ConfigStorageTopic)
 	read := ConsumeTopicCommand(d.Dst, topic, 0, "", "").Command +
 		` --max-messages "$(` + sumOfEndOffsets(d.Dst, topic) + `)"`
 	setting := finding.ShellQuote(jsonMember(change.name, change.value))

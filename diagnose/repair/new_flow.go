@@ -27,7 +27,7 @@ func NewReturnFlow(f, opposite snapshot.Flow) snapshot.Flow {
 		if opposite.Resource.WorkerPath == "spec.target" { // the new resource gets the same layout
 			f.Resource.WorkerPath = opposite.Resource.WorkerPath
 		}
-		offsets := snapshot.ConfigEntry{Key: "offset.storage.topic", Value: f.Resource.Name + "-offsets"}
+		offsets := snapshot.ConfigEntry{Key: "offset.storage.topic", Value: mm2.OffsetStorageTopic.InGroup(f.Resource.Name)}
 		f.FileConfig = snapshot.KnownFact(snapshot.ConnectorConfigs{Worker: []snapshot.ConfigEntry{offsets}})
 	case opposite.SourceConnector != "":
 		f.SourceConnector = snapshot.ReturnName(opposite.SourceConnector)

@@ -125,7 +125,7 @@ func offsetStorageTopic(f *flow.Flow) (quoted, hint string) {
 	if hasNoDefault && !f.Setting(flow.WorkerComponent, "offset.storage.topic").Known() {
 		return `"${OFFSETS_TOPIC:?}"`, "; set OFFSETS_TOPIC to the worker's offset.storage.topic first"
 	}
-	return finding.ShellQuote(WorkerStorageTopic(f, "offset")), ""
+	return finding.ShellQuote(f.WorkerName(mm2.OffsetStorageTopic)), ""
 }
 
 // storeSourceOffsetsStep tells a source connector on Connect where to begin. Once the connector has the topics, the same
@@ -176,7 +176,7 @@ func storeOffsetsInStoppedProcess(f *flow.Flow, offsets []sourceOffset) []Step {
 	if len(offsets) == 0 {
 		return nil
 	}
-	name := WorkerStorageTopic(f, "offset")
+	name := f.WorkerName(mm2.OffsetStorageTopic)
 	topic := finding.ShellQuote(name)
 	readStored := ConsumeTopicCommand(f.Dst, name, 0, "", "").Command + " --property 'key.separator=|' 2>/dev/null"
 	notRead := name + " could not be read; check the permission to read it, and repeat this step"

@@ -53,9 +53,9 @@ func (d strimzi) reverseSpecProgram(opposite *flow.Flow, settings finding.NamedV
 	if HasV1Layout(d.Flow) {
 		worker := map[string]string{
 			"groupId":            name,
-			"configStorageTopic": name + "-configs",
-			"offsetStorageTopic": name + "-offsets",
-			"statusStorageTopic": name + "-status",
+			"configStorageTopic": mm2.ConfigStorageTopic.InGroup(name),
+			"offsetStorageTopic": mm2.OffsetStorageTopic.InGroup(name),
+			"statusStorageTopic": mm2.StatusStorageTopic.InGroup(name),
 		}
 		return start + `.target as $old | .target = $mirror.source + ` + quote(worker) + ` | ` +
 			`.target.config = ($old | ofWorker) + .target.config | ` +
@@ -63,9 +63,9 @@ func (d strimzi) reverseSpecProgram(opposite *flow.Flow, settings finding.NamedV
 	}
 	worker := map[string]string{
 		"group.id":             name,
-		"config.storage.topic": name + "-configs",
-		"offset.storage.topic": name + "-offsets",
-		"status.storage.topic": name + "-status",
+		"config.storage.topic": mm2.ConfigStorageTopic.InGroup(name),
+		"offset.storage.topic": mm2.OffsetStorageTopic.InGroup(name),
+		"status.storage.topic": mm2.StatusStorageTopic.InGroup(name),
 	}
 	return start + fmt.Sprintf(`(.clusters[] | select(.alias == %[1]s) | ofWorker) as $old | .connectCluster = %[2]s | `+
 		`(.clusters[] | select(.alias == %[2]s) | .config) |= $old + . + %[3]s | `+

@@ -95,7 +95,7 @@ func (c *collector) internalTopics(cl *cluster) []string {
 		f := &c.Flows[i]
 		out = append(out, f.SyncsTopic, f.CheckpointsTopic, f.HeartbeatsTopic, mm2.OffsetSyncsTopic(f.Source, f.Policy.InternalSeparator), mm2.OffsetSyncsTopic(f.Target, f.Policy.InternalSeparator))
 		if c.workerCluster(f) == cl {
-			out = append(out, workerTopic(f, "config.storage.topic", "configs"), workerTopic(f, "status.storage.topic", "status"), workerTopic(f, "offset.storage.topic", "offsets"))
+			out = append(out, f.StorageTopics()...)
 		}
 	}
 	return out

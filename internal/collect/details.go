@@ -74,7 +74,7 @@ func (c *collector) topicsUsedOn(cl *cluster, flows []snapshot.Flow) []string {
 			names[f.CheckpointsTopic], names[f.HeartbeatsTopic] = true, true
 		}
 		if c.workerCluster(f) == cl {
-			for _, n := range []string{workerTopic(f, "config.storage.topic", "configs"), workerTopic(f, "status.storage.topic", "status"), workerTopic(f, "offset.storage.topic", "offsets")} {
+			for _, n := range f.StorageTopics() {
 				names[n] = true
 			}
 		}
@@ -101,14 +101,10 @@ func (c *collector) groupNames(flows []snapshot.Flow) []string {
 		}
 	}
 	for i := range flows {
-		names[flows[i].Source+"-mm2"] = true
+		names[mm2.WorkerGroupID.DedicatedDefault(flows[i].Source)] = true
+		names[flows[i].WorkerName(mm2.WorkerGroupID)] = true
 		for _, w := range flows[i].Workers {
 			names[resources.OfWorker(w, steps.WorkerGroup, "")] = true
-		}
-		for _, e := range flows[i].FileConfig.ValueOr(snapshot.ConnectorConfigs{}).Worker {
-			if e.Key == "group.id" {
-				names[e.Value] = true
-			}
 		}
 	}
 	return slices.Sorted(maps.Keys(names))

@@ -294,7 +294,7 @@ func countSharedTopics(src, dst topicIndex) int {
 // secrets, it returns only the keys that determine topic names.
 func readTopicNamingProperties(ctx context.Context, c *wire.Client, dst topicIndex, a string) map[string]map[string]string {
 	out := map[string]map[string]string{}
-	topic := "mm2-configs." + a + ".internal"
+	topic := mm2.ConfigStorageTopic.DedicatedDefault(a)
 	if !dst.topics[topic] {
 		return out
 	}

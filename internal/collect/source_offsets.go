@@ -57,7 +57,7 @@ func (c *collector) readSourceOffsets(ctx context.Context, f *snapshot.Flow) {
 		offsets sourceOffsets
 	}
 	empty := func() state { return state{map[string]*sourcePartition{}, sourceOffsets{}} }
-	stored, reason := readWorkerTopic(ctx, c, f, "offset.storage.topic", "offsets", empty, func(s state, r *kafka.Record) error {
+	stored, reason := readWorkerTopic(ctx, c, f, mm2.OffsetStorageTopic, empty, func(s state, r *kafka.Record) error {
 		p, isDecoded := s.keys[string(r.Key)]
 		if !isDecoded {
 			var err error

@@ -44,18 +44,6 @@ func (c *collector) readWorker(ctx context.Context, f *snapshot.Flow) {
 	f.Tasks, f.CheckpointTaskStarts, f.ConnectorOffsets = status.Tasks, status.CheckpointTaskStarts, positions.ConnectorOffsets
 }
 
-// workerTopic returns the name of a worker topic: the configured value of key, or the default of dedicated mode.
-func workerTopic(f *snapshot.Flow, key, kind string) string {
-	if cs, st := f.FileConfig.Get(); st == snapshot.Known {
-		for _, e := range cs.Worker {
-			if e.Key == key && e.Value != "" {
-				return e.Value
-			}
-		}
-	}
-	return "mm2-" + kind + "." + f.Source + ".internal"
-}
-
 // storedConfig is the value of a record in the Connect worker's config topic (mm2-configs in dedicated mode).
 type storedConfig struct {
 	Properties map[string]string `json:"properties"`
@@ -71,7 +59,7 @@ type configRecord struct {
 func (c *collector) readConfigs(ctx context.Context, f *snapshot.Flow) {
 	type records = map[string]configRecord
 	empty := func() records { return records{} }
-	recs, reason := readWorkerTopic(ctx, c, f, "config.storage.topic", "configs", empty, func(recs records, r *kafka.Record) error {
+	recs, reason := readWorkerTopic(ctx, c, f, mm2.ConfigStorageTopic, empty, func(recs records, r *kafka.Record) error {
 		rec := configRecord{time: r.Timestamp}
 		if r.Value != nil {
 			rec.value = &storedConfig{}
@@ -95,11 +83,10 @@ func (c *collector) readConfigs(ctx context.Context, f *snapshot.Flow) {
 }
 
 // readWorkerTopic reads the Connect worker's config, status or offset topic. It creates a value with empty, calls add
-// with that value for each record, and returns it. A record for which add fails is reported as unreadable. setting is
-// the worker setting that names the topic, and kind is "configs", "status" or "offsets".
-func readWorkerTopic[S any](ctx context.Context, c *collector, f *snapshot.Flow, setting, kind string, empty func() S,
+// with that value for each record, and returns it. A record for which add fails is reported as unreadable.
+func readWorkerTopic[S any](ctx context.Context, c *collector, f *snapshot.Flow, name mm2.WorkerName, empty func() S,
 	add func(S, *kafka.Record) error) (state S, _ *snapshot.UnknownReason) {
-	cl, topic := c.workerCluster(f), workerTopic(f, setting, kind)
+	cl, topic := c.workerCluster(f), f.WorkerName(name)
 	st, reason := c.topicState(ctx, cl, topic)
 	switch st {
 	case snapshot.Absent:
@@ -125,7 +112,7 @@ func readWorkerTopic[S any](ctx context.Context, c *collector, f *snapshot.Flow,
 		unreadable []*snapshot.UnknownReason
 	}
 	read, err := topicReader[*summary]{
-		key: cacheKey{f.Name(), kind}, cluster: cl, topic: topic, partitions: parts,
+		key: cacheKey{f.Name(), name.Key()}, cluster: cl, topic: topic, partitions: parts,
 		create: func() *summary { return &summary{state: empty()} },
 		add: func(s *summary, r *kafka.Record) error {
 			if s.records++; s.records > maxWorkerRecords {
@@ -250,7 +237,7 @@ func (c *collector) readStatus(ctx context.Context, f *snapshot.Flow) {
 		starts []int64
 	}
 	empty := func() *state { return &state{rows: map[string]snapshot.TaskStatus{}} }
-	stored, reason := readWorkerTopic(ctx, c, f, "status.storage.topic", "status", empty, func(stored *state, r *kafka.Record) error {
+	stored, reason := readWorkerTopic(ctx, c, f, mm2.StatusStorageTopic, empty, func(stored *state, r *kafka.Record) error {
 		t, ok := parseStatusKey(string(r.Key))
 		if ok {
 			t.Connector, ok = classOf(f, t.Connector)

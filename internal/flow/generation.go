@@ -116,7 +116,7 @@ func (f *Flow) ReportedVersions() []reportedVersion {
 	}
 	for _, t := range f.Tasks.ValueOr(nil) {
 		if t.Version != "" {
-			out = append(out, reportedVersion{t.Version, fmt.Sprintf("%s reports version %s in mm2-status.%s.internal", t.Connector, t.Version, f.Source), t.Connector})
+			out = append(out, reportedVersion{t.Version, fmt.Sprintf("%s reports version %s in %s", t.Connector, t.Version, f.WorkerName(mm2.StatusStorageTopic)), t.Connector})
 			break
 		}
 	}

@@ -33,9 +33,9 @@ func InternalTopicsOf(p Policy, source, target string, location OffsetSyncsLocat
 		OffsetSyncsCluster: source,
 		Checkpoints:        CheckpointsTopic(source, p.InternalSeparator),
 		Heartbeats:         HeartbeatsTopic,
-		ConnectOffsets:     "mm2-offsets." + source + ".internal",
-		ConnectStatus:      "mm2-status." + source + ".internal",
-		ConnectConfigs:     "mm2-configs." + source + ".internal",
+		ConnectOffsets:     OffsetStorageTopic.DedicatedDefault(source),
+		ConnectStatus:      StatusStorageTopic.DedicatedDefault(source),
+		ConnectConfigs:     ConfigStorageTopic.DedicatedDefault(source),
 		Certain:            p.Kind != PolicyUnknown || v.Lacks(SeparatorInInternalNames),
 	}
 	if location == OnTarget && !v.Lacks(OffsetSyncsOnTarget) {

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/paste"
 )
@@ -185,7 +186,7 @@ func listFacts[T any](list []T, whole bool, alias, what string) (snapshot.Fact[[
 func (g *group) toSnapshot() snapshot.Group {
 	out := g.Group.Group
 	if g.Committed == nil {
-		if strings.HasSuffix(g.ID, "-mm2") || g.ID == "mirrormaker2-cluster" { // default group IDs of MirrorMaker 2 workers
+		if strings.HasSuffix(g.ID, "-mm2") || g.ID == mm2.WorkerGroupID.StrimziDefault() { // default group IDs of MirrorMaker 2 workers
 			out.ProtocolType = "connect"
 		}
 		return out

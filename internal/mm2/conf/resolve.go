@@ -197,13 +197,8 @@ func (r *resolver) resolveWorkerSettings(f *Flow, b Cluster) {
 	if r.atLeast(3, 5, 0) {
 		f.worker.putIfAbsent("client.id", generatedValue(f.Name()))
 	}
-	f.worker.putIfAbsent("group.id", generatedValue(f.Source+"-mm2"))
-	for _, kind := range []string{"offset", "status", "config"} {
-		plural := kind
-		if kind != "status" {
-			plural += "s"
-		}
-		f.worker.putIfAbsent(kind+".storage.topic", generatedValue("mm2-"+plural+"."+f.Source+".internal"))
+	for _, name := range mm2.WorkerNames {
+		f.worker.putIfAbsent(name.Key(), generatedValue(name.DedicatedDefault(f.Source)))
 	}
 	for _, part := range []string{"key", "value", "header"} {
 		f.worker.putIfAbsent(part+".converter", generatedValue(mm2.ByteArrayConverterClass))

@@ -147,11 +147,8 @@ func (r *resourceResolver) workerSettings(rc resourceCluster) settings {
 		s.put(part+".converter", operatorValue(mm2.ByteArrayConverterClass))
 	}
 	if !isV1(r.baseMirror.APIVersion) {
-		for k, v := range map[string]string{"group.id": "mirrormaker2-cluster",
-			"offset.storage.topic": "mirrormaker2-cluster-offsets",
-			"config.storage.topic": "mirrormaker2-cluster-configs",
-			"status.storage.topic": "mirrormaker2-cluster-status"} {
-			s.put(k, operatorValue(v))
+		for _, name := range mm2.WorkerNames {
+			s.put(name.Key(), operatorValue(name.StrimziDefault()))
 		}
 	}
 	for _, f := range rc.node.AtPath("config").EffectiveFields() {

@@ -26,14 +26,20 @@ func Setting(entries []snapshot.ConfigEntry, key string) snapshot.ConfigEntry {
 	return snapshot.ConfigEntry{Key: key}
 }
 
+var storageTopics = map[steps.Resource]mm2.WorkerName{
+	steps.ConfigTopic:  mm2.ConfigStorageTopic,
+	steps.OffsetsTopic: mm2.OffsetStorageTopic,
+	steps.StatusTopic:  mm2.StatusStorageTopic,
+}
+
 // OfWorker returns the name of a worker's resource, or "" if it is unknown or not used. The transactional id of a task
 // is that of the connector's first.
 func OfWorker(w snapshot.Worker, r steps.Resource, connector string) string {
-	group := Setting(w.Settings, "group.id").Value
+	group := w.Name(mm2.WorkerGroupID)
 	exactlyOnce := strings.ToLower(Setting(w.Settings, mm2.KeyExactlyOnce).Value)
 	switch {
 	case slices.Contains(steps.StorageTopics, r):
-		return Setting(w.Settings, steps.Creations[r].Prefix+"topic").Value
+		return w.Name(storageTopics[r])
 	case r == steps.WorkerGroup || group == "":
 		return group
 	case r == steps.LeaderTransactionalID && (exactlyOnce == "enabled" || exactlyOnce == "preparing"):

@@ -143,10 +143,10 @@ func (p missingConnector) cause() string {
 	switch {
 	case f.Mode == mm2.ModeStrimzi:
 		return fmt.Sprintf("%s on %s has a source connector for %s but no checkpoint connector",
-			repair.WorkerStorageTopic(f, "config"), f.Target, f.Name())
+			f.WorkerName(mm2.ConfigStorageTopic), f.Target, f.Name())
 	case repair.DeploymentMode(f) == mm2.ModeDedicated:
-		return fmt.Sprintf("mm2-configs.%s.internal on %s has a source connector but no checkpoint connector",
-			f.Source, f.Target)
+		return fmt.Sprintf("%s on %s has a source connector but no checkpoint connector",
+			f.WorkerName(mm2.ConfigStorageTopic), f.Target)
 	case f.ConnectURL == "":
 		return fmt.Sprintf("the input has a MirrorSourceConnector for %s but no MirrorCheckpointConnector", f.Name())
 	}

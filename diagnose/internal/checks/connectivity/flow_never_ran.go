@@ -101,7 +101,7 @@ func (p flowWithoutTopics) Finding() *finding.Finding {
 		fd.Cause += " between these clusters, or it ran with other aliases"
 	}
 	fd.AddEvidence("looked for", fmt.Sprintf("%s and %s on %s, %s on %s",
-		f.CheckpointsTopic, repair.WorkerStorageTopic(f, "config"), f.Target, f.SyncsTopic, f.SyncsCluster))
+		f.CheckpointsTopic, f.WorkerName(mm2.ConfigStorageTopic), f.Target, f.SyncsTopic, f.SyncsCluster))
 	fd.Confirm(repair.ListTopicsCommand(f.Dst, "topics with other aliases, if any"))
 	return fd
 }

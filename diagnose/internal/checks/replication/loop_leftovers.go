@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -35,7 +36,7 @@ func logEndFailure(topic *snapshot.Topic) *snapshot.UnknownReason {
 
 // writerOnSource returns the group of a dedicated worker with the flow's aliases whose target is the flow's source.
 func writerOnSource(f *flow.Flow) snapshot.Fact[snapshot.Group] {
-	return flow.LookupGroup(f.Src, f.Source+"-mm2")
+	return flow.LookupGroup(f.Src, mm2.WorkerGroupID.DedicatedDefault(f.Source))
 }
 
 func hasWriterOnSourceStopped(f *flow.Flow) bool {
@@ -43,7 +44,7 @@ func hasWriterOnSourceStopped(f *flow.Flow) bool {
 }
 
 func writerStateFailure(f *flow.Flow) *snapshot.UnknownReason {
-	if isUnlisted := f.Src.Groups().Known() && f.Src.Group(f.Source+"-mm2") == nil; isUnlisted {
+	if isUnlisted := f.Src.Groups().Known() && f.Src.Group(mm2.WorkerGroupID.DedicatedDefault(f.Source)) == nil; isUnlisted {
 		return nil
 	}
 	return snapshot.FirstRequestFailure(writerOnSource(f).Reason())

@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
 const (
@@ -90,7 +91,7 @@ func rewoundSyncs(f *flow.Flow) (found []Sign) {
 			s.unless = "somebody reset the connector's offsets or recreated the topic each time"
 			s.impact = "If the connector's offsets are not stored, each restart duplicates all records on " + f.Target + "."
 			s.advice = "keep offset.storage.topic, the connector's name and the source alias across restarts, and search the log for \"Failed to flush\"."
-			s.confirm = repair.ConsumeTopicCommand(f.Dst, repair.WorkerStorageTopic(f, "offset"), 0, "", "whether the connector's offsets are stored")
+			s.confirm = repair.ConsumeTopicCommand(f.Dst, f.WorkerName(mm2.OffsetStorageTopic), 0, "", "whether the connector's offsets are stored")
 		case !hasSourceOffsets(f) && (isAtStartAgain || after.Downstream < before.Downstream):
 			s.seen = fmt.Sprintf("the offset syncs of %s-%d went back from %d -> %d to %d -> %d, as after a topic is recreated or replicated again",
 				p.Topic, p.Partition, before.Upstream, before.Downstream, after.Upstream, after.Downstream)

@@ -46,8 +46,8 @@ func internalTopics(f *flow.Flow) (out []internalTopic) {
 	add(f.Dst, f.CheckpointsTopic)
 	add(f.Dst, flow.ConsumerOffsetsTopic)
 	if f.Mode == mm2.ModeDedicated {
-		for _, what := range []string{"offsets", "status", "configs"} {
-			add(f.Dst, "mm2-"+what+"."+f.Source+".internal")
+		for _, name := range f.StorageTopics() {
+			add(f.Dst, name)
 		}
 	}
 	return out

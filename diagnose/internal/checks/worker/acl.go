@@ -261,7 +261,7 @@ func (d aclDenial) Finding() *finding.Finding {
 // its status topic, and a checkpoint task without its old checkpoints.
 func (d aclDenial) isTolerated() bool {
 	isNeeded := func(op access.Operation) bool {
-		return op != access.TopicOperation("WRITE", repair.WorkerStorageTopic(d.flow, "status")) &&
+		return op != access.TopicOperation("WRITE", d.flow.WorkerName(mm2.StatusStorageTopic)) &&
 			op != access.TopicOperation("READ", d.flow.CheckpointsTopic)
 	}
 	return d.log == nil && len(d.onSource) == 0 && !slices.ContainsFunc(d.onTarget, isNeeded)
@@ -398,7 +398,7 @@ func connectorsToRestart(f *flow.Flow, c *flow.Cluster, granted []access.Operati
 	var source, checkpoint bool
 	for _, r := range granted {
 		readsTargetOrSyncs := r.Operation == "READ" && (c == f.Dst || r.Name == f.SyncsTopic)
-		isOfWorker := r.Resource == "TRANSACTIONAL_ID" || r.Name == repair.WorkerStorageTopic(f, "offset")
+		isOfWorker := r.Resource == "TRANSACTIONAL_ID" || r.Name == f.WorkerName(mm2.OffsetStorageTopic)
 		if isOfWorker {
 			return flow.SourceAndCheckpointConnectors
 		}

@@ -254,7 +254,7 @@ func (p driftedConfig) describeOnStrimzi(fd *finding.Finding) {
 // dedicatedNodes returns the group of a flow's workers in dedicated mode, and its number of members, or 0 if that is
 // unknown. All processes with the same source alias and target cluster join that group, whatever else their files say.
 func dedicatedNodes(f *flow.Flow) (group string, nodes int) {
-	group = workerGroup(f)
+	group = f.WorkerName(mm2.WorkerGroupID)
 	return group, len(flow.LookupGroup(f.Dst, group).OrZero().Members.OrZero())
 }
 
@@ -284,7 +284,7 @@ func (p driftedConfig) describeDedicated(fd *finding.Finding) {
 	if logged := f.LogMessages("KAFKA-15372"); len(logged) > 0 {
 		fd.AddEvidence("log", logged[0].Text)
 	}
-	fd.Confirm(repair.ConsumeTopicCommand(f.Dst, repair.WorkerStorageTopic(f, "config"), 0, "",
+	fd.Confirm(repair.ConsumeTopicCommand(f.Dst, f.WorkerName(mm2.ConfigStorageTopic), 0, "",
 		"the newest connector-MirrorCheckpointConnector and connector-MirrorSourceConnector records"))
 }
 

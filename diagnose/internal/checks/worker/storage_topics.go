@@ -20,7 +20,7 @@ var storageTopics = check.Check{
 
 // storageTopic is one of the three topics in which a worker keeps its state.
 type storageTopic struct {
-	kind string // config, offset or status
+	kind mm2.WorkerName
 	name string
 }
 
@@ -29,9 +29,9 @@ func storageTopicsOnTarget(f *flow.Flow) (topics []storageTopic) {
 	if f.Setting(flow.SourceConnectorClass, mm2.KeyProducerOverrideBootstrap).Known() {
 		return nil
 	}
-	for _, kind := range []string{"config", "offset", "status"} {
-		if f.Mode == mm2.ModeDedicated || f.Setting(flow.WorkerComponent, kind+".storage.topic").Known() {
-			topics = append(topics, storageTopic{kind, repair.WorkerStorageTopic(f, kind)})
+	for _, kind := range []mm2.WorkerName{mm2.ConfigStorageTopic, mm2.OffsetStorageTopic, mm2.StatusStorageTopic} {
+		if f.Mode == mm2.ModeDedicated || f.Setting(flow.WorkerComponent, kind.Key()).Known() {
+			topics = append(topics, storageTopic{kind, f.WorkerName(kind)})
 		}
 	}
 	return topics
@@ -51,7 +51,7 @@ func findUnusableStorageTopic(f *flow.Flow) check.Problem {
 				return p
 			}
 		}
-		if p.partitions = len(topic.OrZero().Partitions); storage.kind == "config" && p.partitions > 1 {
+		if p.partitions = len(topic.OrZero().Partitions); storage.kind == mm2.ConfigStorageTopic && p.partitions > 1 {
 			return p
 		}
 	}
@@ -75,7 +75,7 @@ func (p unusableStorageTopic) Finding() *finding.Finding {
 		Title:       "A worker cannot start with its storage topic",
 		Kind:        "storage topic",
 		Severity:    finding.Warning,
-		Cause:       fmt.Sprintf("the %s storage topic %s on %s has %s", p.kind, p.name, f.Target, fault),
+		Cause:       fmt.Sprintf("the %s %s on %s has %s", strings.ReplaceAll(p.kind.Key(), ".", " "), p.name, f.Target, fault),
 		Consequence: "A worker that starts or restarts exits at once.",
 	}
 	if state, why := activity.Liveness(f); state >= activity.LivenessSuspect {

@@ -1,12 +1,10 @@
 package worker
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/walk"
 	"github.com/mm2doctor/mm2doctor/internal/acl/access"
-	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/steps"
@@ -28,13 +26,10 @@ func (d *aclDenial) addWorkerDenials() {
 			d.addIfDenied(f.Dst, walk.Operations(steps.ConfigTopic, topic.name, steps.ReadStorage, steps.StartConnectors)...) // the same for all three
 		}
 	}
-	namesGroup := func(m snapshot.LogMessage) bool { return m.Group == workerGroup(f) }
+	namesGroup := func(m snapshot.LogMessage) bool { return m.Group == f.WorkerName(mm2.WorkerGroupID) }
 	if len(topics) > 0 && (isSilent || findLoggedDenial(f, namesGroup) != nil) {
-		d.addIfDenied(f.Dst, walk.Operations(steps.WorkerGroup, workerGroup(f), steps.JoinGroup)...)
+		d.addIfDenied(f.Dst, walk.Operations(steps.WorkerGroup, f.WorkerName(mm2.WorkerGroupID), steps.JoinGroup)...)
 	}
 }
 
 // workerGroup returns the group that the flow's workers join: the configured one, or the default of dedicated mode.
-func workerGroup(f *flow.Flow) string {
-	return cmp.Or(f.Setting(flow.WorkerComponent, "group.id").OrZero().Value, f.Source+"-mm2")
-}
