@@ -59,7 +59,7 @@ func (m *flowModel) topicSetting(c *flow.Cluster, topic, name string) snapshot.F
 	if value, isChanged := m.topicSettings[topicSettingKey{c.Alias, topic, name}]; isChanged {
 		return snapshot.KnownFact(snapshot.ConfigEntry{Key: name, Value: value})
 	}
-	return m.TopicSetting(c, topic, name)
+	return c.TopicSetting(topic, name)
 }
 
 // alterTopic returns the instruction that sets the values. Its undo deletes those that the topic did not set itself.

@@ -8,27 +8,9 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot/collected"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 )
-
-// brokerKeys lists the broker configs that affect offsets, groups, MirrorMaker 2's topics and ACLs. Not every broker version has all.
-var brokerKeys = []string{
-	"offsets.retention.minutes", "offsets.retention.check.interval.ms", "offset.metadata.max.bytes", "offsets.topic.replication.factor",
-	"auto.create.topics.enable", "default.replication.factor", "min.insync.replicas", "message.max.bytes",
-	"log.message.timestamp.before.max.ms", "log.message.timestamp.after.max.ms", "log.message.timestamp.difference.max.ms",
-	"log.retention.hours", "log.retention.minutes", "log.retention.ms", "log.retention.bytes", "log.retention.check.interval.ms",
-	"group.min.session.timeout.ms", "group.max.session.timeout.ms",
-	"group.coordinator.rebalance.protocols", "group.coordinator.new.enable", "group.share.enable",
-	"transaction.state.log.replication.factor", "transaction.max.timeout.ms", "remote.log.storage.system.enable", "create.topic.policy.class.name",
-	"authorizer.class.name", "allow.everyone.if.no.acl.found", "super.users",
-}
-
-// topicKeys lists the topic configs that affect whether records are accepted and retained.
-var topicKeys = []string{
-	"cleanup.policy", "retention.ms", "retention.bytes", "delete.retention.ms", "min.compaction.lag.ms", "segment.ms",
-	"min.insync.replicas", "max.message.bytes", "message.timestamp.type", "message.timestamp.difference.max.ms",
-	"message.timestamp.before.max.ms", "message.timestamp.after.max.ms", kafka.KeyRemoteStorage,
-}
 
 func configEntries(es []wire.ConfigEntry) []snapshot.ConfigEntry {
 	out := make([]snapshot.ConfigEntry, 0, len(es))
@@ -46,7 +28,7 @@ func configEntries(es []wire.ConfigEntry) []snapshot.ConfigEntry {
 
 // readBrokerConfigs reads the configs of one broker, assuming that they are the same on all brokers.
 func (cl *cluster) readBrokerConfigs(ctx context.Context) {
-	r := cl.Client.DescribeOneBrokerConfigs(ctx, brokerKeys...)
+	r := cl.Client.DescribeOneBrokerConfigs(ctx, collected.Broker.Keys()...)
 	if r.Err != nil {
 		cl.out.Settings = snapshot.UnknownFact[[]snapshot.ConfigEntry](unknownReason(cl.Alias, "DescribeConfigs", "broker", r.Err))
 		return
@@ -89,7 +71,7 @@ func (cl *cluster) readACLs(ctx context.Context, names aclResources) {
 // ReadACLs returns a snapshot of nothing but the clusters' authorizer settings and their ACLs for these topics and groups.
 func ReadACLs(ctx context.Context, clusters []Cluster, topics, groups []string) *snapshot.Snapshot {
 	names := aclResources{slices.Sorted(slices.Values(topics)), slices.Sorted(slices.Values(groups))}
-	s := &snapshot.Snapshot{}
+	s := &snapshot.Snapshot{CollectedSettings: collected.Record()}
 	for _, c := range clusters {
 		cl := newCluster(c)
 		cl.readBrokerConfigs(ctx)

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot/collected"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 )
 
@@ -99,14 +100,15 @@ func newCluster(c Cluster) *cluster {
 func TakeSnapshot(ctx context.Context, r Request) *snapshot.Snapshot {
 	c := &collector{Request: r, byAlias: map[string]*cluster{}, failedReads: slices.Clone(r.UnknownReasons)}
 	s := &snapshot.Snapshot{
-		SchemaVersion:   snapshot.SchemaVersion,
-		Tool:            r.Tool,
-		StartedAt:       r.Now().UnixMilli(),
-		MM2Version:      r.MM2Version,
-		MM2VersionFrom:  r.MM2VersionFrom,
-		Scope:           r.Scope,
-		UnresolvedFlows: r.UnresolvedFlows,
-		UnselectedFlows: snapshot.OppositeFlows(r.Flows, r.UnselectedFlows),
+		SchemaVersion:     snapshot.SchemaVersion,
+		Tool:              r.Tool,
+		StartedAt:         r.Now().UnixMilli(),
+		MM2Version:        r.MM2Version,
+		MM2VersionFrom:    r.MM2VersionFrom,
+		Scope:             r.Scope,
+		UnresolvedFlows:   r.UnresolvedFlows,
+		UnselectedFlows:   snapshot.OppositeFlows(r.Flows, r.UnselectedFlows),
+		CollectedSettings: collected.Record(),
 	}
 	r.Cache.beginSnapshot(time.UnixMilli(s.StartedAt))
 	for _, rc := range r.Clusters {

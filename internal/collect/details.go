@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/steps"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot/collected"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/resources"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 )
@@ -119,7 +120,7 @@ func (cl *cluster) readTopicConfigs(ctx context.Context, flowTopics []string, st
 			t.Config = snapshot.UnknownFact[[]snapshot.ConfigEntry](t.UnknownReason)
 		}
 	}
-	for n, r := range cl.Client.DescribeTopicConfigs(ctx, there, topicKeys...) {
+	for n, r := range cl.Client.DescribeTopicConfigs(ctx, there, collected.Topic.Keys()...) {
 		if r.Err != nil {
 			cl.topics[n].Config = snapshot.UnknownFact[[]snapshot.ConfigEntry](unknownReason(cl.Alias, "DescribeConfigs", n, r.Err))
 			continue

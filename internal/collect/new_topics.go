@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/steps"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot/collected"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/resources"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 )
@@ -126,7 +127,7 @@ func (cl *cluster) readCopiedSettings(ctx context.Context, topics []replicatedTo
 			continue
 		}
 		t.source.Config = snapshot.KnownFact(slices.DeleteFunc(configEntries(r.Entries), func(e snapshot.ConfigEntry) bool {
-			return e.Default && !resources.CopiesDefaults(t.connector) && !slices.Contains(topicKeys, e.Key)
+			return e.Default && !resources.CopiesDefaults(t.connector) && !collected.Topic.Declares(e.Key)
 		}))
 	}
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 	"github.com/mm2doctor/mm2doctor/internal/secret"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot/collected"
 )
 
 // readWorker reads the flow's effective connector configuration, assigned groups, task states and source offsets, from the Connect REST API
@@ -179,22 +180,17 @@ var componentByClass = map[string]conf.Component{
 // NonSecretSettings returns the allowlisted connector settings, with defaults filled in. Other settings may contain secrets and are dropped.
 func NonSecretSettings(class string, props map[string]string, v mm2.Version) []snapshot.ConfigEntry {
 	var out []snapshot.ConfigEntry
-	for _, k := range slices.Concat(translationKeys, perConnectorKeys) {
-		if slices.Contains(perConnectorKeys, k) && !isUsedBy(k, componentByClass[class]) {
+	for _, setting := range collected.Connector.Settings() {
+		isUnused := setting.OnlyIfUsed && !isUsedBy(setting.Key, componentByClass[class])
+		if isUnused || setting.IsDerived {
 			continue
 		}
-		if val, ok := props[k]; ok {
-			out = append(out, snapshot.ConfigEntry{Key: k, Value: val, Rule: snapshot.RuleStored})
-		} else if def, ok := defaultOf(k, v); ok {
-			out = append(out, snapshot.ConfigEntry{Key: k, Value: def, Default: true})
+		if value, isSet := props[setting.Key]; isSet {
+			out = append(out, setting.Entry(snapshot.ConfigEntry{Value: value, Rule: snapshot.RuleStored}))
+		} else if value, hasDefault := defaultOf(setting.Key, v); hasDefault && !setting.OnlyIfSet {
+			out = append(out, setting.Entry(snapshot.ConfigEntry{Value: value, Default: true}))
 		}
 	}
-	for _, k := range explicitOnlyKeys {
-		if val, ok := props[k]; ok {
-			out = append(out, snapshot.ConfigEntry{Key: k, Value: val, Rule: snapshot.RuleStored})
-		}
-	}
-	slices.SortFunc(out, func(a, b snapshot.ConfigEntry) int { return cmp.Compare(a.Key, b.Key) })
 	return out
 }
 

@@ -8,6 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot/collected"
 )
 
 // Cluster gives access to the topics and groups of one cluster in a snapshot. A target's committed offsets are read before its
@@ -17,11 +18,12 @@ type Cluster struct {
 	topicByName map[string]*snapshot.Topic
 	groupByID   map[string]*snapshot.Group
 	groups      snapshot.Fact[[]snapshot.Group]
+	coverage    collected.Coverage
 }
 
-func newCluster(sc *snapshot.Cluster, groups snapshot.Fact[[]snapshot.Group]) *Cluster {
+func newCluster(sc *snapshot.Cluster, groups snapshot.Fact[[]snapshot.Group], coverage collected.Coverage) *Cluster {
 	c := &Cluster{
-		Cluster: sc, groups: groups,
+		Cluster: sc, groups: groups, coverage: coverage,
 		topicByName: map[string]*snapshot.Topic{}, groupByID: map[string]*snapshot.Group{},
 	}
 	if ts, st := sc.Topics.Get(); st == snapshot.Known {
@@ -40,7 +42,7 @@ func newCluster(sc *snapshot.Cluster, groups snapshot.Fact[[]snapshot.Group]) *C
 // forFlow returns a copy of c for use as the source or target of a flow. For a nil c it returns an empty cluster with that alias.
 func (c *Cluster) forFlow(alias string) *Cluster {
 	if c == nil {
-		c = newCluster(&snapshot.Cluster{Alias: alias}, snapshot.Fact[[]snapshot.Group]{})
+		c = newCluster(&snapshot.Cluster{Alias: alias}, snapshot.Fact[[]snapshot.Group]{}, nil)
 	}
 	return new(*c)
 }
@@ -207,7 +209,7 @@ func LogEnd(p snapshot.Fact[snapshot.Partition]) snapshot.Fact[int64] {
 // MinInSyncReplicas returns how many in-sync replicas a partition needs to accept a write with acks=all. From 3.7.0 on, the broker lowers
 // min.insync.replicas to the number of replicas (KAFKA-15583). ok is false if the answer is unknown.
 func (c *Cluster) MinInSyncReplicas(t *snapshot.Topic, p snapshot.Partition) (needed int, ok bool) {
-	needed, err := strconv.Atoi(LookupConfigEntry(t.Config, "min.insync.replicas").ValueOr(snapshot.ConfigEntry{}).Value)
+	needed, err := strconv.Atoi(c.setting(collected.Topic, t.Config, "min.insync.replicas").ValueOr(snapshot.ConfigEntry{}).Value)
 	if err != nil || p.Replicas == 0 {
 		return 0, false
 	}

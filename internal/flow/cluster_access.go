@@ -3,6 +3,7 @@ package flow
 import (
 	"github.com/mm2doctor/mm2doctor/internal/acl/access"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot/collected"
 )
 
 // Authorizer returns the cluster's ACLs and authorizer settings, or the reason why they cannot be evaluated.
@@ -13,7 +14,7 @@ func (c *Cluster) Authorizer() (access.Authorizer, *snapshot.UnknownReason) {
 // HidesSetting reports whether a broker setting is set to a value that the broker withholds. Kafka does so with every key that its own
 // configuration does not define (KIP-226, 1.1), and thus with super.users and allow.everyone.if.no.acl.found.
 func (c *Cluster) HidesSetting(key string) bool {
-	return LookupConfigEntry(c.Settings, key).ValueOr(snapshot.ConfigEntry{}).Hidden
+	return c.setting(collected.Broker, c.Settings, key).ValueOr(snapshot.ConfigEntry{}).Hidden
 }
 
 // DeniesToMM2Doctor reports whether a response showed that mm2doctor may not perform the operation. Read and Write

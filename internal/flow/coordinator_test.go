@@ -14,7 +14,7 @@ func TestCoordinatorPartition(t *testing.T) {
 	for i := range ps {
 		ps[i] = snapshot.Partition{ID: int32(i), Leader: int32(i % 3)}
 	}
-	c := newCluster(&snapshot.Cluster{Alias: "b", Topics: snapshot.KnownFact([]snapshot.Topic{{Name: "__consumer_offsets", Partitions: ps}})}, snapshot.Fact[[]snapshot.Group]{})
+	c := newCluster(&snapshot.Cluster{Alias: "b", Topics: snapshot.KnownFact([]snapshot.Topic{{Name: "__consumer_offsets", Partitions: ps}})}, snapshot.Fact[[]snapshot.Group]{}, nil)
 	for _, x := range []struct {
 		group string
 		hash  int32

@@ -6,6 +6,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot/collected"
 )
 
 const (
@@ -14,20 +15,17 @@ const (
 	KeyTimestampType   = "message.timestamp.type"
 )
 
-// TopicSetting returns a config entry of a non-internal topic.
-func (f *Flow) TopicSetting(c *Cluster, topic, key string) snapshot.Fact[snapshot.ConfigEntry] {
-	return TopicConfigEntry(c.LookupTopic(topic), key)
-}
-
-func TopicConfigEntry(topic snapshot.Fact[*snapshot.Topic], key string) snapshot.Fact[snapshot.ConfigEntry] {
+// TopicSetting returns a config entry of a topic.
+func (c *Cluster) TopicSetting(name, key string) snapshot.Fact[snapshot.ConfigEntry] {
+	topic := c.LookupTopic(name)
 	t, st := topic.Get()
 	if st != snapshot.Known {
 		return snapshot.ConvertMissingFact[snapshot.ConfigEntry](topic)
 	}
-	return LookupConfigEntry(t.Config, key)
+	return c.setting(collected.Topic, t.Config, key)
 }
 
-func LookupConfigEntry(es snapshot.Fact[[]snapshot.ConfigEntry], key string) snapshot.Fact[snapshot.ConfigEntry] {
+func (c *Cluster) setting(scope collected.Scope, es snapshot.Fact[[]snapshot.ConfigEntry], key string) snapshot.Fact[snapshot.ConfigEntry] {
 	list, st := es.Get()
 	if st != snapshot.Known {
 		return snapshot.UnknownFact[snapshot.ConfigEntry](es.Reason())
@@ -35,11 +33,11 @@ func LookupConfigEntry(es snapshot.Fact[[]snapshot.ConfigEntry], key string) sna
 	if e := FindConfigEntry(list, key); e != nil {
 		return snapshot.KnownFact(*e)
 	}
-	return snapshot.AbsentFact[snapshot.ConfigEntry]()
+	return c.coverage.Missing(scope, key)
 }
 
 func (model *Model) BrokerConfigInt(c *Cluster, key string) snapshot.Fact[int64] {
-	e := LookupConfigEntry(c.Settings, key)
+	e := c.setting(collected.Broker, c.Settings, key)
 	x, st := e.Get()
 	if st != snapshot.Known {
 		return snapshot.ConvertMissingFact[int64](e)

@@ -8,6 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/lag"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot/collected"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
@@ -28,6 +29,8 @@ type Model struct {
 	StateFile string
 	// LagHistory holds the progress in the earlier rounds of a long-running command. It is nil for other commands.
 	LagHistory *lag.History
+
+	coverage collected.Coverage
 }
 
 // Flow is one source-to-target replication flow of a snapshot, with indexes and cached results.
@@ -81,17 +84,18 @@ func newModel(s *snapshot.Snapshot, clockCorrectionMs int64) *Model {
 		SnapshotEndMs:     s.TakenAt + clockCorrectionMs,
 		SnapshotStartMs:   s.StartedAt + clockCorrectionMs,
 		ClockCorrectionMs: clockCorrectionMs,
+		coverage:          collected.In(s),
 	}
 	if s.StartedAt <= 0 || s.StartedAt > s.TakenAt {
 		model.SnapshotStartMs = model.SnapshotEndMs
 	}
 	targets := map[string]*Cluster{}
 	for i := range s.Clusters {
-		c := newCluster(&s.Clusters[i], s.Clusters[i].Groups)
+		c := newCluster(&s.Clusters[i], s.Clusters[i].Groups, model.coverage)
 		model.Clusters[c.Alias] = c
 		targets[c.Alias] = c
 		if !c.GroupsBeforeCheckpoints.IsZero() {
-			targets[c.Alias] = newCluster(&s.Clusters[i], c.GroupsBeforeCheckpoints)
+			targets[c.Alias] = newCluster(&s.Clusters[i], c.GroupsBeforeCheckpoints, model.coverage)
 		}
 	}
 	for i := range s.Flows {
@@ -132,7 +136,7 @@ func (model *Model) newFlow(f *snapshot.Flow, src, dst *Cluster) *Flow {
 			fv.assignedGroups[g] = true
 		}
 	}
-	fv.settings = resolveSettings(f)
+	fv.settings = resolveSettings(f, model.coverage)
 	fv.filters = newFilters()
 	fv.generations = inferPossibleReleases(fv)
 	fv.naming = new(f.ReplicationPolicy(fv.generations.Version))

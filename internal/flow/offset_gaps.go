@@ -24,6 +24,7 @@ func (f *Flow) HasTransforms() bool {
 }
 
 // MayDropRecords reports whether the source connector may drop records, through a transform or errors.tolerance=all.
+// Snapshots up to d471e32 lack both settings. They count as unset there, or missing records would no longer be reported.
 func (f *Flow) MayDropRecords() bool {
 	return *f.mayDropRecords.get(func() bool { return f.Settings().UnknownReason != nil || f.HasTransforms() || f.ToleratesErrors() })
 }
@@ -113,7 +114,7 @@ func (row GroupPartition) wasReplicatedEarlier(g OffsetGap) bool {
 
 // IsSourceCompacted reports whether the source topic's cleanup.policy includes compact.
 func (row GroupPartition) IsSourceCompacted() tristate.Value {
-	e, st := row.Flow.TopicSetting(row.Flow.Src, row.Topic, "cleanup.policy").Get()
+	e, st := row.Flow.Src.TopicSetting(row.Topic, "cleanup.policy").Get()
 	if st != snapshot.Known {
 		return tristate.Unknown
 	}

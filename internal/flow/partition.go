@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot/collected"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
@@ -106,7 +107,7 @@ func (s Settings) ofSourceConsumer(key string) snapshot.Fact[snapshot.ConfigEntr
 	var last snapshot.Fact[snapshot.ConfigEntry]
 	for _, prefix := range []string{"source.consumer.", "consumer."} {
 		if last = s.Get(SourceConnectorClass, prefix+key); len(running) > 0 && FindConfigEntry(running, prefix+key) == nil {
-			last = snapshot.AbsentFact[snapshot.ConfigEntry]()
+			last = s.coverage.Missing(collected.Connector, prefix+key)
 		}
 		if last.Known() {
 			return last

@@ -62,7 +62,7 @@ func findLateStart(row GroupPartition) *LateStart {
 // keepsTimestamps reports whether the replicas in the partition are known to have the timestamps of their originals.
 func (row GroupPartition) keepsTimestamps() bool {
 	f := row.Flow
-	timestampType := f.TopicSetting(f.Dst, row.TargetTopicName, KeyTimestampType).OrZero().Value
+	timestampType := f.Dst.TopicSetting(row.TargetTopicName, KeyTimestampType).OrZero().Value
 	return timestampType == "CreateTime" && !f.HasTransforms()
 }
 

@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot/collected"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
@@ -28,10 +29,11 @@ const (
 type Settings struct {
 	Running, Configured *snapshot.ConnectorConfigs
 	UnknownReason       *snapshot.UnknownReason
+	coverage            collected.Coverage
 }
 
-func resolveSettings(f *snapshot.Flow) Settings {
-	var s Settings
+func resolveSettings(f *snapshot.Flow, coverage collected.Coverage) Settings {
+	s := Settings{coverage: coverage}
 	if c, st := f.RunningConfig.Get(); st == snapshot.Known {
 		s.Running = &c
 	}
@@ -79,7 +81,8 @@ func (f *Flow) Setting(connector, key string) snapshot.Fact[snapshot.ConfigEntry
 	return f.Settings().Get(connector, key)
 }
 
-// Get returns a setting of a class of connectors. It is unknown if the flow has several of them, and they differ in it.
+// Get returns a setting of a class of connectors. It is unknown if the flow has several of them, and they differ in it,
+// or if the snapshot did not collect the key.
 func (s Settings) Get(connector, key string) snapshot.Fact[snapshot.ConfigEntry] {
 	if len(s.effective().SeveralOf(connector)) > 0 {
 		return s.agreed(connector, key, func(own Settings) snapshot.Fact[snapshot.ConfigEntry] { return own.Get(connector, key) })
@@ -94,8 +97,10 @@ func (s Settings) Get(connector, key string) snapshot.Fact[snapshot.ConfigEntry]
 		return snapshot.KnownFact(*file)
 	case s.UnknownReason != nil:
 		return snapshot.UnknownFact[snapshot.ConfigEntry](s.UnknownReason)
+	case connector == WorkerComponent:
+		return s.coverage.Missing(collected.Worker, key)
 	}
-	return snapshot.AbsentFact[snapshot.ConfigEntry]()
+	return s.coverage.Missing(collected.Connector, key)
 }
 
 // BoolSetting returns a boolean setting. ok is false if it is unknown or not a boolean.
@@ -268,10 +273,10 @@ func (f *Flow) SettingEquals(connector, key, value string) tristate.Value {
 		return tristate.Unknown // the Connect REST API does not expose worker settings
 	}
 	e, st := f.Setting(connector, key).Get()
-	switch st {
-	case snapshot.Known:
+	switch {
+	case st == snapshot.Known && !e.Hidden:
 		return tristate.Of(strings.EqualFold(strings.TrimSpace(e.Value), value))
-	case snapshot.Absent:
+	case st == snapshot.Absent:
 		return tristate.No
 	}
 	return tristate.Unknown

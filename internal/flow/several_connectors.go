@@ -35,7 +35,7 @@ func (s Settings) ofEach(class string) (each []Settings) {
 }
 
 func (s Settings) withOnly(class, name string) Settings {
-	return Settings{Running: configsWithOnly(s.Running, class, name), Configured: configsWithOnly(s.Configured, class, name)}
+	return Settings{Running: configsWithOnly(s.Running, class, name), Configured: configsWithOnly(s.Configured, class, name), coverage: s.coverage}
 }
 
 // configsWithOnly selects a connector. name is empty for the only one of its class.

@@ -5,16 +5,17 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/offset/checkpoint"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot/collected"
 )
 
 // ClusterByAlias returns the snapshot's cluster with this alias, outside any flow. An unknown alias yields a Cluster without data.
 func ClusterByAlias(s *snapshot.Snapshot, alias string) *Cluster {
 	for i := range s.Clusters {
 		if s.Clusters[i].Alias == alias {
-			return newCluster(&s.Clusters[i], s.Clusters[i].Groups)
+			return newCluster(&s.Clusters[i], s.Clusters[i].Groups, collected.In(s))
 		}
 	}
-	return newCluster(&snapshot.Cluster{Alias: alias}, snapshot.Fact[[]snapshot.Group]{})
+	return newCluster(&snapshot.Cluster{Alias: alias}, snapshot.Fact[[]snapshot.Group]{}, nil)
 }
 
 func (c *Cluster) Partition(topic string, part int32) snapshot.Fact[snapshot.Partition] {

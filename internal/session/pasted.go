@@ -13,6 +13,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot/collected"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/logs"
 )
 
@@ -50,6 +51,7 @@ func (o *Config) snapshotFromPasted(inputs *input.LoadedFiles) (*snapshot.Snapsh
 	}
 	now := o.Now().UnixMilli()
 	s := &snapshot.Snapshot{SchemaVersion: snapshot.SchemaVersion, Tool: o.Tool, StartedAt: now, TakenAt: now, Scope: o.selectionFlags(inputs)}
+	s.CollectedSettings = collected.RecordOfPaste()
 	s.MM2Version, s.MM2VersionFrom = o.declaredVersion(inputs)
 	if err := o.addFlowsAndClusters(s, inputs); err != nil || len(s.UnresolvedFlows) > 0 {
 		return s, err

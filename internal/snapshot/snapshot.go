@@ -36,6 +36,9 @@ type Snapshot struct {
 	// UnselectedFlows are the flows opposite to Flows that --flow leaves out. Only their settings need to be known: they
 	// show whether a fix would start a loop.
 	UnselectedFlows []Flow `json:"unselected,omitempty"`
+	// CollectedSettings holds the comma-separated keys that the collector looked for, by scope. It is nil in a snapshot of
+	// an earlier release. Package collected writes and reads it.
+	CollectedSettings map[string]string `json:"collectedSettings,omitempty"`
 	// Inputs is nil in an anonymized snapshot, and in one that an earlier release captured.
 	Inputs *RunInputs `json:"inputs,omitempty"`
 	// LintFindings holds the lint findings for the given or running configuration. It is unknown if no configuration was read.
@@ -219,7 +222,7 @@ type LeaderEpochEndOffset struct {
 type ConfigEntry struct {
 	Key     string `json:"key"`
 	Value   string `json:"value"`
-	Hidden  bool   `json:"hidden,omitempty"` // the setting is sensitive, so the broker withheld Value
+	Hidden  bool   `json:"hidden,omitempty"` // the setting is sensitive, so the broker or the collector withheld Value
 	Default bool   `json:"default,omitempty"`
 	File    string `json:"file,omitempty"`
 	Line    int    `json:"line,omitempty"`

@@ -15,6 +15,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot/collected"
 )
 
 // ReturnFlowQuery names the records that must be replicated before consumers return to a cluster that they have left.
@@ -101,8 +102,8 @@ func returnFlowOf(ctx context.Context, s *session.Session, id mm2.FlowID) (*repa
 		}
 	}
 	snap := &snapshot.Snapshot{Flows: []snapshot.Flow{back, opposite}}
-	stored := cmp.Or(s.StoredSnapshot, &snapshot.Snapshot{MM2Version: s.Request.MM2Version})
-	snap.MM2Version, snap.Clusters = stored.MM2Version, stored.Clusters
+	stored := cmp.Or(s.StoredSnapshot, &snapshot.Snapshot{MM2Version: s.Request.MM2Version, CollectedSettings: collected.Record()})
+	snap.MM2Version, snap.Clusters, snap.CollectedSettings = stored.MM2Version, stored.Clusters, stored.CollectedSettings
 	if s.IsLive() {
 		for _, alias := range []string{id.Source, id.Target} {
 			addresses, commandConfig := s.BootstrapOf(alias)

@@ -87,13 +87,11 @@ func holdsNoRecord(c *flow.Cluster, topic string) bool {
 }
 
 func isTiered(c *flow.Cluster, topic string) bool {
-	t := c.Topic(topic)
-	return t != nil && flow.LookupConfigEntry(t.Config, kafka.KeyRemoteStorage).OrZero().Value == "true"
+	return c.TopicSetting(topic, kafka.KeyRemoteStorage).OrZero().Value == "true"
 }
 
 func isCompacted(c *flow.Cluster, topic string) bool {
-	t := c.Topic(topic)
-	return t != nil && strings.Contains(flow.LookupConfigEntry(t.Config, "cleanup.policy").ValueOr(snapshot.ConfigEntry{}).Value, "compact")
+	return strings.Contains(c.TopicSetting(topic, "cleanup.policy").ValueOr(snapshot.ConfigEntry{}).Value, "compact")
 }
 
 // isMappedToOtherTopic reports whether --topic-map overrides the remote topic that MirrorMaker 2 replicates a topic to.

@@ -6,9 +6,11 @@ import (
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/bugs"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot/collected"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
@@ -91,10 +93,10 @@ func addConfigKeyFacts(f *flow.Flow, x *bugs.FlowFacts) {
 					continue
 				}
 				keys = append(keys, e.Key)
-				if strings.HasSuffix(e.Key, "security.protocol") && e.Value != strings.ToUpper(e.Value) && !strings.Contains(e.Value, "$") {
+				if kafka.IsSecurityProtocol(e.Key, e.Value) && e.Value != strings.ToUpper(e.Value) {
 					x.LowerCaseProtocol = tristate.Yes
 				}
-				if e.Key == "config.providers" && strings.TrimSpace(e.Value) != "" {
+				if e.Key == collected.KeyTopLevelProviders && strings.TrimSpace(e.Value) != "" {
 					x.ConfigProviders = tristate.Yes
 				}
 			}
@@ -155,7 +157,7 @@ func hasNegativeCommit(f *flow.Flow, c *flow.Cluster) tristate.Value {
 // KnownBugInputsOf returns the flow-level facts x, extended with this group partition's offsets, checkpoint and offset syncs.
 func KnownBugInputsOf(row flow.GroupPartition, x bugs.FlowFacts) bugs.FlowFacts {
 	x.Topic = bugs.Known(row.Topic)
-	if policy, st := row.Flow.TopicSetting(row.Flow.Src, row.Topic, "cleanup.policy").Get(); st == snapshot.Known {
+	if policy, st := row.Flow.Src.TopicSetting(row.Topic, "cleanup.policy").Get(); st == snapshot.Known {
 		x.Compacted = tristate.Of(strings.Contains(policy.Value, "compact"))
 	}
 	x.PassesFilters = factToTristate(row.PassesCheckpointFilters())

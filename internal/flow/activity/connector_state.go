@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot/collected"
 )
 
 // IsReplicationDown reports whether the source connector has failed or was stopped, or MirrorMaker 2 appears to be down.
@@ -78,16 +79,13 @@ func connectorDown(f *flow.Flow, name string) (atRest, why string) {
 	return "", ""
 }
 
-// keyState is a pseudo-setting for the connector state requested in a Strimzi resource (state, or pause up to v1beta2).
-const keyState = "state"
-
 // strimziPauses reports whether the Strimzi resource pauses or stops the connector. Kafka before 3.5 implies an
 // operator older than 0.38, which supports only the pause field and not the state field.
 func strimziPauses(f *flow.Flow, connector string) (snapshot.ConfigEntry, bool) {
 	if f.Mode != mm2.ModeStrimzi {
 		return snapshot.ConfigEntry{}, false
 	}
-	e := flow.FindConfigEntry(flow.ConnectorConfig(f.Settings().Configured, connector), keyState)
+	e := flow.FindConfigEntry(flow.ConnectorConfig(f.Settings().Configured, connector), collected.KeyState)
 	if e == nil || e.Value != "paused" && e.Value != "stopped" {
 		return snapshot.ConfigEntry{}, false
 	}

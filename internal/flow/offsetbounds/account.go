@@ -80,7 +80,7 @@ func CurrentSyncs(ps *snapshot.PartitionSyncs, ends ranges.LogEnds) []syncstore.
 // setting, such as cleanup.policy, counts as off; package account then has to infer its effect from the logs.
 func describeLogs(row flow.GroupPartition, source, target proof.Range, syncs []syncstore.Sync) account.Partitions {
 	f := row.Flow
-	policy := f.TopicSetting(f.Dst, row.TargetTopicName, "cleanup.policy").ValueOr(snapshot.ConfigEntry{})
+	policy := f.Dst.TopicSetting(row.TargetTopicName, "cleanup.policy").ValueOr(snapshot.ConfigEntry{})
 	p := account.Partitions{Source: account.Log{Range: source}, Target: account.Log{Range: target},
 		IsCompacted:  row.IsSourceCompacted() == tristate.Yes || strings.Contains(policy.Value, "compact"),
 		HasMarkers:   f.IsKnownToUseExactlyOnce(),

@@ -182,7 +182,7 @@ func TargetOffsetsAreDense(row flow.GroupPartition) bool {
 		if f.EffectiveReplicationPolicy().Kind != mm2.PolicyDefault || f.MayUseExactlyOnce() {
 			return false
 		}
-		policy, state := f.TopicSetting(f.Dst, row.TargetTopicName, "cleanup.policy").Get()
+		policy, state := f.Dst.TopicSetting(row.TargetTopicName, "cleanup.policy").Get()
 		return state == snapshot.Known && !strings.Contains(policy.Value, "compact")
 	})
 }

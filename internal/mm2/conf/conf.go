@@ -97,6 +97,7 @@ type Flow struct {
 	perConnector  map[Component]settings         // nil in dedicated mode, where all connectors use the settings in base
 	states        map[Component]EffectiveSetting // connector states requested by the Strimzi resource
 	worker        settings
+	providers     *EffectiveSetting // config.providers without a prefix, unless the target cluster has its own
 	version       mm2.Version
 }
 

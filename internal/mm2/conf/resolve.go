@@ -135,6 +135,7 @@ func (r *resolver) resolveFlow(a, b Cluster) *Flow {
 	r.resolveConnectorSettings(f, a, b)
 	r.resolveWorkerSettings(f, b)
 	r.resolveEnabled(f)
+	f.providers = r.topLevelProviders(b)
 	return f
 }
 

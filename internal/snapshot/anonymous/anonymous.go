@@ -155,7 +155,9 @@ const streamTimeLength = 12
 func kindOf(in, field string, object map[string]any) stringKind {
 	key, _ := object["key"].(string)
 	switch isSetting := slices.Contains(settingsFields, in); {
-	case isSetting && field == "key":
+	case isSetting && field == "key", in == "collectedSettings":
+		return kindKeyword
+	case isSetting && field == "value" && kafka.IsSecurityProtocol(key, fmt.Sprint(object[field])):
 		return kindKeyword
 	case isSetting && field == "value" && filterKey.MatchString(key):
 		return kindFilter

@@ -8,6 +8,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot/collected"
 )
 
 var (
@@ -73,11 +74,9 @@ func (r *reader) parseTopicDescription(name, s string) lineResult {
 	return lineUsed
 }
 
-var topicKeys = []string{"cleanup.policy", "retention.ms", "retention.bytes", "min.insync.replicas", "message.timestamp.type"}
-
 func (t *Topic) addConfigs(list string) {
 	for _, m := range topicConfig.FindAllStringSubmatch(list, -1) {
-		if slices.Contains(topicKeys, m[1]) {
+		if collected.IsTakenFromPaste(m[1]) {
 			t.Config[m[1]] = m[2]
 		}
 	}
@@ -89,7 +88,7 @@ func (r *reader) addTopicConfig(key, value string) lineResult {
 	if o.Option("entity-type") == "topics" {
 		name = cmp.Or(name, o.Option("entity-name"))
 	}
-	if name == "" || !slices.Contains(topicKeys, key) {
+	if name == "" || !collected.IsTakenFromPaste(key) {
 		return lineIgnored
 	}
 	o.topic(name).Config[key] = value

@@ -95,7 +95,7 @@ func usesResetPolicyForNewPartitions(f *flow.Flow) bool {
 }
 
 func isSourceCompacted(row flow.GroupPartition) snapshot.Fact[bool] {
-	policy := row.Flow.TopicSetting(row.Flow.Src, row.Topic, "cleanup.policy")
+	policy := row.Flow.Src.TopicSetting(row.Topic, "cleanup.policy")
 	if policy.Unknown() {
 		return snapshot.UnknownFact[bool](policy.Reason())
 	}

@@ -37,9 +37,9 @@ func missingSyncs(f *flow.Flow) []Sign {
 }
 
 func expiringSyncs(f *flow.Flow) []Sign {
-	topic := f.OffsetSyncsCluster().LookupTopic(f.SyncsTopic)
-	policy := flow.TopicConfigEntry(topic, "cleanup.policy").OrZero().Value
-	if f.Syncs.Known() || !strings.Contains(policy, "delete") || flow.TopicConfigEntry(topic, "retention.ms").OrZero().Value == "-1" {
+	cluster := f.OffsetSyncsCluster()
+	policy := cluster.TopicSetting(f.SyncsTopic, "cleanup.policy").OrZero().Value
+	if f.Syncs.Known() || !strings.Contains(policy, "delete") || cluster.TopicSetting(f.SyncsTopic, "retention.ms").OrZero().Value == "-1" {
 		return nil
 	}
 	return []Sign{{

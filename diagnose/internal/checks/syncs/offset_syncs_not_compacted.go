@@ -29,7 +29,7 @@ type expiringSyncs struct {
 }
 
 func syncsTopicSetting(f *flow.Flow, key string) snapshot.Fact[snapshot.ConfigEntry] {
-	return flow.TopicConfigEntry(f.OffsetSyncsCluster().LookupTopic(f.SyncsTopic), key)
+	return f.OffsetSyncsCluster().TopicSetting(f.SyncsTopic, key)
 }
 
 func cleanupPolicyUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {

@@ -46,7 +46,7 @@ func findUnusableStorageTopic(f *flow.Flow) check.Problem {
 			continue
 		}
 		p := unusableStorageTopic{flow: f, storageTopic: storage}
-		if policy, isKnown := flow.TopicConfigEntry(topic, "cleanup.policy").Value(); isKnown {
+		if policy, isKnown := f.Dst.TopicSetting(storage.name, "cleanup.policy").Value(); isKnown {
 			if p.policy = strings.TrimSpace(policy.Value); p.policy != "compact" {
 				return p
 			}
