@@ -102,6 +102,8 @@ func checkErrorsAreExpected(t *testing.T, name string, v mm2.Version, s flows.Se
 				ok = pl.Group == "g-head" && strings.Contains(name, " p6 ")
 			case 401, 403, 404, 405:
 				ok = old
+			case 601: // KAFKA-15693: the captures ran with scheduled.rebalance.max.delay.ms=0
+				ok = v.Compare(mm2.V(3, 4, 1)) == 0 && sev == finding.Warning && pl == flows.SubjectKey{Part: -1}
 			}
 			if !ok {
 				t.Errorf("%s: %v of %v has no cause in the scenario: %s", name, code, pl, describeAccuracy(a))
