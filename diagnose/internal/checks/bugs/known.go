@@ -105,6 +105,9 @@ func (p knownBug) Finding() *finding.Finding {
 	f, bug, rank := p.flow, p.bug, p.assessment.Applicability
 	fd := newBugFinding(bug.ID, p.severity)
 	fd.Cause, fd.Consequence = p.assessment.Reason, bug.Effect
+	if rank != bugs.DoesDamageNow && p.severity == finding.Warning {
+		fd.Title = "The flow meets the conditions of a known MirrorMaker 2 bug"
+	}
 	fd.AddEvidence("bug", bug.ID+": "+bug.Title)
 	fd.AddEvidence("MirrorMaker 2", f.PossibleReleases().Range.String())
 	fd.AddEvidence("fixed in", fixedReleasesText(bug))

@@ -79,3 +79,12 @@ func TestSettingsOfBugsBringNoSecret(t *testing.T) {
 		t.Errorf("the snapshot has the password (%v): %s", err, text)
 	}
 }
+
+func TestBugWithoutSymptomsDoesNotClaimAny(t *testing.T) {
+	f := flow.NewModel(snapshotOfFile(t, "3.6.0", "b.scheduled.rebalance.max.delay.ms = 0")).Flows[0]
+	bug, _ := bugs.Lookup("KAFKA-15693")
+	found := findKnownBug(f, ReportingRule{ID: bug.ID, triggeredBySettings: true}, bug).Finding()
+	if found.Title != "The flow meets the conditions of a known MirrorMaker 2 bug" {
+		t.Errorf("the title is %q", found.Title)
+	}
+}

@@ -31,5 +31,3 @@ func (d *aclDenial) addWorkerDenials() {
 		d.addIfDenied(f.Dst, walk.Operations(steps.WorkerGroup, f.WorkerName(mm2.WorkerGroupID), steps.JoinGroup)...)
 	}
 }
-
-// workerGroup returns the group that the flow's workers join: the configured one, or the default of dedicated mode.
