@@ -62,8 +62,8 @@ func (g RequestGuard) check(req kmsg.Request, c clusterState) error {
 	case *kmsg.ApiVersionsRequest, *kmsg.SASLHandshakeRequest,
 		*kmsg.ListGroupsRequest, *kmsg.DescribeGroupsRequest, *kmsg.ConsumerGroupDescribeRequest, *kmsg.ShareGroupDescribeRequest,
 		*kmsg.StreamsGroupDescribeRequest, *kmsg.OffsetFetchRequest, *kmsg.DescribeConfigsRequest, *kmsg.DescribeACLsRequest,
-		*kmsg.DescribeClusterRequest, *kmsg.DescribeProducersRequest, *kmsg.ListTransactionsRequest, *kmsg.DescribeLogDirsRequest,
-		*kmsg.DescribeTopicPartitionsRequest, *kmsg.DescribeClientQuotasRequest, *kmsg.DescribeTransactionsRequest:
+		*kmsg.DescribeClusterRequest, *kmsg.DescribeProducersRequest,
+		*kmsg.DescribeClientQuotasRequest, *kmsg.DescribeTransactionsRequest:
 		return nil
 	case *kmsg.CreateTopicsRequest:
 		if r.Version < 1 {

@@ -139,7 +139,7 @@ func TestGuardAllowsOnlyListedAPIKeys(t *testing.T) {
 			pass = append(pass, key)
 		}
 	}
-	if want := []int16{2, 3, 9, 10, 15, 16, 17, 18, 23, 29, 32, 35, 48, 60, 61, 65, 66, 69, 75, 77, 84, 89, 90}; !slices.Equal(without(pass, 1, 3), without(want, 3)) {
+	if want := []int16{2, 3, 9, 10, 15, 16, 17, 18, 23, 29, 32, 48, 60, 61, 65, 69, 77, 84, 89, 90}; !slices.Equal(without(pass, 1, 3), without(want, 3)) {
 		t.Errorf("keys that pass: %v", pass)
 	}
 }
