@@ -28,6 +28,9 @@ func unreadOptionalFacts(model *flow.Model) (names []string) {
 		if slices.ContainsFunc(c.Topics.OrZero(), hasUnreadSettings) {
 			names = append(names, "topic settings on "+c.Alias)
 		}
+		if slices.ContainsFunc(c.Topics.OrZero(), hasUnreadStableOffset) {
+			names = append(names, "last stable offsets on "+c.Alias)
+		}
 		if len(groupsWithUnreadCommits(c)) > 0 {
 			names = append(names, "commit history on "+c.Alias)
 		}
@@ -41,6 +44,12 @@ func unreadOptionalFacts(model *flow.Model) (names []string) {
 		names = append(names, "the worker's header.converter (its default changes header values)")
 	}
 	return names
+}
+
+// hasUnreadStableOffset reports whether an open transaction in the topic would go unnoticed. A partition without a log
+// end offset does not count, because it is reported as unknown already.
+func hasUnreadStableOffset(t snapshot.Topic) bool {
+	return slices.ContainsFunc(t.Partitions, func(p snapshot.Partition) bool { return p.End.Known() && p.LastStable.Reason() != nil })
 }
 
 // hasUnknownHeaderConverter reports whether the source connector takes its header converter from a Connect worker whose
