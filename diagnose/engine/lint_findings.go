@@ -56,43 +56,8 @@ var (
 		codes.CheckpointTopicUnknown, codes.OffsetSyncsTwice, codes.OffsetSyncsMissing, codes.NoSyncForPartition,
 		codes.TopicNotReplicated, codes.CheckpointsMissing,
 	}
-	codesOfAlias = []finding.Code{
-		codes.LocationMismatch, codes.OffsetSyncsWrongAlias, codes.OffsetSyncsMissing, codes.NoSyncForPartition,
-		codes.OffsetSyncsTwice, codes.CheckpointsMissing,
-	}
+	codesOfAlias = finding.LintRuleOf(slugs.AliasOverride).MayCause
 )
-
-// codesByLintRule maps a lint rule that involves several settings to the problems on the running clusters (as finding
-// codes) that a violation can cause.
-var codesByLintRule = map[finding.Slug][]finding.Code{
-	slugs.MalformedFlowKey:           {codes.FlowNotFound},
-	slugs.UnknownAliasInFlow:         {codes.FlowNotFound},
-	slugs.ClustersMissing:            {codes.FlowNotFound},
-	slugs.BlankAlias:                 {codes.OffsetSyncsTwice, codes.OffsetSyncsMissing},
-	slugs.AliasOverride:              codesOfAlias,
-	slugs.GroupOffsetSyncUnsupported: {codes.GroupOffsetSyncDisabled},
-	slugs.LegacyPolicyClass:          {codes.CheckpointTopicUnknown, codes.OffsetSyncsTwice},
-	slugs.SeparatorMismatch: {
-		codes.CheckpointTopicUnknown, codes.OffsetSyncsTwice, codes.OffsetSyncsMissing, codes.NoSyncForPartition,
-		codes.CheckpointsMissing,
-	},
-	slugs.PolicyMismatch: {
-		codes.CheckpointTopicUnknown, codes.OffsetSyncsTwice, codes.OffsetSyncsMissing, codes.NoSyncForPartition,
-		codes.CheckpointsMissing,
-	},
-	slugs.IdentityLoop:  {codes.FailbackReinjects},
-	slugs.IdentityFanIn: {codes.GroupWrittenByTwoFlows},
-	slugs.OffsetSyncsConflict: {
-		codes.SourceConnectorNotWorking, codes.CheckpointConnectorNotWorking, codes.TopicNotReplicated,
-		codes.OffsetSyncsMissing, codes.CheckpointsMissing,
-	},
-}
-
-// fixFirstRules lists lint rules about a value that MirrorMaker 2 misreads or rejects. Their fix is listed first,
-// because the other fixes assume a valid value.
-var fixFirstRules = []finding.Slug{
-	slugs.QuotedValue, slugs.CommentAfterValue, slugs.MalformedValue, slugs.OffsetSyncsConflict,
-}
 
 // lintFinding is a problem in the configuration, while it is being matched with the findings about the clusters.
 type lintFinding struct {
@@ -263,11 +228,11 @@ func (e *engine) addAsCause(l *lintFinding, clusterFindings []*candidate) {
 // possibleEffects returns the codes of the findings about the clusters that the lint finding can cause.
 func (l *lintFinding) possibleEffects() []finding.Code {
 	severity := l.candidate.finding.Severity
-	effects := codesByLintRule[l.original.Slug]
+	effects := l.rule().MayCause
 	if severity > finding.Info {
 		effects = slices.Concat(effects, codesBySetting[l.original.Setting])
 	}
-	isValueRejected := severity == finding.Error && slices.Contains(fixFirstRules, l.original.Slug)
+	isValueRejected := severity == finding.Error && l.rule().Has(finding.FixedFirst)
 	if isValueRejected && slices.Contains(connectorsReading(l.original.Setting), flow.CheckpointConnectorClass) {
 		effects = slices.Concat(effects, []finding.Code{codes.CheckpointConnectorNotWorking})
 	}
@@ -278,7 +243,7 @@ func (l *lintFinding) possibleEffects() []finding.Code {
 // They do if MirrorMaker 2 ignores or misreads the setting. Outside dedicated mode, the first fix must also have steps.
 func (l *lintFinding) shouldBeFixedFirst(f *flow.Flow) bool {
 	fd := l.candidate.finding
-	isIgnoredOrMisread := isKeyIgnored(fd) || slices.Contains(fixFirstRules, fd.Slug)
+	isIgnoredOrMisread := isKeyIgnored(fd) || l.rule().Has(finding.FixedFirst)
 	hasSteps := len(fd.Fixes) > 0 && len(fd.Fixes[0].Steps) > 0
 	isDedicated := repair.DeploymentMode(f) == mm2.ModeDedicated
 	if isOfRunningConnector := l.original.Connector != ""; isKeyIgnored(fd) && isOfRunningConnector && !isDedicated {
@@ -383,7 +348,8 @@ func (e *engine) shouldListSeparately(l *lintFinding, clusterFindings []*candida
 	if l.candidate.finding.Severity == finding.Info || l.code() == codes.KnownBug {
 		return false
 	}
-	if l.hasLiveCheck() && e.isCoveredByLiveCheck(l) && !isAboutResetPolicy(l) && !isAboutHeaders(l.candidate.finding) {
+	isUnseenOnClusters := l.rule().Has(finding.UnseenOnClusters) || isAboutHeaders(l.candidate.finding)
+	if l.hasLiveCheck() && e.isCoveredByLiveCheck(l) && !isUnseenOnClusters {
 		return false
 	}
 	// MirrorMaker 2 never replicates a topic whose name looks internal, so no change to the filters would help.
@@ -392,12 +358,6 @@ func (e *engine) shouldListSeparately(l *lintFinding, clusterFindings []*candida
 		return false
 	}
 	return true
-}
-
-// isAboutResetPolicy reports whether the lint finding is about auto.offset.reset. That harms the next new partition, which
-// no check of the clusters can see yet.
-func isAboutResetPolicy(l *lintFinding) bool {
-	return l.original.Slug == slugs.ReplicatedFromTheMiddle || l.original.Slug == slugs.ReplicationStalled
 }
 
 // separateSeverity returns the severity of a lint warning or error that is listed on its own. It is a warning if the
@@ -410,7 +370,7 @@ func (e *engine) separateSeverity(l *lintFinding, clusterFindings []*candidate) 
 	if f := l.candidate.subject.Flow; f != nil && isLogOnlyEvidence(f) && e.findCandidate(f, isLoggedProblem) != nil {
 		return finding.Warning // the log shows a failure, and nothing rules out the lint finding as its cause
 	}
-	if (lint.HarmsLater(l.original.Slug) || l.disablesAJob()) && l.isSettingInEffect() {
+	if (l.rule().Has(finding.HarmsLater) || l.disablesAJob()) && l.isSettingInEffect() {
 		return finding.Warning
 	}
 	if e.leavesNoGroup(l) {
@@ -428,7 +388,7 @@ func (e *engine) separateSeverity(l *lintFinding, clusterFindings []*candidate) 
 
 // mayBreakOffsetSync reports whether the lint finding can keep records or group offsets from reaching the target.
 func (l *lintFinding) mayBreakOffsetSync() bool {
-	if l.code() == codes.GroupOffsetSyncDisabled || codesByLintRule[l.original.Slug] != nil {
+	if l.code() == codes.GroupOffsetSyncDisabled || l.rule().MayCause != nil {
 		return true
 	}
 	hasKnownEffect := l.hasLiveCheck() || codesBySetting[l.original.Setting] != nil
@@ -468,6 +428,8 @@ func (e *engine) applyUserOverrides(o Options) {
 }
 
 func (l *lintFinding) code() finding.Code { return finding.Code(l.original.Code) }
+
+func (l *lintFinding) rule() finding.LintRule { return finding.LintRuleOf(l.original.Slug) }
 
 // hasLiveCheck reports whether a check of the running clusters has the same finding code as the lint finding. The codes
 // from codes.SyntaxError on are used only for configuration files.

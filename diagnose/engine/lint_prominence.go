@@ -4,7 +4,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/mm2doctor/mm2doctor/diagnose/lint"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
@@ -19,7 +18,7 @@ import (
 // severityAsStartupError returns the severity of the gravest symptom if l can keep a connector from starting, and that
 // connector has never written anything. Otherwise it returns 0.
 func (e *engine) severityAsStartupError(l *lintFinding, clusterFindings []*candidate) (severity finding.Severity) {
-	mayPreventStart := l.candidate.finding.Severity == finding.Error && lint.MayPreventStart(l.original.Slug)
+	mayPreventStart := l.candidate.finding.Severity == finding.Error && l.rule().Has(finding.MayPreventStart)
 	if !mayPreventStart || l.isShownAsCause || l.original.SuppressionReason != "" {
 		return 0
 	}
@@ -52,7 +51,7 @@ func (l *lintFinding) concernsSilentConnector(f *flow.Flow) bool {
 // leavesNoGroup reports whether l is a mistake in a group filter of a flow whose filters exclude every consumer.
 func (e *engine) leavesNoGroup(l *lintFinding) bool {
 	isOfGroupFilter := l.original.Setting == mm2.KeyGroups || l.original.Setting == mm2.KeyGroupsExclude
-	isMisread := lint.MayPreventStart(l.original.Slug) || l.original.Slug == slugs.FilterTooNarrow || l.original.Slug == slugs.BackslashLost
+	isMisread := l.rule().Has(finding.MayPreventStart) || l.rule().Has(finding.NarrowsFilter)
 	return isOfGroupFilter && isMisread && slices.ContainsFunc(e.model.Flows, func(f *flow.Flow) bool {
 		return l.appliesToFlow(f.Name()) && !l.isSettingOverriddenIn(f) && len(f.GroupPartitions) == 0 && len(selection.ExcludedConsumers(f)) > 0
 	})

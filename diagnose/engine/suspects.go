@@ -7,7 +7,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
-	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
@@ -23,8 +22,7 @@ var symptomCodes = []finding.Code{
 
 // addAsSuspect names an invalid setting in the symptoms of its flow that have no cause in the configuration yet.
 func (l *lintFinding) addAsSuspect(clusterFindings []*candidate) {
-	isInvalid := l.candidate.finding.Severity == finding.Error || l.original.Slug == slugs.MalformedValue ||
-		l.original.Slug == slugs.RefreshDisabled
+	isInvalid := l.candidate.finding.Severity == finding.Error || l.rule().Has(finding.SuspectAsWarning)
 	key := l.candidate.finding.Subject.Key
 	if !isInvalid || key == "" || !l.isSettingInEffect() {
 		return

@@ -20,24 +20,6 @@ import (
 //
 // Each rule gives the severity of its usual case. This file corrects it where the harm depends on the rest of the flow.
 
-// HarmsLater reports whether a finding is about harm that shows only with the next topic, group, failure or failover,
-// so that a flow which works now does not refute it.
-func HarmsLater(slug finding.Slug) bool {
-	return slices.Contains([]finding.Slug{
-		slugs.RefreshDisabled, slugs.IdentityLoop, slugs.IdentityFanIn, slugs.WorkerGroupCollision,
-		slugs.ErrorsTolerated, slugs.StrimziNotReady, slugs.ReplicatedFromTheMiddle, slugs.ReplicationStalled,
-	}, slug)
-}
-
-// MayPreventStart reports whether an error with this slug can keep a worker, a connector or a task from starting.
-func MayPreventStart(slug finding.Slug) bool {
-	return slices.Contains([]finding.Slug{
-		slugs.SyntaxError, slugs.MalformedValue, slugs.QuotedValue, slugs.CommentAfterValue, slugs.RegexComma,
-		slugs.BootstrapServersMissing, slugs.BootstrapPortMissing, slugs.CredentialsMissing, slugs.VersionTooOldForKey,
-		slugs.OffsetSyncsConflict, slugs.ExactlyOnceIncomplete, slugs.WorkerGroupCollision,
-	}, slug)
-}
-
 // severityOf lowers harm to offset translation to an info, if no flow concerned is meant to translate offsets.
 func (all *fileSet) severityOf(d draft) finding.Severity {
 	if !d.harmsOnlyOffsets {

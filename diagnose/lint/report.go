@@ -10,7 +10,7 @@ import (
 // draft is an incomplete finding: the parts that a problem supplies. report.addDraft adds the code, the stage and the
 // subjects.
 type draft struct {
-	slug           finding.Slug
+	slug           finding.Slug // needs a row in internal/finding/lint_rule_table.go
 	severity       finding.Severity
 	at             location
 	otherLocations []location // other locations of the same problem

@@ -2,13 +2,11 @@ package render
 
 import (
 	"bytes"
-	"slices"
 	"strings"
 	"unicode/utf16"
 	"unicode/utf8"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
-	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
 )
 
@@ -57,17 +55,13 @@ func (s location) maskedLine() string {
 	return text
 }
 
-// valueSlugs lists the lint rules that concern a setting's value rather than its key.
-var valueSlugs = []finding.Slug{slugs.MalformedValue, slugs.QuotedValue, slugs.CommentAfterValue, slugs.TrailingWhitespace, slugs.IntervalUnitSuspect,
-	slugs.RegexComma, slugs.FilterTooNarrow, slugs.BackslashLost, slugs.BootstrapPortMissing, slugs.NonBytearrayConverter, slugs.LegacyPolicyClass,
-	slugs.ReplicationFactorLow, slugs.ReplicationFactorTooHigh}
-
 var separator = lazy.MustCompile(`^[ \t]*[=: \t][ \t]*`)
 
 // adjustFor moves the location from the key to the value if the finding concerns the value and both are on the same line.
 func (s location) adjustFor(f *finding.Finding) location {
 	line, start, end, ok := s.span()
-	if !ok || !slices.Contains(valueSlugs, f.Slug) || !strings.HasSuffix(s.Key, strings.Trim(line[start:end], `"'`)) {
+	isAboutValue := finding.LintRuleOf(f.Slug).Has(finding.AboutValue)
+	if !ok || !isAboutValue || !strings.HasSuffix(s.Key, strings.Trim(line[start:end], `"'`)) {
 		return s
 	}
 	if between := separator.FindString(line[end:]); between != "" && end+len(between) < len(line) {

@@ -45,10 +45,11 @@ func (r *fileReview) review(f *finding.Finding, hasRivalRename bool) {
 }
 
 func (r *fileReview) editsFor(f *finding.Finding) []confdoc.Edit {
-	if edit := propertiesEditors[f.Slug]; edit != nil && r.properties != nil {
+	rule := finding.LintRuleOf(f.Slug)
+	if edit := propertiesEditors[rule.PropertiesEdit]; edit != nil && r.properties != nil {
 		return orNoEdits(edit(propertiesFile{r.properties, r.Bytes}, f))
 	}
-	edit := jsonOrYAMLEditors[f.Slug]
+	edit := jsonOrYAMLEditors[rule.JSONOrYAMLEdit]
 	if r.spent += len(r.Bytes); edit == nil || r.properties != nil || r.spent > maxVerifyBytes {
 		return nil
 	}

@@ -14,15 +14,20 @@ import (
 // editor returns the edits that fix finding f in a file, or none if the fix is not safe.
 type editor[F any] func(file F, f *finding.Finding) ([]confdoc.Edit, error)
 
-// The automatic fixes, by finding slug. A fix is automatic only if the file shows beyond doubt what was intended and the setting cannot
-// work without it. Choosing a number, enabling an unset feature and choosing between two values for one key are left to the user.
+// The editors of each file format. finding.LintRuleOf says which edit a finding gets.
 var (
-	propertiesEditors = map[finding.Slug]editor[propertiesFile]{slugs.CommentAfterValue: moveTrailingComment,
-		slugs.QuotedValue: setProperty, slugs.MalformedValue: setProperty,
-		slugs.DuplicateKey: removeEqualDuplicate, slugs.MisspeltKey: renameProperty, slugs.RemovedKey: renameProperty,
-		slugs.WrongPrefix: renameProperty}
-	jsonOrYAMLEditors = map[finding.Slug]editor[[]byte]{slugs.QuotedValue: setField, slugs.MalformedValue: setField,
-		slugs.MisspeltKey: renameField, slugs.RemovedKey: renameField, slugs.StrimziUnknownField: renameField}
+	propertiesEditors = map[finding.AutoEdit]editor[propertiesFile]{
+		finding.RenameKey:       renameProperty,
+		finding.Unquote:         setPropertyIf(equalButForQuotes),
+		finding.CorrectCase:     setPropertyIf(equalButForCase),
+		finding.MoveComment:     moveTrailingComment,
+		finding.RemoveDuplicate: removeEqualDuplicate,
+	}
+	jsonOrYAMLEditors = map[finding.AutoEdit]editor[[]byte]{
+		finding.RenameKey:   renameField,
+		finding.Unquote:     setFieldIf(equalButForQuotes),
+		finding.CorrectCase: setFieldIf(equalButForCase),
+	}
 )
 
 type propertiesFile struct {
@@ -63,13 +68,15 @@ func moveTrailingComment(p propertiesFile, f *finding.Finding) ([]confdoc.Edit, 
 	return p.editEntry(e, func(b []byte) ([]confdoc.Edit, error) { return confdoc.EditsToMoveTrailingComment(p.Name, b, 1, value) })
 }
 
-func setProperty(p propertiesFile, f *finding.Finding) ([]confdoc.Edit, error) {
-	value, ok := suggestedValue(f)
-	e, isEffective := p.entryOf(f)
-	if !ok || !isEffective || isGuess(f, e.Value, value) {
-		return nil, nil
+func setPropertyIf(isCertain func(before, after string) bool) editor[propertiesFile] {
+	return func(p propertiesFile, f *finding.Finding) ([]confdoc.Edit, error) {
+		value, ok := suggestedValue(f)
+		e, isEffective := p.entryOf(f)
+		if !ok || !isEffective || !isCertain(e.Value, value) {
+			return nil, nil
+		}
+		return p.editEntry(e, func(b []byte) ([]confdoc.Edit, error) { return confdoc.EditsToSetProperty(p.Name, b, e.Key, value) })
 	}
-	return p.editEntry(e, func(b []byte) ([]confdoc.Edit, error) { return confdoc.EditsToSetProperty(p.Name, b, e.Key, value) })
 }
 
 func removeEqualDuplicate(p propertiesFile, f *finding.Finding) ([]confdoc.Edit, error) {
@@ -95,25 +102,23 @@ func renameProperty(p propertiesFile, f *finding.Finding) ([]confdoc.Edit, error
 	return p.editEntry(e, func(b []byte) ([]confdoc.Edit, error) { return confdoc.EditsToRenameProperty(p.Name, b, 1, name) })
 }
 
-// isGuess reports whether a fix changes more than the quoting or letter case of a value.
-func isGuess(f *finding.Finding, before, after string) bool {
-	before, after = strings.TrimSpace(before), strings.TrimSpace(after)
-	switch f.Slug {
-	case slugs.QuotedValue:
-		return strings.TrimSpace(strings.NewReplacer(`"`, "", `'`, "").Replace(before)) != after
-	case slugs.MalformedValue:
-		return !strings.EqualFold(before, after)
-	}
-	return false
+func equalButForQuotes(before, after string) bool {
+	return strings.TrimSpace(strings.NewReplacer(`"`, "", `'`, "").Replace(before)) == strings.TrimSpace(after)
 }
 
-func setField(b []byte, f *finding.Finding) ([]confdoc.Edit, error) {
-	value, ok := suggestedValue(f)
-	doc, path, field := fieldAt(b, f)
-	if !ok || field == nil || !field.Value.IsKind(confdoc.StringNode) || isGuess(f, field.Value.Value, value) {
-		return nil, nil
+func equalButForCase(before, after string) bool {
+	return strings.EqualFold(strings.TrimSpace(before), strings.TrimSpace(after))
+}
+
+func setFieldIf(isCertain func(before, after string) bool) editor[[]byte] {
+	return func(b []byte, f *finding.Finding) ([]confdoc.Edit, error) {
+		value, ok := suggestedValue(f)
+		doc, path, field := fieldAt(b, f)
+		if !ok || field == nil || !field.Value.IsKind(confdoc.StringNode) || !isCertain(field.Value.Value, value) {
+			return nil, nil
+		}
+		return confdoc.EditsToSetField(f.Subject.File, b, doc, path, value)
 	}
-	return confdoc.EditsToSetField(f.Subject.File, b, doc, path, value)
 }
 
 func renameField(b []byte, f *finding.Finding) ([]confdoc.Edit, error) {
@@ -204,7 +209,8 @@ func AttachSafeEdits(texts []File, found []finding.Finding, guard Guard) []findi
 		f := &out[i]
 		file := files[f.Subject.File]
 		inMixedBlock := f.Slug == slugs.DuplicateKey && mixed[f.Subject.File+"\x00"+f.Subject.Key]
-		hasEditor := propertiesEditors[f.Slug] != nil || jsonOrYAMLEditors[f.Slug] != nil
+		rule := finding.LintRuleOf(f.Slug)
+		hasEditor := rule.PropertiesEdit != finding.NoEdit || rule.JSONOrYAMLEdit != finding.NoEdit
 		if file == nil || inMixedBlock || len(f.Fixes) == 0 || !hasEditor {
 			continue
 		}
