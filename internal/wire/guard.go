@@ -33,14 +33,34 @@ func (r *BlockedRequestError) Error() string {
 	return fmt.Sprintf("%s was not sent: %s; this connection is read-only", r.API, r.Reason)
 }
 
-func isWriteRequest(req kmsg.Request) bool {
-	switch req.(type) {
-	case *kmsg.OffsetCommitRequest, *kmsg.OffsetDeleteRequest, *kmsg.DeleteGroupsRequest,
-		*kmsg.AlterShareGroupOffsetsRequest, *kmsg.DeleteShareGroupOffsetsRequest:
-		return true
-	}
-	return false
+// permission says when RequestGuard allows a request. The zero value never does.
+type permission struct {
+	isWrite bool
+	// objection returns the reason to block the request, or "".
+	objection func(kmsg.Request, guardContext) string
 }
+
+var (
+	// plainRead is for a request that changes nothing on a broker, whatever its fields are.
+	plainRead   = permission{objection: func(kmsg.Request, guardContext) string { return "" }}
+	offsetWrite = permission{isWrite: true, objection: writesWhileReadOnly}
+)
+
+const notListed = "it is not on the list of read-only requests"
+
+// readUnless is for a read that has a side effect with some field values, or in some states of the cluster.
+func readUnless[R kmsg.Request](objection func(R, guardContext) string) permission {
+	return permission{objection: func(req kmsg.Request, c guardContext) string {
+		if r, ok := req.(R); ok {
+			return objection(r, c)
+		}
+		return notListed
+	}}
+}
+
+func permissionOf(req kmsg.Request) permission { return requestRules[kmsg.Key(req.Key())].permission }
+
+func isWriteRequest(req kmsg.Request) bool { return permissionOf(req).isWrite }
 
 // clusterState is what RequestGuard must know about the cluster to decide whether a request could change it.
 type clusterState interface {
@@ -48,87 +68,18 @@ type clusterState interface {
 	shareEpoch(group string, topic [16]byte, partition int32) (int32, bool)
 }
 
+type guardContext struct {
+	clusterState
+	writesAllowed bool
+}
+
 func (g RequestGuard) check(req kmsg.Request, c clusterState) error {
-	no := func(why string) error {
-		return &BlockedRequestError{API: kmsg.NameForKey(req.Key()), Reason: why, WritesAllowed: g.write}
+	reason := notListed
+	if objection := permissionOf(req).objection; objection != nil {
+		reason = objection(req, guardContext{c, g.write})
 	}
-	if isWriteRequest(req) {
-		if g.write {
-			return nil
-		}
-		return no("it is a write request")
-	}
-	switch r := req.(type) {
-	case *kmsg.ApiVersionsRequest, *kmsg.SASLHandshakeRequest,
-		*kmsg.ListGroupsRequest, *kmsg.DescribeGroupsRequest, *kmsg.ConsumerGroupDescribeRequest, *kmsg.ShareGroupDescribeRequest,
-		*kmsg.StreamsGroupDescribeRequest, *kmsg.OffsetFetchRequest, *kmsg.DescribeConfigsRequest, *kmsg.DescribeACLsRequest,
-		*kmsg.DescribeClusterRequest, *kmsg.DescribeProducersRequest,
-		*kmsg.DescribeClientQuotasRequest, *kmsg.DescribeTransactionsRequest:
-		return nil
-	case *kmsg.CreateTopicsRequest:
-		if r.Version < 1 {
-			return no("version 0 has no validateOnly, and would create the topics")
-		}
-		if !r.ValidateOnly {
-			return no("without validateOnly it would create the topics")
-		}
-		return nil
-	case *kmsg.MetadataRequest:
-		if r.Version < 4 {
-			return no("before version 4 the broker auto-creates the requested topics")
-		}
-		if r.AllowAutoTopicCreation {
-			return no("it would auto-create the requested topics")
-		}
-		return nil
-	case *kmsg.FetchRequest:
-		if r.ReplicaID != -1 || r.ReplicaState.ID != -1 {
-			return no("it would act as a replica")
-		}
-		return nil
-	case *kmsg.ListOffsetsRequest:
-		if r.ReplicaID != -1 {
-			return no("it would act as a replica")
-		}
-		return nil
-	case *kmsg.OffsetForLeaderEpochRequest:
-		if r.ReplicaID >= 0 {
-			return no("it would act as a replica")
-		}
-		return nil
-	case *kmsg.FindCoordinatorRequest:
-		// FindCoordinator makes the broker create __consumer_offsets or __share_group_state if that topic is missing.
-		switch r.CoordinatorType {
-		case 0:
-			if !c.topicKnownToExist(offsetsTopic) && !g.write {
-				return no("it would create " + offsetsTopic)
-			}
-		case 2:
-			if !c.topicKnownToExist(shareTopic) {
-				return no("it would create " + shareTopic)
-			}
-		default:
-			return no("only group and share partition coordinators are looked up")
-		}
-		return nil
-	case *kmsg.DescribeShareGroupOffsetsRequest:
-		if !c.topicKnownToExist(shareTopic) {
-			return no("it would create " + shareTopic)
-		}
-		return nil
-	case *kmsg.ReadShareGroupStateRequest:
-		// Reject a leader epoch above the one last read: the share coordinator would store it and fence the partition leader.
-		for _, t := range r.Topics {
-			for _, p := range t.Partitions {
-				if p.LeaderEpoch == -1 {
-					continue
-				}
-				if e, ok := c.shareEpoch(r.GroupID, t.TopicID, p.Partition); !ok || p.LeaderEpoch < 0 || p.LeaderEpoch > e {
-					return no("its leader epoch was not read from the broker, and may be persisted")
-				}
-			}
-		}
+	if reason == "" {
 		return nil
 	}
-	return no("it is not on the list of read-only requests")
+	return &BlockedRequestError{API: kmsg.NameForKey(req.Key()), Reason: reason, WritesAllowed: g.write}
 }

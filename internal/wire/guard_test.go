@@ -140,7 +140,7 @@ func TestGuardAllowsOnlyListedAPIKeys(t *testing.T) {
 		}
 	}
 	if want := []int16{2, 3, 9, 10, 15, 16, 17, 18, 23, 29, 32, 48, 60, 61, 65, 69, 77, 84, 89, 90}; !slices.Equal(without(pass, 1, 3), without(want, 3)) {
-		t.Errorf("keys that pass: %v", pass)
+		t.Errorf("keys that pass: %v; add a key to this test only if its request cannot change a broker", pass)
 	}
 }
 

@@ -13,39 +13,7 @@ import (
 
 type versionRange struct{ lo, hi int16 }
 
-// supportedVersions holds the version range used for each API key. The minimum has the features that this package needs. The maximum stops
-// before incompatible changes: Fetch 13 and OffsetFetch 10 identify topics only by id.
-var supportedVersions = map[int16]versionRange{
-	1:  {4, 11}, // Fetch
-	2:  {1, 9},  // ListOffsets
-	3:  {4, 12}, // Metadata: v4 can disable topic auto-creation
-	8:  {2, 9},  // OffsetCommit
-	9:  {2, 9},  // OffsetFetch: v2 can request all topics
-	10: {0, 6},  // FindCoordinator
-	15: {0, 6},  // DescribeGroups
-	16: {0, 5},  // ListGroups
-	17: {1, 1},  // SaslHandshake
-	18: {0, 3},  // ApiVersions
-	19: {1, 7},  // CreateTopics: v1 adds validateOnly
-	23: {2, 4},  // OffsetForLeaderEpoch
-	29: {1, 3},  // DescribeAcls: v1 adds the pattern type
-	32: {1, 4},  // DescribeConfigs
-	42: {0, 2},  // DeleteGroups
-	47: {0, 0},  // OffsetDelete
-	48: {0, 1},  // DescribeClientQuotas
-	60: {0, 1},  // DescribeCluster
-	61: {0, 0},  // DescribeProducers
-	65: {0, 0},  // DescribeTransactions
-	69: {0, 1},  // ConsumerGroupDescribe
-	77: {1, 1},  // ShareGroupDescribe
-	84: {0, 0},  // ReadShareGroupState
-	89: {0, 0},  // StreamsGroupDescribe
-	90: {0, 1},  // DescribeShareGroupOffsets
-	91: {0, 0},  // AlterShareGroupOffsets
-	92: {0, 0},  // DeleteShareGroupOffsets
-}
-
-func versionRangeOf(key int16) versionRange { return supportedVersions[key] }
+func versionRangeOf(key int16) versionRange { return requestRules[kmsg.Key(key)].versions }
 
 var errUnsupported = fmt.Errorf("the broker supports no usable version of this API: %w", kafka.UnsupportedVersion)
 

@@ -27,7 +27,8 @@ func TestVersionsLieWithinBrokerRanges(t *testing.T) {
 		"4.3":        {1: 11, 2: 9, 3: 12, 8: 9, 9: 9, 10: 6, 15: 6, 16: 5, 18: 3, 23: 4, 29: 3, 32: 4, 60: 1, 69: 1, 77: 1, 89: 0},
 	}
 	for release, ranges := range brokerRanges {
-		for key := range supportedVersions {
+		for api := range requestRules {
+			key := api.Int16()
 			r, offered := ranges[key]
 			s := versionRangeOf(key)
 			v, ok := pickVersion(ranges, key, s.lo, min(s.hi, kmsg.RequestForKey(key).MaxVersion()))
@@ -45,8 +46,8 @@ func TestVersionsLieWithinBrokerRanges(t *testing.T) {
 }
 
 func TestSupportedVersionsExistInKmsg(t *testing.T) {
-	for key, s := range supportedVersions {
-		r := kmsg.RequestForKey(key)
+	for key, rule := range requestRules {
+		r, s := key.Request(), rule.versions
 		if r == nil || s.lo > s.hi || s.hi > r.MaxVersion() {
 			t.Errorf("key %d: %+v", key, s)
 		}
