@@ -127,3 +127,17 @@ func TestScansKeepWritersAndUnreadRangesApart(t *testing.T) {
 	expect(t, "scans", p.Scans, Scans{{Range: span(0, 2)}, {Range: span(2, 3), Writer: other}, {Range: span(3, 6)}, {Range: span(7, 9)}}...)
 	expect(t, "unread", p.Scans.Missing(span(0, 10)), span(6, 7), span(9, 10))
 }
+
+func TestTooManyScansAreJoinedOnlyIfAdjacentAndOfOneKind(t *testing.T) {
+	scans := Scans{
+		{Range: span(0, 1), Writer: proof.Transactional},
+		{Range: span(1, 2), Writer: proof.WriterOf(1, false)},
+	}
+	for offset := int64(3); len(scans) <= maxItems; offset++ { // offset 2 is unread
+		scans = append(scans, Scan{Range: span(offset, offset+1), Writer: proof.WriterOf(offset, false)})
+	}
+	var p Partition
+	p.AddScans(scans)
+	expect(t, "oldest", p.Scans[:3], scans[0], scans[1], Scan{Range: span(3, 5), Writer: scans[3].Writer})
+	expect(t, "newer", p.Scans[3:], scans[4:]...)
+}
