@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -115,6 +116,47 @@ func TestRollbackRefusesAnotherClusterAndARecreatedTopic(t *testing.T) {
 		change(w)
 		if _, err := Rollback(t.Context(), journal, w, &memJournal{crashPoint: w.crashPoint}, testOptions()); err != nil || w.state() != planned {
 			t.Errorf("%s: %v\n%s", name, err, w.state())
+		}
+	}
+}
+
+// unidentified returns the right cluster ID with its error, so that the comparison cannot refuse the plan instead.
+type unidentified struct {
+	*fakeTarget
+	err error
+}
+
+func (u unidentified) ClusterID(context.Context) (string, error) { return u.id, u.err }
+
+func TestUnreadableClusterIDPreventsTheWrite(t *testing.T) {
+	w, p := newFixture()
+	failed := errors.New("connection reset")
+	_, err := Run(t.Context(), p, unidentified{w, failed}, nil, &memJournal{crashPoint: w.crashPoint}, testOptions())
+	if !errors.Is(err, failed) || len(w.writes) > 0 {
+		t.Errorf("writes %v, %v", w.writes, err)
+	}
+}
+
+func TestInterruptBetweenCheckAndSendPreventsTheWrite(t *testing.T) {
+	for name, isDuringCheck := range map[string]bool{"during the last check": true, "while journaling": false} {
+		w, p := newFixture()
+		p.Groups = p.Groups[1:2]
+		ctx, cancel := context.WithCancel(t.Context())
+		defer cancel()
+		if isDuringCheck {
+			w.beforeRead = func(int) { cancel() }
+		}
+		isJournaled := false
+		_, refused, err := CommitWithoutVerifying(ctx, p, w, func([]GroupOffsetChange) error {
+			isJournaled = true
+			cancel()
+			return nil
+		})
+		if no := refused["full"]; err != nil || no == nil || no.Code != codes.PartlyApplied {
+			t.Errorf("%s: refusal %+v, %v", name, no, err)
+		}
+		if len(w.writes) > 0 || isJournaled == isDuringCheck {
+			t.Errorf("%s: writes %v, journaled %t", name, w.writes, isJournaled)
 		}
 	}
 }
