@@ -9,11 +9,13 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
+	"github.com/mm2doctor/mm2doctor/translate/apply"
 	"github.com/mm2doctor/mm2doctor/translate/exactness"
 	"github.com/mm2doctor/mm2doctor/translate/fetch"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
@@ -294,4 +296,49 @@ func TestNothingIsWrittenAfterAFailedRead(t *testing.T) {
 		}
 	}
 	w.follow(plan.Options{}).expect(1, "billing", StateExact, 90)
+}
+
+func TestRefusedCommitIsReportedAndRetried(t *testing.T) {
+	w := newTestFlow(t, 1)
+	w.a.commit("billing", 100)
+	w.b.commit("billing", 50)
+	f := w.follow(plan.Options{})
+	w.b.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.OffsetCommit}, Err: kerr.GroupAuthorizationFailed, Count: 1})
+	f.expect(0, "billing", StateReadOrCommitFailed, 50)
+	f.expect(idlePeriod/time.Second, "billing", StateExact, 90)
+}
+
+func TestRefusedCommitNeverLeavesAGroupExact(t *testing.T) {
+	for code, want := range map[finding.Code]struct {
+		state State
+		isDue bool
+	}{
+		codes.PartlyApplied:      {StateCommitPending, false},
+		codes.PlanStale:          {StateWaitingForReplication, true},
+		codes.RefusedActiveGroup: {StateInUseOnTarget, true},
+		codes.EvidenceDenied:     {StateReadOrCommitFailed, false},
+	} {
+		g, now := &group{planned: 1, status: GroupStatus{State: StateExact}}, time.Unix(1e9, 0)
+		g.markCommitRefused(&apply.Refusal{Code: code}, now)
+		if g.status.State != want.state || g.isDue != want.isDue || g.isPending() || g.retryAt.Sub(now) != idlePeriod {
+			t.Errorf("%s: %s, due %t, pending %t, retry at %s", code, g.status.State, g.isDue, g.isPending(), g.retryAt)
+		}
+	}
+}
+
+func TestFlowWithoutProofOfItsDirectionIsRefused(t *testing.T) {
+	w := &testFlow{t: t, now: time.Unix(1e9, 0)}
+	w.a, w.b = newTestCluster(t, "a", "b.orders", "b.checkpoints.internal", 1), newTestCluster(t, "b", "orders", "mm2-offset-syncs.a.internal", 1)
+	_, err := New(w.config(plan.Options{}))
+	if no, ok := errors.AsType[*plan.Refusal](err); !ok || no.Code != codes.WrongDirection {
+		t.Errorf("got %v, want %s", err, codes.WrongDirection)
+	}
+}
+
+func TestOneUnreadablePartitionFailsTheReadOfItsGroup(t *testing.T) {
+	denied := errors.New("denied")
+	offsets := append(offsetIn("orders", 100, 0), wire.CommittedOffset{Topic: "orders", Partition: 1, Err: denied})
+	if err := firstError(wire.GroupOffsetsResult{Offsets: offsets}); err != denied {
+		t.Errorf("got %v, want %v", err, denied)
+	}
 }
