@@ -39,11 +39,14 @@ type testMove struct {
 	t    *testing.T
 	a, b *kgo.Client
 	now  time.Time
+
+	brokers  map[string]*kfake.Cluster // by alias
+	outcomes []string                  // of all events so far
 }
 
 func newTestMove(t *testing.T) *testMove {
 	const syncsTopic = "mm2-offset-syncs.b.internal"
-	settings := "clusters=a,b\na->b.enabled=true\ntopics=orders,refunds\n"
+	m := &testMove{t: t, now: time.Now(), brokers: map[string]*kfake.Cluster{}}
 	start := func(alias string, topics ...string) *kgo.Client {
 		k, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.ClusterID(alias), kfake.SeedTopics(1, topics...))
 		must(t, err)
@@ -51,10 +54,9 @@ func newTestMove(t *testing.T) *testMove {
 		c, err := kgo.NewClient(kgo.SeedBrokers(k.ListenAddrs()...), kgo.DisableIdempotentWrite(), kgo.ProducerLinger(0))
 		must(t, err)
 		t.Cleanup(c.Close)
-		settings += alias + ".bootstrap.servers=" + k.ListenAddrs()[0] + "\n"
+		m.brokers[alias] = k
 		return c
 	}
-	m := &testMove{t: t, now: time.Now()}
 	m.a, m.b = start("a", "orders", "refunds", "local", syncsTopic), start("b", "a.orders", "orders", "a.refunds", "refunds")
 	m.replicate(0, 10)
 	m.commit(m.a, "billing", "orders", 5)
@@ -67,13 +69,23 @@ func newTestMove(t *testing.T) *testMove {
 		return engine.Options{OnlyCodes: []finding.Code{codes.SameCluster}}, nil
 	}
 	m.RunCommand = func(*Wave, ...string) string { return "" }
+	m.configure("")
+	return m
+}
+
+// configure opens a session for the flow a->b, with further lines of mm2.properties.
+func (m *testMove) configure(settings string) {
+	settings += "\nclusters=a,b\na->b.enabled=true\ntopics=orders,refunds\n"
+	for alias, k := range m.brokers {
+		settings += alias + ".bootstrap.servers=" + k.ListenAddrs()[0] + "\n"
+	}
 	config := session.Config{Timeout: time.Minute, Now: m.Now}
 	config.Files, config.MM2Version = []string{filepath.Join(m.Store.Dir, "mm2.properties")}, "3.9.1"
-	must(t, os.WriteFile(config.Files[0], []byte(settings), 0o600))
-	m.Session, err = session.Open(t.Context(), config)
-	must(t, err)
-	t.Cleanup(m.Session.Close)
-	return m
+	must(m.t, os.WriteFile(config.Files[0], []byte(settings), 0o600))
+	s, err := session.Open(m.t.Context(), config)
+	must(m.t, err)
+	m.t.Cleanup(s.Close)
+	m.Session = s
 }
 
 func (m *testMove) produce(c *kgo.Client, topic string, from, to int64) {
@@ -115,6 +127,7 @@ func (m *testMove) execute(when string, change func(*testMove)) (outcome string,
 		if e.Kind == EventWritten {
 			outcome += fmt.Sprint(" after ", m.now.Sub(began))
 		}
+		m.outcomes = append(m.outcomes, outcome)
 		if outcome == when {
 			when = ""
 			change(m)
