@@ -18,6 +18,9 @@ func (r LintRule) Has(trait LintTraits) bool { return r.Traits&trait != 0 }
 // AutoEdit is the edit that check --fix makes. A fix is automatic only if the file shows beyond doubt what was intended
 // and the setting cannot work without it. Choosing a number, enabling an unset feature and choosing between two values
 // for one key are left to the user.
+//
+// The edit is made only if diagnose/lint/trial.go finds it harmless: the key must be in tuningMinimums, or be one that
+// decides behaviour and keep its effective value. A renamed key must also be marked as certain by its rule.
 type AutoEdit int
 
 const (

@@ -81,3 +81,12 @@ func TestReleaseOf(t *testing.T) {
 		}
 	}
 }
+
+// brokerRanges has only some requests, so this test takes all from franz-go's table of the newest release.
+func TestNewestBrokerAcceptsEveryRequest(t *testing.T) {
+	for key, rule := range requestRules {
+		if newest, isOffered := kversion.Stable().LookupMaxKeyVersion(key.Int16()); !isOffered || newest < rule.versions.lo {
+			t.Errorf("no released broker accepts %s from version %d on", key.Name(), rule.versions.lo)
+		}
+	}
+}

@@ -1,6 +1,7 @@
 // Package anonymous replaces the names in a snapshot with hashes, so that it can be shared and still yields the same diagnosis.
 //
-// Every string is treated as a name unless its field is known to be safe, so a newly added field cannot leak data.
+// Every string is treated as a name unless the name of its field is known to be safe. The keys of maps are not hashed. A test
+// lists the fields that stay readable, so that a new one is noticed.
 package anonymous
 
 import (
