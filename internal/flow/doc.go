@@ -10,5 +10,8 @@
 //   - residence: where does a group live?
 //   - selection: which groups and partitions does a run judge?
 //
-// Severities, findings and fixes belong in none of them.
+// What only explains a symptom is in diagnose/internal/clues. The release and the recreation of a topic are inferred
+// here, because they decide what offset syncs and checkpoints mean.
+//
+// Severities, findings and fixes belong in none of these packages.
 package flow

@@ -166,3 +166,8 @@ const (
 	FrequentRestartsPerDay = 3
 	DayMs                  = 24 * 3_600_000
 )
+
+func (f *Flow) IsReleaseBefore330() bool {
+	g, one := f.PossibleReleases().TranslationGenerations.SingleMember()
+	return one && g == mm2.Gen24
+}

@@ -57,7 +57,7 @@ type Flow struct {
 	naming             *mm2.Policy
 	generations        PossibleReleases
 	earlier            *Flow
-	GroupPartitions    []GroupPartition    // the groups and partitions to diagnose; set by SelectGroupPartitions
+	GroupPartitions    []GroupPartition    // the groups and partitions to diagnose; set by selection.SelectGroupPartitions
 	ReturnedPartitions []ReturnedPartition // their offsets in topics that came from the target
 	GroupsOfTarget     []string            // selected groups that are not diagnosed here, because they live on the target
 	GroupsOfBoth       []string            // likewise, because they run on both clusters by design
@@ -69,7 +69,7 @@ type Flow struct {
 	byPartition        map[kafka.TopicPartition][]GroupPartition
 	byGroup            map[string][]GroupPartition
 	cache              []cacheEntry
-	Retirement         *Retirement // set by RetireStoppedFlows; nil unless the flow is retired
+	Retirement         *Retirement // set by residence.RetireStoppedFlows; nil unless the flow is retired
 
 }
 

@@ -10,7 +10,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/collected"
-	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 // GroupsOnPartition returns one GroupPartition for each selected group that has a committed offset in the source partition.
@@ -179,11 +178,4 @@ func FormatOffsetOrNone(t int64, has bool) string {
 		return "none"
 	}
 	return fmt.Sprint(t)
-}
-
-// AwaitsGroupOffsetSync reports whether a group without members on the target has no offset there, or one behind its checkpoint.
-// It is false if the filters or sync.group.offsets.enabled are known to prevent the commit.
-func AwaitsGroupOffsetSync(model *Model, s CheckSubject) bool {
-	_, _, _, behind := s.Row.CompareTargetWithCheckpoint()
-	return behind && MayPassCheckpointFilters(model, s) && s.Flow.IsGroupOffsetSyncOn() != tristate.No && !s.Row.ActiveOnTarget()
 }

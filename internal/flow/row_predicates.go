@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 // PassesCheckpointFilters reports whether the group and topic pass the checkpoint connector's filters. If the filters are unknown, it accepts
@@ -68,7 +69,9 @@ func MayPassCheckpointFilters(_ *Model, s CheckSubject) bool {
 	return st != snapshot.Known || e
 }
 
-// LastSourceTaskStartTime returns when a source task last entered RUNNING, in Unix ms.
-func (f *Flow) LastSourceTaskStartTime() (int64, bool) {
-	return f.LastTaskStartTime(SourceConnectorClass)
+// AwaitsGroupOffsetSync reports whether a group without members on the target has no offset there, or one behind its checkpoint.
+// It is false if the filters or sync.group.offsets.enabled are known to prevent the commit.
+func AwaitsGroupOffsetSync(model *Model, s CheckSubject) bool {
+	_, _, _, behind := s.Row.CompareTargetWithCheckpoint()
+	return behind && MayPassCheckpointFilters(model, s) && s.Flow.IsGroupOffsetSyncOn() != tristate.No && !s.Row.ActiveOnTarget()
 }

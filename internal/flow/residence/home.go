@@ -39,7 +39,7 @@ func (g Group) NeedsTraces() bool {
 	return isStopped && !g.IsRecordedOnTarget && !g.IsRecordedOnSource && g.Declared == HomeUnknown
 }
 
-// HomeOf says where a group lives. Activity outranks the history, the history a declaration, and that the traces. Only a
+// HomeOf weighs the evidence. Activity outranks the history, the history a declaration, and that the traces. Only a
 // group that is declared on both clusters keeps its home while it runs on one.
 func HomeOf(g Group) Home {
 	switch {
