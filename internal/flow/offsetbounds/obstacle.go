@@ -116,7 +116,7 @@ func (h *rewindHistory) rewindObstacle(whole *account.Account, p account.Proposa
 func newRewindHistory(p account.Partitions, syncs []syncstore.Sync) rewindHistory {
 	var h rewindHistory
 	for i := 1; i < len(syncs); i++ {
-		step := flow.OffsetGap{syncs[i-1], syncs[i]}
+		step := flow.OffsetGap{Before: syncs[i-1], After: syncs[i]}
 		switch {
 		case step.After.Upstream <= step.Before.Upstream:
 			h.last = &snapshot.OffsetSyncRewind{Before: snapshot.Sync(step.Before), After: snapshot.Sync(step.After)}

@@ -73,7 +73,7 @@ func checkRecordsBeforeStart(row flow.GroupPartition, b *Bounds) (missing *findi
 		}
 		return nil, why
 	}
-	gap := flow.OffsetGap{syncstore.Sync{Upstream: from, Downstream: b.Low}, start}
+	gap := flow.OffsetGap{Before: syncstore.Sync{Upstream: from, Downstream: b.Low}, After: start}
 	if gap.Size() <= 0 {
 		return nil, ""
 	}

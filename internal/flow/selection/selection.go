@@ -123,7 +123,7 @@ func selectOffsetsOf(f *flow.Flow, g *snapshot.Group, topics []flow.NamePattern,
 		switch {
 		case !inScope:
 		case hasOrigin && !isInternal && o.Offset >= 0 && mayFailOver():
-			f.ReturnedPartitions = append(f.ReturnedPartitions, flow.ReturnedPartition{f.ResolveGroupPartition(g.ID, o.Topic, o.Partition)})
+			f.ReturnedPartitions = append(f.ReturnedPartitions, flow.ReturnedPartition{Row: f.ResolveGroupPartition(g.ID, o.Topic, o.Partition)})
 		case cameBack:
 			omitsReturned = true
 		case isInternal && (!isNamed || strings.HasPrefix(o.Topic, "__")):
