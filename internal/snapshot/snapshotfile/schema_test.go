@@ -1,12 +1,17 @@
 package snapshotfile
 
 import (
+	"bytes"
+	"cmp"
 	"encoding"
 	"encoding/json"
 	"maps"
+	"os"
 	"reflect"
 	"strings"
 	"testing"
+
+	"github.com/santhosh-tekuri/jsonschema/v6"
 
 	"github.com/mm2doctor/mm2doctor/fixtures/support/golden"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -29,6 +34,8 @@ func schemaOf(t reflect.Type, defs object) object {
 		return object{"anyOf": []any{schemaOf(t.Elem(), defs), null}}
 	case reflect.Slice, reflect.Array:
 		return object{"type": []string{"array", "null"}, "items": schemaOf(t.Elem(), defs)}
+	case reflect.Map:
+		return object{"type": []string{"object", "null"}, "additionalProperties": schemaOf(t.Elem(), defs)}
 	case reflect.Bool:
 		return object{"type": "boolean"}
 	case reflect.Interface:
@@ -61,4 +68,20 @@ func TestSchemaMatchesTypes(t *testing.T) {
 		t.Fatal(err)
 	}
 	golden.Check(t, file, append(want, '\n'))
+}
+
+// The schema is made from the types, so only a validator shows that it describes their JSON.
+func TestStoredSnapshotIsValid(t *testing.T) {
+	schema, err := jsonschema.NewCompiler().Compile("../../../docs/schema/snapshot.schema.json")
+	if err != nil {
+		t.Fatal(err)
+	}
+	text, err := os.ReadFile("../../../fixtures/expected/codes/MM2D-302/bundle.json")
+	if err != nil {
+		t.Fatal(err)
+	}
+	document, err := jsonschema.UnmarshalJSON(bytes.NewReader(text))
+	if err := cmp.Or(err, schema.Validate(document)); err != nil {
+		t.Error(err)
+	}
 }
