@@ -105,7 +105,7 @@ func MM2DoctorFlowArgs(f *flow.Flow) string {
 // user is a variable too, since changing connectors may take other permissions than mm2doctor was given.
 func curlAccessOptions(f *flow.Flow) (options string) {
 	access := f.ConnectAccess
-	for _, other := range f.Model.Snap.Flows { // a flow that a fix has yet to create shares the worker of another
+	for _, other := range f.Model.AllFlows { // a flow that a fix has yet to create shares the worker of another
 		if other.ConnectURL == f.ConnectURL {
 			access = cmp.Or(access, other.ConnectAccess)
 		}

@@ -207,7 +207,7 @@ func (m *flowModel) editedFlows() []snapshot.Flow {
 	if len(m.settings) == 0 || m.Settings().UnknownReason != nil {
 		return nil
 	}
-	flows := slices.Clone(m.Model.Snap.Flows)
+	flows := m.Model.Snap.AllFlows()
 	own := &flows[slices.IndexFunc(flows, func(f snapshot.Flow) bool { return f.Name() == m.Name() })]
 	configs := own.EffectiveConfigs()
 	configs.Enabled = configs.Enabled && m.settings[settingKey{flow.SourceConnectorClass, keyEnabled}] != "false"

@@ -17,7 +17,7 @@ type replication struct {
 
 func (t *trial) replicationNow() replication {
 	now := replication{there: t.main.topicFilters()}
-	if reverse := t.main.ConfiguredReverseFlow(); reverse != nil {
+	if reverse := t.main.ReverseFlow(); reverse != nil {
 		back := t.main.model.of(reverse)
 		now.back = back.topicFilters()
 		now.bothKeepNames = t.main.keepsTopicNames() && back.keepsTopicNames()
@@ -41,7 +41,7 @@ func (t *trial) checkForNewLoop(before replication) *objection {
 	topics := slices.Concat(t.applicationTopics(), t.handedOver)
 	if added := without(now.looping(topics), before.looping(topics)); len(added) > 0 {
 		return objectf(causesFinding, codes.FailbackReinjects, fmt.Sprintf("%s and %s would replicate %s in a loop.",
-			t.main.Name(), t.main.ConfiguredReverseFlow().Name(), flow.JoinTruncated(added, 3)))
+			t.main.Name(), t.main.ReverseFlow().Name(), flow.JoinTruncated(added, 3)))
 	}
 	return nil
 }
@@ -93,7 +93,7 @@ func (t *trial) checkForNewLintError() *objection {
 	if edited == nil || t.lint == nil {
 		return nil
 	}
-	before := t.lint(t.main.Model.Snap.Flows)
+	before := t.lint(t.main.Model.Snap.AllFlows())
 	for _, after := range t.lint(edited) {
 		isSame := func(old finding.Finding) bool { return old.Slug == after.Slug && old.Flow == after.Flow }
 		if !slices.ContainsFunc(before, isSame) {

@@ -30,7 +30,7 @@ type Cluster struct {
 type Request struct {
 	Clusters        []Cluster
 	Flows           []snapshot.Flow // the caller sets names, replication policy and configuration; TakeSnapshot reads the rest
-	UnselectedFlows []snapshot.Flow // configured but not selected; their offset-syncs topics must not count as leftovers
+	UnselectedFlows []snapshot.Flow // the other flows of the deployment; only what affects Flows is read
 	OnOtherWorkers  []string        // names of flows that Connect does not run
 	UnresolvedFlows []snapshot.UnresolvedFlow
 	UnknownReasons  []snapshot.UnknownReason // failures during flow discovery
@@ -107,7 +107,7 @@ func TakeSnapshot(ctx context.Context, r Request) *snapshot.Snapshot {
 		MM2VersionFrom:    r.MM2VersionFrom,
 		Scope:             r.Scope,
 		UnresolvedFlows:   r.UnresolvedFlows,
-		UnselectedFlows:   snapshot.OppositeFlows(r.Flows, r.UnselectedFlows),
+		UnselectedFlows:   snapshot.AdjacentFlows(r.Flows, r.UnselectedFlows),
 		CollectedSettings: collected.Record(),
 	}
 	r.Cache.beginSnapshot(time.UnixMilli(s.StartedAt))
@@ -126,7 +126,7 @@ func TakeSnapshot(ctx context.Context, r Request) *snapshot.Snapshot {
 		}
 	}
 	c.eachCluster(func(cl *cluster) { c.connectAndReadMetadata(ctx, cl) })
-	c.readReplicationState(ctx, flows)
+	c.readReplicationState(ctx, flows, s.UnselectedFlows)
 	c.eachCluster(func(cl *cluster) {
 		if cl.isSource {
 			gs := c.readGroups(ctx, cl, checkpointedGroups(flows, cl.Alias))
@@ -136,6 +136,7 @@ func TakeSnapshot(ctx context.Context, r Request) *snapshot.Snapshot {
 			cl.out.Groups = gs
 		}
 	})
+	c.eachFlow(s.UnselectedFlows, func(f *snapshot.Flow) { c.readSyncsOfReturnedTopics(ctx, f) })
 	c.chooseTopics(flows)
 	var background sync.WaitGroup // commit times take three round trips but can be read in any order, so they are read in the background
 	background.Go(func() {
@@ -180,7 +181,7 @@ func TakeSnapshot(ctx context.Context, r Request) *snapshot.Snapshot {
 
 // readReplicationState reads the target groups, then each flow's checkpoints and worker state, then its offset syncs. MirrorMaker 2 writes
 // them in the opposite order, so a checkpoint that mm2doctor has read never depends on a sync that it missed.
-func (c *collector) readReplicationState(ctx context.Context, flows []snapshot.Flow) {
+func (c *collector) readReplicationState(ctx context.Context, flows, unselected []snapshot.Flow) {
 	var names []string
 	if c.FetchUnlistedGroups || slices.ContainsFunc(c.clusters, func(cl *cluster) bool { return cl.isTarget && cl.mayOmitGroups() }) {
 		names = c.sourceGroupIDs(ctx) // the target's ListGroups may omit groups, so request the source's groups there by name
@@ -190,6 +191,9 @@ func (c *collector) readReplicationState(ctx context.Context, flows []snapshot.F
 			cl.out.Groups = c.readGroups(ctx, cl, names)
 		}
 	})
+	var others sync.WaitGroup
+	defer others.Wait()
+	others.Go(func() { c.eachFlow(unselected, func(f *snapshot.Flow) { c.readUnselected(ctx, f) }) })
 	c.eachFlow(flows, func(f *snapshot.Flow) {
 		beside := *f
 		var wg sync.WaitGroup

@@ -76,9 +76,14 @@ func (f *Flow) LogMessages(kind string) []snapshot.LogMessage {
 	return out
 }
 
+// IsSelected is false for a flow that --flow leaves out. No check runs on it, and its offset syncs and log offsets may
+// be unknown.
+func (f *Flow) IsSelected() bool { return !f.isUnselected }
+
+// OtherFlows returns the other flows of the deployment, whether or not they are selected.
 func (f *Flow) OtherFlows() []*Flow {
 	var out []*Flow
-	for _, o := range f.Model.Flows {
+	for _, o := range f.Model.AllFlows {
 		if o != f {
 			out = append(out, o)
 		}
@@ -86,30 +91,11 @@ func (f *Flow) OtherFlows() []*Flow {
 	return out
 }
 
+// ReverseFlow returns the flow in the opposite direction, whether or not it is selected. It is nil if the input has none.
 func (f *Flow) ReverseFlow() *Flow {
 	for _, o := range f.OtherFlows() {
 		if o.Source == f.Target && o.Target == f.Source {
 			return o
-		}
-	}
-	return nil
-}
-
-var unselectedReverseCache Cache[*Flow]
-
-// ConfiguredReverseFlow is like ReverseFlow, but also finds a flow that --flow leaves out. Of such a flow, only the
-// settings may be known.
-func (f *Flow) ConfiguredReverseFlow() *Flow {
-	if reverse := f.ReverseFlow(); reverse != nil {
-		return reverse
-	}
-	return unselectedReverseCache.PerFlow(f, findUnselectedReverse)
-}
-
-func findUnselectedReverse(f *Flow) *Flow {
-	for _, other := range f.Model.Snap.UnselectedFlows {
-		if other.Source == f.Target && other.Target == f.Source {
-			return f.Model.newFlow(&other, f.Dst, f.Src)
 		}
 	}
 	return nil

@@ -16,7 +16,8 @@ import (
 type Model struct {
 	Snap     *snapshot.Snapshot
 	Clusters map[string]*Cluster
-	Flows    []*Flow
+	Flows    []*Flow                                // the selected ones, on which a command reports
+	AllFlows []*Flow                                // Flows, and then those that --flow leaves out
 	subjects map[finding.Granularity][]CheckSubject // cache of CheckSubjects
 
 	// SnapshotEndMs and SnapshotStartMs say when the snapshot was completed and started, in Unix ms by MirrorMaker 2's
@@ -37,6 +38,7 @@ type Model struct {
 type Flow struct {
 	*snapshot.Flow
 	name               string
+	isUnselected       bool
 	Model              *Model
 	Src, Dst           *Cluster
 	syncsByPartition   map[kafka.TopicPartition]*snapshot.PartitionSyncs
@@ -98,14 +100,21 @@ func newModel(s *snapshot.Snapshot, clockCorrectionMs int64) *Model {
 			targets[c.Alias] = newCluster(&s.Clusters[i], c.GroupsBeforeCheckpoints, model.coverage)
 		}
 	}
+	add := func(f *snapshot.Flow) *Flow {
+		added := model.newFlow(f, model.Clusters[f.Source].forFlow(f.Source), targets[f.Target].forFlow(f.Target))
+		model.AllFlows = append(model.AllFlows, added)
+		return added
+	}
 	for i := range s.Flows {
-		f := &s.Flows[i]
-		model.Flows = append(model.Flows, model.newFlow(f, model.Clusters[f.Source].forFlow(f.Source), targets[f.Target].forFlow(f.Target)))
+		model.Flows = append(model.Flows, add(&s.Flows[i]))
+	}
+	for i := range s.UnselectedFlows {
+		add(&s.UnselectedFlows[i]).isUnselected = true
 	}
 	if s.Previous != nil {
 		e := newModel(s.Previous, clockCorrectionMs)
-		for _, f := range model.Flows {
-			for _, ef := range e.Flows {
+		for _, f := range model.AllFlows {
+			for _, ef := range e.AllFlows {
 				if ef.Name() == f.Name() {
 					f.earlier = ef
 				}

@@ -81,7 +81,7 @@ func (o *Config) addFlowsAndClusters(s *snapshot.Snapshot, inputs *input.LoadedF
 			s.Flows = append(s.Flows, o.flowFromConfig(inputs, f))
 			s.Flows[len(s.Flows)-1].Principal = collect.Principals(inputs.Deployment, f)
 		}
-		s.UnselectedFlows = snapshot.OppositeFlows(s.Flows, o.unselectedFlows(inputs, flows))
+		s.UnselectedFlows = snapshot.AdjacentFlows(s.Flows, o.unselectedFlows(inputs, flows))
 		for _, c := range inputs.Deployment.Clusters {
 			entries, _ := inputs.Deployment.AdminClientSettings(c.Alias)
 			at := slices.IndexFunc(entries, func(e conf.EffectiveSetting) bool { return e.Key == "bootstrap.servers" })
@@ -94,7 +94,7 @@ func (o *Config) addFlowsAndClusters(s *snapshot.Snapshot, inputs *input.LoadedF
 			f.FileConfig = connectorConfigsFromFiles(inputs, &f)
 			s.Flows = append(s.Flows, f)
 		}
-		s.UnselectedFlows = snapshot.OppositeFlows(s.Flows, unselectedConnectFlows(inputs, inputs.Connectors, collect.ConnectWorker{}))
+		s.UnselectedFlows = snapshot.AdjacentFlows(s.Flows, unselectedConnectFlows(inputs, inputs.Connectors, collect.ConnectWorker{}))
 		for _, m := range inputs.Connectors {
 			servers[m.SourceAlias()] = cmp.Or(servers[m.SourceAlias()], m.Properties["source.cluster.bootstrap.servers"])
 			servers[m.TargetAlias()] = cmp.Or(servers[m.TargetAlias()], m.Properties["target.cluster.bootstrap.servers"])

@@ -32,7 +32,6 @@ func (o *Config) applyScopeFlags(inputs *input.LoadedFiles) (*snapshot.Snapshot,
 		s.MM2Version, s.MM2VersionFrom = inputs.MM2Version, ""
 	}
 	if len(inputs.Flows) > 0 {
-		s.Scope.Flows = inputs.Flows
 		var all []string
 		for i := range s.Flows {
 			all = append(all, s.Flows[i].Name())
@@ -42,8 +41,7 @@ func (o *Config) applyScopeFlags(inputs *input.LoadedFiles) (*snapshot.Snapshot,
 				return nil, input.NewUnknownFlowError(name, inputs.MainFileName, all)
 			}
 		}
-		s.Flows = slices.DeleteFunc(slices.Clone(s.Flows), func(f snapshot.Flow) bool { return !slices.Contains(inputs.Flows, f.Name()) })
-		s.UnselectedFlows = snapshot.OppositeFlows(s.Flows, slices.Concat(inputs.Snapshot.Flows, s.UnselectedFlows))
+		return s.WithSelectedFlows(inputs.Flows), nil
 	}
 	return &s, nil
 }

@@ -46,9 +46,9 @@ func TestSelectionKeepsTheOppositeFlowsSettings(t *testing.T) {
 		{Files: []string{"selected.json"}},
 	} {
 		flows := flow.NewModel(take(options)).Flows
-		if len(flows) != 1 || flows[0].ConfiguredReverseFlow() == nil {
+		if len(flows) != 1 || flows[0].ReverseFlow() == nil {
 			t.Errorf("%v: %d flows are selected, or the opposite one is lost", options.Files, len(flows))
-		} else if got := flows[0].ConfiguredReverseFlow().Setting(flow.SourceConnectorClass, mm2.KeyTopics).OrZero().Value; got != "payments" {
+		} else if got := flows[0].ReverseFlow().Setting(flow.SourceConnectorClass, mm2.KeyTopics).OrZero().Value; got != "payments" {
 			t.Errorf("%v: b->a replicates %q, want payments", options.Files, got)
 		}
 	}

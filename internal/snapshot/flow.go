@@ -1,8 +1,6 @@
 package snapshot
 
 import (
-	"slices"
-
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
@@ -174,19 +172,6 @@ type ConnectorOffset struct {
 }
 
 func (f Flow) Name() string { return f.Source + "->" + f.Target }
-
-// OppositeFlows returns those of the candidates that lead against one of the selected flows, and are not selected.
-func OppositeFlows(selected, candidates []Flow) (opposite []Flow) {
-	isSelected := func(source, target string) bool {
-		return slices.ContainsFunc(selected, func(f Flow) bool { return f.Source == source && f.Target == target })
-	}
-	for _, f := range candidates {
-		if isSelected(f.Target, f.Source) && !isSelected(f.Source, f.Target) {
-			opposite = append(opposite, f)
-		}
-	}
-	return opposite
-}
 
 type TopicLocation struct {
 	Cluster        string `json:"cluster"`

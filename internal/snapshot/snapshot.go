@@ -33,8 +33,8 @@ type Snapshot struct {
 	Anonymous       bool                 `json:"anonymous,omitempty"`  // names have been replaced by hashes
 	Timings         []CollectionStepTime `json:"timings,omitempty"`
 	PastedInputs    *PastedInputs        `json:"texts,omitempty"`
-	// UnselectedFlows are the flows opposite to Flows that --flow leaves out. Only their settings need to be known: they
-	// show whether a fix would start a loop.
+	// UnselectedFlows are the flows that share a cluster with Flows, and that --flow leaves out. Nothing is reported on
+	// them, but their settings, tasks and checkpoints show a loop, or a second writer of a group's offsets.
 	UnselectedFlows []Flow `json:"unselected,omitempty"`
 	// CollectedSettings holds the comma-separated keys that the collector looked for, by scope. It is nil in a snapshot of
 	// an earlier release. Package collected writes and reads it.

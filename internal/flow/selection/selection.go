@@ -17,7 +17,7 @@ import (
 func Apply(model *flow.Model) (groups, topics []flow.NamePattern, invalid []finding.NotChecked) {
 	groups, invalidGroups := flow.CompilePatterns(model.Snap.Scope.Groups)
 	topics, invalidTopics := flow.CompilePatterns(model.Snap.Scope.Topics)
-	for _, f := range model.Flows {
+	for _, f := range model.AllFlows {
 		f.SelectedByFlag.Groups, f.SelectedByFlag.Topics = len(groups) > 0, len(topics) > 0
 		f.GroupPatterns = groups
 		SelectGroupPartitions(f, groups, topics)
@@ -99,7 +99,7 @@ func SelectGroupPartitions(f *flow.Flow, groups, topics []flow.NamePattern) {
 	add("offsets for Kafka's and MirrorMaker 2's internal topics, or topics named like them, which are checked only for groups named with --group", own)
 	add("their offsets in topics that came from "+f.Target+", which this flow does not replicate back", foreign)
 	add("groups that run on both clusters by design", f.GroupsOfBoth)
-	if f.ReverseFlow() == nil {
+	if opposite := f.ReverseFlow(); opposite == nil || !opposite.IsSelected() {
 		add("groups that live on "+f.Target, f.GroupsOfTarget)
 	}
 }

@@ -25,7 +25,7 @@ var replicationLoop = check.Check{
 // cycle detection. It is true for only one of the two, so that the loop is reported once.
 func isIdentityPair(_ *flow.Model, s flow.CheckSubject) bool {
 	reverse := s.Flow.ReverseFlow()
-	if reverse == nil || s.Flow.Name() > reverse.Name() {
+	if reverse == nil || reverse.IsSelected() && s.Flow.Name() > reverse.Name() {
 		return false
 	}
 	return s.Flow.EffectiveReplicationPolicy().KeepsNames() && reverse.EffectiveReplicationPolicy().KeepsNames()

@@ -283,7 +283,7 @@ func setConnectClusterStep(f *flow.Flow) repair.ResourceFieldStep {
 
 // mirrorWithOtherTarget returns a flow of the same Strimzi resource that has a different target cluster, or nil.
 func mirrorWithOtherTarget(f *flow.Flow) *flow.Flow {
-	for _, o := range f.Model.Flows {
+	for _, o := range f.Model.AllFlows {
 		if o.Mode == f.Mode && o.StrimziResource().Name == f.StrimziResource().Name && o.Target != f.Target {
 			return o
 		}

@@ -27,7 +27,8 @@ func findSyncInBothDirections(f *flow.Flow, group string) check.Problem {
 		return nil
 	}
 	home := residence.Of(f, group)
-	isReportedHere := home == residence.OnTarget || home != residence.OnSource && f.Name() <= reverse.Name()
+	isFirstSelected := f.Name() <= reverse.Name() || !reverse.IsSelected()
+	isReportedHere := home == residence.OnTarget || home != residence.OnSource && isFirstSelected
 	if !isReportedHere || residence.HasUnclearHome(f, group) {
 		return nil
 	}

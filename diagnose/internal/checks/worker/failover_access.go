@@ -63,7 +63,7 @@ func applicationsOf(f *flow.Flow) access.Applications {
 		TargetNames: map[string]string{},
 		Tools:       []string{f.Src.Principal, f.Dst.Principal},
 	}
-	for _, other := range f.Model.Flows {
+	for _, other := range f.Model.AllFlows {
 		apps.Tools = append(apps.Tools, other.Principal.Source, other.Principal.Target)
 	}
 	for _, s := range f.Model.CheckSubjects(finding.PerTopic) {
