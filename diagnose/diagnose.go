@@ -32,7 +32,7 @@ type Options struct {
 	ValidateSnapshot func(*snapshot.Snapshot) error
 	// CompareRecords, if not nil, compares source and target records and adds the result to the last snapshot. The checks then run again.
 	CompareRecords func(context.Context, *session.Session, *snapshot.Snapshot, *finding.Report) error
-	// AddStoredProofs, if not nil, adds the proofs of earlier translations, and earlier moves, to each snapshot before the checks run.
+	// AddStoredProofs, if not nil, adds the proofs of earlier translations to each snapshot before the checks run.
 	AddStoredProofs func(context.Context, *session.Session, *snapshot.Snapshot) error
 
 	Now   func() time.Time                           // default: time.Now

@@ -35,7 +35,8 @@ func MM2DoctorInputArgs(f *flow.Flow) string {
 		first = "mm2.properties"
 	}
 	// In a run over both directions, the source of one flow is the target of the other.
-	if f.Src.CommandConfig != "" || f.Dst.CommandConfig != "" {
+	hasClientFlag := slices.Contains(flags, "--source-config") || slices.Contains(flags, "--target-config")
+	if hasClientFlag && f.Src.CommandConfig+f.Dst.CommandConfig != "" {
 		flags = withFlag(flags, "--source-config", f.Src.CommandConfig)
 		flags = withFlag(flags, "--target-config", f.Dst.CommandConfig)
 	}

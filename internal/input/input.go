@@ -159,7 +159,7 @@ func (l *LoadedFiles) addFile(arg string, stdin io.Reader) error {
 	switch {
 	case snapshotfile.IsSnapshotFile(head), snapshotfile.IsTarGz(head):
 		return l.addSnapshot(name, r)
-	case logs.IsLog(head) && !paste.IsPastedOutput(head):
+	case isLog(head):
 		log, err := logs.ReadLog(name, r) // streamed, as logs can be large
 		// With --offline, a file that is not a usable log gets a note instead of an error.
 		if foreign, is := errors.AsType[*logs.Error](err); is && foreign.Err == nil && l.offline {
@@ -189,6 +189,22 @@ func (l *LoadedFiles) addFile(arg string, stdin io.Reader) error {
 		return problem.Wrap(problem.Usage, err)
 	}
 	return l.addText(tag, name, b)
+}
+
+func isLog(head []byte) bool { return logs.IsLog(head) && !paste.IsPastedOutput(head) }
+
+// IsLogFile reports whether Load would take a file for a log. It leaves a pipe unread.
+func IsLogFile(name string) bool {
+	if !CanBeReadAgain(name) {
+		return false
+	}
+	f, err := os.Open(name)
+	if err != nil {
+		return false
+	}
+	defer f.Close()
+	head, _ := limit.Peek(f)
+	return isLog(head) && !snapshotfile.IsSnapshotFile(head) && !snapshotfile.IsTarGz(head)
 }
 
 // ReadError returns the usage error for a failed read. It appends advice, unless err reports an exceeded size limit and

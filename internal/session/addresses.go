@@ -18,7 +18,8 @@ import (
 // fromAddresses opens the clusters given by --source and --target and discovers the flows from their topics.
 func (o *Config) fromAddresses(ctx context.Context, s *Session, inputs *input.LoadedFiles) error {
 	if len(o.Source) == 0 || len(o.Target) == 0 {
-		return problem.Usagef("nothing to read: specify an mm2.properties, or --source HOST:PORT and --target HOST:PORT")
+		return problem.Usagef("nothing to read: specify an mm2.properties, or --source HOST:PORT and --target HOST:PORT; " +
+			"or name the inputs once in .mm2doctor.yaml")
 	}
 	sa, saddrs, err := input.ParseAddresses("--source", o.Source)
 	if err != nil {

@@ -79,6 +79,9 @@ func (o *Config) openCluster(s *Session, inputs *input.LoadedFiles, alias string
 		if props, err = readClientProperties(file); err != nil {
 			return collect.Cluster{}, err
 		}
+		if err := s.addClientFile(clientFile{path: file, alias: alias, brokers: addrs}, props); err != nil {
+			return collect.Cluster{}, err
+		}
 		if info, err := os.Stat(file); err == nil && info.Mode().IsRegular() { // a pipe can be read only once
 			load = func() ([]security.Property, error) { return readClientProperties(file) }
 		}

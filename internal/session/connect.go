@@ -65,7 +65,6 @@ func (o *Config) fromConnect(ctx context.Context, s *Session, inputs *input.Load
 	for i := range s.Request.UnselectedFlows {
 		s.Request.UnselectedFlows[i].ConnectAccess = o.connectAccess(worker)
 	}
-	clusters := map[string]bool{}
 	for _, f := range flows {
 		f.ConnectAccess = o.connectAccess(worker)
 		if len(inputs.Connectors) > 0 || len(inputs.Workers) == 1 {
@@ -75,15 +74,24 @@ func (o *Config) fromConnect(ctx context.Context, s *Session, inputs *input.Load
 			f.Workers = []snapshot.Worker{collect.WorkerFromFile(inputs.Workers[0].Name, inputs.Workers[0].Bytes, &f, ms)}
 		}
 		s.Request.Flows = append(s.Request.Flows, f)
+	}
+	return o.openConnectorClusters(s, inputs, ms)
+}
+
+// openConnectorClusters opens the clusters of the selected flows.
+func (o *Config) openConnectorClusters(s *Session, inputs *input.LoadedFiles, ms []collect.MirrorConnector) error {
+	clusters := map[string]bool{}
+	for i, f := range s.Request.Flows {
 		for _, end := range []struct {
-			alias, prefix, flag, config string
-			given                       []string
-		}{{f.Source, "source.cluster.", "--source", o.SourceConfig, o.Source}, {f.Target, "target.cluster.", "--target", o.TargetConfig, o.Target}} {
+			alias, prefix, flag string
+			given               []string
+		}{{f.Source, "source.cluster.", "--source", o.Source}, {f.Target, "target.cluster.", "--target", o.Target}} {
 			if clusters[end.alias] {
 				continue
 			}
 			clusters[end.alias] = true
-			cl, err := o.openConnectorCluster(s, inputs, ms, f, end.alias, end.prefix, end.flag, end.config, end.given)
+			file := o.clientFileOf(end.alias, s.Request.Flows)
+			cl, err := o.openConnectorCluster(s, inputs, ms, f, end.alias, end.prefix, end.flag, file.path, end.given)
 			if err != nil {
 				return err
 			}
@@ -91,7 +99,7 @@ func (o *Config) fromConnect(ctx context.Context, s *Session, inputs *input.Load
 		}
 		for _, m := range ms {
 			if m.Class == conf.SourceConnector.String() && m.Name == f.SourceConnector {
-				s.addOddClients(&s.Request.Flows[len(s.Request.Flows)-1], m.Properties, nil)
+				s.addOddClients(&s.Request.Flows[i], m.Properties, nil)
 			}
 		}
 	}

@@ -81,7 +81,7 @@ func (s *Session) IncludeFormerFlow(ctx context.Context, id mm2.FlowID) error {
 	if !s.IsLive() {
 		return nil
 	}
-	if !slices.ContainsFunc(s.Request.Flows, func(f snapshot.Flow) bool { return f.Name() == id.String() }) {
+	if !hasFlow(s.Request.Flows, id.String()) {
 		f, ok := s.FindFlow(id)
 		if !ok {
 			if f, ok = s.FindFlow(id.Reversed()); !ok {
@@ -100,7 +100,7 @@ func (s *Session) IncludeFormerFlow(ctx context.Context, id mm2.FlowID) error {
 	if len(unopened) == 0 {
 		return nil
 	}
-	return s.deployment.config.openClusters(ctx, s, s.deployment.inputs, []*conf.Flow{{Source: id.Source, Target: id.Target}}, unopened, nil)
+	return s.deployment.config.openClusters(ctx, s, s.deployment.inputs, []snapshot.Flow{{Source: id.Source, Target: id.Target}}, unopened, nil)
 }
 
 // BootstrapOf returns a cluster's addresses, also if the session has not opened it, and the user's client properties file for it.

@@ -122,7 +122,7 @@ func (s *Session) MarkClusterLost(alias string) {
 // topics that originate on b.
 func (s *Session) IncludeReverseFlow(flow mm2.FlowID) {
 	for _, f := range s.Request.UnselectedFlows {
-		if f.Name() == flow.Reversed().String() && !slices.ContainsFunc(s.Request.Flows, func(x snapshot.Flow) bool { return x.Name() == f.Name() }) {
+		if f.Name() == flow.Reversed().String() && !hasFlow(s.Request.Flows, f.Name()) {
 			s.Request.Flows = append(s.Request.Flows, f)
 		}
 	}

@@ -30,6 +30,12 @@ type Config struct {
 	ConnectTLSFile             string       // file of TLS properties for the Connect workers
 	Secrets                    security.CredentialOptions
 
+	// ClientFiles has client properties files by cluster alias. SourceConfig and TargetConfig take precedence.
+	ClientFiles map[string]string
+	// AssignedClientFiles is Session.ClientFiles of an earlier session. Each of those clusters keeps its file, whichever
+	// flows have been added since.
+	AssignedClientFiles map[string]string
+
 	Groups, Topics []string      // names, globs or /java regex/; empty for all
 	MaxDuplicates  int64         // duplicates tolerated per partition; 0 for the default
 	Timeout        time.Duration // a request fails after this long without progress; must be positive
@@ -54,6 +60,8 @@ type Session struct {
 	Progress       func(string)
 	Clients        []*wire.Client
 	ClientConfigs  map[string]wire.Config // client settings by cluster alias, for opening more clients
+	// AddMoves, if not nil, adds the history of cutover to each snapshot.
+	AddMoves func(*snapshot.Snapshot)
 	// AddressesOnly is set if no file was given and the flows were discovered from the clusters' topics.
 	AddressesOnly bool
 	// ReadPodLogs makes each snapshot include the KafkaMirrorMaker2 resource's status and the logs of its pods. It
@@ -66,18 +74,21 @@ type Session struct {
 	borrowedClients int                      // in a fork: how many of the first Clients belong to the original session
 	dialers         map[string]wire.DialFunc // by cluster alias; none for plain TCP
 	connections     map[string]connection    // mm2doctor's own, by cluster alias
-	kubernetes      *kubernetesAccess        // nil unless the configuration is kmm2/NAME
-	deployment      *deployment              // nil unless the configuration is an mm2.properties or a Strimzi resource
-	oppositeFlows   []snapshot.Flow          // those of other Strimzi resources; also in Request.UnselectedFlows
+	clientFiles     []clientFile
+	kubernetes      *kubernetesAccess // nil unless the configuration is kmm2/NAME
+	deployment      *deployment       // nil unless the configuration is an mm2.properties or a Strimzi resource
+	oppositeFlows   []snapshot.Flow   // those of other Strimzi resources; also in Request.UnselectedFlows
 	pasted          []assemble.LabeledFile
 	lintFindings    snapshot.Fact[[]snapshot.LintFinding]
 }
 
-// RecordAccessFlags adds the flags with which the session was opened to its snapshots, for the commands in their fixes.
-// A snapshot from a file keeps those of the run that captured it.
-func (s *Session) RecordAccessFlags(flags []string) {
-	if s.runInputs != nil {
-		s.runInputs.Flags = flags
+// RecordArguments adds the flags with which the session was opened to its snapshots, for the commands in their fixes.
+// Those commands omit impliedFiles, which the settings file names. A snapshot from a file keeps the arguments of the run
+// that captured it.
+func (s *Session) RecordArguments(flags, impliedFiles []string) {
+	if run := s.runInputs; run != nil {
+		isImplied := func(file string) bool { return slices.Contains(impliedFiles, file) }
+		run.Flags, run.Files, run.PastedFiles = flags, slices.DeleteFunc(run.Files, isImplied), slices.DeleteFunc(run.PastedFiles, isImplied)
 	}
 }
 
@@ -99,10 +110,18 @@ func (s *Session) CheckReachable(ctx context.Context) error {
 }
 
 // TakeSnapshot takes a snapshot. What cannot be read is recorded in it as unknown; the only error is the cancellation of ctx.
-func (s *Session) TakeSnapshot(ctx context.Context) (*snapshot.Snapshot, error) {
-	if s.StoredSnapshot != nil {
-		return s.StoredSnapshot, nil
+func (s *Session) TakeSnapshot(ctx context.Context) (_ *snapshot.Snapshot, err error) {
+	snap := s.StoredSnapshot
+	if snap == nil {
+		snap, err = s.readClusters(ctx)
 	}
+	if s.AddMoves != nil {
+		s.AddMoves(snap)
+	}
+	return snap, err
+}
+
+func (s *Session) readClusters(ctx context.Context) (*snapshot.Snapshot, error) {
 	reading, cancel := s.ContextWithDeadline(ctx)
 	defer cancel()
 	awaitEvidence := s.startReadingEvidence(reading)
@@ -218,7 +237,7 @@ func Open(ctx context.Context, o Config) (*Session, error) {
 	if o.AllowPasted && o.isOffline(inputs) {
 		return o.openOffline(ctx, s, inputs)
 	}
-	err = o.findFlowsAndClusters(ctx, s, inputs)
+	err = o.openWithFittingClientFiles(ctx, s, inputs)
 	// A worker that failed to start lists no connectors, and only they name the clusters. Its log says why it failed.
 	isWorkerSilent := len(o.ConnectURL) > 0 && len(s.Request.Flows) == 0 && problem.KindOf(err) != problem.Usage
 	if o.AllowPasted && isWorkerSilent && ctx.Err() == nil && hasTroubleInLog(inputs) {

@@ -1,7 +1,6 @@
 package session
 
 import (
-	"cmp"
 	"context"
 	"slices"
 
@@ -9,6 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/input"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
 // fromDeployment takes the clusters and flows from an mm2.properties or a Strimzi resource. With a single flow, --source and --target override
@@ -54,7 +54,7 @@ func (o *Config) fromDeployment(ctx context.Context, s *Session, inputs *input.L
 		aliases = append(aliases, f.Source, f.Target)
 	}
 	slices.Sort(aliases)
-	if err := o.openClusters(ctx, s, inputs, flows, slices.Compact(aliases), over); err != nil {
+	if err := o.openClusters(ctx, s, inputs, s.Request.Flows, slices.Compact(aliases), over); err != nil {
 		return err
 	}
 	for i, f := range flows {
@@ -67,13 +67,12 @@ func (o *Config) fromDeployment(ctx context.Context, s *Session, inputs *input.L
 
 // openClusters opens the clusters of the flows. addresses maps a cluster alias to the bootstrap servers that --source
 // or --target gave for it.
-func (o *Config) openClusters(ctx context.Context, s *Session, inputs *input.LoadedFiles, flows []*conf.Flow, aliases []string,
+func (o *Config) openClusters(ctx context.Context, s *Session, inputs *input.LoadedFiles, flows []snapshot.Flow, aliases []string,
 	addresses map[string][]string) error {
 	// A cluster for which the user gave a client properties file needs no Kubernetes Secrets, because the file replaces
 	// all of its client settings.
 	needSecrets := slices.DeleteFunc(slices.Clone(aliases), func(alias string) bool {
-		file, _ := o.clientFile(flows, alias)
-		return file != ""
+		return o.clientFileOf(alias, flows).path != ""
 	})
 	var unreadable map[string]error
 	if len(inputs.Resources) > 0 {
@@ -84,18 +83,18 @@ func (o *Config) openClusters(ctx context.Context, s *Session, inputs *input.Loa
 		}
 	}
 	for _, alias := range aliases {
-		file, flag := o.clientFile(flows, alias)
+		file := o.clientFileOf(alias, flows)
 		if slices.Contains(needSecrets, alias) && !o.Secrets.CanReadSecrets() {
-			if err := kubernetesSecretsError(inputs, alias, flag); err != nil {
+			if err := kubernetesSecretsError(inputs, alias, file.flag); err != nil {
 				return err
 			}
 		}
 		var cluster collect.Cluster
 		var err error
 		if reason := unreadable[alias]; reason != nil {
-			cluster, err = o.openWithoutSecret(s, inputs, alias, addresses[alias], secretError{reason, flag})
+			cluster, err = o.openWithoutSecret(s, inputs, alias, addresses[alias], secretError{reason, file.flag})
 		} else {
-			cluster, err = o.openConfigured(s, inputs, alias, addresses[alias], file)
+			cluster, err = o.openConfigured(s, inputs, alias, addresses[alias], file.path)
 		}
 		if err != nil {
 			return err
@@ -103,18 +102,4 @@ func (o *Config) openClusters(ctx context.Context, s *Session, inputs *input.Loa
 		s.Request.Clusters = append(s.Request.Clusters, cluster)
 	}
 	return nil
-}
-
-// clientFile returns the client properties file that the user gave for a cluster, if any, and the flag that gives one.
-func (o *Config) clientFile(flows []*conf.Flow, alias string) (file, flag string) {
-	flag = "--target-config"
-	for _, f := range flows {
-		if alias == f.Source {
-			file, flag = cmp.Or(o.SourceConfig, file), "--source-config"
-		}
-		if alias == f.Target {
-			file = cmp.Or(o.TargetConfig, file)
-		}
-	}
-	return file, flag
 }

@@ -10,6 +10,9 @@ import (
 // AddDepartures follows AddMoves. A group has consumed all records below the offsets at which it left a cluster, so these
 // are added as proofs for its way back. Its present commits there prove nothing, since a drill may have made them.
 func (s Store) AddDepartures(snap *snapshot.Snapshot, waves []*Wave) {
+	if len(waves) == 0 {
+		return
+	}
 	for i, f := range flow.NewModel(snap).Flows {
 		if f.Moves == nil {
 			continue

@@ -207,8 +207,8 @@ func (h *history) staysOn(alias string, groups []string) map[string]planner.Stay
 }
 
 // failoversFrom returns, by partition, the planned offsets of the groups whose last move was a failover from a cluster.
-func (h *history) failoversFrom(alias string, groups []string) map[kafka.TopicPartition][]*plan.Row {
-	rows := map[kafka.TopicPartition][]*plan.Row{}
+func (h *history) failoversFrom(alias string, groups []string) planner.Failovers {
+	rows := planner.Failovers{}
 	for _, id := range groups {
 		last, hasMoved := h.lastArrival(id)
 		if !hasMoved || !last.From.Lost || last.From.Alias != alias || h.planOf(last).groups[id] == nil {

@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/planner"
 )
 
 // StoreAt returns the store that a path names: a directory with waves, or the file of one of them.
@@ -24,16 +25,27 @@ func StoreAt(path string) (_ Store, isStore bool) {
 // AddMoves tells each flow of a snapshot which groups the waves have moved along it. It reports whether any wave was
 // about the snapshot's clusters.
 func (s Store) AddMoves(snap *snapshot.Snapshot, waves []*Wave) (isUsed bool) {
-	for i, f := range flow.NewModel(snap).Flows {
+	if len(waves) == 0 {
+		return false
+	}
+	snap.Flows, snap.UnselectedFlows = slices.Clone(snap.Flows), slices.Clone(snap.UnselectedFlows) // copies of a snapshot share them
+	for _, f := range flow.NewModel(snap).AllFlows {
 		id := mm2.FlowID{Source: f.Source, Target: f.Target}
 		if h := newHistory(s, waves, id); len(h.written) > 0 && h.isAboutClustersOf(f) {
-			snap.Flows[i].Moves, isUsed = h.movesAlong(id), true
-			if filepath.Clean(s.Dir) != DefaultDir {
-				snap.Flows[i].Moves.Dir = s.Dir
-			}
+			f.Moves, isUsed = h.movesAlong(id), true
+			f.Moves.Dir = s.DirFlag()
 		}
 	}
 	return isUsed
+}
+
+// FailoversAlong returns, by source partition, the planned offsets of the groups whose last move was a failover along a
+// flow. They show which records the source still held unreplicated. Call it after AddMoves.
+func (s Store) FailoversAlong(f *snapshot.Flow, waves []*Wave) planner.Failovers {
+	if f.Moves == nil {
+		return nil
+	}
+	return newHistory(s, waves, mm2.FlowID{Source: f.Source, Target: f.Target}).failoversFrom(f.Source, f.Moves.FailedOver)
 }
 
 // LastJournals returns the paths of the journals of each wave's last move. They prove the offsets that it has written.

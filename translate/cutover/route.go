@@ -237,7 +237,6 @@ func (r *route) moveOf(groups []string) *planner.Move {
 	return &planner.Move{
 		Subscriptions:        r.sourceTopics,
 		Stays:                r.history.staysOn(r.toInfo.Alias, groups),
-		Failovers:            r.history.failoversFrom(r.toInfo.Alias, groups),
 		StaleEpochs:          r.staleEpochs,
 		IsTwoWay:             r.pair.isTwoWay,
 		IsConsumersOnly:      r.wave.IsConsumersOnly,

@@ -25,7 +25,19 @@ import (
 const DefaultDir = "mm2doctor-cutover"
 
 // Store is the directory that holds the files of all waves of a migration.
-type Store struct{ Dir string }
+type Store struct {
+	Dir string
+	// IsFromSettings is set if the settings file names Dir.
+	IsFromSettings bool
+}
+
+// DirFlag returns the --dir with which a suggested command finds the store, or "" if it needs none.
+func (s Store) DirFlag() string {
+	if s.IsFromSettings || filepath.Clean(s.Dir) == DefaultDir {
+		return ""
+	}
+	return s.Dir
+}
 
 const waveSuffix = ".wave.json"
 

@@ -45,6 +45,7 @@ func (p *Planner) NewFollower(ctx context.Context, c follow.Config) (*follow.Fol
 		return nil, err
 	}
 	c.InitialSnapshot, c.FetchOptions.Progress = p.snap, p.session.Progress
+	c.AddMoves = p.session.AddMoves
 	p.fillSelection(&c.Selection)
 	if _, err := p.selectOffsets(ctx, &c.Selection, new(p.opts.Budget)); errors.As(err, new(planner.ClusterReadError)) {
 		return nil, problem.Wrap(problem.Incomplete, err)

@@ -45,8 +45,8 @@ type Options struct {
 	KeepsProgress   bool
 	ComparisonBytes *atomic.Int64
 
-	// AddMoves, if not nil, adds the history of cutover to a snapshot of live clusters.
-	AddMoves func(*snapshot.Snapshot)
+	// FailoversAlong, if not nil, asks the history of cutover for the failovers along a flow.
+	FailoversAlong func(*snapshot.Flow) (planner.Failovers, error)
 
 	Tool finding.ToolInfo
 }
@@ -107,6 +107,9 @@ func (p *Planner) Plan(ctx context.Context, sel planner.Selection) (*plan.Plan, 
 	if err := checkRetention(ctx, s, writtenTo, sel.Options); err != nil {
 		return nil, p.stats, err
 	}
+	if err := p.addFailovers(&sel, writtenTo); err != nil {
+		return nil, p.stats, err
+	}
 	wants, err := p.selectOffsets(ctx, &sel, &limit)
 	if err := cmp.Or(ctx.Err(), withKind(err)); err != nil {
 		return nil, p.stats, err
@@ -124,6 +127,21 @@ func (p *Planner) Plan(ctx context.Context, sel planner.Selection) (*plan.Plan, 
 	return result, p.stats, nil
 }
 
+// addFailovers adds the failovers that have led away from the cluster on which the plan sets offsets.
+func (p *Planner) addFailovers(sel *planner.Selection, writtenTo string) (err error) {
+	away := p.Flow
+	if away.Source != writtenTo {
+		away = away.Reversed()
+	}
+	for _, f := range p.snap.AllFlows() {
+		needsHistory := p.opts.Reverse || f.Moves != nil
+		if f.Name() == away.String() && needsHistory && p.opts.FailoversAlong != nil {
+			sel.Failovers, err = p.opts.FailoversAlong(&f)
+		}
+	}
+	return err
+}
+
 func (p *Planner) fillSelection(sel *planner.Selection) {
 	sel.Flow, sel.Reverse, sel.SourceLost, sel.NoMirrorMaker = p.Flow.String(), p.opts.Reverse, p.opts.SourceLost, p.noMirrorMaker
 	sel.EarlierState = p.opts.EarlierState.Pick(sel.Flow)
@@ -133,9 +151,6 @@ func (p *Planner) fillSelection(sel *planner.Selection) {
 func (p *Planner) takeSnapshot(ctx context.Context) (err error) {
 	if p.snap, err = p.session.TakeSnapshot(ctx); err != nil {
 		return err
-	}
-	if p.opts.AddMoves != nil && p.session.IsLive() {
-		p.opts.AddMoves(p.snap)
 	}
 	return p.checkReachable()
 }

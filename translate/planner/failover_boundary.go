@@ -3,15 +3,20 @@ package planner
 import (
 	"math"
 
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/offset/account"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
+
+// Failovers has, by partition of a cluster, the rows of the plans with which groups left it when it was lost.
+type Failovers map[kafka.TopicPartition][]*plan.Row
 
 // addFailover tells the check of a failback how far a partition was replicated when its cluster was lost. That matters if
 // the topic has one name on both clusters: the records that come back then follow those that were never replicated.
 // forward has the offset syncs of the flow along which the groups failed over.
 func (p *drafter) addFailover(c *partitionMapping, forward OffsetSyncsRef) {
 	var f account.Failover
-	for _, row := range p.sel.Move.Failovers[c.To.TopicPartition] {
+	for _, row := range p.sel.Failovers[c.To.TopicPartition] {
 		if idsDiffer(row.TopicID, c.targetTopicID) {
 			continue
 		}

@@ -22,8 +22,6 @@ type Move struct {
 	Subscriptions map[string][]string
 	// Stays has the last stay on the target of each group that has been there before.
 	Stays map[string]Stay
-	// Failovers has, by partition of the target, the rows of the plans with which the groups left it when it was lost.
-	Failovers map[kafka.TopicPartition][]*plan.Row
 	// StaleEpochs has what earlier plans have seen while the groups still ran.
 	StaleEpochs map[CommittedEpoch]bool
 

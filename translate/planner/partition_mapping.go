@@ -51,7 +51,7 @@ func (p *drafter) mappingFor(r route, topic string, part int32) *partitionMappin
 	if r.returnSyncs != nil {
 		p.chooseSyncs(c, *r.returnSyncs)
 	}
-	if p.sel.Move != nil && c.Syncs.HasSameTopicName && r.syncs.IsFailback {
+	if len(p.sel.Failovers) > 0 && c.Syncs.HasSameTopicName && r.syncs.IsFailback {
 		p.addFailover(c, *r.syncs)
 	}
 	p.mappings[key] = c

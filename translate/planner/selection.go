@@ -46,6 +46,8 @@ type Selection struct {
 	LeavesOutResidents bool
 	// Move, if not nil, adds every partition that the groups will read on the target.
 	Move *Move
+	// Failovers is what the history knows of the cluster to which a failback leads. It covers all groups, selected or not.
+	Failovers Failovers
 	// SourceLost declares the source cluster lost, so its missing data causes no refusals. Source offsets then come from checkpoints, the
 	// state file or a saved snapshot of both clusters.
 	SourceLost    bool

@@ -52,7 +52,10 @@ commands; the flags that only serve to connect to Kafka have no effect.`,
   mm2doctor acls mirror.yaml --for mm2 -o yaml
   mm2doctor acls kmm2/to-b -n kafka --for diagnose`,
 		RunE: func(c *cobra.Command, args []string) error {
-			if o.Files = args; len(o.Files)+len(o.ConnectURL) == 0 {
+			if err := o.LoadDeployment(args); err != nil {
+				return err
+			}
+			if len(o.Files)+len(o.ConnectURL) == 0 {
 				return problem.Usagef("specify the MirrorMaker 2 configuration or a Connect URL: " +
 					"mm2doctor acls mm2.properties")
 			}

@@ -48,15 +48,18 @@ func (o *PlanFileOptions) ConfigureCommand(c *cobra.Command, run func(context.Co
 		return nil
 	}
 	c.RunE = func(c *cobra.Command, args []string) error {
-		o.Files = args
-		if o.Resume != "" && (len(args) == 0 || !output.FileHasFormat(args[0], plan.IsPlanFile)) { // --resume needs no PLAN argument: the journal contains the plan
-			return run(c.Context(), o, "")
+		file := ""
+		isPlanInJournal := o.Resume != "" && (len(args) == 0 || !output.FileHasFormat(args[0], plan.IsPlanFile))
+		if !isPlanInJournal {
+			file, args = args[0], args[1:]
+			if err := checkFirstArgument(c.Name(), file); err != nil && c.Parent().Name() == "translate" {
+				return err
+			}
 		}
-		o.Files = args[1:]
-		if err := checkFirstArgument(c.Name(), args[0]); err != nil && c.Parent().Name() == "translate" {
+		if err := o.LoadDeployment(args); err != nil {
 			return err
 		}
-		return run(c.Context(), o, args[0])
+		return run(c.Context(), o, file)
 	}
 	o.ConnectionFlags.AddConnectionFlags(c)
 	f := c.Flags()

@@ -51,7 +51,9 @@ an existing snapshot.`,
   mm2doctor capture public.tar.gz snapshot.json --anonymize --names names.txt`,
 		Args: cmdline.MinArgs(1, "specify the output file: mm2doctor capture snapshot.json mm2.properties"),
 		RunE: func(c *cobra.Command, args []string) error {
-			o.SetArguments(args[1:])
+			if err := o.SetArguments(args[1:]); err != nil {
+				return err
+			}
 			return runCapture(c.Context(), o, args[0])
 		},
 	}
@@ -93,7 +95,8 @@ func (o *captureOptions) outputs(file string) (outs []output.Destination, err er
 	if o.Names != "" && !o.Anonymize {
 		return nil, problem.Usagef("--names requires --anonymize")
 	}
-	if o.Anonymize && len(o.Files)+len(o.Source)+len(o.ConnectURL) == 0 && output.FileHasFormat(file, snapshotfile.IsSnapshotFile) {
+	hasNoInputArgument := o.HasInputsFromSettings() || len(o.Files)+len(o.Source)+len(o.ConnectURL) == 0
+	if o.Anonymize && hasNoInputArgument && output.FileHasFormat(file, snapshotfile.IsSnapshotFile) {
 		return nil, problem.Usagef("specify the output file first, then the snapshot: %s", cmdline.ShellLine([]string{"mm2doctor", "capture", "public.tar.gz", file, "--anonymize"}))
 	}
 	if o.Anonymize && len(o.Output) > 0 {

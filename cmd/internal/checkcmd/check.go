@@ -70,7 +70,11 @@ If neither --mm2-version nor a resource gives the version, version-dependent rul
   mm2doctor check mm2.properties --effective
   mm2doctor check mm2.properties --mm2-version 3.6.2 --upgrade-to 4.1.1`,
 		RunE: func(c *cobra.Command, args []string) error {
-			o.Files = args
+			if o.Files = args; len(args) == 0 {
+				if err := o.takeConfiguredInputs(); err != nil {
+					return err
+				}
+			}
 			return runCheck(c.Context(), o)
 		},
 	}

@@ -3,6 +3,7 @@ package checkcmd
 import (
 	"cmp"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/cmd/internal/cli"
@@ -10,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/cmd/internal/output"
 	"github.com/mm2doctor/mm2doctor/diagnose/lint/fix"
 	"github.com/mm2doctor/mm2doctor/diagnose/lint/suppress"
+	"github.com/mm2doctor/mm2doctor/internal/input"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 )
 
@@ -33,4 +35,13 @@ func (o *checkRun) suppressOptions(texts []fix.File) (suppress.Options, error) {
 				Text: t.Bytes})
 	}
 	return s, nil
+}
+
+// takeConfiguredInputs checks the files and resources that the settings file names, if any.
+func (o *checkOptions) takeConfiguredInputs() error {
+	deployment := cli.NewCommonOptions(o.streams)
+	deployment.Settings, deployment.Kubernetes = o.Settings, o.Kubernetes
+	err := deployment.LoadDeployment(nil)
+	o.Files, o.Kubernetes = slices.DeleteFunc(deployment.Files, input.IsLogFile), deployment.Kubernetes
+	return err
 }

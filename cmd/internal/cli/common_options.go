@@ -1,5 +1,5 @@
-// Package cli has what the commands share: the connection flags, the opening of a session with the clusters, progress
-// messages, the settings file and the version.
+// Package cli has what the commands share: the connection flags, the loading of the deployment, the opening of a session
+// with its clusters, progress messages and the version.
 package cli
 
 import (
@@ -12,6 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/collect/assemble"
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/internal/term"
+	"github.com/mm2doctor/mm2doctor/translate/cutover"
 )
 
 // CommonOptions holds the flags and the environment (streams and clock) of every command that reads clusters.
@@ -20,8 +21,11 @@ type CommonOptions struct {
 	Output  []string
 	Verbose bool
 	Quiet   bool
-	// Settings names the settings file. It is empty for the default.
-	Settings string
+
+	// LoadDeployment sets these.
+	History             *cutover.HistoryReader
+	configuredStateFile string
+	settingsErr         error
 
 	IsFailback bool // --flow may name a flow that no longer runs
 	// KnownStateFile is the state file that the command keeps. A suggested failover names it.
@@ -44,7 +48,7 @@ func NewCommonOptions(s *term.Streams) CommonOptions {
 func (o *CommonOptions) SessionConfig() session.Config {
 	c := o.Config
 	c.Stdin, c.Tool, c.Now, c.Progress = o.Streams.In, "mm2doctor "+Version, o.Now, ProgressReporter(o.Streams, o.Quiet)
-	c.Linter, c.Homes = diagnose.Linter{}, declaredHomes(o.Settings)
+	c.Linter = diagnose.Linter{}
 	c.Note = func(text string) { fmt.Fprintln(o.Streams.Err, "note: "+text) }
 	if !o.isTimeoutGiven() {
 		c.SilenceLimit = silenceLimit
@@ -55,19 +59,31 @@ func (o *CommonOptions) SessionConfig() session.Config {
 // Connect opens a session on the input that the command line names: live clusters, a snapshot or pasted output. The
 // caller must close it.
 func (o *CommonOptions) Connect(ctx context.Context) (*session.Session, error) {
-	WarnIfVersionIsNewer(o.Streams.Err, "--mm2-version", o.MM2Version)
-	open := session.Open
 	if o.IsFailback {
-		open = session.OpenForFailback
+		return o.ConnectWith(ctx, session.OpenForFailback)
 	}
+	return o.ConnectWith(ctx, session.Open)
+}
+
+// Opener is one of the ways in which package session opens a session.
+type Opener func(context.Context, session.Config) (*session.Session, error)
+
+// ConnectWith is Connect for a command that has its own way to find the clusters.
+func (o *CommonOptions) ConnectWith(ctx context.Context, open Opener) (*session.Session, error) {
+	WarnIfVersionIsNewer(o.Streams.Err, "--mm2-version", o.MM2Version)
 	s, err := open(ctx, o.SessionConfig())
 	if u, ok := errors.AsType[*assemble.AmbiguousClusterError](err); ok {
 		return nil, o.ambiguousClusterError(u)
 	}
-	if err == nil {
-		o.noteUnknownHomes(s)
-		o.rememberKubernetesScope(ctx, s)
-		s.RecordAccessFlags(o.argsForFixes())
+	if err != nil {
+		return s, err
 	}
-	return s, err
+	if s.IsLive() || o.History.IsArgument { // today's history says nothing about a stored snapshot
+		s.AddMoves = o.History.AddMoves
+	}
+	o.noteUnknownAliases(s)
+	o.rememberKubernetesScope(ctx, s)
+	o.AssignedClientFiles = s.ClientFiles()
+	s.RecordArguments(o.argsForFixes(), o.implied.files)
+	return s, nil
 }

@@ -1,6 +1,8 @@
 package cli
 
 import (
+	"cmp"
+	"maps"
 	"slices"
 	"time"
 
@@ -13,6 +15,10 @@ import (
 // ConnectionFlags holds the flags that locate the clusters, give the credentials, and select flows, groups and topics.
 type ConnectionFlags struct {
 	session.Config
+	// Settings names the settings file. It is empty for the default.
+	Settings string
+
+	implied impliedInputs
 	command *cobra.Command // that has the flags; may be nil
 }
 
@@ -47,24 +53,6 @@ func (cf *ConnectionFlags) AddInputFlags(c *cobra.Command) {
 func (cf *ConnectionFlags) AddAccessFlags(c *cobra.Command) {
 	cf.command = c
 	cf.accessFlags().AddTo(c)
-}
-
-// argsForFixes returns the flags that the mm2doctor commands in a fix need to reach the same clusters. It omits a short
-// --timeout, such as the default of watch, since those commands may read much more.
-func (cf *ConnectionFlags) argsForFixes() []string {
-	patient := *cf
-	patient.Timeout = max(cf.Timeout, DefaultTimeout)
-	return patient.accessFlags().Args()
-}
-
-// ConnectionArgs returns the arguments with which a suggested command reaches the same clusters.
-func (cf *ConnectionFlags) ConnectionArgs() []string {
-	return slices.Concat(cf.Files, cf.accessFlags().Args())
-}
-
-// SelectionArgs returns the arguments with which a suggested command selects the same flows, groups and topics.
-func (cf *ConnectionFlags) SelectionArgs() []string {
-	return cf.selectionFlags().Args()
 }
 
 // accessFlags declares the flags that say where the clusters are and how to log in.
@@ -119,8 +107,20 @@ func (cf *ConnectionFlags) accessFlags() cmdline.FlagTable {
 		Value: cmdline.DurationValue(&cf.Timeout, DefaultTimeout),
 		Usage: "give up after this long without progress",
 	}}
-	return slices.Concat(KubernetesFlags(&cf.Kubernetes), clusters, secretFlags(&cf.Secrets), timeout)
+	return slices.Concat(KubernetesFlags(&cf.Kubernetes), clusters, secretFlags(&cf.Secrets), timeout, cf.SettingsFlag())
 }
+
+// SettingsFlag declares --settings.
+func (cf *ConnectionFlags) SettingsFlag() cmdline.FlagTable {
+	return cmdline.FlagTable{{
+		Name:  "settings",
+		Value: cmdline.StringValue(&cf.Settings, ""),
+		Usage: "file that names the inputs, client files, homes and accepted findings (default: " + SettingsFile + " if it exists)",
+	}}
+}
+
+// SettingsPath returns the path of the settings file, which need not exist.
+func (cf *ConnectionFlags) SettingsPath() string { return cmp.Or(cf.Settings, SettingsFile) }
 
 func (cf *ConnectionFlags) selectionFlags() cmdline.FlagTable {
 	return cmdline.FlagTable{
@@ -145,5 +145,6 @@ func (cf *ConnectionFlags) selectionFlags() cmdline.FlagTable {
 // InputFiles returns the files that the connection flags and arguments name, followed by more. No output may overwrite
 // them.
 func (cf *ConnectionFlags) InputFiles(more ...string) []string {
-	return slices.Concat(cf.Files, []string{cf.SourceConfig, cf.TargetConfig, cf.ConnectTLSFile}, more)
+	byFlag := []string{cf.SourceConfig, cf.TargetConfig, cf.ConnectTLSFile, cf.SettingsPath()}
+	return slices.Concat(cf.Files, byFlag, slices.Sorted(maps.Values(cf.ClientFiles)), more)
 }

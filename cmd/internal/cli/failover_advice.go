@@ -18,13 +18,13 @@ func (o *CommonOptions) FailoverAdvice(flowName string) string {
 	if flowName == "" && len(o.Flows) == 1 {
 		flowName = o.Flows[0]
 	}
-	given := o.ConnectionFlags
+	given := o.Along(flowName)
 	if len(given.Files)+len(given.ConnectURL) == 0 { // without a configuration, a failover takes only the target
 		given.Source, given.SourceConfig = nil, ""
 	}
 	failover := repair.Failover{
 		Source:    "the source",
-		InputArgs: cmdline.ShellLine(slices.Concat(given.Files, given.argsForFixes())),
+		InputArgs: cmdline.ShellLine(slices.Concat(given.typed().Files, given.argsForFixes())),
 		FlowFlag:  repair.UnknownFlowFlag,
 	}
 	if info, err := os.Stat(o.KnownStateFile); err == nil && info.Size() > 0 { // a first run has yet to write it

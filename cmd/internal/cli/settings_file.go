@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"maps"
 	"path/filepath"
 	"slices"
 
@@ -14,11 +15,9 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/limit"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/session"
-	"github.com/mm2doctor/mm2doctor/internal/snapshot"
-	"github.com/mm2doctor/mm2doctor/internal/term"
 )
 
-// SettingsFile is the default of --settings: the file with a project's accepted findings and severity overrides.
+// SettingsFile is the default of --settings: the file that names a deployment, and has its accepted findings.
 const SettingsFile = ".mm2doctor.yaml"
 
 // ReadSettings reads the given settings file, or .mm2doctor.yaml by default. It returns nil if the default file does not exist.
@@ -38,22 +37,6 @@ func ReadSettings(given string) (*suppress.ProjectConfig, error) {
 	return nil, nil
 }
 
-// ConfiguredStateFile returns the state file that the settings file names, or "". Invalid settings only get a note,
-// since they must not stand in the way of a failover.
-func ConfiguredStateFile(settings string, notes io.Writer) string {
-	s, err := ReadSettings(settings)
-	switch {
-	case err != nil:
-		fmt.Fprintf(term.NewEscapingWriter(notes), "note: no state file and no homes are taken from the settings: %v\n", err)
-		return ""
-	case s == nil || s.StateFile == "":
-		return ""
-	case filepath.IsAbs(s.StateFile):
-		return s.StateFile
-	}
-	return filepath.Join(filepath.Dir(s.File), s.StateFile)
-}
-
 // Expectations returns the expect section of the settings file, and prints a warning for each entry that was not understood.
 func Expectations(s *suppress.ProjectConfig, stderr io.Writer) lint.Expectations {
 	for _, note := range s.Warnings {
@@ -62,26 +45,31 @@ func Expectations(s *suppress.ProjectConfig, stderr io.Writer) lint.Expectations
 	return lint.Expectations(s.Expect)
 }
 
-// declaredHomes returns nil for invalid settings, which ConfiguredStateFile or the diagnosis reports.
-func declaredHomes(settings string) snapshot.DeclaredHomes {
-	if s, err := ReadSettings(settings); err == nil && s != nil {
-		return s.Homes
+// pathInSettings resolves a path that the settings file names.
+func pathInSettings(s *suppress.ProjectConfig, path string) string {
+	if path == "" || filepath.IsAbs(path) {
+		return path
 	}
-	return nil
+	return filepath.Join(filepath.Dir(s.File), path)
 }
 
-// noteUnknownHomes points out a misspelt alias, which would silently leave groups without a home.
-func (o *CommonOptions) noteUnknownHomes(s *session.Session) {
+// noteUnknownAliases points out a misspelt alias, which would silently leave groups without a home, or log in with MirrorMaker
+// 2's credentials instead of a client file.
+func (o *CommonOptions) noteUnknownAliases(s *session.Session) {
 	isKnown := map[string]bool{}
 	for _, f := range slices.Concat(s.Flows(), s.Request.UnselectedFlows) {
 		isKnown[f.Source], isKnown[f.Target] = true, true
 	}
-	for _, home := range declaredHomes(o.Settings) {
-		for _, alias := range home.Clusters {
+	check := func(what string, aliases []string) {
+		for _, alias := range aliases {
 			if !isKnown[alias] {
 				isKnown[alias] = true
-				fmt.Fprintf(o.Streams.Err, "note: %s declares a home on %q, but no flow has that cluster\n", cmp.Or(o.Settings, SettingsFile), alias)
+				o.note(fmt.Sprintf("%s %s %q, but no flow has that cluster", o.SettingsPath(), what, alias))
 			}
 		}
+	}
+	check("names a client file for", slices.Sorted(maps.Keys(o.ClientFiles)))
+	for _, home := range o.Homes {
+		check("declares a home on", home.Clusters)
 	}
 }

@@ -65,7 +65,10 @@ With --export, 1 also means that unreplicated records were saved.`,
   mm2doctor compare mm2.properties --export lost.jsonl
   mm2doctor compare --source kafka-a:9092 --target kafka-b:9092 --topic orders`,
 		RunE: func(c *cobra.Command, args []string) error {
-			if o.Files = args; c.Flags().Changed("shard") && o.Shard == "" {
+			if err := o.LoadDeployment(args); err != nil {
+				return err
+			}
+			if c.Flags().Changed("shard") && o.Shard == "" {
 				return problem.Usagef("--shard is empty; specify I/N, such as 0/4")
 			}
 			if c.Flags().Changed("export") && o.Export == "" {

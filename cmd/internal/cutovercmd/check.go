@@ -24,7 +24,6 @@ func (o *cutoverOptions) waveArgs() (args []string) {
 	add("--exclude-group", o.ExcludedGroups...)
 	add("--topic", o.Topics...)
 	add("--accept", o.Accept...)
-	add("--settings", o.Settings)
 	if o.ConsumersOnly {
 		args = append(args, "--consumers-only")
 	}
@@ -43,7 +42,9 @@ belong together because they share topics, and what losing the source right now 
 Exit code 0 means READY, 1 NOT READY, and 3 UNKNOWN.`,
 		Example: "  mm2doctor cutover check mm2.properties\n  mm2doctor cutover check mm2.properties --group 'app-*'",
 		RunE: func(c *cobra.Command, args []string) error {
-			o.Files = args
+			if err := o.load(c, args); err != nil {
+				return err
+			}
 			return o.check(c.Context())
 		},
 	}

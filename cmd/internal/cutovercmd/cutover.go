@@ -23,10 +23,11 @@ import (
 // cutoverOptions holds the flags that the subcommands of cutover share. Those for planning are the same as for translate.
 type cutoverOptions struct {
 	planning.Options
-	Dir            string
 	ExcludedGroups []string
 	Accept         []string
 	ConsumersOnly  bool
+
+	dirFlag string
 }
 
 func newCutoverOptions(s *term.Streams) *cutoverOptions {
@@ -59,7 +60,19 @@ cutover never stops an application or changes MirrorMaker 2. It writes only grou
 }
 
 func (o *cutoverOptions) addDirFlag(c *cobra.Command) {
-	c.Flags().StringVar(&o.Dir, "dir", cutover.DefaultDir, "directory with the state, journals, scripts and reports of all waves")
+	c.Flags().StringVar(&o.dirFlag, "dir", cutover.DefaultDir, "directory with the state, journals, scripts and reports of all waves")
+}
+
+// load loads the deployment, with the directory of --dir if that is given.
+func (o *cutoverOptions) load(c *cobra.Command, args []string) error {
+	if err := o.LoadDeployment(args); err != nil {
+		return err
+	}
+	if c.Flags().Changed("dir") {
+		o.History.Store = cutover.Store{Dir: o.dirFlag}
+	}
+	o.NoteInvalidSettings()
+	return nil
 }
 
 // addWaveFlags adds the flags that select and plan a wave.
@@ -73,7 +86,6 @@ func (o *cutoverOptions) addWaveFlags(c *cobra.Command) {
 	f.StringArrayVar(&o.ExcludedGroups, "exclude-group", nil, "leave out this group: a name, glob, or /java regex/; repeatable")
 	f.BoolVar(&o.ConsumersOnly, "consumers-only", false, "leave the producers running where they are; the wave remembers it")
 	f.StringSliceVar(&o.Accept, "accept", nil, "move despite the obstacle with this ID; repeatable")
-	f.StringVar(&o.Settings, "settings", "", "settings file with ignored findings (default ./"+cli.SettingsFile+", if it exists)")
 	o.PlanFlags().Only("fallback", "allow-rewind", "allow-skip", "require-proof", "max-duplicates", "ignore-target-only", "read-budget").AddTo(c)
 	f.Lookup("fallback").Usage = "as for translate: the offset for partitions that cannot be translated"
 	f.Lookup("require-proof").Usage = "refuse offsets that are assumed or unverified"
@@ -88,7 +100,7 @@ func (o *cutoverOptions) addQuietFlag(c *cobra.Command) {
 
 // request converts the flags to a cutover.Request and opens its session, which the caller must close.
 func (o *cutoverOptions) request(ctx context.Context) (q cutover.Request, err error) {
-	q = cutover.Request{Store: cutover.Store{Dir: o.Dir}, Now: o.Now, Sleep: o.Sleep, IsConsumersOnly: o.ConsumersOnly,
+	q = cutover.Request{Store: o.History.Store, Now: o.Now, Sleep: o.Sleep, IsConsumersOnly: o.ConsumersOnly,
 		RunCommand: o.waveCommandLine, CompareCommand: o.compareCommandLine,
 		Selection: cutover.Selection{Groups: o.Groups, ExcludedGroups: o.ExcludedGroups, Topics: o.Topics}}
 	for _, text := range o.Accept {
@@ -108,7 +120,7 @@ func (o *cutoverOptions) request(ctx context.Context) (q cutover.Request, err er
 	if len(o.Flows) > 1 {
 		return q, problem.Usagef("--flow: a wave moves along one flow")
 	}
-	if stopped := input.RunOrAbandon(ctx, func() { q.State, err = o.ReadState(o.Settings) }); stopped != nil { // may block on a pipe
+	if stopped := input.RunOrAbandon(ctx, func() { q.State, err = o.ReadState() }); stopped != nil { // may block on a pipe
 		return q, stopped
 	}
 	if err != nil {
@@ -133,6 +145,7 @@ func (o *cutoverOptions) openForWave(ctx context.Context, q cutover.Request) (*s
 	t.IsFailback = true // groups may have to leave a cluster from which no flow replicates
 	s, err := t.OpenSession(ctx, nil, q.State)
 	o.Kubernetes = t.Kubernetes // suggested commands name the context and the namespace that were used
+	o.AssignedClientFiles = t.AssignedClientFiles
 	return s, err
 }
 
@@ -165,13 +178,11 @@ func (o *cutoverOptions) runCommandLine(wave string, flags ...string) string {
 
 // commandLine returns a command line for a subcommand of cutover, with the same clusters and directory.
 func (o *cutoverOptions) commandLine(subcommand, flags []string) string {
-	args := slices.Concat([]string{"mm2doctor", "cutover"}, subcommand, o.inputArgs())
+	args := slices.Concat([]string{"mm2doctor", "cutover"}, subcommand, o.inputArgs(flags))
 	if !slices.Contains(flags, "--flow") {
 		args = cmdline.AppendFlag(args, "--flow", o.Flows...)
 	}
-	if o.Dir != cutover.DefaultDir {
-		args = append(args, "--dir", o.Dir)
-	}
+	args = cmdline.AppendFlag(args, "--dir", o.History.Store.DirFlag())
 	return cmdline.ShellLine(append(args, flags...))
 }
 
@@ -185,18 +196,21 @@ func (o *cutoverOptions) outputs(formats ...string) ([]output.Destination, error
 			return nil, problem.Usagef("-o %s=%s: that name is kept for the files of a wave; choose another", out.Format, out.File)
 		}
 	}
-	return outs, output.CheckPaths(o.InputFiles(o.StateIn, o.Settings), outs)
+	return outs, output.CheckPaths(o.InputFiles(o.StateIn), outs)
 }
 
 func (o *cutoverOptions) compareCommandLine(flags ...string) string {
-	return cmdline.ShellLine(slices.Concat([]string{"mm2doctor", "compare"}, o.inputArgs(), flags))
+	return cmdline.ShellLine(slices.Concat([]string{"mm2doctor", "compare"}, o.inputArgs(flags), flags))
 }
 
-// inputArgs returns the arguments with which a suggested command reaches the same clusters. If the current command was
-// given none, as is the case for cutover report, it returns the placeholder CONFIG.
-func (o *cutoverOptions) inputArgs() []string {
-	if args := o.ConnectionArgs(); len(args) > 0 {
-		return args
+// inputArgs returns the arguments with which a suggested command that has these flags reaches the same clusters. If the
+// current command has no input, as is usual for cutover report, it returns the placeholder CONFIG.
+func (o *cutoverOptions) inputArgs(flags []string) []string {
+	if !o.NamesClusters() {
+		return append([]string{"CONFIG"}, o.SettingsFlag().Args()...)
 	}
-	return []string{"CONFIG"}
+	if at := slices.Index(flags, "--flow"); at >= 0 && at+1 < len(flags) {
+		return o.Along(flags[at+1]).ConnectionArgs()
+	}
+	return o.ConnectionArgs()
 }

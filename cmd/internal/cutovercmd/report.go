@@ -17,7 +17,7 @@ import (
 )
 
 func (o *cutoverOptions) noWavesError() error {
-	return problem.Usagef("there is no wave in %s; name the directory with --dir, or begin with mm2doctor cutover check CONFIG", o.Dir)
+	return problem.Usagef("there is no wave in %s; name the directory with --dir, or begin with mm2doctor cutover check CONFIG", o.History.Store.Dir)
 }
 
 var waveReportFormats = []string{"text", "html", "markdown", "json"}
@@ -31,15 +31,21 @@ func newReportCommand(s *term.Streams) *cobra.Command {
 records with their evidence, the comparison of the records, and how to go back. It reads only the files of the waves.
 The text format is a summary.`,
 		Example: "  mm2doctor cutover report -o html=migration.html\n  mm2doctor cutover report web -o markdown",
-		RunE:    func(_ *cobra.Command, names []string) error { return o.report(names) },
+		RunE: func(c *cobra.Command, names []string) error {
+			if err := o.load(c, nil); err != nil {
+				return err
+			}
+			return o.report(names)
+		},
 	}
 	o.addDirFlag(c)
+	o.SettingsFlag().AddTo(c)
 	output.AddFlag(c, &o.Output, waveReportFormats...)
 	return c
 }
 
 func (o *cutoverOptions) newReport(waves ...*cutover.Wave) *render.Report {
-	store := cutover.Store{Dir: o.Dir}
+	store := o.History.Store
 	all, _ := store.Waves() // they were read a moment ago
 	return &render.Report{
 		SchemaVersion:  cutover.SchemaVersion,
@@ -59,7 +65,7 @@ func (o *cutoverOptions) report(names []string) error {
 	if err != nil {
 		return err
 	}
-	waves, err := cutover.Store{Dir: o.Dir}.Waves()
+	waves, err := o.History.Store.Waves()
 	if err != nil {
 		return err
 	}
@@ -68,7 +74,7 @@ func (o *cutoverOptions) report(names []string) error {
 	}
 	for _, name := range names {
 		if !slices.ContainsFunc(waves, func(w *cutover.Wave) bool { return w.Name == name }) {
-			return problem.Usagef("there is no wave %s in %s; report takes only the names of waves, which cutover status lists", name, o.Dir)
+			return problem.Usagef("there is no wave %s in %s; report takes only the names of waves, which cutover status lists", name, o.History.Store.Dir)
 		}
 	}
 	report := o.newReport(slices.DeleteFunc(waves, func(w *cutover.Wave) bool { return len(names) > 0 && !slices.Contains(names, w.Name) })...)

@@ -63,7 +63,9 @@ deadline passed, 4 refused with nothing written, and 5 partly written, or interr
 			if len(args) == 0 {
 				return problem.Usagef("name the wave and the configuration: mm2doctor cutover run wave-1 mm2.properties")
 			}
-			o.Files = args[1:]
+			if err := o.load(c, args[1:]); err != nil {
+				return err
+			}
 			return o.run(c.Context(), args[0])
 		},
 	}
@@ -137,7 +139,12 @@ func (o *cutoverRunOptions) run(ctx context.Context, name string) error {
 // rerunCommandLine returns the command line of this run with one more input, which has the opposite flow.
 func (o *cutoverRunOptions) rerunCommandLine(name, arg string, q cutover.Request) string {
 	again := *o.cutoverOptions
-	again.Files = append(slices.Clip(o.Files), arg)
+	reminder := ""
+	if o.HasInputsFromSettings() { // an argument would replace them
+		reminder = fmt.Sprintf("  # after adding %q to the inputs in %q", arg, o.SettingsPath())
+	} else {
+		again.Files = append(slices.Clip(o.Files), arg)
+	}
 	// With a flow in each direction, both clusters are sources, and only --flow says which one these flags mean.
 	namesSide := o.Kubernetes.SourceContext+o.SourceConfig+o.TargetConfig != "" || len(o.Source)+len(o.Target) > 0
 	if flows := q.Session.Flows(); namesSide && len(o.Flows) == 0 && len(flows) == 1 {
@@ -160,7 +167,7 @@ func (o *cutoverRunOptions) rerunCommandLine(name, arg string, q cutover.Request
 	addIf(o.Yes, "--yes")
 	addIf(o.NoWait, "--no-wait")
 	addIf(o.NoComparison, "--no-compare")
-	return again.runCommandLine(name, flags...)
+	return again.runCommandLine(name, flags...) + reminder
 }
 
 // summarize prints the wave's verdict and, if offsets were written, saves its HTML report. A failure to save is only a

@@ -28,7 +28,9 @@ are left. Without a configuration it shows only the history.
 Exit code 1 means that the clusters contradict the history, and 3 that a cluster could not be read.`,
 		Example: "  mm2doctor cutover status mm2.properties",
 		RunE: func(c *cobra.Command, args []string) error {
-			o.Files = args
+			if err := o.load(c, args); err != nil {
+				return err
+			}
 			return o.status(c.Context())
 		},
 	}
@@ -50,8 +52,8 @@ func (o *cutoverOptions) status(ctx context.Context) error {
 	if len(o.Groups)+len(o.Topics) > 0 {
 		return problem.Usagef("status lists all groups: omit --group and --topic")
 	}
-	q := cutover.Request{Store: cutover.Store{Dir: o.Dir}, RunCommand: o.waveCommandLine}
-	if q.Planning.Tool = cli.Tool(); len(o.ConnectionArgs()) > 0 {
+	q := cutover.Request{Store: o.History.Store, RunCommand: o.waveCommandLine}
+	if q.Planning.Tool = cli.Tool(); o.NamesClusters() {
 		if q, err = o.request(ctx); err != nil {
 			return err
 		}

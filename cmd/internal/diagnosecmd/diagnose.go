@@ -2,7 +2,6 @@
 package diagnosecmd
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -63,7 +62,9 @@ source:FILE or target:FILE if the output does not show which cluster it came fro
 			if c.Flags().Changed("max-duplicates") && o.MaxDuplicates == 0 { // the old flag --max-reread still accepts 0, meaning the default
 				return problem.Usagef("--max-duplicates 0: must be 1 or more")
 			}
-			o.SetArguments(args)
+			if err := o.SetArguments(args); err != nil {
+				return err
+			}
 			return run(c.Context(), o)
 		},
 	}
@@ -83,7 +84,6 @@ source:FILE or target:FILE if the output does not show which cluster it came fro
 	f.BoolVarP(&o.Quiet, "quiet", "q", false, "print only the verdict line, without progress messages")
 	f.StringVar(&o.Partitions, "partitions", "", "partitions to list: all, problems, none (default: all in json, problems in text)")
 	f.BoolVar(&o.Offline, "offline", false, "do not connect; use only pasted output and logs")
-	f.StringVar(&o.Settings, "settings", "", "file of accepted findings and severity overrides (default: "+cli.SettingsFile+" if it exists)")
 	cmdline.SetShortHelp(c, "group", "topic", "flow", "records", "show-groups", "output", "verbose")
 	cmdline.CompleteFlag(c, "output", formats...)
 	return c
@@ -113,7 +113,7 @@ func BuildReport(ctx context.Context, o *diagnosing.Options) (*finding.Report, [
 		return nil, nil, 0, err
 	}
 	o.AddConfiguredStateFile()
-	if err := diagnosing.CheckOutputs(o.InputFiles(cmp.Or(o.Settings, cli.SettingsFile)), outs); err != nil {
+	if err := diagnosing.CheckOutputs(o.InputFiles(), outs); err != nil {
 		return nil, nil, 0, err
 	}
 	if o.Partitions != "" && !slices.Contains([]string{"all", "problems", "none"}, o.Partitions) {

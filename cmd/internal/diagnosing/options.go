@@ -3,7 +3,6 @@
 package diagnosing
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"path/filepath"
@@ -24,7 +23,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
-	"github.com/mm2doctor/mm2doctor/translate/cutover"
 	"github.com/mm2doctor/mm2doctor/translate/operations"
 )
 
@@ -37,7 +35,7 @@ func (o *Options) applySettings(opts *engine.Options) error {
 	}
 	x := suppress.Options{Settings: s, Today: o.Now().UTC().Format(time.DateOnly)}
 	for _, name := range o.Files {
-		x.Sources = append(x.Sources, suppress.LintedFile{Name: name, Path: output.RelativePath(filepath.Dir(cmp.Or(o.Settings, cli.SettingsFile)), name)})
+		x.Sources = append(x.Sources, suppress.LintedFile{Name: name, Path: output.RelativePath(filepath.Dir(o.SettingsPath()), name)})
 	}
 	opts.AcceptReason, opts.SeverityOverride = suppress.SuppressionReasonFunc(x), s.SeverityOverrideFunc()
 	opts.Expect = cli.Expectations(s, o.Streams.Err)
@@ -60,28 +58,30 @@ type Options struct {
 	captureCommand string // the diagnose command line stored in the input snapshot, if any
 	fromFile       bool   // the input is a snapshot or pasted output, not live clusters
 
-	proofFiles    []*operations.ProofFile
-	waves         *waveDirectory // nil if there is no history of cutover
-	wavesArgument string         // the argument that names it, if any
+	proofFiles []*operations.ProofFile
+	journals   map[string]*operations.ProofFile // of the waves, by path, so that an unchanged one is parsed only once
 
 	isWatching   bool
 	measuresLag  bool
 	ConfirmAfter time.Duration // delay before a second snapshot confirms the findings; 0 uses the default
 }
 
-// SetArguments takes the command's files. Plans, journals, state files and waves are kept apart: they describe no flow, and
-// other commands do not take them as arguments.
-func (o *Options) SetArguments(files []string) {
-	o.Files, o.proofFiles, o.waves = nil, nil, nil
+// SetArguments loads the deployment. Plans, journals and state files are kept apart: they describe no flow, and other
+// commands do not take them as arguments.
+func (o *Options) SetArguments(args []string) error {
+	if err := o.LoadDeployment(args); err != nil {
+		return err
+	}
+	files := o.Files
+	o.Files, o.proofFiles = nil, nil
 	for _, name := range files {
-		if store, isStore := cutover.StoreAt(name); isStore {
-			o.waves, o.wavesArgument = &waveDirectory{store: store}, name
-		} else if operations.IsProofFile(name) {
+		if operations.IsProofFile(name) {
 			o.proofFiles = append(o.proofFiles, &operations.ProofFile{Path: name, ReportUnused: o.unusedProofsNote(name)})
 		} else {
 			o.Files = append(o.Files, name)
 		}
 	}
+	return nil
 }
 
 // unusedProofsNote returns a function that says why a file confirms no offset. Without it, the report would advise
@@ -147,7 +147,7 @@ func (o *Options) DiagnoseOptions(failOn finding.Severity) diagnose.Options {
 		err := o.applySettings(&settings)
 		return settings, err
 	}
-	opts.AddStoredProofs = o.addStoredFacts
+	opts.AddStoredProofs = o.addStoredProofs
 	if o.Records {
 		comparer := &operations.RecordComparer{IsRepeated: o.isWatching}
 		opts.CompareRecords = func(ctx context.Context, s *session.Session, snap *snapshot.Snapshot, _ *finding.Report) error {

@@ -97,8 +97,8 @@ func (o *Options) sameInputCommand() string {
 		return ""
 	}
 	args := o.repeatArgs()
-	if o.wavesArgument != "" {
-		args = append(args, o.wavesArgument)
+	if o.History.IsArgument {
+		args = append(args, o.History.Store.Dir)
 	}
 	if o.Offline {
 		args = append(args, "--offline")
@@ -111,9 +111,6 @@ func (o *Options) sameInputCommand() string {
 	}
 	if o.Records && o.ReadBudget != cmdline.DefaultBudget {
 		args = append(args, "--read-budget", o.ReadBudget)
-	}
-	if o.Settings != "" {
-		args = append(args, "--settings", o.Settings)
 	}
 	return cmdline.ShellLine(args)
 }

@@ -1,10 +1,8 @@
 package diagnosing
 
 import (
-	"io"
 	"slices"
 
-	"github.com/mm2doctor/mm2doctor/cmd/internal/cli"
 	"github.com/mm2doctor/mm2doctor/diagnose"
 	"github.com/mm2doctor/mm2doctor/diagnose/engine"
 	"github.com/mm2doctor/mm2doctor/translate/operations"
@@ -31,7 +29,7 @@ func (o *Options) WithStateFile(opts diagnose.Options) diagnose.Options {
 // AddConfiguredStateFile takes the state file that the settings name as if it were the last argument, except that the
 // diagnosis goes on if it is damaged.
 func (o *Options) AddConfiguredStateFile() {
-	path := cli.ConfiguredStateFile(o.Settings, io.Discard) // the diagnosis reports invalid settings
+	path := o.ConfiguredStateFile()
 	if operations.IsProofFile(path) && !slices.Contains(o.InputFiles(), path) {
 		o.proofFiles = append(o.proofFiles, &operations.ProofFile{Path: path, IsOptional: true})
 	}

@@ -1,15 +1,11 @@
 package diagnosing
 
 import (
-	"cmp"
 	"context"
 	"fmt"
-	"io"
 	"slices"
-	"sync"
 	"time"
 
-	"github.com/mm2doctor/mm2doctor/cmd/internal/cli"
 	"github.com/mm2doctor/mm2doctor/diagnose"
 	"github.com/mm2doctor/mm2doctor/diagnose/engine"
 	"github.com/mm2doctor/mm2doctor/diagnose/watch"
@@ -72,23 +68,6 @@ func AwaitingState(opts diagnose.Options, rounds *watch.Rounds) diagnose.Options
 	return opts
 }
 
-// DefaultHistory returns a function that adds the moves in cutover's default directory to a snapshot. It reads them
-// afresh each time, and is safe for concurrent use.
-func DefaultHistory(notes io.Writer) func(*snapshot.Snapshot) {
-	var mu sync.Mutex
-	var waves *waveDirectory
-	return func(snap *snapshot.Snapshot) {
-		mu.Lock()
-		defer mu.Unlock()
-		if waves == nil {
-			waves = defaultWaveDirectory()
-		}
-		if waves != nil {
-			_, _ = waves.addMoves(snap, notes) // a default directory gives a note instead of an error
-		}
-	}
-}
-
 // keepLastValidSettings wraps load, which reads the settings file. The result calls load only if the file or the date
 // has changed, so that warnings about the file are not repeated. An invalid file is an error only on the first call;
 // later, the previous settings stay in use.
@@ -96,7 +75,7 @@ func (o *Options) keepLastValidSettings(load func() (engine.Options, error)) fun
 	var good *engine.Options
 	var loadedFrom string
 	return func() (engine.Options, error) {
-		text, err := limit.Configuration.ReadFile(cmp.Or(o.Settings, cli.SettingsFile))
+		text, err := limit.Configuration.ReadFile(o.SettingsPath())
 		from := fmt.Sprint(o.Now().UTC().Format(time.DateOnly), err, string(text)) // an accepted finding can have an expiry date
 		if good != nil && from == loadedFrom {
 			return *good, nil

@@ -61,9 +61,12 @@ EVIDENCE is the same as for translate.`,
   mm2doctor follow rollback mm2doctor-a-b-follow mm2.properties --to 10m`,
 		Args: cobra.ArbitraryArgs,
 		RunE: func(c *cobra.Command, args []string) error {
-			o.Files = args
+			if err := o.LoadDeployment(args); err != nil {
+				return err
+			}
+			o.NoteInvalidSettings()
 			if o.State == "" && !c.Flags().Changed("state-out") {
-				o.State = cli.ConfiguredStateFile("", o.Streams.Err)
+				o.State = o.ConfiguredStateFile()
 			}
 			return runFollow(c.Context(), o)
 		},

@@ -54,7 +54,7 @@ func runFollow(ctx context.Context, o *followOptions) error {
 	}
 	defer s.Close()
 	sessions := operations.SessionsByFlow(s)
-	config.IsOneOfSeveral, config.AddMoves = len(sessions) > 1, diagnosing.DefaultHistory(o.Streams.Err)
+	config.IsOneOfSeveral = len(sessions) > 1
 	if config.IsOneOfSeveral && (len(o.GroupMap)+len(o.TopicMap) > 0 || o.MatchesByContent()) {
 		return problem.Usagef("--group-map, --topic-map, --by-content and --match describe one flow, but there are %d; add --flow", len(sessions))
 	}
@@ -166,7 +166,7 @@ func (o *followOptions) enableWrites(ctx context.Context, flow followedFlow, dir
 		return nil, problem.Errorf(problem.WriteRefused, "%s: nothing is written without a journal: %w", codes.JournalUnwritable, err)
 	}
 	f.EnableCommits(target, j)
-	given := o.ConnectionFlags
+	given := o.Along(flow.name)
 	if given.Timeout == followTimeout {
 		given.Timeout = cli.DefaultTimeout
 	}

@@ -3,7 +3,6 @@ package planning
 import (
 	"context"
 	"errors"
-	"fmt"
 	"os"
 	"slices"
 
@@ -15,7 +14,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/snapshotfile"
-	"github.com/mm2doctor/mm2doctor/translate/cutover"
 	"github.com/mm2doctor/mm2doctor/translate/fetch"
 	"github.com/mm2doctor/mm2doctor/translate/operations"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
@@ -43,7 +41,7 @@ func (o *Options) BuildPlan(ctx context.Context) (*Result, error) {
 		return nil, err
 	}
 	var state *statefile.State
-	if stopped := input.RunOrAbandon(ctx, func() { state, err = o.ReadState("") }); stopped != nil { // may block on a pipe
+	if stopped := input.RunOrAbandon(ctx, func() { state, err = o.ReadState() }); stopped != nil { // may block on a pipe
 		return nil, stopped
 	}
 	if err != nil {
@@ -54,9 +52,7 @@ func (o *Options) BuildPlan(ctx context.Context) (*Result, error) {
 		return nil, err
 	}
 	m := &Result{Session: s, Ledgers: o.ledgers}
-	options := o.PlannerOptions(limit, older)
-	options.AddMoves = o.addMoves
-	pl, err := operations.NewPlanner(ctx, s, options)
+	pl, err := operations.NewPlanner(ctx, s, o.PlannerOptions(limit, older))
 	if err != nil {
 		return m, err
 	}
@@ -71,16 +67,6 @@ func (o *Options) BuildPlan(ctx context.Context) (*Result, error) {
 		return m, problem.Usagef("--from-file %s: %v", o.FromFile, err)
 	}
 	return m, err
-}
-
-// addMoves adds the history in cutover's default directory, which says where stopped groups live.
-func (o *Options) addMoves(snap *snapshot.Snapshot) {
-	store := cutover.Store{Dir: cutover.DefaultDir}
-	if waves, err := store.Waves(); err != nil {
-		fmt.Fprintf(o.Streams.Err, "note: the history in %q is not used: %v\n", store.Dir, err)
-	} else if len(waves) > 0 {
-		store.AddMoves(snap, waves)
-	}
 }
 
 // extractSnapshotArg removes a snapshot file from the arguments of translate --source-lost and loads it. The snapshot replaces only the
@@ -129,7 +115,7 @@ func (o *Options) openWithoutSource(ctx context.Context, state *statefile.State)
 	if o.Source = nil; state != nil && len(o.Flows) == 0 {
 		o.Flows = []string{input.FormatFlowFlag(state.Flow)}
 	}
-	return session.OpenWithoutSource(ctx, o.SessionConfig())
+	return o.ConnectWith(ctx, session.OpenWithoutSource)
 }
 
 // Replan builds a new plan for the given groups from their current source offsets, for --refresh.

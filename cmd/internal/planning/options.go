@@ -24,6 +24,9 @@ import (
 // RepeatArgs returns the command-line arguments that would produce the same plan again.
 func (o *Options) RepeatArgs(p *plan.Plan) []string {
 	args := o.ConnectionArgs()
+	if o.History.IsArgument {
+		args = append(args, o.History.Store.Dir)
+	}
 	if o.snapshotFile != "" {
 		args = append(args, o.snapshotFile)
 	}
@@ -130,17 +133,18 @@ func (o *Options) planSelection() (planner.Selection, error) {
 // lost source cluster, or nil.
 func (o *Options) PlannerOptions(limit fetch.ReadBudget, older *snapshot.Snapshot) operations.Options {
 	opts := operations.Options{
-		Reverse:       o.Reverse,
-		SourceLost:    o.SourceLost,
-		NoRecords:     o.NoRecords,
-		ByContent:     o.ByContent,
-		MatchFields:   o.Match,
-		Budget:        limit,
-		Ledgers:       o.ledgers,
-		KeepsProgress: o.SavesState,
-		EarlierState:  o.earlierState,
-		SavedSnapshot: older,
-		Tool:          cli.Tool(),
+		Reverse:        o.Reverse,
+		SourceLost:     o.SourceLost,
+		NoRecords:      o.NoRecords,
+		ByContent:      o.ByContent,
+		MatchFields:    o.Match,
+		Budget:         limit,
+		Ledgers:        o.ledgers,
+		KeepsProgress:  o.SavesState,
+		EarlierState:   o.earlierState,
+		SavedSnapshot:  older,
+		FailoversAlong: o.History.FailoversAlong,
+		Tool:           cli.Tool(),
 	}
 	if len(o.Flows) == 1 {
 		opts.Flow = o.Flows[0]

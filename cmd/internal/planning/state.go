@@ -9,7 +9,6 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/mm2doctor/mm2doctor/cmd/internal/cli"
 	"github.com/mm2doctor/mm2doctor/internal/input"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
@@ -40,15 +39,15 @@ func (o *Options) TakeStateArgument() error {
 
 // ReadState reads the file of --state, or else the one that the settings file names, and keeps its ledgers for
 // PlannerOptions. It returns the state only with --source-lost, since its offsets are stale while the source lives.
-func (o *Options) ReadState(settings string) (_ *statefile.State, err error) {
+func (o *Options) ReadState() (_ *statefile.State, err error) {
 	if err := o.TakeStateArgument(); err != nil {
 		return nil, err
 	}
 	var saved statefile.Flows
 	if o.StateIn != "" {
 		saved, err = o.readGivenState()
-	} else if path := cli.ConfiguredStateFile(settings, o.Streams.Err); path != "" && !o.Reverse {
-		saved, err = o.readConfiguredState(path, cmp.Or(settings, cli.SettingsFile))
+	} else if path := o.ConfiguredStateFile(); path != "" && !o.Reverse {
+		saved, err = o.readConfiguredState(path, o.SettingsPath())
 	}
 	candidates := o.flowsToUse(saved)
 	if o.ledgers == nil && (saved != nil || o.SavesState) {

@@ -60,7 +60,10 @@ A record that cannot be decoded is reported with its offset and the reason, on s
 			if !ok {
 				return problem.Usagef("records %s: must be one of offset-syncs, checkpoints, heartbeats", args[0])
 			}
-			o.Kind, o.Files = kind, args[1:]
+			o.Kind = kind
+			if err := o.LoadDeployment(args[1:]); err != nil {
+				return err
+			}
 			return runRecords(c.Context(), o)
 		},
 	}

@@ -64,7 +64,10 @@ Topics replicated by a tool other than MirrorMaker 2 need only --source and --ta
   mm2doctor translate mm2.properties --position orders:0=1200 --group billing --apply`,
 		Args: cobra.ArbitraryArgs,
 		RunE: func(c *cobra.Command, args []string) error {
-			o.Files = args
+			if err := o.LoadDeployment(args); err != nil {
+				return err
+			}
+			o.NoteInvalidSettings()
 			return runTranslate(c.Context(), o)
 		},
 	}

@@ -53,9 +53,11 @@ EVIDENCE is the same as for diagnose, except for snapshots and pasted output.`,
   mm2doctor watch kmm2/to-b -n kafka -o json
   mm2doctor watch mm2.properties --listen :9464 --records --state-out state.json`,
 		RunE: func(c *cobra.Command, args []string) error {
-			o.SetArguments(args)
+			if err := o.SetArguments(args); err != nil {
+				return err
+			}
 			if o.State == "" && !c.Flags().Changed("state-out") {
-				o.State = cli.ConfiguredStateFile(o.Settings, o.Streams.Err)
+				o.State = o.ConfiguredStateFile()
 			}
 			return runWatch(c.Context(), o)
 		},
@@ -74,7 +76,6 @@ EVIDENCE is the same as for diagnose, except for snapshots and pasted output.`,
 			"for cutover run --source-lost --state; needs Read on the topics")
 	cmdline.AddFormerFlagName(c, "state", "state-out")
 	f.Int64Var(&o.MaxDuplicates, "max-duplicates", 0, "duplicates allowed per partition after a failover (default 1000)")
-	f.StringVar(&o.Settings, "settings", "", "file of accepted findings and severity overrides (default: "+cli.SettingsFile+" if it exists)")
 	f.StringVarP(&o.Format, "output", "o", "text", "log format: text, json (one object per line)")
 	f.BoolVarP(&o.isVerdictOnly, "quiet", "q", false, "log only changes of the verdict, and failures")
 	cmdline.SetShortHelp(c, "listen", "interval", "records", "state-out", "flow", "output")

@@ -22,6 +22,7 @@ type ProjectConfig struct {
 	Expect            Expectations
 	Homes             snapshot.DeclaredHomes
 	StateFile         string // relative to the directory of File; empty if unset
+	Deployment        DeploymentSettings
 	// Warnings describes content of the `expect` section that was ignored. For backward compatibility, that is not an error.
 	Warnings []string
 }
@@ -72,16 +73,21 @@ func ParseProjectConfig(name string, b []byte) (*ProjectConfig, error) {
 				}
 			case "homes":
 				err = p.parseHomes(s, f.Value)
+			case "inputs", "clients", "waves", "namespace", "context":
+				err = p.parseDeploymentKey(&s.Deployment, f)
 			case "expect":
 				p.parseExpect(s, f.Value)
 			default:
 				err = p.failAt(f.Line, f.Column, fmt.Sprintf("unknown setting %q", f.Key),
-					"use ignore, severity, minSeverity, expect, homes or state")
+					"use inputs, clients, waves, namespace, context, state, homes, expect, ignore, severity or minSeverity")
 			}
 			if err != nil {
 				return nil, err
 			}
 		}
+	}
+	if err := p.checkDeployment(s.Deployment); err != nil {
+		return nil, err
 	}
 	return s, nil
 }

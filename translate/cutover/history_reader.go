@@ -1,0 +1,65 @@
+package cutover
+
+import (
+	"fmt"
+	"sync"
+
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/translate/planner"
+)
+
+// HistoryReader gives every command the history of the waves. It reads them afresh for each snapshot, since watch and
+// follow outlast them. It is safe for concurrent use.
+type HistoryReader struct {
+	Store Store
+	// IsArgument is set if the store is among the command's arguments. One that was merely found may be about other
+	// clusters, and says nothing about a stored snapshot.
+	IsArgument bool
+	Note       func(text string)
+
+	mu       sync.Mutex
+	waves    []*Wave // as last read
+	lastNote string
+}
+
+// AddMoves adds the history to a snapshot. If the waves can no longer be read, it adds what was read before, so that a
+// damaged file turns no known home into a guess.
+func (r *HistoryReader) AddMoves(snap *snapshot.Snapshot) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	waves, err := r.Store.Waves()
+	if err == nil {
+		r.waves = waves
+	}
+	isUsed := r.Store.AddMoves(snap, r.waves)
+	note := ""
+	switch {
+	case err != nil && isUsed:
+		note = fmt.Sprintf("the history in %q stays as it was last read: %v", r.Store.Dir, err)
+	case err != nil:
+		note = fmt.Sprintf("the history in %q is not used: %v", r.Store.Dir, err)
+	case !isUsed && r.IsArgument:
+		note = fmt.Sprintf("no wave in %q has moved a group between these clusters", r.Store.Dir)
+	}
+	if note != "" && r.lastNote == "" {
+		r.Note(note)
+	}
+	r.lastNote = note
+}
+
+// Waves returns the waves that AddMoves has last used.
+func (r *HistoryReader) Waves() []*Wave {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.waves
+}
+
+// FailoversAlong takes a flow of a snapshot that AddMoves has completed. It fails if the waves cannot be read, since a
+// failback that does not know of the failover may skip records.
+func (r *HistoryReader) FailoversAlong(f *snapshot.Flow) (planner.Failovers, error) {
+	waves, err := r.Store.Waves()
+	if err != nil {
+		return nil, err
+	}
+	return r.Store.FailoversAlong(f, waves), nil
+}
