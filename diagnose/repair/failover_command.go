@@ -16,7 +16,7 @@ type Failover struct {
 const UnknownFlowFlag = "SOURCE:TARGET"
 
 func (f Failover) Command() string {
-	command := "mm2doctor cutover run failover " + f.InputArgs + " --flow " + finding.ShellQuote(f.FlowFlag) +
+	command := MM2DoctorCommand("cutover run failover", f.InputArgs, "--flow", finding.ShellQuote(f.FlowFlag)) +
 		" --source-lost"
 	if f.StateFile != "" {
 		command += " --state " + finding.ShellQuote(f.StateFile)

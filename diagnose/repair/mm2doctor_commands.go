@@ -2,7 +2,6 @@ package repair
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -14,6 +13,12 @@ import (
 
 // configurationVariable stands for a configuration that the run read from a pipe or from pasted text.
 const configurationVariable = `"${MM2_CONFIG:?save the configuration in a file, and set this to its name}"`
+
+// MM2DoctorCommand joins the parts of an mm2doctor command, which are quoted already. The input arguments are empty if the
+// settings file names the inputs.
+func MM2DoctorCommand(parts ...string) string {
+	return "mm2doctor " + strings.Join(slices.DeleteFunc(parts, func(part string) bool { return part == "" }), " ")
+}
 
 // MM2DoctorInputArgs returns the arguments with which an mm2doctor command reaches this flow: those of the run that
 // prints the command, without pasted output.
@@ -99,7 +104,7 @@ func MM2DoctorFlowArgs(f *flow.Flow) string {
 	if needsFlow {
 		args += " --flow " + finding.ShellQuote(f.Source+":"+f.Target)
 	}
-	return args
+	return strings.TrimSpace(args)
 }
 
 // curlAccessOptions returns what curl needs to reach the flow's Connect worker, each option followed by a space. The
@@ -143,7 +148,10 @@ func clusterArgs(flag, alias string, c *flow.Cluster) string {
 
 // TranslateCommand returns the mm2doctor translate command for a flow. args are flag and value pairs; a boolean flag has the value "".
 func TranslateCommand(f *flow.Flow, args ...string) string {
-	words := []string{"mm2doctor translate", MM2DoctorInputArgs(f), "--flow", finding.ShellQuote(f.Source + ":" + f.Target)}
+	words := []string{"translate", MM2DoctorInputArgs(f), "--flow", finding.ShellQuote(f.Source + ":" + f.Target)}
+	if f.Moves != nil && f.Moves.Dir != "" {
+		words = append(words, finding.ShellQuote(f.Moves.Dir))
+	}
 	if f.Model.StateFile != "" {
 		words = append(words, "--state", finding.ShellQuote(f.Model.StateFile))
 	}
@@ -153,25 +161,26 @@ func TranslateCommand(f *flow.Flow, args ...string) string {
 			words = append(words, finding.ShellQuote(args[i+1]))
 		}
 	}
-	return strings.Join(words, " ")
+	return MM2DoctorCommand(words...)
 }
 
 func CompareTopicCommand(f *flow.Flow, topic, shows string) finding.SuggestedCommand {
 	return finding.SuggestedCommand{
 		Cluster: f.Target,
 		LookFor: shows,
-		Command: fmt.Sprintf("mm2doctor compare %s --flow %s --topic %s", MM2DoctorInputArgs(f), finding.ShellQuote(f.Source+":"+f.Target), finding.ShellQuote(topic)),
+		Command: MM2DoctorCommand("compare", MM2DoctorInputArgs(f), "--flow", finding.ShellQuote(f.Source+":"+f.Target),
+			"--topic", finding.ShellQuote(topic)),
 	}
 }
 
 // CaptureSnapshotStep returns a step that saves a snapshot before a destructive step.
 func CaptureSnapshotStep(f *flow.Flow) ManualStep {
-	return ManualStep{Text: "capture a snapshot for later analysis", Command: "mm2doctor capture before.json " + MM2DoctorFlowArgs(f)}
+	return ManualStep{Text: "capture a snapshot for later analysis", Command: MM2DoctorCommand("capture before.json", MM2DoctorFlowArgs(f))}
 }
 
 // CutoverStatusStep returns the step that follows a move.
 func CutoverStatusStep(f *flow.Flow) ManualStep {
-	command := "mm2doctor cutover status " + MM2DoctorInputArgs(f)
+	command := MM2DoctorCommand("cutover status", MM2DoctorInputArgs(f))
 	if f.Moves != nil && f.Moves.Dir != "" {
 		command += " --dir " + finding.ShellQuote(f.Moves.Dir)
 	}
@@ -182,7 +191,7 @@ func CutoverStatusStep(f *flow.Flow) ManualStep {
 func DiagnoseWithLogStep(f *flow.Flow) Step {
 	return diagnoseWithLogStep{ManualStep{
 		Text:    "diagnose with the log",
-		Command: "mm2doctor diagnose " + MM2DoctorFlowArgs(f) + " mm2.log",
+		Command: MM2DoctorCommand("diagnose", MM2DoctorFlowArgs(f), "mm2.log"),
 	}}
 }
 
@@ -200,7 +209,7 @@ func KeepStateFix(f *flow.Flow, command, text, stepText string) Fix {
 	if f.Model.StateFile == "" {
 		fix.NewInput = "state.json"
 	}
-	line := "mm2doctor " + command + " " + MM2DoctorInputArgs(f) + " --state-out " + finding.ShellQuote(cmp.Or(f.Model.StateFile, fix.NewInput))
+	line := MM2DoctorCommand(command, MM2DoctorInputArgs(f), "--state-out", finding.ShellQuote(cmp.Or(f.Model.StateFile, fix.NewInput)))
 	fix.Steps = []Step{ManualStep{Text: stepText, Command: line}}
 	return fix
 }

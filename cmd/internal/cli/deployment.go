@@ -118,6 +118,14 @@ func (o *CommonOptions) takeKubernetesScope(settings *suppress.ProjectConfig) er
 	return cmp.Or(take("namespace", &o.Kubernetes.Namespace, d.Namespace), take("context", &o.Kubernetes.Context, d.Context))
 }
 
+// HistoryArgs returns the argument with which a suggested command finds the same history, if it needs one.
+func (o *CommonOptions) HistoryArgs() []string {
+	if o.History == nil || !o.History.IsArgument {
+		return nil
+	}
+	return []string{o.History.Store.Dir}
+}
+
 // ConfiguredStateFile returns the state file that the settings file names, or "".
 func (o *CommonOptions) ConfiguredStateFile() string { return o.configuredStateFile }
 

@@ -97,9 +97,6 @@ func (o *Options) sameInputCommand() string {
 		return ""
 	}
 	args := o.repeatArgs()
-	if o.History.IsArgument {
-		args = append(args, o.History.Store.Dir)
-	}
 	if o.Offline {
 		args = append(args, "--offline")
 	}
@@ -120,7 +117,7 @@ func (o *Options) hasPipedInput() bool {
 }
 
 func (o *Options) repeatArgs() []string {
-	args := append([]string{"mm2doctor", "diagnose"}, o.ConnectionArgs()...)
+	args := slices.Concat([]string{"mm2doctor", "diagnose"}, o.ConnectionArgs(), o.HistoryArgs())
 	for _, file := range o.proofFiles {
 		if !file.IsOptional {
 			args = append(args, file.Path)

@@ -23,10 +23,7 @@ import (
 
 // RepeatArgs returns the command-line arguments that would produce the same plan again.
 func (o *Options) RepeatArgs(p *plan.Plan) []string {
-	args := o.ConnectionArgs()
-	if o.History.IsArgument {
-		args = append(args, o.History.Store.Dir)
-	}
+	args := slices.Concat(o.ConnectionArgs(), o.HistoryArgs())
 	if o.snapshotFile != "" {
 		args = append(args, o.snapshotFile)
 	}

@@ -68,7 +68,7 @@ func (oldCheckpoint) Fixes(m check.MergedFinding) []repair.Fix {
 	f := m.Flow
 	observe := repair.ManualStep{
 		Text: "observe whether the checkpoints advance",
-		Command: fmt.Sprintf("mm2doctor diagnose %s --observe %ds", repair.MM2DoctorFlowArgs(f),
+		Command: fmt.Sprintf("%s --observe %ds", repair.MM2DoctorCommand("diagnose", repair.MM2DoctorFlowArgs(f)),
 			(f.CheckpointDeadlineMs()+flow.DeadlineMarginMs)/1000),
 	}
 	return repair.KafkaFix("Find out whether the next checkpoint arrives.", 0, observe)

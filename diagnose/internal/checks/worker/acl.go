@@ -346,7 +346,7 @@ func (d aclDenial) Fixes(m check.MergedFinding) []repair.Fix {
 		"group and on its topics."
 	list := repair.ManualStep{
 		Text:    "list all the ACLs that MirrorMaker 2 needs, and grant the missing ones",
-		Command: "mm2doctor acls " + repair.MM2DoctorFlowArgs(f) + " --for mm2",
+		Command: repair.MM2DoctorCommand("acls", repair.MM2DoctorFlowArgs(f), "--for mm2"),
 	}
 	restart := repair.RestartStep{flow.CheckpointConnectorClass}
 	return repair.KafkaFix(text, repair.RestartToFirstCommitMs(f), list, restart)

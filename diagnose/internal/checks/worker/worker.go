@@ -59,7 +59,7 @@ func badRecordsCommand(
 	if f.Mode == mm2.ModeDedicated || len(bad) == 0 {
 		return finding.SuggestedCommand{
 			Cluster: c.Alias,
-			Command: "mm2doctor records " + kind + " " + repair.MM2DoctorInputArgs(f) +
+			Command: repair.MM2DoctorCommand("records", kind, repair.MM2DoctorInputArgs(f)) +
 				" --flow " + finding.ShellQuote(f.Source+":"+f.Target),
 			LookFor: "each record that cannot be decoded, with its offset",
 		}
