@@ -243,3 +243,32 @@ func TestTwoFlowsAreSavedBeforeTheFirstDiagnosis(t *testing.T) {
 	e.expectFailover("b", "a")
 	e.expectOffsets("a", "on-b", "b.orders=1")
 }
+
+// withoutSecondFlow disables b->a, and returns a function that enables it again.
+func (e *twoFlows) withoutSecondFlow() (enable func()) {
+	config, err := os.ReadFile(e.config)
+	e.check(err)
+	e.check(os.WriteFile(e.config, []byte(strings.Replace(string(config), "b->a.enabled=true", "", 1)), 0o600))
+	return func() { e.check(os.WriteFile(e.config, config, 0o600)) }
+}
+
+func TestWatchSavesANewFlow(t *testing.T) {
+	e := newTwoFlows(t)
+	enable := e.withoutSecondFlow()
+	log, metrics := e.serve("watch", "--interval", "1s")
+	e.await(metrics, `state_up\{flow="a->b"\} 1`)
+	enable()
+	e.await(log, "the flow b->a is new")
+	e.await(metrics, `state_up\{flow="b->a"\} 1`)
+	e.expectFailover("b", "a")
+}
+
+func TestFollowOnlyReportsANewFlow(t *testing.T) {
+	e := newTwoFlows(t)
+	enable := e.withoutSecondFlow()
+	log, metrics := e.serve("follow", "--yes", "--journal", e.journal, "--interval", "100ms")
+	e.await(metrics, `follow_up\{flow="a->b"\} 1`)
+	enable()
+	e.await(log, "the flow b->a is new, and no offsets are written")
+	e.expectOffsets("a", "on-b", "")
+}

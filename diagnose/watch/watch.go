@@ -131,16 +131,27 @@ func (w *Watcher) openSessionIfNeeded(ctx context.Context) error {
 	if !s.IsLive() {
 		return errors.New("the input is a snapshot, not a configuration; specify the configuration, or --source and --target")
 	}
+	s.CoverWholeDeployment()
+	if hasChanged {
+		w.logReload(s)
+	}
 	w.closeSession()
 	w.session, w.series = s, diagnose.NewSeries(w.config.Diagnose, &w.lagHistory)
 	w.startBeside(ctx)
-	s.CoverWholeDeployment() // after the fork, so that a state file keeps the flows that the user has named
 	s.Request.AllReplicatedTopics = true
 	s.ReadIncrementally()
-	if hasChanged {
-		w.config.Log.Write(Event{Time: w.config.Now(), Kind: "reloaded", Message: "the configuration has changed, and was read again"})
-	}
 	return nil
+}
+
+func (w *Watcher) logReload(next *session.Session) {
+	message := "the configuration has changed, and was read again"
+	for _, name := range next.FlowsMissingFrom(w.session) {
+		message += "; the flow " + name + " is new"
+	}
+	for _, name := range w.session.FlowsMissingFrom(next) {
+		message += "; the flow " + name + " is gone"
+	}
+	w.config.Log.Write(Event{Time: w.config.Now(), Kind: "reloaded", Message: message})
 }
 
 // startBeside starts Config.RunAlongside, if it is set, in a goroutine with its own copy of the session.

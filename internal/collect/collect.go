@@ -31,7 +31,6 @@ type Request struct {
 	Clusters        []Cluster
 	Flows           []snapshot.Flow // the caller sets names, replication policy and configuration; TakeSnapshot reads the rest
 	UnselectedFlows []snapshot.Flow // the other flows of the deployment; only what affects Flows is read
-	OnOtherWorkers  []string        // names of flows that Connect does not run
 	UnresolvedFlows []snapshot.UnresolvedFlow
 	UnknownReasons  []snapshot.UnknownReason // failures during flow discovery
 	Scope           snapshot.SelectionFlags
@@ -41,7 +40,9 @@ type Request struct {
 	// omits its groups from ListGroups, but answers a request by name with an error.
 	FetchUnlistedGroups bool
 	Connect             *ConnectClient // REST client for flows in Connect mode; may be nil
-	MM2Version          string
+	// ConnectByFlow replaces Connect for a flow whose Connect cluster is known. An entry is nil if no given URL leads there.
+	ConnectByFlow map[string]*ConnectClient
+	MM2Version    string
 	// KeepSyncRanges keeps the full offset sync history, which translate needs. diagnose needs only a summary.
 	KeepSyncRanges bool
 	// AllReplicatedTopics also reads the log offsets of topics that no group consumes, for their replication lag.

@@ -32,6 +32,9 @@ type ConnectClient struct {
 	URLs []secret.URL
 	HTTP *http.Client // if nil, a client with RESTTimeout and the system's CA certificates is used
 
+	unidentified   []secret.URL // those of URLs that may belong to another Connect cluster
+	kafkaClusterID string       // by which a worker of this cluster is recognized
+
 	mu          sync.Mutex    // guards the fields below, since flows are read concurrently
 	waited      time.Duration // retry time used so far
 	lastGoodURL secret.URL    // tried first, so that a hanging worker times out only once
@@ -66,6 +69,14 @@ func (m MirrorConnector) SourceAlias() string { return m.Properties["source.clus
 // TargetAlias returns the alias of the target cluster. As in MirrorMaker 2, the default is "target".
 func (m MirrorConnector) TargetAlias() string {
 	return cmp.Or(m.Properties["target.cluster.alias"], "target")
+}
+
+// FlowName returns the flow that the connector defines, such as "a->b". A heartbeat connector defines none.
+func (m MirrorConnector) FlowName() string {
+	if m.Class == conf.HeartbeatConnector.String() || m.SourceAlias() == "" {
+		return ""
+	}
+	return mm2.FlowID{Source: m.SourceAlias(), Target: m.TargetAlias()}.String()
 }
 
 // retryBudget returns how long all requests of one snapshot may together spend on retries: a third of the timeout, 5s by default.
@@ -134,7 +145,10 @@ func (c *ConnectClient) getOnce(ctx context.Context, path string, into any) (sec
 		return 0
 	})
 	for _, base := range urls {
-		err := c.getFrom(ctx, hc, base, path, into)
+		err := c.checkMembership(ctx, base)
+		if err == nil {
+			err = c.getFrom(ctx, hc, base, path, into)
+		}
 		if err == nil {
 			c.mu.Lock()
 			c.lastGoodURL = base
@@ -460,7 +474,7 @@ var noStartTimes = &snapshot.UnknownReason{Code: "not-asked", API: "Connect REST
 func (c *collector) readConnect(ctx context.Context, f *snapshot.Flow) {
 	f.CheckpointTaskStarts = snapshot.UnknownFact[[]int64](noStartTimes)
 	f.AssignedPartitions = snapshot.Fact[[]snapshot.TopicPartitions]{}
-	ms, err := c.Connect.ListMirrorConnectors(ctx)
+	ms, err := c.connectOf(f).ListMirrorConnectors(ctx)
 	if err != nil {
 		c.fetchSourceOffsets(ctx, f) // of the connectors that were last known
 		unknown := restFailureReason(err)

@@ -133,9 +133,9 @@ func (c *collector) fetchOffsetsOf(ctx context.Context, f *snapshot.Flow, connec
 			Offset    *sourceOffset   `json:"offset"`
 		} `json:"offsets"`
 	}
-	get := c.Connect.get
+	get := c.connectOf(f).get
 	if mm2.LowestApacheReleaseOf(f.WorkerVersion).Before(3, 5, 0) {
-		get = c.Connect.getOnce // workers before 3.5 lack this endpoint, so retrying a 404 is pointless
+		get = c.connectOf(f).getOnce // workers before 3.5 lack this endpoint, so retrying a 404 is pointless
 	}
 	if _, err := get(ctx, path, &answer); err != nil {
 		unknown := &snapshot.UnknownReason{Code: "failed", API: "Connect REST GET " + path, Why: err.Error()}

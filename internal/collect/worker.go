@@ -23,7 +23,7 @@ import (
 // readWorker reads the flow's effective connector configuration, assigned groups, task states and source offsets, from the Connect REST API
 // or the worker's internal topics.
 func (c *collector) readWorker(ctx context.Context, f *snapshot.Flow) {
-	if (f.Mode == mm2.ModeConnect || f.Mode == mm2.ModeStrimzi) && c.Connect != nil && !slices.Contains(c.OnOtherWorkers, f.Name()) {
+	if (f.Mode == mm2.ModeConnect || f.Mode == mm2.ModeStrimzi) && c.connectOf(f) != nil {
 		c.readConnect(ctx, f)
 		return
 	}

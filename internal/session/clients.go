@@ -94,9 +94,7 @@ func (o *Config) openCluster(s *Session, inputs *input.LoadedFiles, alias string
 		return collect.Cluster{}, problem.Usagef("cluster %s: %w", alias, err)
 	}
 	for _, note := range set.Notes {
-		if o.Note != nil {
-			o.Note("cluster " + alias + ": " + note)
-		}
+		o.note("cluster " + alias + ": " + note)
 	}
 	cfg := wire.Config{
 		Bootstrap:       addrs,

@@ -10,7 +10,7 @@ import (
 // LoadConfiguration reads MirrorMaker 2's configuration from the files and the Connect worker, without connecting to
 // Kafka.
 func LoadConfiguration(ctx context.Context, o Config) (*input.LoadedFiles, error) {
-	_, inputs, err := o.load(ctx)
+	s, inputs, err := o.load(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -23,18 +23,13 @@ func LoadConfiguration(ctx context.Context, o Config) (*input.LoadedFiles, error
 	if inputs.Deployment != nil {
 		return nil, newDedicatedModeError(inputs)
 	}
-	client, err := o.newConnectClient()
-	if err != nil {
+	if err := o.surveyWorkers(ctx, s); err != nil {
 		return nil, err
 	}
-	worker, err := client.Worker(ctx)
-	if err != nil {
+	if err := s.survey.Err(); err != nil {
 		return nil, problem.Wrap(problem.Incomplete, err)
 	}
-	connectors, err := client.ListMirrorConnectors(ctx)
-	if err != nil {
-		return nil, problem.Wrap(problem.Incomplete, err)
-	}
+	worker, connectors := s.survey.FirstWorker(), s.survey.Connectors()
 	if len(connectors) == 0 {
 		return nil, problem.Usagef("the Connect cluster at %s has no MirrorMaker 2 connector; specify the cluster "+
 			"that runs them, or their JSON without --connect-url", worker.URL)

@@ -3,8 +3,6 @@ package session
 import (
 	"cmp"
 	"context"
-	"net/http"
-	"net/url"
 	"slices"
 	"strings"
 
@@ -24,15 +22,11 @@ func (o *Config) fromConnect(ctx context.Context, s *Session, inputs *input.Load
 	ms := inputs.Connectors
 	var worker collect.ConnectWorker
 	if len(o.ConnectURL) > 0 {
-		var err error
-		if s.Request.Connect, err = o.newConnectClient(); err != nil {
+		if err := o.surveyWorkers(ctx, s); err != nil {
 			return err
 		}
-		ctx, cancel := s.ContextWithDeadline(ctx)
-		defer cancel()
-		if worker, err = s.Request.Connect.Worker(ctx); err == nil {
-			ms, err = s.Request.Connect.ListMirrorConnectors(ctx)
-		}
+		err := s.survey.Err()
+		worker, ms = s.survey.FirstWorker(), s.survey.Connectors()
 		// The files and the clusters can show why a worker has not come as far as running connectors.
 		hasAllFiles := len(inputs.Workers) == 1 && len(inputs.Connectors) > 0
 		runsNothing := err == nil && len(ms) == 0 || collect.IsWorkerSilent(err)
@@ -53,29 +47,35 @@ func (o *Config) fromConnect(ctx context.Context, s *Session, inputs *input.Load
 		}
 	}
 	if o.Linter != nil && len(inputs.Configs) == len(inputs.Workers) {
-		s.lintFindings = snapshot.KnownFact(o.Linter.LintConnectors(ms, worker, inputs))
+		s.lintFindings = snapshot.KnownFact(o.lintConnectors(s, inputs, ms, worker))
 	}
-	flows := flowsFromConnectors(inputs, ms, worker)
-	s.Request.UnselectedFlows = unselectedConnectFlows(inputs, ms, worker)
-	if len(flows) == 0 {
+	r := &s.Request
+	if r.Flows, r.UnselectedFlows = flowsFromConnectors(inputs, ms); len(r.Flows) == 0 {
 		p, err := explainMissingFlows(inputs, ms, worker)
-		s.Request.UnresolvedFlows = []snapshot.UnresolvedFlow{p}
+		r.UnresolvedFlows = []snapshot.UnresolvedFlow{p}
 		return err
 	}
-	for i := range s.Request.UnselectedFlows {
-		s.Request.UnselectedFlows[i].ConnectAccess = o.connectAccess(worker)
-	}
-	for _, f := range flows {
-		f.ConnectAccess = o.connectAccess(worker)
-		if len(inputs.Connectors) > 0 || len(inputs.Workers) == 1 {
-			f.FileConfig = connectorConfigsFromFiles(inputs, &f)
+	for _, flows := range [][]snapshot.Flow{r.Flows, r.UnselectedFlows} {
+		for i := range flows {
+			o.describeWorker(s, &flows[i], worker)
+			addSettingsFromFiles(&flows[i], inputs, ms, worker)
 		}
-		if len(inputs.Workers) == 1 {
-			f.Workers = []snapshot.Worker{collect.WorkerFromFile(inputs.Workers[0].Name, inputs.Workers[0].Bytes, &f, ms)}
-		}
-		s.Request.Flows = append(s.Request.Flows, f)
 	}
 	return o.openConnectorClusters(s, inputs, ms)
+}
+
+// addSettingsFromFiles adds what the connectors' JSON and the worker's properties say. Of several Connect clusters, the
+// latter are taken to describe the first.
+func addSettingsFromFiles(f *snapshot.Flow, inputs *input.LoadedFiles, ms []collect.MirrorConnector, first collect.ConnectWorker) {
+	isInFiles := slices.ContainsFunc(inputs.Connectors, func(m collect.MirrorConnector) bool { return m.FlowName() == f.Name() })
+	isOnFirst := f.ConnectURL == first.URL
+	hasWorkerFile := isOnFirst && len(inputs.Workers) == 1
+	if isInFiles || hasWorkerFile || isOnFirst && len(inputs.Connectors) > 0 {
+		f.FileConfig = connectorConfigsFromFiles(inputs, f)
+	}
+	if hasWorkerFile {
+		f.Workers = []snapshot.Worker{collect.WorkerFromFile(inputs.Workers[0].Name, inputs.Workers[0].Bytes, f, ms)}
+	}
 }
 
 // openConnectorClusters opens the clusters of the selected flows.
@@ -112,23 +112,10 @@ func (o *Config) inferConnectFlows(ctx context.Context, s *Session, inputs *inpu
 	err := o.fromAddresses(ctx, s, inputs)
 	for i := range s.Request.Flows {
 		f := &s.Request.Flows[i]
-		f.Mode, f.ConnectURL, f.WorkerVersion, f.WorkerCluster = mm2.ModeConnect, w.URL, w.Version, w.ClusterID
-		f.ConnectAccess = o.connectAccess(w)
+		f.Mode = mm2.ModeConnect
+		o.describeWorker(s, f, w)
 	}
 	return err
-}
-
-func (o *Config) connectAccess(w collect.ConnectWorker) snapshot.ConnectAccess {
-	usesTLS := strings.HasPrefix(strings.ToLower(w.URL), "https:")
-	return snapshot.ConnectAccess{NeedsLogin: w.HasLogin, NeedsTLSSettings: usesTLS && o.ConnectTLSFile != ""}
-}
-
-func (o *Config) newConnectClient() (*collect.ConnectClient, error) {
-	hc, err := o.newConnectHTTPClient()
-	if err != nil {
-		return nil, err
-	}
-	return &collect.ConnectClient{URLs: o.ConnectURL, HTTP: hc}, nil
 }
 
 func connectorConfigsFromFiles(inputs *input.LoadedFiles, f *snapshot.Flow) snapshot.Fact[snapshot.ConnectorConfigs] {
@@ -140,46 +127,22 @@ func connectorConfigsFromFiles(inputs *input.LoadedFiles, f *snapshot.Flow) snap
 	return snapshot.KnownFact(cs)
 }
 
-// newConnectHTTPClient validates the --connect-url values and returns an HTTP client that uses --connect-config and --timeout.
-func (o *Config) newConnectHTTPClient() (*http.Client, error) {
-	for _, worker := range o.ConnectURL {
-		u, err := url.Parse(worker.WithoutLogin())
-		if err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https" {
-			return nil, problem.Usagef("--connect-url: not a valid Connect worker URL; use http://HOST:8083 or https://HOST:8443")
-		}
-	}
-	timeout := min(o.Timeout, collect.RESTTimeout)
-	if o.ConnectTLSFile == "" {
-		return &http.Client{Timeout: timeout}, nil
-	}
-	props, err := readClientProperties(o.ConnectTLSFile)
-	if err != nil {
-		return nil, err
-	}
-	cfg, err := security.TLSConfigFromProperties(props, o.Secrets)
-	if err != nil {
-		return nil, problem.Usagef("--connect-config: %w", err)
-	}
-	t := http.DefaultTransport.(*http.Transport).Clone()
-	t.TLSClientConfig = cfg
-	return &http.Client{Transport: t, Timeout: timeout}, nil
-}
-
-func flowsFromConnectors(inputs *input.LoadedFiles, ms []collect.MirrorConnector, w collect.ConnectWorker) []snapshot.Flow {
-	var out []snapshot.Flow
+// flowsFromConnectors returns the flows that the connectors define: those that --flow selects, and the others.
+func flowsFromConnectors(inputs *input.LoadedFiles, ms []collect.MirrorConnector) (selected, others []snapshot.Flow) {
 	for _, m := range ms {
-		name := m.SourceAlias() + "->" + m.TargetAlias()
-		if m.Class == "MirrorHeartbeatConnector" || m.SourceAlias() == "" || len(inputs.Flows) > 0 && !slices.Contains(inputs.Flows, name) {
-			continue
-		}
-		if slices.ContainsFunc(out, func(f snapshot.Flow) bool { return f.Name() == name }) {
+		name := m.FlowName()
+		if name == "" || hasFlow(selected, name) || hasFlow(others, name) {
 			continue
 		}
 		f := collect.FlowFromConnectors(m.SourceAlias(), m.TargetAlias(), ms, inputs.Version)
-		f.ConnectURL, f.WorkerVersion, f.WorkerCluster, f.File = w.URL, w.Version, w.ClusterID, inputs.MainFileName
-		out = append(out, f)
+		f.File = inputs.MainFileName
+		if len(inputs.Flows) == 0 || slices.Contains(inputs.Flows, name) {
+			selected = append(selected, f)
+		} else {
+			others = append(others, f)
+		}
 	}
-	return out
+	return selected, others
 }
 
 // explainMissingFlows explains why the connectors define no flow. It returns a usage error if --flow matches no connector, and otherwise an

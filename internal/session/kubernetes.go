@@ -34,10 +34,8 @@ func (o *Config) useKubernetes(ctx context.Context, s *Session, inputs *input.Lo
 	for _, c := range inputs.Deployment.Clusters {
 		d := kube.NewDialer(inputs.BrokerClient(c.Alias))
 		d.OnDirect = func(addr string) {
-			if o.Note != nil {
-				o.Note("cluster " + c.Alias + ": kubectl cannot forward to " + addr + ", so it is reached directly; make sure that this " +
-					"name leads to the same cluster from here")
-			}
+			o.note("cluster " + c.Alias + ": kubectl cannot forward to " + addr + ", so it is reached directly; make sure that this " +
+				"name leads to the same cluster from here")
 		}
 		k.contexts[c.Alias] = inputs.BrokerClient(c.Alias).Context
 		k.dialers, s.dialers[c.Alias] = append(k.dialers, d), d.Dial

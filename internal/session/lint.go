@@ -20,3 +20,18 @@ func (o *Config) lintFiles(inputs *input.LoadedFiles) snapshot.Fact[[]snapshot.L
 	}
 	return snapshot.KnownFact(o.Linter.LintFiles(inputs))
 }
+
+// lintConnectors lints each Connect cluster by itself, since the rules take connectors to share their worker.
+func (o *Config) lintConnectors(
+	s *Session, inputs *input.LoadedFiles, connectors []collect.MirrorConnector, worker collect.ConnectWorker,
+) (findings []snapshot.LintFinding) {
+	if len(s.survey.Clusters) <= 1 {
+		return o.Linter.LintConnectors(connectors, worker, inputs)
+	}
+	ofCluster := *inputs
+	for _, c := range s.survey.Clusters {
+		findings = append(findings, o.Linter.LintConnectors(c.Connectors, c.Worker, &ofCluster)...)
+		ofCluster.Workers = nil // a worker's file is taken to describe the first cluster
+	}
+	return findings
+}

@@ -27,11 +27,11 @@ func (s *Session) Fork() *Session {
 // ReadIncrementally lets each further snapshot read only the records of internal topics that are new since the one before.
 func (s *Session) ReadIncrementally() { s.Request.Cache = &collect.Cache{} }
 
-// HasConfigurationChanged reports whether a configuration file or Kubernetes resource differs from what the session was opened with. One
-// that cannot be read now counts as unchanged.
+// HasConfigurationChanged reports whether a configuration file, a Kubernetes resource or a connector differs from what
+// the session was opened with. One that cannot be read now counts as unchanged.
 func (s *Session) HasConfigurationChanged(ctx context.Context) bool {
-	if s.isFork {
-		return false
+	if s.haveConnectorsChanged(ctx) {
+		return true
 	}
 	if s.kubernetes != nil {
 		return slices.ContainsFunc(s.kubernetes.resources, func(r *kube.Resource) bool {
@@ -46,6 +46,16 @@ func (s *Session) HasConfigurationChanged(ctx context.Context) bool {
 		now, err := limit.Configuration.ReadFile(f.Name)
 		return err == nil && !bytes.Equal(now, f.Bytes)
 	})
+}
+
+// FlowsMissingFrom returns the names of the session's flows, selected or not, that another session does not know.
+func (s *Session) FlowsMissingFrom(other *Session) (names []string) {
+	for _, f := range s.AllFlows() {
+		if !hasFlow(other.AllFlows(), f.Name()) {
+			names = append(names, f.Name())
+		}
+	}
+	return names
 }
 
 // ShouldReopen reports whether the session is incomplete in a way that opening it again may fix. That is so if a

@@ -1,6 +1,7 @@
 package session
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"net"
@@ -113,7 +114,8 @@ func TestReopeningAfterAnUnreadableSecret(t *testing.T) {
 
 // fakeWorker is a Connect worker with the given MirrorSourceConnectors. With nil, it drops every connection.
 type fakeWorker struct {
-	connectors atomic.Pointer[[]map[string]string]
+	kafkaClusterID string
+	connectors     atomic.Pointer[[]map[string]string]
 }
 
 func (f *fakeWorker) ServeHTTP(w http.ResponseWriter, r *http.Request) {
@@ -124,7 +126,7 @@ func (f *fakeWorker) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	var answer any = []string{}
 	switch {
 	case r.URL.Path == "/":
-		answer = map[string]string{"version": "3.9.1", "kafka_cluster_id": "b"}
+		answer = map[string]string{"version": "3.9.1", "kafka_cluster_id": cmp.Or(f.kafkaClusterID, "b")}
 	case r.URL.Query().Has("expand"):
 		expanded := map[string]any{}
 		for _, c := range *connectors {

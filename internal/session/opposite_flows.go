@@ -50,7 +50,7 @@ func OpenForFailback(ctx context.Context, o Config) (*Session, error) {
 
 // FindFlow returns a flow that the input describes, even if it is disabled or --flow does not select it.
 func (s *Session) FindFlow(id mm2.FlowID) (snapshot.Flow, bool) {
-	for _, f := range slices.Concat(s.Flows(), s.Request.UnselectedFlows) {
+	for _, f := range s.AllFlows() {
 		isInferred := f.Mode == mm2.ModeDiscovered && s.IsLive() && !s.AddressesOnly // added by IncludeFormerFlow
 		if f.Name() == id.String() && !isInferred {
 			return f, true
@@ -128,14 +128,4 @@ func (o *Config) unselectedFlows(inputs *input.LoadedFiles, selected []*conf.Flo
 		}
 	}
 	return flows
-}
-
-// unselectedConnectFlows returns the flows of the connectors that --flow does not select.
-func unselectedConnectFlows(inputs *input.LoadedFiles, ms []collect.MirrorConnector, w collect.ConnectWorker) []snapshot.Flow {
-	if len(inputs.Flows) == 0 {
-		return nil
-	}
-	all := *inputs
-	all.Flows = nil
-	return slices.DeleteFunc(flowsFromConnectors(&all, ms, w), func(f snapshot.Flow) bool { return slices.Contains(inputs.Flows, f.Name()) })
 }

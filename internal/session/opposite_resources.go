@@ -25,14 +25,13 @@ func (o *Config) addOppositeResources(s *Session, inputs *input.LoadedFiles, sel
 		opposite := o.flowFromConfig(inputs, configured)
 		opposite.File, opposite.Principal = resource.File, collect.Principals(resource, configured)
 		s.oppositeFlows, s.Request.UnselectedFlows = append(s.oppositeFlows, opposite), append(s.Request.UnselectedFlows, opposite)
-		s.Request.OnOtherWorkers = append(s.Request.OnOtherWorkers, opposite.Name())
 	}
 }
 
 // IncludeOppositeResources makes TakeSnapshot read the flows of the opposite resources too.
 func (s *Session) IncludeOppositeResources() {
 	for _, f := range s.oppositeFlows {
-		if f.FileConfig.OrZero().Enabled {
+		if f.FileConfig.OrZero().Enabled || f.RunningConfig.OrZero().Enabled {
 			s.IncludeReverseFlow(mm2.FlowID{Source: f.Target, Target: f.Source})
 		}
 	}

@@ -90,11 +90,12 @@ func (o *Config) addFlowsAndClusters(s *snapshot.Snapshot, inputs *input.LoadedF
 			}
 		}
 	} else {
-		for _, f := range flowsFromConnectors(inputs, inputs.Connectors, collect.ConnectWorker{}) {
+		selected, others := flowsFromConnectors(inputs, inputs.Connectors)
+		for _, f := range selected {
 			f.FileConfig = connectorConfigsFromFiles(inputs, &f)
 			s.Flows = append(s.Flows, f)
 		}
-		s.UnselectedFlows = snapshot.AdjacentFlows(s.Flows, unselectedConnectFlows(inputs, inputs.Connectors, collect.ConnectWorker{}))
+		s.UnselectedFlows = snapshot.AdjacentFlows(s.Flows, others)
 		for _, m := range inputs.Connectors {
 			servers[m.SourceAlias()] = cmp.Or(servers[m.SourceAlias()], m.Properties["source.cluster.bootstrap.servers"])
 			servers[m.TargetAlias()] = cmp.Or(servers[m.TargetAlias()], m.Properties["target.cluster.bootstrap.servers"])

@@ -80,6 +80,20 @@ func (s *Session) Flows() []snapshot.Flow {
 	return s.Request.Flows
 }
 
+// AllFlows returns the enabled flows of the deployment, the selected ones first.
+func (s *Session) AllFlows() []snapshot.Flow {
+	if s.StoredSnapshot != nil {
+		return s.StoredSnapshot.AllFlows()
+	}
+	flows := slices.Clone(s.Request.Flows)
+	for _, f := range s.Request.UnselectedFlows {
+		if !hasFlow(flows, f.Name()) {
+			flows = append(flows, f)
+		}
+	}
+	return flows
+}
+
 func (s *Session) FirstUnresolvedFlow() *snapshot.UnresolvedFlow {
 	ps := s.Request.UnresolvedFlows
 	if s.StoredSnapshot != nil {

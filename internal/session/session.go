@@ -26,7 +26,7 @@ type Config struct {
 	input.Options
 	Source, Target             []string     // [ALIAS=]HOST:PORT
 	SourceConfig, TargetConfig string       // files of Kafka client properties
-	ConnectURL                 []secret.URL // Connect workers, tried in turn
+	ConnectURL                 []secret.URL // Connect workers, of one Connect cluster or of several
 	ConnectTLSFile             string       // file of TLS properties for the Connect workers
 	Secrets                    security.CredentialOptions
 
@@ -75,9 +75,10 @@ type Session struct {
 	dialers         map[string]wire.DialFunc // by cluster alias; none for plain TCP
 	connections     map[string]connection    // mm2doctor's own, by cluster alias
 	clientFiles     []clientFile
-	kubernetes      *kubernetesAccess // nil unless the configuration is kmm2/NAME
-	deployment      *deployment       // nil unless the configuration is an mm2.properties or a Strimzi resource
-	oppositeFlows   []snapshot.Flow   // those of other Strimzi resources; also in Request.UnselectedFlows
+	kubernetes      *kubernetesAccess     // nil unless the configuration is kmm2/NAME
+	deployment      *deployment           // nil unless the configuration is an mm2.properties or a Strimzi resource
+	oppositeFlows   []snapshot.Flow       // those of other Strimzi resources; also in Request.UnselectedFlows
+	survey          collect.ConnectSurvey // what the workers of --connect-url ran when the session was opened
 	pasted          []assemble.LabeledFile
 	lintFindings    snapshot.Fact[[]snapshot.LintFinding]
 }
@@ -180,6 +181,12 @@ func (s *Session) Close() {
 	}
 }
 
+func (o *Config) note(text string) {
+	if o.Note != nil {
+		o.Note(text)
+	}
+}
+
 func (o *Config) newSession() (*Session, error) {
 	if o.Now == nil {
 		o.Now = time.Now
@@ -241,10 +248,8 @@ func Open(ctx context.Context, o Config) (*Session, error) {
 	// A worker that failed to start lists no connectors, and only they name the clusters. Its log says why it failed.
 	isWorkerSilent := len(o.ConnectURL) > 0 && len(s.Request.Flows) == 0 && problem.KindOf(err) != problem.Usage
 	if o.AllowPasted && isWorkerSilent && ctx.Err() == nil && hasTroubleInLog(inputs) {
-		if o.Note != nil {
-			why := cmp.Or(err, errors.New("the Connect worker lists no MirrorMaker 2 connector"))
-			o.Note("only the log is diagnosed: " + why.Error())
-		}
+		why := cmp.Or(err, errors.New("the Connect worker lists no MirrorMaker 2 connector"))
+		o.note("only the log is diagnosed: " + why.Error())
 		return o.openOffline(ctx, s, inputs)
 	}
 	if o.AllowPasted { // only commands that diagnose accept pasted output
@@ -296,7 +301,7 @@ func (o *Config) findFlowsAndClusters(ctx context.Context, s *Session, inputs *i
 		return problem.Usagef("%s: specify the KafkaMirrorMaker2 resource or connector JSON, not both: the operator creates the connectors from the resource", inputs.MainFileName)
 	case len(inputs.Strimzi) > 0:
 		if err = o.fromDeployment(ctx, s, inputs); err == nil && len(o.ConnectURL) > 0 {
-			s.Request.Connect, err = o.newConnectClient()
+			err = o.addWorkersOfResources(ctx, s, inputs)
 		}
 	case len(inputs.Workers) > 0 && (inputs.Deployment != nil || len(o.ConnectURL)+len(inputs.Connectors) == 0):
 		return problem.Usagef("%s is a Connect worker configuration, which defines no flow: add the JSON of its connectors, or --connect-url", inputs.Workers[0].Name)

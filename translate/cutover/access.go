@@ -52,7 +52,7 @@ func (r *route) accessObstacles(ctx context.Context, x *Readiness) (obstacles []
 
 	source := model.Clusters[r.fromInfo.Alias]
 	apps := applications{groups: x.Groups, topicsOf: v.topicsOf, topics: topics, tools: []string{source.Principal}}
-	for _, f := range slices.Concat(r.Session.Request.Flows, r.Session.Request.UnselectedFlows) {
+	for _, f := range r.Session.AllFlows() {
 		apps.tools = append(apps.tools, f.Principal.Source, f.Principal.Target)
 	}
 	missing, notes := apps.aclObstacles(source, target)

@@ -59,7 +59,7 @@ func (r *route) isFilledFromElsewhere(topic string) bool {
 		_, isReplica := own.EffectiveReplicationPolicy().OriginOn(f.Source, topic)
 		return isReplica && f.Target == own.Source && f.Source != own.Target
 	}
-	return own.IsKafkaOrMM2InternalTopic(topic) || slices.ContainsFunc(slices.Concat(r.Session.Flows(), r.Session.Request.UnselectedFlows), fills)
+	return own.IsKafkaOrMM2InternalTopic(topic) || slices.ContainsFunc(r.Session.AllFlows(), fills)
 }
 
 // movingTopics returns those of the source topics whose producers move.

@@ -87,6 +87,15 @@ func (l *EventLog) WriteReport(r *Report) {
 	}
 }
 
+// WriteNewFlow logs a flow that was deployed after the process started.
+func (l *EventLog) WriteNewFlow(now time.Time, flow string) {
+	note := GroupStatus{
+		Reason: "the flow " + flow + " is new, and no offsets are written or saved for it",
+		Fix:    "to follow it, restart follow with an input that has this flow",
+	}
+	l.line(&Report{Flow: flow, StartedAt: now}, event{Event: "note", GroupStatus: note}, note.text())
+}
+
 func (s GroupStatus) text() string {
 	text := s.Reason
 	if s.Code != 0 {

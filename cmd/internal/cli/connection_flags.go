@@ -82,7 +82,7 @@ func (cf *ConnectionFlags) accessFlags() cmdline.FlagTable {
 			Name:  "connect-url",
 			Value: cmdline.URLListValue(&cf.ConnectURL),
 			Usage: "REST URL of a Connect worker that runs MirrorMaker 2: http[s]://[USER:PASSWORD@]HOST:8083; " +
-				"repeatable, tried in order",
+				"repeatable, for further workers and further Connect clusters",
 		},
 		{
 			Name:  "connect-config",

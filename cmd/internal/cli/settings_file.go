@@ -57,7 +57,7 @@ func pathInSettings(s *suppress.ProjectConfig, path string) string {
 // 2's credentials instead of a client file.
 func (o *CommonOptions) noteUnknownAliases(s *session.Session) {
 	isKnown := map[string]bool{}
-	for _, f := range slices.Concat(s.Flows(), s.Request.UnselectedFlows) {
+	for _, f := range s.AllFlows() {
 		isKnown[f.Source], isKnown[f.Target] = true, true
 	}
 	check := func(what string, aliases []string) {

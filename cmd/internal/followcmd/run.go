@@ -82,7 +82,7 @@ func runFollow(ctx context.Context, o *followOptions) error {
 			defer j.Close()
 		}
 	}
-	return o.runFlows(ctx, flows)
+	return o.runFlows(ctx, s.Fork(), flows)
 }
 
 // serveAndWatch serves follow's metrics if --listen is set. Unless --once is set, it then also diagnoses the session's
@@ -107,7 +107,7 @@ func (o *followOptions) serveAndWatch(ctx context.Context, s *session.Session, f
 			Diagnose: diagnosis,
 			Now:      o.Now,
 			Sleep:    session.Sleep,
-			Open:     func(context.Context) (*session.Session, error) { return s, nil },
+			Open:     o.reopenAfter(s),
 		})
 	}
 	stopServing, err := diagnosing.Serve(o.Listen, server, func(addr net.Addr) { o.logf("%s", diagnosing.DescribePaths(server, addr)) })
@@ -176,8 +176,12 @@ func (o *followOptions) enableWrites(ctx context.Context, flow followedFlow, dir
 }
 
 // runFlows syncs the group offsets once per --interval. A signal is the normal way to stop it and is not an error.
-func (o *followOptions) runFlows(ctx context.Context, flows []followedFlow) error {
+func (o *followOptions) runFlows(ctx context.Context, s *session.Session, flows []followedFlow) error {
 	events := &lockedWriter{out: term.NewEscapingWriter(term.NewWorkflowCommandGuard(o.Streams.Out))}
+	if !o.Once {
+		stop := o.startReportingNewFlows(ctx, s, &follow.EventLog{Writer: events, JSON: o.Format == "json"})
+		defer stop()
+	}
 	reports, errs := make([]*follow.Report, len(flows)), make([]error, len(flows))
 	var running sync.WaitGroup
 	for i, f := range flows {

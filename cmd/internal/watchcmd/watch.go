@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"net"
-	"sync"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -33,8 +32,6 @@ type watchOptions struct {
 	Format   string
 
 	isVerdictOnly bool // -q; Options.Quiet is always set
-
-	printed sync.Map // the messages that opening a session has printed
 }
 
 func New(s *term.Streams) *cobra.Command {
@@ -44,7 +41,7 @@ func New(s *term.Streams) *cobra.Command {
 		Use:   "watch [EVIDENCE...]",
 		Short: "Diagnose continuously, with metrics for alerts and a page to look at",
 		Long: `Diagnoses all flows at every interval until it is stopped, and logs what changes. It never writes to Kafka. It measures
-replication lag in records and seconds, survives the absence of either cluster, and reads a changed configuration again.
+replication lag in records and seconds, survives the absence of either cluster, and notices changed settings and new flows.
 
 With --listen it serves a page at /, Prometheus metrics at /metrics, and /healthz. See mm2doctor explain watch.
 
@@ -120,7 +117,7 @@ func runWatch(ctx context.Context, o *watchOptions) error {
 		JSON:          o.Format == "json",
 		IsVerdictOnly: o.isVerdictOnly,
 	}
-	config := watch.Config{Interval: o.Interval, Diagnose: o.WatchedOptions(), Log: log, Now: o.Now, Sleep: o.Sleep, Open: o.open}
+	config := watch.Config{Interval: o.Interval, Diagnose: o.WatchedOptions(), Log: log, Now: o.Now, Sleep: o.Sleep, Open: o.Reopener()}
 	server := &watch.Server{}
 	if o.State != "" {
 		keeper, err := newStateKeeper(o, log)
