@@ -5,7 +5,7 @@ args: []
 # 1, or 0 to stop the process, as follow must be after a failover.
 replicas: 1
 
-# MirrorMaker 2's configuration. The chart creates neither object; set exactly one of secret and configMap.
+# MirrorMaker 2's configuration. The chart creates neither object; set one of secret and configMap, or only connectUrls.
 config:
   secret: ""
   # For a KafkaMirrorMaker2 manifest, since the image has no kubectl (v1 from Strimzi 1.0 on):
@@ -16,6 +16,10 @@ config:
   key: ""
   # The Secrets that the configuration refers to, for --secrets-dir.
   referencedSecrets: []
+  # The REST URLs of the Connect clusters, which show new flows. For Strimzi, also list the resource that a failback will create:
+  #   [http://NAME-mirrormaker2-api:8083, http://NAME-return-mirrormaker2-api:8083]
+  # Take a password from a variable of env: http://USER:$(CONNECT_PASSWORD)@HOST:8083
+  connectUrls: []
 
 # A volume for /data/state.json and /data/journal. follow always has one; watch only if enabled, and then needs Read on the topics.
 # The claim stays when the release is uninstalled.

@@ -1,13 +1,15 @@
 {{- $config := .Values.config }}
 {{- $hasData := include "mm2doctor.hasData" . }}
+{{- $hasFile := or $config.secret $config.configMap }}
+{{- $connectUrls := $config.connectUrls | default list }}
 {{- if not (has .Values.command (list "watch" "follow")) }}
   {{- fail (printf "command is %q: set it to watch or follow" (toString .Values.command)) }}
-{{- else if eq (empty $config.secret) (empty $config.configMap) }}
-  {{- fail "set exactly one of config.secret (a Secret with mm2.properties) and config.configMap (a ConfigMap with mm2.yaml)" }}
+{{- else if or (and $config.secret $config.configMap) (not (or $hasFile $connectUrls)) }}
+  {{- fail "set exactly one of config.secret (a Secret with mm2.properties) and config.configMap (a ConfigMap with mm2.yaml), or only config.connectUrls" }}
 {{- else if not (has (toString .Values.replicas) (list "0" "1")) }}
   {{- fail "replicas must be 0 or 1: a state file and a journal belong to one process; install a second release for a second one" }}
-{{- else if not (and (kindIs "slice" .Values.args) (kindIs "slice" $config.referencedSecrets)) }}
-  {{- fail "args and config.referencedSecrets must be lists; with --set, write '{first,second}'" }}
+{{- else if not (and (kindIs "slice" .Values.args) (kindIs "slice" $config.referencedSecrets) (kindIs "slice" $connectUrls)) }}
+  {{- fail "args, config.referencedSecrets and config.connectUrls must be lists; with --set, write '{first,second}'" }}
 {{- end -}}
 apiVersion: apps/v1
 kind: Deployment
@@ -37,7 +39,12 @@ spec:
           {{- end }}
           args:
             - {{ .Values.command }}
+            {{- if $hasFile }}
             - "/config/{{ $config.key | default (empty $config.secret | ternary "mm2.yaml" "mm2.properties") }}"
+            {{- end }}
+            {{- range $connectUrls }}
+            - {{ printf "--connect-url=%s" . | quote }}
+            {{- end }}
             - --listen=:9464
             {{- if $config.referencedSecrets }}
             - --secrets-dir=/secrets
@@ -79,8 +86,10 @@ spec:
       volumes:
         {{- if $config.secret }}
         - {name: config, secret: {secretName: {{ quote $config.secret }}}}
-        {{- else }}
+        {{- else if $config.configMap }}
         - {name: config, configMap: {name: {{ quote $config.configMap }}}}
+        {{- else }}
+        - {name: config, emptyDir: {}}
         {{- end }}
         {{- range $i, $name := uniq $config.referencedSecrets }}
         - {name: secret-{{ $i }}, secret: {secretName: {{ quote $name }}}}
