@@ -14,7 +14,12 @@ func (o *CommonOptions) Reopener() func(context.Context) (*session.Session, erro
 	opener, streams := *o, *o.Streams
 	opener.Streams, streams.Err = &streams, onceWriter{o.Streams.Err, &sync.Map{}}
 	opener.Quiet = true // progress lines would come between the lines of the log
-	return opener.Connect
+	return func(ctx context.Context) (*session.Session, error) {
+		if settings, err := ReadSettings(opener.Settings); err == nil && settings != nil { // the diagnosis reports invalid ones
+			opener.Homes = settings.Homes
+		}
+		return opener.Connect(ctx)
+	}
 }
 
 // onceWriter drops a message that was written before. Each Write must be one whole message.
