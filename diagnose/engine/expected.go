@@ -13,6 +13,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -96,6 +97,9 @@ func (e *engine) checkExpectedGroup(f *flow.Flow, group string, runsOnSource boo
 		fd.Consequence = "MirrorMaker 2 does not commit offsets for a group that has members on the target."
 		fd.ConfirmCommands = []finding.SuggestedCommand{repair.DescribeGroupCommand(f.Dst, group)}
 		text := fmt.Sprintf("Stop its consumers on %s. If it has failed over, set activeSide: %[1]s.", f.Target)
+		if r := residence.Of(f, group); r.Assigned.Home.Includes(residence.OnTarget) {
+			text = fmt.Sprintf("Set activeSide: %s, or remove the group from the expected ones: %s.", f.Target, r.Describe(f))
+		}
 		e.addUnmetExpectation(codes.GroupActiveOnTarget, f, prebuiltProblem{fd, repair.KafkaFix(text, repair.NextCommitWaitMs(f))})
 	case !followed && !f.SelectedByFlag.Topics:
 		fd.Cause = fmt.Sprintf("group %s has no committed offset on %s that MirrorMaker 2 translates", group, f.Source)

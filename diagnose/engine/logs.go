@@ -13,6 +13,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -156,6 +157,13 @@ func (e *engine) addLogFinding(f *flow.Flow, message snapshot.LogMessage) {
 	if message.Kind == mm2.LineGroupLoadTimedOut && e.addDisabledConnectorBug(f, message) {
 		return
 	}
+	var blocker residence.Residence // of a group whose members keep MirrorMaker 2 from committing
+	if message.Kind == mm2.LineTargetGroupActive && message.Group != "" {
+		blocker = residence.Of(f, message.Group)
+		if blocker.Assigned.Home.Includes(residence.OnTarget) || residence.HasFinishedMove(f, message.Group) {
+			return // after a move, MirrorMaker 2 logs this until the group is excluded
+		}
+	}
 	code := finding.Code(message.Codes[0])
 	unopposed := isLogOnlyEvidence(f) || e.model.IsFromPaste() && message.Group != "" && flow.LookupGroup(f.Dst, message.Group).Unknown()
 	ofOtherConnector := message.Kind == mm2.LineTaskFailed && strings.Contains(message.Text, "{id=") &&
@@ -191,7 +199,11 @@ func (e *engine) addLogFinding(f *flow.Flow, message snapshot.LogMessage) {
 	if !message.BlocksOffsetSync || code == codes.ACLMissing && !unopposed {
 		fd.Severity = finding.Warning
 	}
-	e.add(logChecks[code], flow.CheckSubject{Flow: f, Group: message.Group}, prebuiltProblem{fd, repair.MM2Fix(means.fix, repair.NextCommitWaitMs(f))})
+	fixes := repair.MM2Fix(means.fix, repair.NextCommitWaitMs(f))
+	if blocker.MayBelongOnTarget() {
+		fixes = slices.Insert(fixes, 0, repair.SettleHomeFix(f, message.Group))
+	}
+	e.add(logChecks[code], flow.CheckSubject{Flow: f, Group: message.Group}, prebuiltProblem{fd, fixes})
 }
 
 func namesConnector(text string, f *flow.Flow, class string) bool {

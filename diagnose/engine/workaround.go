@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -20,7 +21,7 @@ func translateWorkaround(rows []assessedPartition) *finding.FixStep {
 	for i := range rows {
 		j := &rows[i]
 		lowers = lowers || targetOffsetTooHigh(j) && translateHelps(j)
-		mayUndoProgress = mayUndoProgress || translateHelps(j) && j.partition.HasRunOnTarget() && j.partition.IsIdleOnSource()
+		mayUndoProgress = mayUndoProgress || translateHelps(j) && residence.MayBeRealProgress(j.partition)
 		switch {
 		case !translateHelps(j):
 			others = others || j.result.Disposition != finding.DispositionIntended

@@ -274,6 +274,7 @@ var offsetCodes = []CodeInfo{
 	{
 		Code:     codes.GroupHomeUnknown,
 		Slug:     slugs.GroupHomeUnknown,
+		Slugs:    []Slug{slugs.GroupAwayFromHome},
 		Severity: Warning,
 		Stage:    StageCommit,
 		Title:    "It is not known on which cluster a group lives",

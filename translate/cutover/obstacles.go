@@ -97,6 +97,7 @@ func diagnosisObstacles(r *finding.Report, ranAllChecks bool) (obstacles []Obsta
 		switch {
 		case f.Severity == finding.Info:
 		case f.Slug == slugs.NoStandbyOffset && !isAboutRecords: // the move sets these offsets
+		case f.Slug == slugs.GroupAwayFromHome: // noteResidents names these groups, also for a move that is not diagnosed
 		case f.Code == codes.ApplicationACLMissing: // accessObstacles makes the same comparison, for the wave
 		case f.Severity == finding.Error || isAboutRecords || f.Code == codes.GroupFilteredOut || finding.IsConnectionCode(f.Code):
 			o := obstacleOf(&f, modeOf(r))

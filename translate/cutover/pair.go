@@ -27,7 +27,7 @@ func (r *route) readPair(ctx context.Context) {
 	hasGroups := needsHomes || enabled == 2
 	r.pair = pair{flows: r.readFlowsWithGroups(ctx, hasGroups)}
 	for _, f := range r.pair.flows {
-		r.pair.isTwoWay = residence.IsTwoWay(f) && enabled == described
+		r.pair.isTwoWay = residence.Pairing{IsOppositeDisabled: enabled < described}.IsTwoWay(f)
 	}
 	if r.pair.showsHomes = needsHomes || r.pair.isTwoWay; r.pair.showsHomes && !hasGroups {
 		r.pair.flows = r.readFlowsWithGroups(ctx, true)
@@ -40,7 +40,7 @@ func (r *route) isResident(group string) bool {
 	if f == nil {
 		return r.pair.runsOnBothByDesign(group)
 	}
-	return r.pair.showsHomes && planner.IsResident(f, group, r.fromInfo.Lost)
+	return r.pair.showsHomes && residence.IsResident(f, group, r.fromInfo.Lost)
 }
 
 func (p pair) runsOnBothByDesign(group string) bool {
@@ -56,11 +56,13 @@ func (p pair) runsOnBothByDesign(group string) bool {
 func (p pair) homeOf(group string) string {
 	var aliases []string
 	for _, f := range p.flows {
-		home := residence.DeclaredHome(f, group)
-		if p.isTwoWay && residence.Of(f, group) != residence.OnBoth {
-			home = residence.Of(f, group)
+		r := residence.Of(f, group)
+		home := r.Assigned.Home
+		mayHaveEndedDrill := r.MayBeDrill && r.Runs == residence.HomeUnknown
+		if home == residence.HomeUnknown && p.isTwoWay && !mayHaveEndedDrill {
+			home = r.Home
 		}
-		aliases = append(aliases, map[residence.Home]string{residence.OnSource: f.Source, residence.OnTarget: f.Target}[home])
+		aliases = append(aliases, home.Alias(f))
 	}
 	if aliases = sortedSet(aliases); len(aliases) != 1 { // the flows differ if one cannot read the group
 		return ""
@@ -118,6 +120,11 @@ func (r *route) leftOutResidents(v *inventory, moving []string) (ids, notes []st
 func (r *route) noteResidents(x *Readiness, v *inventory) {
 	ids, notes := r.leftOutResidents(v, x.Groups)
 	x.Residents, x.Notes = ids, append(x.Notes, notes...)
+	if f := r.pair.flows[r.fromInfo.Alias]; f != nil {
+		if away := planner.DescribeGroupsAway(f, slices.Concat(x.Groups, ids)); away != nil {
+			x.Notes = append(x.Notes, away.Message)
+		}
+	}
 }
 
 // withResidents names them in an error that says that no group is left.

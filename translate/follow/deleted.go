@@ -3,7 +3,6 @@ package follow
 import (
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
@@ -11,8 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 )
 
-// A group that is deleted at home, or expires there, keeps its offsets on the other cluster and looks new. If they were
-// written back, its consumers would skip the records that they were meant to read again. This file tells the two apart.
+// This file notices that a group was deleted on the target, or has expired there. follow must not undo that.
 
 // groupsCheckpointedBy returns the groups that have had offsets on the flow's source. The flow may be nil.
 func groupsCheckpointedBy(v *flow.Flow) map[string]bool {
@@ -25,37 +23,26 @@ func groupsCheckpointedBy(v *flow.Flow) map[string]bool {
 	return groups
 }
 
-// rememberTraces keeps what a two-way pair shows of a group's home, since a deletion erases that.
-func (f *Follower) rememberTraces(g *group) {
-	assigned := residence.AssignedHome(f.pair, g.id)
-	// A standby's offsets are checkpointed too, so a checkpoint counts only if follow knows nothing else of the group.
-	hasLeftOnlyCheckpoints := f.checkpointedOnTarget[g.id] && len(g.target) == 0 && len(g.translations) == 0
+// pollOf returns what this round has noticed of a group. The opposite flow's checkpoints count only the first time.
+func (f *Follower) pollOf(g *group) residence.Poll {
+	poll := residence.Poll{IsKnownOnlyByCheckpoints: f.checkpointedOnTarget[g.id] && len(g.translations) == 0}
 	delete(f.checkpointedOnTarget, g.id)
-	switch {
-	case assigned == residence.OnSource:
-		g.mayLiveOnTarget = false
-	case assigned == residence.OnTarget, f.pair.Dst.GroupHasConsumed(g.id), hasLeftOnlyCheckpoints && len(g.source) > 0:
-		g.mayLiveOnTarget = true
+	for _, o := range g.source {
+		if before := g.translationFor(o.Topic, o.Partition); before != nil && before.commit() != o.Offset {
+			poll.ChangedTopics = append(poll.ChangedTopics, o.Topic)
+		}
 	}
-	g.hasOwnersCommit = g.hasOwnersCommit || len(g.target) == 0 && g.hasMovedInTopicOfSource(f.pair)
-}
-
-// hasMovedInTopicOfSource ignores remote topics, in which MirrorMaker 2 may still sync the offsets of a deleted group.
-func (g *group) hasMovedInTopicOfSource(v *flow.Flow) bool {
-	return slices.ContainsFunc(g.source, func(o wire.CommittedOffset) bool {
-		before := g.translationFor(o.Topic, o.Partition)
-		return before != nil && before.commit() != o.Offset && !v.IsReplicatedFromTarget(o.Topic)
-	})
+	return poll
 }
 
 // forgetTraces is for a group without offsets on either cluster, whose id is free for a new group.
 func (g *group) forgetTraces() {
-	g.mayLiveOnTarget, g.hasOwnersCommit, g.usedOnTarget = false, false, false
+	g.memory, g.usedOnTarget = residence.Memory{}, false
 }
 
 // observeDeletion must precede observe, which replaces the previous offsets.
 func (f *Follower) observeDeletion(g *group, target []wire.CommittedOffset) {
-	if isGuardedByRole := f.isTwoWay && g.targetID == g.id; isGuardedByRole {
+	if isGuardedByMemory := f.isTwoWay && g.targetID == g.id; isGuardedByMemory {
 		g.hasFailedOver = g.hasFailedOver && len(target) > 0
 		return
 	}
@@ -66,26 +53,6 @@ func (f *Follower) observeDeletion(g *group, target []wire.CommittedOffset) {
 		return (had || isFromStateFile) && !has
 	}
 	g.hasFailedOver = g.hasFailedOver || g.usedOnTarget && slices.ContainsFunc(g.translations, wasDeleted)
-}
-
-// assignOneWayRoles keeps a group from being recreated on a target to which cutover has moved it.
-func (f *Follower) assignOneWayRoles(now time.Time) {
-	var absent []*group
-	for _, g := range f.dueGroups(now) {
-		g.role = followed
-		if len(g.target) == 0 && !g.isExcluded {
-			absent = append(absent, g)
-		}
-	}
-	if len(absent) == 0 || f.config.AddMoves == nil {
-		return
-	}
-	moves := f.viewOfPair(absent, now).Moves
-	for _, g := range absent {
-		if moves.IsOnTarget(g.id) {
-			g.role = deletedAfterMove
-		}
-	}
 }
 
 func deletedOnTargetStatus(v *flow.Flow) GroupStatus {

@@ -67,7 +67,7 @@ func (f *Follower) evaluate(g *group, planned *plan.Group, found lookupResults, 
 			continue
 		}
 		*t = f.translationOf(g, r, a, now)
-		if blocked.State != "" || !g.role.isWritten() {
+		if blocked.State != "" || !g.isWritten() {
 			continue
 		}
 		status, write := f.evaluateRow(g, r, a, t, now)
@@ -90,8 +90,10 @@ func (f *Follower) evaluate(g *group, planned *plan.Group, found lookupResults, 
 	g.translations = slices.DeleteFunc(translations, func(t translation) bool { return t.Topic == "" })
 	g.planned = len(planned.Rows)
 	g.status = cmp.Or(blocked, g.status)
-	if !g.role.isWritten() {
+	if !g.isWritten() {
 		g.status = f.unwrittenStatus(g)
+	} else if g.residence.IsAway() && g.status.State == StateInUseOnTarget {
+		g.status.Reason, g.status.Fix = g.residence.Describe(f.pair), adviceIfMoved(g.residence)
 	}
 	if g.status.State != StateReadOrCommitFailed {
 		g.raised = nil

@@ -86,7 +86,7 @@ type Follower struct {
 	notedAt map[noteKey]time.Time
 
 	isTwoWay bool
-	pair     *flow.Flow // the flow as this round has read it; nil unless isTwoWay
+	pair     *flow.Flow // the flow with the groups that were last located
 	// namedOnTarget has the values of --group that the opposite flow's follower looks after.
 	namedOnTarget []string
 	// checkpointedOnTarget has the groups in the opposite flow's checkpoints at startup, each until it is first read.
@@ -114,7 +114,8 @@ func New(c Config) (*Follower, error) {
 		notedAt: map[noteKey]time.Time{}, sampledAt: c.Now(), samplePause: minSamplePause,
 		source: newCluster(c.Source, c.InitialSnapshot, view.Source), target: newCluster(c.Target, c.InitialSnapshot, view.Target)}
 	isFollowedBothWays := c.IsOneOfSeveral && view.ReverseFlow() != nil
-	f.isTwoWay = (isFollowedBothWays || residence.IsTwoWay(view)) && !c.IsStateOnly && c.Selection.TargetCandidates == nil
+	pairing := residence.Pairing{IsFollowed: true, IsOppositeFollowed: isFollowedBothWays}
+	f.isTwoWay = pairing.IsTwoWay(view) && !c.IsStateOnly && c.Selection.TargetCandidates == nil
 	if isFollowedBothWays {
 		f.namedOnTarget = patternsWithGroupOn(view.Dst, c.Selection.Groups)
 	}
@@ -180,7 +181,7 @@ func (f *Follower) runRound(ctx context.Context, r *Report) error {
 	if err != nil {
 		return err
 	}
-	r.Notes = f.assignRoles(r.StartedAt)
+	r.Notes = f.locateGroups(r.StartedAt)
 	due := f.dueGroups(r.StartedAt)
 	p := &plan.Plan{}
 	if len(due) > 0 || f.rounds == 0 {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/committer"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
@@ -47,17 +48,14 @@ type group struct {
 	// nor advances the group: it may have unread target-only records, or the operator may have rewound it on purpose.
 	hasFailedOver bool
 
-	role role
+	residence residence.Residence
+	onSource  sourceActivity
 
 	// These are used only in a two-way flow.
-	onSource  sourceActivity
 	logStarts map[kafka.TopicPartition]int64 // of the target partitions for which the group has no commit on the source
 	// mayFailBack is set if a failback in the history would be newer than follow's last look at the group.
 	mayFailBack bool
-	// mayLiveOnTarget outlasts the group on the target. It forbids writes there, and never allows one in the other direction.
-	mayLiveOnTarget bool
-	// hasOwnersCommit is set if a source offset has changed while the target had none that it could be a translation of.
-	hasOwnersCommit bool
+	memory      residence.Memory
 
 	isDue              bool
 	retryAt, recheckAt time.Time
@@ -162,7 +160,7 @@ func searchPartitions(n int, at func(int) (string, int32), topic string, partiti
 
 func (g *group) markReadFailed(err error) {
 	g.isRead, g.isDue, g.vanishedAt = false, true, time.Time{}
-	isOutside := g.isExcluded || !g.role.isWritten() || len(g.translations) == 0 && g.status.State == "" && !g.firstSeen.IsZero()
+	isOutside := g.isExcluded || !g.isWritten() || len(g.translations) == 0 && g.status.State == "" && !g.firstSeen.IsZero()
 	if !isOutside && !g.status.State.isKeptWhileUnreadable() {
 		g.status = failedStatus(err.Error(), wire.ErrorCodeOf(err).IsAuthorizationFailure())
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -103,7 +104,7 @@ var blockers = changes{
 func TestWhatPreventsAnAdvance(t *testing.T) {
 	blockers.eachPrevents(t, (*round).writes)
 	changes{
-		"a home on the target":    func(r *round) { r.g.role = standbyOnSource },
+		"a home on the target":    func(r *round) { r.g.residence.Target = residence.OnlyHome },
 		"an unread target log":    func(r *round) { r.result.Target = nil },
 		"a failed read":           func(r *round) { r.result.Failure = &planner.ReadFailure{} },
 		"no translation":          func(r *round) { r.result.RecordMatch = nil },
@@ -255,24 +256,29 @@ func TestRolesInATwoWayPair(t *testing.T) {
 	for name, c := range map[string]struct {
 		onA, onB wire.GroupDescription
 		declared string
-		want     role
+		want     residence.TargetRole
 	}{
-		"lives on a":                 {runs, never, "", followed},
-		"lives on b":                 {never, runs, "", standbyOnSource},
-		"lives on both":              {runs, runs, "", runsOnBoth},
-		"drill or move":              {runs, ran, "", homeUnknown},
-		"declared move":              {runs, ran, "a", followed},
-		"drill":                      {runs, ran, "b", awayFromHome},
-		"after a drill":              {ran, ran, "b", standbyOnSource},
-		"never ran at its home":      {never, ran, "a", homeInDoubt},
-		"drill from a third cluster": {runs, never, "c", homeInDoubt},
-		"never had members":          {never, never, "", followedOneWay},
+		"lives on a":                 {runs, never, "", residence.Standby},
+		"lives on b":                 {never, runs, "", residence.OnlyHome},
+		"lives on both":              {runs, runs, "", residence.SecondHome},
+		"drill or move":              {runs, ran, "", residence.PossibleHome},
+		"declared move":              {runs, ran, "a", residence.Standby},
+		"drill":                      {runs, ran, "b", residence.OnlyHome},
+		"after a drill":              {ran, ran, "b", residence.OnlyHome},
+		"never ran at its home":      {never, ran, "a", residence.DisputedHome},
+		"drill from a third cluster": {runs, never, "c", residence.DisputedHome},
+		"never had members":          {never, never, "", residence.PresumedStandby},
 	} {
 		g := &group{id: "billing", source: offsetIn("orders", 100, -1), target: offsetIn("a.orders", 90, -1), targetInfo: c.onB}
 		g.observeSource(g.source, c.onA, p.now)
 		f.base.Scope.Homes = snapshot.DeclaredHomes{{Matches: func(string) bool { return c.declared != "" }, Clusters: []string{c.declared}}}
-		got := g.roleIn(f.viewOfPair([]*group{g}, p.now), p.now)
-		if got != c.want || got.isWritten() != (c.want == followed || c.want == followedOneWay) {
+		f.pair = f.viewOfPair([]*group{g}, p.now)
+		g.residence = f.residenceOf(g)
+		if g.residence.IsAway() != (name == "drill") {
+			t.Errorf("%s: away from home: %t", name, g.residence.IsAway())
+		}
+		got := g.residence.Target
+		if got != c.want || g.isWritten() != (c.want == residence.Standby || c.want == residence.PresumedStandby) {
 			t.Errorf("%s: role %d, want %d", name, got, c.want)
 		}
 	}

@@ -165,7 +165,7 @@ func (l *EventLog) WarnOfSkippedRecords(r *Report) {
 		s := GroupStatus{Reason: because + " in " + names, Fix: next}
 		l.line(r, event{Event: "note", GroupStatus: s}, fmt.Sprintf("%s: %s", word, s.text()))
 	}
-	remind(broken, r.GroupsThatWouldSkip(), "a failover would skip records", setBack)
+	remind(broken, r.GroupsThatWouldSkip(), "a failover would skip records", "unless they have moved, "+setBack)
 	remind(degraded, r.groupIDsWhere(func(s State) bool { return s == StateFailedOver }), "consumers have been active on the target",
 		"if that was a drill, a failover would skip the records they consumed; "+setBack)
 }

@@ -49,7 +49,7 @@ func (f *Follower) isLeftToReset(c plan.Caveat) bool {
 		if c.Kind == plan.CaveatUncommittedPartitions {
 			hasLogStart = len(g.logStarts) > 0
 		}
-		return g.role.isWritten() && !hasLogStart
+		return g.isWritten() && !hasLogStart
 	})
 }
 
@@ -112,7 +112,7 @@ func (f *Follower) topicNotes(p *plan.Plan, planned []*group, now time.Time) (ou
 	for _, g := range planned {
 		for i := range g.translations {
 			switch at := &g.translations[i]; {
-			case at.Level != proof.Assumed || g.isExcluded || !g.role.isWritten():
+			case at.Level != proof.Assumed || g.isExcluded || !g.isWritten():
 			case plan.IsUnknowable(at.Grade): // normal in any log that retention has cut, so one line serves all topics
 				say(noteKey{slug: slugs.Assumed, assumptions: at.Assumptions},
 					GroupStatus{Reason: "some offsets are assumed only because the source has deleted older records"})

@@ -175,7 +175,7 @@ func (f *Follower) plan(ctx context.Context, due []*group, now time.Time) (*plan
 		default:
 			g.translations = nil
 		}
-		if !g.role.isWritten() {
+		if !g.isWritten() {
 			g.retryIfInexact(now)
 			continue
 		}

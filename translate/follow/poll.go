@@ -70,7 +70,7 @@ func (f *Follower) poll(ctx context.Context, now time.Time) (unlisted, err error
 	return list.Err(), nil
 }
 
-// describeOnSource returns nil for a one-way flow, in which the members on the source decide nothing.
+// describeOnSource returns nil for a one-way flow, in which the members on the source decide no write.
 func (f *Follower) describeOnSource(ctx context.Context, groups []*group) map[string]wire.GroupDescription {
 	if !f.isTwoWay {
 		return nil
@@ -94,7 +94,7 @@ func (f *Follower) groupsToPoll(ctx context.Context, now time.Time) (out []*grou
 		switch {
 		case f.isDue(g, now), !g.isListed:
 			out = append(out, g)
-		case g.status.State == "" && !f.isTwoWay:
+		case g.status.State == "" && !f.isTwoWay && g.isWritten():
 			outside = append(outside, g)
 		case f.active[g.targetID] != g.targetInfo.State.Active(), now.Sub(g.changedAt) < idlePeriod:
 			out = append(out, g)
@@ -146,6 +146,9 @@ func (f *Follower) trackListedGroups(listed []wire.ListedGroup) {
 			g.isListed, g.kind, g.protocol = true, l.Type, l.ProtocolType
 			hasStartedOrStopped := f.isTwoWay && l.State != "" && l.State.Active() != g.onSource.hasMembers
 			g.isDue = g.isDue || hasStartedOrStopped
+			if !f.isTwoWay { // its groups are not described on the source
+				g.onSource.hasMembers = l.State.Active()
+			}
 		}
 	}
 	// If two source groups map to one target group, put both in this round's plan, so that it detects and refuses the collision.

@@ -147,7 +147,7 @@ func (f *Follower) summarise(r *Report) {
 	r.Groups, r.EvidenceLevels = make([]GroupReport, 0, len(f.groups)), map[proof.Level]int{}
 	for _, g := range f.sortedGroups() {
 		if g.status.State == "" {
-			if !g.role.isWritten() {
+			if !g.isWritten() {
 				r.groupsOfTarget++
 				g.reportedStatus = GroupStatus{}
 			}

@@ -49,7 +49,7 @@ func (f *Follower) restore(s *statefile.State) error {
 	}
 	for _, id := range s.UsedOnTarget {
 		if g := f.group(id); g != nil {
-			g.usedOnTarget, g.mayLiveOnTarget = true, f.isTwoWay && g.targetID == g.id
+			g.usedOnTarget, g.memory.MayLiveOnTarget = true, f.isTwoWay && g.targetID == g.id
 		} else {
 			f.unselected.UsedOnTarget = append(f.unselected.UsedOnTarget, id)
 		}
@@ -92,7 +92,7 @@ func (f *Follower) saveState(ctx context.Context, now time.Time, changed bool) e
 		PackedGroups: make([]statefile.PackedGroupOffsets, 0, len(f.groups)),
 	}
 	for _, g := range f.sortedGroups() {
-		if g.usedOnTarget || g.mayLiveOnTarget {
+		if g.usedOnTarget || g.memory.MayLiveOnTarget {
 			s.UsedOnTarget = append(s.UsedOnTarget, g.id)
 		}
 		if g.hasFailedOver {

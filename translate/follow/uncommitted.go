@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
@@ -20,7 +21,7 @@ func (f *Follower) coversUncommitted() bool { return f.isTwoWay && f.config.IsOn
 func (f *Follower) planLogStarts(ctx context.Context, due []*group, now time.Time) (*plan.Plan, error) {
 	var lacking []*group
 	for _, g := range due {
-		if !f.coversUncommitted() || g.role != followed || g.kind == kafka.TypeShare {
+		if !f.coversUncommitted() || g.residence.Target != residence.Standby || g.kind == kafka.TypeShare {
 			continue
 		}
 		standIn := *g

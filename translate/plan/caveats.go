@@ -16,6 +16,7 @@ const (
 	CaveatExcludedGroups        CaveatKind = "excluded-groups"
 	CaveatUnknownGroups         CaveatKind = "unknown-groups"  // groups whose offsets were lost with the source cluster
 	CaveatResidentGroups        CaveatKind = "resident-groups" // they live on the target, and are left out
+	CaveatGroupsAway            CaveatKind = "groups-away"     // they run away from their assigned home, as in a drill
 	CaveatExcludedTopics        CaveatKind = "excluded-topics"
 	CaveatUncommittedPartitions CaveatKind = "uncommitted-partitions"
 	CaveatProducerTopics        CaveatKind = "producer-topics"         // they exist on the target, and groups get no offset in them

@@ -203,6 +203,7 @@ func NewDraft(s *snapshot.Snapshot, sel Selection) (*Draft, error) {
 	}
 	p.indexLookups()
 	p.addPartitionEnds()
+	p.reportGroupsAway()
 	p.reportResidents()
 	p.reportExcluded()
 	p.reportUncommitted()

@@ -11,18 +11,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
-// IsResident reports whether a group lives on the flow's target, so that a move of all groups leaves it out.
-//
-// A group that is wrongly left out of a failover stays down, so the traces of a stopped group do not count then.
-func IsResident(f *flow.Flow, group string, isSourceLost bool) bool {
-	isDeclared := residence.DeclaredHome(f, group) != residence.HomeUnknown
-	if !isSourceLost {
-		return (isDeclared || residence.IsTwoWay(f)) && (residence.Of(f, group) == residence.OnTarget || residence.RunsOnBothByDesign(f, group))
-	}
-	home, isRecorded := residence.Of(f, group), f.Moves != nil && f.Moves.IsOnTarget(group)
-	return (home == residence.OnTarget || home == residence.OnBoth) && (isDeclared || isRecorded || f.Dst.GroupHasMembers(group))
-}
-
 // Survivors returns the residents of the target that consume a topic of the lost source, under either of its names.
 // A state file need not know them.
 func Survivors(f *flow.Flow) (ids []string) {
@@ -31,7 +19,7 @@ func Survivors(f *flow.Flow) (ids []string) {
 		return isReplica || f.Dst.Topic(f.TargetTopicName(topic)) != nil
 	}
 	for _, g := range f.Dst.Groups().OrZero() {
-		if IsResident(f, g.ID, true) && slices.ContainsFunc(topicsReadOnTarget(f, g.ID), isOfFlow) {
+		if residence.IsResident(f, g.ID, true) && slices.ContainsFunc(topicsReadOnTarget(f, g.ID), isOfFlow) {
 			ids = append(ids, g.ID)
 		}
 	}
@@ -65,7 +53,7 @@ func DescribeResidents(f *flow.Flow, ids []string, isSourceLost bool) string {
 				unread = append(unread, replica)
 			}
 		}
-		if len(unread) > before || residence.DeclaredHome(f, id) == residence.OnBoth {
+		if len(unread) > before || residence.Of(f, id).Assigned.Home == residence.OnBoth {
 			onBoth = append(onBoth, id)
 		}
 	}
@@ -84,7 +72,7 @@ func (p *drafter) leavesOutResidents() bool {
 }
 
 func (p *drafter) isLeftOutAsResident(group string) bool {
-	return p.leavesOutResidents() && p.sel.GroupMap[group] == "" && IsResident(p.flow, group, p.sel.SourceLost)
+	return p.leavesOutResidents() && p.sel.GroupMap[group] == "" && residence.IsResident(p.flow, group, p.sel.SourceLost)
 }
 
 func (p *drafter) reportResidents() {
@@ -100,27 +88,15 @@ func (p *drafter) reportResidents() {
 // mayLiveOnTarget reports whether the saved offsets of a lost source may be mere translations of the group's earlier
 // offsets on the target.
 func (p *drafter) mayLiveOnTarget(g *groupDraft, saved []rowKey) bool {
-	f, id := p.flow, g.group.Group
-	stay, _ := p.sel.Move.stayOf(id)
-	isPlacedOnSource := p.sel.Reverse || stay.hasEnded() || residence.AssignedHome(f, id) == residence.OnSource
-	if isPlacedOnSource || g.group.TargetGroup != id {
+	id := g.group.Group
+	if stay, _ := p.sel.Move.stayOf(id); p.sel.Reverse || stay.hasEnded() || g.group.TargetGroup != id {
 		return false
 	}
-	inRemoteTopics := 0
-	for _, k := range saved {
-		if f.IsReplicatedFromTarget(k.topic) {
-			inRemoteTopics++
-		}
+	topics := make([]string, len(saved))
+	for i, k := range saved {
+		topics[i] = k.topic
 	}
-	// If the input has only this flow, the saved offsets are all that shows the opposite one.
-	isTwoWay := residence.IsTwoWay(f) || p.sel.Move != nil && p.sel.Move.IsTwoWay || inRemoteTopics > 0
-	if !isTwoWay {
-		return false
-	}
-	// A rewind erases the traces of consumers that use assign(), but group offset sync commits only in remote topics.
-	mayBeOnlySynced := inRemoteTopics == len(saved)
-	isAssignedToTarget := residence.AssignedHome(f, id) != residence.HomeUnknown
-	return f.Dst.GroupHasConsumed(id) || mayBeOnlySynced || isAssignedToTarget
+	return residence.MayHaveLostOnlyStandby(p.flow, id, topics, p.sel.Move != nil && p.sel.Move.IsTwoWay)
 }
 
 // withoutAdvance lowers a choice to the group's offset on the target, to which its owner may have rewound it.

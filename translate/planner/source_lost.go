@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -109,7 +110,7 @@ func (p *drafter) addGroupsWithoutSavedOffsets(seen map[string]bool) {
 		}
 	}
 	for _, id := range cmp.Or(p.sel.State, &statefile.State{}).ExcludedGroups {
-		needsNoOffsets := len(p.sel.Groups) == 0 && IsResident(p.flow, id, true)
+		needsNoOffsets := len(p.sel.Groups) == 0 && residence.IsResident(p.flow, id, true)
 		if !seen[id] && p.isGroupSelected(id) && !needsNoOffsets {
 			p.draft.scope.TotalGroups++
 			p.exclude(excludedWithoutStoredOffsets, id)

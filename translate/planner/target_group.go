@@ -33,7 +33,9 @@ func (p *drafter) checkTargetGroup(w *groupDraft) {
 	state := g.State.ValueOr("")
 	w.group.TargetState = string(state)
 	if state != kafka.StateEmpty {
-		w.refusals = append(w.refusals, activeGroupRefusal(p.to.Alias, id, string(state), g.Members.ValueOr(nil)))
+		r := activeGroupRefusal(p.to.Alias, id, string(state), g.Members.ValueOr(nil))
+		r.Fix = p.withHomeFirst(w, r.Fix)
+		w.refusals = append(w.refusals, r)
 	}
 	kind, ok := g.EffectiveType()
 	if !ok {
@@ -44,6 +46,7 @@ func (p *drafter) checkTargetGroup(w *groupDraft) {
 	p.checkTargetType(w, kind)
 	if state == kafka.StateEmpty {
 		if r := p.checkOutsideCommits(g); r != nil {
+			r.Fix = p.withHomeFirst(w, r.Fix)
 			w.refusals = append(w.refusals, r)
 		}
 	}

@@ -219,6 +219,9 @@ func (d *Draft) checkSkipAndRewind(g *groupDraft, x *rowDraft) {
 		if x.mayHaveStaleEpoch {
 			next = "add --allow-rewind if the source log was truncated, or --accept " + plan.AcceptStaleEpoch + " if it was not; see the warning"
 		}
+		if !isCheckpoint && b.Offset <= row.TargetLogEnd { // a consumer may have committed it
+			next = d.withHomeFirst(g, next)
+		}
 		x.refusal = &plan.Refusal{
 			Code: codes.PlanWouldRewind,
 			Reason: fmt.Sprintf("the plan would rewind group %s in %s-%d from offset %d to %d. The group would "+

@@ -100,6 +100,7 @@ func (e evidence) skippedSentence(p *plan.Plan, skipped countRange) string {
 
 // caveatLabels holds the label for each kind of caveat. Labels must fit the label column.
 var caveatLabels = map[plan.CaveatKind]string{
+	plan.CaveatGroupsAway:            "Home",
 	plan.CaveatResidentGroups:        "Excluded",
 	plan.CaveatExcludedGroups:        "Excluded",
 	plan.CaveatUnknownGroups:         "Excluded",

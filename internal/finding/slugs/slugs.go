@@ -108,6 +108,7 @@ const (
 	TargetRewoundEveryPass        Slug = "target-rewound-every-pass"
 	ReadsAnotherTopic             Slug = "reads-another-topic"
 	GroupHomeUnknown              Slug = "group-home-unknown"
+	GroupAwayFromHome             Slug = "group-away-from-home"
 	NegativeLag                   Slug = "negative-lag"
 	TooManyDuplicates             Slug = "re-read-over-budget"
 	OffsetCopiedUntranslated      Slug = "offset-copied-untranslated"

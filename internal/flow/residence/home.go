@@ -1,5 +1,7 @@
 package residence
 
+import "github.com/mm2doctor/mm2doctor/internal/flow"
+
 // Home says on which of a flow's clusters a group lives, whether or not it is running at the moment.
 type Home int
 
@@ -10,8 +12,22 @@ const (
 	OnBoth
 )
 
-// Group is what a flow's clusters, and the history of cutover, show of a group.
-type Group struct {
+// Includes takes OnSource or OnTarget.
+func (h Home) Includes(cluster Home) bool { return h == cluster || h == OnBoth }
+
+// Alias returns the alias of a home that is one cluster, and otherwise "".
+func (h Home) Alias(f *flow.Flow) string {
+	switch h {
+	case OnSource:
+		return f.Source
+	case OnTarget:
+		return f.Target
+	}
+	return ""
+}
+
+// homeEvidence is what a flow's clusters, and the history of cutover, show of a group.
+type homeEvidence struct {
 	// IsSourceUnread is set if the source can be reached, but the group's state there could not be read.
 	IsSourceUnread             bool
 	RunsOnSource, RunsOnTarget bool
@@ -24,7 +40,7 @@ type Group struct {
 	// HasConsumedSinceMove is set if it has gone on on the source after a recorded move to the target, and never ran on the target.
 	HasConsumedSinceMove bool
 
-	// Traces are consulted only if NeedsTraces is true.
+	// Traces are consulted only if needsTraces is true.
 	Traces Traces
 }
 
@@ -33,15 +49,15 @@ type Traces struct {
 	PointToSource, PointToTarget bool
 }
 
-// NeedsTraces lets a caller save the work of collecting the traces.
-func (g Group) NeedsTraces() bool {
+// needsTraces lets a caller save the work of collecting the traces.
+func (g homeEvidence) needsTraces() bool {
 	isStopped := !g.IsSourceUnread && !g.RunsOnSource && !g.RunsOnTarget
 	return isStopped && !g.IsRecordedOnTarget && !g.IsRecordedOnSource && g.Declared == HomeUnknown
 }
 
-// HomeOf weighs the evidence. Activity outranks the history, the history a declaration, and that the traces. Only a
+// weigh decides the home. Activity outranks the history, the history a declaration, and that the traces. Only a
 // group that is declared on both clusters keeps its home while it runs on one.
-func HomeOf(g Group) Home {
+func weigh(g homeEvidence) Home {
 	switch {
 	case g.Declared == OnBoth, g.RunsOnSource && g.RunsOnTarget:
 		return OnBoth
@@ -60,14 +76,14 @@ func HomeOf(g Group) Home {
 	case g.Declared != HomeUnknown:
 		return g.Declared
 	}
-	if home := HomeOn(g.Traces.PointToSource, g.Traces.PointToTarget && g.HasOffsetsOnTarget); home != OnBoth {
+	if home := homeOn(g.Traces.PointToSource, g.Traces.PointToTarget && g.HasOffsetsOnTarget); home != OnBoth {
 		return home
 	}
 	return HomeUnknown // a drill and a move leave the same traces
 }
 
-// HomeOn returns the home that consists of the given clusters.
-func HomeOn(source, target bool) Home {
+// homeOn returns the home that consists of the given clusters.
+func homeOn(source, target bool) Home {
 	switch {
 	case source && target:
 		return OnBoth

@@ -27,3 +27,18 @@ func AllKnownGroupsRunOnTarget(f *flow.Flow) bool {
 	hasNoMembers := func(id string) bool { return !f.Dst.GroupHasMembers(id) }
 	return isComplete && len(ids) > 0 && !slices.ContainsFunc(ids, hasNoMembers)
 }
+
+// MayHaveLostOnlyStandby reports whether a group's saved offsets on a lost source, which are in savedTopics, may be mere
+// translations of its earlier offsets on the target. isKnownTwoWay is IsTwoWay of a snapshot that has more flows than f's.
+func MayHaveLostOnlyStandby(f *flow.Flow, group string, savedTopics []string, isKnownTwoWay bool) bool {
+	// If the input has only this flow, the saved offsets are all that shows the opposite one.
+	if !isKnownTwoWay && !IsTwoWay(f) && !slices.ContainsFunc(savedTopics, f.IsReplicatedFromTarget) {
+		return false
+	}
+	if assigned := assignmentOf(f, group).Home; assigned != HomeUnknown {
+		return assigned.Includes(OnTarget)
+	}
+	// A rewind erases the traces of consumers that use assign(), but group offset sync commits only in remote topics.
+	isTopicOfSource := func(topic string) bool { return !f.IsReplicatedFromTarget(topic) }
+	return f.Dst.GroupHasConsumed(group) || !slices.ContainsFunc(savedTopics, isTopicOfSource)
+}

@@ -14,9 +14,13 @@ type Partition struct {
 	HasMembers bool // on the target
 	// HasResumed is set if those members are at or above the translated offsets in all partitions.
 	HasResumed bool
-	// HasArrived is set if the history of cutover has the group on the target. An offset that its members have left
-	// there then counts as theirs, even without a leader epoch.
+	// IsStandalone is set if more than the commit itself points to a consumer that uses assign().
+	IsStandalone bool
+	// HasArrived is set if the group's assigned home is the target. An offset that its consumers may have left there then
+	// counts as theirs, even without a leader epoch or a commit time.
 	HasArrived bool
+	// IsDeclaredOnTarget is the operator's word on the present, whereas the history misses a later move by hand.
+	IsDeclaredOnTarget bool
 	// HasReturned is set if the history of cutover has the group back on the source.
 	HasReturned bool
 
@@ -33,24 +37,24 @@ type Partition struct {
 // progress, and no translation. If the answer is unknown, that offset is correct after a move, but skips records after
 // a drill: do not call it safe, and do not advise a rewind.
 func decideMove(p Partition) tristate.Value {
-	switch {
-	case p.HasMembers:
-		return tristate.Of(p.HasResumed)
-	case !p.Author.Is(committer.Consumer) && !p.Author.MayBe(committer.Member):
-		return tristate.No
-	case p.IsAheadWithoutSync:
-		return tristate.Unknown // nothing shows where the consumers began, which auto.offset.reset may have decided
-	case !p.IsPastCheckpoint:
-		return tristate.No
-	}
+	mayBeOfConsumer := p.Author.Is(committer.Consumer) || p.Author.MayBe(committer.Member) || p.IsStandalone
 	// A later checkpoint means that the group went on consuming on the source.
 	hasTimes := p.CommitTime > 0 && p.CheckpointTime > 0
 	isLastOnTarget := hasTimes && p.CommitTime > p.CheckpointTime
+	isLastOnSource := hasTimes && !isLastOnTarget && !p.RepeatsCheckpoints
 	switch {
-	case isLastOnTarget && !p.HasReturned && (p.Author.Is(committer.Consumer) || p.HasArrived):
+	case p.HasMembers:
+		return tristate.Of(p.HasResumed && !p.HasReturned)
+	case !mayBeOfConsumer, !p.IsPastCheckpoint && !p.IsAheadWithoutSync:
+		return tristate.No
+	case p.HasArrived && (!isLastOnSource || p.IsDeclaredOnTarget):
 		return tristate.Yes
-	case !hasTimes, p.RepeatsCheckpoints, isLastOnTarget && !p.HasReturned:
-		return tristate.Unknown
+	case p.IsAheadWithoutSync:
+		return tristate.Unknown // nothing shows where the consumers began, which auto.offset.reset may have decided
+	case isLastOnSource, p.HasReturned:
+		return tristate.No
+	case isLastOnTarget && p.Author.Is(committer.Consumer):
+		return tristate.Yes
 	}
-	return tristate.No
+	return tristate.Unknown
 }

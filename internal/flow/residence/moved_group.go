@@ -23,27 +23,29 @@ var blockingGroupsCache flow.Cache[map[string]bool]
 
 func moved(row flow.GroupPartition) tristate.Value {
 	f := row.Flow
-	mayHaveArrived := row.ActiveOnTarget() || row.HasRunOnTarget() || HasRecordedMove(f, row.Group)
-	if !mayHaveArrived || !row.SourceOffset().Known() || row.IsRunningOnSource() {
-		return tristate.No
+	assigned := assignmentOf(f, row.Group)
+	if assigned == (Assignment{OnSource, Declaration}) {
+		return tristate.No // any run on the target is a drill
 	}
-	targetOffset := row.TargetOffset().ValueOr(-1)
-	if end, known := row.TargetLogEndOffset(); !known || targetOffset < 0 || targetOffset > end {
+	hasArrived := assigned.Home == OnTarget && Of(f, row.Group).Home == OnTarget
+	isStandalone := isConsumedWithoutMembers(row) || hasArrived && mayBeOfStandalone(row)
+	mayHaveArrived := row.ActiveOnTarget() || row.HasRunOnTarget() || hasArrived || isStandalone
+	if !mayHaveArrived || !row.SourceOffset().Known() || row.IsRunningOnSource() || !isWithinTargetLog(row) {
 		return tristate.No
 	}
 	if row.ActiveOnTarget() {
 		hasResumed := !row.Checkpoint().Unknown() && !blockingGroupsCache.PerFlow(f, groupsBlockingCommit)[row.Group]
-		return decideMove(Partition{HasMembers: true, HasResumed: hasResumed})
+		return decideMove(Partition{HasMembers: true, HasResumed: hasResumed, HasReturned: f.Moves.HasReturned(row.Group)})
 	}
-	if DeclaredHome(f, row.Group) == OnSource && !f.IsRecordedOnTarget(row.Group) {
-		return tristate.No // its run on the target was a drill
-	}
+	targetOffset := row.TargetOffset().OrZero()
 	repeatsCheckpoints, _ := f.ExtrapolatesOffsets()
 	isSyncOff := f.IsGroupOffsetSyncOn() == tristate.No
 	return decideMove(Partition{
 		Author:             TargetAuthor(row),
 		CommitTime:         row.TargetCommit().OrZero().Time,
-		HasArrived:         HasRecordedMove(f, row.Group),
+		HasArrived:         hasArrived,
+		IsDeclaredOnTarget: declaredHome(f, row.Group) == OnTarget,
+		IsStandalone:       isStandalone,
 		HasReturned:        f.Moves.HasReturned(row.Group),
 		IsPastCheckpoint:   continuedFromCheckpoint(row),
 		IsAheadWithoutSync: isSyncOff && targetOffset > offsetbounds.Of(row, row.SourceOffset().OrZero()).High,

@@ -22,11 +22,19 @@ func TestDecideMove(t *testing.T) {
 		"no checkpoint time":              {func(p *Partition) { p.CheckpointTime = 0 }, tristate.Unknown},
 		"a later checkpoint":              {func(p *Partition) { p.CheckpointTime = 3 }, tristate.No},
 		"a repeated checkpoint":           {func(p *Partition) { p.CheckpointTime, p.RepeatsCheckpoints = 3, true }, tristate.Unknown},
-		"moved back":                      {func(p *Partition) { p.HasReturned = true }, tristate.No},
-		"not past the checkpoint":         {func(p *Partition) { p.IsPastCheckpoint = false }, tristate.No},
-		"ahead without sync":              {func(p *Partition) { p.IsPastCheckpoint, p.IsAheadWithoutSync = false, true }, tristate.Unknown},
-		"running, but behind":             {func(p *Partition) { p.HasMembers = true }, tristate.No},
-		"running":                         {func(p *Partition) { *p = Partition{HasMembers: true, HasResumed: true} }, tristate.Yes},
+		"arrived, no commit time":         {func(p *Partition) { p.HasArrived, p.CommitTime = true, 0 }, tristate.Yes},
+		"arrived, a later checkpoint":     {func(p *Partition) { p.HasArrived, p.CheckpointTime = true, 3 }, tristate.No},
+		"declared, a later checkpoint": {func(p *Partition) {
+			p.HasArrived, p.IsDeclaredOnTarget, p.CheckpointTime = true, true, 3
+		}, tristate.Yes},
+		"assign() without an epoch": {func(p *Partition) {
+			p.Author, p.IsStandalone = committer.Standalone|committer.Tool, true
+		}, tristate.Unknown},
+		"moved back":              {func(p *Partition) { p.HasReturned = true }, tristate.No},
+		"not past the checkpoint": {func(p *Partition) { p.IsPastCheckpoint = false }, tristate.No},
+		"ahead without sync":      {func(p *Partition) { p.IsPastCheckpoint, p.IsAheadWithoutSync = false, true }, tristate.Unknown},
+		"running, but behind":     {func(p *Partition) { p.HasMembers = true }, tristate.No},
+		"running":                 {func(p *Partition) { *p = Partition{HasMembers: true, HasResumed: true} }, tristate.Yes},
 	} {
 		p := Partition{Author: committer.Member, CommitTime: 2, CheckpointTime: 1, IsPastCheckpoint: true}
 		tc.change(&p)

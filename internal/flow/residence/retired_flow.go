@@ -84,7 +84,7 @@ func groupsThatLeft(f *flow.Flow) (moved []string, areAll bool) {
 	}
 	for _, id := range ids {
 		isCovered := !f.GroupFilterDecision(id).IsExcluded()
-		home := Of(f, id)
+		home := Of(f, id).Home
 		// A group that has come back may still be in groups.exclude, and needs the flow all the same.
 		isBack := home == OnBoth || home == OnSource && flow.LookupGroup(f.Dst, id).Known()
 		switch {

@@ -69,7 +69,7 @@ func isSwitchedOff(f *flow.Flow, connector, key string) bool {
 // that the target lacks. If there is only a reason and no count, the target may lack some.
 func UnconsumedRecordsBeforeStart(row flow.GroupPartition) (missing *finding.CountRange, why string) {
 	sourceOffset := row.SourceOffset().ValueOr(-1)
-	if sourceOffset < 0 || Of(row.Flow, row.Group) == OnTarget {
+	if sourceOffset < 0 || Of(row.Flow, row.Group).Home == OnTarget {
 		return nil, ""
 	}
 	passed := offsetbounds.RecordsPassedOver(row, offsetbounds.Of(row, sourceOffset))

@@ -14,17 +14,17 @@ import (
 // LeadsHome reports whether the flow's source is only the group's standby, so that its offsets there need no translation.
 // A group that has merely followed its topics to the target is still judged here, until this flow stops syncing it.
 func LeadsHome(f *flow.Flow, group string) bool {
-	if !IsTwoWay(f) || Of(f, group) != OnTarget {
+	if !IsTwoWay(f) || Of(f, group).Home != OnTarget {
 		return false
 	}
-	if f.Src.GroupHasConsumed(group) && DeclaredHome(f, group) != OnTarget && ignoresRemoteTopic(f, group) {
+	if f.Src.GroupHasConsumed(group) && declaredHome(f, group) != OnTarget && ignoresRemoteTopic(f, group) {
 		return false
 	}
 	rows := f.SourceRowsOf(group)
 	isSynced := len(rows) > 0 && f.IsGroupOffsetSyncOn() != tristate.No && !f.GroupFilterDecision(group).IsExcluded()
 	// With one name on both clusters, the opposite flow judges only the topics that it replicates.
 	isHandedOver := !isSynced && f.EffectiveReplicationPolicy().Kind == mm2.PolicyDefault
-	return isHandedOver || DeclaredHome(f, group) == OnTarget || readsTopicOfTarget(f, group)
+	return isHandedOver || declaredHome(f, group) == OnTarget || readsTopicOfTarget(f, group)
 }
 
 // readsTopicOfTarget reports whether the group has an offset on the target in a topic that the opposite flow replicates.
@@ -44,7 +44,7 @@ func MayFailOverToOrigin(f *flow.Flow, group string) bool {
 	if MayBeReturnFlow(f) || f.GroupFilterDecision(group).IsExcluded() {
 		return false
 	}
-	if home := Of(f, group); home != HomeUnknown {
+	if home := Of(f, group).Home; home != HomeUnknown {
 		return home == OnSource
 	}
 	// The opposite flow's group offset sync commits only in the topics that came from the target.
@@ -54,7 +54,7 @@ func MayFailOverToOrigin(f *flow.Flow, group string) bool {
 // HasUnclearHome reports whether a stopped group has run on both clusters of an active/active pair, and nothing shows
 // which is its home.
 func HasUnclearHome(f *flow.Flow, group string) bool {
-	if !IsTwoWay(f) || Of(f, group) != HomeUnknown {
+	if !IsTwoWay(f) || Of(f, group).Home != HomeUnknown {
 		return false
 	}
 	isStopped := flow.LookupGroup(f.Src, group).OrZero().State.Known() && flow.LookupGroup(f.Dst, group).OrZero().State.Known()
@@ -92,7 +92,7 @@ func GroupsWithoutStandby(f *flow.Flow) (ids []string) {
 	}
 	for _, g := range f.Src.Groups().OrZero() {
 		readsOne := slices.ContainsFunc(g.Offsets.OrZero(), func(o snapshot.CommittedOffset) bool { return isCutOff[o.Topic] })
-		if readsOne && f.IsGroupSelected(g.ID) && Of(f, g.ID) != OnTarget {
+		if readsOne && f.IsGroupSelected(g.ID) && Of(f, g.ID).Home != OnTarget {
 			ids = append(ids, g.ID)
 		}
 	}

@@ -9,16 +9,32 @@ import (
 
 var twoWayCache flow.Cache[bool]
 
-// IsTwoWay reports whether each of the flow's clusters is the standby of the other. A return flow does not make it so.
-func IsTwoWay(f *flow.Flow) bool { return twoWayCache.PerFlow(f, isTwoWay) }
+// IsTwoWay is Pairing.IsTwoWay for a command that knows only the snapshot.
+func IsTwoWay(f *flow.Flow) bool { return twoWayCache.PerFlow(f, Pairing{}.IsTwoWay) }
 
-func isTwoWay(f *flow.Flow) bool {
-	if opposite := f.ReverseFlow(); opposite != nil {
-		return !IsReturnFlow(f) && !IsReturnFlow(opposite)
+// Pairing is what a command knows about a flow and its opposite, and a snapshot does not hold.
+type Pairing struct {
+	IsFollowed, IsOppositeFollowed bool // mm2doctor follow writes offsets along it
+	IsOppositeDisabled             bool // the configuration says so, although its topics may remain
+}
+
+// IsTwoWay reports whether each of the flow's clusters is the standby of the other. A return flow makes it so only while it
+// is followed, since it otherwise brings no offsets.
+func (p Pairing) IsTwoWay(f *flow.Flow) bool {
+	switch opposite := f.ReverseFlow(); {
+	case p.IsOppositeDisabled:
+		return false
+	case IsReturnFlow(f):
+		return p.IsFollowed
+	case opposite == nil:
+	case p.IsOppositeFollowed || !IsReturnFlow(opposite):
+		return true
+	case !p.IsFollowed:
+		return false
 	}
-	// The input has only one direction, but the source shows what the other has written.
+	// The input lacks the opposite flow, or another process may follow it. The source shows what it has written.
 	hasCheckpoints := f.Src.Topic(mm2.CheckpointsTopic(f.Target, f.Policy.InternalSeparator)) != nil
-	return hasCheckpoints && f.HasRecordsFromTarget() && !IsReturnFlow(f)
+	return hasCheckpoints && f.HasRecordsFromTarget()
 }
 
 // tracesInTwoWayPair treats both clusters alike, so that both flows find the same home.
@@ -38,8 +54,8 @@ func tracesInTwoWayPair(f *flow.Flow, group string) Traces {
 // RunsOnBothByDesign reports whether the group has a life of its own on each cluster, and so never fails over: it is
 // declared so, or on each cluster of a two-way pair its members subscribe to nothing that comes from the other.
 func RunsOnBothByDesign(f *flow.Flow, group string) bool {
-	if DeclaredHome(f, group) != HomeUnknown {
-		return DeclaredHome(f, group) == OnBoth
+	if declared := declaredHome(f, group); declared != HomeUnknown {
+		return declared == OnBoth
 	}
 	onSource, onTarget := flow.LookupGroup(f.Src, group).OrZero().Subscriptions, flow.LookupGroup(f.Dst, group).OrZero().Subscriptions
 	if len(onSource) == 0 || len(onTarget) == 0 || f.EffectiveReplicationPolicy().Kind != mm2.PolicyDefault || !IsTwoWay(f) {

@@ -12,7 +12,7 @@ import (
 // lives on the source alone, while no tool is seen to advance its offsets on the target. A failback leaves groups so.
 func LivesOnSourceUnsynced(f *flow.Flow, group string) bool {
 	rows := slices.DeleteFunc(f.SourceRowsOf(group), func(row flow.GroupPartition) bool { return !row.Checkpoint().Known() })
-	if len(rows) == 0 || f.Dst.GroupHasMembers(group) || Of(f, group) != OnSource {
+	if len(rows) == 0 || f.Dst.GroupHasMembers(group) || Of(f, group).Home != OnSource {
 		return false
 	}
 	if !f.Src.GroupHasMembers(group) && hasCommittedLastOnTarget(f, group) {

@@ -119,5 +119,5 @@ func (p untranslatedCommit) Finding() *finding.Finding {
 }
 
 func (untranslatedCommit) Fixes(m check.MergedFinding) []repair.Fix {
-	return []repair.Fix{repair.DeleteTargetOffsetsFix(m.Flow, m.GroupPartitions())}
+	return repair.WithHomeFirst(m.GroupPartitions(), []repair.Fix{repair.DeleteTargetOffsetsFix(m.Flow, m.GroupPartitions())})
 }

@@ -174,7 +174,7 @@ func (p partitionOfRecreatedTopic) Fixes(m check.MergedFinding) []repair.Fix {
 	case kindNotTranslated:
 		text := fmt.Sprintf("Do not fail over yet. Once the records of the new topic are on %s, set the group's "+
 			"offset with mm2doctor translate, while the group is empty there.", f.Target)
-		return repair.KafkaFix(text, 0, repair.SetExactOffsetsSteps(f, rows, "--allow-rewind")...)
+		return repair.WithHomeFirst(rows, repair.KafkaFix(text, 0, repair.SetExactOffsetsSteps(f, rows, "--allow-rewind")...))
 	}
 	text := fmt.Sprintf("Do not change this group. The finding clears once %s-%d has grown past the old offset "+
 		"syncs. Until then, make sure that any group that arrives later has its offset in the new topic on %s "+

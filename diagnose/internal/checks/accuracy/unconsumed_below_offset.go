@@ -73,9 +73,9 @@ func (p unconsumedBelowOffset) Fixes(m check.MergedFinding) (fixes []repair.Fix)
 	}
 	steps := repair.SetExactOffsetsSteps(f, rows, "--allow-rewind")
 	if f.IsGroupOffsetSyncOn() == tristate.No || !slices.ContainsFunc(rows, outcome.NextCommitExceedsSafeOffset) {
-		return append(fixes, repair.KafkaFix(text, 0, steps...)...)
+		return append(fixes, repair.WithHomeFirst(rows, repair.KafkaFix(text, 0, steps...))...)
 	}
 	text = "Disable group offset sync, which would commit the wrong offsets again; mm2doctor follow can replace it. " + text
 	steps = append([]repair.Step{repair.SetConfigStep(f, mm2.KeySyncGroupOffsetsEnabled, "false")}, steps...)
-	return append(fixes, repair.MM2Fix(text, 0, steps...)...)
+	return append(fixes, repair.WithHomeFirst(rows, repair.MM2Fix(text, 0, steps...))...)
 }

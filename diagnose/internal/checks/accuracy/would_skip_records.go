@@ -44,7 +44,7 @@ func findSkippedRecords(row flow.GroupPartition) check.Problem {
 	evidence := skippedRecord{row: row, sourceOffset: sourceOffset, targetOffset: targetOffset, sync: skipped}
 	checkpoint, hasCheckpoint := row.Checkpoint().Value()
 	switch {
-	case !hasCheckpoint && residence.MayHaveMoved(row):
+	case !hasCheckpoint && (residence.HasMoved(row) || residence.MayHaveMoved(row)):
 		return nil // the group may have failed over to the target, which its failover outcome already says
 	case !hasCheckpoint:
 		return skippingCommit{evidence}
@@ -136,5 +136,5 @@ func (skippingCommit) Fixes(m check.MergedFinding) []repair.Fix {
 	}
 	text := fmt.Sprintf("If the committed offset on %s is correct: rewind the group on %s to an offset that skips "+
 		"nothing, while the group is empty there. This causes some duplicates.", m.Flow.Source, m.Flow.Target)
-	return repair.KafkaFix(text, 0, steps...)
+	return repair.WithHomeFirst(m.GroupPartitions(), repair.KafkaFix(text, 0, steps...))
 }

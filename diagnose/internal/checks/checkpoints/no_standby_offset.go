@@ -77,7 +77,8 @@ func (p unprotectedOffsets) Fixes(check.MergedFinding) []repair.Fix {
 	switch p.outcome {
 	case finding.OutcomeSkipsRecords:
 		text := "Rewind the group on " + f.Target + " with mm2doctor translate. You can undo the rewind."
-		return repair.KafkaFix(text, 0, repair.SetExactOffsetsSteps(f, []flow.GroupPartition{row}, "--allow-rewind")...)
+		rows := []flow.GroupPartition{row}
+		return repair.WithHomeFirst(rows, repair.KafkaFix(text, 0, repair.SetExactOffsetsSteps(f, rows, "--allow-rewind")...))
 	case finding.OutcomeRecordsMissing:
 		text := fmt.Sprintf("Let the group catch up in %s before a failover, and keep %s on %s as long as its replica.",
 			row.Topic, row.TargetTopicName, f.Target)

@@ -26,7 +26,7 @@ func findSyncInBothDirections(f *flow.Flow, group string) check.Problem {
 	if syncsGroup(f, group) != tristate.Yes || syncsGroup(reverse, group) != tristate.Yes {
 		return nil
 	}
-	home := residence.Of(f, group)
+	home := residence.Of(f, group).Home
 	isFirstSelected := f.Name() <= reverse.Name() || !reverse.IsSelected()
 	isReportedHere := home == residence.OnTarget || home != residence.OnSource && isFirstSelected
 	if !isReportedHere || residence.HasUnclearHome(f, group) {

@@ -5,6 +5,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
@@ -21,6 +22,17 @@ func stopConsumersFix(f *flow.Flow, group, consumers, closing string) repair.Fix
 			repair.ManualStep{Text: "verify that the group is empty", Command: describeGroupOnTargetCommand(f, group, "--state")},
 		},
 	}
+}
+
+// stopOrExcludeFixes chooses by the group's home between stopping it on the target and excluding it from the flow.
+func stopOrExcludeFixes(row flow.GroupPartition, stop, exclude repair.Fix) []repair.Fix {
+	switch r := residence.Of(row.Flow, row.Group); {
+	case r.Assigned.Home == residence.OnTarget:
+		return []repair.Fix{exclude}
+	case r.MayBelongOnTarget():
+		stop.Text = fmt.Sprintf("If the group has moved to %s, %s. %s", row.Flow.Target, r.HowToAssign(), stop.Text)
+	}
+	return []repair.Fix{stop, exclude}
 }
 
 func stopConsumersStep(f *flow.Flow, group, textSuffix string) repair.Step {

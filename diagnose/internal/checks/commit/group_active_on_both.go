@@ -198,5 +198,5 @@ func (p consumptionOnBoth) Fixes(m check.MergedFinding) []repair.Fix {
 	ifBoth := fmt.Sprintf("If both should consume: give the consumers on %s their own group ID.", f.Target)
 	ifMoved := fmt.Sprintf("If the group has moved to %s: stop its consumers on %s. Add the group to groups.exclude "+
 		"of %s", f.Target, f.Source, f.Name())
-	return []repair.Fix{stopConsumersFix(f, group, consumers, ifBoth), excludeGroupsFix(f, m.GroupPartitions(), ifMoved)}
+	return stopOrExcludeFixes(p.onTarget.row, stopConsumersFix(f, group, consumers, ifBoth), excludeGroupsFix(f, m.GroupPartitions(), ifMoved))
 }

@@ -117,8 +117,7 @@ func (p membersOnTarget) describeBlockedCommit(fd *finding.Finding) {
 }
 
 // Fixes returns two alternatives: stop the group's consumers on the target, or exclude the group from the flow if it
-// has failed over. Stopping them is listed first, because a group that had really failed over would have an offset
-// above its checkpoint.
+// has failed over.
 func (p membersOnTarget) Fixes(m check.MergedFinding) []repair.Fix {
 	f, group, members := m.Flow, p.row.Group, p.row.TargetGroup().OrZero().Members.OrZero()
 	closing := "MirrorMaker 2 commits the offset once the group is empty."
@@ -128,8 +127,6 @@ func (p membersOnTarget) Fixes(m check.MergedFinding) []repair.Fix {
 	ifMoved := fmt.Sprintf("If %[2]s has moved to %[1]s, MirrorMaker 2 may rewind it there when its "+
 		"consumers restart (KAFKA-19794). Add the group to groups.exclude of %[3]s",
 		f.Target, group, f.Name())
-	return []repair.Fix{
-		stopConsumersFix(f, group, memberList(members), closing),
-		excludeGroupsFix(f, m.GroupPartitions(), ifMoved),
-	}
+	stop := stopConsumersFix(f, group, memberList(members), closing)
+	return stopOrExcludeFixes(p.row, stop, excludeGroupsFix(f, m.GroupPartitions(), ifMoved))
 }

@@ -46,10 +46,5 @@ func (p unclearHome) Finding() *finding.Finding {
 }
 
 func (p unclearHome) Fixes(check.MergedFinding) []repair.Fix {
-	f := p.flow
-	text := fmt.Sprintf("Declare the group's home in .mm2doctor.yaml, as homes: {%q: %s}, or with %s.", flow.QuotePattern(p.group), f.Source, f.Target)
-	return repair.KafkaFix(text, 0, repair.ManualStep{
-		Text:    "diagnose again, for the advice that follows from that home",
-		Command: "mm2doctor diagnose " + repair.MM2DoctorFlowArgs(f),
-	})
+	return []repair.Fix{repair.SettleHomeFix(p.flow, p.group)}
 }

@@ -2,6 +2,7 @@ package commit
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
@@ -53,6 +54,7 @@ const (
 
 func (p movedGroup) Finding() *finding.Finding {
 	row, f := p.row, p.row.Flow
+	r := residence.Of(f, row.Group)
 	sourceOffset, targetOffset := row.SourceOffset().ValueOr(-1), row.TargetOffset().ValueOr(-1)
 	fd := &finding.Finding{
 		Severity: finding.Info,
@@ -60,15 +62,21 @@ func (p movedGroup) Finding() *finding.Finding {
 		Notice:   "moved to " + f.Target,
 		Cause:    fmt.Sprintf("the group has moved: it has members on %s and none on %s", f.Target, f.Source),
 		Consequence: fmt.Sprintf("The group continues from the offsets that it committed on %s. These do not show "+
-			"where its consumers started. If the move was a drill, a failover skips what the "+
-			"drill consumed.", f.Target),
+			"where its consumers started.", f.Target),
+	}
+	if r.MayBeDrill {
+		fd.Consequence += " If the move was a drill, a failover skips what the drill consumed."
 	}
 	addGroupStateEvidence(fd, f.Dst, row.Group)
 	fd.AddEvidence("U", sourceOffset)
 	fd.AddEvidence("T", targetOffset)
 	fd.Confirm(repair.DescribeGroupCommand(f.Dst, row.Group), repair.DescribeGroupCommand(f.Src, row.Group))
 
-	if !row.ActiveOnTarget() {
+	switch {
+	case row.ActiveOnTarget():
+	case r.Assigned.Home == residence.OnTarget:
+		fd.Cause = fmt.Sprintf("the group has moved: %s, and it has reached offset %d there", r.Describe(f), targetOffset)
+	default:
 		when := flow.FormatTimeAgo(f.Model.SnapshotEndMs, row.TargetCommit().OrZero().Time)
 		fd.Notice += " and stopped there (if that was a drill, a failover skips what it consumed)"
 		fd.Cause = fmt.Sprintf("the group has moved: its own consumers committed offset %d on %s %s, and it has been "+
@@ -92,8 +100,9 @@ func (p movedGroup) Fixes(m check.MergedFinding) (fixes []repair.Fix) {
 		fixes = append(fixes, excludeGroupsFix(f, rows, text))
 	}
 	fixes = append(fixes, failBackFix(f, rows))
-	if !p.row.ActiveOnTarget() {
-		fixes = append(fixes, rewindToExactOffsetsFix(f, rows))
+	isSettled := func(row flow.GroupPartition) bool { return !residence.Of(f, row.Group).MayBeDrill }
+	if drilled := slices.DeleteFunc(slices.Clone(rows), isSettled); len(drilled) > 0 && !p.row.ActiveOnTarget() {
+		fixes = append(fixes, rewindToExactOffsetsFix(f, drilled))
 	}
 	return fixes
 }

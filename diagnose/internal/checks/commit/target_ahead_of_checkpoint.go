@@ -184,6 +184,10 @@ func (p offsetAhead) likelyReason() string {
 		return fmt.Sprintf("The group's own consumers committed the higher offset, and the group is idle on %s. If "+
 			"it has moved to %s, %d is correct. If that was a drill, a failover skips what the drill consumed",
 			f.Source, f.Target, p.offset)
+	case residence.MayHaveMoved(row) && !p.mayBeRight():
+		return fmt.Sprintf("The group's own consumers may have committed the higher offset, and the group is idle on %s. If "+
+			"it has moved to %s, %d is correct. If that was a drill, a failover skips what the drill consumed",
+			f.Source, f.Target, p.offset)
 	case p.mayBeRight():
 		return p.whyItMayBeRight()
 	case p.isBeyondLogEnd():
@@ -260,5 +264,6 @@ func (offsetAhead) Fixes(m check.MergedFinding) (fixes []repair.Fix) {
 	if slices.ContainsFunc(problems, offsetAhead.mayHaveFailedOver) {
 		fixes = append(fixes, failBackFix(m.Flow, m.GroupPartitions()))
 	}
-	return append(fixes, repair.DeleteTargetOffsetsFix(m.Flow, m.GroupPartitions()))
+	fixes = append(fixes, repair.DeleteTargetOffsetsFix(m.Flow, m.GroupPartitions()))
+	return repair.WithHomeFirst(m.GroupPartitions(), fixes)
 }

@@ -150,6 +150,9 @@ func (g group) membersOnTarget() []Sign {
 // mayBeAtHomeOnTarget reports whether nothing shows the group's direction. If offsets are synced both ways, every running group has
 // members on the target of one flow.
 func (g group) mayBeAtHomeOnTarget() bool {
+	if assigned := residence.Of(g.flow, g.id).Assigned.Home; assigned != residence.HomeUnknown {
+		return assigned.Includes(residence.OnTarget)
+	}
 	reverse := g.flow.ReverseFlow()
 	if reverse == nil || reverse.IsGroupOffsetSyncOn() == tristate.No {
 		return false

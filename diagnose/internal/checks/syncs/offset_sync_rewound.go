@@ -237,7 +237,7 @@ func (r syncRewind) Fixes(m check.MergedFinding) []repair.Fix {
 	if slices.ContainsFunc(rows, skipsRecords) {
 		text := fmt.Sprintf("Set the group offsets with mm2doctor translate while the groups have no members on %s. "+
 			"MirrorMaker 2 does not lower these offsets.", f.Target)
-		return repair.KafkaFix(text, 0, repair.SetExactOffsetsSteps(f, rows, "--allow-rewind")...)
+		return repair.WithHomeFirst(rows, repair.KafkaFix(text, 0, repair.SetExactOffsetsSteps(f, rows, "--allow-rewind")...))
 	}
 	withoutOffset := slices.DeleteFunc(rows, func(row flow.GroupPartition) bool { return !row.TargetOffset().Absent() })
 	text := fmt.Sprintf("Let the groups consume past offset %d on %s. Their checkpoints then resume automatically. "+

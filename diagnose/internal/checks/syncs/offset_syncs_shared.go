@@ -4,13 +4,13 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/mm2doctor/mm2doctor/internal/mm2"
-
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -84,7 +84,8 @@ func (s sharedTopic) Finding() *finding.Finding {
 // Fixes gives the flow its own offset-syncs topic and deletes the wrong checkpoints, which 3.7.1+ reloads.
 func (s sharedTopic) Fixes(check.MergedFinding) []repair.Fix {
 	f := s.f
-	setOffsets := repair.SetExactOffsetsSteps(f, f.GroupPartitions, "--allow-rewind")
+	onStandby := slices.DeleteFunc(slices.Clone(f.GroupPartitions), residence.MayBeRealProgress)
+	setOffsets := repair.SetExactOffsetsSteps(f, onStandby, "--allow-rewind")
 	location, text := "target", "Store the offset-syncs topic on the target (version 3.0.0 and later), or give each "+
 		"target a unique alias."
 	switch back := f.ReverseFlow(); {

@@ -1,0 +1,55 @@
+package commit
+
+import (
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/repair"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+)
+
+var awayFromHome = check.Check{
+	Code: codes.GroupHomeUnknown,
+}.OnGroup(findGroupAway)
+
+// findGroupAway reports a group that runs on another cluster than the history or a declaration says.
+func findGroupAway(f *flow.Flow, group string) check.Problem {
+	if !residence.HasAssignments(f) {
+		return nil
+	}
+	r, opposite := residence.Of(f, group), f.ReverseFlow()
+	isCheckedByOpposite := opposite != nil && opposite.IsSelected() && len(opposite.PartitionsOfGroup(group)) > 0
+	isLeftToOpposite := isCheckedByOpposite && r.Assigned.Home == residence.OnTarget && residence.Of(opposite, group).IsAway()
+	if !r.IsAway() || isLeftToOpposite {
+		return nil
+	}
+	return groupAway{flow: f, group: group, residence: r}
+}
+
+type groupAway struct {
+	flow      *flow.Flow
+	group     string
+	residence residence.Residence
+}
+
+func (p groupAway) Finding() *finding.Finding {
+	f := p.flow
+	fd := &finding.Finding{
+		Slug:        slugs.GroupAwayFromHome,
+		Kind:        p.residence.Assigned.Home.Alias(f), // groups with different homes need different fixes
+		Cause:       p.residence.Describe(f),
+		Consequence: "If it is a drill, a later failover skips the records that the drill has consumed.",
+	}
+	addGroupStateEvidence(fd, f.Src, p.group)
+	addGroupStateEvidence(fd, f.Dst, p.group)
+	fd.Confirm(repair.DescribeGroupCommand(f.Src, p.group), repair.DescribeGroupCommand(f.Dst, p.group))
+	return fd
+}
+
+func (p groupAway) Fixes(check.MergedFinding) []repair.Fix {
+	fix := repair.SettleHomeFix(p.flow, p.group)
+	fix.Text += " If this is a drill, diagnose again when it has ended."
+	return []repair.Fix{fix}
+}

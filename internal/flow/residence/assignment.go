@@ -1,0 +1,45 @@
+package residence
+
+import (
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+)
+
+// Assignment is where the history of cutover or the operator places a group. It does not change during a drill.
+type Assignment struct {
+	Home Home // unknown also if the group is declared on a third cluster
+	By   Authority
+}
+
+// Authority says on whose word a group has its home.
+type Authority int
+
+const (
+	Nobody      Authority = iota
+	History               // the last wave that has moved it
+	Declaration           // homes: in the settings file
+)
+
+// HasAssignments reports whether any group can have an assigned home. It lets a caller save the work of asking for each.
+func HasAssignments(f *flow.Flow) bool { return f.Moves != nil || len(f.Model.Snap.Scope.Homes) > 0 }
+
+// assignmentOf lets the history outrank a declaration, which a move outdates. A group of both clusters never moves.
+func assignmentOf(f *flow.Flow, group string) Assignment {
+	switch declared := declaredHome(f, group); {
+	case declared == OnBoth:
+		return Assignment{OnBoth, Declaration}
+	case f.Moves.HasReturned(group):
+		return Assignment{OnSource, History}
+	case f.IsRecordedOnTarget(group):
+		return Assignment{OnTarget, History}
+	case len(f.Model.Snap.Scope.Homes.Of(group)) > 0:
+		return Assignment{declared, Declaration}
+	}
+	return Assignment{}
+}
+
+func declaredHome(f *flow.Flow, group string) Home {
+	clusters := f.Model.Snap.Scope.Homes.Of(group)
+	return homeOn(slices.Contains(clusters, f.Source), slices.Contains(clusters, f.Target))
+}
