@@ -35,6 +35,7 @@ func (b builder) addDiagnose() {
 			literalResources(kindTopic, wildcard), describe, describeConfigs)
 	}
 	b.add(b.names.OffsetSyncsCluster, "offset syncs", literalResources(kindTopic, b.names.OffsetSyncs), read)
+	b.addOppositeSyncs()
 	b.add(b.Target, "checkpoints and heartbeats", literalResources(kindTopic, b.names.Checkpoints, b.names.Heartbeats), read)
 	b.add(b.workerCluster(), "task status and progress",
 		literalResources(kindTopic, b.names.ConnectStatus, b.names.ConnectOffsets), read)
@@ -42,4 +43,12 @@ func (b builder) addDiagnose() {
 		"passwords, unless they come from a config provider",
 		literalResources(kindTopic, b.names.ConnectConfigs), read)
 	b.add(b.Target, "when offsets were committed, and which have expired", literalResources(kindTopic, "__consumer_offsets"), read)
+}
+
+// addOppositeSyncs lets a diagnosis see a loop with a flow that is deployed later, as a failback does.
+func (b builder) addOppositeSyncs() {
+	if b.Policy().KeepsNames() {
+		cluster, topic := b.OppositeOffsetSyncs()
+		b.add(cluster, "offset syncs of the opposite direction, which show a loop", literalResources(kindTopic, topic), read)
+	}
 }

@@ -2,6 +2,7 @@ package collect
 
 import (
 	"context"
+	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
@@ -105,6 +106,18 @@ func (c *collector) readSyncs(ctx context.Context, f *snapshot.Flow) {
 	}
 	f.Syncs = c.summarizeSyncs(ctx, c.byAlias[f.SyncsCluster], f)
 	f.MisplacedSyncsTopic = c.locateTopic(ctx, other, mm2.OffsetSyncsTopic(alias, f.Policy.InternalSeparator))
+	c.readOppositeSyncs(ctx, f)
+}
+
+// readOppositeSyncs reads the offset syncs of an opposite flow that is not selected, or not in the input at all. Nothing
+// else on the clusters shows which topics it replicates, and so whether they loop.
+func (c *collector) readOppositeSyncs(ctx context.Context, f *snapshot.Flow) {
+	at, exists := f.MisplacedSyncsTopic.Value()
+	opposite := snapshot.Flow{Source: f.Target, Target: f.Source, Policy: f.Policy, SyncsCluster: at.Cluster, SyncsTopic: at.Topic}
+	isSelected := slices.ContainsFunc(c.Flows, func(other snapshot.Flow) bool { return other.Name() == opposite.Name() })
+	if exists && !isSelected && f.ReplicationPolicy(mm2.Version{}).KeepsNames() {
+		f.OppositeSyncs = c.summarizeSyncs(ctx, c.byAlias[at.Cluster], &opposite)
+	}
 }
 
 // locateTopic returns the location and size (end minus start offset) of a topic, if it exists.

@@ -1,11 +1,8 @@
 package activity
 
 import (
-	"slices"
-
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
 // CountStoppedByFilter counts the records of a partition that the flow used to replicate, and now leaves on the source
@@ -25,20 +22,6 @@ func CountStoppedByFilter(row flow.GroupPartition) *finding.CountRange {
 		return lag
 	}
 	return nil
-}
-
-// MayBeReplicatedBack reports whether a flow in the opposite direction may replicate the topic under the same name, so
-// that replicating it in this flow too would make a loop. Connect and Strimzi define the opposite flow elsewhere, so it
-// is often not in the input. Its offset-syncs topic still gives it away.
-func MayBeReplicatedBack(f *flow.Flow, topic string) bool {
-	if f.TargetTopicName(topic) != topic {
-		return false
-	}
-	if reverse := f.ReverseFlow(); reverse != nil {
-		return reverse.TargetTopicName(topic) == topic && reverse.SourceTopicFilterDecision(topic).IsIncluded()
-	}
-	hasRecords := func(t snapshot.TopicLocation) bool { return t.Records > 0 }
-	return slices.ContainsFunc(f.OtherSyncsTopics.OrZero(), hasRecords)
 }
 
 // topicsStoppedByFilter returns the consumed topics for which CountStoppedByFilter finds records.

@@ -168,3 +168,9 @@ func (f *Flow) InternalTopicNames() mm2.InternalTopics {
 	n.ConnectConfigs, _ = f.StringSetting(Worker, "config.storage.topic")
 	return n
 }
+
+// OppositeOffsetSyncs returns where a flow with the same settings, but in the opposite direction, writes its offset syncs.
+func (f *Flow) OppositeOffsetSyncs() (cluster, topic string) {
+	back := mm2.InternalTopicsOf(f.Policy(), f.Target, f.Source, f.OffsetSyncsLocation(), f.version)
+	return back.OffsetSyncsCluster, back.OffsetSyncs
+}

@@ -1,0 +1,79 @@
+package activity
+
+import (
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
+)
+
+// Connect and Strimzi define each direction by itself, so the opposite flow is often not in the input. Its traces on
+// the clusters still give it away.
+
+// OppositeSyncs returns the offset syncs of the flow in the opposite direction, whether or not that is in the input.
+func OppositeSyncs(f *flow.Flow) snapshot.Fact[snapshot.OffsetSyncSummary] {
+	if reverse := f.ReverseFlow(); reverse != nil && reverse.Syncs.Known() {
+		return reverse.Syncs
+	}
+	return f.OppositeSyncs
+}
+
+// ReturnWorkers returns the group of the workers of the resource that a failback creates, or "" if it has no members.
+func ReturnWorkers(f *flow.Flow) string {
+	if f.Resource == nil || !f.Src.GroupHasMembers(snapshot.ReturnName(f.Resource.Name)) {
+		return ""
+	}
+	return snapshot.ReturnName(f.Resource.Name)
+}
+
+// HasTraceOfOppositeFlow reports whether a flow in the opposite direction may exist. The age of a trace settles nothing,
+// since a flow writes no offset syncs while its topics are idle.
+func HasTraceOfOppositeFlow(f *flow.Flow) bool {
+	return hasSecondSyncsTopic(f) || hasSyncsOfOtherFlow(f) || ReturnWorkers(f) != ""
+}
+
+// hasSecondSyncsTopic reports whether the opposite flow's offset-syncs topic exists. If the flow lacks its own, that
+// topic shows a wrong offset-syncs.topic.location instead.
+func hasSecondSyncsTopic(f *flow.Flow) bool {
+	return f.MisplacedSyncsTopic.Known() && !f.Syncs.Absent()
+}
+
+func hasSyncsOfOtherFlow(f *flow.Flow) bool {
+	hasRecords := func(t snapshot.TopicLocation) bool { return t.Records > 0 }
+	return hasSecondSyncsTopic(f) && hasRecords(f.MisplacedSyncsTopic.OrZero()) || slices.ContainsFunc(f.OtherSyncsTopics.OrZero(), hasRecords)
+}
+
+// IsReplicatedBack reports whether a flow in the opposite direction replicates the topic under the same name. Without
+// that flow's settings, the answer is whether it was the last to replicate a record of the topic.
+func IsReplicatedBack(f *flow.Flow, topic string) tristate.Value {
+	reverse := f.ReverseFlow()
+	switch {
+	case f.TargetTopicName(topic) != topic, reverse != nil && reverse.TargetTopicName(topic) != topic:
+		return tristate.No
+	case reverse != nil && reverse.SourceTopicFilterDecision(topic).Known:
+		return tristate.Of(reverse.SourceTopicFilterDecision(topic).Passes)
+	case OppositeSyncs(f).Known():
+		return tristate.Of(syncedBackCache.PerFlow(f, topicsLastSyncedBack)[topic])
+	case hasSyncsOfOtherFlow(f):
+		return tristate.Unknown
+	}
+	return tristate.No
+}
+
+// MayBeReplicatedBack reports whether the topic's newest records on the source may have come from the target.
+func MayBeReplicatedBack(f *flow.Flow, topic string) bool {
+	return IsReplicatedBack(f, topic) != tristate.No
+}
+
+var syncedBackCache flow.Cache[map[string]bool]
+
+func topicsLastSyncedBack(f *flow.Flow) map[string]bool {
+	topics := map[string]bool{}
+	for _, back := range OppositeSyncs(f).OrZero().Partitions {
+		if own := f.PartitionSyncSummary(back.Topic, back.Partition); own == nil || own.Newest.Time <= back.Newest.Time {
+			topics[back.Topic] = true
+		}
+	}
+	return topics
+}
