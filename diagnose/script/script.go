@@ -45,6 +45,9 @@ func render(path, purpose string, fix *finding.Fix) rendering {
 		Closing:  "Run mm2doctor again to verify the result.",
 		FilesDir: FilesPath(name),
 	}
+	if fix.Afterwards != "" {
+		forward.Reminders = []string{fix.Afterwards}
+	}
 	backward := shell.Script{
 		Comment:  []string{"The undo of: " + purpose, "", usage},
 		Opening:  []string{"This takes back the steps that " + name + " has begun, last first.", ""},

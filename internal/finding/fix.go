@@ -20,6 +20,8 @@ type Fix struct {
 	Trial FixTrial       `json:"-"`
 	// NewInput is a file that the fix creates, and without which a diagnosis would not see that it has worked.
 	NewInput string `json:"-"`
+	// Afterwards says what is left to do outside MirrorMaker 2 once the steps are done.
+	Afterwards string `json:"-"`
 }
 
 // FixTrial is the result of applying a fix to the model of a configuration. It is zero if the fix was not tried.

@@ -26,6 +26,8 @@ type Script struct {
 	Comment []string // paragraphs for the top of the file
 	Opening []string // paragraphs that are printed first
 	Closing string   // printed after the last step
+	// Reminders are paragraphs that are printed after Closing.
+	Reminders []string
 	// FilesDir is the name of the directory beside the script that holds its data and its progress.
 	FilesDir string
 	IsUndo   bool // it runs only the steps that another script with the same FilesDir has begun
@@ -71,6 +73,9 @@ func (s Script) Render() (text string, files map[string]string) {
 		strings.TrimSpace("need_files " + strings.Join(slices.Sorted(maps.Keys(w.files)), " ")),
 	}
 	main := slices.Concat(start, w.prerequisites(), checks, calls, []string{"finish " + quoteText(s.Closing)})
+	if len(s.Reminders) > 0 {
+		main = append(main, `printf '%s\n' `+quoteTexts(wrapParagraphs(s.Reminders, screenWidth)))
+	}
 	_, common, _ := strings.Cut(commonFunctions, "\n\n")
 	sections := slices.Concat([]string{s.header(), function("main", main)}, definitions, w.functions,
 		[]string{"# The rest is the same in every script.\n", common, "main\n"})

@@ -21,4 +21,7 @@ func writeFix(out *layout.FieldWriter, fix *finding.Fix, written cutover.FixScri
 	case path != "":
 		out.Field(layout.Field{Label: "script", Text: "This runs the fix; its undo is beside it:", Command: script.RunCommand(path)})
 	}
+	if fix.Afterwards != "" {
+		out.Field(layout.Field{Label: "then", Text: fix.Afterwards})
+	}
 }
