@@ -12,6 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
+	"github.com/mm2doctor/mm2doctor/internal/flow/loops"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -64,6 +65,7 @@ func buildRows(f *flow.Flow, e *engine, into []finding.PartitionResult) []assess
 type flowFindings struct {
 	own  map[subjectKey][]*candidate // on a group partition
 	wide map[subjectKey][]int        // on the flow, a group or a topic, as indexes into engine.candidates
+	loop *candidate                  // on the flow or on its opposite flow; may be nil
 }
 
 func (e *engine) findingsOfFlow(f *flow.Flow) flowFindings {
@@ -79,11 +81,26 @@ func (e *engine) findingsOfFlow(f *flow.Flow) flowFindings {
 			wide[subjectKeyOf(x.finding)] = append(wide[subjectKeyOf(x.finding)], n)
 		}
 	}
-	return flowFindings{own: own, wide: wide}
+	return flowFindings{own: own, wide: wide, loop: e.loopFinding(f)}
+}
+
+func (e *engine) loopFinding(f *flow.Flow) *candidate {
+	for _, c := range e.candidates {
+		if c.finding.Slug != slugs.FailbackReinjects || c.acceptReason != "" {
+			continue
+		}
+		if c.finding.Flow == f.Name() || c.finding.Flow == loops.OppositeName(f) {
+			return c
+		}
+	}
+	return nil
 }
 
 // causeOf returns the finding that explains the state of a group partition, or nil.
 func (e *engine) causeOf(row flow.GroupPartition, a outcome.Assessment, findings flowFindings) *candidate {
+	if findings.loop != nil && loops.Of(row.Flow).RunsIn(row.Topic) {
+		return findings.loop
+	}
 	name := row.Flow.Name()
 	cause := e.statusFinding(row, a, findings.own[subjectKey{name, row.Group, row.Topic, row.Part}], findings.wide)
 	if a.Disposition != finding.DispositionIntended && (cause == nil || cause.finding.Severity < finding.Error) {

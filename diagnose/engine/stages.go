@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -64,13 +65,14 @@ func causesErrorAtStage(fd finding.Finding, l finding.Stage) bool {
 }
 
 // blockingErrorCode returns the code of an error at an earlier pipeline stage that blocks a checkpoint or commit, or "" if there is none.
+// A loop blocks neither.
 func blockingErrorCode(l finding.Stage, rows []assessedPartition, r *finding.Report) string {
 	if l != finding.StageCheckpoints && l != finding.StageCommit {
 		return ""
 	}
 	blocks := map[string]bool{}
 	for i := range r.Findings {
-		if fd := &r.Findings[i]; fd.Severity == finding.Error && fd.Stage < l {
+		if fd := &r.Findings[i]; fd.Severity == finding.Error && fd.Stage < l && fd.Slug != slugs.FailbackReinjects {
 			blocks[fd.CodeText] = true
 		}
 	}
@@ -228,6 +230,7 @@ func summarizeStages(f *flow.Flow, out []finding.StageStatus, rows []assessedPar
 			withTargetOffset++
 			switch at := stageOfStatus(j.result.Status); {
 			case j.result.Disposition != finding.DispositionFaulty || at > finding.StageCommit:
+			case j.result.Status == codes.FailbackReinjects.String(): // the offsets still advance
 			case at < finding.StageCommit:
 				frozen++
 			default:

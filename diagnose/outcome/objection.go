@@ -5,6 +5,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
+	"github.com/mm2doctor/mm2doctor/internal/flow/loops"
 )
 
 // Objection is what the checks hold against a Decision. That MirrorMaker 2 will not finish its work can follow from
@@ -62,6 +63,8 @@ func (d Decision) withFault() Decision {
 			Why:          fmt.Sprintf("%s-%d has %s, and none has been replicated", row.Topic, row.Part, activity.FormatBacklog(backlog)),
 			Unreplicated: prediction.Unreplicated,
 		})
+	case loops.Of(row.Flow).RunsIn(row.Topic) && (isJudgedByRecords(row) || prediction.Outcome == finding.OutcomeResumes):
+		return d.with(finding.OutcomeDuplicates, &finding.ResumePoint{Why: row.Topic + " is replicated in a loop"})
 	case isJudgedByRecords(row):
 		return d
 	case prediction.Outcome != finding.OutcomeResumes:

@@ -9,6 +9,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/loops"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -64,7 +65,7 @@ func (r *ReturnFlow) Fix() finding.Fix {
 	var sentences []string
 	if len(r.Looping) > 0 {
 		title := fmt.Sprintf("exclude %s from %s", flow.JoinTruncated(r.Looping, 3), r.Opposite.Name())
-		fix.Steps = WaitForNewSettings(BreakLoopStep(r.Opposite, f, titledStep{title, ExcludeTopicsStep(r.Opposite, r.Looping)}))
+		fix.Steps = WaitForNewSettings(BreakLoopStep(r.Opposite, titledStep{title, ExcludeTopicsStep(r.Opposite, r.Looping)}))
 		sentences = append(sentences, fmt.Sprintf("Exclude %s from %s, to prevent a loop.",
 			flow.JoinTruncated(r.Looping, 3), r.Opposite.Name()))
 	}
@@ -92,22 +93,37 @@ func (r *ReturnFlow) Fix() finding.Fix {
 		Text:        t.describe(strings.Join(sentences, " ")),
 		Steps:       t.instructions,
 		WaitSeconds: int(fix.WaitMs / 1000),
+		Afterwards:  r.whatToRenew(),
 	}
+}
+
+// whatToRenew names the long-running commands that would go on with the deployment as it was before the change.
+func (r *ReturnFlow) whatToRenew() string {
+	watch := "Give watch (the chart) the changed file."
+	switch DeploymentMode(r.Flow) {
+	case mm2.ModeStrimzi:
+		watch = "Renew any export that watch (the chart) reads, with both resources."
+	case mm2.ModeConnect:
+		watch = "Give watch (the chart) the Connect URLs, or a new export, of both directions."
+	case mm2.ModeMSKConnect:
+		watch = "Renew the export that watch (the chart) reads, with both directions."
+	}
+	return watch + " follow writes along " + r.Flow.Name() + " only after a restart."
 }
 
 // BreakLoopStep marks a step by which f leaves topics to the other flow. If f got them back, it would continue at its
 // stored offsets, and so replicate the records that the other flow has written since.
-func BreakLoopStep(f, other *flow.Flow, step Step) Step {
+func BreakLoopStep(f *flow.Flow, step Step) Step {
 	return stepWithRiskyUndo{
 		step:    stepOnFlow{f, step},
 		warning: loopWarning(f),
-		caveat:  loopCaveat(other),
+		caveat:  loopCaveat(loops.OppositeName(f)),
 	}
 }
 
-func loopCaveat(other *flow.Flow) string {
+func loopCaveat(otherFlow string) string {
 	return fmt.Sprintf("; but only if %s does not have these topics and has brought back no record, or records "+
-		"loop or are replicated twice. To change direction again, use mm2doctor cutover run", other.Name())
+		"loop or are replicated twice. To change direction again, use mm2doctor cutover run", otherFlow)
 }
 
 // replicationSteps store the start offsets before the topics pass the filter, since a task reads stored offsets only

@@ -81,7 +81,7 @@ func (r *ReturnFlow) undoOfExclusion() string {
 	if !r.Opposite.RunsOnConnect() {
 		text += ", then restart MirrorMaker 2"
 	}
-	return text + loopCaveat(r.Flow)
+	return text + loopCaveat(r.Flow.Name())
 }
 
 // undoInPropertiesFile says how to take only this wave's topics from a dedicated MirrorMaker 2. restoreAll is the undo

@@ -71,7 +71,7 @@ func (applyFileStep) plan(m *flowModel) action {
 	}}}
 }
 
-func (applyFileStep) apply(m *flowModel) { m.hasLoadedFile = true }
+func (applyFileStep) apply(m *flowModel) { m.loadFile() }
 
 // KubectlApplyFix returns a fix that applies the resource's file again and shows the resource's conditions.
 func KubectlApplyFix(f *flow.Flow, text string) Fix {

@@ -96,7 +96,7 @@ func (t *trial) run(steps []Step) *objection {
 		}
 		return nil
 	}
-	before := t.replicationNow()
+	before := t.main.replicationNow()
 	for _, step := range t.withRestarts(t.settingsBeforeRemoval(steps)) {
 		a := t.main.resolve(step).plan(t.main)
 		if a.objection != nil {

@@ -7,43 +7,64 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/loops"
 )
 
 // replication holds the settings that decide what a flow and its opposite flow replicate, at one point of a trial.
 type replication struct {
 	there, back   topicFilters
-	bothKeepNames bool
+	bothKeepNames bool // as far as is known
 }
 
-func (t *trial) replicationNow() replication {
-	now := replication{there: t.main.topicFilters()}
-	if reverse := t.main.ReverseFlow(); reverse != nil {
-		back := t.main.model.of(reverse)
+func (m *flowModel) replicationNow() replication {
+	now := replication{there: m.topicFilters(), bothKeepNames: m.keepsTopicNames()}
+	if reverse := m.ReverseFlow(); reverse != nil {
+		back := m.model.of(reverse)
 		now.back = back.topicFilters()
-		now.bothKeepNames = t.main.keepsTopicNames() && back.keepsTopicNames()
+		now.bothKeepNames = now.bothKeepNames && back.keepsTopicNames()
 	}
 	return now
 }
 
-// looping returns those of the topics that both flows replicate under the same name.
-func (r replication) looping(topics []string) []string {
+// looping returns those of the topics that could loop with these settings.
+func (r replication) looping(f *flow.Flow, topics []string) []string {
 	if !r.bothKeepNames {
 		return nil
 	}
-	return r.back.passing(r.there.passing(topics))
+	return loops.WithFilters(f, topics, r.there.passing, r.back.passing)
 }
 
-func (t *trial) checkForNewLoop(before replication) *objection {
-	now := t.replicationNow()
+// newlyLooping returns the topics that could loop after the steps so far, and could not before.
+func (t *trial) newlyLooping(before replication) []string {
+	now := t.main.replicationNow()
 	if slices.Equal(now.there, before.there) && slices.Equal(now.back, before.back) && now.bothKeepNames == before.bothKeepNames {
 		return nil
 	}
 	topics := slices.Concat(t.applicationTopics(), t.handedOver)
-	if added := without(now.looping(topics), before.looping(topics)); len(added) > 0 {
-		return objectf(causesFinding, codes.FailbackReinjects, fmt.Sprintf("%s and %s would replicate %s in a loop.",
-			t.main.Name(), t.main.ReverseFlow().Name(), flow.JoinTruncated(added, 3)))
+	return without(now.looping(t.main.Flow, topics), before.looping(t.main.Flow, topics))
+}
+
+func (t *trial) checkForNewLoop(before replication) *objection {
+	added := t.newlyLooping(before)
+	if len(added) == 0 {
+		return nil
 	}
-	return nil
+	if advice, isStale := StaleFileAdvice(t.main.Flow); isStale && t.main.hasLoadedFile {
+		return &objection{text: advice}
+	}
+	return &objection{text: loopRefusal(t.main.Flow, added)}
+}
+
+// loopRefusal says why a flow is not given topics, and what to do instead.
+func loopRefusal(f *flow.Flow, topics []string) string {
+	names, opposite := flow.JoinTruncated(topics, 3), loops.OppositeName(f)
+	if loops.IsOppositeRead(f) {
+		return fmt.Sprintf(causesFinding, codes.FailbackReinjects, fmt.Sprintf("%s and %s would replicate %s in a loop. "+
+			"Keep the exclusion, or change the direction with mm2doctor cutover.", f.Name(), opposite, names))
+	}
+	return fmt.Sprintf("Adding %s to %s could start a loop (%s): the clusters have traces of another flow, whose settings "+
+		"were not read. Give mm2doctor the configuration of %s too. If there is no such flow, make the change by hand.",
+		names, f.Name(), codes.FailbackReinjects, opposite)
 }
 
 const causesFinding = "Changing only this flow's settings would cause %s: %s"

@@ -84,7 +84,8 @@ func TestLoopHalfWayWithholdsTheFix(t *testing.T) {
 	take := SetSourceConnectorConfigStep(f, "topics", "orders, payments")
 	release := stepOnFlow{f.ReverseFlow(), SetSourceConnectorConfigStep(f, "topics", noTopic)}
 	wantFix(t, try(f, take, release),
-		"Changing only this flow's settings would cause MM2D-407: a->b and b->a would replicate payments in a loop.")
+		"Changing only this flow's settings would cause MM2D-407: a->b and b->a would replicate payments in a loop. "+
+			"Keep the exclusion, or change the direction with mm2doctor cutover.")
 	if fix := try(f, release, take); fix.Text != "Do it." || len(fix.Steps) != 4 {
 		t.Errorf("in the safe order: %+v", fix)
 	}
@@ -98,7 +99,32 @@ func TestLoopWithAnUnselectedFlowWithholdsTheFix(t *testing.T) {
 		s.UnselectedFlows = []snapshot.Flow{back}
 	})
 	wantFix(t, try(f, SetSourceConnectorConfigStep(f, "topics", "orders, payments")),
-		"Changing only this flow's settings would cause MM2D-407: a->b and b->a would replicate payments in a loop.")
+		"Changing only this flow's settings would cause MM2D-407: a->b and b->a would replicate payments in a loop. "+
+			"Keep the exclusion, or change the direction with mm2doctor cutover.")
+}
+
+// An older release left the opposite flow out of a snapshot that was taken with --flow, except for this trace.
+func TestTraceOfAnUnreadFlowWithholdsAWiderFilter(t *testing.T) {
+	f := estate(mm2.ModeConnect, func(_ *snapshot.Snapshot, f *snapshot.Flow) {
+		f.RunningConfig = configs("topics=orders")
+		f.MisplacedSyncsTopic = snapshot.KnownFact(snapshot.TopicLocation{Cluster: "b", Topic: "mm2-offset-syncs.a.internal"})
+	})
+	wantFix(t, try(f, SetSourceConnectorConfigStep(f, "topics", "orders, payments")),
+		"Adding payments to a->b could start a loop (MM2D-407): the clusters have traces of another flow, whose settings were "+
+			"not read. Give mm2doctor the configuration of b->a too. If there is no such flow, make the change by hand.")
+}
+
+func TestHarmlessTopicIsIncludedBesideALoopingOne(t *testing.T) {
+	f := estate(mm2.ModeConnect, func(s *snapshot.Snapshot, f *snapshot.Flow) {
+		f.RunningConfig = configs("topics=stock", "topics.exclude=")
+		back := *f
+		back.Source, back.Target, back.RunningConfig = "b", "a", configs("topics=payments")
+		s.Flows = append(s.Flows, back)
+	})
+	fix := IncludeTopics(Fix{}, f, []string{"orders", "payments"}, f.SourceTopicFilterDecision)
+	if len(fix.Steps) != 1 || fix.Steps[0].(ConfigStep).Values[0].Value != "stock, orders" || !strings.Contains(fix.Text, "payments in a loop") {
+		t.Errorf("%+v", fix)
+	}
 }
 
 func TestTopicSettingOutlastsTheConfigSync(t *testing.T) {

@@ -2,6 +2,7 @@ package accuracy
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
@@ -9,6 +10,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
+	"github.com/mm2doctor/mm2doctor/internal/flow/loops"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -24,12 +27,12 @@ type unseenFlow struct {
 	workers string                  // the group of a return resource's workers, if it has members
 }
 
-// findUnseenOppositeFlow reports that a loop cannot be ruled out for a flow that keeps topic names.
+// findUnseenOppositeFlow reports that the clusters show an opposite flow which the input lacks.
 func findUnseenOppositeFlow(f *flow.Flow) check.Problem {
-	if !f.EffectiveReplicationPolicy().KeepsNames() || f.ReverseFlow() != nil {
+	if f.ReverseFlow() != nil || loops.Of(f).Exists() {
 		return nil
 	}
-	p := unseenFlow{flow: f}
+	p := unseenFlow{flow: f, workers: activity.ReturnWorkers(f)}
 	location := mm2.OnSource
 	if f.SyncsCluster == f.Target {
 		location = mm2.OnTarget
@@ -42,14 +45,22 @@ func findUnseenOppositeFlow(f *flow.Flow) check.Problem {
 			p.syncs = &t
 		}
 	}
-	if f.Resource != nil && f.Src.GroupHasMembers(snapshot.ReturnName(f.Resource.Name)) {
-		p.workers = snapshot.ReturnName(f.Resource.Name)
+	if !loops.KeepsNamesBothWays(f) && p.workers == "" && !p.writesPrefixedTopics() {
+		return nil
 	}
 	// An mm2.properties has both directions, so a quiet topic is the leftover of a flow that it disables.
 	if p.workers == "" && (p.syncs == nil || f.Mode == mm2.ModeDedicated && !p.areBothBusy()) {
 		return nil
 	}
 	return p
+}
+
+// writesPrefixedTopics reports whether the offset syncs are recent, and the source has a topic that they can belong to.
+func (p unseenFlow) writesPrefixedTopics() bool {
+	f := p.flow
+	isRecent := p.syncs != nil && f.Model.SnapshotStartMs-p.syncs.LastRecordTime < f.OffsetFlushDeadlineMs()
+	isReplica := func(t snapshot.Topic) bool { return f.IsReplicatedFromTarget(t.Name) }
+	return isRecent && slices.ContainsFunc(f.Src.Topics.OrZero(), isReplica)
 }
 
 // areBothBusy reports whether both directions replicate now, as they always do in a loop.
@@ -60,7 +71,7 @@ func (p unseenFlow) areBothBusy() bool {
 
 func (p unseenFlow) Finding() *finding.Finding {
 	f := p.flow
-	opposite := mm2.FlowID{Source: f.Target, Target: f.Source}.String()
+	opposite := loops.OppositeName(f)
 	fd := &finding.Finding{
 		Slug:        slugs.UnseenOppositeFlow,
 		Severity:    finding.Info,
@@ -77,18 +88,35 @@ func (p unseenFlow) Finding() *finding.Finding {
 	}
 	// A flow with checkpoints is a lasting part of the deployment, and being busy is its normal state.
 	isLasting := p.workers == "" && f.Src.Topic(mm2.CheckpointsTopic(f.Target, f.Policy.InternalSeparator)) != nil
-	if p.areBothBusy() && !isLasting {
+	switch {
+	case !loops.KeepsNamesBothWays(f):
+		fd.Title = "The input lacks the opposite flow"
+		fd.Cause = "the clusters show a running flow " + opposite + " whose settings were not read"
+		fd.Consequence = "Its records and groups are not checked."
+		fd.Notice = "the clusters show a flow " + opposite + ", which was not checked"
+	case f.OppositeSyncs.Known() && loops.UnknownReason(f) == nil:
+		fd.Cause += ". Its offset syncs show no topic that loops now"
+		fd.Notice = "the clusters show a flow " + opposite + ", whose settings were not checked for a loop"
+	case p.areBothBusy() && !isLasting:
 		fd.Severity = finding.Warning
 		fd.Cause += ". Both are writing offset syncs now"
+	}
+	if reason := f.OppositeSyncs.Reason(); reason.IsRequestFailure() {
+		fd.Cause += ". The offset syncs of " + opposite + " would show a loop, but could not be read: " + reason.String()
 	}
 	fd.Confirm(repair.ListTopicsCommand(f.Dst, "the offset-syncs topic of "+opposite))
 	return fd
 }
 
 func (p unseenFlow) Fixes(check.MergedFinding) []repair.Fix {
-	text := "Give diagnose the configuration of both directions, without --flow."
-	if r := p.flow.Resource; r != nil {
+	text := "Give mm2doctor the configuration of both directions."
+	switch r := p.flow.Resource; {
+	case r != nil && r.Live != nil:
 		text += " After a failback, the second resource is " + snapshot.ReturnName(r.Name) + "; mm2doctor acls prints a Role that may read it."
+	case r != nil:
+		text += " Renew the export, with both resources. After a failback, the second is " + snapshot.ReturnName(r.Name) + "."
+	case p.flow.Mode == mm2.ModeConnect:
+		text += " Add the Connect URL of the workers that run " + loops.OppositeName(p.flow) + "."
 	}
 	return repair.MM2Fix(text, 0)
 }

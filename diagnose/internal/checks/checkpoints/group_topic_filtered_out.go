@@ -9,6 +9,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
+	"github.com/mm2doctor/mm2doctor/internal/flow/loops"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 var topicFilter = check.Check{
@@ -66,23 +68,18 @@ func isReplicated(f *flow.Flow, topic string) bool {
 	return d.Known && d.Passes && !f.Dst.LookupTopic(f.TargetTopicName(topic)).Absent()
 }
 
-// wouldLoop reports whether including the topic would start a replication loop (MM2D-407): it keeps its name in both
-// directions, and only the reverse flow replicates it so far.
-func wouldLoop(f *flow.Flow, topic string) bool {
-	return activity.MayBeReplicatedBack(f, topic) && !f.SourceTopicFilterDecision(topic).Passes
-}
-
-// oppositeFlowText names the flow that wouldLoop has found.
-func oppositeFlowText(f *flow.Flow) string {
-	if reverse := f.ReverseFlow(); reverse != nil {
-		return reverse.Name()
+// areLeftToOppositeFlow reports whether only the flow in the opposite direction replicates each of the topics.
+func areLeftToOppositeFlow(f *flow.Flow, topics []string) tristate.Value {
+	all := tristate.Yes
+	for _, topic := range topics {
+		switch back := activity.IsReplicatedBack(f, topic); {
+		case back == tristate.No, f.SourceTopicFilterDecision(topic).Passes:
+			return tristate.No
+		case back == tristate.Unknown:
+			all = tristate.Unknown
+		}
 	}
-	return "a flow that is not in the input probably"
-}
-
-// topicsSafeFromLoops returns the topics that can be included without starting a replication loop.
-func topicsSafeFromLoops(f *flow.Flow, topics []string) []string {
-	return slices.DeleteFunc(slices.Clone(topics), func(topic string) bool { return wouldLoop(f, topic) })
+	return all
 }
 
 // filteredTopics are the topics of a group that the checkpoint connector's topic filter leaves out.
@@ -95,6 +92,8 @@ type filteredTopics struct {
 
 // kindReplicatedBack marks a topic that must stay excluded, because the reverse flow replicates it.
 const kindReplicatedBack = "replicated in the opposite direction"
+
+const kindMayBeReplicatedBack = "may be " + kindReplicatedBack
 
 func (p filteredTopics) Finding() *finding.Finding {
 	f, names := p.flow, flow.JoinTruncated(p.topics, 5)
@@ -115,9 +114,16 @@ func (p filteredTopics) Finding() *finding.Finding {
 	fd.AddEvidence("topics left out", names)
 	fd.AddEvidence(d.Entry.Key, d.Entry.Value)
 	fd.Confirm(repair.DescribeGroupCommand(f.Src, p.group))
-	switch {
-	case len(topicsSafeFromLoops(f, p.topics)) == 0:
-		reverse := oppositeFlowText(f)
+	switch areLeft := areLeftToOppositeFlow(f, p.topics); {
+	case areLeft == tristate.Unknown:
+		fd.Kind = kindMayBeReplicatedBack
+		fd.Notice = "not replicated to " + f.Target + "; it is unknown whether a flow that is not in the input has the topic"
+		fd.Cause += ". The clusters have traces of another flow, whose topics are unknown, so this exclusion may prevent a loop"
+	case areLeft == tristate.Yes:
+		reverse := loops.OppositeName(f)
+		if !loops.IsOppositeRead(f) {
+			reverse += ", by its offset syncs,"
+		}
 		fd.Kind = kindReplicatedBack
 		fd.Notice = "not replicated to " + f.Target + ", because " + reverse + " replicates the topic the other way"
 		fd.Cause += "; " + reverse + " replicates the topic under the same name, so this exclusion prevents a " +
@@ -171,19 +177,13 @@ func (p excludedTopics) Fixes(check.MergedFinding) []repair.Fix {
 }
 
 func includeTopicsFix(f *flow.Flow, topics []string, decide func(topic string) flow.FilterDecision) []repair.Fix {
-	safe := topicsSafeFromLoops(f, topics)
-	if len(safe) == 0 {
-		text := "Keep the topic excluded while " + oppositeFlowText(f) + " replicates it. To reverse its " +
-			"direction, follow the failback steps in mm2doctor explain failover."
-		return repair.KafkaFix(text, 0)
-	}
 	text := "If this topic should be replicated, change the topic filter to allow it" +
 		repair.DeploymentPhrasesFor(f).ApplyConfigHint + "."
-	if f.TargetTopicName(safe[0]) == safe[0] && !f.SourceTopicFilterDecision(safe[0]).Passes {
+	if f.TargetTopicName(topics[0]) == topics[0] && !f.SourceTopicFilterDecision(topics[0]).Passes {
 		text += " The topic has the same name on both clusters, so first make sure that nothing replicates it from " +
 			f.Target + " to " +
 			f.Source + ": that would be a loop."
 	}
-	steps := repair.IncludeInFilterSteps(f, safe, decide)
-	return repair.MM2Fix(text, f.TopicDiscoveryDeadlineMs()+repair.NextCommitWaitMs(f), steps...)
+	fix := repair.Fix{Text: text, WaitMs: f.TopicDiscoveryDeadlineMs() + repair.NextCommitWaitMs(f)}
+	return []repair.Fix{repair.IncludeTopics(fix, f, topics, decide)}
 }

@@ -100,8 +100,8 @@ func (p missingStreamsState) Fixes(check.MergedFinding) []repair.Fix {
 			Text: "Replicate the application's changelog topics. Also replicate its repartition topics, unless " +
 				"they are fully consumed.",
 			WaitMs: f.TopicDiscoveryDeadlineMs(),
-			Steps:  repair.IncludeInFilterSteps(f, p.excluded, f.SourceTopicFilterDecision),
 		}
+		replicate = repair.IncludeTopics(replicate, f, p.excluded, f.SourceTopicFilterDecision)
 	}
 	replicate.Text += " The state on " + f.Target + " matches the group's offsets only after the application has " +
 		"stopped cleanly and replication has caught up."

@@ -240,7 +240,7 @@ func (p driftedConfig) describeOnConnect(fd *finding.Finding) {
 }
 
 func (p driftedConfig) describeOnStrimzi(fd *finding.Finding) {
-	fd.Cause += ". Either the resource has not been applied since the file changed, or the operator failed to apply " +
+	fd.Cause += ". Either the file is older than the resource, or it has not been applied, or the operator failed to apply " +
 		"it, which its conditions show"
 	fd.Confirm(p.showSettingsCommand(flow.CheckpointConnectorClass))
 	fd.Confirm(finding.SuggestedCommand{
@@ -289,11 +289,15 @@ func (p driftedConfig) describeDedicated(fd *finding.Finding) {
 }
 
 func (p driftedConfig) Fixes(check.MergedFinding) []repair.Fix {
+	if advice, isStale := repair.StaleFileAdvice(p.flow); isStale {
+		return repair.MM2Fix(advice, 0)
+	}
 	switch repair.DeploymentMode(p.flow) {
 	case mm2.ModeConnect, mm2.ModeMSKConnect:
 		return p.submitToConnectFix()
 	case mm2.ModeStrimzi:
-		text := "If the file is correct: apply it and check the resource's conditions. Otherwise correct the file."
+		text := "If the file is correct: apply it and check the resource's conditions. Otherwise correct the file, or " +
+			"renew it if it is an export."
 		return []repair.Fix{repair.KubectlApplyFix(p.flow, text)}
 	}
 	if slices.ContainsFunc(p.diffs, settingDiff.disablesCheckpoints) { // a restart would be rejected again, or end the checkpoints
@@ -320,7 +324,7 @@ func (p driftedConfig) submitToConnectFix() []repair.Fix {
 		}
 	}
 	text := "If the file is correct, submit it to Connect; the connector restarts automatically. Otherwise correct " +
-		"the file."
+		"the file, or renew it if it is an export."
 	return repair.MM2Fix(text, repair.RestartToFirstCommitMs(p.flow), steps...)
 }
 
