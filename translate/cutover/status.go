@@ -71,9 +71,9 @@ func (g GroupStatus) NeedsAttention() bool {
 	return g.State == ActiveOnBoth || g.State == WrongCluster || g.Problem != ""
 }
 
-// NeedsAttention reports whether the clusters contradict the history of any group.
+// NeedsAttention reports whether the clusters contradict the history of any group, or have a loop.
 func (s *Status) NeedsAttention() bool {
-	return slices.ContainsFunc(s.Groups, GroupStatus.NeedsAttention)
+	return s.HasLoop() || slices.ContainsFunc(s.Groups, GroupStatus.NeedsAttention)
 }
 
 // commitPause is a little more than the default of auto.commit.interval.ms. Two looks that far apart show whether a
@@ -229,8 +229,12 @@ func (s *Status) compareWithClusters(ctx context.Context, r *route) error {
 			s.ReadErrors = append(s.ReadErrors, stored.err.Error())
 		}
 	}
+	s.addLoops(ctx, r)
 	s.Tasks = slices.Concat(s.Tasks, r.groupTasks(s.Groups), r.failoverTasks(s.Groups, seen), r.unfinishedMoveTasks(s.Groups),
 		r.idleGroupTasks(seen), r.flowTasks(ctx, flows, s.Groups, seen), r.producerTasks(seen))
+	if s.HasLoop() {
+		s.Tasks = slices.DeleteFunc(s.Tasks, Task.isUnsafeInLoop)
+	}
 	rank := map[bool]int{true: 1}
 	slices.SortStableFunc(s.Tasks, func(a, b Task) int { return rank[a.Kind.IsOptional()] - rank[b.Kind.IsOptional()] })
 	return nil

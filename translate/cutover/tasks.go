@@ -34,6 +34,9 @@ type Task struct {
 type TaskKind string
 
 const (
+	TaskEndLoop     TaskKind = "end-loop"     // Topics are replicated in both directions
+	TaskPreventLoop TaskKind = "prevent-loop" // they would be, if the flow were resumed
+
 	TaskStopSecondCopy TaskKind = "stop-second-copy" // the groups run on both clusters
 	TaskMoveAgain      TaskKind = "move-again"       // they run only on the cluster that they have left
 	TaskSetOffsets     TaskKind = "set-offsets"      // they lack offsets that were written

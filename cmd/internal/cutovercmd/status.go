@@ -25,7 +25,7 @@ func NewStatus(s *term.Streams) *cobra.Command {
 		Long: `Compares the history of all waves with the members and offsets of each group on both clusters, and lists the steps that
 are left. Without a configuration it shows only the history.
 
-Exit code 1 means that the clusters contradict the history, and 3 that a cluster could not be read.`,
+Exit code 1 means that the clusters contradict the history or replicate in a loop, and 3 that a cluster could not be read.`,
 		Example: "  mm2doctor cutover status mm2.properties",
 		RunE: func(c *cobra.Command, args []string) error {
 			if err := o.load(c, args); err != nil {

@@ -142,6 +142,9 @@ func statusVerdict(s *cutover.Status) (word string, style term.Style, text strin
 		}
 	}
 	text = strings.TrimSuffix(count(len(s.Groups), "group")+": "+strings.Join(parts, ", "), ": ")
+	if s.HasLoop() {
+		text = "the flows form a replication loop; " + text
+	}
 	isOptional := func(t cutover.Task) bool { return t.Kind.IsOptional() }
 	left := len(slices.DeleteFunc(slices.Clone(s.Tasks), isOptional))
 	if left > 0 {

@@ -1,12 +1,14 @@
 package render
 
 import (
+	"cmp"
 	"fmt"
 	"strconv"
 	"strings"
 
 	layout "github.com/mm2doctor/mm2doctor/diagnose/render"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/translate/cutover"
 )
 
@@ -65,6 +67,11 @@ func describeTask(t *cutover.Task, o Options) (text, back string) {
 	groups, topics, flow := o.names(t.Groups), o.names(t.Topics), t.From+"->"+t.To
 	oldTaskTime := fmt.Sprintf("%d s", t.OldTaskSeconds)
 	switch t.Kind {
+	case cutover.TaskEndLoop:
+		return fmt.Sprintf("End the loop (%s): the records of %s are replicated between %q and %q without end.",
+			codes.FailbackReinjects, cmp.Or(topics, "some topics"), t.From, t.To), ""
+	case cutover.TaskPreventLoop:
+		return fmt.Sprintf("Do not resume %s yet: the records of %s would loop (%s).", flow, topics, codes.FailbackReinjects), ""
 	case cutover.TaskStopSecondCopy:
 		if t.To == "" {
 			return fmt.Sprintf("These groups run on both clusters: %s. Stop them where they do not belong. If that is "+

@@ -1,0 +1,92 @@
+package cutover
+
+import (
+	"context"
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/engine"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
+	"github.com/mm2doctor/mm2doctor/internal/flow/loops"
+)
+
+// knownLoop returns the loop that readPair has seen.
+func (r *route) knownLoop() loops.Loop {
+	for _, alias := range []string{r.fromInfo.Alias, r.toInfo.Alias} {
+		if f := r.pair.flows[alias]; f != nil {
+			return loops.Of(f)
+		}
+	}
+	return loops.Loop{}
+}
+
+// mayLoop reports whether both clusters can be read, and flows may lead both ways between them.
+func (r *route) mayLoop() bool {
+	if r.from == nil || r.to == nil {
+		return false
+	}
+	for _, f := range r.pair.flows {
+		if f.ReverseFlow() != nil || activity.HasTraceOfOppositeFlow(f) {
+			return true
+		}
+	}
+	return false
+}
+
+// diagnoseLoops returns a report with only the findings of diagnose about loops between the route's clusters. It reads
+// the running configuration of both flows, because an exclusion that is only in a file or a resource stops no loop.
+func (r *route) diagnoseLoops(ctx context.Context) (*finding.Report, error) {
+	if !r.mayLoop() {
+		return &finding.Report{}, nil
+	}
+	options, err := r.Diagnosis.LoadEngineOptions()
+	if err != nil {
+		return nil, err
+	}
+	s := r.Session.Fork()
+	defer s.Close()
+	needsGroups := r.knownLoop().Exists() // they decide which flow the fix cuts
+	s.Request.Flows, s.Request.UnselectedFlows = r.enabledFlows(), nil
+	s.Request.GroupFilter, s.Request.AllReplicatedTopics = func(string) bool { return needsGroups }, true
+	snap, err := s.TakeSnapshot(ctx)
+	if err != nil {
+		return nil, err
+	}
+	r.Store.AddMoves(snap, r.waves)
+	options.OnlyCodes, options.FindingsOnly = []finding.Code{codes.FailbackReinjects}, true
+	report, _ := engine.Run(snap, options)
+	report.Findings = slices.DeleteFunc(report.Findings, func(f finding.Finding) bool { return f.Code != codes.FailbackReinjects })
+	return report, nil
+}
+
+// addLoops adds a task for each loop. One that can be neither proved nor ruled out makes the status unknown.
+func (s *Status) addLoops(ctx context.Context, r *route) {
+	report, err := r.diagnoseLoops(ctx)
+	if err != nil {
+		s.ReadErrors = append(s.ReadErrors, "a loop cannot be ruled out: "+err.Error())
+		return
+	}
+	for _, f := range report.Findings {
+		fix := obstacleOf(&f, modeOf(report)).Fix
+		switch f.Severity {
+		case finding.Error:
+			loop := r.knownLoop()
+			t := Task{Kind: TaskEndLoop, From: r.fromInfo.Alias, To: r.toInfo.Alias, Topics: loop.Topics, Fix: fix}
+			if loop.Exists() && loop.Halted != nil {
+				t.Kind, t.From, t.To = TaskPreventLoop, loop.Halted.Source, loop.Halted.Target
+			}
+			s.Tasks = append(s.Tasks, t)
+		case finding.Warning:
+			s.ReadErrors = append(s.ReadErrors, "a loop cannot be ruled out: "+f.Cause+". "+fix.Text)
+		}
+	}
+}
+
+// HasLoop reports whether records are replicated in a loop, or would be if a flow were resumed.
+func (s *Status) HasLoop() bool {
+	return slices.ContainsFunc(s.Tasks, func(t Task) bool { return t.Kind == TaskEndLoop || t.Kind == TaskPreventLoop })
+}
+
+// isUnsafeInLoop reports whether a task would restart a loop, or assumes that each topic is replicated one way.
+func (t Task) isUnsafeInLoop() bool { return t.Kind == TaskResumeFlow || t.Kind.IsOptional() }
