@@ -49,6 +49,9 @@ type Config struct {
 	Tool            finding.ToolInfo
 	Now             func() time.Time
 
+	// ReadFlows takes a snapshot without groups, which shows whether a replication loop has begun or ended. It may be nil.
+	ReadFlows func(context.Context) (*snapshot.Snapshot, error)
+
 	SavedState *statefile.State // state of an earlier run; may be nil
 	SaveState  func(*statefile.State) error
 
@@ -92,6 +95,8 @@ type Follower struct {
 	// checkpointedOnTarget has the groups in the opposite flow's checkpoints at startup, each until it is first read.
 	checkpointedOnTarget map[string]bool
 
+	loop replicationLoop
+
 	isGroupNamed, isTopicNamed func(string) bool
 
 	rounds                 int
@@ -121,6 +126,7 @@ func New(c Config) (*Follower, error) {
 	}
 	f.checkpointedOnTarget = groupsCheckpointedBy(view.ReverseFlow())
 	f.ledgers = fetch.LedgersOf(c.SavedState)
+	f.loop = replicationLoopOf(view, c.Now())
 	f.backlog.unread, f.backlog.inTurn = map[kafka.TopicPartition]unreadPartition{}, map[kafka.TopicPartition]int64{}
 	f.config.InitialSnapshot, f.config.SavedState = nil, nil
 	if c.Selection.NoMirrorMaker {
@@ -169,6 +175,9 @@ func (f *Follower) EnableCommits(t apply.Target, j Journal) { f.writer, f.journa
 func (f *Follower) SyncOnce(ctx context.Context) *Report {
 	r := &Report{StartedAt: f.config.Now(), Flow: f.config.Selection.Flow, DryRun: f.writer == nil}
 	r.Err = f.runRound(ctx, r)
+	if r.isEvaluated {
+		f.recheckLoop(ctx, r.StartedAt)
+	}
 	f.summarise(r)
 	r.Reading = f.backlog.reading()
 	r.Duration = f.config.Now().Sub(r.StartedAt)

@@ -29,7 +29,7 @@ func (s State) health() health {
 // health returns the worst health of the round's groups. Without a group there is nothing to call healthy.
 func (r *Report) health() (worst health) {
 	switch {
-	case r.Err != nil:
+	case r.Err != nil, len(r.loopingTopics) > 0:
 		return broken
 	case len(r.Groups)+r.groupsOfTarget == 0:
 		return unknown

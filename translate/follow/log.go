@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
 )
@@ -212,6 +214,9 @@ func (l *EventLog) logSummary(r *Report) {
 	}
 	if n := r.suspectPartitions; n > 0 {
 		text += fmt.Sprintf("; %s suspect (may skip records; mm2doctor translate shows why)", finding.CountWithNoun(n, "partition"))
+	}
+	if len(r.loopingTopics) > 0 {
+		text += fmt.Sprintf("; replicated in a loop: %s (%s)", flow.JoinTruncated(r.loopingTopics, 3), codes.FailbackReinjects)
 	}
 	text = fmt.Sprintf("%s %s", r.health(), text)
 	l.line(r, event{Event: "summary", Groups: counts, Written: &l.written, Levels: r.EvidenceLevels}, text)

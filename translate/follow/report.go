@@ -101,6 +101,7 @@ type Report struct {
 	Reading          Reading
 
 	isEvaluated       bool
+	loopingTopics     []string
 	groupsOfTarget    int                            // not in Groups, because they live on the target
 	suspectPartitions int                            // counted once for each group
 	grades            map[groupPartition]proof.Grade // how well each offset in Changes is proved
@@ -145,6 +146,7 @@ func (r *Report) changedPartitionCount() (n int) {
 
 func (f *Follower) summarise(r *Report) {
 	r.Groups, r.EvidenceLevels = make([]GroupReport, 0, len(f.groups)), map[proof.Level]int{}
+	r.loopingTopics = f.loop.topics
 	for _, g := range f.sortedGroups() {
 		if g.status.State == "" {
 			if !g.isWritten() {
@@ -162,6 +164,9 @@ func (f *Follower) summarise(r *Report) {
 			}
 		}
 		out := g.report(r.StartedAt)
+		if f.loop.affects(g) {
+			out.worsen(f.loop.status)
+		}
 		if r.isEvaluated {
 			wasWell := g.reportedStatus.State == "" || g.reportedStatus.State.IsHealthy()
 			isSame := out.State == g.reportedStatus.State && out.Code == g.reportedStatus.Code && out.Fix == g.reportedStatus.Fix

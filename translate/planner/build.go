@@ -64,6 +64,7 @@ func Build(draft *Draft, answers []TranslationResult, tool finding.ToolInfo) *pl
 	if draft.sel.Options.AllOrNothing {
 		draft.allOrNothing()
 	}
+	draft.reportLoop()
 	draft.reportLosses(answers)
 	draft.reportRecreatedSources()
 	draft.reportRecreatedTargets()

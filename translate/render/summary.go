@@ -85,6 +85,10 @@ func summarize(p *plan.Plan, next *NextCommands) planSummary {
 	case p.HasConnectionErrors():
 		d.status, d.style = "UNKNOWN", term.StyleUnknown
 		d.text = fmt.Sprintf("some reads failed; %s to set on %s. Not applied yet", finding.CountWithNoun(s.ToCommit, "offset"), p.To.Alias)
+	case hasLoop(p) && s.ToCommit+s.AlreadyCorrect > 0:
+		d.status, d.style = "PLAN", term.StyleError
+		d.text = fmt.Sprintf("%s to set on %s%s, but records are replicated in a loop",
+			finding.CountWithNoun(s.ToCommit, "offset"), p.To.Alias, labeledCounts{{s.Refused, "refused"}})
 	case s.ToCommit == 0 && (s.Refused > 0 || hasErrorFinding(p)):
 		d.status, d.style, d.text = "REFUSED", term.StyleError, "no offsets can be set on "+p.To.Alias
 		if s.AlreadyCorrect > 0 {
@@ -127,6 +131,10 @@ func offsetsAre(n int) string {
 		return "1 offset is"
 	}
 	return fmt.Sprintf("%d offsets are", n)
+}
+
+func hasLoop(p *plan.Plan) bool {
+	return slices.ContainsFunc(p.Findings, func(f finding.Finding) bool { return f.Code == codes.FailbackReinjects })
 }
 
 func hasErrorFinding(p *plan.Plan) bool {
