@@ -50,7 +50,8 @@ func harmOfFile(f *flow.Flow) string {
 		}
 	}
 	if len(groups) > 0 {
-		return fmt.Sprintf("MirrorMaker 2 could overwrite the offsets of groups that have moved to %s (%s)", f.Target, flow.JoinTruncated(groups, 3))
+		return fmt.Sprintf("MirrorMaker 2 could overwrite the offsets of groups that have moved to %s (%s)",
+			f.Target, flow.JoinTruncated(groups, 3))
 	}
 	return ""
 }

@@ -122,7 +122,8 @@ func TestHarmlessTopicIsIncludedBesideALoopingOne(t *testing.T) {
 		s.Flows = append(s.Flows, back)
 	})
 	fix := IncludeTopics(Fix{}, f, []string{"orders", "payments"}, f.SourceTopicFilterDecision)
-	if len(fix.Steps) != 1 || fix.Steps[0].(ConfigStep).Values[0].Value != "stock, orders" || !strings.Contains(fix.Text, "payments in a loop") {
+	if len(fix.Steps) != 1 || fix.Steps[0].(ConfigStep).Values[0].Value != "stock, orders" ||
+		!strings.Contains(fix.Text, "payments in a loop") {
 		t.Errorf("%+v", fix)
 	}
 }
