@@ -36,7 +36,7 @@ func TestFixCutsTheFlowTowardsTheApplications(t *testing.T) {
 	}{
 		{"as recorded", func(*snapshot.Snapshot) {}, "exclude stock from a->b", 1},
 		{"only the consumers have moved", func(s *snapshot.Snapshot) {
-			s.Flows[0].Moves.Producers = map[string]string{"stock": "a"}
+			s.Flows[0].Moves.ProducedOnSource = []string{"stock"}
 		}, "exclude stock from b->a", 1},
 		{"the group runs away from its home", func(s *snapshot.Snapshot) {
 			s.Flows[0].Moves, s.Flows[1].Moves = s.Flows[1].Moves, s.Flows[0].Moves

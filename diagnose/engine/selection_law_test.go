@@ -59,7 +59,7 @@ func asCollectedFor(s *snapshot.Snapshot, name string) *snapshot.Snapshot {
 	for i := range narrowed.UnselectedFlows {
 		f := &narrowed.UnselectedFlows[i]
 		f.LastHeartbeat, f.RecordComparisons = unread.LastHeartbeat, nil
-		if f.Name() != id.Reversed().String() || !f.HasConsumerOfRemoteTopic(flow.ClusterByAlias(s, id.Source).Groups.OrZero()) {
+		if f.Name() != id.Reversed().String() || !f.HasConsumerOfRemoteTopic(flow.ClusterByAlias(s, id.Source).Groups().OrZero()) {
 			f.Syncs = unread.Syncs
 		}
 	}

@@ -49,8 +49,8 @@ type Flow struct {
 	// MisplacedSyncsTopic is an offset-syncs topic of this flow found on the wrong cluster (offset-syncs.topic.location mismatch).
 	MisplacedSyncsTopic Fact[TopicLocation] `json:"syncsElsewhere,omitzero"`
 	// OppositeSyncs summarises MisplacedSyncsTopic, which is also where a flow in the opposite direction writes its offset syncs.
-	// It is read only if this flow keeps topic names and the snapshot lacks that flow. It is not stored.
-	OppositeSyncs Fact[OffsetSyncSummary] `json:"-"`
+	// It is read only if this flow keeps topic names and that flow is not selected.
+	OppositeSyncs Fact[OffsetSyncSummary] `json:"oppositeSyncs,omitzero"`
 	// CheckpointSummary summarises the checkpoints topic. It is absent if the topic does not exist on the target.
 	CheckpointSummary Fact[CheckpointSummary] `json:"checkpoints,omitzero"`
 	// Excerpts is set if pasted output has some records of the two topics, but too few for their summaries.

@@ -14,8 +14,10 @@ type RecordedMoves struct {
 	Returned []string `json:"returned,omitempty"`
 	// IsReturnFlow is set if the flow runs against the direction of the first move, and only brings records back.
 	IsReturnFlow bool `json:"returnFlow,omitempty"`
-	// Producers has, by topic, the alias of the cluster on which the last move has left its producers. It is not stored.
-	Producers map[string]string `json:"-"`
+	// ProducedOnSource and ProducedOnTarget list the topics whose producers the last move has left on that cluster. They
+	// are sorted.
+	ProducedOnSource []string `json:"producedOnSource,omitempty"`
+	ProducedOnTarget []string `json:"producedOnTarget,omitempty"`
 	// Dir is where the waves were read, if that is not cutover's default. It is a path of one host, so it is not stored.
 	Dir string `json:"-"`
 }

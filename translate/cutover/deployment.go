@@ -4,10 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/mm2doctor/mm2doctor/diagnose/engine"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
-	"github.com/mm2doctor/mm2doctor/internal/finding"
-	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -60,29 +57,14 @@ func (r *route) selectOwnFlow(s *session.Session) bool {
 	return len(s.Request.Flows) > 0
 }
 
-// loopObstacles reports topics that are replicated in a loop between the route's clusters. It reads the running
-// configuration of both flows, because an exclusion that is only in a file or a resource stops no loop.
+// loopObstacles reports topics that are replicated in a loop between the route's clusters.
 func (r *route) loopObstacles(ctx context.Context) ([]Obstacle, error) {
-	flows := r.enabledFlows()
-	if len(flows) < 2 {
-		return nil, nil
-	}
-	options, err := r.Diagnosis.LoadEngineOptions()
+	report, err := r.diagnoseLoops(ctx)
 	if err != nil {
 		return nil, err
 	}
-	s := r.Session.Fork()
-	defer s.Close()
-	s.Request.Flows, s.Request.UnselectedFlows = flows, nil
-	s.Request.GroupFilter, s.Request.AllReplicatedTopics = func(string) bool { return false }, true
-	snap, err := s.TakeSnapshot(ctx)
-	if err != nil {
-		return nil, err
-	}
-	options.OnlyCodes, options.FindingsOnly = []finding.Code{codes.FailbackReinjects}, true
-	report, _ := engine.Run(snap, options)
 	obstacles, _ := diagnosisObstacles(report, false)
-	return slices.DeleteFunc(obstacles, func(o Obstacle) bool { return o.ID != codes.FailbackReinjects.String() }), nil
+	return obstacles, nil
 }
 
 // recheckDeployment stops a move that is resumed before its write, if a resource is not applied, or records loop or do not

@@ -37,7 +37,6 @@ func (r *route) readFlowsWithGroups(ctx context.Context, withGroups bool) flowsB
 	}
 	flows := flowsBySource{}
 	if snap, err := s.TakeSnapshot(ctx); err == nil { // it fails only if ctx has ended, which the caller reports
-		r.Store.AddMoves(snap, r.waves)
 		for _, f := range flow.NewModel(snap).Flows {
 			flows[f.Source] = f
 		}

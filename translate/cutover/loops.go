@@ -53,7 +53,6 @@ func (r *route) diagnoseLoops(ctx context.Context) (*finding.Report, error) {
 	if err != nil {
 		return nil, err
 	}
-	r.Store.AddMoves(snap, r.waves)
 	options.OnlyCodes, options.FindingsOnly = []finding.Code{codes.FailbackReinjects}, true
 	report, _ := engine.Run(snap, options)
 	report.Findings = slices.DeleteFunc(report.Findings, func(f finding.Finding) bool { return f.Code != codes.FailbackReinjects })

@@ -1,6 +1,7 @@
 package cutover
 
 import (
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -68,6 +69,14 @@ func (h *history) isAboutClustersOf(f *flow.Flow) bool {
 func (h *history) movesAlong(id mm2.FlowID) *snapshot.RecordedMoves {
 	moves := &snapshot.RecordedMoves{OnTarget: h.groupsOn(id.Target), Returned: h.groupsOn(id.Source)}
 	moves.IsReturnFlow = id != h.home && !h.written[0].IsTwoWay
+	for _, topic := range slices.Sorted(maps.Keys(h.producers)) {
+		switch h.producers[topic].cluster {
+		case id.Source:
+			moves.ProducedOnSource = append(moves.ProducedOnSource, topic)
+		case id.Target:
+			moves.ProducedOnTarget = append(moves.ProducedOnTarget, topic)
+		}
+	}
 	for _, group := range moves.OnTarget {
 		last, _ := h.lastArrival(group)
 		i, _ := last.findGroup(group)

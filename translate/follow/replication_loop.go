@@ -7,6 +7,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/loops"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/planner"
 )
 
@@ -19,6 +20,8 @@ type replicationLoop struct {
 	topics     []string
 	status     GroupStatus // of a group that consumes one of them
 	checkedAt  time.Time
+	// next delivers the snapshot that is being taken. It is nil between two checks.
+	next chan *snapshot.Snapshot
 }
 
 func replicationLoopOf(view *flow.Flow, now time.Time) replicationLoop {
@@ -31,16 +34,27 @@ func replicationLoopOf(view *flow.Flow, now time.Time) replicationLoop {
 	return found
 }
 
-// recheckLoop keeps the last result if the clusters cannot be read.
+// recheckLoop takes its snapshot in the background, since reading two offset-syncs topics must not delay any commit.
 func (f *Follower) recheckLoop(ctx context.Context, now time.Time) {
-	if f.config.ReadFlows == nil || !f.loop.isPossible || now.Sub(f.loop.checkedAt) < loopCheckEvery {
-		return
+	select {
+	case snap := <-f.loop.next:
+		f.loop.next = nil
+		f.updateLoop(snap, now)
+	default:
 	}
-	f.loop.checkedAt = now
-	snap, err := f.config.ReadFlows(ctx)
-	if err != nil {
-		return
+	isDue := f.loop.isPossible && f.loop.next == nil && now.Sub(f.loop.checkedAt) >= loopCheckEvery
+	if readFlows := f.config.ReadFlows; readFlows != nil && isDue {
+		next := make(chan *snapshot.Snapshot, 1)
+		f.loop.next, f.loop.checkedAt = next, now
+		go func() {
+			snap, _ := readFlows(ctx) // it fails only if ctx has ended
+			next <- snap
+		}()
 	}
+}
+
+// updateLoop keeps the last result if the clusters could not be read.
+func (f *Follower) updateLoop(snap *snapshot.Snapshot, now time.Time) {
 	if view := findFlow(snap, f.config.Selection.Flow); view != nil && view.Src.Topics.Known() && view.Dst.Topics.Known() {
 		f.loop = replicationLoopOf(view, now)
 	}

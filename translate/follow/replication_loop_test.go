@@ -22,6 +22,8 @@ func TestLoopIsNoticedWhileFollowing(t *testing.T) {
 			return flows.ReadSnapshot(t, "fixtures/expected/codes/MM2D-407/"+step.file), nil
 		}
 		w.now = w.now.Add(loopCheckEvery)
+		f.SyncOnce(t.Context())
+		f.loop.next <- <-f.loop.next // waits for the snapshot
 		if r := f.SyncOnce(t.Context()); r.health() != step.want || r.Groups[0].State.IsHealthy() != (step.want == healthy) {
 			t.Errorf("%s: %s, %+v", step.file, r.health(), r.Groups)
 		}

@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/collect"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/session"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
 	"github.com/mm2doctor/mm2doctor/translate/follow"
@@ -46,6 +47,9 @@ func (p *Planner) NewFollower(ctx context.Context, c follow.Config) (*follow.Fol
 	}
 	c.InitialSnapshot, c.FetchOptions.Progress = p.snap, p.session.Progress
 	c.AddMoves = p.session.AddMoves
+	if !c.IsStateOnly {
+		c.ReadFlows = flowReader(p.session)
+	}
 	p.fillSelection(&c.Selection)
 	if _, err := p.selectOffsets(ctx, &c.Selection, new(p.opts.Budget)); errors.As(err, new(planner.ClusterReadError)) {
 		return nil, problem.Wrap(problem.Incomplete, err)
@@ -65,6 +69,15 @@ func (p *Planner) NewFollower(ctx context.Context, c follow.Config) (*follow.Fol
 		err = problem.Wrap(problem.WriteRefused, err)
 	}
 	return f, err
+}
+
+// flowReader returns a function that takes snapshots without groups. It is not safe for concurrent use.
+func flowReader(parent *session.Session) func(context.Context) (*snapshot.Snapshot, error) {
+	s := parent.Fork() // it opens no client, so it need not be closed
+	s.ReadIncrementally()
+	s.Request.GroupFilter, s.Request.KeepSyncRanges = func(string) bool { return false }, false
+	s.Request.Progress = func(string) {}
+	return s.TakeSnapshot
 }
 
 // ReadFollowJournalSince returns the commits that the follow command has journaled since a point in time, in the form that Executor.Rollback takes.

@@ -1,6 +1,7 @@
 package loops
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
@@ -14,8 +15,11 @@ import (
 // The producers decide, if the history has them. Otherwise the consumers stand in for them. The result is HomeUnknown
 // or OnBoth if nobody can tell.
 func ApplicationsHome(f *flow.Flow, topic string) residence.Home {
-	if f.Moves != nil && f.Moves.Producers[topic] != "" {
-		return residence.HomeOn(f.Moves.Producers[topic] == f.Source, f.Moves.Producers[topic] == f.Target)
+	moves := cmp.Or(f.Moves, &snapshot.RecordedMoves{})
+	_, isOnSource := slices.BinarySearch(moves.ProducedOnSource, topic)
+	_, isOnTarget := slices.BinarySearch(moves.ProducedOnTarget, topic)
+	if isOnSource || isOnTarget {
+		return residence.HomeOn(isOnSource, isOnTarget)
 	}
 	homes := consumerHomesCache.PerFlow(f, consumerHomesByTopic)[topic]
 	if earlier := f.InPreviousSnapshot(); earlier != nil && len(homes) == 0 { // a recheck reads only some groups
@@ -45,14 +49,14 @@ func consumerHomesByTopic(f *flow.Flow) map[string][]residence.Home {
 
 // consumerHome is OnBoth for a group that runs away from its assigned home, since that may be a drill or a move.
 func consumerHome(f *flow.Flow, group string) residence.Home {
-	assigned, seen := residence.AssignedHome(f, group), residence.Of(f, group)
-	switch {
-	case assigned == residence.HomeUnknown && len(f.Model.Snap.Scope.Groups) > 0:
+	switch r := residence.Of(f, group); {
+	case r.IsAway():
+		return residence.OnBoth
+	case r.Assigned.Home != residence.HomeUnknown:
+		return r.Assigned.Home
+	case len(f.Model.Snap.Scope.Groups) > 0:
 		return residence.HomeUnknown // the groups that --group leaves unread may run on the other cluster
-	case assigned == residence.HomeUnknown:
-		return seen
-	case seen == residence.HomeUnknown, seen == assigned:
-		return assigned
+	default:
+		return r.Home
 	}
-	return residence.OnBoth
 }

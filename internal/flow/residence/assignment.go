@@ -41,5 +41,5 @@ func assignmentOf(f *flow.Flow, group string) Assignment {
 
 func declaredHome(f *flow.Flow, group string) Home {
 	clusters := f.Model.Snap.Scope.Homes.Of(group)
-	return homeOn(slices.Contains(clusters, f.Source), slices.Contains(clusters, f.Target))
+	return HomeOn(slices.Contains(clusters, f.Source), slices.Contains(clusters, f.Target))
 }

@@ -76,14 +76,14 @@ func weigh(g homeEvidence) Home {
 	case g.Declared != HomeUnknown:
 		return g.Declared
 	}
-	if home := homeOn(g.Traces.PointToSource, g.Traces.PointToTarget && g.HasOffsetsOnTarget); home != OnBoth {
+	if home := HomeOn(g.Traces.PointToSource, g.Traces.PointToTarget && g.HasOffsetsOnTarget); home != OnBoth {
 		return home
 	}
 	return HomeUnknown // a drill and a move leave the same traces
 }
 
-// homeOn returns the home that consists of the given clusters.
-func homeOn(source, target bool) Home {
+// HomeOn returns the home that consists of the given clusters.
+func HomeOn(source, target bool) Home {
 	switch {
 	case source && target:
 		return OnBoth

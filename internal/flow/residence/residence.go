@@ -93,20 +93,20 @@ func (o Observer) whereRuns(f *flow.Flow, group string) Home {
 	if o.IsTwoWay {
 		// Offsets advance on the standby too, so only a consumer's commit counts.
 		if previous != nil && !onSource && !onTarget {
-			return homeOn(f.Src.HasConsumedSince(previous.Src, group), f.Dst.HasConsumedSince(previous.Dst, group))
+			return HomeOn(f.Src.HasConsumedSince(previous.Src, group), f.Dst.HasConsumedSince(previous.Dst, group))
 		}
-		return homeOn(onSource, onTarget)
+		return HomeOn(onSource, onTarget)
 	}
 	if onSource || isUnreadOnSource(f, group) {
-		return homeOn(onSource, onTarget)
+		return HomeOn(onSource, onTarget)
 	}
 	rows := f.SourceRowsOf(group)
 	onTarget = onTarget || slices.ContainsFunc(rows, isConsumedWithoutMembers)
 	mayBeSyncedToSource := IsReturnFlow(f) || onTarget && f.ReverseFlow() != nil
 	if mayBeSyncedToSource && assignmentOf(f, group).Home == OnTarget {
-		return homeOn(previous != nil && f.Src.HasConsumedSince(previous.Src, group), onTarget)
+		return HomeOn(previous != nil && f.Src.HasConsumedSince(previous.Src, group), onTarget)
 	}
-	return homeOn(slices.ContainsFunc(rows, flow.GroupPartition.IsRunningOnSource), onTarget)
+	return HomeOn(slices.ContainsFunc(rows, flow.GroupPartition.IsRunningOnSource), onTarget)
 }
 
 func (o Observer) mayBeDrill(f *flow.Flow, group string, r Residence) bool {
