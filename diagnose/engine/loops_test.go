@@ -107,3 +107,18 @@ func TestMissingOppositeFlowWithPrefixesIsAnInfo(t *testing.T) {
 		}
 	}
 }
+
+func TestLoopIsNotHiddenByADeniedRead(t *testing.T) {
+	s := flows.ReadSnapshot(t, loopSnapshot)
+	keepOnlyFlow(s, 0)
+	denied := &snapshot.UnknownReason{Code: "denied", API: "Fetch", Why: "TOPIC_AUTHORIZATION_FAILED"}
+	s.Flows[0].OppositeSyncs = snapshot.UnknownFact[snapshot.OffsetSyncSummary](denied)
+	r, _ := Run(s, Options{})
+	if found := flows.FindingOf(r, "MM2D-407"); found == nil || found.Severity != finding.Warning {
+		t.Errorf("without Read: %+v", found)
+	}
+	s.Flows[0].MisplacedSyncsTopic = snapshot.UnknownFact[snapshot.TopicLocation](denied)
+	if got := strings.Join(unreadOptionalFacts(flow.NewModel(s)), ", "); !strings.Contains(got, "would show a loop") {
+		t.Errorf("without Describe, these are named as not read: %s", got)
+	}
+}

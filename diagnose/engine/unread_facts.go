@@ -7,6 +7,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/loops"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -40,10 +41,18 @@ func unreadOptionalFacts(model *flow.Model) (names []string) {
 	if !model.IsFromPaste() && !slices.ContainsFunc(model.Snap.Flows, hasReadRecords) {
 		names = append(names, "the records themselves (--records)")
 	}
+	if slices.ContainsFunc(model.Flows, isBlindToOppositeFlow) {
+		names = append(names, "the offset syncs of the opposite direction (they would show a loop)")
+	}
 	if slices.ContainsFunc(model.Flows, hasUnknownHeaderConverter) {
 		names = append(names, "the worker's header.converter (its default changes header values)")
 	}
 	return names
+}
+
+// isBlindToOppositeFlow reports whether a flow that the input lacks could replicate the same topics back unnoticed.
+func isBlindToOppositeFlow(f *flow.Flow) bool {
+	return f.ReverseFlow() == nil && loops.KeepsNamesBothWays(f) && f.MisplacedSyncsTopic.Reason().IsRequestFailure()
 }
 
 // hasUnreadStableOffset reports whether an open transaction in the topic would go unnoticed. A partition without a log

@@ -45,6 +45,9 @@ func findUnseenOppositeFlow(f *flow.Flow) check.Problem {
 			p.syncs = &t
 		}
 	}
+	if p.mayHideLoop() {
+		return p
+	}
 	if !loops.KeepsNamesBothWays(f) && p.workers == "" && !p.writesPrefixedTopics() {
 		return nil
 	}
@@ -53,6 +56,14 @@ func findUnseenOppositeFlow(f *flow.Flow) check.Problem {
 		return nil
 	}
 	return p
+}
+
+// mayHideLoop reports whether the opposite direction has offset syncs that could not be read, and neither is seen to be idle.
+func (p unseenFlow) mayHideLoop() bool {
+	f := p.flow
+	isUnread := f.OppositeSyncs.Reason().IsRequestFailure() && f.MisplacedSyncsTopic.OrZero().Records > 0
+	isBusy := f.Model.SnapshotStartMs-f.LastSyncTime() < f.OffsetFlushDeadlineMs()
+	return isUnread && isBusy && (p.syncs == nil || p.areBothBusy())
 }
 
 // writesPrefixedTopics reports whether the offset syncs are recent, and the source has a topic that they can belong to.
@@ -97,6 +108,8 @@ func (p unseenFlow) Finding() *finding.Finding {
 	case f.OppositeSyncs.Known() && loops.UnknownReason(f) == nil:
 		fd.Cause += ". Its offset syncs show no topic that loops now"
 		fd.Notice = "the clusters show a flow " + opposite + ", whose settings were not checked for a loop"
+	case p.mayHideLoop():
+		fd.Severity = finding.Warning
 	case p.areBothBusy() && !isLasting:
 		fd.Severity = finding.Warning
 		fd.Cause += ". Both are writing offset syncs now"
