@@ -140,3 +140,16 @@ groups:
           description: >-
             Run `mm2doctor diagnose` on the configuration for the evidence, and `mm2doctor explain {{ $labels.code }}` for the fix.
           runbook_url: 'https://github.com/mm2doctor/mm2doctor/blob/main/docs/codes/{{ $labels.code }}.md'
+
+      # A loop fills the disks of both clusters within minutes.
+      - alert: MM2DoctorLoop
+        expr: max by (namespace, job, flow) (mm2doctor_findings{job=~".*", code="MM2D-407", severity="error"}) > 0
+        for: 1m
+        keep_firing_for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: '{{ $labels.flow }} and the opposite flow form a replication loop'
+          description: >-
+            Run `mm2doctor diagnose` on the configuration to see which direction to cut, and `mm2doctor explain MM2D-407`.
+          runbook_url: https://github.com/mm2doctor/mm2doctor/blob/main/docs/codes/MM2D-407.md
