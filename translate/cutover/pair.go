@@ -52,6 +52,15 @@ func (p pair) runsOnBothByDesign(group string) bool {
 	return false
 }
 
+func (p pair) isAway(group string) bool {
+	for _, f := range p.flows {
+		if p.showsHomes && residence.Of(f, group).IsAway() {
+			return true
+		}
+	}
+	return false
+}
+
 // homeOf returns the alias of the one cluster on which a group belongs, or "".
 func (p pair) homeOf(group string) string {
 	var aliases []string

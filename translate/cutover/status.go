@@ -61,6 +61,8 @@ type GroupStatus struct {
 	Problem GroupProblem `json:"problem,omitempty"`
 	Cluster string       `json:"cluster"` // the alias of the cluster on which it should run; empty for both, or if unknown
 	Since   time.Time    `json:"since,omitzero"`
+	// IsAwayFromHome is set if it runs on another cluster than its declaration or the history says, as in a drill.
+	IsAwayFromHome bool `json:"awayFromHome,omitempty"`
 	// The numbers of members on the flow's source and target; nil if unknown.
 	SourceMembers *int `json:"sourceMembers"`
 	TargetMembers *int `json:"targetMembers"`
@@ -271,7 +273,12 @@ func (g *GroupStatus) correct(r *route, seen sightings) {
 		g.State, g.Cluster = AtHomeOnBoth, ""
 		return
 	}
-	switch h.place(g.Group, seen) {
+	placement := h.place(g.Group, seen)
+	g.IsAwayFromHome = r.pair.isAway(g.Group)
+	if g.Wave != "" { // the move may be under way, and the history says where to expect it then
+		g.IsAwayFromHome = placement == residence.RunsOnBoth || placement == residence.RunsElsewhere
+	}
+	switch placement {
 	case residence.RunsOnBoth:
 		g.State = ActiveOnBoth
 	case residence.RunsElsewhere:

@@ -18,6 +18,7 @@ var stateLabels = []struct{ state, label string }{
 	{string(cutover.WrongCluster), "on the wrong cluster"},
 	{string(cutover.OffsetsChanged), "with changed offsets"},
 	{string(cutover.CommittedOnBoth), "with commits on both"},
+	{awayFromDeclaredHome, "away from the declared home"},
 	{string(cutover.Moving), "moving"},
 	{string(cutover.MovingBack), "moving back"},
 	{string(cutover.Moved), "moved"},
@@ -29,10 +30,15 @@ var stateLabels = []struct{ state, label string }{
 	{string(cutover.HomeUnknown), "with an unknown home"},
 }
 
+const awayFromDeclaredHome = "away"
+
 func labelOf(g cutover.GroupStatus) string {
 	state := cmp.Or(string(g.Problem), string(g.State))
 	if state == string(cutover.RolledBack) && strings.HasSuffix(g.Flow, "->"+g.Cluster) {
 		state = string(cutover.AtHomeOnTarget)
+	}
+	if mayBeInDrill(g) {
+		state = awayFromDeclaredHome
 	}
 	for _, x := range stateLabels {
 		if x.state == state {
@@ -112,6 +118,10 @@ func writeStatusNotes(out *layout.FieldWriter, s *cutover.Status) {
 			"so nothing is known about their offsets. If their move was recorded in another directory, copy its " +
 			"files into " + s.Dir + "."})
 	}
+	if slices.ContainsFunc(s.Groups, mayBeInDrill) {
+		out.Field(layout.Field{Label: "note", Text: "A group that runs away from its declared home may be in a drill. If it " +
+			"has moved, correct homes in .mm2doctor.yaml."})
+	}
 	if slices.ContainsFunc(s.Groups, hasUnknownHome) {
 		out.Field(layout.Field{Label: "note", Text: "Declare where a group with an unknown home lives, under homes in .mm2doctor.yaml."})
 	}
@@ -124,7 +134,12 @@ func writeStatusNotes(out *layout.FieldWriter, s *cutover.Status) {
 	}
 }
 
-func hasMovedWithoutWave(g cutover.GroupStatus) bool { return g.State == cutover.OnTarget }
+func hasMovedWithoutWave(g cutover.GroupStatus) bool {
+	return g.State == cutover.OnTarget && !g.IsAwayFromHome
+}
+
+// mayBeInDrill leaves out the groups that contradict the history, which have a task.
+func mayBeInDrill(g cutover.GroupStatus) bool { return g.IsAwayFromHome && !g.NeedsAttention() }
 
 func hasUnknownHome(g cutover.GroupStatus) bool { return g.State == cutover.HomeUnknown }
 
@@ -166,6 +181,8 @@ func statusVerdict(s *cutover.Status) (word string, style term.Style, text strin
 		return "UNKNOWN", term.StyleUnknown, text + "; the clusters were not read"
 	case left > 0:
 		return "PARTIAL", term.StyleWarning, text
+	case slices.ContainsFunc(s.Groups, mayBeInDrill):
+		return "UNKNOWN", term.StyleUnknown, text
 	case s.Waves == 0, slices.ContainsFunc(s.Groups, hasMovedWithoutWave), slices.ContainsFunc(s.Groups, hasUnknownHome): // nothing to compare with
 		return "UNKNOWN", term.StyleUnknown, text
 	}
