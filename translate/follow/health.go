@@ -29,9 +29,9 @@ func (s State) health() health {
 // health returns the worst health of the round's groups. Without a group there is nothing to call healthy.
 func (r *Report) health() (worst health) {
 	switch {
-	case r.Err != nil, len(r.loopingTopics) > 0:
+	case r.Err != nil, len(r.LoopingTopics) > 0:
 		return broken
-	case len(r.Groups)+r.groupsOfTarget == 0:
+	case len(r.Groups)+r.GroupsOfTarget == 0:
 		return unknown
 	case r.EvidenceLevels[proof.Unverified] > 0, r.suspectPartitions > 0:
 		worst = degraded

@@ -198,7 +198,7 @@ func (l *EventLog) logSummary(r *Report) {
 	}
 	text := fmt.Sprintf("%s: %s: %s; ", r.Flow, finding.CountWithNoun(len(r.Groups), "group"), strings.Join(words, ", "))
 	switch {
-	case len(r.Groups) == 0 && r.groupsOfTarget > 0:
+	case len(r.Groups) == 0 && r.GroupsOfTarget > 0:
 		text = r.Flow + ": no group to follow, since all live on the target"
 	case len(r.Groups) == 0:
 		text = r.Flow + ": no group to follow yet"
@@ -215,8 +215,8 @@ func (l *EventLog) logSummary(r *Report) {
 	if n := r.suspectPartitions; n > 0 {
 		text += fmt.Sprintf("; %s suspect (may skip records; mm2doctor translate shows why)", finding.CountWithNoun(n, "partition"))
 	}
-	if len(r.loopingTopics) > 0 {
-		text += fmt.Sprintf("; replicated in a loop: %s (%s)", flow.JoinTruncated(r.loopingTopics, 3), codes.FailbackReinjects)
+	if len(r.LoopingTopics) > 0 {
+		text += fmt.Sprintf("; replicated in a loop: %s (%s)", flow.JoinTruncated(r.LoopingTopics, 3), codes.FailbackReinjects)
 	}
 	text = fmt.Sprintf("%s %s", r.health(), text)
 	l.line(r, event{Event: "summary", Groups: counts, Written: &l.written, Levels: r.EvidenceLevels}, text)

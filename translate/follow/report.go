@@ -100,9 +100,10 @@ type Report struct {
 	EvidenceLevels   map[proof.Level]int
 	Reading          Reading
 
+	LoopingTopics  []string
+	GroupsOfTarget int // not in Groups, because they live on the target
+
 	isEvaluated       bool
-	loopingTopics     []string
-	groupsOfTarget    int                            // not in Groups, because they live on the target
 	suspectPartitions int                            // counted once for each group
 	grades            map[groupPartition]proof.Grade // how well each offset in Changes is proved
 }
@@ -146,11 +147,11 @@ func (r *Report) changedPartitionCount() (n int) {
 
 func (f *Follower) summarise(r *Report) {
 	r.Groups, r.EvidenceLevels = make([]GroupReport, 0, len(f.groups)), map[proof.Level]int{}
-	r.loopingTopics = f.loop.topics
+	r.LoopingTopics = f.loop.topics
 	for _, g := range f.sortedGroups() {
 		if g.status.State == "" {
 			if !g.isWritten() {
-				r.groupsOfTarget++
+				r.GroupsOfTarget++
 				g.reportedStatus = GroupStatus{}
 			}
 			continue

@@ -235,6 +235,7 @@ func combineReports(reports []*follow.Report) *follow.Report {
 	all := &follow.Report{DryRun: reports[0].DryRun, HasUnmatchedName: true}
 	for _, r := range reports {
 		all.Groups, all.Changes = append(all.Groups, r.Groups...), append(all.Changes, r.Changes...)
+		all.GroupsOfTarget, all.LoopingTopics = all.GroupsOfTarget+r.GroupsOfTarget, append(all.LoopingTopics, r.LoopingTopics...)
 		all.Err, all.HasUnmatchedName = cmp.Or(all.Err, r.Err), all.HasUnmatchedName && r.HasUnmatchedName
 	}
 	return all
@@ -243,7 +244,7 @@ func combineReports(reports []*follow.Report) *follow.Report {
 // onceExitError returns the exit status of follow --once. The exit codes mean the same as for the translate command.
 func onceExitError(r *follow.Report) error {
 	well := r.HealthyCount() + r.CountGroupsInState(follow.StateCommitPending)
-	allWell := well == len(r.Groups) && well > 0
+	allWell := well == len(r.Groups) && well+r.GroupsOfTarget > 0 && len(r.LoopingTopics) == 0
 	switch {
 	case r.Err == nil && allWell && !r.HasUnmatchedName:
 		return nil
