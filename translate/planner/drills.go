@@ -49,6 +49,8 @@ func (in *inputs) withHomeFirst(g *groupDraft, advice string) string {
 		written = residence.OnSource
 	}
 	switch {
+	case r.Assigned == residence.Assignment{Home: written, By: residence.History} && !r.IsAway():
+		return fmt.Sprintf("Leave the group as it is: %s. If it does not run there, %s", r.Describe(in.flow), r.HowToAssign())
 	case r.Assigned.Home.Includes(written):
 		return fmt.Sprintf("Leave the group as it is: %s. Only if you mean to replace its progress there: %s", r.Describe(in.flow), advice)
 	case !in.sel.Reverse && r.MayBelongOnTarget():

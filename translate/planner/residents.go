@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/translate/exactness"
@@ -73,6 +74,24 @@ func (p *drafter) leavesOutResidents() bool {
 
 func (p *drafter) isLeftOutAsResident(group string) bool {
 	return p.leavesOutResidents() && p.sel.GroupMap[group] == "" && residence.IsResident(p.flow, group, p.sel.SourceLost)
+}
+
+// checkAdvanceAtHome guards a group that --group selects, and that a plan of all groups would leave out. Its offsets on
+// the source may be a drill's, so raising those at home would skip records.
+func (d *Draft) checkAdvanceAtHome(g *groupDraft, x *rowDraft) *plan.Refusal {
+	id, row, sel := g.group.Group, x.row, &d.sel
+	isPlainTranslation := sel.LeavesOutResidents && !sel.Reverse && !sel.SourceLost && x.override == nil && g.group.TargetGroup == id
+	isAdvance := row.CurrentCommit == nil || *row.TargetOffset > row.CurrentCommit.Offset
+	if !isPlainTranslation || !isAdvance || sel.Options.AllowSkip || !residence.IsResident(d.flow, id, false) {
+		return nil
+	}
+	return &plan.Refusal{
+		Code: codes.PlanWouldSkip,
+		Reason: fmt.Sprintf("group %s lives on %s, and its offsets on %s may be left over or those of a drill. Offset %d "+
+			"of %s-%d could skip records at its home", id, d.to.Alias, d.from.Alias, *row.TargetOffset, row.TargetTopic, row.Partition),
+		Fix: fmt.Sprintf("Leave the group as it is. If it lives on %s, %s. If it has really processed these records there, "+
+			"--allow-skip sets the offset", d.from.Alias, residence.Of(d.flow, id).HowToAssign()),
+	}
 }
 
 func (p *drafter) reportResidents() {

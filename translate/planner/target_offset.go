@@ -219,6 +219,7 @@ func (d *Draft) checkSkipAndRewind(g *groupDraft, x *rowDraft) {
 		if x.mayHaveStaleEpoch {
 			next = "add --allow-rewind if the source log was truncated, or --accept " + plan.AcceptStaleEpoch + " if it was not; see the warning"
 		}
+		next += x.rewindCost()
 		if !isCheckpoint && b.Offset <= row.TargetLogEnd { // a consumer may have committed it
 			next = d.withHomeFirst(g, next)
 		}
@@ -227,7 +228,7 @@ func (d *Draft) checkSkipAndRewind(g *groupDraft, x *rowDraft) {
 			Reason: fmt.Sprintf("the plan would rewind group %s in %s-%d from offset %d to %d. The group would "+
 				"then consume %s that it may have processed already",
 				g.group.TargetGroup, row.TargetTopic, row.Partition, b.Offset, to, duplicates) + beyond,
-			Fix:         next + x.rewindCost(),
+			Fix:         next,
 			IsSeparable: true,
 		}
 		return
@@ -240,9 +241,10 @@ func (d *Draft) checkSkipAndRewind(g *groupDraft, x *rowDraft) {
 		}
 		return
 	}
-	row.Action = plan.ActionCommit
 	if d.isAlreadyCommitted(g, x) {
 		row.Action = plan.ActionAlreadyCorrect
+	} else if x.refusal = d.checkAdvanceAtHome(g, x); x.refusal == nil {
+		row.Action = plan.ActionCommit
 	}
 }
 
