@@ -202,7 +202,7 @@ func sortKey(list string, item any) string {
 		return text(object["name"])
 	case "groups", "groupsFirst":
 		return text(object["id"]) + text(item)
-	case "onTarget", "failedOver", "behind", "returned": // the lists of snapshot.RecordedMoves
+	case "onTarget", "failedOver", "behind", "returned", "producedOnSource", "producedOnTarget": // the lists of snapshot.RecordedMoves
 		return text(item)
 	}
 	return text(object["group"]) + "\x00" + text(object["topic"])
