@@ -215,11 +215,13 @@ func (l *EventLog) logSummary(r *Report) {
 	if n := r.suspectPartitions; n > 0 {
 		text += fmt.Sprintf("; %s suspect (may skip records; mm2doctor translate shows why)", finding.CountWithNoun(n, "partition"))
 	}
+	var loop GroupStatus
 	if len(r.LoopingTopics) > 0 {
-		text += fmt.Sprintf("; replicated in a loop: %s (%s)", flow.JoinTruncated(r.LoopingTopics, 3), codes.FailbackReinjects)
+		loop = GroupStatus{Code: codes.FailbackReinjects, Reason: "replicated in a loop: " + flow.JoinTruncated(r.LoopingTopics, 3)}
+		text += "; " + loop.text()
 	}
 	text = fmt.Sprintf("%s %s", r.health(), text)
-	l.line(r, event{Event: "summary", Groups: counts, Written: &l.written, Levels: r.EvidenceLevels}, text)
+	l.line(r, event{Event: "summary", GroupStatus: loop, Groups: counts, Written: &l.written, Levels: r.EvidenceLevels}, text)
 	l.written = 0
 }
 
