@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
@@ -121,13 +122,18 @@ func (p unsyncedOffset) Fixes(m check.MergedFinding) []repair.Fix {
 			"Set the offsets with mm2doctor translate, or keep them current with mm2doctor follow."
 		return repair.KafkaFix(text, 0, repair.SetExactOffsetsSteps(f, rows)...)
 	}
+	if mayHideSkippingCheckpoint(f) {
+		text := "Group offset sync would also commit the checkpoints that --group and --topic leave out, and those may skip " +
+			"records. Run mm2doctor diagnose without these flags for the fix."
+		return repair.KafkaFix(text, 0)
+	}
 	enable, wait := repair.SetConfigStep(f, mm2.KeySyncGroupOffsetsEnabled, "true"), repair.RestartToFirstCommitMs(f)
 	if predatesGroupOffsetSync(f) {
 		text := "Upgrade " + words.WhatToUpgrade + " to " + mm2.RecommendedRelease.String() +
 			" or newer and set sync.group.offsets.enabled = true."
 		return repair.MM2Fix(text, wait, repair.UpgradeStep(mm2.RecommendedRelease), enable)
 	}
-	if !p.setting.Default && len(f.ReturnedPartitions) > 0 {
+	if !p.setting.Default && mayHaveReturnedPartitions(f) {
 		// Group offset sync would cover only half of what these groups read, and was probably disabled for follow.
 		text := "Keep the offsets on " + f.Target + " current with mm2doctor follow. If it runs, its output says why it leaves these groups out."
 		return []repair.Fix{repair.KeepStateFix(f, "follow", text, "run this as a service")}
@@ -140,4 +146,18 @@ func (p unsyncedOffset) Fixes(m check.MergedFinding) []repair.Fix {
 	text := "Enable group offset sync" + words.ApplyConfigHint + ". A group is not synced while it " +
 		"has members on " + f.Target + "."
 	return repair.MM2Fix(text, wait, enable)
+}
+
+// mayHaveReturnedPartitions reports whether any group, selected or not, may consume a topic that came from the target.
+func mayHaveReturnedPartitions(f *flow.Flow) bool {
+	isNarrowed := f.SelectedByFlag.Groups || f.SelectedByFlag.Topics
+	return len(f.ReturnedPartitions) > 0 || isNarrowed && !residence.MayBeReturnFlow(f) && f.HasRecordsFromTarget()
+}
+
+// mayHideSkippingCheckpoint reports whether a report on the whole flow could find a checkpoint that skips records, and this
+// one cannot. Only a state file or a comparison of records shows such a checkpoint.
+func mayHideSkippingCheckpoint(f *flow.Flow) bool {
+	hasEvidenceOfRecords := f.StateWrittenAt > 0 || len(f.RecordComparisons) > 0
+	isLeftOut := func(c snapshot.Checkpoint) bool { return f.SelectedByFlag.Topics || !f.IsGroupSelected(c.Group) }
+	return hasEvidenceOfRecords && slices.ContainsFunc(f.CheckpointSummary.OrZero().Newest, isLeftOut)
 }
