@@ -155,9 +155,10 @@ func mayHaveReturnedPartitions(f *flow.Flow) bool {
 }
 
 // mayHideSkippingCheckpoint reports whether a report on the whole flow could find a checkpoint that skips records, and this
-// one cannot. Only a state file or a comparison of records shows such a checkpoint.
+// one cannot. Only a state file, a comparison of records or a rewind in the offset syncs shows such a checkpoint.
 func mayHideSkippingCheckpoint(f *flow.Flow) bool {
-	hasEvidenceOfRecords := f.StateWrittenAt > 0 || len(f.RecordComparisons) > 0
+	hasRewind := slices.ContainsFunc(f.Syncs.OrZero().Partitions, func(p snapshot.PartitionSyncs) bool { return p.Rewinds > 0 })
+	mayShowOne := hasRewind || f.StateWrittenAt > 0 || len(f.StoredObstacles)+len(f.RecordComparisons) > 0
 	isLeftOut := func(c snapshot.Checkpoint) bool { return f.SelectedByFlag.Topics || !f.IsGroupSelected(c.Group) }
-	return hasEvidenceOfRecords && slices.ContainsFunc(f.CheckpointSummary.OrZero().Newest, isLeftOut)
+	return mayShowOne && slices.ContainsFunc(f.CheckpointSummary.OrZero().Newest, isLeftOut)
 }
