@@ -81,14 +81,15 @@ func (p *drafter) isLeftOutAsResident(group string) bool {
 func (d *Draft) checkAdvanceAtHome(g *groupDraft, x *rowDraft) *plan.Refusal {
 	id, row, sel := g.group.Group, x.row, &d.sel
 	isPlainTranslation := sel.LeavesOutResidents && !sel.Reverse && !sel.SourceLost && x.override == nil && g.group.TargetGroup == id
-	isAdvance := row.CurrentCommit == nil || *row.TargetOffset > row.CurrentCommit.Offset
-	if !isPlainTranslation || !isAdvance || sel.Options.AllowSkip || !residence.IsResident(d.flow, id, false) {
+	// A rewind has its own guard. Writing the same offset again would erase its leader epoch, which may be all that shows the home.
+	isRewind := row.CurrentCommit != nil && *row.TargetOffset < row.CurrentCommit.Offset
+	if !isPlainTranslation || isRewind || sel.Options.AllowSkip || !residence.IsResident(d.flow, id, false) {
 		return nil
 	}
 	return &plan.Refusal{
 		Code: codes.PlanWouldSkip,
-		Reason: fmt.Sprintf("group %s lives on %s, and its offsets on %s may be left over or those of a drill. Offset %d "+
-			"of %s-%d could skip records at its home", id, d.to.Alias, d.from.Alias, *row.TargetOffset, row.TargetTopic, row.Partition),
+		Reason: fmt.Sprintf("group %s lives on %s, and its offsets on %s may be left over or those of a drill. With them, "+
+			"it could skip records at its home", id, d.to.Alias, d.from.Alias),
 		Fix: fmt.Sprintf("Leave the group as it is. If it lives on %s, %s. If it has really processed these records there, "+
 			"--allow-skip sets the offset", d.from.Alias, residence.Of(d.flow, id).HowToAssign()),
 	}
