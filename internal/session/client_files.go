@@ -38,15 +38,26 @@ func (o *Config) clientFileOf(alias string, selected []snapshot.Flow) clientFile
 		// Existing command lines rely on this order for a cluster that is both a source and a target: the first connector
 		// decides on Connect, and the last flow in an mm2.properties or a resource.
 		isFromConnectors := f.Mode == mm2.ModeConnect || f.Mode == mm2.ModeMSKConnect
-		if file.flag == "" || !isFromConnectors && path != "" {
+		lastDecides := !isFromConnectors && len(o.ClientFiles) == 0
+		if file.flag == "" || lastDecides && path != "" {
 			file.path, file.flag = path, flag
 		}
+	}
+	if o.isAssigned(file.path, selected) {
+		file.path = "" // a flow that appears while a service runs must not take credentials to a further cluster
 	}
 	file.path = cmp.Or(file.path, o.ClientFiles[alias])
 	if earlier, isAssigned := o.AssignedClientFiles[alias]; isAssigned {
 		file.path = earlier
 	}
 	return file
+}
+
+// isAssigned reports whether an earlier session has given a file to a cluster of the flows.
+func (o *Config) isAssigned(path string, flows []snapshot.Flow) bool {
+	return slices.ContainsFunc(flows, func(f snapshot.Flow) bool {
+		return o.AssignedClientFiles[f.Source] == path || o.AssignedClientFiles[f.Target] == path
+	})
 }
 
 // flowsThatNameSides returns the flows of a cluster without the return flows, so that setting one up does not change the

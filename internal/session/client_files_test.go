@@ -15,6 +15,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/input"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
 func TestEachClusterKeepsItsClientFile(t *testing.T) {
@@ -34,6 +35,12 @@ func TestEachClusterKeepsItsClientFile(t *testing.T) {
 	expectOwnFiles("with a return flow", byFlags)
 	expectOwnFiles("by alias, along b->a", byAlias)
 
+	withAddress := byFlags
+	withAddress.Source, withAddress.Timeout = []string{e.brokers["a"]}, time.Minute
+	if _, err := Open(t.Context(), withAddress); err == nil || !strings.Contains(err.Error(), "ambiguous") {
+		t.Errorf("--source with a return flow: %v", err)
+	}
+
 	e.onB.run(append(e.forward(), e.back(), e.connector("back-checkpoint", flow.CheckpointConnectorClass, "b", "a"))...)
 	reopened := byFlags
 	reopened.AssignedClientFiles = byAlias.ClientFiles
@@ -42,6 +49,18 @@ func TestEachClusterKeepsItsClientFile(t *testing.T) {
 	must(t, os.WriteFile(ofA, []byte("bootstrap.servers="+e.brokers["a"]), 0o600))
 	must(t, os.WriteFile(ofB, []byte("bootstrap.servers="+e.brokers["b"]), 0o600))
 	expectOwnFiles("two-way, with files that list their brokers", byFlags)
+}
+
+func TestAFlagGivesItsFileToNoFurtherCluster(t *testing.T) {
+	flows := []snapshot.Flow{{Source: "a", Target: "b"}, {Source: "b", Target: "a"}, {Source: "c", Target: "b"}}
+	o := Config{TargetConfig: "admin-b", ClientFiles: map[string]string{"a": "of-a", "b": "of-b"}}
+	if a, b := o.clientFileOf("a", flows).path, o.clientFileOf("b", flows).path; a != "of-a" || b != "admin-b" {
+		t.Errorf("two-way: a has %q, b has %q", a, b)
+	}
+	o = Config{SourceConfig: "of-a", AssignedClientFiles: map[string]string{"a": "of-a", "b": ""}}
+	if a, c := o.clientFileOf("a", flows).path, o.clientFileOf("c", flows).path; a != "of-a" || c != "" {
+		t.Errorf("reopened: a has %q, c has %q", a, c)
+	}
 }
 
 func TestSwappedClientFilesAreRefusedBeforeAnyConnection(t *testing.T) {

@@ -91,6 +91,10 @@ func (o *Config) openConnectorClusters(s *Session, inputs *input.LoadedFiles, ms
 			}
 			clusters[end.alias] = true
 			file := o.clientFileOf(end.alias, s.Request.Flows)
+			if isSameSide := file.flag == end.flag+"-config"; !isSameSide && len(o.Source)+len(o.Target) > 0 {
+				return problem.Usagef("--source and --target are ambiguous, since a return flow makes %q both a source and a "+
+					"target; name their direction with --flow SOURCE:TARGET", end.alias)
+			}
 			cl, err := o.openConnectorCluster(s, inputs, ms, f, end.alias, end.prefix, end.flag, file.path, end.given)
 			if err != nil {
 				return err
