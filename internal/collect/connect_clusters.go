@@ -89,6 +89,22 @@ func (s ConnectSurvey) Connectors() (all []MirrorConnector) {
 	return all
 }
 
+// WithSilentClusters adds the clusters of an earlier survey of which no worker answers now.
+func (s ConnectSurvey) WithSilentClusters(earlier ConnectSurvey) ConnectSurvey {
+	answering := s.Clusters
+	for i, old := range earlier.Clusters {
+		isOld := func(c ConnectCluster) bool {
+			worker := old.Client.URLs[0]
+			hasWorker := slices.Contains(c.Client.URLs, worker) && !slices.Contains(c.Client.unidentified, worker)
+			return hasWorker || c.isSameAs(old)
+		}
+		if !slices.ContainsFunc(answering, isOld) {
+			s.Clusters = slices.Insert(slices.Clone(s.Clusters), min(i, len(s.Clusters)), old)
+		}
+	}
+	return s
+}
+
 // Survey asks each worker for its connectors. Once one has answered, the others have the retry budget to do so, since a
 // worker that hangs must not hold up an incident.
 func (c *ConnectClient) Survey(ctx context.Context) (survey ConnectSurvey) {

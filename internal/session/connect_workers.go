@@ -27,7 +27,8 @@ func (o *Config) surveyWorkers(ctx context.Context, s *Session) (err error) {
 	}
 	ctx, cancel := s.ContextWithDeadline(ctx)
 	defer cancel()
-	s.survey, s.Request.ConnectByFlow = s.Request.Connect.Survey(ctx), map[string]*collect.ConnectClient{}
+	s.survey = s.Request.Connect.Survey(ctx).WithSilentClusters(o.EarlierSurvey)
+	s.Request.ConnectByFlow = map[string]*collect.ConnectClient{}
 	for _, m := range s.survey.Connectors() {
 		if cluster, isFound := s.survey.ClusterOf(m.FlowName()); isFound {
 			s.Request.ConnectByFlow[m.FlowName()] = cluster.Client
@@ -40,6 +41,9 @@ func (o *Config) surveyWorkers(ctx context.Context, s *Session) (err error) {
 	}
 	return nil
 }
+
+// Survey returns what the Connect workers ran when the session was opened.
+func (s *Session) Survey() collect.ConnectSurvey { return s.survey }
 
 // describeWorker records in a flow where its connectors run. fallback stands in if no worker has listed them.
 func (o *Config) describeWorker(s *Session, f *snapshot.Flow, fallback collect.ConnectWorker) {
@@ -85,10 +89,7 @@ func (s *Session) haveConnectorsChanged(ctx context.Context) bool {
 	if s.Request.Connect == nil {
 		return false
 	}
-	now := s.Request.Connect.Survey(ctx)
-	if len(now.Clusters) < len(s.survey.Clusters) {
-		return false // a new session would lack the flows of the silent workers
-	}
+	now := s.Request.Connect.Survey(ctx).WithSilentClusters(s.survey)
 	before := s.survey.Connectors()
 	isNew := func(m collect.MirrorConnector) bool {
 		return !slices.ContainsFunc(before, func(old collect.MirrorConnector) bool { return maps.Equal(old.Properties, m.Properties) })

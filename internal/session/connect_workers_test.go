@@ -98,6 +98,10 @@ func TestFlowOnASecondConnectCluster(t *testing.T) {
 	e.expectRunningTopics(before, "a->b unknown") // the worker on a does not answer for it
 	e.expectRunningTopics(after, "a->b unknown, b->a from-b")
 	e.expectChange(after, false, "a worker that is down")
+
+	e.expectChange(before, true, "a return flow while the first worker is down")
+	e.config.EarlierSurvey = before.Survey()
+	e.expectRunningTopics(mustOpen(t, e.config), "a->b unknown, b->a from-b")
 }
 
 func TestOnlyAReturnFlowMayDisappearUnreported(t *testing.T) {

@@ -35,6 +35,8 @@ type Config struct {
 	// AssignedClientFiles is Session.ClientFiles of an earlier session. Each of those clusters keeps its file, whichever
 	// flows have been added since.
 	AssignedClientFiles map[string]string
+	// EarlierSurvey is Session.Survey of an earlier session. It supplies the flows of a Connect cluster that is down.
+	EarlierSurvey collect.ConnectSurvey
 
 	Groups, Topics []string      // names, globs or /java regex/; empty for all
 	MaxDuplicates  int64         // duplicates tolerated per partition; 0 for the default

@@ -18,7 +18,11 @@ func (o *CommonOptions) Reopener() func(context.Context) (*session.Session, erro
 		if settings, err := ReadSettings(opener.Settings); err == nil && settings != nil { // the diagnosis reports invalid ones
 			opener.Homes = settings.Homes
 		}
-		return opener.Connect(ctx)
+		s, err := opener.Connect(ctx)
+		if err == nil {
+			opener.EarlierSurvey = s.Survey()
+		}
+		return s, err
 	}
 }
 
