@@ -86,6 +86,9 @@ func (d *Draft) checkAdvanceAtHome(g *groupDraft, x *rowDraft) *plan.Refusal {
 	if !isPlainTranslation || isRewind || sel.Options.AllowSkip || !residence.IsResident(d.flow, id, false) {
 		return nil
 	}
+	if awaitsFirstMove := row.CurrentCommit == nil && residence.Of(d.flow, id).Target == residence.DisputedHome; awaitsFirstMove {
+		return nil
+	}
 	return &plan.Refusal{
 		Code: codes.PlanWouldSkip,
 		Reason: fmt.Sprintf("group %s lives on %s, and its offsets on %s may be left over or those of a drill. With them, "+

@@ -49,7 +49,7 @@ type Traces struct {
 	PointToSource, PointToTarget bool
 }
 
-// needsTraces lets a caller save the work of collecting the traces.
+// needsTraces must be asked before the traces are collected: they ask about the home in turn, and would recurse.
 func (g homeEvidence) needsTraces() bool {
 	isStopped := !g.IsSourceUnread && !g.RunsOnSource && !g.RunsOnTarget
 	return isStopped && !g.IsRecordedOnTarget && !g.IsRecordedOnSource && g.Declared == HomeUnknown

@@ -37,6 +37,8 @@ func (o Observer) roleOfTarget(f *flow.Flow, group string, r Residence) TargetRo
 		return Standby
 	case r.Assigned.By == History && len(offsetsOn(f.Dst, group)) == 0:
 		return FormerHome
+	case len(offsetsOn(f.Dst, group)) == 0 && len(offsetsOn(f.Src, group)) > 0 && !f.Dst.GroupHasConsumed(group):
+		return DisputedHome
 	}
 	return OnlyHome
 }
