@@ -2,13 +2,17 @@ package cutover
 
 import (
 	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
 	"sync"
 
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/planner"
 )
 
-// HistoryReader gives every command the history of the waves. It reads them afresh for each snapshot, since watch and
+// HistoryReader gives every command the history of the waves. It looks for changes at each snapshot, since watch and
 // follow outlast them. It is safe for concurrent use.
 type HistoryReader struct {
 	Store Store
@@ -18,7 +22,8 @@ type HistoryReader struct {
 	Note       func(text string)
 
 	mu       sync.Mutex
-	waves    []*Wave // as last read
+	waves    []*Wave       // as last read
+	files    []fs.FileInfo // of the store, just before that
 	lastNote string
 }
 
@@ -27,10 +32,7 @@ type HistoryReader struct {
 func (r *HistoryReader) AddMoves(snap *snapshot.Snapshot) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	waves, err := r.Store.Waves()
-	if err == nil {
-		r.waves = waves
-	}
+	err := r.refresh()
 	isUsed := r.Store.AddMoves(snap, r.waves)
 	note := ""
 	switch {
@@ -45,6 +47,29 @@ func (r *HistoryReader) AddMoves(snap *snapshot.Snapshot) {
 		r.Note(note)
 	}
 	r.lastNote = note
+}
+
+// refresh reads the waves if a file has changed.
+func (r *HistoryReader) refresh() error {
+	var files []fs.FileInfo
+	entries, _ := os.ReadDir(r.Store.Dir) // Store.Waves reports the errors
+	for _, e := range entries {
+		if info, err := os.Stat(filepath.Join(r.Store.Dir, e.Name())); err == nil {
+			files = append(files, info)
+		}
+	}
+	if len(files) > 0 && slices.EqualFunc(files, r.files, isUnchanged) {
+		return nil
+	}
+	waves, err := r.Store.Waves()
+	if err == nil {
+		r.waves, r.files = waves, files
+	}
+	return err
+}
+
+func isUnchanged(now, before fs.FileInfo) bool {
+	return now.Name() == before.Name() && os.SameFile(now, before) && now.Size() == before.Size() && now.ModTime().Equal(before.ModTime())
 }
 
 // Waves returns the waves that AddMoves has last used.
