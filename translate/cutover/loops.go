@@ -66,6 +66,9 @@ func (s *Status) addLoops(ctx context.Context, r *route) {
 		s.ReadErrors = append(s.ReadErrors, "a loop cannot be ruled out: "+err.Error())
 		return
 	}
+	if f := r.pair.flows[r.fromInfo.Alias]; f != nil && r.mayLoop() && loops.KeepsNamesBothWays(f) && loops.HasTransforms(f) {
+		s.NotChecked = append(s.NotChecked, "A loop was not checked: topics keep their names, and the effect of the transforms is unknown.")
+	}
 	for _, f := range report.Findings {
 		fix := obstacleOf(&f, modeOf(report)).Fix
 		switch f.Severity {

@@ -51,6 +51,7 @@ type Status struct {
 	Dir           string           `json:"directory"`
 	Waves         int              `json:"waves"`                // how many were found there
 	ReadErrors    []string         `json:"readErrors,omitempty"` // of the clusters and plans that could not be read
+	NotChecked    []string         `json:"notChecked,omitempty"` // questions that no further reading would settle
 }
 
 type GroupStatus struct {

@@ -43,7 +43,7 @@ var loopCache flow.Cache[Loop]
 func Of(f *flow.Flow) Loop { return loopCache.PerFlow(f, findLoop) }
 
 func findLoop(f *flow.Flow) Loop {
-	if !KeepsNamesBothWays(f) || slices.ContainsFunc(directions(f), hasTransforms) {
+	if !KeepsNamesBothWays(f) || HasTransforms(f) {
 		return Loop{}
 	}
 	loop := Loop{Topics: topicsInBothFilters(f), Evidence: Settings, Halted: haltedFlow(f)}
@@ -91,6 +91,9 @@ func UnknownReason(f *flow.Flow) *snapshot.UnknownReason {
 	}
 	return nil
 }
+
+// HasTransforms reports whether either direction has transforms, with which a loop can be neither proved nor ruled out.
+func HasTransforms(f *flow.Flow) bool { return slices.ContainsFunc(directions(f), hasTransforms) }
 
 func hasTransforms(f *flow.Flow) bool { return transformsOf(f) != "" }
 

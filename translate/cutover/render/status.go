@@ -113,6 +113,9 @@ func (form statusForm) write(out *layout.FieldWriter, s *cutover.Status, o Optio
 }
 
 func writeStatusNotes(out *layout.FieldWriter, s *cutover.Status) {
+	for _, text := range s.NotChecked {
+		out.Field(layout.Field{Label: "note", Text: text})
+	}
 	if slices.ContainsFunc(s.Groups, hasMovedWithoutWave) {
 		out.Field(layout.Field{Label: "note", Text: "Some groups are on the target without a recorded move (wave), " +
 			"so nothing is known about their offsets. If their move was recorded in another directory, copy its " +
