@@ -103,7 +103,7 @@ func OpenEndpoints(ctx context.Context, o Config, ends []ClusterEndpoint) (*Sess
 		if len(addrs) == 0 || c.Lost {
 			continue
 		}
-		cl, err := o.openCluster(s, inputs, c.Alias, addrs, mm2Client{}, config)
+		cl, err := o.openCluster(s, inputs, c.Alias, addrs, mm2Client{}, cmp.Or(config, o.ClientFiles[c.Alias]))
 		if err != nil {
 			return s.closeOnError(err)
 		}

@@ -80,7 +80,7 @@ type Flow struct {
 	SavedOffsets []SavedOffset `json:"savedOffsets,omitempty"`
 	// StateWrittenAt is when the newest of them was written, in Unix ms; 0 if there is none.
 	StateWrittenAt int64 `json:"stateWritten,omitempty"`
-	// Moves is what the history of cutover, if it was given as input, says about this flow.
+	// Moves is what the history of cutover says about this flow.
 	Moves *RecordedMoves `json:"moves,omitempty"`
 	// FirstUnreplicated holds the offset and timestamp of the oldest source record that is not yet on the target, for
 	// each lagging partition in which ListOffsets found one. It is sorted by topic and partition.

@@ -2,6 +2,7 @@ package cutover
 
 import (
 	"bytes"
+	"cmp"
 	"crypto/sha256"
 	"encoding/json"
 	"errors"
@@ -27,13 +28,13 @@ const DefaultDir = "mm2doctor-cutover"
 // Store is the directory that holds the files of all waves of a migration.
 type Store struct {
 	Dir string
-	// IsFromSettings is set if the settings file names Dir.
-	IsFromSettings bool
+	// ConfiguredDir is the directory that the settings file names instead of DefaultDir, or "".
+	ConfiguredDir string
 }
 
 // DirFlag returns the --dir with which a suggested command finds the store, or "" if it needs none.
 func (s Store) DirFlag() string {
-	if s.IsFromSettings || filepath.Clean(s.Dir) == DefaultDir {
+	if filepath.Clean(s.Dir) == filepath.Clean(cmp.Or(s.ConfiguredDir, DefaultDir)) {
 		return ""
 	}
 	return s.Dir

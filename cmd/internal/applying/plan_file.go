@@ -2,6 +2,7 @@ package applying
 
 import (
 	"context"
+	"fmt"
 	"os"
 	"strings"
 	"time"
@@ -56,9 +57,11 @@ func (o *PlanFileOptions) ConfigureCommand(c *cobra.Command, run func(context.Co
 				return err
 			}
 		}
+		o.NeedsNoInput = true
 		if err := o.LoadDeployment(args); err != nil {
 			return err
 		}
+		o.NoteInvalidSettings()
 		return run(c.Context(), o, file)
 	}
 	o.ConnectionFlags.AddConnectionFlags(c)
@@ -106,7 +109,11 @@ func (o *PlanFileOptions) ConnectForPlan(ctx context.Context, p *plan.Plan) (*se
 		if err == nil && o.isSourceLost(p) {
 			s.MarkClusterLost(p.From.Alias)
 		}
-		return s, err
+		if !o.HasInputsFromSettings() || err == nil || !session.IsTransient(err) {
+			return s, err
+		}
+		fmt.Fprintf(term.NewEscapingWriter(o.Streams.Err), "note: the plan's addresses are used, since the configuration cannot be read: %v\n", err)
+		o.Files, o.ConnectURL = nil, nil
 	}
 	source := mm2.ParseFlowID(p.Flow).Source
 	var ends []session.ClusterEndpoint

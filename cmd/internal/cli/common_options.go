@@ -27,7 +27,8 @@ type CommonOptions struct {
 	configuredStateFile string
 	settingsErr         error
 
-	IsFailback bool // --flow may name a flow that no longer runs
+	NeedsNoInput bool // the command also works without a configuration, so invalid settings do not stop it
+	IsFailback   bool // --flow may name a flow that no longer runs
 	// KnownStateFile is the state file that the command keeps. A suggested failover names it.
 	KnownStateFile string
 
@@ -37,10 +38,12 @@ type CommonOptions struct {
 }
 
 func NewCommonOptions(s *term.Streams) CommonOptions {
+	o := CommonOptions{Streams: s, Now: time.Now, Sleep: session.Sleep}
 	if s.Clock != nil {
-		return CommonOptions{Streams: s, Now: s.Clock.Now, Sleep: s.Clock.Sleep}
+		o.Now, o.Sleep = s.Clock.Now, s.Clock.Sleep
 	}
-	return CommonOptions{Streams: s, Now: time.Now, Sleep: session.Sleep}
+	o.History = &cutover.HistoryReader{Store: cutover.Store{Dir: cutover.DefaultDir}, Note: o.note}
+	return o
 }
 
 // SessionConfig returns the connection flags together with what else a session needs: standard input, the clock, the

@@ -40,8 +40,10 @@ func (o *CommonOptions) LoadDeployment(args []string) error {
 
 func (o *CommonOptions) loadSettings() error {
 	settings, err := ReadSettings(o.Settings)
+	_, statErr := os.Stat(o.Settings)
+	isMistyped := o.Settings != "" && statErr != nil
 	switch {
-	case err != nil && o.NamesClusters(): // invalid settings must not stand in the way of a failover
+	case err != nil && !isMistyped && (o.NamesClusters() || o.NeedsNoInput): // they must not stand in the way of a failover
 		o.settingsErr = err
 		return nil
 	case err != nil || settings == nil:
@@ -54,7 +56,11 @@ func (o *CommonOptions) loadSettings() error {
 	case !o.NamesClusters():
 		return o.takeInputsFrom(settings)
 	case len(d.Clients) > 0 || d.Waves != "":
-		o.note("the arguments name the input, so the inputs, clients and waves of " + settings.File + " are not used")
+		text := "the arguments name the input, so the inputs, clients and waves of " + settings.File + " are not used"
+		if d.Waves != "" {
+			text += "; cutover finds those waves with --dir " + pathInSettings(settings, d.Waves)
+		}
+		o.note(text)
 	}
 	return nil
 }
@@ -94,13 +100,27 @@ func (o *CommonOptions) takeInputsFrom(settings *suppress.ProjectConfig) error {
 	for alias, file := range d.Clients {
 		o.ClientFiles[alias] = pathInSettings(settings, file)
 	}
-	if d.Waves != "" && !o.History.IsArgument {
-		o.History.Store = cutover.Store{Dir: pathInSettings(settings, d.Waves), IsFromSettings: true}
+	if d.Waves != "" {
+		o.takeWaves(pathInSettings(settings, d.Waves))
 	}
 	if !o.Quiet {
 		fmt.Fprintf(term.NewEscapingWriter(o.Streams.Err), "using %s: %s\n", settings.File, strings.Join(shown, ", "))
 	}
 	return nil
+}
+
+func (o *CommonOptions) takeWaves(dir string) {
+	store := &o.History.Store
+	if store.ConfiguredDir = dir; o.History.IsArgument {
+		return
+	}
+	store.Dir = dir
+	usual, _ := os.Stat(cutover.DefaultDir)
+	configured, _ := os.Stat(dir)
+	if waves, _ := (cutover.Store{Dir: cutover.DefaultDir}).Waves(); len(waves) > 0 && !os.SameFile(usual, configured) {
+		o.note(fmt.Sprintf("%s also has waves, which are not read. If they are of this deployment, move their files into %s",
+			cutover.DefaultDir, dir))
+	}
 }
 
 // takeKubernetesScope refuses flags that lead to another resource than the settings do, since the client files and the
@@ -120,7 +140,7 @@ func (o *CommonOptions) takeKubernetesScope(settings *suppress.ProjectConfig) er
 
 // HistoryArgs returns the argument with which a suggested command finds the same history, if it needs one.
 func (o *CommonOptions) HistoryArgs() []string {
-	if o.History == nil || !o.History.IsArgument {
+	if !o.History.IsArgument {
 		return nil
 	}
 	return []string{o.History.Store.Dir}
@@ -132,7 +152,7 @@ func (o *CommonOptions) ConfiguredStateFile() string { return o.configuredStateF
 // NoteInvalidSettings is for a command that goes on without the settings file.
 func (o *CommonOptions) NoteInvalidSettings() {
 	if o.settingsErr != nil {
-		o.note("no state file and no homes are taken from the settings: " + o.settingsErr.Error())
+		o.note("nothing is taken from the settings: " + o.settingsErr.Error())
 	}
 }
 

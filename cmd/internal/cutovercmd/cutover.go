@@ -69,7 +69,7 @@ func (o *cutoverOptions) load(c *cobra.Command, args []string) error {
 		return err
 	}
 	if c.Flags().Changed("dir") {
-		o.History.Store = cutover.Store{Dir: o.dirFlag}
+		o.History.Store.Dir = o.dirFlag
 	}
 	o.NoteInvalidSettings()
 	return nil

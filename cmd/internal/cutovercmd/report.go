@@ -32,6 +32,7 @@ records with their evidence, the comparison of the records, and how to go back. 
 The text format is a summary.`,
 		Example: "  mm2doctor cutover report -o html=migration.html\n  mm2doctor cutover report web -o markdown",
 		RunE: func(c *cobra.Command, names []string) error {
+			o.NeedsNoInput = true
 			if err := o.load(c, nil); err != nil {
 				return err
 			}

@@ -41,7 +41,7 @@ func New(s *term.Streams) *cobra.Command {
 		Use:   "watch [EVIDENCE...]",
 		Short: "Diagnose continuously, with metrics for alerts and a page to look at",
 		Long: `Diagnoses all flows at every interval until it is stopped, and logs what changes. It never writes to Kafka. It measures
-replication lag in records and seconds, survives the absence of either cluster, and notices changed settings and new flows.
+replication lag in records and seconds, survives the absence of either cluster, and notices changed and new flows.
 
 With --listen it serves a page at /, Prometheus metrics at /metrics, and /healthz. See mm2doctor explain watch.
 

@@ -28,6 +28,8 @@ func (p settingsParser) parseDeploymentKey(d *DeploymentSettings, f confdoc.Fiel
 		d.Namespace, err = p.requireText(f, "use the Kubernetes namespace of kmm2/NAME")
 	case "context":
 		d.Context, err = p.requireText(f, "use the kubectl context of kmm2/NAME")
+	default:
+		err = p.failAt(f.Line, f.Column, fmt.Sprintf("unknown setting %q", f.Key), "remove it")
 	}
 	return err
 }
