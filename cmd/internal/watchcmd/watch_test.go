@@ -64,8 +64,9 @@ func TestWatchWarnsOnceHoweverOftenItReopens(t *testing.T) {
 	if err := os.WriteFile(o.Files[0], []byte(config), 0o600); err != nil {
 		t.Fatal(err)
 	}
+	open := o.Reopener()
 	for range 3 {
-		s, err := o.open(t.Context()) // connects to nothing
+		s, err := open(t.Context()) // connects to nothing
 		if err != nil {
 			t.Fatal(err)
 		}
