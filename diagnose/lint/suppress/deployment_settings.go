@@ -76,3 +76,14 @@ func (p settingsParser) checkDeployment(d DeploymentSettings) error {
 	}
 	return nil
 }
+
+// refuseRepeatedDeploymentKeys keeps a second list from silently replacing the first. seen has the keys of earlier documents.
+func (p settingsParser) refuseRepeatedDeploymentKeys(root *confdoc.Node, seen map[string]bool) error {
+	for _, f := range root.Fields {
+		if seen[f.Key] && slices.Contains([]string{"inputs", "clients", "waves"}, f.Key) {
+			return p.failAt(f.Line, f.Column, fmt.Sprintf("%q is set twice", f.Key), "keep one, with all of its values")
+		}
+		seen[f.Key] = true
+	}
+	return nil
+}

@@ -50,10 +50,13 @@ func ParseProjectConfig(name string, b []byte) (*ProjectConfig, error) {
 		return nil, err
 	}
 	s := &ProjectConfig{File: name, SeverityOverrides: map[FindingSelector]finding.Severity{}}
-	p := settingsParser{name}
+	p, seen := settingsParser{name}, map[string]bool{}
 	for _, d := range docs {
 		if !d.Root.IsKind(confdoc.MapNode) {
 			return nil, p.fail(d.Root, "the file is not a map", "use ignore:, severity: or minSeverity: at the top level")
+		}
+		if err := p.refuseRepeatedDeploymentKeys(d.Root, seen); err != nil {
+			return nil, err
 		}
 		for _, f := range d.Root.EffectiveFields() {
 			var err error
