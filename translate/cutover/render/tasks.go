@@ -68,7 +68,8 @@ func describeTask(t *cutover.Task, o Options) (text, back string) {
 	oldTaskTime := fmt.Sprintf("%d s", t.OldTaskSeconds)
 	switch t.Kind {
 	case cutover.TaskEndLoop:
-		return fmt.Sprintf("End the loop (%s): the records of %s are replicated between %q and %q without end.",
+		return fmt.Sprintf("End the loop (%s): the records of %s are replicated between %q and %q without end. The "+
+			"duplicates so far stay in both logs, where consumers read them, and no later count includes them.",
 			codes.FailbackReinjects, cmp.Or(topics, "some topics"), t.From, t.To), ""
 	case cutover.TaskPreventLoop:
 		return fmt.Sprintf("Do not resume %s yet: the records of %s would loop (%s).", flow, topics, codes.FailbackReinjects), ""

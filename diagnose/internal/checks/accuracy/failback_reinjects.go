@@ -55,7 +55,7 @@ func (p loopingTopics) Finding() *finding.Finding {
 			f.Name(), loops.OppositeName(f), flow.JoinTruncated(p.Topics, 3), policy),
 		Consequence: "Every record is replicated back to its origin in an endless loop. If the flow " +
 			loops.OppositeName(f) + " starts from the beginning, it first sends all old records back. Group offsets " +
-			"on both clusters become meaningless.",
+			"on both clusters become meaningless. The duplicates stay in both logs after the loop has ended.",
 	}
 	if p.Halted != nil {
 		fd.Title = "Records would loop if the source connector of " + p.Halted.Name() + " were resumed"

@@ -40,6 +40,10 @@ func findConfigDrift(f *flow.Flow) check.Problem {
 	}
 	start, isRunning := f.ConnectorStartTime(flow.CheckpointConnectorClass)
 	justStarted := isRunning && f.Model.SnapshotEndMs-start < flow.StartupGraceMs
+	if justStarted && f.Mode == mm2.ModeStrimzi && f.StrimziResource().Live == nil { // no start brings a stale export up to date
+		_, isStale := repair.StaleFileAdvice(f)
+		justStarted = !isStale
+	}
 	if justStarted && !hasSubmittedFile(f, diffs, start) || activity.IsBeingEnabled(f) {
 		return nil
 	}
