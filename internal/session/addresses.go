@@ -126,6 +126,7 @@ func OpenWithoutSource(ctx context.Context, o Config) (*Session, error) {
 	if err != nil {
 		return nil, err
 	}
+	o.ConnectURL, o.ConnectTLSFile = nil, ""
 	id := mm2.ParseFlowID(name)
 	version, err := input.ParseMM2Version(o.MM2Version)
 	if err != nil {

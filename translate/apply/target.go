@@ -3,6 +3,7 @@ package apply
 import (
 	"cmp"
 	"context"
+	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/committer"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
@@ -53,6 +54,28 @@ type LiveGroup struct {
 	SubscribedTopics []string        // of its members; in any order, and maybe repeated
 	Offsets          map[kafka.TopicPartition]LiveOffset
 	Err              error // if set, the other fields are unreliable
+}
+
+func (g LiveGroup) IsRunning() bool { return len(g.Members) > 0 || g.State.Active() }
+
+// ReadError is nil if the group and all of its offsets were read.
+func (g LiveGroup) ReadError() error {
+	err := g.Err
+	for _, o := range g.Offsets {
+		err = cmp.Or(err, o.Err)
+	}
+	return err
+}
+
+// CommittedTopics returns the topics in which the group has an offset, sorted.
+func (g LiveGroup) CommittedTopics() (topics []string) {
+	for tp, o := range g.Offsets {
+		if o.Offset >= 0 {
+			topics = append(topics, tp.Topic)
+		}
+	}
+	slices.Sort(topics)
+	return slices.Compact(topics)
 }
 
 type LiveOffset struct {

@@ -21,7 +21,11 @@ func (r *route) accessObstacles(ctx context.Context, x *Readiness) (obstacles []
 	if r.from != nil {
 		aliases = append(aliases, r.fromInfo.Alias)
 	}
-	model := flow.NewModel(r.Session.ReadACLs(ctx, aliases, slices.Concat(sourceNames, targetNames), x.Groups))
+	acls := r.Session.ReadACLs(ctx, aliases, slices.Concat(sourceNames, targetNames), x.Groups)
+	if known := r.savedInventory(); r.from == nil && known != nil && known.Access != nil {
+		acls.Clusters = append(acls.Clusters, *known.Access)
+	}
+	model := flow.NewModel(acls)
 	target := model.Clusters[r.toInfo.Alias]
 	// Skip the checks only if the brokers answered SECURITY_DISABLED. A missing authorizer.class.name is not enough,
 	// because a broker that is not Apache Kafka may enforce ACLs without that setting.
@@ -29,7 +33,7 @@ func (r *route) accessObstacles(ctx context.Context, x *Readiness) (obstacles []
 		return nil
 	}
 
-	v := &inventory{topics: sourceNames, topicsOf: map[string][]string{}}
+	v := &sourceView{topics: sourceNames, topicsOf: map[string][]string{}}
 	var consumed []string
 	for g, row := range x.plan.Rows() {
 		if sortedContains(sourceNames, row.Topic) {
@@ -46,11 +50,11 @@ func (r *route) accessObstacles(ctx context.Context, x *Readiness) (obstacles []
 			"on %q: %v", target.Alias, err))
 	}
 	obstacles = commitDeniedObstacle(target, deniedGroups, deniedTopics, r.Planning.Reverse)
-	if r.from == nil {
+	source := model.Clusters[r.fromInfo.Alias]
+	if source == nil {
 		return obstacles
 	}
 
-	source := model.Clusters[r.fromInfo.Alias]
 	apps := applications{groups: x.Groups, topicsOf: v.topicsOf, topics: topics, tools: []string{source.Principal}}
 	for _, f := range r.Session.AllFlows() {
 		apps.tools = append(apps.tools, f.Principal.Source, f.Principal.Target)

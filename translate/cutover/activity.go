@@ -21,11 +21,9 @@ type observation struct {
 	from, to clusterActivity
 }
 
-func isRunning(g apply.LiveGroup) bool { return len(g.Members) > 0 || g.State.Active() }
-
 func (a clusterActivity) runningGroups() (ids []string) {
 	for id, g := range a.groups {
-		if isRunning(g) {
+		if g.IsRunning() {
 			ids = append(ids, id)
 		}
 	}
@@ -122,7 +120,7 @@ func (h *activityHistory) add(o *observation) (isStill bool) {
 	committing := o.from.committingGroups(before.from)
 	mark(h.active, slices.Concat(o.from.runningGroups(), committing))
 	mark(h.committed, slices.DeleteFunc(committing, func(id string) bool {
-		return isRunning(o.from.groups[id]) || isRunning(before.from.groups[id])
+		return o.from.groups[id].IsRunning() || before.from.groups[id].IsRunning()
 	}))
 	mark(h.grew, withoutLive(o.from.grownTopics(before.from.ends), h.liveOnSource))
 	if !h.ignoresTargetWrites {

@@ -3,7 +3,6 @@ package cutover
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -18,9 +17,10 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot/saved"
+	"github.com/mm2doctor/mm2doctor/translate/inventory"
 	"github.com/mm2doctor/mm2doctor/translate/operations"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
-	"github.com/mm2doctor/mm2doctor/translate/planner"
 )
 
 type Verdict string
@@ -64,6 +64,7 @@ type Readiness struct {
 	FlowToCreate *NewFlow `json:"-"`
 
 	plan           *plan.Plan
+	inventory      *saved.Inventory // nil if the source is lost
 	usesReturnFlow bool
 }
 
@@ -154,23 +155,63 @@ func (x *Readiness) setVerdict(obstacles []Obstacle, accept []string) {
 
 func (r *route) check(ctx context.Context) (*Readiness, error) {
 	r.readPair(ctx)
-	if r.from == nil {
-		return r.checkWithoutSource(ctx)
-	}
 	x := r.newReadiness()
-	v, err := r.from.inventory(ctx)
+	obstacles, err := r.findObstacles(ctx, x)
 	if err != nil {
 		return nil, err
 	}
-	pipelines, pipelinesErr := r.from.pipelines(ctx, slices.Sorted(maps.Keys(v.topicsOf)), v.topics)
-	v.addOutputs(pipelines)
-	if x.Set, err = r.selectSet(v); err != nil {
+	x.setVerdict(obstacles, r.acceptedIDs())
+	return x, nil
+}
+
+// findObstacles selects the wave, and fills in x.
+func (r *route) findObstacles(ctx context.Context, x *Readiness) (obstacles []Obstacle, _ error) {
+	v, err := r.readInventory(ctx, x)
+	if err != nil {
 		return nil, err
 	}
-	r.sourceTopics = v.consumed
+	if isNothingKnown := r.from == nil && len(v.inventory.Consumed)+len(r.followingTopics()) == 0; isNothingKnown {
+		x.Notes = nil // the plan has them, and says where offsets could come from
+		return r.addPlan(ctx, x), nil
+	}
+	if x.Set, err = r.selectSet(v); err == nil {
+		err = r.addLackingTopics(ctx, x, v)
+	}
+	if err != nil {
+		return nil, err
+	}
 	if !x.IsConsumersOnly {
 		x.LinkedSets = v.linkedSets(x.Groups)
 	}
+	if r.from == nil {
+		obstacles, err = r.checkFailover(ctx, x)
+	} else {
+		obstacles, err = r.checkReplication(ctx, x, v)
+	}
+	if err != nil || x.plan == nil {
+		return obstacles, err
+	}
+	return r.checkApplications(ctx, x, v, obstacles)
+}
+
+// readInventory also sets r.sourceTopics.
+func (r *route) readInventory(ctx context.Context, x *Readiness) (*sourceView, error) {
+	if r.from == nil {
+		return r.recallInventory(ctx, x)
+	}
+	started := r.Now()
+	known, err := r.from.inventory(ctx)
+	if err != nil {
+		return nil, err
+	}
+	inventory.NewReader(r.from.client).AddPipelines(ctx, known, nil)
+	known.ReadAt, r.sourceTopics, x.inventory = started.UnixMilli(), known.Consumed, known
+	return newSourceView(r.from.alias, known), nil
+}
+
+// checkReplication finds what keeps the wave's records and offsets from the target. It sets x.plan, unless a flow must
+// be set up or repaired first.
+func (r *route) checkReplication(ctx context.Context, x *Readiness, v *sourceView) ([]Obstacle, error) {
 	returnFlow, isUsed, err := r.checkReturnFlow(ctx, x.Topics)
 	if err != nil {
 		return nil, err
@@ -188,8 +229,7 @@ func (r *route) check(ctx context.Context) (*Readiness, error) {
 			returnFlow = nil
 			x.Notes = append(x.Notes, "This move also needs a return flow. Its steps are shown once the resource is applied.")
 		}
-		x.setVerdict(slices.Concat(unapplied, withoutIDsOf(returnFlow, loops), returnFlow), r.acceptedIDs())
-		return x, nil
+		return slices.Concat(unapplied, withoutIDsOf(returnFlow, loops), returnFlow), nil
 	}
 	diagnosed, err := r.diagnose(ctx, x, v)
 	if err != nil {
@@ -198,8 +238,7 @@ func (r *route) check(ctx context.Context) (*Readiness, error) {
 	obstacles := slices.Concat(r.unappliedSpecObstacles(), loops, withoutIDsOf(loops, diagnosed))
 	// The same holds for a flow that does not run.
 	if down := codes.SourceConnectorNotWorking.String(); isUsed && hasObstacle(obstacles, down) && !r.isAccepted(down) {
-		x.setVerdict(obstacles, r.acceptedIDs())
-		return x, nil
+		return obstacles, nil
 	}
 	if x.plan, err = r.plan(ctx, x.Set, false); err != nil {
 		return nil, err
@@ -220,21 +259,24 @@ func (r *route) check(ctx context.Context) (*Readiness, error) {
 		}
 		obstacles = append(obstacles, standing...)
 	}
+	return obstacles, nil
+}
+
+// checkApplications adds what the groups would lack on the target, and what other groups would lose.
+func (r *route) checkApplications(ctx context.Context, x *Readiness, v *sourceView, obstacles []Obstacle) ([]Obstacle, error) {
 	obstacles = append(obstacles, unreplicatedTopicsObstacle(r.outgoingTopics(x.Topics), x.plan, obstacles)...)
 	obstacles = append(obstacles, r.accessObstacles(ctx, x)...)
 	moving := Set{x.Groups, r.movingTopics(x.Topics)}
-	unsubscribed, err := r.unsubscribedObstacle(ctx, moving.Topics)
-	if err != nil {
-		return nil, err
-	}
-	obstacles = slices.Concat(obstacles, sharedTopicsObstacle(v.sharedWithOthers(moving, r.isUnaffected), x, r.wave.hasWritten()), unsubscribed)
 	r.noteResidents(x, v)
-	x.Notes = slices.Concat(x.Notes, externalOffsetsNotes(x.Groups, v.uncommitted), pipelineNotes(pipelines, pipelinesErr, moving))
+	x.Notes = slices.Concat(x.Notes, externalOffsetsNotes(x.Groups, v.inventory.Uncommitted), pipelineNotes(v.inventory, moving))
+	if r.from == nil { // no producer can stay, and no other group is worse off for this move
+		return obstacles, nil
+	}
 	if r.isActiveActive() && !x.IsConsumersOnly && len(x.Groups) > 0 {
 		x.Notes = append(x.Notes, "Records are replicated in both directions, so the producers need not move. To leave them running, add --consumers-only.")
 	}
-	x.setVerdict(obstacles, r.acceptedIDs())
-	return x, nil
+	unsubscribed, err := r.unsubscribedObstacle(ctx, moving.Topics)
+	return slices.Concat(obstacles, sharedTopicsObstacle(v.sharedWithOthers(moving, r.isUnaffected), x, r.wave.hasWritten()), unsubscribed), err
 }
 
 func hasObstacle(obstacles []Obstacle, id string) bool {
@@ -257,7 +299,7 @@ var returnFlowCodes = []finding.Code{codes.ClusterUnreachable, codes.Authenticat
 
 // diagnose runs the checks of the diagnose command on the flow that replicates the wave's records to its target, and
 // returns the findings that are obstacles. It adds the notes and the cost of a failover to x.
-func (r *route) diagnose(ctx context.Context, x *Readiness, v *inventory) ([]Obstacle, error) {
+func (r *route) diagnose(ctx context.Context, x *Readiness, v *sourceView) ([]Obstacle, error) {
 	s := r.sessionFor(x.Groups)
 	defer s.Close()
 	isFirst := r.previous == nil && len(x.Groups) > 0
@@ -284,7 +326,7 @@ func (r *route) diagnose(ctx context.Context, x *Readiness, v *inventory) ([]Obs
 	if !isFirst { // a return flow that is starting looks like that, and the plan shows whether records are missing
 		obstacles = slices.DeleteFunc(obstacles, func(o Obstacle) bool { return o.ID == codes.NoKnownCause.String() })
 	}
-	if x.Notes = notes; isFirst {
+	if x.Notes = append(x.Notes, notes...); isFirst {
 		sum := result.Report.Summary
 		x.Failover = &FailoverCost{
 			Text:           sum.Text,
@@ -330,63 +372,16 @@ func (r *route) obstaclesOfPlan(ctx context.Context, p *plan.Plan) (obstacles []
 	return append(r.withOverwriteFix(ctx, obstacles), r.missingTopicsObstacle(ctx, p)...), notes
 }
 
-// checkWithoutSource checks a failover from a lost source. It takes the groups from the state file and from MirrorMaker
-// 2's checkpoints, and does not diagnose replication.
-func (r *route) checkWithoutSource(ctx context.Context) (*Readiness, error) {
-	x := r.newReadiness()
-	s := r.Session.Fork()
-	defer s.Close()
-	all, err := r.planWith(ctx, s, planner.Selection{Move: r.moveOf(r.history.groupsOn(r.fromInfo.Alias))}, false)
-	if err != nil {
-		return nil, err
-	}
-	v := &inventory{alias: r.fromInfo.Alias + " that the state file or the checkpoints record", topicsOf: map[string][]string{}}
-	for g, row := range all.Rows() {
-		v.topicsOf[g.Group], v.topics = append(v.topicsOf[g.Group], row.Topic), append(v.topics, row.Topic)
-	}
-	for id, topics := range v.topicsOf {
-		v.topicsOf[id] = sortedSet(topics)
-	}
-	if x.plan = all; len(v.topicsOf) > 0 || len(r.followingTopics()) > 0 {
-		r.addSurvivors(v)
-		v.topics = sortedSet(v.topics)
-		if x.Set, err = r.selectSet(v); err != nil {
-			return nil, err
-		}
-		if x.plan, err = r.plan(ctx, x.Set, false); err != nil {
-			return nil, err
-		}
-		// Only the plan for all groups has the caveat about groups that may be missing from the state file and the
-		// checkpoints.
-		_, x.Notes = planObstacles(&plan.Plan{Caveats: all.Caveats})
-		r.noteResidents(x, v)
-	}
-	x.LinkedSets = v.linkedSets(x.Groups)
-	obstacles := append(r.addPlan(ctx, x), r.accessObstacles(ctx, x)...)
-	if r.IsRehearsal { // the source may be alive, so nobody must stop MirrorMaker 2 now
-		isOverwrite := func(o Obstacle) bool { return o.ID == codes.WillBeOverwritten.String() }
-		if slices.ContainsFunc(obstacles, isOverwrite) || maySyncOffsets(r.readFlows(ctx)[r.fromInfo.Alias]) {
-			x.Notes = append(x.Notes, fmt.Sprintf("In a real failover, you may have to stop the flow %s first, "+
-				"because MirrorMaker 2 could overwrite the planned offsets with higher checkpoints (%s). Do not "+
-				"stop the flow for this dry run.", r.direction(), codes.WillBeOverwritten))
-		}
-		obstacles = slices.DeleteFunc(obstacles, isOverwrite)
-	}
-	x.Notes = sortedSet(append(x.Notes, externalOffsetsNotes(x.Groups, nil)...))
-	x.setVerdict(obstacles, r.acceptedIDs())
-	return x, nil
-}
-
 // pipelineNotes names the groups that write topics of the wave, or whose output the wave takes along.
-func pipelineNotes(pipelines []pipeline, err error, wave Set) (notes []string) {
-	if errors.Is(err, errOffsetsTopicHidden) {
+func pipelineNotes(v *saved.Inventory, wave Set) (notes []string) {
+	if v.IsOffsetsTopicHidden {
 		notes = append(notes, fmt.Sprintf("mm2doctor could not check whether one application produces what another "+
-			"consumes, because %v. Move such applications together.", errOffsetsTopicHidden))
-	} else if err != nil {
+			"consumes, because %v. Move such applications together.", v.PipelinesError))
+	} else if v.PipelinesError != "" {
 		notes = append(notes, "mm2doctor could not fully check whether one application produces what another "+
-			"consumes: "+err.Error())
+			"consumes: "+v.PipelinesError)
 	}
-	for _, p := range pipelines {
+	for _, p := range v.Pipelines {
 		verb, outputs := "writes", flow.JoinTruncated(p.Outputs, 5)
 		if !p.IsCertain {
 			verb = "may write"

@@ -9,11 +9,12 @@ import (
 	"sync"
 	"time"
 
-	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/session"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot/saved"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
+	"github.com/mm2doctor/mm2doctor/translate/inventory"
 )
 
 // cluster reads the groups, topics and log end offsets of one Kafka cluster, with requests that are cheap enough to
@@ -57,69 +58,21 @@ func (c *cluster) id(ctx context.Context) (string, error) {
 }
 
 // topics returns the names of all visible topics but Kafka's internal ones, sorted.
-func (c *cluster) topics(ctx context.Context) (names []string, _ error) {
-	metadata, err := c.client.Metadata(ctx, nil)
-	if err != nil {
-		return nil, c.wrapReadError(err)
-	}
-	for _, t := range metadata.Topics {
-		if !t.Internal {
-			names = append(names, t.Name)
-		}
-	}
-	return sortedSet(names), nil
+func (c *cluster) topics(ctx context.Context) ([]string, error) {
+	names, err := inventory.NewReader(c.client).Topics(ctx)
+	return names, c.wrapReadError(err)
 }
 
-func committedTopics(g apply.LiveGroup) (topics []string) {
-	for tp, o := range g.Offsets {
-		if o.Offset >= 0 {
-			topics = append(topics, tp.Topic)
-		}
-	}
-	return sortedSet(topics)
-}
-
-func (c *cluster) inventory(ctx context.Context) (*inventory, error) {
-	topics, err := c.topics(ctx)
-	if err != nil {
-		return nil, err
-	}
-	v := &inventory{alias: c.alias, topics: topics, topicsOf: map[string][]string{}, consumed: map[string][]string{}}
-	listed, err := c.client.ListGroups(ctx)
-	if err = cmp.Or(err, listed.Err()); err != nil {
-		return nil, c.wrapReadError(err)
-	}
-	var ids []string
-	for _, g := range listed.Groups {
-		if kafka.IsApplicationGroup(g.ID, g.ProtocolType) {
-			ids = append(ids, g.ID)
-		}
-	}
-	groups, err := c.groups(ctx, ids)
-	for id, g := range groups {
-		committed := committedTopics(g)
-		if committed == nil {
-			if isRunning(g) {
-				v.uncommitted = append(v.uncommitted, id)
-			}
-			continue
-		}
-		subscribed := slices.DeleteFunc(slices.Clone(g.SubscribedTopics), func(t string) bool { return !sortedContains(topics, t) })
-		v.consumed[id] = sortedSet(append(committed, subscribed...))
-		v.topicsOf[id] = v.consumed[id]
-	}
-	v.addChangelogs()
-	return v, err
+// inventory leaves out the pipelines.
+func (c *cluster) inventory(ctx context.Context) (*saved.Inventory, error) {
+	v, err := inventory.NewReader(c.client).Groups(ctx)
+	return v, c.wrapReadError(err)
 }
 
 func (c *cluster) groups(ctx context.Context, ids []string) (map[string]apply.LiveGroup, error) {
 	groups := apply.NewTarget(c.client).Groups(ctx, ids)
 	for _, id := range ids {
-		err := groups[id].Err
-		for _, o := range groups[id].Offsets {
-			err = cmp.Or(err, o.Err)
-		}
-		if err != nil {
+		if err := groups[id].ReadError(); err != nil {
 			return nil, c.wrapReadError(fmt.Errorf("group %s: %w", id, err))
 		}
 	}

@@ -5,14 +5,16 @@ import (
 	"testing"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"github.com/mm2doctor/mm2doctor/internal/wire"
 	"github.com/mm2doctor/mm2doctor/translate/compare"
 )
 
 func TestRecordsBeforeAFailbackHaveNotExpired(t *testing.T) {
 	withTenRecords := func() *cluster {
-		k, c := newPipelineCluster(t)
+		k, c := startCluster(t)
 		producer, err := kgo.NewClient(kgo.SeedBrokers(k.ListenAddrs()...), kgo.RecordPartitioner(kgo.ManualPartitioner()))
 		if err != nil {
 			t.Fatal(err)
@@ -43,4 +45,14 @@ func TestRecordsBeforeAFailbackHaveNotExpired(t *testing.T) {
 			t.Errorf("%s: %+v", name, got)
 		}
 	}
+}
+
+func startCluster(t *testing.T) (*kfake.Cluster, *cluster) {
+	k, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(200, "enriched", "orders"))
+	must(t, err)
+	t.Cleanup(k.Close)
+	client, err := wire.NewClient(wire.Config{Bootstrap: k.ListenAddrs(), Timeout: 5 * time.Second, Alias: "a"})
+	must(t, err)
+	t.Cleanup(client.Close)
+	return k, &cluster{alias: "a", client: client}
 }

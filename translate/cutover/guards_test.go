@@ -9,6 +9,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kgo"
+
 	"github.com/mm2doctor/mm2doctor/internal/disk"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
@@ -84,7 +86,7 @@ func TestWaveTakesOnlyFreeGroupsOnItsSource(t *testing.T) {
 		if r.fromInfo.Lost, r.Planning.Reverse = c.isLost, c.isReverse; c.isReverse {
 			r.fromInfo, r.toInfo = r.toInfo, r.fromInfo
 		}
-		set, err := r.selectSet(&inventory{topicsOf: map[string][]string{"free": {}, "moved": {}, "moving": {}}})
+		set, err := r.selectSet(&sourceView{topicsOf: map[string][]string{"free": {}, "moved": {}, "moving": {}}})
 		if !slices.Equal(set.Groups, words(c.want)) || isRefusal(err) != (c.want == "") {
 			t.Errorf("%s: %v, %v", name, set.Groups, err)
 		}
@@ -95,7 +97,7 @@ func TestMoveYieldsToAWaveThatTookItsGroupDuringTheCheck(t *testing.T) {
 	r := runnerOf(waveOf("w", pending, "billing"))
 	r.Store.Dir, r.wave.LastMove().From.Lost = t.TempDir(), true // there are then no source offsets to save
 	must(t, r.Store.save(waveOf("faster", pending, "billing")))
-	if err := r.storeNewMove(r.wave.LastMove(), nil); !isRefusal(err) || !r.wave.LastMove().IsGivenUp() {
+	if err := r.storeNewMove(t.Context(), r.wave.LastMove(), nil); !isRefusal(err) || !r.wave.LastMove().IsGivenUp() {
 		t.Error(err)
 	}
 }
@@ -173,8 +175,12 @@ func TestWarningsThatStopAMove(t *testing.T) {
 }
 
 func TestOpenTransactionIsObserved(t *testing.T) {
-	k, c := newPipelineCluster(t)
-	writeInTransaction(t, k, "billing", "orders")
+	k, c := startCluster(t)
+	producer, err := kgo.NewClient(kgo.SeedBrokers(k.ListenAddrs()...), kgo.TransactionalID("billing"))
+	must(t, err)
+	defer producer.Close()
+	must(t, producer.BeginTransaction())
+	must(t, producer.ProduceSync(t.Context(), &kgo.Record{Topic: "orders"}).FirstErr())
 	if _, open, err := c.logEnds(t.Context(), words("enriched orders")); err != nil || !slices.Equal(open, words("orders")) {
 		t.Error(open, err)
 	}

@@ -67,7 +67,7 @@ func (s *Status) addLoops(ctx context.Context, r *route) {
 		return
 	}
 	if f := r.pair.flows[r.fromInfo.Alias]; f != nil && r.mayLoop() && loops.KeepsNamesBothWays(f) && loops.HasTransforms(f) {
-		s.NotChecked = append(s.NotChecked, "A loop was not checked: topics keep their names, and the effect of the transforms is unknown.")
+		s.Notes = append(s.Notes, "A loop was not checked: topics keep their names, and the effect of the transforms is unknown.")
 	}
 	for _, f := range report.Findings {
 		fix := obstacleOf(&f, modeOf(report)).Fix

@@ -180,6 +180,10 @@ func planObstacles(p *plan.Plan) (obstacles []Obstacle, notes []string) {
 			o.Fix = textFix("If these groups really consumed up to their current offsets on %q, add --accept %s. "+
 				"If a failover drill or MirrorMaker 2 committed the offsets, or you are unsure, add "+
 				"--allow-rewind. A rewind skips no records.", p.To.Alias, AcceptKeepOffsets)
+			if rewound := p.StandbyRewinds(); len(rewound.Groups) > 0 && rewound.IsAll {
+				o.Fix = textFix("Add --max-duplicates %d. These groups have had no members on %q, and their offsets there "+
+					"cannot be verified without the source. The lower ones only cause duplicates.", rewound.MaxDistance, p.To.Alias)
+			}
 			if passesOverNewerCheckpoint(p) {
 				o.Fix.Text = "MirrorMaker 2's checkpoints are newer than the state file. They are used if you add " +
 					"--mm2-version with your version, and that is 3.4.1 or newer. " + o.Fix.Text
@@ -188,6 +192,9 @@ func planObstacles(p *plan.Plan) (obstacles []Obstacle, notes []string) {
 			o.ID, o.Title, o.IsAcceptable = MissingRecords, "Consumers would not get every record", true
 		case f.Slug == slugs.SuspectRecords && !p.From.Lost: // a failover cannot wait, and gets a note
 			o.ID, o.Title, o.IsAcceptable = SuspectRecords, "Consumers may skip records of other producers", true
+		case f.Code == codes.WrongCluster && p.To.ID == "": // only a warning in a plan, but the write would be refused
+			o.Fix = textFix("Connect through an address that reports the cluster id. Or export the offsets with " +
+				"mm2doctor translate -o csv, and set them with kafka-consumer-groups.sh.")
 		case f.Slug == slugs.ReplicationBehind: // not an obstacle: the cutover waits for replication
 			continue
 		case f.Slug == slugs.SourceTruncated:
@@ -206,7 +213,8 @@ func planObstacles(p *plan.Plan) (obstacles []Obstacle, notes []string) {
 				c.Message += ". To skip these records, add --accept " + AcceptStartAtEnd
 			}
 			notes = append(notes, c.Message)
-		case plan.CaveatExcludedGroups, plan.CaveatUnknownGroups, plan.CaveatExcludedTopics, plan.CaveatUnreadRanges, plan.CaveatUnusedState:
+		case plan.CaveatExcludedGroups, plan.CaveatUnknownGroups, plan.CaveatExcludedTopics, plan.CaveatUnreadRanges, plan.CaveatUnusedState,
+			plan.CaveatDeletedGroups, plan.CaveatStateAge:
 			notes = append(notes, c.Text())
 		}
 	}

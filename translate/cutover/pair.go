@@ -110,7 +110,7 @@ func (r *route) getsRecordsOfTarget(group, topic string) bool {
 
 // leftOutResidents returns the groups that a move without --group leaves out because they live on the target, and a
 // note that names them.
-func (r *route) leftOutResidents(v *inventory, moving []string) (ids, notes []string) {
+func (r *route) leftOutResidents(v *sourceView, moving []string) (ids, notes []string) {
 	f := r.pair.flows[r.fromInfo.Alias]
 	if f == nil || len(r.wave.Selection.Groups) > 0 {
 		return nil, nil
@@ -126,7 +126,7 @@ func (r *route) leftOutResidents(v *inventory, moving []string) (ids, notes []st
 	return ids, notes
 }
 
-func (r *route) noteResidents(x *Readiness, v *inventory) {
+func (r *route) noteResidents(x *Readiness, v *sourceView) {
 	ids, notes := r.leftOutResidents(v, x.Groups)
 	x.Residents, x.Notes = ids, append(x.Notes, notes...)
 	if f := r.pair.flows[r.fromInfo.Alias]; f != nil {
@@ -137,7 +137,7 @@ func (r *route) noteResidents(x *Readiness, v *inventory) {
 }
 
 // withResidents names them in an error that says that no group is left.
-func (r *route) withResidents(err error, v *inventory) error {
+func (r *route) withResidents(err error, v *sourceView) error {
 	if _, notes := r.leftOutResidents(v, nil); len(notes) > 0 && errors.Is(err, errNoGroupLeft) {
 		return problem.Errorf(problem.WriteRefused, "%w: %s", errNoGroupLeft, notes[0])
 	}
@@ -145,7 +145,7 @@ func (r *route) withResidents(err error, v *inventory) error {
 }
 
 // addSurvivors adds the target's own groups to what is known of a lost source, so that --exclude-group can name them.
-func (r *route) addSurvivors(v *inventory) {
+func (r *route) addSurvivors(v *sourceView) {
 	if f := r.pair.flows[r.fromInfo.Alias]; f != nil && len(r.wave.Selection.Groups) == 0 {
 		for _, id := range planner.Survivors(f) {
 			v.topicsOf[id] = []string{}

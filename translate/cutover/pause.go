@@ -232,7 +232,7 @@ func (r *runner) checkFinalPlan(ctx context.Context, p *plan.Plan, o *observatio
 		}
 		var consumed []string
 		for _, g := range o.from.groups {
-			consumed = append(consumed, committedTopics(g)...)
+			consumed = append(consumed, g.CommittedTopics()...)
 		}
 		outgoing := maps.Clone(o.from.ends)
 		maps.DeleteFunc(outgoing, func(topic string, _ []int64) bool { return r.isFilledFromTarget(topic) })

@@ -25,7 +25,7 @@ type sighting struct {
 func (s *sighting) isRead() bool { return s.groups != nil }
 
 func (s *sighting) of(group string) residence.Sighting {
-	return residence.Sighting{IsRead: s.isRead(), HasMembers: isRunning(s.groups[group]), BetweenLooks: s.betweenLooks[group]}
+	return residence.Sighting{IsRead: s.isRead(), HasMembers: s.groups[group].IsRunning(), BetweenLooks: s.betweenLooks[group]}
 }
 
 func (s *sighting) authorOf(g apply.LiveGroup, commit apply.LiveOffset) committer.Author {
@@ -100,7 +100,7 @@ func (h *history) compareWithArrival(e entry, group string, here *sighting) (adv
 	}
 	i, _ := e.findGroup(group)
 	for _, topic := range e.Groups[i].MissingTopics {
-		lacksOffsets = lacksOffsets || sortedContains(here.topics, topic) && !sortedContains(committedTopics(live), topic)
+		lacksOffsets = lacksOffsets || sortedContains(here.topics, topic) && !sortedContains(live.CommittedTopics(), topic)
 	}
 	return advancedBy, lacksOffsets
 }

@@ -86,7 +86,7 @@ func pausedTopics(topics []TopicMove) []TopicMove {
 
 // outputsOf returns the topics that the groups themselves write: in their transactions, as Kafka Streams applications,
 // or by the operator's word. What has come with them goes back with them, even if they have not written it since.
-func (r *route) outputsOf(groups []string, v *inventory) (topics []string) {
+func (r *route) outputsOf(groups []string, v *sourceView) (topics []string) {
 	if sel := r.wave.Selection; len(sel.Groups) > 0 {
 		topics, _ = namesMatching("--topic", sel.Topics, v.topics, "") // the selection reports a pattern without a match
 	}
@@ -229,7 +229,7 @@ func (r *route) unsubscribedObstacle(ctx context.Context, topics []string) ([]Ob
 		for _, id := range r.history.groupsAheadOf(r.fromInfo.Alias, topic) {
 			reads := live[id].SubscribedTopics
 			if len(reads) == 0 {
-				reads = committedTopics(live[id])
+				reads = live[id].CommittedTopics()
 			}
 			if !slices.Contains(reads, topic) {
 				deaf.Groups, deaf.Topics = append(deaf.Groups, id), append(deaf.Topics, topic)

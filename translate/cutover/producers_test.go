@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot/saved"
 	"github.com/mm2doctor/mm2doctor/translate/exactness"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -33,12 +34,12 @@ func TestConsumersWaitOnlyForTheirCommits(t *testing.T) {
 }
 
 func TestOnlyOwnOutputMovesWithConsumers(t *testing.T) {
-	v := &inventory{
+	v := &sourceView{
 		topics:   words("app-by-key-repartition app-sums-changelog guessed orders totals"),
 		topicsOf: map[string][]string{"app": words("app-by-key-repartition orders")},
 	}
 	v.addChangelogs()
-	v.addOutputs([]pipeline{{"app", words("totals"), true}, {"app", words("guessed"), false}})
+	v.addOutputs([]saved.Pipeline{{Group: "app", Outputs: words("totals"), IsCertain: true}, {Group: "app", Outputs: words("guessed")}})
 	r := &route{wave: &Wave{IsConsumersOnly: true}, history: newHistory(Store{}, nil, mm2.FlowID{})}
 	r.outputs = r.outputsOf(words("app"), v)
 	if got := r.movingTopics(v.topics); !slices.Equal(got, words("app-by-key-repartition app-sums-changelog totals")) {

@@ -28,6 +28,8 @@ type Request struct {
 	Store     Store
 	Selection Selection
 	Accept    []string // IDs of obstacles
+	// AddedTopics are the patterns of --topic on a way back: topics that the groups have written since they came.
+	AddedTopics []string
 
 	// Planning gives the flow, the direction and the read budget. A wave that has moved before keeps the flow that is
 	// recorded in its file.
@@ -38,6 +40,8 @@ type Request struct {
 
 	IsConsumersOnly bool // the producers keep running
 	IsRehearsal     bool // nothing will be written
+	// RehearsalNotes say what the rehearsal of a failover has used that a disaster may take away.
+	RehearsalNotes []string
 
 	// RunCommand and CompareCommand return command lines of cutover run and of compare for the same clusters.
 	RunCommand     func(wave *Wave, flags ...string) string
@@ -248,14 +252,14 @@ func (r *route) moveOf(groups []string) *planner.Move {
 }
 
 // acceptedIDs returns the IDs that this run or an earlier one of the move was given with --accept. If the source is
-// lost, it adds the obstacle that could only be fixed there.
+// lost, it adds the obstacles that could only be fixed there.
 func (r *route) acceptedIDs() []string {
 	ids := slices.Clone(r.Accept)
 	for _, o := range r.accepted {
 		ids = append(ids, o.ID)
 	}
 	if r.from == nil {
-		ids = append(ids, MissingRecords)
+		ids = append(ids, MissingRecords, UnreplicatedTopics)
 	}
 	return ids
 }

@@ -180,6 +180,9 @@ func (run *Run) findWave(waves []*Wave) (*Wave, error) {
 			return refuse("--reverse moves groups back, but %s records no earlier move; name the directory of that "+
 				"move with --dir, or use translate --reverse", run.Store.Dir)
 		}
+		if len(run.Selection.Groups) > 0 {
+			run.AddedTopics = run.Selection.Topics
+		}
 		return &Wave{Command: "cutover", Name: run.Name, Selection: run.Selection}, nil
 	}
 	w := waves[i]
@@ -192,6 +195,8 @@ func (run *Run) findWave(waves []*Wave) (*Wave, error) {
 	case run.Selection.isEmpty():
 	case isUnused:
 		w.Selection = run.Selection
+	case w.hasWritten() && !run.Planning.SourceLost && run.Selection.addsOnlyTopicsTo(w.Selection):
+		run.AddedTopics = run.Selection.Topics
 	default:
 		return refuse("wave %s was started with other groups or topics; omit the group and topic flags to continue "+
 			"that wave, or use a new wave name for this selection", w.Name)
@@ -357,7 +362,7 @@ func (r *runner) needsCheck() bool {
 		return m == nil
 	}
 	hasChanged := m.From.Lost != r.fromInfo.Lost || len(r.ownGroups) != len(m.Groups) || r.hasNewSelection
-	hasChanged = hasChanged || m.IsConsumersOnly != r.wave.IsConsumersOnly
+	hasChanged = hasChanged || m.IsConsumersOnly != r.wave.IsConsumersOnly || len(r.AddedTopics) > 0
 	return r.DryRun || hasChanged || r.Now().Sub(m.Times.Checked) > recheckAfter
 }
 
@@ -407,7 +412,7 @@ func (r *runner) begin(ctx context.Context) error {
 	}
 	r.wave.Moves = append(r.wave.Moves, m)
 	if !r.DryRun {
-		if err := r.storeNewMove(m, x.plan); err != nil {
+		if err := r.storeNewMove(ctx, m, x); err != nil {
 			return err
 		}
 	}
@@ -418,13 +423,9 @@ func (r *runner) begin(ctx context.Context) error {
 
 // storeNewMove saves a new move and the source offsets of its groups. Another process may have put the same groups into
 // another wave meanwhile, so it checks for that again once its own file is visible.
-func (r *runner) storeNewMove(m *Move, p *plan.Plan) error {
-	if !m.From.Lost {
-		state := operations.StateOf(p, r.Planning.Ledgers)
-		state.Flow = r.direction().String() // the plan of a failback names the opposite flow
-		if err := disk.WriteAtomic(r.Store.movePath(r.wave, stateSuffix), state.Write); err != nil {
-			return problem.Errorf(problem.WriteRefused, "saving the offsets: %w; nothing was written to Kafka; free some space, or use --dir", err)
-		}
+func (r *runner) storeNewMove(ctx context.Context, m *Move, x *Readiness) error {
+	if err := r.saveSource(ctx, x); err != nil {
+		return problem.Errorf(problem.WriteRefused, "saving the offsets: %w; nothing was written to Kafka; free some space, or use --dir", err)
 	}
 	if err := r.save(); err != nil || r.move != nil {
 		return err
@@ -437,6 +438,16 @@ func (r *runner) storeNewMove(m *Move, p *plan.Plan) error {
 		_ = r.save() // if this fails, the move stays pending, and cutover status says how to give it up
 	}
 	return err
+}
+
+func (r *runner) saveSource(ctx context.Context, x *Readiness) error {
+	if r.from == nil {
+		return r.saveFailoverRecord(ctx)
+	}
+	state := operations.StateOf(x.plan, r.Planning.Ledgers)
+	state.Flow = r.direction().String() // the plan of a failback names the opposite flow
+	state.Facts = statefile.Facts{Deployment: r.Session.Describe(r.direction()), Inventory: x.inventory}
+	return disk.WriteAtomic(r.Store.movePath(r.wave, stateSuffix), state.Write)
 }
 
 // useSavedOffsets handles a source that was lost in the middle of a cutover. Unless --state was given, it loads the

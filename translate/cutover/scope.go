@@ -10,22 +10,28 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/session"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot/saved"
 )
 
-// inventory holds the consumer groups and topics of one cluster.
-type inventory struct {
-	alias    string
-	topics   []string
-	topicsOf map[string][]string // by group: the topics that it consumes, and its changelogs; sorted
-	consumed map[string][]string // by group: the topics with its committed offsets, and those that it subscribes to
-	outputs  map[string][]string // by group: the topics that it writes in its transactions
-	// uncommitted are the groups that have members, but no offset in Kafka.
-	uncommitted []string
+// sourceView says which groups and topics of one cluster belong together.
+type sourceView struct {
+	inventory *saved.Inventory
+	alias     string
+	topics    []string
+	topicsOf  map[string][]string // by group: the topics that it consumes, and its changelogs; sorted
+	outputs   map[string][]string // by group: the topics that it writes in its transactions
+}
+
+func newSourceView(alias string, known *saved.Inventory) *sourceView {
+	v := &sourceView{inventory: known, alias: alias, topics: slices.Clone(known.Topics), topicsOf: maps.Clone(known.Consumed)}
+	v.addChangelogs()
+	v.addOutputs(known.Pipelines)
+	return v
 }
 
 // addChangelogs adds each Kafka Streams changelog topic to the topics of its application's group. It would otherwise
 // belong to no group, since no group commits offsets in it.
-func (v *inventory) addChangelogs() {
+func (v *sourceView) addChangelogs() {
 	for _, topic := range v.topics {
 		if id, ok := kafka.ChangelogOwner(topic, func(id string) bool { return v.topicsOf[id] != nil }); ok {
 			v.topicsOf[id] = sortedSet(append(slices.Clip(v.topicsOf[id]), topic))
@@ -34,7 +40,7 @@ func (v *inventory) addChangelogs() {
 }
 
 // addOutputs makes the topics that a group certainly writes move with it. Their consumers then belong to its wave.
-func (v *inventory) addOutputs(pipelines []pipeline) {
+func (v *sourceView) addOutputs(pipelines []saved.Pipeline) {
 	v.outputs = map[string][]string{}
 	for _, p := range pipelines {
 		if p.IsCertain {
@@ -44,7 +50,7 @@ func (v *inventory) addOutputs(pipelines []pipeline) {
 }
 
 // usedBy returns the topics that a group reads or writes.
-func (v *inventory) usedBy(group string) []string {
+func (v *sourceView) usedBy(group string) []string {
 	return slices.Concat(v.topicsOf[group], v.outputs[group])
 }
 
@@ -56,7 +62,7 @@ type Set struct {
 
 // selectSet returns the selected groups with all of their topics, because a group cannot move with only some. Unless
 // --group names it, a group is selected only if isFree reports that it can move.
-func (v *inventory) selectSet(sel Selection, isFree func(group string) bool) (Set, error) {
+func (v *sourceView) selectSet(sel Selection, isFree func(group string) bool) (Set, error) {
 	ids := slices.Sorted(maps.Keys(v.topicsOf))
 	named, err1 := namesMatching("--group", sel.Groups, ids, "group with committed offsets on "+v.alias)
 	excluded, err2 := namesMatching("--exclude-group", sel.ExcludedGroups, ids, "group with committed offsets on "+v.alias)
@@ -76,11 +82,11 @@ func (v *inventory) selectSet(sel Selection, isFree func(group string) bool) (Se
 	return v.setOf(groups, topics), nil
 }
 
-func (v *inventory) noGroupLeft() error {
+func (v *sourceView) noGroupLeft() error {
 	return problem.Errorf(problem.Usage, "%w on %s; mm2doctor cutover status shows all groups", errNoGroupLeft, v.alias)
 }
 
-func (v *inventory) setOf(groups, moreTopics []string) Set {
+func (v *sourceView) setOf(groups, moreTopics []string) Set {
 	topics := slices.DeleteFunc(slices.Clone(moreTopics), func(t string) bool { return !sortedContains(v.topics, t) })
 	for _, id := range groups {
 		topics = append(topics, v.usedBy(id)...)
@@ -114,7 +120,7 @@ func namesMatching(flag string, patterns, names []string, what string) ([]string
 }
 
 // linkedSets divides groups into those that share topics, directly or through other groups. The largest set comes first.
-func (v *inventory) linkedSets(groups []string) []Set {
+func (v *sourceView) linkedSets(groups []string) []Set {
 	readers := map[string][]string{}
 	for _, id := range groups {
 		for _, topic := range v.usedBy(id) {
@@ -142,7 +148,7 @@ func (v *inventory) linkedSets(groups []string) []Set {
 }
 
 // sharedWithOthers returns the groups outside a set that consume its topics, and those topics.
-func (v *inventory) sharedWithOthers(set Set, isUnaffected func(group, topic string) bool) (shared Set) {
+func (v *sourceView) sharedWithOthers(set Set, isUnaffected func(group, topic string) bool) (shared Set) {
 	for id, topics := range v.topicsOf {
 		common := slices.DeleteFunc(slices.Clone(topics), func(t string) bool { return !sortedContains(set.Topics, t) || isUnaffected(id, t) })
 		if len(common) > 0 && !sortedContains(set.Groups, id) {

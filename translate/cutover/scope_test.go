@@ -9,8 +9,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
-func testInventory() *inventory {
-	v := &inventory{alias: "a", topics: []string{"app-store-changelog", "audit", "clicks", "orders", "payments"},
+func testInventory() *sourceView {
+	v := &sourceView{alias: "a", topics: []string{"app-store-changelog", "audit", "clicks", "orders", "payments"},
 		topicsOf: map[string][]string{"app": {"orders"}, "billing": {"orders", "payments"}, "ledger": {"payments"}, "web": {"clicks"}}}
 	v.addChangelogs()
 	return v

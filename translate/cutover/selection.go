@@ -19,7 +19,7 @@ import (
 var errNoGroupLeft = errors.New("no group is left to move")
 
 // selectSet returns the groups of the next move, with their topics. It also sets r.previous and r.outputs.
-func (r *route) selectSet(v *inventory) (Set, error) {
+func (r *route) selectSet(v *sourceView) (Set, error) {
 	groups, topics := r.ownGroups, []string(nil)
 	// A failover takes all that its selection matches today, since its name may have been used for an earlier one.
 	if !r.wave.hasWritten() || r.fromInfo.Lost && !r.movesAgain {
@@ -45,11 +45,13 @@ func (r *route) selectSet(v *inventory) (Set, error) {
 }
 
 // selectByFlags returns the groups on the source that --group, --exclude-group and --topic select.
-func (r *route) selectByFlags(v *inventory) (Set, error) {
+func (r *route) selectByFlags(v *sourceView) (Set, error) {
 	h, from, sel := r.history, r.fromInfo.Alias, r.wave.Selection
-	// The state file and the checkpoints list only topics that a group consumes, so --topic might match nothing.
-	if r.fromInfo.Lost && len(sel.Groups) > 0 {
-		sel.Topics = nil
+	if r.fromInfo.Lost && len(sel.Groups) > 0 && r.savedInventory() == nil { // not all topics of the source are known
+		sel.Topics = slices.DeleteFunc(slices.Clone(sel.Topics), func(pattern string) bool {
+			_, err := namesMatching("--topic", []string{pattern}, v.topics, "")
+			return err != nil
+		})
 	}
 	arrived := h.groupsOn(from)
 	for _, id := range arrived { // its offsets there may have expired

@@ -51,7 +51,7 @@ type Status struct {
 	Dir           string           `json:"directory"`
 	Waves         int              `json:"waves"`                // how many were found there
 	ReadErrors    []string         `json:"readErrors,omitempty"` // of the clusters and plans that could not be read
-	NotChecked    []string         `json:"notChecked,omitempty"` // questions that no further reading would settle
+	Notes         []string         `json:"notes,omitempty"`      // risks for which there is no task
 }
 
 type GroupStatus struct {
@@ -204,7 +204,7 @@ func (s *Status) compareWithClusters(ctx context.Context, r *route) error {
 		if v, err := c.inventory(ctx); err != nil {
 			errs[alias], clusters[alias] = err, nil
 		} else {
-			listed = slices.AppendSeq(listed, maps.Keys(v.topicsOf))
+			listed = slices.AppendSeq(listed, maps.Keys(v.Consumed))
 		}
 	}
 	r.from, r.to = clusters[h.home.Source], clusters[h.home.Target]
@@ -233,6 +233,7 @@ func (s *Status) compareWithClusters(ctx context.Context, r *route) error {
 		}
 	}
 	s.addLoops(ctx, r)
+	s.Notes = append(s.Notes, r.resumingFlowNotesOfHistory(seen)...)
 	s.Tasks = slices.Concat(s.Tasks, r.groupTasks(s.Groups), r.failoverTasks(s.Groups, seen), r.unfinishedMoveTasks(s.Groups),
 		r.idleGroupTasks(seen), r.flowTasks(ctx, flows, s.Groups, seen), r.producerTasks(seen))
 	if s.HasLoop() {

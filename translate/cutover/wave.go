@@ -67,6 +67,13 @@ func (s Selection) equal(other Selection) bool {
 	return same(s.Groups, other.Groups) && same(s.ExcludedGroups, other.ExcludedGroups) && same(s.Topics, other.Topics)
 }
 
+// addsOnlyTopicsTo reports whether s names topics, and either no groups or those of the other selection.
+func (s Selection) addsOnlyTopicsTo(other Selection) bool {
+	hasTopics := len(s.Topics) > 0
+	s.Topics, other.Topics = nil, nil
+	return hasTopics && (s.isEmpty() || s.equal(other))
+}
+
 // Move records one cutover, failover or failback of a wave.
 type Move struct {
 	IsReverse bool         `json:"reverse,omitempty"`

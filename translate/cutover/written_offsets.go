@@ -111,7 +111,7 @@ func (r *runner) recordCommitsToNewTopics(ctx context.Context) error {
 	}
 	groups, err := r.to.groups(ctx, ids)
 	for id, live := range groups {
-		if i, _ := r.move.findGroup(id); overlaps(r.move.Groups[i].MissingTopics, committedTopics(live)) {
+		if i, _ := r.move.findGroup(id); overlaps(r.move.Groups[i].MissingTopics, live.CommittedTopics()) {
 			r.markResumed(&r.move.Groups[i])
 		}
 	}

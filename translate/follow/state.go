@@ -66,6 +66,11 @@ func (f *Follower) restore(s *statefile.State) error {
 			g.isExcluded = true
 		}
 	}
+	for id, since := range s.Vanished {
+		if g := f.groups[id]; g != nil {
+			g.vanishedAt = time.UnixMilli(since)
+		}
+	}
 	if s.Syncs == nil {
 		return nil
 	}
@@ -76,6 +81,9 @@ func (f *Follower) restore(s *statefile.State) error {
 }
 
 func (f *Follower) saveState(ctx context.Context, now time.Time, changed bool) error {
+	for _, g := range f.groups {
+		changed = changed || g.vanishedAt.Equal(now)
+	}
 	if f.config.SaveState == nil || !changed && now.Sub(f.storedAt) < storeIdleEvery {
 		return nil
 	}
@@ -89,11 +97,15 @@ func (f *Follower) saveState(ctx context.Context, now time.Time, changed bool) e
 		WrittenAt:    now.UnixMilli(),
 		Syncs:        f.syncs.ExportState(),
 		Ledgers:      f.ledgers.Export(),
+		Vanished:     map[string]int64{},
 		PackedGroups: make([]statefile.PackedGroupOffsets, 0, len(f.groups)),
 	}
 	for _, g := range f.sortedGroups() {
 		if g.usedOnTarget || g.memory.MayLiveOnTarget {
 			s.UsedOnTarget = append(s.UsedOnTarget, g.id)
+		}
+		if !g.vanishedAt.IsZero() {
+			s.Vanished[g.id] = g.vanishedAt.UnixMilli()
 		}
 		if g.hasFailedOver {
 			s.FailedOver = append(s.FailedOver, g.id)

@@ -36,7 +36,7 @@ func SessionsByFlow(s *session.Session) (forks []*session.Session) {
 }
 
 // NewFollower takes one full snapshot and returns a Follower for the flow, which writes nothing until EnableCommits is called. It sets
-// c.Source, c.Target and c.InitialSnapshot. The session must be connected to live clusters.
+// c.Source, c.Target and c.InitialSnapshot. The session must be connected to live clusters, and ctx must last as long as the Follower.
 func (p *Planner) NewFollower(ctx context.Context, c follow.Config) (*follow.Follower, error) {
 	if selected := p.session.Request.Flows; !c.IsStateOnly {
 		p.session.IncludeReverseFlow(p.Flow) // its settings decide what may be written
@@ -49,6 +49,9 @@ func (p *Planner) NewFollower(ctx context.Context, c follow.Config) (*follow.Fol
 	c.AddMoves = p.session.AddMoves
 	if !c.IsStateOnly {
 		c.ReadFlows = flowReader(p.session)
+	}
+	if c.SaveState != nil {
+		c.SaveState = p.savingFacts(ctx, c)
 	}
 	p.fillSelection(&c.Selection)
 	if _, err := p.selectOffsets(ctx, &c.Selection, new(p.opts.Budget)); errors.As(err, new(planner.ClusterReadError)) {

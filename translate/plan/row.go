@@ -47,6 +47,8 @@ type Row struct {
 	// TargetLeaderEpoch is the target partition's leader epoch before its records were read; null if the broker does not report it.
 	TargetLeaderEpoch *int32 `json:"leaderEpoch,omitempty"`
 
+	// RewindsOnlyStandby is set if the source is lost, and the offset lies below one that no consumer has committed.
+	RewindsOnlyStandby bool `json:"-"`
 	// NotComparedReason says why comparing records did not give the offset. Plan files include it in Evidence.
 	NotComparedReason string `json:"-"`
 	proof.Grade

@@ -71,6 +71,7 @@ func Build(draft *Draft, answers []TranslationResult, tool finding.ToolInfo) *pl
 	draft.reportObstacles()
 	draft.reportStoredHolds()
 	draft.reportSuspect()
+	draft.reportStoredDoubts()
 	draft.reportEndedEpochs()
 	draft.reportRewoundConsumers()
 	draft.reportUnprovedMaps()
@@ -78,8 +79,10 @@ func Build(draft *Draft, answers []TranslationResult, tool finding.ToolInfo) *pl
 	p.LogEnds = draft.logEnds(answers)
 	if draft.sel.SourceLost {
 		p.Summary.Unknown.NotMirrored = unknownWhenLost
+		draft.reportDeletedOffsets()
 		draft.markUnreplicatedUnknown()
 		draft.reportLastKnownLag()
+		draft.reportStateAge()
 	} else {
 		draft.reportUnreplicated(p.LogEnds)
 		draft.reportActiveProducers(answers)

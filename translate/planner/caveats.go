@@ -39,7 +39,7 @@ func (p *drafter) reportExcluded() {
 	switch ids, state := p.exclusions[excludedWithoutStoredOffsets], p.sel.State; {
 	case len(ids) > 0:
 		p.draft.addCaveat(plan.CaveatUnknownGroups, groupSubjects(ids), "the state file has no offsets for %s, which a filter "+
-			"excluded. Set their offsets with --from-file", abbreviatedList(ids))
+			"excluded or which could not be translated. Set their offsets with --from-file", abbreviatedList(ids))
 	case p.sel.SourceLost && p.selectsAll() && p.sel.SavedSnapshot == nil && (state == nil || state.PredatesExcluded()):
 		p.draft.addCaveat(plan.CaveatUnknownGroups, nil, "this plan omits any groups that MirrorMaker 2's group filter "+
 			"excluded (by default connect-*), because their offsets are unknown")

@@ -18,6 +18,8 @@ type choice struct {
 	proposed int64
 	// obstacle is set if offset was lowered so that no record is skipped, and says why.
 	obstacle *account.Obstacle
+	// isStoredHold is set if the state file has the obstacle. It was reported before the disaster, and refuses no group now.
+	isStoredHold bool
 	// refusal is set if no offset may be committed. The other fields then only describe the case.
 	refusal *plan.Refusal
 

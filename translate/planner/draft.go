@@ -101,6 +101,11 @@ func (g *groupDraft) finalRows() []plan.Row {
 
 // rowDraft is one group's offset in one partition while it is being translated.
 type rowDraft struct {
+	// savedEntry is the state file's entry for this group and partition, or nil. wasDeleted is set if the source was seen
+	// without the offset after it was recorded. Both are for a lost source.
+	savedEntry *statefile.Entry
+	wasDeleted bool
+
 	*partitionMapping
 	row           *plan.Row
 	owner         *groupDraft

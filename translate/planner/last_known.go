@@ -22,9 +22,11 @@ type lastKnownOffset struct {
 
 // lastKnownOffsets is what was saved about the groups of a lost source.
 type lastKnownOffsets struct {
-	newest     map[rowKey]lastKnownOffset
-	truncated  map[rowKey]*statefile.Entry // commits above the point at which the source log was truncated
-	groupTypes map[string]kafka.GroupType
+	newest  map[rowKey]lastKnownOffset
+	entries map[rowKey]*statefile.Entry
+	// topicSavedAt says when a group's offsets in a topic were saved. Its keys have no partition.
+	topicSavedAt map[rowKey]int64
+	groupTypes   map[string]kafka.GroupType
 	// rewoundBy has, by group, the time of the last checkpoint that lies below an offset which was saved before it.
 	rewoundBy      map[string]int64
 	isCheckpointed map[rowKey]bool
@@ -36,7 +38,8 @@ func (p *drafter) collectLastKnownOffsets() *lastKnownOffsets {
 	checkpoints := p.flow.CheckpointSummary.OrZero().Newest
 	known := &lastKnownOffsets{
 		newest:         make(map[rowKey]lastKnownOffset, len(checkpoints)),
-		truncated:      map[rowKey]*statefile.Entry{},
+		topicSavedAt:   map[rowKey]int64{},
+		entries:        map[rowKey]*statefile.Entry{},
 		groupTypes:     map[string]kafka.GroupType{},
 		rewoundBy:      map[string]int64{},
 		isCheckpointed: map[rowKey]bool{},
@@ -67,10 +70,31 @@ func (known *lastKnownOffsets) addState(s *statefile.State) {
 			basis: plan.FromState,
 			from:  plan.CommittedOffset{Offset: cmp.Or(x.TruncatedCommit, x.Offset), LeaderEpoch: kafka.NoLeaderEpoch, Metadata: x.Metadata},
 		})
-		if x.TruncatedCommit > 0 {
-			known.truncated[rowKey{x.Group, x.Topic, x.Partition}] = x
-		}
+		known.entries[rowKey{x.Group, x.Topic, x.Partition}] = x
+		known.topicSavedAt[rowKey{group: x.Group, topic: x.Topic}] = x.Time
 	}
+	if s.Inventory != nil {
+		maps.Copy(known.groupTypes, s.Inventory.Types)
+	}
+}
+
+// wasDeleted reports whether the state file has seen the source without an offset, after that was last recorded. A
+// checkpoint outlasts its group, since MirrorMaker 2 writes no tombstone.
+func (known *lastKnownOffsets) wasDeleted(key rowKey, s *statefile.State) bool {
+	if s == nil {
+		return false
+	}
+	last := known.newest[key]
+	if since, hasVanished := s.Vanished[key.group]; hasVanished && last.at < since+checkpointDelayMs {
+		return true
+	}
+	v := s.Inventory
+	if v == nil {
+		return false
+	}
+	lacksTopic := !slices.Contains(v.Consumed[key.group], key.topic) && !slices.Contains(v.Unread, key.group)
+	lacksPartition := known.entries[key] == nil && last.at < known.topicSavedAt[rowKey{group: key.group, topic: key.topic}]
+	return lacksTopic && last.at < v.ReadAt || lacksPartition
 }
 
 func (known *lastKnownOffsets) addSnapshot(saved *snapshot.Snapshot, alias string) {

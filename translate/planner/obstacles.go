@@ -98,7 +98,7 @@ func (d *Draft) reportObstacles() {
 }
 
 // reportStoredHolds warns of the accepted offsets that were already lowered when the state file was saved. Their rows
-// have no Obstacle, because the file does not keep the offset that was first proposed.
+// have no Obstacle, if the group has advanced since, or the file is older than version 6.
 func (d *Draft) reportStoredHolds() {
 	var groups, topics []string
 	var duplicates int64

@@ -13,6 +13,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/planner"
 	"github.com/mm2doctor/mm2doctor/translate/search"
+	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
 // heldAt350 answers as if partition 1 had a target-only record at offset 350.
@@ -37,6 +38,12 @@ func findingWithSlug(t *testing.T, p *plan.Plan, slug finding.Slug) finding.Find
 
 func TestHoldIsReportedWithoutTheSource(t *testing.T) {
 	state := plan.StateFromPlan(build(t, snapshotWith(), planner.Selection{}, heldAt350))
+	if r := rowOf(t, planFromState(t, snapshotWith(), state, plan.Options{}), "payments", 1); r.Obstacle == nil || r.Obstacle.Proposed != 401 {
+		t.Errorf("%+v", r)
+	}
+	for i := range state.Positions {
+		state.Positions[i].Harm = statefile.Harm{} // as before version 6
+	}
 	cause := findingWithSlug(t, planFromState(t, snapshotWith(), state, plan.Options{}), slugs.StartsEarlier).Cause
 	if !strings.HasSuffix(cause, "holds payments before records of a.orders that only the target has, which causes up to 50 duplicates") {
 		t.Error(cause)

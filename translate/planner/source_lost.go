@@ -85,9 +85,9 @@ func (p *drafter) addLastKnownGroup(w *groupDraft, partitions []rowKey, known *l
 		if x == nil {
 			continue
 		}
-		x.predatesRewind = known.predatesRewind(k)
+		x.predatesRewind, x.wasDeleted, x.savedEntry = known.predatesRewind(k), known.wasDeleted(k, p.sel.State), known.entries[k]
 		// Even if the offset came from a checkpoint, the group resumes where the source log was truncated.
-		if s := known.truncated[k]; s != nil && s.TruncatedCommit == l.from.Offset {
+		if s := x.savedEntry; s != nil && s.TruncatedCommit > 0 && s.TruncatedCommit == l.from.Offset {
 			x.row.ResumeAt = &s.Offset
 		}
 	}
@@ -109,7 +109,7 @@ func (p *drafter) addGroupsWithoutSavedOffsets(seen map[string]bool) {
 			p.draft.groups = append(p.draft.groups, p.newGroup(id, string(kafka.TypeClassic)))
 		}
 	}
-	for _, id := range cmp.Or(p.sel.State, &statefile.State{}).ExcludedGroups {
+	for _, id := range p.sel.State.GroupNames() {
 		needsNoOffsets := len(p.sel.Groups) == 0 && residence.IsResident(p.flow, id, true)
 		if !seen[id] && p.isGroupSelected(id) && !needsNoOffsets {
 			p.draft.scope.TotalGroups++

@@ -42,6 +42,9 @@ func (d *Draft) storedOffsetsOf(x *rowDraft) *storedOffsets {
 		return l
 	}
 	for _, s := range slices.Backward(d.storedByPartition[x.From.TopicPartition]) {
+		if x.Syncs.Topics.IgnoresTargetOnly {
+			s = beyondTargetOnly(s)
+		}
 		if matchesLogs(x.row, s) {
 			l.stored = append(l.stored, s)
 		}

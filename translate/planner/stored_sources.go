@@ -30,6 +30,9 @@ func (d *Draft) fromStoredOffset(x *rowDraft, t *TranslationResult, s *statefile
 	if s.Level != proof.Proved {
 		c.offset = c.offset.AsLowerBound()
 	}
+	if hold := s.Harm.Hold; hold.Kind != "" && c.offset.Value() >= r.TargetLogStart {
+		c.obstacle, c.duplicates, c.isStoredHold = &hold, hold.Duplicates.Min, true
+	}
 	switch {
 	case s.Obstacle == proof.Unaccounted:
 		c.evidence = "before records that only the target has; " + c.evidence
@@ -107,7 +110,7 @@ func (d *Draft) isTargetKnownIntact(x *rowDraft, s *statefile.Entry) bool {
 // was saved raise that limit by their number.
 func (d *Draft) advancesBeyondStored(x *rowDraft, offset int64) bool {
 	s := d.storedTranslation(x)
-	return s != nil && offset-s.Target > x.row.SourceOffset()-s.Offset+s.Unreplicated
+	return s != nil && !x.isHeldInVain(s) && offset-s.Target > x.row.SourceOffset()-s.Offset+s.Unreplicated
 }
 
 // preferStoredIfSafer returns the state file's translation instead of c if c is not proved, and has advanced further on

@@ -51,6 +51,7 @@ func (d *Draft) resolveRow(g *groupDraft, x *rowDraft, t *TranslationResult) {
 			return
 		}
 	}
+	addStoredLosses(x, c)
 	c = d.aboveConsumed(x, t, c)
 	if g.mayLiveOnTarget {
 		c = d.withoutAdvance(g, x, c)
@@ -59,7 +60,7 @@ func (d *Draft) resolveRow(g *groupDraft, x *rowDraft, t *TranslationResult) {
 	switch {
 	case c.refusal != nil:
 		x.refusal = c.refusal
-	case d.sel.Options.IsCostly(c.obstacle) && c.skipped == 0 && !d.sel.AcceptsCostlySafeOffsets:
+	case d.sel.Options.IsCostly(c.obstacle) && c.skipped == 0 && !c.isStoredHold && !d.sel.AcceptsCostlySafeOffsets:
 		x.refusal = costlyRefusal(x)
 	case d.sel.Options.LacksRequiredProof(row.Grade):
 		x.refusal = d.notProvedRefusal(x)
@@ -98,6 +99,9 @@ func (d *Draft) choose(x *rowDraft, t *TranslationResult) (_ *choice, whyNot str
 		return nil, row.TargetTopic + " was recreated since the state file was saved, and the offset syncs may describe the previous topic"
 	}
 	d.addCaveatsOfEvidence(x, t, c)
+	if x.wasDeleted {
+		c.offset, c.evidence = proof.Unchecked(c.offset.Value()), deletedSinceSaved+"; "+c.evidence
+	}
 	if options.IsCostly(c.obstacle) && options.AllowSkip {
 		c = beyondObstacle(c)
 	}
@@ -191,7 +195,8 @@ func (d *Draft) checkSkipAndRewind(g *groupDraft, x *rowDraft) {
 		}
 		return
 	}
-	if b := row.CurrentCommit; b != nil && to < b.Offset && to < row.TargetLogEnd && !o.AllowRewind && !d.rewindsOnlyMM2Commit(x) {
+	mayRewind := d.noteStandbyRewind(g, x) || o.AllowRewind
+	if b := row.CurrentCommit; b != nil && to < b.Offset && to < row.TargetLogEnd && !mayRewind && !d.rewindsOnlyMM2Commit(x) {
 		duplicates := "up to " + finding.CountWithNoun(int(min(b.Offset, row.TargetLogEnd)-to), "record")
 		if c := row.CurrentImpact; c != nil && c.IsExact && row.Verdict == exactness.Exact {
 			duplicates = finding.CountWithNoun(int(max(0, c.Skipped-row.Skipped)+max(0, row.Duplicates-c.Duplicates)), "record")
@@ -211,6 +216,9 @@ func (d *Draft) checkSkipAndRewind(g *groupDraft, x *rowDraft) {
 		if mayBeRight := !isDoubtful && row.Bound != nil && row.Basis != plan.ByFile && b.Offset <= row.Bound[1]; mayBeRight {
 			next = fmt.Sprintf("%d may be correct: the translated offset is between %d and %d. Keep it if translate, follow or a consumer on %s committed it; to be sure that nothing is skipped, use --allow-rewind", b.Offset, to, row.Bound[1], d.to.Alias)
 		}
+		if row.RewindsOnlyStandby && !isDoubtful {
+			next = d.standbyRewindAdvice()
+		}
 		if isCheckpoint && row.Verdict != exactness.Exact {
 			if may, must := d.extrapolates(); may && !must {
 				next = fmt.Sprintf("%d is MirrorMaker 2's own checkpoint, and the version that wrote it is unknown: specify it (--mm2-version 3.9.1), because from 3.4.1 on a checkpoint is used as a lower bound unless the logs contradict it; ", b.Offset) + next
@@ -220,7 +228,7 @@ func (d *Draft) checkSkipAndRewind(g *groupDraft, x *rowDraft) {
 			next = "add --allow-rewind if the source log was truncated, or --accept " + plan.AcceptStaleEpoch + " if it was not; see the warning"
 		}
 		next += x.rewindCost()
-		if !isCheckpoint && b.Offset <= row.TargetLogEnd { // a consumer may have committed it
+		if !isCheckpoint && !row.RewindsOnlyStandby && b.Offset <= row.TargetLogEnd { // a consumer may have committed it
 			next = d.withHomeFirst(g, next)
 		}
 		x.refusal = &plan.Refusal{

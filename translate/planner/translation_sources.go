@@ -29,7 +29,7 @@ func (d *Draft) bestTranslation(x *rowDraft, t *TranslationResult) (_ *choice, w
 	}
 	var c *choice
 	switch stored := d.storedTranslation(x); {
-	case stored != nil && isFinalTranslationOf(stored, x.row.SourceOffset(), t):
+	case stored != nil && !x.isHeldInVain(stored) && isFinalTranslationOf(stored, x.row.SourceOffset(), t):
 		c = d.fromStoredOffset(x, t, stored)
 	case stored != nil && isAtLeastSyncBound(t, stored.Target):
 		c = d.fromStoredLowerBound(x, t, stored)

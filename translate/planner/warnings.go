@@ -168,10 +168,10 @@ func (d *Draft) reportLosses(answers []TranslationResult) {
 				behind = append(behind, fmt.Sprintf("%s-%d", r.TargetTopic, r.Partition))
 				uncopied, all = uncopied+r.Unreplicated, all+r.TargetLogEnd-r.TargetLogStart
 			}
-			if x.lookupIndex < 0 || x.lookupIndex >= len(answers) || answers[x.lookupIndex].RecordMatch == nil {
-				continue
+			found := &search.Translation{Missing: r.Missing, MaxMissing: r.MaxMissing} // as the state file has them
+			if x.lookupIndex >= 0 && x.lookupIndex < len(answers) && answers[x.lookupIndex].RecordMatch != nil {
+				found = answers[x.lookupIndex].RecordMatch
 			}
-			found := answers[x.lookupIndex].RecordMatch
 			if found.TargetOnly > 0 && !x.Syncs.Topics.IgnoresTargetOnly {
 				x.doubtSkipped("there are target-only records below the offset")
 				mixed, targetOnly = append(mixed, r.TargetTopic), max(targetOnly, found.TargetOnly)

@@ -113,5 +113,7 @@ var caveatLabels = map[plan.CaveatKind]string{
 	plan.CaveatUnknownDataLoss:       "Data loss",
 	plan.CaveatStreamsState:          "Streams",
 	plan.CaveatUnusedState:           "State",
+	plan.CaveatStateAge:              "State",
+	plan.CaveatDeletedGroups:         "Deleted",
 	plan.CaveatUnreadRanges:          "Unread",
 }

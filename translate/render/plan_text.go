@@ -34,6 +34,10 @@ func WritePlanText(w io.Writer, p *plan.Plan, o Options) error {
 		t.label("Active", term.StyleWarning, d.active)
 	}
 	t.writeRefusals(d.refused)
+	if next := o.NextCommands; next != nil && next.Rewind != "" {
+		t.label("Rewind", term.StyleWarning, "this sets the lower offsets of the groups that have not run on "+p.To.Alias+":")
+		t.Line(strings.Repeat(" ", labelWidth) + t.clean(next.Rewind))
+	}
 	t.writePlanFindings()
 	t.writeCaveats()
 	t.writeTopicPairs()

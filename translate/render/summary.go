@@ -66,6 +66,7 @@ func mm2Step(s finding.FixStep, withGuards bool) step {
 
 // NextCommands holds the follow-up commands to suggest for a plan. A field is empty if there is no such command.
 type NextCommands struct {
+	Rewind         string // also lowers the offsets that no consumer has committed
 	Apply          string
 	ReplanAndApply string
 	SaveBeforeStop string // saves the source offsets, which Kafka may expire once the consumers stop

@@ -29,12 +29,13 @@ func ReadFlows(r io.Reader) (Flows, error) {
 	var text []byte
 	tryDecode := func(plain []byte) bool {
 		text = plain
-		return json.Unmarshal(text, &d) == nil && d.Positions != nil && d.SchemaVersion >= 1 && d.SchemaVersion <= severalFlowsVersion
+		return json.Unmarshal(text, &d) == nil && d.Positions != nil && d.SchemaVersion >= 1 && d.SchemaVersion <= Version
 	}
-	if err := jsonfile.Decode(r, jsonfile.KindState, limit.State, severalFlowsVersion, &d, tryDecode); err != nil {
+	if err := jsonfile.Decode(r, jsonfile.KindState, limit.State, Version, &d, tryDecode); err != nil {
 		return nil, err
 	}
-	if hasSeveral := d.SchemaVersion == severalFlowsVersion; hasSeveral != (len(d.Flows) > 1) {
+	hasSeveral := d.SchemaVersion == severalFlowsVersion || d.SchemaVersion > severalFlowsVersion && d.Flows != nil
+	if hasSeveral != (len(d.Flows) > 1) {
 		return nil, fmt.Errorf("the state file is damaged: it has format %d, and lists %d flows", d.SchemaVersion, len(d.Flows))
 	} else if hasSeveral {
 		return decodeFlows(d.Flows)
@@ -48,7 +49,7 @@ func ReadFlows(r io.Reader) (Flows, error) {
 func decodeFlows(texts []json.RawMessage) (flows Flows, _ error) {
 	for _, text := range texts {
 		s := &State{}
-		if json.Unmarshal(text, s) != nil || s.SchemaVersion != Version || flows.Find(s.Flow) != nil {
+		if json.Unmarshal(text, s) != nil || s.SchemaVersion < checksumVersion || s.SchemaVersion > Version || flows.Find(s.Flow) != nil {
 			return nil, errors.New("the state file is damaged: one of its flows is not valid, or is listed twice")
 		}
 		if err := s.verifyAndUnpack(text); err != nil {
@@ -87,14 +88,14 @@ func (fs Flows) Pick(name string) *State {
 	return fs[0]
 }
 
-// writeFlows takes encoded states. One flow keeps the format that older releases read. With several, the empty list of
-// positions lets those releases recognize a state file of a newer format.
+// writeFlows takes encoded states. With several, the empty list of positions lets older releases recognize a state file
+// of a newer format.
 func writeFlows(w io.Writer, tool string, texts [][]byte) error {
 	text := texts[0]
 	if len(texts) > 1 {
 		quotedTool, _ := json.Marshal(tool) // a string can always be encoded
 		text = fmt.Appendf(nil, `{"schemaVersion":%d,"tool":%s,"flows":[%s],"positions":[]}`+"\n",
-			severalFlowsVersion, quotedTool, bytes.Join(texts, []byte(",")))
+			Version, quotedTool, bytes.Join(texts, []byte(",")))
 	}
 	_, err := limit.State.Writer("", w).Write(text)
 	return err

@@ -47,7 +47,7 @@ func TestWriterKeepsTheOtherFlows(t *testing.T) {
 		t.Fatal(err)
 	}
 	after, _ := readFlowsAt(t, path)
-	after[0].Checksum = before[0].Checksum // the entries are packed now
+	before[0].Checksum, before[0].SchemaVersion = after[0].Checksum, Version // the entries are packed now
 	if !reflect.DeepEqual(after[0], before[0]) || after[1].WrittenAt != 7 {
 		t.Errorf("%+v\n%+v", after[0], after[1])
 	}

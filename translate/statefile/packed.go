@@ -48,6 +48,7 @@ type PackedGroupOffsets struct {
 	// TruncatedCommits has the group's committed offset for each partition whose source log was truncated below it.
 	// SourceOffsets then holds the truncation point.
 	TruncatedCommits map[int32]int64 `json:"truncatedCommits,omitempty"`
+	Harms            map[int32]Harm  `json:"harms,omitempty"`
 }
 
 // AppendPacked adds one partition's entry to PackedGroups. Entries of the same group and topic should be added consecutively.
@@ -80,6 +81,7 @@ func (s *State) AppendPacked(p *Entry) {
 	putUnlessDefault(&g.Obstacles, p.Partition, p.Obstacle, "")
 	putUnlessDefault(&g.MaxDuplicates, p.Partition, p.MaxDuplicates, 0)
 	putUnlessDefault(&g.TruncatedCommits, p.Partition, p.TruncatedCommit, 0)
+	putUnlessDefault(&g.Harms, p.Partition, p.Harm, Harm{})
 }
 
 // accepts reports whether an entry has the same values as g in the fields that all partitions of g must share.
@@ -139,6 +141,7 @@ func (s *State) unpack() error {
 				Obstacle:        g.Obstacles[part],
 				MaxDuplicates:   g.MaxDuplicates[part],
 				TruncatedCommit: g.TruncatedCommits[part],
+				Harm:            g.Harms[part],
 			})
 		}
 	}

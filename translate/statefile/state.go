@@ -14,9 +14,10 @@ import (
 
 // Schema versions of state files. Version 2 adds PackedGroups, which a version 1 reader would miss. Version 3 adds FailedOver; an older
 // release of the follow command would wrongly advance the offsets of those groups. Version 4 adds Ledgers and Checksum.
-// Version 5 is a list of flows in version 4, and is written only if there are several.
+// Version 5 is a list of flows in version 4, and is written only if there are several. Version 6 adds Facts, Vanished and
+// Entry.Harm, and is either one flow or a list of them.
 const (
-	Version             = 4
+	Version             = 6
 	checksumVersion     = 4
 	severalFlowsVersion = 5
 )
@@ -48,6 +49,9 @@ type State struct {
 	LogEnds []LogEnds `json:"ends,omitempty"`
 	// Ledgers say where the records of each target partition came from. Unlike the offsets, they serve while the source is reachable.
 	Ledgers []Ledger `json:"ledgers,omitempty"`
+	// Vanished has, for groups in Positions, since when the source has had no offsets for them (ms).
+	Vanished map[string]int64 `json:"vanished,omitempty"`
+	Facts
 	// Checksum covers all other fields. Write computes it.
 	Checksum string `json:"checksum,omitempty"`
 
@@ -101,6 +105,7 @@ type Entry struct {
 	// releases, which ignore this field. If the group committed 150 and the source was truncated to 100, it is 150 and
 	// Offset is 100.
 	TruncatedCommit int64 `json:"truncatedCommit,omitempty"`
+	Harm            Harm  `json:"harm,omitzero"`
 }
 
 // PredatesExcluded reports whether the file comes from a release that recorded neither excluded groups nor log end offsets.

@@ -140,7 +140,7 @@ func (o *CommonOptions) takeKubernetesScope(settings *suppress.ProjectConfig) er
 
 // HistoryArgs returns the argument with which a suggested command finds the same history, if it needs one.
 func (o *CommonOptions) HistoryArgs() []string {
-	if !o.History.IsArgument {
+	if o.History == nil || !o.History.IsArgument {
 		return nil
 	}
 	return []string{o.History.Store.Dir}

@@ -4,6 +4,7 @@ package cutovercmd
 import (
 	"context"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -22,6 +23,7 @@ import (
 
 // cutoverOptions holds the flags that the subcommands of cutover share. Those for planning are the same as for translate.
 type cutoverOptions struct {
+	isStatus bool
 	planning.Options
 	ExcludedGroups []string
 	Accept         []string
@@ -139,11 +141,18 @@ func (o *cutoverOptions) request(ctx context.Context) (q cutover.Request, err er
 
 // openForWave opens a session that reads all groups and topics, regardless of --group and --topic, because groups
 // outside the wave may consume the wave's topics.
-func (o *cutoverOptions) openForWave(ctx context.Context, q cutover.Request) (*session.Session, error) {
+func (o *cutoverOptions) openForWave(ctx context.Context, q cutover.Request) (s *session.Session, err error) {
 	t := o.Options
 	t.Groups, t.Topics = nil, nil
 	t.IsFailback = true // groups may have to leave a cluster from which no flow replicates
-	s, err := t.OpenSession(ctx, nil, q.State)
+	if lost := o.DeploymentOfLastFailover(); lost != nil && o.isStatus && len(o.Source) == 0 {
+		s, err = t.ConnectAfterDisaster(ctx, lost)
+	} else {
+		s, err = t.OpenSession(ctx, nil, q.State)
+	}
+	if err == nil && !o.NamesClusters() && q.State != nil && q.State.Deployment != nil { // status needs an address to look
+		o.Target = []string{strings.Join(q.State.Deployment.Target.Bootstrap, ",")}
+	}
 	o.Kubernetes = t.Kubernetes // suggested commands name the context and the namespace that were used
 	o.AssignedClientFiles = t.AssignedClientFiles
 	return s, err
@@ -179,6 +188,10 @@ func (o *cutoverOptions) runCommandLine(wave string, flags ...string) string {
 // commandLine returns a command line for a subcommand of cutover, with the same clusters and directory.
 func (o *cutoverOptions) commandLine(subcommand, flags []string) string {
 	args := slices.Concat([]string{"mm2doctor", "cutover"}, subcommand, o.inputArgs(flags))
+	hasOnlyTarget := o.NamesClusters() && len(o.Files)+len(o.ConnectURL)+len(o.Source) == 0
+	if needsSource := subcommand[0] == "run" && !slices.Contains(flags, "--source-lost"); needsSource && hasOnlyTarget {
+		args = append(args, "CONFIG")
+	}
 	if !slices.Contains(flags, "--flow") {
 		args = cmdline.AppendFlag(args, "--flow", o.Flows...)
 	}
@@ -200,7 +213,11 @@ func (o *cutoverOptions) outputs(formats ...string) ([]output.Destination, error
 }
 
 func (o *cutoverOptions) compareCommandLine(flags ...string) string {
-	return cmdline.ShellLine(slices.Concat([]string{"mm2doctor", "compare"}, o.inputArgs(flags), flags))
+	args := append([]string{"mm2doctor", "compare"}, o.inputArgs(flags)...)
+	if dir := o.History.Store.DirFlag(); dir != "" { // it has the flow, if only a lost worker knew that
+		args = append(args, dir)
+	}
+	return cmdline.ShellLine(append(args, flags...))
 }
 
 // inputArgs returns the arguments with which a suggested command that has these flags reaches the same clusters. If the

@@ -108,6 +108,9 @@ func (o *cutoverRunOptions) run(ctx context.Context, name string) error {
 		return err
 	}
 	defer q.Session.Close()
+	if hasConfiguration := len(o.Files)+len(o.ConnectURL) > 0; hasConfiguration && o.DryRun && o.SourceLost {
+		q.RehearsalNotes = []string{o.rehearseWithoutConfiguration(ctx, q)}
+	}
 	list := &render.Checklist{Options: o.renderOptions(o.Streams.OutScreen()), Out: term.NewWorkflowCommandGuard(o.Streams.Out),
 		Quiet: o.QuietPeriod, IsDryRun: o.DryRun, Progress: q.Session.Progress}
 	list.RerunWith = func(arg string) string { return o.rerunCommandLine(name, arg, q) }

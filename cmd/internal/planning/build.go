@@ -98,11 +98,21 @@ func (o *Options) OpenSession(ctx context.Context, older *snapshot.Snapshot, sta
 	switch {
 	case older != nil && len(o.Files)+len(o.Target)+len(o.ConnectURL) == 0:
 		return &session.Session{StoredSnapshot: older, Progress: cli.ProgressReporter(o.Streams, o.Quiet)}, nil
+	case state != nil && state.Deployment != nil:
+		return o.ConnectAfterDisaster(ctx, state.Deployment)
 	case o.SourceLost && len(o.Files)+len(o.ConnectURL)+len(o.Source) == 0:
 		return o.openWithoutSource(ctx, state)
 	}
 	o.IsFailback = o.IsFailback || o.Reverse
 	s, err := o.Connect(ctx)
+	if o.SourceLost && o.IsConfigurationLost(err) && ctx.Err() == nil {
+		if len(o.Target) == 0 {
+			return nil, problem.Errorf(problem.Incomplete, "%w. To fail over without the configuration, add --target HOST:PORT "+
+				"and --flow SOURCE:TARGET", err)
+		}
+		o.NoteLostConfiguration("the default settings are assumed", err)
+		return o.openWithoutSource(ctx, state)
+	}
 	if onlyStateKnowsFlow := err == nil && state != nil && len(o.Files)+len(o.ConnectURL)+len(s.Flows()) == 0; onlyStateKnowsFlow {
 		s.Close()
 		return o.openWithoutSource(ctx, state)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/cmd/internal/cli"
 	"github.com/mm2doctor/mm2doctor/cmd/internal/cmdline"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -46,8 +47,13 @@ func ReadKeptState(path string) (statefile.Flows, error) {
 }
 
 // SaveState replaces one flow of a state file, and keeps the others. A file that cannot be read is replaced as a whole.
-func SaveState(path string, s *statefile.State) error {
+func (m *Result) SaveState(ctx context.Context, path string) error {
 	saved, _ := ReadKeptState(path)
+	s := operations.StateOf(m.Plan, m.Ledgers)
+	if old := saved.Find(s.Flow); old != nil && old.IsBetween(s.SourceID, s.TargetID) {
+		s.Facts = old.Facts
+	}
+	s.Facts = operations.FactsReader(m.Session, mm2.ParseFlowID(s.Flow))(ctx, s.Facts)
 	isReplaced := func(old *statefile.State) bool { return old.Flow == s.Flow || old.IsBetween(s.SourceID, s.TargetID) }
 	writer, err := statefile.NewWriter(path, slices.DeleteFunc(saved, isReplaced))
 	if err != nil {

@@ -5,6 +5,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/cmd/internal/cmdline"
 	"github.com/mm2doctor/mm2doctor/cmd/internal/planning"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/render"
@@ -32,7 +33,7 @@ func (o *translateOptions) nextCommands(p *plan.Plan, live bool) *render.NextCom
 	if o.FromFile == "-" || slices.Contains(o.Files, "-") { // the input came from stdin, so no confirmation can be read from it
 		replan = append(replan, "--yes")
 	}
-	n := &render.NextCommands{ReplanAndApply: cmdline.ShellLine(replan), ReadAll: o.readAllCommand(p)}
+	n := &render.NextCommands{ReplanAndApply: cmdline.ShellLine(replan), ReadAll: o.readAllCommand(p), Rewind: o.rewindCommand(p)}
 	if o.PlanOut != "" {
 		n.Apply = apply(o.PlanOut, o.ConnectionArgs()...)
 		n.ApplySaved = n.Apply
@@ -52,4 +53,21 @@ func (o *translateOptions) readAllCommand(p *plan.Plan) string {
 		}
 	}
 	return ""
+}
+
+// rewindCommand returns the command that also sets the lower offsets of groups that have not run on the target, or "". It
+// names those groups if it would otherwise rewind others too.
+func (o *translateOptions) rewindCommand(p *plan.Plan) string {
+	rewound := p.StandbyRewinds()
+	if len(rewound.Groups) == 0 {
+		return ""
+	}
+	again := o.Options
+	if again.PlanOptions.AllowRewind = true; !rewound.IsAll {
+		again.Groups = nil
+		for _, id := range rewound.Groups {
+			again.Groups = append(again.Groups, flow.QuotePattern(id))
+		}
+	}
+	return cmdline.ShellLine(slices.Concat([]string{"mm2doctor", "translate"}, again.RepeatArgs(p), []string{"--apply"}))
 }

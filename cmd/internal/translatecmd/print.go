@@ -1,6 +1,7 @@
 package translatecmd
 
 import (
+	"context"
 	"fmt"
 	"io"
 	"os"
@@ -10,7 +11,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/disk"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/term"
-	"github.com/mm2doctor/mm2doctor/translate/operations"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/render"
 )
@@ -56,7 +56,7 @@ func (o *translateOptions) writeRpk(w io.Writer, p *plan.Plan) error {
 }
 
 // saveFiles writes the files of --plan-out and --state-out.
-func (o *translateOptions) saveFiles(m *planning.Result) error {
+func (o *translateOptions) saveFiles(ctx context.Context, m *planning.Result) error {
 	if o.PlanOut != "" {
 		if err := disk.WriteAtomic(o.PlanOut, m.Plan.Write); err != nil {
 			return problem.Usagef("--plan-out: %v", err)
@@ -69,7 +69,7 @@ func (o *translateOptions) saveFiles(m *planning.Result) error {
 		// Do not overwrite a complete state file with a partial one: it is needed most when the source is failing.
 		fmt.Fprintf(o.Streams.Err, "%s was not updated, because some data could not be read; specify a new file to save the partial state\n", o.StateOut)
 	} else if o.StateOut != "" {
-		if err := planning.SaveState(o.StateOut, operations.StateOf(m.Plan, m.Ledgers)); err != nil {
+		if err := m.SaveState(ctx, o.StateOut); err != nil {
 			return problem.Usagef("--state-out: %v", err)
 		}
 		if !o.Quiet {

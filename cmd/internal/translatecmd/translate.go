@@ -208,7 +208,7 @@ func runTranslate(ctx context.Context, o *translateOptions) error {
 	if mayBeCarriedOut := o.Apply || o.PlanOut != "" || asJSON; mayBeCarriedOut {
 		m.Plan.SetDigest()
 	}
-	if err := o.saveFiles(m); err != nil {
+	if err := o.saveFiles(ctx, m); err != nil {
 		return err
 	}
 	if o.Apply {

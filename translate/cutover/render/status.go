@@ -113,7 +113,7 @@ func (form statusForm) write(out *layout.FieldWriter, s *cutover.Status, o Optio
 }
 
 func writeStatusNotes(out *layout.FieldWriter, s *cutover.Status) {
-	for _, text := range s.NotChecked {
+	for _, text := range s.Notes {
 		out.Field(layout.Field{Label: "note", Text: text})
 	}
 	if slices.ContainsFunc(s.Groups, hasMovedWithoutWave) {

@@ -1,4 +1,4 @@
-package cutover
+package inventory
 
 import (
 	"cmp"
@@ -8,17 +8,9 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot/saved"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 )
-
-// pipeline is a group that commits its offsets in the transactions in which it writes Outputs.
-type pipeline struct {
-	Group   string
-	Outputs []string // sorted; includes the changelog and repartition topics of Kafka Streams
-	// IsCertain is true if a commit of the group carries the id of the producer that writes Outputs. Otherwise that
-	// producer only wrote to the group's partition of __consumer_offsets, perhaps for another group.
-	IsCertain bool
-}
 
 const consumerOffsetsTopic = "__consumer_offsets"
 
@@ -43,24 +35,25 @@ type groupProducer struct {
 // pipelines finds the pipelines among all application groups and topics of the cluster, sorted by group. A group with
 // both certain and uncertain outputs has two entries, the certain one first. An application that uses no transactions
 // is not found. If only some partitions cannot be described, it returns what the others show, and an error.
-func (c *cluster) pipelines(ctx context.Context, groups, topics []string) ([]pipeline, error) {
-	groupsOn, err := c.groupsByOffsetsPartition(ctx, groups)
+func (r *Reader) pipelines(ctx context.Context, groups, topics []string) ([]saved.Pipeline, error) {
+	groupsOn, err := r.groupsByOffsetsPartition(ctx, groups)
 	if err != nil {
-		return nil, c.wrapReadError(err)
+		return nil, err
 	}
 	e := transactionEvidence{groupsOn: groupsOn}
-	e.producersOn, err = c.committingProducers(ctx, slices.Sorted(maps.Keys(groupsOn)))
+	e.producersOn, err = r.committingProducers(ctx, slices.Sorted(maps.Keys(groupsOn)))
 	if len(e.producersOn) == 0 {
-		return nil, c.wrapReadError(err)
+		return nil, err
 	}
 	var outputsErr error
-	e.outputsOf, outputsErr = c.topicsByProducer(ctx, topics)
-	e.committed = c.recentCommitters(ctx, e.candidates())
-	return e.pipelines(), c.wrapReadError(cmp.Or(err, outputsErr))
+	e.outputsOf, outputsErr = r.topicsByProducer(ctx, topics)
+	r.lookUpNewProducers(ctx, e)
+	e.committed = r.committed
+	return e.pipelines(), cmp.Or(err, outputsErr)
 }
 
-func (c *cluster) groupsByOffsetsPartition(ctx context.Context, groups []string) (map[int32][]string, error) {
-	metadata, err := c.client.Metadata(ctx, []string{consumerOffsetsTopic})
+func (r *Reader) groupsByOffsetsPartition(ctx context.Context, groups []string) (map[int32][]string, error) {
+	metadata, err := r.client.Metadata(ctx, []string{consumerOffsetsTopic})
 	if err != nil {
 		return nil, err
 	}
@@ -84,13 +77,13 @@ func (c *cluster) groupsByOffsetsPartition(ctx context.Context, groups []string)
 
 // committingProducers returns the active producers of those partitions of __consumer_offsets that have any. A commit
 // outside a transaction has no producer id.
-func (c *cluster) committingProducers(ctx context.Context, ids []int32) (_ map[int32][]int64, err error) {
+func (r *Reader) committingProducers(ctx context.Context, ids []int32) (_ map[int32][]int64, err error) {
 	var partitions []kafka.TopicPartition
 	for _, id := range ids {
 		partitions = append(partitions, kafka.TopicPartition{Topic: consumerOffsetsTopic, Partition: id})
 	}
 	producersOn := map[int32][]int64{}
-	for _, active := range c.client.DescribeProducers(ctx, partitions) {
+	for _, active := range r.client.DescribeProducers(ctx, partitions) {
 		if err = cmp.Or(err, active.Err); len(active.IDs) > 0 {
 			producersOn[active.Partition] = active.IDs
 		}
@@ -98,8 +91,8 @@ func (c *cluster) committingProducers(ctx context.Context, ids []int32) (_ map[i
 	return producersOn, err
 }
 
-func (c *cluster) topicsByProducer(ctx context.Context, topics []string) (map[int64][]string, error) {
-	metadata, err := c.client.Metadata(ctx, append([]string{}, topics...)) // nil would ask for all topics
+func (r *Reader) topicsByProducer(ctx context.Context, topics []string) (map[int64][]string, error) {
+	metadata, err := r.client.Metadata(ctx, append([]string{}, topics...)) // nil would ask for all topics
 	if err != nil {
 		return nil, err
 	}
@@ -111,7 +104,7 @@ func (c *cluster) topicsByProducer(ctx context.Context, topics []string) (map[in
 		}
 	}
 	topicsOf := map[int64][]string{}
-	for _, active := range c.client.DescribeProducers(ctx, partitions) {
+	for _, active := range r.client.DescribeProducers(ctx, partitions) {
 		err = cmp.Or(err, active.Err)
 		for _, id := range active.IDs {
 			if !slices.Contains(topicsOf[id], active.Topic) {
@@ -122,41 +115,41 @@ func (c *cluster) topicsByProducer(ctx context.Context, topics []string) (map[in
 	return topicsOf, err
 }
 
-// recentCommitters reads which producers wrote the recent commits of the groups. A failed read is no error: it leaves
-// pipelines uncertain.
-func (c *cluster) recentCommitters(ctx context.Context, groups []string) map[groupProducer]bool {
-	if len(groups) == 0 {
-		return nil
-	}
-	committed := map[groupProducer]bool{}
-	c.client.ReadRecentCommits(ctx, groups, maxRecentCommitBytes, wire.ConsumerOffsetsHandlers{
-		OnCommit:     func(r wire.OffsetCommitRecord) { committed[groupProducer{r.Group, r.ProducerID}] = true },
-		OnGroupState: func(wire.GroupStateRecord) {},
-	})
-	return committed
-}
-
-// candidates returns the groups whose partition of __consumer_offsets has a producer that also writes a topic.
-func (e transactionEvidence) candidates() (groups []string) {
+// lookUpNewProducers reads which groups the producers have committed for. A failed read is no error: it leaves pipelines
+// uncertain.
+func (r *Reader) lookUpNewProducers(ctx context.Context, e transactionEvidence) {
+	var groups []string
+	writers := map[int64]bool{}
 	for partition, producers := range e.producersOn {
-		if slices.ContainsFunc(producers, func(id int64) bool { return len(e.outputsOf[id]) > 0 }) {
-			groups = append(groups, e.groupsOn[partition]...)
+		for _, id := range producers {
+			if writers[id] = len(e.outputsOf[id]) > 0; writers[id] && !r.lookedUp[id] {
+				groups = append(groups, e.groupsOn[partition]...)
+			}
 		}
 	}
-	return sortedSet(groups)
+	if len(groups) > 0 {
+		r.client.ReadRecentCommits(ctx, sortedSet(groups), maxRecentCommitBytes, wire.ConsumerOffsetsHandlers{
+			OnCommit:     func(c wire.OffsetCommitRecord) { r.committed[groupProducer{c.Group, c.ProducerID}] = true },
+			OnGroupState: func(wire.GroupStateRecord) {},
+		})
+	}
+	maps.DeleteFunc(r.committed, func(x groupProducer, _ bool) bool { return !writers[x.producer] })
+	if ctx.Err() == nil {
+		r.lookedUp = writers
+	}
 }
 
-func (e transactionEvidence) pipelines() (found []pipeline) {
+func (e transactionEvidence) pipelines() (found []saved.Pipeline) {
 	for partition, producers := range e.producersOn {
 		found = append(found, e.pipelinesAmong(e.groupsOn[partition], producers)...)
 	}
-	slices.SortStableFunc(found, func(a, b pipeline) int { return cmp.Compare(a.Group, b.Group) })
+	slices.SortStableFunc(found, func(a, b saved.Pipeline) int { return cmp.Compare(a.Group, b.Group) })
 	return found
 }
 
 // pipelinesAmong matches the groups and the producers of one partition of __consumer_offsets. Even a group that is
 // alone there is certain only with a commit record, because the producer may be that of a deleted group.
-func (e transactionEvidence) pipelinesAmong(groups []string, producers []int64) (found []pipeline) {
+func (e transactionEvidence) pipelinesAmong(groups []string, producers []int64) (found []saved.Pipeline) {
 	certain := map[string][]string{}
 	for _, group := range groups {
 		var outputs []string
@@ -167,7 +160,7 @@ func (e transactionEvidence) pipelinesAmong(groups []string, producers []int64) 
 		}
 		if len(outputs) > 0 {
 			certain[group] = sortedSet(outputs)
-			found = append(found, pipeline{Group: group, Outputs: certain[group], IsCertain: true})
+			found = append(found, saved.Pipeline{Group: group, Outputs: certain[group], IsCertain: true})
 		}
 	}
 
@@ -175,14 +168,14 @@ func (e transactionEvidence) pipelinesAmong(groups []string, producers []int64) 
 	// instances stay active producers long after their commits have left the records that were read.
 	var unexplained []string
 	for _, id := range producers {
-		explains := func(p pipeline) bool { return len(topicsNotIn(e.outputsOf[id], p.Outputs)) == 0 }
+		explains := func(p saved.Pipeline) bool { return len(topicsNotIn(e.outputsOf[id], p.Outputs)) == 0 }
 		if !slices.ContainsFunc(found, explains) {
 			unexplained = append(unexplained, e.outputsOf[id]...)
 		}
 	}
 	for _, group := range groups {
 		if outputs := topicsNotIn(unexplained, certain[group]); len(outputs) > 0 {
-			found = append(found, pipeline{Group: group, Outputs: sortedSet(outputs)})
+			found = append(found, saved.Pipeline{Group: group, Outputs: sortedSet(outputs)})
 		}
 	}
 	return found

@@ -1,4 +1,4 @@
-package cutover
+package inventory
 
 import (
 	"fmt"
@@ -13,6 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kversion"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot/saved"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 )
 
@@ -48,7 +49,7 @@ func TestPipelinesFromEvidence(t *testing.T) {
 	}
 }
 
-func newPipelineCluster(t *testing.T, options ...kfake.Opt) (*kfake.Cluster, *cluster) {
+func newPipelineCluster(t *testing.T, options ...kfake.Opt) (*kfake.Cluster, *Reader) {
 	k, err := kfake.NewCluster(append(options, kfake.NumBrokers(1), kfake.SeedTopics(1, consumerOffsetsTopic),
 		kfake.SeedTopics(200, "enriched", "orders"))...)
 	if err != nil {
@@ -60,7 +61,7 @@ func newPipelineCluster(t *testing.T, options ...kfake.Opt) (*kfake.Cluster, *cl
 		t.Fatal(err)
 	}
 	t.Cleanup(client.Close)
-	return k, &cluster{alias: "a", client: client}
+	return k, NewReader(client)
 }
 
 // writeInTransaction writes the group's commit record itself, because kfake keeps offsets outside of any topic. It
@@ -136,4 +137,24 @@ func TestPipelinesNeedKafka28(t *testing.T) {
 	if found != nil || wire.ErrorCodeOf(err) != kafka.UnsupportedVersion {
 		t.Errorf("%v, %v", found, err)
 	}
+}
+
+func TestOutputsAreLookedUpOnceAndOutlastTheirProducer(t *testing.T) {
+	k, r := newPipelineCluster(t)
+	writeInTransaction(t, k, "enricher", "enriched")
+	read := func(r *Reader, earlier *saved.Inventory) *saved.Inventory {
+		v := &saved.Inventory{Topics: []string{"enriched", "orders"}, Consumed: map[string][]string{"enricher": {"orders"}}}
+		if r.AddPipelines(t.Context(), v, earlier); fmt.Sprint(v.Pipelines) != "[{enricher [enriched] true}]" {
+			t.Errorf("%+v", v)
+		}
+		return v
+	}
+	first := read(r, nil)
+	k.ControlKey(int16(kmsg.Fetch), func(kmsg.Request) (kmsg.Response, error, bool) {
+		t.Error("the commits were read again")
+		return nil, nil, false
+	})
+	read(r, nil)
+	_, withoutProducers := newPipelineCluster(t)
+	read(withoutProducers, first)
 }

@@ -1,0 +1,96 @@
+package cutover
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/problem"
+)
+
+// The way back replicates the topics whose producers have moved. If a wave lacked one, the history is corrected, so that
+// every later command knows where that topic is written.
+
+// addLackingTopics adds to the groups' arrival the topics that --topic names and, after a failover, what they write.
+func (r *route) addLackingTopics(ctx context.Context, x *Readiness, v *sourceView) error {
+	if r.previous == nil || r.from == nil || len(x.Groups) == 0 {
+		return nil
+	}
+	named, err := namesMatching("--topic", r.AddedTopics, v.topics, "topic on "+v.alias)
+	if err != nil {
+		return err
+	}
+	x.Topics, r.outputs = sortedSet(append(x.Topics, named...)), sortedSet(append(r.outputs, named...))
+	first, hasArrived := r.history.firstArrivalOn(r.fromInfo.Alias, x.Groups)
+	if !hasArrived || renamesTopics(r.previous.topics) { // a topic with a name of its own returns as a whole
+		return nil
+	}
+	if first.From.Lost {
+		named = slices.Clone(r.outputs)
+	}
+	onBoth, err := r.to.topics(ctx)
+	carried, _ := topicNames(first.Topics)
+	lacking := slices.DeleteFunc(named, func(topic string) bool {
+		return !sortedContains(onBoth, topic) || sortedContains(carried, topic) || r.history.producers[topic].cluster == r.fromInfo.Alias
+	})
+	if err != nil || len(lacking) == 0 {
+		return err
+	}
+	x.Notes = append(x.Notes, r.addTopicsTo(first, lacking))
+	r.history = newHistory(r.Store, r.waves, r.history.home)
+	r.previous = r.history.arrivalBefore(r.fromInfo.Alias, x.Set)
+	return r.saveCorrected(first.wave)
+}
+
+// firstArrivalOn returns the earliest of the moves with which the groups last came to a cluster.
+func (h *history) firstArrivalOn(alias string, groups []string) (first entry, hasArrived bool) {
+	for _, id := range groups {
+		last, hasMoved := h.lastArrival(id)
+		if hasMoved && last.To.Alias == alias && (!hasArrived || last.Times.Written.Before(first.Times.Written)) {
+			first, hasArrived = last, true
+		}
+	}
+	return first, hasArrived
+}
+
+// addTopicsTo returns a note on the change, which the move also keeps.
+func (r *route) addTopicsTo(e entry, topics []string) string {
+	ends := map[string][]int64{}
+	for _, end := range r.Store.failoverRecord(e).LogEnds {
+		ends[end.Topic] = append(ends[end.Topic], end.Target)
+	}
+	var unbounded []string
+	for _, topic := range topics {
+		e.Topics = append(e.Topics, TopicMove{Topic: topic, TargetTopic: topic, TargetEnds: ends[topic]})
+		if ends[topic] == nil {
+			unbounded = append(unbounded, topic)
+		}
+	}
+	sortTopics(e.Topics)
+	note := fmt.Sprintf("Added to wave %s for the way back: %s.", e.wave.Name, flow.JoinTruncated(topics, 5))
+	if len(unbounded) > 0 {
+		note += fmt.Sprintf(" Nothing records where the replicated records end in %s, so they return too, as duplicates.",
+			flow.JoinTruncated(unbounded, 5))
+	}
+	e.Notes = append(e.Notes, note)
+	return note
+}
+
+func (r *route) saveCorrected(w *Wave) error {
+	if isCheck := r.wave.Name == ""; isCheck || r.IsRehearsal {
+		return nil
+	}
+	if w != r.wave { // the run holds the lock of its own wave
+		unlock, err := r.Store.lock(w.Name)
+		if err != nil {
+			return err
+		}
+		defer unlock()
+	}
+	w.SchemaVersion = WaveFormat
+	if err := r.Store.save(w); err != nil {
+		return problem.Errorf(problem.WriteRefused, "saving %s: %w; free some space", r.Store.WavePath(w.Name), err)
+	}
+	return nil
+}

@@ -1,0 +1,144 @@
+package cutover
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/session"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot/saved"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/planner"
+	"github.com/mm2doctor/mm2doctor/translate/statefile"
+)
+
+// A failover is a move whose source is a file. This file has the little in which it differs.
+
+// savedInventory returns nil if there is no state file, or it has no inventory.
+func (r *route) savedInventory() *saved.Inventory {
+	if r.State == nil {
+		return nil
+	}
+	return r.State.Inventory
+}
+
+// recallInventory returns the inventory of a lost source: that of the state file, completed by the checkpoints and the
+// target's topics, which may be newer. It has only the groups whose offsets are known, and sets x.plan for all of them.
+func (r *route) recallInventory(ctx context.Context, x *Readiness) (_ *sourceView, err error) {
+	s := r.Session.Fork()
+	defer s.Close()
+	if x.plan, err = r.planWith(ctx, s, planner.Selection{Move: r.moveOf(r.history.groupsOn(r.fromInfo.Alias))}, false); err != nil {
+		return nil, err
+	}
+	known := *cmp.Or(r.savedInventory(), &saved.Inventory{})
+	topics, consumed := slices.Concat(known.Topics, r.replicatedTopics()), map[string][]string{}
+	for g, row := range x.plan.Rows() {
+		consumed[g.Group], topics = append(consumed[g.Group], row.Topic), append(topics, row.Topic)
+	}
+	for id := range consumed {
+		consumed[id] = sortedSet(append(consumed[id], known.Consumed[id]...))
+	}
+	r.sourceTopics = known.Consumed
+	known.Topics, known.Consumed = sortedSet(topics), consumed
+	v := newSourceView(r.fromInfo.Alias+" that the state file or the checkpoints record", &known)
+	r.addSurvivors(v)
+	// Only the plan for all groups names those that it lacks.
+	isAboutOthers := func(c plan.Caveat) bool {
+		return c.Kind == plan.CaveatUnknownGroups || c.Kind == plan.CaveatExcludedTopics
+	}
+	for _, c := range x.plan.Caveats {
+		if isAboutOthers(c) {
+			x.Notes = append(x.Notes, c.Text())
+		}
+	}
+	return v, nil
+}
+
+// replicatedTopics returns the source's topics that the flow has created on the target.
+func (r *route) replicatedTopics() (topics []string) {
+	f := r.pair.flows[r.fromInfo.Alias]
+	if f == nil {
+		return nil
+	}
+	for _, t := range f.Dst.Topics.OrZero() {
+		origin, isRenamed := f.EffectiveReplicationPolicy().OriginOn(f.Source, t.Name)
+		if !isRenamed {
+			origin = t.Name
+		}
+		isInternal := f.IsKafkaOrMM2InternalTopic(origin) || f.IsNeverReplicatedTopic(origin)
+		if f.TargetTopicName(origin) == t.Name && !isInternal && !f.SourceTopicFilterDecision(origin).IsExcluded() {
+			topics = append(topics, origin)
+		}
+	}
+	return topics
+}
+
+// checkFailover takes the place of checkReplication, since nothing is replicated any more.
+func (r *route) checkFailover(ctx context.Context, x *Readiness) (_ []Obstacle, err error) {
+	if x.plan, err = r.plan(ctx, x.Set, false); err != nil {
+		return nil, err
+	}
+	obstacles, f := r.addPlan(ctx, x), r.pair.flows[r.fromInfo.Alias]
+	if r.savedInventory() == nil {
+		x.Notes = append(x.Notes, "No state file says what the groups write, or which ACLs they need. Add each output topic with --topic.")
+	}
+	if !r.IsRehearsal {
+		x.Notes = append(x.Notes, resumingFlowNotes(f)...)
+		return obstacles, nil
+	}
+	// The source may be alive, so nobody must stop MirrorMaker 2 now.
+	x.Notes = append(x.Notes, r.RehearsalNotes...)
+	isOverwrite := func(o Obstacle) bool { return o.ID == codes.WillBeOverwritten.String() }
+	if slices.ContainsFunc(obstacles, isOverwrite) || maySyncOffsets(f) {
+		x.Notes = append(x.Notes, fmt.Sprintf("In a real failover, you may have to stop the flow %s first, "+
+			"because MirrorMaker 2 could overwrite the planned offsets with higher checkpoints (%s). Do not "+
+			"stop the flow for this dry run.", r.direction(), codes.WillBeOverwritten))
+	}
+	return slices.DeleteFunc(obstacles, isOverwrite), nil
+}
+
+// resumingFlowNotes warns of a flow that a failover has left behind, and that is not seen to be stopped. A Connect worker
+// keeps its connectors in its config topic, and starts them unasked. f may be nil.
+func resumingFlowNotes(f *flow.Flow) []string {
+	if f == nil || !f.RunsOnConnect() || isHalted(f) {
+		return nil
+	}
+	return []string{fmt.Sprintf("%s is not seen to be stopped. It resumes by itself when %q and its worker are back, and then "+
+		"appends old records after new ones on %q. To prevent that, stop its connectors. If the worker is down, keep it from "+
+		"starting, or from writing to %[3]q, until you can stop them.", f.Name(), f.Source, f.Target)}
+}
+
+// resumingFlowNotesOfHistory is for status. Once the source and the worker both answer, the flow has resumed.
+func (r *route) resumingFlowNotesOfHistory(seen sightings) []string {
+	n := len(r.history.written)
+	if n == 0 || !r.history.written[n-1].From.Lost {
+		return nil
+	}
+	lost := r.history.written[n-1].From.Alias
+	f := r.pair.flows[lost]
+	if f != nil && f.RunsOnConnect() && seen[lost].isRead() {
+		if state, _ := activity.Liveness(f); state == activity.LivenessRunning && !isHalted(f) {
+			return []string{fmt.Sprintf("%s runs again after the failover. It appends old records after new ones on %q, "+
+				"and groups that had consumed them get them twice.", f.Name(), f.Target)}
+		}
+	}
+	return resumingFlowNotes(f)
+}
+
+// CheckSurvivor returns an error unless a session reaches the target of a state file that has a deployment.
+func CheckSurvivor(ctx context.Context, s *session.Session, state *statefile.State) error {
+	c, err := openCluster(s, mm2.ParseFlowID(state.Flow).Target)
+	if err != nil {
+		return err
+	}
+	id, err := c.id(ctx)
+	if err == nil && id != state.TargetID {
+		return fmt.Errorf("the address of %q leads to cluster %s, not %s; give the right one with --target", c.alias, id, state.TargetID)
+	}
+	return err
+}

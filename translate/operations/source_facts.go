@@ -1,0 +1,93 @@
+package operations
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/session"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot/saved"
+	"github.com/mm2doctor/mm2doctor/translate/follow"
+	"github.com/mm2doctor/mm2doctor/translate/inventory"
+	"github.com/mm2doctor/mm2doctor/translate/statefile"
+)
+
+// factsReader reads what the state file keeps of a flow and its source, beside the offsets.
+type factsReader struct {
+	session *session.Session
+	flow    mm2.FlowID
+	source  *inventory.Reader // nil for a stored snapshot
+}
+
+// factsTimeout keeps a slow broker or worker from holding up the saving of offsets.
+const factsTimeout = 20 * time.Second
+
+// FactsReader returns a function that brings earlier facts up to date. What it cannot read stays as it was.
+func FactsReader(s *session.Session, id mm2.FlowID) func(context.Context, statefile.Facts) statefile.Facts {
+	r := &factsReader{session: s.Fork(), flow: id} // it opens no client, so it need not be closed
+	for _, c := range s.Request.Clusters {
+		if c.Alias == id.Source && c.Client != nil {
+			r.source = inventory.NewReader(c.Client)
+		}
+	}
+	return r.read
+}
+
+func (r *factsReader) read(ctx context.Context, facts statefile.Facts) statefile.Facts {
+	if r.source == nil {
+		return facts
+	}
+	ctx, cancel := context.WithTimeout(ctx, factsTimeout)
+	defer cancel()
+	started := r.session.Request.Now()
+	if v, _ := r.source.Groups(ctx); v != nil && ctx.Err() == nil { // it names the groups that it could not read
+		v.ReadAt, v.Access = started.UnixMilli(), r.readAccess(ctx, v, facts.Inventory)
+		r.source.AddPipelines(ctx, v, facts.Inventory)
+		facts.Inventory = v
+	}
+	r.session.RefreshRunningSettings(ctx)
+	facts.Deployment = r.session.Describe(r.flow)
+	return facts
+}
+
+func (r *factsReader) readAccess(ctx context.Context, v, earlier *saved.Inventory) *snapshot.Cluster {
+	c := r.session.ReadACLs(ctx, []string{r.flow.Source}, v.Topics, slices.Collect(maps.Keys(v.Consumed))).Clusters[0]
+	if c.Acls.Unknown() && earlier != nil && earlier.Access != nil {
+		return earlier.Access
+	}
+	return &snapshot.Cluster{Alias: c.Alias, Principal: c.Principal, Acls: c.Acls, Settings: c.Settings}
+}
+
+// The facts of a service's state file are read again after factsMaxAge, and after factsMinAge if groups have changed.
+const factsMinAge, factsMaxAge = 30 * time.Second, 5 * time.Minute
+
+// savingFacts returns a function that adds the facts to each state before it is saved.
+func (p *Planner) savingFacts(ctx context.Context, c follow.Config) func(*statefile.State) error {
+	read, facts := FactsReader(p.session, p.Flow), cmp.Or(c.SavedState, &statefile.State{}).Facts
+	now, save := c.Now, c.SaveState
+	var readAt time.Time
+	var entries int
+	return func(s *statefile.State) error {
+		age, hasChanged := now().Sub(readAt), countConsumed(s) != entries
+		if age >= factsMaxAge || age >= factsMinAge && (hasChanged || facts.Inventory == nil) {
+			facts, readAt, entries = read(ctx, facts), now(), countConsumed(s)
+		}
+		s.Facts = facts
+		return save(s)
+	}
+}
+
+// countConsumed counts the pairs of a group and a topic.
+func countConsumed(s *statefile.State) (n int) {
+	var group, topic string
+	for i := range s.PackedGroups {
+		if g := &s.PackedGroups[i]; g.Group != group || g.Topic != topic {
+			n, group, topic = n+1, g.Group, g.Topic
+		}
+	}
+	return n
+}

@@ -1,0 +1,40 @@
+package statefile
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/offset/account"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot/saved"
+)
+
+// Facts are what a move needs beside the offsets. Each is nil in a file before version 6, and if it could not be read.
+type Facts struct {
+	Deployment *saved.Deployment `json:"deployment,omitempty"`
+	Inventory  *saved.Inventory  `json:"inventory,omitempty"` // of the source
+}
+
+// Harm is what a plan has found amiss at one offset. Without the source, none of it can be found again.
+type Harm struct {
+	// These count unconsumed records that the target lacks, as the fields of the same names in a plan's row do.
+	DeletedOnTarget int64 `json:"gone,omitempty"`
+	Missing         int64 `json:"missing,omitempty"`
+	MaxMissing      int64 `json:"missingUpTo,omitempty"`
+	// Hold has the offset that was first proposed, and the cost of either choice.
+	Hold account.Obstacle `json:"hold,omitzero"`
+	// Doubt says why records may be skipped, although none was counted.
+	Doubt string `json:"doubt,omitempty"`
+}
+
+// GroupNames returns the source's groups that the file knows apart from their offsets, sorted. s may be nil.
+func (s *State) GroupNames() []string {
+	if s == nil {
+		return nil
+	}
+	ids := slices.Clone(s.ExcludedGroups)
+	if s.Inventory != nil {
+		ids = slices.AppendSeq(append(ids, s.Inventory.Unread...), maps.Keys(s.Inventory.Consumed))
+	}
+	slices.Sort(ids)
+	return slices.Compact(ids)
+}
