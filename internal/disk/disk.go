@@ -4,13 +4,16 @@ package disk
 import (
 	"cmp"
 	"errors"
+	"fmt"
+	"hash/crc32"
 	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
-	"strconv"
 	"strings"
 	"time"
+
+	"github.com/mm2doctor/mm2doctor/internal/lazy"
 )
 
 // WriteAtomic writes a file atomically with mode 0600. A pipe or device is written to directly.
@@ -27,12 +30,9 @@ func WriteAtomic(name string, write func(io.Writer) error) error {
 
 // ReplaceAtomically atomically replaces a file: it calls fill on a temporary file, syncs it and renames it. Symbolic links are followed.
 func ReplaceAtomically(name string, fill func(*os.File) error) error {
-	path := name
-	if linked, err := filepath.EvalSymlinks(name); err == nil {
-		path = linked
-	}
-	removeAbandoned(filepath.Dir(path))
-	f, err := os.CreateTemp(filepath.Dir(path), temporaryPrefix+"*")
+	path := resolveLinks(name)
+	removeTemporaryFiles(filepath.Dir(path), isAbandoned)
+	f, err := os.CreateTemp(filepath.Dir(path), temporaryPrefix+"*"+temporarySuffix(path))
 	if err != nil {
 		return &fs.PathError{Op: "creating", Path: name, Err: cmp.Or(errors.Unwrap(err), err)} // the error names the destination, not the temporary file
 	}
@@ -45,24 +45,42 @@ func ReplaceAtomically(name string, fill func(*os.File) error) error {
 	return err
 }
 
-// temporaryPrefix and a number make the name of a temporary file.
+func resolveLinks(name string) string {
+	if linked, err := filepath.EvalSymlinks(name); err == nil {
+		return linked
+	}
+	return name
+}
+
+// temporaryPrefix, a number and temporarySuffix make the name of a temporary file. Older releases added no suffix.
 const temporaryPrefix = ".mm2doctor-"
+
+// temporarySuffix identifies the file that is replaced. Its own name may be too long for that.
+func temporarySuffix(path string) string {
+	return fmt.Sprintf("-%08x", crc32.ChecksumIEEE([]byte(filepath.Base(path))))
+}
+
+var temporaryName = lazy.MustCompile(`^\.mm2doctor-\d{1,10}(-[0-9a-f]{8})?$`)
 
 // abandonedAfter is far longer than any pause between two writes, so that the file of a running process stays.
 const abandonedAfter = time.Hour
 
-// removeAbandoned removes the temporary files that killed processes left in dir. A failure only leaves them there.
-func removeAbandoned(dir string) {
+func isAbandoned(info fs.FileInfo) bool { return time.Since(info.ModTime()) > abandonedAfter }
+
+// RemoveUnfinishedWrites removes what killed processes left while they replaced a file. The caller must be its only writer.
+func RemoveUnfinishedWrites(name string) {
+	path := resolveLinks(name)
+	removeTemporaryFiles(filepath.Dir(path), func(info fs.FileInfo) bool { return strings.HasSuffix(info.Name(), temporarySuffix(path)) })
+}
+
+// removeTemporaryFiles ignores failures, which only leave the files there.
+func removeTemporaryFiles(dir string, isLeftOver func(fs.FileInfo) bool) {
 	entries, _ := os.ReadDir(dir)
 	for _, entry := range entries {
-		number, hasPrefix := strings.CutPrefix(entry.Name(), temporaryPrefix)
-		if !hasPrefix || !entry.Type().IsRegular() {
+		if !temporaryName.MatchString(entry.Name()) || !entry.Type().IsRegular() {
 			continue
 		}
-		if _, err := strconv.ParseUint(number, 10, 32); err != nil {
-			continue
-		}
-		if info, err := entry.Info(); err == nil && time.Since(info.ModTime()) > abandonedAfter {
+		if info, err := entry.Info(); err == nil && isLeftOver(info) {
 			os.Remove(filepath.Join(dir, entry.Name()))
 		}
 	}

@@ -65,3 +65,20 @@ func TestWriteRemovesOnlyAbandonedTemporaryFiles(t *testing.T) {
 		}
 	}
 }
+
+func TestUnfinishedWritesOfOtherFilesStay(t *testing.T) {
+	t.Chdir(t.TempDir())
+	leftOver := map[string]string{}
+	for _, name := range []string{"state", "other"} {
+		err := ReplaceAtomically(name, func(f *os.File) error { leftOver[name] = f.Name(); return nil })
+		if err := errors.Join(err, os.WriteFile(leftOver[name], nil, 0o600)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	RemoveUnfinishedWrites("state")
+	for name, stays := range map[string]bool{"state": true, leftOver["state"]: false, leftOver["other"]: true} {
+		if _, err := os.Stat(name); (err == nil) != stays {
+			t.Errorf("%s: %v", name, err)
+		}
+	}
+}
