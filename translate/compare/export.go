@@ -23,35 +23,28 @@ type RecordReader interface {
 	ReadCommitted(ctx context.Context, p kafka.TopicPartition, from, to int64, give func(*kafka.Record) error) error
 }
 
-// Export writes the records with one of ExportedStatuses as JSON lines, in the order of the source log. The report must be that of a run
+// Export writes the records with one of ExportedStatuses as JSON lines, in the order of the source log. The result must be that of a run
 // without samples or shards. After an error, the output is incomplete and must be discarded.
-func (r *Report) Export(ctx context.Context, source RecordReader, w io.Writer) error {
-	if len(r.InconclusiveReasons) > 0 {
-		return errors.New("the comparison is incomplete; resolve what the report lists, and run again")
-	}
-	for _, t := range r.Topics {
-		if err := t.checkExportable(); err != nil {
-			return fmt.Errorf("topic %s: %w; to export only other topics, name them with --topic", t.Topic, err)
-		}
+func (t *TopicResult) Export(ctx context.Context, source RecordReader, w io.Writer) error {
+	if err := t.checkExportable(); err != nil {
+		return err
 	}
 	buffer := bufio.NewWriter(w)
 	lines := json.NewEncoder(buffer)
 	lines.SetEscapeHTML(false)
-	for _, t := range r.Topics {
-		for _, s := range t.exportedRanges() {
-			p, written := kafka.TopicPartition{Topic: t.Topic, Partition: s.Source.Partition}, int64(0)
-			err := source.ReadCommitted(ctx, p, s.Source.First, s.Source.Last+1, func(record *kafka.Record) error {
-				written++
-				return lines.Encode(exportedRecord{p.Topic, t.TargetTopic, p.Partition, record.Offset, record.Timestamp, s.Status.Label(),
-					exportKeyValue(record.Key, record.Value), exportHeaders(record.Headers)})
-			})
-			// A range holds no committed record of another status, so a different count means that the log has changed.
-			if err == nil && written != s.Records {
-				err = fmt.Errorf("the comparison found %d records, but now there are %d; the source log has changed", s.Records, written)
-			}
-			if err != nil {
-				return fmt.Errorf("%s, offsets %d to %d: %w; run again", p, s.Source.First, s.Source.Last, err)
-			}
+	for _, s := range t.exportedRanges() {
+		p, written := kafka.TopicPartition{Topic: t.Topic, Partition: s.Source.Partition}, int64(0)
+		err := source.ReadCommitted(ctx, p, s.Source.First, s.Source.Last+1, func(record *kafka.Record) error {
+			written++
+			return lines.Encode(exportedRecord{p.Topic, t.TargetTopic, p.Partition, record.Offset, record.Timestamp, s.Status.Label(),
+				exportKeyValue(record.Key, record.Value), exportHeaders(record.Headers)})
+		})
+		// A range holds no committed record of another status, so a different count means that the log has changed.
+		if err == nil && written != s.Records {
+			err = fmt.Errorf("the comparison found %d records, but now there are %d; the source log has changed", s.Records, written)
+		}
+		if err != nil {
+			return fmt.Errorf("%s, offsets %d to %d: %w; run again", p, s.Source.First, s.Source.Last, err)
 		}
 	}
 	return buffer.Flush()

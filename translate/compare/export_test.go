@@ -25,7 +25,7 @@ func (c *fakeCluster) ReadCommitted(_ context.Context, p kafka.TopicPartition, f
 // exportOf returns the exported records as partition/offset.
 func exportOf(t *testing.T, result TopicResult, source logs) (string, error) {
 	var file strings.Builder
-	err := (&Report{Topics: []TopicResult{result}}).Export(t.Context(), &fakeCluster{logs: source}, &file)
+	err := result.Export(t.Context(), &fakeCluster{logs: source}, &file)
 	var out []string
 	for line := range strings.Lines(file.String()) {
 		var r exportedRecord

@@ -132,7 +132,7 @@ func runCompare(ctx context.Context, o *compareOptions) error {
 		return err
 	}
 	err = o.writeReport(outs, report)
-	return cmp.Or(o.printExportResult(report), err)
+	return cmp.Or(o.printExportResult(), err)
 }
 
 func (o *compareOptions) reportOutputs(inputs []string) ([]output.Destination, error) {
@@ -153,10 +153,10 @@ func (o *compareOptions) writeReport(outs []output.Destination, report *compare.
 			return term.WriteIndentedJSON(w, report)
 		}
 		return render.WriteText(w, report, render.Options{Screen: screen, Verbose: o.Verbose, Quiet: o.Quiet, Now: o.Now(),
-			IsExported: o.exported.isWritten, UsesReadCommitted: o.usesReadCommitted})
+			IsExported: o.exported.hasUnreplicatedRecordsOf(report), UsesReadCommitted: o.usesReadCommitted})
 	})
 	// Replication lag normally gives exit.Incomplete. With --export, however, exit.Incomplete means that the export
-	// file was not written, so lag gives exit.Finding if the file was written.
+	// file is missing or incomplete, so lag gives exit.Finding if the file was written.
 	if o.exported.isWritten && report.Verdict == compare.VerdictLagging {
 		return cmp.Or(err, exit.With(exit.Finding))
 	}

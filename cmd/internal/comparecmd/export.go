@@ -2,13 +2,16 @@ package comparecmd
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"io"
 	"os"
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/cmd/internal/output"
 	"github.com/mm2doctor/mm2doctor/internal/disk"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/compare"
 	"github.com/mm2doctor/mm2doctor/translate/fetch"
 )
@@ -19,6 +22,58 @@ type exportResult struct {
 	isWritten bool
 	err       error
 	warnings  []string
+
+	topics    []compare.TopicResult // those that are in the file
+	omissions []string              // what the file lacks, and why
+}
+
+func (e exportResult) count(status compare.RecordStatus) (records int64) {
+	for _, t := range e.topics {
+		records += t.Counts[status]
+	}
+	return records
+}
+
+func (e exportResult) hasUnreplicatedRecordsOf(report *compare.Report) bool {
+	return e.isWritten && e.count(compare.NotYetReplicated) == report.Counts[compare.NotYetReplicated]
+}
+
+// writeTopics writes each topic completely or not at all.
+func (e *exportResult) writeTopics(ctx context.Context, report *compare.Report, source compare.RecordReader, f *os.File) error {
+	for _, why := range report.InconclusiveReasons {
+		e.omissions = append(e.omissions, "the comparison is incomplete: "+why)
+	}
+	for _, t := range report.Topics {
+		start, err := f.Seek(0, io.SeekEnd)
+		if err != nil {
+			return err
+		}
+		switch err := t.Export(ctx, source, f); {
+		case err == nil:
+			e.topics = append(e.topics, t)
+		case errors.Is(err, context.Canceled):
+			return err
+		default:
+			e.omissions = append(e.omissions, fmt.Sprintf("topic %s: %v", t.Topic, err))
+			if err := f.Truncate(start); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// checkMayReplace protects an older export, which may hold the only copy of the records that this one lacks.
+func (e exportResult) checkMayReplace(path string) error {
+	switch info, err := os.Stat(path); {
+	case len(e.omissions) == 0:
+		return nil
+	case len(e.topics) == 0:
+		return errors.New("no topic can be exported")
+	case err == nil && info.Size() > 0:
+		return errors.New("an incomplete export does not replace an older file; specify a new file to save the other topics")
+	}
+	return nil
 }
 
 func (o *compareOptions) checkExport(outs []output.Destination) error {
@@ -42,15 +97,22 @@ func (o *compareOptions) checkExport(outs []output.Destination) error {
 // export writes the unreplicated and missing records to the --export file. The result warns about changed records,
 // which are not exported, and about compacted target topics.
 func (o *compareOptions) export(ctx context.Context, report *compare.Report, source, target *fetch.LogReader) exportResult {
-	if err := disk.ReplaceAtomically(o.Export, func(f *os.File) error { return report.Export(ctx, source, f) }); err != nil {
-		return exportResult{err: err}
+	var out exportResult
+	out.err = disk.ReplaceAtomically(o.Export, func(f *os.File) error {
+		if err := out.writeTopics(ctx, report, source, f); err != nil {
+			return err
+		}
+		return out.checkMayReplace(o.Export)
+	})
+	if out.err != nil {
+		return out
 	}
-	out := exportResult{isWritten: true}
-	if n := report.Counts[compare.Modified]; n > 0 {
+	out.isWritten = true
+	if n := out.count(compare.Modified); n > 0 {
 		out.warnings = append(out.warnings, fmt.Sprintf("changed records (%d) were not exported: the target has a similar record for each", n))
 	}
 	var topics []string
-	for _, t := range report.Topics {
+	for _, t := range out.topics {
 		if t.Counts.Sum(compare.ExportedStatuses...) > 0 {
 			topics = append(topics, t.TargetTopic)
 		}
@@ -70,7 +132,10 @@ func (o *compareOptions) export(ctx context.Context, report *compare.Report, sou
 	return out
 }
 
-func (o *compareOptions) printExportResult(report *compare.Report) error {
+func (o *compareOptions) printExportResult() error {
+	for _, omission := range o.exported.omissions {
+		fmt.Fprintln(term.NewEscapingWriter(o.Streams.Err), "not exported:", omission)
+	}
 	switch {
 	case o.Export == "":
 		return nil
@@ -80,9 +145,12 @@ func (o *compareOptions) printExportResult(report *compare.Report) error {
 		return problem.Errorf(problem.Incomplete, "%s was not written, because the comparison failed; the report says why", o.Export)
 	}
 	fmt.Fprintf(o.Streams.Err, "wrote %s: %d unreplicated and %d missing records\n", o.Export,
-		report.Counts[compare.NotYetReplicated], report.Counts[compare.Missing])
+		o.exported.count(compare.NotYetReplicated), o.exported.count(compare.Missing))
 	for _, warning := range o.exported.warnings {
 		fmt.Fprintln(o.Streams.Err, "warning:", warning)
+	}
+	if len(o.exported.omissions) > 0 {
+		return problem.Errorf(problem.Incomplete, "%s lacks what is listed as not exported; resolve that, and export it to another file with --topic", o.Export)
 	}
 	return nil
 }
