@@ -48,24 +48,14 @@ func runFollow(ctx context.Context, o *followOptions) error {
 	if err != nil {
 		return err
 	}
-	s, err := o.Connect(ctx)
-	if err != nil {
+	opened, err := o.openWhenReachable(ctx, flowOpener{config, saved})
+	if opened == nil {
 		return err
 	}
-	defer s.Close()
-	sessions := operations.SessionsByFlow(s)
-	config.IsOneOfSeveral = len(sessions) > 1
-	if config.IsOneOfSeveral && (len(o.GroupMap)+len(o.TopicMap) > 0 || o.MatchesByContent()) {
-		return problem.Usagef("--group-map, --topic-map, --by-content and --match describe one flow, but there are %d; add --flow", len(sessions))
-	}
-	flows := make([]followedFlow, len(sessions))
-	for i, own := range sessions {
-		defer own.Close()
-		f, name, err := o.NewFollower(ctx, own, config, saved)
-		if err != nil {
-			return o.OfferFailover(own, err)
-		}
-		flows[i] = followedFlow{name, own, f, &follow.Monitor{Flow: name, Interval: o.Interval, Now: o.Now}}
+	defer opened.close()
+	s, flows := opened.session, opened.flows
+	for i := range flows {
+		flows[i].monitor = &follow.Monitor{Flow: flows[i].name, Interval: o.Interval, Now: o.Now}
 	}
 	o.Streams.EndProgress()
 	stop, err := o.serveAndWatch(ctx, s.Fork(), flows)
@@ -75,7 +65,7 @@ func runFollow(ctx context.Context, o *followOptions) error {
 	defer stop()
 	if !o.DryRun {
 		for _, f := range flows {
-			j, err := o.enableWrites(ctx, f, o.journalDir(f.name, config.IsOneOfSeveral))
+			j, err := o.enableWrites(ctx, f, o.journalDir(f.name, len(flows) > 1))
 			if err != nil {
 				return err
 			}
