@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
+	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/lag"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
@@ -78,4 +79,17 @@ func lagRechecks(model *flow.Model) []flow.RecheckRequest {
 		return nil
 	}
 	return []flow.RecheckRequest{{Groups: []string{"*"}, AfterMs: lag.PickupMs, CompareWithFirstSnapshot: mayBeStalled}}
+}
+
+// followRoundMs is the time in which follow, at its default interval, commits what a group has consumed.
+const followRoundMs = 5000
+
+// followRechecks requests a second snapshot if follow may be about to commit an offset that the state file has.
+func followRechecks(model *flow.Model) []flow.RecheckRequest {
+	for _, f := range model.Flows {
+		if slices.ContainsFunc(f.GroupPartitions, offsetbounds.MayCatchUp) {
+			return []flow.RecheckRequest{{Groups: []string{"*"}, AfterMs: followRoundMs}}
+		}
+	}
+	return nil
 }

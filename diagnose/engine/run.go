@@ -59,7 +59,7 @@ func Run(s *snapshot.Snapshot, o Options) (*finding.Report, []flow.RecheckReques
 		}
 	}
 	return r, slices.Concat(errorRechecks(r), activity.RechecksForLateHeartbeats(model), residence.RechecksForProducers(model),
-		progressRechecks(model, r), lagRechecks(model))
+		progressRechecks(model, r), lagRechecks(model), followRechecks(model))
 }
 
 func allChecks() []check.Check {

@@ -21,6 +21,8 @@ func assessCommit(row flow.GroupPartition, checkpoint snapshot.Checkpoint, trans
 	isUncommitted := state == snapshot.Absent || targetOffset < checkpoint.Downstream
 	isTranslatable := translation.isCertain() && !translation.Untranslatable
 	switch {
+	case offsetbounds.KeepsUp(row) && !row.ActiveOnTarget():
+		return okAt(finding.StageNone, "its offset keeps up with the state file")
 	case f.IsGroupOffsetSyncOn() == tristate.No && isUncommitted:
 		return blockedAt(finding.StageCommit, "group offset sync is disabled")
 	case row.ActiveOnTarget():

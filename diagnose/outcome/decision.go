@@ -6,6 +6,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 )
 
@@ -101,7 +102,7 @@ func (d Decision) unknown(why string) Decision {
 
 func hasTooManyDuplicates(row flow.GroupPartition) bool {
 	duplicates := Predict(row).Duplicates
-	return duplicates != nil && !duplicates.IsAtMost(row.Flow.Model.MaxDuplicates())
+	return duplicates != nil && !duplicates.IsAtMost(row.Flow.Model.MaxDuplicates()) && !offsetbounds.KeepsUpWithinLimit(row)
 }
 
 // willDuplicatesFitLimit reports whether the number of duplicates will be at most budget (--max-duplicates) once the

@@ -86,7 +86,7 @@ func (d Decision) decideInOrigin(r flow.ReturnedPartition, bounds *offsetbounds.
 	}
 	isOpen := resume.Skipped.Min == 0 && !resume.Skipped.IsZeroCount()
 	if saved := offsetbounds.SavedReturned(r); isOpen && saved != nil && saved.SourceOffset <= row.SourceOffset().OrZero() && offset <= saved.TargetOffset {
-		if grade := gradeOfSaved(saved); grade.Assumptions&proof.Suspect == 0 {
+		if grade := offsetbounds.GradeOfSaved(saved); grade.Assumptions&proof.Suspect == 0 {
 			resume.Skipped, resume.Why = finding.CountBetween(0, 0), "the state file"
 			resume.EvidenceLevel, resume.Assumptions = grade.Level, grade.Assumptions
 		}
@@ -120,7 +120,7 @@ func resumeThroughCutover(r flow.ReturnedPartition, bounds *offsetbounds.Bounds)
 	if saved == nil {
 		return nil
 	}
-	grade := gradeOfSaved(saved)
+	grade := offsetbounds.GradeOfSaved(saved)
 	resume := &finding.ResumePoint{
 		NeedsCutover:  true,
 		TargetOffset:  new(saved.TargetOffset),
@@ -141,12 +141,6 @@ func resumeThroughCutover(r flow.ReturnedPartition, bounds *offsetbounds.Bounds)
 		return nil
 	}
 	return resume
-}
-
-func gradeOfSaved(saved *snapshot.SavedOffset) proof.Grade {
-	grade := proof.Grade{Level: proof.Level(saved.EvidenceLevel)}
-	_ = grade.Assumptions.UnmarshalText([]byte(saved.Assumptions)) // it accepts every text
-	return grade
 }
 
 func isNewCommit(row flow.GroupPartition) bool {

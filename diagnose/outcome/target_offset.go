@@ -206,11 +206,14 @@ func syncsPredateSourceTopic(row flow.GroupPartition) bool {
 	return syncs != nil && syncs.Newest.Upstream >= offsetbounds.SourceEndOrUnbounded(row)
 }
 
-// isLeftUncommitted reports whether nothing updates the group's offset on the target: group offset sync is disabled,
+// isLeftUncommitted reports whether nothing raises the group's offset to its checkpoint: group offset sync is disabled,
 // and the offset is the same in two snapshots, so no other writer (such as mm2doctor follow) changes it either.
 func isLeftUncommitted(row flow.GroupPartition, targetOffset int64) bool {
 	if row.Flow.IsGroupOffsetSyncOn() != tristate.No {
 		return false
+	}
+	if offsetbounds.KeepsUp(row) {
+		return true // follow commits its own translation, which for a held group lies below the checkpoint
 	}
 	earlier, exists := row.InPreviousSnapshot()
 	return exists && earlier.TargetOffset().ValueOr(-1) == targetOffset

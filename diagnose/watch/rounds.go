@@ -49,6 +49,9 @@ func (r *Rounds) Pause(ctx context.Context, flow string, d time.Duration, sleep 
 	}
 }
 
+// WasAwaited reports whether Await has asked for the flow's current round. Only the caller of Pause may call it.
+func (r *Rounds) WasAwaited(flow string) bool { return r.of(flow).serving != nil }
+
 // Await returns once a round of the flow has both begun and ended, or ctx has.
 func (r *Rounds) Await(ctx context.Context, flow string) {
 	ended := make(chan struct{})

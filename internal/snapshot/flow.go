@@ -76,7 +76,7 @@ type Flow struct {
 	StoredProofs []StoredProof `json:"storedProofs,omitempty"`
 	// StoredObstacles holds the target-only records that those state files know.
 	StoredObstacles []StoredObstacle `json:"storedObstacles,omitempty"`
-	// SavedOffsets holds their offsets that MirrorMaker 2 does not translate.
+	// SavedOffsets holds their offsets that MirrorMaker 2 does not commit.
 	SavedOffsets []SavedOffset `json:"savedOffsets,omitempty"`
 	// StateWrittenAt is when the newest of them was written, in Unix ms; 0 if there is none.
 	StateWrittenAt int64 `json:"stateWritten,omitempty"`

@@ -11,8 +11,8 @@ type StoredProof struct {
 	SafeOffset   int64 `json:"safeOffset"`
 }
 
-// SavedOffset is the translation that a state file keeps for a group, in a topic that was replicated from the target.
-// Unlike a StoredProof, it may rest on assumptions.
+// SavedOffset is the translation that a state file keeps for a group, where MirrorMaker 2 commits no offset: in a
+// topic that was replicated from the target, or without group offset sync. Unlike a StoredProof, it may rest on assumptions.
 type SavedOffset struct {
 	Group         string `json:"group"`
 	Topic         string `json:"topic"` // source topic name
@@ -23,6 +23,8 @@ type SavedOffset struct {
 	EvidenceLevel string `json:"evidenceLevel"`
 	Assumptions   string `json:"assumptions,omitempty"`
 	Time          int64  `json:"time"` // when SourceOffset was last read, in Unix ms
+	// MaxDuplicates limits the consumed records at or after TargetOffset.
+	MaxDuplicates int64 `json:"maxDuplicates,omitempty"`
 }
 
 // StoredObstacle is a target offset at which a state file that was given as input knows of a target-only record.

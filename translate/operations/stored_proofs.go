@@ -10,6 +10,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
 	"github.com/mm2doctor/mm2doctor/internal/limit"
@@ -17,6 +18,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
 	"github.com/mm2doctor/mm2doctor/translate/exactness"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
@@ -101,6 +103,7 @@ func AddStoredProofs(ctx context.Context, s *session.Session, snap *snapshot.Sna
 	for i, f := range flow.NewModel(snap).Flows {
 		areTopicsRead = areTopicsRead && f.Src.Topics.Known() && f.Dst.Topics.Known()
 		into := &snap.Flows[i]
+		isSyncOff := f.IsGroupOffsetSyncOn() == tristate.No
 		into.StoredProofs, into.StoredObstacles, into.SavedOffsets, into.StateWrittenAt = nil, nil, nil, 0
 		for _, file := range files {
 			if valid := file.validObstacles(ctx, s, f); len(valid) > 0 {
@@ -110,7 +113,7 @@ func AddStoredProofs(ctx context.Context, s *session.Session, snap *snapshot.Sna
 				if t.isProof() {
 					into.StoredProofs, isUsed[file] = append(into.StoredProofs, t.StoredProof), true
 				}
-				if t.entry != nil && f.IsReplicatedFromTarget(t.Topic) {
+				if t.entry != nil && (f.IsReplicatedFromTarget(t.Topic) || isSyncOff && isOfIntactLogs(t.entry)) {
 					into.SavedOffsets, isUsed[file] = append(into.SavedOffsets, savedOffset(t.entry)), true
 				}
 			}
@@ -129,7 +132,28 @@ func AddStoredProofs(ctx context.Context, s *session.Session, snap *snapshot.Sna
 	return nil
 }
 
+// FlowsAheadOfState takes a snapshot after AddStoredProofs. It returns the flows in which another process, such as follow,
+// has committed a target offset that the state file is too old to confirm.
+func FlowsAheadOfState(snap *snapshot.Snapshot) (names []string) {
+	for _, f := range flow.NewModel(snap).Flows {
+		isAhead := func(g snapshot.Group) bool {
+			return slices.ContainsFunc(g.Offsets.OrZero(), func(o snapshot.CommittedOffset) bool {
+				return offsetbounds.IsAheadOfSaved(f.ResolveGroupPartition(g.ID, o.Topic, o.Partition))
+			})
+		}
+		if f.IsGroupOffsetSyncOn() == tristate.No && slices.ContainsFunc(f.Src.Groups().OrZero(), isAhead) {
+			names = append(names, f.Name())
+		}
+	}
+	return names
+}
+
 func (t storedTranslation) isProof() bool { return isProved(t.grade) }
+
+// isOfIntactLogs is false if either cluster has lost the records at the entry's offset.
+func isOfIntactLogs(e *statefile.Entry) bool {
+	return e.Verdict != exactness.DeletedOnTarget && e.TruncatedCommit == 0
+}
 
 func savedOffset(e *statefile.Entry) snapshot.SavedOffset {
 	assumptions, _ := e.Assumptions.MarshalText()
@@ -143,6 +167,7 @@ func savedOffset(e *statefile.Entry) snapshot.SavedOffset {
 		EvidenceLevel: string(e.Level),
 		Assumptions:   string(assumptions),
 		Time:          e.Time,
+		MaxDuplicates: e.MaxDuplicates,
 	}
 }
 

@@ -47,20 +47,21 @@ func (o *Options) WatchedOptions() diagnose.Options {
 const MaxRoundWait = 45 * time.Second
 
 // AwaitingState returns opts for a diagnosis whose own process keeps the state file. If a snapshot has a commit that the
-// file lacks, it waits for one more round, instead of reporting a new group as unprotected.
+// file lacks, it waits for one more round, instead of reporting the group as unprotected.
 func AwaitingState(opts diagnose.Options, rounds *watch.Rounds) diagnose.Options {
 	addStored := opts.AddStoredProofs
 	opts.AddStoredProofs = func(ctx context.Context, s *session.Session, snap *snapshot.Snapshot) error {
 		if err := addStored(ctx, s, snap); err != nil {
 			return err
 		}
-		flows := operations.FlowsWithUnsavedOffsets(snap)
+		flows := slices.Concat(operations.FlowsWithUnsavedOffsets(snap), operations.FlowsAheadOfState(snap))
+		slices.Sort(flows)
 		if len(flows) == 0 {
 			return nil
 		}
 		waiting, cancel := context.WithTimeout(ctx, MaxRoundWait)
 		defer cancel()
-		for _, flow := range flows {
+		for _, flow := range slices.Compact(flows) {
 			rounds.Await(waiting, flow)
 		}
 		return addStored(ctx, s, snap)

@@ -103,7 +103,11 @@ func (k *stateKeeper) runRounds(ctx context.Context, s *session.Session) error {
 			return nil
 		}
 		k.report(name, round)
-		if k.rounds.Pause(ctx, name, max(k.watch.Interval-round.Duration, k.watch.Interval/10), k.watch.Sleep) != nil {
+		pause := max(k.watch.Interval-round.Duration, k.watch.Interval/10)
+		if k.rounds.WasAwaited(name) {
+			pause += k.watch.Interval / 2 // the next diagnosis will probably ask too, and a round just before it would be wasted
+		}
+		if k.rounds.Pause(ctx, name, pause, k.watch.Sleep) != nil {
 			return nil
 		}
 	}

@@ -89,6 +89,8 @@ func assessByLogs(row flow.GroupPartition, b *Bounds, offset int64) OffsetAssess
 	proposal := account.Proposal{Commit: b.SourceOffset, Offset: offset, IsLocated: isConfirmed || restsOnCheckpoint}
 	if stored, isStored := storedSafeOffset(row, b.SourceOffset); isStored && offset <= stored {
 		proposal.Before = proof.Stored{Commit: b.SourceOffset, Offset: offset, Grade: proof.Grade{Level: proof.Bounded}}
+	} else if b.confirmedBy != nil && offset <= b.Low {
+		proposal.Before = proof.Stored{Commit: b.SourceOffset, Offset: offset, Grade: GradeOfSaved(b.confirmedBy)}
 	}
 	settled := a.Settle(proposal)
 	safe := settled.Safe.AsLowerBound()

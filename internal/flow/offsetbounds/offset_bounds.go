@@ -34,6 +34,8 @@ type Bounds struct {
 
 	// isOnlyConfirmed is set if no offset sync or checkpoint gives Low, which confirmTargetOffset has set.
 	isOnlyConfirmed bool
+	// confirmedBy is set if Low rests on a saved translation, and so on its assumptions.
+	confirmedBy *snapshot.SavedOffset
 }
 
 // boundEvidence is the evidence for Bounds.Low, such as an offset sync or a checkpoint. To save work, only
@@ -103,9 +105,9 @@ func boundBySyncs(row flow.GroupPartition, b *Bounds, pass flow.ReplicationPass)
 	}
 }
 
-// confirmTargetOffset raises the bounds to the group's offset on the target, as far as a stored proof or the accounting
-// of offset syncs shows that it skips nothing. translate and follow commit exact offsets, which lie above what
-// MirrorMaker 2 would commit.
+// confirmTargetOffset raises the bounds to the group's offset on the target, as far as a stored proof, a current
+// state file or the accounting of offset syncs shows that it skips nothing. translate and follow commit exact offsets,
+// which lie above what MirrorMaker 2 would commit.
 func confirmTargetOffset(row flow.GroupPartition, b *Bounds) {
 	offset := row.TargetOffset().ValueOr(-1)
 	if offset <= max(b.Low, b.logStart) {
@@ -118,6 +120,9 @@ func confirmTargetOffset(row flow.GroupPartition, b *Bounds) {
 		b.High, b.ProvenHigh = max(b.High, stored), max(b.ProvenHigh, stored)
 	case offset <= b.High && isAccountedFor(row, b.SourceOffset, offset):
 		b.raiseLow(offset, boundEvidence{what: "offset syncs between which both logs advance equally"})
+	case isConfirmedBySaved(row, b, offset):
+		b.raiseLow(offset, boundEvidence{what: "the state file"})
+		b.High, b.confirmedBy = max(b.High, offset), currentSavedOffset(row)
 	}
 	b.isOnlyConfirmed = b.lowKnown && !wasLowKnown
 }

@@ -97,35 +97,7 @@ func (b *Bounds) narrowByOppositeSyncs(origin flow.GroupPartition) {
 	b.High = min(b.High, high)
 }
 
-// FreshStateMs is the age up to which a state file counts as being kept current: ten rounds of watch.
-const FreshStateMs = 5 * 60_000
-
-// HasFreshState reports whether a state file of this flow was read, and is being kept current.
-func HasFreshState(f *flow.Flow) bool {
-	return f.StateWrittenAt > 0 && f.Model.Snap.TakenAt-f.StateWrittenAt <= FreshStateMs
-}
-
-var savedOffsetsCache flow.Cache[map[rowID]*snapshot.SavedOffset]
-
 // SavedReturned returns the offset that a failover with a fresh state file would set, or nil.
 func SavedReturned(r flow.ReturnedPartition) *snapshot.SavedOffset {
-	row, f := r.Row, r.Row.Flow
-	byRow := savedOffsetsCache.PerFlow(f, func(f *flow.Flow) map[rowID]*snapshot.SavedOffset {
-		out := map[rowID]*snapshot.SavedOffset{}
-		for i, s := range f.SavedOffsets {
-			out[rowID{s.Group, s.Topic, s.Partition}] = &f.SavedOffsets[i]
-		}
-		return out
-	})
-	saved := byRow[rowID{row.Group, row.Topic, row.Part}]
-	if saved == nil || !HasFreshState(f) {
-		return nil
-	}
-	commit := row.SourceOffset().OrZero()
-	isOutdated := saved.SourceOffset != commit && f.Model.Snap.TakenAt-saved.Time > FreshStateMs
-	wasRewoundSince := saved.SourceOffset > commit && saved.Time < f.Model.Snap.StartedAt
-	if isOutdated || wasRewoundSince {
-		return nil
-	}
-	return saved
+	return freshSavedOffset(r.Row)
 }

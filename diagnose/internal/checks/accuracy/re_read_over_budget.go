@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -42,7 +43,7 @@ func findTooManyDuplicates(row flow.GroupPartition) check.Problem {
 		startsSoonAt = max(startsSoonAt, next)
 	}
 	limit := row.Flow.Model.MaxDuplicates()
-	if exactAtLeast-startsSoonAt <= limit {
+	if exactAtLeast-startsSoonAt <= limit || offsetbounds.KeepsUpWithinLimit(row) {
 		return nil
 	}
 	return excessDuplicates{

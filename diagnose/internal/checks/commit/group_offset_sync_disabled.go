@@ -35,6 +35,9 @@ func findUnsyncedOffset(row flow.GroupPartition) check.Problem {
 	if isKnown && !emitsCheckpoints && !setting.Default {
 		return nil // the flow is declared to replicate only records, which MM2D-208 reports once
 	}
+	if offsetbounds.KeepsUp(row) {
+		return nil
+	}
 	_, _, _, isBehind := row.CompareTargetWithCheckpoint()
 	isAffectedNow := isBehind || awaitsFirstCheckpoint(row)
 	// Warn about an offset that is still current only if sync.group.offsets.enabled was left at its default. A user who

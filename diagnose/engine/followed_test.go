@@ -1,0 +1,75 @@
+package engine
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/mm2doctor/mm2doctor/fixtures/support/flows"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+)
+
+// followedGroup is at offset 80 on the source, and so is its checkpoint. Group offset sync is off.
+func followedGroup(t *testing.T, onTarget int64) flows.Small {
+	s := flows.NewSmall(t, mm2.V(3, 9, 1))
+	s.SyncOff()
+	s.Commit(1, func(o *snapshot.CommittedOffset) { o.Offset = onTarget })
+	return s
+}
+
+func saveOffset(s flows.Small, offset int64) *snapshot.SavedOffset {
+	s.Flows = slices.Clone(s.Flows)
+	f := &s.Flows[0]
+	f.StateWrittenAt = s.StartedAt - 1000
+	f.SavedOffsets = []snapshot.SavedOffset{{Group: "billing", Topic: "orders", SourceOffset: offset, TargetOffset: offset,
+		IsExact: true, EvidenceLevel: "assumed", Assumptions: "origins-deleted", Time: f.StateWrittenAt}}
+	return &f.SavedOffsets[0]
+}
+
+func TestOffsetsThatKeepUpWithAStateFile(t *testing.T) {
+	for name, tc := range map[string]struct {
+		arrange               func(flows.Small)
+		isHealthy, isUnsynced bool
+	}{
+		"reached":           {func(s flows.Small) { saveOffset(s, 70) }, true, false},
+		"one round behind":  {func(s flows.Small) { saveOffset(s, 80); saveOffset(s.AddPrevious(30_000), 70) }, true, false},
+		"two rounds behind": {func(s flows.Small) { saveOffset(s, 80); saveOffset(s.AddPrevious(30_000), 71) }, false, true},
+		"no file":           {func(flows.Small) {}, false, true},
+		"stale":             {func(s flows.Small) { saveOffset(s, 70).Time -= offsetbounds.CurrentSavedMs }, false, true},
+		"another partition": {func(s flows.Small) { saveOffset(s, 70).Partition = 1 }, false, true},
+		"suspect":           {func(s flows.Small) { saveOffset(s, 70).Assumptions = "unknown-producer" }, false, true},
+		"rewound since":     {func(s flows.Small) { saveOffset(s, 70).SourceOffset = 81 }, false, true},
+		"held":              {func(s flows.Small) { saveOffset(s, 70).MaxDuplicates = 6 }, false, false},
+	} {
+		s := followedGroup(t, 70)
+		s.Scope.MaxDuplicates = 5
+		tc.arrange(s)
+		r, _ := Run(s.Snapshot, Options{})
+		isUnsynced := slices.ContainsFunc(r.Findings, func(f finding.Finding) bool { return f.Code == codes.GroupOffsetSyncDisabled })
+		if (r.Summary.Verdict == finding.VerdictHealthy) != tc.isHealthy || isUnsynced != tc.isUnsynced {
+			t.Errorf("%s: %s, MM2D-301 %t: %s", name, r.Summary.Verdict, isUnsynced, r.Summary.Text)
+		}
+	}
+}
+
+func TestAStateFileConfirmsNoOffsetAboveItsOwn(t *testing.T) {
+	for onTarget, want := range map[int64]finding.FailoverOutcome{80: finding.OutcomeResumes, 81: finding.OutcomeUnknown} {
+		s := followedGroup(t, onTarget)
+		s.Checkpoint(func(c *snapshot.Checkpoint) { c.Downstream = 1 })
+		saveOffset(s, 80)
+		if r, _ := Run(s.Snapshot, Options{}); r.Summary.Outcome != want {
+			t.Errorf("at %d: %s, want %s: %s", onTarget, r.Summary.Outcome, want, r.Summary.Text)
+		}
+	}
+}
+
+func TestFollowGetsTimeForItsCommit(t *testing.T) {
+	s := followedGroup(t, 70)
+	saveOffset(s, 80)
+	if _, rechecks := Run(s.Snapshot, Options{}); len(rechecks) != 1 || rechecks[0].AfterMs != followRoundMs {
+		t.Errorf("rechecks: %+v", rechecks)
+	}
+}
