@@ -143,3 +143,20 @@ tests:
                 On the target, the application does not consume the replicated topic. Run `mm2doctor explain MM2D-317`.
                 `mm2doctor diagnose` on the configuration names the groups and the cause.
               runbook_url: https://github.com/mm2doctor/mm2doctor/blob/main/docs/codes/MM2D-317.md
+
+  - name: from second 300 on, follow is killed, fails, is missed by watch, or restarts and waits a minute for its source
+    interval: 30s
+    input_series:
+      - {series: 'mm2doctor_up{flow="a->b"}', values: 1+0x60}
+      - {series: 'mm2doctor_follow_up{flow="a->b", job="killed"}', values: 1+0x9 stale}
+      - {series: 'mm2doctor_follow_up{flow="a->b", job="failing"}', values: 1+0x9 0+0x50}
+      - {series: 'mm2doctor_findings{flow="a->b", job="watch", code="MM2D-301", severity="warning"}', values: _x10 1+0x50}
+      - {series: 'mm2doctor_follow_up{flow="a->b", job="restarted"}', values: 1+0x9 stale _ 1+0x48}
+      - {series: 'mm2doctor_follow_up{job="restarted"}', values: _x10 0 0 stale}
+    promql_expr_test:
+      - expr: *began
+        eval_time: 30m
+        exp_samples:
+          - {value: 480, labels: '{alertname="MM2DoctorNotFollowing", flow="a->b", job="killed"}'}
+          - {value: 480, labels: '{alertname="MM2DoctorNotFollowing", flow="a->b", job="failing"}'}
+          - {value: 480, labels: '{alertname="MM2DoctorNotFollowing", flow="a->b", job="watch"}'}

@@ -28,8 +28,8 @@ groups:
             `mm2doctor explain MM2D-001`. If the flow was removed on purpose, silence this alert for a day.
           runbook_url: https://github.com/mm2doctor/mm2doctor/blob/main/docs/codes/MM2D-001.md
 
-      # Lag can be unknown for minutes after a start of MirrorMaker 2. Unknown groups are left out: without --records, that is the
-      # outcome of every exact offset that follow has committed.
+      # Lag can be unknown for minutes after a start of MirrorMaker 2. Unknown groups are left out: without --records or a state file,
+      # that is the outcome of every exact offset that follow has committed.
       - alert: MM2DoctorPartlyBlind
         expr: |
           max by (namespace, job, flow) (
@@ -140,6 +140,26 @@ groups:
           description: >-
             Run `mm2doctor diagnose` on the configuration for the evidence, and `mm2doctor explain {{ $labels.code }}` for the fix.
           runbook_url: 'https://github.com/mm2doctor/mm2doctor/blob/main/docs/codes/{{ $labels.code }}.md'
+
+      # In turn: follow's rounds fail; follow has vanished, which a watch in its job hides from MM2DoctorBlind; offsets do not keep up.
+      - alert: MM2DoctorNotFollowing
+        expr: |
+          max by (namespace, job, flow) (mm2doctor_follow_up{job=~".*"}) == 0
+          or (
+            max by (namespace, job, flow) (last_over_time(mm2doctor_follow_up{job=~".*", flow!=""}[1d]))
+            unless max by (namespace, job, flow) (mm2doctor_follow_up{job=~".*"})
+          )
+          or max by (namespace, job, flow) (mm2doctor_findings{job=~".*", code="MM2D-301", severity=~"warning|error"}) > 0
+        for: 3m
+        keep_firing_for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'Group offsets on the target may fall behind{{ with $labels.flow }} in {{ . }}{{ end }}'
+          description: >-
+            mm2doctor follow fails or has stopped, or group offset sync is disabled and nothing is seen to replace it. Read the log of
+            follow, then run `mm2doctor explain MM2D-301`. If follow was stopped on purpose, silence this alert for a day.
+          runbook_url: https://github.com/mm2doctor/mm2doctor/blob/main/docs/codes/MM2D-301.md
 
       # A loop fills the disks of both clusters within minutes.
       - alert: MM2DoctorLoop
