@@ -9,11 +9,12 @@ import (
 
 // certify checks that the proposed target offsets skip no record, lowers those that might, and stores the results in
 // l.answers. proposals[n] is for l.positions[at[n]]. If a read fails during the check, nothing is stored.
-func (l *locator) certify(finder *search.Locator, at []int, proposals []*search.Proposal) error {
+func (l *locator) certify(p *partitionPair, finder *search.Locator, at []int, proposals []*search.Proposal) error {
 	var offered []*search.Proposal
 	for n, i := range at {
 		if pos := &l.positions[i]; !pos.IsLogEnd { // a log end is translated only to count unreplicated records
-			proposals[n].ConsumedLost, proposals[n].ConsumedOnTarget = l.consumedLost[i], pos.ConsumedOnTarget
+			proposals[n].ConsumedLost = l.consumedLost[i]
+			proposals[n].ConsumedOnTarget = max(pos.ConsumedOnTarget, p.consumed.Of(pos.Group))
 			offered = append(offered, proposals[n])
 		}
 	}

@@ -235,7 +235,7 @@ func (l *locator) compare(ctx context.Context, p *partitionPair, cacheSize int, 
 	found := l.propose(p, finder, m, dst)
 	m.refused = false
 	m.grantMinShare()
-	if err := l.certify(finder, found.at, found.proposals); err != nil {
+	if err := l.certify(p, finder, found.at, found.proposals); err != nil {
 		l.handleReadError(p, err, found.at)
 		return
 	}

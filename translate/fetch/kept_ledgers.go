@@ -28,17 +28,48 @@ type keptLedger struct {
 	content        ledger.Partition
 	hasUnread      bool
 	packed         *statefile.Ledger // nil until it is exported
+
+	consumed statefile.Consumptions
+	// savedEntries are the state file's translations in this partition, until the source topic's id has been checked.
+	savedEntries []*statefile.Entry
 }
 
 func (k keptLedger) isCheckable() bool { return k.source.IsKnown() && k.target.IsKnown() }
+
+// pack returns nil if a later process could use nothing of the ledger.
+func (k keptLedger) pack(key statefile.LedgerKey) *statefile.Ledger {
+	if !k.isCheckable() {
+		k.content = k.content.WithoutProofs()
+	}
+	if k.content.Reach().Target == 0 && len(k.consumed) == 0 {
+		return nil
+	}
+	packed := statefile.PackLedger(key, k.source, k.target, k.content)
+	packed.HasUnread, packed.Consumed = k.hasUnread, k.consumed
+	return &packed
+}
 
 // LedgersOf returns the ledgers of a state file, which may be nil.
 func LedgersOf(s *statefile.State) *Ledgers {
 	ls := &Ledgers{}
 	if s != nil {
-		ls.Restore(s.Ledgers)
+		ls.RestoreState(s)
 	}
 	return ls
+}
+
+// RestoreState is Restore with the state's translations, which show what each group had consumed if a source topic
+// turns out to be recreated.
+func (ls *Ledgers) RestoreState(s *statefile.State) {
+	ls.Restore(s.Ledgers)
+	ls.mu.Lock()
+	defer ls.mu.Unlock()
+	for _, e := range s.Positions {
+		if k, has := ls.kept[e.LedgerKey()]; has {
+			k.savedEntries = append(k.savedEntries, &e)
+			ls.kept[e.LedgerKey()] = k
+		}
+	}
 }
 
 // Restore adds stored ledgers, except where it has one from a longer log. They may be about any clusters, since the
@@ -51,7 +82,7 @@ func (ls *Ledgers) Restore(stored []statefile.Ledger) {
 			continue
 		}
 		if content, err := s.Unpack(); err == nil { // statefile.Read has refused the others
-			ls.put(s.LedgerKey, keptLedger{source: s.Source, target: s.Target, content: content, hasUnread: s.HasUnread})
+			ls.put(s.LedgerKey, keptLedger{source: s.Source, target: s.Target, content: content, hasUnread: s.HasUnread, consumed: s.Consumed})
 		}
 	}
 }
@@ -68,9 +99,8 @@ func (ls *Ledgers) Export() (stored []statefile.Ledger) {
 	ls.mu.Lock()
 	defer ls.mu.Unlock()
 	for key, k := range ls.kept {
-		if k.packed == nil && k.isCheckable() && k.content.Reach().Target > 0 {
-			k.packed = new(statefile.PackLedger(key, k.source, k.target, k.content))
-			k.packed.HasUnread = k.hasUnread
+		if k.packed == nil {
+			k.packed = k.pack(key)
 			ls.kept[key] = k
 		}
 		if k.packed != nil {
@@ -129,12 +159,13 @@ func (ls *Ledgers) lend(ctx context.Context, l *locator, versionOf versionLookup
 		if isLost {
 			sourceEnd, isSourceChecked = noLimit, true
 		}
-		switch isOtherSource := sourceEnd == 0 && k.source.End > 0; {
-		case !isTargetChecked || !isSourceChecked:
-			*p.ledger = ledger.Partition{Fields: k.content.Fields, TargetOnly: k.content.TargetOnly, Unexplained: k.content.Unexplained}
-		case !isOtherSource:
-			*p.ledger = k.content
+		*p.ledger = k.content
+		if isOtherSource := sourceEnd == 0 && k.source.End > 0; isOtherSource || !isTargetChecked || !isSourceChecked {
+			*p.ledger = k.content.WithoutProofs()
+		}
+		if isTargetChecked {
 			p.ledger.Restrict(proof.Range{End: targetEnd}, sourceEnd)
+			p.consumed = k.consumedOfEarlierTopics(cmp.Or(versionOf(p.from).TopicID, k.source.TopicID), targetEnd)
 		}
 		// One that a later check may confirm only gains doubts, since it may know records that the source has deleted.
 		if isChecked || !k.isCheckable() {
@@ -197,6 +228,7 @@ func (ls *Ledgers) takeBack(pairs []*partitionPair, versionOf versionLookup) {
 			target:    statefile.LogMark{LogVersion: versionOf(p.to), End: p.dst.End},
 			content:   *p.ledger,
 			hasUnread: p.unreadBytes > 0,
+			consumed:  p.consumed.Within(proof.Range{Start: p.dst.Start, End: p.dst.End}),
 		})
 		if isContradicted {
 			ls.contradicted[p.from.TopicPartition] = true
@@ -218,19 +250,19 @@ func (ls *Ledgers) addDoubts(pairs []*partitionPair) {
 		for _, offset := range found.TargetOnly {
 			k.content.TargetOnly = ledger.WithOffset(k.content.TargetOnly, offset)
 		}
-		for _, offset := range found.Unexplained {
-			k.content.Unexplained = ledger.WithOffset(k.content.Unexplained, offset)
-		}
+		k.content.Unexplained = before.Unexplained.With(found.Unexplained...)
+		k.packed = nil
+		ls.put(p.ledgerKey(), k)
 		if hasNewDoubts(k.content, before) {
-			k.packed = nil
-			ls.put(p.ledgerKey(), k)
 			ls.contradicted[p.from.TopicPartition] = true
 		}
 	}
 }
 
+// hasNewDoubts does not count a range that has only grown upwards, since groups are already held below it.
 func hasNewDoubts(now, before ledger.Partition) bool {
-	return hasNew(now.TargetOnly, before.TargetOnly) || hasNew(now.Unexplained, before.Unexplained)
+	isNew := func(r proof.Range) bool { return len(ledger.RangesAt(r.Start).Without(before.Unexplained...)) > 0 }
+	return hasNew(now.TargetOnly, before.TargetOnly) || slices.ContainsFunc(now.Unexplained, isNew)
 }
 
 func hasNew(offsets, before []int64) bool {

@@ -91,14 +91,30 @@ func TestUncheckedLedgerGainsDoubtsAndKeepsItsEntries(t *testing.T) {
 	ls.Export()
 	for _, contradicted := range []int{1, 0} {
 		takeBack := ls.lend(t.Context(), l, func(at planner.ClusterPartition) statefile.LogVersion { return versions[at] })
-		p.ledger.TargetOnly, p.ledger.Unexplained = []int64{200}, []int64{210}
+		p.ledger.TargetOnly, p.ledger.Unexplained = []int64{200}, ledger.RangesAt(210)
 		takeBack()
 		kept, err := ls.Export()[0].Unpack()
-		if err != nil || len(kept.Entries) != 1 || !slices.Equal(slices.Concat(kept.TargetOnly, kept.Unexplained), []int64{200, 210}) {
+		if err != nil || len(kept.Entries) != 1 || !slices.Equal(slices.Concat(kept.TargetOnly, kept.Unexplained.Edges()), []int64{200, 210}) {
 			t.Errorf("%+v, %v", kept, err)
 		}
 		if got := ls.TakeContradicted(); len(got) != contradicted {
 			t.Errorf("contradicted: %v, want %d", got, contradicted)
 		}
+	}
+}
+
+func TestLedgerWithoutTopicIDsStoresOnlyItsDoubts(t *testing.T) {
+	w := mirror(t, 1, flowSpec{partitions: 1, records: 300, every: 100})
+	requests, ledgers := []planner.TranslationRequest{w.position("g", 0, 250)}, &Ledgers{}
+	locate(t, w, requests, Options{CompareRecords: true, Ledgers: ledgers})
+	for key, k := range ledgers.kept {
+		k.source.TopicID, k.target.TopicID, k.content.Unexplained = "", "", ledger.Ranges{{Start: 120, End: 130}}
+		ledgers.kept[key] = k
+	}
+	state, clusters := &statefile.State{Ledgers: ledgers.Export()}, w.clusters()
+	clusters[0].Client = nil
+	answers, _, err := TranslateOffsets(t.Context(), clusters, requests, Options{CompareRecords: true, Ledgers: LedgersOf(state)})
+	if err != nil || !slices.Equal(answers[0].StoredObstacles, []int64{120, 129}) || len(state.Ledgers[0].Entries) > 0 {
+		t.Errorf("%+v, %+v, %v", state.Ledgers, answers, err)
 	}
 }

@@ -5,12 +5,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
 
+	"github.com/mm2doctor/mm2doctor/internal/offset/ledger"
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/offset/ranges"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
@@ -176,9 +177,9 @@ func (l *locator) boundByOffsetSyncs() {
 		}
 		failure := worseFailure(worseFailure(failureOf(p.syncsErr), failureOf(p.dst.err)), failureOf(p.src.err))
 		isSourceLost := errors.As(p.src.err, new(*lostClusterError))
-		var obstacles []int64
+		var doubts ledger.Ranges
 		if isSourceLost {
-			obstacles = slices.Concat(p.ledger.TargetOnly, p.ledger.Unexplained)
+			doubts = p.ledger.Doubts()
 		}
 		for _, i := range p.indexes {
 			a := &l.answers[i]
@@ -192,7 +193,8 @@ func (l *locator) boundByOffsetSyncs() {
 				addReason(a, describeReadError("the target log could not be read", p.to, p.dst.err))
 				continue
 			}
-			a.Target, a.StoredObstacles = &target, obstacles
+			unconsumed := proof.Range{Start: max(target.Start, p.consumed.Of(l.positions[i].Group)), End: target.End}
+			a.Target, a.StoredObstacles = &target, doubts.Within(unconsumed).Edges()
 			if l.positions[i].Offset < 0 {
 				addReason(a, "there is no source offset to translate")
 				continue

@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/offset/ranges"
 	"github.com/mm2doctor/mm2doctor/translate/planner"
 	"github.com/mm2doctor/mm2doctor/translate/search"
+	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
 // partitionPair is a source partition, its target partition and their offset syncs. All its offsets are translated together, in ascending
@@ -27,10 +28,11 @@ type partitionPair struct {
 	src, dst      logOffsets
 	verified      *search.VerifiedRanges // nil unless offsets are translated round after round
 	ledger        *ledger.Partition
-	epochStarts   []int64 // of the log that the records were produced to
-	lacksEpochs   bool    // a request for them has failed
-	localFrom     int64   // the target offset from which neither log needs its remote tier
-	unreadBytes   int64   // what it would take to compare all that the offsets pass
+	consumed      statefile.Consumptions // of earlier source topics with the same name
+	epochStarts   []int64                // of the log that the records were produced to
+	lacksEpochs   bool                   // a request for them has failed
+	localFrom     int64                  // the target offset from which neither log needs its remote tier
+	unreadBytes   int64                  // what it would take to compare all that the offsets pass
 
 	readErr error                  // a failed read, which is not worth repeating in this round
 	missing map[int][]proof.Record // unconsumed source records not found on the target, by index into locator.positions

@@ -20,6 +20,9 @@ import (
 // inexactRetryDelay is the delay before an inexact translation is tried again.
 const inexactRetryDelay = time.Minute
 
+// unprovedRecheckDelay is how long --require-proof refuses an offset before it is checked without earlier results.
+const unprovedRecheckDelay = time.Minute
+
 const manualRewindHint = "mm2doctor translate --allow-rewind --apply rewinds it"
 
 func (g *group) resetEvaluation(now time.Time) {
@@ -76,6 +79,7 @@ func (f *Follower) evaluate(g *group, planned *plan.Group, found lookupResults, 
 		}
 		if r.RefusalCode == codes.PlanWouldSkip && t.isCurrent {
 			status.worsen(unprovedStatus(r, t, write))
+			g.scheduleRecheck(now.Add(unprovedRecheckDelay))
 		}
 		if withheld := f.withheldStatus(g, r); withheld.State != "" {
 			status.worsen(withheld)

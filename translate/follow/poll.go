@@ -46,6 +46,7 @@ func (f *Follower) poll(ctx context.Context, now time.Time) (unlisted, err error
 		return nil, err
 	}
 	for _, g := range watched {
+		f.keepConsumptionOfDeletedTopics(g)
 		source, target := positions[g.id], targetOffsets[g.targetID]
 		err := cmp.Or(firstError(source), firstError(target), states[g.targetID].Err, sourceStates[g.id].Err)
 		if isGoneFromBoth := err == nil && len(source.Offsets)+len(target.Offsets) == 0; isGoneFromBoth && f.isTwoWay {

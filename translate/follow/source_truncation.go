@@ -103,6 +103,15 @@ func (f *Follower) consumedOnTarget(x *planner.TranslationRequest) int64 {
 	return earlier.ConsumedOnTarget()
 }
 
+// keepConsumptionOfDeletedTopics must be called before the group's translations are replaced or dropped.
+func (f *Follower) keepConsumptionOfDeletedTopics(g *group) {
+	for i := range g.translations {
+		if t := &g.translations[i]; t.TopicID != f.source.logVersion(t.from()).TopicID {
+			f.ledgers.KeepConsumption(&t.Entry)
+		}
+	}
+}
+
 // hasStaleEpoch reports whether the group has advanced under a leader epoch that an earlier round saw ended. Its client
 // then does not update the epoch, which therefore shows no truncation.
 func (f *Follower) hasStaleEpoch(x *planner.TranslationRequest) bool {

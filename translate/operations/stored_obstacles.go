@@ -29,7 +29,7 @@ func obstaclesOfState(s *statefile.State) (out []ledgerObstacles) {
 		isIgnored[e.Topic] = isIgnored[e.Topic] || e.Assumptions&proof.AssumeOtherProducersNotNeeded != 0
 		isHeld[e.Topic] = isHeld[e.Topic] || e.Obstacle == proof.Unaccounted
 	}
-	for _, l := range s.Ledgers {
+	for _, l := range slices.Concat(s.Ledgers, ledgersOfHeldEntries(s)) {
 		if l.IsFailback || isIgnored[l.Topic] && !isHeld[l.Topic] {
 			continue
 		}
@@ -42,10 +42,33 @@ func obstaclesOfState(s *statefile.State) (out []ledgerObstacles) {
 	return out
 }
 
+// ledgersOfHeldEntries returns an empty ledger for each partition that has a held entry, but no ledger. Earlier releases
+// stored none without topic ids.
+func ledgersOfHeldEntries(s *statefile.State) (out []statefile.Ledger) {
+	hasLedger := map[statefile.LedgerKey]bool{}
+	for _, l := range s.Ledgers {
+		hasLedger[l.LedgerKey] = true
+	}
+	for _, e := range s.Positions {
+		if e.Obstacle != proof.Unaccounted || hasLedger[e.LedgerKey()] {
+			continue
+		}
+		l := statefile.Ledger{LedgerKey: e.LedgerKey()}
+		l.Target.LogVersion = statefile.LogVersion{TopicID: e.TargetTopicID, Epoch: kafka.NoLeaderEpoch}
+		if ends := s.Index().Ends[kafka.TopicPartition{Topic: e.Topic, Partition: e.Partition}]; ends.TargetEpoch != nil {
+			l.Target.Epoch, l.Target.End = *ends.TargetEpoch, ends.Target
+		}
+		l.Source.TopicID = e.TopicID
+		out, hasLedger[l.LedgerKey] = append(out, l), true
+	}
+	return out
+}
+
 // obstaclesOfLedger also returns the offsets at which the partition's entries are held for a reason that the ledger lacks.
 func obstaclesOfLedger(l statefile.Ledger, entries []*statefile.Entry) (out []snapshot.StoredObstacle) {
 	entries = slices.DeleteFunc(slices.Clone(entries), func(e *statefile.Entry) bool { return e.TargetTopicID != l.Target.TopicID })
-	offsets := slices.Concat(l.TargetOnly, l.Unexplained)
+	content, _ := l.Unpack() // statefile.Read has refused a ledger for which this fails
+	offsets := slices.Concat(l.TargetOnly, content.Unexplained.Edges())
 	for _, e := range entries {
 		if e.Obstacle == proof.Unaccounted && e.Target >= 0 {
 			offsets = append(offsets, e.Target)
@@ -55,7 +78,7 @@ func obstaclesOfLedger(l statefile.Ledger, entries []*statefile.Entry) (out []sn
 	for _, offset := range slices.Compact(offsets) {
 		o := snapshot.StoredObstacle{Topic: l.Topic, Partition: l.Partition, Offset: offset, IsCertain: slices.Contains(l.TargetOnly, offset)}
 		for _, e := range entries {
-			if e.ConsumedOnTarget() > offset {
+			if max(e.ConsumedOnTarget(), l.Consumed.Of(e.Group)) > offset {
 				o.ConsumedBy = append(o.ConsumedBy, e.Group)
 			}
 		}
@@ -71,7 +94,7 @@ func (p *ProofFile) validObstacles(ctx context.Context, s *session.Session, f *f
 	logs := map[planner.SeenLog]statefile.LogVersion{}
 	for _, l := range p.obstacles {
 		sourceID := f.Src.TopicID(l.source.Topic)
-		isSameSource := sourceID == "" || sourceID == l.source.TopicID
+		isSameSource := sourceID == "" || l.source.TopicID == "" || sourceID == l.source.TopicID
 		isSameTarget := f.ResolveGroupPartition("", l.source.Topic, l.source.Partition).TargetTopicName == l.target.Topic
 		if l.flow == f.Name() && isSameSource && isSameTarget {
 			own, logs[l.target] = append(own, l), planner.LogVersionIn(f.Dst, l.target.TopicPartition)

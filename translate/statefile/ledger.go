@@ -46,6 +46,10 @@ type Ledger struct {
 	Scans       []ledgerScan  `json:"scans,omitempty"`
 	TargetOnly  []int64       `json:"targetOnly,omitempty"`
 	Unexplained []int64       `json:"unexplained,omitempty"`
+	// UnexplainedRanges has those of more than one offset.
+	UnexplainedRanges []span `json:"unexplainedRanges,omitempty"`
+	// Consumed says how far groups had consumed the replicas of an earlier source topic with the same name.
+	Consumed Consumptions `json:"consumed,omitempty"`
 	// HasUnread is set if the last translation passed records that it could not afford to read.
 	HasUnread bool `json:"unread,omitempty"`
 }
@@ -93,7 +97,14 @@ func valueNamed[V comparable](names map[V]string, name string) (none V, isKnown 
 func PackLedger(key LedgerKey, source, target LogMark, p ledger.Partition) Ledger {
 	p.Condense(0)
 	l := Ledger{LedgerKey: key, Source: source, Target: target}
-	l.Fields, l.TargetOnly, l.Unexplained = search.RecordFields(p.Fields).String(), p.TargetOnly, p.Unexplained
+	l.Fields, l.TargetOnly = search.RecordFields(p.Fields).String(), p.TargetOnly
+	for _, r := range p.Unexplained {
+		if r.Len() == 1 {
+			l.Unexplained = append(l.Unexplained, r.Start)
+		} else {
+			l.UnexplainedRanges = append(l.UnexplainedRanges, spanOf(r))
+		}
+	}
 	for _, e := range p.Entries {
 		assumptions, _ := e.Assumptions.MarshalText() // it never fails
 		l.Entries = append(l.Entries, ledgerEntry{
@@ -131,7 +142,11 @@ func (l *Ledger) Unpack() (ledger.Partition, error) {
 	if err != nil {
 		return ledger.Partition{}, fmt.Errorf("the ledger of %s-%d: %w", l.TargetTopic, l.Partition, err)
 	}
-	return ledger.Partition{Fields: uint8(fields), Entries: entries, Scans: scans, TargetOnly: l.TargetOnly, Unexplained: l.Unexplained}, nil
+	unexplained := ledger.RangesAt(l.Unexplained...)
+	for _, s := range l.UnexplainedRanges {
+		unexplained = unexplained.With(s.offsets())
+	}
+	return ledger.Partition{Fields: uint8(fields), Entries: entries, Scans: scans, TargetOnly: l.TargetOnly, Unexplained: unexplained}, nil
 }
 
 func unpackEntries(stored []ledgerEntry) (entries []proof.Entry, _ error) {

@@ -33,7 +33,7 @@ func TestLedgerHasAFixedStoredForm(t *testing.T) {
 		},
 		Scans:       ledger.Scans{{Range: r(0, 5), IsEmpty: true}, {Range: r(5, 70)}, {Range: r(70, 80), Writer: proof.WriterOf(7, false)}},
 		TargetOnly:  []int64{70, 75},
-		Unexplained: []int64{90},
+		Unexplained: ledger.RangesAt(90),
 	}
 	s, err := Read(strings.NewReader(sealed(storedLedger)))
 	if err != nil {

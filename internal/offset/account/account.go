@@ -98,7 +98,7 @@ func (a *Account) Settle(p Proposal) Settlement {
 	safe, obstacle := a.certify(certificate)
 	switch {
 	case obstacle == nil:
-		return Settlement{Safe: safe}
+		return Settlement{Safe: a.withoutOutdatedAssumptions(certificate, safe)}
 	case obstacle.Kind == proof.BeyondLogEnd:
 		return a.settleBeyondLogEnd(p)
 	}
@@ -122,6 +122,21 @@ func (a *Account) certify(c proof.Certificate) (proof.Offset, *proof.Obstacle) {
 		safe = safe.Assuming(proof.AssumeUniqueRecords)
 	}
 	return safe, obstacle
+}
+
+// withoutOutdatedAssumptions checks a safe offset again without the earlier result. What that had to assume may have
+// been read or consumed since, and would otherwise be handed on from round to round.
+func (a *Account) withoutOutdatedAssumptions(c proof.Certificate, safe proof.Offset) proof.Offset {
+	const temporary = proof.AssumeOnlyReplicas | proof.AssumeUniqueRecords
+	if c.Before.Assumptions&temporary == 0 {
+		return safe
+	}
+	c.Before = proof.Stored{}
+	lasting := safe.Grade().Assumptions &^ temporary
+	if fresh, obstacle := a.certify(c); obstacle == nil && fresh.Grade().Assumptions == lasting {
+		return fresh
+	}
+	return safe
 }
 
 // uncontradicted lowers an earlier result to the first target-only record that was since found in its assumed range.
@@ -238,6 +253,7 @@ func (a *Account) describe(p Proposal, safe int64, kind proof.ObstacleKind) *Obs
 		consumed          int64 // replicas of consumed records
 		certainlyConsumed int64 // those that are a first replica and rest on no assumption
 		empty, targetOnly int64
+		neverConsumed     int64 // the target-only records that cannot be replicas of an earlier source topic
 		reach             int64 // the source offset after the highest one that was replicated
 	)
 	for _, e := range a.ledger.Entries() {
@@ -263,12 +279,15 @@ func (a *Account) describe(p Proposal, safe int64, kind proof.ObstacleKind) *Obs
 	}
 	for _, g := range a.gaps {
 		if part := g.Intersect(between); g.isRefused && part.Len() > 0 {
-			targetOnly += max(0, g.targetOnly-(g.Len()-part.Len()))
+			n := max(0, g.targetOnly-(g.Len()-part.Len()))
+			if targetOnly += n; !g.isHead {
+				neverConsumed += n
+			}
 		}
 	}
 	records := between.Len() - empty
 	o := &Obstacle{Kind: kind, Proposed: p.Offset,
-		Skipped: Count{Max: records - consumed}, Duplicates: Count{certainlyConsumed, records - targetOnly}}
+		Skipped: Count{Max: records - consumed}, Duplicates: Count{certainlyConsumed, records - neverConsumed}}
 	if kind != proof.BeyondLogEnd && a.IsKnownToSkipRecords(p) {
 		o.Skipped.Min = min(max(1, targetOnly), o.Skipped.Max)
 	}

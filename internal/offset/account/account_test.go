@@ -11,12 +11,16 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 )
 
-// letters is a log with one record for each letter. | is a transaction marker, and a leading _ was deleted by retention.
+// letters is a log with one record for each letter. | is a transaction marker, a leading _ was deleted by retention,
+// and a dot by compaction.
 type letters string
 
 func (l letters) Read(r proof.Range) (proof.RecordRange, error) {
 	read := proof.RecordRange{From: r.Start, To: r.End}
 	for offset := r.Start; offset < r.End; offset++ {
+		if l[offset] == '.' {
+			continue
+		}
 		record := proof.Record{Offset: offset, Time: int64(l[offset]), Fingerprint: uint64(l[offset])}
 		if l[offset] == '|' {
 			record.Kind = proof.TransactionMarker
@@ -115,5 +119,41 @@ func TestOffsetSyncsOfAnEarlierLogAreDropped(t *testing.T) {
 	p.Syncs = []proof.OffsetPair{{Source: 1, Target: 1}, {Source: 3, Target: 0}, {Source: 4, Target: 2}, {Source: 5, Target: 1}}
 	if got := usableSyncs(p); !slices.Equal(got, p.Syncs[1:2]) {
 		t.Error(got)
+	}
+}
+
+func TestCompactedRestartIsNoSurplus(t *testing.T) {
+	for target, want := range map[letters]proof.Assumptions{
+		"AB....CDG": proof.AssumeSurplusIsRepeat, // as many records as the surplus
+		"AB.....CG": proof.AssumeDeletedOriginsConsumed,
+	} {
+		p, proposal := partitionsOf("A....G", target), Proposal{Commit: 6, Offset: 9, IsLocated: true}
+		a, _ := NewSurvey(p).Cover([]Proposal{proposal})
+		if got := a.Settle(proposal).Safe; got.Value() != 9 || got.Grade().Assumptions != want {
+			t.Errorf("%s: %+v", target, got)
+		}
+	}
+}
+
+func TestCommitAmongCompactedRecordsAssumesOnlyTheirOrigins(t *testing.T) {
+	compared := proof.Claim{Reason: proof.Compared, Source: proof.Range{Start: 1, End: 4}, Target: proof.Range{Start: 1, End: 4}}
+	p := partitionsOf("A...EF", "ABCDEF")
+	p.Ledger = &ledger.Partition{Entries: []proof.Entry{{Claim: compared}}}
+	s := NewSurvey(p)
+	s.readBoth(expectedMatch{p.Source.Range, p.Target.Range})
+	for commit, want := range map[int64]proof.Assumptions{2: proof.AssumeDeletedOriginsConsumed, 5: 0} {
+		got := s.Account().Settle(Proposal{Commit: commit, Offset: commit, IsLocated: true}).Safe
+		if got.Value() != commit || got.Grade().Assumptions != want {
+			t.Errorf("commit %d: %+v", commit, got)
+		}
+	}
+}
+
+func TestOutdatedAssumptionIsNotInherited(t *testing.T) {
+	before := proof.Stored{Commit: 2, Offset: 2, Grade: proof.Grade{Level: proof.Assumed, Assumptions: proof.AssumeOnlyReplicas}}
+	proposal := Proposal{Commit: 4, Offset: 4, IsLocated: true, Before: before}
+	a, _ := NewSurvey(partitionsOf("ABCDE", "ABCDE")).Cover([]Proposal{proposal})
+	if got := a.Settle(proposal).Safe; got.Value() != 4 || got.Grade().Level != proof.Proved {
+		t.Errorf("%+v", got)
 	}
 }

@@ -76,12 +76,17 @@ func (s *Survey) hasSuspectSurplus(g gap, checker *proof.Checker) bool {
 }
 
 // claimBeforeTargetOnly explains the part of g below its first known target-only record, if the source has deleted the
-// origins of that part and all its batches are like MirrorMaker 2's.
+// origins of that part. The batches or an earlier survey must show where such records begin.
 func (s *Survey) claimBeforeTargetOnly(g gap, checker *proof.Checker) (_ proof.Claim, isPossible bool) {
-	if !g.isToldByWriter || !g.hasLostOrigins {
+	if isStartKnown := g.isToldByWriter || g.wasRefused; !isStartKnown || !g.hasLostOrigins {
 		return proof.Claim{}, false
 	}
-	g.End = g.firstTargetOnly
+	if g.hasTargetOnly {
+		g.End = g.firstTargetOnly
+	}
+	if g.wasRefused {
+		g.End = min(g.End, g.firstRefused)
+	}
 	return g.claim(proof.AnyOrder, g.origins, s.assumptionFor(g, checker)), s.wasScanned(g.Range) || s.target.IsRead(g.Range)
 }
 

@@ -38,8 +38,9 @@ type gap struct {
 	firstTargetOnly int64
 	// isToldByWriter is set if that follows from the header of its batch.
 	isToldByWriter bool
-	// wasRefused is set if an earlier survey found no explanation, with origins that can no longer be read.
-	wasRefused bool
+	// wasRefused is set if an earlier survey found no explanation from firstRefused on, and none has turned up since.
+	wasRefused   bool
+	firstRefused int64
 	// hasOtherKindOfWriter is set if the gap begins or ends with batches that MirrorMaker 2 does not write at present.
 	hasOtherKindOfWriter bool
 
@@ -179,12 +180,26 @@ func (s *Survey) withoutEmptyEdges(r proof.Range) proof.Range {
 // marker for each record.
 func (s *Survey) hasUnexplainedSurplus(g gap) bool {
 	switch {
-	case g.surplus() <= 0:
+	case g.surplus() <= 0, s.isSurplusCompactedAway(g):
 		return false
 	case g.isRewind() || g.surplus() > g.origins.Len():
 		return true
 	}
 	return !s.targetHasMarkers
+}
+
+// isSurplusCompactedAway reports whether g looks as a restart does after compaction. The second replicas have the keys
+// of the first, so those are all removed, and leave one hole as long as the surplus. Short holes are everywhere in a
+// compacted log, so the remaining records must also be too few to be the surplus.
+func (s *Survey) isSurplusCompactedAway(g gap) bool {
+	if !s.targetIsCompacted || g.isRewind() || !s.target.IsRead(g.Range) {
+		return false
+	}
+	records, longestHole := g.Len(), int64(0)
+	for hole := range s.target.holesIn(g.Range) {
+		records, longestHole = records-hole.Len(), max(longestHole, hole.Len())
+	}
+	return records < g.surplus() && g.surplus() <= longestHole
 }
 
 // plausibleOrigins returns the source offsets that the unmatched target range g holds if the replicator did not restart
@@ -220,6 +235,9 @@ func (s *Survey) possibleOrigins(g gap) proof.Range {
 	r := proof.Range{Start: max(0, min(g.origins.Start, g.origins.End)-g.Len()), End: g.origins.End}
 	if g.isRewind() {
 		r.End = min(g.origins.Start+g.Len(), s.Source.End)
+	}
+	if g.isRewind() && s.targetIsCompacted { // the emptied offsets after the gap held repeated records too
+		r.Start = max(0, r.Start-(g.withEdges.End-g.End))
 	}
 	return r
 }

@@ -21,32 +21,9 @@ func (s *Survey) updateLedger() {
 	}
 	s.Ledger.Entries = entries
 	s.Ledger.Condense(newestEntries)
-	isPaired := func(offset int64) bool {
-		later := proof.EntriesFrom(entries, offset)
-		return len(later) > 0 && later[0].Target.Contains(offset) && later[0].Assumptions == 0
-	}
-	s.Ledger.TargetOnly = slices.DeleteFunc(slices.Clone(s.Ledger.TargetOnly), isPaired)
-	s.Ledger.Unexplained = slices.DeleteFunc(slices.Clone(s.Ledger.Unexplained), isPaired)
+	s.forgetSettledDoubts(entries)
 	for _, g := range s.account.gaps {
 		s.keepDoubts(g)
-	}
-}
-
-// keepDoubts stores the first and the last record that speak against a gap. The target's retention deletes the first
-// one earlier.
-func (s *Survey) keepDoubts(g gap) {
-	known := s.Ledger
-	if g.hasTargetOnly && !g.isSettled && !g.isTransformed {
-		known.TargetOnly = ledger.WithOffset(known.TargetOnly, g.firstTargetOnly)
-	}
-	if !g.isRefused || len(g.unmatchedEdges) == 0 || g.hasLostOrigins || g.wasRefused || s.err != nil {
-		return
-	}
-	if !g.hasTargetOnly {
-		known.Unexplained = ledger.WithOffset(known.Unexplained, g.unmatchedEdges[0].Start)
-	}
-	if !g.isTail { // that would add an offset in every round
-		known.Unexplained = ledger.WithOffset(known.Unexplained, g.unmatchedEdges[len(g.unmatchedEdges)-1].End-1)
 	}
 }
 
@@ -79,7 +56,7 @@ func forgetIgnoredRecords(p *ledger.Partition, logStart int64) {
 	if i := slices.IndexFunc(p.Entries, isIgnored); i >= 0 {
 		start := max(logStart, p.Entries[i].Target.Start)
 		p.Entries, p.Scans = slices.DeleteFunc(slices.Clone(p.Entries), isIgnored), p.Scans.Within(proof.Range{End: start})
-		p.Unexplained = ledger.WithOffset(p.Unexplained, start)
+		p.Unexplained = p.Unexplained.With(ledger.RangesAt(start)...)
 	}
 }
 

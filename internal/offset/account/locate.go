@@ -134,12 +134,16 @@ func (s *Survey) reachesBeyondTime(r proof.Range, time int64) bool {
 // mayHaveDeleted reports whether retention may have removed source records with this timestamp. That is possible if the
 // source has deleted records, and has none left that is older.
 func (s *Survey) mayHaveDeleted(time int64) bool {
-	if s.Source.Start == 0 {
-		return false
+	var first, oldest int64
+	if first, s.err = s.Source.Reader.OffsetAt(time); s.err != nil {
+		return true
 	}
-	var first int64
-	first, s.err = s.Source.Reader.OffsetAt(time)
-	return s.err != nil || first <= s.Source.Start+probeWidth // a few older offsets may be just markers
+	// Retention may have moved the log start since it was read, so ask for the oldest record last.
+	if oldest, s.err = s.Source.Reader.OffsetAt(0); s.err != nil {
+		return true
+	}
+	start := max(s.Source.Start, oldest)
+	return start > 0 && first <= start+probeWidth // a few older offsets may be just markers
 }
 
 // hasAnyOf reports whether any source record that was read equals one of the given records.

@@ -113,3 +113,11 @@ func (l *readLog) holesIn(r proof.Range) iter.Seq[proof.Range] {
 		}
 	}
 }
+
+// hasRemovedAnyOf reports whether retention or compaction is seen to have removed a record in r.
+func (l *readLog) hasRemovedAnyOf(r proof.Range) bool {
+	for range l.holesIn(r) {
+		return true
+	}
+	return r.Intersect(proof.Range{End: l.Start}).Len() > 0
+}

@@ -77,7 +77,7 @@ type Survey struct {
 	searched          map[int64]bool
 	targetOnlyOffsets []int64 // ascending
 	// unexplained is Ledger.Unexplained as earlier surveys have left it.
-	unexplained []int64
+	unexplained ledger.Ranges
 
 	// targetHasMarkers, targetIsCompacted and sourceIsCompacted say whether the configuration or the records read so
 	// far point to transactions or compaction.
@@ -118,7 +118,7 @@ func NewSurvey(p Partitions) *Survey {
 	return &Survey{
 		Partitions:  p,
 		source:      readLog{Log: proof.Log{Range: p.Source.Range, EpochStarts: p.Source.EpochStarts}},
-		target:      readLog{Log: proof.Log{Range: p.Target.Range, EpochStarts: p.Target.EpochStarts}},
+		target:      readLog{Log: proof.Log{Range: p.Target.Range, EpochStarts: uncountableOffsets(p)}},
 		unexplained: p.Ledger.Unexplained,
 		searched:    map[int64]bool{},
 	}

@@ -35,7 +35,7 @@ func (s *Survey) findOtherWriters(g *gap, checker *proof.Checker) {
 			note(offsets[i], false)
 		}
 	}
-	g.wasRefused = (!s.canCompare() || g.origins.Start < s.Source.Start) && slices.ContainsFunc(s.unexplained, g.Contains)
+	g.firstRefused, g.wasRefused = s.firstStandingDoubt(*g, checker)
 	if g.Len() == 0 || !s.judgesWriters() {
 		return
 	}

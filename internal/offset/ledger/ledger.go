@@ -19,9 +19,9 @@ type Partition struct {
 	Entries []proof.Entry
 	// TargetOnly has offsets of records that the source does not have, ascending. There may be more after each.
 	TargetOnly []int64
-	// Unexplained has offsets at which no explanation held, although no record was certainly missing on the source.
-	// They are examined again while the source has the origins, and stand once it has not.
-	Unexplained []int64
+	// Unexplained has the ranges for which no explanation held, although their origins had not been removed. Each of
+	// their records holds groups back until it is gone or its counterpart is found.
+	Unexplained Ranges
 	// Scans are the ranges that were read as a stream, whether or not the source still had their origins.
 	Scans Scans
 }
@@ -29,12 +29,20 @@ type Partition struct {
 // maxItems limits each list of a condensed ledger. A range whose entry is dropped is only assumed.
 const maxItems = 96
 
-// WithOffset adds an offset to Partition.TargetOnly or Unexplained. The lowest are kept, since they hold groups back.
+// WithOffset adds an offset to Partition.TargetOnly. The lowest are kept, since they hold groups back.
 func WithOffset(offsets []int64, offset int64) []int64 {
 	if i, isKnown := slices.BinarySearch(offsets, offset); !isKnown && i < maxItems {
 		offsets = slices.Insert(slices.Clone(offsets), i, offset)
 	}
 	return offsets[:min(len(offsets), maxItems)]
+}
+
+// Doubts returns the offsets that are target-only or unexplained.
+func (p *Partition) Doubts() Ranges { return p.Unexplained.With(RangesAt(p.TargetOnly...)...) }
+
+// WithoutProofs returns what remains of a ledger whose validity is in doubt.
+func (p *Partition) WithoutProofs() Partition {
+	return Partition{Fields: p.Fields, TargetOnly: p.TargetOnly, Unexplained: p.Unexplained}
 }
 
 // AddScans notes ranges that were read as a stream. Each restart of an idempotent replicator begins a scan, so the oldest
@@ -58,10 +66,7 @@ func (p *Partition) UseFields(fields uint8) {
 		p.Entries, p.Scans = nil, nil
 	}
 	if p.Fields&^fields != 0 { // the records may have differed only in a field that no longer counts
-		for _, offset := range p.TargetOnly {
-			p.Unexplained = WithOffset(p.Unexplained, offset)
-		}
-		p.TargetOnly = nil
+		p.Unexplained, p.TargetOnly = p.Doubts(), nil
 	}
 	p.Fields = fields
 }
@@ -86,7 +91,7 @@ func (p *Partition) Restrict(target proof.Range, sourceEnd int64) {
 	p.Entries, p.Scans = kept, p.Scans.Within(intact)
 	isGone := func(offset int64) bool { return !target.Contains(offset) }
 	p.TargetOnly = slices.DeleteFunc(slices.Clone(p.TargetOnly), isGone)
-	p.Unexplained = slices.DeleteFunc(slices.Clone(p.Unexplained), isGone)
+	p.Unexplained = p.Unexplained.Within(target)
 }
 
 // Reach returns the source and target offsets below which all that the ledger knows lies.
@@ -97,8 +102,8 @@ func (p *Partition) Reach() (reach proof.OffsetPair) {
 	for _, scan := range p.Scans {
 		reach.Target = max(reach.Target, scan.End)
 	}
-	for _, offset := range slices.Concat(p.TargetOnly, p.Unexplained) {
-		reach.Target = max(reach.Target, offset+1)
+	for _, doubt := range p.Doubts() {
+		reach.Target = max(reach.Target, doubt.End)
 	}
 	return reach
 }

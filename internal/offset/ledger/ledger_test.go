@@ -30,16 +30,16 @@ func expect[T comparable](t *testing.T, name string, got []T, want ...T) {
 
 func example() Partition {
 	entries := []proof.Entry{pairs(0, 100, 10), compared(10, 110, 10)}
-	return Partition{Fields: 0b011, Entries: entries, TargetOnly: []int64{20}, Unexplained: []int64{25}, Scans: Scans{{Range: span(0, 30)}}}
+	return Partition{Fields: 0b011, Entries: entries, TargetOnly: []int64{20}, Unexplained: RangesAt(25), Scans: Scans{{Range: span(0, 30)}}}
 }
 
 func TestOtherFieldsDropProofsAndKeepDoubts(t *testing.T) {
 	all := example()
 	for name, want := range map[string]Partition{
 		"same":  all,
-		"more":  {Fields: 0b111, TargetOnly: []int64{20}, Unexplained: []int64{25}},
-		"fewer": {Fields: 0b001, Entries: all.Entries, Scans: all.Scans, Unexplained: []int64{20, 25}},
-		"other": {Fields: 0b101, Unexplained: []int64{20, 25}},
+		"more":  {Fields: 0b111, TargetOnly: []int64{20}, Unexplained: RangesAt(25)},
+		"fewer": {Fields: 0b001, Entries: all.Entries, Scans: all.Scans, Unexplained: RangesAt(20, 25)},
+		"other": {Fields: 0b101, Unexplained: RangesAt(20, 25)},
 	} {
 		p := example()
 		if p.UseFields(want.Fields); !reflect.DeepEqual(p, want) {
@@ -69,7 +69,7 @@ func TestRestrictKeepsOnlyWhatIsIntact(t *testing.T) {
 		p.Restrict(c.target, c.sourceEnd)
 		expect(t, name, p.Entries, c.entries...)
 		expect(t, name, p.Scans, all.Scans.Within(c.scanned)...)
-		expect(t, name, slices.Concat(p.TargetOnly, p.Unexplained), c.doubts...)
+		expect(t, name, slices.Concat(p.TargetOnly, p.Unexplained.Edges()), c.doubts...)
 	}
 	if !reflect.DeepEqual(all, example()) {
 		t.Error("a copy was modified")

@@ -71,6 +71,10 @@ func (l *Ledger) Certify(c Certificate) (Offset, *Obstacle) {
 		passed := e.From(next).Below(c.Offset)
 		next = passed.Target.End
 		assumptions := passed.AssumptionsFor(c.Commit)
+		// The commit lies among records that compaction has removed. That takes the same assumption as without a ledger.
+		if e.isCompactedOnSource && c.Commit < e.Source.End {
+			assumptions = e.Assumptions | AssumeDeletedOriginsConsumed
+		}
 		// The source has deleted the record at the committed offset, so no record shows where the consumed ones end.
 		if c.Commit < l.source.Start {
 			assumptions |= AssumeDeletedOriginsConsumed

@@ -57,6 +57,8 @@ type Entry struct {
 	UnreadBelow int64
 	// HasOmissions is set in a Compared entry that lacks some source records, as after compaction or a filter.
 	HasOmissions bool
+	// isCompactedOnSource is set in a Compared entry whose source range is seen to have no record left.
+	isCompactedOnSource bool
 }
 
 // IsIdentified reports whether the entry's target records are certainly the replicas of its source records: they are
@@ -197,12 +199,7 @@ func appendEntry(entries []Entry, e Entry) []Entry {
 // unless it is Excused, must not be contradicted by an offset sync or a record.
 func (c *Checker) holds(claim Claim) bool {
 	if claim.Reason == Empty {
-		for r := range c.Target.Records(claim.Target) {
-			if r.Kind == Committed {
-				return false
-			}
-		}
-		return c.Target.IsRead(claim.Target)
+		return c.Target.isEmptied(claim.Target)
 	}
 	if claim.Assumptions == 0 {
 		return false // whatever is not verified must name what it assumes

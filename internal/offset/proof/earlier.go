@@ -91,7 +91,18 @@ func (c *Checker) recall(paired *Ledger, r Range) []Entry {
 	for _, e := range neighbours {
 		part.UnreadBelow = max(part.UnreadBelow, e.UnreadBelow)
 	}
+	part.isCompactedOnSource = c.Source.isEmptied(part.Source)
 	return []Entry{part}
+}
+
+// isEmptied reports whether a range was read, and has no committed record.
+func (l *Log) isEmptied(r Range) bool {
+	for record := range l.Records(r) {
+		if record.Kind == Committed {
+			return false
+		}
+	}
+	return l.IsRead(r)
 }
 
 // IsCertainOnceConsumed reports whether a group that has consumed the entry's source range has also consumed all
