@@ -71,7 +71,10 @@ func (p *testPair) follow(settings string, changes ...func(*Config)) {
 		f.EnableCommits(apply.NewTarget(written.open(wire.AllowOffsetWritesGuard())), noJournal{})
 		return f
 	}
-	p.followers = []*Follower{start("a->b", a, b, p.b), start("b->a", b, a, p.a)}
+	p.followers = []*Follower{start("a->b", a, b, p.b)}
+	if len(request.Flows) > 1 {
+		p.followers = append(p.followers, start("b->a", b, a, p.a))
+	}
 }
 
 func declaredOn(clusters ...string) func(*Config) {
