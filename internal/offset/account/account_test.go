@@ -157,3 +157,16 @@ func TestOutdatedAssumptionIsNotInherited(t *testing.T) {
 		t.Errorf("%+v", got)
 	}
 }
+
+func TestEndOfAReadDoesNotWeakenTheLedger(t *testing.T) {
+	compared := proof.Claim{Reason: proof.Compared, Source: proof.Range{Start: 1, End: 8}, Target: proof.Range{Start: 1, End: 8}}
+	p := partitionsOf("AB.D.FGH", "AB.D.FGH")
+	p.Ledger = &ledger.Partition{Entries: []proof.Entry{{Claim: compared}}}
+	s := NewSurvey(p)
+	s.readBoth(expectedMatch{proof.Range{End: 4}, proof.Range{End: 4}})
+	s.updateLedger()
+	isUncertain := func(e proof.Entry) bool { return !e.IsCertainOnceConsumed() }
+	if p.Ledger.Reach().Target != 8 || slices.ContainsFunc(p.Ledger.Entries, isUncertain) {
+		t.Errorf("%+v", p.Ledger.Entries)
+	}
+}

@@ -14,8 +14,9 @@ const newestEntries = 128
 // updateLedger stores what the records read so far have shown. What is assumed only for lack of reading is left out.
 func (s *Survey) updateLedger() {
 	var entries []proof.Entry
-	for _, e := range s.Account().ledger.Entries() {
-		if kept, isLasting := s.lastingFormOf(e); isLasting {
+	a := s.accountToKeep()
+	for _, e := range a.ledger.Entries() {
+		if kept, isLasting := s.lastingFormOf(e, a); isLasting {
 			entries = append(entries, kept)
 		}
 	}
@@ -27,15 +28,26 @@ func (s *Survey) updateLedger() {
 	}
 }
 
+// accountToKeep leaves out the pairs that are uncertain only because a read of a compacted log has ended there. The
+// summary of the whole range after such a pair would stay uncertain for good.
+func (s *Survey) accountToKeep() *Account {
+	a := s.Account()
+	isUncertainPair := func(e proof.Entry) bool { return e.Reason == proof.Paired && !e.IsCertainOnceConsumed() }
+	if !s.sourceIsCompacted || s.IsFailback || a.needsWholeLogs || !slices.ContainsFunc(a.ledger.Entries(), isUncertainPair) {
+		return a
+	}
+	return s.assessWith(proof.Entry.IsCertainOnceConsumed)
+}
+
 // lastingFormOf returns an entry as the ledger stores it. isLasting is false if reading more could change the entry.
-func (s *Survey) lastingFormOf(e proof.Entry) (_ proof.Entry, isLasting bool) {
+func (s *Survey) lastingFormOf(e proof.Entry, a *Account) (_ proof.Entry, isLasting bool) {
 	switch e.Reason {
 	case proof.Empty, proof.Compared:
 		return e, true
 	case proof.Paired:
 		return e, e.Assumptions&^proof.AssumeUniqueRecords == 0
 	}
-	g, _ := s.account.gapAt(e.Target.Start)
+	g, _ := a.gapAt(e.Target.Start)
 	isBetweenPairs := !g.isHead && !g.isTail && !g.isRewind() && !g.isRefused
 	wasCompared := s.target.IsRead(g.Range) && s.source.IsRead(g.origins)
 	isInOrder := e.Reason != proof.AnyOrder
@@ -44,7 +56,7 @@ func (s *Survey) lastingFormOf(e proof.Entry) (_ proof.Entry, isLasting bool) {
 	}
 	e.Reason, e.Source, e.HasOmissions = proof.Compared, g.origins, e.Reason == proof.Excused
 	// The entry before it may have taken in the markers that follow its last record.
-	if before := proof.EntriesFrom(s.account.ledger.Entries(), g.withEdges.Start-1); isBetweenPairs {
+	if before := proof.EntriesFrom(a.ledger.Entries(), g.withEdges.Start-1); isBetweenPairs {
 		e.Source.Start = min(max(e.Source.Start, before[0].Source.End), e.Source.End)
 	}
 	return e, isBetweenPairs && wasCompared && isInOrder

@@ -239,7 +239,10 @@ func (s *Survey) readInRounds(round func()) {
 
 // assess builds the Account from the records read so far. internal/offset/proof first verifies which target records are
 // one-to-one copies of source records, and then the possible explanations of the target ranges between them.
-func (s *Survey) assess() *Account {
+func (s *Survey) assess() *Account { return s.assessWith(nil) }
+
+// assessWith uses only the pairs for which isUsed is true. Nil means all.
+func (s *Survey) assessWith(isUsed func(proof.Entry) bool) *Account {
 	s.targetHasMarkers, s.targetIsCompacted = s.HasMarkers || s.target.hasMarkers(), s.IsCompacted || s.target.isCompacted()
 	s.sourceIsCompacted = s.IsCompacted || s.source.isCompacted()
 	s.forgetRefutedEntries()
@@ -248,6 +251,9 @@ func (s *Survey) assess() *Account {
 	}
 	s.scans = s.Ledger.Scans.Union(s.scansOf(s.Target.Range))
 	checker, paired := s.verifyPairs()
+	if isUsed != nil {
+		paired = paired.Keep(isUsed)
+	}
 	gaps := s.findGaps(paired)
 	var claims []proof.Claim
 	for i := range gaps {
