@@ -35,8 +35,9 @@ func TestOffsetsThatKeepUpWithAStateFile(t *testing.T) {
 		isHealthy, isUnsynced bool
 	}{
 		"reached":           {func(s flows.Small) { saveOffset(s, 70) }, true, false},
-		"one round behind":  {func(s flows.Small) { saveOffset(s, 80); saveOffset(s.AddPrevious(30_000), 70) }, true, false},
-		"two rounds behind": {func(s flows.Small) { saveOffset(s, 80); saveOffset(s.AddPrevious(30_000), 71) }, false, true},
+		"one round behind":  {func(s flows.Small) { saveOffset(s, 80).PreviousTargetOffset = new(int64(70)) }, true, false},
+		"two rounds behind": {func(s flows.Small) { saveOffset(s, 80).PreviousTargetOffset = new(int64(71)) }, false, true},
+		"reached long ago":  {func(s flows.Small) { saveOffset(s, 80); saveOffset(s.AddPrevious(240_000), 70) }, false, true},
 		"no file":           {func(flows.Small) {}, false, true},
 		"stale":             {func(s flows.Small) { saveOffset(s, 70).Time -= offsetbounds.CurrentSavedMs }, false, true},
 		"another partition": {func(s flows.Small) { saveOffset(s, 70).Partition = 1 }, false, true},
@@ -71,5 +72,20 @@ func TestFollowGetsTimeForItsCommit(t *testing.T) {
 	saveOffset(s, 80)
 	if _, rechecks := Run(s.Snapshot, Options{}); len(rechecks) != 1 || rechecks[0].AfterMs != followRoundMs {
 		t.Errorf("rechecks: %+v", rechecks)
+	}
+}
+
+func TestOnlyCompactionExplainsASavedOffsetAboveAnOffsetSync(t *testing.T) {
+	for policy, isHealthy := range map[string]bool{"compact": true, "delete": false} {
+		s := followedGroup(t, 95)
+		for _, c := range s.Clusters {
+			c.Topics.OrZero()[0].Config = snapshot.KnownFact([]snapshot.ConfigEntry{{Key: "cleanup.policy", Value: policy}})
+		}
+		syncs := &s.Flows[0].Syncs.OrZero().Partitions[0]
+		syncs.Newest.Upstream, syncs.Newest.Downstream = 90, 90
+		saveOffset(s, 80).TargetOffset = 95
+		if r, _ := Run(s.Snapshot, Options{}); (r.Summary.Verdict == finding.VerdictHealthy) != isHealthy {
+			t.Errorf("%s: %s: %s", policy, r.Summary.Verdict, r.Summary.Text)
+		}
 	}
 }

@@ -25,6 +25,9 @@ type SavedOffset struct {
 	Time          int64  `json:"time"` // when SourceOffset was last read, in Unix ms
 	// MaxDuplicates limits the consumed records at or after TargetOffset.
 	MaxDuplicates int64 `json:"maxDuplicates,omitempty"`
+	// PreviousTargetOffset is the TargetOffset that was current in the snapshot just before. It is kept here, because a
+	// snapshot is also compared with much older ones.
+	PreviousTargetOffset *int64 `json:"previousTargetOffset,omitempty"`
 }
 
 // StoredObstacle is a target offset at which a state file that was given as input knows of a target-only record.

@@ -114,7 +114,7 @@ func AddStoredProofs(ctx context.Context, s *session.Session, snap *snapshot.Sna
 					into.StoredProofs, isUsed[file] = append(into.StoredProofs, t.StoredProof), true
 				}
 				if t.entry != nil && (f.IsReplicatedFromTarget(t.Topic) || isSyncOff && isOfIntactLogs(t.entry)) {
-					into.SavedOffsets, isUsed[file] = append(into.SavedOffsets, savedOffset(t.entry)), true
+					into.SavedOffsets, isUsed[file] = append(into.SavedOffsets, savedOffset(f, t.entry)), true
 				}
 			}
 			into.StateWrittenAt = max(into.StateWrittenAt, file.writtenAt[f.Name()])
@@ -155,7 +155,7 @@ func isOfIntactLogs(e *statefile.Entry) bool {
 	return e.Verdict != exactness.DeletedOnTarget && e.TruncatedCommit == 0
 }
 
-func savedOffset(e *statefile.Entry) snapshot.SavedOffset {
+func savedOffset(f *flow.Flow, e *statefile.Entry) snapshot.SavedOffset {
 	assumptions, _ := e.Assumptions.MarshalText()
 	return snapshot.SavedOffset{
 		Group:         e.Group,
@@ -168,6 +168,8 @@ func savedOffset(e *statefile.Entry) snapshot.SavedOffset {
 		Assumptions:   string(assumptions),
 		Time:          e.Time,
 		MaxDuplicates: e.MaxDuplicates,
+
+		PreviousTargetOffset: offsetbounds.PreviousSavedTarget(f.ResolveGroupPartition(e.Group, e.Topic, e.Partition)),
 	}
 }
 

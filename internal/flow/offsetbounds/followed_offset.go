@@ -1,6 +1,8 @@
 package offsetbounds
 
 import (
+	"strings"
+
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -28,14 +30,21 @@ func currentSavedOffset(row flow.GroupPartition) *snapshot.SavedOffset {
 // KeepsUp reports whether the target offset has reached a current saved translation. A busy group's newest one may be just
 // about to be committed, so the one that the previous snapshot saw is enough. It does not say that the offset is safe.
 func KeepsUp(row flow.GroupPartition) bool {
-	if currentSavedOffset(row) == nil {
+	saved, offset := currentSavedOffset(row), row.TargetOffset().ValueOr(-1)
+	if saved == nil {
 		return false
 	}
-	hasReached := func(saved *snapshot.SavedOffset) bool {
-		return saved != nil && row.TargetOffset().ValueOr(-1) >= saved.TargetOffset
+	hasReachedPrevious := saved.PreviousTargetOffset != nil && offset >= *saved.PreviousTargetOffset
+	return offset >= saved.TargetOffset || hasReachedPrevious
+}
+
+// PreviousSavedTarget returns the value for SavedOffset.PreviousTargetOffset.
+func PreviousSavedTarget(row flow.GroupPartition) *int64 {
+	earlier, exists := row.InPreviousSnapshot()
+	if !exists || currentSavedOffset(earlier) == nil {
+		return nil
 	}
-	earlier, hasEarlier := row.InPreviousSnapshot()
-	return hasReached(currentSavedOffset(row)) || hasEarlier && hasReached(currentSavedOffset(earlier))
+	return new(currentSavedOffset(earlier).TargetOffset)
 }
 
 // KeepsUpWithinLimit is KeepsUp for a translation that itself causes at most --max-duplicates, unlike that of a held group.
@@ -59,6 +68,12 @@ func IsAheadOfSaved(row flow.GroupPartition) bool {
 	return saved == nil || saved.SourceOffset < row.SourceOffset().OrZero() && saved.TargetOffset < row.TargetOffset().OrZero()
 }
 
+// IsTargetOffsetConfirmed reports whether a current saved translation shows that the group's target offset skips no record.
+func IsTargetOffsetConfirmed(row flow.GroupPartition) bool {
+	offset, hasOffset := row.TargetOffset().Value()
+	return hasOffset && currentSavedOffset(row) != nil && isConfirmedBySaved(row, Of(row, row.SourceOffset().OrZero()), offset)
+}
+
 // isConfirmedBySaved reports whether the current saved translation shows that a target offset skips no record. It may be
 // that of a commit which was read after the snapshot's: the group has then consumed that far.
 func isConfirmedBySaved(row flow.GroupPartition, b *Bounds, offset int64) bool {
@@ -66,6 +81,8 @@ func isConfirmedBySaved(row flow.GroupPartition, b *Bounds, offset int64) bool {
 	if saved == nil || b.SourceOffset != row.SourceOffset().OrZero() {
 		return false
 	}
-	isRefuted := offset > b.ProvenHigh
+	// An offset may lie above an offset sync whose record compaction has removed.
+	policy := row.Flow.Dst.TopicSetting(row.TargetTopicName, "cleanup.policy").OrZero()
+	isRefuted := offset > b.ProvenHigh && !strings.Contains(policy.Value, "compact")
 	return offset <= saved.TargetOffset && !isRefuted
 }

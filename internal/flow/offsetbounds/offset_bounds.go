@@ -122,7 +122,8 @@ func confirmTargetOffset(row flow.GroupPartition, b *Bounds) {
 		b.raiseLow(offset, boundEvidence{what: "offset syncs between which both logs advance equally"})
 	case isConfirmedBySaved(row, b, offset):
 		b.raiseLow(offset, boundEvidence{what: "the state file"})
-		b.High, b.confirmedBy = max(b.High, offset), currentSavedOffset(row)
+		b.High, b.ProvenHigh = max(b.High, offset), max(b.ProvenHigh, offset)
+		b.confirmedBy = currentSavedOffset(row)
 	}
 	b.isOnlyConfirmed = b.lowKnown && !wasLowKnown
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -37,7 +38,7 @@ func findSkippedRecords(row flow.GroupPartition) check.Problem {
 		return nil
 	}
 	skipped, skips := firstSkippedSync(row, targetOffset, sourceOffset)
-	if !skips {
+	if !skips || offsetbounds.IsTargetOffsetConfirmed(row) {
 		return nil
 	}
 

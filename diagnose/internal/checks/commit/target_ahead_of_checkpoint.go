@@ -51,7 +51,8 @@ func findOffsetAhead(row flow.GroupPartition) check.Problem {
 	if end, ok := row.TargetLogEndOffset(); ok {
 		p.logEnd = end
 	}
-	if p.mayBeRight() && offsetbounds.KeepsUp(row) && outcome.Predict(row).Outcome == finding.OutcomeResumes {
+	isExplained := offsetbounds.IsTargetOffsetConfirmed(row) || p.mayBeRight() && offsetbounds.KeepsUp(row)
+	if isExplained && outcome.Predict(row).Outcome == finding.OutcomeResumes {
 		return nil // follow commits exact offsets, which lie above the checkpoints
 	}
 	_, p.isConsumingOnSource = row.PreviousSourceOffset()
