@@ -53,7 +53,7 @@ func (o *Options) ReadState() (_ *statefile.State, err error) {
 	if o.ledgers == nil && (saved != nil || o.SavesState) {
 		o.ledgers = &fetch.Ledgers{}
 		for _, s := range candidates {
-			o.ledgers.Restore(s.Ledgers)
+			o.ledgers.RestoreState(s)
 		}
 	}
 	switch {
