@@ -29,5 +29,6 @@ func LockState(flag, path string) (unlock func(), err error) {
 		f.Close()
 		return nil, problem.Errorf(problem.WriteRefused, "another mm2doctor process is using %s; use a different %s for this one", path, flag)
 	}
+	disk.RemoveUnfinishedWrites(path)
 	return func() { f.Close() }, nil
 }
