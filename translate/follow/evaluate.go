@@ -261,6 +261,10 @@ func (f *Follower) evaluateRow(
 	if f.config.Selection.Options.IsCostly(r.Obstacle) {
 		return heldBackStatus(r, t), write
 	}
+	isCompacted := f.source.isCompacted(r.Topic) || f.target.isCompacted(r.TargetTopic)
+	if isCompacted && isNearlyExact(r, a, f.config.Selection.Options.MaxDuplicates) {
+		return GroupStatus{State: StateCompacted}, write
+	}
 	return translatedStatus(r, t), write
 }
 

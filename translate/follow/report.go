@@ -19,6 +19,7 @@ type State string
 const (
 	StateExact                 State = "exact"       // the target offsets point to the same records as the source offsets
 	StateExactOnComparedFields State = "transformed" // exact, but --match excluded the key or value from the record comparison
+	StateCompacted             State = "compacted"   // inexact by at most --max-duplicates, in a compacted topic
 	StateWaitingForReplication State = "waiting"     // the group is at the target's log end; records that it consumed are not replicated yet
 	StateCommitPending         State = "pending"     // new offsets are not committed yet, as in a dry run or after a journal error
 	StateReplicationLagging    State = "behind"      // records that the group consumed are still unreplicated after maxReplicationWait
@@ -32,11 +33,11 @@ const (
 	StateUnknown               State = "unknown"   // the round failed before the group was evaluated
 )
 
-var states = [...]State{StateExact, StateExactOnComparedFields, StateWaitingForReplication, StateCommitPending, StateReplicationLagging, StateInexact, StateInUseOnTarget, StateFailedOver, StateRefused, StateReadOrCommitFailed, StateOverwrittenByMM2, StateWouldSkipRecords, StateUnknown}
+var states = [...]State{StateExact, StateExactOnComparedFields, StateCompacted, StateWaitingForReplication, StateCommitPending, StateReplicationLagging, StateInexact, StateInUseOnTarget, StateFailedOver, StateRefused, StateReadOrCommitFailed, StateOverwrittenByMM2, StateWouldSkipRecords, StateUnknown}
 
 // IsHealthy reports whether the group is as up to date as replication allows.
 func (s State) IsHealthy() bool {
-	return s == StateExact || s == StateExactOnComparedFields || s == StateWaitingForReplication
+	return s == StateExact || s == StateExactOnComparedFields || s == StateCompacted || s == StateWaitingForReplication
 }
 
 func (s State) skips() bool { return s == StateWouldSkipRecords || s == StateOverwrittenByMM2 }
@@ -124,7 +125,7 @@ func (r *Report) CountGroupsInState(s State) (n int) {
 }
 
 func (r *Report) HealthyCount() int {
-	return r.CountGroupsInState(StateExact) + r.CountGroupsInState(StateExactOnComparedFields) + r.CountGroupsInState(StateWaitingForReplication)
+	return len(r.groupIDsWhere(State.IsHealthy))
 }
 
 func (r *Report) GroupsThatWouldSkip() []string { return r.groupIDsWhere(State.skips) }
