@@ -6,11 +6,15 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/cmd/internal/output"
 	"github.com/mm2doctor/mm2doctor/internal/disk"
+	"github.com/mm2doctor/mm2doctor/internal/input"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/internal/session"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/compare"
 	"github.com/mm2doctor/mm2doctor/translate/fetch"
@@ -153,4 +157,22 @@ func (o *compareOptions) printExportResult() error {
 		return problem.Errorf(problem.Incomplete, "%s lacks what is listed as not exported; resolve that, and export it to another file with --topic", o.Export)
 	}
 	return nil
+}
+
+// open accepts for an export a flow that the input lacks, since a failover may have stopped it or lost its worker.
+func (o *compareOptions) open(ctx context.Context) (*session.Session, error) {
+	if o.Export == "" || len(o.Flows) != 1 || len(o.Source) > 0 || !o.NamesClusters() {
+		return o.Connect(ctx)
+	}
+	connect := o.Connect
+	if lost := o.DeploymentOfLastFailover(); lost != nil {
+		connect = func(ctx context.Context) (*session.Session, error) { return o.ConnectAfterDisaster(ctx, lost) }
+	}
+	o.IsFailback = true
+	s, err := connect(ctx)
+	if err == nil && s.IsLive() {
+		name, _ := input.ParseFlowFlag(o.Flows[0]) // without a match, selectFlow says so
+		s.Request.Flows = slices.DeleteFunc(s.AllFlows(), func(f snapshot.Flow) bool { return f.Name() != name })
+	}
+	return s, err
 }

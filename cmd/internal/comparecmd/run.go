@@ -51,7 +51,7 @@ func (o *compareOptions) compareClusters(ctx context.Context, sides *clusterPair
 	if err != nil {
 		return nil, err
 	}
-	s, err := o.Connect(ctx)
+	s, err := o.open(ctx)
 	if err != nil {
 		return nil, err
 	}
