@@ -186,6 +186,7 @@ func (f *Follower) translationOf(g *group, r *plan.Row, a *planner.TranslationRe
 	// A cached result keeps its assumptions, but not the sign that spoke against them.
 	staysSuspect := t.isSuspect && r.Assumptions != 0 && r.Assumptions == t.Assumptions
 	t.isSuspect = staysSuspect || r.IsSkippedUnknown()
+	earlierDoubt := t.Harm.Doubt
 	t.Entry = statefile.Entry{
 		Group:         g.id,
 		Topic:         r.Topic,
@@ -210,6 +211,9 @@ func (f *Follower) translationOf(g *group, r *plan.Row, a *planner.TranslationRe
 	t.targetEpoch, t.targetEnd, t.isOutdated = f.target.leaders[t.to()].epoch, r.TargetLogEnd, false
 	if t.isCurrent {
 		r.StoreTranslation(&t.Entry)
+		if staysSuspect {
+			t.Harm.Doubt = cmp.Or(t.Harm.Doubt, earlierDoubt)
+		}
 		// If the plan chose an equivalent offset past a transaction marker, use the evidence for that offset, if there
 		// is any.
 		if t.Target, t.safe = *to, found.Safe; found.Offset != *to {

@@ -127,6 +127,8 @@ func (t *translation) asSearchTranslation() *search.Translation {
 		Verdict:       search.Exact,
 		Safe:          t.safe,
 		MaxDuplicates: t.MaxDuplicates,
+		Missing:       t.Harm.Missing,
+		MaxMissing:    t.Harm.MaxMissing,
 	}
 	if t.Verdict != exactness.Exact {
 		a.Verdict = search.ExactMayRepeat

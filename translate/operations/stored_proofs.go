@@ -152,7 +152,7 @@ func (t storedTranslation) isProof() bool { return isProved(t.grade) }
 
 // isOfIntactLogs is false if either cluster has lost the records at the entry's offset.
 func isOfIntactLogs(e *statefile.Entry) bool {
-	return e.Verdict != exactness.DeletedOnTarget && e.TruncatedCommit == 0
+	return e.Verdict != exactness.DeletedOnTarget && e.TruncatedCommit == 0 && e.Harm.DeletedOnTarget+e.Harm.Missing == 0
 }
 
 func savedOffset(f *flow.Flow, e *statefile.Entry) snapshot.SavedOffset {
