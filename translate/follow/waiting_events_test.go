@@ -41,7 +41,7 @@ type replicatedStream struct {
 
 func newWaitingPair(t *testing.T, random *rand.Rand) *waitingPair {
 	w := &waitingPair{random: random, clusterOf: map[*trueLog]*testCluster{}}
-	w.testPair = &testPair{t: t, now: time.Date(2026, 1, 31, 8, 0, 0, 0, time.UTC), saved: map[string]*statefile.State{}}
+	w.testPair = &testPair{t: t, now: time.Now().Truncate(time.Hour), saved: map[string]*statefile.State{}}
 	w.isTwoWay, w.isCompacted, w.lacksTopicIDs = w.oneIn(2), w.oneIn(2), w.oneIn(4)
 	w.allowsRewind, w.requiresProof, w.hasOperator = w.oneIn(2), w.oneIn(3), !w.oneIn(3)
 	w.losesState = w.oneIn(3)

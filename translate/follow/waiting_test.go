@@ -59,7 +59,8 @@ func (w *waitingPair) judgeRound() {
 		}
 	}
 	w.judgeStoredDoubts()
-	if !w.isDisturbed && !slices.Contains([]State{StateExact, StateInexact}, state) {
+	// A two-way pair may refuse an offset in the standby's own topic, since it is translated without offset syncs.
+	if !w.isDisturbed && !w.isTwoWay && !slices.Contains([]State{StateExact, StateInexact}, state) {
 		w.fail("an undisturbed group is not followed: %s", state)
 	}
 }
