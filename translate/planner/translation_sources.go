@@ -123,14 +123,15 @@ func deletedOnBoth(r *plan.Row, t *TranslationResult) int64 {
 }
 
 // keepEquivalentOffset takes the group's current target offset instead of a lower one that leads to the same record, as
-// when a consumer has committed past a transaction marker. The lower offset would be refused as a rewind.
+// when a consumer has committed past a transaction marker, or compaction has emptied the offsets in between. The lower
+// offset would be refused as a rewind.
 func (c *choice) keepEquivalentOffset(r *plan.Row) {
 	now := r.CurrentImpact
-	if now == nil || now.Safe == nil || c.basis != plan.ByRecords || c.verdict != exactness.Exact || c.offset.Grade().Level == proof.Unverified {
+	if now == nil || now.Safe == nil || c.basis != plan.ByRecords || c.obstacle != nil || c.offset.Grade().Level == proof.Unverified {
 		return
 	}
-	if now.IsExact && now.Skipped == 0 && now.Duplicates == 0 && now.Offset > c.offset.Value() {
-		c.offset, c.bound = *now.Safe, &[2]int64{now.Offset, now.Offset}
+	if now.Skipped == 0 && now.Offset > c.offset.Value() {
+		c.offset, c.bound = *now.Safe, &[2]int64{now.Offset, max(now.Offset, c.bound[1])}
 	}
 }
 
