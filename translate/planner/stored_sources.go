@@ -130,10 +130,9 @@ func (d *Draft) belowStoredObstacle(x *rowDraft, t *TranslationResult, c *choice
 		return c
 	}
 	stored, passed := d.storedOffsetsOf(x), x.row.TargetLogStart
-	for _, own := range stored.byGroup[x.owner.group.Group] {
-		if own.Offset <= x.row.SourceOffset() {
-			passed = max(passed, own.ConsumedOnTarget())
-		}
+	hasShrunk := x.row.TargetLogEnd < d.sel.State.Index().Ends[x.From.TopicPartition].Target
+	if own := x.savedEntry; own != nil && own.Offset <= x.row.SourceOffset() && matchesLogs(x.row, own) && !hasShrunk {
+		passed = max(passed, own.ConsumedOnTarget())
 	}
 	obstacles := slices.Concat(stored.held, t.StoredObstacles)
 	slices.Sort(obstacles)
