@@ -471,7 +471,7 @@ func (r *runner) useSavedOffsets() error {
 		return problem.Usagef("%s: %v; restore the file, or pass another with --state", path, err)
 	}
 	if r.State = state; state != nil {
-		r.Planning.Ledgers.Restore(state.Ledgers)
+		r.Planning.Ledgers.RestoreState(state)
 	}
 	return nil
 }
@@ -482,7 +482,7 @@ func (r *runner) useSavedLedgers() {
 		return
 	}
 	if state, err := readFile(r.Store.movePath(r.wave, stateSuffix), statefile.Read); err == nil { // lostOffsets reports an error
-		r.Planning.Ledgers.Restore(state.Ledgers)
+		r.Planning.Ledgers.RestoreState(state)
 	}
 }
 

@@ -3,6 +3,7 @@ package follow
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
@@ -10,7 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 )
 
-// This file notices that a group was deleted on the target, or has expired there. follow must not undo that.
+// This file notices that a group was deleted, or has expired. follow must not undo that.
 
 // groupsCheckpointedBy returns the groups that have had offsets on the flow's source. The flow may be nil.
 func groupsCheckpointedBy(v *flow.Flow) map[string]bool {
@@ -68,4 +69,15 @@ func deletedAfterMoveStatus(state State) GroupStatus {
 		Reason: "it was last used on the target, and has been deleted or has expired there, so it is not recreated",
 		Fix:    "if it has moved, delete it on the source too; after a drill, mm2doctor translate --apply recreates it",
 	}
+}
+
+// vanishedGroupNotes names the groups that the source has lost in this round, and whose standby is thus left ahead.
+func (f *Follower) vanishedGroupNotes(now time.Time) (notes []GroupStatus) {
+	for _, g := range f.sortedGroups() {
+		if g.vanishedAt.Equal(now) && g.isWritten() && len(g.target) > 0 {
+			notes = append(notes, GroupStatus{Reason: fmt.Sprintf("group %s has no offsets on %s any more, and keeps those on %s; "+
+				"if it is to start again from the beginning, delete it there too", g.id, f.source.base.Alias, f.target.base.Alias)})
+		}
+	}
+	return notes
 }

@@ -190,7 +190,7 @@ func (f *Follower) runRound(ctx context.Context, r *Report) error {
 	if err != nil {
 		return err
 	}
-	r.Notes = f.locateGroups(r.StartedAt)
+	r.Notes = append(f.locateGroups(r.StartedAt), f.vanishedGroupNotes(r.StartedAt)...)
 	due := f.dueGroups(r.StartedAt)
 	p := &plan.Plan{}
 	if len(due) > 0 || f.rounds == 0 {
