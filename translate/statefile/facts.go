@@ -3,6 +3,7 @@ package statefile
 import (
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/offset/account"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/saved"
@@ -13,6 +14,9 @@ type Facts struct {
 	Deployment *saved.Deployment `json:"deployment,omitempty"`
 	Inventory  *saved.Inventory  `json:"inventory,omitempty"` // of the source
 }
+
+// FactsMaxAge is how often a service reads the facts again.
+const FactsMaxAge = 5 * time.Minute
 
 // Harm is what a plan has found amiss at one offset. Without the source, none of it can be found again.
 type Harm struct {

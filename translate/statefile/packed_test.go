@@ -57,6 +57,16 @@ func TestAStateOfFormat4IsRead(t *testing.T) {
 	}
 }
 
+// The file was written by watch, with a real Connect worker, ACLs, and applications that use transactions.
+func TestAStateOfFormat6IsRead(t *testing.T) {
+	flows, _ := readFlowsAt(t, "../../fixtures/recorded/formats/6/state.json")
+	d, v := flows[0].Deployment, flows[0].Inventory
+	if d.Flows[0].SourceConnector != "mm2-source" || !d.Target.NeedsClientFile || len(v.Topics) != 10 ||
+		v.Pipelines[0].Outputs[0] != "cleared" || !v.Access.Acls.Known() {
+		t.Errorf("%+v, %+v", d, v)
+	}
+}
+
 func TestPackedPositionsRoundTrip(t *testing.T) {
 	want := []Entry{
 		{Group: "g", Topic: "t", Offset: 5, Target: 3, Verdict: "exact", Metadata: "\"\n", Time: 1},
