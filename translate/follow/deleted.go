@@ -74,7 +74,7 @@ func deletedAfterMoveStatus(state State) GroupStatus {
 // vanishedGroupNotes names the groups that the source has lost in this round, and whose standby is thus left ahead.
 func (f *Follower) vanishedGroupNotes(now time.Time) (notes []GroupStatus) {
 	for _, g := range f.sortedGroups() {
-		if g.vanishedAt.Equal(now) && g.isWritten() && len(g.target) > 0 {
+		if g.seenDeletedAt.Equal(now) && g.isWritten() && len(g.target) > 0 {
 			notes = append(notes, GroupStatus{Reason: fmt.Sprintf("group %s has no offsets on %s any more, and keeps those on %s; "+
 				"if it is to start again from the beginning, delete it there too", g.id, f.source.base.Alias, f.target.base.Alias)})
 		}

@@ -34,14 +34,15 @@ type group struct {
 	checkpoints    map[kafka.TopicPartition]int64
 	translations   []translation // sorted by topic and partition
 
-	trackedSince time.Time
-	firstSeen    time.Time // first successful poll of both clusters
-	vanishedAt   time.Time // when the source stopped returning offsets for the group
-	lastSeen     time.Time
-	changedAt    time.Time                     // last offset change on either cluster
-	raised       map[kafka.TopicPartition]bool // partitions in which another client advanced the target offset since follow last evaluated the group
-	overshotAt   time.Time                     // when another client last committed beyond the translated offset
-	consumedAt   time.Time                     // last commit on the target by a consumer outside the group, such as one using assign()
+	trackedSince  time.Time
+	firstSeen     time.Time // first successful poll of both clusters
+	vanishedAt    time.Time // when the source stopped returning offsets for the group
+	seenDeletedAt time.Time // the same, but a failed read does not clear it
+	lastSeen      time.Time
+	changedAt     time.Time                     // last offset change on either cluster
+	raised        map[kafka.TopicPartition]bool // partitions in which another client advanced the target offset since follow last evaluated the group
+	overshotAt    time.Time                     // when another client last committed beyond the translated offset
+	consumedAt    time.Time                     // last commit on the target by a consumer outside the group, such as one using assign()
 	// usedOnTarget is set if the group was last active on the target. It is then never rewound, since it may have failed over.
 	usedOnTarget bool
 	// hasFailedOver is set if consumers committed on the target and the source offsets have not changed since. follow then neither rewinds
@@ -176,6 +177,7 @@ func (g *group) mayReappearOnSource(now time.Time) bool {
 }
 
 func (g *group) markVanished(now time.Time) {
+	g.seenDeletedAt = cmp.Or(g.seenDeletedAt, now)
 	g.vanishedAt, g.isRead, g.isDue, g.status = cmp.Or(g.vanishedAt, now), false, true, GroupStatus{}
 }
 
@@ -205,7 +207,8 @@ func (g *group) observe(source, target []wire.CommittedOffset, there wire.GroupD
 	}
 	g.usedOnTarget = g.usedOnTarget || hadMembers
 	g.isDue = g.isDue || there.State.Active() != g.targetInfo.State.Active() || g.targetInfo.Exists && there.Type != g.targetInfo.Type
-	g.targetInfo, g.lastSeen, g.vanishedAt, g.isRead = there, now, time.Time{}, true
+	g.targetInfo, g.lastSeen, g.isRead = there, now, true
+	g.vanishedAt, g.seenDeletedAt = time.Time{}, time.Time{}
 }
 
 // observeFirst compares a group's first poll with the state file, to detect consumers that ran on the target while mm2doctor was stopped.

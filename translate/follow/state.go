@@ -68,7 +68,7 @@ func (f *Follower) restore(s *statefile.State) error {
 	}
 	for id, since := range s.Vanished {
 		if g := f.groups[id]; g != nil {
-			g.vanishedAt = time.UnixMilli(since)
+			g.seenDeletedAt = time.UnixMilli(since)
 		}
 	}
 	if s.Syncs == nil {
@@ -82,7 +82,7 @@ func (f *Follower) restore(s *statefile.State) error {
 
 func (f *Follower) saveState(ctx context.Context, now time.Time, changed bool) error {
 	for _, g := range f.groups {
-		changed = changed || g.vanishedAt.Equal(now)
+		changed = changed || g.seenDeletedAt.Equal(now)
 	}
 	if f.config.SaveState == nil || !changed && now.Sub(f.storedAt) < storeIdleEvery {
 		return nil
@@ -104,8 +104,8 @@ func (f *Follower) saveState(ctx context.Context, now time.Time, changed bool) e
 		if g.usedOnTarget || g.memory.MayLiveOnTarget {
 			s.UsedOnTarget = append(s.UsedOnTarget, g.id)
 		}
-		if !g.vanishedAt.IsZero() {
-			s.Vanished[g.id] = g.vanishedAt.UnixMilli()
+		if !g.seenDeletedAt.IsZero() {
+			s.Vanished[g.id] = g.seenDeletedAt.UnixMilli()
 		}
 		if g.hasFailedOver {
 			s.FailedOver = append(s.FailedOver, g.id)

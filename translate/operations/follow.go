@@ -1,6 +1,7 @@
 package operations
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -16,6 +17,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/follow/journal"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/planner"
+	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
 // SessionsByFlow returns a fork of the session for each of its flows, as if --flow had selected that. A session without a
@@ -50,8 +52,12 @@ func (p *Planner) NewFollower(ctx context.Context, c follow.Config) (*follow.Fol
 	if !c.IsStateOnly {
 		c.ReadFlows = flowReader(p.session)
 	}
-	if c.SaveState != nil {
-		c.SaveState = p.savingFacts(ctx, c)
+	if save := c.SaveState; save != nil {
+		keeper := &factsKeeper{read: FactsReader(p.session, p.Flow), facts: cmp.Or(c.SavedState, &statefile.State{}).Facts}
+		c.SaveState = func(s *statefile.State) error {
+			keeper.addTo(ctx, s)
+			return save(s)
+		}
 	}
 	p.fillSelection(&c.Selection)
 	if _, err := p.selectOffsets(ctx, &c.Selection, new(p.opts.Budget)); errors.As(err, new(planner.ClusterReadError)) {

@@ -1,7 +1,6 @@
 package operations
 
 import (
-	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -11,7 +10,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/saved"
-	"github.com/mm2doctor/mm2doctor/translate/follow"
 	"github.com/mm2doctor/mm2doctor/translate/inventory"
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
@@ -26,7 +24,7 @@ type factsReader struct {
 // factsTimeout keeps a slow broker or worker from holding up the saving of offsets.
 const factsTimeout = 20 * time.Second
 
-// FactsReader returns a function that brings earlier facts up to date. What it cannot read stays as it was.
+// FactsReader returns a function that brings earlier facts up to date. If the source cannot be read, they stay.
 func FactsReader(s *session.Session, id mm2.FlowID) func(context.Context, statefile.Facts) statefile.Facts {
 	r := &factsReader{session: s.Fork(), flow: id} // it opens no client, so it need not be closed
 	for _, c := range s.Request.Clusters {
@@ -62,23 +60,36 @@ func (r *factsReader) readAccess(ctx context.Context, v, earlier *saved.Inventor
 	return &snapshot.Cluster{Alias: c.Alias, Principal: c.Principal, Acls: c.Acls, Settings: c.Settings}
 }
 
-// The facts of a service's state file are read again after factsMaxAge, and after factsMinAge if groups have changed.
-const factsMinAge, factsMaxAge = 30 * time.Second, 5 * time.Minute
+// factsMinAge is how soon the facts are read again after groups have changed.
+const factsMinAge = 30 * time.Second
 
-// savingFacts returns a function that adds the facts to each state before it is saved.
-func (p *Planner) savingFacts(ctx context.Context, c follow.Config) func(*statefile.State) error {
-	read, facts := FactsReader(p.session, p.Flow), cmp.Or(c.SavedState, &statefile.State{}).Facts
-	now, save := c.Now, c.SaveState
-	var readAt time.Time
-	var entries int
-	return func(s *statefile.State) error {
-		age, hasChanged := now().Sub(readAt), countConsumed(s) != entries
-		if age >= factsMaxAge || age >= factsMinAge && (hasChanged || facts.Inventory == nil) {
-			facts, readAt, entries = read(ctx, facts), now(), countConsumed(s)
-		}
-		s.Facts = facts
-		return save(s)
+// factsKeeper adds the facts to each state that a follower saves.
+type factsKeeper struct {
+	read     func(context.Context, statefile.Facts) statefile.Facts
+	facts    statefile.Facts
+	readAt   time.Time
+	consumed int                  // countConsumed at that time
+	next     chan statefile.Facts // nil unless they are being read
+}
+
+// addTo waits only for the first reading. Later ones run in the background, so that they delay no save and no commit.
+func (k *factsKeeper) addTo(ctx context.Context, s *statefile.State) {
+	select {
+	case k.facts = <-k.next:
+		k.next = nil
+	default:
 	}
+	now, consumed := time.UnixMilli(s.WrittenAt), countConsumed(s)
+	age, isOutdated := now.Sub(k.readAt), consumed != k.consumed || k.facts.Inventory == nil
+	switch isDue := age >= statefile.FactsMaxAge || age >= factsMinAge && isOutdated; {
+	case k.readAt.IsZero():
+		k.facts, k.readAt, k.consumed = k.read(ctx, k.facts), now, consumed
+	case isDue && k.next == nil:
+		next, earlier := make(chan statefile.Facts, 1), k.facts
+		k.next, k.readAt, k.consumed = next, now, consumed
+		go func() { next <- k.read(ctx, earlier) }()
+	}
+	s.Facts = k.facts
 }
 
 // countConsumed counts the pairs of a group and a topic.

@@ -148,11 +148,14 @@ func FlowsAheadOfState(snap *snapshot.Snapshot) (names []string) {
 	return names
 }
 
-func (t storedTranslation) isProof() bool { return isProved(t.grade) }
+func (t storedTranslation) isProof() bool {
+	return isProved(t.grade) && (t.entry == nil || t.entry.Harm.Doubt == "")
+}
 
-// isOfIntactLogs is false if either cluster has lost the records at the entry's offset.
+// isOfIntactLogs is false if either cluster has lost the records at the entry's offset, or it may skip some.
 func isOfIntactLogs(e *statefile.Entry) bool {
-	return e.Verdict != exactness.DeletedOnTarget && e.TruncatedCommit == 0 && e.Harm.DeletedOnTarget+e.Harm.Missing == 0
+	hasKnownHarm := e.Harm.DeletedOnTarget+e.Harm.Missing > 0 || e.Harm.Doubt != ""
+	return e.Verdict != exactness.DeletedOnTarget && e.TruncatedCommit == 0 && !hasKnownHarm
 }
 
 func savedOffset(f *flow.Flow, e *statefile.Entry) snapshot.SavedOffset {

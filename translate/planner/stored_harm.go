@@ -16,11 +16,19 @@ import (
 
 // The functions in this file give a plan without the source what the last plan with it knew.
 
+// entryWithHarm returns the group's own entry, or else that of the group whose translation it borrows, or nil.
+func (d *Draft) entryWithHarm(x *rowDraft) *statefile.Entry {
+	if s := x.savedEntry; s != nil && s.Target >= 0 && matchesLogs(x.row, s) {
+		return s
+	}
+	return d.storedTranslation(x)
+}
+
 // addStoredLosses adds the records that the target was known to lack, however the offset was found. Each offset that the
 // group has advanced since may have been one of them.
-func addStoredLosses(x *rowDraft, c *choice) {
-	s := x.savedEntry
-	if s == nil || !matchesLogs(x.row, s) {
+func (d *Draft) addStoredLosses(x *rowDraft, c *choice) {
+	s := d.entryWithHarm(x)
+	if s == nil {
 		return
 	}
 	advance := max(0, x.row.SourceOffset()-s.Offset)
@@ -55,8 +63,12 @@ func (d *Draft) reportStoredDoubts() {
 	topics := map[string][]string{} // by doubt
 	for _, g := range d.groups {
 		for _, x := range g.rows {
-			s, r := x.savedEntry, x.row
-			if s == nil || s.Harm.Doubt == "" || !r.HasAcceptedOffset() || r.IsSkippedUnknown() || !matchesLogs(r, s) {
+			r := x.row
+			if !r.HasAcceptedOffset() || r.IsSkippedUnknown() {
+				continue
+			}
+			s := d.entryWithHarm(x)
+			if s == nil || s.Harm.Doubt == "" {
 				continue
 			}
 			x.doubtSkipped(s.Harm.Doubt)
@@ -104,6 +116,8 @@ func (d *Draft) reportStateAge() {
 		"group would then skip records", formatTime(s.WrittenAt), d.ageOf(s.WrittenAt))
 	if s.Inventory == nil {
 		text += ". This file does not say which groups were deleted, and may not say which records the target lacks"
+	} else if s.WrittenAt-s.Inventory.ReadAt > 2*statefile.FactsMaxAge.Milliseconds() {
+		text += fmt.Sprintf(". Its list of groups, topics and ACLs is %s old", d.ageOf(s.Inventory.ReadAt))
 	}
 	d.addCaveat(plan.CaveatStateAge, nil, "%s", text)
 }

@@ -51,7 +51,7 @@ func (d *Draft) resolveRow(g *groupDraft, x *rowDraft, t *TranslationResult) {
 			return
 		}
 	}
-	addStoredLosses(x, c)
+	d.addStoredLosses(x, c)
 	c = d.aboveConsumed(x, t, c)
 	if g.mayLiveOnTarget {
 		c = d.withoutAdvance(g, x, c)
