@@ -95,7 +95,7 @@ func OpenEndpoints(ctx context.Context, o Config, ends []ClusterEndpoint) (*Sess
 			return s.closeOnError(err)
 		}
 		if alias != "" && alias != c.Alias {
-			return s.closeOnError(problem.Usagef("%s %s: this cluster's alias in the plan is %s", flag, given[0], c.Alias))
+			return s.closeOnError(problem.Usagef("%s %s: this cluster's alias in the plan or state file is %s", flag, given[0], c.Alias))
 		}
 		if len(addrs) == 0 {
 			addrs = c.Bootstrap

@@ -87,6 +87,9 @@ func (r *route) saveCorrected(w *Wave) error {
 			return err
 		}
 		defer unlock()
+		if now, err := r.Store.read(w.Name); err != nil || now.Digest != w.Digest {
+			return problem.Errorf(problem.WriteRefused, "wave %s has changed during the check; run the same command again", w.Name)
+		}
 	}
 	w.SchemaVersion = WaveFormat
 	if err := r.Store.save(w); err != nil {

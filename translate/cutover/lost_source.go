@@ -9,12 +9,9 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
-	"github.com/mm2doctor/mm2doctor/internal/mm2"
-	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/saved"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/planner"
-	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
 // A failover is a move whose source is a file. This file has the little in which it differs.
@@ -92,7 +89,7 @@ func (r *route) checkFailover(ctx context.Context, x *Readiness) (_ []Obstacle, 
 		return obstacles, nil
 	}
 	// The source may be alive, so nobody must stop MirrorMaker 2 now.
-	x.Notes = append(x.Notes, r.RehearsalNotes...)
+	obstacles = append(obstacles, r.StandIn.report(x)...)
 	isOverwrite := func(o Obstacle) bool { return o.ID == codes.WillBeOverwritten.String() }
 	if slices.ContainsFunc(obstacles, isOverwrite) || maySyncOffsets(f) {
 		x.Notes = append(x.Notes, fmt.Sprintf("In a real failover, you may have to stop the flow %s first, "+
@@ -128,17 +125,4 @@ func (r *route) resumingFlowNotesOfHistory(seen sightings) []string {
 		}
 	}
 	return resumingFlowNotes(f)
-}
-
-// CheckSurvivor returns an error unless a session reaches the target of a state file that has a deployment.
-func CheckSurvivor(ctx context.Context, s *session.Session, state *statefile.State) error {
-	c, err := openCluster(s, mm2.ParseFlowID(state.Flow).Target)
-	if err != nil {
-		return err
-	}
-	id, err := c.id(ctx)
-	if err == nil && id != state.TargetID {
-		return fmt.Errorf("the address of %q leads to cluster %s, not %s; give the right one with --target", c.alias, id, state.TargetID)
-	}
-	return err
 }

@@ -49,6 +49,7 @@ const (
 	UnknownReplication = "unknown-replication"
 	CommitDenied       = "commit-denied"
 	ApplicationACLs    = "application-acls"
+	NeedsConfiguration = "needs-configuration"
 	AcceptLag          = "lag"            // do not wait for unreplicated records
 	AcceptTargetWrites = "target-records" // do not wait for the target logs to stand still
 	AcceptStartAtEnd   = "start-at-end"   // a partition without a commit starts after its present records
@@ -58,7 +59,7 @@ const (
 
 var namedObstacles = []string{SharedTopics, UnreplicatedTopics, MissingTopics, LostOffsets, MissingRecords,
 	UnknownReplication, CommitDenied, ApplicationACLs, AcceptLag, AcceptTargetWrites, AcceptStartAtEnd, AcceptKeepOffsets, AcceptResumed,
-	SuspectRecords, plan.AcceptOriginsDeleted, plan.AcceptStaleEpoch}
+	SuspectRecords, NeedsConfiguration, plan.AcceptOriginsDeleted, plan.AcceptStaleEpoch}
 
 // formerObstacle is no obstacle any more, since such partitions get an offset. Scripts may still accept it.
 const formerObstacle = "no-committed-offset"

@@ -28,7 +28,7 @@ type Request struct {
 	Store     Store
 	Selection Selection
 	Accept    []string // IDs of obstacles
-	// AddedTopics are the patterns of --topic on a way back: topics that the groups have written since they came.
+	// AddedTopics are named with --topic on a way back: topics that the groups have written since they came.
 	AddedTopics []string
 
 	// Planning gives the flow, the direction and the read budget. A wave that has moved before keeps the flow that is
@@ -40,8 +40,8 @@ type Request struct {
 
 	IsConsumersOnly bool // the producers keep running
 	IsRehearsal     bool // nothing will be written
-	// RehearsalNotes say what the rehearsal of a failover has used that a disaster may take away.
-	RehearsalNotes []string
+	// StandIn is set in the rehearsal of a failover that was given a configuration.
+	StandIn *StandInTrial
 
 	// RunCommand and CompareCommand return command lines of cutover run and of compare for the same clusters.
 	RunCommand     func(wave *Wave, flags ...string) string

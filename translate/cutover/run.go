@@ -14,6 +14,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
 	"github.com/mm2doctor/mm2doctor/translate/operations"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
@@ -181,7 +182,7 @@ func (run *Run) findWave(waves []*Wave) (*Wave, error) {
 				"move with --dir, or use translate --reverse", run.Store.Dir)
 		}
 		if len(run.Selection.Groups) > 0 {
-			run.AddedTopics = run.Selection.Topics
+			run.AddedTopics = session.NamesWithoutWildcards(run.Selection.Topics)
 		}
 		return &Wave{Command: "cutover", Name: run.Name, Selection: run.Selection}, nil
 	}
@@ -195,8 +196,10 @@ func (run *Run) findWave(waves []*Wave) (*Wave, error) {
 	case run.Selection.isEmpty():
 	case isUnused:
 		w.Selection = run.Selection
-	case w.hasWritten() && !run.Planning.SourceLost && run.Selection.addsOnlyTopicsTo(w.Selection):
-		run.AddedTopics = run.Selection.Topics
+	case w.isTurnedBackBy(run.Planning.Reverse) && !run.Planning.SourceLost && run.Selection.addsOnlyTopicsTo(w.Selection):
+		if run.AddedTopics = session.NamesWithoutWildcards(run.Selection.Topics); len(run.AddedTopics) < len(run.Selection.Topics) {
+			return refuse("--topic adds a topic to the history of wave %s for good; name each one, without wildcards", w.Name)
+		}
 	default:
 		return refuse("wave %s was started with other groups or topics; omit the group and topic flags to continue "+
 			"that wave, or use a new wave name for this selection", w.Name)

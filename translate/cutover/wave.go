@@ -39,6 +39,16 @@ func (w *Wave) LastMove() *Move { return w.Moves[len(w.Moves)-1] }
 
 func (w *Wave) hasWritten() bool { return slices.ContainsFunc(w.Moves, (*Move).IsWritten) }
 
+// isTurnedBackBy reports whether a move in this direction goes against the last one that has written its offsets.
+func (w *Wave) isTurnedBackBy(isReverse bool) bool {
+	for _, m := range slices.Backward(w.Moves) {
+		if m.IsWritten() {
+			return m.IsReverse != isReverse
+		}
+	}
+	return false
+}
+
 // groupIDs returns the groups of all moves, sorted.
 func (w *Wave) groupIDs() (ids []string) {
 	for _, m := range w.Moves {

@@ -27,8 +27,9 @@ type CommonOptions struct {
 	configuredStateFile string
 	settingsErr         error
 
-	NeedsNoInput bool // the command also works without a configuration, so invalid settings do not stop it
-	IsFailback   bool // --flow may name a flow that no longer runs
+	NeedsNoInput      bool // the command also works without a configuration, so invalid settings do not stop it
+	ReadsFormerSource bool // the command looks at a cluster that a failover has left
+	IsFailback        bool // --flow may name a flow that no longer runs
 	// KnownStateFile is the state file that the command keeps. A suggested failover names it.
 	KnownStateFile string
 

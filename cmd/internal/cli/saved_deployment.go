@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/input"
 	"github.com/mm2doctor/mm2doctor/internal/kube"
@@ -29,17 +30,21 @@ func (o *CommonOptions) ConnectAfterDisaster(ctx context.Context, d *saved.Deplo
 	if len(o.Files)+len(o.ConnectURL) == 0 {
 		return o.ConnectToSaved(ctx, d)
 	}
+	instead := fmt.Sprintf("the saved settings are used, with %q at %s", d.Target.Alias, strings.Join(d.Target.Bootstrap, ","))
+	if len(o.Target) > 0 {
+		instead = "the saved settings are used"
+	}
 	o.IsFailback = true // the input may have only the opposite flow
 	s, err := o.Connect(ctx)
 	switch {
 	case err == nil && s.HasCluster(d.Source.Alias) && s.HasCluster(d.Target.Alias):
 		s.AddSaved(d)
 		return s, nil
-	case err == nil && len(s.Flows()) == 0 && o.HasRemoteConfiguration():
+	case err == nil && len(s.Flows()) == 0 && s.IsLive():
 		s.Close()
-		o.note("the worker runs no MirrorMaker 2 connector, so the saved settings are used")
+		o.note("the configuration has no enabled flow, so " + instead)
 	case o.IsConfigurationLost(err) && ctx.Err() == nil:
-		o.NoteLostConfiguration("the saved settings are used", err)
+		o.NoteLostConfiguration(instead, err)
 	default:
 		return s, err
 	}
@@ -67,6 +72,9 @@ func (o *CommonOptions) ConnectToSaved(ctx context.Context, d *saved.Deployment)
 				"are for; name their direction with --flow SOURCE:TARGET")
 		case o.selects(id.Reversed()):
 			c.Source, c.Target, c.SourceConfig, c.TargetConfig = c.Target, c.Source, c.TargetConfig, c.SourceConfig
+		}
+		if o.ReadsFormerSource && d.Source.NeedsClientFile && c.SourceConfig+c.ClientFiles[id.Source] == "" {
+			o.note(fmt.Sprintf("%q needs TLS or SASL. Once it is back, add its client properties with --source-config FILE", id.Source))
 		}
 		return session.OpenSaved(ctx, c, d)
 	})

@@ -168,7 +168,7 @@ func (o *compareOptions) open(ctx context.Context) (*session.Session, error) {
 	if lost := o.DeploymentOfLastFailover(); lost != nil {
 		connect = func(ctx context.Context) (*session.Session, error) { return o.ConnectAfterDisaster(ctx, lost) }
 	}
-	o.IsFailback = true
+	o.IsFailback, o.ReadsFormerSource = true, true
 	s, err := connect(ctx)
 	if err == nil && s.IsLive() {
 		name, _ := input.ParseFlowFlag(o.Flows[0]) // without a match, selectFlow says so

@@ -23,7 +23,6 @@ import (
 
 // cutoverOptions holds the flags that the subcommands of cutover share. Those for planning are the same as for translate.
 type cutoverOptions struct {
-	isStatus bool
 	planning.Options
 	ExcludedGroups []string
 	Accept         []string
@@ -145,7 +144,7 @@ func (o *cutoverOptions) openForWave(ctx context.Context, q cutover.Request) (s 
 	t := o.Options
 	t.Groups, t.Topics = nil, nil
 	t.IsFailback = true // groups may have to leave a cluster from which no flow replicates
-	if lost := o.DeploymentOfLastFailover(); lost != nil && o.isStatus && len(o.Source) == 0 {
+	if lost := o.DeploymentOfLastFailover(); lost != nil && o.ReadsFormerSource && len(o.Source) == 0 {
 		s, err = t.ConnectAfterDisaster(ctx, lost)
 	} else {
 		s, err = t.OpenSession(ctx, nil, q.State)

@@ -109,7 +109,7 @@ func (o *cutoverRunOptions) run(ctx context.Context, name string) error {
 	}
 	defer q.Session.Close()
 	if hasConfiguration := len(o.Files)+len(o.ConnectURL) > 0; hasConfiguration && o.DryRun && o.SourceLost {
-		q.RehearsalNotes = []string{o.rehearseWithoutConfiguration(ctx, q)}
+		q.StandIn = o.rehearseWithoutConfiguration(ctx, q)
 	}
 	list := &render.Checklist{Options: o.renderOptions(o.Streams.OutScreen()), Out: term.NewWorkflowCommandGuard(o.Streams.Out),
 		Quiet: o.QuietPeriod, IsDryRun: o.DryRun, Progress: q.Session.Progress}

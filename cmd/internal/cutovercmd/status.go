@@ -19,7 +19,7 @@ import (
 // NewStatus returns the command cutover status.
 func NewStatus(s *term.Streams) *cobra.Command {
 	o := newCutoverOptions(s)
-	o.isStatus = true
+	o.ReadsFormerSource = true
 	c := &cobra.Command{
 		Use:   "status [CONFIG...]",
 		Short: "Show where each group runs, and what is left to do",

@@ -98,7 +98,7 @@ func (o *Options) OpenSession(ctx context.Context, older *snapshot.Snapshot, sta
 	switch {
 	case older != nil && len(o.Files)+len(o.Target)+len(o.ConnectURL) == 0:
 		return &session.Session{StoredSnapshot: older, Progress: cli.ProgressReporter(o.Streams, o.Quiet)}, nil
-	case state != nil && state.Deployment != nil:
+	case state != nil && state.Deployment != nil && o.mayLeaveSourceOf(state):
 		return o.ConnectAfterDisaster(ctx, state.Deployment)
 	case o.SourceLost && len(o.Files)+len(o.ConnectURL)+len(o.Source) == 0:
 		return o.openWithoutSource(ctx, state)

@@ -136,3 +136,15 @@ func readStateFile(path string) (statefile.Flows, error) {
 	defer file.Close()
 	return statefile.ReadFlows(file)
 }
+
+// mayLeaveSourceOf is false if --flow says that another cluster is lost. The plan then says which flow the file is for.
+func (o *Options) mayLeaveSourceOf(s *statefile.State) bool {
+	if len(o.Flows) != 1 {
+		return true
+	}
+	id := o.namedFlow()
+	if o.Reverse {
+		id = id.Reversed()
+	}
+	return s.Flow == id.String()
+}

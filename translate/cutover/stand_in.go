@@ -1,0 +1,59 @@
+package cutover
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/session"
+	"github.com/mm2doctor/mm2doctor/translate/statefile"
+)
+
+// StandInTrial says whether the state file can stand in for the configuration. With an older file or none, it has
+// neither passed nor an error.
+type StandInTrial struct {
+	IsConfigurationRemote bool // it comes from a Connect worker or the Kubernetes API
+	HasPassed             bool
+	Err                   error
+}
+
+// report returns an obstacle, or adds a note to x. t may be nil.
+func (t *StandInTrial) report(x *Readiness) []Obstacle {
+	const remoteRisk = "This command needs the Connect worker or the Kubernetes API, which a disaster may take away."
+	const localRisk = "Keep the configuration, and the secrets that it names, on a host that survives the source."
+	switch {
+	case t == nil:
+	case t.HasPassed:
+		x.Notes = append(x.Notes, fmt.Sprintf("%q was also reached with the state file in place of the configuration, so a "+
+			"failover needs no Connect worker and no Kubernetes API.", x.To.Alias))
+	case t.Err != nil && t.IsConfigurationRemote:
+		return []Obstacle{{
+			ID:           NeedsConfiguration,
+			Title:        "The state file cannot stand in for the configuration",
+			Cause:        t.Err.Error(),
+			Impact:       remoteRisk,
+			Fix:          textFix("Rehearse with what reaches %q from this host: --target-config, and --target for another address.", x.To.Alias),
+			IsAcceptable: true,
+		}}
+	case t.Err != nil:
+		x.Notes = append(x.Notes, fmt.Sprintf("%s The state file cannot stand in for it: %v.", localRisk, t.Err))
+	case t.IsConfigurationRemote:
+		x.Notes = append(x.Notes, remoteRisk+" A state file of this release can stand in for them.")
+	default:
+		x.Notes = append(x.Notes, localRisk)
+	}
+	return nil
+}
+
+// CheckSurvivor returns an error unless a session reaches the target of a state file that has a deployment.
+func CheckSurvivor(ctx context.Context, s *session.Session, state *statefile.State) error {
+	c, err := openCluster(s, mm2.ParseFlowID(state.Flow).Target)
+	if err != nil {
+		return err
+	}
+	id, err := c.id(ctx)
+	if err == nil && id != state.TargetID {
+		return fmt.Errorf("the address of %q leads to cluster %s, but the state file is for %s", c.alias, id, state.TargetID)
+	}
+	return err
+}
