@@ -184,7 +184,7 @@ func (r *route) findObstacles(ctx context.Context, x *Readiness) (obstacles []Ob
 		x.LinkedSets = v.linkedSets(x.Groups)
 	}
 	if r.from == nil {
-		obstacles, err = r.checkFailover(ctx, x)
+		obstacles, err = r.checkFailover(ctx, x, v)
 	} else {
 		obstacles, err = r.checkReplication(ctx, x, v)
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
@@ -75,8 +76,30 @@ func (r *route) replicatedTopics() (topics []string) {
 	return topics
 }
 
+// addUnconsumedTopics accounts for the replicated topics that no group uses. Their producers have lost their cluster too,
+// so a failover of all groups takes them along, and the way back then replicates them.
+func (r *route) addUnconsumedTopics(x *Readiness, v *sourceView) {
+	if r.pair.isTwoWay { // producers may run on either cluster
+		return
+	}
+	used, known := v.setOf(slices.Collect(maps.Keys(v.topicsOf)), x.Topics).Topics, r.savedInventory()
+	unused := slices.DeleteFunc(r.replicatedTopics(), func(topic string) bool {
+		mayBeOfTarget := known != nil && !sortedContains(known.Topics, topic) || r.history.producers[topic].cluster == r.toInfo.Alias
+		return sortedContains(used, topic) || mayBeOfTarget
+	})
+	switch sel := r.wave.Selection; {
+	case len(unused) == 0:
+	case known != nil && len(sel.Groups)+len(sel.Topics) == 0:
+		x.Topics = sortedSet(append(x.Topics, unused...))
+	default:
+		x.Notes = append(x.Notes, fmt.Sprintf("No known group consumes %s. If producers write there on %q, add each with --topic, "+
+			"now or on the way back. Otherwise their records stay behind.", flow.JoinTruncated(sortedSet(unused), 5), r.toInfo.Alias))
+	}
+}
+
 // checkFailover takes the place of checkReplication, since nothing is replicated any more.
-func (r *route) checkFailover(ctx context.Context, x *Readiness) (_ []Obstacle, err error) {
+func (r *route) checkFailover(ctx context.Context, x *Readiness, v *sourceView) (_ []Obstacle, err error) {
+	r.addUnconsumedTopics(x, v)
 	if x.plan, err = r.plan(ctx, x.Set, false); err != nil {
 		return nil, err
 	}
@@ -107,7 +130,7 @@ func resumingFlowNotes(f *flow.Flow) []string {
 	}
 	return []string{fmt.Sprintf("%s is not seen to be stopped. It resumes by itself when %q and its worker are back, and then "+
 		"appends old records after new ones on %q. To prevent that, stop its connectors. If the worker is down, keep it from "+
-		"starting, or from writing to %[3]q, until you can stop them.", f.Name(), f.Source, f.Target)}
+		"starting, or block its way to %[3]q in the firewall until you have stopped them.", f.Name(), f.Source, f.Target)}
 }
 
 // resumingFlowNotesOfHistory is for status. Once the source and the worker both answer, the flow has resumed.
