@@ -273,7 +273,7 @@ func (h *history) arrivalOn(alias string, groups []string) *arrival {
 			}
 			followsFlow := e.From.Alias == h.home.Source || !e.IsReverse && !e.From.Lost
 			a.wasReplicated = a.wasReplicated || followsFlow || e.UsesReturnFlow
-			for _, topic := range e.topicsCarriedBy(groups) {
+			for _, topic := range h.topicsCarriedBy(e.Move, groups) {
 				isCarried[topic] = true
 			}
 		}
@@ -293,8 +293,9 @@ func (h *history) arrivalBefore(from string, set Set) *arrival {
 	return h.arrivalOn(from, readers)
 }
 
-// topicsCarriedBy returns the topics of a move, without those that only its other groups consume. groups is sorted.
-func (m *Move) topicsCarriedBy(groups []string) (topics []string) {
+// topicsCarriedBy returns the topics of a move, without those that only its other groups consume, and without those
+// that none consumes and whose producers have gone back since. groups is sorted.
+func (h *history) topicsCarriedBy(m *Move, groups []string) (topics []string) {
 	isOwn := map[string]bool{} // lacks the topics that no group consumes
 	for _, g := range m.Groups {
 		for _, topic := range slices.Concat(g.SourceTopics, g.Topics) {
@@ -304,7 +305,8 @@ func (m *Move) topicsCarriedBy(groups []string) (topics []string) {
 	for _, t := range m.Topics {
 		ownsSource, isSourceConsumed := isOwn[t.Topic]
 		ownsTarget, isTargetConsumed := isOwn[t.TargetTopic]
-		if ownsSource || ownsTarget || !isSourceConsumed && !isTargetConsumed {
+		hasGoneBack := t.Producers == ProducersMove && h.producers[t.producersTopic()].cluster == m.From.Alias
+		if ownsSource || ownsTarget || !isSourceConsumed && !isTargetConsumed && !hasGoneBack {
 			topics = append(topics, t.Topic)
 		}
 	}
