@@ -132,7 +132,9 @@ func (d aftermath) protectingTasks() (tasks []Task) {
 	if f == nil {
 		return nil
 	}
-	if d.wasFailover() && !d.canBeRead { // MirrorMaker 2 cannot start without its source, so it takes no new setting
+	// MirrorMaker 2 takes no new setting while its worker is down, and cannot start without its source.
+	isWorkerDown := f.ConnectURL != "" && f.Tasks.Unknown() && !d.needsFlow()
+	if d.wasFailover() && (!d.canBeRead || isWorkerDown) {
 		if !isHalted(f) {
 			t := d.newTask(TaskStopFlow)
 			if t.Fix = stopFix(f); !f.RunsOnConnect() {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -27,6 +28,8 @@ func (d *Draft) forecastOverwrite(g *groupDraft) plan.OverwriteForecast {
 		return plan.OverwriteForecast{Status: plan.StatusHolds, Reason: "MirrorMaker 2 does not sync share group offsets"}
 	case d.groupSyncFlow == nil:
 		return plan.OverwriteForecast{Status: plan.StatusHolds, Reason: "no flow syncs group offsets to " + d.to.Alias}
+	case !known && d.groupSyncFlow.HasOnlySourceConnector() && residence.IsReturnFlow(d.groupSyncFlow):
+		return plan.OverwriteForecast{Status: plan.StatusHolds, Reason: "the return flow has no checkpoint connector"}
 	case known && !on:
 		return plan.OverwriteForecast{Status: plan.StatusHolds, Reason: "MirrorMaker 2 does not sync group offsets to this cluster: " + why}
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/offset/checkpoint"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
@@ -228,7 +229,8 @@ func (d *Draft) checkSkipAndRewind(g *groupDraft, x *rowDraft) {
 			next = "add --allow-rewind if the source log was truncated, or --accept " + plan.AcceptStaleEpoch + " if it was not; see the warning"
 		}
 		next += x.rewindCost()
-		if !isCheckpoint && !row.RewindsOnlyStandby && b.Offset <= row.TargetLogEnd { // a consumer may have committed it
+		mayBeOfConsumer := !isCheckpoint && !row.RewindsOnlyStandby && b.Offset <= row.TargetLogEnd
+		if mayBeOfConsumer || residence.HasAssignments(d.flow) {
 			next = d.withHomeFirst(g, next)
 		}
 		x.refusal = &plan.Refusal{

@@ -107,7 +107,7 @@ func describeTask(t *cutover.Task, o Options) (text, back string) {
 				"consumers resume:", t.Wave, t.To),
 			fmt.Sprintf("Move the wave back to %q:", t.From)
 	case cutover.TaskStopFlow:
-		return fmt.Sprintf("Stop %s before %q returns. Otherwise MirrorMaker 2 changes group offsets on %q, and "+
+		return fmt.Sprintf("Stop %s before it reads %q again. Otherwise MirrorMaker 2 changes group offsets on %q, and "+
 			"appends old records after new ones.",
 			flow, t.From, t.To), ""
 	case cutover.TaskExcludeGroups:
