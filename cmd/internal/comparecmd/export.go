@@ -161,7 +161,7 @@ func (o *compareOptions) printExportResult() error {
 
 // open accepts for an export a flow that the input lacks, since a failover may have stopped it or lost its worker.
 func (o *compareOptions) open(ctx context.Context) (*session.Session, error) {
-	if o.Export == "" || len(o.Flows) != 1 || len(o.Source) > 0 || !o.NamesClusters() {
+	if o.Export == "" || len(o.Flows) != 1 || len(o.Source) > 0 {
 		return o.Connect(ctx)
 	}
 	connect := o.Connect

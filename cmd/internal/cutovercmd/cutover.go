@@ -149,8 +149,9 @@ func (o *cutoverOptions) openForWave(ctx context.Context, q cutover.Request) (s 
 	} else {
 		s, err = t.OpenSession(ctx, nil, q.State)
 	}
-	if err == nil && !o.NamesClusters() && q.State != nil && q.State.Deployment != nil { // status needs an address to look
-		o.Target = []string{strings.Join(q.State.Deployment.Target.Bootstrap, ",")}
+	if err == nil && !o.NamesClusters() && len(s.Flows()) == 1 && !o.Reverse { // suggested commands name the saved address
+		addresses, _ := s.BootstrapOf(s.Flows()[0].Target)
+		o.Target = []string{strings.Join(addresses, ",")}
 	}
 	o.Kubernetes = t.Kubernetes // suggested commands name the context and the namespace that were used
 	o.AssignedClientFiles = t.AssignedClientFiles

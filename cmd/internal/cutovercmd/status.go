@@ -54,7 +54,8 @@ func (o *cutoverOptions) status(ctx context.Context) error {
 		return problem.Usagef("status lists all groups: omit --group and --topic")
 	}
 	q := cutover.Request{Store: o.History.Store, RunCommand: o.waveCommandLine}
-	if q.Planning.Tool = cli.Tool(); o.NamesClusters() {
+	hasOnlyClientFile := o.TargetConfig != "" && o.DeploymentOfLastFailover() != nil
+	if q.Planning.Tool = cli.Tool(); o.NamesClusters() || hasOnlyClientFile {
 		if q, err = o.request(ctx); err != nil {
 			return err
 		}

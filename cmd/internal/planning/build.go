@@ -3,6 +3,7 @@ package planning
 import (
 	"context"
 	"errors"
+	"io/fs"
 	"os"
 	"slices"
 
@@ -95,6 +96,9 @@ func (o *Options) extractSnapshotArg() (*snapshot.Snapshot, error) {
 
 // OpenSession connects to the clusters. With --source-lost and no live target, it reads both clusters from the given snapshot instead.
 func (o *Options) OpenSession(ctx context.Context, older *snapshot.Snapshot, state *statefile.State) (*session.Session, error) {
+	if _, err := os.Stat(o.SourceConfig); o.SourceLost && !o.Reverse && errors.Is(err, fs.ErrNotExist) {
+		o.SourceConfig = "" // it may have been lost with its cluster, which is not contacted
+	}
 	switch {
 	case older != nil && len(o.Files)+len(o.Target)+len(o.ConnectURL) == 0:
 		return &session.Session{StoredSnapshot: older, Progress: cli.ProgressReporter(o.Streams, o.Quiet)}, nil
