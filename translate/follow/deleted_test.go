@@ -1,6 +1,7 @@
 package follow
 
 import (
+	"io"
 	"testing"
 	"time"
 
@@ -73,6 +74,43 @@ func TestGroupDeletedAtHomeAfterADrillIsNotRecreated(t *testing.T) {
 			p.follow("", p.withSavedState, declaredOn("b"))
 			p.expect("[200 210] [200 220] b->a exact")
 		})
+	}
+}
+
+// A known failure: without a state file, a checkpoint or a declaration, nothing tells this group from a new one on b.
+func TestDrilledGroupWithoutAnyTraceAtHomeLooksNew(t *testing.T) {
+	p := newTestPair(t)
+	p.a.run(onA(100, 150))()
+	p.b.run(onB(200, 220))()
+	p.a.deleteGroup()
+	p.follow("", func(c *Config) { c.SaveState = nil })
+	p.expect("[200 210] [200 220] b->a exact")
+	p.assertLogged("can look new")
+}
+
+func TestGroupDeclaredWhereItHasNeverBeenIsReported(t *testing.T) {
+	p := newTestPair(t)
+	p.a.run(map[string]int64{"orders": 150})()
+	_, err := p.a.admin.DeleteTopic(t.Context(), "b.checkpoints.internal") // the pair would look two-way
+	must(t, err)
+	p.follow("b->a.enabled=false", declaredOn("b"))
+	p.expect("[150] [] a->b refused")
+}
+
+func TestDeletionIsSavedAndOutlastsAFailedRead(t *testing.T) {
+	p := newTestPair(t)
+	p.a.run(onA(100, 150))()
+	p.follow("")
+	p.expect("[100 150] [140 120] a->b exact")
+	p.a.deleteGroup()
+	seenAt := p.now.Add(idlePeriod).UnixMilli()
+	p.expect("[] [140 120] b->a refused")
+	p.assertLogged("has no offsets on a any more")
+	f := p.followers[0]
+	f.groups["billing"].markReadFailed(io.EOF)
+	must(t, f.saveState(t.Context(), p.now, true))
+	if got := p.saved["a->b"].Vanished["billing"]; got != seenAt {
+		t.Errorf("got %d, want %d", got, seenAt)
 	}
 }
 

@@ -57,6 +57,10 @@ func (f *Follower) isLeftToReset(c plan.Caveat) bool {
 // which groups it covers, and which it leaves out.
 func (f *Follower) startupNotes(p *plan.Plan) []GroupStatus {
 	out := []GroupStatus{{Reason: f.mm2.note}, {Reason: "scope: " + p.Scope.Rule}}
+	if f.isTwoWay && f.config.SaveState == nil {
+		out = append(out, GroupStatus{Reason: "without --state-out or a declared home, a group that was deleted at home after " +
+			"a drill can look new, and get the drill's offsets there"})
+	}
 	for _, l := range p.Scope.Exclusions {
 		affected := l.Examples[0]
 		if l.Count > 1 {

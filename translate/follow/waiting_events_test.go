@@ -214,6 +214,9 @@ func (w *waitingPair) consume() {
 
 func (w *waitingPair) drill() {
 	offsets := w.b.offsetsByTopic()
+	if len(offsets)+len(w.a.offsetsByTopic()) == 0 { // this would be a new group, whose home is b
+		return
+	}
 	for _, s := range w.streams {
 		offsets[s.standby.topic] = w.offsetFrom(max(1, offsets[s.standby.topic]), s.standby)
 	}

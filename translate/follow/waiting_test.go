@@ -60,7 +60,7 @@ func (w *waitingPair) judgeRound() {
 	}
 	w.judgeStoredDoubts()
 	// A two-way pair may refuse an offset in the standby's own topic, since it is translated without offset syncs.
-	if !w.isDisturbed && !w.isTwoWay && !slices.Contains([]State{StateExact, StateInexact}, state) {
+	if !w.isDisturbed && !w.isTwoWay && !slices.Contains([]State{StateExact, StateCompacted, StateInexact}, state) {
 		w.fail("an undisturbed group is not followed: %s", state)
 	}
 }
