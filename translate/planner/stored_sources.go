@@ -130,9 +130,10 @@ func (d *Draft) belowStoredObstacle(x *rowDraft, t *TranslationResult, c *choice
 		return c
 	}
 	stored, passed := d.storedOffsetsOf(x), x.row.TargetLogStart
-	hasShrunk := x.row.TargetLogEnd < d.sel.State.Index().Ends[x.From.TopicPartition].Target
-	if own := x.savedEntry; own != nil && own.Offset <= x.row.SourceOffset() && matchesLogs(x.row, own) && !hasShrunk {
-		passed = max(passed, own.ConsumedOnTarget())
+	for _, own := range stored.byGroup[x.owner.group.Group] {
+		if own.Offset <= x.row.SourceOffset() {
+			passed = max(passed, own.ConsumedOnTarget())
+		}
 	}
 	obstacles := slices.Concat(stored.held, t.StoredObstacles)
 	slices.Sort(obstacles)
