@@ -23,16 +23,28 @@ func TestWaiting(t *testing.T) {
 		seed := *firstWaitingSeed + n
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()
-			w := newWaitingPair(t, rand.New(rand.NewPCG(seed, 0)))
-			for range 15 {
-				w.judgeRound()
-				for range 1 + w.random.IntN(3) {
-					w.drawEvent()
-				}
-			}
-			w.judgeRound()
+			newWaitingPair(t, rand.New(rand.NewPCG(seed, 0))).play()
 		})
 	}
+}
+
+// A known failure, which causes no gap: after two restarts of MirrorMaker 2, replicas are taken for target-only records.
+func TestRestartsCanCauseAFalseHold(t *testing.T) {
+	t.Parallel()
+	w := newWaitingPair(t, rand.New(rand.NewPCG(50797, 0)))
+	w.isDisturbed = true
+	w.play()
+	w.assertLogged("Offset 43 skips nothing")
+}
+
+func (w *waitingPair) play() {
+	for range 15 {
+		w.judgeRound()
+		for range 1 + w.random.IntN(3) {
+			w.drawEvent()
+		}
+	}
+	w.judgeRound()
 }
 
 func (w *waitingPair) judgeRound() {
