@@ -60,6 +60,24 @@ func (d *Draft) fromStoredLowerBound(x *rowDraft, t *TranslationResult, s *state
 		evidence: evidence, bound: &[2]int64{s.Target, high}, sync: x.row.Sync, maxDuplicates: max(0, high-s.Target)}
 }
 
+// atLeastSavedBound raises c, which may be nil, to the lower bound that was saved for this very commit. That came from
+// offset syncs, which are usually lost with the source. It is too rough to say anything about other commits.
+func (d *Draft) atLeastSavedBound(x *rowDraft, t *TranslationResult, c *choice) *choice {
+	s, r := x.savedEntry, x.row
+	if s == nil || s.Verdict != exactness.LowerBound || !s.IsCertified || s.Target < 0 || s.Offset != r.SourceOffset() {
+		return c
+	}
+	isValid := matchesLogs(r, s) && r.TargetLogEnd >= d.sel.State.Index().Ends[x.From.TopicPartition].Target
+	lacksProof := d.sel.Options.LacksRequiredProof(s.Grade)
+	isBetter := c == nil || c.obstacle == nil && c.refusal == nil && c.offset.Value() < s.Target && !lacksProof
+	if !isValid || !isBetter {
+		return c
+	}
+	raised := d.fromStoredLowerBound(x, t, s)
+	raised.evidence = fmt.Sprintf("the state file has this lower bound, from %s ago", d.ageOf(s.Time))
+	return raised
+}
+
 // storedOffset returns the target offset of the state file entry s, with how certain it is today that the offset skips
 // no record. That may be less certain than when it was saved, since the logs may have changed.
 func (d *Draft) storedOffset(x *rowDraft, t *TranslationResult, s *statefile.Entry) proof.Offset {

@@ -40,9 +40,10 @@ func (d *Draft) bestTranslation(x *rowDraft, t *TranslationResult) (_ *choice, w
 	case t.HasStaleSyncs && !x.Syncs.IsFailback:
 		return nil, t.Reason + ", and MirrorMaker 2's own offset may come from offset syncs of a log that was truncated or recreated"
 	default:
-		if c = d.fromMM2(x, t); c == nil {
-			return nil, t.Reason
-		}
+		c = d.fromMM2(x, t)
+	}
+	if c = d.atLeastSavedBound(x, t, c); c == nil {
+		return nil, t.Reason
 	}
 	if c.refusal == nil {
 		c = d.belowStoredObstacle(x, t, d.tighten(x, t, c))
