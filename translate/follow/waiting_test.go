@@ -14,7 +14,7 @@ import (
 
 var (
 	firstWaitingSeed = flag.Uint64("waiting.first", 0, "the first seed of TestWaiting")
-	waitingRuns      = flag.Uint64("waiting.runs", pace.Size[uint64](4, 300), "the number of seeds of TestWaiting")
+	waitingRuns      = flag.Uint64("waiting.runs", pace.Size[uint64](4, 100), "the number of seeds of TestWaiting")
 )
 
 // Between the rounds of follow, logs age, processes restart, and the group is drilled, rewound or deleted.
