@@ -94,9 +94,7 @@ func (s *Session) IncludeFormerFlow(ctx context.Context, id mm2.FlowID) error {
 	if s.deployment == nil {
 		return nil
 	}
-	unopened := slices.DeleteFunc([]string{id.Source, id.Target}, func(alias string) bool {
-		return slices.ContainsFunc(s.Request.Clusters, func(c collect.Cluster) bool { return c.Alias == alias })
-	})
+	unopened := slices.DeleteFunc([]string{id.Source, id.Target}, s.HasCluster)
 	if len(unopened) == 0 {
 		return nil
 	}

@@ -33,7 +33,11 @@ const (
 	StateUnknown               State = "unknown"   // the round failed before the group was evaluated
 )
 
-var states = [...]State{StateExact, StateExactOnComparedFields, StateCompacted, StateWaitingForReplication, StateCommitPending, StateReplicationLagging, StateInexact, StateInUseOnTarget, StateFailedOver, StateRefused, StateReadOrCommitFailed, StateOverwrittenByMM2, StateWouldSkipRecords, StateUnknown}
+var states = [...]State{
+	StateExact, StateExactOnComparedFields, StateCompacted, StateWaitingForReplication, StateCommitPending,
+	StateReplicationLagging, StateInexact, StateInUseOnTarget, StateFailedOver, StateRefused, StateReadOrCommitFailed,
+	StateOverwrittenByMM2, StateWouldSkipRecords, StateUnknown,
+}
 
 // IsHealthy reports whether the group is as up to date as replication allows.
 func (s State) IsHealthy() bool {

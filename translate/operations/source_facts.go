@@ -60,7 +60,7 @@ func (r *factsReader) readAccess(ctx context.Context, v, earlier *saved.Inventor
 	return &snapshot.Cluster{Alias: c.Alias, Principal: c.Principal, Acls: c.Acls, Settings: c.Settings}
 }
 
-// factsMinAge is how soon the facts are read again after groups have changed.
+// factsMinAge is how soon the facts are refreshed after groups have changed.
 const factsMinAge = 30 * time.Second
 
 // factsKeeper adds the facts to each state that a follower saves.

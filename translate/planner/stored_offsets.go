@@ -37,7 +37,7 @@ func (d *Draft) storedOffsetsOf(x *rowDraft) *storedOffsets {
 		return x.stored
 	}
 	l := &storedOffsets{}
-	if s := d.sel.State; s != nil && x.row.TargetLogEnd < s.Index().Ends[x.From.TopicPartition].Target { // the target log has shrunk since the state file was saved
+	if d.hasTargetShrunk(x) {
 		l.lowest, x.stored = make([]*statefile.Entry, 1), l
 		return l
 	}
@@ -81,6 +81,12 @@ func (d *Draft) storedOffsetsOf(x *rowDraft) *storedOffsets {
 	}
 	x.stored = l
 	return l
+}
+
+// hasTargetShrunk reports whether the target log ends below the end that the state file has.
+func (d *Draft) hasTargetShrunk(x *rowDraft) bool {
+	s := d.sel.State
+	return s != nil && x.row.TargetLogEnd < s.Index().Ends[x.From.TopicPartition].Target
 }
 
 // hasNoUsableEntry reports whether all of a partition's state file entries were saved after r's source offset was read. That happens with a

@@ -67,7 +67,7 @@ func (d *Draft) atLeastSavedBound(x *rowDraft, t *TranslationResult, c *choice) 
 	if s == nil || s.Verdict != exactness.LowerBound || !s.IsCertified || s.Target < 0 || s.Offset != r.SourceOffset() {
 		return c
 	}
-	isValid := matchesLogs(r, s) && r.TargetLogEnd >= d.sel.State.Index().Ends[x.From.TopicPartition].Target
+	isValid := matchesLogs(r, s) && !d.hasTargetShrunk(x)
 	lacksProof := d.sel.Options.LacksRequiredProof(s.Grade)
 	isBetter := c == nil || c.obstacle == nil && c.refusal == nil && c.offset.Value() < s.Target && !lacksProof
 	if !isValid || !isBetter {

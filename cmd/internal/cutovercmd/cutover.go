@@ -16,6 +16,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/input"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/session"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot/saved"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/cutover"
 	"github.com/mm2doctor/mm2doctor/translate/cutover/render"
@@ -144,7 +145,11 @@ func (o *cutoverOptions) openForWave(ctx context.Context, q cutover.Request) (s 
 	t := o.Options
 	t.Groups, t.Topics = nil, nil
 	t.IsFailback = true // groups may have to leave a cluster from which no flow replicates
-	if lost := o.DeploymentOfLastFailover(); lost != nil && o.ReadsFormerSource && len(o.Source) == 0 {
+	var lost *saved.Deployment
+	if o.ReadsFormerSource && len(o.Source) == 0 {
+		lost = o.DeploymentOfLastFailover()
+	}
+	if lost != nil {
 		s, err = t.ConnectAfterDisaster(ctx, lost)
 	} else {
 		s, err = t.OpenSession(ctx, nil, q.State)
