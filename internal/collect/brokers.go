@@ -36,8 +36,8 @@ func (cl *cluster) readBrokerConfigs(ctx context.Context) {
 	cl.out.Settings = snapshot.KnownFact(configEntries(r.Entries))
 }
 
-// readACLs records the cluster's ACLs that apply to the given topics and groups, to the cluster or to transactional ids.
-func (cl *cluster) readACLs(ctx context.Context, names aclResources) {
+// readACLs records those of the cluster's ACLs that are wanted.
+func (cl *cluster) readACLs(ctx context.Context, isWanted func(wire.Acl) bool) {
 	as, err := cl.Client.DescribeAcls(ctx)
 	switch {
 	case wire.ErrorCodeOf(err) == kafka.SecurityDisabled:
@@ -49,7 +49,7 @@ func (cl *cluster) readACLs(ctx context.Context, names aclResources) {
 	}
 	out := []snapshot.Acl{}
 	for _, a := range as {
-		if names.isAffectedBy(a) {
+		if isWanted(a) {
 			out = append(out, snapshot.Acl{
 				Principal:  a.Principal,
 				Host:       a.Host,
@@ -68,14 +68,13 @@ func (cl *cluster) readACLs(ctx context.Context, names aclResources) {
 	cl.out.Acls = snapshot.KnownFact(out)
 }
 
-// ReadACLs returns a snapshot of nothing but the clusters' authorizer settings and their ACLs for these topics and groups.
-func ReadACLs(ctx context.Context, clusters []Cluster, topics, groups []string) *snapshot.Snapshot {
-	names := aclResources{slices.Sorted(slices.Values(topics)), slices.Sorted(slices.Values(groups))}
+// ReadACLs returns a snapshot of nothing but the clusters' authorizer settings and all their ACLs.
+func ReadACLs(ctx context.Context, clusters []Cluster) *snapshot.Snapshot {
 	s := &snapshot.Snapshot{CollectedSettings: collected.Record()}
 	for _, c := range clusters {
 		cl := newCluster(c)
 		cl.readBrokerConfigs(ctx)
-		cl.readACLs(ctx, names)
+		cl.readACLs(ctx, func(wire.Acl) bool { return true })
 		s.Clusters = append(s.Clusters, cl.out)
 	}
 	return s

@@ -32,7 +32,7 @@ func (c *collector) readDetails(ctx context.Context, flows []snapshot.Flow) {
 		var wg sync.WaitGroup
 		wg.Go(func() { cl.readBrokerConfigs(ctx) })
 		wg.Go(func() {
-			cl.readACLs(ctx, aclResources{topics, groups})
+			cl.readACLs(ctx, aclResources{topics, groups}.isAffectedBy)
 			if cl.UsesMM2Credentials && !cl.out.Acls.Absent() {
 				cl.readPermissions(ctx, resourcesUsedOn(cl.Alias, flows, topics))
 			}

@@ -327,8 +327,8 @@ func (o *Config) declaredVersion(inputs *input.LoadedFiles) (version, from strin
 	return inputs.MM2Version, ""
 }
 
-// ReadACLs returns a snapshot of nothing but the ACLs that concern these topics and groups. Each alias must have a client.
-func (s *Session) ReadACLs(ctx context.Context, aliases, topics, groups []string) *snapshot.Snapshot {
+// ReadACLs returns a snapshot of nothing but the clusters' ACLs. Each alias must have a client.
+func (s *Session) ReadACLs(ctx context.Context, aliases ...string) *snapshot.Snapshot {
 	clusters := slices.DeleteFunc(slices.Clone(s.Request.Clusters), func(c collect.Cluster) bool { return !slices.Contains(aliases, c.Alias) })
-	return collect.ReadACLs(ctx, clusters, topics, groups)
+	return collect.ReadACLs(ctx, clusters)
 }

@@ -13,7 +13,9 @@ import (
 type ActiveProducers struct {
 	kafka.TopicPartition
 	IDs []int64
-	Err error
+	// HasTransactions is set if one of them has ended a transaction there, or has one open.
+	HasTransactions bool
+	Err             error
 }
 
 const maxPartitionsPerDescribeProducers = 4000
@@ -76,6 +78,7 @@ func (c *Client) describeProducersOn(ctx context.Context, n node, keys []int, ou
 			}
 			for _, producer := range p.ActiveProducers {
 				out[i].IDs = append(out[i].IDs, producer.ProducerID)
+				out[i].HasTransactions = out[i].HasTransactions || producer.CoordinatorEpoch >= 0 || producer.CurrentTxnStartOffset >= 0
 			}
 		}
 	}

@@ -14,14 +14,12 @@ import (
 
 // accessObstacles returns obstacles for the ACLs that mm2doctor and the applications being moved lack on the target.
 // Anything that cannot be checked is added to x.Notes.
-func (r *route) accessObstacles(ctx context.Context, x *Readiness) (obstacles []Obstacle) {
-	topics := topicMoves(x.plan)
-	sourceNames, targetNames := topicNames(topics)
+func (r *route) accessObstacles(ctx context.Context, x *Readiness, v *sourceView) (obstacles []Obstacle) {
 	aliases := []string{r.toInfo.Alias}
 	if r.from != nil {
 		aliases = append(aliases, r.fromInfo.Alias)
 	}
-	acls := r.Session.ReadACLs(ctx, aliases, slices.Concat(sourceNames, targetNames), x.Groups)
+	acls := r.Session.ReadACLs(ctx, aliases...)
 	if known := r.savedInventory(); r.from == nil && known != nil && known.Access != nil {
 		acls.Clusters = append(acls.Clusters, *known.Access)
 	}
@@ -33,15 +31,10 @@ func (r *route) accessObstacles(ctx context.Context, x *Readiness) (obstacles []
 		return nil
 	}
 
-	v := &sourceView{topics: sourceNames, topicsOf: map[string][]string{}}
 	var consumed []string
-	for g, row := range x.plan.Rows() {
-		if sortedContains(sourceNames, row.Topic) {
-			v.topicsOf[g.Group] = append(v.topicsOf[g.Group], row.Topic)
-		}
+	for _, row := range x.plan.Rows() {
 		consumed = append(consumed, row.TargetTopic)
 	}
-	v.addChangelogs()
 	consumed = slices.DeleteFunc(sortedSet(consumed), func(name string) bool { return name == "" })
 	deniedGroups, groupErr := r.to.client.GroupsWithoutRead(ctx, x.Groups)
 	deniedTopics, topicErr := r.to.client.TopicsWithoutRead(ctx, consumed)
@@ -52,16 +45,10 @@ func (r *route) accessObstacles(ctx context.Context, x *Readiness) (obstacles []
 	obstacles = commitDeniedObstacle(target, deniedGroups, deniedTopics, r.Planning.Reverse)
 	source := model.Clusters[r.fromInfo.Alias]
 	if source == nil {
+		x.noteUncheckedACLs(": no state file has the ACLs of %q", r.fromInfo.Alias)
 		return obstacles
 	}
-
-	apps := applications{groups: x.Groups, topicsOf: v.topicsOf, topics: topics, tools: []string{source.Principal}}
-	for _, f := range r.Session.AllFlows() {
-		apps.tools = append(apps.tools, f.Principal.Source, f.Principal.Target)
-	}
-	missing, notes := apps.aclObstacles(source, target)
-	x.Notes = append(x.Notes, notes...)
-	return append(obstacles, missing...)
+	return append(obstacles, x.compareACLs(r.applications(ctx, x, v, source), source, target)...)
 }
 
 // aclLookup finds the ACLs of one resource.

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/acl/access"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -36,28 +37,47 @@ func withSetting(c snapshot.Cluster, e snapshot.ConfigEntry) snapshot.Cluster {
 	return c
 }
 
-func checkACLs(apps applications, source, target snapshot.Cluster) ([]Obstacle, []string) {
+func checkACLs(apps access.Applications, source, target snapshot.Cluster) *Readiness {
 	model := flow.NewModel(&snapshot.Snapshot{Clusters: []snapshot.Cluster{source, target}})
-	return apps.aclObstacles(model.Clusters["a"], model.Clusters["b"])
+	x := &Readiness{}
+	x.Obstacles = x.compareACLs(apps, model.Clusters["a"], model.Clusters["b"])
+	return x
 }
 
 // billingWave has the group billing, which consumes the first topic.
-func billingWave(topics ...TopicMove) applications {
-	return applications{groups: []string{"billing"}, topicsOf: map[string][]string{"billing": {topics[0].Topic}}, topics: topics,
-		tools: []string{"User:mm2"}}
+func billingWave(topics ...TopicMove) access.Applications {
+	apps := access.Applications{Groups: words("billing"), TopicsOf: map[string][]string{"billing": {topics[0].Topic}},
+		TargetNames: map[string]string{}, Tools: words("User:mm2"), AreMoving: true}
+	for _, t := range topics {
+		apps.TargetNames[t.Topic] = t.TargetTopic
+	}
+	return apps
 }
 
-// summarizeACLs gives each obstacle as principal[groups][topics], after a ? if it is unknown.
-func summarizeACLs(obstacles []Obstacle) string {
+// summarizeACLs gives what is needed as principal[groups][others], after a ? if the obstacle is unknown.
+func summarizeACLs(x *Readiness) string {
 	var parts []string
-	for _, o := range obstacles {
-		text := fmt.Sprint(strings.TrimPrefix(strings.Fields(o.Cause)[0], "User:"), o.Groups, "", o.Topics)
-		if o.IsUnknown {
+	for _, own := range x.MissingACLs.Needed().ByPrincipal() {
+		names := map[bool][]string{}
+		for _, g := range own {
+			names[g.Resource == "GROUP"] = append(names[g.Resource == "GROUP"], g.Name)
+		}
+		text := fmt.Sprint(strings.TrimPrefix(own[0].Principal, "User:"), names[true], "", names[false])
+		if x.Obstacles[0].IsUnknown {
 			text = "?" + text
 		}
 		parts = append(parts, text)
 	}
 	return strings.Join(parts, " ")
+}
+
+func commandsOf(obstacles []Obstacle) (commands []string) {
+	for _, o := range obstacles {
+		for _, step := range o.Fix.Steps {
+			commands = append(commands, strings.TrimPrefix(step.Command, "kafka-acls.sh --bootstrap-server b:9092 "))
+		}
+	}
+	return commands
 }
 
 func TestApplicationACLs(t *testing.T) {
@@ -103,9 +123,9 @@ func TestApplicationACLs(t *testing.T) {
 		"hidden default":                 {source, withSetting(b(readsAll), hiddenDefault), "?billing[billing][]", ""},
 		"hidden default and other ACLs":  {source, withSetting(b(readsAll, "mm2 READ GROUP *"), hiddenDefault), "billing[billing][]", ""},
 	} {
-		obstacles, notes := checkACLs(billingWave(TopicMove{Topic: "orders", TargetTopic: "a.orders"}), c.source, c.target)
-		got, note := summarizeACLs(obstacles), strings.Join(notes, "\n")
-		if got != c.want || len(notes) != min(1, len(c.note)) || !strings.Contains(note, c.note) {
+		x := checkACLs(billingWave(TopicMove{Topic: "orders", TargetTopic: "a.orders"}), c.source, c.target)
+		got, note := summarizeACLs(x), strings.Join(x.Notes, "\n")
+		if got != c.want || len(x.Notes) != min(1, len(c.note)) || !strings.Contains(note, c.note) {
 			t.Errorf("%s: %q with notes %q; want %q and %q", name, got, note, c.want, c.note)
 		}
 	}
@@ -114,23 +134,83 @@ func TestApplicationACLs(t *testing.T) {
 func TestApplicationACLsAskOnlyForWhatIsUsed(t *testing.T) {
 	source := securedCluster("a", "billing READ GROUP billing", "billing READ TOPIC *", "CN=mirror WRITE TOPIC b.~", "shop WRITE TOPIC stock")
 	wave := billingWave(TopicMove{Topic: "b.orders", TargetTopic: "orders"}, TopicMove{Topic: "stock", TargetTopic: "a.stock"})
-	obstacles, notes := checkACLs(wave, source, securedCluster("b"))
-	if got, want := summarizeACLs(obstacles), "billing[billing][orders] shop[][stock]"; got != want || notes != nil {
-		t.Errorf("%q with notes %q, want %q", got, notes, want)
+	x := checkACLs(wave, source, securedCluster("b"))
+	if got, want := summarizeACLs(x), "billing[billing][orders] shop[][stock]"; got != want || x.Notes != nil || len(x.Obstacles) != 1 {
+		t.Errorf("%q with notes %q, want %q in one obstacle", got, x.Notes, want)
 	}
 }
 
-func TestACLFixRemovesDeny(t *testing.T) {
+func TestOnlyTheFixForMM2DoctorRemovesADeny(t *testing.T) {
 	source := securedCluster("a", "CN=o'x,O=y READ GROUP billing", "CN=o'x,O=y READ TOPIC orders")
 	target := securedCluster("b", "* READ GROUP billing", "!CN=o'x,O=y ALL GROUP bill~")
-	obstacles, _ := checkACLs(billingWave(TopicMove{Topic: "orders", TargetTopic: "orders"}), source, target)
-	var got []string
-	for _, step := range obstacles[0].Fix.Steps {
-		got = append(got, strings.TrimPrefix(step.Command, "kafka-acls.sh --bootstrap-server b:9092 "))
-	}
 	want := []string{`--remove --force --deny-principal 'User:CN=o'\''x,O=y' --operation All --group bill --resource-pattern-type prefixed`,
 		`--add --allow-principal 'User:CN=o'\''x,O=y' --operation Read --topic orders`}
-	if !slices.Equal(got, want) {
+
+	obstacles := checkACLs(billingWave(TopicMove{Topic: "orders", TargetTopic: "orders"}), source, target).Obstacles
+	if got := commandsOf(obstacles); !slices.Equal(got, want[1:]) || !strings.Contains(obstacles[0].Fix.Text, "group billing (a DENY applies)") {
+		t.Errorf("for an application: %q after %q", got, obstacles[0].Fix.Text)
+	}
+	target.Principal = "User:CN=o'x,O=y"
+	model := flow.NewModel(&snapshot.Snapshot{Clusters: []snapshot.Cluster{target}})
+	if got := commandsOf(commitDeniedObstacle(model.Clusters["b"], words("billing"), words("orders"), false)); !slices.Equal(got, want) {
+		t.Errorf("%q, want %q", got, want)
+	}
+}
+
+func TestTransactionalIDsAreCompared(t *testing.T) {
+	const own = "billing WRITE TRANSACTIONAL_ID pay~"
+	for name, c := range map[string]struct {
+		source, target []string
+		isPlain        bool
+		want           string // gaps, obstacles, commands
+	}{
+		"missing":        {source: []string{own}, want: "WRITE on transactional_id pay*, 1, 1"},
+		"unused":         {source: []string{own}, isPlain: true, want: "WRITE on transactional_id pay*, 0, 0"},
+		"a wider prefix": {source: []string{own}, target: []string{"billing ALL TRANSACTIONAL_ID p~"}, want: ", 0, 0"},
+		"only a literal": {source: []string{own}, target: []string{"billing WRITE TRANSACTIONAL_ID pay"},
+			want: "WRITE on transactional_id pay* (allowed in part), 0, 0"},
+		"wildcard":         {source: []string{"billing WRITE TRANSACTIONAL_ID *"}, want: "WRITE on transactional_id * (a wildcard), 1, 0"},
+		"one host":         {source: []string{own + " 10.0.0.1"}, want: "WRITE on transactional_id pay* (limited to certain hosts), 1, 0"},
+		"a DENY inside it": {source: []string{own, "!* ALL TRANSACTIONAL_ID payroll"}, want: "WRITE on transactional_id pay* (a DENY applies), 1, 0"},
+	} {
+		both := []string{"billing READ GROUP billing", "billing READ TOPIC orders"}
+		wave := billingWave(TopicMove{Topic: "orders", TargetTopic: "orders"})
+		wave.CommitsInTransactions = map[string]bool{"billing": !c.isPlain}
+		x := checkACLs(wave, securedCluster("a", append(c.source, both...)...), securedCluster("b", append(c.target, both...)...))
+		gaps := strings.Join(repair.PermissionTexts(x.MissingACLs), "; ")
+		if got := fmt.Sprintf("%s, %d, %d", gaps, len(x.Obstacles), len(commandsOf(x.Obstacles))); got != c.want {
+			t.Errorf("%s: %q, want %q", name, got, c.want)
+		}
+	}
+}
+
+func TestProducersNeedACLsOnlyIfTheyMove(t *testing.T) {
+	source := securedCluster("a", "shop WRITE TOPIC orders", "shop WRITE TRANSACTIONAL_ID till")
+	orders := map[string]bool{"orders": true}
+	for want, c := range map[string]struct{ stay, plain map[string]bool }{
+		"shop[][orders till]": {}, "shop[][orders]": {plain: orders}, "": {stay: orders},
+	} {
+		wave := billingWave(TopicMove{Topic: "orders", TargetTopic: "a.orders"})
+		wave.ProducersStay, wave.HasNoTransactions = c.stay, c.plain
+		if got := summarizeACLs(checkACLs(wave, source, securedCluster("b"))); got != want {
+			t.Errorf("%q, want %q", got, want)
+		}
+	}
+}
+
+func TestStreamsMayOnlyReadReplicas(t *testing.T) {
+	wave := billingWave(TopicMove{Topic: "billing-x-repartition", TargetTopic: "a.billing-x-repartition"},
+		TopicMove{Topic: "billing-y-changelog", TargetTopic: "a.billing-y-changelog"})
+	wave.Rename = func(name string) string { return "a." + name }
+	source := securedCluster("a", "billing READ GROUP billing", "billing ALL TOPIC billing-~", "billing READ TOPIC a~")
+	x := checkACLs(wave, source, securedCluster("b", "billing READ GROUP billing"))
+	want := []string{
+		"READ on topic a.billing-x-repartition", "READ/DELETE/WRITE/CREATE on topic billing-x-repartition",
+		"READ on topic a.billing-y-changelog", "READ/WRITE/CREATE on topic billing-y-changelog",
+		"READ on topic a.billing-*", "READ/WRITE/CREATE/DELETE/DESCRIBE_CONFIGS on topic billing-*",
+		"READ on topic a.a* (a wildcard)", "READ on topic a* (a wildcard)", // it would cover every replica
+	}
+	if got := repair.PermissionTexts(x.MissingACLs); !slices.Equal(got, want) || !slices.Equal(repair.PermissionTexts(x.MissingACLs.Needed()), want[:4]) {
 		t.Errorf("%q, want %q", got, want)
 	}
 }
@@ -149,21 +229,21 @@ func TestCommitDeniedForManyGroups(t *testing.T) {
 
 // BenchmarkApplicationACLs has 600 groups, each with its own principal and 8 topics, and 10,200 ACLs on each cluster.
 func BenchmarkApplicationACLs(b *testing.B) {
-	apps := applications{topicsOf: map[string][]string{}}
+	apps := access.Applications{TopicsOf: map[string][]string{}, TargetNames: map[string]string{}, AreMoving: true}
 	var acls []string
 	for i := range 600 {
 		id := fmt.Sprintf("app-%03d", i)
-		apps.groups, acls = append(apps.groups, id), append(acls, id+" READ GROUP "+id)
+		apps.Groups, acls = append(apps.Groups, id), append(acls, id+" READ GROUP "+id)
 		for j := range 8 {
 			topic := fmt.Sprintf("%s-%d", id, j)
-			apps.topicsOf[id], apps.topics = append(apps.topicsOf[id], topic), append(apps.topics, TopicMove{Topic: topic, TargetTopic: topic})
+			apps.TopicsOf[id], apps.TargetNames[topic] = append(apps.TopicsOf[id], topic), topic
 			acls = append(acls, id+" READ TOPIC "+topic, id+" WRITE TOPIC "+topic)
 		}
 	}
 	source, target := securedCluster("a", acls...), securedCluster("b", acls[1:]...)
 	for b.Loop() {
-		if obstacles, _ := checkACLs(apps, source, target); summarizeACLs(obstacles) != "app-000[app-000][]" {
-			b.Fatal(summarizeACLs(obstacles))
+		if x := checkACLs(apps, source, target); summarizeACLs(x) != "app-000[app-000][]" {
+			b.Fatal(summarizeACLs(x))
 		}
 	}
 }

@@ -1,105 +1,153 @@
 package cutover
 
 import (
+	"context"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
+	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/acl/access"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/translate/inventory"
 )
 
-// applications describes the groups and topics that the applications being moved use.
-type applications struct {
-	groups   []string
-	topicsOf map[string][]string // by group, with their names on the source
-	topics   []TopicMove
-	tools    []string // the principals of mm2doctor and MirrorMaker 2, which do not move; "" for each that is unknown
+// applications describes what the applications of a wave use.
+func (r *route) applications(ctx context.Context, x *Readiness, v *sourceView, source *flow.Cluster) access.Applications {
+	apps := access.Applications{
+		Groups:                x.Groups,
+		TopicsOf:              map[string][]string{},
+		TargetNames:           map[string]string{},
+		Tools:                 []string{source.Principal},
+		AreMoving:             true,
+		ProducersStay:         map[string]bool{},
+		CommitsInTransactions: map[string]bool{},
+		Rename:                r.nameOnTarget,
+	}
+	for _, f := range r.Session.AllFlows() {
+		apps.Tools = append(apps.Tools, f.Principal.Source, f.Principal.Target)
+	}
+	for _, t := range topicMoves(x.plan) {
+		apps.TargetNames[t.Topic], apps.ProducersStay[t.Topic] = t.TargetTopic, r.roleOf(t.Topic) != ProducersMove
+	}
+	for _, id := range x.Groups {
+		apps.TopicsOf[id], apps.CommitsInTransactions[id] = v.topicsOf[id], len(v.outputs[id]) > 0
+		for _, topic := range v.usedBy(id) {
+			if apps.TargetNames[topic] == "" { // it is not replicated, but the application uses it all the same
+				apps.TargetNames[topic] = r.nameOnTarget(topic)
+			}
+		}
+	}
+	if r.from != nil {
+		apps.HasNoTransactions = inventory.NewReader(r.from.client).TopicsWithoutTransactions(ctx, r.movingTopics(x.Topics))
+	}
+	return apps
 }
 
-// aclObstacles returns an obstacle for each principal that is allowed to consume or produce on the source, but lacks
-// the corresponding ACLs on the target.
-func (apps applications) aclObstacles(source, target *flow.Cluster) (obstacles []Obstacle, notes []string) {
-	notChecked := func(format string, args ...any) {
-		notes = append(notes, fmt.Sprintf("The applications' ACLs on %q were not checked", target.Alias)+fmt.Sprintf(format, args...))
+// nameOnTarget returns the name of a source topic's replica or, if it is a replica itself, that of its origin.
+func (r *route) nameOnTarget(topic string) string {
+	flows := r.enabledFlows()
+	if len(flows) == 0 {
+		return topic
 	}
+	policy := flows[0].ReplicationPolicy(mm2.Version{})
+	if !policy.PrefixesNames() {
+		return topic
+	}
+	if origin, isReplica := strings.CutPrefix(topic, r.toInfo.Alias+policy.Separator); isReplica {
+		return origin
+	}
+	return r.fromInfo.Alias + policy.Separator + topic
+}
+
+// compareACLs returns the obstacle if the applications lack a permission on the target that they need. It adds the other
+// gaps to x, and notes on what could not be compared.
+func (x *Readiness) compareACLs(apps access.Applications, source, target *flow.Cluster) []Obstacle {
 	onSource, sourceReason := source.Authorizer()
 	onTarget, targetReason := target.Authorizer()
 	switch {
 	case targetReason != nil && targetReason.Code == "none":
 		if len(source.Acls.ValueOr(nil))+len(target.Acls.ValueOr(nil)) > 0 {
-			notChecked(": its brokers do not name their authorizer")
+			x.noteUncheckedACLs(": its brokers do not name their authorizer")
 		}
 	case targetReason != nil:
-		notChecked(": %s", targetReason)
+		x.noteUncheckedACLs(": %s", targetReason)
 	case sourceReason != nil:
-		notChecked(", because %q does not show their principals: %s", source.Alias, sourceReason)
+		x.noteUncheckedACLs(", because %q does not show their principals: %s", source.Alias, sourceReason)
 	}
 	if sourceReason != nil || targetReason != nil {
-		return nil, notes
+		return nil
 	}
 
-	moving := access.Applications{
-		Groups:      apps.groups,
-		TopicsOf:    apps.topicsOf,
-		TargetNames: map[string]string{},
-		Tools:       apps.tools,
-		AreMoving:   true,
+	compared := apps.Compare(onSource, onTarget)
+	x.MissingACLs = compared.Gaps
+	x.noteUncompared(compared, source.Alias)
+	if len(compared.Gaps.Needed()) > 0 {
+		return []Obstacle{applicationACLsObstacle(compared.Gaps, source, target, slices.Contains(apps.Tools, ""))}
 	}
-	for _, t := range apps.topics {
-		moving.TargetNames[t.Topic] = t.TargetTopic
+	if len(compared.Gaps) > 0 {
+		x.Notes = append(x.Notes, fmt.Sprintf("The applications have permissions on %q that they lack on %q. mm2doctor cannot see "+
+			"whether they need these: %s.", source.Alias, target.Alias, repair.DescribeGaps(compared.Gaps)))
 	}
-	compared, aclsOf := moving.Compare(onSource, onTarget), onTarget.ByResource()
-	for _, principal := range slices.Sorted(maps.Keys(compared.Missing)) {
-		obstacles = append(obstacles, apps.obstacle(source, target, aclsOf, principal, compared.Missing[principal]))
-	}
-	if len(compared.UnnamedGroups) > 0 {
-		notChecked(" for %s: no ACL on %q names a principal for them",
-			flow.JoinTruncated(compared.UnnamedGroups, 5), source.Alias)
-	}
-	if len(compared.UnnamedTopics) > 0 {
-		notChecked(" for the producers of %s: no ACL on %q names a principal for them",
-			flow.JoinTruncated(compared.UnnamedTopics, 5), source.Alias)
-	}
-	if len(compared.HostBound) > 0 {
-		notChecked(" in full for %s: some ACLs apply only to certain hosts", flow.JoinTruncated(compared.HostBound, 5))
-	}
-	return obstacles, notes
+	return nil
 }
 
-func (apps applications) obstacle(
-	source, target *flow.Cluster, aclsOf aclLookup, principal string, missing []access.Operation,
-) Obstacle {
-	o := aclObstacle(target, aclsOf, principal, missing)
-	o.ID, o.Title = ApplicationACLs, "An application lacks ACLs on the target"
-	o.Cause = fmt.Sprintf("%s needs the listed groups or topics, judging by its ACLs on %q. The ACLs on %q do not "+
-		"allow that access", principal, source.Alias, target.Alias)
-	o.Impact = fmt.Sprintf("An application that logs in to %q as this principal would be refused", target.Alias)
+func (x *Readiness) noteUncheckedACLs(format string, args ...any) {
+	x.Notes = append(x.Notes, fmt.Sprintf("The applications' ACLs on %q were not checked", x.To.Alias)+fmt.Sprintf(format, args...))
+}
+
+func (x *Readiness) noteUncompared(c access.Comparison, source string) {
+	if groups := c.Unnamed.Consumers; len(groups) > 0 {
+		x.noteUncheckedACLs(" for %s: no ACL on %q names a principal for them", flow.JoinTruncated(groups, 5), source)
+	}
+	if topics := c.Unnamed.Producers; len(topics) > 0 {
+		x.noteUncheckedACLs(" for the producers of %s: no ACL on %q names a principal for them", flow.JoinTruncated(topics, 5), source)
+	}
+	if groups := c.Unnamed.TransactionalIDs; len(groups) > 0 {
+		x.noteUncheckedACLs(" for the transactions of %s: their principals have no ACL on %q that names a transactional id",
+			flow.JoinTruncated(groups, 5), source)
+	}
+	if len(c.HostBound) > 0 {
+		x.noteUncheckedACLs(" in full for %s: some ACLs apply only to certain hosts", flow.JoinTruncated(c.HostBound, 5))
+	}
+}
+
+func applicationACLsObstacle(gaps access.Gaps, source, target *flow.Cluster, mayNameTool bool) Obstacle {
+	needed := gaps.Needed()
+	fix := repair.ApplicationACLsFix(target, gaps, fmt.Sprintf("Grant the missing permissions, as a principal that may alter ACLs. "+
+		"Nobody gets more than on %q.", source.Alias))
+	o := Obstacle{
+		ID:    ApplicationACLs,
+		Title: "Applications lack ACLs on the target",
+		Cause: fmt.Sprintf("the ACLs on %q do not allow what %s would need, judging by the ACLs on %q",
+			target.Alias, flow.JoinTruncated(needed.Principals(), 3), source.Alias),
+		Impact:       fmt.Sprintf("An application that logs in to %q as such a principal would be refused", target.Alias),
+		Fix:          repair.RenderFixes(nil, nil, []repair.Fix{fix})[0],
+		IsAcceptable: true,
+		IsUnknown:    true,
+	}
 	if target.HidesSetting(access.KeySuperUsers) {
 		o.Impact += ", unless the principal is in super.users, which the brokers do not show"
 	}
 	o.Impact += "."
-	if slices.Contains(apps.tools, "") {
-		o.Impact += " If the principal belongs to MirrorMaker 2 or mm2doctor, accept this obstacle."
+	if mayNameTool {
+		o.Impact += " If only MirrorMaker 2 or mm2doctor is listed, accept this obstacle."
 	}
-	var bare []string // resources without any ACL
-	isCertain := false
-	for _, op := range missing {
-		if aclsOf(op).MayAllowEveryone(op) {
-			bare = append(bare, strings.ToLower(op.Resource)+" "+op.Name)
-		} else {
-			isCertain = true
+	authorizer, _ := target.Authorizer()
+	aclsOf := authorizer.ByResource()
+	for _, g := range needed {
+		o.IsUnknown = o.IsUnknown && aclsOf(g.Operation).MayAllowEveryone(g.Operation)
+		switch g.Resource {
+		case "GROUP":
+			o.Groups = append(o.Groups, g.Name)
+		case "TOPIC":
+			o.Topics = append(o.Topics, g.Name)
 		}
 	}
-	if len(bare) > 0 {
-		o.Fix.Text = fmt.Sprintf("Look up %s on %q: it is set, but brokers do not show its value. If the value is "+
-			"true, add no ACL for %s. Everyone may then use a resource that has no ACLs, and the first ACL locks "+
-			"all other principals out. %s",
-			access.KeyAllowIfNoACL, target.Alias, strings.Join(sortedSet(bare), ", "), o.Fix.Text)
-	}
-	if !isCertain {
-		o.IsUnknown, o.Title = true, "An application may lack ACLs on the target"
+	o.Groups, o.Topics = sortedSet(o.Groups), sortedSet(o.Topics)
+	if o.IsUnknown {
+		o.Title = "Applications may lack ACLs on the target"
 		o.Impact = fmt.Sprintf("This matters only if %s is false. %s", access.KeyAllowIfNoACL, o.Impact)
 	}
 	return o

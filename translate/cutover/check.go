@@ -13,6 +13,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose"
 	"github.com/mm2doctor/mm2doctor/diagnose/engine"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
+	"github.com/mm2doctor/mm2doctor/internal/acl/access"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
@@ -57,6 +58,8 @@ type Readiness struct {
 	Offsets       *Offsets       `json:"offsets,omitempty"`  // of a plan made now
 	Failover      *FailoverCost  `json:"failover,omitempty"` // nil unless the flow was diagnosed
 	LastLag       *LastKnownLag  `json:"lastKnownLag,omitempty"`
+	// MissingACLs are the permissions that the applications have on the source, and lack on the target.
+	MissingACLs access.Gaps `json:"missingAcls,omitempty"`
 
 	FreeName string `json:"-"` // a name that no wave has yet
 
@@ -265,7 +268,7 @@ func (r *route) checkReplication(ctx context.Context, x *Readiness, v *sourceVie
 // checkApplications adds what the groups would lack on the target, and what other groups would lose.
 func (r *route) checkApplications(ctx context.Context, x *Readiness, v *sourceView, obstacles []Obstacle) ([]Obstacle, error) {
 	obstacles = append(obstacles, unreplicatedTopicsObstacle(r.outgoingTopics(x.Topics), x.plan, obstacles)...)
-	obstacles = append(obstacles, r.accessObstacles(ctx, x)...)
+	obstacles = append(obstacles, r.accessObstacles(ctx, x, v)...)
 	moving := Set{x.Groups, r.movingTopics(x.Topics)}
 	r.noteResidents(x, v)
 	x.Notes = slices.Concat(x.Notes, externalOffsetsNotes(x.Groups, v.inventory.Uncommitted), pipelineNotes(v.inventory, moving))

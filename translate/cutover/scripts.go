@@ -22,7 +22,7 @@ func (s Store) WriteObstacleScripts(x *Readiness, wave string) {
 	for i := range x.Obstacles {
 		o := &x.Obstacles[i]
 		// Even plain steps of a return flow start a loop if they are taken in the wrong order.
-		if o.Fix.NeedsScript() || o.needsReturnFlow && len(o.Fix.Steps) > 0 {
+		if o.Fix.NeedsScript() || (o.needsReturnFlow || o.ID == ApplicationACLs) && len(o.Fix.Steps) > 0 {
 			purpose := fmt.Sprintf("Removes an obstacle to moving from %q to %q: %s (%s)", x.From.Alias, x.To.Alias, o.Title, o.ID)
 			o.FixScript = w.write(scriptName(wave, o.remedyName(), x.From.Alias, "to", x.To.Alias), purpose, &o.Fix)
 		}

@@ -6,8 +6,10 @@ import (
 	"errors"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/saved"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 )
@@ -91,7 +93,7 @@ func (r *Reader) committingProducers(ctx context.Context, ids []int32) (_ map[in
 	return producersOn, err
 }
 
-func (r *Reader) topicsByProducer(ctx context.Context, topics []string) (map[int64][]string, error) {
+func (r *Reader) activeProducers(ctx context.Context, topics []string) ([]wire.ActiveProducers, error) {
 	metadata, err := r.client.Metadata(ctx, append([]string{}, topics...)) // nil would ask for all topics
 	if err != nil {
 		return nil, err
@@ -103,8 +105,35 @@ func (r *Reader) topicsByProducer(ctx context.Context, topics []string) (map[int
 			partitions = append(partitions, kafka.TopicPartition{Topic: topic.Name, Partition: p.ID})
 		}
 	}
+	return r.client.DescribeProducers(ctx, partitions), err
+}
+
+// TopicsWithoutTransactions returns those of the topics in which the brokers remember no transactional producer. A topic
+// that cannot be described is not among them.
+func (r *Reader) TopicsWithoutTransactions(ctx context.Context, topics []string) map[string]bool {
+	all, _ := r.activeProducers(ctx, topics)
+	hasNone := map[string]bool{}
+	for _, active := range all {
+		if soFar, isListed := hasNone[active.Topic]; soFar || !isListed {
+			hasNone[active.Topic] = active.Err == nil && !active.HasTransactions
+		}
+	}
+	return hasNone
+}
+
+// isOfMirrorMaker is true for the topics that no application writes, and that mm2doctor may have no permission to read.
+func isOfMirrorMaker(topic string) bool {
+	isInternal, _ := mm2.NewPolicy(mm2.PolicyConfig{}, mm2.Version{}).IsInternal(topic, mm2.Version{})
+	return isInternal || topic == mm2.HeartbeatsTopic || strings.HasSuffix(topic, "."+mm2.HeartbeatsTopic)
+}
+
+func (r *Reader) topicsByProducer(ctx context.Context, topics []string) (map[int64][]string, error) {
+	all, err := r.activeProducers(ctx, topics)
 	topicsOf := map[int64][]string{}
-	for _, active := range r.client.DescribeProducers(ctx, partitions) {
+	for _, active := range all {
+		if active.Err != nil && isOfMirrorMaker(active.Topic) {
+			continue
+		}
 		err = cmp.Or(err, active.Err)
 		for _, id := range active.IDs {
 			if !slices.Contains(topicsOf[id], active.Topic) {

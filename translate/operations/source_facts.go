@@ -2,8 +2,6 @@ package operations
 
 import (
 	"context"
-	"maps"
-	"slices"
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
@@ -43,7 +41,7 @@ func (r *factsReader) read(ctx context.Context, facts statefile.Facts) statefile
 	defer cancel()
 	started := r.session.Request.Now()
 	if v, _ := r.source.Groups(ctx); v != nil && ctx.Err() == nil { // it names the groups that it could not read
-		v.ReadAt, v.Access = started.UnixMilli(), r.readAccess(ctx, v, facts.Inventory)
+		v.ReadAt, v.Access = started.UnixMilli(), r.readAccess(ctx, facts.Inventory)
 		r.source.AddPipelines(ctx, v, facts.Inventory)
 		facts.Inventory = v
 	}
@@ -52,8 +50,8 @@ func (r *factsReader) read(ctx context.Context, facts statefile.Facts) statefile
 	return facts
 }
 
-func (r *factsReader) readAccess(ctx context.Context, v, earlier *saved.Inventory) *snapshot.Cluster {
-	c := r.session.ReadACLs(ctx, []string{r.flow.Source}, v.Topics, slices.Collect(maps.Keys(v.Consumed))).Clusters[0]
+func (r *factsReader) readAccess(ctx context.Context, earlier *saved.Inventory) *snapshot.Cluster {
+	c := r.session.ReadACLs(ctx, r.flow.Source).Clusters[0]
 	if c.Acls.Unknown() && earlier != nil && earlier.Access != nil {
 		return earlier.Access
 	}

@@ -1,8 +1,9 @@
 package access
 
 import (
-	"maps"
+	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -17,160 +18,194 @@ func GroupOperation(operation, group string) Operation {
 	return Operation{Operation: operation, Resource: "GROUP", Name: group}
 }
 
+// CreateAnyTopic is the other way to be allowed to create a topic (KIP-277, 2.0).
+var CreateAnyTopic = Operation{Operation: "CREATE", Resource: "CLUSTER", Name: ClusterResourceName}
+
 // Applications describes the groups and topics that applications will use on the target. Brokers do not reveal the
 // principal of a client, so the applications' principals are inferred from the source's ACLs for these groups and
 // topics.
 type Applications struct {
 	Groups      []string
-	TopicsOf    map[string][]string // by group, with their names on the source
+	TopicsOf    map[string][]string // by group, with their names on the source; changelogs need not be listed
 	TargetNames map[string]string   // of all topics, by their names on the source
 	Tools       []string            // the principals of mm2doctor and MirrorMaker 2; "" for each that is unknown
 	// AreMoving is set for a cutover, which must cover everyone who may use the groups and topics. Otherwise a renamed
 	// target topic counts as a read-only replica, and only the likeliest principals of a group count.
 	AreMoving bool
+
+	ProducersStay map[string]bool // by topic
+	// CommitsInTransactions has the groups that are seen to. HasNoTransactions has the topics in which the brokers know
+	// no transactional producer. Where neither decides, the ACL for a transactional id is taken as a sign of its use.
+	CommitsInTransactions, HasNoTransactions map[string]bool
+	// Rename gives the target's name for a topic or prefix that is not in TargetNames. If it is nil, names are kept.
+	Rename func(string) string
+}
+
+// Caution is why a person must decide about a permission. No script grants it.
+type Caution string
+
+const (
+	Wildcard  Caution = "wildcard"   // the source allows it on every name, and the names in use are unknown
+	HostLimit Caution = "host-limit" // the source allows it only from certain hosts
+	DenyRule  Caution = "deny"       // a DENY on either cluster touches it
+	Narrower  Caution = "narrower"   // the target allows some of these names, perhaps all that are in use
+)
+
+// Gap is a permission that a principal has on the source and lacks on the target.
+type Gap struct {
+	Principal string `json:"principal"`
+	Operation        // as on the target
+	// IsNeeded is set if the application's groups, topics or transactions show that it uses the permission.
+	IsNeeded bool    `json:"needed"`
+	Caution  Caution `json:"caution,omitempty"`
+}
+
+// Gaps are sorted by principal.
+type Gaps []Gap
+
+func (gaps Gaps) Where(holds func(Gap) bool) (kept Gaps) {
+	for _, g := range gaps {
+		if holds(g) {
+			kept = append(kept, g)
+		}
+	}
+	return kept
+}
+
+func (gaps Gaps) Needed() Gaps { return gaps.Where(func(g Gap) bool { return g.IsNeeded }) }
+
+func (gaps Gaps) ByPrincipal() (parts []Gaps) {
+	for i, g := range gaps {
+		if i == 0 || gaps[i-1].Principal != g.Principal {
+			parts = append(parts, nil)
+		}
+		parts[len(parts)-1] = append(parts[len(parts)-1], g)
+	}
+	return parts
+}
+
+func (gaps Gaps) Principals() (names []string) {
+	for _, g := range gaps {
+		names = append(names, g.Principal)
+	}
+	return slices.Compact(names)
 }
 
 // Comparison says what the applications may do on the source and not on the target.
 type Comparison struct {
-	Missing       map[string][]Operation // on the target, by principal
-	HostBound     []string               // principals that the target allows something only from certain hosts
-	UnnamedGroups []string               // no ACL on the source names a principal for them
-	UnnamedTopics []string               // no ACL on the source names a producer for them
+	Gaps      Gaps
+	HostBound []string // principals that the target allows something only from certain hosts
+	Unnamed
+}
+
+// Unnamed is what could not be compared, because no ACL on the source names it.
+type Unnamed struct {
+	Consumers        []string // of these groups
+	Producers        []string // of these topics
+	TransactionalIDs []string // of these groups
 }
 
 // Compare compares the ACLs of two clusters.
 func (apps Applications) Compare(source, target Authorizer) Comparison {
-	c := Comparison{Missing: map[string][]Operation{}}
-	var needs map[string][]Operation
-	needs, c.UnnamedGroups, c.UnnamedTopics = apps.needs(source)
-	onTarget := target.ByResource()
-	for principal, operations := range needs {
-		for _, op := range operations {
-			describe := op.ImpliedDescribe()
-			switch acls := onTarget(op); {
-			case acls.Authorize(principal, op) == allowed:
-				if acls.Authorize(principal, describe) == Denied && !slices.Contains(c.Missing[principal], describe) {
-					c.Missing[principal] = append(c.Missing[principal], describe)
-				}
-			case acls.DependsOnHost(principal, op) && mayUse(acls, principal, op):
-				c.HostBound = append(c.HostBound, principal)
-			default:
-				c.Missing[principal] = append(c.Missing[principal], op)
+	uses := inferUses(apps, source)
+	c, onTarget := Comparison{Unnamed: uses.unnamed}, newIndex(target)
+	isListed := map[Gap]bool{}
+	for _, gap := range uses.permissions {
+		principal, op := gap.Principal, gap.Operation
+		switch acls := onTarget.of(op); {
+		case onTarget.allows(principal, op):
+			gap.Operation = op.ImpliedDescribe()
+			isDeniedInPart := op.IsPrefix && onTarget.hasDeny(principal, op) && gap.Caution != DenyRule
+			if isDeniedInPart {
+				gap.Operation, gap.IsNeeded = op, false
+			} else if !needsDescribe(op) || acls.Authorize(principal, gap.Operation) != Denied {
+				continue
 			}
+		case acls.DependsOnHost(principal, op) && len(onTarget.allowing(principal, op)) > 0:
+			c.HostBound = append(c.HostBound, principal)
+			continue
+		case op.Resource == transactionalID && onTarget.allowsPartOf(principal, op):
+			gap.IsNeeded, gap.Caution = false, Narrower
+		}
+		if onTarget.hasDeny(principal, op) {
+			gap.Caution = DenyRule
+		}
+		if !isListed[gap] {
+			c.Gaps, isListed[gap] = append(c.Gaps, gap), true
 		}
 	}
+	slices.SortStableFunc(c.Gaps, func(a, b Gap) int { return cmp.Compare(a.Principal, b.Principal) })
 	c.HostBound = sortedSet(c.HostBound)
 	return c
 }
 
-// needs returns the operations that each application's principal must be allowed on the target. It also returns the
-// groups and topics for which the source's ACLs name no consumer or producer.
-func (apps Applications) needs(source Authorizer) (
-	needs map[string][]Operation, unnamedGroups, unnamedTopics []string,
-) {
-	isApplication, onSource := source.applicationPrincipals(apps.Tools), source.ByResource()
-	// holders returns the applications' principals that an ALLOW ACL on the source names for an operation. An ACL for
-	// the resource name "*" counts only if countsWildcard is set.
-	holders := func(op Operation, countsWildcard bool) (principals []string) {
-		for _, a := range onSource(op).ACLs() {
-			if aclAllowsOperation(a, op) && isApplication[a.Principal] && (countsWildcard || a.Name != "*") {
-				principals = append(principals, a.Principal)
-			}
-		}
-		return principals
-	}
-	// Producers keep the topic's name. A topic has a shorter name on the target only if it was replicated from there
-	// and so carries that cluster's prefix. Applications do not produce to such a topic.
-	isProducedOnTarget := func(topic string) bool {
-		name := apps.TargetNames[topic]
-		return name == topic || apps.AreMoving && len(name) >= len(topic)
-	}
+func needsDescribe(op Operation) bool { return slices.Contains(impliedBy["DESCRIBE"], op.Operation) }
 
-	needs = map[string][]Operation{}
-	type need struct {
-		principal string
-		op        Operation
-	}
-	seen := map[need]bool{}
-	carryOver := func(principal string, before Operation, names ...string) (wasAllowed bool) {
-		key := need{principal, before}
-		if wasAllowed, ok := seen[key]; ok {
-			return wasAllowed
-		}
-		if seen[key] = mayUse(onSource(before), principal, before); seen[key] {
-			for _, name := range slices.Compact(names) {
-				needs[principal] = append(needs[principal], Operation{before.Operation, before.Resource, name})
-			}
-		}
-		return seen[key]
-	}
-	for _, id := range apps.Groups {
-		readGroup := GroupOperation("READ", id)
-		topics, consumers := sortedSet(apps.TopicsOf[id]), holders(readGroup, false)
-		// A wildcard ACL for groups does not show that a principal uses this group. Such a principal counts only if it
-		// also has an ACL that names one of the topics of the group.
-		if apps.AreMoving || len(consumers) == 0 {
-			for _, topic := range topics {
-				consumers = append(consumers, holders(TopicOperation("READ", topic), false)...)
-			}
-		}
-		consumers = slices.DeleteFunc(sortedSet(consumers), func(principal string) bool {
-			return !carryOver(principal, readGroup, id)
-		})
-		if len(consumers) == 0 {
-			unnamedGroups = append(unnamedGroups, id)
-		}
-		for _, principal := range consumers {
-			for _, topic := range topics {
-				names := []string{apps.TargetNames[topic]}
-				if isProducedOnTarget(topic) {
-					names = append(names, topic)
-				}
-				carryOver(principal, TopicOperation("READ", topic), names...)
-			}
-		}
-	}
-	for _, topic := range slices.Sorted(maps.Keys(apps.TargetNames)) {
-		if !isProducedOnTarget(topic) {
-			continue
-		}
-		// MirrorMaker 2's ACL sync leaves out ALLOW WRITE, and turns ALLOW ALL into READ (KIP-382).
-		write, hasProducer := TopicOperation("WRITE", topic), false
-		for _, principal := range holders(write, true) {
-			hasProducer = carryOver(principal, write, topic) || hasProducer
-		}
-		if !hasProducer {
-			unnamedTopics = append(unnamedTopics, topic)
-		}
-	}
-	return needs, unnamedGroups, unnamedTopics
+// index answers questions about one resource or principal without a search through all ACLs of the cluster.
+type index struct {
+	of          func(Operation) Authorizer
+	byPrincipal map[string][]snapshot.Acl
+	denials     map[string][]snapshot.Acl // by principal
 }
 
-// applicationPrincipals returns the principals that an ALLOW ACL names for certain groups or topics, except tools. A
-// principal that has only wildcard ACLs is assumed to be an administrator or a tool.
-func (authorizer Authorizer) applicationPrincipals(tools []string) map[string]bool {
-	principals := map[string]bool{}
+func newIndex(authorizer Authorizer) index {
+	x := index{of: authorizer.ByResource(), byPrincipal: map[string][]snapshot.Acl{}, denials: map[string][]snapshot.Acl{}}
 	for _, a := range authorizer.rules {
-		isNamed := (a.Resource == "GROUP" || a.Resource == "TOPIC") && a.Name != "*" && a.Principal != everyone
-		if isNamed && a.Permission == "ALLOW" && !slices.Contains(tools, a.Principal) {
-			principals[a.Principal] = true
+		if a.Permission == "DENY" {
+			x.denials[a.Principal] = append(x.denials[a.Principal], a)
+		} else {
+			x.byPrincipal[a.Principal] = append(x.byPrincipal[a.Principal], a)
 		}
 	}
-	return principals
+	return x
 }
 
-// aclAllowsOperation reports whether a is an ALLOW ACL for the operation of op. It is correct only for READ and WRITE,
-// because it ignores implied operations, such as DESCRIBE by READ.
+func (x index) allows(principal string, op Operation) bool {
+	mayCreateAny := op.Operation == "CREATE" && x.of(CreateAnyTopic).Authorize(principal, CreateAnyTopic) == allowed
+	return mayCreateAny || x.of(op).Authorize(principal, op) == allowed
+}
+
+// allowing returns the ACLs by which the principal may perform op from at least one host.
+func (x index) allowing(principal string, op Operation) (found []snapshot.Acl) {
+	if op.Operation == "CREATE" && op != CreateAnyTopic {
+		found = x.allowing(principal, CreateAnyTopic)
+	}
+	acls := x.of(op)
+	if !acls.Grants(principal, op) {
+		return found
+	}
+	for _, a := range acls.ACLs() {
+		if (a.Principal == principal || a.Principal == everyone) && aclAllowsOperation(a, op) {
+			found = append(found, a)
+		}
+	}
+	return found
+}
+
+// allowsPartOf reports whether the principal may perform op on some of the names that begin with its prefix.
+func (x index) allowsPartOf(principal string, op Operation) bool {
+	return slices.ContainsFunc(x.byPrincipal[principal], func(a snapshot.Acl) bool {
+		return aclAllowsOperation(a, op) && liesWithin(a, op) && !matchesResource(a, op)
+	})
+}
+
+// hasDeny reports whether a DENY concerns op for any of its names, from any host.
+func (x index) hasDeny(principal string, op Operation) bool {
+	touches := func(a snapshot.Acl) bool {
+		namesOperation := a.Operation == op.Operation || a.Operation == "ALL" || a.Operation == "DESCRIBE" && needsDescribe(op)
+		return namesOperation && (matchesResource(a, op) || liesWithin(a, op))
+	}
+	return slices.ContainsFunc(x.denials[principal], touches) || slices.ContainsFunc(x.denials[everyone], touches)
+}
+
+func liesWithin(a snapshot.Acl, op Operation) bool {
+	return op.IsPrefix && a.Resource == op.Resource && strings.HasPrefix(a.Name, op.Name)
+}
+
+// aclAllowsOperation reports whether a is an ALLOW ACL for the operation of op. It ignores implied operations, such as
+// DESCRIBE by READ.
 func aclAllowsOperation(a snapshot.Acl, op Operation) bool {
 	return a.Permission == "ALLOW" && (a.Operation == op.Operation || a.Operation == "ALL")
-}
-
-// mayUse reports whether the ACLs of op's resource allow the principal to perform op from at least one host.
-func mayUse(acls Authorizer, principal string, op Operation) bool {
-	isAllowing := func(a snapshot.Acl) bool {
-		return (a.Principal == principal || a.Principal == everyone) && aclAllowsOperation(a, op)
-	}
-	return slices.ContainsFunc(acls.ACLs(), isAllowing) && acls.Grants(principal, op)
 }
 
 func sortedSet(names []string) []string { return slices.Compact(slices.Sorted(slices.Values(names))) }

@@ -12,20 +12,26 @@ import (
 
 // Operation is an operation on a resource that an ACL can allow or deny, spelled as in kafka-acls.sh.
 type Operation struct {
-	Operation string // READ, WRITE, CREATE, DESCRIBE, DESCRIBE_CONFIGS
-	Resource  string // TOPIC, GROUP, CLUSTER
-	Name      string // the topic name or group ID, or "kafka-cluster" if Resource is CLUSTER
+	Operation string `json:"operation"` // READ, WRITE, CREATE, DESCRIBE, DESCRIBE_CONFIGS
+	Resource  string `json:"resource"`  // TOPIC, GROUP, TRANSACTIONAL_ID, CLUSTER
+	Name      string `json:"name"`      // the topic name or group ID, or "kafka-cluster" if Resource is CLUSTER
+	// IsPrefix is set if the operation is on every name that begins with Name, which may be empty.
+	IsPrefix bool `json:"prefixed,omitempty"`
 }
 
 // ImpliedDescribe returns the DESCRIBE operation on the same resource. An ACL that allows Read or Write implies it, but
 // a DENY overrides that, and no client works without it.
 func (a Operation) ImpliedDescribe() Operation {
-	return Operation{Operation: "DESCRIBE", Resource: a.Resource, Name: a.Name}
+	a.Operation = "DESCRIBE"
+	return a
 }
 
 func (a Operation) String() string {
 	if a.Resource == "CLUSTER" {
 		return a.Operation + " on the cluster"
+	}
+	if a.IsPrefix {
+		a.Name += "*"
 	}
 	return a.Operation + " on " + strings.ToLower(a.Resource) + " " + a.Name
 }
@@ -138,7 +144,7 @@ func (authorizer Authorizer) Authorize(principal string, r Operation) verdict {
 			continue
 		}
 		switch {
-		case a.Host != "*" && a.Host != "":
+		case !isForAllHosts(a):
 			maybe = true // the ACL applies to one host only, and mm2doctor does not know MirrorMaker 2's host
 		case deny:
 			return Denied
@@ -185,5 +191,7 @@ func matchesResource(a snapshot.Acl, r Operation) bool {
 	if a.Pattern == "PREFIXED" {
 		return strings.HasPrefix(r.Name, a.Name)
 	}
-	return a.Name == r.Name || a.Name == "*"
+	return a.Name == r.Name && !r.IsPrefix || a.Name == "*"
 }
+
+func isForAllHosts(a snapshot.Acl) bool { return a.Host == "*" || a.Host == "" }

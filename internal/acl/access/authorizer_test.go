@@ -18,7 +18,7 @@ func TestACLEvaluation(t *testing.T) {
 	host.Host = "10.0.0.7"
 	everyone := acl("ALLOW", "READ", "TOPIC", "*", "LITERAL")
 	everyone.Principal = "User:*"
-	read, describe := Operation{"READ", "TOPIC", "a.orders"}, Operation{"DESCRIBE", "TOPIC", "a.orders"}
+	read, describe := TopicOperation("READ", "a.orders"), TopicOperation("DESCRIBE", "a.orders")
 	for _, c := range []struct {
 		name string
 		book Authorizer

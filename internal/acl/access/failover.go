@@ -8,7 +8,7 @@ import (
 
 // Failover says what the target would refuse to applications that nobody has prepared for a move.
 type Failover struct {
-	Refused map[string][]Operation // by principal
+	Refused Gaps
 	// Undecided are the principals that may have another name on the target, or depend on their host or on a hidden setting.
 	Undecided     []string
 	UnnamedGroups []string // no ACL on the source names a principal for them
@@ -32,15 +32,16 @@ func (apps Applications) AfterFailover(source, target Authorizer, mm2Topics []st
 		}
 		return onTarget(op).MayAllowEveryone(op) || slices.ContainsFunc(onTarget(op).ACLs(), isForOtherName)
 	}
-	refusedTo, open := map[string][]Operation{}, compared.HostBound
-	for principal, missing := range compared.Missing {
-		if refused := slices.DeleteFunc(missing, mayBeAllowed); len(refused) > 0 {
-			refusedTo[principal] = refused
+	result := Failover{Undecided: compared.HostBound, UnnamedGroups: compared.Unnamed.Consumers}
+	for _, gap := range compared.Gaps.Needed() {
+		if mayBeAllowed(gap.Operation) {
+			result.Undecided = append(result.Undecided, gap.Principal)
 		} else {
-			open = append(open, principal)
+			result.Refused = append(result.Refused, gap)
 		}
 	}
-	return Failover{Refused: refusedTo, Undecided: sortedSet(open), UnnamedGroups: compared.UnnamedGroups}
+	result.Undecided = sortedSet(result.Undecided)
+	return result
 }
 
 func (authorizer Authorizer) writersOf(topics []string) (principals []string) {

@@ -45,3 +45,9 @@ func (authorizer Authorizer) MayAllowEveryone(r Operation) bool {
 func (authorizer Authorizer) DependsOnHost(principal string, r Operation) bool {
 	return authorizer.Authorize(principal, r) == undecided
 }
+
+// AllowsNobody reports whether the resource has ACLs, and none of them allows the operation to any principal.
+func (authorizer Authorizer) AllowsNobody(op Operation) bool {
+	acls := slices.DeleteFunc(slices.Clone(authorizer.rules), func(a snapshot.Acl) bool { return !matchesResource(a, op) })
+	return len(acls) > 0 && !slices.ContainsFunc(acls, func(a snapshot.Acl) bool { return aclAllowsOperation(a, op) })
+}

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	layout "github.com/mm2doctor/mm2doctor/diagnose/render"
+	"github.com/mm2doctor/mm2doctor/internal/acl/access"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/cutover"
@@ -75,7 +76,7 @@ func writeReadiness(w io.Writer, x *cutover.Readiness, o Options, preface string
 	out.Field(layout.Field{Label: "note", Text: preface})
 	for i := range x.Obstacles {
 		out.Blank()
-		writeObstacle(out, i+1, &x.Obstacles[i], o)
+		writeObstacle(out, i+1, x.Obstacles[i], x.MissingACLs, o)
 	}
 	out.Blank()
 	field := func(label, text string) { out.Field(layout.Field{Label: label, Text: text}) }
@@ -150,8 +151,14 @@ func readinessVerdict(x *cutover.Readiness) (word string, style term.Style, text
 	return "UNKNOWN", term.StyleUnknown, "the move " + way + " could not be checked"
 }
 
-func writeObstacle(out *layout.FieldWriter, number int, x *cutover.Obstacle, o Options) {
+func writeObstacle(out *layout.FieldWriter, number int, x cutover.Obstacle, missingACLs access.Gaps, o Options) {
 	out.Headline("Obstacle "+strconv.Itoa(number), term.StyleBold, x.Title+" ("+x.ID+")")
+	if x.ID == cutover.ApplicationACLs { // the list says what the names and the commands would say
+		writeMissingACLs(out, missingACLs, o)
+		if x.Groups, x.Topics = nil, nil; x.ScriptPath != "" && !o.Verbose {
+			x.Fix.Steps = nil
+		}
+	}
 	for _, f := range []layout.Field{{Label: "groups", Text: o.names(x.Groups)}, {Label: "topics", Text: o.names(x.Topics)},
 		{Label: "cause", Text: x.Cause}, {Label: "impact", Text: x.Impact}} {
 		out.Field(f)

@@ -2,8 +2,6 @@ package worker
 
 import (
 	"fmt"
-	"maps"
-	"slices"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
@@ -40,40 +38,35 @@ func findRefusedApplications(f *flow.Flow) check.Problem {
 	if len(refused) == 0 {
 		return nil
 	}
-	return refusedApplications{flow: f, principals: slices.Sorted(maps.Keys(refused)), refused: refused}
+	return refusedApplications{flow: f, refused: refused}
 }
 
 type refusedApplications struct {
-	flow       *flow.Flow
-	principals []string
-	refused    map[string][]access.Operation
+	flow    *flow.Flow
+	refused access.Gaps
 }
 
-// maxListedPrincipals limits the principals for which a finding has evidence and commands.
+// maxListedPrincipals limits the principals for which a finding has evidence.
 const maxListedPrincipals = 10
 
-func (p refusedApplications) listed() []string {
-	return p.principals[:min(len(p.principals), maxListedPrincipals)]
-}
-
 func (p refusedApplications) Finding() *finding.Finding {
-	f, first := p.flow, p.principals[0]
+	f, first, byPrincipal := p.flow, p.refused[0].Principal, p.refused.ByPrincipal()
 	fd := &finding.Finding{
 		Subject: finding.Subject{Cluster: f.Target},
 		Cause: fmt.Sprintf("the ACLs on %s do not grant %s %s, although this principal has that access on %s",
-			f.Target, first, operationsText(p.refused[first], 3), f.Source),
+			f.Target, first, flow.JoinTruncated(repair.PermissionTexts(byPrincipal[0]), 3), f.Source),
 		Consequence: "After a failover, an application that authenticates to " + f.Target +
 			" as " + first + " is denied access",
 	}
-	if others := p.principals[1:]; len(others) > 0 {
+	if others := p.refused.Principals()[1:]; len(others) > 0 {
 		fd.Cause += "; likewise " + flow.JoinTruncated(others, 3)
 	}
 	if f.Dst.HidesSetting(access.KeySuperUsers) {
 		fd.Consequence += ", unless that principal is in " + access.KeySuperUsers + ", which the brokers do not show"
 	}
 	fd.Consequence += "."
-	for _, principal := range p.listed() {
-		fd.AddEvidence("missing for "+principal, operationsText(p.refused[principal], 10))
+	for _, own := range byPrincipal[:min(len(byPrincipal), maxListedPrincipals)] {
+		fd.AddEvidence("missing for "+own[0].Principal, flow.JoinTruncated(repair.PermissionTexts(own), 10))
 	}
 	for _, c := range []*flow.Cluster{f.Src, f.Dst} {
 		fd.Confirm(finding.SuggestedCommand{
@@ -97,19 +90,5 @@ func (p refusedApplications) Fixes(check.MergedFinding) []repair.Fix {
 	target := p.flow.Dst
 	text := "Grant the missing ACLs on " + target.Alias + ", now or as a step of your failover. " +
 		"MirrorMaker 2 does not sync Write ACLs or group ACLs."
-	if rest := len(p.principals) - len(p.listed()); rest > 0 {
-		text += " Then diagnose again for " + finding.CountWithNoun(rest, "more principal") + "."
-	}
-	authorizer, _ := target.Authorizer()
-	aclsOf := authorizer.ByResource()
-	var steps []repair.Step
-	for _, principal := range p.listed() {
-		add, remove := repair.PlanACLChanges(target, aclsOf, principal, p.refused[principal], false)
-		for _, step := range append(remove, repair.GrantACLsFixes(target, principal, "", add)[0].Steps...) {
-			if !slices.Contains(steps, step) { // one DENY for User:* can concern several principals
-				steps = append(steps, step)
-			}
-		}
-	}
-	return repair.KafkaFix(text, 0, steps...)
+	return []repair.Fix{repair.ApplicationACLsFix(target, p.refused, text)}
 }

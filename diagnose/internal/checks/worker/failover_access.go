@@ -14,7 +14,7 @@ import (
 
 // failoverAccess says what the target would refuse to the applications of a flow.
 type failoverAccess struct {
-	Refused map[string][]access.Operation // by principal
+	Refused access.Gaps
 	// Undecided is set if the ACLs are unknown, or leave it open whether some application would be refused.
 	Undecided *snapshot.UnknownReason
 }

@@ -1,0 +1,97 @@
+package repair
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/mm2doctor/mm2doctor/internal/acl"
+	"github.com/mm2doctor/mm2doctor/internal/acl/access"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+)
+
+// ApplicationACLsFix grants the applications what they lack on a cluster. It leaves the gaps with a caution to the
+// operator, and names the needed ones among them.
+func ApplicationACLsFix(c *flow.Cluster, gaps access.Gaps, text string) Fix {
+	fix := Fix{Mode: mm2.ModeKafka, Text: text}
+	if byHand := gaps.Where(func(g access.Gap) bool { return g.IsNeeded && g.Caution != "" }); len(byHand) > 0 {
+		fix.Text += " These need your own decision, and no command grants them: " + DescribeGaps(byHand) + "."
+	}
+	plain := gaps.Where(func(g access.Gap) bool { return g.Caution == "" })
+	authorizer, _ := c.Authorizer()
+	aclsOf := authorizer.ByResource()
+	if slices.ContainsFunc(plain, func(g access.Gap) bool { return aclsOf(g.Operation).MayAllowEveryone(g.Operation) }) {
+		fix.Text += fmt.Sprintf(" First look up %s on %q, whose value the brokers do not show. If it is true, everyone may use "+
+			"a resource that has no ACLs, and its first ACL locks all other principals out.", access.KeyAllowIfNoACL, c.Alias)
+		fix.Steps = []Step{ManualStep{Text: "make sure that " + access.KeyAllowIfNoACL + " is false on " + c.Alias, Undo: "none"}}
+	}
+	for _, own := range plain.ByPrincipal() {
+		fix.Steps = append(fix.Steps, grantSteps(c, own)...)
+	}
+	return fix
+}
+
+// maxResourcesPerCommand keeps a command well below the limits on its length.
+const maxResourcesPerCommand = 100
+
+// grantSteps puts resources with the same operations into one command, since each command starts a JVM.
+func grantSteps(c *flow.Cluster, own access.Gaps) (steps []Step) {
+	principal := own[0].Principal
+	for _, alike := range groupBy(grantsOf(own), func(g acl.Grant) string { return fmt.Sprint(g.Operations, g.Prefixed) }) {
+		var resources []acl.Resource
+		for _, g := range alike {
+			resources = append(resources, g.Resource)
+		}
+		for part := range slices.Chunk(resources, maxResourcesPerCommand) {
+			config := ""
+			if c.CommandConfig != "" {
+				config = "admin-" + c.Alias + ".properties"
+			}
+			command := acl.GrantCommand(strings.Join(c.Bootstrap, ","), config, principal, alike[0].Operations, part...)
+			steps = append(steps, aclStep{
+				text:    "add ACLs of " + principal + " on " + c.Alias,
+				command: command,
+				undo:    strings.Replace(command, " --add ", " --remove --force ", 1),
+			})
+		}
+	}
+	return steps
+}
+
+func grantsOf(gaps access.Gaps) (out []acl.Grant) {
+	for _, g := range gaps {
+		op := g.Operation
+		out = append(out, acl.Grant{Resource: acl.Resource{Kind: op.Resource, Name: op.Name, Prefixed: op.IsPrefix}, Operations: []string{op.Operation}})
+	}
+	return acl.MergeGrants(out)
+}
+
+var cautionTexts = map[access.Caution]string{
+	access.Wildcard:  " (a wildcard)",
+	access.HostLimit: " (limited to certain hosts)",
+	access.DenyRule:  " (a DENY applies)",
+	access.Narrower:  " (allowed in part)",
+}
+
+// DescribeGaps names the first few gaps, each with its principal.
+func DescribeGaps(gaps access.Gaps) string {
+	var texts []string
+	for _, own := range gaps.ByPrincipal() {
+		for _, permission := range PermissionTexts(own) {
+			texts = append(texts, own[0].Principal+" "+permission)
+		}
+	}
+	return flow.JoinTruncated(texts, 5)
+}
+
+// PermissionTexts words the gaps of one principal by resource, as in "READ/WRITE on topic orders".
+func PermissionTexts(own access.Gaps) (texts []string) {
+	for _, alike := range groupBy(own, func(g access.Gap) string { return string(g.Caution) }) {
+		for _, g := range grantsOf(alike) {
+			op := access.Operation{Operation: strings.Join(g.Operations, "/"), Resource: g.Kind, Name: g.Name, IsPrefix: g.Prefixed}
+			texts = append(texts, op.String()+cautionTexts[alike[0].Caution])
+		}
+	}
+	return texts
+}
