@@ -91,4 +91,6 @@ func (s *Status) HasLoop() bool {
 }
 
 // isUnsafeInLoop reports whether a task would restart a loop, or assumes that each topic is replicated one way.
-func (t Task) isUnsafeInLoop() bool { return t.Kind == TaskResumeFlow || t.Kind.IsOptional() }
+func (t Task) isUnsafeInLoop() bool {
+	return t.Kind == TaskResumeFlow || t.Kind == TaskRepairFlow || t.Kind.IsOptional()
+}

@@ -43,9 +43,10 @@ type Request struct {
 	// StandIn is set in the rehearsal of a failover that was given a configuration.
 	StandIn *StandInTrial
 
-	// RunCommand and CompareCommand return command lines of cutover run and of compare for the same clusters.
-	RunCommand     func(wave *Wave, flags ...string) string
-	CompareCommand func(flags ...string) string
+	// These return command lines of cutover run, compare and diagnose for the same clusters.
+	RunCommand      func(wave *Wave, flags ...string) string
+	CompareCommand  func(flags ...string) string
+	DiagnoseCommand func(flags ...string) string
 
 	Now   func() time.Time
 	Sleep func(context.Context, time.Duration) error

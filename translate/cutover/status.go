@@ -74,9 +74,9 @@ func (g GroupStatus) NeedsAttention() bool {
 	return g.State == ActiveOnBoth || g.State == WrongCluster || g.Problem != ""
 }
 
-// NeedsAttention reports whether the clusters contradict the history of any group, or have a loop.
+// NeedsAttention reports whether the clusters contradict the history of any group, or have a loop or a failed flow.
 func (s *Status) NeedsAttention() bool {
-	return s.HasLoop() || slices.ContainsFunc(s.Groups, GroupStatus.NeedsAttention)
+	return s.HasLoop() || s.HasFailedFlow() || slices.ContainsFunc(s.Groups, GroupStatus.NeedsAttention)
 }
 
 // commitPause is a little more than the default of auto.commit.interval.ms. Two looks that far apart show whether a
@@ -234,8 +234,8 @@ func (s *Status) compareWithClusters(ctx context.Context, r *route) error {
 	}
 	s.addLoops(ctx, r)
 	s.Notes = append(s.Notes, r.resumingFlowNotesOfHistory(seen)...)
-	s.Tasks = slices.Concat(s.Tasks, r.groupTasks(s.Groups), r.failoverTasks(s.Groups, seen), r.unfinishedMoveTasks(s.Groups),
-		r.idleGroupTasks(seen), r.flowTasks(ctx, flows, s.Groups, seen), r.producerTasks(seen))
+	s.Tasks = slices.Concat(s.Tasks, r.failedFlowTasks(s.Groups), r.groupTasks(s.Groups), r.failoverTasks(s.Groups, seen),
+		r.unfinishedMoveTasks(s.Groups), r.idleGroupTasks(seen), r.flowTasks(ctx, flows, s.Groups, seen), r.producerTasks(seen))
 	if s.HasLoop() {
 		s.Tasks = slices.DeleteFunc(s.Tasks, Task.isUnsafeInLoop)
 	}

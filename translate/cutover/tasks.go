@@ -24,6 +24,7 @@ type Task struct {
 	BackCommand string      `json:"backCommand,omitempty"`
 	Fix         finding.Fix `json:"fix,omitzero"` // a change to MirrorMaker 2
 	FixScript
+	Failure string `json:"failure,omitempty"` // the connector or task that has failed, and its error
 	// OldTaskSeconds is how long a checkpoint task with the earlier settings may go on committing after a change.
 	OldTaskSeconds int64 `json:"oldTaskSeconds,omitempty"`
 	// ReplicatesLostRecords is set if the flow, once it runs again, brings the records that a failover has left behind.
@@ -36,6 +37,7 @@ type TaskKind string
 const (
 	TaskEndLoop     TaskKind = "end-loop"     // Topics are replicated in both directions
 	TaskPreventLoop TaskKind = "prevent-loop" // they would be, if the flow were resumed
+	TaskRepairFlow  TaskKind = "repair-flow"  // a connector or task has failed
 
 	TaskStopSecondCopy TaskKind = "stop-second-copy" // the groups run on both clusters
 	TaskMoveAgain      TaskKind = "move-again"       // they run only on the cluster that they have left

@@ -103,7 +103,7 @@ func (o *cutoverOptions) addQuietFlag(c *cobra.Command) {
 // request converts the flags to a cutover.Request and opens its session, which the caller must close.
 func (o *cutoverOptions) request(ctx context.Context) (q cutover.Request, err error) {
 	q = cutover.Request{Store: o.History.Store, Now: o.Now, Sleep: o.Sleep, IsConsumersOnly: o.ConsumersOnly,
-		RunCommand: o.waveCommandLine, CompareCommand: o.compareCommandLine,
+		RunCommand: o.waveCommandLine, CompareCommand: o.compareCommandLine, DiagnoseCommand: o.diagnoseCommandLine,
 		Selection: cutover.Selection{Groups: o.Groups, ExcludedGroups: o.ExcludedGroups, Topics: o.Topics}}
 	for _, text := range o.Accept {
 		id, err := cutover.ParseObstacleID(text)
@@ -218,7 +218,15 @@ func (o *cutoverOptions) outputs(formats ...string) ([]output.Destination, error
 }
 
 func (o *cutoverOptions) compareCommandLine(flags ...string) string {
-	args := append([]string{"mm2doctor", "compare"}, o.inputArgs(flags)...)
+	return o.otherCommandLine("compare", flags)
+}
+
+func (o *cutoverOptions) diagnoseCommandLine(flags ...string) string {
+	return o.otherCommandLine("diagnose", flags)
+}
+
+func (o *cutoverOptions) otherCommandLine(command string, flags []string) string {
+	args := append([]string{"mm2doctor", command}, o.inputArgs(flags)...)
 	if dir := o.History.Store.DirFlag(); dir != "" { // it has the flow, if only a lost worker knew that
 		args = append(args, dir)
 	}

@@ -59,16 +59,10 @@ func connectorDown(f *flow.Flow, name string) (atRest, why string) {
 		if t.Connector != name {
 			continue
 		}
-		connector, task := "the connector", fmt.Sprintf("task %d", t.Task)
-		if t.Name != "" {
-			connector, task = connector+" "+t.Name, task+" of "+t.Name
-		}
+		connector := strings.TrimSpace("the connector " + t.Name)
 		switch t.State {
 		case "FAILED":
-			if t.Task < 0 {
-				return "", connector + " failed: " + t.Trace
-			}
-			return "", task + " failed: " + t.Trace
+			return "", describeFailure(t)
 		case "PAUSED", "STOPPED":
 			if asked {
 				return t.State, fmt.Sprintf("the connector is %s, as set in the resource (%s)", t.State, flow.ConfigOrigin(e))
@@ -77,6 +71,26 @@ func connectorDown(f *flow.Flow, name string) (atRest, why string) {
 		}
 	}
 	return "", ""
+}
+
+// FailureOf describes the first failed connector or task of a class, or returns "".
+func FailureOf(f *flow.Flow, class string) string {
+	for _, t := range f.Tasks.OrZero() {
+		if t.Connector == class && t.State == "FAILED" {
+			return describeFailure(t)
+		}
+	}
+	return ""
+}
+
+func describeFailure(t snapshot.TaskStatus) string {
+	what := fmt.Sprintf("task %d", t.Task)
+	if t.Task < 0 {
+		what = strings.TrimSpace("the connector " + t.Name)
+	} else if t.Name != "" {
+		what += " of " + t.Name
+	}
+	return what + " failed: " + t.Trace
 }
 
 // strimziPauses reports whether the Strimzi resource pauses or stops the connector. Kafka before 3.5 implies an

@@ -163,6 +163,9 @@ func statusVerdict(s *cutover.Status) (word string, style term.Style, text strin
 	if s.HasLoop() {
 		text = "the flows form a replication loop; " + text
 	}
+	if s.HasFailedFlow() {
+		text = "a task of MirrorMaker 2 has failed; " + text
+	}
 	isOptional := func(t cutover.Task) bool { return t.Kind.IsOptional() }
 	left := len(slices.DeleteFunc(slices.Clone(s.Tasks), isOptional))
 	if left > 0 {

@@ -73,6 +73,8 @@ func describeTask(t *cutover.Task, o Options) (text, back string) {
 			codes.FailbackReinjects, cmp.Or(topics, "some topics"), t.From, t.To), ""
 	case cutover.TaskPreventLoop:
 		return fmt.Sprintf("Do not resume %s yet: the records of %s would loop (%s).", flow, topics, codes.FailbackReinjects), ""
+	case cutover.TaskRepairFlow:
+		return fmt.Sprintf("Repair %s (%s). This command shows the cause and the fix:", flow, t.Failure), ""
 	case cutover.TaskStopSecondCopy:
 		if t.To == "" {
 			return fmt.Sprintf("These groups run on both clusters: %s. Stop them where they do not belong. If that is "+

@@ -1,0 +1,27 @@
+package cutover
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/mm2doctor/mm2doctor/fixtures/support/flows"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+)
+
+func TestAFailedTaskCountsWhileGroupsDependOnItsFlow(t *testing.T) {
+	s := flows.JustStarted(t, 60*flows.Minute)
+	s.Flows[0].Tasks = snapshot.KnownFact([]snapshot.TaskStatus{{Connector: flow.SourceConnectorClass, State: "FAILED", Trace: "denied"}})
+	r := &route{Request: &Request{}, from: &cluster{}, to: &cluster{}, history: newHistory(Store{}, nil, mm2.ParseFlowID("a->b"))}
+	r.pair.flows = flowsBySource{"a": flow.NewModel(s).Flows[0]}
+	r.DiagnoseCommand = func(flags ...string) string { return strings.Join(flags, " ") }
+
+	status := Status{Tasks: r.failedFlowTasks([]GroupStatus{{Cluster: "a"}})}
+	if !status.NeedsAttention() || status.Tasks[0].Failure != "MirrorSourceConnector: task 0 failed: denied" || status.Tasks[0].Command != "--flow a:b" {
+		t.Errorf("with a group on a: %+v", status.Tasks)
+	}
+	if tasks := r.failedFlowTasks([]GroupStatus{{Cluster: "b"}}); tasks != nil {
+		t.Errorf("after all have left a: %+v", tasks)
+	}
+}
