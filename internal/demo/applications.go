@@ -1,8 +1,11 @@
 package demo
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"maps"
+	"slices"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -19,13 +22,24 @@ const (
 // StartConsumer adds a member to a group that has none. It is assigned the partitions in which the group has offsets, and commits nothing.
 func (p *ClusterPair) StartConsumer(ctx context.Context, side Side, id string) error {
 	c := p.clusters[side]
+	g, err := c.readGroup(ctx, id)
+	if err != nil {
+		return err
+	}
+	if err := c.join(ctx, id, id+"-1", g); err != nil {
+		return fmt.Errorf("demo: member of group %s: %w", id, err)
+	}
+	return nil
+}
+
+func (c *cluster) readGroup(ctx context.Context, id string) (*group, error) {
 	request := kmsg.OffsetFetchRequest{Version: 7, Group: id}
 	response, err := request.RequestWith(ctx, c.client)
 	if err == nil {
 		err = kerr.ErrorForCode(response.ErrorCode)
 	}
 	if err != nil {
-		return fmt.Errorf("demo: offsets of group %s: %w", id, err)
+		return nil, fmt.Errorf("demo: offsets of group %s: %w", id, err)
 	}
 	g := &group{offsets: map[string]map[int32]int64{}, protocol: "consumer"}
 	for _, t := range response.Topics {
@@ -33,8 +47,23 @@ func (p *ClusterPair) StartConsumer(ctx context.Context, side Side, id string) e
 			g.set(t.Topic, x.Partition, x.Offset)
 		}
 	}
-	if err := c.join(ctx, id, id+"-1", g); err != nil {
-		return fmt.Errorf("demo: member of group %s: %w", id, err)
+	return g, nil
+}
+
+// ResumeConsumer is like StartConsumer, but the member also consumes and commits a record, in the last partition that has one.
+func (p *ClusterPair) ResumeConsumer(ctx context.Context, side Side, id string) error {
+	c := p.clusters[side]
+	g, err := c.readGroup(ctx, id)
+	if err = cmp.Or(err, p.StartConsumer(ctx, side, id)); err != nil {
+		return err
+	}
+	for _, topic := range slices.Backward(slices.Sorted(maps.Keys(g.offsets))) {
+		for _, partition := range slices.Backward(slices.Sorted(maps.Keys(g.offsets[topic]))) {
+			if offset := g.offsets[topic][partition]; offset < c.PartitionInfo(topic, partition).HighWatermark {
+				member, _ := c.memberships.Load(id)
+				return c.client.commitAs(ctx, member.(*kmsg.JoinGroupResponse), id, topic, partition, offset+1)
+			}
+		}
 	}
 	return nil
 }

@@ -68,6 +68,7 @@ const (
 	WaitCluster         WaitKind = "unreadable"        // a cluster
 	WaitQuiet           WaitKind = "quiet-period"
 	WaitResume          WaitKind = "resume"      // groups that do not run on the target yet
+	WaitProgress        WaitKind = "progress"    // groups that have joined there, and have not committed past their offsets
 	WaitOffsetSync      WaitKind = "offset-sync" // only idle groups are left, whose offsets MirrorMaker 2 might still replace
 )
 

@@ -74,36 +74,48 @@ func (r *runner) comparableTopics(previous []TopicMove) []TopicMove {
 }
 
 func (r *runner) awaitConsumers(ctx, waiting context.Context, p *plan.Plan) error {
-	topics := r.topicsThatMustNotGrow(waiting)
+	topics, progress := r.topicsThatMustNotGrow(waiting), newProgressWatch()
 	for previous := r.Now(); ; {
 		now := r.Now()
 		r.to.client.RecoverFromBrokerFailures(previous)
 		r.watchSource(waiting, p, topics, previous)
-		err := r.watchTarget(ctx, waiting, p)
+		err := r.watchTarget(ctx, waiting, p, progress)
 		previous = now
-		wait := Wait{Kind: WaitResume}
-		awaitsAll := r.move.From.Lost && r.mayResumeMore()
-		for i := range r.move.Groups {
-			if g := &r.move.Groups[i]; r.awaits(g) && (g.isAwaited() || awaitsAll) && !r.isAccepted(AcceptResumed) {
-				wait.Names = append(wait.Names, g.ID)
-			}
-		}
+		waits := r.resumeWaits()
 		switch {
 		case waiting.Err() != nil:
 			return problem.Wrap(problem.Incomplete, context.Cause(waiting))
 		case err != nil:
-			wait = unreadableClusterWait(err)
-		case len(wait.Names) > 0:
+			waits = []Wait{unreadableClusterWait(err)}
+		case len(waits) > 0:
 		case r.maySyncUndoWrite(p):
-			wait.Kind = WaitOffsetSync
+			waits = []Wait{{Kind: WaitOffsetSync}}
 		default:
 			return nil
 		}
-		r.report(Event{Kind: EventWaiting, Waits: []Wait{wait}})
+		r.report(Event{Kind: EventWaiting, Waits: waits})
 		if err := r.pause(waiting, r.Poll); err != nil {
 			return err
 		}
 	}
+}
+
+// resumeWaits names the groups that have yet to start on the target, and those that have yet to make progress.
+func (r *runner) resumeWaits() []Wait {
+	if r.isAccepted(AcceptResumed) {
+		return nil
+	}
+	absent, standing := Wait{Kind: WaitResume}, Wait{Kind: WaitProgress}
+	awaitsAll := r.move.From.Lost && r.mayResumeMore()
+	for i := range r.move.Groups {
+		switch g := &r.move.Groups[i]; {
+		case r.awaits(g) && (g.isAwaited() || awaitsAll):
+			absent.Names = append(absent.Names, g.ID)
+		case r.lacksProgress(g) && g.isAwaited():
+			standing.Names = append(standing.Names, g.ID)
+		}
+	}
+	return slices.DeleteFunc([]Wait{absent, standing}, func(w Wait) bool { return len(w.Names) == 0 })
 }
 
 // topicsThatMustNotGrow returns the source topics whose producers have moved, except those that are replicated from the

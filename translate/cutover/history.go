@@ -198,7 +198,7 @@ func (h *history) staysOn(alias string, groups []string) map[string]planner.Stay
 		i, _ := last.findGroup(id)
 		planned := h.planOf(last).groups[id]
 		if last.To.Alias == alias { // it is moved there once more
-			stays[id] = planner.Stay{Topics: last.Groups[i].Topics, HasRun: !last.Groups[i].Resumed.IsZero()}
+			stays[id] = planner.Stay{Topics: last.Groups[i].Topics, HasRun: last.Groups[i].HasRun()}
 		} else {
 			stays[id] = stayBefore(last, planned)
 		}

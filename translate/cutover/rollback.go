@@ -35,7 +35,7 @@ func RecordRollback(journalPath string, out *apply.Outcome, now time.Time) (wave
 	var restored []string
 	for _, g := range out.Groups {
 		i, found := m.findGroup(g.Group)
-		if found && m.Groups[i].Resumed.IsZero() && !slices.ContainsFunc(g.Partitions, isNotRestored) {
+		if found && !m.Groups[i].HasRun() && !slices.ContainsFunc(g.Partitions, isNotRestored) {
 			restored = append(restored, g.Group)
 		}
 	}
@@ -55,7 +55,7 @@ func (m *Move) unwrittenGroupsIfAllOf(restored []string) (unwritten []string) {
 	for _, g := range m.Groups {
 		switch {
 		case sortedContains(restored, g.ID):
-		case g.Offsets != nil && g.Offsets.Written == 0 && g.Resumed.IsZero():
+		case g.Offsets != nil && g.Offsets.Written == 0 && !g.HasRun():
 			unwritten = append(unwritten, g.ID)
 		default:
 			return nil

@@ -2,6 +2,7 @@ package cutover
 
 import (
 	"bytes"
+	"fmt"
 	"os"
 	"reflect"
 	"strings"
@@ -63,6 +64,16 @@ func TestFormat3Opens(t *testing.T) {
 	}
 }
 
+func TestFormat4Opens(t *testing.T) {
+	waves, err := Store{Dir: "../../fixtures/recorded/formats/4"}.Waves()
+	if err != nil || len(waves) != 1 {
+		t.Fatal(waves, err)
+	}
+	if g := waves[0].LastMove().Groups[0]; g.ID != "app-00" || g.Joined.IsZero() || !g.Resumed.Equal(g.Joined) {
+		t.Errorf("%+v has not resumed", g)
+	}
+}
+
 func TestOnlyAnUnchangedWaveIsRead(t *testing.T) {
 	text := storedWave(t)
 	replace := func(old, new string) []byte { return bytes.Replace(text, []byte(old), []byte(new), 1) }
@@ -74,7 +85,7 @@ func TestOnlyAnUnchangedWaveIsRead(t *testing.T) {
 		"edited":          {replace("pay-crm", "pay-erp"), "changed after mm2doctor wrote it"},
 		"truncated":       {text[:len(text)/2], "not the file of a wave"},
 		"foreign":         {[]byte(`{"schemaVersion": 1, "command": "translate", "digest": "x"}`), "not the file of a wave"},
-		"newer":           {replace(`"schemaVersion":1`, `"schemaVersion":4`), "needs a newer mm2doctor"},
+		"newer":           {replace(`"schemaVersion":1`, fmt.Sprint(`"schemaVersion":`, WaveFormat+1)), "needs a newer mm2doctor"},
 	} {
 		if _, err := parseWave(c.text); (err == nil) != (c.want == "") || err != nil && !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%s: %v; want %q", name, err, c.want)

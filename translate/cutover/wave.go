@@ -19,8 +19,8 @@ const SchemaVersion = 1
 
 // WaveFormat is the format version of a wave's file. In format 1, a group belongs to one wave, and the moves alternate
 // in direction. In format 2, a move may take only some of the wave's groups, be given up, or be rolled back. In format 3,
-// it may take only consumers, or only producers.
-const WaveFormat = 3
+// it may take only consumers, or only producers. Format 4 tells a group that has joined from one that has resumed.
+const WaveFormat = 4
 
 // Wave is a set of groups that move together, with the history of their moves. It holds no secrets.
 type Wave struct {
@@ -271,8 +271,12 @@ type Times struct {
 type GroupMove struct {
 	ID         string    `json:"group"`
 	LastActive time.Time `json:"lastActive,omitzero"` // on the source; zero if it was never seen running
-	Resumed    time.Time `json:"resumed,omitzero"`    // first seen running on the target
-	Offsets    *Offsets  `json:"offsets,omitempty"`
+	// Joined is when it was seen to start on the target. Resumed is the same time, and is set once the group has made
+	// progress or, with HadNoRecords, had none to make. Before format 4 there is only Resumed, which meant Joined.
+	Joined       time.Time `json:"joined,omitzero"`
+	Resumed      time.Time `json:"resumed,omitzero"`
+	HadNoRecords bool      `json:"hadNoRecords,omitempty"`
+	Offsets      *Offsets  `json:"offsets,omitempty"`
 
 	// SourceTopics are those in which it had committed, or to which it subscribed, when the move was checked.
 	SourceTopics []string `json:"sourceTopics,omitempty"`
@@ -283,8 +287,13 @@ type GroupMove struct {
 	NoticedOffsetSum int64 `json:"noticedOffsetSum,omitempty"`
 }
 
-// isAwaited reports whether the move waits for the group to resume. It does not wait for one that was idle before.
-func (g *GroupMove) isAwaited() bool { return g.Resumed.IsZero() && !g.LastActive.IsZero() }
+// HasRun reports whether the group was seen on the target, with or without progress.
+func (g *GroupMove) HasRun() bool { return !g.Joined.IsZero() || !g.Resumed.IsZero() }
+
+// isAwaited reports whether the move waits for the group to resume. It does not wait for one that was never seen running.
+func (g *GroupMove) isAwaited() bool {
+	return g.Resumed.IsZero() && (g.HasRun() || !g.LastActive.IsZero())
+}
 
 func (g *GroupMove) Downtime() (_ time.Duration, isKnown bool) {
 	return g.Resumed.Sub(g.LastActive), !g.Resumed.IsZero() && !g.LastActive.IsZero()
@@ -371,7 +380,10 @@ type Incident struct {
 }
 
 // IsTrouble reports whether the incident means harm, and is not something that the operator may well have intended.
-func (i Incident) IsTrouble() bool { return i.Kind != LateRecords && i.Kind != RolledBackOffsets }
+// A group that has left is waited for, so it cannot go unnoticed.
+func (i Incident) IsTrouble() bool {
+	return i.Kind != LateRecords && i.Kind != RolledBackOffsets && i.Kind != LeftWithoutProgress
+}
 
 type IncidentKind string
 
@@ -381,4 +393,6 @@ const (
 	ChangedOffsets    IncidentKind = "offsets-changed"     // on the target, before the group had resumed
 	ResumedBelow      IncidentKind = "resumed-below-plan"  // its offsets were lower than planned when it was first seen on the target
 	RolledBackOffsets IncidentKind = "rolled-back"         // translate rollback has restored the offsets that the groups had before
+
+	LeftWithoutProgress IncidentKind = "left-without-progress" // it joined on the target, and left without consuming
 )

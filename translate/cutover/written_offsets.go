@@ -60,14 +60,28 @@ func (r *runner) changedSinceWrite(ctx context.Context) (groups []string, reason
 }
 
 // awaits reports whether the group has yet to be seen on the target, and no later move has taken it elsewhere.
-func (r *runner) awaits(g *GroupMove) bool {
+func (r *runner) awaits(g *GroupMove) bool { return !g.HasRun() && !r.hasMovedOn(g) }
+
+// lacksProgress is like awaits, but holds until the group has consumed something.
+func (r *runner) lacksProgress(g *GroupMove) bool {
+	return (g.Resumed.IsZero() || g.HadNoRecords) && !r.hasMovedOn(g)
+}
+
+func (r *runner) hasMovedOn(g *GroupMove) bool {
 	last, hasMoved := r.history.lastArrival(g.ID)
-	return g.Resumed.IsZero() && !(hasMoved && r.move.IsWritten() && last.Times.Written.After(r.move.Times.Written))
+	return hasMoved && r.move.IsWritten() && last.Times.Written.After(r.move.Times.Written)
+}
+
+func (r *runner) markJoined(g *GroupMove) {
+	if !g.HasRun() {
+		r.resumedAt = r.Now()
+		g.Joined = r.resumedAt.UTC()
+	}
 }
 
 func (r *runner) markResumed(g *GroupMove) {
-	r.resumedAt = r.Now()
-	g.Resumed = r.resumedAt.UTC()
+	r.markJoined(g)
+	g.Resumed, g.HadNoRecords = g.Joined, false
 }
 
 // recordCommitting records the groups that have resumed without members, as consumers that use assign() do. Older
@@ -75,7 +89,7 @@ func (r *runner) markResumed(g *GroupMove) {
 func (r *runner) recordCommitting(v *apply.Verification) {
 	for _, g := range v.Groups {
 		i, found := r.move.findGroup(g.Group)
-		if !found || !r.awaits(&r.move.Groups[i]) || len(g.Members) > 0 {
+		if !found || !r.lacksProgress(&r.move.Groups[i]) || len(g.Members) > 0 {
 			continue
 		}
 		hasAdvanced := func(x apply.PartitionVerification) bool {
@@ -102,7 +116,7 @@ func (r *runner) wasCommittedBefore(group string, x apply.PartitionVerification)
 func (r *runner) recordCommitsToNewTopics(ctx context.Context) error {
 	var ids []string
 	for i := range r.move.Groups {
-		if g := &r.move.Groups[i]; len(g.MissingTopics) > 0 && r.awaits(g) {
+		if g := &r.move.Groups[i]; len(g.MissingTopics) > 0 && r.lacksProgress(g) {
 			ids = append(ids, g.ID)
 		}
 	}
@@ -120,7 +134,7 @@ func (r *runner) recordCommitsToNewTopics(ctx context.Context) error {
 
 // watchTarget records which groups have resumed on the target. It also records an incident if another client has
 // changed a group's offsets there before the group resumed.
-func (r *runner) watchTarget(ctx, waiting context.Context, p *plan.Plan) error {
+func (r *runner) watchTarget(ctx, waiting context.Context, p *plan.Plan, progress *progressWatch) error {
 	known := r.move.namesIn(ChangedOffsets)
 	v, err := r.verify(waiting, p, known)
 	if err == nil && r.rewriteLowered(ctx, p, v, known) {
@@ -132,24 +146,21 @@ func (r *runner) watchTarget(ctx, waiting context.Context, p *plan.Plan) error {
 	r.recordCommitting(v)
 	changed, reason := r.changedOffsets(p, v, known)
 	r.recordIncident(ChangedOffsets, changed, reason)
-	r.recordResumed(v)
-	return r.recordCommitsToNewTopics(waiting)
+	r.recordJoined(v)
+	return cmp.Or(r.recordCommitsToNewTopics(waiting), r.recordProgress(waiting, v, progress))
 }
 
-// recordResumed records when each group was first seen with members, or with commits of its consumers, on the target.
+// recordJoined records when each group was first seen with members, or with commits of its consumers, on the target.
 // It records an incident for those whose offsets are below the planned ones.
-func (r *runner) recordResumed(v *apply.Verification) {
+func (r *runner) recordJoined(v *apply.Verification) {
 	var below []string
 	var distance int64
 	for _, g := range v.Groups {
-		isTakenOver := slices.ContainsFunc(g.Partitions, func(x apply.PartitionVerification) bool {
-			return x.Verdict == apply.VerdictTakenOverByConsumers
-		})
 		i, found := r.move.findGroup(g.Group)
-		if !found || !r.awaits(&r.move.Groups[i]) || len(g.Members) == 0 && !isTakenOver {
+		if !found || !r.awaits(&r.move.Groups[i]) || len(g.Members) == 0 && !slices.ContainsFunc(g.Partitions, isTakenOver) {
 			continue
 		}
-		r.markResumed(&r.move.Groups[i])
+		r.markJoined(&r.move.Groups[i])
 		for _, x := range g.Partitions {
 			if isBelowPlan(x) {
 				again := &Offsets{Duplicates: x.Planned.Offset - x.Found.Offset, MaxDuplicates: x.Planned.Offset - x.Found.Offset}
@@ -237,6 +248,6 @@ func (r *runner) changedOffsets(p *plan.Plan, v *apply.Verification, known []str
 func (r *runner) maySyncUndoWrite(p *plan.Plan) bool {
 	return r.Now().Sub(cmp.Or(r.writtenAt, r.move.Times.Written)) < r.Quiet && slices.ContainsFunc(p.Groups, func(g plan.Group) bool {
 		i, found := r.move.findGroup(g.Group)
-		return found && r.move.Groups[i].Resumed.IsZero() && g.Persistence.IsOnlyRaised()
+		return found && !r.move.Groups[i].HasRun() && g.Persistence.IsOnlyRaised()
 	})
 }

@@ -31,7 +31,7 @@ func (o *demoOptions) cutover(ctx context.Context) error {
 	}
 	defer p.Close()
 	// The wave's files go next to mm2.properties, and are removed with it.
-	if err := cmp.Or(os.Chdir(filepath.Dir(p.PropertiesPath)), p.StartConsumer(ctx, demo.Source, "app-00")); err != nil {
+	if err := cmp.Or(os.Chdir(filepath.Dir(p.PropertiesPath)), p.ResumeConsumer(ctx, demo.Source, "app-00")); err != nil {
 		return problem.Wrap(problem.Incomplete, err)
 	}
 	file := filepath.Base(p.PropertiesPath)
@@ -69,7 +69,7 @@ func (o *demoOptions) moveWave(ctx context.Context, p *demo.ClusterPair, file st
 			play(p.StopConsumers, demo.Source, e.Waits[i].Names)
 		}
 		if e.Kind == cutover.EventWritten {
-			play(p.StartConsumer, demo.Target, stopped)
+			play(p.ResumeConsumer, demo.Target, stopped)
 		}
 	})
 	err := o.show(ctx, "Move them.", "cutover run", run, "wave-1", file, "--yes", "--quiet-period", "1s")
@@ -92,7 +92,7 @@ func (o *demoOptions) simulateConsumers(ctx context.Context, p *demo.ClusterPair
 			}
 			delete(isStopped, id)
 			fmt.Fprintf(o.streams.Out, "Starting the consumer of %s on %q.\n", id, m.To.Alias)
-			return p.StartConsumer(ctx, demo.SideOf(m.To.Alias), id)
+			return p.ResumeConsumer(ctx, demo.SideOf(m.To.Alias), id)
 		}
 		if isRunning, err := p.HasConsumers(ctx, demo.SideOf(m.From.Alias), id); !isRunning {
 			return err

@@ -143,6 +143,7 @@ var stepOfWait = map[cutover.WaitKind]int{
 	cutover.WaitConsumers: stepConsumers, cutover.WaitCommits: stepConsumers, cutover.WaitTargetConsumers: stepConsumers,
 	cutover.WaitTargetRecords: stepReplication, cutover.WaitLag: stepReplication,
 	cutover.WaitRefusal: stepOffsets, cutover.WaitQuiet: stepQuiet, cutover.WaitResume: stepResume, cutover.WaitOffsetSync: stepResume,
+	cutover.WaitProgress: stepResume,
 }
 
 type stepWriter struct {
@@ -191,7 +192,7 @@ func (c *Checklist) printStep(w stepWriter, e cutover.Event) {
 			"and read back: %s", c.names(e.Groups))
 	case cutover.EventIncident:
 		status, style := "note", term.StylePlain
-		if e.Incident.IsTrouble() {
+		if e.Incident.IsTrouble() || e.Incident.Kind == cutover.LeftWithoutProgress {
 			status, style = "warn", term.StyleError
 		}
 		w.line(status, style, stepResume, "%s", describeIncident(e.Incident, m, c.Options))
@@ -338,6 +339,9 @@ func (c *Checklist) describeWait(w cutover.Wait, m *cutover.Move) (status, text 
 	case cutover.WaitResume:
 		return "wait", fmt.Sprintf("These groups have not joined or committed on %q yet: %s. To stop waiting for "+
 			"them, run the same command again with --accept %s.", to, names, cutover.AcceptResumed)
+	case cutover.WaitProgress:
+		return "wait", fmt.Sprintf("These groups have joined on %q, but have not committed past their new offsets: %s. If that "+
+			"lasts, look at their logs. To stop waiting, run the same command again with --accept %s.", to, names, cutover.AcceptResumed)
 	case cutover.WaitOffsetSync:
 		return "wait", "Checking that MirrorMaker 2 does not overwrite the new offsets of groups that have not " +
 			"started yet."

@@ -360,6 +360,8 @@ func describeIncident(x *cutover.Incident, m *cutover.Move, o Options) string {
 	case cutover.ResumedBelow:
 		return fmt.Sprintf("Consumers run on %q below their planned offsets (%s), so they get duplicates: %s.",
 			m.To.Alias, x.Detail, names)
+	case cutover.LeftWithoutProgress:
+		return fmt.Sprintf("Consumers joined on %q, and left without progress: %s. If they have failed, their logs say why.", m.To.Alias, names)
 	case cutover.RolledBackOffsets:
 		return fmt.Sprintf("translate rollback restored the earlier offsets on %q: %s.", m.To.Alias, names)
 	default:
@@ -369,13 +371,24 @@ func describeIncident(x *cutover.Incident, m *cutover.Move, o Options) string {
 }
 
 func describeResumed(m *cutover.Move, o Options) string {
-	var idle []string
+	var idle, standing, untried []string
 	for _, g := range m.Groups {
-		if g.Resumed.IsZero() {
+		switch {
+		case !g.HasRun():
 			idle = append(idle, g.ID)
+		case g.Resumed.IsZero():
+			standing = append(standing, g.ID)
+		case g.HadNoRecords:
+			untried = append(untried, g.ID)
 		}
 	}
-	text := fmt.Sprintf("%d of %s resumed on %q", len(m.Groups)-len(idle), count(len(m.Groups), "group"), m.To.Alias)
+	text := fmt.Sprintf("%d of %s resumed on %q", len(m.Groups)-len(idle)-len(standing), count(len(m.Groups), "group"), m.To.Alias)
+	if len(untried) > 0 {
+		text += ". These have joined, but had no record to consume yet: " + o.names(untried)
+	}
+	if len(standing) > 0 {
+		text += ". These have joined, but made no progress: " + o.names(standing)
+	}
 	if len(idle) > 0 {
 		text += ". The following groups may have been stopped before the move, so mm2doctor did not wait " +
 			"for them: " + o.names(idle)
