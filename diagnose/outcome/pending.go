@@ -68,10 +68,14 @@ func stallReason(row flow.GroupPartition) string {
 	if state, why := activity.Liveness(f); state >= activity.LivenessSuspect {
 		reason = "; MirrorMaker 2 may be stopped, frozen or restarting: " + strings.Replace(why, "MirrorMaker 2", "it", 1)
 	}
+	var stuck []steps.ID
 	if IsReplicationStalled(row) {
-		if suspects := walk.Needs(row, steps.Fetch, steps.Produce).Suspects(); suspects != "" {
-			reason += "; suspect: " + suspects
-		}
+		stuck = []steps.ID{steps.Fetch, steps.Produce}
+	} else if row.SyncSummary().Absent() {
+		stuck = []steps.ID{steps.WriteSyncs}
+	}
+	if suspects := walk.Needs(row, stuck...).Suspects(); suspects != "" {
+		reason += "; suspect: " + suspects
 	}
 	if reason != "" {
 		return reason

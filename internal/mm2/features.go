@@ -30,6 +30,10 @@ var (
 	// SourceAliasIsCycle means that the source connector also skips a topic whose name has the alias of its own source
 	// (KAFKA-9914). This was read in the source of the 4.4 branch, and not run.
 	SourceAliasIsCycle = Feature{V(4, 4, 0)}
+	// IdempotentByDefault holds for the producer of the offset syncs (KIP-679, in effect since KAFKA-13598).
+	IdempotentByDefault = Feature{V(3, 0, 1)}
+	// IdempotenceWithoutACL is a feature of the brokers: before it, such a producer needs IdempotentWrite (KIP-679).
+	IdempotenceWithoutACL = Feature{V(2, 8, 0)}
 )
 
 // Has reports whether v is known and has the feature.

@@ -46,7 +46,7 @@ func (t *test) acl() State {
 	isAllowed := t.isAllowed(op)
 	if t.Operation == "CREATE" {
 		a := t.answer()
-		switch onCluster := t.isAllowed(createAnyTopic); {
+		switch onCluster := t.isAllowed(access.CreateAnyTopic); {
 		case a.refuses(steps.ACL) && !a.isFromLog:
 			isAllowed, t.MayBeAllowed = tristate.No, false
 		case a.isAccepted && t.hasSameCredentials(), isAllowed == tristate.Yes, onCluster == tristate.Yes:
@@ -69,7 +69,17 @@ func (t *test) acl() State {
 	return Unmet
 }
 
-var createAnyTopic = access.Operation{Operation: "CREATE", Resource: "CLUSTER", Name: access.ClusterResourceName}
+// idempotentWrite can suspect a missing ACL although the principal is unknown.
+func (t *test) idempotentWrite() State {
+	if !t.Cluster.BrokerRelease().Lacks(mm2.IdempotenceWithoutACL) || t.flow.PossibleReleases().Version.Lacks(mm2.IdempotentByDefault) {
+		return notNeeded
+	}
+	state := t.acl()
+	if acls := aclsOf(t.flow, t.Cluster).authorizerFor; state == Untested && acls != nil && acls(t.operation()).AllowsNobody(t.operation()) {
+		return t.suspect("no ACL on %s allows IdempotentWrite on the cluster, which brokers before 2.8 require for the offset syncs", t.Cluster.Alias)
+	}
+	return state
+}
 
 // isAllowed asks the brokers' own answers first, and then the ACLs.
 func (t *test) isAllowed(op access.Operation) tristate.Value {

@@ -57,6 +57,8 @@ func newTest(f *flow.Flow, step *steps.Step, need steps.Need, s subject) *test {
 		t.Cluster, t.Name = f.Src, access.ClusterResourceName
 	case steps.TargetCluster:
 		t.Name = access.ClusterResourceName
+	case steps.SyncsCluster:
+		t.Cluster, t.Name = f.OffsetSyncsCluster(), access.ClusterResourceName
 	case steps.SourceTopic:
 		t.Cluster, t.Name, t.SourceTopic = f.Src, s.topic, s.topic
 	case steps.TargetTopic:
@@ -98,6 +100,9 @@ func (t *test) isDue() bool {
 func (t *test) run() State {
 	switch t.Kind {
 	case steps.ACL:
+		if t.On == steps.SyncsCluster {
+			return t.idempotentWrite()
+		}
 		return t.acl()
 	case steps.Replicas, steps.FreeName, steps.ValidSettings, steps.PolicyConsent:
 		return t.creation()

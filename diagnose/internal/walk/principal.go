@@ -37,7 +37,7 @@ func DeniedOperations(f *flow.Flow, c *flow.Cluster, operations []access.Operati
 	for _, r := range operations {
 		describe := r.ImpliedDescribe()
 		switch {
-		case IsDenied(f, c, r) && (r.Operation != "CREATE" || IsDenied(f, c, createAnyTopic)):
+		case IsDenied(f, c, r) && (r.Operation != "CREATE" || IsDenied(f, c, access.CreateAnyTopic)):
 			out = append(out, r)
 			if brokersAnswer(f, c, describe) == tristate.No && !slices.Contains(out, describe) {
 				out = append(out, describe)

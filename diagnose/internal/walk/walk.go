@@ -43,7 +43,7 @@ func walkFlow(f *flow.Flow) (w Walk) {
 		if step.Role != steps.WorkerStart && traces.workerRuns == tristate.No {
 			break
 		}
-		if isMeantToRun(f, step) {
+		if IsMeantToRun(f, step) {
 			t := traces.of(step)
 			w = append(w, Visit{Step: step, HasTrace: t.state, Results: testStep(f, step, t.lacking...)})
 		}
@@ -91,7 +91,7 @@ func ExcessiveFactors(f *flow.Flow) Results {
 	all := testStep(f, steps.CreateStorage.Step(), workers...)
 	all = append(all, testStep(f, steps.CreateTargetTopics.Step(), newTracer(f).of(steps.CreateTargetTopics.Step()).lacking...)...)
 	for _, id := range []steps.ID{steps.CreateSyncsTopic, steps.CreateCheckpointsTopic, steps.CreateHeartbeatsTopic} {
-		if id == steps.CreateHeartbeatsTopic || isMeantToRun(f, id.Step()) {
+		if id == steps.CreateHeartbeatsTopic || IsMeantToRun(f, id.Step()) {
 			all = append(all, testStep(f, id.Step(), subject{})...)
 		}
 	}
@@ -121,7 +121,8 @@ func Needs(row flow.GroupPartition, ids ...steps.ID) (results Results) {
 	return results
 }
 
-func isMeantToRun(f *flow.Flow, step *steps.Step) bool {
+// IsMeantToRun reports whether the flow has the connector that takes a step, and its settings ask for the step.
+func IsMeantToRun(f *flow.Flow, step *steps.Step) bool {
 	isOn := func(connector, key string) bool {
 		on, _, isKnown := f.BoolSetting(connector, key)
 		return on || !isKnown

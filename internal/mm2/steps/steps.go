@@ -85,6 +85,7 @@ const (
 	TaskTransactionalID
 	SourceCluster
 	TargetCluster
+	SyncsCluster
 )
 
 // ACLType returns the resource type as Kafka's protocol spells it.
@@ -94,7 +95,7 @@ func (r Resource) ACLType() string {
 		return "GROUP"
 	case LeaderTransactionalID, TaskTransactionalID:
 		return "TRANSACTIONAL_ID"
-	case SourceCluster, TargetCluster:
+	case SourceCluster, TargetCluster, SyncsCluster:
 		return "CLUSTER"
 	}
 	return "TOPIC"

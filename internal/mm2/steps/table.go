@@ -127,7 +127,7 @@ var Table = []Step{
 		ID:     WriteSyncs,
 		Action: "write offset syncs",
 		Trace:  "the topic has offset syncs",
-		Needs:  slices.Concat(of(SyncsTopic, ReachableBrokers), write(Connector, SyncsTopic)),
+		Needs:  slices.Concat(of(SyncsTopic, ReachableBrokers), write(Connector, SyncsTopic), allow(Connector, "IDEMPOTENT_WRITE", SyncsCluster)),
 	},
 	{
 		ID:     CreateCheckpointsTopic,

@@ -38,17 +38,15 @@ var internalTopicACLs = check.Check{
 func findInternalTopicDenial(f *flow.Flow) check.Problem {
 	syncs, checkpoints := f.Syncs, f.CheckpointSummary
 	d := aclDenial{flow: f}
-	d.addIfDenied(f.OffsetSyncsCluster(), walk.Operations(steps.SyncsTopic, f.SyncsTopic, steps.WriteSyncs, steps.ReadSyncs)...)
-	if syncs.Absent() {
+	writesSyncs, writesCheckpoints := walk.IsMeantToRun(f, steps.WriteSyncs.Step()), walk.IsMeantToRun(f, steps.WriteCheckpoints.Step())
+	if writesSyncs {
+		d.addIfDenied(f.OffsetSyncsCluster(), walk.Operations(steps.SyncsTopic, f.SyncsTopic, steps.WriteSyncs)...)
+	}
+	if writesCheckpoints {
+		d.addCheckpointDenials()
+	}
+	if writesSyncs && syncs.Absent() {
 		d.addIfDenied(f.OffsetSyncsCluster(), walk.Operations(steps.SyncsTopic, f.SyncsTopic, steps.CreateSyncsTopic)...)
-	}
-	d.addIfDenied(f.Dst, walk.Operations(steps.CheckpointsTopic, f.CheckpointsTopic, steps.WriteCheckpoints)...)
-	if v := f.PossibleReleases().Version; !v.IsZero() && !v.Before(3, 7, 1) {
-		// Since 3.7.1, a starting task reloads its checkpoints (KAFKA-15905).
-		d.addIfDenied(f.Dst, walk.Operations(steps.CheckpointsTopic, f.CheckpointsTopic, steps.ReloadCheckpoints)...)
-	}
-	if checkpoints.Absent() {
-		d.addIfDenied(f.Dst, walk.Operations(steps.CheckpointsTopic, f.CheckpointsTopic, steps.CreateCheckpointsTopic)...)
 	}
 	d.addWorkerDenials()
 	d.addHiddenTopics()
@@ -58,8 +56,21 @@ func findInternalTopicDenial(f *flow.Flow) check.Problem {
 	}
 	hasNoSyncs := !syncs.Unknown() && syncs.OrZero().Records == 0
 	hasNoCheckpoints := !checkpoints.Unknown() && checkpoints.OrZero().Records == 0
-	d.hasSymptom = hasNoSyncs || hasNoCheckpoints
+	d.hasSymptom = writesSyncs && hasNoSyncs || writesCheckpoints && hasNoCheckpoints
 	return d
+}
+
+func (d *aclDenial) addCheckpointDenials() {
+	f := d.flow
+	d.addIfDenied(f.OffsetSyncsCluster(), walk.Operations(steps.SyncsTopic, f.SyncsTopic, steps.ReadSyncs)...)
+	d.addIfDenied(f.Dst, walk.Operations(steps.CheckpointsTopic, f.CheckpointsTopic, steps.WriteCheckpoints)...)
+	if v := f.PossibleReleases().Version; !v.IsZero() && !v.Before(3, 7, 1) {
+		// Since 3.7.1, a starting task reloads its checkpoints (KAFKA-15905).
+		d.addIfDenied(f.Dst, walk.Operations(steps.CheckpointsTopic, f.CheckpointsTopic, steps.ReloadCheckpoints)...)
+	}
+	if f.CheckpointSummary.Absent() {
+		d.addIfDenied(f.Dst, walk.Operations(steps.CheckpointsTopic, f.CheckpointsTopic, steps.CreateCheckpointsTopic)...)
+	}
 }
 
 // addHiddenTopics checks the topics that were replicated within the last hour, and that the source no longer lists.
@@ -402,7 +413,7 @@ func connectorsToRestart(f *flow.Flow, c *flow.Cluster, granted []access.Operati
 		if isOfWorker {
 			return flow.SourceAndCheckpointConnectors
 		}
-		if r.Resource == "TOPIC" && r.Name != f.CheckpointsTopic && !readsTargetOrSyncs {
+		if r.Operation == "IDEMPOTENT_WRITE" || r.Resource == "TOPIC" && r.Name != f.CheckpointsTopic && !readsTargetOrSyncs {
 			source = true
 		} else {
 			checkpoint = true
