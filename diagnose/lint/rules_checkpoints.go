@@ -8,7 +8,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
-	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
 // findMissingCheckpointConnector reports a flow that replicates records but has nothing that translates offsets.
@@ -26,7 +25,7 @@ func findMissingCheckpointConnector(f *flow) problems {
 // isReturnResource reports whether a failback has created the flow's resource. It needs no checkpoints, because cutover
 // translates the offsets.
 func (f *flow) isReturnResource() bool {
-	return f.StrimziMirror != nil && strings.HasSuffix(f.StrimziMirror.Name, snapshot.ReturnName("")) &&
+	return f.StrimziMirror != nil && strings.HasSuffix(f.StrimziMirror.Name, mm2.ReturnName("")) &&
 		f.setting(conf.SourceConnector, mm2.KeyGroups).IsDefault()
 }
 

@@ -20,7 +20,7 @@ func NewReturnFlow(f, opposite snapshot.Flow) snapshot.Flow {
 		f.Resource = &snapshot.StrimziResource{
 			APIVersion: opposite.Resource.APIVersion,
 			Namespace:  opposite.Resource.Namespace,
-			Name:       snapshot.ReturnName(opposite.Resource.Name),
+			Name:       mm2.ReturnName(opposite.Resource.Name),
 			Live:       opposite.Resource.Live,
 			Sections:   []string{"sourceConnector", "sourceConnector.config"},
 		}
@@ -30,7 +30,7 @@ func NewReturnFlow(f, opposite snapshot.Flow) snapshot.Flow {
 		offsets := snapshot.ConfigEntry{Key: "offset.storage.topic", Value: mm2.OffsetStorageTopic.InGroup(f.Resource.Name)}
 		f.FileConfig = snapshot.KnownFact(snapshot.ConnectorConfigs{Worker: []snapshot.ConfigEntry{offsets}})
 	case opposite.SourceConnector != "":
-		f.SourceConnector = snapshot.ReturnName(opposite.SourceConnector)
+		f.SourceConnector = mm2.ReturnName(opposite.SourceConnector)
 	}
 	return f
 }

@@ -1,6 +1,7 @@
 package acl
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"testing"
@@ -60,7 +61,7 @@ func TestRequiredACLsDependOnSettings(t *testing.T) {
 		cluster, kind, operation, want string
 	}{
 		{"topics=orders", PurposeDiagnose, "a", kindTopic, read, "mm2-offset-syncs.b.internal"},
-		{"topics=orders\noffset-syncs.topic.location=target", PurposeTranslate, "a", kindTopic, read, "orders"},
+		{"topics=orders\noffset-syncs.topic.location=target", PurposeTranslate, "a", kindTopic, read, "orders __consumer_offsets"},
 		{"", PurposeTranslate, "b", kindGroup, read, ""},
 		{"groups=app-.*", PurposeApply, "b", kindGroup, remove, "app-+"},
 		{"", PurposeApply, "a", kindGroup, read, ""},
@@ -71,6 +72,7 @@ func TestRequiredACLsDependOnSettings(t *testing.T) {
 		{"", PurposeCompare, "b", kindGroup, describe, ""},
 		{"", PurposeFailback, "a", kindGroup, read, "*"},
 		{"", PurposeMirrorMaker, "b", kindTopic, "ALTER", "a.+"},
+		{"", PurposeMirrorMaker, "a", kindTopic, "ALTER", ""},
 		{"replication.policy.separator=_", PurposeMirrorMaker, "b", kindTopic, "ALTER", "a_+"},
 		{"topics=orders\n" + identity, PurposeMirrorMaker, "b", kindTopic, "ALTER", "orders a.heartbeats"},
 		{"topics=orders\nreplication.policy.class=com.example.Own", PurposeMirrorMaker, "b", kindTopic, "ALTER", "*"},
@@ -102,6 +104,35 @@ func TestNamesRemainStringsInYAML(t *testing.T) {
 		var got map[string]any
 		if err := yaml.Unmarshal([]byte("name: "+yamlScalar(name)), &got); err != nil || got["name"] != name {
 			t.Errorf("%q: %v %v", name, got, err)
+		}
+	}
+}
+
+func TestTheReturnFlowIsCoveredBeforeItExists(t *testing.T) {
+	dedicated, err := conf.ParseMM2Properties("mm2.properties",
+		[]byte("clusters=a,b\na.bootstrap.servers=a:1\nb.bootstrap.servers=b:1\na->b.enabled=true\na->b.topics=orders"), mm2.Version{})
+	strimzi, strimziErr := conf.ParseStrimzi("mm2.yaml", []byte(`{apiVersion: kafka.strimzi.io/v1beta2, kind: KafkaMirrorMaker2, metadata: {name: dr},
+  spec: {connectCluster: b, clusters: [{alias: a, bootstrapServers: "a:1"}, {alias: b, bootstrapServers: "b:1"}],
+    mirrors: [{sourceCluster: a, targetCluster: b, topicsPattern: orders, sourceConnector: {}, checkpointConnector: {}}]}}`), mm2.Version{})
+	if err = cmp.Or(err, strimziErr); err != nil {
+		t.Fatal(err)
+	}
+	for setup, want := range map[*conf.Deployment]string{
+		dedicated: "b.checkpoints.internal b.heartbeats b.orders heartbeats mm2-configs.b.internal mm2-offset-syncs.b.internal " +
+			"mm2-offsets.b.internal mm2-status.b.internal",
+		strimzi[0]: "b.heartbeats b.orders dr-return-configs dr-return-offsets dr-return-status mm2-offset-syncs.b.internal",
+	} {
+		var written []string
+		for _, need := range ComputeRequirements(setup, setup.Flows, []Purpose{PurposeFailback, PurposeMirrorMaker}).Items {
+			if need.Cluster == "a" && slices.Contains(need.Operations, "WRITE") {
+				written = append(written, strings.Fields(formatResources(need.Resources))...)
+			}
+			if need.Cluster == "a" && (need.isRisky && need.Purpose == PurposeMirrorMaker || slices.Contains(need.Operations, "ALTER_CONFIGS")) {
+				t.Errorf("a return flow syncs neither ACLs nor settings: %+v", need)
+			}
+		}
+		if slices.Sort(written); strings.Join(written, " ") != want {
+			t.Errorf("%s writes %q on a, want %q", setup.File, written, want)
 		}
 	}
 }

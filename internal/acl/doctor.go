@@ -8,21 +8,28 @@ func (b builder) addMM2Doctor() {
 	case PurposeDiagnose:
 		b.addDiagnose()
 	case PurposeTranslate:
-		b.add(b.Source, "compare source records with the replicated records; not needed with --no-records", topics, read)
-		b.add(b.Target, "read the target topics; Kafka also requires this to commit offsets for them", b.remoteTopics(topics), read)
+		b.addTranslate()
 	case PurposeCompare:
 		b.add(b.Source, "without it the topic list is treated as incomplete, and each topic must be named with --topic", wholeCluster, describe)
 		b.add(b.Source, "read the source topics", topics, read)
 		b.add(b.Target, "read the target topics", b.remoteTopics(topics), read)
 	case PurposeApply:
 		b.add(b.Target, setOffsets, b.replicatedGroups(), read, remove)
-		// DescribeProducers (KIP-664) needs Read, also on the output topics, which PurposeTranslate covers if they are
-		// replicated.
-		b.add(b.Source, "optional: lets cutover find the topics that a group writes in its transactions",
-			literalResources(kindTopic, "__consumer_offsets"), read)
+		if !b.Policy().KeepsNames() {
+			b.add(b.Target, "only for cutover, which also sets offsets in the topics that the producers write after the move", topics, read)
+		}
 	case PurposeFailback:
 		b.add(b.Source, setOffsets, b.replicatedGroups(), read, remove)
 	}
+}
+
+func (b builder) addTranslate() {
+	topics := b.replicatedTopics()
+	b.add(b.Source, "compare source records with the replicated records; not needed with --no-records", topics, read)
+	b.add(b.Target, "read the target topics; Kafka also requires this to commit offsets for them", b.remoteTopics(topics), read)
+	// DescribeProducers (KIP-664) needs Read, also on the output topics, which are covered if they are replicated.
+	b.add(b.Source, "optional: shows cutover and the state file which topics a group writes in its transactions",
+		literalResources(kindTopic, "__consumer_offsets"), read)
 }
 
 // addDiagnose adds the ACLs that mm2doctor's own principal needs for the diagnose command.

@@ -46,6 +46,11 @@ func (b builder) addWorker() {
 	if support, _ := b.StringSetting(conf.Worker, "exactly.once.source.support"); support != "" && !strings.EqualFold(support, "disabled") {
 		ids := []Resource{{kindTransaction, steps.LeaderID(group), false}, {kindTransaction, steps.TaskIDPrefix(group), true}}
 		b.add(b.workerCluster(), "exactly.once.source.support", ids, steps.Operations(steps.TaskTransactionalID, steps.StartTasks)...)
+		if b.workerCluster() != b.Target { // a task stores its offsets in the transaction of its records (KIP-618)
+			b.add(b.Target, "exactly.once.source.support", ids[1:], steps.Operations(steps.TaskTransactionalID, steps.StartTasks)...)
+			b.add(b.Target, "source offsets with exactly.once.source.support", literalResources(kindTopic, b.names.ConnectOffsets),
+				steps.Operations(steps.OffsetsTopic, steps.CreateStorage, steps.ReadStorage, steps.StoreOffsets)...)
+		}
 	}
 }
 
@@ -71,6 +76,8 @@ func (b builder) addSourceConnector() {
 	b.add(b.Target, "create and write the target topics; Alter adds partitions", b.remoteTopics(topics), onCopies...)
 	b.add(b.names.OffsetSyncsCluster, "offset syncs", literalResources(kindTopic, b.names.OffsetSyncs),
 		steps.Operations(steps.SyncsTopic, steps.CreateSyncsTopic, steps.WriteSyncs, steps.ReadSyncs)...)
+	b.add(b.names.OffsetSyncsCluster, "offset syncs; needed only if these brokers are older than 2.8", wholeCluster,
+		steps.Operations(steps.SyncsCluster, steps.WriteSyncs)...)
 	if b.isEnabled(conf.SourceConnector, "sync.topic.acls.enabled") {
 		b.add(b.Source, "read the ACLs to replicate", wholeCluster, steps.Operations(steps.SourceCluster, steps.SyncACLs)...)
 		b.addRisky(b.Target, "replicate ACLs", "a principal with this permission can grant any other; not needed with sync.topic.acls.enabled = false",

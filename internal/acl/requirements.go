@@ -77,6 +77,9 @@ func ComputeRequirements(setup *conf.Deployment, flows []*conf.Flow, uses []Purp
 			} else if f.Enabled {
 				n.addMM2Doctor()
 			}
+			if f.Enabled && slices.Contains(uses, PurposeFailback) {
+				n.addReturnFlow()
+			}
 		}
 		slices.SortStableFunc(all.Items[first:], func(a, b Requirement) int { return strings.Compare(a.Cluster, b.Cluster) })
 	}
@@ -90,6 +93,24 @@ type builder struct {
 	setup   *conf.Deployment
 	purpose Purpose
 	all     *Requirements
+	// label names a return flow before each reason. Such a flow does not repeat what an included purpose has.
+	label string
+}
+
+// addReturnFlow adds what a failback needs of the opposite flow, which may not exist yet.
+func (b builder) addReturnFlow() {
+	back, exists := b.setup.Flow(b.Target + "->" + b.Source)
+	if !exists || !back.Enabled {
+		back = b.setup.ReturnFlow(b.Flow)
+	}
+	b.Flow, b.names, b.label = back, back.InternalTopicNames(), "for the return flow "+back.Name()+": "
+	switch b.purpose {
+	case PurposeMirrorMaker:
+		b.addMirrorMaker()
+	case PurposeFailback:
+		b.addDiagnose()
+		b.addTranslate()
+	}
 }
 
 // add requires operations on resources, skipping resources that are already covered for the same purpose.
@@ -97,13 +118,14 @@ func (b builder) add(cluster, why string, resources []Resource, operations ...st
 	has := map[Resource]bool{}
 	for _, earlier := range b.all.Items {
 		lacksOne := slices.ContainsFunc(operations, func(op string) bool { return !slices.Contains(earlier.Operations, op) })
-		if earlier.Purpose == b.purpose && earlier.Cluster == cluster && !lacksOne {
+		isGranted := earlier.Purpose == b.purpose || b.label != "" && b.purpose.includes(earlier.Purpose)
+		if isGranted && earlier.Cluster == cluster && !lacksOne {
 			for _, r := range earlier.Resources {
 				has[r] = true
 			}
 		}
 	}
-	need := Requirement{Purpose: b.purpose, Cluster: cluster, Why: why, Operations: operations}
+	need := Requirement{Purpose: b.purpose, Cluster: cluster, Why: b.label + why, Operations: operations}
 	for _, r := range resources {
 		if !isCovered(r, has) {
 			need.Resources, has[r] = append(need.Resources, r), true
@@ -203,10 +225,4 @@ func (b builder) remoteTopics(topics []Resource) (out []Resource) {
 	return out
 }
 
-// workerCluster returns the alias of the cluster that holds the Connect worker's group and storage topics.
-func (b builder) workerCluster() string {
-	if b.StrimziMirror != nil && b.StrimziMirror.ConnectClusterAlias != "" {
-		return b.StrimziMirror.ConnectClusterAlias
-	}
-	return b.Target
-}
+func (b builder) workerCluster() string { return b.setup.WorkerCluster(b.Flow) }

@@ -10,7 +10,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
-	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
 // ReturnResource is the result of looking for NAME-return, the resource that a failback creates beside kmm2/NAME.
@@ -25,12 +24,12 @@ type ReturnResource struct {
 func FindReturnResources(ctx context.Context, named []*kube.Resource) (found []ReturnResource) {
 	for _, r := range named {
 		isPartner := func(other *kube.Resource) bool {
-			return other.Metadata.Name == snapshot.ReturnName(r.Metadata.Name) || r.Metadata.Name == snapshot.ReturnName(other.Metadata.Name)
+			return other.Metadata.Name == mm2.ReturnName(r.Metadata.Name) || r.Metadata.Name == mm2.ReturnName(other.Metadata.Name)
 		}
 		if slices.ContainsFunc(named, isPartner) {
 			continue
 		}
-		back := ReturnResource{Reference: snapshot.ReturnName(r.Reference)}
+		back := ReturnResource{Reference: mm2.ReturnName(r.Reference)}
 		back.Resource, back.Err = r.Client.Resource(ctx, back.Reference)
 		if failure, ok := errors.AsType[*kube.Error](back.Err); ok && failure.Reason == kube.NotFound {
 			back.Err = nil

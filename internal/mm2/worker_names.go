@@ -38,3 +38,6 @@ func (n WorkerName) InGroup(group string) string {
 	}
 	return group + "-" + storageContent[n]
 }
+
+// ReturnName returns the name of the resource or connector that a failback creates beside the named one.
+func ReturnName(name string) string { return name + "-return" }

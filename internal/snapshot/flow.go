@@ -142,9 +142,6 @@ const (
 	OwnerHelm   ResourceOwner = "Helm"
 )
 
-// ReturnName returns the name of the resource or connector that a failback creates beside the named one.
-func ReturnName(name string) string { return name + "-return" }
-
 // LiveResource describes a KafkaMirrorMaker2 resource that was read from Kubernetes. Context and SourceContext are the
 // kubectl contexts to use in suggested commands.
 type LiveResource struct {

@@ -46,6 +46,9 @@ commands or Strimzi KafkaUser resources. It does not connect to Kafka or grant a
 CONFIG is an mm2.properties, a KafkaMirrorMaker2 resource, or connector JSON or a Connect URL with the worker's
 properties. For kmm2/NAME, a resource in Kubernetes, it also prints the Roles that mm2doctor needs there.
 
+With --for failback, it adds what the return flow will need, also before that flow exists. --flow TARGET:SOURCE prints
+only that flow.
+
 It accepts the arguments of diagnose that name inputs. --source and --target replace the addresses in the printed
 commands; the flags that only serve to connect to Kafka have no effect.`,
 		Example: `  mm2doctor acls mm2.properties --for diagnose --principal User:oncall
@@ -191,6 +194,7 @@ func flowsForACLs(l *input.LoadedFiles) ([]*conf.Flow, error) {
 		return nil, problem.Usagef("ACLs are derived from a configuration: specify an mm2.properties, " +
 			"a KafkaMirrorMaker2 resource, connector JSON or a Connect URL")
 	}
+	addNamedReturnFlows(l.Deployment, l.Flows)
 	flows, unresolved, err := l.SelectedFlows()
 	switch {
 	case unresolved != nil:
@@ -199,6 +203,16 @@ func flowsForACLs(l *input.LoadedFiles) ([]*conf.Flow, error) {
 		return l.Deployment.Flows, err
 	}
 	return flows, err
+}
+
+// addNamedReturnFlows lets --flow name the flow that a failback will set up.
+func addNamedReturnFlows(d *conf.Deployment, names []string) {
+	for _, f := range d.EnabledFlows() {
+		back := d.ReturnFlow(f)
+		if listed, isListed := d.Flow(back.Name()); slices.Contains(names, back.Name()) && (!isListed || !listed.Enabled) {
+			d.Flows = append(slices.DeleteFunc(d.Flows, func(other *conf.Flow) bool { return other == listed }), back)
+		}
+	}
 }
 
 func (o *aclsOptions) buildGrantPlan(setup *conf.Deployment, rights acl.Requirements) acl.GrantPlan {

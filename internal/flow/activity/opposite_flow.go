@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
@@ -21,10 +22,10 @@ func OppositeSyncs(f *flow.Flow) snapshot.Fact[snapshot.OffsetSyncSummary] {
 
 // ReturnWorkers returns the group of the workers of the resource that a failback creates, or "" if it has no members.
 func ReturnWorkers(f *flow.Flow) string {
-	if f.Resource == nil || !f.Src.GroupHasMembers(snapshot.ReturnName(f.Resource.Name)) {
+	if f.Resource == nil || !f.Src.GroupHasMembers(mm2.ReturnName(f.Resource.Name)) {
 		return ""
 	}
-	return snapshot.ReturnName(f.Resource.Name)
+	return mm2.ReturnName(f.Resource.Name)
 }
 
 // HasTraceOfOppositeFlow reports whether a flow in the opposite direction may exist. The age of a trace settles nothing,

@@ -125,9 +125,9 @@ func (p unseenFlow) Fixes(check.MergedFinding) []repair.Fix {
 	text := "Give mm2doctor the configuration of both directions."
 	switch r := p.flow.Resource; {
 	case r != nil && r.Live != nil:
-		text += " After a failback, the second resource is " + snapshot.ReturnName(r.Name) + "; mm2doctor acls prints a Role that may read it."
+		text += " After a failback, the second resource is " + mm2.ReturnName(r.Name) + "; mm2doctor acls prints a Role that may read it."
 	case r != nil:
-		text += " Renew the export, with both resources. After a failback, the second is " + snapshot.ReturnName(r.Name) + "."
+		text += " Renew the export, with both resources. After a failback, the second is " + mm2.ReturnName(r.Name) + "."
 	case p.flow.Mode == mm2.ModeConnect:
 		text += " Add the Connect URL of the workers that run " + loops.OppositeName(p.flow) + "."
 	}
