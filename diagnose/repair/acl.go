@@ -64,11 +64,7 @@ func removeDenyACLCommand(c *flow.Cluster, a snapshot.Acl) string {
 }
 
 func aclCommand(c *flow.Cluster, principal string, operations []string, resource, name string) string {
-	config := ""
-	if c.CommandConfig != "" { // a principal that lacks a permission cannot grant it, so admin credentials are needed
-		config = "ADMIN.properties"
-	}
-	return acl.GrantCommand(strings.Join(c.Bootstrap, ","), config, principal, operations, acl.Resource{Kind: resource, Name: name})
+	return acl.GrantCommand(strings.Join(c.Bootstrap, ","), adminFile(c), principal, operations, acl.Resource{Kind: resource, Name: name})
 }
 
 func grants(rs []access.Operation) (out []acl.Grant) {

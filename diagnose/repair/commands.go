@@ -1,6 +1,7 @@
 package repair
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -8,10 +9,11 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/shell"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-// BootstrapArgs returns the value of --bootstrap-server for a Kafka CLI tool, plus --command-config if the user gave one.
+// BootstrapArgs returns the value of --bootstrap-server for a Kafka CLI tool, plus --command-config if the cluster needs it.
 func BootstrapArgs(c *flow.Cluster) string { return BootstrapArgsWithConfigFlag(c, "--command-config") }
 
 // BootstrapArgsWithConfigFlag returns the value of --bootstrap-server, followed by the client properties file under the given option name.
@@ -20,10 +22,30 @@ func BootstrapArgsWithConfigFlag(c *flow.Cluster, option string) string {
 		return "BOOTSTRAP"
 	}
 	s := finding.ShellQuote(strings.Join(c.Bootstrap, ","))
-	if c.CommandConfig != "" {
-		s += " " + option + " " + finding.ShellQuote(c.CommandConfig)
+	if file := cmp.Or(c.CommandConfig, adminFile(c)); file != "" {
+		s += " " + option + " " + finding.ShellQuote(file)
 	}
 	return s
+}
+
+// adminFile returns the name of the administrator's client file, or "" if the cluster needs neither TLS nor SASL.
+func adminFile(c *flow.Cluster) string {
+	if isSecured := c.UsesMM2Credentials || c.CommandConfig != ""; !isSecured {
+		return ""
+	}
+	return shell.AdminFile(c.Alias)
+}
+
+// AsAdmin returns the cluster as the commands of a fix reach it. The client file that mm2doctor was given need not
+// allow any change.
+func AsAdmin(c *flow.Cluster) *flow.Cluster {
+	if c == nil {
+		return nil
+	}
+	admin := *c
+	admin.Cluster = new(*c.Cluster)
+	admin.CommandConfig = adminFile(c)
+	return &admin
 }
 
 func ConsumerGroupsCommand(c *flow.Cluster, args string) string {
@@ -190,7 +212,7 @@ func GetOffsetsCommand(c *flow.Cluster, topic, args, shows string) finding.Sugge
 
 // sumOfEndOffsets returns a command that prints how many records a topic has at most, or nothing if it cannot tell.
 func sumOfEndOffsets(c *flow.Cluster, topic string) string {
-	return "kafka-get-offsets.sh --bootstrap-server " + BootstrapArgs(c) + " --topic " + ShellQuotedTopicRegex(topic) +
+	return "kafka-get-offsets.sh --bootstrap-server " + BootstrapArgs(AsAdmin(c)) + " --topic " + ShellQuotedTopicRegex(topic) +
 		" |\n  awk -F: '/:[0-9]+:[0-9]+$/ { sum += $NF; ok = 1 } END { if (ok) printf \"%.0f\", sum }'"
 }
 
@@ -206,6 +228,6 @@ func DescribeBrokerConfigsCommand(c *flow.Cluster, key string) finding.Suggested
 // produceKeyedRecordsCommand returns a console producer that reads lines of the form KEY|VALUE. quotedTopic is quoted
 // for the shell. Without --sync, the producer only logs a rejected record, and exits with 0.
 func produceKeyedRecordsCommand(c *flow.Cluster, quotedTopic string) string {
-	return "kafka-console-producer.sh --bootstrap-server " + BootstrapArgsWithConfigFlag(c, "--producer.config") +
+	return "kafka-console-producer.sh --bootstrap-server " + BootstrapArgsWithConfigFlag(AsAdmin(c), "--producer.config") +
 		" --topic " + quotedTopic + " --sync --property parse.key=true --property 'key.separator=|'"
 }

@@ -135,8 +135,10 @@ func (d connect) awaitSetting(key settingKey, value string, isWanted bool) shell
 	}
 	read := d.curl("", key.connector, path)
 	shown := d.tasksHave(key, value)
+	shown.Wanted, shown.Found = jsonMember(key.name, value), membersNamed(key.name, read)
 	switch {
 	case !isWanted:
+		shown.Wanted = "anything but " + shown.Wanted
 		shown.Test = read + " | grep -qvF " + member
 		shown.Goal = d.ConnectorName(key.connector) + " no longer has the changed " + key.name
 		shown.Failure = holder + " the changed " + key.name + "; see the connector's status"
@@ -207,10 +209,14 @@ func (d connect) restartCommand(connector string) shell.Statement {
 	return commands
 }
 
+// notRunning is a quoted pattern for the status of a connector that does not run, or has a task that does not.
+const notRunning = `'"state":"(FAILED|PAUSED|RESTARTING|STOPPED|UNASSIGNED)"'`
+
 func (d connect) awaitRunning(connector string, obstacles ...condition) shell.Statement {
 	return await(condition{
 		Goal:      d.ConnectorName(connector) + " and its tasks run",
-		Test:      d.curl("", connector, "/status") + ` | grep -qvE '"state":"(FAILED|PAUSED|RESTARTING|STOPPED|UNASSIGNED)"'`,
+		Test:      d.curl("", connector, "/status") + " | grep -qvE " + notRunning,
+		Found:     d.curl("", connector, "/status") + statesAndErrors,
 		Failure:   d.ConnectorName(connector) + " or a task is not running; its status has the reason",
 		Obstacles: append(obstacles, d.hasFailed(connector)),
 	}, connectLimit)
@@ -220,7 +226,7 @@ func (d connect) hasFailed(connector string) condition {
 	return condition{
 		Goal:    d.ConnectorName(connector) + " has failed",
 		Test:    d.curl("", connector, "/status") + ` | grep -q '"state":"FAILED"'`,
-		Failure: d.ConnectorName(connector) + " or a task has FAILED; mm2doctor diagnose shows the cause",
+		Failure: failedTaskAdvice(d.ConnectorName(connector), "restart it with: "+shell.Inline(d.restartCommand(connector))),
 	}
 }
 
@@ -270,13 +276,14 @@ func (d connect) isStopped(connector string) condition {
 	name := d.ConnectorName(connector)
 	isGone := CurlWorkerCommand(d.Flow, "", "/connectors") + " | grep -qvF " + finding.ShellQuote(finding.JSONText(name))
 	hasNoTasks := d.curl("", connector, "/status") + ` | grep -q '"STOPPED".*"tasks":\[]'`
+	states := d.curl("", connector, "/status") + statesAndErrors
 	switch workerAtLeast(d.Flow, 3, 5, 0) {
 	case tristate.No:
-		return condition{Goal: name + " is deleted", Test: isGone, Failure: name + " still exists"}
+		return condition{Goal: name + " is deleted", Test: isGone, Found: states, Failure: name + " still exists"}
 	case tristate.Yes:
-		return condition{Goal: name + " is stopped", Test: hasNoTasks, Failure: name + " is not stopped"}
+		return condition{Goal: name + " is stopped", Test: hasNoTasks, Found: states, Failure: name + " is not stopped"}
 	}
-	return condition{Goal: name + " is stopped", Test: "{ " + isGone + " || " + hasNoTasks + "; }", Failure: name + " is not stopped"}
+	return condition{Goal: name + " is stopped", Test: "{ " + isGone + " || " + hasNoTasks + "; }", Found: states, Failure: name + " is not stopped"}
 }
 
 func (d connect) start(connectors []string) action {
@@ -320,6 +327,7 @@ func (d connect) isPaused(connector string) condition {
 	return condition{
 		Goal:    d.ConnectorName(connector) + " is paused",
 		Test:    d.curl("", connector, "/status") + ` | grep -v '"state":"RUNNING"' | grep -q '"state":"PAUSED"'`,
+		Found:   d.curl("", connector, "/status") + statesAndErrors,
 		Failure: d.ConnectorName(connector) + " is not paused",
 	}
 }

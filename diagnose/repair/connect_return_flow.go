@@ -30,6 +30,7 @@ func (d connect) create(r *ReturnFlow, settings finding.NamedValues) action {
 	hasStarted := condition{
 		Goal:      name + " has started",
 		Test:      d.curl("", source, "/status") + ` 2>/dev/null | grep -qE '"connector":\{"state":"(RUNNING|STOPPED)"'`,
+		Found:     d.curl("", source, "/status") + statesAndErrors,
 		Failure:   name + " has not started; its status has the reason",
 		Obstacles: []condition{d.hasFailed(source)},
 	}

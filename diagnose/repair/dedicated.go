@@ -109,17 +109,24 @@ func (dedicated) stopped([]string) []condition { return nil }
 func (d dedicated) settingLoaded(change settingChange) condition {
 	program := fmt.Sprintf(`/^(connector|task)-%s/ { has = index($0, ENVIRON["SETTING"]) } `+
 		`/^commit-%[1]s/ { loaded = has; idle = /"tasks":0/ } END { exit !(loaded || has && idle) }`, change.connector)
-	// The consumer stops only when the topic is idle or at a number of records. Frequent changes of the tasks keep the
-	// topic busy, and the time limit of a wait is tested only between reads.
-	topic := d.WorkerName(mm2.ConfigStorageTopic)
-	read := ConsumeTopicCommand(d.Dst, topic, 0, "", "").Command +
-		` --max-messages "$(` + sumOfEndOffsets(d.Dst, topic) + `)"`
+	read := d.readWorkerTopic(mm2.ConfigStorageTopic)
+	newest := fmt.Sprintf(`/^task-%s/ { last = $0 } END { print last }`, change.connector)
 	setting := finding.ShellQuote(jsonMember(change.name, change.value))
 	return condition{
 		Goal:    d.Name() + " runs with the new " + change.name,
-		Test:    read + " 2>/dev/null |\n  SETTING=" + setting + " awk " + finding.ShellQuote(program),
+		Test:    read + " |\n  SETTING=" + setting + " awk " + finding.ShellQuote(program),
+		Wanted:  jsonMember(change.name, change.value),
+		Found:   membersNamed(change.name, read+" |\n  awk "+shell.Quote(newest)),
 		Failure: "the tasks of " + d.Name() + " do not have the new " + change.name + "; see MirrorMaker 2's log",
 	}
+}
+
+// readWorkerTopic returns a command that prints a storage topic. The consumer stops only when the topic is idle or at a
+// number of records. Frequent changes of the tasks keep the topic busy, and a wait tests its time limit only between reads.
+func (d dedicated) readWorkerTopic(kind mm2.WorkerName) string {
+	topic := d.WorkerName(kind)
+	return ConsumeTopicCommand(AsAdmin(d.Dst), topic, 0, "", "").Command +
+		` --max-messages "$(` + sumOfEndOffsets(d.Dst, topic) + `)" 2>/dev/null`
 }
 
 // loadSettingsStep restarts a dedicated MirrorMaker 2 whose file was changed. It does nothing in the other modes, or

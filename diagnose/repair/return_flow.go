@@ -71,6 +71,7 @@ func (r *ReturnFlow) Fix() finding.Fix {
 	}
 	if len(r.Missing) > 0 {
 		fix.Steps = append(fix.Steps, r.replicationSteps()...)
+		fix.Steps = append(fix.Steps, r.taskChecks()...)
 		sentences = append(sentences, fmt.Sprintf(
 			"Let %s replicate %s, without the records that %q already has. Keep the order of the steps.",
 			f.Name(), flow.JoinTruncated(r.Missing, 3), f.Target))
@@ -166,7 +167,7 @@ func (r *ReturnFlow) replicationSteps() []Step {
 
 // replicationStepsPerConnector gives each topic back to the source connector that had it, which holds its stored offsets.
 func (r *ReturnFlow) replicationStepsPerConnector() (steps []Step) {
-	for _, topics := range groupBy(r.Missing, func(topic string) string { return r.Flow.SourceConnectorsOf(topic)[0].SourceConnector }) {
+	for _, topics := range r.missingByConnector() {
 		part := *r
 		part.Flow, part.Missing = r.Flow.SourceConnectorsOf(topics[0])[0], topics
 		for _, step := range part.replicationSteps() {
@@ -174,6 +175,21 @@ func (r *ReturnFlow) replicationStepsPerConnector() (steps []Step) {
 		}
 	}
 	return append(steps, includeInCheckpoints(r.Flow, r.Missing)...)
+}
+
+// taskChecks returns a check of each source connector that gets a topic.
+func (r *ReturnFlow) taskChecks() (steps []Step) {
+	if !r.Flow.HasSeveralConnectors() {
+		return []Step{tasksRunStep{}}
+	}
+	for _, topics := range r.missingByConnector() {
+		steps = append(steps, OnConnector(r.Flow, r.Flow.SourceConnectorsOf(topics[0])[0], tasksRunStep{}))
+	}
+	return steps
+}
+
+func (r *ReturnFlow) missingByConnector() [][]string {
+	return groupBy(r.Missing, func(topic string) string { return r.Flow.SourceConnectorsOf(topic)[0].SourceConnector })
 }
 
 // inclusion returns the setting by which a command can tell that the return flow has been given the topics.

@@ -178,7 +178,7 @@ func storeOffsetsInStoppedProcess(f *flow.Flow, offsets []sourceOffset) []Step {
 	}
 	name := f.WorkerName(mm2.OffsetStorageTopic)
 	topic := finding.ShellQuote(name)
-	readStored := ConsumeTopicCommand(f.Dst, name, 0, "", "").Command + " --property 'key.separator=|' 2>/dev/null"
+	readStored := ConsumeTopicCommand(AsAdmin(f.Dst), name, 0, "", "").Command + " --property 'key.separator=|' 2>/dev/null"
 	notRead := name + " could not be read; check the permission to read it, and repeat this step"
 	read := "{ stored=$(" + readStored + ") || " + shell.FailWith(notRead) + "; }"
 	// The console consumer exits with 0 after any error or timeout, which would look as if no offset were stored.
@@ -194,7 +194,7 @@ func storeOffsetsInStoppedProcess(f *flow.Flow, offsets []sourceOffset) []Step {
 	return []Step{
 		ManualStep{
 			Text:    "create the worker's offset storage topic on " + f.Target + ", unless it exists",
-			Program: shell.Run(TopicsCommand(f.Dst, "--create --if-not-exists --config cleanup.policy=compact --topic "+topic)),
+			Program: shell.Run(TopicsCommand(AsAdmin(f.Dst), "--create --if-not-exists --config cleanup.policy=compact --topic "+topic)),
 			Undo:    finding.UndoNotNeeded,
 		},
 		ManualStep{

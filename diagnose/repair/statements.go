@@ -42,6 +42,11 @@ func outputIs(command, value string) string {
 	return `[ "$(` + command + `)" = ` + shell.Quote(value) + " ]"
 }
 
+// membersNamed returns a command that prints one setting from the JSON that read prints, which may also hold passwords.
+func membersNamed(key, read string) string {
+	return read + " | grep -o " + shell.Quote(`"`+key+`":"[^"]*"`) + " | sort -u"
+}
+
 // allHold returns a test that joins others.
 func allHold(tests ...string) string { return "{ " + strings.Join(tests, " &&\n  ") + "; }" }
 

@@ -99,7 +99,7 @@ func groupsWithOffsets(c *flow.Cluster, topic string) (ids []string) {
 func isIdle(c *flow.Cluster, topic string) condition {
 	const quietSeconds = 600
 	read := fmt.Sprintf("kafka-get-offsets.sh --bootstrap-server %s --topic %s --time $(($(date +%%s) - %d))000",
-		BootstrapArgs(c), ShellQuotedTopicRegex(topic), quietSeconds)
+		BootstrapArgs(AsAdmin(c)), ShellQuotedTopicRegex(topic), quietSeconds)
 	return condition{
 		Goal:    topic + " is idle",
 		Test:    "{ recent=$(" + read + `) && ! printf '%s\n' "$recent" | grep -q ':[0-9]*:[0-9]'; }`,
@@ -108,7 +108,7 @@ func isIdle(c *flow.Cluster, topic string) condition {
 }
 
 func deleteTopicCommand(c *flow.Cluster, topic string) shell.Statement {
-	return shell.Run(TopicsCommand(c, "--delete --if-exists --topic "+ShellQuotedTopicRegex(topic)))
+	return shell.Run(TopicsCommand(AsAdmin(c), "--delete --if-exists --topic "+ShellQuotedTopicRegex(topic)))
 }
 
 // unlessTopicWasDeleted runs a command only while a topic is still the one that was diagnosed. A topic of the same name
@@ -118,6 +118,6 @@ func unlessTopicWasDeleted(c *flow.Cluster, topic string, command shell.Statemen
 	if id == "" {
 		return command
 	}
-	return unlessDone(TopicsCommand(c, "--describe --if-exists --topic "+ShellQuotedTopicRegex(topic)),
+	return unlessDone(TopicsCommand(AsAdmin(c), "--describe --if-exists --topic "+ShellQuotedTopicRegex(topic)),
 		`printf %s "$now" | grep -qF -e `+finding.ShellQuote(id), topic+" has been deleted since the diagnosis", command)
 }

@@ -69,7 +69,7 @@ func expectNoProgress(c *flow.Cluster, group, topic string, highest map[int32]in
 		limits.String(), columnAfter(group, 1), topic, columnAfter(group, 2), columnAfter(group, 3))
 	return shell.Expect{
 		Goal:    group + " has not advanced on " + c.Alias,
-		Test:    DescribeGroupCommand(c, group).Command + " 2>&1 |\n  awk " + shell.Quote(program),
+		Test:    DescribeGroupCommand(AsAdmin(c), group).Command + " 2>&1 |\n  awk " + shell.Quote(program),
 		Failure: group + " has advanced on " + c.Alias + ", or could not be read; run mm2doctor again for a new script",
 	}
 }
@@ -87,7 +87,7 @@ func (s ResetOffsetStep) command(to int64) shell.Statement {
 		position = "--to-earliest"
 	}
 	reset := fmt.Sprintf("%s --bootstrap-server %s --reset-offsets --group %s %s %s %s --execute",
-		tool, BootstrapArgs(cluster), finding.ShellQuote(s.Row.Group),
+		tool, BootstrapArgs(AsAdmin(cluster)), finding.ShellQuote(s.Row.Group),
 		topicOption, finding.ShellQuote(fmt.Sprintf("%s:%d", topic, s.Row.Part)), position)
 	return shell.GroupTool{Command: reset, Success: resetTableHeader}
 }
@@ -153,7 +153,7 @@ func deleteOffsetsCommand(rows []flow.GroupPartition) shell.Statement {
 	first := rows[0]
 	options := "--delete-offsets --group " + finding.ShellQuote(first.Group) +
 		" --topic " + finding.ShellQuote(first.TargetTopicName+":"+strings.Join(partitions, ","))
-	return shell.GroupTool{Command: ConsumerGroupsCommand(first.Flow.Dst, options), Success: "Successful|group id does not exist"}
+	return shell.GroupTool{Command: ConsumerGroupsCommand(AsAdmin(first.Flow.Dst), options), Success: "Successful|group id does not exist"}
 }
 
 // withRestoreOfTargetOffsets adds the undo that restores a group's offsets from the snapshot. The rows must be of one
@@ -165,7 +165,7 @@ func withRestoreOfTargetOffsets(instruction finding.FixStep, rows ...flow.GroupP
 	switch {
 	case slices.ContainsFunc(rows, isUnknown):
 		instruction.Undo = "record the offsets beforehand, because they could not be read: " +
-			DescribeGroupCommand(first.Flow.Dst, first.Group).Command
+			DescribeGroupCommand(AsAdmin(first.Flow.Dst), first.Group).Command
 		return instruction
 	case first.TargetOffset().Absent():
 		return withUndoCommand(instruction, deleteOffsetsCommand(rows))
@@ -184,7 +184,7 @@ func withRestoreOfTargetOffsets(instruction finding.FixStep, rows ...flow.GroupP
 		lines[i] = fmt.Sprintf("%s,%d,%d", row.TargetTopicName, row.Part, row.TargetOffset().OrZero())
 	}
 	// kafka-consumer-groups.sh reads --from-file twice, so a pipe would not work.
-	reset := ConsumerGroupsCommand(first.Flow.Dst,
+	reset := ConsumerGroupsCommand(AsAdmin(first.Flow.Dst),
 		"--reset-offsets --group "+finding.ShellQuote(first.Group)+" --from-file undo.csv --execute")
 	offsets := shell.File{Name: "group-offsets.csv", Lines: lines}
 	return withUndoCommand(instruction,

@@ -50,7 +50,7 @@ type deleteNestedTopicsStep struct {
 
 func (s deleteNestedTopicsStep) plan(m *flowModel) action {
 	writers := []string{flow.SourceConnectorClass}
-	deletion := shell.Run(TopicsCommand(s.cluster, "--delete --if-exists --topic "+shell.Quote(s.pattern)))
+	deletion := shell.Run(TopicsCommand(AsAdmin(s.cluster), "--delete --if-exists --topic "+shell.Quote(s.pattern)))
 	return action{
 		objection: m.checkStopped(writers, "nested topics"),
 		instructions: []finding.FixStep{{

@@ -65,7 +65,7 @@ func (m *flowModel) topicSetting(c *flow.Cluster, topic, name string) snapshot.F
 // alterTopic returns the instruction that sets the values. Its undo deletes those that the topic did not set itself.
 func (m *flowModel) alterTopic(text string, c *flow.Cluster, topic string, values finding.NamedValues) finding.FixStep {
 	entity := "--entity-type topics --entity-name " + finding.ShellQuote(topic)
-	alter, describe := alterConfigsCommand(c, entity), "kafka-configs.sh --bootstrap-server "+BootstrapArgs(c)+" --describe "+entity
+	alter, describe := alterConfigsCommand(c, entity), "kafka-configs.sh --bootstrap-server "+BootstrapArgs(AsAdmin(c))+" --describe "+entity
 	instruction := finding.FixStep{Text: text, Program: shell.Run(alter + addConfigOption(values))}
 	var restored finding.NamedValues
 	var deleted []string
@@ -93,7 +93,7 @@ func (m *flowModel) alterTopic(text string, c *flow.Cluster, topic string, value
 }
 
 func alterConfigsCommand(c *flow.Cluster, entity string) string {
-	return "kafka-configs.sh --bootstrap-server " + BootstrapArgs(c) + " --alter " + entity
+	return "kafka-configs.sh --bootstrap-server " + BootstrapArgs(AsAdmin(c)) + " --alter " + entity
 }
 
 // addConfigOption returns --add-config for kafka-configs.sh, which needs brackets around a value with commas.
@@ -197,11 +197,11 @@ type AddPartitionsStep struct {
 
 func (s AddPartitionsStep) plan(m *flowModel) action {
 	topic := ShellQuotedTopicRegex(s.Topic)
-	describe := TopicsCommand(s.Cluster, "--describe --topic "+topic)
+	describe := TopicsCommand(AsAdmin(s.Cluster), "--describe --topic "+topic)
 	hasLastPartition := fmt.Sprintf("grep -qw 'Partition: %d'", s.Count-1)
 	add := unlessDone(describe, `! printf %s "$now" | `+hasLastPartition,
 		fmt.Sprintf("%s already has at least %d partitions", s.Topic, s.Count),
-		shell.Run(TopicsCommand(s.Cluster, fmt.Sprintf("--alter --topic %s --partitions %d", topic, s.Count))))
+		shell.Run(TopicsCommand(AsAdmin(s.Cluster), fmt.Sprintf("--alter --topic %s --partitions %d", topic, s.Count))))
 	add.IsHarmlessTwice = true
 	areAdded := condition{
 		Goal:    fmt.Sprintf("%s has %d partitions", s.Topic, s.Count),
@@ -248,7 +248,7 @@ func (s BrokerDefaultStep) plan(m *flowModel) action {
 // raiseCommand compares the limit with the value in effect on each broker, which the tool prints as "  NAME=VALUE ...".
 // A cluster-wide default replaces the value in server.properties, so it could lower the limit of a single broker.
 func (s BrokerDefaultStep) raiseCommand(limit snapshot.NameValue) shell.Statement {
-	describe := DescribeBrokerConfigsCommand(s.Cluster, limit.Name).Command
+	describe := DescribeBrokerConfigsCommand(AsAdmin(s.Cluster), limit.Name).Command
 	allValuesAre := func(comparison string) string {
 		return "awk -F'[= ]+' " + finding.ShellQuote(fmt.Sprintf(
 			"$2 == %q { n++; ok += ($3 %s %v) } END { exit !n || ok < n }", limit.Name, comparison, limit.Value))

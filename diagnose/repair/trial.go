@@ -124,6 +124,9 @@ func (t *trial) take(step Step, a action) {
 		instruction.Command = cmp.Or(shell.Inline(instruction.Program), instruction.Command)
 		instruction.UndoCommand = cmp.Or(shell.Inline(instruction.UndoProgram), instruction.UndoCommand)
 		t.instructions = append(t.instructions, instruction)
+		for _, alias := range shell.AdministeredClusters(instruction.Command) {
+			t.notes = appendSentence(t.notes, "Put an administrator's client properties in "+shell.AdminFile(alias)+".")
+		}
 	}
 	t.warnings = appendSentence(t.warnings, a.warning)
 	t.notes = appendSentence(t.notes, a.note)

@@ -42,10 +42,11 @@ func writeFix(t *testing.T, steps ...finding.FixStep) *finding.Fix {
 	return fix
 }
 
-// run runs a script without its pauses. Its output must contain wantOutput, and the steps must have logged wantLog.
+// run runs a script without its pauses, and with the functions in $STUBS. Its output must contain wantOutput,
+// and the steps must have logged wantLog.
 func run(t *testing.T, path, answers, wantOutput, wantLog string) string {
 	t.Helper()
-	bash := exec.CommandContext(t.Context(), "bash", "-c", "sleep() { :; }; . ./"+path)
+	bash := exec.CommandContext(t.Context(), "bash", "-c", `sleep() { :; }; eval "$STUBS"; . ./`+path)
 	bash.Stdin = strings.NewReader(answers)
 	out, err := bash.CombinedOutput()
 	log, _ := os.ReadFile("log") // missing if no step ran
@@ -212,5 +213,44 @@ func TestUndoDoesNotAskForALoop(t *testing.T) {
 	run(t, "fix.sh", "yes\n", "DONE", "")
 	if out := run(t, "fix.undo.sh", "", "That loops.", ""); strings.Contains(out, byHand) {
 		t.Error(out)
+	}
+}
+
+func TestAllThatIsLackingIsNamedAtOnce(t *testing.T) {
+	command := `kafka-none.sh --command-config admin-us-b.properties "${CONNECT_URL:?}"`
+	writeFix(t, stepOf("run", shell.Run(command), nil), finding.FixStep{Text: "offer", Command: command})
+	t.Setenv("CONNECT_URL", "")
+	run(t, "fix.sh", "", `STOPPED  the script cannot go on, because:
+         - admin-us-b.properties cannot be read; put the client properties of an administrator of "us-b" there, or set ADMIN_CONFIG_US_B to their path
+         - kafka-none.sh is not on the PATH, with or without .sh
+         - CONNECT_URL is not set; set it to the URL of Kafka Connect's REST API
+`, "")
+
+	touch(t, "my file")
+	t.Setenv("STUBS", `kafka-none() { echo "$2,$3" >>log; }; CONNECT_URL=url ADMIN_CONFIG_US_B='my file'`)
+	run(t, "fix.sh", "yes\n", "DONE", "my file,url\nmy file,url\n")
+}
+
+func TestRequestIsRepeatedWithItsBodyDuringARebalance(t *testing.T) {
+	for status, want := range map[string]struct{ output, log string }{
+		"409": {"DONE", "body,body,answer\n"},
+		"400": {"error: 400", "body,"},
+	} {
+		writeFix(t, stepOf("put", shell.Pipeline("echo body, | curl -fsS -d @- url >>log"), nil))
+		t.Setenv("STUBS", `curl() { cat >>log; [ -e asked ] && echo answer && return
+			: >asked; echo "curl: (22) The requested URL returned error: `+status+`" >&2; return 22; }`)
+		run(t, "fix.sh", "", want.output, want.log)
+	}
+}
+
+func TestWaitShowsWhatItWantsAndWhatItFound(t *testing.T) {
+	writeFix(t, stepOf("wait", shell.Await{Condition: shell.Condition{Test: "false", Wanted: "a, b", Found: "echo a"}}, nil))
+	run(t, "fix.sh", "", "wanted: a, b\n     found:  a\nSTOPPED  timed out", "")
+}
+
+func TestGuardOutlastsAShortFailure(t *testing.T) {
+	for grace, want := range map[time.Duration]string{2 * time.Second: "STOPPED", 4 * time.Second: "DONE"} {
+		writeFix(t, stepOf("guard", shell.Require{Test: "((++tests > 2))", Grace: grace}, nil))
+		run(t, "fix.sh", "", want, "")
 	}
 }

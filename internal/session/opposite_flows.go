@@ -127,3 +127,15 @@ func (o *Config) unselectedFlows(inputs *input.LoadedFiles, selected []*conf.Flo
 	}
 	return flows
 }
+
+// AccessTo returns what a printed command needs to reach a cluster, and no fact about it.
+func (s *Session) AccessTo(alias string) snapshot.Cluster {
+	access := snapshot.Cluster{Alias: alias}
+	access.Bootstrap, access.CommandConfig = s.BootstrapOf(alias)
+	for _, c := range s.Request.Clusters {
+		if c.Alias == alias {
+			access.UsesMM2Credentials = c.UsesMM2Credentials
+		}
+	}
+	return access
+}

@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2154 # a script sets fix_files before these functions
 
-current_step='' is_undoing=''
+current_step='' is_undoing='' lacking=''
 
 say() { printf '   %s\n' "$@"; }
 
@@ -13,12 +13,32 @@ stop() {
   exit 1
 }
 
-# need TOOL... stops before the first change if a tool is missing.
-need() {
-  local tool
-  for tool in "$@"; do
-    command -v "$tool" >/dev/null || stop "$tool is not on the PATH"
-  done
+lack() { lacking+=$'\n'"         - $1"; }
+
+stop_if_lacking() { [ -z "$lacking" ] || stop "the script cannot go on, because:$lacking"; }
+
+# need_tool NAME also accepts Kafka's tools without .sh, as Homebrew and Confluent install them.
+need_tool() {
+  if command -v "$1" >/dev/null; then
+    return
+  elif [[ $1 != *.sh ]]; then
+    lack "$1 is not on the PATH"
+  elif command -v "${1%.sh}" >/dev/null; then
+    set +o posix # which allows no dot in the name of a function
+    eval "$1() { ${1%.sh} \"\$@\"; }"
+  else
+    lack "$1 is not on the PATH, with or without .sh"
+  fi
+}
+
+# need_variable NAME ADVICE
+need_variable() { [ -n "${!1:-}" ] || lack "$1 is not set; $2"; }
+
+# need_admin_file ALIAS FILE VARIABLE
+need_admin_file() {
+  local file=${!3:-$2}
+  [[ -r $file && ! -d $file ]] ||
+    lack "$file cannot be read; put the client properties of an administrator of \"$1\" there, or set $3 to their path"
 }
 
 # need_files NAME... stops before the first change if data is missing, which would otherwise read as an empty value.
@@ -32,8 +52,30 @@ need_files() {
 
 read_file() { cat -- "$fix_files/$1"; }
 
-# require TEST MESSAGE
-require() { "$1" || stop "$2"; }
+# retry_curl ARGUMENT... repeats a request for two minutes while Connect answers 409, as it does during a rebalance,
+# or 500 or 503, as when its leader has left.
+retry_curl() {
+  local body='' error end=$((SECONDS + 120)) attempt
+  [[ " $* " != *' -d @- '* ]] || body=$(cat)
+  for ((attempt = 1; attempt <= 60 && SECONDS < end; attempt++)); do
+    { error=$(printf %s "$body" | curl "$@" 2>&1 >&3); } 3>&1 && return 0
+    [[ $error =~ error:\ (409|500|503) ]] || break
+    [ "$attempt" -gt 1 ] || say "Connect answered ${BASH_REMATCH[1]}, and may be rebalancing; trying again" >&2
+    sleep 2
+  done
+  [ -z "$error" ] || printf '%s\n' "$error" >&2
+  return 1
+}
+
+# require TEST MESSAGE [SECONDS] gives TEST that long to hold.
+require() {
+  local left
+  for ((left = ${3:-0}; left > 0; left -= 2)); do
+    "$1" && return 0
+    sleep 2
+  done
+  "$1" || stop "$2"
+}
 
 # confirm LINE... goes on only if the operator answers yes.
 confirm() {
@@ -59,11 +101,11 @@ offer() {
   esac
 }
 
-# wait_until SECONDS TEST GOAL MESSAGE [OBSTACLE_TEST MESSAGE]... repeats TEST until it holds. An obstacle ends the wait
-# once it was seen five times in a row, since a status may be older than the change.
+# wait_until SECONDS TEST REPORT GOAL MESSAGE [OBSTACLE_TEST MESSAGE]... repeats TEST until it holds. An obstacle ends the
+# wait once it was seen five times in a row, since a status may be older than the change.
 wait_until() {
-  local limit=$1 test=$2 goal=$3 failure=$4 start waited output obstacle shown='' sightings=0 next_report=30
-  shift 4
+  local limit=$1 test=$2 report=$3 goal=$4 failure=$5 start waited output obstacle shown='' sightings=0 next_report=6
+  shift 5
   say "waiting until $goal (at most $limit s)"
   start=$(date +%s)
   until output=$("$test" 2>&1); do
@@ -72,14 +114,37 @@ wait_until() {
       shown+=$output
     fi
     if obstacle=$(first_obstacle "$@"); then sightings=$((sightings + 1)); else sightings=0; fi
-    [ "$sightings" -lt 5 ] || stop "$obstacle"
     waited=$(($(date +%s) - start))
-    [ "$waited" -lt "$limit" ] || stop "timed out: $failure"
-    if [ "$waited" -ge "$next_report" ]; then
-      say "still waiting after $waited s"
+    if ((waited >= next_report || waited >= limit || sightings == 5)); then
+      say "after $waited s:"
+      "$report"
       next_report=$((waited + 30))
     fi
+    [ "$sightings" -lt 5 ] || stop "$obstacle"
+    [ "$waited" -lt "$limit" ] || stop "timed out: $failure"
     sleep 2
+  done
+}
+
+# report WANTED COMMAND... shows what a wait wants, and what COMMAND prints.
+report() {
+  local found
+  found=$("${@:2}" 2>/dev/null)
+  found=${found//$'\n'/ }
+  say "  wanted: $1" "  found:  ${found:-nothing}"
+}
+
+# stay SECONDS TEST WAIT MESSAGE returns once TEST has held for that long. After a lapse, WAIT waits for it again.
+stay() {
+  local period=$1 test=$2 wait=$3 failure=$4 output lapses=0 slept=0 since=$SECONDS
+  say "checking that this lasts for $period s"
+  while ((slept < period && SECONDS - since < period)); do
+    sleep 2
+    slept=$((slept + 2))
+    output=$("$test" 2>&1) && continue
+    ((++lapses < 5)) || stop "it does not last: $failure"
+    "$wait"
+    slept=0 since=$SECONDS
   done
 }
 

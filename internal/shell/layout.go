@@ -21,10 +21,8 @@ const (
 
 var (
 	// token matches a text in single quotes, an escaped character, a line break, or a word with the space before it.
-	token            = lazy.MustCompile(`(?s)\$?'[^']*'|\\.|\n *| ?[^ '\\\n$]+|.`)
-	toolName         = lazy.MustCompile(`(?:^|[ (])(curl|jq|kubectl|aws|awk|kafka-[a-z-]+\.sh) (?:-|'|kafkaconnect|[a-z]+ )`)
-	requiredVariable = lazy.MustCompile(`\$\{[A-Z0-9_]+:\?[^}]*\}`)
-	asciiWord        = lazy.MustCompile(`[a-z0-9]+`)
+	token     = lazy.MustCompile(`(?s)\$?'[^']*'|\\.|\n *| ?[^ '\\\n$]+|.`)
+	asciiWord = lazy.MustCompile(`[a-z0-9]+`)
 )
 
 // command lays a command out for a script. It breaks long lines before an option or a pipe, and moves bulk data into files.
@@ -32,15 +30,10 @@ func (w *scriptWriter) command(command string) string {
 	for _, file := range slices.Backward(w.readers) { // an earlier file may be the start of the one that is meant
 		command = strings.ReplaceAll(command, file.print, file.read)
 	}
-	var out, unquoted strings.Builder
+	w.needs.add(command)
+	var out strings.Builder
 	column := 0
-	for _, word := range token.FindAllString(command, -1) {
-		isQuoted := strings.HasPrefix(word, "'") || strings.HasPrefix(word, "$'")
-		if isQuoted {
-			unquoted.WriteString("''")
-		} else {
-			unquoted.WriteString(word)
-		}
+	for _, word := range token.FindAllString(forScript(command), -1) {
 		switch {
 		case word[0] == '\'' && len(word) > longestValue && !strings.Contains(word, "\n"):
 			name := "value.txt"
@@ -56,17 +49,7 @@ func (w *scriptWriter) command(command string) string {
 		out.WriteString(word)
 		column += len(word)
 	}
-	w.notePrerequisites(unquoted.String())
 	return out.String()
-}
-
-func (w *scriptWriter) notePrerequisites(unquoted string) {
-	for _, match := range toolName.FindAllStringSubmatch(unquoted, -1) {
-		w.tools[match[1]] = true
-	}
-	for _, expansion := range requiredVariable.FindAllString(unquoted, -1) {
-		w.variables[expansion] = true
-	}
 }
 
 // store adds a data file, and returns a command that prints it. The name includes a hash of the content, so that a

@@ -72,7 +72,7 @@ func (s Script) Render() (text string, files map[string]string) {
 		`printf '%s\n' ` + quoteTexts(wrapParagraphs(s.Opening, screenWidth)),
 		strings.TrimSpace("need_files " + strings.Join(slices.Sorted(maps.Keys(w.files)), " ")),
 	}
-	main := slices.Concat(start, w.prerequisites(), checks, calls, []string{"finish " + quoteText(s.Closing)})
+	main := slices.Concat(start, w.needs.lines(), checks, calls, []string{"finish " + quoteText(s.Closing)})
 	if len(s.Reminders) > 0 {
 		main = append(main, `printf '%s\n' `+quoteTexts(wrapParagraphs(s.Reminders, screenWidth)))
 	}

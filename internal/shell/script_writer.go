@@ -1,9 +1,8 @@
 package shell
 
 import (
+	"cmp"
 	"fmt"
-	"maps"
-	"slices"
 	"strings"
 )
 
@@ -15,8 +14,7 @@ type scriptWriter struct {
 	files      map[string]string
 	filePrefix string // names the step, so that nobody commits the diff of an undo by mistake
 	readers    []fileReader
-	tools      map[string]bool
-	variables  map[string]bool // expansions that fail unless a variable is set
+	needs      prerequisites
 }
 
 // fileReader holds the result of File.Print, and the command that replaces it in a script.
@@ -27,19 +25,8 @@ func newScriptWriter() *scriptWriter {
 		nameOf:    map[string]string{},
 		nameCount: map[string]int{},
 		files:     map[string]string{},
-		tools:     map[string]bool{},
-		variables: map[string]bool{},
+		needs:     prerequisites{},
 	}
-}
-
-func (w *scriptWriter) prerequisites() (lines []string) {
-	if len(w.tools) > 0 {
-		lines = append(lines, "need "+strings.Join(slices.Sorted(maps.Keys(w.tools)), " "))
-	}
-	for _, expansion := range slices.Sorted(maps.Keys(w.variables)) {
-		lines = append(lines, `: "`+expansion+`"`)
-	}
-	return lines
 }
 
 func (w *scriptWriter) stepBody(step Step, isUndo bool) (lines []string) {
@@ -56,9 +43,10 @@ func (w *scriptWriter) stepBody(step Step, isUndo bool) (lines []string) {
 		lines = append(lines, "record begun")
 	}
 	lines = append(lines, w.lines(changes)...)
-	if step.Offered != "" { // its tools are no prerequisite, since the operator may run it elsewhere
+	if step.Offered != "" {
+		w.needs.add(step.Offered)
 		name := fmt.Sprintf("command_of_step_%d", step.Number)
-		w.functions = append(w.functions, function(name, []string{step.Offered}))
+		w.functions = append(w.functions, function(name, []string{forScript(step.Offered)}))
 		lines = append(lines, "offer "+name+continuation+quoteText(step.Offered))
 	}
 	return lines
@@ -75,6 +63,9 @@ func (w *scriptWriter) lines(s Statement) (lines []string) {
 			lines = append(lines, w.require(Condition(part)))
 		case Await:
 			lines = append(lines, w.wait(part))
+			if part.Steady > 0 {
+				lines = append(lines, w.stay(part))
+			}
 		case DoneIf:
 			lines = append(lines, w.define(Condition(part))+" && return")
 		case Confirm:
@@ -92,16 +83,35 @@ func (w *scriptWriter) lines(s Statement) (lines []string) {
 }
 
 func (w *scriptWriter) require(c Condition) string {
-	return w.named("require_"+identifier(c.Goal), "require "+w.define(c)+continuation+quoteText(c.Failure))
+	line := "require " + w.define(c) + continuation + quoteText(c.Failure)
+	if c.Grace > 0 {
+		line += fmt.Sprint(" ", int(c.Grace.Seconds()))
+	}
+	return w.named("require_"+identifier(c.Goal), line)
 }
 
 func (w *scriptWriter) wait(a Await) string {
 	line := fmt.Sprintf("wait_until %d %s", int(a.Limit.Seconds()), w.define(a.Condition)) +
-		continuation + quoteTexts([]string{a.Goal, a.Failure})
+		continuation + w.report(a.Condition) + continuation + quoteTexts([]string{a.Goal, a.Failure})
 	for _, obstacle := range a.Obstacles {
 		line += continuation + w.define(obstacle) + " " + quoteText(obstacle.Failure)
 	}
 	return w.named("wait_until_"+identifier(a.Goal), line)
+}
+
+// report returns the name of a function that shows what the condition wants, and what there is.
+func (w *scriptWriter) report(c Condition) string {
+	read := "echo 'not yet'"
+	if c.Found != "" {
+		read = w.named("read_whether_"+identifier(c.Goal), w.command(c.Found))
+	}
+	wanted := w.command(Quote(printable(cmp.Or(c.Wanted, c.Goal))))
+	return w.named("report_whether_"+identifier(c.Goal), "report "+wanted+continuation+read)
+}
+
+func (w *scriptWriter) stay(a Await) string {
+	arguments := []string{w.define(a.Condition), w.wait(a), quoteText(a.Failure)}
+	return fmt.Sprintf("stay %d %s", int(a.Steady.Seconds()), strings.Join(arguments, continuation))
 }
 
 func (w *scriptWriter) unlessDone(s UnlessDone) []string {

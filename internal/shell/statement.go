@@ -15,6 +15,11 @@ type Condition struct {
 	Goal    string // the condition in words, such as "orders has 3 partitions"
 	Test    string // a command that exits with 0 only if the condition is known to hold
 	Failure string // what to tell the user otherwise
+	// Found is a command that prints what Test looks at, and no secret. A script that waits shows its output below
+	// Wanted or, without that, below Goal.
+	Found, Wanted string
+	// Grace is how long a script repeats the test of a guard that can fail for a moment.
+	Grace time.Duration
 	// Obstacles are states in which it is useless to wait. The Failure of each says what to do about it.
 	Obstacles []Condition
 }
@@ -40,6 +45,8 @@ type (
 	Await struct {
 		Condition
 		Limit time.Duration
+		// Steady is how long the condition must then keep holding. Only a script checks that.
+		Steady time.Duration
 	}
 
 	// UnlessDone succeeds without running Body if that has been run before.

@@ -106,8 +106,7 @@ func returnFlowOf(ctx context.Context, s *session.Session, id mm2.FlowID) (*repa
 	snap.MM2Version, snap.Clusters, snap.CollectedSettings = stored.MM2Version, stored.Clusters, stored.CollectedSettings
 	if s.IsLive() {
 		for _, alias := range []string{id.Source, id.Target} {
-			addresses, commandConfig := s.BootstrapOf(alias)
-			snap.Clusters = append(snap.Clusters, snapshot.Cluster{Alias: alias, Bootstrap: addresses, CommandConfig: commandConfig})
+			snap.Clusters = append(snap.Clusters, s.AccessTo(alias))
 		}
 	}
 	flows := flow.NewModel(snap).Flows

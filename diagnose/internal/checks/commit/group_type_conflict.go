@@ -140,7 +140,7 @@ func (c conflictingTypes) Fixes(check.MergedFinding) []repair.Fix {
 		tool = "kafka-streams-groups.sh"
 	}
 	stop := stopConsumersStep(f, group, " and keep them stopped until the next step is done")
-	deletion := tool + " --bootstrap-server " + repair.BootstrapArgs(f.Dst) + " --delete --group " + finding.ShellQuote(group)
+	deletion := tool + " --bootstrap-server " + repair.BootstrapArgs(repair.AsAdmin(f.Dst)) + " --delete --group " + finding.ShellQuote(group)
 	deleteGroup := repair.ManualStep{
 		Text:        "delete the group and its offsets on " + f.Target,
 		Program:     shell.GroupTool{Command: deletion, Success: "was successful"},

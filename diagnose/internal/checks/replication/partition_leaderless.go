@@ -138,7 +138,7 @@ func (t leaderlessTopic) Fixes(check.MergedFinding) []repair.Fix {
 	return repair.KafkaFix(text, 60_000, repair.ManualStep{
 		Text: "last resort: elect an out-of-sync replica",
 		Command: fmt.Sprintf("kafka-leader-election.sh --bootstrap-server %s --election-type unclean --topic %s --partition %d",
-			repair.BootstrapArgsWithConfigFlag(t.cluster, "--admin.config"), finding.ShellQuote(t.name), t.partitions[0]),
+			repair.BootstrapArgsWithConfigFlag(repair.AsAdmin(t.cluster), "--admin.config"), finding.ShellQuote(t.name), t.partitions[0]),
 		Destructive: true,
 		Undo:        "none: records are lost",
 	})

@@ -149,7 +149,7 @@ func (p stalledPartition) abortTransactionFix() []repair.Fix {
 	f := p.row.Flow
 	command := func(verb string) string {
 		return fmt.Sprintf("kafka-transactions.sh --bootstrap-server %s %s --topic %s --partition %d",
-			repair.BootstrapArgs(f.Src), verb, finding.ShellQuote(p.row.Topic), p.row.Part)
+			repair.BootstrapArgs(repair.AsAdmin(f.Src)), verb, finding.ShellQuote(p.row.Topic), p.row.Part)
 	}
 	show := repair.ManualStep{Text: "show the open transactions of the partition", Command: command("describe-producers")}
 	abort := repair.ManualStep{

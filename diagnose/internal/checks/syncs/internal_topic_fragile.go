@@ -215,7 +215,7 @@ func (t internalTopic) reassignStep() repair.Step {
 		Text: "add replicas to " + t.Name,
 		Command: fmt.Sprintf(`printf '%%s' '{"version":1,"partitions":[%s]}' > add-replicas.json && `+
 			"kafka-reassign-partitions.sh --bootstrap-server %s --reassignment-json-file add-replicas.json --execute",
-			strings.Join(parts, ","), repair.BootstrapArgs(t.cluster)),
+			strings.Join(parts, ","), repair.BootstrapArgs(repair.AsAdmin(t.cluster))),
 		Undo: "the command first prints the current assignment; execute that assignment",
 	}
 }

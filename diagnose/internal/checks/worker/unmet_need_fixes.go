@@ -167,7 +167,7 @@ func (p UnmetNeed) createTopic() repair.Step {
 	}
 	return repair.ManualStep{
 		Text:    "create " + r.Name,
-		Command: repair.TopicsCommand(r.Cluster, "--create --if-not-exists --topic "+finding.ShellQuote(r.Name)+" "+shape),
+		Command: repair.TopicsCommand(repair.AsAdmin(r.Cluster), "--create --if-not-exists --topic "+finding.ShellQuote(r.Name)+" "+shape),
 		Undo:    "delete the topic",
 	}
 }
