@@ -179,7 +179,11 @@ func (f *Flow) ReplicatesOnlyRecords() bool {
 	return f.HasOnlySourceConnector() && f.CheckpointSummary.Absent()
 }
 
+// HasOnlySourceConnector needs a worker's list of connectors, since the user's files may leave one out.
 func (f *Flow) HasOnlySourceConnector() bool {
 	running := f.Settings().Running
+	if isSavedFromWorker := f.ConnectURL != "" && f.File == ""; running == nil && isSavedFromWorker {
+		running = f.Settings().Configured
+	}
 	return running != nil && len(running.Source) > 0 && len(running.Checkpoint) == 0
 }

@@ -46,7 +46,7 @@ func (r *route) readFlowsWithGroups(ctx context.Context, withGroups bool) flowsB
 
 // maySyncOffsets reports whether a flow, which may be nil, is set up to commit group offsets on its target.
 func maySyncOffsets(f *flow.Flow) bool {
-	if f == nil || f.IsGroupOffsetSyncOn() == tristate.No {
+	if f == nil || f.IsGroupOffsetSyncOn() == tristate.No || f.RunsOnConnect() && f.HasOnlySourceConnector() {
 		return false
 	}
 	running := f.Settings().Running
@@ -119,7 +119,7 @@ func renderFix(f *flow.Flow, fix repair.Fix) finding.Fix {
 // stopFix stops the connectors of a flow. In dedicated mode, that ends the process.
 func stopFix(f *flow.Flow) finding.Fix {
 	connectors := []string{flow.SourceConnectorClass}
-	if running := f.Settings().Running; running == nil || len(running.Checkpoint) > 0 {
+	if running := f.Settings().Running; !f.HasOnlySourceConnector() && (running == nil || len(running.Checkpoint) > 0) {
 		connectors = flow.SourceAndCheckpointConnectors
 	}
 	return finding.Fix{Mode: repair.DeploymentMode(f), Steps: repair.RenderSteps(f, repair.StopStep(connectors))}
