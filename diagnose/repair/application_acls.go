@@ -44,11 +44,7 @@ func grantSteps(c *flow.Cluster, own access.Gaps) (steps []Step) {
 			resources = append(resources, g.Resource)
 		}
 		for part := range slices.Chunk(resources, maxResourcesPerCommand) {
-			config := ""
-			if c.CommandConfig != "" {
-				config = "admin-" + c.Alias + ".properties"
-			}
-			command := acl.GrantCommand(strings.Join(c.Bootstrap, ","), config, principal, alike[0].Operations, part...)
+			command := acl.GrantCommand(strings.Join(c.Bootstrap, ","), adminFile(c), principal, alike[0].Operations, part...)
 			steps = append(steps, aclStep{
 				text:    "add ACLs of " + principal + " on " + c.Alias,
 				command: command,

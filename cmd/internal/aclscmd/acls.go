@@ -24,6 +24,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/security"
 	"github.com/mm2doctor/mm2doctor/internal/session"
+	"github.com/mm2doctor/mm2doctor/internal/shell"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 )
 
@@ -252,7 +253,7 @@ func (o *aclsOptions) clusterAccess(setup *conf.Deployment, alias string) acl.Cl
 		case e.Key == "bootstrap.servers":
 			on.Bootstrap = finding.MaskURLPasswords(strings.Join(strings.Fields(value), ""))
 		case e.Key == "security.protocol" && !strings.EqualFold(value, "PLAINTEXT"):
-			on.CommandConfig = cmp.Or(on.CommandConfig, "admin-"+alias+".properties")
+			on.CommandConfig = cmp.Or(on.CommandConfig, shell.AdminFile(alias))
 		}
 	}
 	on.MirrorMakerPrincipal = cmp.Or(toPrincipal(o.MM2Principal), security.PrincipalOf(entries))
