@@ -8,6 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/fixtures/support/flows"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
 // On Kafka 3.7.2, a checkpoint task rewound a group half a minute after groups.exclude had replaced that task.
@@ -62,5 +63,16 @@ func TestExportCoversTopicsOutsideTheWave(t *testing.T) {
 	flags := ExportFlags("lost.jsonl", "a", "b", []TopicMove{{Topic: "orders", TargetTopic: "orders"}})
 	if got := strings.Join(flags, " "); !strings.HasSuffix(got, "lost.jsonl --topic * --topic orders") {
 		t.Error(got)
+	}
+}
+
+func TestOnlyTheConnectorsOfALostWorkerAreStopped(t *testing.T) {
+	f := snapshot.Flow{Source: "b", Target: "a", Mode: mm2.ModeConnect, ConnectURL: "http://worker", WorkerVersion: "4.1.1", SourceConnector: "back"}
+	f.FileConfig = snapshot.KnownFact(snapshot.ConnectorConfigs{Enabled: true, Source: []snapshot.ConfigEntry{{Key: "topics", Value: "orders"}}})
+	if steps := stopFix(modelOf(f)).Steps; len(steps) != 1 || steps[0].Text != "stop the connector back" || maySyncOffsets(modelOf(f)) {
+		t.Errorf("as saved from the worker: %+v", steps)
+	}
+	if f.File = "back.json"; len(stopFix(modelOf(f)).Steps) != 2 {
+		t.Error("a file does not show that there is no checkpoint connector")
 	}
 }
