@@ -23,7 +23,7 @@ import (
 
 // TestCutover runs testdata/cutover/*.txtar with some commands of TestScripts plus:
 //
-//	consumer start|resume|stop A|B GROUP   add a member to a group, which with resume commits a record, or make all members leave
+//	consumer start|resume|stop A|B GROUP   add a member to a group, which with resume also consumes, or make all members leave
 //	stalls KIND NAME ARG...         cutover run ARG... must wait for this group or topic until its deadline, and exit with 3. For the kind
 //	                                producers, a record is produced to the topic between any two observations. Paths must be absolute
 //	disturbed A|B GROUP TOPIC PARTITION OFFSET ARG...   cutover run ARG... must succeed, with this commit in its first quiet period

@@ -50,7 +50,7 @@ func (c *cluster) readGroup(ctx context.Context, id string) (*group, error) {
 	return g, nil
 }
 
-// ResumeConsumer is like StartConsumer, but the member also consumes and commits a record, in the last partition that has one.
+// ResumeConsumer is like StartConsumer, but the member also consumes the last of its partitions in which it has a lag.
 func (p *ClusterPair) ResumeConsumer(ctx context.Context, side Side, id string) error {
 	c := p.clusters[side]
 	g, err := c.readGroup(ctx, id)
@@ -59,9 +59,9 @@ func (p *ClusterPair) ResumeConsumer(ctx context.Context, side Side, id string) 
 	}
 	for _, topic := range slices.Backward(slices.Sorted(maps.Keys(g.offsets))) {
 		for _, partition := range slices.Backward(slices.Sorted(maps.Keys(g.offsets[topic]))) {
-			if offset := g.offsets[topic][partition]; offset < c.PartitionInfo(topic, partition).HighWatermark {
+			if end := c.PartitionInfo(topic, partition).HighWatermark; g.offsets[topic][partition] < end {
 				member, _ := c.memberships.Load(id)
-				return c.client.commitAs(ctx, member.(*kmsg.JoinGroupResponse), id, topic, partition, offset+1)
+				return c.client.commitAs(ctx, member.(*kmsg.JoinGroupResponse), id, topic, partition, end)
 			}
 		}
 	}

@@ -113,6 +113,19 @@ func (c *cluster) logEnds(ctx context.Context, topics []string) (ends map[string
 	return ends, slices.Compact(withTransaction), nil
 }
 
+// endsOfExisting returns the log end offsets of those of the topics that exist.
+func (c *cluster) endsOfExisting(ctx context.Context, topics []string) (map[string][]int64, error) {
+	if len(topics) == 0 {
+		return nil, nil
+	}
+	existing, err := c.topics(ctx)
+	if err != nil {
+		return nil, err
+	}
+	ends, _, err := c.logEnds(ctx, slices.DeleteFunc(slices.Clone(topics), func(topic string) bool { return !sortedContains(existing, topic) }))
+	return ends, err
+}
+
 // observe reads a wave's groups and the log end offsets of its topics. c is nil for a lost cluster, and the result is
 // then empty.
 func (c *cluster) observe(ctx context.Context, groups, topics []string, previous time.Time) (a clusterActivity, err error) {

@@ -74,12 +74,12 @@ func (r *runner) comparableTopics(previous []TopicMove) []TopicMove {
 }
 
 func (r *runner) awaitConsumers(ctx, waiting context.Context, p *plan.Plan) error {
-	topics, progress := r.topicsThatMustNotGrow(waiting), newProgressWatch()
+	topics, watch := r.topicsThatMustNotGrow(waiting), newProgressWatch(r.to, p)
 	for previous := r.Now(); ; {
 		now := r.Now()
 		r.to.client.RecoverFromBrokerFailures(previous)
 		r.watchSource(waiting, p, topics, previous)
-		err := r.watchTarget(ctx, waiting, p, progress)
+		err := r.watchTarget(ctx, waiting, p, watch)
 		previous = now
 		waits := r.resumeWaits()
 		switch {

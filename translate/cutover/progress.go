@@ -8,53 +8,44 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
 // An application can join its group and then fail at its first record. So a group for which records wait has resumed only
-// when its consumers commit past the offsets at which they started.
+// when its consumers commit past one of them.
+
+// progress is how far a group has come on the target. Of its partitions, the highest counts.
+type progress int
+
+const (
+	nothingWaits progress = iota
+	recordsWait
+	hasConsumed
+)
 
 type groupPartition struct {
 	group string
 	kafka.TopicPartition
 }
 
-func partitionOf(group string, x apply.PartitionVerification) groupPartition {
-	return groupPartition{group, kafka.TopicPartition{Topic: x.Topic, Partition: x.Partition}}
+// firstRecord is the search for the first record that a group gets in a partition.
+type firstRecord struct {
+	offset  int64 // only markers and aborted records lie between the group's start and this offset
+	isFound bool
+	// isSettled is set once MirrorMaker 2 can no longer raise the group's start.
+	isSettled bool
 }
 
 // progressWatch is what one process has seen of the groups that have yet to make progress.
 type progressWatch struct {
-	raisedTo   map[groupPartition]int64 // by MirrorMaker 2, which is no progress
-	emptyUpTo  map[groupPartition]int64 // only markers and aborted records lie between the start and this offset
-	hasRecords map[string]bool
-	hasLeft    map[string]bool
+	target      *cluster
+	mayBeRaised map[string]bool // by group
+	first       map[groupPartition]*firstRecord
+	hasLeft     map[string]bool
 }
 
-func newProgressWatch() *progressWatch {
-	return &progressWatch{
-		raisedTo:   map[groupPartition]int64{},
-		emptyUpTo:  map[groupPartition]int64{},
-		hasRecords: map[string]bool{},
-		hasLeft:    map[string]bool{},
-	}
-}
-
-func (w *progressWatch) start(group string, x apply.PartitionVerification) int64 {
-	return max(x.Planned.Offset, w.raisedTo[partitionOf(group, x)])
-}
-
-// observe reports whether the group's consumers have committed past one of its offsets.
-func (w *progressWatch) observe(g apply.GroupVerification) (hasAdvanced bool) {
-	for _, x := range g.Partitions {
-		switch {
-		case x.Planned == nil || x.Found == nil:
-		case x.Verdict == apply.VerdictOverwrittenByMM2:
-			w.raisedTo[partitionOf(g.Group, x)] = x.Found.Offset
-		case isTakenOver(x) && x.Found.Offset > w.start(g.Group, x):
-			hasAdvanced = true
-		}
-	}
-	return hasAdvanced
+func newProgressWatch(target *cluster, p *plan.Plan) *progressWatch {
+	return &progressWatch{target: target, mayBeRaised: groupsThatSyncMayRaise(p), first: map[groupPartition]*firstRecord{}, hasLeft: map[string]bool{}}
 }
 
 func isTakenOver(x apply.PartitionVerification) bool {
@@ -63,37 +54,31 @@ func isTakenOver(x apply.PartitionVerification) bool {
 
 // recordProgress decides which of the groups that have been seen on the target have resumed.
 func (r *runner) recordProgress(ctx context.Context, v *apply.Verification, w *progressWatch) error {
-	var standing []apply.GroupVerification
+	var topics []string
+	joined := map[*GroupMove]apply.GroupVerification{}
 	for _, seen := range v.Groups {
-		i, found := r.move.findGroup(seen.Group)
-		if !found {
-			continue
-		}
-		g, hasAdvanced := &r.move.Groups[i], w.observe(seen)
-		if !g.HasRun() || !r.lacksProgress(g) {
-			continue
-		}
-		if w.hasLeft[g.ID] && (hasAdvanced || len(seen.Members) > 0) { // it was down until now
-			g.Joined, w.hasLeft[g.ID] = r.Now().UTC(), false
-		}
-		if hasAdvanced {
-			r.markResumed(g)
-		} else {
-			standing = append(standing, seen)
+		if i, found := r.move.findGroup(seen.Group); found && r.move.Groups[i].HasRun() && r.lacksProgress(&r.move.Groups[i]) {
+			joined[&r.move.Groups[i]], topics = seen, append(topics, r.move.Groups[i].MissingTopics...)
+			for _, x := range seen.Partitions {
+				topics = append(topics, x.Topic)
+			}
 		}
 	}
-	if err := w.findWaitingRecords(ctx, r.to, standing); err != nil {
+	ends, err := r.to.endsOfExisting(ctx, sortedSet(topics))
+	if err != nil {
 		return err
 	}
 	var left []string
-	for _, seen := range standing {
-		i, _ := r.move.findGroup(seen.Group)
-		g := &r.move.Groups[i]
+	for g, seen := range joined {
+		reached := w.progressOf(ctx, seen, g.MissingTopics, ends)
+		if w.hasLeft[g.ID] && (reached == hasConsumed || len(seen.Members) > 0) { // it was down until now
+			g.Joined, w.hasLeft[g.ID] = r.Now().UTC(), false
+		}
 		// A consumer that uses assign() is no member, but may commit the offset at which it stands.
 		mayRun := len(seen.Members) > 0 || slices.ContainsFunc(seen.Partitions, isTakenOver)
-		g.Resumed, g.HadNoRecords = time.Time{}, mayRun && !w.hasRecords[g.ID]
+		g.Resumed, g.HadNoRecords = time.Time{}, reached == nothingWaits
 		switch {
-		case g.HadNoRecords:
+		case reached == hasConsumed, reached == nothingWaits && mayRun:
 			g.Resumed = g.Joined
 		case len(seen.Members) == 0:
 			left, w.hasLeft[g.ID] = append(left, g.ID), true
@@ -103,52 +88,67 @@ func (r *runner) recordProgress(ctx context.Context, v *apply.Verification, w *p
 	return nil
 }
 
-// findWaitingRecords notes the groups that have a record to consume.
-func (w *progressWatch) findWaitingRecords(ctx context.Context, target *cluster, groups []apply.GroupVerification) error {
-	var topics []string
-	for _, g := range groups {
-		for _, x := range g.Partitions {
-			if x.Found != nil && !w.hasRecords[g.Group] {
-				topics = append(topics, x.Topic)
-			}
+// progressOf also looks at the producers' topics that were created after the write, and so are not in the plan.
+func (w *progressWatch) progressOf(ctx context.Context, g apply.GroupVerification, newTopics []string, ends map[string][]int64) (reached progress) {
+	for _, topic := range newTopics {
+		if slices.ContainsFunc(ends[topic], func(end int64) bool { return end > 0 }) {
+			reached = recordsWait
 		}
 	}
-	if len(topics) == 0 {
-		return nil
-	}
-	ends, _, err := target.logEnds(ctx, sortedSet(topics))
-	for _, g := range groups {
-		for _, x := range g.Partitions {
-			if x.Planned == nil || w.hasRecords[g.Group] || int(x.Partition) >= len(ends[x.Topic]) {
-				continue
-			}
-			p := partitionOf(g.Group, x)
-			from := max(w.start(g.Group, x), w.emptyUpTo[p])
-			w.emptyUpTo[p], w.hasRecords[g.Group] = target.findReadable(ctx, p.TopicPartition, from, ends[x.Topic][x.Partition])
+	for _, x := range g.Partitions {
+		if x.Planned == nil || x.Found == nil || int(x.Partition) >= len(ends[x.Topic]) {
+			continue
 		}
+		tp := kafka.TopicPartition{Topic: x.Topic, Partition: x.Partition}
+		first := w.searchFor(g, tp, x)
+		isPassed := func() bool { return isTakenOver(x) && x.Found.Offset > first.offset }
+		if canTellMore := reached == nothingWaits || isPassed(); !canTellMore || !first.mayExist(ctx, w.target, tp, ends[x.Topic][x.Partition]) {
+			continue
+		}
+		if isPassed() {
+			return hasConsumed
+		}
+		reached = recordsWait
 	}
-	return err
+	return reached
 }
 
-// maxUnreadablePages limits the search for a readable record among markers and aborted records.
+// searchFor begins at the planned offset, or at one to which MirrorMaker 2 may have raised that. It commits only while the
+// group has no members, and without a leader epoch.
+func (w *progressWatch) searchFor(g apply.GroupVerification, tp kafka.TopicPartition, x apply.PartitionVerification) *firstRecord {
+	key := groupPartition{g.Group, tp}
+	if w.first[key] == nil {
+		w.first[key] = &firstRecord{offset: x.Planned.Offset}
+	}
+	first, hasMembers := w.first[key], len(g.Members) > 0
+	mayBeSynced := hasMembers && !first.isSettled && w.mayBeRaised[g.Group] && x.Found.LeaderEpoch < 0
+	if mayBeSynced && x.Found.Offset > first.offset {
+		*first = firstRecord{offset: x.Found.Offset}
+	}
+	first.isSettled = hasMembers
+	return first
+}
+
+// maxUnreadablePages limits one search for a readable record among markers and aborted records.
 const maxUnreadablePages = 16
 
-// findReadable reports whether a consumer with read_committed may get a record between two offsets. That holds for a range
-// that cannot be read, too. Otherwise it returns how far it has looked.
-func (c *cluster) findReadable(ctx context.Context, tp kafka.TopicPartition, from, end int64) (next int64, mayHaveOne bool) {
-	for pages := 0; from < end; pages++ {
-		q := wire.PageQuery{Topic: tp.Topic, Partition: tp.Partition, From: from, ReadCommitted: true}
+// mayExist goes on with the search. It is false only if a consumer with read_committed is known to get no record.
+func (f *firstRecord) mayExist(ctx context.Context, c *cluster, tp kafka.TopicPartition, end int64) bool {
+	for pages := 0; !f.isFound && f.offset < end; pages++ {
+		q := wire.PageQuery{Topic: tp.Topic, Partition: tp.Partition, From: f.offset, ReadCommitted: true}
 		page := c.client.FetchPage(ctx, q, func(record *wire.PageRecord) error {
-			mayHaveOne = mayHaveOne || !record.Control && !record.Aborted
+			if !f.isFound && !record.Control && !record.Aborted {
+				f.offset, f.isFound = record.Offset, true
+			}
 			return nil
 		})
-		if mayHaveOne || page.Err != nil || pages == maxUnreadablePages {
-			return from, true
+		if f.isFound || page.Err != nil || pages == maxUnreadablePages {
+			return true
 		}
-		if isAtOpenTransaction := page.NextOffset <= from; isAtOpenTransaction {
+		if isAtOpenTransaction := page.NextOffset <= f.offset; isAtOpenTransaction {
 			break
 		}
-		from = page.NextOffset
+		f.offset = page.NextOffset
 	}
-	return from, false
+	return f.isFound
 }

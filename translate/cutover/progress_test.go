@@ -34,23 +34,26 @@ func TestAGroupResumesByProgress(t *testing.T) {
 		polls   []poll // one each second
 		want    string
 	}{
-		"joins":                     {5, []poll{{"m", 5, held}}, "waits for progress, left []"},
-		"commits where it stands":   {5, []poll{{"m", 5, own}}, "waits for progress, left []"},
-		"consumes":                  {5, []poll{{"m", 5, held}, {"m", 6, own}}, "resumed at 1, left []"},
-		"crashes":                   {5, []poll{{"m", 5, held}, {"", 5, held}}, "waits for progress, left [billing]"},
-		"crashes, and is repaired":  {5, []poll{{"m", 5, held}, {"", 5, held}, {"m", 6, own}}, "resumed at 3, left [billing]"},
-		"joins at a synced offset":  {5, []poll{{"", 7, synced}, {"m", 7, own}}, "waits for progress, left []"},
-		"has nothing that it reads": {10, []poll{{"m", 10, held}}, "resumed at 1 without records, left []"},
-		"has nothing, and crashes":  {10, []poll{{"m", 10, held}, {"", 10, held}}, "waits for progress, left [billing]"},
+		"joins":                      {5, []poll{{"m", 5, held}}, "waits for progress, left []"},
+		"commits where it stands":    {5, []poll{{"m", 5, own}}, "waits for progress, left []"},
+		"consumes":                   {5, []poll{{"m", 5, held}, {"m", 6, own}}, "resumed at 1, left []"},
+		"crashes":                    {5, []poll{{"m", 5, held}, {"", 5, held}}, "waits for progress, left [billing]"},
+		"crashes, and is repaired":   {5, []poll{{"m", 5, held}, {"", 5, held}, {"m", 5, held}, {"m", 6, own}}, "resumed at 3, left [billing]"},
+		"joins at a synced offset":   {5, []poll{{"", 7, synced}, {"m", 7, own}}, "waits for progress, left []"},
+		"was synced before this run": {5, []poll{{"m", 7, own}}, "waits for progress, left []"},
+		"passes only a marker":       {10, []poll{{"m", 10, held}, {"m", 12, own}}, "resumed at 1 without records, left []"},
+		"has nothing that it reads":  {10, []poll{{"m", 10, held}}, "resumed at 1 without records, left []"},
+		"has nothing, and crashes":   {10, []poll{{"m", 10, held}, {"", 10, held}}, "waits for progress, left [billing]"},
 	} {
-		move := &Move{Groups: []GroupMove{{ID: "billing"}}}
+		move := &Move{Groups: []GroupMove{{ID: "billing", LastActive: m.now}}}
 		way := &route{Request: &m.Request, to: target, wave: &Wave{Moves: []*Move{move}}, history: newHistory(m.Store, nil, mm2.FlowID{})}
 		m.Report = func(Event) {}
-		r, watch := &runner{Request: &m.Request, Run: &m.Run, route: way, move: move}, newProgressWatch()
+		r, watch := &runner{Request: &m.Request, Run: &m.Run, route: way, move: move}, newProgressWatch(target, &plan.Plan{})
+		watch.mayBeRaised["billing"] = true
 		for i, p := range c.polls {
 			m.now = time.Unix(int64(i+1), 0)
 			x := apply.PartitionVerification{Topic: "a.orders", Verdict: p.verdict,
-				Planned: &plan.CommittedOffset{Offset: c.planned}, Found: &plan.CommittedOffset{Offset: p.offset}}
+				Planned: &plan.CommittedOffset{Offset: c.planned}, Found: &plan.CommittedOffset{Offset: p.offset, LeaderEpoch: -1}}
 			v := &apply.Verification{Groups: []apply.GroupVerification{{Group: "billing", Members: words(p.members), Partitions: []apply.PartitionVerification{x}}}}
 			r.recordJoined(v)
 			must(t, r.recordProgress(t.Context(), v, watch))

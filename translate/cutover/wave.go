@@ -290,9 +290,10 @@ type GroupMove struct {
 // HasRun reports whether the group was seen on the target, with or without progress.
 func (g *GroupMove) HasRun() bool { return !g.Joined.IsZero() || !g.Resumed.IsZero() }
 
-// isAwaited reports whether the move waits for the group to resume. It does not wait for one that was never seen running.
+// isAwaited reports whether the move waits for the group to resume. One that was idle before is awaited only if it
+// has started, and has records to consume.
 func (g *GroupMove) isAwaited() bool {
-	return g.Resumed.IsZero() && (g.HasRun() || !g.LastActive.IsZero())
+	return g.Resumed.IsZero() && (g.HasRun() && !g.HadNoRecords || !g.LastActive.IsZero())
 }
 
 func (g *GroupMove) Downtime() (_ time.Duration, isKnown bool) {

@@ -134,7 +134,7 @@ func (r *runner) recordCommitsToNewTopics(ctx context.Context) error {
 
 // watchTarget records which groups have resumed on the target. It also records an incident if another client has
 // changed a group's offsets there before the group resumed.
-func (r *runner) watchTarget(ctx, waiting context.Context, p *plan.Plan, progress *progressWatch) error {
+func (r *runner) watchTarget(ctx, waiting context.Context, p *plan.Plan, watch *progressWatch) error {
 	known := r.move.namesIn(ChangedOffsets)
 	v, err := r.verify(waiting, p, known)
 	if err == nil && r.rewriteLowered(ctx, p, v, known) {
@@ -147,7 +147,7 @@ func (r *runner) watchTarget(ctx, waiting context.Context, p *plan.Plan, progres
 	changed, reason := r.changedOffsets(p, v, known)
 	r.recordIncident(ChangedOffsets, changed, reason)
 	r.recordJoined(v)
-	return cmp.Or(r.recordCommitsToNewTopics(waiting), r.recordProgress(waiting, v, progress))
+	return cmp.Or(r.recordCommitsToNewTopics(waiting), r.recordProgress(waiting, v, watch))
 }
 
 // recordJoined records when each group was first seen with members, or with commits of its consumers, on the target.
@@ -220,10 +220,7 @@ func (r *runner) changedOffsets(p *plan.Plan, v *apply.Verification, known []str
 	if v == nil {
 		return nil, ""
 	}
-	mayBeRaised := map[string]bool{}
-	for _, g := range p.Groups {
-		mayBeRaised[g.Group] = g.Persistence.IsOnlyRaised()
-	}
+	mayBeRaised := groupsThatSyncMayRaise(p)
 	for _, g := range v.Groups {
 		i, found := r.move.findGroup(g.Group)
 		if !found || !r.awaits(&r.move.Groups[i]) || sortedContains(known, g.Group) {
@@ -240,6 +237,14 @@ func (r *runner) changedOffsets(p *plan.Plan, v *apply.Verification, known []str
 		}
 	}
 	return groups, reason
+}
+
+func groupsThatSyncMayRaise(p *plan.Plan) map[string]bool {
+	mayBeRaised := map[string]bool{}
+	for _, g := range p.Groups {
+		mayBeRaised[g.Group] = g.Persistence.IsOnlyRaised()
+	}
+	return mayBeRaised
 }
 
 // maySyncUndoWrite reports whether MirrorMaker 2's group offset sync may still overwrite an offset that was just

@@ -384,7 +384,7 @@ func describeResumed(m *cutover.Move, o Options) string {
 	}
 	text := fmt.Sprintf("%d of %s resumed on %q", len(m.Groups)-len(idle)-len(standing), count(len(m.Groups), "group"), m.To.Alias)
 	if len(untried) > 0 {
-		text += ". These have joined, but had no record to consume yet: " + o.names(untried)
+		text += ". No record waits for these, so only their joining was seen: " + o.names(untried)
 	}
 	if len(standing) > 0 {
 		text += ". These have joined, but made no progress: " + o.names(standing)
