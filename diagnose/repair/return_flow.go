@@ -12,6 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow/loops"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -251,10 +252,6 @@ func (r *ReturnFlow) filterSettings() finding.NamedValues {
 // noTopic is a filter list that stands for an empty one, which Strimzi would replace with the default.
 const noTopic = "__no-topic"
 
-// inheritedKeys are the settings that a new flow takes from the opposite one, unless it has its own.
-var inheritedKeys = []string{mm2.KeyPolicyClass, mm2.KeySeparator, mm2.KeyInternalSeparator, mm2.KeyOffsetSyncsLocation,
-	"replication.factor", "offset-syncs.topic.replication.factor", "checkpoints.topic.replication.factor"}
-
 func (r *ReturnFlow) inherited(key string) (value string, isInherited bool) {
 	for _, connector := range flow.SourceAndCheckpointConnectors {
 		own, hasOwn := r.Flow.Setting(connector, key).Get()
@@ -268,12 +265,13 @@ func (r *ReturnFlow) inherited(key string) (value string, isInherited bool) {
 // newFlowSettings returns the settings of a flow that only brings records back. It must not turn aborted records into committed ones, and
 // must leave the group offsets, topic configuration and ACLs of its target alone.
 func (r *ReturnFlow) newFlowSettings() finding.NamedValues {
-	values := finding.NamedValues{{Name: "consumer." + mm2.KeyIsolation, Value: "read_committed"},
-		{Name: mm2.KeySyncTopicConfigs, Value: "false"}, {Name: "sync.topic.acls.enabled", Value: "false"}}
-	if !r.Flow.RunsOnConnect() { // on Connect the new flow has no checkpoint connector
-		values = append(values, snapshot.NameValue{Name: mm2.KeySyncGroupOffsetsEnabled, Value: "false"})
+	values := finding.NamedValues{{Name: "consumer." + mm2.KeyIsolation, Value: "read_committed"}}
+	for _, key := range conf.OffInReturnFlow {
+		if key != mm2.KeySyncGroupOffsetsEnabled || !r.Flow.RunsOnConnect() { // on Connect the new flow has no checkpoint connector
+			values = append(values, snapshot.NameValue{Name: key, Value: "false"})
+		}
 	}
-	for _, key := range inheritedKeys {
+	for _, key := range conf.InheritedByReturnFlow {
 		isRead := !r.Flow.RunsOnConnect() || slices.Contains(r.Flow.ConnectorsUsingKey(key), flow.SourceConnectorClass)
 		if value, isInherited := r.inherited(key); isInherited && isRead {
 			values = append(values, snapshot.NameValue{Name: key, Value: value})

@@ -136,3 +136,14 @@ func TestTheReturnFlowIsCoveredBeforeItExists(t *testing.T) {
 		}
 	}
 }
+
+func TestAnExistingReturnFlowGetsTheOtherTopics(t *testing.T) {
+	setup, _ := conf.ParseMM2Properties("mm2.properties",
+		[]byte("clusters=a,b\na->b.enabled=true\na->b.topics=orders,payments\nb->a.enabled=true\nb->a.topics=orders"), mm2.Version{})
+	needs := ComputeRequirements(setup, setup.Flows, []Purpose{PurposeFailback, PurposeMirrorMaker}).Items
+	if !slices.ContainsFunc(needs, func(need Requirement) bool {
+		return slices.Contains(need.Operations, "WRITE") && strings.Contains(formatResources(need.Resources), "b.payments")
+	}) {
+		t.Errorf("nothing may write b.payments: %+v", needs)
+	}
+}

@@ -97,12 +97,9 @@ type builder struct {
 	label string
 }
 
-// addReturnFlow adds what a failback needs of the opposite flow, which may not exist yet.
+// addReturnFlow adds what a failback needs of the opposite flow, which may not exist yet, or lack the topics.
 func (b builder) addReturnFlow() {
-	back, exists := b.setup.Flow(b.Target + "->" + b.Source)
-	if !exists || !back.Enabled {
-		back = b.setup.ReturnFlow(b.Flow)
-	}
+	back := b.setup.ReturnFlow(b.Flow)
 	b.Flow, b.names, b.label = back, back.InternalTopicNames(), "for the return flow "+back.Name()+": "
 	switch b.purpose {
 	case PurposeMirrorMaker:

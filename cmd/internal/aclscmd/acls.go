@@ -47,8 +47,8 @@ commands or Strimzi KafkaUser resources. It does not connect to Kafka or grant a
 CONFIG is an mm2.properties, a KafkaMirrorMaker2 resource, or connector JSON or a Connect URL with the worker's
 properties. For kmm2/NAME, a resource in Kubernetes, it also prints the Roles that mm2doctor needs there.
 
-With --for failback, it adds what the return flow will need, also before that flow exists. --flow TARGET:SOURCE prints
-only that flow.
+With --for failback,mm2, it adds what the return flow will need, also before that flow exists. --flow TARGET:SOURCE
+prints only that flow.
 
 It accepts the arguments of diagnose that name inputs. --source and --target replace the addresses in the printed
 commands; the flags that only serve to connect to Kafka have no effect.`,

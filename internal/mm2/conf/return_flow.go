@@ -7,29 +7,46 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
-// ReturnFlow returns the flow that a failback would set up against f, as far as names and ACLs go. It may get any topic
-// that f includes, and leaves the group offsets, topic settings and ACLs of its target alone.
-//
-// A dedicated MirrorMaker 2 has a worker for each direction. On Connect, the flow is a source connector on the workers of
-// f. On Strimzi, it is a resource of its own.
+var (
+	// InheritedByReturnFlow are the settings that a new return flow takes from the opposite one, unless it has its own.
+	InheritedByReturnFlow = []string{mm2.KeyPolicyClass, mm2.KeySeparator, mm2.KeyInternalSeparator, mm2.KeyOffsetSyncsLocation,
+		"replication.factor", "offset-syncs.topic.replication.factor", "checkpoints.topic.replication.factor"}
+	// OffInReturnFlow are false in a new return flow, so that it leaves the topic settings, ACLs and groups of its target alone.
+	OffInReturnFlow = []string{mm2.KeySyncTopicConfigs, "sync.topic.acls.enabled", mm2.KeySyncGroupOffsetsEnabled}
+)
+
+// ReturnFlow returns the flow against f as it is after a failback of all that f includes, as far as names and ACLs go.
 func (d *Deployment) ReturnFlow(f *Flow) *Flow {
-	original, _ := f.settingsOf(SourceConnector)
+	back := newReturnConnector(f)
+	if listed, isListed := d.Flow(back.Name()); isListed && listed.HasComponent(SourceConnector) {
+		back = new(*listed)
+	}
+	own, _ := back.settingsOf(SourceConnector)
+	own = maps.Clone(own)
+	own.put(mm2.KeyTopics, f.TopicFilterSettings(SourceConnector).Include)
+	if !back.Enabled {
+		for _, key := range InheritedByReturnFlow {
+			if e, isSet := f.ExplicitSetting(SourceConnector, key); isSet {
+				own.putIfAbsent(key, e)
+			}
+		}
+		for _, key := range OffInReturnFlow {
+			own.put(key, EffectiveSetting{Value: "false"})
+		}
+	}
+	back.Enabled, back.base, back.perConnector = true, own, maps.Clone(back.perConnector)
+	if back.perConnector != nil {
+		back.perConnector[SourceConnector] = own
+	}
+	return back
+}
+
+// newReturnConnector returns a source connector on the workers of f or, on Strimzi, in a resource of its own.
+func newReturnConnector(f *Flow) *Flow {
 	own := settings{}
-	maps.Copy(own, original)
-	for key, value := range map[string]string{
-		mm2.KeySourceAlias:             f.Target,
-		mm2.KeyTargetAlias:             f.Source,
-		mm2.KeySyncTopicConfigs:        "false",
-		"sync.topic.acls.enabled":      "false",
-		mm2.KeySyncGroupOffsetsEnabled: "false",
-	} {
-		own.put(key, EffectiveSetting{Value: value})
-	}
-	back := &Flow{Source: f.Target, Target: f.Source, Enabled: true, base: own, worker: f.worker, version: f.version}
-	if disabled, isListed := d.Flow(back.Name()); isListed && f.perConnector == nil {
-		back.HasHerder, back.worker = true, disabled.worker
-		return back
-	}
+	own.put(mm2.KeySourceAlias, EffectiveSetting{Value: f.Target})
+	own.put(mm2.KeyTargetAlias, EffectiveSetting{Value: f.Source})
+	back := &Flow{Source: f.Target, Target: f.Source, worker: f.worker, version: f.version}
 	back.perConnector = map[Component]settings{SourceConnector: own}
 	if mirror := f.StrimziMirror; mirror != nil {
 		name := mm2.ReturnName(mirror.Name)
