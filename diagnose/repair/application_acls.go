@@ -64,10 +64,11 @@ func grantsOf(gaps access.Gaps) (out []acl.Grant) {
 }
 
 var cautionTexts = map[access.Caution]string{
-	access.Wildcard:  " (a wildcard)",
-	access.HostLimit: " (limited to certain hosts)",
-	access.DenyRule:  " (a DENY applies)",
-	access.Narrower:  " (allowed in part)",
+	access.Wildcard:      " (a wildcard)",
+	access.HostLimit:     " (limited to certain hosts)",
+	access.DenyRule:      " (a DENY applies)",
+	access.ProducersStay: " (some producers stay)",
+	access.Narrower:      " (allowed in part)",
 }
 
 // DescribeGaps names the first few gaps, each with its principal.

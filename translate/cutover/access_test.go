@@ -168,7 +168,7 @@ func TestTransactionalIDsAreCompared(t *testing.T) {
 		"unused":         {source: []string{own}, isPlain: true, want: "WRITE on transactional_id pay*, 0, 0"},
 		"a wider prefix": {source: []string{own}, target: []string{"billing ALL TRANSACTIONAL_ID p~"}, want: ", 0, 0"},
 		"only a literal": {source: []string{own}, target: []string{"billing WRITE TRANSACTIONAL_ID pay"},
-			want: "WRITE on transactional_id pay* (allowed in part), 0, 0"},
+			want: "WRITE on transactional_id pay* (allowed in part), 1, 0"},
 		"wildcard":         {source: []string{"billing WRITE TRANSACTIONAL_ID *"}, want: "WRITE on transactional_id * (a wildcard), 1, 0"},
 		"one host":         {source: []string{own + " 10.0.0.1"}, want: "WRITE on transactional_id pay* (limited to certain hosts), 1, 0"},
 		"a DENY inside it": {source: []string{own, "!* ALL TRANSACTIONAL_ID payroll"}, want: "WRITE on transactional_id pay* (a DENY applies), 1, 0"},
@@ -187,11 +187,14 @@ func TestTransactionalIDsAreCompared(t *testing.T) {
 func TestProducersNeedACLsOnlyIfTheyMove(t *testing.T) {
 	source := securedCluster("a", "shop WRITE TOPIC orders", "shop WRITE TRANSACTIONAL_ID till")
 	orders := map[string]bool{"orders": true}
-	for want, c := range map[string]struct{ stay, plain map[string]bool }{
-		"shop[][orders till]": {}, "shop[][orders]": {plain: orders}, "": {stay: orders},
+	for want, c := range map[string]struct {
+		stay  []string
+		plain map[string]bool
+	}{
+		"shop[][orders till]": {}, "shop[][orders]": {plain: orders}, "": {stay: words("orders")},
 	} {
 		wave := billingWave(TopicMove{Topic: "orders", TargetTopic: "a.orders"})
-		wave.ProducersStay, wave.HasNoTransactions = c.stay, c.plain
+		wave.StayingTopics, wave.HasNoTransactions = c.stay, c.plain
 		if got := summarizeACLs(checkACLs(wave, source, securedCluster("b"))); got != want {
 			t.Errorf("%q, want %q", got, want)
 		}

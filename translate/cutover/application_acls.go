@@ -21,7 +21,6 @@ func (r *route) applications(ctx context.Context, x *Readiness, v *sourceView, s
 		TargetNames:           map[string]string{},
 		Tools:                 []string{source.Principal},
 		AreMoving:             true,
-		ProducersStay:         map[string]bool{},
 		CommitsInTransactions: map[string]bool{},
 		Rename:                r.nameOnTarget,
 	}
@@ -29,7 +28,9 @@ func (r *route) applications(ctx context.Context, x *Readiness, v *sourceView, s
 		apps.Tools = append(apps.Tools, f.Principal.Source, f.Principal.Target)
 	}
 	for _, t := range topicMoves(x.plan) {
-		apps.TargetNames[t.Topic], apps.ProducersStay[t.Topic] = t.TargetTopic, r.roleOf(t.Topic) != ProducersMove
+		if apps.TargetNames[t.Topic] = t.TargetTopic; r.roleOf(t.Topic) != ProducersMove {
+			apps.StayingTopics = append(apps.StayingTopics, t.Topic)
+		}
 	}
 	for _, id := range x.Groups {
 		apps.TopicsOf[id], apps.CommitsInTransactions[id] = v.topicsOf[id], len(v.outputs[id]) > 0

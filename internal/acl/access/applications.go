@@ -33,7 +33,7 @@ type Applications struct {
 	// target topic counts as a read-only replica, and only the likeliest principals of a group count.
 	AreMoving bool
 
-	ProducersStay map[string]bool // by topic
+	StayingTopics []string // those whose producers do not move, sorted
 	// CommitsInTransactions has the groups that are seen to. HasNoTransactions has the topics in which the brokers know
 	// no transactional producer. Where neither decides, the ACL for a transactional id is taken as a sign of its use.
 	CommitsInTransactions, HasNoTransactions map[string]bool
@@ -45,10 +45,11 @@ type Applications struct {
 type Caution string
 
 const (
-	Wildcard  Caution = "wildcard"   // the source allows it on every name, and the names in use are unknown
-	HostLimit Caution = "host-limit" // the source allows it only from certain hosts
-	DenyRule  Caution = "deny"       // a DENY on either cluster touches it
-	Narrower  Caution = "narrower"   // the target allows some of these names, perhaps all that are in use
+	Wildcard      Caution = "wildcard"       // it is for every name, or for a prefix that would cover more on the target
+	HostLimit     Caution = "host-limit"     // the source allows it only from certain hosts
+	DenyRule      Caution = "deny"           // a DENY on either cluster touches it
+	Narrower      Caution = "narrower"       // the target allows some of these names, perhaps all that are in use
+	ProducersStay Caution = "producers-stay" // the prefix covers a topic whose producers do not move
 )
 
 // Gap is a permission that a principal has on the source and lacks on the target.
@@ -110,33 +111,37 @@ func (apps Applications) Compare(source, target Authorizer) Comparison {
 	uses := inferUses(apps, source)
 	c, onTarget := Comparison{Unnamed: uses.unnamed}, newIndex(target)
 	isListed := map[Gap]bool{}
-	for _, gap := range uses.permissions {
-		principal, op := gap.Principal, gap.Operation
-		switch acls := onTarget.of(op); {
-		case onTarget.allows(principal, op):
-			gap.Operation = op.ImpliedDescribe()
-			isDeniedInPart := op.IsPrefix && onTarget.hasDeny(principal, op) && gap.Caution != DenyRule
-			if isDeniedInPart {
-				gap.Operation, gap.IsNeeded = op, false
-			} else if !needsDescribe(op) || acls.Authorize(principal, gap.Operation) != Denied {
-				continue
-			}
-		case acls.DependsOnHost(principal, op) && len(onTarget.allowing(principal, op)) > 0:
-			c.HostBound = append(c.HostBound, principal)
-			continue
-		case op.Resource == transactionalID && onTarget.allowsPartOf(principal, op):
-			gap.IsNeeded, gap.Caution = false, Narrower
-		}
-		if onTarget.hasDeny(principal, op) {
-			gap.Caution = DenyRule
-		}
-		if !isListed[gap] {
+	for _, wanted := range uses.permissions {
+		if onTarget.allowsFromSomeHosts(wanted.Principal, wanted.Operation) {
+			c.HostBound = append(c.HostBound, wanted.Principal)
+		} else if gap, isMissing := onTarget.gapFor(wanted); isMissing && !isListed[gap] {
 			c.Gaps, isListed[gap] = append(c.Gaps, gap), true
 		}
 	}
 	slices.SortStableFunc(c.Gaps, func(a, b Gap) int { return cmp.Compare(a.Principal, b.Principal) })
 	c.HostBound = sortedSet(c.HostBound)
 	return c
+}
+
+// gapFor returns what the cluster refuses of a permission.
+func (x index) gapFor(wanted Gap) (_ Gap, isMissing bool) {
+	principal, op, gap := wanted.Principal, wanted.Operation, wanted
+	hasDeny := x.hasDeny(principal, op)
+	if hasDeny {
+		gap.Caution = DenyRule
+	} else if op.Resource == transactionalID && x.allowsPartOf(principal, op) {
+		gap.Caution = Narrower
+	}
+	switch {
+	case !x.allows(principal, op):
+	case needsDescribe(op) && x.of(op).Authorize(principal, op.ImpliedDescribe()) == Denied:
+		gap.Operation = op.ImpliedDescribe()
+	case op.IsPrefix && hasDeny && wanted.Caution != DenyRule: // for some of the names, which may not be in use
+		gap.IsNeeded = false
+	default:
+		return Gap{}, false
+	}
+	return gap, true
 }
 
 func needsDescribe(op Operation) bool { return slices.Contains(impliedBy["DESCRIBE"], op.Operation) }
@@ -163,6 +168,10 @@ func newIndex(authorizer Authorizer) index {
 func (x index) allows(principal string, op Operation) bool {
 	mayCreateAny := op.Operation == "CREATE" && x.of(CreateAnyTopic).Authorize(principal, CreateAnyTopic) == allowed
 	return mayCreateAny || x.of(op).Authorize(principal, op) == allowed
+}
+
+func (x index) allowsFromSomeHosts(principal string, op Operation) bool {
+	return !x.allows(principal, op) && x.of(op).DependsOnHost(principal, op) && len(x.allowing(principal, op)) > 0
 }
 
 // allowing returns the ACLs by which the principal may perform op from at least one host.

@@ -108,10 +108,10 @@ func (u *uses) consumersOf(id string, topics []string) []string {
 
 // addProducers is needed because MirrorMaker 2's ACL sync leaves out ALLOW WRITE, and turns ALLOW ALL into READ (KIP-382).
 func (u *uses) addProducers(topic string) {
-	if !u.isProducedOnTarget(topic) || u.ProducersStay[topic] {
+	write := TopicOperation("WRITE", topic)
+	if !u.isProducedOnTarget(topic) || u.isOfStayingProducer(write) {
 		return
 	}
-	write := TopicOperation("WRITE", topic)
 	producers := u.allowedTo(write, u.holders(write, true))
 	if len(producers) == 0 {
 		u.unnamed.Producers = append(u.unnamed.Producers, topic)
@@ -142,11 +142,19 @@ func (u *uses) transactionalIDs(principal string) (ops []Operation) {
 func (u *uses) addOtherTopicACLs(principal string) {
 	for _, a := range u.source.byPrincipal[principal] {
 		for _, operation := range []string{"READ", "WRITE", "CREATE", "DELETE", "DESCRIBE_CONFIGS"} {
-			if op := operationOn(a, operation); (a.Resource == "TOPIC" || op == CreateAnyTopic) && aclAllowsOperation(a, op) {
+			op := operationOn(a, operation)
+			isHeld := (a.Resource == "TOPIC" || op == CreateAnyTopic) && aclAllowsOperation(a, op)
+			if isHeld && (operation == "READ" || op.IsPrefix || !u.isOfStayingProducer(op)) {
 				u.add(principal, op, false)
 			}
 		}
 	}
+}
+
+// isOfStayingProducer reports whether an operation is on a topic that only MirrorMaker 2 is to write on the target.
+func (u *uses) isOfStayingProducer(op Operation) bool {
+	i, isNamed := slices.BinarySearch(u.StayingTopics, op.Name)
+	return isNamed || op.IsPrefix && i < len(u.StayingTopics) && strings.HasPrefix(u.StayingTopics[i], op.Name)
 }
 
 // operationOn returns an operation on all that an ACL names.
@@ -170,8 +178,10 @@ func (u *uses) add(principal string, onSource Operation, isNeeded bool) {
 		gap.Caution = DenyRule
 	case !slices.ContainsFunc(allowing, isForAllHosts):
 		gap.Caution = HostLimit
-	case onSource.Name == "", onSource == CreateAnyTopic, u.coversAllReplicas(onSource):
+	case onSource.Name == "", onSource == CreateAnyTopic, u.coversMoreOnTarget(onSource):
 		gap.Caution = Wildcard
+	case onSource.Resource == "TOPIC" && onSource.Operation != "READ" && u.isOfStayingProducer(onSource):
+		gap.Caution = ProducersStay
 	}
 	for _, name := range u.namesOnTarget(onSource) {
 		gap.Name = name
@@ -181,9 +191,11 @@ func (u *uses) add(principal string, onSource Operation, isNeeded bool) {
 	}
 }
 
-// coversAllReplicas is true for a prefix such as "eu" if the source's alias is "eu-west".
-func (u *uses) coversAllReplicas(op Operation) bool {
-	return op.Resource == "TOPIC" && op.IsPrefix && strings.HasPrefix(u.targetName(""), op.Name)
+// coversMoreOnTarget is true for a prefix such as "eu" if the source's alias is "eu-west", which would cover all replicas.
+// It is also true for a prefix of replicas, since that of their origins covers topics that were never replicated.
+func (u *uses) coversMoreOnTarget(op Operation) bool {
+	isTopicPrefix := op.Resource == "TOPIC" && op.IsPrefix
+	return isTopicPrefix && (strings.HasPrefix(u.targetName(""), op.Name) || len(u.targetName(op.Name)) < len(op.Name))
 }
 
 // namesOnTarget gives Read both names of a topic, and all other operations only the name that the application writes.
