@@ -82,8 +82,8 @@ func TestResourceWrittenForV1beta2(t *testing.T) {
 	if err != nil || r.APIVersion != "kafka.strimzi.io/v1beta2" || r.Client != site {
 		t.Fatalf("%+v, %v", r, err)
 	}
-	k.expectCalls("config current-context", "get kafkamirrormaker2s to-b --output=yaml --context=dr",
-		"get kafkamirrormaker2s.v1beta2.kafka.strimzi.io to-b --output=yaml --context=dr")
+	k.expectCalls("config current-context", "get kafkamirrormaker2s to-b --output=yaml --show-managed-fields --context=dr",
+		"get kafkamirrormaker2s.v1beta2.kafka.strimzi.io to-b --output=yaml --show-managed-fields --context=dr")
 }
 
 func TestV1IsUsedOnlyIfV1beta2IsNotServed(t *testing.T) {

@@ -66,7 +66,8 @@ func (c Client) readResource(ctx context.Context, arg, kind, name string) (*Reso
 	if err := checkName(action, name); err != nil {
 		return nil, err
 	}
-	text, err := c.output(ctx, action, "get", kind, name, "--output=yaml")
+	// A field manager may be the only sign that Argo CD owns the resource.
+	text, err := c.output(ctx, action, "get", kind, name, "--output=yaml", "--show-managed-fields")
 	switch e, ok := errors.AsType[*Error](err); {
 	case ok && e.Reason == NotFound:
 		e.Fix = "find its name and namespace (-n) with " + Client{Context: c.Context}.CommandLine("get", "kafkamirrormaker2s", "--all-namespaces")
