@@ -87,7 +87,25 @@ func (r *route) flowTasks(ctx context.Context, flows flowsBySource, groups []Gro
 		d := aftermath{r, id, flows, sortedSet(arrived), sortedSet(staying), seen[id.Source].isRead(), r.pair.isTwoWay}
 		tasks = slices.Concat(tasks, d.protectingTasks(), d.supplyTasks(), d.standbyTasks(), d.closingTasks(ctx, seen[id.Source].topics))
 	}
+	deferSecondGroupsExcludeEdit(tasks)
 	return tasks
+}
+
+// deferSecondGroupsExcludeEdit keeps one fix for groups.exclude of a flow that some groups have come along, and to
+// whose source others have returned. Each fix sets the whole value, so the second would revert the first.
+func deferSecondGroupsExcludeEdit(tasks []Task) {
+	isEdited := map[string]bool{} // by the flow's source
+	for _, kind := range []TaskKind{TaskExcludeGroups, TaskIncludeGroups, TaskExcludeBeforeResume} {
+		for i, t := range tasks {
+			if t.Kind != kind || len(t.Fix.Steps) == 0 {
+				continue
+			}
+			if isEdited[t.From] {
+				tasks[i].Fix = finding.Fix{Mode: t.Fix.Mode, Text: "Make the other change of groups.exclude first. Then cutover status shows this one."}
+			}
+			isEdited[t.From] = true
+		}
+	}
 }
 
 // aftermath is the state of affairs between a cluster that groups have left, and the one on which they run now.

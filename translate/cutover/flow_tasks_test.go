@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/mm2doctor/mm2doctor/fixtures/support/flows"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
@@ -62,5 +63,20 @@ func TestExportCoversTopicsOutsideTheWave(t *testing.T) {
 	flags := ExportFlags("lost.jsonl", "a", "b", []TopicMove{{Topic: "orders", TargetTopic: "orders"}})
 	if got := strings.Join(flags, " "); !strings.HasSuffix(got, "lost.jsonl --topic * --topic orders") {
 		t.Error(got)
+	}
+}
+
+func TestOneFixAtATimeEditsGroupsExclude(t *testing.T) {
+	fix := finding.Fix{Steps: []finding.FixStep{{Text: "set groups.exclude"}}}
+	tasks := []Task{
+		{Kind: TaskIncludeGroups, From: "a", Fix: fix},
+		{Kind: TaskExcludeGroups, From: "a", Fix: fix},
+		{Kind: TaskIncludeGroups, From: "b", Fix: fix},
+	}
+	deferSecondGroupsExcludeEdit(tasks)
+	for i, want := range []int{0, 1, 1} {
+		if got := len(tasks[i].Fix.Steps); got != want {
+			t.Errorf("task %d has %d steps, want %d", i, got, want)
+		}
 	}
 }
