@@ -18,6 +18,7 @@ type aclStep struct{ text, command, undo string }
 
 func (s aclStep) plan(m *flowModel) action {
 	return action{
+		series:       s.text,
 		instructions: []finding.FixStep{withUndoCommand(finding.FixStep{Text: s.text, Program: shell.Run(s.command)}, shell.Run(s.undo))},
 		note: m.operatorNote("If the principal is a KafkaUser, add the ACL to its spec.authorization.acls instead: " +
 			"the User Operator removes ACLs that it does not manage."),
@@ -77,14 +78,10 @@ func grants(rs []access.Operation) (out []acl.Grant) {
 // GrantACLsFixes returns two alternative fixes that add ACLs: with kafka-acls.sh, or in a Strimzi KafkaUser resource. The second is needed
 // because the User Operator removes ACLs that the resource does not list.
 func GrantACLsFixes(c *flow.Cluster, principal, text string, rs []access.Operation) []Fix {
-	var steps, resourceSteps []Step
+	var steps []Step
+	var rules []string
 	for _, g := range grants(rs) {
-		resourceSteps = append(resourceSteps, ManualStep{
-			Text:       "add this ACL to the KafkaUser " + acl.KafkaUserName(principal),
-			Properties: finding.NamedValues{{Name: "spec.authorization.acls[]", Value: g.KafkaUserRule()}},
-			Fragment:   []string{"# spec.authorization.acls", "- " + g.KafkaUserRule()},
-			Undo:       "remove that element",
-		})
+		rules = append(rules, g.KafkaUserRule())
 		cmd := aclCommand(c, principal, g.Operations, g.Kind, g.Name)
 		steps = append(steps, aclStep{
 			text:    "add the ACLs on " + c.Alias,
@@ -96,6 +93,27 @@ func GrantACLsFixes(c *flow.Cluster, principal, text string, rs []access.Operati
 		{
 			Mode:  mm2.ModeStrimzi,
 			Text:  "With the Strimzi User Operator on " + c.Alias + ": add these ACLs to spec.authorization.acls of the KafkaUser; the operator removes ACLs that kafka-acls.sh created for its users.",
-			Steps: resourceSteps,
+			Steps: kafkaUserSteps(principal, rules),
 		}}
+}
+
+// kafkaUserSteps returns a step for each rule or, if there are many, one for all.
+func kafkaUserSteps(principal string, rules []string) (steps []Step) {
+	perStep, what, undo := 1, "this ACL", "remove that element"
+	if len(rules) > longestListedSeries {
+		perStep, what, undo = len(rules), "these ACLs", "remove those elements"
+	}
+	for part := range slices.Chunk(rules, perStep) {
+		step := ManualStep{
+			Text:       "add " + what + " to the KafkaUser " + acl.KafkaUserName(principal),
+			Properties: finding.NamedValues{{Name: "spec.authorization.acls[]", Value: strings.Join(part, ", ")}},
+			Fragment:   []string{"# spec.authorization.acls"},
+			Undo:       undo,
+		}
+		for _, rule := range part {
+			step.Fragment = append(step.Fragment, "- "+rule)
+		}
+		steps = append(steps, step)
+	}
+	return steps
 }

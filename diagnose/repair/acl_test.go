@@ -38,3 +38,20 @@ func TestGrantACLsAsCommandsAndKafkaUser(t *testing.T) {
 		}
 	}
 }
+
+func TestACLsOfManyGroupsAreOneStepThatLogsIn(t *testing.T) {
+	cluster := snapshot.Cluster{Alias: "b", Bootstrap: []string{"b1:9092"}, UsesMM2Credentials: true}
+	c := flow.NewModel(&snapshot.Snapshot{Clusters: []snapshot.Cluster{cluster}}).Clusters["b"]
+	var missing []access.Operation
+	for _, group := range strings.Fields("g1 g2 g3 g4 g5") {
+		missing = append(missing, access.Operation{Operation: "READ", Resource: "GROUP", Name: group})
+	}
+	fix := RenderFixes(nil, nil, GrantACLsFixes(c, "User:mm2", "Grant them.", missing))[0]
+	if len(fix.Steps) != 1 || !fix.NeedsScript() || fix.Text != "Grant them. Put an administrator's client properties in admin-b.properties." {
+		t.Fatalf("%+v", fix)
+	}
+	step := fix.Steps[0]
+	if strings.Count(step.Command, "--command-config admin-b.properties --add") != 5 || strings.Count(step.UndoCommand, "--remove") != 5 {
+		t.Errorf("%s\n%s", step.Command, step.UndoCommand)
+	}
+}

@@ -85,7 +85,8 @@ func (d connect) setOnConnector(changes []settingChange) finding.FixStep {
 		Undo:       undoText(changes),
 	}
 	if instruction.File != "" {
-		instruction.Text += ", and in its file"
+		instruction.Text += "; edit its file yourself"
+		instruction.LeavesFile = true
 	}
 	if canUndo(changes) {
 		wait := d.awaitSetting(first.settingKey, first.value, false)

@@ -59,7 +59,7 @@ func (r *ReturnFlow) loopGuardsOfConnector() (guards []condition) {
 	if len(r.Looping) > 0 {
 		exclusion := exclusionOf(r.Opposite, flow.SourceConnectorClass, r.Looping)
 		inEffect := host.filterInEffect(exclusion.Name, fmt.Sprint(exclusion.Value))
-		guards = append(guards, condition{Goal: goal, Test: inEffect.Test, Failure: wouldLoop +
+		guards = append(guards, condition{Goal: goal, Test: inEffect.Test, Grace: inEffect.Grace, Failure: wouldLoop +
 			"the exclusion of the first step is not in effect, or was reverted. Restore it for good, and repeat this step"})
 	}
 	for _, filter := range r.filtersReliedOn() {
@@ -68,7 +68,7 @@ func (r *ReturnFlow) loopGuardsOfConnector() (guards []condition) {
 			inEffect = d.reconciled() // filterInEffect reads the mirror's pattern, which this resource does not use
 		}
 		advice := fmt.Sprintf("make it run with %s=%s, and repeat this step", filter.Key, filter.Value)
-		guards = append(guards, condition{Goal: goal, Test: inEffect.Test, Failure: wouldLoop + advice})
+		guards = append(guards, condition{Goal: goal, Test: inEffect.Test, Grace: inEffect.Grace, Failure: wouldLoop + advice})
 	}
 	return guards
 }

@@ -60,6 +60,7 @@ func (d mskConnect) hasState(connector string, state connectorState) condition {
 	return condition{
 		Goal:      d.ConnectorName(connector) + " is " + string(state),
 		Test:      outputIs(d.describe(connector, "connectorState"), string(state)),
+		Found:     d.describe(connector, "connectorState"),
 		Failure:   d.ConnectorName(connector) + " is not " + string(state) + "; its stateDescription has the reason",
 		Obstacles: []condition{d.hasFailed(connector)},
 	}
@@ -121,6 +122,7 @@ func (d mskConnect) updateCommand(connector, patch string) shell.Statement {
 		Goal: d.ConnectorName(connector) + " runs with these settings",
 		Test: "{ " + d.hasState(connector, stateRunning).Test + " && " + read + " | jq -en " +
 			finding.ShellQuote("input | . == ("+mergeProgram(patch)+")") + " >/dev/null; }",
+		Found:     d.describe(connector, "connectorState"),
 		Failure:   d.ConnectorName(connector) + " is not running with these settings; see list-connector-operations",
 		Obstacles: []condition{d.hasFailed(connector)},
 	}
@@ -197,6 +199,7 @@ func (d mskConnect) isDeleted(connector string) condition {
 	return condition{
 		Goal:    d.ConnectorName(connector) + " is deleted",
 		Test:    "{ state=$(" + mskFieldCommand(d.Flow, connector, "connectorState") + `) && [ -z "$state" ]; }`,
+		Found:   mskFieldCommand(d.Flow, connector, "connectorState"),
 		Failure: d.ConnectorName(connector) + " still exists",
 	}
 }

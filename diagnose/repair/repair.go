@@ -38,6 +38,9 @@ type action struct {
 	warning   string     // a consequence that the user must read before the fix's own text
 	note      string     // a sentence to add after the fix's text
 
+	// series is the same for steps that differ only in their subject; see joinSeries.
+	series string
+
 	// recordEdit, if set, notes in the model which file or resource fields the deployment has edited for the step.
 	recordEdit func()
 

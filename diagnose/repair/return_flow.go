@@ -78,7 +78,7 @@ func (r *ReturnFlow) Fix() finding.Fix {
 	}
 
 	if len(r.Missing) > 0 && !isEnabled(f) && r.Opposite.StrimziResource().Owner != "" {
-		fix.Steps = append(fix.Steps, guardedStep{step: saveManifestStep(f), requires: r.loopAlarms()})
+		fix.Steps = append(fix.Steps, guardedStep{step: saveManifestStep(f, r.Opposite.StrimziResource().Owner), requires: r.loopAlarms()})
 	}
 
 	t := newTrial(f, "")

@@ -91,8 +91,11 @@ func TestTopicReturnsToTheConnectorThatHadIt(t *testing.T) {
 	const want = "ord/config topics.exclude=x, orders; cp1/config topics.exclude=y, orders; cp2/config topics.exclude=z, orders; " +
 		"pay/stop; pay/offsets; pay/config topics.exclude=__no-topic; pay/resume; cp2/config topics=orders, payroll"
 	steps := r.Fix().Steps
-	if got := requestsOf(steps); got != want {
+	if got := requestsOf(steps[:len(steps)-1]); got != want {
 		t.Fatalf("got  %s\nwant %s", got, want)
+	}
+	if check := steps[len(steps)-1].Command; !strings.Contains(check, "/connectors/pay/status") || strings.Contains(check, "/ord/") {
+		t.Errorf("the last step must check the tasks of pay: %s", check)
 	}
 	if include := steps[5].Command; !strings.Contains(include, "/connectors/ord/tasks") {
 		t.Errorf("the inclusion does not check the exclusion: %s", include)

@@ -35,12 +35,22 @@ func unlessDone(read, isPending, message string, body shell.Statement) shell.Unl
 }
 
 // nowIsNot returns a test of whether $now differs from a value.
-func nowIsNot(value any) string { return `[ "$now" != ` + shell.Quote(fmt.Sprint(value)) + " ]" }
+func nowIsNot(value any) string { return "! " + outputIsList(`printf %s "$now"`, fmt.Sprint(value)) }
 
 // outputIs returns a test of whether a command prints exactly this value.
 func outputIs(command, value string) string {
 	return `[ "$(` + command + `)" = ` + shell.Quote(value) + " ]"
 }
+
+// outputIsList is outputIs for lists, which people and charts write with or without a space after each comma.
+func outputIsList(command, list string) string {
+	if !strings.Contains(list, ",") {
+		return outputIs(command, list)
+	}
+	return outputIs(command+" | sed 's/, /,/g'", compactList(list))
+}
+
+func compactList(list string) string { return strings.ReplaceAll(list, ", ", ",") }
 
 // membersNamed returns a command that prints one setting from the JSON that read prints, which may also hold passwords.
 func membersNamed(key, read string) string {
@@ -58,7 +68,7 @@ func saveOutput(read, file string) shell.Statement {
 }
 
 // pipeThroughJQ returns "read | jq | write", except that write does not run if read or jq fails.
-func pipeThroughJQ(read, program, write string) shell.Statement {
+func pipeThroughJQ(read, program, write string) shell.Pipeline {
 	return shell.Pipeline(fmt.Sprintf("(json=$(%s) &&\n  json=$(printf %%s \"$json\" | jq %s) &&\n  printf %%s \"$json\" | %s)",
 		read, shell.Quote(program), write))
 }
@@ -72,7 +82,7 @@ func feed(file shell.File, command string) shell.Statement {
 func expectOneOf(subject, read string, accepted ...string) shell.Expect {
 	var alternatives []string
 	for _, value := range accepted {
-		alternatives = append(alternatives, "$now == "+shell.Quote(value))
+		alternatives = append(alternatives, "${now//, /,} == "+shell.Quote(compactList(value)))
 	}
 	return expectUnchanged(subject, read, alternatives)
 }

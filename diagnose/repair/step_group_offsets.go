@@ -44,7 +44,7 @@ func (s ResetOffsetStep) plan(*flowModel) action {
 	default:
 		instruction = withRestoreOfTargetOffsets(instruction, s.Row)
 	}
-	return action{instructions: []finding.FixStep{instruction}}
+	return action{series: "reset", instructions: []finding.FixStep{instruction}}
 }
 
 func (ResetOffsetStep) apply(*flowModel) {} // the model holds no offsets
@@ -106,13 +106,13 @@ func ResetToEarliestSteps(rows []flow.GroupPartition, text string) []Step {
 
 // RecommitOffsetStep returns a step that commits a group's present target offset again. That renews the commit's
 // timestamp and drops its leader epoch.
-func RecommitOffsetStep(row flow.GroupPartition, offset int64) ManualStep {
+func RecommitOffsetStep(row flow.GroupPartition, offset int64) Step {
 	unchanged := expectNoProgress(row.Flow.Dst, row.Group, row.TargetTopicName, map[int32]int64{row.Part: offset})
-	return ManualStep{
+	return repeatedStep{ManualStep{
 		Text:    "commit the offset again on " + row.Flow.Target,
 		Program: chain(unchanged, ResetOffsetStep{Row: row}.command(offset)),
 		Undo:    "none needed: the offset is unchanged",
-	}
+	}}
 }
 
 // deleteOffsetsStep deletes a group's offsets for some partitions of one target topic. Kafka refuses that while a
@@ -120,7 +120,7 @@ func RecommitOffsetStep(row flow.GroupPartition, offset int64) ManualStep {
 type deleteOffsetsStep []flow.GroupPartition
 
 func (rows deleteOffsetsStep) plan(m *flowModel) action {
-	return action{instructions: []finding.FixStep{withRestoreOfTargetOffsets(finding.FixStep{
+	return action{series: "delete offsets", instructions: []finding.FixStep{withRestoreOfTargetOffsets(finding.FixStep{
 		Text: fmt.Sprintf("delete the offsets of %s for %s on %s; the group must be empty there",
 			rows[0].Group, rows[0].TargetTopicName, rows[0].Flow.Target),
 		Program:     chain(rows.expectUnchanged(m), deleteOffsetsCommand(rows)),

@@ -70,8 +70,9 @@ func (d strimzi) awaitSteadyTasks(connector string) shell.Statement {
 		Failure: failedTaskAdvice(d.ConnectorName(connector), "restart it as diagnose says"),
 	}
 	run := tasksRun(d.Flow, states+" | grep -qxE 'RUNNING( RUNNING)*'", d.get("{.status.connectors}"), d.isPaused(), hasFailed, d.isNotReady())
-	run.Goal += statusDelay
-	refresh := shell.Run(KubectlCommand(d.Flow, "annotate", `--overwrite mm2doctor/status-requested="$(date +%s)"`))
+	refresh := chain(
+		shell.Run(KubectlCommand(d.Flow, "annotate", "--overwrite mm2doctor/refresh=true >/dev/null")),
+		shell.Run(KubectlCommand(d.Flow, "annotate", "mm2doctor/refresh- >/dev/null")))
 	wait := shell.Await{Condition: run, Limit: operatorLimit, Steady: steadyPeriod}
 	return chain(refresh, wait, refresh, wait)
 }

@@ -206,6 +206,7 @@ func (s AddPartitionsStep) plan(m *flowModel) action {
 	areAdded := condition{
 		Goal:    fmt.Sprintf("%s has %d partitions", s.Topic, s.Count),
 		Test:    describe + " | " + hasLastPartition,
+		Found:   describe + " | grep -o 'PartitionCount: *[0-9]*'",
 		Failure: fmt.Sprintf("%s has fewer than %d partitions", s.Topic, s.Count),
 	}
 	return action{
@@ -263,6 +264,8 @@ func (s BrokerDefaultStep) raiseCommand(limit snapshot.NameValue) shell.Statemen
 	isRaised := condition{
 		Goal:    "every broker has the new " + limit.Name,
 		Test:    describe + " | " + allValuesAre(">="),
+		Found:   describe + " | grep -o " + shell.Quote(" "+limit.Name+"=[0-9]*"),
+		Wanted:  fmt.Sprint("at least ", limit.Value),
 		Failure: "a broker still has a lower " + limit.Name + "; remove that broker's own dynamic setting",
 	}
 	alter := alterConfigsCommand(s.Cluster, "--entity-type brokers --entity-default") +

@@ -23,6 +23,9 @@ type strimzi struct{ *flowModel }
 // refreshes the status every two minutes.
 const operatorLimit = 10 * time.Minute
 
+// notReadyGrace covers a single failed reconciliation, as during a rebalance.
+const notReadyGrace = 10 * time.Second
+
 // get returns a command that prints fields of the resource.
 func (d strimzi) get(fields string) string {
 	return KubectlCommand(d.Flow, "get", "-o jsonpath="+finding.ShellQuote(fields))
@@ -56,6 +59,9 @@ func (d strimzi) reconciled() condition {
 	return condition{
 		Goal:      "the operator has applied " + d.StrimziResource().Name,
 		Test:      read + isCurrentAndTrue,
+		Found:     d.get(`generation {.metadata.generation}, observed {.status.observedGeneration}: {.status.conditions[*].type} {.status.conditions[*].reason}`),
+		Wanted:    "the newest generation observed, and Ready",
+		Grace:     notReadyGrace,
 		Failure:   "the operator has not applied the change" + operatorHint,
 		Obstacles: []condition{d.isPaused(), d.isNotReady()},
 	}
@@ -105,6 +111,8 @@ func (d strimzi) annotationsGone(names ...string) condition {
 	return condition{
 		Goal:      "the operator has acted on " + names[0],
 		Test:      outputIs(d.get(path), d.StrimziResource().Name),
+		Found:     d.get(annotationPath(names[0])),
+		Wanted:    "no such annotation",
 		Failure:   "the operator has not acted on " + names[0] + operatorHint,
 		Obstacles: []condition{d.isPaused(), d.failsBeforeConnectors()},
 	}
@@ -142,6 +150,7 @@ func (d strimzi) restartPods() finding.FixStep {
 	areReady := condition{
 		Goal:    "the pods are ready",
 		Test:    "kubectl wait " + pods + " --for=condition=Ready --timeout=10s",
+		Found:   "kubectl get " + pods + " --no-headers",
 		Failure: "the pods are not ready; see their events and logs",
 	}
 	return finding.FixStep{
@@ -259,6 +268,8 @@ func (d strimzi) hasState(connector string, state connectorState) condition {
 	return condition{
 		Goal:      d.ConnectorName(connector) + " is " + string(state) + statusDelay,
 		Test:      outputIs(d.get(path), string(state)),
+		Found:     d.get(d.statusPath(connector, "connector.state") + ", tasks: " + d.statusPath(connector, "tasks[*].state")),
+		Wanted:    string(state),
 		Failure:   d.ConnectorName(connector) + " is not " + string(state) + operatorHint,
 		Obstacles: []condition{d.isPaused(), d.failsBeforeConnectors()},
 	}
@@ -283,6 +294,7 @@ func (d strimzi) isDeleted(connector string) condition {
 	return condition{
 		Goal:      d.ConnectorName(connector) + " is deleted",
 		Test:      allHold(outputIs(traces, d.StrimziResource().Name), isListCurrent),
+		Found:     d.get(listedConnectors),
 		Failure:   d.ConnectorName(connector) + " still exists" + operatorHint,
 		Obstacles: []condition{d.isPaused(), d.failsBeforeConnectors()},
 	}

@@ -142,8 +142,9 @@ func (d strimzi) set(changes []settingChange) action {
 	}
 
 	a := d.edit(finding.FixStep{
-		Text: "set " + settingNames(changes) + " for " + d.Name(),
-		Undo: undoText(changes),
+		Text:       "set " + settingNames(changes) + " for " + d.Name(),
+		Undo:       undoText(changes),
+		LeavesFile: d.File != "" && d.StrimziResource().Live == nil && !d.isOwned(),
 	}, fields)
 	if !canUndo(changes) {
 		a.instructions[0].UndoProgram = nil

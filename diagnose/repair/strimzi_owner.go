@@ -7,6 +7,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/shell"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
 // Argo CD, Flux and Helm revert a patch when they next apply a resource. They even drop a field that their manifest does
@@ -14,6 +15,9 @@ import (
 
 // syncLimit covers the ten minutes between two syncs that Flux's bootstrap sets up. Argo CD polls every three.
 const syncLimit = 15 * time.Minute
+
+// helmConflictAdvice is needed because Helm 4 applies on the server, where kubectl owns the fields that it has written.
+const helmConflictAdvice = "If Helm 4 reports a conflict with kubectl, add --force-conflicts."
 
 func (d strimzi) isOwned() bool { return d.StrimziResource().Owner != "" }
 
@@ -35,9 +39,12 @@ func (d strimzi) patch(changes []fieldChange, operations []PatchOp) shell.Statem
 	name, diff := d.StrimziResource().Name, d.fragment(changes)
 	// Kustomize takes a JSON Patch as it is, for those whose Git holds only an overlay.
 	forKustomize := shell.File{Name: "kustomize-patch.json", Lines: []string{finding.JSONText(operations)}}
+	read, wanted := d.changedFields(changes)
 	hasArrived := condition{
 		Goal:    name + " has the change",
-		Test:    d.hasFields(changes),
+		Test:    outputIsList(read, wanted),
+		Found:   read,
+		Wanted:  wanted,
 		Failure: fmt.Sprintf("%s does not have exactly these values; commit them, and let %s apply them", name, d.StrimziResource().Owner),
 	}
 	return chain(shell.File{Name: "change.diff", Lines: diff}, forKustomize, d.throughOwner(direct, diff, hasArrived))
@@ -52,6 +59,9 @@ func (d strimzi) throughOwner(direct shell.Statement, diff []string, hasArrived 
 		Lines:   slices.Concat([]string{"Commit this change, and let " + string(d.StrimziResource().Owner) + " apply it:"}, diff),
 		Arrival: await(hasArrived, syncLimit),
 	}
+	if d.StrimziResource().Owner == snapshot.OwnerHelm {
+		request.Lines = append(request.Lines, helmConflictAdvice)
+	}
 	if !d.model.changesDirection {
 		request.Shortcut = direct
 		request.Lines = append(request.Lines, "If it cannot wait, suspend the sync, and make it with kubectl edit first.")
@@ -59,8 +69,8 @@ func (d strimzi) throughOwner(direct shell.Statement, diff []string, hasArrived 
 	return request
 }
 
-// hasFields returns a test of whether the resource has the new values.
-func (d strimzi) hasFields(changes []fieldChange) string {
+// changedFields returns a command that prints the fields, and its output once they have the new values.
+func (d strimzi) changedFields(changes []fieldChange) (read, wanted string) {
 	fields, values := "{.metadata.name}", d.StrimziResource().Name // without the name, a failed read would look like removed fields
 	for _, change := range changes {
 		forEachField(change.path, change.value, func(path string, value any) {
@@ -73,5 +83,5 @@ func (d strimzi) hasFields(changes []fieldChange) string {
 			}
 		})
 	}
-	return outputIs(d.get(fields), values)
+	return d.get(fields), values
 }

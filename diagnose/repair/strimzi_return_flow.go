@@ -6,7 +6,9 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/secret"
 	"github.com/mm2doctor/mm2doctor/internal/shell"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
 // ownershipLabels matches the labels by which Helm, Argo CD and Flux recognise their resources. They would delete a
@@ -20,8 +22,11 @@ func (d strimzi) create(r *ReturnFlow, settings finding.NamedValues) action {
 	labels := "(.metadata.labels // {} | with_entries(select(.key | test(" + finding.JSONText(ownershipLabels) + ") | not)))"
 	program := fmt.Sprintf(`{apiVersion, kind, metadata: {name: %s, labels: %s}, spec: (.spec | %s)}`,
 		finding.JSONText(name), labels, d.reverseSpecProgram(r.Opposite, settings))
-	create := pipeThroughJQ(KubectlCommand(r.Opposite, "get", "-o json"), program,
-		"kubectl create"+NamespaceFlag(d.Flow)+" -f -")
+	read, write := KubectlCommand(r.Opposite, "get", "-o json"), "kubectl create"+NamespaceFlag(d.Flow)
+	create := chain(
+		shell.Show(pipeThroughJQ(read, program+" | "+maskSecretsProgram(), write+" --dry-run=client -o yaml -f -")),
+		shell.Confirm{"Create this resource? Values that may be secret are hidden only here."},
+		pipeThroughJQ(read, program, write+" -f -"))
 	return action{
 		note: returnFlowPermissionsNote(d.Flow),
 		instructions: []finding.FixStep{{
@@ -34,6 +39,13 @@ func (d strimzi) create(r *ReturnFlow, settings finding.NamedValues) action {
 			UndoProgram: shell.Run(KubectlCommand(d.Flow, "delete", "--ignore-not-found")),
 		}},
 	}
+}
+
+// maskSecretsProgram returns a jq program. "value" is that of an environment variable or a Java system property.
+func maskSecretsProgram() string {
+	secretKeys := finding.JSONText(secret.KeyWords + `|^value$`)
+	isSecret := `(.value | type) == "string" and .key != "secretName" and (.key | test(` + secretKeys + `; "i"))`
+	return `walk(if type == "object" then with_entries(if ` + isSecret + ` then .value = "[hidden]" else . end) else . end)`
 }
 
 // workerSettingsProgram is the start of a jq program. The config of the workers' cluster mixes the settings of the
@@ -75,14 +87,19 @@ func (d strimzi) reverseSpecProgram(opposite *flow.Flow, settings finding.NamedV
 
 // saveManifestStep saves a resource that the fix has created, for Git. It comes last: an owner that applied an earlier
 // state would stop the flow again. The manifest is read when the step runs, because its settings may hold secrets.
-func saveManifestStep(f *flow.Flow) Step {
+func saveManifestStep(f *flow.Flow, owner snapshot.ResourceOwner) Step {
 	const withoutState = `{apiVersion, kind, metadata: (.metadata | {name, namespace, labels: (.labels // {})}), spec}`
 	name := f.StrimziResource().Name
 	file := shell.OutputPath(name + ".yaml")
 	save := "(umask 077; kubectl create" + NamespaceFlag(f) + " --dry-run=client -o yaml -f - > " + file + ")"
+	program := chain(pipeThroughJQ(KubectlCommand(f, "get", "-o json"), withoutState, save), shell.Run("echo Commit "+file))
+	if owner == snapshot.OwnerHelm {
+		const adoption = "Put it among the templates, and run the next helm upgrade with --take-ownership (Helm 3.17 or newer)."
+		program = chain(program, shell.Run("echo "+shell.Quote(adoption+" "+helmConflictAdvice)))
+	}
 	return ManualStep{
 		Text:    "save the manifest of " + name + ", to commit beside the exclusion",
-		Program: chain(pipeThroughJQ(KubectlCommand(f, "get", "-o json"), withoutState, save), shell.Run("echo Commit "+file)),
+		Program: program,
 		Undo:    "remove the manifest from Git, if you have committed it",
 	}
 }
@@ -93,6 +110,6 @@ func (d strimzi) readFilter(key string) string {
 
 func (d strimzi) filterInEffect(key, value string) condition {
 	inEffect := d.reconciled()
-	inEffect.Test = allHold(outputIs(d.readFilter(key), value), inEffect.Test)
+	inEffect.Test = allHold(outputIsList(d.readFilter(key), value), inEffect.Test)
 	return inEffect
 }

@@ -36,7 +36,7 @@ func RenderSteps(f *flow.Flow, steps ...Step) []finding.FixStep {
 	if objection := t.run(steps); objection != nil {
 		return []finding.FixStep{{Text: objection.text}}
 	}
-	return t.instructions
+	return joinSeries(t.instructions, t.series)
 }
 
 // trial applies the steps of one fix to the model, and collects what to print.
@@ -48,6 +48,7 @@ type trial struct {
 	handedOver []string
 
 	instructions    []finding.FixStep
+	series          []string // of each instruction
 	warnings, notes []string
 }
 
@@ -73,7 +74,7 @@ func (t *trial) render(fix Fix) finding.Fix {
 	return finding.Fix{
 		Mode:        mode,
 		Text:        t.describe(fix.Text),
-		Steps:       t.instructions,
+		Steps:       joinSeries(t.instructions, t.series),
 		WaitSeconds: int(fix.WaitMs / 1000),
 		NewInput:    fix.NewInput,
 	}
@@ -124,6 +125,7 @@ func (t *trial) take(step Step, a action) {
 		instruction.Command = cmp.Or(shell.Inline(instruction.Program), instruction.Command)
 		instruction.UndoCommand = cmp.Or(shell.Inline(instruction.UndoProgram), instruction.UndoCommand)
 		t.instructions = append(t.instructions, instruction)
+		t.series = append(t.series, a.series)
 		for _, alias := range shell.AdministeredClusters(instruction.Command) {
 			t.notes = appendSentence(t.notes, "Put an administrator's client properties in "+shell.AdminFile(alias)+".")
 		}

@@ -58,6 +58,10 @@ func render(path, purpose string, fix *finding.Fix) rendering {
 	for i, step := range fix.Steps {
 		forward.Steps = append(forward.Steps, forwardStep(i+1, step))
 		backward.Steps = append(backward.Steps, backwardStep(i+1, step))
+		if step.LeavesFile {
+			forward.Reminders = append(forward.Reminders, fmt.Sprintf("The script has not edited %s. Make the change of step %d "+
+				"there too, or deploying that file reverts it.", step.File, i+1))
+		}
 	}
 	slices.Reverse(backward.Steps)
 
@@ -88,6 +92,9 @@ func forwardStep(number int, step finding.FixStep) shell.Step {
 		out.Notes, out.Offered = append(out.Notes, step.Change()...), step.Command
 	default:
 		out.Program = step.Program
+		if step.LeavesFile {
+			out.Notes = append(out.Notes, step.Change()...)
+		}
 	}
 	if step.Destructive {
 		out.Program = shell.Sequence{shell.Confirm{"This step destroys data."}, out.Program}

@@ -254,3 +254,19 @@ func TestGuardOutlastsAShortFailure(t *testing.T) {
 		run(t, "fix.sh", "", want, "")
 	}
 }
+
+func TestFileThatWasNotEditedIsNamed(t *testing.T) {
+	step := stepOf("set", logLine("1"), nil)
+	step.File, step.LeavesFile = "source.json", true
+	writeFix(t, step)
+	if out := run(t, "fix.sh", "", "DONE", "1\n"); !strings.Contains(out, "has not edited source.json") {
+		t.Error(out)
+	}
+}
+
+func TestServiceThatDoesNotResolveIsAQuestion(t *testing.T) {
+	writeFix(t, stepOf("list", shell.Run("kafka-none.sh --bootstrap-server b.kafka.svc:9092"), nil))
+	t.Setenv("STUBS", "getent() { false; }; kafka-none() { echo ran >>log; }")
+	run(t, "fix.sh", "", "only a pod can reach b.kafka.svc;", "")
+	run(t, "fix.sh", "yes\n", "DONE", "ran\n")
+}

@@ -54,6 +54,8 @@ type FixStep struct {
 	UndoProgram shell.Statement `json:"-"`
 	// Fragment is the change in the format of the user's file, unless that is a properties file.
 	Fragment []string `json:"-"`
+	// LeavesFile is set if the command changes what runs, but not File, from which that may be deployed again.
+	LeavesFile bool `json:"-"`
 }
 
 // UndoNotNeeded is the FixStep.Undo of a step that leaves nothing changed, such as a restart.

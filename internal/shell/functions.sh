@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2154 # a script sets fix_files before these functions
 
-current_step='' is_undoing='' lacking=''
+current_step='' is_undoing='' lacking='' unresolved=''
 
 say() { printf '   %s\n' "$@"; }
 
@@ -15,7 +15,18 @@ stop() {
 
 lack() { lacking+=$'\n'"         - $1"; }
 
-stop_if_lacking() { [ -z "$lacking" ] || stop "the script cannot go on, because:$lacking"; }
+# A host that does not resolve is only a question, since the tools may be wrappers around kubectl exec.
+stop_if_lacking() {
+  local advice="only a pod can reach$unresolved; run the script in one, or wrap Kafka's tools in kubectl exec"
+  if [ -n "$lacking" ]; then
+    [ -z "$unresolved" ] || lack "$advice"
+    stop "the script cannot go on, because:$lacking"
+  fi
+  [ -z "$unresolved" ] || confirm "$advice" "Can Kafka's tools reach the brokers from here?"
+}
+
+# need_host NAME is for the name of a Kubernetes Service.
+need_host() { getent hosts "$1" >/dev/null 2>&1 || unresolved+=" $1"; }
 
 # need_tool NAME also accepts Kafka's tools without .sh, as Homebrew and Confluent install them.
 need_tool() {

@@ -50,7 +50,7 @@ func inlineOne(s Statement) string {
 func FailWith(message string) string { return "{ echo " + Quote(message) + " >&2; exit 1; }" }
 
 // Plain returns the commands that a person would type, who reads their output and waits for their effect. It is empty
-// if the statement needs a guard or a pipeline.
+// if the statement needs a guard, a pipeline or a report of its progress.
 func Plain(s Statement) string {
 	var commands []string
 	for _, part := range flatten(s) {
@@ -65,7 +65,7 @@ func Plain(s Statement) string {
 				return ""
 			}
 			commands = append(commands, body)
-		case Pipeline, Require, Request, Confirm:
+		case Pipeline, Require, Request, Confirm, Say:
 			return ""
 		}
 	}

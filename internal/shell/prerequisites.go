@@ -11,6 +11,7 @@ import (
 
 var (
 	toolName         = lazy.MustCompile(`(?:^|[\s(])(curl|jq|kubectl|aws|awk|kafka-[a-z-]+\.sh) (?:-|'|kafkaconnect|[a-z]+ )`)
+	kubernetesHost   = lazy.MustCompile(`--bootstrap-server ([\w.-]+\.svc(?:\.[\w.-]+)?|[\w-]+-kafka-bootstrap):`)
 	requiredVariable = lazy.MustCompile(`\$\{([A-Z0-9_]+):\?([^}]*)\}`)
 )
 
@@ -33,6 +34,9 @@ func (p prerequisites) add(command string) {
 	for _, match := range requiredVariable.FindAllStringSubmatch(unquoted, -1) {
 		name, advice := match[1], match[2]
 		p["need_variable "+name+" "+quoteText(cmp.Or(advice, variableAdvice[name], "set it"))] = true
+	}
+	for _, match := range kubernetesHost.FindAllStringSubmatch(unquoted, -1) {
+		p["need_host "+match[1]] = true
 	}
 	for _, alias := range AdministeredClusters(command) {
 		p["need_admin_file "+alias+" "+AdminFile(alias)+" "+adminVariable(alias)] = true

@@ -70,8 +70,12 @@ func (w *scriptWriter) lines(s Statement) (lines []string) {
 			lines = append(lines, w.define(Condition(part))+" && return")
 		case Confirm:
 			lines = append(lines, "confirm "+quoteTexts(wrapParagraphs(part, screenWidth)))
+		case Say:
+			lines = append(lines, "say "+quoteText(string(part)))
+		case Show:
+			lines = append(lines, w.command(string(part))+" || return")
 		case Request:
-			lines = append(lines, "confirm "+quoteTexts(part.Lines), w.wait(part.Arrival))
+			lines = append(lines, w.define(part.Arrival.Condition)+" || confirm "+quoteTexts(part.Lines), w.wait(part.Arrival))
 		case UnlessDone:
 			lines = append(lines, w.unlessDone(part)...)
 		case File:

@@ -59,7 +59,7 @@ type (
 		IsHarmlessTwice bool
 	}
 
-	// Request is a change that the operator makes elsewhere, such as in Git. A script asks for it, and waits for it.
+	// Request is a change that the operator makes elsewhere, such as in Git. A script asks for it, unless it is there, and waits.
 	Request struct {
 		Lines   []string
 		Arrival Await
@@ -79,6 +79,12 @@ type (
 	// Confirm asks the operator to vouch for something that no command can test.
 	Confirm []string
 
+	// Say prints a line.
+	Say string
+
+	// Show is a command that changes nothing, and whose output the operator is to read.
+	Show string
+
 	// File is bulk data. A script keeps it beside itself, and reads it wherever a later statement has Print.
 	File struct {
 		Name  string
@@ -97,6 +103,8 @@ func (Request) isStatement()    {}
 func (Expect) isStatement()     {}
 func (DoneIf) isStatement()     {}
 func (Confirm) isStatement()    {}
+func (Say) isStatement()        {}
+func (Show) isStatement()       {}
 func (File) isStatement()       {}
 
 // Print returns a command that prints the file. printf is built into the shell, so Linux's limit of 128 KiB for an
@@ -142,7 +150,7 @@ func splitAtFirstChange(s Statement) (checks, changes Sequence) {
 	all := flatten(s)
 	for i, part := range all {
 		switch part.(type) {
-		case Require, Expect, Confirm, File:
+		case Require, Expect, Confirm, Say, Show, File:
 		default:
 			return all[:i], all[i:]
 		}
