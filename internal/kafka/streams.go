@@ -7,8 +7,11 @@ func IsStreamsMetadata(metadata string) bool { return strings.HasPrefix(metadata
 
 // IsRepartitionTopic reports whether a topic is named like a repartition topic of the Kafka Streams application with this group ID.
 func IsRepartitionTopic(topic, group string) bool {
-	return strings.HasPrefix(topic, group+"-") && strings.HasSuffix(topic, "-repartition")
+	return strings.HasPrefix(topic, group+"-") && HasRepartitionSuffix(topic)
 }
+
+// HasRepartitionSuffix is IsRepartitionTopic for callers that know no groups.
+func HasRepartitionSuffix(topic string) bool { return strings.HasSuffix(topic, "-repartition") }
 
 // ChangelogOwner returns the group of the Kafka Streams application that owns a changelog topic. Kafka Streams names it
 // APPLICATION-STORE-changelog, and uses the application ID as its group ID. If several group IDs fit, the longest is the owner.

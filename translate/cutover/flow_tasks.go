@@ -333,7 +333,7 @@ func (d aftermath) exportTask() Task {
 	t := d.newTask(TaskExportLost)
 	groups := slices.Concat(d.groups, d.staying)
 	t.Topics = d.producerTopics(groups)
-	t.Command = d.CompareCommand(ExportFlags("lost.jsonl", d.id.Source, d.id.Target, d.history.arrivalOn(d.id.Target, groups).topics)...)
+	t.Command = d.CompareCommand(ExportFlags(d.exportFile(), d.id.Source, d.id.Target, d.history.arrivalOn(d.id.Target, groups).topics)...)
 	return t
 }
 

@@ -41,7 +41,8 @@ type compareOptions struct {
 	Export    string
 
 	exported          exportResult
-	usesReadCommitted bool // of the flow that was compared
+	purgedTopics      []string // repartition topics that the export and its report leave out
+	usesReadCommitted bool     // of the flow that was compared
 }
 
 func New(s *term.Streams) *cobra.Command {

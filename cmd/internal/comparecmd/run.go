@@ -109,6 +109,7 @@ func (o *compareOptions) compareClusters(ctx context.Context, sides *clusterPair
 		report.MarkInconclusive("ACLs may hide source topics from this user; specify each with --topic, or grant the ACLs that mm2doctor acls prints with the same inputs and --for compare")
 	}
 	if o.Export != "" {
+		report, o.purgedTopics = report.WithoutPurgedRepartitionTopics()
 		o.exported = o.export(ctx, report, source, target)
 	}
 	return report, nil
