@@ -58,6 +58,8 @@ type Readiness struct {
 	Failover      *FailoverCost  `json:"failover,omitempty"` // nil unless the flow was diagnosed
 	LastLag       *LastKnownLag  `json:"lastKnownLag,omitempty"`
 
+	Streams []StreamsApplication `json:"streams,omitempty"`
+
 	FreeName string `json:"-"` // a name that no wave has yet
 
 	// FlowToCreate is a flow that an obstacle's fix deploys outside the input. The next run must be given it too.
@@ -268,6 +270,7 @@ func (r *route) checkApplications(ctx context.Context, x *Readiness, v *sourceVi
 	obstacles = append(obstacles, r.accessObstacles(ctx, x)...)
 	moving := Set{x.Groups, r.movingTopics(x.Topics)}
 	r.noteResidents(x, v)
+	x.Streams = streamsApplications(x.plan, v, r.history.cameByFailover)
 	x.Notes = slices.Concat(x.Notes, externalOffsetsNotes(x.Groups, v.inventory.Uncommitted), pipelineNotes(v.inventory, moving))
 	if r.from == nil { // no producer can stay, and no other group is worse off for this move
 		return obstacles, nil

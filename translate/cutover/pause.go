@@ -32,7 +32,7 @@ func (r *runner) awaitQuietAndWrite(ctx, waiting context.Context) error {
 			return err
 		}
 		r.move.LastLag = lastKnownLag(p)
-		r.report(Event{Kind: EventQuiet, Offsets: totalOffsets(p)})
+		r.report(Event{Kind: EventQuiet, Offsets: totalOffsets(p), Streams: withFinalRisks(r.move.Streams, p)})
 		if isWritten, err := r.write(ctx, waiting, p, h); isWritten || err != nil {
 			return err
 		}

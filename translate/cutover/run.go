@@ -73,6 +73,8 @@ type Event struct {
 	Incident  *Incident      `json:"incident,omitempty"`
 	Tasks     []Task         `json:"tasks,omitempty"`
 	Wave      *Wave          `json:"-"`
+
+	Streams []StreamsApplication `json:"streams,omitempty"` // of EventQuiet
 }
 
 // ErrNotReady and ErrUnknown end a run whose obstacles were reported in an EventBlocked.
@@ -397,6 +399,7 @@ func (r *runner) begin(ctx context.Context) error {
 		TakesAll:        r.takesAll,
 		Accepted:        x.Accepted,
 		Notes:           x.Notes,
+		Streams:         x.Streams,
 		UsesReturnFlow:  x.usesReturnFlow,
 		Times:           Times{Started: started, Checked: r.history.after(r.Now())},
 	}

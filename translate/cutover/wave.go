@@ -104,6 +104,8 @@ type Move struct {
 	UsesReturnFlow bool `json:"usesReturnFlow,omitempty"`
 	// MayMissEarlyWrites is set if producers may have written to the target before its log end offsets were recorded.
 	MayMissEarlyWrites bool `json:"mayMissEarlyWrites,omitempty"`
+	// Streams are the Kafka Streams applications among the groups, as the check found them.
+	Streams []StreamsApplication `json:"streams,omitempty"`
 
 	Accepted   []Obstacle    `json:"accepted,omitempty"`
 	Notes      []string      `json:"notes,omitempty"`

@@ -133,10 +133,11 @@ const (
 	stepReplication
 	stepQuiet
 	stepOffsets
+	stepState
 	stepResume
 )
 
-var stepNames = [...]string{"clusters", "check", "producers", "consumers", "replication", "quiet", "offsets", "resume"}
+var stepNames = [...]string{"clusters", "check", "producers", "consumers", "replication", "quiet", "offsets", "state", "resume"}
 
 var stepOfWait = map[cutover.WaitKind]int{
 	cutover.WaitProducers: stepProducers, cutover.WaitTransactions: stepProducers,
@@ -169,6 +170,7 @@ func (c *Checklist) printStep(w stepWriter, e cutover.Event) {
 		}
 		w.Headline("Wave", term.StyleBold, fmt.Sprintf("%s: %s, from %q to %q", e.Wave.Name, size, m.From.Alias, m.To.Alias))
 		c.printCheck(w, e, m)
+		c.announceStreams(w, m)
 	case cutover.EventWaiting:
 		// What the operator must do comes last, where the eye is.
 		isAction := func(wait cutover.Wait) int {
@@ -183,6 +185,7 @@ func (c *Checklist) printStep(w stepWriter, e cutover.Event) {
 		}
 	case cutover.EventQuiet:
 		c.printQuiet(w, e, m)
+		c.warnOfStreams(w, e.Streams, m.To.Alias)
 	case cutover.EventWritten:
 		c.printWritten(w, m)
 		c.shown = map[cutover.WaitKind]shownWait{}
@@ -206,6 +209,7 @@ func (c *Checklist) printWritten(w stepWriter, m *cutover.Move) {
 		return
 	}
 	w.ok(stepOffsets, "%d written to %q and read back", m.Offsets.Written, m.To.Alias)
+	c.printStreamsSteps(w, m)
 	producers := ", then the producers."
 	if m.IsConsumersOnly {
 		producers = ". Leave the producers and MirrorMaker 2 running."

@@ -98,6 +98,7 @@ func writeReadiness(w io.Writer, x *cutover.Readiness, o Options, preface string
 	for _, note := range x.Notes {
 		field("note", note)
 	}
+	writeStreams(out, x, o)
 	out.Blank()
 	if out.IsLong() {
 		out.Headline(readinessVerdict(x))

@@ -1,0 +1,99 @@
+package render
+
+import (
+	"fmt"
+
+	layout "github.com/mm2doctor/mm2doctor/diagnose/render"
+	"github.com/mm2doctor/mm2doctor/internal/term"
+	"github.com/mm2doctor/mm2doctor/translate/cutover"
+)
+
+// stateRisks has a sentence for each risk, about the groups and the target's alias.
+var stateRisks = []struct {
+	risk   cutover.StateRisk
+	format string
+}{
+	{cutover.RiskNoChangelog, "The Kafka Streams state of %s does not move: the changelogs do not reach %q under their own " +
+		"names. Aggregates and joins go on from empty or old stores, without an error."},
+	{cutover.RiskFailover, "No failover keeps the Kafka Streams state of %s exact. The changelogs on %q may be ahead of " +
+		"the offsets or behind them, so aggregates can count records twice or miss them, even with exactly-once."},
+	{cutover.RiskAfterFailover, "This move does not repair the Kafka Streams state of %s. The failover's errors stay, and " +
+		"the records that it left on %q can be counted twice."},
+	{cutover.RiskInexactOffsets, "The Kafka Streams state of %s may be wrong on %q, because this move may repeat or " +
+		"leave out records."},
+}
+
+const streamsGuide = "See mm2doctor explain streams."
+
+func groupsAtRisk(applications []cutover.StreamsApplication, risk cutover.StateRisk) (groups []string) {
+	for _, application := range applications {
+		if application.Risk == risk {
+			groups = append(groups, application.Group)
+		}
+	}
+	return groups
+}
+
+// streamsWarnings says what no step of the move can keep right.
+func streamsWarnings(applications []cutover.StreamsApplication, target string, o Options) (warnings []string) {
+	for _, r := range stateRisks {
+		if groups := groupsAtRisk(applications, r.risk); len(groups) > 0 {
+			warnings = append(warnings, fmt.Sprintf(r.format, o.names(groups), target)+
+				" For exact state, rebuild it from the input topics. "+streamsGuide)
+		}
+	}
+	return warnings
+}
+
+// streamsConditions announces the steps for the applications whose state can move. It is empty if there is none.
+func streamsConditions(applications []cutover.StreamsApplication, target string, o Options) string {
+	groups := groupsAtRisk(applications, "")
+	if len(groups) == 0 {
+		return ""
+	}
+	return fmt.Sprintf("To keep the Kafka Streams state of %s right, each instance must shut down cleanly, and start on %q "+
+		"without its local state. %s", o.names(groups), target, streamsGuide)
+}
+
+func writeStreams(out *layout.FieldWriter, x *cutover.Readiness, o Options) {
+	out.Field(layout.Field{Label: "note", Text: streamsConditions(x.Streams, x.To.Alias, o)})
+	for _, warning := range streamsWarnings(x.Streams, x.To.Alias, o) {
+		out.Field(layout.Field{Label: "warning", Text: warning})
+	}
+}
+
+// announceStreams comes before anything is stopped. A real failover stops nothing, and warns at its confirmation.
+func (c *Checklist) announceStreams(w stepWriter, m *cutover.Move) {
+	if m.IsWritten() || m.From.Lost && !c.IsDryRun {
+		return
+	}
+	if text := streamsConditions(m.Streams, m.To.Alias, c.Options); text != "" {
+		w.line("note", term.StylePlain, stepState, "%s", text)
+	}
+	c.warnOfStreams(w, m.Streams, m.To.Alias)
+}
+
+func (c *Checklist) warnOfStreams(w stepWriter, applications []cutover.StreamsApplication, target string) {
+	for _, warning := range streamsWarnings(applications, target, c.Options) {
+		w.line("warn", term.StyleWarning, stepState, "%s", warning)
+	}
+}
+
+// printStreamsSteps comes before the consumers are started. Kafka Streams trusts the changelog offsets in its local
+// checkpoint files, on whichever cluster they were taken.
+func (c *Checklist) printStreamsSteps(w stepWriter, m *cutover.Move) {
+	var restored []string
+	for _, application := range m.Streams {
+		if application.Risk != cutover.RiskNoChangelog {
+			restored = append(restored, application.Group)
+		}
+	}
+	if len(restored) > 0 {
+		w.line("YOU", term.StyleWarning, stepState, "Delete the local state of %s before the first start on %q: on each "+
+			"instance, the directory of that name in state.dir.", c.names(restored), m.To.Alias)
+	}
+	if groups := groupsAtRisk(m.Streams, cutover.RiskNoChangelog); len(groups) > 0 {
+		w.line("YOU", term.StyleWarning, stepState, "Rebuild the state of %s on %q, unless it may be lost. %s",
+			c.names(groups), m.To.Alias, streamsGuide)
+	}
+}

@@ -1,0 +1,86 @@
+package cutover
+
+import (
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
+)
+
+// StreamsApplication is a moving group that has a changelog topic, or that commits as Kafka Streams does.
+type StreamsApplication struct {
+	Group string    `json:"group"`
+	Risk  StateRisk `json:"risk,omitempty"` // empty if none is known
+}
+
+// StateRisk is a reason why an application's state stores may not match its offsets on the target. Kafka Streams
+// commits both in one transaction, but MirrorMaker 2 replicates each partition by itself.
+type StateRisk string
+
+const (
+	RiskNoChangelog    StateRisk = "no-changelog" // a changelog does not reach the target under its own name
+	RiskFailover       StateRisk = "failover"
+	RiskAfterFailover  StateRisk = "after-failover"  // the target's topics still have what the failover left behind
+	RiskInexactOffsets StateRisk = "inexact-offsets" // records come twice or not at all
+)
+
+// streamsApplications returns those among the groups of a plan.
+func streamsApplications(p *plan.Plan, v *sourceView, cameByFailover func(group string) bool) (found []StreamsApplication) {
+	arrives := map[string]bool{}
+	for _, t := range topicMoves(p) {
+		arrives[t.Topic] = t.Topic == t.TargetTopic
+	}
+	for _, g := range p.Groups {
+		changelogs := v.changelogsOf(g.Group)
+		if len(changelogs) == 0 && !commitsAsStreams(p, g.Group) {
+			continue
+		}
+		application := StreamsApplication{Group: g.Group}
+		switch {
+		case slices.ContainsFunc(changelogs, func(topic string) bool { return !arrives[topic] }):
+			application.Risk = RiskNoChangelog
+		case p.From.Lost:
+			application.Risk = RiskFailover
+		case cameByFailover(g.Group):
+			application.Risk = RiskAfterFailover
+		}
+		found = append(found, application)
+	}
+	return found
+}
+
+// withFinalRisks adds what only the plan of stopped applications can show.
+func withFinalRisks(applications []StreamsApplication, p *plan.Plan) []StreamsApplication {
+	isInexact := map[string]bool{}
+	for _, g := range p.Groups {
+		sum := sumOffsets(p.From, g)
+		isInexact[g.Group] = sum.MaxDuplicates > 0 || sum.MaxSkipped > 0 || sum.IsSkippedUnknown || sum.Unchanged > 0
+	}
+	leavesRecordsBehind := replicationLagWait(p).Records > 0
+	applications = slices.Clone(applications)
+	for i, application := range applications {
+		if application.Risk == "" && (isInexact[application.Group] || leavesRecordsBehind) {
+			applications[i].Risk = RiskInexactOffsets
+		}
+	}
+	return applications
+}
+
+func (v *sourceView) changelogsOf(group string) []string {
+	return slices.DeleteFunc(slices.Clone(v.topicsOf[group]), func(topic string) bool {
+		_, isOwn := kafka.ChangelogOwner(topic, func(owner string) bool { return owner == group })
+		return !isOwn
+	})
+}
+
+func commitsAsStreams(p *plan.Plan, group string) bool {
+	isGroup := func(s plan.CaveatSubject) bool { return s.Group == group }
+	return slices.ContainsFunc(p.Caveats, func(c plan.Caveat) bool {
+		return c.Kind == plan.CaveatStreamsState && slices.ContainsFunc(c.Subjects, isGroup)
+	})
+}
+
+func (h *history) cameByFailover(group string) bool {
+	last, hasMoved := h.lastArrival(group)
+	return hasMoved && last.From.Lost
+}
