@@ -14,7 +14,7 @@ var stateRisks = []struct {
 	format string
 }{
 	{cutover.RiskNoChangelog, "The Kafka Streams state of %s does not move: the changelogs do not reach %q under their own " +
-		"names. Aggregates and joins go on from empty or old stores, without an error."},
+		"names. The stores are restored empty or outdated, without an error."},
 	{cutover.RiskFailover, "No failover keeps the Kafka Streams state of %s exact. The changelogs on %q may be ahead of " +
 		"the offsets or behind them, so aggregates can count records twice or miss them, even with exactly-once."},
 	{cutover.RiskAfterFailover, "This move does not repair the Kafka Streams state of %s. The failover's errors stay, and " +
