@@ -61,6 +61,8 @@ type Readiness struct {
 	// MissingACLs are the permissions that the applications have on the source, and lack on the target.
 	MissingACLs access.Gaps `json:"missingAcls,omitempty"`
 
+	Streams []StreamsApplication `json:"streams,omitempty"`
+
 	FreeName string `json:"-"` // a name that no wave has yet
 
 	// FlowToCreate is a flow that an obstacle's fix deploys outside the input. The next run must be given it too.
@@ -271,6 +273,7 @@ func (r *route) checkApplications(ctx context.Context, x *Readiness, v *sourceVi
 	obstacles = append(obstacles, r.accessObstacles(ctx, x, v)...)
 	moving := Set{x.Groups, r.movingTopics(x.Topics)}
 	r.noteResidents(x, v)
+	x.Streams = streamsApplications(x.plan, v, r.history.cameByFailover)
 	x.Notes = slices.Concat(x.Notes, externalOffsetsNotes(x.Groups, v.inventory.Uncommitted), pipelineNotes(v.inventory, moving))
 	if r.from == nil { // no producer can stay, and no other group is worse off for this move
 		return obstacles, nil
