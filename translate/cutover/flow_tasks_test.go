@@ -75,6 +75,7 @@ func TestOnlyTheConnectorsOfALostWorkerAreStopped(t *testing.T) {
 	}
 	if f.File = "back.json"; len(stopFix(modelOf(f)).Steps) != 2 {
 		t.Error("a file does not show that there is no checkpoint connector")
+	}
 }
 
 func TestOneFixAtATimeEditsGroupsExclude(t *testing.T) {
