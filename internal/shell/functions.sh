@@ -113,9 +113,10 @@ offer() {
 }
 
 # wait_until SECONDS TEST REPORT GOAL MESSAGE [OBSTACLE_TEST MESSAGE]... repeats TEST until it holds. An obstacle ends the
-# wait once it was seen five times in a row, since a status may be older than the change.
+# wait once it was seen five times in a row, or for ten seconds, since a status may be older than the change.
 wait_until() {
   local limit=$1 test=$2 report=$3 goal=$4 failure=$5 start waited output obstacle shown='' sightings=0 next_report=6
+  local first_sighting
   shift 5
   say "waiting until $goal (at most $limit s)"
   start=$(date +%s)
@@ -125,6 +126,8 @@ wait_until() {
       shown+=$output
     fi
     if obstacle=$(first_obstacle "$@"); then sightings=$((sightings + 1)); else sightings=0; fi
+    ((sightings > 1)) || first_sighting=$SECONDS
+    ((SECONDS - first_sighting < 10)) || sightings=5 # each look with Kafka's tools takes seconds
     waited=$(($(date +%s) - start))
     if ((waited >= next_report || waited >= limit || sightings == 5)); then
       say "after $waited s:"
