@@ -76,6 +76,9 @@ func (r *ReturnFlow) Fix() finding.Fix {
 		sentences = append(sentences, fmt.Sprintf(
 			"Let %s replicate %s, without the records that %q already has. Keep the order of the steps.",
 			f.Name(), flow.JoinTruncated(r.Missing, 3), f.Target))
+		if isSecured := adminFile(f.Src) != "" || adminFile(f.Dst) != ""; isSecured && (isEnabled(f) || !f.RunsOnConnect()) {
+			sentences = append(sentences, returnFlowPermissionsNote(f)) // the step that creates a connector has it too
+		}
 	}
 
 	if len(r.Missing) > 0 && !isEnabled(f) && r.Opposite.StrimziResource().Owner != "" {

@@ -46,8 +46,7 @@ func (r *route) missingTopicsObstacle(ctx context.Context, p *plan.Plan) []Obsta
 		}
 	}
 	settings := r.to.client.DescribeTopicConfigs(ctx, slices.Collect(maps.Values(remote)), copiedSettings...)
-	addresses, commandConfig := r.Session.BootstrapOf(r.toInfo.Alias)
-	cluster := snapshot.Cluster{Alias: r.toInfo.Alias, Bootstrap: addresses, CommandConfig: commandConfig}
+	cluster := r.Session.AccessTo(r.toInfo.Alias)
 	target := flow.ClusterByAlias(&snapshot.Snapshot{Clusters: []snapshot.Cluster{cluster}}, cluster.Alias)
 	var commands []string
 	for _, topic := range topics {
@@ -57,7 +56,7 @@ func (r *route) missingTopicsObstacle(ctx context.Context, p *plan.Plan) []Obsta
 				args += " --config " + finding.ShellQuote(e.Name+"="+*e.Value)
 			}
 		}
-		commands = append(commands, repair.TopicsCommand(target, args))
+		commands = append(commands, repair.TopicsCommand(repair.AsAdmin(target), args))
 	}
 	fix := textFix("Create these topics before you run the cutover.")
 	fix.Steps = []finding.FixStep{{Text: "create the topics", Command: strings.Join(commands, " &&\n")}}
