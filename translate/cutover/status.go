@@ -233,6 +233,7 @@ func (s *Status) compareWithClusters(ctx context.Context, r *route) error {
 		}
 	}
 	s.addLoops(ctx, r)
+	s.Notes = append(s.Notes, r.history.progressNotes()...)
 	s.Notes = append(s.Notes, r.resumingFlowNotesOfHistory(seen)...)
 	s.Tasks = slices.Concat(s.Tasks, r.failedFlowTasks(s.Groups), r.groupTasks(s.Groups), r.failoverTasks(s.Groups, seen),
 		r.unfinishedMoveTasks(s.Groups), r.idleGroupTasks(seen), r.flowTasks(ctx, flows, s.Groups, seen), r.producerTasks(seen))
