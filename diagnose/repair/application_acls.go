@@ -46,7 +46,7 @@ func grantSteps(c *flow.Cluster, own access.Gaps) (steps []Step) {
 		for part := range slices.Chunk(resources, maxResourcesPerCommand) {
 			command := acl.GrantCommand(strings.Join(c.Bootstrap, ","), adminFile(c), principal, alike[0].Operations, part...)
 			steps = append(steps, aclStep{
-				text:    "add ACLs of " + principal + " on " + c.Alias,
+				text:    "add the ACLs on " + c.Alias,
 				command: command,
 				undo:    strings.Replace(command, " --add ", " --remove --force ", 1),
 			})
@@ -64,11 +64,19 @@ func grantsOf(gaps access.Gaps) (out []acl.Grant) {
 }
 
 var cautionTexts = map[access.Caution]string{
-	access.Wildcard:      " (a wildcard)",
-	access.HostLimit:     " (limited to certain hosts)",
-	access.DenyRule:      " (a DENY applies)",
-	access.ProducersStay: " (some producers stay)",
-	access.Narrower:      " (allowed in part)",
+	access.Wildcard:      "a wildcard",
+	access.HostLimit:     "limited to certain hosts: ",
+	access.DenyRule:      "a DENY applies: ",
+	access.Narrower:      "allowed in part",
+	access.ProducersStay: "some producers stay",
+	access.PaddedName:    "a name begins or ends with a space",
+}
+
+func cautionOf(g access.Gap) string {
+	if g.Caution == "" {
+		return ""
+	}
+	return " (" + cautionTexts[g.Caution] + g.Rule + ")"
 }
 
 // DescribeGaps names the first few gaps, each with its principal.
@@ -84,10 +92,10 @@ func DescribeGaps(gaps access.Gaps) string {
 
 // PermissionTexts words the gaps of one principal by resource, as in "READ/WRITE on topic orders".
 func PermissionTexts(own access.Gaps) (texts []string) {
-	for _, alike := range groupBy(own, func(g access.Gap) string { return string(g.Caution) }) {
+	for _, alike := range groupBy(own, cautionOf) {
 		for _, g := range grantsOf(alike) {
 			op := access.Operation{Operation: strings.Join(g.Operations, "/"), Resource: g.Kind, Name: g.Name, IsPrefix: g.Prefixed}
-			texts = append(texts, op.String()+cautionTexts[alike[0].Caution])
+			texts = append(texts, op.String()+cautionOf(alike[0]))
 		}
 	}
 	return texts

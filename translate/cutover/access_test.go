@@ -116,12 +116,13 @@ func TestApplicationACLs(t *testing.T) {
 		"denied on the source":         {a("billing READ GROUP bill~", "!billing READ GROUP billing"), b(), "", "for billing: no ACL"},
 		"denied one host on the source": {a("billing READ GROUP billing", "!billing READ TOPIC orders 10.0.0.1"),
 			b("billing READ GROUP billing"), "", ""},
-		"denied one host on the target":  {source, b(readsAll, "!billing READ GROUP billing 10.0.0.1"), "billing[billing][]", ""},
-		"allowed one host on the target": {source, b(readsAll, "billing READ GROUP billing 10.0.0.1"), "", "User:billing: some ACLs apply only"},
-		"super user":                     {source, withSetting(b(), snapshot.ConfigEntry{Key: "super.users", Value: "User:billing"}), "", ""},
-		"open by default":                {source, withSetting(b(readsAll), snapshot.ConfigEntry{Key: access.KeyAllowIfNoACL, Value: "true"}), "", ""},
-		"hidden default":                 {source, withSetting(b(readsAll), hiddenDefault), "?billing[billing][]", ""},
-		"hidden default and other ACLs":  {source, withSetting(b(readsAll, "mm2 READ GROUP *"), hiddenDefault), "billing[billing][]", ""},
+		"denied one host on the target": {source, b(readsAll, "!billing READ GROUP billing 10.0.0.1"), "billing[billing][]", ""},
+		"allowed one host on the target": {source, b(readsAll, "billing READ GROUP billing 10.0.0.1"), "",
+			"User:billing READ on group billing (limited to certain hosts: ALLOW from 10.0.0.1)"},
+		"super user":                    {source, withSetting(b(), snapshot.ConfigEntry{Key: "super.users", Value: "User:billing"}), "", ""},
+		"open by default":               {source, withSetting(b(readsAll), snapshot.ConfigEntry{Key: access.KeyAllowIfNoACL, Value: "true"}), "", ""},
+		"hidden default":                {source, withSetting(b(readsAll), hiddenDefault), "?billing[billing][]", ""},
+		"hidden default and other ACLs": {source, withSetting(b(readsAll, "mm2 READ GROUP *"), hiddenDefault), "billing[billing][]", ""},
 	} {
 		x := checkACLs(billingWave(TopicMove{Topic: "orders", TargetTopic: "a.orders"}), c.source, c.target)
 		got, note := summarizeACLs(x), strings.Join(x.Notes, "\n")
@@ -147,7 +148,7 @@ func TestOnlyTheFixForMM2DoctorRemovesADeny(t *testing.T) {
 		`--add --allow-principal 'User:CN=o'\''x,O=y' --operation Read --topic orders`}
 
 	obstacles := checkACLs(billingWave(TopicMove{Topic: "orders", TargetTopic: "orders"}), source, target).Obstacles
-	if got := commandsOf(obstacles); !slices.Equal(got, want[1:]) || !strings.Contains(obstacles[0].Fix.Text, "group billing (a DENY applies)") {
+	if got := commandsOf(obstacles); !slices.Equal(got, want[1:]) || !strings.Contains(obstacles[0].Fix.Text, "ALL on group bill* on the target") {
 		t.Errorf("for an application: %q after %q", got, obstacles[0].Fix.Text)
 	}
 	target.Principal = "User:CN=o'x,O=y"
@@ -169,9 +170,10 @@ func TestTransactionalIDsAreCompared(t *testing.T) {
 		"a wider prefix": {source: []string{own}, target: []string{"billing ALL TRANSACTIONAL_ID p~"}, want: ", 0, 0"},
 		"only a literal": {source: []string{own}, target: []string{"billing WRITE TRANSACTIONAL_ID pay"},
 			want: "WRITE on transactional_id pay* (allowed in part), 1, 0"},
-		"wildcard":         {source: []string{"billing WRITE TRANSACTIONAL_ID *"}, want: "WRITE on transactional_id * (a wildcard), 1, 0"},
-		"one host":         {source: []string{own + " 10.0.0.1"}, want: "WRITE on transactional_id pay* (limited to certain hosts), 1, 0"},
-		"a DENY inside it": {source: []string{own, "!* ALL TRANSACTIONAL_ID payroll"}, want: "WRITE on transactional_id pay* (a DENY applies), 1, 0"},
+		"wildcard": {source: []string{"billing WRITE TRANSACTIONAL_ID *"}, want: "WRITE on transactional_id * (a wildcard), 1, 0"},
+		"one host": {source: []string{own + " 10.0.0.1"}, want: "WRITE on transactional_id pay* (limited to certain hosts: ALLOW from 10.0.0.1), 1, 0"},
+		"a DENY inside it": {source: []string{own, "!* ALL TRANSACTIONAL_ID payroll"},
+			want: "WRITE on transactional_id pay* (a DENY applies: ALL on transactional_id payroll on the source), 1, 0"},
 	} {
 		both := []string{"billing READ GROUP billing", "billing READ TOPIC orders"}
 		wave := billingWave(TopicMove{Topic: "orders", TargetTopic: "orders"})
@@ -185,7 +187,7 @@ func TestTransactionalIDsAreCompared(t *testing.T) {
 }
 
 func TestProducersNeedACLsOnlyIfTheyMove(t *testing.T) {
-	source := securedCluster("a", "shop WRITE TOPIC orders", "shop WRITE TRANSACTIONAL_ID till")
+	source := securedCluster("a", "shop WRITE TOPIC *", "shop WRITE TRANSACTIONAL_ID till")
 	orders := map[string]bool{"orders": true}
 	for want, c := range map[string]struct {
 		stay  []string

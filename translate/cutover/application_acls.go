@@ -95,6 +95,7 @@ func (x *Readiness) compareACLs(apps access.Applications, source, target *flow.C
 }
 
 func (x *Readiness) noteUncheckedACLs(format string, args ...any) {
+	x.HasUncheckedACLs = true
 	x.Notes = append(x.Notes, fmt.Sprintf("The applications' ACLs on %q were not checked", x.To.Alias)+fmt.Sprintf(format, args...))
 }
 
@@ -110,14 +111,14 @@ func (x *Readiness) noteUncompared(c access.Comparison, source string) {
 			flow.JoinTruncated(groups, 5), source)
 	}
 	if len(c.HostBound) > 0 {
-		x.noteUncheckedACLs(" in full for %s: some ACLs apply only to certain hosts", flow.JoinTruncated(c.HostBound, 5))
+		x.noteUncheckedACLs(" in full. Make sure that the clients' addresses fit: %s", repair.DescribeGaps(c.HostBound))
 	}
 }
 
 func applicationACLsObstacle(gaps access.Gaps, source, target *flow.Cluster, mayNameTool bool) Obstacle {
 	needed := gaps.Needed()
 	fix := repair.ApplicationACLsFix(target, gaps, fmt.Sprintf("Grant the missing permissions, as a principal that may alter ACLs. "+
-		"Nobody gets more than on %q.", source.Alias))
+		"The commands grant all that has no remark in parentheses, and no more than on %q.", source.Alias))
 	o := Obstacle{
 		ID:    ApplicationACLs,
 		Title: "Applications lack ACLs on the target",

@@ -59,7 +59,8 @@ type Readiness struct {
 	Failover      *FailoverCost  `json:"failover,omitempty"` // nil unless the flow was diagnosed
 	LastLag       *LastKnownLag  `json:"lastKnownLag,omitempty"`
 	// MissingACLs are the permissions that the applications have on the source, and lack on the target.
-	MissingACLs access.Gaps `json:"missingAcls,omitempty"`
+	MissingACLs      access.Gaps `json:"missingAcls,omitempty"`
+	HasUncheckedACLs bool        `json:"uncheckedAcls,omitempty"` // a note says which
 
 	Streams []StreamsApplication `json:"streams,omitempty"`
 

@@ -3,9 +3,6 @@ package access
 import (
 	"cmp"
 	"slices"
-	"strings"
-
-	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
 const everyone = "User:*"
@@ -50,6 +47,7 @@ const (
 	DenyRule      Caution = "deny"           // a DENY on either cluster touches it
 	Narrower      Caution = "narrower"       // the target allows some of these names, perhaps all that are in use
 	ProducersStay Caution = "producers-stay" // the prefix covers a topic whose producers do not move
+	PaddedName    Caution = "spaces"         // kafka-acls.sh would trim a name, and so grant something else
 )
 
 // Gap is a permission that a principal has on the source and lacks on the target.
@@ -59,6 +57,7 @@ type Gap struct {
 	// IsNeeded is set if the application's groups, topics or transactions show that it uses the permission.
 	IsNeeded bool    `json:"needed"`
 	Caution  Caution `json:"caution,omitempty"`
+	Rule     string  `json:"rule,omitempty"` // the DENY or the hosts that the caution is about
 }
 
 // Gaps are sorted by principal.
@@ -95,7 +94,7 @@ func (gaps Gaps) Principals() (names []string) {
 // Comparison says what the applications may do on the source and not on the target.
 type Comparison struct {
 	Gaps      Gaps
-	HostBound []string // principals that the target allows something only from certain hosts
+	HostBound Gaps // what the target allows only from certain hosts
 	Unnamed
 }
 
@@ -110,27 +109,27 @@ type Unnamed struct {
 func (apps Applications) Compare(source, target Authorizer) Comparison {
 	uses := inferUses(apps, source)
 	c, onTarget := Comparison{Unnamed: uses.unnamed}, newIndex(target)
+	slices.SortStableFunc(uses.permissions, func(a, b Gap) int { return cmp.Compare(a.Principal, b.Principal) })
 	isListed := map[Gap]bool{}
 	for _, wanted := range uses.permissions {
 		if onTarget.allowsFromSomeHosts(wanted.Principal, wanted.Operation) {
-			c.HostBound = append(c.HostBound, wanted.Principal)
+			wanted.Caution, wanted.Rule = HostLimit, onTarget.hostRulesFor(wanted.Principal, wanted.Operation)
+			c.HostBound = append(c.HostBound, wanted)
 		} else if gap, isMissing := onTarget.gapFor(wanted); isMissing && !isListed[gap] {
 			c.Gaps, isListed[gap] = append(c.Gaps, gap), true
 		}
 	}
-	slices.SortStableFunc(c.Gaps, func(a, b Gap) int { return cmp.Compare(a.Principal, b.Principal) })
-	c.HostBound = sortedSet(c.HostBound)
 	return c
 }
 
 // gapFor returns what the cluster refuses of a permission.
 func (x index) gapFor(wanted Gap) (_ Gap, isMissing bool) {
 	principal, op, gap := wanted.Principal, wanted.Operation, wanted
-	hasDeny := x.hasDeny(principal, op)
+	deny, hasDeny := x.findDeny(principal, op)
 	if hasDeny {
-		gap.Caution = DenyRule
+		gap.Caution, gap.Rule = DenyRule, deny+" on the target"
 	} else if op.Resource == transactionalID && x.allowsPartOf(principal, op) {
-		gap.Caution = Narrower
+		gap.Caution, gap.Rule = Narrower, ""
 	}
 	switch {
 	case !x.allows(principal, op):
@@ -145,76 +144,5 @@ func (x index) gapFor(wanted Gap) (_ Gap, isMissing bool) {
 }
 
 func needsDescribe(op Operation) bool { return slices.Contains(impliedBy["DESCRIBE"], op.Operation) }
-
-// index answers questions about one resource or principal without a search through all ACLs of the cluster.
-type index struct {
-	of          func(Operation) Authorizer
-	byPrincipal map[string][]snapshot.Acl
-	denials     map[string][]snapshot.Acl // by principal
-}
-
-func newIndex(authorizer Authorizer) index {
-	x := index{of: authorizer.ByResource(), byPrincipal: map[string][]snapshot.Acl{}, denials: map[string][]snapshot.Acl{}}
-	for _, a := range authorizer.rules {
-		if a.Permission == "DENY" {
-			x.denials[a.Principal] = append(x.denials[a.Principal], a)
-		} else {
-			x.byPrincipal[a.Principal] = append(x.byPrincipal[a.Principal], a)
-		}
-	}
-	return x
-}
-
-func (x index) allows(principal string, op Operation) bool {
-	mayCreateAny := op.Operation == "CREATE" && x.of(CreateAnyTopic).Authorize(principal, CreateAnyTopic) == allowed
-	return mayCreateAny || x.of(op).Authorize(principal, op) == allowed
-}
-
-func (x index) allowsFromSomeHosts(principal string, op Operation) bool {
-	return !x.allows(principal, op) && x.of(op).DependsOnHost(principal, op) && len(x.allowing(principal, op)) > 0
-}
-
-// allowing returns the ACLs by which the principal may perform op from at least one host.
-func (x index) allowing(principal string, op Operation) (found []snapshot.Acl) {
-	if op.Operation == "CREATE" && op != CreateAnyTopic {
-		found = x.allowing(principal, CreateAnyTopic)
-	}
-	acls := x.of(op)
-	if !acls.Grants(principal, op) {
-		return found
-	}
-	for _, a := range acls.ACLs() {
-		if (a.Principal == principal || a.Principal == everyone) && aclAllowsOperation(a, op) {
-			found = append(found, a)
-		}
-	}
-	return found
-}
-
-// allowsPartOf reports whether the principal may perform op on some of the names that begin with its prefix.
-func (x index) allowsPartOf(principal string, op Operation) bool {
-	return slices.ContainsFunc(x.byPrincipal[principal], func(a snapshot.Acl) bool {
-		return aclAllowsOperation(a, op) && liesWithin(a, op) && !matchesResource(a, op)
-	})
-}
-
-// hasDeny reports whether a DENY concerns op for any of its names, from any host.
-func (x index) hasDeny(principal string, op Operation) bool {
-	touches := func(a snapshot.Acl) bool {
-		namesOperation := a.Operation == op.Operation || a.Operation == "ALL" || a.Operation == "DESCRIBE" && needsDescribe(op)
-		return namesOperation && (matchesResource(a, op) || liesWithin(a, op))
-	}
-	return slices.ContainsFunc(x.denials[principal], touches) || slices.ContainsFunc(x.denials[everyone], touches)
-}
-
-func liesWithin(a snapshot.Acl, op Operation) bool {
-	return op.IsPrefix && a.Resource == op.Resource && strings.HasPrefix(a.Name, op.Name)
-}
-
-// aclAllowsOperation reports whether a is an ALLOW ACL for the operation of op. It ignores implied operations, such as
-// DESCRIBE by READ.
-func aclAllowsOperation(a snapshot.Acl, op Operation) bool {
-	return a.Permission == "ALLOW" && (a.Operation == op.Operation || a.Operation == "ALL")
-}
 
 func sortedSet(names []string) []string { return slices.Compact(slices.Sorted(slices.Values(names))) }

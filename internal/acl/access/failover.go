@@ -32,7 +32,7 @@ func (apps Applications) AfterFailover(source, target Authorizer, mm2Topics []st
 		}
 		return onTarget(op).MayAllowEveryone(op) || slices.ContainsFunc(onTarget(op).ACLs(), isForOtherName)
 	}
-	result := Failover{Undecided: compared.HostBound, UnnamedGroups: compared.Unnamed.Consumers}
+	result := Failover{Undecided: compared.HostBound.Principals(), UnnamedGroups: compared.Unnamed.Consumers}
 	for _, gap := range compared.Gaps.Needed() {
 		if mayBeAllowed(gap.Operation) {
 			result.Undecided = append(result.Undecided, gap.Principal)

@@ -173,11 +173,13 @@ func (u *uses) add(principal string, onSource Operation, isNeeded bool) {
 		return
 	}
 	gap := Gap{Principal: principal, Operation: onSource, IsNeeded: isNeeded}
-	switch {
-	case u.source.hasDeny(principal, onSource):
-		gap.Caution = DenyRule
+	switch deny, hasDeny := u.source.findDeny(principal, onSource); {
+	case hasDeny:
+		gap.Caution, gap.Rule = DenyRule, deny+" on the source"
 	case !slices.ContainsFunc(allowing, isForAllHosts):
-		gap.Caution = HostLimit
+		gap.Caution, gap.Rule = HostLimit, hostRules(allowing)
+	case strings.TrimSpace(principal) != principal, strings.TrimSpace(onSource.Name) != onSource.Name:
+		gap.Caution = PaddedName
 	case onSource.Name == "", onSource == CreateAnyTopic, u.coversMoreOnTarget(onSource):
 		gap.Caution = Wildcard
 	case onSource.Resource == "TOPIC" && onSource.Operation != "READ" && u.isOfStayingProducer(onSource):
@@ -245,12 +247,12 @@ func (u *uses) allowedTo(op Operation, principals []string) []string {
 	return slices.DeleteFunc(sortedSet(principals), func(principal string) bool { return len(u.source.allowing(principal, op)) == 0 })
 }
 
-// applicationPrincipals returns the principals that an ALLOW ACL names for certain groups or topics, except tools. A
+// applicationPrincipals returns the principals that an ALLOW ACL names for certain resources, except tools. A
 // principal that has only wildcard ACLs is assumed to be an administrator or a tool.
 func (authorizer Authorizer) applicationPrincipals(tools []string) map[string]bool {
 	principals := map[string]bool{}
 	for _, a := range authorizer.rules {
-		isNamed := (a.Resource == "GROUP" || a.Resource == "TOPIC") && a.Name != "*" && a.Principal != everyone
+		isNamed := a.Resource != "CLUSTER" && a.Name != "*" && a.Principal != everyone
 		if isNamed && a.Permission == "ALLOW" && !slices.Contains(tools, a.Principal) {
 			principals[a.Principal] = true
 		}

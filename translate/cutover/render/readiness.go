@@ -141,10 +141,14 @@ func readinessVerdict(x *cutover.Readiness) (word string, style term.Style, text
 	way := fmt.Sprintf("from %q to %q", x.From.Alias, x.To.Alias)
 	switch x.Verdict {
 	case cutover.Ready:
+		text = describeSize(len(x.Groups), len(x.Topics)) + " can move " + way
 		if x.IsConsumersOnly {
-			return "READY", term.StyleSuccess, count(len(x.Groups), "group") + " can move " + way + ", while the producers keep running"
+			text = count(len(x.Groups), "group") + " can move " + way + ", while the producers keep running"
 		}
-		return "READY", term.StyleSuccess, describeSize(len(x.Groups), len(x.Topics)) + " can move " + way
+		if x.HasUncheckedACLs {
+			text += "; not all of the applications' ACLs could be checked"
+		}
+		return "READY", term.StyleSuccess, text
 	case cutover.NotReady:
 		text = fmt.Sprintf("%s to moving %s %s", count(len(x.Obstacles), "obstacle"), describeMovers(len(x.Groups), len(x.Topics)), way)
 		return "NOT READY", term.StyleError, text
