@@ -30,7 +30,7 @@ func BootstrapArgsWithConfigFlag(c *flow.Cluster, option string) string {
 
 // adminFile returns the name of the administrator's client file, or "" if the cluster needs neither TLS nor SASL.
 func adminFile(c *flow.Cluster) string {
-	if isSecured := c.UsesMM2Credentials || c.CommandConfig != ""; !isSecured {
+	if isSecured := c.UsesMM2Credentials || c.CommandConfig != "" && !c.HasPlaintextConfig; !isSecured {
 		return ""
 	}
 	return shell.AdminFile(c.Alias)

@@ -23,6 +23,7 @@ type Cluster struct {
 	CommandConfig      string
 	Principal          string // the client's principal ("User:ops"); empty if unknown
 	UsesMM2Credentials bool
+	HasPlaintextConfig bool
 	Client             *wire.Client
 	ConnectFailure     *snapshot.ConnectionFailure
 }
@@ -94,6 +95,7 @@ func newCluster(c Cluster) *cluster {
 			CommandConfig:      c.CommandConfig,
 			Principal:          c.Principal,
 			UsesMM2Credentials: c.UsesMM2Credentials,
+			HasPlaintextConfig: c.HasPlaintextConfig,
 		}}
 }
 

@@ -136,6 +136,7 @@ func (o *Config) openCluster(s *Session, inputs *input.LoadedFiles, alias string
 		Client:             c,
 		Principal:          set.Principal(),
 		UsesMM2Credentials: file == "" && (set.TLS != nil || set.SASL != nil),
+		HasPlaintextConfig: file != "" && set.TLS == nil && set.SASL == nil,
 	}, nil
 }
 

@@ -134,7 +134,7 @@ func (s *Session) AccessTo(alias string) snapshot.Cluster {
 	access.Bootstrap, access.CommandConfig = s.BootstrapOf(alias)
 	for _, c := range s.Request.Clusters {
 		if c.Alias == alias {
-			access.UsesMM2Credentials = c.UsesMM2Credentials
+			access.UsesMM2Credentials, access.HasPlaintextConfig = c.UsesMM2Credentials, c.HasPlaintextConfig
 		}
 	}
 	return access

@@ -118,6 +118,8 @@ type Cluster struct {
 	Quotas Fact[[]ClientQuota] `json:"quotas,omitzero"`
 	// Principal is mm2doctor's own principal, such as "User:ops", derived from its client settings. It is empty if unknown.
 	Principal string `json:"login,omitempty"`
+	// HasPlaintextConfig is set if CommandConfig is known to select neither TLS nor SASL. It is not stored.
+	HasPlaintextConfig bool `json:"-"`
 	// UsesMM2Credentials is set if mm2doctor connected with the credentials in MirrorMaker 2's configuration.
 	UsesMM2Credentials bool               `json:"mm2Credentials,omitempty"`
 	ConnectionFailure  *ConnectionFailure `json:"contact,omitempty"`
