@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -95,7 +96,10 @@ func topicsToRead(p *plan.Plan) map[string][]string {
 func subscriptionsOf(groups []string, topicsOf func(group string) []string) (out []Subscription) {
 	index := map[string]int{}
 	for _, id := range groups {
-		topics := topicsOf(id)
+		// Kafka Streams names its repartition topics itself.
+		topics := slices.DeleteFunc(slices.Clone(topicsOf(id)), func(topic string) bool {
+			return kafka.HasRepartitionSuffix(topic) && strings.Contains(topic, id+"-")
+		})
 		if len(topics) == 0 {
 			continue
 		}

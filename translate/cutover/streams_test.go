@@ -37,3 +37,10 @@ func TestRiskToStreamsState(t *testing.T) {
 		}
 	}
 }
+
+func TestNobodySubscribesToARepartitionTopic(t *testing.T) {
+	got := subscriptionsOf(words("totals"), func(string) []string { return words("a.orders a.totals-x-repartition orders") })
+	if len(got) != 1 || !slices.Equal(got[0].Topics, words("a.orders orders")) {
+		t.Error(got)
+	}
+}
