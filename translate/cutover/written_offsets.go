@@ -125,8 +125,13 @@ func (r *runner) recordCommitsToNewTopics(ctx context.Context) error {
 	}
 	groups, err := r.to.groups(ctx, ids)
 	for id, live := range groups {
-		if i, _ := r.move.findGroup(id); overlaps(r.move.Groups[i].MissingTopics, live.CommittedTopics()) {
-			r.markResumed(&r.move.Groups[i])
+		i, _ := r.move.findGroup(id)
+		for tp, commit := range live.Offsets {
+			// A member commits offset 0 without having consumed anything. Of one that uses assign(), that is the only sign.
+			g := &r.move.Groups[i]
+			if slices.Contains(g.MissingTopics, tp.Topic) && (commit.Offset > 0 || commit.Offset == 0 && !g.HasRun()) {
+				r.markResumed(g)
+			}
 		}
 	}
 	return err
