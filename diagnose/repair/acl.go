@@ -53,7 +53,7 @@ func PlanACLChanges(c *flow.Cluster, aclsOf func(access.Operation) access.Author
 }
 
 func removeDenyACLCommand(c *flow.Cluster, a snapshot.Acl) string {
-	cmd := aclCommand(c, a.Principal, []string{a.Operation}, a.Resource, a.Name)
+	cmd := aclCommand(c, a.Principal, []string{a.Operation}, acl.Resource{Kind: a.Resource, Name: a.Name})
 	cmd = strings.Replace(cmd, " --add --allow-principal ", " --remove --force --deny-principal ", 1)
 	if a.Host != "*" && a.Host != "" {
 		cmd += " --deny-host " + finding.ShellQuote(a.Host)
@@ -64,13 +64,22 @@ func removeDenyACLCommand(c *flow.Cluster, a snapshot.Acl) string {
 	return cmd
 }
 
-func aclCommand(c *flow.Cluster, principal string, operations []string, resource, name string) string {
-	return acl.GrantCommand(strings.Join(c.Bootstrap, ","), adminFile(c), principal, operations, acl.Resource{Kind: resource, Name: name})
+func aclCommand(c *flow.Cluster, principal string, operations []string, resources ...acl.Resource) string {
+	return acl.GrantCommand(strings.Join(c.Bootstrap, ","), adminFile(c), principal, operations, resources...)
+}
+
+func grantStep(c *flow.Cluster, principal string, operations []string, resources ...acl.Resource) Step {
+	command := aclCommand(c, principal, operations, resources...)
+	return aclStep{
+		text:    "add the ACLs on " + c.Alias,
+		command: command,
+		undo:    strings.Replace(command, " --add ", " --remove --force ", 1),
+	}
 }
 
 func grants(rs []access.Operation) (out []acl.Grant) {
 	for _, r := range rs {
-		out = append(out, acl.Grant{Resource: acl.Resource{Kind: r.Resource, Name: r.Name}, Operations: []string{r.Operation}})
+		out = append(out, acl.Grant{Resource: acl.Resource{Kind: r.Resource, Name: r.Name, Prefixed: r.IsPrefix}, Operations: []string{r.Operation}})
 	}
 	return acl.MergeGrants(out)
 }
@@ -82,12 +91,7 @@ func GrantACLsFixes(c *flow.Cluster, principal, text string, rs []access.Operati
 	var rules []string
 	for _, g := range grants(rs) {
 		rules = append(rules, g.KafkaUserRule())
-		cmd := aclCommand(c, principal, g.Operations, g.Kind, g.Name)
-		steps = append(steps, aclStep{
-			text:    "add the ACLs on " + c.Alias,
-			command: cmd,
-			undo:    strings.Replace(cmd, " --add ", " --remove --force ", 1),
-		})
+		steps = append(steps, grantStep(c, principal, g.Operations, g.Resource))
 	}
 	return []Fix{{Mode: mm2.ModeKafka, Text: text, Steps: steps},
 		{

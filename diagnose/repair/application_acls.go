@@ -44,23 +44,18 @@ func grantSteps(c *flow.Cluster, own access.Gaps) (steps []Step) {
 			resources = append(resources, g.Resource)
 		}
 		for part := range slices.Chunk(resources, maxResourcesPerCommand) {
-			command := acl.GrantCommand(strings.Join(c.Bootstrap, ","), adminFile(c), principal, alike[0].Operations, part...)
-			steps = append(steps, aclStep{
-				text:    "add the ACLs on " + c.Alias,
-				command: command,
-				undo:    strings.Replace(command, " --add ", " --remove --force ", 1),
-			})
+			steps = append(steps, grantStep(c, principal, alike[0].Operations, part...))
 		}
 	}
 	return steps
 }
 
-func grantsOf(gaps access.Gaps) (out []acl.Grant) {
+func grantsOf(gaps access.Gaps) []acl.Grant {
+	var operations []access.Operation
 	for _, g := range gaps {
-		op := g.Operation
-		out = append(out, acl.Grant{Resource: acl.Resource{Kind: op.Resource, Name: op.Name, Prefixed: op.IsPrefix}, Operations: []string{op.Operation}})
+		operations = append(operations, g.Operation)
 	}
-	return acl.MergeGrants(out)
+	return grants(operations)
 }
 
 var cautionTexts = map[access.Caution]string{

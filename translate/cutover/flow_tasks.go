@@ -46,11 +46,17 @@ func (r *route) readFlowsWithGroups(ctx context.Context, withGroups bool) flowsB
 
 // maySyncOffsets reports whether a flow, which may be nil, is set up to commit group offsets on its target.
 func maySyncOffsets(f *flow.Flow) bool {
-	if f == nil || f.IsGroupOffsetSyncOn() == tristate.No || f.RunsOnConnect() && f.HasOnlySourceConnector() {
+	if f == nil || f.IsGroupOffsetSyncOn() == tristate.No {
 		return false
 	}
-	running := f.Settings().Running
-	return running == nil || !f.RunsOnConnect() || len(running.Checkpoint) > 0
+	return !f.RunsOnConnect() || mayHaveCheckpointConnector(f)
+}
+
+func mayHaveCheckpointConnector(f *flow.Flow) bool {
+	if running := f.Settings().Running; running != nil {
+		return len(running.Checkpoint) > 0
+	}
+	return !f.HasOnlySourceConnector()
 }
 
 func (r *route) newSightings(flows flowsBySource) sightings {
@@ -137,7 +143,7 @@ func renderFix(f *flow.Flow, fix repair.Fix) finding.Fix {
 // stopFix stops the connectors of a flow. In dedicated mode, that ends the process.
 func stopFix(f *flow.Flow) finding.Fix {
 	connectors := []string{flow.SourceConnectorClass}
-	if running := f.Settings().Running; !f.HasOnlySourceConnector() && (running == nil || len(running.Checkpoint) > 0) {
+	if mayHaveCheckpointConnector(f) {
 		connectors = flow.SourceAndCheckpointConnectors
 	}
 	return finding.Fix{Mode: repair.DeploymentMode(f), Steps: repair.RenderSteps(f, repair.StopStep(connectors))}

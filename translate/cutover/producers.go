@@ -93,9 +93,9 @@ func (r *route) outputsOf(groups []string, v *sourceView) (topics []string) {
 	isSeen := map[*Move]bool{}
 	for _, id := range groups {
 		topics = append(topics, v.outputs[id]...)
+		topics = append(topics, v.changelogsOf(id)...)
 		for _, topic := range v.topicsOf[id] {
-			_, isChangelog := kafka.ChangelogOwner(topic, func(owner string) bool { return owner == id })
-			if isChangelog || kafka.IsRepartitionTopic(topic, id) {
+			if kafka.IsRepartitionTopic(topic, id) {
 				topics = append(topics, topic)
 			}
 		}

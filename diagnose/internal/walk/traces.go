@@ -84,11 +84,7 @@ func newTracer(f *flow.Flow) *tracer {
 	return t
 }
 
-func hasFailedTask(f *flow.Flow) bool {
-	return slices.ContainsFunc(f.Tasks.OrZero(), func(t snapshot.TaskStatus) bool {
-		return t.Connector == flow.SourceConnectorClass && t.State == "FAILED"
-	})
-}
+func hasFailedTask(f *flow.Flow) bool { return activity.FailureOf(f, flow.SourceConnectorClass) != "" }
 
 func doRecordsArrive(row flow.GroupPartition) tristate.Value {
 	switch p := activity.Progress(row); {
