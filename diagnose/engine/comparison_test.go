@@ -135,7 +135,8 @@ func TestApplicationACLsAreCompared(t *testing.T) {
 	runCheckCases(t, 616, []checkCase{
 		{name: "as MirrorMaker 2 syncs them", change: acls(app, synced), want: finding.Warning, inCause: lacksGroup},
 		{name: "a renamed topic is read-only", change: acls(app+"shop WRITE TOPIC orders", complete)},
-		{name: "denied", change: acls(app, complete+"!* ALL GROUP bill~"), want: finding.Warning, inCause: "READ on group billing (a DENY applies: ALL on group bill*"},
+		{name: "denied", change: acls(app, complete+"!* ALL GROUP bill~"), want: finding.Warning,
+			inCause: "READ on group billing (a DENY applies: ALL on group bill*"},
 		{name: "super user", change: acls(app, "", snapshot.ConfigEntry{Key: access.KeySuperUsers, Value: "User:app"})},
 		{name: "an administrator", change: acls(app+"ops ALL GROUP *, ops ALL TOPIC *", complete)},
 		{name: "another reader of the topic", change: acls(app+"audit READ GROUP *, audit READ TOPIC orders", complete)},

@@ -15,9 +15,12 @@ func TestGrantACLsAsCommandsAndKafkaUser(t *testing.T) {
 	rs := []access.Operation{{Operation: "READ", Resource: "GROUP", Name: "billing eu"}, {Operation: "DESCRIBE_CONFIGS", Resource: "TOPIC", Name: "a.orders"}, {Operation: "READ", Resource: "TOPIC", Name: "a.orders"}, {Operation: "CREATE", Resource: "CLUSTER", Name: access.ClusterResourceName}}
 	fixes := RenderFixes(nil, nil, GrantACLsFixes(c, "User:CN=mm2,O=x", "t", rs))
 	want := []string{
-		"kafka-acls.sh --bootstrap-server b1:9092 --command-config admin-b.properties --add --allow-principal User:CN=mm2,O=x --operation Read --group 'billing eu'",
-		"kafka-acls.sh --bootstrap-server b1:9092 --command-config admin-b.properties --add --allow-principal User:CN=mm2,O=x --operation DescribeConfigs --operation Read --topic a.orders",
-		"kafka-acls.sh --bootstrap-server b1:9092 --command-config admin-b.properties --add --allow-principal User:CN=mm2,O=x --operation Create --cluster",
+		"kafka-acls.sh --bootstrap-server b1:9092 --command-config admin-b.properties " +
+			"--add --allow-principal User:CN=mm2,O=x --operation Read --group 'billing eu'",
+		"kafka-acls.sh --bootstrap-server b1:9092 --command-config admin-b.properties " +
+			"--add --allow-principal User:CN=mm2,O=x --operation DescribeConfigs --operation Read --topic a.orders",
+		"kafka-acls.sh --bootstrap-server b1:9092 --command-config admin-b.properties " +
+			"--add --allow-principal User:CN=mm2,O=x --operation Create --cluster",
 	}
 	for i, s := range fixes[0].Steps {
 		if s.Command != want[i] {

@@ -57,9 +57,10 @@ const isCurrentAndTrue = ` | grep -qx '\(.*\) \1 True'`
 func (d strimzi) reconciled() condition {
 	read := d.get(generationsAnd("Ready"))
 	return condition{
-		Goal:      "the operator has applied " + d.StrimziResource().Name,
-		Test:      read + isCurrentAndTrue,
-		Found:     d.get(`generation {.metadata.generation}, observed {.status.observedGeneration}: {.status.conditions[*].type} {.status.conditions[*].reason}`),
+		Goal: "the operator has applied " + d.StrimziResource().Name,
+		Test: read + isCurrentAndTrue,
+		Found: d.get(`generation {.metadata.generation}, observed {.status.observedGeneration}: ` +
+			`{.status.conditions[*].type} {.status.conditions[*].reason}`),
 		Wanted:    "the newest generation observed, and Ready",
 		Grace:     notReadyGrace,
 		Failure:   "the operator has not applied the change" + operatorHint,

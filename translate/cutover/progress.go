@@ -166,7 +166,8 @@ func (h *history) progressNotes() (notes []string) {
 			}
 		}
 		if len(standing) > 0 && !m.IsFinished() {
-			notes = append(notes, fmt.Sprintf("Wave %s saw these groups join on %q, but make no progress: %s.", w.Name, m.To.Alias, flow.JoinTruncated(standing, 8)))
+			notes = append(notes, fmt.Sprintf("Wave %s saw these groups join on %q, but make no progress: %s.",
+				w.Name, m.To.Alias, flow.JoinTruncated(standing, 8)))
 		}
 	}
 	return notes
