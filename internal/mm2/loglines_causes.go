@@ -3,6 +3,8 @@ package mm2
 import (
 	"slices"
 	"strings"
+
+	"github.com/mm2doctor/mm2doctor/internal/lazy"
 )
 
 // CauseFamily groups the causes of logged failures. Its values are slugs of MM2D-613.
@@ -19,6 +21,8 @@ const (
 	CauseAclDenied    = "acl"
 	CausePositionLost = "position-lost"
 	CauseMissingTopic = "missing-topic"
+
+	causeRequestTimeout = "request-timeout"
 )
 
 // FailureCause is a reason why MirrorMaker 2, the Connect worker or one of their clients fails, as told by a log message or a stack trace.
@@ -31,10 +35,12 @@ type FailureCause struct {
 	SideTask bool
 	// Vague is set if several kinds of connection failure produce this message. Another message in the log may then
 	// name the specific cause (see Refine).
-	Vague    bool
-	Meaning  string
-	Fix      string
-	Settings []string // suffixes of the names of the settings that are relevant to this cause
+	Vague bool
+	// IsTimeout is set if the message says only that something took too long, which many other failures lead to.
+	IsTimeout bool
+	Meaning   string
+	Fix       string
+	Settings  []string // suffixes of the names of the settings that are relevant to this cause
 
 	phrases []string // the message or one of its exceptions contains one of these
 }
@@ -313,13 +319,23 @@ var failureCauses = []FailureCause{
 		Fix:      "Check that the broker is running, and that the network and firewall let MirrorMaker 2 reach it. An address that is not in bootstrap.servers comes from the broker's advertised.listeners.",
 	},
 	{
+		ID:        causeRequestTimeout,
+		Family:    FamilyConnection,
+		IsTimeout: true,
+		Settings:  []string{"request.timeout.ms"},
+		Meaning:   "requests to a broker time out: the link is slow or drops packets, or the broker is overloaded or throttles them",
+		Fix: "Check the network and the firewall between MirrorMaker 2 and that broker, in both directions, and its quotas. " +
+			"On a slow link, raise that client's request.timeout.ms, or make its requests smaller (fetch.max.bytes, max.request.size).",
+	},
+	{
 		ID:       "disconnected",
 		Family:   FamilyConnection,
 		Vague:    true,
 		Settings: append([]string{"bootstrap.servers"}, clientSecurity...),
 		phrases:  []string{"Bootstrap broker ", "terminated during authentication", "InvalidReceiveException", "Cancelled in-flight API_VERSIONS"},
-		Meaning:  "a broker closes or refuses the connection before it answers, as it does if security.protocol does not match its listener",
-		Fix:      "Check the port, and set security.protocol (and the SASL or TLS settings) for that cluster to what its listener expects." + everyClient,
+		Meaning:  "a broker closes or refuses the connection before it answers: something on the way cuts it, or security.protocol does not match",
+		Fix: "If it worked before, check the broker, and any firewall or proxy on the way. " +
+			"Otherwise check the port, and set security.protocol (and the SASL or TLS settings) for that cluster to what its listener expects." + everyClient,
 	},
 	{
 		ID:       "produce-disconnected",
@@ -394,54 +410,70 @@ var failureCauses = []FailureCause{
 		Fix:     "Check the target topic's retention.ms against the age of the replicated records, and the target for unclean leader elections. Then compare the topic with mm2doctor compare.",
 	},
 	{
-		ID:       "produce-timeout",
-		Family:   FamilyLoad,
-		Settings: []string{"request.timeout.ms"},
-		phrases:  []string{"REQUEST_TIMED_OUT", "THROTTLING_QUOTA_EXCEEDED"},
-		Meaning:  "the target does not answer produce requests in time",
-		Fix:      "Check the target's load, its quotas and its under-replicated partitions. On a slow link, raise the producer's request.timeout.ms.",
+		ID:        "produce-timeout",
+		IsTimeout: true,
+		Family:    FamilyLoad,
+		Settings:  []string{"request.timeout.ms"},
+		phrases:   []string{"REQUEST_TIMED_OUT", "THROTTLING_QUOTA_EXCEEDED"},
+		Meaning:   "the target does not answer produce requests in time",
+		Fix:       "Check the network to the target, its load, its quotas and its under-replicated partitions. On a slow link, raise the producer's request.timeout.ms.",
 	},
 
 	// Up to 3.0.0, a task's commit of its source offsets waits until the target has acknowledged every outstanding
 	// record (KAFKA-12226).
 	{
-		ID:       "offset-flush",
-		Family:   FamilyLoad,
-		Settings: []string{"offset.flush.timeout.ms", "buffer.memory", "tasks.max"},
-		phrases:  []string{"Failed to flush, timed out", "Timed out waiting to flush offsets", "waiting for previous offset flush", "} Failed to commit offsets"},
-		Meaning:  "a task fails to commit its source offsets, usually because the flush times out; after a restart it replicates records again",
+		ID:        "offset-flush",
+		IsTimeout: true,
+		Family:    FamilyLoad,
+		Settings:  []string{"offset.flush.timeout.ms", "buffer.memory", "tasks.max"},
+		phrases:   []string{"Failed to flush, timed out", "Timed out waiting to flush offsets", "waiting for previous offset flush", "} Failed to commit offsets"},
+		Meaning:   "a task fails to commit its source offsets, usually because the flush times out; after a restart it replicates records again",
 		Fix: "With only a few outstanding records, the target is not answering: check the connection, and keep connections.max.idle.ms of the worker's producer below any load balancer's timeout. " +
 			"With thousands, raise offset.flush.timeout.ms or lower the producer's buffer.memory; " + moreRoom + " Before 3.0.1, upgrade (KAFKA-12226).",
 	},
 	{
-		ID:       "buffer-full",
-		Family:   FamilyLoad,
-		Settings: []string{"buffer.memory", "tasks.max"},
-		phrases:  []string{"BufferExhaustedException", "Failed to allocate"},
-		Meaning:  "the producer's buffer is full: the target accepts records more slowly than they are read",
-		Fix:      "Raise the producer's batch.size and linger.ms; " + moreRoom,
+		ID:        "buffer-full",
+		IsTimeout: true,
+		Family:    FamilyLoad,
+		Settings:  []string{"buffer.memory", "tasks.max"},
+		phrases:   []string{"BufferExhaustedException", "Failed to allocate"},
+		Meaning:   "the producer's buffer is full: the target accepts records more slowly than they are read",
+		Fix:       "Raise the producer's batch.size and linger.ms; " + moreRoom,
 	},
 	{
-		ID:       "slow-admin-task",
-		Family:   FamilyLoad,
-		Settings: []string{"admin.timeout.ms"},
-		phrases:  []string{"timed out running task: loading initial set of", "timed out running task: creating", " took too long ("},
-		Meaning:  "listing or creating topics or groups takes longer than admin.timeout.ms (60 s by default)",
-		Fix:      "Check that all brokers of both clusters are reachable. If they are, raise admin.timeout.ms, or select fewer topics and groups.",
+		ID:        "slow-admin-task",
+		IsTimeout: true,
+		Family:    FamilyLoad,
+		Settings:  []string{"admin.timeout.ms"},
+		phrases:   []string{"timed out running task: loading initial set of", "timed out running task: creating", " took too long ("},
+		Meaning:   "listing or creating topics or groups takes longer than admin.timeout.ms (60 s by default)",
+		Fix:       "Check that all brokers of both clusters are reachable. If they are, raise admin.timeout.ms, or select fewer topics and groups.",
 	},
 	{
-		ID:       "config-topic-behind",
-		Family:   FamilyLoad,
-		Settings: []string{"config.storage.topic", "group.id"},
-		phrases:  []string{"Didn't reach end of config log quickly enough", "Join group completed, but assignment failed"},
-		Meaning:  "the worker cannot catch up with its config topic, so it gets no tasks",
-		Fix:      "Check that all workers with this group.id use the same config.storage.topic, and that the topic is available and compacted. If it is large, raise worker.sync.timeout.ms.",
+		ID:        "config-topic-behind",
+		IsTimeout: true,
+		Family:    FamilyLoad,
+		Settings:  []string{"config.storage.topic", "group.id"},
+		phrases:   []string{"Didn't reach end of config log quickly enough", "Join group completed, but assignment failed"},
+		Meaning:   "the worker cannot catch up with its config topic, so it gets no tasks",
+		Fix:       "Check that all workers with this group.id use the same config.storage.topic, and that the topic is available and compacted. If it is large, raise worker.sync.timeout.ms.",
 	},
 }
 
 // MatchFailureCause returns the cause that a log message or stack trace names, or nil. text must not contain record data.
 func MatchFailureCause(text string) *FailureCause {
 	return findCause(func(c FailureCause) bool { return ContainsAny(text, c.phrases) })
+}
+
+var requestTimeout = lazy.MustCompile(`Disconnecting from node -?\d+ due to (?:request|socket connection setup) timeout`)
+
+// MatchFailureBelowWarn returns the cause that a message below WARN names, or nil, and the words that name it. A healthy
+// client logs such a message now and then, so it is no fault by itself.
+func MatchFailureBelowWarn(message string) (cause *FailureCause, words string) {
+	if match := requestTimeout.FindStringSubmatch(message); match != nil {
+		return LookupFailureCause(causeRequestTimeout), strings.Clone(match[0])
+	}
+	return nil, ""
 }
 
 // LookupFailureCause returns the cause with the given ID, or nil.

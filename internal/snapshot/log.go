@@ -11,6 +11,18 @@ type LogSummary struct {
 	Events []LogMessage `json:"events,omitempty"`
 	// Errors holds the warnings and errors, recognised or not, grouped by root cause. The most frequent come first.
 	Errors []LogError `json:"errors,omitempty"`
+	// Recurring holds the messages below WARN that are repeated near the end of the log, and are not known to be routine.
+	Recurring []RecurringMessage `json:"recurring,omitempty"`
+}
+
+// RecurringMessage aggregates what one log statement wrote for one client of one task. Text is empty unless Cause is set.
+type RecurringMessage struct {
+	LogError
+	Logger string `json:"logger,omitempty"`
+	File   string `json:"file"`
+	Line   int64  `json:"line"` // of the last occurrence
+	// LocalText is never stored, because a message that no list knows may hold secrets or records.
+	LocalText string `json:"-"`
 }
 
 // LogError aggregates the warnings and errors that have the same root cause and name the same topic, task and broker.
@@ -21,7 +33,8 @@ type LogError struct {
 	Level      string `json:"level,omitempty"` // WARN, ERROR or FATAL; empty for a stack trace without a log line
 	Topic      string `json:"topic,omitempty"`
 	Group      string `json:"group,omitempty"`
-	Task       string `json:"task,omitempty"` // a task or, if the log does not tell which, a connector
+	Task       string `json:"task,omitempty"`       // a task or, if the log does not tell which, a connector
+	Client     string `json:"clientRole,omitempty"` // the role in the client's id, such as replication-consumer
 	Broker     string `json:"broker,omitempty"`
 	Count      int    `json:"count"`
 	FirstSeen  int64  `json:"first,omitempty"` // ms; 0 if the log has no timestamps

@@ -129,10 +129,10 @@ const (
 )
 
 var kindOfField = func() map[string]stringKind {
-	kinds := map[string]stringKind{"metadata": kindOpaque, "class": kindSetting, "protocol": kindKeyword}
+	kinds := map[string]stringKind{"metadata": kindOpaque, "class": kindSetting, "logger": kindSetting, "protocol": kindKeyword}
 	for _, field := range strings.Fields(`tool state type protocolType mode history code slug severity kind version workerVersion separator
 		internalSeparator resource pattern operation permission epochs sections apiVersion workerPath setting bugs verdict
-		evidenceLevel assumptions premises level failureCause stopped exception allowed denied owner`) {
+		evidenceLevel assumptions premises level failureCause stopped exception allowed denied owner clientRole`) {
 		kinds[field] = kindKeyword
 	}
 	for _, field := range strings.Fields(`why because consequence what next fix says api reason rule text trace origin again listener where

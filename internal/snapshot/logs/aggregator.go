@@ -22,7 +22,8 @@ type aggregator struct {
 	seed  maphash.Seed
 
 	errors        map[errorKey]*FlowError
-	errorCache    map[uint64]*FlowError // by fingerprint; nil for a harmless message
+	errorCache    map[uint64]*FlowError   // by fingerprint; nil for a harmless message
+	recurring     map[uint64]*FlowMessage // by a hash of log statement and client
 	sawKafkaTrace bool
 	startupEndsAt int64 // time (ms) of the latest worker start, plus startupMs
 }
@@ -46,6 +47,7 @@ func newAggregator() *aggregator {
 		cache:      map[uint64][]*Message{},
 		errors:     map[errorKey]*FlowError{},
 		errorCache: map[uint64]*FlowError{},
+		recurring:  map[uint64]*FlowMessage{},
 	}
 }
 
@@ -83,6 +85,7 @@ func (a *aggregator) add(e *event) {
 	}
 	switch line := mm2.MatchBelowWarnLog(message); {
 	case line == nil:
+		a.countRecurring(e, message, from)
 	case line.Kind == mm2.LineWorkerStarted, line.Kind == mm2.LineRebalance, line.Kind == mm2.LineTaskStarted, line.Kind == mm2.LineConnectorChanged:
 		a.countInSeries(e, line, message, from)
 	default:
@@ -197,8 +200,9 @@ func (a *aggregator) result(name string, lines int64) *FileSummary {
 	slices.SortFunc(out.Errors, func(a, b FlowError) int {
 		return cmp.Or(compareErrors(a.LogError, b.LogError), cmp.Compare(a.Flow, b.Flow))
 	})
+	out.Recurring = a.currentRecurring(name)
 	if a.sawBroker {
-		out.Errors = nil
+		out.Errors, out.Recurring = nil, nil
 		// A broker logs its own version, and errors about any client. So drop the version, and keep the errors only as supporting evidence.
 		out.Version, out.Problems, out.Events = "", nil, append(out.Events, out.Problems...)
 	}

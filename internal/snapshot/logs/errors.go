@@ -2,7 +2,6 @@ package logs
 
 import (
 	"cmp"
-	"slices"
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
@@ -19,9 +18,9 @@ type FlowError struct {
 }
 
 type errorKey struct {
-	exception, cause, kind, level, stops, flow, connector string
-	wording                                               uint64
-	names                                                 [4]string // topic, group, task, broker
+	exception, cause, kind, level, stops, flow, connector, client string
+	wording                                                       uint64
+	names                                                         [4]string // topic, group, task, broker
 }
 
 const exceptionClass = `\b(?:[a-z][\w]*\.){2,}([\w$]*(?:Exception|Error))\b`
@@ -113,13 +112,15 @@ func describeError(e *event, message, connector string) (snapshot.LogError, bool
 	}
 	exception, text, cause := rootCause(message, e.trace)
 	whole := mm2.WithoutRecordData(message) + "\n" + strings.Join(exceptionLines(e.trace), "\n")
+	task, client := clientIn(message)
 	out := snapshot.LogError{
 		Exception: strings.Clone(exception),
 		Text:      sanitizeMessage(text),
 		Bugs:      knownBugIDs(e),
 		Stops:     mm2.ComponentStoppedBy(cmp.Or(message, e.trace)),
 		Group:     strings.TrimRight(firstCapture(deniedGroup, whole), "."),
-		Task:      cmp.Or(firstCapture(taskName, message), strings.Clone(connector)),
+		Task:      cmp.Or(firstCapture(taskName, message), strings.Clone(connector), sanitizeMessage(task)),
+		Client:    strings.Clone(client),
 	}
 	if mm2.ContainsAny(whole, brokerWords) {
 		out.Broker = firstCapture(brokerName, whole)
@@ -171,7 +172,8 @@ func (a *aggregator) countError(e *event, message string, from Message) bool {
 // it returns nil. Once the map is half full, errors that differ only in topic, group or broker share an entry, so that
 // one error about thousands of topics cannot displace the others.
 func (a *aggregator) errorEntry(x FlowError, message string) *FlowError {
-	key := errorKey{x.Exception, x.Cause, x.Kind, x.Level, x.Stops, x.Flow, x.Connector, hashFirstWords(message), [4]string{x.Topic, x.Group, x.Task, x.Broker}}
+	key := errorKey{x.Exception, x.Cause, x.Kind, x.Level, x.Stops, x.Flow, x.Connector, x.Client,
+		hashFirstWords(message), [4]string{x.Topic, x.Group, x.Task, x.Broker}}
 	if isPlain := x.Exception+x.Cause == ""; a.errors[key] == nil && (isPlain || len(a.errors) >= maxDistinctMessages/2) {
 		key.names = [4]string{2: x.Task}
 	}
@@ -188,8 +190,15 @@ func (a *aggregator) errorEntry(x FlowError, message string) *FlowError {
 
 // hashFirstWords hashes the first plain words of a message, which are the same for every occurrence of one log statement.
 func hashFirstWords(message string) uint64 {
-	words := slices.DeleteFunc(strings.Fields(truncate(message, maxMessageLen)), func(w string) bool { return strings.ContainsAny(w, "0123456789=.-_'[{(") })
-	return fingerprint(false, words[:min(len(words), 6)]...)
+	words := make([]string, 0, 6)
+	for word := range strings.FieldsSeq(truncate(message, maxMessageLen)) {
+		if !strings.ContainsAny(word, "0123456789=.-_'[{(") {
+			if words = append(words, word); len(words) == cap(words) {
+				break
+			}
+		}
+	}
+	return fingerprint(false, words...)
 }
 
 func compareErrors(a, b snapshot.LogError) int {

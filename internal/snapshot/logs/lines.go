@@ -21,6 +21,8 @@ type event struct {
 	logger     string // logger class; empty if the layout omits it
 	trace      string // only kept for warnings and errors
 	prefix     string // prefix that kubectl or a log collector added to each line
+	secondLine string // of a message below WARN; it may name an exception
+	line       int64  // number of the first line
 	lines      int64
 	lacksLevel bool // level is assumed: the event is a bare stack trace or message
 }
@@ -98,8 +100,11 @@ func eachEvent(r io.Reader, see func(*event)) (lines int64, err error) {
 		case begins:
 			flush()
 			now, trace = e, trace[:0]
+			now.line = lines
 		case now.isWarningOrError() && len(trace) < maxTraceLen:
 			trace = append(append(trace, truncate(now.withoutPrefix(e.message), maxTraceLen-len(trace))...), '\n')
+		case now.lines == 1:
+			now.secondLine = now.withoutPrefix(e.message)
 		}
 		now.lines++
 	})

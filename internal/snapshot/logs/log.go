@@ -35,6 +35,7 @@ type FileSummary struct {
 	Problems    []Message   // recognised warnings and errors
 	Events      []Message   // recognised routine messages
 	Errors      []FlowError // all warnings and errors, by root cause
+	Recurring   []FlowMessage
 	Dropped     int64
 	UsedLines   int64 // number of recognised lines, including their stack traces
 }
@@ -109,6 +110,7 @@ func ReadLog(name string, in io.Reader, passwords ...secret.Text) (*FileSummary,
 	a := newAggregator()
 	lines, err := readEvents(plain, func(e *event) {
 		e.message, e.trace = maskPasswords(e.message, passwords), maskPasswords(e.trace, passwords)
+		e.secondLine = maskPasswords(e.secondLine, passwords)
 		a.add(e)
 	})
 	switch {
@@ -226,6 +228,11 @@ func SummarizeForFlow(logs []*FileSummary, flow string, connectors ...string) (s
 			continue
 		}
 		out.Problems, out.Events = append(out.Problems, signs...), append(out.Events, mine(l.Events)...)
+		for _, m := range l.Recurring {
+			if isOwn(m.Flow, m.Connector) {
+				out.Recurring = append(out.Recurring, m.RecurringMessage)
+			}
+		}
 		out.Files, out.Errors = append(out.Files, l.File), append(out.Errors, errs...)
 		out.FirstTime, out.LastTime = minNonZero(out.FirstTime, l.FirstTime), max(out.LastTime, l.LastTime)
 		if l.Version != "" && (out.Version == "" || l.LastTime >= newest) {
