@@ -175,7 +175,7 @@ func (o *Options) diagnoseOnce(ctx context.Context, s *session.Session, previous
 		if err := o.Sleep(ctx, s.CapToDeadline(o.confirmDelay(rechecks))); err != nil {
 			return nil, err
 		}
-		if snap, err = take(snap); err != nil {
+		if snap, err = take(first); err != nil { // a deadline that has passed since the first must stay passed
 			return nil, err
 		}
 		before := errorKeys(r)

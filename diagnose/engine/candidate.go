@@ -65,13 +65,15 @@ type candidate struct {
 	check   *check.Check
 	cause   *candidate
 	effects []*candidate
-	// fallbackCause is what stops an earlier step of MirrorMaker 2. It becomes the cause unless a closer one is found.
-	fallbackCause *candidate
-	isUnmetNeed   bool
+	// explanations are those that were proposed while the findings were gathered.
+	explanations   []explanation
+	logged         *errorGroup // set if the finding only reports a logged error
+	isUnmetNeed    bool
+	mayBeHarmless  bool // no record or offset is known to wait for that need
+	stopsFirstStep bool // of the steps that fail
 	// acceptReason is the user's reason for ignoring this finding and its consequences.
 	acceptReason       string
 	severityOverridden bool
-	isLintError        bool // mm2doctor check reports it as an error, whatever its severity is here
 	isStartupError     bool // it is an error in the configuration of a connector that has never worked
 }
 

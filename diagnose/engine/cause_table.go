@@ -333,6 +333,7 @@ var causesOf = map[finding.Code][]possibleCause{
 		{codes.TargetBehindCheckpoint, nil},
 		{codes.GroupActiveOnTarget, nil},
 		{codes.GroupOffsetCommitDenied, nil},
+		{codes.CheckpointBehind, nil},
 	},
 	codes.OffsetCopiedUntranslated: {
 		{codes.OffsetSyncsShared, whenPartition(hasTwoSyncWriters)},

@@ -4,8 +4,11 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/clues"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
 // causeRule declares that findings with the code Effect can be a consequence of findings with the code Cause.
@@ -31,29 +34,26 @@ func listCauseRules() (out []causeRule) {
 	return out
 }
 
-// linkCauses applies causeRules to find the cause of each finding. Indirect consequences are listed under the root cause.
+var rulesOfEffect = func() map[finding.Code][]causeRule {
+	rules := map[finding.Code][]causeRule{}
+	for _, rule := range causeRules {
+		rules[rule.Effect] = append(rules[rule.Effect], rule)
+	}
+	return rules
+}()
+
+// linkCauses lists each finding under the one that explains it best. Indirect consequences go under the root cause.
 func (e *engine) linkCauses() {
 	index := e.indexCandidates()
-	for _, ed := range causeRules {
-		for _, effect := range index.byCode[ed.Effect] {
-			isExplained := effect.isUnmetNeed || effect.finding.Leads && ed.Cause != codes.PodNotRunning
-			if effect.cause != nil || isExplained {
+	for _, entry := range finding.Codes {
+		for _, effect := range index.byCode[entry.Code] {
+			winner := rank(append(e.explanationsInChecks(effect, index), effect.explanations...))
+			if winner.strength < failedStep || effect.cause != nil || winner.origin.rootCause() == effect {
 				continue
 			}
-			for _, cause := range append(index.covering(ed.Cause, effect.finding), e.crossGroupCauses(ed, index)...) {
-				if cause.finding.Severity < finding.Warning && effect.finding.Severity > finding.Info {
-					continue // an info finding must not hide a warning or an error
-				}
-				if cause.rootCause() != effect && (ed.When == nil || ed.When(cause, effect)) {
-					effect.cause = cause
-					break
-				}
+			if effect.cause = winner.origin; winner.strength == failedStep {
+				effect.cause.finding.Log = cmp.Or(effect.cause.finding.Log, effect.finding.Log)
 			}
-		}
-	}
-	for _, c := range e.candidates {
-		if lead := c.fallbackCause; c.cause == nil && lead != nil && lead.rootCause() != c {
-			c.cause, lead.finding.Log = lead, cmp.Or(lead.finding.Log, c.finding.Log)
 		}
 	}
 	for _, c := range e.candidates {
@@ -63,6 +63,37 @@ func (e *engine) linkCauses() {
 			t.finding.Severity = max(t.finding.Severity, c.finding.Severity)
 		}
 	}
+}
+
+// explanationsInChecks proposes the first finding that causeRules allow as the cause of effect.
+func (e *engine) explanationsInChecks(effect *candidate, index candidateIndex) []explanation {
+	for _, rule := range rulesOfEffect[effect.finding.Code] {
+		if effect.isUnmetNeed || effect.stopsFirstStep && rule.Cause != codes.PodNotRunning {
+			continue
+		}
+		for _, cause := range append(index.covering(rule.Cause, effect.finding), e.crossGroupCauses(rule, index)...) {
+			if cause.mayExplain(effect) && (rule.When == nil || rule.When(cause, effect)) {
+				return []explanation{{strength: causeOfCheck, origin: cause}}
+			}
+		}
+	}
+	return nil
+}
+
+func (c *candidate) mayExplain(effect *candidate) bool {
+	wouldHideIt := c.finding.Severity < finding.Warning && effect.finding.Severity > finding.Info
+	isOfUnusedName := c.mayBeHarmless && c.finding.Subject.Topic == "" && effect.finding.Code == codes.ReplicationStalled
+	if wouldHideIt || isOfUnusedName || c.rootCause() == effect {
+		return false
+	}
+	stuck := jobOfSymptom[effect.finding.Code].connector
+	if c.logged == nil || c.finding.Code != codes.ACLMissing || stuck != flow.SourceConnectorClass {
+		return true
+	}
+	// The checkpoint connector depends on the source connector, but not the other way round.
+	return slices.ContainsFunc(c.logged.entries, func(x snapshot.LogError) bool {
+		return cmp.Or(clues.ConnectorOfTask(c.subject.Flow, x.Task), stuck) == stuck
+	})
 }
 
 // crossGroupCauses returns findings on one group that can be the cause of findings on other groups: a single negative committed offset

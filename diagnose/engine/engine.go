@@ -7,21 +7,21 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
-	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
-	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
 // engine holds the state of one diagnosis: the findings so far, and the checks that could not run.
 type engine struct {
-	model        *flow.Model
-	isWhole      bool // all checks run, and not only those that another command has asked for
-	candidates   []*candidate
-	skips        []skippedCheck
-	skippedAt    map[finding.Code]map[subjectKey]*snapshot.UnknownReason // why each of startupChecks was skipped; set by aggregateSkips
-	notChecked   []finding.NotChecked
-	notCheckedAt map[[3]string]int // index into notChecked, by check, flow and reason
+	model            *flow.Model
+	isWhole          bool // all checks run, and not only those that another command has asked for
+	candidates       []*candidate
+	logFindings      []*candidate   // those of the candidates that report a logged error
+	separateMistakes []*lintFinding // mistakes in the configuration that are findings of their own
+	skips            []skippedCheck
+	skippedAt        map[finding.Code]map[subjectKey]*snapshot.UnknownReason // why each of startupChecks was skipped; set by aggregateSkips
+	notChecked       []finding.NotChecked
+	notCheckedAt     map[[3]string]int // index into notChecked, by check, flow and reason
 }
 
 // run runs all checks on one flow, topic, group or partition before moving to the next, so that cached data is reused. The findings are
@@ -212,32 +212,6 @@ func logEndState(f snapshot.Fact[snapshot.Partition]) (snapshot.FactState, *snap
 		return st, f.Reason()
 	}
 	return p.End.State(), p.End.Reason()
-}
-
-// sortFindings sorts by severity, with findings that have a current impact first. Ties go by stage, number affected and code.
-func sortFindings(fs []finding.Finding) {
-	alone := func(f finding.Finding) int {
-		if f.Code == codes.FailbackReinjects {
-			return -2 // a replication loop sorts first: fixing another finding before it could start the endless duplication
-		}
-		if f.Leads && !f.IsInconclusive() {
-			return -1 // of these, a setting that prevents the start is first, because it has no stage
-		}
-		if f.IsLikely {
-			return 1
-		}
-		if f.Kind == finding.KindTransient || isBackgroundFinding(&f) && len(f.Consequences) == 0 {
-			return 2
-		}
-		if isGap := f.Code == codes.EvidenceDenied && f.Severity < finding.Error; isGap || f.Slug == slugs.UnknownErrorInLog {
-			return 1 // any finding that names a cause or an effect says more
-		}
-		return 0
-	}
-	slices.SortStableFunc(fs, func(a, b finding.Finding) int {
-		return cmp.Or(cmp.Compare(b.Severity, a.Severity), cmp.Compare(alone(a), alone(b)), cmp.Compare(a.Stage, b.Stage), cmp.Compare(b.SubjectCount, a.SubjectCount), cmp.Compare(a.Code, b.Code),
-			cmp.Compare(a.Flow, b.Flow), cmp.Compare(a.Subject.Group, b.Subject.Group), cmp.Compare(a.Subject.Topic, b.Subject.Topic))
-	})
 }
 
 func (e *engine) indexCandidates() candidateIndex {

@@ -90,9 +90,8 @@ func (e *engine) mergeLintFindings() {
 		if !isSeparate && !l.candidate.isStartupError {
 			continue
 		}
-		l.addAsSuspect(clusterFindings)
+		e.separateMistakes = append(e.separateMistakes, l)
 		fd := l.candidate.finding
-		l.candidate.isLintError = fd.Severity == finding.Error && l.isSettingInEffect()
 		fd.Severity = max(startupSeverity, e.separateSeverity(l, clusterFindings))
 		fd.Fixes = withRestartStep(fd.Fixes, l.candidate.subject.Flow)
 		e.candidates = append(e.candidates, l.candidate)
@@ -219,8 +218,9 @@ func (e *engine) addAsCause(l *lintFinding, clusterFindings []*candidate) {
 			Cause:    cause.Cause,
 		})
 		l.copyLocationTo(&c.finding.Subject)
-		if l.shouldBeFixedFirst(c.subject.Flow) {
-			c.finding.Fixes = slices.Concat(withRestartStep(cause.Fixes, c.subject.Flow), c.finding.Fixes)
+		if l.isIgnoredOrMisreadIn(c.subject.Flow) {
+			fixes := withRestartStep(cause.Fixes, c.subject.Flow)
+			c.explanations = append(c.explanations, explanation{strength: wrongSetting, origin: l.candidate, fileFixes: fixes})
 		}
 	}
 }
@@ -239,9 +239,9 @@ func (l *lintFinding) possibleEffects() []finding.Code {
 	return effects
 }
 
-// shouldBeFixedFirst reports whether the lint finding's fixes go before those of a finding that it causes in flow f.
-// They do if MirrorMaker 2 ignores or misreads the setting. Outside dedicated mode, the first fix must also have steps.
-func (l *lintFinding) shouldBeFixedFirst(f *flow.Flow) bool {
+// isIgnoredOrMisreadIn reports whether MirrorMaker 2 ignores or misreads the setting, and check's fix can be applied to
+// the flow. Outside dedicated mode, that fix must have steps.
+func (l *lintFinding) isIgnoredOrMisreadIn(f *flow.Flow) bool {
 	fd := l.candidate.finding
 	isIgnoredOrMisread := isKeyIgnored(fd) || l.rule().Has(finding.FixedFirst)
 	hasSteps := len(fd.Fixes) > 0 && len(fd.Fixes[0].Steps) > 0

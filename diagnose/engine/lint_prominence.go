@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
@@ -92,4 +93,12 @@ func nameUnintendedSettings(r *finding.Report) {
 	}
 	s := &r.Summary
 	s.Text, s.Detail = s.Text+". "+note, strings.TrimPrefix(s.Detail+". "+note, ". ")
+}
+
+// disablesAJob reports whether the lint finding is about a negative interval of a job that a failover depends on. The
+// scheduler of a connector then never runs that job again.
+func (l *lintFinding) disablesAJob() bool {
+	f, key := l.candidate.subject.Flow, l.original.Setting
+	connector, isNeeded := outcome.ConnectorOfInterval[key]
+	return isNeeded && f != nil && strings.HasPrefix(strings.TrimSpace(f.Setting(connector, key).OrZero().Value), "-")
 }

@@ -23,72 +23,6 @@ import (
 // ones are listed as evidence in the last of those findings.
 const maxUnknownErrors = 6
 
-// errorGroup holds the logged errors of one flow that have the same root cause.
-type errorGroup struct {
-	snapshot.LogError                   // the most severe entry, with the count and times of all entries
-	cause             *mm2.FailureCause // nil if unknown
-	entries           []snapshot.LogError
-	isOver            bool
-	// isTextVague is true if Text does not show the cause, which was inferred from another error in the log.
-	isTextVague bool
-}
-
-// logErrorRank ranks an error: fatal ones first, then by log level.
-func logErrorRank(x snapshot.LogError) int {
-	switch {
-	case x.Stops == mm2.StoppedWorker:
-		return 3
-	case x.Stops != "":
-		return 2
-	case x.Level != "WARN":
-		return 1
-	}
-	return 0
-}
-
-// groupLogErrors groups the errors in the flow's log by root cause, the most severe first. It leaves out those that
-// applyLogMessages handles, and routine ones.
-func (e *engine) groupLogErrors(f *flow.Flow) (groups []*errorGroup) {
-	all := f.Log.ValueOr(snapshot.LogSummary{}).Errors
-	for _, x := range all {
-		if mm2.IsRESTCallDuringRebalance(x.Text, x.Exception) {
-			continue
-		}
-		isOver := clues.IsLogErrorStale(f, x)
-		cause := mm2.LookupFailureCause(x.Cause).Refine(func(id string) bool {
-			return slices.ContainsFunc(all, func(o snapshot.LogError) bool {
-				return o.Cause == id && (o.Broker == x.Broker || o.Broker == "" || x.Broker == "") && clues.IsLogErrorStale(f, o) == isOver
-			})
-		})
-		isVague := cause != nil && cause.ID != x.Cause
-		if isVague {
-			x.Cause = cause.ID
-		}
-		ofOtherConnector := x.Task != "" && clues.ConnectorOfTask(f, x.Task) == "" && f.FileConfig.Known()
-		if ofOtherConnector || x.Kind != "" && (cause == nil || isOver) || cause == nil && e.isExceptionReported(f, x.Exception) {
-			continue
-		}
-		at := slices.IndexFunc(groups, func(g *errorGroup) bool {
-			return g.isOver == isOver && cmp.Or(g.Cause, g.Exception, g.Text) == cmp.Or(x.Cause, x.Exception, x.Text)
-		})
-		if at < 0 {
-			groups = append(groups, &errorGroup{x, cause, []snapshot.LogError{x}, isOver, isVague})
-			continue
-		}
-		g := groups[at]
-		isGraver := logErrorRank(x) > logErrorRank(g.LogError)
-		if g.isTextVague && !isVague || isGraver && g.isTextVague == isVague {
-			g.Text, g.Exception, g.isTextVague = x.Text, x.Exception, isVague
-		}
-		if isGraver {
-			g.Level, g.Stops, g.Task, g.Kind, g.Bugs = x.Level, x.Stops, x.Task, x.Kind, x.Bugs
-		}
-		g.Count, g.FirstSeen, g.LastSeen, g.entries = g.Count+x.Count, min(g.FirstSeen, x.FirstSeen), max(g.LastSeen, x.LastSeen), append(g.entries, x)
-	}
-	slices.SortStableFunc(groups, func(a, b *errorGroup) int { return cmp.Compare(logErrorRank(b.LogError), logErrorRank(a.LogError)) })
-	return groups
-}
-
 func (e *engine) findCandidate(f *flow.Flow, fits func(*finding.Finding) bool) *candidate {
 	if i := slices.IndexFunc(e.candidates, func(x *candidate) bool { return x.subject.Flow == f && fits(x.finding) }); i >= 0 {
 		return e.candidates[i]
@@ -136,17 +70,18 @@ func (e *engine) reportLogErrors(f *flow.Flow) {
 				continue
 			}
 		}
-		e.add(logChecks[fd.Code], flow.CheckSubject{Flow: f}, p)
+		added := e.add(logChecks[fd.Code], flow.CheckSubject{Flow: f}, p)
+		added.logged, e.logFindings = g, append(e.logFindings, added)
 	}
 }
 
-// explainFailedTasks looks for a known cause in the stack trace of each failed task, and adds it to the finding about
-// that task's connector. It returns the changed findings by the ID of their cause.
+// explainFailedTasks looks for a known cause in the stack trace of each failed task, and proposes it for the finding
+// about that task's connector. It returns those findings by the ID of their cause.
 func (e *engine) explainFailedTasks(f *flow.Flow) map[string]*candidate {
 	out := map[string]*candidate{}
 	for _, t := range f.Tasks.ValueOr(nil) {
 		if cause := mm2.MatchFailureCause(t.Trace); t.State == "FAILED" && cause != nil {
-			if x := e.addFailureCause(f, failureCodes[t.Connector], cause); x != nil {
+			if x := e.proposeFatalCause(f, failureCodes[t.Connector], cause); x != nil {
 				out[cause.ID] = x
 			}
 		}
@@ -154,9 +89,9 @@ func (e *engine) explainFailedTasks(f *flow.Flow) map[string]*candidate {
 	return out
 }
 
-// addFailureCause finds the flow's finding with the given code, adds the cause to its text, and replaces its general
-// fix with the one for that cause. It returns nil if there is no such finding, or if it already has a cause.
-func (e *engine) addFailureCause(f *flow.Flow, code finding.Code, cause *mm2.FailureCause) *candidate {
+// proposeFatalCause proposes a cause for the flow's finding with the given code. It returns that finding, or nil if
+// there is none or it has a cause already.
+func (e *engine) proposeFatalCause(f *flow.Flow, code finding.Code, cause *mm2.FailureCause) *candidate {
 	x := e.findCandidate(f, func(fd *finding.Finding) bool {
 		isFailure := fd.Code != codes.CheckpointConnectorNotWorking || fd.Slug == slugs.CheckpointConnectorFailed
 		return fd.Code == code && isFailure && fd.Kind != kindCauseKnown && observedException(fd) == ""
@@ -164,9 +99,13 @@ func (e *engine) addFailureCause(f *flow.Flow, code finding.Code, cause *mm2.Fai
 	if x == nil {
 		return nil
 	}
-	x.finding.Cause, x.finding.Kind = cause.Meaning+"; "+x.finding.Cause, kindCauseKnown
-	x.problem = prebuiltProblem{x.finding, fixAndRestart(f, code, cause.Fix)}
-	addRelevantSettings(f, x.finding, cause)
+	x.finding.Kind = kindCauseKnown
+	x.explanations = append(x.explanations, explanation{
+		strength: fatalCause,
+		logged:   &errorGroup{LogError: snapshot.LogError{Cause: cause.ID}, cause: cause},
+		text:     cause.Meaning,
+		fixes:    fixAndRestart(f, code, cause.Fix),
+	})
 	return x
 }
 
@@ -185,10 +124,10 @@ func (e *engine) findingExplainedBy(f *flow.Flow, g *errorGroup) *candidate {
 	case x != nil || g.cause == nil || g.isOver:
 		return x
 	case g.Kind == mm2.LineSyncStoreLoadFailed:
-		return e.addFailureCause(f, codes.StoreLoadFailed, g.cause)
+		return e.proposeFatalCause(f, codes.StoreLoadFailed, g.cause)
 	// In a pasted log, the stack trace may be separate from the line that says that the task has stopped.
 	case g.Stops != "" || g.cause.Blocks && isLogOnlyEvidence(f):
-		return e.addFailureCause(f, g.failureCode(f), g.cause)
+		return e.proposeFatalCause(f, g.failureCode(f), g.cause)
 	}
 	return nil
 }
@@ -200,10 +139,6 @@ func (g *errorGroup) failureCode(f *flow.Flow) finding.Code {
 		return codes.SourceConnectorNotWorking
 	}
 	return failureCodes[cmp.Or(clues.ConnectorOfTask(f, g.Task), flow.SourceConnectorClass)]
-}
-
-func (g *errorGroup) quote(f *flow.Flow) string {
-	return quoteLogMessage(f, snapshot.LogMessage{Text: g.Text, Count: g.Count, FirstSeen: g.FirstSeen, LastSeen: g.LastSeen})
 }
 
 func (g *errorGroup) problem(f *flow.Flow) prebuiltProblem {
@@ -266,7 +201,7 @@ func (g *errorGroup) baseProblem(f *flow.Flow) prebuiltProblem {
 		}
 	}
 	fd.Kind = kindCauseKnown
-	if g.Stops != "" || g.cause != nil && g.cause.Blocks || fd.Code == codes.ACLMissing {
+	if g.needsRestart() {
 		return prebuiltProblem{fd, fixAndRestart(f, fd.Code, fix)}
 	}
 	return prebuiltProblem{fd, repair.MM2Fix(fix, repair.NextCommitWaitMs(f))}
@@ -285,34 +220,6 @@ func fixAndRestart(f *flow.Flow, code finding.Code, text string) []repair.Fix {
 		restart = repair.RestartStep{flow.CheckpointConnectorClass}
 	}
 	return repair.MM2Fix(text+" Then restart the failed connector or task.", repair.RestartToFirstCommitMs(f), restart)
-}
-
-// names lists the brokers, topics, groups and tasks that the errors name.
-func (g *errorGroup) names(f *flow.Flow) string {
-	var out []string
-	for i, noun := range []string{"broker", "topic", "group", "logged by"} {
-		var names []string
-		for _, x := range g.entries {
-			name := [...]string{brokerWithClusterText(f, x.Broker), x.Topic, x.Group, x.Task}[i]
-			if name != "" && !slices.Contains(names, name) {
-				names = append(names, name)
-			}
-		}
-		if len(names) > 0 {
-			out = append(out, noun+" "+flow.JoinTruncated(names, 4))
-		}
-	}
-	return strings.Join(out, "; ")
-}
-
-// brokerWithClusterText adds to a broker's address the cluster that has it as a bootstrap server.
-func brokerWithClusterText(f *flow.Flow, broker string) string {
-	for _, c := range []*flow.Cluster{f.Src, f.Dst} {
-		if slices.Contains(c.Bootstrap, broker) {
-			return fmt.Sprintf("%s of %q", broker, c.Alias)
-		}
-	}
-	return broker
 }
 
 // addRelevantSettings adds as evidence the settings of the connectors and the worker that relate to the cause of a

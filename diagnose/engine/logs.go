@@ -108,7 +108,7 @@ var logAdvice = map[string]struct{ what, fix string }{
 	mm2.LineTargetGroupActive: {"the target rejects its commits because the group has members there",
 		"Stop the group's consumers on the target, unless they are meant to run there."},
 	mm2.LineAclDenied:     {"it lacks a permission", "Grant the ACL that the log line names; a commit needs READ on the group and on the target topic."},
-	mm2.LineCommitRefused: {"the target rejects its commits", "Fix the problem that the exception names; the next group offset sync commits again."},
+	mm2.LineCommitRefused: {"its commits on the target fail", "Fix the problem that the exception names; the next group offset sync commits again."},
 	mm2.LineSyncStoreLoadFailed: {"the checkpoint task did not load its offset syncs, and does nothing although it reports RUNNING",
 		"Fix the problem that the exception names, then restart the checkpoint connector."},
 	mm2.LineTaskFailed: {"a task has failed",

@@ -1,12 +1,13 @@
 package engine
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/walk"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 )
 
@@ -40,8 +41,25 @@ func (c *candidate) mergeKey() mergeKey {
 	return k
 }
 
+// reported is a finding of the report, with the candidates that were merged into it.
+type reported struct {
+	finding.Finding
+	merged   []*candidate
+	ownFixes []repair.Fix // of its check
+	needs    walk.Results // of the steps that it shows to have failed
+	winner   explanation
+
+	stopsFirstStep bool
+	mayBeHarmless  bool
+	strengthInLog  strength // of the logged error that it only reports
+}
+
+func (r *reported) first() *candidate { return r.merged[0] }
+
+func (r *reported) flow() *flow.Flow { return r.first().subject.Flow }
+
 // findings returns the merged and sorted findings. It omits those listed under a cause and those that the user has chosen to ignore.
-func (e *engine) findings() []finding.Finding {
+func (e *engine) findings(rows []finding.PartitionResult) []finding.Finding {
 	loud := e.groupsWithProblems()
 	var order []mergeKey
 	merged := map[mergeKey][]*candidate{}
@@ -55,12 +73,20 @@ func (e *engine) findings() []finding.Finding {
 		}
 		merged[k] = append(merged[k], c)
 	}
-	out := make([]finding.Finding, 0, len(order))
+	var all []*reported
 	for _, rs := range mergeByCause(order, merged) {
-		out = append(out, e.merge(rs))
+		r := e.merge(rs)
+		e.explain(r)
+		all = append(all, r)
 	}
-	out = withoutRepeatedQuotes(out)
-	sortFindings(out)
+	all = withoutRepeats(all)
+	sortFindings(all, findingsWithLoss(rows))
+	out := make([]finding.Finding, len(all))
+	for i, r := range all {
+		e.addFixes(r, all)
+		noteOtherSubjects(&r.Finding, r.merged[len(firstSubjectFindings(r.merged)):])
+		out[i] = r.Finding
+	}
 	return out
 }
 
@@ -83,10 +109,17 @@ func (e *engine) groupsWithProblems() map[mergeKey]bool {
 	return out
 }
 
-// merge combines findings with the same cause into one finding for the report, with their consequences and fixes.
-func (e *engine) merge(rs []*candidate) finding.Finding {
+// merge combines findings with the same cause into one finding for the report, with their consequences.
+func (e *engine) merge(rs []*candidate) *reported {
 	first := rs[0]
-	f := first.describedFinding()
+	out := &reported{Finding: first.describedFinding(), merged: rs, mayBeHarmless: first.mayBeHarmless && len(first.effects) == 0}
+	f := &out.Finding
+	if f.Code == codes.TroubleInLog {
+		out.strengthInLog = loggedEffect // a known message that does not say why
+		if first.logged != nil {
+			out.strengthInLog = first.logged.strength()
+		}
+	}
 	f.SubjectCount = max(len(rs), f.SubjectCount)
 	if first.check.Granularity > finding.PerFlow {
 		for _, r := range rs {
@@ -95,9 +128,9 @@ func (e *engine) merge(rs []*candidate) finding.Finding {
 	}
 	for _, r := range rs {
 		preventsStart := r.isStartupError && !r.severityOverridden
-		f.Leads = f.Leads || r.finding.Leads || preventsStart
+		out.stopsFirstStep = out.stopsFirstStep || r.stopsFirstStep || preventsStart
 		for _, ef := range r.effects {
-			addConsequence(&f, ef)
+			addConsequence(f, ef)
 			for _, c := range ef.finding.CausedBy {
 				f.CausedBy = appendCauseIfNew(f.CausedBy, c)
 			}
@@ -110,9 +143,8 @@ func (e *engine) merge(rs []*candidate) finding.Finding {
 	for i := range f.Consequences {
 		f.Consequences[i].Subjects = finding.TruncateSubjects(f.Consequences[i].Subjects)
 	}
-	firstSubject := firstSubjectFindings(rs)
-	rs, others := firstSubject, rs[len(firstSubject):]
-	x := check.MergedFinding{Model: e.model, Flow: first.subject.Flow, Finding: &f, Subjects: make([]flow.CheckSubject, len(rs))}
+	rs = firstSubjectFindings(rs)
+	x := check.MergedFinding{Model: e.model, Flow: first.subject.Flow, Finding: f, Subjects: make([]flow.CheckSubject, len(rs))}
 	for i, r := range rs {
 		x.Subjects[i], x.Problems = r.subject, append(x.Problems, r.problem)
 	}
@@ -120,20 +152,9 @@ func (e *engine) merge(rs []*candidate) finding.Finding {
 		f.Observed = merger.MergedEvidence(x)
 	}
 	if first.problem != nil && f.Kind != check.KindHarmless {
-		fixes := slices.Clone(first.problem.Fixes(x))
-		for i := range fixes {
-			fixes[i] = e.searchLog(x.Flow, &f, fixes[i])
-		}
-		own := repair.RenderFixes(x.Flow, e.lintErrors, fixes)
-		f.Fixes = append(withModeAndWaitOf(f.Fixes, own), own...)
+		out.ownFixes = first.problem.Fixes(x)
 	}
-	if !first.isUnmetNeed {
-		e.quoteLogInSymptom(x.Flow, &f)
-		addUntestedNeeds(first, &f)
-		f.Suspect = cmp.Or(f.Suspect, suspectOfQuote(&f))
-	}
-	noteOtherSubjects(&f, others)
-	return f
+	return out
 }
 
 func addConsequence(f *finding.Finding, effect *candidate) {

@@ -7,7 +7,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/fixtures/support/flows"
 	"github.com/mm2doctor/mm2doctor/fixtures/support/pace"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
@@ -143,16 +142,6 @@ func TestTopicStoppedByFilterIsAFault(t *testing.T) {
 	}
 	if got := r.Partitions[0].Resume.Missing; got == nil || got.Min != 690 {
 		t.Errorf("missing %v, want at least 690", got)
-	}
-}
-
-func TestOffsetThatStoppedAdvancingIsNamedWithinTheBudget(t *testing.T) {
-	s := workingFlow(t)
-	setSourceOffset(s, "a", "orders", 205) // past an offset sync of 40 minutes ago
-	r, _ := Run(s, Options{})
-	fd := flows.FindingOf(r, "MM2D-207")
-	if fd == nil || !strings.Contains(fd.Notice, "has not advanced for") || r.Partitions[0].Status != outcome.StatusPending {
-		t.Errorf("%+v, status %s", fd, r.Partitions[0].Status)
 	}
 }
 

@@ -93,3 +93,28 @@ func followRechecks(model *flow.Model) []flow.RecheckRequest {
 	}
 	return nil
 }
+
+// maxCheckpointWaitMs is how long a diagnosis waits for a late checkpoint or commit without being asked to.
+const maxCheckpointWaitMs = 30_000
+
+// checkpointRechecks requests a second snapshot if a late checkpoint or commit is due soon enough to wait for it.
+func checkpointRechecks(model *flow.Model, r *finding.Report) []flow.RecheckRequest {
+	if r.Summary.Verdict == finding.VerdictHealthy || r.MaxSeverity() == finding.Error {
+		return nil
+	}
+	var waitMs int64
+	for _, f := range model.Flows {
+		if f.InPreviousSnapshot() != nil {
+			continue
+		}
+		for _, row := range f.GroupPartitions {
+			if ms := outcome.MsUntilDecided(row); ms <= maxCheckpointWaitMs {
+				waitMs = max(waitMs, ms)
+			}
+		}
+	}
+	if waitMs == 0 {
+		return nil
+	}
+	return []flow.RecheckRequest{{Groups: []string{"*"}, AfterMs: waitMs}}
+}

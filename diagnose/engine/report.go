@@ -40,9 +40,9 @@ func buildReport(model *flow.Model, e *engine, o Options) *finding.Report {
 	for i, f := range model.Flows {
 		all[i], free = buildRows(f, e, free), free[len(f.GroupPartitions):]
 		returned[i], free = e.buildReturnedRows(f, free), free[len(f.ReturnedPartitions):]
-		e.raiseSuspects(f, all[i])
+		e.explainStall(all[i], &r.Summary)
 	}
-	r.Findings = e.findings()
+	r.Findings = e.findings(r.Partitions)
 	var excludedTopics, excludedGroups []string
 	for i, f := range model.Flows {
 		r.Flows = append(r.Flows, flowInfo(f))
@@ -72,7 +72,6 @@ func buildReport(model *flow.Model, e *engine, o Options) *finding.Report {
 	r.NotChecked = append(r.NotChecked, unreadCommits(model)...)
 	r.Groups = outcome.OfGroups(model, r.Partitions)
 	addFixedReleases(model, r.Findings)
-	moveWorstLossFirst(r)
 	r.PastedInputs, r.NextCommand = describePastedInputs(model), nextCommand(model)
 	if len(r.Partitions) == 0 && len(r.Findings) > 0 && r.Findings[0].Log != "" && r.Findings[0].Severity == finding.Error {
 		r.NextCommand = nil // the log has named the fault, and the groups' offsets would add nothing
@@ -89,36 +88,6 @@ func buildReport(model *flow.Model, e *engine, o Options) *finding.Report {
 	qualifyUnconfirmedResume(r)
 	r.Summary.NotRead = unreadOptionalFacts(model)
 	return r
-}
-
-// moveWorstLossFirst moves the finding that explains the worst failover outcome, such as skipped records, to the front
-// of the report. It does so only if the first finding has the same severity and explains no such outcome itself.
-// Findings about replication, a connector or mm2doctor's own connection stay first, because the other fixes depend on
-// them.
-func moveWorstLossFirst(r *finding.Report) {
-	if len(r.Findings) < 2 || r.Findings[0].Leads || r.Findings[0].Stage <= finding.StageReplication || r.Findings[0].Subject.Connector != "" {
-		return
-	}
-	loss := map[[2]string]int{} // by flow and code
-	for i := range r.Partitions {
-		if row := &r.Partitions[i]; outcome.Rank(row.Outcome) >= outcome.Rank(finding.OutcomeNoOffset) {
-			key := [2]string{row.Flow, row.Status}
-			loss[key] = max(loss[key], outcome.Rank(row.Outcome))
-		}
-	}
-	lossOf := func(i int) int { return loss[[2]string{r.Findings[i].Flow, r.Findings[i].CodeText}] }
-	if lossOf(0) > 0 {
-		return
-	}
-	worst := 0
-	for i := range r.Findings {
-		if r.Findings[i].Severity == r.Findings[0].Severity && lossOf(i) > lossOf(worst) {
-			worst = i
-		}
-	}
-	lead := r.Findings[worst]
-	copy(r.Findings[1:], r.Findings[:worst])
-	r.Findings[0] = lead
 }
 
 const notCompared = "records were not compared"

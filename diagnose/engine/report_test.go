@@ -20,8 +20,9 @@ func TestConfigDriftSortsAfterObservedProblems(t *testing.T) {
 		fs    []finding.Finding
 		first finding.Code
 	}{{[]finding.Finding{file, seen}, 303}, {[]finding.Finding{seen, leads}, 608}} {
-		if sortFindings(tc.fs); tc.fs[0].Code != tc.first {
-			t.Errorf("%v leads, want %v", tc.fs[0].Code, tc.first)
+		all := []*reported{{Finding: tc.fs[0]}, {Finding: tc.fs[1]}}
+		if sortFindings(all, nil); all[0].Code != tc.first {
+			t.Errorf("%v leads, want %v", all[0].Code, tc.first)
 		}
 	}
 }

@@ -47,7 +47,7 @@ func Run(s *snapshot.Snapshot, o Options) (*finding.Report, []flow.RecheckReques
 	e.addLikelyCauses(topics)
 	e.applyUserOverrides(o)
 	if o.FindingsOnly {
-		return &finding.Report{Findings: e.findings()}, nil
+		return &finding.Report{Findings: e.findings(nil)}, nil
 	}
 	e.aggregateSkips()
 	r := buildReport(model, e, o)
@@ -59,7 +59,7 @@ func Run(s *snapshot.Snapshot, o Options) (*finding.Report, []flow.RecheckReques
 		}
 	}
 	return r, slices.Concat(errorRechecks(r), activity.RechecksForLateHeartbeats(model), residence.RechecksForProducers(model),
-		progressRechecks(model, r), lagRechecks(model), followRechecks(model))
+		progressRechecks(model, r), lagRechecks(model), followRechecks(model), checkpointRechecks(model, r))
 }
 
 func allChecks() []check.Check {

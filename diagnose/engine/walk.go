@@ -18,7 +18,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
-// This file puts what the walk of a flow has found at the head of the report, with the symptoms below it.
+// This file proposes what the walk of a flow has found as the explanation of the symptoms that follow from it.
 
 // symptomsOfStep has the codes that report the missing trace of a step. An unmet need gets the first, unless it is an ACL.
 func symptomsOfStep(id steps.ID) []finding.Code {
@@ -80,7 +80,7 @@ func (e *engine) explainByWalk(f *flow.Flow) {
 			lead.finding.Log = exit.finding.Log
 		}
 	case exit != nil:
-		e.putFirst(exit, steps.CreateStorage, nil)
+		e.proposeFailedStep(exit, steps.CreateStorage, nil)
 	case w.IsWorkerDown():
 		e.reportUnstartedWorker(f, w)
 	}
@@ -121,16 +121,16 @@ func (e *engine) reportUnmetNeed(f *flow.Flow, cause walk.Results) *candidate {
 	} else {
 		lead = e.add(&check.Check{Code: codeOfUnmet(first), Granularity: finding.PerFlow}, flow.CheckSubject{Flow: f}, need)
 		for _, c := range reported {
-			c.fallbackCause = lead
+			c.explanations = append(c.explanations, explanation{strength: failedStep, origin: lead})
 		}
 		if !f.IsKafkaOrMM2InternalTopic(first.SourceTopic) {
 			lead.finding.Subject.Topic = first.SourceTopic
 		}
 	}
 	if first.MayBeHarmless {
-		lead.isUnmetNeed = true
+		lead.isUnmetNeed, lead.mayBeHarmless = true, true
 	} else {
-		e.putFirst(lead, first.Step.ID, cause)
+		e.proposeFailedStep(lead, first.Step.ID, cause)
 	}
 	return lead
 }
@@ -145,18 +145,18 @@ func codeOfUnmet(r walk.Result) finding.Code {
 	return codes.ACLMissing
 }
 
-// putFirst makes a finding the cause of the symptoms of a failed step, and of the steps after it.
-func (e *engine) putFirst(lead *candidate, failed steps.ID, cause walk.Results) {
+// proposeFailedStep proposes a finding as the cause of the symptoms of a failed step, and of the steps after it.
+func (e *engine) proposeFailedStep(lead *candidate, failed steps.ID, cause walk.Results) {
 	lead.isUnmetNeed = len(cause) > 0
 	stop := walk.Of(lead.subject.Flow).Stop()
-	lead.finding.Leads = failed <= steps.WriteSyncs || stop == nil || stop.ID > steps.WriteSyncs
+	lead.stopsFirstStep = failed <= steps.WriteSyncs || stop == nil || stop.ID > steps.WriteSyncs
 	isHeldUp := heldUpBy(failed, cause)
 	for _, c := range e.candidates {
 		if c == lead || c.cause != nil || c.subject.Flow != lead.subject.Flow || !isHeldUp(c) {
 			continue
 		}
 		if isSibling := c.check == lead.check && c.check.Granularity > finding.PerFlow; !isSibling {
-			c.fallbackCause = lead
+			c.explanations = append(c.explanations, explanation{strength: failedStep, origin: lead})
 		}
 	}
 }
@@ -207,10 +207,11 @@ func (e *engine) reportUnstartedWorker(f *flow.Flow, w walk.Walk) {
 		return
 	}
 	fd := &finding.Finding{
-		Title:       "MirrorMaker 2 has not started its connectors",
-		Slug:        slugs.MM2NotRunning,
-		Cause:       "no connector has run; the worker was not started, or has not finished its start" + tested.Summary(),
-		Consequence: "Neither records nor offsets are replicated.",
+		Title:         "MirrorMaker 2 has not started its connectors",
+		Slug:          slugs.MM2NotRunning,
+		Cause:         "no connector has run; the worker was not started, or has not finished its start",
+		IfUnexplained: tested.Summary(),
+		Consequence:   "Neither records nor offsets are replicated.",
 	}
 	if e.findCandidate(f, func(fd *finding.Finding) bool { return fd.Severity == finding.Error }) == nil {
 		fd.Kind = finding.KindTransient
@@ -219,30 +220,7 @@ func (e *engine) reportUnstartedWorker(f *flow.Flow, w walk.Walk) {
 	fd.Confirm(repair.ConnectorStatusCommand(f, flow.SourceConnectorClass))
 	text := "Start the worker, unless it is starting. If it exits or hangs, diagnose again with its log."
 	fixes := repair.SearchLogFix(flow.SourceConnectorClass, text, repair.RestartToFirstCommitMs(f), repair.DiagnoseWithLogStep(f))
-	e.putFirst(e.add(logChecks[codes.SourceConnectorNotWorking], flow.CheckSubject{Flow: f}, prebuiltProblem{fd, fixes}), stop.ID, nil)
-}
-
-// addUntestedNeeds names, in a symptom without a cause, what speaks against the needs of its step, and offers --probe.
-func addUntestedNeeds(c *candidate, fd *finding.Finding) {
-	f := c.subject.Flow
-	if f == nil || fd.Severity == finding.Info || len(fd.CausedBy) > 0 || f.Model.IsFromPaste() {
-		return
-	}
-	var results walk.Results
-	for _, v := range walk.Of(f) {
-		if v.HasTrace == tristate.No && v.Role != steps.Bookkeeping && slices.Contains(symptomsOfStep(v.ID), fd.Code) {
-			if results = append(results, v.Results...); v.ID == steps.CreateStorage {
-				break // the later steps were never reached
-			}
-		}
-	}
-	if _, hasRun := activity.LastActivity(f); hasRun && walk.Of(f).IsWorkerDown() && fd.Log == "" {
-		return // it did start, and may just have been stopped
-	}
-	fd.Suspect = cmp.Or(fd.Suspect, results.Suspects())
-	if r, isUnprobed := results.Unprobed(); isUnprobed && fd.Slug != slugs.SourceTargetExchanged && len(fd.Fixes) > 0 {
-		fd.Fixes[0].Text += " With --probe, mm2doctor asks " + r.Cluster.Alias + " whether it would create " + r.Name + "."
-	}
+	e.proposeFailedStep(e.add(logChecks[codes.SourceConnectorNotWorking], flow.CheckSubject{Flow: f}, prebuiltProblem{fd, fixes}), stop.ID, nil)
 }
 
 // maxListedNeeds limits the needs of one step in a report, of which each topic has several.

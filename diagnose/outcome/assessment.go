@@ -30,6 +30,8 @@ type Assessment struct {
 	Note          string
 	UnknownReason *snapshot.UnknownReason
 	UnknownKey    string // JSON key of the value that could not be determined, such as "committed.source"
+
+	isCheckpointLate bool
 }
 
 // MayBeStarting reports whether the partition lacks only what a new flow lacks too: its target partition or an offset sync.

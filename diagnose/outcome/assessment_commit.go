@@ -29,6 +29,11 @@ func assessCommit(row flow.GroupPartition, checkpoint snapshot.Checkpoint, trans
 		return okAt(finding.StageCommit, "active on "+f.Target)
 	case isUncommitted:
 		return assessUncommittedCheckpoint(row, checkpoint)
+	case offsetbounds.IsCheckpointLate(row):
+		a := pendingAt(finding.StageCheckpoints, fmt.Sprintf("its checkpoint for %s-%d is %s old, although it has consumed further",
+			row.Topic, row.Part, finding.FormatAge(f.Model.SnapshotEndMs-checkpoint.Time)))
+		a.isCheckpointLate = true
+		return a
 	case isTranslatable && translation.TargetOffset > checkpoint.Downstream:
 		interval := f.SecondsSetting(flow.CheckpointConnectorClass, mm2.KeyEmitCheckpointsInterval, 60)
 		note := fmt.Sprintf("translated offset %d is waiting for the next checkpoint (every %d s)",
@@ -130,4 +135,16 @@ func commitChecksUnknownReason(row flow.GroupPartition, checkpoint snapshot.Chec
 		return MetadataLimitUnknownReason(model, subject)
 	}
 	return nil
+}
+
+// MsUntilDecided returns after how long a second snapshot shows whether a late checkpoint or commit still comes. It
+// returns 0 if neither is in doubt.
+func MsUntilDecided(row flow.GroupPartition) int64 {
+	switch a := assess(row); {
+	case a.isCheckpointLate:
+		return row.Flow.CheckpointDeadlineMs()
+	case a.Stage == finding.StageCommit && a.UnknownReason != nil && a.UnknownReason.Code == "one-look":
+		return row.Flow.GroupSyncDeadlineMs()
+	}
+	return 0
 }

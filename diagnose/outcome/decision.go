@@ -8,6 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/lag"
 )
 
 // Decision is what a failover now would mean for a group in one partition.
@@ -74,6 +75,8 @@ func (d Decision) decideWithSafeOffset() Decision {
 	switch {
 	case exceedsLimit && !willDuplicatesFitLimit(prediction.DuplicatesAfterSync, waits, row.Flow.Model.MaxDuplicates()):
 		return d.with(finding.OutcomeDuplicates, &prediction.ResumePoint)
+	case d.Assessment.isCheckpointLate && !IsReplicationStalled(row) && !exceedsLimit:
+		return d.awaitingCheckpoint()
 	case awaitsRecords(row):
 		return d.with(pendingOutcome(row, describeLag(row), false))
 	case waits:
@@ -92,6 +95,18 @@ func (d Decision) with(outcome finding.FailoverOutcome, resume *finding.ResumePo
 
 func (d Decision) awaitingOffset() Decision {
 	return d.with(pendingOutcome(d.row, d.Assessment.Note, false))
+}
+
+// awaitingCheckpoint counts as stalled, because only a new checkpoint tells a group that has just resumed from a task
+// that has stopped.
+func (d Decision) awaitingCheckpoint() Decision {
+	resume := Predict(d.row).ResumePoint
+	resume.Why, resume.DueSeconds = d.Assessment.Note, offsetDueSeconds(d.row)
+	resume.Stalled, resume.AwaitsCheckpoint = true, true
+	if d.row.Flow.Model.SnapshotStartMs-d.row.CheckpointTime() > lag.MaxPendingMs {
+		return d.with(finding.OutcomeUnknown, &resume)
+	}
+	return d.with(finding.OutcomePending, &resume)
 }
 
 func (d Decision) unknown(why string) Decision {

@@ -29,6 +29,9 @@ func groupText(g *finding.GroupOutcome, worst *finding.PartitionResult) string {
 		if w.Duplicates == nil {
 			return "has no offset on " + target + " yet: " + w.Why + dueText(w)
 		}
+		if w.AwaitsCheckpoint {
+			return "would receive " + g.Duplicates.WithNoun("duplicate") + ": " + w.Why
+		}
 		if w.Stalled {
 			return "waits for MirrorMaker 2, which shows no progress: " + w.Why
 		}

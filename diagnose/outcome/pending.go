@@ -8,14 +8,12 @@ import (
 	"strings"
 	"time"
 
-	"github.com/mm2doctor/mm2doctor/diagnose/internal/walk"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/lag"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
-	"github.com/mm2doctor/mm2doctor/internal/mm2/steps"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
@@ -64,22 +62,10 @@ func pendingOutcome(row flow.GroupPartition, why string, hasFault bool) (finding
 // stallReason returns what is known about why pending work of the flow does not get done, as the end of a sentence.
 func stallReason(row flow.GroupPartition) string {
 	f := row.Flow
-	var reason string
 	if state, why := activity.Liveness(f); state >= activity.LivenessSuspect {
-		reason = "; MirrorMaker 2 may be stopped, frozen or restarting: " + strings.Replace(why, "MirrorMaker 2", "it", 1)
+		return "; MirrorMaker 2 may be stopped, frozen or restarting: " + strings.Replace(why, "MirrorMaker 2", "it", 1)
 	}
-	var stuck []steps.ID
-	if IsReplicationStalled(row) {
-		stuck = []steps.ID{steps.Fetch, steps.Produce}
-	} else if row.SyncSummary().Absent() {
-		stuck = []steps.ID{steps.WriteSyncs}
-	}
-	if suspects := walk.Needs(row, stuck...).Suspects(); suspects != "" {
-		reason += "; suspect: " + suspects
-	}
-	if reason != "" {
-		return reason
-	}
+	var reason string
 	for _, key := range slices.Sorted(maps.Keys(ConnectorOfInterval)) {
 		if seconds := f.SecondsSetting(ConnectorOfInterval[key], key, 0); 2*seconds*1000 > lag.MaxPendingMs {
 			reason += fmt.Sprintf("; %s is %d", key, seconds)

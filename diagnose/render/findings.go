@@ -100,6 +100,7 @@ func (p *printer) printFinding(f *finding.Finding) {
 	}
 	p.label("observed", formatObserved(p.Screen, f.Observed))
 	p.label("log", p.prose(f.Log))
+	p.printLogClues(p.label, "repeats", f.Recurring)
 	p.label("suspect", p.prose(f.Suspect))
 	p.label("cause", p.prose(f.Cause))
 	for i := range f.CausedBy {

@@ -21,10 +21,14 @@ func (p *printer) printOverview() {
 	p.field("Detail", p.heading(f))
 	if f == nil {
 		p.field("Evidence", p.prose(p.lastActivity()))
+		p.printLogClues(p.field, "Repeats", p.report.Summary.Recurring)
+		p.field("Suspect", p.prose(p.report.Summary.Suspect))
 		p.field("Not read", p.prose(strings.Join(p.report.Summary.NotRead, ", ")))
 		p.printWorkaround()
 		again := p.waitCommand()
-		if again != "" {
+		if p.report.AwaitsOnlyCheckpoints() {
+			p.field("Impact", "Either the group has just resumed, or checkpoints have stopped. The next checkpoint shows which.")
+		} else if again != "" {
 			p.field("Impact", pendingImpact)
 		}
 		if i := slices.IndexFunc(p.report.Flows, mayBeDown); i >= 0 {
@@ -68,6 +72,7 @@ func (p *printer) printCause(f *finding.Finding) {
 		p.field("Observed", strings.ReplaceAll(formatObserved(p.Screen, f.Observed), "\u00a0", " "))
 	}
 	p.field("Log", p.prose(f.Log))
+	p.printLogClues(p.field, "Repeats", f.Recurring)
 	p.printConfigCause(f)
 	p.field("Suspect", p.prose(f.Suspect))
 }

@@ -15,7 +15,7 @@ import (
 func (p *printer) waitCommand() string {
 	s := p.report.Summary
 	isOpen := s.Verdict == finding.VerdictUnknown || p.isPending()
-	if p.opts.RerunCommand == "" || !isOpen || s.Outcome != finding.OutcomePending {
+	if p.opts.RerunCommand == "" || !isOpen || s.Outcome != finding.OutcomePending && !p.report.AwaitsOnlyCheckpoints() {
 		return ""
 	}
 	if overdue := slices.ContainsFunc(p.report.Partitions, func(r finding.PartitionResult) bool { return r.Disposition == finding.DispositionUnknown }); overdue {

@@ -10,9 +10,11 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/term"
 )
 
-// isPending reports whether nothing is wrong, but a failover now would leave some group without an offset.
+// isPending reports whether nothing is known to be wrong, but some group still waits for its offset or a checkpoint.
 func (p *printer) isPending() bool {
-	return p.report.Summary.Verdict == finding.VerdictHealthy && p.report.Summary.GroupsAwaitingOffset > 0
+	lacksOffset := p.report.Summary.Verdict == finding.VerdictHealthy && p.report.Summary.GroupsAwaitingOffset > 0
+	lacksCheckpoint := p.report.Summary.Outcome == finding.OutcomePending && p.primaryFinding() == nil && p.report.AwaitsOnlyCheckpoints()
+	return lacksOffset || lacksCheckpoint
 }
 
 // heading prints a line such as "BROKEN a->b: what is wrong (MM2D-302)". It returns any text about a failover that did not fit there.

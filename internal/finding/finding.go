@@ -95,6 +95,7 @@ type Finding struct {
 	Cause           string             `json:"because"`
 	Log             string             `json:"log,omitempty"`     // a supporting log message, with its count and time
 	Suspect         string             `json:"suspect,omitempty"` // settings that may be the cause, which is not proved
+	Recurring       []LogClue          `json:"recurring,omitempty"`
 	Consequence     string             `json:"consequence,omitempty"`
 	Consequences    []RelatedFinding   `json:"explains,omitempty"`
 	CausedBy        []RelatedFinding   `json:"causedBy,omitempty"` // configuration lint findings that caused this finding
@@ -108,8 +109,8 @@ type Finding struct {
 
 	// Title replaces the title of the code in the headline, where the finding knows more than that title says.
 	Title string `json:"-"`
-	// Leads puts the finding before all others of its severity, because it stops the first step that fails.
-	Leads bool `json:"-"`
+	// IfUnexplained is appended to Cause unless the ranking finds an explanation, such as ". Ruled out: ACLs".
+	IfUnexplained string `json:"-"`
 	// Notice is an optional phrase for a finding of severity Info. The short report prints the phrase, whereas it only
 	// counts the info findings that have none.
 	Notice string `json:"-"`

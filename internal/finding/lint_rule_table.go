@@ -58,7 +58,7 @@ var lintRules = map[Slug]LintRule{
 	slugs.PolicyMismatch:             {NoEdit, NoEdit, noTraits, codesOfNamingMismatch},
 	slugs.QuotedValue:                {Unquote, Unquote, AboutValue | MayPreventStart | FixedFirst, nil},
 	slugs.RecordsTransformed:         {NoEdit, NoEdit, noTraits, nil},
-	slugs.RefreshDisabled:            {NoEdit, NoEdit, HarmsLater | SuspectAsWarning, nil},
+	slugs.RefreshDisabled:            {NoEdit, NoEdit, HarmsLater, nil},
 	slugs.RegexComma:                 {NoEdit, NoEdit, AboutValue | MayPreventStart, nil},
 	slugs.RemovedKey:                 {RenameKey, RenameKey, noTraits, nil},
 	slugs.ReplicatedFromTheMiddle:    {NoEdit, NoEdit, HarmsLater | UnseenOnClusters, nil},

@@ -113,6 +113,8 @@ type ResumePoint struct {
 	// If the group has no usable offset on the target, auto.offset.reset applies: "latest" skips records, "earliest" causes duplicates.
 	SkippedIfLatest      *CountRange `json:"latestSkips,omitempty"`
 	DuplicatesIfEarliest *CountRange `json:"earliestRepeats,omitempty"`
+	// AwaitsCheckpoint is set if the checkpoint is late: the group has just resumed, or checkpoints have stopped.
+	AwaitsCheckpoint bool `json:"awaitsCheckpoint,omitempty"`
 	// Stalled means that the partition is waiting for replication or a group offset sync, and MirrorMaker 2 shows no progress.
 	Stalled bool `json:"stands,omitempty"`
 	// LacksState means that the missing records belong to the changelog topics of a Kafka Streams application.

@@ -141,6 +141,9 @@ type Summary struct {
 
 	// NotRead names the optional facts that could not be read, such as "ACLs on a". JSON has them in NotChecked.
 	NotRead []string `json:"-"`
+	// Suspect and Recurring are as in a Finding, for a partition that shows no progress and has no finding yet.
+	Suspect   string    `json:"suspect,omitempty"`
+	Recurring []LogClue `json:"recurring,omitempty"`
 	// NeedsRecords is set if some target offsets can only be confirmed by comparing records (--records).
 	NeedsRecords bool `json:"-"`
 	// HasOnlyExcludedGroups is set if the filters leave no group to check, and nothing says that this is intended.
@@ -307,6 +310,22 @@ func (r *Report) HasStalledPartition() bool {
 		}
 	}
 	return false
+}
+
+// AwaitsOnlyCheckpoints reports whether late checkpoints are all that keeps the verdict unknown.
+func (r *Report) AwaitsOnlyCheckpoints() (awaits bool) {
+	if r.Summary.Verdict != VerdictUnknown {
+		return false
+	}
+	for i := range r.Partitions {
+		switch row := &r.Partitions[i]; {
+		case row.Resume != nil && row.Resume.AwaitsCheckpoint:
+			awaits = true
+		case row.Resume != nil && row.Resume.Stalled, row.Outcome == OutcomeUnknown, row.Disposition == DispositionUnknown:
+			return false
+		}
+	}
+	return awaits
 }
 
 // IsInconclusive reports whether the diagnosis is inconclusive, for example because a stage is unknown or mm2doctor could not connect.

@@ -78,6 +78,18 @@ func IsLogErrorStale(f *flow.Flow, x snapshot.LogError) bool {
 	return IsLogMessageStale(f, s)
 }
 
+// MayExplainStall reports whether a logged message can be the reason why a step has not worked since a time (Unix ms).
+// MirrorMaker 2's other steps may go on meanwhile, so their progress does not show that the message is outdated.
+func MayExplainStall(f *flow.Flow, x snapshot.LogError, since int64) bool {
+	if !IsLogErrorStale(f, x) {
+		return true
+	}
+	line := snapshot.LogMessage{Count: x.Count, FirstSeen: x.FirstSeen, LastSeen: x.LastSeen, LogEndTime: x.LogEndTime}
+	taskStart, _ := f.LastTaskStartTime(cmp.Or(ConnectorOfTask(f, x.Task), flow.SourceConnectorClass))
+	isRecent := lastSeenInUTC(f, line) > max(since, taskStart, f.Model.SnapshotEndMs-errorRepeatMs)
+	return since > 0 && x.Stops == "" && isRecent && !hasBurstEnded(f, line)
+}
+
 // WasEndedBy reports whether a logged error ended the process, and neither the log nor the clusters show work after its
 // shutdown. The task states that it stored do not count, because they outlive it.
 func WasEndedBy(f *flow.Flow, x snapshot.LogError) bool {
@@ -97,8 +109,11 @@ func WasEndedBy(f *flow.Flow, x snapshot.LogError) bool {
 // ConnectorOfTask returns the class of the flow's connector that a task or connector name in a log belongs to, or "".
 func ConnectorOfTask(f *flow.Flow, task string) string {
 	for _, class := range []string{flow.CheckpointConnectorClass, flow.HeartbeatConnectorClass, flow.SourceConnectorClass} {
-		number, named := strings.CutPrefix(task, f.ConnectorName(class))
-		if strings.Contains(task, class) || named && strings.Trim(number, "-0123456789") == "" {
+		hasItsName := func(own *flow.Flow) bool {
+			number, named := strings.CutPrefix(task, own.ConnectorName(class))
+			return named && strings.Trim(number, "-0123456789") == ""
+		}
+		if strings.Contains(task, class) || hasItsName(f) || slices.ContainsFunc(f.PerConnector(class), hasItsName) {
 			return class
 		}
 	}

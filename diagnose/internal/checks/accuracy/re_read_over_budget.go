@@ -115,10 +115,27 @@ func (excessDuplicates) MergedEvidence(m check.MergedFinding) finding.NamedValue
 	return values
 }
 
+// stuckConnector returns the class of the connector whose checkpoints or offset syncs appear to have stopped, or "".
+func (p excessDuplicates) stuckConnector() string {
+	if offsetbounds.IsCheckpointLate(p.row) {
+		return flow.CheckpointConnectorClass
+	}
+	f, newest := p.row.Flow, p.row.SyncSummary().OrZero().Newest
+	lagMax, _ := p.row.SourceConnector().OffsetLagMax()
+	version := f.PossibleReleases().Version
+	dropsSyncs := !version.IsZero() && version.Before(3, 7, 0) // KAFKA-12558, KAFKA-15906
+	isOld := !f.Model.IsFromPaste() && f.Model.SnapshotStartMs-newest.Time > f.OffsetFlushDeadlineMs()
+	if isOld && !dropsSyncs && p.sourceOffset-newest.Upstream > max(p.limit, 2*lagMax) && lagMax < flow.HugeOffsetLagMax {
+		return flow.SourceConnectorClass
+	}
+	return ""
+}
+
 // whyImprecise returns the likeliest reason why there is no offset sync near the source offset, and the bugs involved.
 func (p excessDuplicates) whyImprecise() (why string, bugs []string) {
 	possible := p.row.Flow.PossibleReleases()
 	version, generations := possible.Version, possible.TranslationGenerations
+	now := p.row.Flow.Model.SnapshotEndMs
 	lagMax, _ := p.row.SourceConnector().OffsetLagMax()
 	behind := p.sourceOffset - p.row.SyncSummary().OrZero().Newest.Upstream
 	leavesLastRecordsUnsynced := !version.IsZero() && version.AtLeast(3, 4, 1) && version.Before(3, 7, 0)
@@ -126,6 +143,11 @@ func (p excessDuplicates) whyImprecise() (why string, bugs []string) {
 	case lagMax >= flow.HugeOffsetLagMax:
 		return fmt.Sprintf("With %s = %d, a partition gets hardly any offset syncs after its first record. Every "+
 			"offset is translated to that record, so groups start over", mm2.KeyOffsetLagMax, lagMax), nil
+	case p.stuckConnector() == flow.CheckpointConnectorClass:
+		return "Its checkpoint is " + finding.FormatAge(now-p.row.CheckpointTime()) + " old, which translation does not explain", nil
+	case p.stuckConnector() == flow.SourceConnectorClass:
+		age := finding.FormatAge(now - p.row.SyncSummary().OrZero().Newest.Time)
+		return fmt.Sprintf("The newest offset sync is %s old, and %d records behind the committed offset", age, behind), nil
 	case behind > 0 && leavesLastRecordsUnsynced:
 		return fmt.Sprintf("The newest offset sync is %d records behind the committed offset. Before version 3.7.0, "+
 			"the last records of an idle partition get no offset sync (KAFKA-15906)", behind), []string{"KAFKA-15906"}
@@ -136,9 +158,13 @@ func (p excessDuplicates) whyImprecise() (why string, bugs []string) {
 	return "Consumer lag and bursts of records make MirrorMaker 2's translation less exact", nil
 }
 
-func (excessDuplicates) Fixes(m check.MergedFinding) []repair.Fix {
+func (p excessDuplicates) Fixes(m check.MergedFinding) []repair.Fix {
 	f := m.Flow
 	wait := f.OffsetFlushDeadlineMs() + repair.NextCommitWaitMs(f)
+	if stuck := p.stuckConnector(); stuck != "" {
+		text := "Run diagnose again with " + repair.DeploymentPhrasesFor(f).LogLocation + ", to see what holds up " + f.ConnectorName(stuck) + "."
+		return repair.SearchLogFix(stuck, text, wait, repair.DiagnoseWithLogStep(f))
+	}
 	if lagMax, setting := f.OffsetLagMax(); lagMax > flow.DefaultOffsetLagMax && !setting.Default {
 		text := fmt.Sprintf("Lower %s on the source connector to its default, %d. This only affects records "+
 			"replicated from then on. A group benefits once it has passed the first of them.",

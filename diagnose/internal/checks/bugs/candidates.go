@@ -27,15 +27,24 @@ var CandidatesByCode = map[finding.Code][]string{
 	codes.CheckpointTaskStorm:    {"KAFKA-14837", "KAFKA-16838"},
 }
 
-// AddCandidates adds bugs to a finding's evidence as possible causes. Of the given bug IDs, it adds those that affect
-// the flow's MirrorMaker 2 release and that nothing in the snapshot rules out.
-func AddCandidates(f *flow.Flow, fd *finding.Finding, ids []string) {
+// Candidates returns those of the bugs that affect the flow's MirrorMaker 2 release, and that nothing rules out.
+func Candidates(f *flow.Flow, ids []string) (possible []bugs.Bug) {
 	if f.PossibleReleases().Version.IsZero() {
-		return
+		return nil
 	}
 	for _, id := range ids {
-		if bug, ok := bugs.Lookup(id); ok && !slices.Contains(fd.Bugs, id) && !isRuledOut(f, bug) {
-			fd.AddEvidence("candidate "+id, bug.Title+" ("+FixVersionsText(id)+")")
+		if bug, ok := bugs.Lookup(id); ok && !isRuledOut(f, bug) {
+			possible = append(possible, bug)
+		}
+	}
+	return possible
+}
+
+// AddCandidates adds the Candidates to a finding's evidence as possible causes.
+func AddCandidates(f *flow.Flow, fd *finding.Finding, ids []string) {
+	for _, bug := range Candidates(f, ids) {
+		if !slices.Contains(fd.Bugs, bug.ID) {
+			fd.AddEvidence("candidate "+bug.ID, bug.Title+" ("+FixVersionsText(bug.ID)+")")
 		}
 	}
 }

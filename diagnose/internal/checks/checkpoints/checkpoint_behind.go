@@ -103,11 +103,7 @@ func (overdueCheckpoint) Fixes(m check.MergedFinding) []repair.Fix {
 		return repair.StartMM2Fix(f)
 	}
 	words := repair.DeploymentPhrasesFor(f)
-	text := fmt.Sprintf("Search %s for `Error querying offsets for consumer group`, `Failure polling consumer state "+
-		"for checkpoints` and `Unexpected exception in Thread[KafkaBasedLog`. The first message points to a missing "+
-		"Describe ACL or an unreachable coordinator for one group. The other two mean that all groups of a "+
-		"checkpoint task are affected. Correct the error, then restart %s.",
-		words.LogLocation, words.WhatToRestart)
+	text := fmt.Sprintf("Run diagnose again with %s, correct what it finds, then restart %s.", words.LogLocation, words.WhatToRestart)
 	switch version := f.PossibleReleases().Version; {
 	case version.IsZero():
 		text += " In versions 3.4.1 to 3.7.0, a restart leaves lagging groups without new checkpoints until they " +
@@ -119,5 +115,6 @@ func (overdueCheckpoint) Fixes(m check.MergedFinding) []repair.Fix {
 		text += " In this version a restart leaves lagging groups without new checkpoints until they pass the newest " +
 			"offset sync (KAFKA-15905)."
 	}
-	return repair.SearchLogFix(flow.CheckpointConnectorClass, text, repair.RestartToFirstCommitMs(f), restartConnectorStep())
+	return repair.SearchLogFix(flow.CheckpointConnectorClass, text, repair.RestartToFirstCommitMs(f),
+		repair.DiagnoseWithLogStep(f), restartConnectorStep())
 }

@@ -10,7 +10,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
-	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
 var notAdvancing = check.Check{
@@ -19,53 +18,60 @@ var notAdvancing = check.Check{
 	Applies:     flow.MayPassCheckpointFilters,
 }.OnRow(findOldCheckpoint)
 
-// findOldCheckpoint reports a group that has consumed past an old offset sync, while its checkpoint is older than the
-// deadline for a new one. Kafka does not say when the group committed, so it may also have just resumed after a pause.
-// Two snapshots that are far enough apart decide that (findOverdueCheckpoint).
+// findOldCheckpoint reports a late checkpoint for which findOverdueCheckpoint lacks the facts.
 func findOldCheckpoint(row flow.GroupPartition) check.Problem {
 	f := row.Flow
-	isDecided := f.MsSincePreviousSnapshot() >= f.CheckpointDeadlineMs()
-	if isDecided || f.Model.IsFromPaste() || !offsetbounds.HasConsumedPastTargetOffset(row) {
+	if !offsetbounds.IsCheckpointLate(row) {
 		return nil
 	}
-	if activity.ConnectorDownReason(f, flow.CheckpointConnectorClass) != "" || activity.MM2DownReason(f) != nil {
+	_, _, _, isOverdue := offsetbounds.OverdueCheckpoint(row)
+	_, isFrozenByRestart := offsetbounds.MayBeFrozenByRestart(row)
+	isDown := activity.ConnectorDownReason(f, flow.CheckpointConnectorClass) != "" || activity.MM2DownReason(f) != nil
+	if isOverdue || isDown || isFrozenByRestart && !offsetbounds.HasCheckpointStayedLate(row) {
 		return nil // these have their own findings
 	}
-	expected, checkpoint, isPending := offsetbounds.PendingCheckpoint(row, row.SourceOffset().OrZero())
-	taskStart, _ := f.LastCheckpointTaskStartTime()
-	dueSince := max(checkpoint.Time, expected.Sync.Time, taskStart)
-	if !isPending || f.Model.SnapshotStartMs-dueSince < f.CheckpointDeadlineMs() {
-		return nil
+	assigned, isKnown := f.AssignedGroups.Value()
+	return oldCheckpoint{
+		row:           row,
+		hasNoTask:     isKnown && assigned.Tasks == 0 && !f.ConnectorJustStarted(flow.CheckpointConnectorClass),
+		hasStayedLate: offsetbounds.HasCheckpointStayedLate(row) && f.Settings().UnknownReason == nil,
 	}
-	return oldCheckpoint{row: row, checkpoint: checkpoint, translated: expected.TargetOffset}
 }
 
 type oldCheckpoint struct {
-	row        flow.GroupPartition
-	checkpoint snapshot.Checkpoint
-	translated int64 // the downstream offset that the next checkpoint should have
+	row           flow.GroupPartition
+	hasNoTask     bool // the connector drops the groups whose offsets it fails to read, and stays RUNNING
+	hasStayedLate bool
 }
 
 func (p oldCheckpoint) Finding() *finding.Finding {
-	row, f := p.row, p.row.Flow
-	age := finding.FormatAge(f.Model.SnapshotEndMs - p.checkpoint.Time)
+	row, f, checkpoint := p.row, p.row.Flow, p.row.Checkpoint().OrZero()
+	age := finding.FormatAge(f.Model.SnapshotEndMs - checkpoint.Time)
 	fd := &finding.Finding{
 		Title:    "The group's offset on the target has stopped advancing",
-		Kind:     check.KindMayBePending,
-		Severity: finding.Info,
-		Notice:   fmt.Sprintf("its offset on %s has not advanced for %s, although it has consumed further", f.Target, age),
-		Cause: fmt.Sprintf("the checkpoint has been %d for %s, but committed offset %d translates to %d. Either the "+
-			"group has just resumed, or checkpoints have stopped", p.checkpoint.Downstream, age,
-			row.SourceOffset().OrZero(),
-			p.translated),
-		Consequence: "If checkpoints have stopped, a failover causes more duplicates over time.",
+		Severity: finding.Warning,
+		Cause: fmt.Sprintf("the checkpoint of %s-%d is %s old, and the group has since advanced from offset %d to %d",
+			row.Topic, row.Part, age, checkpoint.Upstream, row.SourceOffset().OrZero()),
+		Consequence: "While no checkpoints are written, a failover causes more duplicates over time.",
+	}
+	switch {
+	case p.hasNoTask:
+		fd.Cause += ". The connector " + f.ConnectorName(flow.CheckpointConnectorClass) + " has no task, as when it fails to list the groups"
+	case p.hasStayedLate:
+		fd.Cause += ". No checkpoint came in the " + finding.FormatAge(f.MsSincePreviousSnapshot()) + " between two snapshots"
+	default:
+		fd.Kind, fd.Severity = check.KindMayBePending, finding.Info
+		fd.Cause += ". Either the group has just resumed, or checkpoints have stopped"
 	}
 	fd.Confirm(repair.ConsumeCheckpointsCommand(f), repair.DescribeGroupCommand(f.Src, row.Group))
 	return fd
 }
 
-func (oldCheckpoint) Fixes(m check.MergedFinding) []repair.Fix {
+func (p oldCheckpoint) Fixes(m check.MergedFinding) []repair.Fix {
 	f := m.Flow
+	if p.hasNoTask || p.hasStayedLate {
+		return overdueCheckpoint{}.Fixes(m)
+	}
 	observe := repair.ManualStep{
 		Text: "observe whether the checkpoints advance",
 		Command: fmt.Sprintf("%s --observe %ds", repair.MM2DoctorCommand("diagnose", repair.MM2DoctorFlowArgs(f)),

@@ -170,7 +170,7 @@ func (p overdueBacklog) Finding() *finding.Finding {
 		fd.Cause += ". The source tasks are older than the partition's first record, so probably no task is assigned " +
 			"to it (MM2D-124)"
 	case causeNotFound:
-		fd.Cause += ". The cause was not found" + walk.Needs(row, steps.Fetch, steps.Produce).Summary()
+		fd.IfUnexplained = ". The cause was not found" + walk.Needs(row, steps.Fetch, steps.Produce).Summary()
 	}
 	return fd
 }

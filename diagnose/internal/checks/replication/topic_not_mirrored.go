@@ -110,10 +110,9 @@ func (p missingTargetTopic) Finding() *finding.Finding {
 			topicRefreshSeconds(f), activity.MM2DownMessageSuffix(f))
 	case discoveryOverdue:
 		age := finding.FormatAge(p.ageMs)
-		fd.Cause = fmt.Sprintf("the source topic has had records for %s, but MirrorMaker 2 has not created the "+
-			"target topic. MirrorMaker 2 is configured to look for new topics every %d s",
-			age, topicRefreshSeconds(f))
-		fd.Cause += walk.Needs(row, steps.ListTopics, steps.CreateTargetTopics).Summary()
+		fd.Cause = "the source topic has had records for " + age + ", but MirrorMaker 2 has not created the target topic"
+		fd.IfUnexplained = fmt.Sprintf(". MirrorMaker 2 is configured to look for new topics every %d s%s",
+			topicRefreshSeconds(f), walk.Needs(row, steps.ListTopics, steps.CreateTargetTopics).Summary())
 		fd.AddEvidence("oldest record", age)
 	}
 	return fd

@@ -1,0 +1,161 @@
+package engine
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
+	"github.com/mm2doctor/mm2doctor/internal/lazy"
+)
+
+// This file writes the result of the ranking into a finding: the winner's cause, or else the best clues.
+
+// isOpen reports whether the finding's check does not know the cause, so that its fix is only a guess.
+func (r *reported) isOpen() bool {
+	asksForLog := len(r.ownFixes) > 0 && r.ownFixes[0].LogToSearch != ""
+	guesses := r.Code == codes.ReplicationLagging || r.Code == codes.GroupNotYetDiscovered || r.Slug == slugs.NoCheckpointTasks
+	return r.Severity > finding.Info && !r.first().isUnmetNeed && (asksForLog || guesses || symptomOfMessage[r.Kind] != 0)
+}
+
+// stuckConnector returns the class of the connector that does not do its job, or "" if it may be either.
+func (r *reported) stuckConnector() string {
+	if len(r.ownFixes) > 0 && r.ownFixes[0].LogToSearch != "" {
+		return r.ownFixes[0].LogToSearch
+	}
+	return jobOfSymptom[symptomCode(&r.Finding)].connector
+}
+
+// propose gathers the explanations of a finding from all sources.
+func (e *engine) propose(r *reported) []explanation {
+	proposed := slices.DeleteFunc(slices.Clone(r.first().explanations), func(x explanation) bool { return x.strength >= failedStep })
+	if r.flow() == nil || r.Severity == finding.Info || r.first().isUnmetNeed {
+		return proposed
+	}
+	s := symptomOf(r.merged...)
+	s.connector = r.stuckConnector()
+	var further []explanation
+	_, isSymptom := jobOfSymptom[r.Code]
+	if r.isOpen() || isSymptom && len(r.CausedBy) == 0 && r.first().logged == nil {
+		further = e.explanationsInLog(s)
+	}
+	if len(r.CausedBy) == 0 {
+		if isSymptom || r.Code == codes.TroubleInLog {
+			further = append(further, e.explanationsInSettings(s)...)
+		}
+		if r.Log != "" || len(further) > 0 || !mayJustBeStopped(s.flow) {
+			r.needs = needsOf(s)
+		}
+		further = append(further, explanationsInWalk(r.needs)...)
+	}
+	if r.isOpen() {
+		return slices.Concat(proposed, further, explanationsInBugs(s))
+	}
+	// The check has a cause of its own, so anything else can only support it.
+	for _, x := range further {
+		if x.strength != recurringMessage && x.strength != unknownWarning {
+			x.strength, x.fit = min(x.strength, unknownError), int(x.strength)
+			proposed = append(proposed, x)
+		}
+	}
+	return proposed
+}
+
+// explain ranks the explanations of a finding, and writes its cause and clues.
+func (e *engine) explain(r *reported) {
+	ranked := e.propose(r)
+	r.winner = rank(ranked)
+	if !r.winner.namesCause() {
+		r.Cause += r.IfUnexplained
+	} else if r.winner.text != "" {
+		r.Cause = r.winner.text + "; " + r.Cause
+	}
+	isQuotable := func(x explanation) bool { return x.logged != nil && x.logged.recurring == nil }
+	if at := slices.IndexFunc(ranked, isQuotable); at == 0 || at > 0 && r.winner.leavesDoubt() {
+		r.quote(ranked[at])
+		ranked = slices.Delete(ranked, at, at+1)
+	}
+	if r.winner.leavesDoubt() && r.isOpen() {
+		r.Recurring = logClues(ranked)
+	}
+	if r.winner.namesCause() {
+		r.Recurring = r.Recurring[:min(len(r.Recurring), 1)]
+		ranked = slices.DeleteFunc(ranked, func(x explanation) bool { return !x.supports(r.winner) })
+	}
+	if r.Severity > finding.Info && !r.first().isUnmetNeed {
+		r.Suspect = cmp.Or(firstSuspect(ranked), r.Suspect, suspectOfQuote(&r.Finding))
+	}
+}
+
+// supports reports whether a clue may be the reason for a logged failure, as a quota is for a timeout.
+func (x explanation) supports(winner explanation) bool {
+	return winner.logged != nil && (x.strength == invalidSetting || x.strength == suspectFact && winner.leavesDoubt())
+}
+
+// quote adds a logged error to the finding. Only a cause replaces the message that the finding has already.
+func (r *reported) quote(x explanation) {
+	g := x.logged
+	if r.Log != "" && !x.namesCause() {
+		return
+	}
+	if g.Text != "" {
+		r.Log = g.quote(r.flow())
+	}
+	if g.cause != nil {
+		addRelevantSettings(r.flow(), &r.Finding, g.cause)
+	}
+}
+
+func firstSuspect(ranked []explanation) string {
+	for _, x := range ranked {
+		if x.logged == nil {
+			return x.text
+		}
+	}
+	return ""
+}
+
+const maxLogClues = 3
+
+// logClues returns the best of the messages that recur. Several tasks that log the same one count once.
+func logClues(ranked []explanation) (found []finding.LogClue) {
+	for _, x := range ranked {
+		if x.logged == nil || x.logged.Count < 2 {
+			continue
+		}
+		g := x.logged
+		clue := finding.LogClue{Level: g.Level, Exception: g.Exception, Count: g.Count, Text: g.Text}
+		if m := g.recurring; m != nil {
+			clue.Logger, clue.File, clue.Line, clue.Text = m.Logger, m.File, m.Line, m.LocalText
+		}
+		clue.Text = javaPackage.ReplaceAllString(clientPrefix.ReplaceAllString(clue.Text, ""), "")
+		isListed := func(other finding.LogClue) bool { return other.Text == clue.Text && other.Logger == clue.Logger }
+		if len(found) < maxLogClues && !slices.ContainsFunc(found, isListed) {
+			found = append(found, clue)
+		}
+	}
+	return found
+}
+
+var clientPrefix = lazy.MustCompile(`^\[\w+ clientId=[^\]]*\] `)
+
+// explainStall ranks the explanations of the first group partition that shows no progress, and has no finding yet. If
+// the winner has a finding, that is no longer an aside. The other explanations go into the summary.
+func (e *engine) explainStall(rows []assessedPartition, summary *finding.Summary) {
+	at := slices.IndexFunc(rows, func(row assessedPartition) bool {
+		isStalled := row.result.Resume != nil && row.result.Resume.Stalled
+		isCommitInDoubt := row.stage == finding.StageCommit && row.result.Disposition == finding.DispositionUnknown
+		return isStalled && row.result.Disposition != finding.DispositionFaulty || isCommitInDoubt
+	})
+	if at < 0 || summary.Suspect != "" || summary.Recurring != nil {
+		return
+	}
+	s, resume := symptomOfStall(rows[at]), rows[at].result.Resume
+	ranked := slices.Concat(e.explanationsInLog(s), e.explanationsInSettings(s), explanationsInWalk(needsOf(s)))
+	winner := rank(ranked)
+	if c := winner.origin; c != nil && !c.severityOverridden && resume.Stalled && !resume.AwaitsCheckpoint {
+		c.finding.Severity = max(c.finding.Severity, finding.Warning)
+	}
+	summary.Suspect, summary.Recurring = cmp.Or(firstSuspect(ranked), winner.text), logClues(ranked)
+}

@@ -1,0 +1,102 @@
+package engine
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/checks/bugs"
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/walk"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/steps"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
+)
+
+// explanationsInSettings proposes the mistakes in the configuration that no finding has as its cause yet.
+func (e *engine) explanationsInSettings(s symptom) (proposed []explanation) {
+	for _, l := range e.separateMistakes {
+		key := l.original.Key
+		if !l.appliesToFlow(s.flow.Name()) || !l.isSettingInEffect() {
+			continue
+		}
+		turnsJobOff := slices.Contains(s.switches, l.original.Setting) && (l.original.Slug == slugs.RefreshDisabled || l.disablesAJob())
+		isInvalid := severityNamed(l.original.Severity) == finding.Error || l.rule().Has(finding.SuspectAsWarning)
+		switch {
+		case turnsJobOff:
+			text := strings.TrimSuffix(l.original.Cause, ".")
+			proposed = append(proposed, explanation{strength: wrongSetting, origin: l.candidate, text: text, fileFixes: l.candidate.finding.Fixes})
+		case isInvalid:
+			text := strings.TrimPrefix(key+": "+l.original.Cause, ": ")
+			proposed = append(proposed, explanation{strength: invalidSetting, origin: l.candidate, text: text})
+		}
+	}
+	return proposed
+}
+
+func explanationsInBugs(s symptom) (proposed []explanation) {
+	for _, bug := range bugs.Candidates(s.flow, bugs.CandidatesByCode[s.code]) {
+		text := fmt.Sprintf("%s, %q (%s)", bug.ID, bug.Title, bugs.FixVersionsText(bug.ID))
+		proposed = append(proposed, explanation{strength: possibleBug, text: text})
+	}
+	return proposed
+}
+
+// explanationsInWalk proposes what speaks against the needs that could not be tested. An unmet need is a finding.
+func explanationsInWalk(needs walk.Results) []explanation {
+	if suspects := needs.Suspects(); suspects != "" {
+		return []explanation{{strength: suspectFact, text: suspects}}
+	}
+	return nil
+}
+
+// needsOf returns the tested needs of the steps that a symptom shows to have failed.
+func needsOf(s symptom) (needs walk.Results) {
+	if s.flow.Model.IsFromPaste() {
+		return nil
+	}
+	for _, v := range walk.Of(s.flow) {
+		if v.HasTrace == tristate.No && v.Role != steps.Bookkeeping && slices.Contains(symptomsOfStep(v.ID), s.code) {
+			if needs = append(needs, v.Results...); v.ID == steps.CreateStorage {
+				break // the later steps were never reached
+			}
+		}
+	}
+	switch {
+	case len(needs) > 0 || !s.row.IsSet():
+		return needs
+	case s.code == codes.ReplicationStalled:
+		return walk.Needs(s.row, steps.Fetch, steps.Produce)
+	case s.code == codes.NoSyncForPartition:
+		return walk.Needs(s.row, steps.WriteSyncs)
+	}
+	return nil
+}
+
+// mayJustBeStopped reports whether the worker is down, but has shown that it can start.
+func mayJustBeStopped(f *flow.Flow) bool {
+	_, hasRun := activity.LastActivity(f)
+	return hasRun && walk.Of(f).IsWorkerDown()
+}
+
+// suspectOfQuote names the settings that bear on the error which a finding quotes from the log.
+func suspectOfQuote(fd *finding.Finding) string {
+	if fd.Log == "" || fd.Code == codes.RecordsRejected {
+		return ""
+	}
+	if mm2.RejectionIn(fd.Log) == mm2.TooLarge {
+		return "max.message.bytes of the topic, or the producer's max.request.size"
+	}
+	return suspectSettings(mm2.MatchFailureCause(fd.Log))
+}
+
+func suspectSettings(cause *mm2.FailureCause) string {
+	if cause == nil || len(cause.Settings) == 0 {
+		return ""
+	}
+	return "the settings that end in " + strings.Join(cause.Settings, ", ")
+}

@@ -1,0 +1,70 @@
+package engine
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
+	"github.com/mm2doctor/mm2doctor/fixtures/support/flows"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+)
+
+func TestGroupThatMayHaveJustResumedIsPending(t *testing.T) {
+	s := workingFlow(t)
+	setSourceOffset(s, "a", "orders", 205) // past an offset sync of 40 minutes ago
+	r := wantVerdict(t, "one snapshot", s, finding.VerdictUnknown)
+	fd := flows.FindingOf(r, "MM2D-207")
+	if fd == nil || fd.Severity != finding.Info || r.Partitions[0].Status != outcome.StatusPending || !r.AwaitsOnlyCheckpoints() {
+		t.Errorf("%+v, status %s", fd, r.Partitions[0].Status)
+	}
+
+	s.Previous = workingFlow(t)
+	shiftClock(s.Previous, -5000)
+	wantVerdict(t, "five seconds ago it was at its checkpoint", s, finding.VerdictHealthy)
+}
+
+// trickle replicates and consumes so few records that the duplicates stay within their limit.
+func trickle(s *flows.Sim, minutes int) *snapshot.Snapshot {
+	for range minutes {
+		s.Produce(s.Parts[0], 110, 0)
+		s.Replicate(s.Parts[0], 110, false)
+		s.Groups["billing"].At[0] += 110
+		s.Tick(flows.Minute)
+	}
+	return s.Collect(func() {})
+}
+
+func TestFreshOffsetSyncsDoNotHideFrozenCheckpoints(t *testing.T) {
+	for _, v := range []mm2.Version{mm2.V(2, 8, 2), mm2.V(3, 6, 2), mm2.V(3, 9, 1)} {
+		s := busyFlow(v)
+		wantVerdict(t, v.String()+" working", trickle(s, 5), finding.VerdictHealthy)
+		s.NoEmit = true
+		first := trickle(s, 4)
+		if r := wantVerdict(t, v.String()+" frozen", first, finding.VerdictUnknown); !strings.Contains(r.Summary.Text, "is 4 min old") {
+			t.Errorf("%s: %s", v, r.Summary.Text)
+		}
+		s.NoEmit = false
+		wantVerdict(t, v.String()+" mended", trickle(s, 2), finding.VerdictHealthy)
+	}
+}
+
+// After compaction, the task's store cannot be simulated, and a busy group is always below the newest offset sync.
+func TestFrozenCheckpointShowsWithCompactedOffsetSyncs(t *testing.T) {
+	s := busyFlow(mm2.V(3, 9, 1))
+	s.Produce(s.Parts[0], 150, 0)
+	s.Replicate(s.Parts[0], 150, false)
+	isLate := func(snap *snapshot.Snapshot) bool {
+		flows.EditFact(&snap.Flows[0].Syncs, func(syncs *snapshot.OffsetSyncSummary) { syncs.End += 1_000_000 })
+		r, _ := Run(snap, Options{})
+		return strings.Contains(r.Partitions[0].Note, "although it has consumed further")
+	}
+	if isLate(keepBusy(s, 5)) {
+		t.Error("late while checkpoints are written")
+	}
+	s.NoEmit = true
+	if !isLate(keepBusy(s, 8)) {
+		t.Error("not late after eight minutes without a checkpoint")
+	}
+}

@@ -1,0 +1,85 @@
+package engine
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+)
+
+// urgency orders the findings of one severity. The most urgent comes first.
+type urgency int
+
+const (
+	startsLoop     urgency = iota // fixing another finding before a replication loop could start the endless duplication
+	stopsFirstStep                // every later step waits for it
+	costsRecords                  // or is about replication or a connector, on which the other fixes depend
+	hasImpact
+	mayHaveImpact // only the log, or a sign in pasted output, speaks of it
+	isBackground
+)
+
+// lossKey identifies the findings that are the status of a group partition.
+type lossKey struct{ flow, code string }
+
+// findingsWithLoss returns the findings that leave some group without records or without an offset.
+func findingsWithLoss(rows []finding.PartitionResult) map[lossKey]bool {
+	hasLoss := map[lossKey]bool{}
+	for i := range rows {
+		if row := &rows[i]; outcome.Rank(row.Outcome) >= outcome.Rank(finding.OutcomeNoOffset) {
+			hasLoss[lossKey{row.Flow, row.Status}] = true
+		}
+	}
+	return hasLoss
+}
+
+func (r *reported) urgency(hasLoss map[lossKey]bool) urgency {
+	isGap := r.Code == codes.EvidenceDenied && r.Severity < finding.Error
+	switch {
+	case r.Code == codes.FailbackReinjects:
+		return startsLoop
+	case r.stopsFirstStep && !r.IsInconclusive():
+		return stopsFirstStep
+	case r.IsLikely:
+		return mayHaveImpact
+	case r.Kind == finding.KindTransient:
+		return isBackground
+	case hasLoss[lossKey{r.Flow, r.CodeText}]:
+		return costsRecords
+	case isBackgroundFinding(&r.Finding) && len(r.Consequences) == 0:
+		return isBackground
+	case isGap, r.Code == codes.TroubleInLog, r.mayBeHarmless:
+		return mayHaveImpact
+	case r.Stage <= finding.StageReplication || r.Subject.Connector != "":
+		return costsRecords
+	}
+	return hasImpact
+}
+
+// sortFindings decides which finding leads the report.
+func sortFindings(all []*reported, hasLoss map[lossKey]bool) {
+	slices.SortStableFunc(all, func(a, b *reported) int {
+		return cmp.Or(
+			cmp.Compare(b.Severity, a.Severity),
+			cmp.Compare(a.urgency(hasLoss), b.urgency(hasLoss)),
+			cmp.Compare(a.Stage, b.Stage),
+			cmp.Compare(b.strengthInLog, a.strengthInLog),
+			cmp.Compare(b.SubjectCount, a.SubjectCount),
+			cmp.Compare(a.Code, b.Code),
+			cmp.Compare(a.Flow, b.Flow),
+			cmp.Compare(a.Subject.Group, b.Subject.Group),
+			cmp.Compare(a.Subject.Topic, b.Subject.Topic))
+	})
+}
+
+// withoutRepeats drops each finding that only reports a logged error which another finding shows as its explanation.
+func withoutRepeats(all []*reported) []*reported {
+	return slices.DeleteFunc(slices.Clone(all), func(r *reported) bool {
+		return r.Code == codes.TroubleInLog && slices.ContainsFunc(all, func(other *reported) bool {
+			hasIt := other.Log == r.Log || other.winner.namesCause() && other.winner.hasSameLoggedCause(r.first().logged)
+			return other.Code != codes.TroubleInLog && other.Flow == r.Flow && other.Severity >= r.Severity && hasIt
+		})
+	})
+}

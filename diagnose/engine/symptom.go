@@ -1,0 +1,165 @@
+package engine
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/clues"
+	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+)
+
+// A job is the part of MirrorMaker 2's work that a symptom shows to be undone.
+type job struct {
+	connector string   // empty if either connector may be at fault
+	clients   []string // the roles of the clients that do it; empty for all of the connector's
+	switches  []string // the settings that turn it off
+}
+
+var (
+	findTopics = job{flow.SourceConnectorClass, []string{"replication-source-admin", "replication-target-admin"},
+		[]string{"refresh.topics.enabled", mm2.KeyRefreshTopics}}
+	replicate  = job{flow.SourceConnectorClass, []string{mm2.ReplicationConsumer, mm2.TaskProducer}, nil}
+	writeSyncs = job{flow.SourceConnectorClass, []string{"offset-syncs-source-producer", "offset-syncs-target-producer"}, nil}
+	findGroups = job{flow.CheckpointConnectorClass, []string{"checkpoint-source-admin"},
+		[]string{"refresh.groups.enabled", mm2.KeyRefreshGroups}}
+	writeCheckpoints = job{flow.CheckpointConnectorClass,
+		[]string{"checkpoint-source-admin", "offset-syncs-source-consumer", "offset-syncs-target-consumer", mm2.TaskProducer},
+		[]string{mm2.KeyEmitCheckpointsInterval}}
+	commitOffsets = job{flow.CheckpointConnectorClass, []string{"checkpoint-target-admin"}, []string{mm2.KeySyncGroupOffsetsInterval}}
+)
+
+// jobOfSymptom has the findings that say what has stopped, and often not why.
+var jobOfSymptom = map[finding.Code]job{
+	codes.FlowNotFound:                  {connector: flow.SourceConnectorClass},
+	codes.SourceConnectorNotWorking:     {connector: flow.SourceConnectorClass},
+	codes.TopicNotReplicated:            findTopics,
+	codes.PartitionCountDiffers:         findTopics,
+	codes.PartitionInNoTask:             findTopics,
+	codes.ReplicationStalled:            replicate,
+	codes.ReplicationLagging:            replicate,
+	codes.RecordsDropped:                replicate,
+	codes.NoSyncForPartition:            writeSyncs,
+	codes.OffsetSyncStale:               writeSyncs,
+	codes.CheckpointConnectorNotWorking: {connector: flow.CheckpointConnectorClass},
+	codes.GroupNotYetDiscovered:         findGroups,
+	codes.GroupWithoutCheckpoint:        writeCheckpoints,
+	codes.CheckpointBehind:              writeCheckpoints,
+	codes.TargetBehindCheckpoint:        commitOffsets,
+	codes.TooManyDuplicates:             {},
+	codes.NoKnownCause:                  {},
+}
+
+// symptomOfMessage has the log messages that say only which job fails, and the symptom that they lead to.
+var symptomOfMessage = map[string]finding.Code{
+	mm2.LineCommitRefused:  codes.TargetBehindCheckpoint,
+	mm2.LineOffsetSyncLost: codes.NoKnownCause,
+}
+
+func symptomCode(fd *finding.Finding) finding.Code { return cmp.Or(symptomOfMessage[fd.Kind], fd.Code) }
+
+// A symptom is what an explanation has to concern.
+type symptom struct {
+	job
+	code           finding.Code
+	flow           *flow.Flow
+	row            flow.GroupPartition // the first that is affected; not set for a whole flow
+	topics, groups map[string]bool     // topics by their names on both clusters
+}
+
+func newSymptom(code finding.Code, f *flow.Flow, row flow.GroupPartition) symptom {
+	return symptom{job: jobOfSymptom[code], code: code, flow: f, row: row, topics: map[string]bool{}, groups: map[string]bool{}}
+}
+
+// symptomOf returns the symptom that the merged candidates show.
+func symptomOf(merged ...*candidate) symptom {
+	s := newSymptom(symptomCode(merged[0].finding), merged[0].subject.Flow, merged[0].subject.Row)
+	for _, c := range merged {
+		s.add(c.finding.Subject)
+		for _, subject := range c.finding.Subjects {
+			s.add(subject)
+		}
+	}
+	return s
+}
+
+// symptomOfStall returns the symptom that a group partition without progress will have once its deadline has passed.
+func symptomOfStall(stuck assessedPartition) symptom {
+	row, code := stuck.partition, codes.ReplicationStalled
+	switch {
+	case row.TargetPartition().Absent():
+		code = codes.TopicNotReplicated
+	case outcome.IsReplicationStalled(row):
+	case stuck.stage == finding.StageOffsetSyncs:
+		code = codes.NoSyncForPartition
+	case stuck.stage == finding.StageCheckpoints:
+		code = codes.CheckpointBehind
+	case stuck.stage == finding.StageCommit:
+		code = codes.TargetBehindCheckpoint
+	}
+	s := newSymptom(code, row.Flow, row)
+	s.add(row.FindingSubject())
+	return s
+}
+
+func (s symptom) add(subject finding.Subject) {
+	if subject.Group != "" {
+		s.groups[subject.Group] = true
+	}
+	if subject.Topic != "" && !s.topics[subject.Topic] {
+		s.topics[subject.Topic], s.topics[s.flow.TargetTopicName(subject.Topic)] = true, true
+	}
+}
+
+// lastWorkedAt returns when the job was last seen to work (Unix ms), or 0.
+func (s symptom) lastWorkedAt() int64 {
+	switch {
+	case s.code == codes.GroupNotYetDiscovered:
+		return s.flow.Model.SnapshotStartMs - s.flow.MsSincePreviousSnapshot() - s.flow.GroupDiscoveryDeadlineMs()
+	case !s.row.IsSet():
+		return 0
+	case s.code == codes.TargetBehindCheckpoint:
+		return offsetbounds.CheckpointUncommittedSince(s.row.Checkpoint().OrZero())
+	case s.connector != flow.SourceConnectorClass:
+		return s.row.CheckpointTime()
+	case s.row.SyncSummary().Known():
+		return s.row.SyncSummary().OrZero().Newest.Time
+	}
+	start, _ := s.flow.LastSourceTaskStartTime()
+	return max(start, s.flow.Syncs.OrZero().FirstRecordTime)
+}
+
+// concern says how closely a logged message concerns a symptom.
+type concern int
+
+const (
+	unrelated   concern = iota
+	otherClient         // of the same connector, which may block the task all the same
+	mayConcern
+	ownClient
+	namesSubject
+)
+
+func (s symptom) concernOf(x snapshot.LogError) concern {
+	loggedBy := clues.ConnectorOfTask(s.flow, x.Task)
+	isOfOtherConnector := loggedBy == flow.HeartbeatConnectorClass || loggedBy != "" && s.connector != "" && loggedBy != s.connector
+	namesOther := x.Group != "" || x.Topic != "" && !s.flow.IsKafkaOrMM2InternalTopic(x.Topic)
+	switch {
+	case isOfOtherConnector:
+		return unrelated
+	case s.topics[x.Topic] || s.groups[x.Group]:
+		return namesSubject
+	case namesOther:
+		return unrelated
+	case slices.Contains(s.clients, x.Client):
+		return ownClient
+	case x.Client != "" && len(s.clients) > 0:
+		return otherClient
+	}
+	return mayConcern
+}

@@ -1,0 +1,114 @@
+package engine
+
+import (
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/repair"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+)
+
+// addFixes gives a finding the fixes of its winning explanation, or else those of its check. all has the findings of
+// the report, each with its winner.
+func (e *engine) addFixes(r *reported, all []*reported) {
+	winner, fixes := r.winner, r.ownFixes
+	switch {
+	case winner.namesCause() && winner.fixes != nil:
+		fixes = winner.fixes
+	case winner.namesCause() && winner.logged != nil:
+		fixes = r.fixOfLoggedCause(all)
+	case !winner.namesCause() && len(fixes) > 0 && fixes[0].LogToSearch != "":
+		fixes = slices.Concat([]repair.Fix{r.fixWithoutCause(all)}, fixes[1:])
+	}
+	var rendered []finding.Fix
+	if len(fixes) > 0 {
+		rendered = repair.RenderFixes(r.flow(), e.lintErrors, fixes)
+	}
+	if winner.strength == wrongSetting {
+		r.Fixes = withModeAndWaitOf(winner.fileFixes, rendered)
+		if r.isOpen() && len(r.Fixes) > 0 {
+			return
+		}
+	}
+	r.Fixes = append(r.Fixes, rendered...)
+	if need, isUnprobed := r.needs.Unprobed(); isUnprobed && r.Slug != slugs.SourceTargetExchanged && len(r.Fixes) > 0 {
+		r.Fixes[0].Text += " With --probe, mm2doctor tests whether cluster " + need.Cluster.Alias + " would create " + need.Name + "."
+	}
+}
+
+func (r *reported) fixOfLoggedCause(all []*reported) []repair.Fix {
+	f, g := r.flow(), r.winner.logged
+	if !g.needsRestart() {
+		return repair.MM2Fix(g.cause.Fix, repair.RestartToFirstCommitMs(f))
+	}
+	sharing := slices.Concat(r.connectorsWithSameWinner(all), connectorsWithCause(f, g.cause))
+	restart := restartOf(sharing)
+	if len(restart) == 0 {
+		restart = flow.SourceAndCheckpointConnectors
+	}
+	return repair.MM2Fix(g.cause.Fix+" Then restart "+restartedText(f, restart)+".", repair.RestartToFirstCommitMs(f), restart)
+}
+
+// fixWithoutCause returns the check's request to search the log, or what is left to do after that search.
+func (r *reported) fixWithoutCause(all []*reported) repair.Fix {
+	f, fix := r.flow(), r.ownFixes[0]
+	restart := repair.RestartStep{fix.LogToSearch}
+	isRestart := func(step repair.Step) bool { _, yes := step.(repair.RestartStep); return yes }
+	fix.Steps = slices.Clone(fix.Steps)
+	if stuck, at := restartOf(r.connectorsWithSameWinner(all)), slices.IndexFunc(fix.Steps, isRestart); at >= 0 && len(stuck) > 1 {
+		restart, fix.Steps[at] = stuck, stuck
+		fix.Text += " The source and the checkpoint connector are both stuck, so both need the restart."
+		fix.WaitMs = max(fix.WaitMs, repair.RestartToFirstCommitMs(f))
+	}
+	if !f.Log.Known() {
+		return fix
+	}
+	fix.Steps = slices.DeleteFunc(fix.Steps, repair.IsDiagnoseWithLogStep)
+	switch what := restartedText(f, restart); {
+	case r.Log != "":
+		fix.Text = "Correct what the quoted log message names; its first occurrence has the stack trace. Then restart " + what + "."
+	case len(r.Recurring) > 0:
+		fix.Text = "Read the repeated messages in the log: mm2doctor does not know them, and they may be harmless. " +
+			"If they name no fault, restart " + what + "."
+	default:
+		fix.Text = "The given log has no current error of " + f.ConnectorName(fix.LogToSearch) + ". If another " +
+			"worker runs the task, add that worker's log. Otherwise restart " + what + "."
+	}
+	return fix
+}
+
+// connectorsWithSameWinner returns the connectors of the flow's open symptoms that have the same logged cause as r, or
+// that have no cause either.
+func (r *reported) connectorsWithSameWinner(all []*reported) (classes []string) {
+	for _, other := range all {
+		haveNone := !r.winner.namesCause() && !other.winner.namesCause()
+		if other == r || other.flow() == r.flow() && other.isOpen() && (haveNone || r.winner.hasSameLoggedCause(other.winner.logged)) {
+			classes = append(classes, other.stuckConnector())
+		}
+	}
+	return classes
+}
+
+func (x explanation) hasSameLoggedCause(other *errorGroup) bool {
+	return x.logged != nil && other != nil && x.logged.isSameAs(other)
+}
+
+// needsRestart reports whether the client stays stuck after the cause is corrected. One that only times out tries again.
+func (g *errorGroup) needsRestart() bool {
+	return g.Stops != "" || g.cause != nil && (g.cause.Blocks || g.cause.ID == mm2.CauseAclDenied)
+}
+
+// restartOf returns a step that restarts each of the connector classes once.
+func restartOf(classes []string) repair.RestartStep {
+	inOrder := []string{flow.SourceConnectorClass, flow.CheckpointConnectorClass, flow.HeartbeatConnectorClass}
+	return slices.DeleteFunc(inOrder, func(class string) bool { return !slices.Contains(classes, class) })
+}
+
+func restartedText(f *flow.Flow, restart repair.RestartStep) string {
+	if len(restart) > 1 && repair.DeploymentMode(f) != mm2.ModeDedicated {
+		return "the connectors"
+	}
+	return repair.DeploymentPhrasesFor(f).WhatToRestartShort
+}

@@ -1,0 +1,107 @@
+package offsetbounds
+
+import (
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+)
+
+// IsCheckpointLate reports whether the group is further ahead of its checkpoint than translation explains, and nothing
+// shows that its checkpoints are still written. Kafka does not say when a group has committed, so the group may also
+// have just resumed after a pause.
+func IsCheckpointLate(row flow.GroupPartition) bool {
+	f := row.Flow
+	cutoff := f.Model.SnapshotStartMs - f.CheckpointDeadlineMs()
+	isOld := 0 < row.CheckpointTime() && row.CheckpointTime() < cutoff
+	if !isOld || f.Model.IsFromPaste() || !needsCheckpoints(row) || !isCheckpointOwed(row, cutoff) {
+		return false
+	}
+	// A task translates a group's partitions of a topic together, so a new checkpoint for one is evidence for all.
+	if newestCheckpoints.PerGroup(f, row.Group, newestCheckpointOfEachTopic)[row.Topic] >= cutoff {
+		return false
+	}
+	return !hasJustFallenBehind(row, cutoff)
+}
+
+func hasPassedCheckpoint(row flow.GroupPartition) bool {
+	return row.SourceOffset().ValueOr(-1) > row.Checkpoint().OrZero().Upstream
+}
+
+// needsCheckpoints is false if the group's offset on the target comes from elsewhere, and no task is meant to go on. A
+// task commits from its memory, so the offset can advance while its producer writes no checkpoint.
+func needsCheckpoints(row flow.GroupPartition) bool {
+	if HasConsumedPastTargetOffset(row) {
+		return true
+	}
+	isOnlyOnSource := hasPassedCheckpoint(row) && !row.ActiveOnTarget() && !row.HasRunOnTarget()
+	isRunning := func(t snapshot.TaskStatus) bool {
+		return t.Connector == flow.CheckpointConnectorClass && t.Task >= 0 && t.State == "RUNNING"
+	}
+	return isOnlyOnSource && row.IsAssignedToCheckpointTask().OrZero() && slices.ContainsFunc(row.Flow.Tasks.OrZero(), isRunning)
+}
+
+// hasJustFallenBehind reports whether a recent snapshot had another checkpoint, or a commit that called for no new one.
+func hasJustFallenBehind(row flow.GroupPartition, cutoff int64) bool {
+	previous, hasPrevious := row.InPreviousSnapshot()
+	isRecent := hasPrevious && row.Flow.MsSincePreviousSnapshot() <= 2*row.Flow.CheckpointDeadlineMs()
+	if !isRecent || !previous.SourceOffset().Known() || !previous.Checkpoint().Known() || !previous.SyncSummary().Known() {
+		return false
+	}
+	if previous.Checkpoint().OrZero().Offset != row.Checkpoint().OrZero().Offset {
+		return true
+	}
+	_, wasPredictable := ExpectedCheckpoint(previous, previous.SourceOffset().OrZero())
+	return !hasPassedCheckpoint(previous) || wasPredictable && !isCheckpointOwed(previous, cutoff)
+}
+
+// HasCheckpointStayedLate reports whether a checkpoint was late in the previous snapshot too, and a running task has
+// had the time to replace it since.
+func HasCheckpointStayedLate(row flow.GroupPartition) bool {
+	f := row.Flow
+	previous, hasPrevious := row.InPreviousSnapshot()
+	hadTime := f.MsSincePreviousSnapshot() >= f.CheckpointDeadlineMs() && !f.CheckpointTaskJustStarted()
+	return hasPrevious && hadTime && IsCheckpointLate(row) && IsCheckpointLate(previous) &&
+		previous.Checkpoint().OrZero().Offset == row.Checkpoint().OrZero().Offset
+}
+
+var newestCheckpoints flow.Cache[map[string]int64]
+
+func newestCheckpointOfEachTopic(f *flow.Flow, group string) map[string]int64 {
+	newest := map[string]int64{}
+	for _, row := range f.PartitionsOfGroup(group) {
+		newest[row.Topic] = max(newest[row.Topic], row.CheckpointTime())
+	}
+	return newest
+}
+
+// maxSyncSpacing bounds the gaps in a task's store of offset syncs, which grow exponentially since 3.4.1 (KAFKA-14666):
+// a sync is at most this many times as far from the newest as the one after it.
+const maxSyncSpacing = 16
+
+// isCheckpointOwed reports whether a working task would advance the checkpoint, and could have done so with an offset
+// sync from before cutoff (Unix ms).
+func isCheckpointOwed(row flow.GroupPartition, cutoff int64) bool {
+	checkpoint, commit := row.Checkpoint().OrZero(), row.SourceOffset().ValueOr(-1)
+	syncs, hasSyncs := row.SyncSummary().Value()
+	if !hasSyncs {
+		return false
+	}
+	var newestPassed snapshot.Sync
+	hasPassedOldSync := false
+	for _, slot := range syncs.TwoPointerSlots {
+		if s := slot.Sync; checkpoint.Upstream < s.Upstream && s.Upstream <= commit && s.Downstream > checkpoint.Downstream {
+			hasPassedOldSync = hasPassedOldSync || s.Time < cutoff
+			if s.Upstream > newestPassed.Upstream {
+				newestPassed = s
+			}
+		}
+	}
+	if expected, isKnown := ExpectedCheckpoint(row, commit); isKnown {
+		return expected.TargetOffset > checkpoint.Downstream && (hasPassedOldSync || expected.Sync.Time < cutoff)
+	}
+	// It is not known which older syncs the task holds, as after compaction. Only their spacing is.
+	translated, _, _ := row.SimulateTranslation(commit)
+	widestGap := maxSyncSpacing * (syncs.Newest.Upstream - newestPassed.Upstream)
+	return hasPassedOldSync && !translated.Untranslatable && newestPassed.Upstream-checkpoint.Upstream > widestGap
+}
