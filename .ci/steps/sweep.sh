@@ -7,7 +7,14 @@ install javac openjdk-17-jdk-headless
 jars 3.9.1
 go build -o "$work/mm2doctor" .
 halves=(held-out development)
-selection=(-half "${halves[part % 2]}" -parts $((parts / 2)) -part $((part / 2)))
+# The last parts take the faults that end no task. These wait longer, so each part has fewer of them.
+running_parts=4
+other_parts=$((parts - running_parts))
+if ((part < other_parts)); then
+  selection=(-half "${halves[part % 2]}" -parts $((other_parts / 2)) -part $((part / 2)))
+else
+  selection=(-running -half both -parts "$running_parts" -part "$part")
+fi
 for attempt in first second; do
   if go run ./fixtures/lab/sweep run -binary "$work/mm2doctor" -out "$work/sweep-$attempt" "${selection[@]}"; then
     exit 0
