@@ -126,10 +126,23 @@ func (cl *cluster) readCopiedSettings(ctx context.Context, topics []replicatedTo
 			t.source.Config = snapshot.UnknownFact[[]snapshot.ConfigEntry](unknownReason(cl.Alias, "DescribeConfigs", name, r.Err))
 			continue
 		}
-		t.source.Config = snapshot.KnownFact(slices.DeleteFunc(configEntries(r.Entries), func(e snapshot.ConfigEntry) bool {
-			return e.Default && !resources.CopiesDefaults(t.connector) && !collected.Topic.Declares(e.Key)
+		t.source.Config = snapshot.KnownFact(slices.DeleteFunc(configEntriesWithSources(r.Entries), func(e snapshot.ConfigEntry) bool {
+			return e.Default && !resources.MayCopy(t.connector, e) && !collected.Topic.Declares(e.Key)
 		}))
 	}
+}
+
+func configEntriesWithSources(read []wire.ConfigEntry) []snapshot.ConfigEntry {
+	byKey := map[string]wire.ConfigEntry{}
+	for _, e := range read {
+		byKey[e.Name] = e
+	}
+	entries := configEntries(read)
+	for i := range entries {
+		e, from := &entries[i], byKey[entries[i].Key]
+		e.FromDynamicBroker, e.FromStaticBroker, e.ReadOnly = from.FromDynamicBroker, from.FromStaticBroker, from.ReadOnly
+	}
+	return entries
 }
 
 // maxProbes limits the requests to a cluster's controller. Before a flow's first start, thousands of topics may be missing.

@@ -154,7 +154,8 @@ type ClientQuota struct {
 	ConsumerByteRate  int64  `json:"consumerByteRate,omitempty"`
 }
 
-// ConnectionFailure describes a failed initial connection. Code is 1 (unreachable), 2 (authentication failed) or 3 (access denied).
+// ConnectionFailure describes a failed initial connection. Code is 1 (unreachable), 2 (authentication failed), 3 (access denied)
+// or 4 (too old).
 type ConnectionFailure struct {
 	Code     int    `json:"code"`
 	Summary  string `json:"what"`
@@ -230,7 +231,15 @@ type ConfigEntry struct {
 	Line    int    `json:"line,omitempty"`
 	Column  int    `json:"column,omitempty"`
 	Rule    string `json:"rule,omitempty"` // the conf.PrecedenceRule that made this the effective value
+
+	// These decide whether MirrorMaker 2 copies a topic's setting. They are read only if the target topic is missing.
+	FromDynamicBroker bool `json:"fromDynamicBroker,omitempty"`
+	FromStaticBroker  bool `json:"fromStaticBroker,omitempty"`
+	ReadOnly          bool `json:"readOnly,omitempty"`
 }
+
+// IsSetDynamically reports whether a topic's setting was set on the topic, or on its running brokers (KIP-226).
+func (e ConfigEntry) IsSetDynamically() bool { return !e.Default || e.FromDynamicBroker }
 
 // RuleStored is the ConfigEntry.Rule of a value that was read from MirrorMaker 2's config topic.
 const RuleStored = "stored by MirrorMaker 2"

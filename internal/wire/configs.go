@@ -17,6 +17,10 @@ type ConfigEntry struct {
 	Name    string
 	Value   *string
 	Default bool
+
+	FromDynamicBroker bool // set for one broker or for all, while they run
+	FromStaticBroker  bool
+	ReadOnly          bool
 }
 
 // ConfigResult holds the settings of a topic or broker, sorted by name.
@@ -154,7 +158,14 @@ func configEntries(cs []kmsg.DescribeConfigsResponseResourceConfig, kind kmsg.Co
 		if kind == kmsg.ConfigResourceTypeBroker {
 			def = e.Source == kmsg.ConfigSourceDefaultConfig
 		}
-		out = append(out, ConfigEntry{Name: e.Name, Value: e.Value, Default: def})
+		out = append(out, ConfigEntry{
+			Name:              e.Name,
+			Value:             e.Value,
+			Default:           def,
+			FromDynamicBroker: e.Source == kmsg.ConfigSourceDynamicBrokerConfig || e.Source == kmsg.ConfigSourceDynamicDefaultBrokerConfig,
+			FromStaticBroker:  e.Source == kmsg.ConfigSourceStaticBrokerConfig,
+			ReadOnly:          e.ReadOnly,
+		})
 	}
 	slices.SortFunc(out, func(a, b ConfigEntry) int { return strings.Compare(a.Name, b.Name) })
 	return out

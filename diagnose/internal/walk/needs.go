@@ -152,10 +152,12 @@ func numberOf(e snapshot.ConfigEntry) (n int64, isKnown bool) {
 	return n, err == nil
 }
 
+const keyOffsetsTopicFactor = "offsets.topic.replication.factor"
+
 // brokersTopic tests the topic of a coordinator. The brokers create it on first use, and only with all its replicas
 // (KIP-115).
 func (t *test) brokersTopic() State {
-	name, key := flow.ConsumerOffsetsTopic, "offsets.topic.replication.factor"
+	name, key := flow.ConsumerOffsetsTopic, keyOffsetsTopicFactor
 	if t.On.ACLType() != "GROUP" {
 		name, key = "__transaction_state", "transaction.state.log.replication.factor"
 	}
@@ -165,7 +167,7 @@ func (t *test) brokersTopic() State {
 	setting, brokers := t.brokerSetting(key), t.brokerCount()
 	factor, isKnown := numberOf(setting)
 	switch {
-	case brokers == 0:
+	case brokers == 0, !t.isApacheKafka(): // another product may need no such topic
 		return Untested
 	case isKnown && factor > brokers:
 		t.Settings, t.Limit = []snapshot.ConfigEntry{setting}, brokers

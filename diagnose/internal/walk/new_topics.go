@@ -101,8 +101,19 @@ func (t *test) newTopic() resources.NewTopic {
 	return resources.InternalTopic(t.On, t.Name, t.worker.Settings)
 }
 
-// creation tests a need of a new topic by the facts, unless a broker has answered.
+// creation tests a need of a new topic. The probe only imitates MirrorMaker 2's request, so it cannot rule out a
+// refusal in the log.
 func (t *test) creation() State {
+	state, logged := t.creationByNewestEvidence(), t.loggedAnswer()
+	if state == Unmet || !logged.refuses(t.Kind) {
+		return state
+	}
+	return t.suspect("the log shows that %s refused %s: %q. The probe got another answer, so either that was mended since, "+
+		"or MirrorMaker 2's request differs", t.Cluster.Alias, t.Name, logged.text)
+}
+
+// creationByNewestEvidence tests the need by the facts, unless a broker has answered.
+func (t *test) creationByNewestEvidence() State {
 	topic, a := t.newTopic(), t.answer()
 	if a.isAccepted {
 		dependsOnSettings := t.Kind == steps.ValidSettings || t.Kind == steps.PolicyConsent
@@ -119,13 +130,15 @@ func (t *test) creation() State {
 	default:
 		state = t.policyConsent()
 	}
-	if state == Unmet || !a.refuses(t.Kind) {
+	if state = t.onThisProduct(state); state == Unmet || !a.refuses(t.Kind) {
 		return state
 	}
 	if t.Kind == steps.ValidSettings {
 		t.Settings = settingsNamedIn(a.text, topic.Settings.OrZero())
 	}
-	t.Limit = 0 // the facts show no limit that the topic exceeds
+	if !t.isOnlyLikely {
+		t.Limit = 0 // the facts show no limit that the topic exceeds
+	}
 	var with string
 	switch {
 	case len(t.Settings) > 0:
@@ -180,7 +193,7 @@ func (t *test) replicas(setting snapshot.ConfigEntry) State {
 	case isKnown && factor < 1:
 		return t.unmet("%s, but %s needs at least one replica", text, t.Name)
 	case isKnown && factor > brokers:
-		return t.unmet("%s, but %s, so it refuses %s", text, t.brokersText(), t.Name)
+		return t.unmet("%s, but %s, so it %s %s", text, t.brokersText(), t.refusesText(), t.Name)
 	}
 	return metIf(isKnown)
 }
@@ -190,7 +203,8 @@ var legalName = lazy.MustCompile(`^[\w.-]+$`)
 func (t *test) freeName() State {
 	switch other := collidingTopic(t.flow, t.Cluster, t.Name); {
 	case other != "":
-		return t.unmet("%s refuses to create %s, because it has the topic %s, whose name differs only in . and _", t.Cluster.Alias, t.Name, other)
+		return t.unmet("%s %s to create %s, because it has the topic %s, whose name differs only in . and _",
+			t.Cluster.Alias, t.refusesText(), t.Name, other)
 	case t.flow.Model.Snap.Anonymous:
 		return Untested
 	case len(t.Name) > steps.MaxTopicNameLength:
@@ -238,23 +252,30 @@ func (t *test) validSettings(topic resources.NewTopic) State {
 		if steps.RefusesSetting(t.Cluster.BrokerRelease(), e.Key, e.Value) {
 			t.Settings = append(t.Settings, e)
 		}
-		if isEverywhere := e.Key == "cleanup.policy"; !e.Default && !isEverywhere {
+		if isEverywhere := e.Key == "cleanup.policy"; e.IsSetDynamically() && !isEverywhere {
 			e.Key = steps.Creations[t.On].Prefix + e.Key
 			explicit = append(explicit, e)
 		}
 	}
 	switch {
 	case len(t.Settings) > 0:
-		var origin string
-		if t.Settings[0].Default {
-			origin = " through use.defaults.from=source"
-		}
-		return t.unmet("%s would get %s%s, which Kafka %s on %s refuses",
-			t.Name, settingsText(t.Settings), origin, t.Cluster.Version.OrZero(), t.Cluster.Alias)
+		return t.unmet("%s would get %s%s, which Kafka %s on %s %s",
+			t.Name, settingsText(t.Settings), inheritanceText(t.Settings[0]), t.Cluster.Version.OrZero(), t.Cluster.Alias, t.refusesText())
 	case len(explicit) > 0:
 		return t.suspect("%s would get %s, which %s may refuse", t.Name, settingsText(explicit), t.Cluster.Alias)
 	}
 	return Untested
+}
+
+// inheritanceText says why a target topic gets a setting that its source topic does not set.
+func inheritanceText(e snapshot.ConfigEntry) string {
+	switch {
+	case e.FromDynamicBroker:
+		return " from a dynamic setting of the source's brokers"
+	case e.Default:
+		return " through use.defaults.from=source"
+	}
+	return ""
 }
 
 func (t *test) policyConsent() State {

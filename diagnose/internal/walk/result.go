@@ -37,6 +37,8 @@ type Result struct {
 	// Settings are those that an unmet need is about, and Limit is the nearest number that would meet it, or 0.
 	Settings []snapshot.ConfigEntry
 	Limit    int64
+	// isOnlyLikely is set if the need would be unmet on Apache Kafka, but the cluster may be another product.
+	isOnlyLikely bool
 
 	Principal     string // "" if unknown
 	Denied        []access.Operation
@@ -127,7 +129,12 @@ const maxSuspects = 3
 // Suspects names the facts that speak against untested needs, or returns "".
 func (rs Results) Suspects() string {
 	var details []string
+	hasLikely := map[steps.Kind]bool{}
 	for _, r := range rs {
+		if hasLikely[r.Kind] && r.isOnlyLikely {
+			continue // one topic shows the rule
+		}
+		hasLikely[r.Kind] = hasLikely[r.Kind] || r.isOnlyLikely
 		if r.State == Untested && r.Detail != "" && len(details) < maxSuspects && !slices.Contains(details, r.Detail) {
 			details = append(details, r.Detail)
 		}

@@ -18,7 +18,7 @@ func topicWith(name string, leader int32, config ...snapshot.ConfigEntry) snapsh
 }
 
 // ordersRow returns orders in a flow a->b with replication.factor=2. The target has one topic, and no authorizer.
-func ordersRow(brokers int, onTarget snapshot.Topic) flow.GroupPartition {
+func ordersRow(brokers int, onTarget snapshot.Topic, changes ...func(*snapshot.Snapshot)) flow.GroupPartition {
 	cluster := func(alias string, topic snapshot.Topic) snapshot.Cluster {
 		return snapshot.Cluster{
 			Alias: alias, Brokers: snapshot.KnownFact(make([]snapshot.Broker, brokers)), Acls: snapshot.AbsentFact[[]snapshot.Acl](),
@@ -28,6 +28,9 @@ func ordersRow(brokers int, onTarget snapshot.Topic) flow.GroupPartition {
 	f := snapshot.Flow{Source: "a", Target: "b", Policy: snapshot.Policy{Class: "org.apache.kafka.connect.mirror.DefaultReplicationPolicy", Separator: "."}}
 	f.FileConfig = snapshot.KnownFact(snapshot.ConnectorConfigs{Enabled: true, Source: settings("replication.factor", "2")})
 	s := &snapshot.Snapshot{Flows: []snapshot.Flow{f}, Clusters: []snapshot.Cluster{cluster("a", topicWith("orders", 0)), cluster("b", onTarget)}}
+	for _, change := range changes {
+		change(s)
+	}
 	return flow.NewModel(s).Flows[0].ResolveGroupPartition("", "orders", 0)
 }
 

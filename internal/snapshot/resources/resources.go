@@ -26,7 +26,8 @@ func Setting(entries []snapshot.ConfigEntry, key string) snapshot.ConfigEntry {
 	return snapshot.ConfigEntry{Key: key}
 }
 
-var storageTopics = map[steps.Resource]mm2.WorkerName{
+// StorageTopics has the worker's setting that names each storage topic.
+var StorageTopics = map[steps.Resource]mm2.WorkerName{
 	steps.ConfigTopic:  mm2.ConfigStorageTopic,
 	steps.OffsetsTopic: mm2.OffsetStorageTopic,
 	steps.StatusTopic:  mm2.StatusStorageTopic,
@@ -39,7 +40,7 @@ func OfWorker(w snapshot.Worker, r steps.Resource, connector string) string {
 	exactlyOnce := strings.ToLower(Setting(w.Settings, mm2.KeyExactlyOnce).Value)
 	switch {
 	case slices.Contains(steps.StorageTopics, r):
-		return w.Name(storageTopics[r])
+		return w.Name(StorageTopics[r])
 	case r == steps.WorkerGroup || group == "":
 		return group
 	case r == steps.LeaderTransactionalID && (exactlyOnce == "enabled" || exactlyOnce == "preparing"):
@@ -95,7 +96,7 @@ func TargetTopic(source *snapshot.Topic, name string, connector []snapshot.Confi
 	isBuiltInFilter := class == "" || mm2.ShortClass(class) == "DefaultConfigPropertyFilter"
 	if all, isKnown := source.Config.Value(); isKnown && isBuiltInFilter && err == nil {
 		t.Settings = snapshot.KnownFact(slices.DeleteFunc(slices.Clone(all), func(e snapshot.ConfigEntry) bool {
-			return e.Hidden || e.Default && !CopiesDefaults(connector) || excluded.Decide(e.Key).Passes()
+			return !MayCopy(connector, e) || excluded.Decide(e.Key).Passes()
 		}))
 	}
 	return t
@@ -116,9 +117,14 @@ func ExcludedSettings(connector []snapshot.ConfigEntry, v mm2.Version) snapshot.
 	return snapshot.ConfigEntry{Key: key.Name, Value: byDefault, Default: true}
 }
 
-// CopiesDefaults reports whether target topics also get the settings that the source topics do not set (KIP-894, 3.5).
-func CopiesDefaults(connector []snapshot.ConfigEntry) bool {
-	return Setting(connector, "use.defaults.from").Value == "source"
+// MayCopy reports whether a new target topic gets a setting of its source topic, unless a filter excludes it. It follows
+// MirrorSourceConnector.targetConfig.
+func MayCopy(connector []snapshot.ConfigEntry, e snapshot.ConfigEntry) bool {
+	if e.Hidden || e.ReadOnly || e.FromStaticBroker {
+		return false
+	}
+	copiesDefaults := Setting(connector, "use.defaults.from").Value == "source" // KIP-894, 3.5
+	return e.IsSetDynamically() || copiesDefaults
 }
 
 var plainName = lazy.MustCompile(`^\w[\w.-]*$`)
