@@ -220,6 +220,13 @@ func (c *Cluster) MinInSyncReplicas(t *snapshot.Topic, p snapshot.Partition) (ne
 	return min(needed, p.Replicas), !v.IsZero() || needed <= p.Replicas || p.ISR < p.Replicas
 }
 
+// IsBelowMinISR reports whether a partition has too few in-sync replicas for a write with acks=all. One without a leader
+// has another fault.
+func (c *Cluster) IsBelowMinISR(t *snapshot.Topic, p snapshot.Partition) bool {
+	needed, isKnown := c.MinInSyncReplicas(t, p)
+	return isKnown && t.Partial == nil && p.Leader >= 0 && p.ISR < needed
+}
+
 // BrokerRelease returns the oldest release that fits the brokers' API versions, or the zero Version if it is unknown.
 func (c *Cluster) BrokerRelease() mm2.Version {
 	oldest, _, _ := strings.Cut(c.Version.ValueOr(""), " ")

@@ -17,7 +17,7 @@ func (t *test) existingTopic() State {
 	if t.topic().Absent() {
 		return notNeeded
 	}
-	if !isKnown || topic.Partial != nil {
+	if !isKnown {
 		return Untested
 	}
 	switch t.Kind {
@@ -28,10 +28,15 @@ func (t *test) existingTopic() State {
 		}
 		return metIf(policy != "")
 	case steps.OnePartition:
-		if n := len(topic.Partitions); n > 1 {
+		if n := len(topic.Partitions); n > 1 { // KAFKA-9216, 2.6
 			return t.unmet("%s on %s has %d partitions, but a worker requires one", t.Name, t.Cluster.Alias, n)
 		}
-		return Met
+		return metIf(topic.Partial == nil)
+	}
+	if topic.Partial != nil {
+		return Untested
+	}
+	switch t.Kind {
 	case steps.Leaders:
 		if i := slices.IndexFunc(topic.Partitions, isLeaderless); i >= 0 {
 			return t.unmet("%s-%d on %s has no leader", t.Name, topic.Partitions[i].ID, t.Cluster.Alias)
@@ -43,6 +48,22 @@ func (t *test) existingTopic() State {
 	return t.acceptedRecords(topic)
 }
 
+// StorageTopicFault returns the first need for which a worker refuses an existing storage topic on the target. It is
+// tested even while the worker runs, since it fails the next start.
+func StorageTopicFault(f *flow.Flow, kind mm2.WorkerName) (fault Result, isFound bool) {
+	step := steps.VerifyStorage.Step()
+	for _, need := range step.Needs {
+		if need.IsOptional || resources.StorageTopics[need.On] != kind {
+			continue
+		}
+		t := &test{Result: Result{Need: need, Step: step, Cluster: f.Dst, Name: f.WorkerName(kind)}, flow: f}
+		if t.State = t.run(); t.State == Unmet {
+			return t.Result, true
+		}
+	}
+	return Result{}, false
+}
+
 func isLeaderless(p snapshot.Partition) bool { return p.Leader < 0 }
 
 func (t *test) inSyncReplicas(topic *snapshot.Topic) State {
@@ -52,7 +73,7 @@ func (t *test) inSyncReplicas(topic *snapshot.Topic) State {
 	areAllKnown := true
 	for _, p := range topic.Partitions {
 		needed, isKnown := t.Cluster.MinInSyncReplicas(topic, p)
-		if isKnown && p.ISR < needed && !isLeaderless(p) {
+		if t.Cluster.IsBelowMinISR(topic, p) {
 			if p.Replicas < needed {
 				t.Limit = int64(p.Replicas)
 			}

@@ -27,21 +27,12 @@ func findTooFewReplicas(row flow.GroupPartition) check.Problem {
 	if !ok {
 		return nil
 	}
-	minISR, isBelow := belowMinISR(row.Flow.Dst, row.TargetTopic().OrZero(), partition)
-	if !isBelow || !clues.WaitsForAllReplicas(row.Flow) {
+	target, topic := row.Flow.Dst, row.TargetTopic().OrZero()
+	if !target.IsBelowMinISR(topic, partition) || !clues.WaitsForAllReplicas(row.Flow) {
 		return nil
 	}
+	minISR, _ := target.MinInSyncReplicas(topic, partition)
 	return partitionBelowMinISR{row: row, partition: partition, minISR: minISR}
-}
-
-// belowMinISR returns a partition's min.insync.replicas, and whether it has fewer in-sync replicas than that. isBelow
-// is false for a partition without a leader.
-func belowMinISR(c *flow.Cluster, t *snapshot.Topic, p snapshot.Partition) (minISR int, isBelow bool) {
-	if t.Partial != nil || p.Leader < 0 {
-		return 0, false
-	}
-	minISR, known := c.MinInSyncReplicas(t, p)
-	return minISR, known && p.ISR < minISR
 }
 
 type partitionBelowMinISR struct {
@@ -97,7 +88,7 @@ func lowerMinISRSteps(f *flow.Flow, topics []string) (steps []repair.Step) {
 		if t == nil || len(t.Partitions) == 0 || len(steps) == maxTopicSteps {
 			continue
 		}
-		if _, isBelow := belowMinISR(f.Dst, t, t.Partitions[0]); isBelow {
+		if f.Dst.IsBelowMinISR(t, t.Partitions[0]) {
 			steps = append(steps, repair.TopicConfigStep{
 				Text:    "accept the replicas that " + name + " has",
 				Cluster: f.Dst,

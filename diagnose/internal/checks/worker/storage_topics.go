@@ -5,12 +5,14 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/walk"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/steps"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -37,22 +39,11 @@ func storageTopicsOnTarget(f *flow.Flow) (topics []storageTopic) {
 	return topics
 }
 
-// findUnusableStorageTopic reports a storage topic with which a worker refuses to start: one that is not only compacted,
-// or a config topic with several partitions (KAFKA-9216, 2.6).
+// findUnusableStorageTopic reports a storage topic with which a worker refuses to start.
 func findUnusableStorageTopic(f *flow.Flow) check.Problem {
 	for _, storage := range storageTopicsOnTarget(f) {
-		topic := f.Dst.LookupTopic(storage.name)
-		if !topic.Known() {
-			continue
-		}
-		p := unusableStorageTopic{flow: f, storageTopic: storage}
-		if policy, isKnown := f.Dst.TopicSetting(storage.name, "cleanup.policy").Value(); isKnown {
-			if p.policy = strings.TrimSpace(policy.Value); p.policy != "compact" {
-				return p
-			}
-		}
-		if p.partitions = len(topic.OrZero().Partitions); storage.kind == mm2.ConfigStorageTopic && p.partitions > 1 {
-			return p
+		if fault, isFound := walk.StorageTopicFault(f, storage.kind); isFound {
+			return unusableStorageTopic{storageTopic: storage, flow: f, fault: fault}
 		}
 	}
 	return nil
@@ -60,22 +51,17 @@ func findUnusableStorageTopic(f *flow.Flow) check.Problem {
 
 type unusableStorageTopic struct {
 	storageTopic
-	flow       *flow.Flow
-	policy     string
-	partitions int // 0 if the policy is the fault
+	flow  *flow.Flow
+	fault walk.Result
 }
 
 func (p unusableStorageTopic) Finding() *finding.Finding {
 	f := p.flow
-	fault := "cleanup.policy=" + p.policy + ", but a worker requires compact"
-	if p.partitions > 0 {
-		fault = fmt.Sprintf("%d partitions, but a worker requires one", p.partitions)
-	}
 	fd := &finding.Finding{
 		Title:       "A worker cannot start with its storage topic",
 		Kind:        "storage topic",
 		Severity:    finding.Warning,
-		Cause:       fmt.Sprintf("the %s %s on %s has %s", strings.ReplaceAll(p.kind.Key(), ".", " "), p.name, f.Target, fault),
+		Cause:       fmt.Sprintf("the %s %s", strings.ReplaceAll(p.kind.Key(), ".", " "), p.fault.Detail),
 		Consequence: "A worker that starts or restarts exits at once.",
 	}
 	if state, why := activity.Liveness(f); state >= activity.LivenessSuspect {
@@ -91,7 +77,7 @@ const newConfigTopicText = "Partitions cannot be removed. Save the connectors' c
 	"submits them itself."
 
 func (p unusableStorageTopic) Fixes(check.MergedFinding) []repair.Fix {
-	if p.partitions > 0 {
+	if p.fault.Kind == steps.OnePartition {
 		return repair.KafkaFix(newConfigTopicText, 0)
 	}
 	return repair.KafkaFix("Make the topic compacted only, then start any worker that has exited.", 0, repair.TopicConfigStep{
