@@ -31,7 +31,7 @@ func unknownReason(alias, api, resource string, err error) *snapshot.UnknownReas
 		switch {
 		case we.Code.IsAuthorizationFailure():
 			unknown.Code = "denied"
-		case we.Code == kafka.UnsupportedVersion:
+		case we.Code == kafka.UnsupportedVersion, wire.IsOldFormat(err):
 			unknown.Code = "unsupported"
 		case we.Hint == "" && slices.Contains(coordinatorCodes, we.Code): // Hint is set if an ACL caused the coordinator error
 			unknown.Code = "coordinator"
@@ -47,6 +47,9 @@ func unknownReason(alias, api, resource string, err error) *snapshot.UnknownReas
 func (cl *cluster) unreachableReason() *snapshot.UnknownReason {
 	if c := cl.out.ConnectionFailure; c != nil && c.Code == 0 { // deliberately not contacted (--source-lost)
 		return &snapshot.UnknownReason{Code: "given-up", Cluster: cl.Alias, Why: c.Why}
+	}
+	if c := cl.out.ConnectionFailure; c != nil && c.Code == wire.ConnectTooOld {
+		return &snapshot.UnknownReason{Code: "unsupported", Cluster: cl.Alias, Why: "the brokers are too old: see MM2D-004"}
 	}
 	return &snapshot.UnknownReason{
 		Code:    "unreachable",

@@ -58,7 +58,7 @@ func nextBatch(b []byte, from int64) (bt batch, rest []byte, ok bool, err error)
 	bt.base = int64(binary.BigEndian.Uint64(b))
 	if m := b[atMagic]; m != 2 {
 		if m < 2 {
-			return bt, nil, false, fmt.Errorf("the batch at offset %d has record format %d from Kafka before 0.11, which is not supported", bt.base, m)
+			return bt, nil, false, oldFormatError{offset: bt.base, format: m}
 		}
 		return bt, nil, false, fmt.Errorf("the batch at offset %d has unknown record format %d", bt.base, m)
 	}

@@ -13,6 +13,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kmsg"
+
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 )
 
@@ -21,11 +23,12 @@ const (
 	ConnectUnreachable  = 1
 	ConnectAuthFailed   = 2
 	ConnectAccessDenied = 3
+	ConnectTooOld       = 4
 )
 
 type InitialConnectionError struct {
 	Alias       string
-	Code        int    // ConnectUnreachable, ConnectAuthFailed or ConnectAccessDenied
+	Code        int    // one of the constants above
 	Summary     string // what failed, such as "initial connection to HOST:PORT failed"
 	Cause       string // the underlying error, with an explanation
 	Fix         string
@@ -113,8 +116,12 @@ func (c *Client) handshake(ctx context.Context, n node) error {
 	return c.retryIf(ctx, func(err error) bool {
 		return isCorrupt(err) || isConnectionBroken(err) && c.cfg.SASL == nil
 	}, func() error {
-		if _, err := c.apiVersions(ctx, n); err != nil {
+		versions, err := c.apiVersions(ctx, n)
+		if err != nil {
 			return err
+		}
+		if offersOnlyOlder(versions, kmsg.Metadata) {
+			return errOldMetadata
 		}
 		md, err := c.metadataFrom(ctx, n, nil)
 		c.mu.Lock()
@@ -252,6 +259,10 @@ func (c *Client) explainConnectError(ctx context.Context, addr string, err error
 		}
 		return e
 	}
+	if errors.Is(err, errOldMetadata) {
+		e.setTooOld("0.11", "Metadata v4")
+		return e
+	}
 	code := ErrorCodeOf(err)
 	if code.IsAuthorizationFailure() {
 		e.Code, e.Fix = ConnectAccessDenied, errorHelp[code].next
@@ -270,6 +281,10 @@ func (c *Client) explainConnectError(ctx context.Context, addr string, err error
 		wait = min(wait, time.Second) // probe only briefly, since the address has just timed out
 	}
 	l := c.probe(ctx, addr, wait)
+	if c.cfg.SASL != nil && offersOnlyOlder(l.versions, kmsg.SASLHandshake) {
+		e.setTooOld("1.0", "SaslHandshake v1") // KIP-152
+		return e
+	}
 	e.ProbeResult = l.String()
 	if code == kafka.SASLAuthenticationFailed {
 		e.Code, e.Fix = ConnectAuthFailed, c.authenticationAdvice()

@@ -341,9 +341,9 @@ func (r *pageRead) deliver(n node, i int, p partitionData, d *recordDecoder) (st
 	case errors.As(err, &s):
 		return false, err
 	case err != nil && begun: // the callback already received records, and a retry would repeat them
-		return false, fatalError{withResource(r.c.wrapError("Fetch", n, corruptBatchError{err}), r.tp(i).String())}
+		return false, fatalError{withResource(r.c.wrapError("Fetch", n, batchError(err)), r.tp(i).String())}
 	case err != nil:
-		return false, r.c.wrapError("Fetch", n, corruptBatchError{err})
+		return false, r.c.wrapError("Fetch", n, batchError(err))
 	}
 	return res.NextOffset <= q.From && q.From < r.end(i), nil
 }

@@ -19,6 +19,7 @@ import (
 type listenerProbeResult struct {
 	kafka, tls, sasl, http, silent, controller bool
 
+	versions   map[int16][2]int16
 	mechanisms []string
 	asksCert   bool
 	cert       string
@@ -137,8 +138,10 @@ func (c *Client) probeOnce(addr string, wait time.Duration, dial func() (net.Con
 		return l
 	}
 	keys := map[int16]bool{}
+	l.versions = map[int16][2]int16{}
 	for _, k := range vr.ApiKeys {
 		keys[k.ApiKey] = true
+		l.versions[k.ApiKey] = [2]int16{k.MinVersion, k.MaxVersion}
 	}
 	l.kafka = true
 	if !keys[0] || !keys[3] { // a controller offers neither Produce nor Metadata

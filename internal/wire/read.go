@@ -166,7 +166,7 @@ func (r *partitionRead) fetchAndDeliver(ctx context.Context, fresh bool) error {
 		if errors.As(err, &s) {
 			return err
 		}
-		return r.fetchError(corruptBatchError{err})
+		return r.fetchError(batchError(err))
 	}
 	if len(p.records) > 0 && r.stats.NextOffset == before && !p.endsBefore(before) {
 		return r.fetchError(fmt.Errorf("the response at offset %d has %d bytes but no complete batch: no progress", before, len(p.records)))

@@ -117,9 +117,10 @@ func Check(ctx context.Context, q Request) (*Readiness, error) {
 	return ready, nil
 }
 
-// failoverAfter returns the command line of a failover, if err says that the source could not be read.
+// failoverAfter returns the command line of a failover, if err says that the source could not be read. One that
+// is too old has answered, so it is not lost.
 func (r *route) failoverAfter(err error) string {
-	if unreadableCluster(err) != r.fromInfo.Alias {
+	if unreadableCluster(err) != r.fromInfo.Alias || operations.ToCodedError(err).Code == codes.APIUnsupported {
 		return ""
 	}
 	return r.failoverCommand(r.toInfo.Alias)

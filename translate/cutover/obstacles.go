@@ -170,6 +170,7 @@ func passesOverNewerCheckpoint(p *plan.Plan) bool {
 func planObstacles(p *plan.Plan) (obstacles []Obstacle, notes []string) {
 	for _, f := range p.Findings {
 		o := obstacleOf(&f, "")
+		o.Fix.Text = withCommandOfFlags(o.Fix.Text)
 		switch {
 		case f.Code == codes.WillBeOverwritten:
 			o.IsAcceptable = true
@@ -198,7 +199,7 @@ func planObstacles(p *plan.Plan) (obstacles []Obstacle, notes []string) {
 				"mm2doctor translate -o csv, and set them with kafka-consumer-groups.sh.")
 		case f.Slug == slugs.ReplicationBehind: // not an obstacle: the cutover waits for replication
 			continue
-		case f.Slug == slugs.SourceTruncated:
+		case f.Slug == slugs.SourceTruncated, f.Code == codes.APIUnsupported:
 			notes = append(notes, f.Cause+"; "+o.Fix.Text)
 			continue
 		case f.Severity < finding.Error:
@@ -216,7 +217,7 @@ func planObstacles(p *plan.Plan) (obstacles []Obstacle, notes []string) {
 			notes = append(notes, c.Message)
 		case plan.CaveatExcludedGroups, plan.CaveatUnknownGroups, plan.CaveatExcludedTopics, plan.CaveatUnreadRanges, plan.CaveatUnusedState,
 			plan.CaveatDeletedGroups, plan.CaveatStateAge:
-			notes = append(notes, c.Text())
+			notes = append(notes, withCommandOfFlags(c.Text()))
 		}
 	}
 	return obstacles, notes

@@ -32,12 +32,12 @@ func failureOf(err error) *planner.ReadFailure {
 	if isNotThere || wasNotAsked {
 		return nil
 	}
-	return &planner.ReadFailure{Reason: err.Error(), Denied: code.IsAuthorizationFailure()}
+	return &planner.ReadFailure{Reason: err.Error(), Denied: code.IsAuthorizationFailure(), OldFormat: wire.IsOldFormat(err)}
 }
 
-// worseFailure returns the more serious of two failures, or the first on a tie. Authorization errors are least serious. Either may be nil.
+// worseFailure returns the more serious of two failures, or the first on a tie. Lasting ones are least serious. Either may be nil.
 func worseFailure(first, later *planner.ReadFailure) *planner.ReadFailure {
-	if first == nil || later != nil && first.Denied && !later.Denied {
+	if first == nil || later != nil && first.IsLasting() && !later.IsLasting() {
 		return later
 	}
 	return first

@@ -136,7 +136,7 @@ func (l *locator) failureOf(err error) *planner.ReadFailure {
 	case errors.Is(err, search.ErrOverBudget) || l.budget.timedOut.Load():
 		return &planner.ReadFailure{Reason: cmp.Or(l.budget.exhausted(), err.Error()), OverBudget: true}
 	}
-	return &planner.ReadFailure{Reason: err.Error(), Denied: wire.ErrorCodeOf(err).IsAuthorizationFailure()}
+	return &planner.ReadFailure{Reason: err.Error(), Denied: wire.ErrorCodeOf(err).IsAuthorizationFailure(), OldFormat: wire.IsOldFormat(err)}
 }
 
 func (s *sampler) sampleFingerprints(ctx context.Context, c Cluster, topic string, memory *lease) (map[uint64]bool, error) {

@@ -176,7 +176,7 @@ func (f *Follower) translationOf(g *group, r *plan.Row, a *planner.TranslationRe
 	t.wasRewound = t.wasRewound || t.Topic != "" && !isNotRewound
 	to := r.TranslatedOffset()
 	isSameCommit := t.isExactFor(r.SourceCommit.Offset)
-	isRead := a.Target != nil && (a.Failure == nil || a.Failure.Denied)
+	isRead := a.Target != nil && (a.Failure == nil || a.Failure.IsLasting())
 	found, isFound := a.BestTranslation(r.SourceCommit.Offset)
 	t.isCurrent = to != nil && isRead && isFound
 	t.isCommitted, t.distance = false, unknownDistance
@@ -456,6 +456,9 @@ func describeEvidence(g proof.Grade) string {
 }
 
 func untranslatedStatus(r *plan.Row, a *planner.TranslationResult) GroupStatus {
+	if a.Failure != nil && a.Failure.OldFormat {
+		return GroupStatus{StateReadOrCommitFailed, codes.APIUnsupported, a.Failure.Reason, planner.OldFormatAdvice}
+	}
 	if a.Failure != nil {
 		return failedStatus(a.Failure.Reason, a.Failure.Denied)
 	}

@@ -10,7 +10,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/planner"
 )
 
-// ToCodedError gives err a finding code, cause and advice. An error without a code counts as "unreachable", or "access denied" for an ACL.
+// ToCodedError gives err a finding code, cause and advice. An error without a code counts as "unreachable", unless an ACL or the age
+// of the brokers or records caused it.
 func ToCodedError(err error) *problem.Error {
 	if t := problem.FirstWithFindingCode(err); t != nil {
 		return t
@@ -18,6 +19,12 @@ func ToCodedError(err error) *problem.Error {
 	code, cause, advice := finding.Code(codes.ClusterUnreachable), err.Error(), "check the connection to the cluster, then run again"
 	if wire.ErrorCodeOf(err).IsAuthorizationFailure() {
 		code, advice = codes.EvidenceDenied, "grant the ACLs that mm2doctor acls prints with the same inputs, then run again"
+	}
+	if wire.IsOldFormat(err) {
+		code, advice = codes.APIUnsupported, "select other topics with --topic"
+	}
+	if e, ok := errors.AsType[*wire.InitialConnectionError](err); ok && e.Code == wire.ConnectTooOld {
+		code, cause, advice = codes.APIUnsupported, e.Summary+": "+e.Cause, e.Fix
 	}
 	if e, ok := errors.AsType[*problem.Error](err); ok && e.Advice != "" {
 		cause, advice = e.Cause.Error(), e.FullAdvice()

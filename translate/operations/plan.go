@@ -14,6 +14,7 @@ import (
 	"sync/atomic"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/input"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
@@ -215,7 +216,8 @@ func (p *Planner) checkReachable() error {
 		}
 		failure := c.ConnectionFailure
 		err := problem.New(problem.Incomplete, finding.Code(failure.Code), failure.Summary+": "+failure.Why, failure.Advice)
-		if c.Alias == p.Flow.Source && !p.opts.Reverse {
+		mayBeLost := failure.Code != int(codes.APIUnsupported)
+		if c.Alias == p.Flow.Source && !p.opts.Reverse && mayBeLost {
 			err.Advice = cmp.Or(err.Advice, "fix the connection")
 			err.Alternative = translateWithoutSource
 		}

@@ -53,7 +53,7 @@ func (d *Draft) fromFallback(x *rowDraft, t *TranslationResult, why string) (*ch
 		c.evidence, c.sync = "--fallback "+string(fallback)+": "+why, r.Sync
 		return c
 	}
-	hasFailed := t.Failure != nil && !t.Failure.Denied // a translation may exist, so do not fall back
+	hasFailed := t.Failure != nil && !t.Failure.IsLasting() // a translation may exist, so do not fall back
 	switch ms, isTimestamp := fallback.Timestamp(); {
 	case hasFailed && r.SourceCommit != nil:
 		return nil, unread(translation(), t.Failure.Reason)

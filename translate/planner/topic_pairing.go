@@ -112,8 +112,11 @@ func (p *drafter) routeByContent(topic string) route {
 
 func (p *drafter) samplingRefusal(topic string, c SampledTargetTopic) *plan.Refusal {
 	reason := &snapshot.UnknownReason{Code: "failed", API: "Fetch", Why: c.Failure.Reason}
-	if c.Failure.Denied {
+	switch {
+	case c.Failure.Denied:
 		reason.Code = "denied"
+	case c.Failure.OldFormat:
+		reason.Code = "unsupported"
 	}
 	r := refusalForUnknown(codes.Untranslatable, fmt.Sprintf("whether %s on %s is replicated from %s", cmp.Or(c.Topic, "a topic"), p.to.Alias, topic), reason)
 	if c.Failure.OverBudget {

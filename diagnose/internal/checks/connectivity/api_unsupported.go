@@ -19,6 +19,9 @@ var apiUnsupported = check.Check{
 
 // findUnsupportedReads reports requests that the brokers do not offer in any version that mm2doctor can use.
 func findUnsupportedReads(model *flow.Model, s flow.CheckSubject) check.Problem {
+	if tooOld := findFailedConnection(s.Cluster, codes.APIUnsupported); tooOld != nil {
+		return tooOld
+	}
 	requests := failedReads(model, s.Cluster, unsupportedByBrokers)
 	if len(requests) == 0 {
 		return nil

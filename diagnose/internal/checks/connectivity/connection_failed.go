@@ -44,6 +44,9 @@ func (p failedConnection) Finding() *finding.Finding {
 		Cause:       failure.Summary + ": " + failure.Why,
 		Consequence: "Nothing on " + c.Alias + " could be read; checks that need it were skipped.",
 	}
+	if failure.Code == int(codes.APIUnsupported) {
+		fd.Severity, fd.Title = finding.Error, "The brokers are too old for mm2doctor"
+	}
 	fd.AddEvidence("bootstrap", strings.Join(c.Bootstrap, ","))
 	if failure.Listener != "" {
 		fd.AddEvidence("listener", failure.Listener)
