@@ -286,11 +286,16 @@ func IsConnectionCode(c Code) bool {
 	return c == codes.ClusterUnreachable || c == codes.AuthenticationFailed || c == codes.EvidenceDenied
 }
 
+// IsAboutConnection is IsConnectionCode, and includes a cluster that is too old to be read at all.
+func (f *Finding) IsAboutConnection() bool {
+	return IsConnectionCode(f.Code) || f.Code == codes.APIUnsupported && f.Severity == Error
+}
+
 // KindTransient is the Finding.Kind of a problem that may go away by itself and has not been seen to persist.
 const KindTransient = "passing"
 
 // IsInconclusive reports whether the finding needs investigation but does not prove that a flow is broken.
-func (f *Finding) IsInconclusive() bool { return IsConnectionCode(f.Code) || f.Kind == KindTransient }
+func (f *Finding) IsInconclusive() bool { return f.IsAboutConnection() || f.Kind == KindTransient }
 
 // MaxSeverity returns the highest severity of the findings. It ignores inconclusive ones, such as mm2doctor's own connection errors.
 func (r *Report) MaxSeverity() Severity {

@@ -65,7 +65,7 @@ func minISR(c *flow.Cluster, t *snapshot.Topic, p snapshot.Partition) int {
 func IsInternalPartitionBelowMinISR(f *flow.Flow, c *flow.Cluster, topic string, part int32) bool {
 	t := c.LookupTopic(topic).OrZero()
 	return t != nil && slices.ContainsFunc(t.Partitions, func(p snapshot.Partition) bool {
-		return p.ID == part && p.ISR < minISR(c, t, p)
+		return p.ID == part && c.IsBelowMinISR(t, p)
 	})
 }
 
@@ -94,7 +94,7 @@ func findFragileTopics(f *flow.Flow) check.Problem {
 		if t.weakest.Leader < 0 || t.Partial != nil {
 			continue // a leaderless partition has its own finding (MM2D-611)
 		}
-		if t.weakest.ISR < t.minISR {
+		if t.cluster.IsBelowMinISR(t.Topic, t.weakest) {
 			rejecting = append(rejecting, t)
 		}
 		if t.weakest.Replicas == 1 && len(t.brokers()) > 1 {
