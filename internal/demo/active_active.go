@@ -92,10 +92,17 @@ func (w *simulation) mergeOpposite(sourceAddr, targetAddr string) error {
 	return nil
 }
 
+// settingsOfB moves the settings that mm2.properties has only for b, which is the source of the opposite flow.
+var settingsOfB = strings.NewReplacer(
+	"target.cluster.offset.flush.", "source.cluster.offset.flush.",
+	"target.cluster.scheduled.", "source.cluster.scheduled.")
+
 func (w *simulation) exchangeAliasesInRecords() (err error) {
-	for _, p := range slices.Concat(w.target.topics[configsTopic].partitions, w.target.topics[statusTopic].partitions) {
+	topics := w.target.topics
+	for _, p := range slices.Concat(topics[configsTopic].partitions, topics[statusTopic].partitions, topics[offsetsTopic].partitions) {
 		for i, r := range p.records {
-			p.records[i].Key, p.records[i].Value = []byte(exchangeAliases(string(r.Key))), []byte(exchangeAliases(string(r.Value)))
+			value := settingsOfB.Replace(exchangeAliases(string(r.Value)))
+			p.records[i].Key, p.records[i].Value = []byte(exchangeAliases(string(r.Key))), []byte(value)
 		}
 	}
 	beats := w.target.topics[heartbeatsTopic].partitions[0].records
