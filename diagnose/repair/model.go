@@ -33,6 +33,7 @@ type flowModel struct {
 	topicSettings  map[topicSettingKey]string
 	hasLoadedFile  bool // MirrorMaker 2 now runs with the user's file, which may differ from what it ran with
 	isCreated      bool // a step has created the source connector
+	isUpgraded     bool
 	hasStarted     bool // a step has started or restarted a connector
 }
 

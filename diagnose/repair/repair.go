@@ -21,6 +21,8 @@ type Fix struct {
 	LogToSearch string
 	// NewInput is a file that the fix creates, and that the next diagnosis needs.
 	NewInput string
+	// RestartsSourceTasks is set if Text or a manual step asks for that, or for a change that causes it.
+	RestartsSourceTasks bool
 }
 
 // Step is one action of a fix.

@@ -73,7 +73,7 @@ func (s UpgradeStep) plan(m *flowModel) action {
 	return action{instructions: []finding.FixStep{m.deployment.upgrade(mm2.Version(s))}}
 }
 
-func (UpgradeStep) apply(*flowModel) {} // the model holds no versions
+func (UpgradeStep) apply(m *flowModel) { m.isUpgraded = true }
 
 func WrapInStopAndStart(connectors []string, steps ...Step) []Step {
 	return slices.Concat([]Step{StopStep(connectors)}, steps, []Step{StartStep(connectors)})

@@ -66,6 +66,9 @@ func (t *trial) render(fix Fix) finding.Fix {
 	if objection := t.run(fix.Steps); objection != nil {
 		return finding.Fix{Mode: mode, Text: objection.text}
 	}
+	if f != nil && (fix.RestartsSourceTasks || t.main.hasRestartedSourceTasks()) {
+		t.warnings = appendSentence(t.warnings, RestartWarning(f))
+	}
 	if t.main.hasStarted {
 		fix.WaitMs = max(fix.WaitMs, RestartToFirstCommitMs(f))
 	} else if fix.WaitMs > 0 && f != nil && activity.MM2DownReason(f) != nil {

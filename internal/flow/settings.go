@@ -167,8 +167,11 @@ func (f *Flow) TopicDiscoveryDeadlineMs() int64 {
 
 // OffsetFlushDeadlineMs returns the time in ms within which a source task commits its offsets, and so sends any queued offset syncs.
 func (f *Flow) OffsetFlushDeadlineMs() int64 {
-	ms := cmp.Or(f.nonNegativeSetting(WorkerComponent, mm2.KeyFlushInterval, 0), 60_000)
-	return 2*ms + DeadlineMarginMs
+	return 2*f.OffsetFlushIntervalMs() + DeadlineMarginMs
+}
+
+func (f *Flow) OffsetFlushIntervalMs() int64 {
+	return cmp.Or(f.nonNegativeSetting(WorkerComponent, mm2.KeyFlushInterval, 0), 60_000)
 }
 
 // ConfigOrigin describes where a setting comes from, such as "file:line" or "default".
@@ -280,4 +283,22 @@ func (f *Flow) SettingEquals(connector, key, value string) tristate.Value {
 		return tristate.No
 	}
 	return tristate.Unknown
+}
+
+// PolicyOf returns the replication policy in the settings of one connector. The flow's own is the checkpoint connector's.
+func (f *Flow) PolicyOf(connector string) (mm2.Policy, bool) {
+	class, known := f.Setting(connector, mm2.KeyPolicyClass).Value()
+	if !known {
+		return mm2.Policy{}, false
+	}
+	separator, hasSeparator := f.Setting(connector, mm2.KeySeparator).Value()
+	inInternalNames, _, hasFlag := f.BoolSetting(connector, mm2.KeyInternalSeparator)
+	config := mm2.PolicyConfig{
+		Class:                    class.Value,
+		Separator:                separator.Value,
+		SeparatorSet:             hasSeparator && !separator.Default,
+		InternalSeparatorEnabled: !hasFlag || inInternalNames,
+		SourceAlias:              f.Source,
+	}
+	return mm2.NewPolicy(config, f.PossibleReleases().Version), true
 }

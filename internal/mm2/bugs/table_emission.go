@@ -70,7 +70,7 @@ func syncEmissionBugs() []Bug {
 			TriggeredByRestart: true,
 			Title:              "Busy source tasks do not commit their offsets",
 			Effect:             "A busy task's flush times out and source offsets are not stored. Each restart replicates many records again, causing duplicates and new offset mappings.",
-			Workaround:         "Increase offset.flush.timeout.ms, use smaller producer batches, add tasks; upgrade.",
+			Workaround:         "Increase offset.flush.timeout.ms, use smaller producer batches, add tasks up to the number of partitions; upgrade.",
 		},
 		{
 			ID:         "KAFKA-13988",
@@ -108,7 +108,7 @@ func syncEmissionBugs() []Bug {
 			ID: "KAFKA-9352", Component: ComponentSyncEmission, Status: Fixed, Impact: StaleOffset, Affects: spans("2.4.0..2.5.0"),
 			Title:      "Partitions are spread unevenly over tasks",
 			Effect:     "One task may carry all the load, which delays the offset syncs of its partitions.",
-			Workaround: "Add tasks; upgrade.",
+			Workaround: "Add tasks up to the number of partitions; upgrade.",
 		},
 		{
 			ID:         "PR-23091",

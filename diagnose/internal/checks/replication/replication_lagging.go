@@ -2,8 +2,6 @@ package replication
 
 import (
 	"fmt"
-	"strconv"
-	"strings"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
@@ -12,7 +10,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/lag"
-	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -121,21 +118,14 @@ func noteRecentStart(f *flow.Flow, fd *finding.Finding) {
 	}
 }
 
-// raiseThroughputFix doubles tasks.max, to at least eight. The source connector starts no more tasks than it has
-// partitions, so the setting is left alone if it is unknown or gives each diagnosed partition a task.
 func raiseThroughputFix(f *flow.Flow) []repair.Fix {
-	const (
-		opening = "If a backlog is being replicated, wait for it to finish. If the lag does not shrink, "
-		others  = "You can also run MirrorMaker 2 closer to the target, or give it larger fetches and producer " +
-			"batches (batch.size, linger.ms, compression.type)."
-		minTasks = 8
-	)
-	tasks, err := strconv.Atoi(strings.TrimSpace(f.Setting(flow.SourceConnectorClass, mm2.KeyTasksMax).OrZero().Value))
-	if err != nil || tasks >= max(minTasks, len(replicatedPartitions(f))) {
-		text := opening + "raise tasks.max if there are fewer tasks than partitions. " + others
-		return repair.MM2Fix(text, activity.ReplicationDeadlines(f).FaultMs)
-	}
-	raised := strconv.Itoa(max(minTasks, 2*tasks))
-	text := opening + "raise tasks.max to " + raised + " (at most one task per partition is used). " + others
-	return repair.MM2Fix(text, activity.ReplicationDeadlines(f).FaultMs, repair.SetSourceConnectorConfigStep(f, mm2.KeyTasksMax, raised))
+	tasks, steps := repair.MoreSourceTasks(f)
+	return []repair.Fix{{
+		Text: "If a backlog is being replicated, wait for it to finish. If the lag does not shrink, run MirrorMaker 2 " +
+			"closer to the target, or give it larger fetches and producer batches (batch.size, linger.ms, " +
+			"compression.type). " + tasks,
+		WaitMs:              activity.ReplicationDeadlines(f).FaultMs,
+		Steps:               steps,
+		RestartsSourceTasks: true,
+	}}
 }

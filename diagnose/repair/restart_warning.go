@@ -1,0 +1,71 @@
+package repair
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+)
+
+// hasRestartedSourceTasks reports whether the steps so far make a source task begin again at its stored offsets.
+func (m *flowModel) hasRestartedSourceTasks() bool {
+	const source = flow.SourceConnectorClass
+	return slices.ContainsFunc(append(m.perConnector(source), m), func(own *flowModel) bool {
+		for key := range own.settings {
+			if key.connector == source || key.connector == flow.WorkerComponent {
+				return true
+			}
+		}
+		return own.isUpgraded || own.states[source] != ""
+	})
+}
+
+var restartWarnings flow.Cache[string]
+
+// RestartWarning says what a restart of the source tasks would replicate again. It is empty unless they are seen to be
+// late in storing their offsets.
+func RestartWarning(f *flow.Flow) string { return restartWarnings.PerFlow(f, describeUnstoredOffsets) }
+
+func describeUnstoredOffsets(f *flow.Flow) string {
+	var partitions []string
+	var records int64
+	for _, syncs := range f.Syncs.OrZero().Partitions {
+		if n := countOverdueOffsets(f, syncs); n > 0 {
+			partitions = append(partitions, fmt.Sprintf("%s-%d", syncs.Topic, syncs.Partition))
+			records += n
+		}
+	}
+	if records == 0 {
+		return ""
+	}
+	return fmt.Sprintf("MirrorMaker 2 has not stored its progress in %s, so a restart or a changed setting may "+
+		"replicate about %s again.", flow.JoinTruncated(partitions, 2), finding.CountWithNoun(int(records), "record"))
+}
+
+// countOverdueOffsets counts the replicated offsets beyond the stored one, if a flush should have stored some of them.
+// The stored offset of a healthy task trails too, but that task stores it when it stops.
+func countOverdueOffsets(f *flow.Flow, syncs snapshot.PartitionSyncs) int64 {
+	row := f.ResolveGroupPartition("", syncs.Topic, syncs.Partition)
+	stored := f.LastReplicatedOffset(row.Topic, row.Part)
+	resumesAt, hasStart := row.SourcePartition().OrZero().Start.Value()
+	if stored.Unknown() || !hasStart || !f.IsReplicatedTopic(row.Topic) {
+		return 0
+	}
+	if last, isStored := stored.Value(); isStored {
+		resumesAt = max(resumesAt, last.Offset+1)
+	}
+	dueMs := f.Model.SnapshotEndMs - f.OffsetFlushIntervalMs() - 2*flow.DeadlineMarginMs
+	isOld := func(ms int64) bool { return ms > 0 && ms < dueMs }
+	isOverdue := func(s snapshot.Sync) bool {
+		return s.Upstream >= resumesAt && isOld(s.Time) && s.Time > stored.OrZero().Time
+	}
+	progress := activity.Progress(row)
+	wasBusyWithoutFlush := isOld(stored.OrZero().Time) && progress.HasDatedBacklog() && isOld(progress.OldestTimestampMs)
+	if !isOverdue(syncs.Oldest) && !isOverdue(syncs.Newest) && !wasBusyWithoutFlush {
+		return 0
+	}
+	return progress.Next - resumesAt
+}
