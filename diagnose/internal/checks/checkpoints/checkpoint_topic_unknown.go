@@ -68,8 +68,8 @@ func checkpointsMisnamed(f *flow.Flow) (misnamedCheckpoints, bool) {
 	}
 	// If both connectors are known to use the same replication policy, the names cannot be wrong. The missing target
 	// topics were then deleted, which has its own finding (MM2D-218).
-	_, hasSourcePolicy := replicationPolicyOf(f, flow.SourceConnectorClass)
-	_, hasCheckpointPolicy := replicationPolicyOf(f, flow.CheckpointConnectorClass)
+	_, hasSourcePolicy := f.PolicyOf(flow.SourceConnectorClass)
+	_, hasCheckpointPolicy := f.PolicyOf(flow.CheckpointConnectorClass)
 	sharePolicy := f.Mode == mm2.ModeDedicated || hasSourcePolicy && hasCheckpointPolicy
 	return p, p.actualName != "" && !sharePolicy && !f.Settings().UnknownReason.IsRequestFailure()
 }

@@ -22,28 +22,11 @@ type namingConflict struct {
 	requiredSettings   finding.NamedValues // the settings that the checkpoint connector needs
 }
 
-func replicationPolicyOf(f *flow.Flow, connector string) (mm2.Policy, bool) {
-	class, known := f.Setting(connector, mm2.KeyPolicyClass).Value()
-	if !known {
-		return mm2.Policy{}, false
-	}
-	separator, hasSeparator := f.Setting(connector, mm2.KeySeparator).Value()
-	inInternalNames, _, hasFlag := f.BoolSetting(connector, mm2.KeyInternalSeparator)
-	config := mm2.PolicyConfig{
-		Class:                    class.Value,
-		Separator:                separator.Value,
-		SeparatorSet:             hasSeparator && !separator.Default,
-		InternalSeparatorEnabled: !hasFlag || inInternalNames,
-		SourceAlias:              f.Source,
-	}
-	return mm2.NewPolicy(config, f.PossibleReleases().Version), true
-}
-
 // namingMismatch compares the names that the two connectors' policies produce. Settings that differ only in spelling
 // are no conflict.
 func namingMismatch(f *flow.Flow) namingConflict {
-	src, hasSourcePolicy := replicationPolicyOf(f, flow.SourceConnectorClass)
-	chk, hasCheckpointPolicy := replicationPolicyOf(f, flow.CheckpointConnectorClass)
+	src, hasSourcePolicy := f.PolicyOf(flow.SourceConnectorClass)
+	chk, hasCheckpointPolicy := f.PolicyOf(flow.CheckpointConnectorClass)
 	if !hasSourcePolicy || !hasCheckpointPolicy {
 		return namingConflict{}
 	}
