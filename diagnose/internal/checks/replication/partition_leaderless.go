@@ -135,13 +135,7 @@ func (t leaderlessTopic) Fixes(check.MergedFinding) []repair.Fix {
 	text := "Start the brokers that host the partition's replicas, beginning with the one that was last in sync. " +
 		"MirrorMaker 2 then resumes automatically. Elect an out-of-sync replica only if none of those brokers can be " +
 		"recovered: the records that this replica lacks are lost."
-	return repair.KafkaFix(text, 60_000, repair.ManualStep{
-		Text: "last resort: elect an out-of-sync replica",
-		Command: fmt.Sprintf("kafka-leader-election.sh --bootstrap-server %s --election-type unclean --topic %s --partition %d",
-			repair.BootstrapArgsWithConfigFlag(repair.AsAdmin(t.cluster), "--admin.config"), finding.ShellQuote(t.name), t.partitions[0]),
-		Destructive: true,
-		Undo:        "none: records are lost",
-	})
+	return repair.KafkaFix(text, 60_000, repair.UncleanElectionStep{Cluster: t.cluster, Topic: t.name, Partition: t.partitions[0]})
 }
 
 // leaderlessPartition is one partition of a replicated topic.

@@ -191,31 +191,7 @@ func (topics singleReplicaTopics) Finding() *finding.Finding {
 func (topics singleReplicaTopics) Fixes(check.MergedFinding) []repair.Fix {
 	var steps []repair.Step
 	for _, t := range topics {
-		steps = append(steps, t.reassignStep())
+		steps = append(steps, repair.AddReplicasStep{Cluster: t.cluster, Topic: t.Topic})
 	}
 	return repair.KafkaFix(addReplicas, replicaWaitMs, steps...)
-}
-
-// reassignStep returns a step that reassigns the topic's partitions. Each partition keeps its leader and gets up to
-// three replicas, spread across the brokers.
-func (t internalTopic) reassignStep() repair.Step {
-	brokers := t.brokers()
-	var parts []string
-	for _, p := range t.Partitions[:min(len(t.Partitions), 100)] {
-		ids := []string{fmt.Sprint(p.Leader)}
-		for k := range brokers {
-			if b := brokers[(k+int(p.ID))%len(brokers)]; b.ID != p.Leader && len(ids) < mm2.RecommendedReplicationFactor {
-				ids = append(ids, fmt.Sprint(b.ID))
-			}
-		}
-		parts = append(parts,
-			fmt.Sprintf(`{"topic":%q,"partition":%d,"replicas":[%s]}`, t.Name, p.ID, strings.Join(ids, ",")))
-	}
-	return repair.ManualStep{
-		Text: "add replicas to " + t.Name,
-		Command: fmt.Sprintf(`printf '%%s' '{"version":1,"partitions":[%s]}' > add-replicas.json && `+
-			"kafka-reassign-partitions.sh --bootstrap-server %s --reassignment-json-file add-replicas.json --execute",
-			strings.Join(parts, ","), repair.BootstrapArgs(repair.AsAdmin(t.cluster))),
-		Undo: "the command first prints the current assignment; execute that assignment",
-	}
 }
