@@ -124,7 +124,7 @@ func (p disabledGroupOffsetSync) fixes() []remedy {
 // checkpoint connector without checkpoints (KIP-1031), which only connect-mirror-maker tolerates.
 func (f *flow) recordsOnlyAdvice() string {
 	if f.setup.mode != mm2.ModeDedicated {
-		return "If no consumers will fail over, ignore MM2D-301 for this flow in .mm2doctor.yaml instead."
+		return finding.RecordsOnlyAdvice(f.Name())
 	}
 	return fmt.Sprintf("If no consumers will fail over, set %s.%s = false and %[1]s.%[3]s = false instead.",
 		f.Name(), mm2.KeySyncGroupOffsetsEnabled, mm2.KeyEmitCheckpointsEnabled)

@@ -147,7 +147,7 @@ func (p unsyncedOffset) Fixes(m check.MergedFinding) []repair.Fix {
 		return repair.MM2Fix(text, wait, enable)
 	}
 	text := "Enable group offset sync" + words.ApplyConfigHint + ". A group is not synced while it " +
-		"has members on " + f.Target + "."
+		"has members on " + f.Target + ". " + finding.RecordsOnlyAdvice(f.Name())
 	return repair.MM2Fix(text, wait, enable)
 }
 
