@@ -161,6 +161,9 @@ func (b behavior) addComponent(owner string, f *conf.Flow, component conf.Compon
 	requested, _ := f.RequestedState(component)
 	state := fmt.Sprint(f.Enabled, strings.ToLower(cmp.Or(requested.Value, "running")))
 	b.values[settingID{owner, component, runningConnectors, ""}] = state
+	if enabled, isSet := f.ExplicitSetting(component, "enabled"); isSet {
+		b.compared[position{enabled.Line, enabled.Column}] = true
+	}
 	for a, keys := range settingsOfAspect {
 		for _, key := range keys {
 			k, isMM2Key := conf.LookupMM2Key(key)

@@ -17,6 +17,7 @@ type remedy struct {
 	setup   *setup // may be nil outside mm2.properties
 	text    string
 	changes []change
+	isGuess bool // the user may have meant something else, so every effect on a running flow is told
 }
 
 func textFix(mode mm2.DeploymentMode, text string) []remedy {
@@ -40,6 +41,10 @@ func (s *setup) upgradeFix() []remedy {
 
 func (s *setup) changeValueFix(at location, value string) []remedy {
 	return s.fixBy(newValue(at, value), "Set %s = %s", at.key, s.escapeValue(value))
+}
+
+func (s *setup) trimFix(at location, trimmed string) []remedy {
+	return s.fixBy(newValue(at, trimmed), "Remove the whitespace after %q at the end of the line.", trimmed)
 }
 
 func (s *setup) renameFix(at location, key string) []remedy {

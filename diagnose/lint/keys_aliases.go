@@ -102,6 +102,7 @@ type unknownFlow struct {
 	// likelyFlow is the only enabled flow, if there is one. key is the setting after the prefix.
 	likelyFlow, key string
 	isUnknownKey    bool
+	isTaken         bool // likelyFlow has its own line for key, which a renamed line would replace
 }
 
 func newUnknownFlow(s *setup, e confdoc.PropertyEntry, aliases []string) unknownFlow {
@@ -116,6 +117,7 @@ func newUnknownFlow(s *setup, e confdoc.PropertyEntry, aliases []string) unknown
 	}
 	if name := s.soleEnabledFlowName(); name != "" && hasKey {
 		p.likelyFlow = name
+		_, p.isTaken = s.props.Lookup(name + "." + key)
 		p.isUnknownKey = classifyConnectorKey(key, s.contextFor(e, name)).slug() == slugs.UnknownKey
 	}
 	return p
@@ -140,8 +142,11 @@ func (p unknownFlow) describe() draft {
 	switch {
 	case p.isUnknownKey:
 		d.fixes = p.setup.fixBy(removal(p.at), "Remove the line: %s is not a flow setting.", printable(p.key))
-	case p.likelyFlow != "":
+	case p.likelyFlow != "" && !p.isTaken:
 		d.fixes = p.setup.fixBy(newName(p.at, p.likelyFlow+"."+p.key), "If you meant %s, use %[1]s.%s.", p.likelyFlow, p.key)
+		d.fixes[0].isGuess = true
+	case p.isTaken && len(p.unlisted) > 0:
+		d.fixes = p.setup.textOnlyFix("Add %s to clusters, with its bootstrap.servers, or remove the line.", strings.Join(p.unlisted, " and "))
 	}
 	return d
 }

@@ -73,7 +73,7 @@ func (p untrimmedEnabled) describe() draft {
 		cause: fmt.Sprintf("The value is %q. connect-mirror-maker does not trim it when deciding whether the flow needs a "+
 			"worker, and heartbeats are disabled, so %s does not run at all.", p.enabled.Value, name),
 		consequence: "Nothing is replicated.",
-		fixes:       p.enabled.addFix("true"),
+		fixes:       p.enabled.flow.setup.trimFix(p.enabled.location(), strings.TrimSpace(p.enabled.Value)),
 	}
 }
 

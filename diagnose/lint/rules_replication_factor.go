@@ -305,6 +305,8 @@ func (p lowFactor) describe() draft {
 	if p.addresses <= 1 {
 		hint = fmt.Sprintf("other topics have a replication factor of %d", p.highestInFlow)
 	}
+	fixes := p.changeFix(fmt.Sprint(max(min(p.addresses, mm2.RecommendedReplicationFactor), p.highestInFlow, 2)))
+	fixes[0].text += ". Existing topics keep their one replica; add more with kafka-reassign-partitions.sh."
 	return draft{
 		slug:             slugs.ReplicationFactorLow,
 		severity:         severity,
@@ -314,8 +316,7 @@ func (p lowFactor) describe() draft {
 		cause: fmt.Sprintf("%s is 1, although %s. A topic with one replica is lost if its broker is "+
 			"lost.", p.key, hint),
 		consequence: consequenceOfLoss[p.role],
-		fixes: p.changeFix(
-			fmt.Sprint(max(min(p.addresses, mm2.RecommendedReplicationFactor), p.highestInFlow, 2))),
+		fixes:       fixes,
 	}
 }
 

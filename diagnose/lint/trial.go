@@ -43,6 +43,9 @@ func (t *trial) fixOf(r remedy) finding.Fix {
 		fix.Text = "There are too many findings to check what this fix does to a running flow. " + fix.Text
 	}
 	fix.Trial = finding.FixTrial{IsHarmless: result.isHarmless, SideEffects: warnOfChanges(otherFrom4, otherBefore4)}
+	if r.isGuess {
+		fix.Text = strings.TrimSpace(fix.Trial.SideEffects + " " + fix.Text)
+	}
 	return fix
 }
 

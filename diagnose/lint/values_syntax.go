@@ -75,7 +75,7 @@ func (p trailingSpace) describe() draft {
 		at:       p.at,
 		cause: fmt.Sprintf("Trailing whitespace is part of the value. connect-mirror-maker does not trim %s when deciding "+
 			"whether the flow needs a worker, and treats %q as false there; the connectors do trim it.", p.at.key, p.raw),
-		fixes: p.setup.changeValueFix(p.at, p.text),
+		fixes: p.setup.trimFix(p.at, p.text),
 	}
 }
 

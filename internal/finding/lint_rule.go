@@ -30,6 +30,7 @@ const (
 	CorrectCase              // sets the suggested value, if only letter case differs
 	MoveComment              // from behind the value to a line of its own
 	RemoveDuplicate          // removes an earlier line with the same key and value
+	TrimSpace                // sets the suggested value, if only the whitespace around it differs
 )
 
 // LintTraits is a bit set. Go through all of its constants for a new slug.

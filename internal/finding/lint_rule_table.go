@@ -76,7 +76,7 @@ var lintRules = map[Slug]LintRule{
 	slugs.StrimziUnknownField:        {NoEdit, RenameKey, noTraits, nil},
 	slugs.SyntaxError:                {NoEdit, NoEdit, MayPreventStart, nil},
 	slugs.TopicNotReplicated:         {NoEdit, NoEdit, noTraits, nil},
-	slugs.TrailingWhitespace:         {NoEdit, NoEdit, AboutValue, nil},
+	slugs.TrailingWhitespace:         {TrimSpace, NoEdit, AboutValue, nil},
 	slugs.TwoWayFlows:                {NoEdit, NoEdit, noTraits, nil},
 	slugs.TwoWayGroupSync:            {NoEdit, NoEdit, noTraits, nil},
 	slugs.UnknownAliasInFlow:         {NoEdit, NoEdit, noTraits, []Code{codes.FlowNotFound}},

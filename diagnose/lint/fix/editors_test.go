@@ -24,13 +24,14 @@ func TestEveryDeclaredEditHasAnEditor(t *testing.T) {
 
 // fixableLines has, for each slug with an edit in a properties file, lines that --fix corrects.
 var fixableLines = map[finding.Slug]string{
-	slugs.CommentAfterValue: "refresh.topics.interval.seconds = 30 # often",
-	slugs.DuplicateKey:      "tasks.max = 4\ntasks.max = 4",
-	slugs.MalformedValue:    "b->a.offset-syncs.topic.location = SOURCE",
-	slugs.MisspeltKey:       "refresh.topics.interval.secondss = 30",
-	slugs.QuotedValue:       `refresh.topics.interval.seconds = "30"`,
-	slugs.RemovedKey:        "a->b.topics.blacklist = private",
-	slugs.WrongPrefix:       "b.tasks.max = 3",
+	slugs.CommentAfterValue:  "refresh.topics.interval.seconds = 30 # often",
+	slugs.DuplicateKey:       "tasks.max = 4\ntasks.max = 4",
+	slugs.MalformedValue:     "b->a.offset-syncs.topic.location = SOURCE",
+	slugs.MisspeltKey:        "refresh.topics.interval.secondss = 30",
+	slugs.QuotedValue:        `refresh.topics.interval.seconds = "30"`,
+	slugs.RemovedKey:         "a->b.topics.blacklist = private",
+	slugs.TrailingWhitespace: "b->a.enabled = true ",
+	slugs.WrongPrefix:        "b.tasks.max = 3",
 }
 
 // A row in the table of rules only allows an edit. The trial of the fix can still withhold it every time.

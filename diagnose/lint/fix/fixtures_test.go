@@ -143,7 +143,7 @@ func TestFixesOnAllLintFixtures(t *testing.T) {
 	}
 	// The other files would change which flows run, or which groups or ACLs are synced.
 	want := map[string]int{
-		"comment-after-value": 1, "trailing-whitespace": 0, "removed-key": 0, "wrong-prefix": 0, "quoted-value": 0,
+		"comment-after-value": 1, "trailing-whitespace": 1, "removed-key": 0, "wrong-prefix": 0, "quoted-value": 0,
 	}
 	for slug, n := range want {
 		if made[slug] != n {

@@ -79,7 +79,7 @@ func TestOnlyHarmlessFixesAreWritten(t *testing.T) {
 		line string
 		want string // empty if the line is only reported
 	}{
-		{running, "b->a.enabled = true ", ""},
+		{running, "b->a.enabled = true ", "b->a.enabled = true"}, // heartbeats already give the flow a worker
 		{running + "emit.heartbeats.enabled = false\n", "b->a.enabled = true ", ""},
 		{running, "b.exactly.once.source.suport = enabled", ""},
 		{running, "a->b.use.defaults.form = source", ""},

@@ -20,6 +20,7 @@ var (
 		finding.RenameKey:       renameProperty,
 		finding.Unquote:         setPropertyIf(equalButForQuotes),
 		finding.CorrectCase:     setPropertyIf(equalButForCase),
+		finding.TrimSpace:       setPropertyIf(equalButForSpace),
 		finding.MoveComment:     moveTrailingComment,
 		finding.RemoveDuplicate: removeEqualDuplicate,
 	}
@@ -105,6 +106,8 @@ func renameProperty(p propertiesFile, f *finding.Finding) ([]confdoc.Edit, error
 func equalButForQuotes(before, after string) bool {
 	return strings.TrimSpace(strings.NewReplacer(`"`, "", `'`, "").Replace(before)) == strings.TrimSpace(after)
 }
+
+func equalButForSpace(before, after string) bool { return strings.TrimSpace(before) == after }
 
 func equalButForCase(before, after string) bool {
 	return strings.EqualFold(strings.TrimSpace(before), strings.TrimSpace(after))

@@ -20,7 +20,7 @@ func TestAttachSafeEdits(t *testing.T) {
 		{"comment-after-value", "x = 1\r\n  a = b\t # why\r\ny = 1\r\n", 2, "a", "b", "x = 1\r\n  # why\r\n  a = b\r\ny = 1\r\n"},
 		{"comment-after-value", "a = b \\\n # why\n", 1, "a", "b", ""},
 		{"comment-after-value", "a = # why", 1, "a", "", "# why\na ="},
-		{"trailing-whitespace", "a = true  \nb = 1\n", 1, "a", "true", ""},
+		{"trailing-whitespace", "a = true  \nb = 1\n", 1, "a", "true", "a = true\nb = 1\n"},
 		{"quoted-value", "a = 'true'\nb = 1\n", 1, "a", "true", "a = true\nb = 1\n"},
 		{"quoted-value", "a = 'true'\na = 1\n", 1, "a", "true", ""},
 		{"duplicate-key", "a = 1\n# c\na = 1\n", 3, "a", "", "# c\na = 1\n"},

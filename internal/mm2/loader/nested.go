@@ -203,8 +203,12 @@ func extractHeredocs(text []byte) []byte {
 
 var shellCommand = lazy.MustCompile(`(?m)^\s*(?:#!|(?:exec|cat|echo|printf|export|set|cd|cp|mv|mkdir|chmod|sed|envsubst|sleep|if|then|fi|for|while|do|done)(?:\s|$))`)
 
-// unwrapScript returns the here-documents of a shell script, or b itself if b is not a script.
+// unwrapScript returns the connectors that a shell script sends with curl, or its here-documents. It returns
+// b itself if b is not a script.
 func unwrapScript(b []byte) []byte {
+	if bodies, ok := extractCurlBodies(b); ok {
+		return bodies
+	}
 	if !isShellScript(b) || confdoc.DetectFormat(b) != confdoc.FormatProperties {
 		return b
 	}
