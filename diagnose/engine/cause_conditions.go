@@ -156,6 +156,12 @@ func whenSettingDiffers(key string) func(cause, effect *candidate) bool {
 	}
 }
 
+// topicSelectionDiffers reports whether the running configuration selects or discovers topics differently from the file.
+func topicSelectionDiffers(cause, _ *candidate) bool {
+	keys := []string{mm2.KeyTopics, mm2.KeyTopicsExclude, "topics.blacklist", "refresh.topics.enabled", mm2.KeyRefreshTopics}
+	return topicNamingDiffers(cause, nil) || slices.ContainsFunc(keys, func(key string) bool { return whenSettingDiffers(key)(cause, nil) })
+}
+
 // topicNamingDiffers reports whether the running configuration names topics differently from the file, which makes them appear to be missing.
 func topicNamingDiffers(cause, _ *candidate) bool {
 	return slices.ContainsFunc(worker.TopicNamingKeys, func(key string) bool { return whenSettingDiffers(key)(cause, nil) })

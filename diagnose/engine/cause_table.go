@@ -121,7 +121,7 @@ var causesOf = map[finding.Code][]possibleCause{
 	codes.PartitionInNoTask: {
 		{codes.CheckpointsOnWrongCluster, nil},
 		{codes.ACLMissing, isInternalTopicACL},
-		{codes.ConfigNotInForce, nil},
+		{codes.ConfigNotInForce, topicSelectionDiffers},
 	},
 	codes.CheckpointsMissing: {
 		{codes.FlowNotFound, nil},

@@ -3,6 +3,7 @@ package engine
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/checks/replication"
@@ -273,6 +274,7 @@ func withRestartStep(fixes []finding.Fix, f *flow.Flow) []finding.Fix {
 			out[i].WaitSeconds = int(repair.RestartToFirstCommitMs(f) / 1000)
 			restart := repair.RenderSteps(f, repair.RestartStep(flow.SourceAndCheckpointConnectors))
 			out[i].Steps = slices.Concat(out[i].Steps, restart)
+			out[i].Text = strings.TrimSpace(repair.RestartWarning(f) + " " + out[i].Text)
 			written := slices.Clone(out[i].Steps[0].Properties)
 			for k := range written {
 				written[k].Value = repair.EscapePropertyValue(written[k].Value)

@@ -120,8 +120,22 @@ func weakenIfBeyondSourceEnd(row flow.GroupPartition, out Prediction, sourceOffs
 	return out
 }
 
+// nameOfSourceConnector returns the target topic, if it exists under another name than the checkpoint connector uses.
+func nameOfSourceConnector(row flow.GroupPartition) (name string, exists bool) {
+	policy, isKnown := row.SourceConnector().PolicyOf(flow.SourceConnectorClass)
+	name, hasName := policy.FormatRemoteTopic(row.Flow.Source, row.Topic)
+	return name, isKnown && hasName && name != row.TargetTopicName && row.Flow.Dst.LookupTopic(name).Known()
+}
+
 // failoverWithoutPartition predicts the failover for a partition that does not exist on the target.
 func failoverWithoutPartition(row flow.GroupPartition) Prediction {
+	if name, exists := nameOfSourceConnector(row); exists {
+		why := fmt.Sprintf("the records go to %s, but the checkpoints name %s", name, row.TargetTopicName)
+		if row.Flow.Dst.CommittedOffset(row.Group, name, row.Part).Absent() {
+			return Prediction{Outcome: finding.OutcomeNoOffset, ResumePoint: finding.ResumePoint{Why: why}}
+		}
+		return unknownFailover("targetTopic", snapshot.Undetermined(why))
+	}
 	out := Prediction{Outcome: finding.OutcomeRecordsMissing}
 	out.Why = fmt.Sprintf("partition %d of topic %s does not exist on %s", row.Part, row.TargetTopicName,
 		row.Flow.Target)

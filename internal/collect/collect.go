@@ -44,6 +44,7 @@ type Request struct {
 	// ConnectByFlow replaces Connect for a flow whose Connect cluster is known. An entry is nil if no given URL leads there.
 	ConnectByFlow map[string]*ConnectClient
 	MM2Version    string
+	Files         ConfigFiles
 	// KeepSyncRanges keeps the full offset sync history, which translate needs. diagnose needs only a summary.
 	KeepSyncRanges bool
 	// AllReplicatedTopics also reads the log offsets of topics that no group consumes, for their replication lag.

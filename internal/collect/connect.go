@@ -484,6 +484,7 @@ func (c *collector) readConnect(ctx context.Context, f *snapshot.Flow) {
 	v := mm2.LowestApacheReleaseOf(c.MM2Version)
 	n := FlowFromConnectors(f.Source, f.Target, ms, v)
 	f.RunningConfig, f.AssignedGroups, f.AssignedPartitions, f.Tasks = n.RunningConfig, n.AssignedGroups, n.AssignedPartitions, n.Tasks
+	f.DifferingSettings = c.Files.differencesFrom(f, connectorsOfFlow(f.Source, f.Target, ms), v)
 	f.SourceConnector, f.CheckpointConnector = cmp.Or(n.SourceConnector, f.SourceConnector), cmp.Or(n.CheckpointConnector, f.CheckpointConnector)
 	c.fetchSourceOffsets(ctx, f)
 }

@@ -31,7 +31,14 @@ func TestSeveralSourceConnectorsAreRead(t *testing.T) {
 	defer worker.Close()
 	c := &collector{Request: Request{Connect: &ConnectClient{URLs: parseURLs(worker.URL)}}}
 	f := &snapshot.Flow{Source: "a", Target: "b"}
+	c.Files.Connectors = []MirrorConnector{{Name: "pay", Class: "MirrorSourceConnector", Properties: map[string]string{
+		"source.cluster.alias": "a", "target.cluster.alias": "b", "topics": "payments", "ssl.key.password": "hunter2",
+	}}}
 	c.readConnect(t.Context(), f)
+
+	if got := fmt.Sprint(f.DifferingSettings); got != "[{MirrorSourceConnector pay ssl.key.password}]" {
+		t.Errorf("differing settings: %s", got)
+	}
 
 	const want = "[{orders 0 5 0} {payments 0 7 0}] [{heartbeats [0]} {orders [0]} {payments [0]}]"
 	if got := fmt.Sprint(f.ConnectorOffsets.OrZero(), f.AssignedPartitions.OrZero()); got != want {

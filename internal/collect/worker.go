@@ -41,7 +41,7 @@ func (c *collector) readWorker(ctx context.Context, f *snapshot.Flow) {
 	wg.Go(func() { c.readSourceOffsets(ctx, &positions) })
 	wg.Wait()
 	f.RunningConfig, f.AssignedGroups, f.Principal = configs.RunningConfig, configs.AssignedGroups, configs.Principal
-	f.AssignedPartitions = configs.AssignedPartitions
+	f.AssignedPartitions, f.DifferingSettings = configs.AssignedPartitions, configs.DifferingSettings
 	f.Tasks, f.CheckpointTaskStarts, f.ConnectorOffsets = status.Tasks, status.CheckpointTaskStarts, positions.ConnectorOffsets
 }
 
@@ -78,6 +78,7 @@ func (c *collector) readConfigs(ctx context.Context, f *snapshot.Flow) {
 	v := mm2.LowestApacheReleaseOf(c.MM2Version)
 	recs = configsOfFlow(f, recs)
 	f.RunningConfig, f.AssignedGroups, f.AssignedPartitions = runningConfig(recs, v), assignedGroups(recs), storedTaskPartitions(recs)
+	f.DifferingSettings = c.Files.differencesFrom(f, storedConnectors(recs), v)
 	if r, ok := recs["connector-MirrorSourceConnector"]; ok && r.value != nil && f.Principal == (snapshot.Principals{}) {
 		f.Principal = principalsOf(r.value.Properties)
 	}

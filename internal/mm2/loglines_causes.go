@@ -49,7 +49,7 @@ var clientSecurity = []string{"security.protocol", "sasl.mechanism"}
 
 const (
 	everyClient = " On Connect, the worker (also producer., consumer., admin.) and each connector (source.cluster., target.cluster.) need their own."
-	moreRoom    = "raise tasks.max or add workers, and check the load of the target's brokers."
+	moreRoom    = "add tasks or workers if there are fewer than partitions, and check the load of the target's brokers."
 )
 
 // Stack frames that show where a record failed, whatever the exception.

@@ -292,6 +292,7 @@ func (o *Config) findFlowsAndClusters(ctx context.Context, s *Session, inputs *i
 	s.Request = collect.Request{GroupFilter: s.Request.GroupFilter, Tool: o.Tool, Now: o.Now, Progress: s.Progress,
 		Scope: o.selectionFlags(inputs), NamedGroups: NamesWithoutWildcards(o.Groups)}
 	s.Request.MM2Version, s.Request.MM2VersionFrom = o.declaredVersion(inputs)
+	s.Request.Files = collect.ConfigFiles{Deployment: inputs.Deployment, Connectors: inputs.Connectors}
 	if !o.AllowPasted && (inputs.ConfiguredByPaste || inputs.HasKafkaToolOutput()) {
 		return problem.Usagef("only diagnose and capture accept pasted output; this command reads the clusters, so pass the configuration as a separate file")
 	}

@@ -31,6 +31,8 @@ type Flow struct {
 	FileConfig Fact[ConnectorConfigs] `json:"configured,omitzero"`
 	// RunningConfig is the configuration that MirrorMaker 2 itself stored (mm2-configs in dedicated mode, REST in Connect mode).
 	RunningConfig Fact[ConnectorConfigs] `json:"running,omitzero"`
+	// DifferingSettings lists the keys in which the two differ, including those whose values a snapshot does not store.
+	DifferingSettings []DifferingSetting `json:"differing,omitempty"`
 	// Tasks holds the connector and task states from mm2-status or the Connect REST API, sorted by connector and task.
 	Tasks          Fact[[]TaskStatus]   `json:"tasks,omitzero"`
 	AssignedGroups Fact[AssignedGroups] `json:"assigned,omitzero"`
@@ -198,6 +200,14 @@ type ConnectorConfigs struct {
 	// Several lists the connectors of each class of which the flow has more than one, as Kafka Connect allows. Source and
 	// Checkpoint then hold the last of them.
 	Several []NamedConnector `json:"several,omitempty"`
+}
+
+// DifferingSetting is a setting whose running value is not that of the file. Either value may be a secret, and a hash
+// of a password can be guessed, so it holds nothing of them.
+type DifferingSetting struct {
+	Connector string `json:"connector"`      // as in TaskStatus
+	Name      string `json:"name,omitempty"` // as in TaskStatus
+	Key       string `json:"key"`
 }
 
 // TaskStatus is one entry of mm2-status. Task is -1 for the connector itself.

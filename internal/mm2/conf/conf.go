@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
@@ -97,8 +98,18 @@ type Flow struct {
 	perConnector  map[Component]settings         // nil in dedicated mode, where all connectors use the settings in base
 	states        map[Component]EffectiveSetting // connector states requested by the Strimzi resource
 	worker        settings
-	providers     *EffectiveSetting // config.providers without a prefix, unless the target cluster has its own
+	providers     *EffectiveSetting   // config.providers without a prefix, unless the target cluster has its own
+	properties    *confdoc.Properties // nil outside dedicated mode
 	version       mm2.Version
+}
+
+// HasUnprefixedKey reports whether mm2.properties has exactly this key, whether or not it reaches a connector.
+func (f *Flow) HasUnprefixedKey(key string) bool {
+	if f.properties == nil {
+		return false
+	}
+	_, isSet := f.properties.Lookup(key)
+	return isSet
 }
 
 // settingsOf returns the settings of a connector or the worker, and false if the flow lacks that connector.

@@ -131,7 +131,7 @@ func (r *resolver) clusterSettings(x string) settings {
 var clientSpecificKey = lazy.MustCompile(`^(?:consumer|producer|admin)`)
 
 func (r *resolver) resolveFlow(a, b Cluster) *Flow {
-	f := &Flow{Source: a.Alias, Target: b.Alias, version: r.version, base: settings{}}
+	f := &Flow{Source: a.Alias, Target: b.Alias, version: r.version, base: settings{}, properties: r.props}
 	r.resolveConnectorSettings(f, a, b)
 	r.resolveWorkerSettings(f, b)
 	r.resolveEnabled(f)

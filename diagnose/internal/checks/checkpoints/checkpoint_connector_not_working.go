@@ -123,7 +123,8 @@ func (p disabledCheckpoints) Finding() *finding.Finding {
 
 func (p disabledCheckpoints) Fixes(check.MergedFinding) []repair.Fix {
 	f := p.flow
-	text := "Enable checkpoints" + repair.DeploymentPhrasesFor(f).ApplyConfigHint + "."
+	text := "Enable checkpoints" + repair.DeploymentPhrasesFor(f).ApplyConfigHint + ". " +
+		finding.RecordsOnlyAdvice(f.Name(), slugs.CheckpointsDisabled)
 	enable := repair.SetConfigStep(f, mm2.KeyEmitCheckpointsEnabled, "true")
 	return repair.MM2Fix(text, repair.RestartToFirstCommitMs(f), enable)
 }
@@ -154,7 +155,7 @@ func (p missingConnector) cause() string {
 		f.ConnectURL, f.Name())
 }
 
-func (p missingConnector) Fixes(check.MergedFinding) []repair.Fix { return createConnectorFix(p.flow) }
+func (p missingConnector) Fixes(check.MergedFinding) []repair.Fix { return createOrDeclareFix(p.flow) }
 
 // missingConnectorSection is an entry of spec.mirrors, in a pasted Strimzi resource, that has no checkpointConnector
 // section.
@@ -168,7 +169,7 @@ func (p missingConnectorSection) Finding() *finding.Finding {
 }
 
 func (p missingConnectorSection) Fixes(check.MergedFinding) []repair.Fix {
-	return createConnectorFix(p.flow)
+	return createOrDeclareFix(p.flow)
 }
 
 // downConnector is a checkpoint connector that has failed, or is paused or stopped.
@@ -222,6 +223,13 @@ func (p connectorWithoutTasks) Fixes(check.MergedFinding) []repair.Fix {
 		". Up to version 3.8, the connector does not try again if listing the groups times out on startup " +
 		"(KAFKA-17232)."
 	return repair.MM2Fix(text, repair.RestartToFirstCommitMs(p.flow), restartConnectorStep())
+}
+
+// createOrDeclareFix allows for both intents: nothing shows whether the connector was forgotten or left out.
+func createOrDeclareFix(f *flow.Flow) []repair.Fix {
+	fixes := createConnectorFix(f)
+	fixes[0].Text += " " + finding.RecordsOnlyAdvice(f.Name(), slugs.CheckpointConnectorMissing)
+	return fixes
 }
 
 // createConnectorFix returns a fix that creates the checkpoint connector.

@@ -12,7 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
-	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/drift"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -38,7 +38,7 @@ func findConfigDrift(f *flow.Flow) check.Problem {
 	if !f.RunningConfig.Known() || len(diffs) == 0 {
 		return nil
 	}
-	start, isRunning := f.ConnectorStartTime(flow.CheckpointConnectorClass)
+	start, isRunning := earliestStart(f)
 	justStarted := isRunning && f.Model.SnapshotEndMs-start < flow.StartupGraceMs
 	if justStarted && f.Mode == mm2.ModeStrimzi && f.StrimziResource().Live == nil { // no start brings a stale export up to date
 		_, isStale := repair.StaleFileAdvice(f)
@@ -50,6 +50,16 @@ func findConfigDrift(f *flow.Flow) check.Problem {
 	return driftedConfig{flow: f, diffs: diffs}
 }
 
+// earliestStart returns since when the flow has run. One connector alone also starts when it moves to another worker.
+func earliestStart(f *flow.Flow) (startMs int64, isRunning bool) {
+	for _, class := range bothConnectors {
+		if ms, runs := f.ConnectorStartTime(class); runs && (!isRunning || ms < startMs) {
+			startMs, isRunning = ms, true
+		}
+	}
+	return startMs, isRunning
+}
+
 // hasSubmittedFile reports whether the leader has had its turn: it submits all connectors at once, and the source
 // connector has had a value of the file for a while that the checkpoint connector lacks.
 func hasSubmittedFile(f *flow.Flow, diffs []settingDiff, startMs int64) bool {
@@ -58,7 +68,7 @@ func hasSubmittedFile(f *flow.Flow, diffs []settingDiff, startMs int64) bool {
 	isSettled := running.Time > 0 && f.Model.SnapshotEndMs-max(startMs, running.Time) > submissionMs
 	return f.Mode == mm2.ModeDedicated && isSettled && slices.ContainsFunc(diffs, func(d settingDiff) bool {
 		ofSource := flow.FindConfigEntry(running.Source, d.key)
-		return d.connector == flow.CheckpointConnectorClass && ofSource != nil && !ofSource.Default && ofSource.Value == d.file.Value
+		return d.connector == flow.CheckpointConnectorClass && hasValue(d.file) && ofSource != nil && !ofSource.Default && ofSource.Value == d.file.Value
 	})
 }
 
@@ -66,120 +76,10 @@ func (d settingDiff) disablesCheckpoints() bool {
 	return d.key == mm2.KeyEmitCheckpointsEnabled && strings.EqualFold(strings.TrimSpace(d.file.Value), "false")
 }
 
-var (
-	bothConnectors          = flow.SourceAndCheckpointConnectors
-	sourceConnectorOnly     = []string{flow.SourceConnectorClass}
-	checkpointConnectorOnly = []string{flow.CheckpointConnectorClass}
-)
-
-// comparedSettings lists the settings that affect offset translation, and the connectors that read them.
-var comparedSettings = []struct {
-	key    string
-	readBy []string
-}{
-	{mm2.KeySourceAlias, bothConnectors},
-	{mm2.KeyTargetAlias, bothConnectors},
-	{mm2.KeyTopics, bothConnectors},
-	{mm2.KeyTopicsExclude, bothConnectors},
-	{mm2.KeyGroups, checkpointConnectorOnly},
-	{mm2.KeyGroupsExclude, checkpointConnectorOnly},
-	{mm2.KeyPolicyClass, bothConnectors},
-	{mm2.KeySeparator, bothConnectors},
-	{mm2.KeyInternalSeparator, bothConnectors},
-	{mm2.KeyOffsetSyncsLocation, bothConnectors},
-	{mm2.KeyEmitOffsetSyncsEnabled, bothConnectors},
-	{mm2.KeyOffsetLagMax, sourceConnectorOnly},
-	{mm2.KeyEmitCheckpointsEnabled, checkpointConnectorOnly},
-	{mm2.KeyEmitCheckpointsInterval, checkpointConnectorOnly},
-	{mm2.KeySyncGroupOffsetsEnabled, checkpointConnectorOnly},
-	{mm2.KeySyncGroupOffsetsInterval, checkpointConnectorOnly},
-	{"refresh.groups.enabled", checkpointConnectorOnly},
-	{mm2.KeyRefreshGroups, checkpointConnectorOnly},
-	{"refresh.topics.enabled", sourceConnectorOnly},
-	{mm2.KeyRefreshTopics, sourceConnectorOnly},
-}
+var bothConnectors = flow.SourceAndCheckpointConnectors
 
 // TopicNamingKeys lists the settings that determine the names or the location of a flow's topics.
 var TopicNamingKeys = append([]string{mm2.KeySourceAlias, mm2.KeyTargetAlias}, mm2.NamingKeys...)
-
-type settingDiff struct {
-	key, connector string
-	file, running  snapshot.ConfigEntry
-	of             *flow.Flow // the one of PerConnector that differs
-}
-
-// settingDiffs compares the running settings with the file. Values are parsed as ConfigDef does, list order is ignored,
-// and two defaults are always equal.
-func settingDiffs(f *flow.Flow) (out []settingDiff) {
-	for _, setting := range comparedSettings {
-		key := setting.key
-		definition, ok := conf.LookupMM2Key(key)
-		if !ok || !definition.IsSupportedIn(f.PossibleReleases().Version) {
-			continue
-		}
-		for _, connector := range setting.readBy {
-			if diffs := diffsOfClass(f, connector, key, definition); len(diffs) > 0 {
-				out = append(out, diffs...)
-				break
-			}
-		}
-	}
-	return out
-}
-
-// diffsOfClass compares one setting of each connector of a class with that connector's file.
-func diffsOfClass(f *flow.Flow, class, key string, definition conf.MM2Key) (out []settingDiff) {
-	for _, own := range f.PerConnector(class) {
-		file := flow.ConnectorConfig(own.Settings().Configured, class)
-		running := flow.ConnectorConfig(own.Settings().Running, class)
-		if usesLegacyName(file, key) || usesLegacyName(running, key) {
-			continue
-		}
-		a, b := flow.FindConfigEntry(file, key), flow.FindConfigEntry(running, key)
-		if a != nil && b != nil && !isEquivalent(f, definition, a, b) {
-			out = append(out, settingDiff{key, class, *a, *b, own})
-		}
-	}
-	return out
-}
-
-// usesLegacyName reports whether a setting is given under its older name, such as groups.blacklist.
-func usesLegacyName(entries []snapshot.ConfigEntry, key string) bool {
-	legacyName := flow.LegacyKeyNames[key]
-	if legacyName == "" {
-		return false
-	}
-	e := flow.FindConfigEntry(entries, legacyName)
-	return e != nil && !e.Default
-}
-
-// isEquivalent reports whether two values of a setting are equivalent. It assumes so if they cannot be compared: a
-// default may depend on an unknown version, and a ${...} ConfigProvider reference may or may not have been resolved
-// (connect-mirror-maker does so up to 3.4).
-func isEquivalent(f *flow.Flow, k conf.MM2Key, a, b *snapshot.ConfigEntry) bool {
-	bothDefault := a.Default && b.Default
-	defaultUnknown := a.Default != b.Default && f.PossibleReleases().Version.IsZero() && len(k.Defaults) > 1
-	return bothDefault || defaultUnknown || strings.Contains(a.Value+b.Value, "${") || sameValue(k.Type, a.Value, b.Value)
-}
-
-func sameValue(t conf.Type, a, b string) bool {
-	a, b = strings.TrimSpace(a), strings.TrimSpace(b)
-	switch t {
-	case conf.Boolean:
-		return strings.EqualFold(a, b)
-	case conf.List:
-		return slices.Equal(sortedElements(a), sortedElements(b))
-	case conf.Int, conf.Short, conf.Long:
-		return strings.TrimPrefix(a, "+") == strings.TrimPrefix(b, "+")
-	}
-	return a == b
-}
-
-func sortedElements(s string) []string {
-	out := slices.DeleteFunc(mm2.SplitList(s), func(p string) bool { return p == "" })
-	slices.Sort(out)
-	return slices.Compact(out)
-}
 
 // rollingRestartKeepsConfig reports whether a rolling restart may leave the old settings in effect, as it does up to
 // 3.6.1 (KAFKA-15372).
@@ -199,14 +99,15 @@ func (p driftedConfig) Finding() *finding.Finding {
 	}
 	var keys []string
 	for _, d := range p.diffs {
-		keys = append(keys, d.key)
-		fd.AddEvidence(d.key,
-			fmt.Sprintf("file %q (%s), running %q", d.file.Value, flow.ConfigOrigin(d.file), valueText(d.running)))
+		if !slices.Contains(keys, d.key) {
+			keys = append(keys, d.key)
+			fd.AddEvidence(d.key, d.evidence())
+		}
 	}
 	if stored := f.RunningConfig.OrZero().Time; stored > 0 {
 		fd.AddEvidence("stored", finding.FormatAge(now-stored)+" ago")
 	}
-	if start, isRunning := f.ConnectorStartTime(flow.CheckpointConnectorClass); isRunning {
+	if start, isRunning := earliestStart(f); isRunning {
 		fd.AddEvidence("connector started", finding.FormatAge(now-start)+" ago")
 	}
 	fd.Cause = "these settings differ between the configuration file and the running MirrorMaker 2: " +
@@ -215,6 +116,11 @@ func (p driftedConfig) Finding() *finding.Finding {
 		fd.Consequence = "Some settings in the file are not in effect. mm2doctor looked for the topic names that " +
 			"follow from the file, but the running configuration uses other names. Topics reported as missing may " +
 			"well exist. Put the running settings in the file and diagnose again."
+	}
+	if drift.MayDifferByHost(first.key) { // and so may all others
+		fd.Severity = finding.Info
+		fd.Consequence = "If the file is a copy with the addresses, paths or logins of another host, nothing is wrong. " +
+			"Otherwise these settings may not be in effect."
 	}
 	switch repair.DeploymentMode(f) {
 	case mm2.ModeConnect, mm2.ModeMSKConnect:
@@ -225,13 +131,6 @@ func (p driftedConfig) Finding() *finding.Finding {
 		p.describeDedicated(fd)
 	}
 	return fd
-}
-
-func valueText(e snapshot.ConfigEntry) string {
-	if e.Default {
-		return e.Value + " by default"
-	}
-	return e.Value
 }
 
 func (p driftedConfig) showSettingsCommand(connector string) finding.SuggestedCommand {
@@ -302,7 +201,9 @@ func (p driftedConfig) Fixes(check.MergedFinding) []repair.Fix {
 	case mm2.ModeStrimzi:
 		text := "If the file is correct: apply it and check the resource's conditions. Otherwise correct the file, or " +
 			"renew it if it is an export."
-		return []repair.Fix{repair.KubectlApplyFix(p.flow, text)}
+		fix := repair.KubectlApplyFix(p.flow, text)
+		fix.RestartsSourceTasks = p.concernsSourceConnector()
+		return []repair.Fix{fix}
 	}
 	if slices.ContainsFunc(p.diffs, settingDiff.disablesCheckpoints) { // a restart would be rejected again, or end the checkpoints
 		text := "If group offsets are needed on " + p.flow.Target + ", enable checkpoints in the file, then restart MirrorMaker 2."
@@ -312,24 +213,44 @@ func (p driftedConfig) Fixes(check.MergedFinding) []repair.Fix {
 	return p.restartDedicatedFix()
 }
 
+func (p driftedConfig) concernsSourceConnector() bool {
+	return slices.ContainsFunc(p.diffs, func(d settingDiff) bool { return d.connector == flow.SourceConnectorClass })
+}
+
 func (p driftedConfig) submitToConnectFix() []repair.Fix {
 	var steps []repair.Step
-	for _, connector := range bothConnectors {
-		for _, own := range p.flow.PerConnector(connector) {
-			var values finding.NamedValues
-			for _, d := range p.diffs {
-				if d.connector == connector && d.of == own {
-					values = append(values, snapshot.NameValue{Name: d.key, Value: d.file.Value})
-				}
-			}
-			if len(values) > 0 {
-				steps = append(steps, repair.OnConnector(p.flow, own, repair.ConfigStep{Connectors: []string{connector}, Values: values}))
+	for _, class := range allConnectors {
+		for _, own := range p.flow.PerConnector(class) {
+			isOfOther := func(d settingDiff) bool { return d.connector != class || d.of != own }
+			if diffs := slices.DeleteFunc(slices.Clone(p.diffs), isOfOther); len(diffs) > 0 {
+				steps = append(steps, repair.OnConnector(p.flow, own, submitStep(own, class, diffs)))
 			}
 		}
 	}
 	text := "If the file is correct, submit it to Connect; the connector restarts automatically. Otherwise correct " +
 		"the file, or renew it if it is an export."
-	return repair.MM2Fix(text, repair.RestartToFirstCommitMs(p.flow), steps...)
+	return []repair.Fix{{
+		Text:                text,
+		WaitMs:              repair.RestartToFirstCommitMs(p.flow),
+		Steps:               steps,
+		RestartsSourceTasks: p.concernsSourceConnector(),
+	}}
+}
+
+// submitStep gives a connector the values of its file. That is left to the user if the snapshot lacks one of them, or
+// the name of the connector.
+func submitStep(own *flow.Flow, class string, diffs []settingDiff) repair.Step {
+	var values finding.NamedValues
+	for _, d := range diffs {
+		if !hasValue(d.file) || class == flow.HeartbeatConnectorClass {
+			return repair.ManualStep{
+				Text: "save the running configuration of " + own.ConnectorName(class) + ", then submit its file",
+				Undo: "submit the saved configuration",
+			}
+		}
+		values = append(values, snapshot.NameValue{Name: d.key, Value: d.file.Value})
+	}
+	return repair.ConfigStep{Connectors: []string{class}, Values: values}
 }
 
 func (p driftedConfig) restartDedicatedFix() []repair.Fix {

@@ -9,30 +9,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/fixtures/support/flows"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
-
-func TestSameValue(t *testing.T) {
-	for _, c := range []struct {
-		t    conf.Type
-		a, b string
-		want bool
-	}{
-		{conf.Boolean, "true", "TRUE ", true},
-		{conf.Boolean, "true", "false", false},
-		{conf.List, "a, b", "b,a", true},
-		{conf.List, "a,b,", "a, b", true},
-		{conf.List, "a", "a, b", false},
-		{conf.Long, " 60", "+60", true},
-		{conf.Long, "60", "600", false},
-		{conf.String, "a.b", "A.b", false},
-	} {
-		if got := sameValue(c.t, c.a, c.b); got != c.want {
-			t.Errorf("%q %q: %v", c.a, c.b, got)
-		}
-	}
-}
 
 func TestConfigDriftIgnoresEquivalentValues(t *testing.T) {
 	for _, c := range []struct {
@@ -45,6 +23,16 @@ func TestConfigDriftIgnoresEquivalentValues(t *testing.T) {
 		{name: "group-offset sync runs off", run: func(c *snapshot.ConnectorConfigs) {
 			flows.SetConfig(&c.Checkpoint, mm2.KeySyncGroupOffsetsEnabled, "false")
 		}, keys: []string{mm2.KeySyncGroupOffsetsEnabled}},
+		{name: "a setting that offsets do not depend on", file: func(c *snapshot.ConnectorConfigs) {
+			flows.SetConfig(&c.Source, mm2.KeySyncTopicConfigs, "false")
+		}, run: func(c *snapshot.ConnectorConfigs) {
+			flows.SetConfig(&c.Source, mm2.KeySyncTopicConfigs, "true")
+		}, change: func(s *snapshot.Snapshot) { // the start of another connector does not hide it
+			s.Flows[0].Tasks = snapshot.KnownFact([]snapshot.TaskStatus{
+				{Connector: flow.CheckpointConnectorClass, Task: -1, State: "RUNNING", Time: s.TakenAt - 57_000},
+				{Connector: flow.SourceConnectorClass, Task: -1, State: "RUNNING", Time: s.TakenAt - 69_000},
+			})
+		}, keys: []string{mm2.KeySyncTopicConfigs}},
 		{name: "the file was written out", file: func(c *snapshot.ConnectorConfigs) { flows.SetConfig(&c.Checkpoint, mm2.KeyGroups, ".*,") }, keys: nil},
 		{name: "the older name of a list", run: func(c *snapshot.ConnectorConfigs) { flows.SetConfig(&c.Checkpoint, "groups.blacklist", "x") }, file: func(c *snapshot.ConnectorConfigs) { flows.SetConfig(&c.Checkpoint, mm2.KeyGroupsExclude, "x") }, keys: nil},
 		{name: "a value from a provider", file: func(c *snapshot.ConnectorConfigs) { flows.SetConfig(&c.Checkpoint, mm2.KeyGroups, "${file:/x:y}") }, keys: nil},
@@ -93,6 +81,24 @@ func TestConfigDriftIgnoresEquivalentValues(t *testing.T) {
 		}
 		if !slices.Equal(keys, c.keys) {
 			t.Errorf("%s: %v, want %v", c.name, keys, c.keys)
+		}
+	}
+}
+
+func TestSettingsOfAHostAreNoWarning(t *testing.T) {
+	for key, isInfo := range map[string]bool{
+		"source.cluster.bootstrap.servers": true,
+		"target.cluster.listeners":         true,
+		"source.consumer.max.poll.records": false,
+		"transforms.route.regex":           false,
+	} {
+		s := flows.ReadSnapshot(t, "fixtures/expected/codes/MM2D-608/near.json")
+		s.Flows[0].DifferingSettings = []snapshot.DifferingSetting{
+			{Connector: flow.SourceConnectorClass, Key: "source.cluster.sasl.jaas.config"},
+			{Connector: flow.SourceConnectorClass, Key: key},
+		}
+		if fd := findConfigDrift(flow.NewModel(s).Flows[0]).Finding(); (fd.Severity == finding.Info) != isInfo {
+			t.Errorf("%s: severity %v", key, fd.Severity)
 		}
 	}
 }
