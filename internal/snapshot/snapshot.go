@@ -10,8 +10,9 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
-// SchemaVersion is the version of snapshot.json. Version 2 can mark a list as incomplete, which a version 1 reader would overlook.
-const SchemaVersion = 2
+// SchemaVersion is the version of snapshot.json. An older reader would overlook that a list is incomplete (2), or that a
+// setting is not in force (3).
+const SchemaVersion = 3
 
 // Snapshot is the state of all clusters and flows at one time. So that no value is newer than the data it was derived from, the read
 // order is: target group offsets, checkpoints, offset syncs, source group offsets, target end offsets, source end offsets.
