@@ -50,7 +50,7 @@ func (e *engine) propose(r *reported) []explanation {
 		further = append(further, explanationsInWalk(r.needs)...)
 	}
 	if r.isOpen() {
-		return slices.Concat(proposed, further, explanationsInBugs(s))
+		return slices.Concat(proposed, further, explanationsInDrift(s), explanationsInBugs(s))
 	}
 	// The check has a cause of its own, so anything else can only support it.
 	for _, x := range further {
@@ -90,7 +90,8 @@ func (e *engine) explain(r *reported) {
 
 // supports reports whether a clue may be the reason for a logged failure, as a quota is for a timeout.
 func (x explanation) supports(winner explanation) bool {
-	return winner.logged != nil && (x.strength == invalidSetting || x.strength == suspectFact && winner.leavesDoubt())
+	isSetting := x.strength == invalidSetting || x.strength == settingNotInForce
+	return winner.logged != nil && (isSetting || x.strength == suspectFact && winner.leavesDoubt())
 }
 
 // quote adds a logged error to the finding. Only a cause replaces the message that the finding has already.
@@ -152,7 +153,7 @@ func (e *engine) explainStall(rows []assessedPartition, summary *finding.Summary
 		return
 	}
 	s, resume := symptomOfStall(rows[at]), rows[at].result.Resume
-	ranked := slices.Concat(e.explanationsInLog(s), e.explanationsInSettings(s), explanationsInWalk(needsOf(s)))
+	ranked := slices.Concat(e.explanationsInLog(s), e.explanationsInSettings(s), explanationsInDrift(s), explanationsInWalk(needsOf(s)))
 	winner := rank(ranked)
 	if c := winner.origin; c != nil && !c.severityOverridden && resume.Stalled && !resume.AwaitsCheckpoint {
 		c.finding.Severity = max(c.finding.Severity, finding.Warning)

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/checks/bugs"
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/checks/worker"
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/walk"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
@@ -36,6 +37,15 @@ func (e *engine) explanationsInSettings(s symptom) (proposed []explanation) {
 		}
 	}
 	return proposed
+}
+
+func explanationsInDrift(s symptom) []explanation {
+	keys := worker.SettingsNotInForce(s.flow, s.connector)
+	if len(keys) == 0 {
+		return nil
+	}
+	text := "settings of the file that are not in force (MM2D-608): " + flow.JoinTruncated(keys, 3)
+	return []explanation{{strength: settingNotInForce, text: text}}
 }
 
 func explanationsInBugs(s symptom) (proposed []explanation) {

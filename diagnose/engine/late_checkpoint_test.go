@@ -68,3 +68,14 @@ func TestFrozenCheckpointShowsWithCompactedOffsetSyncs(t *testing.T) {
 		t.Error("not late after eight minutes without a checkpoint")
 	}
 }
+
+func TestStoppedOffsetSyncsAreNotHealthyWithinTheLimit(t *testing.T) {
+	s := busyFlow(mm2.V(3, 9, 1))
+	stopped := trickle(s, 2).Flows[0].Syncs
+	s.NoEmit = true
+	snap := trickle(s, 4)
+	snap.Flows[0].Syncs = stopped
+	if r := wantVerdict(t, "440 records without a sync", snap, finding.VerdictUnknown); !strings.Contains(r.Summary.Text, "newest offset sync") {
+		t.Error(r.Summary.Text)
+	}
+}

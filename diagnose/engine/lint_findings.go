@@ -380,7 +380,7 @@ func (e *engine) separateSeverity(l *lintFinding, clusterFindings []*candidate) 
 	}
 	isProblemOfFlow := func(c *candidate) bool {
 		fd := c.finding
-		return fd.Severity > finding.Info && !finding.IsConnectionCode(fd.Code) && l.appliesToFlow(fd.Flow)
+		return fd.Severity > finding.Info && !fd.IsAboutConnection() && l.appliesToFlow(fd.Flow)
 	}
 	if l.candidate.finding.Severity == finding.Error && slices.ContainsFunc(clusterFindings, isProblemOfFlow) {
 		return finding.Warning
@@ -402,7 +402,7 @@ func isLoggedProblem(fd *finding.Finding) bool { return fd.Log != "" && fd.Sever
 // isCoveredByLiveCheck reports whether the check of the clusters that has the lint finding's code has run, or a
 // connection failure is already reported.
 func (e *engine) isCoveredByLiveCheck(l *lintFinding) bool {
-	isConnectionFailure := func(c *candidate) bool { return finding.IsConnectionCode(c.finding.Code) }
+	isConnectionFailure := func(c *candidate) bool { return c.finding.IsAboutConnection() }
 	if l.code() == codes.FlowNotFound || slices.ContainsFunc(e.candidates, isConnectionFailure) {
 		return true
 	}

@@ -204,7 +204,8 @@ func (g *errorGroup) baseProblem(f *flow.Flow) prebuiltProblem {
 	if g.needsRestart() {
 		return prebuiltProblem{fd, fixAndRestart(f, fd.Code, fix)}
 	}
-	return prebuiltProblem{fd, repair.MM2Fix(fix, repair.NextCommitWaitMs(f))}
+	changesSource := g.cause != nil && len(g.cause.Settings) > 0 && code == codes.SourceConnectorNotWorking
+	return prebuiltProblem{fd, []repair.Fix{{Text: fix, WaitMs: repair.NextCommitWaitMs(f), RestartsSourceTasks: changesSource}}}
 }
 
 func consequenceOfFailure(f *flow.Flow, code finding.Code) string {

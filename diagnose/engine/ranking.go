@@ -17,7 +17,8 @@ const (
 	// These are clues. They are shown beside a symptom, and claim nothing.
 	recurringMessage // a message below WARN that no list knows
 	possibleBug      // a bug of this release with the same symptom, which leaves no trace
-	suspectFact      // a fact that speaks against an untested need, or a setting that is not in force
+	settingNotInForce
+	suspectFact // a fact that speaks against an untested need
 	unknownWarning
 	invalidSetting
 	unknownError

@@ -116,13 +116,14 @@ func (s symptom) add(subject finding.Subject) {
 	}
 }
 
-// lastWorkedAt returns when the job was last seen to work (Unix ms), or 0.
+// longestTimeoutMs is how long a client may wait in silence, by default (delivery.timeout.ms).
+const longestTimeoutMs = 2 * 60_000
+
+// lastWorkedAt returns when the job was last seen to work (Unix ms). For a whole flow or group, that is a guess.
 func (s symptom) lastWorkedAt() int64 {
 	switch {
-	case s.code == codes.GroupNotYetDiscovered:
-		return s.flow.Model.SnapshotStartMs - s.flow.MsSincePreviousSnapshot() - s.flow.GroupDiscoveryDeadlineMs()
 	case !s.row.IsSet():
-		return 0
+		return s.flow.Model.SnapshotStartMs - longestTimeoutMs
 	case s.code == codes.TargetBehindCheckpoint:
 		return offsetbounds.CheckpointUncommittedSince(s.row.Checkpoint().OrZero())
 	case s.connector != flow.SourceConnectorClass:

@@ -41,7 +41,8 @@ func (e *engine) addFixes(r *reported, all []*reported) {
 func (r *reported) fixOfLoggedCause(all []*reported) []repair.Fix {
 	f, g := r.flow(), r.winner.logged
 	if !g.needsRestart() {
-		return repair.MM2Fix(g.cause.Fix, repair.RestartToFirstCommitMs(f))
+		changesSource := len(g.cause.Settings) > 0 && r.stuckConnector() == flow.SourceConnectorClass
+		return []repair.Fix{{Text: g.cause.Fix, WaitMs: repair.RestartToFirstCommitMs(f), RestartsSourceTasks: changesSource}}
 	}
 	sharing := slices.Concat(r.connectorsWithSameWinner(all), connectorsWithCause(f, g.cause))
 	restart := restartOf(sharing)

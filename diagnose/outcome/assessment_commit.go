@@ -34,6 +34,11 @@ func assessCommit(row flow.GroupPartition, checkpoint snapshot.Checkpoint, trans
 			row.Topic, row.Part, finding.FormatAge(f.Model.SnapshotEndMs-checkpoint.Time)))
 		a.isCheckpointLate = true
 		return a
+	case offsetbounds.IsOffsetSyncLate(row):
+		a := pendingAt(finding.StageOffsetSyncs, fmt.Sprintf("the newest offset sync of %s-%d is %s old, although records were replicated since",
+			row.Topic, row.Part, finding.FormatAge(f.Model.SnapshotEndMs-row.SyncSummary().OrZero().Newest.Time)))
+		a.isCheckpointLate = true
+		return a
 	case isTranslatable && translation.TargetOffset > checkpoint.Downstream:
 		interval := f.SecondsSetting(flow.CheckpointConnectorClass, mm2.KeyEmitCheckpointsInterval, 60)
 		note := fmt.Sprintf("translated offset %d is waiting for the next checkpoint (every %d s)",
@@ -141,6 +146,8 @@ func commitChecksUnknownReason(row flow.GroupPartition, checkpoint snapshot.Chec
 // returns 0 if neither is in doubt.
 func MsUntilDecided(row flow.GroupPartition) int64 {
 	switch a := assess(row); {
+	case a.isCheckpointLate && a.Stage == finding.StageOffsetSyncs:
+		return row.Flow.OffsetFlushDeadlineMs()
 	case a.isCheckpointLate:
 		return row.Flow.CheckpointDeadlineMs()
 	case a.Stage == finding.StageCommit && a.UnknownReason != nil && a.UnknownReason.Code == "one-look":

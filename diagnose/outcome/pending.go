@@ -94,7 +94,7 @@ func offsetDueSeconds(row flow.GroupPartition) int64 {
 		return ms / 1000
 	}
 	checkpointMs := f.CheckpointDeadlineMs()
-	if row.SyncSummary().Absent() {
+	if row.SyncSummary().Absent() || offsetbounds.IsOffsetSyncLate(row) {
 		checkpointMs += f.OffsetFlushDeadlineMs()
 	}
 	if row.TargetPartition().Absent() {

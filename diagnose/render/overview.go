@@ -68,7 +68,7 @@ func (p *printer) printCause(f *finding.Finding) {
 	}
 	p.field("Cause", p.prose(cause))
 	showsPastedValues := p.report.PastedInputs.IsOffline() && !p.opts.Verbose && (p.needsClues() || !p.omits(omitRepeats))
-	if showsPastedValues || finding.IsConnectionCode(f.Code) { // the text of a connection's error is the only evidence
+	if showsPastedValues || f.IsAboutConnection() { // the text of a connection's error is the only evidence
 		p.field("Observed", strings.ReplaceAll(formatObserved(p.Screen, f.Observed), "\u00a0", " "))
 	}
 	p.field("Log", p.prose(f.Log))
@@ -82,7 +82,7 @@ func mayBeDown(f finding.FlowInfo) bool { return f.Running == "unknown" }
 
 // primaryFinding returns the finding that determines the verdict, or nil. Info findings count only if they are connection failures.
 func (p *printer) primaryFinding() *finding.Finding {
-	if len(p.report.Findings) > 0 && (p.report.Findings[0].Severity > finding.Info || finding.IsConnectionCode(p.report.Findings[0].Code)) {
+	if len(p.report.Findings) > 0 && (p.report.Findings[0].Severity > finding.Info || p.report.Findings[0].IsAboutConnection()) {
 		return &p.report.Findings[0]
 	}
 	return nil

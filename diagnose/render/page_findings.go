@@ -51,7 +51,7 @@ func (p *printer) pageFinding(f *finding.Finding) pageFinding {
 		}
 	}
 	add("Cause", p.prose(f.Cause))
-	if finding.IsConnectionCode(f.Code) || p.report.PastedInputs.IsOffline() {
+	if f.IsAboutConnection() || p.report.PastedInputs.IsOffline() {
 		add("Observed", formatObserved(p.Screen, f.Observed))
 	}
 	add("Log", p.prose(f.Log))

@@ -75,9 +75,9 @@ func newestCheckpointOfEachTopic(f *flow.Flow, group string) map[string]int64 {
 	return newest
 }
 
-// maxSyncSpacing bounds the gaps in a task's store of offset syncs, which grow exponentially since 3.4.1 (KAFKA-14666):
-// a sync is at most this many times as far from the newest as the one after it.
-const maxSyncSpacing = 16
+// maxSyncSpacing allows for the gaps in a task's store of offset syncs, which grow exponentially since 3.4.1
+// (KAFKA-14666). With evenly spaced syncs, a gap is below twice its distance from the newest. The rest is for bursts.
+const maxSyncSpacing = 4
 
 // isCheckpointOwed reports whether a working task would advance the checkpoint, and could have done so with an offset
 // sync from before cutoff (Unix ms).
@@ -100,8 +100,29 @@ func isCheckpointOwed(row flow.GroupPartition, cutoff int64) bool {
 	if expected, isKnown := ExpectedCheckpoint(row, commit); isKnown {
 		return expected.TargetOffset > checkpoint.Downstream && (hasPassedOldSync || expected.Sync.Time < cutoff)
 	}
+	if !row.IsAssignedToCheckpointTask().ValueOr(true) {
+		return hasPassedOldSync // no task translates it at all
+	}
 	// It is not known which older syncs the task holds, as after compaction. Only their spacing is.
 	translated, _, _ := row.SimulateTranslation(commit)
 	widestGap := maxSyncSpacing * (syncs.Newest.Upstream - newestPassed.Upstream)
 	return hasPassedOldSync && !translated.Untranslatable && newestPassed.Upstream-checkpoint.Upstream > widestGap
+}
+
+// IsOffsetSyncLate reports whether the checkpoint cannot follow the group because offset syncs have stopped: far more
+// records than offset.lag.max were replicated and consumed after the newest one, and that is older than a flush.
+func IsOffsetSyncLate(row flow.GroupPartition) bool {
+	f := row.Flow
+	syncs, hasSyncs := row.SyncSummary().Value()
+	if !hasSyncs || f.Model.IsFromPaste() || !HasConsumedPastTargetOffset(row) {
+		return false
+	}
+	newest, targetEnd := syncs.Newest, row.TargetPartition().OrZero().End.OrZero()
+	unsynced := min(row.SourceOffset().OrZero()-newest.Upstream, targetEnd-newest.Downstream)
+	if unsynced <= 2*flow.DefaultOffsetLagMax || f.Model.SnapshotStartMs-newest.Time <= f.OffsetFlushDeadlineMs() {
+		return false
+	}
+	lagMax, _ := row.SourceConnector().OffsetLagMax()
+	emitsAtLagMax, _ := f.EmitsSyncEveryLagMax()
+	return emitsAtLagMax && f.Settings().UnknownReason == nil && unsynced/2 > lagMax
 }

@@ -120,12 +120,7 @@ func (p excessDuplicates) stuckConnector() string {
 	if offsetbounds.IsCheckpointLate(p.row) {
 		return flow.CheckpointConnectorClass
 	}
-	f, newest := p.row.Flow, p.row.SyncSummary().OrZero().Newest
-	lagMax, _ := p.row.SourceConnector().OffsetLagMax()
-	version := f.PossibleReleases().Version
-	dropsSyncs := !version.IsZero() && version.Before(3, 7, 0) // KAFKA-12558, KAFKA-15906
-	isOld := !f.Model.IsFromPaste() && f.Model.SnapshotStartMs-newest.Time > f.OffsetFlushDeadlineMs()
-	if isOld && !dropsSyncs && p.sourceOffset-newest.Upstream > max(p.limit, 2*lagMax) && lagMax < flow.HugeOffsetLagMax {
+	if offsetbounds.IsOffsetSyncLate(p.row) {
 		return flow.SourceConnectorClass
 	}
 	return ""
