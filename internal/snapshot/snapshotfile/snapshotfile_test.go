@@ -77,7 +77,7 @@ func TestReadRejectsInvalidSnapshots(t *testing.T) {
 		{"cut", whole[:len(whole)/2], "truncated; capture it again"},
 		{"followed by another", whole + whole, "unexpected data after"},
 		{"followed by text", whole + "x", "unexpected data after"},
-		{"future", `{"schemaVersion": 99, "tool": "mm2doctor 7"}`, "schemaVersion 99; this mm2doctor reads up to 2; use the version that wrote it (mm2doctor 7)"},
+		{"future", `{"schemaVersion": 99, "tool": "mm2doctor 7"}`, "schemaVersion 99; this mm2doctor reads up to 3; use the version that wrote it (mm2doctor 7)"},
 		{"zero", `{"tool": "x"}`, "schemaVersion 0"},
 		{"wrong type", `{"schemaVersion": 1, "clusters": 3}`, "capture it again"},
 		{"a list", `[1]`, "capture it again"},
@@ -190,6 +190,21 @@ func TestFormatWithPastedInputs(t *testing.T) {
 	}
 	if again := bytesOf(t, s); s.SchemaVersion != 2 || !s.PastedInputs.IsOffline() || !bytes.Equal(again, text) {
 		t.Errorf("format %d, texts %+v; written again:\n%s", s.SchemaVersion, s.PastedInputs, again)
+	}
+}
+
+func TestFormatWithRecurringMessages(t *testing.T) {
+	text, err := os.ReadFile("../../../fixtures/recorded/formats/3/snapshot.json")
+	if err != nil {
+		t.Fatal(err)
+	}
+	s, err := ReadJSON("snapshot.json", bytes.NewReader(text))
+	if err != nil {
+		t.Fatal(err)
+	}
+	recurring := s.Flows[0].Log.OrZero().Recurring
+	if again := bytesOf(t, s); s.SchemaVersion != 3 || len(recurring) == 0 || !bytes.Equal(again, text) {
+		t.Errorf("format %d, recurring messages %+v; written again:\n%s", s.SchemaVersion, recurring, again)
 	}
 }
 
