@@ -20,7 +20,7 @@ type RecurringMessage struct {
 	LogError
 	Logger string `json:"logger,omitempty"`
 	File   string `json:"file"`
-	Line   int64  `json:"line"` // of the last occurrence
+	Line   int64  `json:"line"` // of the occurrence that LocalText quotes
 	// LocalText is never stored, because a message that no list knows may hold secrets or records.
 	LocalText string `json:"-"`
 }

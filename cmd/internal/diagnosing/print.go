@@ -33,6 +33,10 @@ func (o *Options) Print(r *finding.Report, outs []output.Destination, code int) 
 		}
 		defer o.printNotes(notes) // below the report, where they stay on the screen
 	}
+	storesText := slices.ContainsFunc(reports, func(out output.Destination) bool { return out.Format == "text" && out.File != "" })
+	if storesText {
+		r = r.WithoutLogText()
+	}
 	return output.Write(reports, o.Streams, func(w io.Writer, screen term.Screen, format string) error {
 		return o.printOne(w, screen, r, format, code)
 	})

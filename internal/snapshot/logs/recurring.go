@@ -17,6 +17,7 @@ import (
 type FlowMessage struct {
 	snapshot.RecurringMessage
 	Flow, Connector string
+	lastLine        int64
 }
 
 // className tells a logger from a word in parentheses at the end of a message, which must not be stored.
@@ -39,7 +40,7 @@ func (a *aggregator) countRecurring(e *event, message string, from Message) {
 		entry.Count, entry.FirstSeen = 0, e.timestamp
 	}
 	entry.Count++
-	entry.LastSeen, entry.Line = e.timestamp, e.line
+	entry.LastSeen, entry.lastLine = e.timestamp, e.line
 	if entry.Count == minRecurrences { // most patterns of a noisy log never get here, so the slow work waits until now
 		entry.describe(e, message, from)
 	}
@@ -53,7 +54,7 @@ func (m *FlowMessage) describe(e *event, message string, from Message) {
 		message = rest
 	}
 	m.Flow, m.Connector = strings.Clone(from.Flow), strings.Clone(from.Connector)
-	m.Level, m.Client = e.level, strings.Clone(client)
+	m.Line, m.Level, m.Client = e.line, e.level, strings.Clone(client)
 	m.Task = sanitizeMessage(cmp.Or(task, from.Connector))
 	thrown, _, _ := strings.Cut(cmp.Or(e.secondLine, e.trace), "\n")
 	text := mm2.WithoutRecordData(message)
@@ -76,7 +77,7 @@ func (a *aggregator) makeRoomForPattern() {
 	}
 	patterns := slices.SortedFunc(maps.Keys(a.recurring), func(p, q uint64) int {
 		x, y := a.recurring[p], a.recurring[q]
-		return cmp.Or(cmp.Compare(min(x.Count, minRecurrences), min(y.Count, minRecurrences)), cmp.Compare(x.Line, y.Line))
+		return cmp.Or(cmp.Compare(min(x.Count, minRecurrences), min(y.Count, minRecurrences)), cmp.Compare(x.lastLine, y.lastLine))
 	})
 	for _, pattern := range patterns[:len(patterns)/2] {
 		delete(a.recurring, pattern)
@@ -91,7 +92,7 @@ func (a *aggregator) currentRecurring(file string) (current []FlowMessage) {
 			current = append(current, *m)
 		}
 	}
-	slices.SortFunc(current, func(x, y FlowMessage) int { return cmp.Compare(x.Line, y.Line) })
+	slices.SortFunc(current, func(x, y FlowMessage) int { return cmp.Compare(x.lastLine, y.lastLine) })
 	return current
 }
 

@@ -24,9 +24,9 @@ func TestRecurringMessagesAreStoredWithoutUnknownText(t *testing.T) {
 	for _, m := range summary.Recurring {
 		got = append(got, fmt.Sprint(m.Count, m.Line, strings.Fields(strings.Join([]string{m.Logger, m.Task, m.Client, m.Exception, m.Cause}, " "))))
 	}
-	const want = `3 16 [org.apache.kafka.clients.NetworkClient:871 mirror-source-0 replication-consumer request-timeout]
-3 17 [org.apache.kafka.clients.FetchSessionHandler:618 mirror-source-0 replication-consumer DisconnectException]
-3 20 []`
+	const want = `3 11 [org.apache.kafka.clients.NetworkClient:871 mirror-source-0 replication-consumer request-timeout]
+3 12 [org.apache.kafka.clients.FetchSessionHandler:618 mirror-source-0 replication-consumer DisconnectException]
+3 15 []`
 	if strings.Join(got, "\n") != want || !strings.Contains(summary.Recurring[1].LocalText, "Error sending fetch request") {
 		t.Errorf("got\n%s\nwant\n%s", strings.Join(got, "\n"), want)
 	}
