@@ -31,7 +31,7 @@ func (o *demoOptions) cutover(ctx context.Context) error {
 	}
 	defer p.Close()
 	// The wave's files go next to mm2.properties, and are removed with it.
-	if err := cmp.Or(os.Chdir(filepath.Dir(p.PropertiesPath)), p.ResumeConsumer(ctx, demo.Source, "app-00")); err != nil {
+	if err := cmp.Or(os.Chdir(filepath.Dir(p.PropertiesPath)), p.StartConsumer(ctx, demo.Source, "app-00")); err != nil {
 		return problem.Wrap(problem.Incomplete, err)
 	}
 	file := filepath.Base(p.PropertiesPath)
