@@ -12,6 +12,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/diagnose/engine"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/session"
@@ -222,11 +223,13 @@ func (o *Options) confirmDelay(rechecks []flow.RecheckRequest) time.Duration {
 	return d
 }
 
-// errorKeys identifies each error by finding ID, flow, group and topic, so that the errors of two reports can be compared.
+// errorKeys identifies each error by finding ID, flow, group and topic, so that the errors of two reports can be compared. It
+// includes the warnings of overdue checkpoints and offset syncs, which also take two snapshots.
 func errorKeys(r *finding.Report) map[string]bool {
 	out := map[string]bool{}
 	for _, f := range r.Findings {
-		if f.Severity == finding.Error {
+		isOverdue := f.Severity == finding.Warning && (f.Code == codes.CheckpointBehind || f.Code == codes.OffsetSyncStale)
+		if f.Severity == finding.Error || isOverdue {
 			out[f.ID+" "+f.Flow] = true
 			for _, s := range f.Subjects {
 				out[fmt.Sprint(f.ID, " ", f.Flow, " ", s.Group, " ", s.Topic)] = true

@@ -68,6 +68,7 @@ type candidate struct {
 	// explanations are those that were proposed while the findings were gathered.
 	explanations   []explanation
 	logged         *errorGroup // set if the finding only reports a logged error
+	explainsStall  bool        // that error is the best explanation of a stall that has no finding yet
 	isUnmetNeed    bool
 	mayBeHarmless  bool // no record or offset is known to wait for that need
 	stopsFirstStep bool // of the steps that fail

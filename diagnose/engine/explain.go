@@ -2,6 +2,7 @@ package engine
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
@@ -50,12 +51,13 @@ func (e *engine) propose(r *reported) []explanation {
 		further = append(further, explanationsInWalk(r.needs)...)
 	}
 	if r.isOpen() {
-		return slices.Concat(proposed, further, explanationsInDrift(s), explanationsInBugs(s))
+		return slices.Concat(proposed, further, explanationsInDrift(s), explanationsInQuotas(s), explanationsInBugs(s))
 	}
-	// The check has a cause of its own, so anything else can only support it.
+	// The check has a cause of its own, so anything else is only a clue. The clues keep their order.
+	rank(further)
 	for _, x := range further {
 		if x.strength != recurringMessage && x.strength != unknownWarning {
-			x.strength, x.fit = min(x.strength, unknownError), int(x.strength)
+			x.strength, x.fit = min(x.strength, unknownError), 0
 			proposed = append(proposed, x)
 		}
 	}
@@ -71,20 +73,28 @@ func (e *engine) explain(r *reported) {
 	} else if r.winner.text != "" {
 		r.Cause = r.winner.text + "; " + r.Cause
 	}
-	isQuotable := func(x explanation) bool { return x.logged != nil && x.logged.recurring == nil }
-	if at := slices.IndexFunc(ranked, isQuotable); at == 0 || at > 0 && r.winner.leavesDoubt() {
-		r.quote(ranked[at])
-		ranked = slices.Delete(ranked, at, at+1)
-	}
-	if r.winner.leavesDoubt() && r.isOpen() {
-		r.Recurring = logClues(ranked)
-	}
+	r.addLogMessages(ranked)
 	if r.winner.namesCause() {
-		r.Recurring = r.Recurring[:min(len(r.Recurring), 1)]
 		ranked = slices.DeleteFunc(ranked, func(x explanation) bool { return !x.supports(r.winner) })
 	}
 	if r.Severity > finding.Info && !r.first().isUnmetNeed {
 		r.Suspect = cmp.Or(firstSuspect(ranked), r.Suspect, suspectOfQuote(&r.Finding))
+	}
+}
+
+// addLogMessages quotes the best message of the log and, while the cause is in doubt, lists others that recur.
+func (r *reported) addLogMessages(ranked []explanation) {
+	isQuotable := func(x explanation) bool { return x.logged != nil && x.logged.recurring == nil }
+	if at := slices.IndexFunc(ranked, isQuotable); at == 0 || at > 0 && r.winner.leavesDoubt() {
+		r.quote(ranked[at])
+		ranked = ranked[at+1:]
+	}
+	switch {
+	case !r.isOpen() || !r.winner.leavesDoubt():
+	case r.winner.namesCause():
+		r.Recurring = logClues(ranked, 1)
+	default:
+		r.Recurring = logClues(ranked, maxLogClues)
 	}
 }
 
@@ -120,7 +130,7 @@ func firstSuspect(ranked []explanation) string {
 const maxLogClues = 3
 
 // logClues returns the best of the messages that recur. Several tasks that log the same one count once.
-func logClues(ranked []explanation) (found []finding.LogClue) {
+func logClues(ranked []explanation, limit int) (found []finding.LogClue) {
 	for _, x := range ranked {
 		if x.logged == nil || x.logged.Count < 2 {
 			continue
@@ -132,7 +142,7 @@ func logClues(ranked []explanation) (found []finding.LogClue) {
 		}
 		clue.Text = javaPackage.ReplaceAllString(clientPrefix.ReplaceAllString(clue.Text, ""), "")
 		isListed := func(other finding.LogClue) bool { return other.Text == clue.Text && other.Logger == clue.Logger }
-		if len(found) < maxLogClues && !slices.ContainsFunc(found, isListed) {
+		if len(found) < limit && !slices.ContainsFunc(found, isListed) {
 			found = append(found, clue)
 		}
 	}
@@ -153,10 +163,19 @@ func (e *engine) explainStall(rows []assessedPartition, summary *finding.Summary
 		return
 	}
 	s, resume := symptomOfStall(rows[at]), rows[at].result.Resume
-	ranked := slices.Concat(e.explanationsInLog(s), e.explanationsInSettings(s), explanationsInDrift(s), explanationsInWalk(needsOf(s)))
+	ranked := slices.Concat(e.explanationsInLog(s), e.explanationsInSettings(s), explanationsInDrift(s), explanationsInWalk(needsOf(s)),
+		explanationsInQuotas(s))
 	winner := rank(ranked)
 	if c := winner.origin; c != nil && !c.severityOverridden && resume.Stalled && !resume.AwaitsCheckpoint {
 		c.finding.Severity = max(c.finding.Severity, finding.Warning)
 	}
-	summary.Suspect, summary.Recurring = cmp.Or(firstSuspect(ranked), winner.text), logClues(ranked)
+	for _, c := range e.logFindings {
+		if c == winner.origin {
+			c.explainsStall = true
+		} else if c.subject.Flow == s.flow && winner.origin == nil && winner.text != "" { // c may lead, and hide the summary
+			text := fmt.Sprintf("for %s-%d, %s", s.row.Topic, s.row.Part, winner.text)
+			c.explanations = append(c.explanations, explanation{strength: suspectFact, text: text})
+		}
+	}
+	summary.Suspect, summary.Recurring = cmp.Or(firstSuspect(ranked), winner.text), logClues(ranked, maxLogClues)
 }

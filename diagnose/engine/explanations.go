@@ -7,6 +7,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/checks/bugs"
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/checks/worker"
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/clues"
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/walk"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
@@ -46,6 +47,19 @@ func explanationsInDrift(s symptom) []explanation {
 	}
 	text := "settings of the file that are not in force (MM2D-608): " + flow.JoinTruncated(keys, 3)
 	return []explanation{{strength: settingNotInForce, text: text}}
+}
+
+// explanationsInQuotas proposes the quotas of the checkpoint task. The walk counts any old checkpoint as its trace, and
+// a throttled client may log nothing.
+func explanationsInQuotas(s symptom) (proposed []explanation) {
+	lacksCheckpoints := s.code == codes.CheckpointBehind || s.code == codes.TooManyDuplicates && s.connector == flow.CheckpointConnectorClass
+	if !lacksCheckpoints {
+		return nil
+	}
+	for _, q := range clues.CheckpointQuotas(s.flow) {
+		proposed = append(proposed, explanation{strength: suspectFact, text: q.String()})
+	}
+	return proposed
 }
 
 func explanationsInBugs(s symptom) (proposed []explanation) {

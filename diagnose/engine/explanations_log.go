@@ -19,7 +19,7 @@ func (e *engine) explanationsInLog(s symptom) (proposed []explanation) {
 		return nil
 	}
 	isIrrelevant := func(x snapshot.LogError) bool {
-		return s.concernOf(x) == unrelated || isOfForeignConnector(f, x) || !clues.MayExplainStall(f, x, since)
+		return s.concernOf(x) == unrelated || !clues.MayExplainStall(f, x, since)
 	}
 	relevant := slices.DeleteFunc(loggedFailures(f), isIrrelevant)
 	for _, g := range groupByCause(relevant, func(snapshot.LogError) bool { return false }) {

@@ -37,7 +37,7 @@ func trickle(s *flows.Sim, minutes int) *snapshot.Snapshot {
 }
 
 func TestFreshOffsetSyncsDoNotHideFrozenCheckpoints(t *testing.T) {
-	for _, v := range []mm2.Version{mm2.V(2, 8, 2), mm2.V(3, 6, 2), mm2.V(3, 9, 1)} {
+	for _, v := range []mm2.Version{mm2.V(3, 4, 1), mm2.V(3, 6, 2), mm2.V(3, 9, 1)} {
 		s := busyFlow(v)
 		wantVerdict(t, v.String()+" working", trickle(s, 5), finding.VerdictHealthy)
 		s.NoEmit = true
@@ -77,5 +77,24 @@ func TestStoppedOffsetSyncsAreNotHealthyWithinTheLimit(t *testing.T) {
 	snap.Flows[0].Syncs = stopped
 	if r := wantVerdict(t, "440 records without a sync", snap, finding.VerdictUnknown); !strings.Contains(r.Summary.Text, "newest offset sync") {
 		t.Error(r.Summary.Text)
+	}
+}
+
+// The task's producer has lost its connection, and the task still commits the offsets from its memory.
+func TestAdvancingOffsetDoesNotHideFrozenCheckpoints(t *testing.T) {
+	s := flows.ReadSnapshot(t, "fixtures/recorded/snapshots/running/checkpoint-producer-silent.tar.gz")
+	wantVerdict(t, "as captured", s, finding.VerdictUnknown)
+	s.Previous = nil
+	_, rechecks := Run(s, Options{WaitsForCheckpoints: true})
+	if len(rechecks) == 0 || rechecks[len(rechecks)-1].AfterMs != 15_000 {
+		t.Errorf("want a second snapshot after two intervals of 5 s and the margin, got %+v", rechecks)
+	}
+
+	s.Flows[0].Tasks, s.Flows[0].AssignedGroups = snapshot.Fact[[]snapshot.TaskStatus]{}, snapshot.Fact[snapshot.AssignedGroups]{}
+	for i := range s.Clusters {
+		s.Clusters[i].Quotas = snapshot.KnownFact([]snapshot.ClientQuota{{IsDefaultUser: true, ProducerByteRate: 1}})
+	}
+	if r := wantVerdict(t, "without the tasks", s, finding.VerdictUnknown); r.Summary.Suspect != "a quota on c010b: producer_byte_rate is 1" {
+		t.Errorf("suspect: %q", r.Summary.Suspect)
 	}
 }

@@ -104,7 +104,7 @@ func (e *engine) proposeFatalCause(f *flow.Flow, code finding.Code, cause *mm2.F
 		strength: fatalCause,
 		logged:   &errorGroup{LogError: snapshot.LogError{Cause: cause.ID}, cause: cause},
 		text:     cause.Meaning,
-		fixes:    fixAndRestart(f, code, cause.Fix),
+		fixes:    fixAndRestart(f, cause.Fix, connectorsDownWith(code)),
 	})
 	return x
 }
@@ -202,7 +202,11 @@ func (g *errorGroup) baseProblem(f *flow.Flow) prebuiltProblem {
 	}
 	fd.Kind = kindCauseKnown
 	if g.needsRestart() {
-		return prebuiltProblem{fd, fixAndRestart(f, fd.Code, fix)}
+		stuck := connectorsDownWith(fd.Code)
+		if fd.Code == codes.TroubleInLog && g.Stops != mm2.StoppedWorker {
+			stuck = g.connectors(f)
+		}
+		return prebuiltProblem{fd, fixAndRestart(f, fix, stuck)}
 	}
 	changesSource := g.cause != nil && len(g.cause.Settings) > 0 && code == codes.SourceConnectorNotWorking
 	return prebuiltProblem{fd, []repair.Fix{{Text: fix, WaitMs: repair.NextCommitWaitMs(f), RestartsSourceTasks: changesSource}}}
@@ -215,12 +219,12 @@ func consequenceOfFailure(f *flow.Flow, code finding.Code) string {
 	return "Until this is corrected, what the failing client or task replicates does not reach " + f.Target + "."
 }
 
-func fixAndRestart(f *flow.Flow, code finding.Code, text string) []repair.Fix {
-	restart := repair.RestartStep(flow.SourceAndCheckpointConnectors)
+// connectorsDownWith returns the connectors that need a restart after a failure. Checkpoints depend on the source connector.
+func connectorsDownWith(code finding.Code) []string {
 	if code == codes.CheckpointConnectorNotWorking || code == codes.StoreLoadFailed {
-		restart = repair.RestartStep{flow.CheckpointConnectorClass}
+		return []string{flow.CheckpointConnectorClass}
 	}
-	return repair.MM2Fix(text+" Then restart the failed connector or task.", repair.RestartToFirstCommitMs(f), restart)
+	return flow.SourceAndCheckpointConnectors
 }
 
 // addRelevantSettings adds as evidence the settings of the connectors and the worker that relate to the cause of a

@@ -30,10 +30,14 @@ func logErrorRank(x snapshot.LogError) int {
 		return 3
 	case x.Stops != "":
 		return 2
-	case x.Level != "WARN" && x.Level != "INFO":
+	case x.Level != "WARN" && !isBelowWarn(x):
 		return 1
 	}
 	return 0
+}
+
+func isBelowWarn(x snapshot.LogError) bool {
+	return x.Level == "INFO" || x.Level == "DEBUG" || x.Level == "TRACE"
 }
 
 // loggedFailures returns the warnings and errors of the flow's log, and the messages below WARN that name a cause.
@@ -63,7 +67,7 @@ func (e *engine) groupLogErrors(f *flow.Flow) []*errorGroup {
 		isHandled := x.Kind != "" && (x.Cause == "" || isOver(x)) || x.Cause == "" && e.isExceptionReported(f, x.Exception)
 		return isHandled || isOfForeignConnector(f, x)
 	})
-	return slices.DeleteFunc(groupByCause(own, isOver), func(g *errorGroup) bool { return g.Level == "INFO" })
+	return slices.DeleteFunc(groupByCause(own, isOver), func(g *errorGroup) bool { return isBelowWarn(g.LogError) })
 }
 
 // groupByCause groups logged errors by their root cause, the most severe first.
@@ -148,4 +152,12 @@ func (g *errorGroup) clientsText(f *flow.Flow) string {
 		return ""
 	}
 	return " (" + flow.JoinTruncated(clients, 3) + ")"
+}
+
+// connectors returns the classes of the connectors that logged the errors, with "" for one that the log does not name.
+func (g *errorGroup) connectors(f *flow.Flow) (classes []string) {
+	for _, x := range g.entries {
+		classes = append(classes, clues.ConnectorOfTask(f, x.Task))
+	}
+	return classes
 }

@@ -7,7 +7,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/walk"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
-	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 )
 
@@ -114,12 +113,7 @@ func (e *engine) merge(rs []*candidate) *reported {
 	first := rs[0]
 	out := &reported{Finding: first.describedFinding(), merged: rs, mayBeHarmless: first.mayBeHarmless && len(first.effects) == 0}
 	f := &out.Finding
-	if f.Code == codes.TroubleInLog {
-		out.strengthInLog = loggedEffect // a known message that does not say why
-		if first.logged != nil {
-			out.strengthInLog = first.logged.strength()
-		}
-	}
+	out.strengthInLog = first.strengthInLog()
 	f.SubjectCount = max(len(rs), f.SubjectCount)
 	if first.check.Granularity > finding.PerFlow {
 		for _, r := range rs {

@@ -16,6 +16,8 @@ type Options struct {
 	MeasureLag   bool              // fill in Report.Lag
 	Expect       lint.Expectations // groups and topics that must be replicated
 	StateFile    string            // the state file that suggested commands name; empty if none is known
+	// WaitsForCheckpoints requests a snapshot for when a late checkpoint or commit is due. A cutover needs neither.
+	WaitsForCheckpoints bool
 	// LagHistory, if not nil, has each partition's progress in earlier rounds. The run adds what it measures.
 	LagHistory *lag.History
 	// AcceptReason, if not nil, returns the user's reason for ignoring a finding, or "" to report it.

@@ -58,6 +58,19 @@ func (r *reported) urgency(hasLoss map[lossKey]bool) urgency {
 	return hasImpact
 }
 
+// strengthInLog orders the findings that only report the log, so that a cause comes before its effects.
+func (c *candidate) strengthInLog() strength {
+	switch {
+	case c.finding.Code != codes.TroubleInLog:
+		return noExplanation
+	case c.explainsStall:
+		return failedStep
+	case c.logged == nil:
+		return loggedEffect // a known message that does not say why
+	}
+	return c.logged.strength()
+}
+
 // sortFindings decides which finding leads the report.
 func sortFindings(all []*reported, hasLoss map[lossKey]bool) {
 	slices.SortStableFunc(all, func(a, b *reported) int {

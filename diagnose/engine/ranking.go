@@ -56,7 +56,7 @@ func (x explanation) namesCause() bool { return x.strength >= loggedEffect }
 // leavesDoubt reports whether weaker explanations are still worth showing.
 func (x explanation) leavesDoubt() bool { return x.strength <= loggedEffect }
 
-// rank sorts the explanations of one symptom, and returns the best. Of equal ones, the first that was proposed wins.
+// rank sorts the explanations of one symptom in place, and returns the best. Of equal ones, the first that was proposed wins.
 func rank(proposed []explanation) (winner explanation) {
 	if len(proposed) == 0 {
 		return explanation{}

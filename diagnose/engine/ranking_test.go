@@ -39,12 +39,14 @@ func TestWinnerSuppliesCauseAndFix(t *testing.T) {
 	}
 }
 
-// setLog gives the flow a log in which each message has recurred until now.
-func setLog(s *snapshot.Snapshot, messages ...snapshot.LogError) {
+const stalledFlow = "fixtures/expected/codes/MM2D-110/bundle.json"
+
+// setRecurring gives the flow a log in which each message has recurred until now.
+func setRecurring(s *snapshot.Snapshot, messages ...snapshot.LogError) {
 	log := snapshot.LogSummary{LastTime: s.TakenAt}
 	for _, m := range messages {
 		m.Count, m.FirstSeen, m.LastSeen, m.LogEndTime = 9, s.TakenAt-4*flows.Minute, s.TakenAt, s.TakenAt
-		if m.Level != "INFO" {
+		if !isBelowWarn(m) {
 			log.Errors = append(log.Errors, m)
 			continue
 		}
@@ -59,16 +61,17 @@ func TestRankingOfLoggedMessages(t *testing.T) {
 		login      = snapshot.LogError{Level: "WARN", Task: task, Cause: "credentials", Text: "refused login"}
 		otherLogin = snapshot.LogError{Level: "ERROR", Task: "MirrorCheckpointConnector-0", Cause: "credentials", Text: "other login"}
 		otherTopic = snapshot.LogError{Level: "ERROR", Task: task, Topic: "prices", Cause: "no-leader", Text: "other topic"}
+		sink       = snapshot.LogError{Level: "ERROR", Task: "s3-sink-0", Cause: "credentials", Text: "login of a sink"}
 		flush      = snapshot.LogError{Level: "ERROR", Task: task, Cause: "offset-flush", Text: "flush timeout"}
 		fetch      = snapshot.LogError{Level: "INFO", Task: task, Client: mm2.ReplicationConsumer, Cause: "request-timeout", Text: "fetch timeout"}
 		unknown    = snapshot.LogError{Level: "ERROR", Task: task, Text: "unknown error"}
 	)
 	for _, tc := range []struct{ winner, loser snapshot.LogError }{
-		{login, flush}, {login, fetch}, {fetch, flush}, {fetch, otherLogin}, {fetch, otherTopic}, {flush, unknown},
+		{login, flush}, {login, fetch}, {fetch, flush}, {fetch, otherLogin}, {fetch, otherTopic}, {fetch, sink}, {flush, unknown},
 	} {
 		for _, messages := range [][]snapshot.LogError{{tc.winner, tc.loser}, {tc.loser, tc.winner}} {
-			s := stallOnePartition()
-			setLog(s, messages...)
+			s := flows.ReadSnapshot(t, stalledFlow)
+			setRecurring(s, messages...)
 			r, _ := Run(s, Options{})
 			lead, cause := r.Findings[0], mm2.LookupFailureCause(tc.winner.Cause)
 			if !strings.Contains(lead.Log, tc.winner.Text) || !strings.Contains(lead.Cause, cause.Meaning) || !strings.Contains(lead.Fixes[0].Text, cause.Fix) {
@@ -76,21 +79,27 @@ func TestRankingOfLoggedMessages(t *testing.T) {
 			}
 		}
 	}
+
+	withoutFinding := stallOnePartition()
+	setRecurring(withoutFinding, otherLogin, fetch)
+	if r, _ := Run(withoutFinding, Options{}); !strings.HasPrefix(r.Findings[0].Suspect, "for orders-1, the log shows that requests") {
+		t.Errorf("another connector's error hides the explanation of a stall: %+v", r.Findings[0])
+	}
 }
 
 func TestRecurringMessagesExplainASymptomAndMakeNone(t *testing.T) {
 	unknown := snapshot.LogError{Level: "INFO", Task: "MirrorSourceConnector-0", Exception: "DisconnectException"}
 	healthy := workingFlow(t)
-	setLog(healthy, unknown, snapshot.LogError{Level: "INFO", Cause: "request-timeout", Text: "timeout"})
+	setRecurring(healthy, unknown, snapshot.LogError{Level: "DEBUG", Cause: "request-timeout", Text: "timeout"})
 	if r := wantVerdict(t, "no symptom", healthy, finding.VerdictHealthy); r.Summary.Recurring != nil {
 		t.Errorf("a healthy report shows %v", r.Summary.Recurring)
 	}
 
-	stalled := stallOnePartition()
-	setLog(stalled, unknown)
+	stalled := flows.ReadSnapshot(t, stalledFlow)
+	setRecurring(stalled, unknown)
 	r, _ := Run(stalled, Options{})
 	want := finding.LogClue{Level: "INFO", Exception: "DisconnectException", Count: 9, File: "mm2.log", Line: 70, Text: "card 4111"}
-	if got := slices.Concat(r.Summary.Recurring, r.Findings[0].Recurring); len(got) == 0 || got[0] != want {
+	if got := r.Findings[0].Recurring; len(got) == 0 || got[0] != want {
 		t.Errorf("got %+v, want %+v", got, want)
 	}
 	if stored, err := json.Marshal([]any{r, stalled}); err != nil || strings.Contains(string(stored), want.Text) {

@@ -58,8 +58,12 @@ func Run(s *snapshot.Snapshot, o Options) (*finding.Report, []flow.RecheckReques
 			r.Lag = append(r.Lag, activity.MeasureLag(f, topics)...)
 		}
 	}
-	return r, slices.Concat(errorRechecks(r), activity.RechecksForLateHeartbeats(model), residence.RechecksForProducers(model),
-		progressRechecks(model, r), lagRechecks(model), followRechecks(model), checkpointRechecks(model, r))
+	rechecks := slices.Concat(errorRechecks(r), activity.RechecksForLateHeartbeats(model), residence.RechecksForProducers(model),
+		progressRechecks(model, r), lagRechecks(model), followRechecks(model))
+	if o.WaitsForCheckpoints {
+		rechecks = append(rechecks, checkpointRechecks(model, r)...)
+	}
+	return r, rechecks
 }
 
 func allChecks() []check.Check {

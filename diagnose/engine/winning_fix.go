@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
@@ -33,7 +34,8 @@ func (e *engine) addFixes(r *reported, all []*reported) {
 		}
 	}
 	r.Fixes = append(r.Fixes, rendered...)
-	if need, isUnprobed := r.needs.Unprobed(); isUnprobed && r.Slug != slugs.SourceTargetExchanged && len(r.Fixes) > 0 {
+	mayHelp := !winner.namesCause() && r.Slug != slugs.SourceTargetExchanged
+	if need, isUnprobed := r.needs.Unprobed(); isUnprobed && mayHelp && len(r.Fixes) > 0 {
 		r.Fixes[0].Text += " With --probe, mm2doctor tests whether cluster " + need.Cluster.Alias + " would create " + need.Name + "."
 	}
 }
@@ -44,12 +46,16 @@ func (r *reported) fixOfLoggedCause(all []*reported) []repair.Fix {
 		changesSource := len(g.cause.Settings) > 0 && r.stuckConnector() == flow.SourceConnectorClass
 		return []repair.Fix{{Text: g.cause.Fix, WaitMs: repair.RestartToFirstCommitMs(f), RestartsSourceTasks: changesSource}}
 	}
-	sharing := slices.Concat(r.connectorsWithSameWinner(all), connectorsWithCause(f, g.cause))
-	restart := restartOf(sharing)
+	return fixAndRestart(f, g.cause.Fix, slices.Concat(r.connectorsWithSameWinner(all), connectorsWithCause(f, g.cause)))
+}
+
+// fixAndRestart restarts the connectors of the classes or, if none is known, the source and the checkpoint connector.
+func fixAndRestart(f *flow.Flow, text string, classes []string) []repair.Fix {
+	restart := restartOf(classes)
 	if len(restart) == 0 {
 		restart = flow.SourceAndCheckpointConnectors
 	}
-	return repair.MM2Fix(g.cause.Fix+" Then restart "+restartedText(f, restart)+".", repair.RestartToFirstCommitMs(f), restart)
+	return repair.MM2Fix(text+" Then restart "+restartedText(f, restart)+".", repair.RestartToFirstCommitMs(f), restart)
 }
 
 // fixWithoutCause returns the check's request to search the log, or what is left to do after that search.
@@ -63,21 +69,27 @@ func (r *reported) fixWithoutCause(all []*reported) repair.Fix {
 		fix.Text += " The source and the checkpoint connector are both stuck, so both need the restart."
 		fix.WaitMs = max(fix.WaitMs, repair.RestartToFirstCommitMs(f))
 	}
-	if !f.Log.Known() {
-		return fix
+	if f.Log.Known() {
+		fix.Steps = slices.DeleteFunc(fix.Steps, repair.IsDiagnoseWithLogStep)
+		fix.Text = r.adviceAfterLogSearch(restartedText(f, restart))
 	}
-	fix.Steps = slices.DeleteFunc(fix.Steps, repair.IsDiagnoseWithLogStep)
-	switch what := restartedText(f, restart); {
-	case r.Log != "":
-		fix.Text = "Correct what the quoted log message names; its first occurrence has the stack trace. Then restart " + what + "."
-	case len(r.Recurring) > 0:
-		fix.Text = "Read the repeated messages in the log: mm2doctor does not know them, and they may be harmless. " +
-			"If they name no fault, restart " + what + "."
-	default:
-		fix.Text = "The given log has no current error of " + f.ConnectorName(fix.LogToSearch) + ". If another " +
-			"worker runs the task, add that worker's log. Otherwise restart " + what + "."
+	if r.winner.logged == nil && r.winner.strength > possibleBug {
+		fix.Text = "First rule out the suspect, which a restart alone may not remove. " + fix.Text
 	}
 	return fix
+}
+
+func (r *reported) adviceAfterLogSearch(what string) string {
+	switch {
+	case r.Log != "":
+		return "Correct what the quoted log message names; its first occurrence has the stack trace. Then restart " + what + "."
+	case len(r.Recurring) > 0:
+		first := r.Recurring[0]
+		return fmt.Sprintf("Read the messages that the task repeats, such as at %s:%d. mm2doctor does not know them, and they may be "+
+			"harmless. If they name no fault, restart %s.", first.File, first.Line, what)
+	}
+	return "The given log has no current error of " + r.flow().ConnectorName(r.stuckConnector()) + ". If another " +
+		"worker runs the task, add that worker's log. Otherwise restart " + what + "."
 }
 
 // connectorsWithSameWinner returns the connectors of the flow's open symptoms that have the same logged cause as r, or

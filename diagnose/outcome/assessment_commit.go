@@ -29,14 +29,14 @@ func assessCommit(row flow.GroupPartition, checkpoint snapshot.Checkpoint, trans
 		return okAt(finding.StageCommit, "active on "+f.Target)
 	case isUncommitted:
 		return assessUncommittedCheckpoint(row, checkpoint)
-	case offsetbounds.IsCheckpointLate(row):
-		a := pendingAt(finding.StageCheckpoints, fmt.Sprintf("its checkpoint for %s-%d is %s old, although it has consumed further",
-			row.Topic, row.Part, finding.FormatAge(f.Model.SnapshotEndMs-checkpoint.Time)))
-		a.isCheckpointLate = true
-		return a
 	case offsetbounds.IsOffsetSyncLate(row):
 		a := pendingAt(finding.StageOffsetSyncs, fmt.Sprintf("the newest offset sync of %s-%d is %s old, although records were replicated since",
 			row.Topic, row.Part, finding.FormatAge(f.Model.SnapshotEndMs-row.SyncSummary().OrZero().Newest.Time)))
+		a.isCheckpointLate = true
+		return a
+	case offsetbounds.IsCheckpointLate(row):
+		a := pendingAt(finding.StageCheckpoints, fmt.Sprintf("its checkpoint for %s-%d is %s old, although it has consumed further",
+			row.Topic, row.Part, finding.FormatAge(f.Model.SnapshotEndMs-checkpoint.Time)))
 		a.isCheckpointLate = true
 		return a
 	case isTranslatable && translation.TargetOffset > checkpoint.Downstream:

@@ -27,7 +27,7 @@ func (p *printer) printOverview() {
 		p.printWorkaround()
 		again := p.waitCommand()
 		if p.report.AwaitsOnlyCheckpoints() {
-			p.field("Impact", "Either the group has just resumed, or checkpoints have stopped. The next checkpoint shows which.")
+			p.field("Impact", "Either traffic has just resumed, or this stage has stopped. The next checkpoint shows which.")
 		} else if again != "" {
 			p.field("Impact", pendingImpact)
 		}

@@ -14,13 +14,20 @@ import (
 // always has some younger ones.
 const minLagForQuotasMs = 30_000
 
-// readQuotas reads the client quotas on both clusters of each flow that has replication lag at nowMs.
+// minCheckpointGapMs is the same for checkpoints, which come every 60 s by default.
+const minCheckpointGapMs = 90_000
+
+// readQuotas reads the client quotas on both clusters of each flow that has replication lag at nowMs, or whose
+// checkpoints trail its offset syncs.
 func (c *collector) readQuotas(ctx context.Context, flows []snapshot.Flow, backlogsByFlow [][]backlog, nowMs int64) {
 	isOld := func(r snapshot.RecordTime) bool { return nowMs-r.Time > minLagForQuotasMs }
 	isLarge := func(b backlog) bool { return b.offsets > lag.MinUndatedBacklog } // its timestamps may be out of order
 	hasLag := map[string]bool{}
 	for i := range flows {
-		if f := &flows[i]; slices.ContainsFunc(f.FirstUnreplicated, isOld) || slices.ContainsFunc(backlogsByFlow[i], isLarge) {
+		f := &flows[i]
+		checkpointed := f.CheckpointSummary.OrZero().LastRecordTime
+		trailsSyncs := checkpointed > 0 && f.Syncs.OrZero().LastRecordTime-checkpointed > minCheckpointGapMs
+		if trailsSyncs || slices.ContainsFunc(f.FirstUnreplicated, isOld) || slices.ContainsFunc(backlogsByFlow[i], isLarge) {
 			hasLag[f.Source], hasLag[f.Target] = true, true
 		}
 	}

@@ -31,10 +31,13 @@ var ClientRoles = map[string]ClientRole{
 }
 
 // ParseClientID returns the task or connector, and the role, in a client id such as
-// "a->b|MirrorSourceConnector-0|replication-consumer". Both are empty for any other id.
+// "a->b|MirrorSourceConnector-0|replication-consumer". Each is empty if the id does not show it.
 func ParseClientID(id string) (task, role string) {
 	if task, isOfTask := strings.CutPrefix(id, TaskProducer+"-"); isOfTask {
 		return task, TaskProducer
+	}
+	if sinkTask, isOfSink := strings.CutPrefix(id, "connector-consumer-"); isOfSink {
+		return sinkTask, ""
 	}
 	end := strings.LastIndexByte(id, '|')
 	if _, isRole := ClientRoles[id[end+1:]]; end < 0 || !isRole {

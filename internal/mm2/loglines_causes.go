@@ -165,7 +165,7 @@ var failureCauses = []FailureCause{
 		ID:       "credentials",
 		Family:   FamilyConnection,
 		Blocks:   true,
-		Settings: clientSecurity,
+		Settings: []string{"sasl.jaas.config", "sasl.mechanism"},
 		phrases: []string{"SaslAuthenticationException", "failed authentication due to", "LoginException", "SASL_AUTHENTICATION_FAILED",
 			"Error reading field 'auth_bytes'", "field authBytes was serialized as null", "Invalid SASL mechanism response"},
 		Meaning: "authentication fails: MirrorMaker 2's credentials are rejected",

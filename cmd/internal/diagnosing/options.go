@@ -143,7 +143,7 @@ func (o *Options) DiagnoseOptions(failOn finding.Severity) diagnose.Options {
 		return ExitCode(r, failOn) == exit.OK && r.Summary.GroupsAwaitingOffset == 0
 	}
 	opts.LoadEngineOptions = func() (engine.Options, error) {
-		settings := engine.Options{Command: "diagnose", Tool: cli.Tool(), MeasureLag: o.measuresLag}
+		settings := engine.Options{Command: "diagnose", Tool: cli.Tool(), MeasureLag: o.measuresLag, WaitsForCheckpoints: true}
 		err := o.applySettings(&settings)
 		return settings, err
 	}

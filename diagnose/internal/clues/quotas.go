@@ -1,6 +1,7 @@
 package clues
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -8,7 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-// ReplicationQuota is a client quota that limits the source connector's consumer or producer.
+// ReplicationQuota is a client quota that limits a task's consumer or producer.
 type ReplicationQuota struct {
 	Cluster        *flow.Cluster
 	Key            string // consumer_byte_rate or producer_byte_rate
@@ -16,10 +17,27 @@ type ReplicationQuota struct {
 	Entity         snapshot.ClientQuota
 }
 
+func (q ReplicationQuota) String() string {
+	return fmt.Sprintf("a quota on %s: %s is %d", q.Cluster.Alias, q.Key, q.BytesPerSecond)
+}
+
 // ReplicationQuotas returns the quotas on fetching from the source and on producing to the target, as far as they are
 // known. If MirrorMaker 2's principal is unknown, only a quota that names no user can be found.
-func ReplicationQuotas(f *flow.Flow) (quotas []ReplicationQuota) {
-	add := func(c *flow.Cluster, key, principal, clientIDPart string, rate func(snapshot.ClientQuota) int64) {
+func ReplicationQuotas(f *flow.Flow) []ReplicationQuota {
+	return quotasOfTask(f, flow.SourceConnectorClass, f.Src)
+}
+
+// CheckpointQuotas returns the quotas on reading the offset syncs and on writing the checkpoints.
+func CheckpointQuotas(f *flow.Flow) []ReplicationQuota {
+	return quotasOfTask(f, flow.CheckpointConnectorClass, f.OffsetSyncsCluster())
+}
+
+func quotasOfTask(f *flow.Flow, class string, fetchesFrom *flow.Cluster) (quotas []ReplicationQuota) {
+	add := func(c *flow.Cluster, key, clientIDPart string, rate func(snapshot.ClientQuota) int64) {
+		principal := f.Principal.Target
+		if c == f.Src {
+			principal = f.Principal.Source
+		}
 		applying := slices.DeleteFunc(slices.Clone(c.Quotas.OrZero()), func(q snapshot.ClientQuota) bool {
 			isOfOtherUser := q.Principal != "" && q.Principal != principal
 			isOfOtherClient := q.ClientID != "" && !strings.Contains(q.ClientID, clientIDPart)
@@ -32,10 +50,10 @@ func ReplicationQuotas(f *flow.Flow) (quotas []ReplicationQuota) {
 	}
 	// Unless they are configured, the client IDs of a task contain the connector's name and the task's number. The
 	// consumer's does so since 3.5 (KAFKA-14838).
-	task := f.ConnectorName(flow.SourceConnectorClass) + "-"
-	add(f.Src, "consumer_byte_rate", f.Principal.Source, "|"+task,
+	task := f.ConnectorName(class) + "-"
+	add(fetchesFrom, "consumer_byte_rate", "|"+task,
 		func(q snapshot.ClientQuota) int64 { return q.ConsumerByteRate })
-	add(f.Dst, "producer_byte_rate", f.Principal.Target, "connector-producer-"+task,
+	add(f.Dst, "producer_byte_rate", "connector-producer-"+task,
 		func(q snapshot.ClientQuota) int64 { return q.ProducerByteRate })
 	return quotas
 }

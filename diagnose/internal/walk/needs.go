@@ -209,7 +209,7 @@ func (t *test) timeout() State {
 func (t *test) quota() State {
 	for _, q := range clues.ReplicationQuotas(t.flow) {
 		if q.Cluster == t.Cluster {
-			return t.suspect("a quota on %s: %s is %d", q.Cluster.Alias, q.Key, q.BytesPerSecond)
+			return t.suspect("%s", q)
 		}
 	}
 	quotas, areKnown := t.Cluster.Quotas.Value()

@@ -38,7 +38,10 @@ func needsCheckpoints(row flow.GroupPartition) bool {
 	isRunning := func(t snapshot.TaskStatus) bool {
 		return t.Connector == flow.CheckpointConnectorClass && t.Task >= 0 && t.State == "RUNNING"
 	}
-	return isOnlyOnSource && row.IsAssignedToCheckpointTask().OrZero() && slices.ContainsFunc(row.Flow.Tasks.OrZero(), isRunning)
+	f := row.Flow
+	isReplicating := f.LastSyncTime() > row.CheckpointTime()+f.CheckpointDeadlineMs()
+	mayRun := slices.ContainsFunc(f.Tasks.OrZero(), isRunning) || !f.Tasks.Known() && isReplicating
+	return isOnlyOnSource && mayRun && row.IsAssignedToCheckpointTask().ValueOr(true)
 }
 
 // hasJustFallenBehind reports whether a recent snapshot had another checkpoint, or a commit that called for no new one.
@@ -87,26 +90,35 @@ func isCheckpointOwed(row flow.GroupPartition, cutoff int64) bool {
 	if !hasSyncs {
 		return false
 	}
-	var newestPassed snapshot.Sync
-	hasPassedOldSync := false
+	var passed []snapshot.Sync // since the checkpoint, newest first
 	for _, slot := range syncs.TwoPointerSlots {
 		if s := slot.Sync; checkpoint.Upstream < s.Upstream && s.Upstream <= commit && s.Downstream > checkpoint.Downstream {
-			hasPassedOldSync = hasPassedOldSync || s.Time < cutoff
-			if s.Upstream > newestPassed.Upstream {
-				newestPassed = s
-			}
+			passed = append(passed, s)
 		}
 	}
+	hasPassedOldSync := hasOldSync(row.Flow, passed, cutoff)
 	if expected, isKnown := ExpectedCheckpoint(row, commit); isKnown {
 		return expected.TargetOffset > checkpoint.Downstream && (hasPassedOldSync || expected.Sync.Time < cutoff)
 	}
-	if !row.IsAssignedToCheckpointTask().ValueOr(true) {
-		return hasPassedOldSync // no task translates it at all
+	if hasNoTask := !row.IsAssignedToCheckpointTask().ValueOr(true); hasNoTask || !hasPassedOldSync {
+		return hasPassedOldSync
 	}
-	// It is not known which older syncs the task holds, as after compaction. Only their spacing is.
+	// It is not certain which older syncs the task holds, and after compaction only their spacing is known.
 	translated, _, _ := row.SimulateTranslation(commit)
-	widestGap := maxSyncSpacing * (syncs.Newest.Upstream - newestPassed.Upstream)
-	return hasPassedOldSync && !translated.Untranslatable && newestPassed.Upstream-checkpoint.Upstream > widestGap
+	widestGap := syncs.Newest.Upstream - passed[0].Upstream
+	if isPredicted := translated.Known && translated.TargetOffset > checkpoint.Downstream; !isPredicted || !hasAllSyncs(row.Flow) {
+		widestGap *= maxSyncSpacing
+	}
+	return !translated.Untranslatable && passed[0].Upstream-checkpoint.Upstream > widestGap
+}
+
+// hasOldSync reports whether the oldest of the syncs has had its time. The store drops syncs between two that it keeps,
+// so of several, half the deadline is enough: that is still more than one interval.
+func hasOldSync(f *flow.Flow, newestFirst []snapshot.Sync, cutoff int64) bool {
+	if len(newestFirst) > 1 {
+		cutoff += max(0, f.CheckpointDeadlineMs()/2-2*flow.DeadlineMarginMs)
+	}
+	return len(newestFirst) > 0 && newestFirst[len(newestFirst)-1].Time < cutoff
 }
 
 // IsOffsetSyncLate reports whether the checkpoint cannot follow the group because offset syncs have stopped: far more

@@ -45,8 +45,7 @@ func ExpectedCheckpoint(row flow.GroupPartition, sourceOffset int64) (expectedCh
 	sy, _ := f.Syncs.Get()
 	g, one := f.PossibleReleases().TranslationGenerations.SingleMember()
 	keepsHistory := one && g == mm2.Gen371
-	neverCleaned := sy.Start <= 0 && sy.Records >= sy.End-sy.Start
-	if !keepsHistory || !neverCleaned || ps.Rewinds > 0 {
+	if !keepsHistory || !hasAllSyncs(f) || ps.Rewinds > 0 {
 		return expectedCheckpoint{}, false
 	}
 	start, ok := f.LastCheckpointTaskStartTime()
@@ -61,6 +60,12 @@ func ExpectedCheckpoint(row flow.GroupPartition, sourceOffset int64) (expectedCh
 		translated.TargetOffset, translated.Sync = since.TargetOffset, since.Sync
 	}
 	return expectedCheckpoint{translated, true}, true
+}
+
+// hasAllSyncs reports whether neither compaction nor retention has removed an offset sync.
+func hasAllSyncs(f *flow.Flow) bool {
+	topic := f.Syncs.OrZero()
+	return topic.Start <= 0 && topic.Records >= topic.End-topic.Start
 }
 
 // OverdueCheckpoint reports whether a checkpoint was due in the previous snapshot and is still missing, more than two emit intervals later.

@@ -75,7 +75,7 @@ func (p overdueCheckpoint) Finding() *finding.Finding {
 	fd := &finding.Finding{
 		Cause: fmt.Sprintf("the group's checkpoint has stayed at %d for %s, although checkpoints are due every %d s. "+
 			"An offset sync written %s ago translates the group's source offset %d to target offset %d",
-			p.checkpoint.Downstream, finding.FormatAge(f.MsSincePreviousSnapshot()), interval,
+			p.checkpoint.Downstream, finding.FormatAge(max(f.MsSincePreviousSnapshot(), f.Model.SnapshotEndMs-p.checkpoint.Time)), interval,
 			finding.FormatAge(f.Model.SnapshotEndMs-p.sync.Time), p.sourceOffsetBefore, p.translated),
 		Consequence: fmt.Sprintf("The group's offset on %s is stuck %d offsets behind, so a failover would "+
 			"cause duplicates. The gap grows over time.", f.Target, p.translated-p.checkpoint.Downstream),
@@ -91,8 +91,7 @@ func (p overdueCheckpoint) Finding() *finding.Finding {
 	fd.Confirm(repair.DescribeGroupCommand(f.Src, row.Group))
 	if !p.taskHasSync {
 		fd.Severity = finding.Warning
-		fd.Cause += ". The task lacks that offset sync if it could not read its old checkpoints on startup. Its log " +
-			"then shows `Not authorized to access checkpoints topic`"
+		fd.AddEvidence("not proved", "that the task holds this offset sync; it may have discarded it on startup")
 	}
 	return fd
 }
