@@ -155,7 +155,7 @@ var clientPrefix = lazy.MustCompile(`^\[\w+ clientId=[^\]]*\] `)
 // the winner has a finding, that is no longer an aside. The other explanations go into the summary.
 func (e *engine) explainStall(rows []assessedPartition, summary *finding.Summary) {
 	at := slices.IndexFunc(rows, func(row assessedPartition) bool {
-		isStalled := row.result.Resume != nil && row.result.Resume.Stalled
+		isStalled := row.isLate || row.result.Resume != nil && row.result.Resume.Stalled
 		isCommitInDoubt := row.stage == finding.StageCommit && row.result.Disposition == finding.DispositionUnknown
 		return isStalled && row.result.Disposition != finding.DispositionFaulty || isCommitInDoubt
 	})
@@ -166,7 +166,7 @@ func (e *engine) explainStall(rows []assessedPartition, summary *finding.Summary
 	ranked := slices.Concat(e.explanationsInLog(s), e.explanationsInSettings(s), explanationsInDrift(s), explanationsInWalk(needsOf(s)),
 		explanationsInQuotas(s))
 	winner := rank(ranked)
-	if c := winner.origin; c != nil && !c.severityOverridden && resume.Stalled && !resume.AwaitsCheckpoint {
+	if c := winner.origin; c != nil && !c.severityOverridden && resume.Stalled && !rows[at].isLate {
 		c.finding.Severity = max(c.finding.Severity, finding.Warning)
 	}
 	for _, c := range e.logFindings {

@@ -98,3 +98,15 @@ func TestAdvancingOffsetDoesNotHideFrozenCheckpoints(t *testing.T) {
 		t.Errorf("suspect: %q", r.Summary.Suspect)
 	}
 }
+
+// Kafka 4.1.1 with default intervals. Compaction has removed every offset sync that the groups have passed.
+func TestCompactionDoesNotHideFrozenCheckpoints(t *testing.T) {
+	r, _ := Run(flows.ReadSnapshot(t, "fixtures/recorded/snapshots/running/compacted-and-throttled.tar.gz"), Options{})
+	isLate := map[string]bool{}
+	for _, row := range r.Partitions {
+		isLate[row.Group] = isLate[row.Group] || strings.Contains(row.Note, "although it has consumed further")
+	}
+	if !isLate["head"] || !isLate["lagging"] || isLate["idle"] {
+		t.Errorf("late checkpoints: %v", isLate)
+	}
+}

@@ -21,6 +21,7 @@ type assessedPartition struct {
 	result    *finding.PartitionResult
 	partition flow.GroupPartition
 	stage     finding.Stage // the first stage that is not ok
+	isLate    bool          // as in outcome.Assessment
 }
 
 // buildRows writes the result of each group partition of a flow to the first len(f.GroupPartitions) elements of into.
@@ -47,7 +48,7 @@ func buildRows(f *flow.Flow, e *engine, into []finding.PartitionResult) []assess
 		if lacksTheSame := i > 0 && len(row.Unknown) > len(usual) && maps.Equal(row.Unknown, into[i-1].Unknown); lacksTheSame {
 			row.Unknown = into[i-1].Unknown
 		}
-		rows[i] = assessedPartition{result: row, partition: partition, stage: a.Stage}
+		rows[i] = assessedPartition{result: row, partition: partition, stage: a.Stage, isLate: a.IsLate}
 	}
 	// A bad outcome can raise the severity of a finding that several rows share. All outcomes are final before that,
 	// so that none depends on the order of the rows.

@@ -117,8 +117,7 @@ func stageStatus(f *flow.Flow, l finding.Stage, r *finding.Report, rows []assess
 		if l == finding.StageReplication && j.result.Resume != nil && j.result.Resume.Stalled && j.result.Resume.Unreplicated != nil && j.result.Resume.Unreplicated.Min > 0 {
 			return "unknown" // there is replication lag and no visible progress
 		}
-		isLate := j.result.Resume != nil && j.result.Resume.AwaitsCheckpoint
-		moving = moving || (isLate || j.result.Status == outcome.StatusPending) && j.stage == l
+		moving = moving || (j.isLate || j.result.Status == outcome.StatusPending) && j.stage == l
 	}
 	if moving {
 		return "moving"

@@ -74,7 +74,7 @@ func (r *reported) fixWithoutCause(all []*reported) repair.Fix {
 		fix.Text = r.adviceAfterLogSearch(restartedText(f, restart))
 	}
 	if r.winner.logged == nil && r.winner.strength > possibleBug {
-		fix.Text = "First rule out the suspect, which a restart alone may not remove. " + fix.Text
+		fix.Text = "First rule out what diagnose shows as Suspect, since a restart may not remove it. " + fix.Text
 	}
 	return fix
 }

@@ -30,8 +30,7 @@ type Assessment struct {
 	Note          string
 	UnknownReason *snapshot.UnknownReason
 	UnknownKey    string // JSON key of the value that could not be determined, such as "committed.source"
-
-	isCheckpointLate bool
+	IsLate        bool   // the pending checkpoint or offset sync is older than its deadline
 }
 
 // MayBeStarting reports whether the partition lacks only what a new flow lacks too: its target partition or an offset sync.

@@ -32,12 +32,12 @@ func assessCommit(row flow.GroupPartition, checkpoint snapshot.Checkpoint, trans
 	case offsetbounds.IsOffsetSyncLate(row):
 		a := pendingAt(finding.StageOffsetSyncs, fmt.Sprintf("the newest offset sync of %s-%d is %s old, although records were replicated since",
 			row.Topic, row.Part, finding.FormatAge(f.Model.SnapshotEndMs-row.SyncSummary().OrZero().Newest.Time)))
-		a.isCheckpointLate = true
+		a.IsLate = true
 		return a
 	case offsetbounds.IsCheckpointLate(row):
 		a := pendingAt(finding.StageCheckpoints, fmt.Sprintf("its checkpoint for %s-%d is %s old, although it has consumed further",
 			row.Topic, row.Part, finding.FormatAge(f.Model.SnapshotEndMs-checkpoint.Time)))
-		a.isCheckpointLate = true
+		a.IsLate = true
 		return a
 	case isTranslatable && translation.TargetOffset > checkpoint.Downstream:
 		interval := f.SecondsSetting(flow.CheckpointConnectorClass, mm2.KeyEmitCheckpointsInterval, 60)
@@ -146,9 +146,9 @@ func commitChecksUnknownReason(row flow.GroupPartition, checkpoint snapshot.Chec
 // returns 0 if neither is in doubt.
 func MsUntilDecided(row flow.GroupPartition) int64 {
 	switch a := assess(row); {
-	case a.isCheckpointLate && a.Stage == finding.StageOffsetSyncs:
+	case a.IsLate && a.Stage == finding.StageOffsetSyncs:
 		return row.Flow.OffsetFlushDeadlineMs()
-	case a.isCheckpointLate:
+	case a.IsLate:
 		return row.Flow.CheckpointDeadlineMs()
 	case a.Stage == finding.StageCommit && a.UnknownReason != nil && a.UnknownReason.Code == "one-look":
 		return row.Flow.GroupSyncDeadlineMs()

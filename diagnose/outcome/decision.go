@@ -75,7 +75,7 @@ func (d Decision) decideWithSafeOffset() Decision {
 	switch {
 	case exceedsLimit && !willDuplicatesFitLimit(prediction.DuplicatesAfterSync, waits, row.Flow.Model.MaxDuplicates()):
 		return d.with(finding.OutcomeDuplicates, &prediction.ResumePoint)
-	case d.Assessment.isCheckpointLate && !IsReplicationStalled(row) && !exceedsLimit:
+	case d.Assessment.IsLate && !IsReplicationStalled(row) && !exceedsLimit:
 		return d.awaitingCheckpoint()
 	case awaitsRecords(row):
 		return d.with(pendingOutcome(row, describeLag(row), false))

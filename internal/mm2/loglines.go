@@ -170,7 +170,8 @@ var (
 	harmless = []string{"supplied but isn't a known config", "supplied but are not used yet", "could not get type for name", "could not create Dir", "could not create Vfs.Dir",
 		"ServiceLoader manifests", "Variables cannot be used in the 'plugin.path'", "Error registering AppInfo mbean", "registered in SERVER runtime", "Close timed out with",
 		"Catching up to assignment's config offset", "deprecated", "Ignoring stop request", "Ignoring await stop request", "during shutdown", "scheduled for shutdown",
-		"was interrupted running task", "OffsetCommit request for group id"}
+		"was interrupted running task", "OffsetCommit request for group id",
+		"Graceful stop of task"} // a checkpoint task sleeps through its stop (KAFKA-15090)
 )
 
 // ContainsAny reports whether a log text has one of the phrases.

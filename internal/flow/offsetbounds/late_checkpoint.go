@@ -90,6 +90,9 @@ func isCheckpointOwed(row flow.GroupPartition, cutoff int64) bool {
 	if !hasSyncs {
 		return false
 	}
+	if isGapCompacted := !hasAllSyncs(row.Flow) && syncs.Oldest.Upstream > checkpoint.Upstream; isGapCompacted && hasOutrunSpacing(row) {
+		return true
+	}
 	var passed []snapshot.Sync // since the checkpoint, newest first
 	for _, slot := range syncs.TwoPointerSlots {
 		if s := slot.Sync; checkpoint.Upstream < s.Upstream && s.Upstream <= commit && s.Downstream > checkpoint.Downstream {
@@ -110,6 +113,18 @@ func isCheckpointOwed(row flow.GroupPartition, cutoff int64) bool {
 		widestGap *= maxSyncSpacing
 	}
 	return !translated.Untranslatable && passed[0].Upstream-checkpoint.Upstream > widestGap
+}
+
+// hasOutrunSpacing reports whether the group has advanced so much further than it lags that a running task holds an
+// offset sync in between, even if the topic no longer does. A task that has started since has only what was left.
+func hasOutrunSpacing(row flow.GroupPartition) bool {
+	f, commit, newest := row.Flow, row.SourceOffset().OrZero(), row.SyncSummary().OrZero().Newest
+	lagMax, _ := row.SourceConnector().OffsetLagMax()
+	emitsAtLagMax, isKnown := f.EmitsSyncEveryLagMax()
+	start, _ := f.LastCheckpointTaskStartTime()
+	hasKeptSyncs := start < row.CheckpointTime() || start < row.SyncSummary().OrZero().Oldest.Time-f.CheckpointDeadlineMs()
+	advance := min(commit, newest.Upstream) - row.Checkpoint().OrZero().Upstream
+	return (emitsAtLagMax || !isKnown) && hasKeptSyncs && advance/maxSyncSpacing > max(newest.Upstream-commit, lagMax)
 }
 
 // hasOldSync reports whether the oldest of the syncs has had its time. The store drops syncs between two that it keeps,

@@ -214,11 +214,25 @@ func (p connectorWithoutTasks) Finding() *finding.Finding {
 	fd.Cause = fmt.Sprintf("the connector has been RUNNING for %s without a task, although its filters match %s",
 		finding.FormatAge(p.durationMs), finding.CountWithNoun(countEligibleGroups(f), "group"))
 	fd.Observed = f.TaskStateEvidence(flow.CheckpointConnectorClass)
-	fd.Bugs = []string{"KAFKA-17232"}
+	if p.hasLostItsTasks() {
+		fd.Cause = fmt.Sprintf("the connector is RUNNING, but has removed its tasks, as when it fails to list the groups. Its filters match %s",
+			finding.CountWithNoun(countEligibleGroups(f), "group"))
+	} else {
+		fd.Bugs = []string{"KAFKA-17232"}
+	}
 	return fd
 }
 
-func (p connectorWithoutTasks) Fixes(check.MergedFinding) []repair.Fix {
+// hasLostItsTasks reports whether checkpoints were written since the connector started, so that its start did not fail.
+func (p connectorWithoutTasks) hasLostItsTasks() bool {
+	start, isKnown := p.flow.ConnectorStartTime(flow.CheckpointConnectorClass)
+	return isKnown && p.flow.LastCheckpointTime() > start
+}
+
+func (p connectorWithoutTasks) Fixes(m check.MergedFinding) []repair.Fix {
+	if p.hasLostItsTasks() {
+		return overdueCheckpoint{}.Fixes(m)
+	}
 	text := "Restart " + repair.DeploymentPhrasesFor(p.flow).WhatToRestart +
 		". Up to version 3.8, the connector does not try again if listing the groups times out on startup " +
 		"(KAFKA-17232)."
