@@ -3,7 +3,6 @@ package cmd
 import (
 	"fmt"
 	"runtime/debug"
-	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -89,12 +88,6 @@ func newVersion(s *term.Streams) *cobra.Command {
 }
 
 func versionText() string {
-	v := cli.Version
-	if bi, ok := debug.ReadBuildInfo(); ok {
-		if v == "dev" && strings.HasPrefix(bi.Main.Version, "v") && !strings.Contains(bi.Main.Version, "+dirty") {
-			v = bi.Main.Version
-		}
-		return "mm2doctor " + v + " (" + bi.GoVersion + ")"
-	}
-	return "mm2doctor " + v
+	build, _ := debug.ReadBuildInfo()
+	return cli.DescribeBuild(cli.Version, build)
 }
