@@ -23,14 +23,6 @@ var glossaryAliases = map[string]string{
 	"assumed safe":             "evidence level",
 	"complete":                 "comparison",
 	"different":                "comparison",
-	"shared-topics":            "obstacle",
-	"missing-topics":           "obstacle",
-	"unreplicated-topics":      "obstacle",
-	"lost-offsets":             "obstacle",
-	"missing-records":          "obstacle",
-	"unknown-replication":      "obstacle",
-	"commit-denied":            "obstacle",
-	"application-acls":         "obstacle",
 	"bounded":                  "evidence level",
 	"unverified":               "evidence level",
 	"unconfirmed":              "not verified",
@@ -55,6 +47,9 @@ var termsOfFlags = map[string]string{
 // GlossaryEntry returns the glossary entry for a term such as "offset sync", or "" if there is none. It accepts
 // aliases, and ignores case, punctuation and a plural "s".
 func GlossaryEntry(term string) string {
+	if term == "obstacles" {
+		return "" // the page that lists them
+	}
 	page, _ := Guide("glossary")
 	return findEntry(page, term)
 }

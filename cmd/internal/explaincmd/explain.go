@@ -68,6 +68,10 @@ func explain(s *term.Streams, words string, full bool) error {
 	if text := manual.GlossaryEntry(words); text != "" {
 		return explainGlossaryTerm(s, words, text, full)
 	}
+	_, isGuide := manual.Guide(words)
+	if rows := manual.Definitions(words); len(rows) > 0 && !isGuide && !full {
+		return explainDefinitions(s, words, rows)
+	}
 	if page, ok := manual.FindingPage(words); ok {
 		return showCode(s, page, nil, full)
 	}
@@ -173,6 +177,7 @@ func explainGlossaryTerm(s *term.Streams, word, text string, full bool) error {
 	}
 	p := &markdownPrinter{screen: s.OutScreen()}
 	p.text(text, 0)
+	p.definitions(manual.Definitions(word))
 	fmt.Fprintf(s.Out, "%s\n\n%s\nAll terms:  mm2doctor explain glossary\n", p.screen.ApplyStyle(term.StyleBold, strings.ToLower(word)), p.String())
 	return nil
 }

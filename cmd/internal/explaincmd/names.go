@@ -9,11 +9,12 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/manual"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/bugs"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 )
 
-// definition is the screen for a setting, a group state or an exception.
+// definition is the screen for a setting, a group state, an exception or a bug.
 type definition struct {
 	manual.NameEntry
 	kind   string
@@ -28,7 +29,7 @@ func define(words string) (definition, bool) {
 	if name = strings.TrimSpace(name); len(strings.Fields(name)) != 1 {
 		return definition{}, false
 	}
-	for _, lookUp := range []func(string) (definition, bool){defineSetting, defineGroupState, defineFailure} {
+	for _, lookUp := range []func(string) (definition, bool){defineSetting, defineGroupState, defineFailure, defineBug} {
 		if d, isFound := lookUp(name); isFound {
 			return d, true
 		}
@@ -118,6 +119,29 @@ func defineFailure(name string) (definition, bool) {
 	meaning := "In MirrorMaker 2's log, it shows that " + cause.Meaning + "."
 	entry := manual.NameEntry{Name: name, Meaning: meaning, Codes: []string{codes.TroubleInLog.String()}}
 	return definition{entry, "exception", []field{{"Fix", cause.Fix}}}, true
+}
+
+func defineBug(name string) (definition, bool) {
+	bug, isKnown := bugs.Lookup(strings.ToUpper(name))
+	if !isKnown {
+		return definition{}, false
+	}
+	entry := manual.NameEntry{Name: bug.ID, Meaning: bug.Title + ". " + bug.Effect}
+	if pages := manual.NewIndex(codeTitles()).Search(bug.ID); len(pages) > 0 && strings.HasPrefix(pages[0], "MM2D-") {
+		entry.Codes = pages[:1]
+	}
+	var fields []field
+	for _, span := range bug.Affects {
+		releases := "from " + span.From.String()
+		if !span.Before.IsZero() {
+			releases += ", until fixed in " + span.Before.String()
+		}
+		fields = append(fields, field{"Kafka", releases})
+	}
+	if bug.Workaround != "" {
+		fields = append(fields, field{"Fix", bug.Workaround})
+	}
+	return definition{entry, "known issue", fields}, true
 }
 
 func (d definition) print(s *term.Streams) error {

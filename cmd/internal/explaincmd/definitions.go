@@ -1,0 +1,31 @@
+package explaincmd
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/mm2doctor/mm2doctor/internal/manual"
+	"github.com/mm2doctor/mm2doctor/internal/term"
+)
+
+// explainDefinitions prints what a state, label, obstacle or assumption means in each place where it occurs.
+func explainDefinitions(s *term.Streams, word string, rows []manual.Definition) error {
+	p := &markdownPrinter{screen: s.OutScreen()}
+	p.line(p.screen.ApplyStyle(term.StyleBold, p.screen.Sanitize(word)))
+	p.definitions(rows)
+	if page, isSlug := manual.FindingPage(word); isSlug {
+		code, _, _ := strings.Cut(manual.Heading(page), " ")
+		p.line("")
+		p.line("The finding of this name:  mm2doctor explain " + code)
+	}
+	_, err := fmt.Fprint(s.Out, p.String())
+	return err
+}
+
+func (p *markdownPrinter) definitions(rows []manual.Definition) {
+	for _, row := range rows {
+		p.line("")
+		p.text(row.Section+" (`mm2doctor explain "+row.Guide+"`):", 0)
+		p.text(row.Text, 2)
+	}
+}
