@@ -36,7 +36,8 @@ var setupCommands = map[string][]string{
 	"snapshot.md":  {"mm2doctor capture snapshot.json mm2.properties"},
 	"security.md":  {"mkdir secrets"},
 
-	"active-active.md": {"mm2doctor translate mm2.properties --state-out state.json"},
+	"active-active.md":     {"mm2doctor translate mm2.properties --state-out state.json"},
+	"cutover-reference.md": {"mm2doctor cutover run first mm2.properties --group billing"},
 }
 
 // nonZeroExits maps a substring of a command to its exit code, for commands that do not exit with 0 on healthy clusters.
@@ -115,6 +116,7 @@ func commandLines(t *testing.T, page string) (lines []string) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	text = screenBlock.ReplaceAll(text, nil) // TestGuideScreens runs those
 	isFenced := false
 	for line := range strings.Lines(strings.ReplaceAll(string(text), "\\\n", "")) {
 		bare := strings.TrimSpace(line)
@@ -144,13 +146,7 @@ func newWorkspace(t *testing.T) *workspace {
 			t.Fatal(err)
 		}
 	}
-	pair, err := demo.StartScenario(t.Context(), "healthy", false)
-	must(err)
-	t.Cleanup(pair.Close)
-	// On a busy machine a page takes so long that MirrorMaker 2 would seem to be down.
-	heartbeatsEnded := make(chan error)
-	go func() { heartbeatsEnded <- pair.EmitHeartbeats(t.Context()) }()
-	t.Cleanup(func() { must(<-heartbeatsEnded) })
+	pair := startDemoClusters(t, "healthy", false)
 	originals := t.TempDir()
 	worker := httptest.NewServer(connectWorker(originals))
 	t.Cleanup(worker.Close)
@@ -165,6 +161,23 @@ func newWorkspace(t *testing.T) *workspace {
 	}
 	must(os.CopyFS(d.dir, os.DirFS(originals)))
 	return d
+}
+
+func startDemoClusters(t *testing.T, scenario string, isFixed bool) *demo.ClusterPair {
+	pair, err := demo.StartScenario(t.Context(), scenario, isFixed)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(pair.Close)
+	// On a busy machine a page takes so long that MirrorMaker 2 would seem to be down.
+	heartbeatsEnded := make(chan error)
+	go func() { heartbeatsEnded <- pair.EmitHeartbeats(t.Context()) }()
+	t.Cleanup(func() {
+		if err := <-heartbeatsEnded; err != nil {
+			t.Error(err)
+		}
+	})
+	return pair
 }
 
 func connectWorker(dir string) http.Handler {

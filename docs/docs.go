@@ -3,7 +3,8 @@ package docs
 
 import "embed"
 
-// Pages holds the guides, and under codes/ one page for each finding code.
+// Pages holds the guides, and under codes/ one page for each finding code. It omits README.md, the index, which
+// would match every search.
 //
-//go:embed codes/MM2D-*.md *.md
+//go:embed codes/MM2D-*.md [a-z]*.md
 var Pages embed.FS

@@ -1,0 +1,189 @@
+package cmd
+
+import (
+	"bufio"
+	"context"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/mm2doctor/mm2doctor/fixtures/support/golden"
+	"github.com/mm2doctor/mm2doctor/internal/demo"
+)
+
+// screenBlock matches a block of the manual that shows a command, with its continuation lines, and then its output.
+var screenBlock = regexp.MustCompile("(?m)^```console\n\\$ ((?:.*\\\\\n)*.*)\n((?s:.*?))^```\n")
+
+// guide says how to produce the screens of a page.
+type guide struct {
+	scenario  string                     // empty if the page needs no clusters
+	exitCodes []int                      // one for each screen, so that -update cannot store an error in its place
+	before    map[string]func(r *reader) // what happens before the command that contains the key
+}
+
+var guides = map[string]guide{
+	"tour.md":              {scenario: "healthy", exitCodes: []int{0, 0, 0}},
+	"reading-a-report.md":  {scenario: "group-active-on-target", exitCodes: []int{1}},
+	"prepare.md":           {scenario: "healthy", exitCodes: []int{0, 0, 0, 0, 0}},
+	"planned-migration.md": {scenario: "healthy", exitCodes: []int{1, 0, 0, 0, 0, 0}},
+	"incident.md": {scenario: "group-offset-sync-disabled", exitCodes: []int{1, 0, 0, 0},
+		before: map[string]func(*reader){"--wait": (*reader).applyFix}},
+	"failover.md": {scenario: "healthy", exitCodes: []int{0},
+		before: map[string]func(*reader){"--source-lost": (*reader).saveState}},
+	"ci.md": {exitCodes: []int{0, 1, 1, 0},
+		before: map[string]func(*reader){"cat mm2.properties": (*reader).writeFaultyConfig}},
+}
+
+// TestGuideScreens runs the command of each console block in the manual, and compares the output. -update rewrites it.
+func TestGuideScreens(t *testing.T) {
+	t.Parallel()
+	if testing.Short() {
+		t.Skip("it starts demo clusters for each guide")
+	}
+	pages, _ := filepath.Glob("../docs/*.md")
+	for _, page := range pages {
+		text, err := os.ReadFile(page)
+		if err != nil {
+			t.Fatal(err)
+		}
+		g, isGuide := guides[filepath.Base(page)]
+		if screens := strings.Count(string(text), "```console"); screens != len(g.exitCodes) {
+			t.Errorf("%s has %d screens, but its entry in guides has %d exit codes", page, screens, len(g.exitCodes))
+		} else if isGuide {
+			t.Run(filepath.Base(page), func(t *testing.T) {
+				t.Parallel()
+				golden.Check(t, page, []byte(g.withCurrentScreens(t, string(text))))
+			})
+		}
+	}
+}
+
+// withCurrentScreens returns the page with its stale screens replaced.
+func (g guide) withCurrentScreens(t *testing.T, page string) string {
+	r := &reader{t: t, scenario: g.scenario, dir: t.TempDir()}
+	if g.scenario != "" {
+		r.startClusters(false)
+	}
+	var exitCodes []int
+	page = screenBlock.ReplaceAllStringFunc(page, func(block string) string {
+		parts := screenBlock.FindStringSubmatch(block)
+		command, stored := parts[1], parts[2]
+		for key, prepare := range g.before {
+			if strings.Contains(command, key) {
+				prepare(r)
+			}
+		}
+		exitCode, screen := r.run(command)
+		exitCodes = append(exitCodes, exitCode)
+		if stableText(screen) == stableText(stored) {
+			return block
+		}
+		t.Logf("%s now prints:\n%s", command, screen)
+		return "```console\n$ " + command + "\n" + screen + "```\n"
+	})
+	if !slices.Equal(exitCodes, g.exitCodes) {
+		t.Fatalf("the exit codes are %v, want %v", exitCodes, g.exitCodes)
+	}
+	return page
+}
+
+// varyingValue matches what differs between two runs of a command.
+var varyingValue = regexp.MustCompile(strings.Join([]string{
+	`\d{4}-\d\d-\d\d`,
+	`\d\d:\d\d:\d\d(\.\d+)?`,
+	`127\.0\.0\.1:\d+`,
+	`\b\d[\d.]* ?(ms|s|min)\b( \d+ s\b)?`,
+}, "|"))
+
+// stableText is the part of a screen that every run prints. It has no line breaks, since a longer value moves them.
+func stableText(screen string) string {
+	return varyingValue.ReplaceAllString(strings.Join(strings.Fields(screen), " "), "_")
+}
+
+func TestStableText(t *testing.T) {
+	got := stableText("2026-01-02T03:04:05Z 127.0.0.1:80: 6 skipped in 0.5\n  s, 216 syncs 1 min 5 s ago")
+	if want := "_T_Z _: 6 skipped in _, 216 syncs _ ago"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+// reader follows a guide: it types the commands, and stops and starts the application when cutover asks for that.
+type reader struct {
+	t        *testing.T
+	scenario string
+	dir      string
+	clusters *demo.ClusterPair
+}
+
+// runningGroup is the group that has a consumer in the healthy demo.
+const runningGroup = "g-active"
+
+var (
+	stopRequest  = regexp.MustCompile(`YOU +consumers .*"(\w)"`)
+	startRequest = regexp.MustCompile(`YOU +resume .*"(\w)"`)
+	// The guides omit what cutover waits for, since that depends on who is quicker.
+	waitEvent = regexp.MustCompile(`(?m)^[\d:]+Z wait .*\n( {10}.*\n)*`)
+)
+
+func (r *reader) must(err error) {
+	r.t.Helper()
+	if err != nil {
+		r.t.Fatal(err)
+	}
+}
+
+func (r *reader) startClusters(isFixed bool) {
+	r.clusters = startDemoClusters(r.t, r.scenario, isFixed)
+	r.dir = filepath.Dir(r.clusters.PropertiesPath)
+}
+
+func (r *reader) applyFix() { r.startClusters(true) }
+
+func (r *reader) saveState() {
+	if exitCode, screen := r.run("mm2doctor translate mm2.properties --state-out positions.json"); exitCode != 0 {
+		r.t.Fatal(screen)
+	}
+}
+
+func (r *reader) writeFaultyConfig() {
+	r.must(os.CopyFS(r.dir, os.DirFS("testdata/manual/ci")))
+}
+
+func (r *reader) run(command string) (exitCode int, screen string) {
+	if strings.Contains(command, "cutover run ") && !strings.Contains(command, "--dry-run") {
+		command += " --yes --quiet-period 1s"
+	}
+	ctx, cancel := context.WithTimeout(r.t.Context(), 2*time.Minute)
+	defer cancel()
+	c := exec.CommandContext(ctx, "sh", "-c", "exec 2>&1 "+command)
+	c.Dir = r.dir
+	c.Env = append(os.Environ(), "COLUMNS=80", "LC_ALL=C.UTF-8", "TERM=xterm", "NO_COLOR=1", "CLICOLOR_FORCE=")
+	out, err := c.StdoutPipe()
+	r.must(err)
+	r.must(c.Start())
+	for lines := bufio.NewScanner(out); lines.Scan(); {
+		screen += strings.TrimRight(lines.Text(), " ") + "\n"
+		r.obey(ctx, lines.Text())
+	}
+	_ = c.Wait() // a failure shows in the exit code
+	if r.clusters != nil {
+		screen = strings.ReplaceAll(screen, r.clusters.SourceAddrs[0], "kafka-a:9092")
+		screen = strings.ReplaceAll(screen, r.clusters.TargetAddrs[0], "kafka-b:9092")
+	}
+	screen = waitEvent.ReplaceAllString(screen, "")
+	return c.ProcessState.ExitCode(), strings.TrimRight(screen, "\n") + "\n"
+}
+
+func (r *reader) obey(ctx context.Context, line string) {
+	if request := stopRequest.FindStringSubmatch(line); request != nil {
+		r.must(r.clusters.StopConsumers(ctx, demo.SideOf(request[1]), runningGroup))
+	}
+	if request := startRequest.FindStringSubmatch(line); request != nil {
+		r.must(r.clusters.ResumeConsumer(ctx, demo.SideOf(request[1]), runningGroup))
+	}
+}
