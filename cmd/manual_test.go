@@ -62,9 +62,6 @@ func TestManualCommandsRun(t *testing.T) {
 			t.Parallel()
 			d := newWorkspace(t)
 			for _, line := range append(setupCommands[filepath.Base(page)], lines...) {
-				if strings.HasPrefix(line, "mm2doctor cutover check") { // a planned move does not follow a failover
-					d = newWorkspace(t)
-				}
 				want := exit.OK
 				for part, code := range nonZeroExits {
 					if strings.Contains(line, part) {
