@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/mm2doctor/mm2doctor/cmd/internal/cmdline"
+	"github.com/mm2doctor/mm2doctor/cmd/internal/recordscmd"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/input"
 	"github.com/mm2doctor/mm2doctor/internal/manual"
@@ -18,8 +19,8 @@ import (
 
 // commandSynonyms lists, for each command, the words that users may type in its place.
 var commandSynonyms = map[string][]string{
-	"cutover":   {"switchover", "migrate", "move", "wave"},
-	"translate": {"failover", "failback", "fallback", "sync", "offsets", "reset", "reset-offsets", "plan"},
+	"cutover":   {"failover", "failback", "switchover", "migrate", "move", "wave"},
+	"translate": {"fallback", "sync", "offsets", "reset", "reset-offsets", "plan"},
 	"diagnose":  {"doctor", "diagnosis", "diag", "run", "why", "status", "health", "test", "analyze", "analyse", "groups", "lag"},
 	"check":     {"lint", "validate", "config", "configuration", "fix"},
 	"records":   {"decode", "dump", "read", "print", "checkpoints", "offset-syncs", "heartbeats"},
@@ -88,13 +89,8 @@ func suggestCommand(root *cobra.Command, args []string) error {
 			return problem.Usagef("missing parent command; try: %s", cmdline.ShellLine(append(strings.Fields(sub.CommandPath()), rest...)))
 		}
 		if slices.Contains(commandSynonyms[c.Name()], strings.ToLower(first)) {
-			if len(rest) == 0 && c.Name() != "explain" {
-				rest = []string{"mm2.properties"}
-			}
-			if strings.EqualFold(first, "failback") && !slices.Contains(rest, "--reverse") { // without --reverse, the suggested command would write to the wrong cluster
-				rest = append(slices.Clone(rest), "--reverse")
-			}
-			return problem.Usagef("unknown command %s. Use %s: %s", first, c.Name(), cmdline.ShellLine(append([]string{"mm2doctor", c.Name()}, rest...)))
+			line := commandForSynonym(root, c.Name(), strings.ToLower(first), rest)
+			return problem.Usagef("unknown command %s. Use %s: %s", first, c.Name(), line)
 		}
 	}
 	if _, ok := manual.FindingPage(first); ok {
@@ -110,6 +106,35 @@ func suggestCommand(root *cobra.Command, args []string) error {
 		return problem.Usagef("unknown command %s. Did you mean %s?", first, strings.Join(near, " or "))
 	}
 	return problem.Usagef("unknown command %s. The commands are %s", first, strings.Join(all, ", "))
+}
+
+// commandForSynonym returns the command line that a user meant who typed synonym and args. It offers the command's help
+// if that would reject the arguments.
+func commandForSynonym(root *cobra.Command, command, synonym string, args []string) string {
+	var before, after []string
+	switch {
+	case synonym == "failover": // a dry run, because the word alone does not say that the source is lost
+		before, after = []string{"run", "failover"}, []string{"--source-lost", "--dry-run"}
+	case synonym == "failback":
+		before, after = []string{"run", "WAVE"}, []string{"--reverse", "--dry-run"}
+	case command == "cutover":
+		before = []string{"check"}
+	case recordscmd.IsKind(synonym):
+		before = []string{synonym}
+	case command == "records" && !slices.ContainsFunc(args, recordscmd.IsKind):
+		before = []string{"checkpoints"}
+	case command == "capture" && len(args) == 0:
+		before = []string{"snapshot.json"}
+	}
+	if len(args) == 0 && command != "explain" {
+		args = []string{"mm2.properties"}
+	}
+	words := slices.Concat([]string{command}, before, args, after)
+	c, rest, _ := root.Find(words)
+	if c.ParseFlags(rest) != nil {
+		return c.CommandPath() + " --help"
+	}
+	return "mm2doctor " + cmdline.ShellLine(words)
 }
 
 // suggestFlag turns an error of flag parsing into a usage error. For an unknown flag, it suggests the one that was

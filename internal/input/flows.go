@@ -109,6 +109,10 @@ func exampleFlowName(s *conf.Deployment) string {
 
 func NewUnknownFlowError(name, where string, all []string) error {
 	all = slices.Compact(slices.Sorted(slices.Values(all)))
+	if near := finding.SimilarNames(all, name); len(near) > 0 {
+		others := slices.DeleteFunc(all, func(f string) bool { return slices.Contains(near, f) })
+		all = append(near, others...)
+	}
 	what := "It defines no flows."
 	if len(all) > 0 {
 		var flags []string

@@ -30,7 +30,7 @@ func (p *Plan) CheckAge(now time.Time, limit time.Duration) *Refusal {
 		limit = MaxAge
 	}
 	made, err := time.Parse(time.RFC3339, p.CreatedAt)
-	next := "create a new plan: mm2doctor translate --plan-out"
+	next := "create a new plan: mm2doctor translate CONFIG --plan-out plan.json"
 	switch old := now.Sub(made); {
 	case err != nil:
 		return &Refusal{Code: codes.PlanStale, Reason: "the plan's creation time is invalid: " + p.CreatedAt, Fix: next}

@@ -40,6 +40,12 @@ var recordKinds = map[string]formatters.Kind{
 	"heartbeats":   formatters.Heartbeat,
 }
 
+// IsKind reports whether word is valid as the first argument of records.
+func IsKind(word string) bool {
+	_, found := recordKinds[word]
+	return found
+}
+
 func New(s *term.Streams) *cobra.Command {
 	o := &recordsOptions{CommonOptions: cli.NewCommonOptions(s)}
 	c := &cobra.Command{
@@ -52,8 +58,9 @@ standard input (-) with lines of JSON {"partition","offset","timestamp","key_b64
 A record that cannot be decoded is reported with its offset and the reason, on standard error (text) or as an object with
 "error" (json), and the exit code is 1.`,
 		Example: `  mm2doctor records offset-syncs mm2.properties
-  mm2doctor records checkpoints --source kafka-a:9092 --target kafka-b:9092 -o json
-  kafka-console-consumer.sh ... --formatter ...CheckpointFormatter | mm2doctor records checkpoints -`,
+  mm2doctor records checkpoints --source a:9092 --target b:9092 -o json
+  kafka-console-consumer.sh ... --formatter ...CheckpointFormatter |
+    mm2doctor records checkpoints -`,
 		Args: cmdline.MinArgs(1, "specify the record type: mm2doctor records offset-syncs|checkpoints|heartbeats"),
 		RunE: func(c *cobra.Command, args []string) error {
 			kind, ok := recordKinds[args[0]]
@@ -120,6 +127,11 @@ func runRecords(ctx context.Context, o *recordsOptions) error {
 	if ferr := out.w.Flush(); err == nil && ferr != nil {
 		err = problem.Usagef("writing the records: %w", ferr)
 	}
+	if err == nil {
+		o.Streams.EndProgress()
+		out.groups.reportUnmatched(out.errs, "group", o.Groups)
+		out.topics.reportUnmatched(out.errs, "topic", o.Topics)
+	}
 	if err == nil && out.undecodableCount > 0 {
 		return problem.Errorf(problem.CheckFailed, "%d of %d records could not be decoded", out.undecodableCount, out.undecodableCount+out.decodedCount)
 	}
@@ -185,6 +197,7 @@ func (f flushingReader) Read(b []byte) (int, error) {
 
 type recordPrinter struct {
 	group, topic                   func(string) bool // --group and --topic filters; nil matches everything
+	groups, topics                 seenNames
 	w                              *bufio.Writer
 	text                           []byte
 	errs                           io.Writer
@@ -195,14 +208,15 @@ type recordPrinter struct {
 
 // matchesFilters reports whether a record passes --group and --topic. The topic is matched as it is named in the record.
 func (p *recordPrinter) matchesFilters(e *formatters.Entry) bool {
-	topic := e.OffsetSync.Topic
-	if e.Kind == formatters.Checkpoint {
-		topic = e.Checkpoint.Topic
-		if p.group != nil && !p.group(e.Checkpoint.Group) {
-			return false
-		}
+	switch e.Kind {
+	case formatters.Heartbeat:
+		return true
+	case formatters.Checkpoint:
+		hasGroup := p.groups.match(p.group, e.Checkpoint.Group)
+		hasTopic := p.topics.match(p.topic, e.Checkpoint.Topic)
+		return hasGroup && hasTopic
 	}
-	return p.topic == nil || e.Kind == formatters.Heartbeat || p.topic(topic)
+	return p.topics.match(p.topic, e.OffsetSync.Topic)
 }
 
 func (p *recordPrinter) print(e *formatters.Entry, where func() string) {
