@@ -20,6 +20,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/cmd/internal/cli"
 	"github.com/mm2doctor/mm2doctor/cmd/internal/cmdline"
 	"github.com/mm2doctor/mm2doctor/cmd/internal/exit"
+	"github.com/mm2doctor/mm2doctor/cmd/internal/output"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
@@ -28,11 +29,14 @@ import (
 
 // Main runs the command that args name, prints its error if there is one, and returns the exit code.
 func Main(args []string, s *term.Streams) (code int) {
+	var events output.Stream
+	var message string
 	defer func() {
 		if p := recover(); p != nil {
-			fmt.Fprintln(s.Err, "mm2doctor: "+panicMessage(p, debug.Stack()))
-			code = exit.Incomplete
+			code, message = exit.Incomplete, panicMessage(p, debug.Stack())
+			fmt.Fprintln(s.Err, "mm2doctor: "+message)
 		}
+		events.End(time.Now(), code, message)
 	}()
 	ctx, stop := interruptibleContext()
 	defer stop()
@@ -44,7 +48,7 @@ func Main(args []string, s *term.Streams) (code int) {
 	defer s.EndProgress()
 	root := newRoot(s)
 	root.SetArgs(args)
-	err := execute(ctx, root, args)
+	err := execute(output.WithStream(ctx, &events), root, args)
 	if lost := s.FirstWriteError(); err == nil && lost != nil {
 		err = problem.Usagef("the command finished, but its output is incomplete: %v; redirect the output to a writable destination", lost)
 	}
@@ -58,8 +62,8 @@ func Main(args []string, s *term.Streams) (code int) {
 			return exit.Interrupted
 		}
 	}
-	if text := err.Error(); text != "" {
-		fmt.Fprintln(s.Err, "mm2doctor: "+finding.MaskURLPasswords(text))
+	if message = finding.MaskURLPasswords(err.Error()); message != "" {
+		fmt.Fprintln(s.Err, "mm2doctor: "+message)
 	}
 	return code
 }

@@ -87,3 +87,17 @@ func omitUnknown[T any](unknown map[string]string, name string, f *snapshot.Fact
 func codeOf(f *finding.Finding) string {
 	return cmp.Or(f.ID, f.Code.String())
 }
+
+// LintVerdict returns the verdict that JSON gives to a configuration with these findings.
+func LintVerdict(findings []finding.Finding) finding.Verdict {
+	verdict := finding.VerdictHealthy
+	for i := range findings {
+		switch findings[i].Severity {
+		case finding.Error:
+			return finding.VerdictBroken
+		case finding.Warning:
+			verdict = finding.VerdictDegraded
+		}
+	}
+	return verdict
+}

@@ -2,17 +2,29 @@ package follow
 
 import "github.com/mm2doctor/mm2doctor/internal/offset/proof"
 
-// health is the status word of a line in the text log. The words are those of diagnose, from best to worst.
+// health is the status word of a line in the text log. Of several, the highest counts.
 type health int
 
 const (
-	healthy health = iota
+	noGroups health = iota
+	healthy
 	degraded
 	unknown
 	broken
 )
 
-func (h health) String() string { return [...]string{"HEALTHY", "DEGRADED", "UNKNOWN", "BROKEN"}[h] }
+func (h health) String() string {
+	return [...]string{"NO GROUPS", "HEALTHY", "DEGRADED", "UNKNOWN", "BROKEN"}[h]
+}
+
+// Verdict returns the worst status word of one round of each flow.
+func Verdict(rounds []*Report) string {
+	worst := noGroups
+	for _, r := range rounds {
+		worst = max(worst, r.health())
+	}
+	return worst.String()
+}
 
 func (s State) health() health {
 	switch {
@@ -27,12 +39,13 @@ func (s State) health() health {
 }
 
 // health returns the worst health of the round's groups. Without a group there is nothing to call healthy.
-func (r *Report) health() (worst health) {
+func (r *Report) health() health {
+	worst := healthy
 	switch {
 	case r.Err != nil, len(r.LoopingTopics) > 0:
 		return broken
 	case len(r.Groups)+r.GroupsOfTarget == 0:
-		return unknown
+		return noGroups
 	case r.EvidenceLevels[proof.Unverified] > 0, r.suspectPartitions > 0:
 		worst = degraded
 	}

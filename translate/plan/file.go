@@ -32,8 +32,20 @@ func (p *Plan) UnmarshalJSON(b []byte) error {
 	if err := json.Unmarshal(b, (*fields)(p)); err != nil {
 		return err
 	}
-	p.fileDigest = digestOf(b, p.Digest)
+	p.fileDigest = digestOf(withoutVerdict(b), p.Digest)
 	return nil
+}
+
+var leadingVerdict = lazy.MustCompile(`^\{"verdict":"[a-z-]+",`)
+
+// withoutVerdict removes the field that -o json prints before those of the plan, so that a printed plan has the digest of
+// the saved one. Nothing reads that field.
+func withoutVerdict(compact []byte) []byte {
+	found := leadingVerdict.FindSubmatch(compact)
+	if found == nil {
+		return compact
+	}
+	return append([]byte("{"), compact[len(found[0]):]...)
 }
 
 // CheckVersionAndDigest returns an error if the plan's schema version is unsupported, or its digest is missing or does not match.

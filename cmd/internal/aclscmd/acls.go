@@ -115,7 +115,7 @@ func runAcls(ctx context.Context, o *aclsOptions) error {
 		var text string
 		switch format {
 		case "json":
-			encoder := json.NewEncoder(w)
+			encoder := json.NewEncoder(output.WithVerdict(w, output.Done))
 			encoder.SetEscapeHTML(false)
 			encoder.SetIndent("", "  ")
 			return encoder.Encode(struct {

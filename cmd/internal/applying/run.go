@@ -100,7 +100,7 @@ func (a *Run) Finish(ctx context.Context, p *plan.Plan, command string, result *
 	}
 	if perr := output.Write(a.Outputs, a.Streams, func(to io.Writer, screen term.Screen, format string) error {
 		if format == "json" {
-			return render.WriteOutcomeJSON(to, out)
+			return render.WriteOutcomeJSON(output.WithVerdict(to, render.OutcomeVerdict(out)), out)
 		}
 		if out.DryRun {
 			return render.WriteDryRunText(to, out, render.Options{Screen: screen, Verbose: a.Verbose})
@@ -177,7 +177,9 @@ func (a *Run) ReportNothingWritten(p *plan.Plan, command string, err error) erro
 	t := operations.ToCodedError(err)
 	refusal := &apply.Refusal{Code: t.Code, Reason: t.Cause.Error(), Fix: t.FullAdvice()}
 	out := apply.OutcomeWithoutWrites(p, command, refusal, apply.Options{Tool: cli.Tool(), DryRun: a.DryRun, Now: a.Now})
-	if werr := output.Write(output.OnlyJSON(a.Outputs), a.Streams, func(to io.Writer, _ term.Screen, _ string) error { return render.WriteOutcomeJSON(to, out) }); werr != nil {
+	if werr := output.Write(output.OnlyJSON(a.Outputs), a.Streams, func(to io.Writer, _ term.Screen, _ string) error {
+		return render.WriteOutcomeJSON(output.WithVerdict(to, output.VerdictOfExit(exit.CodeOf(err))), out)
+	}); werr != nil {
 		return werr
 	}
 	return err

@@ -65,8 +65,9 @@ ${provider:key}, are not resolved. Unrendered template text is recognised and no
 If neither --mm2-version nor a resource gives the version, version-dependent rules assume 2.7 or later.`,
 		Example: `  mm2doctor check mm2.properties
   mm2doctor check source.json checkpoint.json --mm2-version 3.9.1
-  # on Strimzi 1.0 and later, the next command needs v1 instead of v1beta2 in the resource name:
-  kubectl get kafkamirrormaker2s.v1beta2.kafka.strimzi.io -A -o yaml | mm2doctor check - --fail-on warning
+  # on Strimzi 1.0 and later, write v1 instead of v1beta2:
+  kubectl get kafkamirrormaker2s.v1beta2.kafka.strimzi.io -A -o yaml |
+    mm2doctor check - --fail-on warning
   mm2doctor check mm2.properties --effective
   mm2doctor check mm2.properties --mm2-version 3.6.2 --upgrade-to 4.1.1`,
 		RunE: func(c *cobra.Command, args []string) error {
@@ -365,7 +366,7 @@ func (o *checkOptions) printEffective(files []loader.File, opts lint.Options, ou
 	}
 	return output.Write(outs, o.streams, func(w io.Writer, screen term.Screen, format string) error {
 		if format == "json" {
-			return render.WriteEffectiveSettingsJSON(w, flows, o.Verbose)
+			return render.WriteEffectiveSettingsJSON(output.WithVerdict(w, output.Done), flows, o.Verbose)
 		}
 		return render.WriteEffectiveSettings(w, flows, render.Options{Screen: screen, Verbose: o.Verbose})
 	})

@@ -165,7 +165,7 @@ func (o *checkRun) print(w io.Writer, screen term.Screen, format string, r *rend
 	textOpts := render.LintOptions{Options: opts, HideInfo: !wantsInfo}
 	switch {
 	case format == "json":
-		return render.WriteLintJSON(w, r)
+		return render.WriteLintJSON(output.WithVerdict(w, string(render.LintVerdict(r.Findings))), r)
 	case format != "text":
 		return render.WriteCIFormat(w, format, r, opts)
 	case o.Quiet:

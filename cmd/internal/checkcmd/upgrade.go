@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/cmd/internal/exit"
 	"github.com/mm2doctor/mm2doctor/cmd/internal/output"
 	"github.com/mm2doctor/mm2doctor/diagnose/lint"
+	"github.com/mm2doctor/mm2doctor/diagnose/render"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/input"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
@@ -44,7 +45,7 @@ func (o *checkOptions) reportUpgrade(files []loader.File, opts lint.Options) err
 	}
 	err = output.Write(outs, o.streams, func(w io.Writer, _ term.Screen, format string) error {
 		if format == "json" {
-			return term.WriteIndentedJSON(w, u)
+			return term.WriteIndentedJSON(output.WithVerdict(w, string(render.LintVerdict(u.NewFindings))), u)
 		}
 		return writeUpgradeText(w, u)
 	})

@@ -7,6 +7,7 @@ import (
 	"io"
 	"io/fs"
 	"maps"
+	"os"
 	"path/filepath"
 	"slices"
 
@@ -35,6 +36,14 @@ func ReadSettings(given string) (*suppress.ProjectConfig, error) {
 		return nil, problem.Usagef("--settings: %v; specify a readable settings file", err)
 	}
 	return nil, nil
+}
+
+// NoteMisnamedSettings points out a settings file that has YAML's other extension, and is therefore not read.
+func NoteMisnamedSettings(stderr io.Writer) {
+	const misnamed = ".mm2doctor.yml"
+	if _, err := os.Stat(misnamed); err == nil {
+		fmt.Fprintf(stderr, "note: %s is not read; put its settings in %s, or add --settings %[1]s\n", misnamed, SettingsFile)
+	}
 }
 
 // Expectations returns the expect section of the settings file, and prints a warning for each entry that was not understood.

@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/mm2doctor/mm2doctor/cmd/internal/cli"
+	"github.com/mm2doctor/mm2doctor/cmd/internal/cmdline"
 	"github.com/mm2doctor/mm2doctor/cmd/internal/output"
 	layout "github.com/mm2doctor/mm2doctor/diagnose/render"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
@@ -20,12 +21,23 @@ func (o *cutoverOptions) noWavesError() error {
 	return problem.Usagef("there is no wave in %s; name the directory with --dir, or begin with mm2doctor cutover check CONFIG", o.History.Store.Dir)
 }
 
+func (o *cutoverOptions) checkWaveExists(waves []*cutover.Wave, name string) error {
+	var known []string
+	for _, w := range waves {
+		known = append(known, w.Name)
+	}
+	if slices.Contains(known, name) {
+		return nil
+	}
+	return problem.Usagef("there is no wave %s in %s. %s", name, o.History.Store.Dir, cmdline.SuggestName("wave", known, name))
+}
+
 var waveReportFormats = []string{"text", "html", "markdown", "json"}
 
 func newReportCommand(s *term.Streams) *cobra.Command {
 	o := newCutoverOptions(s)
 	c := &cobra.Command{
-		Use:   "report [NAME...]",
+		Use:   "report [WAVE...]",
 		Short: "Write the record of all waves, or of some, for an auditor",
 		Long: `Shows who moved which groups when, between which clusters, with each step's time, the downtime, the RPO, duplicates and skipped
 records with their evidence, the comparison of the records, and how to go back. It reads only the files of the waves.
@@ -74,8 +86,8 @@ func (o *cutoverOptions) report(names []string) error {
 		return o.noWavesError()
 	}
 	for _, name := range names {
-		if !slices.ContainsFunc(waves, func(w *cutover.Wave) bool { return w.Name == name }) {
-			return problem.Usagef("there is no wave %s in %s; report takes only the names of waves, which cutover status lists", name, o.History.Store.Dir)
+		if err := o.checkWaveExists(waves, name); err != nil {
+			return err
 		}
 	}
 	report := o.newReport(slices.DeleteFunc(waves, func(w *cutover.Wave) bool { return len(names) > 0 && !slices.Contains(names, w.Name) })...)
@@ -86,7 +98,7 @@ func (o *cutoverOptions) report(names []string) error {
 		case "markdown":
 			return layout.WriteDocumentMarkdown(w, report.Document())
 		case "json":
-			return term.WriteIndentedJSON(w, report)
+			return term.WriteIndentedJSON(output.WithVerdict(w, render.WavesVerdict(report.Waves...)), report)
 		}
 		return report.WriteSummary(w, o.renderOptions(screen))
 	})

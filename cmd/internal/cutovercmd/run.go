@@ -44,9 +44,11 @@ type cutoverRunOptions struct {
 func NewRun(s *term.Streams, afterEvent func(cutover.Event)) *cobra.Command {
 	o := &cutoverRunOptions{cutoverOptions: newCutoverOptions(s), afterEvent: afterEvent}
 	c := &cobra.Command{
-		Use:   "run NAME CONFIG...",
+		Use:   "run WAVE CONFIG...",
 		Short: "Move one wave, as a checklist that says what it waits for and who must act",
-		Long: `Start it while the applications still run. It checks the wave and saves its offsets, then waits until you have stopped the
+		Long: `WAVE is a name that you choose for the groups that move together.
+
+Start it while the applications still run. It checks the wave and saves its offsets, then waits until you have stopped the
 producers and consumers and the last records are replicated. After one quiet period it asks for confirmation, sets the
 offsets, and tells you to start the consumers. It watches them resume, compares the records, and writes a report.
 
@@ -100,8 +102,13 @@ func (o *cutoverRunOptions) checkFlags(name string) error {
 }
 
 func (o *cutoverRunOptions) run(ctx context.Context, name string) error {
+	isJSON := slices.Equal(o.Output, []string{"json"})
+	events := output.OpenStream(ctx, o.Streams.MachineReadableOut(), isJSON)
 	if err := o.checkFlags(name); err != nil {
 		return err
+	}
+	if o.Reverse {
+		o.noteUnknownWave(name)
 	}
 	q, err := o.request(ctx)
 	if err != nil {
@@ -114,8 +121,8 @@ func (o *cutoverRunOptions) run(ctx context.Context, name string) error {
 	list := &render.Checklist{Options: o.renderOptions(o.Streams.OutScreen()), Out: term.NewWorkflowCommandGuard(o.Streams.Out),
 		Quiet: o.QuietPeriod, IsDryRun: o.DryRun, Progress: q.Session.Progress}
 	list.RerunWith = func(arg string) string { return o.rerunCommandLine(name, arg, q) }
-	if list.IsJSON = len(o.Output) == 1 && o.Output[0] == "json"; list.IsJSON {
-		list.Out = o.Streams.MachineReadableOut()
+	if isJSON {
+		list.IsJSON, list.Out = true, events
 	}
 	run := cutover.Run{Request: q, Name: name, Operator: operatorName(), Quiet: o.QuietPeriod, Poll: min(time.Second, o.QuietPeriod/4),
 		DryRun: o.DryRun, NoWait: o.NoWait, NoComparison: o.NoComparison, BeforeWrite: cli.IgnoreClosedPipe}
@@ -136,7 +143,31 @@ func (o *cutoverRunOptions) run(ctx context.Context, name string) error {
 	} else if o.DryRun && err == nil && !list.IsJSON {
 		list.PrintDryRunVerdict()
 	}
+	events.Verdict = o.verdict(wave, err)
 	return runExitError(ctx, wave, err, o.Streams.FirstWriteError())
+}
+
+// noteUnknownWave is no error, because a new wave may take back the groups of several others.
+func (o *cutoverRunOptions) noteUnknownWave(name string) {
+	waves, _ := o.History.Store.Waves() // the run reports an error
+	if err := o.checkWaveExists(waves, name); err != nil && len(waves) > 0 {
+		fmt.Fprintf(o.Streams.Err, "note: %v This run begins a new wave, which can take back the groups of any other.\n", err)
+	}
+}
+
+// verdict returns "" if an error has cut the run short.
+func (o *cutoverRunOptions) verdict(wave *cutover.Wave, err error) string {
+	switch {
+	case errors.Is(err, cutover.ErrNotReady):
+		return string(cutover.NotReady)
+	case err != nil:
+		return ""
+	case wave != nil:
+		return render.WavesVerdict(wave)
+	case o.DryRun:
+		return "plan"
+	}
+	return output.Done
 }
 
 // rerunCommandLine returns the command line of this run with one more input, which has the opposite flow.

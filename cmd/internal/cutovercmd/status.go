@@ -71,7 +71,7 @@ func (o *cutoverOptions) status(ctx context.Context) error {
 	q.Store.WriteTaskScripts(status.Tasks)
 	err = output.Write(outs, o.Streams, func(w io.Writer, screen term.Screen, format string) error {
 		if format == "json" {
-			return term.WriteIndentedJSON(w, status)
+			return term.WriteIndentedJSON(output.WithVerdict(w, render.StatusVerdict(status)), status)
 		}
 		return render.WriteStatus(w, status, o.renderOptions(screen))
 	})

@@ -33,11 +33,11 @@ func New(s *term.Streams, run func(context.Context, *diagnosing.Options) error) 
 		Short: "Find the first broken stage of offset translation, with evidence and a fix",
 		Long: `Reads both clusters (it never writes) and checks every group, topic and partition at each stage:
 
-  source topic -> target topic                 stage 0  replication
-       \-> offset-syncs                        stage 1  MirrorSourceConnector
-  source group + offset-syncs -> checkpoints   stage 2  MirrorCheckpointConnector
-  checkpoints -> __consumer_offsets            stage 3  group offset sync, on the target
-  committed offset -> first record consumed    stage 4  accuracy
+  source topic -> target topic                stage 0  replication
+       \-> offset-syncs                       stage 1  MirrorSourceConnector
+  source group + offset-syncs -> checkpoints  stage 2  MirrorCheckpointConnector
+  checkpoints -> __consumer_offsets           stage 3  group offset sync
+  committed offset -> first record consumed   stage 4  accuracy
 
 EVIDENCE is one of the following, plus any number of MirrorMaker 2 log files (plain, gzipped, JSON, or from kubectl logs):
 

@@ -14,7 +14,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/term"
 )
 
-const feedbackHint = "Wrong result? Send a snapshot (mm2doctor capture --anonymize) to https://github.com/mm2doctor/mm2doctor/issues"
+const feedbackHint = "Wrong result? Send a snapshot (mm2doctor capture FILE CONFIG --anonymize) to https://github.com/mm2doctor/mm2doctor/issues"
 
 // Formats lists the -o formats of a report. "brief" is a ten-line summary for a chat, ticket or email.
 var Formats = append(slices.Clone(output.FindingFormats), "brief", "prometheus", "html")
@@ -48,7 +48,7 @@ func (o *Options) printOne(w io.Writer, screen term.Screen, r *finding.Report, f
 		view.Partitions = filterPartitionResults(r.Partitions, o.Partitions)
 	}
 	if format == "json" {
-		return render.WriteJSON(w, &view)
+		return render.WriteJSON(output.WithVerdict(w, string(r.Summary.Verdict)), &view)
 	}
 	if format == "html" {
 		return render.WritePage(w, r, render.PageOptions{RerunCommand: o.RepeatCommand(), HasComparedRecords: o.Records})

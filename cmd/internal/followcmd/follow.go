@@ -40,6 +40,7 @@ type followOptions struct {
 
 	journalBytes int64
 	rounds       watch.Rounds
+	events       *output.Stream
 }
 
 func New(s *term.Streams) *cobra.Command {

@@ -16,6 +16,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/cmd/internal/cmdline"
 	"github.com/mm2doctor/mm2doctor/cmd/internal/diagnosing"
 	"github.com/mm2doctor/mm2doctor/cmd/internal/exit"
+	"github.com/mm2doctor/mm2doctor/cmd/internal/output"
 	"github.com/mm2doctor/mm2doctor/diagnose/watch"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
@@ -35,6 +36,7 @@ type followedFlow struct {
 }
 
 func runFollow(ctx context.Context, o *followOptions) error {
+	o.events = output.OpenStream(ctx, term.NewEscapingWriter(term.NewWorkflowCommandGuard(o.Streams.Out)), o.Format == "json")
 	if err := o.validate(); err != nil {
 		return err
 	}
@@ -167,7 +169,7 @@ func (o *followOptions) enableWrites(ctx context.Context, flow followedFlow, dir
 
 // runFlows syncs the group offsets once per --interval. A signal is the normal way to stop it and is not an error.
 func (o *followOptions) runFlows(ctx context.Context, s *session.Session, flows []followedFlow) error {
-	events := &lockedWriter{out: term.NewEscapingWriter(term.NewWorkflowCommandGuard(o.Streams.Out))}
+	events := &lockedWriter{out: o.events}
 	if !o.Once {
 		stop := o.startReportingNewFlows(ctx, s, &follow.EventLog{Writer: events, JSON: o.Format == "json"})
 		defer stop()
@@ -188,6 +190,7 @@ func (o *followOptions) runFlows(ctx context.Context, s *session.Session, flows 
 	if err := cmp.Or(errs...); err != nil || !o.Once {
 		return err
 	}
+	o.events.Verdict = follow.Verdict(reports)
 	all := combineReports(reports)
 	if all.HasUnmatchedName && !o.Quiet {
 		diagnosing.ReportUnknownGroup(ctx, o.Streams, flows[0].session, o.Groups, o.Reverse)

@@ -31,7 +31,7 @@ The plan contains no credentials. They come from EVIDENCE (the same mm2.properti
 		Example: `  mm2doctor translate apply plan.json mm2.properties
   mm2doctor translate apply plan.json mm2.properties --dry-run
   mm2doctor translate apply plan.json --target-config admin.properties --yes
-  mm2doctor translate apply --resume mm2doctor-a-b-20260131T080000Z.journal mm2.properties`,
+  mm2doctor translate apply --resume failover.journal mm2.properties`,
 	}, runApply, "specify the plan: mm2doctor translate apply plan.json mm2.properties (create it with translate --plan-out plan.json)")
 	o.Flags.AddApplyFlags(c)
 	c.Flags().StringVar(&o.Resume, "resume", "", "resume the run recorded in this journal")

@@ -67,7 +67,9 @@ func (o *translateOptions) reportPlanFailure(ctx context.Context, m *planning.Re
 		a := &applying.Run{CommonOptions: &o.CommonOptions, Flags: &o.Flags, Outputs: outs}
 		return a.ReportNothingWritten(p, "apply", err)
 	}
-	if werr := output.Write(output.OnlyJSON(outs), o.Streams, func(w io.Writer, _ term.Screen, _ string) error { return render.WritePlanJSON(w, p) }); werr != nil {
+	if werr := output.Write(output.OnlyJSON(outs), o.Streams, func(w io.Writer, _ term.Screen, _ string) error {
+		return render.WritePlanJSON(output.WithVerdict(w, output.VerdictOfExit(exit.CodeOf(err))), p)
+	}); werr != nil {
 		return werr
 	}
 	return err

@@ -112,7 +112,8 @@ func (o *translateOptions) printGrouplessOffsets(p *plan.Plan, outs []output.Des
 	err := output.Write(outs, o.Streams, func(w io.Writer, screen term.Screen, format string) error {
 		switch format {
 		case "json":
-			return render.WriteGrouplessOffsetsJSON(w, p)
+			word, _ := render.GrouplessVerdict(p)
+			return render.WriteGrouplessOffsetsJSON(output.WithVerdict(w, word), p)
 		case "csv":
 			return render.WriteGrouplessOffsetsCSV(w, p)
 		}

@@ -23,7 +23,7 @@ func (o *translateOptions) printPlan(m *planning.Result, outs []output.Destinati
 	return output.Write(outs, o.Streams, func(w io.Writer, screen term.Screen, format string) error {
 		switch format {
 		case "json":
-			return render.WritePlanJSON(w, m.Plan)
+			return render.WritePlanJSON(output.WithVerdict(w, render.PlanVerdict(m.Plan)), m.Plan)
 		case "csv":
 			return render.WritePlanCSV(w, m.Plan)
 		case "rpk":

@@ -61,7 +61,7 @@ Topics replicated by a tool other than MirrorMaker 2 need only --source and --ta
   mm2doctor translate mm2.properties -o csv=offsets.csv
   mm2doctor translate --source kafka-a:9092 --target kafka-b:9092 --by-content
   mm2doctor translate mm2.properties --position orders:0=1200
-  mm2doctor translate mm2.properties --position orders:0=1200 --group billing --apply`,
+  mm2doctor translate mm2.properties --position orders:0=12 --group web --apply`,
 		Args: cobra.ArbitraryArgs,
 		RunE: func(c *cobra.Command, args []string) error {
 			if err := o.LoadDeployment(args); err != nil {

@@ -92,7 +92,9 @@ func runVerify(ctx context.Context, o *applying.PlanFileOptions, file string) er
 			Refusal:       &apply.Refusal{Code: t.Code, Reason: t.Cause.Error(), Fix: t.FullAdvice()},
 			Groups:        []apply.GroupVerification{},
 		}
-		if werr := output.Write(output.OnlyJSON(outs), o.Streams, func(to io.Writer, _ term.Screen, _ string) error { return render.WriteVerificationJSON(to, v) }); werr != nil {
+		if werr := output.Write(output.OnlyJSON(outs), o.Streams, func(to io.Writer, _ term.Screen, _ string) error {
+			return render.WriteVerificationJSON(output.WithVerdict(to, output.VerdictOfExit(exit.CodeOf(err))), v)
+		}); werr != nil {
 			return werr
 		}
 	}
@@ -104,7 +106,7 @@ func runVerify(ctx context.Context, o *applying.PlanFileOptions, file string) er
 		opts := render.Options{Screen: screen, Verbose: o.Verbose}
 		switch format {
 		case "json":
-			return render.WriteVerificationJSON(to, v)
+			return render.WriteVerificationJSON(output.WithVerdict(to, full.Verdict()), v)
 		case "brief":
 			return render.WriteVerificationBrief(to, full, opts)
 		case "markdown":

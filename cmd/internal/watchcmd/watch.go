@@ -101,6 +101,7 @@ func (o *watchOptions) validate() error {
 }
 
 func runWatch(ctx context.Context, o *watchOptions) error {
+	events := output.OpenStream(ctx, term.NewEscapingWriter(term.NewWorkflowCommandGuard(o.Streams.Out)), o.Format == "json")
 	if err := o.validate(); err != nil {
 		return err
 	}
@@ -113,7 +114,7 @@ func runWatch(ctx context.Context, o *watchOptions) error {
 	o.Quiet = true // progress lines would come between the lines of the log
 	cli.IgnoreClosedPipe()
 	log := &watch.Log{
-		Writer:        term.NewEscapingWriter(term.NewWorkflowCommandGuard(o.Streams.Out)),
+		Writer:        events,
 		JSON:          o.Format == "json",
 		IsVerdictOnly: o.isVerdictOnly,
 	}

@@ -184,13 +184,15 @@ func statusVerdict(s *cutover.Status) (word string, style term.Style, text strin
 	case len(s.ReadErrors) > 0:
 		return "UNKNOWN", term.StyleUnknown, text
 	case !s.IsLive:
-		return "UNKNOWN", term.StyleUnknown, text + "; the clusters were not read"
+		return "UNCONFIRMED", term.StyleUnknown, text + "; the clusters were not read"
 	case left > 0:
 		return "PARTIAL", term.StyleWarning, text
 	case slices.ContainsFunc(s.Groups, mayBeInDrill):
-		return "UNKNOWN", term.StyleUnknown, text
-	case s.Waves == 0, slices.ContainsFunc(s.Groups, hasMovedWithoutWave), slices.ContainsFunc(s.Groups, hasUnknownHome): // nothing to compare with
-		return "UNKNOWN", term.StyleUnknown, text
+		return "UNCONFIRMED", term.StyleUnknown, text
+	case slices.ContainsFunc(s.Groups, hasMovedWithoutWave), slices.ContainsFunc(s.Groups, hasUnknownHome): // nothing to compare with
+		return "UNCONFIRMED", term.StyleUnknown, text
+	case s.Waves == 0:
+		return "NO WAVES", term.StylePlain, text
 	}
 	return "HEALTHY", term.StyleSuccess, text
 }

@@ -1,0 +1,91 @@
+package cmd
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+)
+
+func TestEventReferenceMatchesTheCode(t *testing.T) {
+	fieldsOf := func(source, types string) []string {
+		bodies := submatches(`(?s)type (?:`+types+`) struct \{(.*?)\n\}`, source)
+		isInEveryEvent := func(name string) bool { return name == "time" || name == "event" }
+		return slices.DeleteFunc(submatches(`json:"(\w+)`, strings.Join(bodies, "")), isInEveryEvent)
+	}
+	page := readFiles(t, "../docs/events.md")
+	end := readFiles(t, "internal/output/stream.go")
+	watch := readFiles(t, "../diagnose/watch/*.go") + readFiles(t, "internal/watchcmd/*.go")
+	follow := readFiles(t, "../translate/follow/*.go")
+	cutover := readFiles(t, "../translate/cutover/*.go")
+	addedByChecklist := submatches(`json:"(\w+)`, readFiles(t, "../translate/cutover/render/checklist.go"))
+	for _, tt := range []struct {
+		section, table string
+		want           []string
+	}{
+		{"The last event", "event", submatches(`Kind: "(.+?)"`, end)},
+		{"The last event", "field", fieldsOf(end, "endEvent")},
+		{"watch", "event", submatches(`Kind(?::|, e.Message =) "(.+?)"`, watch)},
+		{"watch", "field", fieldsOf(watch, "Event")},
+		{"follow", "event", submatches(`(?:Event:|kind :?=) "(.+?)"`, follow)},
+		{"follow", "field", fieldsOf(follow, "event|GroupStatus")},
+		{"cutover run", "event", submatches(`EventKind = "(.+?)"`, cutover)},
+		{"cutover run", "field", append(fieldsOf(cutover, "Event"), addedByChecklist...)},
+		{"cutover run", "wait", submatches(`WaitKind = "(.+?)"`, cutover)},
+		{"cutover run", "incident", submatches(`IncidentKind = "(.+?)"`, cutover)},
+	} {
+		_, section, _ := strings.Cut(page, "\n## "+tt.section+"\n")
+		var got []string
+		for _, row := range tableRows(section, tt.table) {
+			got = append(got, strings.Split(row[0], ", ")...)
+		}
+		slices.Sort(got)
+		slices.Sort(tt.want)
+		if want := slices.Compact(tt.want); len(got) == 0 || !slices.Equal(got, want) {
+			t.Errorf("%s, table %q:\npage %q\ncode %q", tt.section, tt.table, got, want)
+		}
+	}
+}
+
+// readFiles joins the files that match a pattern, except for tests.
+func readFiles(t *testing.T, pattern string) string {
+	files, _ := filepath.Glob(pattern)
+	if len(files) == 0 {
+		t.Fatalf("no file matches %s", pattern)
+	}
+	var all strings.Builder
+	for _, file := range files {
+		text, err := os.ReadFile(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if !strings.HasSuffix(file, "_test.go") {
+			all.Write(text)
+		}
+	}
+	return all.String()
+}
+
+func submatches(pattern, text string) (found []string) {
+	for _, m := range regexp.MustCompile(pattern).FindAllStringSubmatch(text, -1) {
+		found = append(found, m[1])
+	}
+	return found
+}
+
+// tableRows returns the cells, without backticks, of the first Markdown table that begins with this column.
+func tableRows(page, firstColumn string) (rows [][]string) {
+	_, table, _ := strings.Cut(page, "\n| "+firstColumn+" |")
+	_, table, _ = strings.Cut(table, "--- |\n")
+	table, _, _ = strings.Cut(table, "\n\n")
+	for line := range strings.Lines(strings.ReplaceAll(table, "`", "")) {
+		cells := strings.Split(line, "|")[1:]
+		for i := range cells {
+			cells[i] = strings.TrimSpace(cells[i])
+		}
+		rows = append(rows, cells)
+	}
+	return rows
+}
