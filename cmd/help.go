@@ -9,13 +9,15 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/mm2doctor/mm2doctor/cmd/internal/cmdline"
-	"github.com/mm2doctor/mm2doctor/internal/term"
 )
 
 const helpAll = "--help-all"
 
 // overview is the top help. It groups the commands by task; --help-all lists them all.
 const overview = `Would your consumers resume correctly if they failed over now?
+
+Usage:
+  mm2doctor COMMAND [flags]
 
 Find the problem
   diagnose    Why records or offsets do not reach the target
@@ -30,49 +32,40 @@ Try it:  mm2doctor demo
 More:    watch, follow, compare, acls, capture, records  (--help-all)
 `
 
-// installShortHelp shortens the --help of commands with many flags so that it fits a small terminal.
-func installShortHelp(root *cobra.Command) {
-	whole := root.HelpFunc()
-	root.SetHelpFunc(func(c *cobra.Command, args []string) {
-		names, short := c.Annotations[cmdline.ShortHelpAnnotation]
-		wantsAll := slices.Contains(args, helpAll)
-		switch {
-		case c == root && !wantsAll:
-			fmt.Fprint(c.OutOrStdout(), overview)
-			return
-		case !short || wantsAll:
-			hideConnectionFlags(c)
-			whole(c, args)
-			if hasConnectionFlags(c) {
-				fmt.Fprint(c.OutOrStdout(), "\n"+connectionHint)
-			}
-			return
+// printHelp prints the help of every command. Where a command has many flags, --help leaves out the description and the
+// rarer flags, so that it fits a small terminal.
+func printHelp(c *cobra.Command, args []string) {
+	wantsAll := slices.Contains(args, helpAll)
+	if !c.HasParent() && !wantsAll {
+		fmt.Fprint(c.OutOrStdout(), overview)
+		return
+	}
+	page := helpPage{command: c, description: c.Long}
+	names, hasShortHelp := c.Annotations[cmdline.ShortHelpAnnotation]
+	switch {
+	case c.Name() == connectionTopic:
+		page.flags = connectionFlags()
+	case hasShortHelp && !wantsAll:
+		page.description, page.flags = "", namedFlags(c, strings.Fields(names))
+		page.more = []string{c.CommandPath() + " " + helpAll}
+	default:
+		hideConnectionFlags(c)
+		page.flags = c.Flags()
+	}
+	if hasConnectionFlags(c) || !c.HasParent() {
+		page.more = append(page.more, "mm2doctor help "+connectionTopic)
+	}
+	fmt.Fprint(c.OutOrStdout(), page)
+}
+
+func namedFlags(c *cobra.Command, names []string) *pflag.FlagSet {
+	flags := new(pflag.FlagSet)
+	for _, name := range names {
+		if f := c.Flags().Lookup(name); f != nil {
+			flags.AddFlag(f)
 		}
-		few := pflag.NewFlagSet("", pflag.ContinueOnError)
-		few.SortFlags = false
-		for _, n := range strings.Fields(names) {
-			if f := c.Flags().Lookup(n); f != nil {
-				few.AddFlag(f)
-			}
-		}
-		var examples []string
-		for l := range strings.Lines(c.Example) {
-			if l = strings.TrimRight(l, "\n"); len(l) <= 80 {
-				examples = append(examples, l)
-			}
-		}
-		for _, sub := range c.Commands() {
-			examples = append(examples, fmt.Sprintf("  %s --help", sub.CommandPath()))
-		}
-		out := c.OutOrStdout()
-		fmt.Fprintf(out, "%s\n\n", strings.Join(term.WrapText(c.Short+".", 80), "\n"))
-		fmt.Fprintf(out, "%s\n\n%s\n", strings.Join(examples, "\n"), few.FlagUsagesWrapped(80))
-		fmt.Fprintf(out, "More:  %s %s", c.CommandPath(), helpAll)
-		if hasConnectionFlags(c) {
-			fmt.Fprint(out, ", mm2doctor help connection")
-		}
-		fmt.Fprintln(out)
-	})
+	}
+	return flags
 }
 
 // handleHelpAll prints the full help if --help-all appears anywhere in args, and reports whether it did.

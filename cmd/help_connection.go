@@ -7,15 +7,15 @@ import (
 	"github.com/mm2doctor/mm2doctor/cmd/internal/cli"
 )
 
-const connectionHint = "Addresses, authentication and Kubernetes:  mm2doctor help connection\n"
+const connectionTopic = "connection"
 
 // newConnectionTopic returns the help topic that describes the connection flags once for all commands.
 func newConnectionTopic() *cobra.Command {
 	return &cobra.Command{
-		Use:   "connection",
+		Use:   connectionTopic,
 		Short: "Flags for addresses, authentication and Kubernetes",
 		Long: "Every command that connects to Kafka accepts these flags. The addresses and\n" +
-			"credentials in a configuration file are used without them.\n\n" + connectionFlags().FlagUsagesWrapped(80),
+			"credentials in a configuration file are used without them.",
 	}
 }
 

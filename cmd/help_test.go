@@ -114,7 +114,7 @@ func TestShortHelpSkipsMissingFlags(t *testing.T) {
 	root.SetOut(&out)
 	c.Flags().String("group", "", "the only flag")
 	cmdline.SetShortHelp(c, "group", "topic")
-	installShortHelp(root)
+	root.SetHelpFunc(printHelp)
 	if err := c.Help(); err != nil || !strings.Contains(out.String(), "the only flag") {
 		t.Errorf("%v\n%s", err, &out)
 	}
@@ -135,6 +135,28 @@ func TestOutputFormatsAreCompleted(t *testing.T) {
 		_, out, _ := run(slices.Concat([]string{"__complete"}, strings.Fields(command), []string{"-o", ""})...)
 		if got, _, _ := strings.Cut(out, "\n:"); got != strings.Join(want, "\n") {
 			t.Errorf("%s -o completes to %q, want %q", command, got, want)
+		}
+	}
+}
+
+func TestAllHelpHasOneLayout(t *testing.T) {
+	start := regexp.MustCompile(`\A(.+\n)+\nUsage:\n  mm2doctor `)
+	unwanted := regexp.MustCompile(`.{81,}|stringArray`)
+	pages := []string{"help connection", "help help", "completion --help", "completion bash --help", "completion zsh --help"}
+	for _, c := range allCommands() {
+		path := strings.TrimPrefix(c.CommandPath(), "mm2doctor")
+		pages = append(pages, path+" --help", path+" "+helpAll)
+	}
+	for _, args := range pages {
+		_, help, _ := run(strings.Fields(args)...)
+		if !start.MatchString(help) {
+			t.Errorf("%s has no usage line:\n%s", args, help)
+		}
+		if found := unwanted.FindAllString(help, -1); found != nil {
+			t.Errorf("%s: %q", args, found)
+		}
+		if err := checkPrintedCommands(help); err != nil {
+			t.Errorf("%s: %v", args, err)
 		}
 	}
 }

@@ -30,11 +30,11 @@ func reference(c *cobra.Command) []byte {
 		}
 	}
 	if c.Runnable() {
-		block("Usage", c.UseLine())
+		block("Usage", usageLine(c))
 	}
 	block("What it does", c.Long)
 	block("Examples", c.Example)
-	block("Flags", c.LocalFlags().FlagUsages())
+	block("Flags", flagList(c.LocalFlags(), 0))
 	block("Former flag names, which still work", formerNames(c))
 	if subs := commands(c); len(subs) > 0 {
 		b.WriteString("\n## Commands\n\n| command | |\n|---|---|\n")

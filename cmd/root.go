@@ -31,6 +31,11 @@ func newRoot(s *term.Streams) *cobra.Command {
 __consumer_offsets on the target. It reports the first stage that fails, with the evidence and the fix.`,
 		SilenceErrors: true,
 		SilenceUsage:  true,
+		PersistentPreRun: func(c *cobra.Command, _ []string) {
+			if f := c.Flags().Lookup("settings"); f != nil && !f.Changed {
+				cli.NoteMisnamedSettings(s.Err)
+			}
+		},
 	}
 	c.SetIn(s.In)
 	c.SetOut(s.Out) // must precede the creation of the completion command, which captures the writer
@@ -43,7 +48,7 @@ __consumer_offsets on the target. It reports the first stage that fails, with th
 	rejectUnknownArgs(c)
 	acceptConnectURLArguments(c)
 	addJSONFlag(c)
-	installShortHelp(c)
+	c.SetHelpFunc(printHelp)
 	registerCompletions(c)
 	return c
 }

@@ -18,7 +18,8 @@ import (
 
 // TestScripts runs testdata/*.txtar. It adds these commands to those of testscript:
 //
-//	exits CODE ARG...         run mm2doctor; the exit code must be CODE, and standard output empty for 2 and 130
+//	exits CODE ARG...         run mm2doctor; the exit code must be CODE, and standard output empty for 2 and 130;
+//	                          the verdict must be in docs/verdicts.md, and printed commands must parse
 //	pair SCENARIO [fixed]     start two embedded clusters at $A and $B, and write ./mm2.properties
 //	stop                      stop both clusters
 //	broker NAME tls|sasl      start one embedded broker; $NAME is its address
@@ -82,6 +83,7 @@ func exits(ts *testscript.TestScript, neg bool, args []string) {
 	if want == exit.Usage && (out != "" || !strings.HasPrefix(errs, "mm2doctor: ") && !strings.Contains(errs, "\nmm2doctor: ")) {
 		ts.Fatalf("exit 2 with standard output %q and standard error %q", out, errs)
 	}
+	ts.Check(errors.Join(checkVerdict(args[1:], got, out), checkPrintedCommands(out), checkPrintedCommands(errs)))
 }
 
 func object(ts *testscript.TestScript, neg bool, args []string) {

@@ -127,6 +127,7 @@ func printed(ts *testscript.TestScript, _ bool, args []string) {
 	if got != want {
 		ts.Fatalf("%s: exit %d, want %d\n%s\n%s", line, got, want, ts.ReadFile("stdout"), ts.ReadFile("stderr"))
 	}
+	ts.Check(checkPrintedCommands(ts.ReadFile("stdout") + ts.ReadFile("stderr")))
 }
 
 // process returns an mm2doctor command that runs in the script's directory.
@@ -156,6 +157,7 @@ func interrupts(ts *testscript.TestScript, _ bool, args []string) {
 	_ = c.Wait()
 	ts.Check(os.WriteFile(ts.MkAbs("out"), out.Bytes(), 0o600))
 	ts.Check(os.WriteFile(ts.MkAbs("err"), errs.Bytes(), 0o600))
+	ts.Check(checkPrintedCommands(out.String() + errs.String()))
 	if got := c.ProcessState.ExitCode(); got != want {
 		ts.Fatalf("exit %d, want %d\n%s\n%s", got, want, out.String(), errs.String())
 	}
@@ -194,6 +196,7 @@ func answer(ts *testscript.TestScript, _ bool, args []string) {
 	shown, err := onTerminal(c, args[0])
 	ts.Check(err)
 	ts.Check(os.WriteFile(ts.MkAbs("terminal"), []byte(shown), 0o600))
+	ts.Check(checkPrintedCommands(shown))
 	if got := c.ProcessState.ExitCode(); got != want {
 		ts.Fatalf("exit %d, want %d\n%s", got, want, shown)
 	}
