@@ -14,8 +14,8 @@ import (
 
 var (
 	printedCall = regexp.MustCompile("(?:^|[\\s`(])mm2doctor ")
-	// A marker in Markdown, a Kubernetes object, and a comment in Cobra's completion scripts.
-	otherUseOfName = regexp.MustCompile(`<!-- mm2doctor|rolebinding mm2doctor|<TAB>`)
+	// A marker in Markdown, a Kubernetes object, and Cobra's completion scripts.
+	otherUseOfName = regexp.MustCompile(`<!-- mm2doctor|rolebinding mm2doctor|<TAB>|complete .*mm2doctor`)
 	shellWord      = regexp.MustCompile(`(?:'[^']*'|"[^"]*"|\S)+`)
 	quotedText     = regexp.MustCompile(`'[^']*'|"[^"]*"`)
 	jsonEscapes    = strings.NewReplacer(`\"`, `"`, `\n`, "\n", `": "`, " ", `":"`, " ", "\",", "\n", "\"\n", "\n", `"}`, "\n")
