@@ -63,6 +63,7 @@ type partition struct {
 	records  []kafka.Record
 	segments []segment
 	gaps     gapKind
+	aborted  int   // how many of the first transactions are aborted
 	start    int64 // log start offset; records before it were deleted
 	end      int64 // log end offset
 	// For a target partition, targetSegments[i] holds the records replicated from sourceSegments[i].

@@ -25,9 +25,9 @@ func (o *demoOptions) cutover(ctx context.Context) error {
 	if o.Fixed || o.Keep || len(o.Args) > 0 {
 		return problem.Usagef("demo cutover takes no flags; to try cutover yourself, start the clusters with mm2doctor demo healthy --keep")
 	}
-	p, err := demo.StartScenario(ctx, healthyScenario, false)
+	p, err := startClusters(ctx, healthyScenario, false)
 	if err != nil {
-		return problem.Errorf(problem.Incomplete, "starting the embedded brokers: %w", err)
+		return err
 	}
 	defer p.Close()
 	// The wave's files go next to mm2.properties, and are removed with it.
@@ -35,7 +35,7 @@ func (o *demoOptions) cutover(ctx context.Context) error {
 		return problem.Wrap(problem.Incomplete, err)
 	}
 	file := filepath.Base(p.PropertiesPath)
-	fmt.Fprintln(o.streams.Err, "demo cutover: consumers move from cluster a to cluster b; the demo stops and starts them when it is asked to")
+	o.say("demo cutover: consumers move from cluster a to cluster b; the demo stops and starts them when it is asked to")
 	if err := o.show(ctx, "Are the groups ready to move?", "cutover check", cutovercmd.NewCheck(o.streams), file); err != nil {
 		return err
 	}
@@ -45,7 +45,14 @@ func (o *demoOptions) cutover(ctx context.Context) error {
 	if err := o.show(ctx, "Where does each group run now?", "cutover status", cutovercmd.NewStatus(o.streams), file); err != nil {
 		return err
 	}
-	fmt.Fprintln(o.streams.Err, "\nThe demo clusters and the wave's files are gone. To try it yourself: mm2doctor demo healthy --keep")
+	if err := p.ExcludeAllGroups(ctx); err != nil {
+		return problem.Wrap(problem.Incomplete, err)
+	}
+	const afterFix = "The demo applies that fix, and skips the wait. Is anything left to do?"
+	if err := o.show(ctx, afterFix, "cutover status", cutovercmd.NewStatus(o.streams), file, "-q"); err != nil {
+		return err
+	}
+	fmt.Fprintln(o.streams.Err, "\nThe demo clusters and the wave's files are gone.\nTo try it yourself: mm2doctor demo healthy --keep")
 	return nil
 }
 

@@ -114,9 +114,9 @@ func runDemo(ctx context.Context, o *demoOptions) error {
 	if !ok {
 		return problem.Usagef("unknown scenario %q; see mm2doctor demo --list", name)
 	}
-	p, err := demo.StartScenario(ctx, name, o.Fixed)
+	p, err := startClusters(ctx, name, o.Fixed)
 	if err != nil {
-		return problem.Errorf(problem.Incomplete, "starting the embedded brokers: %w", err)
+		return err
 	}
 	defer p.Close()
 	if o.Keep {
@@ -131,7 +131,8 @@ func runDemo(ctx context.Context, o *demoOptions) error {
 	if o.Fixed {
 		symptom = cmp.Or(s.Cure, "after the fix")
 	}
-	fmt.Fprintf(o.streams.Err, "demo %s: %s\n$ mm2doctor diagnose %s\n", s.Name, symptom, strings.Join(args, " "))
+	o.say("demo " + s.Name + ": " + symptom)
+	fmt.Fprintln(o.streams.Err, "$ mm2doctor diagnose", strings.Join(args, " "))
 	recognised := false
 	c := diagnosecmd.New(o.streams, func(ctx context.Context, d *diagnosing.Options) error {
 		d.ConfirmAfter = 100 * time.Millisecond
@@ -153,14 +154,36 @@ func runDemo(ctx context.Context, o *demoOptions) error {
 	if o.Name == "" && !recognised && !o.Fixed {
 		return problem.Errorf(problem.CheckFailed, "the demo's problem (%s) was not detected", s.ExpectedFindingCode)
 	}
+	if o.Name == healthyScenario && len(o.Args) == 0 {
+		fmt.Fprintln(o.streams.Err, "\nTo see these groups move to b: mm2doctor demo cutover")
+	}
 	if o.Name != "" || len(o.Args) > 0 {
 		return nil
 	}
 	if err := o.translate(ctx, filepath.Base(p.PropertiesPath)); err != nil {
 		return err
 	}
-	fmt.Fprintln(o.streams.Err, "\nThe demo clusters have stopped. To try the commands yourself: mm2doctor demo --keep")
+	fmt.Fprintln(o.streams.Err, "\nThe demo clusters have stopped.\nTo try the commands yourself: mm2doctor demo --keep")
 	return nil
+}
+
+func startClusters(ctx context.Context, scenario string, isFixed bool) (*demo.ClusterPair, error) {
+	p, err := demo.StartScenario(ctx, scenario, isFixed)
+	if err != nil {
+		return nil, problem.Errorf(problem.Incomplete, "starting the embedded brokers: %w", err)
+	}
+	if err := p.CreateOffsetsTopics(); err != nil {
+		p.Close()
+		return nil, problem.Wrap(problem.Incomplete, err)
+	}
+	return p, nil
+}
+
+// say prints a remark of the demo, wrapped like the report below it.
+func (o *demoOptions) say(text string) {
+	p := term.Printer{Screen: o.streams.ErrScreen()}
+	p.HangingIndent("", 0, text)
+	fmt.Fprint(o.streams.Err, p.String())
 }
 
 // translate runs the translate command on the demo clusters to show where consumers would resume after a failover.
@@ -197,7 +220,7 @@ func keepRunning(ctx context.Context, o *demoOptions, s demo.Scenario, p *demo.C
 	}
 	if s.Name == healthyScenario {
 		line(me, "cutover", "check", file)
-		fmt.Fprintln(o.streams.Out, "\nWhen cutover run in that directory asks you to stop or start consumers, the demo does it for you.")
+		fmt.Fprintln(o.streams.Out, "\nWhen cutover run in that directory asks you to stop or start consumers,\nthe demo does it for you.")
 	} else { // the scenario's fault may block a cutover, and the user cannot fix it on the demo clusters
 		fmt.Fprintln(o.streams.Out, "\nTo try cutover, start healthy clusters instead:", cmdline.ShellLine([]string{me}), "demo healthy --keep")
 	}

@@ -1,0 +1,75 @@
+package cmd
+
+import (
+	"os"
+	"os/exec"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/mm2doctor/mm2doctor/fixtures/support/pace"
+	"github.com/mm2doctor/mm2doctor/internal/demo"
+	"github.com/mm2doctor/mm2doctor/internal/term"
+)
+
+var (
+	demoNextStep = regexp.MustCompile(`(?m)^(Verify|Wait|To see .*:) +mm2doctor `)
+	// Commands and settings are never wrapped, so that they can be pasted.
+	demoPastedLine = regexp.MustCompile(`mm2doctor \w+ mm2\.properties|kafka-\S+\.sh |a->b\.\S+ = `)
+	// In both forms of a stage, the first group is its status or mark, and the second its name.
+	demoChainLink    = regexp.MustCompile(`([✔✖!?~]) (topics|syncs|checkpoints|group offsets|accuracy)`)
+	demoStageSummary = regexp.MustCompile(`(?m)^(ok|pending) +(topics|offset syncs|checkpoints|group offsets|accuracy) `)
+)
+
+// wholeDemoScreen includes the demo's own remarks.
+func wholeDemoScreen(args ...string) string {
+	c := exec.Command("mm2doctor", append([]string{"demo"}, args...)...)
+	c.Env = append(os.Environ(), "COLUMNS=80", "LC_ALL=C.UTF-8")
+	out, _ := c.CombinedOutput() // the exit code is that of the diagnosis
+	return string(out)
+}
+
+func TestEveryDemoIsConsistent(t *testing.T) {
+	t.Parallel()
+	for _, s := range pace.Sample(demo.Scenarios(), 12) {
+		t.Run(s.Name, func(t *testing.T) {
+			t.Parallel()
+			screen := wholeDemoScreen(s.Name)
+			if !strings.Contains(screen, s.ExpectedFindingCode) || !demoNextStep.MatchString(screen) {
+				t.Errorf("the code or the next step is missing:\n%s", screen)
+			}
+			words := strings.ToLower(strings.Join(strings.Fields(screen), " "))
+			for _, advice := range []string{"stop the consumers", "stop mirrormaker 2", "review the plan", "--apply"} {
+				if strings.Count(words, advice) > 1 {
+					t.Errorf("%q is said twice:\n%s", advice, screen)
+				}
+			}
+			for line := range strings.SplitSeq(screen, "\n") {
+				if term.DisplayWidth(line) > 80 && !demoPastedLine.MatchString(line) {
+					t.Errorf("too wide: %s", line)
+				}
+			}
+			checkStagesAgree(t, screen, wholeDemoScreen(s.Name, "-v"))
+		})
+	}
+}
+
+// checkStagesAgree checks that -v gives each stage the name and the status that the short screen gives it.
+func checkStagesAgree(t *testing.T, screen, verbose string) {
+	t.Helper()
+	var wanted []string
+	for _, link := range demoChainLink.FindAllStringSubmatch(screen, -1) {
+		wanted = append(wanted, regexp.QuoteMeta(link[1])+` \d (offset )?`+link[2])
+	}
+	for _, line := range demoStageSummary.FindAllStringSubmatch(screen, -1) {
+		wanted = append(wanted, `\d `+line[2]+` +`+line[1])
+	}
+	if len(wanted) == 0 {
+		t.Errorf("no stage is shown:\n%s", screen)
+	}
+	for _, stage := range wanted {
+		if !regexp.MustCompile(stage).MatchString(verbose) {
+			t.Errorf("-v lacks %s:\n%s", stage, verbose)
+		}
+	}
+}
