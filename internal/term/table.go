@@ -52,7 +52,7 @@ func (t *Table) Render(w io.Writer, s Screen) error {
 			return fmt.Errorf("table row %d has %d cells for %d columns", i, len(row), len(t.Columns))
 		}
 	}
-	shown := t.dropOptionalColumns(s)
+	shown := t.WithinWidth(s.MaxTableWidth)
 	var b strings.Builder
 	if err := shown.draw(&b, shown.shortenCellsToFit(s)); err != nil {
 		return err
@@ -103,11 +103,11 @@ func (t *Table) draw(b *strings.Builder, rows [][]string) error {
 	return table.Render()
 }
 
-// dropOptionalColumns returns a copy of the table with optional columns dropped, from the right, until it fits the screen.
-func (t *Table) dropOptionalColumns(s Screen) *Table {
+// WithinWidth returns a copy of the table with optional columns dropped, from the right, until it fits. 0 is no limit.
+func (t *Table) WithinWidth(width int) *Table {
 	out := *t
-	for i := len(t.Columns) - 1; i >= 0 && s.MaxTableWidth > 0; i-- {
-		if _, total := out.widths(); total <= s.MaxTableWidth {
+	for i := len(t.Columns) - 1; i >= 0 && width > 0; i-- {
+		if _, total := out.widths(); total <= width {
 			break
 		}
 		if !t.Columns[i].Optional {

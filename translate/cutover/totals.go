@@ -25,6 +25,9 @@ func sumOffsets(from plan.Cluster, groups ...plan.Group) *Offsets {
 			if sum.Partitions++; r.Action == plan.ActionCommit {
 				sum.Written++
 			}
+			if r.SourceCommit == nil {
+				sum.Initial++
+			}
 			low, high := r.SkippedRange()
 			maxDuplicates := max(r.Duplicates, r.MaxDuplicates)
 			sum.Duplicates, sum.MaxDuplicates = sum.Duplicates+r.Duplicates, sum.MaxDuplicates+maxDuplicates

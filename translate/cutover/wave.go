@@ -338,6 +338,8 @@ type Offsets struct {
 	MaxSkipped    int64               `json:"maxSkipped"` // includes unconsumed records that the target has deleted
 	Evidence      plan.EvidenceCounts `json:"evidenceLevels"`
 	Assumptions   string              `json:"assumptions,omitempty"`
+	// Initial counts those of Partitions in which the group has no source offset, as in the topics that producers move to.
+	Initial int `json:"-"`
 	// IsSkippedUnknown is set if a warning of the plan says that more records than MaxSkipped may be skipped.
 	IsSkippedUnknown bool `json:"skippedUnknown,omitempty"`
 	// IsFromLostSource means that the group may have consumed further after its offsets were last recorded. Those are duplicates too.
@@ -388,6 +390,9 @@ type Incident struct {
 func (i Incident) IsTrouble() bool {
 	return i.Kind != LateRecords && i.Kind != RolledBackOffsets && i.Kind != LeftWithoutProgress
 }
+
+// MayRaiseCounts reports whether the groups may get more duplicates, or skip more records, than the plan says.
+func (i Incident) MayRaiseCounts() bool { return i.IsTrouble() || i.Kind == RolledBackOffsets }
 
 type IncidentKind string
 

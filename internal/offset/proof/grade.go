@@ -93,7 +93,7 @@ var assumptionTexts = [...]struct{ name, sentence string }{
 	{"all-partitions-read", "no unconsumed record lies before the ranges that were read in the target's partitions"},
 	{"target-intact", "the target has lost no records since the offsets were stored"},
 	{"only-replicas", "the target's records that were not compared are replicas of consumed records"},
-	{"origins-deleted", "the target's records that the source no longer has are replicas of consumed records"},
+	{"origins-deleted", "the target has only replicas of consumed records where the source has deleted its own"},
 	{"surplus-repeats", "the records that the target has in excess of the source were replicated twice, and not written by other producers"},
 	{"before-replication", "the group does not need the records that were on the target before replication began"},
 	{"other-producers", "the group does not need the records of other producers (--ignore-target-only)"},
@@ -101,7 +101,7 @@ var assumptionTexts = [...]struct{ name, sentence string }{
 	{"consumed-earlier", "the group consumed the records that only the target has, before it left the target or before the source lost them"},
 	{"checkpoint", "MirrorMaker 2's own translation is right"},
 	{"stored-level", "the offset that an earlier release stored without a certificate is right"},
-	{"earlier-replicator", "the target's batches that differ from MirrorMaker 2's come from an earlier replicator or setting"},
+	{"earlier-replicator", "an earlier replicator or setting wrote the batches that do not look like MirrorMaker 2's"},
 	{"unknown-producer", "a producer that has written to the target, and is not MirrorMaker 2, has no record in the unread ranges"},
 }
 

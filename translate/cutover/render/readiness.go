@@ -84,7 +84,7 @@ func writeReadiness(w io.Writer, x *cutover.Readiness, o Options, preface string
 		field("accepted", a.Title+" ("+a.ID+")")
 	}
 	if x.Offsets != nil && x.Offsets.Partitions > 0 && x.Verdict == cutover.Ready {
-		field("offsets", fmt.Sprintf("%d can be translated; skipped: %s", x.Offsets.Partitions, describeSkipped(x.Offsets)))
+		field("offsets", describeTranslatable(x.Offsets)+"; skipped: "+describeSkipped(x.Offsets))
 	}
 	if x.From.Lost {
 		field("RPO", describeLastLag(x.LastLag, x.From.Alias))
@@ -209,8 +209,8 @@ func writeLinkedSets(out *layout.FieldWriter, x *cutover.Readiness, o Options) {
 	if more > 0 {
 		rest = append(rest, count(more, "more set"))
 	}
-	if alone > 0 {
-		rest = append(rest, count(alone, "group")+" without a shared topic")
+	if alone > 0 && len(x.LinkedSets) > 1 {
+		rest = append(rest, count(alone, "group")+" sharing no topic with the rest of this move")
 	}
 	if len(rest) > 0 {
 		out.Field(layout.Field{Label: label, Text: strings.Join(rest, ", and ") + "; -v lists them"})
@@ -244,6 +244,14 @@ func writeSubscriptions(out *layout.FieldWriter, subscriptions []cutover.Subscri
 		out.Field(layout.Field{Label: label, Text: o.names(s.Groups) + ": " + o.names(s.Topics)})
 		label = " "
 	}
+}
+
+func describeTranslatable(x *cutover.Offsets) string {
+	text := fmt.Sprintf("%d can be translated", x.Partitions-x.Initial)
+	if x.Initial > 0 {
+		text += fmt.Sprintf(", and %d set in partitions that are new to the groups", x.Initial)
+	}
+	return text
 }
 
 // describeEvidence says how sure it is that offsets skip nothing. Proved and bounded offsets are counted together: both

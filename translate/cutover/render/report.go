@@ -78,7 +78,7 @@ func verdictOf(w *cutover.Wave) (word string, style term.Style, text string) {
 	if m.IsProducersOnly() {
 		counts = "no offset had to be set"
 	}
-	if len(m.Incidents) > 0 {
+	if slices.ContainsFunc(m.Incidents, cutover.Incident.MayRaiseCounts) {
 		counts = "the warnings may raise these numbers: " + counts
 	}
 	// Report the record differences of earlier moves too, because they remain on the cluster after a later move.
@@ -234,7 +234,7 @@ func outcomeFields(m *cutover.Move, o Options) (fields []layout.Field) {
 	}
 	if downtime, isKnown := m.Downtime(); isKnown {
 		text := fmt.Sprintf("%s for the group that was stopped longest, including %s for the quiet period and the offsets. "+
-			"Add a session timeout if a consumer stops without leaving its group, as Kafka Streams does.",
+			"A consumer that did not leave its group, as in Kafka Streams, was down longer by its session timeout.",
 			formatDuration(downtime), formatDuration(m.Times.Written.Sub(m.Times.Replicated)))
 		if len(m.Runs) > 1 {
 			text += " Nothing was observed between the runs of this move, so the downtime may have been shorter."

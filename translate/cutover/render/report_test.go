@@ -44,6 +44,10 @@ func TestCountsAreQualifiedAfterAnIncident(t *testing.T) {
 	if word, _, text := verdictOf(waves[0]); word != "PARTIAL" || !strings.Contains(text, "moved with warnings") || !strings.Contains(text, "may raise these numbers: duplicates: 0") {
 		t.Errorf("%s %s", word, text)
 	}
+	waves[0].LastMove().Incidents[0].Kind = cutover.LeftWithoutProgress
+	if word, _, text := verdictOf(waves[0]); word != "DONE" || strings.Contains(text, "warnings") {
+		t.Errorf("after the crash of a consumer: %s %s", word, text)
+	}
 }
 
 func TestVerdictKeepsWhatEarlierMovesLeftBehind(t *testing.T) {

@@ -44,12 +44,12 @@ func statusTable(rows [][]cutover.GroupStatus, isLive bool, screen term.Screen) 
 	}}
 	if isLive {
 		table.Columns = append(table.Columns,
-			term.Column{Title: "members on source", IsNumeric: true}, term.Column{Title: "on target", IsNumeric: true})
+			term.Column{Title: "members\non source", IsNumeric: true}, term.Column{Title: "members\non target", IsNumeric: true})
 	}
 	for _, groups := range rows {
 		table.Add(statusCells(groups, screen)[:len(table.Columns)]...)
 	}
-	return table
+	return table.WithinWidth(screen.TextWidth())
 }
 
 func statusCells(groups []cutover.GroupStatus, screen term.Screen) []string {
@@ -68,7 +68,7 @@ func statusCells(groups []cutover.GroupStatus, screen term.Screen) []string {
 		name = fmt.Sprintf("%d groups (-v)", len(groups))
 	}
 	if last := slices.MaxFunc(times, time.Time.Compare); !last.IsZero() {
-		since = formatTime(last)
+		since = last.UTC().Format("2006-01-02 15:04Z")
 	}
 	return []string{wave, name, labelOf(groups[0]), since, formatMembers(onSource), formatMembers(onTarget)}
 }

@@ -37,9 +37,9 @@ func writeTask(out *layout.FieldWriter, t *cutover.Task, o Options) {
 func deferrableSubject(t *cutover.Task) (subject string, canWait bool) {
 	switch t.Kind {
 	case cutover.TaskKeepStandby:
-		return fmt.Sprintf("how to make %q a standby", t.To), true
+		return fmt.Sprintf("how to keep cluster %q as a standby", t.To), true
 	case cutover.TaskSwitchOff:
-		return fmt.Sprintf("when %q can go", t.From), true
+		return fmt.Sprintf("when cluster %q can be shut down", t.From), true
 	case cutover.TaskRemoveReturnFlow:
 		return fmt.Sprintf("when to stop %s->%s", t.From, t.To), true
 	}
