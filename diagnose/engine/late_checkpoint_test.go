@@ -110,3 +110,14 @@ func TestCompactionDoesNotHideFrozenCheckpoints(t *testing.T) {
 		t.Errorf("late checkpoints: %v", isLate)
 	}
 }
+
+// Kafka 4.1.1, healthy, with compacted offset syncs. The checkpoint of lagging advances, and idle would get 147 duplicates.
+func TestCompactionAloneProvesNoFault(t *testing.T) {
+	r, _ := Run(flows.ReadSnapshot(t, "fixtures/recorded/snapshots/running/compacted-and-healthy.tar.gz"), Options{})
+	if len(r.Findings) > 0 {
+		t.Errorf("found %s: %s", r.Findings[0].ID, r.Findings[0].Cause)
+	}
+	if g := r.Groups[0]; g.Group != "idle" || !g.MayFitLimit || !strings.Contains(g.Text, "--records") {
+		t.Errorf("%s %s", g.Group, g.Text)
+	}
+}

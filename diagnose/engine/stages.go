@@ -241,6 +241,7 @@ func summarizeStages(f *flow.Flow, out []finding.StageStatus, rows []assessedPar
 			}
 		}
 	}
+	committedOffsets := finding.CountWithNoun(judgedRows, "committed offset")
 	out[0].Facts = finding.NamedValues{{Name: "topics", Value: len(topics)}, {Name: "copies", Value: len(copies)}}
 	out[0].SetCounts("", fmt.Sprintf("%s has %d of %s", f.Target, len(copies), finding.CountWithNoun(len(topics), "consumed topic")))
 	switch s, st := f.Syncs.Get(); st {
@@ -264,7 +265,7 @@ func summarizeStages(f *flow.Flow, out []finding.StageStatus, rows []assessedPar
 			gs[c.Newest[i].Group] = true
 		}
 		out[2].Facts = finding.NamedValues{{Name: "topic", Value: c.Topic}, {Name: "groups", Value: len(gs)}, {Name: "rows", Value: judgedRows}, {Name: "checkpointed", Value: withCheckpoint}, {Name: "newest", Value: c.LastRecordTime}}
-		out[2].SetCounts(c.Topic, fmt.Sprintf("%d of %d partitions have one%s", withCheckpoint, judgedRows, newestAgeText(c.LastRecordTime, now)))
+		out[2].SetCounts(c.Topic, fmt.Sprintf("for %d of %s%s", withCheckpoint, committedOffsets, newestAgeText(c.LastRecordTime, now)))
 		if judgedRows == 0 {
 			out[2].SetText(c.Topic, fmt.Sprintf("no partition to check; the checkpoints topic has "+
 				"%s%s", finding.CountWithNoun(len(gs), "group"), newestAgeText(c.LastRecordTime, now)))
@@ -278,7 +279,7 @@ func summarizeStages(f *flow.Flow, out []finding.StageStatus, rows []assessedPar
 		}
 	}
 	out[3].Facts = finding.NamedValues{{Name: "rows", Value: judgedRows}, {Name: "committed", Value: withTargetOffset}}
-	out[3].SetCounts("", fmt.Sprintf("%d of %d partitions have an offset on %s", withTargetOffset, judgedRows, f.Target))
+	out[3].SetCounts("", fmt.Sprintf("%s has %d of %s", f.Target, withTargetOffset, committedOffsets))
 	if frozen > 0 && out[3].Status != "ok" {
 		out[3].Text += fmt.Sprintf(", %d of them not advancing", frozen)
 	}

@@ -80,7 +80,12 @@ func summarizeOutcomes(r *finding.Report, budget int64) {
 		if waiting == s.ExpectedGroups && s.GroupsAwaitingOffset == 0 { // "0 of 3 would resume" would read as a fault
 			headline = fmt.Sprintf("all %d groups are waiting for MirrorMaker 2 to catch up", waiting)
 		}
-		if unknown > 0 {
+		if unknown > 0 && unknown+waiting == s.ExpectedGroups {
+			headline = fmt.Sprintf("the failover outcome of %d of %d groups is unknown", unknown, s.ExpectedGroups)
+			if waiting > 0 {
+				headline += fmt.Sprintf(" (%d waiting for MirrorMaker 2)", waiting)
+			}
+		} else if unknown > 0 {
 			headline += fmt.Sprintf(" (%d unknown)", unknown)
 		}
 		example := "Group " + worst.Group + " " + worst.Text
@@ -146,17 +151,22 @@ func nameLimitsOfProtection(model *flow.Model, r *finding.Report) {
 	}
 }
 
-// qualifyUnconfirmedResume keeps the headline from promising that nothing is skipped while a check of that could not run.
+// qualifyUnconfirmedResume keeps the headline from promising more than the verdict does, or that nothing is skipped
+// while a check of that could not run.
 func qualifyUnconfirmedResume(r *finding.Report) {
 	s := &r.Summary
 	promisesResume := s.ResumingGroups == s.ExpectedGroups && s.MovedGroups < s.ExpectedGroups
 	isAccuracyUnknown := slices.ContainsFunc(r.Stages, func(stage finding.StageStatus) bool {
 		return stage.Stage == finding.StageAccuracy && stage.Status == "unknown"
 	})
-	if promisesResume && isAccuracyUnknown {
-		const qualifier = "as far as checked, "
-		s.Headline, s.Text = qualifier+s.Headline, qualifier+s.Text
+	qualifier := ""
+	switch {
+	case promisesResume && s.Verdict == finding.VerdictUnknown:
+		qualifier = "it is not confirmed that "
+	case promisesResume && isAccuracyUnknown:
+		qualifier = "as far as checked, "
 	}
+	s.Headline, s.Text = qualifier+s.Headline, qualifier+s.Text
 }
 
 func setSummaryText(s *finding.Summary, headline, separator, detail string) {

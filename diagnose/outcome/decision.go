@@ -74,7 +74,7 @@ func (d Decision) decideWithSafeOffset() Decision {
 	waits, exceedsLimit := HasReplicationLag(row), hasTooManyDuplicates(row)
 	switch {
 	case exceedsLimit && !willDuplicatesFitLimit(prediction.DuplicatesAfterSync, waits, row.Flow.Model.MaxDuplicates()):
-		return d.with(finding.OutcomeDuplicates, &prediction.ResumePoint)
+		return d.withTooManyDuplicates(prediction.ResumePoint)
 	case d.Assessment.IsLate && !IsReplicationStalled(row) && !exceedsLimit:
 		return d.awaitingCheckpoint()
 	case awaitsRecords(row):
@@ -91,6 +91,12 @@ func (d Decision) decideWithSafeOffset() Decision {
 func (d Decision) with(outcome finding.FailoverOutcome, resume *finding.ResumePoint) Decision {
 	d.Outcome, d.Resume = outcome, resume
 	return d
+}
+
+func (d Decision) withTooManyDuplicates(resume finding.ResumePoint) Decision {
+	resume.MayFitLimit = resume.Duplicates == nil || resume.Duplicates.Min <= d.row.Flow.Model.MaxDuplicates()
+	resume.CanBeCounted = resume.MayFitLimit && offsetbounds.RecordComparison(d.row) == nil
+	return d.with(finding.OutcomeDuplicates, &resume)
 }
 
 func (d Decision) awaitingOffset() Decision {

@@ -89,6 +89,7 @@ func groupOutcomes(rows []finding.PartitionResult) []finding.GroupOutcome {
 		g.Missing.Add(r.Resume.Missing)
 	}
 	for i := range out {
+		out[i].MayFitLimit = worst[i].Resume.MayFitLimit
 		out[i].Text = groupText(&out[i], worst[i])
 	}
 	slices.SortStableFunc(out, func(a, b finding.GroupOutcome) int {
@@ -113,6 +114,9 @@ func pendingRank(stalled, awaitsOffset bool) (rank int) {
 // mergePartitionResults combines two partitions of a group that have the same failover outcome into one result, from which groupText is written.
 func mergePartitionResults(a, b *finding.PartitionResult) *finding.PartitionResult {
 	if a.Outcome == finding.OutcomePending && pendingRank(b.Resume.Stalled, awaitsFirstOffset(b)) > pendingRank(a.Resume.Stalled, awaitsFirstOffset(a)) {
+		return b
+	}
+	if a.Resume.MayFitLimit && !b.Resume.MayFitLimit {
 		return b
 	}
 	if a.Outcome != finding.OutcomeNoOffset && a.Outcome != finding.OutcomeWrongTopic {

@@ -38,8 +38,7 @@ func groupText(g *finding.GroupOutcome, worst *finding.PartitionResult) string {
 		return "would receive " + g.Duplicates.WithNoun("duplicate") + ", and is waiting for " +
 			"MirrorMaker 2: " + w.Why + dueText(w)
 	case finding.OutcomeDuplicates:
-		return "would skip no records, but receive " + g.Duplicates.WithNoun("duplicate") + ". The " +
-			"--max-duplicates limit is exceeded in at least one partition"
+		return "would skip no records, but receive " + g.Duplicates.WithNoun("duplicate") + ". " + limitText(w)
 	case finding.OutcomeSkipsRecords:
 		return fmt.Sprintf("would skip %s on %s", g.Skipped.WithNoun("record"), target)
 	case finding.OutcomeNoOffset:
@@ -74,6 +73,16 @@ func groupText(g *finding.GroupOutcome, worst *finding.PartitionResult) string {
 		return text
 	}
 	return "may or may not resume correctly: " + worst.Resume.Why
+}
+
+func limitText(start *finding.ResumePoint) string {
+	switch {
+	case start.CanBeCounted:
+		return "That may exceed --max-duplicates; diagnose --records counts them"
+	case start.MayFitLimit:
+		return "That may exceed --max-duplicates"
+	}
+	return "The --max-duplicates limit is exceeded in at least one partition"
 }
 
 func dueText(start *finding.ResumePoint) string {

@@ -70,7 +70,7 @@ func (d Decision) withFault() Decision {
 	case prediction.Outcome != finding.OutcomeResumes:
 		return d.with(prediction.Outcome, &prediction.ResumePoint)
 	case hasTooManyDuplicates(row):
-		return d.with(finding.OutcomeDuplicates, &prediction.ResumePoint)
+		return d.withTooManyDuplicates(prediction.ResumePoint)
 	case awaitsRecords(row):
 		return d.with(pendingOutcome(row, describeLag(row), true))
 	}

@@ -100,7 +100,7 @@ func (d Decision) decideInOrigin(r flow.ReturnedPartition, bounds *offsetbounds.
 		d.Assessment = unknownAt(finding.StageAccuracy, "exact", snapshot.Undetermined(resume.Why))
 		return d.with(finding.OutcomeUnknown, resume)
 	case !resume.Duplicates.IsAtMost(row.Flow.Model.MaxDuplicates()) && !isKeptCurrent(row):
-		return d.with(finding.OutcomeDuplicates, resume)
+		return d.withTooManyDuplicates(*resume)
 	}
 	return d.with(finding.OutcomeResumes, resume)
 }

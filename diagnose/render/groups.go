@@ -58,11 +58,14 @@ func (p *printer) groupProblems() map[[2]string]string {
 }
 
 func outcomeLabel(g *finding.GroupOutcome) string {
+	if g.AwaitsOffset && g.Outcome == finding.OutcomePending {
+		return "pending (no offset)"
+	}
 	if g.Outcome == finding.OutcomePending && g.Stalled {
 		return "pending (stalled?)"
 	}
-	if g.AwaitsOffset && g.Outcome == finding.OutcomePending {
-		return "pending (no offset)"
+	if g.MayFitLimit {
+		return "too many duplicates?"
 	}
 	if g.Moved && (g.Outcome == finding.OutcomeResumes || g.Outcome == finding.OutcomePending) {
 		return "moved"

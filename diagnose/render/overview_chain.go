@@ -68,7 +68,6 @@ func (p *printer) printChainLine(label, chain string) {
 func (p *printer) chainOf(flow string) string {
 	const fullNamesWidth = 90 // on a narrower screen, the full names need a second line
 	var links []string
-	hasFault := false
 	for i := range p.report.Stages {
 		stage := &p.report.Stages[i]
 		if stage.Flow != flow {
@@ -78,14 +77,21 @@ func (p *printer) chainOf(flow string) string {
 		if stage.Stage == finding.StageOffsetSyncs && p.Screen.TextWidth() < fullNamesWidth {
 			name = "syncs"
 		}
-		status := cmp.Or(stage.Label, stage.Status)
-		if stage.Stage == finding.StageAccuracy && status == "ok" && hasFault {
-			status = "unknown" // only the offsets that passed the earlier stages were judged
-		}
-		hasFault = hasFault || status == "broken" || status == "degraded"
-		links = append(links, nbsp(p.stageMark(status)+" "+name))
+		links = append(links, nbsp(p.stageMark(p.shownStatus(stage))+" "+name))
 	}
 	return strings.Join(links, p.Screen.UnicodeOrASCII(" → ", ", "))
+}
+
+// shownStatus returns the status of a stage, for the chain and for -v.
+func (p *printer) shownStatus(stage *finding.StageStatus) string {
+	status := cmp.Or(stage.Label, stage.Status)
+	flowHasFault := slices.ContainsFunc(p.report.Stages, func(s finding.StageStatus) bool {
+		return s.Flow == stage.Flow && (s.Status == "broken" || s.Status == "degraded")
+	})
+	if stage.Stage == finding.StageAccuracy && status == "ok" && flowHasFault {
+		return "unknown" // only the offsets that passed the earlier stages were judged
+	}
+	return status
 }
 
 func (p *printer) stageMark(status string) string {

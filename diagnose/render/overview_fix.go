@@ -88,13 +88,22 @@ func (p *printer) printWorkaround() {
 	switch again, workaround := p.recordsCommand(), p.report.Workaround; {
 	case again != "":
 		p.commandField("Confirm", again)
-	case workaround == nil, p.omits(omitWorkaround) && p.hasFixWithSteps():
+	case workaround == nil, p.isPartOfFix(workaround), p.omits(omitWorkaround) && p.hasFixWithSteps():
 	case p.omits(omitAlternatives):
 		p.commandField("For now", workaround.Command)
 	default:
 		p.field("For now", p.prose(workaround.Text))
 		p.commandLine(workaround.Command)
 	}
+}
+
+// isPartOfFix reports whether the fix of the only fault already shows the workaround's command.
+func (p *printer) isPartOfFix(workaround *finding.FixStep) bool {
+	fix, _ := LeadingFix(p.report)
+	if s := p.report.Summary; fix == nil || isShownAsScript(fix) || s.Errors+s.Warnings != 1 {
+		return false
+	}
+	return slices.ContainsFunc(fix.Steps, func(st finding.FixStep) bool { return strings.HasPrefix(st.Command, workaround.Command+" ") })
 }
 
 func (p *printer) hasFixWithSteps() bool {

@@ -90,13 +90,16 @@ func (p *printer) printStageLine(line stageLine) {
 	}
 }
 
-func (p *printer) describeStage(l *finding.StageStatus) (name, text string) {
-	name = p.clean(l.Name)
+func (p *printer) stageName(l *finding.StageStatus) string {
 	if int(l.Stage) >= 0 && int(l.Stage) < len(stageNames) {
-		name = stageNames[l.Stage]
+		return stageNames[l.Stage]
 	}
+	return p.clean(l.Name)
+}
+
+func (p *printer) describeStage(l *finding.StageStatus) (name, text string) {
 	if text = p.prose(l.Text); text == "" {
 		text = strings.ReplaceAll(formatObserved(p.Screen, l.Facts), "\u00a0", " ")
 	}
-	return name, text
+	return p.stageName(l), text
 }

@@ -48,7 +48,11 @@ func describeSubjects(s term.Screen, first finding.Subject, list []finding.Subje
 	case len(groups) <= 1 && len(topics) <= 1 && !cut:
 		parts = append(parts, plural("partition", len(partitions))+" "+formatRanges(partitions))
 	default:
-		parts = append(parts, finding.CountWithNoun(max(total, len(partitions)), "partition"))
+		noun := "partition"
+		if len(groups) > 1 { // a partition is counted once for each group
+			noun = "committed offset"
+		}
+		parts = append(parts, finding.CountWithNoun(max(total, len(partitions)), noun))
 		cut = false
 	}
 	if cut {

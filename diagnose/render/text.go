@@ -187,7 +187,7 @@ func (p *printer) printStageDetails() {
 	}
 	name, status := 0, 0
 	for _, l := range p.report.Stages {
-		name, status = max(name, term.DisplayWidth(p.clean(l.Name))), max(status, len(statusLabel(l.Status)))
+		name, status = max(name, term.DisplayWidth(p.stageName(&l))), max(status, len(statusLabel(p.shownStatus(&l))))
 	}
 	flow := ""
 	p.Blank()
@@ -196,20 +196,17 @@ func (p *printer) printStageDetails() {
 			flow = l.Flow
 			p.printFlowHeading(flow)
 		}
-		shown := l.Status
-		if l.Label == finding.LabelNothingChecked {
-			shown = l.Label
-		}
+		shown := p.shownStatus(&l)
 		style, mark := statusStyle(shown)
-		fixed := fmt.Sprintf(" %d %s  ", l.Stage, term.PadRight(p.clean(l.Name), name))
+		fixed := fmt.Sprintf(" %d %s  ", l.Stage, term.PadRight(p.stageName(&l), name))
 		word := term.PadRight(statusLabel(shown), status)
 		head := p.Screen.RenderSymbol(mark) + fixed + p.Screen.ApplyStyle(style, word) + "  "
 		text := p.prose(l.Text)
 		if text == "" {
 			text = formatObserved(p.Screen, l.Facts)
 		}
-		if len(l.Codes) > 0 {
-			text = strings.TrimSpace(text + "  " + nbsp("["+p.clean(strings.Join(l.Codes, ", "))+"]"))
+		if codes := p.clean(strings.Join(l.Codes, ", ")); codes != "" && !strings.HasSuffix(text, codes) {
+			text = strings.TrimSpace(text + "  " + nbsp("["+codes+"]"))
 		}
 		p.HangingIndent(head, p.Screen.SymbolWidth()+term.DisplayWidth(fixed)+len(word)+2, text)
 	}
@@ -240,7 +237,7 @@ func statusStyle(status string) (term.Style, term.Symbol) {
 		return term.StyleError, term.SymbolError
 	case "degraded":
 		return term.StyleWarning, term.SymbolWarning
-	case "moving":
+	case "moving", "pending":
 		return term.StyleUnknown, term.SymbolPending
 	}
 	return term.StyleUnknown, term.SymbolUnknown

@@ -103,9 +103,8 @@ func RebuildCheckpointsFix(f *flow.Flow, rows []flow.GroupPartition, needsUpgrad
 		"topic and the wrong offsets of idle groups. Then start %[1]s again.", who, f.Target)}
 	steps := append([]Step{DeleteCheckpointsTopicStep()}, DeleteTargetOffsetsSteps(rows)...)
 	if v := f.PossibleReleases().Version; needsUpgrade && (v.IsZero() || v.Before(3, 7, 1)) {
-		fix.Text = "Upgrade first, because versions before 3.4.1 would compute the wrong offset again. " + fix.Text +
-			" Choose version " + mm2.RecommendedRelease.String() +
-			" or newer, which also keeps its offset sync history across restarts."
+		fix.Text = "Upgrade, because versions before 3.4.1 would compute the wrong offset again. While " + who +
+			" is stopped, delete the wrong checkpoints and offsets on " + f.Target + "."
 		steps = append([]Step{UpgradeStep(mm2.RecommendedRelease)}, steps...)
 	}
 	fix.Steps = WrapInStopAndStart([]string{flow.CheckpointConnectorClass}, steps...)

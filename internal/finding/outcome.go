@@ -117,6 +117,10 @@ type ResumePoint struct {
 	AwaitsCheckpoint bool `json:"awaitsCheckpoint,omitempty"`
 	// Stalled means that the partition is waiting for replication or a group offset sync, and MirrorMaker 2 shows no progress.
 	Stalled bool `json:"stands,omitempty"`
+	// MayFitLimit means that only the upper end of Duplicates exceeds --max-duplicates. CanBeCounted adds that the
+	// records have not been compared yet.
+	MayFitLimit  bool `json:"-"`
+	CanBeCounted bool `json:"-"`
 	// LacksState means that the missing records belong to the changelog topics of a Kafka Streams application.
 	LacksState bool `json:"-"`
 	// DueSeconds is set if the commit of the offset on the target is pending. A working MirrorMaker 2 commits it within
@@ -154,4 +158,6 @@ type GroupOutcome struct {
 	// AwaitsOffset means that a partition has no committed offset on the target yet, and MirrorMaker 2 is expected to
 	// commit one.
 	AwaitsOffset bool `json:"awaitsOffset,omitempty"`
+	// MayFitLimit qualifies OutcomeDuplicates: no partition is certain to exceed --max-duplicates.
+	MayFitLimit bool `json:"-"`
 }

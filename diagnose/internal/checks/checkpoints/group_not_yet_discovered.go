@@ -80,6 +80,7 @@ func (p undiscoveredGroup) Finding() *finding.Finding {
 			"MirrorMaker 2 is running%s. If it is, the group will appear on %s within %s", interval,
 			activity.LastActivityNote(f), f.Target, within)
 	default:
+		fd.Notice = fmt.Sprintf("MirrorMaker 2 looks for new groups every %d s", interval)
 		fd.Cause += fmt.Sprintf(". MirrorMaker 2 discovers new groups every %d s, so the group will appear on %s "+
 			"within %s", interval, f.Target, within)
 	}

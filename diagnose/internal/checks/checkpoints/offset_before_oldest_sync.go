@@ -63,6 +63,9 @@ func findUntranslatableOffset(row flow.GroupPartition) check.Problem {
 	if hasSafeOffset && !isFarBehind && !offsetbounds.HasConsumedPastTargetOffset(row) {
 		return nil
 	}
+	if wasTranslated && skipsNothing && showsOlderSyncsInTask(row, checkpoint) {
+		return nil
+	}
 	return untranslatableOffset{
 		row:           row,
 		sourceOffset:  sourceOffset,
@@ -70,6 +73,19 @@ func findUntranslatableOffset(row flow.GroupPartition) check.Problem {
 		hasSafeOffset: hasSafeOffset,
 		isFarBehind:   isFarBehind,
 	}
+}
+
+// showsOlderSyncsInTask reports whether the running task has just translated an offset below all offset syncs in the
+// topic. Since 3.4.1, it keeps in memory what compaction has removed there.
+func showsOlderSyncsInTask(row flow.GroupPartition, c snapshot.Checkpoint) bool {
+	f := row.Flow
+	mayKeepOnlyNewest := f.PossibleReleases().TranslationGenerations&mm2.GenerationsOf(mm2.Gen24, mm2.Gen33) != 0
+	if mayKeepOnlyNewest || f.Model.IsFromPaste() {
+		return false
+	}
+	taskStart, _ := f.LastCheckpointTaskStartTime()
+	isFresh := c.Time > max(taskStart, f.Model.SnapshotStartMs-f.CheckpointDeadlineMs())
+	return isFresh && c.Upstream < row.SyncSummary().OrZero().Oldest.Upstream
 }
 
 func findProbablyFrozenOffset(row flow.GroupPartition) check.Problem {

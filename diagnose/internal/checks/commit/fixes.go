@@ -15,8 +15,7 @@ func stopConsumersFix(f *flow.Flow, group, consumers, closing string) repair.Fix
 	return repair.Fix{
 		Mode:   mm2.ModeKafka,
 		WaitMs: repair.NextCommitWaitMs(f),
-		Text: fmt.Sprintf("If %s is the active cluster: stop the consumers of %s on %s (%s). %s",
-			f.Source, group, f.Target, consumers, closing),
+		Text:   fmt.Sprintf("If %s is the active cluster, %s must not run on %s. %s", f.Source, group, f.Target, closing),
 		Steps: []repair.Step{
 			stopConsumersStep(f, group, ": "+consumers),
 			repair.ManualStep{Text: "verify that the group is empty", Command: describeGroupOnTargetCommand(f, group, "--state")},

@@ -74,9 +74,9 @@ type overdueCommit struct {
 func (p overdueCommit) Finding() *finding.Finding {
 	row, f := p.row, p.row.Flow
 	fd := &finding.Finding{
-		Cause: fmt.Sprintf("the group's offset on %[3]s is still %[4]s, although MirrorMaker 2 should have committed "+
+		Cause: fmt.Sprintf("%[4]s, although MirrorMaker 2 should have committed "+
 			"checkpoint offset %[1]d there %[2]s ago. The group has no members on %[3]s that would block the commit",
-			p.checkpoint.Downstream, finding.FormatAge(f.Model.SnapshotEndMs-p.dueSince), f.Target, targetOffsetText(row)),
+			p.checkpoint.Downstream, finding.FormatAge(f.Model.SnapshotEndMs-p.dueSince), f.Target, describeUnchangedOffset(row)),
 		Consequence: "After a failover, the group resumes from an old offset, or uses auto.offset.reset if it has " +
 			"no offset.",
 	}

@@ -36,6 +36,13 @@ func targetOffsetText(row flow.GroupPartition) string {
 	return flow.FormatOffsetOrNone(row.TargetOffset().Value())
 }
 
+func describeUnchangedOffset(row flow.GroupPartition) string {
+	if row.TargetOffset().Absent() {
+		return "the group still has no offset on " + row.Flow.Target
+	}
+	return "the group's offset on " + row.Flow.Target + " is still " + targetOffsetText(row)
+}
+
 func memberList(members []snapshot.Member) string {
 	if len(members) == 0 {
 		return "kafka-consumer-groups.sh --describe --members lists them"
