@@ -24,3 +24,7 @@ func isNearlyExact(r *plan.Row, a *planner.TranslationResult, maxDuplicates int6
 	isPassed := r.CurrentCommit != nil && r.CurrentCommit.Offset > *r.TranslatedOffset()
 	return isCompared && !isHeld && !isPassed && r.MaxDuplicates <= cmp.Or(maxDuplicates, flow.DefaultMaxDuplicates)
 }
+
+func (f *Follower) maxDuplicates() int64 {
+	return cmp.Or(f.config.Selection.Options.MaxDuplicates, flow.DefaultMaxDuplicates)
+}

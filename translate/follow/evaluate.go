@@ -221,6 +221,7 @@ func (f *Follower) translationOf(g *group, r *plan.Row, a *planner.TranslationRe
 		}
 		if b := r.CurrentCommit; b != nil {
 			t.distance = max(b.Offset-*to, *to-b.Offset+r.Unreplicated+r.MaxDuplicates)
+			t.isWithinLimit = r.TargetLogStart <= b.Offset && b.Offset <= *to && t.distance <= f.maxDuplicates()
 		}
 	}
 	return t

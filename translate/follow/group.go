@@ -78,6 +78,8 @@ type translation struct {
 	isOutdated  bool // more may be known about the records below the translated offset by now
 	isSuspect   bool // a warning says that the translated offset may skip records
 	distance    int64
+	// isWithinLimit is set if the offset on the target skips nothing, and causes at most --max-duplicates.
+	isWithinLimit bool
 
 	// The partitions' leader epochs when follow translated this source offset; a new leader may have truncated the log. After
 	// mm2doctor restarts, sourceEpoch is 0, so any past election counts as a new leader.

@@ -50,6 +50,9 @@ func (r *Report) health() health {
 		worst = degraded
 	}
 	for _, g := range r.Groups {
+		if r.DryRun && g.State == StateCommitPending && g.isWithinLimit {
+			continue // no commit has failed, and diagnose calls such offsets healthy
+		}
 		worst = max(worst, g.State.health())
 	}
 	return worst

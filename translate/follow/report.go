@@ -88,6 +88,8 @@ type GroupReport struct {
 	LastInSync time.Time
 	// OffsetDistance is an upper bound of |target offset - translated offset|, summed over all partitions; -1 if unknown.
 	OffsetDistance int64
+
+	isWithinLimit bool // in every partition, before any pending commit
 }
 
 // Report describes one poll of both clusters (SyncOnce): the offsets committed and the status of every followed group.
@@ -201,6 +203,7 @@ func (g *group) report(now time.Time) GroupReport {
 	if !isKnown {
 		out.OffsetDistance = unknownDistance
 	}
+	out.isWithinLimit = isKnown && !slices.ContainsFunc(g.translations, func(t translation) bool { return !t.isWithinLimit })
 	if g.isPending() {
 		out.worsen(GroupStatus{State: StateCommitPending})
 	}
