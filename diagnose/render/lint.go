@@ -196,7 +196,7 @@ func WriteLintJSON(w io.Writer, fwf *FindingsWithFiles) error {
 			f.Subjects[k].Column = fwf.locate(f.Subjects[k]).adjustFor(f).column()
 		}
 	}
-	out.Summary = finding.Summary{Verdict: finding.VerdictHealthy, FirstBrokenStage: finding.StageNone, NotChecked: len(fwf.NotChecked)}
+	out.Summary = finding.Summary{Verdict: LintVerdict(fwf.Findings), FirstBrokenStage: finding.StageNone, NotChecked: len(fwf.NotChecked)}
 	for i := range fwf.Findings {
 		switch fwf.Findings[i].Severity {
 		case finding.Error:
@@ -206,12 +206,6 @@ func WriteLintJSON(w io.Writer, fwf *FindingsWithFiles) error {
 		default:
 			out.Summary.Infos++
 		}
-	}
-	switch {
-	case out.Summary.Errors > 0:
-		out.Summary.Verdict = finding.VerdictBroken
-	case out.Summary.Warnings > 0:
-		out.Summary.Verdict = finding.VerdictDegraded
 	}
 	return WriteJSON(w, out)
 }

@@ -16,9 +16,7 @@ func WriteDryRunText(w io.Writer, out *apply.Outcome, o Options) error {
 	t := &printer{Printer: term.Printer{Screen: o.Screen}, opts: o}
 	p := out.Summary.Partitions
 	verdict := resultVerdicts[out.Result]
-	if out.Result != apply.ResultRefused {
-		verdict.word = "PLAN"
-	}
+	verdict.word = OutcomeVerdict(out)
 	others := labeledCounts{{p.Removed, "would be deleted"}, {p.AlreadyCorrect, "already correct"}, {p.Refused, "refused"},
 		{p.Unknown, "unknown"}, {p.Differs, "different"}, {p.Untouched, "left unchanged"}}
 	sum := fmt.Sprintf("%s would be written%s", finding.CountWithNoun(p.Written, "offset"), others)

@@ -93,15 +93,7 @@ func WriteGrouplessOffsetsText(w io.Writer, p *plan.Plan, o Options) error {
 	t := &printer{plan: p, Printer: term.Printer{Screen: o.Screen}, opts: o}
 	t.Screen.Width = min(t.Screen.TextWidth(), maxWidth)
 	all := positionsOf(p)
-	word, style := "DONE", term.StyleSuccess
-	switch {
-	case p.HasConnectionErrors():
-		word, style = "UNKNOWN", term.StyleUnknown
-	case p.Summary.ToCommit == 0:
-		word, style = "REFUSED", term.StyleError
-	case p.Summary.ToCommit < len(all):
-		word, style = "PARTIAL", term.StyleWarning
-	}
+	word, style := GrouplessVerdict(p)
 	t.writeHeadline(t.labelColumn(word, style), fmt.Sprintf("%s->%s: %d of %s translated. Nothing was written.", p.From.Alias, p.To.Alias, p.Summary.ToCommit, finding.CountWithNoun(len(all), "offset")))
 	for _, f := range p.Findings[:min(len(p.Findings), maxListed)] {
 		t.writeFinding(&f)

@@ -112,7 +112,11 @@ func runDemo(ctx context.Context, o *demoOptions) error {
 	name := cmp.Or(o.Name, demo.DefaultScenarioName)
 	s, ok := demo.FindScenario(name)
 	if !ok {
-		return problem.Usagef("unknown scenario %q; see mm2doctor demo --list", name)
+		known := []string{"cutover"}
+		for _, s := range demo.Scenarios() {
+			known = append(known, s.Name)
+		}
+		return problem.Usagef("unknown scenario %q; see mm2doctor demo --list. %s", name, cmdline.SuggestName("scenario", known, name))
 	}
 	p, err := startClusters(ctx, name, o.Fixed)
 	if err != nil {
