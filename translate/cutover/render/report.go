@@ -60,7 +60,7 @@ func verdictOf(w *cutover.Wave) (word string, style term.Style, text string) {
 		return word, term.StyleWarning, fmt.Sprintf("wave %s was abandoned: %s did not move to "+
 			"%q", w.Name, groups, m.To.Alias)
 	case m.IsWritten() && m.IsRolledBack():
-		return word, term.StyleWarning, fmt.Sprintf("wave %s is rolled back: %s did not move to %q", w.Name, groups, m.To.Alias)
+		return "UNDONE", term.StyleWarning, fmt.Sprintf("wave %s is rolled back: %s did not move to %q", w.Name, groups, m.To.Alias)
 	case m.IsProducersOnly() && !m.IsFinished():
 		return "PARTIAL", term.StyleUnknown, fmt.Sprintf("wave %s: the move of %s to %q is not finished", w.Name, groups, m.To.Alias)
 	case !m.IsWritten():
