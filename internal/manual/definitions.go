@@ -16,7 +16,7 @@ type Definition struct {
 }
 
 // termColumns are the headings that make a column one of defined words.
-var termColumns = []string{"ID", "state", "label", "line", "name", "key", "verdict", "difference", "event"}
+var termColumns = []string{"ID", "state", "label", "line", "name", "key", "verdict", "difference", "event", "word", "wait", "incident"}
 
 // Definitions returns the rows that define a word. One word may mean something in several commands.
 func Definitions(term string) (found []Definition) {
@@ -35,8 +35,11 @@ func definitionsIn(guide, page, key string) (found []Definition) {
 		if title, isHeading := strings.CutPrefix(line, "## "); isHeading {
 			section = strings.TrimSpace(title)
 		}
-		cells := strings.Split(strings.Trim(line, "| \r\n"), " | ")
+		cells := cellsOf(line)
 		at := slices.IndexFunc(headings, func(heading string) bool { return slices.Contains(termColumns, heading) })
+		if startsCommand := at > 0 && headings[0] == "command" && len(cells) == len(headings) && cells[0] != ""; startsCommand {
+			section = strings.Trim(cells[0], "`") // the command's further rows leave this cell empty
+		}
 		switch {
 		case !strings.HasPrefix(line, "|"):
 			headings = nil
@@ -47,6 +50,14 @@ func definitionsIn(guide, page, key string) (found []Definition) {
 		}
 	}
 	return found
+}
+
+func cellsOf(row string) (cells []string) {
+	row = strings.TrimSuffix(strings.TrimPrefix(strings.TrimSpace(row), "|"), " |")
+	for cell := range strings.SplitSeq(row, " |") {
+		cells = append(cells, strings.TrimSpace(cell))
+	}
+	return cells
 }
 
 var termSeparators = strings.NewReplacer("`", "", " (JSON: ", ", ")

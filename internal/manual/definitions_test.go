@@ -59,3 +59,10 @@ func wordsInSource(t *testing.T, files string, pattern *regexp.Regexp) map[strin
 	}
 	return words
 }
+
+func TestVerdictIsDefinedUnderItsCommand(t *testing.T) {
+	found := Definitions("NO WAVES")
+	if len(found) != 1 || found[0].Section != "cutover status" || !strings.Contains(found[0].Text, "exit codes: 0\n") {
+		t.Errorf("%+v", found)
+	}
+}
