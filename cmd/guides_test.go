@@ -139,6 +139,9 @@ func (r *reader) must(err error) {
 
 func (r *reader) startClusters(isFixed bool) {
 	r.clusters = startDemoClusters(r.t, r.scenario, isFixed)
+	if err := r.clusters.CreateOffsetsTopics(); err != nil {
+		r.t.Fatal(err)
+	}
 	r.dir = filepath.Dir(r.clusters.PropertiesPath)
 }
 
