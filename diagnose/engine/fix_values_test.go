@@ -65,7 +65,8 @@ func TestThroughputFixNeverLowersTasks(t *testing.T) {
 	for tasks, want := range map[string]string{"1": "8", "6": "12", "12": "", "32": ""} {
 		s := flows.ReadSnapshot(t, "fixtures/expected/codes/MM2D-114/bundle.json")
 		setInBothConfigs(s, flow.SourceConnectorClass, mm2.KeyTasksMax, tasks)
-		s.Flows[0].AssignedPartitions = snapshot.KnownFact([]snapshot.TopicPartitions{{Topic: "orders", Partitions: []int32{0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11}}})
+		twelve := []int32{0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11}
+		s.Flows[0].AssignedPartitions = snapshot.KnownFact([]snapshot.TopicPartitions{{Topic: "orders", Partitions: twelve}})
 		r, _ := Run(s, Options{})
 		if got := proposedValue(flows.FindingOf(r, "MM2D-114").Fixes[0], mm2.KeyTasksMax); got != want {
 			t.Errorf("tasks.max=%s becomes %q, want %q", tasks, got, want)

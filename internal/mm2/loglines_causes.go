@@ -416,7 +416,8 @@ var failureCauses = []FailureCause{
 		Settings:  []string{"request.timeout.ms"},
 		phrases:   []string{"REQUEST_TIMED_OUT", "THROTTLING_QUOTA_EXCEEDED"},
 		Meaning:   "the target does not answer produce requests in time",
-		Fix:       "Check the network to the target, its load, its quotas and its under-replicated partitions. On a slow link, raise the producer's request.timeout.ms.",
+		Fix: "Check the network to the target, its load, its quotas and its under-replicated partitions. " +
+			"On a slow link, raise the producer's request.timeout.ms.",
 	},
 
 	// Up to 3.0.0, a task's commit of its source offsets waits until the target has acknowledged every outstanding
@@ -426,8 +427,9 @@ var failureCauses = []FailureCause{
 		IsTimeout: true,
 		Family:    FamilyLoad,
 		Settings:  []string{"offset.flush.timeout.ms", "buffer.memory", "tasks.max"},
-		phrases:   []string{"Failed to flush, timed out", "Timed out waiting to flush offsets", "waiting for previous offset flush", "} Failed to commit offsets"},
-		Meaning:   "a task fails to commit its source offsets, usually because the flush times out; after a restart it replicates records again",
+		phrases: []string{"Failed to flush, timed out", "Timed out waiting to flush offsets",
+			"waiting for previous offset flush", "} Failed to commit offsets"},
+		Meaning: "a task fails to commit its source offsets, usually because the flush times out; after a restart it replicates records again",
 		Fix: "With only a few outstanding records, the target is not answering: check the connection, and keep connections.max.idle.ms of the worker's producer below any load balancer's timeout. " +
 			"With thousands, raise offset.flush.timeout.ms or lower the producer's buffer.memory; " + moreRoom + " Before 3.0.1, upgrade (KAFKA-12226).",
 	},
@@ -456,7 +458,8 @@ var failureCauses = []FailureCause{
 		Settings:  []string{"config.storage.topic", "group.id"},
 		phrases:   []string{"Didn't reach end of config log quickly enough", "Join group completed, but assignment failed"},
 		Meaning:   "the worker cannot catch up with its config topic, so it gets no tasks",
-		Fix:       "Check that all workers with this group.id use the same config.storage.topic, and that the topic is available and compacted. If it is large, raise worker.sync.timeout.ms.",
+		Fix: "Check that all workers with this group.id use the same config.storage.topic, and that the topic is available and " +
+			"compacted. If it is large, raise worker.sync.timeout.ms.",
 	},
 }
 
