@@ -40,9 +40,10 @@ func SetExactOffsetsSteps(f *flow.Flow, rows []flow.GroupPartition, flags ...str
 	return []Step{
 		ManualStep{Text: "review the plan; nothing is written", Command: strings.Join(commands, " &&\n")},
 		ManualStep{
-			Text:    apply,
-			Command: strings.Join(commands, " --apply &&\n") + " --apply",
-			Undo:    "run mm2doctor translate rollback with the journal named in the output",
+			Text:             apply,
+			Command:          strings.Join(commands, " --apply &&\n") + " --apply",
+			Undo:             "run mm2doctor translate rollback with the journal named in the output",
+			SetsExactOffsets: true,
 		},
 	}
 }

@@ -56,6 +56,8 @@ type FixStep struct {
 	Fragment []string `json:"-"`
 	// LeavesFile is set if the command changes what runs, but not File, from which that may be deployed again.
 	LeavesFile bool `json:"-"`
+	// SetsExactOffsets is set if the step commits offsets beyond the checkpoints, which may take the records to confirm.
+	SetsExactOffsets bool `json:"-"`
 }
 
 // UndoNotNeeded is the FixStep.Undo of a step that leaves nothing changed, such as a restart.
