@@ -144,6 +144,11 @@ func suggestFlag(c *cobra.Command, err error) error {
 	if !errors.As(err, &unknown) {
 		return problem.Usagef("%v\nSee '%s --help'", err, c.CommandPath())
 	}
+	if words := c.Flags().Args(); c.HasSubCommands() && len(words) > 0 {
+		if err := c.ValidateArgs(words); err != nil { // the flag may be right, and the subcommand misspelt
+			return err
+		}
+	}
 	typed := unknown.GetSpecifiedName()
 	shown := "--" + typed
 	if unknown.GetSpecifiedShortnames() != "" {
