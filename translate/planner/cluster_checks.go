@@ -110,7 +110,7 @@ func (p *drafter) checkStateClusters(s *statefile.State) *plan.Refusal {
 		return &plan.Refusal{
 			Code:   codes.WrongCluster,
 			Reason: fmt.Sprintf("the state file is for flow %s, not %s", s.Flow, f.Name()),
-			Fix:    next,
+			Fix:    next + ", or correct --flow if the groups are to move along " + s.Flow,
 		}
 	case idsDiffer(id, s.TargetID):
 		return &plan.Refusal{

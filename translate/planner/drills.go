@@ -54,7 +54,7 @@ func (in *inputs) withHomeFirst(g *groupDraft, advice string) string {
 	case r.Assigned.Home.Includes(written):
 		return fmt.Sprintf("Leave the group as it is: %s. Only if you mean to replace its progress there: %s", r.Describe(in.flow), advice)
 	case !in.sel.Reverse && r.MayBelongOnTarget():
-		return fmt.Sprintf("The group may have moved to %s, so first %s. Only if that is %s: %s",
+		return fmt.Sprintf("The group may have moved to %s, so first %s. Go on only if that is %s. %s",
 			in.to.Alias, r.HowToAssign(), in.from.Alias, advice)
 	}
 	return advice

@@ -209,8 +209,8 @@ func (d *Draft) checkSkipAndRewind(g *groupDraft, x *rowDraft) {
 		}
 		next := fmt.Sprintf("If the group has failed over and really processed these records on %s, do not "+
 			"rewind it. Add --allow-rewind if a failover drill or MirrorMaker 2 committed a wrong offset, or if "+
-			"the group was rewound on %s. If the current offset is wrong and you keep it, the group skips %s. Other "+
-			"groups are not affected", d.to.Alias, d.from.Alias, duplicates)
+			"the group was rewound on %s. If the current offset is wrong and you keep it, the group skips %s in this "+
+			"partition alone. Other groups are not affected", d.to.Alias, d.from.Alias, duplicates)
 		c, st := x.checkpoint.Get()
 		isCheckpoint := st == snapshot.Known && c.Downstream == b.Offset
 		isDoubtful := isCheckpoint && (d.checkpointEvidence(row).Trust(c.Downstream, c.Time) == checkpoint.MaySkip || row.ResumeAt != nil)

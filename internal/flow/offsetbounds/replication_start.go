@@ -80,7 +80,7 @@ func checkRecordsBeforeStart(row flow.GroupPartition, b *Bounds) (missing *findi
 	why += fmt.Sprintf("; %s has no record for %d of them", f.Target, gap.Size())
 	least := gap.Size() - f.MaxTransactionOffsets(gap)
 	if least <= 0 || row.IsSourceCompacted() != tristate.No || f.HasTransforms() {
-		return nil, why + ", which transactions, compaction or a transform may explain"
+		return nil, why + ", which transactions, compaction or a transform may explain; mm2doctor compare shows whether any is missing"
 	}
 	return finding.CountBetween(least, gap.Size()), why
 }

@@ -23,8 +23,8 @@ func writeTask(out *layout.FieldWriter, t *cutover.Task, o Options) {
 	}
 	text, back := describeTask(t, o)
 	if t.ReplicatesLostRecords {
-		text += " The flow then appends the lost records, even if consumed. A failback duplicates them on " +
-			strconv.Quote(t.From) + " if a topic keeps its name, so add such topics to topics.exclude."
+		text += fmt.Sprintf(" Once the flow runs, it replicates the records that the failover left behind, also those that were "+
+			"consumed on %q. A failback duplicates them there if a topic keeps its name, so add such topics to topics.exclude.", t.From)
 	}
 	out.Field(layout.Field{Label: label, Text: text, Command: t.Command})
 	writeFix(out, &t.Fix, t.FixScript, o)
