@@ -7,6 +7,8 @@ import (
 	"os"
 	"slices"
 	"strings"
+
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
 // CreateOffsetsTopics adds __consumer_offsets, which the embedded brokers lack. cutover asks for its producers to find the
@@ -25,7 +27,7 @@ func (p *ClusterPair) CreateOffsetsTopics() error {
 func (p *ClusterPair) ExcludeAllGroups(ctx context.Context) error {
 	w := p.simulation
 	groups := slices.Sorted(maps.Keys(w.source.groups))
-	w.props.set("a->b.groups.exclude", defaultGroupsExclude+", "+strings.Join(groups, ", "))
+	w.props.set("a->b.groups.exclude", mm2.DefaultGroupsExclude+", "+strings.Join(groups, ", "))
 	if err := os.WriteFile(p.PropertiesPath, []byte(w.props.String()), 0o600); err != nil {
 		return fmt.Errorf("demo: %w", err)
 	}
