@@ -26,15 +26,7 @@ func TestGroupThatMayHaveJustResumedIsPending(t *testing.T) {
 }
 
 // trickle replicates and consumes so few records that the duplicates stay within their limit.
-func trickle(s *flows.Sim, minutes int) *snapshot.Snapshot {
-	for range minutes {
-		s.Produce(s.Parts[0], 110, 0)
-		s.Replicate(s.Parts[0], 110, false)
-		s.Groups["billing"].At[0] += 110
-		s.Tick(flows.Minute)
-	}
-	return s.Collect(func() {})
-}
+func trickle(s *flows.Sim, minutes int) *snapshot.Snapshot { return runAtRate(s, minutes, 110) }
 
 func TestFreshOffsetSyncsDoNotHideFrozenCheckpoints(t *testing.T) {
 	for _, v := range []mm2.Version{mm2.V(3, 4, 1), mm2.V(3, 6, 2), mm2.V(3, 9, 1)} {

@@ -10,12 +10,14 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-// keepBusy produces, replicates and consumes 2,000 records a minute, then takes a snapshot.
-func keepBusy(s *flows.Sim, minutes int) *snapshot.Snapshot {
+func keepBusy(s *flows.Sim, minutes int) *snapshot.Snapshot { return runAtRate(s, minutes, 2000) }
+
+// runAtRate produces, replicates and consumes perMinute records each minute, then takes a snapshot.
+func runAtRate(s *flows.Sim, minutes, perMinute int) *snapshot.Snapshot {
 	for range minutes {
-		s.Produce(s.Parts[0], 2000, 0)
-		s.Replicate(s.Parts[0], 2000, false)
-		s.Groups["billing"].At[0] += 2000
+		s.Produce(s.Parts[0], perMinute, 0)
+		s.Replicate(s.Parts[0], perMinute, false)
+		s.Groups["billing"].At[0] += perMinute
 		s.Tick(flows.Minute)
 	}
 	return s.Collect(func() {})
