@@ -1,7 +1,6 @@
 package follow
 
 import (
-	"cmp"
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
@@ -22,9 +21,5 @@ func isNearlyExact(r *plan.Row, a *planner.TranslationResult, maxDuplicates int6
 	isCompared := (r.Verdict == exactness.Ambiguous || r.Verdict == exactness.ExactMayRepeat) && !a.OverBudget
 	isHeld := r.Obstacle != nil
 	isPassed := r.CurrentCommit != nil && r.CurrentCommit.Offset > *r.TranslatedOffset()
-	return isCompared && !isHeld && !isPassed && r.MaxDuplicates <= cmp.Or(maxDuplicates, flow.DefaultMaxDuplicates)
-}
-
-func (f *Follower) maxDuplicates() int64 {
-	return cmp.Or(f.config.Selection.Options.MaxDuplicates, flow.DefaultMaxDuplicates)
+	return isCompared && !isHeld && !isPassed && r.MaxDuplicates <= maxDuplicates
 }

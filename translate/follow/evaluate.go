@@ -221,7 +221,7 @@ func (f *Follower) translationOf(g *group, r *plan.Row, a *planner.TranslationRe
 		}
 		if b := r.CurrentCommit; b != nil {
 			t.distance = max(b.Offset-*to, *to-b.Offset+r.Unreplicated+r.MaxDuplicates)
-			t.isWithinLimit = r.TargetLogStart <= b.Offset && b.Offset <= *to && t.distance <= f.maxDuplicates()
+			t.isWithinLimit = r.TargetLogStart <= b.Offset && b.Offset <= *to && t.distance <= f.config.Selection.Options.DuplicatesLimit()
 		}
 	}
 	return t
@@ -267,7 +267,7 @@ func (f *Follower) evaluateRow(
 		return heldBackStatus(r, t), write
 	}
 	isCompacted := f.source.isCompacted(r.Topic) || f.target.isCompacted(r.TargetTopic)
-	if isCompacted && isNearlyExact(r, a, f.config.Selection.Options.MaxDuplicates) {
+	if isCompacted && isNearlyExact(r, a, f.config.Selection.Options.DuplicatesLimit()) {
 		return GroupStatus{State: StateCompacted}, write
 	}
 	return translatedStatus(r, t), write

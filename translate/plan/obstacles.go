@@ -10,10 +10,13 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 )
 
+// DuplicatesLimit returns MaxDuplicates, or the default of --max-duplicates if that is not set.
+func (o Options) DuplicatesLimit() int64 { return cmp.Or(o.MaxDuplicates, flow.DefaultMaxDuplicates) }
+
 // IsCostly reports whether lowering an offset, so that it skips no record, may cause more duplicates than
 // --max-duplicates allows. obstacle says why the offset was lowered, and is nil if it was not.
 func (o Options) IsCostly(obstacle *account.Obstacle) bool {
-	return obstacle != nil && obstacle.Duplicates.Max > cmp.Or(o.MaxDuplicates, flow.DefaultMaxDuplicates)
+	return obstacle != nil && obstacle.Duplicates.Max > o.DuplicatesLimit()
 }
 
 // DescribeObstacle says why the row's offset had to be lowered to safe. It also gives the duplicates at that offset,

@@ -1,11 +1,8 @@
 package planner
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
-
-	"github.com/mm2doctor/mm2doctor/internal/flow"
 )
 
 // rewindsOnlyStandby reports whether a failover would lower an offset that no consumer has committed. follow or
@@ -35,7 +32,7 @@ func (d *Draft) noteStandbyRewind(g *groupDraft, x *rowDraft) (isAllowed bool) {
 		return false
 	}
 	row.MaxDuplicates = max(row.MaxDuplicates, distance)
-	return distance <= cmp.Or(d.sel.Options.MaxDuplicates, flow.DefaultMaxDuplicates)
+	return distance <= d.sel.Options.DuplicatesLimit()
 }
 
 func (d *Draft) standbyRewindAdvice() string {
