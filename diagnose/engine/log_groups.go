@@ -56,7 +56,8 @@ func loggedFailures(f *flow.Flow) []snapshot.LogError {
 
 // isOfForeignConnector reports whether a message comes from a connector that only shares the worker with the flow.
 func isOfForeignConnector(f *flow.Flow, x snapshot.LogError) bool {
-	return x.Task != "" && clues.ConnectorOfTask(f, x.Task) == "" && f.FileConfig.Known()
+	knowsOwnConnectors := f.FileConfig.Known() || f.RunningConfig.Known()
+	return knowsOwnConnectors && x.Task != "" && clues.ConnectorOfTask(f, x.Task) == ""
 }
 
 // groupLogErrors returns the errors of the flow's log that may become findings. It leaves out those that

@@ -150,9 +150,8 @@ func (s symptom) concernOf(x snapshot.LogError) concern {
 	loggedBy := clues.ConnectorOfTask(s.flow, x.Task)
 	isOfOtherConnector := loggedBy == flow.HeartbeatConnectorClass || loggedBy != "" && s.connector != "" && loggedBy != s.connector
 	namesOther := x.Group != "" || x.Topic != "" && !s.flow.IsKafkaOrMM2InternalTopic(x.Topic)
-	sharesOnlyWorker := x.Task != "" && loggedBy == "" && (s.flow.FileConfig.Known() || s.flow.RunningConfig.Known())
 	switch {
-	case isOfOtherConnector, sharesOnlyWorker:
+	case isOfOtherConnector, isOfForeignConnector(s.flow, x):
 		return unrelated
 	case s.topics[x.Topic] || s.groups[x.Group]:
 		return namesSubject
