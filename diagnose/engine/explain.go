@@ -100,7 +100,7 @@ func (r *reported) addLogMessages(ranked []explanation) {
 
 // supports reports whether a clue may be the reason for a logged failure, as a quota is for a timeout.
 func (x explanation) supports(winner explanation) bool {
-	isSetting := x.strength == invalidSetting || x.strength == settingNotInForce
+	isSetting := x.strength == invalidSetting || x.strength == unappliedSetting
 	return winner.logged != nil && (isSetting || x.strength == suspectFact && winner.leavesDoubt())
 }
 

@@ -41,12 +41,12 @@ func (e *engine) explanationsInSettings(s symptom) (proposed []explanation) {
 }
 
 func explanationsInDrift(s symptom) []explanation {
-	keys := worker.SettingsNotInForce(s.flow, s.connector)
+	keys := worker.UnappliedSettings(s.flow, s.connector)
 	if len(keys) == 0 {
 		return nil
 	}
-	text := "settings of the file that are not in force (MM2D-608): " + flow.JoinTruncated(keys, 3)
-	return []explanation{{strength: settingNotInForce, text: text}}
+	text := "settings of the file that have not taken effect (MM2D-608): " + flow.JoinTruncated(keys, 3)
+	return []explanation{{strength: unappliedSetting, text: text}}
 }
 
 // explanationsInQuotas proposes the quotas of the checkpoint task. The walk counts any old checkpoint as its trace, and

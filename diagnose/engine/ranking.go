@@ -17,7 +17,7 @@ const (
 	// These are clues. They are shown beside a symptom, and claim nothing.
 	recurringMessage // a message below WARN that no list knows
 	possibleBug      // a bug of this release with the same symptom, which leaves no trace
-	settingNotInForce
+	unappliedSetting
 	suspectFact // a fact that speaks against an untested need
 	unknownWarning
 	invalidSetting

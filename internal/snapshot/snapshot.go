@@ -11,7 +11,7 @@ import (
 )
 
 // SchemaVersion is the version of snapshot.json. An older reader would overlook that a list is incomplete (2), or that a
-// setting is not in force (3).
+// setting has not taken effect (3).
 const SchemaVersion = 3
 
 // Snapshot is the state of all clusters and flows at one time. So that no value is newer than the data it was derived from, the read

@@ -102,8 +102,8 @@ func valueText(e snapshot.ConfigEntry) string {
 	return e.Value
 }
 
-// SettingsNotInForce returns the keys in which the connectors of a class differ from their files.
-func SettingsNotInForce(f *flow.Flow, class string) (keys []string) {
+// UnappliedSettings returns the keys in which the connectors of a class differ from their files.
+func UnappliedSettings(f *flow.Flow, class string) (keys []string) {
 	for _, d := range settingDiffs(f) {
 		if d.connector == class && !slices.Contains(keys, d.key) {
 			keys = append(keys, d.key)
