@@ -50,6 +50,20 @@ func TestCountsAreQualifiedAfterAnIncident(t *testing.T) {
 	}
 }
 
+func TestWaveIsUndoneOnlyIfEveryGroupWasRolledBack(t *testing.T) {
+	for want, rolledBack := range map[string][]string{"UNDONE": {"billing", "search"}, "PARTIAL": {"billing"}} {
+		move := &cutover.Move{
+			Times:     cutover.Times{Written: time.Unix(1, 0)},
+			Offsets:   &cutover.Offsets{},
+			Groups:    []cutover.GroupMove{{ID: "billing"}, {ID: "search"}},
+			Incidents: []cutover.Incident{{Kind: cutover.RolledBackOffsets, Names: rolledBack}},
+		}
+		if word, _, text := verdictOf(&cutover.Wave{Name: "pay", Moves: []*cutover.Move{move}}); word != want {
+			t.Errorf("after a rollback of %v: %s %s, want %s", rolledBack, word, text, want)
+		}
+	}
+}
+
 func TestVerdictKeepsWhatEarlierMovesLeftBehind(t *testing.T) {
 	aborted := &cutover.Comparison{Verdict: compare.VerdictDifferent,
 		Counts: compare.RecordCounts{compare.ReplicatedDespiteAbort: 270, compare.ExpiredOnSource: 7400}}
