@@ -1,11 +1,8 @@
 package manual
 
 import (
-	"io/fs"
 	"slices"
 	"strings"
-
-	"github.com/mm2doctor/mm2doctor/docs"
 )
 
 // Definition is a row of a table that defines words, such as the states of a group.
@@ -13,22 +10,47 @@ type Definition struct {
 	Guide   string // the name of its page
 	Section string
 	Text    string // Markdown
+	terms   []string
 }
 
 // termColumns are the headings that make a column one of defined words.
 var termColumns = []string{"ID", "state", "label", "line", "name", "key", "verdict", "difference", "event", "word", "wait", "incident"}
 
 // Definitions returns the rows that define a word. One word may mean something in several commands.
-func Definitions(term string) (found []Definition) {
-	files, _ := fs.Glob(docs.Pages, "*.md") // Glob fails only on a malformed pattern
-	for _, file := range files {
-		page, _ := read(file)
-		found = append(found, definitionsIn(strings.TrimSuffix(file, ".md"), page, glossaryKey(term))...)
-	}
-	return found
+func Definitions(term string) []Definition {
+	key := glossaryKey(term)
+	isWanted := func(defined string) bool { return key != "" && glossaryKey(defined) == key }
+	return slices.DeleteFunc(allDefinitions(), func(d Definition) bool { return !slices.ContainsFunc(d.terms, isWanted) })
 }
 
-func definitionsIn(guide, page, key string) (found []Definition) {
+// Terms returns the words that the glossary or a table defines, and the names of the guides, all in lower case.
+func Terms() []string {
+	terms := guideNames()
+	glossary, _ := Guide("glossary")
+	for line := range strings.Lines(glossary) {
+		if heading, ok := strings.CutPrefix(line, "## "); ok {
+			terms = append(terms, strings.TrimSpace(heading))
+		}
+	}
+	for _, d := range allDefinitions() {
+		terms = append(terms, d.terms...)
+	}
+	for i := range terms {
+		terms[i] = strings.ToLower(terms[i])
+	}
+	slices.Sort(terms)
+	return slices.DeleteFunc(slices.Compact(terms), func(term string) bool { return glossaryKey(term) == "" })
+}
+
+func allDefinitions() (all []Definition) {
+	for _, guide := range guideNames() {
+		page, _ := read(guide + ".md")
+		all = append(all, definitionsIn(guide, page)...)
+	}
+	return all
+}
+
+func definitionsIn(guide, page string) (found []Definition) {
 	section := Heading(page)
 	var headings []string
 	for line := range strings.Lines(page) {
@@ -45,8 +67,8 @@ func definitionsIn(guide, page, key string) (found []Definition) {
 			headings = nil
 		case headings == nil:
 			headings = cells
-		case at >= 0 && len(cells) == len(headings) && key != "" && slices.Contains(keysOfCell(cells[at]), key):
-			found = append(found, Definition{guide, section, rowText(headings[at+1:], cells[at+1:])})
+		case at >= 0 && len(cells) == len(headings):
+			found = append(found, Definition{guide, section, rowText(headings[at+1:], cells[at+1:]), termsOfCell(cells[at])})
 		}
 	}
 	return found
@@ -62,11 +84,8 @@ func cellsOf(row string) (cells []string) {
 
 var termSeparators = strings.NewReplacer("`", "", " (JSON: ", ", ")
 
-func keysOfCell(cell string) (keys []string) {
-	for term := range strings.SplitSeq(termSeparators.Replace(cell), ", ") {
-		keys = append(keys, glossaryKey(term))
-	}
-	return keys
+func termsOfCell(cell string) []string {
+	return strings.Split(termSeparators.Replace(cell), ", ")
 }
 
 // rowText writes each cell as a list item, after its heading unless that only says "meaning".

@@ -122,3 +122,11 @@ func Heading(page string) string {
 	first, _, _ := strings.Cut(page, "\n")
 	return strings.TrimPrefix(first, "# ")
 }
+
+func guideNames() (names []string) {
+	files, _ := fs.Glob(docs.Pages, "*.md") // Glob fails only on a malformed pattern
+	for _, file := range files {
+		names = append(names, strings.TrimSuffix(file, ".md"))
+	}
+	return names
+}

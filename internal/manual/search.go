@@ -2,13 +2,10 @@ package manual
 
 import (
 	"cmp"
-	"io/fs"
 	"maps"
 	"math"
 	"slices"
 	"strings"
-
-	"github.com/mm2doctor/mm2doctor/docs"
 )
 
 // The parts of a page that the search index weights separately.
@@ -58,10 +55,8 @@ func NewIndex(titles map[string]string) *Index {
 			symptomsField: slices.Concat(symptoms[code], strings.Split(MarkdownSection(page, "What you see"), "\n- ")),
 			textField:     {page}})
 	}
-	guides, _ := fs.Glob(docs.Pages, "*.md") // Glob fails only on a malformed pattern
-	for _, file := range guides {
-		name := strings.TrimSuffix(file, ".md")
-		page, _ := read(file)
+	for _, name := range guideNames() {
+		page, _ := read(name + ".md")
 		x.add(name, guideWeight, [fieldCount][]string{titleField: {Heading(page)}, symptomsField: symptoms[name], textField: {page}})
 	}
 	for _, p := range x.pages {

@@ -96,7 +96,7 @@ func explain(s *term.Streams, words string, full bool) error {
 		}
 	}
 	if len(names) == 0 {
-		return problem.Usagef("no page about %.200q; see mm2doctor explain --list", words)
+		return noPageError(words)
 	}
 	page, isCode := manual.FindingPage(names[0])
 	if !isCode {
@@ -108,6 +108,20 @@ func explain(s *term.Streams, words string, full bool) error {
 	}
 	defer fmt.Fprint(s.Out, below.String())
 	return showCode(s, page, names[1:], full)
+}
+
+func noPageError(words string) error {
+	const longestTerm = 60 // anything longer is a pasted text, which is slow to compare
+	known := manual.Terms()
+	for _, e := range finding.Codes {
+		known = append(known, string(e.Slug))
+	}
+	if 3 < len(words) && len(words) <= longestTerm { // a shorter word resembles any other
+		if near := finding.SimilarNames(known, words); len(near) > 0 {
+			return problem.Usagef("no page about %q. Did you mean %q? Otherwise see mm2doctor explain --list", words, near[0])
+		}
+	}
+	return problem.Usagef("no page about %.200q; see mm2doctor explain --list", words)
 }
 
 func codeTitles() map[string]string {

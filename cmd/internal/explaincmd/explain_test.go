@@ -61,3 +61,17 @@ func TestLogLineMayBeWrappedAnywhere(t *testing.T) {
 		}
 	}
 }
+
+func TestMisspeltWordGetsTheNearestOne(t *testing.T) {
+	for typed, want := range map[string]string{
+		"chekpoint":      `Did you mean "checkpoint"?`,
+		"UNDNE":          `Did you mean "undone"?`,
+		"strimzy":        `Did you mean "strimzi"?`,
+		"wuld-rewnd":     `Did you mean "would-rewind"?`,
+		"zebra crossing": `"zebra crossing"; see`,
+	} {
+		if err := noPageError(typed); !strings.Contains(err.Error(), want) {
+			t.Errorf("%v, want %s", err, want)
+		}
+	}
+}
