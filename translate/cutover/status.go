@@ -240,8 +240,7 @@ func (s *Status) compareWithClusters(ctx context.Context, r *route) error {
 	if s.HasLoop() {
 		s.Tasks = slices.DeleteFunc(s.Tasks, Task.isUnsafeInLoop)
 	}
-	rank := map[bool]int{true: 1}
-	slices.SortStableFunc(s.Tasks, func(a, b Task) int { return rank[a.Kind.IsOptional()] - rank[b.Kind.IsOptional()] })
+	sortTasks(s.Tasks)
 	return nil
 }
 

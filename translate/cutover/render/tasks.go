@@ -141,7 +141,7 @@ func describeTask(t *cutover.Task, o Options) (text, back string) {
 	case cutover.TaskStartOthers:
 		return fmt.Sprintf("These groups have not run on %q since the failover: %s. Start those that should run.", t.To, groups), ""
 	case cutover.TaskExportLost:
-		return fmt.Sprintf("%q is back. Save its unreplicated records, if you have not yet:", t.From), ""
+		return fmt.Sprintf("%q is back. Save its unreplicated records, if you have not yet, before %s runs again:", t.From, flow), ""
 	case cutover.TaskRemoveReturnFlow:
 		if len(t.Topics) > 0 {
 			return fmt.Sprintf("Stop %s once nothing writes to these topics on %q any more: %s.", flow, t.From, topics), ""
