@@ -82,7 +82,7 @@ func cellsOf(row string) (cells []string) {
 	return cells
 }
 
-var termSeparators = strings.NewReplacer("`", "", " (JSON: ", ", ")
+var termSeparators = strings.NewReplacer("`", "", " (JSON: ", ", ", "(", "", ")", "")
 
 func termsOfCell(cell string) []string {
 	return strings.Split(termSeparators.Replace(cell), ", ")

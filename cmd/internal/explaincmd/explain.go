@@ -69,7 +69,8 @@ func explain(s *term.Streams, words string, full bool) error {
 		return explainGlossaryTerm(s, words, text, full)
 	}
 	_, isGuide := manual.Guide(words)
-	if rows := manual.Definitions(words); len(rows) > 0 && !isGuide && !full {
+	rows := manual.Definitions(words)
+	if len(rows) > 0 && !isGuide && !full {
 		return explainDefinitions(s, words, rows)
 	}
 	if page, ok := manual.FindingPage(words); ok {
@@ -89,6 +90,14 @@ func explain(s *term.Streams, words string, full bool) error {
 	if d, ok := define(words); ok {
 		return d.print(s)
 	}
+	if len(rows) > 0 {
+		return showGuide(s, rows[0].Guide, nil, full)
+	}
+	return showBestMatch(s, words, full)
+}
+
+// showBestMatch searches for words that are not the name of anything.
+func showBestMatch(s *term.Streams, words string, full bool) error {
 	names, notes := pagesForLogLine(words)
 	for _, name := range manual.NewIndex(codeTitles()).Search(words) {
 		if !slices.Contains(names, name) {
@@ -98,6 +107,7 @@ func explain(s *term.Streams, words string, full bool) error {
 	if len(names) == 0 {
 		return noPageError(words)
 	}
+	noteMisspeltID(s, words)
 	page, isCode := manual.FindingPage(names[0])
 	if !isCode {
 		return showGuide(s, names[0], names[1:], full)
@@ -108,20 +118,6 @@ func explain(s *term.Streams, words string, full bool) error {
 	}
 	defer fmt.Fprint(s.Out, below.String())
 	return showCode(s, page, names[1:], full)
-}
-
-func noPageError(words string) error {
-	const longestTerm = 60 // anything longer is a pasted text, which is slow to compare
-	known := manual.Terms()
-	for _, e := range finding.Codes {
-		known = append(known, string(e.Slug))
-	}
-	if 3 < len(words) && len(words) <= longestTerm { // a shorter word resembles any other
-		if near := finding.SimilarNames(known, words); len(near) > 0 {
-			return problem.Usagef("no page about %q. Did you mean %q? Otherwise see mm2doctor explain --list", words, near[0])
-		}
-	}
-	return problem.Usagef("no page about %.200q; see mm2doctor explain --list", words)
 }
 
 func codeTitles() map[string]string {

@@ -65,6 +65,7 @@ func TestLogLineMayBeWrappedAnywhere(t *testing.T) {
 func TestMisspeltWordGetsTheNearestOne(t *testing.T) {
 	for typed, want := range map[string]string{
 		"chekpoint":      `Did you mean "checkpoint"?`,
+		"forein":         `Did you mean "foreign"?`,
 		"UNDNE":          `Did you mean "undone"?`,
 		"strimzy":        `Did you mean "strimzi"?`,
 		"wuld-rewnd":     `Did you mean "would-rewind"?`,
@@ -72,6 +73,24 @@ func TestMisspeltWordGetsTheNearestOne(t *testing.T) {
 	} {
 		if err := noPageError(typed); !strings.Contains(err.Error(), want) {
 			t.Errorf("%v, want %s", err, want)
+		}
+	}
+}
+
+func TestIDsDoNotLeadToUnrelatedPages(t *testing.T) {
+	for _, tt := range []struct {
+		word string
+		full bool
+		want string
+	}{
+		{"shared-topcs", false, `Did you mean "shared-topics"?`},
+		{"shared-topics", true, "| `shared-topics` |"},
+		{"interrupted", false, "before it wrote anything"},
+	} {
+		var out strings.Builder
+		err := explain(&term.Streams{Out: &out, Err: &out, Env: func(string) string { return "" }}, tt.word, tt.full)
+		if err != nil || !strings.Contains(out.String(), tt.want) {
+			t.Errorf("%+v: %v\n%s", tt, err, &out)
 		}
 	}
 }
