@@ -58,8 +58,12 @@ func TestWaveIsUndoneOnlyIfEveryGroupWasRolledBack(t *testing.T) {
 			Groups:    []cutover.GroupMove{{ID: "billing"}, {ID: "search"}},
 			Incidents: []cutover.Incident{{Kind: cutover.RolledBackOffsets, Names: rolledBack}},
 		}
-		if word, _, text := verdictOf(&cutover.Wave{Name: "pay", Moves: []*cutover.Move{move}}); word != want {
-			t.Errorf("after a rollback of %v: %s %s, want %s", rolledBack, word, text, want)
+		wave, unfinished := &cutover.Wave{Moves: []*cutover.Move{move}}, &cutover.Wave{Moves: []*cutover.Move{{}}}
+		if word := WavesVerdict(wave); word != want {
+			t.Errorf("after a rollback of %v: %s, want %s", rolledBack, word, want)
+		}
+		if word := WavesVerdict(wave, unfinished); word != "PARTIAL" {
+			t.Errorf("%s hides an unfinished wave", word)
 		}
 	}
 }

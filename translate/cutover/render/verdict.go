@@ -8,12 +8,13 @@ func StatusVerdict(s *cutover.Status) string {
 	return word
 }
 
-// WavesVerdict returns DONE if that is the word of every wave, and otherwise the first other word.
+// WavesVerdict returns the word of the wave that most needs attention.
 func WavesVerdict(waves ...*cutover.Wave) string {
+	verdict := "DONE"
 	for _, w := range waves {
-		if word, _, _ := verdictOf(w); word != "DONE" {
-			return word
+		if word, _, _ := verdictOf(w); word == "PARTIAL" || verdict == "DONE" {
+			verdict = word
 		}
 	}
-	return "DONE"
+	return verdict
 }
