@@ -4,6 +4,7 @@ package snapshot
 type DeclaredHomes []DeclaredHome
 
 type DeclaredHome struct {
+	Pattern  string
 	Matches  func(group string) bool
 	Clusters []string // aliases
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
@@ -20,7 +21,7 @@ func (p *drafter) addGrouplessOffsets() error {
 	given := map[kafka.TopicPartition]int64{}
 	for _, x := range p.sel.GrouplessOffsets {
 		if p.from.Partition(x.Topic, x.Partition).Absent() {
-			return fmt.Errorf("%s does not exist on %s, or is not visible to this user; check the topic name, the partition and the Describe ACL on the topic", x.TopicPartition, p.from.Alias)
+			return p.noSuchPartitionError(x.TopicPartition)
 		}
 		if !slices.Contains(p.sel.Topics, x.Topic) {
 			p.sel.Topics = append(slices.Clip(p.sel.Topics), x.Topic) // naming the topic bypasses the topic filters
@@ -46,4 +47,12 @@ func (p *drafter) addGrouplessOffsets() error {
 	p.addRepartitionedRows(g, plan.FromFile)
 	p.draft.groups, p.unpaired = []*groupDraft{g}, nil
 	return nil
+}
+
+func (p *drafter) noSuchPartitionError(partition kafka.TopicPartition) error {
+	advice := "check the topic name, the partition and the Describe ACL on the topic"
+	if p.from.LookupTopic(partition.Topic).Absent() {
+		advice = didYouMean(p.from.Topics.OrZero(), func(t snapshot.Topic) string { return t.Name }, partition.Topic) + advice
+	}
+	return fmt.Errorf("%s does not exist on %s, or is not visible to this user; %s", partition, p.from.Alias, advice)
 }

@@ -55,8 +55,9 @@ type Options struct {
 	ShowGroups bool
 	Partitions string
 
-	captureCommand string // the diagnose command line stored in the input snapshot, if any
-	fromFile       bool   // the input is a snapshot or pasted output, not live clusters
+	captureCommand  string // the diagnose command line stored in the input snapshot, if any
+	fromFile        bool   // the input is a snapshot or pasted output, not live clusters
+	hasCheckedHomes bool
 
 	proofFiles []*operations.ProofFile
 	journals   map[string]*operations.ProofFile // of the waves, by path, so that an unchanged one is parsed only once

@@ -27,6 +27,7 @@ func (o *Options) checkNamesExist(s *snapshot.Snapshot) error {
 	if err := checkNames("group", o.Groups, sources, targets, groupsOf); err != nil {
 		return err
 	}
+	o.noteHomesWithoutGroup(sources, targets)
 	for i := range s.Flows {
 		for _, t := range o.Topics {
 			if up, ok := sourceTopicOf(s, &s.Flows[i], t); ok {
@@ -35,6 +36,20 @@ func (o *Options) checkNamesExist(s *snapshot.Snapshot) error {
 		}
 	}
 	return checkNames("topic", o.Topics, sources, targets, topicsOf)
+}
+
+// noteHomesWithoutGroup points out a misspelt name under homes, once. It is no error, because the group may be yet to start.
+func (o *Options) noteHomesWithoutGroup(sources, targets []*snapshot.Cluster) {
+	if o.hasCheckedHomes || len(o.Groups) > 0 || o.Quiet {
+		return
+	}
+	o.hasCheckedHomes = true
+	for _, home := range o.Homes {
+		if err := checkNames("group", []string{home.Pattern}, sources, targets, groupsOf); err != nil {
+			o.Streams.EndProgress()
+			fmt.Fprintf(o.Streams.Err, "note: homes in %s: %v\n", o.SettingsPath(), err)
+		}
+	}
 }
 
 // UnknownGroupError returns diagnose's usage error for a literal --group that exists on neither cluster, or nil. It

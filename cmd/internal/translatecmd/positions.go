@@ -2,12 +2,14 @@ package translatecmd
 
 import (
 	"bytes"
+	"context"
 	"errors"
 	"fmt"
 	"io"
 	"slices"
 	"strings"
 
+	"github.com/mm2doctor/mm2doctor/cmd/internal/diagnosing"
 	"github.com/mm2doctor/mm2doctor/cmd/internal/exit"
 	"github.com/mm2doctor/mm2doctor/cmd/internal/output"
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
@@ -123,4 +125,15 @@ func (o *translateOptions) printGrouplessOffsets(p *plan.Plan, outs []output.Des
 		return exit.With(code)
 	}
 	return err
+}
+
+// noteNewGroup points out that the group given for --position exists on neither cluster, which may be a typo or intended.
+func (o *translateOptions) noteNewGroup(ctx context.Context, s *session.Session) {
+	if len(o.GrouplessOffsets) == 0 || o.SourceLost || o.Quiet {
+		return
+	}
+	if err := diagnosing.UnknownGroupError(ctx, s, o.Groups, o.Reverse); err != nil {
+		o.Streams.EndProgress()
+		fmt.Fprintf(o.Streams.Err, "note: %v The plan sets offsets for a new group.\n", err)
+	}
 }

@@ -195,6 +195,7 @@ func runTranslate(ctx context.Context, o *translateOptions) error {
 		// Deferred, so that reading the clusters again does not delay --apply.
 		defer diagnosing.ReportUnknownGroup(ctx, o.Streams, m.Session, o.Groups, o.Reverse)
 	}
+	o.noteNewGroup(ctx, m.Session)
 	o.printReadStats(m)
 	showsWarnings := func(out output.Destination) bool { return out.Format != "csv" && out.Format != "rpk" }
 	if !o.Apply && !slices.ContainsFunc(outs, showsWarnings) {

@@ -81,8 +81,7 @@ func ParseProjectConfig(name string, b []byte) (*ProjectConfig, error) {
 			case "expect":
 				p.parseExpect(s, f.Value)
 			default:
-				err = p.failAt(f.Line, f.Column, fmt.Sprintf("unknown setting %q", f.Key),
-					"use inputs, clients, waves, namespace, context, state, homes, expect, ignore, severity or minSeverity")
+				err = p.failAt(f.Line, f.Column, fmt.Sprintf("unknown setting %q", f.Key), adviceForUnknownKey(f.Key))
 			}
 			if err != nil {
 				return nil, err
@@ -93,6 +92,14 @@ func ParseProjectConfig(name string, b []byte) (*ProjectConfig, error) {
 		return nil, err
 	}
 	return s, nil
+}
+
+func adviceForUnknownKey(typed string) string {
+	keys := []string{"inputs", "clients", "waves", "namespace", "context", "state", "homes", "expect", "ignore", "severity", "minSeverity"}
+	if near := finding.SimilarNames(keys, typed); len(near) > 0 {
+		return "did you mean " + near[0] + "?"
+	}
+	return "use one of " + strings.Join(keys, ", ")
 }
 
 func (p settingsParser) parseExpect(s *ProjectConfig, n *confdoc.Node) {
@@ -130,7 +137,7 @@ func (p settingsParser) parseHomes(s *ProjectConfig, n *confdoc.Node) error {
 		if len(clusters) == 0 {
 			return p.failAt(f.Line, f.Column, fmt.Sprintf("the home of %q names no cluster", f.Key), example)
 		}
-		s.Homes = append(s.Homes, snapshot.DeclaredHome{Matches: matches, Clusters: clusters})
+		s.Homes = append(s.Homes, snapshot.DeclaredHome{Pattern: f.Key, Matches: matches, Clusters: clusters})
 	}
 	return nil
 }
