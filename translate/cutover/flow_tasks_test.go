@@ -60,15 +60,6 @@ func TestExportCoversGroupsWhosePlaceIsInDoubt(t *testing.T) {
 	}
 }
 
-func TestExportComesBeforeMirrorMakerStarts(t *testing.T) {
-	tasks := []Task{{Kind: TaskStartOthers}, {Kind: TaskStopFlow}, {Kind: TaskResumeFlow}, {Kind: TaskExportLost}, {Kind: TaskMoveProducers}}
-	sortTasks(tasks)
-	want := []TaskKind{TaskStopFlow, TaskExportLost, TaskResumeFlow, TaskMoveProducers, TaskStartOthers}
-	if !slices.EqualFunc(tasks, want, func(task Task, kind TaskKind) bool { return task.Kind == kind }) {
-		t.Errorf("got %v, want %v", tasks, want)
-	}
-}
-
 func TestExportCoversTopicsOutsideTheWave(t *testing.T) {
 	flags := ExportFlags("lost.jsonl", "a", "b", []TopicMove{{Topic: "orders", TargetTopic: "orders"}})
 	if got := strings.Join(flags, " "); !strings.HasSuffix(got, "lost.jsonl --topic * --topic orders") {

@@ -240,7 +240,8 @@ func (s *Status) compareWithClusters(ctx context.Context, r *route) error {
 	if s.HasLoop() {
 		s.Tasks = slices.DeleteFunc(s.Tasks, Task.isUnsafeInLoop)
 	}
-	sortTasks(s.Tasks)
+	rank := map[bool]int{true: 1}
+	slices.SortStableFunc(s.Tasks, func(a, b Task) int { return rank[a.Kind.IsOptional()] - rank[b.Kind.IsOptional()] })
 	return nil
 }
 

@@ -72,21 +72,6 @@ func (k TaskKind) IsOptional() bool {
 	}, k)
 }
 
-// mayStartFlow reports whether the task starts or restarts MirrorMaker 2, or prepares that.
-func (t Task) mayStartFlow() bool {
-	return slices.Contains([]TaskKind{TaskRepairFlow, TaskExcludeGroups, TaskIncludeGroups, TaskExcludeBeforeResume, TaskResumeFlow}, t.Kind)
-}
-
-// sortTasks puts the required tasks first. The export of lost records is optional, but comes before MirrorMaker 2
-// starts: once those records are replicated, a comparison no longer finds them.
-func sortTasks(tasks []Task) {
-	rank := map[bool]int{true: 1}
-	slices.SortStableFunc(tasks, func(a, b Task) int { return rank[a.Kind.IsOptional()] - rank[b.Kind.IsOptional()] })
-	if start := slices.IndexFunc(tasks, Task.mayStartFlow); start >= 0 {
-		slices.SortStableFunc(tasks[start:], func(a, b Task) int { return rank[a.Kind != TaskExportLost] - rank[b.Kind != TaskExportLost] })
-	}
-}
-
 // commandTo returns the command line that moves a wave to a cluster.
 func (r *route) commandTo(w *Wave, alias string, flags ...string) string {
 	if mm2.ParseFlowID(w.Flow).Source == alias {

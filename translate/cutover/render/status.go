@@ -98,11 +98,11 @@ func (form statusForm) write(out *layout.FieldWriter, s *cutover.Status, o Optio
 	}
 	hasRequiredTask := slices.ContainsFunc(s.Tasks, func(t cutover.Task) bool { return !t.Kind.IsOptional() })
 	var deferred []string
-	for i := range s.Tasks {
-		if subject, canWait := deferrableSubject(&s.Tasks[i]); canWait && hasRequiredTask && form.defersTasks {
+	for _, task := range withExportBeforeRestart(s.Tasks) {
+		if subject, canWait := deferrableSubject(&task); canWait && hasRequiredTask && form.defersTasks {
 			deferred = append(deferred, subject)
 		} else {
-			writeTask(out, &s.Tasks[i], o)
+			writeTask(out, &task, o)
 		}
 	}
 	if len(deferred) > 0 {

@@ -2,6 +2,7 @@ package render
 
 import (
 	"fmt"
+	"reflect"
 	"strings"
 	"testing"
 
@@ -46,5 +47,16 @@ func TestStatusMergesRowsToFitAScreen(t *testing.T) {
 		if !strings.Contains(words, c.want) || !strings.Contains(words, "w1 twice active on both") {
 			t.Errorf("lacks %q, or the group that needs attention:\n%s", c.want, &out)
 		}
+	}
+}
+
+func TestExportComesBeforeMirrorMakerStarts(t *testing.T) {
+	tasks := []cutover.Task{{Kind: cutover.TaskStopFlow}, {Kind: cutover.TaskResumeFlow}, {Kind: cutover.TaskExportLost}, {Kind: cutover.TaskMoveBack}}
+	want := []cutover.Task{tasks[0], tasks[2], tasks[1], tasks[3]}
+	if got := withExportBeforeRestart(tasks); !reflect.DeepEqual(got, want) {
+		t.Errorf("got %v, want %v", got, want)
+	}
+	if tasks[1].Kind != cutover.TaskResumeFlow {
+		t.Error("the order for JSON has changed too")
 	}
 }

@@ -3,6 +3,7 @@ package render
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -31,6 +32,25 @@ func writeTask(out *layout.FieldWriter, t *cutover.Task, o Options) {
 	if t.BackCommand != "" {
 		out.Field(layout.Field{Label: "or", Text: back, Command: t.BackCommand})
 	}
+}
+
+// withExportBeforeRestart orders the tasks for a reader who works from the top: once MirrorMaker 2 has replicated the lost
+// records, a comparison no longer finds them. JSON keeps the required tasks first, because a script may read only the first.
+func withExportBeforeRestart(tasks []cutover.Task) []cutover.Task {
+	export := slices.IndexFunc(tasks, func(t cutover.Task) bool { return t.Kind == cutover.TaskExportLost })
+	restart := slices.IndexFunc(tasks, mayStartFlow)
+	if restart < 0 || export < restart {
+		return tasks
+	}
+	return slices.Concat(tasks[:restart], tasks[export:export+1], tasks[restart:export], tasks[export+1:])
+}
+
+func mayStartFlow(t cutover.Task) bool {
+	switch t.Kind {
+	case cutover.TaskRepairFlow, cutover.TaskExcludeGroups, cutover.TaskIncludeGroups, cutover.TaskExcludeBeforeResume, cutover.TaskResumeFlow:
+		return true
+	}
+	return false
 }
 
 // deferrableSubject names a task that loses nothing if it is shown only after the required ones are done.
