@@ -3,6 +3,7 @@ package manual
 import (
 	"slices"
 	"strings"
+	"sync"
 )
 
 // Definition is a row of a table that defines words, such as the states of a group.
@@ -17,10 +18,15 @@ type Definition struct {
 var termColumns = []string{"ID", "state", "label", "line", "name", "key", "verdict", "difference", "event", "word", "wait", "incident"}
 
 // Definitions returns the rows that define a word. One word may mean something in several commands.
-func Definitions(term string) []Definition {
+func Definitions(term string) (found []Definition) {
 	key := glossaryKey(term)
 	isWanted := func(defined string) bool { return key != "" && glossaryKey(defined) == key }
-	return slices.DeleteFunc(allDefinitions(), func(d Definition) bool { return !slices.ContainsFunc(d.terms, isWanted) })
+	for _, d := range allDefinitions() {
+		if slices.ContainsFunc(d.terms, isWanted) {
+			found = append(found, d)
+		}
+	}
+	return found
 }
 
 // Terms returns the words that the glossary or a table defines, and the names of the guides, all in lower case.
@@ -42,13 +48,13 @@ func Terms() []string {
 	return slices.DeleteFunc(slices.Compact(terms), func(term string) bool { return glossaryKey(term) == "" })
 }
 
-func allDefinitions() (all []Definition) {
+var allDefinitions = sync.OnceValue(func() (all []Definition) {
 	for _, guide := range guideNames() {
 		page, _ := read(guide + ".md")
 		all = append(all, definitionsIn(guide, page)...)
 	}
 	return all
-}
+})
 
 func definitionsIn(guide, page string) (found []Definition) {
 	section := Heading(page)
