@@ -1,6 +1,7 @@
 package term
 
 import (
+	"fmt"
 	"io"
 
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
@@ -19,6 +20,11 @@ func (w escapingWriter) Write(b []byte) (int, error) {
 		return 0, err
 	}
 	return len(b), nil
+}
+
+// Notef prints a remark on standard error. It may contain names from a file or a cluster, so control characters are escaped.
+func (s *Streams) Notef(format string, args ...any) {
+	fmt.Fprintln(NewEscapingWriter(s.Err), "note:", fmt.Sprintf(format, args...))
 }
 
 // MachineReadableOut returns stdout for machine-readable output: unchanged in a pipe, and with control characters escaped on a terminal.

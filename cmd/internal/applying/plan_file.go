@@ -2,7 +2,6 @@ package applying
 
 import (
 	"context"
-	"fmt"
 	"os"
 	"strings"
 	"time"
@@ -112,7 +111,7 @@ func (o *PlanFileOptions) ConnectForPlan(ctx context.Context, p *plan.Plan) (*se
 		if !o.HasInputsFromSettings() || err == nil || !session.IsTransient(err) {
 			return s, err
 		}
-		fmt.Fprintf(term.NewEscapingWriter(o.Streams.Err), "note: the plan's addresses are used, since the configuration cannot be read: %v\n", err)
+		o.Streams.Notef("the plan's addresses are used, since the configuration cannot be read: %v", err)
 		o.Files, o.ConnectURL = nil, nil
 	}
 	source := mm2.ParseFlowID(p.Flow).Source

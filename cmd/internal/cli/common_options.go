@@ -5,7 +5,6 @@ package cli
 import (
 	"context"
 	"errors"
-	"fmt"
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/diagnose"
@@ -53,7 +52,7 @@ func (o *CommonOptions) SessionConfig() session.Config {
 	c := o.Config
 	c.Stdin, c.Tool, c.Now, c.Progress = o.Streams.In, "mm2doctor "+Version, o.Now, ProgressReporter(o.Streams, o.Quiet)
 	c.Linter = diagnose.Linter{}
-	c.Note = func(text string) { fmt.Fprintln(o.Streams.Err, "note: "+text) }
+	c.Note = o.note
 	if !o.isTimeoutGiven() {
 		c.SilenceLimit = silenceLimit
 	}

@@ -118,8 +118,8 @@ func (o *CommonOptions) takeWaves(dir string) {
 	usual, _ := os.Stat(cutover.DefaultDir)
 	configured, _ := os.Stat(dir)
 	if waves, _ := (cutover.Store{Dir: cutover.DefaultDir}).Waves(); len(waves) > 0 && !os.SameFile(usual, configured) {
-		o.note(fmt.Sprintf("%s also has waves, which are not read. If they are of this deployment, move their files into %s",
-			cutover.DefaultDir, dir))
+		o.Streams.Notef("%s also has waves, which are not read. If they are of this deployment, move their files into %s",
+			cutover.DefaultDir, dir)
 	}
 }
 
@@ -152,10 +152,8 @@ func (o *CommonOptions) ConfiguredStateFile() string { return o.configuredStateF
 // NoteInvalidSettings is for a command that goes on without the settings file.
 func (o *CommonOptions) NoteInvalidSettings() {
 	if o.settingsErr != nil {
-		o.note("nothing is taken from the settings: " + o.settingsErr.Error())
+		o.Streams.Notef("nothing is taken from the settings: %s", o.settingsErr)
 	}
 }
 
-func (o *CommonOptions) note(text string) {
-	fmt.Fprintln(term.NewEscapingWriter(o.Streams.Err), "note: "+text)
-}
+func (o *CommonOptions) note(text string) { o.Streams.Notef("%s", text) }

@@ -42,7 +42,7 @@ func (o *CommonOptions) ConnectAfterDisaster(ctx context.Context, d *saved.Deplo
 		return s, nil
 	case err == nil && len(s.Flows()) == 0 && s.IsLive():
 		s.Close()
-		o.note("the configuration has no enabled flow, so " + instead)
+		o.Streams.Notef("the configuration has no enabled flow, so %s", instead)
 	case o.IsConfigurationLost(err) && ctx.Err() == nil:
 		o.NoteLostConfiguration(instead, err)
 	default:
@@ -57,7 +57,7 @@ func (o *CommonOptions) NoteLostConfiguration(instead string, err error) {
 	if failure, ok := errors.AsType[*kube.Error](err); ok {
 		what, _ = failure.CauseAndFix()
 	}
-	o.note(fmt.Sprintf("%s, so %s. That does not show that MirrorMaker 2 has stopped", what, instead))
+	o.Streams.Notef("%s, so %s. That does not show that MirrorMaker 2 has stopped", what, instead)
 }
 
 // ConnectToSaved ignores the configuration.
@@ -74,7 +74,7 @@ func (o *CommonOptions) ConnectToSaved(ctx context.Context, d *saved.Deployment)
 			c.Source, c.Target, c.SourceConfig, c.TargetConfig = c.Target, c.Source, c.TargetConfig, c.SourceConfig
 		}
 		if o.ReadsFormerSource && d.Source.NeedsClientFile && c.SourceConfig+c.ClientFiles[id.Source] == "" {
-			o.note(fmt.Sprintf("%q needs TLS or SASL. Once it is back, add its client properties with --source-config FILE", id.Source))
+			o.Streams.Notef("%q needs TLS or SASL. Once it is back, add its client properties with --source-config FILE", id.Source)
 		}
 		return session.OpenSaved(ctx, c, d)
 	})

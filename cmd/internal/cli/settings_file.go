@@ -73,7 +73,7 @@ func (o *CommonOptions) noteUnknownAliases(s *session.Session) {
 		for _, alias := range aliases {
 			if !isKnown[alias] {
 				isKnown[alias] = true
-				o.note(fmt.Sprintf("%s %s %q, but no flow has that cluster", o.SettingsPath(), what, alias))
+				o.Streams.Notef("%s %s %q, but no flow has that cluster", o.SettingsPath(), what, alias)
 			}
 		}
 	}

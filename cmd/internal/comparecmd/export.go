@@ -138,8 +138,8 @@ func (o *compareOptions) export(ctx context.Context, report *compare.Report, sou
 
 func (o *compareOptions) printExportResult() error {
 	if len(o.purgedTopics) > 0 {
-		fmt.Fprintf(term.NewEscapingWriter(o.Streams.Err), "note: purged repartition topics cannot be compared, and are left out: %s. "+
-			"Kafka Streams derives their records from its input topics; see mm2doctor explain streams\n", strings.Join(o.purgedTopics, ", "))
+		o.Streams.Notef("purged repartition topics cannot be compared, and are left out: %s. "+
+			"Kafka Streams derives their records from its input topics; see mm2doctor explain streams", strings.Join(o.purgedTopics, ", "))
 	}
 	for _, omission := range o.exported.omissions {
 		fmt.Fprintln(term.NewEscapingWriter(o.Streams.Err), "not exported:", omission)

@@ -151,7 +151,7 @@ func (o *cutoverRunOptions) run(ctx context.Context, name string) error {
 func (o *cutoverRunOptions) noteUnknownWave(name string) {
 	waves, _ := o.History.Store.Waves() // the run reports an error
 	if err := o.checkWaveExists(waves, name); err != nil && len(waves) > 0 {
-		fmt.Fprintf(o.Streams.Err, "note: %v This run begins a new wave, which can take back the groups of any other.\n", err)
+		o.Streams.Notef("%v This run begins a new wave, which can take back the groups of any other.", err)
 	}
 }
 

@@ -1,7 +1,6 @@
 package cutovercmd
 
 import (
-	"fmt"
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -22,10 +21,10 @@ func (o *cutoverOptions) completeStrimziInput(q *cutover.Request) {
 	for _, back := range q.Session.ReturnResources() {
 		switch {
 		case back.Err == nil && back.Resource != nil:
-			fmt.Fprintf(o.Streams.Err, "note: %s exists, and is read too\n", back.Reference)
+			o.Streams.Notef("%s exists, and is read too", back.Reference)
 		case back.Err != nil && o.Reverse:
-			fmt.Fprintf(o.Streams.Err, "note: if %s exists, the steps that created it are printed again, and must not be "+
-				"repeated: %v\n", back.Reference, back.Err)
+			o.Streams.Notef("if %s exists, the steps that created it are printed again, and must not be "+
+				"repeated: %v", back.Reference, back.Err)
 		}
 	}
 }

@@ -4,7 +4,6 @@ package diagnosing
 
 import (
 	"context"
-	"fmt"
 	"path/filepath"
 	"slices"
 	"time"
@@ -93,7 +92,7 @@ func (o *Options) unusedProofsNote(name string) func(hasProofs bool) {
 		if !hasProofs {
 			why = "it holds no proved offset"
 		}
-		fmt.Fprintf(o.Streams.Err, "note: %q confirms nothing: %s\n", name, why)
+		o.Streams.Notef("%q confirms nothing: %s", name, why)
 	}
 }
 

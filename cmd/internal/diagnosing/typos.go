@@ -46,8 +46,7 @@ func (o *Options) noteHomesWithoutGroup(sources, targets []*snapshot.Cluster) {
 	o.hasCheckedHomes = true
 	for _, home := range o.Homes {
 		if err := checkNames("group", []string{home.Pattern}, sources, targets, groupsOf); err != nil {
-			o.Streams.EndProgress()
-			fmt.Fprintf(o.Streams.Err, "note: homes in %s: %v\n", o.SettingsPath(), err)
+			o.Streams.Notef("homes in %s: %v", o.SettingsPath(), err)
 		}
 	}
 }

@@ -1,7 +1,6 @@
 package explaincmd
 
 import (
-	"fmt"
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
@@ -41,6 +40,6 @@ func noteMisspeltID(s *term.Streams, words string) {
 		return
 	}
 	if near := nearestTerm(words); near != "" {
-		fmt.Fprintf(s.Err, "note: nothing is called %q. Did you mean %q?\n", words, near)
+		s.Notef("nothing is called %q. Did you mean %q?", words, near)
 	}
 }

@@ -12,7 +12,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/input"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
-	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/fetch"
 	"github.com/mm2doctor/mm2doctor/translate/operations"
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
@@ -124,7 +123,7 @@ func (o *Options) readConfiguredState(path, settings string) (statefile.Flows, e
 		o.KnownStateFile = cmp.Or(o.KnownStateFile, path)
 		return state, nil
 	}
-	fmt.Fprintf(term.NewEscapingWriter(o.Streams.Err), "note: %s, the state file in %s, is not used: %v\n", path, settings, err)
+	o.Streams.Notef("%s, the state file in %s, is not used: %v", path, settings, err)
 	return nil, nil
 }
 

@@ -133,7 +133,6 @@ func (o *translateOptions) noteNewGroup(ctx context.Context, s *session.Session)
 		return
 	}
 	if err := diagnosing.UnknownGroupError(ctx, s, o.Groups, o.Reverse); err != nil {
-		o.Streams.EndProgress()
-		fmt.Fprintf(o.Streams.Err, "note: %v The plan sets offsets for a new group.\n", err)
+		o.Streams.Notef("%v The plan sets offsets for a new group.", err)
 	}
 }
