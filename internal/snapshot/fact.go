@@ -68,25 +68,33 @@ func (unknown *UnknownReason) String() string {
 // Fact holds a value read from a cluster or file, such as a committed offset. The value is known, known not to exist (absent), or unknown
 // for a recorded reason. The zero value is unknown.
 type Fact[T any] struct {
-	v      T
+	v T // zero unless the fact is known
+	presence
+}
+
+// presence is the part of a Fact that does not depend on the type of its value. Add methods here if you can: Go compiles each method of
+// Fact again for every type of value, in every package that uses a snapshot.
+type presence struct {
 	state  FactState
 	reason *UnknownReason
 }
 
-func KnownFact[T any](v T) Fact[T] { return Fact[T]{v: v, state: Known} }
+func KnownFact[T any](v T) Fact[T] { return Fact[T]{v, presence{state: Known}} }
 
-func AbsentFact[T any]() Fact[T] { return Fact[T]{state: Absent} }
+func AbsentFact[T any]() Fact[T] { return Fact[T]{presence: presence{state: Absent}} }
 
-func UnknownFact[T any](reason *UnknownReason) Fact[T] { return Fact[T]{reason: reason} }
+func UnknownFact[T any](reason *UnknownReason) Fact[T] {
+	return Fact[T]{presence: presence{reason: reason}}
+}
 
 // Get returns the value and its state. The value is only meaningful if the state is Known.
 func (f Fact[T]) Get() (T, FactState) { return f.v, f.state }
 
 // Value returns the value, and whether it is known.
-func (f Fact[T]) Value() (v T, ok bool) { return f.ValueOr(v), f.state == Known }
+func (f Fact[T]) Value() (v T, ok bool) { return f.v, f.state == Known }
 
 // OrZero returns the value, or the zero value unless it is known.
-func (f Fact[T]) OrZero() (zero T) { return f.ValueOr(zero) }
+func (f Fact[T]) OrZero() T { return f.v }
 
 func (f Fact[T]) ValueOr(d T) T {
 	if f.state == Known {
@@ -95,17 +103,17 @@ func (f Fact[T]) ValueOr(d T) T {
 	return d
 }
 
-func (f Fact[T]) Known() bool   { return f.state == Known }
-func (f Fact[T]) Absent() bool  { return f.state == Absent }
-func (f Fact[T]) Unknown() bool { return f.state == Unknown }
+func (p presence) Known() bool   { return p.state == Known }
+func (p presence) Absent() bool  { return p.state == Absent }
+func (p presence) Unknown() bool { return p.state == Unknown }
 
-func (f Fact[T]) State() FactState { return f.state }
+func (p presence) State() FactState { return p.state }
 
 // Reason returns the reason that the fact is unknown. It is nil if the fact is known, absent or was never requested.
-func (f Fact[T]) Reason() *UnknownReason { return f.reason }
+func (p presence) Reason() *UnknownReason { return p.reason }
 
 // IsZero reports whether the fact was never requested, so that the omitzero JSON option drops it.
-func (f Fact[T]) IsZero() bool { return f.state == Unknown && f.reason == nil }
+func (p presence) IsZero() bool { return p.state == Unknown && p.reason == nil }
 
 // ValuePointer returns a pointer to the value of a known fact, or nil. It lets package longjson encode a fact of any type.
 func (f *Fact[T]) ValuePointer() any {
@@ -120,14 +128,16 @@ type unknownJSON struct {
 }
 
 // MarshalJSON encodes a known fact as its value, an absent one as null, and an unknown one as {"$unknown": reason}.
-func (f Fact[T]) MarshalJSON() ([]byte, error) {
-	switch f.state {
+func (f Fact[T]) MarshalJSON() ([]byte, error) { return marshalFact(f.presence, f.v) }
+
+func marshalFact(p presence, value any) ([]byte, error) {
+	switch p.state {
 	case Known:
-		return json.Marshal(f.v)
+		return json.Marshal(value)
 	case Absent:
 		return []byte("null"), nil
 	}
-	return json.Marshal(unknownJSON{f.reason})
+	return json.Marshal(unknownJSON{p.reason})
 }
 
 // mayBeginUnknown reports whether a JSON object's first key may be "$unknown", even if escaped. This cheap test saves a second parse.
@@ -136,30 +146,33 @@ func mayBeginUnknown(fields []byte) bool {
 	return bytes.HasPrefix(fields, []byte(`"$`)) || bytes.HasPrefix(fields, []byte(`"\`))
 }
 
-func (f *Fact[T]) UnmarshalJSON(b []byte) error {
+func (f *Fact[T]) UnmarshalJSON(b []byte) (err error) {
 	*f = Fact[T]{}
+	if f.presence, err = unmarshalFact(b, &f.v); err != nil {
+		*f = Fact[T]{} // a part of the value may have been decoded
+	}
+	return err
+}
+
+func unmarshalFact(b []byte, value any) (presence, error) {
 	if string(b) == "null" {
-		f.state = Absent
-		return nil
+		return presence{state: Absent}, nil
 	}
 	if mayBeGap := len(b) > 0 && b[0] == '{' && mayBeginUnknown(b[1:]); mayBeGap {
 		var probe map[string]json.RawMessage
 		if err := json.Unmarshal(b, &probe); err != nil {
-			return err
+			return presence{}, err
 		}
 		if raw, ok := probe["$unknown"]; ok && len(probe) == 1 {
-			if string(raw) == "null" {
-				return nil
-			}
-			f.reason = &UnknownReason{}
-			return json.Unmarshal(raw, f.reason)
+			var reason *UnknownReason
+			err := json.Unmarshal(raw, &reason)
+			return presence{reason: reason}, err
 		}
 	}
-	if err := json.Unmarshal(b, &f.v); err != nil {
-		return fmt.Errorf("fact: %w", err)
+	if err := json.Unmarshal(b, value); err != nil {
+		return presence{}, fmt.Errorf("fact: %w", err)
 	}
-	f.state = Known
-	return nil
+	return presence{state: Known}, nil
 }
 
 // ConvertMissingFact converts an absent or unknown Fact[U] to a Fact[T] with the same state and reason.
