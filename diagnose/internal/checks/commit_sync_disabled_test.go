@@ -1,4 +1,4 @@
-package commit_test
+package checks_test
 
 import (
 	"testing"

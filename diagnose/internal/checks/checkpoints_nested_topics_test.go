@@ -1,4 +1,4 @@
-package checkpoints_test
+package checks_test
 
 import (
 	"regexp"

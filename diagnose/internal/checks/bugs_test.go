@@ -1,4 +1,4 @@
-package bugs_test
+package checks_test
 
 import (
 	"slices"

@@ -1,4 +1,4 @@
-package accuracy_test
+package checks_test
 
 import (
 	"slices"
