@@ -11,6 +11,8 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/spf13/cobra"
+
 	"github.com/mm2doctor/mm2doctor/cmd/internal/exit"
 	"github.com/mm2doctor/mm2doctor/docs"
 	"github.com/mm2doctor/mm2doctor/internal/term"
@@ -85,8 +87,13 @@ func checkVerdict(args []string, code int, out string) error {
 	return fmt.Errorf("docs/verdicts.md lacks %s with exit code %d for %s", word+verdict, code, command)
 }
 
+// commandTrees saves building all commands for each line of a script. Two tests cannot share a tree, because Find changes it.
+var commandTrees = sync.Pool{New: func() any { return newRoot(&term.Streams{}) }}
+
 func commandInTable(args []string) string {
-	c, _, _ := newRoot(&term.Streams{}).Find(args)
+	root := commandTrees.Get().(*cobra.Command)
+	defer commandTrees.Put(root)
+	c, _, _ := root.Find(args)
 	switch {
 	case c.Name() == "rollback", slices.Contains(args, "--apply"):
 		return "translate apply"
