@@ -19,6 +19,8 @@ type LoopConfig struct {
 
 	Clients []*wire.Client // before each round, Run lets them retry brokers that they had marked unreachable
 	Sleep   func(context.Context, time.Duration) error
+
+	OnUnmatchedName func() // optional; called after the report that has HasUnmatchedName is logged
 }
 
 // Run calls SyncOnce at every interval until ctx is cancelled, which is not an error. It returns the last report, or nil if LogRequired is
@@ -30,6 +32,9 @@ func (f *Follower) Run(ctx context.Context, l LoopConfig) (last *Report, err err
 		if wasCutShort := ctx.Err() != nil && len(last.Changes) == 0; !wasCutShort {
 			l.Monitor.Observe(last)
 			l.Log.WriteReport(last)
+		}
+		if last.HasUnmatchedName && l.OnUnmatchedName != nil {
+			l.OnUnmatchedName()
 		}
 		hasWritten = hasWritten || !last.DryRun && len(last.Changes) > 0
 		if l.LogRequired && l.Log.Err != nil {

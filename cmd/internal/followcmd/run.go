@@ -191,11 +191,7 @@ func (o *followOptions) runFlows(ctx context.Context, s *session.Session, flows 
 		return err
 	}
 	o.events.Verdict = follow.Verdict(reports)
-	all := combineReports(reports)
-	if all.HasUnmatchedName && !o.Quiet {
-		diagnosing.ReportUnknownGroup(ctx, o.Streams, flows[0].session, o.Groups, o.Reverse)
-	}
-	return onceExitError(all)
+	return onceExitError(combineReports(reports))
 }
 
 func (o *followOptions) runRounds(ctx context.Context, f followedFlow, log *follow.EventLog) (*follow.Report, error) {
@@ -203,6 +199,11 @@ func (o *followOptions) runRounds(ctx context.Context, f followedFlow, log *foll
 	return f.follower.Run(ctx, follow.LoopConfig{
 		Interval: o.Interval, Once: o.Once, Monitor: f.monitor, Clients: f.session.Clients, Log: log,
 		LogRequired: o.DryRun && (o.Once || o.State == "" && o.Listen == ""),
+		OnUnmatchedName: func() {
+			if !o.Quiet {
+				diagnosing.ReportUnknownGroup(ctx, o.Streams, f.session, o.Groups, o.Reverse)
+			}
+		},
 		Sleep: func(ctx context.Context, d time.Duration) error {
 			o.Streams.EndProgress()
 			_, isHealthy := f.monitor.Health()
