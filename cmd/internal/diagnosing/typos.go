@@ -44,10 +44,12 @@ func (o *Options) noteHomesWithoutGroup(sources, targets []*snapshot.Cluster) {
 		return
 	}
 	o.hasCheckedHomes = true
+	var patterns []string
 	for _, home := range o.Homes {
-		if err := checkNames("group", []string{home.Pattern}, sources, targets, groupsOf); err != nil {
-			o.Streams.Notef("homes in %s: %v", o.SettingsPath(), err)
-		}
+		patterns = append(patterns, home.Pattern)
+	}
+	for _, err := range unknownNames("group", patterns, sources, targets, groupsOf) {
+		o.Streams.Notef("homes in %s: %v", o.SettingsPath(), err)
 	}
 }
 
@@ -84,8 +86,16 @@ func clustersOfFlows(s *snapshot.Snapshot) (sources, targets []*snapshot.Cluster
 	return sources, targets
 }
 
-// checkNames returns a usage error for the first literal name that no cluster lists. It skips the check if any listing may be incomplete.
-func checkNames(kind string, typed []string, sources, targets []*snapshot.Cluster, list func(*snapshot.Cluster) ([]string, bool)) error {
+// nameLister returns a cluster's groups or topics, and whether the list is known to be complete.
+type nameLister func(*snapshot.Cluster) ([]string, bool)
+
+// checkNames returns the first error of unknownNames.
+func checkNames(kind string, typed []string, sources, targets []*snapshot.Cluster, list nameLister) error {
+	return cmp.Or(unknownNames(kind, typed, sources, targets, list)...)
+}
+
+// unknownNames returns a usage error for each literal name that no cluster lists, and none if any listing may be incomplete.
+func unknownNames(kind string, typed []string, sources, targets []*snapshot.Cluster, list nameLister) (errs []error) {
 	typed = session.NamesWithoutWildcards(typed)
 	if len(typed) == 0 {
 		return nil
@@ -108,10 +118,11 @@ func checkNames(kind string, typed []string, sources, targets []*snapshot.Cluste
 	}
 	for _, name := range typed {
 		if !slices.Contains(elsewhere, name) {
-			return problem.Usagef("there is no %s %q on %s. %s", kind, name, strings.Join(aliases, " or "), term.Screen{Unicode: true}.Sanitize(cmdline.SuggestName(kind, known, name)))
+			nearest := term.Screen{Unicode: true}.Sanitize(cmdline.SuggestName(kind, known, name))
+			errs = append(errs, problem.Usagef("there is no %s %q on %s. %s", kind, name, strings.Join(aliases, " or "), nearest))
 		}
 	}
-	return nil
+	return errs
 }
 
 func appendCluster(list []*snapshot.Cluster, s *snapshot.Snapshot, alias string) []*snapshot.Cluster {
@@ -123,7 +134,6 @@ func appendCluster(list []*snapshot.Cluster, s *snapshot.Snapshot, alias string)
 	return list
 }
 
-// groupsOf returns a cluster's group IDs and whether the list is known to be complete.
 func groupsOf(c *snapshot.Cluster) ([]string, bool) {
 	gs, st := c.Groups.Get()
 	var out []string
