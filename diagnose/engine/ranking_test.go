@@ -87,6 +87,20 @@ func TestRankingOfLoggedMessages(t *testing.T) {
 	}
 }
 
+func TestErrorOfForeignConnectorIsNoFindingOfTheFlow(t *testing.T) {
+	for task, want := range map[string]bool{"s3-sink-0": false, "MirrorSourceConnector-0": true} {
+		s := flows.ReadSnapshot(t, stalledFlow)
+		f := &s.Flows[0]
+		f.RunningConfig, f.FileConfig = f.FileConfig, snapshot.Fact[snapshot.ConnectorConfigs]{}
+		setRecurring(s, snapshot.LogError{Level: "ERROR", Task: task, Cause: "credentials", Text: "refused login"})
+		r, _ := Run(s, Options{})
+		got := slices.ContainsFunc(r.Findings, func(x finding.Finding) bool { return strings.Contains(x.Log, "refused login") })
+		if got != want {
+			t.Errorf("a finding quotes the error of %s: %t, want %t", task, got, want)
+		}
+	}
+}
+
 func TestRecurringMessagesExplainASymptomAndMakeNone(t *testing.T) {
 	unknown := snapshot.LogError{Level: "INFO", Task: "MirrorSourceConnector-0", Exception: "DisconnectException"}
 	healthy := workingFlow(t)
