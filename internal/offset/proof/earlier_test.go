@@ -65,6 +65,12 @@ func TestProofOutlivesRetention(t *testing.T) {
 	}
 }
 
+func TestProofOutlivesCompactionOnceTheRangeIsConsumed(t *testing.T) {
+	ledger := recalled(checkerFor("____", "????"), []Entry{compared(Range{0, 4}, Range{0, 4})})
+	assertVerdict(t, ledger, Certificate{Commit: 4, Offset: 4}, "4 proved")
+	assertVerdict(t, ledger, Certificate{Commit: 2, Offset: 2, IsLocated: true}, "2 assumed origins-deleted for 2 of {0 2}")
+}
+
 // Source offsets 0-3 were replicated twice.
 func TestEarlierComparisonAsSecondReplica(t *testing.T) {
 	earlier := []Entry{compared(Range{0, 4}, Range{0, 4}), compared(Range{4, 8}, Range{0, 4})}
