@@ -48,8 +48,8 @@ func (o *Options) noteHomesWithoutGroup(sources, targets []*snapshot.Cluster) {
 	for _, home := range o.Homes {
 		patterns = append(patterns, home.Pattern)
 	}
-	for _, err := range unknownNames("group", patterns, sources, targets, groupsOf) {
-		o.Streams.Notef("homes in %s: %v", o.SettingsPath(), err)
+	for _, name := range unknownNames("group", patterns, sources, targets, groupsOf) {
+		o.Streams.Notef("homes in %s: %v", o.SettingsPath(), name.usageError())
 	}
 }
 
@@ -89,13 +89,27 @@ func clustersOfFlows(s *snapshot.Snapshot) (sources, targets []*snapshot.Cluster
 // nameLister returns a cluster's groups or topics, and whether the list is known to be complete.
 type nameLister func(*snapshot.Cluster) ([]string, bool)
 
-// checkNames returns the first error of unknownNames.
-func checkNames(kind string, typed []string, sources, targets []*snapshot.Cluster, list nameLister) error {
-	return cmp.Or(unknownNames(kind, typed, sources, targets, list)...)
+// unknownName is a group or topic that no cluster lists.
+type unknownName struct {
+	kind, name     string
+	known, aliases []string // of the source clusters
 }
 
-// unknownNames returns a usage error for each literal name that no cluster lists, and none if any listing may be incomplete.
-func unknownNames(kind string, typed []string, sources, targets []*snapshot.Cluster, list nameLister) (errs []error) {
+func (u unknownName) usageError() error {
+	nearest := term.Screen{Unicode: true}.Sanitize(cmdline.SuggestName(u.kind, u.known, u.name))
+	return problem.Usagef("there is no %s %q on %s. %s", u.kind, u.name, strings.Join(u.aliases, " or "), nearest)
+}
+
+// checkNames returns a usage error for the first unknown name.
+func checkNames(kind string, typed []string, sources, targets []*snapshot.Cluster, list nameLister) error {
+	if unknown := unknownNames(kind, typed, sources, targets, list); len(unknown) > 0 {
+		return unknown[0].usageError()
+	}
+	return nil
+}
+
+// unknownNames returns the literal names that no cluster lists, and none if any listing may be incomplete.
+func unknownNames(kind string, typed []string, sources, targets []*snapshot.Cluster, list nameLister) (unknown []unknownName) {
 	typed = session.NamesWithoutWildcards(typed)
 	if len(typed) == 0 {
 		return nil
@@ -118,11 +132,10 @@ func unknownNames(kind string, typed []string, sources, targets []*snapshot.Clus
 	}
 	for _, name := range typed {
 		if !slices.Contains(elsewhere, name) {
-			nearest := term.Screen{Unicode: true}.Sanitize(cmdline.SuggestName(kind, known, name))
-			errs = append(errs, problem.Usagef("there is no %s %q on %s. %s", kind, name, strings.Join(aliases, " or "), nearest))
+			unknown = append(unknown, unknownName{kind, name, known, aliases})
 		}
 	}
-	return errs
+	return unknown
 }
 
 func appendCluster(list []*snapshot.Cluster, s *snapshot.Snapshot, alias string) []*snapshot.Cluster {
