@@ -178,6 +178,18 @@ func TestDeletedCommitIsCountedFromTheFirstRecord(t *testing.T) {
 	}
 }
 
+func TestDeletedCommitWithoutOffsetSyncsIsCountedInLogsOfAnyLength(t *testing.T) {
+	for _, end := range []int64{4000, 4400, 20_000} {
+		for _, commit := range []int64{200, 300, 2999} {
+			source, target := logFrom(3000, uniqueRecords(3000, end)...), logFrom(0, uniqueRecords(0, end)...)
+			found, err := NewLocator(source, target, nil, Options{}).Translate(commit)
+			if err != nil || found.Offset != commit || found.Safe.Grade().Assumptions != proof.AssumeDeletedOriginsConsumed {
+				t.Errorf("log end %d: got %d (%s), %v; want %d with origins-deleted", end, found.Offset, found.Reason, err, commit)
+			}
+		}
+	}
+}
+
 func TestOffsetSyncsOfDeletedRecordsAssumeNothingElse(t *testing.T) {
 	a := newAgedLogs(0, proof.Anonymous, always(proof.Anonymous))
 	a.syncs = nil

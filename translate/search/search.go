@@ -88,7 +88,7 @@ func (s *search) mayFindLaterPass() bool { return s.best().HasDuplicates && len(
 func (s *search) isDeepEnough(tried int) bool {
 	isFound := s.best().FoundFirstUnconsumed
 	if s.depth < toLogEnds {
-		return depth(tried) >= s.depth && (isFound || s.hasPassedDeletedCommit())
+		return depth(tried) >= s.depth && (isFound || s.hasPassedDeletedCommit() && !s.mustCountFromFirstRecord())
 	}
 	return isFound && s.options.LimitReadsOnceFound && tried == len(widths)
 }
@@ -96,6 +96,12 @@ func (s *search) isDeepEnough(tried int) bool {
 // hasPassedDeletedCommit reports whether the source has deleted the committed offset, and later records were matched.
 func (s *search) hasPassedDeletedCommit() bool {
 	return s.committed < s.partition.Source.Start && s.hasSeenMatch
+}
+
+// mustCountFromFirstRecord reports whether a deleted commit can be placed only by a comparison that reaches back to the
+// target's very first record. Without offset syncs, a narrower one leaves it unverified, and the ledger is not asked.
+func (s *search) mustCountFromFirstRecord() bool {
+	return len(s.syncs) == 0 && s.partition.Target.Start == 0 && s.best().span.from.target > 0
 }
 
 // rangesToLogEnds returns offset ranges that reach from about the committed offset to the ends of both logs.
