@@ -62,6 +62,8 @@ type MirrorConnector struct {
 	PropertyPositions           map[string]FilePosition // file position of each property, if read from a file
 	IsMSKConnect                bool                    // run by MSK Connect, which does not expose the Connect REST API
 	ARN                         string                  // set if the connector was read from MSK Connect's description of it
+
+	sourceTask map[string]string // the settings of one task of a running source connector
 }
 
 func (m MirrorConnector) SourceAlias() string { return m.Properties["source.cluster.alias"] }
@@ -363,6 +365,9 @@ func (c *ConnectClient) readTasks(ctx context.Context, m *MirrorConnector) {
 		return
 	}
 	m.TaskCount = len(tasks)
+	if m.Class == "MirrorSourceConnector" && len(tasks) > 0 {
+		m.sourceTask = tasks[0].Config
+	}
 	var partitions []string
 	for _, t := range tasks {
 		partitions = append(partitions, t.Config[keyAssignedPartitions])
@@ -409,7 +414,7 @@ func FlowFromConnectors(source, target string, ms []MirrorConnector, v mm2.Versi
 			}
 			arns[m.Class] = m.ARN
 		}
-		es := m.withPositions(NonSecretSettings(m.Class, m.Properties, v))
+		es := m.withPositions(NonSecretSettings(m.Class, withConsumerOfTask(m.Properties, m.sourceTask), v))
 		if m.isOneOfSeveral(ms) {
 			cs.Several = append(cs.Several, snapshot.NamedConnector{Class: m.Class, Name: m.Name, Settings: es})
 			for i := len(tasks) - len(m.Status); i < len(tasks); i++ {

@@ -154,7 +154,11 @@ func runningConfig(recs map[string]configRecord, v mm2.Version) snapshot.Fact[sn
 		if !ok || r.value == nil {
 			continue
 		}
-		es := NonSecretSettings(class, r.value.Properties, v)
+		props := r.value.Properties
+		if class == "MirrorSourceConnector" {
+			props = withConsumerOfTask(props, storedSourceTask(recs))
+		}
+		es := NonSecretSettings(class, props, v)
 		out.Enabled = true
 		out.Time = max(out.Time, r.time)
 		switch class {
