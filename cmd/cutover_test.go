@@ -27,7 +27,7 @@ import (
 //	stalls KIND NAME ARG...         cutover run ARG... must wait for this group or topic until its deadline, and exit with 3. For the kind
 //	                                producers, a record is produced to the topic between any two observations. Paths must be absolute
 //	disturbed A|B GROUP TOPIC PARTITION OFFSET ARG...   cutover run ARG... must succeed, with this commit in its first quiet period
-//	afterwrite COMMAND... -- ARG...   run these commit or consumer commands, separated by +, once cutover run ARG... has written
+//	afterwrite COMMAND... -- ARG...   run these commit, consumer or exits commands, separated by +, once cutover run ARG... has written
 //	latetopic TOPIC ARG...          cutover run ARG... must be refused, after TOPIC was created on B and got records while it waited
 func TestCutover(t *testing.T) {
 	t.Parallel()
@@ -76,6 +76,7 @@ func disturbed(ts *testscript.TestScript, _ bool, args []string) {
 // afterWrite prints the run's output, and its exit code unless that is 0.
 func afterWrite(ts *testscript.TestScript, _ bool, args []string) {
 	var out bytes.Buffer
+	commands := map[string]func(*testscript.TestScript, bool, []string){"commit": commit, "consumer": consumer, "exits": exits}
 	end := slices.Index(args, "--")
 	err := runWave(scriptEnvOf(ts).ctx, &out, args[end+1:], func(e cutover.Event) {
 		if e.Kind != cutover.EventWritten {
@@ -83,7 +84,7 @@ func afterWrite(ts *testscript.TestScript, _ bool, args []string) {
 		}
 		for line := range strings.SplitSeq(strings.Join(args[:end], " "), " + ") {
 			words := strings.Fields(line)
-			map[string]func(*testscript.TestScript, bool, []string){"commit": commit, "consumer": consumer}[words[0]](ts, false, words[1:])
+			commands[words[0]](ts, false, words[1:])
 		}
 	})
 	if fmt.Fprint(ts.Stdout(), out.String()); err != nil {

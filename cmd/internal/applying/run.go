@@ -150,6 +150,11 @@ func outcomeExitCode(out *apply.Outcome) int {
 
 // RollBack asks for confirmation and undoes the writes in a journal. remarks are extra notes, printed only if the rollback wrote something.
 func (a *Run) RollBack(ctx context.Context, l *apply.JournalContents, question string, remarks ...string) error {
+	if !a.DryRun {
+		if err := cutover.CheckRollback(l.Path); err != nil {
+			return a.ReportNothingWritten(l.Header.Plan, "rollback", err)
+		}
+	}
 	result, err := a.Executor().Rollback(ctx, l, question, remarks...)
 	if result != nil && l.Path != "" {
 		a.recordInWave(l.Path, result.Outcome)
