@@ -100,6 +100,9 @@ func absoluteOutput(v string) string {
 
 func runDemo(ctx context.Context, o *demoOptions) error {
 	if o.List {
+		if len(o.Args) > 0 {
+			o.streams.Notef("%s has no effect on --list, which prints only text", o.Args[0])
+		}
 		for _, s := range demo.Scenarios() {
 			code := cmp.Or(s.ExpectedFindingCode, "-")
 			fmt.Fprintf(o.streams.Out, "%-30s %-9s %s\n", s.Name, code, s.Title)
