@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/mm2doctor/mm2doctor/internal/term"
@@ -54,18 +55,21 @@ func commandWords(text string) (words []string) {
 	return words
 }
 
+// acceptedCommands saves building a parser again for a command that an earlier screen had.
+var acceptedCommands sync.Map
+
 // checkPrintedCommands gives each command on a screen to the parser. Every run of a script goes through it.
 func checkPrintedCommands(screen string) (errs error) {
-	isChecked := map[string]bool{}
 	for _, words := range printedCommands(screen) {
-		line := strings.Join(words, " ")
-		if isChecked[line] {
+		key := fmt.Sprintf("%q", words)
+		if _, isAccepted := acceptedCommands.Load(key); isAccepted {
 			continue
 		}
-		isChecked[line] = true
 		if err := parseCommand(words); err != nil {
-			errs = errors.Join(errs, fmt.Errorf("the parser rejects the printed mm2doctor %s: %w", line, err))
+			errs = errors.Join(errs, fmt.Errorf("the parser rejects the printed mm2doctor %s: %w", strings.Join(words, " "), err))
+			continue
 		}
+		acceptedCommands.Store(key, true)
 	}
 	return errs
 }
