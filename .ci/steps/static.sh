@@ -6,7 +6,6 @@ bad=$(gofmt -l .)
 [ -z "$bad" ] || { echo "not gofmt clean:"; echo "$bad"; exit 1; }
 go vet ./...
 go vet -tags lab,release ./...
-GOOS=windows go build ./ ./cmd # the only build of the files for systems other than Unix
 # Tools have their own module file, so that their dependencies never become the product's.
 go build -modfile=.ci/tools.mod -o "$work/staticcheck" honnef.co/go/tools/cmd/staticcheck
 "$work/staticcheck" ./...
@@ -19,3 +18,5 @@ bad=$(grep -v -e '^fixtures/' -e '^formatters/.*: Notes.String$' <<<"$bad" || tr
 [ -z "$bad" ] || { echo "no command reaches:"; echo "$bad"; exit 1; }
 bad=$("$work/deadcode" -test -filter '/mm2doctor/translate$' ./translate)
 [ -z "$bad" ] || { echo "no example or test of the library reaches:"; echo "$bad"; exit 1; }
+# Loading the program checks the types in the files for systems other than Unix, much sooner than a build would.
+GOOS=windows "$work/deadcode" . >/dev/null
