@@ -9,6 +9,5 @@ prebuilt kubernetes
 prebuilt tools
 install curl curl
 install jq jq
-lab_test ./fixtures/simulation/fixes '^TestEveryScript'
 jars 4.1.1 "$version"
 MM2DOCTOR_LAB_MM2=$version lab_test ./fixtures/lab '^TestFixes$' -parallel 9

@@ -6,6 +6,9 @@
 install gcc gcc libc6-dev
 # By default every process sleeps for a second as it exits, and the tests of cmd start hundreds.
 export GORACE=atexit_sleep_ms=10
-CGO_ENABLED=1 go test -race -short -parallel "$(nproc)" -timeout 0 \
-  ./cmd/... ./diagnose/watch ./translate/{apply,compare/...,cutover,fetch,follow,operations} \
-  ./internal/{demo,input,kube,security,serialqueue,session,collect,snapshot/logs,wire} ./fixtures/simulation/network
+packages=(./cmd)
+if [ "$part" -eq 1 ]; then
+  packages=(./cmd/internal/... ./diagnose/watch ./translate/{apply,compare/...,cutover,fetch,follow,operations}
+    ./internal/{demo,input,kube,security,serialqueue,session,collect,snapshot/logs,wire} ./fixtures/simulation/network)
+fi
+CGO_ENABLED=1 go test -race -short -parallel "$(nproc)" -timeout 0 "${packages[@]}"

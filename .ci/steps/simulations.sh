@@ -4,5 +4,8 @@
 
 install jq jq # tests of printed commands skip without these
 install curl curl
-mapfile -t packages < <(go list ./... | grep -vE '/(internal/offset|translate)(/|$)|/(agreement|exhaustive|lives|sweep|fixes|fix|anonymous)$')
+run_elsewhere='/(internal/offset|translate)(/|$)|/(agreement|exhaustive|lives|sweep|fixes|fix|anonymous)$'
+of_part=(grep -E '/(cmd|diagnose)(/|$)')
+[ "$part" -eq 0 ] || of_part+=(--invert-match)
+mapfile -t packages < <(go list ./... | grep -vE "$run_elsewhere" | "${of_part[@]}")
 MM2DOCTOR_TEST_LONG=1 go test -count=1 -timeout 0 "${packages[@]}"
