@@ -178,7 +178,7 @@ func TestDeletedCommitIsCountedFromTheFirstRecord(t *testing.T) {
 	}
 }
 
-func TestDeletedCommitWithoutOffsetSyncsIsCountedInLogsOfAnyLength(t *testing.T) {
+func TestDeletedCommitIsCountedWithoutOffsetSyncs(t *testing.T) {
 	for _, end := range []int64{4000, 4400, 20_000} {
 		for _, commit := range []int64{200, 300, 2999} {
 			source, target := logFrom(3000, uniqueRecords(3000, end)...), logFrom(0, uniqueRecords(0, end)...)
@@ -186,6 +186,24 @@ func TestDeletedCommitWithoutOffsetSyncsIsCountedInLogsOfAnyLength(t *testing.T)
 			if err != nil || found.Offset != commit || found.Safe.Grade().Assumptions != proof.AssumeDeletedOriginsConsumed {
 				t.Errorf("log end %d: got %d (%s), %v; want %d with origins-deleted", end, found.Offset, found.Reason, err, commit)
 			}
+		}
+	}
+}
+
+func TestCountingToADeletedCommitReadsOnlyWhatItNeeds(t *testing.T) {
+	for _, c := range []struct {
+		isAffordable bool
+		offset       int64
+		mostRead     int
+	}{{true, 2500, 8000}, {false, 0, 4000}} {
+		source, target := logFrom(3000, uniqueRecords(3000, 50_000)...), logFrom(0, uniqueRecords(0, 50_000)...)
+		o := Options{FitsBudget: func(_, _ int64) bool { return c.isAffordable }}
+		found, err := NewLocator(source, target, nil, o).Propose(2500)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if read := source.records + target.records; found.Offset != c.offset || read > c.mostRead || found.IsOverBudget == c.isAffordable {
+			t.Errorf("%+v: offset %d after %d records, over budget: %t", c, found.Offset, read, found.IsOverBudget)
 		}
 	}
 }

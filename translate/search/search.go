@@ -39,6 +39,8 @@ type search struct {
 	width int64
 	// The best translations so far, without assumptions (safe) and with them (assumed).
 	safe, assumed candidate
+	// matched has the first ranges in which a target record equalled a source record.
+	matched rangePair
 	// err is the first error. It ends the search.
 	err error
 }
@@ -66,6 +68,7 @@ func (s *search) run() (candidate, error) {
 			s.try(s.clip(rangePair{offsetPair{from.source - s.width, from.target - s.width}, offsetPair{to.source + s.width, to.target + s.width}}, s.width))
 		}
 	}
+	s.countFromFirstRecord()
 	whole := s.wholeLogs()
 	for _, wide := range []func() rangePair{s.rangesToLogEnds, func() rangePair { return whole }} {
 		if !s.isFinished() && !s.isDeepEnough(len(widths)) {
@@ -88,7 +91,7 @@ func (s *search) mayFindLaterPass() bool { return s.best().HasDuplicates && len(
 func (s *search) isDeepEnough(tried int) bool {
 	isFound := s.best().FoundFirstUnconsumed
 	if s.depth < toLogEnds {
-		return depth(tried) >= s.depth && (isFound || s.hasPassedDeletedCommit() && !s.mustCountFromFirstRecord())
+		return depth(tried) >= s.depth && (isFound || s.hasPassedDeletedCommit())
 	}
 	return isFound && s.options.LimitReadsOnceFound && tried == len(widths)
 }
@@ -98,10 +101,13 @@ func (s *search) hasPassedDeletedCommit() bool {
 	return s.committed < s.partition.Source.Start && s.hasSeenMatch
 }
 
-// mustCountFromFirstRecord reports whether a deleted commit can be placed only by a comparison that reaches back to the
-// target's very first record. Without offset syncs, a narrower one leaves it unverified, and the ledger is not asked.
-func (s *search) mustCountFromFirstRecord() bool {
-	return len(s.syncs) == 0 && s.partition.Target.Start == 0 && s.best().span.from.target > 0
+// countFromFirstRecord places a deleted commit by comparing the target from its very first record up to a match. The
+// ledger would do that, but without offset syncs the offset is unverified so far, and the ledger is not asked.
+func (s *search) countFromFirstRecord() {
+	isLeftUnverified := s.depth < toLogEnds && s.hasPassedDeletedCommit() && len(s.syncs) == 0 && !s.best().FoundFirstUnconsumed
+	if isLeftUnverified && s.partition.Target.Start == 0 {
+		s.try(rangePair{s.wholeLogs().from, s.matched.to})
+	}
 }
 
 // rangesToLogEnds returns offset ranges that reach from about the committed offset to the ends of both logs.
@@ -146,7 +152,9 @@ func (s *search) try(at rangePair) bool {
 		c.tail = c.comparison
 	}
 	c.Result, c.shortfall = s.verify(c), s.estimateDroppedRecords(c)
-	s.hasSeenMatch = s.hasSeenMatch || c.comparison.HasMatchingRecords()
+	if !s.hasSeenMatch && c.comparison.HasMatchingRecords() {
+		s.hasSeenMatch, s.matched = true, at
+	}
 	s.keep(c)
 	return c.FoundFirstUnconsumed
 }
