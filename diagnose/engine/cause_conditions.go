@@ -2,6 +2,7 @@ package engine
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/checks/accuracy"
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/checks/bugs"
@@ -160,6 +161,13 @@ func whenSettingDiffers(key string) func(cause, effect *candidate) bool {
 func topicSelectionDiffers(cause, _ *candidate) bool {
 	keys := []string{mm2.KeyTopics, mm2.KeyTopicsExclude, "topics.blacklist", "refresh.topics.enabled", mm2.KeyRefreshTopics}
 	return topicNamingDiffers(cause, nil) || slices.ContainsFunc(keys, func(key string) bool { return whenSettingDiffers(key)(cause, nil) })
+}
+
+// isolationDiffers reports whether the source is read with another isolation level than the file's.
+func isolationDiffers(cause, _ *candidate) bool {
+	return slices.ContainsFunc(cause.finding.Observed, func(n snapshot.NameValue) bool {
+		return strings.HasSuffix(n.Name, "consumer."+mm2.KeyIsolation)
+	})
 }
 
 // topicNamingDiffers reports whether the running configuration names topics differently from the file, which makes them appear to be missing.

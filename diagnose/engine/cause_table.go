@@ -118,6 +118,9 @@ var causesOf = map[finding.Code][]possibleCause{
 		{codes.OffsetFromEarlierTopic, nil},
 		{codes.CheckpointsOnWrongCluster, nil},
 	},
+	codes.AbortedRecordsReplicated: {
+		{codes.ConfigNotInForce, isolationDiffers},
+	},
 	codes.PartitionInNoTask: {
 		{codes.CheckpointsOnWrongCluster, nil},
 		{codes.ACLMissing, isInternalTopicACL},

@@ -414,7 +414,7 @@ func FlowFromConnectors(source, target string, ms []MirrorConnector, v mm2.Versi
 			}
 			arns[m.Class] = m.ARN
 		}
-		es := m.withPositions(NonSecretSettings(m.Class, withConsumerOfTask(m.Properties, m.sourceTask), v))
+		es := m.withPositions(NonSecretSettings(m.Class, m.settingsInEffect(), v))
 		if m.isOneOfSeveral(ms) {
 			cs.Several = append(cs.Several, snapshot.NamedConnector{Class: m.Class, Name: m.Name, Settings: es})
 			for i := len(tasks) - len(m.Status); i < len(tasks); i++ {

@@ -32,14 +32,14 @@ func (files ConfigFiles) differingKeys(f *snapshot.Flow, m MirrorConnector, runn
 	component := componentByClass[m.Class]
 	if files.Deployment != nil {
 		if configured, isInFile := files.Deployment.Flow(f.Name()); isInFile {
-			return drift.OfFlow(configured, component, m.Properties, v)
+			return drift.OfFlow(configured, component, m.settingsInEffect(), v)
 		}
 	}
 	inFiles := connectorsOfFlow(f.Source, f.Target, files.Connectors)
 	for _, file := range inFiles {
 		isOnlyPair := !m.isOneOfSeveral(running) && !file.isOneOfSeveral(inFiles)
 		if file.Class == m.Class && (file.Name == m.Name || isOnlyPair) {
-			return drift.OfConnector(component, file.Properties, m.Properties, v)
+			return drift.OfConnector(component, file.Properties, m.settingsInEffect(), v)
 		}
 	}
 	return nil
@@ -49,7 +49,11 @@ func (files ConfigFiles) differingKeys(f *snapshot.Flow, m MirrorConnector, runn
 func storedConnectors(recs map[string]configRecord) (connectors []MirrorConnector) {
 	for _, class := range connectorClasses {
 		if stored := recs["connector-"+class].value; stored != nil {
-			connectors = append(connectors, MirrorConnector{Class: class, Properties: stored.Properties})
+			m := MirrorConnector{Class: class, Properties: stored.Properties}
+			if class == "MirrorSourceConnector" {
+				m.sourceTask = storedSourceTask(recs)
+			}
+			connectors = append(connectors, m)
 		}
 	}
 	return connectors

@@ -2,30 +2,24 @@ package collect
 
 import (
 	"maps"
-	"strings"
+
+	"github.com/mm2doctor/mm2doctor/internal/mm2/drift"
 )
 
-// withConsumerOfTask returns a source connector's settings, but with the consumer settings of one of its tasks.
-//
-// A task builds its consumer from its own copy of the connector's settings. That copy is renewed some seconds after a
-// change, and never if the connector's worker cannot reach the leader (KAFKA-10586).
-func withConsumerOfTask(connector, task map[string]string) map[string]string {
-	if isCopy := task["connector.class"] != ""; !isCopy {
-		return connector
+// settingsInEffect returns a connector's settings, but with the consumer settings of its source tasks.
+func (m MirrorConnector) settingsInEffect() map[string]string {
+	if isCopy := m.sourceTask["connector.class"] != ""; !isCopy {
+		return m.Properties
 	}
 	inEffect := map[string]string{}
-	maps.Copy(inEffect, connector)
-	maps.DeleteFunc(inEffect, func(key, _ string) bool { return isConsumerKey(key) })
-	for key, value := range task {
-		if isConsumerKey(key) {
+	maps.Copy(inEffect, m.Properties)
+	maps.DeleteFunc(inEffect, func(key, _ string) bool { return drift.IsReadFromTaskConfig(key) })
+	for key, value := range m.sourceTask {
+		if drift.IsReadFromTaskConfig(key) {
 			inEffect[key] = value
 		}
 	}
 	return inEffect
-}
-
-func isConsumerKey(key string) bool {
-	return strings.HasPrefix(key, "consumer.") || strings.HasPrefix(key, "source.consumer.")
 }
 
 // storedSourceTask returns the settings of a current source task in a worker's config topic, or nil. The topic also

@@ -48,13 +48,18 @@ func TestConsumerSettingsAreThoseOfTheTasks(t *testing.T) {
 			t.Errorf("%s: the config topic gives %q, want %q", c.name, got, c.want)
 		}
 		tasks := []restTask{{Config: settings(c.ofTask)}}[:c.tasks]
-		if got := levelOf(runningOnConnect(t, settings(c.ofConnector), tasks)); got != c.want {
+		f := flowOnConnect(t, settings(c.ofConnector), tasks)
+		if got := levelOf(f.RunningConfig); got != c.want {
 			t.Errorf("%s: the REST API gives %q, want %q", c.name, got, c.want)
+		}
+		if differs := len(f.DifferingSettings) > 0; differs != (c.want != c.ofConnector) {
+			t.Errorf("%s: the differences from the file are %v", c.name, f.DifferingSettings)
 		}
 	}
 }
 
-func runningOnConnect(t *testing.T, connector map[string]string, tasks []restTask) snapshot.Fact[snapshot.ConnectorConfigs] {
+// flowOnConnect reads a source connector that has the settings of its file.
+func flowOnConnect(t *testing.T, connector map[string]string, tasks []restTask) *snapshot.Flow {
 	type object = map[string]any
 	answers := object{
 		"/connectors":                           []string{"s"},
@@ -69,6 +74,7 @@ func runningOnConnect(t *testing.T, connector map[string]string, tasks []restTas
 	defer worker.Close()
 	c := &collector{Request: Request{Connect: &ConnectClient{URLs: parseURLs(worker.URL)}}}
 	f := &snapshot.Flow{Source: "a", Target: "b"}
+	c.Files.Connectors = []MirrorConnector{{Name: "s", Class: "MirrorSourceConnector", Properties: connector}}
 	c.readConnect(t.Context(), f)
-	return f.RunningConfig
+	return f
 }

@@ -149,19 +149,11 @@ var connectorClasses = []string{"MirrorSourceConnector", "MirrorCheckpointConnec
 
 func runningConfig(recs map[string]configRecord, v mm2.Version) snapshot.Fact[snapshot.ConnectorConfigs] {
 	var out snapshot.ConnectorConfigs
-	for _, class := range connectorClasses {
-		r, ok := recs["connector-"+class]
-		if !ok || r.value == nil {
-			continue
-		}
-		props := r.value.Properties
-		if class == "MirrorSourceConnector" {
-			props = withConsumerOfTask(props, storedSourceTask(recs))
-		}
-		es := NonSecretSettings(class, props, v)
+	for _, m := range storedConnectors(recs) {
+		es := NonSecretSettings(m.Class, m.settingsInEffect(), v)
 		out.Enabled = true
-		out.Time = max(out.Time, r.time)
-		switch class {
+		out.Time = max(out.Time, recs["connector-"+m.Class].time)
+		switch m.Class {
 		case "MirrorSourceConnector":
 			out.Source = es
 		case "MirrorCheckpointConnector":

@@ -1,6 +1,7 @@
 package checks_test
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
@@ -21,6 +22,28 @@ func TestConfigDriftExplainsDisabledSync(t *testing.T) {
 	r, _ := engine.Run(s, engine.Options{})
 	if f := r.Findings[0]; f.CodeText != "MM2D-608" || f.Severity != finding.Warning || len(f.Consequences) != 1 || f.Consequences[0].Code != "MM2D-301" {
 		t.Errorf("%s %v explains %v", f.CodeText, f.Severity, f.Consequences)
+	}
+}
+
+func TestOldTasksExplainAbortedRecords(t *testing.T) {
+	const key = "source.consumer.isolation.level"
+	const file = "fixtures/expected/codes/MM2D-120/bundle.json"
+	s := flows.ReadSnapshot(t, file)
+	s.Flows[0].RunningConfig = flows.ReadSnapshot(t, file).Flows[0].FileConfig
+	flows.EditFact(&s.Flows[0].Tasks, func(ts *[]snapshot.TaskStatus) {
+		for i := range *ts {
+			(*ts)[i].Time -= flows.Minute // a difference is expected just after a start
+		}
+	})
+	flows.EditFact(&s.Flows[0].FileConfig, func(c *snapshot.ConnectorConfigs) { flows.SetConfig(&c.Source, key, "read_committed") })
+	s.Flows[0].DifferingSettings = []snapshot.DifferingSetting{{Connector: "MirrorSourceConnector", Key: key}}
+	r, _ := engine.Run(s, engine.Options{})
+	f := r.Findings[0]
+	if f.CodeText != "MM2D-608" || len(f.Consequences) != 1 || f.Consequences[0].Code != "MM2D-120" {
+		t.Errorf("%s explains %v", f.CodeText, f.Consequences)
+	}
+	if r.Summary.Verdict != finding.VerdictDegraded || !strings.Contains(f.Cause, "its tasks have not received them") {
+		t.Errorf("%v: %s", r.Summary.Verdict, f.Cause)
 	}
 }
 

@@ -66,6 +66,11 @@ func hasValue(e snapshot.ConfigEntry) bool { return e.Key != "" && !e.Hidden }
 
 func (d settingDiff) hasBothValues() bool { return hasValue(d.file) && hasValue(d.running) }
 
+// isInConnectorConfig is false for a difference that only the source tasks may have.
+func (d settingDiff) isInConnectorConfig() bool {
+	return d.connector != flow.SourceConnectorClass || !drift.IsReadFromTaskConfig(d.key)
+}
+
 // usesLegacyName reports whether a setting is given under its older name, such as groups.blacklist.
 func usesLegacyName(entries []snapshot.ConfigEntry, key string) bool {
 	e := entryOf(entries, flow.LegacyKeyNames[key])
