@@ -5,56 +5,60 @@ import (
 	"slices"
 	"time"
 
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
 )
 
-// waveOfJournal returns the wave that wrote a journal, or "".
-func waveOfJournal(path string) (store Store, wave string) {
-	store = Store{Dir: filepath.Dir(path)}
-	match := journalName.FindStringSubmatch(filepath.Base(path))
-	if match == nil || store.lacksFile(match[1]+waveSuffix) {
-		return store, ""
-	}
-	return store, match[1]
+// Rollback keeps other processes from running a wave while one of its journals is rolled back.
+type Rollback struct {
+	store   Store
+	journal string // the file's name
+	wave    string // empty if the journal is not that of a wave
+	unlock  func()
+	lockErr error // a directory that is not writable prevents only the entry in the history
 }
 
-// CheckRollback refuses to roll back the journal of a wave that another process is running. That process would go on
-// asking for consumers to be started, on offsets that are no longer there.
-func CheckRollback(journalPath string) error {
-	store, wave := waveOfJournal(journalPath)
-	if wave == "" {
-		return nil
+// BeginRollback refuses the journal of a wave that another process is running. That process would go on asking for
+// consumers to be started, on offsets that are no longer there. Otherwise the caller must call End.
+func BeginRollback(journalPath string) (Rollback, error) {
+	r := Rollback{store: Store{Dir: filepath.Dir(journalPath)}, journal: filepath.Base(journalPath)}
+	match := journalName.FindStringSubmatch(r.journal)
+	if match == nil || r.store.lacksFile(match[1]+waveSuffix) {
+		return Rollback{}, nil
 	}
-	switch unlock, err := store.lock(wave); {
-	case err == nil:
-		unlock()
-	case problem.KindOf(err) == problem.WriteRefused: // a directory that is not writable must not prevent a rollback
-		return problem.Errorf(problem.WriteRefused, "cutover run is still running wave %s, so nothing was changed; stop it with "+
-			"Ctrl+C, then roll back", wave)
+	r.wave = match[1]
+	if r.unlock, r.lockErr = r.store.lock(r.wave); problem.KindOf(r.lockErr) == problem.WriteRefused {
+		return Rollback{}, problem.New(problem.WriteRefused, codes.JournalUnwritable,
+			"wave "+r.wave+" cannot be rolled back while another mm2doctor process is running it",
+			"stop cutover run with Ctrl+C, then roll back")
 	}
-	return nil
+	return r, nil
 }
 
-// RecordRollback enters a rollback in the history, if the journal is that of a wave. It returns the wave's name, or "".
+// End lets other processes run the wave again.
+func (r Rollback) End() {
+	if r.unlock != nil {
+		r.unlock()
+	}
+}
+
+// Record enters the rollback in the history, if the journal is that of a wave. It returns the wave's name, or "".
 //
 // A group counts as rolled back if all its offsets in the journal were restored, and it was never seen running on the
 // target. Any other has consumed there, and stays moved; cutover status then finds the offsets that it lacks.
-func RecordRollback(journalPath string, out *apply.Outcome, now time.Time) (wave string, _ error) {
-	store, wave := waveOfJournal(journalPath)
-	if wave == "" || out == nil || out.DryRun || !out.ChangesOffsets() {
+func (r Rollback) Record(out *apply.Outcome, now time.Time) (wave string, _ error) {
+	if r.wave == "" || out == nil || out.DryRun || !out.ChangesOffsets() {
 		return "", nil
 	}
-	unlock, err := store.lock(wave)
-	if err != nil {
-		return wave, err
+	if r.lockErr != nil {
+		return r.wave, r.lockErr
 	}
-	defer unlock()
-	w, err := store.read(wave)
+	w, err := r.store.read(r.wave)
 	if err != nil {
-		return wave, err
+		return r.wave, err
 	}
-	at := slices.IndexFunc(w.Moves, func(m *Move) bool { return slices.Contains(m.Journals, filepath.Base(journalPath)) })
+	at := slices.IndexFunc(w.Moves, func(m *Move) bool { return slices.Contains(m.Journals, r.journal) })
 	if at < 0 || !w.Moves[at].IsWritten() {
 		return "", nil
 	}
@@ -73,7 +77,7 @@ func RecordRollback(journalPath string, out *apply.Outcome, now time.Time) (wave
 		return "", nil
 	}
 	w.SchemaVersion = WaveFormat
-	return w.Name, store.save(w)
+	return w.Name, r.store.save(w)
 }
 
 // unwrittenGroupsIfAllOf returns the groups whose offsets were correct already, and so are in no journal, if all other

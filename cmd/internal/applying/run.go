@@ -150,21 +150,25 @@ func outcomeExitCode(out *apply.Outcome) int {
 
 // RollBack asks for confirmation and undoes the writes in a journal. remarks are extra notes, printed only if the rollback wrote something.
 func (a *Run) RollBack(ctx context.Context, l *apply.JournalContents, question string, remarks ...string) error {
-	if !a.DryRun {
-		if err := cutover.CheckRollback(l.Path); err != nil {
-			return a.ReportNothingWritten(l.Header.Plan, "rollback", err)
-		}
+	ofWave, err := cutover.BeginRollback(l.Path)
+	switch {
+	case err == nil:
+		defer ofWave.End()
+	case a.DryRun:
+		a.Streams.Notef("%v", err)
+	default:
+		return a.ReportNothingWritten(l.Header.Plan, "rollback", err)
 	}
 	result, err := a.Executor().Rollback(ctx, l, question, remarks...)
-	if result != nil && l.Path != "" {
-		a.recordInWave(l.Path, result.Outcome)
+	if result != nil {
+		a.recordInWave(ofWave, result.Outcome)
 	}
 	return a.Finish(ctx, l.Header.Plan, "rollback", result, err)
 }
 
 // recordInWave enters a rollback in the history of cutover, if the journal belongs to one of its waves.
-func (a *Run) recordInWave(journal string, out *apply.Outcome) {
-	switch wave, err := cutover.RecordRollback(journal, out, a.Now()); {
+func (a *Run) recordInWave(rollback cutover.Rollback, out *apply.Outcome) {
+	switch wave, err := rollback.Record(out, a.Now()); {
 	case err != nil:
 		out.Remarks = append(out.Remarks, fmt.Sprintf("the rollback could not be recorded in wave %s (%v); mm2doctor cutover "+
 			"status finds it by the offsets", wave, err))

@@ -276,7 +276,7 @@ func remarkFields(m *cutover.Move) (fields []layout.Field) {
 	if len(m.Journals) > 0 {
 		fields = append(fields, layout.Field{Label: "journal", Text: strings.Join(m.Journals, ", ") +
 			", in the wave's directory. Until consumers start, mm2doctor translate rollback can restore the " +
-			"previous offsets. Roll back the newest journal first."})
+			"previous offsets. Stop cutover run for that, and roll back the newest journal first."})
 	}
 	return fields
 }
