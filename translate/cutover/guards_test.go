@@ -166,10 +166,25 @@ func TestWarningsThatStopAMove(t *testing.T) {
 	if obstacles, _ := planObstacles(&plan.Plan{Findings: []finding.Finding{{Code: codes.WillBeOverwritten}}}); len(obstacles) != 1 {
 		t.Error("MirrorMaker 2 may overwrite the offsets")
 	}
-	for _, f := range []finding.Finding{{Severity: finding.Error}, {Stage: finding.StageReplication}, {Code: codes.GroupFilteredOut}, {Code: codes.TargetKeepsLess}} {
+	for _, f := range []finding.Finding{
+		{Stage: finding.StageReplication},
+		{Stage: finding.StageNone, Severity: finding.Error},
+		{Stage: finding.StageNone, Code: codes.GroupFilteredOut},
+		{Stage: finding.StageNone, Code: codes.TargetKeepsLess},
+	} {
 		f.Severity = max(f.Severity, finding.Warning)
 		if obstacles, _ := diagnosisObstacles(&finding.Report{Findings: []finding.Finding{f}}, true); len(obstacles) != 1 {
 			t.Errorf("%+v", f)
+		}
+	}
+}
+
+func TestWarningStopsAMoveIfItCausesOneAboutRecords(t *testing.T) {
+	for effect, want := range map[string]int{"MM2D-120": 1, "MM2D-301": 0} {
+		f := finding.Finding{Code: codes.ConfigNotInForce, Stage: finding.StageNone, Severity: finding.Warning}
+		f.Consequences = []finding.RelatedFinding{{Code: effect, Severity: finding.Warning}}
+		if obstacles, _ := diagnosisObstacles(&finding.Report{Findings: []finding.Finding{f}}, true); len(obstacles) != want {
+			t.Errorf("as the cause of %s: %d obstacles, want %d", effect, len(obstacles), want)
 		}
 	}
 }

@@ -94,7 +94,7 @@ func diagnosisObstacles(r *finding.Report, ranAllChecks bool) (obstacles []Obsta
 	for _, f := range r.Findings {
 		isAboutRecords := f.Stage == finding.StageReplication || slices.Contains([]finding.Code{
 			codes.GroupTopicFilteredOut, codes.ACLMissing, codes.TargetRetentionShorter, codes.TargetKeepsLess,
-		}, f.Code) || f.Slug == slugs.NoStandbyOffset && lacksRecords
+		}, f.Code) || f.Slug == slugs.NoStandbyOffset && lacksRecords || slices.ContainsFunc(f.Consequences, isReplicationProblem)
 		switch {
 		case f.Severity == finding.Info:
 		case f.Slug == slugs.NoStandbyOffset && !isAboutRecords: // the move sets these offsets
@@ -121,6 +121,13 @@ func diagnosisObstacles(r *finding.Report, ranAllChecks bool) (obstacles []Obsta
 		}
 	}
 	return obstacles, notes
+}
+
+// isReplicationProblem reports whether a finding that is listed under its cause warns about the replication of records.
+func isReplicationProblem(effect finding.RelatedFinding) bool {
+	return effect.Severity >= finding.Warning && slices.ContainsFunc(finding.Codes, func(c finding.CodeInfo) bool {
+		return c.Stage == finding.StageReplication && c.Code.String() == effect.Code
+	})
 }
 
 func modeOf(r *finding.Report) mm2.DeploymentMode {
