@@ -190,6 +190,18 @@ func TestDeletedCommitIsCountedWithoutOffsetSyncs(t *testing.T) {
 	}
 }
 
+// The target lacks the source's transaction markers, and may have other producers' records instead.
+func TestDeletedCommitIsNotCountedIfTheLogsDoNotBalance(t *testing.T) {
+	for _, others := range []int{0, 5, 300} {
+		a := newAgedLogs(others, proof.Anonymous, always(proof.Anonymous))
+		a.syncs = nil
+		a.expire(4000)
+		for _, commit := range []int64{500, 3000, 3999} {
+			a.expect(t, commit, Options{}, "0 unverified")
+		}
+	}
+}
+
 func TestCountingToADeletedCommitReadsOnlyWhatItNeeds(t *testing.T) {
 	for _, c := range []struct {
 		isAffordable bool
