@@ -191,12 +191,13 @@ func TestDeletedCommitIsCountedWithoutOffsetSyncs(t *testing.T) {
 }
 
 // The target lacks the source's transaction markers, and may have other producers' records instead.
-func TestDeletedCommitIsNotCountedIfTheLogsDoNotBalance(t *testing.T) {
-	for _, others := range []int{0, 5, 300} {
+func TestDeletedCommitIsNotCountedAcrossTransactions(t *testing.T) {
+	const deletedMarkers = 39
+	for _, others := range []int{0, 5, deletedMarkers, 300} {
 		a := newAgedLogs(others, proof.Anonymous, always(proof.Anonymous))
 		a.syncs = nil
 		a.expire(4000)
-		for _, commit := range []int64{500, 3000, 3999} {
+		for _, commit := range []int64{200, 500, 3000, 3999} {
 			a.expect(t, commit, Options{}, "0 unverified")
 		}
 	}

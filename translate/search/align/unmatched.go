@@ -36,7 +36,8 @@ func (a *alignment) boundUnmatchedRange(from, to int, isSourceIntact bool) {
 		after = a.origins[to]
 	}
 	isBetweenAscending := before.max < after.max && after.max != unbounded
-	isFromFirstRecord := a.method == byCount && from == 0 && after.max != unbounded && a.targetWindow.From == 0 && a.possibleOriginBelow(after.max) == int64(to-1)
+	isFromFirstRecord := a.method == byCount && from == 0 && after.max != unbounded && a.targetWindow.From == 0 &&
+		a.possibleOriginBelow(after.max) == int64(to-1) && !a.mayHaveUnseenMarkers()
 	// isOnePass is set if the replicator cannot have restarted here: there is no duplicate, and no compaction gap that could hide one.
 	isOnePass := (isBetweenAscending || isFromFirstRecord) && a.holes[max(0, from-1)] == a.holes[to] && a.areDifferent(max(0, from-1), to)
 	highest := a.possibleOriginBelow(after.max)
@@ -73,6 +74,13 @@ func (a *alignment) boundUnmatchedRange(from, to int, isSourceIntact bool) {
 			o.max -= int64(to - 1 - j)
 		}
 	}
+}
+
+// mayHaveUnseenMarkers reports whether the source is transactional, and was not compared from offset 0. Markers are not
+// replicated, so equal offsets in both logs then suggest that other records have taken their place.
+func (a *alignment) mayHaveUnseenMarkers() bool {
+	isMarker := func(r proof.Record) bool { return r.Kind == proof.TransactionMarker }
+	return a.sourceWindow.From > 0 && slices.ContainsFunc(a.sourceWindow.Records, isMarker)
 }
 
 // hasPossibleOriginBetween reports whether the unmatched target record r could come from a source offset in (after, before). That takes a source
