@@ -180,9 +180,9 @@ func TestWarningsThatStopAMove(t *testing.T) {
 }
 
 func TestWarningStopsAMoveIfItCausesOneAboutRecords(t *testing.T) {
-	for effect, want := range map[string]int{"MM2D-120": 1, "MM2D-301": 0} {
+	for effect, want := range map[finding.Code]int{120: 1, 301: 0} {
 		f := finding.Finding{Code: codes.ConfigNotInForce, Stage: finding.StageNone, Severity: finding.Warning}
-		f.Consequences = []finding.RelatedFinding{{Code: effect, Severity: finding.Warning}}
+		f.Consequences = []finding.RelatedFinding{{Code: effect.String(), Slug: finding.LookupCode(effect).Slug, Severity: finding.Warning}}
 		if obstacles, _ := diagnosisObstacles(&finding.Report{Findings: []finding.Finding{f}}, true); len(obstacles) != want {
 			t.Errorf("as the cause of %s: %d obstacles, want %d", effect, len(obstacles), want)
 		}

@@ -125,9 +125,8 @@ func diagnosisObstacles(r *finding.Report, ranAllChecks bool) (obstacles []Obsta
 
 // isReplicationProblem reports whether a finding that is listed under its cause warns about the replication of records.
 func isReplicationProblem(effect finding.RelatedFinding) bool {
-	return effect.Severity >= finding.Warning && slices.ContainsFunc(finding.Codes, func(c finding.CodeInfo) bool {
-		return c.Stage == finding.StageReplication && c.Code.String() == effect.Code
-	})
+	info := finding.LookupSlug(effect.Slug)
+	return effect.Severity >= finding.Warning && info != nil && info.Stage == finding.StageReplication
 }
 
 func modeOf(r *finding.Report) mm2.DeploymentMode {
