@@ -21,7 +21,7 @@ import (
 var commandSynonyms = map[string][]string{
 	"cutover":   {"failover", "failback", "switchover", "migrate", "move", "wave"},
 	"translate": {"fallback", "sync", "offsets", "reset", "reset-offsets", "plan"},
-	"diagnose":  {"doctor", "diagnosis", "diag", "run", "why", "status", "health", "test", "analyze", "analyse", "groups", "lag"},
+	"diagnose":  {"diagnosis", "diag", "run", "why", "status", "health", "test", "analyze", "analyse", "groups", "lag"},
 	"check":     {"lint", "validate", "config", "configuration", "fix"},
 	"records":   {"decode", "dump", "read", "print", "checkpoints", "offset-syncs", "heartbeats"},
 	"capture":   {"save", "snapshot", "bundle", "export"},

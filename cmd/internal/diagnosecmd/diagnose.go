@@ -29,8 +29,9 @@ func New(s *term.Streams, run func(context.Context, *diagnosing.Options) error) 
 		run = Run
 	}
 	c := &cobra.Command{
-		Use:   "diagnose [EVIDENCE...]",
-		Short: "Find the first broken stage of offset translation, with evidence and a fix",
+		Use:     "diagnose [EVIDENCE...]",
+		Aliases: []string{"doctor"},
+		Short:   "Find the first broken stage of offset translation, with evidence and a fix",
 		Long: `Reads both clusters (it never writes) and checks every group, topic and partition at each stage:
 
   source topic -> target topic                stage 0  replication
