@@ -49,8 +49,8 @@ func failoverOfActiveGroup(row flow.GroupPartition) Prediction {
 			if ahead := bounds.SkippedIfResumedAt(stored.Offset); ahead.Min > 0 && row.IsRunningOnSource() {
 				out.Skipped = finding.CountBetween(0, *ahead.Max)
 				out.setUndetermined("committed.target", fmt.Sprintf("it runs on both clusters, and is further ahead on "+
-					"%s: the records in between are skipped unless its consumers there have processed them. Stop "+
-					"its consumers on one cluster, then run this command again", row.Flow.Target))
+					"%s. It skips %s, unless its consumers there have processed them",
+					row.Flow.Target, out.Skipped.WithNoun("record")))
 			}
 		}
 		if out.Moved && offsetbounds.RecordComparison(row) != nil {

@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
@@ -28,7 +29,8 @@ func findMembersOnTarget(row flow.GroupPartition) check.Problem {
 	if !row.ActiveOnTarget() || residence.HasMoved(row) {
 		return nil
 	}
-	p := membersOnTarget{row: row}
+	shouldBeSynced := row.Flow.IsGroupOffsetSyncOn() != tristate.No || offsetbounds.HasFreshState(row.Flow)
+	p := membersOnTarget{row: row, runsOnBoth: shouldBeSynced && residence.HasMembersOnBoth(row)}
 	wanted, hasWanted := offsetMM2WouldCommit(row)
 	offset, hasOffset := row.TargetOffset().Value()
 	switch f := row.Flow; {
@@ -64,6 +66,8 @@ type membersOnTarget struct {
 	row            flow.GroupPartition
 	blocked        *pendingCommit // nil if no commit is known to be pending
 	mayBlockCommit bool           // the pasted output has no checkpoints, which would show a pending commit
+	// runsOnBoth makes the members a fault even without a pending commit, because the source's offsets keep advancing.
+	runsOnBoth bool
 }
 
 func (p membersOnTarget) Finding() *finding.Finding {
@@ -86,6 +90,12 @@ func (p membersOnTarget) Finding() *finding.Finding {
 	switch {
 	case p.blocked != nil:
 		p.describeBlockedCommit(fd)
+	case p.runsOnBoth:
+		fd.Severity = finding.Warning
+		fd.Cause += fmt.Sprintf(", as when a test consumer uses its ID, while it also consumes %s on %s. The broker "+
+			"rejects MirrorMaker 2's commits while the group has members", row.Topic, f.Source)
+		fd.Consequence = fmt.Sprintf("The group's offsets on %s do not follow those on %s. A failover skips whatever "+
+			"only the consumers on %[1]s have read.", f.Target, f.Source)
 	case p.mayBlockCommit:
 		fd.Severity = finding.Warning
 		fd.Cause += ". The broker rejects MirrorMaker 2's commits while the group has members. Only the group's " +
@@ -124,9 +134,16 @@ func (p membersOnTarget) Fixes(m check.MergedFinding) []repair.Fix {
 	if slices.ContainsFunc(members, func(m snapshot.Member) bool { return m.InstanceID != "" }) {
 		closing += " A static member (group.instance.id) stays in the group until its session times out."
 	}
+	if p.runsOnBoth {
+		closing = "Give a test consumer its own group ID. " + closing
+	}
 	ifMoved := fmt.Sprintf("If %[2]s has moved to %[1]s, MirrorMaker 2 may rewind it there when its "+
 		"consumers restart (KAFKA-19794). Add the group to groups.exclude of %[3]s",
 		f.Target, group, f.Name())
+	if p.runsOnBoth {
+		ifMoved = fmt.Sprintf("If it is meant to run on both clusters, declare homes: {%q: [%s, %s]} in .mm2doctor.yaml. "+
+			"Then, or if it is moving to %[3]s, add the group to groups.exclude of %s", group, f.Source, f.Target, f.Name())
+	}
 	stop := stopConsumersFix(f, group, memberList(members), closing)
 	return stopOrExcludeFixes(p.row, stop, excludeGroupsFix(f, m.GroupPartitions(), ifMoved))
 }
