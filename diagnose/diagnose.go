@@ -172,7 +172,7 @@ func (o *Options) diagnoseOnce(ctx context.Context, s *session.Session, previous
 		r, rechecks = engine.Run(snap, opts)
 	}
 	for round := 1; round < maxConfirmSnapshots && len(rechecks) > 0 && s.IsLive() && (o.ObserveInterval == 0 || round > 1); round++ {
-		s.Progress("taking a second snapshot to confirm the result")
+		s.Progress(fmt.Sprintf("taking a second snapshot to confirm the result, in %s", o.confirmDelay(rechecks)))
 		if err := o.Sleep(ctx, s.CapToDeadline(o.confirmDelay(rechecks))); err != nil {
 			return nil, err
 		}

@@ -20,6 +20,8 @@ type Series struct {
 	last      *Result // nil if no flow could be read
 	baselines []baseline
 	readable  []string // the flows that the last diagnosis could read
+	// readableSince is the time of the first snapshot in which exactly those flows could be read.
+	readableSince int64
 }
 
 // baseline keeps an earlier snapshot until one of MirrorMaker 2's deadlines has passed. Work that was pending in that
@@ -36,16 +38,16 @@ type baseline struct {
 // NewSeries returns a Series that continues the history of the replication lag.
 func NewSeries(o Options, history *lag.History) *Series {
 	o.setDefaults()
-	load := o.LoadEngineOptions
-	o.LoadEngineOptions = func() (engine.Options, error) {
-		options, err := load()
-		options.LagHistory = history
-		return options, err
-	}
-	return &Series{options: o, history: history, baselines: []baseline{
+	s := &Series{options: o, history: history, baselines: []baseline{
 		{deadlineOf: func(f *flow.Flow) int64 { return f.CheckpointDeadlineMs() + f.GroupSyncDeadlineMs() }},
 		{deadlineOf: func(f *flow.Flow) int64 { return f.GroupDiscoveryDeadlineMs() + f.GroupSyncDeadlineMs() }},
 	}}
+	s.options.LoadEngineOptions = func() (engine.Options, error) {
+		options, err := o.LoadEngineOptions()
+		options.LagHistory, options.ReadableSince = history, s.readableSince
+		return options, err
+	}
+	return s
 }
 
 // Next returns the next diagnosis.
@@ -71,6 +73,7 @@ func (s *Series) add(r *Result) (*Result, error) {
 	}
 	if !slices.Equal(readable, s.readable) {
 		s.startOver(readable)
+		s.readableSince = r.Snapshot.TakenAt
 	}
 	if len(readable) == 0 {
 		return r, nil

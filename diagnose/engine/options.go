@@ -18,6 +18,8 @@ type Options struct {
 	StateFile    string            // the state file that suggested commands name; empty if none is known
 	// WaitsForCheckpoints requests a snapshot for when a late checkpoint or commit is due. A cutover needs neither.
 	WaitsForCheckpoints bool
+	// ReadableSince is when a command that keeps polling began to read the flows that it reads now (Unix ms), or 0.
+	ReadableSince int64
 	// LagHistory, if not nil, has each partition's progress in earlier rounds. The run adds what it measures.
 	LagHistory *lag.History
 	// AcceptReason, if not nil, returns the user's reason for ignoring a finding, or "" to report it.

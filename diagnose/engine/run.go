@@ -25,14 +25,14 @@ import (
 
 // Run diagnoses a snapshot. It also returns what should be read again in a further snapshot, for example to confirm an error.
 func Run(s *snapshot.Snapshot, o Options) (*finding.Report, []flow.RecheckRequest) {
-	model := flow.NewModel(s)
+	model, leftovers := modelWithoutLeftoverMembers(s, o.ReadableSince)
 	model.StateFile, model.LagHistory = o.StateFile, o.LagHistory
 	groups, topics, invalid := selection.Apply(model)
 	e := &engine{model: model, isWhole: o.OnlyCodes == nil}
 	if e.isWhole {
 		residence.RetireStoppedFlows(model)
 	}
-	e.notChecked = append(e.notChecked, invalid...)
+	e.notChecked = slices.Concat(invalid, leftovers)
 	e.run(slices.DeleteFunc(allChecks(), func(c check.Check) bool { return o.OnlyCodes != nil && !slices.Contains(o.OnlyCodes, c.Code) }))
 	e.checkRequestedNames(groups, topics)
 	e.checkExpectations(o.Expect, groups, topics)
@@ -62,6 +62,9 @@ func Run(s *snapshot.Snapshot, o Options) (*finding.Report, []flow.RecheckReques
 		progressRechecks(model, r), lagRechecks(model), followRechecks(model))
 	if o.WaitsForCheckpoints {
 		rechecks = append(rechecks, checkpointRechecks(model, r)...)
+	}
+	if isPolling := o.LagHistory != nil; len(leftovers) > 0 && o.WaitsForCheckpoints && !isPolling {
+		rechecks = append(rechecks, flow.RecheckRequest{Groups: []string{"*"}, AfterMs: residence.LeftoverMembersMs})
 	}
 	return r, rechecks
 }

@@ -1,0 +1,66 @@
+package engine
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+)
+
+// modelWithoutLeftoverMembers returns the model in which the groups that have failed over are empty on a source that has
+// just returned, as they will be when their sessions time out. It also returns a note for each flow with such groups.
+func modelWithoutLeftoverMembers(s *snapshot.Snapshot, readableSince int64) (*flow.Model, []finding.NotChecked) {
+	model := flow.NewModel(s)
+	var notes []finding.NotChecked
+	for _, f := range model.AllFlows {
+		groups := residence.GroupsWithLeftoverMembers(f, readableSince)
+		if len(groups) == 0 {
+			continue
+		}
+		s = withEmptyGroups(s, f.Source, groups)
+		notes = append(notes, finding.NotChecked{
+			Check: codes.GroupActiveOnBoth.String(),
+			Flow:  f.Name(),
+			Count: len(groups),
+			Why: fmt.Sprintf("%s still lists members of %s after the failover. They are disregarded for one session timeout, "+
+				"so check again in a minute", f.Source, flow.JoinTruncated(groups, 3)),
+		})
+	}
+	if len(notes) > 0 {
+		model = flow.NewModel(s)
+	}
+	return model, notes
+}
+
+// withEmptyGroups takes sorted IDs. It copies what it changes, because whoever writes offsets must still see the members.
+func withEmptyGroups(s *snapshot.Snapshot, alias string, ids []string) *snapshot.Snapshot {
+	changed := *s
+	changed.Clusters = slices.Clone(s.Clusters)
+	for i := range changed.Clusters {
+		if c := &changed.Clusters[i]; c.Alias == alias {
+			c.Groups = withoutMembers(c.Groups, ids)
+			c.GroupsBeforeCheckpoints = withoutMembers(c.GroupsBeforeCheckpoints, ids)
+		}
+	}
+	return &changed
+}
+
+func withoutMembers(listed snapshot.Fact[[]snapshot.Group], ids []string) snapshot.Fact[[]snapshot.Group] {
+	if !listed.Known() {
+		return listed
+	}
+	groups := slices.Clone(listed.OrZero())
+	for i := range groups {
+		if _, isLeftover := slices.BinarySearch(ids, groups[i].ID); isLeftover {
+			g := &groups[i]
+			g.State, g.Members = snapshot.KnownFact(kafka.StateEmpty), snapshot.KnownFact([]snapshot.Member{})
+			g.Subscriptions, g.StateSince = nil, 0
+		}
+	}
+	return snapshot.KnownFact(groups)
+}

@@ -1,0 +1,50 @@
+package residence
+
+import (
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+)
+
+// LeftoverMembersMs is how long a restarted coordinator lists members that died with its cluster. It loads them from
+// __consumer_offsets, and gives each one session.timeout.ms, which is 45 s by default since 3.0 (KIP-735).
+const LeftoverMembersMs = 45_000 + flow.DeadlineMarginMs
+
+// GroupsWithLeftoverMembers returns the groups that have failed over, and whose members on the returned source may be
+// dead. readableSince is when a command that keeps polling began to reach the source (Unix ms), or 0.
+//
+// Only a diagnosis may disregard those members. The broker still rejects commits for their groups.
+func GroupsWithLeftoverMembers(f *flow.Flow, readableSince int64) (ids []string) {
+	if !HasRecordedFailover(f) || msOfSourceInView(f, readableSince) >= LeftoverMembersMs {
+		return nil
+	}
+	for _, group := range f.Moves.FailedOver {
+		if !f.Src.GroupHasMembers(group) {
+			continue
+		}
+		if rows := f.SourceRowsOf(group); len(rows) > 0 && !slices.ContainsFunc(rows, showsLiveMember) {
+			ids = append(ids, group)
+		}
+	}
+	return ids
+}
+
+// msOfSourceInView is a lower bound for how long the source has been back. No API reports when a broker started.
+func msOfSourceInView(f *flow.Flow, readableSince int64) int64 {
+	switch previous := f.InPreviousSnapshot(); {
+	case previous == nil || !previous.Src.IsListed():
+		return 0
+	case readableSince > 0:
+		return f.Model.Snap.StartedAt - readableSince
+	}
+	return f.MsSincePreviousSnapshot()
+}
+
+// showsLiveMember reports whether the group has consumed since the source's last outage, or there was none. A partition
+// gets a new leader epoch when its leader returns.
+func showsLiveMember(row flow.GroupPartition) bool {
+	_, hasCommitted := row.PreviousSourceOffset()
+	current, isKnown := row.SourcePartition().OrZero().LeaderEpoch.Value()
+	hasKeptLeader := isKnown && current <= max(0, row.SourceCommit().OrZero().LeaderEpoch)
+	return hasCommitted || hasKeptLeader
+}
