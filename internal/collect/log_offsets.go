@@ -22,10 +22,13 @@ func (c *collector) chooseTopics(flows []snapshot.Flow) {
 		for _, ps := range f.Syncs.ValueOr(snapshot.OffsetSyncSummary{}).Partitions {
 			synced[ps.Topic]++
 		}
-		committed := readsCommitted(f)
+		committed, usedOnTarget := readsCommitted(f), topicsOfMembers(dst.targetGroups())
 		for _, t := range topicsToRead(f, src, c.AllReplicatedTopics) {
 			src.needed[t] = true
 			src.needsStableOffset[t] = src.needsStableOffset[t] || committed
+			if usedOnTarget[t] && dst.topics[t] != nil { // if it is empty, its consumers lack the prefix
+				dst.needed[t] = true
+			}
 			if origin, isReturned := p.OriginOn(f.Target, t); isReturned && dst.topics[origin] != nil {
 				dst.needed[origin] = true
 			}
@@ -142,6 +145,23 @@ func committedTopics(gs snapshot.Fact[[]snapshot.Group]) []string {
 		}
 	}
 	return slices.Sorted(maps.Keys(seen))
+}
+
+// topicsOfMembers returns the subscribed and committed topics of the groups that have had members.
+func topicsOfMembers(groups []snapshot.Group) map[string]bool {
+	topics := map[string]bool{}
+	for i := range groups {
+		if groups[i].ProtocolType == "" {
+			continue
+		}
+		for _, topic := range groups[i].Subscriptions {
+			topics[topic] = true
+		}
+		for _, commit := range groups[i].Offsets.OrZero() {
+			topics[commit.Topic] = true
+		}
+	}
+	return topics
 }
 
 // shareTopics returns the topics of a share group, including those in which it has no start offset yet.

@@ -1,8 +1,6 @@
 package residence
 
 import (
-	"slices"
-
 	"github.com/mm2doctor/mm2doctor/internal/committer"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
@@ -85,29 +83,6 @@ func continuedFromCheckpoint(row flow.GroupPartition) bool {
 		return false
 	}
 	return row.TargetOffset().ValueOr(-1) > checkpoint.Downstream && checkpoint.Upstream <= row.SourceOffset().ValueOr(-1)
-}
-
-// UnprefixedTopicConsumed detects a group that failed over but consumes "orders" on the target instead of the remote
-// topic "a.orders". It returns the name of the topic that the group consumes.
-func UnprefixedTopicConsumed(row flow.GroupPartition) (name string, yes bool) {
-	f := row.Flow
-	// A consumer that works off a backlog in one topic may not commit in the other for a long time.
-	isSubscribed := slices.Contains(row.TargetGroup().OrZero().Subscriptions, row.TargetTopicName)
-	if row.TargetTopicName == row.Topic || isSubscribed {
-		return "", false
-	}
-	unprefixed := flow.FindCommit(row.ListedOnTarget(), row.Topic, row.Part)
-	// Pasted CLI output does not show who committed. With such input, a group is taken to consume the unprefixed
-	// topic if it is active and has no offset in the remote topic.
-	ignoresRemoteTopic := f.Model.IsFromPaste() && row.ActiveOnTarget() && row.TargetOffset().Absent()
-	if unprefixed != nil && ignoresRemoteTopic {
-		return row.Topic, true
-	}
-	if unprefixed == nil || !consumesOnlyOwnTopic(row, *unprefixed) {
-		return "", false
-	}
-	end, known := row.TargetLogEndOffset()
-	return row.Topic, known && end > max(0, row.TargetOffset().OrZero())
 }
 
 // IsTopicExcludedOnPurpose reports whether the topic filter excludes the topic, and nothing suggests a mistake.

@@ -113,6 +113,8 @@ func (o Observer) mayBeDrill(f *flow.Flow, group string, r Residence) bool {
 	switch {
 	case r.Assigned.Home != HomeUnknown:
 		return r.IsAway()
+	case r.Runs.Includes(OnSource) && f.ReverseFlow() != nil && !readsTopicOfTarget(f, group):
+		return false // the opposite flow has nothing of this group, so it is judged as in a one-way flow
 	case o.IsTwoWay && f.Dst.GroupHasConsumed(group):
 		return f.Src.GroupHasConsumed(group) && !RunsOnBothByDesign(f, group)
 	case r.Home.Includes(OnSource), isUnreadOnSource(f, group):

@@ -47,18 +47,26 @@ func tracesInTwoWayPair(f *flow.Flow, group string) Traces {
 		// An operator excludes a group from the flow that leads to its home.
 		opposite := f.ReverseFlow()
 		traces.PointToSource, traces.PointToTarget = opposite != nil && opposite.IsExcludedByUser(group), f.IsExcludedByUser(group)
+		if traces == (Traces{}) {
+			withRecords := whereHasRecords(f, group)
+			traces = Traces{PointToSource: withRecords == OnSource, PointToTarget: withRecords == OnTarget}
+		}
 	}
 	return traces
 }
 
 // RunsOnBothByDesign reports whether the group has a life of its own on each cluster, and so never fails over: it is
-// declared so, or on each cluster of a two-way pair its members subscribe to nothing that comes from the other.
+// declared so, or on each cluster of a two-way pair its members subscribe to nothing that comes from the other. If
+// only one cluster has records for them, they have probably forgotten the prefix on the other.
 func RunsOnBothByDesign(f *flow.Flow, group string) bool {
 	if declared := declaredHome(f, group); declared != HomeUnknown {
 		return declared == OnBoth
 	}
 	onSource, onTarget := flow.LookupGroup(f.Src, group).OrZero().Subscriptions, flow.LookupGroup(f.Dst, group).OrZero().Subscriptions
 	if len(onSource) == 0 || len(onTarget) == 0 || f.EffectiveReplicationPolicy().Kind != mm2.PolicyDefault || !IsTwoWay(f) {
+		return false
+	}
+	if withRecords := whereHasRecords(f, group); withRecords == OnSource || withRecords == OnTarget {
 		return false
 	}
 	isFromSource := func(topic string) bool {

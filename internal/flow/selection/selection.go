@@ -64,6 +64,9 @@ func SelectGroupPartitions(f *flow.Flow, groups, topics []flow.NamePattern) {
 			f.GroupsOfBoth = append(f.GroupsOfBoth, g.ID)
 			continue
 		}
+		if residence.HasStrayedToSource(f, g.ID) && f.ReverseFlow().IsSelected() {
+			continue
+		}
 		if residence.LeadsHome(f, g.ID) {
 			f.GroupsOfTarget = append(f.GroupsOfTarget, g.ID)
 			continue

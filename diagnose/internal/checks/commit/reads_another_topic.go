@@ -49,6 +49,8 @@ func (p unprefixedSubscription) Finding() *finding.Finding {
 
 	if !row.ActiveOnTarget() {
 		fd.Severity = finding.Info
+		fd.Notice = fmt.Sprintf("its consumers on %s have subscribed to %s, but the records and synced offsets are in %s. "+
+			"Subscribe to that name there", f.Target, p.consumedTopic, row.TargetTopicName)
 		fd.Cause = fmt.Sprintf("consumers of %s previously consumed %s's local topic %s, not the target topic %s",
 			row.Group, f.Target, p.consumedTopic, row.TargetTopicName)
 		fd.Consequence = "If the application subscribes to the source topic's name at the next failover, the " +
@@ -62,7 +64,8 @@ func (p unprefixedSubscription) Finding() *finding.Finding {
 		f.Source, row.TargetTopicName, unconsumed)
 	if !row.IsIdleOnSource() {
 		fd.Severity = finding.Warning
-		fd.Cause += fmt.Sprintf(". The group is also active on %s, which may be intended", f.Source)
+		fd.Cause += fmt.Sprintf(". The group is also active on %s. If that is intended, declare both clusters under homes: "+
+			"in .mm2doctor.yaml", f.Source)
 	}
 	return fd
 }
