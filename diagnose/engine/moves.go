@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -89,4 +90,25 @@ func describeUnusedStages(f *flow.Flow, stages []finding.StageStatus) {
 			s.SetText("", text)
 		}
 	}
+}
+
+// nameInferredMoves adds to the summary what is at stake if a move that nobody has confirmed was a test.
+func nameInferredMoves(r *finding.Report) {
+	var groups []string
+	skipped := finding.CountBetween(0, 0)
+	for _, g := range r.Groups {
+		if g.SkippedIfTest != nil {
+			groups = append(groups, g.Group)
+			skipped.Add(g.SkippedIfTest)
+		}
+	}
+	if len(groups) == 0 {
+		return
+	}
+	s := &r.Summary
+	note := fmt.Sprintf("the move of %s is only inferred: if that was a test, a failover skips %s",
+		flow.JoinTruncated(groups, 3), skipped.WithNoun("record"))
+	s.Text += "; " + note
+	s.Detail = strings.TrimPrefix(s.Detail+"; "+note, "; ") + ". To settle that, declare the group's home under homes: in " +
+		".mm2doctor.yaml, and run this command again"
 }

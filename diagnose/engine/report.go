@@ -84,6 +84,7 @@ func buildReport(model *flow.Model, e *engine, o Options) *finding.Report {
 	nameFlowRoles(model, &r.Summary)
 	nameLimitsOfProtection(model, r)
 	nameUnintendedSettings(r)
+	nameInferredMoves(r)
 	summarizeVerdict(model, r)
 	qualifyUnconfirmedResume(r)
 	r.Summary.NotRead = unreadOptionalFacts(model)

@@ -72,6 +72,7 @@ func groupOutcomes(rows []finding.PartitionResult) []finding.GroupOutcome {
 		g.Partitions++
 		g.Stalled = g.Stalled || r.Resume.Stalled
 		g.Moved = g.Moved || r.Resume.Moved
+		addSkippedIfTest(g, r.Resume.SkippedIfTest)
 		g.NeedsCutover = g.NeedsCutover || r.Resume.NeedsCutover
 		g.AwaitsOffset = g.AwaitsOffset || awaitsFirstOffset(r)
 		if Rank(r.Outcome) > Rank(g.Outcome) {

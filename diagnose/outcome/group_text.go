@@ -19,7 +19,7 @@ func groupText(g *finding.GroupOutcome, worst *finding.PartitionResult) string {
 	switch w := worst.Resume; g.Outcome {
 	case finding.OutcomeResumes:
 		if g.Moved {
-			return "has moved to " + target
+			return moveText(g, target)
 		}
 		if g.NeedsCutover {
 			return "would resume correctly through cutover: " + ResumeCountsText(g.Duplicates, g.AssumesRepeats)

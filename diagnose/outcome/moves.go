@@ -70,7 +70,6 @@ func withDepartedGroups(model *flow.Model, out []finding.GroupOutcome) []finding
 				Group:        id,
 				Outcome:      finding.OutcomeResumes,
 				Moved:        true,
-				Text:         "has moved to " + f.Target,
 				Duplicates:   finding.CountBetween(0, 0),
 				Skipped:      finding.CountBetween(0, 0),
 				Unreplicated: finding.CountBetween(0, 0),
@@ -79,6 +78,10 @@ func withDepartedGroups(model *flow.Model, out []finding.GroupOutcome) []finding
 			if r := f.Retirement; r != nil && !r.Unreplicated.IsZeroCount() {
 				moved.Unreplicated = &finding.CountRange{} // unknown: the flow's count may be of other topics
 			}
+			for _, row := range f.SourceRowsOf(id) {
+				addSkippedIfTest(&moved, skippedIfTest(row))
+			}
+			moved.Text = moveText(&moved, f.Target)
 			out = append(out, moved)
 		}
 	}

@@ -38,7 +38,13 @@ var predictionCache flow.Cache[*Prediction]
 // committed offset there is correct. It uses the offset syncs, the checkpoint, both logs' offsets and, if they were
 // compared, the records. The result is cached and must not be modified.
 func Predict(row flow.GroupPartition) *Prediction {
-	return predictionCache.PerGroupPartition(row, func(row flow.GroupPartition) *Prediction { return new(computeFailover(row)) })
+	return predictionCache.PerGroupPartition(row, func(row flow.GroupPartition) *Prediction {
+		p := computeFailover(row)
+		if p.Moved {
+			p.SkippedIfTest = skippedIfTest(row)
+		}
+		return &p
+	})
 }
 
 func computeFailover(row flow.GroupPartition) Prediction {

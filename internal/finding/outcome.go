@@ -128,6 +128,9 @@ type ResumePoint struct {
 	DueSeconds int64 `json:"dueSeconds,omitempty"`
 	// Moved means that the group has left the source, and the target offset is its own progress on the target.
 	Moved bool `json:"moved,omitempty"`
+	// SkippedIfTest is set if only the clusters suggest that move. It counts what a failover skips if the consumers on the
+	// target were a test.
+	SkippedIfTest *CountRange `json:"skippedIfTest,omitempty"`
 	// NeedsCutover means that TargetOffset is only in a state file. The group resumes there if cutover makes the failover.
 	NeedsCutover bool `json:"needsCutover,omitempty"`
 	// ConsumedTopic is set for OutcomeWrongTopic: it is the topic that the group consumes on the target instead of the replicated topic.
@@ -153,6 +156,8 @@ type GroupOutcome struct {
 	AssumesRepeats bool `json:"assumesRepeats,omitempty"`
 	// Moved means that the group has left the source and continued on the target.
 	Moved bool `json:"moved,omitempty"`
+	// SkippedIfTest is the total of ResumePoint.SkippedIfTest. It is nil unless the move is only inferred.
+	SkippedIfTest *CountRange `json:"skippedIfTest,omitempty"`
 	// NeedsCutover is set if ResumePoint.NeedsCutover is set for any partition of the group.
 	NeedsCutover bool `json:"needsCutover,omitempty"`
 	// AwaitsOffset means that a partition has no committed offset on the target yet, and MirrorMaker 2 is expected to

@@ -64,3 +64,9 @@ func hasReplicatedFor(f *flow.Flow, group string) bool {
 		return f.SourceTopicFilterDecision(row.Topic).IsIncluded() || row.TargetTopic().Known()
 	})
 }
+
+// IsMoveInferred takes a group that has moved to the target. It reports whether the operator has neither recorded nor
+// declared that, nor taken the group out of the flow. A test beside a stopped application leaves the same traces.
+func IsMoveInferred(f *flow.Flow, group string) bool {
+	return assignmentOf(f, group).Home != OnTarget && !f.IsExcludedByUser(group)
+}

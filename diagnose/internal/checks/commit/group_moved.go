@@ -64,6 +64,9 @@ func (p movedGroup) Finding() *finding.Finding {
 		Consequence: fmt.Sprintf("The group continues from the offsets that it committed on %s. These do not show "+
 			"where its consumers started.", f.Target),
 	}
+	if residence.IsMoveInferred(f, row.Group) {
+		fd.Notice = "appears to have " + fd.Notice
+	}
 	if r.MayBeDrill {
 		fd.Consequence += " If the move was a drill, a failover skips what the drill consumed."
 	}
@@ -74,6 +77,9 @@ func (p movedGroup) Finding() *finding.Finding {
 
 	switch {
 	case row.ActiveOnTarget():
+		if p.isStillSynced {
+			fd.Notice += ", where its members block group offset sync"
+		}
 	case r.Assigned.Home == residence.OnTarget:
 		fd.Cause = fmt.Sprintf("the group has moved: %s, and it has reached offset %d there", r.Describe(f), targetOffset)
 	default:

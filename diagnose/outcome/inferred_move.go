@@ -1,0 +1,33 @@
+package outcome
+
+import (
+	"cmp"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+)
+
+// skippedIfTest takes a partition of a group that has moved. If that is only inferred, it counts the records that the
+// group has consumed on the target and not on the source. Otherwise it returns nil.
+func skippedIfTest(row flow.GroupPartition) *finding.CountRange {
+	sourceOffset, targetOffset := row.SourceOffset().ValueOr(-1), row.TargetOffset().ValueOr(-1)
+	if sourceOffset < 0 || targetOffset < 0 || !residence.IsMoveInferred(row.Flow, row.Group) {
+		return nil
+	}
+	return offsetbounds.Of(row, sourceOffset).SkippedIfResumedAt(targetOffset)
+}
+
+func addSkippedIfTest(g *finding.GroupOutcome, ofPartition *finding.CountRange) {
+	if ofPartition != nil {
+		g.SkippedIfTest = cmp.Or(g.SkippedIfTest, finding.CountBetween(0, 0)).Plus(ofPartition)
+	}
+}
+
+func moveText(g *finding.GroupOutcome, target string) string {
+	if g.SkippedIfTest != nil {
+		return "appears to have moved to " + target
+	}
+	return "has moved to " + target
+}
