@@ -114,6 +114,11 @@ func (c *collector) readGroups(ctx context.Context, cl *cluster, also []string) 
 			names = append(names, id)
 		}
 	}
+	for _, g := range l.Groups { // the workers' addresses are needed whichever groups are selected
+		if _, isSelected := listed[g.ID]; !isSelected && g.ProtocolType == kafka.ConnectProtocol && len(listed) > 0 {
+			refs = append(refs, wire.GroupIDAndType{ID: g.ID, Type: g.Type})
+		}
+	}
 	var described map[string]wire.GroupDescription
 	var wg sync.WaitGroup
 	wg.Go(func() { described = cl.describeGroups(ctx, refs) })
@@ -136,6 +141,7 @@ func (c *collector) readGroups(ctx context.Context, cl *cluster, also []string) 
 					ProtocolType: g.ProtocolType,
 					State:        knownIfSet(g.State),
 					Type:         knownIfSet(g.Type),
+					ConnectURL:   firstWorkerURL(described[g.ID]),
 				})
 			}
 		}
@@ -162,6 +168,14 @@ func (cl *cluster) describeGroups(ctx context.Context, refs []wire.GroupIDAndTyp
 	return out
 }
 
+// firstWorkerURL chooses one worker, since each answers for its whole Connect cluster.
+func firstWorkerURL(d wire.GroupDescription) string {
+	if len(d.WorkerURLs) == 0 {
+		return ""
+	}
+	return slices.Min(d.WorkerURLs)
+}
+
 // knownIfSet treats an empty group state or type, which old brokers return, as unknown.
 func knownIfSet[T ~string](word T) snapshot.Fact[T] {
 	if word == "" {
@@ -186,7 +200,7 @@ func snapshotGroup(alias, id string, g wire.ListedGroup, d wire.GroupDescription
 			ms = append(ms, snapshot.Member{ID: m.ID, InstanceID: m.InstanceID, ClientID: m.ClientID, Host: m.Host})
 		}
 		slices.SortFunc(ms, func(a, b snapshot.Member) int { return cmp.Compare(a.ID, b.ID) })
-		out.Members = snapshot.KnownFact(ms)
+		out.Members, out.ConnectURL = snapshot.KnownFact(ms), firstWorkerURL(d)
 		out.Subscriptions = slices.Compact(slices.Sorted(slices.Values(d.SubscribedTopics)))
 	}
 	o, asked := offsets[id]

@@ -14,3 +14,6 @@ func IsApplicationGroup(id, protocolType string) bool {
 	}
 	return false
 }
+
+// ConnectProtocol is the protocol type of a group of Connect workers, which includes those of a dedicated MirrorMaker 2.
+const ConnectProtocol = "connect"

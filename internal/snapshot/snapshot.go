@@ -255,6 +255,8 @@ type Group struct {
 	Offsets      Fact[[]CommittedOffset] `json:"offsets,omitzero"` // sorted by topic, partition
 	// Subscriptions has the topics that the members subscribe to or are assigned. It is empty if they are not known.
 	Subscriptions []string `json:"subscriptions,omitempty"`
+	// ConnectURL is the REST address that one of the members advertises, if they are Connect workers. It is never contacted.
+	ConnectURL string `json:"connectUrl,omitempty"`
 	// Partial is set if Offsets may be incomplete because the user pasted truncated CLI output.
 	Partial *UnknownReason `json:"partial,omitempty"`
 	// RemovedOffsets lists the partitions whose newest record in __consumer_offsets is a tombstone: the offset expired or was deleted.

@@ -2,6 +2,7 @@ package wire
 
 import (
 	"context"
+	"net/url"
 	"slices"
 	"sync"
 
@@ -28,7 +29,9 @@ type GroupDescription struct {
 	Members      []GroupMember
 	// SubscribedTopics are those that the members subscribe to or are assigned, in any order and maybe repeated.
 	SubscribedTopics []string
-	Err              error
+	// WorkerURLs are the REST addresses that the members of a Connect cluster's group advertise.
+	WorkerURLs []string
+	Err        error
 }
 
 var deadGroup = GroupDescription{State: kafka.StateDead}
@@ -147,6 +150,8 @@ var describers = map[kafka.GroupType]describer{
 				res.Members = append(res.Members, GroupMember{m.MemberID, stringOrEmpty(m.InstanceID), m.ClientID, m.ClientHost})
 				if g.ProtocolType == "consumer" {
 					res.SubscribedTopics = append(res.SubscribedTopics, subscribedTopics(m.ProtocolMetadata)...)
+				} else if address := workerURL(m.ProtocolMetadata); address != "" && g.ProtocolType == kafka.ConnectProtocol {
+					res.WorkerURLs = append(res.WorkerURLs, address)
 				}
 			}
 			each(g.Group, g.ErrorCode, g.ErrorMessage, res)
@@ -204,4 +209,16 @@ func stringOrEmpty(s *string) string {
 		return ""
 	}
 	return *s
+}
+
+// workerURL reads the URL with which a Connect worker's metadata begins, in every version of that protocol (KIP-415). It
+// returns only scheme, host and port, or "" for a worker without a REST server.
+func workerURL(metadata []byte) string {
+	var worker kmsg.ConnectMemberMetadata
+	_ = worker.ReadFrom(metadata) // the later fields do not matter
+	address, err := url.Parse(worker.URL)
+	if err != nil || address.Host == "" || address.Scheme != "http" && address.Scheme != "https" {
+		return ""
+	}
+	return address.Scheme + "://" + address.Host
 }
