@@ -239,6 +239,9 @@ func flowInfo(f *flow.Flow) finding.FlowInfo {
 	if activity.ConnectorDownReason(f, flow.SourceConnectorClass) != "" {
 		out.Running = "no"
 	}
+	if f.Retirement == nil && out.Running != "no" && f.Src.IsListed() {
+		out.SignOfStop = activity.SignOfStop(f)
+	}
 	if s, ok := activity.LastActivity(f); ok {
 		out.LastActivity = &finding.MM2Activity{
 			What:       s.What,

@@ -56,7 +56,7 @@ func (p *printer) briefLines() []briefLine {
 		}
 		return out
 	}
-	say("Problem", title(f))
+	say("Problem", strings.TrimSpace(title(f)+". "+p.stopWarning()))
 	say("Cause", f.Cause)
 	say("Affected", p.affected(f))
 	risk := f.Consequence

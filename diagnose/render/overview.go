@@ -1,6 +1,7 @@
 package render
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -18,32 +19,53 @@ const pendingImpact = "Do not fail over yet: MirrorMaker 2 still has work to do.
 
 func (p *printer) printOverview() {
 	f := p.primaryFinding()
-	p.field("Detail", p.heading(f))
+	detail := p.heading(f)
 	if f == nil {
-		p.field("Evidence", p.prose(p.lastActivity()))
-		p.printLogClues(p.field, "Repeats", p.report.Summary.Recurring)
-		p.field("Suspect", p.prose(p.report.Summary.Suspect))
-		p.field("Not read", p.prose(strings.Join(p.report.Summary.NotRead, ", ")))
-		p.printWorkaround()
-		again := p.waitCommand()
-		if p.report.AwaitsOnlyCheckpoints() {
-			p.field("Impact", "Either traffic has just resumed, or this stage has stopped. The next checkpoint shows which.")
-		} else if again != "" {
-			p.field("Impact", pendingImpact)
-		}
-		if i := slices.IndexFunc(p.report.Flows, mayBeDown); i >= 0 {
-			p.field("Fix", "Check whether MirrorMaker 2 is running for "+p.clean(p.report.Flows[i].Name)+
-				", and start it if it is not. Then run this command again.")
-		} else {
-			p.commandField("Wait", again)
-		}
+		p.printOverviewWithoutFinding(detail)
 		return
 	}
+	p.field("Detail", detail)
+	p.field("First", p.stopWarning())
 	p.field("Where", p.whereOf(f))
 	p.printChains(f)
 	p.field("Impact", p.prose(p.impact(f)))
 	p.printCause(f)
 	p.printAction(f)
+}
+
+func (p *printer) printOverviewWithoutFinding(detail string) {
+	isDown := slices.ContainsFunc(p.report.Flows, mayBeDown)
+	p.field("Detail", detail)
+	if !isDown {
+		p.field("First", p.stopWarning())
+	}
+	p.field("Evidence", p.prose(p.lastActivity()))
+	p.printLogClues(p.field, "Repeats", p.report.Summary.Recurring)
+	p.field("Suspect", p.prose(p.report.Summary.Suspect))
+	p.field("Not read", p.prose(strings.Join(p.report.Summary.NotRead, ", ")))
+	p.printWorkaround()
+	again := p.waitCommand()
+	if p.report.AwaitsOnlyCheckpoints() {
+		p.field("Impact", "Either traffic has just resumed, or this stage has stopped. The next checkpoint shows which.")
+	} else if again != "" {
+		p.field("Impact", pendingImpact)
+	}
+	if i := slices.IndexFunc(p.report.Flows, mayBeDown); i >= 0 {
+		p.field("Fix", "Check whether MirrorMaker 2 is running for "+p.clean(p.report.Flows[i].Name)+
+			", and start it if it is not. Then run this command again.")
+	} else {
+		p.commandField("Wait", again)
+	}
+}
+
+// stopWarning is shown beside any finding, because a stopped MirrorMaker 2 would explain most, and defeat their fixes.
+func (p *printer) stopWarning() string {
+	for _, f := range p.report.Flows {
+		if f.SignOfStop != "" {
+			return fmt.Sprintf("MirrorMaker 2 may be stopped for %s, so check that it is running: %s", p.clean(f.Name), p.prose(f.SignOfStop))
+		}
+	}
+	return ""
 }
 
 // whereOf names the subjects of a finding or, if it is about a whole flow, the partitions that it holds up.

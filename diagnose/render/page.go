@@ -186,6 +186,9 @@ func (p *printer) pageVerdict() pageVerdict {
 	if at, isKnown := p.collectedAt(); isKnown {
 		v.Time = at.UTC().Format(pageTimeLayout)
 	}
+	if warning := p.stopWarning(); warning != "" {
+		v.Actions = append(v.Actions, pageField{Label: "First", Text: warning})
+	}
 	if f != nil {
 		v.Impact = p.prose(p.impact(f))
 	} else {

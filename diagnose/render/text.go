@@ -253,6 +253,9 @@ func (p *printer) verdictLine() string {
 		if n := p.report.Summary.Errors + p.report.Summary.Warnings - 1; n > 0 {
 			text += fmt.Sprintf("; %d more", n)
 		}
+		if p.stopWarning() != "" {
+			text += "; MirrorMaker 2 may be stopped"
+		}
 	} else if p.failoverSummary() != "" {
 		text += p.prose(p.failoverSummary())
 	} else {

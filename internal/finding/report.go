@@ -57,6 +57,8 @@ type FlowInfo struct {
 	// Running says whether MirrorMaker 2 is running: "yes", "no", "unknown" or "untold". "unknown" means that it has written nothing
 	// lately, but may be restarting. "untold" means that heartbeats are disabled.
 	Running string `json:"running,omitempty"`
+	// SignOfStop says why MirrorMaker 2 may be stopped, while that is not certain enough for a finding.
+	SignOfStop string `json:"signOfStop,omitempty"`
 	// IsReadable is set if the topics and groups of both clusters could be listed.
 	IsReadable bool `json:"-"`
 }

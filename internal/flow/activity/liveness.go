@@ -78,7 +78,7 @@ func detectLiveness(f *flow.Flow) (p liveness, why string) {
 	if s, ok := LastActivity(f); ok && f.Model.SnapshotStartMs-s.At < SuspectAfterMs+10_000 {
 		return LivenessRunning, ""
 	}
-	return LivenessUnknown, ""
+	return abandonedGroupLiveness(f)
 }
 
 // HeartbeatAgeAndIntervalMs returns a lower bound for the age of the last heartbeat, and the heartbeat interval, both in ms. It corrects for clock
