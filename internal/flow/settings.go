@@ -135,10 +135,10 @@ func (f *Flow) nonNegativeSetting(connector, key string, def int64) int64 {
 // DeadlineMarginMs is the time in ms added to each deadline below, to allow for scheduling delays and for taking the snapshot.
 const DeadlineMarginMs = 5_000
 
-// CheckpointDeadlineMs returns the time in ms within which a healthy task emits a checkpoint: two emit intervals plus a margin.
+// CheckpointDeadlineMs returns the time in ms within which a healthy task emits a checkpoint: two rounds plus a margin.
 func (f *Flow) CheckpointDeadlineMs() int64 {
 	return *f.emitBudget.get(func() int64 {
-		return 2*1000*f.SecondsSetting(CheckpointConnectorClass, mm2.KeyEmitCheckpointsInterval, DefaultCheckpointIntervalSeconds) + DeadlineMarginMs
+		return 2*f.CheckpointRound().Ms() + DeadlineMarginMs
 	})
 }
 
