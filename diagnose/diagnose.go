@@ -176,7 +176,12 @@ func (o *Options) diagnoseOnce(ctx context.Context, s *session.Session, previous
 		if err := o.Sleep(ctx, s.CapToDeadline(o.confirmDelay(rechecks))); err != nil {
 			return nil, err
 		}
-		if snap, err = take(first); err != nil { // a deadline that has passed since the first must stay passed
+		selected := s.Request.GroupFilter
+		if slices.ContainsFunc(rechecks, func(a flow.RecheckRequest) bool { return a.NeedsAllGroups }) {
+			s.Request.GroupFilter = nil // the snapshot's scope still selects what is reported
+		}
+		snap, err = take(first) // a deadline that has passed since the first must stay passed
+		if s.Request.GroupFilter = selected; err != nil {
 			return nil, err
 		}
 		before := errorKeys(r)

@@ -337,6 +337,7 @@ var causesOf = map[finding.Code][]possibleCause{
 		{codes.GroupActiveOnTarget, nil},
 		{codes.GroupOffsetCommitDenied, nil},
 		{codes.CheckpointBehind, nil},
+		{codes.LatencyBudget, nil},
 	},
 	codes.OffsetCopiedUntranslated: {
 		{codes.OffsetSyncsShared, whenPartition(hasTwoSyncWriters)},

@@ -44,10 +44,10 @@ var rulesOfEffect = func() map[finding.Code][]causeRule {
 
 // linkCauses lists each finding under the one that explains it best. Indirect consequences go under the root cause.
 func (e *engine) linkCauses() {
-	index := e.indexCandidates()
+	e.index = e.indexCandidates()
 	for _, entry := range finding.Codes {
-		for _, effect := range index.byCode[entry.Code] {
-			winner := rank(append(e.explanationsInChecks(effect, index), effect.explanations...))
+		for _, effect := range e.index.byCode[entry.Code] {
+			winner := rank(append(e.explanationsInChecks(effect, e.index), effect.explanations...))
 			if winner.strength < failedStep || effect.cause != nil || winner.origin.rootCause() == effect {
 				continue
 			}

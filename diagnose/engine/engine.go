@@ -16,6 +16,7 @@ type engine struct {
 	model            *flow.Model
 	isWhole          bool // all checks run, and not only those that another command has asked for
 	candidates       []*candidate
+	index            candidateIndex // of the candidates, from when they were linked to their causes
 	logFindings      []*candidate   // those of the candidates that report a logged error
 	separateMistakes []*lintFinding // mistakes in the configuration that are findings of their own
 	skips            []skippedCheck

@@ -50,6 +50,7 @@ func (e *engine) propose(r *reported) []explanation {
 		}
 		further = append(further, explanationsInWalk(r.needs)...)
 	}
+	further = slices.Concat(further, explanationsInOtherGroups(s), e.explanationsInInfos(r))
 	if r.isOpen() {
 		return slices.Concat(proposed, further, explanationsInDrift(s), explanationsInQuotas(s), explanationsInBugs(s))
 	}
@@ -101,7 +102,7 @@ func (r *reported) addLogMessages(ranked []explanation) {
 // supports reports whether a clue may be the reason for a logged failure, as a quota is for a timeout.
 func (x explanation) supports(winner explanation) bool {
 	isSetting := x.strength == invalidSetting || x.strength == unappliedSetting
-	return winner.logged != nil && (isSetting || x.strength == suspectFact && winner.leavesDoubt())
+	return x.strength == harmfulGroup || winner.logged != nil && (isSetting || x.strength == suspectFact && winner.leavesDoubt())
 }
 
 // quote adds a logged error to the finding. Only a cause replaces the message that the finding has already.
@@ -164,7 +165,7 @@ func (e *engine) explainStall(rows []assessedPartition, summary *finding.Summary
 	}
 	s, resume := symptomOfStall(rows[at]), rows[at].result.Resume
 	ranked := slices.Concat(e.explanationsInLog(s), e.explanationsInSettings(s), explanationsInDrift(s), explanationsInWalk(needsOf(s)),
-		explanationsInQuotas(s))
+		explanationsInQuotas(s), explanationsInOtherGroups(s))
 	winner := rank(ranked)
 	if c := winner.origin; c != nil && !c.severityOverridden && resume.Stalled && !rows[at].isLate {
 		c.finding.Severity = max(c.finding.Severity, finding.Warning)

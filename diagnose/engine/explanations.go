@@ -70,6 +70,30 @@ func explanationsInBugs(s symptom) (proposed []explanation) {
 	return proposed
 }
 
+func explanationsInOtherGroups(s symptom) []explanation {
+	if text := bugs.DescribeHarmfulGroups(s.flow, s.code); text != "" {
+		return []explanation{{strength: harmfulGroup, text: text}}
+	}
+	return nil
+}
+
+// explanationsInInfos proposes the info findings that can cause r. It is not listed under them, since that would hide it,
+// and a full screen leaves them out.
+func (e *engine) explanationsInInfos(r *reported) (proposed []explanation) {
+	effect := r.first()
+	isNamed := func(bug string) bool { return slices.Contains(r.Bugs, bug) }
+	for _, rule := range rulesOfEffect[r.Code] {
+		for _, c := range e.index.covering(rule.Cause, effect.finding) {
+			fd := c.finding
+			isNews := fd.Severity == finding.Info && fd.Notice != "" && c.acceptReason == "" && !slices.ContainsFunc(fd.Bugs, isNamed)
+			if isNews && (rule.When == nil || rule.When(c, effect)) {
+				proposed = append(proposed, explanation{strength: suspectFact, text: fd.Notice + " (" + fd.ID + ")"})
+			}
+		}
+	}
+	return proposed
+}
+
 // explanationsInWalk proposes what speaks against the needs that could not be tested. An unmet need is a finding.
 func explanationsInWalk(needs walk.Results) []explanation {
 	if suspects := needs.Suspects(); suspects != "" {

@@ -22,6 +22,7 @@ const (
 	unknownWarning
 	invalidSetting
 	unknownError
+	harmfulGroup // another group of the task meets the condition of a bug
 
 	// These supply the cause and the fix.
 	loggedEffect // a timeout or a closed connection, which any of the following can lead to

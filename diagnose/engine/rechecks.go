@@ -3,6 +3,7 @@ package engine
 import (
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/checks/bugs"
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/checks/replication"
 	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
@@ -11,6 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/lag"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
@@ -117,4 +119,26 @@ func checkpointRechecks(model *flow.Model, r *finding.Report) []flow.RecheckRequ
 		return nil
 	}
 	return []flow.RecheckRequest{{Groups: []string{"*"}, AfterMs: waitMs}}
+}
+
+// otherGroupRechecks requests the groups that --group leaves out, if one of them may hold up a selected group.
+func otherGroupRechecks(model *flow.Model, r *finding.Report) []flow.RecheckRequest {
+	for _, f := range model.Flows {
+		if !f.SelectedByFlag.Groups || r.Summary.Verdict == finding.VerdictHealthy || !bugs.MayBeHarmedByOtherGroup(f) {
+			continue
+		}
+		isLeftOut := func(g snapshot.Group) bool { return g.UsesConsumerProtocol() && !f.IsGroupSelected(g.ID) }
+		if slices.ContainsFunc(f.GroupPartitions, isHeldUp) && slices.ContainsFunc(f.Src.Groups().OrZero(), isLeftOut) {
+			return []flow.RecheckRequest{{Groups: []string{"*"}, NeedsAllGroups: true}}
+		}
+	}
+	return nil
+}
+
+func isHeldUp(row flow.GroupPartition) bool {
+	if row.Part < 0 || !row.KnownToPassCheckpointFilters() {
+		return false
+	}
+	awaitsCommit := flow.AwaitsGroupOffsetSync(row.Flow.Model, flow.CheckSubject{Flow: row.Flow, Row: row})
+	return awaitsCommit || row.Checkpoint().Absent() || offsetbounds.IsCheckpointLate(row)
 }

@@ -61,7 +61,7 @@ func Run(s *snapshot.Snapshot, o Options) (*finding.Report, []flow.RecheckReques
 	rechecks := slices.Concat(errorRechecks(r), activity.RechecksForLateHeartbeats(model), residence.RechecksForProducers(model),
 		progressRechecks(model, r), lagRechecks(model), followRechecks(model))
 	if o.WaitsForCheckpoints {
-		rechecks = append(rechecks, checkpointRechecks(model, r)...)
+		rechecks = slices.Concat(rechecks, checkpointRechecks(model, r), otherGroupRechecks(model, r))
 	}
 	if isPolling := o.LagHistory != nil; len(leftovers) > 0 && o.WaitsForCheckpoints && !isPolling {
 		rechecks = append(rechecks, flow.RecheckRequest{Groups: []string{"*"}, AfterMs: residence.LeftoverMembersMs})

@@ -130,4 +130,6 @@ type RecheckRequest struct {
 	AfterMs int64
 	// CompareWithFirstSnapshot applies when a third snapshot is requested: it is then compared with the first, not the second.
 	CompareWithFirstSnapshot bool
+	// NeedsAllGroups asks for the groups that --group leaves out too.
+	NeedsAllGroups bool
 }

@@ -124,36 +124,6 @@ func worstTask(f *flow.Flow, connector string) (state, trace bugs.Fact[string]) 
 	return state, trace
 }
 
-// hasNegativeCommit reports whether any group assigned to the checkpoint tasks has a negative committed offset on the cluster.
-func hasNegativeCommit(f *flow.Flow, c *flow.Cluster) tristate.Value {
-	gs, st := c.Groups().Get()
-	if st != snapshot.Known {
-		return tristate.Unknown
-	}
-	out := tristate.No
-	if f.Model.IsFromPaste() {
-		out = tristate.Unknown // kafka-consumer-groups prints a negative offset like a missing one
-	}
-	for i := range gs {
-		if f.AssignedGroups.Known() && !f.CheckpointTaskHasGroup(gs[i].ID) {
-			continue
-		}
-		os, st := gs[i].Offsets.Get()
-		if st == snapshot.Unknown {
-			out = tristate.Unknown
-		}
-		for _, o := range os {
-			if o.Offset < 0 {
-				if f.AssignedGroups.Known() {
-					return tristate.Yes
-				}
-				out = tristate.Unknown // the negative offset matters only if a checkpoint task handles this group, which is unknown
-			}
-		}
-	}
-	return out
-}
-
 // KnownBugInputsOf returns the flow-level facts x, extended with this group partition's offsets, checkpoint and offset syncs.
 func KnownBugInputsOf(row flow.GroupPartition, x bugs.FlowFacts) bugs.FlowFacts {
 	x.Topic = bugs.Known(row.Topic)

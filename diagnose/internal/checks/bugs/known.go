@@ -105,6 +105,9 @@ func (p knownBug) Finding() *finding.Finding {
 	f, bug, rank := p.flow, p.bug, p.assessment.Applicability
 	fd := newBugFinding(bug.ID, p.severity)
 	fd.Cause, fd.Consequence = p.assessment.Reason, bug.Effect
+	if trigger := describeTrigger(f, bug.ID); trigger != "" {
+		fd.Cause = trigger + "; " + fd.Cause
+	}
 	if rank != bugs.DoesDamageNow && p.severity == finding.Warning {
 		fd.Title = "The flow meets the conditions of a known MirrorMaker 2 bug"
 	}
