@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -72,7 +73,7 @@ func selectedGroups(f *flow.Flow) []string {
 	for _, row := range f.GroupPartitions {
 		groups = append(groups, row.Group)
 	}
-	return slices.Compact(groups)
+	return append(slices.Compact(groups), namedGroupsWithoutOffsets(f)...)
 }
 
 func consumesReplicatedTopic(f *flow.Flow, g *snapshot.Group) bool {
@@ -98,6 +99,9 @@ func (p excludedGroups) Finding() *finding.Finding {
 		Consequence: "The group gets no checkpoints and no offsets on " + f.Target +
 			", so after a failover it would not resume where it stopped.",
 	}
+	if hasNoOffsets(f.Src, p.ids[0]) {
+		fd.Cause += ". The group has not committed an offset either, so there is nothing to sync yet"
+	}
 	if len(p.ids) > 1 {
 		fd.Subjects = check.SubjectsFromGroupIDs(p.ids)
 	}
@@ -111,6 +115,10 @@ func (p excludedGroups) Fixes(check.MergedFinding) []repair.Fix {
 	f := p.flow
 	text := "Change the group filter so that the group is no longer excluded" +
 		repair.DeploymentPhrasesFor(f).ApplyConfigHint + "."
+	if len(p.ids) == 1 && kafka.IsConsoleConsumer(p.ids[0]) && hasNoOffsets(f.Src, p.ids[0]) {
+		return repair.KafkaFix("Start the console consumer with --group NAME, and diagnose that group. Without a name, it gets "+
+			"a new ID each time, and commits nothing.", 0)
+	}
 	steps := repair.IncludeInFilterSteps(f, p.ids, f.GroupFilterDecision)
 	return repair.MM2Fix(text, repair.RestartToFirstCommitMs(f), steps...)
 }

@@ -31,17 +31,35 @@ func findGroupsWithoutOffsets(f *flow.Flow) check.Problem {
 			ids = append(ids, g.ID)
 		}
 	}
-	if len(ids) == 0 {
+	named := slices.DeleteFunc(namedGroupsWithoutOffsets(f), func(id string) bool { return f.GroupFilterDecision(id).IsExcluded() })
+	if len(ids)+len(named) == 0 {
 		return nil
 	}
-	slices.Sort(ids)
-	return groupsWithoutOffsets{flow: f, ids: ids}
+	return groupsWithoutOffsets{flow: f, ids: sortedSet(append(ids, named...)), areNamed: len(named) > 0}
+}
+
+// namedGroupsWithoutOffsets returns the groups that --group spells out, and that have no offset on either cluster. They
+// have no partition in the report, and still need an answer.
+func namedGroupsWithoutOffsets(f *flow.Flow) (ids []string) {
+	for _, pattern := range f.GroupPatterns {
+		if id := pattern.Text; hasNoOffsets(f.Src, id) && len(flow.LookupGroup(f.Dst, id).OrZero().Offsets.OrZero()) == 0 {
+			ids = append(ids, id)
+		}
+	}
+	return ids
+}
+
+func hasNoOffsets(c *flow.Cluster, id string) bool {
+	g, exists := flow.LookupGroup(c, id).Value()
+	isConsumerGroup := exists && g.UsesConsumerProtocol() && !g.IsShareOrStreams() && !flow.IsDeadGroupWithoutOffsets(&g)
+	return isConsumerGroup && g.Offsets.Known() && len(g.Offsets.OrZero()) == 0
 }
 
 type groupsWithoutOffsets struct {
 	check.NoFixes
-	flow *flow.Flow
-	ids  []string
+	flow     *flow.Flow
+	ids      []string
+	areNamed bool
 }
 
 func (p groupsWithoutOffsets) Finding() *finding.Finding {
@@ -53,6 +71,10 @@ func (p groupsWithoutOffsets) Finding() *finding.Finding {
 			finding.CountWithNoun(len(p.ids), "group"), f.Source, names),
 		Consequence: "There are no offsets to translate. On " + f.Target + ", the consumers start according to " +
 			"auto.offset.reset.",
+	}
+	if p.areNamed {
+		fd.Notice = "it has committed no offset on " + f.Source + ", so there is nothing to sync. Let its consumers commit " +
+			"(enable.auto.commit); a console consumer does so only with --group NAME"
 	}
 	fd.AddEvidence("groups", names)
 	fd.Confirm(repair.DescribeGroupCommand(f.Src, p.ids[0]))

@@ -67,6 +67,7 @@ func (p undiscoveredGroup) Finding() *finding.Finding {
 	fd.Confirm(repair.ShowAssignedGroupsCommand(f))
 
 	within := finding.FormatAge(interval*1000 + f.CheckpointDeadlineMs() + f.GroupSyncDeadlineMs())
+	notice := fmt.Sprintf("MirrorMaker 2 looks for new groups every %d s (%s)", interval, mm2.KeyRefreshGroups)
 	switch liveness, why := activity.Liveness(f); {
 	case liveness >= activity.LivenessSuspect:
 		fd.Cause += ". MirrorMaker 2 is not looking for new groups at present: " + why
@@ -76,11 +77,12 @@ func (p undiscoveredGroup) Finding() *finding.Finding {
 		fd.Cause += fmt.Sprintf(". The group already had offsets %s ago, and MirrorMaker 2 should discover new "+
 			"groups every %d s", finding.FormatAge(f.MsSincePreviousSnapshot()), interval)
 	case liveness == activity.LivenessUnknown:
+		fd.Notice = notice
 		fd.Cause += fmt.Sprintf(". MirrorMaker 2 discovers new groups every %d s, but it is unknown whether "+
 			"MirrorMaker 2 is running%s. If it is, the group will appear on %s within %s", interval,
 			activity.LastActivityNote(f), f.Target, within)
 	default:
-		fd.Notice = fmt.Sprintf("MirrorMaker 2 looks for new groups every %d s", interval)
+		fd.Notice = notice
 		fd.Cause += fmt.Sprintf(". MirrorMaker 2 discovers new groups every %d s, so the group will appear on %s "+
 			"within %s", interval, f.Target, within)
 	}

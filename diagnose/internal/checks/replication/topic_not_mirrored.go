@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/steps"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -106,6 +107,9 @@ func (p missingTargetTopic) Finding() *finding.Finding {
 		fd.Cause = "MirrorMaker 2 has just started and is creating the target topics"
 	case notYetDiscovered:
 		fd.Severity, fd.Kind = finding.Info, check.KindHarmless
+		if row.Group != "" {
+			fd.Notice = fmt.Sprintf("MirrorMaker 2 looks for new topics every %d s (%s)", topicRefreshSeconds(f), mm2.KeyRefreshTopics)
+		}
 		fd.Cause = fmt.Sprintf("the topic is new or empty; MirrorMaker 2 discovers new topics every %d s%s",
 			topicRefreshSeconds(f), activity.MM2DownMessageSuffix(f))
 	case discoveryOverdue:
