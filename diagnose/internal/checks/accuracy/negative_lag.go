@@ -2,6 +2,7 @@ package accuracy
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
@@ -9,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -48,6 +50,9 @@ func (p offsetBeyondLogEnd) Finding() *finding.Finding {
 			"records with latest, and get duplicates with earliest. Once the target topic grows past the offset, " +
 			"records are skipped silently.",
 	}
+	if offsetbounds.MayBeCopiedFromSource(row) {
+		fd.Cause += ". It fits the log on " + f.Source + ", and was probably copied from there without translation"
+	}
 	addTargetOffsetAndLogEnd(fd, row)
 	fd.AddEvidence("lag", p.end-p.offset)
 	addSourceOffset(fd, row)
@@ -56,5 +61,10 @@ func (p offsetBeyondLogEnd) Finding() *finding.Finding {
 }
 
 func (offsetBeyondLogEnd) Fixes(m check.MergedFinding) []repair.Fix {
+	mayHaveCheckpoint := func(row flow.GroupPartition) bool { return !row.Checkpoint().Absent() }
+	if rows := m.GroupPartitions(); !slices.ContainsFunc(rows, mayHaveCheckpoint) && !slices.ContainsFunc(rows, flow.GroupPartition.ActiveOnTarget) {
+		text := "No checkpoint has this offset, so MirrorMaker 2 will not restore it. Rewind the group on " + m.Flow.Target + " with mm2doctor translate."
+		return repair.KafkaFix(text, 0, repair.SetExactOffsetsSteps(m.Flow, rows, "--allow-rewind")...)
+	}
 	return []repair.Fix{repair.RebuildCheckpointsFix(m.Flow, m.GroupPartitions(), false)}
 }

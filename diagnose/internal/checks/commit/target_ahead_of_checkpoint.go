@@ -194,6 +194,9 @@ func (p offsetAhead) likelyReason() string {
 			f.Source, f.Target, p.offset)
 	case p.mayBeRight():
 		return p.whyItMayBeRight()
+	case offsetbounds.MayBeCopiedFromSource(row):
+		return fmt.Sprintf("The offset is beyond the log end offset of the target topic (%d), but fits the log on %s. It "+
+			"was probably copied from there without translation, unless the target topic was once longer", p.logEnd, f.Source)
 	case p.isBeyondLogEnd():
 		return fmt.Sprintf("The offset is beyond the log end offset of the target topic (%d), so no consumer on %s "+
 			"committed it. It is left over from an earlier checkpoint that was too high, or from a target topic that "+

@@ -1,0 +1,13 @@
+package offsetbounds
+
+import "github.com/mm2doctor/mm2doctor/internal/flow"
+
+// MayBeCopiedFromSource reports whether the group's offset on the target is beyond the log there, and is one that the group
+// can have had on the source. A running group has moved on by the time that anybody compares the two.
+func MayBeCopiedFromSource(row flow.GroupPartition) bool {
+	offset := row.TargetOffset().ValueOr(-1)
+	end, isEndKnown := row.TargetLogEndOffset()
+	fitsSource := row.SourcePartition().OrZero().Start.OrZero() <= offset && offset <= row.SourceOffset().ValueOr(-1)
+	isAboveCheckpoint := !row.Checkpoint().Unknown() && offset > row.Checkpoint().OrZero().Downstream
+	return isEndKnown && offset > end && fitsSource && isAboveCheckpoint
+}
