@@ -2,9 +2,11 @@ package offsetbounds
 
 import (
 	"cmp"
+	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -91,4 +93,19 @@ func IsCommitOverdue(row flow.GroupPartition, c snapshot.Checkpoint) bool {
 		return false
 	}
 	return f.Model.SnapshotStartMs-CheckpointUncommittedSince(c) > budget
+}
+
+// LagsBehindLoadedSyncs reports whether a group lacks a checkpoint as KAFKA-15905 would have it, although the task's start
+// time is unknown, as with Connect's REST API. The group is below an offset sync that is older than a checkpoint's
+// deadline: a task that started since has nothing older, and one that holds an older sync would have used it by now.
+func LagsBehindLoadedSyncs(row flow.GroupPartition) bool {
+	f, syncs := row.Flow, row.SyncSummary().OrZero()
+	mayHaveBug := f.PossibleReleases().TranslationGenerations&mm2.GenerationsBetween(mm2.Gen341, mm2.Gen352) != 0
+	if syncs == nil || !mayHaveBug || !row.Checkpoint().Absent() || f.LastCheckpointTime() == 0 {
+		return false
+	}
+	cutoff := f.Model.SnapshotStartMs - f.CheckpointDeadlineMs()
+	return slices.ContainsFunc(flow.SyncsSinceLastRewind(syncs), func(s syncstore.Sync) bool {
+		return s.Upstream > row.SourceOffset().OrZero() && s.Time < cutoff
+	})
 }

@@ -1,6 +1,7 @@
 package checkpoints
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
@@ -41,7 +42,7 @@ func findUntranslatableOffset(row flow.GroupPartition) check.Problem {
 	}
 	translation, _, _ := row.SimulateTranslation(sourceOffset)
 	if !translation.Known {
-		return findProbablyFrozenOffset(row)
+		return cmp.Or(findProbablyFrozenOffset(row), findGroupBehindTask(row))
 	}
 	if !translation.Untranslatable {
 		return nil

@@ -1,0 +1,46 @@
+package checkpoints
+
+import (
+	"fmt"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/repair"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+)
+
+// findGroupBehindTask reports a lagging group without an offset on the target, in a release that has KAFKA-15905. It is for
+// a task of which it is unknown which offset syncs it has loaded.
+func findGroupBehindTask(row flow.GroupPartition) check.Problem {
+	hasBug := row.Flow.PossibleReleases().TranslationGenerations&^mm2.GenerationsBetween(mm2.Gen341, mm2.Gen352) == 0
+	isInLog := row.SourceOffset().OrZero() >= row.SourcePartition().OrZero().Start.ValueOr(flow.UnboundedOffset)
+	awaitsOffset := row.TargetOffset().Absent() && row.IsAssignedToCheckpointTask().OrZero()
+	if !hasBug || !isInLog || !awaitsOffset || !offsetbounds.LagsBehindLoadedSyncs(row) {
+		return nil
+	}
+	return groupBehindTask{row}
+}
+
+type groupBehindTask struct{ row flow.GroupPartition }
+
+func (p groupBehindTask) Finding() *finding.Finding {
+	row, f, newest := p.row, p.row.Flow, p.row.SyncSummary().OrZero().Newest
+	fd := &finding.Finding{
+		Severity: finding.Warning,
+		Title:    "The group probably lags behind every offset sync that its task holds",
+		Cause: fmt.Sprintf("the group has a checkpoint task but no checkpoint, and is %d offsets behind the newest offset "+
+			"sync. Up to version 3.7.0, a starting task discards all but the newest (KAFKA-15905)", newest.Upstream-row.SourceOffset().OrZero()),
+		Consequence: "MirrorMaker 2 writes no checkpoint until the group has passed the offset sync with which the task started.",
+		Bugs:        []string{"KAFKA-15905"},
+	}
+	fd.AddEvidence("U", row.SourceOffset().OrZero())
+	fd.AddEvidence("newest sync", flow.FormatOffsetSync(newest))
+	fd.Confirm(repair.ConsumeOffsetSyncsCommand(f), repair.DescribeGroupCommand(f.Src, row.Group))
+	return fd
+}
+
+func (groupBehindTask) Fixes(m check.MergedFinding) []repair.Fix {
+	return untranslatableOffset{}.Fixes(m)
+}
