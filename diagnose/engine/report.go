@@ -67,6 +67,7 @@ func buildReport(model *flow.Model, e *engine, o Options) *finding.Report {
 			}
 		}
 	}
+	question := mostOpenQuestion(model, all) // before the results change places
 	sortRows(r.Partitions)
 	r.NotChecked = append(r.NotChecked, e.notChecked...)
 	r.NotChecked = append(r.NotChecked, unreadCommits(model)...)
@@ -87,6 +88,9 @@ func buildReport(model *flow.Model, e *engine, o Options) *finding.Report {
 	nameInferredMoves(r)
 	summarizeVerdict(model, r)
 	qualifyUnconfirmedResume(r)
+	if s := r.Summary; s.Verdict == finding.VerdictUnknown && s.Errors+s.Warnings == 0 {
+		r.OpenQuestion = question
+	}
 	r.Summary.NotRead = unreadOptionalFacts(model)
 	return r
 }

@@ -105,6 +105,9 @@ func (s skip) notChecked(code finding.Code) finding.NotChecked {
 	n := finding.NotChecked{Check: code.String(), Why: s.reason.String(), Count: 1}
 	if s.Flow != nil {
 		n.Flow = s.Flow.Name()
+		if isOfUnaskedWorker := s.Flow.LacksConnectURL() && s.reason.HasSameCause(s.Flow.Tasks.Reason()); isOfUnaskedWorker {
+			n.Needs, n.IsDetail = "--connect-url", true // the summary has it as not read
+		}
 	}
 	if s.reason != nil && s.reason.Code == "denied" {
 		n.Needs = "the ACL named in MM2D-003"

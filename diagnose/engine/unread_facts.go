@@ -41,6 +41,9 @@ func unreadOptionalFacts(model *flow.Model) (names []string) {
 	if !model.IsFromPaste() && !slices.ContainsFunc(model.Snap.Flows, hasReadRecords) {
 		names = append(names, "the records themselves (--records)")
 	}
+	if slices.ContainsFunc(model.Flows, (*flow.Flow).LacksConnectURL) {
+		names = append(names, "the connectors' state (--connect-url)")
+	}
 	if slices.ContainsFunc(model.Flows, isBlindToOppositeFlow) {
 		names = append(names, "the offset syncs of the opposite direction (they would show a loop)")
 	}

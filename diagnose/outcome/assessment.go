@@ -81,8 +81,12 @@ func assess(row flow.GroupPartition) Assessment {
 	a := assessStages(row)
 	if a.Status == StatusPending {
 		if reason := activity.MM2DownReason(row.Flow); reason != nil {
-			return unknownAt(a.Stage, FactRunning, reason)
+			a = unknownAt(a.Stage, FactRunning, reason)
 		}
+	}
+	// A failed request and missing pasted output are the user's to mend. Of other unknowns, the user needs what is seen.
+	if a.Status == StatusUnknown && !a.UnknownReason.IsRequestFailure() && !row.Flow.Model.IsFromPaste() {
+		a.Note = cmp.Or(describeGap(row), a.Note)
 	}
 	return a
 }

@@ -13,6 +13,8 @@ var factLabels = map[string]string{
 	"committed.source": "source offset",
 	"committed.target": "target offset",
 	"exact":            "exact offset",
+	"filters":          "group or topic filter",
+	"settings":         "configuration",
 	"mm2Expected":      "translated offset",
 	"mm2Running":       "MirrorMaker 2 status",
 	"source.start":     "source log start offset",

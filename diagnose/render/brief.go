@@ -48,6 +48,10 @@ func (p *printer) briefLines() []briefLine {
 	f := p.primaryFinding()
 	if f == nil {
 		say("Result", p.failoverSummary())
+		if q := p.report.OpenQuestion; q != nil {
+			say("Likely", strings.Join(q.LikelyCauses, "; or "))
+			return append(out, briefLine{"Decide", p.clean(q.Command)})
+		}
 		if again := cmp.Or(p.waitCommand(), p.recordsCommand()); again != "" {
 			out = append(out, briefLine{"Verify", p.clean(again)})
 		}

@@ -39,9 +39,13 @@ func (p *printer) printOverviewWithoutFinding(detail string) {
 	if !isDown {
 		p.field("First", p.stopWarning())
 	}
+	p.printOpenQuestion()
 	p.field("Evidence", p.prose(p.lastActivity()))
 	p.printLogClues(p.field, "Repeats", p.report.Summary.Recurring)
 	p.field("Suspect", p.prose(p.report.Summary.Suspect))
+	if p.report.OpenQuestion != nil {
+		return
+	}
 	p.field("Not read", p.prose(strings.Join(p.report.Summary.NotRead, ", ")))
 	p.printWorkaround()
 	again := p.waitCommand()
@@ -56,6 +60,20 @@ func (p *printer) printOverviewWithoutFinding(detail string) {
 	} else {
 		p.commandField("Wait", again)
 	}
+}
+
+func (p *printer) printOpenQuestion() {
+	q := p.report.OpenQuestion
+	if q == nil {
+		return
+	}
+	label := "Likely"
+	for _, cause := range q.LikelyCauses {
+		p.field(label, p.prose(cause))
+		label = "  or"
+	}
+	p.field("Decide", p.prose(q.Advice))
+	p.commandLine(q.Command)
 }
 
 // stopWarning is shown beside any finding, because a stopped MirrorMaker 2 would explain most, and defeat their fixes.

@@ -69,7 +69,7 @@ func (p *printer) printOtherFindings() {
 	}
 	switch count := len(p.mainNotChecked()); {
 	case count == 0, omitsRemarks:
-	case slices.ContainsFunc(p.report.Stages, func(s finding.StageStatus) bool { return s.NotPasted != "" }): // the pasted output lacks their facts
+	case p.report.OpenQuestion != nil, slices.ContainsFunc(p.report.Stages, func(s finding.StageStatus) bool { return s.NotPasted != "" }): // the pasted output lacks their facts
 		more = append(more, finding.CountWithNoun(count, "check")+" that could not run")
 	default:
 		p.firstNotChecked()

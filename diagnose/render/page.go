@@ -193,7 +193,10 @@ func (p *printer) pageVerdict() pageVerdict {
 		v.Impact = p.prose(p.impact(f))
 	} else {
 		v.LastActive = p.lastActivity()
-		if again := p.waitCommand(); again != "" {
+		if q := p.report.OpenQuestion; q != nil {
+			v.Actions = append(v.Actions, pageField{Label: "Likely", Text: p.prose(strings.Join(q.LikelyCauses, "; or "))},
+				pageField{Label: "Decide", Text: p.prose(q.Advice), Code: p.pageCode(q.Command)})
+		} else if again := p.waitCommand(); again != "" {
 			v.Actions = append(v.Actions, pageField{Label: "Wait", Text: pendingImpact, Code: p.pageCode(again)})
 		}
 	}

@@ -255,3 +255,12 @@ func unknownPattern(which, pattern string) FilterDecision {
 		Why:     fmt.Sprintf("the %s pattern %q can only be evaluated for this name by Java's regex engine", which, pattern),
 	}
 }
+
+// DefaultGroupExclusion returns the pattern with which the default of groups.exclude excludes a group, or "".
+func DefaultGroupExclusion(group string) string {
+	filter, err := NewFilter(".*", DefaultGroupsExclude, true)
+	if err != nil || filter.Decide(group).Passes() {
+		return ""
+	}
+	return filter.Decide(group).Pattern
+}

@@ -40,6 +40,11 @@ func (unknown *UnknownReason) IsRequestFailure() bool {
 	return unknown != nil && (unknown.Code == "denied" || unknown.Code == "timeout" || unknown.Code == "unreachable" || unknown.Code == "failed")
 }
 
+// HasSameCause reports whether two facts are unknown for one reason, whichever requests would have read them.
+func (unknown *UnknownReason) HasSameCause(other *UnknownReason) bool {
+	return unknown != nil && other != nil && unknown.Code == other.Code && unknown.Why == other.Why
+}
+
 // FirstRequestFailure returns the first of the reasons that is a failed request, or nil.
 func FirstRequestFailure(reasons ...*UnknownReason) *UnknownReason {
 	for _, reason := range reasons {

@@ -1,0 +1,137 @@
+package engine
+
+import (
+	"time"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
+	"github.com/mm2doctor/mm2doctor/diagnose/repair"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
+	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
+)
+
+// mostOpenQuestion returns the likely causes for the worst undecided partition, and the command that decides. It returns
+// nil if there is a better next step: output to paste, records to compare, or MirrorMaker 2 to start.
+func mostOpenQuestion(model *flow.Model, flows [][]assessedPartition) *finding.OpenQuestion {
+	if model.IsFromPaste() {
+		return nil
+	}
+	var worst *assessedPartition
+	for _, rows := range flows {
+		for i := range rows {
+			if row := &rows[i]; row.isOpen() && (worst == nil || outcome.Rank(row.result.Outcome) > outcome.Rank(worst.result.Outcome)) {
+				worst = row
+			}
+		}
+	}
+	if worst == nil {
+		return nil
+	}
+	row := worst.partition
+	q := &finding.OpenQuestion{Flow: row.Flow.Name(), Subject: row.FindingSubject(), LikelyCauses: likelyCausesOfGap(row)}
+	var flag string
+	q.Advice, flag = decidingFlag(row)
+	q.Command = repair.MM2DoctorCommand("diagnose", repair.MM2DoctorFlowArgs(row.Flow), selectedGroupFlag(row), flag)
+	return q
+}
+
+func (j *assessedPartition) isOpen() bool {
+	row := j.partition
+	isUnknown := j.result.Disposition == finding.DispositionUnknown
+	if !isUnknown && !j.result.Resume.Stalled || row.Part < 0 || needsRecordComparison(*j) || activity.MM2DownReason(row.Flow) != nil {
+		return false
+	}
+	return row.Flow.LacksConnectURL() || isUnknown && outcome.GapOf(row) != outcome.NoGap
+}
+
+func selectedGroupFlag(row flow.GroupPartition) string {
+	if !row.Flow.SelectedByFlag.Groups {
+		return ""
+	}
+	return "--group " + finding.ShellQuote(flow.QuotePattern(row.Group))
+}
+
+// decidingFlag returns what to add to the command line, and why.
+func decidingFlag(row flow.GroupPartition) (advice, flag string) {
+	f := row.Flow
+	translation, _, _ := row.SimulateTranslation(row.SourceOffset().OrZero())
+	dependsOnRelease := outcome.GapOf(row) == outcome.NoCheckpoint && !translation.Known && f.PossibleReleases().Version.IsZero()
+	waitMs := f.CheckpointDeadlineMs() + f.GroupSyncDeadlineMs()
+	switch {
+	case f.LacksConnectURL():
+		return repair.ConnectURLFlag(f.Dst)
+	case f.Settings().UnknownReason != nil:
+		return "Add the file with MirrorMaker 2's configuration:", `"${MM2_CONFIG:?}"`
+	case dependsOnRelease:
+		return "Give MirrorMaker 2's version, which its log has at startup:", `--mm2-version "${MM2_VERSION:?}"`
+	case f.MsSincePreviousSnapshot() >= waitMs:
+		return "Add " + repair.DeploymentPhrasesFor(f).LogLocation + ":", "mm2.log"
+	}
+	return "See whether it comes within its deadline:", "--observe " + (time.Duration(waitMs) * time.Millisecond).String()
+}
+
+// guess is an everyday cause of a gap, and whether the facts allow it.
+type guess struct {
+	isPossible bool
+	text       string
+}
+
+const maxLikelyCauses = 3
+
+func likelyCausesOfGap(row flow.GroupPartition) (causes []string) {
+	for _, g := range guessesForGap(row) {
+		if g.isPossible && len(causes) < maxLikelyCauses {
+			causes = append(causes, g.text)
+		}
+	}
+	return causes
+}
+
+func guessesForGap(row flow.GroupPartition) []guess {
+	f := row.Flow
+	switch outcome.GapOf(row) {
+	case outcome.NoTargetPartition:
+		return []guess{
+			{!f.SourceTopicFilterDecision(row.Topic).Known, "`topics` does not match " + row.Topic},
+			{true, "the topic or partition is new, and waits for " + mm2.KeyRefreshTopics},
+			{true, "the source connector cannot create it"},
+		}
+	case outcome.NoOffsetSync:
+		return []guess{
+			{true, "no record of the partition has been replicated yet"},
+			{true, "the source connector cannot write offset syncs"},
+		}
+	case outcome.NoCheckpointsTopic:
+		return []guess{{true, "no MirrorCheckpointConnector was created, and only that connector translates offsets"}, {true, "it has failed to start"}}
+	case outcome.NoCheckpoint:
+		return guessesForMissingCheckpoint(row)
+	case outcome.UncommittedCheckpoint:
+		isOverdue := offsetbounds.IsCommitOverdue(row, row.Checkpoint().OrZero())
+		return []guess{
+			{!isOverdue && f.HasSyncedAnyGroup(), "nothing is wrong, and the next group offset sync commits the checkpoint"},
+			{f.IsGroupOffsetSyncOn() == tristate.Unknown, mm2.KeySyncGroupOffsetsEnabled + " is false, which is the default"},
+			{row.HasRunOnTarget(), "the group had members on " + f.Target + " until a moment ago"},
+			{isOverdue || !f.HasSyncedAnyGroup(), f.Target + " rejects the commit, or the checkpoint task has stopped"},
+		}
+	}
+	return []guess{{true, "traffic has just resumed"}, {true, "a connector has failed or is paused"}}
+}
+
+func guessesForMissingCheckpoint(row flow.GroupPartition) []guess {
+	f := row.Flow
+	isFilterUnknown := row.PassesCheckpointFilters().Unknown()
+	pattern := mm2.DefaultGroupExclusion(row.Group)
+	hasNoCheckpoints := f.CheckpointSummary.OrZero().Records == 0
+	return []guess{
+		{isFilterUnknown && pattern != "", "the default of groups.exclude excludes the group, with `" + pattern + "`"},
+		{hasNoCheckpoints && f.RunningConfig.Unknown(), "the two connectors differ in offset-syncs.topic.location"},
+		{isFilterUnknown, "`groups` or `topics` of the checkpoint connector does not match"},
+		{offsetbounds.LagsBehindLoadedSyncs(row), "the group lags behind the offset syncs that its task holds (KAFKA-15905)"},
+		{row.IsAssignedToCheckpointTask().Unknown(), "the group is new, and waits for " + mm2.KeyRefreshGroups},
+		{row.IsAssignedToCheckpointTask().OrZero(), "its first commit is very recent, or its task has just started"},
+		{true, "the checkpoint task has stopped"},
+	}
+}
