@@ -91,6 +91,7 @@ func buildReport(model *flow.Model, e *engine, o Options) *finding.Report {
 	if s := r.Summary; s.Verdict == finding.VerdictUnknown && s.Errors+s.Warnings == 0 {
 		r.OpenQuestion = question
 	}
+	markIdleFlows(r)
 	r.Summary.NotRead = unreadOptionalFacts(model)
 	return r
 }

@@ -67,6 +67,12 @@ func summarizeOutcomes(r *finding.Report, budget int64) {
 		setSummaryText(s, "group "+worst.Group+" "+resume, ": ", counts)
 	case s.ResumingGroups == s.ExpectedGroups:
 		setSummaryText(s, fmt.Sprintf("all %d groups %s", s.ExpectedGroups, resume), ": ", counts)
+	case onlyTrailsTraffic(r):
+		who := fmt.Sprintf("all %d groups ", s.ExpectedGroups)
+		if s.ExpectedGroups == 1 {
+			who = "group " + worst.Group + " "
+		}
+		setSummaryText(s, who+resume+" once MirrorMaker 2 catches up", ". ", "Group "+worst.Group+" "+worst.Text)
 	case s.ExpectedGroups == 1:
 		s.Text = "group " + worst.Group + " " + worst.Text
 		s.Headline, s.Detail = singleGroupHeadline(&worst), worst.Group+" "+worst.Text
@@ -94,6 +100,15 @@ func summarizeOutcomes(r *finding.Report, budget int64) {
 		}
 		setSummaryText(s, headline, ". ", example)
 	}
+}
+
+// onlyTrailsTraffic reports whether every group has an offset that skips nothing, and some wait for work that is under way.
+// That is the usual state of a busy flow, in which "1 of 2 groups" would read as a fault.
+func onlyTrailsTraffic(r *finding.Report) bool {
+	s := r.Summary
+	isInDoubt := slices.ContainsFunc(r.Stages, func(stage finding.StageStatus) bool { return stage.Status == "unknown" })
+	isAtWork := !r.HasStalledPartition() && r.MaxSeverity() < finding.Warning && !isInDoubt && !r.PastedInputs.IsOffline()
+	return s.Outcome == finding.OutcomePending && s.GroupsAwaitingOffset == 0 && s.MovedGroups < s.ExpectedGroups && isAtWork
 }
 
 // nameExclusions adds to the summary what the filters exclude and a failover may need: the topics that a checked group
@@ -216,6 +231,9 @@ func isProvenHealthy(model *flow.Model, r *finding.Report) bool {
 func exclusionsText(r *finding.Report) string {
 	var left []string
 	for _, s := range r.SkippedGroups {
+		if s.IsDetail {
+			continue
+		}
 		left = append(left, fmt.Sprintf("%s: %s (%s)", finding.CountWithNoun(s.Count, "group"), s.Reason, flow.JoinTruncated(s.Examples, 3)))
 	}
 	for i := range r.Partitions {
@@ -227,7 +245,7 @@ func exclusionsText(r *finding.Report) string {
 	if len(left) == 0 {
 		return ""
 	}
-	return "excluded: " + strings.Join(left, "; ")
+	return "excluded: " + strings.Join(slices.Compact(left), "; ")
 }
 
 // unreplicatedRecords counts the unreplicated records of each partition once, however many groups wait for them.

@@ -78,7 +78,7 @@ func (p *printer) printOpenQuestion() {
 
 // stopWarning is shown beside any finding, because a stopped MirrorMaker 2 would explain most, and defeat their fixes.
 func (p *printer) stopWarning() string {
-	for _, f := range p.report.Flows {
+	for _, f := range p.busyFlows() {
 		if f.SignOfStop != "" {
 			return fmt.Sprintf("MirrorMaker 2 may be stopped for %s, so check that it is running: %s", p.clean(f.Name), p.prose(f.SignOfStop))
 		}

@@ -27,9 +27,20 @@ func (p *printer) printChains(f *finding.Finding) {
 
 func (p *printer) flowsWithStages() (flows []string) {
 	for i := range p.report.Stages {
-		flows = appendUnique(flows, p.report.Stages[i].Flow)
+		if name := p.report.Stages[i].Flow; !p.isIdle(name) {
+			flows = appendUnique(flows, name)
+		}
 	}
 	return flows
+}
+
+func (p *printer) isIdle(flow string) bool {
+	return slices.ContainsFunc(p.report.Flows, func(f finding.FlowInfo) bool { return f.Name == flow && f.IsIdle })
+}
+
+// busyFlows returns the flows that the overview speaks of. -v has the idle ones too.
+func (p *printer) busyFlows() []finding.FlowInfo {
+	return slices.DeleteFunc(slices.Clone(p.report.Flows), func(f finding.FlowInfo) bool { return f.IsIdle })
 }
 
 func (p *printer) printNamedChains(label string, flows []string) {

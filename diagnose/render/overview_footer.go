@@ -40,11 +40,14 @@ func (p *printer) printOtherFindings() {
 	if omitsRemarks {
 		notices, remarks = nil, 0
 	}
+	excluded := slices.DeleteFunc(slices.Clone(p.report.SkippedGroups), func(g finding.SkippedGroups) bool {
+		return g.IsDetail
+	})
 	var more []string
 	if n := len(told) - maxOtherFindings; n > 0 {
 		more, told = append(more, finding.CountWithNoun(n, "more finding")), told[:maxOtherFindings]
 	}
-	if len(told)+len(notices)+remarks > 0 || !omitsRemarks && len(p.mainNotChecked())+len(p.report.SkippedGroups) > 0 {
+	if len(told)+len(notices)+remarks > 0 || !omitsRemarks && len(p.mainNotChecked())+len(excluded) > 0 {
 		p.Blank()
 	}
 	for _, f := range told {
@@ -56,13 +59,13 @@ func (p *printer) printOtherFindings() {
 		if f.more > 0 {
 			text += fmt.Sprintf("; and %d more (-v)", f.more)
 		}
-		if len(p.report.Flows) > 1 && f.Flow != "" {
+		if len(p.busyFlows()) > 1 && f.Flow != "" {
 			text = p.clean(f.Flow) + ": " + text
 		}
 		p.HangingIndent(p.Screen.ApplyStyle(style, term.PadRight(f.Severity.String(), overviewLabelWidth)), overviewLabelWidth, text)
 	}
 	for _, f := range notices {
-		p.field("info", p.clean(f.ID)+" "+p.subjectsOf(f)+": "+p.prose(f.Notice))
+		p.field("info", strings.TrimSpace(p.clean(f.ID)+" "+p.subjectsOf(f))+": "+p.prose(f.Notice))
 	}
 	if remarks > 0 {
 		more = append(more, finding.CountWithNoun(remarks, "info finding"))
@@ -75,10 +78,10 @@ func (p *printer) printOtherFindings() {
 		p.firstNotChecked()
 	}
 	if !p.omits(omitRemarks) {
-		for i := range p.report.SkippedGroups {
-			p.field("excluded", p.describeExcludedGroups(&p.report.SkippedGroups[i]))
+		for i := range excluded {
+			p.field("excluded", p.describeExcludedGroups(&excluded[i]))
 		}
-	} else if len(p.report.SkippedGroups) > 0 && !omitsRemarks {
+	} else if len(excluded) > 0 && !omitsRemarks {
 		more = append(more, "excluded groups")
 	}
 	if len(more) > 0 {
@@ -88,7 +91,7 @@ func (p *printer) printOtherFindings() {
 
 // mainNotChecked returns the checks that could not run, without those that only -v and JSON list.
 func (p *printer) mainNotChecked() []finding.NotChecked {
-	return slices.DeleteFunc(slices.Clone(p.report.NotChecked), func(n finding.NotChecked) bool { return n.IsDetail })
+	return slices.DeleteFunc(slices.Clone(p.report.NotChecked), func(n finding.NotChecked) bool { return n.IsDetail || p.isIdle(n.Flow) })
 }
 
 // firstNotChecked prints the reason for the first check that could not run, which may be why the verdict is unknown.

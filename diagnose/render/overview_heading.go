@@ -81,13 +81,14 @@ func (p *printer) verdictLabel() (string, term.Style) {
 }
 
 func (p *printer) flowPrefix() string {
-	switch len(p.report.Flows) {
+	flows := p.busyFlows()
+	switch len(flows) {
 	case 0:
 		return ""
 	case 1:
-		return p.clean(p.report.Flows[0].Name) + ": "
+		return p.clean(flows[0].Name) + ": "
 	}
-	return finding.CountWithNoun(len(p.report.Flows), "flow") + ": "
+	return finding.CountWithNoun(len(flows), "flow") + ": "
 }
 
 // title returns the one-line title of the finding or its code, or the words of its slug if the code is unknown.

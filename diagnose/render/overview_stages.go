@@ -33,7 +33,7 @@ func (p *printer) stageSummaries() {
 	}
 	for _, flow := range p.flowsWithStages() {
 		lines := p.stageLines(flow)
-		if len(p.report.Flows) > 1 && len(lines) > 0 {
+		if len(p.busyFlows()) > 1 && len(lines) > 0 {
 			p.Line(p.Screen.ApplyStyle(term.StyleBold, p.clean(flow)))
 		}
 		for _, line := range lines {

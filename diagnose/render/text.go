@@ -279,7 +279,7 @@ func (p *printer) lastActivity() string {
 	var oldest *finding.FlowInfo
 	for i := range p.report.Flows {
 		f := &p.report.Flows[i]
-		if f.LastActivity != nil && (oldest == nil || f.LastActivity.AgeSeconds > oldest.LastActivity.AgeSeconds) {
+		if !f.IsIdle && f.LastActivity != nil && (oldest == nil || f.LastActivity.AgeSeconds > oldest.LastActivity.AgeSeconds) {
 			oldest = f
 		}
 	}
@@ -290,7 +290,7 @@ func (p *printer) lastActivity() string {
 		return ""
 	}
 	text := fmt.Sprintf("last MirrorMaker 2 activity %s ago (%s", finding.FormatAge(oldest.LastActivity.AgeSeconds*1000), p.clean(finding.MM2ActivityLabel(oldest.LastActivity.What)))
-	if len(p.report.Flows) > 1 {
+	if len(p.busyFlows()) > 1 {
 		text += ", " + p.clean(oldest.Name)
 	}
 	if oldest.Running == "untold" {

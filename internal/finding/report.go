@@ -61,6 +61,8 @@ type FlowInfo struct {
 	Running string `json:"running,omitempty"`
 	// SignOfStop says why MirrorMaker 2 may be stopped, while that is not certain enough for a finding.
 	SignOfStop string `json:"signOfStop,omitempty"`
+	// IsIdle is set if other flows have groups to judge, and this one has neither a group nor a problem.
+	IsIdle bool `json:"-"`
 	// IsReadable is set if the topics and groups of both clusters could be listed.
 	IsReadable bool `json:"-"`
 }
@@ -265,6 +267,8 @@ type SkippedGroups struct {
 	Reason   string   `json:"reason"`
 	Count    int      `json:"count"`
 	Examples []string `json:"some"` // the first few group IDs
+	// IsDetail keeps the entry off the first screen: nobody expects these groups to fail over.
+	IsDetail bool `json:"-"`
 }
 
 // Walk lists the steps that MirrorMaker 2 takes in one flow.

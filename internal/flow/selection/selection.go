@@ -88,22 +88,28 @@ func SelectGroupPartitions(f *flow.Flow, groups, topics []flow.NamePattern) {
 			foreign = append(foreign, g.ID)
 		}
 	}
-	add := func(reason string, ids []string) {
-		slices.Sort(ids)
-		ids = slices.Compact(ids)
-		if len(ids) > 0 {
-			f.SkippedGroups = append(f.SkippedGroups, finding.SkippedGroups{Flow: f.Name(), Reason: reason, Count: len(ids), Examples: ids[:min(len(ids), 10)]})
+	opposite := f.ReverseFlow()
+	isOppositeSelected := opposite != nil && opposite.IsSelected()
+	isWorkerNamed := slices.ContainsFunc(workers, func(id string) bool { return isSpelledOut[id] })
+	add := func(ids []string, entry finding.SkippedGroups) {
+		if ids = slices.Compact(slices.Sorted(slices.Values(ids))); len(ids) > 0 {
+			entry.Flow, entry.Count, entry.Examples = f.Name(), len(ids), ids[:min(len(ids), 10)]
+			f.SkippedGroups = append(f.SkippedGroups, entry)
 		}
 	}
-	add("excluded by the default groups.exclude", excluded)
-	add("excluded by groups or groups.exclude", filtered)
-	add("Connect workers and other non-consumer groups", workers)
-	add("share and streams groups, which MirrorMaker 2 does not see", typed)
-	add("offsets for Kafka's and MirrorMaker 2's internal topics, or topics named like them, which are checked only for groups named with --group", own)
-	add("their offsets in topics that came from "+f.Target+", which this flow does not replicate back", foreign)
-	add("groups that run on both clusters by design", f.GroupsOfBoth)
-	if opposite := f.ReverseFlow(); opposite == nil || !opposite.IsSelected() {
-		add("groups that live on "+f.Target, f.GroupsOfTarget)
+	add(excluded, finding.SkippedGroups{Reason: "excluded by the default groups.exclude"})
+	add(filtered, finding.SkippedGroups{Reason: "excluded by groups or groups.exclude"})
+	add(workers, finding.SkippedGroups{Reason: "Connect workers and other non-consumer groups", IsDetail: !isWorkerNamed})
+	add(typed, finding.SkippedGroups{Reason: "share and streams groups, which MirrorMaker 2 does not see"})
+	add(own, finding.SkippedGroups{Reason: "offsets for Kafka's and MirrorMaker 2's internal topics, or topics named like them, " +
+		"which are checked only for groups named with --group"})
+	add(foreign, finding.SkippedGroups{
+		Reason:   "their offsets in topics that came from " + f.Target + ", which this flow does not replicate back",
+		IsDetail: isOppositeSelected,
+	})
+	add(f.GroupsOfBoth, finding.SkippedGroups{Reason: "groups that run on both clusters by design"})
+	if !isOppositeSelected {
+		add(f.GroupsOfTarget, finding.SkippedGroups{Reason: "groups that live on " + f.Target})
 	}
 }
 
