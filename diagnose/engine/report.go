@@ -67,8 +67,9 @@ func buildReport(model *flow.Model, e *engine, o Options) *finding.Report {
 			}
 		}
 	}
-	question := mostOpenQuestion(model, all) // before the results change places
-	sortRows(r.Partitions)
+	r.Chains = e.chains(all, returned)
+	question := mostOpenQuestion(model, all)
+	sortRows(r.Partitions) // after this, the assessed partitions point to the wrong results
 	r.NotChecked = append(r.NotChecked, e.notChecked...)
 	r.NotChecked = append(r.NotChecked, unreadCommits(model)...)
 	r.Groups = outcome.OfGroups(model, r.Partitions)

@@ -27,7 +27,7 @@ func (p *printer) printOverview() {
 	p.field("Detail", detail)
 	p.field("First", p.stopWarning())
 	p.field("Where", p.whereOf(f))
-	p.printChains(f)
+	p.printStageMarks(f)
 	p.field("Impact", p.prose(p.impact(f)))
 	p.printCause(f)
 	p.printAction(f)

@@ -29,7 +29,7 @@ func (p *printer) stageSummaries() {
 	}
 	p.Blank()
 	if p.omits(omitStageDetails) && !hasFinding {
-		p.printChains(nil)
+		p.printStageMarks(nil)
 	}
 	for _, flow := range p.flowsWithStages() {
 		lines := p.stageLines(flow)
@@ -62,7 +62,7 @@ func (p *printer) stageLines(flow string) (lines []stageLine) {
 		case status == "unknown" && stage.NotPasted != "":
 			waiting, notPasted = append(waiting, name), appendUnique(notPasted, p.clean(stage.NotPasted))
 			continue
-		case p.primaryFinding() != nil, hasNothingToExplain && p.omits(omitStageDetails):
+		case p.primaryFinding() != nil, hasNothingToExplain && p.omits(omitStageDetails), p.isSaidByChain(stage):
 			continue
 		}
 		if same := slices.IndexFunc(lines, func(l stageLine) bool { return l.status == status && l.text == text }); same >= 0 {
@@ -102,4 +102,9 @@ func (p *printer) describeStage(l *finding.StageStatus) (name, text string) {
 		text = strings.ReplaceAll(formatObserved(p.Screen, l.Facts), "\u00a0", " ")
 	}
 	return p.stageName(l), text
+}
+
+// isSaidByChain is false for a stage whose text gives the reason why it is unknown.
+func (p *printer) isSaidByChain(stage *finding.StageStatus) bool {
+	return p.chainsReplaceStages() && (stage.Status != "unknown" || stage.HasOnlyCounts || p.report.OpenQuestion != nil)
 }

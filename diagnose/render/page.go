@@ -74,6 +74,7 @@ type page struct {
 	Problem        string
 	Verdict        pageVerdict
 	Flows          excerpt[pageFlow]
+	Chains         excerpt[chainView]
 	HasPlots       bool
 	Findings       excerpt[pageFinding]
 	Outcomes       []outcomeCount
@@ -156,6 +157,7 @@ func newPage(r *finding.Report, o PageOptions) *page {
 		Problem:        p.prose(o.Problem),
 		Verdict:        p.pageVerdict(),
 		Flows:          flows,
+		Chains:         excerptOf(p.shownChains(), maxChains, p.chainView),
 		HasPlots:       slices.ContainsFunc(flows.Items, func(f pageFlow) bool { return len(f.Plots) > 0 }),
 		Findings:       excerptOf(r.Findings, maxPageFindings, p.pageFinding),
 		Outcomes:       countOutcomes(r.Groups),

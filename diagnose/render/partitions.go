@@ -31,6 +31,7 @@ func (p *printer) printPartitionTable() error {
 	}
 	differs := func(x *finding.PartitionResult) bool { return x.Status != rows[0].Status }
 	isRepetitive := len(rows) > 3 && !slices.ContainsFunc(rows, differs) && p.primaryFinding() != nil
+	isRepetitive = isRepetitive || len(p.shownChains()) == 1 && !slices.ContainsFunc(rows, differs)
 	isOnlyClue := p.needsClues() && p.primaryFinding() == nil
 	if len(rows) == 0 || !p.opts.Verbose && (isRepetitive || p.omits(omitTable) && !isOnlyClue) {
 		return nil

@@ -21,6 +21,8 @@ type Report struct {
 	NotChecked    []NotChecked      `json:"notChecked"`
 	// Groups holds the failover outcome of each evaluated group, worst first.
 	Groups []GroupOutcome `json:"groups,omitempty"`
+	// Chains has the most telling partition of each group that --group selects, or of the only group. The worst is first.
+	Chains []Chain `json:"chains,omitempty"`
 	// OpenQuestion is set if the verdict is unknown, and one more command would decide.
 	OpenQuestion *OpenQuestion `json:"openQuestion,omitempty"`
 	// Workaround is a command that lets groups fail over before the causes are fixed. It is nil if it would help no group.

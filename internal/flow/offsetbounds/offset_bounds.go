@@ -294,6 +294,11 @@ func MayBeDeletedOnTarget(row flow.GroupPartition, b *Bounds) bool {
 	return false
 }
 
+// AreBothLogsDense reports whether each offset of either log is known to hold a replicated record.
+func AreBothLogsDense(row flow.GroupPartition) bool {
+	return sourceOffsetsAreDense(row) && TargetOffsetsAreDense(row)
+}
+
 // sourceOffsetsAreDense reports whether every source offset is known to hold a record that the connector replicates.
 func sourceOffsetsAreDense(row flow.GroupPartition) bool {
 	f := row.Flow

@@ -9,19 +9,22 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/term"
 )
 
-// printChains prints the stages of each flow in one line. Flows whose stages have the same statuses share it. f, which
+// printStageMarks prints the stages of each flow in one line. Flows whose stages have the same statuses share it. f, which
 // may be nil, is the finding in the headline.
-func (p *printer) printChains(f *finding.Finding) {
+func (p *printer) printStageMarks(f *finding.Finding) {
+	if p.chainsReplaceStages() {
+		return
+	}
 	flows := p.flowsWithStages()
 	if f != nil && slices.Contains(flows, f.Flow) {
-		p.printChainLine("Chain", p.chainOf(f.Flow))
+		p.printMarksLine("Chain", p.stageMarksOf(f.Flow))
 		if !p.omits(omitStageDetails) {
-			p.printNamedChains("", slices.DeleteFunc(flows, func(name string) bool { return name == f.Flow }))
+			p.printMarksOfFlows("", slices.DeleteFunc(flows, func(name string) bool { return name == f.Flow }))
 		}
 	} else if len(flows) == 1 {
-		p.printChainLine("Chain", p.chainOf(flows[0]))
+		p.printMarksLine("Chain", p.stageMarksOf(flows[0]))
 	} else {
-		p.printNamedChains("Chain", flows)
+		p.printMarksOfFlows("Chain", flows)
 	}
 }
 
@@ -43,20 +46,20 @@ func (p *printer) busyFlows() []finding.FlowInfo {
 	return slices.DeleteFunc(slices.Clone(p.report.Flows), func(f finding.FlowInfo) bool { return f.IsIdle })
 }
 
-func (p *printer) printNamedChains(label string, flows []string) {
+func (p *printer) printMarksOfFlows(label string, flows []string) {
 	var chains []string
 	flowsOf := map[string][]string{}
 	for _, flow := range flows {
-		chain := p.chainOf(flow)
+		chain := p.stageMarksOf(flow)
 		chains, flowsOf[chain] = appendUnique(chains, chain), append(flowsOf[chain], p.clean(flow))
 	}
 	for _, chain := range chains {
 		names := joinFirst(p.Screen, flowsOf[chain], 5) + ":"
 		if p.fitsField(names + " " + chain) {
-			p.printChainLine(label, names+" "+chain)
+			p.printMarksLine(label, names+" "+chain)
 		} else {
 			p.field(label, names)
-			p.printChainLine("", chain)
+			p.printMarksLine("", chain)
 		}
 		label = ""
 	}
@@ -66,8 +69,8 @@ func (p *printer) fitsField(text string) bool {
 	return overviewLabelWidth+term.DisplayWidth(stripColors(text)) <= p.Screen.TextWidth()
 }
 
-// printChainLine drops the colors of a chain that has to be wrapped, because wrapping would count them as text.
-func (p *printer) printChainLine(label, chain string) {
+// printMarksLine drops the colors of a chain that has to be wrapped, because wrapping would count them as text.
+func (p *printer) printMarksLine(label, chain string) {
 	if !p.fitsField(chain) {
 		p.field(label, stripColors(chain))
 		return
@@ -75,8 +78,8 @@ func (p *printer) printChainLine(label, chain string) {
 	p.Line(p.Screen.ApplyStyle(term.StyleBold, term.PadRight(label, overviewLabelWidth)) + strings.ReplaceAll(chain, "\u00a0", " "))
 }
 
-// chainOf returns a line such as "✔ topics → ✔ offset syncs → ✖ checkpoints → ...".
-func (p *printer) chainOf(flow string) string {
+// stageMarksOf returns a line such as "✔ topics → ✔ offset syncs → ✖ checkpoints → ...".
+func (p *printer) stageMarksOf(flow string) string {
 	const fullNamesWidth = 90 // on a narrower screen, the full names need a second line
 	var links []string
 	for i := range p.report.Stages {

@@ -1,0 +1,122 @@
+package engine
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/chain"
+	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+)
+
+// chainChoice is the partition whose chain stands for a group.
+type chainChoice struct {
+	*assessedPartition
+	isReturned bool // its topic came from the target
+}
+
+// chains returns the chain of each group that --group selects, or of the only group. Both lists have one entry for each flow.
+func (e *engine) chains(own, returned [][]assessedPartition) []finding.Chain {
+	isNamed := len(e.model.Snap.Scope.Groups) > 0
+	best, partitions := map[string]chainChoice{}, map[subjectKey]int{}
+	for n, rows := range slices.Concat(own, returned) {
+		for i := range rows {
+			c := chainChoice{&rows[i], n >= len(own)}
+			if c.partition.Part < 0 || !isNamed && c.result.Outcome == finding.OutcomeExcluded {
+				continue
+			}
+			partitions[c.groupKey()]++
+			if other, exists := best[c.result.Group]; !exists || compareChoices(c, other) < 0 {
+				best[c.result.Group] = c
+			}
+			if !isNamed && len(best) > 1 {
+				return nil
+			}
+		}
+	}
+
+	var chains []finding.Chain
+	faults := e.faultsBySubject()
+	for _, c := range slices.SortedFunc(maps.Values(best), compareChoices) {
+		built := c.chain(faults)
+		built.OtherPartitions = partitions[c.groupKey()] - 1
+		chains = append(chains, built)
+	}
+	return chains
+}
+
+func (c chainChoice) groupKey() subjectKey {
+	return subjectKey{flow: c.result.Flow, group: c.result.Group}
+}
+
+func (c chainChoice) chain(bySubject map[subjectKey][]*finding.Finding) finding.Chain {
+	row, faults := c.partition, chain.Faults{}
+	for _, fd := range covering(bySubject, subjectKey{row.Flow.Name(), row.Group, row.Topic, row.Part}) {
+		isOnlyRisk := isBackgroundFinding(fd) || isRiskToRecords(fd) || isOfOtherPath(fd, row)
+		if fd.CodeText == c.result.Status || !isOnlyRisk {
+			faults[fd.Stage] = max(faults[fd.Stage], fd.Severity)
+		}
+	}
+	if c.isReturned {
+		return chain.OfReturned(flow.ReturnedPartition{Row: row}, faults)
+	}
+	return chain.Of(row, faults)
+}
+
+// faultsBySubject returns the warnings and errors, including those that are listed under a cause.
+func (e *engine) faultsBySubject() map[subjectKey][]*finding.Finding {
+	faults := map[subjectKey][]*finding.Finding{}
+	for _, c := range e.candidates {
+		fd := c.finding
+		if fd.Severity < finding.Warning || fd.IsLikely || fd.IsInconclusive() || c.rootCause().acceptReason != "" {
+			continue
+		}
+		subjects := fd.Subjects
+		if len(subjects) == 0 {
+			subjects = []finding.Subject{fd.Subject}
+		}
+		for _, s := range subjects {
+			key := subjectKeyOf(&finding.Finding{Flow: fd.Flow, Subject: s})
+			faults[key] = append(faults[key], fd)
+		}
+	}
+	return faults
+}
+
+// compareChoices puts the more telling partition first.
+func compareChoices(a, b chainChoice) int {
+	return cmp.Or(
+		slices.Compare(b.weight(), a.weight()),
+		cmp.Compare(a.result.Group, b.result.Group),
+		cmp.Compare(a.result.Topic, b.result.Topic),
+		cmp.Compare(a.result.Partition, b.result.Partition))
+}
+
+// weight lists what makes a partition telling, the most important first.
+func (c chainChoice) weight() []int64 {
+	r := c.result
+	oneIf := func(holds bool) int64 {
+		if holds {
+			return 1
+		}
+		return 0
+	}
+	most := func(count *finding.CountRange) int64 {
+		if count == nil {
+			return 0
+		}
+		return *cmp.Or(count.Max, &count.Min)
+	}
+	return []int64{
+		oneIf(r.Disposition == finding.DispositionFaulty),
+		int64(outcome.Rank(r.Outcome)),
+		oneIf(r.Disposition == finding.DispositionUnknown),
+		oneIf(!c.isReturned),
+		oneIf(r.Committed.Source.OrZero() > 0 && !r.Committed.Target.Known()),
+		most(r.Resume.Skipped) + most(r.Resume.SkippedIfTest),
+		most(r.Resume.Duplicates),
+		oneIf(r.Committed.Source.OrZero() > 0),
+	}
+}

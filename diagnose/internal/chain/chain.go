@@ -1,0 +1,90 @@
+// Package chain follows one committed offset through its offset sync and checkpoint to the target, and explains why the
+// two ends differ. It needs no user records, and decides no verdict.
+package chain
+
+import (
+	"cmp"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+)
+
+// Faults has the highest severity of the findings that concern the partition, for each stage.
+type Faults map[finding.Stage]finding.Severity
+
+// Of returns the chain of a group partition.
+func Of(row flow.GroupPartition, faults Faults) finding.Chain {
+	c := commitsOf(row)
+	sync := syncOf(row)
+	c.OffsetSync = pairLink(row.Flow, sync.State(), sync.OrZero())
+	checkpoint := row.Checkpoint().OrZero()
+	c.Checkpoint = pairLink(row.Flow, row.Checkpoint().State(),
+		syncstore.Sync{Upstream: checkpoint.Upstream, Downstream: checkpoint.Downstream, Time: checkpoint.Time})
+	setStates(&c, row, faults)
+	c.Difference = splitDifference(row)
+	describe(&c, row)
+	return c
+}
+
+// OfReturned returns the chain in a topic that came from the target, which has only its two ends.
+func OfReturned(r flow.ReturnedPartition, faults Faults) finding.Chain {
+	c := commitsOf(r.Row)
+	unused := finding.Link{State: finding.LinkIdle, Source: snapshot.AbsentFact[int64](), Target: snapshot.AbsentFact[int64]()}
+	c.OffsetSync, c.Checkpoint = unused, unused
+	c.TargetCommit.State = cmp.Or(faults.stateOf(finding.StageCheckpoints, finding.StageCommit, finding.StageAccuracy), finding.LinkIdle)
+	describeReturned(&c, r.Row)
+	return c
+}
+
+func commitsOf(row flow.GroupPartition) finding.Chain {
+	f := row.Flow
+	c := finding.Chain{Flow: f.Name(), Group: row.Group, Topic: row.Topic, TargetTopic: row.TargetTopicName, Partition: row.Part}
+	c.SourceCommit = commitLink(f, row.SourceCommit(), flow.LookupGroup(f.Src, row.Group), row.SourcePartition())
+	c.TargetCommit = commitLink(f, row.TargetCommit(), row.TargetGroup(), row.TargetPartition())
+	c.SourceCommit.Source = offsetFact(row.SourceOffset().Get())
+	c.TargetCommit.Target = offsetFact(row.TargetOffset().Get())
+	return c
+}
+
+func commitLink(
+	f *flow.Flow, commit snapshot.Fact[snapshot.CommittedOffset], group snapshot.Fact[snapshot.Group], log snapshot.Fact[snapshot.Partition],
+) finding.Link {
+	link := finding.Link{State: stateOfFact[commit.State()], AgeSeconds: ageOf(f, commit.OrZero().Time)}
+	if members := group.OrZero().Members.OrZero(); len(members) > 0 || group.Absent() || group.OrZero().State.OrZero() == kafka.StateEmpty {
+		link.Members = new(len(members))
+	}
+	if end, isKnown := log.OrZero().End.Value(); isKnown && commit.Known() && commit.OrZero().Offset >= 0 {
+		link.Lag = new(end - commit.OrZero().Offset)
+	}
+	return link
+}
+
+func pairLink(f *flow.Flow, state snapshot.FactState, pair syncstore.Sync) finding.Link {
+	return finding.Link{
+		State:      stateOfFact[state],
+		Source:     offsetFact(pair.Upstream, state),
+		Target:     offsetFact(pair.Downstream, state),
+		AgeSeconds: ageOf(f, pair.Time),
+	}
+}
+
+// offsetFact has no reason for an unknown offset, so that JSON omits it.
+func offsetFact(offset int64, state snapshot.FactState) snapshot.Fact[int64] {
+	switch state {
+	case snapshot.Known:
+		return snapshot.KnownFact(offset)
+	case snapshot.Absent:
+		return snapshot.AbsentFact[int64]()
+	}
+	return snapshot.Fact[int64]{}
+}
+
+func ageOf(f *flow.Flow, timeMs int64) *int64 {
+	if f.Model.WriteTime(timeMs) <= 0 || f.Model.IsFromPaste() {
+		return nil
+	}
+	return new(max(0, f.Model.SnapshotEndMs-timeMs) / 1000)
+}

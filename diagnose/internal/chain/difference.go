@@ -1,0 +1,61 @@
+package chain
+
+import (
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+)
+
+// splitDifference returns the reasons for which the target commit differs from the source commit. They count offsets,
+// which include transaction markers, so that they always add up.
+func splitDifference(row flow.GroupPartition) []finding.DifferencePart {
+	source, target := row.SourceOffset().ValueOr(-1), row.TargetOffset().ValueOr(-1)
+	if source < 0 || target < 0 {
+		return nil
+	}
+	parts := splitOtherCommit(row, source, target)
+	if followsCheckpoints(row) {
+		parts = splitAlongCheckpoint(row, source, target)
+	}
+	return slices.DeleteFunc(parts, func(p finding.DifferencePart) bool { return p.Offsets == 0 })
+}
+
+// followsCheckpoints reports whether the target commit may be the checkpoint, or an earlier one.
+func followsCheckpoints(row flow.GroupPartition) bool {
+	checkpoint, exists := row.Checkpoint().Value()
+	return exists && row.TargetOffset().OrZero() <= checkpoint.Downstream && !residence.WasConsumedOnTarget(row)
+}
+
+func splitOtherCommit(row flow.GroupPartition, source, target int64) []finding.DifferencePart {
+	shift, isSteady := shiftAt(row, source)
+	rest := finding.DifferencePart{Reason: finding.ReasonUnsplit, Offsets: source - shift - target}
+	if isSteady {
+		rest.Reason = finding.ReasonOtherCommit
+	}
+	return []finding.DifferencePart{{Reason: finding.ReasonNumbering, Offsets: shift}, rest}
+}
+
+func splitAlongCheckpoint(row flow.GroupPartition, source, target int64) []finding.DifferencePart {
+	checkpoint := row.Checkpoint().OrZero()
+	// A task writes no checkpoint while the translation stays the same, so waiting would not make up for that progress.
+	translated := checkpoint.Upstream
+	if next, isKnown := row.NextTranslation(source); isKnown && next <= checkpoint.Downstream {
+		translated = max(translated, source)
+	}
+	shift, isSteady := shiftAt(row, checkpoint.Upstream)
+	if sync, isFound := syncBehindCheckpoint(row); isFound {
+		shift, isSteady = shiftOf(sync), true
+	}
+	rest := finding.DifferencePart{Reason: finding.ReasonTranslation, Offsets: translated - shift - checkpoint.Downstream}
+	if isSteady && rest.Offsets >= 0 {
+		rest.Reason = finding.ReasonRounding
+	}
+	return []finding.DifferencePart{
+		{Reason: finding.ReasonNumbering, Offsets: shift},
+		rest,
+		{Reason: finding.ReasonSinceCheckpoint, Offsets: source - translated},
+		{Reason: finding.ReasonUncommitted, Offsets: checkpoint.Downstream - target},
+	}
+}
