@@ -8,6 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
@@ -105,6 +106,7 @@ func (s skip) notChecked(code finding.Code) finding.NotChecked {
 	n := finding.NotChecked{Check: code.String(), Why: s.reason.String(), Count: 1}
 	if s.Flow != nil {
 		n.Flow = s.Flow.Name()
+		n.IsDetail = s.reason.HasSameCause(activity.MM2DownReason(s.Flow)) // the overview says that
 		if isOfUnaskedWorker := s.Flow.LacksConnectURL() && s.reason.HasSameCause(s.Flow.Tasks.Reason()); isOfUnaskedWorker {
 			n.Needs, n.IsDetail = "--connect-url", true // the summary has it as not read
 		}

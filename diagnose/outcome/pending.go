@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
@@ -62,8 +61,8 @@ func pendingOutcome(row flow.GroupPartition, why string, hasFault bool) (finding
 // stallReason returns what is known about why pending work of the flow does not get done, as the end of a sentence.
 func stallReason(row flow.GroupPartition) string {
 	f := row.Flow
-	if state, why := activity.Liveness(f); state >= activity.LivenessSuspect {
-		return "; MirrorMaker 2 may be stopped, frozen or restarting: " + strings.Replace(why, "MirrorMaker 2", "it", 1)
+	if state, _ := activity.Liveness(f); state >= activity.LivenessSuspect {
+		return "; MirrorMaker 2 may be stopped, frozen or restarting"
 	}
 	var reason string
 	for _, key := range slices.Sorted(maps.Keys(ConnectorOfInterval)) {

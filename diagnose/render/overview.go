@@ -34,11 +34,8 @@ func (p *printer) printOverview() {
 }
 
 func (p *printer) printOverviewWithoutFinding(detail string) {
-	isDown := slices.ContainsFunc(p.report.Flows, mayBeDown)
 	p.field("Detail", detail)
-	if !isDown {
-		p.field("First", p.stopWarning())
-	}
+	p.field("First", p.stopWarning())
 	p.printOpenQuestion()
 	p.field("Evidence", p.prose(p.lastActivity()))
 	p.printLogClues(p.field, "Repeats", p.report.Summary.Recurring)
@@ -80,7 +77,7 @@ func (p *printer) printOpenQuestion() {
 func (p *printer) stopWarning() string {
 	for _, f := range p.busyFlows() {
 		if f.SignOfStop != "" {
-			return fmt.Sprintf("MirrorMaker 2 may be stopped for %s, so check that it is running: %s", p.clean(f.Name), p.prose(f.SignOfStop))
+			return fmt.Sprintf("MirrorMaker 2 may be stopped for %s (MM2D-112): %s", p.clean(f.Name), p.prose(f.SignOfStop))
 		}
 	}
 	return ""

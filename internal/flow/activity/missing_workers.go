@@ -3,6 +3,7 @@ package activity
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
@@ -34,7 +35,7 @@ func HasNoWorker(f *flow.Flow) bool {
 func SignOfStop(f *flow.Flow) string {
 	state, why := Liveness(f)
 	if state == LivenessSuspect {
-		return why
+		return strings.Replace(why, "MirrorMaker 2", "it", 1)
 	}
 	last, hasWritten := LastActivity(f)
 	silentMs := f.Model.SnapshotStartMs - last.At
