@@ -27,6 +27,7 @@ func groupsCheckpointedBy(v *flow.Flow) map[string]bool {
 // pollOf returns what this round has noticed of a group. The opposite flow's checkpoints count only the first time.
 func (f *Follower) pollOf(g *group) residence.Poll {
 	poll := residence.Poll{IsKnownOnlyByCheckpoints: f.checkpointedOnTarget[g.id] && len(g.translations) == 0}
+	poll.WasFollowedFromTarget = f.takeOrigin(g)
 	delete(f.checkpointedOnTarget, g.id)
 	for _, o := range g.source {
 		if before := g.translationFor(o.Topic, o.Partition); before != nil && before.commit() != o.Offset {
@@ -37,7 +38,8 @@ func (f *Follower) pollOf(g *group) residence.Poll {
 }
 
 // forgetTraces is for a group without offsets on either cluster, whose id is free for a new group.
-func (g *group) forgetTraces() {
+func (f *Follower) forgetTraces(g *group) {
+	f.takeOrigin(g)
 	g.memory, g.usedOnTarget = residence.Memory{}, false
 }
 

@@ -8,6 +8,7 @@
 package follow
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -54,6 +55,9 @@ type Config struct {
 
 	SavedState *statefile.State // state of an earlier run; may be nil
 	SaveState  func(*statefile.State) error
+	// OppositeState is the saved state of the opposite flow, and Origins is shared with its Follower. Either may be nil.
+	OppositeState *statefile.State
+	Origins       *Origins
 
 	// IsStateOnly is set if no offset will be written or shown, so that it does not matter where a group lives.
 	IsStateOnly bool
@@ -70,7 +74,7 @@ type Journal interface {
 
 // Follower keeps the target's group offsets in sync with the source. It is not safe for concurrent use.
 type Follower struct {
-	config         Config // InitialSnapshot and SavedState are cleared to save memory
+	config         Config // InitialSnapshot and the saved states are cleared to save memory
 	base           snapshot.Snapshot
 	source, target *cluster
 	mm2            mm2Sync
@@ -128,7 +132,8 @@ func New(c Config) (*Follower, error) {
 	f.ledgers = fetch.LedgersOf(c.SavedState)
 	f.loop = replicationLoopOf(view, c.Now())
 	f.backlog.unread, f.backlog.inTurn = map[kafka.TopicPartition]unreadPartition{}, map[kafka.TopicPartition]int64{}
-	f.config.InitialSnapshot, f.config.SavedState = nil, nil
+	f.config.InitialSnapshot, f.config.SavedState, f.config.OppositeState = nil, nil, nil
+	f.config.Origins = cmp.Or(c.Origins, &Origins{})
 	if c.Selection.NoMirrorMaker {
 		f.mm2 = mm2Sync{note: "no MirrorMaker 2 was found: topics and offsets are matched by record content alone"}
 	}
@@ -143,9 +148,10 @@ func New(c Config) (*Follower, error) {
 		return nil, err
 	}
 	if c.SavedState != nil {
-		return f, f.restore(c.SavedState)
+		err = f.restore(c.SavedState)
 	}
-	return f, nil
+	f.restoreOrigins(view, c.OppositeState)
+	return f, err
 }
 
 func findFlow(s *snapshot.Snapshot, name string) *flow.Flow {
@@ -218,6 +224,7 @@ func (f *Follower) write(ctx context.Context, p *plan.Plan, r *Report) (err erro
 	if len(p.Groups) == 0 {
 		return nil
 	}
+	f.shareOrigins(p)
 	r.grades = map[groupPartition]proof.Grade{}
 	for g, row := range p.Rows() {
 		r.grades[groupPartition{g.TargetGroup, row.TargetTopic, row.Partition}] = row.Grade

@@ -153,6 +153,9 @@ func (f *Follower) unwrittenStatus(g *group) GroupStatus {
 			return GroupStatus{State: StateRefused, Reason: because, Fix: adviceIfMoved(r)}
 		}
 	case residence.PossibleFormerHome:
+		if len(g.target) > 0 {
+			return heldAtOriginStatus(v)
+		}
 		return deletedOnTargetStatus(v)
 	case residence.FormerHome:
 		return deletedAfterMoveStatus(StateRefused)

@@ -59,10 +59,12 @@ func (p *testPair) follow(settings string, changes ...func(*Config)) {
 	for _, f := range setup.EnabledFlows() {
 		request.Flows = append(request.Flows, collect.FlowFromConfig(f, "mm2.properties"))
 	}
+	origins := &Origins{}
 	start := func(name string, source, target *wire.Client, written *testCluster) *Follower {
 		c := Config{InitialSnapshot: collect.TakeSnapshot(p.t.Context(), request), Source: source, Target: target, Now: request.Now, IsOneOfSeveral: true}
 		c.Selection = planner.Selection{Flow: name, TranslatesReturnedTopics: true, Options: plan.Options{AllowRewind: true}}
 		c.SaveState = func(s *statefile.State) error { p.saved[name] = s; return nil }
+		c.Origins = origins
 		for _, change := range changes {
 			change(&c)
 		}

@@ -50,7 +50,7 @@ func (f *Follower) poll(ctx context.Context, now time.Time) (unlisted, err error
 		source, target := positions[g.id], targetOffsets[g.targetID]
 		err := cmp.Or(firstError(source), firstError(target), states[g.targetID].Err, sourceStates[g.id].Err)
 		if isGoneFromBoth := err == nil && len(source.Offsets)+len(target.Offsets) == 0; isGoneFromBoth && f.isTwoWay {
-			g.forgetTraces()
+			f.forgetTraces(g)
 		}
 		switch isGone := !g.isListed && len(source.Offsets) == 0; {
 		case err != nil:

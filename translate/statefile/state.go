@@ -38,7 +38,7 @@ type State struct {
 	PackedGroups []PackedGroupOffsets `json:"groups,omitempty"`
 	// Syncs is the saved content of MirrorMaker 2's offset-syncs topic. It may be nil.
 	Syncs *StoredOffsetSyncs `json:"syncs,omitempty"`
-	// UsedOnTarget lists the groups that were last active on the target.
+	// UsedOnTarget lists the groups that were last active on the target or, in a two-way pair, may live there.
 	UsedOnTarget []string `json:"usedOnTarget,omitempty"`
 	// FailedOver lists the groups in UsedOnTarget whose consumers were seen committing on the target.
 	FailedOver []string `json:"failedOver,omitempty"`

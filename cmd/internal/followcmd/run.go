@@ -19,6 +19,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/cmd/internal/output"
 	"github.com/mm2doctor/mm2doctor/diagnose/watch"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/internal/term"
@@ -50,6 +51,7 @@ func runFollow(ctx context.Context, o *followOptions) error {
 	if err != nil {
 		return err
 	}
+	config.Origins = &follow.Origins{}
 	opened, err := o.openWhenReachable(ctx, flowOpener{config, saved})
 	if opened == nil {
 		return err
@@ -58,6 +60,9 @@ func runFollow(ctx context.Context, o *followOptions) error {
 	s, flows := opened.session, opened.flows
 	for i := range flows {
 		flows[i].monitor = &follow.Monitor{Flow: flows[i].name, Interval: o.Interval, Now: o.Now}
+		if saved.Find(flows[i].name) == nil {
+			o.recallOrigins(config.Origins, flows[i], len(flows) > 1)
+		}
 	}
 	o.Streams.EndProgress()
 	stop, err := o.serveAndWatch(ctx, s.Fork(), flows)
@@ -133,6 +138,22 @@ func (o *followOptions) journalDir(flow string, isOneOfSeveral bool) string {
 		return filepath.Join(o.Journal, name)
 	}
 	return cmp.Or(o.Journal, "mm2doctor-"+name+"-follow")
+}
+
+// recallOrigins lets the opposite flow's journal stand in for a state file.
+func (o *followOptions) recallOrigins(origins *follow.Origins, f followedFlow, isOneOfSeveral bool) {
+	if hasOnlyOwnJournal := o.Journal != "" && !isOneOfSeveral; hasOnlyOwnJournal {
+		return
+	}
+	from, to := f.follower.Clusters()
+	opposite := mm2.ParseFlowID(f.name).Reversed().String()
+	groups, err := journal.RecentGroups(o.journalDir(opposite, isOneOfSeveral), to, from)
+	if err != nil {
+		o.Streams.Notef("not all groups that were followed along %s are known: %v", opposite, err)
+	}
+	for _, group := range groups {
+		origins.Add(to, from, group)
+	}
 }
 
 func (o *followOptions) logf(format string, args ...any) {

@@ -77,7 +77,7 @@ func (o *Options) NewFollower(ctx context.Context, s *session.Session, c follow.
 	}
 	// The follower refuses the state of another flow. But a flow may join the file of the others in its process.
 	name := planner.Flow.String()
-	c.SavedState = saved.Pick(name)
+	c.SavedState, c.OppositeState = saved.Pick(name), saved.Find(planner.Flow.Reversed().String())
 	isSaved := func(f snapshot.Flow) bool { return saved.Find(f.Name()) != nil }
 	if c.IsOneOfSeveral && slices.ContainsFunc(s.Request.UnselectedFlows, isSaved) {
 		c.SavedState = saved.Find(name)

@@ -19,7 +19,8 @@ const (
 	SecondHome   // it lives on both clusters
 	PossibleHome // nothing shows which of the two clusters is the standby
 	DisputedHome // within this pair, its consumers have run only away from its declared home
-	// PossibleFormerHome is for a group that may have been deleted on the target, or have expired there.
+	// PossibleFormerHome is for a group that may have been deleted on the target, or have expired there, or that
+	// was followed from there and has since run on the source.
 	PossibleFormerHome
 	FormerHome // in a one-way flow, the history places the group on the target, where it has no offsets
 )
@@ -64,7 +65,7 @@ func (o Observer) roleInTwoWayPair(f *flow.Flow, group string, r Residence) Targ
 	case hasRunOnTarget:
 		return PossibleHome
 	case o.Memory.MayLiveOnTarget:
-		return PossibleFormerHome
+		return o.roleOfRememberedHome(f, group)
 	case r.Home == OnSource && f.Src.GroupHasRun(group):
 		return Standby
 	}
