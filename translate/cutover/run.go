@@ -324,8 +324,17 @@ func (r *runner) runSteps(ctx, waiting context.Context) error {
 // findNextMove decides whether the run goes on with r.move, or begins a new move, for which it clears r.move. isDone is
 // set if there is no move to make, and the run has recorded an incident instead.
 func (r *runner) findNextMove(ctx context.Context) (isDone bool, _ error) {
+	reopened, err := r.reopenDisputedMoves()
+	if err != nil {
+		r.move = nil // its summary would ask for the consumers to be started
+		return false, err
+	}
 	if r.move != nil && r.move.IsPending() {
 		r.ownGroups = slices.DeleteFunc(r.move.groupIDs(), func(id string) bool { return r.history.pending[id].Move != r.move })
+		return false, nil
+	}
+	if len(reopened) > 0 {
+		r.ownGroups, r.move, r.accepted = reopened, nil, nil
 		return false, nil
 	}
 	if !r.wave.hasWritten() {
@@ -334,7 +343,6 @@ func (r *runner) findNextMove(ctx context.Context) (isDone bool, _ error) {
 	var changed []string
 	if r.move != nil && !r.move.IsProducersOnly() {
 		var reason string
-		var err error
 		if changed, reason, err = r.changedSinceWrite(ctx); err != nil {
 			return false, err
 		}

@@ -137,7 +137,7 @@ func (o *cutoverRunOptions) run(ctx context.Context, name string) error {
 		}
 	}
 	wave, err := run.Execute(ctx)
-	err = o.explainUnknownGroup(ctx, q, err)
+	err = o.explainDisputedMove(o.explainUnknownGroup(ctx, q, err))
 	if wave != nil {
 		o.summarize(wave, q.Store, list)
 	} else if o.DryRun && err == nil && !list.IsJSON {
@@ -184,6 +184,11 @@ func (o *cutoverRunOptions) rerunCommandLine(name, arg string, q cutover.Request
 	if flows := q.Session.Flows(); namesSide && len(o.Flows) == 0 && len(flows) == 1 {
 		again.Flows = []string{input.FormatFlowFlag(flows[0].Name())}
 	}
+	return again.runCommandLine(name, o.runArgs()...) + reminder
+}
+
+// runArgs returns the flags of this run, apart from those that name the clusters and the directory.
+func (o *cutoverRunOptions) runArgs() []string {
 	flags := o.waveArgs()
 	if o.QuietPeriod != defaultQuietPeriod {
 		flags = append(flags, "--quiet-period", o.QuietPeriod.String())
@@ -201,7 +206,7 @@ func (o *cutoverRunOptions) rerunCommandLine(name, arg string, q cutover.Request
 	addIf(o.Yes, "--yes")
 	addIf(o.NoWait, "--no-wait")
 	addIf(o.NoComparison, "--no-compare")
-	return again.runCommandLine(name, flags...) + reminder
+	return flags
 }
 
 // summarize prints the wave's verdict and, if offsets were written, saves its HTML report. A failure to save is only a

@@ -1,0 +1,144 @@
+package cutover
+
+import (
+	"cmp"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/translate/statefile"
+)
+
+// A move is disputed if its groups have gone on committing on the cluster that they left. Either it was a drill, or those
+// are stragglers. Only the operator can say which.
+
+// DisputedMoveError refuses a failover under the name of an unfinished, disputed move.
+type DisputedMoveError struct {
+	Wave, From, To string
+	Written        time.Time
+	Groups         []string // whose offsets on the source have changed since
+	// StateOfMove is the state file that the move has saved. It shows no later commit, so a run with it goes on.
+	StateOfMove string
+	// WaveForOthers is an unused name. It is set if the run has offsets to write, and so needs the current state file.
+	WaveForOthers string
+}
+
+func (e *DisputedMoveError) Error() string {
+	return fmt.Sprintf("wave %s set its offsets on %q at %s, but the state file shows newer commits of %s on %q; nothing was written",
+		e.Wave, e.To, e.Written.Format(time.RFC3339), flow.JoinTruncated(e.Groups, 5), e.From)
+}
+
+// reopenDisputedMoves returns the groups that a failover must move again, which takes --allow-rewind. They are all
+// selected groups of a disputed move, since a drill also advances those that have been idle on the source.
+func (r *runner) reopenDisputedMoves() (groups []string, _ error) {
+	if !r.fromInfo.Lost || r.State == nil || r.State.Flow != r.direction().String() {
+		return nil, nil
+	}
+	for _, e := range r.history.written {
+		if e.wave != r.wave || e.IsFinished() || e.From.Alias != r.fromInfo.Alias {
+			continue
+		}
+		selected := r.selectedGroupsOf(e)
+		if len(selected) == 0 {
+			continue
+		}
+		switch committing, err := r.history.committedSince(e, r.State); {
+		case err != nil:
+			return nil, err
+		case len(committing) == 0:
+		case r.PlanOptions.AllowRewind:
+			groups = append(groups, selected...)
+		default:
+			return nil, r.disputedMoveError(e, committing)
+		}
+	}
+	for _, id := range groups {
+		r.history.disregardLastStay(id)
+	}
+	return sortedSet(groups), nil
+}
+
+// selectedGroupsOf returns the groups for which a move is still the last one, and that the wave selects today.
+func (r *runner) selectedGroupsOf(e entry) (groups []string) {
+	matcher := func(patterns []string) func(string) bool {
+		if matches, err := flow.CompileNameMatcher(patterns); err == nil && len(patterns) > 0 {
+			return matches
+		}
+		return func(string) bool { return false } // the readiness check reports an invalid pattern
+	}
+	sel := r.wave.Selection
+	isNamed, isExcluded, isNamedTopic := matcher(sel.Groups), matcher(sel.ExcludedGroups), matcher(sel.Topics)
+	for _, g := range e.Groups {
+		last, _ := r.history.lastArrival(g.ID)
+		fitsTopics := len(sel.Topics) == 0 || slices.ContainsFunc(slices.Concat(g.SourceTopics, g.Topics), isNamedTopic)
+		isSelected := isNamed(g.ID) || len(sel.Groups) == 0 && fitsTopics
+		if last.Move == e.Move && isSelected && !isExcluded(g.ID) {
+			groups = append(groups, g.ID)
+		}
+	}
+	return groups
+}
+
+// committedSince returns the groups of a move that were seen on its source after the write, at other offsets than it has
+// translated. The time alone shows nothing, because a state file also renews that of an unchanged offset.
+func (h *history) committedSince(e entry, state *statefile.State) (groups []string, _ error) {
+	stored := h.planOf(e)
+	if stored.err != nil {
+		return nil, stored.err
+	}
+	type key struct {
+		group string
+		kafka.TopicPartition
+	}
+	translated := map[key]int64{}
+	for g, row := range stored.Rows() {
+		if row.SourceCommit != nil {
+			translated[key{g.Group, kafka.TopicPartition{Topic: row.Topic, Partition: row.Partition}}] = row.SourceCommit.Offset
+		}
+	}
+	for i := range state.Positions {
+		saved := &state.Positions[i]
+		before, wasTranslated := translated[key{saved.Group, kafka.TopicPartition{Topic: saved.Topic, Partition: saved.Partition}}]
+		isFirstCommit := !wasTranslated && saved.Target >= 0
+		hasChanged := isFirstCommit || wasTranslated && before != cmp.Or(saved.TruncatedCommit, saved.Offset)
+		isSeenAfterWrite := saved.Time > e.Times.Written.UnixMilli()
+		isMoved := stored.groups[saved.Group] != nil && h.location(saved.Group) == e.To.Alias
+		if isMoved && isSeenAfterWrite && hasChanged {
+			groups = append(groups, saved.Group)
+		}
+	}
+	return sortedSet(groups), nil
+}
+
+// disregardLastStay makes this run plan as if the group had never left, so that what it has read in a drill does not
+// count as consumed. The waves' files keep the moves.
+func (h *history) disregardLastStay(group string) {
+	standby := h.location(group)
+	for last, hasMoved := h.lastArrival(group); hasMoved && last.To.Alias == standby; last, hasMoved = h.lastArrival(group) {
+		h.arrivals[group], h.rolledBack[group] = h.arrivals[group][:len(h.arrivals[group])-1], last
+	}
+}
+
+func (r *runner) disputedMoveError(e entry, groups []string) error {
+	suffix := stateSuffix
+	if e.From.Lost {
+		suffix = failoverSuffix
+	}
+	var waveForOthers string
+	if onlyContinues := r.move != nil && r.move.IsWritten(); !onlyContinues {
+		waveForOthers = r.freeName(FailoverWave)
+	}
+	return problem.Wrap(problem.WriteRefused, &DisputedMoveError{
+		Wave:          r.wave.Name,
+		From:          e.From.Alias,
+		To:            e.To.Alias,
+		Written:       e.Times.Written,
+		Groups:        groups,
+		StateOfMove:   filepath.Join(r.Store.Dir, moveFileName(e.wave, e.number, suffix)),
+		WaveForOthers: waveForOthers,
+	})
+}
