@@ -95,6 +95,7 @@ func (g guide) withCurrentScreens(t *testing.T, page string) string {
 // varyingValue matches what differs between two runs of a command.
 var varyingValue = regexp.MustCompile(strings.Join([]string{
 	`\d{4}-\d\d-\d\d`,
+	`\d{8}T\d{6}Z`,
 	`\d\d:\d\d(Z|:\d\d(\.\d+)?)`,
 	`127\.0\.0\.1:\d+`,
 	`\b\d[\d.]* ?(ms|s|min)\b( \d+ s\b)?`,

@@ -329,7 +329,7 @@ func (r *Report) nextFields(w *cutover.Wave) []layout.Field {
 	if !m.From.Lost || !m.IsWritten() {
 		return []layout.Field{next, wayBack}
 	}
-	export := cutover.ExportFlags(w.ExportFile(), m.From.Alias, m.To.Alias, m.Topics)
+	export := cutover.ExportFlags(w.ExportFile(m), m.From.Alias, m.To.Alias, m.Topics)
 	lost := layout.Field{
 		Label: "lost",
 		Text: fmt.Sprintf("When %q returns, this command counts and saves the records that were "+
