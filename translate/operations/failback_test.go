@@ -25,6 +25,7 @@ import (
 type site struct {
 	t          *testing.T
 	address    string
+	cluster    *kfake.Cluster
 	client     *kgo.Client
 	syncsTopic string
 	log        []*kgo.Record
@@ -35,7 +36,7 @@ func newSite(t *testing.T, alias, other string) *site {
 	s := &site{t: t, syncsTopic: "mm2-offset-syncs." + other + ".internal"}
 	cluster := kfake.MustCluster(kfake.NumBrokers(1), kfake.ClusterID(alias), kfake.SeedTopics(1, "orders", s.syncsTopic))
 	t.Cleanup(cluster.Close)
-	s.address = cluster.ListenAddrs()[0]
+	s.cluster, s.address = cluster, cluster.ListenAddrs()[0]
 	s.client = must(kgo.NewClient(kgo.SeedBrokers(s.address)))
 	t.Cleanup(s.client.Close)
 	return s

@@ -1,15 +1,18 @@
 package operations
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
 	"sync/atomic"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/fetch"
+	"github.com/mm2doctor/mm2doctor/translate/follow"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/planner"
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
@@ -20,10 +23,15 @@ type RecordComparer struct {
 	Budget fetch.ReadBudget // for each flow
 	// Files may have ledgers, once AddStoredProofs has read them.
 	Files []*ProofFile
-	// IsRepeated spreads the reading of long logs over the diagnoses of watch.
+	// IsRepeated spreads the reading of long logs over the diagnoses of watch, and reuses results that still hold.
 	IsRepeated bool
+	// IsWanted, unless nil, selects the groups for which a repeated diagnosis reads records.
+	IsWanted func(flow, group string) bool
+	// Followed, unless nil, returns what this process has translated in a flow, or nil if it does not follow that.
+	Followed func(ctx context.Context, flow string) *follow.ExactOffsets
 
 	ledgers map[string]*fetch.Ledgers // by flow
+	kept    map[string]*keptComparisons
 }
 
 // repeatedComparisonBytes is how much each repeated diagnosis reads of ranges that nothing speaks against.
@@ -58,7 +66,7 @@ func (c *RecordComparer) optionsFor(name string, target *flow.Cluster) fetch.Opt
 func (c *RecordComparer) AddComparisons(ctx context.Context, s *session.Session, snap *snapshot.Snapshot) error {
 	reading, cancel := s.ContextWithDeadline(ctx)
 	defer cancel()
-	for i := range snap.Flows {
+	for i, view := range flow.NewModel(snap).Flows {
 		f := &snap.Flows[i]
 		all := planner.Selection{
 			Flow:    f.Name(),
@@ -78,16 +86,47 @@ func (c *RecordComparer) AddComparisons(ctx context.Context, s *session.Session,
 		positions := wants.OffsetsToTranslate()
 		o := c.optionsFor(f.Name(), flow.ClusterByAlias(snap, f.Target))
 		o.Progress = s.Progress
-		answers, _, err := fetch.TranslateOffsets(reading, ClustersForFetch(s), positions, o)
-		if err != nil {
-			answers = make([]planner.TranslationResult, len(positions))
-			for n := range answers {
-				answers[n].Reason = err.Error()
-			}
+		if c.IsRepeated {
+			f.RecordComparisons = c.nextComparison(reading, s, view, o).run(positions)
+		} else {
+			f.RecordComparisons = planner.ToRecordComparisons(positions, translateOrExplain(reading, s, positions, o))
 		}
-		f.RecordComparisons = planner.ToRecordComparisons(positions, answers)
 	}
 	return ctx.Err()
+}
+
+func (c *RecordComparer) nextComparison(ctx context.Context, s *session.Session, f *flow.Flow, o fetch.Options) repeatedComparison {
+	name := f.Name()
+	if c.kept == nil {
+		c.kept = map[string]*keptComparisons{}
+	}
+	c.kept[name] = cmp.Or(c.kept[name], &keptComparisons{contradicted: map[kafka.TopicPartition]bool{}})
+	next := repeatedComparison{
+		keptComparisons: c.kept[name],
+		flow:            f,
+		isWanted:        func(group string) bool { return c.IsWanted == nil || c.IsWanted(name, group) },
+		translate: func(requests []planner.TranslationRequest) ([]planner.TranslationResult, []kafka.TopicPartition) {
+			return translateOrExplain(ctx, s, requests, o), o.Ledgers.TakeContradicted()
+		},
+	}
+	if c.Followed != nil {
+		next.followed = c.Followed(ctx, name)
+	}
+	return next
+}
+
+// translateOrExplain puts an error into each result, so that the diagnosis goes on without the records.
+func translateOrExplain(
+	ctx context.Context, s *session.Session, requests []planner.TranslationRequest, o fetch.Options,
+) []planner.TranslationResult {
+	answers, _, err := fetch.TranslateOffsets(ctx, ClustersForFetch(s), requests, o)
+	if err != nil {
+		answers = make([]planner.TranslationResult, len(requests))
+		for n := range answers {
+			answers[n].Reason = err.Error()
+		}
+	}
+	return answers
 }
 
 func ClustersForFetch(s *session.Session) []fetch.Cluster {

@@ -22,6 +22,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/translate/follow"
 	"github.com/mm2doctor/mm2doctor/translate/operations"
 )
 
@@ -53,6 +54,8 @@ type Options struct {
 	Tree       bool
 	ShowGroups bool
 	Partitions string
+	// Followed is set by follow; see operations.RecordComparer.
+	Followed func(ctx context.Context, flow string) *follow.ExactOffsets
 
 	captureCommand  string // the diagnose command line stored in the input snapshot, if any
 	fromFile        bool   // the input is a snapshot or pasted output, not live clusters
@@ -149,13 +152,13 @@ func (o *Options) DiagnoseOptions(failOn finding.Severity) diagnose.Options {
 	}
 	opts.AddStoredProofs = o.addStoredProofs
 	if o.Records {
-		comparer := &operations.RecordComparer{IsRepeated: o.isWatching}
-		opts.CompareRecords = func(ctx context.Context, s *session.Session, snap *snapshot.Snapshot, _ *finding.Report) error {
+		comparer := &operations.RecordComparer{IsRepeated: o.isWatching, Followed: o.Followed}
+		opts.CompareRecords = func(ctx context.Context, s *session.Session, snap *snapshot.Snapshot, r *finding.Report) error {
 			limit, err := cmdline.ParseBudget(o.ReadBudget)
 			if err != nil {
 				return err
 			}
-			comparer.Budget, comparer.Files = limit, o.proofFiles
+			comparer.Budget, comparer.Files, comparer.IsWanted = limit, o.proofFiles, unsettledGroups(r)
 			// watch compares records only in some rounds, so a finding about their content would come and go.
 			if err := comparer.AddComparisons(ctx, s, snap); err != nil || o.isWatching {
 				return err

@@ -43,6 +43,17 @@ func (o *Options) WatchedOptions() diagnose.Options {
 	return opts
 }
 
+// unsettledGroups leaves out the groups that resume correctly by their offsets alone. One uncertain group would otherwise
+// cause a search for every new commit of all others.
+func unsettledGroups(r *finding.Report) func(flow, group string) bool {
+	type key struct{ flow, group string }
+	unsettled := map[key]bool{}
+	for _, g := range r.Groups {
+		unsettled[key{g.Flow, g.Group}] = g.Outcome != finding.OutcomeResumes || g.AssumesRepeats
+	}
+	return func(flow, group string) bool { return unsettled[key{flow, group}] }
+}
+
 // MaxRoundWait is how long a diagnosis waits for offsets to be translated. A round may spend 30 s on reading records.
 const MaxRoundWait = 45 * time.Second
 

@@ -1,0 +1,70 @@
+package cmd
+
+import (
+	"fmt"
+	"strings"
+	"sync/atomic"
+	"testing"
+
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
+)
+
+// countRecordFetches counts the Fetch requests for users' topics on both clusters.
+func (e *twoFlows) countRecordFetches() *atomic.Int64 {
+	var fetches atomic.Int64
+	for _, k := range e.clusters {
+		k.ControlKey(int16(kmsg.Fetch), func(r kmsg.Request) (kmsg.Response, error, bool) {
+			for _, topic := range r.(*kmsg.FetchRequest).Topics {
+				if strings.HasSuffix(topic.Topic, "orders") {
+					fetches.Add(1)
+				}
+			}
+			return nil, nil, false
+		})
+	}
+	return &fetches
+}
+
+// extendOrders appends the records up to 159 of a's orders, without an offset sync.
+func (e *twoFlows) extendOrders(cluster, topic string, from int) {
+	c, err := kgo.NewClient(kgo.SeedBrokers(e.clusters[cluster].ListenAddrs()...))
+	e.check(err)
+	defer c.Close()
+	var records []*kgo.Record
+	for i := from; i < 160; i++ {
+		records = append(records, &kgo.Record{Topic: topic, Value: fmt.Append(nil, "a", i), Timestamp: twoFlowsStart})
+	}
+	e.check(c.ProduceSync(e.Context(), records...).FirstErr())
+}
+
+// Without a state file, only compared records can confirm an offset above records that were replicated twice.
+func TestListenUsesWhatFollowHasTranslated(t *testing.T) {
+	e := newTwoFlows(t)
+	e.state = ""
+	e.extendOrders("a", "orders", 100)
+	e.extendOrders("b", "a.orders", 95)
+	offsets := kadm.Offsets{}
+	offsets.AddOffset("orders", 0, 130, 0)
+	e.check(e.admins["a"].CommitAllOffsets(t.Context(), "on-a", offsets))
+	e.expect(0, "", "follow", "--yes", "--once", "--journal", e.journal)
+	fetches := e.countRecordFetches()
+	e.expect(0, "", "follow", "--yes", "--once", "--journal", e.journal)
+	withoutListen := fetches.Swap(0)
+
+	_, metrics := e.serve("follow", "--yes", "--journal", e.journal)
+	e.await(metrics, `(?s)outcome="resumes"} 1.*outcome="resumes"} 1`)
+	if got := fetches.Load(); got != withoutListen || got == 0 {
+		t.Errorf("%d fetches with --listen, and %d without", got, withoutListen)
+	}
+}
+
+func TestListenCountsWhatAHigherOffsetSkips(t *testing.T) {
+	e := newTwoFlows(t)
+	offsets := kadm.Offsets{}
+	offsets.AddOffset("a.orders", 0, 35, -1)
+	e.check(e.admins["b"].CommitAllOffsets(t.Context(), "on-a", offsets))
+	_, metrics := e.serve("follow", "--yes", "--journal", e.journal)
+	e.await(metrics, `flow="a->b".*outcome="skips\w*"} 1`)
+}
