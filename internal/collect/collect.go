@@ -191,7 +191,8 @@ func (c *collector) readReplicationState(ctx context.Context, flows, unselected 
 		names = c.sourceGroupIDs(ctx) // the target's ListGroups may omit groups, so request the source's groups there by name
 	}
 	c.eachCluster(func(cl *cluster) {
-		if cl.isTarget {
+		// Without a flow, the group of a Connect cluster can still show whom to ask for one.
+		if foundNoFlow := len(flows) == 0 && len(c.UnresolvedFlows) > 0; cl.isTarget || foundNoFlow {
 			cl.out.Groups = c.readGroups(ctx, cl, names)
 		}
 	})

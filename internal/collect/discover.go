@@ -348,11 +348,6 @@ func missingFlowProblem(src, dst topicIndex, p ClusterPair) snapshot.UnresolvedF
 		pr.Cause = fmt.Sprintf("MirrorMaker 2 replicates to the target from %s, "+
 			"but no topic on the specified source has a target topic under such an alias", commaList(slices.Sorted(maps.Keys(known))))
 	}
-	if len(known) == 0 && (src.hasSyncs() || dst.hasSyncs()) && len(src.configs) == 0 {
-		pr.Cause = "a MirrorSourceConnector has created an offset-syncs topic, but the target has no checkpoints topic. Probably no " +
-			"MirrorCheckpointConnector was created, and only that connector translates offsets. Otherwise the flow has another target"
-		pr.Fix = "Ask the Connect worker: run this command again with --connect-url http://WORKER:8083"
-	}
 	reverse := slices.DeleteFunc(candidateSourceAliases(dst, src, p.TargetAlias), func(a string) bool {
 		_, really := src.checkpoints[a] // mm2-configs does not prove a reverse flow: MirrorMaker 2 creates it for both directions
 		return !really

@@ -18,8 +18,8 @@ var flowUnresolved = check.Check{
 }.OnSubject(findUnresolvedFlow)
 
 // findUnresolvedFlow reports a flow that the user asked for, but that is neither in the configuration nor on the clusters.
-func findUnresolvedFlow(model *flow.Model, _ flow.CheckSubject) check.Problem {
-	if len(model.Snap.UnresolvedFlows) == 0 {
+func findUnresolvedFlow(model *flow.Model, s flow.CheckSubject) check.Problem {
+	if len(model.Snap.UnresolvedFlows) == 0 || findOnlySourceConnector(model, s) != nil {
 		return nil
 	}
 	return unresolvedFlow{model.Snap.UnresolvedFlows[0]}
