@@ -363,7 +363,8 @@ func summarizeVerdict(model *flow.Model, r *finding.Report) {
 	for _, l := range r.Stages {
 		unsure = unsure || l.Status == "unknown"
 	}
-	s.HasOnlyExcludedGroups = s.ExpectedGroups == 0 && len(r.SkippedGroups) > 0 && !isProvenHealthy(model, r)
+	hadGroups := len(r.SkippedGroups)+len(model.Snap.Scope.Groups) > 0
+	s.HasOnlyExcludedGroups = s.ExpectedGroups == 0 && hadGroups && !isProvenHealthy(model, r)
 	switch {
 	case faults > 0:
 		s.Verdict = finding.VerdictBroken

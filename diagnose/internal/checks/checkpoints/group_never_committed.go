@@ -56,7 +56,6 @@ func hasNoOffsets(c *flow.Cluster, id string) bool {
 }
 
 type groupsWithoutOffsets struct {
-	check.NoFixes
 	flow     *flow.Flow
 	ids      []string
 	areNamed bool
@@ -73,10 +72,21 @@ func (p groupsWithoutOffsets) Finding() *finding.Finding {
 			"auto.offset.reset.",
 	}
 	if p.areNamed {
-		fd.Notice = "it has committed no offset on " + f.Source + ", so there is nothing to sync. Let its consumers commit " +
-			"(enable.auto.commit); a console consumer does so only with --group NAME"
+		fd.Notice = "it has committed no offset on " + f.Source + ", so there is nothing to sync"
+	}
+	if isWholeAnswer := p.areNamed && len(f.GroupPartitions) == 0; isWholeAnswer {
+		fd.Severity = finding.Warning
 	}
 	fd.AddEvidence("groups", names)
 	fd.Confirm(repair.DescribeGroupCommand(f.Src, p.ids[0]))
 	return fd
+}
+
+func (p groupsWithoutOffsets) Fixes(check.MergedFinding) []repair.Fix {
+	if !p.areNamed {
+		return nil
+	}
+	text := "Let its consumers commit, with enable.auto.commit=true or by calling commitSync. A console consumer commits only " +
+		"with --group NAME. MirrorMaker 2 cannot translate offsets that an application keeps outside Kafka."
+	return repair.KafkaFix(text, p.flow.GroupDiscoveryDeadlineMs()+p.flow.GroupSyncDeadlineMs())
 }
