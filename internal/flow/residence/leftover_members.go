@@ -18,11 +18,12 @@ func GroupsWithLeftoverMembers(f *flow.Flow, readableSince int64) (ids []string)
 	if !HasRecordedFailover(f) || msOfSourceInView(f, readableSince) >= LeftoverMembersMs {
 		return nil
 	}
+	mayBeConsumed := func(row flow.GroupPartition) bool { return !hasRestedSinceOutage(row) }
 	for _, group := range f.Moves.FailedOver {
 		if !f.Src.GroupHasMembers(group) {
 			continue
 		}
-		if rows := f.SourceRowsOf(group); len(rows) > 0 && !slices.ContainsFunc(rows, showsLiveMember) {
+		if rows := f.SourceRowsOf(group); len(rows) > 0 && !slices.ContainsFunc(rows, mayBeConsumed) {
 			ids = append(ids, group)
 		}
 	}
@@ -40,11 +41,10 @@ func msOfSourceInView(f *flow.Flow, readableSince int64) int64 {
 	return f.MsSincePreviousSnapshot()
 }
 
-// showsLiveMember reports whether the group has consumed since the source's last outage, or there was none. A partition
-// gets a new leader epoch when its leader returns.
-func showsLiveMember(row flow.GroupPartition) bool {
+// hasRestedSinceOutage reports whether the partition has had a new leader since the group last consumed from it, as when
+// its broker has returned. A drill, in which the source stays up, shows no such thing.
+func hasRestedSinceOutage(row flow.GroupPartition) bool {
 	_, hasCommitted := row.PreviousSourceOffset()
 	current, isKnown := row.SourcePartition().OrZero().LeaderEpoch.Value()
-	hasKeptLeader := isKnown && current <= max(0, row.SourceCommit().OrZero().LeaderEpoch)
-	return hasCommitted || hasKeptLeader
+	return !hasCommitted && isKnown && current > max(0, row.SourceCommit().OrZero().LeaderEpoch)
 }

@@ -1,0 +1,62 @@
+package engine
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+)
+
+// returnedSource has billing on b after a failover, the flow stopped, and a member that a still lists after its restart.
+func returnedSource(t *testing.T) *snapshot.Snapshot {
+	s, billing := workingFlow(t), []string{"billing"}
+	runsOnB(s)
+	hasOffsets(clusterA, offsetIn("orders", 50, 0))(s)
+	hasOffsets(clusterB, offsetIn("a.orders", 210, 0))(s)
+	connectorsAre("STOPPED")(s)
+	isRecorded(snapshot.RecordedMoves{OnTarget: billing, FailedOver: billing})(s)
+	s.Clusters[clusterA].Topics.OrZero()[0].Partitions[0].LeaderEpoch = snapshot.KnownFact[int32](2)
+	return s
+}
+
+func TestMembersOnAReturnedSource(t *testing.T) {
+	seenBefore := func(ms int64) moveStep {
+		return func(s *snapshot.Snapshot) {
+			s.Previous = returnedSource(t)
+			shiftClock(s.Previous, -ms)
+		}
+	}
+	for name, tc := range map[string]struct {
+		steps      []moveStep
+		readableMs int64
+		want       finding.Verdict
+	}{
+		"first snapshot":             {want: finding.VerdictHealthy},
+		"within the timeout":         {steps: []moveStep{seenBefore(30_000)}, want: finding.VerdictHealthy},
+		"after the timeout":          {steps: []moveStep{seenBefore(60_000)}, want: finding.VerdictBroken},
+		"after several short polls":  {steps: []moveStep{seenBefore(30_000)}, readableMs: 60_000, want: finding.VerdictBroken},
+		"they commit":                {steps: []moveStep{seenBefore(5000), hasOffsets(clusterA, offsetIn("orders", 60, 0))}, want: finding.VerdictBroken},
+		"they have read new records": {steps: []moveStep{hasOffsets(clusterA, offsetIn("orders", 50, 2))}, want: finding.VerdictBroken},
+		"after a planned move":       {steps: []moveStep{isRecorded(snapshot.RecordedMoves{OnTarget: []string{"billing"}})}, want: finding.VerdictBroken},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s, options := returnedSource(t), Options{WaitsForCheckpoints: true}
+			for _, step := range tc.steps {
+				step(s)
+			}
+			if tc.readableMs > 0 {
+				options.ReadableSince = s.StartedAt - tc.readableMs
+			}
+			r, rechecks := Run(s, options)
+			waits := slices.ContainsFunc(rechecks, func(a flow.RecheckRequest) bool { return a.AfterMs == 50_000 })
+			if r.Summary.Verdict != tc.want || waits != (tc.want == finding.VerdictHealthy) {
+				t.Errorf("%s [%s], waits: %v; want %s", r.Summary.Verdict, alarmsOf(r), waits, tc.want)
+			}
+			if !billingGroup(s, clusterA).State.OrZero().Active() {
+				t.Error("the snapshot has lost the members that must block writes")
+			}
+		})
+	}
+}
