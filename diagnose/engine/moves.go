@@ -105,6 +105,9 @@ func nameInferredMoves(r *finding.Report) {
 	if len(groups) == 0 {
 		return
 	}
+	if !skipped.IsExact() {
+		skipped.Min = 0 // the proved minimum is far too low, and would play the risk down
+	}
 	s := &r.Summary
 	note := fmt.Sprintf("the move of %s is only inferred: if that was a test, a failover skips %s",
 		flow.JoinTruncated(groups, 3), skipped.WithNoun("record"))

@@ -53,7 +53,8 @@ func TestGroupHasMovedOnlyWithFullEvidence(t *testing.T) {
 		r, _ := Run(s, Options{})
 		outcome, text := finding.OutcomeSkipsRecords, "group billing would skip"
 		if tc.moved {
-			outcome, text = finding.OutcomeResumes, "group billing has moved to b"
+			outcome, text = finding.OutcomeResumes, "group billing appears to have moved to b; the move of billing is only inferred: "+
+				"if that was a test, a failover skips up to 500 records"
 		}
 		if g := r.Groups[0]; g.Moved != tc.moved || g.Outcome != outcome || !strings.HasPrefix(r.Summary.Text, text) {
 			t.Errorf("%s: moved %v, %s: %s", name, g.Moved, g.Outcome, r.Summary.Text)

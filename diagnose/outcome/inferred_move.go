@@ -16,7 +16,15 @@ func skippedIfTest(row flow.GroupPartition) *finding.CountRange {
 	if sourceOffset < 0 || targetOffset < 0 || !residence.IsMoveInferred(row.Flow, row.Group) {
 		return nil
 	}
-	return offsetbounds.Of(row, sourceOffset).SkippedIfResumedAt(targetOffset)
+	skipped := offsetbounds.Of(row, sourceOffset).SkippedIfResumedAt(targetOffset)
+	if syncs, sourceEnd := row.SyncSummary().OrZero(), offsetbounds.SourceEndOrUnbounded(row); syncs != nil {
+		// Unless the target has records of its own, the group can skip only what the source has above its commit.
+		hasSurplus := syncs.DuplicateEvents > 0 || targetOffset-syncs.Newest.Downstream > sourceEnd-syncs.Newest.Upstream
+		if unconsumed := sourceEnd - sourceOffset; !hasSurplus && unconsumed >= skipped.Min && !skipped.IsAtMost(unconsumed) {
+			skipped.Max = &unconsumed
+		}
+	}
+	return skipped
 }
 
 func addSkippedIfTest(g *finding.GroupOutcome, ofPartition *finding.CountRange) {
