@@ -9,5 +9,7 @@ func MayBeCopiedFromSource(row flow.GroupPartition) bool {
 	end, isEndKnown := row.TargetLogEndOffset()
 	fitsSource := row.SourcePartition().OrZero().Start.OrZero() <= offset && offset <= row.SourceOffset().ValueOr(-1)
 	isAboveCheckpoint := !row.Checkpoint().Unknown() && offset > row.Checkpoint().OrZero().Downstream
-	return isEndKnown && offset > end && fitsSource && isAboveCheckpoint
+	syncs := row.SyncSummary().OrZero()
+	mayHaveBeenLonger := syncs == nil || syncs.DownstreamRewinds > 0 || syncs.Newest.Downstream >= end || row.Checkpoint().OrZero().Downstream > end
+	return isEndKnown && offset > end && !mayHaveBeenLonger && fitsSource && isAboveCheckpoint
 }
