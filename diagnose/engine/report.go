@@ -186,13 +186,14 @@ var notCheckedCodeByStage = map[finding.Stage]finding.Code{
 func (e *engine) recordUnknownRow(f *flow.Flow, row flow.GroupPartition, a outcome.Assessment) {
 	s := finding.Subject{Group: row.Group, Topic: row.Topic}
 	n := finding.NotChecked{
-		Check:    notCheckedCodeByStage[max(a.Stage, 0)].String(),
-		Flow:     f.Name(),
-		Subject:  &s,
-		Count:    1,
-		Why:      a.UnknownReason.String(),
-		Needs:    neededToDecideText(f, a),
-		IsDetail: a.UnknownKey == outcome.FactRunning, // the overview says that
+		Check:   notCheckedCodeByStage[max(a.Stage, 0)].String(),
+		Flow:    f.Name(),
+		Subject: &s,
+		Count:   1,
+		Why:     a.UnknownReason.String(),
+		Needs:   neededToDecideText(f, a),
+		// The overview says that MirrorMaker 2 may be stopped, or that its worker was not asked.
+		IsDetail: a.UnknownKey == outcome.FactRunning || f.LacksConnectURL() && !a.UnknownReason.IsRequestFailure(),
 	}
 	if o := e.countNotChecked(n); o.Subject == nil {
 		o.Subject, o.Needs = n.Subject, n.Needs

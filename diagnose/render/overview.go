@@ -77,7 +77,11 @@ func (p *printer) printOpenQuestion() {
 func (p *printer) stopWarning() string {
 	for _, f := range p.busyFlows() {
 		if f.SignOfStop != "" {
-			return fmt.Sprintf("MirrorMaker 2 may be stopped for %s (MM2D-112): %s", p.clean(f.Name), p.prose(f.SignOfStop))
+			text := fmt.Sprintf("MirrorMaker 2 may be stopped for %s (MM2D-112): %s", p.clean(f.Name), p.prose(f.SignOfStop))
+			if isSaidByFix := p.primaryFinding() == nil && mayBeDown(f); !isSaidByFix {
+				text += ". If so, start it before anything else"
+			}
+			return text
 		}
 	}
 	return ""

@@ -19,7 +19,7 @@ func (p *printer) printStageMarks(f *finding.Finding) {
 	if f != nil && slices.Contains(flows, f.Flow) {
 		p.printMarksLine("Chain", p.stageMarksOf(f.Flow))
 		if !p.omits(omitStageDetails) {
-			p.printMarksOfFlows("", slices.DeleteFunc(flows, func(name string) bool { return name == f.Flow }))
+			p.printMarksOfFlows("", slices.DeleteFunc(flows, func(name string) bool { return name == f.Flow || p.hasOnlyFindings(name) }))
 		}
 	} else if len(flows) == 1 {
 		p.printMarksLine("Chain", p.stageMarksOf(flows[0]))
@@ -114,4 +114,10 @@ func (p *printer) stageMark(status string) string {
 	}
 	_, symbol := statusStyle(status)
 	return strings.TrimSpace(p.Screen.RenderSymbol(symbol))
+}
+
+// hasOnlyFindings reports whether a flow has no group, so that its stages would add nothing to the lines of its findings.
+func (p *printer) hasOnlyFindings(flow string) bool {
+	hasGroup := slices.ContainsFunc(p.report.Groups, func(g finding.GroupOutcome) bool { return g.Flow == flow })
+	return !hasGroup && slices.ContainsFunc(p.report.Findings, func(f finding.Finding) bool { return f.Flow == flow && f.Severity > finding.Info })
 }

@@ -25,7 +25,7 @@ func Of(row flow.GroupPartition, faults Faults) finding.Chain {
 		syncstore.Sync{Upstream: checkpoint.Upstream, Downstream: checkpoint.Downstream, Time: checkpoint.Time})
 	setStates(&c, row, faults)
 	c.Difference = splitDifference(row)
-	describe(&c, row)
+	describe(&c, row, faults)
 	return c
 }
 

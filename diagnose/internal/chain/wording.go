@@ -15,9 +15,9 @@ import (
 )
 
 // describe writes the notes of the links, and the texts of the difference.
-func describe(c *finding.Chain, row flow.GroupPartition) {
+func describe(c *finding.Chain, row flow.GroupPartition, faults Faults) {
 	c.SourceCommit.Note = commitNote(c.SourceCommit)
-	c.OffsetSync.Note = joinNotes(ageNote(c.OffsetSync), syncNote(row))
+	c.OffsetSync.Note = joinNotes(ageNote(c.OffsetSync), syncNote(row, faults))
 	c.Checkpoint.Note = joinNotes(ageNote(c.Checkpoint), checkpointNote(row))
 	c.TargetCommit.Note = joinNotes(commitNote(c.TargetCommit), authorNote(row, c.TargetCommit))
 	for i, part := range c.Difference {
@@ -53,13 +53,15 @@ func ageNote(link finding.Link) string {
 	return finding.FormatAge(*link.AgeSeconds*1000) + " ago"
 }
 
-func syncNote(row flow.GroupPartition) string {
+func syncNote(row flow.GroupPartition, faults Faults) string {
 	source := row.SourcePartition().OrZero()
 	isEmpty := source.End.Known() && source.End.OrZero() == source.Start.ValueOr(-1)
 	sync, isBehindCheckpoint := syncBehindCheckpoint(row)
 	switch {
 	case row.TargetPartition().Absent():
 		return "the partition is not on " + row.Flow.Target
+	case faults.stateOf(finding.StageReplication) != "":
+		return "replication has a fault"
 	case row.SyncSummary().Absent() && isEmpty:
 		return "the partition is empty; its next record brings one"
 	case syncOf(row).OrZero().Upstream > row.SourceOffset().OrZero():
