@@ -271,8 +271,8 @@ func TestStandbyThatIsAheadMaySkip(t *testing.T) {
 		g.State, g.Members = snapshot.KnownFact(kafka.StateStable), snapshot.KnownFact([]snapshot.Member{{ClientID: "app"}})
 	}
 	s.Clusters[1].Groups.OrZero()[0].Offsets.OrZero()[0].Offset = 210
-	r := wantVerdict(t, "at 50 on a, and at 210 on b", s, finding.VerdictUnknown)
-	if skipped := r.Partitions[0].Resume.Skipped; skipped.IsZeroCount() {
+	r := wantVerdict(t, "at 50 on a, and at 210 on b", s, finding.VerdictDegraded)
+	if skipped := r.Partitions[0].Resume.Skipped; skipped.IsZeroCount() || !r.IsInconclusive() {
 		t.Errorf("skipped: %v", skipped)
 	}
 }

@@ -547,6 +547,8 @@ func TestSummaryText(t *testing.T) {
 	resumes := group("billing", finding.OutcomeResumes, "")
 	other, alsoPending := resumes, pending
 	other.Group, alsoPending.Group = "search", "mailer"
+	awaiting, trailing := pending, group("fraud", finding.OutcomePending, "would receive 12 duplicates")
+	awaiting.AwaitsOffset = true
 	back := other
 	back.Flow = "b->a"
 	for _, tc := range []struct {
@@ -565,7 +567,9 @@ func TestSummaryText(t *testing.T) {
 			"all 2 groups would resume correctly on their targets: 0 skipped, 20-24 duplicates"},
 		{groups{skips}, "group ledger would not resume correctly on b", "ledger would skip 127 records on b",
 			"group ledger would skip 127 records on b"},
-		{groups{pending}, "group fraud is waiting for MirrorMaker 2", "fraud has no offset on b yet",
+		{groups{trailing, resumes}, "all 2 groups would resume correctly on b once MirrorMaker 2 catches up", "Group fraud would receive 12 duplicates",
+			"all 2 groups would resume correctly on b once MirrorMaker 2 catches up. Group fraud would receive 12 duplicates"},
+		{groups{awaiting}, "group fraud is waiting for MirrorMaker 2", "fraud has no offset on b yet",
 			"group fraud has no offset on b yet"},
 		{groups{skips, pending, alsoPending, resumes}, "1 of 4 groups would resume correctly on b (2 waiting for MirrorMaker 2)",
 			"Group ledger would skip 127 records on b",
