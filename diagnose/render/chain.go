@@ -103,18 +103,18 @@ func (p *printer) printChain(v chainView) {
 	p.field("Chain", v.Title)
 	for _, row := range rows {
 		cells := term.PadRight(row.Name, nameWidth) + padLeft(row.OnSource, width+2) + padLeft(row.OnTarget, width+2)
-		p.printCellsAndNote(p.linkMark(row.State)+" "+cells, row.Note)
+		p.printCellsAndNote("  "+p.linkMark(row.State)+" "+cells, row.Note) // indented, or an ASCII mark would look like a verdict
 	}
 	if len(v.Parts) == 0 {
 		return
 	}
-	p.HangingIndent("", 0, v.Question+":")
-	width = overviewLabelWidth - 2
+	p.HangingIndent("  ", 2, v.Question+":")
+	width = 0
 	for _, part := range v.Parts {
 		width = max(width, term.DisplayWidth(part.Change))
 	}
 	for _, part := range v.Parts {
-		p.printCellsAndNote(padLeft(part.Change, width), part.Text)
+		p.printCellsAndNote(padLeft(part.Change, width+4), part.Text)
 	}
 }
 

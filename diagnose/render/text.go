@@ -43,9 +43,7 @@ func WriteText(w io.Writer, r *finding.Report, o Options) error {
 func (p *printer) printReport() error {
 	o := p.opts
 	p.printOverview()
-	before := p.rows()
 	p.printChains()
-	p.requestedRows = p.rows() - before
 	if o.Verbose {
 		p.Blank()
 		p.printVerboseHeader()
@@ -59,11 +57,11 @@ func (p *printer) printReport() error {
 		p.printOtherFindings()
 	}
 	p.pastedEvidence()
-	before = p.rows()
+	before := p.rows()
 	if err := p.printGroupTable(); err != nil {
 		return err
 	}
-	p.requestedRows += p.rows() - before
+	p.requestedRows = p.rows() - before
 	if err := p.printPartitionTable(); err != nil {
 		return err
 	}
@@ -92,7 +90,7 @@ type printer struct {
 	report *finding.Report
 
 	omitted       omission // this part, and all that go before it
-	requestedRows int      // those of the chains, --groups and --tree, for which nothing is omitted
+	requestedRows int      // those of --groups and --tree, for which nothing is omitted
 }
 
 // clean escapes the characters of text that the terminal cannot show safely.

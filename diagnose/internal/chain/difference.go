@@ -6,6 +6,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
 // splitDifference returns the reasons for which the target commit differs from the source commit. They count offsets,
@@ -41,7 +42,7 @@ func splitAlongCheckpoint(row flow.GroupPartition, source, target int64) []findi
 	checkpoint := row.Checkpoint().OrZero()
 	// A task writes no checkpoint while the translation stays the same, so waiting would not make up for that progress.
 	translated := checkpoint.Upstream
-	if next, isKnown := row.NextTranslation(source); isKnown && next <= checkpoint.Downstream {
+	if hasSameTranslation(row, source, checkpoint) {
 		translated = max(translated, source)
 	}
 	shift, isSteady := shiftAt(row, checkpoint.Upstream)
@@ -58,4 +59,14 @@ func splitAlongCheckpoint(row flow.GroupPartition, source, target int64) []findi
 		{Reason: finding.ReasonSinceCheckpoint, Offsets: source - translated},
 		{Reason: finding.ReasonUncommitted, Offsets: checkpoint.Downstream - target},
 	}
+}
+
+// hasSameTranslation reports whether no offset sync would give the source offset a higher translation than the checkpoint's.
+func hasSameTranslation(row flow.GroupPartition, source int64, checkpoint snapshot.Checkpoint) bool {
+	if next, isKnown := row.NextTranslation(source); isKnown {
+		return next <= checkpoint.Downstream
+	}
+	below, _ := syncsAround(row, source)
+	lagMax, _ := row.SourceConnector().OffsetLagMax()
+	return below != nil && below.Downstream+1 == checkpoint.Downstream && source-below.Upstream <= lagMax
 }

@@ -110,7 +110,7 @@ func describePart(c *finding.Chain, row flow.GroupPartition, part finding.Differ
 	case finding.ReasonNumbering:
 		return "the two logs number the same record differently, which is no lag"
 	case finding.ReasonRounding:
-		return "rounded down to an offset sync" + whyNoNearerSync(row)
+		return "rounded down to an offset sync" + whyNoNearerSync(row, part.Offsets)
 	case finding.ReasonTranslation:
 		if part.Offsets < 0 {
 			return "extra offsets on " + row.Flow.Target + ", or a checkpoint that is too high"
@@ -129,7 +129,7 @@ func describePart(c *finding.Chain, row flow.GroupPartition, part finding.Differ
 	return "offset gaps and the distance between the two commits, which only the records tell apart"
 }
 
-func whyNoNearerSync(row flow.GroupPartition) string {
+func whyNoNearerSync(row flow.GroupPartition, rounding int64) string {
 	f, newest := row.Flow, row.SyncSummary().OrZero().Newest
 	lagMax, _ := row.SourceConnector().OffsetLagMax()
 	setting := mm2.KeyOffsetLagMax
@@ -138,10 +138,10 @@ func whyNoNearerSync(row flow.GroupPartition) string {
 	}
 	rules := f.PossibleReleases().SyncEmissionRules.All()
 	usesNewestSync := row.Checkpoint().OrZero().Downstream >= newest.Downstream
-	switch unsynced := row.SourceOffset().OrZero() - newest.Upstream; {
-	case -unsynced > lagMax:
-		return "; the more a group lags, the fewer of them MirrorMaker 2 keeps"
-	case usesNewestSync && unsynced-1 > lagMax:
+	switch {
+	case rounding > lagMax && !usesNewestSync:
+		return "; MirrorMaker 2 has fewer of them for old records and for bursts"
+	case rounding > lagMax:
 		return "; no newer one was written"
 	case usesNewestSync && slices.Contains(rules, mm2.Emission341):
 		return " (" + setting + "); before 3.7.0, the last records get none (KAFKA-15906)"
