@@ -28,7 +28,7 @@ type guide struct {
 
 var guides = map[string]guide{
 	"tour.md":              {scenario: "healthy", exitCodes: []int{0, 0, 0}},
-	"reading-a-report.md":  {scenario: "group-active-on-target", exitCodes: []int{1}},
+	"reading-a-report.md":  {scenario: "group-active-on-target", exitCodes: []int{1, 0}},
 	"prepare.md":           {scenario: "healthy", exitCodes: []int{0, 0, 0, 0, 0}},
 	"planned-migration.md": {scenario: "healthy", exitCodes: []int{1, 0, 0, 0, 0, 0}},
 	"incident.md": {scenario: "group-offset-sync-disabled", exitCodes: []int{1, 0, 0, 0},
