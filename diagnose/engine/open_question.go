@@ -92,6 +92,9 @@ func likelyCausesOfGap(row flow.GroupPartition) (causes []string) {
 
 func guessesForGap(row flow.GroupPartition) []guess {
 	f := row.Flow
+	if activity.SignOfStop(f) != "" || row.TargetPartition().Known() && outcome.IsReplicationStalled(row) {
+		return []guess{{true, "MirrorMaker 2 is stopped"}, {true, "its source connector has failed or is paused"}}
+	}
 	switch outcome.GapOf(row) {
 	case outcome.NoTargetPartition:
 		return []guess{

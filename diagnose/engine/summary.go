@@ -224,7 +224,8 @@ func isProvenHealthy(model *flow.Model, r *finding.Report) bool {
 		return !r.HasStalledPartition() && !slices.ContainsFunc(r.Partitions, isPending)
 	}
 	return !r.HasStalledPartition() && !slices.ContainsFunc(r.Flows, func(f finding.FlowInfo) bool {
-		return f.LastActivity == nil && f.Running != "yes" && slices.ContainsFunc(r.Groups, func(g finding.GroupOutcome) bool { return g.Flow == f.Name })
+		mayBeStopped := f.SignOfStop != "" || f.LastActivity == nil && f.Running != "yes"
+		return mayBeStopped && slices.ContainsFunc(r.Groups, func(g finding.GroupOutcome) bool { return g.Flow == f.Name })
 	})
 }
 

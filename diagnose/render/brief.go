@@ -48,6 +48,7 @@ func (p *printer) briefLines() []briefLine {
 	f := p.primaryFinding()
 	if f == nil {
 		say("Result", p.failoverSummary())
+		say("First", p.stopWarning())
 		if q := p.report.OpenQuestion; q != nil {
 			say("Likely", strings.Join(q.LikelyCauses, "; or "))
 			return append(out, briefLine{"Decide", p.clean(q.Command)})

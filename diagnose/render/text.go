@@ -254,13 +254,13 @@ func (p *printer) verdictLine() string {
 		if n := p.report.Summary.Errors + p.report.Summary.Warnings - 1; n > 0 {
 			text += fmt.Sprintf("; %d more", n)
 		}
-		if p.stopWarning() != "" {
-			text += "; MirrorMaker 2 may be stopped"
-		}
 	} else if p.failoverSummary() != "" {
 		text += p.prose(p.failoverSummary())
 	} else {
 		text += finding.CountWithNoun(p.report.Summary.Groups, "group") + ", " + finding.CountWithNoun(p.report.Summary.Partitions, "partition")
+	}
+	if p.stopWarning() != "" {
+		text += "; check that MirrorMaker 2 is running"
 	}
 	if n := p.report.Summary.NotChecked; n > 0 {
 		text += fmt.Sprintf("; %d not checked", n)

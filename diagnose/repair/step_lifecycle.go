@@ -82,7 +82,7 @@ func WrapInStopAndStart(connectors []string, steps ...Step) []Step {
 // StartMM2Fix returns the fix for a finding that exists only because MirrorMaker 2 is down.
 func StartMM2Fix(f *flow.Flow) []Fix {
 	_, why := activity.Liveness(f)
-	if activity.HasNoWorker(f) && len(f.Dst.ConnectGroups()) > 0 { // no REST API would answer a restart
+	if activity.HaveWorkersLeft(f) { // no REST API would answer a restart
 		return MM2Fix("Start MirrorMaker 2's workers again, unless they are already starting.", RestartToFirstCommitMs(f))
 	}
 	text := "Start " + DeploymentPhrasesFor(f).WhatToRestart + " again, unless it is already starting: " + why + "."

@@ -8,46 +8,60 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/lag"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-// abandonedGroupLiveness is for a flow whose task states are unknown, and that has not written lately. The group of a
-// Connect cluster is empty from the end of its last worker until the broker removes it, up to ten minutes later.
+// abandonedGroupLiveness is for a flow that has not written lately. The group of a Connect cluster is empty from the end
+// of its last worker until the broker removes it, up to ten minutes later.
 func abandonedGroupLiveness(f *flow.Flow) (liveness, string) {
-	groups := f.Dst.ConnectGroups()
-	if len(groups) == 0 || !HasNoWorker(f) {
+	if !HaveWorkersLeft(f) {
 		return LivenessUnknown, ""
 	}
-	return LivenessSuspect, fmt.Sprintf("the group %q of the Connect workers has no members", groups[0].ID)
+	return LivenessSuspect, fmt.Sprintf("the group %q of the Connect workers has no members", f.Dst.ConnectGroups()[0].ID)
 }
 
-// HasNoWorker reports whether the flow's tasks are unknown, and neither cluster has a running Connect worker. A
-// standalone worker has no group, so that alone proves nothing.
-func HasNoWorker(f *flow.Flow) bool {
-	if f.Tasks.Known() || f.Model.IsFromPaste() || !f.Dst.IsListed() || !f.Dst.GroupsComplete.OrZero() {
-		return false
-	}
-	mayHaveMembers := func(g *snapshot.Group) bool { return g.State.OrZero() != kafka.StateEmpty }
-	return !slices.ContainsFunc(slices.Concat(f.Dst.ConnectGroups(), f.Src.ConnectGroups()), mayHaveMembers)
+// HaveWorkersLeft reports whether the flow's tasks are unknown, and the target has only empty groups of Connect workers.
+func HaveWorkersLeft(f *flow.Flow) bool {
+	return !f.Tasks.Known() && !f.Model.IsFromPaste() && len(f.Dst.ConnectGroups()) > 0 && hasNoWorker(f.Dst)
 }
+
+func hasNoWorker(c *flow.Cluster) bool {
+	mayHaveMembers := func(g *snapshot.Group) bool { return g.State.OrZero() != kafka.StateEmpty }
+	return c.IsListed() && c.GroupsComplete.OrZero() && !slices.ContainsFunc(c.ConnectGroups(), mayHaveMembers)
+}
+
+// IsSilent reports whether nothing shows that MirrorMaker 2 runs, and it has not written for longer than a busy flow pauses.
+func IsSilent(f *flow.Flow) bool {
+	state, _ := Liveness(f)
+	last, hasWritten := LastActivity(f)
+	return state == LivenessUnknown && hasWritten && f.Model.SnapshotStartMs-last.At > f.OffsetFlushDeadlineMs()
+}
+
+var signOfStopCache flow.Cache[string]
 
 // SignOfStop describes why MirrorMaker 2 may be stopped. It returns "" if there is no such sign, or if the stop is certain.
-func SignOfStop(f *flow.Flow) string {
-	state, why := Liveness(f)
-	if state == LivenessSuspect {
+//
+// Any sign rules out HEALTHY. Those beyond LivenessSuspect can last for ever, so no check waits for them to pass.
+func SignOfStop(f *flow.Flow) string { return signOfStopCache.PerFlow(f, findSignOfStop) }
+
+func findSignOfStop(f *flow.Flow) string {
+	if state, why := Liveness(f); state == LivenessSuspect {
 		return strings.Replace(why, "MirrorMaker 2", "it", 1)
 	}
-	last, hasWritten := LastActivity(f)
-	silentMs := f.Model.SnapshotStartMs - last.At
-	if state != LivenessUnknown || !hasWritten || silentMs <= f.OffsetFlushDeadlineMs() || SourceConnectorDownReason(f) != "" {
+	if !IsSilent(f) || SourceConnectorDownReason(f) != "" || f.Model.IsFromPaste() {
 		return ""
 	}
-	silence := "it has written nothing for " + finding.FormatAge(silentMs)
-	if waiting, _ := TotalLag(f); waiting > 0 && !targetGrew(f) {
-		return silence + ", although records are waiting"
+	last, _ := LastActivity(f)
+	silence := "it has written nothing for " + finding.FormatAge(f.Model.SnapshotStartMs-last.At)
+	isStalled := func(row flow.GroupPartition) bool {
+		return row.Part >= 0 && row.TargetPartition().Known() && f.IsReplicatedTopic(row.Topic) && Progress(row).State == lag.Stalled
 	}
-	if f.RunsOnConnect() && HasNoWorker(f) {
-		return silence + ", and neither cluster has a group of Connect workers"
+	switch {
+	case slices.ContainsFunc(f.GroupPartitions, isStalled) && !targetGrew(f):
+		return silence + ", although records are waiting"
+	case f.LacksConnectURL() && hasNoWorker(f.Dst): // a standalone worker has no group either
+		return silence + ", and " + f.Target + " has no group of Connect workers (--connect-url decides)"
 	}
 	return ""
 }

@@ -1,0 +1,49 @@
+package engine
+
+import (
+	"bytes"
+	"os"
+	"slices"
+	"testing"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot/snapshotfile"
+)
+
+// everydaySnapshot returns a recording of fixtures/lab/everyday, as --group would select from it.
+func everydaySnapshot(t *testing.T, name string, groups ...string) *snapshot.Snapshot {
+	t.Helper()
+	path := "../../fixtures/recorded/snapshots/everyday/" + name + ".tar.gz"
+	archive, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	s, err := snapshotfile.ReadJSONOrArchive(path, bytes.NewReader(archive))
+	if err != nil {
+		t.Fatal(err)
+	}
+	s.Scope.Groups = groups
+	return s
+}
+
+func groupIn(s *snapshot.Snapshot, cluster int, id string) *snapshot.Group {
+	groups := s.Clusters[cluster].Groups.OrZero()
+	return &groups[slices.IndexFunc(groups, func(g snapshot.Group) bool { return g.ID == id })]
+}
+
+func TestIdleGroupIsNotHealthyBesideAStoppedWorker(t *testing.T) {
+	for name, change := range map[string]moveStep{
+		"the broker has removed the workers' group": func(s *snapshot.Snapshot) { groupIn(s, clusterB, "workers").ProtocolType = "other" },
+		"the source has a Connect cluster":          func(s *snapshot.Snapshot) { groupIn(s, clusterA, "other-a").ProtocolType = kafka.ConnectProtocol },
+	} {
+		for _, input := range []string{"files", "addresses"} {
+			s := everydaySnapshot(t, "connect-stopped-3m-"+input, "app-ok-c")
+			change(s)
+			if r := wantVerdict(t, name+", with "+input, s, finding.VerdictUnknown); r.Flows[0].SignOfStop == "" {
+				t.Errorf("%s, with %s: no sign of a stop", name, input)
+			}
+		}
+	}
+}
