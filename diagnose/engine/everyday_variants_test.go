@@ -47,3 +47,10 @@ func TestIdleGroupIsNotHealthyBesideAStoppedWorker(t *testing.T) {
 		}
 	}
 }
+
+func TestMembersOnTheTargetNeedTheStateOnTheSource(t *testing.T) {
+	s := workingFlow(t)
+	runsOnB(s)
+	billingGroup(s, clusterA).State = snapshot.UnknownFact[kafka.GroupState](&snapshot.UnknownReason{Code: "timeout", Why: "timed out"})
+	wantVerdict(t, "members on b", s, finding.VerdictUnknown)
+}

@@ -22,6 +22,9 @@ func failoverOfActiveGroup(row flow.GroupPartition) Prediction {
 	if state == snapshot.Unknown {
 		return unknownFailover("committed.target", row.TargetCommit().Reason())
 	}
+	if reason := flow.LookupGroup(row.Flow.Src, row.Group).Reason(); reason != nil && !row.Flow.Model.IsFromPaste() {
+		return unknownFailover("sourceGroup", reason) // it may run on both clusters
+	}
 	out := Prediction{Outcome: finding.OutcomeResumes, ResumePoint: finding.ResumePoint{
 		Unreplicated: activity.Progress(row).Waiting,
 		Duplicates:   finding.CountBetween(0, 0),

@@ -18,6 +18,7 @@ var factLabels = map[string]string{
 	"mm2Expected":      "translated offset",
 	"mm2Running":       "MirrorMaker 2 status",
 	"source.start":     "source log start offset",
+	"sourceGroup":      "state of the group on the source",
 	"sync":             "offset sync",
 	"target.end":       "target log end offset",
 	"target.start":     "target log start offset",
