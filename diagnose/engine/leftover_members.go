@@ -43,14 +43,14 @@ func withEmptyGroups(s *snapshot.Snapshot, alias string, ids []string) *snapshot
 	changed.Clusters = slices.Clone(s.Clusters)
 	for i := range changed.Clusters {
 		if c := &changed.Clusters[i]; c.Alias == alias {
-			c.Groups = withoutMembers(c.Groups, ids)
-			c.GroupsBeforeCheckpoints = withoutMembers(c.GroupsBeforeCheckpoints, ids)
+			c.Groups = withEmptyState(c.Groups, ids)
+			c.GroupsBeforeCheckpoints = withEmptyState(c.GroupsBeforeCheckpoints, ids)
 		}
 	}
 	return &changed
 }
 
-func withoutMembers(listed snapshot.Fact[[]snapshot.Group], ids []string) snapshot.Fact[[]snapshot.Group] {
+func withEmptyState(listed snapshot.Fact[[]snapshot.Group], ids []string) snapshot.Fact[[]snapshot.Group] {
 	if !listed.Known() {
 		return listed
 	}
@@ -58,8 +58,8 @@ func withoutMembers(listed snapshot.Fact[[]snapshot.Group], ids []string) snapsh
 	for i := range groups {
 		if _, isLeftover := slices.BinarySearch(ids, groups[i].ID); isLeftover {
 			g := &groups[i]
-			g.State, g.Members = snapshot.KnownFact(kafka.StateEmpty), snapshot.KnownFact([]snapshot.Member{})
-			g.Subscriptions, g.StateSince = nil, 0
+			// The checks go by the state. The list of members stays, so that the report still counts them.
+			g.State, g.Subscriptions, g.StateSince = snapshot.KnownFact(kafka.StateEmpty), nil, 0
 		}
 	}
 	return snapshot.KnownFact(groups)

@@ -28,6 +28,7 @@ func TestMembersOnAReturnedSource(t *testing.T) {
 			shiftClock(s.Previous, -ms)
 		}
 	}
+	justCommitted := func(s *snapshot.Snapshot) { billingGroup(s, clusterA).Offsets.OrZero()[0].Time = s.TakenAt - 1000 }
 	for name, tc := range map[string]struct {
 		steps      []moveStep
 		readableMs int64
@@ -39,6 +40,7 @@ func TestMembersOnAReturnedSource(t *testing.T) {
 		"after several short polls":  {steps: []moveStep{seenBefore(30_000)}, readableMs: 60_000, want: finding.VerdictBroken},
 		"they commit":                {steps: []moveStep{seenBefore(5000), hasOffsets(clusterA, offsetIn("orders", 60, 0))}, want: finding.VerdictBroken},
 		"they have read new records": {steps: []moveStep{hasOffsets(clusterA, offsetIn("orders", 50, 2))}, want: finding.VerdictBroken},
+		"they have just committed":   {steps: []moveStep{justCommitted}, want: finding.VerdictBroken},
 		"after a planned move":       {steps: []moveStep{isRecorded(snapshot.RecordedMoves{OnTarget: []string{"billing"}})}, want: finding.VerdictBroken},
 	} {
 		t.Run(name, func(t *testing.T) {

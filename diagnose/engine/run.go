@@ -63,7 +63,7 @@ func Run(s *snapshot.Snapshot, o Options) (*finding.Report, []flow.RecheckReques
 	if o.WaitsForCheckpoints {
 		rechecks = slices.Concat(rechecks, checkpointRechecks(model, r), otherGroupRechecks(model, r))
 	}
-	if isPolling := o.LagHistory != nil; len(leftovers) > 0 && o.WaitsForCheckpoints && !isPolling {
+	if isPolling := o.LagHistory != nil; len(leftovers) > 0 && o.WaitsForCheckpoints && e.isWhole && !isPolling {
 		rechecks = append(rechecks, flow.RecheckRequest{Groups: []string{"*"}, AfterMs: residence.LeftoverMembersMs})
 	}
 	return r, rechecks

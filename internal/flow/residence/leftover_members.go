@@ -44,7 +44,8 @@ func msOfSourceInView(f *flow.Flow, readableSince int64) int64 {
 // hasRestedSinceOutage reports whether the partition has had a new leader since the group last consumed from it, as when
 // its broker has returned. A drill, in which the source stays up, shows no such thing.
 func hasRestedSinceOutage(row flow.GroupPartition) bool {
-	_, hasCommitted := row.PreviousSourceOffset()
+	_, hasAdvanced := row.PreviousSourceOffset()
+	hasCommitted := hasAdvanced || row.SourceCommit().OrZero().Time > row.Flow.Model.SnapshotStartMs-LeftoverMembersMs
 	current, isKnown := row.SourcePartition().OrZero().LeaderEpoch.Value()
 	return !hasCommitted && isKnown && current > max(0, row.SourceCommit().OrZero().LeaderEpoch)
 }
