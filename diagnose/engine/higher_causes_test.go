@@ -37,7 +37,10 @@ func TestSlowCheckpointTask(t *testing.T) {
 	if slow := flows.FindingOf(r, "MM2D-610"); slow == nil || !strings.Contains(slow.Notice, "its round over 200 groups takes 49 s") {
 		t.Errorf("the finding is %+v", slow)
 	}
+	staggered := withCheckpointRound(t, 1250, 250_000)
+	flows.EditFact(&staggered.Flows[0].AssignedGroups, func(a *snapshot.AssignedGroups) { a.Tasks = 8 })
 	for name, s := range map[string]*snapshot.Snapshot{
+		"eight fast tasks":   staggered,
 		"fast, then stopped": withCheckpointRound(t, 2, 80_000),
 		"slow, then stopped": withCheckpointRound(t, 200, 200_000),
 	} {

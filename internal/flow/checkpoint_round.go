@@ -22,12 +22,8 @@ func (r CheckpointRound) Ms() int64 { return r.IntervalMs + r.WorkMs }
 // IsSlow reports whether the work takes longer than the interval.
 func (r CheckpointRound) IsSlow() bool { return r.WorkMs > r.IntervalMs }
 
-const (
-	// minGroupsInRound keeps a few checkpoints that happen to be close together from passing for one round.
-	minGroupsInRound = 10
-	// maxMsPerGroup is far more than the two round trips that a group takes.
-	maxMsPerGroup = 2000
-)
+// minGroupsInRound keeps a few checkpoints that happen to be close together from passing for one round.
+const minGroupsInRound = 10
 
 var checkpointRoundCache Cache[CheckpointRound]
 
@@ -43,10 +39,9 @@ func measureCheckpointRound(f *Flow) CheckpointRound {
 	if f.Settings().UnknownReason != nil {
 		return slowest // without the interval, a task's sleep cannot be told from its work
 	}
-	maxGapMs := intervalMs / 2
-	if f.AssignedGroups.OrZero().Tasks != 1 { // the next checkpoint may be that of another task
-		maxGapMs = min(maxGapMs, maxMsPerGroup)
-	}
+	// However n quick tasks are staggered, they leave a gap of about interval/n in each interval.
+	tasks := cmp.Or(int64(f.AssignedGroups.OrZero().Tasks), f.nonNegativeSetting(CheckpointConnectorClass, mm2.KeyTasksMax, 1))
+	maxGapMs := intervalMs / 2 / max(1, tasks)
 	times, first := f.checkpointTimesInLogOrder(), 0
 	for i := 1; i < len(times); i++ {
 		if gap := times[i] - times[i-1]; gap < 0 || gap > maxGapMs {
