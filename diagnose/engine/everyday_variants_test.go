@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"os"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
@@ -53,4 +54,15 @@ func TestMembersOnTheTargetNeedTheStateOnTheSource(t *testing.T) {
 	runsOnB(s)
 	billingGroup(s, clusterA).State = snapshot.UnknownFact[kafka.GroupState](&snapshot.UnknownReason{Code: "timeout", Why: "timed out"})
 	wantVerdict(t, "members on b", s, finding.VerdictUnknown)
+}
+
+func TestAnswerCoversTheWholeSelection(t *testing.T) {
+	r, _ := Run(everydaySnapshot(t, "connect-running-addresses", "app-late-a", "other-a"), Options{})
+	if want := " --group app-late-a --group other-a --connect-url "; !strings.Contains(r.OpenQuestion.Command, want) {
+		t.Errorf("%q lacks %q", r.OpenQuestion.Command, want)
+	}
+	r, _ = Run(everydaySnapshot(t, "dedicated-running-configuration", "app-uncommitted*"), Options{})
+	if alarmsOf(r) != "MM2D-215" || !r.IsInconclusive() {
+		t.Errorf("a pattern for a group without commits gets [%s]", alarmsOf(r))
+	}
 }

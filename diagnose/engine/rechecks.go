@@ -121,10 +121,15 @@ func checkpointRechecks(model *flow.Model, r *finding.Report) []flow.RecheckRequ
 	return []flow.RecheckRequest{{Groups: []string{"*"}, AfterMs: waitMs}}
 }
 
-// otherGroupRechecks requests the groups that --group leaves out, if one of them may hold up a selected group.
+// otherGroupRechecks requests the groups that --group leaves out, if a selected group is held up. One of them
+// may be the cause, and only their offsets can show that group offset sync works for a new group.
 func otherGroupRechecks(model *flow.Model, r *finding.Report) []flow.RecheckRequest {
 	for _, f := range model.Flows {
-		if !f.SelectedByFlag.Groups || r.Summary.Verdict == finding.VerdictHealthy || !bugs.MayBeHarmedByOtherGroup(f) {
+		if !f.SelectedByFlag.Groups || r.Summary.Verdict == finding.VerdictHealthy {
+			continue
+		}
+		lacksSignOfSync := r.Summary.Verdict == finding.VerdictUnknown && !f.HasSyncedAnyGroup()
+		if !lacksSignOfSync && !bugs.MayBeHarmedByOtherGroup(f) {
 			continue
 		}
 		isLeftOut := func(g snapshot.Group) bool { return g.UsesConsumerProtocol() && !f.IsGroupSelected(g.ID) }

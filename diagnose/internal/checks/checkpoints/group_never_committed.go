@@ -35,7 +35,9 @@ func findGroupsWithoutOffsets(f *flow.Flow) check.Problem {
 	if len(ids)+len(named) == 0 {
 		return nil
 	}
-	return groupsWithoutOffsets{flow: f, ids: sortedSet(append(ids, named...)), areNamed: len(named) > 0}
+	hasOtherGroups := slices.ContainsFunc(f.Model.Flows, func(f *flow.Flow) bool { return len(f.GroupPartitions) > 0 })
+	areAllSelected := f.SelectedByFlag.Groups && !hasOtherGroups
+	return groupsWithoutOffsets{flow: f, ids: sortedSet(append(ids, named...)), areNamed: len(named) > 0 || areAllSelected}
 }
 
 // namedGroupsWithoutOffsets returns the groups that --group spells out, and that have no offset on either cluster. They
