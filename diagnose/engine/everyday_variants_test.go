@@ -66,3 +66,23 @@ func TestAnswerCoversTheWholeSelection(t *testing.T) {
 		t.Errorf("a pattern for a group without commits gets [%s]", alarmsOf(r))
 	}
 }
+
+func TestFaultOnTheTargetLeadsAnUntranslatableOffset(t *testing.T) {
+	for want, change := range map[string]moveStep{
+		"MM2D-206": func(*snapshot.Snapshot) {},
+		"MM2D-302": runsOnB,
+		"MM2D-401": hasOffsets(clusterB, offsetIn("a.orders", 1040, -1)),
+	} {
+		s := shiftedFlow(t, 0, finding.OffsetPair{})
+		s.Flows[0].CheckpointSummary.OrZero().Newest[0].Group = "other"
+		syncs := &s.Flows[0].Syncs.OrZero().Partitions[0]
+		syncs.Oldest, syncs.TwoPointerSlots = syncs.Newest, syncs.TwoPointerSlots[:1]
+		syncs.GreedySlots = syncs.TwoPointerSlots
+		hasOffsets(clusterA, offsetIn("orders", 1050, 0))(s)
+		hasOffsets(clusterB)(s)
+		change(s)
+		if r, _ := Run(s, Options{}); r.Findings[0].CodeText != want {
+			t.Errorf("%s leads, want %s", r.Findings[0].CodeText, want)
+		}
+	}
+}

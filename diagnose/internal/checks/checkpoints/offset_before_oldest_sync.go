@@ -13,6 +13,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 var beforeOldest = check.Check{
@@ -161,6 +162,9 @@ func (p untranslatableOffset) Finding() *finding.Finding {
 		fd.Severity = finding.Info // its offset will become translatable
 		fd.Cause += fmt.Sprintf(". The committed offset is changing (it was %d a moment ago)", before)
 	}
+	if isBlockedOnTarget(row) {
+		fd.Severity = finding.Info
+	}
 	const bug = "KAFKA-15905"
 	keepsOnlyNewest := f.PossibleReleases().TranslationGenerations&^mm2.GenerationsOf(mm2.Gen24, mm2.Gen33) == 0
 	switch {
@@ -175,6 +179,14 @@ func (p untranslatableOffset) Finding() *finding.Finding {
 		}
 	}
 	return fd
+}
+
+// isBlockedOnTarget reports whether a fault on the target would keep even a translated offset from being committed. That
+// fault has its own finding, and its fix has to come first.
+func isBlockedOnTarget(row flow.GroupPartition) bool {
+	_, readsOwnTopic := residence.UnprefixedTopicConsumed(row)
+	isBlockedByMembers := residence.HasMembersOnBoth(row) && row.Flow.IsGroupOffsetSyncOn() != tristate.No
+	return isBlockedByMembers || readsOwnTopic && row.ActiveOnTarget() || offsetbounds.MayBeCopiedFromSource(row)
 }
 
 func (untranslatableOffset) Fixes(m check.MergedFinding) []repair.Fix {
