@@ -15,15 +15,17 @@ import (
 type chainChoice struct {
 	*assessedPartition
 	isReturned bool // its topic came from the target
+	isLeading  bool // it has the finding that leads the report
 }
 
 // chains returns the chain of each group that --group selects, or of the only group. Both lists have one entry for each flow.
-func (e *engine) chains(own, returned [][]assessedPartition) []finding.Chain {
+func (e *engine) chains(own, returned [][]assessedPartition, findings []finding.Finding) []finding.Chain {
 	isNamed := len(e.model.Snap.Scope.Groups) > 0
 	best, partitions := map[string]chainChoice{}, map[subjectKey]int{}
 	for n, rows := range slices.Concat(own, returned) {
 		for i := range rows {
-			c := chainChoice{&rows[i], n >= len(own)}
+			c := chainChoice{assessedPartition: &rows[i], isReturned: n >= len(own)}
+			c.isLeading = c.result.Disposition == finding.DispositionFaulty && len(findings) > 0 && c.result.Status == findings[0].CodeText
 			if c.partition.Part < 0 || !isNamed && c.result.Outcome == finding.OutcomeExcluded {
 				continue
 			}
@@ -110,10 +112,11 @@ func (c chainChoice) weight() []int64 {
 		return *cmp.Or(count.Max, &count.Min)
 	}
 	return []int64{
+		oneIf(c.isLeading),
 		oneIf(r.Disposition == finding.DispositionFaulty),
+		oneIf(!c.isReturned && r.Outcome != finding.OutcomeExcluded),
 		int64(outcome.Rank(r.Outcome)),
 		oneIf(r.Disposition == finding.DispositionUnknown),
-		oneIf(!c.isReturned),
 		oneIf(r.Committed.Source.OrZero() > 0 && !r.Committed.Target.Known()),
 		most(r.Resume.Skipped) + most(r.Resume.SkippedIfTest),
 		most(r.Resume.Duplicates),

@@ -57,6 +57,17 @@ func TestChainSplitsTheDifference(t *testing.T) {
 	}
 }
 
+func TestCommitOutOfRangeIsNotOK(t *testing.T) {
+	for _, offset := range []int64{-5, 9000} {
+		s := workingFlow(t)
+		isNamed(s)
+		hasOffsets(clusterA, offsetIn("orders", offset, 0))(s)
+		if r, _ := Run(s, Options{}); r.Chains[0].SourceCommit.State != finding.LinkDegraded {
+			t.Errorf("offset %d is %s", offset, r.Chains[0].SourceCommit.State)
+		}
+	}
+}
+
 // The offsets are right in every case.
 func TestLinkIsOKOnlyIfItCanBeRenewed(t *testing.T) {
 	for name, tc := range map[string]struct {

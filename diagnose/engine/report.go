@@ -67,7 +67,7 @@ func buildReport(model *flow.Model, e *engine, o Options) *finding.Report {
 			}
 		}
 	}
-	r.Chains = e.chains(all, returned)
+	r.Chains = e.chains(all, returned, r.Findings)
 	question := mostOpenQuestion(model, all)
 	sortRows(r.Partitions) // after this, the assessed partitions point to the wrong results
 	r.NotChecked = append(r.NotChecked, e.notChecked...)

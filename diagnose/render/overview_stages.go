@@ -106,5 +106,6 @@ func (p *printer) describeStage(l *finding.StageStatus) (name, text string) {
 
 // isSaidByChain is false for a stage whose text gives the reason why it is unknown.
 func (p *printer) isSaidByChain(stage *finding.StageStatus) bool {
-	return p.chainsReplaceStages() && (stage.Status != "unknown" || stage.HasOnlyCounts || p.report.OpenQuestion != nil)
+	hasNextStep := p.report.OpenQuestion != nil || p.recordsCommand() != ""
+	return p.chainsReplaceStages() && (stage.Status != "unknown" || stage.HasOnlyCounts || hasNextStep)
 }

@@ -35,6 +35,9 @@ func OfReturned(r flow.ReturnedPartition, faults Faults) finding.Chain {
 	unused := finding.Link{State: finding.LinkIdle, Source: snapshot.AbsentFact[int64](), Target: snapshot.AbsentFact[int64]()}
 	c.OffsetSync, c.Checkpoint = unused, unused
 	c.TargetCommit.State = cmp.Or(faults.stateOf(finding.StageCheckpoints, finding.StageCommit, finding.StageAccuracy), finding.LinkIdle)
+	if source, target := r.Row.SourceOffset().OrZero(), r.Row.TargetOffset().ValueOr(-1); target >= 0 && source != target {
+		c.Difference = []finding.DifferencePart{{Reason: finding.ReasonUnsplit, Offsets: source - target, Text: unsplitText}}
+	}
 	describeReturned(&c, r.Row)
 	return c
 }
@@ -58,6 +61,9 @@ func commitLink(
 	}
 	if end, isKnown := log.OrZero().End.Value(); isKnown && commit.Known() && commit.OrZero().Offset >= 0 {
 		link.Lag = new(end - commit.OrZero().Offset)
+	}
+	if isOutOfRange := commit.OrZero().Offset < 0 || link.Lag != nil && *link.Lag < 0; isOutOfRange {
+		link.State = finding.LinkDegraded
 	}
 	return link
 }

@@ -5,6 +5,8 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
+	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -32,7 +34,7 @@ func followsCheckpoints(row flow.GroupPartition) bool {
 func splitOtherCommit(row flow.GroupPartition, source, target int64) []finding.DifferencePart {
 	shift, isSteady := shiftAt(row, source)
 	rest := finding.DifferencePart{Reason: finding.ReasonUnsplit, Offsets: source - shift - target}
-	if isSteady {
+	if isSteady && !row.Checkpoint().Unknown() {
 		rest.Reason = finding.ReasonOtherCommit
 	}
 	return []finding.DifferencePart{{Reason: finding.ReasonNumbering, Offsets: shift}, rest}
@@ -48,6 +50,9 @@ func splitAlongCheckpoint(row flow.GroupPartition, source, target int64) []findi
 	shift, isSteady := shiftAt(row, checkpoint.Upstream)
 	if sync, isFound := syncBehindCheckpoint(row); isFound {
 		shift, isSteady = shiftOf(sync), true
+	}
+	if isAtEndOfBothLogs(row, checkpoint) { // no record is left to round away, so any rest is transaction markers
+		shift = translated - checkpoint.Downstream
 	}
 	rest := finding.DifferencePart{Reason: finding.ReasonTranslation, Offsets: translated - shift - checkpoint.Downstream}
 	if isSteady && rest.Offsets >= 0 {
@@ -69,4 +74,9 @@ func hasSameTranslation(row flow.GroupPartition, source int64, checkpoint snapsh
 	below, _ := syncsAround(row, source)
 	lagMax, _ := row.SourceConnector().OffsetLagMax()
 	return below != nil && below.Downstream+1 == checkpoint.Downstream && source-below.Upstream <= lagMax
+}
+
+func isAtEndOfBothLogs(row flow.GroupPartition, checkpoint snapshot.Checkpoint) bool {
+	isCaughtUp := activity.Progress(row).NextUnknown == nil && activity.Progress(row).Records == 0
+	return isCaughtUp && checkpoint.Downstream == row.TargetEnd().ValueOr(-1) && checkpoint.Upstream == offsetbounds.SourceEndOrUnbounded(row)
 }

@@ -110,7 +110,11 @@ func describePart(c *finding.Chain, row flow.GroupPartition, part finding.Differ
 	case finding.ReasonNumbering:
 		return "the two logs number the same record differently, which is no lag"
 	case finding.ReasonRounding:
-		return "rounded down to an offset sync" + whyNoNearerSync(row, part.Offsets)
+		text := "rounded down to an offset sync" + whyNoNearerSync(row, part.Offsets)
+		if row.Flow.Src.HasTransactions() == tristate.Yes {
+			text += "; any transaction markers count too"
+		}
+		return text
 	case finding.ReasonTranslation:
 		if part.Offsets < 0 {
 			return "extra offsets on " + row.Flow.Target + ", or a checkpoint that is too high"
@@ -126,8 +130,13 @@ func describePart(c *finding.Chain, row flow.GroupPartition, part finding.Differ
 	case finding.ReasonOtherCommit:
 		return describeOtherCommit(row, part.Offsets)
 	}
-	return "offset gaps and the distance between the two commits, which only the records tell apart"
+	if _, _, isBeyondEnd := outcome.IsBeyondLogEnd(row); isBeyondEnd {
+		return "the offset on " + row.Flow.Target + " is beyond the end of its log"
+	}
+	return unsplitText
 }
+
+const unsplitText = "offset gaps and the distance between the two commits, which only the records tell apart"
 
 func whyNoNearerSync(row flow.GroupPartition, rounding int64) string {
 	f, newest := row.Flow, row.SyncSummary().OrZero().Newest
