@@ -4,8 +4,10 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/mm2doctor/mm2doctor/fixtures/support/flows"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -28,20 +30,21 @@ func TestMembersOnAReturnedSource(t *testing.T) {
 			shiftClock(s.Previous, -ms)
 		}
 	}
+	stopsOnB := func(s *snapshot.Snapshot) { billingGroup(s, clusterB).State = snapshot.KnownFact(kafka.StateEmpty) }
 	justCommitted := func(s *snapshot.Snapshot) { billingGroup(s, clusterA).Offsets.OrZero()[0].Time = s.TakenAt - 1000 }
 	for name, tc := range map[string]struct {
 		steps      []moveStep
 		readableMs int64
 		want       finding.Verdict
 	}{
-		"first snapshot":             {want: finding.VerdictHealthy},
-		"within the timeout":         {steps: []moveStep{seenBefore(30_000)}, want: finding.VerdictHealthy},
-		"after the timeout":          {steps: []moveStep{seenBefore(60_000)}, want: finding.VerdictBroken},
-		"after several short polls":  {steps: []moveStep{seenBefore(30_000)}, readableMs: 60_000, want: finding.VerdictBroken},
-		"they commit":                {steps: []moveStep{seenBefore(5000), hasOffsets(clusterA, offsetIn("orders", 60, 0))}, want: finding.VerdictBroken},
-		"they have read new records": {steps: []moveStep{hasOffsets(clusterA, offsetIn("orders", 50, 2))}, want: finding.VerdictBroken},
-		"they have just committed":   {steps: []moveStep{justCommitted}, want: finding.VerdictBroken},
-		"after a planned move":       {steps: []moveStep{isRecorded(snapshot.RecordedMoves{OnTarget: []string{"billing"}})}, want: finding.VerdictBroken},
+		"first snapshot":            {want: finding.VerdictHealthy},
+		"within the timeout":        {steps: []moveStep{seenBefore(30_000)}, want: finding.VerdictHealthy},
+		"after the timeout":         {steps: []moveStep{seenBefore(60_000)}, want: finding.VerdictBroken},
+		"after several short polls": {steps: []moveStep{seenBefore(30_000)}, readableMs: 60_000, want: finding.VerdictBroken},
+		"they commit":               {steps: []moveStep{seenBefore(5000), hasOffsets(clusterA, offsetIn("orders", 60, 0))}, want: finding.VerdictBroken},
+		"same leader, none on b":    {steps: []moveStep{hasOffsets(clusterA, offsetIn("orders", 50, 2)), stopsOnB}, want: finding.VerdictBroken},
+		"they have just committed":  {steps: []moveStep{justCommitted}, want: finding.VerdictBroken},
+		"after a planned move":      {steps: []moveStep{isRecorded(snapshot.RecordedMoves{OnTarget: []string{"billing"}})}, want: finding.VerdictBroken},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s, options := returnedSource(t), Options{WaitsForCheckpoints: true}
@@ -60,5 +63,13 @@ func TestMembersOnAReturnedSource(t *testing.T) {
 				t.Error("the snapshot has lost the members that must block writes")
 			}
 		})
+	}
+}
+
+func TestSourceReturnsWithTheSameLeaderEpoch(t *testing.T) {
+	r, rechecks := Run(flows.ReadSnapshot(t, "fixtures/recorded/snapshots/connect/source-returned.json.gz"), Options{WaitsForCheckpoints: true})
+	waits := slices.ContainsFunc(rechecks, func(a flow.RecheckRequest) bool { return a.AfterMs == 50_000 })
+	if alarmsOf(r) != "" || !waits {
+		t.Errorf("[%s], waits for the session timeout: %v", alarmsOf(r), waits)
 	}
 }

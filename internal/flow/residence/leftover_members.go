@@ -18,7 +18,7 @@ func GroupsWithLeftoverMembers(f *flow.Flow, readableSince int64) (ids []string)
 	if !HasRecordedFailover(f) || msOfSourceInView(f, readableSince) >= LeftoverMembersMs {
 		return nil
 	}
-	mayBeConsumed := func(row flow.GroupPartition) bool { return !hasRestedSinceOutage(row) }
+	mayBeConsumed := func(row flow.GroupPartition) bool { return !mayHaveLeftSource(row) }
 	for _, group := range f.Moves.FailedOver {
 		if !f.Src.GroupHasMembers(group) {
 			continue
@@ -41,11 +41,13 @@ func msOfSourceInView(f *flow.Flow, readableSince int64) int64 {
 	return f.MsSincePreviousSnapshot()
 }
 
-// hasRestedSinceOutage reports whether the partition has had a new leader since the group last consumed from it, as when
-// its broker has returned. A drill, in which the source stays up, shows no such thing.
-func hasRestedSinceOutage(row flow.GroupPartition) bool {
+// mayHaveLeftSource reports whether the group is not seen to commit on the source, and something suggests that it has
+// stopped there: it runs on the target, or the partition has had a new leader since. A broker that is also the only
+// controller returns with the same leader epoch.
+func mayHaveLeftSource(row flow.GroupPartition) bool {
+	commit := row.SourceCommit().OrZero()
 	_, hasAdvanced := row.PreviousSourceOffset()
-	hasCommitted := hasAdvanced || row.SourceCommit().OrZero().Time > row.Flow.Model.SnapshotStartMs-LeftoverMembersMs
-	current, isKnown := row.SourcePartition().OrZero().LeaderEpoch.Value()
-	return !hasCommitted && isKnown && current > max(0, row.SourceCommit().OrZero().LeaderEpoch)
+	hasCommitted := hasAdvanced || commit.Time > row.Flow.Model.SnapshotStartMs-LeftoverMembersMs
+	hasNewLeader := row.SourcePartition().OrZero().LeaderEpoch.OrZero() > max(0, commit.LeaderEpoch)
+	return !hasCommitted && (hasNewLeader || row.ActiveOnTarget())
 }
