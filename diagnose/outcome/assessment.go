@@ -7,6 +7,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
+	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -210,6 +211,9 @@ func assessNoCheckpoint(row flow.GroupPartition, sourceOffset int64, translation
 	}
 	if translation.isCertain() && translation.Untranslatable {
 		return assessUntranslatable(row, translation.MaxTargetOffset)
+	}
+	if !translation.Known && row.TargetOffset().Known() && offsetbounds.IsBehindItsTask(row) && Predict(row).Outcome == finding.OutcomeResumes {
+		return okAt(finding.StageCheckpoints, "probably older than the task's offset syncs; the offset on "+row.Flow.Target+" skips no records")
 	}
 	return assessFirstCheckpoint(row, translation)
 }

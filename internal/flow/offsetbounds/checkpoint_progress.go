@@ -109,3 +109,11 @@ func LagsBehindLoadedSyncs(row flow.GroupPartition) bool {
 		return s.Upstream > row.SourceOffset().OrZero() && s.Time < cutoff
 	})
 }
+
+// IsBehindItsTask is LagsBehindLoadedSyncs with the other everyday causes ruled out: the release is known to have the
+// bug, the group is assigned to a task, and its offset is within the log.
+func IsBehindItsTask(row flow.GroupPartition) bool {
+	hasBug := row.Flow.PossibleReleases().TranslationGenerations&^mm2.GenerationsBetween(mm2.Gen341, mm2.Gen352) == 0
+	isInLog := row.SourceOffset().OrZero() >= row.SourcePartition().OrZero().Start.ValueOr(flow.UnboundedOffset)
+	return hasBug && isInLog && row.IsAssignedToCheckpointTask().OrZero() && LagsBehindLoadedSyncs(row)
+}

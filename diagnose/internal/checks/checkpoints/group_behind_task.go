@@ -8,16 +8,12 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
-	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
 // findGroupBehindTask reports a lagging group without an offset on the target, in a release that has KAFKA-15905. It is for
 // a task of which it is unknown which offset syncs it has loaded.
 func findGroupBehindTask(row flow.GroupPartition) check.Problem {
-	hasBug := row.Flow.PossibleReleases().TranslationGenerations&^mm2.GenerationsBetween(mm2.Gen341, mm2.Gen352) == 0
-	isInLog := row.SourceOffset().OrZero() >= row.SourcePartition().OrZero().Start.ValueOr(flow.UnboundedOffset)
-	awaitsOffset := row.TargetOffset().Absent() && row.IsAssignedToCheckpointTask().OrZero()
-	if !hasBug || !isInLog || !awaitsOffset || !offsetbounds.LagsBehindLoadedSyncs(row) {
+	if !row.TargetOffset().Absent() || !offsetbounds.IsBehindItsTask(row) {
 		return nil
 	}
 	return groupBehindTask{row}

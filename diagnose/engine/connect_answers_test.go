@@ -1,0 +1,23 @@
+package engine
+
+import (
+	"testing"
+
+	"github.com/mm2doctor/mm2doctor/fixtures/support/flows"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+)
+
+// connectSnapshot returns a recording of MirrorMaker 2 3.5.1 on Connect, with running applications.
+func connectSnapshot(t *testing.T, name string) *snapshot.Snapshot {
+	t.Helper()
+	return flows.ReadSnapshot(t, "fixtures/recorded/snapshots/connect/"+name+".json.gz")
+}
+
+func TestLaggingGroupAfterItsOffsetWasTranslated(t *testing.T) {
+	wantVerdict(t, "at the exact offset", connectSnapshot(t, "lagging-group-translated"), finding.VerdictHealthy)
+
+	s := connectSnapshot(t, "lagging-group-translated")
+	groupIn(s, clusterB, "batch").Offsets.OrZero()[0].Offset = 1000
+	wantVerdict(t, "far above it", s, finding.VerdictBroken)
+}
