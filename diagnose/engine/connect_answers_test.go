@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/mm2doctor/mm2doctor/fixtures/support/flows"
@@ -20,4 +21,11 @@ func TestLaggingGroupAfterItsOffsetWasTranslated(t *testing.T) {
 	s := connectSnapshot(t, "lagging-group-translated")
 	groupIn(s, clusterB, "batch").Offsets.OrZero()[0].Offset = 1000
 	wantVerdict(t, "far above it", s, finding.VerdictBroken)
+}
+
+func TestRequestForTheWorkerKeepsTheGroup(t *testing.T) {
+	r, _ := Run(everydaySnapshot(t, "connect-no-checkpoint-connector-addresses", "billing"), Options{})
+	if command, want := r.Findings[0].Fixes[0].Steps[0].Command, " --group billing --connect-url "; !strings.Contains(command, want) {
+		t.Errorf("%q lacks %q", command, want)
+	}
 }

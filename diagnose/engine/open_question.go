@@ -1,7 +1,6 @@
 package engine
 
 import (
-	"strings"
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
@@ -11,7 +10,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
-	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
@@ -36,7 +34,7 @@ func mostOpenQuestion(model *flow.Model, flows [][]assessedPartition) *finding.O
 	q := &finding.OpenQuestion{Flow: row.Flow.Name(), Subject: row.FindingSubject(), LikelyCauses: likelyCausesOfGap(row)}
 	var flag string
 	q.Advice, flag = decidingFlag(row)
-	q.Command = repair.MM2DoctorCommand("diagnose", repair.MM2DoctorFlowArgs(row.Flow), selectionFlags(model.Snap.Scope), flag)
+	q.Command = repair.MM2DoctorCommand("diagnose", repair.MM2DoctorFlowArgs(row.Flow), repair.SelectionFlags(model.Snap.Scope), flag)
 	return q
 }
 
@@ -47,18 +45,6 @@ func (j *assessedPartition) isOpen() bool {
 		return false
 	}
 	return row.Flow.LacksConnectURL() || isUnknown && outcome.GapOf(row) != outcome.NoGap
-}
-
-// selectionFlags repeats --group and --topic, so that the command answers the same question.
-func selectionFlags(scope snapshot.SelectionFlags) string {
-	var flags []string
-	for _, group := range scope.Groups {
-		flags = append(flags, "--group", finding.ShellQuote(group))
-	}
-	for _, topic := range scope.Topics {
-		flags = append(flags, "--topic", finding.ShellQuote(topic))
-	}
-	return strings.Join(flags, " ")
 }
 
 // decidingFlag returns what to add to the command line, and why.

@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/secret"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
 // configurationVariable stands for a configuration that the run read from a pipe or from pasted text.
@@ -212,4 +213,16 @@ func KeepStateFix(f *flow.Flow, command, text, stepText string) Fix {
 	line := MM2DoctorCommand(command, MM2DoctorInputArgs(f), "--state-out", finding.ShellQuote(cmp.Or(f.Model.StateFile, fix.NewInput)))
 	fix.Steps = []Step{ManualStep{Text: stepText, Command: line}}
 	return fix
+}
+
+// SelectionFlags repeats --group and --topic, so that a command answers the same question.
+func SelectionFlags(scope snapshot.SelectionFlags) string {
+	var flags []string
+	for _, group := range scope.Groups {
+		flags = append(flags, "--group", finding.ShellQuote(group))
+	}
+	for _, topic := range scope.Topics {
+		flags = append(flags, "--topic", finding.ShellQuote(topic))
+	}
+	return strings.Join(flags, " ")
 }

@@ -80,6 +80,6 @@ func (p loneSourceConnector) Fixes(m check.MergedFinding) []repair.Fix {
 	}
 	return repair.KafkaFix(advice, 0, repair.ManualStep{
 		Text:    "diagnose with the worker's connectors",
-		Command: repair.MM2DoctorCommand("diagnose", flags, flag),
+		Command: repair.MM2DoctorCommand("diagnose", flags, repair.SelectionFlags(m.Model.Snap.Scope), flag),
 	})
 }
