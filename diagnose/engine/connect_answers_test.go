@@ -29,3 +29,10 @@ func TestRequestForTheWorkerKeepsTheGroup(t *testing.T) {
 		t.Errorf("%q lacks %q", command, want)
 	}
 }
+
+func TestFixLeadsToTheHarmfulGroup(t *testing.T) {
+	r := wantVerdict(t, "shipping has -1 on b", connectSnapshot(t, "harmed-by-another-group"), finding.VerdictBroken)
+	if command := r.Findings[0].Fixes[0].Steps[0].Command; !strings.HasSuffix(command, " --group shipping") {
+		t.Errorf("the fix for web is %q", command)
+	}
+}

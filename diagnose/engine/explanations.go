@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/checks/worker"
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/clues"
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/walk"
+	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
@@ -16,6 +17,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/steps"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
@@ -71,10 +73,16 @@ func explanationsInBugs(s symptom) (proposed []explanation) {
 }
 
 func explanationsInOtherGroups(s symptom) []explanation {
-	if text := bugs.DescribeHarmfulGroups(s.flow, s.code); text != "" {
-		return []explanation{{strength: harmfulGroup, text: text}}
+	groups := bugs.HarmfulGroups(s.flow, s.code)
+	if len(groups) == 0 {
+		return nil
 	}
-	return nil
+	selection := repair.SelectionFlags(snapshot.SelectionFlags{Groups: []string{flow.QuotePattern(groups[0])}})
+	fixes := repair.KafkaFix("Correct the offset of group "+groups[0]+" first, since a restart does not remove it.", 0, repair.ManualStep{
+		Text:    "print the commands for that group",
+		Command: repair.MM2DoctorCommand("diagnose", repair.MM2DoctorFlowArgs(s.flow), selection),
+	})
+	return []explanation{{strength: harmfulGroup, text: bugs.DescribeHarmfulGroups(s.flow, s.code), fixes: fixes}}
 }
 
 // explanationsInInfos proposes the info findings that can cause r. It is not listed under them, since that would hide it,

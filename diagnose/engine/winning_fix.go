@@ -20,6 +20,8 @@ func (e *engine) addFixes(r *reported, all []*reported) {
 		fixes = winner.fixes
 	case winner.namesCause() && winner.logged != nil:
 		fixes = r.fixOfLoggedCause(all)
+	case winner.strength == harmfulGroup:
+		fixes = slices.Concat(winner.fixes, fixes)
 	case !winner.namesCause() && len(fixes) > 0 && fixes[0].LogToSearch != "":
 		fixes = slices.Concat([]repair.Fix{r.fixWithoutCause(all)}, fixes[1:])
 	}

@@ -30,6 +30,14 @@ func DescribeHarmfulGroups(f *flow.Flow, symptom finding.Code) string {
 	return ""
 }
 
+// HarmfulGroups returns the groups that DescribeHarmfulGroups names.
+func HarmfulGroups(f *flow.Flow, symptom finding.Code) (ids []string) {
+	if bug, exists := bugs.Lookup(triggeredByOneGroup[symptom]); exists && mayBeAffected(f, bug) {
+		ids, _ = clues.GroupsThatTrigger(f, bug.ID)
+	}
+	return ids
+}
+
 // MayBeHarmedByOtherGroup reports whether the flow's release may let one group stop the others.
 func MayBeHarmedByOtherGroup(f *flow.Flow) bool {
 	for _, id := range triggeredByOneGroup {
