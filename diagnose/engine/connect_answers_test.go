@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -34,5 +35,18 @@ func TestFixLeadsToTheHarmfulGroup(t *testing.T) {
 	r := wantVerdict(t, "shipping has -1 on b", connectSnapshot(t, "harmed-by-another-group"), finding.VerdictBroken)
 	if command := r.Findings[0].Fixes[0].Steps[0].Command; !strings.HasSuffix(command, " --group shipping") {
 		t.Errorf("the fix for web is %q", command)
+	}
+}
+
+func TestLikelyCausesFitWhatTheClustersShow(t *testing.T) {
+	for name, want := range map[string][]string{
+		"healthy-addresses": {"nothing is wrong", "has stopped since"},
+		"harmed-addresses":  {"group shipping", "nothing is wrong", "has stopped since"},
+		"lagging-addresses": {"does not match", "KAFKA-15905", "the group is new"},
+	} {
+		r := wantVerdict(t, name, connectSnapshot(t, name), finding.VerdictUnknown)
+		if got := r.OpenQuestion.LikelyCauses; !slices.EqualFunc(got, want, strings.Contains) {
+			t.Errorf("%s: %q, want %q", name, got, want)
+		}
 	}
 }

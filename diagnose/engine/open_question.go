@@ -3,9 +3,12 @@ package engine
 import (
 	"time"
 
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/checks/bugs"
+
 	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
@@ -105,13 +108,7 @@ func guessesForGap(row flow.GroupPartition) []guess {
 	case outcome.NoCheckpoint:
 		return guessesForMissingCheckpoint(row)
 	case outcome.UncommittedCheckpoint:
-		isOverdue := offsetbounds.IsCommitOverdue(row, row.Checkpoint().OrZero())
-		return []guess{
-			{!isOverdue && f.HasSyncedAnyGroup(), "nothing is wrong, and the next group offset sync commits the checkpoint"},
-			{f.IsGroupOffsetSyncOn() == tristate.Unknown, mm2.KeySyncGroupOffsetsEnabled + " is false, which is the default"},
-			{row.HasRunOnTarget(), "the group had members on " + f.Target + " until a moment ago"},
-			{isOverdue || !f.HasSyncedAnyGroup(), f.Target + " rejects the commit, or the checkpoint task has stopped"},
-		}
+		return guessesForUncommittedCheckpoint(row)
 	}
 	return []guess{{true, "traffic has just resumed"}, {true, "a connector has failed or is paused"}}
 }
@@ -125,9 +122,25 @@ func guessesForMissingCheckpoint(row flow.GroupPartition) []guess {
 		{isFilterUnknown && pattern != "", "the default of groups.exclude excludes the group, with `" + pattern + "`"},
 		{hasNoCheckpoints && f.RunningConfig.Unknown(), "the two connectors differ in offset-syncs.topic.location"},
 		{isFilterUnknown, "`groups` or `topics` of the checkpoint connector does not match"},
-		{offsetbounds.LagsBehindLoadedSyncs(row), "the group lags behind the offset syncs that its task holds (KAFKA-15905)"},
+		{offsetbounds.MayLagBehindLoadedSyncs(row), "the group lags behind the offset syncs that its task holds (KAFKA-15905)"},
 		{row.IsAssignedToCheckpointTask().Unknown(), "the group is new, and waits for " + mm2.KeyRefreshGroups},
 		{row.IsAssignedToCheckpointTask().OrZero(), "its first commit is very recent, or its task has just started"},
 		{true, "the checkpoint task has stopped"},
+	}
+}
+
+func guessesForUncommittedCheckpoint(row flow.GroupPartition) []guess {
+	f := row.Flow
+	isOverdue := offsetbounds.IsCommitOverdue(row, row.Checkpoint().OrZero())
+	mayWork := !isOverdue && f.HasSyncedAnyGroup()
+	mayBeOff := f.IsGroupOffsetSyncOn() == tristate.Unknown
+	harmful := bugs.HarmfulGroups(f, codes.TargetBehindCheckpoint)
+	return []guess{
+		{len(harmful) > 0, "the negative offset of group " + flow.JoinTruncated(harmful, 3) + " stops the commits"},
+		{mayWork, "nothing is wrong, and the next group offset sync commits the checkpoint"},
+		{mayBeOff && !mayWork, mm2.KeySyncGroupOffsetsEnabled + " is false, which is the default"},
+		{row.HasRunOnTarget(), "the group had members on " + f.Target + " until a moment ago"},
+		{!mayWork, f.Target + " rejects the commit, or the checkpoint task has stopped"},
+		{mayWork, "group offset sync has stopped since its last commit"},
 	}
 }

@@ -95,25 +95,26 @@ func IsCommitOverdue(row flow.GroupPartition, c snapshot.Checkpoint) bool {
 	return f.Model.SnapshotStartMs-CheckpointUncommittedSince(c) > budget
 }
 
-// LagsBehindLoadedSyncs reports whether a group lacks a checkpoint as KAFKA-15905 would have it, although the task's start
-// time is unknown, as with Connect's REST API. The group is below an offset sync that is older than a checkpoint's
-// deadline: a task that started since has nothing older, and one that holds an older sync would have used it by now.
-func LagsBehindLoadedSyncs(row flow.GroupPartition) bool {
+// MayLagBehindLoadedSyncs reports whether KAFKA-15905 is a possible reason why a group lacks a checkpoint.
+func MayLagBehindLoadedSyncs(row flow.GroupPartition) bool {
 	f, syncs := row.Flow, row.SyncSummary().OrZero()
 	mayHaveBug := f.PossibleReleases().TranslationGenerations&mm2.GenerationsBetween(mm2.Gen341, mm2.Gen352) != 0
-	if syncs == nil || !mayHaveBug || !row.Checkpoint().Absent() || f.LastCheckpointTime() == 0 {
+	isBelowNewestSync := syncs != nil && syncs.Newest.Upstream > row.SourceOffset().OrZero()
+	return mayHaveBug && isBelowNewestSync && row.Checkpoint().Absent() && f.LastCheckpointTime() != 0
+}
+
+// IsBehindItsTask reports whether a group lacks a checkpoint as KAFKA-15905 would have it, although the task's start
+// time is unknown, as with Connect's REST API. The group is below an offset sync that is older than a checkpoint's
+// deadline: a task that started since has nothing older, and one that holds an older sync would have used it by now.
+func IsBehindItsTask(row flow.GroupPartition) bool {
+	f, offset := row.Flow, row.SourceOffset().OrZero()
+	hasBug := f.PossibleReleases().TranslationGenerations&^mm2.GenerationsBetween(mm2.Gen341, mm2.Gen352) == 0
+	isInLog := offset >= row.SourcePartition().OrZero().Start.ValueOr(flow.UnboundedOffset)
+	if !hasBug || !isInLog || !row.IsAssignedToCheckpointTask().OrZero() || !MayLagBehindLoadedSyncs(row) {
 		return false
 	}
 	cutoff := f.Model.SnapshotStartMs - f.CheckpointDeadlineMs()
-	return slices.ContainsFunc(flow.SyncsSinceLastRewind(syncs), func(s syncstore.Sync) bool {
-		return s.Upstream > row.SourceOffset().OrZero() && s.Time < cutoff
+	return slices.ContainsFunc(flow.SyncsSinceLastRewind(row.SyncSummary().OrZero()), func(s syncstore.Sync) bool {
+		return s.Upstream > offset && s.Time < cutoff
 	})
-}
-
-// IsBehindItsTask is LagsBehindLoadedSyncs with the other everyday causes ruled out: the release is known to have the
-// bug, the group is assigned to a task, and its offset is within the log.
-func IsBehindItsTask(row flow.GroupPartition) bool {
-	hasBug := row.Flow.PossibleReleases().TranslationGenerations&^mm2.GenerationsBetween(mm2.Gen341, mm2.Gen352) == 0
-	isInLog := row.SourceOffset().OrZero() >= row.SourcePartition().OrZero().Start.ValueOr(flow.UnboundedOffset)
-	return hasBug && isInLog && row.IsAssignedToCheckpointTask().OrZero() && LagsBehindLoadedSyncs(row)
 }
