@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -48,5 +49,12 @@ func TestLikelyCausesFitWhatTheClustersShow(t *testing.T) {
 		if got := r.OpenQuestion.LikelyCauses; !slices.EqualFunc(got, want, strings.Contains) {
 			t.Errorf("%s: %q, want %q", name, got, want)
 		}
+	}
+}
+
+func TestRoundingOnABusyTopicIsNoBug(t *testing.T) {
+	r, _ := Run(connectSnapshot(t, "harmed-addresses"), Options{})
+	if chain := fmt.Sprint(r.Chains); !strings.Contains(chain, "by design") || strings.Contains(chain, "KAFKA-15906") {
+		t.Errorf("with an offset sync of 9 s ago: %s", chain)
 	}
 }

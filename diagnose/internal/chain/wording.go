@@ -147,12 +147,14 @@ func whyNoNearerSync(row flow.GroupPartition, rounding int64) string {
 	}
 	rules := f.PossibleReleases().SyncEmissionRules.All()
 	usesNewestSync := row.Checkpoint().OrZero().Downstream >= newest.Downstream
+	// From 3.7.0 on, an offset sync for the last records would have come with an offset flush.
+	hasMissedFlush := f.Model.SnapshotStartMs-newest.Time > f.OffsetFlushDeadlineMs()
 	switch {
 	case rounding > lagMax && !usesNewestSync:
 		return "; MirrorMaker 2 has fewer of them for old records and for bursts"
 	case rounding > lagMax:
 		return "; no newer one was written"
-	case usesNewestSync && slices.Contains(rules, mm2.Emission341):
+	case usesNewestSync && hasMissedFlush && slices.Contains(rules, mm2.Emission341):
 		return " (" + setting + "); before 3.7.0, the last records get none (KAFKA-15906)"
 	}
 	return ", by design (" + setting + ")"
