@@ -58,3 +58,10 @@ func TestRoundingOnABusyTopicIsNoBug(t *testing.T) {
 		t.Errorf("with an offset sync of 9 s ago: %s", chain)
 	}
 }
+
+func TestUnprefixedTestIsStoppedFirst(t *testing.T) {
+	r, _ := Run(connectSnapshot(t, "unprefixed-test"), Options{})
+	if fd := r.Findings[0]; fd.CodeText != "MM2D-317" || !strings.HasPrefix(fd.Fixes[0].Text, "If the consumers on b are a test, stop them") {
+		t.Errorf("%s: %s", fd.CodeText, fd.Fixes[0].Text)
+	}
+}

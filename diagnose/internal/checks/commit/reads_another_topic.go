@@ -75,6 +75,10 @@ func (p unprefixedSubscription) Fixes(check.MergedFinding) []repair.Fix {
 	text := fmt.Sprintf("Subscribe the application on %s to %s as well, or to a pattern that matches both names, "+
 		"such as (.*\\.)?%s. The group already has an offset in %s to resume from.",
 		f.Target, row.TargetTopicName, row.Topic, row.TargetTopicName)
+	if f.Src.GroupHasMembers(row.Group) {
+		text = fmt.Sprintf("If the consumers on %s are a test, stop them or give them a group ID of their own: under this "+
+			"one, a failover would skip what they read. For the move itself: %s", f.Target, text)
+	}
 	return repair.KafkaFix(text, 0, repair.ManualStep{
 		Text:       "subscribe to " + row.TargetTopicName + ", restart the application, and verify that LAG decreases there",
 		Command:    repair.DescribeGroupCommand(f.Dst, row.Group).Command,
