@@ -2,6 +2,7 @@ package engine
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -63,5 +64,12 @@ func TestUnprefixedTestIsStoppedFirst(t *testing.T) {
 	r, _ := Run(connectSnapshot(t, "unprefixed-test"), Options{})
 	if fd := r.Findings[0]; fd.CodeText != "MM2D-317" || !strings.HasPrefix(fd.Fixes[0].Text, "If the consumers on b are a test, stop them") {
 		t.Errorf("%s: %s", fd.CodeText, fd.Fixes[0].Text)
+	}
+}
+
+func TestNewCheckpointConnectorSuitsOneBroker(t *testing.T) {
+	r, _ := Run(everydaySnapshot(t, "connect-no-checkpoint-connector-configuration"), Options{})
+	if fix := fmt.Sprint(r.Findings[0].Fixes[0]); !regexp.MustCompile(`checkpoints.topic.replication.factor\W+1\b`).MatchString(fix) {
+		t.Errorf("no replication factor in %s", fix)
 	}
 }

@@ -296,5 +296,9 @@ func newConnectorSettings(f *flow.Flow) finding.NamedValues {
 			settings = append(settings, snapshot.NameValue{Name: key, Value: e.Value})
 		}
 	}
+	// The default of 3 fails on a smaller cluster. The factor of the replicated topics is known to suit the target.
+	if e, known := f.Setting(flow.SourceConnectorClass, "replication.factor").Value(); known && !e.Default {
+		settings = append(settings, snapshot.NameValue{Name: "checkpoints.topic.replication.factor", Value: e.Value})
+	}
 	return settings
 }
