@@ -1,30 +1,20 @@
 package engine
 
 import (
-	"bytes"
-	"os"
 	"slices"
 	"strings"
 	"testing"
 
+	"github.com/mm2doctor/mm2doctor/fixtures/support/flows"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
-	"github.com/mm2doctor/mm2doctor/internal/snapshot/snapshotfile"
 )
 
 // everydaySnapshot returns a recording of fixtures/lab/everyday, as --group would select from it.
 func everydaySnapshot(t *testing.T, name string, groups ...string) *snapshot.Snapshot {
 	t.Helper()
-	path := "../../fixtures/recorded/snapshots/everyday/" + name + ".tar.gz"
-	archive, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	s, err := snapshotfile.ReadJSONOrArchive(path, bytes.NewReader(archive))
-	if err != nil {
-		t.Fatal(err)
-	}
+	s := flows.ReadSnapshot(t, "fixtures/recorded/snapshots/everyday/"+name+".tar.gz")
 	s.Scope.Groups = groups
 	return s
 }
