@@ -19,7 +19,10 @@ func connectSnapshot(t *testing.T, name string) *snapshot.Snapshot {
 }
 
 func TestLaggingGroupAfterItsOffsetWasTranslated(t *testing.T) {
-	wantVerdict(t, "at the exact offset", connectSnapshot(t, "lagging-group-translated"), finding.VerdictHealthy)
+	r := wantVerdict(t, "at the exact offset", connectSnapshot(t, "lagging-group-translated"), finding.VerdictHealthy)
+	if chain := fmt.Sprint(r.Chains); !strings.Contains(chain, "until it catches up") {
+		t.Errorf("no reason for the missing checkpoint in %s", chain)
+	}
 
 	s := connectSnapshot(t, "lagging-group-translated")
 	groupIn(s, clusterB, "batch").Offsets.OrZero()[0].Offset = 1000

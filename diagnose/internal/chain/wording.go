@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/committer"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
@@ -87,6 +88,8 @@ func checkpointNote(row flow.GroupPartition) string {
 		return "the group is not discovered yet"
 	case row.Checkpoint().Absent() && row.SyncSummary().Absent():
 		return "it needs an offset sync"
+	case offsetbounds.IsBehindItsTask(row):
+		return "probably none until it catches up (KAFKA-15905)"
 	case row.Checkpoint().Known() && f.Settings().UnknownReason == nil:
 		return fmt.Sprintf("every %d s if it changes", f.CheckpointRound().Ms()/1000)
 	}
