@@ -76,3 +76,13 @@ func TestFaultOnTheTargetLeadsAnUntranslatableOffset(t *testing.T) {
 		}
 	}
 }
+
+func TestNewTopicIsPendingAlthoughNoPartitionGrew(t *testing.T) {
+	s := everydaySnapshot(t, "connect-running-configuration", "app-newtopic-a")
+	s.Previous = everydaySnapshot(t, "connect-running-configuration", "app-newtopic-a")
+	shiftClock(s.Previous, -2000)
+	r, _ := Run(s, Options{})
+	if g := r.Groups[0]; g.Outcome != finding.OutcomePending || g.Stalled {
+		t.Errorf("%s, stalled: %v", g.Outcome, g.Stalled)
+	}
+}

@@ -28,7 +28,7 @@ func pendingOutcome(row flow.GroupPartition, why string, hasFault bool) (finding
 		start.DueSeconds = offsetDueSeconds(row)
 	}
 	isOffsetStuck := offsetIsDue && (!offsetbounds.IsGroupOffsetSyncProgressing(row) || start.DueSeconds*1000 > lag.MaxPendingMs)
-	isActive := activity.IsMM2Active(f, HasReplicationLag(row)) == tristate.Yes
+	isActive := activity.IsMM2Active(f, HasReplicationLag(row) && !awaitsTopicOnConnect(row)) == tristate.Yes
 	progress := activity.Progress(row)
 	hasNotBegun := progress.WasNeverReplicated && progress.Records > 0
 	lacksSignOfWork := start.Unreplicated == nil || hasNotBegun || IsReplicationStalled(row)
@@ -56,6 +56,13 @@ func pendingOutcome(row flow.GroupPartition, why string, hasFault bool) (finding
 		return finding.OutcomeRecordsMissing, &start
 	}
 	return finding.OutcomeUnknown, &start
+}
+
+// awaitsTopicOnConnect reports whether a running connector has yet to create the target partition. Without heartbeats, the
+// only sign of replication is a growing partition, and --group may select none that could grow.
+func awaitsTopicOnConnect(row flow.GroupPartition) bool {
+	state, _ := activity.Liveness(row.Flow)
+	return row.TargetPartition().Absent() && row.Flow.RunsOnConnect() && state == activity.LivenessRunning
 }
 
 // stallReason returns what is known about why pending work of the flow does not get done, as the end of a sentence.
