@@ -92,3 +92,12 @@ func TestPastedOutputFitsOneScreen(t *testing.T) {
 		checkOneScreen(t, screenOf(append([]string{"diagnose", "--offline", "--mm2-version", "3.9.1"}, files...)...))
 	}
 }
+
+func TestStoppedFlowIsNotStartedBlindlyAfterAFailover(t *testing.T) {
+	t.Parallel()
+	screen := screenOf("diagnose", "../fixtures/recorded/snapshots/connect/stopped-after-failover.json.gz")
+	text := strings.Join(strings.Fields(screen), " ")
+	if !strings.Contains(text, "it would send them old records") || strings.Contains(text, "start it before anything else") {
+		t.Errorf("the screen does not warn against a start:\n%s", screen)
+	}
+}

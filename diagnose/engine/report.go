@@ -247,6 +247,7 @@ func flowInfo(f *flow.Flow) finding.FlowInfo {
 	if activity.ConnectorDownReason(f, flow.SourceConnectorClass) != "" {
 		out.Running = "no"
 	}
+	out.HasFailedOver = residence.HasRecordedFailover(f)
 	if f.Retirement == nil && out.Running != "no" && f.Src.IsListed() {
 		out.SignOfStop = activity.SignOfStop(f)
 	}

@@ -78,7 +78,11 @@ func (p *printer) stopWarning() string {
 	for _, f := range p.busyFlows() {
 		if f.SignOfStop != "" {
 			text := fmt.Sprintf("MirrorMaker 2 may be stopped for %s (MM2D-112): %s", p.clean(f.Name), p.prose(f.SignOfStop))
-			if isSaidByFix := p.primaryFinding() == nil && mayBeDown(f); !isSaidByFix {
+			switch isSaidByFix := p.primaryFinding() == nil && mayBeDown(f); {
+			case f.HasFailedOver:
+				text += ". Groups have failed over along this flow, and it would send them old records. Before you start " +
+					"or restart it, see mm2doctor cutover status"
+			case !isSaidByFix:
 				text += ". If so, start it before anything else"
 			}
 			return text

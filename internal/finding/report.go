@@ -63,6 +63,8 @@ type FlowInfo struct {
 	Running string `json:"running,omitempty"`
 	// SignOfStop says why MirrorMaker 2 may be stopped, while that is not certain enough for a finding.
 	SignOfStop string `json:"signOfStop,omitempty"`
+	// HasFailedOver is set if the history has groups whose last move was a failover along this flow.
+	HasFailedOver bool `json:"-"`
 	// IsIdle is set if other flows have groups to judge, and this one has neither a group nor a problem.
 	IsIdle bool `json:"-"`
 	// IsReadable is set if the topics and groups of both clusters could be listed.
