@@ -70,9 +70,10 @@ func (p *printer) printOtherFindings() {
 	if remarks > 0 {
 		more = append(more, finding.CountWithNoun(remarks, "info finding"))
 	}
+	lacksPastedFacts := slices.ContainsFunc(p.report.Stages, func(s finding.StageStatus) bool { return s.NotPasted != "" })
 	switch count := len(p.mainNotChecked()); {
 	case count == 0, omitsRemarks:
-	case p.report.OpenQuestion != nil, slices.ContainsFunc(p.report.Stages, func(s finding.StageStatus) bool { return s.NotPasted != "" }): // the pasted output lacks their facts
+	case p.report.OpenQuestion != nil, lacksPastedFacts:
 		more = append(more, finding.CountWithNoun(count, "check")+" that could not run")
 	default:
 		p.firstNotChecked()

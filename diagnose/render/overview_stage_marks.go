@@ -119,5 +119,6 @@ func (p *printer) stageMark(status string) string {
 // hasOnlyFindings reports whether a flow has no group, so that its stages would add nothing to the lines of its findings.
 func (p *printer) hasOnlyFindings(flow string) bool {
 	hasGroup := slices.ContainsFunc(p.report.Groups, func(g finding.GroupOutcome) bool { return g.Flow == flow })
-	return len(p.report.Groups) > 0 && !hasGroup && slices.ContainsFunc(p.report.Findings, func(f finding.Finding) bool { return f.Flow == flow && f.Severity > finding.Info })
+	hasProblem := slices.ContainsFunc(p.report.Findings, func(f finding.Finding) bool { return f.Flow == flow && f.Severity > finding.Info })
+	return len(p.report.Groups) > 0 && !hasGroup && hasProblem
 }

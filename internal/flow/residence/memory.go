@@ -9,7 +9,7 @@ import (
 
 // Memory keeps what a two-way pair has shown of a group's home. A group that is deleted at home, or expires there, keeps its
 // offsets on the other cluster and looks new. If they were written back, its consumers would skip the records that they
-// were meant to read again. A group without members or leader epochs looks as if it had moved, once it is tested on its standby.
+// were meant to reprocess. A group without members or leader epochs looks as if it had moved, once it is tested on its standby.
 type Memory struct {
 	// MayLiveOnTarget outlasts the group on the target. It forbids writes there, and never allows one in the other direction.
 	MayLiveOnTarget bool
