@@ -1,0 +1,79 @@
+package loss
+
+import (
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
+)
+
+// Holes are the holes of one partition. The zero value has none.
+type Holes struct {
+	All    []Hole // in the order of the target log
+	Excuse Excuse
+
+	// suspects leaves out what is taken for transaction markers, which is nearly every hole of a transactional partition.
+	suspects []Hole
+	// hasMarkers is set if a count has found offsets without records. Transactions elsewhere in the cluster do not set it.
+	hasMarkers bool
+}
+
+func newHoles(all []Hole, excuse Excuse) Holes {
+	hs := Holes{All: all, Excuse: excuse}
+	hs.hasMarkers = slices.ContainsFunc(all, func(h Hole) bool { return h.EmptyOffsets() > 0 })
+	isPlain := !hs.hasMarkers && (excuse == NoExcuse || slices.ContainsFunc(all, Hole.wasRead))
+	for _, h := range all {
+		if isPlain || excuse == Transform || h.ExceedsMarkers() || h.IsConfirmed() {
+			hs.suspects = append(hs.suspects, h)
+		}
+	}
+	return hs
+}
+
+// AreSmallOnesHarmless reports whether Settle leaves a hole unread if markers can explain it.
+func (hs Holes) AreSmallOnesHarmless() bool {
+	return hs.hasMarkers || hs.Excuse == Compaction || !hs.Excuse.ExpectsEveryRecord()
+}
+
+// MissingFrom counts the records at or after a source offset that have no replica. It leaves out the holes that markers can
+// explain, unless the partition is known to have none.
+func (hs Holes) MissingFrom(offset int64) (sum Count) {
+	for _, h := range hs.suspects {
+		sum = sum.Plus(h.MissingFrom(offset, hs.Excuse))
+	}
+	return sum
+}
+
+// MissingFromExact is MissingFrom for a source offset whose exact translation is known. That shows on which side of the
+// offset the missing records of a hole around it lie.
+func (hs Holes) MissingFromExact(at proof.OffsetPair) (sum Count) {
+	for _, h := range hs.suspects {
+		missing := h.MissingFrom(at.Source, hs.Excuse)
+		if h.surrounds(at) && h.Source.Contains(at.Source) {
+			ahead := Between(at, h.end()).Size()
+			mayBeEmpty := h.Size() - h.MissingFrom(h.Source.Start, hs.Excuse).Min
+			missing.Max = max(missing.Min, min(missing.Max, ahead))
+			missing.Min = max(missing.Min, min(missing.Max, ahead-mayBeEmpty))
+		}
+		sum = sum.Plus(missing)
+	}
+	return sum
+}
+
+// Between takes a source offset and a target offset above it. It returns the size of the holes between them, markers
+// included, and how many records are certain to be missing there.
+func (hs Holes) Between(source, target int64) (offsets, records int64) {
+	for _, h := range hs.All {
+		if h.Source.End > source && h.Target.Start < target {
+			offsets, records = offsets+h.Size(), records+h.MissingFrom(source, hs.Excuse).Min
+		}
+	}
+	return offsets, records
+}
+
+// LastSuspect returns the source offset at which the newest hole ends that is not taken for markers, or 0.
+func (hs Holes) LastSuspect() int64 {
+	if len(hs.suspects) == 0 {
+		return 0
+	}
+	return hs.suspects[len(hs.suspects)-1].Source.End
+}

@@ -1,0 +1,103 @@
+package loss
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
+)
+
+// evidenceOf takes the source and target offset of each offset sync.
+func evidenceOf(excuse Excuse, offsets ...int64) Evidence {
+	e := Evidence{Source: proof.Range{End: 1e9}, Target: proof.Range{End: 1e9}, Excuse: excuse}
+	for pair := range slices.Chunk(offsets, 2) {
+		e.Syncs = append(e.Syncs, syncstore.Sync{Upstream: pair[0], Downstream: pair[1]})
+	}
+	return e
+}
+
+func TestMissingFromOffsetSyncs(t *testing.T) {
+	for name, c := range map[string]struct {
+		evidence Evidence
+		commit   int64
+		want     Count
+	}{
+		"no hole":                  {evidenceOf(NoExcuse, 0, 0, 500, 500), 0, Count{}},
+		"no transactions":          {evidenceOf(NoExcuse, 0, 0, 100, 100, 113, 110), 50, Exactly(3)},
+		"perhaps markers":          {evidenceOf(Markers, 0, 0, 100, 100, 113, 110), 50, Count{}},
+		"more than markers":        {evidenceOf(Markers, 0, 0, 100, 100, 1110, 110), 50, Count{890, 1000}},
+		"perhaps aborted":          {evidenceOf(Aborts, 0, 0, 100, 100, 1110, 110), 50, Count{0, 1000}},
+		"compacted":                {evidenceOf(Compaction, 0, 0, 100, 100, 1110, 110), 50, Count{}},
+		"partly consumed":          {evidenceOf(NoExcuse, 0, 0, 100, 100, 1110, 110), 1010, Count{90, 100}},
+		"consumed":                 {evidenceOf(NoExcuse, 0, 0, 100, 100, 1110, 110), 1110, Count{}},
+		"before the first replica": {evidenceOf(Markers, 70, 0), 20, Exactly(50)},
+		"replicated again":         {evidenceOf(NoExcuse, 0, 0, 100, 100, 1110, 110, 110, 115), 50, Count{}},
+		"partly replicated again":  {evidenceOf(NoExcuse, 0, 0, 100, 100, 1110, 110, 1000, 115), 50, Count{890, 1000}},
+		"dropped in both passes":   {evidenceOf(NoExcuse, 0, 0, 13, 10, 0, 11, 13, 21), 0, Exactly(3)},
+		"replicated before":        {evidenceOf(NoExcuse, 0, 0, 900, 900, 0, 950, 950, 960), 50, Count{}},
+	} {
+		if got := Find(c.evidence).MissingFrom(c.commit); got != c.want {
+			t.Errorf("%s: got %v, want %v", name, got, c.want)
+		}
+	}
+}
+
+// sourceLog returns ten offsets at a time, as often as it has fetches left.
+type sourceLog struct {
+	empty   proof.Range
+	fetches int
+}
+
+func (l *sourceLog) count(from, to int64) (records, next int64, ok bool) {
+	read := proof.Range{Start: from, End: min(to, from+10)}
+	l.fetches--
+	return read.Len() - read.Intersect(l.empty).Len(), read.End, l.fetches >= 0
+}
+
+func TestCountGoesOnAndOutlastsItsOffsetSyncs(t *testing.T) {
+	e := evidenceOf(Aborts, 0, 0, 100, 100, 1110, 110)
+	for _, want := range []Count{{590, 1000}, Exactly(1000)} {
+		holes := Find(e).Settle(50, 0, (&sourceLog{fetches: 60}).count)
+		if got := holes.MissingFrom(50); got != want {
+			t.Errorf("got %v, want %v", got, want)
+		}
+		e = evidenceOf(Aborts, 9000, 8000)
+		e.Counted = holes.Counted()
+	}
+}
+
+func TestOneMarkerEndsTheReadingOfSmallHoles(t *testing.T) {
+	log := sourceLog{empty: proof.Range{Start: 29, End: 30}, fetches: 100}
+	holes := Find(evidenceOf(Aborts, 0, 0, 10, 9, 20, 18, 30, 27)).Settle(0, 0, log.count)
+	if got := holes.MissingFrom(0); got != (Count{}) || log.fetches != 99 {
+		t.Errorf("%v missing, after %d fetches", got, 100-log.fetches)
+	}
+}
+
+func TestExactTranslationPlacesTheMissingRecords(t *testing.T) {
+	holes := Find(evidenceOf(NoExcuse, 0, 0, 1000, 990))
+	for target, want := range map[int64]int64{500: 10, 496: 6, 490: 0} {
+		if got := holes.MissingFromExact(proof.OffsetPair{Source: 500, Target: target}); got != Exactly(want) {
+			t.Errorf("at %d: got %v, want %d", target, got, want)
+		}
+	}
+}
+
+func TestTrackerKeepsALargeHoleAmongMarkers(t *testing.T) {
+	var tracker Tracker
+	var last syncstore.Sync
+	for i := range 1000 {
+		next := syncstore.Sync{Upstream: last.Upstream + 6, Downstream: last.Downstream + 5}
+		if i == 3 {
+			next.Upstream += 499
+		}
+		tracker.Add(last, next)
+		last = next
+	}
+	e := evidenceOf(Aborts, 0, 0, last.Upstream, last.Downstream)
+	e.Tracked = tracker.Holes
+	if got := Find(e).MissingFrom(0); got != (Count{0, 500}) || len(tracker.Holes) != 1 {
+		t.Errorf("%v missing in %v", got, tracker.Holes)
+	}
+}
