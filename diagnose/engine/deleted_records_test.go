@@ -34,7 +34,7 @@ func TestRecordsDeletedOnTheTargetAreCounted(t *testing.T) {
 			t.Errorf("%s: consequence %q, want a loss of %s", when, r.Findings[0].Consequence, inFinding)
 		}
 	}
-	wantLoss("the source may have transaction markers", "192-596", "192 to 596")
+	wantLoss("the source may have transaction markers", "596", "596") // the offset syncs show none in this partition
 
 	source := &small.Clusters[0]
 	source.Acls = snapshot.AbsentFact[[]snapshot.Acl]()

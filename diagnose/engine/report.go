@@ -83,6 +83,7 @@ func buildReport(model *flow.Model, e *engine, o Options) *finding.Report {
 	}
 	summarizeOutcomes(r, model.MaxDuplicates())
 	nameExclusions(r, excludedTopics, excludedGroups)
+	namePossibleLoss(model, r)
 	nameFlowRoles(model, &r.Summary)
 	nameLimitsOfProtection(model, r)
 	nameUnintendedSettings(r)

@@ -8,19 +8,20 @@ import (
 	"github.com/mm2doctor/mm2doctor/fixtures/support/flows"
 )
 
-// knownWrong lists, by seed, the wrong results of diagnose in the first 6,000 scenarios. See docs/measurements.md.
+// knownWrong lists, by seed, the wrong results of diagnose in the first 6,000 scenarios. See docs/measurements.md. An empty
+// result was once wrong.
 var knownWrong = map[uint64]string{
 	1087: "audit-0: read again: 1228, and it is {1112 1199}",
 	1980: "billing-0: earliest repeats: 3401, and it is {3545 3545}",
-	3100: "reports-0: missing: 640, and it is {795 795}",
-	3663: "audit-0: missing: 1429, and it is {1648 1648}; reports-0: missing: 2893, and it is {3112 3112}",
-	4299: "reports-1: missing: 249, and it is {267 267}",
+	3100: "",
+	3663: "",
+	4299: "",
 	4762: "audit-1: earliest repeats: 574, and it is {811 811}",
-	4793: "audit-1: missing: 299, and it is {331 331}; reports-1: missing: 1001, and it is {1033 1033}",
+	4793: "",
 	5298: "exit 0, and records are lost",
 	5462: "audit-0: read again: 767, and it is {462 628}",
 	5488: "reports-1: earliest repeats: 848 to 1656, and it is {0 0}",
-	5509: "reports-1: missing: 531, and it is {1257 1272}",
+	5509: "",
 	5917: "billing-1: earliest repeats: 885, and it is {886 886}",
 }
 

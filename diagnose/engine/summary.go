@@ -55,7 +55,7 @@ func summarizeOutcomes(r *finding.Report, budget int64) {
 	if len(groups) == 1 && targetOf(r.Groups) != targetOf(groups) {
 		resume = "would resume correctly on each standby"
 	}
-	counts := outcome.ResumeCountsText(s.Duplicates, slices.ContainsFunc(r.Groups, func(g finding.GroupOutcome) bool { return g.AssumesRepeats }))
+	counts := outcome.ResumeCountsText(r.Groups...)
 	switch {
 	case s.ExpectedGroups == 1 && s.ResumingGroups == 1 && worst.Moved:
 		setSummaryText(s, "group "+worst.Group+" "+worst.Text, "", "")

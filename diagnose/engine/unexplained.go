@@ -23,7 +23,7 @@ var dataLossCodes = []finding.Code{codes.OffsetSyncRewound, codes.ReplicatedFrom
 // existing finding to a warning, or else adds a new finding. It returns the raised or added finding, or nil.
 func (e *engine) reportUnexplainedOutcome(partition flow.GroupPartition, row *finding.PartitionResult, cause *candidate) *candidate {
 	if cause != nil && cause.finding.Severity >= finding.Warning {
-		if row.Resume.Missing != nil && !cause.severityOverridden && slices.Contains(dataLossCodes, cause.finding.Code) {
+		if row.Resume.LacksRecords() && !cause.severityOverridden && slices.Contains(dataLossCodes, cause.finding.Code) {
 			cause.finding.Severity = finding.Error
 		}
 		return nil

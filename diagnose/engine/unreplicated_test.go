@@ -8,7 +8,7 @@ import (
 
 func TestUnreplicatedRecordsCountOnceForAllGroups(t *testing.T) {
 	row := func(group string, partition int32, count *finding.CountRange) finding.PartitionResult {
-		return finding.PartitionResult{Group: group, Partition: partition, Resume: &finding.ResumePoint{Unreplicated: count}}
+		return finding.PartitionResult{Group: group, Partition: partition, Resume: &finding.ResumePoint{Loss: finding.Loss{Unreplicated: count}}}
 	}
 	forty := finding.CountBetween(40, 40)
 	rows := []finding.PartitionResult{row("billing", 0, forty), row("audit", 0, forty), row("audit", 1, forty)}

@@ -26,10 +26,9 @@ func failoverOfActiveGroup(row flow.GroupPartition) Prediction {
 		return unknownFailover("sourceGroup", reason) // it may run on both clusters
 	}
 	out := Prediction{Outcome: finding.OutcomeResumes, ResumePoint: finding.ResumePoint{
-		Unreplicated: activity.Progress(row).Waiting,
-		Duplicates:   finding.CountBetween(0, 0),
-		Skipped:      finding.CountBetween(0, 0),
-		Why:          "its consumers are active on " + row.Flow.Target,
+		Loss:       finding.Loss{Unreplicated: activity.Progress(row).Waiting, Skipped: finding.CountBetween(0, 0)},
+		Duplicates: finding.CountBetween(0, 0),
+		Why:        "its consumers are active on " + row.Flow.Target,
 	}}
 	if state != snapshot.Known {
 		return out

@@ -26,7 +26,7 @@ func Decide(row flow.GroupPartition) Decision {
 	switch prediction := Predict(row); {
 	case isJudgedByRecords(row):
 		return d.with(returnFlowOutcome(row))
-	case prediction.lacksOffsetOrRecords() && prediction.Missing == nil:
+	case prediction.lacksOffsetOrRecords() && !prediction.LacksRecords():
 		return d.decideWithoutOffset()
 	case prediction.Outcome == finding.OutcomeResumes:
 		return d.decideWithSafeOffset()

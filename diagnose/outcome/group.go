@@ -10,7 +10,9 @@ import (
 
 // OfGroups returns the outcome of each group in each flow, worst first. A group has the outcome of its worst partition.
 func OfGroups(model *flow.Model, rows []finding.PartitionResult) []finding.GroupOutcome {
-	return withDepartedGroups(model, withoutFailoversToLostSource(model, groupOutcomes(rows)))
+	groups := withoutFailoversToLostSource(model, groupOutcomes(rows))
+	addUncommitted(model, groups)
+	return withDepartedGroups(model, groups)
 }
 
 // WorstOfEachGroup takes the result of OfGroups. A group has an outcome for each standby, but is counted once.
@@ -44,7 +46,7 @@ var ranks = map[finding.FailoverOutcome]int{
 
 func groupOutcomes(rows []finding.PartitionResult) []finding.GroupOutcome {
 	type id struct{ flow, group string }
-	at := map[id]int{}
+	at, mayLackMore := map[id]int{}, map[int]bool{}
 	var out []finding.GroupOutcome
 	var worst []*finding.PartitionResult // per group: the partitions with the worst outcome, combined into one
 	for i := range rows {
@@ -59,13 +61,11 @@ func groupOutcomes(rows []finding.PartitionResult) []finding.GroupOutcome {
 			at[k] = n
 			zero := func() *finding.CountRange { return finding.CountBetween(0, 0) }
 			out, worst = append(out, finding.GroupOutcome{
-				Flow:         r.Flow,
-				Group:        r.Group,
-				Outcome:      r.Outcome,
-				Duplicates:   zero(),
-				Skipped:      zero(),
-				Unreplicated: zero(),
-				Missing:      zero(),
+				Flow:       r.Flow,
+				Group:      r.Group,
+				Outcome:    r.Outcome,
+				Duplicates: zero(),
+				Loss:       finding.Loss{Skipped: zero(), Unreplicated: zero()},
 			}), append(worst, r)
 		}
 		g := &out[n]
@@ -87,9 +87,13 @@ func groupOutcomes(rows []finding.PartitionResult) []finding.GroupOutcome {
 		g.Skipped.Add(r.Resume.Skipped)
 		g.AssumesRepeats = g.AssumesRepeats || r.Resume.AssumesRepeats
 		g.Unreplicated.Add(r.Resume.Unreplicated)
-		g.Missing.Add(r.Resume.Missing)
+		g.AddMissing(r.Resume.Loss)
+		mayLackMore[n] = mayLackMore[n] || r.Resume.Missing == nil && r.Resume.Skipped == nil
 	}
 	for i := range out {
+		if g := &out[i]; g.Missing == nil || g.Missing.Min > 0 && mayLackMore[i] {
+			g.Missing = g.Missing.Plus(nil)
+		}
 		out[i].MayFitLimit = worst[i].Resume.MayFitLimit
 		out[i].Text = groupText(&out[i], worst[i])
 	}
@@ -125,9 +129,7 @@ func mergePartitionResults(a, b *finding.PartitionResult) *finding.PartitionResu
 	}
 	row, sum := *a, *a.Resume
 	sum.Skipped = sum.Skipped.Plus(b.Resume.Skipped)
-	if b.Resume.Missing != nil {
-		sum.Missing = sum.Missing.Plus(b.Resume.Missing)
-	}
+	sum.AddMissing(b.Resume.Loss)
 	if sum.SkippedIfLatest != nil || b.Resume.SkippedIfLatest != nil {
 		sum.SkippedIfLatest = sum.SkippedIfLatest.Plus(b.Resume.SkippedIfLatest)
 		sum.DuplicatesIfEarliest = sum.DuplicatesIfEarliest.Plus(b.Resume.DuplicatesIfEarliest)

@@ -15,6 +15,15 @@ func Describe(row *finding.PartitionResult) string {
 
 // groupText describes a group's failover outcome, such as "would skip 12 records on b". The caller puts the group ID in front.
 func groupText(g *finding.GroupOutcome, worst *finding.PartitionResult) string {
+	text := outcomeText(g, worst)
+	namesMissing := g.Outcome == finding.OutcomeResumes || worst.Resume.LacksRecords()
+	if missing := finding.DescribeMissing(g.Missing); missing != "" && !namesMissing {
+		text += "; unconsumed records: " + missing
+	}
+	return text
+}
+
+func outcomeText(g *finding.GroupOutcome, worst *finding.PartitionResult) string {
 	target := mm2.ParseFlowID(g.Flow).Target
 	switch w := worst.Resume; g.Outcome {
 	case finding.OutcomeResumes:
@@ -22,9 +31,9 @@ func groupText(g *finding.GroupOutcome, worst *finding.PartitionResult) string {
 			return moveText(g, target)
 		}
 		if g.NeedsCutover {
-			return "would resume correctly through cutover: " + ResumeCountsText(g.Duplicates, g.AssumesRepeats)
+			return "would resume correctly through cutover: " + ResumeCountsText(*g)
 		}
-		return "would resume correctly: " + ResumeCountsText(g.Duplicates, g.AssumesRepeats)
+		return "would resume correctly: " + ResumeCountsText(*g)
 	case finding.OutcomePending:
 		if w.Duplicates == nil {
 			return "has no offset on " + target + " yet: " + w.Why + dueText(w)
@@ -42,7 +51,7 @@ func groupText(g *finding.GroupOutcome, worst *finding.PartitionResult) string {
 	case finding.OutcomeSkipsRecords:
 		return fmt.Sprintf("would skip %s on %s", g.Skipped.WithNoun("record"), target)
 	case finding.OutcomeNoOffset:
-		if w.Missing != nil { // auto.offset.reset=earliest would look harmless, but cannot bring these back
+		if w.LacksRecords() { // auto.offset.reset=earliest would look harmless, but cannot bring these back
 			return fmt.Sprintf("has no usable offset on %s, and would miss %s that the target has "+
 				"already deleted", target, w.Missing.WithNoun("record"))
 		}
@@ -56,10 +65,10 @@ func groupText(g *finding.GroupOutcome, worst *finding.PartitionResult) string {
 		if w.LacksState {
 			return fmt.Sprintf("would resume on %s with empty state stores, because %s", target, w.Why)
 		}
-		if w.Missing == nil && w.Unreplicated != nil && w.Unreplicated.Min > 0 && worst.Committed.Target.Known() {
+		if !w.LacksRecords() && w.Unreplicated != nil && w.Unreplicated.Min > 0 && worst.Committed.Target.Known() {
 			return fmt.Sprintf("would find no new records on %s: %s", target, w.Why)
 		}
-		if w.Missing == nil {
+		if !w.LacksRecords() {
 			return fmt.Sprintf("would find no records on %s: %s", target, w.Why)
 		}
 		return fmt.Sprintf("would miss %s, because they are not on %s and will not be "+
@@ -92,10 +101,19 @@ func dueText(start *finding.ResumePoint) string {
 	return "; due within " + finding.FormatAge(start.DueSeconds*1000)
 }
 
-// ResumeCountsText words the record counts of groups that would resume correctly.
-func ResumeCountsText(duplicates *finding.CountRange, assumesRepeats bool) string {
-	if assumesRepeats {
-		return "0 skipped unless the target has other producers, " + duplicates.WithNoun("duplicate")
+// ResumeCountsText words the total record counts of groups that would resume correctly.
+func ResumeCountsText(groups ...finding.GroupOutcome) string {
+	text, duplicates := "0 skipped", finding.CountBetween(0, 0)
+	var total finding.Loss
+	for _, g := range groups {
+		duplicates.Add(g.Duplicates)
+		total.AddMissing(g.Loss)
+		if g.AssumesRepeats {
+			text = "0 skipped unless the target has other producers"
+		}
 	}
-	return "0 skipped, " + duplicates.WithNoun("duplicate")
+	if missing := finding.DescribeMissing(total.Missing); missing != "" {
+		text += ", " + missing
+	}
+	return text + ", " + duplicates.WithNoun("duplicate")
 }

@@ -24,7 +24,7 @@ func isJudgedByRecords(row flow.GroupPartition) bool {
 // arrive, since where it would resume is not up to the flow.
 func returnFlowOutcome(row flow.GroupPartition) (finding.FailoverOutcome, *finding.ResumePoint) {
 	waiting := activity.Progress(row).Waiting
-	point := &finding.ResumePoint{Unreplicated: waiting}
+	point := &finding.ResumePoint{Loss: finding.Loss{Unreplicated: waiting}}
 	point.Missing, point.Why = residence.UnconsumedRecordsBeforeStart(row)
 	switch {
 	case point.Missing != nil:
@@ -66,14 +66,12 @@ func withDepartedGroups(model *flow.Model, out []finding.GroupOutcome) []finding
 				continue
 			}
 			moved := finding.GroupOutcome{
-				Flow:         f.Name(),
-				Group:        id,
-				Outcome:      finding.OutcomeResumes,
-				Moved:        true,
-				Duplicates:   finding.CountBetween(0, 0),
-				Skipped:      finding.CountBetween(0, 0),
-				Unreplicated: finding.CountBetween(0, 0),
-				Missing:      finding.CountBetween(0, 0),
+				Flow:       f.Name(),
+				Group:      id,
+				Outcome:    finding.OutcomeResumes,
+				Moved:      true,
+				Duplicates: finding.CountBetween(0, 0),
+				Loss:       finding.Loss{Skipped: finding.CountBetween(0, 0), Unreplicated: finding.CountBetween(0, 0), Missing: finding.CountBetween(0, 0)},
 			}
 			if r := f.Retirement; r != nil && !r.Unreplicated.IsZeroCount() {
 				moved.Unreplicated = &finding.CountRange{} // unknown: the flow's count may be of other topics

@@ -33,15 +33,15 @@ func (d Decision) Worsen(objection Objection) Decision {
 		return d
 	case objection == NoStreamsState:
 		return d.with(finding.OutcomeRecordsMissing, &finding.ResumePoint{
-			Why:          "its changelog topics are not replicated",
-			Unreplicated: prediction.Unreplicated,
-			LacksState:   true,
+			Why:        "its changelog topics are not replicated",
+			Loss:       finding.Loss{Unreplicated: prediction.Unreplicated},
+			LacksState: true,
 		})
 	case objection == Fault:
 		return d.withFault()
 	case isJudgedByRecords(row) || !prediction.lacksOffsetOrRecords() || d.Assessment.Status == StatusPending:
 		return d
-	case objection == Warning || prediction.Missing != nil:
+	case objection == Warning || prediction.LacksRecords():
 		resume := prediction.ResumePoint
 		resume.Stalled = d.Assessment.Status == StatusUnknown
 		return d.with(prediction.Outcome, &resume)
@@ -60,8 +60,8 @@ func (d Decision) withFault() Decision {
 	switch {
 	case prediction.Outcome == finding.OutcomeNoOffset && backlog.HasDatedBacklog() && backlog.WasNeverReplicated:
 		return d.with(finding.OutcomeRecordsMissing, &finding.ResumePoint{
-			Why:          fmt.Sprintf("%s-%d has %s, and none has been replicated", row.Topic, row.Part, activity.FormatBacklog(backlog)),
-			Unreplicated: prediction.Unreplicated,
+			Why:  fmt.Sprintf("%s-%d has %s, and none has been replicated", row.Topic, row.Part, activity.FormatBacklog(backlog)),
+			Loss: finding.Loss{Unreplicated: prediction.Unreplicated},
 		})
 	case loops.Of(row.Flow).RunsIn(row.Topic) && (isJudgedByRecords(row) || prediction.Outcome == finding.OutcomeResumes):
 		return d.with(finding.OutcomeDuplicates, &finding.ResumePoint{Why: row.Topic + " is replicated in a loop"})

@@ -8,6 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -78,7 +79,9 @@ func computeFailover(row flow.GroupPartition) Prediction {
 	case lacksLogEnd:
 		return unknownFailover("target.end", partition.End.Reason())
 	}
-	if lost := offsetbounds.CountMissingOnTarget(row, sourceOffset); lost != nil && lost.Min > 0 {
+	absent := offsetbounds.AbsentRecords(row)
+	if isEmpty := partition.End.OrZero() == 0; absent.Dropped.Min > 0 && (isEmpty || row.HoleExcuse().ExpectsEveryRecord()) {
+		lost := finding.CountOf(absent.Total())
 		out := Prediction{Outcome: finding.OutcomeRecordsMissing}
 		out.Missing = lost
 		out.Why = fmt.Sprintf("%s records from source offset %d on are missing from %s-%d on %s, "+
@@ -86,11 +89,25 @@ func computeFailover(row flow.GroupPartition) Prediction {
 			lost, sourceOffset, row.TargetTopicName, row.Part, row.Flow.Target)
 		return out
 	}
-	out := weakenIfBeyondSourceEnd(row, checkTargetOffset(row, sourceOffset, partition), sourceOffset)
+	out := weakenIfBeyondSourceEnd(row, checkTargetOffset(row, sourceOffset, partition, absent.Deleted), sourceOffset)
 	if out.Outcome == finding.OutcomeResumes && residence.HasRecordedMove(row.Flow, row.Group) {
 		out.Moved = true // although it has no members, and may have yet to commit on the target
 	}
+	if !out.Moved {
+		out.addAbsent(absent.Total())
+	}
 	return out
+}
+
+// addAbsent keeps a count beside an outcome that it has not decided.
+func (p *Prediction) addAbsent(absent loss.Count) {
+	switch {
+	case absent.Max == 0:
+	case p.Missing == nil:
+		p.Missing, p.MayBeHarmless = finding.CountOf(absent), true
+	case p.Missing.Max != nil:
+		p.Missing = finding.CountOf(absent.Or(loss.Count{Min: p.Missing.Min, Max: *p.Missing.Max}))
+	}
 }
 
 // failoverAfterExclusion predicts the failover for a partition that the topic filter has stopped.

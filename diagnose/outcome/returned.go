@@ -66,7 +66,7 @@ func (d Decision) lacking(key string, reason *snapshot.UnknownReason) Decision {
 func (d Decision) decideInOrigin(r flow.ReturnedPartition, bounds *offsetbounds.Bounds) Decision {
 	row, origin := d.row, d.row.TargetPartition().OrZero()
 	start, end, offset := origin.Start.OrZero(), origin.End.OrZero(), row.TargetOffset().ValueOr(-1)
-	resume := &finding.ResumePoint{Unreplicated: finding.CountBetween(0, 0), Why: bounds.DescribeEvidence()}
+	resume := &finding.ResumePoint{Loss: finding.Loss{Unreplicated: finding.CountBetween(0, 0)}, Why: bounds.DescribeEvidence()}
 	if bounds.ProvenHigh < start && !offsetbounds.HasConsumedAll(row, row.SourceOffset().OrZero()) {
 		resume.Missing = finding.CountBetween(1, start-bounds.Low)
 		resume.Why = fmt.Sprintf("%s-%d on %s begins at offset %d, after the group's next record", row.TargetTopicName, row.Part, row.Flow.Target, start)
@@ -125,8 +125,7 @@ func resumeThroughCutover(r flow.ReturnedPartition, bounds *offsetbounds.Bounds)
 		NeedsCutover:  true,
 		TargetOffset:  new(saved.TargetOffset),
 		Duplicates:    bounds.DuplicatesIfResumedAt(saved.TargetOffset),
-		Skipped:       finding.CountBetween(0, 0),
-		Unreplicated:  finding.CountBetween(0, 0),
+		Loss:          finding.Loss{Skipped: finding.CountBetween(0, 0), Unreplicated: finding.CountBetween(0, 0)},
 		EvidenceLevel: grade.Level,
 		Assumptions:   grade.Assumptions,
 		Why:           "the state file",

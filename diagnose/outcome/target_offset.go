@@ -8,6 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
@@ -15,12 +16,18 @@ import (
 
 // checkTargetOffset compares the group's committed offset on the target with the bounds of the correct translated
 // offset.
-func checkTargetOffset(row flow.GroupPartition, sourceOffset int64, target snapshot.Partition) Prediction {
+func checkTargetOffset(row flow.GroupPartition, sourceOffset int64, target snapshot.Partition, deleted loss.Count) Prediction {
 	end, start := target.End.ValueOr(0), target.Start.ValueOr(0)
 	bounds := offsetbounds.Of(row, sourceOffset)
-	deleted := offsetbounds.CountDeletedOnTarget(row, bounds)
+	isResetOnSource := sourceOffset < row.SourcePartition().OrZero().Start.OrZero()
+	if deleted.Max > 0 && (isResetOnSource || residence.HasMoved(row)) { // its source offset is not where it would go on
+		deleted = loss.Count{}
+	}
 	lag := activity.Progress(row).Waiting
 	targetOffset, state := row.TargetOffset().Get()
+	if state == snapshot.Unknown && deleted.Min > 0 {
+		return withDeletedRecords(row, Prediction{}, deleted)
+	}
 	if state == snapshot.Unknown {
 		return unknownFailover("committed.target", row.TargetOffset().Reason())
 	}
@@ -32,39 +39,53 @@ func checkTargetOffset(row flow.GroupPartition, sourceOffset int64, target snaps
 	out := Prediction{ResumePoint: finding.ResumePoint{
 		TargetOffset: new(targetOffset),
 		Duplicates:   bounds.DuplicatesIfResumedAt(targetOffset),
-		Skipped:      bounds.SkippedIfResumedAt(targetOffset),
-		Unreplicated: lag,
+		Loss:         finding.Loss{Skipped: bounds.SkippedIfResumedAt(targetOffset), Unreplicated: lag},
 		Why:          bounds.DescribeEvidence(),
 	}}
-	if deleted != nil {
-		out.Outcome = finding.OutcomeRecordsMissing
-		out.Missing = deleted
-		out.Why = fmt.Sprintf("the group's translated offset is at most %d in %s-%d, whose log start offset is %d",
-			bounds.ProvenHigh, row.TargetTopicName, row.Part, start)
-		return out
+	if deleted.Min > 0 {
+		return withDeletedRecords(row, out, deleted)
 	}
-	return judgeOffsetInRange(row, out, bounds, targetOffset)
+	out = judgeOffsetInRange(row, out, bounds, targetOffset)
+	if out.Outcome == finding.OutcomeResumes && !out.Moved && deleted.Max > 0 {
+		out.setUndetermined("exact", explainPossibleDeletion(row))
+	}
+	return out
+}
+
+func withDeletedRecords(row flow.GroupPartition, out Prediction, deleted loss.Count) Prediction {
+	out.Outcome, out.Missing = finding.OutcomeRecordsMissing, finding.CountOf(deleted)
+	out.Why = fmt.Sprintf("%s-%d on %s begins at offset %d, after the group's next record",
+		row.TargetTopicName, row.Part, row.Flow.Target, row.TargetPartition().OrZero().Start.OrZero())
+	return out
+}
+
+func explainPossibleDeletion(row flow.GroupPartition) string {
+	why := fmt.Sprintf("%s-%d on %s starts at offset %d, and may no longer have records that the group has yet to consume",
+		row.TargetTopicName, row.Part, row.Flow.Target, row.TargetPartition().OrZero().Start.OrZero())
+	if offsetbounds.RecordComparison(row) == nil {
+		why += "; use --records to find out"
+	}
+	return why
 }
 
 // failoverWithoutUsableOffset predicts the failover of a group whose offset on the target is missing or out of range,
-// so that auto.offset.reset applies. deleted counts the unconsumed records that the target has deleted, or is nil.
+// so that auto.offset.reset applies. deleted counts the unconsumed records that the target has deleted.
 func failoverWithoutUsableOffset(
-	row flow.GroupPartition, bounds *offsetbounds.Bounds, target snapshot.Partition, deleted *finding.CountRange,
+	row flow.GroupPartition, bounds *offsetbounds.Bounds, target snapshot.Partition, deleted loss.Count,
 ) Prediction {
 	end, start := target.End.ValueOr(0), target.Start.ValueOr(0)
 	out := Prediction{Outcome: finding.OutcomeNoOffset}
 	out.Unreplicated = activity.Progress(row).Waiting
 	out.SkippedIfLatest = bounds.UnconsumedCountRange(end)
 	out.DuplicatesIfEarliest = bounds.DuplicatesIfResumedAt(start)
-	out.Missing = deleted
-	if deleted == nil && offsetbounds.MayBeDeletedOnTarget(row, bounds) {
-		out.Missing = finding.CountBetween(0, start-min(bounds.Low, start-1))
+	if deleted.Max > 0 {
+		out.Missing = finding.CountOf(deleted)
 	}
 	if offset, state := row.TargetOffset().Get(); state == snapshot.Known && offset >= 0 {
 		out.Why = fmt.Sprintf("offset %d is out of range for %s-%d on %s, which has offsets %d to %d",
 			offset, row.TargetTopicName, row.Part, row.Flow.Target, start, end)
 	}
-	if end == start && out.Unreplicated.IsZeroCount() && deleted == nil {
+	if end == start && out.Unreplicated.IsZeroCount() && deleted.Max == 0 {
 		// The target partition is empty and no records await replication, so no offset is needed.
 		out.Outcome = finding.OutcomeResumes
 		out.Duplicates, out.Skipped = finding.CountBetween(0, 0), finding.CountBetween(0, 0)
@@ -114,10 +135,6 @@ func judgeOffsetInRange(
 		out.setPassedOver(passed)
 	case !out.Skipped.IsZeroCount():
 		out.setUndetermined("exact", explainUnconfirmedOffset(row, &out, bounds, targetOffset))
-	case offsetbounds.MayBeDeletedOnTarget(row, bounds):
-		logStart := row.TargetPartition().OrZero().Start.OrZero()
-		out.setUndetermined("exact", fmt.Sprintf("%s-%d on %s starts at offset %d, and may no longer have records that "+
-			"the group has yet to consume; use --records to find out", row.TargetTopicName, row.Part, f.Target, logStart))
 	default:
 		out.Outcome = finding.OutcomeResumes
 	}

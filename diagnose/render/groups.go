@@ -39,7 +39,7 @@ func (p *printer) printGroupTable() error {
 			cells = append(cells, p.clean(g.Flow))
 		}
 		t.Add(append(cells, outcomeLabel(g)+problems[[2]string{g.Flow, g.Group}], strconv.Itoa(g.Partitions),
-			formatCount(p.Screen, g.Unreplicated), formatCount(p.Screen, g.Duplicates), formatCount(p.Screen, g.Skipped))...)
+			formatCount(p.Screen, g.Unreplicated), formatCount(p.Screen, g.Duplicates), formatCount(p.Screen, g.Skipped)+missingSuffix(p.Screen, g))...)
 	}
 	p.Blank()
 	p.Line("Groups, if you fail over now: " + strconv.Itoa(t.Len()) + " (without those that a filter excludes)")
@@ -73,10 +73,18 @@ func outcomeLabel(g *finding.GroupOutcome) string {
 	return cmp.Or(outcomeLabels[g.Outcome], "unknown")
 }
 
+// missingSuffix follows the number of skipped records, so that a 0 is not read as "nothing is lost".
+func missingSuffix(s term.Screen, g *finding.GroupOutcome) string {
+	if missing := missingRecords(*g); missing != nil {
+		return " (" + formatCount(s, missing) + " missing)"
+	}
+	return ""
+}
+
 // formatCount formats a record count for a table cell: "12", "3-12", "3+" if there is no upper bound, or "?" if it is unknown.
 func formatCount(s term.Screen, c *finding.CountRange) string {
 	switch {
-	case isUnknownCount(c):
+	case c.IsUnknown():
 		return "?"
 	case c.Max == nil:
 		return s.FormatInt(c.Min) + "+"
@@ -85,5 +93,3 @@ func formatCount(s term.Screen, c *finding.CountRange) string {
 	}
 	return s.FormatInt(c.Min) + "-" + s.FormatInt(*c.Max)
 }
-
-func isUnknownCount(c *finding.CountRange) bool { return c == nil || c.Max == nil && c.Min == 0 }

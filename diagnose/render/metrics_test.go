@@ -20,11 +20,11 @@ func TestMetrics(t *testing.T) {
 	for i := range 5000 {
 		r.Lag = append(r.Lag, known(fmt.Sprint("idle-", i), 0))
 		r.Groups = append(r.Groups, finding.GroupOutcome{Flow: flow, Group: fmt.Sprint("g", i), Outcome: finding.OutcomeResumes,
-			Duplicates: finding.CountBetween(0, 5), Skipped: finding.CountBetween(0, 0)})
+			Duplicates: finding.CountBetween(0, 5), Loss: finding.Loss{Skipped: finding.CountBetween(0, 0)}})
 	}
 	r.Lag = append(r.Lag, known("last", 7))
 	for _, name := range []string{"q\"\\\n\xff", "q\"\\\n\xfe"} {
-		r.Groups = append(r.Groups, finding.GroupOutcome{Flow: flow, Group: name, Outcome: finding.OutcomeSkipsRecords, Skipped: finding.CountAtLeast(9)})
+		r.Groups = append(r.Groups, finding.GroupOutcome{Flow: flow, Group: name, Outcome: finding.OutcomeSkipsRecords, Loss: finding.Loss{Skipped: finding.CountAtLeast(9)}})
 	}
 	var out strings.Builder
 	if err := WriteMetrics(&out, r, nil); err != nil {

@@ -51,10 +51,13 @@ func TestGroupsTable(t *testing.T) {
 	between, zero := finding.CountBetween, finding.CountBetween(0, 0)
 	r := healthy()
 	r.Groups = []finding.GroupOutcome{
-		{Flow: "a->b", Group: "ledger", Outcome: finding.OutcomeSkipsRecords, Partitions: 3, Unreplicated: zero, Duplicates: zero, Skipped: finding.CountAtLeast(127)},
+		{Flow: "a->b", Group: "ledger", Outcome: finding.OutcomeSkipsRecords, Partitions: 3, Duplicates: zero,
+			Loss: finding.Loss{Unreplicated: zero, Skipped: finding.CountAtLeast(127)}},
 		{Flow: "a->b", Group: "audit", Outcome: finding.OutcomeUnknown, Partitions: 1, Duplicates: finding.CountAtLeast(0)},
-		{Flow: "a->b", Group: "fraud", Outcome: finding.OutcomePending, Stalled: true, Partitions: 2, Unreplicated: between(4, 28), Duplicates: between(0, 1470), Skipped: zero},
-		{Flow: "a->b", Group: "billing", Outcome: finding.OutcomeResumes, Partitions: 12, Unreplicated: zero, Duplicates: between(95, 95), Skipped: zero},
+		{Flow: "a->b", Group: "fraud", Outcome: finding.OutcomePending, Stalled: true, Partitions: 2, Duplicates: between(0, 1470),
+			Loss: finding.Loss{Unreplicated: between(4, 28), Skipped: zero}},
+		{Flow: "a->b", Group: "billing", Outcome: finding.OutcomeResumes, Partitions: 12, Duplicates: between(95, 95),
+			Loss: finding.Loss{Unreplicated: zero, Skipped: zero}},
 	}
 	const want = `
 Groups, if you fail over now: 4 (without those that a filter excludes)

@@ -55,7 +55,7 @@ func countOutcomes(groups []finding.GroupOutcome) (counts []outcomeCount) {
 func (p *printer) groupRows() excerpt[groupRow] {
 	problems := p.groupProblems()
 	count := func(c *finding.CountRange) string {
-		if isUnknownCount(c) {
+		if c.IsUnknown() {
 			return "unknown"
 		}
 		return formatCount(p.Screen, c)
@@ -74,6 +74,7 @@ func (p *printer) groupRows() excerpt[groupRow] {
 		problem := problems[[2]string{g.Flow, g.Group}]
 		row := groupRow{State: groupState(g), Name: p.pageName(g.Group), Flow: p.flowIfSeveral(g.Flow), Outcome: outcomeLabel(g) + problem,
 			Partitions: g.Partitions, Unreplicated: count(g.Unreplicated), Duplicates: count(g.Duplicates), Skipped: count(g.Skipped)}
+		row.Skipped += missingSuffix(p.Screen, g)
 		if row.State != stateOK {
 			row.Text = p.prose(g.Text)
 		} else if problem != "" {

@@ -56,7 +56,8 @@ func TestPageOrder(t *testing.T) {
 	r.Summary.Text, r.Summary.ExpectedGroups, r.Summary.ResumingGroups = "audit would skip 12 records", 3, 2
 	none := finding.CountBetween(0, 0)
 	r.Groups = []finding.GroupOutcome{
-		{Flow: "a->b", Group: "audit", Outcome: finding.OutcomeSkipsRecords, Partitions: 3, Duplicates: none, Skipped: finding.CountAtLeast(12)},
+		{Flow: "a->b", Group: "audit", Outcome: finding.OutcomeSkipsRecords, Partitions: 3, Duplicates: none,
+			Loss: finding.Loss{Skipped: finding.CountAtLeast(12)}},
 		{Flow: "a->b", Group: "app", Outcome: finding.OutcomeResumes}, {Flow: "a->b", Group: "billing", Outcome: finding.OutcomeResumes},
 	}
 	r.Lag = []finding.PartitionLag{

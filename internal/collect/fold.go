@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
+	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -139,6 +140,7 @@ type partitionSummarizer struct {
 	pending     syncBatch
 	out         snapshot.PartitionSyncs
 	lastRepeat  snapshot.OffsetSyncRewind
+	holes       loss.Tracker
 	reported    int64    // out.Count when the slots in out were last set
 	tail        syncTail // empty unless the summarizer may be resumed
 }
@@ -261,6 +263,10 @@ func (p *partitionSummarizer) add(s snapshot.Sync) {
 		o.DuplicateEvents++
 		o.DuplicateRecords += more
 		p.lastRepeat = snapshot.OffsetSyncRewind{Before: o.Newest, After: s}
+	}
+	if o.Count > 0 {
+		p.holes.Add(syncstore.Sync(o.Newest), syncstore.Sync(s))
+		o.Holes = p.holes.Holes
 	}
 	o.Count++
 	o.Newest = s

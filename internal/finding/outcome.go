@@ -3,6 +3,7 @@ package finding
 import (
 	"fmt"
 
+	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 )
 
@@ -30,9 +31,13 @@ type CountRange struct {
 
 func CountBetween(least, most int64) *CountRange { return &CountRange{Min: least, Max: &most} }
 
+func CountOf(c loss.Count) *CountRange { return CountBetween(c.Min, c.Max) }
+
 func CountAtLeast(least int64) *CountRange { return &CountRange{Min: least} }
 
 func (c *CountRange) IsExact() bool { return c != nil && c.Max != nil && *c.Max == c.Min }
+
+func (c *CountRange) IsUnknown() bool { return c == nil || c.Max == nil && c.Min == 0 }
 
 func (c *CountRange) IsZeroCount() bool { return c.IsExact() && c.Min == 0 }
 
@@ -77,7 +82,7 @@ func (c *CountRange) atLeast() int64 {
 // String formats the count for use before a noun: "12", "up to 12", "3 to 12", "3 or more" or "an unknown number of".
 func (c *CountRange) String() string {
 	switch {
-	case c == nil || c.Max == nil && c.Min == 0:
+	case c.IsUnknown():
 		return "an unknown number of"
 	case c.Max == nil:
 		return fmt.Sprintf("%d or more", c.Min)
@@ -96,8 +101,7 @@ type ResumePoint struct {
 	TargetOffset *int64 `json:"at,omitempty"`
 	// Duplicates counts records already consumed on the source that would be consumed again.
 	Duplicates *CountRange `json:"readAgain,omitempty"`
-	// Skipped counts replicated records that the group would never consume.
-	Skipped *CountRange `json:"skipped,omitempty"`
+	Loss
 	// EvidenceLevel and Assumptions say how certain it is that TargetOffset skips no record. They are empty if it
 	// cannot be accounted for, or is the group's own progress on the target.
 	EvidenceLevel proof.Level       `json:"evidenceLevel,omitempty"`
@@ -106,10 +110,6 @@ type ResumePoint struct {
 	// then assumes that the extra offsets hold records that were replicated twice, although other producers may have
 	// written them.
 	AssumesRepeats bool `json:"assumesRepeats,omitempty"`
-	// Unreplicated counts source records that have not been replicated yet.
-	Unreplicated *CountRange `json:"waiting,omitempty"`
-	// Missing counts unconsumed source records that will not be replicated without intervention.
-	Missing *CountRange `json:"missing,omitempty"`
 	// If the group has no usable offset on the target, auto.offset.reset applies: "latest" skips records, "earliest" causes duplicates.
 	SkippedIfLatest      *CountRange `json:"latestSkips,omitempty"`
 	DuplicatesIfEarliest *CountRange `json:"earliestRepeats,omitempty"`
@@ -141,17 +141,15 @@ type ResumePoint struct {
 
 // GroupOutcome is what a failover would mean for one group. Outcome is that of its worst partition; the counts are totals.
 type GroupOutcome struct {
-	Flow         string          `json:"flow"`
-	Group        string          `json:"group"`
-	Outcome      FailoverOutcome `json:"outcome"`
-	Partitions   int             `json:"partitions"` // number of partitions evaluated
-	Affected     int             `json:"affected"`   // number of partitions with this outcome
-	Duplicates   *CountRange     `json:"readAgain,omitempty"`
-	Skipped      *CountRange     `json:"skipped,omitempty"`
-	Unreplicated *CountRange     `json:"waiting,omitempty"`
-	Missing      *CountRange     `json:"missing,omitempty"`
-	Text         string          `json:"text"` // one-sentence summary
-	Stalled      bool            `json:"-"`    // a partition is waiting for MirrorMaker 2, which shows no progress
+	Flow       string          `json:"flow"`
+	Group      string          `json:"group"`
+	Outcome    FailoverOutcome `json:"outcome"`
+	Partitions int             `json:"partitions"` // number of partitions evaluated
+	Affected   int             `json:"affected"`   // number of partitions with this outcome
+	Duplicates *CountRange     `json:"readAgain,omitempty"`
+	Loss
+	Text    string `json:"text"` // one-sentence summary
+	Stalled bool   `json:"-"`    // a partition is waiting for MirrorMaker 2, which shows no progress
 	// AssumesRepeats is set if ResumePoint.AssumesRepeats is set for any partition of the group.
 	AssumesRepeats bool `json:"assumesRepeats,omitempty"`
 	// Moved means that the group has left the source and continued on the target.
@@ -163,6 +161,8 @@ type GroupOutcome struct {
 	// AwaitsOffset means that a partition has no committed offset on the target yet, and MirrorMaker 2 is expected to
 	// commit one.
 	AwaitsOffset bool `json:"awaitsOffset,omitempty"`
+	// UncommittedPartitions names the source partitions that Uncommitted counts, such as "orders-3".
+	UncommittedPartitions []string `json:"uncommittedPartitions,omitempty"`
 	// MayFitLimit qualifies OutcomeDuplicates: no partition is certain to exceed --max-duplicates.
 	MayFitLimit bool `json:"-"`
 }

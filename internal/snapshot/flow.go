@@ -2,6 +2,7 @@ package snapshot
 
 import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
 )
 
 // Flow holds MirrorMaker 2's configuration and state for one replication direction, from source to target.
@@ -78,6 +79,8 @@ type Flow struct {
 	StoredProofs []StoredProof `json:"storedProofs,omitempty"`
 	// StoredObstacles holds the target-only records that those state files know.
 	StoredObstacles []StoredObstacle `json:"storedObstacles,omitempty"`
+	// StoredLosses holds what they know of records that the target lacks.
+	StoredLosses []StoredLoss `json:"storedLosses,omitempty"`
 	// SavedOffsets holds their offsets that MirrorMaker 2 does not commit.
 	SavedOffsets []SavedOffset `json:"savedOffsets,omitempty"`
 	// StateWrittenAt is when the newest of them was written, in Unix ms; 0 if there is none.
@@ -322,6 +325,8 @@ type PartitionSyncs struct {
 	LastDuplicateEvent *OffsetSyncRewind `json:"lastRepeat,omitempty"`
 	Oldest             Sync              `json:"oldest"`
 	Newest             Sync              `json:"newest"`
+	// Holes are the newest ranges between two neighbouring offset syncs in which the source advanced further than the target.
+	Holes []loss.Hole `json:"holes,omitempty"`
 	// GreedySlots and TwoPointerSlots are the 64 offset syncs that MirrorMaker 2's OffsetSyncStore would hold after reading the whole
 	// topic, in 3.4.1-3.5.1 and in 3.5.2+ respectively. They are run-length encoded, newest first.
 	GreedySlots     []SyncStoreSlotSpan `json:"greedy,omitempty"`

@@ -1,5 +1,7 @@
 package snapshot
 
+import "github.com/mm2doctor/mm2doctor/internal/offset/loss"
+
 // RecordComparison is the result of translating one committed offset by comparing source and target records (--records). It holds no record data.
 type RecordComparison struct {
 	Group         string `json:"group"`
@@ -23,6 +25,9 @@ type RecordComparison struct {
 	// TargetOnly is set if TargetOffset was kept lower so that a consumer does not skip records that exist only on the
 	// target.
 	TargetOnly *TargetOnlyRecords `json:"targetOnly,omitempty"`
+	// Absent counts the unconsumed records that the target lacks, and Holes are those of the partition that were read.
+	Absent loss.Absent `json:"absent,omitzero"`
+	Holes  []loss.Hole `json:"holes,omitempty"`
 }
 
 // TargetOnlyRecords describes records that exist only on the target, and that a consumer skips if it resumes above a

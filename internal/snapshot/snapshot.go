@@ -10,9 +10,9 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
-// SchemaVersion is the version of snapshot.json. An older reader would overlook that a list is incomplete (2), or that a
-// setting has not taken effect (3).
-const SchemaVersion = 3
+// SchemaVersion is the version of snapshot.json. An older reader would overlook that a list is incomplete (2), that a
+// setting has not taken effect (3), or that records were found to be missing (4).
+const SchemaVersion = 4
 
 // Snapshot is the state of all clusters and flows at one time. So that no value is newer than the data it was derived from, the read
 // order is: target group offsets, checkpoints, offset syncs, source group offsets, target end offsets, source end offsets.

@@ -1,5 +1,7 @@
 package snapshot
 
+import "github.com/mm2doctor/mm2doctor/internal/offset/loss"
+
 // StoredProof is a translation from a plan, journal or state file that was given as input. It rests on no assumption,
 // and was found for the same two topics and the same leader epoch of the target as the snapshot has.
 type StoredProof struct {
@@ -39,4 +41,16 @@ type StoredObstacle struct {
 	IsCertain bool `json:"certain,omitempty"`
 	// ConsumedBy lists the groups that have consumed the record on the target.
 	ConsumedBy []string `json:"groups,omitempty"`
+}
+
+// StoredLoss is what a state file knows of the records that a target partition lacks. It has either the partition's holes,
+// or the count for one group.
+type StoredLoss struct {
+	Topic     string      `json:"topic"` // source topic name
+	Partition int32       `json:"partition"`
+	Holes     []loss.Hole `json:"holes,omitempty"`
+	// Absent was counted when Group had committed SourceOffset.
+	Group        string      `json:"group,omitempty"`
+	SourceOffset int64       `json:"sourceOffset,omitempty"`
+	Absent       loss.Absent `json:"absent,omitzero"`
 }

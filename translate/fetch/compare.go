@@ -43,7 +43,6 @@ func (l *locator) translateByRecords(ctx context.Context) {
 	bctx, cancel := l.beginReading(ctx, len(l.pairs))
 	defer cancel()
 	b := l.budget
-	l.stats.UsageByCluster = map[string]ReadUsage{}
 	var todo, blind []*partitionPair
 	for _, p := range l.pairs {
 		if p.syncs.Replication.IsRepartitioned {
@@ -108,13 +107,18 @@ func (l *locator) translateByRecords(ctx context.Context) {
 			addReason(&l.answers[i], "the record comparison is incomplete: "+why)
 		}
 	}
-	for alias, f := range l.fetchers {
-		l.stats.UsageByCluster[alias] = f.used.sum()
-	}
+	l.noteUsage()
 	for i := range l.answers {
 		if l.answers[i].RecordMatch != nil {
 			l.stats.ComparedOffsets++
 		}
+	}
+}
+
+func (l *locator) noteUsage() {
+	l.stats.UsageByCluster = map[string]ReadUsage{}
+	for alias, f := range l.fetchers {
+		l.stats.UsageByCluster[alias] = f.used.sum()
 	}
 }
 

@@ -41,7 +41,7 @@ func (k keptLedger) pack(key statefile.LedgerKey) *statefile.Ledger {
 	if !k.isCheckable() {
 		k.content = k.content.WithoutProofs()
 	}
-	if k.content.Reach().Target == 0 && len(k.consumed) == 0 {
+	if k.content.Reach().Target == 0 && len(k.consumed) == 0 && len(k.content.Holes) == 0 {
 		return nil
 	}
 	packed := statefile.PackLedger(key, k.source, k.target, k.content)

@@ -134,6 +134,11 @@ func TranslateOffsets(ctx context.Context, clusters []Cluster, ps []planner.Tran
 	l.lookUpFallbackTimestamps(ctx)
 	begun = time.Now()
 	l.translateByRecords(ctx)
+	searches := make([]*holeSearch, len(l.pairs))
+	for i, p := range l.pairs {
+		searches[i] = p.newHoleSearch()
+	}
+	l.findHoles(ctx, searches)
 	l.stats.CompareDuration = time.Since(begun)
 	if err := context.Cause(ctx); err != nil && wire.AsDeadlineError(err) == nil { // after --deadline, return the partial results
 		return nil, l.stats, err
@@ -220,6 +225,7 @@ func (l *locator) boundByOffsetSyncs() {
 				end = target.End
 			}
 			a.SyncBounds = planner.NewSyncBounds(x, p.syncCount, p.snapshotTime, end)
+			a.SyncBounds.CountedHigh = new(x.HighByCount(l.positions[i].Offset))
 		}
 	}
 }

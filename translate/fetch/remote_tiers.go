@@ -11,7 +11,7 @@ import (
 // avoidRemoteTiers keeps streams away from the records that are only in remote storage (KIP-405), which is slow and
 // may be billed. A read budget with a size of its own is the request to read them too.
 func (l *locator) avoidRemoteTiers(ctx context.Context, pairs []*partitionPair) {
-	if isAutomatic := l.opts.Budget.BytesPerPartition > 0; !isAutomatic {
+	if !l.avoidsRemoteTiers() {
 		return
 	}
 	var lookups sync.WaitGroup
@@ -26,6 +26,8 @@ func (l *locator) avoidRemoteTiers(ctx context.Context, pairs []*partitionPair) 
 	}
 	lookups.Wait()
 }
+
+func (l *locator) avoidsRemoteTiers() bool { return l.opts.Budget.BytesPerPartition > 0 }
 
 // localOffsets returns how many of a log's newest offsets are on the broker's own disk: noLimit if all are, and 0 if the
 // broker does not say.

@@ -105,8 +105,8 @@ func (l *locator) translateVerified(ctx context.Context, p *partitionPair, syncs
 
 // newestSyncs returns the last offset syncs of a partition, or nil if its syncs cannot be used.
 func (si *SyncIndex) newestSyncs(p *partitionPair) []syncstore.Sync {
-	kept := si.parts[p.syncs.SyncedPartition]
-	if si.err != nil || kept == nil || p.syncs.Cluster == "" || kept.writers.detected() {
+	kept := si.usableSyncs(p)
+	if kept == nil {
 		return nil
 	}
 	return kept.Newest()

@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/formatters"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
+	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
 	"github.com/mm2doctor/mm2doctor/internal/offset/ranges"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 	"github.com/mm2doctor/mm2doctor/translate/planner"
@@ -77,12 +78,16 @@ type SyncIndex struct {
 	// since which it has been waiting.
 	waitingSince map[kafka.TopicPartition]int
 	round        int
-	err          error // from the last read; if set, the index is incomplete and must not be used
+	// newHoles has, by source partition, where the last hole ends that ReadNewSyncs has just read.
+	newHoles map[kafka.TopicPartition]int64
+	err      error // from the last read; if set, the index is incomplete and must not be used
 }
 
 type partitionSyncs struct {
 	ranges.BoundedSyncHistory
 	writers dualWriterDetector
+	// hasHarmlessHoles is set if holes that markers can explain are normal in the partition.
+	hasHarmlessHoles bool
 }
 
 // Repeats is what new offset syncs say about records that MirrorMaker 2 has replicated a second time.
@@ -111,6 +116,7 @@ func (r Repeats) noteSurplus(tp kafka.TopicPartition, earlier []syncstore.Sync, 
 // ReadNewSyncs reads the offset syncs produced since the last call. A read error is reported in the results of the next translation.
 func (si *SyncIndex) ReadNewSyncs(ctx context.Context, c *wire.Client, topic string) Repeats {
 	repeats := Repeats{map[string]bool{}, map[kafka.TopicPartition]int64{}}
+	si.newHoles = map[kafka.TopicPartition]int64{}
 	si.err = si.tail.Read(ctx, c, topic, si.forgetSyncs, func(r *kafka.Record) {
 		s, _, err := formatters.DecodeOffsetSync(r.Key, r.Value)
 		if err != nil || s.Upstream < 0 || s.Downstream < 0 {
@@ -120,6 +126,9 @@ func (si *SyncIndex) ReadNewSyncs(ctx context.Context, c *wire.Client, topic str
 		p := si.partition(s.TopicPartition())
 		if p.writers.add(sync); !p.writers.detected() {
 			repeats.noteSurplus(s.TopicPartition(), p.Newest(), sync)
+			if p.endsNewHole(sync) {
+				si.newHoles[s.TopicPartition()] = sync.Upstream
+			}
 		}
 		isRepeat := p.Add(sync, min(max(maxRecentTotal/len(si.parts), minRecent), maxRecent))
 		if isRepeat && !p.writers.detected() {
@@ -133,6 +142,20 @@ func (si *SyncIndex) ReadNewSyncs(ctx context.Context, c *wire.Client, topic str
 	})
 	return repeats
 }
+
+// endsNewHole takes the next offset sync, before it is added.
+func (p *partitionSyncs) endsNewHole(next syncstore.Sync) bool {
+	runs := p.Index.Runs()
+	if len(runs) == 0 {
+		return next.Upstream > next.Downstream
+	}
+	hole := loss.BetweenSyncs(runs[len(runs)-1].Last, next)
+	return hole.ExceedsMarkers() || hole.Size() > 0 && !p.hasHarmlessHoles
+}
+
+// NewHoles returns the source partitions in which the last call of ReadNewSyncs has seen a hole that may hold records, with
+// the offset at which it ends.
+func (si *SyncIndex) NewHoles() map[kafka.TopicPartition]int64 { return si.newHoles }
 
 func (si *SyncIndex) forgetSyncs() {
 	// The offset-syncs topic was deleted or recreated. Its unread syncs may have shown that records were replicated
@@ -170,13 +193,40 @@ func (si *SyncIndex) TranslateOffsets(ctx context.Context, clusters []Cluster, p
 	if err := cmp.Or(context.Cause(ctx), l.unreachableError()); err != nil {
 		return nil, err
 	}
+	searches := si.holeSearches(l.pairs) // before the next step removes what it has translated
 	l.translateByVerifiedRanges(ctx, si)
 	for _, p := range l.pairs {
 		si.assignSyncs(p, l.positions)
 	}
 	l.boundByOffsetSyncs()
 	l.translateByRecords(ctx)
+	l.findHoles(ctx, searches)
+	for _, s := range searches {
+		if kept := si.usableSyncs(s.pair); kept != nil {
+			kept.hasHarmlessHoles = s.holes.AreSmallOnesHarmless()
+		}
+	}
 	return l.answers, context.Cause(ctx)
+}
+
+func (si *SyncIndex) holeSearches(pairs []*partitionPair) []*holeSearch {
+	searches := make([]*holeSearch, len(pairs))
+	for i, p := range pairs {
+		searches[i] = p.newHoleSearch()
+		if kept := si.usableSyncs(p); kept != nil {
+			searches[i].syncs, searches[i].tracked = &kept.Index, kept.TrackedHoles()
+		}
+	}
+	return searches
+}
+
+// usableSyncs returns nil if the partition's offset syncs cannot be used.
+func (si *SyncIndex) usableSyncs(p *partitionPair) *partitionSyncs {
+	kept := si.parts[p.syncs.SyncedPartition]
+	if si.err != nil || kept == nil || p.syncs.Cluster == "" || kept.writers.detected() {
+		return nil
+	}
+	return kept
 }
 
 // assignSyncs stores in p the cached offset syncs that lie near the offsets to translate, or the reason why none are usable.

@@ -27,7 +27,7 @@ const manualRewindHint = "mm2doctor translate --allow-rewind --apply rewinds it"
 
 func (g *group) resetEvaluation(now time.Time) {
 	g.isDue, g.retryAt, g.status, g.planned = false, time.Time{}, GroupStatus{}, 0
-	g.logStarts = nil
+	g.logStarts, g.leavesPartition = nil, false
 	if g.recheckAt.IsZero() || isTimeReached(g.recheckAt, now) {
 		g.recheckAt = now.Add(recheckEvery/2 + g.jitter(recheckEvery)).Truncate(recheckBatch)
 	}
@@ -86,6 +86,7 @@ func (f *Follower) evaluate(g *group, planned *plan.Group, found lookupResults, 
 			write = false
 		}
 		g.status.worsen(status)
+		g.status.worsen(absentStatus(r, a))
 		g.isDue = g.isDue || status.State == StateWaitingForReplication
 		if write && r.Action != plan.ActionRefused {
 			planned.Rows = append(planned.Rows, *r)
@@ -121,7 +122,7 @@ func (f *Follower) watchTargetTopic(r *plan.Row) {
 
 func (g *group) scheduleRetry(now time.Time) {
 	switch s := g.status.State; {
-	case s == StateInexact:
+	case s == StateInexact, s == StateRecordsMissing:
 		g.retryAt = now.Add(inexactRetryDelay)
 	case s != "" && !s.IsHealthy():
 		g.retryAt = now.Add(idlePeriod)
@@ -211,6 +212,7 @@ func (f *Follower) translationOf(g *group, r *plan.Row, a *planner.TranslationRe
 	t.targetEpoch, t.targetEnd, t.isOutdated = f.target.leaders[t.to()].epoch, r.TargetLogEnd, false
 	if t.isCurrent {
 		r.StoreTranslation(&t.Entry)
+		t.holes = a.Holes
 		if staysSuspect {
 			t.Harm.Doubt = cmp.Or(t.Harm.Doubt, earlierDoubt)
 		}
@@ -408,7 +410,7 @@ func (f *Follower) rewindBlockedAdvice(g *group, now time.Time) string {
 
 func translatedStatus(r *plan.Row, t *translation) GroupStatus {
 	switch {
-	case t.isExact():
+	case t.isExact(), hasSameRecordsOnBoth(r):
 		return GroupStatus{State: StateExact}
 	case r.Verdict == exactness.ExactOnComparedFields:
 		return GroupStatus{State: StateExactOnComparedFields}
@@ -417,7 +419,7 @@ func translatedStatus(r *plan.Row, t *translation) GroupStatus {
 	}
 	cost := "up to " + finding.CountWithNoun(int(r.MaxDuplicates), "record") + " would be consumed again"
 	if r.Verdict == exactness.DeletedOnTarget {
-		cost = "unconsumed records are not on the target: deleted there, or never replicated"
+		cost = "unconsumed records may not be on the target: deleted there, or never replicated"
 	} else if t.isCommitted && r.CurrentCommit.Offset > t.Target {
 		cost = fmt.Sprintf("offset %d could not be verified and was not changed; "+
 			"only offsets up to %d are proved to skip nothing", r.CurrentCommit.Offset, t.Target)

@@ -6,6 +6,7 @@ import (
 	"sync"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/translate/planner"
 	"github.com/mm2doctor/mm2doctor/translate/search"
@@ -22,10 +23,11 @@ type ExactOffsets struct {
 const keptCommits = 3
 
 type exactOffset struct {
-	commit              int64
-	safe                proof.Offset
-	missing, maxMissing int64
-	source, target      statefile.LogVersion
+	commit         int64
+	safe           proof.Offset
+	missing        int64
+	holes          *loss.Holes
+	source, target statefile.LogVersion
 }
 
 // ShareExactOffsets must be called before the first round.
@@ -35,14 +37,14 @@ func (f *Follower) ShareExactOffsets() *ExactOffsets {
 }
 
 // Find returns the translation of the request's very commit in these versions of the logs, or nil.
-func (e *ExactOffsets) Find(x *planner.TranslationRequest, source, target statefile.LogVersion) *search.Translation {
+func (e *ExactOffsets) Find(x *planner.TranslationRequest, source, target statefile.LogVersion) *planner.TranslationResult {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	for _, known := range e.groups[x.Group][x.From.TopicPartition] {
 		hasSameLogs := source.IsKnown() && target.IsKnown() && known.source == source && known.target == target
 		if at := known.safe.Value(); hasSameLogs && known.commit == x.Offset {
-			return &search.Translation{Offset: at, Low: at, High: at, Verdict: search.Exact, Safe: known.safe,
-				Missing: known.missing, MaxMissing: known.maxMissing}
+			found := search.Translation{Offset: at, Low: at, High: at, Verdict: search.Exact, Safe: known.safe, Missing: known.missing}
+			return &planner.TranslationResult{RecordMatch: &found, Holes: known.holes}
 		}
 	}
 	return nil
@@ -77,11 +79,11 @@ func (t *translation) asExactOffset() (_ exactOffset, isExact bool) {
 	hasItsEvidence := safe.Value() == t.Target && safe.Grade().Level == t.Level
 	hasCaveat := t.isSuspect || t.Harm.Doubt != "" || t.Obstacle != "" || t.endedEpoch != nil
 	return exactOffset{
-		commit:     t.Offset,
-		safe:       safe,
-		missing:    t.Harm.Missing,
-		maxMissing: t.Harm.MaxMissing,
-		source:     statefile.LogVersion{TopicID: t.TopicID, Epoch: t.sourceEpoch},
-		target:     statefile.LogVersion{TopicID: t.TargetTopicID, Epoch: t.targetEpoch},
+		commit:  t.Offset,
+		safe:    safe,
+		missing: t.Harm.Missing,
+		holes:   t.holes,
+		source:  statefile.LogVersion{TopicID: t.TopicID, Epoch: t.sourceEpoch},
+		target:  statefile.LogVersion{TopicID: t.TargetTopicID, Epoch: t.targetEpoch},
 	}, t.isCurrent && t.Entry.IsExact() && hasItsEvidence && !hasCaveat
 }

@@ -110,8 +110,8 @@ func TestRetentionOvertakingIdleGroupIsDetected(t *testing.T) {
 	must(t, err)
 	_, err = w.b.admin.DeleteRecords(t.Context(), ends.Offsets())
 	must(t, err)
-	f.expect(30, "billing", StateInexact, 290, 290)
-	f.assertLogged("are not on the target")
+	f.expect(30, "billing", StateRecordsMissing, 290, 290)
+	f.assertLogged("unconsumed records: 250 missing")
 }
 
 func TestAGroupStaysAheadWhenTheSourceDies(t *testing.T) {

@@ -84,6 +84,8 @@ type Follower struct {
 	groups         map[string]*group
 	sorted         []*group          // groups by id; nil after a group was added or removed
 	sourceTopics   map[string]string // source topic by target topic
+	// firstPartitions has the number of partitions that each consumed source topic had at first.
+	firstPartitions map[string]int32
 	// What the state file says about groups and topics that --group or --topic exclude. It is saved again.
 	unselected             statefile.State
 	unselectedTranslations []translation
@@ -120,7 +122,7 @@ func New(c Config) (*Follower, error) {
 		return nil, fmt.Errorf("there is no flow %s", c.Selection.Flow)
 	}
 	f := &Follower{config: c, base: baseSnapshotOf(c.InitialSnapshot), mm2: mm2SyncOf(view), groups: map[string]*group{},
-		sourceTopics: map[string]string{}, ends: map[kafka.TopicPartition]statefile.LogEnds{},
+		sourceTopics: map[string]string{}, firstPartitions: map[string]int32{}, ends: map[kafka.TopicPartition]statefile.LogEnds{},
 		notedAt: map[noteKey]time.Time{}, sampledAt: c.Now(), samplePause: minSamplePause,
 		source: newCluster(c.Source, c.InitialSnapshot, view.Source), target: newCluster(c.Target, c.InitialSnapshot, view.Target)}
 	isFollowedBothWays := c.IsOneOfSeveral && view.ReverseFlow() != nil
@@ -212,7 +214,7 @@ func (f *Follower) runRound(ctx context.Context, r *Report) error {
 		p.Findings = slices.DeleteFunc(p.Findings, f.isAboutGroupOfTarget)
 		r.Notes, r.HasUnmatchedName = append(f.startupNotes(p), r.Notes...), slices.ContainsFunc(p.Findings, isUnmatchedName)
 	}
-	r.Notes = append(r.Notes, f.topicNotes(p, due, r.StartedAt)...)
+	r.Notes = slices.Concat(r.Notes, f.topicNotes(p, due, r.StartedAt), f.logStartNotes(p))
 	for _, g := range f.groups {
 		g.updateTimes(r.StartedAt)
 	}

@@ -39,10 +39,10 @@ func TestCommitsNewGroupsAndNewPartitionsAreFollowed(t *testing.T) {
 	f.expect(2, "billing", StateExact, 141, 290)
 	w.a.commit("late", 17, 3)
 	w.a.commit("console-consumer-1", 17)
-	if r := f.expect(2, "late", StateExact, 7, 0); len(r.Groups) != 2 {
+	if r := f.expect(2, "late", StateRecordsMissing, 7, 0); len(r.Groups) != 2 {
 		t.Errorf("followed: %v", r.Groups)
 	}
-	f.assertLogged("are missing at the expected offsets")
+	f.assertLogged("a.orders-1 lacks 7 unconsumed records")
 	grow := func(s *testCluster) {
 		_, err := s.admin.CreatePartitions(t.Context(), 1, s.topic)
 		must(t, err)

@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
@@ -52,8 +53,11 @@ type group struct {
 	residence residence.Residence
 	onSource  sourceActivity
 
-	// These are used only in a two-way flow.
 	logStarts map[kafka.TopicPartition]int64 // of the target partitions for which the group has no commit on the source
+	// leavesPartition is set if follow sets no offset in one of those.
+	leavesPartition bool
+
+	// These are used only in a two-way flow.
 	// mayFailBack is set if a failback in the history would be newer than follow's last look at the group.
 	mayFailBack bool
 	memory      residence.Memory
@@ -78,6 +82,7 @@ type translation struct {
 	isOutdated  bool // more may be known about the records below the translated offset by now
 	isSuspect   bool // a warning says that the translated offset may skip records
 	distance    int64
+	holes       *loss.Holes // of the partition; may be nil
 	// isWithinLimit is set if the offset on the target skips nothing, and causes at most --max-duplicates.
 	isWithinLimit bool
 
@@ -131,7 +136,6 @@ func (t *translation) asSearchTranslation() *search.Translation {
 		Safe:          t.safe,
 		MaxDuplicates: t.MaxDuplicates,
 		Missing:       t.Harm.Missing,
-		MaxMissing:    t.Harm.MaxMissing,
 	}
 	if t.Verdict != exactness.Exact {
 		a.Verdict = search.ExactMayRepeat

@@ -115,6 +115,7 @@ func TestWhatPreventsAnAdvance(t *testing.T) {
 
 func TestWhatPreventsWritingTheLogStart(t *testing.T) {
 	blockers.eachPrevents(t, func(r *round) bool {
+		r.g.onSource.subscriptions = []string{"orders"}
 		r.evaluateLogStarts(r.g, &r.planned, r.now)
 		return len(r.planned.Rows) > 0
 	})

@@ -29,6 +29,7 @@ type sourceActivity struct {
 	hasMembers    bool
 	consumedAt    time.Time // last commit by a consumer outside the group
 	subscriptions []string  // of its last members, sorted
+	describedAt   time.Time // in a one-way flow
 }
 
 // observeSource must precede observe, which replaces the previous offsets.
@@ -40,9 +41,7 @@ func (g *group) observeSource(offsets []wire.CommittedOffset, d wire.GroupDescri
 	}
 	g.isDue = g.isDue || a.hasMembers != d.State.Active()
 	a.hasMembers, g.protocol = d.State.Active(), cmp.Or(d.ProtocolType, g.protocol)
-	if topics := slices.Compact(slices.Sorted(slices.Values(d.SubscribedTopics))); len(topics) > 0 && !slices.Equal(topics, a.subscriptions) {
-		a.subscriptions, g.isDue = topics, true
-	}
+	g.observeSubscriptions(d)
 }
 
 func (g *group) isConsumerCommit(o wire.CommittedOffset) bool {

@@ -52,7 +52,7 @@ func (f *Follower) translateOffsets(ctx context.Context, positions []planner.Tra
 			f.syncs.ForgetVerified(p.From.TopicPartition)
 		}
 		if offsets[i], known[i], p.CompareOffsets = p.Offset, f.cachedTranslation(p, now), nil; known[i] != nil {
-			p.Offset = kafka.NoOffset // translate nothing; request only the log start and end offsets
+			p.Offset, p.TranslatedBefore = kafka.NoOffset, &offsets[i] // request only the log offsets and the holes
 		}
 	}
 	answers, err := f.syncs.TranslateOffsets(ctx, clusters, positions, o)

@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
 )
@@ -50,6 +51,7 @@ type event struct {
 	Groups     map[State]int       `json:"groups,omitzero"`
 	Written    *int                `json:"written,omitempty"`
 	Levels     map[proof.Level]int `json:"evidenceLevels,omitempty"`
+	Missing    loss.Count          `json:"missing,omitzero"`
 }
 
 type gradedRow struct {
@@ -168,6 +170,8 @@ func (l *EventLog) WarnOfSkippedRecords(r *Report) {
 		l.line(r, event{Event: "note", GroupStatus: s}, fmt.Sprintf("%s: %s", word, s.text()))
 	}
 	remind(broken, r.GroupsThatWouldSkip(), "a failover would skip records", "unless they have moved, "+setBack)
+	remind(broken, r.groupIDsWhere(func(s State) bool { return s == StateRecordsMissing }), "a failover would lose records",
+		"the target lacks them, so no offset can prevent that")
 	remind(degraded, r.groupIDsWhere(func(s State) bool { return s == StateFailedOver }), "consumers have been active on the target",
 		"if that was a drill, a failover would skip the records they consumed; "+setBack)
 }
@@ -215,13 +219,16 @@ func (l *EventLog) logSummary(r *Report) {
 	if n := r.suspectPartitions; n > 0 {
 		text += fmt.Sprintf("; %s suspect (may skip records; mm2doctor translate shows why)", finding.CountWithNoun(n, "partition"))
 	}
+	if missing := finding.DescribeMissing(finding.CountOf(r.Absent)); missing != "" {
+		text += "; unconsumed records: " + missing
+	}
 	var loop GroupStatus
 	if len(r.LoopingTopics) > 0 {
 		loop = GroupStatus{Code: codes.FailbackReinjects, Reason: "replicated in a loop: " + flow.JoinTruncated(r.LoopingTopics, 3)}
 		text += "; " + loop.text()
 	}
 	text = fmt.Sprintf("%s %s", r.health(), text)
-	l.line(r, event{Event: "summary", GroupStatus: loop, Groups: counts, Written: &l.written, Levels: r.EvidenceLevels}, text)
+	l.line(r, event{Event: "summary", GroupStatus: loop, Groups: counts, Written: &l.written, Levels: r.EvidenceLevels, Missing: r.Absent}, text)
 	l.written = 0
 }
 

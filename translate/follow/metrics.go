@@ -145,7 +145,7 @@ func writeGroupTotals(w io.Writer, flows []flowStats) {
 		}
 	}
 	age := prometheus.Gauge(w, "follow_oldest_position_age_seconds", "Age of the oldest synced offset among groups that are not in use on the target.")
-	isOnTarget := func(g GroupReport) bool { return g.State == StateInUseOnTarget || g.State == StateFailedOver }
+	isOnTarget := func(g GroupReport) bool { return g.State.isOnTarget() }
 	for _, t := range flows {
 		if standby := slices.DeleteFunc(slices.Clone(t.last.Groups), isOnTarget); len(standby) > 0 {
 			oldest := slices.MinFunc(standby, func(a, b GroupReport) int { return a.LastInSync.Compare(b.LastInSync) })

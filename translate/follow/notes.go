@@ -47,7 +47,7 @@ func (f *Follower) isLeftToReset(c plan.Caveat) bool {
 		}
 		_, hasLogStart := g.logStarts[kafka.TopicPartition{Topic: s.Topic}]
 		if c.Kind == plan.CaveatUncommittedPartitions {
-			hasLogStart = len(g.logStarts) > 0
+			hasLogStart = len(g.logStarts) > 0 && !g.leavesPartition
 		}
 		return g.isWritten() && !hasLogStart
 	})
@@ -92,11 +92,11 @@ var loggedWarnings = []finding.Slug{slugs.TargetGoesOn, slugs.NoTargetTopic, slu
 // topicNotes returns log messages about topics: which target topic is used, which assumptions their offsets rely on, and replication
 // warnings. Each is repeated at most once a day.
 func (f *Follower) topicNotes(p *plan.Plan, planned []*group, now time.Time) (out []GroupStatus) {
-	const repeatAfter, most = 24 * time.Hour, 10_000
+	const repeatAfter = 24 * time.Hour
 	maps.DeleteFunc(f.notedAt, func(_ noteKey, at time.Time) bool { return now.Sub(at) > repeatAfter })
 	say := func(about noteKey, s GroupStatus) {
-		if f.notedAt[about].IsZero() && len(f.notedAt) < most {
-			f.notedAt[about], out = now, append(out, s)
+		if f.isNewNote(about, now) {
+			out = append(out, s)
 		}
 	}
 	for _, x := range p.Findings {
@@ -133,6 +133,16 @@ func (f *Follower) topicNotes(p *plan.Plan, planned []*group, now time.Time) (ou
 		}
 	}
 	return out
+}
+
+// isNewNote reports whether a message is due, and if so counts it as logged.
+func (f *Follower) isNewNote(about noteKey, now time.Time) bool {
+	const most = 10_000
+	if !f.notedAt[about].IsZero() || len(f.notedAt) >= most {
+		return false
+	}
+	f.notedAt[about] = now
+	return true
 }
 
 func noteOf(x finding.Finding) GroupStatus {

@@ -40,6 +40,7 @@ func (f *Follower) poll(ctx context.Context, now time.Time) (unlisted, err error
 	f.readSyncs(ctx, now)
 	positions := f.source.client.FetchCommittedOffsets(ctx, ids)
 	sourceStates := f.describeOnSource(ctx, watched)
+	f.readSubscriptions(ctx, watched, now)
 	f.trackSourceTopics(positions)
 	// readTopics also verifies the cluster ids, so call it before using any offsets from this round.
 	if err := f.readTopics(ctx, now); err != nil {
@@ -192,6 +193,7 @@ func (f *Follower) readSyncs(ctx context.Context, now time.Time) {
 		on = f.target
 	}
 	repeats := f.syncs.ReadNewSyncs(ctx, on.client, f.mm2.syncsTopic)
+	f.recheckBelowNewHoles()
 	if len(repeats.Topics)+len(repeats.PossibleFrom) == 0 {
 		return
 	}
@@ -229,6 +231,7 @@ func (f *Follower) readTopics(ctx context.Context, now time.Time) error {
 			g.isDue = g.isDue || changed
 		}
 	}
+	f.noteFirstPartitions()
 	defer clear(f.source.changed)
 	defer clear(f.target.changed)
 	return f.refreshTopicPairs(ctx, now)

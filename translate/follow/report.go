@@ -8,6 +8,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
 )
@@ -27,6 +28,7 @@ const (
 	StateInUseOnTarget         State = "in-use"      // has active consumers on the target
 	StateFailedOver            State = "failed-over" // consumers have committed on the target, and the source offsets have not changed since
 	StateRefused               State = "refused"     // committing some or all of the group's offsets would be unsafe
+	StateRecordsMissing        State = "missing"     // the target lacks unconsumed records, although replication has passed them
 	StateReadOrCommitFailed    State = "failed"
 	StateOverwrittenByMM2      State = "overruled" // MirrorMaker 2 overwrites the translated offset with its own
 	StateWouldSkipRecords      State = "ahead"     // a target offset is above the translated one: a failover would skip records
@@ -35,8 +37,8 @@ const (
 
 var states = [...]State{
 	StateExact, StateExactOnComparedFields, StateCompacted, StateWaitingForReplication, StateCommitPending,
-	StateReplicationLagging, StateInexact, StateInUseOnTarget, StateFailedOver, StateRefused, StateReadOrCommitFailed,
-	StateOverwrittenByMM2, StateWouldSkipRecords, StateUnknown,
+	StateReplicationLagging, StateInexact, StateInUseOnTarget, StateFailedOver, StateRefused, StateRecordsMissing,
+	StateReadOrCommitFailed, StateOverwrittenByMM2, StateWouldSkipRecords, StateUnknown,
 }
 
 // IsHealthy reports whether the group is as up to date as replication allows.
@@ -47,7 +49,11 @@ func (s State) IsHealthy() bool {
 func (s State) skips() bool { return s == StateWouldSkipRecords || s == StateOverwrittenByMM2 }
 
 // isKeptWhileUnreadable reports whether follow keeps reporting state s while it cannot read the clusters, because s matters for a failover.
-func (s State) isKeptWhileUnreadable() bool { return s.skips() || s == StateFailedOver }
+func (s State) isKeptWhileUnreadable() bool {
+	return s.skips() || s == StateRecordsMissing || s == StateFailedOver
+}
+
+func (s State) isOnTarget() bool { return s == StateInUseOnTarget || s == StateFailedOver }
 
 func (s State) rank() int { return slices.Index(states[:], s) }
 
@@ -106,6 +112,8 @@ type Report struct {
 	HasUnmatchedName bool
 	EvidenceLevels   map[proof.Level]int
 	Reading          Reading
+	// Absent counts the unconsumed records that the target lacks, once for each group.
+	Absent loss.Count
 
 	LoopingTopics  []string
 	GroupsOfTarget int // not in Groups, because they live on the target
@@ -171,6 +179,7 @@ func (f *Follower) summarise(r *Report) {
 				}
 			}
 		}
+		r.Absent = r.Absent.Plus(g.absent())
 		out := g.report(r.StartedAt)
 		if f.loop.affects(g) {
 			out.worsen(f.loop.status)

@@ -20,12 +20,17 @@ func soak(t testing.TB, groups int, partitions int32, rounds int, each func(roun
 		w.a.commit(fmt.Sprint("group-", g), slices.Repeat([]int64{10 + rnd.Int64N(290)}, int(partitions))...)
 	}
 	f := w.follow(careful)
+	var dropped []int64
 	for round := 1; round <= rounds; round++ {
 		from := w.ends[0] + rnd.Int64N(2)
 		again := int64(0)
 		if round%againEvery == 0 {
 			again = 3 * batch
 		}
+		if from > w.ends[0] {
+			dropped = append(dropped, w.ends[0])
+		}
+		dropped = slices.DeleteFunc(dropped, func(offset int64) bool { return offset >= from-again })
 		var copied int64
 		for p := range partitions {
 			w.write(p, batch)
@@ -43,8 +48,15 @@ func soak(t testing.TB, groups int, partitions int32, rounds int, each func(roun
 			w.a.admin.DeleteGroups(t.Context(), fmt.Sprint("passing-", round-10))
 		}
 		r := f.after(3 * time.Second)
-		if got := w.b.offsets(id); got[0] != copied+step || len(r.Groups) > groups+1 || r.CountGroupsInState(StateExact) != len(r.Groups) {
-			t.Fatalf("round %d: %s is at %v, want %d\n%+v", round, id, got, copied+step, slices.DeleteFunc(r.Groups, func(g GroupReport) bool { return g.State == StateExact }))
+		isRight := func(g GroupReport) bool {
+			if len(dropped) > 0 && w.a.offsets(g.ID)[0] <= slices.Max(dropped) {
+				return g.State == StateRecordsMissing && g.OffsetDistance == 0
+			}
+			return g.State == StateExact
+		}
+		wrong := slices.DeleteFunc(slices.Clone(r.Groups), isRight)
+		if got := w.b.offsets(id); got[0] != copied+step || len(r.Groups) > groups+1 || len(wrong) > 0 {
+			t.Fatalf("round %d: %s is at %v, want %d\n%+v", round, id, got, copied+step, wrong)
 		}
 		each(round)
 	}

@@ -71,6 +71,12 @@ func (f *Follower) restore(s *statefile.State) error {
 			g.seenDeletedAt = time.UnixMilli(since)
 		}
 	}
+	for id, topics := range s.Subscriptions {
+		if g := f.groups[id]; g != nil {
+			g.onSource.subscriptions = topics
+		}
+	}
+	maps.Copy(f.firstPartitions, s.FirstPartitions)
 	if s.Syncs == nil {
 		return nil
 	}
@@ -99,6 +105,9 @@ func (f *Follower) saveState(ctx context.Context, now time.Time, changed bool) e
 		Ledgers:      f.ledgers.Export(),
 		Vanished:     map[string]int64{},
 		PackedGroups: make([]statefile.PackedGroupOffsets, 0, len(f.groups)),
+
+		Subscriptions:   map[string][]string{},
+		FirstPartitions: maps.Clone(f.firstPartitions),
 	}
 	for _, g := range f.sortedGroups() {
 		if g.usedOnTarget || g.memory.MayLiveOnTarget {
@@ -106,6 +115,9 @@ func (f *Follower) saveState(ctx context.Context, now time.Time, changed bool) e
 		}
 		if !g.seenDeletedAt.IsZero() {
 			s.Vanished[g.id] = g.seenDeletedAt.UnixMilli()
+		}
+		if topics := g.onSource.subscriptions; len(topics) > 0 {
+			s.Subscriptions[g.id] = topics
 		}
 		if g.hasFailedOver {
 			s.FailedOver = append(s.FailedOver, g.id)

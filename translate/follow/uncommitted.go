@@ -2,9 +2,13 @@ package follow
 
 import (
 	"context"
+	"fmt"
 	"slices"
+	"strings"
 	"time"
 
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
@@ -14,7 +18,13 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
-func (f *Follower) coversUncommitted() bool { return f.isTwoWay && f.config.IsOneOfSeveral }
+func (f *Follower) coversUncommitted() bool {
+	if f.isTwoWay {
+		return f.config.IsOneOfSeveral
+	}
+	isByContent := f.config.Selection.TargetCandidates != nil // another replicator may partition the records differently
+	return !f.config.IsStateOnly && !isByContent
+}
 
 // planLogStarts plans the target's log start offset wherever a group reads a partition and has no commit in it. With
 // auto.offset.reset=latest, it would otherwise skip all that arrives there before a failover.
@@ -23,6 +33,9 @@ func (f *Follower) planLogStarts(ctx context.Context, due []*group, now time.Tim
 	for _, g := range due {
 		if !f.coversUncommitted() || g.residence.Target != residence.Standby || g.kind == kafka.TypeShare {
 			continue
+		}
+		if neverCommits := len(g.source) == 0; neverCommits && !f.isTwoWay {
+			continue // its consumers rely on auto.offset.reset on the source too
 		}
 		standIn := *g
 		if standIn.source = f.uncommittedPartitions(g); len(standIn.source) > 0 {
@@ -88,16 +101,42 @@ func (f *Follower) evaluateLogStarts(g *group, planned *plan.Group, now time.Tim
 		if isBlocked {
 			continue
 		}
+		if !f.isTwoWay && !f.isSeenToRead(g, r.Topic, r.Partition) {
+			g.leavesPartition = g.leavesPartition || r.CurrentCommit == nil
+			continue
+		}
 		withheld := f.withheldStatus(g, &r)
 		g.status.worsen(GroupStatus{State: StateExact})
 		g.status.worsen(withheld)
-		isNeeded := r.CurrentCommit == nil || r.CurrentCommit.Offset < *start
+		isNeeded := r.CurrentCommit == nil || r.CurrentCommit.Offset < *start && (f.isTwoWay || !g.usedOnTarget)
 		if isNeeded && withheld.State == "" && r.Action == plan.ActionCommit {
 			planned.Rows = append(planned.Rows, r)
 		}
 	}
 	g.planned += len(planned.Rows)
 	g.retryAt = now.Add(readEndsEvery) // retention moves the log start
+}
+
+// logStartNotes says what the log start offsets in a plan cost. Each is noted when it is first set, not when retention moves it.
+func (f *Follower) logStartNotes(p *plan.Plan) (notes []GroupStatus) {
+	var ids, partitions []string
+	var records int64
+	for planned, r := range p.Rows() {
+		tp := kafka.TopicPartition{Topic: r.TargetTopic, Partition: r.Partition}
+		if _, isLogStart := f.groups[planned.Group].logStarts[tp]; isLogStart && r.CurrentCommit == nil {
+			ids, partitions = append(ids, planned.Group), append(partitions, tp.String())
+			records += r.TargetLogEnd - r.TargetLogStart
+		}
+	}
+	slices.Sort(partitions)
+	partitions = slices.Compact(partitions)
+	key := noteKey{caveat: plan.CaveatUncommittedPartitions, topics: strings.Join(slices.Concat(ids, partitions), ",")}
+	if len(ids) == 0 || !f.isNewNote(key, f.config.Now()) {
+		return nil
+	}
+	return []GroupStatus{{Reason: fmt.Sprintf("the offset of %s in %s is the log start, since the source has no commit there; "+
+		"a failover now would replay up to %s", flow.JoinTruncated(slices.Compact(ids), 3), flow.JoinTruncated(partitions, 3),
+		finding.CountWithNoun(int(records), "record"))}}
 }
 
 func addRows(to *plan.Plan, groups []plan.Group) {

@@ -7,11 +7,11 @@ import (
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/follow"
 	"github.com/mm2doctor/mm2doctor/translate/planner"
-	"github.com/mm2doctor/mm2doctor/translate/search"
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
@@ -42,6 +42,7 @@ type comparisonInput struct {
 	counted        []int64 // the target offsets for which duplicates and skipped records are counted
 	source, target logState
 	repeats        int64 // how often the offset syncs show a rewind or a surplus
+	lastHole       int64 // the source offset at which the newest hole ends that may hold records
 	isCompacted    bool
 	takenAt        int64 // Unix ms
 }
@@ -77,7 +78,9 @@ func inputOf(f *flow.Flow, x *planner.TranslationRequest) comparisonInput {
 		isCompacted: x.Syncs.Topics.IsCompacted,
 		takenAt:     f.Model.Snap.TakenAt,
 	}
-	if syncs := f.ResolveGroupPartition(x.Group, x.From.Topic, x.From.Partition).SyncSummary().OrZero(); syncs != nil {
+	row := f.ResolveGroupPartition(x.Group, x.From.Topic, x.From.Partition)
+	in.lastHole = offsetbounds.HolesOf(row).LastSuspect()
+	if syncs := row.SyncSummary().OrZero(); syncs != nil {
 		in.repeats = syncs.Rewinds + syncs.DuplicateEvents
 	}
 	return in
@@ -96,7 +99,8 @@ type keptComparison struct {
 func (k keptComparison) holdsFor(now comparisonInput) bool {
 	before := k.input
 	isSameQuestion := now.commit == before.commit && now.commitEpoch == before.commitEpoch && slices.Equal(now.counted, before.counted)
-	if !isSameQuestion || !now.source.isRead() || !now.target.isRead() || now.repeats != before.repeats {
+	hasNewSyncEvent := now.repeats != before.repeats || now.lastHole > before.lastHole
+	if !isSameQuestion || !now.source.isRead() || !now.target.isRead() || hasNewSyncEvent {
 		return false
 	}
 	isRecent := now.takenAt-before.takenAt < maxComparisonAge.Milliseconds()
@@ -157,7 +161,7 @@ func (c repeatedComparison) dropOutdated(requests []planner.TranslationRequest) 
 
 func (c repeatedComparison) recall(x *planner.TranslationRequest) (_ snapshot.RecordComparison, isKnown bool) {
 	if found := c.fromFollower(x); found != nil {
-		return planner.ToRecordComparisons([]planner.TranslationRequest{*x}, []planner.TranslationResult{{RecordMatch: found}})[0], true
+		return planner.ToRecordComparisons([]planner.TranslationRequest{*x}, []planner.TranslationResult{*found})[0], true
 	}
 	kept, isKept := c.results[keyOf(x)]
 	return kept.RecordComparison, isKept
@@ -165,14 +169,14 @@ func (c repeatedComparison) recall(x *planner.TranslationRequest) (_ snapshot.Re
 
 // fromFollower returns nil if the group's target offset or checkpoint lies above the translation, since only the records
 // in between show whether that skips any.
-func (c repeatedComparison) fromFollower(x *planner.TranslationRequest) *search.Translation {
+func (c repeatedComparison) fromFollower(x *planner.TranslationRequest) *planner.TranslationResult {
 	if c.followed == nil || c.contradicted[x.From.TopicPartition] {
 		return nil
 	}
 	source, target := logStateOf(c.flow.Src, x.From.TopicPartition), logStateOf(c.flow.Dst, x.To.TopicPartition)
 	found := c.followed.Find(x, source.LogVersion, target.LogVersion)
-	isAbove := func(offset int64) bool { return offset > found.Offset }
-	if found == nil || !target.has(found.Offset) || slices.ContainsFunc(x.CompareOffsets, isAbove) {
+	isAbove := func(offset int64) bool { return offset > found.RecordMatch.Offset }
+	if found == nil || !target.has(found.RecordMatch.Offset) || slices.ContainsFunc(x.CompareOffsets, isAbove) {
 		return nil
 	}
 	return found

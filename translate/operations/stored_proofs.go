@@ -50,6 +50,7 @@ type ProofFile struct {
 type storedEvidence struct {
 	translations []storedTranslation
 	obstacles    []ledgerObstacles
+	losses       []storedLoss
 	ledgers      []statefile.Ledger
 	writtenAt    map[string]int64 // by flow, in Unix ms
 }
@@ -105,9 +106,13 @@ func AddStoredProofs(ctx context.Context, s *session.Session, snap *snapshot.Sna
 		into := &snap.Flows[i]
 		isSyncOff := f.IsGroupOffsetSyncOn() == tristate.No
 		into.StoredProofs, into.StoredObstacles, into.SavedOffsets, into.StateWrittenAt = nil, nil, nil, 0
+		into.StoredLosses = nil
 		for _, file := range files {
 			if valid := file.validObstacles(ctx, s, f); len(valid) > 0 {
 				into.StoredObstacles, isUsed[file] = append(into.StoredObstacles, valid...), true
+			}
+			if valid := file.validLosses(f); len(valid) > 0 {
+				into.StoredLosses, isUsed[file] = append(into.StoredLosses, valid...), true
 			}
 			for _, t := range file.validTranslations(ctx, s, f) {
 				if t.isProof() {
@@ -152,11 +157,9 @@ func (t storedTranslation) isProof() bool {
 	return isProved(t.grade) && (t.entry == nil || t.entry.Harm.Doubt == "")
 }
 
-// isOfIntactLogs is false if either cluster has lost the records at the entry's offset, or it may skip some.
-func isOfIntactLogs(e *statefile.Entry) bool {
-	hasKnownHarm := e.Harm.DeletedOnTarget+e.Harm.Missing > 0 || e.Harm.Doubt != ""
-	return e.Verdict != exactness.DeletedOnTarget && e.TruncatedCommit == 0 && !hasKnownHarm
-}
+// isOfIntactLogs is false if the source has lost the records at the entry's offset, or the entry may skip some. Records that
+// the target lacks are reported for themselves, and do not make its offset wrong.
+func isOfIntactLogs(e *statefile.Entry) bool { return e.TruncatedCommit == 0 && e.Harm.Doubt == "" }
 
 func savedOffset(f *flow.Flow, e *statefile.Entry) snapshot.SavedOffset {
 	assumptions, _ := e.Assumptions.MarshalText()
@@ -244,6 +247,7 @@ func evidenceOfState(flows statefile.Flows) storedEvidence {
 	for _, s := range flows {
 		e.translations = append(e.translations, translationsOfState(s)...)
 		e.obstacles = append(e.obstacles, obstaclesOfState(s)...)
+		e.losses = append(e.losses, lossesOfState(s)...)
 		e.ledgers = append(e.ledgers, s.Ledgers...)
 		e.writtenAt[s.Flow] = s.WrittenAt
 	}

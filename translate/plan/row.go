@@ -74,6 +74,10 @@ type Row struct {
 	Skipped         int64 `json:"skipped"`
 	DeletedOnTarget int64 `json:"gone"`
 	Unreplicated    int64 `json:"notMirrored"`
+	// Of DeletedOnTarget, MinDeleted are certain to be unconsumed records that the source still has, and the source has
+	// deleted DeletedOnBoth too.
+	MinDeleted    int64 `json:"goneAtLeast,omitempty"`
+	DeletedOnBoth int64 `json:"goneOnBoth,omitempty"`
 	// Missing counts unconsumed records that were seen to be absent on the target although later ones are there. MaxMissing is an upper
 	// bound from offset differences.
 	Missing    int64 `json:"missing,omitempty"`

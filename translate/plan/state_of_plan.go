@@ -93,7 +93,7 @@ func (r *Row) StoreTranslation(p *statefile.Entry) {
 	// translated offset.
 	p.Grade = proof.Grade{Level: r.Level, Assumptions: r.Assumptions, SampleSpacing: r.SampleSpacing}
 	p.IsCertified, p.Obstacle = r.WithDefaultLevel().Level != proof.Unverified, ""
-	p.Harm = statefile.Harm{DeletedOnTarget: r.DeletedOnTarget, Missing: r.Missing, MaxMissing: r.MaxMissing}
+	p.Harm = r.harm()
 	if r.Obstacle != nil && p.IsCertified {
 		p.Obstacle, p.Harm.Hold = r.Obstacle.Kind, *r.Obstacle
 	}

@@ -65,6 +65,7 @@ func Build(draft *Draft, answers []TranslationResult, tool finding.ToolInfo) *pl
 		draft.allOrNothing()
 	}
 	draft.reportLoop()
+	draft.reportAbsent()
 	draft.reportLosses(answers)
 	draft.reportRecreatedSources()
 	draft.reportRecreatedTargets()

@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"github.com/mm2doctor/mm2doctor/fixtures/expected/plans"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
+	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
@@ -85,9 +87,10 @@ func TestActiveProducers(t *testing.T) {
 
 func TestMissingRecordsInTheMiddle(t *testing.T) {
 	found := exactAt(400, proved)
-	found.Missing, found.MaxMissing = 20, 70
-	p := build(t, snapshotWith(), planner.Selection{}, only(planner.TranslationResult{Target: log500, RecordMatch: found}))
-	if p.Summary.Missing != 20 || p.Summary.MaxMissing != 70 || !strings.Contains(p.Findings[0].Cause, "20 found at one committed offset, up to 70") {
+	found.Missing = 20
+	holes := loss.Find(loss.Evidence{Excuse: loss.Transform, Syncs: []syncstore.Sync{{Upstream: 1e7, Downstream: 410}, {Upstream: 1e7 + 80, Downstream: 420}}})
+	p := build(t, snapshotWith(), planner.Selection{}, only(planner.TranslationResult{Target: log500, RecordMatch: found, Holes: &holes}))
+	if p.Summary.Missing != 20 || p.Summary.MaxMissing != 70 || !strings.Contains(p.Findings[0].Cause, "is missing 20-70 unconsumed records") {
 		t.Errorf("%+v, %+v", p.Summary, p.Findings)
 	}
 }

@@ -34,7 +34,6 @@ type choice struct {
 	skipped                       int64
 	skippedIsAtMost               string // why skipped is only an upper bound; "" if it is exact
 	deletedOnTarget, unreplicated int64
-	missing, maxMissing           int64
 }
 
 // uncheckedChoice returns a choice for an offset that was not checked, so that it may skip any record below it. doubt
@@ -52,8 +51,7 @@ func (c *choice) assumesNothing() bool { return !c.offset.Grade().IsAssumedOrUnv
 func fillRow(r *plan.Row, c *choice) {
 	r.Basis, r.Verdict, r.Evidence, r.NotComparedReason, r.Bound = c.basis, c.verdict, c.evidence, c.notCompared, c.bound
 	r.Duplicates, r.MaxDuplicates, r.DeletedOnTarget, r.Unreplicated = c.duplicates, c.maxDuplicates, c.deletedOnTarget, c.unreplicated
-	r.Missing, r.MaxMissing, r.Obstacle = c.missing, c.maxMissing, c.obstacle
-	r.Sync = c.sync
+	r.Obstacle, r.Sync = c.obstacle, c.sync
 	if r.Skipped = c.skipped; c.skipped > 0 && c.skippedIsAtMost != "" {
 		r.MarkUnknown("skipped", "at most: "+c.skippedIsAtMost)
 	}

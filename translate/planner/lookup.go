@@ -6,6 +6,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
 	"github.com/mm2doctor/mm2doctor/internal/offset/account"
+	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/offset/ranges"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
@@ -30,6 +31,8 @@ type OffsetSyncsRef struct {
 	// Replication holds what the replicator preserves, as found by sampling. If it is set, offset syncs are not used.
 	Replication search.ReplicationTraits
 	Topics      search.TopicFacts
+	// HoleExcuse says why the source may advance further than the target between two offset syncs.
+	HoleExcuse loss.Excuse
 }
 
 // Partitions describes two logs and their offset syncs to package account. source and syncs are nil if they are unknown.
@@ -61,6 +64,9 @@ type TranslationRequest struct {
 	Group       string
 	Offset      int64
 	LeaderEpoch *int32
+	// TranslatedBefore is the group's commit if Offset is negative because the caller has its translation. Holes may have
+	// appeared above it since.
+	TranslatedBefore *int64
 	// HasStaleEpoch is set if the group's client is known to commit LeaderEpoch for records of later epochs too.
 	HasStaleEpoch bool
 	// IsGroupActive is set if the group has members on the source, whose next commit can show that.
@@ -108,6 +114,8 @@ type TranslationResult struct {
 	// Account says where the ranges of the target log were replicated from. It is used to check that an offset which
 	// does not come from RecordMatch skips no record. It may be nil.
 	Account *account.Account
+	// Holes are those of the partition, and are shared by its results. It may be nil.
+	Holes *loss.Holes
 	// Impacts has the duplicates and skipped records for each of the request's CompareOffsets.
 	Impacts []plan.OffsetImpact
 	// OffsetAtTimestamp is the offset for the requested timestamp, or the log end if no record is that recent; nil if not requested or failed.
@@ -210,7 +218,9 @@ func (t *TranslationResult) withEpochCheck(o proof.Offset) proof.Offset {
 // SyncBounds is the range [Low, High] in which the offset syncs place a translated offset. Offset syncs do not show
 // everything, such as the records of other producers, so Low must still be checked for skipped records.
 type SyncBounds struct {
-	Low, High   int64
+	Low, High int64
+	// CountedHigh is High as ranges.TargetOffsetBounds.HighByCount narrows it, or nil. It serves only to count deleted records.
+	CountedHigh *int64
 	IsOpenEnded bool // no sync at or above the source offset: High is just the log end
 	// IsReplicatedAgain is set if MirrorMaker 2 restarted from a lower source offset and may not have caught up. Low then comes from offset
 	// syncs before the restart, and High from those after it.

@@ -18,7 +18,7 @@ func fromOverride(x *rowDraft, t *TranslationResult, translated *choice) *choice
 	to, low := r.ClampToTargetLog(given), r.TargetLogStart
 	c := &choice{offset: proof.Unchecked(to), proposed: given, basis: plan.ByFile, sync: r.Sync, skippedIsAtMost: fromOffsets}
 	if translated != nil {
-		c.bound, c.sync, c.verdict, c.missing, c.maxMissing = translated.bound, translated.sync, translated.verdict, translated.missing, translated.maxMissing
+		c.bound, c.sync, c.verdict = translated.bound, translated.sync, translated.verdict
 	}
 	if c.bound != nil {
 		low = c.bound[0]

@@ -12,6 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/search"
@@ -54,7 +55,7 @@ func (p *drafter) route(topic string) route {
 			}
 			r.target, r.syncs.HasSameTopicName = to, to == topic
 			if r.isRemapped = p.isMappedToOtherTopic(r.flow, topic, to); r.isRemapped {
-				r.syncs.Flow, r.syncs.Cluster = "", "" // the offset syncs describe a different target topic
+				r.syncs.Flow, r.syncs.Cluster, r.syncs.HoleExcuse = "", "", loss.NoSyncs // the offset syncs describe a different target topic
 			}
 		}
 		r.syncs.Topics = p.topicFacts(topic, r.target)
@@ -236,6 +237,10 @@ func (p *drafter) syncsOf(r *flow.Flow, topic string, swapped, one bool) *Offset
 		SyncedPartition:  kafka.TopicPartition{Topic: topic},
 		IsFailback:       swapped,
 		HasSameTopicName: one,
+	}
+	// A return flow is made to jump over the records that the target had first.
+	if isReturnToOwnTopic := p.sel.Reverse && one; !swapped && !isReturnToOwnTopic && !p.sel.NoMirrorMaker {
+		s.HoleExcuse = r.ResolveGroupPartition("", topic, 0).HoleExcuse()
 	}
 	switch v, st := f.Syncs.Get(); st {
 	case snapshot.Known:

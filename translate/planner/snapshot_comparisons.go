@@ -1,6 +1,8 @@
 package planner
 
 import (
+	"cmp"
+
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
@@ -18,6 +20,8 @@ func ToRecordComparisons(positions []TranslationRequest, answers []TranslationRe
 			Partition:     p.From.Partition,
 			SourceOffset:  p.Offset,
 			InexactReason: t.Reason,
+			Absent:        t.Absent(*cmp.Or(t.ResumeAt, &p.Offset)),
+			Holes:         t.holes().Counted(),
 		}
 		switch found := t.RecordMatch; {
 		case t.Failure != nil:

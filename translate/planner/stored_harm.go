@@ -24,19 +24,15 @@ func (d *Draft) entryWithHarm(x *rowDraft) *statefile.Entry {
 	return d.storedTranslation(x)
 }
 
-// addStoredLosses adds the records that the target was known to lack, however the offset was found. Each offset that the
-// group has advanced since may have been one of them.
-func (d *Draft) addStoredLosses(x *rowDraft, c *choice) {
+// addStoredDeletions adds the records that the target was known to have deleted, however the offset was found. Each offset
+// that the group has advanced since may have been one of them.
+func (d *Draft) addStoredDeletions(x *rowDraft, c *choice) {
 	s := d.entryWithHarm(x)
-	if s == nil {
+	if s == nil || s.Harm.DeletedOnTarget == 0 {
 		return
 	}
-	advance := max(0, x.row.SourceOffset()-s.Offset)
-	if s.Harm.DeletedOnTarget > 0 {
-		deletedSince := max(0, x.row.TargetLogStart-s.Target)
-		c.deletedOnTarget = max(c.deletedOnTarget, s.Harm.DeletedOnTarget+deletedSince-advance)
-	}
-	c.missing, c.maxMissing = max(c.missing, s.Harm.Missing-advance), max(c.maxMissing, s.Harm.MaxMissing)
+	advance, deletedSince := max(0, x.row.SourceOffset()-s.Offset), max(0, x.row.TargetLogStart-s.Target)
+	c.deletedOnTarget = max(c.deletedOnTarget, s.Harm.DeletedOnTarget+deletedSince-advance)
 }
 
 // beyondTargetOnly returns what an entry would have been with --ignore-target-only. The check ended at the first

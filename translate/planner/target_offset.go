@@ -52,12 +52,13 @@ func (d *Draft) resolveRow(g *groupDraft, x *rowDraft, t *TranslationResult) {
 			return
 		}
 	}
-	d.addStoredLosses(x, c)
+	d.addStoredDeletions(x, c)
 	c = d.aboveConsumed(x, t, c)
 	if g.mayLiveOnTarget {
 		c = d.withoutAdvance(g, x, c)
 	}
 	fillRow(row, c)
+	d.countAbsent(x, t, c)
 	switch {
 	case c.refusal != nil:
 		x.refusal = c.refusal

@@ -64,8 +64,6 @@ func (d *Draft) fromRecords(x *rowDraft, t *TranslationResult) *choice {
 		bound:         &[2]int64{found.Low, found.High},
 		sync:          r.Sync,
 		maxDuplicates: found.MaxDuplicates,
-		missing:       found.Missing,
-		maxMissing:    max(found.Missing, found.MaxMissing),
 	}
 	if s := found.AnchorSync; s != nil {
 		c.sync = &plan.SyncRef{Upstream: s.Upstream, Downstream: s.Downstream, Offset: s.Offset}
@@ -89,9 +87,8 @@ func (d *Draft) fromRecords(x *rowDraft, t *TranslationResult) *choice {
 		if keeps := x.Syncs.Replication.PreservedFields; keeps != 0 && keeps&content != content {
 			c.verdict, c.evidence = exactness.ExactOnComparedFields, found.Reason+"; only "+keeps.String()+" compared"
 		}
-		if isDeletedOnBoth := found.Missing > 0 && t.Source != nil && r.SourceCommit != nil && r.SourceOffset() < t.Source.Start; isDeletedOnBoth {
-			c.basis, c.verdict, c.deletedOnTarget = plan.ByLogStart, exactness.DeletedOnTarget, found.Missing
-			c.missing, c.maxMissing = 0, c.maxMissing-found.Missing
+		if r.SourceCommit != nil && t.missingOnBoth(r.SourceOffset()) > 0 {
+			c.basis, c.verdict, c.deletedOnTarget = plan.ByLogStart, exactness.DeletedOnTarget, t.missingOnBoth(r.SourceOffset())
 		}
 	case search.Ambiguous:
 		c.deletedOnTarget = deletedOnBoth(r, t)

@@ -122,8 +122,8 @@ func (d *Draft) discountReturnLag(answers []TranslationResult) {
 
 // withoutPending drops the count of missing records if all of them lie within the lag at the end of the source log.
 func withoutPending(found search.Translation, sourceEnd, lag int64) *search.Translation {
-	if found.FirstMissing >= sourceEnd-lag && found.MaxMissing <= lag {
-		found.Missing, found.MaxMissing = 0, 0
+	if found.FirstMissing >= sourceEnd-lag {
+		found.Missing = 0
 	}
 	return &found
 }

@@ -154,10 +154,10 @@ func (x *rowDraft) doubtSkipped(why string) {
 }
 
 // reportLosses warns of problems that exact offsets do not solve: replication lagging behind a committed offset, unconsumed records that
-// are missing or in another partition, and target-only records below the translated offset.
+// are in another partition, and target-only records below the translated offset.
 func (d *Draft) reportLosses(answers []TranslationResult) {
-	var behind, mixed, lacking, lackingTopics, moved []string
-	var uncopied, all, missing, missingUpTo, targetOnly int64
+	var behind, mixed, moved []string
+	var uncopied, all, targetOnly int64
 	for _, g := range d.groups {
 		for _, x := range g.rows {
 			r := x.row
@@ -168,7 +168,7 @@ func (d *Draft) reportLosses(answers []TranslationResult) {
 				behind = append(behind, fmt.Sprintf("%s-%d", r.TargetTopic, r.Partition))
 				uncopied, all = uncopied+r.Unreplicated, all+r.TargetLogEnd-r.TargetLogStart
 			}
-			found := &search.Translation{Missing: r.Missing, MaxMissing: r.MaxMissing} // as the state file has them
+			found := &search.Translation{}
 			if x.lookupIndex >= 0 && x.lookupIndex < len(answers) && answers[x.lookupIndex].RecordMatch != nil {
 				found = answers[x.lookupIndex].RecordMatch
 			}
@@ -178,11 +178,6 @@ func (d *Draft) reportLosses(answers []TranslationResult) {
 			}
 			if found.Misplaced == search.FoundInOtherPartition {
 				moved = append(moved, r.Topic)
-			}
-			if most := max(found.Missing, found.MaxMissing); most > 0 {
-				lacking = append(lacking, fmt.Sprintf("%s-%d", r.Topic, r.Partition))
-				lackingTopics = append(lackingTopics, r.Topic)
-				missing, missingUpTo = max(missing, found.Missing), max(missingUpTo, most)
 			}
 		}
 	}
@@ -194,26 +189,6 @@ func (d *Draft) reportLosses(answers []TranslationResult) {
 				"The unchanged offset is out of range: auto.offset.reset=earliest would reprocess up to %s, and latest would skip whatever is written before the consumer starts",
 				abbreviatedList(behind), finding.CountWithNoun(int(uncopied), "record"), d.from.Alias, finding.CountWithNoun(int(all), "record")),
 			Fix: "let replication catch up and plan again; if it has stopped permanently, use these offsets",
-		})
-	}
-	if len(lacking) > 0 {
-		verb, count := "are", fmt.Sprintf("%d found at one committed offset", missing)
-		if missingUpTo > missing {
-			count += fmt.Sprintf(", up to %d judging by offsets", missingUpTo)
-		}
-		if missing == 0 {
-			verb, count = "may be", fmt.Sprintf("up to %d judging by offsets, which include transaction markers", missingUpTo)
-		}
-		cause := "they were filtered out, lost, moved, or deleted before they were replicated"
-		if d.sel.Reverse {
-			cause = "they exist only on " + d.from.Alias
-		}
-		d.warn(&plan.Refusal{
-			Code:   codes.Untranslatable,
-			Slug:   slugs.RecordsMissing,
-			Topics: lackingTopics,
-			Reason: fmt.Sprintf("unconsumed records of %s %s missing at the expected offsets on %s (%s): %s", abbreviatedList(lacking), verb, d.to.Alias, count, cause),
-			Fix:    "if consumers need them, identify them with mm2doctor compare",
 		})
 	}
 	if len(moved) > 0 {

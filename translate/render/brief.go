@@ -70,8 +70,8 @@ func planReport(p *plan.Plan, next *NextCommands) *report {
 	if all.set+all.correct > 0 {
 		m.addLine("With the plan", "duplicates: %s%s; skipped: %s", all.duplicates, laterDuplicates(p), evidenceOf(p).skippedSentence(p, all.skipped))
 	}
-	if gone := p.Summary.DeletedOnTarget; gone > 0 {
-		m.addLine("Warning", "up to %s not on %s: deleted there, or never replicated", finding.CountWithNoun(int(gone), "unconsumed record"), p.To.Alias)
+	if absent := p.Absent(); absent.Max > 0 {
+		m.addLine("Missing", "%s not on %s: deleted there, or never replicated", finding.CountOf(absent).WithNoun("unconsumed record"), p.To.Alias)
 	}
 	for _, r := range d.refused {
 		m.addLine("Refused", "%s (%s): %s", formatIDs(r.groups), r.code, r.because)

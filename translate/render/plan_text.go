@@ -299,10 +299,19 @@ func oldestOffsetAge(p *plan.Plan) (ageMs int64) {
 
 // absentRecords reports unconsumed records that are not on the target, so that "0 skipped" is not read as "no data loss".
 func absentRecords(p *plan.Plan) string {
-	if s := &p.Summary; s.DeletedOnTarget+s.MaxMissing > 0 {
-		return fmt.Sprintf(". Unconsumed records that are deleted or missing on %s: up to %d", p.To.Alias, s.DeletedOnTarget+s.MaxMissing)
+	text, onBoth := "", int64(0)
+	if absent := p.Absent(); absent.Max > 0 {
+		text = fmt.Sprintf(". Unconsumed records that are deleted or missing on %s: %s", p.To.Alias, finding.CountOf(absent))
 	}
-	return ""
+	for _, r := range p.Rows() {
+		if r.HasAcceptedOffset() {
+			onBoth += r.DeletedOnBoth
+		}
+	}
+	if onBoth > 0 {
+		text += fmt.Sprintf(". Unconsumed records that neither cluster has any more: up to %d", onBoth)
+	}
+	return text
 }
 
 // laterDuplicates reports records that were consumed but not yet replicated. They become duplicates once they reach the target.

@@ -170,9 +170,9 @@ func TestGroupNamedLikeCommentRoundTrips(t *testing.T) {
 
 func TestBriefReportsRecordsDeletedOnTarget(t *testing.T) {
 	p := situation(t, "unmapped")
-	p.Summary.DeletedOnTarget = 50
+	p.Groups[0].Rows[0].DeletedOnTarget = 50
 	var b bytes.Buffer
-	if err := WritePlanBrief(&b, p, Options{}); err != nil || !strings.Contains(b.String(), "Warning: up to 50 unconsumed records not on b") {
+	if err := WritePlanBrief(&b, p, Options{}); err != nil || !strings.Contains(b.String(), "Missing: up to 50 unconsumed records not on b") {
 		t.Errorf("%s%v", &b, err)
 	}
 }

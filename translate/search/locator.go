@@ -173,7 +173,6 @@ func (l *Locator) search(committed int64, d depth) (*Proposal, error) {
 		p.Translation = l.reverseTranslation(best.Result)
 	} else {
 		p.Translation = l.forwardTranslation(s.committed, best.Result, best.comparison)
-		p.MaxMissing = p.Missing + best.shortfall
 		l.keepVerified(s.committed, best)
 	}
 	p.IsOverBudget = l.isOverBudget && (!best.IsExact() || best.Doubts != 0)

@@ -75,9 +75,5 @@ func (l *Locator) boundByRest(p *Proposal, found *account.Account) (isFinal bool
 	if p.MaxDuplicates == 0 && isInexact {
 		p.Verdict, p.Reason = Exact, reasonExact
 	}
-	isFinal = p.MaxDuplicates == 0 || isDeleted
-	if isFinal && !rest.HasOmissions && found.UnreadIn(proof.Range{Start: p.Offset, End: found.LogEnd()}).Target == 0 {
-		p.MaxMissing = p.Missing // what the offset syncs lack are transaction markers
-	}
-	return isFinal
+	return p.MaxDuplicates == 0 || isDeleted
 }

@@ -15,8 +15,6 @@ type candidate struct {
 	// tail is the comparison at the end of the target log, which shows how far replication has got. If none was made,
 	// it is the same as comparison.
 	tail *align.Comparison
-	// shortfall estimates, from the offset syncs, how many records the replicator dropped beyond the compared ranges.
-	shortfall int64
 }
 
 // depth is how many of the widths a search tries even if it has found the first unconsumed record. Reading on can only
@@ -151,7 +149,7 @@ func (s *search) try(at rangePair) bool {
 	if c.tail == nil {
 		c.tail = c.comparison
 	}
-	c.Result, c.shortfall = s.verify(c), s.estimateDroppedRecords(c)
+	c.Result = s.verify(c)
 	if !s.hasSeenMatch && c.comparison.HasMatchingRecords() {
 		s.hasSeenMatch, s.matched = true, at
 	}
@@ -207,18 +205,5 @@ func (s *search) isFinished() bool {
 	}
 	isDeletedOnSource := !s.options.Reverse && s.committed < s.partition.Source.Start
 	isAsCloseAsItGets := best.IsExact() || best.FoundFirstUnconsumed && best.HasDuplicates && best.span.to == s.wholeLogs().to || isDeletedOnSource && best.IsCertain() && best.High < best.span.to.target && s.width > widths[0]
-	return best.Doubts == 0 && isAsCloseAsItGets && best.shortfall == 0
-}
-
-// estimateDroppedRecords estimates how many records MirrorMaker 2 dropped beyond the ranges that c compared. Drops make
-// the offset syncs advance further on the source than on the target. Transaction markers and compaction have the same
-// effect, so it returns 0 if c's source range shows either.
-func (s *search) estimateDroppedRecords(c candidate) (n int64) {
-	syncs := s.partition.Syncs
-	for i := 1; i < len(syncs) && !s.options.Reverse && c.comparison.SourceHasNoOffsetGaps(); i++ {
-		if from, to := syncs[i-1], syncs[i]; to.Target >= c.span.to.target && from.Target >= c.span.from.target && from.Source >= s.partition.Source.Start {
-			n += max(0, to.Source-from.Source-(to.Target-from.Target))
-		}
-	}
-	return n
+	return best.Doubts == 0 && isAsCloseAsItGets
 }

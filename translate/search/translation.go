@@ -28,6 +28,9 @@ const (
 	DeletedOnTarget
 )
 
+// IsAtFirstUnconsumed reports whether the translated offset holds the first unconsumed record that the target has.
+func (v Verdict) IsAtFirstUnconsumed() bool { return v == Exact || v == ExactMayRepeat }
+
 // Translation is the translation of a committed offset. Counts are in records.
 type Translation struct {
 	// Offset is the offset at which the group resumes, in the partition that it moves to.
@@ -53,6 +56,8 @@ type Translation struct {
 	// DeletedOnTarget counts unconsumed records that the target has already deleted. The count may be too high if the source has deleted
 	// them too, or if some were never replicated.
 	DeletedOnTarget int64
+	// UnreadDeleted is how many of those lie below the compared range, where offsets are counted instead of records.
+	UnreadDeleted int64
 	// MaxDuplicates is the maximum number of duplicates, among the records replicated so far, for a consumer starting at Offset.
 	MaxDuplicates int64
 	// TargetOnly counts the records that were seen below Offset and that only the target has, such as those of other
@@ -67,8 +72,6 @@ type Translation struct {
 	Missing int64
 	// FirstMissing is, in a failback, the offset of the first of those records on the cluster that the group leaves.
 	FirstMissing int64
-	// MaxMissing is Missing plus an estimate, from offset syncs, of the records missing beyond the compared ranges.
-	MaxMissing int64
 	// IsOverBudget is set if a larger read budget might give a more exact result.
 	IsOverBudget bool
 	// LastSourceTimestamp is the timestamp of the source's last record, in ms; 0 where that was not read.
@@ -87,6 +90,8 @@ func (l *Locator) forwardTranslation(committed int64, r align.Result, c *align.C
 	switch {
 	case r.BeforeTargetStart > 0 && (l.partition.Target.Start > 0 || l.options.Replication.PreservedFields != 0):
 		a.Verdict, a.DeletedOnTarget, a.Reason = DeletedOnTarget, r.BeforeTargetStart, "the target log starts at a later record"
+		compared, _ := c.Windows()
+		a.UnreadDeleted = max(0, compared.From-committed)
 	case r.Unreplicated > 0 && r.IsExact():
 		a.Verdict, a.Unreplicated, a.Reason = NotReplicated, r.Unreplicated, notReplicatedYet(r.Unreplicated)
 	default:

@@ -124,7 +124,7 @@ func (l *Locator) keepVerified(committed int64, best candidate) {
 		v.Clear()
 		v.fields = l.fields
 	}
-	if best.shortfall == 0 && !l.isRefuted {
+	if !l.isRefuted {
 		v.Add(best.comparison, committed, best.Result)
 	}
 }

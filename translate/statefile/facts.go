@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/offset/account"
+	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/saved"
 )
 
@@ -22,12 +23,22 @@ const FactsMaxAge = 5 * time.Minute
 type Harm struct {
 	// These count unconsumed records that the target lacks, as the fields of the same names in a plan's row do.
 	DeletedOnTarget int64 `json:"gone,omitempty"`
+	MinDeleted      int64 `json:"goneAtLeast,omitempty"`
+	DeletedOnBoth   int64 `json:"goneOnBoth,omitempty"`
 	Missing         int64 `json:"missing,omitempty"`
 	MaxMissing      int64 `json:"missingUpTo,omitempty"`
 	// Hold has the offset that was first proposed, and the cost of either choice.
 	Hold account.Obstacle `json:"hold,omitzero"`
 	// Doubt says why records may be skipped, although none was counted.
 	Doubt string `json:"doubt,omitempty"`
+}
+
+// Absent counts the unconsumed records that only the source has. What both clusters have deleted is no loss of a failover.
+func (h Harm) Absent() loss.Absent {
+	return loss.Absent{
+		Dropped: loss.Count{Min: h.Missing, Max: max(h.Missing, h.MaxMissing)},
+		Deleted: loss.Count{Min: h.MinDeleted, Max: max(h.MinDeleted, h.DeletedOnTarget-h.DeletedOnBoth)},
+	}
 }
 
 // GroupNames returns the source's groups that the file knows apart from their offsets, sorted. s may be nil.

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/offset/ledger"
+	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/translate/search"
 )
@@ -47,7 +48,8 @@ type Ledger struct {
 	TargetOnly  []int64       `json:"targetOnly,omitempty"`
 	Unexplained []int64       `json:"unexplained,omitempty"`
 	// UnexplainedRanges has those of more than one offset.
-	UnexplainedRanges []span `json:"unexplainedRanges,omitempty"`
+	UnexplainedRanges []span      `json:"unexplainedRanges,omitempty"`
+	Holes             []loss.Hole `json:"holes,omitempty"`
 	// Consumed says how far groups had consumed the replicas of an earlier source topic with the same name.
 	Consumed Consumptions `json:"consumed,omitempty"`
 	// HasUnread is set if the last translation passed records that it could not afford to read.
@@ -96,7 +98,7 @@ func valueNamed[V comparable](names map[V]string, name string) (none V, isKnown 
 // PackLedger condenses a ledger, so that its size does not depend on the length of the logs, and returns its stored form.
 func PackLedger(key LedgerKey, source, target LogMark, p ledger.Partition) Ledger {
 	p.Condense(0)
-	l := Ledger{LedgerKey: key, Source: source, Target: target}
+	l := Ledger{LedgerKey: key, Source: source, Target: target, Holes: p.Holes}
 	l.Fields, l.TargetOnly = search.RecordFields(p.Fields).String(), p.TargetOnly
 	for _, r := range p.Unexplained {
 		if r.Len() == 1 {
@@ -146,7 +148,14 @@ func (l *Ledger) Unpack() (ledger.Partition, error) {
 	for _, s := range l.UnexplainedRanges {
 		unexplained = unexplained.With(s.offsets())
 	}
-	return ledger.Partition{Fields: uint8(fields), Entries: entries, Scans: scans, TargetOnly: l.TargetOnly, Unexplained: unexplained}, nil
+	return ledger.Partition{
+		Fields:      uint8(fields),
+		Entries:     entries,
+		Scans:       scans,
+		TargetOnly:  l.TargetOnly,
+		Unexplained: unexplained,
+		Holes:       l.Holes,
+	}, nil
 }
 
 func unpackEntries(stored []ledgerEntry) (entries []proof.Entry, _ error) {

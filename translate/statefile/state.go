@@ -15,9 +15,10 @@ import (
 // Schema versions of state files. Version 2 adds PackedGroups, which a version 1 reader would miss. Version 3 adds FailedOver; an older
 // release of the follow command would wrongly advance the offsets of those groups. Version 4 adds Ledgers and Checksum.
 // Version 5 is a list of flows in version 4, and is written only if there are several. Version 6 adds Facts, Vanished and
-// Entry.Harm, and is either one flow or a list of them.
+// Entry.Harm, and is either one flow or a list of them. Version 7 adds Ledger.Holes, the certain part of
+// Harm.DeletedOnTarget, Subscriptions and FirstPartitions.
 const (
-	Version             = 6
+	Version             = 7
 	checksumVersion     = 4
 	severalFlowsVersion = 5
 )
@@ -51,6 +52,10 @@ type State struct {
 	Ledgers []Ledger `json:"ledgers,omitempty"`
 	// Vanished has, for groups in Positions, since when the source has had no offsets for them (ms).
 	Vanished map[string]int64 `json:"vanished,omitempty"`
+	// Subscriptions has the topics of each group's last members, and FirstPartitions the number of partitions that each
+	// consumed topic had at first. They show follow where a group reads without a commit.
+	Subscriptions   map[string][]string `json:"subscriptions,omitempty"`
+	FirstPartitions map[string]int32    `json:"firstPartitions,omitempty"`
 	Facts
 	// Checksum covers all other fields. Write computes it.
 	Checksum string `json:"checksum,omitempty"`

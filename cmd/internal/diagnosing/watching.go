@@ -32,7 +32,7 @@ func (o *Options) WatchedOptions() diagnose.Options {
 		opts.CompareRecords = func(ctx context.Context, s *session.Session, snap *snapshot.Snapshot, r *finding.Report) error {
 			needsComparison := func(g finding.GroupOutcome) bool {
 				return g.Outcome == finding.OutcomeUnknown || g.Outcome == finding.OutcomeSkipsRecords ||
-					g.Outcome == finding.OutcomeDuplicates || g.AssumesRepeats
+					g.Outcome == finding.OutcomeDuplicates || g.AssumesRepeats || g.HasOpenDoubt()
 			}
 			if !r.Summary.NeedsRecords && !slices.ContainsFunc(r.Groups, needsComparison) {
 				return nil
@@ -49,7 +49,7 @@ func unsettledGroups(r *finding.Report) func(flow, group string) bool {
 	type key struct{ flow, group string }
 	unsettled := map[key]bool{}
 	for _, g := range r.Groups {
-		unsettled[key{g.Flow, g.Group}] = g.Outcome != finding.OutcomeResumes || g.AssumesRepeats
+		unsettled[key{g.Flow, g.Group}] = g.Outcome != finding.OutcomeResumes || g.AssumesRepeats || g.HasOpenDoubt()
 	}
 	return func(flow, group string) bool { return unsettled[key{flow, group}] }
 }

@@ -151,9 +151,7 @@ func CountHeldOnlyBySource(f *flow.Flow, topic string, counts func(partition int
 		if !hasStart || row.TargetPartition().OrZero().Start.OrZero() == 0 || !row.SyncSummary().Known() {
 			continue
 		}
-		if deleted := offsetbounds.CountDeletedOnTarget(row, offsetbounds.Of(row, start)); deleted != nil {
-			records += deleted.Min
-		}
+		records += offsetbounds.CountDeletedOnTarget(row, start).Min
 	}
 	return records
 }

@@ -1,8 +1,8 @@
 package offsetbounds
 
 import (
-	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -23,30 +23,18 @@ func LostRecordsIfTargetEmpty(row flow.GroupPartition) (lost int64, yes bool) {
 	return lost, lost > 0 && p.Offset < src.End.ValueOr(0) // a stored offset beyond the source's end means that the source topic was recreated too
 }
 
-// CountMissingOnTarget counts the records at or after sourceOffset that the source connector has passed but the target lacks.
-// For a target partition that was never written to, it counts from the source's log start. It returns nil if none are evident.
-func CountMissingOnTarget(row flow.GroupPartition, sourceOffset int64) *finding.CountRange {
-	src, st := row.SourcePartition().Get()
-	if st != snapshot.Known || !src.Start.Known() || !src.End.Known() {
-		return nil
+// missingFromEmptyTarget counts the records from a source offset on that the source connector has passed, if the target
+// partition was never written to. With the connector's stored offset, it counts from the source's log start.
+func missingFromEmptyTarget(row flow.GroupPartition, from int64) loss.Count {
+	if lost, isEmpty := LostRecordsIfTargetEmpty(row); isEmpty {
+		return loss.Exactly(lost)
 	}
-	from := max(sourceOffset, src.Start.ValueOr(0))
-	if lost, empty := LostRecordsIfTargetEmpty(row); empty {
-		return finding.CountBetween(lost, lost)
+	source := row.SourcePartition().OrZero()
+	passed, isEmpty := syncedToEmptyTarget(row)
+	if isEmpty && source.Start.Known() && from <= passed && passed < source.End.OrZero() {
+		return loss.Count{Min: 1, Max: source.End.OrZero() - from}
 	}
-	if passed, empty := syncedToEmptyTarget(row); empty && from <= passed && passed < src.End.ValueOr(0) {
-		return finding.CountBetween(1, src.End.ValueOr(0)-from)
-	}
-	// Check whether replication began after the group's committed offset.
-	pass := row.PassCovering(from)
-	if len(pass.Syncs) == 0 || pass.Start < 0 || pass.Syncs[0].Downstream > 0 || pass.Syncs[0].Upstream <= from {
-		return row.CountDroppedRecords(from)
-	}
-	lacks := pass.Syncs[0].Upstream - from
-	if lacks <= 1 || row.SourceMayHaveOffsetGaps() {
-		return finding.CountBetween(0, lacks)
-	}
-	return finding.CountBetween(lacks, lacks)
+	return loss.Count{}
 }
 
 // syncedToEmptyTarget reports whether the partition has offset syncs although the target's end offset is 0, and returns the newest

@@ -161,3 +161,10 @@ func HasConsumedAll(row flow.GroupPartition, sourceOffset int64) bool {
 	end, state := row.SourcePartition().ValueOr(snapshot.Partition{}).End.Get()
 	return state == snapshot.Known && sourceOffset == end && !row.Flow.Model.IsFromPaste()
 }
+
+// StartsAtLogStart reports whether the group's target offset is the log start offset, which skips nothing whatever the
+// offset syncs say of deleted records.
+func StartsAtLogStart(row flow.GroupPartition) bool {
+	start, isKnown := row.TargetPartition().OrZero().Start.Value()
+	return isKnown && row.TargetOffset().ValueOr(-1) == start
+}

@@ -62,6 +62,13 @@ func (b *Bounds) String() string {
 
 // Of returns the range that contains the correct target offset for sourceOffset.
 func Of(row flow.GroupPartition, sourceOffset int64) *Bounds {
+	b := withoutComparison(row, sourceOffset)
+	b.applyRecordComparison(RecordComparison(row), row.TargetEnd().ValueOr(flow.UnboundedOffset))
+	return b
+}
+
+// withoutComparison can return bounds below the target's log start offset, whereas compared records lead to that offset.
+func withoutComparison(row flow.GroupPartition, sourceOffset int64) *Bounds {
 	target := row.TargetPartition().ValueOr(snapshot.Partition{})
 	end, pass := target.End.ValueOr(flow.UnboundedOffset), row.PassCovering(sourceOffset)
 	b := &Bounds{High: end, SourceOffset: sourceOffset, Syncs: pass.Syncs, logStart: target.Start.ValueOr(0),
@@ -81,7 +88,6 @@ func Of(row flow.GroupPartition, sourceOffset int64) *Bounds {
 	}
 	b.Low = min(b.Low, b.High)
 	confirmTargetOffset(row, b)
-	b.applyRecordComparison(RecordComparison(row), end)
 	return b
 }
 
@@ -259,39 +265,6 @@ func (b *Bounds) UnconsumedCountRange(end int64) *finding.CountRange {
 		out.Min = max(0, end-max(b.High, b.logStart))
 	}
 	return out
-}
-
-// CountDeletedOnTarget counts the unconsumed records that the target has deleted and the source still holds. It returns
-// nil unless the offset syncs prove that there is at least one.
-func CountDeletedOnTarget(row flow.GroupPartition, b *Bounds) *finding.CountRange {
-	if b.ProvenHigh >= b.logStart || !b.dense || !sourceStillHasOffset(row, b.SourceOffset) {
-		return nil
-	}
-	high := b.ProvenHigh
-	if b.repeats.times == 0 && sourceOffsetsAreDense(row) {
-		high = b.High // without offset gaps or duplicates, interpolation is exact
-	}
-	least := max(1, b.logStart-high-b.repeats.records)
-	return finding.CountBetween(least, max(least, b.logStart-b.Low))
-}
-
-// MayBeDeletedOnTarget reports whether the target's log starts above where the group's next record is estimated to be,
-// although the source still holds that record. The estimate counts back from the next offset sync, so it is too low if the
-// source has offset gaps. Compared records settle the question.
-func MayBeDeletedOnTarget(row flow.GroupPartition, b *Bounds) bool {
-	isSettled := RecordComparison(row) != nil || b.lowKnown && b.Low >= b.logStart && !b.isOnlyConfirmed
-	if b.logStart <= 0 || isSettled || !sourceStillHasOffset(row, b.SourceOffset) || HasConsumedAll(row, b.SourceOffset) {
-		return false
-	}
-	if b.High < b.logStart {
-		return true
-	}
-	for _, sync := range b.Syncs {
-		if sync.Upstream >= b.SourceOffset {
-			return sync.Downstream-(sync.Upstream-b.SourceOffset) < b.logStart && row.IsSourceCompacted() != tristate.Yes
-		}
-	}
-	return false
 }
 
 // AreBothLogsDense reports whether each offset of either log is known to hold a replicated record.

@@ -6,8 +6,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
+	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
-	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 // replicationStart returns the source and target offsets at which the source connector began to replicate the
@@ -73,13 +73,13 @@ func checkRecordsBeforeStart(row flow.GroupPartition, b *Bounds) (missing *findi
 		}
 		return nil, why
 	}
-	gap := flow.OffsetGap{Before: syncstore.Sync{Upstream: from, Downstream: b.Low}, After: start}
+	gap := loss.BetweenSyncs(syncstore.Sync{Upstream: from, Downstream: b.Low}, start)
 	if gap.Size() <= 0 {
 		return nil, ""
 	}
 	why += fmt.Sprintf("; %s has no record for %d of them", f.Target, gap.Size())
-	least := gap.Size() - f.MaxTransactionOffsets(gap)
-	if least <= 0 || row.IsSourceCompacted() != tristate.No || f.HasTransforms() {
+	least := max(gap.MissingFrom(from, row.HoleExcuse()).Min, min(gap.Size(), compared.Absent.Dropped.Min))
+	if least == 0 || row.HoleExcuse() == loss.Transform {
 		return nil, why + ", which transactions, compaction or a transform may explain; mm2doctor compare shows whether any is missing"
 	}
 	return finding.CountBetween(least, gap.Size()), why

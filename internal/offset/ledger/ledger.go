@@ -6,6 +6,7 @@ package ledger
 import (
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 )
 
@@ -24,6 +25,8 @@ type Partition struct {
 	Unexplained Ranges
 	// Scans are the ranges that were read as a stream, whether or not the source still had their origins.
 	Scans Scans
+	// Holes are the ranges in which the source has more offsets than the target, and whose source records were counted.
+	Holes []loss.Hole
 }
 
 // maxItems limits each list of a condensed ledger. A range whose entry is dropped is only assumed.
@@ -42,7 +45,8 @@ func (p *Partition) Doubts() Ranges { return p.Unexplained.With(RangesAt(p.Targe
 
 // WithoutProofs returns what remains of a ledger whose validity is in doubt.
 func (p *Partition) WithoutProofs() Partition {
-	return Partition{Fields: p.Fields, TargetOnly: p.TargetOnly, Unexplained: p.Unexplained}
+	losses := slices.DeleteFunc(slices.Clone(p.Holes), func(h loss.Hole) bool { return !h.IsConfirmed() })
+	return Partition{Fields: p.Fields, TargetOnly: p.TargetOnly, Unexplained: p.Unexplained, Holes: losses}
 }
 
 // AddScans notes ranges that were read as a stream. Each restart of an idempotent replicator begins a scan, so the oldest
@@ -92,6 +96,9 @@ func (p *Partition) Restrict(target proof.Range, sourceEnd int64) {
 	isGone := func(offset int64) bool { return !target.Contains(offset) }
 	p.TargetOnly = slices.DeleteFunc(slices.Clone(p.TargetOnly), isGone)
 	p.Unexplained = p.Unexplained.Within(target)
+	// Retention on the target brings back none of a hole's records, so only the log ends count.
+	isTruncated := func(h loss.Hole) bool { return h.Target.End >= target.End || h.Source.End >= sourceEnd }
+	p.Holes = slices.DeleteFunc(slices.Clone(p.Holes), isTruncated)
 }
 
 // Reach returns the source and target offsets below which all that the ledger knows lies.

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
+	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
 )
 
 // maxIndexSize is the size, in Ranges, above which a BoundedSyncHistory shrinks its index.
@@ -14,13 +15,16 @@ const maxIndexSize = 128
 type BoundedSyncHistory struct {
 	Index  SyncIndex
 	recent syncList // the newest offset syncs since the last rewind
+	holes  loss.Tracker
 }
 
 // Add adds the next offset sync, in topic order. The second argument limits how many recent syncs are kept individually. Add returns
 // true if earlier translations may be outdated, because replication has just rewound or has just caught up after a rewind.
 func (h *BoundedSyncHistory) Add(s syncstore.Sync, most int) (copiedAgain bool) {
 	if n := len(h.Index.runs); n > 0 {
-		switch last := h.Index.runs[n-1].Last; {
+		last := h.Index.runs[n-1].Last
+		h.holes.Add(last, s)
+		switch {
 		case sameOffsets(last, s):
 			return false
 		case !follows(last, s):
@@ -44,6 +48,9 @@ func (h *BoundedSyncHistory) Add(s syncstore.Sync, most int) (copiedAgain bool) 
 func (h *BoundedSyncHistory) Newest() []syncstore.Sync {
 	return h.recent[max(0, len(h.recent)-nearBelow):]
 }
+
+// TrackedHoles returns the newest holes between neighbouring syncs, which shrinking the index would blur.
+func (h *BoundedSyncHistory) TrackedHoles() []loss.Hole { return h.holes.Holes }
 
 // SyncsAround returns the stored syncs around the given source offsets, which must not be empty. No sync is interpolated.
 func (h *BoundedSyncHistory) SyncsAround(positions []int64) *SyncSelector {

@@ -12,6 +12,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
+	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
 )
 
 // Range merges consecutive offset syncs with the same offset delta: source offsets Up and Up+Span were replicated to Down and Down+Span.
@@ -98,6 +99,18 @@ func (b TargetOffsetBounds) IsExact() bool { return b.Low == b.High }
 // if the target has no transaction markers, duplicates or target-only records between them, which could cancel out gaps in the source.
 func (b TargetOffsetBounds) Interpolated() (int64, bool) {
 	return b.interpolated, b.hasEqualDelta && !b.IsReplicatedAgain
+}
+
+// HighByCount narrows High by counting on from the offset sync below, since a source offset has at most one replica. That needs
+// a sync above which shows no duplicates or target-only records.
+func (b TargetOffsetBounds) HighByCount(sourceOffset int64) int64 {
+	if interpolated, ok := b.Interpolated(); ok {
+		return interpolated
+	}
+	if b.IsReplicatedAgain || b.SyncBelow == nil || b.SyncAbove == nil || loss.BetweenSyncs(*b.SyncBelow, *b.SyncAbove).Size() < 0 {
+		return b.High
+	}
+	return min(b.High, b.SyncBelow.Downstream+sourceOffset-b.SyncBelow.Upstream)
 }
 
 // LogEnds are the log end offsets of the source and target partitions, read after the offset syncs; negative if unknown.

@@ -7,6 +7,7 @@ import (
 	"sort"
 
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
+	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
 )
 
 // How many offset syncs a SyncSelector keeps.
@@ -31,6 +32,7 @@ type SyncSelector struct {
 	surpluses     []syncGap // see trackSurplus
 	maxDroppedGap int64     // width of the widest syncGap that did not fit into gaps
 	count         int64
+	holes         loss.Tracker
 	split         []syncList // the kept syncs split by SyncRun; cached by keptRuns until a sync is added
 
 	recent [nearBelow]syncstore.Sync // ring buffer of the newest syncs
@@ -80,7 +82,15 @@ func NewSyncSelector(sourceOffsets []int64) *SyncSelector {
 }
 
 // Add adds the next offset sync, in topic order. If s repeats the previous sync's offsets, Add only increments SeenCount.
-func (ss *SyncSelector) Add(s syncstore.Sync) { ss.add(s, math.MaxInt64) }
+func (ss *SyncSelector) Add(s syncstore.Sync) {
+	if n := len(ss.runs); n > 0 {
+		ss.holes.Add(ss.runs[n-1].last, s)
+	}
+	ss.add(s, math.MaxInt64)
+}
+
+// TrackedHoles returns the newest holes between neighbouring syncs, whether or not those syncs were kept.
+func (ss *SyncSelector) TrackedHoles() []loss.Hole { return ss.holes.Holes }
 
 // add adds the next offset sync. If the caller left out syncs between the previous one and s, widest must be an upper
 // bound for the distance, in offsets, between any two consecutive syncs in that stretch.

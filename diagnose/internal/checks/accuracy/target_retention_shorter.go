@@ -5,11 +5,13 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/clues"
+	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
+	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
 )
 
 var retention = check.Check{
@@ -23,15 +25,21 @@ var retention = check.Check{
 // not on the source, usually because of shorter retention.
 func findDeletedUnconsumedRecords(row flow.GroupPartition) check.Problem {
 	sourceOffset := row.SourceOffset().ValueOr(-1)
-	syncs, hasSyncs := row.SyncSummary().Value()
 	logStart, hasLogStart := row.TargetPartition().OrZero().Start.Value()
-	if sourceOffset < 0 || !hasSyncs || !hasLogStart {
+	if sourceOffset < 0 || !hasLogStart {
 		return nil
 	}
 	if sourceOffset < row.SourcePartition().OrZero().Start.OrZero() {
 		return nil // deleted on the source too
 	}
-	_, exactAtMost, _ := targetOffsetBounds(row, syncs, sourceOffset)
+	deleted := offsetbounds.AbsentRecords(row).Deleted
+	exactAtMost := logStart
+	if syncs, hasSyncs := row.SyncSummary().Value(); hasSyncs {
+		_, exactAtMost, _ = targetOffsetBounds(row, syncs, sourceOffset)
+	}
+	if exactAtMost >= logStart && outcome.Predict(row).LacksRecords() {
+		exactAtMost = logStart - deleted.Min // compared records, or a state file, know more than the offset syncs
+	}
 	if exactAtMost >= logStart {
 		return nil
 	}
@@ -40,6 +48,7 @@ func findDeletedUnconsumedRecords(row flow.GroupPartition) check.Problem {
 		row:              row,
 		exactAtMost:      exactAtMost,
 		logStart:         logStart,
+		deleted:          deleted,
 		shorter:          compared.DifferencesWith(clues.DeletesSooner),
 		isRetentionKnown: compared.UnreadOn == nil,
 	}
@@ -49,6 +58,7 @@ type deletedUnconsumedRecords struct {
 	row              flow.GroupPartition
 	exactAtMost      int64 // the upper bound of the exact target offset
 	logStart         int64 // on the target
+	deleted          loss.Count
 	shorter          []clues.SettingDifference
 	isRetentionKnown bool
 }
@@ -62,9 +72,9 @@ func (p deletedUnconsumedRecords) Finding() *finding.Finding {
 		Consequence: fmt.Sprintf("At least %d offsets that the group has not consumed were deleted on %s. After a "+
 			"failover they are never consumed.", p.logStart-p.exactAtMost, f.Target),
 	}
-	if deleted := offsetbounds.CountDeletedOnTarget(row, offsetbounds.Of(row, row.SourceOffset().OrZero())); deleted != nil {
+	if p.deleted.Min > 0 {
 		fd.Consequence = fmt.Sprintf("%s records that the group has not consumed were deleted on %s. After a "+
-			"failover they are never consumed.", deleted, f.Target)
+			"failover they are never consumed.", finding.CountOf(p.deleted), f.Target)
 	}
 	addSourceOffset(fd, row)
 	fd.AddEvidence("position at most", p.exactAtMost)

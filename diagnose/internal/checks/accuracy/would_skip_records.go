@@ -34,7 +34,7 @@ func findSkippedRecords(row flow.GroupPartition) check.Problem {
 	if p := findUnconsumedBelowOffset(row); p != nil {
 		return p
 	}
-	if row.SyncSummary().OrZero() == nil {
+	if row.SyncSummary().OrZero() == nil || offsetbounds.StartsAtLogStart(row) {
 		return nil
 	}
 	skipped, skips := firstSkippedSync(row, targetOffset, sourceOffset)

@@ -31,7 +31,7 @@ var aheadOfCheckpoint = check.Check{
 func findOffsetAhead(row flow.GroupPartition) check.Problem {
 	checkpoint, hasCheckpoint := row.Checkpoint().Value()
 	offset, hasOffset := row.TargetOffset().Value()
-	if !hasCheckpoint || !hasOffset {
+	if !hasCheckpoint || !hasOffset || offsetbounds.StartsAtLogStart(row) {
 		return nil
 	}
 	isAbove := offset > checkpoint.Downstream

@@ -3,6 +3,7 @@ package replication
 import (
 	"fmt"
 
+	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
@@ -31,7 +32,7 @@ func findUncommittedReads(row flow.GroupPartition) check.Problem {
 	if markers == 0 || row.IsSourceCompacted() != tristate.No {
 		return nil
 	}
-	if row.CountDroppedRecords(row.SourcePartition().OrZero().Start.OrZero()) != nil {
+	if offsetbounds.HolesOf(row).MissingFrom(row.SourcePartition().OrZero().Start.OrZero()).Min > 0 {
 		return nil // the gaps are lost records, which have their own finding
 	}
 	if mayHaveRejectedRecords(row.Flow, row.Topic) {
@@ -49,9 +50,9 @@ func countPossibleTxnMarkers(row flow.GroupPartition) (markers int64) {
 	if !hasStart || !explainsGaps || row.SourceConnector().UsesReadCommitted() || f.Settings().UnknownReason != nil {
 		return 0
 	}
-	for _, gap := range row.OffsetGapsFrom(start) {
-		if gap.Before.Upstream >= start {
-			markers += gap.Size()
+	for _, hole := range offsetbounds.HolesOf(row).All {
+		if hole.Source.Start >= start && hole.Target.End > 0 {
+			markers += hole.Size()
 		}
 	}
 	return markers

@@ -48,7 +48,7 @@ func findLateStart(row flow.GroupPartition) check.Problem {
 }
 
 func findStartPastGroup(row flow.GroupPartition) check.Problem {
-	if offsetbounds.RecordComparison(row) == nil || outcome.Predict(row).Missing == nil {
+	if offsetbounds.RecordComparison(row) == nil || !outcome.Predict(row).LacksRecords() {
 		return nil
 	}
 	first, isMissing := offsetbounds.MissingBeforeStart(row)

@@ -5,7 +5,9 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
@@ -28,32 +30,53 @@ var dropped = check.Check{
 // findDroppedRecords reports offsets after the group's committed offset that have no record on the target. If they may be
 // transaction markers, it reports them only for a connector that can drop records.
 func findDroppedRecords(row flow.GroupPartition) check.Problem {
-	gaps, from := unconsumedGaps(row)
-	if len(gaps) == 0 || row.IsSourceCompacted() != tristate.No {
+	if row.ActiveOnTarget() {
 		return nil
 	}
-	lost := row.CountDroppedRecords(from)
-	if lost == nil && !row.SourceConnector().ToleratesErrors() && !row.SourceConnector().HasTransforms() {
+	p, holes := droppedRecords{row: row}, unconsumedHoles(row)
+	dropped := offsetbounds.AbsentRecords(row).Dropped
+	if dropped.Min > 0 && row.HoleExcuse().ExpectsEveryRecord() && !precedeReplication(row, dropped) {
+		p.lost = finding.CountOf(dropped)
+	}
+	if len(holes) == 0 && p.lost == nil {
 		return nil
 	}
-	largest := slices.MaxFunc(gaps, func(a, b flow.OffsetGap) int { return cmp.Compare(a.Size(), b.Size()) })
-	return droppedRecords{row: row, largestGap: largest, lost: lost}
+	canDrop := row.SourceConnector().ToleratesErrors() || row.SourceConnector().HasTransforms()
+	if p.lost == nil && (!canDrop || row.IsSourceCompacted() != tristate.No) {
+		return nil
+	}
+	if len(holes) > 0 {
+		p.largest = slices.MaxFunc(holes, func(a, b loss.Hole) int { return cmp.Compare(a.Unexplained(), b.Unexplained()) })
+	}
+	return p
 }
 
-// unconsumedGaps returns the offset gaps among the records that the group has yet to consume, and the first of those
-// records.
-func unconsumedGaps(row flow.GroupPartition) (gaps []flow.OffsetGap, from int64) {
-	committed := row.SourceOffset().ValueOr(-1)
-	start, hasStart := row.SourcePartition().OrZero().Start.Value()
-	if committed < 0 || !hasStart || row.ActiveOnTarget() {
-		return nil, 0
+// precedeReplication reports whether the records lie before the first one that was replicated into this target topic. Those
+// have their own findings, which know why.
+func precedeReplication(row flow.GroupPartition, dropped loss.Count) bool {
+	if _, isBeforeStart := offsetbounds.MissingBeforeStart(row); isBeforeStart || row.TargetEnd().OrZero() == 0 {
+		return true
 	}
-	from = max(committed, start)
-	return row.OffsetGapsFrom(from), from
+	all := offsetbounds.HolesOf(row).All
+	return len(all) > 0 && all[0].Target.End == 0 && all[0].MissingFrom(row.SourceOffset().OrZero(), loss.NoExcuse).Max >= dropped.Min
+}
+
+// unconsumedHoles returns the holes between replicated records that may hold some which the group has yet to consume.
+func unconsumedHoles(row flow.GroupPartition) (holes []loss.Hole) {
+	committed := row.SourceOffset().ValueOr(-1)
+	if committed < 0 || row.ActiveOnTarget() {
+		return nil
+	}
+	for _, h := range offsetbounds.HolesOf(row).All {
+		if h.Source.End > committed && h.Target.End > 0 && h.Unexplained() > 0 {
+			holes = append(holes, h)
+		}
+	}
+	return holes
 }
 
 func droppedUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
-	if gaps, _ := unconsumedGaps(s.Row); len(gaps) == 0 {
+	if len(unconsumedHoles(s.Row)) == 0 || offsetbounds.AbsentRecords(s.Row).Dropped.Min > 0 {
 		return nil
 	}
 	return compactionUnknownReason(s.Row)
@@ -76,22 +99,24 @@ func compactionUnknownReason(row flow.GroupPartition) *snapshot.UnknownReason {
 }
 
 type droppedRecords struct {
-	row        flow.GroupPartition
-	largestGap flow.OffsetGap
-	lost       *finding.CountRange // nil if the gaps may be harmless
+	row     flow.GroupPartition
+	largest loss.Hole           // zero if only compared records show the loss
+	lost    *finding.CountRange // nil if the gaps may be harmless
 }
 
 func (p droppedRecords) Finding() *finding.Finding {
-	row, f, gap := p.row, p.row.Flow, p.largestGap
-	fd := &finding.Finding{
-		Cause: fmt.Sprintf("the target partition %s-%d has no records for %s of %s-%d, between source offsets %d "+
+	row, f, gap := p.row, p.row.Flow, p.largest
+	fd := &finding.Finding{Cause: fmt.Sprintf("the target partition %s-%d lacks records of %s-%d, although it has later ones",
+		row.TargetTopicName, row.Part, row.Topic, row.Part)}
+	fd.AddEvidence("U", row.SourceOffset().OrZero())
+	if gap.Size() > 0 {
+		fd.Cause = fmt.Sprintf("the target partition %s-%d has no records for %s of %s-%d, between source offsets %d "+
 			"and %d. Compaction does not explain the gap",
 			row.TargetTopicName, row.Part, finding.CountWithNoun(int(gap.Size()), "offset"), row.Topic, row.Part,
-			gap.Before.Upstream, gap.After.Upstream),
+			gap.Source.Start, gap.Source.End)
+		fd.AddEvidence("before the gap", finding.FormatOffsetPair(gap.Source.Start, gap.Target.Start))
+		fd.AddEvidence("after the gap", finding.FormatOffsetPair(gap.Source.End, gap.Target.End))
 	}
-	fd.AddEvidence("U", row.SourceOffset().OrZero())
-	fd.AddEvidence("before the gap", finding.FormatOffsetPair(gap.Before.Upstream, gap.Before.Downstream))
-	fd.AddEvidence("after the gap", finding.FormatOffsetPair(gap.After.Upstream, gap.After.Downstream))
 	fd.Confirm(repair.CompareTopicCommand(f, row.Topic, "the records that are missing on the target"))
 	switch {
 	case p.row.SourceConnector().HasTransforms():

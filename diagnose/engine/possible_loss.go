@@ -1,0 +1,71 @@
+package engine
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+)
+
+// namePossibleLoss adds to the summary the records that a failover may lose, although nothing is known to be at fault.
+func namePossibleLoss(model *flow.Model, r *finding.Report) {
+	tool := "--records"
+	if slices.ContainsFunc(model.Flows, func(f *flow.Flow) bool { return len(f.RecordComparisons) > 0 }) {
+		tool = "mm2doctor compare"
+	}
+	addToSummary(&r.Summary, describePossiblyMissing(r.Partitions), tool+" shows whether it does")
+	addToSummary(&r.Summary, describeUncommitted(r.Groups), "mm2doctor cutover sets such offsets, and auto.offset.reset=earliest needs none")
+}
+
+// addToSummary does nothing if the note is empty. The advice is left out of the one-line summary.
+func addToSummary(s *finding.Summary, note, advice string) {
+	if note == "" {
+		return
+	}
+	s.Text += "; " + note
+	if s.Detail != "" {
+		s.Detail += "; "
+	}
+	s.Detail += note + " (" + advice + ")"
+}
+
+func describePossiblyMissing(rows []finding.PartitionResult) string {
+	most := map[string]int64{} // by partition, since its groups miss the same records
+	for i := range rows {
+		r := &rows[i]
+		if r.Resume != nil && r.Resume.MayBeHarmless && outcome.Rank(r.Outcome) <= outcome.Rank(finding.OutcomeDuplicates) {
+			name := fmt.Sprintf("%s-%d", r.Topic, r.Partition)
+			most[name] = max(most[name], *r.Resume.Missing.Max)
+		}
+	}
+	if len(most) == 0 {
+		return ""
+	}
+	var total int64
+	for _, records := range most {
+		total += records
+	}
+	return fmt.Sprintf("the target may lack %s of %s", finding.CountBetween(0, total).WithNoun("unconsumed record"),
+		flow.JoinTruncated(slices.Sorted(maps.Keys(most)), 3))
+}
+
+func describeUncommitted(groups []finding.GroupOutcome) string {
+	var ids, partitions []string
+	records := finding.CountBetween(0, 0)
+	for _, g := range groups {
+		if g.Uncommitted != nil {
+			ids, partitions = append(ids, g.Group), append(partitions, g.UncommittedPartitions...)
+			records.Add(g.Uncommitted)
+		}
+	}
+	if len(ids) == 0 {
+		return ""
+	}
+	list := func(names []string) string {
+		return flow.JoinTruncated(slices.Compact(slices.Sorted(slices.Values(names))), 3)
+	}
+	return fmt.Sprintf("there is no commit of %s in %s, so a failover may skip %s there", list(ids), list(partitions), records.WithNoun("record"))
+}

@@ -1,0 +1,72 @@
+package offsetbounds
+
+import (
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
+	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
+	"github.com/mm2doctor/mm2doctor/internal/offset/ranges"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+)
+
+var holesCache flow.Cache[*loss.Holes]
+
+// HolesOf returns the holes of the row's partition, with what --records and the state files have counted in them.
+func HolesOf(row flow.GroupPartition) loss.Holes {
+	return *holesCache.PerPartition(row, func(row flow.GroupPartition) *loss.Holes {
+		source, isSourceKnown := logRange(row.SourcePartition())
+		if !isSourceKnown || !row.SourcePartition().OrZero().Start.Known() {
+			return &loss.Holes{}
+		}
+		target := proof.Range{End: row.TargetEnd().ValueOr(flow.UnboundedOffset)}
+		counted := countedHolesCache.PerFlow(row.Flow, countedHoles)[kafka.TopicPartition{Topic: row.Topic, Partition: row.Part}]
+		e := loss.Evidence{Source: source, Target: target, Counted: counted, Excuse: row.HoleExcuse()}
+		if summary := row.SyncSummary().OrZero(); summary != nil {
+			e.Syncs, e.Tracked = syncsAroundHoles(row, *summary, ranges.LogEnds{Source: source.End, Target: target.End}), summary.Holes
+		}
+		return new(loss.Find(e))
+	})
+}
+
+func syncsAroundHoles(row flow.GroupPartition, summary snapshot.PartitionSyncs, ends ranges.LogEnds) []syncstore.Sync {
+	if summary.Rewinds > 0 {
+		summary.SyncRuns = nil // only capture reads them, and its snapshot must give the result of a live run
+		return CurrentSyncs(&summary, ends)
+	}
+	syncs := row.PassCovering(0).Syncs
+	if len(syncs) == 0 || syncs[len(syncs)-1].Upstream >= ends.Source {
+		return nil
+	}
+	// The connector's stored offset was read before the target's log end offset. So every record up to the stored
+	// offset that was replicated lies below that log end offset.
+	if stored, isKnown := row.Flow.LastReplicatedOffset(row.Topic, row.Part).Value(); isKnown && stored.Offset < ends.Source {
+		reached := syncstore.Sync{Upstream: stored.Offset + 1, Downstream: ends.Target}
+		if loss.BetweenSyncs(syncs[len(syncs)-1], reached).Size() > 0 {
+			return append(slices.Clip(syncs), reached)
+		}
+	}
+	return syncs
+}
+
+var countedHolesCache flow.Cache[map[kafka.TopicPartition][]loss.Hole]
+
+func countedHoles(f *flow.Flow) map[kafka.TopicPartition][]loss.Hole {
+	byPartition := map[kafka.TopicPartition][]loss.Hole{}
+	add := func(tp kafka.TopicPartition, holes []loss.Hole) {
+		for _, h := range holes {
+			if !slices.Contains(byPartition[tp], h) { // the groups of a partition share them
+				byPartition[tp] = append(byPartition[tp], h)
+			}
+		}
+	}
+	for _, c := range f.RecordComparisons {
+		add(kafka.TopicPartition{Topic: c.Topic, Partition: c.Partition}, c.Holes)
+	}
+	for _, s := range f.StoredLosses {
+		add(kafka.TopicPartition{Topic: s.Topic, Partition: s.Partition}, s.Holes)
+	}
+	return byPartition
+}
