@@ -45,11 +45,13 @@ type Readiness struct {
 	Set
 	IsConsumersOnly bool `json:"consumersOnly,omitempty"`
 	// Residents are the groups that were left out because they live on the target, or on both clusters by design.
-	Residents  []string   `json:"residents,omitempty"`
-	Obstacles  []Obstacle `json:"obstacles"`
-	Accepted   []Obstacle `json:"accepted,omitempty"`
-	Notes      []string   `json:"notes"`
-	LinkedSets []Set      `json:"linkedSets"` // groups that share topics, and so move together
+	Residents []string   `json:"residents,omitempty"`
+	Obstacles []Obstacle `json:"obstacles"`
+	Accepted  []Obstacle `json:"accepted,omitempty"`
+	// Unavoidable are the obstacles that only a lost source could remove. They stop no failover, and nobody has accepted them.
+	Unavoidable []Obstacle `json:"unavoidable,omitempty"`
+	Notes       []string   `json:"notes"`
+	LinkedSets  []Set      `json:"linkedSets"` // groups that share topics, and so move together
 	// UnconsumedTopics are the replicated topics that no group consumes. They belong to no wave unless --topic selects
 	// them.
 	UnconsumedTopics []string `json:"unconsumedTopics,omitempty"`
@@ -146,6 +148,9 @@ func (r *route) newReadiness() *Readiness {
 
 func (x *Readiness) setVerdict(obstacles []Obstacle, accept []string) {
 	x.Obstacles, x.Accepted = splitAccepted(obstacles, accept)
+	if x.From.Lost {
+		x.Obstacles, x.Unavoidable = splitAccepted(x.Obstacles, []string{MissingRecords, UnreplicatedTopics})
+	}
 	x.Notes = append([]string{}, x.Notes...)
 	for _, o := range x.Obstacles {
 		x.FlowToCreate = cmp.Or(x.FlowToCreate, o.flowToCreate)

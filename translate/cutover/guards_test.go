@@ -129,7 +129,10 @@ func TestInterruptedMoveLosesTheGroupsOfALaterFailover(t *testing.T) {
 
 func TestFinalPlanIsChecked(t *testing.T) {
 	finds := func(f finding.Finding) func(*plan.Plan) {
-		return func(p *plan.Plan) { p.Findings, p.Summary.Missing = []finding.Finding{f}, 1 }
+		return func(p *plan.Plan) {
+			row := &p.Groups[0].Rows[0]
+			p.Findings, row.Missing, row.Action, row.TargetOffset = []finding.Finding{f}, 1, plan.ActionAlreadyCorrect, new(int64(0))
+		}
 	}
 	for name, c := range map[string]struct {
 		change           func(*plan.Plan)

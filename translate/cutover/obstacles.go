@@ -196,7 +196,7 @@ func planObstacles(p *plan.Plan) (obstacles []Obstacle, notes []string) {
 				o.Fix.Text = "MirrorMaker 2's checkpoints are newer than the state file. They are used if you add " +
 					"--mm2-version with your version, and that is 3.4.1 or newer. " + o.Fix.Text
 			}
-		case f.Slug == slugs.RecordsMissing && p.Summary.Missing > 0, f.Slug == slugs.ForeignRecords:
+		case f.Slug == slugs.RecordsMissing && p.Absent().Min > 0, f.Slug == slugs.ForeignRecords:
 			o.ID, o.Title, o.IsAcceptable = MissingRecords, "Consumers would not get every record", true
 		case f.Slug == slugs.SuspectRecords && !p.From.Lost: // a failover cannot wait, and gets a note
 			o.ID, o.Title, o.IsAcceptable = SuspectRecords, "Consumers may skip records of other producers", true

@@ -216,7 +216,7 @@ func (r *runner) stopOnObstacles(obstacles []Obstacle, notes []string) error {
 	x.Topics, _ = topicNames(r.move.Topics)
 	x.setVerdict(obstacles, r.acceptedIDs())
 	r.move.accept(x.Accepted...)
-	r.accepted = r.move.Accepted
+	r.accepted, r.move.Unavoidable = r.move.Accepted, withNewIDs(x.Unavoidable, r.move.Unavoidable)
 	return r.stopUnlessReady(x)
 }
 
@@ -237,7 +237,7 @@ func (r *runner) checkFinalPlan(ctx context.Context, p *plan.Plan, o *observatio
 		outgoing := maps.Clone(o.from.ends)
 		maps.DeleteFunc(outgoing, func(topic string, _ []int64) bool { return r.isFilledFromTarget(topic) })
 		obstacles = slices.Concat(obstacles, unknownEndsObstacle(p, outgoing), lost,
-			unreplicatedTopicsObstacle(sortedSet(consumed), p, slices.Concat(obstacles, r.move.Accepted)))
+			unreplicatedTopicsObstacle(sortedSet(consumed), p, slices.Concat(obstacles, r.move.Accepted, r.move.Unavoidable)))
 	}
 	r.move.Notes = sortedSet(append(r.move.Notes, notes...))
 	return r.stopOnObstacles(obstacles, notes)

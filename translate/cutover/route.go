@@ -252,15 +252,11 @@ func (r *route) moveOf(groups []string) *planner.Move {
 	}
 }
 
-// acceptedIDs returns the IDs that this run or an earlier one of the move was given with --accept. If the source is
-// lost, it adds the obstacles that could only be fixed there.
+// acceptedIDs returns the IDs that this run or an earlier one of the move was given with --accept.
 func (r *route) acceptedIDs() []string {
 	ids := slices.Clone(r.Accept)
 	for _, o := range r.accepted {
 		ids = append(ids, o.ID)
-	}
-	if r.from == nil {
-		ids = append(ids, MissingRecords, UnreplicatedTopics)
 	}
 	return ids
 }

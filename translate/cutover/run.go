@@ -406,6 +406,7 @@ func (r *runner) begin(ctx context.Context) error {
 		IsTwoWay:        r.pair.isTwoWay,
 		TakesAll:        r.takesAll,
 		Accepted:        x.Accepted,
+		Unavoidable:     x.Unavoidable,
 		Notes:           x.Notes,
 		Streams:         x.Streams,
 		UsesReturnFlow:  x.usesReturnFlow,

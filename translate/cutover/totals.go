@@ -34,6 +34,7 @@ func sumOffsets(from plan.Cluster, groups ...plan.Group) *Offsets {
 			unrecorded += max(0, r.TargetLogEnd-*r.TargetOffset-maxDuplicates)
 			sum.Skipped, sum.MaxSkipped = sum.Skipped+low, sum.MaxSkipped+high+r.DeletedOnTarget
 			sum.IsSkippedUnknown = sum.IsSkippedUnknown || r.IsSkippedUnknown()
+			sum.Missing = sum.Missing.Plus(r.Absent().Total())
 			sum.Evidence.Add(r.Level)
 			assumptions |= r.Assumptions
 		}
@@ -88,6 +89,7 @@ func (x *Offsets) add(other *Offsets) {
 	x.Skipped += other.Skipped
 	x.MaxSkipped += other.MaxSkipped
 	x.IsSkippedUnknown = x.IsSkippedUnknown || other.IsSkippedUnknown
+	x.Missing = x.Missing.Plus(other.Missing)
 	x.Evidence.AddAll(other.Evidence)
 	switch {
 	case !other.IsFromLostSource:

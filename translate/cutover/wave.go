@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
 	"github.com/mm2doctor/mm2doctor/translate/compare"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -108,14 +109,15 @@ type Move struct {
 	// Streams are the Kafka Streams applications among the groups, as the check found them.
 	Streams []StreamsApplication `json:"streams,omitempty"`
 
-	Accepted   []Obstacle    `json:"accepted,omitempty"`
-	Notes      []string      `json:"notes,omitempty"`
-	Incidents  []Incident    `json:"incidents,omitempty"`
-	PlanDigest string        `json:"planDigest,omitempty"`
-	Journals   []string      `json:"journals,omitempty"` // file names, oldest first; each interrupted write leaves one
-	Offsets    *Offsets      `json:"offsets,omitempty"`  // nil until they are written
-	LastLag    *LastKnownLag `json:"lastKnownLag,omitempty"`
-	Comparison *Comparison   `json:"comparison,omitempty"`
+	Accepted    []Obstacle    `json:"accepted,omitempty"`
+	Unavoidable []Obstacle    `json:"unavoidable,omitempty"` // as in Readiness
+	Notes       []string      `json:"notes,omitempty"`
+	Incidents   []Incident    `json:"incidents,omitempty"`
+	PlanDigest  string        `json:"planDigest,omitempty"`
+	Journals    []string      `json:"journals,omitempty"` // file names, oldest first; each interrupted write leaves one
+	Offsets     *Offsets      `json:"offsets,omitempty"`  // nil until they are written
+	LastLag     *LastKnownLag `json:"lastKnownLag,omitempty"`
+	Comparison  *Comparison   `json:"comparison,omitempty"`
 }
 
 func (m *Move) IsWritten() bool  { return !m.Times.Written.IsZero() }
@@ -183,12 +185,16 @@ func (m *Move) keepHistoryOf(old *Move) {
 	}
 }
 
-func (m *Move) accept(obstacles ...Obstacle) {
-	for _, o := range obstacles {
-		if !slices.ContainsFunc(m.Accepted, func(a Obstacle) bool { return a.ID == o.ID }) {
-			m.Accepted = append(m.Accepted, o)
+func (m *Move) accept(obstacles ...Obstacle) { m.Accepted = withNewIDs(m.Accepted, obstacles) }
+
+// withNewIDs appends the obstacles whose ID is not in the list yet.
+func withNewIDs(list, more []Obstacle) []Obstacle {
+	for _, o := range more {
+		if !slices.ContainsFunc(list, func(known Obstacle) bool { return known.ID == o.ID }) {
+			list = append(list, o)
 		}
 	}
+	return list
 }
 
 // TopicsWithoutStandby returns the topics that a return flow has brought back under the same name. Such a topic can be
@@ -338,6 +344,8 @@ type Offsets struct {
 	MaxSkipped    int64               `json:"maxSkipped"` // includes unconsumed records that the target has deleted
 	Evidence      plan.EvidenceCounts `json:"evidenceLevels"`
 	Assumptions   string              `json:"assumptions,omitempty"`
+	// Missing counts the unconsumed records that the target lacks or has deleted, although the source had them.
+	Missing loss.Count `json:"missing,omitzero"`
 	// Initial counts those of Partitions in which the group has no source offset, as in the topics that producers move to.
 	Initial int `json:"-"`
 	// IsSkippedUnknown is set if a warning of the plan says that more records than MaxSkipped may be skipped.

@@ -223,6 +223,8 @@ func (c *Checklist) printCheck(w stepWriter, e cutover.Event, m *cutover.Move) {
 	text := "no obstacle"
 	if len(m.Accepted) > 0 {
 		text = "you accepted " + acceptedIDs(m)
+	} else if len(m.Unavoidable) > 0 {
+		text = "nothing stops the failover"
 	}
 	switch {
 	case e.Kind == cutover.EventContinued:
@@ -231,6 +233,9 @@ func (c *Checklist) printCheck(w stepWriter, e cutover.Event, m *cutover.Move) {
 		text += ". The groups' source offsets are saved"
 	}
 	w.ok(stepCheck, "%s", text)
+	for _, lost := range m.Unavoidable {
+		w.line("LOSS", term.StyleWarning, stepCheck, "%s", describeUnavoidable(lost))
+	}
 	if e.Readiness != nil && c.IsDryRun && !m.IsProducersOnly() {
 		x := e.Readiness.Offsets
 		w.line("plan", term.StylePlain, stepOffsets, "right now: %d to set, %d already correct; %s",

@@ -83,6 +83,9 @@ func writeReadiness(w io.Writer, x *cutover.Readiness, o Options, preface string
 	for _, a := range x.Accepted {
 		field("accepted", a.Title+" ("+a.ID+")")
 	}
+	for _, lost := range x.Unavoidable {
+		field("loss", describeUnavoidable(lost))
+	}
 	if x.Offsets != nil && x.Offsets.Partitions > 0 && x.Verdict == cutover.Ready {
 		field("offsets", describeTranslatable(x.Offsets)+"; skipped: "+describeSkipped(x.Offsets))
 	}
@@ -294,11 +297,26 @@ func describeSkipped(x *cutover.Offsets) string {
 	if x.Unchanged > 0 {
 		text += ", " + count(x.Unchanged, "partition") + " not translated"
 	}
-	text += " (" + describeEvidence(x) + ")"
+	text += " (" + describeEvidence(x) + ")" + missingSuffix(x)
 	if x.Assumptions != "" {
 		text += ". This assumes that " + x.Assumptions
 	}
 	return text
+}
+
+func describeUnavoidable(o cutover.Obstacle) string {
+	if o.ID == cutover.UnreplicatedTopics {
+		return fmt.Sprintf("%s (%s): %s", o.Title, strings.Join(o.Topics, ", "), o.Cause)
+	}
+	return o.Title + ": " + o.Cause
+}
+
+// missingSuffix follows the number of skipped records, so that a 0 is not read as "nothing is lost".
+func missingSuffix(x *cutover.Offsets) string {
+	if x.Missing.Max == 0 {
+		return ""
+	}
+	return "; missing on the target: " + finding.CountOf(x.Missing).String()
 }
 
 func duplicatesCell(x *cutover.Offsets) string {

@@ -267,6 +267,9 @@ func remarkFields(m *cutover.Move) (fields []layout.Field) {
 		}
 		fields = append(fields, layout.Field{Label: "accepted", Text: text})
 	}
+	for _, lost := range m.Unavoidable {
+		fields = append(fields, layout.Field{Label: "loss", Text: describeUnavoidable(lost)})
+	}
 	for _, note := range m.Notes {
 		fields = append(fields, layout.Field{Label: "note", Text: note})
 	}
@@ -478,7 +481,7 @@ func groupTable(title string, m *cutover.Move) layout.Section {
 			row[2] = formatDuration(d)
 		}
 		if x := g.Offsets; x != nil {
-			copy(row[3:], []string{strconv.Itoa(x.Partitions), duplicatesCell(x), skippedCell(x), describeEvidence(x)})
+			copy(row[3:], []string{strconv.Itoa(x.Partitions), duplicatesCell(x), skippedCell(x) + missingSuffix(x), describeEvidence(x)})
 		}
 		s.Rows = append(s.Rows, row)
 	}
