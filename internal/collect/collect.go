@@ -11,6 +11,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/mm2doctor/mm2doctor/internal/secret"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/collected"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
@@ -55,6 +56,8 @@ type Request struct {
 	Probe bool
 	// Cache, if not nil, lets a snapshot read only the records that were written since the previous snapshot with the same Cache.
 	Cache *Cache
+	// Passwords, if not nil, receives the secrets in the settings of the running connectors.
+	Passwords *secret.Passwords
 	// MM2VersionFrom names the Strimzi resource that declares MM2Version. It is empty if the user gave --mm2-version.
 	MM2VersionFrom string
 	Tool           string

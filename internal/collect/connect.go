@@ -254,9 +254,9 @@ func errorMessage(body []byte) string {
 		Message string `json:"message"`
 	}
 	if json.Unmarshal(body, &e) == nil && e.Message != "" {
-		return redact(e.Message)
+		return mm2.RedactMessage(e.Message)
 	}
-	return redact(strings.Join(strings.Fields(string(body[:min(len(body), 200)])), " "))
+	return mm2.RedactMessage(strings.Join(strings.Fields(string(body[:min(len(body), 200)])), " "))
 }
 
 func (c *ConnectClient) Worker(ctx context.Context) (ConnectWorker, error) {
@@ -485,6 +485,9 @@ func (c *collector) readConnect(ctx context.Context, f *snapshot.Flow) {
 		unknown := restFailureReason(err)
 		f.RunningConfig, f.AssignedGroups, f.Tasks = snapshot.UnknownFact[snapshot.ConnectorConfigs](unknown), snapshot.UnknownFact[snapshot.AssignedGroups](unknown), snapshot.UnknownFact[[]snapshot.TaskStatus](unknown)
 		return
+	}
+	for _, m := range ms {
+		c.Passwords.AddSettings(m.Properties)
 	}
 	v := mm2.LowestApacheReleaseOf(c.MM2Version)
 	n := FlowFromConnectors(f.Source, f.Target, ms, v)

@@ -166,7 +166,7 @@ func (cl *cluster) probe(ctx context.Context, t resources.NewTopic) {
 			answer.Code, err = refusal.Code.Name(), refusal.Err
 		}
 		if err != nil {
-			answer.Text = redact(err.Error())
+			answer.Text = mm2.RedactMessage(err.Error())
 		}
 	}
 	cl.out.Probes = append(cl.out.Probes, answer)

@@ -12,10 +12,8 @@ import (
 	"sync"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
-	"github.com/mm2doctor/mm2doctor/internal/lazy"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
-	"github.com/mm2doctor/mm2doctor/internal/secret"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/collected"
 )
@@ -67,6 +65,7 @@ func (c *collector) readConfigs(ctx context.Context, f *snapshot.Flow) {
 			if err := json.Unmarshal(r.Value, rec.value); err != nil {
 				return err
 			}
+			c.Passwords.AddSettings(rec.value.Properties)
 		}
 		recs[string(r.Key)] = rec
 		return nil
@@ -285,20 +284,12 @@ func shortTrace(trace string) string {
 	if i := strings.LastIndex(trace, "Caused by: "); i >= 0 {
 		out += "; " + mm2.ExceptionWithoutRecordData(exceptionMessage(trace[i:]), trace)
 	}
-	return redact(out)
+	return mm2.RedactMessage(out)
 }
 
 func exceptionMessage(trace string) string {
 	m, _, _ := strings.Cut(trace, "\n\tat ")
 	return strings.Join(strings.Fields(m), " ")
-}
-
-// secretPattern matches likely credentials in free text: values of sensitively named keys, URL passwords and Authorization headers.
-var secretPattern = lazy.MustCompile(`(?i)([\w.-]*` + secret.KeyWords +
-	`[\w.-]*["' ]*[=:] *)("[^"]*"|'[^']*'|[^\s,;]+)|(://[^\s/:@]*:)\S+(@)|(\b(?:basic|bearer) )[\w.~+/=-]{8,}`)
-
-func redact(s string) string {
-	return secretPattern.ReplaceAllString(mm2.RedactInvalidValue(s), "$1$3$5"+secret.Mask+"$4")
 }
 
 func parseStatusKey(key string) (snapshot.TaskStatus, bool) {

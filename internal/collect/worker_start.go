@@ -75,7 +75,7 @@ func settingsOfStart(all []snapshot.ConfigEntry) []snapshot.ConfigEntry {
 			return strings.HasPrefix(e.Key, steps.Creations[r].Prefix)
 		})
 		isNeeded := isOfTopic || steps.WorkerDefaults[e.Key] != "" || e.Key == "group.id" || e.Key == mm2.KeyExactlyOnce
-		if isNeeded && !strings.Contains(redact(e.Key+"="+e.Value), secret.Mask) {
+		if isNeeded && !strings.Contains(mm2.RedactMessage(e.Key+"="+e.Value), secret.Mask) {
 			kept[e.Key] = e
 		}
 	}

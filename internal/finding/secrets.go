@@ -20,7 +20,7 @@ var (
 // These match a secret key up to its value, in text that no parser has split, such as a comment.
 const (
 	keyBeforeSpace     = `\.[\w-]*` + secret.PasswordWords + `[ \t]+(?:[=:]\s*)?`
-	keyBeforeSeparator = secret.KeyWords + `[\w.-]*["']?(?:\s+\w+)?[\s\x{a0}]*[=:]\s*`
+	keyBeforeSeparator = secret.KeyWords + `[\w.-]*(?:\\*["'])?(?:\s+\w+)?[\s\x{a0}]*[=:]\s*`
 )
 
 // reference matches a config provider placeholder. It excludes ${KEY:-default}, whose default could be a secret.

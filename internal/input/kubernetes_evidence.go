@@ -11,7 +11,6 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/collect/assemble"
 	"github.com/mm2doctor/mm2doctor/internal/kube"
-	"github.com/mm2doctor/mm2doctor/internal/secret"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/logs"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/paste"
@@ -25,17 +24,15 @@ type KubernetesEvidence struct {
 }
 
 // ReadKubernetesEvidence reads the status, pods and pod logs of each resource. A failed read becomes a note instead of
-// an error, so that a missing permission does not prevent the rest of the diagnosis. The passwords are masked in the
-// logs.
-func ReadKubernetesEvidence(ctx context.Context, resources []*kube.Resource,
-	passwords ...secret.Text) KubernetesEvidence {
+// an error, so that a missing permission does not prevent the rest of the diagnosis.
+func ReadKubernetesEvidence(ctx context.Context, resources []*kube.Resource) KubernetesEvidence {
 	e := KubernetesEvidence{pods: map[string][]snapshot.Pod{}}
 	for _, r := range resources {
 		var status assemble.LabeledFile
 		var reading sync.WaitGroup
 		reading.Go(func() { status = readResourceStatus(ctx, r) })
 		pods, err := r.Pods(ctx)
-		podLogs := readLogs(ctx, r, pods, passwords)
+		podLogs := readLogs(ctx, r, pods)
 		reading.Wait()
 		switch {
 		case err != nil:
@@ -78,7 +75,7 @@ func readResourceStatus(ctx context.Context, r *kube.Resource) assemble.LabeledF
 // maxParallelLogs limits the number of kubectl processes, each of which takes about 50 MB.
 const maxParallelLogs = 4
 
-func readLogs(ctx context.Context, r *kube.Resource, pods []kube.Pod, passwords []secret.Text) []assemble.LabeledFile {
+func readLogs(ctx context.Context, r *kube.Resource, pods []kube.Pod) []assemble.LabeledFile {
 	var list []kube.Log
 	for _, p := range pods {
 		list = append(list, p.Logs()...)
@@ -88,7 +85,7 @@ func readLogs(ctx context.Context, r *kube.Resource, pods []kube.Pod, passwords 
 	readers.SetLimit(maxParallelLogs)
 	for i, l := range list {
 		readers.Go(func() error {
-			files[i] = readLog(ctx, r, l, passwords)
+			files[i] = readLog(ctx, r, l)
 			return nil
 		})
 	}
@@ -96,11 +93,11 @@ func readLogs(ctx context.Context, r *kube.Resource, pods []kube.Pod, passwords 
 	return files
 }
 
-func readLog(ctx context.Context, r *kube.Resource, l kube.Log, passwords []secret.Text) assemble.LabeledFile {
+func readLog(ctx context.Context, r *kube.Resource, l kube.Log) assemble.LabeledFile {
 	text, written := io.Pipe()
 	defer text.Close()
 	go func() { written.CloseWithError(r.CopyLog(ctx, l, written)) }()
-	summary, err := logs.ReadLog(l.String(), text, passwords...)
+	summary, err := logs.ReadLog(l.String(), text)
 	unusable, isUnusable := errors.AsType[*logs.Error](err)
 	switch {
 	case !isUnusable:

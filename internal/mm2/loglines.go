@@ -253,6 +253,9 @@ var invalidSecret = lazy.MustCompile(`(?is)(Invalid value ).*?( for configuratio
 // jaasToken matches the word at which the JAAS parser failed, which may be part of a badly quoted password.
 var jaasToken = lazy.MustCompile(`'.*'( in JAAS config)`)
 
+// RedactMessage removes what looks like a secret from a log message, a stack trace or an error response.
+func RedactMessage(s string) string { return secret.MaskMessage(RedactInvalidValue(s)) }
+
 // RedactInvalidValue removes a secret from the text of Kafka's ConfigException, which prints the value before the setting's name, and from
 // that of a JAAS syntax error.
 func RedactInvalidValue(s string) string {

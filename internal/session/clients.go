@@ -93,6 +93,7 @@ func (o *Config) openCluster(s *Session, inputs *input.LoadedFiles, alias string
 	if err != nil {
 		return collect.Cluster{}, problem.Usagef("cluster %s: %w", alias, err)
 	}
+	o.addClientPasswords(s, props)
 	for _, note := range set.Notes {
 		o.note("cluster " + alias + ": " + note)
 	}

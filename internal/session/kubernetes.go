@@ -150,8 +150,8 @@ func (s *Session) startReadingEvidence(ctx context.Context) func() input.Kuberne
 		return func() input.KubernetesEvidence { return input.KubernetesEvidence{} }
 	}
 	read := make(chan input.KubernetesEvidence, 1)
-	resources, passwords := s.diagnosedResources(), s.kubernetes.secrets.Passwords()
-	go func() { read <- input.ReadKubernetesEvidence(ctx, resources, passwords...) }()
+	resources := s.diagnosedResources()
+	go func() { read <- input.ReadKubernetesEvidence(ctx, resources) }()
 	return func() input.KubernetesEvidence { return <-read }
 }
 

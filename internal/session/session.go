@@ -132,6 +132,7 @@ func (s *Session) readClusters(ctx context.Context) (*snapshot.Snapshot, error) 
 	evidence := awaitEvidence()
 	evidence.AddPods(snap.Flows)
 	mergePasted(snap, slices.Concat(s.pasted, evidence.Files))
+	s.maskPasswords(snap)
 	snap.LintFindings, snap.Inputs = s.lintFindings, s.runInputs
 	return snap, ctx.Err()
 }
@@ -214,7 +215,15 @@ func (o *Config) load(ctx context.Context) (*Session, *input.LoadedFiles, error)
 	}
 	o.Kubernetes.Timeout = min(o.Timeout, cmp.Or(o.Deadline, o.Timeout))
 	inputs, err := input.Load(ctx, o.Options)
-	return s, inputs, err
+	if err != nil {
+		return nil, nil, err
+	}
+	s.Request.Passwords = inputs.Passwords()
+	for _, url := range o.ConnectURL {
+		_, password := url.Login()
+		s.Request.Passwords.Add(password)
+	}
+	return s, inputs, nil
 }
 
 // Open loads the files and finds the flows and their clusters. The caller closes the session.
@@ -241,6 +250,7 @@ func Open(ctx context.Context, o Config) (*Session, error) {
 		}
 		s.StoredSnapshot.Flows = slices.Clone(s.StoredSnapshot.Flows)
 		mergePasted(s.StoredSnapshot, inputs.Pasted)
+		s.maskPasswords(s.StoredSnapshot)
 		return s, nil
 	}
 	if o.AllowPasted && o.isOffline(inputs) {
@@ -267,6 +277,7 @@ func (o *Config) openOffline(ctx context.Context, s *Session, inputs *input.Load
 	if s.StoredSnapshot, err = o.snapshotFromPasted(inputs); err == nil {
 		evidence.AddPods(s.StoredSnapshot.Flows)
 		s.StoredSnapshot.Inputs = s.runInputs
+		s.maskPasswords(s.StoredSnapshot)
 	}
 	return s, err
 }
@@ -290,7 +301,7 @@ func (o *Config) findFlowsAndClusters(ctx context.Context, s *Session, inputs *i
 	s.pasted, s.configFiles, s.ReadPodLogs = inputs.Pasted, inputs.Configs, o.AllowPasted
 	s.lintFindings, s.runInputs = o.lintFiles(inputs), o.runInputs(inputs)
 	s.Request = collect.Request{GroupFilter: s.Request.GroupFilter, Tool: o.Tool, Now: o.Now, Progress: s.Progress,
-		Scope: o.selectionFlags(inputs), NamedGroups: NamesWithoutWildcards(o.Groups)}
+		Scope: o.selectionFlags(inputs), NamedGroups: NamesWithoutWildcards(o.Groups), Passwords: s.Request.Passwords}
 	s.Request.MM2Version, s.Request.MM2VersionFrom = o.declaredVersion(inputs)
 	s.Request.Files = collect.ConfigFiles{Deployment: inputs.Deployment, Connectors: inputs.Connectors}
 	if !o.AllowPasted && (inputs.ConfiguredByPaste || inputs.HasKafkaToolOutput()) {

@@ -73,7 +73,7 @@ func rootCause(message, trace string) (exception, text string, cause *mm2.Failur
 		if !strings.Contains(text, "_") { // errorCode is slow, and matches only text with an underscore
 			return "", text, cause
 		}
-		if m := errorCode.FindStringSubmatch(redact(text)); m != nil && !strings.HasPrefix(m[1], "SASL_") {
+		if m := errorCode.FindStringSubmatch(mm2.RedactMessage(text)); m != nil && !strings.HasPrefix(m[1], "SASL_") {
 			exception = m[1]
 		}
 		return exception, text, cause
@@ -92,7 +92,7 @@ func rootCause(message, trace string) (exception, text string, cause *mm2.Failur
 	if text = strings.TrimSpace(text); text == "" {
 		return exception, detail, cause
 	}
-	return exception, abbreviate(redact(truncate(text, 4*maxMessageLen)), max(maxMessageLen/2, maxMessageLen-len(detail)-3)) + " - " + detail, cause
+	return exception, abbreviate(mm2.RedactMessage(truncate(text, 4*maxMessageLen)), max(maxMessageLen/2, maxMessageLen-len(detail)-3)) + " - " + detail, cause
 }
 
 // firstCapture returns the text of the capture groups in the first match of re in s, concatenated, or "" if there is no

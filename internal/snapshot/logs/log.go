@@ -11,11 +11,9 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/mm2doctor/mm2doctor/internal/lazy"
 	"github.com/mm2doctor/mm2doctor/internal/limit"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/bugs"
-	"github.com/mm2doctor/mm2doctor/internal/secret"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -96,8 +94,7 @@ func IsLog(head []byte) bool {
 }
 
 // ReadLog reads a plain or gzipped log and keeps the recognised messages. name only labels the result and errors.
-// The passwords are masked wherever they occur, even without the name of a setting.
-func ReadLog(name string, in io.Reader, passwords ...secret.Text) (*FileSummary, error) {
+func ReadLog(name string, in io.Reader) (*FileSummary, error) {
 	r := bufio.NewReader(in)
 	var plain io.Reader = r
 	if head, _ := r.Peek(2); bytes.Equal(head, gzipMagic) {
@@ -108,11 +105,7 @@ func ReadLog(name string, in io.Reader, passwords ...secret.Text) (*FileSummary,
 		plain = z
 	}
 	a := newAggregator()
-	lines, err := readEvents(plain, func(e *event) {
-		e.message, e.trace = maskPasswords(e.message, passwords), maskPasswords(e.trace, passwords)
-		e.secondLine = maskPasswords(e.secondLine, passwords)
-		a.add(e)
-	})
+	lines, err := readEvents(plain, a.add)
 	switch {
 	case err != nil:
 		return nil, &Error{name, fmt.Sprintf("it is corrupt after %d lines", lines), "copy it again, or extract as much as possible and pass that", err, lines}
@@ -141,39 +134,9 @@ func UnwrapContinuation(first, line string) (bare string, yes bool) {
 	return bare, !begins && bare != line
 }
 
-// secretSetting matches values to redact: sensitive settings, credentials in URLs, and HTTP authorization values.
-var secretSetting = lazy.MustCompile(`(?i)([\w.-]*` + secret.KeyWords +
-	`[\w.-]*["']?\s*[=:]\s*)("[^"]*"|'[^']*'|[^\s,;)}\]]+)|` +
-	`(://)[^/\s@]+@|\b((?:Basic|Bearer)\s+)[\w+/=._-]{6,}`)
-
-// loginMarks has a part of every match of secretSetting that has no key. Looking for these and for keys first usually
-// avoids that slow regular expression.
-var loginMarks = []string{"://", "basic", "bearer"}
-
-func redact(s string) string {
-	s = mm2.RedactInvalidValue(s)
-	if !secret.MayContainKey(s) && !mm2.ContainsAny(strings.ToLower(s), loginMarks) {
-		return s
-	}
-	return secretSetting.ReplaceAllString(s, "$1$3$4"+secret.Mask)
-}
-
-// minPasswordLen keeps a password such as "kafka" from masking the class names by which messages are recognised.
-const minPasswordLen = 8
-
-func maskPasswords(s string, passwords []secret.Text) string {
-	for _, password := range passwords {
-		if value := password.Reveal(); len(value) >= minPasswordLen && strings.Contains(s, value) {
-			// The password "password" would otherwise hide the keys by which redact finds other secrets.
-			s = strings.ReplaceAll(redact(s), value, secret.Mask)
-		}
-	}
-	return s
-}
-
 // sanitizeMessage truncates a message and removes secrets and control characters.
 func sanitizeMessage(s string) string {
-	s = redact(strings.Map(func(r rune) rune {
+	s = mm2.RedactMessage(strings.Map(func(r rune) rune {
 		if r < ' ' || r == 0x7f || r == utf8.RuneError {
 			return ' '
 		}

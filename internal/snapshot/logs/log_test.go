@@ -16,7 +16,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
-	"github.com/mm2doctor/mm2doctor/internal/secret"
 )
 
 func read(t *testing.T, text string) *FileSummary {
@@ -324,18 +323,5 @@ func BenchmarkReadLog(b *testing.B) {
 				}
 			}
 		})
-	}
-}
-
-func TestKnownPasswordIsMaskedWithoutItsKey(t *testing.T) {
-	const line = "[2026-01-01 10:00:00,000] ERROR login with s3cr3t-value failed in kafka, password=other " +
-		"(org.apache.kafka.connect.mirror.MirrorSourceTask:1)\n"
-	summary, err := ReadLog("x", strings.NewReader(strings.Repeat(line, 5)),
-		secret.New("password"), secret.New("s3cr3t-value"), secret.New("kafka"), secret.New(""))
-	const want = "login with [removed] failed in kafka"
-	text, _ := json.Marshal(summary)
-	leaks := bytes.Contains(text, []byte("s3cr3t")) || bytes.Contains(text, []byte("=other"))
-	if err != nil || leaks || !bytes.Contains(text, []byte(want)) {
-		t.Errorf("%s, %v; want %s", text, err, want)
 	}
 }

@@ -1,0 +1,114 @@
+package secret
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/mm2doctor/mm2doctor/internal/lazy"
+)
+
+// A message may quote JSON that holds JSON, and each level adds backslashes. Some encoders also write quotes and "=" as
+// \u0022 and \u003d, and a proxy's error page has HTML entities.
+const (
+	anyQuote     = `(?:\\*(?:["']|&quot;|&#3[49];)|\\+u002[27])`
+	anySeparator = `(?:\\*[=:]|\\+u003[ad])`
+	anySpace     = `(?:\s|\\+[nrt])*`
+)
+
+var (
+	// keyBeforeValue captures the end of a secret's key, and the quote that opens its value.
+	keyBeforeValue = lazy.MustCompile(`(?i)(` + KeyWords + `[\w.-]*)` + anyQuote + `?` + anySpace + anySeparator + anySpace +
+		`(` + anyQuote + `?)`)
+	loginInURL    = lazy.MustCompile(`(:\\*/\\*/)(?:([^\s/:@]*:)\S+|[^\s/:@]+)@`)
+	authorization = lazy.MustCompile(`(?i)\b((?:Basic|Bearer)\s+)(?:[\w.~+=-]|\\*/){6,}`)
+)
+
+// MaskMessage hides what looks like a secret in free text, such as a log message or a stack trace: the values of secret
+// settings, logins in URLs, and HTTP authorization.
+func MaskMessage(text string) string {
+	// The quick tests usually avoid the slow regular expressions.
+	if lower := strings.ToLower(text); strings.Contains(lower, "basic") || strings.Contains(lower, "bearer") {
+		text = authorization.ReplaceAllString(text, "${1}"+Mask)
+	}
+	var values []span
+	for _, setting := range findSettings(text) {
+		values = append(values, setting.span)
+	}
+	if text = maskSpans(text, values); strings.Contains(text, "@") {
+		text = loginInURL.ReplaceAllString(text, "${1}${2}"+Mask+"@")
+	}
+	return text
+}
+
+// span is a range of bytes in a text.
+type span struct{ start, end int }
+
+// quotedSetting is a secret setting that a text mentions.
+type quotedSetting struct {
+	span       // of the value, with its quotes
+	key, value string
+}
+
+// findSettings also looks inside the values that it finds. Where quotes are not escaped, the one that seems to close a
+// JAAS line opens its password.
+func findSettings(text string) (settings []quotedSetting) {
+	if !MayContainKey(text) {
+		return nil
+	}
+	for _, at := range keyBeforeValue.FindAllStringSubmatchIndex(text, -1) {
+		key, quote, rest := text[at[2]:at[3]], text[at[4]:at[5]], text[at[5]:]
+		value := valueAtStart(rest, quote)
+		if end := min(at[5]+len(value)+len(quote), len(text)); end > at[4] {
+			settings = append(settings, quotedSetting{span{at[4], end}, key, value})
+		}
+	}
+	return settings
+}
+
+// valueAtStart returns text up to the closing quote, or all of it if that was cut off.
+func valueAtStart(text, quote string) string {
+	if quote == "" {
+		return wordAtStart(text)
+	}
+	// Where a quote is written with n backslashes, a backslash of the value takes 2n+2. Any other number escapes the quote.
+	perBackslash, backslashes := 2*strings.Count(quote, `\`)+2, 0
+	for i, c := range text {
+		isEscaped := backslashes%perBackslash != 0 || backslashes > 0 && !strings.HasSuffix(quote, `"`)
+		if strings.HasPrefix(text[i:], quote) && !isEscaped {
+			return text[:i]
+		}
+		if backslashes++; c != '\\' {
+			backslashes = 0
+		}
+	}
+	return text
+}
+
+// wordAtStart includes punctuation unless it ends the word, since a password may contain any.
+func wordAtStart(text string) string {
+	if strings.HasPrefix(text, Mask) {
+		return Mask
+	}
+	if end := strings.IndexAny(text, " \t\r\n"); end >= 0 {
+		text = text[:end]
+	}
+	return strings.TrimRight(text, ",;)}]")
+}
+
+// maskSpans writes one Mask for spans that overlap.
+func maskSpans(text string, spans []span) string {
+	if len(spans) == 0 {
+		return text
+	}
+	slices.SortFunc(spans, func(a, b span) int { return cmp.Compare(a.start, b.start) })
+	var masked strings.Builder
+	done := 0
+	for _, s := range spans {
+		if s.start >= done {
+			masked.WriteString(text[done:s.start] + Mask)
+		}
+		done = max(done, s.end)
+	}
+	return masked.String() + text[done:]
+}
