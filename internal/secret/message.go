@@ -20,7 +20,7 @@ var (
 	// keyBeforeValue captures the end of a secret's key, and the quote that opens its value.
 	keyBeforeValue = lazy.MustCompile(`(?i)(` + KeyWords + `[\w.-]*)` + anyQuote + `?` + anySpace + anySeparator + anySpace +
 		`(` + anyQuote + `?)`)
-	loginInURL    = lazy.MustCompile(`(:\\*/\\*/)(?:([^\s/:@]*:)\S+|[^\s/:@]+)@`)
+	loginInURL    = lazy.MustCompile(`(:\\*/\\*/)(?:[^\s/:@]*:\S+|[^\s/:@]+)@`) // the user may be a token
 	authorization = lazy.MustCompile(`(?i)\b((?:Basic|Bearer)\s+)(?:[\w.~+=-]|\\*/){6,}`)
 )
 
@@ -36,7 +36,7 @@ func MaskMessage(text string) string {
 		values = append(values, setting.span)
 	}
 	if text = maskSpans(text, values); strings.Contains(text, "@") {
-		text = loginInURL.ReplaceAllString(text, "${1}${2}"+Mask+"@")
+		text = loginInURL.ReplaceAllString(text, "${1}"+Mask+"@")
 	}
 	return text
 }
@@ -85,13 +85,16 @@ func valueAtStart(text, quote string) string {
 	return text
 }
 
+// endOfWord matches whitespace, or the next setting of a list such as "a=1;b=2".
+var endOfWord = lazy.MustCompile(`\s|[,;][\w.-]+=`)
+
 // wordAtStart includes punctuation unless it ends the word, since a password may contain any.
 func wordAtStart(text string) string {
 	if strings.HasPrefix(text, Mask) {
 		return Mask
 	}
-	if end := strings.IndexAny(text, " \t\r\n"); end >= 0 {
-		text = text[:end]
+	if end := endOfWord.FindStringIndex(text); end != nil {
+		text = text[:end[0]]
 	}
 	return strings.TrimRight(text, ",;)}]")
 }

@@ -15,7 +15,7 @@ func TestMaskMessage(t *testing.T) {
 		`password\u003d\u0022made up\u0022 x`:             `password\u003d[removed] x`,
 		`&quot;token&quot;: &quot;made up&quot; x`:        `&quot;token&quot;: [removed] x`,
 		`token: Bearer made-up x`:                         `token: [removed] [removed] x`,
-		`https:\/\/u:made/up@host x`:                      `https:\/\/u:[removed]@host x`,
+		`https:\/\/u:made/up@host x`:                      `https:\/\/[removed]@host x`,
 		`keystore password was incorrect`:                 `keystore password was incorrect`,
 	} {
 		if got := MaskMessage(text); got != want || MaskMessage(got) != got {

@@ -81,12 +81,12 @@ func (p *Passwords) Mask(message string) string {
 const (
 	// A password of distinctiveLen bytes is unlikely to be part of a name or a number by chance.
 	distinctiveLen = 8
-	// Fewer than minPartLen bytes that equal the start of a password are probably something else.
+	// Fewer than minPartLen bytes that equal a part of a password are probably something else.
 	minPartLen = 3
 )
 
-// findPassword also finds what is left of a password: its start where the message was shortened, and its further words
-// where MaskMessage took the first for the whole value.
+// findPassword also finds what is left of a password: its start where the message was shortened, and its end where
+// MaskMessage took the first word for the whole value.
 func findPassword(text, password string) (found []span) {
 	for _, s := range findAll(text, password) {
 		if standsOut(text[:s.start], password, text[s.end:]) {
@@ -100,7 +100,7 @@ func findPassword(text, password string) (found []span) {
 			}
 		}
 	}
-	if rest := password[len(wordAtStart(password)):]; strings.Contains(rest, " ") {
+	if rest := password[len(wordAtStart(password)):]; len(rest) >= minPartLen {
 		found = append(found, findAll(text, Mask+rest)...)
 	}
 	return found

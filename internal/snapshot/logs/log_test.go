@@ -158,7 +158,7 @@ org.apache.kafka.common.KafkaException: cannot reach https://admin:hunter2@host/
 	if len(l.Problems) != 1 || l.Problems[0].Kind != mm2.LineTaskFailed {
 		t.Fatalf("%+v", l.Problems)
 	}
-	if s := fmt.Sprint(l); strings.Contains(s, "hunter2") || !strings.Contains(l.Problems[0].Text, "cannot reach https://[removed]host/") {
+	if s := fmt.Sprint(l); strings.Contains(s, "hunter2") || !strings.Contains(l.Problems[0].Text, "cannot reach https://[removed]@host/") {
 		t.Errorf("kept: %s", l.Problems[0].Text)
 	}
 }
