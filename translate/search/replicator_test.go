@@ -245,8 +245,9 @@ func TestAnyCopier(t *testing.T) {
 var knownCopierFaults = map[int]map[string]int{
 	// A repeated pass among equal records is not detected. The verdict allows for one, and the duplicate range includes it.
 	1501: {"is not exact": 10}, 70714: {"is not exact": 1}, 79878: {"is not exact": 9},
-	// The replicator stopped halfway through a repeated pass in a range that was not read, so the in-order assumption is false.
-	5673: {"skips, assumed": 1},
+	// Three unconsumed records without timestamps equal the aborted ones before the commit, and the replicator stopped
+	// before it repeated them. The offset names the two assumptions that are false.
+	5673: {"skips, assumed unique-records,replicated-once": 1},
 }
 
 func judgeCopier(t *testing.T, seed int, verdicts map[Verdict]int) (faults map[string]int, details string) {
@@ -286,7 +287,8 @@ func judgeCopier(t *testing.T, seed int, verdicts map[Verdict]int) (faults map[s
 			fault := ""
 			switch {
 			case skipped > 0:
-				fault = "skips, " + string(a.Safe.Grade().Level)
+				assumptions, _ := a.Safe.Grade().Assumptions.MarshalText()
+				fault = fmt.Sprintf("skips, %s %s", a.Safe.Grade().Level, assumptions)
 			case (a.Verdict == Exact || a.Verdict == ExactMayRepeat && !h.long) && again > 0:
 				fault = "is not exact"
 			case a.Verdict != Unverified && int64(again) > a.MaxDuplicates:
