@@ -77,15 +77,23 @@ func TestGroupDeletedAtHomeAfterADrillIsNotRecreated(t *testing.T) {
 	}
 }
 
-// A known failure: without a state file, a checkpoint or a declaration, nothing tells this group from a new one on b.
+// Without an earlier state, a checkpoint or a declaration, nothing tells this group from one that lives on b. So follow
+// names it, also if it is about to begin a state file.
 func TestDrilledGroupWithoutAnyTraceAtHomeLooksNew(t *testing.T) {
-	p := newTestPair(t)
-	p.a.run(onA(100, 150))()
-	p.b.run(onB(200, 220))()
-	p.a.deleteGroup()
-	p.follow("", func(c *Config) { c.SaveState = nil })
-	p.expect("[200 210] [200 220] b->a exact")
-	p.assertLogged("can look new")
+	for note, configure := range map[string]func(*Config){
+		"can look new": func(c *Config) { c.SaveState = nil },
+		"presumed to live on b, having offsets only there: billing": func(*Config) {},
+	} {
+		t.Run(note, func(t *testing.T) {
+			p := newTestPair(t)
+			p.a.run(onA(100, 150))()
+			p.b.run(onB(200, 220))()
+			p.a.deleteGroup()
+			p.follow("", configure)
+			p.expect("[200 210] [200 220] b->a exact")
+			p.assertLogged(note)
+		})
+	}
 }
 
 func TestGroupDeclaredWhereItHasNeverBeenIsReported(t *testing.T) {

@@ -59,12 +59,14 @@ func (g *group) whereRuns(now time.Time) (onSource, onTarget bool) {
 // isWritten reports whether the target is the group's standby.
 func (g *group) isWritten() bool { return g.residence.Target.IsStandby() }
 
-// locateGroups asks where the groups of this round live, and returns notes on those that follow begins to leave alone.
+// locateGroups asks where the groups of this round live, and returns notes on those that follow begins to leave alone,
+// or whose home it only presumes.
 func (f *Follower) locateGroups(now time.Time) (notes []GroupStatus) {
 	groups := slices.DeleteFunc(slices.Clone(f.sortedGroups()), func(g *group) bool { return !f.needsResidence(g, now) })
 	if len(groups) == 0 && !f.isTwoWay {
 		return nil
 	}
+	isFirstRound := f.pair == nil
 	f.pair = f.viewOfPair(groups, now)
 	for _, g := range groups {
 		before := g.residence
@@ -80,7 +82,29 @@ func (f *Follower) locateGroups(now time.Time) (notes []GroupStatus) {
 			notes = append(notes, GroupStatus{Reason: fmt.Sprintf("group %s lives on both clusters, so it is left unchanged", g.id)})
 		}
 	}
+	if isFirstRound && f.isTwoWay && !f.config.IsStateOnly {
+		notes = append(notes, f.presumedHomeNotes(groups)...)
+	}
 	return notes
+}
+
+// presumedHomeNotes names the groups that follow will create on the target although it knows nothing of their past. One that
+// was deleted there after a drill on the source looks the same, and a state file that begins now cannot tell either.
+func (f *Follower) presumedHomeNotes(groups []*group) []GroupStatus {
+	var ids []string
+	for _, g := range groups {
+		isOnlyOnSource := len(g.source) > 0 && len(g.target) == 0
+		hasKnownPast := len(g.translations) > 0 || g.residence.Assigned.By != residence.Nobody
+		if g.isWritten() && isOnlyOnSource && !hasKnownPast {
+			ids = append(ids, g.id)
+		}
+	}
+	if len(ids) == 0 {
+		return nil
+	}
+	return []GroupStatus{{Reason: fmt.Sprintf("presumed to live on %[1]s, having offsets only there: %[3]s. A group that was deleted "+
+		"on %[2]s after a drill on %[1]s looks the same, and would skip on %[2]s what the drill consumed",
+		f.pair.Source, f.pair.Target, flow.JoinTruncated(ids, 5))}}
 }
 
 func (f *Follower) needsResidence(g *group, now time.Time) bool {
