@@ -112,6 +112,7 @@ func (o *Options) addOverdueErrors(last *Result, first *snapshot.Snapshot) (*Res
 	compared := *last.Snapshot
 	compared.Previous = first.WithoutPrevious()
 	if r, _ := engine.Run(&compared, opts); !isSubset(errorKeys(r), errorKeys(last.Report)) {
+		nameUnreadState(r, compared.UnreadState())
 		return &Result{r, &compared}, nil
 	}
 	return last, nil
@@ -199,6 +200,7 @@ func (o *Options) diagnoseOnce(ctx context.Context, s *session.Session, previous
 			r, _ = engine.Run(snap, opts)
 		}
 	}
+	nameUnreadState(r, snap.UnreadState())
 	return &Result{r, snap}, nil
 }
 

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"os"
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/collect"
@@ -76,12 +75,7 @@ func (m Mirror) readState() (statefile.Flows, error) {
 	if m.StateFile == "" {
 		return nil, nil
 	}
-	file, err := os.Open(m.StateFile)
-	if err != nil {
-		return nil, err
-	}
-	defer file.Close()
-	return statefile.ReadFlows(file)
+	return statefile.ReadFile(m.StateFile)
 }
 
 // ledgersFor tells the flows of a state file apart by their cluster IDs, since a Mirror has no aliases.

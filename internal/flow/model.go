@@ -133,6 +133,9 @@ func (model *Model) newFlow(f *snapshot.Flow, src, dst *Cluster) *Flow {
 		assignedGroups:     map[string]bool{},
 		UnreadableStages:   map[finding.Stage]bool{},
 	}
+	if state := model.Snap.UnreadState(); state != nil && state.Exists {
+		fv.UnreadableStages[finding.StageAccuracy] = true // the file may know of harm that the clusters no longer show
+	}
 	if s, st := f.Syncs.Get(); st == snapshot.Known {
 		fv.syncsByPartition = make(map[kafka.TopicPartition]*snapshot.PartitionSyncs, len(s.Partitions))
 		for i := range s.Partitions {

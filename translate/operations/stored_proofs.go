@@ -3,7 +3,6 @@ package operations
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io"
 	"os"
 	"slices"
@@ -15,7 +14,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
 	"github.com/mm2doctor/mm2doctor/internal/limit"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
-	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
@@ -35,8 +33,7 @@ var (
 // ProofFile is a plan, a journal of translate or a state file that a diagnosis takes as evidence.
 type ProofFile struct {
 	Path string
-	// IsOptional is set if the user has not named the file. It then proves nothing if it cannot be read.
-	IsOptional bool
+	Role ProofRole
 
 	// ReportUnused, if not nil, is called when none of the file's proofs holds, and again only after one has.
 	ReportUnused func(hasProofs bool)
@@ -89,15 +86,13 @@ func headOfRegularFile(path string) []byte {
 
 // AddStoredProofs gives each flow of snap the proofs, obstacles and saved offsets in the files that still hold.
 func AddStoredProofs(ctx context.Context, s *session.Session, snap *snapshot.Snapshot, files []*ProofFile) error {
+	files, unread, err := readProofFiles(files)
+	if err != nil {
+		return err
+	}
+	snap.SetUnreadState(unread)
 	if len(files) == 0 {
 		return nil // a stored snapshot keeps its own
-	}
-	for _, file := range files {
-		if err := file.refresh(); err != nil && file.IsOptional {
-			file.storedEvidence, file.read = storedEvidence{}, nil
-		} else if err != nil {
-			return problem.Usagef("%s: %v; specify a readable plan, journal or state file, or leave it out", file.Path, err)
-		}
 	}
 	isUsed, areTopicsRead := map[*ProofFile]bool{}, true
 	for i, f := range flow.NewModel(snap).Flows {
@@ -199,23 +194,33 @@ func (p *ProofFile) validTranslations(ctx context.Context, s *session.Session, f
 
 // refresh reads the file if it has changed, as a state file does while follow runs.
 func (p *ProofFile) refresh() error {
-	f, err := os.Open(p.Path)
-	if err != nil {
-		return err
-	}
-	defer f.Close()
-	info, err := f.Stat()
+	info, err := os.Stat(p.Path)
 	if err != nil || p.read != nil && info.Size() == p.read.Size() && info.ModTime().Equal(p.read.ModTime()) {
 		return err
 	}
-	if p.storedEvidence, err = readEvidence(f); err != nil {
-		return fmt.Errorf("reading its proofs: %w", err)
+	if !info.Mode().IsRegular() {
+		return errors.New("it is not a regular file") // a pipe would block
 	}
-	p.read = info
-	return nil
+	if p.storedEvidence, err = p.readEvidence(); err == nil {
+		p.read = info
+	}
+	return err
 }
 
-func readEvidence(file io.Reader) (none storedEvidence, _ error) {
+func (p *ProofFile) readEvidence() (none storedEvidence, _ error) {
+	if p.Role.isState() || IsStateFile(p.Path) {
+		flows, err := statefile.ReadFile(p.Path)
+		return evidenceOfState(flows), err
+	}
+	file, err := os.Open(p.Path)
+	if err != nil {
+		return none, err
+	}
+	defer file.Close()
+	return readPlanOrJournal(file)
+}
+
+func readPlanOrJournal(file io.Reader) (none storedEvidence, _ error) {
 	encoded, r := limit.Peek(file)
 	switch head := confdoc.PlainText(encoded); {
 	case apply.IsJournal(head):
@@ -227,15 +232,12 @@ func readEvidence(file io.Reader) (none storedEvidence, _ error) {
 			return none, err
 		}
 		return storedEvidence{translations: translationsOfPlan(journal.Header.Plan)}, nil
-	case planStart.Match(head):
+	default:
 		p, err := plan.Read(r)
 		if err != nil {
 			return none, err
 		}
 		return storedEvidence{translations: translationsOfPlan(p)}, nil
-	default:
-		flows, err := statefile.ReadFlows(r)
-		return evidenceOfState(flows), err
 	}
 }
 

@@ -64,6 +64,8 @@ type Options struct {
 	proofFiles []*operations.ProofFile
 	journals   map[string]*operations.ProofFile // of the waves, by path, so that an unchanged one is parsed only once
 
+	hasNotedUnreadState bool
+
 	isWatching   bool
 	measuresLag  bool
 	ConfirmAfter time.Duration // delay before a second snapshot confirms the findings; 0 uses the default

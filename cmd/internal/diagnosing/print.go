@@ -12,6 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/input"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/term"
+	"github.com/mm2doctor/mm2doctor/translate/operations"
 )
 
 const feedbackHint = "Wrong result? Send a snapshot (mm2doctor capture FILE CONFIG --anonymize) to https://github.com/mm2doctor/mm2doctor/issues"
@@ -123,7 +124,7 @@ func (o *Options) hasPipedInput() bool {
 func (o *Options) repeatArgs() []string {
 	args := slices.Concat([]string{"mm2doctor", "diagnose"}, o.ConnectionArgs(), o.HistoryArgs())
 	for _, file := range o.proofFiles {
-		if !file.IsOptional {
+		if file.Role == operations.GivenProof {
 			args = append(args, file.Path)
 		}
 	}

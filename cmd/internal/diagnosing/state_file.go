@@ -27,10 +27,10 @@ func (o *Options) WithStateFile(opts diagnose.Options) diagnose.Options {
 }
 
 // AddConfiguredStateFile takes the state file that the settings name as if it were the last argument, except that the
-// diagnosis goes on if it is damaged.
+// diagnosis goes on, and says so, if it cannot be read.
 func (o *Options) AddConfiguredStateFile() {
 	path := o.ConfiguredStateFile()
-	if operations.IsProofFile(path) && !slices.Contains(o.InputFiles(), path) {
-		o.proofFiles = append(o.proofFiles, &operations.ProofFile{Path: path, IsOptional: true})
+	if path != "" && !slices.Contains(o.InputFiles(), path) {
+		o.proofFiles = append(o.proofFiles, &operations.ProofFile{Path: path, Role: operations.ConfiguredState})
 	}
 }

@@ -16,7 +16,7 @@ import (
 func (o *Options) journalsOf(waves []*cutover.Wave) (files []*operations.ProofFile) {
 	journals := map[string]*operations.ProofFile{}
 	for _, path := range o.History.Store.LastJournals(waves) {
-		journals[path] = cmp.Or(o.journals[path], &operations.ProofFile{Path: path, IsOptional: true})
+		journals[path] = cmp.Or(o.journals[path], &operations.ProofFile{Path: path, Role: operations.WaveJournal})
 		files = append(files, journals[path])
 	}
 	o.journals = journals
@@ -30,6 +30,11 @@ func (o *Options) addStoredProofs(ctx context.Context, s *session.Session, snap 
 	if err := operations.AddStoredProofs(ctx, s, snap, slices.Concat(o.proofFiles, o.journalsOf(waves))); err != nil {
 		return err
 	}
+	// The report names it too, but a short format or a screen full of findings has no room for that.
+	if state := snap.UnreadState(); state != nil && !o.hasNotedUnreadState {
+		o.Streams.Notef("%s", state.Why)
+	}
+	o.hasNotedUnreadState = snap.UnreadState() != nil
 	o.History.Store.AddDepartures(snap, waves)
 	return nil
 }

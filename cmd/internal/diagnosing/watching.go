@@ -22,8 +22,8 @@ import (
 // records.
 func (o *Options) WatchedOptions() diagnose.Options {
 	o.isWatching, o.measuresLag = true, true
-	if o.KnownStateFile != "" { // optional, since the first round has yet to write it
-		o.proofFiles = append(o.proofFiles, &operations.ProofFile{Path: o.KnownStateFile, IsOptional: true})
+	if o.KnownStateFile != "" {
+		o.proofFiles = append(o.proofFiles, &operations.ProofFile{Path: o.KnownStateFile, Role: operations.KeptState})
 	}
 	opts := o.WithStateFile(o.DiagnoseOptions(finding.Error))
 	opts.ValidateSnapshot = nil // a group that --group names may come and go

@@ -29,6 +29,9 @@ func (o *Options) FollowerConfig(stateFile string) (c follow.Config, saved state
 	if saved, err = ReadKeptState(stateFile); err != nil {
 		return c, nil, err
 	}
+	if saved == nil {
+		o.Streams.Notef("the state file %s is missing or empty, so a new one is started", stateFile)
+	}
 	writer, err := statefile.NewWriter(stateFile, saved)
 	c.SaveState = writer.Save
 	return c, saved, err
@@ -36,19 +39,30 @@ func (o *Options) FollowerConfig(stateFile string) (c follow.Config, saved state
 
 // ReadKeptState reads the file of --state-out, which need not exist yet.
 func ReadKeptState(path string) (statefile.Flows, error) {
-	if info, err := os.Stat(path); err != nil || info.Size() == 0 {
-		return nil, nil
-	}
-	saved, err := readStateFile(path)
+	saved, err := readIfWritten(path)
 	if err != nil {
 		return nil, problem.Usagef("--state-out %s: %v; the file was not changed: specify another file, or remove it", path, err)
 	}
 	return saved, nil
 }
 
+func readIfWritten(path string) (statefile.Flows, error) {
+	if info, err := os.Stat(path); err == nil && !info.Mode().IsRegular() && !info.IsDir() {
+		return nil, nil // a pipe or a device holds no earlier state, and reading it would block
+	}
+	saved, err := statefile.ReadFile(path)
+	if err != nil && !statefile.IsUnwritten(err) {
+		return nil, err
+	}
+	return saved, nil
+}
+
 // SaveState replaces one flow of a state file, and keeps the others. A file that cannot be read is replaced as a whole.
-func (m *Result) SaveState(ctx context.Context, path string) error {
-	saved, _ := ReadKeptState(path)
+func (o *Options) SaveState(ctx context.Context, m *Result, path string) error {
+	saved, err := readIfWritten(path)
+	if err != nil {
+		o.Streams.Notef("--state-out %s: %v; it is replaced, and what it recorded is lost", path, err)
+	}
 	s := operations.StateOf(m.Plan, m.Ledgers)
 	if old := saved.Find(s.Flow); old != nil && old.IsBetween(s.SourceID, s.TargetID) {
 		s.Facts = old.Facts

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"os"
 	"path/filepath"
 	"strings"
 
@@ -97,7 +96,7 @@ func (o *Options) lostClusterUnknown(saved statefile.Flows) error {
 }
 
 func (o *Options) readGivenState() (statefile.Flows, error) {
-	state, err := readStateFile(o.StateIn)
+	state, err := statefile.ReadFile(o.StateIn)
 	switch {
 	case err == nil:
 		return state, nil
@@ -112,7 +111,7 @@ func (o *Options) readGivenState() (statefile.Flows, error) {
 // readConfiguredState goes on without a file that is not written yet or is about another flow, and, while the source
 // lives, without one that cannot be read.
 func (o *Options) readConfiguredState(path, settings string) (statefile.Flows, error) {
-	state, err := readStateFile(path)
+	state, err := statefile.ReadFile(path)
 	switch {
 	case err != nil && o.SourceLost && !errors.Is(err, fs.ErrNotExist):
 		return nil, problem.Usagef("%s, the state file in %s: %v; pass another copy with --state, or rename the file to fail over without it: %s",
@@ -125,15 +124,6 @@ func (o *Options) readConfiguredState(path, settings string) (statefile.Flows, e
 	}
 	o.Streams.Notef("%s, the state file in %s, is not used: %v", path, settings, err)
 	return nil, nil
-}
-
-func readStateFile(path string) (statefile.Flows, error) {
-	file, err := os.Open(path)
-	if err != nil {
-		return nil, err
-	}
-	defer file.Close()
-	return statefile.ReadFlows(file)
 }
 
 // mayLeaveSourceOf is false if --flow says that another cluster is lost. The plan then says which flow the file is for.

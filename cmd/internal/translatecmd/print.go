@@ -69,7 +69,7 @@ func (o *translateOptions) saveFiles(ctx context.Context, m *planning.Result) er
 		// Do not overwrite a complete state file with a partial one: it is needed most when the source is failing.
 		fmt.Fprintf(o.Streams.Err, "%s was not updated, because some data could not be read; specify a new file to save the partial state\n", o.StateOut)
 	} else if o.StateOut != "" {
-		if err := m.SaveState(ctx, o.StateOut); err != nil {
+		if err := o.SaveState(ctx, m, o.StateOut); err != nil {
 			return problem.Usagef("--state-out: %v", err)
 		}
 		if !o.Quiet {

@@ -1,0 +1,41 @@
+package snapshot
+
+import "slices"
+
+// These identify the entry of Snapshot.FailedReads for a state file.
+const (
+	stateFileAPI    = "state file"
+	stateAbsent     = "absent"
+	stateUnreadable = "unreadable"
+)
+
+// UnreadState is a state file that a diagnosis had to do without.
+type UnreadState struct {
+	Why string // names the file
+	// Exists is false for a missing file, which may never have been written. One that exists may have recorded harm.
+	Exists bool
+}
+
+// SetUnreadState replaces the earlier value. state is nil if the file was read.
+func (s *Snapshot) SetUnreadState(state *UnreadState) {
+	s.FailedReads = slices.DeleteFunc(slices.Clone(s.FailedReads), isAboutStateFile)
+	if state == nil {
+		return
+	}
+	reason := UnknownReason{Code: stateAbsent, API: stateFileAPI, Why: state.Why}
+	if state.Exists {
+		reason.Code = stateUnreadable
+	}
+	s.FailedReads = append(s.FailedReads, reason)
+}
+
+// UnreadState returns nil if no state file was named, or if it was read.
+func (s *Snapshot) UnreadState() *UnreadState {
+	at := slices.IndexFunc(s.FailedReads, isAboutStateFile)
+	if at < 0 {
+		return nil
+	}
+	return &UnreadState{Why: s.FailedReads[at].Why, Exists: s.FailedReads[at].Code == stateUnreadable}
+}
+
+func isAboutStateFile(reason UnknownReason) bool { return reason.API == stateFileAPI }
