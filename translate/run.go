@@ -12,6 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 	"github.com/mm2doctor/mm2doctor/translate/fetch"
+	"github.com/mm2doctor/mm2doctor/translate/operations"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/planner"
 	"github.com/mm2doctor/mm2doctor/translate/search"
@@ -75,7 +76,7 @@ func (m Mirror) readState() (statefile.Flows, error) {
 	if m.StateFile == "" {
 		return nil, nil
 	}
-	return statefile.ReadFile(m.StateFile)
+	return operations.ReadStateFile(m.StateFile)
 }
 
 // ledgersFor tells the flows of a state file apart by their cluster IDs, since a Mirror has no aliases.

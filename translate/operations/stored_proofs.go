@@ -209,7 +209,7 @@ func (p *ProofFile) refresh() error {
 
 func (p *ProofFile) readEvidence() (none storedEvidence, _ error) {
 	if p.Role.isState() || IsStateFile(p.Path) {
-		flows, err := statefile.ReadFile(p.Path)
+		flows, err := ReadStateFile(p.Path)
 		return evidenceOfState(flows), err
 	}
 	file, err := os.Open(p.Path)

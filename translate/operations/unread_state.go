@@ -7,7 +7,6 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
-	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
 // ProofRole says why a ProofFile is read, and so what follows if it cannot be.
@@ -34,7 +33,7 @@ func readProofFiles(files []*ProofFile) (readable []*ProofFile, unread *snapshot
 		switch {
 		case file.Role == GivenProof:
 			return nil, nil, problem.Usagef("%s: %v; specify a readable plan, journal or state file, or leave it out", file.Path, err)
-		case file.Role == WaveJournal, file.Role == KeptState && statefile.IsUnwritten(err):
+		case file.Role == WaveJournal, file.Role == KeptState && IsStateUnwritten(err):
 		case errors.Is(err, fs.ErrNotExist):
 			unread = &snapshot.UnreadState{Why: fmt.Sprintf("the state file %s does not exist", file.Path)}
 		default:

@@ -50,8 +50,8 @@ func readIfWritten(path string) (statefile.Flows, error) {
 	if info, err := os.Stat(path); err == nil && !info.Mode().IsRegular() && !info.IsDir() {
 		return nil, nil // a pipe or a device holds no earlier state, and reading it would block
 	}
-	saved, err := statefile.ReadFile(path)
-	if err != nil && !statefile.IsUnwritten(err) {
+	saved, err := operations.ReadStateFile(path)
+	if err != nil && !operations.IsStateUnwritten(err) {
 		return nil, err
 	}
 	return saved, nil

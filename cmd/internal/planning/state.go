@@ -96,7 +96,7 @@ func (o *Options) lostClusterUnknown(saved statefile.Flows) error {
 }
 
 func (o *Options) readGivenState() (statefile.Flows, error) {
-	state, err := statefile.ReadFile(o.StateIn)
+	state, err := operations.ReadStateFile(o.StateIn)
 	switch {
 	case err == nil:
 		return state, nil
@@ -111,7 +111,7 @@ func (o *Options) readGivenState() (statefile.Flows, error) {
 // readConfiguredState goes on without a file that is not written yet or is about another flow, and, while the source
 // lives, without one that cannot be read.
 func (o *Options) readConfiguredState(path, settings string) (statefile.Flows, error) {
-	state, err := statefile.ReadFile(path)
+	state, err := operations.ReadStateFile(path)
 	switch {
 	case err != nil && o.SourceLost && !errors.Is(err, fs.ErrNotExist):
 		return nil, problem.Usagef("%s, the state file in %s: %v; pass another copy with --state, or rename the file to fail over without it: %s",
