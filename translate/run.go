@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"os"
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/collect"
@@ -12,7 +13,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 	"github.com/mm2doctor/mm2doctor/translate/fetch"
-	"github.com/mm2doctor/mm2doctor/translate/operations"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/planner"
 	"github.com/mm2doctor/mm2doctor/translate/search"
@@ -76,7 +76,12 @@ func (m Mirror) readState() (statefile.Flows, error) {
 	if m.StateFile == "" {
 		return nil, nil
 	}
-	return operations.ReadStateFile(m.StateFile)
+	file, err := os.Open(m.StateFile)
+	if err != nil {
+		return nil, err
+	}
+	defer file.Close()
+	return statefile.ReadFlows(file)
 }
 
 // ledgersFor tells the flows of a state file apart by their cluster IDs, since a Mirror has no aliases.
