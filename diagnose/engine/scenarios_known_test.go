@@ -18,7 +18,7 @@ var knownWrong = map[uint64]string{
 	4299: "",
 	4762: "audit-1: earliest repeats: 574, and it is {811 811}",
 	4793: "",
-	5298: "exit 0, and records are lost",
+	5298: "",
 	5462: "audit-0: read again: 767, and it is {462 628}",
 	5488: "reports-1: earliest repeats: 848 to 1656, and it is {0 0}",
 	5509: "",

@@ -91,9 +91,10 @@ func (e Evidence) boundaries(counted []Hole) []proof.OffsetPair {
 				pairs = append(pairs, h.start(), h.end())
 			}
 		}
-		// Replication began in the middle of the log, as it does after the target topic was recreated.
-		if first.Target == 0 && first.Source > e.Source.Start {
-			pairs = append(pairs, proof.OffsetPair{Source: e.Source.Start})
+		// Replication began in the middle of the log, as it does after the target topic was recreated. If the first offset
+		// syncs are gone, that still shows: the target has too few offsets below the oldest one.
+		if head := Between(proof.OffsetPair{Source: e.Source.Start}, first); head.ExceedsMarkers() || first.Target == 0 && head.Size() > 0 {
+			pairs = append(pairs, head.start())
 		}
 	}
 	for _, h := range counted {
