@@ -96,6 +96,9 @@ func suggestLogEnds(f *flow.Flow) *finding.SuggestedCommand {
 	if row, lacks := firstPartitionWhere(f, mayBeBelowLogStart); lacks && !slices.ContainsFunc(f.GroupPartitions, awaitsWorker) {
 		return new(repair.GetOffsetsCommand(f.Dst, row.TargetTopicName, " --time -2", "whether the target still has the unconsumed records"))
 	}
+	if command := suggestSourceTopic(f); command != nil && !slices.ContainsFunc(f.GroupPartitions, awaitsWorker) {
+		return command
+	}
 	if slices.ContainsFunc(f.GroupPartitions, func(row flow.GroupPartition) bool { return row.Part < 0 }) {
 		return describeAllGroupsCommand(f.Src, "the offsets of the groups that are listed only by name")
 	}

@@ -137,7 +137,7 @@ func isShownInPaste(l finding.Stage, row flow.GroupPartition) bool {
 		return row.SyncSummary().Known()
 	case l == finding.StageCheckpoints:
 		return row.Checkpoint().Known()
-	case l == finding.StageAccuracy && mayBeBelowLogStart(row):
+	case l == finding.StageAccuracy && (mayBeBelowLogStart(row) || hasUnexplainedGap(row)):
 		return false
 	}
 	return row.TargetOffset().Known() && row.Checkpoint().Known()
@@ -344,6 +344,9 @@ func summarizeStages(f *flow.Flow, out []finding.StageStatus, rows []assessedPar
 	}
 	if f.Model.IsFromPaste() && slices.ContainsFunc(rows, func(j assessedPartition) bool { return isChecked(j) && mayBeBelowLogStart(j.partition) }) {
 		out[4].Text += "; whether " + f.Target + " has deleted unconsumed records was not checked"
+	}
+	if f.Model.IsFromPaste() && slices.ContainsFunc(rows, func(j assessedPartition) bool { return isChecked(j) && hasUnexplainedGap(j.partition) }) {
+		out[4].Text += "; whether the gaps in the source's offsets mean aborted or missing records was not checked"
 	}
 	if n := countUnknownLogEnds(rows); n > 0 {
 		out[4].Text = fmt.Sprintf("%s could not be checked: the log end "+
