@@ -107,7 +107,8 @@ func quoteLogMessage(f *flow.Flow, message snapshot.LogMessage) string {
 var logAdvice = map[string]struct{ what, fix string }{
 	mm2.LineTargetGroupActive: {"the target rejects its commits because the group has members there",
 		"Stop the group's consumers on the target, unless they are meant to run there."},
-	mm2.LineAclDenied:     {"it lacks a permission", "Grant the ACL that the log line names; a commit needs READ on the group and on the target topic."},
+	mm2.LineAclDenied: {"it lacks a permission", "Grant the ACL that the log line names; a commit needs READ on the group and on the target topic. " +
+		"mm2doctor acls --for mm2 lists all that the configuration needs."},
 	mm2.LineCommitRefused: {"its commits on the target fail", "Fix the problem that the exception names; the next group offset sync commits again."},
 	mm2.LineSyncStoreLoadFailed: {"the checkpoint task did not load its offset syncs, and does nothing although it reports RUNNING",
 		"Fix the problem that the exception names, then restart the checkpoint connector."},

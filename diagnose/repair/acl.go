@@ -77,39 +77,82 @@ func grantStep(c *flow.Cluster, principal string, operations []string, resources
 	}
 }
 
+func isWiderThan(pattern, op access.Operation) bool {
+	coversName := pattern.Name == acl.Wildcard || strings.HasPrefix(op.Name, pattern.Name)
+	return pattern != op && pattern.Operation == op.Operation && pattern.Resource == op.Resource && coversName
+}
+
+// grants merges the operations by resource, without those that a prefix or the wildcard among them covers.
 func grants(rs []access.Operation) (out []acl.Grant) {
+	patterns := slices.DeleteFunc(slices.Clone(rs), func(r access.Operation) bool { return !r.IsPrefix && r.Name != acl.Wildcard })
 	for _, r := range rs {
+		if slices.ContainsFunc(patterns, func(pattern access.Operation) bool { return isWiderThan(pattern, r) }) {
+			continue
+		}
 		out = append(out, acl.Grant{Resource: acl.Resource{Kind: r.Resource, Name: r.Name, Prefixed: r.IsPrefix}, Operations: []string{r.Operation}})
 	}
 	return acl.MergeGrants(out)
 }
 
-// GrantACLsFixes returns two alternative fixes that add ACLs: with kafka-acls.sh, or in a Strimzi KafkaUser resource. The second is needed
-// because the User Operator removes ACLs that the resource does not list.
-func GrantACLsFixes(c *flow.Cluster, principal, text string, rs []access.Operation) []Fix {
-	var steps []Step
-	var rules []string
-	for _, g := range grants(rs) {
-		rules = append(rules, g.KafkaUserRule())
-		steps = append(steps, grantStep(c, principal, g.Operations, g.Resource))
+// ACLGrant is what one principal is to be allowed on one cluster.
+type ACLGrant struct {
+	Cluster   *flow.Cluster
+	Principal string
+	Missing   []access.Operation
+	Untested  []access.Operation // their ACLs may exist already, so an undo must not remove them
+}
+
+func (g ACLGrant) steps() (steps []Step) {
+	for _, missing := range grants(g.Missing) {
+		steps = append(steps, grantStep(g.Cluster, g.Principal, missing.Operations, missing.Resource))
 	}
-	return []Fix{{Mode: mm2.ModeKafka, Text: text, Steps: steps},
-		{
-			Mode:  mm2.ModeStrimzi,
-			Text:  "With the Strimzi User Operator on " + c.Alias + ": add these ACLs to spec.authorization.acls of the KafkaUser; the operator removes ACLs that kafka-acls.sh created for its users.",
-			Steps: kafkaUserSteps(principal, rules),
-		}}
+	for _, untested := range grants(without(g.Untested, g.Missing)) {
+		steps = append(steps, repeatedStep{ManualStep{
+			Text:    "add the ACLs that could not be tested on " + g.Cluster.Alias,
+			Program: shell.Run(aclCommand(g.Cluster, g.Principal, untested.Operations, untested.Resource)),
+			Undo:    "remove those of the ACLs that the principal did not have before",
+		}})
+	}
+	return steps
+}
+
+// GrantACLsFixes is GrantOnClustersFixes for operations that one cluster is known to deny.
+func GrantACLsFixes(c *flow.Cluster, principal, text string, missing []access.Operation) []Fix {
+	return GrantOnClustersFixes(text, ACLGrant{Cluster: c, Principal: principal, Missing: missing})
+}
+
+// GrantOnClustersFixes returns two alternative fixes that add ACLs: with kafka-acls.sh, or in a Strimzi KafkaUser resource. The second is needed
+// because the User Operator removes ACLs that the resource does not list.
+func GrantOnClustersFixes(text string, all ...ACLGrant) []Fix {
+	byTool, byOperator := Fix{Mode: mm2.ModeKafka, Text: text}, Fix{Mode: mm2.ModeStrimzi}
+	var aliases []string
+	for _, g := range all {
+		var rules []string
+		for _, grant := range grants(slices.Concat(g.Missing, g.Untested)) {
+			rules = append(rules, grant.KafkaUserRule())
+		}
+		user := acl.KafkaUserName(g.Principal)
+		if len(all) > 1 {
+			user += " of " + g.Cluster.Alias
+		}
+		aliases = append(aliases, g.Cluster.Alias)
+		byTool.Steps = append(byTool.Steps, g.steps()...)
+		byOperator.Steps = append(byOperator.Steps, kafkaUserSteps(user, rules)...)
+	}
+	byOperator.Text = "With the Strimzi User Operator on " + strings.Join(aliases, " and ") + ": add these ACLs to " +
+		"spec.authorization.acls of the KafkaUser; the operator removes ACLs that kafka-acls.sh created for its users."
+	return []Fix{byTool, byOperator}
 }
 
 // kafkaUserSteps returns a step for each rule or, if there are many, one for all.
-func kafkaUserSteps(principal string, rules []string) (steps []Step) {
+func kafkaUserSteps(user string, rules []string) (steps []Step) {
 	perStep, what, undo := 1, "this ACL", "remove that element"
 	if len(rules) > longestListedSeries {
 		perStep, what, undo = len(rules), "these ACLs", "remove those elements"
 	}
 	for part := range slices.Chunk(rules, perStep) {
 		step := ManualStep{
-			Text:       "add " + what + " to the KafkaUser " + acl.KafkaUserName(principal),
+			Text:       "add " + what + " to the KafkaUser " + user,
 			Properties: finding.NamedValues{{Name: "spec.authorization.acls[]", Value: strings.Join(part, ", ")}},
 			Fragment:   []string{"# spec.authorization.acls"},
 			Undo:       undo,

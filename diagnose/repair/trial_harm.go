@@ -100,12 +100,12 @@ func (t *trial) applicationTopics() (names []string) {
 	})
 }
 
-func without(names, removed []string) []string {
-	isRemoved := map[string]bool{}
-	for _, name := range removed {
-		isRemoved[name] = true
+func without[T comparable](items, removed []T) []T {
+	isRemoved := map[T]bool{}
+	for _, item := range removed {
+		isRemoved[item] = true
 	}
-	return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return isRemoved[name] })
+	return slices.DeleteFunc(slices.Clone(items), func(item T) bool { return isRemoved[item] })
 }
 
 // checkForNewLintError objects if the settings that the fix leaves have an error that the present ones do not have.

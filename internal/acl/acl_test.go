@@ -30,7 +30,7 @@ func TestResourcesForTopicPatterns(t *testing.T) {
 		"^(eu|us)-orders$": "eu-orders us-orders", "app-[12]": "app-1 app-2", `app-\d+-x`: "app-+", "orders?": "order orders",
 		"a.*|bc": "a+ bc", "x[^-]y": "x+", ".*": "*", "orders, .*-eu": "*", "(?i)orders": "*", "(?!test).*": "*", "": "",
 	} {
-		if got := formatResources(resourcesFor(kindTopic, list)); got != want {
+		if got := formatResources(ResourcesFor(kindTopic, list)); got != want {
 			t.Errorf("%q: %q, want %q", list, got, want)
 		}
 	}
@@ -42,7 +42,7 @@ func FuzzMatching(f *testing.F) {
 	f.Add("(eu|us)-[a-c]+, x?y", "us-ab")
 	f.Fuzz(func(t *testing.T, list, name string) {
 		granted := map[Resource]bool{}
-		for _, r := range resourcesFor(kindTopic, list) {
+		for _, r := range ResourcesFor(kindTopic, list) {
 			granted[r] = true
 		}
 		filter, err := mm2.NewFilter(list, "", false)

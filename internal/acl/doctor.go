@@ -36,10 +36,10 @@ func (b builder) addTranslate() {
 func (b builder) addDiagnose() {
 	for _, cluster := range []string{b.Source, b.Target} {
 		b.add(cluster, "list all groups; read broker configs and ACLs", wholeCluster, describe, describeConfigs)
-		b.add(cluster, "describe group members and offsets", literalResources(kindGroup, wildcard), describe)
+		b.add(cluster, "describe group members and offsets", literalResources(kindGroup, Wildcard), describe)
 		b.add(cluster, "log end offsets and topic configs, no records. Needed on all topics: "+
 			"brokers silently hide committed offsets on the others",
-			literalResources(kindTopic, wildcard), describe, describeConfigs)
+			literalResources(kindTopic, Wildcard), describe, describeConfigs)
 	}
 	b.add(b.names.OffsetSyncsCluster, "offset syncs", literalResources(kindTopic, b.names.OffsetSyncs), read)
 	b.addOppositeSyncs()

@@ -22,8 +22,8 @@ const (
 	kindTransaction = "TRANSACTIONAL_ID"
 )
 
-// wildcard is the literal resource name that matches every resource of a type.
-const wildcard = "*"
+// Wildcard is the literal resource name that matches every resource of a type.
+const Wildcard = "*"
 
 type Resource struct {
 	Kind     string `json:"resource"`

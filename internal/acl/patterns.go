@@ -15,10 +15,10 @@ const maxExpandedNames = 64
 // javaOnly matches regex syntax that Go and Java interpret differently: nested character classes, inline flags and backreferences.
 var javaOnly = lazy.MustCompile(`\[\]?[^\]]*(\[|&&)|\(\?[a-zA-Z-]|\\\d`)
 
-// resourcesFor converts a list of topic or group regexes to the narrowest literal and prefixed ACL resources that cover it. The dot in a
+// ResourcesFor converts a list of topic or group regexes to the narrowest literal and prefixed ACL resources that cover it. The dot in a
 // pattern such as "shop.orders" is treated as a plain dot, not as "any character".
-func resourcesFor(kind, list string) []Resource {
-	everything := []Resource{{Kind: kind, Name: wildcard}}
+func ResourcesFor(kind, list string) []Resource {
+	everything := []Resource{{Kind: kind, Name: Wildcard}}
 	var out []Resource
 	for _, pattern := range mm2.SplitList(list) {
 		tree, err := syntax.Parse(pattern, syntax.Perl)
@@ -95,6 +95,6 @@ func appendToLiterals(names []Resource, text string) []Resource {
 // aclsExceedPattern reports whether the ACLs for a regex cover more names than the regex matches. For example, "orders-[0-9]+" needs the prefix
 // "orders-".
 func aclsExceedPattern(pattern string) bool {
-	beginning := resourcesFor(kindTopic, strings.TrimSuffix(strings.TrimSuffix(pattern, "$"), ".*"))
-	return slices.ContainsFunc(beginning, func(r Resource) bool { return r.Prefixed || r.Name == wildcard })
+	beginning := ResourcesFor(kindTopic, strings.TrimSuffix(strings.TrimSuffix(pattern, "$"), ".*"))
+	return slices.ContainsFunc(beginning, func(r Resource) bool { return r.Prefixed || r.Name == Wildcard })
 }

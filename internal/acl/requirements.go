@@ -149,7 +149,7 @@ func isCovered(r Resource, by map[Resource]bool) bool {
 			return true
 		}
 	}
-	return by[r] || by[Resource{Kind: r.Kind, Name: wildcard}]
+	return by[r] || by[Resource{Kind: r.Kind, Name: Wildcard}]
 }
 
 func (b builder) addNote(format string, args ...any) {
@@ -179,14 +179,14 @@ func (b builder) isEnabled(connector conf.Component, key string) bool {
 func (b builder) includedResources(kind string, include conf.EffectiveSetting, filter *mm2.Filter) []Resource {
 	if filter == nil || strings.Contains(include.Value, "${") {
 		b.addNote("the settings do not show which %ss are replicated, so the ACLs cover all of them", strings.ToLower(kind))
-		return literalResources(kind, wildcard)
+		return literalResources(kind, Wildcard)
 	}
 	for _, pattern := range mm2.SplitList(include.Value) {
 		if aclsExceedPattern(pattern) {
 			b.addNote("ACLs support only names and prefixes, so they cover more %ss than %s matches", strings.ToLower(kind), pattern)
 		}
 	}
-	return resourcesFor(kind, include.Value)
+	return ResourcesFor(kind, include.Value)
 }
 
 func (b builder) replicatedTopics() []Resource {
@@ -207,7 +207,7 @@ func (b builder) replicatedGroups() []Resource {
 func (b builder) remoteTopics(topics []Resource) (out []Resource) {
 	policy := b.Policy()
 	for _, topic := range topics {
-		if topic.Name == wildcard {
+		if topic.Name == Wildcard {
 			topic = Resource{Kind: kindTopic, Prefixed: true}
 		}
 		name, known := policy.FormatRemoteTopic(b.Source, topic.Name)
@@ -215,7 +215,7 @@ func (b builder) remoteTopics(topics []Resource) (out []Resource) {
 			b.addNote("the settings do not show how %s names target topics, so the ACLs cover all topics on %s", policy.ShortClass(), b.Target)
 		}
 		if !known || name == "" {
-			return literalResources(kindTopic, wildcard)
+			return literalResources(kindTopic, Wildcard)
 		}
 		out = append(out, Resource{kindTopic, name, topic.Prefixed})
 	}

@@ -28,6 +28,7 @@ type Result struct {
 	Step        *steps.Step
 	Cluster     *flow.Cluster
 	Name        string // of the topic, group or transactional id
+	isPrefix    bool   // the need is on every name that begins with Name
 	SourceTopic string // set if the resource is a source or target topic
 	IsOpposite  bool   // the need is that of the opposite direction's worker
 
@@ -81,7 +82,7 @@ func (r Result) String() string {
 }
 
 func (r Result) operation() access.Operation {
-	return access.Operation{Operation: r.Operation, Resource: r.On.ACLType(), Name: r.Name}
+	return access.Operation{Operation: r.Operation, Resource: r.On.ACLType(), Name: r.Name, IsPrefix: r.isPrefix}
 }
 
 // Results are tested needs, in the order of the table.

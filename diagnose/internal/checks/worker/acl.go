@@ -335,7 +335,7 @@ func hiddenExceptionsText(c *flow.Cluster, denied []access.Operation) string {
 	return " (harmless if " + strings.Join(exceptions, " or ") + ", which the brokers do not show)"
 }
 
-// Fixes grants, per cluster, the permissions that any of the merged problems lacks.
+// Fixes grants the permissions that any of the merged problems lacks.
 func (d aclDenial) Fixes(m check.MergedFinding) []repair.Fix {
 	f := d.flow
 	var onSource, onTarget []access.Operation
@@ -347,9 +347,8 @@ func (d aclDenial) Fixes(m check.MergedFinding) []repair.Fix {
 			onSource, onTarget = append(onSource, p.onSource...), append(onTarget, p.onTarget...)
 		}
 	}
-	fixes := grantACLsFixes(f, f.Src, walk.PrincipalOn(f, f.Src), onSource)
-	if fixes = append(fixes, grantACLsFixes(f, f.Dst, walk.PrincipalOn(f, f.Dst), onTarget)...); len(fixes) > 0 {
-		return fixes
+	if len(onSource)+len(onTarget) > 0 {
+		return grantACLsFixes(f, refusalOfConnectors(f, f.Src, onSource), refusalOfConnectors(f, f.Dst, onTarget))
 	}
 	// The denial is known only from MirrorMaker 2's log, so the fix cannot name the exact ACLs to grant.
 	text := "Grant MirrorMaker 2's principal access to the resource named in the log message, then restart " +
@@ -363,51 +362,14 @@ func (d aclDenial) Fixes(m check.MergedFinding) []repair.Fix {
 	return repair.KafkaFix(text, repair.RestartToFirstCommitMs(f), list, restart)
 }
 
-func grantACLsFixes(f *flow.Flow, c *flow.Cluster, principal string, denied []access.Operation) []repair.Fix {
-	if len(denied) == 0 {
-		return nil
-	}
-	text := fmt.Sprintf("Grant MirrorMaker 2 the missing permissions on %s. Run the commands as a principal that may "+
-		"alter ACLs. Then restart the connectors, because they do not retry every denied request.", c.Alias)
-	principal = cmp.Or(principal, unknownPrincipal)
-	if principal == unknownPrincipal {
-		text += " PRINCIPAL is the name that MirrorMaker 2 authenticates as."
-	}
-	authorizer, _ := c.Authorizer()
-	toAllow, removeDenyACLs := repair.PlanACLChanges(c, authorizer.ByResource(), principal, denied, true)
-	if len(removeDenyACLs) > 0 {
-		text += " A DENY ACL overrides every ALLOW ACL and must be removed."
-	}
-	if slices.ContainsFunc(denied, authorizer.MayAllowEveryone) {
-		text += " First check that " + access.KeyAllowIfNoACL + " is false: otherwise the first ACL of a resource " +
-			"locks all others out."
-	}
-	var setOffsets []repair.Step
-	if slices.Contains(denied, access.TopicOperation("WRITE", f.SyncsTopic)) {
-		setOffsets = repair.SetExactOffsetsSteps(f, f.GroupPartitions)
-	}
-	if len(setOffsets) > 0 {
-		text += " MirrorMaker 2 does not write rejected offset syncs again. Set the groups' offsets using a " +
-			"principal that may read the topics and commit on " + f.Target + "."
-	}
-	restart := []repair.Step{restartStep(f, connectorsToRestart(f, c, denied))}
-	var out []repair.Fix
-	for _, fix := range repair.GrantACLsFixes(c, principal, text, toAllow) {
-		if fix.Mode == mm2.ModeStrimzi && (len(toAllow) == 0 || f.Mode != mm2.ModeStrimzi) {
-			continue // the fix that edits a KafkaUser only makes sense with Strimzi, and only for adding ACLs
-		}
-		fix.Steps = slices.Concat(removeDenyACLs, fix.Steps, restart, setOffsets)
-		fix.WaitMs = repair.RestartToFirstCommitMs(f)
-		out = append(out, fix)
-	}
-	return out
-}
-
 // connectorsToRestart returns the connectors to restart after granting the operations. The source connector reads
 // source topics and writes target topics and offset syncs; all other permissions are the checkpoint connector's.
 func connectorsToRestart(f *flow.Flow, c *flow.Cluster, granted []access.Operation) repair.RestartStep {
 	var source, checkpoint bool
 	for _, r := range granted {
+		if r.Operation == "ALTER_CONFIGS" {
+			continue // the source connector tries that again at each sync of topic settings
+		}
 		readsTargetOrSyncs := r.Operation == "READ" && (c == f.Dst || r.Name == f.SyncsTopic)
 		isOfWorker := r.Resource == "TRANSACTIONAL_ID" || r.Name == f.WorkerName(mm2.OffsetStorageTopic)
 		if isOfWorker {

@@ -21,7 +21,11 @@ func (p UnmetNeed) Fixes(check.MergedFinding) []repair.Fix {
 	alias, wait := r.Cluster.Alias, repair.RestartToFirstCommitMs(f)
 	switch r.Kind {
 	case steps.ACL:
-		return grantACLsFixes(f, r.Cluster, r.Principal, p.denied())
+		other := f.Src
+		if r.Cluster == f.Src {
+			other = f.Dst
+		}
+		return grantACLsFixes(f, refusal{r.Cluster, r.Principal, p.denied()}, refusalOfConnectors(f, other, nil))
 	case steps.Replicas:
 		if r.Limit == 0 {
 			return repair.KafkaFix("Start any broker of "+alias+" that is down, or set "+r.Settings[0].Key+" to a value that it allows.", wait, p.restart())

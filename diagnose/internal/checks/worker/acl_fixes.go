@@ -1,0 +1,103 @@
+package worker
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/walk"
+	"github.com/mm2doctor/mm2doctor/diagnose/repair"
+	"github.com/mm2doctor/mm2doctor/internal/acl/access"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+)
+
+// refusal is what one cluster is seen to deny to one of MirrorMaker 2's principals.
+type refusal struct {
+	cluster   *flow.Cluster
+	principal string // "" if unknown
+	denied    []access.Operation
+}
+
+// aclChanges collects the parts of a fix that grants ACLs on one cluster or both.
+type aclChanges struct {
+	flow     *flow.Flow
+	aliases  []string
+	removals []repair.Step // of DENY ACLs
+	grants   []repair.ACLGrant
+	restart  repair.RestartStep
+	notes    []string
+}
+
+// grantACLsFixes grants all that the configuration needs and that the principals are not known to have: MirrorMaker 2 stops at
+// its first denied request, which hides the others. A refusal without operations counts only if its cluster will stop the flow.
+func grantACLsFixes(f *flow.Flow, refusals ...refusal) []repair.Fix {
+	changes := aclChanges{flow: f}
+	var setOffsets []repair.Step
+	for _, r := range refusals {
+		if shortfall := walk.ShortfallOf(f, r.cluster, r.principal); len(r.denied) > 0 || shortfall.StopsReplication {
+			changes.add(r, shortfall)
+		}
+		if slices.Contains(r.denied, access.TopicOperation("WRITE", f.SyncsTopic)) {
+			setOffsets = repair.SetExactOffsetsSteps(f, f.GroupPartitions)
+		}
+	}
+	changes.noteIf(len(setOffsets) > 0, "MirrorMaker 2 does not write rejected offset syncs again. Set the groups' offsets "+
+		"using a principal that may read the topics and commit on "+f.Target+".")
+
+	var out []repair.Fix
+	for _, fix := range repair.GrantOnClustersFixes(changes.text(), changes.grants...) {
+		if fix.Mode == mm2.ModeStrimzi && (len(fix.Steps) == 0 || f.Mode != mm2.ModeStrimzi) {
+			continue // the fix that edits a KafkaUser only makes sense with Strimzi, and only for adding ACLs
+		}
+		fix.Steps = slices.Concat(changes.removals, fix.Steps, []repair.Step{restartStep(f, changes.restart)}, setOffsets)
+		fix.WaitMs = repair.RestartToFirstCommitMs(f)
+		out = append(out, fix)
+	}
+	return out
+}
+
+// add removes only the DENY ACLs that the finding names. Any other may be meant to keep a topic from being replicated.
+func (c *aclChanges) add(r refusal, shortfall walk.Shortfall) {
+	principal := cmp.Or(r.principal, unknownPrincipal)
+	authorizer, whyUnknown := r.cluster.Authorizer()
+	toAllow, removals := repair.PlanACLChanges(r.cluster, authorizer.ByResource(), principal, r.denied, true)
+	c.aliases, c.removals = append(c.aliases, r.cluster.Alias), append(c.removals, removals...)
+	c.grants = append(c.grants, repair.ACLGrant{
+		Cluster:   r.cluster,
+		Principal: principal,
+		Missing:   slices.Concat(toAllow, shortfall.Denied),
+		Untested:  shortfall.Untested,
+	})
+
+	all := slices.Concat(r.denied, shortfall.Denied, shortfall.Untested)
+	if restart := connectorsToRestart(c.flow, r.cluster, all); c.restart == nil {
+		c.restart = restart
+	} else if !slices.Equal(restart, c.restart) {
+		c.restart = flow.SourceAndCheckpointConnectors
+	}
+
+	mayLockOut := whyUnknown != nil && len(shortfall.Untested) > 0 || slices.ContainsFunc(all, authorizer.MayAllowEveryone)
+	c.noteIf(r.principal == "", "PRINCIPAL is the name that MirrorMaker 2 authenticates as.")
+	c.noteIf(len(removals) > 0, "A DENY ACL overrides every ALLOW ACL and must be removed.")
+	c.noteIf(mayLockOut, "First check that "+access.KeyAllowIfNoACL+" is false: otherwise the first ACL of a resource locks all others out.")
+	c.noteIf(shortfall.MayLackACLSync, "Alter on the cluster is left out: only sync.topic.acls.enabled needs it.")
+}
+
+func (c *aclChanges) noteIf(applies bool, sentence string) {
+	if applies && !slices.Contains(c.notes, sentence) {
+		c.notes = append(c.notes, sentence)
+	}
+}
+
+func (c *aclChanges) text() string {
+	grant := fmt.Sprintf("Grant MirrorMaker 2 the permissions that its configuration needs on %s. Then restart the "+
+		"connectors, because they do not retry every denied request.", strings.Join(c.aliases, " and "))
+	return strings.Join(append([]string{grant}, c.notes...), " ")
+}
+
+// refusalOfConnectors returns a refusal to the principal of the flow's connectors.
+func refusalOfConnectors(f *flow.Flow, c *flow.Cluster, denied []access.Operation) refusal {
+	return refusal{c, walk.PrincipalOn(f, c), denied}
+}
