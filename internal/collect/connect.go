@@ -63,7 +63,7 @@ type MirrorConnector struct {
 	IsMSKConnect                bool                    // run by MSK Connect, which does not expose the Connect REST API
 	ARN                         string                  // set if the connector was read from MSK Connect's description of it
 
-	sourceTask map[string]string // the settings of one task of a running source connector
+	task map[string]string // the settings of one task of a running connector
 }
 
 func (m MirrorConnector) SourceAlias() string { return m.Properties["source.cluster.alias"] }
@@ -365,8 +365,8 @@ func (c *ConnectClient) readTasks(ctx context.Context, m *MirrorConnector) {
 		return
 	}
 	m.TaskCount = len(tasks)
-	if m.Class == "MirrorSourceConnector" && len(tasks) > 0 {
-		m.sourceTask = tasks[0].Config
+	if len(tasks) > 0 {
+		m.task = tasks[0].Config
 	}
 	var partitions []string
 	for _, t := range tasks {

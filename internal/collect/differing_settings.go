@@ -49,10 +49,7 @@ func (files ConfigFiles) differingKeys(f *snapshot.Flow, m MirrorConnector, runn
 func storedConnectors(recs map[string]configRecord) (connectors []MirrorConnector) {
 	for _, class := range connectorClasses {
 		if stored := recs["connector-"+class].value; stored != nil {
-			m := MirrorConnector{Class: class, Properties: stored.Properties}
-			if class == "MirrorSourceConnector" {
-				m.sourceTask = storedSourceTask(recs)
-			}
+			m := MirrorConnector{Class: class, Properties: stored.Properties, task: storedTask(recs, class)}
 			connectors = append(connectors, m)
 		}
 	}

@@ -43,13 +43,6 @@ func typeOf(key string) conf.Type {
 	return definition.Type
 }
 
-// IsReadFromTaskConfig reports whether a source connector's setting is one of its tasks' consumers. A task reads those
-// from its own copy of the connector's settings. That copy is renewed some seconds after a change, and never if the
-// connector's worker cannot reach the leader (KAFKA-10586).
-func IsReadFromTaskConfig(key string) bool {
-	return strings.HasPrefix(key, "consumer.") || strings.HasPrefix(key, "source.consumer.")
-}
-
 // MayDifferByHost reports whether two correct copies of a file may differ in a setting. Each host has its own
 // addresses, paths and logins, and each worker takes its own settings from its own file.
 func MayDifferByHost(key string) bool {

@@ -131,7 +131,7 @@ func (p driftedConfig) Finding() *finding.Finding {
 		p.describeDedicated(fd)
 	}
 	if !slices.ContainsFunc(p.diffs, settingDiff.isInConnectorConfig) {
-		fd.Cause += ". If the source connector shows the file's values, its tasks have not received them: check that its " +
+		fd.Cause += ". If the connector shows the file's values, its tasks have not received them: check that its " +
 			"worker can reach the leader's REST address"
 	}
 	return fd

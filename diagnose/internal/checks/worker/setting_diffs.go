@@ -66,9 +66,10 @@ func hasValue(e snapshot.ConfigEntry) bool { return e.Key != "" && !e.Hidden }
 
 func (d settingDiff) hasBothValues() bool { return hasValue(d.file) && hasValue(d.running) }
 
-// isInConnectorConfig is false for a difference that only the source tasks may have.
+// isInConnectorConfig is false for a difference that only the tasks may have.
 func (d settingDiff) isInConnectorConfig() bool {
-	return d.connector != flow.SourceConnectorClass || !drift.IsReadFromTaskConfig(d.key)
+	component, _ := conf.ComponentForClass(d.connector)
+	return !drift.IsReadFromTaskConfig(component, d.key)
 }
 
 // usesLegacyName reports whether a setting is given under its older name, such as groups.blacklist.
