@@ -38,7 +38,7 @@ func IsLogMessageStale(f *flow.Flow, s snapshot.LogMessage) bool {
 	case age <= f.GroupSyncDeadlineMs():
 		return false
 	case s.Group != "":
-		return isGroupSynced(f, s.Group)
+		return isGroupSynced(f, s.Group) || hasStoppedRecurring(f, s) && isGroupKeepingUp(f, s.Group, lastSeenInUTC(f, s))
 	}
 	return lastWriteTime(f, s.Topic) > lastSeenInUTC(f, s)
 }
@@ -158,6 +158,29 @@ func isGroupSynced(f *flow.Flow, group string) bool {
 		_, _, waits := offsetbounds.PendingCheckpoint(row, row.SourceOffset().ValueOr(-1))
 		return row.KnownToPassCheckpointFilters() && (!committed || behind || waits)
 	})
+}
+
+// hasStoppedRecurring reports whether the log goes on without a message for longer than a checkpoint and its commit take.
+func hasStoppedRecurring(f *flow.Flow, s snapshot.LogMessage) bool {
+	return logEndTime(f, s)-s.LastSeen > f.CheckpointDeadlineMs()+f.GroupSyncDeadlineMs()
+}
+
+// isGroupKeepingUp reports whether the group has had a checkpoint since a time (Unix ms), and no commit on the target is
+// overdue. A group that is consuming nearly always has a checkpoint or a commit pending.
+func isGroupKeepingUp(f *flow.Flow, group string, since int64) bool {
+	hasNewCheckpoint := false
+	for _, row := range f.PartitionsOfGroup(group) {
+		if !row.KnownToPassCheckpointFilters() {
+			continue
+		}
+		checkpoint, _, isCommitted, isBehind := row.CompareTargetWithCheckpoint()
+		isPending := f.Model.SnapshotEndMs-offsetbounds.CheckpointUncommittedSince(checkpoint) <= f.GroupSyncDeadlineMs()
+		if !isCommitted || isBehind && !isPending {
+			return false
+		}
+		hasNewCheckpoint = hasNewCheckpoint || checkpoint.Time > since
+	}
+	return hasNewCheckpoint
 }
 
 // lastWriteTime returns when MirrorMaker 2 last wrote to the topic, in Unix ms. For a replicated topic, it uses the time of that topic's
