@@ -3,10 +3,12 @@ package repair
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -25,10 +27,20 @@ func (m *flowModel) hasRestartedSourceTasks() bool {
 
 var restartWarnings flow.Cache[string]
 
-// RestartWarning says what a restart of the source tasks would replicate again. It is empty unless they are seen to be
-// late in storing their offsets.
-func RestartWarning(f *flow.Flow) string { return restartWarnings.PerFlow(f, describeUnstoredOffsets) }
+// RestartWarning says what harm a start or restart of the source tasks may do, or returns "".
+func RestartWarning(f *flow.Flow) string {
+	return strings.TrimSpace(describeFailover(f) + " " + restartWarnings.PerFlow(f, describeUnstoredOffsets))
+}
 
+func describeFailover(f *flow.Flow) string {
+	if !residence.HasRecordedFailover(f) {
+		return ""
+	}
+	return fmt.Sprintf("Groups have failed over along this flow, and starting its tasks may send them old records. If you "+
+		"stopped it for that reason, keep it stopped: mm2doctor cutover status shows what is left on %s.", f.Source)
+}
+
+// describeUnstoredOffsets is empty unless the tasks are seen to be late in storing their offsets.
 func describeUnstoredOffsets(f *flow.Flow) string {
 	var partitions []string
 	var records int64

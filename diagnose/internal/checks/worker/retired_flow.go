@@ -7,7 +7,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 )
 
 // retiredFlow is a flow that is stopped after its groups have left the source.
@@ -55,15 +54,4 @@ func (p retiredFlow) Fixes(check.MergedFinding) []repair.Fix {
 		text += " Stop its checkpoint connector, or add the groups to groups.exclude."
 	}
 	return repair.KafkaFix(text, 0, repair.CutoverStatusStep(f))
-}
-
-// afterFailoverCaveat returns a sentence for a fix that starts a flow, if the history has a failover along it.
-// Otherwise it returns "".
-func afterFailoverCaveat(f *flow.Flow) string {
-	if !residence.HasRecordedFailover(f) {
-		return ""
-	}
-	return fmt.Sprintf("Groups have failed over along this flow, and it would send them old records. If you "+
-		"stopped it for that reason, keep it stopped: mm2doctor cutover status shows what is left on %s. "+
-		"Otherwise: ", f.Source)
 }

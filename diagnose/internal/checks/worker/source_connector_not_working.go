@@ -88,7 +88,7 @@ func (p stoppedSourceConnector) Finding() *finding.Finding {
 func (p stoppedSourceConnector) Fixes(check.MergedFinding) []repair.Fix {
 	f := p.flow
 	if activity.PausedOrStoppedState(f, flow.SourceConnectorClass) != "" {
-		text := afterFailoverCaveat(f) + "Resume the connector."
+		text := "Resume the connector."
 		return repair.MM2Fix(text, resumeWaitMs(f), repair.ResumeStep(flow.SourceConnectorClass))
 	}
 	text := "Correct what made the connector fail (its log has the stack trace), then restart " +
@@ -127,7 +127,8 @@ func (p stoppedProcess) Finding() *finding.Finding {
 }
 
 func (p stoppedProcess) Fixes(check.MergedFinding) []repair.Fix {
-	text := afterFailoverCaveat(p.flow) + "Start " + repair.DeploymentPhrasesFor(p.flow).WhatToRestart +
+	text := "Start " + repair.DeploymentPhrasesFor(p.flow).WhatToRestart +
 		" again, and check the end of its log for why it stopped."
-	return repair.MM2Fix(text, resumeWaitMs(p.flow), repair.RestartStep{flow.CheckpointConnectorClass})
+	start := repair.RestartStep{flow.CheckpointConnectorClass}
+	return []repair.Fix{{Text: text, WaitMs: resumeWaitMs(p.flow), Steps: []repair.Step{start}, RestartsSourceTasks: true}}
 }
