@@ -54,9 +54,14 @@ func ShortfallOf(f *flow.Flow, c *flow.Cluster, principal string) (s Shortfall) 
 	return s
 }
 
+// isEssential reports whether the present records and group offsets depend on the permission.
+func (p permission) isEssential() bool {
+	isOfMainStep := p.Step.Role == steps.WorkerStart || p.Step.Role == steps.Replication && p.Step.ID != steps.AddPartitions
+	return isOfMainStep && !p.IsOptional && !p.isPattern
+}
+
 func (p permission) stopsReplication() bool {
-	isEssential := p.Step.Role == steps.WorkerStart || p.Step.Role == steps.Replication && p.Step.ID != steps.AddPartitions
-	return isEssential && !p.IsOptional && !p.MayBeAllowed && !p.isPattern && !hasTrace(p.flow, p.Step)
+	return p.isEssential() && !p.MayBeAllowed && !hasTrace(p.flow, p.Step)
 }
 
 func testPermissions(f *flow.Flow, c *flow.Cluster, principal string) (tested []permission) {
@@ -90,6 +95,10 @@ func (p permission) evaluate() State {
 	isHidden := p.hasSameCredentials() && brokersAnswer(p.flow, p.Cluster, p.operation().ImpliedDescribe()) == tristate.No
 	if isOpen && !isHidden && hasTrace(p.flow, p.Step) {
 		return Met
+	}
+	// The first ACL of a resource may lock all others out. In a flow that works, a mere suspicion is not worth that.
+	if state == Unmet && p.MayBeAllowed && hasTrace(p.flow, steps.WriteCheckpoints.Step()) {
+		return notNeeded
 	}
 	return state
 }

@@ -39,7 +39,7 @@ func grantACLsFixes(f *flow.Flow, refusals ...refusal) []repair.Fix {
 		if shortfall := walk.ShortfallOf(f, r.cluster, r.principal); len(r.denied) > 0 || shortfall.StopsReplication {
 			changes.add(r, shortfall)
 		}
-		if slices.Contains(r.denied, access.TopicOperation("WRITE", f.SyncsTopic)) {
+		if slices.Contains(r.denied, access.TopicOperation("WRITE", f.SyncsTopic)) && slices.ContainsFunc(f.GroupPartitions, mayHaveLostSyncs) {
 			setOffsets = repair.SetExactOffsetsSteps(f, f.GroupPartitions)
 		}
 	}
@@ -58,16 +58,26 @@ func grantACLsFixes(f *flow.Flow, refusals ...refusal) []repair.Fix {
 	return out
 }
 
+// mayHaveLostSyncs is false if nothing suggests that a record has been replicated yet.
+func mayHaveLostSyncs(row flow.GroupPartition) bool {
+	if end, isKnown := row.TargetLogEndOffset(); isKnown {
+		return end > 0
+	}
+	f := row.Flow
+	return !row.TargetTopic().Absent() && !walk.IsDenied(f, f.Dst, access.TopicOperation("WRITE", row.TargetTopicName))
+}
+
 // add removes only the DENY ACLs that the finding names. Any other may be meant to keep a topic from being replicated.
 func (c *aclChanges) add(r refusal, shortfall walk.Shortfall) {
 	principal := cmp.Or(r.principal, unknownPrincipal)
 	authorizer, whyUnknown := r.cluster.Authorizer()
 	toAllow, removals := repair.PlanACLChanges(r.cluster, authorizer.ByResource(), principal, r.denied, true)
+	alsoToAllow, _ := repair.PlanACLChanges(r.cluster, authorizer.ByResource(), principal, shortfall.Denied, true)
 	c.aliases, c.removals = append(c.aliases, r.cluster.Alias), append(c.removals, removals...)
 	c.grants = append(c.grants, repair.ACLGrant{
 		Cluster:   r.cluster,
 		Principal: principal,
-		Missing:   slices.Concat(toAllow, shortfall.Denied),
+		Missing:   slices.Concat(toAllow, alsoToAllow),
 		Untested:  shortfall.Untested,
 	})
 
