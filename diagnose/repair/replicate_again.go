@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
 // ReplicateFromStartFix returns a fix that replicates partitions again from the beginning, by deleting the source connector's stored
@@ -89,24 +88,4 @@ func RecreatedTargetPartitions(f *flow.Flow, rows []flow.GroupPartition) []flow.
 // WasReplicated reports whether the partition passes the topic filter and has been replicated before.
 func WasReplicated(p flow.GroupPartition) bool {
 	return p.Flow.CheckpointTopicFilterDecision(p.Topic).Passes && (p.SyncSummary().Known() || p.Flow.LastReplicatedOffset(p.Topic, p.Part).Known())
-}
-
-// RebuildCheckpointsFix returns a fix that deletes the wrong target offsets. It also deletes the checkpoints, which
-// MirrorMaker 2 3.7.1+ would reload at startup. needsUpgrade adds an upgrade step, because releases up to 3.4.0 would
-// compute the same wrong offsets again.
-func RebuildCheckpointsFix(f *flow.Flow, rows []flow.GroupPartition, needsUpgrade bool) Fix {
-	who := "MirrorMaker 2"
-	if f.RunsOnConnect() {
-		who = "the checkpoint connector"
-	}
-	fix := Fix{WaitMs: RestartToFirstCommitMs(f), Text: fmt.Sprintf("Stop %[1]s. On %[2]s, delete the checkpoints "+
-		"topic and the wrong offsets of idle groups. Then start %[1]s again.", who, f.Target)}
-	steps := append([]Step{DeleteCheckpointsTopicStep()}, DeleteTargetOffsetsSteps(rows)...)
-	if v := f.PossibleReleases().Version; needsUpgrade && (v.IsZero() || v.Before(3, 7, 1)) {
-		fix.Text = "Upgrade, because versions before 3.4.1 would compute the wrong offset again. While " + who +
-			" is stopped, delete the wrong checkpoints and offsets on " + f.Target + "."
-		steps = append([]Step{UpgradeStep(mm2.RecommendedRelease)}, steps...)
-	}
-	fix.Steps = WrapInStopAndStart([]string{flow.CheckpointConnectorClass}, steps...)
-	return fix
 }

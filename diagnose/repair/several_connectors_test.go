@@ -70,7 +70,8 @@ func TestStepsNameTheConnectorsConcerned(t *testing.T) {
 		{f, []Step{RestartSourceConnectorsStep(f, payments)}, "pay/restart"},
 		{f, []Step{SetConfigStep(f, "offset.lag.max", "0")}, "pay/config offset.lag.max=0"},
 		{f, []Step{SetConfigStep(f, "topics", "all")}, "by hand"},
-		{f, []Step{StopStep(source), deleteSourceOffsetsStep{partitions: payments}}, "pay/stop; ord/stop; pay/offsets"},
+		{f, []Step{StopStep(source), deleteSourceOffsetsStep{partitions: payments}}, // pay has a transform, and the target is unknown
+			"by hand; by hand; pay/stop; ord/stop; pay/offsets"},
 		{f, ExcludeGroupsFix(f, []string{"billing"}, "").Steps, "cp1/config groups.exclude=g1, billing"},
 		{f, UndoGroupExclusionFix(f, []string{"g2"}, "").Steps, "cp2/config groups.exclude="},
 		{f, []Step{ExcludeTopicsStep(f, []string{"payments"})},

@@ -63,7 +63,9 @@ func newTrial(f *flow.Flow, mode mm2.DeploymentMode) *trial {
 func (t *trial) render(fix Fix) finding.Fix {
 	f := t.main.Flow
 	mode := cmp.Or(fix.Mode, DeploymentMode(f))
-	if objection := t.run(fix.Steps); objection != nil {
+	steps, caution := withConfirmation(f, fix.Steps)
+	t.warnings = appendSentence(t.warnings, caution)
+	if objection := t.run(steps); objection != nil {
 		return finding.Fix{Mode: mode, Text: objection.text}
 	}
 	if f != nil && (fix.RestartsSourceTasks || t.main.hasRestartedSourceTasks()) {

@@ -180,6 +180,7 @@ func TestStoppedConnectorIsNeitherStoppedNorRestarted(t *testing.T) {
 	checkpoint := []string{flow.CheckpointConnectorClass}
 	f := estate(mm2.ModeConnect, func(_ *snapshot.Snapshot, f *snapshot.Flow) {
 		f.Tasks = snapshot.KnownFact([]snapshot.TaskStatus{{Connector: checkpoint[0], Task: -1, State: "STOPPED"}})
+		f.RunningConfig = configs("transforms=")
 	})
 	wantFix(t, try(f, WrapInStopAndStart(checkpoint, DeleteCheckpointsTopicStep())...), "Do it.", "delete the checkpoints", "resume")
 	wantFix(t, try(f, RestartStep(checkpoint)),
@@ -273,5 +274,16 @@ func TestPartOfAProcedureDeletesNoSharedTopic(t *testing.T) {
 	steps := RenderSteps(sharing, DeleteCheckpointsTopicStep())
 	if len(steps) != 1 || steps[0].Command != "" || !strings.Contains(steps[0].Text, "which c->b uses too") {
 		t.Errorf("a shared topic: %+v", steps)
+	}
+}
+
+func TestRestartOfSourceTasksWarnsOfAFailover(t *testing.T) {
+	f := estate(mm2.ModeConnect, func(_ *snapshot.Snapshot, f *snapshot.Flow) {
+		f.Moves = &snapshot.RecordedMoves{FailedOver: []string{"billing"}}
+	})
+	for connector, want := range map[string]bool{flow.SourceConnectorClass: true, flow.CheckpointConnectorClass: false} {
+		if text := try(f, RestartStep{connector}).Text; strings.HasPrefix(text, "Groups have failed over") != want {
+			t.Errorf("%s: %s", connector, text)
+		}
 	}
 }

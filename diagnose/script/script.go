@@ -96,6 +96,9 @@ func forwardStep(number int, step finding.FixStep) shell.Step {
 			out.Notes = append(out.Notes, step.Change()...)
 		}
 	}
+	if step.GoOnIf != "" {
+		out.Afterwards = shell.Confirm{"Go on only if " + step.GoOnIf + "."}
+	}
 	if step.Destructive {
 		out.Program = shell.Sequence{shell.Confirm{"This step destroys data."}, out.Program}
 	}

@@ -270,3 +270,10 @@ func TestServiceThatDoesNotResolveIsAQuestion(t *testing.T) {
 	run(t, "fix.sh", "", "only a pod can reach b.kafka.svc;", "")
 	run(t, "fix.sh", "yes\n", "DONE", "ran\n")
 }
+
+func TestScriptAsksAfterACommandThatSettlesADoubt(t *testing.T) {
+	look := finding.FixStep{Text: "look", Command: shell.Inline(logLine("look")), GoOnIf: "it is so"}
+	writeFix(t, look, stepOf("change", logLine("change"), nil))
+	run(t, "fix.sh", "yes\nno\n", "Go on only if it is so.", "look\n")
+	run(t, "fix.sh", "done\nyes\n", "DONE", "look\nchange\n")
+}

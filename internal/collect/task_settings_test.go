@@ -78,3 +78,23 @@ func flowOnConnect(t *testing.T, connector map[string]string, tasks []restTask) 
 	c.readConnect(t.Context(), f)
 	return f
 }
+
+func TestEachKindOfTaskKeepsItsOwnSettings(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct{ class, key, want string }{
+		{"MirrorSourceConnector", "offset.lag.max", "old"},
+		{"MirrorSourceConnector", "topics", "new"},
+		{"MirrorCheckpointConnector", "sync.group.offsets.enabled", "old"},
+		{"MirrorCheckpointConnector", "topics", "old"},
+		{"MirrorCheckpointConnector", "groups", "new"},
+	} {
+		m := storedConnectors(map[string]configRecord{
+			"connector-" + c.class:   {value: &storedConfig{Properties: map[string]string{c.key: "new"}}},
+			"task-" + c.class + "-0": {value: &storedConfig{Properties: map[string]string{"connector.class": c.class, c.key: "old"}}},
+			"commit-" + c.class:      {value: &storedConfig{Tasks: 1}},
+		})[0]
+		if got := m.settingsInEffect()[c.key]; got != c.want {
+			t.Errorf("%s of %s is the %s value", c.key, c.class, got)
+		}
+	}
+}

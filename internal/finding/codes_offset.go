@@ -72,7 +72,7 @@ var offsetCodes = []CodeInfo{
 	{
 		Code:     codes.CheckpointTopicUnknown,
 		Slug:     slugs.CheckpointTopicUnknown,
-		Slugs:    []Slug{slugs.PolicyMismatch, slugs.AliasMismatch, slugs.SeparatorMismatch},
+		Slugs:    []Slug{slugs.PolicyMismatch, slugs.AliasMismatch, slugs.SeparatorMismatch, slugs.CheckpointTopicBypassed},
 		Severity: Error,
 		Stage:    StageCheckpoints,
 		Title:    "The source and checkpoint connectors disagree on topic names",

@@ -56,6 +56,8 @@ type FixStep struct {
 	Fragment []string `json:"-"`
 	// LeavesFile is set if the command changes what runs, but not File, from which that may be deployed again.
 	LeavesFile bool `json:"-"`
+	// GoOnIf is what the command must show for the later steps to be right.
+	GoOnIf string `json:"-"`
 	// SetsExactOffsets is set if the step commits offsets beyond the checkpoints, which may take the records to confirm.
 	SetsExactOffsets bool `json:"-"`
 }

@@ -16,6 +16,9 @@ type Recreation struct {
 	DownstreamRewind                  *snapshot.OffsetSyncRewind
 	CheckpointBeforeFirstTargetRecord *snapshot.Checkpoint
 
+	// MayBeRerouted is set if a transform that renames the topic would explain BeyondTargetEnd as well: an offset sync has the
+	// offset at which a record was written, but not the topic (KIP-66).
+	MayBeRerouted bool
 	// LateStart is a recreation of the source that left no trace in the offset syncs.
 	LateStart *LateStart
 
@@ -97,6 +100,8 @@ func detectRecreation(row GroupPartition) (r Recreation) {
 	}
 	if end, ok := row.TargetLogEndOffset(); ok && highestDownstream.Downstream >= end {
 		r.BeyondTargetEnd = &SyncBeyondLogEnd{highestDownstream, end}
+		hasOtherEvidence := r.TargetID != nil || syncs.Newest.Downstream < end
+		r.MayBeRerouted = !hasOtherEvidence && row.SourceConnector().HasTransforms()
 	}
 	switch {
 	case r.HasSyncsOfOldTarget():

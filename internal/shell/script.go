@@ -19,6 +19,8 @@ type Step struct {
 	Program Statement
 	// Offered is a command that runs after Program, if the operator agrees.
 	Offered string
+	// Afterwards runs after Offered.
+	Afterwards Statement
 }
 
 // Script is a bash script that records its progress, so that it can be run again after an interruption.

@@ -48,6 +48,7 @@ func (w *scriptWriter) stepBody(step Step, isUndo bool) (lines []string) {
 		name := fmt.Sprintf("command_of_step_%d", step.Number)
 		w.functions = append(w.functions, function(name, []string{forScript(step.Offered)}))
 		lines = append(lines, "offer "+name+continuation+quoteText(step.Offered))
+		lines = append(lines, w.lines(step.Afterwards)...)
 	}
 	return lines
 }

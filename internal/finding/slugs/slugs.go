@@ -71,6 +71,7 @@ const (
 	CheckpointConnectorFailed     Slug = "checkpoint-connector-failed"
 	NoCheckpointTasks             Slug = "no-checkpoint-tasks"
 	CheckpointTopicUnknown        Slug = "checkpoint-topic-unknown"
+	CheckpointTopicBypassed       Slug = "checkpoint-topic-bypassed"
 	PolicyMismatch                Slug = "policy-mismatch"
 	AliasMismatch                 Slug = "alias-mismatch"
 	SeparatorMismatch             Slug = "separator-mismatch"

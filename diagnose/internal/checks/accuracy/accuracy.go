@@ -22,7 +22,7 @@ const kindCommitOnly = "in the group"
 // upgradeAndRebuildCheckpointsFix returns a fix that upgrades MirrorMaker 2 and rebuilds the checkpoints. Without the
 // upgrade, a version before 3.4.1 would compute the same wrong offset again.
 func upgradeAndRebuildCheckpointsFix(m check.MergedFinding) []repair.Fix {
-	return []repair.Fix{repair.RebuildCheckpointsFix(m.Flow, m.GroupPartitions(), true)}
+	return repair.WrongCheckpointsFixes(m.Flow, m.GroupPartitions(), true)
 }
 
 func addSourceOffset(fd *finding.Finding, row flow.GroupPartition) {

@@ -61,10 +61,17 @@ func (p offsetBeyondLogEnd) Finding() *finding.Finding {
 }
 
 func (offsetBeyondLogEnd) Fixes(m check.MergedFinding) []repair.Fix {
-	mayHaveCheckpoint := func(row flow.GroupPartition) bool { return !row.Checkpoint().Absent() }
-	if rows := m.GroupPartitions(); !slices.ContainsFunc(rows, mayHaveCheckpoint) && !slices.ContainsFunc(rows, flow.GroupPartition.ActiveOnTarget) {
+	if rows := m.GroupPartitions(); !slices.ContainsFunc(rows, mayHaveCheckpointBeyondEnd) {
 		text := "No checkpoint has this offset, so MirrorMaker 2 will not restore it. Rewind the group on " + m.Flow.Target + " with mm2doctor translate."
+		if slices.ContainsFunc(rows, flow.GroupPartition.ActiveOnTarget) {
+			text += " A group must have no members there for that."
+		}
 		return repair.KafkaFix(text, 0, repair.SetExactOffsetsSteps(m.Flow, rows, "--allow-rewind")...)
 	}
-	return []repair.Fix{repair.RebuildCheckpointsFix(m.Flow, m.GroupPartitions(), false)}
+	return repair.WrongCheckpointsFixes(m.Flow, m.GroupPartitions(), false)
+}
+
+func mayHaveCheckpointBeyondEnd(row flow.GroupPartition) bool {
+	end, _ := row.TargetLogEndOffset()
+	return row.Checkpoint().Unknown() || row.Checkpoint().OrZero().Downstream > end
 }

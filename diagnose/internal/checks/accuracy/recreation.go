@@ -18,17 +18,17 @@ func describeRecreation(fd *finding.Finding, row flow.GroupPartition, r flow.Rec
 	if r.TargetID != nil {
 		causes = append(causes, describeChangedID(fd, r.TargetID, row.TargetTopicName, f.Target))
 	}
-	const beyondEnd = "the %s topic was recreated or truncated. An offset sync refers to offset %d of %s-%d, but " +
+	const beyondEnd = "%s. An offset sync refers to offset %d of %s-%d, but " +
 		"that partition ends at %d on %s"
 	if b := r.BeyondSourceEnd; b != nil {
 		causes = append(causes,
-			fmt.Sprintf(beyondEnd, "source", b.Sync.Upstream, row.Topic, row.Part, b.End, f.Source))
+			fmt.Sprintf(beyondEnd, "the source topic was recreated or truncated", b.Sync.Upstream, row.Topic, row.Part, b.End, f.Source))
 		fd.AddEvidence("sync", formatSyncWithOffset(b.Sync))
 		fd.AddEvidence("end on "+f.Source, b.End)
 	}
 	if b := r.BeyondTargetEnd; b != nil {
 		causes = append(causes, fmt.Sprintf(beyondEnd,
-			"target", b.Sync.Downstream, row.TargetTopicName, row.Part, b.End, f.Target))
+			targetCause(row, r), b.Sync.Downstream, row.TargetTopicName, row.Part, b.End, f.Target))
 		fd.AddEvidence("sync", formatSyncWithOffset(b.Sync))
 		fd.AddEvidence("end of the copy", b.End)
 	}
@@ -44,6 +44,13 @@ func describeRecreation(fd *finding.Finding, row flow.GroupPartition, r flow.Rec
 			c.Upstream, c.Downstream, row.TargetTopicName, row.Part, row.SyncSummary().OrZero().Oldest.Upstream))
 	}
 	fd.Cause = strings.Join(causes, "; ")
+}
+
+func targetCause(row flow.GroupPartition, r flow.Recreation) string {
+	if r.MayBeRerouted || r.TargetID == nil && row.Flow.Settings().IsUnknown() {
+		return "the target topic was recreated, or a transform sends its records elsewhere"
+	}
+	return "the target topic was recreated or truncated"
 }
 
 // describeChangedID adds both topic IDs to the finding's evidence, and returns the text for its cause.

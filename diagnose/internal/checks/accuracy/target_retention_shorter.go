@@ -111,7 +111,10 @@ func (p deletedUnconsumedRecords) Fixes(m check.MergedFinding) []repair.Fix {
 	text := fmt.Sprintf("Before a failover, let the group keep consuming on %s until it is past the records that the "+
 		"target has deleted. Give the target topic the same retention as the source topic. Do not delete records "+
 		"from the target topic manually.", f.Source)
+	if repair.ServesOtherGroups(f, m.GroupPartitions()) {
+		return repair.KafkaFix(text, 0, steps...)
+	}
 	replicateAgain := repair.ReplicateFromStartFix(f, repair.RecreatedTargetPartitions(f, m.GroupPartitions()), steps...)
-	replicateAgain.Text = "If that is not possible: " + replicateAgain.Text
+	replicateAgain.Text = "Do this only if the group cannot consume them on " + f.Source + ". " + replicateAgain.Text
 	return append(repair.KafkaFix(text, 0, steps...), replicateAgain)
 }

@@ -104,7 +104,7 @@ func (p skippingCheckpoint) Finding() *finding.Finding {
 }
 
 func (skippingCheckpoint) Fixes(m check.MergedFinding) []repair.Fix {
-	return []repair.Fix{repair.RebuildCheckpointsFix(m.Flow, m.GroupPartitions(), m.Flow.MayExtrapolate())}
+	return repair.WrongCheckpointsFixes(m.Flow, m.GroupPartitions(), m.Flow.MayExtrapolate())
 }
 
 // skippingCommit is a target offset that skips records, for a group partition that has no checkpoint.

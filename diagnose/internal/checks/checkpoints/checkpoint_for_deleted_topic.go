@@ -204,6 +204,16 @@ func (p staleCheckpoints) Fixes(check.MergedFinding) []repair.Fix {
 			repair.DeploymentPhrasesFor(f).WhatToRestart, f.CheckpointsTopic)
 		return repair.MM2Fix(text, repair.RestartToFirstCommitMs(f), restartConnectorStep())
 	}
+	var affected []flow.GroupPartition
+	for _, t := range missing {
+		for _, c := range t.checkpoints {
+			affected = append(affected, f.ResolveGroupPartition(c.Group, t.upstream, c.Partition))
+		}
+	}
+	if repair.ServesOtherGroups(f, affected) {
+		return repair.MM2Fix("Leave these checkpoints, and list this finding under `ignore` in .mm2doctor.yaml. Only deleting the "+
+			"checkpoints topic would remove them, and other groups depend on it. Never write a tombstone: it breaks the topic's readers.", 0)
+	}
 	text := fmt.Sprintf("Remove the checkpoints for %s: stop the checkpoint connector, delete the checkpoints topic, "+
 		"and start the connector again. The connector then writes new checkpoints. Never write a tombstone to the "+
 		"checkpoints topic: a tombstone breaks its readers.",

@@ -147,7 +147,12 @@ func (c conflictingTypes) Fixes(check.MergedFinding) []repair.Fix {
 		Destructive: true,
 		Undo:        "none: its offsets there are lost",
 	}
-	return repair.KafkaFix(text+".", repair.NextCommitWaitMs(f), stop, deleteGroup)
+	inUse := repair.Doubt{
+		Alternative: "another application uses the group on " + f.Target,
+		Command:     tool + " --bootstrap-server " + repair.BootstrapArgs(f.Dst) + " --describe --group " + finding.ShellQuote(group),
+		GoOnIf:      "its topics and offsets are a leftover",
+	}
+	return repair.KafkaFix(text+".", repair.NextCommitWaitMs(f), stop, repair.JudgedStep{Step: deleteGroup, Doubt: inUse})
 }
 
 type consumerGroupConflict struct{ conflictingTypes }

@@ -151,7 +151,11 @@ func (p stalledPartition) abortTransactionFix() []repair.Fix {
 		return fmt.Sprintf("kafka-transactions.sh --bootstrap-server %s %s --topic %s --partition %d",
 			repair.BootstrapArgs(repair.AsAdmin(f.Src)), verb, finding.ShellQuote(p.row.Topic), p.row.Part)
 	}
-	show := repair.ManualStep{Text: "show the open transactions of the partition", Command: command("describe-producers")}
+	stillRuns := repair.Doubt{
+		Alternative: "the transaction's producer still runs",
+		Command:     command("describe-producers"),
+		GoOnIf:      "its last write is older than its transaction timeout",
+	}
 	abort := repair.ManualStep{
 		Text:        "abort the transaction, using the start offset shown",
 		Command:     fmt.Sprintf("%s --start-offset %d", command("abort"), p.blockedAt),
@@ -160,5 +164,5 @@ func (p stalledPartition) abortTransactionFix() []repair.Fix {
 	}
 	text := "Find the hanging transaction, and abort it if its producer is gone (kafka-transactions.sh from Kafka " +
 		"3.0 or newer)."
-	return repair.KafkaFix(text, activity.ReplicationDeadlines(f).FaultMs, show, abort)
+	return repair.KafkaFix(text, activity.ReplicationDeadlines(f).FaultMs, repair.JudgedStep{Step: abort, Doubt: stillRuns})
 }
