@@ -50,7 +50,7 @@ func (p toleratedErrors) describe() draft {
 }
 
 // findTransforms reports transforms after which the target's records differ from the source's. They are deliberate, so
-// this is only information, except for a Filter without a predicate, which drops everything.
+// this is only information, except for a router, and for a Filter without a predicate, which drops everything.
 func findTransforms(f *flow) (found problems) {
 	aliases, transforms := f.stringSetting(conf.SourceConnector, mm2.KeyTransforms)
 	if !transforms.isValid {
@@ -61,6 +61,10 @@ func findTransforms(f *flow) (found problems) {
 		p.class, p.typ = f.stringSetting(conf.SourceConnector, "transforms."+alias+".type")
 		p.effect = conf.EffectOfTransform(p.class)
 		if !p.typ.isValid || p.class == "" || p.effect == conf.KeepsRecords {
+			continue
+		}
+		if p.effect == conf.RenamesTopic {
+			found = append(found, newRouter(p.typ, alias))
 			continue
 		}
 		p.predicate, _ = f.StringSetting(conf.SourceConnector, "transforms."+alias+".predicate")

@@ -55,6 +55,21 @@ func TestDroppedAndChangedRecords(t *testing.T) {
 	}
 }
 
+func TestRouters(t *testing.T) {
+	const slug = "records-rerouted"
+	transform := oneFlow + "a->b.transforms = t\na->b.transforms.t.type = "
+	for _, c := range []slugCase{
+		{"by pattern", transform + "RegexRouter", slug, mm2.Version{}, "6:warning", "a.TOPIC"},
+		{"by time", transform + "org.apache.kafka.connect.transforms.TimestampRouter", slug, mm2.Version{}, "6:warning", ""},
+		{"by field", transform + "io.confluent.connect.transforms.ExtractTopic$Value", slug, mm2.Version{}, "6:warning", ""},
+		{"no checkpoints", transform + "RegexRouter\nemit.checkpoints.enabled = false", slug, mm2.Version{}, "6:info", ""},
+		{"unknown names", transform + "RegexRouter\nreplication.policy.class = x.Y", slug, mm2.Version{}, "6:info", ""},
+		{"not listed", oneFlow + "a->b.transforms.t.type = RegexRouter", slug, mm2.Version{}, "", ""},
+	} {
+		c.run(t)
+	}
+}
+
 func TestFiltersThatLetNothingThrough(t *testing.T) {
 	const topic, group = "group-topic-filtered-out", "group-filtered-out"
 	listed := oneFlow + "topics = orders, pay-internal, app[.]internal\ntopics.exclude = __.*"

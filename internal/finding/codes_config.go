@@ -212,6 +212,13 @@ var configCodes = []CodeInfo{
 		Title:    "The source connector may drop or change records",
 	},
 	{
+		Code:     codes.RecordsRerouted,
+		Slug:     slugs.RecordsRerouted,
+		Severity: Warning,
+		Stage:    StageNone,
+		Title:    "A transform renames the target topic, but not its checkpoints",
+	},
+	{
 		Code:     codes.SuppressionUnused,
 		Slug:     slugs.SuppressionUnused,
 		Severity: Info,

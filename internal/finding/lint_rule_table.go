@@ -57,6 +57,7 @@ var lintRules = map[Slug]LintRule{
 	slugs.PlaceholderUnresolved:      {NoEdit, NoEdit, noTraits, nil},
 	slugs.PolicyMismatch:             {NoEdit, NoEdit, noTraits, codesOfNamingMismatch},
 	slugs.QuotedValue:                {Unquote, Unquote, AboutValue | MayPreventStart | FixedFirst, nil},
+	slugs.RecordsRerouted:            {NoEdit, NoEdit, HarmsLater, nil},
 	slugs.RecordsTransformed:         {NoEdit, NoEdit, noTraits, nil},
 	slugs.RefreshDisabled:            {NoEdit, NoEdit, HarmsLater, nil},
 	slugs.RegexComma:                 {NoEdit, NoEdit, AboutValue | MayPreventStart, nil},

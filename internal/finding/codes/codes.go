@@ -132,6 +132,7 @@ const (
 	ExactlyOnceIncomplete    Code = 524
 	OffsetSyncsConflict      Code = 525
 	ErrorsTolerated          Code = 526
+	RecordsRerouted          Code = 527
 	SuppressionUnused        Code = 591
 	SuppressionExpired       Code = 592
 	SuppressionInvalid       Code = 593

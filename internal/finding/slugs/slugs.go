@@ -179,6 +179,7 @@ const (
 	OffsetSyncsConflict        Slug = "offset-syncs-conflict"
 	ErrorsTolerated            Slug = "errors-tolerated"
 	RecordsTransformed         Slug = "records-transformed"
+	RecordsRerouted            Slug = "records-rerouted"
 	SuppressionUnused          Slug = "suppression-unused"
 	SuppressionExpired         Slug = "suppression-expired"
 	SuppressionInvalid         Slug = "suppression-invalid"

@@ -6,8 +6,9 @@ import "strings"
 type TransformEffect int
 
 const (
-	UnknownEffect TransformEffect = iota // not one of Kafka's own transforms
-	KeepsRecords                         // changes only the name of the topic or of the schema
+	UnknownEffect TransformEffect = iota // neither one of Kafka's own transforms nor a well-known router
+	KeepsRecords                         // changes only the name of the schema
+	RenamesTopic
 	DropsRecords
 	ChangesKeys
 	ChangesValues
@@ -19,7 +20,11 @@ const (
 func EffectOfTransform(class string) TransformEffect {
 	name, variant, _ := strings.Cut(strings.TrimPrefix(trim(class), "org.apache.kafka.connect.transforms."), "$")
 	switch name {
-	case "RegexRouter", "TimestampRouter", "SetSchemaMetadata":
+	case "RegexRouter", "TimestampRouter",
+		"io.confluent.connect.transforms.ExtractTopic", "io.confluent.connect.transforms.MessageTimestampRouter",
+		"io.aiven.kafka.connect.transforms.ExtractTopic", "io.debezium.transforms.ByLogicalTableRouter":
+		return RenamesTopic
+	case "SetSchemaMetadata":
 		return KeepsRecords
 	case "Filter": // KIP-585, 2.6.0
 		return DropsRecords
