@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
+	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
@@ -167,4 +167,4 @@ func WaitForNewSettings(steps ...Step) []Step {
 }
 
 func PropertiesFilePath(f *flow.Flow) string { return cmp.Or(f.File, "mm2.properties") }
-func EscapePropertyValue(value any) string   { return strings.ReplaceAll(fmt.Sprint(value), `\`, `\\`) }
+func EscapePropertyValue(value any) string   { return confdoc.EscapePropertyValue(fmt.Sprint(value)) }

@@ -30,9 +30,9 @@ func EditsToSetProperty(name string, b []byte, key, value string) ([]Edit, error
 	start := newLineIndex(b).offset(e.ValueLine, e.ValueColumn)
 	indent := e.Raw[:e.Column-1]
 	return firstVerifiedEdit(name, b, key, meaning,
-		Edit{name, start, e.End, escapeValue(value)},
-		Edit{name, start, e.End, " = " + escapeValue(value)}, // for a line that has only the key, with no "=" or ":"
-		Edit{name, e.Start, e.End, indent + escapeKey(key) + " = " + escapeValue(value)})
+		Edit{name, start, e.End, EscapePropertyValue(value)},
+		Edit{name, start, e.End, " = " + EscapePropertyValue(value)}, // for a line that has only the key, with no "=" or ":"
+		Edit{name, e.Start, e.End, indent + escapeKey(key) + " = " + EscapePropertyValue(value)})
 }
 
 func EditsToRemoveProperty(name string, b []byte, line int) ([]Edit, error) {
@@ -107,7 +107,8 @@ func escapeKey(s string) string {
 	return w.String()
 }
 
-func escapeValue(s string) string {
+// EscapePropertyValue returns the text that java.util.Properties reads as the value s.
+func EscapePropertyValue(s string) string {
 	var w strings.Builder
 	for _, r := range s {
 		if w.Len() == 0 && strings.ContainsRune(" =:", r) {
