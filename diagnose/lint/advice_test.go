@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
 )
 
@@ -79,5 +80,43 @@ func TestConnectorsAndTheirWorker(t *testing.T) {
 		if got := firstFixes(Options{}, shared+"MirrorSourceConnector", shared+"MirrorCheckpointConnector", line+worker); got != want {
 			t.Errorf("%s: got %q, want %q", line, got, want)
 		}
+	}
+}
+
+func TestAdviceMakesNothingWorse(t *testing.T) {
+	const identity = "replication.policy.class = " + mm2.IdentityPolicyClass + "\n"
+	const unequal = "clusters = a, b\na.bootstrap.servers = x:1,y:1,z:1\nb.bootstrap.servers = b:1\na->b.enabled = true\n"
+	const connector = "connector.class = MirrorSource\nsource.cluster.alias = a\ntarget.cluster.bootstrap.servers = b:1\n"
+	const msk = `{"kafkaConnectVersion": "2.7.1", "connectorConfiguration": {"connector.class": "MirrorSource"}}`
+	for _, c := range []slugCase{
+		{name: "a loop", file: oneFlow + identity + "b->a.topics = .*",
+			slug: "flow-not-enabled", want: "6:warning", text: "Set b->a.enabled = false"},
+		{name: "no loop", file: oneFlow + "b->a.topics = .*",
+			slug: "flow-not-enabled", want: "5:warning", text: "Set b->a.enabled = true"},
+		{name: "a cycle of three", file: runningFlow + identity + "b->c.enabled = true\nc->a.topics = .*",
+			slug: "flow-not-enabled", want: "9:warning", text: "Set c->a.enabled = false"},
+		{name: "two fixes that loop together", file: oneFlow + "b->a.topics = .*\nb." + identity,
+			slug: "flow-not-enabled", want: "5:warning", text: "identity-loop, once the other fixes are made"},
+		{name: "a factor of both workers", file: unequal + "b->a.enabled = true\noffset.storage.replication.factor = 1",
+			slug: "replication-factor-low", want: "6:info", text: "= 3 and b.offset.storage.replication.factor = 1"},
+		{name: "only heartbeats", file: oneFlow + "b->a.heartbeats.topic.replication.factor = 1", slug: "flow-not-enabled"},
+		{name: "a spelling that loops", file: oneFlow + "b->a.enabled = true\n" + strings.Replace(identity, "class", "clas", 1),
+			slug: "misspelt-key", want: "6:warning", text: "it would lead to MM2D-407"},
+		{name: "the source's factor", file: oneFlow + "a.replication.factor = 1",
+			slug: "wrong-prefix", want: "5:warning", text: "Remove a.replication.factor"},
+		{name: "a shared factor", file: unequal + "b->a.enabled = true\nreplication.factor = 1",
+			slug: "replication-factor-low", want: "6:warning", text: "Set b->a.replication.factor = 3"},
+		{name: "the size of the source", file: unequal + "replication.factor = 1\noffset-syncs.topic.replication.factor = 3",
+			slug: "replication-factor-low"},
+		{name: "a key that is taken", file: oneFlow + "tasks.max = 2\ntask.max = 3",
+			slug: "misspelt-key", want: "6:warning", text: "on line 5"},
+		{name: "a missing word", file: connector + "source.bootstrap.servers = a:1",
+			slug: "wrong-prefix", want: "4:error", text: "Use source.cluster.bootstrap.servers"},
+		{name: "and its effect", file: connector + "source.bootstrap.servers = a:1", slug: "bootstrap-servers-missing"},
+		{name: "a value beyond ASCII", file: oneFlow + `groups = "z\u00e4hlung"`,
+			slug: "quoted-value", want: "5:warning", text: `= z\u00E4hlung`},
+		{name: "the worker's version", file: msk, slug: "version-known-bugs", want: "1:info", text: "Unless its plugin"},
+	} {
+		c.run(t)
 	}
 }

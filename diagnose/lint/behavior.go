@@ -58,7 +58,7 @@ var settingsOfAspect = [...][]string{
 type behavior struct {
 	values map[settingID]string
 	// compared has the lines that give one of these settings to a flow, whether or not the flow runs.
-	compared map[position]bool
+	compared map[location]bool
 	// hasWrittenKeys is true if keys are taken as they are written, because flows are missing or incomplete.
 	hasWrittenKeys bool
 }
@@ -77,8 +77,8 @@ func (id settingID) locatesState() bool {
 	return isOfState && id.component&(conf.CheckpointConnector|conf.HeartbeatConnector) == 0
 }
 
-// KeepsFlows reports whether the flows of an edited file keep their state where it is, and replicate the same.
-func KeepsFlows(original loader.File, edited []byte, o Options) bool {
+// keepsFlows reports whether the flows of an edited file keep their state where it is, and replicate the same.
+func keepsFlows(original loader.File, edited []byte, o Options) bool {
 	for _, release := range releasesToTry(o.Version) {
 		before := loader.Load([]loader.File{original}, release).Items
 		after := loader.Load([]loader.File{{Name: original.Name, Bytes: edited}}, release).Items
@@ -98,7 +98,7 @@ func declaresVersion(item loader.Item) bool {
 }
 
 func behaviorOf(items []loader.Item, version mm2.Version) behavior {
-	b := behavior{values: map[settingID]string{}, compared: map[position]bool{}}
+	b := behavior{values: map[settingID]string{}, compared: map[location]bool{}}
 	count := 0 // the position of a configuration in the file tells apart flows with the same name
 	for _, item := range items {
 		switch item := item.(type) {
@@ -162,7 +162,7 @@ func (b behavior) addComponent(owner string, f *conf.Flow, component conf.Compon
 	state := fmt.Sprint(f.Enabled, strings.ToLower(cmp.Or(requested.Value, "running")))
 	b.values[settingID{owner, component, runningConnectors, ""}] = state
 	if enabled, isSet := f.ExplicitSetting(component, "enabled"); isSet {
-		b.compared[position{enabled.Line, enabled.Column}] = true
+		b.compared[settingLocation(enabled).withKey("")] = true
 	}
 	for a, keys := range settingsOfAspect {
 		for _, key := range keys {
@@ -180,7 +180,7 @@ func (b behavior) addComponent(owner string, f *conf.Flow, component conf.Compon
 				e.Value = mm2.IdentityPolicyClass
 			}
 			b.values[settingID{owner, component, aspect(a), key}] = normalizeValue(key, e.Value)
-			b.compared[position{e.Line, e.Column}] = true
+			b.compared[settingLocation(e).withKey("")] = true
 		}
 	}
 }

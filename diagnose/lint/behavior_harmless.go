@@ -30,7 +30,6 @@ var tuningMinimums = map[string]int64{
 }
 
 // position is where a key is written in its file.
-type position struct{ line, column int }
 
 func (c change) isTuning() bool {
 	number, err := strconv.ParseInt(strings.TrimSpace(c.value), 10, 64)

@@ -30,10 +30,14 @@ var effectOfAspect = [...]string{
 // 4.0 on and before.
 func warnOfChanges(from4, before4 []aspect) string {
 	var sentences []string
+	hasCondition := false
 	for a, effect := range effectOfAspect {
 		isFrom4, isBefore4 := slices.Contains(from4, aspect(a)), slices.Contains(before4, aspect(a))
 		switch {
+		case isFrom4 && isBefore4 && hasCondition:
+			sentences = append(sentences, "It also"+strings.TrimPrefix(effect, "the following fix"))
 		case isFrom4 && isBefore4:
+			hasCondition = true
 			sentences = append(sentences, "If MirrorMaker 2 already runs with this file, "+effect)
 		case isFrom4:
 			sentences = append(sentences, "If MirrorMaker 2 (version 4.0 or later) already runs with this "+

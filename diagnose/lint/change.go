@@ -7,6 +7,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 )
 
 type changeKind int
@@ -61,18 +62,44 @@ func (c change) step() finding.FixStep {
 	return step
 }
 
-// applyToEntries returns a changed copy of the entries of a properties file. Entries keep their positions.
+// hasStandIn reports whether the new key has a word in the place of an alias that the user has to choose.
+func (c change) hasStandIn() bool { return hasAnyPrefix(c.key, "ALIAS.", "TARGET.", "SOURCE->TARGET.") }
+
+// reverses reports whether c takes back, or overwrites, what an earlier change did.
+func (c change) reverses(earlier change) bool {
+	isOnItsLine := c.kind != addKey && c.at.withKey("") == earlier.at.withKey("")
+	switch earlier.kind {
+	case setValue:
+		return isOnItsLine && c.kind == setValue && c.value != earlier.value
+	case addKey:
+		return c.kind != addKey && c.at.file == earlier.at.file && c.at.col < 0 && strings.HasSuffix(c.at.key, earlier.key)
+	case renameKey:
+		return isOnItsLine && c.kind == renameKey && c.key == earlier.at.key
+	}
+	return c.kind == addKey && c.at.file == earlier.at.file && c.key == earlier.at.key
+}
+
+// rewritten returns an entry with another key and value, at the same position.
+func rewritten(e confdoc.PropertyEntry, key, value string) confdoc.PropertyEntry {
+	e.Key, e.Value = key, value
+	e.Raw, e.ValueColumn = key+"="+confdoc.EscapePropertyValue(value), len(key)+2
+	return e
+}
+
+// applyToEntries returns a changed copy of the entries of a properties file. Entries keep their positions, and a new
+// one has a negative column.
 func (c change) applyToEntries(entries []confdoc.PropertyEntry) []confdoc.PropertyEntry {
 	entries = slices.Clone(entries)
 	i := slices.IndexFunc(entries, func(e confdoc.PropertyEntry) bool { return e.Line == c.at.line && e.Key == c.at.key })
 	switch {
 	case c.kind == addKey, c.kind == setValue && i < 0:
-		return append(entries, confdoc.PropertyEntry{Key: c.key, Value: c.value})
+		entries = slices.DeleteFunc(entries, func(e confdoc.PropertyEntry) bool { return e.Key == c.key })
+		return append(entries, rewritten(confdoc.PropertyEntry{Column: -1}, c.key, c.value))
 	case i < 0:
 	case c.kind == setValue:
-		entries[i].Value = c.value
+		entries[i] = rewritten(entries[i], entries[i].Key, c.value)
 	case c.kind == renameKey:
-		entries[i].Key = c.key
+		entries[i] = rewritten(entries[i], c.key, entries[i].Value)
 	default:
 		return slices.Delete(entries, i, i+1)
 	}
@@ -97,7 +124,7 @@ func (c change) applyToTree(n *confdoc.Node) *confdoc.Node {
 		case c.kind == setValue:
 			field.Value = c.valueNode()
 		case c.kind == addKey:
-			field.Value = withField(field.Value, "config", withField(field.Value.AtPath("config"), c.key, c.valueNode()))
+			field.Value = withField(field.Value, "config", c.addTo(field.Value.AtPath("config")))
 		case c.kind == renameKey:
 			enclosing := strings.TrimSuffix(c.at.key, field.Key)
 			field.Key = strings.TrimPrefix(c.key, enclosing)
@@ -107,6 +134,32 @@ func (c change) applyToTree(n *confdoc.Node) *confdoc.Node {
 		changed.Fields = append(changed.Fields, field)
 	}
 	return &changed
+}
+
+// applyToConnector returns a changed copy of a connector's settings.
+func (c change) applyToConnector(connector conf.Connector) *confdoc.Node {
+	if c.kind != addKey {
+		return c.applyToTree(connector.Config)
+	}
+	if c.at.withKey("") != positionOfConnector(connector) {
+		return connector.Config
+	}
+	for key, argument := range connector.ProviderKeys {
+		if argument == c.key {
+			c.key = key
+		}
+	}
+	return c.addTo(connector.Config)
+}
+
+// addTo returns a copy of a map with the new setting. Changes find a field by its position, so it gets a negative
+// column of its own.
+func (c change) addTo(config *confdoc.Node) *confdoc.Node {
+	config = withField(config, c.key, c.valueNode())
+	lowest := slices.MinFunc(config.Fields, func(a, b confdoc.Field) int { return a.Column - b.Column }).Column
+	added := &config.Fields[len(config.Fields)-1]
+	added.Line, added.Column = c.at.line, min(lowest, 0)-1
+	return config
 }
 
 func (c change) valueNode() *confdoc.Node {

@@ -31,22 +31,18 @@ func newFileSet(o Options) *fileSet {
 	}
 }
 
-// loadFiles parses the files into MirrorMaker 2 deployments (setups). It also checks each key and value by itself,
+// load turns the configuration into MirrorMaker 2 deployments (setups). It also checks each key and value by itself,
 // because the other rules need to know which values are invalid, and returns those findings in the report.
-func loadFiles(files []loader.File, o Options) (*fileSet, *report) {
-	loaded := loader.Load(files, o.Version)
-	all := newFileSet(o)
-	all.templates = loaded.Templates
-	for i, f := range slices.Backward(files) {
-		all.order[f.Name] = i
-	}
-	for _, w := range loaded.Workers {
+func (c configuration) load() (*fileSet, *report) {
+	all := newFileSet(c.opts)
+	all.templates, all.order = c.templates, c.order
+	for _, w := range c.workers {
 		all.workerFiles = append(all.workerFiles, workerFile{w.File, w.Properties})
 	}
 
 	r := newReport(all)
-	r.trial.excerpts = excerptIndex{items: loaded.Items, version: o.Version}
-	for _, item := range loaded.Items {
+	r.trial.excerpts.whole = c
+	for _, item := range c.items {
 		if e, ok := item.(loader.SyntaxError); ok && e.IsEmbedded && len(r.placeholders[e.At.File]) > 0 {
 			continue // a placeholder of the enclosing file may have broken the embedded text
 		}
@@ -55,8 +51,8 @@ func loadFiles(files []loader.File, o Options) (*fileSet, *report) {
 	for _, w := range all.workerFiles {
 		r.add(w.checkValues(all)...)
 	}
-	for _, c := range loaded.Connect {
-		all.addSetup(newConnectSetup(all, c))
+	for _, connect := range loader.GroupConnectors(c.items, c.opts.Version) {
+		all.addSetup(newConnectSetup(all, connect))
 	}
 	for _, p := range r.ineffectiveKeys {
 		r.addDraft(p.describe())
@@ -108,6 +104,6 @@ func IsParsableNonMM2File(b []byte) bool {
 	if !loader.IsStructured(b) {
 		return false
 	}
-	all, r := loadFiles([]loader.File{{Bytes: b}}, Options{})
-	return len(all.setups) == 0 && len(r.findings) == 0 && len(r.placeholders) == 0
+	all, r := parseFiles([]loader.File{{Bytes: b}}, Options{}).load()
+	return len(all.setups) == 0 && len(r.drafts) == 0 && len(r.placeholders) == 0
 }

@@ -6,18 +6,54 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 )
 
-// remedy is the advice of a finding. report.addDraft tries its changes on the model, and turns it into a finding.Fix.
+// remedy is the advice of a finding. report.reviewAdvice tries its changes before it becomes a finding.Fix.
 type remedy struct {
 	mode    mm2.DeploymentMode
 	setup   *setup // may be nil outside mm2.properties
 	text    string
 	changes []change
 	isGuess bool // the user may have meant something else, so every effect on a running flow is told
+	// isInert is true if it only removes a key that neither Kafka nor any rule reads, which needs no trial.
+	isInert bool
+	// fallback replaces the remedy if that fails its trial. It may be nil.
+	fallback *remedy
+	// isForOneFlow is true if the remedy overrides a line that other flows share.
+	isForOneFlow bool
+
+	// The results of the trial.
+	needsReview bool // it was replaced or extended, so check --fix leaves it to the user
+	isWithheld  bool // it failed, and has lost its changes
+	isUntried   bool
+}
+
+// obstacleMark stands, in the text of a fallback, for the finding that rules out the first choice.
+const obstacleMark = "{obstacle}"
+
+// forOneFlow returns the remedy or its fallback, whichever overrides a shared line, or nil.
+func (r *remedy) forOneFlow() *remedy {
+	if r == nil || r.isForOneFlow {
+		return r
+	}
+	return r.fallback.forOneFlow()
+}
+
+// join adds the changes that another flow needs for the same line. Either remedy may be nil.
+func (r *remedy) join(other *remedy) {
+	if r == nil || other == nil {
+		return
+	}
+	for _, c := range other.changes {
+		if !slices.Contains(r.changes, c) {
+			r.changes = append(r.changes, c)
+			r.text += fmt.Sprintf(" Also set %s = %s.", c.key, r.setup.escapeValue(c.value))
+		}
+	}
 }
 
 func textFix(mode mm2.DeploymentMode, text string) []remedy {
@@ -56,9 +92,36 @@ func (s *setup) addLineFix(key, value string) []remedy {
 	return s.fixBy(newLine(s.file, key, value), "Set %s = %s", key, value)
 }
 
-// changeFix returns a fix that gives the setting another value where it is written.
+// changeFix returns a fix that gives the setting another value where it is written, or else for its flow alone.
 func (s setting) changeFix(value string) []remedy {
-	return s.flow.setup.changeValueFix(s.location(), value)
+	f := s.flow
+	fix := f.setup.changeValueFix(s.location(), value)
+	switch isShared := f.setup.mode == mm2.ModeDedicated && s.OriginalKey == s.key; {
+	case isShared && s.component == conf.Worker:
+		fix[0].fallback = s.splitByCluster(value)
+	case isShared:
+		own := f.newSettingOf(s.component, s.key, value)
+		fix[0].fallback = &f.setup.fixBy(own, "Set %s = %s, and keep this line for the other flows.", own.key, f.setup.escapeValue(value))[0]
+		fix[0].fallback.isForOneFlow = true
+	}
+	return fix
+}
+
+// splitByCluster gives one worker another value. The shared line has to go, because it can outrank a cluster's own.
+func (s setting) splitByCluster(value string) *remedy {
+	setup := s.flow.setup
+	changes, lines := []change{removal(s.location())}, []string{}
+	for _, cluster := range setup.Clusters {
+		c := newLine(setup.file, cluster.Alias+"."+s.key, s.Value)
+		if cluster.Alias == s.flow.Target {
+			c.value = value
+		} else if _, isSet := setup.props.Lookup(c.key); isSet {
+			continue
+		}
+		changes, lines = append(changes, c), append(lines, c.key+" = "+setup.escapeValue(c.value))
+	}
+	text := "Replace the line with " + strings.Join(lines, " and ") + "."
+	return &remedy{mode: setup.mode, setup: setup, text: text, changes: changes}
 }
 
 // addFix returns a fix that adds the setting to its connector.
@@ -140,10 +203,10 @@ func property(name, value string) finding.NamedValues {
 	return finding.NamedValues{{Name: name, Value: value}}
 }
 
-// escapeValue escapes value for the configuration file; properties files need doubled backslashes.
+// escapeValue escapes value for the configuration file.
 func (s *setup) escapeValue(value string) string {
 	if s.isProperties() {
-		value = strings.ReplaceAll(value, `\`, `\\`)
+		value = confdoc.EscapePropertyValue(value)
 	}
 	return displayValue(value)
 }

@@ -37,8 +37,8 @@ func TestAdviceFitsTheFile(t *testing.T) {
 		often = "  sync_group_offsets_enabled = true\n  sync_group_offsets_interval_seconds = 5\n"
 	)
 	for _, c := range []slugCase{
-		{name: "a word before the alias", file: misplaced, slug: unknown, want: "2:warning", text: rename},
-		{name: "its address", file: misplaced, slug: "bootstrap-servers-missing", want: "1:error", text: rename},
+		{name: "a word before the alias", file: misplaced, slug: "wrong-prefix", want: "2:error", text: rename},
+		{name: "its address is no second finding", file: misplaced, slug: "bootstrap-servers-missing"},
 		{name: "another cluster", file: oneFlow + "old.a.bootstrap.servers = c:9092", slug: unknown,
 			want: "5:warning", text: "add old.a to clusters"},
 		{name: "a list that the flow has", file: oneFlow + "a->b.topics = orders\nb->c.topics = audit", slug: unknown,

@@ -45,6 +45,7 @@ const (
 	connectorKeyWithPrefix
 	launcherKeyWithPrefix
 	consumerOverride
+	sideWithoutCluster
 	connectionKeyWithoutSide
 	groupOnConnector
 	workerKeyOnConnector

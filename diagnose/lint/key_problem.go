@@ -46,9 +46,6 @@ func (p ineffectiveKey) describe() draft {
 	if d.consequence == "" && severity > finding.Info {
 		d.consequence = "The default, or a value set elsewhere, applies instead."
 	}
-	if p.enablesFeature {
-		d.leadsTo = offByDefault[p.replacement]
-	}
 	return d
 }
 
@@ -81,12 +78,16 @@ func (p ineffectiveKey) fixes() []remedy {
 		return p.moveFix()
 	case p.replacement != "" && harm != "":
 		advice = "Remove the line. Where this value takes effect, " + harm + "."
+	case p.isFactorOfCluster():
+		return p.clusterFactorFix()
 	case p.fault == flowPrefixOnValidKey:
 		return s.fixBy(newName(p.at, p.similar), "%s", p.fillIn(advice))
 	case advice != "":
 		advice = p.fillIn(advice)
 	case p.replacement != "":
-		return p.replacementFix()
+		fix := p.replacementFix()
+		fix[0].fallback = &s.fixBy(removal(p.at), "Remove the line. As %s, it would lead to %s.", p.replacementKey(), obstacleMark)[0]
+		return fix
 	case p.slug() == slugs.RemovedKey:
 		advice = "Remove the line once you run a version that no longer has the setting."
 	case p.slug() == slugs.UnknownKey && p.severity == finding.Info:
@@ -94,7 +95,10 @@ func (p ineffectiveKey) fixes() []remedy {
 	default:
 		advice = "Remove the line; it has no effect."
 	}
-	return s.fixBy(removal(p.at), "%s", advice)
+	fix := s.fixBy(removal(p.at), "%s", advice)
+	isHint := strings.HasSuffix(p.at.key, "replication.factor") || isCustomClass(p.at.key, p.value)
+	fix[0].isInert = p.slug() == slugs.UnknownKey && !isHint
+	return fix
 }
 
 func (p ineffectiveKey) moveFix() []remedy {

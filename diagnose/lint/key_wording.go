@@ -203,6 +203,11 @@ var keyWordings = map[keyFault]keyWording{
 		cause: "A connector's clients read {key} only with the prefix source.cluster. or target.cluster.; " +
 			"without a prefix it has no effect.",
 	},
+	sideWithoutCluster: {
+		slug:     slugs.WrongPrefix,
+		severity: finding.Warning,
+		cause:    "{key} has no effect: address and security settings need the prefix source.cluster. or target.cluster.",
+	},
 	groupOnConnector: {
 		slug:     slugs.NoEffectKey,
 		severity: finding.Warning,

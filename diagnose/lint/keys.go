@@ -35,8 +35,7 @@ type keyFacts struct {
 	scope       string         // a prefix, such as "a->b.", that the replacement must keep
 	newValue    string         // the converted value, if the replacement uses another unit
 	// canRename is true if the replacement is unambiguous, so that check --fix may apply it.
-	canRename      bool
-	enablesFeature bool // the replacement would enable a feature that is off by default
+	canRename bool
 	// disablesCheckpoints is true if the replacement would stop the checkpoints, from which group offsets are synced.
 	disablesCheckpoints bool
 }
@@ -176,11 +175,10 @@ func classifyMisspeltKey(key, similar string, at keyContext, names []string) key
 	value := strings.TrimSpace(at.value)
 	isSwitchedOn := enablesFeature(similar, value)
 	facts := keyFacts{
-		similar:        similar,
-		replacement:    similar,
-		scope:          at.prefix,
-		enablesFeature: isSwitchedOn && meant.ReadBy&at.component != 0,
-		canRename:      isUnambiguous(key, similar, names) && !isSwitchedOn && conf.IsKeySupported(similar, at.version),
+		similar:     similar,
+		replacement: similar,
+		scope:       at.prefix,
+		canRename:   isUnambiguous(key, similar, names) && !isSwitchedOn && conf.IsKeySupported(similar, at.version),
 	}
 	facts.disablesCheckpoints = similar == mm2.KeyEmitCheckpointsEnabled && strings.EqualFold(value, "false")
 	isOtherUnit := strings.HasSuffix(normalizeKey(key), ".ms") && strings.HasSuffix(similar, ".seconds")

@@ -66,12 +66,12 @@ func (s *setup) withoutWordsBeforeAlias(key string) string {
 }
 
 func (p unknownAlias) describe() draft {
-	fixes := p.setup.textOnlyFix("Use an alias listed in clusters, or add %s to clusters.", p.alias)
+	slug, fixes := slugs.UnknownAliasInFlow, p.setup.textOnlyFix("Use an alias listed in clusters, or add %s to clusters.", p.alias)
 	if p.meant != "" {
-		fixes = p.setup.renameFix(p.at, p.meant)
+		slug, fixes = slugs.WrongPrefix, p.setup.renameFix(p.at, p.meant)
 	}
 	return draft{
-		slug:     slugs.UnknownAliasInFlow,
+		slug:     slug,
 		severity: finding.Warning,
 		at:       p.at,
 		cause: fmt.Sprintf("%q is not listed in clusters (%s), so the line is ignored%s.",

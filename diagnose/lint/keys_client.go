@@ -105,6 +105,11 @@ func classifyPrefixedClientKey(key string, at keyContext) (keyVerdict, bool) {
 	if client, name, ok := cutConnectorClient(key); ok {
 		return classifyMirrorClientKey(name, client, strings.TrimSuffix(key, name), at), true
 	}
+	side, name, _ := strings.Cut(key, ".")
+	if isSide := side == "source" || side == "target"; isSide && conf.IsClusterConnectionKey(name, at.version) {
+		facts := keyFacts{key: key, replacement: at.prefix + side + ".cluster." + name}
+		return untypedKey(name).with(sideWithoutCluster, facts), true
+	}
 	return keyVerdict{}, false
 }
 

@@ -26,7 +26,14 @@ type Options struct {
 // Run lints all files together, since the connectors of a flow may be spread over several. Findings are sorted by input
 // file order and line. A syntax error is returned as a finding.
 func Run(files []loader.File, o Options) []finding.Finding {
-	all, r := loadFiles(files, o)
+	r := parseFiles(files, o).runRules()
+	r.reviewAdvice()
+	return r.sortedFindings()
+}
+
+// runRules returns a report whose advice has not been tried yet.
+func (c configuration) runRules() *report {
+	all, r := c.load()
 	for _, s := range all.setups {
 		if s.Deployment == nil {
 			continue
@@ -45,8 +52,7 @@ func Run(files []loader.File, o Options) []finding.Finding {
 	}
 	r.addSummaries()
 	r.assignFlows()
-	r.mergeMisspeltSwitches()
-	return r.sortedFindings()
+	return r
 }
 
 // A problem is what a rule found, as typed facts. Its describe method turns them into the text of a finding.
@@ -70,6 +76,8 @@ var flowRules = []func(*flow) problems{
 	whenRunning(findUselessSyncInterval),
 	whenRunning(findDisabledOffsetSyncs),
 	whenRunning(findOffsetSyncsConflicts),
+	whenRunning(findSparseOffsetSyncs),
+	whenRunning(findBugsOfManagedWorker),
 	whenRunning(findNamingMistakes),
 	findDisagreeingConnectors,
 	findUnsharedTopicFilters,

@@ -7,7 +7,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 )
 
-// draft is an incomplete finding: the parts that a problem supplies. report.addDraft adds the code, the stage and the
+// draft is an incomplete finding: the parts that a problem supplies. report.findingOf adds the code, the stage and the
 // subjects.
 type draft struct {
 	slug           finding.Slug // needs a row in internal/finding/lint_rule_table.go
@@ -20,21 +20,20 @@ type draft struct {
 	observed       finding.NamedValues
 	bugs           []string
 	fixes          []remedy
-	// leadsTo is the slug of a finding that follows from this one, and is merged into it.
-	leadsTo finding.Slug
+	// effects are the findings that follow from this one, and were merged into it.
+	effects []finding.RelatedFinding
 	// harmsOnlyOffsets is true if the problem does not affect the replication of records.
 	harmsOnlyOffsets bool
 }
 
 // report collects the findings for all files that are linted together.
 type report struct {
-	files    *fileSet
-	trial    trial
-	findings []finding.Finding
-	seen     map[findingKey]int // index into findings
+	files  *fileSet
+	trial  trial
+	drafts []draft
+	seen   map[findingKey]int // index into drafts
 	// Placeholders and secrets are collected by file, which gets one finding for each kind.
 	placeholders, secrets map[string][]location
-	misspeltSwitches      []misspeltSwitch
 	// ineffectiveKeys are described once all flows are loaded, because their harm depends on the effective settings.
 	ineffectiveKeys []ineffectiveKey
 }
@@ -50,6 +49,7 @@ type findingKey struct {
 func newReport(all *fileSet) *report {
 	return &report{
 		files:        all,
+		trial:        trial{excerpts: excerptIndex{files: all}},
 		seen:         map[findingKey]int{},
 		placeholders: map[string][]location{},
 		secrets:      map[string][]location{},
@@ -86,18 +86,28 @@ func (r *report) addSummaries() {
 // maxOtherLocations limits how many further locations a finding lists.
 const maxOtherLocations = 99
 
+func (d draft) key() findingKey {
+	return findingKey{slug: d.slug, file: d.at.file, key: d.at.key, line: d.at.line}
+}
+
 func (r *report) addDraft(d draft) {
-	key := findingKey{slug: d.slug, file: d.at.file, key: d.at.key, line: d.at.line}
 	d.severity = r.files.severityOf(d)
-	index, isRepeated := r.seen[key]
-	if isRepeated && r.findings[index].Severity >= d.severity {
+	index, isRepeated := r.seen[d.key()]
+	if !isRepeated {
+		r.seen[d.key()] = len(r.drafts)
+		r.drafts = append(r.drafts, d)
 		return
 	}
-	if !isRepeated {
-		index, r.seen[key] = len(r.findings), len(r.findings)
-		r.findings = append(r.findings, finding.Finding{})
+	kept := &r.drafts[index]
+	if d.severity > kept.severity {
+		*kept, d = d, *kept
 	}
+	if kept.flow != d.flow && len(kept.fixes) > 0 && len(d.fixes) > 0 {
+		kept.fixes[0].forOneFlow().join(d.fixes[0].forOneFlow())
+	}
+}
 
+func (r *report) findingOf(d draft) finding.Finding {
 	f := finding.Finding{
 		Slug:         d.slug,
 		Severity:     d.severity,
@@ -109,6 +119,7 @@ func (r *report) addDraft(d draft) {
 		Cause:        d.cause,
 		Consequence:  d.consequence,
 		Bugs:         d.bugs,
+		Consequences: d.effects,
 	}
 	for _, advice := range d.fixes {
 		f.Fixes = append(f.Fixes, r.trial.fixOf(advice))
@@ -123,18 +134,15 @@ func (r *report) addDraft(d draft) {
 			f.Subjects = append(f.Subjects, other.subject())
 		}
 	}
-	if d.leadsTo != "" {
-		r.misspeltSwitches = append(r.misspeltSwitches, misspeltSwitch{index: index, effect: d.leadsTo})
-	}
-	r.findings[index] = f
+	restoreAliasPlaceholders(&f, r.files.templateOf(d.at.file).AliasPlaceholders)
+	return f
 }
 
-func (r *report) sortedFindings() []finding.Finding {
-	for i := range r.findings {
-		f := &r.findings[i]
-		restoreAliasPlaceholders(f, r.files.templateOf(f.Subject.File).AliasPlaceholders)
+func (r *report) sortedFindings() (found []finding.Finding) {
+	for _, d := range r.drafts {
+		found = append(found, r.findingOf(d))
 	}
-	slices.SortStableFunc(r.findings, func(a, b finding.Finding) int {
+	slices.SortStableFunc(found, func(a, b finding.Finding) int {
 		return cmp.Or(
 			cmp.Compare(r.files.order[a.Subject.File], r.files.order[b.Subject.File]),
 			cmp.Compare(a.Subject.Line, b.Subject.Line),
@@ -145,7 +153,7 @@ func (r *report) sortedFindings() []finding.Finding {
 			cmp.Compare(a.Subject.Key, b.Subject.Key),
 		)
 	})
-	return r.findings
+	return found
 }
 
 // warningIf returns finding.Warning if isLessened is true, and otherwise finding.Error.

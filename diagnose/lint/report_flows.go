@@ -12,9 +12,9 @@ import (
 
 // assignFlows sets the flow of findings that have none, if it can be derived from their location.
 func (r *report) assignFlows() {
-	for i := range r.findings {
-		if f := &r.findings[i]; f.Flow == "" {
-			f.Flow = flowAt(f.Subject, r.files.flowsByFile[f.Subject.File])
+	for i := range r.drafts {
+		if d := &r.drafts[i]; d.flow == "" {
+			d.flow = flowAt(d.at.subject(), r.files.flowsByFile[d.at.file])
 		}
 	}
 }

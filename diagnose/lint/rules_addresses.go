@@ -26,7 +26,7 @@ func findMissingBootstrapServers(s *setup) (found problems) {
 		}
 		if s.mode == mm2.ModeDedicated {
 			if isEmpty := !c.Bootstrap.IsDefault(); isEmpty || !s.isPartial() {
-				found = append(found, aliasWithoutAddress{s, c, s.misplacedAddressKey(c.Alias)})
+				found = append(found, aliasWithoutAddress{s, c})
 			}
 			continue
 		}
@@ -36,17 +36,6 @@ func findMissingBootstrapServers(s *setup) (found problems) {
 		}
 	}
 	return found
-}
-
-// misplacedAddressKey returns the key that holds a cluster's addresses behind a wrong prefix, or "".
-func (s *setup) misplacedAddressKey(alias string) string {
-	key := alias + ".bootstrap.servers"
-	for _, e := range s.props.EffectiveEntries() {
-		if strings.HasSuffix(e.Key, "."+key) && s.withoutWordsBeforeAlias(e.Key) == key {
-			return e.Key
-		}
-	}
-	return ""
 }
 
 func findMissingConnectorAddresses(f *flow) (found problems) {
@@ -84,9 +73,8 @@ func (p clusterWithoutAddress) describe() draft {
 }
 
 type aliasWithoutAddress struct {
-	setup     *setup
-	cluster   conf.Cluster
-	misplaced string // the key that holds the addresses instead; empty if there is none
+	setup   *setup
+	cluster conf.Cluster
 }
 
 func (p aliasWithoutAddress) describe() draft {
@@ -99,10 +87,6 @@ func (p aliasWithoutAddress) describe() draft {
 		cause:       "Cluster " + alias + " has no " + key + " setting.",
 		consequence: "MirrorMaker 2 cannot connect to " + alias + ".",
 		fixes:       s.fixBy(newLine(s.file, key, "HOST:9092"), "Set %s = HOST:9092.", key),
-	}
-	if p.misplaced != "" {
-		misplaced, _ := s.props.Lookup(p.misplaced)
-		d.fixes = s.renameFix(s.entryLocation(misplaced), key)
 	}
 	if written := p.cluster.Bootstrap; !written.IsDefault() {
 		d.at, d.cause = settingLocation(written), written.OriginalKey+" is empty."

@@ -181,12 +181,22 @@ func (p unsharedFilter) describe() draft {
 			p.source.key, printable(p.source.Value), p.source.key, printable(p.checkpoint.Value)),
 		fixes: p.checkpoint.addFix(p.source.Value),
 	}
+	if f := p.source.flow; f.sharesCheckpointConnector() {
+		d.fixes = f.setup.textOnlyFix("The checkpoint connector serves several source connectors. Its filters have to " +
+			"include the topics of all of them.")
+	}
 	if p.example != "" {
 		d.severity, d.harmsOnlyOffsets = finding.Warning, true
 		d.consequence = "Topics such as " + p.example + " are replicated but get no checkpoints, so after a failover " +
 			"their groups start without committed offsets."
 	}
 	return d
+}
+
+func (f *flow) sharesCheckpointConnector() bool {
+	at := f.at[conf.CheckpointConnector]
+	hasIt := func(other *flow) bool { return other != f && other.at[conf.CheckpointConnector] == at }
+	return slices.ContainsFunc(f.setup.files.flowsByFile[at.file], hasIt)
 }
 
 // findDisagreeingAliases reports one source connector and one checkpoint connector that link the same clusters under

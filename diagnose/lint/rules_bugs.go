@@ -21,6 +21,13 @@ func findTranslationBugs(s *setup) problems {
 	if !isKnown {
 		return nil
 	}
+	if p := s.translationBugs(at); len(p.bugs) > 0 {
+		return problems{p}
+	}
+	return nil
+}
+
+func (s *setup) translationBugs(at location) translationBugs {
 	p := translationBugs{setup: s, at: at}
 	for _, b := range bugs.All() {
 		isSerious := b.Component == bugs.ComponentTranslation && b.Impact.Rank() >= bugs.MissingOffset.Rank()
@@ -28,10 +35,7 @@ func findTranslationBugs(s *setup) problems {
 			p.bugs = append(p.bugs, b)
 		}
 	}
-	if len(p.bugs) == 0 {
-		return nil
-	}
-	return problems{p}
+	return p
 }
 
 // versionLocation returns the file position at which a finding about the MirrorMaker 2 release is reported. It returns

@@ -130,7 +130,8 @@ func (p missingClusters) describe() draft {
 		d.cause = "The clusters setting is empty, so there are no flows."
 	case p.misspelt != nil:
 		d.cause += fmt.Sprintf(" %s is not a setting; did you mean clusters?", p.misspelt.Key)
-		aliases = strings.TrimSpace(p.misspelt.Value)
+		d.fixes = s.renameFix(s.entryLocation(*p.misspelt), "clusters")
+		return d
 	}
 	d.fixes = s.addLineFix("clusters", aliases)
 	return d

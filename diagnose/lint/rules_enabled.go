@@ -50,6 +50,8 @@ func (f *flow) hasActiveSettings() bool {
 		switch key, value := strings.TrimPrefix(e.Key, prefix), strings.TrimSpace(e.Value); {
 		case key == mm2.KeyEmitHeartbeatsEnabled, key == mm2.KeyEmitCheckpointsEnabled:
 			return false // both default to true, so setting them does not show that the flow is in use
+		case key == keyHeartbeatsFactor, key == "emit.heartbeats.interval.seconds":
+			return false // a disabled flow emits heartbeats too
 		case strings.HasSuffix(key, ".enabled"):
 			return !strings.EqualFold(value, "false")
 		case strings.HasSuffix(key, ".exclude"):
@@ -84,6 +86,12 @@ type flowNotEnabled struct {
 
 func (p flowNotEnabled) describe() draft {
 	f, key := p.flow, p.flow.Name()+".enabled"
+	fixes := f.enabledSetting().addFix("true")
+	fixes[0].fallback = &f.setup.fixBy(newLine(f.setup.file, key, "false"),
+		"Set %s = false, or remove the flow's lines. Enabling it would lead to %s.", key, obstacleMark)[0]
+	if !p.isAnotherEnabled {
+		fixes[0].fallback = nil // the file is meant to run something
+	}
 	return draft{
 		slug:        slugs.FlowNotEnabled,
 		severity:    warningIf(p.isAnotherEnabled),
@@ -91,7 +99,7 @@ func (p flowNotEnabled) describe() draft {
 		flow:        f.Name(),
 		cause:       fmt.Sprintf("%s does not set %s = true. In dedicated mode, flows are disabled by default.", f.setup.file, key),
 		consequence: "Nothing is replicated for " + f.Name() + ".",
-		fixes:       f.enabledSetting().addFix("true"),
+		fixes:       fixes,
 	}
 }
 

@@ -89,13 +89,33 @@ func (f *flow) usesSeparatorInInternalNames(component conf.Component) bool {
 }
 
 // keepNamesFix says how to keep source topic names on the target, which is the usual aim of an empty alias or separator.
+// The empty lines of an mm2.properties serve that aim together, so they get one fix.
 func (s setting) keepNamesFix() []remedy {
-	if s.flow.setup.version.Lacks(mm2.IdentityPolicy) {
-		return s.removeFix("Remove the line. To keep topic names unchanged, use IdentityReplicationPolicy, which " +
-			"needs version 3.0 or later.")
+	f := s.flow
+	advice := fmt.Sprintf("To keep topic names unchanged on the target, use %sreplication.policy.class = %s.",
+		s.flowPrefix(), mm2.IdentityPolicyClass)
+	if f.setup.version.Lacks(mm2.IdentityPolicy) {
+		advice = "To keep topic names unchanged, use IdentityReplicationPolicy, which needs version 3.0 or later."
 	}
-	return s.removeFix("Remove the line. To keep topic names unchanged on the target, use "+
-		"%sreplication.policy.class = %s.", s.flowPrefix(), mm2.IdentityPolicyClass)
+	wouldLoop := func(reverse *flow) bool { return reverse.runs() && mayShareTopics(f, reverse) }
+	if slices.ContainsFunc(f.reverseFlows(), wouldLoop) {
+		advice = "A topic that is replicated in both directions needs the prefix, or its records loop."
+	}
+	if f.setup.isOnConnect() && s.key == mm2.KeySourceAlias { // it has no default, so the line has to stay
+		return f.setup.fixBy(newValue(s.location(), "source"), "Set %s to a name, such as source. %s", s.key, advice)
+	}
+	var removals []change
+	for _, key := range []string{mm2.KeySeparator, mm2.KeySourceAlias, mm2.KeyTargetAlias} {
+		if value, blank := f.stringSetting(s.component, key); value == "" && blank.isGiven() {
+			removals = append(removals, removal(blank.location()))
+		}
+	}
+	if len(removals) < 2 || f.setup.mode != mm2.ModeDedicated {
+		return s.removeFix("Remove the line. %s", advice)
+	}
+	fix := s.removeFix("Remove the lines with an empty alias or separator. %s", advice)
+	fix[0].changes = removals
+	return fix
 }
 
 type blankAlias struct{ alias setting }

@@ -77,3 +77,35 @@ func (p offsetSyncsConflict) describe() draft {
 			f.setup.fixBy(removal(settingLocation(p.other)), "To replicate only data, remove %s.", p.other.OriginalKey)...),
 	}
 }
+
+const (
+	defaultOffsetLagMax = 100
+	highOffsetLagMax    = 100 * defaultOffsetLagMax
+)
+
+// findSparseOffsetSyncs reports a high offset.lag.max, the number of records from one offset sync to the next. Since
+// 3.4.1 (KAFKA-12468), a commit between two syncs is translated to just after the earlier one.
+func findSparseOffsetSyncs(f *flow) problems {
+	records, lag := f.intSetting(conf.SourceConnector, "offset.lag.max")
+	if !f.HasComponent(conf.SourceConnector) || !lag.isGiven() || records < highOffsetLagMax || f.replicatesOnlyRecords() {
+		return nil
+	}
+	return problems{sparseOffsetSyncs{lag, records}}
+}
+
+type sparseOffsetSyncs struct {
+	lag     setting
+	records int64
+}
+
+func (p sparseOffsetSyncs) describe() draft {
+	return draft{
+		slug:        slugs.OffsetLagHigh,
+		severity:    finding.Info,
+		at:          p.lag.location(),
+		flow:        p.lag.flow.Name(),
+		cause:       fmt.Sprintf("offset.lag.max is %d, so a partition's offset syncs can be that many records apart.", p.records),
+		consequence: "After a failover, even a group without lag can get that many duplicates on each partition.",
+		fixes:       p.lag.changeFix(fmt.Sprint(defaultOffsetLagMax)),
+	}
+}

@@ -29,7 +29,10 @@ const (
 	sourceOffsetsTopic // without it, Connect replicates everything again
 )
 
-const keyOffsetSyncsFactor = "offset-syncs.topic.replication.factor"
+const (
+	keyOffsetSyncsFactor = "offset-syncs.topic.replication.factor"
+	keyHeartbeatsFactor  = "heartbeats.topic.replication.factor"
+)
 
 // defaultDataReplicas is the default of replication.factor. The factors of all internal topics default to 3.
 const defaultDataReplicas = 2
@@ -37,7 +40,7 @@ const defaultDataReplicas = 2
 var createdTopics = []createdTopic{
 	{conf.SourceConnector, keyOffsetSyncsFactor, translationTopic},
 	{conf.CheckpointConnector, "checkpoints.topic.replication.factor", translationTopic},
-	{conf.HeartbeatConnector, "heartbeats.topic.replication.factor", otherTopic},
+	{conf.HeartbeatConnector, keyHeartbeatsFactor, otherTopic},
 	{conf.SourceConnector, "replication.factor", dataTopic},
 	{conf.Worker, "offset.storage.replication.factor", sourceOffsetsTopic},
 	{conf.Worker, "config.storage.replication.factor", otherTopic},
@@ -53,6 +56,7 @@ type replicationFactor struct {
 	addresses        int64  // number of bootstrap addresses of that cluster; 0 if unknown
 	highestOnCluster int64  // highest value among the keys <cluster>.*replication.factor in mm2.properties; 0 if none
 	highestInFlow    int64  // highest factor set explicitly for the flow
+	highestOnTarget  int64  // the same without the source's topic, whose factor says nothing about the target
 }
 
 // findSuspectReplicationFactors reports factors that look too high or too low. The files do not prove the number of
@@ -66,6 +70,10 @@ func findSuspectReplicationFactors(f *flow) (found problems) {
 	for _, r := range factors {
 		isOnTarget := r.cluster == f.Target
 		switch {
+		case f.setup.isConfluentCloud(r.cluster):
+			if r.replicas != confluentCloudReplicas && !r.mayBeSetLater() {
+				found = append(found, refusedFactor{r})
+			}
 		case r.IsDefault():
 			isHinted := hintsAtSmallCluster && (!isOnTarget || hintsAtTarget)
 			if isHinted && r.exceedsExplicitFactors() && !r.mayBeSetLater() {
@@ -80,7 +88,7 @@ func findSuspectReplicationFactors(f *flow) (found problems) {
 			found = append(found, highFactor{r})
 		}
 	}
-	if hintsAtTarget && factors[0].highestInFlow == 1 && f.setup.countAddresses(f.Target) == 1 {
+	if hintsAtTarget && factors[0].highestInFlow == 1 && f.setup.countAddresses(f.Target) == 1 && !f.setup.isConfluentCloud(f.Target) {
 		found = append(found, findDefaultStorageFactors(f)...)
 	}
 	return found
@@ -107,22 +115,22 @@ func findDefaultStorageFactors(f *flow) problems {
 
 // replicationFactors returns the known factors of the topics that the flow uses. It omits -1, the broker's default.
 func (f *flow) replicationFactors() (factors []replicationFactor) {
-	var highest int64
+	var highest, highestOnTarget int64
 	for _, topic := range createdTopics {
 		replicas, factor := f.intSetting(topic.creator, topic.key)
 		if !f.HasComponent(topic.creator) || !factor.isValid || replicas < 1 {
 			continue
 		}
-		if !factor.IsDefault() {
+		if !factor.IsDefault() && !f.setup.isConfluentCloud(f.clusterOfFactor(topic.key)) {
 			highest = max(highest, replicas)
+			if f.clusterOfFactor(topic.key) == f.Target {
+				highestOnTarget = max(highestOnTarget, replicas)
+			}
 		}
 		if topic.creator == conf.CheckpointConnector && f.emitCheckpoints().isOff() {
 			continue
 		}
-		cluster := f.Target
-		if topic.key == keyOffsetSyncsFactor && !f.hasSyncsOnTarget() {
-			cluster = f.Source
-		}
+		cluster := f.clusterOfFactor(topic.key)
 		factors = append(factors, replicationFactor{
 			setting:          factor,
 			role:             topic.role,
@@ -133,9 +141,17 @@ func (f *flow) replicationFactors() (factors []replicationFactor) {
 		})
 	}
 	for i := range factors {
-		factors[i].highestInFlow = highest
+		factors[i].highestInFlow, factors[i].highestOnTarget = highest, highestOnTarget
 	}
 	return factors
+}
+
+// clusterOfFactor returns the alias of the cluster that hosts the topics with this replication factor setting.
+func (f *flow) clusterOfFactor(key string) string {
+	if key == keyOffsetSyncsFactor && !f.hasSyncsOnTarget() {
+		return f.Source
+	}
+	return f.Target
 }
 
 // lowersReplicationFactor reports whether some factor is set below its own default. A factor that repeats its default,
@@ -195,7 +211,8 @@ func (r replicationFactor) hasNeedlessSingleReplica() bool {
 	if r.replicas != 1 || r.role == otherTopic {
 		return false
 	}
-	othersAreHigher := r.highestInFlow > 1 && r.highestOnCluster != 1
+	isSmallerThanTarget := r.addresses == 1 && r.flow.setup.countAddresses(r.flow.Target) > 1
+	othersAreHigher := r.highestOnTarget > 1 && r.highestOnCluster != 1 && !isSmallerThanTarget
 	return r.addresses > 1 || othersAreHigher
 }
 
@@ -231,6 +248,22 @@ func (r replicationFactor) describeBrokerCount() string {
 		finding.CountWithNoun(int(r.addresses), "broker"))
 }
 
+// resizeFix changes the factor only for its own flow, if its line applies to several clusters, and their sizes differ.
+func (r replicationFactor) resizeFix(replicas int64) []remedy {
+	s, fix := r.flow.setup, r.changeFix(fmt.Sprint(replicas))
+	isUnlike := func(c conf.Cluster) bool {
+		return s.countAddresses(c.Alias) != r.addresses || s.isConfluentCloud(c.Alias) != s.isConfluentCloud(r.cluster)
+	}
+	sharesLine := func(f *flow) bool {
+		createsTopic := f.runs() || r.component == conf.Worker && f.HasHerder
+		return createsTopic && f.clusterOfFactor(r.key) != r.cluster && f.setting(r.component, r.key).location() == r.location()
+	}
+	if own := fix[0].fallback; own != nil && slices.ContainsFunc(s.flows, sharesLine) && slices.ContainsFunc(s.Clusters, isUnlike) {
+		return []remedy{*own}
+	}
+	return fix
+}
+
 // topicNotCreated is the consequence of too high a factor. MirrorMaker 2 creates its topics in a startup job, and keeps
 // running if that job fails.
 const topicNotCreated = "With fewer brokers than that, the topic cannot be created: one ERROR is logged, " +
@@ -262,15 +295,16 @@ type defaultStorageFactors struct {
 func (p defaultStorageFactors) describe() draft {
 	f, keys := p.flow, strings.Join(p.keys, ", ")
 	fix := remedy{mode: f.setup.mode, setup: f.setup}
+	var written []string
 	for _, key := range p.keys {
 		c := f.newWorkerSetting(key, "1")
-		if f.setup.mode == mm2.ModeDedicated {
+		if isSourceSmall := f.setup.countAddresses(f.Source) <= 1; isSourceSmall && f.setup.mode == mm2.ModeDedicated {
 			c.key = key // the worker of the opposite direction needs it too, even if that flow is disabled
 		}
-		fix.changes = append(fix.changes, c)
+		fix.changes, written = append(fix.changes, c), append(written, c.key)
 	}
 	fix.text = fmt.Sprintf("For the worker, set each of these to 1: %s. Do this only if %s has fewer than "+
-		"3 brokers; the configuration does not show how many it has.", keys, f.Target)
+		"3 brokers; the configuration does not show how many it has.", strings.Join(written, ", "), f.Target)
 	return draft{
 		slug:     slugs.ReplicationFactorDefault,
 		severity: finding.Warning,
@@ -303,10 +337,14 @@ func (p lowFactor) describe() draft {
 		severity = finding.Info
 	}
 	if p.addresses <= 1 {
-		hint = fmt.Sprintf("other topics have a replication factor of %d", p.highestInFlow)
+		hint = fmt.Sprintf("other topics have a replication factor of %d", p.highestOnTarget)
 	}
-	fixes := p.changeFix(fmt.Sprint(max(min(p.addresses, mm2.RecommendedReplicationFactor), p.highestInFlow, 2)))
-	fixes[0].text += ". Existing topics keep their one replica; add more with kafka-reassign-partitions.sh."
+	fixes := p.resizeFix(max(min(p.addresses, mm2.RecommendedReplicationFactor), p.highestOnTarget, 2))
+	const existing = " Existing topics keep their one replica; add more with kafka-reassign-partitions.sh."
+	fixes[0].text = sentence(fixes[0].text) + existing
+	if fallback := fixes[0].fallback; fallback != nil {
+		fallback.text += existing
+	}
 	return draft{
 		slug:             slugs.ReplicationFactorLow,
 		severity:         severity,
@@ -335,6 +373,6 @@ func (p highFactor) describe() draft {
 		flow:        p.flow.Name(),
 		cause:       fmt.Sprintf("%s is %d, but the topic is on %s, and %s.", p.key, p.replicas, p.cluster, hint),
 		consequence: topicNotCreated,
-		fixes:       p.changeFix(fmt.Sprint(p.addresses)),
+		fixes:       p.resizeFix(p.addresses),
 	}
 }

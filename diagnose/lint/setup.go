@@ -18,6 +18,7 @@ type setup struct {
 	file             string
 	version          mm2.Version
 	flows            []*flow
+	item             loader.Item // what it was made from; nil on Connect, where each flow has its connectors
 	// partial marks files to which a template or a Kustomize overlay may add settings. Missing settings are not
 	// reported for them.
 	partial map[string]bool

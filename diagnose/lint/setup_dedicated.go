@@ -13,6 +13,7 @@ import (
 // addDedicated adds an mm2.properties to the set, and checks its lines.
 func addDedicated(all *fileSet, d loader.Dedicated) (found problems) {
 	s := &setup{
+		item:             d,
 		files:            all,
 		mode:             mm2.ModeDedicated,
 		file:             d.File,

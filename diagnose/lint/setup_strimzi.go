@@ -16,6 +16,7 @@ const wholeMirror conf.Component = 0
 func newStrimziSetup(all *fileSet, r loader.Strimzi) *setup {
 	s := &setup{
 		Deployment: r.Deployment,
+		item:       r,
 		files:      all,
 		mode:       mm2.ModeStrimzi,
 		file:       r.File,

@@ -20,9 +20,10 @@ func ToSnapshotFindings(found []finding.Finding, suppressionOf func(*finding.Fin
 		if securityKey.MatchString(f.Subject.Key) {
 			continue // a snapshot must not contain security settings
 		}
+		code, slug := storedKind(f)
 		stored = append(stored, snapshot.LintFinding{
-			Code:              int(f.Code),
-			Slug:              f.Slug,
+			Code:              int(code),
+			Slug:              slug,
 			Severity:          f.Severity.String(),
 			Flow:              f.Flow,
 			File:              f.Subject.File,
@@ -39,6 +40,17 @@ func ToSnapshotFindings(found []finding.Finding, suppressionOf func(*finding.Fin
 		})
 	}
 	return stored
+}
+
+// storedKind returns the code and slug by which diagnose matches a finding with what it sees on the clusters. A snapshot
+// stores no consequences, so one that keeps a connector from starting takes the place of the wrong key behind it.
+func storedKind(f *finding.Finding) (finding.Code, finding.Slug) {
+	for _, effect := range f.Consequences {
+		if finding.LintRuleOf(effect.Slug).Has(finding.MayPreventStart) {
+			return finding.LookupSlug(effect.Slug).Code, effect.Slug
+		}
+	}
+	return f.Code, f.Slug
 }
 
 // declaredReason returns the reason for accepting a finding that only restates a decision in the settings, or "".

@@ -35,10 +35,11 @@ func RunOnSnapshot(flows []snapshot.Flow, v mm2.Version) []finding.Finding {
 	for _, rule := range fileSetRules {
 		r.add(rule(all)...)
 	}
-	for i := range r.findings {
-		detachFromFiles(&r.findings[i])
+	found := r.sortedFindings()
+	for i := range found {
+		detachFromFiles(&found[i])
 	}
-	return r.sortedFindings()
+	return found
 }
 
 // detachFromFiles removes the locations and fix steps that refer to files, which the user may not have when linting a

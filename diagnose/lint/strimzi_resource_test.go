@@ -103,7 +103,7 @@ func TestStrimziResourceMistakes(t *testing.T) {
 		{"the target under another alias", resourceV1beta2, []string{"connectCluster: dr", "connectCluster: x", "  mirrors:\n", "  - {alias: x, bootstrapServers: \"dr:9092\"}\n  mirrors:\n"}, "15:7 info no-effect-key"},
 		{"another cluster than the target", resourceV1beta2, []string{"connectCluster: dr", "connectCluster: prod"}, "8:19 error connect-cluster-not-target; 15:7 info no-effect-key"},
 		{"fields that v1beta2 took away", resourceV1beta2, []string{"  mirrors:\n", "  metrics: {}\n  affinity: {}\n  mirrors:\n"}, "16:3 error strimzi-unknown-field; 17:3 error strimzi-unknown-field"},
-		{"v1alpha1 has them", resourceV1beta2, []string{"v1beta2", "v1alpha1", "  mirrors:\n", "  metrics: {}\n  affinity: {}\n  mirrors:\n"}, ""},
+		{"v1alpha1 has them", resourceV1beta2, []string{"v1beta2", "v1alpha1", "  mirrors:\n", "  metrics: {}\n  affinity: {}\n  mirrors:\n"}, "1:1 warning removed-key"},
 		{"oauth in v1beta2", resourceV1beta2, []string{"    bootstrapServers: prod:9092\n", "    bootstrapServers: prod:9092\n    authentication: {type: oauth, clientId: x}\n"}, ""},
 		{"oauth in v1", resourceV1, []string{"    groupId", "    authentication: {type: oauth}\n    groupId"}, "11:22 error malformed-value"},
 		{"a login of an unknown type", resourceV1beta2, []string{"    bootstrapServers: prod:9092\n", "    bootstrapServers: prod:9092\n    authentication:\n      type: scram\n"}, "13:7 error malformed-value"},

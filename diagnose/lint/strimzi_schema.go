@@ -77,6 +77,9 @@ func findSchemaViolations(s *setup) (found problems) {
 	if isStrimzis && !isUnresolved(api) && !slices.Contains([]string{"v1alpha1", "v1beta2", "v1"}, api) {
 		found = append(found, unknownAPIVersion{s, api})
 	}
+	if isStrimzis && api == "v1alpha1" {
+		found = append(found, removedAPIVersion{s})
+	}
 	if s.overlay {
 		found = append(found, likelyPatch{s, s.fieldLocation(spec, "spec")})
 	}

@@ -41,6 +41,24 @@ func (p unknownAPIVersion) describe() draft {
 	}
 }
 
+// removedAPIVersion is a resource of v1alpha1. Strimzi 0.23 dropped it, and was the first to run Kafka 2.8.
+type removedAPIVersion struct{ setup *setup }
+
+func (p removedAPIVersion) describe() draft {
+	s, severity := p.setup, finding.Info
+	if needsNewerOperator := !s.version.IsZero() && s.version.AtLeast(2, 8, 0); needsNewerOperator {
+		severity = finding.Warning
+	}
+	return draft{
+		slug:        slugs.RemovedKey,
+		severity:    severity,
+		at:          s.fieldLocation(s.resource.Field("apiVersion"), "apiVersion"),
+		cause:       "Strimzi serves the API version v1alpha1 only up to 0.22, which runs Kafka up to 2.7.",
+		consequence: "With a newer operator, Kubernetes does not recognize the resource.",
+		fixes:       s.textOnlyFix("Convert the resource to kafka.strimzi.io/v1beta2, or to v1 from Strimzi 0.49 on."),
+	}
+}
+
 type likelyPatch struct {
 	setup *setup
 	at    location

@@ -13,7 +13,7 @@ import (
 // that each concern all flows is still checked quickly. A fix beyond it says that it was not tried.
 const maxTrialSize = 500_000
 
-// trial applies remedies to the model of the files, and compares the effective settings before and after.
+// trial applies remedies to the model of the files, and compares the findings and the effective settings before and after.
 type trial struct {
 	excerpts excerptIndex
 	spent    int
@@ -39,10 +39,10 @@ func (t *trial) fixOf(r remedy) finding.Fix {
 	stateFrom4, otherFrom4 := splitAspects(result.from4)
 	stateBefore4, otherBefore4 := splitAspects(result.before4)
 	fix.Text = strings.TrimSpace(warnOfChanges(stateFrom4, stateBefore4) + " " + fix.Text)
-	if result.isIncomplete {
+	if result.isIncomplete || r.isUntried {
 		fix.Text = "There are too many findings to check what this fix does to a running flow. " + fix.Text
 	}
-	fix.Trial = finding.FixTrial{IsHarmless: result.isHarmless, SideEffects: warnOfChanges(otherFrom4, otherBefore4)}
+	fix.Trial = finding.FixTrial{IsHarmless: result.isHarmless && !r.needsReview, SideEffects: warnOfChanges(otherFrom4, otherBefore4)}
 	if r.isGuess {
 		fix.Text = strings.TrimSpace(fix.Trial.SideEffects + " " + fix.Text)
 	}
@@ -60,34 +60,34 @@ func appendStep(steps []finding.FixStep, step finding.FixStep) []finding.FixStep
 
 func (t *trial) try(r remedy) trialResult {
 	result := trialResult{isHarmless: true}
-	byExcerpt := map[*excerpt][]change{}
+	var changes []change
 	for _, c := range r.changes {
-		if c.kind == removeRepeat {
-			continue
-		}
-		if !c.mayChangeBehavior(r.mode) {
+		switch {
+		case c.kind == removeRepeat:
+		case c.mayChangeBehavior(r.mode):
+			changes = append(changes, c)
+		default:
 			result.isHarmless = result.isHarmless && c.isTuning()
-		} else if x := t.excerpts.find(r, c); x != nil {
-			byExcerpt[x] = append(byExcerpt[x], c)
-		} else {
-			result.isHarmless = false
 		}
 	}
-	for x, changes := range byExcerpt {
-		if t.spent += x.size; t.spent > maxTrialSize {
-			return trialResult{isIncomplete: true}
+	if len(changes) == 0 {
+		return result
+	}
+	x := t.excerpts.find(r)
+	if x == nil {
+		return trialResult{}
+	}
+	if t.spent += x.size; t.spent > maxTrialSize {
+		return trialResult{isIncomplete: true}
+	}
+	for i, release := range releasesToTry(x.version) {
+		before, after := x.originalBehavior(release), x.behaviorAfter(changes, release)
+		isUnaccounted := func(c change) bool { return !c.isTuning() && !after.compared[c.at.withKey("")] }
+		isSame := maps.Equal(before.values, after.values)
+		result.isHarmless = result.isHarmless && isSame && !slices.ContainsFunc(changes, isUnaccounted)
+		if result.before4 = before.changesTo(after); i == 0 {
+			result.from4 = result.before4
 		}
-		var changed []settingID
-		for i, release := range releasesToTry(x.version) {
-			before, after := x.original(release), x.behaviorAfter(changes, release)
-			isUnaccounted := func(c change) bool { return !c.isTuning() && !after.compared[position{c.at.line, c.at.col}] }
-			isSame := maps.Equal(before.values, after.values)
-			result.isHarmless = result.isHarmless && isSame && !slices.ContainsFunc(changes, isUnaccounted)
-			if changed = before.changesTo(after); i == 0 {
-				result.from4 = append(result.from4, changed...)
-			}
-		}
-		result.before4 = append(result.before4, changed...)
 	}
 	return result
 }

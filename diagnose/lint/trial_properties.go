@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
-	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
 )
@@ -19,20 +18,22 @@ type keyScope struct {
 // propertiesIndex cuts excerpts from an mm2.properties.
 type propertiesIndex struct {
 	setup    *setup
+	uncut    *excerpt
 	aliases  []string // empty if the file must be tried as a whole
 	entries  map[keyScope][]confdoc.PropertyEntry
 	partners map[string][]string // by alias: the clusters with which it has a flow
 	excerpts map[keyScope]*excerpt
 }
 
-func newPropertiesIndex(s *setup) *propertiesIndex {
+func newPropertiesIndex(s *setup, uncut *excerpt) *propertiesIndex {
 	x := &propertiesIndex{
 		setup:    s,
+		uncut:    uncut,
 		entries:  map[keyScope][]confdoc.PropertyEntry{},
 		partners: map[string][]string{},
 		excerpts: map[keyScope]*excerpt{},
 	}
-	if s.Deployment != nil && len(s.Clusters) > 2 {
+	if len(s.flows) > maxUncutFlows {
 		for _, c := range s.Clusters {
 			x.aliases = append(x.aliases, c.Alias)
 		}
@@ -80,29 +81,25 @@ func (x *propertiesIndex) commonScope(changes []change) keyScope {
 
 func (x *propertiesIndex) excerptFor(changes []change) *excerpt {
 	s, scope := x.setup, x.commonScope(changes)
+	// A flow that starts may close a cycle through any number of clusters.
+	startsFlow := func(c change) bool { return c.key == scope.cluster+"->"+scope.target+".enabled" }
+	if scope == (keyScope{}) || slices.ContainsFunc(changes, startsFlow) {
+		return x.uncut
+	}
 	if e, ok := x.excerpts[scope]; ok {
 		return e
 	}
-	original := x.entriesOf(scope)
-	e := &excerpt{version: s.version, size: len(original)}
-	e.behaviorAfter = func(changes []change, release mm2.Version) behavior {
-		entries := original
-		for _, c := range changes {
-			entries = c.applyToEntries(entries)
-		}
-		changed := loader.Dedicated{Properties: s.props.WithEntries(entries), IsPartial: s.isPartial()}
-		changed.Deployment, _ = conf.ResolveDistinctFlows(changed.Properties, release)
-		return behaviorOf([]loader.Item{changed}, release)
+	flows := 2
+	if scope.target == "" {
+		flows = len(x.partners[scope.cluster])
 	}
+	e := x.uncut.cut(flows, loader.Dedicated{File: s.file, Properties: s.props.WithEntries(x.entriesOf(scope)), IsPartial: s.isPartial()})
 	x.excerpts[scope] = e
 	return e
 }
 
 // entriesOf returns a file that has only the clusters of a scope, and the flows between them that it can affect.
 func (x *propertiesIndex) entriesOf(scope keyScope) []confdoc.PropertyEntry {
-	if scope == (keyScope{}) {
-		return x.setup.props.Entries
-	}
 	partners := []string{scope.target}
 	if scope.target == "" {
 		partners = slices.Compact(slices.Sorted(slices.Values(x.partners[scope.cluster])))
@@ -113,5 +110,7 @@ func (x *propertiesIndex) entriesOf(scope keyScope) []confdoc.PropertyEntry {
 			entries = append(entries, x.entries[related]...)
 		}
 	}
-	return append(entries, confdoc.PropertyEntry{Key: "clusters", Value: scope.cluster + "," + strings.Join(partners, ",")})
+	clusters, _ := x.setup.props.Lookup("clusters")
+	entries = slices.DeleteFunc(entries, func(e confdoc.PropertyEntry) bool { return e.Key == "clusters" })
+	return append(entries, rewritten(clusters, "clusters", scope.cluster+","+strings.Join(partners, ",")))
 }

@@ -66,7 +66,7 @@ func CheckUpgrade(files []loader.File, from Options, to mm2.Version) (UpgradeRep
 }
 
 func declaredVersion(files []loader.File) mm2.Version {
-	all, _ := loadFiles(files, Options{})
+	all, _ := parseFiles(files, Options{}).load()
 	for _, s := range all.setups {
 		if !s.version.IsZero() {
 			return s.version

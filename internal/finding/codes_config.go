@@ -33,7 +33,7 @@ var configCodes = []CodeInfo{
 	{
 		Code:     codes.MalformedValue,
 		Slug:     slugs.MalformedValue,
-		Slugs:    []Slug{slugs.IntervalUnitSuspect},
+		Slugs:    []Slug{slugs.IntervalUnitSuspect, slugs.OffsetLagHigh, slugs.ReplicationFactorRefused},
 		Severity: Error,
 		Stage:    StageNone,
 		Title:    "The value is invalid, or cannot mean what was intended",

@@ -144,7 +144,7 @@ func runCheck(ctx context.Context, o *checkOptions) error {
 	o.effectiveChanges = func(before, after []fix.File) []string {
 		return lint.DiffEffectiveSettings(toLoaderFiles(before), toLoaderFiles(after), opts)
 	}
-	guard := func(f fix.File, edited []byte) bool { return lint.KeepsFlows(loader.File(f), edited, opts) }
+	guard := func(f fix.File, edited []byte) bool { return lint.IsSafeEdit(loader.File(f), edited, opts) }
 	return o.run(ctx, texts, func(texts []fix.File) []finding.Finding {
 		return fix.AttachSafeEdits(texts, lint.Run(toLoaderFiles(texts), opts), guard)
 	})

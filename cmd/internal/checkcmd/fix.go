@@ -57,9 +57,9 @@ func (o *checkRun) applyFixes(ctx context.Context, texts []fix.File, judge func(
 		judge(texts)
 		return texts, nil
 	}
-	made := map[string]int{}
+	made := map[string][]finding.Finding{}
 	for _, f := range r.Fixed {
-		made[f.Subject.File]++
+		made[f.Subject.File] = append(made[f.Subject.File], f)
 	}
 	for i, t := range r.Files {
 		if string(t.Bytes) == string(texts[i].Bytes) {
@@ -70,7 +70,10 @@ func (o *checkRun) applyFixes(ctx context.Context, texts []fix.File, judge func(
 				"the fixes from --diff", t.Name, err)
 		}
 		if !o.Quiet {
-			fmt.Fprintf(o.streams.Err, "%s: fixes applied: %d\n", t.Name, max(made[t.Name], 1))
+			fmt.Fprintf(o.streams.Err, "%s: fixes applied: %d\n", t.Name, len(made[t.Name]))
+			for _, f := range made[t.Name] {
+				fmt.Fprintf(o.streams.Err, "  %s\n", fix.DescribeEdit(&f))
+			}
 		}
 	}
 	if !o.Quiet {

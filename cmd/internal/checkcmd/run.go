@@ -107,6 +107,9 @@ func (o *checkRun) run(ctx context.Context, texts []fix.File, look func([]fix.Fi
 	if err := ctx.Err(); err != nil {
 		return err
 	}
+	if o.Fix && !o.Diff {
+		fix.DropEdits(last.Findings)
+	}
 	r := &render.FindingsWithFiles{
 		Tool:                  finding.ToolInfo{Name: "mm2doctor", Version: cli.Version},
 		Command:               "check",

@@ -196,7 +196,8 @@ func TestCheckRunFix(t *testing.T) {
 		t.Errorf("--diff: exit %d\n%q\nwant\n%q", exitCode, out, want)
 	}
 	exitCode, out, errs := runStubCheck(t, name, "--fix")
-	if exitCode != 0 || fileContent(t, name) != after || !strings.Contains(out, "OK: 0 errors, 0 warnings, 1 info") || errs != "mm2.properties: fixes applied: 1\n" {
+	if exitCode != 0 || fileContent(t, name) != after || !strings.Contains(out, "OK: 0 errors, 0 warnings, 1 info") ||
+		errs != "mm2.properties: fixes applied: 1\n  a.enabled: corrected\n" {
 		t.Errorf("--fix: exit %d\n%s%s%q", exitCode, out, errs, fileContent(t, name))
 	}
 	if info, err := os.Lstat(name); err != nil || info.Mode()&os.ModeSymlink == 0 {

@@ -2,8 +2,10 @@
 package fix
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
@@ -45,24 +47,13 @@ func ApplySafeFixes(texts []File, runLint func([]File) []finding.Finding) (Apply
 		if err != nil {
 			return r, err
 		}
-		left := runLint(texts)
-		awake := false
-		for i := range of {
-			if taken[i] && introducesError(&of[i], r.Remaining, left) {
-				made[findingKey(&of[i])], awake = true, true // do not retry this fix
-			}
-		}
-		if awake {
-			runLint(r.Files) // lint again without the discarded edits: the caller reports the last runLint result
-			continue
-		}
 		for i := range of {
 			if taken[i] {
 				made[findingKey(&of[i])] = true
 				r.Fixed = append(r.Fixed, of[i])
 			}
 		}
-		r.Files, r.Remaining = texts, left
+		r.Files, r.Remaining = texts, runLint(texts)
 	}
 	return r, nil
 }
@@ -80,23 +71,32 @@ func applyEdits(texts []File, edits []confdoc.Edit) ([]File, error) {
 	return out, nil
 }
 
-// introducesError reports whether fixing f introduced an error, as when a renamed key activates a bad value that was ignored before.
-func introducesError(f *finding.Finding, before, after []finding.Finding) bool {
-	name, ok := suggestedKey(f)
-	if !ok {
-		name = f.Subject.Key
-	}
-	worse := func(fs []finding.Finding) int {
-		n := 0
-		for _, x := range fs {
-			if x.Severity == finding.Error && x.Subject.File == f.Subject.File &&
-				strings.HasSuffix(x.Subject.Key, name) {
-				n++
-			}
+// DropEdits removes the edits that ApplySafeFixes has left, so that its report does not offer them again.
+func DropEdits(remaining []finding.Finding) {
+	for _, f := range remaining {
+		for i := range f.Fixes {
+			f.Fixes[i].Edits = nil
 		}
-		return n
 	}
-	return worse(after) > worse(before)
+}
+
+var editDescriptions = map[finding.AutoEdit]string{
+	finding.Unquote:         "removed the quotes",
+	finding.CorrectCase:     "corrected the letter case of the value",
+	finding.MoveComment:     "moved the comment to a line of its own",
+	finding.RemoveDuplicate: "removed an earlier line with the same value",
+	finding.TrimSpace:       "removed the whitespace after the value",
+}
+
+// DescribeEdit says what was changed for a fixed finding. It names no value, which may be a secret.
+func DescribeEdit(f *finding.Finding) string {
+	rule := finding.LintRuleOf(f.Slug)
+	what := cmp.Or(editDescriptions[rule.PropertiesEdit], editDescriptions[rule.JSONOrYAMLEdit], "corrected")
+	if name, isRenamed := suggestedKey(f); isRenamed {
+		what = "renamed to " + name
+	}
+	key := strconv.Quote(finding.MaskSecrets(f.Subject.Key)) // escapes control characters
+	return strings.Trim(key, `"`) + ": " + what
 }
 
 func editsOf(f *finding.Finding) []confdoc.Edit {

@@ -15,7 +15,7 @@ import (
 )
 
 func guardFor(o lint.Options) Guard {
-	return func(f File, edited []byte) bool { return lint.KeepsFlows(loader.File(f), edited, o) }
+	return func(f File, edited []byte) bool { return lint.IsSafeEdit(loader.File(f), edited, o) }
 }
 
 func lintWithEdits(texts []File) []finding.Finding { return lintWithOptions(texts, lint.Options{}) }

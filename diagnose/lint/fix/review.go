@@ -7,8 +7,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 )
 
-// A Guard reports whether an edited file leaves its flows as they are. Each fix was already tried on the model by
-// itself; the guard judges the bytes that all of them produce together.
+// A Guard reports whether an edited file leaves its flows as they are, without a new error. Each fix was already tried
+// on the model by itself; the guard judges the bytes that all of them produce together.
 type Guard func(original File, edited []byte) bool
 
 // fileReview finds the edits for the fixes of one file.

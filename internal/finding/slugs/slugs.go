@@ -180,6 +180,8 @@ const (
 	ErrorsTolerated            Slug = "errors-tolerated"
 	RecordsTransformed         Slug = "records-transformed"
 	RecordsRerouted            Slug = "records-rerouted"
+	ReplicationFactorRefused   Slug = "replication-factor-refused"
+	OffsetLagHigh              Slug = "offset-lag-high"
 	SuppressionUnused          Slug = "suppression-unused"
 	SuppressionExpired         Slug = "suppression-expired"
 	SuppressionInvalid         Slug = "suppression-invalid"

@@ -22,6 +22,8 @@ type Connector struct {
 	Managed bool
 	// WorkerBootstrap is the cluster to which MSK Connect attaches the worker, or nil.
 	WorkerBootstrap *confdoc.Field
+	// WorkerVersion is the release of Kafka Connect that MSK Connect runs, or nil.
+	WorkerVersion *confdoc.Field
 	// ProviderKeys is set for a connector that a hosting provider such as Aiven derives from a resource of its own. It
 	// maps each connector setting to its name in that resource. The provider supplies all other settings itself.
 	ProviderKeys map[string]string
@@ -65,6 +67,7 @@ func connectorsOf(file string, n *confdoc.Node) []Connector {
 		c.Name, c.Managed = cmp.Or(n.AtPath("name").ScalarText(), n.AtPath("connectorName").ScalarText(), c.Name), managed
 		c.WorkerBootstrap = cmp.Or(n.AtPath("kafkaCluster", "apacheKafkaCluster").Field("bootstrapServers"),
 			n.AtPath("kafka_cluster", "apache_kafka_cluster").Field("bootstrap_servers")) // in the API and in Terraform
+		c.WorkerVersion = cmp.Or(n.Field("kafkaConnectVersion"), n.Field("kafkaconnect_version"))
 		return []Connector{c}
 	}
 	var out []Connector

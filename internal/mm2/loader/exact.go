@@ -79,7 +79,7 @@ func LoadExact(f File, v mm2.Version) (c Configuration, err error) {
 
 func loadExactTerraform(f File, v mm2.Version) (Configuration, error) {
 	found := Load([]File{f}, v)
-	c := Configuration{Connectors: found.connectors()}
+	c := Configuration{Connectors: connectorsAmong(found.Items)}
 	for _, item := range found.Items {
 		if resource, ok := item.(Strimzi); ok {
 			c.Strimzi = append(c.Strimzi, resource.Deployment)

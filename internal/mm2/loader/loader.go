@@ -27,10 +27,7 @@ type Position struct {
 // Result is what Load found in a set of files.
 type Result struct {
 	// Items is the content of the files, in the order in which it was read.
-	Items []Item
-	// Connect groups the connectors among Items into deployments. This is a separate step because a flow's connectors
-	// may be in several files.
-	Connect   []Connect
+	Items     []Item
 	Workers   []Worker
 	Templates map[string]*Template // by file name
 }
@@ -98,15 +95,21 @@ func Load(files []File, v mm2.Version) *Result {
 			l.loadFile(f)
 		}
 	}
-	for _, set := range groupConnectors(l.connectors()) {
-		l.Connect = append(l.Connect, Connect{Connectors: set, Deployment: conf.ResolveConnectors(set, v)})
-	}
 	return &l.Result
 }
 
-func (r *Result) connectors() []conf.Connector {
+// GroupConnectors resolves the connectors among items into deployments. This is a separate step because a flow's
+// connectors may be in several files.
+func GroupConnectors(items []Item, v mm2.Version) (out []Connect) {
+	for _, set := range groupConnectors(connectorsAmong(items)) {
+		out = append(out, Connect{Connectors: set, Deployment: conf.ResolveConnectors(set, v)})
+	}
+	return out
+}
+
+func connectorsAmong(items []Item) []conf.Connector {
 	var out []conf.Connector
-	for _, item := range r.Items {
+	for _, item := range items {
 		if c, ok := item.(Connector); ok {
 			out = append(out, c.Connector)
 		}
