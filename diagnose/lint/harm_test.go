@@ -24,6 +24,7 @@ func TestSeverityFollowsHarm(t *testing.T) {
 		latest: skips,
 		"east->west.consumer.auto.offset.reset = latest":                     skips,
 		"east->west.source.consumer.auto.offset.reset = by_duration:PT1H":    skips,
+		"east->west.consumer.request.timeout.ms = 1":                         "6 warning replication-stalled",
 		"east->west.consumer.auto.offset.reset = none":                       "6 warning replication-stalled",
 		latest + "\neast->west.source.consumer.auto.offset.reset = earliest": "",
 		"west.consumer.auto.offset.reset = latest":                           "",

@@ -29,6 +29,11 @@ const (
 	defaultMaxBlockMs        = 60000
 )
 
+const (
+	keyRequestTimeout     = "request.timeout.ms"
+	defaultFetchMaxWaitMs = 500
+)
+
 // fewRetries are used up in about ten seconds at the default retry.backoff.ms, which a leader election can outlast.
 const fewRetries = 100
 
@@ -55,6 +60,16 @@ var deliveryRules = []deliveryRule{
 		cause:     "the source connector cannot start to read {unpositioned}",
 		harm:      "Replication stops, while the task stays RUNNING and logs `Failure during poll`.",
 		safeValue: "earliest",
+	},
+	{
+		key:       keyRequestTimeout,
+		slug:      slugs.ReplicationStalled,
+		isHarmful: isBelow(defaultFetchMaxWaitMs),
+		applies: func(c client) bool {
+			return c.requestTimeoutMs() < c.number("fetch.max.wait.ms", defaultFetchMaxWaitMs)
+		},
+		cause: "the consumer gives up on a fetch that the broker may still hold for fetch.max.wait.ms",
+		harm:  "The consumer keeps disconnecting, and replication can stall while the task stays RUNNING.",
 	},
 	{
 		key:       "acks",
@@ -155,7 +170,7 @@ func findUnsafeDelivery(f *flow) (found problems) {
 	}
 	for _, rule := range deliveryRules {
 		c := f.recordProducer()
-		if rule.key == mm2.KeyOffsetReset {
+		if rule.key == mm2.KeyOffsetReset || rule.key == keyRequestTimeout {
 			c = f.recordConsumer()
 		}
 		s := c.setting(rule.key)
