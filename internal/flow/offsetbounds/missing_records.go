@@ -38,10 +38,15 @@ func missingFromEmptyTarget(row flow.GroupPartition, from int64) loss.Count {
 }
 
 // syncedToEmptyTarget reports whether the partition has offset syncs although the target's end offset is 0, and returns the newest
-// sync's upstream offset. It applies only when the source connector's stored offsets are unknown.
+// sync's upstream offset. It applies only when the source connector's stored offset cannot show what is missing.
 func syncedToEmptyTarget(row flow.GroupPartition) (passed int64, yes bool) {
 	end, known := row.TargetLogEndOffset()
-	if !known || end > 0 || !row.Flow.ConnectorOffsets.Unknown() {
+	if !known || end > 0 {
+		return 0, false
+	}
+	f := row.Flow
+	mayCountDropped := f.MayDropRecords() && f.LastReplicatedOffset(row.Topic, row.Part).Known()
+	if !f.ConnectorOffsets.Unknown() && !mayCountDropped {
 		return 0, false
 	}
 	ps := row.SyncSummary().ValueOr(nil)
