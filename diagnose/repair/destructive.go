@@ -161,18 +161,3 @@ func reroutingDoubt(f *flow.Flow) Doubt {
 		GoOnIf:      "no transform does so, and its policy gives the topic names in this report",
 	}
 }
-
-// ServesOtherGroups reports whether groups besides those of the rows may depend on the flow's checkpoints and offset syncs.
-// A lagging group does not get them back once they are deleted (KAFKA-15905).
-func ServesOtherGroups(f *flow.Flow, rows []flow.GroupPartition) bool {
-	var served []string
-	for _, c := range f.CheckpointSummary.OrZero().Newest { // it also has the groups that --group leaves out
-		served = append(served, c.Group)
-	}
-	for _, row := range f.GroupPartitions {
-		if row.KnownToPassCheckpointFilters() {
-			served = append(served, row.Group)
-		}
-	}
-	return f.CheckpointSummary.Unknown() || len(without(served, distinct(rows, groupOfRow))) > 0
-}

@@ -25,7 +25,7 @@ func WrongCheckpointsFixes(f *flow.Flow, rows []flow.GroupPartition, needsUpgrad
 		fix.Text = "Upgrade, because versions before 3.4.1 would compute the wrong offset again. While " + who +
 			" is stopped, delete the wrong checkpoints and offsets on " + f.Target + "."
 		steps = append([]Step{UpgradeStep(mm2.RecommendedRelease), deleteExtrapolatedCheckpointsStep(f)}, steps...)
-	case !ServesOtherGroups(f, rows):
+	case !f.ServesOtherGroups(rows):
 		fix.Text = fmt.Sprintf(stopAndDelete, who, f.Target, "the checkpoints topic and the wrong offsets")
 		steps = append([]Step{DeleteCheckpointsTopicStep()}, steps...)
 	case forgetsCheckpoints:

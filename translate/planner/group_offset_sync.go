@@ -130,6 +130,8 @@ func (d *Draft) compareWithCheckpoints(g *groupDraft) plan.OverwriteForecast {
 			Reason:  wrong + "; MirrorMaker 2 also translates the committed offset to a value above the planned one",
 			Actions: applyWhileStopped,
 		}
+	case wrong != "" && !mayExtrapolate && !d.hasRecreatedTopic(g) && d.sharesCheckpoints(g): // the fault is this group's alone
+		return plan.OverwriteForecast{Status: plan.StatusOverwritten, Reason: wrong, Actions: applyWhileStopped}
 	case wrong != "":
 		return plan.OverwriteForecast{Status: plan.StatusOverwritten, Reason: wrong, Actions: d.purgeActions(g)}
 	case overwritten != "" || higher != "":
@@ -175,6 +177,10 @@ func (d *Draft) purgeActions(g *groupDraft) []plan.MM2Action {
 		return []plan.MM2Action{plan.CaptureSnapshot, plan.StopAllConnectors, plan.DeleteCheckpoints, plan.DeleteOffsetSyncs, plan.ApplySavedPlan, plan.StartAllConnectors}
 	}
 	return []plan.MM2Action{plan.CaptureSnapshot, plan.StopGroupOffsetSync, plan.DeleteCheckpoints, plan.ApplySavedPlan, plan.StartGroupOffsetSync}
+}
+
+func (d *Draft) sharesCheckpoints(g *groupDraft) bool {
+	return d.groupSyncFlow.ServesOtherGroups([]flow.GroupPartition{d.groupSyncFlow.ResolveGroupPartition(g.group.Group, "", -1)})
 }
 
 func (d *Draft) hasRecreatedTopic(g *groupDraft) bool {

@@ -121,7 +121,7 @@ func (p deletedUnconsumedRecords) Fixes(m check.MergedFinding) []repair.Fix {
 	text := fmt.Sprintf("Before a failover, let the group keep consuming on %s until it is past the records that the "+
 		"target has deleted. Give the target topic the same retention as the source topic. Do not delete records "+
 		"from the target topic manually.", f.Source)
-	if repair.ServesOtherGroups(f, m.GroupPartitions()) {
+	if f.ServesOtherGroups(m.GroupPartitions()) {
 		return repair.KafkaFix(text, 0, steps...)
 	}
 	replicateAgain := repair.ReplicateFromStartFix(f, repair.RecreatedTargetPartitions(f, m.GroupPartitions()), steps...)

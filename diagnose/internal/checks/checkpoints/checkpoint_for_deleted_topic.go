@@ -210,7 +210,7 @@ func (p staleCheckpoints) Fixes(check.MergedFinding) []repair.Fix {
 			affected = append(affected, f.ResolveGroupPartition(c.Group, t.upstream, c.Partition))
 		}
 	}
-	if repair.ServesOtherGroups(f, affected) {
+	if f.ServesOtherGroups(affected) {
 		return repair.MM2Fix("Leave these checkpoints, and list this finding under `ignore` in .mm2doctor.yaml. Only deleting the "+
 			"checkpoints topic would remove them, and other groups depend on it. Never write a tombstone: it breaks the topic's readers.", 0)
 	}
