@@ -58,8 +58,12 @@ func (l *locator) findHoles(ctx context.Context, searches []*holeSearch) {
 	share := max(minShareBytes, l.budget.left()/int64(len(readable)))
 	l.runSearches("counting missing records in", "partitions", len(readable), func(n int, memory *lease) {
 		s, p := readable[n], readable[n].pair
-		count := l.recordCounter(reading, p, &allowance{budget: l.budget, memory: memory, left: share})
-		s.holes = s.holes.Settle(l.lowestCommit(s.indexes), p.src.Start, count)
+		s.holes = s.holes.Settle(loss.Reading{
+			Count:      l.recordCounter(reading, p, &allowance{budget: l.budget, memory: memory, left: share}),
+			Log:        proof.Range{Start: p.src.Start, End: p.src.End},
+			Commit:     l.lowestCommit(s.indexes),
+			IsThorough: l.opts.ComparisonBytes == nil, // otherwise the caller rations what nothing speaks against
+		})
 		p.ledger.Holes = s.holes.Counted()
 	})
 	l.noteUsage()

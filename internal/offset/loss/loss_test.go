@@ -58,7 +58,7 @@ func (l *sourceLog) count(from, to int64) (records, next int64, ok bool) {
 func TestCountGoesOnAndOutlastsItsOffsetSyncs(t *testing.T) {
 	e := evidenceOf(Aborts, 0, 0, 100, 100, 1110, 110)
 	for _, want := range []Count{{590, 1000}, Exactly(1000)} {
-		holes := Find(e).Settle(50, 0, (&sourceLog{fetches: 60}).count)
+		holes := Find(e).Settle(Reading{Commit: 50, Count: (&sourceLog{fetches: 60}).count})
 		if got := holes.MissingFrom(50); got != want {
 			t.Errorf("got %v, want %v", got, want)
 		}
@@ -69,9 +69,12 @@ func TestCountGoesOnAndOutlastsItsOffsetSyncs(t *testing.T) {
 
 func TestOneMarkerEndsTheReadingOfSmallHoles(t *testing.T) {
 	log := sourceLog{empty: proof.Range{Start: 29, End: 30}, fetches: 100}
-	holes := Find(evidenceOf(Aborts, 0, 0, 10, 9, 20, 18, 30, 27)).Settle(0, 0, log.count)
+	holes := Find(evidenceOf(Aborts, 0, 0, 10, 9, 20, 18, 30, 27)).Settle(Reading{Count: log.count})
 	if got := holes.MissingFrom(0); got != (Count{}) || log.fetches != 99 {
 		t.Errorf("%v missing, after %d fetches", got, 100-log.fetches)
+	}
+	if got := holes.Settle(Reading{Count: log.count, IsThorough: true}).MissingFrom(0); got != Exactly(2) {
+		t.Errorf("a thorough count finds %v", got)
 	}
 }
 

@@ -1,6 +1,10 @@
 package loss
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
+)
 
 // RecordCounter counts the committed source records in [from, next). It may stop before to, but not at from. ok is false
 // if it cannot read on.
@@ -9,6 +13,8 @@ type RecordCounter func(from, to int64) (records, next int64, ok bool)
 const (
 	// maxCounted limits the holes of a partition that are counted and kept. The newest lie ahead of the most groups.
 	maxCounted = 64
+	// recentOffsets is how much of the end of a transactional log a thorough count reads, if a group has yet to consume it.
+	recentOffsets = 10_000
 	// enoughMissing ends the count in a very large hole: a more exact number would change no decision.
 	enoughMissing = 100_000
 	// maxReplicas is the longest range that is read in order to find a few missing records in it. Of a longer one, the first
@@ -16,39 +22,67 @@ const (
 	maxReplicas = 1 << 20
 )
 
-// Settle counts the source's records in the holes that end above a committed offset, and goes on where earlier counts have
-// stopped. Once it has seen a marker, it reads only holes that markers cannot explain.
-func (hs Holes) Settle(commit, logStart int64, count RecordCounter) Holes {
+// Reading says which holes Settle reads.
+type Reading struct {
+	Count  RecordCounter
+	Log    proof.Range // of the source
+	Commit int64       // the lowest of any group
+	// IsThorough also looks for a few missing records among markers. In every round of a service, that would read all traffic.
+	IsThorough bool
+}
+
+// Settle counts the source's records in the holes that end above the commit, and goes on where earlier counts have stopped.
+// It begins with the newest. From the first that has a marker on, it reads only those that markers cannot explain.
+func (hs Holes) Settle(r Reading) Holes {
 	if len(hs.All) == 0 || !hs.Excuse.ExpectsEveryRecord() {
 		return hs
 	}
-	all, hasMarkers, considered := slices.Clone(hs.All), hs.hasMarkers, 0
-	for i := len(all) - 1; i >= 0 && considered < maxCounted; i-- {
-		h := &all[i]
-		for h.Source.End > commit && h.isOpen(logStart) && (h.ExceedsMarkers() || !hasMarkers) {
-			if !h.countMore(logStart, count) {
-				return newHoles(all, hs.Excuse)
-			}
-			hasMarkers = hasMarkers || h.EmptyOffsets() > 0
-		}
-		if h.wasRead() {
-			considered++
-		}
+	all := slices.Clone(hs.All)
+	if r.countSuspects(all, hs.hasMarkers && !r.IsThorough) && r.IsThorough {
+		r.countRecent(all)
 	}
 	return newHoles(all, hs.Excuse)
 }
 
+func (r Reading) countSuspects(all []Hole, hasMetMarkers bool) (ok bool) {
+	considered := 0
+	for i := len(all) - 1; i >= 0 && considered < maxCounted; i-- {
+		h := &all[i]
+		for r.isOpen(h) && (h.ExceedsMarkers() || !hasMetMarkers && h.EmptyOffsets() == 0) {
+			if !r.countMore(h) {
+				return false
+			}
+		}
+		if h.wasRead() {
+			considered++
+		}
+		hasMetMarkers = hasMetMarkers || h.EmptyOffsets() > 0
+	}
+	return true
+}
+
+// countRecent reads in the order of the log, so that neighbouring holes share a fetch.
+func (r Reading) countRecent(all []Hole) {
+	for i := range all {
+		for h := &all[i]; h.Source.Start >= r.Log.End-recentOffsets && r.isOpen(h); {
+			if !r.countMore(h) {
+				return
+			}
+		}
+	}
+}
+
 // isOpen reports whether reading on could change what is known about the hole.
-func (h *Hole) isOpen(logStart int64) bool {
+func (r Reading) isOpen(h *Hole) bool {
 	isExplained := h.Unexplained() == 0
 	hasEnough := h.Records-h.Target.Len() >= enoughMissing
 	isTooLong := h.wasRead() && h.Target.Len() > maxReplicas
-	return max(h.Counted.End, logStart) < h.Source.End && !isExplained && !hasEnough && !isTooLong
+	return max(h.Counted.End, r.Log.Start, r.Commit) < h.Source.End && !isExplained && !hasEnough && !isTooLong
 }
 
-func (h *Hole) countMore(logStart int64, count RecordCounter) (ok bool) {
-	from := max(h.Source.Start, h.Counted.End, logStart)
-	records, next, ok := count(from, h.Source.End)
+func (r Reading) countMore(h *Hole) (ok bool) {
+	from := max(h.Source.Start, h.Counted.End, r.Log.Start)
+	records, next, ok := r.Count(from, h.Source.End)
 	if !ok {
 		return false
 	}
@@ -59,13 +93,18 @@ func (h *Hole) countMore(logStart int64, count RecordCounter) (ok bool) {
 	return true
 }
 
-// Counted returns the holes that are worth keeping for Evidence.Counted. Of the older ones, only a loss is kept.
+// Counted returns the holes that are worth keeping for Evidence.Counted. One with markers stands for all such small ones,
+// and of the older holes only a loss is kept.
 func (hs Holes) Counted() (kept []Hole) {
+	hasExample := false
 	for _, h := range slices.Backward(hs.All) {
-		if h.wasRead() && len(kept) < maxCounted || h.IsConfirmed() && len(kept) < 2*maxCounted {
-			h.inEarlierPass, h.inLaterPass = 0, 0
-			kept = append(kept, h)
+		isOnlyMarkers := h.EmptyOffsets() > 0 && !h.ExceedsMarkers() && !h.IsConfirmed()
+		hasRoom := len(kept) < maxCounted || h.IsConfirmed() && len(kept) < 2*maxCounted
+		if !h.wasRead() || !hasRoom || isOnlyMarkers && hasExample {
+			continue
 		}
+		h.inEarlierPass, h.inLaterPass = 0, 0
+		kept, hasExample = append(kept, h), hasExample || isOnlyMarkers
 	}
 	slices.Reverse(kept)
 	return kept
