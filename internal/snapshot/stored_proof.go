@@ -49,7 +49,7 @@ type StoredLoss struct {
 	Topic     string      `json:"topic"` // source topic name
 	Partition int32       `json:"partition"`
 	Holes     []loss.Hole `json:"holes,omitempty"`
-	// Absent was counted when Group had committed SourceOffset.
+	// Absent was counted for Group from SourceOffset on.
 	Group        string      `json:"group,omitempty"`
 	SourceOffset int64       `json:"sourceOffset,omitempty"`
 	Absent       loss.Absent `json:"absent,omitzero"`

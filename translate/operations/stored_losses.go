@@ -35,7 +35,8 @@ func lossesOfState(s *statefile.State) (out []storedLoss) {
 			ends := s.Index().Ends[kafka.TopicPartition{Topic: e.Topic, Partition: e.Partition}]
 			source := statefile.LogMark{LogVersion: statefile.LogVersion{TopicID: e.TopicID}}
 			target := statefile.LogMark{LogVersion: statefile.LogVersion{TopicID: e.TargetTopicID}, End: ends.Target}
-			add(e.LedgerKey(), source, target, snapshot.StoredLoss{Group: e.Group, SourceOffset: e.Offset, Absent: absent})
+			from := max(e.Offset, e.Harm.CountedFrom)
+			add(e.LedgerKey(), source, target, snapshot.StoredLoss{Group: e.Group, SourceOffset: from, Absent: absent})
 		}
 	}
 	return out

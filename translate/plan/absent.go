@@ -25,5 +25,6 @@ func (r *Row) harm() statefile.Harm {
 		DeletedOnBoth:   r.DeletedOnBoth,
 		Missing:         r.Missing,
 		MaxMissing:      r.MaxMissing,
+		CountedFrom:     r.CountedFrom,
 	}
 }

@@ -82,6 +82,8 @@ type Row struct {
 	// bound from offset differences.
 	Missing    int64 `json:"missing,omitempty"`
 	MaxMissing int64 `json:"missingUpTo,omitempty"`
+	// CountedFrom is the source's log start offset if that lies above the commit, and otherwise 0.
+	CountedFrom int64 `json:"-"`
 	// CurrentImpact has the duplicates and skipped records at the group's current target offset, for comparison.
 	CurrentImpact *OffsetImpact `json:"beforeCount,omitempty"`
 

@@ -91,22 +91,22 @@ func (d *Draft) countAbsent(x *rowDraft, t *TranslationResult, c *choice) {
 		return
 	}
 	commit := r.SourceOffset()
-	absent, onBoth := t.Absent(commit), t.deletedOnSource(commit)
-	if c.isExactFromState() && onBoth == 0 {
-		absent.Dropped = t.holes().MissingFromExact(proof.OffsetPair{Source: commit, Target: c.proposed})
-	}
+	absent, from := t.Absent(commit), commit+t.deletedOnSource(commit)
 	// Compared records show again what they showed before, unless it was replicated since.
 	if s := d.entryWithHarm(x); s != nil && !t.hasRecordMatch() {
-		advance := max(0, commit-s.Offset)
-		absent = absent.Or(s.Harm.Absent().After(advance + onBoth))
-		onBoth = max(onBoth, s.Harm.DeletedOnBoth-advance)
+		from = max(from, s.Harm.CountedFrom)
+		if absent.Dropped = t.holes().MissingFrom(from); c.isExactFromState() && from == commit {
+			absent.Dropped = t.holes().MissingFromExact(proof.OffsetPair{Source: commit, Target: c.proposed})
+		}
+		absent = absent.Or(s.Harm.Absent().After(from - max(s.Offset, s.Harm.CountedFrom)))
 	}
-	if onBoth == 0 {
-		absent.Deleted.Min = max(absent.Deleted.Min, x.minDeletedByBounds(t, c))
+	if from > commit {
+		r.CountedFrom = from
+	} else {
+		r.MinDeleted = min(r.DeletedOnTarget, max(absent.Deleted.Min, x.minDeletedByBounds(t, c)))
 	}
 	r.Missing, r.MaxMissing = absent.Dropped.Min, absent.Dropped.Max
-	r.MinDeleted = min(absent.Deleted.Min, r.DeletedOnTarget)
-	r.DeletedOnBoth = max(0, min(onBoth, r.DeletedOnTarget-absent.Deleted.Max))
+	r.DeletedOnBoth = max(0, min(from-commit, r.DeletedOnTarget-absent.Deleted.Max))
 }
 
 func (c *choice) isExactFromState() bool {

@@ -27,6 +27,8 @@ type Harm struct {
 	DeletedOnBoth   int64 `json:"goneOnBoth,omitempty"`
 	Missing         int64 `json:"missing,omitempty"`
 	MaxMissing      int64 `json:"missingUpTo,omitempty"`
+	// CountedFrom is the source's log start offset if that lay above the commit, and otherwise 0.
+	CountedFrom int64 `json:"countedFrom,omitempty"`
 	// Hold has the offset that was first proposed, and the cost of either choice.
 	Hold account.Obstacle `json:"hold,omitzero"`
 	// Doubt says why records may be skipped, although none was counted.
