@@ -82,13 +82,16 @@ func isWiderThan(pattern, op access.Operation) bool {
 	return pattern != op && pattern.Operation == op.Operation && pattern.Resource == op.Resource && coversName
 }
 
-// grants merges the operations by resource, without those that a prefix or the wildcard among them covers.
+// WithoutCovered leaves out the operations that a prefix or the wildcard among them covers.
+func WithoutCovered(ops []access.Operation) []access.Operation {
+	patterns := slices.DeleteFunc(slices.Clone(ops), func(op access.Operation) bool { return !op.IsPrefix && op.Name != acl.Wildcard })
+	return slices.DeleteFunc(slices.Clone(ops), func(op access.Operation) bool {
+		return slices.ContainsFunc(patterns, func(pattern access.Operation) bool { return isWiderThan(pattern, op) })
+	})
+}
+
 func grants(rs []access.Operation) (out []acl.Grant) {
-	patterns := slices.DeleteFunc(slices.Clone(rs), func(r access.Operation) bool { return !r.IsPrefix && r.Name != acl.Wildcard })
 	for _, r := range rs {
-		if slices.ContainsFunc(patterns, func(pattern access.Operation) bool { return isWiderThan(pattern, r) }) {
-			continue
-		}
 		out = append(out, acl.Grant{Resource: acl.Resource{Kind: r.Resource, Name: r.Name, Prefixed: r.IsPrefix}, Operations: []string{r.Operation}})
 	}
 	return acl.MergeGrants(out)

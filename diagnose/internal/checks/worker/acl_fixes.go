@@ -77,8 +77,8 @@ func (c *aclChanges) add(r refusal, shortfall walk.Shortfall) {
 	c.grants = append(c.grants, repair.ACLGrant{
 		Cluster:   r.cluster,
 		Principal: principal,
-		Missing:   slices.Concat(toAllow, alsoToAllow),
-		Untested:  shortfall.Untested,
+		Missing:   repair.WithoutCovered(slices.Concat(toAllow, alsoToAllow)),
+		Untested:  repair.WithoutCovered(shortfall.Untested),
 	})
 
 	all := slices.Concat(r.denied, shortfall.Denied, shortfall.Untested)
