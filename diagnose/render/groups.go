@@ -75,7 +75,7 @@ func outcomeLabel(g *finding.GroupOutcome) string {
 
 // missingSuffix follows the number of skipped records, so that a 0 is not read as "nothing is lost".
 func missingSuffix(s term.Screen, g *finding.GroupOutcome) string {
-	if missing := missingRecords(*g); missing != nil {
+	if missing := g.Missing; !missing.IsUnknown() && !missing.IsZeroCount() {
 		return " (" + formatCount(s, missing) + " missing)"
 	}
 	return ""

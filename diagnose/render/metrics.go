@@ -120,15 +120,7 @@ func writeGroupMetrics(w io.Writer, r *finding.Report, readable []string) {
 	writeWorstGroups(prometheus.Gauge(w, "failover_skipped_records", "Replicated records that a group would skip after a failover."),
 		r.Groups, func(g finding.GroupOutcome) *finding.CountRange { return g.Skipped })
 	writeWorstGroups(prometheus.Gauge(w, "failover_missing_records", "Unconsumed records that the target lacks or has deleted."),
-		r.Groups, missingRecords)
-}
-
-// missingRecords returns nil for a group without a sign of any.
-func missingRecords(g finding.GroupOutcome) *finding.CountRange {
-	if g.Missing.IsUnknown() || g.Missing.IsZeroCount() {
-		return nil
-	}
-	return g.Missing
+		r.Groups, func(g finding.GroupOutcome) *finding.CountRange { return g.Missing })
 }
 
 // writeWorstGroups writes the lower and upper bound of a record count, such as duplicates, for the groups whose count

@@ -23,6 +23,7 @@ func TestPersistenceUnderGroupOffsetSync(t *testing.T) {
 	kind := func(k kafka.GroupType) func(*snapshot.Snapshot) {
 		return group(1, "payments", func(g *snapshot.Group) { g.Type = snapshot.KnownFact(k) })
 	}
+	alone := checkpoints(func(c *snapshot.CheckpointSummary) { c.Newest = c.Newest[2:] })
 	stopped := flow(func(f *snapshot.Flow) {
 		edit(&f.Tasks, func(ts *[]snapshot.TaskStatus) {
 			*ts = []snapshot.TaskStatus{{Connector: "MirrorCheckpointConnector", Task: -1, State: "STOPPED"}}
@@ -37,7 +38,9 @@ func TestPersistenceUnderGroupOffsetSync(t *testing.T) {
 		steps  string // texts expected in this order
 	}{
 		{name: "above the checkpoint", status: "raised", says: "never rewinds it"},
-		{name: "below a wrong checkpoint", change: []func(*snapshot.Snapshot){down(450)}, status: "overwritten", says: "with its checkpoint (450) within 60 s", steps: "capture a snapshot; stop MirrorMaker 2; delete the checkpoints topic; apply the plan that was saved; start MirrorMaker 2"},
+		{name: "below a wrong checkpoint beside other groups", change: []func(*snapshot.Snapshot){down(450)}, status: "overwritten",
+			says: "that offset is wrong", steps: "stop MirrorMaker 2; apply the plan; leave it stopped until the consumers are running on b"},
+		{name: "below a wrong checkpoint", change: []func(*snapshot.Snapshot){down(450), alone}, status: "overwritten", says: "with its checkpoint (450) within 60 s", steps: "capture a snapshot; stop MirrorMaker 2; delete the checkpoints topic; apply the plan that was saved; start MirrorMaker 2"},
 		{name: "below a wrong checkpoint that 3.4.0 finds again", change: []func(*snapshot.Snapshot){down(450), func(s *snapshot.Snapshot) { s.MM2Version = "3.4.0" }, lastSync(300, 350)}, status: "overwritten", says: "would compute it again", steps: "capture a snapshot; stop MirrorMaker 2; delete the checkpoints topic; apply the plan that was saved; upgrade MirrorMaker 2; start MirrorMaker 2"},
 		{name: "below a checkpoint of a later position", change: []func(*snapshot.Snapshot){down(450), up(450)}, status: "overwritten", says: "with its checkpoint (450)", steps: "stop MirrorMaker 2; apply the plan; leave it stopped until the consumers are running on b"},
 		{name: "at the checkpoint", change: []func(*snapshot.Snapshot){down(400)}, status: "raised"},

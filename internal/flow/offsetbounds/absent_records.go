@@ -105,6 +105,11 @@ func mayBeDeletedOnTarget(row flow.GroupPartition, b *Bounds) bool {
 	if b.High < b.logStart {
 		return true
 	}
+	// A hole begins at an offset sync that b.Syncs may lack.
+	beginsInLog := func(h loss.Hole) bool { return h.Source.Start <= b.SourceOffset && h.Target.Start >= b.logStart }
+	if slices.ContainsFunc(HolesOf(row).All, beginsInLog) {
+		return false
+	}
 	next := syncstore.Sync{Upstream: SourceEndOrUnbounded(row), Downstream: row.TargetEnd().OrZero()}
 	if i := slices.IndexFunc(b.Syncs, func(s syncstore.Sync) bool { return s.Upstream >= b.SourceOffset }); i >= 0 {
 		next = b.Syncs[i]
