@@ -61,6 +61,8 @@ func (row GroupPartition) IsSourceCompacted() tristate.Value {
 func (row GroupPartition) HoleExcuse() loss.Excuse {
 	connector := row.SourceConnector()
 	switch isCompacted := row.IsSourceCompacted(); {
+	case connector.HasTransforms() && isCompacted == tristate.Yes:
+		return loss.Unrelated
 	case connector.HasTransforms():
 		return loss.Transform
 	case isCompacted == tristate.Yes:

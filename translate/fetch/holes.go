@@ -72,11 +72,12 @@ func (l *locator) findHoles(ctx context.Context, searches []*holeSearch) {
 func (l *locator) evidenceOfHoles(s *holeSearch) loss.Evidence {
 	p := s.pair
 	e := loss.Evidence{
-		Source:  account.UnknownLog,
-		Target:  proof.Range{Start: p.dst.Start, End: p.dst.End},
-		Tracked: s.tracked,
-		Counted: p.ledger.Holes,
-		Excuse:  p.syncs.HoleExcuse,
+		Source:       account.UnknownLog,
+		Target:       proof.Range{Start: p.dst.Start, End: p.dst.End},
+		IsSourceLost: p.src.err != nil,
+		Tracked:      s.tracked,
+		Counted:      p.ledger.Holes,
+		Excuse:       p.syncs.HoleExcuse,
 	}
 	if p.src.err == nil {
 		e.Source = proof.Range{Start: p.src.Start, End: p.src.End}
@@ -123,16 +124,17 @@ func (l *locator) recordCounter(ctx context.Context, p *partitionPair, a *allowa
 	firstLocal := sync.OnceValue(func() int64 {
 		return p.src.End - l.localOffsets(ctx, p.from, p.src, p.syncs.Topics.IsSourceTiered && l.avoidsRemoteTiers())
 	})
-	return func(from, to int64) (committed, next int64, ok bool) {
+	replicatesAborted := p.syncs.HoleExcuse == loss.Markers
+	return func(from, to int64) (count, next int64, ok bool) {
 		if from < firstLocal() {
 			return 0, from, false
 		}
 		records, next, err := source.Read(from, to)
 		for _, r := range records {
-			if !r.HasFlags(search.TransactionMarker) && !r.HasFlags(search.Aborted) {
-				committed++
+			if !r.HasFlags(search.TransactionMarker) && (replicatesAborted || !r.HasFlags(search.Aborted)) {
+				count++
 			}
 		}
-		return committed, next, err == nil
+		return count, next, err == nil
 	}
 }

@@ -163,6 +163,9 @@ func (ls *Ledgers) lend(ctx context.Context, l *locator, versionOf versionLookup
 		if isOtherSource := sourceEnd == 0 && k.source.End > 0; isOtherSource || !isTargetChecked || !isSourceChecked {
 			*p.ledger = k.content.WithoutProofs()
 		}
+		if !isSourceChecked {
+			sourceEnd = noLimit // its proofs are gone already, and a loss stays
+		}
 		if isTargetChecked {
 			p.ledger.Restrict(proof.Range{End: targetEnd}, sourceEnd)
 			p.consumed = k.consumedOfEarlierTopics(cmp.Or(versionOf(p.from).TopicID, k.source.TopicID), targetEnd)

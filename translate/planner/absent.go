@@ -75,7 +75,7 @@ func (t *TranslationResult) deleted(commit int64) loss.Count {
 		return loss.Count{Max: max(0, found.DeletedOnTarget-onSource)}
 	}
 	// The search also counts dropped records and, where it has not read the source, markers.
-	inHoles, dropped := t.holes().Between(commit, t.Target.Start)
+	inHoles, dropped := t.holes().Span(commit, t.Target.Start)
 	neverReplicated := min(inHoles, dropped+found.UnreadDeleted)
 	return loss.Count{Min: max(0, found.DeletedOnTarget-neverReplicated), Max: found.DeletedOnTarget}
 }

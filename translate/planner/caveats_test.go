@@ -88,9 +88,9 @@ func TestActiveProducers(t *testing.T) {
 func TestMissingRecordsInTheMiddle(t *testing.T) {
 	found := exactAt(400, proved)
 	found.Missing = 20
-	holes := loss.Find(loss.Evidence{Excuse: loss.Transform, Syncs: []syncstore.Sync{{Upstream: 510, Downstream: 410}, {Upstream: 590, Downstream: 420}}})
+	holes := loss.Find(loss.Evidence{Excuse: loss.Aborts, Syncs: []syncstore.Sync{{Upstream: 510, Downstream: 410}, {Upstream: 1220, Downstream: 420}}})
 	p := build(t, snapshotWith(), planner.Selection{}, only(planner.TranslationResult{Target: log500, RecordMatch: found, Holes: &holes}))
-	if p.Summary.Missing != 20 || p.Summary.MaxMissing != 70 || !strings.Contains(p.Findings[0].Cause, "is missing 20-70 unconsumed records") {
+	if p.Summary.Missing != 20 || p.Summary.MaxMissing != 700 || !strings.Contains(p.Findings[0].Cause, "is missing 20-700 unconsumed records") {
 		t.Errorf("%+v, %+v", p.Summary, p.Findings)
 	}
 }

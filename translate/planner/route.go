@@ -55,7 +55,7 @@ func (p *drafter) route(topic string) route {
 			}
 			r.target, r.syncs.HasSameTopicName = to, to == topic
 			if r.isRemapped = p.isMappedToOtherTopic(r.flow, topic, to); r.isRemapped {
-				r.syncs.Flow, r.syncs.Cluster, r.syncs.HoleExcuse = "", "", loss.NoSyncs // the offset syncs describe a different target topic
+				r.syncs.Flow, r.syncs.Cluster, r.syncs.HoleExcuse = "", "", loss.Unrelated // the offset syncs describe a different target topic
 			}
 		}
 		r.syncs.Topics = p.topicFacts(topic, r.target)

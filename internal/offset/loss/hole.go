@@ -10,7 +10,7 @@ import (
 type Hole struct {
 	Source proof.Range `json:"source"`
 	Target proof.Range `json:"target"`
-	// Counted is the part of Source that was read, and Records the number of committed records in it.
+	// Counted is the part of Source that was read, and Records the number of records in it that should have a replica.
 	Counted proof.Range `json:"counted,omitzero"`
 	Records int64       `json:"records,omitempty"`
 
@@ -38,10 +38,13 @@ func (h Hole) end() proof.OffsetPair {
 // spareMarkers allows for transactions that began before a hole, or added the partition and wrote nothing to it.
 const spareMarkers = 100
 
+// leadingMarkers is how many markers a log may begin with, after retention has deleted the records of their transactions.
+const leadingMarkers = 10
+
 // maxMarkers relies on each transaction writing one marker after at least one record (KIP-98).
 func (h Hole) maxMarkers() int64 {
-	if precedesFirstReplica := h.Target.End == 0; precedesFirstReplica && h.Size() > 1 {
-		return 0 // a log can begin with one marker, but more come only with records
+	if precedesFirstReplica := h.Target.End == 0; precedesFirstReplica && h.Size() > leadingMarkers {
+		return 0
 	}
 	return h.Target.Len() + spareMarkers
 }
@@ -52,7 +55,7 @@ func (h Hole) ExceedsMarkers() bool { return h.Size() > h.maxMarkers() }
 // IsConfirmed reports whether the source was seen to have more records there than the target has offsets.
 func (h Hole) IsConfirmed() bool { return h.Records > h.Target.Len() }
 
-// EmptyOffsets returns how many of the counted offsets hold a marker, an aborted record, or nothing.
+// EmptyOffsets returns how many of the counted offsets hold nothing to replicate, such as a marker.
 func (h Hole) EmptyOffsets() int64 { return h.Counted.Len() - h.Records }
 
 // Unexplained returns the most records that the hole can lack.
@@ -79,8 +82,8 @@ func (h Hole) MissingFrom(offset int64, excuse Excuse) Count {
 type Excuse int
 
 const (
-	// NoSyncs means that no offset syncs relate the two logs in this direction, as in a failback.
-	NoSyncs Excuse = iota
+	// Unrelated means that the offset syncs say nothing about missing records, as in a failback.
+	Unrelated Excuse = iota
 	// NoExcuse means that no transaction has ever run on the source cluster, and the topic is not compacted.
 	NoExcuse
 	// Markers means that aborted records are replicated, but the markers of transactions are not.
@@ -105,4 +108,4 @@ func (e Excuse) explains(h Hole) int64 {
 }
 
 // ExpectsEveryRecord reports whether a source record without a replica is a fault.
-func (e Excuse) ExpectsEveryRecord() bool { return e != NoSyncs && e != Transform }
+func (e Excuse) ExpectsEveryRecord() bool { return e != Unrelated && e != Transform }

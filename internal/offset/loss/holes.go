@@ -22,14 +22,14 @@ func newHoles(all []Hole, excuse Excuse) Holes {
 	hs.hasMarkers = slices.ContainsFunc(all, func(h Hole) bool { return h.EmptyOffsets() > 0 })
 	isPlain := !hs.hasMarkers && (excuse == NoExcuse || slices.ContainsFunc(all, Hole.wasRead))
 	for _, h := range all {
-		if isPlain || excuse == Transform || h.ExceedsMarkers() || h.IsConfirmed() {
+		if isPlain || h.ExceedsMarkers() || h.IsConfirmed() {
 			hs.suspects = append(hs.suspects, h)
 		}
 	}
 	return hs
 }
 
-// AreSmallOnesHarmless reports whether Settle leaves a hole unread if markers can explain it.
+// AreSmallOnesHarmless reports whether holes that markers can explain are normal in the partition.
 func (hs Holes) AreSmallOnesHarmless() bool {
 	return hs.hasMarkers || hs.Excuse == Compaction || !hs.Excuse.ExpectsEveryRecord()
 }
@@ -59,9 +59,9 @@ func (hs Holes) MissingFromExact(at proof.OffsetPair) (sum Count) {
 	return sum
 }
 
-// Between takes a source offset and a target offset above it. It returns the size of the holes between them, markers
+// Span takes a source offset and a target offset above it. It returns the size of the holes between them, markers
 // included, and how many records are certain to be missing there.
-func (hs Holes) Between(source, target int64) (offsets, records int64) {
+func (hs Holes) Span(source, target int64) (offsets, records int64) {
 	for _, h := range hs.All {
 		if h.Source.End > source && h.Target.Start < target {
 			offsets, records = offsets+h.Size(), records+h.MissingFrom(source, hs.Excuse).Min

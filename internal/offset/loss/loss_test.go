@@ -35,6 +35,12 @@ func TestMissingFromOffsetSyncs(t *testing.T) {
 		"replicated again":         {evidenceOf(NoExcuse, 0, 0, 100, 100, 1110, 110, 110, 115), 50, Count{}},
 		"partly replicated again":  {evidenceOf(NoExcuse, 0, 0, 100, 100, 1110, 110, 1000, 115), 50, Count{890, 1000}},
 		"dropped in both passes":   {evidenceOf(NoExcuse, 0, 0, 13, 10, 0, 11, 13, 21), 0, Exactly(3)},
+		"two holes recur as one":   {evidenceOf(NoExcuse, 0, 0, 13, 10, 25, 20, 0, 21, 25, 41), 0, Exactly(5)},
+		"a marker in one pass":     {evidenceOf(NoExcuse, 0, 0, 13, 11, 0, 12, 13, 22), 0, Exactly(3)},
+		"a reset was given up":     {evidenceOf(NoExcuse, 0, 0, 100, 100, 1110, 110, 5000, 4000, 0, 4001, 5001, 4011), 50, Exactly(1000)},
+		"only the newest sync":     {evidenceOf(NoExcuse, 10_000, 9000), 0, Exactly(1000)},
+		"leading markers":          {evidenceOf(Markers, 2, 0), 0, Count{}},
+		"markers and a transform":  {evidenceOf(Transform, 0, 0, 100, 100, 113, 110), 50, Count{}},
 		"replicated before":        {evidenceOf(NoExcuse, 0, 0, 900, 900, 0, 950, 950, 960), 50, Count{}},
 	} {
 		if got := Find(c.evidence).MissingFrom(c.commit); got != c.want {
@@ -102,5 +108,36 @@ func TestTrackerKeepsALargeHoleAmongMarkers(t *testing.T) {
 	e.Tracked = tracker.Holes
 	if got := Find(e).MissingFrom(0); got != (Count{0, 500}) || len(tracker.Holes) != 1 {
 		t.Errorf("%v missing in %v", got, tracker.Holes)
+	}
+}
+
+func TestWideCountHidesNoFinerHole(t *testing.T) {
+	for name, c := range map[string]struct {
+		log  sourceLog
+		want Count
+	}{
+		"stopped at a marker": {sourceLog{empty: proof.Range{Start: 5, End: 6}, fetches: 1}, Count{890, 1000}},
+		"complete":            {sourceLog{fetches: 9000}, Exactly(1000)},
+	} {
+		fine := evidenceOf(Markers, 0, 0, 8000, 7999, 9010, 8009, 20_000, 18_999)
+		fine.Counted = Find(evidenceOf(Markers, 0, 0, 20_000, 18_999)).Settle(Reading{Count: c.log.count}).Counted()
+		if got := Find(fine).MissingFrom(8000); got != c.want {
+			t.Errorf("%s: got %v, want %v", name, got, c.want)
+		}
+	}
+}
+
+func TestCountReachesACommitInAVeryLargeHole(t *testing.T) {
+	holes := Find(evidenceOf(Aborts, 0, 0, 1_000_010, 10)).Settle(Reading{Commit: 500_000, Count: (&sourceLog{fetches: 1e6}).count})
+	if got := holes.MissingFrom(500_000); got != (Count{enoughMissing, 500_010}) {
+		t.Error(got)
+	}
+}
+
+func TestLostSourceMayHaveBegunLater(t *testing.T) {
+	e := evidenceOf(Aborts, 1_500_000, 500_000)
+	e.IsSourceLost = true
+	if got := Find(e).MissingFrom(1_400_000); got != (Count{}) {
+		t.Error(got)
 	}
 }

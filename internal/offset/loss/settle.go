@@ -6,8 +6,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 )
 
-// RecordCounter counts the committed source records in [from, next). It may stop before to, but not at from. ok is false
-// if it cannot read on.
+// RecordCounter counts the source records in [from, next) that should have a replica. It may stop before to, but not at
+// from. ok is false if it cannot read on.
 type RecordCounter func(from, to int64) (records, next int64, ok bool)
 
 const (
@@ -34,11 +34,8 @@ type Reading struct {
 // Settle counts the source's records in the holes that end above the commit, and goes on where earlier counts have stopped.
 // It begins with the newest. From the first that has a marker on, it reads only those that markers cannot explain.
 func (hs Holes) Settle(r Reading) Holes {
-	if len(hs.All) == 0 || !hs.Excuse.ExpectsEveryRecord() {
-		return hs
-	}
 	all := slices.Clone(hs.All)
-	if r.countSuspects(all, hs.hasMarkers && !r.IsThorough) && r.IsThorough {
+	if r.countSuspects(all, hs.AreSmallOnesHarmless() && !r.IsThorough) && r.IsThorough {
 		r.countRecent(all)
 	}
 	return newHoles(all, hs.Excuse)
@@ -75,7 +72,7 @@ func (r Reading) countRecent(all []Hole) {
 // isOpen reports whether reading on could change what is known about the hole.
 func (r Reading) isOpen(h *Hole) bool {
 	isExplained := h.Unexplained() == 0
-	hasEnough := h.Records-h.Target.Len() >= enoughMissing
+	hasEnough := h.MissingFrom(r.Commit, Aborts).Min >= enoughMissing
 	isTooLong := h.wasRead() && h.Target.Len() > maxReplicas
 	return max(h.Counted.End, r.Log.Start, r.Commit) < h.Source.End && !isExplained && !hasEnough && !isTooLong
 }
