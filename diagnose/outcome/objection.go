@@ -34,7 +34,7 @@ func (d Decision) Worsen(objection Objection) Decision {
 	case objection == NoStreamsState:
 		return d.with(finding.OutcomeRecordsMissing, &finding.ResumePoint{
 			Why:        "its changelog topics are not replicated",
-			Loss:       finding.Loss{Unreplicated: prediction.Unreplicated},
+			Loss:       prediction.lossWithoutOffset(),
 			LacksState: true,
 		})
 	case objection == Fault:
@@ -61,10 +61,13 @@ func (d Decision) withFault() Decision {
 	case prediction.Outcome == finding.OutcomeNoOffset && backlog.HasDatedBacklog() && backlog.WasNeverReplicated:
 		return d.with(finding.OutcomeRecordsMissing, &finding.ResumePoint{
 			Why:  fmt.Sprintf("%s-%d has %s, and none has been replicated", row.Topic, row.Part, activity.FormatBacklog(backlog)),
-			Loss: finding.Loss{Unreplicated: prediction.Unreplicated},
+			Loss: prediction.lossWithoutOffset(),
 		})
 	case loops.Of(row.Flow).RunsIn(row.Topic) && (isJudgedByRecords(row) || prediction.Outcome == finding.OutcomeResumes):
-		return d.with(finding.OutcomeDuplicates, &finding.ResumePoint{Why: row.Topic + " is replicated in a loop"})
+		return d.with(finding.OutcomeDuplicates, &finding.ResumePoint{
+			Why:  row.Topic + " is replicated in a loop",
+			Loss: finding.Loss{Missing: prediction.Missing, MayBeHarmless: prediction.MayBeHarmless},
+		})
 	case isJudgedByRecords(row):
 		return d
 	case prediction.Outcome != finding.OutcomeResumes:
@@ -75,4 +78,11 @@ func (d Decision) withFault() Decision {
 		return d.with(pendingOutcome(row, describeLag(row), true))
 	}
 	return d
+}
+
+// lossWithoutOffset returns the parts of the loss that hold wherever the group starts.
+func (p *Prediction) lossWithoutOffset() finding.Loss {
+	lost := p.Loss
+	lost.Skipped = nil
+	return lost
 }

@@ -34,6 +34,15 @@ func absentStatus(r *plan.Row, a *planner.TranslationResult) GroupStatus {
 	}
 }
 
+// withLoss adds the result of absentStatus. It keeps the reason why offsets are not written, which needs its own fix.
+func (s GroupStatus) withLoss(absent GroupStatus) GroupStatus {
+	if s.State == StateRefused && absent.State != "" {
+		absent.Reason, absent.Fix = absent.Reason+". Also: "+s.Reason, absent.Fix+". Also: "+s.Fix
+	}
+	s.worsen(absent)
+	return s
+}
+
 // hasSameRecordsOnBoth reports whether the group's commit lies below both log starts, and those hold the same record.
 func hasSameRecordsOnBoth(r *plan.Row) bool {
 	return r.Verdict == exactness.DeletedOnTarget && r.DeletedOnBoth > 0 && r.Absent().Deleted.Max == 0

@@ -55,6 +55,7 @@ func (f *Follower) evaluate(g *group, planned *plan.Group, found lookupResults, 
 		translations = make([]translation, len(rows))
 	}
 	planned.Rows = rows[:0]
+	var absent GroupStatus
 	for i := range rows {
 		r, t := &rows[i], &translations[i]
 		a := found.resultFor(r)
@@ -86,7 +87,7 @@ func (f *Follower) evaluate(g *group, planned *plan.Group, found lookupResults, 
 			write = false
 		}
 		g.status.worsen(status)
-		g.status.worsen(absentStatus(r, a))
+		absent.worsen(absentStatus(r, a))
 		g.isDue = g.isDue || status.State == StateWaitingForReplication
 		if write && r.Action != plan.ActionRefused {
 			planned.Rows = append(planned.Rows, *r)
@@ -94,7 +95,7 @@ func (f *Follower) evaluate(g *group, planned *plan.Group, found lookupResults, 
 	}
 	g.translations = slices.DeleteFunc(translations, func(t translation) bool { return t.Topic == "" })
 	g.planned = len(planned.Rows)
-	g.status = cmp.Or(blocked, g.status)
+	g.status = cmp.Or(blocked, g.status.withLoss(absent))
 	if !g.isWritten() {
 		g.status = f.unwrittenStatus(g)
 	} else if g.residence.IsAway() && g.status.State == StateInUseOnTarget {

@@ -113,6 +113,13 @@ func TestWhatPreventsAnAdvance(t *testing.T) {
 	}.eachPrevents(t, (*round).writes)
 }
 
+func TestLossKeepsTheReasonOfARefusal(t *testing.T) {
+	got := GroupStatus{State: StateRefused, Reason: "held", Fix: "raise it"}.withLoss(GroupStatus{State: StateRecordsMissing, Reason: "lost", Fix: "wait"})
+	if want := (GroupStatus{State: StateRecordsMissing, Reason: "lost. Also: held", Fix: "wait. Also: raise it"}); got != want {
+		t.Errorf("got %+v", got)
+	}
+}
+
 func TestWhatPreventsWritingTheLogStart(t *testing.T) {
 	blockers.eachPrevents(t, func(r *round) bool {
 		r.g.onSource.subscriptions = []string{"orders"}

@@ -90,6 +90,7 @@ func (f *Follower) uncommittedPartitions(g *group) (out []wire.CommittedOffset) 
 func (f *Follower) evaluateLogStarts(g *group, planned *plan.Group, now time.Time) {
 	rows := planned.Rows
 	isBlocked := g.hasFailedOver || g.blockingStatus(planned, now).State != ""
+	isCovered := func(r plan.Row) bool { return f.isTwoWay || f.isSeenToRead(g, r.Topic, r.Partition) }
 	planned.Rows, g.logStarts = nil, map[kafka.TopicPartition]int64{}
 	for _, r := range rows {
 		f.watchTargetTopic(&r)
@@ -101,7 +102,7 @@ func (f *Follower) evaluateLogStarts(g *group, planned *plan.Group, now time.Tim
 		if isBlocked {
 			continue
 		}
-		if !f.isTwoWay && !f.isSeenToRead(g, r.Topic, r.Partition) {
+		if !isCovered(r) {
 			g.leavesPartition = g.leavesPartition || r.CurrentCommit == nil
 			continue
 		}
@@ -114,7 +115,9 @@ func (f *Follower) evaluateLogStarts(g *group, planned *plan.Group, now time.Tim
 		}
 	}
 	g.planned += len(planned.Rows)
-	g.retryAt = now.Add(readEndsEvery) // retention moves the log start
+	if slices.ContainsFunc(rows, isCovered) {
+		g.retryAt = now.Add(readEndsEvery) // retention moves the log start
+	}
 }
 
 // logStartNotes says what the log start offsets in a plan cost. Each is noted when it is first set, not when retention moves it.
