@@ -27,6 +27,13 @@ func situation(t *testing.T, slug string) *plan.Plan {
 	if err != nil {
 		t.Fatal(err)
 	}
+	for i := range p.Groups {
+		// These steps, which a flow with only one group gets, have the most to render.
+		if forecast := &p.Groups[i].Persistence; forecast.Status == plan.StatusOverwritten {
+			forecast.Actions = []plan.MM2Action{plan.CaptureSnapshot, plan.StopGroupOffsetSync, plan.DeleteCheckpoints,
+				plan.ApplySavedPlan, plan.StartGroupOffsetSync}
+		}
+	}
 	p.ExpandMM2Actions(func(x plan.MM2Action) []finding.FixStep {
 		if x != plan.DeleteCheckpoints {
 			return nil
