@@ -12,14 +12,22 @@ import (
 // \u0022 and \u003d, and a proxy's error page has HTML entities.
 const (
 	anyQuote     = `(?:\\*(?:["']|&quot;|&#3[49];)|\\+u002[27])`
-	anySeparator = `(?:\\*[=:]|\\+u003[ad])`
+	anySeparator = `(?:=>|\s->|\\*[=:]|\\+u003[ad]|%3D)`
 	anySpace     = `(?:\s|\\+[nrt])*`
+	assignment   = anyQuote + `?` + anySpace + anySeparator + anySpace
+	// valueField follows the key where a setting is an object, as in {"name":"KEY","value":"x"}.
+	valueField = `(?:` + anyQuote + `?,` + anySpace + anyQuote + `?value)`
 )
 
 var (
-	// keyBeforeValue captures the end of a secret's key, and the quote that opens its value.
-	keyBeforeValue = lazy.MustCompile(`(?i)(` + KeyWords + `[\w.-]*)` + anyQuote + `?` + anySpace + anySeparator + anySpace +
-		`(` + anyQuote + `?)`)
+	// keyBeforeValue and the next three capture the end of a secret's key, and the quote that opens its value.
+	keyBeforeValue = lazy.MustCompile(`(?i)(` + KeyWords + `[\w.-]*|_pass)` + valueField + `?` + assignment + `(` + anyQuote + `?)`)
+	keyInCSV       = lazy.MustCompile(`(?i)(` + KeyWords + `[\w.-]*)(?:""\s*:\s*|=)("")\b`) // a CSV export doubles quotes
+	keyAsFlag      = lazy.MustCompile(`(?i)(?:^|\s)-[\w.-]*(` + PasswordWords + `) +(` + anyQuote + `?)`)
+	keyInProse     = lazy.MustCompile(`(?i)(pass(?:word|phrase)) (` + anyQuote + `)`)
+
+	xmlElement    = lazy.MustCompile(`(?i)(<[\w.:-]*` + PasswordWords + `>)[^<\n]+(</)`)
+	loginOfCurl   = lazy.MustCompile(`(\s(?:-u|--user)[ =][^\s:]+:)\S+`)
 	loginInURL    = lazy.MustCompile(`(:\\*/\\*/)(?:[^\s/:@]*:\S+|[^\s/:@]+)@`) // the user may be a token
 	authorization = lazy.MustCompile(`(?i)\b((?:Basic|Bearer)\s+)(?:[\w.~+=-]|\\*/){6,}`)
 )
@@ -30,6 +38,12 @@ func MaskMessage(text string) string {
 	// The quick tests usually avoid the slow regular expressions.
 	if lower := strings.ToLower(text); strings.Contains(lower, "basic") || strings.Contains(lower, "bearer") {
 		text = authorization.ReplaceAllString(text, "${1}"+Mask)
+	}
+	if strings.Contains(text, "</") {
+		text = xmlElement.ReplaceAllString(text, "${1}"+Mask+"${2}")
+	}
+	if strings.Contains(text, "curl") {
+		text = loginOfCurl.ReplaceAllString(text, "${1}"+Mask)
 	}
 	var values []span
 	for _, setting := range findSettings(text) {
@@ -56,7 +70,13 @@ func findSettings(text string) (settings []quotedSetting) {
 	if !MayContainKey(text) {
 		return nil
 	}
-	for _, at := range keyBeforeValue.FindAllStringSubmatchIndex(text, -1) {
+	matches := slices.Concat(
+		keyBeforeValue.FindAllStringSubmatchIndex(text, -1),
+		keyInCSV.FindAllStringSubmatchIndex(text, -1),
+		keyAsFlag.FindAllStringSubmatchIndex(text, -1),
+		keyInProse.FindAllStringSubmatchIndex(text, -1),
+	)
+	for _, at := range matches {
 		key, quote, rest := text[at[2]:at[3]], text[at[4]:at[5]], text[at[5]:]
 		value := valueAtStart(rest, quote)
 		if end := min(at[5]+len(value)+len(quote), len(text)); end > at[4] {

@@ -24,6 +24,19 @@ func TestMaskMessage(t *testing.T) {
 	}
 }
 
+func TestPasswordIsMaskedInOtherNotations(t *testing.T) {
+	for _, text := range []string{
+		`--password QQ`, `-storepass "QQ QQ"`, `curl -u admin:QQ`, `<password>QQ QQ</password>`, `password%3DQQ`,
+		`password -> QQ`, `password => "QQ"`, `{"name":"ssl.key.password","value":"QQ"}`, `with password 'QQ'`,
+		`ConfigEntry(name=ssl.key.password, value=QQ,`, `""password"":""QQ""`, `DB_PASS=QQ`,
+	} {
+		got := MaskMessage(text + " secrets->kept")
+		if strings.Contains(got, "Q") || !strings.HasSuffix(got, "kept") || MaskMessage(got) != got {
+			t.Errorf("%s: got %s", text, got)
+		}
+	}
+}
+
 func asJSON(text string) string {
 	encoded, _ := json.Marshal(text)
 	return string(encoded)
