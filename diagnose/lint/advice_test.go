@@ -113,10 +113,24 @@ func TestAdviceMakesNothingWorse(t *testing.T) {
 		{name: "a missing word", file: connector + "source.bootstrap.servers = a:1",
 			slug: "wrong-prefix", want: "4:error", text: "Use source.cluster.bootstrap.servers"},
 		{name: "and its effect", file: connector + "source.bootstrap.servers = a:1", slug: "bootstrap-servers-missing"},
+		{name: "a key that only works for one flow", file: oneFlow + "b->a.enabled = true\ntransforms.r.regex = x",
+			slug: "wrong-prefix", want: "6:warning", text: "Use SOURCE->TARGET.transforms.r.regex instead"},
+		{name: "an alias in capitals", file: strings.Replace(unequal, "b.boot", "B.boot", 1),
+			slug: "unknown-alias-in-flow", want: "3:error", text: "Use b.bootstrap.servers"},
+		{name: "a misspelt alias key", file: connector + "target.cluster.alais = b",
+			slug: "misspelt-key", want: "4:warning", text: "Use target.cluster.alias"},
 		{name: "a value beyond ASCII", file: oneFlow + `groups = "z\u00e4hlung"`,
 			slug: "quoted-value", want: "5:warning", text: `= z\u00E4hlung`},
 		{name: "the worker's version", file: msk, slug: "version-known-bugs", want: "1:info", text: "Unless its plugin"},
 	} {
 		c.run(t)
+	}
+}
+
+func TestMissingAliasIsNotCopiedToTheOtherConnector(t *testing.T) {
+	const shared = "source.cluster.bootstrap.servers = a:1\ntarget.cluster.bootstrap.servers = b:1\nconnector.class = "
+	got := firstFixes(Options{}, shared+"MirrorSourceConnector", shared+"MirrorCheckpointConnector\nsource.cluster.alias = a")
+	if !strings.Contains(got, "Set source.cluster.alias = a on the MirrorSourceConnector") {
+		t.Error(got)
 	}
 }

@@ -37,6 +37,9 @@ func (p ineffectiveKey) describe() draft {
 		consequence: cmp.Or(wording.consequence, lack),
 		fixes:       p.fixes(),
 	}
+	if isMisspeltAlias := p.fault == misspeltKey && p.similar == "alias"; isMisspeltAlias || p.fault == sideWithoutCluster {
+		d.formerSlug = slugs.UnknownKey
+	}
 	if p.replacement != "" {
 		d.observed = property("meant", p.replacement)
 	}
@@ -148,7 +151,7 @@ func (p ineffectiveKey) replacementKey() string {
 // definiteReplacement returns the one key that can replace the written one, or "" if the user has to choose.
 func (p ineffectiveKey) definiteReplacement() string {
 	name, key := cmp.Or(p.similar, p.name), p.replacementKey()
-	if key == (keyContext{}).asConnectorKey(name) {
+	if version := p.setup.version; !needsFlowPrefix(name, version) && key == (keyContext{version: version}).asConnectorKey(name) {
 		return name // without a prefix, it applies to all flows
 	}
 	if strings.Contains(key, " ") || strings.HasPrefix(key, "SOURCE->TARGET.") {

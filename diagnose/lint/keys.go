@@ -131,8 +131,15 @@ func (at keyContext) asConnectorKey(key string) string {
 		return key + " under the config of the connector"
 	case at.flow != "":
 		return at.flow + "." + key
+	case needsFlowPrefix(key, at.version):
+		return "SOURCE->TARGET." + key
 	}
 	return "SOURCE->TARGET." + key + ", or " + key + " for all flows"
+}
+
+// needsFlowPrefix reports whether connect-mirror-maker drops a connector's setting that is written without a prefix.
+func needsFlowPrefix(key string, version mm2.Version) bool {
+	return !conf.IsConnectorKey(key, version) && !strings.HasPrefix(key, "replication.policy.")
 }
 
 // asWorkerKey returns the correct way to write a Connect worker setting in mm2.properties: with the alias of the flow's

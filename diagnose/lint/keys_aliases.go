@@ -69,16 +69,29 @@ func (p unknownAlias) describe() draft {
 	slug, fixes := slugs.UnknownAliasInFlow, p.setup.textOnlyFix("Use an alias listed in clusters, or add %s to clusters.", p.alias)
 	if p.meant != "" {
 		slug, fixes = slugs.WrongPrefix, p.setup.renameFix(p.at, p.meant)
+	} else if key := p.keyInListedCase(); key != "" {
+		fixes = p.setup.fixBy(newName(p.at, key), "Use %s instead of %s.", printable(key), printable(p.at.key))
 	}
 	return draft{
-		slug:     slug,
-		severity: finding.Warning,
-		at:       p.at,
+		slug:       slug,
+		formerSlug: slugs.UnknownAliasInFlow,
+		severity:   finding.Warning,
+		at:         p.at,
 		cause: fmt.Sprintf("%q is not listed in clusters (%s), so the line is ignored%s.",
 			p.alias, strings.Join(p.listed, ", "), aliasHint(p.alias, p.listed)),
 		consequence: "The setting has no effect.",
 		fixes:       fixes,
 	}
+}
+
+// keyInListedCase returns b.bootstrap.servers for B.bootstrap.servers if b is listed, and otherwise "".
+func (p unknownAlias) keyInListedCase() string {
+	for _, alias := range p.listed {
+		if strings.EqualFold(alias, p.alias) {
+			return alias + strings.TrimPrefix(p.at.key, p.alias)
+		}
+	}
+	return ""
 }
 
 func aliasHint(alias string, listed []string) string {

@@ -139,7 +139,7 @@ func classifySideKey(key, side string, at keyContext) keyVerdict {
 	if _, ok := conf.LookupMM2Key(key); ok {
 		return untypedKey(key).with(connectorKeyUnderSide, keyFacts{prefix: side, replacement: at.prefix + key})
 	}
-	v := classifyUnknownKey(key, at, clientNames)
+	v := classifyUnknownKey(key, at, func() []string { return slices.Concat(clientNames(), []string{"alias"}) })
 	if v.replacement != "" {
 		v.replacement = at.prefix + side + v.replacement
 	}

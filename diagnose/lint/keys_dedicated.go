@@ -140,8 +140,7 @@ func classifyUnprefixedMM2Key(key string, at keyContext) (keyVerdict, bool) {
 		return untypedKey(key).withReplacement(addressUnderSide, "ALIAS.bootstrap.servers"), true
 	case isOfConnector:
 		v := classifyConnectorKey(key, at)
-		isPassedOn := conf.IsConnectorKey(key, at.version) || strings.HasPrefix(key, "replication.policy.")
-		if v.takesEffect() && !isPassedOn {
+		if v.takesEffect() && needsFlowPrefix(key, at.version) {
 			v = v.withReplacement(mirrorKeyWithoutFlow, at.asConnectorKey(key))
 		}
 		return v, true

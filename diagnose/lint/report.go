@@ -11,6 +11,7 @@ import (
 // subjects.
 type draft struct {
 	slug           finding.Slug // needs a row in internal/finding/lint_rule_table.go
+	formerSlug     finding.Slug // see finding.Finding
 	severity       finding.Severity
 	at             location
 	otherLocations []location // other locations of the same problem
@@ -22,6 +23,8 @@ type draft struct {
 	fixes          []remedy
 	// effects are the findings that follow from this one, and were merged into it.
 	effects []finding.RelatedFinding
+	// parts are this finding and its effects as they were before the merge.
+	parts []draft
 	// harmsOnlyOffsets is true if the problem does not affect the replication of records.
 	harmsOnlyOffsets bool
 }
@@ -110,6 +113,7 @@ func (r *report) addDraft(d draft) {
 func (r *report) findingOf(d draft) finding.Finding {
 	f := finding.Finding{
 		Slug:         d.slug,
+		FormerSlug:   d.formerSlug,
 		Severity:     d.severity,
 		Stage:        finding.StageNone,
 		Flow:         d.flow,
@@ -135,6 +139,7 @@ func (r *report) findingOf(d draft) finding.Finding {
 		}
 	}
 	restoreAliasPlaceholders(&f, r.files.templateOf(d.at.file).AliasPlaceholders)
+	f.Parts = r.partsOf(d, f.Fixes)
 	return f
 }
 

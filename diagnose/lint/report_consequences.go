@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
-	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 )
 
 // mergeConsequences makes one finding of one mistake: an error that goes away when a wrong key is renamed becomes a part
@@ -40,6 +39,10 @@ func (d draft) mayFollowFrom(cause draft) bool {
 }
 
 func (r *report) mergeAsConsequence(cause *draft, effect draft) {
+	if len(cause.parts) == 0 {
+		cause.parts = []draft{*cause}
+	}
+	cause.parts = append(cause.parts, effect)
 	code := finding.LookupSlug(effect.slug).Code
 	cause.effects = append(cause.effects, finding.RelatedFinding{
 		Code:     code.String(),
@@ -56,10 +59,28 @@ func (r *report) mergeAsConsequence(cause *draft, effect draft) {
 	cause.cause += fmt.Sprintf(" %s (%s).", strings.TrimSuffix(cmp.Or(effect.consequence, effect.cause), "."), code)
 	// Correcting a key that has no flow prefix would also enable the feature for the reverse flow.
 	hasReverse := func(f *flow) bool { return f.reverseFlowForGroups() != nil }
-	isSwitch := effect.slug == slugs.GroupOffsetSyncDisabled || effect.slug == slugs.FlowNotEnabled
-	if isSwitch && cause.flow == "" && slices.ContainsFunc(r.files.flowsByName[effect.flow], hasReverse) {
+	if finding.IsSwitchedOff(effect.slug) && cause.flow == "" && slices.ContainsFunc(r.files.flowsByName[effect.flow], hasReverse) {
 		cause.fixes = effect.fixes
 		cause.fixes[0].text = "Remove the line. " + cause.fixes[0].text
 		cause.fixes[0].changes = append(cause.fixes[0].changes, removal(cause.at))
 	}
+}
+
+// partsOf returns the findings that were merged into d. All get the fixes of the whole, since only those were tried. An effect
+// gets only their words, so that check --fix does not edit a key whose own finding is suppressed.
+func (r *report) partsOf(d draft, fixes []finding.Fix) (parts []finding.Finding) {
+	var inWords []finding.Fix
+	for _, fix := range fixes {
+		inWords = append(inWords, finding.Fix{Mode: fix.Mode, Text: strings.TrimSpace(fix.Trial.SideEffects + " " + fix.Text)})
+	}
+	for i, part := range d.parts {
+		part.fixes = nil
+		f := r.findingOf(part)
+		f.Fixes = inWords
+		if isCause := i == 0; isCause {
+			f.Fixes = fixes
+		}
+		parts = append(parts, f)
+	}
+	return parts
 }

@@ -217,7 +217,7 @@ func findDisagreeingAliases(s *setup) (found problems) {
 		sourceValue, ofSource := source.stringSetting(conf.SourceConnector, key)
 		checkpointValue, ofCheckpoint := checkpoint.stringSetting(conf.CheckpointConnector, key)
 		if ofSource.isValid && ofCheckpoint.isValid && sourceValue != checkpointValue {
-			found = append(found, disagreeingAlias{ofCheckpoint, sourceValue, checkpointValue})
+			found = append(found, disagreeingAlias{ofSource, ofCheckpoint, sourceValue, checkpointValue})
 		}
 	}
 	return found
@@ -238,11 +238,15 @@ func (s *setup) onlyFlowWith(component conf.Component) (only *flow) {
 }
 
 type disagreeingAlias struct {
-	checkpoint                   setting
+	source, checkpoint           setting
 	sourceValue, checkpointValue string
 }
 
 func (p disagreeingAlias) describe() draft {
+	fixes := p.checkpoint.addFix(p.sourceValue)
+	if p.sourceValue == "" && p.source.IsDefault() {
+		fixes = p.source.addFix(p.checkpointValue)
+	}
 	return draft{
 		slug:     slugs.AliasMismatch,
 		severity: finding.Error,
@@ -250,6 +254,6 @@ func (p disagreeingAlias) describe() draft {
 		cause: fmt.Sprintf("The source connector has %s = %s, but the checkpoint connector has %s for the same clusters, "+
 			"so they use different internal topics.", p.checkpoint.key, displayValue(p.sourceValue), displayValue(p.checkpointValue)),
 		consequence: "No offsets are translated.",
-		fixes:       p.checkpoint.addFix(p.sourceValue),
+		fixes:       fixes,
 	}
 }

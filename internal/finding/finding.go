@@ -107,6 +107,11 @@ type Finding struct {
 	// IsLikely is set if pasted output shows a sign of the fault, and lacks the facts that would prove it.
 	IsLikely bool `json:"likely,omitempty"`
 
+	// Parts are the lint findings that were merged into this one, the cause first. A suppression may name any of them.
+	Parts []Finding `json:"-"`
+	// FormerSlug is the slug under which an earlier release reported this mistake. Suppressions may still use it, or its code.
+	FormerSlug Slug `json:"-"`
+
 	// Title replaces the title of the code in the headline, where the finding knows more than that title says.
 	Title string `json:"-"`
 	// IfUnexplained is appended to Cause unless the ranking finds an explanation, such as ". Ruled out: ACLs".

@@ -104,3 +104,8 @@ var (
 		codes.OffsetSyncsTwice, codes.CheckpointsMissing,
 	}
 )
+
+// IsSwitchedOff reports whether a slug only says that a flow, or its group offset sync, is not enabled.
+func IsSwitchedOff(slug Slug) bool {
+	return slug == slugs.GroupOffsetSyncDisabled || slug == slugs.FlowNotEnabled
+}

@@ -31,6 +31,11 @@ func (s FindingSelector) matches(f *finding.Finding) bool {
 	return name == strings.ToUpper(f.ID) || name == f.Code.String() || finding.Slug(s) == f.Slug
 }
 
+// matchesFormerly reports whether s selects f by the slug or code that an earlier release gave it.
+func (s FindingSelector) matchesFormerly(f *finding.Finding) bool {
+	return f.FormerSlug != "" && s.matches(&finding.Finding{Slug: f.FormerSlug, Code: finding.LookupSlug(f.FormerSlug).Code})
+}
+
 // rule is a suppression, from either a comment or an entry of .mm2doctor.yaml.
 type rule struct {
 	names              []FindingSelector
@@ -67,7 +72,7 @@ func (r *rule) covers(f *finding.Finding, at finding.Subject, o Options) bool {
 	}
 	hit := false
 	for i, s := range r.names {
-		if s.matches(f) {
+		if s.matches(f) || s.matchesFormerly(f) {
 			hit = true
 			r.matchCounts[i]++
 		}

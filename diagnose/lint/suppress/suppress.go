@@ -42,7 +42,7 @@ type Result struct {
 func FilterFindings(found []finding.Finding, o Options) Result {
 	rules, broken := o.rules()
 	var out Result
-	for _, f := range found {
+	for _, f := range separateMerged(found, rules, o) {
 		rest, silenced := splitSuppressed(f, rules, o)
 		out.Suppressed = append(out.Suppressed, silenced...)
 		if rest != nil {
