@@ -91,7 +91,13 @@ func AddStoredProofs(ctx context.Context, s *session.Session, snap *snapshot.Sna
 	if err != nil {
 		return err
 	}
-	snap.SetUnreadState(unread)
+	// A snapshot that was taken without its state file stays in doubt until one is read.
+	isState := func(file *ProofFile) bool { return len(file.writtenAt) > 0 }
+	isUnreadable := unread != nil && unread.Exists
+	keepsDoubt := snap.UnreadState() != nil && !s.IsLive() && !slices.ContainsFunc(files, isState)
+	if isUnreadable || !keepsDoubt {
+		snap.SetUnreadState(unread)
+	}
 	if len(files) == 0 {
 		return nil // a stored snapshot keeps its own
 	}

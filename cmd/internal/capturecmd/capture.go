@@ -121,6 +121,9 @@ func runCapture(ctx context.Context, o *captureOptions, file string) error {
 	if !s.IsLive() && !s.StoredSnapshot.PastedInputs.IsOffline() && !o.Anonymize {
 		return problem.Usagef("the input is already a snapshot; use --anonymize to create an anonymized version of it")
 	}
+	if s.IsLive() { // a stored snapshot keeps its own evidence
+		o.AddConfiguredStateFile()
+	}
 	s.Request.KeepSyncRanges = true
 	o.MeasureLagFor(outs, s)
 	result, err := diagnose.Run(ctx, s, o.WithStateFile(o.DiagnoseOptions(finding.Error)))

@@ -82,7 +82,10 @@ func (o *Options) SetArguments(args []string) error {
 	for _, name := range files {
 		if operations.IsProofFile(name) {
 			o.proofFiles = append(o.proofFiles, &operations.ProofFile{Path: name, ReportUnused: o.unusedProofsNote(name)})
+		} else if o.isConfiguredStateFile(name) {
+			o.proofFiles = append(o.proofFiles, &operations.ProofFile{Path: name, Role: operations.ConfiguredState})
 		} else {
+			o.noteIfEmpty(name)
 			o.Files = append(o.Files, name)
 		}
 	}

@@ -1,6 +1,8 @@
 package diagnosing
 
 import (
+	"os"
+	"path/filepath"
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/diagnose"
@@ -32,5 +34,18 @@ func (o *Options) AddConfiguredStateFile() {
 	path := o.ConfiguredStateFile()
 	if path != "" && !slices.Contains(o.InputFiles(), path) {
 		o.proofFiles = append(o.proofFiles, &operations.ProofFile{Path: path, Role: operations.ConfiguredState})
+	}
+}
+
+// isConfiguredStateFile recognizes the state file by its name, since a damaged one may not be recognized by its content.
+func (o *Options) isConfiguredStateFile(name string) bool {
+	path := o.ConfiguredStateFile()
+	return path != "" && filepath.Clean(path) == filepath.Clean(name)
+}
+
+// noteIfEmpty names an empty argument. It may be a state file that has lost its content, or the output of a tool that printed nothing.
+func (o *Options) noteIfEmpty(name string) {
+	if info, err := os.Stat(name); err == nil && info.Mode().IsRegular() && info.Size() == 0 {
+		o.Streams.Notef("%q is empty", name)
 	}
 }
