@@ -81,7 +81,7 @@ func (e Evidence) usableCounts(pairs []proof.OffsetPair) (usable []Hole) {
 		isInLogs := h.Source.End <= e.Source.End && h.Target.End <= e.Target.End
 		isInconclusive := !h.isDivisible() && !h.IsConfirmed() && h.Unexplained() > 0
 		hidesFinerHoles := isInconclusive && slices.ContainsFunc(pairs, h.surrounds)
-		if isInLogs && !hidesFinerHoles && !slices.ContainsFunc(usable, h.overlaps) {
+		if h.isValid() && isInLogs && !hidesFinerHoles && !slices.ContainsFunc(usable, h.overlaps) {
 			usable = append(usable, h)
 		}
 	}
@@ -99,7 +99,8 @@ func (e Evidence) syncPairs() []proof.OffsetPair {
 	}
 	first, last := pairs[0], pairs[len(pairs)-1]
 	for _, h := range e.Tracked {
-		if isOfTheseLogs := first.Target <= h.Target.Start && h.Target.End <= last.Target; isOfTheseLogs {
+		isOfTheseLogs := first.Target <= h.Target.Start && h.Target.End <= last.Target && h.Source.End <= e.Source.End
+		if isOfTheseLogs && h.isValid() {
 			pairs = append(pairs, h.start(), h.end())
 		}
 	}

@@ -35,6 +35,13 @@ func (h Hole) end() proof.OffsetPair {
 	return proof.OffsetPair{Source: h.Source.End, Target: h.Target.End}
 }
 
+// isValid is false for a hole from a damaged or edited file.
+func (h Hole) isValid() bool {
+	isRange := func(r proof.Range) bool { return 0 <= r.Start && r.Start <= r.End }
+	hasValidCount := 0 <= h.Records && h.Records <= h.Counted.Len() && h.Counted.Intersect(h.Source).Len() == h.Counted.Len()
+	return isRange(h.Source) && isRange(h.Target) && isRange(h.Counted) && h.Size() > 0 && hasValidCount
+}
+
 // spareMarkers allows for transactions that began before a hole, or added the partition and wrote nothing to it.
 const spareMarkers = 100
 

@@ -1,6 +1,7 @@
 package loss
 
 import (
+	"math"
 	"slices"
 	"testing"
 
@@ -139,5 +140,22 @@ func TestLostSourceMayHaveBegunLater(t *testing.T) {
 	e.IsSourceLost = true
 	if got := Find(e).MissingFrom(1_400_000); got != (Count{}) {
 		t.Error(got)
+	}
+}
+
+func TestDamagedHolesChangeNothing(t *testing.T) {
+	all := proof.Range{End: 2000}
+	for _, h := range []Hole{
+		{Source: proof.Range{End: math.MaxInt64}},
+		{Source: proof.Range{Start: 900, End: 1}, Target: proof.Range{End: 5}},
+		{Source: all, Target: proof.Range{Start: 50, End: -50}},
+		{Source: all, Target: proof.Range{End: 110}, Counted: all, Records: -5},
+		{Source: all, Target: proof.Range{End: 110}, Counted: all, Records: 2001},
+	} {
+		e := evidenceOf(NoExcuse, 0, 0, 100, 100, 1110, 110)
+		e.Tracked, e.Counted = []Hole{h}, []Hole{h}
+		if got := Find(e).MissingFrom(0); got != Exactly(1000) {
+			t.Errorf("%+v: %v are missing", h, got)
+		}
 	}
 }
