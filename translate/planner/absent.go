@@ -59,6 +59,9 @@ func (t *TranslationResult) dropped(commit int64) loss.Count {
 	if found.Verdict == search.Exact && from == commit {
 		inHoles = t.holes().MissingFromExact(proof.OffsetPair{Source: commit, Target: found.Offset})
 	}
+	if mayBeSuperseded := t.holes().Excuse == loss.Compaction; mayBeSuperseded { // the target may just have compacted first
+		return inHoles.Or(loss.Count{Max: found.Missing - t.missingOnBoth(commit)})
+	}
 	return inHoles.Or(loss.Exactly(found.Missing - t.missingOnBoth(commit)))
 }
 

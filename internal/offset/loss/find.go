@@ -24,7 +24,7 @@ type Evidence struct {
 
 // Find returns the holes that end above the source's log start offset.
 func Find(e Evidence) Holes {
-	if e.Excuse == Unrelated || e.Excuse == Compaction {
+	if e.Excuse == Unrelated {
 		return Holes{Excuse: e.Excuse}
 	}
 	pairs := e.syncPairs()

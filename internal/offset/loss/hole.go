@@ -97,7 +97,8 @@ const (
 	Markers
 	// Aborts stands for isolation.level=read_committed, or for settings that are unknown. Only the records show more.
 	Aborts
-	// Compaction removes records before they are replicated, so holes are normal and say nothing.
+	// Compaction removes records before they are replicated, so holes are normal. Only a count shows a loss: it compares
+	// the source's records with the target's offsets, of which compaction removes none.
 	Compaction
 	// Transform means that the connector may drop records on purpose.
 	Transform

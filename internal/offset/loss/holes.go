@@ -22,7 +22,8 @@ func newHoles(all []Hole, excuse Excuse) Holes {
 	hs.hasMarkers = slices.ContainsFunc(all, func(h Hole) bool { return h.EmptyOffsets() > 0 })
 	isPlain := !hs.hasMarkers && (excuse == NoExcuse || slices.ContainsFunc(all, Hole.wasRead))
 	for _, h := range all {
-		if isPlain || h.ExceedsMarkers() || h.IsConfirmed() {
+		isUnusual := excuse != Compaction && (isPlain || h.ExceedsMarkers())
+		if isUnusual || h.IsConfirmed() {
 			hs.suspects = append(hs.suspects, h)
 		}
 	}
@@ -31,7 +32,7 @@ func newHoles(all []Hole, excuse Excuse) Holes {
 
 // AreSmallOnesHarmless reports whether holes that markers can explain are normal in the partition.
 func (hs Holes) AreSmallOnesHarmless() bool {
-	return hs.hasMarkers || hs.Excuse == Compaction || !hs.Excuse.ExpectsEveryRecord()
+	return hs.hasMarkers || !hs.Excuse.ExpectsEveryRecord()
 }
 
 // MissingFrom counts the records at or after a source offset that have no replica. It leaves out the holes that markers can

@@ -159,3 +159,13 @@ func TestDamagedHolesChangeNothing(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyACountShowsALossInACompactedTopic(t *testing.T) {
+	for compacted, want := range map[int64]int64{0: 1000, 400: 600, 1000: 0} {
+		log := sourceLog{empty: proof.Range{Start: 100, End: 100 + compacted}, fetches: 200}
+		holes := Find(evidenceOf(Compaction, 0, 0, 100, 100, 1110, 110)).Settle(Reading{Count: log.count})
+		if got := holes.MissingFrom(0); got != Exactly(want) {
+			t.Errorf("with %d compacted: got %v, want %d", compacted, got, want)
+		}
+	}
+}
