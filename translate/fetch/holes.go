@@ -72,12 +72,13 @@ func (l *locator) findHoles(ctx context.Context, searches []*holeSearch) {
 func (l *locator) evidenceOfHoles(s *holeSearch) loss.Evidence {
 	p := s.pair
 	e := loss.Evidence{
-		Source:       account.UnknownLog,
-		Target:       proof.Range{Start: p.dst.Start, End: p.dst.End},
-		IsSourceLost: p.src.err != nil,
-		Tracked:      s.tracked,
-		Counted:      p.ledger.Holes,
-		Excuse:       p.syncs.HoleExcuse,
+		Source:          account.UnknownLog,
+		Target:          proof.Range{Start: p.dst.Start, End: p.dst.End},
+		IsSourceLost:    p.src.err != nil,
+		Tracked:         s.tracked,
+		Counted:         p.ledger.Holes,
+		Excuse:          p.syncs.HoleExcuse,
+		ToleratesErrors: p.syncs.ToleratesErrors,
 	}
 	if p.src.err == nil {
 		e.Source = proof.Range{Start: p.src.Start, End: p.src.End}

@@ -32,7 +32,8 @@ type OffsetSyncsRef struct {
 	Replication search.ReplicationTraits
 	Topics      search.TopicFacts
 	// HoleExcuse says why the source may advance further than the target between two offset syncs.
-	HoleExcuse loss.Excuse
+	HoleExcuse      loss.Excuse
+	ToleratesErrors bool // the source connector has errors.tolerance=all
 }
 
 // Partitions describes two logs and their offset syncs to package account. source and syncs are nil if they are unknown.

@@ -240,7 +240,8 @@ func (p *drafter) syncsOf(r *flow.Flow, topic string, swapped, one bool) *Offset
 	}
 	// A return flow is made to jump over the records that the target had first.
 	if isReturnToOwnTopic := p.sel.Reverse && one; !swapped && !isReturnToOwnTopic && !p.sel.NoMirrorMaker {
-		s.HoleExcuse = r.ResolveGroupPartition("", topic, 0).HoleExcuse()
+		row := r.ResolveGroupPartition("", topic, 0)
+		s.HoleExcuse, s.ToleratesErrors = row.HoleExcuse(), row.SourceConnector().ToleratesErrors()
 	}
 	switch v, st := f.Syncs.Get(); st {
 	case snapshot.Known:

@@ -24,6 +24,7 @@ func HolesOf(row flow.GroupPartition) loss.Holes {
 		target := proof.Range{End: row.TargetEnd().ValueOr(flow.UnboundedOffset)}
 		counted := countedHolesCache.PerFlow(row.Flow, countedHoles)[kafka.TopicPartition{Topic: row.Topic, Partition: row.Part}]
 		e := loss.Evidence{Source: source, Target: target, Counted: counted, Excuse: row.HoleExcuse()}
+		e.ToleratesErrors = row.SourceConnector().ToleratesErrors()
 		if summary := row.SyncSummary().OrZero(); summary != nil {
 			e.Syncs, e.Tracked = syncsAroundHoles(row, *summary, ranges.LogEnds{Source: source.End, Target: target.End}), summary.Holes
 		}

@@ -20,6 +20,8 @@ type Evidence struct {
 	// Counted are holes in which records were counted earlier. They outlast the compaction of their offset syncs.
 	Counted []Hole
 	Excuse  Excuse
+	// ToleratesErrors is set for errors.tolerance=all. A hole of any size may then be a rejected record.
+	ToleratesErrors bool
 }
 
 // Find returns the holes that end above the source's log start offset.
@@ -45,7 +47,7 @@ func Find(e Evidence) Holes {
 			}
 		}
 	}
-	return newHoles(all, e.Excuse)
+	return newHoles(all, e.Excuse, e.ToleratesErrors && e.Excuse.ExpectsEveryRecord())
 }
 
 // isDivisible reports whether each counted offset holds a record, so that the count holds for any part of the hole.

@@ -14,15 +14,17 @@ type Holes struct {
 	// suspects leaves out what is taken for transaction markers, which is nearly every hole of a transactional partition.
 	suspects []Hole
 	// hasMarkers is set if a count has found offsets without records. Transactions elsewhere in the cluster do not set it.
-	hasMarkers bool
+	hasMarkers      bool
+	toleratesErrors bool
 }
 
-func newHoles(all []Hole, excuse Excuse) Holes {
-	hs := Holes{All: all, Excuse: excuse}
+func newHoles(all []Hole, excuse Excuse, toleratesErrors bool) Holes {
+	hs := Holes{All: all, Excuse: excuse, toleratesErrors: toleratesErrors}
 	hs.hasMarkers = slices.ContainsFunc(all, func(h Hole) bool { return h.EmptyOffsets() > 0 })
 	isPlain := !hs.hasMarkers && (excuse == NoExcuse || slices.ContainsFunc(all, Hole.wasRead))
 	for _, h := range all {
-		isUnusual := excuse != Compaction && (isPlain || h.ExceedsMarkers())
+		mayBeRejected := toleratesErrors && h.Target.End > 0
+		isUnusual := excuse != Compaction && (isPlain || mayBeRejected || h.ExceedsMarkers())
 		if isUnusual || h.IsConfirmed() {
 			hs.suspects = append(hs.suspects, h)
 		}
@@ -36,7 +38,7 @@ func (hs Holes) AreSmallOnesHarmless() bool {
 }
 
 // MissingFrom counts the records at or after a source offset that have no replica. It leaves out the holes that markers can
-// explain, unless the partition is known to have none.
+// explain, unless the partition is known to have none, or the connector tolerates errors.
 func (hs Holes) MissingFrom(offset int64) (sum Count) {
 	for _, h := range hs.suspects {
 		sum = sum.Plus(h.MissingFrom(offset, hs.Excuse))

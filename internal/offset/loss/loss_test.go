@@ -169,3 +169,17 @@ func TestOnlyACountShowsALossInACompactedTopic(t *testing.T) {
 		}
 	}
 }
+
+func TestSmallHolesOfAConnectorThatToleratesErrors(t *testing.T) {
+	e := evidenceOf(Aborts, 0, 0, 10, 9, 20, 18, 30, 20, 40, 29)
+	e.ToleratesErrors = true
+	if got := Find(e).MissingFrom(0); got != (Count{0, 11}) {
+		t.Errorf("%v are missing before the count", got)
+	}
+	withOneMarker := func(from, to int64) (int64, int64, bool) { return to - from - 1, to, true }
+	e.Counted = Find(e).Settle(Reading{Count: withOneMarker, IsThorough: true}).Counted()
+	e.Syncs = evidenceOf(Aborts, 0, 0, 40, 29).Syncs
+	if got := Find(e).MissingFrom(0); got != Exactly(7) || len(e.Counted) != 3 {
+		t.Errorf("%v are missing in %v", got, e.Counted)
+	}
+}

@@ -13,8 +13,6 @@ type RecordCounter func(from, to int64) (records, next int64, ok bool)
 const (
 	// maxCounted limits the holes of a partition that are counted and kept. The newest lie ahead of the most groups.
 	maxCounted = 64
-	// recentOffsets is how much of the end of a transactional log a thorough count reads, if a group has yet to consume it.
-	recentOffsets = 10_000
 	// enoughMissing ends the count in a very large hole: a more exact number would change no decision.
 	enoughMissing = 100_000
 	// maxReplicas is the longest range that is read in order to find a few missing records in it. Of a longer one, the first
@@ -36,9 +34,17 @@ type Reading struct {
 func (hs Holes) Settle(r Reading) Holes {
 	all := slices.Clone(hs.All)
 	if r.countSuspects(all, hs.AreSmallOnesHarmless() && !r.IsThorough) && r.IsThorough {
-		r.countRecent(all)
+		r.countFrom(all, r.Log.End-hs.recentOffsets())
 	}
-	return newHoles(all, hs.Excuse)
+	return newHoles(all, hs.Excuse, hs.toleratesErrors)
+}
+
+// recentOffsets is how much of the end of a transactional log a thorough count reads, if a group has yet to consume it.
+func (hs Holes) recentOffsets() int64 {
+	if hs.toleratesErrors {
+		return 100_000
+	}
+	return 10_000
 }
 
 func (r Reading) countSuspects(all []Hole, hasMetMarkers bool) (ok bool) {
@@ -58,10 +64,10 @@ func (r Reading) countSuspects(all []Hole, hasMetMarkers bool) (ok bool) {
 	return true
 }
 
-// countRecent reads in the order of the log, so that neighbouring holes share a fetch.
-func (r Reading) countRecent(all []Hole) {
+// countFrom reads in the order of the log, so that neighbouring holes share a fetch.
+func (r Reading) countFrom(all []Hole, offset int64) {
 	for i := range all {
-		for h := &all[i]; h.Source.Start >= r.Log.End-recentOffsets && r.isOpen(h); {
+		for h := &all[i]; h.Source.Start >= offset && r.isOpen(h); {
 			if !r.countMore(h) {
 				return
 			}
@@ -91,11 +97,14 @@ func (r Reading) countMore(h *Hole) (ok bool) {
 }
 
 // Counted returns the holes that are worth keeping for Evidence.Counted. One with markers stands for all such small ones,
-// and of the older holes only a loss is kept.
+// unless the connector tolerates errors. Of the older holes, only a loss is kept.
 func (hs Holes) Counted() (kept []Hole) {
-	hasExample := false
-	for _, h := range slices.Backward(hs.All) {
-		isOnlyMarkers := h.EmptyOffsets() > 0 && !h.ExceedsMarkers() && !h.IsConfirmed()
+	all, hasExample := hs.All, false
+	if hs.toleratesErrors {
+		all = joinExplained(all)
+	}
+	for _, h := range slices.Backward(all) {
+		isOnlyMarkers := !hs.toleratesErrors && h.EmptyOffsets() > 0 && !h.ExceedsMarkers() && !h.IsConfirmed()
 		hasRoom := len(kept) < maxCounted || h.IsConfirmed() && len(kept) < 2*maxCounted
 		if !h.wasRead() || !hasRoom || isOnlyMarkers && hasExample {
 			continue
@@ -105,4 +114,21 @@ func (hs Holes) Counted() (kept []Hole) {
 	}
 	slices.Reverse(kept)
 	return kept
+}
+
+// joinExplained replaces each series of holes that lack no record by one, so that the answer for all of them can be kept.
+func joinExplained(all []Hole) (joined []Hole) {
+	for _, h := range all {
+		if len(joined) > 0 {
+			last := &joined[len(joined)-1]
+			areNeighbours := h.Source.Start-last.Source.End == h.Target.Start-last.Target.End
+			if areNeighbours && last.Unexplained() == 0 && h.Unexplained() == 0 {
+				*last = Between(last.start(), h.end())
+				last.Counted, last.Records = last.Source, last.Target.Len()
+				continue
+			}
+		}
+		joined = append(joined, h)
+	}
+	return joined
 }

@@ -41,12 +41,15 @@ func findDroppedRecords(row flow.GroupPartition) check.Problem {
 	if len(holes) == 0 && p.lost == nil {
 		return nil
 	}
-	canDrop := row.SourceConnector().ToleratesErrors() || row.SourceConnector().HasTransforms()
+	canDrop := row.SourceConnector().ToleratesErrors() && dropped.Max > 0 || row.SourceConnector().HasTransforms()
 	if p.lost == nil && (!canDrop || row.IsSourceCompacted() != tristate.No) {
 		return nil
 	}
 	if len(holes) > 0 {
-		p.largest = slices.MaxFunc(holes, func(a, b loss.Hole) int { return cmp.Compare(a.Unexplained(), b.Unexplained()) })
+		certain := func(h loss.Hole) int64 { return h.MissingFrom(row.SourceOffset().OrZero(), row.HoleExcuse()).Min }
+		p.largest = slices.MaxFunc(holes, func(a, b loss.Hole) int {
+			return cmp.Or(cmp.Compare(certain(a), certain(b)), cmp.Compare(a.Unexplained(), b.Unexplained()))
+		})
 	}
 	return p
 }
