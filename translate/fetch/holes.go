@@ -87,6 +87,10 @@ func (l *locator) evidenceOfHoles(s *holeSearch) loss.Evidence {
 	if s.syncs != nil && !slices.ContainsFunc(s.indexes, refutesSyncs) {
 		e.Syncs = l.withLowestTranslation(s, s.syncs.CurrentSyncs(ranges.LogEnds{Source: e.Source.End, Target: e.Target.End}))
 	}
+	// No offset sync follows the last records of a quiet partition, if those were dropped.
+	if hasPassedAll := p.syncs.ReplicatedEnd == e.Source.End; hasPassedAll {
+		e.Syncs = loss.WithReached(e.Syncs, syncstore.Sync{Upstream: e.Source.End, Downstream: e.Target.End})
+	}
 	return e
 }
 

@@ -34,6 +34,8 @@ type OffsetSyncsRef struct {
 	// HoleExcuse says why the source may advance further than the target between two offset syncs.
 	HoleExcuse      loss.Excuse
 	ToleratesErrors bool // the source connector has errors.tolerance=all
+	// ReplicatedEnd follows the source connector's stored offset. It is 0 if that is unknown.
+	ReplicatedEnd int64
 }
 
 // Partitions describes two logs and their offset syncs to package account. source and syncs are nil if they are unknown.

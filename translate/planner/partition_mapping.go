@@ -39,6 +39,11 @@ func (p *drafter) mappingFor(r route, topic string, part int32) *partitionMappin
 		c.Syncs = *r.syncs
 	}
 	c.Syncs.SyncedPartition.Partition = part
+	if r.flow != nil && c.Syncs.HoleExcuse.ExpectsEveryRecord() {
+		if stored, isKnown := r.flow.LastReplicatedOffset(topic, part).Value(); isKnown {
+			c.Syncs.ReplicatedEnd = stored.Offset + 1
+		}
+	}
 	if r.refusal == nil {
 		c.target = p.to.Partition(r.target, part)
 		if epoch := c.target.ValueOr(snapshot.Partition{}).LeaderEpoch.ValueOr(kafka.NoLeaderEpoch); epoch >= 0 {

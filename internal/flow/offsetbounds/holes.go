@@ -44,10 +44,7 @@ func syncsAroundHoles(row flow.GroupPartition, summary snapshot.PartitionSyncs, 
 	// The connector's stored offset was read before the target's log end offset. So every record up to the stored
 	// offset that was replicated lies below that log end offset.
 	if stored, isKnown := row.Flow.LastReplicatedOffset(row.Topic, row.Part).Value(); isKnown && stored.Offset < ends.Source {
-		reached := syncstore.Sync{Upstream: stored.Offset + 1, Downstream: ends.Target}
-		if loss.BetweenSyncs(syncs[len(syncs)-1], reached).Size() > 0 {
-			return append(slices.Clip(syncs), reached)
-		}
+		return loss.WithReached(syncs, syncstore.Sync{Upstream: stored.Offset + 1, Downstream: ends.Target})
 	}
 	return syncs
 }

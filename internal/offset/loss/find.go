@@ -24,6 +24,14 @@ type Evidence struct {
 	ToleratesErrors bool
 }
 
+// WithReached appends the offsets that replication has reached since the last offset sync, if they end a hole.
+func WithReached(syncs []syncstore.Sync, reached syncstore.Sync) []syncstore.Sync {
+	if len(syncs) == 0 || BetweenSyncs(syncs[len(syncs)-1], reached).Size() <= 0 {
+		return syncs
+	}
+	return append(slices.Clip(syncs), reached)
+}
+
 // Find returns the holes that end above the source's log start offset.
 func Find(e Evidence) Holes {
 	if e.Excuse == Unrelated {
