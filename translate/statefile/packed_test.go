@@ -67,6 +67,15 @@ func TestAStateOfFormat6IsRead(t *testing.T) {
 	}
 }
 
+// The file was written by translate, after a real MirrorMaker 2 had dropped 7 records that were too large.
+func TestAStateOfFormat7IsRead(t *testing.T) {
+	flows, _ := readFlowsAt(t, "../../fixtures/recorded/formats/7/state.json")
+	holes, harm := flows[0].Ledgers[0].Holes, flows[0].Positions[0].Harm
+	if len(holes) != 1 || !holes[0].IsConfirmed() || holes[0].Unexplained() != 7 || harm.Missing != 7 {
+		t.Errorf("%+v, %+v", holes, harm)
+	}
+}
+
 func TestPackedPositionsRoundTrip(t *testing.T) {
 	want := []Entry{
 		{Group: "g", Topic: "t", Offset: 5, Target: 3, Verdict: "exact", Metadata: "\"\n", Time: 1},

@@ -209,6 +209,24 @@ func TestFormatWithRecurringMessages(t *testing.T) {
 	}
 }
 
+func TestFormatWithCountedHoles(t *testing.T) {
+	text, err := os.ReadFile("../../../fixtures/recorded/formats/4/snapshot.json")
+	if err != nil {
+		t.Fatal(err)
+	}
+	s, err := ReadJSON("snapshot.json", bytes.NewReader(text))
+	if err != nil {
+		t.Fatal(err)
+	}
+	compared := s.Flows[0].RecordComparisons[0]
+	if s.SchemaVersion != 4 || len(compared.Holes) != 1 || compared.Absent.Dropped.Min != 7 {
+		t.Errorf("format %d: %+v", s.SchemaVersion, compared)
+	}
+	if !bytes.Equal(bytesOf(t, s), text) {
+		t.Error("the snapshot changes when it is written again")
+	}
+}
+
 func TestSnapshotThatPowerShellWroteAsUTF16(t *testing.T) {
 	plain := bytesOf(t, sampleSnapshot(5))
 	wide, _ := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().Bytes(plain)
