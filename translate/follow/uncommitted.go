@@ -138,7 +138,7 @@ func (f *Follower) logStartNotes(p *plan.Plan) (notes []GroupStatus) {
 		return nil
 	}
 	return []GroupStatus{{Reason: fmt.Sprintf("the offset of %s in %s is the log start, since the source has no commit there; "+
-		"a failover now would replay up to %s", flow.JoinTruncated(slices.Compact(ids), 3), flow.JoinTruncated(partitions, 3),
+		"a failover now would replay up to %s, counted for each group", flow.JoinTruncated(slices.Compact(ids), 3), flow.JoinTruncated(partitions, 3),
 		finding.CountWithNoun(int(records), "record"))}}
 }
 
