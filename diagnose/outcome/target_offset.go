@@ -85,6 +85,10 @@ func failoverWithoutUsableOffset(
 		out.Why = fmt.Sprintf("offset %d is out of range for %s-%d on %s, which has offsets %d to %d",
 			offset, row.TargetTopicName, row.Part, row.Flow.Target, start, end)
 	}
+	if row.Recreation().MayBeRerouted { // the records that the group would miss are then in another topic
+		out.SkippedIfLatest, out.DuplicatesIfEarliest = nil, nil
+		return out
+	}
 	if end == start && out.Unreplicated.IsZeroCount() && deleted.Max == 0 {
 		// The target partition is empty and no records await replication, so no offset is needed.
 		out.Outcome = finding.OutcomeResumes

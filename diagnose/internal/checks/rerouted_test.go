@@ -21,4 +21,7 @@ func TestTransformIsNotTakenForARecreatedTopic(t *testing.T) {
 	if f.Slug != slugs.CheckpointTopicBypassed || destroys || flows.FindingOf(r, "MM2D-406") != nil {
 		t.Errorf("%s leads, with the fix %q", f.Slug, f.Fixes[0].Text)
 	}
+	if text := r.Groups[0].Text; text != "has no usable offset on b: auto.offset.reset decides where it starts" {
+		t.Errorf("records in another topic cannot be counted, but the group %s", text)
+	}
 }
