@@ -59,9 +59,13 @@ func PlanSummaryLine(p *plan.Plan) string {
 	return out
 }
 
-// upToPrefix returns "up to " if r.DeletedOnTarget may be too high because the translated offset is only a lower bound, and "" otherwise.
+// upToPrefix returns "up to " if r.DeletedOnTarget may be too high, because the translated offset is only a lower bound or
+// the count includes offsets without records.
 func upToPrefix(r *plan.Row) string {
-	if r.Bound != nil && r.Bound[0] < r.Bound[1] && (r.Verdict == exactness.LowerBound || r.Verdict == exactness.Unverified || r.Verdict == exactness.Ambiguous) {
+	isInexact := r.Verdict == exactness.LowerBound || r.Verdict == exactness.Unverified || r.Verdict == exactness.Ambiguous
+	isLowerBound := isInexact && r.Bound != nil && r.Bound[0] < r.Bound[1]
+	isPartlyCertain := 0 < r.MinDeleted && r.MinDeleted < r.DeletedOnTarget
+	if isLowerBound || isPartlyCertain {
 		return "up to "
 	}
 	return ""
