@@ -48,8 +48,8 @@ func failoverOfActiveGroup(row flow.GroupPartition) Prediction {
 		if sourceOffset, sourceState := row.SourceOffset().Get(); sourceState == snapshot.Known && sourceOffset >= 0 {
 			bounds := offsetbounds.Of(row, sourceOffset)
 			out.Duplicates = bounds.DuplicatesIfResumedAt(stored.Offset)
-			if ahead := bounds.SkippedIfResumedAt(stored.Offset); ahead.Min > 0 && row.IsRunningOnSource() {
-				out.Skipped = finding.CountBetween(0, *ahead.Max)
+			if bounds.IsExceededBy(stored.Offset) && row.IsRunningOnSource() {
+				out.Skipped = finding.CountBetween(0, *bounds.SkippedIfResumedAt(stored.Offset).Max)
 				out.setUndetermined("committed.target", fmt.Sprintf("it runs on both clusters, and is further ahead on "+
 					"%s. It skips %s, unless its consumers there have processed them",
 					row.Flow.Target, out.Skipped.WithNoun("record")))

@@ -135,7 +135,7 @@ func resumeThroughCutover(r flow.ReturnedPartition, bounds *offsetbounds.Bounds)
 		resume.Duplicates = finding.CountBetween(min(resume.Duplicates.Min, consumedSince), consumedSince)
 	}
 	isTooLow := !saved.IsExact && !resume.Duplicates.IsAtMost(r.Row.Flow.Model.MaxDuplicates())
-	isRefuted := saved.SourceOffset <= r.Row.SourceOffset().OrZero() && bounds.SkippedIfResumedAt(saved.TargetOffset).Min > 0
+	isRefuted := saved.SourceOffset <= r.Row.SourceOffset().OrZero() && bounds.IsExceededBy(saved.TargetOffset)
 	if isTooLow || isRefuted {
 		return nil
 	}

@@ -179,6 +179,9 @@ func explainUnconfirmedOffset(
 	switch {
 	case out.Obstacle != nil:
 		why = out.Why
+	case targetOffset > bounds.High && offsetbounds.MayPassOnlyCompacted(row):
+		why = fmt.Sprintf("offset %d on %s skips records, unless compaction has removed those from offset %d up to it",
+			targetOffset, f.Target, bounds.Low)
 	case targetOffset > bounds.High:
 		why = fmt.Sprintf("offset %d on %s may skip records: estimated from the offset syncs, "+
 			"the correct offset is at most %d", targetOffset, f.Target, bounds.High)
@@ -194,6 +197,20 @@ func explainUnconfirmedOffset(
 			"`translate` or `follow`"
 	}
 	return why + "; use --records to find out"
+}
+
+// IsExcusedByCompaction reports whether the offset syncs are no reason for a finding about the group's target offset in a
+// compacted topic. Either it is shown to skip nothing, or it may be an exact translation, and its outcome is unknown. An
+// offset that stems from a checkpoint or from the group's consumers is no such translation.
+func IsExcusedByCompaction(row flow.GroupPartition) bool {
+	if !offsetbounds.MayPassOnlyCompacted(row) {
+		return false
+	}
+	commit, offset := row.SourceOffset().OrZero(), row.TargetOffset().OrZero()
+	checkpoint, hasCheckpoint := row.Checkpoint().Value()
+	mayBeFromCheckpoint := hasCheckpoint && offset <= checkpoint.Downstream
+	mayBeExact := !mayBeFromCheckpoint && !residence.WasConsumedOnTarget(row)
+	return mayBeExact || offsetbounds.Of(row, commit).SkippedIfResumedAt(offset).IsZeroCount()
 }
 
 // addAssessment adds the assessment of the target offset to a prediction.

@@ -50,7 +50,16 @@ func (g OffsetGap) Size() int64 {
 
 // IsSourceCompacted reports whether the source topic's cleanup.policy includes compact.
 func (row GroupPartition) IsSourceCompacted() tristate.Value {
-	e, st := row.Flow.Src.TopicSetting(row.Topic, "cleanup.policy").Get()
+	return row.Flow.Src.isCompacted(row.Topic)
+}
+
+// IsTargetCompacted reports whether the target topic's cleanup.policy includes compact.
+func (row GroupPartition) IsTargetCompacted() tristate.Value {
+	return row.Flow.Dst.isCompacted(row.TargetTopicName)
+}
+
+func (c *Cluster) isCompacted(topic string) tristate.Value {
+	e, st := c.TopicSetting(topic, "cleanup.policy").Get()
 	if st != snapshot.Known {
 		return tristate.Unknown
 	}

@@ -15,6 +15,7 @@ import (
 type Anchor struct {
 	Source, Target             kafka.TopicPartition
 	SourceOffset, TargetOffset int64
+	AreBothCompacted           bool // by the cleanup.policy of the two topics
 }
 
 // Limits of what CompareFrom reads on each cluster.
@@ -36,7 +37,7 @@ func CompareFrom(ctx context.Context, source, target Cluster, a Anchor, sourceEn
 		sample.Unread = err.Error()
 		return sample
 	}
-	newAnchoredPairing(originals, replicas).summarize(&sample)
+	newAnchoredPairing(a, originals, replicas).summarize(&sample)
 	if sample.Compared.Count == 0 {
 		sample.Unread = "no record after the offset sync could be paired with its replica"
 	}
@@ -63,10 +64,14 @@ type anchoredPairing struct {
 	isPaired  []bool // for each replica
 	// isCompacted is set if offsets of the target hold nothing. An absent replica may then have been removed.
 	isCompacted bool
+	// emptyAtStart counts the target offsets from the anchor on that hold nothing. Each explains one absent replica.
+	emptyAtStart int64
+	// newestReplicated has the highest replicated source offset of each key, if both topics are compacted.
+	newestReplicated map[uint64]int64
 }
 
-func newAnchoredPairing(source, target []search.Record) *anchoredPairing {
-	p := &anchoredPairing{}
+func newAnchoredPairing(a Anchor, source, target []search.Record) *anchoredPairing {
+	p := &anchoredPairing{newestReplicated: map[uint64]int64{}}
 	for _, r := range source {
 		if !r.HasFlags(search.TransactionMarker) {
 			p.originals, p.replicaOf = append(p.originals, r), append(p.replicaOf, -1)
@@ -80,6 +85,14 @@ func newAnchoredPairing(source, target []search.Record) *anchoredPairing {
 	}
 	p.pairEqualRecords()
 	p.pairChangedRecords()
+	if len(target) > 0 {
+		p.emptyAtStart = target[0].Offset - a.TargetOffset
+	}
+	for i, r := range p.originals {
+		if a.AreBothCompacted && p.replicaOf[i] >= 0 && r.Flags&(search.NullKey|search.Aborted) == 0 {
+			p.newestReplicated[r.Key] = r.Offset
+		}
+	}
 	return p
 }
 
@@ -131,11 +144,16 @@ func (p *anchoredPairing) summarize(s *snapshot.ContentSample) {
 	}
 	var changed search.RecordFields
 	replicated := map[uint64]int64{} // source offsets by fingerprint
+	emptyOffsets := p.emptyAtStart
 	for i := range p.originals[:end] {
 		r := &p.originals[i]
 		s.Compared.Add(r.Offset)
+		isSuperseded := p.newestReplicated[r.Key] > r.Offset
+		mayBeInEmptyStart := len(replicated) == 0 && emptyOffsets > 0
 		switch isAborted := r.HasFlags(search.Aborted); {
-		case p.replicaOf[i] < 0 && !isAborted && !p.isCompacted:
+		case p.replicaOf[i] < 0 && !isAborted && mayBeInEmptyStart:
+			emptyOffsets--
+		case p.replicaOf[i] < 0 && !isAborted && !p.isCompacted && !isSuperseded:
 			s.Missing.Add(r.Offset)
 		case p.replicaOf[i] < 0:
 		case isAborted:

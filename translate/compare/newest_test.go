@@ -47,6 +47,9 @@ func TestAnchoredPairing(t *testing.T) {
 		{"lag is not loss", "abcd", lettered("ab"), sample{Compared: count(2, 1)}},
 		{"dropped", "abcd", lettered("ad"), sample{Compared: count(4, 3), Missing: count(2, 2)}},
 		{"compacted", "abcd", slices.Delete(lettered("abcd"), 1, 3), sample{Compared: count(4, 3)}},
+		{"compacted from the anchor on", "abcd", lettered("abcd")[2:], sample{Compared: count(4, 3)}},
+		{"compacted, and a later one dropped", "bcde", lettered("abce")[2:], sample{Compared: count(4, 3), Missing: count(1, 2)}},
+		{"more absent than compacted", "abcd", lettered("ad")[1:], sample{Compared: count(4, 3), Missing: count(2, 2)}},
 		{"repeated", "abcd", lettered("abcbcd"), sample{Compared: count(4, 3), Duplicated: count(2, 2)}},
 		{"other producer", "abc", lettered("axbyc"), sample{Compared: count(3, 2)}},
 		{"other producer in the same millisecond", "abc", foreign, sample{Compared: count(2, 1)}},
@@ -68,9 +71,21 @@ func TestAnchoredPairing(t *testing.T) {
 	}
 	for _, test := range tests {
 		var got sample
-		newAnchoredPairing(lettered(test.source), test.target).summarize(&got)
+		newAnchoredPairing(Anchor{}, lettered(test.source), test.target).summarize(&got)
 		if got != test.want {
 			t.Errorf("%s:\n got %+v\nwant %+v", test.name, got, test.want)
+		}
+	}
+}
+
+func TestSupersededRecordIsNoLossIfBothTopicsAreCompacted(t *testing.T) {
+	source := lettered("abcd")
+	source[1].Key = source[3].Key
+	for areBothCompacted, want := range map[bool]int64{true: 1, false: 2} {
+		var got snapshot.ContentSample
+		newAnchoredPairing(Anchor{AreBothCompacted: areBothCompacted}, source, lettered("ad")).summarize(&got)
+		if got.Missing.Count != want {
+			t.Errorf("compacted %v: %d missing, want %d", areBothCompacted, got.Missing.Count, want)
 		}
 	}
 }

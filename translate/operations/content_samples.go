@@ -14,6 +14,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 	"github.com/mm2doctor/mm2doctor/translate/compare"
 	"github.com/mm2doctor/mm2doctor/translate/fetch"
 )
@@ -44,10 +45,11 @@ func AddContentSamples(ctx context.Context, s *session.Session, snap *snapshot.S
 		for n, row := range rows {
 			sync, _ := offsetbounds.ContentSampleStart(row)
 			anchor := compare.Anchor{
-				Source:       kafka.TopicPartition{Topic: row.Topic, Partition: row.Part},
-				Target:       kafka.TopicPartition{Topic: row.TargetTopicName, Partition: row.Part},
-				SourceOffset: sync.Upstream,
-				TargetOffset: sync.Downstream,
+				Source:           kafka.TopicPartition{Topic: row.Topic, Partition: row.Part},
+				Target:           kafka.TopicPartition{Topic: row.TargetTopicName, Partition: row.Part},
+				SourceOffset:     sync.Upstream,
+				TargetOffset:     sync.Downstream,
+				AreBothCompacted: row.IsSourceCompacted() == tristate.Yes && row.IsTargetCompacted() == tristate.Yes,
 			}
 			sourceEnd, targetEnd := stableEnd(row.SourcePartition()), stableEnd(row.TargetPartition())
 			reads.Go(func() error {

@@ -43,6 +43,7 @@ func (b *Bounds) applyRecordComparison(c *snapshot.RecordComparison, end int64) 
 	b.comparedImpacts = c.Impacts
 	if c.Exact {
 		b.Low, b.High, b.lowKnown, b.basis = at, at, true, why
+		b.mayBeEmptyAbove = false // the group's next record was read there
 	}
 	if c.ResumeAt != nil { // the source has deleted the record at the committed offset, so the earlier lower bound does not apply
 		b.Low, b.lowKnown, b.basis = at, true, why

@@ -1,8 +1,6 @@
 package offsetbounds
 
 import (
-	"strings"
-
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -82,7 +80,6 @@ func isConfirmedBySaved(row flow.GroupPartition, b *Bounds, offset int64) bool {
 		return false
 	}
 	// An offset may lie above an offset sync whose record compaction has removed.
-	policy := row.Flow.Dst.TopicSetting(row.TargetTopicName, "cleanup.policy").OrZero()
-	isRefuted := offset > b.ProvenHigh && !strings.Contains(policy.Value, "compact")
+	isRefuted := offset > b.ProvenHigh && !b.mayBeEmptyAbove
 	return offset <= saved.TargetOffset && !isRefuted
 }

@@ -3,7 +3,6 @@ package offsetbounds
 import (
 	"fmt"
 	"strconv"
-	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
@@ -32,6 +31,8 @@ type Bounds struct {
 	repeats         duplicateStats
 	comparedImpacts []snapshot.ResumeImpact
 
+	// mayBeEmptyAbove is set if compaction may have removed the target's records from ProvenHigh on.
+	mayBeEmptyAbove bool
 	// isOnlyConfirmed is set if no offset sync or checkpoint gives Low, which confirmTargetOffset has set.
 	isOnlyConfirmed bool
 	// confirmedBy is set if Low rests on a saved translation, and so on its assumptions.
@@ -73,6 +74,7 @@ func withoutComparison(row flow.GroupPartition, sourceOffset int64) *Bounds {
 	end, pass := target.End.ValueOr(flow.UnboundedOffset), row.PassCovering(sourceOffset)
 	b := &Bounds{High: end, SourceOffset: sourceOffset, Syncs: pass.Syncs, logStart: target.Start.ValueOr(0),
 		dense: TargetOffsetsAreDense(row), repeats: duplicateStatsOf(row)}
+	b.mayBeEmptyAbove = row.IsTargetCompacted() == tristate.Yes
 	boundBySyncs(row, b, pass)
 	b.ProvenHigh = b.High
 	if ps := row.SyncSummary().ValueOr(nil); ps != nil && ps.LastRewind != nil && flow.IsSourceReread(ps.LastRewind) && sourceOffset < ps.LastRewind.After.Upstream {
@@ -194,8 +196,7 @@ func TargetOffsetsAreDense(row flow.GroupPartition) bool {
 		if f.EffectiveReplicationPolicy().Kind != mm2.PolicyDefault || f.MayUseExactlyOnce() {
 			return false
 		}
-		policy, state := f.Dst.TopicSetting(row.TargetTopicName, "cleanup.policy").Get()
-		return state == snapshot.Known && !strings.Contains(policy.Value, "compact")
+		return row.IsTargetCompacted() == tristate.No
 	})
 }
 
@@ -244,7 +245,7 @@ func (b *Bounds) SkippedIfResumedAt(at int64) *finding.CountRange {
 	switch {
 	case b.lowKnown && at <= b.Low, at <= b.logStart:
 		return finding.CountBetween(0, 0)
-	case at > b.ProvenHigh:
+	case at > b.ProvenHigh && !b.mayBeEmptyAbove:
 		least := int64(1)
 		if b.dense {
 			least = at - max(b.ProvenHigh, b.logStart)
@@ -252,6 +253,12 @@ func (b *Bounds) SkippedIfResumedAt(at int64) *finding.CountRange {
 		return finding.CountBetween(least, at-max(b.Low, b.logStart))
 	}
 	return finding.CountBetween(0, max(0, at-max(b.Low, b.logStart)))
+}
+
+// IsExceededBy reports whether a consumer that resumes at target offset at skips records, unless compaction has removed them.
+func (b *Bounds) IsExceededBy(at int64) bool {
+	skipped := b.SkippedIfResumedAt(at)
+	return skipped.Min > 0 || at > b.ProvenHigh && !skipped.IsZeroCount()
 }
 
 // UnconsumedCountRange returns the number of unconsumed records on the target, given its log end offset.

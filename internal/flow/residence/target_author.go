@@ -35,7 +35,7 @@ func StandbyAuthor(row flow.GroupPartition) committer.Author {
 	evidence := evidenceOf(row, commit)
 	evidence.Group.HadMembers = false
 	if sourceOffset, ok := row.SourceOffset().Value(); ok {
-		evidence.FitsTranslation = commit.Offset <= highestTranslation(row, sourceOffset)
+		evidence.FitsTranslation = commit.Offset <= highestTranslation(row, sourceOffset) || offsetbounds.MayPassOnlyCompacted(row)
 	}
 	return committer.AuthorOf(evidence)
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
@@ -38,7 +39,7 @@ func findSkippedRecords(row flow.GroupPartition) check.Problem {
 		return nil
 	}
 	skipped, skips := firstSkippedSync(row, targetOffset, sourceOffset)
-	if !skips || offsetbounds.IsTargetOffsetConfirmed(row) {
+	if !skips || offsetbounds.IsTargetOffsetConfirmed(row) || outcome.IsExcusedByCompaction(row) {
 		return nil
 	}
 
@@ -70,6 +71,9 @@ func (p skippedRecord) newFinding() *finding.Finding {
 			f.Target, p.targetOffset, p.sync.Downstream, f.Source, p.sourceOffset, p.sync.Upstream, p.sync.Downstream),
 		Consequence: fmt.Sprintf("A consumer that fails over skips at least %d offsets; they exist on %s but are "+
 			"never consumed.", atLeast, f.Target),
+	}
+	if offsetbounds.MayPassOnlyCompacted(p.row) {
+		fd.Consequence = fmt.Sprintf("A consumer that fails over skips whatever compaction has left of at least %d offsets.", atLeast)
 	}
 	fd.AddEvidence("U", p.sourceOffset)
 	fd.AddEvidence("T", p.targetOffset)

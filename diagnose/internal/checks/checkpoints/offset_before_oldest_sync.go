@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
@@ -59,7 +60,8 @@ func findUntranslatableOffset(row flow.GroupPartition) check.Problem {
 	targetOffset := row.TargetOffset().ValueOr(-1)
 	checkpoint, hasCheckpoint := row.Checkpoint().Value()
 	wasTranslated := hasCheckpoint && checkpoint.Upstream <= sourceOffset
-	skipsNothing := targetOffset >= 0 && (wasTranslated || targetOffset <= translation.MaxTargetOffset)
+	mayBeExact := targetOffset <= translation.MaxTargetOffset || outcome.IsExcusedByCompaction(row)
+	skipsNothing := targetOffset >= 0 && (wasTranslated || mayBeExact)
 	hasSafeOffset := skipsNothing || wasTranslated && taskHoldsCheckpoint(row.Flow, checkpoint)
 	isFarBehind := wasTranslated && isOutdatedInPaste(row.Flow.Model, sourceOffset-checkpoint.Upstream)
 	if hasSafeOffset && !isFarBehind && !offsetbounds.HasConsumedPastTargetOffset(row) {

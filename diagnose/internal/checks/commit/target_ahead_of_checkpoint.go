@@ -80,6 +80,9 @@ func maxExactTargetOffset(row flow.GroupPartition, targetOffset int64) int64 {
 			bound = translation.MaxTargetOffset
 		}
 	}
+	if outcome.IsExcusedByCompaction(row) {
+		return max(bound, targetOffset)
+	}
 	if offsetbounds.RecordComparison(row) == nil {
 		return bound
 	}
@@ -167,6 +170,8 @@ func (p offsetAhead) Describe(fd *finding.Finding) {
 	switch {
 	case p.mayBeRight():
 		fd.Consequence = ""
+	case p.offset > p.exactAtMost && offsetbounds.MayPassOnlyCompacted(row):
+		fd.Consequence = fmt.Sprintf(skips, f.Source, "whatever compaction has left of at least", p.offset-p.exactAtMost)
 	case p.offset > p.exactAtMost:
 		fd.Consequence = fmt.Sprintf(skips, f.Source, "at least", p.offset-p.exactAtMost)
 	default:

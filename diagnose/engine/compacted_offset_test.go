@@ -1,0 +1,70 @@
+package engine
+
+import (
+	"testing"
+
+	"github.com/mm2doctor/mm2doctor/fixtures/support/flows"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+)
+
+// aboveOffsetSyncs returns a flow whose group consumes on the source, at offset 120, while a tool raises its target offset to 540.
+func aboveOffsetSyncs(t *testing.T, policy string, hasCheckpoint bool) flows.Small {
+	s := replicatedIn(t, []pass{replicated(0, 735)}, 110, 102, true)
+	for _, c := range s.Clusters {
+		c.Topics.OrZero()[0].Config = snapshot.KnownFact([]snapshot.ConfigEntry{{Key: "cleanup.policy", Value: policy}})
+	}
+	if !hasCheckpoint {
+		s.Checkpoint(func(c *snapshot.Checkpoint) { c.Group = "another" })
+	}
+	s.Group(0, func(g *snapshot.Group) { g.State = snapshot.KnownFact(snapshot.GroupState("Stable")) })
+	s.AddPrevious(5000)
+	s.Commit(0, func(c *snapshot.CommittedOffset) { c.Offset = 120 })
+	s.Commit(1, func(c *snapshot.CommittedOffset) { c.Offset = 540 })
+	return s
+}
+
+func TestOffsetsAloneProveNoSkipInCompactedTopic(t *testing.T) {
+	nextRecordAt := func(offset int64) func(*snapshot.Flow) {
+		return func(f *snapshot.Flow) {
+			f.RecordComparisons = []snapshot.RecordComparison{{
+				Group: "billing", Topic: "orders", SourceOffset: 120, TargetOffset: &offset, Exact: true,
+				Impacts: []snapshot.ResumeImpact{{TargetOffset: 540, Skipped: 540 - offset}},
+			}}
+		}
+	}
+	storedProof := func(f *snapshot.Flow) {
+		f.StoredProofs = []snapshot.StoredProof{{Group: "billing", Topic: "orders", SourceOffset: 120, SafeOffset: 540}}
+	}
+	nothing := func(*snapshot.Flow) {}
+	for _, x := range []struct {
+		name, policy string
+		addEvidence  func(*snapshot.Flow)
+		outcome      finding.FailoverOutcome
+		leastSkipped int64
+	}{
+		{"not compacted", "delete", nothing, finding.OutcomeSkipsRecords, 338},
+		{"offsets alone", "compact", nothing, finding.OutcomeUnknown, 0},
+		{"no record in between", "compact", nextRecordAt(540), finding.OutcomeResumes, 0},
+		{"stored proof", "compact", storedProof, finding.OutcomeResumes, 0},
+		{"records in between", "compact", nextRecordAt(500), finding.OutcomeSkipsRecords, 40},
+	} {
+		for code, hasCheckpoint := range map[string]bool{"MM2D-303": true, "MM2D-308": true, "MM2D-404": false} {
+			t.Run(x.name+"/"+code, func(t *testing.T) {
+				s := aboveOffsetSyncs(t, x.policy, hasCheckpoint)
+				x.addEvidence(&s.Flows[0])
+				r, _ := Run(s.Snapshot, Options{Command: "diagnose"})
+				if g := r.Groups[0]; g.Outcome != x.outcome || g.Skipped.Min != x.leastSkipped {
+					t.Errorf("%s with %s skipped (%s), want %s with at least %d", g.Outcome, g.Skipped, g.Text, x.outcome, x.leastSkipped)
+				}
+				fd := flows.FindingOf(r, code)
+				if isReported := fd != nil && fd.Severity > finding.Info; isReported != (x.leastSkipped > 0) {
+					t.Errorf("found%s", flows.IndexSeverities(r))
+				}
+				if x.outcome != finding.OutcomeResumes && r.Summary.Verdict == finding.VerdictHealthy {
+					t.Error("a possible skip is healthy")
+				}
+			})
+		}
+	}
+}
