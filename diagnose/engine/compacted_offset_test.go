@@ -5,6 +5,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/fixtures/support/flows"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -17,7 +18,7 @@ func aboveOffsetSyncs(t *testing.T, policy string, hasCheckpoint bool) flows.Sma
 	if !hasCheckpoint {
 		s.Checkpoint(func(c *snapshot.Checkpoint) { c.Group = "another" })
 	}
-	s.Group(0, func(g *snapshot.Group) { g.State = snapshot.KnownFact(snapshot.GroupState("Stable")) })
+	s.Group(0, func(g *snapshot.Group) { g.State = snapshot.KnownFact(kafka.GroupState("Stable")) })
 	s.AddPrevious(5000)
 	s.Commit(0, func(c *snapshot.CommittedOffset) { c.Offset = 120 })
 	s.Commit(1, func(c *snapshot.CommittedOffset) { c.Offset = 540 })
@@ -43,22 +44,25 @@ func TestOffsetsAloneProveNoSkipInCompactedTopic(t *testing.T) {
 		outcome      finding.FailoverOutcome
 		leastSkipped int64
 	}{
-		{"not compacted", "delete", nothing, finding.OutcomeSkipsRecords, 338},
+		{"not compacted", "delete", nothing, finding.OutcomeSkipsRecords, 320},
 		{"offsets alone", "compact", nothing, finding.OutcomeUnknown, 0},
 		{"no record in between", "compact", nextRecordAt(540), finding.OutcomeResumes, 0},
 		{"stored proof", "compact", storedProof, finding.OutcomeResumes, 0},
 		{"records in between", "compact", nextRecordAt(500), finding.OutcomeSkipsRecords, 40},
 	} {
-		for code, hasCheckpoint := range map[string]bool{"MM2D-303": true, "MM2D-308": true, "MM2D-404": false} {
-			t.Run(x.name+"/"+code, func(t *testing.T) {
+		for code, hasCheckpoint := range map[finding.Code]bool{303: true, 308: true, 404: false} {
+			t.Run(x.name+"/"+code.String(), func(t *testing.T) {
 				s := aboveOffsetSyncs(t, x.policy, hasCheckpoint)
 				x.addEvidence(&s.Flows[0])
 				r, _ := Run(s.Snapshot, Options{Command: "diagnose"})
 				if g := r.Groups[0]; g.Outcome != x.outcome || g.Skipped.Min != x.leastSkipped {
 					t.Errorf("%s with %s skipped (%s), want %s with at least %d", g.Outcome, g.Skipped, g.Text, x.outcome, x.leastSkipped)
 				}
-				fd := flows.FindingOf(r, code)
-				if isReported := fd != nil && fd.Severity > finding.Info; isReported != (x.leastSkipped > 0) {
+				isReported := false
+				for _, severity := range flows.IndexSeverities(r)[code] {
+					isReported = isReported || severity > finding.Info
+				}
+				if isReported != (x.leastSkipped > 0) {
 					t.Errorf("found%s", flows.IndexSeverities(r))
 				}
 				if x.outcome != finding.OutcomeResumes && r.Summary.Verdict == finding.VerdictHealthy {

@@ -219,10 +219,10 @@ func assessNoCheckpoint(row flow.GroupPartition, sourceOffset int64, translation
 }
 
 // assessUntranslatable assesses a source offset that is older than every usable offset sync. That is ok if the group
-// already has a target offset of at most maxTargetOffset.
+// already has a target offset of at most maxTargetOffset, or a higher one that compaction explains.
 func assessUntranslatable(row flow.GroupPartition, maxTargetOffset int64) Assessment {
 	note := "older than the oldest usable offset sync"
-	if row.TargetOffset().ValueOr(flow.UnboundedOffset) > maxTargetOffset {
+	if row.TargetOffset().ValueOr(flow.UnboundedOffset) > maxTargetOffset && !IsExcusedByCompaction(row) {
 		return blockedAt(finding.StageCheckpoints, note)
 	}
 	if Predict(row).Outcome != finding.OutcomeUnknown {

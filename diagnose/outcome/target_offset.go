@@ -201,16 +201,18 @@ func explainUnconfirmedOffset(
 
 // IsExcusedByCompaction reports whether the offset syncs are no reason for a finding about the group's target offset in a
 // compacted topic. Either it is shown to skip nothing, or it may be an exact translation, and its outcome is unknown. An
-// offset that stems from a checkpoint or from the group's consumers is no such translation.
+// offset that fits a checkpoint, even one from before a rewind, or stems from the group's consumers is no such translation.
 func IsExcusedByCompaction(row flow.GroupPartition) bool {
 	if !offsetbounds.MayPassOnlyCompacted(row) {
 		return false
 	}
-	commit, offset := row.SourceOffset().OrZero(), row.TargetOffset().OrZero()
+	bounds, offset := offsetbounds.Of(row, row.SourceOffset().OrZero()), row.TargetOffset().OrZero()
 	checkpoint, hasCheckpoint := row.Checkpoint().Value()
-	mayBeFromCheckpoint := hasCheckpoint && offset <= checkpoint.Downstream
+	// A rewind on the source leaves a checkpoint for the new commit, and a target commit that is older (or has no known time).
+	mayPredateRewind := checkpoint.Upstream == bounds.SourceOffset && row.TargetCommit().OrZero().Time <= checkpoint.Time
+	mayBeFromCheckpoint := hasCheckpoint && (offset <= checkpoint.Downstream || bounds.IsJustAfterSync(offset) || mayPredateRewind)
 	mayBeExact := !mayBeFromCheckpoint && !residence.WasConsumedOnTarget(row)
-	return mayBeExact || offsetbounds.Of(row, commit).SkippedIfResumedAt(offset).IsZeroCount()
+	return mayBeExact || bounds.SkippedIfResumedAt(offset).IsZeroCount()
 }
 
 // addAssessment adds the assessment of the target offset to a prediction.

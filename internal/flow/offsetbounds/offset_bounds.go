@@ -2,6 +2,7 @@ package offsetbounds
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
@@ -253,6 +254,11 @@ func (b *Bounds) SkippedIfResumedAt(at int64) *finding.CountRange {
 		return finding.CountBetween(least, at-max(b.Low, b.logStart))
 	}
 	return finding.CountBetween(0, max(0, at-max(b.Low, b.logStart)))
+}
+
+// IsJustAfterSync reports whether a target offset follows the record of an offset sync, as most checkpoints do.
+func (b *Bounds) IsJustAfterSync(at int64) bool {
+	return slices.ContainsFunc(b.Syncs, func(s syncstore.Sync) bool { return at == s.Downstream+1 })
 }
 
 // IsExceededBy reports whether a consumer that resumes at target offset at skips records, unless compaction has removed them.
