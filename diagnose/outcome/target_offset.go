@@ -183,6 +183,9 @@ func explainUnconfirmedOffset(
 	switch {
 	case out.Obstacle != nil:
 		why = out.Why
+	case targetOffset > bounds.High && offsetbounds.MayPassOnlyCompacted(row):
+		why = fmt.Sprintf("offset %d on %s skips records, unless compaction has removed those from offset %d up to it",
+			targetOffset, f.Target, bounds.Low)
 	case targetOffset > bounds.High:
 		why = fmt.Sprintf("offset %d on %s may skip records: estimated from the offset syncs, "+
 			"the correct offset is at most %d", targetOffset, f.Target, bounds.High)
@@ -198,6 +201,22 @@ func explainUnconfirmedOffset(
 			"`translate` or `follow`"
 	}
 	return why + "; use --records to find out"
+}
+
+// IsExcusedByCompaction reports whether the offset syncs are no reason for a finding about the group's target offset in a
+// compacted topic. Either it is shown to skip nothing, or it may be an exact translation, and its outcome is unknown. An
+// offset that fits a checkpoint, even one from before a rewind, or stems from the group's consumers is no such translation.
+func IsExcusedByCompaction(row flow.GroupPartition) bool {
+	if !offsetbounds.MayPassOnlyCompacted(row) {
+		return false
+	}
+	bounds, offset := offsetbounds.Of(row, row.SourceOffset().OrZero()), row.TargetOffset().OrZero()
+	checkpoint, hasCheckpoint := row.Checkpoint().Value()
+	// A rewind on the source leaves a checkpoint for the new commit, and a target commit that is older (or has no known time).
+	mayPredateRewind := checkpoint.Upstream == bounds.SourceOffset && row.TargetCommit().OrZero().Time <= checkpoint.Time
+	mayBeFromCheckpoint := hasCheckpoint && (offset <= checkpoint.Downstream || bounds.IsJustAfterSync(offset) || mayPredateRewind)
+	mayBeExact := !mayBeFromCheckpoint && !residence.WasConsumedOnTarget(row)
+	return mayBeExact || bounds.SkippedIfResumedAt(offset).IsZeroCount()
 }
 
 // addAssessment adds the assessment of the target offset to a prediction.
