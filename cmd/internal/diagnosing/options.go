@@ -85,7 +85,9 @@ func (o *Options) SetArguments(args []string) error {
 		} else if o.isConfiguredStateFile(name) {
 			o.proofFiles = append(o.proofFiles, &operations.ProofFile{Path: name, Role: operations.ConfiguredState})
 		} else {
-			o.noteIfEmpty(name)
+			if len(files) > 1 { // the only input gets an error instead
+				o.noteIfEmpty(name)
+			}
 			o.Files = append(o.Files, name)
 		}
 	}
