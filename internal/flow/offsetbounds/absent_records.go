@@ -113,15 +113,15 @@ func mayBeDeletedOnTarget(row flow.GroupPartition, b *Bounds) bool {
 	next := syncstore.Sync{Upstream: SourceEndOrUnbounded(row), Downstream: row.TargetEnd().OrZero()}
 	if i := slices.IndexFunc(b.Syncs, func(s syncstore.Sync) bool { return s.Upstream >= b.SourceOffset }); i >= 0 {
 		next = b.Syncs[i]
-	} else if len(b.Syncs) == 0 || isOnlyWaiting(b) {
+	} else if len(b.Syncs) == 0 || isPresentOrUnreplicated(b) {
 		return false
 	}
 	return next.Downstream-(next.Upstream-b.SourceOffset) < b.logStart && row.IsSourceCompacted() != tristate.Yes
 }
 
-// isOnlyWaiting takes bounds above the newest offset sync. Counted on from that, the group's next record lies within the
+// isPresentOrUnreplicated takes bounds above the newest offset sync. Counted on from that, the group's next record lies within the
 // target's log or beyond it. The log ends would mistake replication lag, or a last marker, for a deleted record.
-func isOnlyWaiting(b *Bounds) bool {
+func isPresentOrUnreplicated(b *Bounds) bool {
 	newest := b.Syncs[len(b.Syncs)-1]
 	return newest.Downstream+b.SourceOffset-newest.Upstream >= b.logStart
 }
