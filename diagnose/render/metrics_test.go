@@ -24,7 +24,8 @@ func TestMetrics(t *testing.T) {
 	}
 	r.Lag = append(r.Lag, known("last", 7))
 	for _, name := range []string{"q\"\\\n\xff", "q\"\\\n\xfe"} {
-		r.Groups = append(r.Groups, finding.GroupOutcome{Flow: flow, Group: name, Outcome: finding.OutcomeSkipsRecords, Loss: finding.Loss{Skipped: finding.CountAtLeast(9)}})
+		r.Groups = append(r.Groups, finding.GroupOutcome{Flow: flow, Group: name, Outcome: finding.OutcomeSkipsRecords,
+			Loss: finding.Loss{Skipped: finding.CountAtLeast(9)}})
 	}
 	var out strings.Builder
 	if err := WriteMetrics(&out, r, nil); err != nil {
