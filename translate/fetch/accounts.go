@@ -53,7 +53,7 @@ func (l *locator) accountForBounds(finder *search.Locator, at []int) {
 func (l *locator) accountByTarget(p *partitionPair, dst *partitionReader) {
 	partitions := l.partitionsOf(p)
 	partitions.Target.Reader = search.TargetReader(dst)
-	partitions.Affords = func(_, offsets int64) bool { return dst.cache.estimateBytes(offsets) <= l.budget.left() }
+	partitions.Affords = func(_, offsets int64) bool { return dst.cache.sizes.bytesOf(offsets) <= l.budget.left() }
 	found, _ := account.NewSurvey(partitions).Cover(l.boundProposals(p.indexes)) // dst.allowance has the error of a failed read
 	l.setAccount(p.indexes, found)
 }

@@ -1,6 +1,7 @@
 package fetch
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -42,13 +43,12 @@ type cache struct {
 	maxRecords int // pages are evicted above this many records
 	stable     int64
 
-	cached   []*page // sorted by offset, non-overlapping
-	hint     int
-	count    int
-	clock    uint64
-	bytes    int64 // total bytes fetched; bytes/span estimates the bytes per offset
-	span     int64
-	maxBatch int
+	stored *storedLog // what other searches have fetched; may be nil
+
+	cached pageList
+	count  int
+	clock  uint64
+	sizes  logSizes
 }
 
 func newCache(tp kafka.TopicPartition, pages pager, first, most int) *cache {
@@ -57,9 +57,9 @@ func newCache(tp kafka.TopicPartition, pages pager, first, most int) *cache {
 
 // read returns the records in [from, to) that fit in one page, and the offset to continue from. A fetch is charged to a.
 func (c *cache) read(ctx context.Context, from, to int64, a *allowance) (rs []search.Record, next int64, err error) {
-	p := c.find(from)
+	p := c.cached.find(from)
 	if p == nil {
-		if p, err = c.fetch(ctx, from, to, a); err != nil {
+		if p, err = c.load(ctx, from, to, a); err != nil {
 			return nil, from, err
 		}
 	}
@@ -68,11 +68,28 @@ func (c *cache) read(ctx context.Context, from, to int64, a *allowance) (rs []se
 	return p.slice(from, to), min(p.next, to), nil
 }
 
-func (c *cache) fetch(ctx context.Context, from, to int64, a *allowance) (*page, error) {
-	size, before, fetched := c.fetchSize(from, to), c.count, 0
+// load adds the page at an offset to the cache. Only one that is not stored yet costs read budget.
+func (c *cache) load(ctx context.Context, from, to int64, a *allowance) (_ *page, err error) {
+	p, size := c.stored.find(from), c.fetchSize(from, to)
+	if p != nil {
+		size = p.size
+	}
+	before, loaded := c.count, 0
 	limit, settle := a.memory.reserve(size)
-	defer func() { settle(fetched, c.count-before) }()
-	if err := a.checkRemaining(); err != nil { // check after the wait for memory, during which other searches spend the budget
+	defer func() { settle(loaded, c.count-before) }()
+	if p == nil { // after the wait for memory, during which other searches spend the budget
+		if p, err = c.fetch(ctx, from, size, a); err != nil {
+			return nil, err
+		}
+	}
+	loaded = len(p.recs)
+	p.keepAround(from, limit)
+	c.put(p, from)
+	return p, nil
+}
+
+func (c *cache) fetch(ctx context.Context, from int64, size int, a *allowance) (*page, error) {
+	if err := a.checkRemaining(); err != nil {
 		return nil, err
 	}
 	p, err := c.pages.page(ctx, c.tp, from, size, from < c.stable)
@@ -82,90 +99,46 @@ func (c *cache) fetch(ctx context.Context, from, to int64, a *allowance) (*page,
 	if p.next <= from || p.from > from {
 		return nil, errors.New("a fetched page does not contain the requested offset")
 	}
-	a.left, a.spent, a.fetches, fetched = a.left-p.bytes, a.spent+p.bytes, a.fetches-1, len(p.recs)
-	c.bytes, c.span, c.maxBatch = c.bytes+p.bytes, c.span+p.next-p.from, max(c.maxBatch, p.batch)
-	p.keepAround(from, limit)
-	c.put(p, from)
+	a.left, a.spent, a.fetches = a.left-p.bytes, a.spent+p.bytes, a.fetches-1
+	c.sizes.observe(p)
+	c.stored.add(*p, from)
 	return p, nil
 }
 
 // hasTransactions reports whether the page containing offset has transactional records. If the page was evicted, it assumes so.
 func (c *cache) hasTransactions(offset int64) bool {
-	p := c.find(offset)
+	p := c.cached.find(offset)
 	return p == nil || p.hasTransactions
 }
 
-// estimateBytes estimates the size of a number of offsets from the pages read so far. It returns 0 before the first fetch.
-func (c *cache) estimateBytes(offsets int64) int64 {
-	return int64(float64(offsets) * float64(c.bytes) / float64(max(1, c.span)))
-}
-
-func (c *cache) find(offset int64) *page {
-	if c.hint < len(c.cached) {
-		if p := c.cached[c.hint]; p.from <= offset && offset < p.next {
-			return p
-		}
-	}
-	i := c.indexAbove(offset) - 1
-	if i < 0 || offset >= c.cached[i].next {
-		return nil
-	}
-	c.hint = i
-	return c.cached[i]
-}
-
-func (c *cache) indexAbove(offset int64) int {
-	i, _ := slices.BinarySearchFunc(c.cached, offset, func(p *page, o int64) int {
-		if p.from <= o {
-			return -1
-		}
-		return 1
-	})
-	return i
-}
-
-// fetchSize returns how many bytes to fetch at from: more during a sequential scan, fewer if the next cached page is near.
+// fetchSize returns how many bytes to fetch at from: more during a sequential scan, fewer if the next known page is near.
 func (c *cache) fetchSize(from, to int64) int {
 	n := c.firstSize
-	i := c.indexAbove(from)
+	i := c.cached.indexAbove(from)
 	if i > 0 && from-c.cached[i-1].next <= (c.cached[i-1].next-c.cached[i-1].from)/2 {
 		n = max(n, min(2*c.cached[i-1].size, max(maxScanPageBytes, c.firstSize)))
-		n = max(n, min(batchesPerPage*c.maxBatch, maxPageBytes))
+		n = max(n, min(batchesPerPage*c.sizes.batch, maxPageBytes))
 		before := c.cached[i-1]
 		needed := float64(to-from) * float64(before.bytes) / float64(max(1, before.next-before.from))
-		n = min(n, max(c.firstSize, int(min(2*needed, maxPageBytes))+c.maxBatch))
+		n = min(n, max(c.firstSize, int(min(2*needed, maxPageBytes))+c.sizes.batch))
 	}
 	if to == from+1 {
-		n = min(n, max(singleRecordBytes, c.maxBatch))
+		n = min(n, max(singleRecordBytes, c.sizes.batch))
 	}
-	if i < len(c.cached) && c.span > 0 {
-		gap := float64(c.cached[i].from-from) * float64(c.bytes) / float64(c.span)
-		n = min(n, int(min(gap*1.25, 1<<30))+c.maxBatch+4096)
+	if known := min(c.cached.nextStart(from), c.stored.nextStart(from)); known != noLimit {
+		gap := min(c.sizes.bytesOf(known-from), maxPageBytes)
+		n = min(n, int(gap+gap/4)+c.sizes.batch+4096)
 	}
 	return n
 }
 
 func (c *cache) put(p *page, from int64) {
-	i := c.indexAbove(from)
-	low, high := p.from, p.next
-	if i > 0 {
-		low = max(low, c.cached[i-1].next)
-	}
-	if i < len(c.cached) {
-		high = min(high, c.cached[i].from)
-	}
-	p.trim(low, high)
-	c.cached = slices.Insert(c.cached, i, p)
+	c.cached.insert(p, from)
 	c.count += len(p.recs)
+	p.lastUsed = c.clock + 1
 	for c.count > c.maxRecords && len(c.cached) > 1 {
-		old := -1
-		for i, x := range c.cached {
-			if x != p && (old < 0 || x.lastUsed < c.cached[old].lastUsed) {
-				old = i
-			}
-		}
-		c.count -= len(c.cached[old].recs)
-		c.cached = slices.Delete(c.cached, old, old+1)
+		oldest := slices.MinFunc(c.cached, func(a, b *page) int { return cmp.Compare(a.lastUsed, b.lastUsed) })
+		c.count -= len(oldest.recs)
+		c.cached.remove(oldest)
 	}
-	c.hint = 0
 }

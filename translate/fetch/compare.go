@@ -208,7 +208,7 @@ func (l *locator) compare(ctx context.Context, p *partitionPair, cacheSize int, 
 	p.wasRefreshed = false
 	src := l.newReader(ctx, p.from, cacheSize, p.src.Bounds, m)
 	dst := l.newReader(ctx, p.to, cacheSize, p.dst.Bounds, m)
-	sizeOf := func(from, to int64) int64 { return src.cache.estimateBytes(from) + dst.cache.estimateBytes(to) }
+	sizeOf := func(from, to int64) int64 { return src.cache.sizes.bytesOf(from) + dst.cache.sizes.bytesOf(to) }
 	isLarge := false
 	o := p.matchOptions()
 	o.LimitReadsOnceFound = l.opts.LimitReadsOnceFound
@@ -345,7 +345,8 @@ func (p *partitionPair) usableSyncs() []syncstore.Sync {
 func (l *locator) newReader(ctx context.Context, at planner.ClusterPartition, cacheSize int, b search.Bounds, m *allowance) *partitionReader {
 	f := l.fetchers[at.Cluster]
 	c := newCache(at.TopicPartition, f, l.opts.PageBytes, cacheSize)
-	c.stable = b.LastStable
+	c.stable, c.stored = b.LastStable, l.storedLogs[at]
+	c.sizes = c.stored.knownSizes()
 	return &partitionReader{
 		ctx:       ctx,
 		cache:     c,

@@ -71,6 +71,7 @@ func (f *fetcher) fetch(ctx context.Context, q wire.PageQuery) (*page, error) {
 		p.from = min(p.from, p.recs[0].Offset)
 	}
 	p.next, p.bytes = r.NextOffset, r.Bytes
+	p.hasOpenTransactions = p.hasTransactions && !q.ReadCommitted
 	if r.Bytes > int64(p.size) { // a fetch returns at least one whole batch, however large
 		p.batch = int(min(r.Bytes, maxPageBytes))
 	}

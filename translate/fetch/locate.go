@@ -32,6 +32,8 @@ type Options struct {
 	PageBytes int
 	// Ledgers has what earlier translations have found, and this one adds to it. If it is nil, nothing is known or kept.
 	Ledgers *Ledgers
+	// Records has what earlier translations have fetched, and this one adds to it. It may be nil, and needs Ledgers.
+	Records *RecordStore
 	// KeepsProgress is set if the ledgers will be used again. The budget is then also spent on ranges that it cannot finish.
 	KeepsProgress bool
 	// ComparisonBytes, unless nil, limits the reading of ranges that nothing speaks against. What is read is subtracted.
@@ -57,15 +59,16 @@ type Stats struct {
 
 // locator holds the state of one call that translates offsets. answers[i] is the result for positions[i].
 type locator struct {
-	opts      Options
-	clusters  map[string]Cluster
-	positions []planner.TranslationRequest
-	answers   []planner.TranslationResult
-	pairs     []*partitionPair
-	fetchers  map[string]*fetcher
-	budget    *budgetTracker
-	pool      recordPool
-	stats     Stats
+	opts       Options
+	clusters   map[string]Cluster
+	positions  []planner.TranslationRequest
+	answers    []planner.TranslationResult
+	pairs      []*partitionPair
+	fetchers   map[string]*fetcher
+	budget     *budgetTracker
+	pool       recordPool
+	storedLogs map[planner.ClusterPartition]*storedLog
+	stats      Stats
 	// consumedLost has, by index into positions, the number of offsets that a group had consumed and the source then
 	// lost in a log truncation.
 	consumedLost map[int]int64
@@ -118,6 +121,9 @@ func TranslateOffsets(ctx context.Context, clusters []Cluster, ps []planner.Tran
 	}
 	if o.Ledgers != nil {
 		versions := l.readLogVersions(ctx)
+		for _, p := range l.pairs {
+			p.versions = logVersions{versions[p.from], versions[p.to]}
+		}
 		takeBack := o.Ledgers.lend(ctx, l, func(at planner.ClusterPartition) statefile.LogVersion { return versions[at] })
 		defer takeBack()
 	}
@@ -130,6 +136,7 @@ func TranslateOffsets(ctx context.Context, clusters []Cluster, ps []planner.Tran
 	if err := cmp.Or(context.Cause(ctx), l.unreachableError()); err != nil {
 		return nil, l.stats, err
 	}
+	l.openStoredLogs()
 	l.boundByOffsetSyncs()
 	l.lookUpFallbackTimestamps(ctx)
 	begun = time.Now()

@@ -17,7 +17,9 @@ type page struct {
 	bytes           int64 // compressed bytes received
 	batch           int   // bytes of an oversized record batch that exceeded the requested size, or 0
 	hasTransactions bool
-	lastUsed        uint64
+	// hasOpenTransactions is set if it has transactions, and the fetch did not say which of them are aborted.
+	hasOpenTransactions bool
+	lastUsed            uint64
 }
 
 func (p *page) slice(from, to int64) []search.Record {

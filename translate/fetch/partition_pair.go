@@ -26,6 +26,7 @@ type partitionPair struct {
 	noSyncsReason string
 	syncsErr      error
 	src, dst      logOffsets
+	versions      logVersions            // zero if nothing outlives the translation
 	verified      *search.VerifiedRanges // nil unless offsets are translated round after round
 	ledger        *ledger.Partition
 	consumed      statefile.Consumptions // of earlier source topics with the same name

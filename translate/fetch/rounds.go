@@ -34,6 +34,7 @@ type verifiedPartition struct {
 // returns nil in a failback, and if a version is unknown, so that a truncation or recreation would go unnoticed.
 func (si *SyncIndex) verifiedRanges(p *partitionPair, logs logVersions) *search.VerifiedRanges {
 	tp := p.from.TopicPartition
+	p.versions = logs
 	if !logs.source.IsKnown() || !logs.target.IsKnown() || p.syncs.IsFailback {
 		si.ForgetVerified(tp)
 		return nil
@@ -56,6 +57,7 @@ var errHalfTime = errors.New("half of the read budget's time has passed")
 // offset syncs for them would take longer than translating them. It leaves half of the read budget to the other
 // offsets, which would otherwise never get their turn.
 func (l *locator) translateByVerifiedRanges(ctx context.Context, si *SyncIndex) {
+	l.openStoredLogs()
 	reading, cancel := l.beginReading(ctx, len(l.pairs))
 	defer cancel()
 	if limit := l.budget.limits.Time; limit > 0 {

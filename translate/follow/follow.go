@@ -133,6 +133,7 @@ func New(c Config) (*Follower, error) {
 	}
 	f.checkpointedOnTarget = groupsCheckpointedBy(view.ReverseFlow())
 	f.ledgers = fetch.LedgersOf(c.SavedState)
+	f.config.FetchOptions.Records = cmp.Or(c.FetchOptions.Records, &fetch.RecordStore{Now: c.Now})
 	f.loop = replicationLoopOf(view, c.Now())
 	f.backlog.unread, f.backlog.inTurn = map[kafka.TopicPartition]unreadPartition{}, map[kafka.TopicPartition]int64{}
 	f.config.InitialSnapshot, f.config.SavedState, f.config.OppositeState = nil, nil, nil
@@ -197,6 +198,7 @@ func (f *Follower) runRound(ctx context.Context, r *Report) error {
 	f.scheduleBacklog(r.StartedAt)
 	unlisted, err := f.poll(ctx, r.StartedAt)
 	if err != nil {
+		f.forgetFetchedRecords()
 		return err
 	}
 	r.Notes = append(f.locateGroups(r.StartedAt), f.vanishedGroupNotes(r.StartedAt)...)

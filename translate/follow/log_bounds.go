@@ -116,3 +116,11 @@ func (c *cluster) trackLeaders(topics []wire.Topic) {
 	}
 	c.leaders = now
 }
+
+// forgetFetchedRecords is for an outage. A broker before Kafka 4.0 that is the only replica can lose records in a crash
+// without beginning a new leader epoch.
+func (f *Follower) forgetFetchedRecords() {
+	for _, c := range []*cluster{f.source, f.target} {
+		f.config.FetchOptions.Records.Forget(c.base.Alias, func(topic string) bool { return c.inUse[topic] })
+	}
+}

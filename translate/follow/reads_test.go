@@ -49,6 +49,7 @@ func TestCommitInVerifiedRangeNeedsNoRead(t *testing.T) {
 		{"inside", func() {}, 240, false},
 	} {
 		step.change()
+		f.forgetFetchedRecords()
 		w.a.commit("billing", step.offset, 200)
 		fetches.Store(0)
 		if f.expect(2, "billing", StateExact, step.offset-10, 190); fetches.Load() > 0 != step.isFetch {
@@ -123,6 +124,7 @@ func TestEndOfTheBudgetsTimeIsNoBrokerFailure(t *testing.T) {
 	var delay atomic.Int64
 	w.a.countFetches(&delay)
 	delay.Store(int64(time.Second))
+	f.forgetFetchedRecords()
 	f.config.FetchOptions.Budget.Time = 100 * time.Millisecond
 	w.a.commit("billing", 160, 200)
 	f.expect(2, "billing", StateInexact, 140, 190)
@@ -169,6 +171,7 @@ func TestSlowExtensionLeavesTimeForSearches(t *testing.T) {
 	})
 	f.config.FetchOptions.Budget.Time = time.Second
 	for round := range int64(3) {
+		f.forgetFetchedRecords()
 		commitOne(w, "slow", 0, 160+round)
 		commitOne(w, "healthy", 1, 160+round)
 		if s := stateOf(f.after(2*time.Second), "healthy"); s != StateExact {
@@ -226,6 +229,7 @@ func TestFailedReadIsNotRepeatedInARound(t *testing.T) {
 	w.a.commit("billing", 150)
 	f := w.follow(careful)
 	f.after(0)
+	f.forgetFetchedRecords()
 	var fetches atomic.Int64
 	w.a.ControlKey(int16(kmsg.Fetch), func(r kmsg.Request) (kmsg.Response, error, bool) {
 		w.a.KeepControl()
@@ -255,5 +259,28 @@ func TestIdleGroupIsRecheckedAfterRestartAboveLastSync(t *testing.T) {
 		w.sync(0, syncAt, syncAt+40)
 		f.after(2 * time.Second)
 		f.expect(10, "billing", StateExact, 320)
+	}
+}
+
+func TestBatchIsFetchedAgainOnlyIfItMayHaveChanged(t *testing.T) {
+	w, f := begin(t, careful)
+	fetches := w.b.countFetches(new(atomic.Int64))
+	for n, step := range []struct {
+		name    string
+		change  func()
+		fetches int64
+	}{
+		{"another group", func() {}, 0},
+		{"new source leader", w.a.ShufflePartitionLeaders, 0},
+		{"new target leader", w.b.ShufflePartitionLeaders, 1},
+		{"a new batch", func() { w.write(0, 20); w.mirror(0, 300, 320) }, 1},
+	} {
+		step.change()
+		group, commit := fmt.Sprint("g", n), int64(140-10*n)
+		w.a.commit(group, commit)
+		fetches.Store(0)
+		if f.after(2 * time.Second); w.b.offsets(group)[0] != commit-10 || fetches.Load() != step.fetches {
+			t.Errorf("%s: at %v after %d fetches, want %d", step.name, w.b.offsets(group), fetches.Load(), step.fetches)
+		}
 	}
 }

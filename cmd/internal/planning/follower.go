@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/translate/fetch"
 	"github.com/mm2doctor/mm2doctor/translate/follow"
 	"github.com/mm2doctor/mm2doctor/translate/operations"
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
@@ -23,6 +24,7 @@ const FollowBudget = "auto,30s"
 // that an unrelated file is never overwritten.
 func (o *Options) FollowerConfig(stateFile string) (c follow.Config, saved statefile.Flows, err error) {
 	c = follow.Config{Tool: cli.Tool(), Now: o.Now}
+	c.FetchOptions.Records = &fetch.RecordStore{Now: o.Now}
 	if c.FetchOptions.Budget, err = cmdline.ParseBudget(o.ReadBudget); err != nil || stateFile == "" {
 		return c, nil, err
 	}
