@@ -49,7 +49,8 @@ type Proposal struct {
 	commit int64
 	// confidence says whether the search compared records, and what it had to assume.
 	confidence align.Confidence
-	// needsRest is set if the search has not looked at the rest of the target log.
+	// depth is that of the last search. needsRest is set if that has not looked at the rest of the target log.
+	depth     depth
 	needsRest bool
 	// isSettled is set once the offset needs no further check for skipped records.
 	isSettled bool
@@ -213,7 +214,7 @@ func (l *Locator) openSurvey() *account.Survey {
 	} else {
 		p.Source.EpochStarts = l.options.EpochStarts
 	}
-	p.StreamFrom = l.options.StreamFrom
+	p.StreamFrom, p.ShortRead = l.options.StreamFrom, l.shortWidth()
 	p.Ledger, p.KeepsProgress, p.WidestRead = l.options.Ledger, l.options.KeepsProgress, l.options.WidestRead
 	if p.Ledger != nil {
 		// Whether headers are compared depends on what the source still holds, and that must not void a proof.

@@ -1,6 +1,7 @@
 package search
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
@@ -22,7 +23,12 @@ func (l *Locator) ImpactOfResumingAt(a Translation, offset int64) (OffsetImpact,
 	log := l.counter.side.Bounds()
 	between := proof.Range{Start: log.Clamp(min(offset, a.Offset)), End: log.Clamp(max(offset, a.Offset))}
 	n, err := between.Len(), error(nil)
-	if l.account == nil || between.Len() <= nearSync || !l.account.IsDense(between) {
+	isCheap := between.Len() <= cmp.Or(l.shortWidth(), nearSync)
+	switch {
+	case !isCheap && l.account != nil && l.account.IsDense(between):
+	case !isCheap && offset < a.Offset && l.options.FitsShare != nil && !l.options.FitsShare(0, between.Len()):
+		err = ErrOverBudget // the duplicates at another offset decide nothing
+	default:
 		n, err = l.counter.count(between.Start, between.End)
 	}
 	c := OffsetImpact{Offset: offset, Duplicates: a.MaxDuplicates, IsExact: a.MaxDuplicates == 0}

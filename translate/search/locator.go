@@ -32,6 +32,8 @@ type Options struct {
 	// Verified, unless nil, has what earlier Locators proved about the same two logs. This Locator adds its own
 	// results. It must be nil in a failback.
 	Verified *VerifiedRanges
+	// RecordBytes estimates the compressed size of a record from those read so far. It returns 0 before the first.
+	RecordBytes func() int64
 	// FitsBudget reports whether the read budget allows reading this many offsets of the source (from) and of the target (to).
 	FitsBudget func(from, to int64) bool
 	// FitsShare is like FitsBudget, but is asked about optional reads, which can only raise the evidence level. If it
@@ -129,7 +131,7 @@ func (l *Locator) Propose(committed int64) (*Proposal, error) {
 	case err != nil && !errors.Is(err, ErrOverBudget):
 		return nil, err
 	}
-	return l.search(committed, l.firstDepth())
+	return l.search(committed, shortSearch)
 }
 
 // firstDepth leaves a long log to the ledger. That cannot count duplicates in a failback, or records that another
@@ -168,7 +170,7 @@ func (l *Locator) search(committed int64, d depth) (*Proposal, error) {
 	l.addEvidence(best.comparison.Windows())
 	l.addEvidence(best.tail.Windows())
 
-	p := &Proposal{commit: committed, confidence: best.Confidence, needsRest: d < toLogEnds && !s.isFinished()}
+	p := &Proposal{commit: committed, confidence: best.Confidence, depth: s.depth, needsRest: s.depth < toLogEnds && !s.isFinished()}
 	if l.options.Reverse {
 		p.Translation = l.reverseTranslation(best.Result)
 	} else {
@@ -252,7 +254,7 @@ func (l *Locator) compare(s rangePair) (*align.Comparison, error) {
 	switch largest := max(size.source, size.target); {
 	case largest > MaxComparedOffsets:
 		return nil, errTooLarge
-	case largest > nearSync && l.options.FitsBudget != nil && !l.options.FitsBudget(size.source, size.target):
+	case l.isCostly(largest) && l.options.FitsBudget != nil && !l.options.FitsBudget(size.source, size.target):
 		l.isOverBudget = true
 		return nil, errTooLarge
 	case largest > largeWindow && l.options.BeforeLargeRead != nil:
@@ -283,6 +285,11 @@ func (l *Locator) compare(s rangePair) (*align.Comparison, error) {
 	}
 	l.comparisons[s] = c
 	return c, nil
+}
+
+// isCostly reports whether a read of this many offsets should begin only if the read budget can finish it.
+func (l *Locator) isCostly(offsets int64) bool {
+	return offsets > nearSync || offsets > widths[1] && l.shortWidth() > 0 && len(l.syncs) > 0
 }
 
 // evictComparisons frees memory before a new comparison. It drops all large cached comparisons and, if the cache is

@@ -111,6 +111,9 @@ func neverSkips(t *testing.T, seed uint64, l pairOptions, got tally) {
 	if g.between(0, 1) == 1 {
 		o.Isolation = w.mode
 	}
+	if seed%2 == 1 {
+		o.RecordBytes = largeRecords
+	}
 	var left int64
 	src, dst := w.sides()
 	m, truth := NewLocator(limited{src, &left}, limited{dst, &left}, w.syncs, o), w.truth()

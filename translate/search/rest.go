@@ -10,12 +10,13 @@ import (
 // finishSearches completes the proposals whose search stopped at the first match, and returns the Account for them all.
 // Usually the ledger shows that no duplicate follows. Where it does not, the search is repeated with wider ranges.
 func (l *Locator) finishSearches(proposals []*Proposal) (*account.Account, error) {
-	for d := firstMatch + 1; ; d++ {
+	for {
 		found, err := l.AccountFor(l.accountProposals(proposals))
 		if err != nil || !slices.ContainsFunc(proposals, func(p *Proposal) bool { return p.needsRest }) {
 			return found, err
 		}
 		for _, p := range proposals {
+			d := max(p.depth+1, l.firstDepth())
 			if p.needsRest = p.needsRest && !l.boundByRest(p, found) && l.isWorthWidening(p, d, found); !p.needsRest {
 				continue
 			}
@@ -23,7 +24,7 @@ func (l *Locator) finishSearches(proposals []*Proposal) (*account.Account, error
 			if err != nil {
 				return found, err
 			}
-			if p.needsRest = wider.needsRest; wider.Verdict != Unverified {
+			if p.depth, p.needsRest = d, wider.needsRest; wider.Verdict != Unverified {
 				p.Translation, p.confidence = wider.Translation, wider.confidence
 			}
 		}
@@ -32,8 +33,13 @@ func (l *Locator) finishSearches(proposals []*Proposal) (*account.Account, error
 
 // isWorthWidening reports whether a deeper search can help. It cannot read what the ledger had no budget for.
 func (l *Locator) isWorthWidening(p *Proposal, d depth, found *account.Account) bool {
+	if usual := 4 * widths[0]; p.depth == shortSearch && l.options.FitsShare != nil && !l.options.FitsShare(usual, usual) {
+		p.IsOverBudget = !l.options.LimitReadsOnceFound
+		l.askForLargerShare(account.Unread{Source: usual, Target: usual})
+		return false // the budget should first find the other offsets
+	}
 	unread := found.UnreadIn(proof.Range{Start: p.Offset, End: found.LogEnd()})
-	if unread.Target == 0 {
+	if unread.Target == 0 || p.depth == shortSearch {
 		return true
 	}
 	// Only offset syncs can then rule out duplicates, and compaction may have removed those near the offset.

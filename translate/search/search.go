@@ -22,6 +22,8 @@ type candidate struct {
 type depth int
 
 const (
+	// shortSearch reads less than the first width.
+	shortSearch depth = 0
 	// firstMatch leaves the rest of the log to the ledger, which reads it once for all groups.
 	firstMatch depth = 1
 	toLogEnds        = depth(len(widths))
@@ -45,6 +47,12 @@ type search struct {
 
 // run compares ever wider offset ranges, up to the whole partition, until reading more could not improve the translation.
 func (s *search) run() (candidate, error) {
+	if s.depth == shortSearch {
+		if s.searchShortly() {
+			return s.best(), nil
+		}
+		s.depth = s.firstDepth()
+	}
 	s.width = widths[0]
 	from, to := s.last.from.source, s.last.to.source
 	if s.options.Reverse {

@@ -371,6 +371,9 @@ func (s *simulation) locator(offsets []int64, left *int64) *Locator {
 		brackets.Add(sync)
 	}
 	o := Options{Isolation: align.ReadUncommitted, HasOtherProducers: s.Producers, MaxSyncGap: brackets.MaxSyncGap, LimitReadsOnceFound: s.Quick, FitsBudget: func(from, to int64) bool { return from+to <= *left }}
+	if s.source.bounds.End%2 == 1 {
+		o.RecordBytes = largeRecords
+	}
 	if s.ReadCommitted {
 		o.Isolation = align.ReadCommitted
 	}

@@ -33,6 +33,17 @@ type VerifiedRanges struct {
 // ForgetResults makes the next check look at the ranges that earlier ones have only assumed.
 func (v *VerifiedRanges) ForgetResults() { v.proofs = earlierProofs{} }
 
+// isAdvancingSlowly reports whether an earlier round has translated a commit just below this one. A verified range then
+// serves the next commits, and only a usual search can begin one. v may be nil.
+func (v *VerifiedRanges) isAdvancingSlowly(committed int64) bool {
+	if v == nil {
+		return false
+	}
+	earlier := v.proofs.best(committed)
+	advance := committed - earlier.Commit
+	return earlier.Level != "" && 0 < advance && advance < widths[0]
+}
+
 // ProposeIfVerified proposes the translation of an offset that lies in or just above a verified range, a range of
 // source offsets whose exact translations earlier Locators have found. It never searches, so the Locator needs only the
 // newest offset syncs. It returns nil if the offset needs Propose.

@@ -1,6 +1,7 @@
 package account
 
 import (
+	"cmp"
 	"slices"
 	"sort"
 
@@ -361,7 +362,7 @@ func (s *Survey) identify(_ []gap, needed proof.Range) {
 
 // surroundingsToRead returns the nearest unread records that could equal those in r.
 func (s *Survey) surroundingsToRead(log *readLog, r proof.Range) proof.Range {
-	for margin := int64(8 * probeWidth); s.KeepsTimestamps && margin <= 2*smallLog; margin *= 4 {
+	for margin := cmp.Or(4*s.ShortRead, 8*probeWidth); s.KeepsTimestamps && margin <= 2*smallLog; margin *= 4 {
 		if wider := widened(r, margin); log.unreadCount(wider) > 0 {
 			return wider
 		}

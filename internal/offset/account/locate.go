@@ -93,6 +93,9 @@ func (s *Survey) searchByTime(wanted proof.Record, length int64, isFoundIn func(
 	if from, s.err = s.Source.Reader.OffsetAt(wanted.Time); s.err != nil {
 		return true, false
 	}
+	if s.ShortRead > 0 && isFoundIn(widened(proof.Range{Start: from, End: from + length}, s.ShortRead)) {
+		return true, false
+	}
 	for _, width := range []int64{4 * probeWidth, leafWidth, 8 * leafWidth} {
 		r := proof.Range{Start: from - probeWidth, End: from + length + width}.Intersect(s.Source.Range)
 		if isFoundIn(r) {

@@ -56,6 +56,8 @@ type Partitions struct {
 	Affords, MayCompare func(source, target int64) bool
 	// WidestRead is the most offsets of a log that are compared in memory, by default 131,072. More are compared as a stream.
 	WidestRead int64
+	// ShortRead is set if records are large. A read that can be widened then begins with this many offsets to spare.
+	ShortRead int64
 	// StreamFrom is a target offset below which nothing is compared as a stream.
 	StreamFrom int64
 	// Ledger has what earlier surveys of the same logs have found, and Cover adds to it. It may be nil.
