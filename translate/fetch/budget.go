@@ -25,6 +25,7 @@ type budgetTracker struct {
 	spent    atomic.Int64
 	spare    atomic.Int64 // bytes of their shares that finished searches have not used
 	timedOut atomic.Bool
+	searches *admission
 }
 
 // newTracker starts the clock of the read budget, for a job with this many source partitions.
@@ -32,6 +33,7 @@ func (b ReadBudget) newTracker(partitions int) *budgetTracker {
 	b.Bytes = max(b.Bytes, b.BytesPerPartition*int64(partitions))
 	x := &budgetTracker{limits: b, begun: time.Now()}
 	x.spent.Store(b.spent)
+	x.searches = newAdmission(x.left)
 	return x
 }
 

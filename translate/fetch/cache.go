@@ -99,7 +99,7 @@ func (c *cache) fetch(ctx context.Context, from int64, size int, a *allowance) (
 	if p.next <= from || p.from > from {
 		return nil, errors.New("a fetched page does not contain the requested offset")
 	}
-	a.left, a.spent, a.fetches = a.left-p.bytes, a.spent+p.bytes, a.fetches-1
+	a.charge(p.bytes)
 	c.sizes.observe(p)
 	c.stored.add(*p, from)
 	return p, nil

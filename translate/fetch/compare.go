@@ -24,6 +24,8 @@ const (
 	// minShareFetches and minShareBytes are guaranteed to each offset while the overall budget lasts: two fetches from each cluster.
 	minShareFetches = 4
 	minShareBytes   = minShareFetches * firstPageBytes
+	// searchFetches lets a search that has begun find its offset, whatever the size of the records and batches.
+	searchFetches = 8
 	// maxBorrowedBytes is how far a search may exceed its share of the read budget, using bytes that other searches
 	// have left over. That saves the round trips of a retry.
 	maxBorrowedBytes = 4 << 20
@@ -52,8 +54,9 @@ func (l *locator) translateByRecords(ctx context.Context) {
 			blind = append(blind, p)
 			continue
 		}
+		l.recallStored(p)
 		for _, i := range p.indexes {
-			if l.positions[i].Offset >= 0 {
+			if l.positions[i].Offset >= 0 && l.answers[i].RecordMatch == nil {
 				p.todo = append(p.todo, i)
 			}
 		}
@@ -61,6 +64,7 @@ func (l *locator) translateByRecords(ctx context.Context) {
 			todo = append(todo, p)
 		}
 	}
+	l.orderSearches(todo)
 	l.readEpochStarts(bctx, todo)
 	l.avoidRemoteTiers(bctx, todo)
 	for turn := 0; turn < maxAttempts && len(todo) > 0 && b.exhausted() == "" && bctx.Err() == nil; turn++ {
@@ -107,6 +111,7 @@ func (l *locator) translateByRecords(ctx context.Context) {
 			addReason(&l.answers[i], "the record comparison is incomplete: "+why)
 		}
 	}
+	l.fallBackOnStored()
 	l.noteUsage()
 	for i := range l.answers {
 		if l.answers[i].RecordMatch != nil {
@@ -179,15 +184,13 @@ func (l *locator) comparePendingPartitions(ctx context.Context, todo []*partitio
 	})
 }
 
-// runSearches calls do for 0 to n-1, concurrently, and reports the progress. With a small read budget it runs fewer
-// searches at once. Otherwise they would use up the budget together, and none would finish.
+// runSearches calls do for 0 to n-1, concurrently, and reports the progress.
 func (l *locator) runSearches(activity, unit string, n int, do func(i int, memory *lease)) {
-	const bytesPerSearch = 4 * minShareBytes
-	limit := cmp.Or(l.opts.Parallelism, int(min(max(l.budget.left()/bytesPerSearch, maxDeepSearches), maxSearches)))
 	var mu sync.Mutex
 	done, begun, shown := 0, time.Now(), time.Time{}
-	l.pool.run(n, limit, func(i int, memory *lease) {
+	l.pool.run(n, cmp.Or(l.opts.Parallelism, maxSearches), l.budget.searches.begin, func(i int, memory *lease) {
 		do(i, memory)
+		l.budget.searches.end()
 		mu.Lock()
 		defer mu.Unlock()
 		if done++; done == n || time.Since(shown) >= progressEvery {
@@ -206,12 +209,14 @@ func (l *locator) compare(ctx context.Context, p *partitionPair, cacheSize int, 
 		return
 	}
 	p.wasRefreshed = false
+	share := m.left
 	src := l.newReader(ctx, p.from, cacheSize, p.src.Bounds, m)
 	dst := l.newReader(ctx, p.to, cacheSize, p.dst.Bounds, m)
 	sizeOf := func(from, to int64) int64 { return src.cache.sizes.bytesOf(from) + dst.cache.sizes.bytesOf(to) }
 	isLarge := false
 	o := p.matchOptions()
 	o.LimitReadsOnceFound = l.opts.LimitReadsOnceFound
+	o.RecordBytes = func() int64 { return max(sizeOf(1, 0), sizeOf(0, 1)) }
 	o.FitsBudget = func(from, to int64) bool {
 		return m.affords(sizeOf(from, to))
 	}
@@ -238,7 +243,11 @@ func (l *locator) compare(ctx context.Context, p *partitionPair, cacheSize int, 
 	finder := search.NewLocator(src, dst, p.usableSyncs(), o)
 	found := l.propose(p, finder, m, dst)
 	m.refused = false
-	m.grantMinShare()
+	if m.hasOverspentOnLargePages(share) {
+		m.left, m.fetches = 0, 0 // its proofs wait for a retry, after the other partitions have found their offsets
+	} else {
+		m.grantMinShare()
+	}
 	if err := l.certify(p, finder, found.at, found.proposals); err != nil {
 		l.handleReadError(p, err, found.at)
 		return
@@ -281,7 +290,7 @@ func (l *locator) propose(p *partitionPair, finder *search.Locator, m *allowance
 			continue
 		}
 		m.refused = false
-		m.grantMinShare() // earlier offsets may have used up the partition's read budget
+		m.grantSearch() // earlier offsets may have used up the partition's read budget
 		proposal, err := finder.Propose(offset)
 		if err != nil && m.refused {
 			again = append(again, i)

@@ -79,6 +79,7 @@ func (f *fetcher) fetch(ctx context.Context, q wire.PageQuery) (*page, error) {
 	f.used.bytes.Add(r.Bytes)
 	f.used.records.Add(int64(len(p.recs)))
 	f.budget.spent.Add(r.Bytes)
+	f.budget.searches.notePage(r.Bytes)
 	return p, r.Err
 }
 

@@ -30,7 +30,7 @@ type keptLedger struct {
 	packed         *statefile.Ledger // nil until it is exported
 
 	consumed statefile.Consumptions
-	// savedEntries are the state file's translations in this partition, until the source topic's id has been checked.
+	// savedEntries are the state file's translations in this partition, until a log turns out not to be intact.
 	savedEntries []*statefile.Entry
 }
 
@@ -58,8 +58,8 @@ func LedgersOf(s *statefile.State) *Ledgers {
 	return ls
 }
 
-// RestoreState is Restore with the state's translations, which show what each group had consumed if a source topic
-// turns out to be recreated.
+// RestoreState is Restore with the state's translations, which spare searches. They also show what each group had
+// consumed if a source topic turns out to be recreated.
 func (ls *Ledgers) RestoreState(s *statefile.State) {
 	ls.Restore(s.Ledgers)
 	ls.mu.Lock()
@@ -170,6 +170,9 @@ func (ls *Ledgers) lend(ctx context.Context, l *locator, versionOf versionLookup
 			p.ledger.Restrict(proof.Range{End: targetEnd}, sourceEnd)
 			p.consumed = k.consumedOfEarlierTopics(cmp.Or(versionOf(p.from).TopicID, k.source.TopicID), targetEnd)
 		}
+		if isChecked && sourceEnd >= k.source.End && targetEnd >= k.target.End {
+			p.savedEntries = k.savedEntries
+		}
 		// One that a later check may confirm only gains doubts, since it may know records that the source has deleted.
 		if isChecked || !k.isCheckable() {
 			toReplace = append(toReplace, p)
@@ -232,6 +235,8 @@ func (ls *Ledgers) takeBack(pairs []*partitionPair, versionOf versionLookup) {
 			content:   *p.ledger,
 			hasUnread: p.unreadBytes > 0,
 			consumed:  p.consumed.Within(proof.Range{Start: p.dst.Start, End: p.dst.End}),
+
+			savedEntries: p.savedEntries,
 		})
 		if isContradicted {
 			ls.contradicted[p.from.TopicPartition] = true

@@ -16,6 +16,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/planner"
+	"github.com/mm2doctor/mm2doctor/translate/search"
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
@@ -69,6 +70,8 @@ type locator struct {
 	pool       recordPool
 	storedLogs map[planner.ClusterPartition]*storedLog
 	stats      Stats
+	// storedTranslations has, by index into positions, what the state file proves for the offsets that are searched.
+	storedTranslations map[int]*search.Translation
 	// consumedLost has, by index into positions, the number of offsets that a group had consumed and the source then
 	// lost in a log truncation.
 	consumedLost map[int]int64
@@ -84,6 +87,8 @@ func newLocator(ctx context.Context, clusters []Cluster, ps []planner.Translatio
 		clusters:     map[string]Cluster{},
 		fetchers:     map[string]*fetcher{},
 		consumedLost: map[int]int64{},
+
+		storedTranslations: map[int]*search.Translation{},
 	}
 	var mu sync.Mutex
 	l.opts.Progress = func(s string) {

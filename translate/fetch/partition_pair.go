@@ -30,6 +30,7 @@ type partitionPair struct {
 	verified      *search.VerifiedRanges // nil unless offsets are translated round after round
 	ledger        *ledger.Partition
 	consumed      statefile.Consumptions // of earlier source topics with the same name
+	savedEntries  []*statefile.Entry     // the state file's translations, if both logs are intact
 	epochStarts   []int64                // of the log that the records were produced to
 	lacksEpochs   bool                   // a request for them has failed
 	localFrom     int64                  // the target offset from which neither log needs its remote tier
@@ -38,6 +39,7 @@ type partitionPair struct {
 	readErr error                  // a failed read, which is not worth repeating in this round
 	missing map[int][]proof.Record // unconsumed source records not found on the target, by index into locator.positions
 
+	waitedRounds int   // for the read budget
 	todo         []int // offsets whose records are still to be compared, as indexes into locator.positions
 	neededBytes  int64 // bytes of read budget to reserve for retrying the offsets in todo
 	needsRefresh bool  // a fetch was out of range, so the log offsets must be read again

@@ -13,6 +13,7 @@ type allowance struct {
 	memory *lease
 	left   int64 // unspent bytes
 	spent  int64
+	pages  int64 // fetched so far
 	// fetches is how many more fetches are allowed even if no bytes are left.
 	fetches    int
 	borrowable int64 // bytes that may still be taken from the shares that finished searches left over
@@ -27,6 +28,22 @@ type allowance struct {
 // (KIP-74, 0.10.1). With large batches, one search after another would otherwise be abandoned just before its end, and
 // the whole budget would be spent without a result.
 func (a *allowance) grantMinShare() { a.left, a.fetches = max(a.left, minShareBytes), minShareFetches }
+
+// grantSearch is grantMinShare with enough fetches to find one offset.
+func (a *allowance) grantSearch() {
+	a.grantMinShare()
+	a.fetches = searchFetches
+}
+
+// hasOverspentOnLargePages reports whether the guaranteed fetches have exceeded a share, and more of them would be costly.
+func (a *allowance) hasOverspentOnLargePages(share int64) bool {
+	return a.spent > share && a.spent > a.pages*2*firstPageBytes
+}
+
+func (a *allowance) charge(bytes int64) {
+	a.left, a.spent = a.left-bytes, a.spent+bytes
+	a.fetches, a.pages = a.fetches-1, a.pages+1
+}
 
 // borrow raises the bytes left in the allowance to wanted, if they are fewer than needed. It takes the difference from
 // the read budget that finished searches have left over. It does nothing if that is too little, or if the difference

@@ -47,8 +47,8 @@ type reservation struct {
 	granted chan struct{}
 }
 
-// run calls search for 0 to n-1, starting them in that order, at most limit at once.
-func (p *recordPool) run(n, limit int, search func(i int, memory *lease)) {
+// run calls search for 0 to n-1, starting them in that order, at most limit at once. It calls awaitTurn before each.
+func (p *recordPool) run(n, limit int, awaitTurn func(), search func(i int, memory *lease)) {
 	type job struct {
 		i      int
 		memory *lease
@@ -64,6 +64,7 @@ func (p *recordPool) run(n, limit int, search func(i int, memory *lease)) {
 		})
 	}
 	for i := range n {
+		awaitTurn()
 		p.started++
 		jobs <- job{i, &lease{pool: p, age: p.started}}
 	}

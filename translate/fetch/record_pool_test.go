@@ -16,7 +16,7 @@ func TestSearchesStayWithinTheirMemory(t *testing.T) {
 	const searches, pages, pageRecords = 500, 10, maxSharedRecords / 100
 	var pool recordPool
 	var held, peak, finished atomic.Int64
-	pool.run(searches, maxSearches, func(i int, memory *lease) {
+	pool.run(searches, maxSearches, func() {}, func(i int, memory *lease) {
 		for page := range pages {
 			if i%50 == 0 && page == 2 {
 				memory.exemptFromSharedLimit()
@@ -55,7 +55,7 @@ func TestOversizedBatchesStayWithinThePool(t *testing.T) {
 	}
 	var pool recordPool
 	peak, budget := 0, ReadBudget{}.newTracker(0)
-	pool.run(250, maxSearches, func(_ int, memory *lease) {
+	pool.run(250, maxSearches, func() {}, func(_ int, memory *lease) {
 		a := &allowance{budget: budget, memory: memory, left: 1 << 30}
 		for range 2 { // source, then target
 			if _, _, err := newCache(kafka.TopicPartition{}, batch, firstPageBytes, maxCachedRecords/16).read(t.Context(), 0, 10, a); err != nil {

@@ -123,9 +123,11 @@ func (si *SyncIndex) beginRound(pairs []*partitionPair, positions []planner.Tran
 	const keptRounds = 1000 // about an hour; this also removes the ranges of deleted topics
 	si.round++
 	maps.DeleteFunc(si.verified, func(_ kafka.TopicPartition, v *verifiedPartition) bool { return si.round-v.usedInRound > keptRounds })
-	since := func(p *partitionPair) int { return cmp.Or(si.waitingSince[p.from.TopicPartition], si.round) }
+	for _, p := range pairs {
+		p.waitedRounds = si.round - cmp.Or(si.waitingSince[p.from.TopicPartition], si.round)
+	}
 	slices.SortStableFunc(pairs, func(a, b *partitionPair) int {
-		return cmp.Or(since(a)-since(b), cmp.Compare(positions[a.indexes[0]].Group, positions[b.indexes[0]].Group))
+		return cmp.Or(b.waitedRounds-a.waitedRounds, cmp.Compare(positions[a.indexes[0]].Group, positions[b.indexes[0]].Group))
 	})
 }
 

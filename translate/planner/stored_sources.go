@@ -90,25 +90,19 @@ func (d *Draft) storedOffset(x *rowDraft, t *TranslationResult, s *statefile.Ent
 }
 
 // storedProof converts a state file entry to a proof.Stored, and adds what must be assumed to rely on it now, such as
-// that the target log was not truncated. The result is empty if s is nil. Older releases called offsets proved without
-// checking all target records below those offsets, so the level of an entry without IsCertified is itself an
-// assumption.
+// that the target log was not truncated. The result is empty if s is nil.
 func (d *Draft) storedProof(x *rowDraft, s *statefile.Entry) proof.Stored {
 	if s == nil {
 		return proof.Stored{}
 	}
-	// An entry that lists assumptions gets the level Assumed, even if somebody edited the file to claim a proof.
-	grade := s.WithAssumptions(s.Assumptions)
-	if hasNamedAssumptions := s.Level != proof.Assumed || s.Assumptions != 0; !s.IsCertified || !hasNamedAssumptions {
-		grade = grade.WithAssumptions(proof.AssumeStoredLevelRight)
-	}
+	var doubts proof.Assumptions
 	if s.Group != x.owner.group.Group { // after a truncation, the same source offset stands for other records
-		grade = grade.WithAssumptions(proof.AssumeSourceNotTruncated)
+		doubts |= proof.AssumeSourceNotTruncated
 	}
 	if !d.isTargetKnownIntact(x, s) {
-		grade = grade.WithAssumptions(proof.AssumeTargetNotTruncated)
+		doubts |= proof.AssumeTargetNotTruncated
 	}
-	return proof.Stored{Commit: s.Offset, Offset: s.Target, Grade: grade}
+	return s.Proof(doubts)
 }
 
 // isTargetKnownIntact reports whether the target partition has the topic id (KIP-516) that the state file records, and was not

@@ -193,3 +193,14 @@ func (p *Entry) ConsumedOnTarget() int64 {
 	}
 	return max(0, p.Target)
 }
+
+// Proof returns the entry as an earlier result for the checker. doubts are what the caller could not confirm about the logs.
+// Older releases called offsets proved without checking all target records below them, so the level of an entry without
+// IsCertified is itself an assumption.
+func (p *Entry) Proof(doubts proof.Assumptions) proof.Stored {
+	if hasNamedAssumptions := p.Level != proof.Assumed || p.Assumptions != 0; !p.IsCertified || !hasNamedAssumptions {
+		doubts |= proof.AssumeStoredLevelRight
+	}
+	// An entry that lists assumptions gets the level Assumed, even if somebody edited the file to claim a proof.
+	return proof.Stored{Commit: p.Offset, Offset: p.Target, Grade: p.WithAssumptions(p.Assumptions | doubts)}
+}

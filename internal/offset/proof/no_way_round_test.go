@@ -19,8 +19,8 @@ func TestOnlyTheseFunctionsGetPastTheChecker(t *testing.T) {
 		"plan/row.go SetOffset sets TargetOffset",
 		"planner/build.go refuse sets TargetOffset",                             // to nil
 		"planner/snapshot_comparisons.go ToRecordComparisons sets TargetOffset", // of a snapshot, which is never committed
-		"planner/stored_sources.go storedProof makes a proof.Stored",
-		"render/positions.go positionsOf sets TargetOffset", // copied from a row
+		"render/positions.go positionsOf sets TargetOffset",                     // copied from a row
+		"statefile/state.go Proof makes a proof.Stored",
 	}
 	var got []string
 	const root = "../../../"

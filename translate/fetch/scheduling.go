@@ -1,0 +1,81 @@
+package fetch
+
+import (
+	"cmp"
+	"slices"
+	"sync"
+)
+
+// A read budget that is too short for all searches is spent so that it buys offsets: the most useful searches begin first,
+// and only as many run at once as it can finish.
+const (
+	// pagesPerSearch is about how many fetches the offsets of one partition take.
+	pagesPerSearch = 16
+	// assumedPageBytes stands in until pages have been fetched. A broker returns a whole batch, by default of up to 1 MB.
+	assumedPageBytes = 512 << 10
+)
+
+// admission decides when another search may begin. The zero value is not usable; see newAdmission.
+type admission struct {
+	changed *sync.Cond
+	left    func() int64 // the unspent bytes of the read budget
+
+	running      int64
+	pages, bytes int64 // fetched so far, including one assumed page
+}
+
+func newAdmission(left func() int64) *admission {
+	return &admission{changed: sync.NewCond(new(sync.Mutex)), left: left, pages: 1, bytes: assumedPageBytes}
+}
+
+// begin waits until the budget should suffice for the running searches and one more, or none runs.
+func (a *admission) begin() {
+	a.changed.L.Lock()
+	defer a.changed.L.Unlock()
+	for a.running > 0 && (a.running+1)*pagesPerSearch*(a.bytes/a.pages) > a.left() {
+		a.changed.Wait()
+	}
+	a.running++
+}
+
+func (a *admission) end() { a.update(func() { a.running-- }) }
+
+func (a *admission) notePage(bytes int64) {
+	a.update(func() { a.pages, a.bytes = a.pages+1, a.bytes+bytes })
+}
+
+func (a *admission) update(change func()) {
+	a.changed.L.Lock()
+	defer a.changed.L.Unlock()
+	change()
+	a.changed.Broadcast()
+}
+
+// orderSearches puts first the partitions that have waited for the most rounds, and then those with the most duplicates to save.
+func (l *locator) orderSearches(pairs []*partitionPair) {
+	savings := make(map[*partitionPair]int64, len(pairs))
+	for _, p := range pairs {
+		for _, i := range p.todo {
+			savings[p] += l.duplicatesToSave(p, i)
+		}
+	}
+	slices.SortStableFunc(pairs, func(a, b *partitionPair) int {
+		return cmp.Or(cmp.Compare(b.waitedRounds, a.waitedRounds), cmp.Compare(savings[b], savings[a]))
+	})
+}
+
+// duplicatesToSave estimates how far a search can raise an offset above the one that it gets without reading records.
+func (l *locator) duplicatesToSave(p *partitionPair, i int) int64 {
+	x, bounds := &l.positions[i], l.answers[i].SyncBounds
+	if x.IsLogEnd {
+		return 0
+	}
+	saving := x.Offset - p.src.Start
+	if bounds != nil {
+		saving = *bounds.CountedHigh - bounds.Low
+	}
+	if stored := l.storedTranslations[i]; stored != nil && stored.Verdict.IsAtFirstUnconsumed() {
+		return 0
+	}
+	return max(0, saving)
+}
