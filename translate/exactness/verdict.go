@@ -16,6 +16,9 @@ const (
 	DeletedOnTarget       Verdict = "gone"
 	LowerBound            Verdict = "bound" // only a lower bound is known; no records were compared
 	Unverified            Verdict = "unverified"
+	// AtOffsetSync is a lower bound for a busy group, in logs that balance. Its maximum of duplicates is the counted distance
+	// to the commit. Only a state file has it.
+	AtOffsetSync Verdict = "sync"
 )
 
 // FoundFirstUnconsumed reports whether the first unconsumed record was found at the translated offset. Duplicates may still follow it.

@@ -65,14 +65,14 @@ func (l *locator) translateByVerifiedRanges(ctx context.Context, si *SyncIndex) 
 		defer cancel()
 	}
 	l.runSearches("extending verified ranges in", "partitions", len(l.pairs), func(n int, memory *lease) {
-		if p := l.pairs[n]; p.verified != nil && !p.verified.IsEmpty() && p.src.err == nil && p.dst.err == nil {
-			l.translateVerified(reading, p, si.newestSyncs(p), memory)
+		if p := l.pairs[n]; p.verified != nil && p.src.err == nil && p.dst.err == nil {
+			l.translateVerified(reading, p, si.usableSyncs(p), memory)
 		}
 	})
 	l.pairs = slices.DeleteFunc(l.pairs, func(p *partitionPair) bool { return len(p.indexes) == 0 })
 }
 
-func (l *locator) translateVerified(ctx context.Context, p *partitionPair, syncs []syncstore.Sync, memory *lease) {
+func (l *locator) translateVerified(ctx context.Context, p *partitionPair, syncs *partitionSyncs, memory *lease) {
 	defer l.failOnPanic(p, &p.indexes, slices.Clone(p.indexes))
 	m := &allowance{budget: l.budget, memory: memory}
 	if limit := l.budget.limits.Bytes; limit == 0 || l.budget.left() > limit/2 {
@@ -80,38 +80,38 @@ func (l *locator) translateVerified(ctx context.Context, p *partitionPair, syncs
 	}
 	src := l.newReader(ctx, p.from, maxRecordsPerCache, p.src.Bounds, m)
 	dst := l.newReader(ctx, p.to, maxRecordsPerCache, p.dst.Bounds, m)
-	finder := search.NewLocator(src, dst, syncs, p.matchOptions())
-	var at []int
-	var proposals []*search.Proposal
+	var newest []syncstore.Sync
+	if syncs != nil {
+		l.translateBusy(p, &syncs.BoundedSyncHistory, src, dst)
+		newest = syncs.Newest()
+	}
+	// With only the newest offset syncs, a proof may fail that a full search would find.
+	finder := search.NewLocator(src, dst, newest, p.matchOptions())
+	var found proposedOffsets
 	for _, i := range p.indexes {
 		if pos := &l.positions[i]; pos.Offset >= 0 && len(pos.CompareOffsets) == 0 && m.failure == nil {
-			if found, _ := finder.ProposeIfVerified(pos.Offset); found != nil { // m.failure has the error of a failed read
-				at, proposals = append(at, i), append(proposals, found)
+			if proposal, _ := finder.ProposeIfVerified(pos.Offset); proposal != nil { // m.failure has the error of a failed read
+				found.at, found.proposals = append(found.at, i), append(found.proposals, proposal)
 			}
 		}
 	}
-	// With only the newest offset syncs, a proof may fail that a full search would find. Offsets that are not proved
-	// here stay in p.indexes, and are searched for later.
-	if finder.CertifyIfVerified(proposals) {
-		source, target := p.src.Bounds, p.dst.Bounds
-		for n, i := range at {
-			a := &l.answers[i]
-			a.RecordMatch, a.Source, a.Target = &proposals[n].Translation, &source, &target
-		}
-		p.indexes = slices.DeleteFunc(p.indexes, func(i int) bool { return l.answers[i].RecordMatch != nil })
-	}
+	l.acceptIfVerified(p, finder, found)
 	if ctx.Err() == nil && failureOf(m.failure) != nil {
 		p.readErr = m.failure
 	}
 }
 
-// newestSyncs returns the last offset syncs of a partition, or nil if its syncs cannot be used.
-func (si *SyncIndex) newestSyncs(p *partitionPair) []syncstore.Sync {
-	kept := si.usableSyncs(p)
-	if kept == nil {
-		return nil
+// acceptIfVerified stores the results and removes their offsets from p. Unless all are proved, they stay for a search.
+func (l *locator) acceptIfVerified(p *partitionPair, finder *search.Locator, found proposedOffsets) {
+	if !finder.CertifyIfVerified(found.proposals) {
+		return
 	}
-	return kept.Newest()
+	source, target := p.src.Bounds, p.dst.Bounds
+	for n, i := range found.at {
+		a := &l.answers[i]
+		a.RecordMatch, a.Source, a.Target = &found.proposals[n].Translation, &source, &target
+	}
+	p.indexes = slices.DeleteFunc(p.indexes, func(i int) bool { return l.answers[i].RecordMatch != nil })
 }
 
 // ForgetVerified makes the next translation in a source partition search again, and take no earlier result for granted.

@@ -174,10 +174,11 @@ func (f *Follower) translationOf(g *group, r *plan.Row, a *planner.TranslationRe
 	if was := g.translationFor(r.Topic, r.Partition); was != nil && f.hasSameTopics(was, r.TargetTopic) {
 		t = *was
 	}
+	t.notePace(r.SourceCommit.Offset, now)
 	isNotRewound := t.Topic != "" && r.SourceCommit.Offset >= t.Offset
 	t.wasRewound = t.wasRewound || t.Topic != "" && !isNotRewound
 	to := r.TranslatedOffset()
-	isSameCommit := t.isExactFor(r.SourceCommit.Offset)
+	isSameCommit := t.isExactFor(r.SourceCommit.Offset) || t.isAtOffsetSyncFor(r.SourceCommit.Offset)
 	isRead := a.Target != nil && (a.Failure == nil || a.Failure.IsLasting())
 	found, isFound := a.BestTranslation(r.SourceCommit.Offset)
 	t.isCurrent = to != nil && isRead && isFound
@@ -415,8 +416,10 @@ func translatedStatus(r *plan.Row, t *translation) GroupStatus {
 		return GroupStatus{State: StateExact}
 	case r.Verdict == exactness.ExactOnComparedFields:
 		return GroupStatus{State: StateExactOnComparedFields}
-	case r.Verdict == exactness.Unreplicated:
+	case r.Verdict == exactness.Unreplicated, t.isBusy() && t.Unreplicated > 0:
 		return GroupStatus{State: StateWaitingForReplication}
+	case t.isBusy():
+		return GroupStatus{State: StateBusy}
 	}
 	cost := "up to " + finding.CountWithNoun(int(r.MaxDuplicates), "record") + " would be consumed again"
 	if r.Verdict == exactness.DeletedOnTarget {

@@ -40,6 +40,7 @@ type group struct {
 	vanishedAt    time.Time // when the source stopped returning offsets for the group
 	seenDeletedAt time.Time // the same, but a failed read does not clear it
 	lastSeen      time.Time
+	movedAt       time.Time                     // last offset change on the source
 	changedAt     time.Time                     // last offset change on either cluster
 	raised        map[kafka.TopicPartition]bool // partitions in which another client advanced the target offset since follow last evaluated the group
 	overshotAt    time.Time                     // when another client last committed beyond the translated offset
@@ -82,6 +83,7 @@ type translation struct {
 	isOutdated  bool // more may be known about the records below the translated offset by now
 	isSuspect   bool // a warning says that the translated offset may skip records
 	distance    int64
+	pace        commitPace
 	holes       *loss.Holes // of the partition; may be nil
 	// isWithinLimit is set if the offset on the target skips nothing, and causes at most --max-duplicates.
 	isWithinLimit bool
@@ -201,7 +203,7 @@ func (g *group) observe(source, target []wire.CommittedOffset, there wire.GroupD
 	}
 	if !slices.Equal(g.source, source) {
 		if slices.ContainsFunc(source, g.isChangedSourceOffset) {
-			g.usedOnTarget, g.hasFailedOver = false, false
+			g.usedOnTarget, g.hasFailedOver, g.movedAt = false, false, now
 		}
 		g.source, g.changedAt, g.isDue = source, now, true
 	}

@@ -47,6 +47,7 @@ func (f *Follower) translateOffsets(ctx context.Context, positions []planner.Tra
 			p.AllPartitionOffsets, p.Syncs.Replication.IsRepartitioned = nil, false
 		}
 		p.ConsumedOnTarget = f.consumedOnTarget(p)
+		p.Tolerance = f.toleranceFor(p)
 		p.HasStaleEpoch = p.HasStaleEpoch || f.hasStaleEpoch(p)
 		if isTimeReached(f.groups[p.Group].recheckAt, now) {
 			f.syncs.ForgetVerified(p.From.TopicPartition)

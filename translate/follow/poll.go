@@ -246,6 +246,7 @@ func (f *Follower) sortedGroups() []*group {
 
 func (f *Follower) dueGroups(now time.Time) (out []*group) {
 	for _, g := range f.sortedGroups() {
+		g.noteRest(now)
 		if g.wasReadAt(now) && f.isDue(g, now) {
 			out = append(out, g)
 		}

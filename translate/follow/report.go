@@ -20,6 +20,7 @@ type State string
 const (
 	StateExact                 State = "exact"       // the target offsets point to the same records as the source offsets
 	StateExactOnComparedFields State = "transformed" // exact, but --match excluded the key or value from the record comparison
+	StateBusy                  State = "busy"        // at the nearest offset sync, until its commits come to rest
 	StateCompacted             State = "compacted"   // inexact by at most --max-duplicates, in a compacted topic
 	StateWaitingForReplication State = "waiting"     // the group is at the target's log end; records that it consumed are not replicated yet
 	StateCommitPending         State = "pending"     // new offsets are not committed yet, as in a dry run or after a journal error
@@ -36,14 +37,15 @@ const (
 )
 
 var states = [...]State{
-	StateExact, StateExactOnComparedFields, StateCompacted, StateWaitingForReplication, StateCommitPending,
+	StateExact, StateExactOnComparedFields, StateBusy, StateCompacted, StateWaitingForReplication, StateCommitPending,
 	StateReplicationLagging, StateInexact, StateInUseOnTarget, StateFailedOver, StateRefused, StateRecordsMissing,
 	StateReadOrCommitFailed, StateOverwrittenByMM2, StateWouldSkipRecords, StateUnknown,
 }
 
 // IsHealthy reports whether the group is as up to date as replication allows.
 func (s State) IsHealthy() bool {
-	return s == StateExact || s == StateExactOnComparedFields || s == StateCompacted || s == StateWaitingForReplication
+	isExact := s == StateExact || s == StateExactOnComparedFields
+	return isExact || s == StateBusy || s == StateCompacted || s == StateWaitingForReplication
 }
 
 func (s State) skips() bool { return s == StateWouldSkipRecords || s == StateOverwrittenByMM2 }

@@ -77,6 +77,8 @@ type TranslationRequest struct {
 	// ConsumedOnTarget is a target offset below which the group is known to have consumed everything. It is set in a
 	// failback, to the offset that the group's consumers had committed on that cluster before they left it.
 	ConsumedOnTarget int64
+	// Tolerance, unless nil, lets a caller that translates round after round accept the bound from an offset sync.
+	Tolerance *Tolerance
 	// IsLogEnd is set if Offset is the source's log end offset, translated only to count unreplicated records.
 	IsLogEnd bool
 	// AllPartitionOffsets replaces Offset for a repartitioned topic: it has the group's offset in every source partition, -1 if none.
@@ -85,6 +87,13 @@ type TranslationRequest struct {
 	CompareOffsets []int64
 	// FallbackTimestamp, if not 0, requests the first target offset at or after this timestamp (ms), as with ListOffsets.
 	FallbackTimestamp int64
+}
+
+// Tolerance says how inexact the translation of a commit may be that the next one will soon replace.
+type Tolerance struct {
+	MaxDuplicates int64
+	// MinOffset is the lowest target offset that would not set the group back.
+	MinOffset int64
 }
 
 // TranslationResult is the result of translating one source offset. Parts that could not be determined are nil.

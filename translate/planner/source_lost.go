@@ -54,7 +54,7 @@ func reliableTranslations(s *statefile.State) map[kafka.TopicPartition][]*statef
 	for i := range s.Positions {
 		x := &s.Positions[i]
 		isLocated := x.Verdict.FoundFirstUnconsumed() || x.Verdict == exactness.ExactOnComparedFields
-		isBound := x.Verdict == exactness.Ambiguous || x.Verdict == exactness.DeletedOnTarget
+		isBound := x.Verdict == exactness.Ambiguous || x.Verdict == exactness.DeletedOnTarget || x.Verdict == exactness.AtOffsetSync
 		isChecked := x.Level == proof.Proved || x.IsCertified
 		isSafeBound := isBound && isChecked || x.Obstacle != ""
 		if x.Target >= 0 && (isLocated || isSafeBound) {

@@ -16,7 +16,8 @@ import (
 // evidence can improve on it. If records were still unreplicated when it was saved, or it is only a lower bound, newer
 // offset syncs may give a higher offset.
 func isFinalTranslationOf(s *statefile.Entry, commit int64, t *TranslationResult) bool {
-	isFinal := s.Verdict != exactness.Ambiguous || s.Level == proof.Proved || s.Obstacle != "" || isAtLeastSyncBound(t, s.Target)
+	isBound := s.Verdict == exactness.Ambiguous || s.Verdict == exactness.AtOffsetSync
+	isFinal := !isBound || s.Level == proof.Proved || s.Obstacle != "" || isAtLeastSyncBound(t, s.Target)
 	return s.Offset == commit && s.Unreplicated == 0 && isFinal
 }
 
@@ -38,6 +39,9 @@ func (d *Draft) fromStoredOffset(x *rowDraft, t *TranslationResult, s *statefile
 		c.evidence = "before records that only the target has; " + c.evidence
 	case s.Verdict == exactness.Ambiguous:
 		c.bound[1] = r.TargetLogEnd
+	case s.Verdict == exactness.AtOffsetSync:
+		c.verdict, c.bound[1] = exactness.LowerBound, s.CountedTarget()
+		c.evidence = "the nearest offset sync, since the group was busy; " + c.evidence
 	}
 	if t.SyncBounds != nil && t.SyncBounds.IsReplicatedAgain && s.IsExact() { // duplicates may be newer than the state file
 		c.verdict = exactness.ExactMayRepeat
@@ -122,7 +126,7 @@ func (d *Draft) isTargetKnownIntact(x *rowDraft, s *statefile.Entry) bool {
 // was saved raise that limit by their number.
 func (d *Draft) advancesBeyondStored(x *rowDraft, offset int64) bool {
 	s := d.storedTranslation(x)
-	return s != nil && !x.isHeldInVain(s) && offset-s.Target > x.row.SourceOffset()-s.Offset+s.Unreplicated
+	return s != nil && !x.isHeldInVain(s) && offset-s.CountedTarget() > x.row.SourceOffset()-s.Offset+s.Unreplicated
 }
 
 // preferStoredIfSafer returns the state file's translation instead of c if c is not proved, and has advanced further on

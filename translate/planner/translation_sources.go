@@ -90,6 +90,8 @@ func (d *Draft) fromRecords(x *rowDraft, t *TranslationResult) *choice {
 		if r.SourceCommit != nil && t.missingOnBoth(r.SourceOffset()) > 0 {
 			c.basis, c.verdict, c.deletedOnTarget = plan.ByLogStart, exactness.DeletedOnTarget, t.missingOnBoth(r.SourceOffset())
 		}
+	case search.AtOffsetSync:
+		c.unreplicated = found.Unreplicated
 	case search.Ambiguous:
 		c.deletedOnTarget = deletedOnBoth(r, t)
 	case search.DeletedOnTarget:
@@ -256,6 +258,7 @@ func (d *Draft) withCheckedOffset(x *rowDraft, t *TranslationResult, c *choice) 
 var verdictsOfRecords = map[search.Verdict]exactness.Verdict{
 	search.Exact:           exactness.Exact,
 	search.ExactMayRepeat:  exactness.ExactMayRepeat,
+	search.AtOffsetSync:    exactness.AtOffsetSync,
 	search.Ambiguous:       exactness.Ambiguous,
 	search.NotReplicated:   exactness.Unreplicated,
 	search.DeletedOnTarget: exactness.DeletedOnTarget,

@@ -70,6 +70,9 @@ func (l *Locator) Certify(proposals ...*Proposal) error {
 	if err != nil && !isOverBudget {
 		return err
 	}
+	if v := l.options.Verified; v != nil && (found.HasHoles() || l.isRefuted) {
+		v.hasIrregularLogs = true
+	}
 	for i, p := range proposals {
 		p.settle(found, asked[i])
 		if !p.Safe.Grade().IsAssumedOrUnverified() && p.Verdict == Exact {
@@ -85,7 +88,7 @@ func (l *Locator) Certify(proposals ...*Proposal) error {
 	return nil
 }
 
-// CertifyIfVerified is Certify for proposals from ProposeIfVerified. It first checks, without reading, that earlier
+// CertifyIfVerified is Certify for proposals that were made without a search. It first checks, without reading, that earlier
 // proofs and the records just compared show every proposal to be safe without a new assumption. If not, it certifies
 // none of them and returns false.
 func (l *Locator) CertifyIfVerified(proposals []*Proposal) bool {

@@ -26,6 +26,8 @@ const (
 	NotReplicated
 	// DeletedOnTarget: the first unconsumed record is no longer on the target; Offset is the target's log start.
 	DeletedOnTarget
+	// AtOffsetSync: no records were compared, because the group is busy. Offset is the bound from the nearest offset sync.
+	AtOffsetSync
 )
 
 // IsAtFirstUnconsumed reports whether the translated offset holds the first unconsumed record that the target has.

@@ -26,6 +26,8 @@ type VerifiedRanges struct {
 	EpochStarts []int64
 	fields      RecordFields // the fields that the ranges' records were compared in
 	pause       int          // searches until the next extension
+	// hasIrregularLogs is set once records have shown that offsets cannot be counted, or have contradicted an offset sync.
+	hasIrregularLogs bool
 	// proofs keeps the results of earlier checks that an offset skips no record.
 	proofs earlierProofs
 }

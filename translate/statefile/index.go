@@ -79,7 +79,7 @@ func (s *State) Lags() map[kafka.TopicPartition]Lag {
 	}
 	for i := range s.Positions {
 		if x := &s.Positions[i]; x.Target >= 0 && (x.IsExact() || x.Unreplicated > 0) {
-			offer(x.Topic, x.Partition, lag.Anchor{Source: x.Offset - x.Unreplicated, Target: x.Target})
+			offer(x.Topic, x.Partition, lag.Anchor{Source: x.Offset - x.Unreplicated, Target: x.CountedTarget()})
 		}
 	}
 	for _, p := range cmp.Or(s.Syncs, &StoredOffsetSyncs{}).Partitions {

@@ -16,9 +16,9 @@ import (
 // release of the follow command would wrongly advance the offsets of those groups. Version 4 adds Ledgers and Checksum.
 // Version 5 is a list of flows in version 4, and is written only if there are several. Version 6 adds Facts, Vanished and
 // Entry.Harm, and is either one flow or a list of them. Version 7 adds Ledger.Holes, the certain part of
-// Harm.DeletedOnTarget, Subscriptions and FirstPartitions.
+// Harm.DeletedOnTarget, Subscriptions and FirstPartitions. Version 8 adds the verdict exactness.AtOffsetSync.
 const (
-	Version             = 7
+	Version             = 8
 	checksumVersion     = 4
 	severalFlowsVersion = 5
 )
@@ -91,7 +91,7 @@ type Entry struct {
 	// Verdict says how precise Target is, such as exact or only a lower bound.
 	Verdict exactness.Verdict `json:"verdict,omitempty"`
 	Time    int64             `json:"time"` // ms, when it was read
-	// Unreplicated counts consumed records not yet replicated at Time. If there are any, Target is the target's log end offset at Time.
+	// Unreplicated counts consumed records not yet replicated at Time. If there are any, the target's log ended at CountedTarget.
 	Unreplicated int64 `json:"uncopied,omitempty"`
 	// Grade is the evidence level of Target: how certain it is that a group starting there skips no record. It is zero
 	// in files written by older releases, and then counts as unverified. It holds for the same commit. For a later
@@ -176,6 +176,15 @@ func (s *State) IsBetween(sourceID, targetID string) bool {
 // IsExact reports whether the entry's target offset is the exact translation of its source offset, and not, for
 // example, a lower bound.
 func (p *Entry) IsExact() bool { return p.Verdict == exactness.Exact }
+
+// CountedTarget is Target, plus the consumed records that follow it if it is at an offset sync. It serves to measure
+// distances, and must never be committed: no records were compared there.
+func (p *Entry) CountedTarget() int64 {
+	if p.Verdict == exactness.AtOffsetSync {
+		return p.Target + p.MaxDuplicates
+	}
+	return p.Target
+}
 
 // IsForItsGroupOnly reports whether Target lies above records that the entry's group consumed before the source lost
 // them. Another group with the same source offset may never have seen those records, and would skip them.

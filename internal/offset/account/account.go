@@ -162,6 +162,9 @@ func (a *Account) Check(commit, offset int64, before proof.Stored) (_ proof.Offs
 	return safe, obstacle == nil
 }
 
+// HasHoles reports whether there is a sign of transactions, compaction or a filter, so that offsets do not count records.
+func (a *Account) HasHoles() bool { return a.hasHoles }
+
 // LogStart returns the log start offset of the target partition.
 func (a *Account) LogStart() int64 { return a.target.Start }
 

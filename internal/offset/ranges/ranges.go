@@ -101,6 +101,21 @@ func (b TargetOffsetBounds) Interpolated() (int64, bool) {
 	return b.interpolated, b.hasEqualDelta && !b.IsReplicatedAgain
 }
 
+// Counted is Interpolated, also for an offset at a sync or above the newest. The target must not have grown more than the source
+// since that one. The result lies beyond the target's log end if the offset is not replicated yet.
+func (b TargetOffsetBounds) Counted(sourceOffset int64, ends LogEnds) (_ int64, isBalanced bool) {
+	below := b.SyncBelow
+	switch {
+	case b.IsReplicatedAgain:
+		return 0, false
+	case b.IsOpenEnded && below != nil:
+		return below.Downstream + sourceOffset - below.Upstream, ends.Target-below.Downstream <= ends.Source-below.Upstream
+	case b.IsExact():
+		return b.Low, true
+	}
+	return b.Interpolated()
+}
+
 // HighByCount narrows High by counting on from the offset sync below, since a source offset has at most one replica. That needs
 // a sync above which shows no duplicates or target-only records.
 func (b TargetOffsetBounds) HighByCount(sourceOffset int64) int64 {
