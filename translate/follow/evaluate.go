@@ -214,7 +214,10 @@ func (f *Follower) translationOf(g *group, r *plan.Row, a *planner.TranslationRe
 	t.targetEpoch, t.targetEnd, t.isOutdated = f.target.leaders[t.to()].epoch, r.TargetLogEnd, false
 	if t.isCurrent {
 		r.StoreTranslation(&t.Entry)
-		t.holes = a.Holes
+		t.holes, t.inexact = a.Holes, nil
+		if f.shared != nil && !t.Entry.IsExact() {
+			t.inexact = a.RecordMatch
+		}
 		if staysSuspect {
 			t.Harm.Doubt = cmp.Or(t.Harm.Doubt, earlierDoubt)
 		}

@@ -112,7 +112,7 @@ type Follower struct {
 
 	writer  apply.Target // nil in a dry run
 	journal Journal
-	shared  *ExactOffsets // nil unless a diagnosis uses them
+	shared  *Shared // nil unless a diagnosis uses it
 }
 
 // New returns a Follower in dry-run mode. It fails with a *plan.Refusal if the clusters do not match the flow or the state file.
@@ -209,7 +209,7 @@ func (f *Follower) runRound(ctx context.Context, r *Report) error {
 			return err
 		}
 	}
-	f.publishExactOffsets(due)
+	f.shared.publish(due, f.groups)
 	f.backlog.endTurn(r.StartedAt)
 	f.ledgers.Retain(f.target.has)
 	if f.rounds++; f.rounds == 1 {

@@ -85,6 +85,8 @@ type translation struct {
 	distance    int64
 	pace        commitPace
 	holes       *loss.Holes // of the partition; may be nil
+	// inexact is the result of the search, if it is not exact and a diagnosis shares it.
+	inexact *search.Translation
 	// isWithinLimit is set if the offset on the target skips nothing, and causes at most --max-duplicates.
 	isWithinLimit bool
 

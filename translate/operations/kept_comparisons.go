@@ -115,7 +115,7 @@ func (k keptComparison) holdsFor(now comparisonInput) bool {
 type repeatedComparison struct {
 	*keptComparisons
 	flow      *flow.Flow
-	followed  *follow.ExactOffsets // may be nil
+	followed  *follow.Shared // may be nil
 	isWanted  func(group string) bool
 	translate func([]planner.TranslationRequest) (_ []planner.TranslationResult, contradicted []kafka.TopicPartition)
 }

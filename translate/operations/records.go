@@ -6,6 +6,7 @@ import (
 	"errors"
 	"slices"
 	"sync/atomic"
+	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
@@ -28,10 +29,11 @@ type RecordComparer struct {
 	// IsWanted, unless nil, selects the groups for which a repeated diagnosis reads records.
 	IsWanted func(flow, group string) bool
 	// Followed, unless nil, returns what this process has translated in a flow, or nil if it does not follow that.
-	Followed func(ctx context.Context, flow string) *follow.ExactOffsets
+	Followed func(ctx context.Context, flow string) *follow.Shared
 
 	ledgers map[string]*fetch.Ledgers // by flow
 	kept    map[string]*keptComparisons
+	records *fetch.RecordStore
 }
 
 // repeatedComparisonBytes is how much each repeated diagnosis reads of ranges that nothing speaks against.
@@ -55,6 +57,8 @@ func (c *RecordComparer) optionsFor(name string, target *flow.Cluster) fetch.Opt
 	o.Ledgers = c.ledgers[name]
 	o.Ledgers.Retain(func(topic string) bool { return target.TopicID(topic) != "" })
 	if c.IsRepeated {
+		c.records = cmp.Or(c.records, &fetch.RecordStore{Now: time.Now})
+		o.Records = c.records
 		o.ComparisonBytes = new(atomic.Int64)
 		o.ComparisonBytes.Store(repeatedComparisonBytes)
 	}
@@ -105,14 +109,27 @@ func (c *RecordComparer) nextComparison(ctx context.Context, s *session.Session,
 		keptComparisons: c.kept[name],
 		flow:            f,
 		isWanted:        func(group string) bool { return c.IsWanted == nil || c.IsWanted(name, group) },
-		translate: func(requests []planner.TranslationRequest) ([]planner.TranslationResult, []kafka.TopicPartition) {
-			return translateOrExplain(ctx, s, requests, o), o.Ledgers.TakeContradicted()
-		},
 	}
 	if c.Followed != nil {
 		next.followed = c.Followed(ctx, name)
 	}
+	next.translate = func(requests []planner.TranslationRequest) ([]planner.TranslationResult, []kafka.TopicPartition) {
+		return translateOrExplain(ctx, s, requests, next.withFollowersReading(o)), o.Ledgers.TakeContradicted()
+	}
 	return next
+}
+
+// withFollowersReading leaves the comparison of long ranges to the follower, if there is one, and uses what that has read.
+func (c repeatedComparison) withFollowersReading(o fetch.Options) fetch.Options {
+	if c.followed == nil {
+		return o
+	}
+	hasOwnEvidence := func(l statefile.Ledger) bool {
+		return c.contradicted[kafka.TopicPartition{Topic: l.Topic, Partition: l.Partition}]
+	}
+	o.Ledgers.Restore(slices.DeleteFunc(c.followed.Ledgers.Export(), hasOwnEvidence))
+	o.Records, o.ComparisonBytes = c.followed.Records, new(atomic.Int64)
+	return o
 }
 
 // translateOrExplain puts an error into each result, so that the diagnosis goes on without the records.

@@ -54,8 +54,8 @@ type Options struct {
 	Tree       bool
 	ShowGroups bool
 	Partitions string
-	// Followed is set by follow; see operations.RecordComparer.
-	Followed func(ctx context.Context, flow string) *follow.ExactOffsets
+	// Followed is set by follow and watch --state-out; see operations.RecordComparer.
+	Followed func(ctx context.Context, flow string) *follow.Shared
 
 	captureCommand  string // the diagnose command line stored in the input snapshot, if any
 	fromFile        bool   // the input is a snapshot or pasted output, not live clusters

@@ -94,7 +94,7 @@ func (o *followOptions) serveAndWatch(ctx context.Context, s *session.Session, f
 		s.Progress, s.Request.Progress = func(string) {}, func(string) {}
 		// Offset syncs alone are too coarse to confirm the offsets that follow commits, so the diagnosis compares
 		// records. That takes no extra ACLs, because follow must be allowed to read the records anyway.
-		d := &diagnosing.Options{CommonOptions: o.CommonOptions, Records: true, ReadBudget: o.ReadBudget, Followed: o.shareExactOffsets(flows)}
+		d := &diagnosing.Options{CommonOptions: o.CommonOptions, Records: true, ReadBudget: o.ReadBudget, Followed: o.shareTranslations(flows)}
 		diagnosis := d.WatchedOptions()
 		if o.State != "" {
 			diagnosis = diagnosing.AwaitingState(diagnosis, &o.rounds)
@@ -122,14 +122,14 @@ func (o *followOptions) serveAndWatch(ctx context.Context, s *session.Session, f
 	return func() { stopServing(); cancel(); watching.Wait() }, nil
 }
 
-// shareExactOffsets spares the diagnosis the searches that the followers have made. Its snapshot may have newer commits
+// shareTranslations spares the diagnosis the searches that the followers have made. Its snapshot may have newer commits
 // than their last round, so the result waits for one more.
-func (o *followOptions) shareExactOffsets(flows []followedFlow) func(context.Context, string) *follow.ExactOffsets {
-	shared := map[string]*follow.ExactOffsets{}
+func (o *followOptions) shareTranslations(flows []followedFlow) func(context.Context, string) *follow.Shared {
+	shared := map[string]*follow.Shared{}
 	for _, f := range flows {
-		shared[f.name] = f.follower.ShareExactOffsets()
+		shared[f.name] = f.follower.Share()
 	}
-	return func(ctx context.Context, flow string) *follow.ExactOffsets {
+	return func(ctx context.Context, flow string) *follow.Shared {
 		if shared[flow] != nil {
 			ctx, cancel := context.WithTimeout(ctx, diagnosing.MaxRoundWait)
 			defer cancel()

@@ -11,6 +11,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/cmd/internal/cli"
 	"github.com/mm2doctor/mm2doctor/cmd/internal/cmdline"
+	"github.com/mm2doctor/mm2doctor/cmd/internal/diagnosing"
 	"github.com/mm2doctor/mm2doctor/cmd/internal/planning"
 	"github.com/mm2doctor/mm2doctor/diagnose/watch"
 	"github.com/mm2doctor/mm2doctor/internal/prometheus"
@@ -31,6 +32,7 @@ type stateKeeper struct {
 	mu       sync.Mutex
 	statuses map[string]stateStatus    // by flow, once its first round has ended
 	readings map[string]follow.Reading // by flow, once a round has succeeded
+	shared   map[string]*follow.Shared // by flow, with --records
 }
 
 type stateStatus struct {
@@ -45,6 +47,7 @@ func newStateKeeper(o *watchOptions, log *watch.Log) (k *stateKeeper, err error)
 		log:      log,
 		statuses: map[string]stateStatus{},
 		readings: map[string]follow.Reading{},
+		shared:   map[string]*follow.Shared{},
 	}
 	if o.ReadBudget != cmdline.DefaultBudget {
 		k.planning.ReadBudget = o.ReadBudget
@@ -80,6 +83,7 @@ func (k *stateKeeper) forgetRemovedFlows(sessions []*session.Session) {
 		if !slices.ContainsFunc(sessions, func(s *session.Session) bool { return cli.OnlyFlowName(s) == name }) {
 			delete(k.statuses, name)
 			delete(k.readings, name)
+			delete(k.shared, name)
 		}
 	}
 }
@@ -97,6 +101,11 @@ func (k *stateKeeper) runRounds(ctx context.Context, s *session.Session) error {
 	if err != nil {
 		return err
 	}
+	if k.watch.Records {
+		k.mu.Lock()
+		k.shared[name] = f.Share()
+		k.mu.Unlock()
+	}
 	for {
 		round := f.SyncOnce(ctx)
 		if ctx.Err() != nil {
@@ -111,6 +120,17 @@ func (k *stateKeeper) runRounds(ctx context.Context, s *session.Session) error {
 			return nil
 		}
 	}
+}
+
+// translationsOf spares the diagnosis the searches of the rounds. Its snapshot may have newer commits than the last one, so
+// this waits for one more.
+func (k *stateKeeper) translationsOf(ctx context.Context, flow string) *follow.Shared {
+	ctx, cancel := context.WithTimeout(ctx, diagnosing.MaxRoundWait)
+	defer cancel()
+	k.rounds.Await(ctx, flow)
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	return k.shared[flow]
 }
 
 // report records the result of a round. It logs when rounds begin to fail, and when they succeed again.

@@ -118,7 +118,7 @@ func runWatch(ctx context.Context, o *watchOptions) error {
 		JSON:          o.Format == "json",
 		IsVerdictOnly: o.isVerdictOnly,
 	}
-	config := watch.Config{Interval: o.Interval, Diagnose: o.WatchedOptions(), Log: log, Now: o.Now, Sleep: o.Sleep, Open: o.Reopener()}
+	config := watch.Config{Interval: o.Interval, Log: log, Now: o.Now, Sleep: o.Sleep, Open: o.Reopener()}
 	server := &watch.Server{}
 	if o.State != "" {
 		keeper, err := newStateKeeper(o, log)
@@ -126,7 +126,10 @@ func runWatch(ctx context.Context, o *watchOptions) error {
 			return err
 		}
 		config.RunAlongside, server.WriteOwnMetrics = keeper.run, keeper.writeMetrics
-		config.Diagnose = diagnosing.AwaitingState(config.Diagnose, &keeper.rounds)
+		o.Followed = keeper.translationsOf
+		config.Diagnose = diagnosing.AwaitingState(o.WatchedOptions(), &keeper.rounds)
+	} else {
+		config.Diagnose = o.WatchedOptions()
 	}
 	server.Watcher = watch.New(config)
 	stop, err := diagnosing.Serve(o.Listen, server, func(addr net.Addr) { fmt.Fprintln(o.Streams.Err, diagnosing.DescribePaths(server, addr)) })
