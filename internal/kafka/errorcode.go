@@ -6,6 +6,7 @@ import "fmt"
 type ErrorCode int16
 
 const (
+	UnknownServerError         ErrorCode = -1
 	OffsetOutOfRange           ErrorCode = 1
 	UnknownTopicOrPartition    ErrorCode = 3
 	LeaderNotAvailable         ErrorCode = 5

@@ -23,6 +23,9 @@ type pageCall struct {
 // high watermark (for read_committed, the last stable offset); the call does not wait for new records. An offset outside the log yields
 // OFFSET_OUT_OF_RANGE, with the log's bounds filled in if available. A page that fails midway has delivered only the records before
 // NextOffset and records of the failing batch.
+//
+// It is for users' records, and waits as the cluster's Pacer demands, which may also shorten the page. If ctx ends meanwhile, Err wraps
+// its cause.
 func (c *Client) FetchPage(ctx context.Context, q PageQuery, fn func(*PageRecord) error) PageResult {
 	if q.MaxBytes < 1 {
 		q.MaxBytes = defaultPage

@@ -25,6 +25,7 @@ type brokerConn struct {
 	net.Conn
 	saslTimeout   time.Duration
 	onAuthFailure func(error)
+	mutedUntil    time.Time // the end of the latest throttle time
 	usedAt        time.Time // when it was opened, or its last exchange ended
 
 	isClusterChecked bool // see clusterIDCheck

@@ -34,6 +34,7 @@ type Config struct {
 	Timeout        time.Duration     // a request fails after this long without progress; default 60s
 	SilenceLimit   time.Duration     // if set, the first requests fail once no bootstrap address has sent anything for this long
 	Guard          RequestGuard
+	Pacer          *Pacer            // default: one of its own, without a rate limit
 	OnRequest      func(SentRequest) // called before each request is sent, possibly concurrently
 	Progress       func(string)      // receives the progress of long partition reads, possibly concurrently; may be nil
 	Alias          string            // cluster name for error messages
@@ -68,6 +69,9 @@ const (
 	// Retries of a corrupt response are limited by count, not time: on a slow connection, one attempt could use up a time limit.
 	maxCorruptRetries = 3
 	maxDial           = 15 * time.Second
+	// Connections outlast the 30 s between two diagnoses of a service, which saves their logins, but not the 60 s after which
+	// many load balancers drop an idle one.
+	idleTimeout = 45 * time.Second
 )
 
 // node is one broker: id is -1 while only its bootstrap address is known.
@@ -89,6 +93,9 @@ type Client struct {
 	cancelBackground context.CancelFunc
 	background       sync.WaitGroup
 	waits            waitClock
+	heldBack         waitClock // waits for the pacer or for a place among the remote reads
+	pacer            *Pacer
+	tiers            tierCache
 	pendingLogins    atomic.Int32 // logins that are waiting for a token, a ticket or AWS credentials
 	latestDuration   atomic.Int64 // of the latest successful request, in nanoseconds
 	pageCalls        batcher[pageCall]
@@ -144,6 +151,9 @@ func NewClient(cfg Config) (*Client, error) {
 	if c.cfg.ClientID == "" {
 		c.cfg.ClientID = "mm2doctor"
 	}
+	if c.pacer = cfg.Pacer; c.pacer == nil {
+		c.pacer = new(Pacers).For(cfg.Alias, RateLimit{}, func(string) {})
+	}
 	if c.cfg.Dial == nil {
 		c.cfg.Dial = new(net.Dialer).DialContext
 	}
@@ -189,7 +199,7 @@ func NewClient(cfg Config) (*Client, error) {
 	}
 	c.cfg.Bootstrap, c.activeAddr = boots, boots[0]
 	c.transport = &kafkago.Transport{
-		Dial: c.connect, DialTimeout: min(c.timeout, maxDial), ClientID: c.cfg.ClientID,
+		Dial: c.connect, DialTimeout: min(c.timeout, maxDial), IdleTimeout: idleTimeout, ClientID: c.cfg.ClientID,
 		// Client fetches metadata itself. Keep kafka-go's background Metadata requests empty and rare, since each can cause a new login.
 		MetadataTopics: []string{}, MetadataTTL: time.Hour,
 	}

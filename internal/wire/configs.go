@@ -9,6 +9,8 @@ import (
 	"strings"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
 )
 
 // ConfigEntry is one topic or broker config. Value is nil for a sensitive config. Default is true if it is not set on the topic or, for a
@@ -140,9 +142,13 @@ func (c *Client) describeConfigs(ctx context.Context, n node, kind kmsg.ConfigRe
 		}
 		out[res.ResourceName] = cr
 	}
+	showsTiers := kind == kmsg.ConfigResourceTypeTopic && (len(keys) == 0 || slices.Contains(keys, kafka.KeyRemoteStorage))
 	for _, name := range names {
 		if _, ok := out[name]; !ok {
 			out[name] = ConfigResult{Err: c.wrapError(api, n, missingEntryError(name))}
+		}
+		if showsTiers {
+			c.tiers.noteConfig(name, out[name])
 		}
 	}
 	return out, nil

@@ -107,6 +107,10 @@ func (e *RequestError) Fix() string {
 		return "increase --timeout, or check whether the broker is overloaded"
 	case e.Broker >= 0 && dialFailed(e.Err):
 		return fmt.Sprintf("make the address that broker %d advertises reachable from here, or map it with --resolve", e.Broker)
+	case errors.Is(e.Err, errQuotaExceeded):
+		return "raise consumer_byte_rate for this user and client ID; see mm2doctor explain limits"
+	case errors.Is(e.Err, errRemoteQueueFull):
+		return "check the broker's log, its remote store and remote.log.reader.max.pending.tasks"
 	case errors.Is(e.Err, errRemoteStorageSlow):
 		return "increase --timeout, or check the broker's remote store and remote.fetch.max.wait.ms"
 	case e.Err != nil && isTransient(e.Err):
@@ -238,7 +242,7 @@ func isTransient(err error) bool {
 		return false
 	}
 	if code := ErrorCodeOf(err); code != 0 {
-		return code.Retriable()
+		return code.Retriable() || errors.Is(err, errRemoteQueueFull)
 	}
 	if errors.As(err, new(wrongProtocolError)) {
 		return false

@@ -17,6 +17,10 @@ const (
 
 func (c *Client) pause(ctx context.Context, d time.Duration) error {
 	defer c.waits.begin()()
+	return sleep(ctx, d)
+}
+
+func sleep(ctx context.Context, d time.Duration) error {
 	t := time.NewTimer(d)
 	defer t.Stop()
 	select {
@@ -95,7 +99,11 @@ func fanOut[K comparable](ctx context.Context, c *Client, keys []K, chunk int, p
 	failed := map[K]error{}
 	since, wait := time.Now(), minBackoff
 	for try := 0; len(keys) > 0; try++ {
+		heldBefore := c.heldBack.total()
 		round := fanOutOnce(ctx, c, keys, chunk, try, place, ask)
+		if try == 0 { // a request that has waited long for its turn still gets its retries
+			since = since.Add(c.heldBack.total() - heldBefore)
+		}
 		if len(round) < len(keys) {
 			since, wait = time.Now(), minBackoff
 		}
@@ -118,6 +126,11 @@ func fanOut[K comparable](ctx context.Context, c *Client, keys []K, chunk int, p
 			break
 		}
 		wait = min(2*wait, maxBackoff)
+	}
+	for k, err := range failed {
+		if wasStillQueueing := ctx.Err() != nil && errors.Is(err, errRemoteQueueFull); wasStillQueueing {
+			failed[k] = context.Cause(ctx)
+		}
 	}
 	return failed
 }

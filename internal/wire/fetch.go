@@ -1,7 +1,9 @@
 package wire
 
 import (
+	"context"
 	"errors"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kbin"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -59,6 +61,34 @@ func multiFetchRequest(qs []PageQuery, part []int, wait int32) *kmsg.FetchReques
 	}
 	f.MaxBytes = int32(min(total, 1<<30))
 	return f
+}
+
+// sendFetch sends a Fetch and returns the response's body, for which buf is reused.
+func (c *Client) sendFetch(ctx context.Context, n node, req *kmsg.FetchRequest, buf []byte) (body []byte, _ fetchCost, err error) {
+	s := versionRangeOf(req.Key())
+	if err = c.negotiateVersion(ctx, n, req, s.lo, s.hi); err == nil {
+		body, err = c.send(ctx, n, req, nil, buf)
+	}
+	return body, fetchCost{bytes: int64(len(body)), throttle: throttleTimeOf(body, req.Version)}, err
+}
+
+// fetchInternal is sendFetch for an internal topic, whose reading is counted but not limited.
+func (c *Client) fetchInternal(ctx context.Context, n node, req *kmsg.FetchRequest, buf []byte) ([]byte, error) {
+	body, cost, err := c.sendFetch(ctx, n, req, buf)
+	c.pacer.countInternal(n.id, cost)
+	return body, err
+}
+
+// throttleTimeOf returns how long a Fetch response tells the client to wait (KIP-219, 2.0), or 0 if it is malformed.
+func throttleTimeOf(body []byte, version int16) time.Duration {
+	if r := (kbin.Reader{Src: body}); r.Int32() <= 0 {
+		return 0
+	}
+	ms, _, err := walkFetch(body, version, func([]byte, int32, partitionData) error { return nil })
+	if err != nil {
+		return 0
+	}
+	return time.Duration(ms) * time.Millisecond
 }
 
 // parseFetch parses a Fetch response for a single partition. throttled means that a quota withheld the data (KIP-219).

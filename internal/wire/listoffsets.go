@@ -55,7 +55,7 @@ func (c *Client) ListOffsets(ctx context.Context, queries []ListOffsetsQuery) []
 		bad := map[int]error{}
 		var mu sync.Mutex
 		forEachParallel(splitOffsetQueries(queries, part), func(wave []int) error {
-			failed := c.listOffsets(ctx, n, queries, out, wave)
+			failed := c.listOffsetsInTurns(ctx, n, queries, out, wave)
 			mu.Lock()
 			defer mu.Unlock()
 			maps.Copy(bad, failed)
@@ -136,6 +136,32 @@ func minListOffsetsVersion(q ListOffsetsQuery) int16 {
 		return 2
 	}
 	return 1
+}
+
+func (q ListOffsetsQuery) access() logAccess {
+	a := logAccess{TopicPartition: kafka.TopicPartition{Topic: q.Topic, Partition: q.Partition}, kind: boundLookup}
+	if q.Timestamp >= 0 || q.Timestamp == MaxTimestamp {
+		a.kind = timeLookup
+	}
+	return a
+}
+
+// listOffsetsInTurns sends the queries of wave in one request, or in several if many of them need tiered storage.
+func (c *Client) listOffsetsInTurns(ctx context.Context, n node, queries []ListOffsetsQuery, out []ListedOffset, wave []int) map[int]error {
+	access := func(i int) logAccess { return queries[i].access() }
+	bad := map[int]error{}
+	for len(wave) > 0 {
+		admitted, err := c.admitRemoteReads(ctx, n, wave, access)
+		if err != nil {
+			maps.Copy(bad, failAll(wave, c.wrapError("ListOffsets", n, err)))
+			break
+		}
+		maps.Copy(bad, c.listOffsets(ctx, n, queries, out, admitted.now))
+		admitted.release()
+		wave = admitted.later
+	}
+	c.markFullQueue(ctx, n, bad, access)
+	return bad
 }
 
 func (c *Client) listOffsets(ctx context.Context, n node, queries []ListOffsetsQuery, out []ListedOffset, wave []int) map[int]error {

@@ -121,8 +121,6 @@ type pageRead struct {
 
 	onPageEnded    func(i int) // called once for each query, as soon as out[i] is final
 	onAttemptEnded func()
-
-	isTiered map[string]bool // by topic; guarded by mu, and filled only after an empty fetch
 }
 
 func (r *pageRead) tp(i int) kafka.TopicPartition {
@@ -149,47 +147,44 @@ func (r *pageRead) fetchFrom(ctx context.Context, n node, part []int) map[int]er
 			bad[i] = r.c.wrapError("Fetch", n, err(i))
 		}
 	}
-	for todo, since := r.splitQueries(part), time.Now(); len(todo) > 0; todo = todo[1:] {
-		wave := todo[0]
-		if ctx.Err() != nil {
-			fail(wave, func(int) error { return context.Cause(ctx) })
+	var refusedSince time.Time // zero unless a quota has withheld all records of the latest fetch
+	for todo := r.splitQueries(part); len(todo) > 0; todo = todo[1:] {
+		turn, err := r.awaitTurn(ctx, n, todo[0])
+		if err != nil {
+			fail(todo[0], func(int) error { return err })
 			continue
 		}
-		left, throttled, err := r.sendFetch(ctx, n, wave, bad)
+		if len(turn.later) > 0 {
+			todo = append(todo, turn.later)
+		}
+		left, throttled, err := r.fetchAndDeliver(ctx, n, turn, bad)
 		switch {
 		case err != nil:
-			fail(wave, func(int) error { return err })
-		case len(left) < len(wave):
+			fail(turn.now, func(int) error { return err })
+		case len(left) < len(turn.now):
 			// Raise MaxBytes for the partitions that got no batch. Brokers exceed that limit only for a response's first batch (KIP-74).
 			for _, i := range left {
 				r.queries[i].MaxBytes = max(r.queries[i].MaxBytes, min(4*r.queries[i].MaxBytes, maxPageBytes))
 			}
-			todo, since = append(todo, r.splitQueries(left)...), time.Now()
-		case throttled && time.Since(since) < r.c.timeout:
-			todo = append(todo, left)
+			todo, refusedSince = append(todo, r.splitQueries(left)...), time.Time{}
+		case !throttled:
+			fail(left, r.emptyFetchErrors(ctx, n, left))
+		case refusedSince.IsZero() || time.Since(refusedSince) < maxRefusalTime:
+			todo, refusedSince = append(todo, left), cmp.Or(refusedSince, time.Now())
 		default:
-			fail(left, r.emptyFetchErrors(ctx, left))
+			fail(left, func(int) error { return errQuotaExceeded })
 		}
 	}
+	r.c.markFullQueue(ctx, n, bad, r.access)
 	return bad
 }
 
 // emptyFetchErrors returns a function that explains why one of the given queries got no batch.
-func (r *pageRead) emptyFetchErrors(ctx context.Context, empty []int) func(i int) error {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	var unknown []string
-	for _, i := range empty {
-		if _, isKnown := r.isTiered[r.queries[i].Topic]; !isKnown {
-			unknown = append(unknown, r.queries[i].Topic)
-		}
-	}
-	isTiered := r.c.tieredTopics(ctx, unknown)
-	maps.Copy(isTiered, r.isTiered)
-	r.isTiered = isTiered
+func (r *pageRead) emptyFetchErrors(ctx context.Context, n node, empty []int) func(i int) error {
+	r.c.describeTiers(ctx, n, empty, r.access)
 	return func(i int) error {
 		q := r.queries[i]
-		if isTiered[q.Topic] {
+		if r.c.tiers.storageOf(q.Topic).mayBeTiered() {
 			return fmt.Errorf("%w at offset %d", errRemoteStorageSlow, q.From)
 		}
 		return fmt.Errorf("%w at offset %d, although the log continues to %d", ErrEmptyFetch, q.From, r.end(i))
@@ -230,25 +225,16 @@ func (r *pageRead) splitQueries(part []int) [][]int {
 	return out
 }
 
-// sendFetch sends one Fetch for the queries in wave (indexes into r.queries). left lists those that got no batch although their partition has
+// fetchAndDeliver sends one Fetch for the queries of a turn. left lists those that got no batch although their partition has
 // more records. Partition errors go into bad; err applies to the whole request.
-func (r *pageRead) sendFetch(ctx context.Context, n node, wave []int, bad map[int]error) (left []int, throttled bool, err error) {
+func (r *pageRead) fetchAndDeliver(ctx context.Context, n node, turn fetchTurn, bad map[int]error) (left []int, throttled bool, err error) {
 	const api = "Fetch"
-	wait := int32(0)
-	at := make(map[kafka.TopicPartition]int, len(wave))
-	for _, i := range wave {
+	at := make(map[kafka.TopicPartition]int, len(turn.now))
+	for _, i := range turn.now {
 		at[r.tp(i)] = i
-		if r.empty[i] {
-			wait = 500 // fetch.max.wait.ms; the last fetch was empty although records exist, so allow for slow storage
-		}
-	}
-	req := multiFetchRequest(r.queries, wave, wait)
-	s := versionRangeOf(req.Key())
-	if err := r.c.negotiateVersion(ctx, n, req, s.lo, s.hi); err != nil {
-		return nil, false, r.c.wrapError(api, n, err)
 	}
 	p := pageScratchPool.Get().(*pageScratch)
-	body, err := r.c.send(ctx, n, req, nil, p.buf)
+	body, version, err := r.exchange(ctx, n, turn, p.buf)
 	if err != nil {
 		return nil, false, r.c.wrapError(api, n, err) // p is not returned to the pool: the connection may still write into its buffer
 	}
@@ -260,7 +246,7 @@ func (r *pageRead) sendFetch(ctx context.Context, n node, wave []int, bad map[in
 	}()
 	var named []int
 	var got []partitionData
-	throttle, code, err := walkFetch(body, req.Version, func(topic []byte, partition int32, f partitionData) error {
+	throttle, code, err := walkFetch(body, version, func(topic []byte, partition int32, f partitionData) error {
 		tp := kafka.TopicPartition{Topic: string(topic), Partition: partition}
 		i, ok := at[tp]
 		if !ok {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"math"
 	"slices"
+	"time"
 )
 
 type fetchCall struct {
@@ -13,20 +14,18 @@ type fetchCall struct {
 	done   chan struct{} // prefetch only: closed when the response has arrived
 
 	partitionData
-	throttled bool
-	err       error
+	throttled    bool // a quota withheld the records
+	throttleTime time.Duration
+	err          error
 }
 
 // doFetch sends a Fetch and stores the result in the fetchCall. It must not modify r, which may still be decoding the last response.
 func (r *partitionRead) doFetch(ctx context.Context, a *fetchCall) {
 	req := fetchRequest(r.tp.Topic, r.tp.Partition, a.from, int32(min(r.opts.MaxBytes, 1<<30)), r.opts.ReadCommitted)
-	s := versionRangeOf(req.Key())
-	if a.err = r.c.negotiateVersion(ctx, a.broker, req, s.lo, s.hi); a.err != nil {
-		return
-	}
-	// After an error, send returns no buffer for reuse, because the connection may still write into it.
-	if a.buf, a.err = r.c.send(ctx, a.broker, req, nil, a.buf); a.err == nil {
+	// After an error, there is no buffer for reuse, because the connection may still write into it.
+	if a.buf, a.err = r.c.fetchInternal(ctx, a.broker, req, a.buf); a.err == nil {
 		a.partitionData, a.throttled, a.err = parseFetch(a.buf, req.Version, r.tp.Topic, r.tp.Partition)
+		a.throttleTime = throttleTimeOf(a.buf, req.Version)
 	}
 }
 

@@ -35,7 +35,7 @@ type fatalError struct{ error }
 func (f fatalError) Unwrap() error { return f.error }
 
 // ReadPartition calls fn for each data record with from <= offset < to, in order. The record is valid only until fn returns. An error from
-// fn ends the read and is returned unchanged.
+// fn ends the read and is returned unchanged. It is for internal topics: the rate limit applies only to FetchPage.
 //
 // Compaction gaps, control records and (for read_committed) aborted records are skipped. If to is beyond the high watermark (for
 // read_committed, the last stable offset), the read times out. Offsets below the log start offset, including those that retention deletes
@@ -88,6 +88,10 @@ func (r *partitionRead) run(ctx context.Context) (ReadStats, error) {
 		if r.stats.NextOffset > before {
 			moved = time.Now()
 			r.reportProgress(from, moved.Sub(begun))
+		} else if r.refusedFor > 0 {
+			if err := r.awaitQuota(ctx, moved); err != nil {
+				return r.stats, r.fetchError(err)
+			}
 		} else if time.Since(moved) > c.timeout {
 			return r.stats, r.fetchError(fmt.Errorf("%w: no records received at offset %d while reading up to %d", errNoProgress, r.stats.NextOffset, to))
 		}
@@ -96,6 +100,17 @@ func (r *partitionRead) run(ctx context.Context) (ReadStats, error) {
 		}
 	}
 	return r.stats, nil
+}
+
+// awaitQuota waits for the broker's throttle time. The timeout is extended by the time that earlier reads may take to
+// leave the quota's window, and a wait that would outlast it is not begun.
+func (r *partitionRead) awaitQuota(ctx context.Context, lastProgress time.Time) error {
+	c := r.c
+	if time.Since(lastProgress)+r.refusedFor > c.timeout+2*quotaWindow {
+		return errQuotaExceeded
+	}
+	defer c.waits.begin()()
+	return c.pacer.wait(ctx, &c.pacer.throttleWaits, r.refusedFor)
 }
 
 // reportProgress reports how much of the partition has been read. It does nothing during the first second, so that the
@@ -125,7 +140,8 @@ type partitionRead struct {
 	failOnDeletion bool           // fail, rather than skip, if retention deletes unread records after the first record was delivered
 	prefetches     bool           // fetch the next response while decoding the current one
 	pending        *fetchCall
-	lastDelivered  int64 // offset of the last record delivered, so that a refetched batch causes no duplicates
+	refusedFor     time.Duration // the throttle time, if a quota withheld the records of the latest fetch
+	lastDelivered  int64         // offset of the last record delivered, so that a refetched batch causes no duplicates
 }
 
 func (r *partitionRead) fetchError(err error) error {
@@ -145,14 +161,17 @@ func (r *partitionRead) fetchAndDeliver(ctx context.Context, fresh bool) error {
 	if r.broker = n; !ok {
 		return r.fetchError(errUnknownBroker)
 	}
-	p, throttled, err := r.fetch(ctx, n)
-	if err != nil {
-		return r.fetchError(err)
+	response := r.fetch(ctx, n)
+	if response.err != nil {
+		return r.fetchError(response.err)
 	}
 	r.stats.Fetches++
-	if throttled {
-		return nil // the broker's fetch quota was exceeded; just fetch again, as the broker enforces the delay
+	r.refusedFor = 0
+	if response.throttled {
+		r.refusedFor = response.throttleTime
+		return nil
 	}
+	p := response.partitionData
 	if kafka.ErrorCode(p.code) == kafka.OffsetOutOfRange {
 		return r.handleOutOfRange(ctx)
 	}
@@ -174,7 +193,7 @@ func (r *partitionRead) fetchAndDeliver(ctx context.Context, fresh bool) error {
 	return nil
 }
 
-func (r *partitionRead) fetch(ctx context.Context, n node) (p partitionData, throttled bool, err error) {
+func (r *partitionRead) fetch(ctx context.Context, n node) *fetchCall {
 	a := r.takePrefetched(n)
 	if a == nil {
 		a = &fetchCall{from: r.stats.NextOffset, broker: n, buf: r.buf}
@@ -187,7 +206,7 @@ func (r *partitionRead) fetch(ctx context.Context, n node) (p partitionData, thr
 	if a.err == nil && r.prefetches {
 		r.prefetch(ctx, a, spare)
 	}
-	return a.partitionData, a.throttled, a.err
+	return a
 }
 
 // handleOutOfRange handles OFFSET_OUT_OF_RANGE: if retention deleted the next offset, the read resumes at the log start offset.

@@ -125,11 +125,7 @@ func (c *Client) fetchFirst(ctx context.Context, topic string, partitions []int3
 		}
 		wg.Go(func() {
 			req := multiFetchRequest(qs, part, 0)
-			s := versionRangeOf(req.Key())
-			if c.negotiateVersion(ctx, n, req, s.lo, s.hi) != nil {
-				return
-			}
-			body, err := c.send(ctx, n, req, nil, nil)
+			body, err := c.fetchInternal(ctx, n, req, nil)
 			if err != nil {
 				return
 			}

@@ -25,6 +25,10 @@ type rawExchange struct {
 	begun       atomic.Bool // part of the request may have been sent
 }
 
+// maxMutedWait is how long a request may wait on a connection that the broker ignores because it has throttled a fetch there
+// (KIP-219, 2.0). Beyond that, the connection is discarded, or the broker would seem silent.
+const maxMutedWait = 500 * time.Millisecond
+
 const correlationID = 0x6d6d3264
 
 func (m *rawExchange) ApiKey() protocol.ApiKey                 { return protocol.ApiKey(m.req.Key()) }
@@ -42,7 +46,7 @@ func (m *rawExchange) RawExchange(rw io.ReadWriter) (protocol.Message, error) {
 	if err != nil {
 		return nil, err
 	}
-	if c.usedAt.Before(m.idleLimit) {
+	if c.usedAt.Before(m.idleLimit) || time.Until(c.mutedUntil) > maxMutedWait {
 		return nil, errStaleConnection
 	}
 	m.progress()                                                                     // the connection is established, so restart the no-progress timeout
@@ -68,6 +72,9 @@ func (m *rawExchange) exchangeOn(conn *brokerConn) (err error) {
 	}
 	if err == nil {
 		m.raw, err = conn.receive(m.raw, m.progress)
+	}
+	if err == nil && m.req.Key() == int16(kmsg.Fetch) {
+		conn.mutedUntil = time.Now().Add(throttleTimeOf(m.raw, m.req.GetVersion()))
 	}
 	return err
 }
