@@ -11,12 +11,14 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/render"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/prometheus"
+	"github.com/mm2doctor/mm2doctor/internal/wire"
 )
 
 // Server serves the result of the latest diagnosis over HTTP: a page, metrics and a health check. An HTTP request never
 // causes a request to Kafka.
 type Server struct {
-	Watcher *Watcher // nil if nothing is diagnosed
+	Watcher *Watcher     // nil if nothing is diagnosed
+	Pacers  *wire.Pacers // of the process; may be nil
 	// WriteOwnMetrics and Health are for a command that does other work besides watching. WriteOwnMetrics adds that
 	// command's metrics to /metrics, and Health replaces the default check behind /healthz. Both may be nil.
 	WriteOwnMetrics func(io.Writer)
@@ -47,6 +49,7 @@ func (s *Server) serveMetrics(w http.ResponseWriter, _ *http.Request) {
 	if s.WriteOwnMetrics != nil {
 		s.WriteOwnMetrics(w)
 	}
+	writeReadMetrics(w, s.Pacers.Totals())
 	if status := s.status(); status != nil {
 		_ = render.WriteMetrics(w, status.Report, status.LastSuccess) // fails only if the HTTP client has gone
 	}
@@ -70,14 +73,20 @@ func (s *Server) serveHealth(w http.ResponseWriter, _ *http.Request) {
 const maxDiagnosisDuration = 10 * time.Minute
 
 // defaultHealth reports the process as healthy as long as diagnoses keep finishing, whatever they find. A failed health
-// check gets the process restarted, which would not repair a Kafka cluster.
+// check gets the process restarted, which would not repair a Kafka cluster. Time spent waiting for --read-rate or a quota
+// does not count.
 func (s *Server) defaultHealth() (text string, isHealthy bool) {
 	status, config := s.status(), s.Watcher.config
+	heldBack := s.Watcher.heldBack()
+	if status == nil && heldBack > maxDiagnosisDuration/2 {
+		return "the first round is slowed by --read-rate or a quota", true
+	}
 	if status == nil {
 		return "the first round has not finished", false
 	}
 	age := config.Now().Sub(status.FinishedAt)
-	return fmt.Sprintf("the last round finished %s ago", age.Round(time.Second)), age < config.Interval+maxDiagnosisDuration
+	allowed := config.Interval + maxDiagnosisDuration + heldBack - status.heldBack
+	return fmt.Sprintf("the last round finished %s ago", age.Round(time.Second)), age < allowed
 }
 
 func (s *Server) servePage(w http.ResponseWriter, _ *http.Request) {

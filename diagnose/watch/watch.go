@@ -26,6 +26,8 @@ type Config struct {
 	Now      func() time.Time
 	Sleep    func(context.Context, time.Duration) error
 
+	// HeldBack returns how long the process has waited for --read-rate or a quota so far. It may be nil.
+	HeldBack func() time.Duration
 	// Open opens a session, at the start and whenever the configuration has changed. The Watcher closes it.
 	Open func(context.Context) (*session.Session, error)
 	// RunAlongside, if not nil, runs in its own goroutine while the Watcher diagnoses. It is started again for each new
@@ -42,6 +44,8 @@ type Status struct {
 	FinishedAt  time.Time
 	LastSuccess map[string]time.Time           // by flow: when both clusters were last read
 	Samples     map[string][]finding.LagSample // by flow, oldest first
+
+	heldBack time.Duration // Config.HeldBack at FinishedAt
 }
 
 // failure describes Err or ReloadErr. It is empty if there is neither.
@@ -97,6 +101,13 @@ func (w *Watcher) Run(ctx context.Context) error {
 	}
 }
 
+func (w *Watcher) heldBack() time.Duration {
+	if w.config.HeldBack == nil {
+		return 0
+	}
+	return w.config.HeldBack()
+}
+
 func (w *Watcher) diagnoseOnce(ctx context.Context) *Status {
 	status := &Status{Report: &finding.Report{}}
 	if err := w.openSessionIfNeeded(ctx); w.session == nil {
@@ -112,7 +123,7 @@ func (w *Watcher) diagnoseOnce(ctx context.Context) *Status {
 			w.session.ReadPodLogs = status.Report.Summary.Verdict != finding.VerdictHealthy
 		}
 	}
-	status.FinishedAt = w.config.Now()
+	status.FinishedAt, status.heldBack = w.config.Now(), w.heldBack()
 	status.continueHistory(w.Status())
 	return status
 }

@@ -37,7 +37,11 @@ var labelEscaper = strings.NewReplacer(`\`, `\\`, `"`, `\"`, "\n", `\n`)
 
 // Add writes one series with the label "flow". labels holds further labels as alternating names and values.
 func (f *Family) Add(value float64, flow string, labels ...string) {
-	labels = append([]string{"flow", flow}, labels...)
+	f.AddWithoutFlow(value, append([]string{"flow", flow}, labels...)...)
+}
+
+// AddWithoutFlow writes one series about something that several flows share.
+func (f *Family) AddWithoutFlow(value float64, labels ...string) {
 	var pairs []string
 	for i := 0; i < len(labels); i += 2 {
 		pairs = append(pairs, labels[i]+`="`+labelEscaper.Replace(strings.ToValidUTF8(labels[i+1], "\uFFFD"))+`"`)

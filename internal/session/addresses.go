@@ -68,6 +68,11 @@ func (s *Session) renameConfigs(source, sourceWas, target, targetWas string) {
 	a, b := s.ClientConfigs[sourceWas], s.ClientConfigs[targetWas]
 	a.Alias, b.Alias = source, target
 	s.ClientConfigs = map[string]wire.Config{source: a, target: b}
+	for alias, cfg := range s.ClientConfigs {
+		if cfg.Pacer != nil {
+			cfg.Pacer.Rename(alias)
+		}
+	}
 }
 
 // ClusterEndpoint is the alias and bootstrap servers of a cluster, as stored in a plan file.

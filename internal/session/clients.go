@@ -17,6 +17,9 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 )
 
+// SharePacers makes all sessions that are opened with o, or with a later copy of it, share one rate limit for each cluster.
+func (o *Config) SharePacers() { o.Pacers = &wire.Pacers{} }
+
 // openConfigured opens a cluster of the configuration with MirrorMaker 2's own client settings, or with those in file if given.
 func (o *Config) openConfigured(s *Session, inputs *input.LoadedFiles, alias string, addrs []string, file string) (collect.Cluster, error) {
 	entries, _ := inputs.Deployment.AdminClientSettings(alias)
@@ -110,6 +113,9 @@ func (o *Config) openCluster(s *Session, inputs *input.LoadedFiles, alias string
 		Progress:        s.Progress,
 		Dial:            s.dialers[alias],
 		Credentials:     renewer.Current,
+	}
+	if o.Pacers != nil {
+		cfg.Pacer = o.Pacers.For(alias, o.ReadLimit, o.note)
 	}
 	if file == "" {
 		cfg.WrittenKey = own.writtenKey

@@ -45,6 +45,9 @@ type Config struct {
 	Deadline       time.Duration // time limit for all reads together; 0 for none
 	AllowPasted    bool          // accept pasted CLI output and anonymized snapshots instead of live clusters
 
+	ReadLimit wire.RateLimit // for each cluster
+	Pacers    *wire.Pacers   // shared by the sessions of a process; if nil, ReadLimit does not apply
+
 	Homes snapshot.DeclaredHomes
 
 	Linter   Linter            // may be nil

@@ -21,6 +21,9 @@ type Monitor struct {
 	Flow     string
 	Interval time.Duration
 	Now      func() time.Time
+	// HeldBack returns how long the process has waited for --read-rate or a quota so far. That time does not make a round
+	// late. It may be nil.
+	HeldBack func() time.Duration
 
 	mu    sync.Mutex
 	stats roundStats
@@ -30,6 +33,9 @@ type roundStats struct {
 	last                    Report
 	lastSuccess             time.Time // start of the last successful round
 	rounds, failed, written int
+
+	// Monitor.HeldBack at the end of the last round, and at the end of the one before the last successful round.
+	heldBack, heldBackBeforeSuccess time.Duration
 }
 
 func (m *Monitor) Observe(r *Report) {
@@ -39,13 +45,21 @@ func (m *Monitor) Observe(r *Report) {
 	t.last, t.last.Changes, t.last.grades = *r, nil, nil
 	t.rounds++
 	if r.Err == nil {
-		t.lastSuccess = r.StartedAt
+		t.lastSuccess, t.heldBackBeforeSuccess = r.StartedAt, t.heldBack
 	} else {
 		t.failed++
 	}
+	t.heldBack = m.heldBack()
 	if !r.DryRun {
 		t.written += r.changedPartitionCount()
 	}
+}
+
+func (m *Monitor) heldBack() time.Duration {
+	if m.HeldBack == nil {
+		return 0
+	}
+	return m.HeldBack()
 }
 
 func (m *Monitor) current() roundStats {
@@ -65,12 +79,13 @@ func (m *Monitor) Health() (text string, isHealthy bool) {
 
 func (m *Monitor) healthProblem(t roundStats) string {
 	const slowRound = 10 * time.Second
+	excused := m.heldBack() - t.heldBackBeforeSuccess
 	switch age := m.Now().Sub(t.lastSuccess); {
 	case t.last.Err != nil:
 		return "the last round failed; see the log"
 	case t.lastSuccess.IsZero():
 		return "the first round has not finished"
-	case age > 2*m.Interval+slowRound:
+	case age > 2*m.Interval+slowRound+excused:
 		return fmt.Sprintf("the last successful round started %s ago", age.Round(time.Second))
 	case t.last.CountGroupsInState(StateReadOrCommitFailed) > 0 && t.last.CountGroupsInState(StateReadOrCommitFailed)+len(t.last.groupIDsWhere(State.isKeptWhileUnreadable)) == len(t.last.Groups):
 		return "no group can be read and written; see the log"

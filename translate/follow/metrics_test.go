@@ -58,3 +58,24 @@ func TestGroupMetricsAreDeclaredWithoutSeries(t *testing.T) {
 		}
 	}
 }
+
+func TestWaitingForTheReadRateMakesNoRoundLate(t *testing.T) {
+	now, heldBack := time.Unix(1000, 0), time.Duration(0)
+	m := &Monitor{Interval: 2 * time.Second, Now: func() time.Time { return now }, HeldBack: func() time.Duration { return heldBack }}
+	expect := func(want bool) {
+		t.Helper()
+		if text, isHealthy := m.Health(); isHealthy != want {
+			t.Error(text)
+		}
+	}
+	m.Observe(&Report{StartedAt: now})
+	for range 3 {
+		round := &Report{StartedAt: now}
+		now, heldBack = now.Add(30*time.Second), heldBack+29*time.Second
+		expect(true)
+		m.Observe(round)
+		expect(true)
+	}
+	now = now.Add(15 * time.Second) // a round hangs for another reason
+	expect(false)
+}

@@ -39,6 +39,7 @@ type CommonOptions struct {
 
 func NewCommonOptions(s *term.Streams) CommonOptions {
 	o := CommonOptions{Streams: s, Now: time.Now, Sleep: session.Sleep}
+	o.SharePacers()
 	if s.Clock != nil {
 		o.Now, o.Sleep = s.Clock.Now, s.Clock.Sleep
 	}
@@ -53,6 +54,7 @@ func (o *CommonOptions) SessionConfig() session.Config {
 	c.Stdin, c.Tool, c.Now, c.Progress = o.Streams.In, "mm2doctor "+Version, o.Now, ProgressReporter(o.Streams, o.Quiet)
 	c.Linter = diagnose.Linter{}
 	c.Note = o.note
+	c.ReadLimit.BytesPerSecond = o.readRate.Or(o.ReadLimit.BytesPerSecond)
 	if !o.isTimeoutGiven() {
 		c.SilenceLimit = silenceLimit
 	}

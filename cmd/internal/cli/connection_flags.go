@@ -18,8 +18,9 @@ type ConnectionFlags struct {
 	// Settings names the settings file. It is empty for the default.
 	Settings string
 
-	implied impliedInputs
-	command *cobra.Command // that has the flags; may be nil
+	readRate cmdline.Rate
+	implied  impliedInputs
+	command  *cobra.Command // that has the flags; may be nil
 }
 
 // DefaultTimeout is the default of --timeout: how long a command waits without progress.

@@ -87,6 +87,7 @@ With --export, 1 also means that unreplicated records were saved.`,
 	})
 	f.Lookup("flow").Usage += cli.SingleFlowUsage
 	o.addReportFlags(c)
+	o.AddReadRateFlag(c)
 	f.StringArrayVar(&o.TopicMap, "topic-map", nil, "SOURCE_TOPIC=TARGET_TOPIC: name of the target topic; repeatable")
 	f.StringArrayVar(&o.Match, "match", nil, "record fields that the replicator preserves, comma-separated: key, value, headers, timestamp; default: all")
 	f.StringSliceVar(&o.Allow, "accept", nil,

@@ -88,7 +88,8 @@ func (o *cutoverOptions) addWaveFlags(c *cobra.Command) {
 	f.StringArrayVar(&o.ExcludedGroups, "exclude-group", nil, "leave out this group: a name, glob, or /java regex/; repeatable")
 	f.BoolVar(&o.ConsumersOnly, "consumers-only", false, "leave the producers running where they are; the wave remembers it")
 	f.StringSliceVar(&o.Accept, "accept", nil, "move despite the obstacle with this ID; repeatable")
-	o.PlanFlags().Only("fallback", "allow-rewind", "allow-skip", "require-proof", "max-duplicates", "ignore-target-only", "read-budget").AddTo(c)
+	o.PlanFlags().Only("fallback", "allow-rewind", "allow-skip", "require-proof", "max-duplicates", "ignore-target-only",
+		"read-budget", "read-rate").AddTo(c)
 	f.Lookup("fallback").Usage = "as for translate: the offset for partitions that cannot be translated"
 	f.Lookup("require-proof").Usage = "refuse offsets that are assumed or unverified"
 	f.Lookup("read-budget").Usage = "as for translate: how much each plan may read"
@@ -230,6 +231,7 @@ func (o *cutoverOptions) otherCommandLine(command string, flags []string) string
 	if dir := o.History.Store.DirFlag(); dir != "" { // it has the flow, if only a lost worker knew that
 		args = append(args, dir)
 	}
+	args = append(args, o.ReadRateArgs()...)
 	return cmdline.ShellLine(append(args, flags...))
 }
 

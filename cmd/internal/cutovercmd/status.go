@@ -36,6 +36,7 @@ Exit code 1 means that the clusters contradict the history or replicate in a loo
 		},
 	}
 	o.ConnectionFlags.AddConnectionFlags(c)
+	o.AddReadRateFlag(c)
 	o.addDirFlag(c)
 	c.Flags().Lookup("topic").Hidden, c.Flags().Lookup("group").Hidden = true, true
 	c.Flags().BoolVarP(&o.Verbose, "verbose", "v", false, "show a row for each group, all names and tasks, and the full commands of fixes")

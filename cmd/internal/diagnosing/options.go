@@ -119,10 +119,11 @@ func (o *Options) InputFiles(more ...string) []string {
 	return files
 }
 
-// AddRecordFlags adds --records and --read-budget, which control the comparison of source and target records.
+// AddRecordFlags adds --records, --read-budget and --read-rate, which control the comparison of source and target records.
 func (o *Options) AddRecordFlags(c *cobra.Command) {
 	c.Flags().BoolVar(&o.Records, "records", false, "compare the records of both clusters to count skipped records and duplicates exactly; needs Read on the topics")
 	c.Flags().StringVar(&o.ReadBudget, "read-budget", cmdline.DefaultBudget, "with --records: start no more fetches after this many bytes of records per flow, or after this long"+cmdline.AutoBudgetUsage)
+	o.AddReadRateFlag(c)
 }
 
 // AddProbeFlag adds --probe.

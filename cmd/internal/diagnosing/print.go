@@ -114,6 +114,7 @@ func (o *Options) sameInputCommand() string {
 	if o.Records && o.ReadBudget != cmdline.DefaultBudget {
 		args = append(args, "--read-budget", o.ReadBudget)
 	}
+	args = append(args, o.ReadRateArgs()...)
 	return cmdline.ShellLine(args)
 }
 

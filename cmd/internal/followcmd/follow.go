@@ -87,7 +87,8 @@ EVIDENCE is the same as for translate.`,
 	f.StringVar(&o.JournalSize, "journal-size", "256MB", "discard the oldest journal entries above this size")
 	f.StringVar(&o.Listen, "listen", "", "serve /metrics, /healthz and the page of watch on this [HOST]:PORT; default: no port is opened")
 	o.PlanFlags().Only("allow-rewind", "all-groups", "include-streams", "require-proof", "accept", "max-duplicates", "ignore-target-only",
-		"group-map", "topic-map", "by-content", "match", "read-budget").AddTo(c)
+		"group-map", "topic-map", "by-content", "match", "read-budget", "read-rate").AddTo(c)
+	cli.DescribeServiceReadRate(c)
 	cmdline.SetDefault(c, "read-budget", planning.FollowBudget)
 	f.Lookup("read-budget").Usage = "start no new fetch after this many bytes of records in a round, or after this long" + cmdline.AutoBudgetUsage
 	f.Lookup("allow-rewind").Usage = "rewind groups that are ahead of their translated offset, unless they were last used on the target"
@@ -119,6 +120,11 @@ func (o *followOptions) validate() (err error) {
 		return problem.Usagef("one round is not enough to decide whether a group may be rewound: omit --once, or use mm2doctor translate --allow-rewind")
 	case !o.DryRun && o.CheckCanConfirm(o.Streams) != nil:
 		return problem.Usagef("follow writes to the target, and cannot ask for confirmation without a terminal: add --yes, or preview with --dry-run")
+	}
+	if !o.Once {
+		if err := o.ReadAsService(o.ReadBudget); err != nil {
+			return err
+		}
 	}
 	if err := output.CheckWritable(o.State); err != nil {
 		return problem.Usagef("--state-out: %v; specify a writable file", err)

@@ -140,6 +140,7 @@ func (o *Options) PlanFlags() cmdline.FlagTable {
 			Usage: "start no new fetch after this many bytes of records from both clusters combined, or after this " +
 				"long; the remaining offsets use the bounds from offset syncs" + cmdline.AutoBudgetUsage,
 		},
+		o.ReadRateFlag(),
 	}
 }
 

@@ -18,7 +18,7 @@ func TestEveryPlanFlagIsRepeatedAsGiven(t *testing.T) {
 	for _, f := range o.PlanFlags() {
 		given = append(given, "--"+f.Name)
 		if c.Flags().Lookup(f.Name).Value.Type() != "bool" {
-			given = append(given, "7")
+			given = append(given, "7000")
 		}
 	}
 	if err := c.ParseFlags(given); err != nil {

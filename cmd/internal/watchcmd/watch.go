@@ -61,6 +61,7 @@ EVIDENCE is the same as for diagnose, except for snapshots and pasted output.`,
 	}
 	o.ConnectionFlags.AddConnectionFlags(c)
 	o.AddRecordFlags(c)
+	cli.DescribeServiceReadRate(c)
 	f := c.Flags()
 	cmdline.SetDefault(c, "timeout", watchTimeout.String())
 	f.Lookup("read-budget").Usage = "with --records or --state-out: start no new fetch after this many bytes of records in a round, " +
@@ -91,7 +92,7 @@ func (o *watchOptions) validate() error {
 	case o.MaxDuplicates < 0:
 		return problem.Usagef("--max-duplicates %d: must not be negative", o.MaxDuplicates)
 	}
-	if _, err := cmdline.ParseBudget(o.ReadBudget); err != nil {
+	if err := o.ReadAsService(o.ReadBudget); err != nil {
 		return err
 	}
 	if err := output.CheckWritable(o.State); err != nil {
@@ -119,7 +120,8 @@ func runWatch(ctx context.Context, o *watchOptions) error {
 		IsVerdictOnly: o.isVerdictOnly,
 	}
 	config := watch.Config{Interval: o.Interval, Diagnose: o.WatchedOptions(), Log: log, Now: o.Now, Sleep: o.Sleep, Open: o.Reopener()}
-	server := &watch.Server{}
+	config.HeldBack = o.Pacers.Waited
+	server := &watch.Server{Pacers: o.Pacers}
 	if o.State != "" {
 		keeper, err := newStateKeeper(o, log)
 		if err != nil {

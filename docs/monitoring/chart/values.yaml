@@ -1,6 +1,7 @@
 # watch only reads. follow also commits group offsets on the target; preview it with args: [--dry-run].
 command: watch
 # Further flags, such as [--flow, "a:b", --records]. Relative paths name keys of the configuration's Secret or ConfigMap.
+# Records are read at up to 10 MB/s from each cluster; [--read-rate, 2MB] changes that.
 args: []
 # 1, or 0 to stop the process, as follow must be after a failover.
 replicas: 1

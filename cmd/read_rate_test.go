@@ -1,0 +1,73 @@
+package cmd
+
+import (
+	"crypto/rand"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
+)
+
+// padOrders adds a record to a's orders that overdraws a small --read-rate for half a minute.
+func (e *twoFlows) padOrders() {
+	value := make([]byte, 60<<10)
+	rand.Read(value)
+	for cluster, topic := range map[string]string{"a": "orders", "b": "a.orders"} {
+		c, err := kgo.NewClient(kgo.SeedBrokers(e.clusters[cluster].ListenAddrs()...))
+		e.check(err)
+		e.check(c.ProduceSync(e.Context(), &kgo.Record{Topic: topic, Value: value, Timestamp: twoFlowsStart}).FirstErr())
+		c.Close()
+	}
+}
+
+// throttleOrders makes cluster a withhold all of its users' records.
+func (e *twoFlows) throttleOrders() {
+	k := e.clusters["a"]
+	k.ControlKey(int16(kmsg.Fetch), func(r kmsg.Request) (kmsg.Response, error, bool) {
+		k.KeepControl()
+		isForUsers := strings.HasSuffix(r.(*kmsg.FetchRequest).Topics[0].Topic, "orders")
+		return &kmsg.FetchResponse{Version: r.GetVersion(), ThrottleMillis: 20_000}, nil, isForUsers
+	})
+}
+
+var blamesABroker = regexp.MustCompile(`BROKEN|unreachable|not respond|failed|could not be`)
+
+// The wait is longer than --timeout, and than the silence for which a broker is blamed.
+func TestThrottledTranslateEndsAsAnExhaustedBudget(t *testing.T) {
+	e := newTwoFlows(t)
+	e.throttleOrders()
+	code, out, errs := run("translate", e.config, "--flow", "a:b", "--topic", "orders",
+		"--read-budget", "6s", "--timeout", "2s", "--read-rate", "5MB")
+	isExplained := strings.Count(errs, `a quota on cluster "a" throttles`) == 1 && strings.Contains(errs, "budget of 6s is exhausted")
+	if code != 0 || !isExplained || blamesABroker.MatchString(out+errs) || !strings.Contains(out, "--read-rate 5MB") {
+		t.Errorf("exit %d\n%s%s", code, out, errs)
+	}
+}
+
+func TestThrottledFollowWritesLowerBounds(t *testing.T) {
+	e := newTwoFlows(t)
+	e.throttleOrders()
+	log, metrics := e.serve("follow", "--yes", "--journal", e.journal, "--flow", "a:b", "--topic", "orders",
+		"--read-budget", "3s", "--timeout", "2s")
+	e.await(metrics, `(?s)follow_up\{flow="a->b"\} 1.*failed_rounds_total\{flow="a->b"\} 0`)
+	e.await(log, `a quota on cluster "a" throttles`)
+	e.expectOffsets("b", "on-a", "a.orders=1")
+	if blamesABroker.MatchString(log()) {
+		t.Error(log())
+	}
+}
+
+func TestWatchReportsItsReadRate(t *testing.T) {
+	e := newTwoFlows(t)
+	e.padOrders()
+	log, metrics := e.serve("watch", "--records", "--read-rate", "1KB", "--read-budget", "3s", "--timeout", "2s")
+	e.await(log, `has reached the --read-rate of 1KB/s`)
+	e.await(metrics, `read_bytes_total\{alias="a",topics="user"\} [1-9].*\n.*topics="internal"\} [1-9]`)
+	e.await(metrics, `read_wait_seconds_total\{alias=".",reason="read_rate"\} [1-9]`)
+	e.await(metrics, `(?s)state_up\{flow="a->b"\} 1.*mm2doctor_up\{flow="a->b"\} 1`)
+	if blamesABroker.MatchString(log()) {
+		t.Error(log())
+	}
+}
