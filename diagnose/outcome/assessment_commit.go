@@ -40,9 +40,8 @@ func assessCommit(row flow.GroupPartition, checkpoint snapshot.Checkpoint, trans
 		a.IsLate = true
 		return a
 	case isTranslatable && translation.TargetOffset > checkpoint.Downstream:
-		interval := f.SecondsSetting(flow.CheckpointConnectorClass, mm2.KeyEmitCheckpointsInterval, 60)
 		note := fmt.Sprintf("translated offset %d is waiting for the next checkpoint (every %d s)",
-			translation.TargetOffset, interval)
+			translation.TargetOffset, f.CheckpointRound().Ms()/1000)
 		return pendingAt(finding.StageCheckpoints, note)
 	}
 	return okAt(finding.StageNone, "")
