@@ -184,7 +184,7 @@ func factState(s *flow.CheckSubject, k finding.FactKindSet) (snapshot.FactState,
 	case finding.CheckpointTaskStartTimes:
 		return stateOf(f.CheckpointTaskStarts)
 	case finding.ConnectorOffsets:
-		return stateOf(f.ConnectorOffsets)
+		return stateOf(f.LastReplicatedOffset(s.Row.Topic, s.Row.Part))
 	case finding.LogMessages:
 		return stateOf(f.Log)
 	case finding.Heartbeats:

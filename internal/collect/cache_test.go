@@ -3,7 +3,6 @@ package collect
 import (
 	"encoding/json"
 	"fmt"
-	"maps"
 	"math/rand"
 	"slices"
 	"strings"
@@ -25,13 +24,14 @@ const statusTopic, configsTopic, storageTopic = "mm2-status.a.internal", "mm2-co
 // estate is a flow whose internal topics a test writes to, between snapshots with and without a cache.
 type estate struct {
 	*testing.T
-	a, b    *fake
-	request Request
-	cache   Cache
-	now     time.Time
-	// How often a Fetch asked for offset 0 of the checkpoints topic or of the offset-syncs topic.
-	checkpointReads, syncReads atomic.Int64
-	denyFetch                  atomic.Bool
+	a, b      *fake
+	request   Request
+	cache     InternalTopics
+	summaries Summaries
+	now       time.Time
+	// How often a Fetch asked for offset 0 of the checkpoints topic, the offset-syncs topic or __consumer_offsets.
+	checkpointReads, syncReads, commitReads atomic.Int64
+	denyFetch                               atomic.Bool
 }
 
 func newEstate(t *testing.T) *estate {
@@ -48,12 +48,14 @@ func newEstate(t *testing.T) *estate {
 	}
 	e.request = Request{Clusters: []Cluster{e.a.open("a", "", nil), e.b.open("b", "", nil)}, Flows: []snapshot.Flow{f},
 		Now: func() time.Time { return e.now }}
+	e.cache = NewInternalTopics(e.request.Now)
 	return e
 }
 
 func (e *estate) onFetch(r *kmsg.FetchRequest) (kmsg.Response, error, bool) {
 	topic, f := r.Topics[0], &e.request.Flows[0]
-	switch isFromStart := topic.Partitions[0].FetchOffset == 0; {
+	isOneBatch := topic.Partitions[0].PartitionMaxBytes == 1
+	switch isFromStart := topic.Partitions[0].FetchOffset == 0 && !isOneBatch; {
 	case e.denyFetch.Load():
 		response := r.ResponseKind().(*kmsg.FetchResponse)
 		response.Topics = []kmsg.FetchResponseTopic{{Topic: topic.Topic}}
@@ -66,6 +68,8 @@ func (e *estate) onFetch(r *kmsg.FetchRequest) (kmsg.Response, error, bool) {
 		e.checkpointReads.Add(1)
 	case isFromStart && topic.Topic == f.SyncsTopic:
 		e.syncReads.Add(1)
+	case isFromStart && topic.Topic == offsetsTopic:
+		e.commitReads.Add(1)
 	}
 	return nil, nil, false
 }
@@ -87,9 +91,9 @@ func (e *estate) writeCommit(group, topic string, offset int64) {
 	e.write(e.b, offsetsTopic, kafka.ConsumerOffsetsPartitionFor(group, 2), r)
 }
 
-func (e *estate) take(cache *Cache) *snapshot.Snapshot {
+func (e *estate) take(cache InternalTopics, summaries *Summaries) *snapshot.Snapshot {
 	r := e.request
-	r.Cache = cache
+	r.InternalTopics, r.Summaries = cache, summaries
 	s := TakeSnapshot(e.Context(), r)
 	slices.SortFunc(s.FailedReads, func(a, b snapshot.UnknownReason) int { return strings.Compare(a.String(), b.String()) })
 	return s
@@ -98,11 +102,13 @@ func (e *estate) take(cache *Cache) *snapshot.Snapshot {
 // takeBoth returns a snapshot taken with the cache, after comparing it with one taken without.
 func (e *estate) takeBoth(step any) *snapshot.Snapshot {
 	e.Helper()
-	cached := e.take(&e.cache)
-	got, want := asJSON(cached), asJSON(e.take(nil))
-	for i := range min(len(got), len(want)) {
-		if got[i] != want[i] {
-			e.Fatalf("step %v: with the cache\n%.600s\nwithout\n%.600s", step, got[max(0, i-300):], want[max(0, i-300):])
+	cached := e.take(e.cache, &e.summaries)
+	want := asJSON(e.take(InternalTopics{}, nil))
+	for _, got := range []string{asJSON(cached), asJSON(e.take(e.cache, nil))} {
+		for i := range min(len(got), len(want)) {
+			if got[i] != want[i] {
+				e.Fatalf("step %v: with the cache\n%.600s\nwithout\n%.600s", step, got[max(0, i-300):], want[max(0, i-300):])
+			}
 		}
 	}
 	return cached
@@ -177,7 +183,7 @@ func TestCachedSnapshotEqualsFullRead(t *testing.T) {
 func TestCacheReadsFromTheStartOnlyWhenItMust(t *testing.T) {
 	e := newEstate(t)
 	f := &e.request.Flows[0]
-	e.take(&e.cache)
+	e.take(e.cache, &e.summaries)
 	expect := func(step string, checkpoints, syncs int64) {
 		t.Helper()
 		e.checkpointReads.Store(0)
@@ -199,15 +205,17 @@ func TestCacheReadsFromTheStartOnlyWhenItMust(t *testing.T) {
 	e.b.commit("billing", map[string]int64{"a.orders": 5901})
 	expect("group offset sync", 0, 0)
 	e.b.commit("billing", map[string]int64{"a.orders": 1001})
-	expect("a rewind on the target", 1, 0)
+	expect("a rewind on the target", 0, 0)
 	e.write(e.b, f.CheckpointsTopic, 0, checkpointRecord(t, "audit", "a.orders", 301, 301))
-	expect("a checkpoint from a sync that was not retained", 0, 1)
+	expect("a checkpoint from a sync that was not retained", 0, 0)
 	expect("idle", 0, 0)
 
 	e.write(e.b, statusTopic, 0, &kgo.Record{Key: []byte("status-task-MirrorCheckpointConnector-0"), Value: []byte(`{"state":"RUNNING"}`)})
-	expect("a restart", 0, 1)
+	expect("a restart", 0, 0)
 	e.a.ShufflePartitionLeaders()
-	expect("a new leader epoch", 0, 1)
+	// kfake knows where an epoch ends only once the next one has a record
+	e.write(e.a, f.SyncsTopic, 0, syncRecord(t, "orders", 6100, 6100))
+	expect("a new leader epoch", 0, 0)
 
 	if err := e.b.DeleteTopic(f.CheckpointsTopic); err != nil {
 		t.Fatal(err)
@@ -217,30 +225,16 @@ func TestCacheReadsFromTheStartOnlyWhenItMust(t *testing.T) {
 		e.write(e.b, f.CheckpointsTopic, 0, checkpointRecord(t, "other", "a.orders", 6005, 6001))
 	}
 	expect("a recreated topic that is longer", 1, 0)
-	groups := recordsByGroup{}
-	for _, scan := range e.cache.current[cacheKey{"b", offsetsTopic}].value.([]*commitScan) {
-		maps.Copy(groups, scan.records)
-	}
-	if got := slices.Sorted(maps.Keys(groups)); !slices.Equal(got, []string{"billing", "other"}) {
-		t.Errorf("cached groups: %v", got)
-	}
 
 	e.denyFetch.Store(true)
-	if got := e.take(&e.cache).Flows[0]; !got.CheckpointSummary.Unknown() || !got.Syncs.Unknown() || !got.Tasks.Unknown() {
+	if got := e.take(e.cache, &e.summaries).Flows[0]; !got.CheckpointSummary.Unknown() || !got.Syncs.Unknown() || !got.Tasks.Unknown() {
 		t.Errorf("failed reads: %s", asJSON(got))
 	}
 	e.denyFetch.Store(false)
-	expect("after failed reads", 1, 1)
+	expect("after failed reads", 0, 0)
 
-	e.now = e.now.Add(maxCacheAge)
-	e.checkpointReads.Store(0)
-	e.syncReads.Store(0)
-	for range 2 * len(e.cache.current) {
-		e.take(&e.cache)
-	}
-	if c, s := e.checkpointReads.Load(), e.syncReads.Load(); c != 1 || s != 1 {
-		t.Errorf("after an hour: %d full reads of the checkpoints and %d of the syncs, want one each", c, s)
-	}
+	e.now = e.now.Add(48 * time.Hour)
+	expect("two days later", 0, 0)
 }
 
 func TestLeadHistoryAgreesWithAllCheckpoints(t *testing.T) {

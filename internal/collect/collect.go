@@ -54,8 +54,10 @@ type Request struct {
 	TopicsConsumedOnTargets bool
 	// Probe asks the brokers whether they would create the topics that are missing.
 	Probe bool
-	// Cache, if not nil, lets a snapshot read only the records that were written since the previous snapshot with the same Cache.
-	Cache *Cache
+	// InternalTopics lets a snapshot fetch only the records that no one has read through it yet.
+	InternalTopics InternalTopics
+	// Summaries may be nil. It needs InternalTopics.
+	Summaries *Summaries
 	// Passwords, if not nil, receives the secrets in the settings of the running connectors.
 	Passwords *secret.Passwords
 	// MM2VersionFrom names the Strimzi resource that declares MM2Version. It is empty if the user gave --mm2-version.
@@ -63,6 +65,8 @@ type Request struct {
 	Tool           string
 	Now            func() time.Time
 	Progress       func(string) // may be nil
+
+	maxWorkerRecords int64 // 0 for the default
 }
 
 type collector struct {
@@ -117,7 +121,7 @@ func TakeSnapshot(ctx context.Context, r Request) *snapshot.Snapshot {
 		UnselectedFlows:   snapshot.AdjacentFlows(r.Flows, r.UnselectedFlows),
 		CollectedSettings: collected.Record(),
 	}
-	r.Cache.beginSnapshot(time.UnixMilli(s.StartedAt))
+	r.Summaries.beginSnapshot()
 	for _, rc := range r.Clusters {
 		cl := newCluster(rc)
 		c.byAlias[rc.Alias] = cl
@@ -148,7 +152,9 @@ func TakeSnapshot(ctx context.Context, r Request) *snapshot.Snapshot {
 	var background sync.WaitGroup // commit times take three round trips but can be read in any order, so they are read in the background
 	background.Go(func() {
 		c.eachCluster(func(cl *cluster) {
-			cl.readCommitTimes(ctx, c.Cache, c.replicatedGroups(cl, flows), defaultCommitBudget)
+			reader := &commitReader{client: cl.Client, groups: c.replicatedGroups(cl, flows), budget: defaultCommitBudget}
+			reader.checkpointed = groupsCheckpointedOn(cl, flows, s.UnselectedFlows)
+			cl.readCommitTimes(ctx, c.InternalTopics.commits, reader)
 		})
 	})
 	var storage sync.WaitGroup

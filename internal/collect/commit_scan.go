@@ -6,8 +6,11 @@ import (
 	"errors"
 	"maps"
 	"slices"
+	"strings"
 	"sync/atomic"
+	"time"
 
+	"github.com/twmb/franz-go/pkg/kbin"
 	"golang.org/x/sync/errgroup"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
@@ -69,20 +72,21 @@ func (r *groupRecords) lacksTimesOf(g *snapshot.Group) bool {
 	return hasStateRecord && r.state == nil
 }
 
-// recordsByGroup holds what a range of offsets says about each requested group of a partition.
+// recordsByGroup holds what a range of offsets says about some groups of a partition.
 type recordsByGroup map[string]*groupRecords
 
-func newRecordsByGroup(ids []string) recordsByGroup {
-	records := make(recordsByGroup, len(ids))
-	for _, id := range ids {
-		records[id] = &groupRecords{commits: map[kafka.TopicPartition]wire.OffsetCommitRecord{}}
+// include returns a group's records, which it adds if there are none yet.
+func (r recordsByGroup) include(id string) *groupRecords {
+	if r[id] == nil {
+		r[id] = &groupRecords{commits: map[kafka.TopicPartition]wire.OffsetCommitRecord{}}
 	}
-	return records
+	return r[id]
 }
 
 // addOlder adds the keys that only the preceding range has. older must not be used afterwards.
 func (r recordsByGroup) addOlder(older recordsByGroup) {
-	for id, newer := range r {
+	for id := range older {
+		newer := r.include(id)
 		maps.Copy(older[id].commits, newer.commits)
 		newer.commits, newer.state = older[id].commits, cmp.Or(newer.state, older[id].state)
 	}
@@ -92,10 +96,13 @@ func (r recordsByGroup) addOlder(older recordsByGroup) {
 type commitScan struct {
 	wire.ConsumerOffsetsPartition
 	records recordsByGroup // of the offsets from readFrom to End
-	err     error
+	// skippedGroups have records in that range that were not kept.
+	skippedGroups map[string]bool
+	begun         time.Time
+	err           error
 
 	readFrom int64
-	floor    int64 // where the read ends: the log start, or the end of the previous snapshot's read
+	floor    int64 // where the read ends: the log start, or the end of an earlier scan
 	window   int64 // how many offsets to read next
 	bytes    int64
 }
@@ -106,12 +113,31 @@ func (s *commitScan) isComplete() bool { return s.readFrom <= s.Start }
 type commitReader struct {
 	client *wire.Client
 	groups map[string]*snapshot.Group // nil for a group that does not exist
-	budget commitBudget
-	bytes  atomic.Int64
+	// checkpointed has further groups whose records are kept, because another snapshot is likely to ask for them.
+	checkpointed map[string]bool
+	budget       commitBudget
+	bytes        atomic.Int64
 }
 
-func (r *commitReader) newScan(p wire.ConsumerOffsetsPartition) *commitScan {
-	return &commitScan{ConsumerOffsetsPartition: p, records: newRecordsByGroup(p.Groups), readFrom: p.End, floor: p.Start, window: r.budget.firstWindow}
+func (r *commitReader) newScan(p wire.ConsumerOffsetsPartition, now time.Time) *commitScan {
+	s := &commitScan{ConsumerOffsetsPartition: p, records: recordsByGroup{}, skippedGroups: map[string]bool{}, begun: now}
+	s.readFrom, s.floor, s.window = p.End, p.Start, r.budget.firstWindow
+	for _, id := range p.Groups {
+		s.records.include(id)
+	}
+	return s
+}
+
+// deliver passes a record to its handler, or notes that its group was skipped.
+func (r *commitReader) deliver(s *commitScan, record *kafka.Record, to wire.ConsumerOffsetsHandlers) {
+	key := kbin.Reader{Src: record.Key}
+	key.Int16() // the key's version
+	switch group := key.UnsafeString(); {
+	case s.records[group] != nil || r.checkpointed[group]:
+		wire.ConsumerOffsetsPartition{Groups: []string{group}}.Deliver(record, to)
+	case !s.skippedGroups[group]:
+		s.skippedGroups[strings.Clone(group)] = true
+	}
 }
 
 // run reads one window of each partition in turn, so that a busy one cannot take the budget of the others.
@@ -152,12 +178,12 @@ func (r *commitReader) totalFor(s *commitScan) int64 {
 // readWindow extends a scan by one window. It drops a window that the budget cuts short, whose unread rest may replace
 // its records.
 func (r *commitReader) readWindow(ctx context.Context, s *commitScan, openScans int) {
-	found := newRecordsByGroup(s.Groups)
+	found := recordsByGroup{}
 	handlers := wire.ConsumerOffsetsHandlers{
 		OnCommit: func(c wire.OffsetCommitRecord) {
-			found[c.Group].commits[kafka.TopicPartition{Topic: c.Topic, Partition: c.Partition}] = c
+			found.include(c.Group).commits[kafka.TopicPartition{Topic: c.Topic, Partition: c.Partition}] = c
 		},
-		OnGroupState: func(state wire.GroupStateRecord) { found[state.Group].state = &state },
+		OnGroupState: func(state wire.GroupStateRecord) { found.include(state.Group).state = &state },
 	}
 	windowBytes := r.budget.concurrentWindows / int64(min(openScans, maxParallelScans))
 	// A fetch cannot end at an offset, so the last one of a window also brings records that were read before.
@@ -169,7 +195,7 @@ func (r *commitReader) readWindow(ctx context.Context, s *commitScan, openScans 
 		if r.bytes.Add(size) > total || s.bytes > r.budget.perPartition {
 			return errCommitBudget
 		}
-		s.Deliver(record, handlers)
+		r.deliver(s, record, handlers)
 		return nil
 	})
 	switch {

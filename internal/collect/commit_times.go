@@ -15,14 +15,16 @@ import (
 // groups in place while readLogOffsets and readDetails run, so those two must not copy a whole group or offset struct (data race).
 //
 // If a group's partition was not read to its start, RemovedOffsets is unknown. Its reason is also that of any missing time.
-func (cl *cluster) readCommitTimes(ctx context.Context, cache *Cache, groups map[string]*snapshot.Group, budget commitBudget) {
+func (cl *cluster) readCommitTimes(ctx context.Context, cache *commitCache, reader *commitReader) {
+	groups := reader.groups
 	if len(groups) == 0 {
 		return
 	}
+	kept := cache.acquire(ctx, cl.Client)
+	defer kept.lock.Release(1)
 	partitions, failed := cl.Client.ConsumerOffsetsPartitions(ctx, slices.Collect(maps.Keys(groups)))
-	reader := &commitReader{client: cl.Client, groups: groups, budget: budget}
 	records := recordsByGroup{}
-	for _, scan := range cache.scanCommits(ctx, cl.Alias, reader, partitions) {
+	for _, scan := range kept.scan(ctx, reader, partitions) {
 		maps.Copy(records, scan.records)
 		if !scan.isComplete() {
 			for _, id := range scan.Groups {
@@ -130,14 +132,7 @@ func (c *collector) replicatedGroups(cl *cluster, flows []snapshot.Flow) map[str
 	if gs == nil {
 		return out
 	}
-	checkpointed, listed := map[string]bool{}, map[string]bool{}
-	for i := range flows {
-		if flows[i].Target == cl.Alias {
-			for _, k := range flows[i].CheckpointSummary.ValueOr(snapshot.CheckpointSummary{}).Newest {
-				checkpointed[k.Group] = true
-			}
-		}
-	}
+	checkpointed, listed := groupsCheckpointedOn(cl, flows), map[string]bool{}
 	for i := range gs {
 		listed[gs[i].ID] = true
 		os, st := gs[i].Offsets.Get()
@@ -151,4 +146,19 @@ func (c *collector) replicatedGroups(cl *cluster, flows []snapshot.Flow) map[str
 		}
 	}
 	return out
+}
+
+func groupsCheckpointedOn(target *cluster, flowLists ...[]snapshot.Flow) map[string]bool {
+	groups := map[string]bool{}
+	for _, flows := range flowLists {
+		for i := range flows {
+			if flows[i].Target != target.Alias {
+				continue
+			}
+			for _, checkpoint := range flows[i].CheckpointSummary.OrZero().Newest {
+				groups[checkpoint.Group] = true
+			}
+		}
+	}
+	return groups
 }

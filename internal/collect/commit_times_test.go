@@ -39,8 +39,9 @@ func emptyGroup(protocolType string, offset int64) *snapshot.Group {
 }
 
 func (e *estate) readCommitTimes(groups map[string]*snapshot.Group) {
-	e.cache.beginSnapshot(e.now)
-	(&cluster{Cluster: e.request.Clusters[1]}).readCommitTimes(e.Context(), &e.cache, groups, smallBudget)
+	target := &cluster{Cluster: e.request.Clusters[1]}
+	reader := &commitReader{client: target.Client, groups: groups, budget: smallBudget, checkpointed: map[string]bool{"billing": true}}
+	target.readCommitTimes(e.Context(), e.cache.commits, reader)
 }
 
 func (e *estate) expectCommitTime(g *snapshot.Group, want int64, wantReason string) {
@@ -119,4 +120,59 @@ func TestCachedCommitTimesOutliveTheBudget(t *testing.T) {
 		t.Fatal(err)
 	}
 	expect(8, committed, "")
+}
+
+func TestCommitScanServesLaterSnapshots(t *testing.T) {
+	t.Parallel()
+	e := newEstate(t)
+	var neighbours []string // of billing, in __consumer_offsets
+	for name := "g"; len(neighbours) < 3; name += "1" {
+		if kafka.ConsumerOffsetsPartitionFor(name, 2) == kafka.ConsumerOffsetsPartitionFor("billing", 2) {
+			neighbours = append(neighbours, name)
+		}
+	}
+	first, skipped, later := neighbours[0], neighbours[1], neighbours[2]
+	times := map[string]int64{}
+	commit := func(groups ...string) {
+		for _, id := range groups {
+			times[id] = e.now.UnixMilli()
+			e.writeCommit(id, "a.orders", 7)
+		}
+	}
+	expect := func(step, id string, fullReads int64) {
+		t.Helper()
+		g := emptyGroup("", 7)
+		e.readCommitTimes(map[string]*snapshot.Group{id: g})
+		e.expectCommitTime(g, times[id], "")
+		if got := e.commitReads.Swap(0); got != fullReads {
+			t.Errorf("%s: %d full reads, want %d", step, got, fullReads)
+		}
+	}
+	commit("billing", first, skipped)
+	expect("the first snapshot", first, 1)
+	expect("another group with checkpoints", "billing", 0)
+	commit(later)
+	expect("a new group", later, 0)
+	expect("a group whose records were skipped", skipped, 1)
+	expect("the first group again", first, 0)
+	e.b.ShufflePartitionLeaders()
+	commit(later) // kfake knows where an epoch ends only once the next one has a record
+	e.now = e.now.Add(maxScanAge / 2)
+	expect("a new leader, hours later", first, 0)
+	e.now = e.now.Add(maxScanAge / 2)
+	expect("when tombstones may have expired", first, 1)
+}
+
+func TestKeptCommitScanGoesOnForAStoppedGroup(t *testing.T) {
+	t.Parallel()
+	e := newEstate(t)
+	e.writeOtherRecords("billing", 300)
+	committed := e.now.UnixMilli()
+	e.writeCommit("billing", "a.orders", 7)
+	e.writeOtherRecords("billing", 180)
+	standby, stopped := emptyGroup("", 7), emptyGroup("consumer", 7)
+	e.readCommitTimes(map[string]*snapshot.Group{"billing": standby})
+	e.expectCommitTime(standby, 0, "too-large")
+	e.readCommitTimes(map[string]*snapshot.Group{"billing": stopped})
+	e.expectCommitTime(stopped, committed, "too-large")
 }

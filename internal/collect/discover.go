@@ -15,11 +15,13 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/topiccache"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 )
 
 // ClusterPair is a source and a target cluster known only by address. An alias is empty if the user gave none.
 type ClusterPair struct {
+	InternalTopics           InternalTopics
 	Source, Target           *wire.Client
 	SourceAlias, TargetAlias string
 }
@@ -87,11 +89,11 @@ func DiscoverFlows(ctx context.Context, p ClusterPair) (DiscoveryResult, error) 
 	if err != nil {
 		return out, err
 	}
-	beats := heartbeatAliases(ctx, p.Target, dst)
+	beats := heartbeatAliases(ctx, p, dst)
 	var nameless []string // source aliases of flows whose target alias is unknown
 	candidates := candidateSourceAliases(src, dst, p.SourceAlias)
 	for _, a := range candidates {
-		props := readTopicNamingProperties(ctx, p.Target, dst, a)
+		props := readTopicNamingProperties(ctx, p, dst, a)
 		b := p.TargetAlias
 		if b == "" {
 			b = targetAlias(src, dst, a, props, beats)
@@ -292,14 +294,17 @@ func countSharedTopics(src, dst topicIndex) int {
 
 // readTopicNamingProperties reads the connector configurations that a dedicated MirrorMaker 2 stored on the target. Because they may contain
 // secrets, it returns only the keys that determine topic names.
-func readTopicNamingProperties(ctx context.Context, c *wire.Client, dst topicIndex, a string) map[string]map[string]string {
+func readTopicNamingProperties(ctx context.Context, p ClusterPair, dst topicIndex, a string) map[string]map[string]string {
 	out := map[string]map[string]string{}
 	topic := mm2.ConfigStorageTopic.DedicatedDefault(a)
 	if !dst.topics[topic] {
 		return out
 	}
-	cl := &cluster{Cluster: Cluster{Client: c}}
-	err := readFirstPartition(ctx, cl, topic, func(r *kafka.Record) {
+	configs, err := topiccache.FirstPartitionOf(ctx, p.Target, topic)
+	if err != nil {
+		return out
+	}
+	_, err = p.InternalTopics.Records.Read(ctx, configs, nil, func(r *kafka.Record) {
 		class, ok := strings.CutPrefix(string(r.Key), "connector-")
 		if !ok || r.Value == nil {
 			return
@@ -323,13 +328,15 @@ func readTopicNamingProperties(ctx context.Context, c *wire.Client, dst topicInd
 }
 
 // heartbeatAliases maps each source alias in the target's recent heartbeats to the target alias of its newest heartbeat.
-func heartbeatAliases(ctx context.Context, c *wire.Client, dst topicIndex) map[string]string {
+func heartbeatAliases(ctx context.Context, p ClusterPair, dst topicIndex) map[string]string {
 	out := map[string]string{}
 	if !dst.topics[mm2.HeartbeatsTopic] {
 		return out
 	}
 	// Ignore errors: there are other ways to find the aliases.
-	_ = readRecentHeartbeats(ctx, c, mm2.HeartbeatsTopic, func(h mm2.Heartbeat) { out[h.Source] = h.Target })
+	if topic, err := topiccache.FirstPartitionOf(ctx, p.Target, mm2.HeartbeatsTopic); err == nil {
+		_ = readRecentHeartbeats(ctx, p.InternalTopics.Records, topic, func(h mm2.Heartbeat) { out[h.Source] = h.Target })
+	}
 	return out
 }
 

@@ -7,7 +7,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
-	"github.com/mm2doctor/mm2doctor/internal/wire"
+	"github.com/mm2doctor/mm2doctor/internal/topiccache"
 )
 
 // recentHeartbeats is how many of the newest heartbeats are read. All flows into a cluster share the topic.
@@ -26,7 +26,7 @@ func (c *collector) readHeartbeat(ctx context.Context, f *snapshot.Flow) {
 		return
 	}
 	var newest int64
-	err := readRecentHeartbeats(ctx, cl.Client, f.HeartbeatsTopic, func(h mm2.Heartbeat) {
+	err := readRecentHeartbeats(ctx, c.InternalTopics.Records, c.partitionsOf(cl, f.HeartbeatsTopic, 0), func(h mm2.Heartbeat) {
 		if h.Source == f.Source && h.Target == f.Target {
 			newest = h.Timestamp // by position, since an earlier one may be dated in the future
 		}
@@ -42,16 +42,15 @@ func (c *collector) readHeartbeat(ctx context.Context, f *snapshot.Flow) {
 }
 
 // readRecentHeartbeats calls fn for the newest heartbeats in topic. It skips undecodable records.
-func readRecentHeartbeats(ctx context.Context, c *wire.Client, topic string, fn func(mm2.Heartbeat)) error {
-	sp, err := committedRange(ctx, &cluster{Cluster: Cluster{Client: c}}, topic, 0)
-	if err != nil || sp.start >= sp.end {
+func readRecentHeartbeats(ctx context.Context, records *topiccache.Cache, topic topiccache.Topic, fn func(mm2.Heartbeat)) error {
+	logs, err := topic.ListOffsets(ctx)
+	if err != nil || logs[0].Start >= logs[0].End {
 		return err
 	}
-	_, err = c.ReadPartition(ctx, topic, 0, max(sp.start, sp.end-recentHeartbeats), sp.end, wire.ReadOptions{ReadCommitted: true}, func(r *kafka.Record) error {
+	_, err = records.Read(ctx, topic, logs.LastOffsets(recentHeartbeats), func(r *kafka.Record) {
 		if h, _, err := formatters.DecodeHeartbeat(r.Key, r.Value); err == nil {
 			fn(h)
 		}
-		return nil
 	})
 	return err
 }

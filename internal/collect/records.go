@@ -7,29 +7,9 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/topiccache"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 )
-
-type offsetRange struct{ start, end int64 }
-
-// committedRange returns a partition's log start offset and last stable offset.
-func committedRange(ctx context.Context, cl *cluster, topic string, partition int32) (offsetRange, error) {
-	as := cl.Client.ListOffsets(ctx, []wire.ListOffsetsQuery{{Topic: topic, Partition: partition, Timestamp: wire.EarliestTimestamp}, {Topic: topic, Partition: partition, Timestamp: wire.LatestTimestamp, ReadCommitted: true}})
-	for _, a := range as {
-		if a.Err != nil {
-			return offsetRange{}, a.Err
-		}
-	}
-	return offsetRange{as[0].Offset, as[1].Offset}, nil
-}
-
-// readFirstPartition calls fn for every committed record of a topic's first partition, up to its current end.
-func readFirstPartition(ctx context.Context, cl *cluster, topic string, fn func(*kafka.Record)) error {
-	return cl.Client.ReadWholePartitions(ctx, topic, []int32{0}, wire.ReadOptions{ReadCommitted: true}, func(r *kafka.Record) error {
-		fn(r)
-		return nil
-	})[0].Err
-}
 
 // topicState returns whether a topic exists (Known), does not exist (Absent), or could not be checked (Unknown).
 func (c *collector) topicState(ctx context.Context, cl *cluster, name string) (snapshot.FactState, *snapshot.UnknownReason) {
@@ -75,19 +55,19 @@ func (c *collector) readCheckpoints(ctx context.Context, f *snapshot.Flow) {
 	c.progress("reading checkpoints of " + f.Name())
 	var summary snapshot.CheckpointSummary
 	_, err := topicReader[*CheckpointSummarizer]{
-		key: cacheKey{f.Name(), "checkpoints"}, cluster: cl, topic: f.CheckpointsTopic, partitions: []int32{0},
+		flow: f.Name(), topic: c.partitionsOf(cl, f.CheckpointsTopic, 0),
 		create: func() *CheckpointSummarizer {
 			s := NewCheckpointSummarizer(f.CheckpointsTopic)
 			s.SetTargetGroups(cl.out.Groups)
-			if c.Cache != nil {
+			if c.Summaries != nil {
 				s.aheadHistories = map[*snapshot.Checkpoint]*aheadHistory{}
 			}
 			return s
 		},
 		resume: func(s *CheckpointSummarizer) bool { return s.resume(cl.out.Groups) },
-		add:    func(s *CheckpointSummarizer, r *kafka.Record) error { s.Add(r); return nil },
-		finish: func(s *CheckpointSummarizer, log offsetRange) bool {
-			summary = s.Result(log.start, log.end)
+		add:    (*CheckpointSummarizer).Add,
+		finish: func(s *CheckpointSummarizer, log topiccache.Log) bool {
+			summary = s.Result(log.Start, log.End)
 			return true
 		},
 	}.read(ctx, c)
@@ -129,11 +109,11 @@ func (c *collector) locateTopic(ctx context.Context, cl *cluster, topic string) 
 	case snapshot.Unknown:
 		return snapshot.UnknownFact[snapshot.TopicLocation](reason)
 	}
-	sp, err := committedRange(ctx, cl, topic, 0)
+	logs, err := c.partitionsOf(cl, topic, 0).ListOffsets(ctx)
 	if err != nil {
 		return snapshot.UnknownFact[snapshot.TopicLocation](unknownReason(cl.Alias, "ListOffsets", topic, err))
 	}
-	return snapshot.KnownFact(snapshot.TopicLocation{Cluster: cl.Alias, Topic: topic, Records: sp.end - sp.start})
+	return snapshot.KnownFact(snapshot.TopicLocation{Cluster: cl.Alias, Topic: topic, Records: logs[0].End - logs[0].Start})
 }
 
 func (c *collector) summarizeSyncs(ctx context.Context, cl *cluster, f *snapshot.Flow) snapshot.Fact[snapshot.OffsetSyncSummary] {
@@ -147,18 +127,18 @@ func (c *collector) summarizeSyncs(ctx context.Context, cl *cluster, f *snapshot
 	c.progress("reading offset syncs on " + cl.Alias)
 	var summary snapshot.OffsetSyncSummary
 	_, err := topicReader[*OffsetSyncSummarizer]{
-		key: cacheKey{f.Name(), "syncs"}, cluster: cl, topic: f.SyncsTopic, partitions: []int32{0},
+		flow: f.Name(), topic: c.partitionsOf(cl, f.SyncsTopic, 0),
 		create: func() *OffsetSyncSummarizer {
 			s := NewOffsetSyncSummarizer(cl.Alias, f)
-			if s.isResumable = c.Cache != nil; c.KeepSyncRanges {
+			if s.isResumable = c.Summaries != nil; c.KeepSyncRanges {
 				s.KeepFullHistory()
 			}
 			return s
 		},
 		resume: func(s *OffsetSyncSummarizer) bool { return c.KeepSyncRanges == (s.history != nil) && s.resume(f) },
-		add:    func(s *OffsetSyncSummarizer, r *kafka.Record) error { s.Add(r); return nil },
-		finish: func(s *OffsetSyncSummarizer, log offsetRange) bool {
-			summary = s.Result(log.start, log.end)
+		add:    (*OffsetSyncSummarizer).Add,
+		finish: func(s *OffsetSyncSummarizer, log topiccache.Log) bool {
+			summary = s.Result(log.Start, log.End)
 			return s.rules.isConclusive(summary.Extrapolated > 0)
 		},
 	}.read(ctx, c)

@@ -9,7 +9,7 @@ import (
 
 // resume prepares a summarizer from the previous snapshot for more records. It recomputes each checkpoint's
 // AheadOfTargetSince for the current committed offsets of the target's groups. It returns false if the retained history
-// is not enough for that, and the topic must then be read from its start.
+// is not enough for that, and the topic must then be summarized again.
 func (s *CheckpointSummarizer) resume(groups snapshot.Fact[[]snapshot.Group]) bool {
 	s.target = newTargetOffsets(groups)
 	for _, n := range s.newest {

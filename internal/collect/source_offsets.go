@@ -80,6 +80,9 @@ func (c *collector) readSourceOffsets(ctx context.Context, f *snapshot.Flow) {
 	})
 	if reason = explainForStrimzi(f, reason); reason != nil {
 		f.ConnectorOffsets = snapshot.UnknownFact[[]snapshot.ConnectorOffset](reason)
+		if len(stored.offsets) > 0 {
+			f.RecentConnectorOffsets = stored.offsets.fact().OrZero()
+		}
 		return
 	}
 	f.ConnectorOffsets = stored.offsets.fact()

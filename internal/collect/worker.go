@@ -41,6 +41,7 @@ func (c *collector) readWorker(ctx context.Context, f *snapshot.Flow) {
 	f.RunningConfig, f.AssignedGroups, f.Principal = configs.RunningConfig, configs.AssignedGroups, configs.Principal
 	f.AssignedPartitions, f.DifferingSettings = configs.AssignedPartitions, configs.DifferingSettings
 	f.Tasks, f.CheckpointTaskStarts, f.ConnectorOffsets = status.Tasks, status.CheckpointTaskStarts, positions.ConnectorOffsets
+	f.RecentConnectorOffsets = positions.RecentConnectorOffsets
 }
 
 // storedConfig is the value of a record in the Connect worker's config topic (mm2-configs in dedicated mode).
@@ -85,6 +86,7 @@ func (c *collector) readConfigs(ctx context.Context, f *snapshot.Flow) {
 
 // readWorkerTopic reads the Connect worker's config, status or offset topic. It creates a value with empty, calls add
 // with that value for each record, and returns it. A record for which add fails is reported as unreadable.
+// If the topic is too large, it returns a reason together with the value for the newest records.
 func readWorkerTopic[S any](ctx context.Context, c *collector, f *snapshot.Flow, name mm2.WorkerName, empty func() S,
 	add func(S, *kafka.Record) error) (state S, _ *snapshot.UnknownReason) {
 	cl, topic := c.workerCluster(f), f.WorkerName(name)
@@ -109,40 +111,36 @@ func readWorkerTopic[S any](ctx context.Context, c *collector, f *snapshot.Flow,
 	c.mu.Unlock()
 	type summary struct {
 		state      S
-		records    int
 		unreadable []*snapshot.UnknownReason
 	}
 	read, err := topicReader[*summary]{
-		key: cacheKey{f.Name(), name.Key()}, cluster: cl, topic: topic, partitions: parts,
+		flow: f.Name(), topic: c.partitionsOf(cl, topic, parts...), maxRecords: cmp.Or(c.maxWorkerRecords, defaultMaxWorkerRecords),
 		create: func() *summary { return &summary{state: empty()} },
-		add: func(s *summary, r *kafka.Record) error {
-			if s.records++; s.records > maxWorkerRecords {
-				return errTooManyRecords
-			}
+		add: func(s *summary, r *kafka.Record) {
 			if err := add(s.state, r); err != nil {
 				s.unreadable = append(s.unreadable, &snapshot.UnknownReason{Code: "unreadable", Cluster: cl.Alias, API: "Fetch " + topic,
 					Why: fmt.Sprintf("record at offset %d of partition %d: %v", r.Offset, r.Partition, err)})
 			}
-			return nil
 		},
 	}.read(ctx, c)
-	for _, reason := range read.unreadable {
+	for _, reason := range read.summary.unreadable {
 		c.recordFailedRead(reason)
 	}
 	if err != nil {
-		unknown := unknownReason(cl.Alias, "Fetch", topic, err)
-		if errors.Is(err, errTooManyRecords) {
-			unknown.Code = "too-large"
-		}
-		return state, unknown
+		return state, unknownReason(cl.Alias, "Fetch", topic, err)
 	}
-	return read.state, nil
+	if read.lacksOldest {
+		reason = unknownReason(cl.Alias, "Fetch", topic, errTooManyRecords)
+		reason.Code = "too-large"
+	}
+	return read.summary.state, reason
 }
 
-// maxWorkerRecords limits the records read from a worker topic. The topic is compacted, but its active segment may hold millions.
-const maxWorkerRecords = 1_000_000
+// defaultMaxWorkerRecords limits the records read from a worker topic. The topic is compacted, but its active segments are
+// not, and Connect stores an offset a minute for each active partition and group partition.
+const defaultMaxWorkerRecords = 3_000_000
 
-var errTooManyRecords = fmt.Errorf("it has more than %d records", maxWorkerRecords)
+var errTooManyRecords = errors.New("the topic is too large, so only its newest records were read")
 
 var connectorClasses = []string{"MirrorSourceConnector", "MirrorCheckpointConnector", "MirrorHeartbeatConnector"}
 

@@ -24,7 +24,7 @@ const (
 	TargetGroup                                       // a group's state and members on the target
 	TargetOffset                                      // the committed offset on the target
 	PreviousSnapshot                                  // the snapshot taken before the one being diagnosed
-	ConnectorOffsets                                  // the source connector's stored offsets
+	ConnectorOffsets                                  // the source connector's stored offset for the partition
 	OtherSyncsTopics                                  // offset-syncs topics left from an earlier cluster alias, separator or offset-syncs.topic.location
 	MisplacedCheckpointsTopic                         // a checkpoints topic on the source cluster instead of the target
 	CheckpointTaskStartTimes                          // start times of the checkpoint tasks

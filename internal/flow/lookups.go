@@ -56,14 +56,19 @@ func (model *Model) BrokerConfigInt(c *Cluster, key string) snapshot.Fact[int64]
 
 // LastReplicatedOffset returns the source connector's stored offset for a partition: the offset of the last record that it replicated.
 func (f *Flow) LastReplicatedOffset(topic string, part int32) snapshot.Fact[snapshot.ConnectorOffset] {
-	ps, st := f.ConnectorOffsets.Get()
-	if st != snapshot.Known {
-		return snapshot.ConvertMissingFact[snapshot.ConnectorOffset](f.ConnectorOffsets)
-	}
+	ps := f.foundConnectorOffsets()
 	if p := FindPartition(ps, topic, part, func(p *snapshot.ConnectorOffset) (string, int32) { return p.Topic, p.Partition }); p != nil {
 		return snapshot.KnownFact(*p)
 	}
+	if !f.ConnectorOffsets.Known() {
+		return snapshot.ConvertMissingFact[snapshot.ConnectorOffset](f.ConnectorOffsets)
+	}
 	return snapshot.AbsentFact[snapshot.ConnectorOffset]()
+}
+
+// foundConnectorOffsets returns the stored offsets that were read, which are all only if ConnectorOffsets is known.
+func (f *Flow) foundConnectorOffsets() []snapshot.ConnectorOffset {
+	return f.ConnectorOffsets.ValueOr(f.RecentConnectorOffsets)
 }
 
 func (f *Flow) LogMessages(kind string) []snapshot.LogMessage {

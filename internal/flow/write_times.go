@@ -20,7 +20,7 @@ func (f *Flow) LastCheckpointTime() int64 {
 }
 
 func (f *Flow) LastStoredOffsetTime() (at int64) {
-	for _, stored := range f.ConnectorOffsets.OrZero() {
+	for _, stored := range f.foundConnectorOffsets() {
 		at = max(at, f.Model.WriteTime(stored.Time))
 	}
 	return at

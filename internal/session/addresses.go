@@ -46,7 +46,8 @@ func (o *Config) fromAddresses(ctx context.Context, s *Session, inputs *input.Lo
 	reading, cancel := s.ContextWithDeadline(ctx)
 	defer cancel()
 	if src.Client.Connect(reading) == nil && dst.Client.Connect(reading) == nil {
-		found, err := collect.DiscoverFlows(reading, collect.ClusterPair{Source: src.Client, Target: dst.Client, SourceAlias: sa, TargetAlias: ta})
+		found, err := collect.DiscoverFlows(reading, collect.ClusterPair{Source: src.Client, Target: dst.Client, SourceAlias: sa, TargetAlias: ta,
+			InternalTopics: s.Request.InternalTopics})
 		if err == nil {
 			if len(inputs.Flows) == 1 && len(found.Problems) == 1 && found.Problems[0].Slug == slugs.AliasUnknown {
 				return problem.Usagef("there is no flow %s between these clusters: %s", input.FormatFlowFlag(inputs.Flows[0]), found.Problems[0].Cause)
@@ -84,7 +85,7 @@ func OpenEndpoints(ctx context.Context, o Config, ends []ClusterEndpoint) (*Sess
 	if err != nil {
 		return nil, err
 	}
-	s.Request = collect.Request{Now: o.Now, Progress: s.Progress}
+	s.Request = collect.Request{Now: o.Now, Progress: s.Progress, InternalTopics: s.Request.InternalTopics}
 	for _, c := range ends {
 		flag, given, config := "--target", o.Target, o.TargetConfig
 		if c.IsSource {

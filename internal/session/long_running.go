@@ -14,18 +14,18 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 )
 
-// Fork returns a session that shares the clients of s but has its own Request, so that the two can be used
-// concurrently. Close the fork before s.
+// Fork returns a session that shares the clients of s and what they have read of internal topics. It has its own Request, so
+// that the two can be used concurrently. Close the fork before s.
 func (s *Session) Fork() *Session {
 	fork := *s
 	fork.Request.Flows, fork.Request.Clusters = slices.Clone(s.Request.Flows), slices.Clone(s.Request.Clusters)
 	fork.Clients, fork.borrowedClients, fork.isFork = slices.Clip(s.Clients), len(s.Clients), true
-	fork.Request.Cache = nil // a Cache cannot be shared by concurrent snapshots
+	fork.Request.Summaries = nil // they cannot be shared by concurrent snapshots
 	return &fork
 }
 
-// ReadIncrementally lets each further snapshot read only the records of internal topics that are new since the one before.
-func (s *Session) ReadIncrementally() { s.Request.Cache = &collect.Cache{} }
+// ReadIncrementally lets each further snapshot continue the summaries of the one before, which costs memory and saves time.
+func (s *Session) ReadIncrementally() { s.Request.Summaries = &collect.Summaries{} }
 
 // HasConfigurationChanged reports whether a configuration file, a Kubernetes resource or a connector differs from what
 // the session was opened with. One that cannot be read now counts as unchanged.

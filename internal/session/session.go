@@ -198,7 +198,9 @@ func (o *Config) newSession() (*Session, error) {
 		o.Progress = func(string) {}
 	}
 	d, err := deadlineIn(o.Deadline)
-	return &Session{deadline: d, Progress: o.Progress}, err
+	s := &Session{deadline: d, Progress: o.Progress}
+	s.Request.InternalTopics = collect.NewInternalTopics(o.Now)
+	return s, err
 }
 
 // load validates the configuration and reads its files. The time spent counts towards the deadline.
@@ -301,7 +303,8 @@ func (o *Config) findFlowsAndClusters(ctx context.Context, s *Session, inputs *i
 	s.pasted, s.configFiles, s.ReadPodLogs = inputs.Pasted, inputs.Configs, o.AllowPasted
 	s.lintFindings, s.runInputs = o.lintFiles(inputs), o.runInputs(inputs)
 	s.Request = collect.Request{GroupFilter: s.Request.GroupFilter, Tool: o.Tool, Now: o.Now, Progress: s.Progress,
-		Scope: o.selectionFlags(inputs), NamedGroups: NamesWithoutWildcards(o.Groups), Passwords: s.Request.Passwords}
+		Scope: o.selectionFlags(inputs), NamedGroups: NamesWithoutWildcards(o.Groups), Passwords: s.Request.Passwords,
+		InternalTopics: s.Request.InternalTopics}
 	s.Request.MM2Version, s.Request.MM2VersionFrom = o.declaredVersion(inputs)
 	s.Request.Files = collect.ConfigFiles{Deployment: inputs.Deployment, Connectors: inputs.Connectors}
 	if !o.AllowPasted && (inputs.ConfiguredByPaste || inputs.HasKafkaToolOutput()) {

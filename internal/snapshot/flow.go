@@ -69,6 +69,9 @@ type Flow struct {
 	// ConnectorOffsets holds the source connector's stored offsets, sorted by topic and partition. They come from mm2-offsets in dedicated mode,
 	// or from the REST API in Connect 3.5+ (KIP-875).
 	ConnectorOffsets Fact[[]ConnectorOffset] `json:"positions,omitzero"`
+	// RecentConnectorOffsets is set if ConnectorOffsets is unknown because only the newest records of mm2-offsets were read.
+	// Each is its partition's current offset, in the same order. Nothing is known of the other partitions.
+	RecentConnectorOffsets []ConnectorOffset `json:"recentPositions,omitempty"`
 	// CheckpointTaskStarts holds the last 50 times (ms, oldest first) at which a checkpoint task became RUNNING, according to mm2-status.
 	CheckpointTaskStarts Fact[[]int64] `json:"checkpointStarts,omitzero"`
 	// RecordComparisons holds the offsets translated by record comparison (--records), sorted by group, topic and partition.

@@ -159,7 +159,7 @@ func syncRecord(t testing.TB, p int32, up, down int64) *kgo.Record {
 }
 
 func (w *testFlow) clusters() []Cluster {
-	return []Cluster{{"a", w.a.read}, {"b", w.b.read}}
+	return []Cluster{{Alias: "a", Client: w.a.read}, {Alias: "b", Client: w.b.read}}
 }
 
 func (w *testFlow) position(group string, p int32, offset int64) planner.TranslationRequest {

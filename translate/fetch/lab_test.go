@@ -39,7 +39,7 @@ func TestLab(t *testing.T) {
 	for i, alias := range []string{"a", "b"} {
 		s := labOpen(t, alias, pair[i])
 		sides[alias] = s
-		clusters = append(clusters, Cluster{alias, s.read})
+		clusters = append(clusters, Cluster{Alias: alias, Client: s.read})
 	}
 	a, b := sides["a"], sides["b"]
 	const head = int64(3)

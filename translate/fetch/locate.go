@@ -13,6 +13,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/offset/ledger"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/offset/ranges"
+	"github.com/mm2doctor/mm2doctor/internal/topiccache"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/planner"
@@ -42,6 +43,8 @@ type Options struct {
 type Cluster struct {
 	Alias  string
 	Client *wire.Client
+
+	InternalTopics *topiccache.Cache // may be nil
 }
 
 type Stats struct {

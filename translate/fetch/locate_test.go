@@ -134,7 +134,7 @@ func TestSourceLost(t *testing.T) {
 	w.b.produce(t, syncRecord(t, 0, 0, 3), syncRecord(t, 0, 100, 103), syncRecord(t, 0, 200, 203))
 	p := w.position("g", 0, 150)
 	p.Syncs.Cluster = "b"
-	as, _, err := TranslateOffsets(t.Context(), []Cluster{{Alias: "a"}, {"b", w.b.read}}, []planner.TranslationRequest{p}, Options{CompareRecords: true})
+	as, _, err := TranslateOffsets(t.Context(), []Cluster{{Alias: "a"}, {Alias: "b", Client: w.b.read}}, []planner.TranslationRequest{p}, Options{CompareRecords: true})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -152,7 +152,7 @@ func TestSourceLost(t *testing.T) {
 	p.Syncs.Cluster = "a"
 	q := p
 	q.Offset = 250
-	if as, _, err = TranslateOffsets(t.Context(), []Cluster{{Alias: "a"}, {"b", w.b.read}}, []planner.TranslationRequest{p, q}, older); err != nil {
+	if as, _, err = TranslateOffsets(t.Context(), []Cluster{{Alias: "a"}, {Alias: "b", Client: w.b.read}}, []planner.TranslationRequest{p, q}, older); err != nil {
 		t.Fatal(err)
 	}
 	if r := as[0].SyncBounds; r == nil || r.Low != 153 || r.High != 153 || !r.IsNarrowedByCount || r.SnapshotTime != 77 || r.SyncCount != 3 {
@@ -161,11 +161,11 @@ func TestSourceLost(t *testing.T) {
 	if r := as[1].SyncBounds; r == nil || !r.IsOpenEnded || r.Low != 204 || r.High > 303 || r.SnapshotTime != 77 {
 		t.Errorf("after its newest sync: %+v", r)
 	}
-	if as, _, err = TranslateOffsets(t.Context(), []Cluster{{"a", w.a.read}, {"b", w.b.read}}, []planner.TranslationRequest{{Group: "g", PartitionPair: &planner.PartitionPair{From: p.From, To: p.To}, Offset: 150}}, older); err != nil || as[0].SyncBounds != nil {
+	if as, _, err = TranslateOffsets(t.Context(), []Cluster{{Alias: "a", Client: w.a.read}, {Alias: "b", Client: w.b.read}}, []planner.TranslationRequest{{Group: "g", PartitionPair: &planner.PartitionPair{From: p.From, To: p.To}, Offset: 150}}, older); err != nil || as[0].SyncBounds != nil {
 		t.Errorf("a source that answers is not given up: %+v %v", as[0].SyncBounds, err)
 	}
 	p.Syncs.Cluster = "b"
-	if _, _, err = TranslateOffsets(t.Context(), []Cluster{{"a", w.a.read}, {Alias: "b"}}, []planner.TranslationRequest{p}, Options{}); err == nil {
+	if _, _, err = TranslateOffsets(t.Context(), []Cluster{{Alias: "a", Client: w.a.read}, {Alias: "b"}}, []planner.TranslationRequest{p}, Options{}); err == nil {
 		t.Error("a target that is not there must fail")
 	}
 }

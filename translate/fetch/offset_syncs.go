@@ -11,7 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
 	"github.com/mm2doctor/mm2doctor/internal/offset/ranges"
-	"github.com/mm2doctor/mm2doctor/internal/wire"
+	"github.com/mm2doctor/mm2doctor/internal/topiccache"
 	"github.com/mm2doctor/mm2doctor/translate/planner"
 )
 
@@ -106,26 +106,13 @@ func (l *locator) readTopic(ctx context.Context, t *syncTopic) {
 		return
 	}
 	l.opts.Progress("offset syncs in " + t.topic + " on " + t.cluster)
-	as := cl.Client.ListOffsets(ctx, []wire.ListOffsetsQuery{
-		{Topic: t.topic, Timestamp: wire.EarliestTimestamp},
-		{Topic: t.topic, Timestamp: wire.LatestTimestamp, ReadCommitted: true},
-	})
-	for _, a := range as {
-		if a.Err != nil {
-			t.stats.Err = a.Err
-			return
-		}
-	}
-	t.stats.Start, t.stats.End = as[0].Offset, as[1].Offset
-	if t.stats.Start >= t.stats.End {
+	topic, err := topiccache.FirstPartitionOf(ctx, cl.Client, t.topic)
+	if err != nil {
+		t.stats.Err = err
 		return
 	}
-	add := func(r *kafka.Record) error {
-		t.add(r)
-		return nil
-	}
-	options := wire.ReadOptions{ReadCommitted: true}
-	_, t.stats.Err = cl.Client.ReadPartition(ctx, t.topic, 0, t.stats.Start, t.stats.End, options, add)
+	logs, err := cl.InternalTopics.Read(ctx, topic, nil, t.add)
+	t.stats.Start, t.stats.End, t.stats.Err = logs[0].Start, logs[0].End, err
 }
 
 // add processes the next record of the offset-syncs topic. Invalid records are only counted; MirrorMaker 2 would fail

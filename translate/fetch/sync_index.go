@@ -12,6 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
 	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
 	"github.com/mm2doctor/mm2doctor/internal/offset/ranges"
+	"github.com/mm2doctor/mm2doctor/internal/topiccache"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 	"github.com/mm2doctor/mm2doctor/translate/planner"
 	"github.com/mm2doctor/mm2doctor/translate/search/align"
@@ -22,40 +23,54 @@ import (
 type TopicTailer struct {
 	TopicID    string
 	NextOffset int64
+	Cache      *topiccache.Cache // may be nil
+
+	leaderEpoch *int32 // at the last read, if known
 }
 
-// Read calls each for every committed record produced since the last call. If the topic was deleted or recreated, it calls forget first.
+// Read calls each for every committed record produced since the last call. If the topic was deleted, recreated or truncated,
+// it calls forget first. What retention or compaction removes stays true, and is not forgotten.
 func (t *TopicTailer) Read(ctx context.Context, c *wire.Client, topic string, forget func(), each func(*kafka.Record)) error {
-	md, err := c.Metadata(ctx, []string{topic})
-	if err != nil {
-		return err
-	}
-	now, _ := md.Topic(topic)
-	if wire.ErrorCodeOf(now.Err) == kafka.UnknownTopicOrPartition {
-		*t = TopicTailer{}
+	now, err := topiccache.FirstPartitionOf(ctx, c, topic)
+	if wire.ErrorCodeOf(err) == kafka.UnknownTopicOrPartition {
+		*t = TopicTailer{Cache: t.Cache}
 		forget()
 		return nil
 	}
-	end := c.ListOffsets(ctx, []wire.ListOffsetsQuery{{Topic: topic, Timestamp: wire.LatestTimestamp, ReadCommitted: true}})[0]
-	if err := cmp.Or(now.Err, end.Err); err != nil {
+	if err != nil {
 		return err
 	}
-	if isAnother := t.TopicID != now.ID || end.Offset < t.NextOffset; isAnother {
-		*t = TopicTailer{TopicID: now.ID}
+	end := c.ListOffsets(ctx, []wire.ListOffsetsQuery{{Topic: topic, Timestamp: wire.LatestTimestamp, ReadCommitted: true}})[0]
+	if end.Err != nil {
+		return end.Err
+	}
+	if isAnother := t.TopicID != now.ID || end.Offset < t.NextOffset || t.wasTruncated(ctx, now); isAnother {
+		*t = TopicTailer{TopicID: now.ID, Cache: t.Cache}
 		forget()
+	}
+	if epoch := now.LeaderEpochs[0]; epoch != kafka.NoLeaderEpoch {
+		t.leaderEpoch = &epoch
 	}
 	if t.NextOffset == end.Offset {
 		return nil
 	}
-	_, err = c.ReadPartition(ctx, topic, 0, t.NextOffset, end.Offset, wire.ReadOptions{ReadCommitted: true}, func(r *kafka.Record) error {
+	logs, err := t.Cache.Read(ctx, now, topiccache.Offsets{0: t.NextOffset}, func(r *kafka.Record) {
 		each(r)
 		t.NextOffset = r.Offset + 1
-		return nil
 	})
 	if err == nil {
-		t.NextOffset = end.Offset
+		t.NextOffset = max(t.NextOffset, logs[0].End)
 	}
 	return err
+}
+
+// wasTruncated reports whether a leader election is known to have replaced records that were read.
+func (t *TopicTailer) wasTruncated(ctx context.Context, now topiccache.Topic) bool {
+	if t.leaderEpoch == nil || now.LeaderEpochs[0] <= *t.leaderEpoch {
+		return false
+	}
+	isIntact, err := topiccache.SurvivedElection(ctx, now.Client, wire.EpochQuery{Topic: now.Name, Epoch: *t.leaderEpoch}, t.NextOffset)
+	return err == nil && !isIntact
 }
 
 // Limits on how many of the newest offset syncs a SyncIndex keeps: in total (8 MB), and per partition.
@@ -112,6 +127,9 @@ func (r Repeats) noteSurplus(tp kafka.TopicPartition, earlier []syncstore.Sync, 
 		r.PossibleFrom[tp] = from
 	}
 }
+
+// ReadThrough makes the index share the records of the offset-syncs topic with the other readers of the cache.
+func (si *SyncIndex) ReadThrough(cache *topiccache.Cache) { si.tail.Cache = cache }
 
 // ReadNewSyncs reads the offset syncs produced since the last call. A read error is reported in the results of the next translation.
 func (si *SyncIndex) ReadNewSyncs(ctx context.Context, c *wire.Client, topic string) Repeats {
@@ -273,6 +291,6 @@ func (si *SyncIndex) RestoreState(s *statefile.StoredOffsetSyncs) error {
 		}
 		si.partition(kafka.TopicPartition{Topic: p.Topic, Partition: p.Partition}).Index = *index
 	}
-	si.tail = TopicTailer{s.TopicID, max(0, s.Next)}
+	si.tail.TopicID, si.tail.NextOffset = s.TopicID, max(0, s.Next)
 	return nil
 }

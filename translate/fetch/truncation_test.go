@@ -100,7 +100,7 @@ func TestEachEndedEpochIsQueriedOnce(t *testing.T) {
 func TestAnEpochThatCannotBeCheckedIsReported(t *testing.T) {
 	w := afterElection(t)
 	w.a.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.OffsetForLeaderEpoch}, Err: kerr.TopicAuthorizationFailed, Count: -1})
-	for name, clusters := range map[string][]Cluster{"denied": w.clusters(), "lost": {{Alias: "a"}, {"b", w.b.read}}} {
+	for name, clusters := range map[string][]Cluster{"denied": w.clusters(), "lost": {{Alias: "a"}, {Alias: "b", Client: w.b.read}}} {
 		as, _, err := TranslateOffsets(t.Context(), clusters, []planner.TranslationRequest{w.withEpoch(550, 0), w.position("g", 0, 550)}, Options{})
 		if err != nil || !as[0].EpochUnchecked || as[0].ResumeAt != nil || as[1].EpochUnchecked {
 			t.Errorf("%s: %+v, %v", name, as, err)

@@ -21,6 +21,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/topiccache"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
 	"github.com/mm2doctor/mm2doctor/translate/fetch"
@@ -50,6 +51,8 @@ type Config struct {
 	Tool            finding.ToolInfo
 	Now             func() time.Time
 
+	// InternalTopics has the offset syncs and checkpoints that InitialSnapshot was made from. It may be nil.
+	InternalTopics *topiccache.Cache
 	// ReadFlows takes a snapshot without groups, which shows whether a replication loop has begun or ended. It may be nil.
 	ReadFlows func(context.Context) (*snapshot.Snapshot, error)
 
@@ -140,6 +143,8 @@ func New(c Config) (*Follower, error) {
 	if c.Selection.NoMirrorMaker {
 		f.mm2 = mm2Sync{note: "no MirrorMaker 2 was found: topics and offsets are matched by record content alone"}
 	}
+	f.mm2.tail.Cache = c.InternalTopics
+	f.syncs.ReadThrough(c.InternalTopics)
 	var err error
 	if f.isGroupNamed, err = compileNameFilter(c.Selection.Groups); err != nil {
 		return nil, fmt.Errorf("--group: %w", err)

@@ -301,7 +301,7 @@ func TestNothingIsWrittenAfterAFailedRead(t *testing.T) {
 	for name, fault := range map[string]kfake.Fault{
 		"members":     {Keys: []kmsg.Key{kmsg.DescribeGroups}, Group: "billing", Err: kerr.GroupAuthorizationFailed, Count: 1},
 		"offsets":     {Keys: []kmsg.Key{kmsg.OffsetFetch}, Group: "billing", Err: kerr.GroupAuthorizationFailed, Count: 1},
-		"checkpoints": {Keys: []kmsg.Key{kmsg.Fetch}, Topic: checkpointsTopic, Err: kerr.TopicAuthorizationFailed, Count: 1},
+		"checkpoints": {Keys: []kmsg.Key{kmsg.Fetch}, Topic: checkpointsTopic, Err: kerr.TopicAuthorizationFailed, Count: 2}, // a read tries twice
 	} {
 		f := w.follow(plan.Options{})
 		w.b.Fault(fault)

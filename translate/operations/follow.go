@@ -49,6 +49,7 @@ func (p *Planner) NewFollower(ctx context.Context, c follow.Config) (*follow.Fol
 	}
 	c.InitialSnapshot, c.FetchOptions.Progress = p.snap, p.session.Progress
 	c.AddMoves = p.session.AddMoves
+	c.InternalTopics = p.session.Request.InternalTopics.Records
 	if !c.IsStateOnly {
 		c.ReadFlows = flowReader(p.session)
 	}

@@ -132,7 +132,7 @@ func translateOrExplain(
 func ClustersForFetch(s *session.Session) []fetch.Cluster {
 	var out []fetch.Cluster
 	for _, c := range s.Request.Clusters {
-		out = append(out, fetch.Cluster{Alias: c.Alias, Client: c.Client})
+		out = append(out, fetch.Cluster{Alias: c.Alias, Client: c.Client, InternalTopics: s.Request.InternalTopics.Records})
 	}
 	return out
 }

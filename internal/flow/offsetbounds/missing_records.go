@@ -45,8 +45,9 @@ func syncedToEmptyTarget(row flow.GroupPartition) (passed int64, yes bool) {
 		return 0, false
 	}
 	f := row.Flow
-	mayCountDropped := f.MayDropRecords() && f.LastReplicatedOffset(row.Topic, row.Part).Known()
-	if !f.ConnectorOffsets.Unknown() && !mayCountDropped {
+	stored := f.LastReplicatedOffset(row.Topic, row.Part)
+	mayCountDropped := f.MayDropRecords() && stored.Known()
+	if !stored.Unknown() && !mayCountDropped {
 		return 0, false
 	}
 	ps := row.SyncSummary().ValueOr(nil)

@@ -90,7 +90,7 @@ func maySyncBeQueued(row flow.GroupPartition) bool {
 	}
 	commitsToDrain := int64(1 + len(f.ConnectorOffsets.OrZero())/maxSyncsInFlight)
 	stored := f.LastReplicatedOffset(row.Topic, row.Part).OrZero().Time
-	if stored > 0 && f.Model.SnapshotStartMs-stored > commitsToDrain*f.OffsetFlushDeadlineMs() {
+	if stored > 0 && f.ConnectorOffsets.Known() && f.Model.SnapshotStartMs-stored > commitsToDrain*f.OffsetFlushDeadlineMs() {
 		return false
 	}
 	return firstSyncsCache.PerFlow(f, areFirstSyncsArriving)

@@ -1,0 +1,119 @@
+package cmd
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/mm2doctor/mm2doctor/fixtures/support/meter"
+	"github.com/mm2doctor/mm2doctor/formatters"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+)
+
+// paddedTopicBytes is the size of each internal topic, beside which all other responses are negligible.
+const paddedTopicBytes = 2 << 20
+
+type meteredCluster struct {
+	meter.Meter
+	t            *testing.T
+	broker       *kfake.Cluster
+	client       *kgo.Client
+	paddedTopics int
+}
+
+func (c *meteredCluster) check(err error) {
+	c.t.Helper()
+	if err != nil {
+		c.t.Fatal(err)
+	}
+}
+
+// startMeteredCluster has ten records in the first topic, of which billing has consumed some.
+func startMeteredCluster(t *testing.T, alias string, consumed int64, topics ...string) *meteredCluster {
+	c := &meteredCluster{t: t}
+	var err error
+	c.broker, err = kfake.NewCluster(kfake.NumBrokers(1), kfake.ClusterID(alias), kfake.ListenFn(c.Listen), kfake.SeedTopics(1, topics...))
+	c.check(err)
+	t.Cleanup(c.broker.Close)
+	c.client, err = kgo.NewClient(kgo.SeedBrokers(c.broker.ListenAddrs()...), kgo.DisableIdempotentWrite(), kgo.ProducerLinger(0),
+		kgo.ProducerBatchCompression(kgo.NoCompression()))
+	c.check(err)
+	t.Cleanup(c.client.Close)
+	for i := range int64(10) {
+		r := &kgo.Record{Topic: topics[0], Value: fmt.Append(nil, i), Timestamp: time.Unix(4e9+i, 0)}
+		c.check(c.client.ProduceSync(t.Context(), r).FirstErr())
+	}
+	offsets := kadm.OffsetsList{{Topic: topics[0], At: consumed, LeaderEpoch: -1}}.Offsets()
+	c.check(kadm.NewClient(c.client).CommitAllOffsets(t.Context(), "billing", offsets))
+	return c
+}
+
+func (c *meteredCluster) addPaddedTopic(topic string, key, value []byte) {
+	const records = 32
+	c.check(c.broker.CreateTopic(topic, 1, nil))
+	c.paddedTopics++
+	padding := []kgo.RecordHeader{{Value: make([]byte, paddedTopicBytes/records)}}
+	for range records {
+		c.check(c.client.ProduceSync(c.t.Context(), &kgo.Record{Topic: topic, Key: key, Value: value, Headers: padding}).FirstErr())
+	}
+}
+
+func startPaddedPair(t *testing.T) (a, b *meteredCluster, properties string) {
+	a, b = startMeteredCluster(t, "a", 5, "orders"), startMeteredCluster(t, "b", 1, "a.orders", "orders")
+	key, value, err := formatters.EncodeOffsetSync(mm2.OffsetSync{Topic: "orders"})
+	a.check(err)
+	a.addPaddedTopic("mm2-offset-syncs.b.internal", key, value)
+	key, value, err = formatters.EncodeCheckpoint(mm2.Checkpoint{Group: "billing", Topic: "a.orders", Upstream: 5, Downstream: 1})
+	b.check(err)
+	b.addPaddedTopic("a.checkpoints.internal", key, value)
+	key = []byte(`["MirrorSourceConnector",{"cluster":"a","partition":0,"topic":"orders"}]`)
+	b.addPaddedTopic("mm2-offsets.a.internal", key, []byte(`{"offset":9}`))
+	key = (&kmsg.OffsetCommitKey{Version: 1, Group: "billing", Topic: "a.orders"}).AppendTo(nil)
+	b.addPaddedTopic("__consumer_offsets", key, (&kmsg.OffsetCommitValue{Version: 3, Offset: 1}).AppendTo(nil))
+	key, value, err = formatters.EncodeHeartbeat(mm2.Heartbeat{Source: "a", Target: "b", Timestamp: time.Now().UnixMilli()})
+	b.check(err)
+	b.addPaddedTopic("heartbeats", key, value)
+
+	properties = filepath.Join(t.TempDir(), "mm2.properties")
+	text := fmt.Appendf(nil, "clusters=a,b\na->b.enabled=true\ntopics=orders\nsync.group.offsets.enabled=true\n"+
+		"a.bootstrap.servers=%s\nb.bootstrap.servers=%s\n", a.broker.ListenAddrs()[0], b.broker.ListenAddrs()[0])
+	a.check(os.WriteFile(properties, text, 0o600))
+	a.Take()
+	b.Take()
+	return a, b, properties
+}
+
+func TestCommandsReadInternalTopicsOnce(t *testing.T) {
+	t.Parallel()
+	for _, command := range []string{
+		"diagnose FILE --records",
+		"translate FILE",
+		"compare FILE",
+		"cutover check FILE --group billing --dir DIR",
+		"cutover run w FILE --group billing --dir DIR --yes --no-wait --quiet-period 40ms",
+		"follow FILE --once --dry-run",
+	} {
+		t.Run(command, func(t *testing.T) {
+			t.Parallel()
+			a, b, properties := startPaddedPair(t)
+			line := strings.NewReplacer("FILE", properties, "DIR", t.TempDir()).Replace(command + " --mm2-version 3.9.1")
+			if exitCode, out, errs := run(strings.Fields(line)...); exitCode != 0 {
+				t.Errorf("exit code %d\n%s%s", exitCode, out, errs)
+			}
+			for _, c := range []*meteredCluster{a, b} {
+				passes := float64(c.Take()) / paddedTopicBytes
+				if t.Logf("%.2f passes over %d topics", passes, c.paddedTopics); passes > float64(c.paddedTopics)+0.2 {
+					t.Fail()
+				}
+			}
+		})
+	}
+}
