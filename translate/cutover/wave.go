@@ -21,8 +21,8 @@ const SchemaVersion = 1
 // WaveFormat is the format version of a wave's file. In format 1, a group belongs to one wave, and the moves alternate
 // in direction. In format 2, a move may take only some of the wave's groups, be given up, or be rolled back. In format 3,
 // it may take only consumers, or only producers. Format 4 tells a group that has joined from one that has resumed,
-// and lists the Kafka Streams applications.
-const WaveFormat = 4
+// and lists the Kafka Streams applications. Format 5 adds unavoidable obstacles, and counts missing records.
+const WaveFormat = 5
 
 // Wave is a set of groups that move together, with the history of their moves. It holds no secrets.
 type Wave struct {
