@@ -169,6 +169,18 @@ func TestTruncatedLogThatHasGrownAgain(t *testing.T) {
 	l.expect("truncated", 12, changed)
 }
 
+func TestReplicaThatHasDeletedLess(t *testing.T) {
+	l := newTestLog(t)
+	l.editMetadata = func(t *Topic) { t.ID = "unchanged" }
+	l.write(10)
+	l.expect("first", 10, changed)
+	l.must(l.broker.DeleteRecords(topicName, 0, 5))
+	l.expect("retention", 0, changed)
+	l.recreate(10)
+	l.expect("a lower log start", 10, changed)
+	l.expect("idle", 0, grown)
+}
+
 func TestBrokerWithoutTopicIDs(t *testing.T) {
 	l := newTestLog(t)
 	l.editMetadata = func(t *Topic) { t.ID = "" }

@@ -98,6 +98,9 @@ func (p *cachedPartition) firstOverwritten() *recordMark {
 }
 
 func (p *cachedPartition) firstTombstone() *recordMark {
+	if !p.records.mayHaveTombstone {
+		return nil
+	}
 	for r := range p.records.since(p.log.Start) {
 		if r.Value == nil {
 			return new(markOf(r))

@@ -14,6 +14,8 @@ type recordRange struct {
 	maxBytes  int
 	closed    []chunk
 	open      chunkWriter
+
+	mayHaveTombstone bool
 }
 
 // openChunkShare is the part of maxBytes that the open chunk takes. A chunk spells out each of its keys, so large ones
@@ -27,6 +29,7 @@ func (rr *recordRange) emptyAt(offset int64) *recordRange {
 func (rr *recordRange) add(r *kafka.Record) {
 	rr.open.add(r)
 	rr.end = r.Offset + 1
+	rr.mayHaveTombstone = rr.mayHaveTombstone || r.Value == nil
 	if rr.open.size() >= rr.maxBytes/openChunkShare {
 		rr.closeChunk()
 		rr.evict()
@@ -42,6 +45,7 @@ func (rr *recordRange) closeChunk() {
 // prepend takes over a range that ends where this one begins.
 func (rr *recordRange) prepend(older *recordRange) {
 	older.closeChunk()
+	rr.mayHaveTombstone = rr.mayHaveTombstone || older.mayHaveTombstone
 	rr.from, rr.closed = older.from, append(older.closed, rr.closed...)
 	rr.evict()
 }

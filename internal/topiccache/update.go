@@ -32,7 +32,7 @@ type cachedPartition struct {
 
 func (p *cachedPartition) discard() {
 	p.records, p.newest = nil, nil
-	p.log.generation++
+	p.log = Log{generation: p.log.generation + 1}
 }
 
 // update fetches what the cache lacks from the given offsets on. It passes fetched records straight to fn where no cached
@@ -102,7 +102,9 @@ func (p *cachedPartition) add(r *kafka.Record) {
 
 // setBounds follows a complete fetch of the new records.
 func (p *cachedPartition) setBounds(start, end int64) {
-	if hasShrunk := end < p.records.end; hasShrunk {
+	hasShrunk := end < p.records.end
+	startsEarlier := start < p.log.Start // each replica applies retention by itself
+	if hasShrunk || startsEarlier {
 		empty := p.records.emptyAt(end)
 		p.discard()
 		p.records = empty
