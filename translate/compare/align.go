@@ -21,6 +21,7 @@ type partitionMatcher struct {
 	waitingSince   int64 // timestamp of the first unreplicated record
 	hasSuspectPair bool  // an out-of-order match may be false, because a log is compacted or was not read from offset 0
 	counts         RecordCounts
+	kept           keptPages
 }
 
 // offsetRange holds the lowest and highest offset, on one cluster, of the records that matched.

@@ -2,7 +2,7 @@
 //
 // Each source partition is read side by side with its target partition, and equal records are paired and discarded (align.go). Unpaired
 // records are sorted, on disk if necessary, and joined across the whole topic (join.go), so no count depends on the size of the look-ahead
-// window. The source is then read again to explain the remainder (duplicates.go, compaction.go), and whatever is left is classified
+// window. Parts of the source are read again to explain the remainder (duplicates.go, compaction.go), and whatever is left is classified
 // (classify.go).
 //
 // The package reads through the Cluster interface and contains no Kafka client or text layout. Anything unread or ambiguous makes the
@@ -12,6 +12,7 @@ package compare
 import (
 	"cmp"
 	"context"
+	"sync/atomic"
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
@@ -57,6 +58,7 @@ type sharedState struct {
 	source, target Cluster
 	space          *spill.Limits
 	limits         limits
+	keptRecords    atomic.Int64
 	waitUntil      time.Time
 }
 

@@ -50,6 +50,8 @@ func (t *topic) runMatchers(ctx context.Context, matchers []*partitionMatcher, i
 	c.unpaired, c.toList = unpairedSets{c.newSorter(), c.newSorter()}, c.newSorter()
 	for _, w := range matchers {
 		w.comparison, c.byNumber[w.partition.number] = c, w
+		w.kept.total, w.source.onPage = &t.keptRecords, w.keepIfCompacted
+		defer w.kept.release()
 	}
 	c.eachMatcher((*partitionMatcher).unreadOffsets, func(w *partitionMatcher) { w.matchInOrder(ctx) })
 	unpaired := c.unpaired.source.Len() + c.unpaired.target.Len()

@@ -7,7 +7,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
-// findDuplicates checks whether unmatched target records are duplicates. It rereads the source, since matched records are not kept.
+// findDuplicates checks whether unmatched target records are duplicates. It rereads the source around their timestamps.
 func (c *comparison) findDuplicates(ctx context.Context) {
 	if c.unpaired.target.Len() == 0 {
 		return
@@ -88,17 +88,6 @@ func (w *partitionMatcher) rereadSourceRanges(ctx context.Context, wanted func(t
 			w.readSource(ctx, zones[0].from, zones[n-1].to, give)
 		}
 		zones = zones[max(n, 1):]
-	}
-}
-
-func (w *partitionMatcher) readSource(ctx context.Context, from, to int64, give func(*search.Record)) {
-	for p := range w.source.pages(ctx, from, to, true) {
-		w.source.err = p.err
-		for i := range p.records {
-			if !p.records[i].HasFlags(search.TransactionMarker) {
-				give(&p.records[i])
-			}
-		}
 	}
 }
 

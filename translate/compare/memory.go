@@ -14,6 +14,7 @@ const (
 	maxMatcherBytes   = 44 << 20 // the buffers of all partitions being read
 	maxLargePageBytes = 16 << 20 // additional buffers, for fetches with more than pageRecords records
 	maxUnpairedRows   = 1 << 17  // beyond this total, all topics sort on disk
+	maxKeptRecords    = 1 << 19  // 24 MB of fingerprints, of all compacted source partitions
 
 	// maxStartedBytes and maxStarted limit the topics in progress, by estimated memory and by number. More topics are
 	// started than can be read at once, so that their offset lookups overlap the reading of others. Starting all topics

@@ -78,6 +78,7 @@ func (l partitionLog) fetchBytes(offsets int64) int {
 type page struct {
 	records       []search.Record
 	from, next    int64
+	bytes         int64 // of the records, compressed
 	neededRecords int64 // if the buffer was too small for the fetch, a capacity that is enough; otherwise 0
 	err           error
 }
@@ -99,6 +100,7 @@ func (l partitionLog) page(ctx context.Context, from, to int64, bytes int, commi
 		p.next, p.neededRecords = records[n-1].Offset+1, p.next-from
 	}
 	p.records = records[:sort.Search(len(records), func(i int) bool { return records[i].Offset >= to })]
+	p.bytes = int64(len(p.records)) * recordBytes
 	return p
 }
 

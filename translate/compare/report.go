@@ -234,6 +234,13 @@ func (r *Report) IsNothingMissing() bool {
 	return r.Counts.Sum(Missing, MissingFromSample, NotYetReplicated, Undecided) == 0 && len(r.InconclusiveReasons) == 0 && !slices.ContainsFunc(r.Topics, isUnchecked)
 }
 
+// LacksRecords reports whether the target is known to lack a source record as it was produced. Undecided and unread
+// records show neither this nor that nothing is missing.
+func (r *Report) LacksRecords() bool {
+	lacksTopic := slices.ContainsFunc(r.Topics, func(t TopicResult) bool { return t.TargetTopicMissing })
+	return lacksTopic || r.Counts.Sum(Missing, MissingFromSample, Modified, NotYetReplicated) > 0
+}
+
 // UnchangedFields returns the compared record fields that the replicator did not modify in any record listed in the report.
 func (r *Report) UnchangedFields() search.RecordFields {
 	kept := AllFields

@@ -26,6 +26,7 @@ type stream struct {
 	pendingFetch chan page        // nil unless a fetch into buffer has been started
 	allowance    *pageAllowance
 	readOffsets  *atomic.Int64 // for the progress line; may be nil
+	onPage       func(page)    // is called for each page that was added; may be nil
 
 	records             int64
 	identical           int64 // records that equal a recent one in the compared fields
@@ -45,12 +46,17 @@ type timeRange struct {
 	to     int64
 	oldest int64
 	newest int64
+	bytes  int64
 }
 
 const (
-	noLimit          = math.MaxInt64
-	recentIDs        = 4096
-	timeRangeOffsets = 32768
+	noLimit   = math.MaxInt64
+	recentIDs = 4096
+
+	// A time range is fetched again as a whole, so it begins with about one fetch. Each is a little larger than the one
+	// before, which keeps the list short: a partition of 100 GB has 3,500.
+	firstTimeRangeBytes  = maxPageBytes / 2
+	timeRangeGrowthBytes = 16 << 10
 )
 
 func newStream(l partitionLog, b search.Bounds, parts search.RecordFields, from, limit int64) *stream {
@@ -183,6 +189,9 @@ func (s *stream) add(p page) {
 	s.noteCompactionGap(expected, p.next)
 	s.ahead, s.next = s.store, p.next
 	s.oldest, s.newest = min(s.oldest, times.oldest), max(s.newest, times.newest)
+	if s.onPage != nil {
+		s.onPage(p)
+	}
 }
 
 // noteCompactionGap records that the log has no records in [from, to). An empty range is ignored.
@@ -198,7 +207,7 @@ func (s *stream) timeRangeFor(p page) *timeRange {
 		s.timeRanges = append(s.timeRanges, timeRange{from: p.from, oldest: math.MaxInt64, newest: math.MinInt64})
 	}
 	last := &s.timeRanges[len(s.timeRanges)-1]
-	last.to = max(last.to, p.next)
+	last.to, last.bytes = max(last.to, p.next), last.bytes+p.bytes
 	return last
 }
 
@@ -208,7 +217,7 @@ func (s *stream) startsNewTimeRange(p page) bool {
 		return true
 	}
 	last := s.timeRanges[len(s.timeRanges)-1]
-	return p.from == last.to && p.from-last.from >= timeRangeOffsets
+	return p.from == last.to && last.bytes >= firstTimeRangeBytes+int64(len(s.timeRanges))*timeRangeGrowthBytes
 }
 
 // fillRecord stores r with its fingerprint in out, and counts it as identical if a recent record has the same

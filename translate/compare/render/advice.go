@@ -13,7 +13,7 @@ import (
 func statusWordOf(r *compare.Report) (string, term.Style) {
 	switch r.Verdict {
 	case compare.VerdictDifferent:
-		if r.IsNothingMissing() && r.Counts[compare.Modified] == 0 {
+		if !r.LacksRecords() {
 			return "DEGRADED", term.StyleWarning
 		}
 		return "BROKEN", term.StyleError

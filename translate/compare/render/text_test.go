@@ -53,3 +53,19 @@ func TestReadCommittedIsAdvisedOnlyIfNotSet(t *testing.T) {
 		}
 	}
 }
+
+func TestUndecidedRecordsDoNotMakeDuplicatesBroken(t *testing.T) {
+	for status, want := range map[compare.RecordStatus]string{
+		compare.Duplicated:        "DEGRADED",
+		compare.Missing:           "BROKEN",
+		compare.MissingFromSample: "BROKEN",
+		compare.Modified:          "BROKEN",
+	} {
+		counts := compare.RecordCounts{compare.Same: 20, compare.Undecided: 5, status: 2}
+		topic := compare.TopicResult{Verdict: compare.VerdictDifferent, Counts: counts, InconclusiveReasons: []string{"identical"}}
+		got := textLines(t, &compare.Report{Verdict: topic.Verdict, Counts: counts, Topics: []compare.TopicResult{topic}})[0]
+		if !strings.HasPrefix(got, want) || !strings.Contains(got, "not fully checked") || strings.Contains(got, "nothing is missing") {
+			t.Errorf("%s: got %q, want %s with the doubt", status, got, want)
+		}
+	}
+}
