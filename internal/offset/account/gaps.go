@@ -32,6 +32,9 @@ type gap struct {
 	// withEdges is Range plus the offsets at both ends that hold nothing for a consumer: transaction markers, aborted
 	// records and offsets that compaction has emptied.
 	withEdges proof.Range
+	// hasOverrun is set if some records of the gap are taken to come from beyond its origins, up to the end of overrun.
+	hasOverrun bool
+	overrun    overrun
 
 	// hasTargetOnly is set if the record at firstTargetOnly is known not to come from the source.
 	hasTargetOnly   bool
@@ -99,6 +102,9 @@ func (s *Survey) findGaps(paired *proof.Ledger) []gap {
 	}
 	next.isTail = true
 	add(proof.OffsetPair{Source: s.Source.End, Target: s.Target.End})
+	for i, g := range gaps {
+		gaps[i].overrun = s.possibleOverrun(g, gaps[i+1:])
+	}
 	return gaps
 }
 
@@ -203,12 +209,20 @@ func (s *Survey) isSurplusCompactedAway(g gap) bool {
 }
 
 // plausibleOrigins returns the source offsets that the unmatched target range g holds if the replicator did not restart
-// within it.
+// before its end.
 func (s *Survey) plausibleOrigins(g gap) proof.Range {
 	if g.isTail && !g.isHead { // the replicator may lag
 		return s.nextOrigins(g, g.Len())
 	}
-	return g.origins
+	return g.withOverrun(g.origins)
+}
+
+// withOverrun extends a source range to the records that the replicator had reached in g before it restarted.
+func (g gap) withOverrun(origins proof.Range) proof.Range {
+	if g.hasOverrun {
+		origins.End = max(origins.End, g.overrun.end)
+	}
+	return origins
 }
 
 // nextOrigins returns the source range that holds the given number of records, counted from the first source offset
@@ -239,7 +253,7 @@ func (s *Survey) possibleOrigins(g gap) proof.Range {
 	if g.isRewind() && s.targetIsCompacted { // the emptied offsets after the gap held repeated records too
 		r.Start = max(0, r.Start-(g.withEdges.End-g.End))
 	}
-	return r
+	return g.withOverrun(r)
 }
 
 // unmatched returns up to limit target records in r that equal none of the source records read so far. A negative limit

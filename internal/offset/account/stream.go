@@ -30,7 +30,11 @@ func (s *Survey) unreadPartsOf(g gap) []proof.Range {
 
 // stream compares the unread gaps window by window, oldest first, and keeps only what the ledger needs. It ends at the
 // first record that holds all groups back.
-func (s *Survey) stream(_ []gap, needed proof.Range) {
+func (s *Survey) stream(gaps []gap, needed proof.Range) {
+	// A refusal would end the stream and enter the ledger, so it must be certain first.
+	if s.readSecondPasses(gaps, needed); s.hasReadMore || s.err != nil {
+		return
+	}
 	needed.Start = max(needed.Start, s.StreamFrom)
 	total := s.account.unreadIn(needed, s.consumedBelow)
 	if total.Target == 0 || !s.KeepsProgress && !permits(s.Affords, total.Source, total.Target) {
@@ -125,7 +129,7 @@ func (s *Survey) compareWindow(g gap, window proof.Range) (next int64) {
 		gaps := slices.DeleteFunc(slices.Clone(s.account.gaps), func(x gap) bool {
 			return x.isSettled || x.Start < window.Start || x.End > window.End
 		})
-		s.takeFirstStep(gaps, window, s.compareIfSmall, s.narrowSuspicious)
+		s.takeFirstStep(gaps, window, s.compareIfSmall, s.narrowSuspicious, s.readSecondPasses)
 		if !s.hasReadMore && !s.account.needsWholeLogs {
 			s.identify(nil, window) // the last pair may be the last source record that was read
 		}

@@ -22,8 +22,8 @@ func (s *Survey) scansOf(r proof.Range) ledger.Scans {
 	return scans
 }
 
-// findOtherWriters notes in g the first record that is known not to come from the source, and whether its batches give
-// reason for doubt.
+// findOtherWriters notes in g the first record that is known not to come from the source, whether its batches give
+// reason for doubt, and whether a restart explains records that look like another producer's.
 func (s *Survey) findOtherWriters(g *gap, checker *proof.Checker) {
 	note := func(offset int64, isToldByWriter bool) {
 		if g.Contains(offset) && (!g.hasTargetOnly || offset <= g.firstTargetOnly) {
@@ -35,6 +35,7 @@ func (s *Survey) findOtherWriters(g *gap, checker *proof.Checker) {
 			note(offsets[i], false)
 		}
 	}
+	g.hasOverrun = s.isExplainedByOverrun(*g, checker)
 	g.firstRefused, g.wasRefused = s.firstStandingDoubt(*g, checker)
 	if g.Len() == 0 || !s.judgesWriters() {
 		return
