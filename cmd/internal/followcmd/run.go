@@ -59,7 +59,7 @@ func runFollow(ctx context.Context, o *followOptions) error {
 	defer opened.close()
 	s, flows := opened.session, opened.flows
 	for i := range flows {
-		flows[i].monitor = &follow.Monitor{Flow: flows[i].name, Interval: o.Interval, Now: o.Now}
+		flows[i].monitor = &follow.Monitor{Flow: flows[i].name, Interval: o.Interval, Now: o.Now, HeldBack: o.Pacers.Waited}
 		if saved.Find(flows[i].name) == nil {
 			o.recallOrigins(config.Origins, flows[i], len(flows) > 1)
 		}
@@ -89,7 +89,7 @@ func (o *followOptions) serveAndWatch(ctx context.Context, s *session.Session, f
 	for _, f := range flows {
 		monitors = append(monitors, f.monitor)
 	}
-	server := &watch.Server{WriteOwnMetrics: monitors.WriteMetrics, Health: monitors.Health}
+	server := &watch.Server{WriteOwnMetrics: monitors.WriteMetrics, Health: monitors.Health, Pacers: o.Pacers}
 	if o.Listen != "" && !o.Once && len(s.Flows()) > 0 {
 		s.Progress, s.Request.Progress = func(string) {}, func(string) {}
 		// Offset syncs alone are too coarse to confirm the offsets that follow commits, so the diagnosis compares
@@ -102,6 +102,7 @@ func (o *followOptions) serveAndWatch(ctx context.Context, s *session.Session, f
 		server.Watcher = watch.New(watch.Config{
 			Interval: watch.DefaultInterval,
 			Diagnose: diagnosis,
+			HeldBack: o.Pacers.Waited,
 			Now:      o.Now,
 			Sleep:    session.Sleep,
 			Open:     o.reopenAfter(s),
