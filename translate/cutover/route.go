@@ -85,6 +85,7 @@ func newRoute(ctx context.Context, q *Request, w *Wave, waves []*Wave) (*route, 
 	if q.Planning.Ledgers == nil { // the plan in the downtime must not read again what the readiness check has read
 		q.Planning.Ledgers = &fetch.Ledgers{}
 	}
+	q.Planning.Records = cmp.Or(q.Planning.Records, &fetch.RecordStore{Now: time.Now})
 	r := &route{Request: q, wave: w, waves: waves, staleEpochs: map[planner.CommittedEpoch]bool{}}
 	if w.Flow == "" {
 		id, err := r.selectFlow(ctx)

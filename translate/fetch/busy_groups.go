@@ -24,7 +24,7 @@ func (l *locator) translateBusy(p *partitionPair, history *ranges.BoundedSyncHis
 		return
 	}
 	nearby := history.SyncsAround(commits)
-	finder := search.NewLocator(src, dst, nearby.KeptSyncs(), p.matchOptions())
+	finder := search.NewLocator(src, dst, nearby.KeptSyncs(), p.matchOptions(src, dst))
 	var found proposedOffsets
 	for _, i := range busy {
 		// The single syncs are kept only for the newest offsets. For older ones, the index knows how far apart they were.

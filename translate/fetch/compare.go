@@ -214,9 +214,8 @@ func (l *locator) compare(ctx context.Context, p *partitionPair, cacheSize int, 
 	dst := l.newReader(ctx, p.to, cacheSize, p.dst.Bounds, m)
 	sizeOf := func(from, to int64) int64 { return src.cache.sizes.bytesOf(from) + dst.cache.sizes.bytesOf(to) }
 	isLarge := false
-	o := p.matchOptions()
+	o := p.matchOptions(src, dst)
 	o.LimitReadsOnceFound = l.opts.LimitReadsOnceFound
-	o.RecordBytes = func() int64 { return max(sizeOf(1, 0), sizeOf(0, 1)) }
 	o.FitsBudget = func(from, to int64) bool {
 		return m.affords(sizeOf(from, to))
 	}

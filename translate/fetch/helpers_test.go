@@ -86,13 +86,14 @@ type testFlow struct {
 
 // flowSpec describes the records of a testFlow.
 type flowSpec struct {
-	partitions int32
-	records    int     // per partition
-	every      int     // records between offset syncs
-	thin       float64 // fraction of source records missing on the target, as after filtering or source compaction
-	payload    func(r *rand.Rand, i int) []byte
-	twin       bool // interleave offset syncs of another setup
-	noSyncs    bool
+	partitions      int32
+	records         int     // per partition
+	every           int     // records between offset syncs
+	thin            float64 // fraction of source records missing on the target, as after filtering or source compaction
+	payload         func(r *rand.Rand, i int) []byte
+	twin            bool // interleave offset syncs of another setup
+	noSyncs         bool
+	hasOnlyReplicas bool // the target does not begin with other records
 }
 
 func unique(_ *rand.Rand, i int) []byte { return fmt.Appendf(nil, "payload-%d", i) }
@@ -114,7 +115,7 @@ func mirror(t testing.TB, seed uint64, s flowSpec, opts ...kfake.Opt) *testFlow 
 		truth := make([]int64, 0, s.records+1)
 		var down int64
 		// Start with target-only records, so that source and target offsets differ. The requests ignore them.
-		for range int(p) + 3 {
+		for n := int32(0); n < p+3 && !s.hasOnlyReplicas; n++ {
 			bs = append(bs, &kgo.Record{Topic: "a.orders", Partition: p, Value: []byte("earlier"), Timestamp: base.Add(-time.Hour)})
 			down++
 		}

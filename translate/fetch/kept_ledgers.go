@@ -171,7 +171,7 @@ func (ls *Ledgers) lend(ctx context.Context, l *locator, versionOf versionLookup
 			p.consumed = k.consumedOfEarlierTopics(cmp.Or(versionOf(p.from).TopicID, k.source.TopicID), targetEnd)
 		}
 		if isChecked && sourceEnd >= k.source.End && targetEnd >= k.target.End {
-			p.savedEntries = k.savedEntries
+			p.savedEntries, p.savedEnds = k.savedEntries, proof.OffsetPair{Source: k.source.End, Target: k.target.End}
 		}
 		// One that a later check may confirm only gains doubts, since it may know records that the source has deleted.
 		if isChecked || !k.isCheckable() {

@@ -31,6 +31,7 @@ type partitionPair struct {
 	ledger        *ledger.Partition
 	consumed      statefile.Consumptions // of earlier source topics with the same name
 	savedEntries  []*statefile.Entry     // the state file's translations, if both logs are intact
+	savedEnds     proof.OffsetPair       // of the logs, when savedEntries were last checked
 	epochStarts   []int64                // of the log that the records were produced to
 	lacksEpochs   bool                   // a request for them has failed
 	localFrom     int64                  // the target offset from which neither log needs its remote tier
@@ -56,12 +57,21 @@ func (p *partitionPair) locator() ranges.OffsetLocator {
 	return nil
 }
 
-func (p *partitionPair) matchOptions() search.Options {
+func (p *partitionPair) matchOptions(src, dst *partitionReader) search.Options {
 	topics := p.syncs.Topics
 	topics.IsFiltered = topics.IsFiltered || p.lacksEpochs // either way, ranges must be compared although they balance
-	return search.Options{Isolation: p.syncs.Isolation, HasOtherProducers: p.syncs.HasSameTopicName, Reverse: p.syncs.IsFailback,
-		Replication: p.syncs.Replication, Verified: p.verified, Topics: topics, Ledger: p.ledger, EpochStarts: p.epochStarts,
-		StreamFrom: p.localFrom}
+	return search.Options{
+		Isolation:         p.syncs.Isolation,
+		HasOtherProducers: p.syncs.HasSameTopicName,
+		Reverse:           p.syncs.IsFailback,
+		Replication:       p.syncs.Replication,
+		Verified:          p.verified,
+		Topics:            topics,
+		Ledger:            p.ledger,
+		EpochStarts:       p.epochStarts,
+		StreamFrom:        p.localFrom,
+		RecordBytes:       func() int64 { return max(src.cache.sizes.bytesOf(1), dst.cache.sizes.bytesOf(1)) },
+	}
 }
 
 func groupByPair(ps []planner.TranslationRequest) []*partitionPair {

@@ -86,7 +86,7 @@ func (l *locator) translateVerified(ctx context.Context, p *partitionPair, syncs
 		newest = syncs.Newest()
 	}
 	// With only the newest offset syncs, a proof may fail that a full search would find.
-	finder := search.NewLocator(src, dst, newest, p.matchOptions())
+	finder := search.NewLocator(src, dst, newest, p.matchOptions(src, dst))
 	var found proposedOffsets
 	for _, i := range p.indexes {
 		if pos := &l.positions[i]; pos.Offset >= 0 && len(pos.CompareOffsets) == 0 && m.failure == nil {

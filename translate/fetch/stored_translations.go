@@ -19,6 +19,9 @@ const reusableAssumptions = proof.AssumeDeletedOriginsConsumed | proof.AssumeOnl
 // recallStored checks the state file's translations in a partition, without reading records. One that a search could not
 // improve becomes the result. The others are kept in case the read budget runs out.
 func (l *locator) recallStored(p *partitionPair) {
+	if hasShrunk := p.src.End < p.savedEnds.Source || p.dst.End < p.savedEnds.Target; hasShrunk {
+		p.savedEntries = nil
+	}
 	if len(p.savedEntries) == 0 || !p.allowsStoredTranslations() {
 		return
 	}

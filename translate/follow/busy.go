@@ -59,7 +59,7 @@ func (g *group) noteRest(now time.Time) {
 func (f *Follower) toleranceFor(x *planner.TranslationRequest) *planner.Tolerance {
 	g := f.groups[x.Group]
 	t := g.translationFor(x.From.Topic, x.From.Partition)
-	if t == nil || t.pace.advance < busyAdvance || !f.isStillValid(t) || !f.hasSameTopics(t, x.To.Topic) {
+	if t == nil || t.pace.advance < busyAdvance || !t.isCurrent || !f.hasSameTopics(t, x.To.Topic) {
 		return nil
 	}
 	advance := x.Offset - t.Offset

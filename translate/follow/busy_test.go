@@ -115,3 +115,15 @@ func TestTruncationAdvancesNoBusyGroupPastNewRecords(t *testing.T) {
 		}
 	}
 }
+
+func TestBusyGroupWithAStaleEpochCostsNoRead(t *testing.T) {
+	w, f := beginBusy(t)
+	w.a.ShufflePartitionLeaders()
+	w.a.dial()
+	for range 4 {
+		w.grow()
+		f.after(4 * time.Second)
+	}
+	w.grow()
+	f.expect(4, "billing", StateBusy, 2291)
+}

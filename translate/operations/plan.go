@@ -41,7 +41,8 @@ type Options struct {
 	MatchFields []string         // the parts of a record that the replicator preserves; implies ByContent
 	Budget      fetch.ReadBudget // limits the fetching of user records
 
-	// These are passed on as fetch.Options. Several Planners may share the Ledgers.
+	// These are passed on as fetch.Options. Several Planners may share the Ledgers and the Records.
+	Records         *fetch.RecordStore
 	Ledgers         *fetch.Ledgers
 	KeepsProgress   bool
 	ComparisonBytes *atomic.Int64
@@ -231,7 +232,7 @@ func (p *Planner) locate(ctx context.Context, ps []planner.TranslationRequest, l
 	if !p.session.IsLive() {
 		return planner.TranslateOffline(p.snap, ps), nil
 	}
-	opts := fetch.Options{CompareRecords: !p.opts.NoRecords, Budget: limit, Progress: p.session.Progress}
+	opts := fetch.Options{CompareRecords: !p.opts.NoRecords, Budget: limit, Progress: p.session.Progress, Records: p.opts.Records}
 	opts.Ledgers, opts.KeepsProgress, opts.ComparisonBytes = p.opts.Ledgers, p.opts.KeepsProgress, p.opts.ComparisonBytes
 	older := planner.NewSnapshotSyncs(p.opts.SavedSnapshot, p.snap)
 	if p.opts.SavedSnapshot != nil {

@@ -68,7 +68,7 @@ func (s *search) run() (candidate, error) {
 			s.fail(s.tryReverseGuesses(s.committed, s.width, s.try))
 		case !best.FoundFirstUnconsumed, n == 0:
 			s.fail(s.tryGuesses(s.committed, s.width, s.try))
-		case n == len(widths)-1, s.options.LimitReadsOnceFound && n > 1 && !s.mayFindLaterPass():
+		case n == len(widths)-1, s.options.LimitReadsOnceFound && s.isCostly(2*s.width) && !s.mayFindLaterPass():
 		default:
 			from, to := best.span.from, best.span.to
 			s.try(s.clip(rangePair{offsetPair{from.source - s.width, from.target - s.width}, offsetPair{to.source + s.width, to.target + s.width}}, s.width))

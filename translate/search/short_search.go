@@ -38,7 +38,7 @@ func (l *Locator) allowsShortSearch(committed int64) bool {
 	}
 	newest := p.Syncs[len(p.Syncs)-1]
 	isRepeating := slices.ContainsFunc(p.Syncs, func(s align.Sync) bool { return s.Source > newest.Source })
-	return !isRepeating && !l.options.Verified.isAdvancingSlowly(committed)
+	return !isRepeating && !l.isAdvancingSlowly(committed)
 }
 
 // shortRanges returns the ranges in which a commit should lie, counted from the offset syncs on both sides of it.

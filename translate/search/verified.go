@@ -1,18 +1,16 @@
 package search
 
 import (
+	"cmp"
+
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/translate/search/align"
 )
 
 const (
 	// maxExtension is the most offsets that are read to extend a verified range (a range of source offsets whose exact
-	// translations are known). Beyond that, a new search from the nearest offset sync reads less, so that reads do not
-	// grow with a topic's throughput.
+	// translations are known). Beyond that, a new search from the nearest offset sync reads less.
 	maxExtension = 1024
-	// lookAhead is how many source offsets beyond the end of a verified range an extra offset is translated for a
-	// lagging group. The group's next commits then lie between two proved offsets.
-	lookAhead = maxExtension / 2
 	// searchesAfterFailure is how many searches must run after a verified range could not be extended, before that is
 	// tried again. The cause, such as compaction, tends to last.
 	searchesAfterFailure = 16
@@ -35,15 +33,23 @@ type VerifiedRanges struct {
 // ForgetResults makes the next check look at the ranges that earlier ones have only assumed.
 func (v *VerifiedRanges) ForgetResults() { v.proofs = earlierProofs{} }
 
+// longestExtension is maxExtension, or about 400 kB of large records.
+func (l *Locator) longestExtension() int64 { return cmp.Or(16*l.shortWidth(), maxExtension) }
+
+// lookAhead is how many source offsets beyond the end of a verified range an extra offset is translated for a lagging
+// group. The group's next commits then lie between two proved offsets.
+func (l *Locator) lookAhead() int64 { return l.longestExtension() / 2 }
+
 // isAdvancingSlowly reports whether an earlier round has translated a commit just below this one. A verified range then
-// serves the next commits, and only a usual search can begin one. v may be nil.
-func (v *VerifiedRanges) isAdvancingSlowly(committed int64) bool {
+// serves the next commits, and only a usual search can begin one.
+func (l *Locator) isAdvancingSlowly(committed int64) bool {
+	v := l.options.Verified
 	if v == nil {
 		return false
 	}
 	earlier := v.proofs.best(committed)
 	advance := committed - earlier.Commit
-	return earlier.Level != "" && 0 < advance && advance < widths[0]
+	return earlier.Level != "" && 0 < advance && advance < l.lookAhead()/2
 }
 
 // ProposeIfVerified proposes the translation of an offset that lies in or just above a verified range, a range of
@@ -80,7 +86,7 @@ func (l *Locator) gapAt(committed int64) (from, to proof.OffsetPair, isNear bool
 		return from, to, false
 	}
 	from, to, hasRange := v.Gap(p, committed)
-	return from, to, hasRange && committed-from.Source < lookAhead && from.Source >= p.Source.Start && from.Target >= p.Target.Start
+	return from, to, hasRange && committed-from.Source < l.lookAhead() && from.Source >= p.Source.Start && from.Target >= p.Target.Start
 }
 
 // proposeByRanges is ProposeIfVerified, but also serves a group that advances slowly, far from the log end. For such a
@@ -91,24 +97,24 @@ func (l *Locator) proposeByRanges(committed int64) (*Proposal, error) {
 		return a, err
 	}
 	from, to, isNear := l.gapAt(committed)
-	if !isNear || to.Target-from.Target <= maxExtension || len(l.syncs) == 0 {
+	if !isNear || to.Target-from.Target <= l.longestExtension() || len(l.syncs) == 0 {
 		return nil, nil
 	}
-	if _, err := l.search(min(from.Source+lookAhead, l.partition.Source.End), toLogEnds); err != nil {
+	if _, err := l.search(min(from.Source+l.lookAhead(), l.partition.Source.End), toLogEnds); err != nil {
 		return nil, err
 	}
 	return l.ProposeIfVerified(committed)
 }
 
 // extendVerifiedRange compares the records that follow the last verified range at or below a committed offset, in order
-// to extend that range. It does nothing if that takes more than maxExtension target offsets.
+// to extend that range. It does nothing if that takes more than longestExtension target offsets.
 func (l *Locator) extendVerifiedRange(committed int64) error {
 	v := l.options.Verified
 	from, to, isNear := l.gapAt(committed)
-	if !isNear || to.Target-from.Target > maxExtension {
+	if !isNear || to.Target-from.Target > l.longestExtension() {
 		return nil
 	}
-	source, err := v.fields.window(l.source, from.Source, min(to.Source, from.Source+4*maxExtension)) // allow for markers and aborted records
+	source, err := v.fields.window(l.source, from.Source, min(to.Source, from.Source+4*l.longestExtension())) // allow for markers and aborted records
 	if err != nil {
 		return err
 	}

@@ -151,7 +151,7 @@ func TestLaggingGroupReadsAhead(t *testing.T) {
 	s, v := plainReplication(20_000), &earlierRounds{}
 	translateCounting(t, s, v, 20_000, 1000)
 	translateCounting(t, s, v, 20_000, 1010)
-	for committed := int64(1020); committed < 1000+lookAhead; committed += 10 {
+	for committed := int64(1020); committed < 1000+maxExtension/2; committed += 10 {
 		if got := translateCounting(t, s, v, 20_000, committed); got != 0 {
 			t.Fatalf("offset %d: read %d records", committed, got)
 		}

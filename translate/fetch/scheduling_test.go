@@ -1,0 +1,40 @@
+package fetch
+
+import (
+	"encoding/binary"
+	"math/rand/v2"
+	"slices"
+	"testing"
+
+	"github.com/mm2doctor/mm2doctor/translate/planner"
+)
+
+func incompressible(r *rand.Rand, _ int) (value []byte) {
+	for range 256 {
+		value = binary.BigEndian.AppendUint64(value, r.Uint64())
+	}
+	return value
+}
+
+// Each partition has 600 kB on each cluster, and the commit in a higher one lies further above its offset sync.
+func TestShortBudgetFinishesTheSearchesThatSaveMost(t *testing.T) {
+	const partitions, budget = 12, 3 << 20
+	w := mirror(t, 1, flowSpec{partitions: partitions, records: 300, every: 100, payload: incompressible, hasOnlyReplicas: true})
+	var requests []planner.TranslationRequest
+	for p := range int32(partitions) {
+		requests = append(requests, w.position("g", p, int64(110+5*p)))
+	}
+	answers, stats := locate(t, w, requests, Options{CompareRecords: true, Budget: ReadBudget{Bytes: budget}})
+	firstFound := slices.IndexFunc(answers, func(a planner.TranslationResult) bool { return a.RecordMatch != nil })
+	if firstFound <= 0 || firstFound > partitions-2 {
+		t.Fatalf("the searches reach down to partition %d", firstFound)
+	}
+	for p := firstFound; p < partitions; p++ {
+		if found := answers[p].RecordMatch; found == nil || found.Offset != requests[p].Offset {
+			t.Errorf("partition %d: %+v", p, found)
+		}
+	}
+	if read := stats.UsageByCluster["a"].Bytes + stats.UsageByCluster["b"].Bytes; read > budget+budget/4 {
+		t.Errorf("read %d bytes", read)
+	}
+}
