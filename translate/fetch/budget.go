@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"sync/atomic"
 	"time"
+
+	"github.com/mm2doctor/mm2doctor/internal/wire"
 )
 
 // ReadBudget limits how much is read from user topics, across both clusters. Zero means unlimited. Offset syncs and log end offsets do not
@@ -15,6 +17,8 @@ type ReadBudget struct {
 	// BytesPerPartition raises Bytes for a job with many partitions, each of which needs at least a few record batches.
 	BytesPerPartition int64
 	Time              time.Duration
+	// HeldBack is how long fetches may wait for the rate limit or a quota, for a caller that goes on in its next round.
+	HeldBack time.Duration
 
 	spent int64 // bytes already used by an earlier call, such as FindTargetTopics
 }
@@ -26,6 +30,9 @@ type budgetTracker struct {
 	spare    atomic.Int64 // bytes of their shares that finished searches have not used
 	timedOut atomic.Bool
 	searches *admission
+
+	// heldBack has a function for each cluster, which returns how long its fetches have waited under this budget.
+	heldBack []func() time.Duration
 }
 
 // newTracker starts the clock of the read budget, for a job with this many source partitions.
@@ -37,17 +44,48 @@ func (b ReadBudget) newTracker(partitions int) *budgetTracker {
 	return x
 }
 
+// watchWaitsOf makes a client's waits from now on count towards ReadBudget.HeldBack.
+func (b *budgetTracker) watchWaitsOf(c *wire.Client) {
+	before := c.HeldBack()
+	b.heldBack = append(b.heldBack, func() time.Duration { return c.HeldBack() - before })
+}
+
+// waitLeft returns how much longer fetches may be held back.
+func (b *budgetTracker) waitLeft() time.Duration {
+	if b.limits.HeldBack <= 0 {
+		return noLimit
+	}
+	left := b.limits.HeldBack
+	for _, waited := range b.heldBack {
+		left = min(left, b.limits.HeldBack-waited())
+	}
+	return left
+}
+
+// timeLeft returns the least time after which the budget's time may have run out.
+func (b *budgetTracker) timeLeft() time.Duration {
+	if b.limits.Time <= 0 {
+		return b.waitLeft()
+	}
+	return min(b.waitLeft(), b.limits.Time-time.Since(b.begun))
+}
+
 // withTimeLimit returns a context that is canceled when the budget's time runs out, which aborts hanging requests.
 func (b *budgetTracker) withTimeLimit(ctx context.Context) (context.Context, context.CancelFunc) {
+	const shortestSleep = 5 * time.Millisecond
 	ctx, cancel := context.WithCancelCause(ctx)
-	if b.limits.Time <= 0 {
-		return ctx, func() { cancel(nil) }
-	}
-	t := time.AfterFunc(b.limits.Time-time.Since(b.begun), func() {
+	go func() {
+		for left := b.timeLeft(); left > 0; left = b.timeLeft() {
+			select {
+			case <-ctx.Done():
+				return
+			case <-time.After(max(left, shortestSleep)):
+			}
+		}
 		b.timedOut.Store(true)
 		cancel(errBudgetTimeout)
-	})
-	return ctx, func() { t.Stop(); cancel(nil) }
+	}()
+	return ctx, func() { cancel(nil) }
 }
 
 var errBudgetTimeout = errors.New("the time limit of the read budget was reached")
@@ -55,6 +93,8 @@ var errBudgetTimeout = errors.New("the time limit of the read budget was reached
 // exhausted describes the limit that has been reached, or returns "" if there is budget left.
 func (b *budgetTracker) exhausted() string {
 	switch {
+	case b.timedOut.Load() && b.waitLeft() <= 0:
+		return "--read-rate or a quota allows no more reading in this round"
 	case b.timedOut.Load():
 		return fmt.Sprintf("the read budget of %v is exhausted", b.limits.Time)
 	case b.limits.Bytes > 0 && b.spent.Load() >= b.limits.Bytes:

@@ -134,6 +134,7 @@ func (l *locator) beginReading(ctx context.Context, partitions int) (context.Con
 		for alias, c := range l.clusters {
 			if c.Client != nil {
 				l.fetchers[alias] = &fetcher{client: c.Client, used: &usageCounters{}, budget: l.budget}
+				l.budget.watchWaitsOf(c.Client)
 				c.Client.LongestWaitWithoutProgress() // forget the stalls of earlier rounds
 			}
 		}

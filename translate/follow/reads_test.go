@@ -284,3 +284,20 @@ func TestBatchIsFetchedAgainOnlyIfItMayHaveChanged(t *testing.T) {
 		}
 	}
 }
+
+func TestThrottledRoundEndsLongBeforeItsBudget(t *testing.T) {
+	w, f := begin(t, careful)
+	w.a.ControlKey(int16(kmsg.Fetch), func(r kmsg.Request) (kmsg.Response, error, bool) {
+		w.a.KeepControl()
+		isForUsers := r.(*kmsg.FetchRequest).Topics[0].Topic == "orders"
+		return &kmsg.FetchResponse{Version: r.GetVersion(), ThrottleMillis: 60_000}, nil, isForUsers
+	})
+	f.config.FetchOptions.Budget.Time = time.Minute
+	f.forgetFetchedRecords()
+	w.a.commit("billing", 260, 200)
+	begun := time.Now()
+	f.expect(2, "billing", StateInexact, 201, 190)
+	if f.assertLogged("--read-rate or a quota"); time.Since(begun) > 20*time.Second {
+		t.Errorf("the round took %s", time.Since(begun))
+	}
+}
