@@ -1,9 +1,12 @@
 package cmd
 
 import (
+	"context"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -16,6 +19,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/fixtures/support/meter"
 	"github.com/mm2doctor/mm2doctor/formatters"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/term"
 )
 
 // paddedTopicBytes is the size of each internal topic, beside which all other responses are negligible.
@@ -108,12 +112,49 @@ func TestCommandsReadInternalTopicsOnce(t *testing.T) {
 			if exitCode, out, errs := run(strings.Fields(line)...); exitCode != 0 {
 				t.Errorf("exit code %d\n%s%s", exitCode, out, errs)
 			}
-			for _, c := range []*meteredCluster{a, b} {
-				passes := float64(c.Take()) / paddedTopicBytes
-				if t.Logf("%.2f passes over %d topics", passes, c.paddedTopics); passes > float64(c.paddedTopics)+0.2 {
-					t.Fail()
-				}
-			}
+			expectOnePass(t, a, b)
 		})
+	}
+}
+
+func TestWatchAndItsStateFileShareOnePass(t *testing.T) {
+	t.Parallel()
+	a, b, properties := startPaddedPair(t)
+	state := filepath.Join(t.TempDir(), "state.json")
+	ctx, stop := context.WithTimeout(t.Context(), 2*time.Minute)
+	defer stop()
+	log := &watchLog{stop: stop}
+	root := newRoot(&term.Streams{In: strings.NewReader(""), Out: log, Err: io.Discard, Env: func(string) string { return "" }})
+	root.SetArgs([]string{"watch", properties, "--mm2-version", "3.9.1", "--state-out", state, "--listen", "127.0.0.1:0"})
+	a.check(root.ExecuteContext(ctx))
+	if !log.hasFinishedBoth() {
+		t.Fatal(log.text)
+	}
+	expectOnePass(t, a, b)
+}
+
+// watchLog stops watch after its first diagnosis and its first state file.
+type watchLog struct {
+	text string
+	stop func()
+}
+
+func (l *watchLog) hasFinishedBoth() bool {
+	return regexp.MustCompile("HEALTHY|DEGRADED|BROKEN|UNKNOWN").MatchString(l.text) && strings.Contains(l.text, "is kept up to date")
+}
+
+func (l *watchLog) Write(line []byte) (int, error) {
+	if l.text += string(line); l.hasFinishedBoth() {
+		l.stop()
+	}
+	return len(line), nil
+}
+
+func expectOnePass(t *testing.T, clusters ...*meteredCluster) {
+	t.Helper()
+	for _, c := range clusters {
+		if passes := float64(c.Take()) / paddedTopicBytes; passes > float64(c.paddedTopics)+0.2 {
+			t.Errorf("%.2f passes over %d topics", passes, c.paddedTopics)
+		}
 	}
 }
