@@ -74,6 +74,13 @@ func TestFormat4Opens(t *testing.T) {
 	}
 }
 
+func TestFormat5Opens(t *testing.T) {
+	waves, err := Store{Dir: "../../fixtures/recorded/formats/5"}.Waves()
+	if err != nil || len(waves) != 1 || waves[0].SchemaVersion != 5 || !waves[0].LastMove().IsWritten() {
+		t.Fatal(waves, err)
+	}
+}
+
 func TestOnlyAnUnchangedWaveIsRead(t *testing.T) {
 	text := storedWave(t)
 	replace := func(old, new string) []byte { return bytes.Replace(text, []byte(old), []byte(new), 1) }

@@ -209,6 +209,20 @@ func TestFormatWithRecurringMessages(t *testing.T) {
 	}
 }
 
+func TestFormatWithRecentConnectorOffsets(t *testing.T) {
+	text, err := os.ReadFile("../../../fixtures/recorded/formats/5/snapshot.json")
+	if err != nil {
+		t.Fatal(err)
+	}
+	s, err := ReadJSON("snapshot.json", bytes.NewReader(text))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if f := s.Flows[0]; s.SchemaVersion != 5 || !f.ConnectorOffsets.Unknown() || f.RecentConnectorOffsets[0].Offset != 9 {
+		t.Errorf("format %d: %+v", s.SchemaVersion, f.RecentConnectorOffsets)
+	}
+}
+
 func TestFormatWithCountedHoles(t *testing.T) {
 	text, err := os.ReadFile("../../../fixtures/recorded/formats/4/snapshot.json")
 	if err != nil {
