@@ -62,31 +62,46 @@ func (b *budgetTracker) waitLeft() time.Duration {
 	return left
 }
 
-// timeLeft returns the least time after which the budget's time may have run out.
-func (b *budgetTracker) timeLeft() time.Duration {
-	if b.limits.Time <= 0 {
-		return b.waitLeft()
+// timeLeft returns the least time after which 1/parts of the budget's time, or of its waiting, may have passed.
+func (b *budgetTracker) timeLeft(parts time.Duration) time.Duration {
+	left := b.waitLeft() - (b.limits.HeldBack - b.limits.HeldBack/parts)
+	if b.limits.Time > 0 {
+		left = min(left, b.limits.Time/parts-time.Since(b.begun))
 	}
-	return min(b.waitLeft(), b.limits.Time-time.Since(b.begun))
+	return left
 }
 
 // withTimeLimit returns a context that is canceled when the budget's time runs out, which aborts hanging requests.
 func (b *budgetTracker) withTimeLimit(ctx context.Context) (context.Context, context.CancelFunc) {
-	const shortestSleep = 5 * time.Millisecond
 	ctx, cancel := context.WithCancelCause(ctx)
-	go func() {
-		for left := b.timeLeft(); left > 0; left = b.timeLeft() {
-			select {
-			case <-ctx.Done():
-				return
-			case <-time.After(max(left, shortestSleep)):
-			}
-		}
+	go b.afterPartOfTime(ctx, 1, func() {
 		b.timedOut.Store(true)
 		cancel(errBudgetTimeout)
-	}()
+	})
 	return ctx, func() { cancel(nil) }
 }
+
+// withHalfTime returns a context that is canceled when half of the budget's time has passed.
+func (b *budgetTracker) withHalfTime(ctx context.Context) (context.Context, context.CancelFunc) {
+	ctx, cancel := context.WithCancelCause(ctx)
+	go b.afterPartOfTime(ctx, 2, func() { cancel(errHalfTime) })
+	return ctx, func() { cancel(nil) }
+}
+
+// afterPartOfTime calls do when 1/parts of the time has passed, unless ctx ends first.
+func (b *budgetTracker) afterPartOfTime(ctx context.Context, parts time.Duration, do func()) {
+	const shortestSleep = 5 * time.Millisecond
+	for left := b.timeLeft(parts); left > 0; left = b.timeLeft(parts) {
+		select {
+		case <-ctx.Done():
+			return
+		case <-time.After(max(left, shortestSleep)):
+		}
+	}
+	do()
+}
+
+var errHalfTime = errors.New("half of the read budget's time has passed")
 
 var errBudgetTimeout = errors.New("the time limit of the read budget was reached")
 

@@ -3,7 +3,6 @@ package fetch
 import (
 	"cmp"
 	"context"
-	"errors"
 	"maps"
 	"slices"
 
@@ -50,8 +49,6 @@ func (si *SyncIndex) verifiedRanges(p *partitionPair, logs logVersions) *search.
 	return &si.verified[tp].VerifiedRanges
 }
 
-var errHalfTime = errors.New("half of the read budget's time has passed")
-
 // translateByVerifiedRanges translates the offsets that lie in or just above a range that an earlier round has
 // verified, and removes them from their partition pairs. In most rounds those are nearly all offsets, and selecting
 // offset syncs for them would take longer than translating them. It leaves half of the read budget to the other
@@ -60,10 +57,8 @@ func (l *locator) translateByVerifiedRanges(ctx context.Context, si *SyncIndex) 
 	l.openStoredLogs()
 	reading, cancel := l.beginReading(ctx, len(l.pairs))
 	defer cancel()
-	if limit := l.budget.limits.Time; limit > 0 {
-		reading, cancel = context.WithTimeoutCause(reading, limit/2, errHalfTime)
-		defer cancel()
-	}
+	reading, endHalf := l.budget.withHalfTime(reading)
+	defer endHalf()
 	l.runSearches("extending verified ranges in", "partitions", len(l.pairs), func(n int, memory *lease) {
 		if p := l.pairs[n]; p.verified != nil && p.src.err == nil && p.dst.err == nil {
 			l.translateVerified(reading, p, si.usableSyncs(p), memory)
