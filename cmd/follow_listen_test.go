@@ -40,7 +40,14 @@ func (e *twoFlows) extendOrders(cluster, topic string, from int) {
 }
 
 // Without a state file, only compared records can confirm an offset above records that were replicated twice.
+// Flows share what they fetch, so only the fetches of a single one can be counted exactly.
 func TestListenUsesWhatFollowHasTranslated(t *testing.T) {
+	for _, flow := range []string{"a:b", "b:a"} {
+		t.Run(flow, func(t *testing.T) { checkListenAddsNoFetch(t, flow) })
+	}
+}
+
+func checkListenAddsNoFetch(t *testing.T, flow string) {
 	e := newTwoFlows(t)
 	e.state = ""
 	e.extendOrders("a", "orders", 100)
@@ -50,11 +57,11 @@ func TestListenUsesWhatFollowHasTranslated(t *testing.T) {
 	e.check(e.admins["a"].CommitAllOffsets(t.Context(), "on-a", offsets))
 	e.expect(0, "", "follow", "--yes", "--once", "--journal", e.journal)
 	fetches := e.countRecordFetches()
-	e.expect(0, "", "follow", "--yes", "--once", "--journal", e.journal)
+	e.expect(0, "", "follow", "--yes", "--once", "--journal", t.TempDir(), "--flow", flow)
 	withoutListen := fetches.Swap(0)
 
-	_, metrics := e.serve("follow", "--yes", "--journal", e.journal)
-	e.await(metrics, `(?s)outcome="resumes"} 1.*outcome="resumes"} 1`)
+	_, metrics := e.serve("follow", "--yes", "--journal", t.TempDir(), "--flow", flow)
+	e.await(metrics, `outcome="resumes"} 1`)
 	if got := fetches.Load(); got != withoutListen || got == 0 {
 		t.Errorf("%d fetches with --listen, and %d without", got, withoutListen)
 	}

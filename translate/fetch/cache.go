@@ -78,9 +78,13 @@ func (c *cache) load(ctx context.Context, from, to int64, a *allowance) (_ *page
 	limit, settle := a.memory.reserve(size)
 	defer func() { settle(loaded, c.count-before) }()
 	if p == nil { // after the wait for memory, during which other searches spend the budget
-		if p, err = c.fetch(ctx, from, size, a); err != nil {
+		p, err = c.stored.findOrFetch(ctx, from, func() (*page, error) { return c.fetch(ctx, from, size, a) })
+		if err != nil {
 			return nil, err
 		}
+	}
+	if c.sizes.offsets == 0 { // the page was stored after this search had begun
+		c.sizes.observe(p)
 	}
 	loaded = len(p.recs)
 	p.keepAround(from, limit)
@@ -101,7 +105,6 @@ func (c *cache) fetch(ctx context.Context, from int64, size int, a *allowance) (
 	}
 	a.charge(p.bytes)
 	c.sizes.observe(p)
-	c.stored.add(*p, from)
 	return p, nil
 }
 

@@ -63,6 +63,7 @@ type Stats struct {
 
 // locator holds the state of one call that translates offsets. answers[i] is the result for positions[i].
 type locator struct {
+	begun      time.Time
 	opts       Options
 	clusters   map[string]Cluster
 	positions  []planner.TranslationRequest
@@ -84,6 +85,7 @@ type locator struct {
 // later steps need the final offsets.
 func newLocator(ctx context.Context, clusters []Cluster, ps []planner.TranslationRequest, o Options) *locator {
 	l := &locator{
+		begun:        time.Now(),
 		opts:         o,
 		positions:    ps,
 		answers:      make([]planner.TranslationResult, len(ps)),

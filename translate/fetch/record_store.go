@@ -3,8 +3,11 @@ package fetch
 import (
 	"cmp"
 	"container/list"
+	"context"
 	"sync"
 	"time"
+
+	"golang.org/x/sync/semaphore"
 
 	"github.com/mm2doctor/mm2doctor/translate/planner"
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
@@ -36,10 +39,13 @@ type RecordStore struct {
 type storedLog struct {
 	store *RecordStore
 	at    planner.ClusterPartition
-	// version and end identify the log as it was last seen.
-	version  statefile.LogVersion
-	end      int64
-	openedAt time.Time
+	// fetching is held during a fetch, so that another flow or a diagnosis does not fetch the same batch meanwhile.
+	fetching *semaphore.Weighted
+	// version and end identify the log as it was last seen. endNotedAt is by the system's clock.
+	endNotedAt time.Time
+	version    statefile.LogVersion
+	end        int64
+	openedAt   time.Time
 
 	pages pageList
 	uses  map[*page]*list.Element
@@ -60,21 +66,55 @@ func (s *RecordStore) now() time.Time {
 	return s.Now()
 }
 
-// open returns the pages of a log. Call it once for each translation, with a version from before any record is read. Earlier
-// pages remain only if the topic id and the leader epoch are known and unchanged, and the log has not shrunk.
-func (s *RecordStore) open(at planner.ClusterPartition, version statefile.LogVersion, end int64) *storedLog {
+// logSighting is what one translation knows of a log before it reads any record.
+type logSighting struct {
+	version statefile.LogVersion
+	end     int64
+	askedAt time.Time // before the request for end
+}
+
+// open returns the pages of a log. Call it once for each translation. Earlier pages remain only if the topic id and the leader
+// epoch are known and unchanged, and the log has not shrunk.
+func (s *RecordStore) open(at planner.ClusterPartition, seen logSighting) *storedLog {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	log := s.logs[at]
-	if log != nil && version.IsKnown() && log.version == version && log.end <= end {
-		log.end, log.openedAt = end, s.now()
-		return log
+	if log == nil || !log.isContinuedBy(seen) {
+		if s.forget(at); s.logs == nil {
+			s.logs = map[planner.ClusterPartition]*storedLog{}
+		}
+		log = &storedLog{store: s, at: at, fetching: semaphore.NewWeighted(1), version: seen.version, uses: map[*page]*list.Element{}}
+		s.logs[at] = log
 	}
-	if s.forget(at); s.logs == nil {
-		s.logs = map[planner.ClusterPartition]*storedLog{}
+	if log.openedAt = s.now(); seen.end > log.end {
+		log.end, log.endNotedAt = seen.end, time.Now()
 	}
-	s.logs[at] = &storedLog{store: s, at: at, version: version, end: end, openedAt: s.now(), uses: map[*page]*list.Element{}}
-	return s.logs[at]
+	return log
+}
+
+// isContinuedBy allows for a concurrent translation, which may have seen a later log end.
+func (l *storedLog) isContinuedBy(seen logSighting) bool {
+	hasShrunk := seen.end < l.end && !seen.askedAt.Before(l.endNotedAt)
+	return seen.version.IsKnown() && seen.version == l.version && !hasShrunk
+}
+
+// findOrFetch returns the page that covers an offset. It calls fetch only if none is stored by the time that it is its turn.
+func (l *storedLog) findOrFetch(ctx context.Context, offset int64, fetch func() (*page, error)) (*page, error) {
+	if l == nil {
+		return fetch()
+	}
+	if !l.fetching.TryAcquire(1) && l.fetching.Acquire(ctx, 1) != nil {
+		return nil, context.Cause(ctx)
+	}
+	defer l.fetching.Release(1)
+	if p := l.find(offset); p != nil {
+		return p, nil
+	}
+	p, err := fetch()
+	if err == nil {
+		l.add(*p, offset)
+	}
+	return p, err
 }
 
 // Forget drops the pages of some of a cluster's topics.
@@ -139,9 +179,6 @@ func (l *storedLog) find(offset int64) *page {
 
 // add stores a page that was fetched at an offset, unless a transaction in it may yet be aborted.
 func (l *storedLog) add(p page, offset int64) {
-	if l == nil {
-		return
-	}
 	s := l.store
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -187,9 +224,9 @@ func (l *locator) openStoredLogs() {
 		switch {
 		case l.storedLogs[at] != nil:
 		case offsets.err != nil: // its broker may have crashed, and lost records
-			l.storedLogs[at] = store.open(at, statefile.LogVersion{}, 0)
+			l.storedLogs[at] = store.open(at, logSighting{})
 		default:
-			l.storedLogs[at] = store.open(at, version, offsets.End)
+			l.storedLogs[at] = store.open(at, logSighting{version, offsets.End, l.begun})
 		}
 	}
 	for _, p := range l.pairs {

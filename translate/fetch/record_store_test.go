@@ -36,9 +36,9 @@ func TestStoredPagesAreOfOneVersionOfALog(t *testing.T) {
 	} {
 		now := time.Unix(1000, 0)
 		s := &RecordStore{Now: func() time.Time { return now }}
-		s.open(planner.ClusterPartition{}, c.before, 100).add(pageOf(0, 10), 0)
+		s.open(planner.ClusterPartition{}, logSighting{c.before, 100, time.Now()}).add(pageOf(0, 10), 0)
 		now = now.Add(c.age)
-		isKept := s.open(planner.ClusterPartition{}, c.after, c.end).find(5) != nil
+		isKept := s.open(planner.ClusterPartition{}, logSighting{c.after, c.end, time.Now()}).find(5) != nil
 		if isKept != c.isKept || !isKept && s.records != 0 {
 			t.Errorf("%s: kept %t, with %d records", c.name, isKept, s.records)
 		}
@@ -46,7 +46,7 @@ func TestStoredPagesAreOfOneVersionOfALog(t *testing.T) {
 }
 
 func TestOpenTransactionIsNotStored(t *testing.T) {
-	log, p := new(RecordStore).open(planner.ClusterPartition{}, firstVersion, 100), pageOf(0, 10)
+	log, p := new(RecordStore).open(planner.ClusterPartition{}, logSighting{firstVersion, 100, time.Now()}), pageOf(0, 10)
 	p.hasOpenTransactions = true
 	if log.add(p, 0); log.find(0) != nil {
 		t.Error("its records would count as committed after an abort")
@@ -56,7 +56,7 @@ func TestOpenTransactionIsNotStored(t *testing.T) {
 func TestFullStoreDropsThePageUsedLongestAgo(t *testing.T) {
 	const size = maxStoredRecords / 3
 	s := &RecordStore{}
-	log := s.open(planner.ClusterPartition{}, firstVersion, 3*size)
+	log := s.open(planner.ClusterPartition{}, logSighting{firstVersion, 3 * size, time.Now()})
 	log.add(pageOf(0, size), 0)
 	log.add(pageOf(size, 2*size), size)
 	log.find(0)
@@ -64,5 +64,13 @@ func TestFullStoreDropsThePageUsedLongestAgo(t *testing.T) {
 	got := [3]bool{log.find(0) != nil, log.find(size) != nil, log.find(2*size) != nil}
 	if got != [3]bool{true, false, true} || s.records != 2*(size+pageOverhead) {
 		t.Errorf("kept %v, with %d records", got, s.records)
+	}
+}
+
+func TestEarlierLogEndOfAConcurrentTranslationIsNoTruncation(t *testing.T) {
+	s, slower := &RecordStore{}, logSighting{firstVersion, 90, time.Now().Add(-time.Second)}
+	s.open(planner.ClusterPartition{}, logSighting{firstVersion, 100, time.Now()}).add(pageOf(0, 10), 0)
+	if s.open(planner.ClusterPartition{}, slower).find(5) == nil {
+		t.Error("the page was dropped")
 	}
 }
