@@ -224,3 +224,16 @@ func varint(b []byte, at int) (n int64, next int) {
 	}
 	return 0, truncatedPos
 }
+
+// measureBatches returns the size of the complete batches in a fetch, and that of the largest batch whose length it includes.
+func measureBatches(records []byte) (whole, largest int64) {
+	const lengthAt, lengthEnd = 8, 12
+	for len(records) >= lengthEnd {
+		size := lengthEnd + int64(binary.BigEndian.Uint32(records[lengthAt:]))
+		if largest = max(largest, size); size > int64(len(records)) {
+			break
+		}
+		whole, records = whole+size, records[size:]
+	}
+	return whole, largest
+}

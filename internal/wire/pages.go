@@ -41,7 +41,9 @@ type PageResult struct {
 	LogStartOffset, LastStableOffset, HighWatermark int64
 	Records                                         int
 	Bytes                                           int64
-	Err                                             error
+	// WholeBytes leaves out the truncated batch at the end. BatchBytes is the size of the largest batch, including that one.
+	WholeBytes, BatchBytes int64
+	Err                    error
 }
 
 const (
@@ -303,6 +305,7 @@ func (r *pageRead) deliver(n node, i int, p partitionData, d *recordDecoder) (st
 	}
 	res.LogStartOffset, res.LastStableOffset, res.HighWatermark = p.logStartOffset, p.lastStableOffset, p.highWatermark
 	res.Bytes += int64(len(p.records))
+	res.WholeBytes, res.BatchBytes = measureBatches(p.records)
 	begun := false
 	err = walkBatches(p, q.From, q.ReadCommitted, d, func(bt batch, isAborted bool) error {
 		begun = true

@@ -116,23 +116,38 @@ func (c *cache) hasTransactions(offset int64) bool {
 
 // fetchSize returns how many bytes to fetch at from: more during a sequential scan, fewer if the next known page is near.
 func (c *cache) fetchSize(from, to int64) int {
-	n := c.firstSize
-	i := c.cached.indexAbove(from)
-	if i > 0 && from-c.cached[i-1].next <= (c.cached[i-1].next-c.cached[i-1].from)/2 {
-		n = max(n, min(2*c.cached[i-1].size, max(maxScanPageBytes, c.firstSize)))
-		n = max(n, min(batchesPerPage*c.sizes.batch, maxPageBytes))
-		before := c.cached[i-1]
-		needed := float64(to-from) * float64(before.bytes) / float64(max(1, before.next-before.from))
-		n = min(n, max(c.firstSize, int(min(2*needed, maxPageBytes))+c.sizes.batch))
+	size := int64(c.firstSize)
+	if c.sizes.offsets == 0 {
+		if to == from+1 {
+			return min(c.firstSize, singleRecordBytes)
+		}
+		return c.firstSize
 	}
-	if to == from+1 {
-		n = min(n, max(singleRecordBytes, c.sizes.batch))
+	needed := c.sizes.bytesOf(to - from)
+	if before := c.pageJustBelow(from); before != nil {
+		scan := max(min(2*before.size, maxScanPageBytes), batchesPerPage*c.sizes.batch)
+		size = max(size, min(int64(scan), needed+min(needed, max(firstPageBytes, needed/4))))
+	} else if to == from+1 {
+		size = min(size, singleRecordBytes)
+	} else {
+		size = max(size, min(needed, maxScanPageBytes))
 	}
 	if known := min(c.cached.nextStart(from), c.stored.nextStart(from)); known != noLimit {
-		gap := min(c.sizes.bytesOf(known-from), maxPageBytes)
-		n = min(n, int(gap+gap/4)+c.sizes.batch+4096)
+		size = min(size, c.sizes.bytesOf(known-from)+1)
 	}
-	return n
+	return c.sizes.inWholeBatches(size)
+}
+
+// pageJustBelow returns the page that a sequential scan has read before an offset, or nil.
+func (c *cache) pageJustBelow(offset int64) *page {
+	i := c.cached.indexAbove(offset)
+	if i == 0 {
+		return nil
+	}
+	if p := c.cached[i-1]; offset-p.next <= (p.next-p.from)/2 {
+		return p
+	}
+	return nil
 }
 
 func (c *cache) put(p *page, from int64) {

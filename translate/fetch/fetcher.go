@@ -72,9 +72,7 @@ func (f *fetcher) fetch(ctx context.Context, q wire.PageQuery) (*page, error) {
 	}
 	p.next, p.bytes = r.NextOffset, r.Bytes
 	p.hasOpenTransactions = p.hasTransactions && !q.ReadCommitted
-	if r.Bytes > int64(p.size) { // a fetch returns at least one whole batch, however large
-		p.batch = int(min(r.Bytes, maxPageBytes))
-	}
+	p.truncated, p.batch = r.Bytes-r.WholeBytes, int(min(r.BatchBytes, maxPageBytes))
 	f.used.fetches.Add(1)
 	f.used.bytes.Add(r.Bytes)
 	f.used.records.Add(int64(len(p.recs)))

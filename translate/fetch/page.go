@@ -15,7 +15,8 @@ type page struct {
 	recs            []search.Record
 	size            int   // bytes requested
 	bytes           int64 // compressed bytes received
-	batch           int   // bytes of an oversized record batch that exceeded the requested size, or 0
+	batch           int   // bytes of the largest record batch
+	truncated       int64 // those of the bytes that belong to an incomplete batch
 	hasTransactions bool
 	// hasOpenTransactions is set if it has transactions, and the fetch did not say which of them are aborted.
 	hasOpenTransactions bool
