@@ -73,6 +73,7 @@ type collector struct {
 	Request
 	byAlias     map[string]*cluster
 	clusters    []*cluster
+	shortTopics shortTopics
 	mu          sync.Mutex
 	failedReads []snapshot.UnknownReason
 }
@@ -195,6 +196,9 @@ func TakeSnapshot(ctx context.Context, r Request) *snapshot.Snapshot {
 // readReplicationState reads the target groups, then each flow's checkpoints and worker state, then its offset syncs. MirrorMaker 2 writes
 // them in the opposite order, so a checkpoint that mm2doctor has read never depends on a sync that it missed.
 func (c *collector) readReplicationState(ctx context.Context, flows, unselected []snapshot.Flow) {
+	var others sync.WaitGroup
+	defer others.Wait()
+	c.shortTopics = c.findShortTopics(ctx, flows, &others)
 	var names []string
 	if c.FetchUnlistedGroups || slices.ContainsFunc(c.clusters, func(cl *cluster) bool { return cl.isTarget && cl.mayOmitGroups() }) {
 		names = c.sourceGroupIDs(ctx) // the target's ListGroups may omit groups, so request the source's groups there by name
@@ -205,8 +209,6 @@ func (c *collector) readReplicationState(ctx context.Context, flows, unselected 
 			cl.out.Groups = c.readGroups(ctx, cl, names)
 		}
 	})
-	var others sync.WaitGroup
-	defer others.Wait()
 	others.Go(func() { c.eachFlow(unselected, func(f *snapshot.Flow) { c.readUnselected(ctx, f) }) })
 	c.eachFlow(flows, func(f *snapshot.Flow) {
 		beside := *f

@@ -21,11 +21,11 @@ import (
 // readWorker reads the flow's effective connector configuration, assigned groups, task states and source offsets, from the Connect REST API
 // or the worker's internal topics.
 func (c *collector) readWorker(ctx context.Context, f *snapshot.Flow) {
-	if (f.Mode == mm2.ModeConnect || f.Mode == mm2.ModeStrimzi) && c.connectOf(f) != nil {
+	if c.readsConnectAPI(f) {
 		c.readConnect(ctx, f)
 		return
 	}
-	if f.Mode == mm2.ModeConnect || f.Mode == mm2.ModeMSKConnect {
+	if !c.readsWorkerTopics(f) {
 		unknown := &snapshot.UnknownReason{Code: "not-asked", Why: "in Connect mode this is available only from the worker's own topics " +
 			"and its REST API"}
 		f.RunningConfig, f.AssignedGroups, f.Tasks = snapshot.UnknownFact[snapshot.ConnectorConfigs](unknown), snapshot.UnknownFact[snapshot.AssignedGroups](unknown), snapshot.UnknownFact[[]snapshot.TaskStatus](unknown)
@@ -42,6 +42,14 @@ func (c *collector) readWorker(ctx context.Context, f *snapshot.Flow) {
 	f.AssignedPartitions, f.DifferingSettings = configs.AssignedPartitions, configs.DifferingSettings
 	f.Tasks, f.CheckpointTaskStarts, f.ConnectorOffsets = status.Tasks, status.CheckpointTaskStarts, positions.ConnectorOffsets
 	f.RecentConnectorOffsets = positions.RecentConnectorOffsets
+}
+
+func (c *collector) readsConnectAPI(f *snapshot.Flow) bool {
+	return (f.Mode == mm2.ModeConnect || f.Mode == mm2.ModeStrimzi) && c.connectOf(f) != nil
+}
+
+func (c *collector) readsWorkerTopics(f *snapshot.Flow) bool {
+	return !c.readsConnectAPI(f) && f.Mode != mm2.ModeConnect && f.Mode != mm2.ModeMSKConnect
 }
 
 // storedConfig is the value of a record in the Connect worker's config topic (mm2-configs in dedicated mode).
@@ -103,18 +111,16 @@ func readWorkerTopic[S any](ctx context.Context, c *collector, f *snapshot.Flow,
 	case snapshot.Unknown:
 		return state, reason
 	}
-	c.mu.Lock()
-	var parts []int32
-	for _, p := range cl.topics[topic].Partitions {
-		parts = append(parts, p.ID)
+	limit := c.workerRecordLimit()
+	if c.shortTopics.has(cl, topic) {
+		limit = 0
 	}
-	c.mu.Unlock()
 	type summary struct {
 		state      S
 		unreadable []*snapshot.UnknownReason
 	}
 	read, err := topicReader[*summary]{
-		flow: f.Name(), topic: c.partitionsOf(cl, topic, parts...), maxRecords: cmp.Or(c.maxWorkerRecords, defaultMaxWorkerRecords),
+		flow: f.Name(), topic: c.partitionsOf(cl, topic, c.partitionIDs(cl, topic)...), maxRecords: limit,
 		create: func() *summary { return &summary{state: empty()} },
 		add: func(s *summary, r *kafka.Record) {
 			if err := add(s.state, r); err != nil {

@@ -16,10 +16,8 @@ func (c *Cache) FindNewest(ctx context.Context, t Topic, limit int64) (Offsets, 
 	if err != nil {
 		return nil, err
 	}
-	var span, depth, records int64 // depth is how many offsets at the end of each log have been counted
-	for _, log := range logs {
-		span += log.End - log.Start
-	}
+	var depth, records int64 // depth is how many offsets at the end of each log have been counted
+	span := logs.Span()
 	if span <= limit {
 		return nil, nil
 	}

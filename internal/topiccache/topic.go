@@ -85,3 +85,11 @@ func (logs Logs) LastOffsets(n int64) Offsets {
 
 // Ends returns the offsets at which new records will be.
 func (logs Logs) Ends() Offsets { return logs.LastOffsets(0) }
+
+// Span returns the number of offsets in all logs.
+func (logs Logs) Span() (offsets int64) {
+	for _, log := range logs {
+		offsets += log.End - log.Start
+	}
+	return offsets
+}
