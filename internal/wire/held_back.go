@@ -1,6 +1,20 @@
 package wire
 
-import "time"
+import (
+	"math"
+	"time"
+)
 
 // HeldBack returns how long this client's reads have waited so far for the rate limit, a quota or tiered storage.
 func (c *Client) HeldBack() time.Duration { return c.heldBack.total() }
+
+// SpareBytes returns how much can be read at once, and still leave half of what the rate limit has saved up.
+func (c *Client) SpareBytes() int64 {
+	p := c.pacer
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if !p.bucket.isLimited() {
+		return math.MaxInt64
+	}
+	return int64(max(0, p.bucket.capacity()/2-p.bucket.usedAt(time.Now())))
+}

@@ -221,7 +221,8 @@ func (l *locator) compare(ctx context.Context, p *partitionPair, cacheSize int, 
 		return m.affords(sizeOf(from, to))
 	}
 	o.FitsShare = func(from, to int64) bool {
-		return sizeOf(from, to) <= min(m.left, l.budget.left())
+		isRateSpare := l.canSpareRate(p.from, sizeOf(from, 0)) && l.canSpareRate(p.to, sizeOf(0, to))
+		return sizeOf(from, to) <= min(m.left, l.budget.left()) && isRateSpare
 	}
 	o.KeepsProgress = l.opts.KeepsProgress
 	o.MayCompare = func(from, to int64) bool { return o.FitsShare(from, to) && l.takeComparisonBytes(sizeOf(from, to)) }

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 	"sync"
+
+	"github.com/mm2doctor/mm2doctor/translate/planner"
 )
 
 // A read budget that is too short for all searches is spent so that it buys offsets: the most useful searches begin first,
@@ -78,4 +80,11 @@ func (l *locator) duplicatesToSave(p *partitionPair, i int) int64 {
 		return 0
 	}
 	return max(0, saving)
+}
+
+// canSpareRate reports whether a read that only improves the evidence leaves enough of --read-rate for the searches of the next
+// rounds. A caller without rounds can wait instead.
+func (l *locator) canSpareRate(at planner.ClusterPartition, bytes int64) bool {
+	canWait := l.opts.Budget.HeldBack == 0
+	return canWait || bytes <= max(minShareBytes, l.clusters[at.Cluster].Client.SpareBytes())
 }

@@ -146,16 +146,16 @@ func (f *Follower) scheduleBacklog(now time.Time) {
 	}
 }
 
-// maxHeldBack ends a round's reading if the rate limit or a quota binds. Waiting on would also delay the offsets that need no
+// MaxHeldBack ends a round's reading if the rate limit or a quota binds. Waiting on would also delay the offsets that need no
 // reading, and the next round has what was fetched.
-const maxHeldBack = 3 * time.Second
+const MaxHeldBack = 3 * time.Second
 
 // roundOptions lets the first round read as translate does, and later ones at the backlog's rate.
 func (f *Follower) roundOptions(o fetch.Options) fetch.RoundOptions {
 	o.Ledgers, o.KeepsProgress = f.ledgers, f.config.SaveState != nil
 	if f.rounds > 0 {
 		o.ComparisonBytes, o.KeepsProgress = &f.backlog.tokens, true
-		o.Budget.HeldBack = maxHeldBack
+		o.Budget.HeldBack = MaxHeldBack
 	}
 	return fetch.RoundOptions{Options: o, LogVersion: f.logVersion}
 }

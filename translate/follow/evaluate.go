@@ -210,6 +210,7 @@ func (f *Follower) translationOf(g *group, r *plan.Row, a *planner.TranslationRe
 	}
 	if !isSameCommit {
 		t.sourceEpoch = f.source.leaders[t.from()].epoch
+		t.searchedInEpoch = t.sourceEpoch
 	}
 	t.targetEpoch, t.targetEnd, t.isOutdated = f.target.leaders[t.to()].epoch, r.TargetLogEnd, false
 	if t.isCurrent {

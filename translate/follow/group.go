@@ -93,7 +93,9 @@ type translation struct {
 	// The partitions' leader epochs when follow translated this source offset; a new leader may have truncated the log. After
 	// mm2doctor restarts, sourceEpoch is 0, so any past election counts as a new leader.
 	sourceEpoch, targetEpoch int32
-	targetEnd                int64 // the log end offset in targetEpoch
+	// searchedInEpoch is the source's leader epoch at the last search, which may have been for an unchanged commit.
+	searchedInEpoch int32
+	targetEnd       int64 // the log end offset in targetEpoch
 
 	// endedEpoch is the commit's leader epoch if that ended below the offset. hasStaleEpoch is set once the group has
 	// advanced under it.

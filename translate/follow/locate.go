@@ -80,6 +80,7 @@ func (f *Follower) translateOffsets(ctx context.Context, positions []planner.Tra
 		return answers, nil
 	}
 	o.KeepsProgress = false // that has had its share of this round
+	o.Budget.HeldBack = min(o.Budget.HeldBack, MaxHeldBack)
 	counted, err := f.syncs.TranslateOffsets(ctx, clusters, asked, o)
 	for i, a := range counted {
 		answers[again[i]] = a

@@ -131,6 +131,9 @@ func (f *Follower) translate(ctx context.Context, c Config, groups []*group, now
 		x, a := &positions[i], &answers[i]
 		f.backlog.note(x.From.TopicPartition, a, now)
 		f.keepEarlierTranslation(x, a)
+		if t := f.groups[x.Group].translationFor(x.From.Topic, x.From.Partition); t != nil && x.TranslatedBefore == nil {
+			t.searchedInEpoch = f.source.leaders[t.from()].epoch
+		}
 		if a.Source != nil && a.Target != nil {
 			f.recordLogEnds(x.From.TopicPartition, x.To.TopicPartition, a.Source.End, a.Target.End, now)
 		}

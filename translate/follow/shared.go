@@ -59,10 +59,7 @@ func (s *Shared) Find(x *planner.TranslationRequest, source, target statefile.Lo
 		case known.commit == x.Offset:
 			return &planner.TranslationResult{RecordMatch: known.translation(), Holes: known.holes}
 		case known.commit < x.Offset && isReplaced:
-			at := known.safe.Value()
-			bound := &search.Translation{Offset: at, Low: at, Verdict: search.Ambiguous, Safe: known.safe.AsLowerBound(),
-				Reason: "the translation of the previous commit, while the group is busy"}
-			return &planner.TranslationResult{RecordMatch: bound, Holes: known.holes}
+			return &planner.TranslationResult{RecordMatch: known.asBoundFor(x.Offset), Holes: known.holes}
 		case known.commit < x.Offset:
 			return nil
 		}
@@ -78,6 +75,17 @@ func (t sharedTranslation) translation() *search.Translation {
 	}
 	found.Offset, found.Safe, found.Missing = at, t.safe, t.missing
 	return &found
+}
+
+// asBoundFor returns the translation as a lower bound for a later commit.
+func (t sharedTranslation) asBoundFor(commit int64) *search.Translation {
+	bound := t.translation()
+	if bound.Verdict != search.AtOffsetSync {
+		bound.Verdict = search.Ambiguous
+	}
+	bound.Safe, bound.High = bound.Safe.AsLowerBound(), bound.High+bound.Unreplicated+commit-t.commit
+	bound.Reason = "the translation of the previous commit, while the group is busy"
+	return bound
 }
 
 // publish takes the groups that this round has translated. A partition with a caveat or a loss keeps no earlier
@@ -118,7 +126,7 @@ func (t *translation) asShared() (_ sharedTranslation, isComplete bool) {
 		missing: t.Harm.Missing,
 		inexact: t.inexact,
 		holes:   t.holes,
-		source:  statefile.LogVersion{TopicID: t.TopicID, Epoch: t.sourceEpoch},
+		source:  statefile.LogVersion{TopicID: t.TopicID, Epoch: t.searchedInEpoch},
 		target:  statefile.LogVersion{TopicID: t.TargetTopicID, Epoch: t.targetEpoch},
 	}, t.isCurrent && isLocated && hasItsEvidence && !hasCaveat
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/follow"
 	"github.com/mm2doctor/mm2doctor/translate/planner"
+	"github.com/mm2doctor/mm2doctor/translate/search"
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
@@ -175,8 +176,14 @@ func (c repeatedComparison) fromFollower(x *planner.TranslationRequest) *planner
 	}
 	source, target := logStateOf(c.flow.Src, x.From.TopicPartition), logStateOf(c.flow.Dst, x.To.TopicPartition)
 	found := c.followed.Find(x, source.LogVersion, target.LogVersion)
-	isAbove := func(offset int64) bool { return offset > found.RecordMatch.Offset }
-	if found == nil || !target.has(found.RecordMatch.Offset) || slices.ContainsFunc(x.CompareOffsets, isAbove) {
+	if found == nil || !target.has(found.RecordMatch.Offset) {
+		return nil
+	}
+	highest := found.RecordMatch.Offset
+	if found.RecordMatch.Verdict == search.AtOffsetSync { // MirrorMaker 2 may have a nearer sync, which the snapshot shows too
+		highest = found.RecordMatch.High
+	}
+	if slices.ContainsFunc(x.CompareOffsets, func(offset int64) bool { return offset > highest }) {
 		return nil
 	}
 	return found

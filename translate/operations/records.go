@@ -129,6 +129,7 @@ func (c repeatedComparison) withFollowersReading(o fetch.Options) fetch.Options 
 	}
 	o.Ledgers.Restore(slices.DeleteFunc(c.followed.Ledgers.Export(), hasOwnEvidence))
 	o.Records, o.ComparisonBytes = c.followed.Records, new(atomic.Int64)
+	o.Budget.HeldBack = follow.MaxHeldBack
 	return o
 }
 

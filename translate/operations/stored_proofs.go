@@ -105,7 +105,6 @@ func AddStoredProofs(ctx context.Context, s *session.Session, snap *snapshot.Sna
 	for i, f := range flow.NewModel(snap).Flows {
 		areTopicsRead = areTopicsRead && f.Src.Topics.Known() && f.Dst.Topics.Known()
 		into := &snap.Flows[i]
-		isSyncOff := f.IsGroupOffsetSyncOn() == tristate.No
 		into.StoredProofs, into.StoredObstacles, into.SavedOffsets, into.StateWrittenAt = nil, nil, nil, 0
 		into.StoredLosses = nil
 		for _, file := range files {
@@ -119,7 +118,7 @@ func AddStoredProofs(ctx context.Context, s *session.Session, snap *snapshot.Sna
 				if t.isProof() {
 					into.StoredProofs, isUsed[file] = append(into.StoredProofs, t.StoredProof), true
 				}
-				if t.entry != nil && (f.IsReplicatedFromTarget(t.Topic) || isSyncOff && isOfIntactLogs(t.entry)) {
+				if t.entry != nil && (f.IsReplicatedFromTarget(t.Topic) || mayBeFollowed(f, t.entry) && isOfIntactLogs(t.entry)) {
 					into.SavedOffsets, isUsed[file] = append(into.SavedOffsets, savedOffset(f, t.entry)), true
 				}
 			}
@@ -156,6 +155,19 @@ func FlowsAheadOfState(snap *snapshot.Snapshot) (names []string) {
 
 func (t storedTranslation) isProof() bool {
 	return isProved(t.grade) && (t.entry == nil || t.entry.Harm.Doubt == "")
+}
+
+// mayBeFollowed reports whether an entry is the measure for the group's target offset. Beside group offset sync that is so
+// only for a busy group that stands above its checkpoint, where MirrorMaker 2 cannot have put it.
+func mayBeFollowed(f *flow.Flow, e *statefile.Entry) bool {
+	if f.IsGroupOffsetSyncOn() == tristate.No {
+		return true
+	}
+	if e.Verdict != exactness.AtOffsetSync {
+		return false
+	}
+	row := f.ResolveGroupPartition(e.Group, e.Topic, e.Partition)
+	return !row.Checkpoint().Unknown() && row.TargetOffset().OrZero() > row.Checkpoint().OrZero().Downstream
 }
 
 // isOfIntactLogs is false if the source has lost the records at the entry's offset, or the entry may skip some. Records that

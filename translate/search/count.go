@@ -26,7 +26,7 @@ func (l *Locator) ImpactOfResumingAt(a Translation, offset int64) (OffsetImpact,
 	isCheap := between.Len() <= cmp.Or(l.shortWidth(), nearSync)
 	switch {
 	case !isCheap && l.account != nil && l.account.IsDense(between):
-	case !isCheap && offset < a.Offset && l.options.FitsShare != nil && !l.options.FitsShare(0, between.Len()):
+	case !isCheap && offset < a.Offset && l.options.MayCompare != nil && !l.options.MayCompare(0, between.Len()):
 		err = ErrOverBudget // the duplicates at another offset decide nothing
 	default:
 		n, err = l.counter.count(between.Start, between.End)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"os"
 	"slices"
+	"time"
 
 	"github.com/mm2doctor/mm2doctor/cmd/internal/cli"
 	"github.com/mm2doctor/mm2doctor/cmd/internal/cmdline"
@@ -20,13 +21,22 @@ import (
 // FollowBudget is the default --read-budget for one round of follow.
 const FollowBudget = "auto,30s"
 
+// firstRoundHeldBack is how long --read-rate or a quota may delay a service's first offsets.
+const firstRoundHeldBack = 10 * time.Second
+
 // FollowerConfig builds the configuration that the followers of all flows share. An invalid state file is an error, so
 // that an unrelated file is never overwritten.
 func (o *Options) FollowerConfig(stateFile string) (c follow.Config, saved statefile.Flows, err error) {
 	c = follow.Config{Tool: cli.Tool(), Now: o.Now}
 	c.FetchOptions.Records = &fetch.RecordStore{Now: o.Now}
-	if c.FetchOptions.Budget, err = cmdline.ParseBudget(o.ReadBudget); err != nil || stateFile == "" {
+	if c.FetchOptions.Budget, err = cmdline.ParseBudget(o.ReadBudget); err != nil {
 		return c, nil, err
+	}
+	if isService := o.ReadLimit.Burst > 0; isService {
+		c.FetchOptions.Budget.HeldBack = firstRoundHeldBack
+	}
+	if stateFile == "" {
+		return c, nil, nil
 	}
 	if saved, err = ReadKeptState(stateFile); err != nil {
 		return c, nil, err
