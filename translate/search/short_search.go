@@ -57,12 +57,27 @@ func (l *Locator) shortRanges(committed, width int64) (_ rangePair, isShort bool
 		return l.clip(tail, width), tail.size().target <= nearSync
 	}
 	low, high := min(countFrom(below), countFrom(syncs[above])), max(countFrom(below), countFrom(syncs[above]))
+	if areSyncsFar := high-low > widths[0]; areSyncsFar {
+		guess := l.interpolate(committed, below, syncs[above])
+		low, high = guess-width, guess+width
+	}
 	r := rangePair{offsetPair{committed - width, low - width}, offsetPair{committed + width, high + width}}
 	if distance := r.from.source - below.Source; 0 < distance && distance <= 2*width {
 		r.from = offsetPair{below.Source, below.Target}
 	}
 	r.from.source, r.to.source = r.from.source-(high-low), r.to.source+(high-low)
-	return l.clip(r, width), high-low <= widths[0]
+	return l.clip(r, width), true
+}
+
+// interpolate assumes that transaction markers are spread evenly. It starts from an earlier round's result if that is nearer.
+func (l *Locator) interpolate(committed int64, below, above align.Sync) int64 {
+	if v := l.options.Verified; v != nil {
+		if earlier := v.proofs.best(committed); earlier.Commit > below.Source && earlier.Offset > below.Target {
+			below = align.Sync{Source: earlier.Commit, Target: earlier.Offset}
+		}
+	}
+	share := float64(committed-below.Source) / float64(above.Source-below.Source)
+	return below.Target + int64(share*float64(above.Target-below.Target))
 }
 
 // searchShortly reports whether it has found the first unconsumed record. If not, it has left no candidate behind.

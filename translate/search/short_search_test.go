@@ -60,3 +60,23 @@ func TestIdenticalRecordsAreCountedFromTheSync(t *testing.T) {
 		t.Errorf("%+v after %d records, %v", found, source.records, err)
 	}
 }
+
+func TestShortSearchInterpolatesBetweenDistantSyncs(t *testing.T) {
+	source, target, syncs := syncedCopy(distinct)
+	target.rs = nil
+	for n := range source.rs {
+		if source.rs[n].Time = int64(n); n%10 == 5 {
+			source.rs[n].Flags = TransactionMarker
+			continue
+		}
+		replica := source.rs[n]
+		replica.Offset = int64(len(target.rs))
+		target.rs = append(target.rs, replica)
+	}
+	target.bounds = Bounds{LastStable: 18_000, End: 18_000}
+	syncs = []syncstore.Sync{syncs[0], {Upstream: 20_049, Downstream: 17_999}}
+	found, err := NewLocator(source, target, syncs, Options{RecordBytes: largeRecords}).Propose(5050)
+	if err != nil || found.Offset != 4500 || source.records > 20 {
+		t.Errorf("%+v after %d records, %v", found, source.records, err)
+	}
+}
