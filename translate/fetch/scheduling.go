@@ -70,7 +70,7 @@ func (l *locator) orderSearches(pairs []*partitionPair) {
 func (l *locator) duplicatesToSave(p *partitionPair, i int) int64 {
 	x, bounds := &l.positions[i], l.answers[i].SyncBounds
 	if x.IsLogEnd {
-		return 0
+		return 1 // it tells a last transaction marker from lag, for which a cutover would wait
 	}
 	saving := x.Offset - p.src.Start
 	if bounds != nil {
