@@ -16,8 +16,8 @@ const (
 	DeletedOnTarget       Verdict = "gone"
 	LowerBound            Verdict = "bound" // only a lower bound is known; no records were compared
 	Unverified            Verdict = "unverified"
-	// AtOffsetSync is a lower bound for a busy group, in logs that balance. Its maximum of duplicates is the counted distance
-	// to the commit. Only a state file has it.
+	// AtOffsetSync is a lower bound for a busy group, in logs that balance. Unlike with LowerBound, the distance to the commit
+	// was counted. A plan that is shown or saved has LowerBound instead.
 	AtOffsetSync Verdict = "sync"
 )
 

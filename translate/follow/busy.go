@@ -4,8 +4,10 @@ import (
 	"slices"
 	"time"
 
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/translate/exactness"
 	"github.com/mm2doctor/mm2doctor/translate/planner"
+	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
 // A busy group consumes more between two rounds than lies between two offset syncs, so an exact offset saves it little.
@@ -31,7 +33,9 @@ func (t *translation) isAtOffsetSyncFor(commit int64) bool {
 	return t.isAtOffsetSync() && t.Offset == commit
 }
 
-func (t *translation) isBusy() bool { return t.isAtOffsetSync() && t.pace.advance > 0 }
+func (t *translation) isBusy() bool {
+	return t.isAtOffsetSync() && t.pace.advance > 0 && t.Repeats == 0
+}
 
 // notePace must be called before t takes the commit.
 func (t *translation) notePace(commit int64, now time.Time) {
@@ -74,5 +78,52 @@ func (f *Follower) toleranceFor(x *planner.TranslationRequest) *planner.Toleranc
 	return &planner.Tolerance{
 		MaxDuplicates: min(2*advance, f.config.Selection.Options.DuplicatesLimit()),
 		MinOffset:     max(t.Target, slices.Max(onTarget[:])),
+	}
+}
+
+// countedCommit is where the commit lay on the target by counting, when it got its offset sync.
+func (t *translation) countedCommit() int64 { return t.CountedTarget() + t.Unreplicated }
+
+// staysAtOffsetSync reports whether a new translation of the same commit must not replace the one at an offset sync. A new
+// source leader may have reused offsets (KIP-101), which a commit without a leader epoch cannot show. The offset may then only
+// become exact up to the count, so that must not be lost to a result that the read budget has cut short either.
+func (f *Follower) staysAtOffsetSync(earlier *translation, a *planner.TranslationResult, found search.Translation) bool {
+	isRefuted := found.Obstacle != nil && found.Obstacle.Kind != proof.BeyondLogEnd
+	isStillSafe := found.Offset >= earlier.Target || f.isStillValid(earlier) && !isRefuted
+	if a.ResumeAt != nil || !isStillSafe || a.Target.Clamp(earlier.Target) != earlier.Target {
+		return false
+	}
+	if hasNewLeader := earlier.sourceEpoch != f.source.leaders[earlier.from()].epoch; hasNewLeader {
+		return !found.Verdict.IsAtFirstUnconsumed() || found.Offset > earlier.countedCommit()
+	}
+	isCutShort := a.OverBudget && !found.Verdict.IsAtFirstUnconsumed()
+	return isCutShort && found.Obstacle == nil
+}
+
+// keepAtOffsetSync puts the earlier offset into a, with the duplicates that the new translation shows.
+func keepAtOffsetSync(earlier *translation, a *planner.TranslationResult, found search.Translation) {
+	counted, safe := earlier.countedCommit(), earlier.safe
+	if found.Offset >= earlier.Target {
+		safe = found.Safe.AtMost(earlier.Target)
+	}
+	high := max(counted, earlier.Target+earlier.MaxDuplicates)
+	hasRepeats := found.Offset > counted || a.SyncBounds != nil && a.SyncBounds.IsReplicatedAgain
+	if hasRepeats || !a.OverBudget {
+		high = max(high, found.High, found.Offset+found.MaxDuplicates)
+	}
+	high = min(high, a.Target.End)
+	a.SyncBounds, a.Impacts = nil, nil
+	a.RecordMatch = &search.Translation{
+		Offset:        earlier.Target,
+		Verdict:       search.AtOffsetSync,
+		Safe:          safe.AsLowerBound(),
+		Low:           earlier.Target,
+		High:          high,
+		MaxDuplicates: high - earlier.Target,
+		Unreplicated:  max(0, counted-high),
+		Reason:        "not advanced, because the source log may have been truncated",
+	}
+	if a.OverBudget {
+		a.RecordMatch.Reason = "the nearest offset sync, until --read-budget and --read-rate allow a search"
 	}
 }

@@ -178,7 +178,8 @@ func (f *Follower) translationOf(g *group, r *plan.Row, a *planner.TranslationRe
 	isNotRewound := t.Topic != "" && r.SourceCommit.Offset >= t.Offset
 	t.wasRewound = t.wasRewound || t.Topic != "" && !isNotRewound
 	to := r.TranslatedOffset()
-	isSameCommit := t.isExactFor(r.SourceCommit.Offset) || t.isAtOffsetSyncFor(r.SourceCommit.Offset)
+	wasAtOffsetSync, counted := t.isAtOffsetSyncFor(r.SourceCommit.Offset), t.countedCommit()
+	isSameCommit := t.isExactFor(r.SourceCommit.Offset) || wasAtOffsetSync
 	isRead := a.Target != nil && (a.Failure == nil || a.Failure.IsLasting())
 	found, isFound := a.BestTranslation(r.SourceCommit.Offset)
 	t.isCurrent = to != nil && isRead && isFound
@@ -226,6 +227,9 @@ func (f *Follower) translationOf(g *group, r *plan.Row, a *planner.TranslationRe
 		// is any.
 		if t.Target, t.safe = *to, found.Safe; found.Offset != *to {
 			t.safe = *cmp.Or(safeOffsetAt(a, *to), &found.Safe)
+		}
+		if wasAtOffsetSync && t.isAtOffsetSync() {
+			t.Repeats = max(0, t.countedCommit()-counted)
 		}
 		if b := r.CurrentCommit; b != nil {
 			t.distance = max(b.Offset-*to, *to-b.Offset+r.Unreplicated+r.MaxDuplicates)

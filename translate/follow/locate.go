@@ -79,8 +79,8 @@ func (f *Follower) translateOffsets(ctx context.Context, positions []planner.Tra
 	if len(asked) == 0 {
 		return answers, nil
 	}
-	o.KeepsProgress = false // that has had its share of this round
-	o.Budget.HeldBack = min(o.Budget.HeldBack, MaxHeldBack)
+	o.KeepsProgress = false                                 // that has had its share of this round
+	o.Budget.HeldBack = min(o.Budget.HeldBack, MaxHeldBack) // even in the first round
 	counted, err := f.syncs.TranslateOffsets(ctx, clusters, asked, o)
 	for i, a := range counted {
 		answers[again[i]] = a

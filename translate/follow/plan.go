@@ -14,6 +14,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/planner"
+	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
 // baseSnapshotOf returns the initial snapshot without the clusters and checkpoints, which are refreshed in each round.
@@ -165,7 +166,7 @@ func (f *Follower) plan(ctx context.Context, due []*group, now time.Time) (*plan
 	var needed []plan.Group
 	for _, g := range due {
 		g.resetEvaluation(now)
-		g.isDue = slices.ContainsFunc(found.forGroup(g.id).answers, func(a planner.TranslationResult) bool { return a.WasNotReached() })
+		g.isDue = slices.ContainsFunc(found.forGroup(g.id).answers, awaitsSearch)
 		before := g.translations
 		places, isExcluded := excluded[g]
 		switch planned := groupIn(p, g.id); {
@@ -192,4 +193,9 @@ func (f *Follower) plan(ctx context.Context, due []*group, now time.Time) (*plan
 	addRows(p, needed)
 	p.Groups = slices.DeleteFunc(p.Groups, func(g plan.Group) bool { return len(g.Rows) == 0 })
 	return p, nil
+}
+
+// awaitsSearch reports whether the read budget has left an offset to the next round.
+func awaitsSearch(a planner.TranslationResult) bool {
+	return a.WasNotReached() || a.OverBudget && a.RecordMatch.Verdict == search.AtOffsetSync
 }

@@ -22,6 +22,10 @@ func (f *Follower) keepEarlierTranslation(x *planner.TranslationRequest, a *plan
 	if earlier != nil && (earlier.Target < 0 || !f.hasSameTopics(earlier, x.To.Topic)) {
 		earlier = nil
 	}
+	if earlier != nil && earlier.isAtOffsetSyncFor(x.Offset) && f.staysAtOffsetSync(earlier, a, found) {
+		keepAtOffsetSync(earlier, a, found)
+		return
+	}
 	isSameCommit := earlier != nil && earlier.isExactFor(x.Offset)
 	if isSameCommit && f.isStillValid(earlier) && isEarlierTranslationBetter(earlier, x.Offset, a, found) {
 		kept := earlier.asSearchTranslation()
@@ -34,9 +38,7 @@ func (f *Follower) keepEarlierTranslation(x *planner.TranslationRequest, a *plan
 	// Records truncated from the source remain on the target, so a new translation may skip records that the group never consumed.
 	// mm2doctor cannot detect the truncation if the commit has no leader epoch or lies at the very end of the truncated log. So any new
 	// source leader counts as a possible truncation.
-	// A translation at an offset sync may still become exact, up to where the commit lay by counting before the election.
-	exceedsCount := earlier != nil && earlier.isAtOffsetSyncFor(x.Offset) && found.Offset > earlier.CountedTarget()+earlier.Unreplicated
-	hasNewLeader := (isSameCommit || exceedsCount) && earlier.sourceEpoch != f.source.leaders[x.From.TopicPartition].epoch
+	hasNewLeader := isSameCommit && earlier.sourceEpoch != f.source.leaders[x.From.TopicPartition].epoch
 	if a.ResumeAt == nil && !a.EpochUnchecked && !hasNewLeader {
 		return
 	}
@@ -64,9 +66,6 @@ func (f *Follower) keepEarlierTranslation(x *planner.TranslationRequest, a *plan
 	}
 	if isSameCommit {
 		lowered.Verdict = search.ExactMayRepeat
-	}
-	if exceedsCount { // the next round needs the count again
-		lowered.Verdict, lowered.MaxDuplicates = search.AtOffsetSync, earlier.MaxDuplicates+earlier.Unreplicated
 	}
 	a.RecordMatch, a.SyncBounds = lowered, nil
 	if a.ResumeAt != nil {

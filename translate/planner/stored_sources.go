@@ -40,7 +40,7 @@ func (d *Draft) fromStoredOffset(x *rowDraft, t *TranslationResult, s *statefile
 	case s.Verdict == exactness.Ambiguous:
 		c.bound[1] = r.TargetLogEnd
 	case s.Verdict == exactness.AtOffsetSync:
-		c.verdict, c.bound[1] = exactness.LowerBound, s.CountedTarget()
+		c.verdict, c.bound[1] = exactness.LowerBound, s.Target+s.MaxDuplicates
 		c.evidence = "the nearest offset sync, since the group was busy; " + c.evidence
 	}
 	if t.SyncBounds != nil && t.SyncBounds.IsReplicatedAgain && s.IsExact() { // duplicates may be newer than the state file

@@ -45,6 +45,7 @@ type PackedGroupOffsets struct {
 	Obstacles map[int32]proof.ObstacleKind `json:"obstacles,omitempty"`
 	// MaxDuplicates has, by partition, the most duplicates that a consumer gets if it starts at the target offset.
 	MaxDuplicates map[int32]int64 `json:"reReadUpTo,omitempty"`
+	Repeats       map[int32]int64 `json:"repeats,omitempty"`
 	// TruncatedCommits has the group's committed offset for each partition whose source log was truncated below it.
 	// SourceOffsets then holds the truncation point.
 	TruncatedCommits map[int32]int64 `json:"truncatedCommits,omitempty"`
@@ -80,6 +81,7 @@ func (s *State) AppendPacked(p *Entry) {
 	putUnlessDefault(&g.Grades, p.Partition, p.Grade, g.Grade)
 	putUnlessDefault(&g.Obstacles, p.Partition, p.Obstacle, "")
 	putUnlessDefault(&g.MaxDuplicates, p.Partition, p.MaxDuplicates, 0)
+	putUnlessDefault(&g.Repeats, p.Partition, p.Repeats, 0)
 	putUnlessDefault(&g.TruncatedCommits, p.Partition, p.TruncatedCommit, 0)
 	putUnlessDefault(&g.Harms, p.Partition, p.Harm, Harm{})
 }
@@ -140,6 +142,7 @@ func (s *State) unpack() error {
 				IsCertified:     g.IsCertified,
 				Obstacle:        g.Obstacles[part],
 				MaxDuplicates:   g.MaxDuplicates[part],
+				Repeats:         g.Repeats[part],
 				TruncatedCommit: g.TruncatedCommits[part],
 				Harm:            g.Harms[part],
 			})

@@ -16,7 +16,7 @@ import (
 // release of the follow command would wrongly advance the offsets of those groups. Version 4 adds Ledgers and Checksum.
 // Version 5 is a list of flows in version 4, and is written only if there are several. Version 6 adds Facts, Vanished and
 // Entry.Harm, and is either one flow or a list of them. Version 7 adds Ledger.Holes, the certain part of
-// Harm.DeletedOnTarget, Subscriptions and FirstPartitions. Version 8 adds the verdict exactness.AtOffsetSync.
+// Harm.DeletedOnTarget, Subscriptions and FirstPartitions. Version 8 adds the verdict exactness.AtOffsetSync, and Entry.Repeats.
 const (
 	Version             = 8
 	checksumVersion     = 4
@@ -105,6 +105,8 @@ type Entry struct {
 	Obstacle proof.ObstacleKind `json:"obstacle,omitempty"`
 	// MaxDuplicates is the maximum number of duplicates for a consumer starting at Target. It is valid only if Grade is set.
 	MaxDuplicates int64 `json:"reReadUpTo,omitempty"`
+	// Repeats is the part of MaxDuplicates that was found later, for an entry that has stayed at its offset sync.
+	Repeats int64 `json:"repeats,omitempty"`
 	// TruncatedCommit is the group's committed offset, set only if the source log was truncated below it. Offset then
 	// holds the truncation point, which is what Target translates. That keeps the entry correct for older mm2doctor
 	// releases, which ignore this field. If the group committed 150 and the source was truncated to 100, it is 150 and
@@ -181,7 +183,7 @@ func (p *Entry) IsExact() bool { return p.Verdict == exactness.Exact }
 // distances, and must never be committed: no records were compared there.
 func (p *Entry) CountedTarget() int64 {
 	if p.Verdict == exactness.AtOffsetSync {
-		return p.Target + p.MaxDuplicates
+		return p.Target + p.MaxDuplicates - p.Repeats
 	}
 	return p.Target
 }
