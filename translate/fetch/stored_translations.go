@@ -4,6 +4,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
 	"github.com/mm2doctor/mm2doctor/internal/offset/account"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
@@ -110,7 +111,11 @@ func (l *locator) fallBackOnStored() {
 		for _, i := range p.indexes {
 			a, stored := &l.answers[i], l.storedTranslations[i]
 			if stored != nil && (a.OverBudget || a.UnreadBytes > 0) && improvesOn(stored, a.RecordMatch) {
-				a.RecordMatch, a.Impacts = narrowedBySyncs(stored, a.SyncBounds), nil
+				a.RecordMatch, a.Impacts = stored, nil
+				if b := a.SyncBounds; b != nil && !b.IsReplicatedAgain && !p.maySyncsHideRepeat(l.positions[i].Offset, stored.Offset) {
+					stored.High = min(stored.High, b.High)
+					stored.MaxDuplicates = stored.High - stored.Offset
+				}
 			}
 		}
 	}
@@ -127,11 +132,16 @@ func improvesOn(stored, found *search.Translation) bool {
 	return found.Verdict == search.Ambiguous && found.Offset < stored.Offset && stored.Offset <= found.High
 }
 
-// narrowedBySyncs bounds the duplicates as a translation by the offset syncs would. b may be nil.
-func narrowedBySyncs(found *search.Translation, b *planner.SyncBounds) *search.Translation {
-	if b != nil && !b.IsReplicatedAgain {
-		found.High = min(found.High, b.High)
-		found.MaxDuplicates = found.High - found.Offset
+// maySyncsHideRepeat reports whether the target has room, above an offset, for a restart from below the commit whose own offset
+// syncs were lost (KAFKA-12558).
+func (p *partitionPair) maySyncsHideRepeat(commit, offset int64) bool {
+	syncs := append(p.nearbySyncs.KeptSyncs(), syncstore.Sync{Upstream: p.src.End, Downstream: p.dst.End})
+	for i, s := range syncs[1:] {
+		before := syncs[i]
+		lowestRestart := s.Upstream - (s.Downstream - before.Downstream)
+		if s.Downstream > offset && lowestRestart < min(before.Upstream, commit) {
+			return true
+		}
 	}
-	return found
+	return false
 }
