@@ -10,3 +10,10 @@ func TestOddReadBudgetLeavesAServiceItsRateLimit(t *testing.T) {
 		}
 	}
 }
+
+func TestReadRateInBitsIsRefused(t *testing.T) {
+	var cf ConnectionFlags
+	if err := cf.readRate.Set("40Mb/s"); err == nil {
+		t.Errorf("taken for %d bytes a second", cf.readRate.Or(0))
+	}
+}

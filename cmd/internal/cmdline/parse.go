@@ -170,10 +170,11 @@ func ParseSize(s string) (int64, error) {
 			continue
 		}
 		v, err := strconv.ParseFloat(strings.TrimSpace(n), 64)
-		if err != nil || v <= 0 || v*float64(int64(1)<<u.shift) >= 1<<62 {
+		bytes := v * float64(int64(1)<<u.shift)
+		if isInRange := 1 <= bytes && bytes < 1<<62; err != nil || !isInRange {
 			break
 		}
-		return int64(v * float64(int64(1)<<u.shift)), nil
+		return int64(bytes), nil
 	}
 	return 0, problem.Usagef("--read-budget: %q is not a size such as 256MB or 1GB", s)
 }

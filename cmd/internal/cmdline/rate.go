@@ -41,6 +41,9 @@ func (r *Rate) Set(text string) error {
 		*r = Rate{text: text}
 		return nil
 	}
+	if mayMeanBits := strings.HasSuffix(text, "b/s"); mayMeanBits {
+		return errors.New("is in bytes, not bits; write it as in 5MB/s")
+	}
 	bytes, err := ParseSize(strings.TrimSuffix(text, "/s"))
 	if err != nil || bytes < minRate {
 		return errors.New("must be a size of at least 1KB, such as 5MB, or unlimited")
