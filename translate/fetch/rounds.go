@@ -109,7 +109,7 @@ func (l *locator) acceptIfVerified(p *partitionPair, finder *search.Locator, fou
 	p.indexes = slices.DeleteFunc(p.indexes, func(i int) bool { return l.answers[i].RecordMatch != nil })
 }
 
-// ForgetVerified makes the next translation in a source partition search again, and take no earlier result for granted.
+// ForgetVerified makes the next translation in a source partition start from the ledger, without the results of earlier rounds.
 func (si *SyncIndex) ForgetVerified(tp kafka.TopicPartition) { delete(si.verified, tp) }
 
 // beginRound puts the partitions that have waited longest for the read budget first. The others follow group by group, so that a round

@@ -53,7 +53,7 @@ func (l *Locator) shortRanges(committed, width int64) (_ rangePair, isShort bool
 	if above == len(syncs) { // only the records after the newest sync show how far replication has got
 		end := l.wholeLogs().to
 		tail := rangePair{offsetPair{below.Source, below.Target}, end}
-		tail.to.source = below.Source + 2*tail.size().target + width
+		tail.to.source = below.Source + 2*tail.size().target + width // allows for a marker after each record
 		return l.clip(tail, width), tail.size().target <= nearSync
 	}
 	low, high := min(countFrom(below), countFrom(syncs[above])), max(countFrom(below), countFrom(syncs[above]))
@@ -62,10 +62,12 @@ func (l *Locator) shortRanges(committed, width int64) (_ rangePair, isShort bool
 		low, high = guess-width, guess+width
 	}
 	r := rangePair{offsetPair{committed - width, low - width}, offsetPair{committed + width, high + width}}
-	if distance := r.from.source - below.Source; 0 < distance && distance <= 2*width {
+	if isSyncNear := below.Source < r.from.source && r.from.source-below.Source <= 2*width; isSyncNear {
 		r.from = offsetPair{below.Source, below.Target}
 	}
-	r.from.source, r.to.source = r.from.source-(high-low), r.to.source+(high-low)
+	// Wherever the commit lies between low and high, each target record must have its origin in the source range.
+	spread := high - low
+	r.from.source, r.to.source = r.from.source-spread, r.to.source+spread
 	return l.clip(r, width), true
 }
 
