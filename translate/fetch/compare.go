@@ -266,6 +266,11 @@ func (l *locator) compare(ctx context.Context, p *partitionPair, cacheSize int, 
 	}
 	slices.SortStableFunc(p.todo, func(a, b int) int { return cmp.Compare(l.positions[a].Offset, l.positions[b].Offset) })
 	p.neededBytes = m.wanted
+	// Holes are counted later, from the same records.
+	if isDone := len(p.todo) == 0 && p.unreadBytes == 0 && !finder.HasSeenHoles(); isDone && l.opts.Records == nil {
+		src.cache.stored.clear()
+		dst.cache.stored.clear()
+	}
 }
 
 // proposedOffsets are the results of one partition's searches.

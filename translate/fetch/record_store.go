@@ -196,6 +196,16 @@ func (l *storedLog) add(p page, offset int64) {
 	}
 }
 
+// clear frees the pages of a log that will not be read again.
+func (l *storedLog) clear() {
+	if l == nil {
+		return
+	}
+	l.store.mu.Lock()
+	defer l.store.mu.Unlock()
+	l.store.forget(l.at)
+}
+
 // nextStart returns where the first page above an offset begins, or noLimit.
 func (l *storedLog) nextStart(offset int64) int64 {
 	if l == nil {

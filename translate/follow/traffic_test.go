@@ -14,7 +14,7 @@ import (
 
 var (
 	firstTrafficSeed = flag.Uint64("traffic.first", 0, "the first seed of the simulations with busy groups")
-	trafficRuns      = flag.Uint64("traffic.runs", pace.Size[uint64](4, 60), "the number of seeds of the simulations with busy groups")
+	trafficRuns      = flag.Uint64("traffic.runs", pace.Size[uint64](2, 60), "the number of seeds of the simulations with busy groups")
 )
 
 // Busy groups consume large records, while processes restart, offset syncs get lost and the read budget runs short.

@@ -106,6 +106,9 @@ func (l *Locator) CertifyIfVerified(proposals []*Proposal) bool {
 	return l.Certify(proposals...) == nil
 }
 
+// HasSeenHoles reports whether Certify has found a sign of transactions, compaction or a filter.
+func (l *Locator) HasSeenHoles() bool { return l.account != nil && l.account.HasHoles() }
+
 // AccountFor reads the records that are needed to check whether the proposed offsets skip any. If the error is
 // ErrOverBudget, the returned Account is still valid.
 func (l *Locator) AccountFor(proposals []account.Proposal) (_ *account.Account, err error) {
