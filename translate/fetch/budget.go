@@ -31,23 +31,29 @@ type budgetTracker struct {
 	timedOut atomic.Bool
 	searches *admission
 
-	// heldBack has a function for each cluster, which returns how long its fetches have waited under this budget.
-	heldBack []func() time.Duration
+	// heldBackBefore has, for each cluster's client, how long its fetches had waited before this budget.
+	heldBackBefore map[*wire.Client]time.Duration
 }
 
 // newTracker starts the clock of the read budget, for a job with this many source partitions.
 func (b ReadBudget) newTracker(partitions int) *budgetTracker {
 	b.Bytes = max(b.Bytes, b.BytesPerPartition*int64(partitions))
-	x := &budgetTracker{limits: b, begun: time.Now()}
+	x := &budgetTracker{limits: b, begun: time.Now(), heldBackBefore: map[*wire.Client]time.Duration{}}
 	x.spent.Store(b.spent)
-	x.searches = newAdmission(x.left)
+	x.searches = newAdmission(x.readable)
 	return x
 }
 
 // watchWaitsOf makes a client's waits from now on count towards ReadBudget.HeldBack.
-func (b *budgetTracker) watchWaitsOf(c *wire.Client) {
-	before := c.HeldBack()
-	b.heldBack = append(b.heldBack, func() time.Duration { return c.HeldBack() - before })
+func (b *budgetTracker) watchWaitsOf(c *wire.Client) { b.heldBackBefore[c] = c.HeldBack() }
+
+// readable is left, or less if the rate limit would use up the time first.
+func (b *budgetTracker) readable() int64 {
+	bytes, within := b.left(), b.timeLeft(1)
+	for c := range b.heldBackBefore {
+		bytes = min(bytes, c.BytesWithin(within))
+	}
+	return bytes
 }
 
 // waitLeft returns how much longer fetches may be held back.
@@ -56,8 +62,8 @@ func (b *budgetTracker) waitLeft() time.Duration {
 		return noLimit
 	}
 	left := b.limits.HeldBack
-	for _, waited := range b.heldBack {
-		left = min(left, b.limits.HeldBack-waited())
+	for c, before := range b.heldBackBefore {
+		left = min(left, b.limits.HeldBack-(c.HeldBack()-before))
 	}
 	return left
 }

@@ -20,7 +20,7 @@ const (
 // admission decides when another search may begin. The zero value is not usable; see newAdmission.
 type admission struct {
 	changed *sync.Cond
-	left    func() int64 // the unspent bytes of the read budget
+	left    func() int64 // the bytes that the read budget and the rate limit still allow
 
 	running      int64
 	pages, bytes int64 // fetched so far, including one assumed page
