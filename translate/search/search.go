@@ -68,7 +68,7 @@ func (s *search) run() (candidate, error) {
 			s.fail(s.tryReverseGuesses(s.committed, s.width, s.try))
 		case !best.FoundFirstUnconsumed, n == 0:
 			s.fail(s.tryGuesses(s.committed, s.width, s.try))
-		case n == len(widths)-1, s.options.LimitReadsOnceFound && s.isCostly(2*s.width) && !s.mayFindLaterPass():
+		case n == len(widths)-1, s.options.LimitReadsOnceFound && s.isTooWideForARound() && !s.mayFindLaterPass():
 		default:
 			from, to := best.span.from, best.span.to
 			s.try(s.clip(rangePair{offsetPair{from.source - s.width, from.target - s.width}, offsetPair{to.source + s.width, to.target + s.width}}, s.width))
@@ -88,6 +88,12 @@ func (s *search) run() (candidate, error) {
 		s.err = ErrOverBudget
 	}
 	return s.best(), s.err
+}
+
+// isTooWideForARound reports whether the present width costs too much for a tighter bound on duplicates. The result for a
+// commit that stands still is used for long, and so may cost more.
+func (s *search) isTooWideForARound() bool {
+	return s.width > widths[1] || s.isCostly(2*s.width) && s.advanceTo(s.committed) > 0
 }
 
 // mayFindLaterPass reports whether duplicates follow the best translation, and no offset sync points to where they end.

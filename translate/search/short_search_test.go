@@ -1,6 +1,7 @@
 package search
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
@@ -78,5 +79,16 @@ func TestShortSearchInterpolatesBetweenDistantSyncs(t *testing.T) {
 	found, err := NewLocator(source, target, syncs, Options{RecordBytes: largeRecords}).Propose(5050)
 	if err != nil || found.Offset != 4500 || source.records > 20 {
 		t.Errorf("%+v after %d records, %v", found, source.records, err)
+	}
+}
+
+// The ledger does not know the rest of the log, and the widest gap between offset syncs exceeds the first width.
+func TestCommitAtRestIsSearchedUntilItIsExact(t *testing.T) {
+	source, target, syncs := syncedCopy(distinct)
+	o := Options{RecordBytes: largeRecords, LimitReadsOnceFound: true, Verified: &VerifiedRanges{},
+		Topics: TopicFacts{HasMarkers: true}, MayCompare: func(int64, int64) bool { return false }}
+	found, err := NewLocator(source, target, slices.Delete(syncs, 150, 155), o).Translate(5120)
+	if err != nil || found.Offset != 5070 || found.Verdict != Exact {
+		t.Errorf("%+v, %v", found, err)
 	}
 }

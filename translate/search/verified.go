@@ -43,13 +43,18 @@ func (l *Locator) lookAhead() int64 { return l.longestExtension() / 2 }
 // isAdvancingSlowly reports whether an earlier round has translated a commit just below this one. A verified range then
 // serves the next commits, and only a usual search can begin one.
 func (l *Locator) isAdvancingSlowly(committed int64) bool {
-	v := l.options.Verified
-	if v == nil {
-		return false
+	advance := l.advanceTo(committed)
+	return 0 < advance && advance < l.lookAhead()/2
+}
+
+// advanceTo returns how far a commit lies above the nearest one that an earlier round has translated, or 0 if there is none.
+func (l *Locator) advanceTo(committed int64) int64 {
+	if v := l.options.Verified; v != nil {
+		if earlier := v.proofs.best(committed); earlier.Level != "" {
+			return committed - earlier.Commit
+		}
 	}
-	earlier := v.proofs.best(committed)
-	advance := committed - earlier.Commit
-	return earlier.Level != "" && 0 < advance && advance < l.lookAhead()/2
+	return 0
 }
 
 // ProposeIfVerified proposes the translation of an offset that lies in or just above a verified range, a range of
