@@ -64,9 +64,9 @@ func (l *locator) translateByRecords(ctx context.Context) {
 			todo = append(todo, p)
 		}
 	}
-	l.orderSearches(todo)
 	l.readEpochStarts(bctx, todo)
 	l.avoidRemoteTiers(bctx, todo)
+	l.orderSearches(todo) // only now, since a broker answers those requests faster if they are in the order of the topics
 	for turn := 0; turn < maxAttempts && len(todo) > 0 && b.exhausted() == "" && bctx.Err() == nil; turn++ {
 		l.comparePendingPartitions(bctx, todo)
 		todo = slices.DeleteFunc(todo, func(p *partitionPair) bool { return len(p.todo) == 0 })
