@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
+	"github.com/mm2doctor/mm2doctor/translate/exactness"
 )
 
 // The file was written by follow between two real brokers; reading one partition had failed.
@@ -76,6 +77,15 @@ func TestAStateOfFormat7IsRead(t *testing.T) {
 	}
 }
 
+// The file was written by follow, while real consumers were busy.
+func TestAStateOfFormat8IsRead(t *testing.T) {
+	flows, _ := readFlowsAt(t, "../../fixtures/recorded/formats/8/state.json")
+	e := flows[0].Positions[slices.IndexFunc(flows[0].Positions, func(e Entry) bool { return e.Topic == "plain" })]
+	if e.Group != "auto" || e.Verdict != exactness.AtOffsetSync || e.Target != 12_323 || e.CountedTarget() != 12_400 {
+		t.Errorf("%+v", e)
+	}
+}
+
 func TestPackedPositionsRoundTrip(t *testing.T) {
 	want := []Entry{
 		{Group: "g", Topic: "t", Offset: 5, Target: 3, Verdict: "exact", Metadata: "\"\n", Time: 1},
@@ -83,7 +93,7 @@ func TestPackedPositionsRoundTrip(t *testing.T) {
 		{Group: "g", Topic: "t", Partition: 2, Target: -1, Time: 2},
 		{Group: "h", Topic: "t", Grade: proof.Grade{Level: proof.Proved}, MaxDuplicates: 7, Offset: 5, TruncatedCommit: 8},
 		{Group: "h", Topic: "t", Partition: 1, Grade: proof.Grade{Level: proof.Assumed, Assumptions: proof.AssumeInOrder | proof.AssumeSourceNotTruncated, SampleSpacing: 64}},
-		{Group: "h", Topic: "t", Partition: 2},
+		{Group: "h", Topic: "t", Partition: 2, MaxDuplicates: 9, Repeats: 4},
 		{Group: "h", Topic: "t", Partition: 3, Grade: proof.Grade{Level: proof.Proved}},
 	}
 	var s State
