@@ -69,6 +69,9 @@ func (l *locator) translateByRecords(ctx context.Context) {
 	l.orderSearches(todo) // only now, since a broker answers those requests faster if they are in the order of the topics
 	for turn := 0; turn < maxAttempts && len(todo) > 0 && b.exhausted() == "" && bctx.Err() == nil; turn++ {
 		l.comparePendingPartitions(bctx, todo)
+		if held := l.heldPairs(todo); turn == 0 && len(held) > 0 && b.exhausted() == "" {
+			l.comparePendingPartitions(bctx, held)
+		}
 		todo = slices.DeleteFunc(todo, func(p *partitionPair) bool { return len(p.todo) == 0 })
 		var moved []*partitionPair
 		for _, p := range todo {

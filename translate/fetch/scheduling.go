@@ -88,3 +88,12 @@ func (l *locator) canSpareRate(at planner.ClusterPartition, bytes int64) bool {
 	canWait := l.opts.Budget.HeldBack == 0
 	return canWait || bytes <= max(minShareBytes, l.clusters[at.Cluster].Client.SpareBytes())
 }
+
+// heldPairs returns the partitions in which a group is held back although the reading is unfinished. The rest of the budget goes
+// to them first: it may show a restart of the replicator, whereas elsewhere it can only improve the evidence.
+func (l *locator) heldPairs(pairs []*partitionPair) []*partitionPair {
+	isHeld := func(i int) bool { return l.answers[i].RecordMatch != nil && l.answers[i].RecordMatch.Obstacle != nil }
+	return slices.DeleteFunc(slices.Clone(pairs), func(p *partitionPair) bool {
+		return p.needsRefresh || !slices.ContainsFunc(p.todo, isHeld)
+	})
+}

@@ -57,9 +57,9 @@ func (s *Survey) search(g gap, r proof.Range, records []proof.Record) (isAbsent 
 	at := func(origin int64) proof.Range {
 		return proof.Range{Start: origin - probeWidth, End: origin + r.Len() + probeWidth}
 	}
+	byTime := inconclusive
 	if s.KeepsTimestamps {
-		var isFound bool
-		if isFound, isAbsent = s.searchByTime(first, r.Len(), isFoundIn); isFound {
+		if byTime = s.searchByTime(first, r.Len(), isFoundIn); byTime == foundOnSource {
 			return false
 		}
 	}
@@ -68,8 +68,11 @@ func (s *Survey) search(g gap, r proof.Range, records []proof.Record) (isAbsent 
 	if !g.isHead && isFoundIn(at(afterLeft)) || isFoundIn(at(beforeRight)) || g.isHead && isFoundIn(at(first.Offset)) {
 		return false
 	}
-	if isAbsent {
+	switch {
+	case byTime == neverOnSource:
 		return !s.hasAnyOf(records)
+	case byTime == maybeCompacted && s.ShortRead > 0: // a long search through large records would only use up the read budget
+		return false
 	}
 	// If the replicator restarted once within the gap, the record's source offset lies between these two guesses, so
 	// search there first. But it may also have gone far back and then jumped ahead again: for example, it reached
@@ -84,28 +87,44 @@ func (s *Survey) search(g gap, r proof.Range, records []proof.Record) (isAbsent 
 	return false
 }
 
+// timeSearchResult is what the source records with a target record's timestamp show about it.
+type timeSearchResult uint8
+
+const (
+	inconclusive timeSearchResult = iota
+	foundOnSource
+	neverOnSource
+	maybeCompacted // it is not there, but may have been
+)
+
 // searchByTime reads the source from the first offset with the wanted record's timestamp, until it finds the record or
 // the timestamps are clearly later. The record is certainly absent only if neither compaction nor retention can have
-// removed it. isFoundIn reads a source range and reports whether the record is in it. isFound is also true after a read
+// removed it. isFoundIn reads a source range and reports whether the record is in it. The result is also foundOnSource after a read
 // error, which ends the search.
-func (s *Survey) searchByTime(wanted proof.Record, length int64, isFoundIn func(proof.Range) bool) (isFound, isAbsent bool) {
+func (s *Survey) searchByTime(wanted proof.Record, length int64, isFoundIn func(proof.Range) bool) timeSearchResult {
 	var from int64
 	if from, s.err = s.Source.Reader.OffsetAt(wanted.Time); s.err != nil {
-		return true, false
+		return foundOnSource
 	}
 	if s.ShortRead > 0 && isFoundIn(widened(proof.Range{Start: from, End: from + length}, s.ShortRead)) {
-		return true, false
+		return foundOnSource
 	}
 	for _, width := range []int64{4 * probeWidth, leafWidth, 8 * leafWidth} {
 		r := proof.Range{Start: from - probeWidth, End: from + length + width}.Intersect(s.Source.Range)
 		if isFoundIn(r) {
-			return true, false
+			return foundOnSource
 		}
-		if disorder := s.disorderIn(r); s.reachesBeyondTime(r, wanted.Time+disorder) {
-			return false, !s.IsCompacted && !s.source.isCompacted() && !s.mayHaveDeleted(wanted.Time-2*disorder)
+		switch disorder := s.disorderIn(r); {
+		case !s.reachesBeyondTime(r, wanted.Time+disorder):
+		case s.IsCompacted || s.source.isCompacted():
+			return maybeCompacted
+		case s.mayHaveDeleted(wanted.Time - 2*disorder):
+			return inconclusive
+		default:
+			return neverOnSource
 		}
 	}
-	return false, false
+	return inconclusive
 }
 
 // disorderIn returns how far the timestamps in a source range are out of order: the most, in ms, by which a record is

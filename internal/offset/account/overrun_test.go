@@ -134,6 +134,7 @@ func (f *compactedFlow) partitions() Partitions {
 		Target: Log{Range: proof.Range{End: f.target.end()}, Reader: f.target},
 		Syncs:  f.syncs, KeepsTimestamps: true, IsCompacted: true,
 		WidestRead: []int64{0, 2048}[f.random.IntN(2)], Ledger: &ledger.Partition{},
+		ShortRead: 3 * (f.target.end() % 2),
 	}
 }
 
