@@ -26,7 +26,7 @@ func (l *Locator) ImpactOfResumingAt(a Translation, offset int64) (OffsetImpact,
 	isCheap := between.Len() <= cmp.Or(l.shortWidth(), nearSync)
 	switch {
 	case !isCheap && l.account != nil && l.account.IsDense(between):
-	case !isCheap && offset < a.Offset && l.options.MayCompare != nil && !l.options.MayCompare(0, between.Len()):
+	case !isCheap && offset < a.Offset && !l.mayCount(between.Len()):
 		err = ErrOverBudget // the duplicates at another offset decide nothing
 	default:
 		n, err = l.counter.count(between.Start, between.End)
@@ -39,6 +39,15 @@ func (l *Locator) ImpactOfResumingAt(a Translation, offset int64) (OffsetImpact,
 		c.IsExact = c.IsExact && !l.hasRestartAfter(a.Offset)
 	}
 	return c, err
+}
+
+// mayCount reports whether so many offsets may be read just for a figure. Large records would take the budget of the proofs.
+func (l *Locator) mayCount(offsets int64) bool {
+	const shortWidths = 100 // about 2.5 MB
+	if width := l.shortWidth(); width > 0 && offsets > shortWidths*width {
+		return false
+	}
+	return l.options.MayCompare == nil || l.options.MayCompare(0, offsets)
 }
 
 // hasRestartAfter reports whether the offset syncs show that the replicator went back in the source log, somewhere
