@@ -13,7 +13,7 @@ import (
 // A busy group consumes more between two rounds than lies between two offset syncs, so an exact offset saves it little.
 // Where the logs balance, it gets the nearest sync below its commit, which costs no reading.
 const (
-	// busyAdvance is how far two commits in a row must each have advanced in a partition: twice the default offset.lag.max.
+	// busyAdvance is how far a commit must have advanced in a partition: twice the default offset.lag.max.
 	busyAdvance = 200
 	// groupRest is how long a group must have committed nothing new to be at rest: twice the default auto.commit.interval.ms.
 	groupRest = 10 * time.Second
@@ -44,11 +44,13 @@ func (t *translation) notePace(commit int64, now time.Time) {
 	}
 }
 
-// noteRest makes the group due if a commit has come to rest at an offset sync.
+// noteRest decides whether the group is busy, and makes it due if a commit has come to rest at an offset sync.
 func (g *group) noteRest(now time.Time) {
 	isGroupAtRest := now.Sub(g.movedAt) >= groupRest
+	g.isBusy = false
 	for i := range g.translations {
 		t := &g.translations[i]
+		g.isBusy = g.isBusy || t.pace.advance >= busyAdvance && !isGroupAtRest
 		mayBeAtRest := isGroupAtRest || now.Sub(t.pace.movedAt) >= partitionRest
 		if t.pace.advance == 0 || !mayBeAtRest {
 			continue
@@ -63,7 +65,7 @@ func (g *group) noteRest(now time.Time) {
 func (f *Follower) toleranceFor(x *planner.TranslationRequest) *planner.Tolerance {
 	g := f.groups[x.Group]
 	t := g.translationFor(x.From.Topic, x.From.Partition)
-	if t == nil || t.pace.advance < busyAdvance || !t.isCurrent || !f.hasSameTopics(t, x.To.Topic) {
+	if t == nil || !t.isCurrent || !f.hasSameTopics(t, x.To.Topic) {
 		return nil
 	}
 	advance := x.Offset - t.Offset
@@ -71,7 +73,9 @@ func (f *Follower) toleranceFor(x *planner.TranslationRequest) *planner.Toleranc
 		advance = t.pace.advance
 	}
 	hasCaveat := t.Obstacle != "" || t.isSuspect || t.wasRewound
-	if advance < busyAdvance || hasCaveat {
+	// A round of watch spans several commits.
+	isBusy := g.isBusy || f.config.IsStateOnly && advance >= 2*busyAdvance
+	if !isBusy || advance < busyAdvance || hasCaveat {
 		return nil
 	}
 	onTarget := g.targetOffsets(x.To.TopicPartition)

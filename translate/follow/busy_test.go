@@ -127,3 +127,22 @@ func TestBusyGroupWithAStaleEpochCostsNoRead(t *testing.T) {
 	w.grow()
 	f.expect(4, "billing", StateBusy, 2291)
 }
+
+func TestBusyGroupIsBusyInEachPartitionThatAdvancesFar(t *testing.T) {
+	w, f := begin(t, careful)
+	for p := range int32(2) {
+		w.write(p, 300)
+		w.mirror(p, 300, 600)
+	}
+	w.a.commit("billing", 570, 200)
+	f.expect(4, "billing", StateExact, 560, 190)
+	w.a.commit("billing", 580, 570)
+	f.expect(4, "billing", StateBusy, 570, 491)
+}
+
+func TestOneLargeAdvanceAfterARestIsExact(t *testing.T) {
+	w, f := beginBusy(t)
+	f.expect(10, "billing", StateExact, 860)
+	w.grow()
+	f.expect(50, "billing", StateExact, 1160)
+}

@@ -63,6 +63,8 @@ type group struct {
 	mayFailBack bool
 	memory      residence.Memory
 
+	// isBusy is set if its last translated commit was a large advance in some partition, and it has not rested since.
+	isBusy             bool
 	isDue              bool
 	retryAt, recheckAt time.Time
 
