@@ -7,8 +7,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/mm2doctor/mm2doctor/internal/offset/account"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 	"github.com/mm2doctor/mm2doctor/translate/planner"
+	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
 func incompressible(r *rand.Rand, _ int) (value []byte) {
@@ -68,5 +70,18 @@ func TestRateLimitLetsTheFirstSearchesFinish(t *testing.T) {
 		if hasMatch := answers[p].RecordMatch != nil; hasMatch != wantsMatch {
 			t.Errorf("partition %d: %+v", p, answers[p])
 		}
+	}
+}
+
+func TestOnlyUnfinishedPartitionsWithAHeldGroupGoFirst(t *testing.T) {
+	const unsearched, free, held = 0, 1, 2
+	l := &locator{answers: []planner.TranslationResult{
+		free: {RecordMatch: &search.Translation{}},
+		held: {RecordMatch: &search.Translation{Obstacle: &account.Obstacle{}}},
+	}}
+	wanted := &partitionPair{todo: []int{free, held}}
+	pairs := []*partitionPair{{}, {todo: []int{unsearched, free}}, {todo: []int{held}, needsRefresh: true}, wanted}
+	if got := l.heldPairs(pairs); !slices.Equal(got, []*partitionPair{wanted}) || pairs[3] != wanted {
+		t.Errorf("got %v of %v", got, pairs)
 	}
 }
