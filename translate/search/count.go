@@ -27,7 +27,7 @@ func (l *Locator) ImpactOfResumingAt(a Translation, offset int64) (OffsetImpact,
 	switch {
 	case !isCheap && l.account != nil && l.account.IsDense(between):
 	case !isCheap && offset < a.Offset && !l.mayCount(between.Len()):
-		err = ErrOverBudget // the duplicates at another offset decide nothing
+		return OffsetImpact{Offset: offset, Duplicates: a.MaxDuplicates + n}, nil // the distance is an upper bound
 	default:
 		n, err = l.counter.count(between.Start, between.End)
 	}
