@@ -7,6 +7,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/topiccache"
 )
 
 type clusterTopic struct{ alias, topic string }
@@ -20,23 +21,29 @@ func (s shortTopics) has(cl *cluster, topic string) bool {
 }
 
 // findShortTopics asks for the lengths of the workers' topics while other facts are read, which saves round trips later.
+// It asks for all of a worker's topics at once, to leave the other requests their connections.
 func (c *collector) findShortTopics(ctx context.Context, flows []snapshot.Flow, requests *sync.WaitGroup) shortTopics {
 	short := shortTopics{}
 	for i := range flows {
-		for _, name := range []mm2.WorkerName{mm2.ConfigStorageTopic, mm2.StatusStorageTopic, mm2.OffsetStorageTopic} {
-			cl, topic := c.workerCluster(&flows[i]), flows[i].WorkerName(name)
-			ids := c.partitionIDs(cl, topic)
-			if len(ids) == 0 || !c.readsWorkerTopics(&flows[i]) {
-				continue
-			}
-			partitions := c.partitionsOf(cl, topic, ids...)
-			isShort := sync.OnceValue(func() bool {
-				logs, err := partitions.ListOffsets(ctx)
-				return err == nil && logs.Span() <= c.workerRecordLimit()
-			})
-			short[clusterTopic{cl.Alias, topic}] = isShort
-			requests.Go(func() { isShort() })
+		if !c.readsWorkerTopics(&flows[i]) {
+			continue
 		}
+		cl := c.workerCluster(&flows[i])
+		var topics []topiccache.Topic
+		for _, name := range []mm2.WorkerName{mm2.ConfigStorageTopic, mm2.StatusStorageTopic, mm2.OffsetStorageTopic} {
+			topic := flows[i].WorkerName(name)
+			if ids := c.partitionIDs(cl, topic); len(ids) > 0 {
+				topics = append(topics, c.partitionsOf(cl, topic, ids...))
+			}
+		}
+		listOffsets := sync.OnceValues(func() (map[string]topiccache.Logs, error) { return topiccache.ListOffsets(ctx, topics...) })
+		for _, topic := range topics {
+			short[clusterTopic{cl.Alias, topic.Name}] = func() bool {
+				logs, err := listOffsets()
+				return err == nil && logs[topic.Name].Span() <= c.workerRecordLimit()
+			}
+		}
+		requests.Go(func() { _, _ = listOffsets() })
 	}
 	return short
 }

@@ -39,19 +39,31 @@ func (t Topic) partitions() []int32 { return slices.Sorted(maps.Keys(t.LeaderEpo
 
 // ListOffsets returns where the logs start and end, without reading them.
 func (t Topic) ListOffsets(ctx context.Context) (Logs, error) {
+	logs, err := ListOffsets(ctx, t)
+	return logs[t.Name], err
+}
+
+// ListOffsets returns the logs of several topics of one cluster by name, with no more requests than one topic takes.
+func ListOffsets(ctx context.Context, topics ...Topic) (map[string]Logs, error) {
+	logs := map[string]Logs{}
 	var queries []wire.ListOffsetsQuery
-	for _, id := range t.partitions() {
-		queries = append(queries,
-			wire.ListOffsetsQuery{Topic: t.Name, Partition: id, Timestamp: wire.EarliestTimestamp},
-			wire.ListOffsetsQuery{Topic: t.Name, Partition: id, Timestamp: wire.LatestTimestamp, ReadCommitted: true})
+	for _, t := range topics {
+		logs[t.Name] = Logs{}
+		for _, id := range t.partitions() {
+			queries = append(queries,
+				wire.ListOffsetsQuery{Topic: t.Name, Partition: id, Timestamp: wire.EarliestTimestamp},
+				wire.ListOffsetsQuery{Topic: t.Name, Partition: id, Timestamp: wire.LatestTimestamp, ReadCommitted: true})
+		}
 	}
-	logs := Logs{}
-	for answers := range slices.Chunk(t.Client.ListOffsets(ctx, queries), 2) {
+	if len(queries) == 0 {
+		return logs, nil
+	}
+	for answers := range slices.Chunk(topics[0].Client.ListOffsets(ctx, queries), 2) {
 		start, end := answers[0], answers[1]
 		if err := cmp.Or(start.Err, end.Err); err != nil {
 			return nil, err
 		}
-		logs[start.Partition] = Log{Start: start.Offset, End: end.Offset}
+		logs[start.Topic][start.Partition] = Log{Start: start.Offset, End: end.Offset}
 	}
 	return logs, nil
 }
