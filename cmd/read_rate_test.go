@@ -3,23 +3,31 @@ package cmd
 import (
 	"crypto/rand"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
+	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// padOrders adds a record to a's orders that overdraws a small --read-rate for half a minute.
+// padOrders adds records to a's orders, each of which overdraws a small --read-rate for half a minute. It puts on-a among
+// them, so that its translation takes more than one fetch, and one of them has to wait.
 func (e *twoFlows) padOrders() {
-	value := make([]byte, 60<<10)
-	rand.Read(value)
+	values := make([]byte, 10*60<<10)
+	rand.Read(values)
 	for cluster, topic := range map[string]string{"a": "orders", "b": "a.orders"} {
 		c, err := kgo.NewClient(kgo.SeedBrokers(e.clusters[cluster].ListenAddrs()...))
 		e.check(err)
-		e.check(c.ProduceSync(e.Context(), &kgo.Record{Topic: topic, Value: value, Timestamp: twoFlowsStart}).FirstErr())
+		for value := range slices.Chunk(values, 60<<10) {
+			e.check(c.ProduceSync(e.Context(), &kgo.Record{Topic: topic, Value: value, Timestamp: twoFlowsStart}).FirstErr())
+		}
 		c.Close()
 	}
+	offsets := kadm.Offsets{}
+	offsets.AddOffset("orders", 0, 105, -1)
+	e.check(e.admins["a"].CommitAllOffsets(e.Context(), "on-a", offsets))
 }
 
 // throttleOrders makes cluster a withhold all of its users' records.
