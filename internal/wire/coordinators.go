@@ -97,8 +97,7 @@ func (c *Client) routeGroups(ctx context.Context, groups []string, try int) (par
 	var look []string
 	c.mu.Lock()
 	for _, g := range groups {
-		id, ok := c.coordinatorIDs[g]
-		if _, alive := c.brokers[id]; ok && alive && try == 0 {
+		if id, ok := c.coordinatorIDs[g]; ok && c.isInService(id) && try == 0 {
 			parts[id] = append(parts[id], g)
 		} else {
 			look = append(look, g)

@@ -3,6 +3,7 @@ package wire
 import (
 	"errors"
 	"io"
+	"maps"
 	"net"
 	"syscall"
 	"time"
@@ -58,14 +59,26 @@ func isTimeout(err error) bool {
 	return errors.Is(err, errNoProgress) || errors.As(err, &ne) && ne.Timeout()
 }
 
-// failingSince returns the earliest start of an ongoing failure at any address, or zero if none is failing.
+// isInService reports whether a cached leader or coordinator may be used without a lookup. Requests to a broker that has been
+// failing for long are not retried, so only a lookup before the first attempt finds its successor. The caller holds c.mu.
+func (c *Client) isInService(broker int32) bool {
+	addr, isListed := c.brokers[broker]
+	return isListed && c.health[addr].failingSince.IsZero()
+}
+
+// failingSince returns the earliest start of an ongoing failure, or zero if there is none. A broker that has left the
+// cluster does not count: it gets no more requests, so its failure would never end.
 func (c *Client) failingSince() time.Time {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	addrs := maps.Values(c.brokers)
+	if hasNoMetadataYet := len(c.brokers) == 0; hasNoMetadataYet {
+		addrs = maps.Keys(c.health)
+	}
 	var oldest time.Time
-	for _, h := range c.health {
-		if !h.failingSince.IsZero() && (oldest.IsZero() || h.failingSince.Before(oldest)) {
-			oldest = h.failingSince
+	for addr := range addrs {
+		if since := c.health[addr].failingSince; !since.IsZero() && (oldest.IsZero() || since.Before(oldest)) {
+			oldest = since
 		}
 	}
 	return oldest

@@ -195,8 +195,7 @@ func (c *Client) leadersOf(ctx context.Context, tps []kafka.TopicPartition, fres
 	var topics []string
 	c.mu.Lock()
 	for i, tp := range tps {
-		l, ok := c.leaders[tp.Topic][tp.Partition]
-		if _, alive := c.brokers[l]; ok && alive && !fresh {
+		if l, ok := c.leaders[tp.Topic][tp.Partition]; ok && c.isInService(l) && !fresh {
 			led[i] = l
 			continue
 		}

@@ -247,9 +247,9 @@ func mayHaveApplied(err error) bool {
 func (c *Client) coordinatorOf(ctx context.Context, group string, try int) (int32, error) {
 	c.mu.Lock()
 	id, ok := c.coordinatorIDs[group]
-	_, alive := c.brokers[id]
+	isCurrent := ok && c.isInService(id)
 	c.mu.Unlock()
-	if ok && alive && try == 0 {
+	if isCurrent && try == 0 {
 		return id, nil
 	}
 	var found error
