@@ -134,7 +134,8 @@ func TestSourceLost(t *testing.T) {
 	w.b.produce(t, syncRecord(t, 0, 0, 3), syncRecord(t, 0, 100, 103), syncRecord(t, 0, 200, 203))
 	p := w.position("g", 0, 150)
 	p.Syncs.Cluster = "b"
-	as, _, err := TranslateOffsets(t.Context(), []Cluster{{Alias: "a"}, {Alias: "b", Client: w.b.read}}, []planner.TranslationRequest{p}, Options{CompareRecords: true})
+	withoutSource := []Cluster{{Alias: "a"}, {Alias: "b", Client: w.b.read}}
+	as, _, err := TranslateOffsets(t.Context(), withoutSource, []planner.TranslationRequest{p}, Options{CompareRecords: true})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -161,7 +162,9 @@ func TestSourceLost(t *testing.T) {
 	if r := as[1].SyncBounds; r == nil || !r.IsOpenEnded || r.Low != 204 || r.High > 303 || r.SnapshotTime != 77 {
 		t.Errorf("after its newest sync: %+v", r)
 	}
-	if as, _, err = TranslateOffsets(t.Context(), []Cluster{{Alias: "a", Client: w.a.read}, {Alias: "b", Client: w.b.read}}, []planner.TranslationRequest{{Group: "g", PartitionPair: &planner.PartitionPair{From: p.From, To: p.To}, Offset: 150}}, older); err != nil || as[0].SyncBounds != nil {
+	both := []Cluster{{Alias: "a", Client: w.a.read}, {Alias: "b", Client: w.b.read}}
+	withoutSyncs := []planner.TranslationRequest{{Group: "g", PartitionPair: &planner.PartitionPair{From: p.From, To: p.To}, Offset: 150}}
+	if as, _, err = TranslateOffsets(t.Context(), both, withoutSyncs, older); err != nil || as[0].SyncBounds != nil {
 		t.Errorf("a source that answers is not given up: %+v %v", as[0].SyncBounds, err)
 	}
 	p.Syncs.Cluster = "b"
