@@ -1,14 +1,15 @@
-package planner
+package planner_test
 
 import (
 	"os"
 	"path/filepath"
 	"testing"
 
-	"github.com/mm2doctor/mm2doctor/internal/flow"
+	flowmodel "github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/flow/selection"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/snapshotfile"
+	"github.com/mm2doctor/mm2doctor/translate/planner"
 )
 
 // On every stored snapshot, diagnose starts from the bound that a plan without records uses, and only narrows it.
@@ -26,17 +27,19 @@ func TestDiagnoseAndTranslateShareTheSyncBound(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		for _, f := range flow.NewModel(snap).Flows {
+		for _, f := range flowmodel.NewModel(snap).Flows {
 			selection.SelectGroupPartitions(f, nil, nil)
 			for _, row := range f.GroupPartitions {
 				offset := row.SourceOffset().ValueOr(-1)
 				if row.Part < 0 || offset < 0 {
 					continue
 				}
-				pair := &PartitionPair{From: ClusterPartition{Cluster: f.Source}, To: ClusterPartition{Cluster: f.Target}}
+				pair := &planner.PartitionPair{}
+				pair.From.Cluster, pair.To.Cluster = f.Source, f.Target
 				pair.From.Topic, pair.From.Partition, pair.To.Topic, pair.To.Partition = row.Topic, row.Part, row.TargetTopicName, row.Part
-				pair.Syncs = OffsetSyncsRef{Flow: f.Name(), SyncedPartition: pair.From.TopicPartition}
-				planned := TranslateOffline(snap, []TranslationRequest{{PartitionPair: pair, Offset: offset}})[0].SyncBounds
+				pair.Syncs = planner.OffsetSyncsRef{Flow: f.Name(), SyncedPartition: pair.From.TopicPartition}
+				requests := []planner.TranslationRequest{{PartitionPair: pair, Offset: offset}}
+				planned := planner.TranslateOffline(snap, requests)[0].SyncBounds
 				if planned == nil {
 					continue
 				}

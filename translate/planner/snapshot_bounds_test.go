@@ -1,4 +1,4 @@
-package planner
+package planner_test
 
 import (
 	"fmt"
@@ -15,6 +15,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
 	"github.com/mm2doctor/mm2doctor/internal/offset/ranges"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/translate/planner"
 )
 
 type failer interface {
@@ -43,7 +44,7 @@ func fold(t failer, syncs []syncstore.Sync, keep bool) *snapshot.PartitionSyncs 
 	return &got.Partitions[0]
 }
 
-func syncs(pairs ...[2]int64) (out []syncstore.Sync) {
+func syncsOf(pairs ...[2]int64) (out []syncstore.Sync) {
 	for i, p := range pairs {
 		out = append(out, syncstore.Sync{Upstream: p[0], Downstream: p[1], Offset: int64(i)})
 	}
@@ -51,10 +52,10 @@ func syncs(pairs ...[2]int64) (out []syncstore.Sync) {
 }
 
 func TestBoundsFromSnapshot(t *testing.T) {
-	once := syncs([2]int64{0, 0}, [2]int64{100, 90}, [2]int64{200, 190}, [2]int64{300, 290})
-	twice := append(once, syncs([2]int64{150, 300}, [2]int64{301, 451}, [2]int64{400, 550}, [2]int64{500, 650})...)
-	thrice := append(twice[:len(twice):len(twice)], syncs([2]int64{450, 700}, [2]int64{501, 760}, [2]int64{900, 1200})...)
-	anew := append(twice[:len(twice):len(twice)], syncs([2]int64{501, 0}, [2]int64{900, 399})...)
+	once := syncsOf([2]int64{0, 0}, [2]int64{100, 90}, [2]int64{200, 190}, [2]int64{300, 290})
+	twice := append(once, syncsOf([2]int64{150, 300}, [2]int64{301, 451}, [2]int64{400, 550}, [2]int64{500, 650})...)
+	thrice := append(twice[:len(twice):len(twice)], syncsOf([2]int64{450, 700}, [2]int64{501, 760}, [2]int64{900, 1200})...)
+	anew := append(twice[:len(twice):len(twice)], syncsOf([2]int64{501, 0}, [2]int64{900, 399})...)
 	twice, thrice, anew = renumber(twice), renumber(thrice), renumber(anew)
 	for _, tc := range []struct {
 		name       string
@@ -69,14 +70,14 @@ func TestBoundsFromSnapshot(t *testing.T) {
 		{"copied twice, before the second", twice, 120, ranges.LogEnds{Source: 1000, Target: 2000}, "1-290", "91-209"},
 		{"copied three times", thrice, 600, ranges.LogEnds{Source: 1000, Target: 2000}, "went backwards 2 times", "761-1200"},
 		{"made anew after two copies", anew, 600, ranges.LogEnds{Source: 1000, Target: 700}, "1-399", "1-399"},
-		{"made anew where one record had been", syncs([2]int64{68, 0}, [2]int64{70, 0}, [2]int64{71, 1}, [2]int64{73, 2}), 70, ranges.LogEnds{Source: 100, Target: 100}, "0-0", "0-0"},
-		{"the same record again, the first copy went further", syncs([2]int64{6, 0}, [2]int64{6, 50}, [2]int64{7, 51}), 8, ranges.LogEnds{Source: 100, Target: 52}, "1-52", "1-52"},
+		{"made anew where one record had been", syncsOf([2]int64{68, 0}, [2]int64{70, 0}, [2]int64{71, 1}, [2]int64{73, 2}), 70, ranges.LogEnds{Source: 100, Target: 100}, "0-0", "0-0"},
+		{"the same record again, the first copy went further", syncsOf([2]int64{6, 0}, [2]int64{6, 50}, [2]int64{7, 51}), 8, ranges.LogEnds{Source: 100, Target: 52}, "1-52", "1-52"},
 		{"made anew, a position of the old copy", anew, 300, ranges.LogEnds{Source: 1000, Target: 700}, "", "no offset sync"},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			for _, keep := range []bool{false, true} {
 				want := map[bool]string{false: tc.fold, true: tc.full}[keep]
-				s, why := BoundsFuncFromSyncs(fold(t, tc.syncs, keep))(tc.u, tc.ends)
+				s, why := planner.BoundsFuncFromSyncs(fold(t, tc.syncs, keep))(tc.u, tc.ends)
 				got := why
 				if s != nil {
 					got = fmt.Sprintf("%d-%d", s.Low, s.High)
@@ -147,7 +148,8 @@ func FuzzKept(f *testing.F) {
 		if e.UnmarshalText([]byte(text)) == nil && text != "" {
 			ps.SyncRuns = []snapshot.SyncRun{e}
 		}
-		if s, why := BoundsFuncFromSyncs(ps)(u, ranges.LogEnds{Source: end, Target: end}); (s == nil) == (why == "") || s != nil && s.Low > s.High {
+		s, why := planner.BoundsFuncFromSyncs(ps)(u, ranges.LogEnds{Source: end, Target: end})
+		if (s == nil) == (why == "") || s != nil && s.Low > s.High {
 			t.Errorf("%+v %q", s, why)
 		}
 	})
