@@ -1,8 +1,10 @@
-package input
+package session
 
 import (
 	"strings"
 	"testing"
+
+	"github.com/mm2doctor/mm2doctor/internal/input"
 )
 
 func TestBootstrapServersErrorExplainsQuotesAndComments(t *testing.T) {
@@ -11,7 +13,7 @@ func TestBootstrapServersErrorExplainsQuotesAndComments(t *testing.T) {
 		`'a:9092, b:9092'`:  "the quotes are part",
 		"a:9092 # it's new": "on its own line",
 	} {
-		if _, err := ParseBootstrapServers(list); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := input.ParseBootstrapServers(list); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v, want %q", list, err, want)
 		}
 	}

@@ -1,14 +1,16 @@
-package planning
+package cmd
 
 import (
 	"slices"
 	"testing"
 
 	"github.com/spf13/cobra"
+
+	"github.com/mm2doctor/mm2doctor/cmd/internal/planning"
 )
 
 func TestEveryPlanFlagIsRepeatedAsGiven(t *testing.T) {
-	o, c := &Options{}, &cobra.Command{}
+	o, c := &planning.Options{}, &cobra.Command{}
 	o.PlanFlags().AddTo(c)
 	if got := o.PlanFlags().Args(); len(got) > 0 {
 		t.Errorf("the defaults are repeated as %q", got)

@@ -1,7 +1,9 @@
-package cmdline
+package cmd
 
 import (
 	"testing"
+
+	"github.com/mm2doctor/mm2doctor/cmd/internal/cmdline"
 )
 
 func TestShellLineReplacesPasswords(t *testing.T) {
@@ -13,7 +15,7 @@ func TestShellLineReplacesPasswords(t *testing.T) {
 		"http://admin@c:8083":                       "http://admin@c:8083",
 		"http://c:8083":                             "http://c:8083",
 	} {
-		if got := ShellLine([]string{arg}); got != want {
+		if got := cmdline.ShellLine([]string{arg}); got != want {
 			t.Errorf("%s: got %s, want %s", arg, got, want)
 		}
 	}

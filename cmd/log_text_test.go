@@ -1,4 +1,4 @@
-package diagnosing
+package cmd
 
 import (
 	"io"
@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/mm2doctor/mm2doctor/cmd/internal/diagnosing"
 	"github.com/mm2doctor/mm2doctor/cmd/internal/output"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
@@ -21,9 +22,9 @@ func TestUnknownLogTextReachesNoFile(t *testing.T) {
 		Findings: []finding.Finding{{Code: codes.TroubleInLog, Severity: finding.Error, Recurring: clues}},
 	}
 	var screen strings.Builder
-	o := &Options{FailOn: "error"}
+	o := &diagnosing.Options{FailOn: "error"}
 	o.Streams = &term.Streams{Out: &screen, Err: io.Discard, Env: func(string) string { return "" }}
-	for _, format := range Formats {
+	for _, format := range diagnosing.Formats {
 		file := filepath.Join(t.TempDir(), "report")
 		if err := o.Print(report, []output.Destination{{Format: format, File: file}}, 1); err != nil {
 			t.Fatal(err)
