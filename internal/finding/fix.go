@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
+	"github.com/mm2doctor/mm2doctor/internal/finding/option"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/shell"
 )
@@ -22,6 +23,8 @@ type Fix struct {
 	NewInput string `json:"-"`
 	// Afterwards says what is left to do outside MirrorMaker 2 once the steps are done.
 	Afterwards string `json:"-"`
+	// Options are those that Text advises for the command that is running.
+	Options []option.Option `json:"-"`
 }
 
 // FixTrial is the result of applying a fix to the model of a configuration. It is zero if the fix was not tried.

@@ -1,5 +1,7 @@
 package plan
 
+import "github.com/mm2doctor/mm2doctor/internal/finding/option"
+
 // Caveat is a failover risk that correct offsets do not remove, such as unreplicated records. It does not block the plan.
 type Caveat struct {
 	Kind     CaveatKind      `json:"kind"`
@@ -7,6 +9,8 @@ type Caveat struct {
 	Subjects []CaveatSubject `json:"subjects,omitempty"` // the full list; the message names only the first few
 	// ReadBudget is a value of --read-budget that covers the ranges of a CaveatUnreadRanges.
 	ReadBudget string `json:"readBudget,omitempty"`
+	// Options are those that Message advises for the command that is running.
+	Options []option.Option `json:"-"`
 }
 
 // CaveatKind classifies a caveat. A plan has at most one caveat of each kind, except for CaveatStreamsState.

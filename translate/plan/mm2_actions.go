@@ -6,6 +6,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/finding/option"
 )
 
 // MM2Action is an operator action needed before or after applying a plan, such as stopping MirrorMaker 2. The concrete commands depend on
@@ -67,6 +68,9 @@ func (p *Plan) fillFix(f *finding.Finding) {
 		texts[i] = s.Text
 	}
 	f.Fixes = []finding.Fix{{Mode: f.Fixes[0].Mode, Text: "In this order: " + strings.Join(texts, "; ") + ".", Steps: steps}}
+	if slices.Contains(p.Groups[at].Persistence.Actions, ApplySavedPlan) {
+		f.Fixes[0].Options = []option.Option{option.PlanOut}
+	}
 }
 
 // MustBeSavedFirst reports whether the plan must be saved first, because its steps delete the checkpoints or syncs it is based on.

@@ -5,6 +5,7 @@ import (
 	"maps"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/offset/account"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/translate/exactness"
@@ -137,4 +138,12 @@ func (r *Row) MarkUnknown(key, why string) {
 	all := map[string]string{}
 	maps.Copy(all, r.Unknown)
 	all[key], r.Unknown = why, all
+}
+
+func (r *Row) SourcePartition() kafka.TopicPartition {
+	return kafka.TopicPartition{Topic: r.Topic, Partition: r.Partition}
+}
+
+func (r *Row) TargetPartition() kafka.TopicPartition {
+	return kafka.TopicPartition{Topic: r.TargetTopic, Partition: r.Partition}
 }
