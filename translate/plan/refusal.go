@@ -6,20 +6,14 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
-	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
 // Refusal is a reason not to commit the offsets of a group or partition, with its finding code, cause and fix.
 type Refusal struct {
 	Code   finding.Code
-	Slug   finding.Slug // distinguishes causes that share a Code, such as "sparse-copy"; may be empty
+	Slug   finding.Slug // distinguishes causes that share a Code; may be empty
 	Reason string
 	Fix    string
-
-	// IsSeparable is set if the group's other partitions may still be committed when Selection.RefusePerPartition is set.
-	IsSeparable bool
-	Topics      []string                // affected topics; Slug and Topics form the key that identifies a warning across plans
-	Unread      *snapshot.UnknownReason // set if the only cause is data that could not be read
 }
 
 func (r *Refusal) Error() string { return fmt.Sprintf("%s: %s; %s", r.Code, r.Reason, r.Fix) }

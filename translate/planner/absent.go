@@ -2,12 +2,7 @@ package planner
 
 import (
 	"cmp"
-	"fmt"
-	"strings"
 
-	"github.com/mm2doctor/mm2doctor/internal/finding"
-	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
-	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/translate/exactness"
@@ -132,42 +127,22 @@ func (x *rowDraft) minDeletedByBounds(t *TranslationResult, c *choice) int64 {
 	return offsets
 }
 
-// reportAbsent warns if records are certain to be absent. A mere possibility stands in the plan's totals.
+// absentRecords is the warning that records are certain to be absent. A mere possibility stands in the plan's totals.
+type absentRecords struct {
+	partitions, topics []string
+	loss.Absent
+}
+
 func (d *Draft) reportAbsent() {
-	var partitions, topics []string
-	var all loss.Absent
-	for _, g := range d.groups {
-		for _, x := range g.rows {
-			r := x.row
-			if absent := r.Absent(); r.HasAcceptedOffset() && absent.Total().Min > 0 {
-				partitions, topics = append(partitions, fmt.Sprintf("%s-%d", r.Topic, r.Partition)), append(topics, r.Topic)
-				all = loss.Absent{Dropped: all.Dropped.Plus(absent.Dropped), Deleted: all.Deleted.Plus(absent.Deleted)}
-			}
+	var all absentRecords
+	for x := range d.acceptedRows {
+		if absent := x.row.Absent(); absent.Total().Min > 0 {
+			all.partitions = append(all.partitions, x.row.SourcePartition().String())
+			all.topics = append(all.topics, x.row.Topic)
+			all.Dropped, all.Deleted = all.Dropped.Plus(absent.Dropped), all.Deleted.Plus(absent.Deleted)
 		}
 	}
-	if len(partitions) == 0 {
-		return
+	if len(all.partitions) > 0 {
+		d.warn(all)
 	}
-	var causes []string
-	if all.Dropped.Min > 0 {
-		causes = append(causes, "were filtered out, lost or moved")
-	}
-	if all.Deleted.Min > 0 {
-		causes = append(causes, "were deleted there")
-	}
-	if d.sel.Reverse {
-		causes = []string{"exist only on " + d.from.Alias}
-	}
-	fix := "if consumers need them, identify them with mm2doctor compare"
-	if d.sel.SourceLost {
-		fix += " once " + d.from.Alias + " is back"
-	}
-	d.warn(&plan.Refusal{
-		Code:   codes.Untranslatable,
-		Slug:   slugs.RecordsMissing,
-		Topics: topics,
-		Reason: fmt.Sprintf("%s is missing %s of %s: they %s", d.to.Alias,
-			finding.CountOf(all.Total()).WithNoun("unconsumed record"), abbreviatedList(partitions), strings.Join(causes, ", or ")),
-		Fix: fix,
-	})
 }

@@ -1,109 +1,91 @@
 package planner
 
 import (
-	"fmt"
 	"maps"
 	"slices"
+	"sort"
 
-	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
-func (d *Draft) addCaveat(kind plan.CaveatKind, subjects []plan.CaveatSubject, format string, args ...any) {
-	d.caveats = append(d.caveats, plan.Caveat{Kind: kind, Message: fmt.Sprintf(format, args...), Subjects: subjects})
+func (d *Draft) addCaveat(c plan.Caveat) { d.caveats = append(d.caveats, c) }
+
+// reportExcludedGroups names the groups that a filter keeps out of the plan. Their consumers still have to fail over.
+func (p *drafter) reportExcludedGroups() {
+	filtered, streams := p.excluded(filteredGroup, groupFilteredByDefault), p.excluded(streamsGroup)
+	if len(filtered)+len(streams) > 0 {
+		p.draft.addCaveat(excludedGroupsCaveat(filtered, streams))
+	}
 }
 
-func groupSubjects(ids []string) (out []plan.CaveatSubject) {
-	for _, id := range slices.Sorted(slices.Values(ids)) {
-		out = append(out, plan.CaveatSubject{Group: id})
-	}
-	return out
-}
-
-// reportExcluded adds caveats for groups and topics that a filter keeps out of the plan. Their consumers still have to fail over.
-func (p *drafter) reportExcluded() {
-	filtered, streams := slices.Concat(p.exclusions[excludedByFilter], p.exclusions[excludedByDefault]), p.exclusions[excludedAsStreams]
-	var remedy string
-	switch {
-	case len(filtered) > 0 && len(streams) > 0:
-		remedy = "--all-groups --include-streams"
-	case len(filtered) > 0:
-		remedy = "--all-groups"
-	case len(streams) > 0:
-		remedy = "--include-streams"
-	}
-	if ids := slices.Concat(filtered, streams); len(ids) > 0 {
-		p.draft.addCaveat(plan.CaveatExcludedGroups, groupSubjects(ids), "this plan excludes %s: %s. To include excluded "+
-			"groups, add %s", finding.CountWithNoun(len(ids), "group"), abbreviatedList(ids), remedy)
-	}
-	switch ids, state := p.exclusions[excludedWithoutStoredOffsets], p.sel.State; {
+// reportUnknownGroups is for the groups whose offsets were lost with the source.
+func (p *drafter) reportUnknownGroups() {
+	state := p.sel.State
+	knowsAllGroups := p.sel.SavedSnapshot != nil || state != nil && !state.PredatesExcluded()
+	switch ids := p.excluded(groupMissingFromState); {
 	case len(ids) > 0:
-		p.draft.addCaveat(plan.CaveatUnknownGroups, groupSubjects(ids), "the state file has no offsets for %s, which a filter "+
-			"excluded or which could not be translated. Set their offsets with --from-file", abbreviatedList(ids))
-	case p.sel.SourceLost && p.selectsAll() && p.sel.SavedSnapshot == nil && (state == nil || state.PredatesExcluded()):
-		p.draft.addCaveat(plan.CaveatUnknownGroups, nil, "this plan omits any groups that MirrorMaker 2's group filter "+
-			"excluded (by default connect-*), because their offsets are unknown")
+		p.draft.addCaveat(groupsMissingFromStateCaveat(ids))
+	case p.sel.SourceLost && p.sel.selectsAll() && !knowsAllGroups:
+		p.draft.addCaveat(unknownGroupsCaveat())
 	}
-	if len(p.dropped) == 0 || !p.selectsAll() || p.sel.TargetCandidates != nil {
+}
+
+// reportExcludedTopics is silent where a finding names these topics instead.
+func (p *drafter) reportExcludedTopics() {
+	if len(p.dropped) == 0 || !p.sel.selectsAll() || p.sel.pairsByContent() {
 		return
 	}
-	topics := slices.Sorted(maps.Keys(p.dropped))
 	var subjects []plan.CaveatSubject
-	var readers []string
-	for _, topic := range topics {
+	for _, topic := range slices.Sorted(maps.Keys(p.dropped)) {
 		for _, id := range slices.Compact(p.dropped[topic]) {
-			subjects, readers = append(subjects, plan.CaveatSubject{Group: id, Topic: topic}), append(readers, id)
+			subjects = append(subjects, plan.CaveatSubject{Group: id, Topic: topic})
 		}
 	}
-	p.draft.addCaveat(plan.CaveatExcludedTopics, subjects, "this plan omits the committed offsets in %s (-v shows why). "+
-		"Affected groups: %s", abbreviatedList(topics), abbreviatedList(readers))
+	p.draft.addCaveat(excludedTopicsCaveat(subjects))
 }
 
-func (p *drafter) selectsAll() bool {
-	return len(p.sel.Groups)+len(p.sel.Topics)+len(p.sel.Overrides)+len(p.sel.GrouplessOffsets) == 0
-}
-
-// reportUncommitted adds a caveat if a group has offsets in only some partitions of a topic. Each group's partitions must be sorted.
+// reportUncommitted adds a caveat if a group has offsets in only some partitions of a topic.
 func (p *drafter) reportUncommitted() {
-	if len(p.sel.Overrides)+len(p.sel.GrouplessOffsets) > 0 || p.sel.Move != nil {
+	if p.sel.givesOffsets() || p.sel.Move != nil {
 		return
 	}
 	var subjects []plan.CaveatSubject
-	var names []string
-	total := 0
 	for _, g := range p.draft.groups {
-		for rows := g.rows; len(rows) > 0; {
-			first, n := rows[0], 1
-			for n < len(rows) && rows[n].row.Topic == first.row.Topic {
-				n++
+		for topic, rows := range g.rowsByTopic {
+			if absent := p.uncommittedPartitions(rows); len(absent) > 0 {
+				subjects = append(subjects, plan.CaveatSubject{Group: g.group.Group, Topic: topic, Partitions: absent})
 			}
-			if absent := p.uncommittedPartitions(rows[:n]); len(absent) > 0 {
-				subjects, total = append(subjects, plan.CaveatSubject{Group: g.group.Group, Topic: first.row.Topic, Partitions: absent}), total+len(absent)
-				names = append(names, first.row.Topic+" for group "+g.group.Group)
-			}
-			rows = rows[n:]
 		}
 	}
-	if total > 0 {
-		p.draft.addCaveat(plan.CaveatUncommittedPartitions, subjects, "this plan leaves out %s without a committed offset on "+
-			"the source (in %s). "+
-			"In such a partition, auto.offset.reset decides where the group starts, unless the group already has "+
-			"an offset on %s",
-			finding.CountWithNoun(total, "partition"), abbreviatedList(names), p.to.Alias)
+	if len(subjects) > 0 {
+		p.draft.addCaveat(p.uncommittedPartitionsCaveat(subjects))
 	}
 }
 
-// uncommittedPartitions returns the partitions of a topic in which a group has no offset. rows are its offsets there, sorted by partition.
+// rowsByTopic yields each source topic with its rows, which must have been sorted.
+func (g *groupDraft) rowsByTopic(yield func(string, []*rowDraft) bool) {
+	for rest := g.rows; len(rest) > 0; {
+		topic := rest[0].row.Topic
+		end := sort.Search(len(rest), func(i int) bool { return rest[i].row.Topic != topic })
+		if !yield(topic, rest[:end]) {
+			return
+		}
+		rest = rest[end:]
+	}
+}
+
+// uncommittedPartitions returns the partitions of a topic in which a group has no offset. rows are its offsets there,
+// sorted by partition.
 func (p *drafter) uncommittedPartitions(rows []*rowDraft) (absent []int32) {
 	first := rows[0]
-	count := partitionsOf(p.from, first.row.Topic)
+	partitions := partitionsOf(p.from, first.row.Topic)
 	if p.sel.SourceLost {
-		count = partitionsOf(p.to, first.row.TargetTopic)
+		partitions = partitionsOf(p.to, first.row.TargetTopic)
 	}
 	if first.topicOffsets != nil { // addRepartitionedRows adds its own remark
 		return nil
 	}
-	for part := range int32(count) {
+	for part := range int32(partitions) {
 		if len(rows) > 0 && rows[0].row.Partition == part {
 			rows = rows[1:]
 		} else {
@@ -113,58 +95,74 @@ func (p *drafter) uncommittedPartitions(rows []*rowDraft) (absent []int32) {
 	return absent
 }
 
+// reportProducerTopics warns of the topics that producers can write on the target, and in which a group has no offset.
+// A plan that only translates commits sets none there.
+func (p *drafter) reportProducerTopics() {
+	isAlongFlow := !p.sel.Reverse && !p.sel.pairsByContent()
+	if !isAlongFlow || p.sel.Move != nil || p.sel.givesOffsets() {
+		return
+	}
+	var subjects []plan.CaveatSubject
+	for _, g := range p.draft.groups {
+		isCovered := map[string]bool{}
+		for _, x := range g.rows {
+			isCovered[x.row.TargetTopic] = true
+		}
+		for topic := range g.rowsByTopic {
+			if !isCovered[topic] && !g.isShare && p.lacksOffsetIn(g, topic) {
+				subjects = append(subjects, plan.CaveatSubject{Group: g.group.Group, Topic: topic})
+			}
+		}
+	}
+	if len(subjects) > 0 {
+		p.draft.addCaveat(p.producerTopicsCaveat(subjects))
+	}
+}
+
+func (p *drafter) lacksOffsetIn(g *groupDraft, targetTopic string) bool {
+	for part := range int32(partitionsOf(p.to, targetTopic)) {
+		if p.to.CommittedOffset(g.group.TargetGroup, targetTopic, part).Absent() {
+			return true
+		}
+	}
+	return false
+}
+
+// noteTargetOnlyRecords adds a remark if, in a failback, a topic has the same name on both clusters and no flow
+// replicates it back. mm2doctor looks for records produced on the standby cluster only near the committed offsets and
+// at the log end.
+func (p *drafter) noteTargetOnlyRecords() {
+	mayLeaveRecordsBehind := func(x *rowDraft) bool {
+		isFailbackToSameName := x.Syncs.IsFailback && x.Syncs.HasSameTopicName
+		return isFailbackToSameName && x.problem == nil && !p.isReplicatedBack(x.row.Topic)
+	}
+	for _, g := range p.draft.groups {
+		if i := slices.IndexFunc(g.rows, mayLeaveRecordsBehind); i >= 0 {
+			g.remark(p.sameNameRemark(g.rows[i].row.Topic))
+		}
+	}
+}
+
 // recentWrite is the age, in ms, below which a partition's last record suggests that producers are still running.
 const recentWrite = 10_000
 
-// reportActiveProducers adds a caveat if a source log end offset advanced during planning, or the last record has a recent timestamp.
+// reportActiveProducers adds a caveat if a source log has grown during planning, or its last record has a recent timestamp.
 // Producers can set any timestamp, so the absence of both signs proves nothing.
 func (d *Draft) reportActiveProducers(answers []TranslationResult) {
-	moved := map[string]bool{}
-	for _, g := range d.groups {
-		for _, x := range g.rows {
-			isRecent := false
-			if x.lookupIndex >= 0 && x.lookupIndex < len(answers) && answers[x.lookupIndex].RecordMatch != nil {
-				age := d.now - answers[x.lookupIndex].RecordMatch.LastSourceTimestamp
-				isRecent = -recentWrite < age && age < recentWrite
-			}
-			if isRecent || x.sourceEnd >= 0 && x.row.SourceEnd > x.sourceEnd {
-				moved[x.row.Topic] = true
-			}
+	isRecent := func(ms int64) bool { return d.now-recentWrite < ms && ms < d.now+recentWrite }
+	active := map[string]bool{}
+	for x := range d.rows {
+		found := x.answerIn(answers).RecordMatch
+		hasGrown := x.sourceEnd >= 0 && x.row.SourceEnd > x.sourceEnd
+		if hasGrown || found != nil && isRecent(found.LastSourceTimestamp) {
+			active[x.row.Topic] = true
 		}
 	}
-	topics := slices.Sorted(maps.Keys(moved))
 	var subjects []plan.CaveatSubject
-	for _, topic := range topics {
+	for _, topic := range slices.Sorted(maps.Keys(active)) {
 		subjects = append(subjects, plan.CaveatSubject{Topic: topic})
 	}
-	if len(topics) > 0 {
-		d.addCaveat(plan.CaveatActiveProducers, subjects, "records were written to %s on %s within the last %s: producers may still be running", abbreviatedList(topics), d.from.Alias, finding.FormatAge(recentWrite))
+	if len(subjects) > 0 {
+		d.addCaveat(d.activeProducersCaveat(subjects))
 	}
-}
-
-// reportStreamsState warns that Kafka Streams state does not fail over, and says whether the application will find its changelog topics.
-func (p *drafter) reportStreamsState() {
-	byNote := map[string][]string{}
-	for _, g := range p.draft.groups {
-		if !g.isStreams {
-			continue
-		}
-		note := "its changelog topics have different names on " + p.to.Alias + ", so it does not restore its state from them"
-		if p.keepsTopicNames(g) {
-			note = "it restores its state from the changelog topics of the same name on " + p.to.Alias + ", which may be ahead of or behind these offsets"
-		}
-		g.group.Remarks = append(g.group.Remarks, "this is a Kafka Streams application: "+note)
-		byNote[note] = append(byNote[note], g.group.Group)
-	}
-	for _, note := range slices.Sorted(maps.Keys(byNote)) {
-		p.draft.addCaveat(plan.CaveatStreamsState, groupSubjects(byNote[note]), "%s: %s", abbreviatedList(byNote[note]), note)
-	}
-}
-
-func (p *drafter) keepsTopicNames(g *groupDraft) bool {
-	changelog := g.group.Group + "-store-changelog"
-	if name, sure := p.flow.GuessTargetTopic(changelog); sure && p.sel.TargetCandidates == nil && p.sel.State == nil {
-		return name == changelog
-	}
-	return !slices.ContainsFunc(g.rows, func(x *rowDraft) bool { return x.row.Topic != x.row.TargetTopic })
 }

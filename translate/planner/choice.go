@@ -7,6 +7,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/translate/exactness"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
 // choice is a candidate for a group's target offset in one partition, with its evidence and its record counts. Each way
@@ -20,8 +21,8 @@ type choice struct {
 	obstacle *account.Obstacle
 	// isStoredHold is set if the state file has the obstacle. It was reported before the disaster, and refuses no group now.
 	isStoredHold bool
-	// refusal is set if no offset may be committed. The other fields then only describe the case.
-	refusal *plan.Refusal
+	// problem is set if no offset may be committed. The other fields then only describe the case.
+	problem problem
 
 	basis       plan.TranslationMethod
 	verdict     exactness.Verdict
@@ -40,17 +41,39 @@ type choice struct {
 // says why the number of skipped records is only an upper bound.
 func uncheckedChoice(r *plan.Row, basis plan.TranslationMethod, offset int64, doubt string) *choice {
 	at := r.ClampToTargetLog(offset)
-	return &choice{offset: proof.Unchecked(at), proposed: offset, basis: basis, verdict: exactness.Unverified,
-		skipped: at - r.TargetLogStart, skippedIsAtMost: doubt, maxDuplicates: r.TargetLogEnd - at}
+	return &choice{
+		offset:          proof.Unchecked(at),
+		proposed:        offset,
+		basis:           basis,
+		verdict:         exactness.Unverified,
+		skipped:         at - r.TargetLogStart,
+		skippedIsAtMost: doubt,
+		maxDuplicates:   r.TargetLogEnd - at,
+	}
 }
 
 // assumesNothing reports whether the offset is known to skip no record: its evidence level is proved or bounded.
 func (c *choice) assumesNothing() bool { return !c.offset.Grade().IsAssumedOrUnverified() }
 
-// fillRow copies a choice into the row. The row gets no offset if the choice has a refusal.
+func (c *choice) mayBeRaisedTo(offset int64) bool {
+	return c.obstacle == nil && c.problem == nil && c.offset.Value() < offset
+}
+
+// lowerTo replaces the offset by a lower one that skips no record. o gives the reason, and the duplicates that this
+// adds.
+func (c *choice) lowerTo(safe proof.Offset, o *account.Obstacle) {
+	c.offset, c.proposed, c.obstacle = safe, safe.Value(), o
+	c.verdict, c.bound = exactness.LowerBound, &[2]int64{safe.Value(), c.bound[1]}
+	c.duplicates, c.maxDuplicates = o.Duplicates.Min, c.maxDuplicates+o.Duplicates.Max
+	c.evidence = search.DescribeObstacle(o) + "; " + c.evidence
+}
+
+// fillRow copies a choice into the row. The row gets no offset if the choice has a problem.
 func fillRow(r *plan.Row, c *choice) {
-	r.Basis, r.Verdict, r.Evidence, r.NotComparedReason, r.Bound = c.basis, c.verdict, c.evidence, c.notCompared, c.bound
-	r.Duplicates, r.MaxDuplicates, r.DeletedOnTarget, r.Unreplicated = c.duplicates, c.maxDuplicates, c.deletedOnTarget, c.unreplicated
+	r.Basis, r.Verdict, r.Bound = c.basis, c.verdict, c.bound
+	r.Evidence, r.NotComparedReason = c.evidence, c.notCompared
+	r.Duplicates, r.MaxDuplicates = c.duplicates, c.maxDuplicates
+	r.DeletedOnTarget, r.Unreplicated = c.deletedOnTarget, c.unreplicated
 	r.Obstacle, r.Sync = c.obstacle, c.sync
 	if r.Skipped = c.skipped; c.skipped > 0 && c.skippedIsAtMost != "" {
 		r.MarkUnknown("skipped", "at most: "+c.skippedIsAtMost)
@@ -58,7 +81,7 @@ func fillRow(r *plan.Row, c *choice) {
 	if c.basis == plan.ByFile {
 		r.SourceOrigin = plan.FromFile
 	}
-	if c.refusal != nil {
+	if c.problem != nil {
 		r.Grade = c.offset.Grade()
 		return
 	}
@@ -69,7 +92,8 @@ func fillRow(r *plan.Row, c *choice) {
 	switch start := r.TargetLogStart; {
 	case c.proposed < start:
 		r.DeletedOnTarget = max(r.DeletedOnTarget, start-c.proposed)
-		r.ClampNote = fmt.Sprintf("raised from %d to the log start offset %d: earlier records were deleted (at most %d)", c.proposed, start, start-c.proposed)
+		r.ClampNote = fmt.Sprintf("raised from %d to the log start offset %d: earlier records were deleted (at most %d)",
+			c.proposed, start, start-c.proposed)
 	case c.proposed > r.TargetLogEnd:
 		r.ClampNote = fmt.Sprintf("lowered from %d to the log end offset %d", c.proposed, r.TargetLogEnd)
 	case r.DeletedOnTarget > 0:

@@ -2,7 +2,6 @@ package planner
 
 import (
 	"github.com/mm2doctor/mm2doctor/internal/committer"
-	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/translate/exactness"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
@@ -35,7 +34,9 @@ func (p *drafter) consumedOnTarget(g *groupDraft, x *rowDraft, author committer.
 		committed = row.CurrentCommit.Offset
 	}
 	stay, hasStayed := move.stayOf(g.group.Group)
-	left, wasObserved := stay.Departure[kafka.TopicPartition{Topic: row.TargetTopic, Partition: row.Partition}]
+	left, wasObserved := stay.Departure[row.TargetPartition()]
+	// Without a recorded stay, the commit may be that of a drill, which --allow-rewind discards.
+	keepsCommitWithoutStay := row.SourceOrigin == plan.FromNowhere && !p.sel.Options.AllowRewind
 	switch {
 	case move == nil:
 		return 0
@@ -49,8 +50,7 @@ func (p *drafter) consumedOnTarget(g *groupDraft, x *rowDraft, author committer.
 		if !author.MayBe(committer.MirrorMaker) {
 			return committed
 		}
-	// Without a recorded stay, the commit may be that of a drill, which --allow-rewind discards.
-	case author.Is(committer.Consumer) && (hasStayed || row.SourceOrigin == plan.FromNowhere && !p.sel.Options.AllowRewind):
+	case author.Is(committer.Consumer) && (hasStayed || keepsCommitWithoutStay):
 		return committed
 	}
 	return 0
@@ -63,12 +63,8 @@ func (x *rowDraft) isCommitTruncated() bool {
 	if commit == nil || commit.LeaderEpoch < 0 {
 		return false
 	}
-	for _, epoch := range x.target.OrZero().EpochEnds.OrZero() {
-		if epoch.RequestedEpoch == commit.LeaderEpoch && epoch.End >= 0 && epoch.End < commit.Offset {
-			return true
-		}
-	}
-	return false
+	end := x.endOfCurrentEpoch()
+	return 0 <= end && end < commit.Offset
 }
 
 // fromLogStart returns the choice for a partition in which no source offset says how far the group has come. If the
@@ -83,7 +79,7 @@ func (d *Draft) fromLogStart(x *rowDraft) *choice {
 		bound:    &[2]int64{row.TargetLogStart, row.TargetLogStart},
 		evidence: "the group has no offset on " + d.from.Alias + " for these records",
 	}
-	if stay, _ := d.sel.Move.stayOf(x.owner.group.Group); stay.HasRun || d.sel.SourceLost || row.SourceOrigin != plan.FromNowhere {
+	if stay, _ := d.sel.Move.stayOf(x.groupID()); stay.HasRun || d.sel.SourceLost || row.SourceOrigin != plan.FromNowhere {
 		c.verdict, c.bound[1], c.maxDuplicates = exactness.LowerBound, row.TargetLogEnd, row.TargetLogEnd-row.TargetLogStart
 	}
 	return c
@@ -93,7 +89,7 @@ func (d *Draft) fromLogStart(x *rowDraft) *choice {
 // lower than that if the group has read records there that were never replicated, as after a failover.
 func (d *Draft) aboveConsumed(x *rowDraft, t *TranslationResult, c *choice) *choice {
 	row, consumed := x.row, x.consumedOnTarget
-	if consumed <= c.offset.Value() || consumed > row.TargetLogEnd || c.refusal != nil {
+	if consumed <= c.offset.Value() || consumed > row.TargetLogEnd || c.problem != nil {
 		return c
 	}
 	earlier := proof.LogStart(row.TargetLog()).Stored().AssumingUpTo(consumed, proof.AssumeConsumedEarlier)
@@ -135,10 +131,21 @@ func (d *Draft) addCostsOfMove(g *groupDraft, x *rowDraft) {
 	read := int64(0)
 	if stay.WasLost {
 		read = row.TargetLogEnd
-	} else if stay.HasRun || g.target != nil && g.target.ProtocolType != "" {
+	} else if stay.HasRun || g.hadMembersOnTarget() {
 		read = min(row.CurrentCommit.Offset, row.TargetLogEnd)
 	}
 	if again := read - *row.TargetOffset; again > 0 {
 		row.MaxDuplicates = max(row.MaxDuplicates, min(row.MaxDuplicates+again, row.TargetLogEnd-*row.TargetOffset))
 	}
+}
+
+// authorOf says who may have committed a row's current offset on the target.
+func (p *drafter) authorOf(g *groupDraft, r *plan.Row) committer.Author {
+	commit, hasCommit := p.to.CommittedOffset(g.group.TargetGroup, r.TargetTopic, r.Partition).Value()
+	if !hasCommit || r.CurrentCommit == nil || g.target == nil {
+		return 0
+	}
+	evidence := p.evidenceOf(g.target, commit)
+	_, evidence.FollowsOwnWrite = p.sel.Move.stayOf(g.group.Group)
+	return committer.AuthorOf(evidence)
 }

@@ -1,6 +1,10 @@
-// Package planner decides which offsets to commit on the target cluster and why, before anything is written. NewDraft picks the groups and
-// offsets to translate, the caller looks them up on the clusters, and Build turns the results into a plan.Plan.
+// Package planner decides which offsets to commit on the target cluster and why, before anything is written. NewDraft
+// picks the groups and offsets to translate, the caller looks them up on the clusters, and Build turns the results into
+// a plan.Plan.
 //
-// The package does not connect to clusters, open files or read the clock. In its comments, "source" is the cluster that offsets come from
-// and "target" the one they are committed to, even in a failback.
+// It decides first and words last: a guard returns a typed problem, and only the files named wording*.go turn problems
+// into sentences and advice.
+//
+// The package does not connect to clusters, open files or read the clock. In its comments, "source" is the cluster that
+// offsets come from and "target" the one they are committed to, even in a failback.
 package planner

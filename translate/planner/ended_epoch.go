@@ -3,9 +3,6 @@ package planner
 import (
 	"fmt"
 
-	"github.com/mm2doctor/mm2doctor/internal/finding"
-	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
-	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/translate/exactness"
@@ -44,17 +41,6 @@ func (t *TranslationResult) MayHaveStaleEpoch(commit int64) bool {
 	return !isBeyondLogEnd && !hasLostTailOnTarget
 }
 
-// DescribeEndedEpoch names both readings of a commit whose leader epoch ends at a lower offset.
-func DescribeEndedEpoch(commit, epochEnd int64) string {
-	return fmt.Sprintf("the committed offset %d is beyond the end of its leader epoch at %d, which was translated instead. "+
-		"Either the source log was truncated there, or the client commits a stale epoch and gets up to %s",
-		commit, epochEnd, finding.CountWithNoun(int(commit-epochEnd), "duplicate"))
-}
-
-// EndedEpochAdvice says how to choose between the readings of DescribeEndedEpoch.
-const EndedEpochAdvice = "after an unclean leader election, or if you are unsure, keep the lower offset; if the source has " +
-	"lost no records, add --accept " + plan.AcceptStaleEpoch + " (sarama and kafka-go can commit stale epochs)"
-
 // allowForEndedEpoch adds to c what follows from a commit beyond the end of its leader epoch.
 func allowForEndedEpoch(x *rowDraft, t *TranslationResult, c *choice) {
 	r := x.row
@@ -64,7 +50,8 @@ func allowForEndedEpoch(x *rowDraft, t *TranslationResult, c *choice) {
 	case r.ResumeAt == nil:
 	case t.MayHaveStaleEpoch(r.SourceCommit.Offset):
 		x.mayHaveStaleEpoch = true
-		c.evidence = fmt.Sprintf("the commit's leader epoch ends at %d, which was translated instead of %d; %s", *r.ResumeAt, r.SourceCommit.Offset, c.evidence)
+		c.evidence = fmt.Sprintf("the commit's leader epoch ends at %d, which was translated instead of %d; %s",
+			*r.ResumeAt, r.SourceCommit.Offset, c.evidence)
 		c.maxDuplicates = max(c.maxDuplicates, c.duplicates+r.SourceCommit.Offset-*r.ResumeAt)
 		if c.verdict == exactness.Exact {
 			c.verdict = exactness.ExactMayRepeat
@@ -74,43 +61,30 @@ func allowForEndedEpoch(x *rowDraft, t *TranslationResult, c *choice) {
 			now.Duplicates += max(0, r.SourceCommit.Offset-*r.ResumeAt-now.Skipped)
 		}
 	default:
-		c.evidence = fmt.Sprintf("the source log was truncated, so %d was translated instead of %d; %s", *r.ResumeAt, r.SourceCommit.Offset, c.evidence)
+		c.evidence = fmt.Sprintf("the source log was truncated, so %d was translated instead of %d; %s",
+			*r.ResumeAt, r.SourceCommit.Offset, c.evidence)
 	}
 }
 
+// These warnings are about the rows in which the end of the epoch was translated.
+type (
+	truncatedCommits struct{ rows []*rowDraft }
+	undecidedEpochs  struct{ rows []*rowDraft } // both readings are possible
+)
+
 func (d *Draft) reportEndedEpochs() {
-	var truncated []string
-	var undecided []*rowDraft
-	for _, g := range d.groups {
-		for _, x := range g.rows {
-			if r := x.row; x.mayHaveStaleEpoch {
-				undecided = append(undecided, x)
-			} else if r.ResumeAt != nil {
-				truncated = append(truncated, fmt.Sprintf("%s in %s (%d, resumes at %d)",
-					g.group.Group, x.From.TopicPartition, r.SourceCommit.Offset, *r.ResumeAt))
-			}
+	var truncated, undecided []*rowDraft
+	for x := range d.rows {
+		if x.mayHaveStaleEpoch {
+			undecided = append(undecided, x)
+		} else if x.row.ResumeAt != nil {
+			truncated = append(truncated, x)
 		}
 	}
 	if len(truncated) > 0 {
-		d.warn(&plan.Refusal{
-			Code: codes.PlanWouldSkip,
-			Slug: slugs.SourceTruncated,
-			Reason: fmt.Sprintf("the log on %s was truncated below the committed offset of %s: "+
-				"the offset at which a consumer would resume there was translated instead", d.from.Alias, abbreviatedList(truncated)),
-			Fix: "use these offsets: MirrorMaker 2 translates the committed offset, and its checkpoint may skip the records written after the truncation",
-		})
+		d.warn(truncatedCommits{truncated})
 	}
-	if len(undecided) == 0 {
-		return
+	if len(undecided) > 0 {
+		d.warn(undecidedEpochs{undecided})
 	}
-	var names []string
-	for _, x := range undecided {
-		names = append(names, fmt.Sprintf("%s in %s", x.owner.group.Group, x.From.TopicPartition))
-	}
-	first := undecided[0].row
-	reason := fmt.Sprintf("for group %s, %s", names[0], DescribeEndedEpoch(first.SourceCommit.Offset, *first.ResumeAt))
-	if len(names) > 1 {
-		reason += ". Also affected: " + abbreviatedList(names[1:])
-	}
-	d.warn(&plan.Refusal{Code: codes.PlanWouldSkip, Slug: slugs.SourceTruncated, Reason: reason, Fix: EndedEpochAdvice})
 }

@@ -65,10 +65,11 @@ func (known *lastKnownOffsets) keepNewest(key rowKey, offset lastKnownOffset) {
 func (known *lastKnownOffsets) addState(s *statefile.State) {
 	for i := range s.Positions {
 		x := &s.Positions[i]
+		commit := cmp.Or(x.TruncatedCommit, x.Offset)
 		known.keepNewest(rowKey{x.Group, x.Topic, x.Partition}, lastKnownOffset{
 			at:    x.Time,
 			basis: plan.FromState,
-			from:  plan.CommittedOffset{Offset: cmp.Or(x.TruncatedCommit, x.Offset), LeaderEpoch: kafka.NoLeaderEpoch, Metadata: x.Metadata},
+			from:  plan.CommittedOffset{Offset: commit, LeaderEpoch: kafka.NoLeaderEpoch, Metadata: x.Metadata},
 		})
 		known.entries[rowKey{x.Group, x.Topic, x.Partition}] = x
 		known.topicSavedAt[rowKey{group: x.Group, topic: x.Topic}] = x.Time
@@ -98,16 +99,16 @@ func (known *lastKnownOffsets) wasDeleted(key rowKey, s *statefile.State) bool {
 }
 
 func (known *lastKnownOffsets) addSnapshot(saved *snapshot.Snapshot, alias string) {
-	for _, g := range flow.ClusterByAlias(saved, alias).Groups().ValueOr(nil) {
+	for _, g := range flow.ClusterByAlias(saved, alias).Groups().OrZero() {
 		known.groupTypes[g.ID], _ = g.EffectiveType()
-		if g.ProtocolType != "" && g.ProtocolType != "consumer" {
+		if !mayBeOfConsumers(&g) {
 			continue
 		}
-		for _, o := range g.Offsets.ValueOr(nil) {
+		for _, o := range g.Offsets.OrZero() {
 			known.keepNewest(rowKey{g.ID, o.Topic, o.Partition}, lastKnownOffset{
 				at:    saved.TakenAt,
 				basis: plan.FromSnapshot,
-				from:  plan.CommittedOffset{Offset: o.Offset, LeaderEpoch: o.LeaderEpoch, Metadata: o.Metadata},
+				from:  *commitOf(o),
 			})
 		}
 	}
@@ -118,7 +119,7 @@ func (p *drafter) addCheckpointedOffsets(known *lastKnownOffsets, checkpoints []
 		topic, ok := p.flow.SourceTopicOf(x.Topic)
 		if !ok {
 			if name, _ := p.flow.GuessTargetTopic(x.Topic); name != x.Topic {
-				p.exclude("checkpoints for topics whose names do not match this flow's replication policy", x.Group+" "+x.Topic)
+				p.exclude(foreignCheckpoint, x.Group+" "+x.Topic)
 				known.foreignTopics = append(known.foreignTopics, x.Topic)
 				continue
 			}

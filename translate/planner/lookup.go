@@ -4,53 +4,16 @@ import (
 	"cmp"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
-	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
 	"github.com/mm2doctor/mm2doctor/internal/offset/account"
 	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
-	"github.com/mm2doctor/mm2doctor/internal/offset/ranges"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/search"
-	"github.com/mm2doctor/mm2doctor/translate/search/align"
 )
 
 type ClusterPartition struct {
 	Cluster string // alias
 	kafka.TopicPartition
-}
-
-// OffsetSyncsRef identifies the offset syncs that link two partitions. In a failback, offsets are translated from downstream to upstream.
-type OffsetSyncsRef struct {
-	Flow             string // "a->b": the flow that wrote the offset syncs
-	Cluster          string // alias of the cluster with the offset-syncs topic; empty if that is missing or unreadable
-	Topic            string
-	SyncedPartition  kafka.TopicPartition // the partition as named in the offset syncs
-	IsFailback       bool
-	HasSameTopicName bool // same topic name on both clusters (identity policy), so producers may write to either
-	Isolation        align.Isolation
-	// Replication holds what the replicator preserves, as found by sampling. If it is set, offset syncs are not used.
-	Replication search.ReplicationTraits
-	Topics      search.TopicFacts
-	// HoleExcuse says why the source may advance further than the target between two offset syncs.
-	HoleExcuse      loss.Excuse
-	ToleratesErrors bool // the source connector has errors.tolerance=all
-	// ReplicatedEnd follows the source connector's stored offset. It is 0 if that is unknown.
-	ReplicatedEnd int64
-}
-
-// Partitions describes two logs and their offset syncs to package account. source and syncs are nil if they are unknown.
-func (r OffsetSyncsRef) Partitions(source *search.Bounds, target search.Bounds, syncs ranges.OffsetLocator) account.Partitions {
-	sourceLog, ends := account.UnknownLog, ranges.LogEnds{Source: -1, Target: target.End}
-	if source != nil {
-		sourceLog, ends.Source = proof.Range{Start: source.Start, End: source.End}, source.End
-	}
-	var current []syncstore.Sync
-	if syncs != nil {
-		current = syncs.CurrentSyncs(ends)
-	}
-	p := r.Topics.Partitions(sourceLog, proof.Range{Start: target.Start, End: target.End}, current)
-	p.IsFailback = r.IsFailback
-	return p
 }
 
 // PartitionPair is a source partition and its target partition. It is shared between groups and must not be modified.
@@ -60,8 +23,8 @@ type PartitionPair struct {
 	Syncs OffsetSyncsRef
 }
 
-// TranslationRequest asks for the translation of one source offset. With a negative Offset, nothing is translated. The result then has only
-// the target's log offsets, OffsetAtTimestamp and, where possible, Impacts.
+// TranslationRequest asks for the translation of one source offset. With a negative Offset, nothing is translated. The
+// result then has only the target's log offsets, OffsetAtTimestamp and, where possible, Impacts.
 type TranslationRequest struct {
 	*PartitionPair
 	Group       string
@@ -81,9 +44,11 @@ type TranslationRequest struct {
 	Tolerance *Tolerance
 	// IsLogEnd is set if Offset is the source's log end offset, translated only to count unreplicated records.
 	IsLogEnd bool
-	// AllPartitionOffsets replaces Offset for a repartitioned topic: it has the group's offset in every source partition, -1 if none.
+	// AllPartitionOffsets replaces Offset for a repartitioned topic: it has the group's offset in every source
+	// partition, -1 if none.
 	AllPartitionOffsets []int64
-	// CompareOffsets lists other target offsets to count duplicates and skipped records for, such as the current commit or the checkpoint.
+	// CompareOffsets lists other target offsets to count duplicates and skipped records for, such as the current commit
+	// or the checkpoint.
 	CompareOffsets []int64
 	// FallbackTimestamp, if not 0, requests the first target offset at or after this timestamp (ms), as with ListOffsets.
 	FallbackTimestamp int64
@@ -98,11 +63,11 @@ type Tolerance struct {
 
 // TranslationResult is the result of translating one source offset. Parts that could not be determined are nil.
 type TranslationResult struct {
-	// Source and Target are the partitions' log start, last stable and log end offsets; nil if the cluster was unreachable. The target's
-	// are read first.
+	// Source and Target are the partitions' log start, last stable and log end offsets; nil if the cluster was
+	// unreachable. The target's are read first.
 	Source, Target *search.Bounds
-	// ResumeAt is set if the commit's leader epoch ended below the committed offset, as after a truncation. A consumer would resume
-	// here (KIP-320), so this offset was translated instead.
+	// ResumeAt is set if the commit's leader epoch ended below the committed offset, as after a truncation. A consumer
+	// would resume here (KIP-320), so this offset was translated instead.
 	ResumeAt *int64
 	// IsTruncationKnown is set by a caller that replaces a RecordMatch which showed the truncation.
 	IsTruncationKnown bool
@@ -130,13 +95,16 @@ type TranslationResult struct {
 	Holes *loss.Holes
 	// Impacts has the duplicates and skipped records for each of the request's CompareOffsets.
 	Impacts []plan.OffsetImpact
-	// OffsetAtTimestamp is the offset for the requested timestamp, or the log end if no record is that recent; nil if not requested or failed.
+	// OffsetAtTimestamp is the offset for the requested timestamp, or the log end if no record is that recent; nil if
+	// not requested or failed.
 	OffsetAtTimestamp *int64
 	// Reason explains why SyncBounds or RecordMatch is nil.
 	Reason string
-	// ReadError is the bare text of the error that stopped the record comparison. Unlike Reason, it does not name the partition.
+	// ReadError is the bare text of the error that stopped the record comparison. Unlike Reason, it does not name the
+	// partition.
 	ReadError string
-	// SourceUnreadReason describes source data that could not be read. If it is set, a translation may exist although none was found.
+	// SourceUnreadReason describes source data that could not be read. If it is set, a translation may exist although
+	// none was found.
 	SourceUnreadReason string
 	// Failure is the first failed read on either cluster, or nil.
 	Failure *ReadFailure
@@ -149,7 +117,8 @@ func (t *TranslationResult) hasRecordMatch() bool {
 	return t.RecordMatch != nil && t.RecordMatch.Verdict != search.Unverified
 }
 
-// BestTranslation returns the translation of a commit that was found by comparing records, or else the lower bound from the offset syncs.
+// BestTranslation returns the translation of a commit that was found by comparing records, or else the lower bound from
+// the offset syncs.
 func (t *TranslationResult) BestTranslation(commit int64) (_ search.Translation, isFound bool) {
 	if t.hasRecordMatch() {
 		return *t.RecordMatch, true
@@ -214,41 +183,17 @@ func (t *TranslationResult) refutesSyncs() bool {
 	return t.RecordMatch != nil && t.RecordMatch.AreSyncsRefuted
 }
 
-// mayRepeatAboveRange reports whether consumed records may occur again on the target, above the upper bound from the offset syncs.
+// mayRepeatAboveRange reports whether consumed records may occur again on the target, above the upper bound from the
+// offset syncs.
 func (t *TranslationResult) mayRepeatAboveRange() bool {
 	return t.SyncBounds.IsReplicatedAgain || t.refutesSyncs()
 }
 
-// withEpochCheck adds the assumption that the source log was not truncated, if the commit's leader epoch could not be validated.
+// withEpochCheck adds the assumption that the source log was not truncated, if the commit's leader epoch could not be
+// validated.
 func (t *TranslationResult) withEpochCheck(o proof.Offset) proof.Offset {
 	if t.EpochUnchecked {
 		return o.Assuming(proof.AssumeSourceNotTruncated)
 	}
 	return o
-}
-
-// SyncBounds is the range [Low, High] in which the offset syncs place a translated offset. Offset syncs do not show
-// everything, such as the records of other producers, so Low must still be checked for skipped records.
-type SyncBounds struct {
-	Low, High int64
-	// CountedHigh is High as ranges.TargetOffsetBounds.HighByCount narrows it, or nil. It serves only to count deleted records.
-	CountedHigh *int64
-	IsOpenEnded bool // no sync at or above the source offset: High is just the log end
-	// IsReplicatedAgain is set if MirrorMaker 2 restarted from a lower source offset and may not have caught up. Low then comes from offset
-	// syncs before the restart, and High from those after it.
-	IsReplicatedAgain bool
-	// IsNarrowedByCount is set if the bounds were narrowed by counting the target's records between the two offset syncs.
-	IsNarrowedByCount bool
-	SyncBelow         *syncstore.Sync
-	SyncCount         int
-	// SnapshotTime is when the offset syncs were read (ms) if they come from a saved snapshot, and 0 if they are live.
-	SnapshotTime int64
-}
-
-// syncTime returns the timestamp (ms) of SyncBelow, or 0 if there is none. Offset syncs from a snapshot have no timestamps.
-func (s *SyncBounds) syncTime() int64 {
-	if s.SyncBelow == nil {
-		return 0
-	}
-	return s.SyncBelow.Time
 }

@@ -4,11 +4,8 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/mm2doctor/mm2doctor/internal/finding"
-	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
-	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
@@ -61,6 +58,15 @@ func (m *Move) stayOf(group string) (_ Stay, hasStayed bool) {
 	return stay, hasStayed
 }
 
+// hasTopicsFor reports whether a group will read topics on the target even if it has no commit. m may be nil.
+func (m *Move) hasTopicsFor(group string) bool {
+	return m != nil && len(m.Subscriptions[group])+len(m.Stays[group].Topics) > 0
+}
+
+func (m *Move) keepsTargetOffset(row *plan.Row) bool {
+	return m.KeepsTargetOffsets || m.KeepsRestoredOffsets && row.SourceOrigin != plan.FromCommit
+}
+
 // addVanishedGroups adds the groups of a move that the source no longer has, because their offsets have expired or were
 // deleted. matched has the groups that were found, and gets these too.
 func (p *drafter) addVanishedGroups(matched map[string]bool) {
@@ -69,9 +75,10 @@ func (p *drafter) addVanishedGroups(matched map[string]bool) {
 	}
 	move := p.sel.Move
 	for _, id := range slices.Concat(slices.Collect(maps.Keys(move.Stays)), slices.Collect(maps.Keys(move.Subscriptions))) {
-		hasTopics := len(move.Stays[id].Topics)+len(move.Subscriptions[id]) > 0
-		if !matched[id] && p.isGroupNamed(id) && hasTopics && !flow.LookupGroup(p.from, id).Unknown() {
-			p.draft.groups, matched[id] = append(p.draft.groups, p.newGroup(id, string(kafka.TypeClassic))), true
+		hasVanished := !matched[id] && !flow.LookupGroup(p.from, id).Unknown()
+		if hasVanished && p.isGroupNamed(id) && move.hasTopicsFor(id) {
+			p.draft.groups = append(p.draft.groups, p.newGroup(id, kafka.TypeClassic))
+			matched[id] = true
 		}
 	}
 }
@@ -89,7 +96,7 @@ func (p *drafter) completeMove() {
 		}
 		planned := map[kafka.TopicPartition]bool{}
 		for _, x := range g.rows {
-			planned[kafka.TopicPartition{Topic: x.row.TargetTopic, Partition: x.row.Partition}] = true
+			planned[x.row.TargetPartition()] = true
 		}
 		streams := p.streamsOf(g)
 		for _, name := range slices.Sorted(maps.Keys(streams)) {
@@ -102,7 +109,9 @@ func (p *drafter) completeMove() {
 			p.addStartRows(g, name, name, planned)
 		}
 	}
-	p.reportMissingProducerTopics(missing)
+	if len(missing) > 0 {
+		p.draft.addCaveat(p.missingProducerTopicsCaveat(missing))
+	}
 	p.reportUncommittedRecords()
 }
 
@@ -116,7 +125,7 @@ func (p *drafter) streamsOf(g *groupDraft) map[string]bool {
 		switch {
 		case r.isReturn():
 			streams[r.target] = streams[r.target] || hasStayed
-		case r.exclusion == "" || r.isEmpty:
+		case !r.omitsRecords():
 			streams[sourceTopic] = true
 		}
 	}
@@ -147,7 +156,7 @@ func (p *drafter) isRenamed(topic string) bool {
 // consume the source's log from its start, so that offset is translated.
 func (p *drafter) addUncommittedRows(g *groupDraft, topic string, planned map[kafka.TopicPartition]bool) {
 	r := p.route(topic)
-	if r.exclusion != "" || r.refusal != nil || r.syncs.Replication.IsRepartitioned {
+	if !r.hasTarget() || r.syncs.Replication.IsRepartitioned {
 		return
 	}
 	for part := range int32(partitionsOf(p.from, topic)) {
@@ -155,15 +164,16 @@ func (p *drafter) addUncommittedRows(g *groupDraft, topic string, planned map[ka
 		start, hasStart := log.Start.Value()
 		end, hasEnd := log.End.Value()
 		hasNothingToLose := start == end && p.to.Partition(r.target, part).Absent()
-		if planned[target] || !hasStart || !hasEnd || hasNothingToLose || p.sel.SourceLost {
+		isLogKnown := hasStart && hasEnd && !p.sel.SourceLost
+		if planned[target] || !isLogKnown || hasNothingToLose {
 			continue
 		}
 		offset, origin := start, plan.FromLogStart
 		if p.sel.Move.StartsAtEnd && end > start {
 			offset, origin = end, plan.FromLogEnd
 		}
-		commit := &plan.CommittedOffset{Offset: offset, LeaderEpoch: kafka.NoLeaderEpoch}
-		p.addRoutedRow(r, g, topic, part, commit, origin, 0).uncommittedRecords = end - start
+		x := p.addRoutedRow(g, sourceOffset{topic, part, commitWithoutEpoch(offset), origin}, r)
+		x.uncommittedRecords = end - start
 		planned[target] = true
 	}
 	p.addStartRows(g, topic, r.target, planned)
@@ -173,8 +183,7 @@ func (p *drafter) addUncommittedRows(g *groupDraft, topic string, planned map[ka
 // offsets, so the group starts at the first record that it has not had.
 func (p *drafter) addStartRows(g *groupDraft, stream, target string, planned map[kafka.TopicPartition]bool) {
 	if topic := p.to.LookupTopic(target); topic.Unknown() {
-		what := "whether topic " + target + " exists on " + p.to.Alias
-		g.refusals = append(g.refusals, refusalForUnknown(codes.Untranslatable, what, topic.Reason()))
+		g.object(unknownFact{fact: topicExistence, cluster: p.to, at: kafka.TopicPartition{Topic: target}, reason: topic.Reason()})
 		return
 	}
 	for part := range int32(partitionsOf(p.to, target)) {
@@ -183,28 +192,10 @@ func (p *drafter) addStartRows(g *groupDraft, stream, target string, planned map
 			continue
 		}
 		planned[tp] = true
-		mapping := p.startMapping(tp)
-		x := &rowDraft{
-			partitionMapping: mapping,
-			owner:            g,
-			checkpoint:       p.checkpointOf(g.group.TargetGroup, target, part),
-			row: g.storeRow(plan.Row{
-				Topic:             stream,
-				TargetTopic:       target,
-				Partition:         part,
-				TargetTopicID:     mapping.targetTopicID,
-				TargetLeaderEpoch: mapping.leaderEpoch,
-				SourceOrigin:      plan.FromNowhere,
-				NoMM2OffsetReason: "there is no source offset",
-				CommitEpoch:       kafka.NoLeaderEpoch,
-				SourceEnd:         -1,
-				TargetLogStart:    -1,
-				TargetLastStable:  -1,
-				TargetLogEnd:      -1,
-			}),
-		}
+		x := g.newRow(p.startMapping(tp), stream, plan.FromNowhere)
+		x.row.TargetLeaderEpoch, x.row.NoMM2OffsetReason = x.leaderEpoch, noSourceOffset
+		x.checkpoint = p.checkpointOf(x)
 		p.setCurrentOffset(g, x)
-		g.rows = append(g.rows, x)
 	}
 }
 
@@ -216,102 +207,29 @@ func (p *drafter) startMapping(tp kafka.TopicPartition) *partitionMapping {
 		mapping := &partitionMapping{
 			PartitionPair: PartitionPair{From: at, To: at},
 			targetTopicID: p.to.TopicID(tp.Topic),
-			target:        p.to.Partition(tp.Topic, tp.Partition),
-			sourceEnd:     -1,
+			sourceEnd:     kafka.NoOffset,
 		}
-		if epoch, state := mapping.target.OrZero().LeaderEpoch.Get(); state == snapshot.Known && epoch >= 0 {
-			mapping.leaderEpoch = &epoch
-		}
+		mapping.lookUpTarget(p.to)
 		p.mappings[key] = mapping
 	}
 	return p.mappings[key]
 }
 
-func (p *drafter) reportMissingProducerTopics(subjects []plan.CaveatSubject) {
-	if len(subjects) == 0 {
-		return
-	}
-	var topics []string
-	for _, s := range subjects {
-		topics = append(topics, s.Topic)
-	}
-	p.draft.addCaveat(plan.CaveatMissingProducerTopics, subjects, "no offset can be set for %s, which %s does not have yet: "+
-		"if producers write there, auto.offset.reset applies", abbreviatedList(topics), p.to.Alias)
-}
-
 // reportUncommittedRecords says what becomes of the records in the partitions without a commit.
 func (p *drafter) reportUncommittedRecords() {
 	var subjects []plan.CaveatSubject
-	var names []string
-	var total int64
-	for _, g := range p.draft.groups {
-		for _, x := range g.rows {
-			if x.uncommittedRecords == 0 {
-				continue
-			}
+	for x := range p.draft.rows {
+		if x.uncommittedRecords > 0 {
 			subjects = append(subjects, plan.CaveatSubject{
-				Group:      g.group.Group,
+				Group:      x.groupID(),
 				Topic:      x.row.Topic,
 				Partitions: []int32{x.row.Partition},
 				Records:    &x.uncommittedRecords,
 				Estimated:  true,
 			})
-			names, total = append(names, x.row.Topic+" for group "+g.group.Group), total+x.uncommittedRecords
-		}
-	}
-	if total == 0 {
-		return
-	}
-	effect := "start at the beginning of these partitions, and consume"
-	if p.sel.Move.StartsAtEnd {
-		effect = "start at the end of these partitions, and skip"
-	}
-	p.draft.addCaveat(plan.CaveatUncommittedPartitions, subjects, "there is no committed offset in %s (of %s). After the move, "+
-		"the groups %s up to %s",
-		finding.CountWithNoun(len(subjects), "partition"), abbreviatedList(names), effect,
-		finding.CountWithNoun(int(total), "record"))
-}
-
-// reportProducerTopics warns of the topics that producers can write on the target, and in which a group has no offset.
-// A plan that only translates commits sets none there.
-func (p *drafter) reportProducerTopics() {
-	if p.sel.Move != nil || p.sel.Reverse || p.sel.TargetCandidates != nil || len(p.sel.Overrides)+len(p.sel.GrouplessOffsets) > 0 {
-		return
-	}
-	var subjects []plan.CaveatSubject
-	var topics []string
-	for _, g := range p.draft.groups {
-		isCovered := map[string]bool{}
-		for _, x := range g.rows {
-			isCovered[x.row.TargetTopic] = true
-		}
-		for _, x := range g.rows {
-			topic := x.row.Topic
-			if isCovered[topic] || g.isShare {
-				continue
-			}
-			isCovered[topic] = true
-			if p.lacksOffsetIn(g, topic) {
-				subjects, topics = append(subjects, plan.CaveatSubject{Group: g.group.Group, Topic: topic}), append(topics, topic)
-			}
 		}
 	}
 	if len(subjects) > 0 {
-		p.draft.addCaveat(plan.CaveatProducerTopics, subjects, "this plan covers only the replicated topics. It sets no "+
-			"offset in %s on %s, so groups start in those topics according to auto.offset.reset. If your producers "+
-			"will write to those topics, use mm2doctor cutover", abbreviatedList(topics), p.to.Alias)
+		p.draft.addCaveat(p.uncommittedRecordsCaveat(subjects))
 	}
-}
-
-func (p *drafter) lacksOffsetIn(g *groupDraft, targetTopic string) bool {
-	for part := range int32(partitionsOf(p.to, targetTopic)) {
-		if p.to.CommittedOffset(g.group.TargetGroup, targetTopic, part).Absent() {
-			return true
-		}
-	}
-	return false
-}
-
-func (m *Move) keepsTargetOffset(row *plan.Row) bool {
-	return m.KeepsTargetOffsets || m.KeepsRestoredOffsets && row.SourceOrigin != plan.FromCommit
 }

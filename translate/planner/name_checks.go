@@ -1,73 +1,96 @@
 package planner
 
 import (
-	"fmt"
 	"maps"
 	"slices"
-	"strings"
 
-	"github.com/mm2doctor/mm2doctor/internal/finding"
-	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
-	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
-	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
-// validateMaps rejects --group-map and --topic-map entries for unknown groups or topics: a typo would commit offsets under the wrong name.
+// These problems are names and patterns that match nothing, and so are probably misspelt.
+type (
+	noSuchGroup    struct{ pattern string }
+	noSuchTopic    struct{ pattern string }
+	unusedGroupMap struct{ group string }
+	unusedTopicMap struct{ topic string }
+)
+
+// validateMaps rejects --group-map and --topic-map entries for unknown groups or topics: a typo would commit offsets under
+// the wrong name.
 func (p *drafter) validateMaps() error {
 	if p.sel.SourceLost {
 		return nil // the source's groups and topics cannot be listed
 	}
-	if gs, st := p.from.Groups().Get(); st == snapshot.Known && p.from.GroupsComplete.ValueOr(false) {
-		for _, id := range slices.Sorted(maps.Keys(p.sel.GroupMap)) {
-			if !slices.ContainsFunc(gs, func(g snapshot.Group) bool { return g.ID == id }) {
-				return fmt.Errorf("--group-map %s=%s: there is no group %s on %s; its id on that cluster goes before the =", id, p.sel.GroupMap[id], id, p.from.Alias)
-			}
+	areAllGroupsListed := p.from.Groups().Known() && p.from.GroupsComplete.OrZero()
+	for _, id := range slices.Sorted(maps.Keys(p.sel.GroupMap)) {
+		if areAllGroupsListed && p.from.Group(id) == nil {
+			return p.unknownMappedGroupError(id)
 		}
 	}
 	for _, topic := range slices.Sorted(maps.Keys(p.sel.TopicMap)) {
-		if p.from.LookupTopic(topic).Absent() {
-			return fmt.Errorf("--topic-map %s=%s: there is no topic %s on %s; its name on that cluster goes before the =", topic, p.sel.TopicMap[topic], topic, p.from.Alias)
-		}
-		if to := p.sel.TopicMap[topic]; p.sel.TargetCandidates != nil && p.to.LookupTopic(to).Absent() {
-			return fmt.Errorf("--topic-map %s=%s: there is no topic %s on %s; the name of the target topic goes after the =", topic, to, to, p.to.Alias)
+		switch {
+		case p.from.LookupTopic(topic).Absent():
+			return p.unknownMappedTopicError(topic)
+		case p.sel.pairsByContent() && p.to.LookupTopic(p.sel.TopicMap[topic]).Absent():
+			return p.unknownMappedTargetError(topic)
 		}
 	}
 	return nil
 }
 
-func (p *drafter) reportNoSuchTopics() {
-	ts, st := p.from.Topics.Get()
-	if st != snapshot.Known || p.sel.SourceLost || len(p.sel.Overrides) > 0 {
-		return
-	}
-	for _, pattern := range p.sel.Topics {
-		m, err := flow.CompileNameMatcher([]string{pattern})
-		if err != nil || slices.ContainsFunc(ts, func(t snapshot.Topic) bool { return m(t.Name) }) {
-			continue
+func (p *drafter) reportNoSuchGroups(existing map[string]bool) {
+	ids := slices.Collect(maps.Keys(existing))
+	for _, pattern := range p.sel.Groups {
+		if !existing[pattern] && !slices.ContainsFunc(ids, matcherOf(pattern)) {
+			p.draft.report(noSuchGroup{pattern})
 		}
-		f := p.draft.finding(&plan.Refusal{
-			Code:   codes.GroupNotOnSource,
-			Slug:   slugs.TopicNotOnSource,
-			Reason: fmt.Sprintf("--topic %s matches no topic on %s", pattern, p.from.Alias),
-			Fix:    didYouMean(ts, func(t snapshot.Topic) string { return t.Name }, pattern) + "use the name as it appears on " + p.from.Alias + "; mm2doctor diagnose --topic shows the command that lists the topics",
-		})
-		f.Subject.Topic = pattern
-		p.draft.findings = append(p.draft.findings, f)
 	}
 }
 
-func didYouMean[T any](all []T, nameOf func(T) string, typed string) string {
-	var names []string
-	for _, x := range all {
-		if name := nameOf(x); name != typed { // never suggest the typo itself: the snapshot lists every --group name, even unknown ones
-			names = append(names, name)
+func (p *drafter) reportNoSuchTopics() {
+	topics, areListed := p.from.Topics.Value()
+	if !areListed || p.sel.SourceLost || len(p.sel.Overrides) > 0 {
+		return
+	}
+	for _, pattern := range p.sel.Topics {
+		matches := matcherOf(pattern)
+		if !slices.ContainsFunc(topics, func(t snapshot.Topic) bool { return matches(t.Name) }) {
+			p.draft.report(noSuchTopic{pattern})
 		}
 	}
-	near := finding.SimilarNames(names, typed)
-	if len(near) == 0 {
-		return ""
+}
+
+func (p *drafter) reportUnusedMaps() {
+	groups, topics := map[string]bool{}, p.draft.sourceTopics()
+	for _, g := range p.draft.groups {
+		groups[g.group.Group], groups[g.group.TargetGroup] = true, true
 	}
-	return "did you mean " + strings.Join(near, " or ") + "? Otherwise "
+	for _, id := range slices.Sorted(maps.Keys(p.sel.GroupMap)) {
+		isUnselected := len(p.sel.Groups) > 0 && p.from.Group(id) != nil
+		if !groups[id] && !isUnselected {
+			p.draft.report(unusedGroupMap{id})
+		}
+	}
+	for _, topic := range slices.Sorted(maps.Keys(p.sel.TopicMap)) {
+		if !topics[topic] {
+			p.draft.report(unusedTopicMap{topic})
+		}
+	}
+}
+
+func (d *Draft) sourceTopics() map[string]bool {
+	topics := map[string]bool{}
+	for x := range d.rows {
+		topics[x.row.Topic] = true
+	}
+	return topics
+}
+
+// matcherOf compiles name patterns. Without patterns, or with an invalid one (which NewDraft reports), everything matches.
+func matcherOf(patterns ...string) func(string) bool {
+	if m, err := flow.CompileNameMatcher(patterns); err == nil && len(patterns) > 0 {
+		return m
+	}
+	return func(string) bool { return true }
 }

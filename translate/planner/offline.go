@@ -1,72 +1,81 @@
 package planner
 
 import (
-	"cmp"
 	"fmt"
-	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
-	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/offset/account"
 	"github.com/mm2doctor/mm2doctor/internal/offset/ranges"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
-	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
-// TranslateOffline translates offsets offline, using only the offset syncs in a snapshot. The results are in the order of ps.
-func TranslateOffline(s *snapshot.Snapshot, ps []TranslationRequest) []TranslationResult {
-	sides := map[string]*flow.Cluster{}
-	of := func(alias string) *flow.Cluster {
-		if sides[alias] == nil {
-			sides[alias] = flow.ClusterByAlias(s, alias)
-		}
-		return sides[alias]
+// TranslateOffline translates offsets using only the offset syncs in a snapshot. The results are in the order of the
+// requests.
+func TranslateOffline(s *snapshot.Snapshot, requests []TranslationRequest) []TranslationResult {
+	o := offlineTranslator{
+		snap:     s,
+		clusters: map[string]*flow.Cluster{},
+		bounds:   map[*snapshot.PartitionSyncs]BoundsFunc{},
+		accounts: map[*PartitionPair]*account.Account{},
 	}
-	out := make([]TranslationResult, len(ps))
-	rangers, accounts := map[*snapshot.PartitionSyncs]BoundsFunc{}, map[*PartitionPair]*account.Account{}
-	for i, p := range ps {
-		out[i] = translateFromSnapshot(s, of(p.From.Cluster), of(p.To.Cluster), p, rangers)
-		t := &out[i]
-		if syncs, lack := syncsIn(s, p.Syncs); t.Target != nil && lack == "" && !p.Syncs.IsFailback && accounts[p.PartitionPair] == nil {
-			locator := ranges.NewLocator(offsetbounds.CurrentSyncs(syncs, t.logEnds()), ranges.EvictedRuns{})
-			accounts[p.PartitionPair] = account.FromSyncs(p.Syncs.Partitions(t.Source, *t.Target, locator))
-		}
-		t.Account = accounts[p.PartitionPair]
+	results := make([]TranslationResult, len(requests))
+	for i, request := range requests {
+		results[i] = o.translate(request)
 	}
-	return out
+	return results
 }
 
-func translateFromSnapshot(s *snapshot.Snapshot, from, to *flow.Cluster, p TranslationRequest, rangers map[*snapshot.PartitionSyncs]BoundsFunc) TranslationResult {
+// offlineTranslator keeps what the groups of a partition share.
+type offlineTranslator struct {
+	snap     *snapshot.Snapshot
+	clusters map[string]*flow.Cluster
+	bounds   map[*snapshot.PartitionSyncs]BoundsFunc
+	accounts map[*PartitionPair]*account.Account
+}
+
+func (o offlineTranslator) partition(at ClusterPartition) snapshot.Partition {
+	if o.clusters[at.Cluster] == nil {
+		o.clusters[at.Cluster] = flow.ClusterByAlias(o.snap, at.Cluster)
+	}
+	return o.clusters[at.Cluster].Partition(at.Topic, at.Partition).OrZero()
+}
+
+func (o offlineTranslator) translate(request TranslationRequest) TranslationResult {
+	source := o.partition(request.From)
 	t := TranslationResult{
-		Source:         boundsOf(from, p.From.TopicPartition),
-		Target:         boundsOf(to, p.To.TopicPartition),
-		EpochUnchecked: p.LeaderEpoch != nil && from.Partition(p.From.Topic, p.From.Partition).OrZero().MayBeTruncatedSince(*p.LeaderEpoch),
+		Source:         boundsOf(source),
+		Target:         boundsOf(o.partition(request.To)),
+		EpochUnchecked: request.LeaderEpoch != nil && source.MayBeTruncatedSince(*request.LeaderEpoch),
 	}
-	switch {
+	switch syncs, err := syncsIn(o.snap, request.Syncs); {
 	case t.Target == nil:
-		t.Reason = fmt.Sprintf("the snapshot does not contain the log start and end offsets of %s on %s", p.To.TopicPartition, p.To.Cluster)
-		return t
-	case p.Syncs.IsFailback:
+		t.Reason = fmt.Sprintf("the snapshot does not contain the log start and end offsets of %s on %s",
+			request.To.TopicPartition, request.To.Cluster)
+	case request.Syncs.IsFailback:
 		t.Reason = "a snapshot is not enough for a failback; both clusters must be reachable"
-		return t
+	case err != nil:
+		t.Reason = err.Error()
+	default:
+		o.boundBySyncs(&t, request, syncs)
 	}
-	of, lack := syncsIn(s, p.Syncs)
-	if lack != "" {
-		t.Reason = lack
-		return t
-	}
-	if rangers[of] == nil {
-		rangers[of] = BoundsFuncFromSyncs(of)
-	}
-	t.SyncBounds, t.Reason = rangers[of](p.Offset, t.logEnds())
-	if t.SyncBounds == nil {
-		return t
-	}
-	t.Reason = "a snapshot contains no records"
-	t.Impacts = t.SyncBounds.EstimateImpacts(*t.Target, p.CompareOffsets)
 	return t
+}
+
+func (o offlineTranslator) boundBySyncs(t *TranslationResult, request TranslationRequest, syncs *snapshot.PartitionSyncs) {
+	if o.accounts[request.PartitionPair] == nil {
+		locator := ranges.NewLocator(offsetbounds.CurrentSyncs(syncs, t.logEnds()), ranges.EvictedRuns{})
+		o.accounts[request.PartitionPair] = account.FromSyncs(request.Syncs.Partitions(t.Source, *t.Target, locator))
+	}
+	if o.bounds[syncs] == nil {
+		o.bounds[syncs] = BoundsFuncFromSyncs(syncs)
+	}
+	t.Account = o.accounts[request.PartitionPair]
+	if t.SyncBounds, t.Reason = o.bounds[syncs](request.Offset, t.logEnds()); t.SyncBounds != nil {
+		t.Reason = "a snapshot contains no records"
+		t.Impacts = t.SyncBounds.EstimateImpacts(*t.Target, request.CompareOffsets)
+	}
 }
 
 // logEnds returns the log end offsets of both partitions. The target's must be known.
@@ -78,51 +87,11 @@ func (t *TranslationResult) logEnds() ranges.LogEnds {
 	return ends
 }
 
-// EstimateImpacts returns upper bounds on duplicates and skipped records for each start offset in at, from offset differences alone.
-func (s *SyncBounds) EstimateImpacts(log search.Bounds, at []int64) (out []plan.OffsetImpact) {
-	for _, o := range at {
-		out = append(out, plan.OffsetImpact{
-			Offset:     o,
-			Duplicates: max(0, log.Clamp(s.High)-log.Clamp(o)),
-			Skipped:    max(0, log.Clamp(o)-log.Clamp(s.Low)),
-		})
-	}
-	return out
-}
-
-// syncsIn returns a partition's offset syncs from a snapshot, or nil. If the snapshot has none for the whole flow, lack says why.
-func syncsIn(s *snapshot.Snapshot, ref OffsetSyncsRef) (of *snapshot.PartitionSyncs, lack string) {
-	i := slices.IndexFunc(s.Flows, func(f snapshot.Flow) bool { return f.Name() == ref.Flow })
-	if i < 0 {
-		return nil, "the snapshot does not contain flow " + ref.Flow
-	}
-	syncs, st := s.Flows[i].Syncs.Get()
-	if st != snapshot.Known {
-		return nil, "the snapshot contains no offset syncs for " + ref.Flow
-	}
-	return partitionSyncs(&syncs, ref.SyncedPartition), ""
-}
-
-func partitionSyncs(s *snapshot.OffsetSyncSummary, tp kafka.TopicPartition) *snapshot.PartitionSyncs {
-	i, ok := slices.BinarySearchFunc(s.Partitions, tp, func(x snapshot.PartitionSyncs, tp kafka.TopicPartition) int {
-		return cmp.Or(cmp.Compare(x.Topic, tp.Topic), cmp.Compare(x.Partition, tp.Partition))
-	})
-	if !ok {
+// boundsOf returns nil if a partition's log start or end offset is unknown. The last stable offset defaults to the end.
+func boundsOf(p snapshot.Partition) *search.Bounds {
+	if !p.Start.Known() || !p.End.Known() {
 		return nil
 	}
-	return &s.Partitions[i]
-}
-
-// boundsOf returns a partition's log start, last stable and log end offsets, or nil if unknown. The last stable offset defaults to the end.
-func boundsOf(s *flow.Cluster, tp kafka.TopicPartition) *search.Bounds {
-	p, st := s.Partition(tp.Topic, tp.Partition).Get()
-	if st != snapshot.Known {
-		return nil
-	}
-	start, sst := p.Start.Get()
-	end, est := p.End.Get()
-	if sst != snapshot.Known || est != snapshot.Known {
-		return nil
-	}
-	return &search.Bounds{Start: start, LastStable: p.LastStable.ValueOr(end), End: end}
+	end := p.End.OrZero()
+	return &search.Bounds{Start: p.Start.OrZero(), LastStable: p.LastStable.ValueOr(end), End: end}
 }

@@ -1,17 +1,15 @@
 package planner
 
 import (
-	"cmp"
 	"fmt"
 
-	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/finding/option"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
-	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
-// fromOverride returns the target offset given with --from-file, with the duplicates and skipped records that it would cause.
-// translated is the group's own translation, or nil.
+// fromOverride returns the target offset given with --from-file, with the duplicates and skipped records that it would
+// cause. translated is the group's own translation, or nil.
 func fromOverride(x *rowDraft, t *TranslationResult, translated *choice) *choice {
 	const fromOffsets = "calculated from offsets"
 	r, given := x.row, *x.override
@@ -38,46 +36,57 @@ func fromOverride(x *rowDraft, t *TranslationResult, translated *choice) *choice
 	return c
 }
 
-// fromFallback applies --fallback to an offset that could not be translated. It returns a refusal without that flag, or
-// if a failed read may have hidden the translation. For --fallback leave, both results are nil.
-func (d *Draft) fromFallback(x *rowDraft, t *TranslationResult, why string) (*choice, *plan.Refusal) {
+// These problems are offsets without a translation, for which --fallback gives none either.
+type (
+	untranslatable struct {
+		*rowDraft
+		why string
+	}
+	// A read has failed, so there may be a translation after all.
+	unreadTranslation struct {
+		*rowDraft
+		failure string
+	}
+	unreadTimestamp struct {
+		*rowDraft
+		failure string
+	}
+)
+
+// checkFallback takes a row that has no translation, and objects unless --fallback may decide about it.
+func (d *Draft) checkFallback(x *rowDraft, t *TranslationResult, why string) problem {
+	fallback, hasCommit := d.sel.Options.Fallback, x.row.SourceCommit != nil
+	_, isTimestamp := fallback.Timestamp()
+	mayWorkNextTime := t.Failure != nil && !t.Failure.IsLasting()
+	isSourceUnread := t.SourceUnreadReason != ""
+	switch {
+	case mayWorkNextTime && (hasCommit || x.topicOffsets != nil):
+		return unreadTranslation{x, t.Failure.Reason}
+	case isTimestamp && t.OffsetAtTimestamp == nil:
+		return unreadTimestamp{x, t.Reason}
+	case fallback == plan.FallbackLeave && isSourceUnread && hasCommit:
+		return unreadTranslation{x, t.SourceUnreadReason}
+	case isTimestamp, fallback == plan.FallbackEarliest, fallback == plan.FallbackLatest, fallback == plan.FallbackLeave:
+		return nil
+	}
+	return untranslatable{x, why}
+}
+
+// fromFallback returns the offset for --fallback earliest, latest or timestamp:TIME, once checkFallback has allowed it.
+func (d *Draft) fromFallback(x *rowDraft, t *TranslationResult, why string) *choice {
 	r, fallback := x.row, d.sel.Options.Fallback
-	unread := func(what, reason string) *plan.Refusal {
-		return refusalForUnknown(codes.Untranslatable, what, &snapshot.UnknownReason{Code: "failed", Why: reason})
-	}
-	translation := func() string {
-		return fmt.Sprintf("the translation of offset %d of %s-%d to %s", r.SourceCommit.Offset, r.Topic, r.Partition, d.to.Alias)
-	}
-	take := func(offset int64) *choice {
+	at := func(offset int64) *choice {
 		c := uncheckedChoice(r, plan.ByFallback, offset, "the group's translated offset is unknown")
-		c.evidence, c.sync = "--fallback "+string(fallback)+": "+why, r.Sync
+		c.evidence, c.sync = fmt.Sprintf("%s %s: %s", option.Fallback, fallback, why), r.Sync
 		return c
 	}
-	hasFailed := t.Failure != nil && !t.Failure.IsLasting() // a translation may exist, so do not fall back
-	switch ms, isTimestamp := fallback.Timestamp(); {
-	case hasFailed && r.SourceCommit != nil:
-		return nil, unread(translation(), t.Failure.Reason)
-	case hasFailed && x.topicOffsets != nil:
-		return nil, unread("the location of the unconsumed records of "+r.Topic+" on "+d.to.Alias, t.Failure.Reason)
-	case fallback == plan.FallbackEarliest:
-		c := take(r.TargetLogStart)
+	switch fallback {
+	case plan.FallbackEarliest:
+		c := at(r.TargetLogStart)
 		c.offset = proof.LogStart(r.TargetLog())
-		return c, nil
-	case fallback == plan.FallbackLatest:
-		return take(r.TargetLogEnd), nil
-	case isTimestamp && t.OffsetAtTimestamp != nil:
-		return take(*t.OffsetAtTimestamp), nil
-	case isTimestamp:
-		return nil, unread(fmt.Sprintf("the first offset of %s-%d at or after %s", r.TargetTopic, r.Partition, formatTime(ms)), cmp.Or(t.Reason, "no response"))
-	case fallback == plan.FallbackLeave && t.SourceUnreadReason != "" && r.SourceCommit != nil:
-		return nil, unread(translation(), t.SourceUnreadReason)
-	case fallback == plan.FallbackLeave:
-		return nil, nil
+		return c
+	case plan.FallbackLatest:
+		return at(r.TargetLogEnd)
 	}
-	return nil, &plan.Refusal{
-		Code:   codes.Untranslatable,
-		Reason: fmt.Sprintf("the offset in %s-%d cannot be translated to %s-%d: %s", r.Topic, r.Partition, r.TargetTopic, r.Partition, why),
-		Fix: "Choose a start with --fallback. Its value earliest reads the whole partition again, latest and " +
-			"timestamp:TIME skip all earlier records, and leave sets no offset, so that auto.offset.reset applies",
-	}
+	return at(*t.OffsetAtTimestamp)
 }

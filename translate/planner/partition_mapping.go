@@ -3,6 +3,7 @@ package planner
 import (
 	"math"
 
+	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -33,8 +34,14 @@ func (p *drafter) mappingFor(r route, topic string, part int32) *partitionMappin
 	if c := p.mappings[key]; c != nil {
 		return c
 	}
-	c := &partitionMapping{topicID: p.from.TopicID(topic), targetTopicID: p.to.TopicID(r.target), sourceEnd: -1, isRemapped: r.isRemapped}
-	c.From, c.To = ClusterPartition{p.from.Alias, key.from}, ClusterPartition{p.to.Alias, kafka.TopicPartition{Topic: r.target, Partition: part}}
+	c := &partitionMapping{
+		topicID:       p.from.TopicID(topic),
+		targetTopicID: p.to.TopicID(r.target),
+		sourceEnd:     logEndOffset(p.from, topic, part),
+		isRemapped:    r.isRemapped,
+	}
+	c.From = ClusterPartition{p.from.Alias, key.from}
+	c.To = ClusterPartition{p.to.Alias, kafka.TopicPartition{Topic: r.target, Partition: part}}
 	if r.syncs != nil {
 		c.Syncs = *r.syncs
 	}
@@ -44,14 +51,8 @@ func (p *drafter) mappingFor(r route, topic string, part int32) *partitionMappin
 			c.Syncs.ReplicatedEnd = stored.Offset + 1
 		}
 	}
-	if r.refusal == nil {
-		c.target = p.to.Partition(r.target, part)
-		if epoch := c.target.ValueOr(snapshot.Partition{}).LeaderEpoch.ValueOr(kafka.NoLeaderEpoch); epoch >= 0 {
-			c.leaderEpoch = &epoch
-		}
-	}
-	if at, st := p.from.Partition(topic, part).Get(); st == snapshot.Known {
-		c.sourceEnd = at.End.ValueOr(-1)
+	if r.problem == nil {
+		c.lookUpTarget(p.to)
 	}
 	if r.returnSyncs != nil {
 		p.chooseSyncs(c, *r.returnSyncs)
@@ -61,6 +62,13 @@ func (p *drafter) mappingFor(r route, topic string, part int32) *partitionMappin
 	}
 	p.mappings[key] = c
 	return c
+}
+
+func (c *partitionMapping) lookUpTarget(cluster *flow.Cluster) {
+	c.target = cluster.Partition(c.To.Topic, c.To.Partition)
+	if epoch := c.target.OrZero().LeaderEpoch.ValueOr(kafka.NoLeaderEpoch); epoch >= 0 {
+		c.leaderEpoch = &epoch
+	}
 }
 
 // chooseSyncs decides, in a failback, which flow's offset syncs apply at the end of a partition's log. c has the syncs
@@ -84,8 +92,9 @@ func (p *drafter) isReplicatedBack(topic string) bool {
 	return p.reverseFlow != nil && p.reverseFlow.SourceTopicFilterDecision(topic).Passes
 }
 
-// pairAt returns the partitions with the offset syncs that apply to a source offset. Of each flow's last sync at or below that offset, the
-// one further on in the target log applies. That is the flow that replicated this offset range or, if both did, the one that did so last.
+// pairAt returns the partitions with the offset syncs that apply to a source offset. Of each flow's last sync at or
+// below that offset, the one further on in the target log applies. That is the flow that replicated this offset range
+// or, if both did, the one that did so last.
 func (p *drafter) pairAt(c *partitionMapping, offset int64) *PartitionPair {
 	if c.alternative == nil {
 		return &c.PartitionPair
@@ -97,8 +106,9 @@ func (p *drafter) pairAt(c *partitionMapping, offset int64) *PartitionPair {
 	if p.syncedTargetOffset(back.Syncs, offset) > p.syncedTargetOffset(forward.Syncs, offset) {
 		return back
 	}
-	// Compaction may have removed the reverse flow's first syncs. Counting back from the oldest one shows whether the offset was among them.
-	summary := p.reverseFlow.Syncs.ValueOr(snapshot.OffsetSyncSummary{})
+	// Compaction may have removed the reverse flow's first syncs. Counting back from the oldest one shows whether the
+	// offset was among them.
+	summary := p.reverseFlow.Syncs.OrZero()
 	if syncs, _ := syncsIn(p.snap, back.Syncs); summary.Records < summary.End && offset < syncs.Oldest.Upstream {
 		if syncs.Oldest.Downstream-(syncs.Oldest.Upstream-offset) > p.syncedTargetOffset(forward.Syncs, math.MaxInt64) {
 			return back

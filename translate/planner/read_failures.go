@@ -1,15 +1,15 @@
 package planner
 
 import (
-	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
-	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
-	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
+// ReadFailure says why records could not be read.
 type ReadFailure struct {
 	Reason     string
 	Denied     bool // by an ACL
@@ -30,57 +30,57 @@ func (f *ReadFailure) code() finding.Code {
 	return codes.ClusterUnreachable
 }
 
-// OldFormatAdvice says what still works for records in a format from before Kafka 0.11.
-const OldFormatAdvice = "offset syncs still translate such offsets, with more duplicates. For exact ones, set the topic's " +
-	"message.format.version to 0.11.0 or later, and wait until retention has deleted the old records"
-
-// readFailureFindings reports failed reads, which may have made the plan less exact. A lasting failure is only a warning, since
-// retrying does not help.
-func (d *Draft) readFailureFindings(answers []TranslationResult) (out []finding.Finding) {
-	for _, kind := range []plan.Refusal{
-		{Code: codes.ClusterUnreachable, Fix: "plan again when both clusters are reachable; translate --no-records plans from the offset syncs alone"},
-		{Code: codes.EvidenceDenied, Fix: "grant the ACLs that mm2doctor acls prints with the same inputs and --for translate, or use translate --no-records"},
-		{Code: codes.APIUnsupported, Fix: OldFormatAdvice},
-	} {
-		var failures []*ReadFailure
-		for i := range answers {
-			if f := answers[i].Failure; f != nil && f.code() == kind.Code {
-				failures = append(failures, f)
-			}
-		}
-		if len(failures) == 0 {
-			continue
-		}
-		kind.Slug = slugs.RecordsNotRead
-		kind.Reason = fmt.Sprintf("reading failed for %d of %s, so this plan may be less exact than it could be: %s",
-			len(failures), finding.CountWithNoun(len(answers), "position"), failures[0].Reason)
-		found := d.finding(&kind)
-		found.Severity = max(found.Severity, finding.Warning)
-		out = append(out, found)
-	}
-	return out
+// unreadRecords is the problem that reads have failed in one way, which may have made the plan less exact.
+type unreadRecords struct {
+	failures  []*ReadFailure
+	positions int // that were to be translated
 }
 
-// unreachableFinding returns a finding if a failed or timed-out request has caused any refusal, and nil otherwise.
-func (d *Draft) unreachableFinding() *finding.Finding {
-	var refusals []*plan.Refusal
+// readFailureFindings has a finding for each way in which reads have failed. A lasting failure is only a warning, since
+// retrying does not help.
+func (d *Draft) readFailureFindings(answers []TranslationResult) (findings []finding.Finding) {
+	byCode := map[finding.Code][]*ReadFailure{}
+	for i := range answers {
+		if failure := answers[i].Failure; failure != nil {
+			byCode[failure.code()] = append(byCode[failure.code()], failure)
+		}
+	}
+	for _, code := range slices.Sorted(maps.Keys(byCode)) {
+		f := d.finding(unreadRecords{byCode[code], len(answers)}.describe(d))
+		f.Severity = max(f.Severity, finding.Warning)
+		findings = append(findings, f)
+	}
+	return findings
+}
+
+// failedRequest is the problem that a request has failed or timed out, and so caused a refusal.
+type failedRequest struct{ reason *snapshot.UnknownReason }
+
+func (d *Draft) firstFailedRequest() problem {
 	for _, g := range d.groups {
-		refusals = append(refusals, g.refusals...)
-		for _, row := range g.rows {
-			if row.refusal != nil {
-				refusals = append(refusals, row.refusal)
+		for _, p := range g.problems {
+			if failed := failedRequestBehind(p); failed != nil {
+				return failed
+			}
+		}
+		for _, x := range g.rows {
+			if failed := failedRequestBehind(x.problem); failed != nil {
+				return failed
 			}
 		}
 	}
-	i := slices.IndexFunc(refusals, isCausedByFailedRequest)
-	if i < 0 {
+	return nil
+}
+
+func failedRequestBehind(p problem) problem {
+	read, isFailedRead := p.(failedRead)
+	if !isFailedRead {
 		return nil
 	}
-	f := d.finding(&plan.Refusal{Code: codes.ClusterUnreachable, Reason: "some requests to a cluster failed: " + refusals[i].Unread.String(),
-		Fix: "plan again when it is reachable"})
-	return &f
-}
-
-func isCausedByFailedRequest(r *plan.Refusal) bool {
-	return r != nil && r.Unread != nil && r.Unread.API != "" && (r.Unread.Code == "failed" || r.Unread.Code == "timeout")
+	reason := read.cause()
+	isOfRequest := reason != nil && reason.API != ""
+	if isOfRequest && (reason.Code == "failed" || reason.Code == "timeout") {
+		return failedRequest{reason}
+	}
+	return nil
 }

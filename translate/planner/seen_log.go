@@ -3,7 +3,6 @@ package planner
 import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
-	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
@@ -26,7 +25,7 @@ func (logs IntactLogs) Holds(seen SeenLog, offset int64) bool {
 
 // LogVersionIn returns the topic id and the leader epoch that a snapshot has for a partition.
 func LogVersionIn(c *flow.Cluster, tp kafka.TopicPartition) statefile.LogVersion {
-	partition := c.Partition(tp.Topic, tp.Partition).ValueOr(snapshot.Partition{})
+	partition := c.Partition(tp.Topic, tp.Partition).OrZero()
 	return statefile.LogVersion{TopicID: c.TopicID(tp.Topic), Epoch: partition.LeaderEpoch.ValueOr(kafka.NoLeaderEpoch)}
 }
 
@@ -60,7 +59,7 @@ func (d *Draft) storedTargetLog(from, to ClusterPartition) (seen SeenLog, isStor
 	if d.sel.SavedSnapshot == nil {
 		return seen, false
 	}
-	captured := d.capturedTarget().Partition(to.Topic, to.Partition).ValueOr(snapshot.Partition{})
+	captured := d.capturedTarget().Partition(to.Topic, to.Partition).OrZero()
 	seen.End = captured.End.ValueOr(kafka.NoOffset)
 	seen.Epoch, isStored = captured.LeaderEpoch.Value()
 	return seen, isStored

@@ -1,12 +1,15 @@
 package planner
 
 import (
+	"slices"
+
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
-// Selection specifies which groups and topics to translate. The zero value selects those that pass the filters of the snapshot's only flow.
+// Selection specifies which groups and topics to translate. The zero value selects those that pass the filters of the
+// snapshot's only flow.
 type Selection struct {
 	Flow    string   // "a->b" or "a:b"; empty: the snapshot's only one
 	Reverse bool     // failback: from the flow's target to its source
@@ -17,19 +20,20 @@ type Selection struct {
 	GroupMap, TopicMap map[string]string
 	// Overrides are target offsets supplied with --from-file. If set, the plan contains only these.
 	Overrides []plan.OffsetOverride
-	// GrouplessOffsets are source offsets given with --position, which are translated instead of committed offsets. If Groups names a
-	// group, the plan commits them for it.
+	// GrouplessOffsets are source offsets given with --position, which are translated instead of committed offsets. If
+	// Groups names a group, the plan commits them for it.
 	GrouplessOffsets []plan.GrouplessOffset
-	// If TargetCandidates is not nil, topics are paired by content, and the replication policy and offset syncs are ignored. NoMirrorMaker
-	// is set if another replicator is used; Flow then only says which cluster is the source.
+	// If TargetCandidates is not nil, topics are paired by content, and the replication policy and offset syncs are
+	// ignored. NoMirrorMaker is set if another replicator is used; Flow then only says which cluster is the source.
 	TargetCandidates TargetCandidates
 	NoMirrorMaker    bool
-	// CountUnreplicated enables counting each partition's unreplicated records. That can mean one more offset to translate per partition.
+	// CountUnreplicated enables counting each partition's unreplicated records. That can mean one more offset to
+	// translate per partition.
 	CountUnreplicated bool
 	// ExtraTopics are source topics whose unreplicated records are counted although no group consumes them, such as changelogs.
 	ExtraTopics []string
-	// RefusePerPartition refuses only the affected partition, not the whole group, if an offset would rewind or fails --require-proof. The follow
-	// command sets it, so that the group's other partitions do not fall behind.
+	// RefusePerPartition refuses only the affected partition, not the whole group, if an offset would rewind or fails
+	// --require-proof. The follow command sets it, so that the group's other partitions do not fall behind.
 	RefusePerPartition bool
 	// AcceptsCostlySafeOffsets accepts an offset that was lowered so that no record is skipped, however many duplicates that
 	// causes. The follow command sets it.
@@ -48,8 +52,8 @@ type Selection struct {
 	Move *Move
 	// Failovers is what the history knows of the cluster to which a failback leads. It covers all groups, selected or not.
 	Failovers Failovers
-	// SourceLost declares the source cluster lost, so its missing data causes no refusals. Source offsets then come from checkpoints, the
-	// state file or a saved snapshot of both clusters.
+	// SourceLost declares the source cluster lost, so its missing data causes no refusals. Source offsets then come from
+	// checkpoints, the state file or a saved snapshot of both clusters.
 	SourceLost    bool
 	State         *statefile.State
 	SavedSnapshot *snapshot.Snapshot
@@ -58,7 +62,18 @@ type Selection struct {
 	EarlierState *statefile.State
 }
 
-// HasOffsetsWithoutGroup reports whether --position was given without --group. The translated offsets are then printed, not committed.
+// HasOffsetsWithoutGroup reports whether --position was given without --group. The translated offsets are then printed,
+// not committed.
 func (s Selection) HasOffsetsWithoutGroup() bool {
 	return len(s.GrouplessOffsets) > 0 && len(s.Groups) == 0
 }
+
+// givesOffsets reports whether the operator supplies the offsets, so that no group's commits are selected.
+func (s *Selection) givesOffsets() bool { return len(s.Overrides)+len(s.GrouplessOffsets) > 0 }
+
+func (s *Selection) selectsAll() bool { return len(s.Groups)+len(s.Topics) == 0 && !s.givesOffsets() }
+
+func (s *Selection) pairsByContent() bool { return s.TargetCandidates != nil }
+
+// namesTopic reports whether a topic is given by its very name, which overrides MirrorMaker 2's filters. A pattern does not.
+func (s *Selection) namesTopic(topic string) bool { return slices.Contains(s.Topics, topic) }

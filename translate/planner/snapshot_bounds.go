@@ -8,7 +8,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-// BoundsFunc returns the range of target offsets that a source offset may translate to, or nil and the reason why that is unknown.
+// BoundsFunc returns the range of target offsets that a source offset may translate to, or nil and the reason why that
+// is unknown.
 type BoundsFunc func(sourceOffset int64, ends ranges.LogEnds) (*SyncBounds, string)
 
 func BoundsFuncFromSyncs(ps *snapshot.PartitionSyncs) BoundsFunc {
@@ -34,7 +35,8 @@ func boundsFromSnapshot(l ranges.OffsetLocator, ps *snapshot.PartitionSyncs, sou
 			SyncCount:         int(ps.Count),
 		}, ""
 	case ps.Rewinds > 1 && ps.SyncRuns == nil:
-		return nil, fmt.Sprintf("the offset syncs went backwards %d times, and the snapshot describes only the last time: an earlier replication run may have reached further than the latest", ps.Rewinds)
+		return nil, fmt.Sprintf("the offset syncs went backwards %d times, and the snapshot describes only the last time: "+
+			"an earlier replication run may have reached further than the latest", ps.Rewinds)
 	case ps.Evicted != nil:
 		return nil, fmt.Sprintf("the snapshot lacks the %d oldest offset ranges, and this offset may need one of them", ps.Evicted.Count)
 	}

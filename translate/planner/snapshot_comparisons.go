@@ -9,49 +9,71 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
-// ToRecordComparisons converts the results of comparing records into the form stored in a snapshot. Unverified results keep only their reason.
-func ToRecordComparisons(positions []TranslationRequest, answers []TranslationResult) []snapshot.RecordComparison {
-	out := make([]snapshot.RecordComparison, len(positions))
-	for i, p := range positions {
-		t := &answers[i]
-		c := snapshot.RecordComparison{
-			Group:         p.Group,
-			Topic:         p.From.Topic,
-			Partition:     p.From.Partition,
-			SourceOffset:  p.Offset,
-			InexactReason: t.Reason,
-			Absent:        t.Absent(*cmp.Or(t.ResumeAt, &p.Offset)),
-			Holes:         t.holes().Counted(),
-		}
-		switch found := t.RecordMatch; {
-		case t.Failure != nil:
-			c.InexactReason = t.Failure.Reason
-		case found == nil:
-		case found.Verdict == search.Unverified:
-			c.InexactReason = found.Reason
-		default:
-			c.TargetOffset, c.Exact, c.InexactReason = &found.Offset, found.Verdict == search.Exact, ""
-			grade := t.withEpochCheck(found.Safe).Grade()
-			names, _ := grade.Assumptions.MarshalText()
-			c.EvidenceLevel, c.Assumptions, c.AssumptionsText = string(grade.Level), string(names), plan.FormatAssumptions(grade.Assumptions)
-			c.SampleSpacing, c.ResumeAt = grade.SampleSpacing, t.ResumeAt
-			if !c.Exact {
-				c.InexactReason = string(verdictsOfRecords[found.Verdict]) + ": " + found.Reason
-			}
-			if t.MayHaveStaleEpoch(p.Offset) {
-				c.Exact, c.MayHaveStaleEpoch, c.InexactReason = false, true, DescribeEndedEpoch(p.Offset, *t.ResumeAt)
-			}
-			if o := found.Obstacle; o != nil && o.Kind == proof.Unaccounted {
-				c.TargetOnly = &snapshot.TargetOnlyRecords{Highest: found.High, Beyond: o.Proposed,
-					MinSkipped: o.Skipped.Min, MaxSkipped: o.Skipped.Max}
-			}
-			for _, n := range t.Impacts {
-				if n.IsExact && c.Exact {
-					c.Impacts = append(c.Impacts, snapshot.ResumeImpact{TargetOffset: n.Offset, Duplicates: n.Duplicates, Skipped: n.Skipped})
-				}
-			}
-		}
-		out[i] = c
+// ToRecordComparisons converts the results of comparing records into the form stored in a snapshot.
+func ToRecordComparisons(requests []TranslationRequest, answers []TranslationResult) []snapshot.RecordComparison {
+	comparisons := make([]snapshot.RecordComparison, len(requests))
+	for i, request := range requests {
+		comparisons[i] = recordComparisonOf(request, &answers[i])
 	}
-	return out
+	return comparisons
+}
+
+// recordComparisonOf keeps only the reason of a result that is not verified.
+func recordComparisonOf(request TranslationRequest, t *TranslationResult) snapshot.RecordComparison {
+	c := snapshot.RecordComparison{
+		Group:        request.Group,
+		Topic:        request.From.Topic,
+		Partition:    request.From.Partition,
+		SourceOffset: request.Offset,
+		Absent:       t.Absent(*cmp.Or(t.ResumeAt, &request.Offset)),
+		Holes:        t.holes().Counted(),
+	}
+	switch {
+	case t.Failure != nil:
+		c.InexactReason = t.Failure.Reason
+	case t.RecordMatch == nil:
+		c.InexactReason = t.Reason
+	case t.RecordMatch.Verdict == search.Unverified:
+		c.InexactReason = t.RecordMatch.Reason
+	default:
+		setMatch(&c, t)
+		setGrade(&c, t.withEpochCheck(t.RecordMatch.Safe).Grade())
+	}
+	return c
+}
+
+func setMatch(c *snapshot.RecordComparison, t *TranslationResult) {
+	found := t.RecordMatch
+	c.TargetOffset, c.ResumeAt = &found.Offset, t.ResumeAt
+	switch {
+	case t.MayHaveStaleEpoch(c.SourceOffset):
+		c.MayHaveStaleEpoch, c.InexactReason = true, DescribeEndedEpoch(c.SourceOffset, *t.ResumeAt)
+	case found.Verdict != search.Exact:
+		c.InexactReason = string(verdictsOfRecords[found.Verdict]) + ": " + found.Reason
+	default:
+		c.Exact, c.Impacts = true, exactImpacts(t.Impacts)
+	}
+	if o := found.Obstacle; o != nil && o.Kind == proof.Unaccounted {
+		c.TargetOnly = &snapshot.TargetOnlyRecords{
+			Highest:    found.High,
+			Beyond:     o.Proposed,
+			MinSkipped: o.Skipped.Min,
+			MaxSkipped: o.Skipped.Max,
+		}
+	}
+}
+
+func setGrade(c *snapshot.RecordComparison, grade proof.Grade) {
+	names, _ := grade.Assumptions.MarshalText() // it does not fail
+	c.EvidenceLevel, c.SampleSpacing = string(grade.Level), grade.SampleSpacing
+	c.Assumptions, c.AssumptionsText = string(names), plan.FormatAssumptions(grade.Assumptions)
+}
+
+func exactImpacts(impacts []plan.OffsetImpact) (exact []snapshot.ResumeImpact) {
+	for _, at := range impacts {
+		if at.IsExact {
+			exact = append(exact, snapshot.ResumeImpact{TargetOffset: at.Offset, Duplicates: at.Duplicates, Skipped: at.Skipped})
+		}
+	}
+	return exact
 }

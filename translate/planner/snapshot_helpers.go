@@ -1,9 +1,12 @@
 package planner
 
 import (
+	"errors"
 	"slices"
+	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -11,5 +14,81 @@ import (
 var notAsked = &snapshot.UnknownReason{Code: "not-asked", Why: "not requested"}
 
 func clusterInfo(c *flow.Cluster, lost bool) plan.Cluster {
-	return plan.Cluster{Alias: c.Alias, ID: c.ID.ValueOr(""), Bootstrap: slices.Clone(c.Bootstrap), Lost: lost}
+	return plan.Cluster{Alias: c.Alias, ID: c.ID.OrZero(), Bootstrap: slices.Clone(c.Bootstrap), Lost: lost}
+}
+
+// logEndOffset returns a partition's log end offset in the snapshot, or -1 if that is unknown.
+func logEndOffset(c *flow.Cluster, topic string, partition int32) int64 {
+	return flow.LogEnd(c.Partition(topic, partition)).ValueOr(kafka.NoOffset)
+}
+
+func partitionsOf(c *flow.Cluster, topic string) int {
+	if t := c.Topic(topic); t != nil {
+		return len(t.Partitions)
+	}
+	return 0
+}
+
+func holdsNoRecord(c *flow.Cluster, topic string) bool {
+	t := c.Topic(topic)
+	return t != nil && len(t.Partitions) > 0 && !slices.ContainsFunc(t.Partitions, func(x snapshot.Partition) bool {
+		return !x.End.Known() || x.Start.ValueOr(-1) != x.End.OrZero()
+	})
+}
+
+func isTiered(c *flow.Cluster, topic string) bool {
+	return c.TopicSetting(topic, kafka.KeyRemoteStorage).OrZero().Value == "true"
+}
+
+func isCompacted(c *flow.Cluster, topic string) bool {
+	return strings.Contains(c.TopicSetting(topic, "cleanup.policy").OrZero().Value, "compact")
+}
+
+func wasNeverWritten(c *flow.Cluster, topic string) bool {
+	mayBeWritten := func(p snapshot.Partition) bool { return !p.End.Known() || p.End.OrZero() > 0 }
+	t, exists := c.LookupTopic(topic).Value()
+	return exists && !slices.ContainsFunc(t.Partitions, mayBeWritten)
+}
+
+// idsDiffer reports whether two ids are both known and differ: a topic was recreated, or a cluster is another one.
+func idsDiffer(a, b string) bool { return a != "" && b != "" && a != b }
+
+func failedBecause(why string) *snapshot.UnknownReason {
+	return &snapshot.UnknownReason{Code: "failed", Why: why}
+}
+
+func commitOf(o snapshot.CommittedOffset) *plan.CommittedOffset {
+	return &plan.CommittedOffset{Offset: o.Offset, LeaderEpoch: o.LeaderEpoch, Metadata: o.Metadata}
+}
+
+func sortedSet(names []string) []string { return slices.Compact(slices.Sorted(slices.Values(names))) }
+
+func commitWithoutEpoch(offset int64) *plan.CommittedOffset {
+	return &plan.CommittedOffset{Offset: offset, LeaderEpoch: kafka.NoLeaderEpoch}
+}
+
+// flowIn returns nil if the snapshot lacks the flow, or is nil itself.
+func flowIn(s *snapshot.Snapshot, name string) *snapshot.Flow {
+	if s == nil {
+		return nil
+	}
+	for i := range s.Flows {
+		if s.Flows[i].Name() == name {
+			return &s.Flows[i]
+		}
+	}
+	return nil
+}
+
+// syncsIn returns a partition's offset syncs from a snapshot, or nil. It fails if the snapshot has none for the whole flow.
+func syncsIn(s *snapshot.Snapshot, ref OffsetSyncsRef) (*snapshot.PartitionSyncs, error) {
+	f := flowIn(s, ref.Flow)
+	if f == nil {
+		return nil, errors.New("the snapshot does not contain flow " + ref.Flow)
+	}
+	if !f.Syncs.Known() {
+		return nil, errors.New("the snapshot contains no offset syncs for " + ref.Flow)
+	}
+	keyOf := func(p *snapshot.PartitionSyncs) (string, int32) { return p.Topic, p.Partition }
+	return flow.FindPartition(f.Syncs.OrZero().Partitions, ref.SyncedPartition.Topic, ref.SyncedPartition.Partition, keyOf), nil
 }

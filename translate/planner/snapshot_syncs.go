@@ -2,7 +2,6 @@ package planner
 
 import (
 	"cmp"
-	"fmt"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
@@ -11,27 +10,30 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-// SnapshotSyncs bounds offsets by the offset syncs of a saved snapshot, when the live ones can no longer be read. Logs only grow, so the lower
-// bounds still skip nothing. It is not safe for concurrent use.
+// SnapshotSyncs bounds offsets by the offset syncs of a saved snapshot, when the live ones can no longer be read. Logs
+// only grow, so the lower bounds still skip nothing. It is not safe for concurrent use.
 type SnapshotSyncs struct {
 	old, now *snapshot.Snapshot
 	clusters map[string][2]*flow.Cluster // by alias: saved and current
 	pairs    map[PartitionPair]capturedSyncs
 }
 
-// capturedSyncs are one partition's offset syncs from a saved snapshot. If they are unusable, locator is nil and why may hold the reason.
+// capturedSyncs are one partition's offset syncs from a saved snapshot. If they are unusable, locator is nil and why may
+// hold the reason.
 type capturedSyncs struct {
 	locator ranges.OffsetLocator
 	count   int
 	why     string
 }
 
-// NewSnapshotSyncs returns the offset syncs saved in old. now is a current snapshot of the target, used to detect recreated topics.
+// NewSnapshotSyncs returns the offset syncs saved in old. now is a current snapshot of the target, used to detect
+// recreated topics.
 func NewSnapshotSyncs(old, now *snapshot.Snapshot) *SnapshotSyncs {
 	return &SnapshotSyncs{old, now, map[string][2]*flow.Cluster{}, map[PartitionPair]capturedSyncs{}}
 }
 
-// LocatorForPartition returns the saved offset syncs of p's partition (nil if there are none), their number, and the snapshot's time in ms.
+// LocatorForPartition returns the saved offset syncs of p's partition (nil if there are none), their number, and the
+// snapshot's time in ms.
 func (ss *SnapshotSyncs) LocatorForPartition(p TranslationRequest) (l ranges.OffsetLocator, syncs int, at int64) {
 	s := ss.of(*p.PartitionPair)
 	return s.locator, s.count, ss.old.TakenAt
@@ -56,10 +58,10 @@ func (ss *SnapshotSyncs) find(p PartitionPair) capturedSyncs {
 		ss.clusters[p.To.Cluster] = to
 	}
 	if idsDiffer(to[0].TopicID(p.To.Topic), to[1].TopicID(p.To.Topic)) {
-		return capturedSyncs{why: fmt.Sprintf("%s was recreated after the snapshot, whose offset syncs describe the previous topic", p.To.Topic)}
+		return capturedSyncs{why: p.To.Topic + " was recreated after the snapshot, whose offset syncs describe the previous topic"}
 	}
-	ps, lack := syncsIn(ss.old, p.Syncs)
-	if lack != "" {
+	ps, err := syncsIn(ss.old, p.Syncs)
+	if err != nil {
 		return capturedSyncs{}
 	}
 	l, why := offsetbounds.NewOffsetSyncLocator(ps)
@@ -69,27 +71,30 @@ func (ss *SnapshotSyncs) find(p PartitionPair) capturedSyncs {
 	return capturedSyncs{l, int(ps.Count), ""}
 }
 
-// FillMissingBounds sets SyncBounds from the saved offset syncs in each result that has none yet. as[i] is the result for ps[i].
-func (ss *SnapshotSyncs) FillMissingBounds(ps []TranslationRequest, as []TranslationResult) {
-	for i := range ps {
-		p := &ps[i]
-		if i >= len(as) || as[i].SyncBounds != nil || as[i].Target == nil || p.Offset < 0 {
-			continue
+// FillMissingBounds sets SyncBounds from the saved offset syncs in each result that has none yet. The two lists have the
+// same order.
+func (ss *SnapshotSyncs) FillMissingBounds(requests []TranslationRequest, results []TranslationResult) {
+	for i := range min(len(requests), len(results)) {
+		if t := &results[i]; t.SyncBounds == nil && t.Target != nil && requests[i].Offset >= 0 {
+			ss.fillBounds(&requests[i], t)
 		}
-		t, s := &as[i], ss.of(*p.PartitionPair)
-		if s.locator == nil {
-			t.Reason = cmp.Or(s.why, t.Reason)
-			continue
-		}
-		if t.Account == nil {
-			t.Account = account.FromSyncs(p.Syncs.Partitions(nil, *t.Target, s.locator))
-		}
-		b, ok := s.locator.Locate(p.Offset, ranges.LogEnds{Source: -1, Target: t.Target.End})
-		if !ok {
-			t.Reason = "the snapshot has no offset sync for the current topics at or below the source offset"
-			continue
-		}
-		r := NewSyncBounds(b, s.count, ss.old.TakenAt, t.Target.End)
-		t.SyncBounds, t.Reason, t.Impacts = r, "", r.EstimateImpacts(*t.Target, p.CompareOffsets)
 	}
+}
+
+func (ss *SnapshotSyncs) fillBounds(request *TranslationRequest, t *TranslationResult) {
+	syncs := ss.of(*request.PartitionPair)
+	if syncs.locator == nil {
+		t.Reason = cmp.Or(syncs.why, t.Reason)
+		return
+	}
+	if t.Account == nil {
+		t.Account = account.FromSyncs(request.Syncs.Partitions(nil, *t.Target, syncs.locator))
+	}
+	bounds, isBounded := syncs.locator.Locate(request.Offset, ranges.LogEnds{Source: -1, Target: t.Target.End})
+	if !isBounded {
+		t.Reason = "the snapshot has no offset sync for the current topics at or below the source offset"
+		return
+	}
+	t.SyncBounds, t.Reason = NewSyncBounds(bounds, syncs.count, ss.old.TakenAt, t.Target.End), ""
+	t.Impacts = t.SyncBounds.EstimateImpacts(*t.Target, request.CompareOffsets)
 }

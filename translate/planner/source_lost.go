@@ -2,49 +2,47 @@ package planner
 
 import (
 	"cmp"
-	"fmt"
-	"maps"
-	"slices"
 
-	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
-	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
-	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/exactness"
-	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
-// addLastKnownOffsets adds, for a lost source, each group's newest offsets from the state file, the saved snapshot and the checkpoints.
+// nothingSaved is the problem that no offset of a lost source is known. An empty plan must not look like success.
+type nothingSaved struct {
+	hasResidents  bool     // groups were left out because they live on the target
+	foreignTopics []string // they have checkpoints, but their names do not fit the replication policy
+}
+
+// addLastKnownOffsets adds, for a lost source, each group's newest offsets from the state file, the saved snapshot and the
+// checkpoints.
 func (p *drafter) addLastKnownOffsets() {
 	known := p.collectLastKnownOffsets()
 	if p.sel.State != nil && !p.sel.Reverse {
 		p.draft.storedByPartition = reliableTranslations(p.sel.State)
 	}
 	seen := map[string]bool{}
-	unknownFilter := ""
 	for id, partitions := range known.byGroup {
 		seen[id] = true
 		p.draft.scope.TotalGroups++
+		if !p.isGroupSelected(id) {
+			continue
+		}
 		kind := cmp.Or(known.groupTypes[id], kafka.TypeClassic)
-		reason, unsure := p.exclusionReason(&snapshot.Group{ID: id, Type: snapshot.KnownFact(kind)})
-		unknownFilter = cmp.Or(unsure, unknownFilter)
-		switch {
-		case !p.isGroupSelected(id):
-		case reason != "":
+		if reason := p.exclusionOf(&snapshot.Group{ID: id, Type: snapshot.KnownFact(kind)}); reason != notExcluded {
 			p.exclude(reason, id)
-		default:
-			p.addLastKnownGroup(p.newGroup(id, string(kind)), partitions, known)
+		} else {
+			p.addLastKnownGroup(p.newGroup(id, kind), partitions, known)
 		}
 	}
 	p.addGroupsWithoutSavedOffsets(seen)
-	p.describeScopeOfLostSource(unknownFilter)
-	p.reportUnmatchedGroupPatterns(seen)
-	if len(p.draft.groups) == 0 && len(p.draft.findings) == 0 { // an empty plan must not look like success
-		p.reportNothingSaved(known.foreignTopics)
+	p.draft.scope.Rule = p.describeScopeOfLostSource()
+	p.reportNoSuchGroups(seen)
+	if len(p.draft.groups) == 0 && len(p.draft.findings) == 0 {
+		p.draft.report(nothingSaved{len(p.excluded(residentGroup)) > 0, known.foreignTopics})
 	}
 }
 
@@ -65,37 +63,34 @@ func reliableTranslations(s *statefile.State) map[kafka.TopicPartition][]*statef
 	return byPartition
 }
 
-func (p *drafter) isGroupSelected(id string) bool {
-	return len(p.sel.Groups) == 0 || p.isGroupNamed(id)
-}
-
-func (p *drafter) addLastKnownGroup(w *groupDraft, partitions []rowKey, known *lastKnownOffsets) {
-	w.reserveRows(len(partitions))
-	w.mayLiveOnTarget = p.mayLiveOnTarget(w, partitions)
-	for _, k := range partitions {
-		if p.excludesTopic(k.group, k.topic) {
-			continue
-		}
-		l := known.newest[k]
-		if l.from.Offset < 0 {
-			p.exclude("partitions with a negative committed offset, which means no offset", fmt.Sprintf("%s %s-%d", k.group, k.topic, k.part))
-			continue
-		}
-		x := p.addRow(w, k.topic, k.part, new(l.from), l.basis, max(0, p.now-l.at))
-		if x == nil {
-			continue
-		}
-		x.predatesRewind, x.wasDeleted, x.savedEntry = known.predatesRewind(k), known.wasDeleted(k, p.sel.State), known.entries[k]
-		// Even if the offset came from a checkpoint, the group resumes where the source log was truncated.
-		if s := x.savedEntry; s != nil && s.TruncatedCommit > 0 && s.TruncatedCommit == l.from.Offset {
-			x.row.ResumeAt = &s.Offset
+func (p *drafter) addLastKnownGroup(g *groupDraft, partitions []rowKey, known *lastKnownOffsets) {
+	g.reserveRows(len(partitions))
+	g.mayLiveOnTarget = p.mayLiveOnTarget(g, partitions)
+	for _, key := range partitions {
+		if !p.excludesCommit(key, known.newest[key].from.Offset) {
+			p.addLastKnownRow(g, key, known)
 		}
 	}
-	id := w.group.Group
-	if _, hasStayed := p.sel.Move.stayOf(id); hasStayed || len(w.rows) > 0 || len(w.refusals) > 0 {
-		p.draft.groups = append(p.draft.groups, w)
+	if _, hasStayed := p.sel.Move.stayOf(g.group.Group); hasStayed || len(g.rows) > 0 || len(g.problems) > 0 {
+		p.draft.groups = append(p.draft.groups, g)
 	} else {
-		p.exclude("groups without saved offsets", id)
+		p.exclude(groupWithoutSavedOffsets, g.group.Group)
+	}
+}
+
+func (p *drafter) addLastKnownRow(g *groupDraft, key rowKey, known *lastKnownOffsets) {
+	last := known.newest[key]
+	x := p.addRow(g, sourceOffset{key.topic, key.part, new(last.from), last.basis})
+	if x == nil {
+		return
+	}
+	x.row.SourceOffsetAgeMs = max(0, p.now-last.at)
+	x.predatesRewind = known.predatesRewind(key)
+	x.wasDeleted = known.wasDeleted(key, p.sel.State)
+	x.savedEntry = known.entries[key]
+	// Even if the offset came from a checkpoint, the group resumes where the source log was truncated.
+	if s := x.savedEntry; s != nil && s.TruncatedCommit > 0 && s.TruncatedCommit == last.from.Offset {
+		x.row.ResumeAt = &s.Offset
 	}
 }
 
@@ -106,55 +101,14 @@ func (p *drafter) addGroupsWithoutSavedOffsets(seen map[string]bool) {
 		if !seen[id] && p.isGroupSelected(id) {
 			p.draft.scope.TotalGroups++
 			seen[id] = true
-			p.draft.groups = append(p.draft.groups, p.newGroup(id, string(kafka.TypeClassic)))
+			p.draft.groups = append(p.draft.groups, p.newGroup(id, kafka.TypeClassic))
 		}
 	}
 	for _, id := range p.sel.State.GroupNames() {
 		needsNoOffsets := len(p.sel.Groups) == 0 && residence.IsResident(p.flow, id, true)
 		if !seen[id] && p.isGroupSelected(id) && !needsNoOffsets {
 			p.draft.scope.TotalGroups++
-			p.exclude(excludedWithoutStoredOffsets, id)
+			p.exclude(groupMissingFromState, id)
 		}
 	}
-}
-
-func (p *drafter) describeScopeOfLostSource(unknownFilter string) {
-	p.describeScope(unknownFilter)
-	p.draft.scope.Rule += "; " + p.from.Alias + " is assumed lost: source offsets are the latest found in the state file, snapshot and checkpoints"
-	if checkpoints := p.flow.CheckpointSummary; checkpoints.Unknown() {
-		p.draft.scope.Rule += fmt.Sprintf("; checkpoints could not be read (%s)", checkpoints.Reason())
-	}
-}
-
-func (p *drafter) reportUnmatchedGroupPatterns(seen map[string]bool) {
-	ids := slices.Collect(maps.Keys(seen))
-	for _, pattern := range p.sel.Groups {
-		if seen[pattern] {
-			continue
-		}
-		if fits, err := flow.CompileNameMatcher([]string{pattern}); err != nil || !slices.ContainsFunc(ids, fits) {
-			p.reportNoSuchGroup(pattern)
-		}
-	}
-}
-
-func (p *drafter) reportNothingSaved(foreignTopics []string) {
-	f := p.flow
-	r := &plan.Refusal{
-		Code:   codes.Untranslatable,
-		Slug:   slugs.NothingRemembered,
-		Reason: fmt.Sprintf("no saved offsets from %s were found in the checkpoints of %s, a state file or a snapshot", p.from.Alias, f.Name()),
-		Fix:    "provide what was saved while " + p.from.Alias + " was reachable (--state FILE, a snapshot), or set your own offsets with --from-file",
-	}
-	switch {
-	case len(p.exclusions[excludedAsResident]) > 0:
-		r.Reason = fmt.Sprintf("all groups with saved offsets from %s live on %s", p.from.Alias, p.to.Alias)
-		r.Fix = "name a group with --group if it must fail over all the same; for other groups, " + r.Fix
-	case len(foreignTopics) > 0:
-		r.Reason = fmt.Sprintf("the checkpoints of %s are for topics such as %s, whose names do not match this flow's replication policy: they were written under a different policy", f.Name(), foreignTopics[0])
-		r.Fix = "provide the configuration that sets the policy (mm2.properties with replication.policy.class) instead of only addresses"
-	case f.CheckpointSummary.Unknown():
-		r.Reason += fmt.Sprintf("; checkpoints could not be read (%s)", f.CheckpointSummary.Reason())
-	}
-	p.draft.findings = append(p.draft.findings, p.draft.finding(r))
 }

@@ -4,9 +4,6 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
-	"github.com/mm2doctor/mm2doctor/internal/offset/ranges"
-	"github.com/mm2doctor/mm2doctor/translate/exactness"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
@@ -23,9 +20,9 @@ func (d *Draft) storedTranslation(x *rowDraft) *statefile.Entry {
 	if d.hasNoUsableEntry(l, r) {
 		return nil
 	}
-	// Prefer the group's own entry. If the source log was truncated, two groups at the same source offset can need different target
-	// offsets.
-	for _, s := range l.byGroup[x.owner.group.Group] {
+	// Prefer the group's own entry. If the source log was truncated, two groups at the same source offset can need
+	// different target offsets.
+	for _, s := range l.byGroup[x.groupID()] {
 		if s.Offset == r.SourceOffset() && !d.isNewerThanRow(s, r) {
 			return s
 		}
@@ -41,7 +38,8 @@ func (d *Draft) storedTranslation(x *rowDraft) *statefile.Entry {
 		return best
 	}
 	for _, s := range l.highWater {
-		if s.Offset <= r.SourceOffset() && (best == nil || s.Target > best.Target) && !d.isNewerThanRow(s, r) {
+		isHigher := best == nil || s.Target > best.Target
+		if s.Offset <= r.SourceOffset() && isHigher && !d.isNewerThanRow(s, r) {
 			best = s
 		}
 	}
@@ -56,44 +54,8 @@ func (d *Draft) isNewerThanRow(s *statefile.Entry, r *plan.Row) bool {
 
 // matchesLogs reports whether a state file entry still applies: no topic was recreated, and the target log still reaches it.
 func matchesLogs(r *plan.Row, s *statefile.Entry) bool {
-	return s.TargetTopic == r.TargetTopic && s.Target <= r.TargetLogEnd && !idsDiffer(s.TargetTopicID, r.TargetTopicID) && !idsDiffer(s.TopicID, r.TopicID)
-}
-
-// idsDiffer reports whether two topic ids are both known and differ, which means that the topic was recreated.
-func idsDiffer(a, b string) bool { return a != "" && b != "" && a != b }
-
-// isRecreatedSince reports whether the target topic was recreated after the given time (ms), judging by its saved topic ids.
-func (d *Draft) isRecreatedSince(r *plan.Row, at int64) bool {
-	if s := d.sel.State; s != nil {
-		for id, seen := range s.Index().Seen[r.TargetTopic] {
-			if seen >= at && idsDiffer(id, r.TargetTopicID) {
-				return true
-			}
-		}
-	}
-	if b := d.sel.SavedSnapshot; b != nil && b.TakenAt >= at {
-		return idsDiffer(d.capturedTarget().TopicID(r.TargetTopic), r.TargetTopicID)
-	}
-	return false
-}
-
-// restsOnRecreatedTarget reports whether an offset lacks the support of matching records, although the target topic
-// had another id in EarlierState. The time of an offset sync does not help, since the old topic may have outlasted the file.
-func (d *Draft) restsOnRecreatedTarget(r *plan.Row, c *choice) bool {
-	s := d.sel.EarlierState
-	isOfThisFlow := s != nil && d.isStateOfFlow(s) && !d.sel.Reverse
-	grade := c.offset.Grade()
-	isMatched := c.verdict == exactness.Exact && grade.Assumptions&proof.AssumeSyncsCurrent == 0
-	isSupported := c.basis == plan.ByRecords && (isMatched || grade.Level == proof.Proved)
-	if !isOfThisFlow || isSupported || c.offset.Value() <= r.TargetLogStart {
-		return false
-	}
-	for id := range s.Index().Seen[r.TargetTopic] {
-		if idsDiffer(id, r.TargetTopicID) {
-			return true
-		}
-	}
-	return false
+	wasRecreated := idsDiffer(s.TargetTopicID, r.TargetTopicID) || idsDiffer(s.TopicID, r.TopicID)
+	return s.TargetTopic == r.TargetTopic && s.Target <= r.TargetLogEnd && !wasRecreated
 }
 
 // isStateOfFlow reports whether a state file has the flow's name, or its clusters under other aliases.
@@ -103,13 +65,12 @@ func (d *Draft) isStateOfFlow(s *statefile.State) bool {
 
 // reportUnusedState says if EarlierState is of no help. That is no reason to refuse, since the source can still be read.
 func (d *Draft) reportUnusedState() {
-	const advice = "pass this flow's file with --state"
 	switch s := d.sel.EarlierState; {
 	case s == nil:
 	case !d.isStateOfFlow(s):
-		d.addCaveat(plan.CaveatUnusedState, nil, "the state file is not used: it is for flow %s, not %s; %s", s.Flow, d.flow.Name(), advice)
+		d.addCaveat(d.stateOfOtherFlowCaveat(s))
 	case idsDiffer(s.SourceID, d.flow.Src.ID.OrZero()), idsDiffer(s.TargetID, d.flow.Dst.ID.OrZero()):
-		d.addCaveat(plan.CaveatUnusedState, nil, "the state file proves nothing: it is for the clusters %s and %s; %s", s.SourceID, s.TargetID, advice)
+		d.addCaveat(stateOfOtherClustersCaveat(s))
 	}
 }
 
@@ -119,27 +80,4 @@ func (d *Draft) capturedTarget() *flow.Cluster {
 		d.capturedTo = flow.ClusterByAlias(d.sel.SavedSnapshot, d.to.Alias)
 	}
 	return d.capturedTo
-}
-
-// isAtLeastSyncBound reports whether the target offset at is no lower than the lower bound that the offset syncs give,
-// or they give none.
-func isAtLeastSyncBound(t *TranslationResult, at int64) bool {
-	return t.SyncBounds == nil || t.SyncBounds.Low <= at
-}
-
-// NewSyncBounds converts b, which was derived from the given number of offset syncs. end is the target's log end offset, and caps High.
-func NewSyncBounds(b ranges.TargetOffsetBounds, syncs int, snapshotTime, end int64) *SyncBounds {
-	s := &SyncBounds{
-		Low:               b.Low,
-		High:              max(b.Low, min(b.High, end)),
-		IsOpenEnded:       b.IsOpenEnded,
-		IsReplicatedAgain: b.IsReplicatedAgain,
-		SyncBelow:         b.SyncBelow,
-		SyncCount:         syncs,
-		SnapshotTime:      snapshotTime,
-	}
-	if s.IsOpenEnded {
-		s.High = end
-	}
-	return s
 }

@@ -1,16 +1,12 @@
 package planner
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 
-	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
-	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/offset/account"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/translate/exactness"
-	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
@@ -55,31 +51,25 @@ func (x *rowDraft) isHeldInVain(s *statefile.Entry) bool {
 	return s.Obstacle == proof.Unaccounted && x.Syncs.Topics.IgnoresTargetOnly
 }
 
+// storedDoubt is a warning of skipped records that was given when the state file was saved.
+type storedDoubt struct {
+	topics []string
+	text   string
+}
+
 func (d *Draft) reportStoredDoubts() {
-	topics := map[string][]string{} // by doubt
-	for _, g := range d.groups {
-		for _, x := range g.rows {
-			r := x.row
-			if !r.HasAcceptedOffset() || r.IsSkippedUnknown() {
-				continue
-			}
-			s := d.entryWithHarm(x)
-			if s == nil || s.Harm.Doubt == "" {
-				continue
-			}
+	topicsByDoubt := map[string][]string{}
+	for x := range d.acceptedRows {
+		if x.row.IsSkippedUnknown() {
+			continue
+		}
+		if s := d.entryWithHarm(x); s != nil && s.Harm.Doubt != "" {
 			x.doubtSkipped(s.Harm.Doubt)
-			topics[s.Harm.Doubt] = append(topics[s.Harm.Doubt], r.TargetTopic)
+			topicsByDoubt[s.Harm.Doubt] = append(topicsByDoubt[s.Harm.Doubt], x.row.TargetTopic)
 		}
 	}
-	for _, doubt := range slices.Sorted(maps.Keys(topics)) {
-		names := slices.Compact(slices.Sorted(slices.Values(topics[doubt])))
-		d.warn(&plan.Refusal{
-			Code:   codes.PlanWouldSkip,
-			Slug:   slugs.SuspectRecords,
-			Topics: names,
-			Reason: fmt.Sprintf("the state file says that records of %s may be skipped: %s", abbreviatedList(names), doubt),
-			Fix:    "if they must be consumed, set lower offsets with --from-file",
-		})
+	for _, doubt := range slices.Sorted(maps.Keys(topicsByDoubt)) {
+		d.warn(storedDoubt{topicsByDoubt[doubt], doubt})
 	}
 }
 
@@ -88,32 +78,19 @@ const deletedSinceSaved = "the source no longer had this offset when it was last
 // reportDeletedOffsets names the groups whose owners may have deleted them in order to start again.
 func (d *Draft) reportDeletedOffsets() {
 	var ids []string
-	for _, g := range d.groups {
-		for _, x := range g.rows {
-			if x.wasDeleted && x.override == nil {
-				x.doubtSkipped(deletedSinceSaved)
-				ids = append(ids, g.group.Group)
-			}
+	for x := range d.rows {
+		if x.wasDeleted && x.override == nil {
+			x.doubtSkipped(deletedSinceSaved)
+			ids = append(ids, x.groupID())
 		}
 	}
-	if ids = slices.Compact(ids); len(ids) > 0 {
-		d.addCaveat(plan.CaveatDeletedGroups, groupSubjects(ids), "offsets of %s had been deleted or had expired on %s when it was "+
-			"last read. The plan has their earlier offsets, unverified. If a group was to start again from the beginning, "+
-			"leave it out, and delete it on %s", abbreviatedList(ids), d.from.Alias, d.to.Alias)
+	if len(ids) > 0 {
+		d.addCaveat(d.deletedGroupsCaveat(slices.Compact(ids)))
 	}
 }
 
 func (d *Draft) reportStateAge() {
-	s := d.sel.State
-	if s == nil {
-		return
+	if d.sel.State != nil {
+		d.addCaveat(d.stateAgeCaveat(d.sel.State))
 	}
-	text := fmt.Sprintf("the state file is from %s (%s ago). A later rewind or deletion of a group may be unseen, and the "+
-		"group would then skip records", formatTime(s.WrittenAt), d.ageOf(s.WrittenAt))
-	if s.Inventory == nil {
-		text += ". This file does not say which groups were deleted, and may not say which records the target lacks"
-	} else if s.WrittenAt-s.Inventory.ReadAt > 2*statefile.FactsMaxAge.Milliseconds() {
-		text += fmt.Sprintf(". Its list of groups, topics and ACLs is %s old", d.ageOf(s.Inventory.ReadAt))
-	}
-	d.addCaveat(plan.CaveatStateAge, nil, "%s", text)
 }

@@ -5,14 +5,13 @@ import (
 	"slices"
 	"sort"
 
-	"github.com/mm2doctor/mm2doctor/internal/offset/checkpoint"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
-	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
-// storedOffsets holds the state file's still valid translations for one partition, across all groups, sorted for binary search.
+// storedOffsets holds the state file's still valid translations for one partition, across all groups, sorted for binary
+// search.
 type storedOffsets struct {
 	stored []*statefile.Entry // sorted by source offset, then by time
 	lowest []*statefile.Entry // lowest[i] is the exact entry with the lowest target offset in stored[i:], or nil
@@ -30,57 +29,73 @@ type storedOffsets struct {
 	oldest *statefile.Entry // the entry of stored or highWater that was saved first; nil if both are empty
 }
 
-// storedOffsetsOf returns the state file's translations for x's partition that still apply, and caches them in x. It
-// leaves out entries of recreated topics, and all entries if the target log has shrunk since the file was saved.
+// storedOffsetsOf returns the state file's translations for x's partition that still apply, and caches them in x.
 func (d *Draft) storedOffsetsOf(x *rowDraft) *storedOffsets {
-	if x.stored != nil {
-		return x.stored
+	switch {
+	case x.stored != nil:
+	case d.sel.State == nil, d.hasTargetShrunk(x):
+		x.stored = newStoredOffsets(nil, nil)
+	default:
+		x.stored = newStoredOffsets(d.applicableEntries(x), d.applicableHighWater(x))
 	}
-	l := &storedOffsets{}
-	if d.hasTargetShrunk(x) {
-		l.lowest, x.stored = make([]*statefile.Entry, 1), l
-		return l
-	}
+	return x.stored
+}
+
+// applicableEntries leaves out those of recreated topics. The result is sorted by source offset, and then by time.
+func (d *Draft) applicableEntries(x *rowDraft) (entries []*statefile.Entry) {
 	for _, s := range slices.Backward(d.storedByPartition[x.From.TopicPartition]) {
 		if x.Syncs.Topics.IgnoresTargetOnly {
 			s = beyondTargetOnly(s)
 		}
 		if matchesLogs(x.row, s) {
-			l.stored = append(l.stored, s)
+			entries = append(entries, s)
 		}
 	}
-	slices.SortStableFunc(l.stored, func(a, b *statefile.Entry) int {
+	slices.SortStableFunc(entries, func(a, b *statefile.Entry) int {
 		return cmp.Or(cmp.Compare(a.Offset, b.Offset), cmp.Compare(a.Time, b.Time))
 	})
-	l.byGroup = make(map[string][]*statefile.Entry, len(l.stored))
-	for _, s := range l.stored {
+	return entries
+}
+
+func (d *Draft) applicableHighWater(x *rowDraft) (entries []*statefile.Entry) {
+	isListed := map[[3]int64]bool{} // many groups store the same offsets
+	for _, s := range d.sel.State.Index().HighWater[x.From.TopicPartition] {
+		key := [3]int64{s.Offset, s.Target, s.Time}
+		if !isListed[key] && matchesLogs(x.row, s) && !s.IsForItsGroupOnly() {
+			entries, isListed[key] = append(entries, s), true
+		}
+	}
+	return entries
+}
+
+func newStoredOffsets(entries, highWater []*statefile.Entry) *storedOffsets {
+	l := &storedOffsets{highWater: highWater, byGroup: make(map[string][]*statefile.Entry, len(entries))}
+	for _, s := range entries {
 		l.byGroup[s.Group] = append(l.byGroup[s.Group], s)
 		if s.Obstacle == proof.Unaccounted {
 			l.held = append(l.held, s.Target)
 		}
+		if !s.IsForItsGroupOnly() {
+			l.stored = append(l.stored, s)
+		}
 	}
 	slices.Sort(l.held)
-	usable := slices.Clone(l.stored)
-	l.stored = slices.DeleteFunc(l.stored, (*statefile.Entry).IsForItsGroupOnly)
 	l.lowest = make([]*statefile.Entry, len(l.stored)+1)
 	for i, s := range slices.Backward(l.stored) {
-		if l.lowest[i] = l.lowest[i+1]; s.IsExact() && s.Level != proof.Assumed && (l.lowest[i] == nil || s.Target < l.lowest[i].Target) {
-			l.lowest[i] = s
-		}
+		l.lowest[i] = tighterUpperBound(l.lowest[i+1], s)
 	}
-	if d.sel.State != nil {
-		isListed := map[[3]int64]bool{} // drops duplicates: many groups store the same offsets
-		for _, s := range d.sel.State.Index().HighWater[x.From.TopicPartition] {
-			if key := [3]int64{s.Offset, s.Target, s.Time}; !isListed[key] && matchesLogs(x.row, s) && !s.IsForItsGroupOnly() {
-				l.highWater, isListed[key] = append(l.highWater, s), true
-			}
-		}
-	}
-	if all := slices.Concat(usable, l.highWater); len(all) > 0 {
+	if all := slices.Concat(entries, highWater); len(all) > 0 {
 		l.oldest = slices.MinFunc(all, func(a, b *statefile.Entry) int { return cmp.Compare(a.Time, b.Time) })
 	}
-	x.stored = l
 	return l
+}
+
+// tighterUpperBound returns s if it is certainly exact and lower than best, which may be nil. Otherwise it returns best.
+func tighterUpperBound(best, s *statefile.Entry) *statefile.Entry {
+	if isCertain := s.IsExact() && s.Level != proof.Assumed; isCertain && (best == nil || s.Target < best.Target) {
+		return s
+	}
+	return best
 }
 
 // hasTargetShrunk reports whether the target log ends below the end that the state file has.
@@ -89,8 +104,9 @@ func (d *Draft) hasTargetShrunk(x *rowDraft) bool {
 	return s != nil && x.row.TargetLogEnd < s.Index().Ends[x.From.TopicPartition].Target
 }
 
-// hasNoUsableEntry reports whether all of a partition's state file entries were saved after r's source offset was read. That happens with a
-// snapshot older than the state file. Checking this first avoids scanning the entries for every group.
+// hasNoUsableEntry reports whether all of a partition's state file entries were saved after r's source offset was read.
+// That happens with a snapshot older than the state file. Checking this first avoids scanning the entries for every
+// group.
 func (d *Draft) hasNoUsableEntry(l *storedOffsets, r *plan.Row) bool {
 	return l.oldest == nil || d.isNewerThanRow(l.oldest, r)
 }
@@ -99,34 +115,4 @@ func (d *Draft) hasNoUsableEntry(l *storedOffsets, r *plan.Row) bool {
 // len(l.stored).
 func (l *storedOffsets) firstAbove(offset int64) int {
 	return sort.Search(len(l.stored), func(i int) bool { return l.stored[i].Offset > offset })
-}
-
-// checkpointFloor is a lower bound taken from a checkpoint: any source offset >= from translates to best.Downstream or higher.
-type checkpointFloor struct {
-	from int64
-	best *snapshot.Checkpoint
-}
-
-// checkpointFloorsOf returns the lower bounds that all groups' checkpoints give for x's partition, in ascending order of both offsets.
-func (d *Draft) checkpointFloorsOf(x *rowDraft) []checkpointFloor {
-	if x.floors != nil {
-		return x.floors
-	}
-	all := d.checkpoints(x.To.TopicPartition)
-	evidence := d.checkpointEvidence(x.row)
-	var order []int
-	for i, c := range all {
-		if evidence.Trust(c.Downstream, c.Time) == checkpoint.LowerBound && !d.isRecreatedSince(x.row, c.Time) {
-			order = append(order, i)
-		}
-	}
-	slices.SortFunc(order, func(a, b int) int { return cmp.Compare(all[a].Upstream, all[b].Upstream) })
-	x.floors = []checkpointFloor{}
-	best := -1
-	for _, i := range order {
-		if best < 0 || cmp.Or(cmp.Compare(all[i].Downstream, all[best].Downstream), best-i) > 0 {
-			best, x.floors = i, append(x.floors, checkpointFloor{all[i].Upstream, all[i]})
-		}
-	}
-	return x.floors
 }

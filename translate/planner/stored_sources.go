@@ -8,7 +8,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/translate/exactness"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
-	"github.com/mm2doctor/mm2doctor/translate/search"
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
@@ -17,7 +16,8 @@ import (
 // offset syncs may give a higher offset.
 func isFinalTranslationOf(s *statefile.Entry, commit int64, t *TranslationResult) bool {
 	isBound := s.Verdict == exactness.Ambiguous || s.Verdict == exactness.AtOffsetSync
-	isFinal := !isBound || s.Level == proof.Proved || s.Obstacle != "" || isAtLeastSyncBound(t, s.Target)
+	cannotRise := !isBound || s.Level == proof.Proved || s.Obstacle != ""
+	isFinal := cannotRise || isAtLeastSyncBound(t, s.Target)
 	return s.Offset == commit && s.Unreplicated == 0 && isFinal
 }
 
@@ -25,9 +25,16 @@ func isFinalTranslationOf(s *statefile.Entry, commit int64, t *TranslationResult
 // translates the group's own source offset.
 func (d *Draft) fromStoredOffset(x *rowDraft, t *TranslationResult, s *statefile.Entry) *choice {
 	r := x.row
-	c := &choice{offset: d.storedOffset(x, t, s), proposed: s.Target, basis: plan.ByState, verdict: s.Verdict, sync: r.Sync,
-		evidence: fmt.Sprintf("translated %s ago, while both clusters were reachable", d.ageOf(s.Time)),
-		bound:    &[2]int64{s.Target, s.Target}, maxDuplicates: storedDuplicates(s, r.TargetLogEnd)}
+	c := &choice{
+		offset:        d.storedOffset(x, t, s),
+		proposed:      s.Target,
+		basis:         plan.ByState,
+		verdict:       s.Verdict,
+		sync:          r.Sync,
+		evidence:      fmt.Sprintf("translated %s ago, while both clusters were reachable", d.ageOf(s.Time)),
+		bound:         &[2]int64{s.Target, s.Target},
+		maxDuplicates: storedDuplicates(s, r.TargetLogEnd),
+	}
 	if s.Level != proof.Proved {
 		c.offset = c.offset.AsLowerBound()
 	}
@@ -60,26 +67,38 @@ func (d *Draft) fromStoredLowerBound(x *rowDraft, t *TranslationResult, s *state
 	if s.Unreplicated > 0 {
 		evidence = fmt.Sprintf("the state file shows how far replication had got %s ago", d.ageOf(s.Time))
 	}
-	return &choice{offset: d.storedOffset(x, t, s).AsLowerBound(), proposed: s.Target, basis: plan.ByState, verdict: exactness.LowerBound,
-		evidence: evidence, bound: &[2]int64{s.Target, high}, sync: x.row.Sync, maxDuplicates: max(0, high-s.Target)}
+	return &choice{
+		offset:        d.storedOffset(x, t, s).AsLowerBound(),
+		proposed:      s.Target,
+		basis:         plan.ByState,
+		verdict:       exactness.LowerBound,
+		sync:          x.row.Sync,
+		evidence:      evidence,
+		bound:         &[2]int64{s.Target, high},
+		maxDuplicates: max(0, high-s.Target),
+	}
 }
 
 // atLeastSavedBound raises c, which may be nil, to the lower bound that was saved for this very commit. That came from
 // offset syncs, which are usually lost with the source. It is too rough to say anything about other commits.
 func (d *Draft) atLeastSavedBound(x *rowDraft, t *TranslationResult, c *choice) *choice {
 	s, r := x.savedEntry, x.row
-	if s == nil || s.Verdict != exactness.LowerBound || !s.IsCertified || s.Target < 0 || s.Offset != r.SourceOffset() {
+	if s == nil || !isCheckedLowerBound(s) || s.Offset != r.SourceOffset() {
 		return c
 	}
 	isValid := matchesLogs(r, s) && !d.hasTargetShrunk(x)
 	lacksProof := d.sel.Options.LacksRequiredProof(s.Grade)
-	isBetter := c == nil || c.obstacle == nil && c.refusal == nil && c.offset.Value() < s.Target && !lacksProof
+	isBetter := c == nil || c.mayBeRaisedTo(s.Target) && !lacksProof
 	if !isValid || !isBetter {
 		return c
 	}
 	raised := d.fromStoredLowerBound(x, t, s)
 	raised.evidence = fmt.Sprintf("the state file has this lower bound, from %s ago", d.ageOf(s.Time))
 	return raised
+}
+
+func isCheckedLowerBound(s *statefile.Entry) bool {
+	return s.Verdict == exactness.LowerBound && s.IsCertified && s.Target >= 0
 }
 
 // storedOffset returns the target offset of the state file entry s, with how certain it is today that the offset skips
@@ -100,7 +119,7 @@ func (d *Draft) storedProof(x *rowDraft, s *statefile.Entry) proof.Stored {
 		return proof.Stored{}
 	}
 	var doubts proof.Assumptions
-	if s.Group != x.owner.group.Group { // after a truncation, the same source offset stands for other records
+	if s.Group != x.groupID() { // after a truncation, the same source offset stands for other records
 		doubts |= proof.AssumeSourceNotTruncated
 	}
 	if !d.isTargetKnownIntact(x, s) {
@@ -109,8 +128,8 @@ func (d *Draft) storedProof(x *rowDraft, s *statefile.Entry) proof.Stored {
 	return s.Proof(doubts)
 }
 
-// isTargetKnownIntact reports whether the target partition has the topic id (KIP-516) that the state file records, and was not
-// truncated since. A recreated topic starts at epoch 0 again, so the epoch alone shows nothing.
+// isTargetKnownIntact reports whether the target partition has the topic id (KIP-516) that the state file records, and
+// was not truncated since. A recreated topic starts at epoch 0 again, so the epoch alone shows nothing.
 func (d *Draft) isTargetKnownIntact(x *rowDraft, s *statefile.Entry) bool {
 	if s.TargetTopicID == "" || s.TargetTopicID != x.row.TargetTopicID {
 		return false
@@ -146,7 +165,7 @@ func (d *Draft) belowStoredObstacle(x *rowDraft, t *TranslationResult, c *choice
 		return c
 	}
 	stored, passed := d.storedOffsetsOf(x), x.row.TargetLogStart
-	for _, own := range stored.byGroup[x.owner.group.Group] {
+	for _, own := range stored.byGroup[x.groupID()] {
 		if own.Offset <= x.row.SourceOffset() {
 			passed = max(passed, own.ConsumedOnTarget())
 		}
@@ -159,17 +178,21 @@ func (d *Draft) belowStoredObstacle(x *rowDraft, t *TranslationResult, c *choice
 	}
 	held := obstacles[next]
 	between := c.offset.Value() - held
-	c.lowerTo(c.offset.AtMost(held), &account.Obstacle{Kind: proof.Unaccounted, Proposed: c.offset.Value(),
-		Skipped: account.Count{Min: 1, Max: between}, Duplicates: account.Count{Max: between}})
+	c.lowerTo(c.offset.AtMost(held), &account.Obstacle{
+		Kind:       proof.Unaccounted,
+		Proposed:   c.offset.Value(),
+		Skipped:    account.Count{Min: 1, Max: between},
+		Duplicates: account.Count{Max: between},
+	})
 	c.bound[1] = held
 	return c
 }
 
-// lowerTo replaces the offset by a lower one that skips no record. o gives the reason, and the duplicates that this
-// adds.
-func (c *choice) lowerTo(safe proof.Offset, o *account.Obstacle) {
-	c.offset, c.proposed, c.obstacle = safe, safe.Value(), o
-	c.verdict, c.bound = exactness.LowerBound, &[2]int64{safe.Value(), c.bound[1]}
-	c.duplicates, c.maxDuplicates = o.Duplicates.Min, c.maxDuplicates+o.Duplicates.Max
-	c.evidence = search.DescribeObstacle(o) + "; " + c.evidence
+// storedDuplicates returns the maximum number of duplicates for a translation from the state file. Older files lack this
+// number. For them, all records up to the target's log end count, unless the translation is exact.
+func storedDuplicates(s *statefile.Entry, targetEnd int64) int64 {
+	if s.Level == "" && !s.IsExact() {
+		return targetEnd - s.Target
+	}
+	return s.MaxDuplicates
 }

@@ -1,44 +1,53 @@
 package planner
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 
-	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
-	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
-	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
-const (
-	excludedByFilter             = "excluded by groups or groups.exclude"
-	excludedByDefault            = "excluded by the default value of groups.exclude"
-	excludedAsResident           = "groups that live on the target"
-	excludedAsStreams            = "streams groups, which --include-streams adds"
-	excludedWithoutStoredOffsets = "excluded when the state file was written, so it has no offsets for them"
-	excludedWithoutTarget        = "topics without a target topic on "
-)
-
-func (p *drafter) byContentHint() string {
-	if p.sel.TargetCandidates != nil || p.sel.SourceLost || p.sel.Reverse {
-		return ""
+// These problems are topics and groups that match a pattern of --topic or --group, and yet are not in the plan.
+type (
+	unreplicatedTopics struct {
+		pattern string
+		topics  []string
+		first   topicRoute
 	}
-	return ". If another tool replicates the topic, translate --by-content finds the target topic by its records"
+	topicsOfFilteredGroups struct {
+		pattern        string
+		topics, groups []string
+	}
+	unconsumedTopics struct {
+		pattern string
+		topics  []string
+	}
+	groupInUnreplicatedTopics struct {
+		pattern string
+		topics  []string
+		first   topicRoute
+	}
+	groupOutOfScope struct {
+		pattern   string
+		exclusion exclusion
+	}
+)
+
+// topicRoute is a source topic with the route that shows why it is not replicated.
+type topicRoute struct {
+	topic string
+	route route
 }
 
-// reportMatchesOutsidePlan warns of topics and groups that match --topic or --group but are not in the plan. It reports an error instead if the plan
-// has none of the committed offsets that a pattern matches.
+// reportMatchesOutsidePlan warns of what was asked for and is not planned. That is an error if the plan has none of the
+// committed offsets that a pattern matches.
 func (p *drafter) reportMatchesOutsidePlan() {
-	if len(p.sel.Topics)+len(p.sel.Groups) == 0 || len(p.sel.Overrides)+len(p.sel.GrouplessOffsets) > 0 {
+	if p.sel.selectsAll() || p.sel.givesOffsets() {
 		return
 	}
-	groups, topics := map[string]bool{}, map[string]bool{}
+	groups, topics := map[string]bool{}, p.draft.sourceTopics()
 	for _, g := range p.draft.groups {
 		groups[g.group.Group] = true
-		for _, x := range g.rows {
-			topics[x.row.Topic] = true
-		}
 	}
 	for _, pattern := range p.sel.Topics {
 		p.reportUncoveredTopics(pattern, topics)
@@ -51,59 +60,61 @@ func (p *drafter) reportMatchesOutsidePlan() {
 	}
 }
 
-func (p *drafter) addUncoveredFinding(isError bool, because, next string) {
-	r := &plan.Refusal{Code: codes.Untranslatable, Slug: slugs.NotCovered, Reason: because, Fix: next}
-	if isError {
-		p.draft.findings = append(p.draft.findings, p.draft.finding(r))
-	} else {
-		p.draft.warn(r)
-	}
-}
-
 func (p *drafter) reportUncoveredTopics(pattern string, planned map[string]bool) {
-	isNamed := matcherOf([]string{pattern})
+	isNamed := matcherOf(pattern)
 	getsNothing := !slices.ContainsFunc(slices.Collect(maps.Keys(planned)), isNamed)
-	var unmirrored, unread []string
-	for _, t := range p.from.Topics.ValueOr(nil) {
+	var unreplicated, unconsumed []string
+	for _, t := range p.from.Topics.OrZero() {
 		switch {
-		case !isNamed(t.Name) || planned[t.Name] || t.Name != pattern && p.flow.IsKafkaOrMM2InternalTopic(t.Name):
+		case !isNamed(t.Name), planned[t.Name]:
+		case t.Name != pattern && p.flow.IsKafkaOrMM2InternalTopic(t.Name):
 		case slices.Contains(p.unpaired, t.Name): // reported by reportContentMatching
-		case p.sel.TargetCandidates == nil && p.whyNotReplicated(t.Name) != "":
-			unmirrored = append(unmirrored, t.Name)
+		case !p.sel.pairsByContent() && !p.hasTargetTopic(t.Name):
+			unreplicated = append(unreplicated, t.Name)
 		default:
-			unread = append(unread, t.Name)
+			unconsumed = append(unconsumed, t.Name)
 		}
 	}
-	if len(unmirrored) > 0 {
-		names := abbreviatedList(unmirrored)
-		p.addUncoveredFinding(getsNothing, fmt.Sprintf("--topic %s: offsets in %s are not translated: %s", pattern, names, p.whyNotReplicated(unmirrored[0])), p.unreplicatedTopicHint(unmirrored[0]))
+	if len(unreplicated) > 0 {
+		p.draft.reportOmission(unreplicatedTopics{pattern, unreplicated, p.routeOfFirst(unreplicated)}, getsNothing)
 	}
-	if len(unread) == 0 {
+	if len(unconsumed) == 0 {
 		return
 	}
-	if groups := p.filteredGroupsConsuming(unread); len(groups) > 0 {
-		p.addUncoveredFinding(getsNothing, fmt.Sprintf("--topic %s: offsets in %s are not translated: the group filter of %s excludes %s", pattern, abbreviatedList(unread), p.flow.Name(), abbreviatedList(groups)),
-			"select the groups with --group, or use --all-groups")
+	if groups := p.filteredGroupsConsuming(unconsumed); len(groups) > 0 {
+		p.draft.reportOmission(topicsOfFilteredGroups{pattern, unconsumed, groups}, getsNothing)
 	} else if getsNothing {
-		p.addUncoveredFinding(false, fmt.Sprintf("--topic %s: none of the selected groups has a committed offset in %s on %s", pattern, abbreviatedList(unread), p.from.Alias),
-			"-v lists the excluded groups; --position translates an offset that belongs to no group")
+		p.draft.warn(unconsumedTopics{pattern, unconsumed})
 	}
 }
 
-// filteredGroupsConsuming returns the groups excluded by MirrorMaker 2's group filter that may have committed offsets in the topics.
-func (p *drafter) filteredGroupsConsuming(topics []string) []string {
+func (p *drafter) hasTargetTopic(topic string) bool {
+	r := p.route(topic)
+	return r.hasTarget() && !p.to.LookupTopic(r.target).Absent()
+}
+
+func (p *drafter) routeOfFirst(topics []string) topicRoute {
+	first := slices.Min(topics)
+	return topicRoute{first, p.route(first)}
+}
+
+// filteredGroupsConsuming returns the groups that MirrorMaker 2's filter excludes, and that may have offsets in the topics.
+func (p *drafter) filteredGroupsConsuming(topics []string) (ids []string) {
 	isAsked := map[string]bool{}
 	for _, topic := range topics {
 		isAsked[topic] = true
 	}
-	return slices.DeleteFunc(slices.Concat(p.exclusions[excludedByFilter], p.exclusions[excludedByDefault]), func(id string) bool {
-		g := p.from.Group(id)
-		return g == nil || !g.Offsets.Unknown() && !slices.ContainsFunc(g.Offsets.ValueOr(nil), func(o snapshot.CommittedOffset) bool { return isAsked[o.Topic] })
-	})
+	isInAskedTopic := func(o snapshot.CommittedOffset) bool { return isAsked[o.Topic] }
+	for _, id := range p.excluded(filteredGroup, groupFilteredByDefault) {
+		if g := p.from.Group(id); g != nil && (g.Offsets.Unknown() || slices.ContainsFunc(g.Offsets.OrZero(), isInAskedTopic)) {
+			ids = append(ids, id)
+		}
+	}
+	return ids
 }
 
 func (p *drafter) reportUncoveredGroups(pattern string, planned map[string]bool) {
-	isNamed := matcherOf([]string{pattern})
+	isNamed := matcherOf(pattern)
 	getsNothing := !slices.ContainsFunc(slices.Collect(maps.Keys(planned)), isNamed)
 	var topics []string
 	for topic, groups := range p.dropped {
@@ -111,42 +122,15 @@ func (p *drafter) reportUncoveredGroups(pattern string, planned map[string]bool)
 			topics = append(topics, topic)
 		}
 	}
-	isToldByCopies := p.sel.TargetCandidates != nil && (!getsNothing || len(planned) == 0)
+	isReportedAsUnpaired := p.sel.pairsByContent() && (!getsNothing || len(planned) == 0)
 	switch {
-	case len(topics) > 0 && !isToldByCopies:
-		names := abbreviatedList(topics)
-		p.addUncoveredFinding(getsNothing, fmt.Sprintf("the offsets of group %s in %s are not translated, because %s",
-			pattern, names, p.whyNotReplicated(topics[0])), p.unreplicatedTopicHint(topics[0]))
+	case len(topics) > 0 && !isReportedAsUnpaired:
+		p.draft.reportOmission(groupInUnreplicatedTopics{pattern, topics, p.routeOfFirst(topics)}, getsNothing)
 	case len(topics) == 0 && getsNothing:
-		for _, reason := range slices.Sorted(maps.Keys(p.exclusions)) {
-			if slices.ContainsFunc(p.exclusions[reason], isNamed) {
-				p.addUncoveredFinding(false, fmt.Sprintf("--group %s: no offsets are translated; not in scope: %s", pattern, reason), "check the name: diagnose -v, with the same input, lists the groups and their topics")
+		for _, e := range p.exclusionsAsListed() {
+			if slices.ContainsFunc(p.exclusions[e], isNamed) {
+				p.draft.warn(groupOutOfScope{pattern, e})
 			}
 		}
 	}
-}
-
-func (p *drafter) whyNotReplicated(topic string) string {
-	isAbsent := func(name string) string {
-		return fmt.Sprintf("MirrorMaker 2 does not replicate %s (there is no %s on %s)", topic, name, p.to.Alias)
-	}
-	switch way := p.route(topic); {
-	case p.sel.TargetCandidates == nil && way.exclusion == excludedWithoutTarget+p.to.Alias:
-		name, _ := p.flow.GuessTargetTopic(topic)
-		return isAbsent(name)
-	case way.exclusion != "":
-		return topic + " is one of the " + way.exclusion
-	case way.refusal != nil:
-		return way.refusal.Reason
-	case p.to.LookupTopic(way.target).Absent():
-		return isAbsent(way.target)
-	}
-	return ""
-}
-
-func (p *drafter) unreplicatedTopicHint(topic string) string {
-	if p.sel.TargetCandidates != nil {
-		return "if it has a target topic, specify it: --topic-map " + topic + "=NAME"
-	}
-	return "mm2doctor diagnose --topic " + topic + " shows why the topic is not replicated" + p.byContentHint()
 }

@@ -6,8 +6,6 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/mm2doctor/mm2doctor/internal/finding"
-	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
@@ -23,39 +21,25 @@ func (d *Draft) reportUnread(answers []TranslationResult) {
 	unread := map[kafka.TopicPartition]int64{} // the groups of a partition share its ranges
 	var offsets int
 	var needed int64
-	for _, g := range d.groups {
-		for _, x := range g.rows {
-			isInDoubt := x.row.Level == proof.Assumed || x.row.Obstacle != nil
-			if !isInDoubt || x.lookupIndex < 0 || x.lookupIndex >= len(answers) {
-				continue
-			}
-			if t := &answers[x.lookupIndex]; t.UnreadBytes > 0 || t.OverBudget && !t.hasRecordMatch() {
-				unread[x.From.TopicPartition] = max(unread[x.From.TopicPartition], t.UnreadBytes)
-				offsets, needed = offsets+1, max(needed, t.SpentBytes)
-			}
+	for x := range d.rows {
+		t := x.answerIn(answers)
+		isInDoubt := x.row.Level == proof.Assumed || x.row.Obstacle != nil
+		wasCutShort := t.UnreadBytes > 0 || t.OverBudget && !t.hasRecordMatch()
+		if isInDoubt && wasCutShort {
+			unread[x.From.TopicPartition] = max(unread[x.From.TopicPartition], t.UnreadBytes)
+			offsets, needed = offsets+1, max(needed, t.SpentBytes)
 		}
 	}
 	if offsets == 0 {
 		return
 	}
 	subjects := unreadByTopic(unread)
-	var names []string
 	for _, s := range subjects {
-		size := "size unknown"
-		if s.Bytes > 0 {
-			size = "about " + roundUpBytes(s.Bytes)
-		}
-		names, needed = append(names, fmt.Sprintf("%s (%s)", s.Topic, size)), needed+cmp.Or(s.Bytes, gigabyte)
+		needed += cmp.Or(s.Bytes, gigabyte)
 	}
 	// Searches that the budget has cut short read more too. A wide margin costs nothing, since the budget is only a limit.
 	needed = 4*needed + int64(len(unread))*megabyte
-	d.caveats = append(d.caveats, plan.Caveat{
-		Kind: plan.CaveatUnreadRanges,
-		Message: fmt.Sprintf("the read budget did not cover the records below %s, in %s",
-			finding.CountWithNoun(offsets, "offset"), flow.JoinTruncated(names, 5)),
-		Subjects:   subjects,
-		ReadBudget: roundUpBytes(needed),
-	})
+	d.addCaveat(unreadRangesCaveat(subjects, offsets, needed))
 }
 
 // unreadByTopic sums up the unread bytes of each topic, the largest first.

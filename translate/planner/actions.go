@@ -1,0 +1,116 @@
+package planner
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
+)
+
+// decideActions sets the action of each group from its problems, and from those of the plan and of its partitions.
+func (d *Draft) decideActions() {
+	for _, g := range d.groups {
+		d.decideGroupAction(g)
+	}
+	if d.sel.Options.AllOrNothing {
+		d.refuseAllIfAnyIsRefused()
+	}
+}
+
+func (d *Draft) decideGroupAction(g *groupDraft) {
+	var firstOfRows *message
+	for _, x := range g.rows {
+		if x.problem != nil {
+			x.refusal = new(d.describeRow(x))
+			x.refuse(x.refusal.code, x.refusal.reason)
+			firstOfRows = cmp.Or(firstOfRows, x.refusal)
+		}
+	}
+	switch refusal := d.refusalOfGroup(g); {
+	case refusal != nil:
+		g.refuse(*refusal, refusedWithGroup)
+	case g.hasRowWith(plan.ActionCommit):
+		g.group.Action = plan.ActionCommit
+	case g.hasRowWith(plan.ActionAlreadyCorrect):
+		g.group.Action = plan.ActionAlreadyCorrect
+	case firstOfRows != nil && !d.sel.RefusePerPartition:
+		g.refuse(*firstOfRows, refusedWithGroup)
+	default:
+		g.group.Action = plan.ActionLeaveUnchanged
+	}
+}
+
+// refusalOfGroup returns the first reason to commit none of a group's offsets, or nil.
+func (d *Draft) refusalOfGroup(g *groupDraft) *message {
+	if problems := slices.Concat(d.problems, g.problems); len(problems) > 0 {
+		return new(problems[0].describe(d))
+	}
+	if g.isUnnamed {
+		return nil
+	}
+	for _, x := range g.rows {
+		if x.problem != nil && (g.isShare || d.refusesGroup(x.problem)) {
+			return x.refusal
+		}
+	}
+	return nil
+}
+
+func (g *groupDraft) hasRowWith(action plan.Action) bool {
+	return slices.ContainsFunc(g.rows, func(x *rowDraft) bool { return x.row.Action == action })
+}
+
+// refuse refuses a group. Its accepted partitions are refused too, with the short rowReason.
+func (g *groupDraft) refuse(m message, rowReason string) {
+	g.group.Action, g.group.RefusalCode = plan.ActionRefused, m.code
+	g.group.Reason, g.group.Fix = m.reason, m.fix.text
+	for _, x := range g.rows {
+		if x.row.HasAcceptedOffset() {
+			x.refuse(m.code, rowReason)
+		}
+	}
+}
+
+func (x *rowDraft) refuse(code finding.Code, reason string) {
+	r := x.row
+	r.Action, r.RefusalCode, r.Reason = plan.ActionRefused, code, reason
+	r.RefusedOffset, r.TargetOffset = r.TargetOffset, nil
+	if isOffsetMeaningless := code == codes.WrongCluster || code == codes.WrongDirection; isOffsetMeaningless {
+		r.RefusedOffset = nil
+	}
+}
+
+// otherGroupRefused is the problem of all other groups if one group or partition is refused under --all-or-nothing.
+type otherGroupRefused struct {
+	group  string
+	code   finding.Code
+	reason string
+}
+
+func (d *Draft) refuseAllIfAnyIsRefused() {
+	first := d.firstRefused()
+	if first == nil {
+		return
+	}
+	for _, g := range d.groups {
+		if g.group.Action != plan.ActionRefused {
+			g.refuse(first.describe(d), refusedWithOtherGroup)
+		}
+	}
+}
+
+func (d *Draft) firstRefused() problem {
+	for _, g := range d.groups {
+		for _, x := range g.rows {
+			if x.row.Action == plan.ActionRefused {
+				return otherGroupRefused{g.group.Group, x.row.RefusalCode, x.row.Reason}
+			}
+		}
+		if g.group.Action == plan.ActionRefused {
+			return otherGroupRefused{g.group.Group, g.group.RefusalCode, g.group.Reason}
+		}
+	}
+	return nil
+}

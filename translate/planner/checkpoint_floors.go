@@ -1,0 +1,85 @@
+package planner
+
+import (
+	"cmp"
+	"slices"
+	"sort"
+
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/offset/checkpoint"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+)
+
+// checkpointFloor is a lower bound taken from a checkpoint: any source offset >= from translates to best.Downstream or
+// higher.
+type checkpointFloor struct {
+	from int64
+	best *snapshot.Checkpoint
+}
+
+// checkpointFloorsOf returns the lower bounds that all groups' checkpoints give for x's partition, in ascending order of
+// both offsets.
+func (d *Draft) checkpointFloorsOf(x *rowDraft) []checkpointFloor {
+	if x.floors != nil {
+		return x.floors
+	}
+	all := d.checkpoints(x.To.TopicPartition)
+	evidence := d.checkpointEvidence(x.row)
+	var order []int
+	for i, c := range all {
+		if evidence.Trust(c.Downstream, c.Time) == checkpoint.LowerBound && !d.isRecreatedSince(x.row, c.Time) {
+			order = append(order, i)
+		}
+	}
+	slices.SortFunc(order, func(a, b int) int { return cmp.Compare(all[a].Upstream, all[b].Upstream) })
+	x.floors = []checkpointFloor{}
+	best := -1
+	for _, i := range order {
+		if best < 0 || cmp.Or(cmp.Compare(all[i].Downstream, all[best].Downstream), best-i) > 0 { // of equals, the first listed
+			best, x.floors = i, append(x.floors, checkpointFloor{all[i].Upstream, all[i]})
+		}
+	}
+	return x.floors
+}
+
+// lowerBoundCheckpoint returns the checkpoint, of any group, that gives the highest lower bound for x's translated
+// offset. It returns nil if records were compared, if the partition is being replicated again, or if no checkpoint can
+// be trusted.
+func (d *Draft) lowerBoundCheckpoint(x *rowDraft, t *TranslationResult) *snapshot.Checkpoint {
+	r := x.row
+	hasCheckpoints := d.isOfGroupSyncFlow(x) && r.SourceCommit != nil
+	isReplicatedAgain := t.SyncBounds != nil && t.SyncBounds.IsReplicatedAgain
+	if !hasCheckpoints || t.RecordMatch != nil || isReplicatedAgain {
+		return nil
+	}
+	floors := d.checkpointFloorsOf(x)
+	if above := sort.Search(len(floors), func(i int) bool { return floors[i].from > r.SourceOffset() }); above > 0 {
+		return floors[above-1].best
+	}
+	return nil
+}
+
+// isOfGroupSyncFlow reports whether x's partition is replicated by the flow whose group offset sync commits to the
+// target. Only then do that flow's checkpoints apply.
+func (d *Draft) isOfGroupSyncFlow(x *rowDraft) bool {
+	return d.groupSyncFlow != nil && !x.Syncs.IsFailback && x.Syncs.Flow == d.groupSyncFlow.Name()
+}
+
+// checkpoints returns all groups' checkpoints for a target partition, both live and from the saved snapshot.
+func (d *Draft) checkpoints(tp kafka.TopicPartition) []*snapshot.Checkpoint {
+	if d.checkpointsByPartition == nil {
+		d.checkpointsByPartition = map[kafka.TopicPartition][]*snapshot.Checkpoint{}
+		d.indexCheckpoints(d.groupSyncFlow.CheckpointSummary.OrZero().Newest)
+		if saved := flowIn(d.sel.SavedSnapshot, d.groupSyncFlow.Name()); saved != nil {
+			d.indexCheckpoints(saved.CheckpointSummary.OrZero().Newest)
+		}
+	}
+	return d.checkpointsByPartition[tp]
+}
+
+func (d *Draft) indexCheckpoints(checkpoints []snapshot.Checkpoint) {
+	for i, c := range checkpoints {
+		at := kafka.TopicPartition{Topic: c.Topic, Partition: c.Partition}
+		d.checkpointsByPartition[at] = append(d.checkpointsByPartition[at], &checkpoints[i])
+	}
+}

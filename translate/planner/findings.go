@@ -1,0 +1,128 @@
+package planner
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
+)
+
+// setFindings gives a plan its warnings and refusals, the most severe first.
+func (d *Draft) setFindings(p *plan.Plan, answers []TranslationResult) {
+	ofRows := answers[:min(len(answers), d.rowPositions)]
+	p.Findings = slices.Concat(d.findings, d.readFailureFindings(ofRows), d.refusalFindings())
+	if failed := d.firstFailedRequest(); failed != nil && !p.HasConnectionErrors() {
+		p.Findings = append(p.Findings, d.finding(failed.describe(d)))
+	}
+	if accepted := d.acceptedExtrapolations(); accepted.offsets > 0 {
+		f := d.finding(accepted.describe(d))
+		f.Severity, f.SubjectCount = finding.Warning, accepted.offsets
+		p.Findings = append(p.Findings, f)
+	}
+	slices.SortStableFunc(p.Findings, func(a, b finding.Finding) int {
+		return cmp.Or(cmp.Compare(b.Severity, a.Severity), cmp.Compare(a.Code, b.Code))
+	})
+	if p.Findings == nil {
+		p.Findings = []finding.Finding{}
+	}
+}
+
+func (d *Draft) finding(m message) finding.Finding {
+	f := finding.Finding{
+		Code:         m.code,
+		ID:           m.code.String(),
+		CodeText:     m.code.String(),
+		Severity:     finding.Error,
+		Stage:        finding.StageNone,
+		Flow:         d.flow.Name(),
+		Cause:        m.reason,
+		Docs:         "docs/codes/" + m.code.String() + ".md",
+		Kind:         strings.Join(sortedSet(m.topics), ","),
+		Subject:      m.subject,
+		SubjectCount: 1,
+	}
+	if info := finding.LookupCode(m.code); info != nil {
+		f.Slug, f.Severity, f.Stage = info.Slug, info.Severity, info.Stage
+	}
+	f.Slug = cmp.Or(m.slug, f.Slug)
+	if m.fix.text != "" {
+		f.Fixes = []finding.Fix{{Mode: mm2.ModeKafka, Text: m.fix.text, Options: m.fix.options}}
+	}
+	return f
+}
+
+// refusalFindings returns one finding for each kind of refusal. If the whole plan is refused, the groups' own do not matter.
+func (d *Draft) refusalFindings() []finding.Finding {
+	merged := &mergedFindings{draft: d, indexByKey: map[findingKey]int{}}
+	for _, p := range d.problems {
+		merged.add(p.describe(d), finding.Subject{})
+	}
+	if len(d.problems) == 0 {
+		for _, g := range d.groups {
+			merged.addRefusals(g)
+			merged.addOverwrite(g)
+		}
+	}
+	for i := range merged.findings {
+		merged.findings[i].Subjects = finding.TruncateSubjects(merged.findings[i].Subjects)
+	}
+	return merged.findings
+}
+
+// mergedFindings has the words of the first problem of each kind, and lists all affected groups and partitions there.
+type mergedFindings struct {
+	draft      *Draft
+	findings   []finding.Finding
+	indexByKey map[findingKey]int
+}
+
+type findingKey struct {
+	code   finding.Code
+	slug   finding.Slug
+	reason string // only without a group, where no list of subjects tells the problems apart
+}
+
+func (mf *mergedFindings) add(m message, subject finding.Subject) *finding.Finding {
+	key := findingKey{code: m.code, slug: m.slug}
+	if subject.Group == "" {
+		key.reason = m.reason
+	}
+	if _, exists := mf.indexByKey[key]; !exists {
+		first := mf.draft.finding(m)
+		first.Subject, first.SubjectCount = subject, 0
+		mf.indexByKey[key] = len(mf.findings)
+		mf.findings = append(mf.findings, first)
+	}
+	f := &mf.findings[mf.indexByKey[key]]
+	f.SubjectCount++
+	if subject != (finding.Subject{}) {
+		f.Subjects = append(f.Subjects, subject)
+	}
+	return f
+}
+
+func (mf *mergedFindings) addRefusals(g *groupDraft) {
+	for _, p := range g.problems {
+		mf.add(p.describe(mf.draft), finding.Subject{Group: g.group.Group})
+	}
+	for _, x := range g.rows {
+		if x.refusal != nil {
+			mf.add(*x.refusal, finding.Subject{Group: g.group.Group, Topic: x.row.Topic, Partition: new(x.row.Partition)})
+		}
+	}
+}
+
+func (mf *mergedFindings) addOverwrite(g *groupDraft) {
+	forecast := g.group.Persistence
+	if !forecast.MayBeOverwritten() {
+		return
+	}
+	f := mf.add(describeOverwrite(g), finding.Subject{Group: g.group.Group})
+	if forecast.Status == plan.StatusUnknown {
+		f.Severity = finding.Warning
+	}
+	f.Fixes = []finding.Fix{{Mode: mf.draft.deploymentMode()}} // Plan.ExpandMM2Actions adds the steps
+}

@@ -1,0 +1,142 @@
+package planner
+
+import (
+	"cmp"
+
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
+)
+
+// These problems refuse the offset of one row.
+type (
+	positionBeyondLog struct{ *rowDraft }
+	costlyOffset      struct{ *rowDraft } // it is safe, but may cause more duplicates than --max-duplicates allows
+	notProved         struct{ *rowDraft }
+	wouldSkip         struct{ *rowDraft }
+	wouldRedeliver    struct{ *rowDraft } // to a share group
+	wouldAdvanceHome  struct{ *rowDraft }
+)
+
+// checkLogBounds objects to a partition whose log offsets rule out any translation.
+func (d *Draft) checkLogBounds(x *rowDraft, t *TranslationResult) problem {
+	row := x.row
+	isPosition := len(d.sel.GrouplessOffsets) > 0 && x.topicOffsets == nil
+	isTargetLogKnown := 0 <= row.TargetLogStart && row.TargetLogStart <= row.TargetLogEnd
+	switch {
+	case isPosition && row.SourceEnd >= 0 && row.SourceCommit.Offset > row.SourceEnd:
+		return positionBeyondLog{x}
+	case !isTargetLogKnown:
+		return unknownFact{fact: logBounds, cluster: d.to, at: row.TargetPartition(), reason: x.whyTargetLogIsUnknown(t)}
+	}
+	return nil
+}
+
+func (x *rowDraft) whyTargetLogIsUnknown(t *TranslationResult) *snapshot.UnknownReason {
+	if t.Reason != "" {
+		return failedBecause(t.Reason)
+	}
+	log := x.target.OrZero()
+	return cmp.Or(x.target.Reason(), log.End.Reason(), log.Start.Reason(), notAsked)
+}
+
+// acceptOffset sets the action of a row that was filled from c, unless it returns a problem.
+func (d *Draft) acceptOffset(x *rowDraft, c *choice) problem {
+	if problem := d.checkOffset(x, c); problem != nil {
+		return problem
+	}
+	d.noteStandbyRewind(x)
+	switch {
+	case d.rewindsUnasked(x):
+		return d.rewindOf(x)
+	case d.redeliversUnasked(x):
+		return wouldRedeliver{x}
+	}
+	standing := d.standingOf(x)
+	x.noteWhyCommittedAgain(standing)
+	switch {
+	case standing == alreadyCommitted:
+		x.row.Action = plan.ActionAlreadyCorrect
+	case d.advancesHomeUnasked(x):
+		return wouldAdvanceHome{x}
+	default:
+		x.row.Action = plan.ActionCommit
+	}
+	return nil
+}
+
+// checkOffset judges an offset by itself, wherever the group stands on the target.
+func (d *Draft) checkOffset(x *rowDraft, c *choice) problem {
+	options := &d.sel.Options
+	isCostAccepted := c.isStoredHold || d.sel.AcceptsCostlySafeOffsets
+	switch {
+	case c.problem != nil:
+		return c.problem
+	case options.IsCostly(c.obstacle) && c.skipped == 0 && !isCostAccepted:
+		return costlyOffset{x}
+	case options.LacksRequiredProof(x.row.Grade):
+		return notProved{x}
+	case x.row.Skipped > 0 && !options.AllowSkip:
+		return wouldSkip{x}
+	}
+	return nil
+}
+
+func (d *Draft) redeliversUnasked(x *rowDraft) bool {
+	return x.shareProgress != nil && *x.row.TargetOffset < *x.shareProgress && !d.sel.Options.AllowRewind
+}
+
+// advancesHomeUnasked guards a group that --group selects, and that a plan of all groups would leave out. Its offsets on
+// the source may be a drill's, so raising those at home would skip records. Writing the same offset again counts too: it
+// would erase the leader epoch, which may be all that shows the home.
+func (d *Draft) advancesHomeUnasked(x *rowDraft) bool {
+	id, sel := x.groupID(), &d.sel
+	protectsResidents := sel.LeavesOutResidents && !sel.Reverse && !sel.SourceLost
+	isAsked := sel.Options.AllowSkip || x.override != nil || x.owner.group.TargetGroup != id
+	if !protectsResidents || isAsked || x.isRewind() {
+		return false
+	}
+	awaitsFirstMove := func() bool {
+		return x.row.CurrentCommit == nil && residence.Of(d.flow, id).Target == residence.DisputedHome
+	}
+	return residence.IsResident(d.flow, id, false) && !awaitsFirstMove()
+}
+
+// commitStanding says whether the group's commit on the target can stay as it is.
+type commitStanding int
+
+const (
+	needsCommit commitStanding = iota
+	alreadyCommitted
+	wrongStreamTime // only the offset is right
+	unprovedEpoch   // the same: consumers may not accept its leader epoch
+)
+
+func (d *Draft) standingOf(x *rowDraft) commitStanding {
+	current, source, planned := x.row.CurrentCommit, x.row.SourceCommit, *x.row.TargetOffset
+	setsRetention := d.sel.Options.RetentionMs > 0
+	switch {
+	case current == nil, current.Offset != planned, setsRetention:
+		return needsCommit
+	case x.owner.isShare && x.shareProgress != nil && *x.shareProgress == planned:
+		return alreadyCommitted
+	case x.owner.isShare: // setting the start offset also clears acknowledgements beyond it
+		return needsCommit
+	case x.hasStreamTime() && source.Metadata != current.Metadata:
+		return wrongStreamTime
+	case current.LeaderEpoch >= 0 && x.endOfCurrentEpoch() < current.Offset:
+		return unprovedEpoch
+	}
+	return alreadyCommitted
+}
+
+// endOfCurrentEpoch returns where the leader epoch of the group's commit on the target ends, or -1 if that is unknown.
+func (x *rowDraft) endOfCurrentEpoch() int64 {
+	for _, epoch := range x.target.OrZero().EpochEnds.OrZero() {
+		if epoch.RequestedEpoch == x.row.CurrentCommit.LeaderEpoch {
+			return epoch.End
+		}
+	}
+	return kafka.NoOffset
+}

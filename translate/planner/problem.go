@@ -1,0 +1,103 @@
+package planner
+
+import (
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+)
+
+// problem is what a guard has found against a plan, a group or an offset, or warns of. Each kind is a type beside its
+// guard, with the facts of the case. Guards return nil if they have no objection.
+type problem interface {
+	describe(d *Draft) message
+}
+
+// unknownFact is the problem that data could not be read. Unknown data is never assumed to be harmless.
+type unknownFact struct {
+	fact   neededFact
+	reason *snapshot.UnknownReason
+
+	// These say what the fact is about, as far as they apply.
+	cluster *flow.Cluster
+	group   string
+	at      kafka.TopicPartition
+}
+
+type neededFact int
+
+const (
+	groupMembers neededFact = iota
+	groupType
+	groupOffsets
+	shareGroupProgress
+	currentOffset
+	currentShareProgress
+	topicExistence
+	partitionExistence
+	partitionCount
+	logBounds
+)
+
+// failedRead is a problem that is caused only by data that could not be read.
+type failedRead interface {
+	cause() *snapshot.UnknownReason
+}
+
+func (u unknownFact) cause() *snapshot.UnknownReason { return u.reason }
+
+// refusesGroup reports whether the problem of one partition refuses its whole group. One that has no translation does not,
+// since the group's other offsets are right all the same.
+func (d *Draft) refusesGroup(p problem) bool {
+	switch p := p.(type) {
+	case wouldRewind, notProved:
+		return !d.sel.RefusePerPartition
+	case unknownFact:
+		return p.fact == currentOffset || p.fact == currentShareProgress
+	case unmatchedTopic:
+		return !p.matchesInSomeFields()
+	case untranslatable, unreadTranslation, unreadTimestamp, positionBeyondLog, notReplicatedBack, mayBeMisplaced, misplacedSibling:
+		return false
+	case unknownTargetName, localTopic, noTargetPartition, positionNotReplicated, noPartitionForLine, unknownPartitionForLine:
+		return false
+	case sparseTarget, severalTargets, unreadSample, unaffordableSample:
+		return false
+	}
+	return true
+}
+
+// refusePlan adds a problem that refuses all groups. It does nothing if p is nil.
+func (d *Draft) refusePlan(p problem) {
+	if p != nil {
+		d.problems = append(d.problems, p)
+	}
+}
+
+// object adds a problem that refuses the group. It does nothing if p is nil.
+func (g *groupDraft) object(p problem) {
+	if p != nil {
+		g.problems = append(g.problems, p)
+	}
+}
+
+// report adds a finding that refuses nothing, with the severity of its code.
+func (d *Draft) report(p problem) {
+	d.findings = append(d.findings, d.finding(p.describe(d)))
+}
+
+func (d *Draft) reportAs(severity finding.Severity, p problem) {
+	d.report(p)
+	d.findings[len(d.findings)-1].Severity = severity
+}
+
+func (d *Draft) warn(p problem) { d.reportAs(finding.Warning, p) }
+
+// reportOmission takes a problem that keeps offsets out of the plan. It is only a warning, unless they were all that was
+// asked for.
+func (d *Draft) reportOmission(p problem, leavesNothing bool) {
+	if leavesNothing {
+		d.report(p)
+	} else {
+		d.warn(p)
+	}
+}

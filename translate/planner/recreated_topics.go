@@ -1,0 +1,96 @@
+package planner
+
+import (
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
+	"github.com/mm2doctor/mm2doctor/translate/exactness"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
+)
+
+// mayRestOnOldTarget reports whether an offset relies on offset syncs although something shows that they may describe
+// an earlier target topic. It needs no stored topic id.
+func (d *Draft) mayRestOnOldTarget(x *rowDraft, t *TranslationResult, c *choice) bool {
+	switch {
+	case c.offset.Value() <= x.row.TargetLogStart:
+		return false
+	case t.refutesSyncs():
+		return c.offset.Grade().Assumptions&proof.AssumeSyncsCurrent != 0
+	case t.hasRecordMatch(), c.basis == plan.ByState, d.sel.Reverse:
+		return false
+	}
+	return d.flow.ResolveGroupPartition("", x.row.Topic, x.row.Partition).MayHaveOutgrownOldSyncs()
+}
+
+// recreatedTargets is the warning that offsets may be those of an earlier target topic.
+type recreatedTargets struct{ topics []string }
+
+func (d *Draft) reportRecreatedTargets() {
+	var topics []string
+	for x := range d.acceptedRows {
+		if x.hasDoubtfulSyncs && x.row.Assumptions&proof.AssumeSyncsCurrent != 0 {
+			x.doubtSkipped("the offset syncs may describe an earlier topic")
+			topics = append(topics, x.row.TargetTopic)
+		}
+	}
+	if len(topics) > 0 {
+		d.warn(recreatedTargets{topics})
+	}
+}
+
+// recreatedSources is the warning that MirrorMaker 2 has passed over unconsumed records in a recreated source topic. No
+// offset on the target leads to them.
+type recreatedSources struct{ topics []string }
+
+func (d *Draft) reportRecreatedSources() {
+	var topics []string
+	for x := range d.rows {
+		if d.mayLackRecordsOfRecreatedSource(x) {
+			x.doubtSkipped("the source topic seems to have been recreated")
+			topics = append(topics, x.row.Topic)
+		}
+	}
+	if len(topics) > 0 {
+		d.warn(recreatedSources{topics})
+	}
+}
+
+func (d *Draft) mayLackRecordsOfRecreatedSource(x *rowDraft) bool {
+	if d.sel.Reverse || !d.flow.MayHaveRecreatedSources() {
+		return false
+	}
+	_, why := d.flow.ResolveGroupPartition(x.groupID(), x.row.Topic, x.row.Partition).MissingAfterRecreation()
+	return why != ""
+}
+
+// isRecreatedSince reports whether the target topic was recreated after the given time (ms), judging by its saved topic ids.
+func (d *Draft) isRecreatedSince(r *plan.Row, at int64) bool {
+	if s := d.sel.State; s != nil {
+		for id, seen := range s.Index().Seen[r.TargetTopic] {
+			if seen >= at && idsDiffer(id, r.TargetTopicID) {
+				return true
+			}
+		}
+	}
+	if b := d.sel.SavedSnapshot; b != nil && b.TakenAt >= at {
+		return idsDiffer(d.capturedTarget().TopicID(r.TargetTopic), r.TargetTopicID)
+	}
+	return false
+}
+
+// restsOnRecreatedTarget reports whether an offset lacks the support of matching records, although the target topic
+// had another id in EarlierState. The time of an offset sync does not help, since the old topic may have outlasted the file.
+func (d *Draft) restsOnRecreatedTarget(r *plan.Row, c *choice) bool {
+	s := d.sel.EarlierState
+	isOfThisFlow := s != nil && d.isStateOfFlow(s) && !d.sel.Reverse
+	grade := c.offset.Grade()
+	isMatched := c.verdict == exactness.Exact && grade.Assumptions&proof.AssumeSyncsCurrent == 0
+	isSupported := c.basis == plan.ByRecords && (isMatched || grade.Level == proof.Proved)
+	if !isOfThisFlow || isSupported || c.offset.Value() <= r.TargetLogStart {
+		return false
+	}
+	for id := range s.Index().Seen[r.TargetTopic] {
+		if idsDiffer(id, r.TargetTopicID) {
+			return true
+		}
+	}
+	return false
+}

@@ -1,0 +1,75 @@
+package planner
+
+import (
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
+)
+
+// indexLookups creates the translation request of each offset, and stores its index in rowDraft.lookupIndex.
+func (p *drafter) indexLookups() {
+	d, rows := p.draft, 0
+	for _, g := range d.groups {
+		rows += len(g.rows)
+	}
+	d.positions = slices.Grow(d.positions, rows)
+	for x := range d.rows {
+		if x.lookupIndex >= 0 {
+			x.lookupIndex = len(d.positions)
+			d.positions = append(d.positions, p.translationRequestFor(x))
+		}
+	}
+	d.rowPositions = len(d.positions)
+}
+
+func (p *drafter) translationRequestFor(x *rowDraft) TranslationRequest {
+	r := x.row
+	request := TranslationRequest{
+		PartitionPair:       &x.PartitionPair,
+		Group:               x.groupID(),
+		Offset:              kafka.NoOffset,
+		AllPartitionOffsets: x.topicOffsets,
+		CompareOffsets:      x.offsetsToCompare(),
+	}
+	if r.SourceCommit != nil && p.draft.hasOwnSourcePartition(x) {
+		request.Offset = r.SourceOffset()
+		request.PartitionPair = p.pairAt(x.partitionMapping, request.Offset)
+		if r.SourceCommit.LeaderEpoch >= 0 && r.ResumeAt == nil {
+			request.LeaderEpoch = &r.SourceCommit.LeaderEpoch
+			request.HasStaleEpoch = p.isEpochKnownToBeStale(x.groupID(), r)
+			request.IsGroupActive = x.owner.group.IsActiveOnSource
+		}
+	}
+	if p.sel.Reverse || p.sel.Move != nil {
+		request.ConsumedOnTarget = p.noteEarlierConsumption(x.owner, x)
+	}
+	request.FallbackTimestamp, _ = p.sel.Options.Fallback.Timestamp()
+	return request
+}
+
+// hasOwnSourcePartition is false if the row's topic is repartitioned, or its records do not match those of its target topic.
+func (d *Draft) hasOwnSourcePartition(x *rowDraft) bool {
+	return x.topicOffsets == nil && d.unmatched[x.row.Topic] == nil
+}
+
+// offsetsToCompare returns the other target offsets at which the group might start.
+func (x *rowDraft) offsetsToCompare() (offsets []int64) {
+	add := func(offset int64) {
+		if offset >= 0 && !slices.Contains(offsets, offset) {
+			offsets = append(offsets, offset)
+		}
+	}
+	if x.row.CurrentCommit != nil {
+		add(x.row.CurrentCommit.Offset)
+	}
+	if x.row.MM2Offset != nil {
+		add(*x.row.MM2Offset)
+	}
+	if x.override != nil {
+		add(*x.override)
+	}
+	if checkpoint, isKnown := x.checkpoint.Value(); isKnown {
+		add(checkpoint.Downstream)
+	}
+	return offsets
+}

@@ -1,0 +1,134 @@
+package planner
+
+import (
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/offset/checkpoint"
+	"github.com/mm2doctor/mm2doctor/translate/exactness"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
+)
+
+// wouldRewind is the problem that an offset lies below the group's commit on the target. It has what is known of that
+// commit.
+type wouldRewind struct {
+	*rowDraft
+	current currentCommitKind
+	// needsMM2Version is set if the commit is a checkpoint, which the plan could use if it knew the release that wrote it.
+	needsMM2Version bool
+	mayBeOfConsumer bool
+}
+
+type currentCommitKind int
+
+const (
+	unexplainedCommit    currentCommitKind = iota
+	commitWithinBounds                     // of the translation, so it may be right
+	standbyCommit                          // no consumer has made it, and it cannot be verified without the source
+	commitBeyondOldEpoch                   // it is right unless the source log was truncated
+)
+
+func (d *Draft) rewindsUnasked(x *rowDraft) bool {
+	if repeatsRecords := x.isRewind() && *x.row.TargetOffset < x.row.TargetLogEnd; !repeatsRecords {
+		return false
+	}
+	return !d.sel.Options.AllowRewind && !d.isAffordableStandbyRewind(x) && !d.rewindsOnlyMM2Commit(x)
+}
+
+func (d *Draft) rewindOf(x *rowDraft) wouldRewind {
+	row := x.row
+	rewind := wouldRewind{rowDraft: x, current: d.kindOfCurrentCommit(x)}
+	switch {
+	case !x.isAtCheckpoint():
+		rewind.mayBeOfConsumer = !row.RewindsOnlyStandby && row.CurrentCommit.Offset <= row.TargetLogEnd
+	case row.Verdict != exactness.Exact && rewind.current != commitBeyondOldEpoch:
+		may, must := d.extrapolates()
+		rewind.needsMM2Version = may && !must
+	}
+	return rewind
+}
+
+func (d *Draft) kindOfCurrentCommit(x *rowDraft) currentCommitKind {
+	switch row := x.row; {
+	case x.mayHaveStaleEpoch:
+		return commitBeyondOldEpoch
+	case x.isAtCheckpoint() && d.isCheckpointDoubtful(x):
+		return unexplainedCommit
+	case row.RewindsOnlyStandby:
+		return standbyCommit
+	case row.Bound != nil && row.Basis != plan.ByFile && row.CurrentCommit.Offset <= row.Bound[1]:
+		return commitWithinBounds
+	}
+	return unexplainedCommit
+}
+
+func (x *rowDraft) isAtCheckpoint() bool {
+	c, isKnown := x.checkpoint.Value()
+	return isKnown && c.Downstream == x.row.CurrentCommit.Offset
+}
+
+func (d *Draft) isCheckpointDoubtful(x *rowDraft) bool {
+	c, isSourceTruncated := x.checkpoint.OrZero(), x.row.ResumeAt != nil
+	return isSourceTruncated || d.checkpointEvidence(x.row).Trust(c.Downstream, c.Time) == checkpoint.MaySkip
+}
+
+// rewindsOnlyMM2Commit reports whether a rewind would undo no consumer's progress. That is so for a returning group whose
+// offset MirrorMaker 2 has replaced, and for --fallback earliest if the group is not above its checkpoint.
+func (d *Draft) rewindsOnlyMM2Commit(x *rowDraft) bool {
+	c, hasCheckpoint := x.checkpoint.Value()
+	isAtMostCheckpoint := hasCheckpoint && x.row.CurrentCommit.Offset <= c.Downstream
+	isToEarliest := x.row.Basis == plan.ByFallback && d.sel.Options.Fallback == plan.FallbackEarliest
+	return x.isRaisedSinceStay || isToEarliest && isAtMostCheckpoint
+}
+
+// noteStandbyRewind marks a row if a failover would lower an offset that no consumer has committed. follow or MirrorMaker 2
+// wrote it after the last offset that is known. The group may have consumed up to there on the source, so a move counts the
+// difference as duplicates.
+func (d *Draft) noteStandbyRewind(x *rowDraft) {
+	isFailoverRewind := d.sel.SourceLost && x.isRewind() && x.override == nil
+	x.row.RewindsOnlyStandby = isFailoverRewind && d.hasNeverRunOnTarget(x.owner)
+	if x.row.RewindsOnlyStandby && d.sel.Move != nil {
+		x.row.MaxDuplicates = max(x.row.MaxDuplicates, x.rewindDistance())
+	}
+}
+
+func (d *Draft) hasNeverRunOnTarget(g *groupDraft) bool {
+	if isDescribed := g.target != nil && g.target.State.Known(); !isDescribed || g.isShare || g.mayLiveOnTarget {
+		return false
+	}
+	_, hasStayed := d.sel.Move.stayOf(g.group.Group)
+	wasSeenThere := d.sel.State != nil && slices.Contains(d.sel.State.UsedOnTarget, g.group.Group)
+	return !hasStayed && !wasSeenThere && !d.to.GroupHasConsumed(g.group.TargetGroup)
+}
+
+func (d *Draft) isAffordableStandbyRewind(x *rowDraft) bool {
+	return d.sel.Move != nil && x.row.RewindsOnlyStandby && x.rewindDistance() <= d.sel.Options.DuplicatesLimit()
+}
+
+// rewindDistance returns how many offsets of the target log lie between the row's offset and the group's commit above it.
+func (x *rowDraft) rewindDistance() int64 {
+	return min(x.row.CurrentCommit.Offset, x.row.TargetLogEnd) - *x.row.TargetOffset
+}
+
+// rewoundConsumers is the warning that --allow-rewind moves back groups that have had members on the target. The plan counts
+// duplicates by the source offset, and so leaves out whatever those members have processed.
+type rewoundConsumers struct {
+	groups   []string
+	distance int64
+}
+
+func (d *Draft) reportRewoundConsumers() {
+	if d.sel.Move != nil { // its rows count those records
+		return
+	}
+	var rewound rewoundConsumers
+	for x := range d.acceptedRows {
+		isTranslatedRewind := x.isRewind() && x.row.Basis != plan.ByFile
+		if isTranslatedRewind && x.rewindDistance() > 0 && x.owner.hadMembersOnTarget() {
+			rewound.groups = append(rewound.groups, x.owner.group.TargetGroup)
+			rewound.distance += x.rewindDistance()
+		}
+	}
+	if len(rewound.groups) > 0 {
+		d.warn(rewound)
+	}
+}

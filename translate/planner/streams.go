@@ -1,0 +1,39 @@
+package planner
+
+import (
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
+)
+
+// reportStreamsState warns that Kafka Streams state does not fail over, and says whether each application will find its
+// changelog topics.
+func (p *drafter) reportStreamsState() {
+	byKeepsNames := map[bool][]string{}
+	for _, g := range p.draft.groups {
+		g.isStreams = g.group.Type == string(kafka.TypeStreams) || slices.ContainsFunc(g.rows, (*rowDraft).hasStreamTime)
+		if g.isStreams {
+			keepsNames := p.keepsTopicNames(g)
+			g.remark(p.streamsRemark(keepsNames))
+			byKeepsNames[keepsNames] = append(byKeepsNames[keepsNames], g.group.Group)
+		}
+	}
+	for _, keepsNames := range []bool{true, false} {
+		if ids := byKeepsNames[keepsNames]; len(ids) > 0 {
+			p.draft.addCaveat(p.streamsStateCaveat(ids, keepsNames))
+		}
+	}
+}
+
+// hasStreamTime reports whether the source commit has the metadata that Kafka Streams writes.
+func (x *rowDraft) hasStreamTime() bool {
+	return x.row.SourceCommit != nil && kafka.IsStreamsMetadata(x.row.SourceCommit.Metadata)
+}
+
+func (p *drafter) keepsTopicNames(g *groupDraft) bool {
+	changelog := g.group.Group + "-store-changelog"
+	if name, sure := p.flow.GuessTargetTopic(changelog); sure && !p.sel.pairsByContent() && p.sel.State == nil {
+		return name == changelog
+	}
+	return !slices.ContainsFunc(g.rows, func(x *rowDraft) bool { return x.row.Topic != x.row.TargetTopic })
+}

@@ -1,0 +1,232 @@
+package planner
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/option"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/statefile"
+)
+
+// This file words what a plan leaves out or cannot know.
+
+// caveat formats its message as advise does.
+func caveat(kind plan.CaveatKind, subjects []plan.CaveatSubject, format string, args ...any) plan.Caveat {
+	text := advise(format, args...)
+	return plan.Caveat{Kind: kind, Subjects: subjects, Message: text.text, Options: text.options}
+}
+
+func groupSubjects(ids []string) (out []plan.CaveatSubject) {
+	for _, id := range slices.Sorted(slices.Values(ids)) {
+		out = append(out, plan.CaveatSubject{Group: id})
+	}
+	return out
+}
+
+func listSubjects(subjects []plan.CaveatSubject, name func(plan.CaveatSubject) string) string {
+	names := make([]string, len(subjects))
+	for i, s := range subjects {
+		names[i] = name(s)
+	}
+	return abbreviatedList(names)
+}
+
+func byGroup(s plan.CaveatSubject) string         { return s.Group }
+func byTopic(s plan.CaveatSubject) string         { return s.Topic }
+func byTopicAndGroup(s plan.CaveatSubject) string { return s.Topic + " for group " + s.Group }
+func byPartition(s plan.CaveatSubject) string     { return fmt.Sprintf("%s-%d", s.Topic, s.Partitions[0]) }
+
+func countRecords(subjects []plan.CaveatSubject) string {
+	var total int64
+	for _, s := range subjects {
+		total += *s.Records
+	}
+	return count(total, "record")
+}
+
+func excludedGroupsCaveat(filtered, streams []string) plan.Caveat {
+	flags := advise("%s %s", option.AllGroups, option.IncludeStreams)
+	switch {
+	case len(streams) == 0:
+		flags = advise("%s", option.AllGroups)
+	case len(filtered) == 0:
+		flags = advise("%s", option.IncludeStreams)
+	}
+	ids := slices.Concat(filtered, streams)
+	return caveat(plan.CaveatExcludedGroups, groupSubjects(ids),
+		"this plan excludes %s: %s. To include excluded groups, add %s", count(len(ids), "group"), abbreviatedList(ids), flags)
+}
+
+func groupsMissingFromStateCaveat(ids []string) plan.Caveat {
+	return caveat(plan.CaveatUnknownGroups, groupSubjects(ids),
+		"the state file has no offsets for %s, which a filter excluded or which could not be translated. Set their offsets with %s",
+		abbreviatedList(ids), option.FromFile)
+}
+
+func unknownGroupsCaveat() plan.Caveat {
+	return caveat(plan.CaveatUnknownGroups, nil,
+		"this plan omits any groups that MirrorMaker 2's group filter excluded (by default connect-*), because their offsets are unknown")
+}
+
+func (in *inputs) deletedGroupsCaveat(ids []string) plan.Caveat {
+	return caveat(plan.CaveatDeletedGroups, groupSubjects(ids),
+		"offsets of %s had been deleted or had expired on %s when it was last read. The plan has their earlier offsets, unverified. "+
+			"If a group was to start again from the beginning, leave it out, and delete it on %s",
+		abbreviatedList(ids), in.from.Alias, in.to.Alias)
+}
+
+func (in *inputs) residentsCaveat(ids []string) plan.Caveat {
+	return caveat(plan.CaveatResidentGroups, groupSubjects(ids), "%s", DescribeResidents(in.flow, ids, in.sel.SourceLost))
+}
+
+// DescribeResidents names all residents that were left out. For a lost source, it says what those miss that may also
+// have run there.
+func DescribeResidents(f *flow.Flow, ids []string, isSourceLost bool) string {
+	text := fmt.Sprintf("these groups live on %q, and are left out: %s", f.Target, strings.Join(ids, ", "))
+	if !isSourceLost {
+		return text
+	}
+	onBoth, unread := residentsOnBoth(f, ids)
+	if len(onBoth) > 0 {
+		text += fmt.Sprintf(". If %s also ran on %q, the records that were unconsumed there wait until it returns",
+			abbreviatedList(onBoth), f.Source)
+	}
+	if len(unread) > 0 {
+		text += fmt.Sprintf(", because the consumers on %q do not read %s", f.Target, abbreviatedList(unread))
+	}
+	return text + fmt.Sprintf(". If one belongs to %q and was started too early, name it with --group", f.Source)
+}
+
+// DescribeGroupsAway returns a caveat on those of the groups that run away from their assigned home, or nil if none does.
+func DescribeGroupsAway(f *flow.Flow, ids []string) *plan.Caveat {
+	ids = slices.DeleteFunc(slices.Sorted(slices.Values(ids)), func(id string) bool { return !residence.Of(f, id).IsAway() })
+	if len(ids) == 0 {
+		return nil
+	}
+	r := residence.Of(f, ids[0])
+	text := fmt.Sprintf("group %s: %s. With a drill's offsets, it would skip records at home. If it has moved, %s",
+		ids[0], r.Describe(f), r.HowToAssign())
+	if len(ids) > 1 {
+		text += ". Also away from home: " + abbreviatedList(ids[1:])
+	}
+	return &plan.Caveat{Kind: plan.CaveatGroupsAway, Message: text, Subjects: groupSubjects(ids)}
+}
+
+func (in *inputs) streamsStateCaveat(ids []string, keepsTopicNames bool) plan.Caveat {
+	return caveat(plan.CaveatStreamsState, groupSubjects(ids), "%s: %s", abbreviatedList(ids), in.describeStreamsState(keepsTopicNames))
+}
+
+func excludedTopicsCaveat(subjects []plan.CaveatSubject) plan.Caveat {
+	return caveat(plan.CaveatExcludedTopics, subjects,
+		"this plan omits the committed offsets in %s (-v shows why). Affected groups: %s",
+		listSubjects(subjects, byTopic), listSubjects(subjects, byGroup))
+}
+
+func (in *inputs) uncommittedPartitionsCaveat(subjects []plan.CaveatSubject) plan.Caveat {
+	partitions := 0
+	for _, s := range subjects {
+		partitions += len(s.Partitions)
+	}
+	return caveat(plan.CaveatUncommittedPartitions, subjects,
+		"this plan leaves out %s without a committed offset on the source (in %s). In such a partition, "+
+			"auto.offset.reset decides where the group starts, unless the group already has an offset on %s",
+		count(partitions, "partition"), listSubjects(subjects, byTopicAndGroup), in.to.Alias)
+}
+
+func (in *inputs) uncommittedRecordsCaveat(subjects []plan.CaveatSubject) plan.Caveat {
+	effect := "start at the beginning of these partitions, and consume"
+	if in.sel.Move.StartsAtEnd {
+		effect = "start at the end of these partitions, and skip"
+	}
+	return caveat(plan.CaveatUncommittedPartitions, subjects,
+		"there is no committed offset in %s (of %s). After the move, the groups %s up to %s",
+		count(len(subjects), "partition"), listSubjects(subjects, byTopicAndGroup), effect, countRecords(subjects))
+}
+
+func (in *inputs) producerTopicsCaveat(subjects []plan.CaveatSubject) plan.Caveat {
+	return caveat(plan.CaveatProducerTopics, subjects,
+		"this plan covers only the replicated topics. It sets no offset in %s on %s, so groups start in those topics "+
+			"according to auto.offset.reset. If your producers will write to those topics, use mm2doctor cutover",
+		listSubjects(subjects, byTopic), in.to.Alias)
+}
+
+func (in *inputs) missingProducerTopicsCaveat(subjects []plan.CaveatSubject) plan.Caveat {
+	return caveat(plan.CaveatMissingProducerTopics, subjects,
+		"no offset can be set for %s, which %s does not have yet: if producers write there, auto.offset.reset applies",
+		listSubjects(subjects, byTopic), in.to.Alias)
+}
+
+func (in *inputs) activeProducersCaveat(subjects []plan.CaveatSubject) plan.Caveat {
+	return caveat(plan.CaveatActiveProducers, subjects,
+		"records were written to %s on %s within the last %s: producers may still be running",
+		listSubjects(subjects, byTopic), in.from.Alias, finding.FormatAge(recentWrite))
+}
+
+func (in *inputs) unreplicatedCaveat(subjects []plan.CaveatSubject) plan.Caveat {
+	records, outcome := countRecords(subjects), "get them if replication catches up"
+	if slices.ContainsFunc(subjects, func(s plan.CaveatSubject) bool { return s.Estimated }) {
+		records = "about " + records
+	}
+	if in.sel.Reverse {
+		outcome = "never get them unless they are replicated back"
+	}
+	return caveat(plan.CaveatUnreplicatedRecords, subjects,
+		"%s at the end of %s only on %s: consumers on %s %s",
+		records, listSubjects(subjects, byPartition), in.from.Alias, in.to.Alias, outcome)
+}
+
+// unknownLossCaveat takes the partitions whose lag was ever measured, and the time of the oldest such measurement.
+func (d *Draft) unknownLossCaveat(measured []plan.CaveatSubject, at int64) plan.Caveat {
+	lag := "No earlier measurement of the replication lag is available"
+	if len(measured) > 0 {
+		lag = fmt.Sprintf("The last known replication lag was about %s at %s (%s ago)", countRecords(measured), formatTime(at), d.ageOf(at))
+		if len(measured) < len(d.partitionEnds) {
+			lag += fmt.Sprintf(", in %d of %d partitions", len(measured), len(d.partitionEnds))
+		}
+	}
+	return caveat(plan.CaveatUnknownDataLoss, measured, "it is unknown how many records on %s were never replicated. %s", d.from.Alias, lag)
+}
+
+func unreadRangesCaveat(topics []plan.CaveatSubject, offsets int, neededBytes int64) plan.Caveat {
+	var names []string
+	for _, s := range topics {
+		size := "size unknown"
+		if s.Bytes > 0 {
+			size = "about " + roundUpBytes(s.Bytes)
+		}
+		names = append(names, fmt.Sprintf("%s (%s)", s.Topic, size))
+	}
+	c := caveat(plan.CaveatUnreadRanges, topics,
+		"the read budget did not cover the records below %s, in %s", count(offsets, "offset"), flow.JoinTruncated(names, maxListed))
+	c.ReadBudget = roundUpBytes(neededBytes)
+	return c
+}
+
+func (d *Draft) stateAgeCaveat(s *statefile.State) plan.Caveat {
+	c := caveat(plan.CaveatStateAge, nil,
+		"the state file is from %s (%s ago). A later rewind or deletion of a group may be unseen, and the group would then skip records",
+		formatTime(s.WrittenAt), d.ageOf(s.WrittenAt))
+	switch {
+	case s.Inventory == nil:
+		c.Message += ". This file does not say which groups were deleted, and may not say which records the target lacks"
+	case s.WrittenAt-s.Inventory.ReadAt > 2*statefile.FactsMaxAge.Milliseconds():
+		c.Message += fmt.Sprintf(". Its list of groups, topics and ACLs is %s old", d.ageOf(s.Inventory.ReadAt))
+	}
+	return c
+}
+
+func (in *inputs) stateOfOtherFlowCaveat(s *statefile.State) plan.Caveat {
+	return caveat(plan.CaveatUnusedState, nil,
+		"the state file is not used: it is for flow %s, not %s; pass this flow's file with %s", s.Flow, in.flow.Name(), option.State)
+}
+
+func stateOfOtherClustersCaveat(s *statefile.State) plan.Caveat {
+	return caveat(plan.CaveatUnusedState, nil,
+		"the state file proves nothing: it is for the clusters %s and %s; pass this flow's file with %s",
+		s.SourceID, s.TargetID, option.State)
+}

@@ -1,0 +1,202 @@
+package planner
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/finding/option"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+)
+
+// This file words the problems of whole groups, and the remarks that are shown with a group.
+
+const (
+	refusedWithGroup      = "refused with its group"
+	refusedWithOtherGroup = "--all-or-nothing"
+)
+
+func (o otherGroupRefused) describe(*Draft) message {
+	return message{
+		code:   o.code,
+		reason: fmt.Sprintf("--all-or-nothing was given, and group %s is refused: %s", o.group, o.reason),
+		fix:    advise("fix that group, or omit --all-or-nothing"),
+	}
+}
+
+func (a activeGroup) describe(d *Draft) message {
+	id := a.group.TargetGroup
+	stop := advise("Stop the consumers of %s on %s. When the group is Empty, create the plan again. A "+
+		"static or crashed member stays in the group until its session times out", id, d.to.Alias)
+	return message{
+		code: codes.RefusedActiveGroup,
+		reason: fmt.Sprintf("group %s is %s on %s, but must be Empty for its offsets to be set. %s",
+			id, a.group.TargetState, d.to.Alias, describeMembers(a.target.Members.OrZero())),
+		fix: d.withHomeFirst(a.groupDraft, stop),
+	}
+}
+
+func describeMembers(members []snapshot.Member) string {
+	if len(members) == 0 {
+		return "Its members are unknown"
+	}
+	var out []string
+	for i, m := range members {
+		if i == maxListed {
+			out = append(out, fmt.Sprintf("and %d more", len(members)-maxListed))
+			break
+		}
+		s := m.ID
+		if m.InstanceID != "" {
+			s += " (group.instance.id " + m.InstanceID + ")"
+		}
+		if m.Host != "" {
+			s += " on " + strings.TrimPrefix(m.Host, "/")
+		}
+		out = append(out, s)
+	}
+	return "It is in use by " + strings.Join(out, ", ")
+}
+
+func (o outsideCommit) describe(d *Draft) message {
+	stop := advise("find and stop whatever commits to it (a stream processor, a connector that stores its offsets in Kafka, " +
+		"a job without subscribe()), then plan again")
+	return message{
+		code: codes.CommitsWithoutMembers,
+		reason: fmt.Sprintf("group %s has no members on %s, but its offset in %s moved from %d to %d between two checks, "+
+			"and not by MirrorMaker 2: consumers that use assign(), or a tool, are committing to it",
+			o.target.ID, d.to.Alias, o.partition, o.from, o.to),
+		fix: d.withHomeFirst(o.groupDraft, stop),
+	}
+}
+
+// withHomeFirst takes advice to stop or rewind a group on the cluster that is written. If the group may belong there, the
+// result says so first. A wave is the operator's word that its groups have yet to arrive.
+func (in *inputs) withHomeFirst(g *groupDraft, fix advice) advice {
+	if in.sel.Move != nil || g.group.TargetGroup != g.group.Group {
+		return fix
+	}
+	r, written := residence.Of(in.flow, g.group.Group), residence.OnTarget
+	if in.sel.Reverse {
+		written = residence.OnSource
+	}
+	switch {
+	case r.Assigned == residence.Assignment{Home: written, By: residence.History} && !r.IsAway():
+		return advise("Leave the group as it is: %s. If it does not run there, %s", r.Describe(in.flow), r.HowToAssign())
+	case r.Assigned.Home.Includes(written):
+		return advise("Leave the group as it is: %s. Only if you mean to replace its progress there: %s", r.Describe(in.flow), fix)
+	case !in.sel.Reverse && r.MayBelongOnTarget():
+		return advise("The group may have moved to %s, so first %s. Go on only if that is %s. %s",
+			in.to.Alias, r.HowToAssign(), in.from.Alias, fix)
+	}
+	return fix
+}
+
+func (i incompatibleTypes) describe(d *Draft) message {
+	g := i.group
+	return message{
+		code: codes.RefusedGroupType,
+		reason: fmt.Sprintf("group %s is a %s group on %s, but group %s is a %s group on %s, and these types cannot be converted",
+			g.Group, g.Type, d.from.Alias, g.TargetGroup, g.TargetType, d.to.Alias),
+		fix: advise("give the application a different group id there (%s %s=NEW), "+
+			"or delete the group on %s while it is empty, then plan again", option.GroupMap, g.Group, d.to.Alias),
+	}
+}
+
+func (u unaskedStreams) describe(d *Draft) message {
+	return message{
+		code:   codes.RefusedGroupType,
+		reason: fmt.Sprintf("group %s is a streams group on %s", u.group.TargetGroup, d.to.Alias),
+		fix:    advise("streams groups are changed only with %s", option.IncludeStreams),
+	}
+}
+
+func (o oldBrokers) describe(d *Draft) message {
+	effect := "brokers before 4.2 report success when a share group's offsets are set, but change nothing"
+	if o.kind == kafka.TypeStreams {
+		effect = "before 4.2, a group created there by setting offsets prevents the streams application from joining"
+	}
+	return message{
+		code:   codes.RefusedGroupType,
+		reason: fmt.Sprintf("%s runs Kafka %s, and %s", d.to.Alias, d.to.Version.OrZero(), effect),
+		fix: advise("upgrade the brokers of %s to 4.2 or later, or let the application start there from its own offset reset policy",
+			d.to.Alias),
+	}
+}
+
+func (u unknownBrokers) describe(d *Draft) message {
+	what := fmt.Sprintf("the Kafka version of %s, and so whether it can set offsets for a %s group", d.to.Alias, u.kind)
+	return cannotDetermine(codes.RefusedGroupType, what, u.reason)
+}
+
+func (c partitionCollision) describe(d *Draft) message {
+	first, second := c.first.row, c.second.row
+	return message{
+		code: codes.Untranslatable,
+		slug: slugs.TwoInOne,
+		reason: fmt.Sprintf("the offsets of group %s in %s and in %s both map to %s on %s",
+			c.first.groupID(), first.SourcePartition(), second.SourcePartition(), first.TargetPartition(), d.to.Alias),
+		fix: advise("correct %s, or use %s to select only one of the topics", option.TopicMap, option.Topic),
+	}
+}
+
+func (c groupCollision) describe(d *Draft) message {
+	names := strings.Join(slices.Sorted(slices.Values(c.groups)), " and ")
+	return message{
+		code:   codes.Untranslatable,
+		slug:   slugs.TwoInOne,
+		reason: fmt.Sprintf("groups %s of %s would both be written to group %s on %s", names, d.from.Alias, c.target, d.to.Alias),
+		fix:    advise("map one to a different id with %s, or select only one with %s", option.GroupMap, option.Group),
+	}
+}
+
+const shareGroupRemark = "share group: acknowledged records after the first unacknowledged one, and rejected records, " +
+	"are delivered again; delivery counts restart at 1, and delivery order is not preserved; " +
+	"a rollback restores only start offsets, not acknowledgements"
+
+func (in *inputs) stillConsumingRemark() string {
+	return fmt.Sprintf("it is still consuming on %s, so these offsets fall behind: before a failover, stop its consumers "+
+		"and translate again. A plan saved with --plan-out is a backup, because Kafka can expire a group's "+
+		"old offsets once the group is empty", in.from.Alias)
+}
+
+func (in *inputs) offsetExpiryRemark(target *snapshot.Group) string {
+	since := ""
+	if target.StateSince > 0 {
+		since = fmt.Sprintf(" (for %s now)", finding.FormatAge(in.now-target.StateSince))
+	}
+	return fmt.Sprintf("the group once had members on %s and is empty%s: its offset retention period runs from when it became "+
+		"empty, and a commit does not extend it; --keep 30d gives the offsets their own retention period", in.to.Alias, since)
+}
+
+func (in *inputs) sameNameRemark(topic string) string {
+	return fmt.Sprintf("%s has the same name on both clusters: records produced to it on %s are on %s only if they were replicated "+
+		"back; this is checked around the committed offsets and at the log end, not in between", topic, in.from.Alias, in.to.Alias)
+}
+
+func (in *inputs) notAdvancedRemark() string {
+	return fmt.Sprintf("it may live on %s, so its offsets there are not advanced, which could undo a rewind. "+
+		"If it lived on %s, declare that under homes: in .mm2doctor.yaml for fewer duplicates", in.to.Alias, in.from.Alias)
+}
+
+func repartitionedRemark(topic string) string {
+	return fmt.Sprintf("partitions of %s without a committed offset count as unconsumed: "+
+		"their records may be in any partition of the target topic", topic)
+}
+
+func (in *inputs) streamsRemark(keepsTopicNames bool) string {
+	return "this is a Kafka Streams application: " + in.describeStreamsState(keepsTopicNames)
+}
+
+func (in *inputs) describeStreamsState(keepsTopicNames bool) string {
+	if keepsTopicNames {
+		return fmt.Sprintf("it restores its state from the changelog topics of the same name on %s, "+
+			"which may be ahead of or behind these offsets", in.to.Alias)
+	}
+	return fmt.Sprintf("its changelog topics have different names on %s, so it does not restore its state from them", in.to.Alias)
+}

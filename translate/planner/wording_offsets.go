@@ -1,0 +1,309 @@
+package planner
+
+import (
+	"cmp"
+	"fmt"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/finding/option"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/translate/exactness"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
+)
+
+// This file words the problems of a group's offset in one partition.
+
+// describeRow words a row's problem. If the read budget ran out, it advises a larger one first, since that causes no
+// duplicates.
+func (d *Draft) describeRow(x *rowDraft) message {
+	m := x.problem.describe(d)
+	if x.isOverBudget {
+		m.fix = advise("the read budget ran out before this offset was found: raise %s and plan again. Otherwise: %s",
+			option.ReadBudget, m.fix)
+	}
+	return m
+}
+
+func (p positionBeyondLog) describe(d *Draft) message {
+	r := p.row
+	return message{
+		code: codes.Untranslatable,
+		reason: fmt.Sprintf("%s ends at %d on %s, below the given offset %d",
+			r.SourcePartition(), r.SourceEnd, d.from.Alias, r.SourceCommit.Offset),
+		fix: advise("specify the offset of the next record to consume on %s", d.from.Alias),
+	}
+}
+
+func (u untranslatable) describe(*Draft) message {
+	return message{
+		code:   codes.Untranslatable,
+		reason: fmt.Sprintf("the offset in %s cannot be translated to %s: %s", u.row.SourcePartition(), u.row.TargetPartition(), u.why),
+		fix: advise("Choose a start with %s. Its value earliest reads the whole partition again, latest and "+
+			"timestamp:TIME skip all earlier records, and leave sets no offset, so that auto.offset.reset applies", option.Fallback),
+	}
+}
+
+func (u unreadTranslation) describe(d *Draft) message {
+	what := fmt.Sprintf("the location of the unconsumed records of %s on %s", u.row.Topic, d.to.Alias)
+	if commit := u.row.SourceCommit; commit != nil {
+		what = fmt.Sprintf("the translation of offset %d of %s to %s", commit.Offset, u.row.SourcePartition(), d.to.Alias)
+	}
+	return cannotDetermine(codes.Untranslatable, what, failedBecause(u.failure))
+}
+
+func (u unreadTimestamp) describe(d *Draft) message {
+	timestamp, _ := d.sel.Options.Fallback.Timestamp()
+	what := fmt.Sprintf("the first offset of %s at or after %s", u.row.TargetPartition(), formatTime(timestamp))
+	return cannotDetermine(codes.Untranslatable, what, failedBecause(cmp.Or(u.failure, "no response")))
+}
+
+func (n notReplicatedBack) describe(d *Draft) message {
+	records := fmt.Sprintf("%s of %s on %s", count(n.found.Unreplicated, "record"), n.row.SourcePartition(), d.from.Alias)
+	lack := fmt.Sprintf("group %s has consumed %s that are not on %s", n.groupID(), records, d.to.Alias)
+	if n.Syncs.IsFailback {
+		lack = fmt.Sprintf("%s, whether or not group %s has consumed them, are not on %s", records, n.groupID(), d.to.Alias)
+	}
+	return message{
+		code:   codes.Untranslatable,
+		slug:   slugs.NotReplicatedBack,
+		reason: lack + ": " + n.found.Reason,
+		fix: advise("wait until they are replicated back, then plan again; "+
+			"records produced on %s to a topic that no flow replicates back will never arrive", d.from.Alias),
+	}
+}
+
+func (m mayBeMisplaced) describe(*Draft) message {
+	return message{
+		code:   codes.Untranslatable,
+		slug:   slugs.RecordsMayHaveMoved,
+		reason: fmt.Sprintf("%s: %s", m.row.SourcePartition(), m.evidence),
+		fix: advise("if mm2doctor compare finds no moved records, %s accepts the offsets that were found; "+
+			"%s earliest reprocesses the whole partition", option.AllowSkip, option.Fallback),
+	}
+}
+
+func (m misplacedSibling) describe(*Draft) message {
+	return message{
+		code:   codes.Untranslatable,
+		slug:   slugs.RecordsMoved,
+		topics: []string{m.row.Topic},
+		reason: fmt.Sprintf("unconsumed records of %s were replicated to a different partition, and may be skipped in %s",
+			m.row.Topic, m.row.TargetPartition()),
+		fix: advise("migrate the group with mm2doctor translate, which translates all partitions together"),
+	}
+}
+
+func (e mayBeExtrapolated) describe(d *Draft) message {
+	m := message{
+		code: codes.PlanWouldSkip,
+		reason: fmt.Sprintf("only MirrorMaker 2's own translated offset %d is available for %s, and it may skip records: ",
+			e.offset, e.row.TargetPartition()),
+		fix: advise("%s earliest makes the groups consume everything again, and skips nothing. To accept the risk "+
+			"of skipped records instead, add %s", option.Fallback, option.AllowSkip),
+	}
+	if d.sel.Options.RequireProof {
+		m.fix.text += " and omit --require-proof"
+	}
+	const causes = "either version 3.4.0 or earlier wrote that offset, or the target topic has since been recreated"
+	switch e.sign {
+	case offsetBeyondLogEnd:
+		m.reason += fmt.Sprintf("it is beyond the target's log end offset %d; %s", e.row.TargetLogEnd, causes)
+	case otherOffsetBeyondLogEnd:
+		other := d.newestOvershoot()
+		m.reason += fmt.Sprintf("another checkpoint has offset %d for %s-%d, whose log end offset is %d; %s",
+			other.checkpoint.Downstream, other.checkpoint.Topic, other.checkpoint.Partition, other.end, causes)
+	case oldRelease:
+		m.reason += "versions up to 3.4.0 extrapolate offsets"
+	case writtenBeforeUpgrade:
+		m.reason += "it is no newer than checkpoints that version 3.4.0 or earlier has extrapolated"
+	case unknownRelease:
+		m.reason = "the MirrorMaker 2 version is unknown, and checkpoints from version 3.4.0 or earlier can make a " +
+			"group skip records. The plan has no other way to translate the offsets"
+		m.fix = advise("Add %s with your MirrorMaker 2 version, such as 3.9.1. If you do not know the version, %s", option.MM2Version, m.fix)
+	}
+	return m
+}
+
+// describe advises a value of --max-duplicates that covers all rows, since only the first row's fix may be shown.
+func (c costlyOffset) describe(d *Draft) message {
+	r, safe := c.row, *c.row.TargetOffset
+	reason, accept := r.DescribeObstacle(safe), advise("%s %d", option.MaxDuplicates, d.mostDuplicates)
+	if c.isRewind() {
+		reason += fmt.Sprintf(". The group is already at offset %d there", r.CurrentCommit.Offset)
+		accept = advise("%s %s", accept, option.AllowRewind)
+	}
+	if r.Obstacle.Duplicates.Max < d.mostDuplicates {
+		accept.text += " covers the costliest offset of the plan, and"
+	}
+	return message{
+		code:   codes.PlanWouldSkip,
+		slug:   slugs.SafeOffsetCostly,
+		topics: []string{r.TargetTopic},
+		reason: reason,
+		fix: advise("%s accepts offset %d%s; %s accepts offset %d%s",
+			accept, safe, c.owner.replayWarning(), option.AllowSkip, r.Obstacle.Proposed, adviseIgnoringTargetOnly(r)),
+	}
+}
+
+func adviseIgnoringTargetOnly(r *plan.Row) advice {
+	if r.Obstacle.Kind != proof.Unaccounted {
+		return advice{}
+	}
+	return advice{r.IgnoreTargetOnlyHint(), []option.Option{option.IgnoreTargetOnly}}
+}
+
+func (n notProved) describe(*Draft) message {
+	r, lack := n.row, "is not verified"
+	if r.Level == proof.Assumed {
+		lack = "skips nothing only if " + plan.SummarizeAssumptions(r.Assumptions) + plan.FormatAssumedRange(r.Grade)
+	}
+	return message{
+		code:   codes.PlanWouldSkip,
+		slug:   slugs.NotProved,
+		reason: fmt.Sprintf("--require-proof: offset %d of %s %s", *r.TargetOffset, r.TargetPartition(), lack),
+		fix:    n.advice(),
+	}
+}
+
+func (n notProved) advice() advice {
+	r, command := n.row, "translate --fallback earliest"
+	if r.CurrentCommit != nil {
+		command += " --allow-rewind"
+	}
+	reprocess := advise("%s uses the log start offset instead (0 skipped, up to %d duplicates%s); "+
+		"without --require-proof the offset is accepted", command, r.TargetLogEnd-r.TargetLogStart, n.owner.replayWarning())
+	const aboutUnreadRecords = proof.AssumeOnlyReplicas | proof.AssumeSurplusIsRepeat | proof.AssumeInOrder
+	switch {
+	case n.override != nil:
+		return advise("offsets from a file are never verified: omit --from-file or --require-proof")
+	case plan.IsUnknowable(r.Grade):
+		return advise("%s; or %s", advice{plan.AcceptOriginsDeletedHint, []option.Option{option.Accept}}, reprocess)
+	case r.Basis == plan.ByRecords && r.Assumptions&aboutUnreadRecords != 0:
+		return advise("raise %s until the whole partition is compared; or %s", option.ReadBudget, reprocess)
+	}
+	return reprocess
+}
+
+func (w wouldSkip) describe(d *Draft) message {
+	r := w.row
+	records := count(r.Skipped, "record")
+	if r.Unknown["skipped"] != "" {
+		records = "up to " + records
+	}
+	fix := advise("specify a lower offset, or use %s", option.AllowSkip)
+	if w.override != nil {
+		fix = advise("offsets in the file are not translated: if they are offsets on %s, pass them with %s; otherwise %s",
+			d.from.Alias, option.Position, fix)
+	}
+	return message{
+		code: codes.PlanWouldSkip,
+		reason: fmt.Sprintf("group %s would skip %s of %s by starting at offset %d (%s)",
+			w.owner.group.TargetGroup, records, r.TargetPartition(), *r.TargetOffset, r.Basis.Label()),
+		fix: fix,
+	}
+}
+
+func (w wouldRewind) describe(d *Draft) message {
+	r, current := w.row, w.row.CurrentCommit.Offset
+	reason := fmt.Sprintf("the plan would rewind group %s in %s from offset %d to %d. The group would then consume %s that it "+
+		"may have processed already", w.owner.group.TargetGroup, r.TargetPartition(), current, *r.TargetOffset, w.recordsBetween())
+	if current > r.TargetLogEnd {
+		reason += fmt.Sprintf(". The current offset %d cannot be right, because the partition's log end offset is %d", current, r.TargetLogEnd)
+	}
+	fix := w.advice(d)
+	if w.needsMM2Version {
+		fix = advise("%d is MirrorMaker 2's own checkpoint, and the version that wrote it is unknown: specify it (%s 3.9.1), "+
+			"because from 3.4.1 on a checkpoint is used as a lower bound unless the logs contradict it; %s", current, option.MM2Version, fix)
+	}
+	isLowerBound := r.Basis == plan.ByFallback || r.Bound != nil && r.Bound[0] < r.Bound[1]
+	if isLowerBound && w.override == nil {
+		fix.text += fmt.Sprintf(". %d is only a lower bound: rewinding causes %d to %d duplicates in this partition%s",
+			*r.TargetOffset, r.Duplicates, r.MaxDuplicates, w.owner.replayWarning())
+	}
+	if w.mayBeOfConsumer || residence.HasAssignments(d.flow) {
+		fix = d.withHomeFirst(w.owner, fix)
+	}
+	return message{code: codes.PlanWouldRewind, reason: reason, fix: fix}
+}
+
+func (w wouldRewind) advice(d *Draft) advice {
+	switch r := w.row; w.current {
+	case commitBeyondOldEpoch:
+		return advise("add %s if the source log was truncated, or %s %s if it was not; see the warning",
+			option.AllowRewind, option.Accept, plan.AcceptStaleEpoch)
+	case standbyCommit:
+		return advise("Add %s. The group has had no members on %s, so its offset there comes from follow or MirrorMaker 2, "+
+			"and cannot be verified without %s. The lower offset only causes duplicates", option.AllowRewind, d.to.Alias, d.from.Alias)
+	case commitWithinBounds:
+		return advise("%d may be correct: the translated offset is between %d and %d. Keep it if translate, follow or a "+
+			"consumer on %s committed it; to be sure that nothing is skipped, use %s",
+			r.CurrentCommit.Offset, *r.TargetOffset, r.Bound[1], d.to.Alias, option.AllowRewind)
+	}
+	return advise("If the group has failed over and really processed these records on %s, do not rewind it. "+
+		"Add %s if a failover drill or MirrorMaker 2 committed a wrong offset, or if the group was rewound on %s. "+
+		"If the current offset is wrong and you keep it, the group skips %s in this partition alone. Other groups are not affected",
+		d.to.Alias, option.AllowRewind, d.from.Alias, w.recordsBetween())
+}
+
+func (w wouldRewind) recordsBetween() string {
+	r := w.row
+	if now := r.CurrentImpact; now != nil && now.IsExact && r.Verdict == exactness.Exact {
+		return count(max(0, now.Skipped-r.Skipped)+max(0, r.Duplicates-now.Duplicates), "record")
+	}
+	return "up to " + count(w.rewindDistance(), "record")
+}
+
+// replayWarning returns a clause, to append to a message about duplicates, on their effect on a Kafka Streams
+// application. It returns "" for other groups.
+func (g *groupDraft) replayWarning() string {
+	if !g.isStreams {
+		return ""
+	}
+	return ", and Kafka Streams replays its input and repartition topics into the state stores, so that aggregates count records twice"
+}
+
+func (w wouldRedeliver) describe(d *Draft) message {
+	progress, start := *w.shareProgress, *w.row.TargetOffset
+	return message{
+		code: codes.PlanWouldRewind,
+		reason: fmt.Sprintf("share group %s has reached offset %d in %s, and setting its start offset to %d "+
+			"redelivers what it has processed since then, up to %s",
+			w.owner.group.TargetGroup, progress, w.row.TargetPartition(), start, count(progress-start, "record")),
+		fix: advise("if the processing on %s does not count (a drill), use %s; otherwise leave it: other groups are not affected",
+			d.to.Alias, option.AllowRewind),
+	}
+}
+
+func (w wouldAdvanceHome) describe(d *Draft) message {
+	return message{
+		code: codes.PlanWouldSkip,
+		reason: fmt.Sprintf("group %s lives on %s, and its offsets on %s may be left over or those of a drill. With them, "+
+			"it could skip records at its home", w.groupID(), d.to.Alias, d.from.Alias),
+		fix: advise("Leave the group as it is. If it lives on %s, %s. If it has really processed these records there, "+
+			"%s sets the offset", d.from.Alias, residence.Of(d.flow, w.groupID()).HowToAssign(), option.AllowSkip),
+	}
+}
+
+func (x *rowDraft) noteWhyCommittedAgain(standing commitStanding) {
+	switch standing {
+	case wrongStreamTime:
+		x.row.Reason = "the offset is correct, but the stream time committed with it is not"
+	case unprovedEpoch:
+		x.row.Reason = fmt.Sprintf("the offset is correct, but it is not proved that consumers resume there "+
+			"with the committed leader epoch %d", x.row.CurrentCommit.LeaderEpoch)
+	}
+}
+
+func (d *Draft) describeCheckpoint(c *snapshot.Checkpoint) string {
+	return fmt.Sprintf("MirrorMaker 2's checkpoint %d -> %d of group %s, %s old", c.Upstream, c.Downstream, c.Group, d.ageOf(c.Time))
+}
+
+func (d *Draft) describeOwnCheckpoint(r *plan.Row, c *snapshot.Checkpoint) string {
+	if c.Upstream < r.SourceCommit.Offset {
+		return fmt.Sprintf("MirrorMaker 2's last checkpoint, %s old, for an earlier source offset (%d)", d.ageOf(c.Time), c.Upstream)
+	}
+	return fmt.Sprintf("equal to MirrorMaker 2's last checkpoint, %s old", d.ageOf(c.Time))
+}
