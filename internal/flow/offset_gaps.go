@@ -3,6 +3,7 @@ package flow
 import (
 	"strings"
 
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
 	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
@@ -50,20 +51,21 @@ func (g OffsetGap) Size() int64 {
 
 // IsSourceCompacted reports whether the source topic's cleanup.policy includes compact.
 func (row GroupPartition) IsSourceCompacted() tristate.Value {
-	return row.Flow.Src.isCompacted(row.Topic)
+	return row.Flow.Src.IsCompacted(row.Topic)
 }
 
 // IsTargetCompacted reports whether the target topic's cleanup.policy includes compact.
 func (row GroupPartition) IsTargetCompacted() tristate.Value {
-	return row.Flow.Dst.isCompacted(row.TargetTopicName)
+	return row.Flow.Dst.IsCompacted(row.TargetTopicName)
 }
 
-func (c *Cluster) isCompacted(topic string) tristate.Value {
-	e, st := c.TopicSetting(topic, "cleanup.policy").Get()
+// IsCompacted reports whether the topic's cleanup.policy includes compact.
+func (c *Cluster) IsCompacted(topic string) tristate.Value {
+	e, st := c.TopicSetting(topic, KeyCleanupPolicy).Get()
 	if st != snapshot.Known {
 		return tristate.Unknown
 	}
-	return tristate.Of(strings.Contains(e.Value, "compact"))
+	return tristate.Of(kafka.IsCompacted(e.Value))
 }
 
 // HoleExcuse returns why a source offset may have no replica although no record is lost, as far as the settings show.

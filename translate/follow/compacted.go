@@ -1,9 +1,8 @@
 package follow
 
 import (
-	"strings"
-
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/translate/exactness"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/planner"
@@ -12,7 +11,7 @@ import (
 // isCompacted knows only the topics that existed at startup.
 func (c *cluster) isCompacted(topic string) bool {
 	policy := flow.FindConfigEntry(c.topics[topic].Config.OrZero(), "cleanup.policy")
-	return policy != nil && strings.Contains(policy.Value, "compact")
+	return policy != nil && kafka.IsCompacted(policy.Value)
 }
 
 // isNearlyExact reports whether the records were compared, and leave open only a tolerable number of duplicates. No more

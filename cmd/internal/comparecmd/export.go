@@ -12,6 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/cmd/internal/output"
 	"github.com/mm2doctor/mm2doctor/internal/disk"
 	"github.com/mm2doctor/mm2doctor/internal/input"
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -129,7 +130,7 @@ func (o *compareOptions) export(ctx context.Context, report *compare.Report, sou
 	for _, name := range topics {
 		if policy := configs[name].Entries; len(policy) != 1 || policy[0].Value == nil {
 			out.warnings = append(out.warnings, "could not read cleanup.policy of target topic "+name+"; if it is compacted, "+risk)
-		} else if strings.Contains(*policy[0].Value, "compact") {
+		} else if kafka.IsCompacted(*policy[0].Value) {
 			out.warnings = append(out.warnings, "target topic "+name+" is compacted: "+risk)
 		}
 	}

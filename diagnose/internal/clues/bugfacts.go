@@ -127,9 +127,7 @@ func worstTask(f *flow.Flow, connector string) (state, trace bugs.Fact[string]) 
 // KnownBugInputsOf returns the flow-level facts x, extended with this group partition's offsets, checkpoint and offset syncs.
 func KnownBugInputsOf(row flow.GroupPartition, x bugs.FlowFacts) bugs.FlowFacts {
 	x.Topic = bugs.Known(row.Topic)
-	if policy, st := row.Flow.Src.TopicSetting(row.Topic, "cleanup.policy").Get(); st == snapshot.Known {
-		x.Compacted = tristate.Of(strings.Contains(policy.Value, "compact"))
-	}
+	x.Compacted = row.IsSourceCompacted()
 	x.PassesFilters = factToTristate(row.PassesCheckpointFilters())
 	x.Committed, x.TargetCommitted = asBugFact(row.SourceOffset()), asBugFact(row.TargetOffset())
 	c := row.Checkpoint()

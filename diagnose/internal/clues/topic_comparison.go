@@ -8,6 +8,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -200,7 +201,7 @@ func (s TopicSettings) limit(key string) (n int64, ok bool) {
 }
 
 func (s TopicSettings) compacts() bool {
-	return strings.Contains(s.value(flow.KeyCleanupPolicy), "compact")
+	return kafka.IsCompacted(s.value(flow.KeyCleanupPolicy))
 }
 func (s TopicSettings) deletes() bool {
 	return strings.Contains(s.value(flow.KeyCleanupPolicy), "delete")

@@ -2,7 +2,6 @@ package offsetbounds
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
@@ -80,9 +79,8 @@ func CurrentSyncs(ps *snapshot.PartitionSyncs, ends ranges.LogEnds) []syncstore.
 // setting, such as cleanup.policy, counts as off; package account then has to infer its effect from the logs.
 func describeLogs(row flow.GroupPartition, source, target proof.Range, syncs []syncstore.Sync) account.Partitions {
 	f := row.Flow
-	policy := f.Dst.TopicSetting(row.TargetTopicName, "cleanup.policy").ValueOr(snapshot.ConfigEntry{})
 	p := account.Partitions{Source: account.Log{Range: source}, Target: account.Log{Range: target},
-		IsCompacted:  row.IsSourceCompacted() == tristate.Yes || strings.Contains(policy.Value, "compact"),
+		IsCompacted:  row.IsSourceCompacted() == tristate.Yes || row.IsTargetCompacted() == tristate.Yes,
 		HasMarkers:   f.IsKnownToUseExactlyOnce(),
 		MayHaveHoles: f.HasTransforms() || f.ToleratesErrors()}
 	for _, s := range syncs {

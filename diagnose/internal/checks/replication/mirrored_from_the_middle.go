@@ -12,6 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -99,7 +100,7 @@ func isSourceCompacted(row flow.GroupPartition) snapshot.Fact[bool] {
 	if policy.Unknown() {
 		return snapshot.UnknownFact[bool](policy.Reason())
 	}
-	return snapshot.KnownFact(strings.Contains(policy.OrZero().Value, "compact"))
+	return snapshot.KnownFact(kafka.IsCompacted(policy.OrZero().Value))
 }
 
 // lateStartUnknownReason returns a reason if the source's log start offset or cleanup.policy is needed but unknown.
