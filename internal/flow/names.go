@@ -19,8 +19,7 @@ func (f *Flow) EffectiveReplicationPolicy() mm2.Policy {
 
 // TargetTopicName returns the target topic name for a source topic, or the source name if the replication policy yields none.
 func (f *Flow) TargetTopicName(topic string) string {
-	name, _ := f.EffectiveReplicationPolicy().FormatRemoteTopic(f.Source, topic)
-	return cmp.Or(name, topic)
+	return f.EffectiveReplicationPolicy().TargetTopicName(f.Source, topic)
 }
 
 // SourceTopicOf returns the source topic name for a target topic, and false if this flow does not produce such a name.

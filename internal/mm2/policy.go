@@ -98,6 +98,12 @@ func (p Policy) FormatRemoteTopic(source, topic string) (name string, known bool
 	return "", false
 }
 
+// TargetTopicName is like FormatRemoteTopic, but assumes that an unknown naming rule keeps the name.
+func (p Policy) TargetTopicName(source, topic string) string {
+	name, _ := p.FormatRemoteTopic(source, topic)
+	return cmp.Or(name, topic)
+}
+
 // isNamedLikeHeartbeats reports whether IdentityReplicationPolicy takes the topic for a heartbeats topic, and so adds the source alias to its name.
 // This also affects user topics such as "device-heartbeats".
 func isNamedLikeHeartbeats(topic string) bool { return strings.HasSuffix(topic, HeartbeatsTopic) }

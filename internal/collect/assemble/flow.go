@@ -48,8 +48,7 @@ func (f *flowBuilder) fill(s *snapshot.Snapshot) {
 }
 
 func (f *flowBuilder) targetTopic(topic string) string {
-	name, _ := f.ReplicationPolicy(f.version).FormatRemoteTopic(f.Source, topic)
-	return cmp.Or(name, topic)
+	return f.ReplicationPolicy(f.version).TargetTopicName(f.Source, topic)
 }
 
 // consumerOutput returns the most complete kafka-console-consumer dump of topic. If a dump's command line names no topic, the fits
