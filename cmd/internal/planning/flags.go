@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/mm2doctor/mm2doctor/cmd/internal/cli"
 	"github.com/mm2doctor/mm2doctor/cmd/internal/cmdline"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -82,7 +83,7 @@ func (o *Options) PlanFlags() cmdline.FlagTable {
 		{
 			Name:  "max-duplicates",
 			Value: cmdline.CountValue(&o.PlanOptions.MaxDuplicates),
-			Usage: "duplicates allowed per partition in order to skip no record, 1 or more (default 1000)",
+			Usage: cli.MaxDuplicatesUsage("in order to skip no record, 1 or more"),
 		},
 		{
 			Name:  "ignore-target-only",
