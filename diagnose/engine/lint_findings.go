@@ -2,6 +2,7 @@ package engine
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -9,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/checks/replication"
 	"github.com/mm2doctor/mm2doctor/diagnose/lint"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
+	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
@@ -277,7 +279,7 @@ func withRestartStep(fixes []finding.Fix, f *flow.Flow) []finding.Fix {
 			out[i].Text = strings.TrimSpace(repair.RestartWarning(f) + " " + out[i].Text)
 			written := slices.Clone(out[i].Steps[0].Properties)
 			for k := range written {
-				written[k].Value = repair.EscapePropertyValue(written[k].Value)
+				written[k].Value = confdoc.EscapePropertyValue(fmt.Sprint(written[k].Value))
 			}
 			out[i].Steps[0].Properties = written
 		}

@@ -47,7 +47,7 @@ func (d dedicated) set(changes []settingChange) action {
 		edit.Text, prefix = "set "+settingNames(edits)+" for the worker of all flows into "+d.Target, d.Target
 	}
 	for _, change := range onePerName(edits) {
-		line := snapshot.NameValue{Name: prefix + "." + change.name, Value: EscapePropertyValue(change.value)}
+		line := snapshot.NameValue{Name: prefix + "." + change.name, Value: confdoc.EscapePropertyValue(change.value)}
 		edit.Properties = append(edit.Properties, line)
 	}
 	a.instructions = []finding.FixStep{edit}
@@ -167,4 +167,3 @@ func WaitForNewSettings(steps ...Step) []Step {
 }
 
 func PropertiesFilePath(f *flow.Flow) string { return cmp.Or(f.File, "mm2.properties") }
-func EscapePropertyValue(value any) string   { return confdoc.EscapePropertyValue(fmt.Sprint(value)) }

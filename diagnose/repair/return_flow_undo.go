@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
@@ -94,11 +95,12 @@ func (r *ReturnFlow) undoInPropertiesFile(restoreAll string) string {
 	}
 	var edits []string
 	if onlyExcluded := without(r.Missing, added); len(onlyExcluded) > 0 {
-		edits = append(edits, fmt.Sprintf("add %s to %s.topics.exclude", EscapePropertyValue(patternList(onlyExcluded)), r.Flow.Name()))
+		patterns := confdoc.EscapePropertyValue(patternList(onlyExcluded))
+		edits = append(edits, fmt.Sprintf("add %s to %s.topics.exclude", patterns, r.Flow.Name()))
 	}
 	if len(added) > 0 {
 		edits = append(edits, fmt.Sprintf("remove %s from %s.topics, and keep its other entries. Only if none is left: %s",
-			EscapePropertyValue(patternList(added)), r.Flow.Name(), ifEmpty))
+			confdoc.EscapePropertyValue(patternList(added)), r.Flow.Name(), ifEmpty))
 	}
 	return strings.Join(edits, "; ")
 }
