@@ -25,7 +25,7 @@ func TestEveryWordOnAScreenIsDefined(t *testing.T) {
 		"diagnose/render/*.go":               label,
 		"translate/render/*.go":              label,
 		"translate/*/render/*.go":            label,
-		"diagnose/lint/suppress/settings.go": `case "(\w+)"`,
+		"internal/settingsfile/*.go":         `case "(\w+)"`,
 	} {
 		words := wordsInSource(t, files, regexp.MustCompile(pattern))
 		if len(words) == 0 {

@@ -7,11 +7,11 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/mm2doctor/mm2doctor/diagnose/lint/suppress"
 	"github.com/mm2doctor/mm2doctor/internal/input"
 	"github.com/mm2doctor/mm2doctor/internal/kube"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/secret"
+	"github.com/mm2doctor/mm2doctor/internal/settingsfile"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/cutover"
 	"github.com/mm2doctor/mm2doctor/translate/operations"
@@ -75,7 +75,7 @@ func mayNameClusters(file string) bool {
 	return !operations.IsProofFile(file) && !input.IsLogFile(file)
 }
 
-func (o *CommonOptions) takeInputsFrom(settings *suppress.ProjectConfig) error {
+func (o *CommonOptions) takeInputsFrom(settings *settingsfile.Settings) error {
 	d := settings.Deployment
 	if err := o.takeKubernetesScope(settings); err != nil {
 		return err
@@ -125,7 +125,7 @@ func (o *CommonOptions) takeWaves(dir string) {
 
 // takeKubernetesScope refuses flags that lead to another resource than the settings do, since the client files and the
 // history would then be those of other clusters.
-func (o *CommonOptions) takeKubernetesScope(settings *suppress.ProjectConfig) error {
+func (o *CommonOptions) takeKubernetesScope(settings *settingsfile.Settings) error {
 	take := func(flag string, given *string, configured string) error {
 		if *given != "" && configured != "" && *given != configured {
 			return problem.Usagef("--%s %s: %s says %q; omit the flag, or name the resource too: kmm2/NAME",

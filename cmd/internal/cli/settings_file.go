@@ -12,22 +12,22 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/lint"
-	"github.com/mm2doctor/mm2doctor/diagnose/lint/suppress"
 	"github.com/mm2doctor/mm2doctor/internal/limit"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/session"
+	"github.com/mm2doctor/mm2doctor/internal/settingsfile"
 )
 
 // SettingsFile is the default of --settings: the file that names a deployment, and has its accepted findings.
 const SettingsFile = ".mm2doctor.yaml"
 
 // ReadSettings reads the given settings file, or .mm2doctor.yaml by default. It returns nil if the default file does not exist.
-func ReadSettings(given string) (*suppress.ProjectConfig, error) {
+func ReadSettings(given string) (*settingsfile.Settings, error) {
 	name := cmp.Or(given, SettingsFile)
 	b, err := limit.Credentials.ReadFile(name)
 	switch {
 	case err == nil:
-		s, err := suppress.ParseProjectConfig(name, b)
+		s, err := settingsfile.Parse(name, b)
 		if err != nil {
 			return nil, problem.Usagef("%v", err)
 		}
@@ -47,7 +47,7 @@ func NoteMisnamedSettings(stderr io.Writer) {
 }
 
 // Expectations returns the expect section of the settings file, and prints a warning for each entry that was not understood.
-func Expectations(s *suppress.ProjectConfig, stderr io.Writer) lint.Expectations {
+func Expectations(s *settingsfile.Settings, stderr io.Writer) lint.Expectations {
 	for _, note := range s.Warnings {
 		fmt.Fprintln(stderr, note)
 	}
@@ -55,7 +55,7 @@ func Expectations(s *suppress.ProjectConfig, stderr io.Writer) lint.Expectations
 }
 
 // pathInSettings resolves a path that the settings file names.
-func pathInSettings(s *suppress.ProjectConfig, path string) string {
+func pathInSettings(s *settingsfile.Settings, path string) string {
 	if path == "" || filepath.IsAbs(path) {
 		return path
 	}

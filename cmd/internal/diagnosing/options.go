@@ -37,7 +37,7 @@ func (o *Options) applySettings(opts *engine.Options) error {
 	for _, name := range o.Files {
 		x.Sources = append(x.Sources, suppress.LintedFile{Name: name, Path: output.RelativePath(filepath.Dir(o.SettingsPath()), name)})
 	}
-	opts.AcceptReason, opts.SeverityOverride = suppress.SuppressionReasonFunc(x), s.SeverityOverrideFunc()
+	opts.AcceptReason, opts.SeverityOverride = suppress.SuppressionReasonFunc(x), s.SeverityOverride
 	opts.Expect = cli.Expectations(s, o.Streams.Err)
 	return nil
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
+	"github.com/mm2doctor/mm2doctor/internal/settingsfile"
 )
 
 // comment is a parsed "mm2doctor:ignore" comment and the lines that it covers.
@@ -14,7 +15,7 @@ type comment struct {
 	file         string
 	line, column int // 1-based position of the comment
 	from, to     int // range of covered lines; 0 if none
-	names        []FindingSelector
+	names        []settingsfile.FindingSelector
 	reason       string
 }
 
@@ -66,10 +67,10 @@ func (c *comment) parse(text string) (why string) {
 			if n == "" {
 				continue
 			}
-			if why := FindingSelector(n).invalidReason(); why != "" {
+			if why := settingsfile.FindingSelector(n).InvalidReason(); why != "" {
 				return why
 			}
-			c.names = append(c.names, FindingSelector(n))
+			c.names = append(c.names, settingsfile.FindingSelector(n))
 		}
 		text = strings.TrimSpace(rest)
 		if !open || text == "" {

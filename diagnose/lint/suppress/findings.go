@@ -7,6 +7,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/settingsfile"
 )
 
 // staleFindings returns a finding if the suppression has expired or is unused.
@@ -21,10 +22,10 @@ func (r *rule) staleFindings(o Options) []finding.Finding {
 			"Fix the suppressed findings, or renew the entry with a later date and a reason that still applies. "+
 				"Delete the entry if it no longer matches anything.")}
 	}
-	if r.entry != nil && !r.entry.matchesAnySource(o) {
+	if r.entry != nil && !matchesAnySource(r.entry, o) {
 		return nil // the ignore entry may be needed for a file that was not linted this time
 	}
-	var idle []FindingSelector
+	var idle []settingsfile.FindingSelector
 	for i, s := range r.names {
 		if r.matchCounts[i] == 0 {
 			idle = append(idle, s)
@@ -44,7 +45,7 @@ func (r *rule) staleFindings(o Options) []finding.Finding {
 
 // matchesAnySource reports whether the ignore entry has a path pattern that matches a linted file. Only such an entry can be reported as
 // unused: any other may be needed for files that were not linted this time.
-func (e *IgnoreEntry) matchesAnySource(o Options) bool {
+func matchesAnySource(e *settingsfile.IgnoreEntry, o Options) bool {
 	covered := func(s LintedFile) bool { return matchGlob(e.Path, pathOf(s.Name, o), true) }
 	return e.Path != "" && slices.ContainsFunc(o.Sources, covered)
 }
@@ -76,7 +77,7 @@ func (r *rule) finding(code finding.Code, names, because, consequence, repair st
 	return f
 }
 
-func nameStrings(names []FindingSelector) []string {
+func nameStrings(names []settingsfile.FindingSelector) []string {
 	out := make([]string, len(names))
 	for i, s := range names {
 		out[i] = string(s)

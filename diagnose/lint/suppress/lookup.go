@@ -15,8 +15,3 @@ func SuppressionReasonFunc(o Options) func(*finding.Finding) string {
 		return ""
 	}
 }
-
-// SeverityOverrideFunc returns a function that looks up a finding's severity override in .mm2doctor.yaml, or 0 if there is none.
-func (s *ProjectConfig) SeverityOverrideFunc() func(*finding.Finding) finding.Severity {
-	return s.severity
-}

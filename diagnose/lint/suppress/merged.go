@@ -11,7 +11,7 @@ import (
 func separateMerged(found []finding.Finding, rules []*rule, o Options) (separated []finding.Finding) {
 	isOverruled := func(part finding.Finding) bool {
 		_, suppressed := splitSuppressed(part, rules, o)
-		return len(suppressed) > 0 || o.Settings.severity(&part) != 0
+		return len(suppressed) > 0 || o.Settings.SeverityOverride(&part) != 0
 	}
 	isSwitchedOff := func(part finding.Finding) bool { return finding.IsSwitchedOff(part.Slug) }
 	for _, f := range found {

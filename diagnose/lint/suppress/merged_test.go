@@ -7,6 +7,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/lint"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
+	"github.com/mm2doctor/mm2doctor/internal/settingsfile"
 )
 
 func TestSettingsApplyToMergedAndRenamedFindings(t *testing.T) {
@@ -23,7 +24,7 @@ func TestSettingsApplyToMergedAndRenamedFindings(t *testing.T) {
 		{"a switch", strings.Replace(sound, "offsets", "offests", 1), ignore("MM2D-507"), ""},
 		{"a former code", strings.Replace(sound, "b.boot", "cluster.b.boot", 1), ignore("MM2D-510, MM2D-511"), ""},
 	} {
-		settings, err := ParseProjectConfig("s", []byte(c.settings))
+		settings, err := settingsfile.Parse("s", []byte(c.settings))
 		if err != nil {
 			t.Fatal(err)
 		}

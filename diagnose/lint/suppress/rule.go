@@ -1,53 +1,25 @@
 package suppress
 
 import (
-	"fmt"
 	"path"
-	"strconv"
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/settingsfile"
 )
-
-// FindingSelector selects findings by code (MM2D-301), by code and Kafka bug (MM2D-601/KAFKA-15905), or by slug.
-type FindingSelector string
-
-func (s FindingSelector) invalidReason() string {
-	code, _, _ := strings.Cut(string(s), "/")
-	if number, ok := strings.CutPrefix(strings.ToUpper(code), "MM2D-"); ok {
-		if c, err := strconv.Atoi(number); err == nil && finding.LookupCode(finding.Code(c)) != nil {
-			return ""
-		}
-	} else if finding.LookupSlug(finding.Slug(code)) != nil {
-		return ""
-	}
-	return fmt.Sprintf("%q is neither a code such as MM2D-301 nor a slug (mm2doctor explain --list shows them all)",
-		string(s))
-}
-
-// matches reports whether s selects f. A code alone, such as MM2D-601, also selects MM2D-601/KAFKA-15905 and every slug of that code.
-func (s FindingSelector) matches(f *finding.Finding) bool {
-	name := strings.ToUpper(string(s))
-	return name == strings.ToUpper(f.ID) || name == f.Code.String() || finding.Slug(s) == f.Slug
-}
-
-// matchesFormerly reports whether s selects f by the slug or code that an earlier release gave it.
-func (s FindingSelector) matchesFormerly(f *finding.Finding) bool {
-	return f.FormerSlug != "" && s.matches(&finding.Finding{Slug: f.FormerSlug, Code: finding.LookupSlug(f.FormerSlug).Code})
-}
 
 // rule is a suppression, from either a comment or an entry of .mm2doctor.yaml.
 type rule struct {
-	names              []FindingSelector
+	names              []settingsfile.FindingSelector
 	reason             string
 	location           finding.Subject
 	comment            *comment
-	entry              *IgnoreEntry
+	entry              *settingsfile.IgnoreEntry
 	matchCounts        []int // matchCounts[i] is the number of findings that names[i] matched
 	matchedAfterExpiry bool  // the rule matched a finding, but has expired
 }
 
-func (e *IgnoreEntry) rule() *rule {
+func ruleOfEntry(e *settingsfile.IgnoreEntry) *rule {
 	at := finding.Subject{File: e.File, Line: e.Line, Column: e.Column}
 	return &rule{names: e.Rules, reason: e.Reason, location: at, entry: e, matchCounts: make([]int, len(e.Rules))}
 }
@@ -67,12 +39,12 @@ func (r *rule) covers(f *finding.Finding, at finding.Subject, o Options) bool {
 		if at.File != r.comment.file || at.Line < r.comment.from || at.Line > r.comment.to {
 			return false
 		}
-	} else if !r.entry.covers(f, at, o) {
+	} else if !entryCovers(r.entry, f, at, o) {
 		return false
 	}
 	hit := false
 	for i, s := range r.names {
-		if s.matches(f) || s.matchesFormerly(f) {
+		if s.Matches(f) || s.MatchesFormerly(f) {
 			hit = true
 			r.matchCounts[i]++
 		}
@@ -84,7 +56,7 @@ func (r *rule) covers(f *finding.Finding, at finding.Subject, o Options) bool {
 	return hit
 }
 
-func (e *IgnoreEntry) covers(f *finding.Finding, at finding.Subject, o Options) bool {
+func entryCovers(e *settingsfile.IgnoreEntry, f *finding.Finding, at finding.Subject, o Options) bool {
 	if e.Path != "" && (at.File == "" || !matchGlob(e.Path, pathOf(at.File, o), true)) {
 		return false
 	}
@@ -95,7 +67,7 @@ func (e *IgnoreEntry) covers(f *finding.Finding, at finding.Subject, o Options) 
 }
 
 // isGlobal reports whether the entry applies to every file and key.
-func (e *IgnoreEntry) isGlobal() bool { return e.Path == "" && e.Key == "" }
+func isGlobal(e *settingsfile.IgnoreEntry) bool { return e.Path == "" && e.Key == "" }
 
 // normalizeFlow converts the flow name a:b to a->b.
 func normalizeFlow(flow string) string {

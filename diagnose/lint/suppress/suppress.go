@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/settingsfile"
 )
 
 // LintedFile is a configuration file, whose comments may suppress findings.
@@ -18,10 +19,10 @@ type LintedFile struct {
 
 type Options struct {
 	Sources        []LintedFile
-	Settings       *ProjectConfig   // nil if there is no .mm2doctor.yaml
-	Today          string           // YYYY-MM-DD in UTC; if empty, nothing expires
-	MinSeverity    finding.Severity // findings below this severity are dropped; 0 keeps all
-	SortByLocation bool             // sort findings by file and line instead of by severity
+	Settings       *settingsfile.Settings // nil if there is no .mm2doctor.yaml
+	Today          string                 // YYYY-MM-DD in UTC; if empty, nothing expires
+	MinSeverity    finding.Severity       // findings below this severity are dropped; 0 keeps all
+	SortByLocation bool                   // sort findings by file and line instead of by severity
 }
 
 // SuppressedFinding is a finding that was suppressed at some or all of its locations.
@@ -55,7 +56,7 @@ func FilterFindings(found []finding.Finding, o Options) Result {
 	}
 	for i := range out.Findings {
 		f := &out.Findings[i]
-		f.Severity = cmp.Or(o.Settings.severity(f), f.Severity)
+		f.Severity = cmp.Or(o.Settings.SeverityOverride(f), f.Severity)
 	}
 	slices.SortStableFunc(out.Findings, func(a, b finding.Finding) int {
 		if !o.SortByLocation {
@@ -78,7 +79,7 @@ func (o *Options) rules() (rules []*rule, broken []finding.Finding) {
 	}
 	if o.Settings != nil {
 		for i := range o.Settings.Ignore {
-			rules = append(rules, o.Settings.Ignore[i].rule())
+			rules = append(rules, ruleOfEntry(&o.Settings.Ignore[i]))
 		}
 	}
 	return rules, broken
@@ -122,7 +123,7 @@ func splitSuppressed(f finding.Finding, rules []*rule, o Options) (*finding.Find
 	}
 	// beyond counts the locations omitted from a truncated f.Subjects. Only an ignore entry with no path or key can suppress them.
 	beyond := max(f.SubjectCount-len(places), 0)
-	if len(stay) == 0 && len(by) == 1 && by[0].entry != nil && by[0].entry.isGlobal() {
+	if len(stay) == 0 && len(by) == 1 && by[0].entry != nil && isGlobal(by[0].entry) {
 		beyond = 0
 	}
 	if len(stay) == 0 && beyond == 0 {

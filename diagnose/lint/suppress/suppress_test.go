@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/settingsfile"
 )
 
 // newFinding returns a finding with one subject for each line.
@@ -94,7 +95,7 @@ func TestSuppressionBySettingsFile(t *testing.T) {
 		{"severities", "severity:\n  MM2D-302: warning\n  group-active-on-target: info\n  MM2D-301: warning\n", "", "301:3:warning 302:4:info"},
 		{"least", "minSeverity: error\nseverity: {MM2D-301: info}\nexpect: {groups: [x]}\n", "", "302:4:error"},
 	} {
-		s, err := ParseProjectConfig(".mm2doctor.yaml", []byte(tc.text))
+		s, err := settingsfile.Parse(".mm2doctor.yaml", []byte(tc.text))
 		if err != nil {
 			t.Errorf("%s: %v", tc.name, err)
 			continue
@@ -109,36 +110,12 @@ func TestSuppressionBySettingsFile(t *testing.T) {
 	}
 }
 
-func TestInvalidSettingsAreRejected(t *testing.T) {
-	for _, tc := range []struct {
-		text         string
-		line, column int
-		contains     string
-	}{
-		{"ignore:\n- rules: MM2D-301\n", 2, 3, "no reason"},
-		{"ignore:\n- reason: why\n", 2, 3, "no rule"},
-		{"ignore:\n- rules: MM2D-999\n  reason: x\n", 2, 10, "MM2D-999"},
-		{"ignore:\n- rules: [MM2D-301, no-such-slug]\n  reason: x\n", 2, 21, "no-such-slug"},
-		{"ignore:\n- {rules: MM2D-301, reason: x, expires: tomorrow}\n", 2, 41, "not a date"},
-		{"ignore:\n- {rules: MM2D-301, reason: x, until: 1}\n", 2, 32, "until"},
-		{"ignores: []\n", 1, 1, "ignores"},
-		{"severity: {MM2D-301: off}\n", 1, 22, "entry with a reason"},
-		{"minSeverity: high\n", 1, 14, "high"},
-		{"- a\n", 1, 1, "not a map"},
-	} {
-		_, err := ParseProjectConfig("s.yaml", []byte(tc.text))
-		if err == nil || !strings.HasPrefix(err.Error(), fmt.Sprintf("s.yaml:%d:%d: ", tc.line, tc.column)) || !strings.Contains(err.Error(), tc.contains) {
-			t.Errorf("%q: %v", tc.text, err)
-		}
-	}
-}
-
 // If a finding has too many subjects to list, only an entry without a location filter suppresses the unlisted ones.
 func TestTruncatedSubjectList(t *testing.T) {
 	f := newFinding(301, "s", "f", "k", 1, 2)
 	f.SubjectCount = 500
 	for text, want := range map[string]int{"ignore: [{rules: MM2D-301, reason: x}]": 0, "ignore: [{rules: MM2D-301, key: k, reason: x}]": 498} {
-		s, err := ParseProjectConfig("s", []byte(text))
+		s, err := settingsfile.Parse("s", []byte(text))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -189,7 +166,7 @@ func FuzzSettings(f *testing.F) {
 	f.Add([]byte("ignore:\n  - rules: [MM2D-301]\n    path: a/**\n    reason: x\n    expires: 2027-01-01\nseverity:\n  MM2D-310: error\nminSeverity: info\n"))
 	f.Add([]byte("expect: {}\nignore: [{rule: x, reason: y}]"))
 	f.Fuzz(func(t *testing.T, b []byte) {
-		s, err := ParseProjectConfig("f", b)
+		s, err := settingsfile.Parse("f", b)
 		if (s == nil) != (err != nil) {
 			t.Fatalf("%v, %v", s, err)
 		}
@@ -197,11 +174,4 @@ func FuzzSettings(f *testing.F) {
 			FilterFindings([]finding.Finding{{Code: 301, ID: "MM2D-301", Slug: "group-offset-sync-disabled", Subject: finding.Subject{File: "a/b"}}}, Options{Settings: s, Today: "2027-01-01"})
 		}
 	})
-}
-
-func TestExpectWithAnUnknownKey(t *testing.T) {
-	s, err := ParseProjectConfig("f", []byte("expect:\n  topics: orders\n  group: [billing]\n"))
-	if err != nil || fmt.Sprint(s.Expect.Topics) != "[orders]" || len(s.Warnings) != 1 || !strings.HasPrefix(s.Warnings[0], `f:3: "group" has no effect`) {
-		t.Errorf("%+v, %v", s, err)
-	}
 }

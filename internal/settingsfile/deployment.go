@@ -1,4 +1,4 @@
-package suppress
+package settingsfile
 
 import (
 	"fmt"
@@ -7,16 +7,16 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 )
 
-// DeploymentSettings stand for the arguments of a command that is given no configuration and no cluster. Paths are
+// Deployment stands for the arguments of a command that is given no configuration and no cluster. Paths are
 // relative to the directory of the settings file.
-type DeploymentSettings struct {
+type Deployment struct {
 	Inputs             []string          // files, kmm2/NAME and Connect URLs
 	Clients            map[string]string // Kafka client properties files, by cluster alias
 	Waves              string            // the directory of cutover
 	Namespace, Context string            // of kmm2/NAME
 }
 
-func (p settingsParser) parseDeploymentKey(d *DeploymentSettings, f confdoc.Field) (err error) {
+func (p parser) parseDeploymentKey(d *Deployment, f confdoc.Field) (err error) {
 	switch f.Key {
 	case "inputs":
 		d.Inputs, err = p.parseInputs(f)
@@ -34,7 +34,7 @@ func (p settingsParser) parseDeploymentKey(d *DeploymentSettings, f confdoc.Fiel
 	return err
 }
 
-func (p settingsParser) parseInputs(f confdoc.Field) ([]string, error) {
+func (p parser) parseInputs(f confdoc.Field) ([]string, error) {
 	const example = "use a list such as [mm2.properties], [kmm2/NAME] or [http://HOST:8083]"
 	inputs := stringList(f.Value)
 	switch {
@@ -46,7 +46,7 @@ func (p settingsParser) parseInputs(f confdoc.Field) ([]string, error) {
 	return inputs, nil
 }
 
-func (p settingsParser) parseClients(f confdoc.Field) (files map[string]string, err error) {
+func (p parser) parseClients(f confdoc.Field) (files map[string]string, err error) {
 	const example = "use a line for each cluster alias, such as east: east.properties"
 	if !f.Value.IsKind(confdoc.MapNode) {
 		return nil, p.failAt(f.Line, f.Column, "clients is not a map", example)
@@ -60,7 +60,7 @@ func (p settingsParser) parseClients(f confdoc.Field) (files map[string]string, 
 	return files, nil
 }
 
-func (p settingsParser) requireText(f confdoc.Field, advice string) (string, error) {
+func (p parser) requireText(f confdoc.Field, advice string) (string, error) {
 	if text := f.Value.ScalarText(); text != "" {
 		return text, nil
 	}
@@ -68,7 +68,7 @@ func (p settingsParser) requireText(f confdoc.Field, advice string) (string, err
 }
 
 // checkDeployment refuses keys that would never apply: without inputs, the arguments must name a configuration.
-func (p settingsParser) checkDeployment(d DeploymentSettings) error {
+func (p parser) checkDeployment(d Deployment) error {
 	hasOtherKey := len(d.Clients) > 0 || d.Waves+d.Namespace+d.Context != ""
 	if hasOtherKey && len(d.Inputs) == 0 {
 		return p.fail(nil, "clients, waves, namespace and context apply only together with inputs",
@@ -78,7 +78,7 @@ func (p settingsParser) checkDeployment(d DeploymentSettings) error {
 }
 
 // refuseRepeatedDeploymentKeys keeps a second list from silently replacing the first. seen has the keys of earlier documents.
-func (p settingsParser) refuseRepeatedDeploymentKeys(root *confdoc.Node, seen map[string]bool) error {
+func (p parser) refuseRepeatedDeploymentKeys(root *confdoc.Node, seen map[string]bool) error {
 	for _, f := range root.Fields {
 		if seen[f.Key] && slices.Contains([]string{"inputs", "clients", "waves"}, f.Key) {
 			return p.failAt(f.Line, f.Column, fmt.Sprintf("%q is set twice", f.Key), "keep one, with all of its values")

@@ -1,0 +1,71 @@
+package settingsfile
+
+import (
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/mm2doctor/mm2doctor/internal/confdoc"
+)
+
+// IgnoreEntry is an entry of the "ignore" list. Path, Key and Flow are glob patterns; an empty pattern matches everything.
+type IgnoreEntry struct {
+	Rules           []FindingSelector
+	Path, Key, Flow string
+	Reason          string
+	Expires         string // last valid day as YYYY-MM-DD; empty means never
+	File            string
+	Line, Column    int
+}
+
+func (p parser) parseIgnore(s *Settings, n *confdoc.Node) error {
+	if !n.IsKind(confdoc.ListNode) && !n.IsKind(confdoc.NullNode) {
+		return p.fail(n, "ignore is not a list", "begin each entry with a dash")
+	}
+	for _, item := range n.ListItems() {
+		if !item.IsKind(confdoc.MapNode) {
+			return p.fail(item, "an ignore entry is not a map", "add rules: and reason:")
+		}
+		e := IgnoreEntry{File: p.name, Line: item.Line, Column: item.Column}
+		for _, f := range item.EffectiveFields() {
+			text := strings.TrimSpace(f.Value.ScalarText())
+			switch f.Key {
+			case "rules", "rule":
+				names := f.Value.ListItems()
+				if f.Value.IsScalar() {
+					names = []*confdoc.Node{f.Value}
+				}
+				for _, n := range names {
+					if why := FindingSelector(n.ScalarText()).InvalidReason(); why != "" {
+						return p.fail(n, why, "correct the name")
+					}
+					e.Rules = append(e.Rules, FindingSelector(n.ScalarText()))
+				}
+			case "path":
+				e.Path = text
+			case "key":
+				e.Key = text
+			case "flow":
+				e.Flow = text
+			case "reason":
+				e.Reason = text
+			case "expires":
+				if _, err := time.Parse(time.DateOnly, text); err != nil {
+					return p.fail(f.Value, fmt.Sprintf("%q is not a date", text), "use the format 2027-03-31")
+				}
+				e.Expires = text
+			default:
+				return p.failAt(f.Line, f.Column, fmt.Sprintf("unknown field %q in an ignore entry", f.Key),
+					"use rules, path, key, flow, reason or expires")
+			}
+		}
+		switch {
+		case len(e.Rules) == 0:
+			return p.fail(item, "the entry has no rules", "add rules: with a code or slug")
+		case e.Reason == "":
+			return p.fail(item, "the entry has no reason", "add reason: to explain why this is accepted")
+		}
+		s.Ignore = append(s.Ignore, e)
+	}
+	return nil
+}
