@@ -8,7 +8,7 @@ env:
 
 before:
   hooks:
-    - go run -trimpath ./fixtures/project/release {{ .Version }} {{ .CommitDate }}
+    - go run -trimpath ./cmd/release {{ .Version }} {{ .CommitDate }}
     # ko adds only the folder kodata to an image.
     - "{{ if .IsSnapshot }}true{{ else }}cp -R .release/share/doc/mm2doctor/. kodata{{ end }}"
 
@@ -105,12 +105,12 @@ sboms:
   - artifacts: archive
     documents: ["{{ .ProjectName }}_{{ .Os }}_{{ .Arch }}.cdx.json"]
     cmd: bash
-    args: [../fixtures/project/release/sbom.sh, $artifact, $document, "{{ .Version }}"]
+    args: [../cmd/release/sbom.sh, $artifact, $document, "{{ .Version }}"]
 
 checksum:
   name_template: checksums.txt
   extra_files:
-    - glob: fixtures/project/release/install.sh
+    - glob: cmd/release/install.sh
 
 # Without a key: the certificate names the workflow and the tag.
 signs:
@@ -128,7 +128,7 @@ release:
   prerelease: auto
   replace_existing_artifacts: true # a job that failed half way can be run again
   extra_files:
-    - glob: fixtures/project/release/install.sh
+    - glob: cmd/release/install.sh
     - { glob: dist/krew/mm2doctor.yaml, name_template: krew.yaml }
 
 snapshot:

@@ -1,7 +1,7 @@
 - id: mm2doctor-check
   name: mm2doctor check
   description: Check configurations of Kafka MirrorMaker 2 for faults in the consumer-offset chain; never connects
-  entry: fixtures/project/release/pre-commit.sh check --skip-others
+  entry: cmd/release/pre-commit.sh check --skip-others
   language: script
   # Connectors of one flow are compared: all files in one run.
   require_serial: true
@@ -10,7 +10,7 @@
 - id: mm2doctor-fix
   name: mm2doctor check --fix
   description: The same, and makes the repairs that are safe in the files
-  entry: fixtures/project/release/pre-commit.sh check --skip-others --fix
+  entry: cmd/release/pre-commit.sh check --skip-others --fix
   language: script
   require_serial: true
   files: (^|/)[^/]*(mm2|mirror-?maker|mirror)[^/]*\.(properties|ya?ml|json)$

@@ -7,4 +7,4 @@ prebuilt kubernetes
 install rpm rpm
 install mandoc mandoc
 install curl curl
-tagged_test release ./fixtures/project/release '^TestRelease$'
+tagged_test release ./cmd/release '^TestRelease$'

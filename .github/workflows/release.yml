@@ -47,6 +47,6 @@ jobs:
         env:
           GH_TOKEN: ${{ github.token }}
         run: |
-          fixtures/project/release/pins.sh >dist/notes.md
+          cmd/release/pins.sh >dist/notes.md
           head -n 500 dist/CHANGELOG.md >>dist/notes.md # GitHub limits the length of notes
           gh release edit "$GITHUB_REF_NAME" --notes-file dist/notes.md

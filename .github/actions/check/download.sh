@@ -12,7 +12,7 @@ else
 fi
 folder=$(mktemp -d "${RUNNER_TEMP:-/tmp}/mm2doctor.XXXXXX")
 code=0
-program=$(sh "$(dirname "$0")/../../../fixtures/project/release/install.sh" "$ref" "$folder") || code=$?
+program=$(sh "$(dirname "$0")/../../../cmd/release/install.sh" "$ref" "$folder") || code=$?
 if [ "$code" -eq 0 ]; then
   echo "mm2doctor=$program" >>"$GITHUB_OUTPUT"
 elif [ "$code" -eq 3 ] && [ -z "${MM2DOCTOR_SHA256:-}" ]; then
