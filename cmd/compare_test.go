@@ -14,6 +14,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
+
+	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
 )
 
 // TestCompareScripts runs testdata/compare/*.txtar against two empty brokers, $A and $B, which are configured in mm2.properties.
@@ -29,7 +31,7 @@ func TestCompareScripts(t *testing.T) {
 		Setup: func(e *testscript.Env) error {
 			settings := "clusters = a, b\na->b.enabled = true\ntopics.exclude = private\n"
 			for _, name := range []string{"A", "B"} {
-				c, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.ClusterID(name))
+				c, err := fakekafka.New(kfake.ClusterID(name))
 				if err != nil {
 					return err
 				}

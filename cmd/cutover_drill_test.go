@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kadm"
+
+	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
 )
 
 // drill is a failover of on-a and idle from a to b, after which test consumers have read on b and production stays on a.
@@ -47,9 +49,7 @@ func (d drill) saveState() {
 }
 
 func (d drill) commit(cluster, group, topic string, offset int64) {
-	offsets := kadm.Offsets{}
-	offsets.AddOffset(topic, 0, offset, 0)
-	d.check(d.admins[cluster].CommitAllOffsets(d.Context(), group, offsets))
+	fakekafka.Commit(d, d.admins[cluster], group, kadm.Offset{Topic: topic, At: offset, LeaderEpoch: 0})
 }
 
 // expectRefusal returns the two commands that the failover offers.

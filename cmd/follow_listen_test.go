@@ -9,6 +9,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
 )
 
 // countRecordFetches counts the Fetch requests for users' topics on both clusters.
@@ -29,14 +31,13 @@ func (e *twoFlows) countRecordFetches() *atomic.Int64 {
 
 // extendOrders appends the records up to 159 of a's orders, without an offset sync.
 func (e *twoFlows) extendOrders(cluster, topic string, from int) {
-	c, err := kgo.NewClient(kgo.SeedBrokers(e.clusters[cluster].ListenAddrs()...))
-	e.check(err)
+	c := fakekafka.Client(e, e.clusters[cluster].ListenAddrs())
 	defer c.Close()
 	var records []*kgo.Record
 	for i := from; i < 160; i++ {
 		records = append(records, &kgo.Record{Topic: topic, Value: fmt.Append(nil, "a", i), Timestamp: twoFlowsStart})
 	}
-	e.check(c.ProduceSync(e.Context(), records...).FirstErr())
+	fakekafka.Produce(e, c, records...)
 }
 
 // Without a state file, only compared records can confirm an offset above records that were replicated twice.
@@ -52,9 +53,7 @@ func checkListenAddsNoFetch(t *testing.T, flow string) {
 	e.state = ""
 	e.extendOrders("a", "orders", 100)
 	e.extendOrders("b", "a.orders", 95)
-	offsets := kadm.Offsets{}
-	offsets.AddOffset("orders", 0, 130, 0)
-	e.check(e.admins["a"].CommitAllOffsets(t.Context(), "on-a", offsets))
+	fakekafka.Commit(t, e.admins["a"], "on-a", kadm.Offset{Topic: "orders", At: 130, LeaderEpoch: 0})
 	e.expect(0, "", "follow", "--yes", "--once", "--journal", e.journal)
 	fetches := e.countRecordFetches()
 	e.expect(0, "", "follow", "--yes", "--once", "--journal", t.TempDir(), "--flow", flow)
@@ -69,9 +68,7 @@ func checkListenAddsNoFetch(t *testing.T, flow string) {
 
 func TestListenCountsWhatAHigherOffsetSkips(t *testing.T) {
 	e := newTwoFlows(t)
-	offsets := kadm.Offsets{}
-	offsets.AddOffset("a.orders", 0, 35, -1)
-	e.check(e.admins["b"].CommitAllOffsets(t.Context(), "on-a", offsets))
+	fakekafka.Commit(t, e.admins["b"], "on-a", fakekafka.Offset("a.orders", 0, 35))
 	_, metrics := e.serve("follow", "--yes", "--journal", e.journal)
 	e.await(metrics, `flow="a->b".*outcome="skips\w*"} 1`)
 }

@@ -4,7 +4,7 @@ import (
 	"os"
 	"testing"
 
-	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
 )
 
 // With --once the flows run in turn, so the opposite flow sees what was written from only one of the two homes.
@@ -15,9 +15,7 @@ func TestFollowOnceRemembersWhereAJobCameFrom(t *testing.T) {
 				e := newTwoFlows(t)
 				follow := []string{"follow", "--yes", "--once", "--group", "job", "--state-out", e.state, "--journal", e.journal}
 				commit := func(offset int64) {
-					offsets := kadm.Offsets{}
-					offsets.AddOffset("orders", 0, offset, -1)
-					e.check(e.admins[home].CommitAllOffsets(t.Context(), "job", offsets))
+					fakekafka.Commit(t, e.admins[home], "job", fakekafka.Offset("orders", 0, offset))
 				}
 				commit(20)
 				e.expect(1, "MM2D-318", follow...)

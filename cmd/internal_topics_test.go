@@ -16,6 +16,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
 	"github.com/mm2doctor/mm2doctor/fixtures/support/meter"
 	"github.com/mm2doctor/mm2doctor/formatters"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
@@ -43,20 +44,18 @@ func (c *meteredCluster) check(err error) {
 // startMeteredCluster has ten records in the first topic, of which billing has consumed some.
 func startMeteredCluster(t *testing.T, alias string, consumed int64, topics ...string) *meteredCluster {
 	c := &meteredCluster{t: t}
-	var err error
-	c.broker, err = kfake.NewCluster(kfake.NumBrokers(1), kfake.ClusterID(alias), kfake.ListenFn(c.Listen), kfake.SeedTopics(1, topics...))
-	c.check(err)
-	t.Cleanup(c.broker.Close)
-	c.client, err = kgo.NewClient(kgo.SeedBrokers(c.broker.ListenAddrs()...), kgo.DisableIdempotentWrite(), kgo.ProducerLinger(0),
-		kgo.ProducerBatchCompression(kgo.NoCompression()))
-	c.check(err)
-	t.Cleanup(c.client.Close)
+	c.broker = fakekafka.Start(t, kfake.ClusterID(alias), kfake.ListenFn(c.Listen), kfake.SeedTopics(1, topics...))
+	options := []kgo.Opt{
+		kgo.DisableIdempotentWrite(),
+		kgo.ProducerLinger(0),
+		kgo.ProducerBatchCompression(kgo.NoCompression()),
+	}
+	c.client = fakekafka.Client(t, c.broker.ListenAddrs(), options...)
 	for i := range int64(10) {
 		r := &kgo.Record{Topic: topics[0], Value: fmt.Append(nil, i), Timestamp: time.Unix(4e9+i, 0)}
-		c.check(c.client.ProduceSync(t.Context(), r).FirstErr())
+		fakekafka.Produce(t, c.client, r)
 	}
-	offsets := kadm.OffsetsList{{Topic: topics[0], At: consumed, LeaderEpoch: -1}}.Offsets()
-	c.check(kadm.NewClient(c.client).CommitAllOffsets(t.Context(), "billing", offsets))
+	fakekafka.Commit(t, kadm.NewClient(c.client), "billing", fakekafka.Offset(topics[0], 0, consumed))
 	return c
 }
 
@@ -66,7 +65,7 @@ func (c *meteredCluster) addPaddedTopic(topic string, key, value []byte) {
 	c.paddedTopics++
 	padding := []kgo.RecordHeader{{Value: make([]byte, paddedTopicBytes/records)}}
 	for range records {
-		c.check(c.client.ProduceSync(c.t.Context(), &kgo.Record{Topic: topic, Key: key, Value: value, Headers: padding}).FirstErr())
+		fakekafka.Produce(c.t, c.client, &kgo.Record{Topic: topic, Key: key, Value: value, Headers: padding})
 	}
 }
 

@@ -7,9 +7,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
 )
 
 // padOrders adds records to a's orders, each of which overdraws a small --read-rate for half a minute. It puts on-a among
@@ -18,16 +19,13 @@ func (e *twoFlows) padOrders() {
 	values := make([]byte, 10*60<<10)
 	rand.Read(values)
 	for cluster, topic := range map[string]string{"a": "orders", "b": "a.orders"} {
-		c, err := kgo.NewClient(kgo.SeedBrokers(e.clusters[cluster].ListenAddrs()...))
-		e.check(err)
+		c := fakekafka.Client(e, e.clusters[cluster].ListenAddrs())
 		for value := range slices.Chunk(values, 60<<10) {
-			e.check(c.ProduceSync(e.Context(), &kgo.Record{Topic: topic, Value: value, Timestamp: twoFlowsStart}).FirstErr())
+			fakekafka.Produce(e, c, &kgo.Record{Topic: topic, Value: value, Timestamp: twoFlowsStart})
 		}
 		c.Close()
 	}
-	offsets := kadm.Offsets{}
-	offsets.AddOffset("orders", 0, 105, -1)
-	e.check(e.admins["a"].CommitAllOffsets(e.Context(), "on-a", offsets))
+	fakekafka.Commit(e, e.admins["a"], "on-a", fakekafka.Offset("orders", 0, 105))
 }
 
 // throttleOrders makes cluster a withhold all of its users' records.

@@ -22,6 +22,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 
 	"github.com/mm2doctor/mm2doctor/cmd/internal/exit"
+	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
 	"github.com/mm2doctor/mm2doctor/internal/demo"
 )
 
@@ -68,7 +69,7 @@ func stop(ts *testscript.TestScript, _ bool, _ []string) {
 }
 
 func broker(ts *testscript.TestScript, _ bool, args []string) {
-	opts := []kfake.Opt{kfake.NumBrokers(1), kfake.ClusterID(args[0])}
+	opts := []kfake.Opt{kfake.ClusterID(args[0])}
 	switch args[1] {
 	case "tls":
 		// Reuse httptest's self-signed certificate, which is valid for 127.0.0.1.
@@ -81,7 +82,7 @@ func broker(ts *testscript.TestScript, _ bool, args []string) {
 	default:
 		ts.Fatalf("usage: broker NAME tls|sasl")
 	}
-	k, err := kfake.NewCluster(opts...)
+	k, err := fakekafka.New(opts...)
 	ts.Check(err)
 	s := scriptEnvOf(ts)
 	s.brokers = append(s.brokers, k)

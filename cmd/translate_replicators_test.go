@@ -14,6 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
 	"github.com/mm2doctor/mm2doctor/internal/demo"
 )
 
@@ -29,7 +30,7 @@ func TestCopiers(t *testing.T) {
 		Setup: func(e *testscript.Env) error {
 			p := &demo.ClusterPair{}
 			for name, addrs := range map[string]*[]string{"A": &p.SourceAddrs, "B": &p.TargetAddrs} {
-				c, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.ClusterID(name), kfake.SeedTopics(1, "__consumer_offsets"))
+				c, err := fakekafka.New(kfake.ClusterID(name), kfake.SeedTopics(1, "__consumer_offsets"))
 				if err != nil {
 					return err
 				}

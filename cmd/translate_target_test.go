@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/mm2doctor/mm2doctor/cmd/internal/exit"
+	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kfake"
@@ -17,24 +18,12 @@ import (
 func startPairWithGroup(t *testing.T, group string) (target *kfake.Cluster, flags []string) {
 	t.Helper()
 	for _, role := range []string{"source", "target"} {
-		c, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.ClusterID(role), kfake.SeedTopics(1, "orders", "__consumer_offsets"))
-		if err != nil {
-			t.Fatal(err)
-		}
-		t.Cleanup(c.Close)
-		client, err := kgo.NewClient(kgo.SeedBrokers(c.ListenAddrs()...))
-		if err != nil {
-			t.Fatal(err)
-		}
+		c := fakekafka.Start(t, kfake.ClusterID(role), kfake.SeedTopics(1, "orders", "__consumer_offsets"))
+		client := fakekafka.Client(t, c.ListenAddrs())
 		defer client.Close()
-		err = client.ProduceSync(t.Context(), &kgo.Record{Topic: "orders", Value: []byte("x"), Timestamp: seriesBegin}).FirstErr()
-		if err == nil && role == "source" {
-			var offsets kadm.Offsets
-			offsets.AddOffset("orders", 0, 1, -1)
-			err = kadm.NewClient(client).CommitAllOffsets(t.Context(), group, offsets)
-		}
-		if err != nil {
-			t.Fatal(err)
+		fakekafka.Produce(t, client, &kgo.Record{Topic: "orders", Value: []byte("x"), Timestamp: seriesBegin})
+		if role == "source" {
+			fakekafka.Commit(t, kadm.NewClient(client), group, fakekafka.Offset("orders", 0, 1))
 		}
 		target, flags = c, append(flags, "--"+role, c.ListenAddrs()[0])
 	}
@@ -48,10 +37,7 @@ func TestKeepIsRefusedWithoutAnOldOffsetCommitVersion(t *testing.T) {
 	if exitCode, out, errs := run(append(translate, "--keep", "30d", "--plan-out", "plan.json")...); exitCode != exit.OK {
 		t.Fatalf("with all versions: exit %d, %s%s", exitCode, out, errs)
 	}
-	client, err := kgo.NewClient(kgo.SeedBrokers(target.ListenAddrs()...))
-	if err != nil {
-		t.Fatal(err)
-	}
+	client := fakekafka.Client(t, target.ListenAddrs())
 	defer client.Close()
 	versions, err := kmsg.NewPtrApiVersionsRequest().RequestWith(t.Context(), client)
 	if err != nil {

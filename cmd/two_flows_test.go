@@ -17,6 +17,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
 	"github.com/mm2doctor/mm2doctor/formatters"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/term"
@@ -51,13 +52,9 @@ func (e *twoFlows) check(err error) {
 
 func (e *twoFlows) startCluster(alias, other string) (address string) {
 	remote, syncs, checkpoints := other+".orders", "mm2-offset-syncs."+other+".internal", other+".checkpoints.internal"
-	k, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.ClusterID(alias), kfake.SeedTopics(1, "orders", remote, checkpoints))
-	e.check(err)
-	e.Cleanup(k.Close)
-	c, err := kgo.NewClient(kgo.SeedBrokers(k.ListenAddrs()...), kgo.MetadataMinAge(10*time.Millisecond))
-	e.check(err)
-	e.Cleanup(c.Close)
-	_, err = kadm.NewClient(c).CreateTopic(e.Context(), 1, 1, map[string]*string{"cleanup.policy": new("compact")}, syncs)
+	k := fakekafka.Start(e, kfake.ClusterID(alias), kfake.SeedTopics(1, "orders", remote, checkpoints))
+	c := fakekafka.Client(e, k.ListenAddrs(), kgo.MetadataMinAge(10*time.Millisecond))
+	_, err := kadm.NewClient(c).CreateTopic(e.Context(), 1, 1, map[string]*string{"cleanup.policy": new("compact")}, syncs)
 	e.check(err)
 	var records []*kgo.Record
 	add := func(topic string, key, value []byte) {
@@ -76,7 +73,7 @@ func (e *twoFlows) startCluster(alias, other string) (address string) {
 	key, value, err := formatters.EncodeCheckpoint(mm2.Checkpoint{Group: "on-" + other, Topic: remote, Upstream: 40, Downstream: 1})
 	e.check(err)
 	add(checkpoints, key, value)
-	e.check(c.ProduceSync(e.Context(), records...).FirstErr())
+	fakekafka.Produce(e, c, records...)
 	e.clusters[alias], e.admins[alias] = k, kadm.NewClient(c)
 	offsets := kadm.Offsets{}
 	offsets.AddOffset("orders", 0, 10, -1)
@@ -90,9 +87,13 @@ func (e *twoFlows) startCluster(alias, other string) (address string) {
 func (e *twoFlows) consumeAsMember(k *kfake.Cluster, group, remote string) {
 	joined, markJoined := context.WithCancel(e.Context())
 	defer markJoined()
-	c, err := kgo.NewClient(kgo.SeedBrokers(k.ListenAddrs()...), kgo.ConsumerGroup(group), kgo.ConsumeTopics("orders", remote),
-		kgo.DisableAutoCommit(), kgo.OnPartitionsAssigned(func(context.Context, *kgo.Client, map[string][]int32) { markJoined() }))
-	e.check(err)
+	options := []kgo.Opt{
+		kgo.ConsumerGroup(group),
+		kgo.ConsumeTopics("orders", remote),
+		kgo.DisableAutoCommit(),
+		kgo.OnPartitionsAssigned(func(context.Context, *kgo.Client, map[string][]int32) { markJoined() }),
+	}
+	c := fakekafka.Client(e, k.ListenAddrs(), options...)
 	defer c.Close()
 	<-joined.Done()
 	e.check(c.CommitRecords(e.Context(), &kgo.Record{Topic: "orders", Offset: 39}, &kgo.Record{Topic: remote, Offset: 39}))
@@ -229,9 +230,7 @@ func TestTwoFlowsOutlastALostCluster(t *testing.T) {
 func TestTwoFlowsAreSavedBeforeTheFirstDiagnosis(t *testing.T) {
 	e := newTwoFlows(t)
 	for cluster, other := range map[string]string{"a": "b", "b": "a"} {
-		synced := kadm.Offsets{}
-		synced.AddOffset(other+".orders", 0, 1, -1)
-		e.check(e.admins[cluster].CommitAllOffsets(t.Context(), "on-"+other, synced))
+		fakekafka.Commit(t, e.admins[cluster], "on-"+other, fakekafka.Offset(other+".orders", 0, 1))
 	}
 	config, err := os.ReadFile(e.config)
 	e.check(err)

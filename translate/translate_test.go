@@ -16,6 +16,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/sasl/plain"
 
+	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
 	"github.com/mm2doctor/mm2doctor/translate"
 )
 
@@ -41,7 +42,11 @@ func TestMain(m *testing.M) {
 
 // broker starts a broker with the records [from, to) in one topic.
 func broker(topic string, from, to int, settings []kfake.Opt, login ...kgo.Opt) []string {
-	addrs := kfake.MustCluster(append(settings, kfake.NumBrokers(1), kfake.ClusterID(topic), kfake.SeedTopics(1, topic))...).ListenAddrs()
+	cluster, err := fakekafka.New(append(settings, kfake.ClusterID(topic), kfake.SeedTopics(1, topic))...)
+	if err != nil {
+		log.Fatal(err)
+	}
+	addrs := cluster.ListenAddrs()
 	client, err := kgo.NewClient(append(login, kgo.SeedBrokers(addrs...))...)
 	if err != nil {
 		log.Fatal(err)

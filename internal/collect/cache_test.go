@@ -14,6 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
 	"github.com/mm2doctor/mm2doctor/fixtures/support/pace"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -77,9 +78,7 @@ func (e *estate) onFetch(r *kmsg.FetchRequest) (kmsg.Response, error, bool) {
 func (e *estate) write(on *fake, topic string, partition int32, r *kgo.Record) {
 	e.now = e.now.Add(time.Second)
 	r.Topic, r.Partition, r.Timestamp = topic, partition, e.now
-	if err := on.client.ProduceSync(e.Context(), r).FirstErr(); err != nil {
-		e.Fatal(err)
-	}
+	fakekafka.Produce(e, on.client, r)
 }
 
 // writeCommit writes a commit to the target's __consumer_offsets, which kfake does not do. A negative offset writes a tombstone.

@@ -17,6 +17,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
@@ -275,9 +276,7 @@ func TestUndecodableRecords(t *testing.T) {
 	bad := func() *kgo.Record {
 		return &kgo.Record{Topic: f.CheckpointsTopic, Key: []byte("x"), Value: []byte("y")}
 	}
-	if err := b.client.ProduceSync(t.Context(), bad(), bad()).FirstErr(); err != nil {
-		t.Fatal(err)
-	}
+	fakekafka.Produce(t, b.client, bad(), bad())
 	b.topic("mm2-configs.a.internal", 1, &kgo.Record{Key: []byte("connector-MirrorSourceConnector"), Value: []byte("not json")})
 	s := run(t, []snapshot.Flow{f}, a.open("a", "", nil), b.open("b", "", nil))
 	cs, _ := s.Flows[0].CheckpointSummary.Get()

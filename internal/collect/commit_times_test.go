@@ -5,6 +5,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -25,9 +26,7 @@ func (e *estate) writeOtherRecords(group string, count int) {
 	for range count {
 		records = append(records, &kgo.Record{Topic: offsetsTopic, Partition: kafka.ConsumerOffsetsPartitionFor(group, 2), Value: make([]byte, 1<<10)})
 	}
-	if err := e.b.client.ProduceSync(e.Context(), records...).FirstErr(); err != nil {
-		e.Fatal(err)
-	}
+	fakekafka.Produce(e, e.b.client, records...)
 }
 
 func emptyGroup(protocolType string, offset int64) *snapshot.Group {

@@ -16,6 +16,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
@@ -45,9 +46,7 @@ func TestCollectsDetails(t *testing.T) {
 	b.topic("__consumer_offsets", 1, &kgo.Record{Key: gk.AppendTo(nil), Value: gv.AppendTo(nil)}, kafkaCommit("billing", "a.orders", 5, 1600000000000), os, kafkaCommit("other", "x", 9, 1), gone)
 	b.topic("more.checkpoints", 1)
 	f.CheckpointsTopic = "a.checkpoints.internal"
-	if err := b.client.ProduceSync(t.Context(), withTopic(checkpointRecord(t, "left", "a.orders", 3, 3), f.CheckpointsTopic)).FirstErr(); err != nil {
-		t.Fatal(err)
-	}
+	fakekafka.Produce(t, b.client, withTopic(checkpointRecord(t, "left", "a.orders", 3, 3), f.CheckpointsTopic))
 	s := run(t, []snapshot.Flow{f}, a.open("a", "", nil), b.open("b", "", nil))
 	ca, cb := clusterOf(t, s, "a"), clusterOf(t, s, "b")
 
@@ -133,11 +132,7 @@ func TestCommittedLeaderEpochsAreQueriedOnce(t *testing.T) {
 
 func (f *fake) commitEpoch(group, topic string, at int64, epoch int32) {
 	f.Helper()
-	os := kadm.Offsets{}
-	os.AddOffset(topic, 0, at, epoch)
-	if err := f.admin.CommitAllOffsets(f.Context(), group, os); err != nil {
-		f.Fatal(err)
-	}
+	fakekafka.Commit(f, f.admin, group, kadm.Offset{Topic: topic, At: at, LeaderEpoch: epoch})
 }
 
 // TestOnlyRelevantACLsAreKept: ACLs that may not be listed are unknown; without an authorizer they are absent.

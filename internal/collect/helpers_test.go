@@ -15,6 +15,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
 	"github.com/mm2doctor/mm2doctor/formatters"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/security"
@@ -32,22 +33,20 @@ type fake struct {
 
 func start(t *testing.T, id string, opts ...kfake.Opt) *fake {
 	t.Helper()
-	k, err := kfake.NewCluster(append([]kfake.Opt{kfake.NumBrokers(1), kfake.ClusterID(id)}, opts...)...)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(k.Close)
+	k := fakekafka.Start(t, append([]kfake.Opt{kfake.ClusterID(id)}, opts...)...)
 	return &fake{T: t, Cluster: k}
 }
 
 // login opens the client that populates the cluster.
 func (f *fake) login(opts ...kgo.Opt) *fake {
-	c, err := kgo.NewClient(append([]kgo.Opt{kgo.SeedBrokers(f.ListenAddrs()...), kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.ProducerLinger(0),
-		kgo.DisableIdempotentWrite(), kgo.RequiredAcks(kgo.LeaderAck()), kgo.MaxBufferedRecords(1 << 20)}, opts...)...)
-	if err != nil {
-		f.Fatal(err)
+	defaults := []kgo.Opt{
+		kgo.RecordPartitioner(kgo.ManualPartitioner()),
+		kgo.ProducerLinger(0),
+		kgo.DisableIdempotentWrite(),
+		kgo.RequiredAcks(kgo.LeaderAck()),
+		kgo.MaxBufferedRecords(1 << 20),
 	}
-	f.Cleanup(c.Close)
+	c := fakekafka.Client(f, f.ListenAddrs(), append(defaults, opts...)...)
 	f.client, f.admin = c, kadm.NewClient(c)
 	return f
 }
@@ -73,9 +72,7 @@ func (f *fake) commit(group string, offsets map[string]int64) {
 	for t, o := range offsets {
 		os.AddOffset(t, 0, o, -1)
 	}
-	if err := f.admin.CommitAllOffsets(f.Context(), group, os); err != nil {
-		f.Fatal(err)
-	}
+	fakekafka.Commit(f, f.admin, group, os.Sorted()...)
 }
 
 // payloads returns n user records.

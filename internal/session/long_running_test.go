@@ -17,6 +17,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kfake"
 
+	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
 	"github.com/mm2doctor/mm2doctor/internal/input"
 )
 
@@ -29,9 +30,7 @@ func must(t *testing.T, err error) {
 
 // startCluster returns the address of an embedded cluster.
 func startCluster(t *testing.T, opts ...kfake.Opt) string {
-	k, err := kfake.NewCluster(append(opts, kfake.NumBrokers(1))...)
-	must(t, err)
-	t.Cleanup(k.Close)
+	k := fakekafka.Start(t, opts...)
 	return k.ListenAddrs()[0]
 }
 

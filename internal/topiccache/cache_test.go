@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
 	"github.com/mm2doctor/mm2doctor/fixtures/support/meter"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
@@ -47,10 +48,8 @@ func (l *testLog) must(err error) {
 func newTestLog(t *testing.T) *testLog {
 	t.Parallel()
 	l := &testLog{T: t, editMetadata: func(*Topic) {}}
+	l.broker = fakekafka.Start(l, kfake.ListenFn(l.meter.Listen))
 	var err error
-	l.broker, err = kfake.NewCluster(kfake.NumBrokers(1), kfake.ListenFn(l.meter.Listen))
-	l.must(err)
-	t.Cleanup(l.broker.Close)
 	l.client, err = wire.NewClient(wire.Config{Bootstrap: l.broker.ListenAddrs()})
 	l.must(err)
 	t.Cleanup(l.client.Close)
@@ -61,11 +60,13 @@ func newTestLog(t *testing.T) *testLog {
 
 func (l *testLog) create() {
 	l.must(l.broker.CreateTopic(topicName, 1, map[string]string{"cleanup.policy": "compact"}))
-	var err error
-	l.producer, err = kgo.NewClient(kgo.SeedBrokers(l.broker.ListenAddrs()...), kgo.DefaultProduceTopic(topicName),
-		kgo.ProducerLinger(0), kgo.DisableIdempotentWrite(), kgo.ProducerBatchCompression(kgo.NoCompression()))
-	l.must(err)
-	l.Cleanup(l.producer.Close)
+	options := []kgo.Opt{
+		kgo.DefaultProduceTopic(topicName),
+		kgo.ProducerLinger(0),
+		kgo.DisableIdempotentWrite(),
+		kgo.ProducerBatchCompression(kgo.NoCompression()),
+	}
+	l.producer = fakekafka.Client(l, l.broker.ListenAddrs(), options...)
 }
 
 func (l *testLog) recreate(records int) {
@@ -76,7 +77,7 @@ func (l *testLog) recreate(records int) {
 
 func (l *testLog) produce(r *kgo.Record) {
 	r.Headers = []kgo.RecordHeader{{Value: make([]byte, recordBytes)}}
-	l.must(l.producer.ProduceSync(l.Context(), r).FirstErr())
+	fakekafka.Produce(l, l.producer, r)
 }
 
 // write produces records with five keys, each in its own batch.

@@ -9,16 +9,13 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
+
+	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
 )
 
 func fake(t *testing.T, opts ...kfake.Opt) *kfake.Cluster {
 	t.Helper()
-	k, err := kfake.NewCluster(append([]kfake.Opt{kfake.NumBrokers(3), kfake.ClusterID("fake")}, opts...)...)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(k.Close)
-	return k
+	return fakekafka.Start(t, append([]kfake.Opt{kfake.NumBrokers(3), kfake.ClusterID("fake")}, opts...)...)
 }
 
 func open(t *testing.T, addrs []string, mod func(*Config)) *Client {
@@ -44,47 +41,32 @@ func ctx(t *testing.T) context.Context {
 // produce writes n records to partition 0, with one-byte values 0, 1, …
 func produce(t *testing.T, k *kfake.Cluster, topic string, n int, opts ...kgo.Opt) {
 	t.Helper()
-	cl, err := kgo.NewClient(append([]kgo.Opt{kgo.SeedBrokers(k.ListenAddrs()...), kgo.RecordPartitioner(kgo.ManualPartitioner())}, opts...)...)
-	if err != nil {
-		t.Fatal(err)
-	}
+	defaults := []kgo.Opt{kgo.RecordPartitioner(kgo.ManualPartitioner())}
+	cl := fakekafka.Client(t, k.ListenAddrs(), append(defaults, opts...)...)
 	defer cl.Close()
 	for i := range n {
 		r := &kgo.Record{Topic: topic, Partition: 0, Key: []byte("k"), Value: []byte{byte(i)}, Headers: []kgo.RecordHeader{{Key: "h", Value: []byte("x")}}}
-		if err := cl.ProduceSync(t.Context(), r).FirstErr(); err != nil {
-			t.Fatal(err)
-		}
+		fakekafka.Produce(t, cl, r)
 	}
 }
 
 // commit commits an offset on partition 0 for a group without members.
 func commit(t *testing.T, k *kfake.Cluster, group, topic string, at int64) {
 	t.Helper()
-	cl, err := kgo.NewClient(kgo.SeedBrokers(k.ListenAddrs()...))
-	if err != nil {
-		t.Fatal(err)
-	}
+	cl := fakekafka.Client(t, k.ListenAddrs())
 	defer cl.Close()
-	os := kadm.Offsets{}
-	os.AddOffset(topic, 0, at, -1)
-	if err := kadm.NewClient(cl).CommitAllOffsets(t.Context(), group, os); err != nil {
-		t.Fatal(err)
-	}
+	fakekafka.Commit(t, kadm.NewClient(cl), group, fakekafka.Offset(topic, 0, at))
 }
 
 // produceTo writes n records to one partition, values v0, v1, …
 func produceTo(t testing.TB, addrs []string, topic string, partition int32, n int, opts ...kgo.Opt) {
 	t.Helper()
-	cl, err := kgo.NewClient(append([]kgo.Opt{kgo.SeedBrokers(addrs...), kgo.RecordPartitioner(kgo.ManualPartitioner())}, opts...)...)
-	if err != nil {
-		t.Fatal(err)
-	}
+	defaults := []kgo.Opt{kgo.RecordPartitioner(kgo.ManualPartitioner())}
+	cl := fakekafka.Client(t, addrs, append(defaults, opts...)...)
 	defer cl.Close()
 	var rs []*kgo.Record
 	for i := range n {
 		rs = append(rs, &kgo.Record{Topic: topic, Partition: partition, Key: []byte("k"), Value: fmt.Appendf(nil, "v%d", i)})
 	}
-	if err := cl.ProduceSync(t.Context(), rs...).FirstErr(); err != nil {
-		t.Fatal(err)
-	}
+	fakekafka.Produce(t, cl, rs...)
 }

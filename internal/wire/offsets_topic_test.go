@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 )
 
@@ -44,10 +45,7 @@ func TestReadCommits(t *testing.T) {
 	if err := k.CreateTopic(offsetsTopic, 1, nil); err != nil {
 		t.Fatal(err)
 	}
-	cl, err := kgo.NewClient(kgo.SeedBrokers(k.ListenAddrs()...))
-	if err != nil {
-		t.Fatal(err)
-	}
+	cl := fakekafka.Client(t, k.ListenAddrs())
 	defer cl.Close()
 	gm := kmsg.GroupMetadataKey{Version: 2, Group: "billing"}
 	empty := kmsg.GroupMetadataValue{Version: 3, ProtocolType: "consumer", CurrentStateTimestamp: 77}
@@ -57,9 +55,7 @@ func TestReadCommits(t *testing.T) {
 	rs := []*kgo.Record{commitRecord(0, "billing", 1), commitRecord(1, "billing", 2), commitRecord(2, "billing", 3), commitRecord(3, "billing", 4), commitRecord(4, "billing", 5),
 		commitRecord(3, "other", 8), {Topic: offsetsTopic, Key: gm.AppendTo(nil), Value: []byte{0, 3}}, {Topic: offsetsTopic, Key: gm.AppendTo(nil), Value: empty.AppendTo(nil)},
 		{Topic: offsetsTopic, Key: gm.AppendTo(nil), Value: stable.AppendTo(nil)}, {Topic: offsetsTopic, Value: []byte("x")}, isAborted}
-	if err := cl.ProduceSync(t.Context(), rs...).FirstErr(); err != nil {
-		t.Fatal(err)
-	}
+	fakekafka.Produce(t, cl, rs...)
 	c := open(t, k.ListenAddrs(), nil)
 	var got []OffsetCommitRecord
 	var entered []GroupStateRecord

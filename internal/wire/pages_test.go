@@ -15,6 +15,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 )
 
@@ -151,11 +152,12 @@ func TestPagesOfManyPartitionsInOneRequestPerBroker(t *testing.T) {
 // fill writes n records, 10 per batch, to each partition of the topic "log".
 func fill(t testing.TB, k *kfake.Cluster, partitions int32, n int) {
 	// Without manual flushing, a busy machine sends a batch before it is complete.
-	cl, err := kgo.NewClient(kgo.SeedBrokers(k.ListenAddrs()...), kgo.RecordPartitioner(kgo.ManualPartitioner()),
-		kgo.ManualFlushing(), kgo.MaxBufferedRecords(1<<20))
-	if err != nil {
-		t.Fatal(err)
+	options := []kgo.Opt{
+		kgo.RecordPartitioner(kgo.ManualPartitioner()),
+		kgo.ManualFlushing(),
+		kgo.MaxBufferedRecords(1 << 20),
 	}
+	cl := fakekafka.Client(t, k.ListenAddrs(), options...)
 	defer cl.Close()
 	for at := 0; at < n; at += 10 {
 		var sent kgo.FirstErrPromise

@@ -14,6 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 )
 
@@ -29,11 +30,8 @@ func writer(t *testing.T, k *kfake.Cluster, mod func(*Config)) *Client {
 // member joins a group and stays until the test ends.
 func member(t *testing.T, addrs []string, group, topic string, opts ...kgo.Opt) {
 	t.Helper()
-	cl, err := kgo.NewClient(append([]kgo.Opt{kgo.SeedBrokers(addrs...), kgo.ConsumerGroup(group), kgo.ConsumeTopics(topic), kgo.DisableAutoCommit()}, opts...)...)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(cl.Close)
+	defaults := []kgo.Opt{kgo.ConsumerGroup(group), kgo.ConsumeTopics(topic), kgo.DisableAutoCommit()}
+	cl := fakekafka.Client(t, addrs, append(defaults, opts...)...)
 	go func() {
 		for t.Context().Err() == nil {
 			cl.PollFetches(t.Context())

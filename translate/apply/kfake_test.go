@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
@@ -68,21 +69,14 @@ func dial(t testing.TB, addrs []string, g wire.RequestGuard, rec *requestCounter
 // brokers starts a cluster with a topic of ten records in each partition.
 func brokers(t testing.TB, topic string, partitions int32) []string {
 	t.Helper()
-	k, err := kfake.NewCluster(kfake.NumBrokers(2), kfake.ClusterID("fake"), kfake.SeedTopics(partitions, topic))
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(k.Close)
+	k := fakekafka.Start(t, kfake.NumBrokers(2), kfake.ClusterID("fake"), kfake.SeedTopics(partitions, topic))
 	fill(t, k.ListenAddrs(), topic, partitions)
 	return k.ListenAddrs()
 }
 
 func fill(t testing.TB, addrs []string, topic string, partitions int32) {
 	t.Helper()
-	cl, err := kgo.NewClient(kgo.SeedBrokers(addrs...), kgo.RecordPartitioner(kgo.ManualPartitioner()))
-	if err != nil {
-		t.Fatal(err)
-	}
+	cl := fakekafka.Client(t, addrs, kgo.RecordPartitioner(kgo.ManualPartitioner()))
 	defer cl.Close()
 	var rs []*kgo.Record
 	for p := range partitions {
@@ -90,26 +84,19 @@ func fill(t testing.TB, addrs []string, topic string, partitions int32) {
 			rs = append(rs, &kgo.Record{Topic: topic, Partition: p, Value: []byte{byte(i)}})
 		}
 	}
-	if err := cl.ProduceSync(context.Background(), rs...).FirstErr(); err != nil {
-		t.Fatal(err)
-	}
+	fakekafka.Produce(t, cl, rs...)
 }
 
 // seed commits offsets with an admin client.
 func seed(t testing.TB, addrs []string, group string, offsets map[kafka.TopicPartition]plan.CommittedOffset) {
 	t.Helper()
-	cl, err := kgo.NewClient(kgo.SeedBrokers(addrs...))
-	if err != nil {
-		t.Fatal(err)
-	}
+	cl := fakekafka.Client(t, addrs)
 	defer cl.Close()
 	os := kadm.Offsets{}
 	for k, c := range offsets {
 		os.Add(kadm.Offset{Topic: k.Topic, Partition: k.Partition, At: c.Offset, LeaderEpoch: c.LeaderEpoch, Metadata: c.Metadata})
 	}
-	if err := kadm.NewClient(cl).CommitAllOffsets(context.Background(), group, os); err != nil {
-		t.Fatal(err)
-	}
+	fakekafka.Commit(t, kadm.NewClient(cl), group, os.Sorted()...)
 }
 
 // planFor plans offset 3 + partition%5 for every partition of a topic, against each group's current state.
@@ -246,10 +233,13 @@ func TestRefusalsSendNoWrite(t *testing.T) {
 	addrs := brokers(t, "t", 2)
 	seed(t, addrs, "g", map[kafka.TopicPartition]plan.CommittedOffset{tp("t", 0): *at(1, -1, "")})
 	seed(t, addrs, "live", map[kafka.TopicPartition]plan.CommittedOffset{tp("t", 0): *at(1, -1, "")})
-	cl, err := kgo.NewClient(kgo.SeedBrokers(addrs...), kgo.ConsumerGroup("live"), kgo.ConsumeTopics("t"), kgo.ClientID("billing-7"), kgo.DisableAutoCommit())
-	if err != nil {
-		t.Fatal(err)
+	options := []kgo.Opt{
+		kgo.ConsumerGroup("live"),
+		kgo.ConsumeTopics("t"),
+		kgo.ClientID("billing-7"),
+		kgo.DisableAutoCommit(),
 	}
+	cl := fakekafka.Client(t, addrs, options...)
 	defer cl.Close()
 	cl.PollFetches(t.Context())
 	rec := &requestCounter{}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kadm"
 
+	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
 	"github.com/mm2doctor/mm2doctor/translate/planner"
 )
 
@@ -25,9 +26,7 @@ func BenchmarkGroups(b *testing.B) {
 			os.AddOffset("orders", p, at, -1)
 			ps = append(ps, w.position(names[g], p, at))
 		}
-		if err := adm.CommitAllOffsets(b.Context(), names[g], os); err != nil {
-			b.Fatal(err)
-		}
+		fakekafka.Commit(b, adm, names[g], os.Sorted()...)
 	}
 	b.Run("offsets", func(b *testing.B) {
 		for b.Loop() {

@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
 	"github.com/mm2doctor/mm2doctor/formatters"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
@@ -29,12 +30,9 @@ type fake struct {
 
 func start(t testing.TB, alias string, brokers int, opts ...kfake.Opt) *fake {
 	t.Helper()
-	k, err := kfake.NewCluster(append([]kfake.Opt{kfake.NumBrokers(brokers), kfake.ClusterID(alias)}, opts...)...)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(k.Close)
+	k := fakekafka.Start(t, append([]kfake.Opt{kfake.NumBrokers(brokers), kfake.ClusterID(alias)}, opts...)...)
 	f := &fake{Cluster: k, client: producer(t, k)}
+	var err error
 	f.read, err = wire.NewClient(wire.Config{Bootstrap: k.ListenAddrs(), Timeout: time.Second, Alias: alias})
 	if err != nil {
 		t.Fatal(err)
@@ -45,13 +43,14 @@ func start(t testing.TB, alias string, brokers int, opts ...kfake.Opt) *fake {
 
 func producer(t testing.TB, k *kfake.Cluster, opts ...kgo.Opt) *kgo.Client {
 	t.Helper()
-	c, err := kgo.NewClient(append([]kgo.Opt{kgo.SeedBrokers(k.ListenAddrs()...), kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.ProducerLinger(0),
-		kgo.MaxBufferedRecords(1 << 20), kgo.ProducerBatchMaxBytes(16 << 10), kgo.ProducerBatchCompression(kgo.NoCompression())}, opts...)...)
-	if err != nil {
-		t.Fatal(err)
+	defaults := []kgo.Opt{
+		kgo.RecordPartitioner(kgo.ManualPartitioner()),
+		kgo.ProducerLinger(0),
+		kgo.MaxBufferedRecords(1 << 20),
+		kgo.ProducerBatchMaxBytes(16 << 10),
+		kgo.ProducerBatchCompression(kgo.NoCompression()),
 	}
-	t.Cleanup(c.Close)
-	return c
+	return fakekafka.Client(t, k.ListenAddrs(), append(defaults, opts...)...)
 }
 
 func (f *fake) topic(t testing.TB, name string, partitions int32) {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
 	"github.com/mm2doctor/mm2doctor/translate/planner"
 	"github.com/mm2doctor/mm2doctor/translate/search/align"
 )
@@ -34,9 +35,7 @@ func TestTransactions(t *testing.T) {
 				for range 7 {
 					r := &kgo.Record{Topic: "orders", Value: fmt.Append(nil, "v", n/3), Timestamp: base.Add(time.Duration(n) * time.Millisecond)}
 					n++
-					if err := tx.ProduceSync(t.Context(), r).FirstErr(); err != nil {
-						t.Fatal(err)
-					}
+					fakekafka.Produce(t, tx, r)
 					if open && stable == 0 {
 						stable = r.Offset
 					}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
 	"github.com/mm2doctor/mm2doctor/translate/fetch"
@@ -143,8 +144,8 @@ func TestNothingIsWrittenBelowACheckpointThatMirrorMakerCommits(t *testing.T) {
 
 func TestActiveTargetGroupIsSkippedUntilEmpty(t *testing.T) {
 	w, f := begin(t, careful)
-	member, err := kgo.NewClient(kgo.SeedBrokers(w.b.ListenAddrs()...), kgo.ConsumerGroup("billing"), kgo.ConsumeTopics("a.orders"), kgo.DisableAutoCommit())
-	must(t, err)
+	options := []kgo.Opt{kgo.ConsumerGroup("billing"), kgo.ConsumeTopics("a.orders"), kgo.DisableAutoCommit()}
+	member := fakekafka.Client(t, w.b.ListenAddrs(), options...)
 	member.PollRecords(t.Context(), 1)
 	w.a.commit("billing", 160)
 	f.expect(2, "billing", StateInUseOnTarget, 140, 190)

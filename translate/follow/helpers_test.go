@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
 	"github.com/mm2doctor/mm2doctor/formatters"
 	"github.com/mm2doctor/mm2doctor/internal/collect"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
@@ -47,9 +48,8 @@ type testCluster struct {
 }
 
 func newTestCluster(t testing.TB, alias, topic, internal string, partitions int32, opts ...kfake.Opt) *testCluster {
-	k, err := kfake.NewCluster(append([]kfake.Opt{kfake.NumBrokers(1), kfake.ClusterID(alias), kfake.SeedTopics(partitions, topic), kfake.SeedTopics(1, internal)}, opts...)...)
-	must(t, err)
-	t.Cleanup(k.Close)
+	defaults := []kfake.Opt{kfake.ClusterID(alias), kfake.SeedTopics(partitions, topic), kfake.SeedTopics(1, internal)}
+	k := fakekafka.Start(t, append(defaults, opts...)...)
 	s := &testCluster{Cluster: k, t: t, topic: topic}
 	s.dial()
 	return s
@@ -57,10 +57,14 @@ func newTestCluster(t testing.TB, alias, topic, internal string, partitions int3
 
 // dial creates a client with fresh topic metadata.
 func (s *testCluster) dial() {
-	c, err := kgo.NewClient(kgo.SeedBrokers(s.ListenAddrs()...), kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.ManualFlushing(),
-		kgo.MaxBufferedRecords(1<<20), kgo.MetadataMinAge(10*time.Millisecond), kgo.ProducerBatchCompression(kgo.NoCompression()))
-	must(s.t, err)
-	s.t.Cleanup(c.Close)
+	options := []kgo.Opt{
+		kgo.RecordPartitioner(kgo.ManualPartitioner()),
+		kgo.ManualFlushing(),
+		kgo.MaxBufferedRecords(1 << 20),
+		kgo.MetadataMinAge(10 * time.Millisecond),
+		kgo.ProducerBatchCompression(kgo.NoCompression()),
+	}
+	c := fakekafka.Client(s.t, s.ListenAddrs(), options...)
 	s.client, s.admin = c, kadm.NewClient(c)
 }
 
@@ -91,7 +95,7 @@ func (s *testCluster) commitWith(epoch int32, metadata, group string, offsets ..
 	for p, at := range offsets {
 		os.Add(kadm.Offset{Topic: s.topic, Partition: int32(p), At: at, LeaderEpoch: epoch, Metadata: metadata})
 	}
-	must(s.t, s.admin.CommitAllOffsets(s.t.Context(), group, os))
+	fakekafka.Commit(s.t, s.admin, group, os.Sorted()...)
 }
 
 func (s *testCluster) offsets(group string) (out []int64) {

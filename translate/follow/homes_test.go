@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
 	"github.com/mm2doctor/mm2doctor/internal/collect"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
@@ -124,10 +125,13 @@ func (s *testCluster) run(offsets map[string]int64) (stop func()) {
 	}
 	joined, markJoined := context.WithCancel(s.t.Context())
 	defer markJoined()
-	c, err := kgo.NewClient(kgo.SeedBrokers(s.ListenAddrs()...), kgo.ConsumerGroup("billing"), kgo.ConsumeTopics(topics...), kgo.DisableAutoCommit(),
-		kgo.OnPartitionsAssigned(func(context.Context, *kgo.Client, map[string][]int32) { markJoined() }))
-	must(s.t, err)
-	s.t.Cleanup(c.Close)
+	options := []kgo.Opt{
+		kgo.ConsumerGroup("billing"),
+		kgo.ConsumeTopics(topics...),
+		kgo.DisableAutoCommit(),
+		kgo.OnPartitionsAssigned(func(context.Context, *kgo.Client, map[string][]int32) { markJoined() }),
+	}
+	c := fakekafka.Client(s.t, s.ListenAddrs(), options...)
 	<-joined.Done()
 	must(s.t, c.CommitRecords(s.t.Context(), consumed...))
 	return c.Close
@@ -138,7 +142,7 @@ func (s *testCluster) reset(offsets map[string]int64) {
 	for topic, offset := range offsets {
 		os.AddOffset(topic, 0, offset, -1)
 	}
-	must(s.t, s.admin.CommitAllOffsets(s.t.Context(), "billing", os))
+	fakekafka.Commit(s.t, s.admin, "billing", os.Sorted()...)
 }
 
 func onA(remote, own int64) map[string]int64 {
@@ -315,7 +319,7 @@ func TestDrillWithoutMembersIsNotCarriedHome(t *testing.T) {
 	drill := kadm.Offsets{}
 	drill.AddOffset("a.orders", 0, 200, 0)
 	drill.AddOffset("orders", 0, 220, 0)
-	must(t, p.b.admin.CommitAllOffsets(t.Context(), "billing", drill))
+	fakekafka.Commit(t, p.b.admin, "billing", drill.Sorted()...)
 	p.follow("")
 	p.expect("[100 150] [200 220] b->a refused")
 }

@@ -8,10 +8,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
 	"github.com/mm2doctor/mm2doctor/translate/fetch"
 )
 
@@ -79,9 +79,7 @@ func TestGroupsTakeTurnsWhenTheBudgetIsTooSmall(t *testing.T) {
 		for p := range int32(groups) {
 			w.write(p, 2000) // more than a verified range is extended by
 			w.mirror(p, w.ends[p]-2000, w.ends[p])
-			os := kadm.Offsets{}
-			os.AddOffset("orders", p, w.ends[p]-50, -1)
-			must(t, w.a.admin.CommitAllOffsets(t.Context(), fmt.Sprintf("g%02d", p), os))
+			fakekafka.Commit(t, w.a.admin, fmt.Sprintf("g%02d", p), fakekafka.Offset("orders", p, w.ends[p]-50))
 		}
 		r := f.after(2 * time.Second)
 		if n := r.CountGroupsInState(StateExact); n == 0 || n == groups {
@@ -134,9 +132,7 @@ func TestEndOfTheBudgetsTimeIsNoBrokerFailure(t *testing.T) {
 }
 
 func commitOne(w *testFlow, group string, p int32, at int64) {
-	os := kadm.Offsets{}
-	os.AddOffset("orders", p, at, -1)
-	must(w.t, w.a.admin.CommitAllOffsets(w.t.Context(), group, os))
+	fakekafka.Commit(w.t, w.a.admin, group, fakekafka.Offset("orders", p, at))
 }
 
 func stateOf(r *Report, id string) State {

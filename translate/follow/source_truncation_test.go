@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
@@ -24,10 +25,7 @@ func truncatable(t *testing.T) (w *testFlow, truncate func()) {
 	restart := func(meanwhile func()) {
 		w.a.Close()
 		meanwhile()
-		k, err := kfake.NewCluster(kfake.DataDir(dir), kfake.ClusterID("a"), kfake.Ports(port))
-		must(t, err)
-		t.Cleanup(k.Close)
-		w.a.Cluster = k
+		w.a.Cluster = fakekafka.Start(t, kfake.DataDir(dir), kfake.ClusterID("a"), kfake.Ports(port))
 		w.a.dial()
 	}
 	restart(func() { must(t, os.CopyFS(backup, os.DirFS(log))) })

@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"github.com/twmb/franz-go/pkg/kversion"
 
+	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/saved"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
@@ -50,12 +51,8 @@ func TestPipelinesFromEvidence(t *testing.T) {
 }
 
 func newPipelineCluster(t *testing.T, options ...kfake.Opt) (*kfake.Cluster, *Reader) {
-	k, err := kfake.NewCluster(append(options, kfake.NumBrokers(1), kfake.SeedTopics(1, consumerOffsetsTopic),
-		kfake.SeedTopics(200, "enriched", "orders"))...)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(k.Close)
+	options = append(options, kfake.SeedTopics(1, consumerOffsetsTopic), kfake.SeedTopics(200, "enriched", "orders"))
+	k := fakekafka.Start(t, options...)
 	client, err := wire.NewClient(wire.Config{Bootstrap: k.ListenAddrs(), Timeout: 5 * time.Second, Alias: "a"})
 	if err != nil {
 		t.Fatal(err)
@@ -67,11 +64,7 @@ func newPipelineCluster(t *testing.T, options ...kfake.Opt) (*kfake.Cluster, *Re
 // writeInTransaction writes the group's commit record itself, because kfake keeps offsets outside of any topic. It
 // leaves the second transaction open, because kfake lists only producers with an open one.
 func writeInTransaction(t *testing.T, k *kfake.Cluster, group, output string) {
-	producer, err := kgo.NewClient(kgo.SeedBrokers(k.ListenAddrs()...), kgo.TransactionalID(group))
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(producer.Close)
+	producer := fakekafka.Client(t, k.ListenAddrs(), kgo.TransactionalID(group))
 	key := kmsg.OffsetCommitKey{Version: 1, Group: group, Topic: "orders"}
 	value := kmsg.OffsetCommitValue{Version: 3, Offset: 1}
 	write := func() {
@@ -79,9 +72,7 @@ func writeInTransaction(t *testing.T, k *kfake.Cluster, group, output string) {
 			t.Fatal(err)
 		}
 		commit := &kgo.Record{Topic: consumerOffsetsTopic, Key: key.AppendTo(nil), Value: value.AppendTo(nil)}
-		if err := producer.ProduceSync(t.Context(), commit, &kgo.Record{Topic: output}).FirstErr(); err != nil {
-			t.Fatal(err)
-		}
+		fakekafka.Produce(t, producer, commit, &kgo.Record{Topic: output})
 	}
 	write()
 	if err := producer.EndTransaction(t.Context(), kgo.TryCommit); err != nil {

@@ -2,15 +2,16 @@ package operations_test
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
 	"github.com/mm2doctor/mm2doctor/fixtures/support/pace"
 	"github.com/mm2doctor/mm2doctor/formatters"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
@@ -34,18 +35,14 @@ type site struct {
 
 func newSite(t *testing.T, alias, other string) *site {
 	s := &site{t: t, syncsTopic: "mm2-offset-syncs." + other + ".internal"}
-	cluster := kfake.MustCluster(kfake.NumBrokers(1), kfake.ClusterID(alias), kfake.SeedTopics(1, "orders", s.syncsTopic))
-	t.Cleanup(cluster.Close)
+	cluster := fakekafka.Start(t, kfake.ClusterID(alias), kfake.SeedTopics(1, "orders", s.syncsTopic))
 	s.cluster, s.address = cluster, cluster.ListenAddrs()[0]
-	s.client = must(kgo.NewClient(kgo.SeedBrokers(s.address)))
-	t.Cleanup(s.client.Close)
+	s.client = fakekafka.Client(t, cluster.ListenAddrs())
 	return s
 }
 
 func (s *site) send(records ...*kgo.Record) {
-	if err := s.client.ProduceSync(s.t.Context(), records...).FirstErr(); err != nil {
-		s.t.Fatal(err)
-	}
+	fakekafka.Produce(s.t, s.client, records...)
 }
 
 func (s *site) produce(n int) {
@@ -81,15 +78,7 @@ func (s *site) keepLastSync() {
 }
 
 func (s *site) commit(group string, offset int64) {
-	request := kmsg.NewPtrOffsetCommitRequest()
-	request.Group = group
-	metadata := must(kmsg.NewPtrMetadataRequest().RequestWith(s.t.Context(), s.client))
-	i := slices.IndexFunc(metadata.Topics, func(t kmsg.MetadataResponseTopic) bool { return *t.Topic == "orders" })
-	request.Topics = []kmsg.OffsetCommitRequestTopic{{Topic: "orders", TopicID: metadata.Topics[i].TopicID,
-		Partitions: []kmsg.OffsetCommitRequestTopicPartition{{Offset: offset, LeaderEpoch: -1}}}}
-	if code := must(request.RequestWith(s.t.Context(), s.client)).Topics[0].Partitions[0].ErrorCode; code != 0 {
-		s.t.Fatal(code)
-	}
+	fakekafka.Commit(s.t, kadm.NewClient(s.client), group, fakekafka.Offset("orders", 0, offset))
 }
 
 func TestFailbackUnderIdentityPolicy(t *testing.T) {
