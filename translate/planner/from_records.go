@@ -72,7 +72,7 @@ func deletedOnBoth(r *plan.Row, t *TranslationResult) int64 {
 	if t.Source == nil || r.SourceCommit == nil || !isFoundAtLogStart {
 		return 0
 	}
-	deletedOnSource, keptOnTarget := t.Source.Start-r.SourceOffset(), found.High-r.TargetLogStart
+	deletedOnSource, keptOnTarget := t.deletedOnSource(r.SourceOffset()), found.High-r.TargetLogStart
 	if deletedOnSource <= keptOnTarget+found.Missing {
 		return 0
 	}

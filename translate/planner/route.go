@@ -7,6 +7,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
@@ -84,7 +85,7 @@ func (p *drafter) topicFacts(topic, target string) search.TopicFacts {
 	hasIgnoredTopics := len(p.sel.Options.IgnoreTargetOnly) > 0
 	facts := search.TopicFacts{
 		IsReturn:          p.sel.Reverse,
-		IsCompacted:       isCompacted(p.from, topic) || isCompacted(p.to, target),
+		IsCompacted:       p.from.IsCompacted(topic) == tristate.Yes || p.to.IsCompacted(target) == tristate.Yes,
 		IgnoresTargetOnly: hasIgnoredTopics && (p.ignoresTargetOnly(target) || p.ignoresTargetOnly(topic)),
 		IsSourceTiered:    isTiered(p.from, topic),
 		IsTargetTiered:    isTiered(p.to, target),

@@ -3,7 +3,6 @@ package planner
 import (
 	"errors"
 	"slices"
-	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
@@ -38,10 +37,6 @@ func holdsNoRecord(c *flow.Cluster, topic string) bool {
 
 func isTiered(c *flow.Cluster, topic string) bool {
 	return c.TopicSetting(topic, kafka.KeyRemoteStorage).OrZero().Value == "true"
-}
-
-func isCompacted(c *flow.Cluster, topic string) bool {
-	return strings.Contains(c.TopicSetting(topic, "cleanup.policy").OrZero().Value, "compact")
 }
 
 func wasNeverWritten(c *flow.Cluster, topic string) bool {
