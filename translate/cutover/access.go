@@ -16,11 +16,11 @@ import (
 // Anything that cannot be checked is added to x.Notes.
 func (r *route) accessObstacles(ctx context.Context, x *Readiness, v *sourceView) (obstacles []Obstacle) {
 	aliases := []string{r.toInfo.Alias}
-	if r.from != nil {
+	if !r.isSourceLost() {
 		aliases = append(aliases, r.fromInfo.Alias)
 	}
 	acls := r.Session.ReadACLs(ctx, aliases...)
-	if known := r.savedInventory(); r.from == nil && known != nil && known.Access != nil {
+	if known := r.savedInventory(); r.isSourceLost() && known != nil && known.Access != nil {
 		acls.Clusters = append(acls.Clusters, *known.Access)
 	}
 	model := flow.NewModel(acls)

@@ -14,7 +14,7 @@ import (
 
 // addLackingTopics adds to the groups' arrival the topics that --topic names and, after a failover, what they write.
 func (r *route) addLackingTopics(ctx context.Context, x *Readiness, v *sourceView) error {
-	if r.previous == nil || r.from == nil || len(x.Groups) == 0 {
+	if r.previous == nil || r.isSourceLost() || len(x.Groups) == 0 {
 		return nil
 	}
 	named, err := namesMatching("--topic", r.AddedTopics, v.topics, "topic on "+v.alias)
@@ -26,7 +26,7 @@ func (r *route) addLackingTopics(ctx context.Context, x *Readiness, v *sourceVie
 	if !hasArrived || renamesTopics(r.previous.topics) { // a topic with a name of its own returns as a whole
 		return nil
 	}
-	if first.From.Lost {
+	if first.IsFailover() {
 		named = slices.Clone(r.outputs)
 	}
 	onBoth, err := r.to.topics(ctx)

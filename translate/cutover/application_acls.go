@@ -40,7 +40,7 @@ func (r *route) applications(ctx context.Context, x *Readiness, v *sourceView, s
 			}
 		}
 	}
-	if r.from != nil {
+	if !r.isSourceLost() {
 		apps.HasNoTransactions = inventory.NewReader(r.from.client).TopicsWithoutTransactions(ctx, r.movingTopics(x.Topics))
 	}
 	return apps

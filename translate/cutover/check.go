@@ -76,6 +76,9 @@ type Readiness struct {
 	usesReturnFlow bool
 }
 
+// IsFailover reports whether the check was made without the source.
+func (x *Readiness) IsFailover() bool { return x.From.Lost }
+
 // FailoverCost is what losing the source right now would cost, with only the offsets that are on the target already.
 type FailoverCost struct {
 	Text           string              `json:"text"`
@@ -148,7 +151,7 @@ func (r *route) newReadiness() *Readiness {
 
 func (x *Readiness) setVerdict(obstacles []Obstacle, accept []string) {
 	x.Obstacles, x.Accepted = splitAccepted(obstacles, accept)
-	if x.From.Lost {
+	if x.IsFailover() {
 		x.Obstacles, x.Unavoidable = splitAccepted(x.Obstacles, []string{MissingRecords, UnreplicatedTopics})
 	}
 	x.Notes = append([]string{}, x.Notes...)
@@ -182,7 +185,7 @@ func (r *route) findObstacles(ctx context.Context, x *Readiness) (obstacles []Ob
 	if err != nil {
 		return nil, err
 	}
-	if isNothingKnown := r.from == nil && len(v.inventory.Consumed)+len(r.followingTopics()) == 0; isNothingKnown {
+	if isNothingKnown := r.isSourceLost() && len(v.inventory.Consumed)+len(r.followingTopics()) == 0; isNothingKnown {
 		x.Notes = nil // the plan has them, and says where offsets could come from
 		return r.addPlan(ctx, x), nil
 	}
@@ -195,7 +198,7 @@ func (r *route) findObstacles(ctx context.Context, x *Readiness) (obstacles []Ob
 	if !x.IsConsumersOnly {
 		x.LinkedSets = v.linkedSets(x.Groups)
 	}
-	if r.from == nil {
+	if r.isSourceLost() {
 		obstacles, err = r.checkFailover(ctx, x, v)
 	} else {
 		obstacles, err = r.checkReplication(ctx, x, v)
@@ -208,7 +211,7 @@ func (r *route) findObstacles(ctx context.Context, x *Readiness) (obstacles []Ob
 
 // readInventory also sets r.sourceTopics.
 func (r *route) readInventory(ctx context.Context, x *Readiness) (*sourceView, error) {
-	if r.from == nil {
+	if r.isSourceLost() {
 		return r.recallInventory(ctx, x)
 	}
 	started := r.Now()
@@ -282,7 +285,7 @@ func (r *route) checkApplications(ctx context.Context, x *Readiness, v *sourceVi
 	r.noteResidents(x, v)
 	x.Streams = streamsApplications(x.plan, v, r.history.cameByFailover)
 	x.Notes = slices.Concat(x.Notes, externalOffsetsNotes(x.Groups, v.inventory.Uncommitted), pipelineNotes(v.inventory, moving))
-	if r.from == nil { // no producer can stay, and no other group is worse off for this move
+	if r.isSourceLost() { // no producer can stay, and no other group is worse off for this move
 		return obstacles, nil
 	}
 	if r.isActiveActive() && !x.IsConsumersOnly && len(x.Groups) > 0 {

@@ -126,12 +126,8 @@ func (c *cluster) endsOfExisting(ctx context.Context, topics []string) (map[stri
 	return ends, err
 }
 
-// observe reads a wave's groups and the log end offsets of its topics. c is nil for a lost cluster, and the result is
-// then empty.
+// observe reads a wave's groups and the log end offsets of its topics.
 func (c *cluster) observe(ctx context.Context, groups, topics []string, previous time.Time) (a clusterActivity, err error) {
-	if c == nil {
-		return a, nil
-	}
 	c.client.RecoverFromBrokerFailures(previous)
 	var groupErr error
 	var wg sync.WaitGroup

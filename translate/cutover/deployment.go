@@ -70,7 +70,7 @@ func (r *route) loopObstacles(ctx context.Context) ([]Obstacle, error) {
 // recheckDeployment stops a move that is resumed before its write, if a resource is not applied, or records loop or do not
 // arrive. The steps that set up a return flow are taken between two runs, and so after the readiness check.
 func (r *runner) recheckDeployment(ctx context.Context) error {
-	if r.from == nil || r.move.IsWritten() {
+	if r.isSourceLost() || r.move.IsWritten() {
 		return nil
 	}
 	r.readPair(ctx)

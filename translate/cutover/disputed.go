@@ -35,7 +35,7 @@ func (e *DisputedMoveError) Error() string {
 // reopenDisputedMoves returns the groups that a failover must move again, which takes --allow-rewind. They are all
 // selected groups of a disputed move, since a drill also advances those that have been idle on the source.
 func (r *runner) reopenDisputedMoves() (groups []string, _ error) {
-	if !r.fromInfo.Lost || r.State == nil || r.State.Flow != r.direction().String() {
+	if !r.isSourceLost() || r.State == nil || r.State.Flow != r.direction().String() {
 		return nil, nil
 	}
 	for _, e := range r.history.written {
@@ -125,7 +125,7 @@ func (h *history) disregardLastStay(group string) {
 
 func (r *runner) disputedMoveError(e entry, groups []string) error {
 	suffix := stateSuffix
-	if e.From.Lost {
+	if e.IsFailover() {
 		suffix = failoverSuffix
 	}
 	var waveForOthers string

@@ -16,7 +16,7 @@ func (w *Wave) ExportFile(m *Move) string {
 // exportFile is that of the last failover from the cluster that the groups have left.
 func (d aftermath) exportFile() (name string) {
 	for _, e := range d.history.written {
-		if e.From.Lost && e.From.Alias == d.id.Source {
+		if e.IsFailover() && e.From.Alias == d.id.Source {
 			name = e.wave.ExportFile(e.Move)
 		}
 	}

@@ -11,7 +11,7 @@ import (
 // failedFlowTasks names the failed connectors and tasks of the flows that the groups depend on, for their records or their
 // standby. If a cluster cannot be read, that is the cause, and has a task of its own.
 func (r *route) failedFlowTasks(groups []GroupStatus) (tasks []Task) {
-	if r.from == nil || r.to == nil {
+	if !r.isConnectedToBoth() {
 		return nil
 	}
 	for _, id := range []mm2.FlowID{r.history.home, r.history.home.Reversed()} {

@@ -48,7 +48,7 @@ const otherEndsTimeout = 5 * time.Second
 // failoverRecord is empty for a planned move, and if the file is missing or damaged.
 func (s Store) failoverRecord(e entry) *statefile.State {
 	record, err := readFile(filepath.Join(s.Dir, moveFileName(e.wave, e.number, failoverSuffix)), statefile.Read)
-	if err != nil || !e.From.Lost {
+	if err != nil || !e.IsFailover() {
 		return &statefile.State{}
 	}
 	return record
@@ -60,7 +60,7 @@ func (s Store) DeploymentOfLastFailover(isSelected func(mm2.FlowID) bool) *saved
 	var last entry
 	for _, w := range waves {
 		for i, m := range w.Moves {
-			counts := isSelected(mm2.ParseFlowID(w.Flow)) && (m.IsWritten() || m.IsPending() && m.From.Lost)
+			counts := isSelected(mm2.ParseFlowID(w.Flow)) && (m.IsWritten() || m.IsPending() && m.IsFailover())
 			if counts && (last.Move == nil || m.Times.Checked.After(last.Times.Checked)) {
 				last = entry{m, w, i + 1}
 			}

@@ -23,7 +23,7 @@ func (r *runner) finish(ctx, waiting context.Context) error {
 	comparing, stop := context.WithCancel(waiting)
 	defer stop()
 	compared := make(chan *Comparison, 1)
-	wantsComparison := r.move.Comparison == nil && r.from != nil && !r.NoComparison
+	wantsComparison := r.move.Comparison == nil && !r.isSourceLost() && !r.NoComparison
 	if wantsComparison {
 		var previous []TopicMove
 		if r.previous != nil {
@@ -106,7 +106,7 @@ func (r *runner) resumeWaits() []Wait {
 		return nil
 	}
 	absent, standing := Wait{Kind: WaitResume}, Wait{Kind: WaitProgress}
-	awaitsAll := r.move.From.Lost && r.mayResumeMore()
+	awaitsAll := r.move.IsFailover() && r.mayResumeMore()
 	for i := range r.move.Groups {
 		switch g := &r.move.Groups[i]; {
 		case r.awaits(g) && (g.isAwaited() || awaitsAll):
@@ -121,7 +121,7 @@ func (r *runner) resumeWaits() []Wait {
 // topicsThatMustNotGrow returns the source topics whose producers have moved, except those that are replicated from the
 // target. They grow when the producers write there, as they should.
 func (r *runner) topicsThatMustNotGrow(ctx context.Context) []string {
-	if r.from == nil {
+	if r.isSourceLost() {
 		return nil
 	}
 	back := r.readFlows(ctx)[r.toInfo.Alias]
@@ -150,7 +150,7 @@ const sourceReadTimeout = 5 * time.Second
 func (r *runner) watchSource(ctx context.Context, p *plan.Plan, topics []string, previous time.Time) {
 	ctx, cancel := context.WithTimeout(ctx, sourceReadTimeout)
 	defer cancel()
-	a, err := r.from.observe(ctx, r.move.groupIDs(), topics, previous)
+	a, err := r.observeSource(ctx, r.move.groupIDs(), topics, previous)
 	if err != nil {
 		r.move.Notes = sortedSet(append(r.move.Notes,
 			"the source could not always be read after the offsets were set, so later activity there may have been "+
@@ -189,7 +189,7 @@ func (r *runner) reportRemaining(ctx context.Context) {
 		r.history = newHistory(r.Store, waves, r.direction())
 	}
 	groups := r.history.groupsOn(r.toInfo.Alias)
-	d := aftermath{route: r.route, id: r.direction(), flows: r.readFlows(ctx), groups: groups, canBeRead: r.from != nil}
+	d := aftermath{route: r.route, id: r.direction(), flows: r.readFlows(ctx), groups: groups, canBeRead: !r.isSourceLost()}
 	d.isTwoWay = r.move.IsTwoWay
 	if tasks := append(d.protectingTasks(), d.inclusionTasks()...); len(tasks) > 0 {
 		r.Store.WriteTaskScripts(tasks)

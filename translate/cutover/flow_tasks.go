@@ -29,11 +29,10 @@ func (r *route) readFlowsWithGroups(ctx context.Context, withGroups bool) flowsB
 	defer s.Close()
 	s.Request.Flows, s.Request.UnselectedFlows = r.enabledFlows(), nil
 	s.Request.GroupFilter = func(string) bool { return withGroups }
-	if r.from == nil {
-		s.MarkClusterLost(r.fromInfo.Alias)
-	}
-	if r.to == nil {
-		s.MarkClusterLost(r.toInfo.Alias)
+	for _, alias := range []string{r.fromInfo.Alias, r.toInfo.Alias} {
+		if !r.isConnectedTo(alias) {
+			s.MarkClusterLost(alias)
+		}
 	}
 	flows := flowsBySource{}
 	if snap, err := s.TakeSnapshot(ctx); err == nil { // it fails only if ctx has ended, which the caller reports
@@ -132,7 +131,7 @@ func (d aftermath) newTask(kind TaskKind) Task {
 func (d aftermath) wasFailover() bool {
 	return slices.ContainsFunc(d.groups, func(id string) bool {
 		last, _ := d.history.lastArrival(id)
-		return last.From.Lost
+		return last.IsFailover()
 	})
 }
 
@@ -325,7 +324,7 @@ func (d aftermath) closingTasks(ctx context.Context, existing []string) (tasks [
 // mayStillRollBack reports whether a group's planned move has not finished. A rollback needs its cluster and flow.
 func (d aftermath) mayStillRollBack(group string) bool {
 	last, hasMoved := d.history.lastArrival(group)
-	return hasMoved && !last.From.Lost && last.Times.Finished.IsZero()
+	return hasMoved && !last.IsFailover() && last.Times.Finished.IsZero()
 }
 
 func (d aftermath) wayBackTasks() []Task {

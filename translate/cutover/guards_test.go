@@ -83,7 +83,7 @@ func TestWaveTakesOnlyFreeGroupsOnItsSource(t *testing.T) {
 	} {
 		w := &Wave{Name: "w", Selection: Selection{Groups: words(c.named)}}
 		r := runnerOf(w, waveOf("first", written, "moved"), waveOf("second", pending, "moving"))
-		if r.fromInfo.Lost, r.Planning.Reverse = c.isLost, c.isReverse; c.isReverse {
+		if r.Planning.SourceLost, r.Planning.Reverse = c.isLost, c.isReverse; c.isReverse {
 			r.fromInfo, r.toInfo = r.toInfo, r.fromInfo
 		}
 		set, err := r.selectSet(&sourceView{topicsOf: map[string][]string{"free": {}, "moved": {}, "moving": {}}})
@@ -95,7 +95,8 @@ func TestWaveTakesOnlyFreeGroupsOnItsSource(t *testing.T) {
 
 func TestMoveYieldsToAWaveThatTookItsGroupDuringTheCheck(t *testing.T) {
 	r := runnerOf(waveOf("w", pending, "billing"))
-	r.Store.Dir, r.wave.LastMove().From.Lost = t.TempDir(), true // there are then no source offsets to save
+	r.Store.Dir, r.wave.LastMove().From.Lost = t.TempDir(), true
+	r.forgetSource() // there are then no source offsets to save
 	must(t, r.Store.save(waveOf("faster", pending, "billing")))
 	if err := r.storeNewMove(t.Context(), r.wave.LastMove(), nil); !isRefusal(err) || !r.wave.LastMove().IsGivenUp() {
 		t.Error(err)
@@ -106,7 +107,7 @@ func TestInterruptedMoveIsCheckedAgainAfterAChange(t *testing.T) {
 	for name, change := range map[string]func(*runner){
 		"unchanged":      func(*runner) {},
 		"old check":      func(r *runner) { r.move.Times.Checked = r.Now().Add(-61 * time.Minute) },
-		"source lost":    func(r *runner) { r.fromInfo.Lost = true },
+		"source lost":    (*runner).forgetSource,
 		"fewer groups":   func(r *runner) { r.ownGroups = nil },
 		"new selection":  func(r *runner) { r.hasNewSelection = true },
 		"producers stay": func(r *runner) { r.wave.IsConsumersOnly = true },

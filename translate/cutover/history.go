@@ -211,7 +211,7 @@ func (h *history) failoversFrom(alias string, groups []string) planner.Failovers
 	rows := planner.Failovers{}
 	for _, id := range groups {
 		last, hasMoved := h.lastArrival(id)
-		if !hasMoved || !last.From.Lost || last.From.Alias != alias || h.planOf(last).groups[id] == nil {
+		if !hasMoved || !last.IsFailover() || last.From.Alias != alias || h.planOf(last).groups[id] == nil {
 			continue
 		}
 		for _, row := range h.planOf(last).groups[id].Rows {
@@ -224,11 +224,11 @@ func (h *history) failoversFrom(alias string, groups []string) planner.Failovers
 
 // stayBefore returns the stay that ended with a move. planned is nil if the move's plan is missing.
 func stayBefore(e entry, planned *plan.Group) planner.Stay {
-	stay := planner.Stay{HasRun: true, WasLost: e.From.Lost}
+	stay := planner.Stay{HasRun: true, WasLost: e.IsFailover()}
 	if planned == nil {
 		return stay
 	}
-	if !e.From.Lost {
+	if !e.IsFailover() {
 		stay.Departure = map[kafka.TopicPartition]planner.Departure{}
 	}
 	for _, row := range planned.Rows {
@@ -271,7 +271,7 @@ func (h *history) arrivalOn(alias string, groups []string) *arrival {
 			if isSeen[e.Move] = true; a == nil {
 				a = &arrival{from: e.From.Alias, to: alias}
 			}
-			followsFlow := e.From.Alias == h.home.Source || !e.IsReverse && !e.From.Lost
+			followsFlow := e.From.Alias == h.home.Source || !e.IsReverse && !e.IsFailover()
 			a.wasReplicated = a.wasReplicated || followsFlow || e.UsesReturnFlow
 			for _, topic := range h.topicsCarriedBy(e.Move, groups) {
 				isCarried[topic] = true

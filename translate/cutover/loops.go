@@ -23,7 +23,7 @@ func (r *route) knownLoop() loops.Loop {
 
 // mayLoop reports whether both clusters can be read, and flows may lead both ways between them.
 func (r *route) mayLoop() bool {
-	if r.from == nil || r.to == nil {
+	if !r.isConnectedToBoth() {
 		return false
 	}
 	for _, f := range r.pair.flows {

@@ -136,7 +136,7 @@ func resumingFlowNotes(f *flow.Flow) []string {
 // resumingFlowNotesOfHistory is for status. Once the source and the worker both answer, the flow has resumed.
 func (r *route) resumingFlowNotesOfHistory(seen sightings) []string {
 	n := len(r.history.written)
-	if n == 0 || !r.history.written[n-1].From.Lost {
+	if n == 0 || !r.history.written[n-1].IsFailover() {
 		return nil
 	}
 	lost := r.history.written[n-1].From.Alias

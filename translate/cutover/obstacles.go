@@ -198,7 +198,7 @@ func planObstacles(p *plan.Plan) (obstacles []Obstacle, notes []string) {
 			}
 		case f.Slug == slugs.RecordsMissing && p.Absent().Min > 0, f.Slug == slugs.ForeignRecords:
 			o.ID, o.Title, o.IsAcceptable = MissingRecords, "Consumers would not get every record", true
-		case f.Slug == slugs.SuspectRecords && !p.From.Lost: // a failover cannot wait, and gets a note
+		case f.Slug == slugs.SuspectRecords && !isFailoverPlan(p): // a failover cannot wait, and gets a note
 			o.ID, o.Title, o.IsAcceptable = SuspectRecords, "Consumers may skip records of other producers", true
 		case f.Code == codes.WrongCluster && p.To.ID == "": // only a warning in a plan, but the write would be refused
 			o.Fix = textFix("Connect through an address that reports the cluster id. Or export the offsets with " +
@@ -259,7 +259,7 @@ func (r *route) withOverwriteFix(ctx context.Context, obstacles []Obstacle) []Ob
 		switch f := r.readFlows(ctx)[r.fromInfo.Alias]; {
 		case f == nil:
 			o.Fix = textFix("Stop the group offset sync of %s, then accept this obstacle with --accept.", r.direction())
-		case r.from == nil:
+		case r.isSourceLost():
 			o.Fix = stopFix(f)
 			o.Fix.Text = "Stop " + f.Name() + ", and keep it stopped. If it is stopped already, add " +
 				"--accept " + codes.WillBeOverwritten.String() + "."

@@ -23,7 +23,7 @@ type pair struct {
 // readPair sets r.pair. It spares a one-way pair the reading of all groups.
 func (r *route) readPair(ctx context.Context) {
 	described, enabled := len(r.flowsBetweenClusters()), len(r.enabledFlows())
-	needsHomes := r.Planning.SourceLost || len(r.Session.Request.Scope.Homes) > 0
+	needsHomes := r.isSourceLost() || len(r.Session.Request.Scope.Homes) > 0
 	hasGroups := needsHomes || enabled == 2
 	r.pair = pair{flows: r.readFlowsWithGroups(ctx, hasGroups)}
 	for _, f := range r.pair.flows {
@@ -40,7 +40,7 @@ func (r *route) isResident(group string) bool {
 	if f == nil {
 		return r.pair.runsOnBothByDesign(group)
 	}
-	return r.pair.showsHomes && residence.IsResident(f, group, r.fromInfo.Lost)
+	return r.pair.showsHomes && residence.IsResident(f, group, r.isSourceLost())
 }
 
 func (p pair) runsOnBothByDesign(group string) bool {
@@ -121,7 +121,7 @@ func (r *route) leftOutResidents(v *sourceView, moving []string) (ids, notes []s
 		}
 	}
 	if slices.Sort(ids); len(ids) > 0 {
-		notes = append(notes, planner.DescribeResidents(f, ids, r.fromInfo.Lost))
+		notes = append(notes, planner.DescribeResidents(f, ids, r.isSourceLost()))
 	}
 	return ids, notes
 }

@@ -53,7 +53,7 @@ func (r *runner) addTopics(p *plan.Plan) (hasAdded bool) {
 }
 
 func (r *runner) newActivityHistory() *activityHistory {
-	h := newActivityHistory(r.Quiet, r.from == nil || r.isAccepted(AcceptTargetWrites))
+	h := newActivityHistory(r.Quiet, r.isSourceLost() || r.isAccepted(AcceptTargetWrites))
 	h.groupsAreProducers = r.move.IsConsumersOnly
 	return h
 }
@@ -69,7 +69,7 @@ func (r *runner) observe(ctx context.Context, h *activityHistory) (isStill bool,
 	}
 	var fromErr, toErr error
 	var wg sync.WaitGroup
-	wg.Go(func() { o.from, fromErr = r.from.observe(ctx, groups, from, previous) })
+	wg.Go(func() { o.from, fromErr = r.observeSource(ctx, groups, from, previous) })
 	o.to, toErr = r.to.observe(ctx, groups, to, previous)
 	if wg.Wait(); fromErr != nil || toErr != nil {
 		return false, cmp.Or(fromErr, toErr)
@@ -92,12 +92,20 @@ func (r *runner) observe(ctx context.Context, h *activityHistory) (isStill bool,
 	return isStill, nil
 }
 
+// observeSource reads groups and log end offsets on the source. A lost source shows no activity.
+func (r *route) observeSource(ctx context.Context, groups, topics []string, previous time.Time) (clusterActivity, error) {
+	if r.isSourceLost() {
+		return clusterActivity{}, nil
+	}
+	return r.from.observe(ctx, groups, topics, previous)
+}
+
 // watchedTopics returns the source topics of the move. In a failback, it adds the topics of the
 // previous move that now exist on the source: producers may have begun to write to one that did not exist at the
 // readiness check, or had no target topic.
 func (r *runner) watchedTopics(ctx context.Context) ([]string, error) {
 	topics, _ := topicNames(r.move.Topics)
-	if r.previous == nil || r.from == nil || r.move.IsProducersOnly() {
+	if r.previous == nil || r.isSourceLost() || r.move.IsProducersOnly() {
 		return topics, nil
 	}
 	earlier, _ := topicNames(r.previous.topics)
@@ -225,7 +233,7 @@ func (r *runner) checkFinalPlan(ctx context.Context, p *plan.Plan, o *observatio
 	if r.move.UsesReturnFlow && !r.isAccepted(AcceptLag) {
 		obstacles = explainByReturnLag(obstacles, p)
 	}
-	if r.from != nil {
+	if !r.isSourceLost() {
 		lost, err := r.lostOffsets(p)
 		if err != nil {
 			return err

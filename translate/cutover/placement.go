@@ -169,7 +169,7 @@ func (r *route) lookAtClusters(
 func (r *route) needsSecondLook(groups []string, seen sightings) bool {
 	for _, id := range groups {
 		last, hasMoved := r.history.lastArrival(id)
-		mayHaveReconnected := hasMoved && last.From.Lost && len(seen[last.From.Alias].groups[id].Offsets) > 0
+		mayHaveReconnected := hasMoved && last.IsFailover() && len(seen[last.From.Alias].groups[id].Offsets) > 0
 		_, wasRolledBack := r.history.rolledBack[id] // no departure says which offsets it should have on the target
 		if mayHaveReconnected || wasRolledBack || r.history.place(id, seen) == residence.CommittedOnBoth {
 			return true

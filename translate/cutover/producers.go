@@ -24,7 +24,7 @@ const (
 
 func (r *route) roleOf(topic string) ProducerRole {
 	switch {
-	case r.fromInfo.Lost:
+	case r.isSourceLost():
 		return ProducersMove
 	case r.isFilledFromTarget(topic):
 		return ProducersOnTarget
@@ -203,7 +203,7 @@ func (r *route) followingTopics() []string {
 	switch {
 	case r.wave.IsConsumersOnly || len(sel.Groups) > 0:
 		return nil
-	case len(sel.Topics) == 0 && (r.fromInfo.Lost || !r.pair.isTwoWay):
+	case len(sel.Topics) == 0 && (r.isSourceLost() || !r.pair.isTwoWay):
 		return left
 	}
 	var named []string

@@ -17,7 +17,7 @@ import (
 // checkReturnFlow reports whether records were produced to the wave's topics since its groups came to the source. They must then be replicated back,
 // and the obstacle says how to set that up if no flow does.
 func (r *route) checkReturnFlow(ctx context.Context, topics []string) (_ []Obstacle, isNeeded bool, _ error) {
-	if r.previous == nil || r.from == nil {
+	if r.previous == nil || r.isSourceLost() {
 		return nil, false, nil
 	}
 	ends, _, err := r.from.logEnds(ctx, r.outgoingTopics(topics))

@@ -52,6 +52,9 @@ type Request struct {
 	Sleep func(context.Context, time.Duration) error
 }
 
+// isSourceLost reports whether the operator has given up the source, which is then never contacted.
+func (q *Request) isSourceLost() bool { return q.Planning.SourceLost }
+
 // route is a Request for which the direction of the move is known and both clusters are connected, unless the source is
 // lost.
 type route struct {
@@ -74,7 +77,7 @@ type route struct {
 	staleEpochs map[planner.CommittedEpoch]bool
 
 	fromInfo, toInfo plan.Cluster
-	from, to         *cluster // from is nil if it is lost
+	from, to         *cluster // nil unless connected
 }
 
 // newRoute connects to the clusters of the wave's next move, or of its unfinished one. It sets the flow of a new wave.
@@ -99,9 +102,9 @@ func newRoute(ctx context.Context, q *Request, w *Wave, waves []*Wave) (*route, 
 	if q.Planning.Reverse {
 		direction = direction.Reversed()
 	}
-	r.fromInfo, r.toInfo = plan.Cluster{Alias: direction.Source, Lost: q.Planning.SourceLost}, plan.Cluster{Alias: direction.Target}
+	r.fromInfo, r.toInfo = plan.Cluster{Alias: direction.Source, Lost: q.isSourceLost()}, plan.Cluster{Alias: direction.Target}
 	var err error
-	if r.to, err = r.connect(ctx, &r.toInfo); err == nil && !r.fromInfo.Lost {
+	if r.to, err = r.connect(ctx, &r.toInfo); err == nil && !r.isSourceLost() {
 		r.from, err = r.connect(ctx, &r.fromInfo)
 	}
 	if err != nil {
@@ -147,13 +150,29 @@ func (r *route) connect(ctx context.Context, info *plan.Cluster) (c *cluster, er
 	return c, err
 }
 
+// clusterNamed returns the connection to one of the two clusters, or nil if there is none.
+func (r *route) clusterNamed(alias string) *cluster {
+	if alias == r.fromInfo.Alias {
+		return r.from
+	}
+	return r.to
+}
+
+// isConnectedTo reports whether requests can be sent to a cluster. One without a connection need not be lost:
+// cutover status goes on without whichever cluster fails to answer.
+func (r *route) isConnectedTo(alias string) bool { return r.clusterNamed(alias) != nil }
+
+func (r *route) isConnectedToBoth() bool {
+	return r.isConnectedTo(r.fromInfo.Alias) && r.isConnectedTo(r.toInfo.Alias)
+}
+
 // checkClusterIDs refuses to go on if an alias leads to another cluster than it did in one of the recorded moves.
 func (r *route) checkClusterIDs() error {
 	for _, w := range r.history.waves {
 		for _, m := range w.Moves {
 			for _, recorded := range []plan.Cluster{m.From, m.To} {
 				for _, now := range []plan.Cluster{r.fromInfo, r.toInfo} {
-					if recorded.Alias == now.Alias && recorded.ID != "" && !now.Lost && recorded.ID != now.ID {
+					if recorded.Alias == now.Alias && recorded.ID != "" && r.isConnectedTo(now.Alias) && recorded.ID != now.ID {
 						return problem.Errorf(problem.WriteRefused, "%s belongs to other clusters: its %q has the ID %s, but the "+
 							"given address leads to %s; check the configuration, or keep this migration in another directory "+
 							"with --dir", r.Store.WavePath(w.Name), now.Alias, recorded.ID, now.ID)
@@ -213,7 +232,7 @@ func (r *route) planningOptions() operations.Options {
 	o.Flow, o.Reverse = r.direction().String(), false
 	isEnabled := slices.ContainsFunc(r.enabledFlows(), func(f snapshot.Flow) bool { return f.Source == r.toInfo.Alias })
 	isWayBack := r.previous != nil && (r.previous.wasReplicated || isEnabled)
-	if isWayBack && !o.SourceLost && !r.isActiveActive() {
+	if isWayBack && !r.isSourceLost() && !r.isActiveActive() {
 		o.Flow, o.Reverse = r.direction().Reversed().String(), true
 	}
 	return o

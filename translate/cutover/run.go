@@ -122,7 +122,7 @@ func (run Run) Execute(ctx context.Context) (*Wave, error) {
 	if len(w.Moves) > 0 && w.LastMove().IsPending() && w.LastMove().IsReverse != run.Planning.Reverse {
 		return run.giveUp(w)
 	}
-	w.IsConsumersOnly = (w.IsConsumersOnly || run.IsConsumersOnly) && !run.Planning.SourceLost
+	w.IsConsumersOnly = (w.IsConsumersOnly || run.IsConsumersOnly) && !run.isSourceLost()
 	waiting, cancel := run.Session.ContextWithDeadline(ctx)
 	defer cancel()
 	r, err := newRunner(waiting, &run, w, waves)
@@ -193,12 +193,12 @@ func (run *Run) findWave(waves []*Wave) (*Wave, error) {
 	case w.Name != run.Name:
 		return refuse("there is a wave %s already, and file names may ignore case; use that name, or another", w.Name)
 	case run.Selection.equal(w.Selection):
-	case w.IsReusable() && run.Planning.SourceLost:
+	case w.IsReusable() && run.isSourceLost():
 		w.Selection, run.hasNewSelection = run.Selection, true
 	case run.Selection.isEmpty():
 	case isUnused:
 		w.Selection = run.Selection
-	case w.isTurnedBackBy(run.Planning.Reverse) && !run.Planning.SourceLost && run.Selection.addsOnlyTopicsTo(w.Selection):
+	case w.isTurnedBackBy(run.Planning.Reverse) && !run.isSourceLost() && run.Selection.addsOnlyTopicsTo(w.Selection):
 		if run.AddedTopics = session.NamesWithoutWildcards(run.Selection.Topics); len(run.AddedTopics) < len(run.Selection.Topics) {
 			return refuse("--topic adds a topic to the history of wave %s for good; name each one, without wildcards", w.Name)
 		}
@@ -211,7 +211,7 @@ func (run *Run) findWave(waves []*Wave) (*Wave, error) {
 	if named == "" && run.State != nil && !run.Planning.Reverse {
 		named = run.State.Flow
 	}
-	if run.Planning.SourceLost && named == mm2.ParseFlowID(w.Flow).Reversed().String() {
+	if run.isSourceLost() && named == mm2.ParseFlowID(w.Flow).Reversed().String() {
 		run.Planning.Reverse, run.Planning.Flow = !run.Planning.Reverse, w.Flow
 	}
 	return w, nil
@@ -237,7 +237,7 @@ func newRunner(ctx context.Context, run *Run, w *Wave, waves []*Wave) (*runner, 
 		err = r.checkClusterIDs()
 	}
 	isOnSource := func(id string) bool { return r.history.location(id) == r.fromInfo.Alias }
-	hasArrived := r.move == nil && w.hasWritten() && !r.fromInfo.Lost && !slices.ContainsFunc(w.groupIDs(), isOnSource)
+	hasArrived := r.move == nil && w.hasWritten() && !r.isSourceLost() && !slices.ContainsFunc(w.groupIDs(), isOnSource)
 	if hasArrived && unreadableCluster(err) == r.fromInfo.Alias { // the source may have been switched off since
 		return nil, r.alreadyMovedError()
 	}
@@ -254,7 +254,7 @@ func newRunner(ctx context.Context, run *Run, w *Wave, waves []*Wave) (*runner, 
 
 // continuesFailover reports whether the run goes on with a failover whose offsets are written.
 func (r *runner) continuesFailover() bool {
-	return r.move != nil && r.move.From.Lost && r.move.IsWritten()
+	return r.move != nil && r.move.IsFailover() && r.move.IsWritten()
 }
 
 // forgetSource has the effect of --source-lost.
@@ -308,13 +308,13 @@ func (r *runner) runSteps(ctx, waiting context.Context) error {
 		}
 	}
 	r.report(Event{Kind: EventWritten, Offsets: r.move.Offsets})
-	if r.move.From.Lost { // the source may return at any moment
+	if r.move.IsFailover() { // the source may return at any moment
 		r.reportRemaining(waiting)
 	}
 	if r.NoWait {
 		return nil
 	}
-	if err := r.finish(ctx, waiting); err != nil || r.move.From.Lost {
+	if err := r.finish(ctx, waiting); err != nil || r.move.IsFailover() {
 		return err
 	}
 	r.reportRemaining(waiting)
@@ -360,7 +360,7 @@ func (r *runner) findNextMove(ctx context.Context) (isDone bool, _ error) {
 	case len(r.ownGroups) > 0:
 		r.move, r.accepted = nil, nil
 		return false, err
-	case r.move != nil || r.fromInfo.Lost: // the source is not needed to finish, and may have been switched off
+	case r.move != nil || r.isSourceLost(): // the source is not needed to finish, and may have been switched off
 		return false, nil
 	case hasNoticed || err != nil:
 		return true, err
@@ -374,7 +374,7 @@ func (r *runner) needsCheck() bool {
 	if m == nil || m.IsWritten() {
 		return m == nil
 	}
-	hasChanged := m.From.Lost != r.fromInfo.Lost || len(r.ownGroups) != len(m.Groups) || r.hasNewSelection
+	hasChanged := m.IsFailover() != r.isSourceLost() || len(r.ownGroups) != len(m.Groups) || r.hasNewSelection
 	hasChanged = hasChanged || m.IsConsumersOnly != r.wave.IsConsumersOnly || len(r.AddedTopics) > 0
 	return r.DryRun || hasChanged || r.Now().Sub(m.Times.Checked) > recheckAfter
 }
@@ -390,7 +390,7 @@ func (r *runner) begin(ctx context.Context) error {
 	if err := r.stopUnlessReady(x); err != nil {
 		return err
 	}
-	if r.move != nil && r.from != nil && !r.move.From.Lost { // the saved offsets are about to be replaced, and may be the only copy
+	if r.move != nil && !r.isSourceLost() && !r.move.IsFailover() { // the saved offsets are about to be replaced, and may be the only copy
 		lost, err := r.lostOffsets(x.plan)
 		if err = cmp.Or(err, r.stopOnObstacles(lost, nil)); err != nil {
 			return err
@@ -415,7 +415,7 @@ func (r *runner) begin(ctx context.Context) error {
 	for _, id := range x.Groups {
 		m.Groups = append(m.Groups, GroupMove{ID: id, SourceTopics: r.sourceTopics[id]})
 	}
-	if m.From.Lost && r.State != nil {
+	if m.IsFailover() && r.State != nil {
 		m.From.ID = r.State.SourceID
 	}
 	if old := r.move; old != nil {
@@ -456,7 +456,7 @@ func (r *runner) storeNewMove(ctx context.Context, m *Move, x *Readiness) error 
 }
 
 func (r *runner) saveSource(ctx context.Context, x *Readiness) error {
-	if r.from == nil {
+	if r.isSourceLost() {
 		return r.saveFailoverRecord(ctx)
 	}
 	state := operations.StateOf(x.plan, r.Planning.Ledgers)
@@ -468,7 +468,7 @@ func (r *runner) saveSource(ctx context.Context, x *Readiness) error {
 // useSavedOffsets handles a source that was lost in the middle of a cutover. Unless --state was given, it loads the
 // source offsets that the readiness check of that cutover saved.
 func (r *runner) useSavedOffsets() error {
-	if r.from != nil || r.State != nil || r.move != nil && r.move.IsWritten() {
+	if !r.isSourceLost() || r.State != nil || r.move != nil && r.move.IsWritten() {
 		return nil
 	}
 	var interrupted *Wave
@@ -493,7 +493,7 @@ func (r *runner) useSavedOffsets() error {
 
 // useSavedLedgers spares an interrupted move the reading that its readiness check has done.
 func (r *runner) useSavedLedgers() {
-	if r.from == nil || r.move == nil || r.move.IsWritten() {
+	if r.isSourceLost() || r.move == nil || r.move.IsWritten() {
 		return
 	}
 	if state, err := readFile(r.Store.movePath(r.wave, stateSuffix), statefile.Read); err == nil { // lostOffsets reports an error

@@ -22,9 +22,9 @@ var errNoGroupLeft = errors.New("no group is left to move")
 func (r *route) selectSet(v *sourceView) (Set, error) {
 	groups, topics := r.ownGroups, []string(nil)
 	// A failover takes all that its selection matches today, since its name may have been used for an earlier one.
-	if !r.wave.hasWritten() || r.fromInfo.Lost && !r.movesAgain {
+	if !r.wave.hasWritten() || r.isSourceLost() && !r.movesAgain {
 		following := r.followingTopics()
-		if r.fromInfo.Lost {
+		if r.isSourceLost() {
 			v.topics = sortedSet(append(v.topics, following...))
 		}
 		selected, err := r.selectByFlags(v)
@@ -47,7 +47,7 @@ func (r *route) selectSet(v *sourceView) (Set, error) {
 // selectByFlags returns the groups on the source that --group, --exclude-group and --topic select.
 func (r *route) selectByFlags(v *sourceView) (Set, error) {
 	h, from, sel := r.history, r.fromInfo.Alias, r.wave.Selection
-	if r.fromInfo.Lost && len(sel.Groups) > 0 && r.savedInventory() == nil { // not all topics of the source are known
+	if r.isSourceLost() && len(sel.Groups) > 0 && r.savedInventory() == nil { // not all topics of the source are known
 		sel.Topics = slices.DeleteFunc(slices.Clone(sel.Topics), func(pattern string) bool {
 			_, err := namesMatching("--topic", []string{pattern}, v.topics, "")
 			return err != nil
@@ -66,13 +66,13 @@ func (r *route) selectByFlags(v *sourceView) (Set, error) {
 		return h.location(id) == from || (!isWayBack || r.pair.isTwoWay) && !h.hasMoved(id)
 	}
 	// On a two-way pair, the source has groups of its own, which --reverse does not take.
-	takesOnlyGuests := r.pair.isTwoWay && r.Planning.Reverse && !r.fromInfo.Lost
+	takesOnlyGuests := r.pair.isTwoWay && r.Planning.Reverse && !r.isSourceLost()
 	isFree := func(id string) bool {
 		isGuest := h.hasMoved(id) && h.origin(id) != from
 		return isHere(id) && !r.isResident(id) && !r.isPendingElsewhere(id) && (isGuest || !takesOnlyGuests)
 	}
 	set, err := v.selectSet(sel, isFree)
-	r.takesAll = r.fromInfo.Lost
+	r.takesAll = r.isSourceLost()
 	for id := range v.topicsOf {
 		r.takesAll = r.takesAll && (!isFree(id) || sortedContains(set.Groups, id))
 	}
@@ -83,7 +83,7 @@ func (r *route) selectByFlags(v *sourceView) (Set, error) {
 	switch {
 	case len(elsewhere) == 0:
 		return set, nil
-	case r.wave.hasWritten() || r.fromInfo.Lost && len(elsewhere) < len(set.Groups):
+	case r.wave.hasWritten() || r.isSourceLost() && len(elsewhere) < len(set.Groups):
 		if set.Groups = slices.DeleteFunc(set.Groups, func(id string) bool { return !isHere(id) }); len(set.Groups) == 0 {
 			return set, v.noGroupLeft()
 		}
@@ -100,7 +100,7 @@ func (r *route) selectByFlags(v *sourceView) (Set, error) {
 // isPendingElsewhere reports whether another wave has begun to move the group. A failover does not wait for that.
 func (r *route) isPendingElsewhere(group string) bool {
 	e, isPending := r.history.pending[group]
-	return isPending && e.wave.Name != r.wave.Name && !r.fromInfo.Lost
+	return isPending && e.wave.Name != r.wave.Name && !r.isSourceLost()
 }
 
 func (r *route) refusePending(groups []string) error {

@@ -187,14 +187,14 @@ func (s *Status) compareWithClusters(ctx context.Context, r *route) error {
 		case c == nil:
 			return err
 		case err != nil:
-			errs[info.Alias], info.Lost, c = err, true, nil
+			errs[info.Alias], c = err, nil
 		}
 		clusters[info.Alias] = c
 	}
+	r.from, r.to = clusters[h.home.Source], clusters[h.home.Target]
 	if err := r.checkClusterIDs(); err != nil {
 		return err
 	}
-	r.from, r.to = clusters[h.home.Source], clusters[h.home.Target]
 	r.readPair(ctx)
 	var listed []string
 	for alias, c := range clusters {

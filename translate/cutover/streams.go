@@ -39,7 +39,7 @@ func streamsApplications(p *plan.Plan, v *sourceView, cameByFailover func(group 
 		switch {
 		case slices.ContainsFunc(changelogs, func(topic string) bool { return !arrives[topic] }):
 			application.Risk = RiskNoChangelog
-		case p.From.Lost:
+		case isFailoverPlan(p):
 			application.Risk = RiskFailover
 		case cameByFailover(g.Group):
 			application.Risk = RiskAfterFailover
@@ -53,7 +53,7 @@ func streamsApplications(p *plan.Plan, v *sourceView, cameByFailover func(group 
 func withFinalRisks(applications []StreamsApplication, p *plan.Plan) []StreamsApplication {
 	isInexact := map[string]bool{}
 	for _, g := range p.Groups {
-		sum := sumOffsets(p.From, g)
+		sum := sumOffsets(p, g)
 		isInexact[g.Group] = sum.MaxDuplicates > 0 || sum.MaxSkipped > 0 || sum.IsSkippedUnknown || sum.Unchanged > 0
 	}
 	leavesRecordsBehind := replicationLagWait(p).Records > 0
@@ -82,5 +82,5 @@ func commitsAsStreams(p *plan.Plan, group string) bool {
 
 func (h *history) cameByFailover(group string) bool {
 	last, hasMoved := h.lastArrival(group)
-	return hasMoved && last.From.Lost
+	return hasMoved && last.IsFailover()
 }

@@ -187,7 +187,7 @@ func (h *history) hasFailedOverAllFrom(alias string) bool {
 	}
 	last := h.written[len(h.written)-1]
 	sel := last.wave.Selection
-	return last.From.Alias == alias && last.From.Lost && (last.TakesAll || len(sel.Groups)+len(sel.Topics) == 0)
+	return last.From.Alias == alias && last.IsFailover() && (last.TakesAll || len(sel.Groups)+len(sel.Topics) == 0)
 }
 
 // FailoverWave is the name that all commands suggest for a failover.
@@ -233,7 +233,7 @@ func (r *route) unfinishedMoveTasks(groups []GroupStatus) (tasks []Task) {
 		if m.IsProducersOnly() && m.IsWritten() {
 			t.BackCommand = ""
 		}
-		if m.From.Lost {
+		if m.IsFailover() {
 			t.Command = r.commandTo(w, t.To, "--source-lost")
 		}
 		tasks = append(tasks, t)
@@ -249,7 +249,7 @@ func (r *route) idleGroupTasks(seen sightings) (tasks []Task) {
 		t := Task{Kind: TaskStartOthers, From: h.otherCluster(alias), To: alias}
 		for _, id := range h.groupsOn(alias) {
 			last, _ := h.lastArrival(id)
-			if !last.From.Lost || !last.IsFinished() || !seen[alias].isRead() || h.planOf(last).groups[id] == nil {
+			if !last.IsFailover() || !last.IsFinished() || !seen[alias].isRead() || h.planOf(last).groups[id] == nil {
 				continue
 			}
 			i, _ := last.findGroup(id)

@@ -11,8 +11,8 @@ import (
 // sumOffsets totals the planned offsets of the given groups, over all their partitions: how many are to be committed,
 // the duplicates and skipped records that they cause, and their evidence levels and assumptions. A partition without an
 // accepted target offset counts only as Unchanged.
-func sumOffsets(from plan.Cluster, groups ...plan.Group) *Offsets {
-	sum := &Offsets{IsFromLostSource: from.Lost}
+func sumOffsets(p *plan.Plan, groups ...plan.Group) *Offsets {
+	sum := &Offsets{IsFromLostSource: isFailoverPlan(p)}
 	var assumptions proof.Assumptions
 	var unrecorded int64
 	for _, g := range groups {
@@ -40,22 +40,25 @@ func sumOffsets(from plan.Cluster, groups ...plan.Group) *Offsets {
 		}
 	}
 	sum.Assumptions = plan.FormatAssumptions(assumptions)
-	if from.Lost && sum.Unchanged == 0 {
+	if isFailoverPlan(p) && sum.Unchanged == 0 {
 		sum.MaxUnrecordedDuplicates = &unrecorded
 	}
 	return sum
 }
 
 func totalOffsets(p *plan.Plan) *Offsets {
-	sum := sumOffsets(p.From, p.Groups...)
+	sum := sumOffsets(p, p.Groups...)
 	sum.Unreplicated = new(replicationLagWait(p).Records)
 	for _, e := range p.LogEnds {
-		if p.From.Lost || !e.IsKnown {
+		if isFailoverPlan(p) || !e.IsKnown {
 			sum.Unreplicated = nil
 		}
 	}
 	return sum
 }
+
+// isFailoverPlan reports whether a plan was made without its source.
+func isFailoverPlan(p *plan.Plan) bool { return p.From.Lost }
 
 // Total sums up the offsets of all moves that have written some and were not rolled back, or returns nil if there is none.
 func Total(waves []*Wave) (sum *Offsets, moves int) {
@@ -104,7 +107,7 @@ func (x *Offsets) add(other *Offsets) {
 
 // replicationLagWait returns the topics whose last records the target lacks. The result has no names if there are none.
 func replicationLagWait(p *plan.Plan) Wait {
-	if p.From.Lost {
+	if isFailoverPlan(p) {
 		return Wait{Kind: WaitLag}
 	}
 	return lagWaitOf(p.LogEnds)

@@ -124,6 +124,9 @@ func (m *Move) IsWritten() bool  { return !m.Times.Written.IsZero() }
 func (m *Move) IsFinished() bool { return !m.Times.Finished.IsZero() }
 func (m *Move) IsGivenUp() bool  { return !m.Times.GivenUp.IsZero() }
 
+// IsFailover reports whether the move was made without its source, which may have come back since.
+func (m *Move) IsFailover() bool { return m.From.Lost }
+
 // IsProducersOnly reports whether the move takes producers whose consumers have gone ahead, and so sets no offset.
 func (m *Move) IsProducersOnly() bool { return len(m.Groups) == 0 }
 

@@ -134,12 +134,12 @@ func (r *runner) recordWrite(p *plan.Plan, o *observation) {
 	if r.isWriter = true; r.Confirm == nil {
 		m.Notes = sortedSet(append(m.Notes, "nobody was asked to confirm the write (--yes)"))
 	}
-	m.MayMissEarlyWrites = r.from == nil || r.isAccepted(AcceptTargetWrites)
+	m.MayMissEarlyWrites = r.isSourceLost() || r.isAccepted(AcceptTargetWrites)
 	if lag := replicationLagWait(p); lag.Records > 0 {
 		m.accept(Obstacle{ID: AcceptLag, Title: "Records were not replicated", Topics: lag.Names, IsAcceptable: true,
 			Cause: finding.CountWithNoun(int(lag.Records), "record") + " had not reached the target"})
 	}
-	if r.from != nil && m.MayMissEarlyWrites {
+	if !r.isSourceLost() && m.MayMissEarlyWrites {
 		m.accept(Obstacle{ID: AcceptTargetWrites, Title: "Records may still arrive on the " +
 			"target", Cause: "the target topics were not watched for new records",
 			IsAcceptable: true})
@@ -155,7 +155,7 @@ func (r *runner) recordWrite(p *plan.Plan, o *observation) {
 			continue
 		}
 		moved := &m.Groups[i]
-		moved.Offsets, moved.Topics, moved.MissingTopics = sumOffsets(p.From, g), topics[g.Group], missing[g.Group]
+		moved.Offsets, moved.Topics, moved.MissingTopics = sumOffsets(p, g), topics[g.Group], missing[g.Group]
 		moved.Offsets.Written += earlier[g.Group]
 		m.Offsets.Written += earlier[g.Group]
 	}

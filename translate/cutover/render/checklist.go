@@ -64,7 +64,7 @@ func (c *Checklist) Print(e cutover.Event) {
 	case cutover.EventBlocked:
 		_ = writeReadiness(c.Out, e.Readiness, c.Options, c.obstaclePreface())
 	case cutover.EventRemaining:
-		if isUrgent := e.Wave.LastMove().From.Lost; !isUrgent && !c.Verbose {
+		if isUrgent := e.Wave.LastMove().IsFailover(); !isUrgent && !c.Verbose {
 			c.Remaining = e.Tasks
 			return
 		}
@@ -229,7 +229,7 @@ func (c *Checklist) printCheck(w stepWriter, e cutover.Event, m *cutover.Move) {
 	switch {
 	case e.Kind == cutover.EventContinued:
 		text = "continuing the move that was checked at " + formatTime(m.Times.Checked)
-	case !m.From.Lost && !c.IsDryRun && !m.IsProducersOnly():
+	case !m.IsFailover() && !c.IsDryRun && !m.IsProducersOnly():
 		text += ". The groups' source offsets are saved"
 	}
 	w.ok(stepCheck, "%s", text)
@@ -259,7 +259,7 @@ func acceptedIDs(m *cutover.Move) string {
 
 func (c *Checklist) printQuiet(w stepWriter, e cutover.Event, m *cutover.Move) {
 	c.shown = nil
-	if m.From.Lost {
+	if m.IsFailover() {
 		w.ok(stepQuiet, "no consumer of this wave runs on %q; %q is assumed lost, and was not contacted", m.To.Alias, m.From.Alias)
 		w.line("warn", term.StyleWarning, stepQuiet, "%s", describeLastLag(m.LastLag, m.From.Alias))
 	} else {

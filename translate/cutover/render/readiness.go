@@ -89,7 +89,7 @@ func writeReadiness(w io.Writer, x *cutover.Readiness, o Options, preface string
 	if x.Offsets != nil && x.Offsets.Partitions > 0 && x.Verdict == cutover.Ready {
 		field("offsets", describeTranslatable(x.Offsets)+"; skipped: "+describeSkipped(x.Offsets))
 	}
-	if x.From.Lost {
+	if x.IsFailover() {
 		field("RPO", describeLastLag(x.LastLag, x.From.Alias))
 	}
 	if f := x.Failover; f != nil && o.Next != "" {

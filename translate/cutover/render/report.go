@@ -69,7 +69,7 @@ func verdictOf(w *cutover.Wave) (word string, style term.Style, text string) {
 		word, style, verb = "PARTIAL", term.StyleError, "moved with warnings"
 	case !m.IsFinished():
 		word, style, verb = "PARTIAL", term.StyleWarning, "got offsets for the move"
-	case m.From.Lost:
+	case m.IsFailover():
 		style, verb = term.StyleWarning, "failed over"
 	case m.IsReverse:
 		verb = "moved back"
@@ -243,7 +243,7 @@ func outcomeFields(m *cutover.Move, o Options) (fields []layout.Field) {
 	} else if m.IsFinished() && !m.IsProducersOnly() {
 		add("downtime", "unknown, because no group was seen running both before and after the move")
 	}
-	if m.From.Lost {
+	if m.IsFailover() {
 		add("RPO", describeLastLag(m.LastLag, m.From.Alias))
 	} else {
 		add("RPO", describeUnreplicated(m.Offsets, m))
@@ -291,10 +291,10 @@ func (r *Report) nextFields(w *cutover.Wave) []layout.Field {
 	if opposite = []string{"--reverse"}; m.IsReverse {
 		same, opposite = opposite, nil
 	}
-	if m.From.Lost {
+	if m.IsFailover() {
 		same = append(same, "--source-lost")
 	}
-	if m.From.Lost && m.IsWritten() && m.IsActiveActive() { // the survivor's own producers write the same topics
+	if m.IsFailover() && m.IsWritten() && m.IsActiveActive() { // the survivor's own producers write the same topics
 		opposite = append(opposite, "--consumers-only")
 	}
 	again, back := r.RunCommand(w, same...), r.RunCommand(w, opposite...)
@@ -329,7 +329,7 @@ func (r *Report) nextFields(w *cutover.Wave) []layout.Field {
 		next.Text, next.Command = fmt.Sprintf("Start the consumers on %q. This command watches them resume, and "+
 			"completes the report:", m.To.Alias), again
 	}
-	if !m.From.Lost || !m.IsWritten() {
+	if !m.IsFailover() || !m.IsWritten() {
 		return []layout.Field{next, wayBack}
 	}
 	export := cutover.ExportFlags(w.ExportFile(m), m.From.Alias, m.To.Alias, m.Topics)

@@ -64,7 +64,7 @@ func writeStreams(out *layout.FieldWriter, x *cutover.Readiness, o Options) {
 
 // announceStreams comes before anything is stopped. A real failover stops nothing, and warns at its confirmation.
 func (c *Checklist) announceStreams(w stepWriter, m *cutover.Move) {
-	if m.IsWritten() || m.From.Lost && !c.IsDryRun {
+	if m.IsWritten() || m.IsFailover() && !c.IsDryRun {
 		return
 	}
 	if text := streamsConditions(m.Streams, m.To.Alias, c.Options); text != "" {
