@@ -56,10 +56,13 @@ func (r *route) nameOnTarget(topic string) string {
 	if !policy.PrefixesNames() {
 		return topic
 	}
-	if origin, isReplica := strings.CutPrefix(topic, r.toInfo.Alias+policy.Separator); isReplica {
+	// Policy.OriginOn would not recognize an alias that contains the separator.
+	targetPrefix, _ := policy.FormatRemoteTopic(r.toInfo.Alias, "")
+	if origin, isReplica := strings.CutPrefix(topic, targetPrefix); isReplica {
 		return origin
 	}
-	return r.fromInfo.Alias + policy.Separator + topic
+	replica, _ := policy.FormatRemoteTopic(r.fromInfo.Alias, topic)
+	return replica
 }
 
 // compareACLs returns the obstacle if the applications lack a permission on the target that they need. It adds the other
