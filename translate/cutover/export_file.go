@@ -12,13 +12,3 @@ func (w *Wave) ExportFile(m *Move) string {
 	number := slices.Index(w.Moves, m) + 1
 	return fmt.Sprintf("%s-%d-lost-%s.jsonl", w.Name, number, m.Times.Written.UTC().Format("20060102T150405Z"))
 }
-
-// exportFile is that of the last failover from the cluster that the groups have left.
-func (d aftermath) exportFile() (name string) {
-	for _, e := range d.history.written {
-		if e.IsFailover() && e.From.Alias == d.id.Source {
-			name = e.wave.ExportFile(e.Move)
-		}
-	}
-	return name
-}

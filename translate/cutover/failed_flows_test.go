@@ -13,15 +13,22 @@ import (
 func TestAFailedTaskCountsWhileGroupsDependOnItsFlow(t *testing.T) {
 	s := flows.JustStarted(t, 60*flows.Minute)
 	s.Flows[0].Tasks = snapshot.KnownFact([]snapshot.TaskStatus{{Connector: flow.SourceConnectorClass, State: "FAILED", Trace: "denied"}})
-	r := &route{Request: &Request{}, from: &cluster{}, to: &cluster{}, history: newHistory(Store{}, nil, mm2.ParseFlowID("a->b"))}
-	r.pair.flows = flowsBySource{"a": flow.NewModel(s).Flows[0]}
+	r := &route{Request: &Request{}, history: newHistory(Store{}, nil, mm2.ParseFlowID("a->b"))}
+	tasksWithGroupOn := func(alias string) []Task {
+		state := PairState{
+			Clusters: map[string]ClusterState{"a": {IsConnected: true}, "b": {IsConnected: true}},
+			Flows:    flowsBySource{"a": flow.NewModel(s).Flows[0]},
+			Groups:   []GroupStatus{{Cluster: alias}},
+		}
+		return r.withInstructions(r.history.RemainingTasks(state), state.Flows)
+	}
 	r.DiagnoseCommand = func(flags ...string) string { return strings.Join(flags, " ") }
 
-	status := Status{Tasks: r.failedFlowTasks([]GroupStatus{{Cluster: "a"}})}
+	status := Status{Tasks: tasksWithGroupOn("a")}
 	if !status.NeedsAttention() || status.Tasks[0].Failure != "MirrorSourceConnector: task 0 failed: denied" || status.Tasks[0].Command != "--flow a:b" {
 		t.Errorf("with a group on a: %+v", status.Tasks)
 	}
-	if tasks := r.failedFlowTasks([]GroupStatus{{Cluster: "b"}}); tasks != nil {
+	if tasks := tasksWithGroupOn("b"); tasks != nil {
 		t.Errorf("after all have left a: %+v", tasks)
 	}
 }

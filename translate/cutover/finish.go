@@ -188,10 +188,13 @@ func (r *runner) reportRemaining(ctx context.Context) {
 	if waves, err := r.Store.Waves(); err == nil {
 		r.history = newHistory(r.Store, waves, r.direction())
 	}
-	groups := r.history.groupsOn(r.toInfo.Alias)
-	d := aftermath{route: r.route, id: r.direction(), flows: r.readFlows(ctx), groups: groups, canBeRead: !r.isSourceLost()}
-	d.isTwoWay = r.move.IsTwoWay
-	if tasks := append(d.protectingTasks(), d.inclusionTasks()...); len(tasks) > 0 {
+	state := PairState{
+		Clusters: map[string]ClusterState{r.fromInfo.Alias: {IsRead: !r.isSourceLost()}},
+		Flows:    r.readFlows(ctx),
+		IsTwoWay: r.move.IsTwoWay,
+	}
+	if remaining := r.history.TasksAfterMove(r.direction(), state); len(remaining) > 0 {
+		tasks := r.withInstructions(remaining, state.Flows)
 		r.Store.WriteTaskScripts(tasks)
 		r.report(Event{Kind: EventRemaining, Tasks: tasks})
 	}

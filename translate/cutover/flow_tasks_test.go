@@ -30,9 +30,9 @@ func TestOldCheckpointTaskOutlivesTheExclusion(t *testing.T) {
 				tasks[i].Time = s.TakenAt - c.startedAgoMs
 			}
 		}
-		d := aftermath{id: mm2.FlowID{Source: "a", Target: "b"}, groups: []string{"billing"}}
-		var got Task
-		for _, task := range d.oldTaskWarning(flow.NewModel(s).Flows[0]) {
+		m := migration{from: "a", to: "b", forward: flow.NewModel(s).Flows[0], moved: []string{"billing"}}
+		var got Todo
+		for _, task := range m.oldTaskWarning() {
 			got = task
 		}
 		if got.Kind != c.kind || got.OldTaskSeconds != c.seconds {
@@ -50,12 +50,23 @@ func TestExportCoversGroupsWhosePlaceIsInDoubt(t *testing.T) {
 	id := mm2.ParseFlowID(waves[0].Flow)
 	r := &route{Request: &Request{}, history: newHistory(store, waves, id)}
 	r.CompareCommand = func(flags ...string) string { return strings.Join(flags, " ") }
-	d := aftermath{route: r, id: id, groups: []string{"nightly"}}
-	if got := d.exportTask().Topics; !slices.Equal(got, []string{"invoices"}) {
+	state := PairState{Clusters: map[string]ClusterState{id.Source: {IsRead: true}, id.Target: {IsRead: true}}}
+	exportTask := func() Task {
+		tasks := r.history.RemainingTasks(state)
+		return r.withInstructions(slices.DeleteFunc(tasks, func(t Todo) bool { return t.Kind != TaskExportLost }), nil)[0]
+	}
+
+	state.Groups = []GroupStatus{{Group: "nightly", Flow: id.String(), Cluster: id.Target}}
+	if got := exportTask().Topics; !slices.Equal(got, []string{"invoices"}) {
 		t.Errorf("the topics of nightly are %v", got)
 	}
-	d.staying = slices.DeleteFunc(waves[0].groupIDs(), func(group string) bool { return group == "nightly" })
-	if got := d.exportTask(); len(got.Topics) != 12 || strings.Contains(got.Command, "--topic") {
+	for _, g := range r.history.recordedStatus() {
+		if g.Group != "nightly" {
+			g.State = ActiveOnBoth
+			state.Groups = append(state.Groups, g)
+		}
+	}
+	if got := exportTask(); len(got.Topics) != 12 || strings.Contains(got.Command, "--topic") {
 		t.Errorf("the export of all 12 topics is %s", got.Command)
 	}
 }

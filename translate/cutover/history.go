@@ -154,6 +154,12 @@ func (h *history) hasMoved(group string) bool {
 	return wasRolledBack || len(h.arrivals[group]) > 0
 }
 
+// wasRolledBack reports whether the group's last move was rolled back.
+func (h *history) wasRolledBack(group string) bool {
+	_, found := h.rolledBack[group]
+	return found
+}
+
 // groupsOn returns the groups that a move has brought to a cluster, and that are still there, sorted.
 func (h *history) groupsOn(alias string) (groups []string) {
 	for id := range h.arrivals {

@@ -89,8 +89,3 @@ func (s *Status) addLoops(ctx context.Context, r *route) {
 func (s *Status) HasLoop() bool {
 	return slices.ContainsFunc(s.Tasks, func(t Task) bool { return t.Kind == TaskEndLoop || t.Kind == TaskPreventLoop })
 }
-
-// isUnsafeInLoop reports whether a task would restart a loop, or assumes that each topic is replicated one way.
-func (t Task) isUnsafeInLoop() bool {
-	return t.Kind == TaskResumeFlow || t.Kind == TaskRepairFlow || t.Kind.IsOptional()
-}

@@ -81,6 +81,25 @@ func (h *history) place(group string, seen sightings) residence.Placement {
 	return residence.Place(expected, other)
 }
 
+// idleGroupsOn returns the groups that a move has brought to a cluster, and that are seen not to have consumed since.
+func (r *route) idleGroupsOn(alias string, here *sighting) (idle []string) {
+	if !here.isRead() {
+		return nil
+	}
+	for _, id := range r.history.groupsOn(alias) {
+		last, _ := r.history.lastArrival(id)
+		if r.history.planOf(last).groups[id] == nil {
+			continue
+		}
+		group := here.of(id)
+		group.SinceMove, _ = r.history.compareWithArrival(last, id, here)
+		if !group.MayHaveResumed() {
+			idle = append(idle, id)
+		}
+	}
+	return idle
+}
+
 // compareWithArrival compares a group's offsets with those that its move has written. It lacks offsets if one is lower or
 // gone, or if it has none in a producers' topic that was created after the move.
 func (h *history) compareWithArrival(e entry, group string, here *sighting) (advancedBy []committer.Author, lacksOffsets bool) {

@@ -250,26 +250,3 @@ func (r *route) unsubscribedObstacle(ctx context.Context, topics []string) ([]Ob
 		IsAcceptable: true,
 	}}, nil
 }
-
-// producerTasks name the producers that have yet to follow their consumers.
-func (r *route) producerTasks(seen sightings) (tasks []Task) {
-	h := r.history
-	isBusy := slices.ContainsFunc(h.waves, func(w *Wave) bool { return w.LastMove().IsPending() && h.isUnderWay(w.LastMove()) })
-	if r.pair.isTwoWay || isBusy || !seen[h.home.Source].isRead() || !seen[h.home.Target].isRead() {
-		return nil
-	}
-	for _, alias := range []string{h.home.Source, h.home.Target} {
-		left := h.producersLeftOn(alias)
-		if len(left.Topics) == 0 {
-			continue
-		}
-		t := Task{Kind: TaskMoveProducers, From: alias, To: h.otherCluster(alias), Groups: left.Groups, Topics: left.Topics}
-		var flags []string
-		for _, topic := range left.Topics {
-			flags = append(flags, "--topic", topic)
-		}
-		t.Command = r.newWaveCommand("producers", t.To, nil, flags...)
-		tasks = append(tasks, t)
-	}
-	return tasks
-}

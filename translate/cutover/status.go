@@ -129,7 +129,7 @@ func ReadStatus(ctx context.Context, q Request) (*Status, error) {
 	r.history = newHistory(q.Store, waves, live)
 	r.fromInfo.Alias, r.toInfo.Alias = r.history.home.Source, r.history.home.Target
 	if q.Session == nil {
-		s.Tasks = append(s.Tasks, r.unfinishedMoveTasks(s.Groups)...)
+		s.Tasks = append(s.Tasks, r.withInstructions(r.history.UnfinishedMoveTasks(s.Groups), nil)...)
 		return s, nil
 	}
 	reading, cancel := q.Session.ContextWithDeadline(ctx)
@@ -235,14 +235,34 @@ func (s *Status) compareWithClusters(ctx context.Context, r *route) error {
 	s.addLoops(ctx, r)
 	s.Notes = append(s.Notes, r.history.progressNotes()...)
 	s.Notes = append(s.Notes, r.resumingFlowNotesOfHistory(seen)...)
-	s.Tasks = slices.Concat(s.Tasks, r.failedFlowTasks(s.Groups), r.groupTasks(s.Groups), r.failoverTasks(s.Groups, seen),
-		r.unfinishedMoveTasks(s.Groups), r.idleGroupTasks(seen), r.flowTasks(ctx, flows, s.Groups, seen), r.producerTasks(seen))
-	if s.HasLoop() {
-		s.Tasks = slices.DeleteFunc(s.Tasks, Task.isUnsafeInLoop)
-	}
-	rank := map[bool]int{true: 1}
-	slices.SortStableFunc(s.Tasks, func(a, b Task) int { return rank[a.Kind.IsOptional()] - rank[b.Kind.IsOptional()] })
+	remaining := h.RemainingTasks(r.readPairState(ctx, s, seen))
+	s.Tasks = append(s.Tasks, r.withInstructions(remaining, flows)...)
 	return nil
+}
+
+// readPairState gathers all that decides what is left to do.
+func (r *route) readPairState(ctx context.Context, s *Status, seen sightings) PairState {
+	state := PairState{
+		Clusters: map[string]ClusterState{},
+		Flows:    r.pair.flows,
+		Groups:   s.Groups,
+		IsTwoWay: r.pair.isTwoWay,
+		HasLoop:  s.HasLoop(),
+	}
+	for alias, here := range seen {
+		state.Clusters[alias] = ClusterState{
+			IsConnected: r.isConnectedTo(alias),
+			IsRead:      here.isRead(),
+			Topics:      here.topics,
+			IdleGroups:  r.idleGroupsOn(alias, here),
+		}
+	}
+	for alias, topics := range r.history.TopicsToMeasure(state) {
+		measured := state.Clusters[alias]
+		measured.LogEnds, _, _ = r.clusterNamed(alias).logEnds(ctx, topics) // without them, all topics count as in use
+		state.Clusters[alias] = measured
+	}
+	return state
 }
 
 func (s *Status) addGroupsInNoWave(r *route, ids []string) {

@@ -1,15 +1,15 @@
 package cutover
 
 import (
-	"cmp"
-	"maps"
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
-// Task is something that the operator has yet to do, or may do next.
+// Task is something that is left to do after a move, with the command lines or the change to MirrorMaker 2 that do it.
 type Task struct {
 	Kind TaskKind `json:"kind"`
 	// From and To are the aliases of the cluster that the groups have left or are to leave, and of the other one. For a
@@ -29,6 +29,113 @@ type Task struct {
 	OldTaskSeconds int64 `json:"oldTaskSeconds,omitempty"`
 	// ReplicatesLostRecords is set if the flow, once it runs again, brings the records that a failover has left behind.
 	ReplicatesLostRecords bool `json:"replicatesLostRecords,omitempty"`
+}
+
+// withInstructions adds command lines and fixes to the tasks that follow from the history.
+func (r *route) withInstructions(remaining []Todo, flows flowsBySource) (tasks []Task) {
+	for _, t := range remaining {
+		task := Task{
+			Kind:                  t.Kind,
+			From:                  t.From,
+			To:                    t.To,
+			Wave:                  t.Wave,
+			Groups:                t.Groups,
+			Topics:                t.Topics,
+			Command:               r.taskCommand(t),
+			BackCommand:           r.moveCommand(t.Back),
+			Fix:                   taskFix(t, flows[t.From]),
+			OldTaskSeconds:        t.OldTaskSeconds,
+			ReplicatesLostRecords: t.ReplicatesLostRecords,
+		}
+		if t.Failure != nil {
+			task.Failure = t.Failure.ConnectorClass + ": " + t.Failure.Message
+		}
+		tasks = append(tasks, task)
+	}
+	deferSecondGroupsExcludeEdit(tasks)
+	return tasks
+}
+
+// taskFix returns the change that a task makes to a flow. It is zero for a task that changes none.
+func taskFix(t Todo, f *flow.Flow) finding.Fix {
+	switch t.Kind {
+	case TaskExcludeGroups, TaskExcludeBeforeResume:
+		return renderFix(f, repair.ExcludeGroupsFix(f, t.Groups, "Add these groups to groups.exclude"))
+	case TaskIncludeGroups:
+		return renderFix(f, repair.UndoGroupExclusionFix(f, t.Groups, "Remove these groups from groups.exclude"))
+	case TaskResumeFlow:
+		return resumeFix(f)
+	case TaskStopFlow:
+		fix := stopFix(f)
+		if !f.RunsOnConnect() {
+			fix.Text = "If you have stopped MirrorMaker 2 already, nothing is left to do. This reminder ends " +
+				"once its heartbeats have been missing for a few minutes."
+		}
+		return fix
+	case TaskRemoveReturnFlow:
+		if !f.RunsOnConnect() { // the process runs the other flow too
+			return finding.Fix{Mode: repair.DeploymentMode(f), Steps: repair.RenderSteps(f, repair.DisableFlowStep())}
+		}
+		return stopFix(f)
+	}
+	return finding.Fix{}
+}
+
+// taskCommand returns the command line that does a task, or "" if mm2doctor cannot do it.
+func (r *route) taskCommand(t Todo) string {
+	switch t.Kind {
+	case TaskRepairFlow:
+		return r.DiagnoseCommand("--flow", mm2.FlowID{Source: t.From, Target: t.To}.FlagValue())
+	case TaskExportLost:
+		return r.CompareCommand(ExportFlags(t.Export.File, t.From, t.To, t.Export.Topics)...)
+	}
+	return r.moveCommand(t.Forward)
+}
+
+// moveCommand returns the command line of a move, or "" for nil.
+func (r *route) moveCommand(m *NextMove) string {
+	switch {
+	case m == nil:
+		return ""
+	case m.Wave != "":
+		return r.commandTo(r.waveNamed(m.Wave), m.To, moveFlags(m)...)
+	case m.IsFailover:
+		return r.failoverCommand(m.To)
+	case len(m.Topics) > 0:
+		return r.commandTo(r.suggestedWave("producers"), m.To, moveFlags(m)...)
+	}
+	return r.commandTo(r.suggestedWave("back"), m.To, moveFlags(m)...)
+}
+
+func moveFlags(m *NextMove) (flags []string) {
+	if m.IsFailover {
+		flags = append(flags, "--source-lost")
+	}
+	if m.IsDryRun {
+		flags = append(flags, "--dry-run")
+	}
+	if m.IsConsumersOnly {
+		flags = append(flags, "--consumers-only")
+	}
+	if m.KeepsOffsets {
+		flags = append(flags, "--accept", AcceptKeepOffsets)
+	}
+	for _, topic := range m.Topics {
+		flags = append(flags, "--topic", topic)
+	}
+	for _, pattern := range quotePatterns(m.Groups) {
+		flags = append(flags, "--group", pattern)
+	}
+	return flags
+}
+
+// suggestedWave returns a wave with an unused name, and with the flow that its command line would select.
+func (r *route) suggestedWave(prefix string) *Wave {
+	id := r.history.home
+	if r.Planning.Flow != "" {
+		id = mm2.ParseFlowID(normalizedFlow(r.Planning.Flow))
+	}
+	return &Wave{Name: r.freeName(prefix), Flow: id.String()}
 }
 
 // TaskKind says what a Task is. The kinds are listed from the most urgent on.
@@ -80,19 +187,6 @@ func (r *route) commandTo(w *Wave, alias string, flags ...string) string {
 	return r.RunCommand(w, flags...)
 }
 
-// newWaveCommand returns the command line that moves groups to a cluster with a new wave. Without groups, it moves all
-// that are on the other cluster.
-func (r *route) newWaveCommand(prefix, alias string, groups []string, flags ...string) string {
-	for _, pattern := range quotePatterns(groups) {
-		flags = append(flags, "--group", pattern)
-	}
-	flow := r.history.home
-	if r.Planning.Flow != "" {
-		flow = mm2.ParseFlowID(normalizedFlow(r.Planning.Flow))
-	}
-	return r.commandTo(&Wave{Name: r.freeName(prefix), Flow: flow.String()}, alias, flags...)
-}
-
 func (h *history) otherCluster(alias string) string {
 	if alias == h.home.Source {
 		return h.home.Target
@@ -100,94 +194,8 @@ func (h *history) otherCluster(alias string) string {
 	return h.home.Source
 }
 
-// groupTasks returns what to do about the groups that are not where, or as, their history says.
-func (r *route) groupTasks(groups []GroupStatus) []Task {
-	type key struct {
-		kind          TaskKind
-		wave, cluster string
-		wasRolledBack bool
-	}
-	byKey := map[key][]string{}
-	for _, g := range groups {
-		_, isPending := r.history.pending[g.Group]
-		kind := map[GroupProblem]TaskKind{OffsetsChanged: TaskSetOffsets, CommittedOnBoth: TaskRecordCommits}[g.Problem]
-		switch {
-		case g.State == ActiveOnBoth:
-			kind = TaskStopSecondCopy
-		case isPending: // its move says what to do
-			continue
-		case g.State == WrongCluster:
-			kind = TaskMoveAgain
-		}
-		if kind != "" {
-			_, wasRolledBack := r.history.rolledBack[g.Group]
-			k := key{kind, g.Wave, g.Cluster, wasRolledBack}
-			byKey[k] = append(byKey[k], g.Group)
-		}
-	}
-	var tasks []Task
-	for k, ids := range byKey {
-		t := Task{Kind: k.kind, From: r.history.otherCluster(k.cluster), To: k.cluster, Wave: k.wave, Groups: ids}
-		if k.cluster == "" { // their home is unknown
-			t.From = ""
-		}
-		if k.wasRolledBack && k.kind == TaskMoveAgain {
-			t.Command = r.commandTo(r.waveNamed(k.wave), t.From) // it runs where its move was to take it
-			t.Kind, t.From, t.To = TaskContinueMove, t.To, t.From
-		} else if k.kind != TaskStopSecondCopy {
-			t.Command = r.commandTo(r.waveNamed(k.wave), t.To)
-		}
-		switch t.Kind {
-		case TaskMoveAgain: // they have been consuming where they are to go
-			t.BackCommand = r.newWaveCommand("back", t.From, ids, "--accept", AcceptKeepOffsets)
-		case TaskSetOffsets:
-			t.BackCommand = r.newWaveCommand("back", t.From, ids)
-		}
-		tasks = append(tasks, t)
-	}
-	order := []TaskKind{TaskStopSecondCopy, TaskMoveAgain, TaskContinueMove, TaskSetOffsets, TaskRecordCommits}
-	slices.SortFunc(tasks, func(a, b Task) int {
-		return cmp.Or(slices.Index(order, a.Kind)-slices.Index(order, b.Kind), cmp.Compare(a.Groups[0], b.Groups[0]))
-	})
-	return tasks
-}
-
 func (r *route) waveNamed(name string) *Wave {
 	return r.waves[slices.IndexFunc(r.waves, func(w *Wave) bool { return w.Name == name })]
-}
-
-// failoverTasks offers a failover from a cluster that cannot be read, unless all known groups have left it.
-func (r *route) failoverTasks(groups []GroupStatus, seen sightings) (tasks []Task) {
-	for _, alias := range slices.Sorted(maps.Keys(seen)) {
-		if seen[alias].isRead() || !seen.other(alias).isRead() {
-			continue
-		}
-		t := Task{Kind: TaskFailOver, From: alias, To: r.history.otherCluster(alias)}
-		for _, g := range groups {
-			if g.Cluster == alias {
-				t.Groups = append(t.Groups, g.Group)
-			}
-		}
-		t.Topics = r.history.producersLeftOn(alias).Topics
-		// The groups that are in no wave cannot be listed without their cluster.
-		mayHaveOthers := (alias == r.history.home.Source || r.pair.isTwoWay) && !r.history.hasFailedOverAllFrom(alias)
-		if len(t.Groups)+len(t.Topics) > 0 || mayHaveOthers {
-			t.Command = r.failoverCommand(t.To)
-			tasks = append(tasks, t)
-		}
-	}
-	return tasks
-}
-
-// hasFailedOverAllFrom reports whether the last move that touched a cluster was a failover of all its groups,
-// apart from those that the operator has excluded.
-func (h *history) hasFailedOverAllFrom(alias string) bool {
-	if len(h.written) == 0 {
-		return false
-	}
-	last := h.written[len(h.written)-1]
-	sel := last.wave.Selection
-	return last.From.Alias == alias && last.IsFailover() && (last.TakesAll || len(sel.Groups)+len(sel.Topics) == 0)
 }
 
 // FailoverWave is the name that all commands suggest for a failover.
@@ -201,67 +209,4 @@ func (w *Wave) IsReusable() bool { return w.Name == FailoverWave }
 func (r *route) failoverCommand(to string) string {
 	id := mm2.FlowID{Source: r.history.otherCluster(to), Target: to}
 	return r.RunCommand(&Wave{Name: FailoverWave}, "--flow", id.FlagValue(), "--source-lost")
-}
-
-// unfinishedMoveTasks returns how to go on with each wave's last move, or give it up. Nobody is told to start the
-// consumers of a wave while one of its groups needs attention.
-func (r *route) unfinishedMoveTasks(groups []GroupStatus) (tasks []Task) {
-	h, needsAttention := r.history, map[string]bool{}
-	for _, g := range groups {
-		needsAttention[g.Wave] = needsAttention[g.Wave] || g.NeedsAttention()
-	}
-	for _, w := range h.waves {
-		m := w.LastMove()
-		t := Task{Kind: TaskContinueMove, From: m.From.Alias, To: m.To.Alias, Wave: w.Name}
-		for _, g := range m.Groups {
-			last, _ := h.lastArrival(g.ID)
-			isAwaited := last.Move == m && !m.IsFinished() && h.pending[g.ID].Move == nil
-			if h.pending[g.ID].Move == m || isAwaited {
-				t.Groups = append(t.Groups, g.ID)
-			}
-		}
-		if m.IsProducersOnly() && h.isUnderWay(m) {
-			t.Topics, _ = topicNames(m.Topics)
-		}
-		if len(t.Groups)+len(t.Topics) == 0 || m.IsWritten() && needsAttention[w.Name] {
-			continue
-		}
-		if m.IsWritten() {
-			t.Kind = TaskStartConsumers
-		}
-		t.Command, t.BackCommand = r.commandTo(w, t.To), r.commandTo(w, t.From)
-		if m.IsProducersOnly() && m.IsWritten() {
-			t.BackCommand = ""
-		}
-		if m.IsFailover() {
-			t.Command = r.commandTo(w, t.To, "--source-lost")
-		}
-		tasks = append(tasks, t)
-	}
-	return tasks
-}
-
-// idleGroupTasks name the groups that a finished failover has not seen resume, and that have not run since. Nobody knows
-// whether they were running when the source was lost.
-func (r *route) idleGroupTasks(seen sightings) (tasks []Task) {
-	h := r.history
-	for _, alias := range slices.Sorted(maps.Keys(seen)) {
-		t := Task{Kind: TaskStartOthers, From: h.otherCluster(alias), To: alias}
-		for _, id := range h.groupsOn(alias) {
-			last, _ := h.lastArrival(id)
-			if !last.IsFailover() || !last.IsFinished() || !seen[alias].isRead() || h.planOf(last).groups[id] == nil {
-				continue
-			}
-			i, _ := last.findGroup(id)
-			here := seen[alias].of(id)
-			here.SinceMove, _ = h.compareWithArrival(last, id, seen[alias])
-			if last.Groups[i].Resumed.IsZero() && !here.MayHaveResumed() {
-				t.Groups = append(t.Groups, id)
-			}
-		}
-		if len(t.Groups) > 0 {
-			tasks = append(tasks, t)
-		}
-	}
-	return tasks
 }

@@ -218,6 +218,15 @@ func (m *Move) findGroup(id string) (index int, found bool) {
 	return slices.BinarySearchFunc(m.Groups, id, func(g GroupMove, id string) int { return cmp.Compare(g.ID, id) })
 }
 
+// Group returns the record of one of the move's groups, or nil if it has no such group.
+func (m *Move) Group(id string) *GroupMove {
+	i, found := slices.BinarySearchFunc(m.Groups, id, func(g GroupMove, id string) int { return cmp.Compare(g.ID, id) })
+	if !found {
+		return nil
+	}
+	return &m.Groups[i]
+}
+
 // namesIn returns the groups or topics of all incidents of a kind, sorted.
 func (m *Move) namesIn(kind IncidentKind) (names []string) {
 	for _, i := range m.Incidents {

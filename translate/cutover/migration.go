@@ -1,0 +1,89 @@
+package cutover
+
+import (
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+)
+
+// migration is the result of all moves in one direction: some groups have left one cluster, its source, and now run on
+// the other.
+type migration struct {
+	history  *history
+	from, to string // aliases
+	source   ClusterState
+	isTwoWay bool
+
+	// forward is the flow that the groups came along, and back the opposite one. Each is nil unless it is enabled.
+	forward, back *flow.Flow
+
+	moved   []string // the groups that have left
+	staying []string // those that have not, or whose location is in doubt
+}
+
+// newMigration returns a migration without groups.
+func (h *history) newMigration(direction mm2.FlowID, pair PairState) migration {
+	return migration{
+		history:  h,
+		from:     direction.Source,
+		to:       direction.Target,
+		source:   pair.Clusters[direction.Source],
+		isTwoWay: pair.IsTwoWay,
+		forward:  pair.Flows[direction.Source],
+		back:     pair.Flows[direction.Target],
+	}
+}
+
+// migrations returns one migration for each cluster to which groups have moved. It leaves out a cluster that cannot be
+// read, since only a failover matters for its groups.
+func (h *history) migrations(pair PairState) (migrations []migration) {
+	for _, direction := range []mm2.FlowID{h.home.Reversed(), h.home} {
+		m := h.newMigration(direction, pair)
+		m.moved, m.staying = h.splitByArrival(pair.Groups, m.to)
+		if len(m.moved) > 0 && pair.Clusters[m.to].IsRead {
+			migrations = append(migrations, m)
+		}
+	}
+	return migrations
+}
+
+// splitByArrival returns the groups that have settled on a cluster after a move, and those that may still need the
+// other one. A group that has always run there is in neither list.
+func (h *history) splitByArrival(groups []GroupStatus, alias string) (moved, staying []string) {
+	for _, g := range groups {
+		if g.Flow != h.home.String() {
+			continue
+		}
+		_, isPending := h.pending[g.Group]
+		_, hasMoved := h.lastArrival(g.Group)
+		switch {
+		case g.Cluster != alias || g.NeedsAttention() || isPending:
+			staying = append(staying, g.Group)
+		case hasMoved:
+			moved = append(moved, g.Group)
+		}
+	}
+	return sortedSet(moved), sortedSet(staying)
+}
+
+func (m migration) forwardTask(kind TaskKind) Todo { return Todo{Kind: kind, From: m.from, To: m.to} }
+func (m migration) backTask(kind TaskKind) Todo    { return Todo{Kind: kind, From: m.to, To: m.from} }
+
+// isReturn reports whether the migration goes against the first move of the history.
+func (m migration) isReturn() bool { return m.to == m.history.home.Source }
+
+func (m migration) wasFailover() bool { return slices.ContainsFunc(m.moved, m.history.cameByFailover) }
+
+// needsForwardFlow reports whether records may still be produced on the source, and must reach the groups.
+func (m migration) needsForwardFlow() bool {
+	return m.isTwoWay || len(m.history.producersLeftOn(m.from).Topics) > 0
+}
+
+// producerTopics returns the names under which producers write the groups' topics, on either cluster.
+func (m migration) producerTopics(groups []string) (topics []string) {
+	for _, t := range m.history.arrivalOn(m.to, groups).topics {
+		topics = append(topics, t.producersTopic())
+	}
+	return sortedSet(topics)
+}

@@ -1,0 +1,80 @@
+package cutover
+
+import (
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+)
+
+// PairState is what was read from the two clusters of a history, and from the flows between them.
+type PairState struct {
+	Clusters map[string]ClusterState // by alias
+	Flows    flowsBySource
+	// Groups are the recorded states of the groups, corrected by what the clusters show.
+	Groups []GroupStatus
+
+	IsTwoWay bool // each cluster is the standby of the other
+	HasLoop  bool // records are replicated in a loop, or would be if a flow were resumed
+}
+
+// ClusterState is what was read from one cluster. The zero value stands for one that did not answer.
+type ClusterState struct {
+	IsConnected bool
+	IsRead      bool // its groups and topics could be read too
+	Topics      []string
+	// IdleGroups have not consumed here since the move that brought them.
+	IdleGroups []string
+	// LogEnds has the log end offsets, by partition, of the topics that TopicsToMeasure names. It is nil if they could
+	// not be read.
+	LogEnds map[string][]int64
+}
+
+// RemainingTasks returns what is left to do, with the required tasks before the optional ones. It reads no file and
+// no cluster.
+//
+// For example, after all groups have moved from a to b, the flow a->b must exclude them (TaskExcludeGroups). The
+// operator may then make a their standby (TaskKeepStandby), shut it down (TaskSwitchOff) or return (TaskMoveBack).
+func (h *history) RemainingTasks(pair PairState) []Todo {
+	tasks := slices.Concat(
+		h.failedFlowTasks(pair),
+		h.misplacedGroupTasks(pair.Groups),
+		h.failoverTasks(pair),
+		h.UnfinishedMoveTasks(pair.Groups),
+		h.idleGroupTasks(pair),
+		h.flowTasks(pair),
+		h.producerTasks(pair),
+	)
+	if pair.HasLoop {
+		tasks = slices.DeleteFunc(tasks, Todo.isUnsafeInLoop)
+	}
+
+	var required, optional []Todo
+	for _, t := range tasks {
+		if t.Kind.IsOptional() {
+			optional = append(optional, t)
+		} else {
+			required = append(required, t)
+		}
+	}
+	return append(required, optional...)
+}
+
+// TopicsToMeasure returns, by cluster, the topics whose log end offsets RemainingTasks needs. They show whether
+// producers still write to a cluster that the groups have left.
+func (h *history) TopicsToMeasure(pair PairState) map[string][]string {
+	topics := map[string][]string{}
+	for _, m := range h.migrations(pair) {
+		if m.maySwitchOffSource() || m.mayRemoveFlow() {
+			topics[m.from] = m.applicationTopics()
+		}
+	}
+	return topics
+}
+
+// TasksAfterMove returns the changes to MirrorMaker 2 without which it could undo a move in this direction, or would
+// keep no standby. Of the clusters, it needs to know only whether the source can be read.
+func (h *history) TasksAfterMove(direction mm2.FlowID, pair PairState) []Todo {
+	m := h.newMigration(direction, pair)
+	m.moved = h.groupsOn(direction.Target)
+	return append(m.protectingTasks(), m.inclusionTasks()...)
+}

@@ -1,0 +1,130 @@
+package cutover
+
+import "slices"
+
+// closingTasks say what to save from the cluster that the groups have left, what may be switched off, and how to go
+// back. All of them are optional.
+func (m migration) closingTasks() (tasks []Todo) {
+	if m.wasFailover() {
+		tasks = append(tasks, m.exportTask())
+	}
+	switch {
+	case m.maySwitchOffSource():
+		t := m.forwardTask(TaskSwitchOff)
+		t.Groups, t.Topics = m.staying, m.topicsInUse()
+		tasks = append(tasks, t)
+	case m.mayRemoveFlow():
+		t := m.forwardTask(TaskRemoveReturnFlow)
+		t.Topics = slices.DeleteFunc(m.topicsInUse(), func(topic string) bool {
+			return !m.forward.SourceTopicFilterDecision(topic).Passes
+		})
+		tasks = append(tasks, t)
+	}
+	return append(tasks, m.wayBackTasks()...)
+}
+
+func (m migration) maySwitchOffSource() bool { return !m.isReturn() && m.isSourceDispensable() }
+
+// mayRemoveFlow reports whether a flow that was set up for a failback has done its job.
+func (m migration) mayRemoveFlow() bool {
+	isRunning := m.forward != nil && !isHalted(m.forward)
+	haveAllReturned := m.isReturn() && len(m.staying) == 0
+	return isRunning && haveAllReturned && m.isSourceDispensable()
+}
+
+// isSourceDispensable reports whether the moved groups are seen to need nothing more from the cluster that they left.
+func (m migration) isSourceDispensable() bool {
+	isKeptForRollback := len(m.staying) == 0 && slices.ContainsFunc(m.moved, m.mayStillRollBack)
+	return m.source.IsRead && !m.needsForwardFlow() && !isKeptForRollback
+}
+
+// mayStillRollBack reports whether a group's planned move has not finished.
+func (m migration) mayStillRollBack(group string) bool {
+	last, hasMoved := m.history.lastArrival(group)
+	return hasMoved && !last.IsFailover() && !last.IsFinished()
+}
+
+// wayBackTasks offer to return the groups to the cluster on which they first ran.
+func (m migration) wayBackTasks() []Todo {
+	if m.isReturn() && !m.isTwoWay {
+		return nil
+	}
+	t := m.backTask(TaskMoveBack)
+	movesProducers := false
+	for _, id := range m.moved {
+		if m.history.origin(id) != m.from {
+			continue
+		}
+		t.Groups = append(t.Groups, id)
+		if last, _ := m.history.lastArrival(id); !last.IsConsumersOnly && !last.IsActiveActive() {
+			movesProducers = true
+		}
+	}
+	if len(t.Groups) == 0 {
+		return nil
+	}
+	t.Forward = &NextMove{To: m.from, IsConsumersOnly: m.needsForwardFlow() && !movesProducers}
+	if m.isTwoWay { // the cluster has groups of its own
+		t.Forward.Groups = t.Groups
+	}
+	return []Todo{t}
+}
+
+// exportTask saves the records that the last failover has left behind. It includes the topics of groups whose location
+// is in doubt, as it is for all that were running: a cluster that has just returned still lists their members.
+func (m migration) exportTask() Todo {
+	groups := slices.Concat(m.moved, m.staying)
+	t := m.forwardTask(TaskExportLost)
+	t.Topics = m.producerTopics(groups)
+	t.Export = &Export{Topics: m.history.arrivalOn(m.to, groups).topics}
+	for _, e := range m.history.written {
+		if e.IsFailover() && e.From.Alias == m.from {
+			t.Export.File = e.wave.ExportFile(e.Move)
+		}
+	}
+	return t
+}
+
+// topicsInUse returns the source's topics whose producers are not known to have left: those that have grown since
+// their move, and those with records that no move has watched.
+func (m migration) topicsInUse() []string {
+	if m.source.LogEnds == nil {
+		return m.applicationTopics()
+	}
+	endsAtMove := map[string][]int64{}
+	for _, e := range m.history.written {
+		for _, t := range pausedTopics(e.Topics) {
+			if e.From.Alias == m.from && t.SourceEnds != nil {
+				endsAtMove[t.Topic] = t.SourceEnds
+			}
+		}
+	}
+	var inUse []string
+	for _, topic := range m.applicationTopics() {
+		ends := m.source.LogEnds[topic]
+		wasEverWritten := slices.ContainsFunc(ends, func(end int64) bool { return end > 0 })
+		if wasEverWritten && !slices.Equal(ends, endsAtMove[topic]) {
+			inUse = append(inUse, topic)
+		}
+	}
+	return inUse
+}
+
+// applicationTopics returns the source's topics, without those that Kafka or MirrorMaker 2 writes.
+func (m migration) applicationTopics() []string {
+	return slices.DeleteFunc(slices.Clone(m.source.Topics), m.isInternalOrReplica)
+}
+
+func (m migration) isInternalOrReplica(topic string) bool {
+	if m.back != nil {
+		origin, isReplica := m.back.SourceTopicOf(topic)
+		if isReplica && m.back.SourceTopicFilterDecision(origin).Passes {
+			return true
+		}
+	}
+	if m.forward == nil {
+		return false
+	}
+	isInternal := m.forward.IsKafkaOrMM2InternalTopic(topic) || m.forward.IsNeverReplicatedTopic(topic)
+	return isInternal || m.forward.IsReplicatedFromTarget(topic)
+}

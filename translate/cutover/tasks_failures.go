@@ -1,0 +1,49 @@
+package cutover
+
+import (
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+)
+
+// failedFlowTasks names the first failed connector of each flow that the groups depend on. If a cluster does not
+// answer, that is the cause, and has a task of its own.
+func (h *history) failedFlowTasks(pair PairState) (tasks []Todo) {
+	if !pair.Clusters[h.home.Source].IsConnected || !pair.Clusters[h.home.Target].IsConnected {
+		return nil
+	}
+	for _, id := range []mm2.FlowID{h.home, h.home.Reversed()} {
+		f := pair.Flows[id.Source]
+		if f == nil {
+			continue
+		}
+		if failure := firstFailure(f, h.neededConnectors(id.Source, pair)); failure != nil {
+			tasks = append(tasks, Todo{Kind: TaskRepairFlow, From: id.Source, To: id.Target, Failure: failure})
+		}
+	}
+	return tasks
+}
+
+// neededConnectors returns the classes of the connectors that must work in the flow from a cluster. Groups that run
+// there need records and checkpoints on their standby. Groups that have left their producers there need only records.
+func (h *history) neededConnectors(source string, pair PairState) []string {
+	hasGroups := slices.ContainsFunc(pair.Groups, func(g GroupStatus) bool { return g.Cluster == source })
+	switch {
+	case hasGroups || pair.IsTwoWay:
+		return flow.SourceAndCheckpointConnectors
+	case len(h.producersLeftOn(source).Topics) > 0:
+		return []string{flow.SourceConnectorClass}
+	}
+	return nil
+}
+
+func firstFailure(f *flow.Flow, connectorClasses []string) *Failure {
+	for _, class := range connectorClasses {
+		if message := activity.FailureOf(f, class); message != "" {
+			return &Failure{ConnectorClass: class, Message: message}
+		}
+	}
+	return nil
+}

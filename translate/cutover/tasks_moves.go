@@ -1,0 +1,127 @@
+package cutover
+
+import (
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+)
+
+// UnfinishedMoveTasks returns how to go on with each wave's last move, or give it up. Nobody is told to start the
+// consumers of a wave while one of its groups needs attention.
+func (h *history) UnfinishedMoveTasks(groups []GroupStatus) (tasks []Todo) {
+	needsAttention := map[string]bool{} // by wave
+	for _, g := range groups {
+		if g.NeedsAttention() {
+			needsAttention[g.Wave] = true
+		}
+	}
+	for _, w := range h.waves {
+		t := h.continuationOf(w)
+		hasWork := len(t.Groups)+len(t.Topics) > 0
+		isPremature := t.Kind == TaskStartConsumers && needsAttention[w.Name]
+		if hasWork && !isPremature {
+			tasks = append(tasks, t)
+		}
+	}
+	return tasks
+}
+
+// continuationOf returns the next step of a wave's last move. It has no groups and no topics if nothing is left to do.
+func (h *history) continuationOf(w *Wave) Todo {
+	m := w.LastMove()
+	t := Todo{
+		Kind:    TaskContinueMove,
+		From:    m.From.Alias,
+		To:      m.To.Alias,
+		Wave:    w.Name,
+		Forward: &NextMove{To: m.To.Alias, Wave: w.Name, IsFailover: m.IsFailover()},
+	}
+	if m.IsWritten() {
+		t.Kind = TaskStartConsumers
+	}
+	for _, g := range m.Groups {
+		if h.isBeingMovedBy(m, g.ID) {
+			t.Groups = append(t.Groups, g.ID)
+		}
+	}
+	if m.IsProducersOnly() && h.isUnderWay(m) {
+		t.Topics, _ = topicNames(m.Topics)
+	}
+	// Producers that have moved go back only together with their consumers.
+	if !m.IsProducersOnly() || !m.IsWritten() {
+		t.Back = &NextMove{To: m.From.Alias, Wave: w.Name}
+	}
+	return t
+}
+
+func (h *history) isBeingMovedBy(m *Move, group string) bool {
+	if pending, isPending := h.pending[group]; isPending {
+		return pending.Move == m
+	}
+	last, _ := h.lastArrival(group)
+	return last.Move == m && !m.IsFinished()
+}
+
+// failoverTasks offers a failover from a cluster that cannot be read, unless all known groups have left it.
+func (h *history) failoverTasks(pair PairState) []Todo {
+	unread, survivor := h.home.Source, h.home.Target
+	if pair.Clusters[unread].IsRead == pair.Clusters[survivor].IsRead {
+		return nil
+	}
+	if pair.Clusters[unread].IsRead {
+		unread, survivor = survivor, unread
+	}
+	t := Todo{
+		Kind:    TaskFailOver,
+		From:    unread,
+		To:      survivor,
+		Topics:  h.producersLeftOn(unread).Topics,
+		Forward: &NextMove{To: survivor, IsFailover: true},
+	}
+	for _, g := range pair.Groups {
+		if g.Cluster == unread {
+			t.Groups = append(t.Groups, g.Group)
+		}
+	}
+
+	// The groups that are in no wave cannot be listed without their cluster.
+	isHome := unread == h.home.Source || pair.IsTwoWay
+	mayHaveOthers := isHome && !h.hasFailedOverAllFrom(unread)
+	if len(t.Groups)+len(t.Topics) == 0 && !mayHaveOthers {
+		return nil
+	}
+	return []Todo{t}
+}
+
+// hasFailedOverAllFrom reports whether the last move that touched a cluster was a failover of all its groups,
+// apart from those that the operator has excluded.
+func (h *history) hasFailedOverAllFrom(alias string) bool {
+	if len(h.written) == 0 {
+		return false
+	}
+	last := h.written[len(h.written)-1]
+	sel := last.wave.Selection
+	return last.From.Alias == alias && last.IsFailover() && (last.TakesAll || len(sel.Groups)+len(sel.Topics) == 0)
+}
+
+// producerTasks name the producers that have yet to follow their consumers. On a two-way pair they can stay for good.
+func (h *history) producerTasks(pair PairState) (tasks []Todo) {
+	hasPendingMove := func(w *Wave) bool { return w.LastMove().IsPending() && h.isUnderWay(w.LastMove()) }
+	areBothRead := pair.Clusters[h.home.Source].IsRead && pair.Clusters[h.home.Target].IsRead
+	if pair.IsTwoWay || !areBothRead || slices.ContainsFunc(h.waves, hasPendingMove) {
+		return nil
+	}
+	for _, id := range []mm2.FlowID{h.home, h.home.Reversed()} {
+		if left := h.producersLeftOn(id.Source); len(left.Topics) > 0 {
+			tasks = append(tasks, Todo{
+				Kind:    TaskMoveProducers,
+				From:    id.Source,
+				To:      id.Target,
+				Groups:  left.Groups,
+				Topics:  left.Topics,
+				Forward: &NextMove{To: id.Target, Topics: left.Topics},
+			})
+		}
+	}
+	return tasks
+}
