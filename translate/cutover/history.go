@@ -201,10 +201,9 @@ func (h *history) staysOn(alias string, groups []string) map[string]planner.Stay
 		if !hasMoved {
 			continue
 		}
-		i, _ := last.findGroup(id)
 		planned := h.planOf(last).groups[id]
 		if last.To.Alias == alias { // it is moved there once more
-			stays[id] = planner.Stay{Topics: last.Groups[i].Topics, HasRun: last.Groups[i].HasRun()}
+			stays[id] = planner.Stay{Topics: last.Group(id).Topics, HasRun: last.Group(id).HasRun()}
 		} else {
 			stays[id] = stayBefore(last, planned)
 		}

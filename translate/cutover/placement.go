@@ -117,8 +117,7 @@ func (h *history) compareWithArrival(e entry, group string, here *sighting) (adv
 		}
 		lacksOffsets = lacksOffsets || !isCommitted || now.Offset < *row.TargetOffset
 	}
-	i, _ := e.findGroup(group)
-	for _, topic := range e.Groups[i].MissingTopics {
+	for _, topic := range e.Group(group).MissingTopics {
 		lacksOffsets = lacksOffsets || sortedContains(here.topics, topic) && !sortedContains(live.CommittedTopics(), topic)
 	}
 	return advancedBy, lacksOffsets
@@ -128,8 +127,7 @@ func (h *history) compareWithArrival(e entry, group string, here *sighting) (adv
 // the offsets at which the group left.
 func (h *history) authorsSinceDeparture(e entry, group string, there *sighting) (authors []committer.Author) {
 	live := there.groups[group]
-	i, _ := e.findGroup(group)
-	if noticed := e.Groups[i].NoticedOffsetSum; noticed > 0 {
+	if noticed := e.Group(group).NoticedOffsetSum; noticed > 0 {
 		if offsetSum(live) <= noticed {
 			return nil
 		}

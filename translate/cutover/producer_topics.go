@@ -123,7 +123,6 @@ func (m *Move) Subscriptions() []Subscription {
 		return nil
 	}
 	return subscriptionsOf(m.groupIDs(), func(id string) []string {
-		i, _ := m.findGroup(id)
-		return m.Groups[i].Topics
+		return m.Group(id).Topics
 	})
 }

@@ -59,8 +59,8 @@ func (r *runner) recordProgress(ctx context.Context, v *apply.Verification, w *p
 	var topics []string
 	joined := map[*GroupMove]apply.GroupVerification{}
 	for _, seen := range v.Groups {
-		if i, found := r.move.findGroup(seen.Group); found && r.move.Groups[i].HasRun() && r.lacksProgress(&r.move.Groups[i]) {
-			joined[&r.move.Groups[i]], topics = seen, append(topics, r.move.Groups[i].MissingTopics...)
+		if moved := r.move.Group(seen.Group); moved != nil && moved.HasRun() && r.lacksProgress(moved) {
+			joined[moved], topics = seen, append(topics, moved.MissingTopics...)
 			for _, x := range seen.Partitions {
 				topics = append(topics, x.Topic)
 			}

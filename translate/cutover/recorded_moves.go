@@ -79,8 +79,7 @@ func (h *history) movesAlong(id mm2.FlowID) *snapshot.RecordedMoves {
 	}
 	for _, group := range moves.OnTarget {
 		last, _ := h.lastArrival(group)
-		i, _ := last.findGroup(group)
-		if written := last.Groups[i].Offsets; last.IsFailover() {
+		if written := last.Group(group).Offsets; last.IsFailover() {
 			moves.FailedOver = append(moves.FailedOver, group)
 		} else if written != nil && written.MaxDuplicates > 0 {
 			moves.Behind = append(moves.Behind, group)

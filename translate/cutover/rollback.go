@@ -65,8 +65,7 @@ func (r Rollback) Record(out *apply.Outcome, now time.Time) (wave string, _ erro
 	m := w.Moves[at]
 	var restored []string
 	for _, g := range out.Groups {
-		i, found := m.findGroup(g.Group)
-		if found && !m.Groups[i].HasRun() && !slices.ContainsFunc(g.Partitions, isNotRestored) {
+		if moved := m.Group(g.Group); moved != nil && !moved.HasRun() && !slices.ContainsFunc(g.Partitions, isNotRestored) {
 			restored = append(restored, g.Group)
 		}
 	}

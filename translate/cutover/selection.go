@@ -165,8 +165,7 @@ func (r *runner) recordLateCommits(groups []string, source *sighting) error {
 	byMove := map[*Move][]string{}
 	for _, id := range groups {
 		last, _ := r.history.lastArrival(id)
-		i, _ := last.findGroup(id)
-		last.Groups[i].NoticedOffsetSum = offsetSum(source.groups[id])
+		last.Group(id).NoticedOffsetSum = offsetSum(source.groups[id])
 		byMove[last.Move] = append(byMove[last.Move], id)
 	}
 	for m, names := range byMove {

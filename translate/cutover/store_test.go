@@ -47,8 +47,7 @@ func TestFormat2Opens(t *testing.T) {
 		t.Fatal(waves, err)
 	}
 	m := waves[0].LastMove()
-	i, _ := m.findGroup("nightly")
-	if topics := m.Groups[i].Topics; !m.From.Lost || m.Offsets.MaxDuplicates != 2199 || !reflect.DeepEqual(topics, words("dc1.invoices invoices")) {
+	if topics := m.Group("nightly").Topics; !m.From.Lost || m.Offsets.MaxDuplicates != 2199 || !reflect.DeepEqual(topics, words("dc1.invoices invoices")) {
 		t.Errorf("from %+v, offsets %+v, topics %v", m.From, m.Offsets, topics)
 	}
 }

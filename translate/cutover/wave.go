@@ -182,8 +182,8 @@ func (m *Move) keepHistoryOf(old *Move) {
 	m.Times.Started, m.Times.LastRecord, m.Times.LastConsumer = old.Times.Started, old.Times.LastRecord, old.Times.LastConsumer
 	m.accept(old.Accepted...)
 	for _, g := range old.Groups {
-		if i, found := m.findGroup(g.ID); found {
-			m.Groups[i].LastActive = g.LastActive
+		if moved := m.Group(g.ID); moved != nil {
+			moved.LastActive = g.LastActive
 		}
 	}
 }
@@ -212,10 +212,6 @@ func (m *Move) TopicsWithoutStandby() (topics []string) {
 		}
 	}
 	return topics
-}
-
-func (m *Move) findGroup(id string) (index int, found bool) {
-	return slices.BinarySearchFunc(m.Groups, id, func(g GroupMove, id string) int { return cmp.Compare(g.ID, id) })
 }
 
 // Group returns the record of one of the move's groups, or nil if it has no such group.

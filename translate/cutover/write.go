@@ -150,11 +150,10 @@ func (r *runner) recordWrite(p *plan.Plan, o *observation) {
 	}
 	topics, missing, earlier := topicsToRead(p), missingTopicsOf(p), r.writtenByEarlierAttempts(p)
 	for _, g := range p.Groups {
-		i, found := m.findGroup(g.Group)
-		if !found {
+		moved := m.Group(g.Group)
+		if moved == nil {
 			continue
 		}
-		moved := &m.Groups[i]
 		moved.Offsets, moved.Topics, moved.MissingTopics = sumOffsets(p, g), topics[g.Group], missing[g.Group]
 		moved.Offsets.Written += earlier[g.Group]
 		m.Offsets.Written += earlier[g.Group]
@@ -170,8 +169,8 @@ func (m *Move) discountUnwritten(p *plan.Plan, out *apply.Outcome) {
 		wasCorrect[g.Group] = g.State == apply.StateAlreadyCorrect
 	}
 	for g, row := range p.Rows() {
-		if i, found := m.findGroup(g.Group); found && wasCorrect[g.Group] && row.Action == plan.ActionCommit {
-			m.Groups[i].Offsets.Written--
+		if moved := m.Group(g.Group); moved != nil && wasCorrect[g.Group] && row.Action == plan.ActionCommit {
+			moved.Offsets.Written--
 			m.Offsets.Written--
 		}
 	}

@@ -88,8 +88,8 @@ func (r *runner) markResumed(g *GroupMove) {
 // clients commit no leader epoch either. All that shows of them is an offset that has advanced, and not by MirrorMaker 2.
 func (r *runner) recordCommitting(v *apply.Verification) {
 	for _, g := range v.Groups {
-		i, found := r.move.findGroup(g.Group)
-		if !found || !r.lacksProgress(&r.move.Groups[i]) || len(g.Members) > 0 {
+		moved := r.move.Group(g.Group)
+		if moved == nil || !r.lacksProgress(moved) || len(g.Members) > 0 {
 			continue
 		}
 		hasAdvanced := func(x apply.PartitionVerification) bool {
@@ -98,7 +98,7 @@ func (r *runner) recordCommitting(v *apply.Verification) {
 		}
 		isAmiss := func(x apply.PartitionVerification) bool { return x.Found == nil || isBelowPlan(x) }
 		if slices.ContainsFunc(g.Partitions, hasAdvanced) && !slices.ContainsFunc(g.Partitions, isAmiss) {
-			r.markResumed(&r.move.Groups[i])
+			r.markResumed(moved)
 		}
 	}
 }
@@ -125,10 +125,9 @@ func (r *runner) recordCommitsToNewTopics(ctx context.Context) error {
 	}
 	groups, err := r.to.groups(ctx, ids)
 	for id, live := range groups {
-		i, _ := r.move.findGroup(id)
+		g := r.move.Group(id)
 		for tp, commit := range live.Offsets {
 			// A member commits offset 0 without having consumed anything. Of one that uses assign(), that is the only sign.
-			g := &r.move.Groups[i]
 			if slices.Contains(g.MissingTopics, tp.Topic) && (commit.Offset > 0 || commit.Offset == 0 && !g.HasRun()) {
 				r.markResumed(g)
 			}
@@ -161,17 +160,17 @@ func (r *runner) recordJoined(v *apply.Verification) {
 	var below []string
 	var distance int64
 	for _, g := range v.Groups {
-		i, found := r.move.findGroup(g.Group)
-		if !found || !r.awaits(&r.move.Groups[i]) || len(g.Members) == 0 && !slices.ContainsFunc(g.Partitions, isTakenOver) {
+		moved := r.move.Group(g.Group)
+		if moved == nil || !r.awaits(moved) || len(g.Members) == 0 && !slices.ContainsFunc(g.Partitions, isTakenOver) {
 			continue
 		}
-		r.markJoined(&r.move.Groups[i])
+		r.markJoined(moved)
 		for _, x := range g.Partitions {
 			if isBelowPlan(x) {
 				again := &Offsets{Duplicates: x.Planned.Offset - x.Found.Offset, MaxDuplicates: x.Planned.Offset - x.Found.Offset}
 				below, distance = append(below, g.Group), distance+again.Duplicates
 				r.move.Offsets.add(again)
-				r.move.Groups[i].Offsets.add(again)
+				moved.Offsets.add(again)
 			}
 		}
 	}
@@ -227,8 +226,8 @@ func (r *runner) changedOffsets(p *plan.Plan, v *apply.Verification, known []str
 	}
 	mayBeRaised := groupsThatSyncMayRaise(p)
 	for _, g := range v.Groups {
-		i, found := r.move.findGroup(g.Group)
-		if !found || !r.awaits(&r.move.Groups[i]) || sortedContains(known, g.Group) {
+		moved := r.move.Group(g.Group)
+		if moved == nil || !r.awaits(moved) || sortedContains(known, g.Group) {
 			continue
 		}
 		for _, x := range g.Partitions {
@@ -257,7 +256,7 @@ func groupsThatSyncMayRaise(p *plan.Plan) map[string]bool {
 // (KIP-545, 2.7). A sync that read them before the write would therefore commit its lower checkpoint.
 func (r *runner) maySyncUndoWrite(p *plan.Plan) bool {
 	return r.Now().Sub(cmp.Or(r.writtenAt, r.move.Times.Written)) < r.Quiet && slices.ContainsFunc(p.Groups, func(g plan.Group) bool {
-		i, found := r.move.findGroup(g.Group)
-		return found && !r.move.Groups[i].HasRun() && g.Persistence.IsOnlyRaised()
+		moved := r.move.Group(g.Group)
+		return moved != nil && !moved.HasRun() && g.Persistence.IsOnlyRaised()
 	})
 }
