@@ -32,7 +32,7 @@ func (r *route) addLackingTopics(ctx context.Context, x *Readiness, v *sourceVie
 	onBoth, err := r.to.topics(ctx)
 	carried, _ := topicNames(first.Topics)
 	lacking := slices.DeleteFunc(named, func(topic string) bool {
-		return !sortedContains(onBoth, topic) || sortedContains(carried, topic) || r.history.producers[topic].cluster == r.fromInfo.Alias
+		return !sortedContains(onBoth, topic) || sortedContains(carried, topic) || r.history.ProducersOf(topic).cluster == r.fromInfo.Alias
 	})
 	if err != nil || len(lacking) == 0 {
 		return err

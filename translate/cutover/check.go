@@ -304,7 +304,7 @@ func hasObstacle(obstacles []Obstacle, id string) bool {
 func (r *route) isUnaffected(group, topic string) bool {
 	isPlacedByHistory := r.history.hasMoved(group) || r.previous != nil && !r.pair.isTwoWay
 	isElsewhere := isPlacedByHistory && r.history.location(group) != r.fromInfo.Alias
-	producers := r.history.producers[topic]
+	producers := r.history.ProducersOf(topic)
 	haveStayedOnTarget := !r.pair.isTwoWay && producers.cluster == r.toInfo.Alias && slices.Contains(producers.readers, group)
 	return isElsewhere || haveStayedOnTarget || r.isResident(group) || r.getsRecordsOfTarget(group, topic)
 }

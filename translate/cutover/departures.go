@@ -26,10 +26,10 @@ func (s Store) AddDepartures(snap *snapshot.Snapshot, waves []*Wave) {
 
 func (h *history) departuresFromTarget(f *flow.Flow, group string) (proofs []snapshot.StoredProof) {
 	last, hasMoved := h.lastArrival(group)
-	if !hasMoved || h.planOf(last).groups[group] == nil {
+	if !hasMoved || h.planOf(last).Group(group) == nil {
 		return nil
 	}
-	planned := h.planOf(last).groups[group]
+	planned := h.planOf(last).Group(group)
 	stay := stayBefore(last, planned)
 	for _, row := range planned.Rows {
 		left, wasObserved := stay.Departure[kafka.TopicPartition{Topic: row.Topic, Partition: row.Partition}]

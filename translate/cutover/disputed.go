@@ -3,7 +3,6 @@ package cutover
 import (
 	"cmp"
 	"fmt"
-	"path/filepath"
 	"slices"
 	"time"
 
@@ -106,7 +105,7 @@ func (h *history) committedSince(e entry, state *statefile.State) (groups []stri
 		isFirstCommit := !wasTranslated && saved.Target >= 0
 		hasChanged := isFirstCommit || wasTranslated && before != cmp.Or(saved.TruncatedCommit, saved.Offset)
 		isSeenAfterWrite := saved.Time > e.Times.Written.UnixMilli()
-		isMoved := stored.groups[saved.Group] != nil && h.location(saved.Group) == e.To.Alias
+		isMoved := stored.Group(saved.Group) != nil && h.location(saved.Group) == e.To.Alias
 		if isMoved && isSeenAfterWrite && hasChanged {
 			groups = append(groups, saved.Group)
 		}
@@ -124,10 +123,6 @@ func (h *history) disregardLastStay(group string) {
 }
 
 func (r *runner) disputedMoveError(e entry, groups []string) error {
-	suffix := stateSuffix
-	if e.IsFailover() {
-		suffix = failoverSuffix
-	}
 	var waveForOthers string
 	if onlyContinues := r.move != nil && r.move.IsWritten(); !onlyContinues {
 		waveForOthers = r.freeName(FailoverWave)
@@ -138,7 +133,7 @@ func (r *runner) disputedMoveError(e entry, groups []string) error {
 		To:            e.To.Alias,
 		Written:       e.Times.Written,
 		Groups:        groups,
-		StateOfMove:   filepath.Join(r.Store.Dir, moveFileName(e.wave, e.number, suffix)),
+		StateOfMove:   r.Store.SavedStatePath(e),
 		WaveForOthers: waveForOthers,
 	})
 }

@@ -39,11 +39,16 @@ func (r *runner) saveFailoverRecord(ctx context.Context) error {
 			}
 		}
 	}
-	return disk.WriteAtomic(r.Store.movePath(r.wave, failoverSuffix), record.Write)
+	return r.Store.SaveFailoverRecord(r.wave, record)
 }
 
 // otherEndsTimeout keeps a topic outside the wave, such as one without a leader, from delaying a failover.
 const otherEndsTimeout = 5 * time.Second
+
+// SaveFailoverRecord saves what later commands need to know of the wave's last move, which is a failover.
+func (s Store) SaveFailoverRecord(w *Wave, record *statefile.State) error {
+	return disk.WriteAtomic(s.movePath(w, failoverSuffix), record.Write)
+}
 
 // failoverRecord is empty for a planned move, and if the file is missing or damaged.
 func (s Store) failoverRecord(e entry) *statefile.State {

@@ -195,7 +195,7 @@ func (r *runner) reportRemaining(ctx context.Context) {
 	}
 	if remaining := r.history.TasksAfterMove(r.direction(), state); len(remaining) > 0 {
 		tasks := r.withInstructions(remaining, state.Flows)
-		r.Store.WriteTaskScripts(tasks)
+		WriteTaskScripts(r.Store.Dir, tasks)
 		r.report(Event{Kind: EventRemaining, Tasks: tasks})
 	}
 }

@@ -11,7 +11,6 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"github.com/mm2doctor/mm2doctor/internal/disk"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
@@ -151,7 +150,7 @@ func TestFinalPlanIsChecked(t *testing.T) {
 		r := runnerOf(waveOf("w", pending, "billing"))
 		r.move, r.from, r.Store.Dir, r.Report = r.wave.LastMove(), &cluster{}, t.TempDir(), func(Event) {}
 		saved := &statefile.State{Flow: "a->b", Positions: []statefile.Entry{{Group: "billing", Topic: "orders", TargetTopic: "a.orders"}}}
-		must(t, disk.WriteAtomic(r.Store.movePath(r.wave, stateSuffix), saved.Write))
+		must(t, r.Store.SaveState(r.wave, saved))
 		p := &plan.Plan{
 			Groups:  []plan.Group{{Group: "billing", Rows: []plan.Row{{Topic: "orders", SourceOrigin: plan.FromCommit}}}},
 			LogEnds: []plan.LogEnd{{From: kafka.TopicPartition{Topic: "orders"}, IsKnown: true}},
@@ -228,7 +227,7 @@ func TestLoweredOffsetIsNotAlwaysWrittenAgain(t *testing.T) {
 func TestStoreRefusesFilesThatDoNotBelongTogether(t *testing.T) {
 	s, w, p := Store{Dir: t.TempDir()}, waveOf("w", written, "billing"), &plan.Plan{SchemaVersion: plan.SchemaVersion, Command: "translate"}
 	p.SetDigest()
-	must(t, cmp.Or(s.save(w), disk.WriteAtomic(s.movePath(w, planSuffix), p.Write)))
+	must(t, cmp.Or(s.save(w), s.SavePlan(w, p)))
 	if _, err := s.readPlan(w, 1); !strings.Contains(fmt.Sprint(err), "not the plan that was applied") {
 		t.Error(err)
 	}

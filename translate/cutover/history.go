@@ -42,6 +42,9 @@ type storedPlan struct {
 	err    error
 }
 
+// Group returns a group's part of the plan. It is nil if the plan lacks the group, or could not be read.
+func (p *storedPlan) Group(id string) *plan.Group { return p.groups[id] }
+
 // newHistory returns the history of the waves that move along a flow or against it.
 func newHistory(store Store, all []*Wave, id mm2.FlowID) *history {
 	h := &history{
@@ -126,6 +129,12 @@ func (h *history) lastArrival(group string) (_ entry, hasMoved bool) {
 	return arrivals[len(arrivals)-1], true
 }
 
+// PendingMove returns the move that has taken a group, and has yet to write its offsets.
+func (h *history) PendingMove(group string) (_ entry, isPending bool) {
+	e, isPending := h.pending[group]
+	return e, isPending
+}
+
 // location returns the alias of the cluster on which a group should run.
 func (h *history) location(group string) string {
 	if last, hasMoved := h.lastArrival(group); hasMoved {
@@ -192,6 +201,16 @@ func (h *history) planOf(e entry) *storedPlan {
 	return h.plans[e.Move]
 }
 
+// PlanErrors returns the errors of the plans that PlanOf has failed to read so far, oldest move first.
+func (h *history) PlanErrors() (errs []error) {
+	for _, e := range h.written {
+		if stored := h.plans[e.Move]; stored != nil && stored.err != nil {
+			errs = append(errs, stored.err)
+		}
+	}
+	return errs
+}
+
 // staysOn returns the last stay on a cluster of each of the groups that has been there. Without the plan of its move,
 // the offsets at which a group left count as not observed.
 func (h *history) staysOn(alias string, groups []string) map[string]planner.Stay {
@@ -201,7 +220,7 @@ func (h *history) staysOn(alias string, groups []string) map[string]planner.Stay
 		if !hasMoved {
 			continue
 		}
-		planned := h.planOf(last).groups[id]
+		planned := h.planOf(last).Group(id)
 		if last.To.Alias == alias { // it is moved there once more
 			stays[id] = planner.Stay{Topics: last.Group(id).Topics, HasRun: last.Group(id).HasRun()}
 		} else {
@@ -216,10 +235,10 @@ func (h *history) failoversFrom(alias string, groups []string) planner.Failovers
 	rows := planner.Failovers{}
 	for _, id := range groups {
 		last, hasMoved := h.lastArrival(id)
-		if !hasMoved || !last.IsFailover() || last.From.Alias != alias || h.planOf(last).groups[id] == nil {
+		if !hasMoved || !last.IsFailover() || last.From.Alias != alias || h.planOf(last).Group(id) == nil {
 			continue
 		}
-		for _, row := range h.planOf(last).groups[id].Rows {
+		for _, row := range h.planOf(last).Group(id).Rows {
 			tp := kafka.TopicPartition{Topic: row.Topic, Partition: row.Partition}
 			rows[tp] = append(rows[tp], &row)
 		}

@@ -84,7 +84,7 @@ func (r *route) addUnconsumedTopics(x *Readiness, v *sourceView) {
 	}
 	used, known := v.setOf(slices.Collect(maps.Keys(v.topicsOf)), x.Topics).Topics, r.savedInventory()
 	unused := slices.DeleteFunc(r.replicatedTopics(), func(topic string) bool {
-		mayBeOfTarget := known != nil && !sortedContains(known.Topics, topic) || r.history.producers[topic].cluster == r.toInfo.Alias
+		mayBeOfTarget := known != nil && !sortedContains(known.Topics, topic) || r.history.ProducersOf(topic).cluster == r.toInfo.Alias
 		return sortedContains(used, topic) || mayBeOfTarget
 	})
 	switch sel := r.wave.Selection; {

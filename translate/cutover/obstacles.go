@@ -27,7 +27,7 @@ type Obstacle struct {
 	Groups    []string    `json:"groups,omitempty"`
 	Topics    []string    `json:"topics,omitempty"`
 	Fix       finding.Fix `json:"fix,omitzero"`
-	FixScript             // never set for an accepted obstacle, and so never stored
+	FixScript             // never set for an accepted obstacle
 	// IsAcceptable is set if --accept can override the obstacle. IsFailoverOnly is set if the obstacle concerns only
 	// the group offsets that MirrorMaker 2 syncs, which a planned cutover does not rely on.
 	IsAcceptable   bool `json:"acceptable"`
@@ -36,6 +36,29 @@ type Obstacle struct {
 
 	flowToCreate    *NewFlow // a flow that Fix deploys outside the input
 	needsReturnFlow bool
+}
+
+// Record returns the obstacle as a wave's file keeps it.
+func (o Obstacle) Record() RecordedObstacle {
+	return RecordedObstacle{
+		ID:             o.ID,
+		Title:          o.Title,
+		Cause:          o.Cause,
+		Impact:         o.Impact,
+		Groups:         o.Groups,
+		Topics:         o.Topics,
+		Fix:            o.Fix,
+		IsAcceptable:   o.IsAcceptable,
+		IsFailoverOnly: o.IsFailoverOnly,
+		IsUnknown:      o.IsUnknown,
+	}
+}
+
+func recorded(obstacles []Obstacle) (records []RecordedObstacle) {
+	for _, o := range obstacles {
+		records = append(records, o.Record())
+	}
+	return records
 }
 
 // The IDs of the obstacles that have no finding code.
@@ -65,7 +88,7 @@ var namedObstacles = []string{SharedTopics, UnreplicatedTopics, MissingTopics, L
 const formerObstacle = "no-committed-offset"
 
 // statements are what the operator says with --accept about things that cannot be observed, as the report records them.
-var statements = []Obstacle{
+var statements = []RecordedObstacle{
 	{ID: AcceptStartAtEnd, Title: "Partitions without a commit start at the end", Cause: "the operator chose so", IsAcceptable: true},
 	{ID: AcceptKeepOffsets, Title: "The groups have consumed up to their offsets on the target", Cause: "the operator said so", IsAcceptable: true},
 	{ID: plan.AcceptOriginsDeleted, Title: "Records that the source has deleted need no proof", Cause: "the operator chose so", IsAcceptable: true},

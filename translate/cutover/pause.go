@@ -12,7 +12,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
-	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
 // awaitQuietAndWrite waits until producers and consumers have been stopped for the quiet period (Run.Quiet), and then
@@ -223,8 +222,9 @@ func (r *runner) stopOnObstacles(obstacles []Obstacle, notes []string) error {
 	x.Groups, x.Notes = r.move.groupIDs(), notes
 	x.Topics, _ = topicNames(r.move.Topics)
 	x.setVerdict(obstacles, r.acceptedIDs())
-	r.move.accept(x.Accepted...)
-	r.accepted, r.move.Unavoidable = r.move.Accepted, withNewIDs(x.Unavoidable, r.move.Unavoidable)
+	r.move.accept(recorded(x.Accepted)...)
+	r.move.AddUnavoidable(recorded(x.Unavoidable)...)
+	r.accepted = r.move.Accepted
 	return r.stopUnlessReady(x)
 }
 
@@ -242,18 +242,21 @@ func (r *runner) checkFinalPlan(ctx context.Context, p *plan.Plan, o *observatio
 		for _, g := range o.from.groups {
 			consumed = append(consumed, g.CommittedTopics()...)
 		}
+		for _, known := range slices.Concat(r.move.Accepted, r.move.Unavoidable) {
+			consumed = slices.DeleteFunc(consumed, func(topic string) bool { return sortedContains(known.Topics, topic) })
+		}
 		outgoing := maps.Clone(o.from.ends)
 		maps.DeleteFunc(outgoing, func(topic string, _ []int64) bool { return r.isFilledFromTarget(topic) })
 		obstacles = slices.Concat(obstacles, unknownEndsObstacle(p, outgoing), lost,
-			unreplicatedTopicsObstacle(sortedSet(consumed), p, slices.Concat(obstacles, r.move.Accepted, r.move.Unavoidable)))
+			unreplicatedTopicsObstacle(sortedSet(consumed), p, obstacles))
 	}
 	r.move.Notes = sortedSet(append(r.move.Notes, notes...))
 	return r.stopOnObstacles(obstacles, notes)
 }
 
 func (r *runner) lostOffsets(p *plan.Plan) ([]Obstacle, error) {
-	path := r.Store.movePath(r.wave, stateSuffix)
-	saved, err := readFile(path, statefile.Read)
+	path := r.Store.StatePath(r.wave)
+	saved, err := r.Store.ReadState(r.wave)
 	if err != nil {
 		return nil, problem.Usagef("%s: %v; restore the file, or delete %s and start again", path, err, r.Store.WavePath(r.Name))
 	}

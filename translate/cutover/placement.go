@@ -70,13 +70,13 @@ func (s sightings) other(alias string) *sighting {
 }
 
 // place compares where a group runs, and its offsets, with its history.
-func (h *history) place(group string, seen sightings) residence.Placement {
+func (s sightings) place(h *history, group string) residence.Placement {
 	location := h.location(group)
-	here, there := seen[location], seen.other(location)
+	here, there := s[location], s.other(location)
 	expected, other := here.of(group), there.of(group)
-	if last, hasMoved := h.lastArrival(group); hasMoved && h.planOf(last).groups[group] != nil {
-		expected.SinceMove, expected.LacksOffsets = h.compareWithArrival(last, group, here)
-		other.SinceMove = h.authorsSinceDeparture(last, group, there)
+	if last, hasMoved := h.lastArrival(group); hasMoved && h.planOf(last).Group(group) != nil {
+		expected.SinceMove, expected.LacksOffsets = here.compareWithArrival(h, last, group)
+		other.SinceMove = there.authorsSinceDeparture(h, last, group)
 	}
 	return residence.Place(expected, other)
 }
@@ -88,11 +88,11 @@ func (r *route) idleGroupsOn(alias string, here *sighting) (idle []string) {
 	}
 	for _, id := range r.history.groupsOn(alias) {
 		last, _ := r.history.lastArrival(id)
-		if r.history.planOf(last).groups[id] == nil {
+		if r.history.planOf(last).Group(id) == nil {
 			continue
 		}
 		group := here.of(id)
-		group.SinceMove, _ = r.history.compareWithArrival(last, id, here)
+		group.SinceMove, _ = here.compareWithArrival(r.history, last, id)
 		if !group.MayHaveResumed() {
 			idle = append(idle, id)
 		}
@@ -102,45 +102,45 @@ func (r *route) idleGroupsOn(alias string, here *sighting) (idle []string) {
 
 // compareWithArrival compares a group's offsets with those that its move has written. It lacks offsets if one is lower or
 // gone, or if it has none in a producers' topic that was created after the move.
-func (h *history) compareWithArrival(e entry, group string, here *sighting) (advancedBy []committer.Author, lacksOffsets bool) {
-	if !here.isRead() {
+func (s *sighting) compareWithArrival(h *history, e entry, group string) (advancedBy []committer.Author, lacksOffsets bool) {
+	if !s.isRead() {
 		return nil, false
 	}
-	stored, live := h.planOf(e), here.groups[group]
-	for _, row := range stored.groups[group].Rows {
-		if !row.HasAcceptedOffset() || !sortedContains(here.topics, row.TargetTopic) {
+	stored, live := h.planOf(e), s.groups[group]
+	for _, row := range stored.Group(group).Rows {
+		if !row.HasAcceptedOffset() || !sortedContains(s.topics, row.TargetTopic) {
 			continue
 		}
 		now, isCommitted := live.Offsets[kafka.TopicPartition{Topic: row.TargetTopic, Partition: row.Partition}]
 		if isCommitted && now.Offset > *row.TargetOffset {
-			advancedBy = append(advancedBy, here.authorOf(live, now))
+			advancedBy = append(advancedBy, s.authorOf(live, now))
 		}
 		lacksOffsets = lacksOffsets || !isCommitted || now.Offset < *row.TargetOffset
 	}
 	for _, topic := range e.Group(group).MissingTopics {
-		lacksOffsets = lacksOffsets || sortedContains(here.topics, topic) && !sortedContains(live.CommittedTopics(), topic)
+		lacksOffsets = lacksOffsets || sortedContains(s.topics, topic) && !sortedContains(live.CommittedTopics(), topic)
 	}
 	return advancedBy, lacksOffsets
 }
 
 // authorsSinceDeparture says who has committed for a group on the cluster that it left. After a failover, nobody knows
 // the offsets at which the group left.
-func (h *history) authorsSinceDeparture(e entry, group string, there *sighting) (authors []committer.Author) {
-	live := there.groups[group]
+func (s *sighting) authorsSinceDeparture(h *history, e entry, group string) (authors []committer.Author) {
+	live := s.groups[group]
 	if noticed := e.Group(group).NoticedOffsetSum; noticed > 0 {
 		if offsetSum(live) <= noticed {
 			return nil
 		}
 		for _, now := range live.Offsets { // the sum does not show which of them have changed
-			authors = append(authors, there.authorOf(live, now))
+			authors = append(authors, s.authorOf(live, now))
 		}
 		return authors
 	}
-	for _, row := range h.planOf(e).groups[group].Rows {
+	for _, row := range h.planOf(e).Group(group).Rows {
 		now, isCommitted := live.Offsets[kafka.TopicPartition{Topic: row.Topic, Partition: row.Partition}]
 		hasChanged := isCommitted && row.SourceOrigin == plan.FromCommit && now.Offset != row.SourceCommit.Offset
 		if hasChanged && live.Type != kafka.TypeShare {
-			authors = append(authors, there.authorOf(live, now))
+			authors = append(authors, s.authorOf(live, now))
 		}
 	}
 	return authors
@@ -187,8 +187,8 @@ func (r *route) needsSecondLook(groups []string, seen sightings) bool {
 	for _, id := range groups {
 		last, hasMoved := r.history.lastArrival(id)
 		mayHaveReconnected := hasMoved && last.IsFailover() && len(seen[last.From.Alias].groups[id].Offsets) > 0
-		_, wasRolledBack := r.history.rolledBack[id] // no departure says which offsets it should have on the target
-		if mayHaveReconnected || wasRolledBack || r.history.place(id, seen) == residence.CommittedOnBoth {
+		wasRolledBack := r.history.wasRolledBack(id) // no departure says which offsets it should have on the target
+		if mayHaveReconnected || wasRolledBack || seen.place(r.history, id) == residence.CommittedOnBoth {
 			return true
 		}
 	}

@@ -118,7 +118,7 @@ func renamesTopics(topics []TopicMove) bool {
 }
 
 // Subscriptions returns what the move's groups must consume on the target, or nil if all topics keep their names.
-func (m *Move) Subscriptions() []Subscription {
+func Subscriptions(m *Move) []Subscription {
 	if !renamesTopics(m.Topics) && len(m.Topics) > 0 {
 		return nil
 	}

@@ -46,7 +46,7 @@ func (r *route) isFilledFromTarget(topic string) bool {
 	}
 	// With one name on both clusters, the flow still covers a topic whose producers have left its source.
 	comesOneWay := back.TargetTopicName(topic) == topic && back.IsReplicatedTopic(topic) && (own == nil || !own.IsReplicatedTopic(topic))
-	producers := r.history.producers[topic].cluster
+	producers := r.history.ProducersOf(topic).cluster
 	return comesOneWay && (producers == r.toInfo.Alias || producers == "" && r.pair.isTwoWay)
 }
 
@@ -150,6 +150,9 @@ type producerPlace struct {
 	// readers are the groups that have moved without these producers.
 	readers []string
 }
+
+// ProducersOf returns where the producers of a topic run. It is zero if no move has recorded that.
+func (h *history) ProducersOf(topic string) producerPlace { return h.producers[topic] }
 
 // addProducers takes the written moves in their order.
 func (h *history) addProducers(e entry) {

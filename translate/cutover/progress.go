@@ -156,7 +156,7 @@ func (f *firstRecord) mayExist(ctx context.Context, c *cluster, tp kafka.TopicPa
 }
 
 // progressNotes names the groups that an unfinished move has seen join, but not resume.
-func (h *history) progressNotes() (notes []string) {
+func progressNotes(h *history) (notes []string) {
 	for _, w := range h.waves {
 		var standing []string
 		m := w.LastMove()

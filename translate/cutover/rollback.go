@@ -7,7 +7,6 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
-	"github.com/mm2doctor/mm2doctor/translate/apply"
 )
 
 // Rollback keeps other processes from running a wave while one of its journals is rolled back.
@@ -45,10 +44,10 @@ func (r Rollback) End() {
 
 // Record enters the rollback in the history, if the journal is that of a wave. It returns the wave's name, or "".
 //
-// A group counts as rolled back if all its offsets in the journal were restored, and it was never seen running on the
-// target. Any other has consumed there, and stays moved; cutover status then finds the offsets that it lacks.
-func (r Rollback) Record(out *apply.Outcome, now time.Time) (wave string, _ error) {
-	if r.wave == "" || out == nil || out.DryRun || !out.ChangesOffsets() {
+// restoredGroups have had all their offsets in the journal restored. One that was seen running on the target has
+// consumed there, and stays moved; cutover status then finds the offsets that it lacks.
+func (r Rollback) Record(restoredGroups []string, now time.Time) (wave string, _ error) {
+	if r.wave == "" {
 		return "", nil
 	}
 	if r.lockErr != nil {
@@ -64,9 +63,9 @@ func (r Rollback) Record(out *apply.Outcome, now time.Time) (wave string, _ erro
 	}
 	m := w.Moves[at]
 	var restored []string
-	for _, g := range out.Groups {
-		if moved := m.Group(g.Group); moved != nil && !moved.HasRun() && !slices.ContainsFunc(g.Partitions, isNotRestored) {
-			restored = append(restored, g.Group)
+	for _, id := range restoredGroups {
+		if g := m.Group(id); g != nil && !g.HasRun() {
+			restored = append(restored, id)
 		}
 	}
 	if restored = sortedSet(restored); len(restored) > 0 {
@@ -92,8 +91,4 @@ func (m *Move) unwrittenGroupsIfAllOf(restored []string) (unwritten []string) {
 		}
 	}
 	return unwritten
-}
-
-func isNotRestored(p apply.PartitionOutcome) bool {
-	return p.State != apply.StateWritten && p.State != apply.StateOffsetDeleted && p.State != apply.StateAlreadyCorrect
 }

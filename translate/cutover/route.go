@@ -69,7 +69,7 @@ type route struct {
 	// should have put them on the target already.
 	ownGroups    []string
 	movesAgain   bool
-	accepted     []Obstacle          // by earlier runs of the move
+	accepted     []RecordedObstacle  // by earlier runs of the move
 	sourceTopics map[string][]string // by group: the topics in which it has committed, or to which it subscribes
 	outputs      []string            // the topics that the groups themselves write, sorted
 	takesAll     bool                // see Move.TakesAll

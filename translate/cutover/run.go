@@ -10,7 +10,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/mm2doctor/mm2doctor/internal/disk"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
@@ -330,7 +329,10 @@ func (r *runner) findNextMove(ctx context.Context) (isDone bool, _ error) {
 		return false, err
 	}
 	if r.move != nil && r.move.IsPending() {
-		r.ownGroups = slices.DeleteFunc(r.move.groupIDs(), func(id string) bool { return r.history.pending[id].Move != r.move })
+		r.ownGroups = slices.DeleteFunc(r.move.groupIDs(), func(id string) bool {
+			pending, _ := r.history.PendingMove(id)
+			return pending.Move != r.move
+		})
 		return false, nil
 	}
 	if len(reopened) > 0 {
@@ -405,8 +407,8 @@ func (r *runner) begin(ctx context.Context) error {
 		IsConsumersOnly: x.IsConsumersOnly,
 		IsTwoWay:        r.pair.isTwoWay,
 		TakesAll:        r.takesAll,
-		Accepted:        x.Accepted,
-		Unavoidable:     x.Unavoidable,
+		Accepted:        recorded(x.Accepted),
+		Unavoidable:     recorded(x.Unavoidable),
 		Notes:           x.Notes,
 		Streams:         x.Streams,
 		UsesReturnFlow:  x.usesReturnFlow,
@@ -462,7 +464,7 @@ func (r *runner) saveSource(ctx context.Context, x *Readiness) error {
 	state := operations.StateOf(x.plan, r.Planning.Ledgers)
 	state.Flow = r.direction().String() // the plan of a failback names the opposite flow
 	state.Facts = statefile.Facts{Deployment: r.Session.Describe(r.direction()), Inventory: x.inventory}
-	return disk.WriteAtomic(r.Store.movePath(r.wave, stateSuffix), state.Write)
+	return r.Store.SaveState(r.wave, state)
 }
 
 // useSavedOffsets handles a source that was lost in the middle of a cutover. Unless --state was given, it loads the
@@ -480,8 +482,8 @@ func (r *runner) useSavedOffsets() error {
 	if interrupted == nil {
 		return nil
 	}
-	path := r.Store.movePath(interrupted, stateSuffix)
-	state, err := readFile(path, statefile.Read)
+	path := r.Store.StatePath(interrupted)
+	state, err := r.Store.ReadState(interrupted)
 	if err != nil && !errors.Is(err, os.ErrNotExist) {
 		return problem.Usagef("%s: %v; restore the file, or pass another with --state", path, err)
 	}
@@ -496,7 +498,7 @@ func (r *runner) useSavedLedgers() {
 	if r.isSourceLost() || r.move == nil || r.move.IsWritten() {
 		return
 	}
-	if state, err := readFile(r.Store.movePath(r.wave, stateSuffix), statefile.Read); err == nil { // lostOffsets reports an error
+	if state, err := r.Store.ReadState(r.wave); err == nil { // lostOffsets reports an error
 		r.Planning.Ledgers.RestoreState(state)
 	}
 }
@@ -505,7 +507,7 @@ func (r *runner) stopUnlessReady(x *Readiness) error {
 	if x.Verdict == Ready {
 		return nil
 	}
-	r.Store.WriteObstacleScripts(x, r.Name)
+	WriteObstacleScripts(r.Store.Dir, x, r.Name)
 	if r.report(Event{Kind: EventBlocked, Readiness: x}); x.Verdict == Unknown {
 		return ErrUnknown
 	}

@@ -17,8 +17,8 @@ type FixScript struct {
 
 // WriteObstacleScripts writes the scripts that the remaining obstacles need. Their names begin with that of the wave,
 // which is empty for a check, so that one wave does not replace the script of another.
-func (s Store) WriteObstacleScripts(x *Readiness, wave string) {
-	w := scriptWriter{s.Dir, map[string]int{}}
+func WriteObstacleScripts(dir string, x *Readiness, wave string) {
+	w := scriptWriter{dir, map[string]int{}}
 	for i := range x.Obstacles {
 		o := &x.Obstacles[i]
 		// Even plain steps of a return flow start a loop if they are taken in the wrong order.
@@ -42,8 +42,8 @@ func (o *Obstacle) remedyName() string {
 }
 
 // WriteTaskScripts writes the scripts that tasks need. A task about a flow covers all waves, so its script is named after none.
-func (s Store) WriteTaskScripts(tasks []Task) {
-	w := scriptWriter{s.Dir, map[string]int{}}
+func WriteTaskScripts(dir string, tasks []Task) {
+	w := scriptWriter{dir, map[string]int{}}
 	for i := range tasks {
 		if t := &tasks[i]; t.Fix.NeedsScript() {
 			purpose := fmt.Sprintf("Changes %s->%s after a move: %s", t.From, t.To, strings.ReplaceAll(string(t.Kind), "-", " "))

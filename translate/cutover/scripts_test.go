@@ -13,7 +13,7 @@ func TestScriptsOfObstacles(t *testing.T) {
 	returnFlow := Obstacle{Fix: plain, needsReturnFlow: true}
 	x := &Readiness{From: plan.Cluster{Alias: "../b"}, To: plan.Cluster{Alias: "a.1"}, Obstacles: []Obstacle{returnFlow, returnFlow, {Fix: plain}}}
 	store := Store{Dir: t.TempDir()}
-	store.WriteObstacleScripts(x, "web")
+	WriteObstacleScripts(store.Dir, x, "web")
 	base := filepath.Join(store.Dir, "web-return-flow-b-to-a-1")
 	for i, want := range []string{base + ".sh", base + "-part2.sh", ""} {
 		if got := x.Obstacles[i].FixScript; got != (FixScript{ScriptPath: want}) {

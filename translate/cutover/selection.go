@@ -99,7 +99,7 @@ func (r *route) selectByFlags(v *sourceView) (Set, error) {
 
 // isPendingElsewhere reports whether another wave has begun to move the group. A failover does not wait for that.
 func (r *route) isPendingElsewhere(group string) bool {
-	e, isPending := r.history.pending[group]
+	e, isPending := r.history.PendingMove(group)
 	return isPending && e.wave.Name != r.wave.Name && !r.isSourceLost()
 }
 
@@ -108,7 +108,7 @@ func (r *route) refusePending(groups []string) error {
 	if len(taken) == 0 {
 		return nil
 	}
-	e := r.history.pending[taken[0]]
+	e, _ := r.history.PendingMove(taken[0])
 	return problem.Errorf(problem.WriteRefused, "%s is being moved by wave %s; nothing was written. Leave out %s "+
 		"with --exclude-group, or continue that wave. To abandon that wave instead: %s",
 		taken[0], e.wave.Name, flow.JoinTruncated(taken, 5),
@@ -143,7 +143,7 @@ func (r *runner) chooseGroups(ctx context.Context, changed []string) (hasNoticed
 	displaced := slices.DeleteFunc(changed, func(id string) bool { return !sortedContains(arrived, id) })
 	var late []string
 	for _, id := range arrived {
-		switch r.history.place(id, seen) {
+		switch seen.place(r.history, id) {
 		case residence.RunsElsewhere, residence.OffsetsAreAmiss:
 			displaced = append(displaced, id)
 		case residence.CommittedOnBoth:

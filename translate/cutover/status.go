@@ -227,13 +227,11 @@ func (s *Status) compareWithClusters(ctx context.Context, r *route) error {
 	for _, alias := range slices.Sorted(maps.Keys(errs)) {
 		s.ReadErrors = append(s.ReadErrors, finding.MaskURLPasswords(errs[alias].Error()))
 	}
-	for _, e := range h.written {
-		if stored := h.plans[e.Move]; stored != nil && stored.err != nil {
-			s.ReadErrors = append(s.ReadErrors, stored.err.Error())
-		}
+	for _, err := range h.PlanErrors() {
+		s.ReadErrors = append(s.ReadErrors, err.Error())
 	}
 	s.addLoops(ctx, r)
-	s.Notes = append(s.Notes, r.history.progressNotes()...)
+	s.Notes = append(s.Notes, progressNotes(h)...)
 	s.Notes = append(s.Notes, r.resumingFlowNotesOfHistory(seen)...)
 	remaining := h.RemainingTasks(r.readPairState(ctx, s, seen))
 	s.Tasks = append(s.Tasks, r.withInstructions(remaining, flows)...)
@@ -296,7 +294,7 @@ func (g *GroupStatus) correct(r *route, seen sightings) {
 		g.State, g.Cluster = AtHomeOnBoth, ""
 		return
 	}
-	placement := h.place(g.Group, seen)
+	placement := seen.place(h, g.Group)
 	g.IsAwayFromHome = r.pair.isAway(g.Group)
 	if g.Wave != "" { // the move may be under way, and the history says where to expect it then
 		g.IsAwayFromHome = placement == residence.RunsOnBoth || placement == residence.RunsElsewhere

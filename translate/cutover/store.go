@@ -20,6 +20,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/limit"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
 // DefaultDir is where the waves are kept, unless --dir says otherwise.
@@ -238,6 +239,45 @@ func (s Store) readPlan(w *Wave, number int) (*plan.Plan, error) {
 		return nil, problem.Usagef("%s: %v; restore the file: the offsets of wave %s are written, and are checked against it", path, err, w.Name)
 	}
 	return p, nil
+}
+
+// SavePlan saves the plan that the wave's last move is about to apply.
+func (s Store) SavePlan(w *Wave, p *plan.Plan) error {
+	return disk.WriteAtomic(s.movePath(w, planSuffix), p.Write)
+}
+
+// StatePath returns the path of the state file in which the wave's last move keeps the source's offsets, as its
+// readiness check found them. They are needed if the offsets expire, or the source is lost during the move.
+func (s Store) StatePath(w *Wave) string { return s.movePath(w, stateSuffix) }
+
+// SaveState replaces the file at StatePath.
+func (s Store) SaveState(w *Wave, state *statefile.State) error {
+	return disk.WriteAtomic(s.StatePath(w), state.Write)
+}
+
+// ReadState reads the file at StatePath.
+func (s Store) ReadState(w *Wave) (*statefile.State, error) {
+	return readFile(s.StatePath(w), statefile.Read)
+}
+
+// SavedStatePath returns the path of the state file that a move has saved. For a failover, that is its record.
+func (s Store) SavedStatePath(e entry) string {
+	suffix := stateSuffix
+	if e.IsFailover() {
+		suffix = failoverSuffix
+	}
+	return filepath.Join(s.Dir, moveFileName(e.wave, e.number, suffix))
+}
+
+// FreeJournalPath returns an unused path for a journal of the wave's last move. Each attempt to write has its own.
+func (s Store) FreeJournalPath(w *Wave) string {
+	path := s.movePath(w, "journal")
+	for n := 2; ; n++ {
+		if _, err := os.Lstat(path); err != nil {
+			return path
+		}
+		path = s.movePath(w, fmt.Sprintf("%d.journal", n))
+	}
 }
 
 func readFile[T any](path string, read func(io.Reader) (*T, error)) (*T, error) {

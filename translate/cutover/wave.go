@@ -109,15 +109,15 @@ type Move struct {
 	// Streams are the Kafka Streams applications among the groups, as the check found them.
 	Streams []StreamsApplication `json:"streams,omitempty"`
 
-	Accepted    []Obstacle    `json:"accepted,omitempty"`
-	Unavoidable []Obstacle    `json:"unavoidable,omitempty"` // as in Readiness
-	Notes       []string      `json:"notes,omitempty"`
-	Incidents   []Incident    `json:"incidents,omitempty"`
-	PlanDigest  string        `json:"planDigest,omitempty"`
-	Journals    []string      `json:"journals,omitempty"` // file names, oldest first; each interrupted write leaves one
-	Offsets     *Offsets      `json:"offsets,omitempty"`  // nil until they are written
-	LastLag     *LastKnownLag `json:"lastKnownLag,omitempty"`
-	Comparison  *Comparison   `json:"comparison,omitempty"`
+	Accepted    []RecordedObstacle `json:"accepted,omitempty"`
+	Unavoidable []RecordedObstacle `json:"unavoidable,omitempty"` // only the lost source could have removed them
+	Notes       []string           `json:"notes,omitempty"`
+	Incidents   []Incident         `json:"incidents,omitempty"`
+	PlanDigest  string             `json:"planDigest,omitempty"`
+	Journals    []string           `json:"journals,omitempty"` // file names, oldest first; each interrupted write leaves one
+	Offsets     *Offsets           `json:"offsets,omitempty"`  // nil until they are written
+	LastLag     *LastKnownLag      `json:"lastKnownLag,omitempty"`
+	Comparison  *Comparison        `json:"comparison,omitempty"`
 }
 
 func (m *Move) IsWritten() bool  { return !m.Times.Written.IsZero() }
@@ -188,12 +188,17 @@ func (m *Move) keepHistoryOf(old *Move) {
 	}
 }
 
-func (m *Move) accept(obstacles ...Obstacle) { m.Accepted = withNewIDs(m.Accepted, obstacles) }
+func (m *Move) accept(obstacles ...RecordedObstacle) { m.Accepted = withNewIDs(m.Accepted, obstacles) }
+
+// AddUnavoidable records obstacles that only the lost source could remove. Each replaces an earlier one with its ID.
+func (m *Move) AddUnavoidable(obstacles ...RecordedObstacle) {
+	m.Unavoidable = withNewIDs(obstacles, m.Unavoidable)
+}
 
 // withNewIDs appends the obstacles whose ID is not in the list yet.
-func withNewIDs(list, more []Obstacle) []Obstacle {
+func withNewIDs(list, more []RecordedObstacle) []RecordedObstacle {
 	for _, o := range more {
-		if !slices.ContainsFunc(list, func(known Obstacle) bool { return known.ID == o.ID }) {
+		if !slices.ContainsFunc(list, func(known RecordedObstacle) bool { return known.ID == o.ID }) {
 			list = append(list, o)
 		}
 	}
@@ -269,6 +274,21 @@ type Invocation struct {
 	Operator string           `json:"operator"` // USER@HOST, as the operating system reports them
 	Time     time.Time        `json:"time"`
 	Tool     finding.ToolInfo `json:"tool"`
+}
+
+// RecordedObstacle is a reason not to move, in spite of which a move was made.
+type RecordedObstacle struct {
+	ID     string      `json:"id"` // as --accept takes it
+	Title  string      `json:"title"`
+	Cause  string      `json:"cause"`
+	Impact string      `json:"impact,omitempty"`
+	Groups []string    `json:"groups,omitempty"`
+	Topics []string    `json:"topics,omitempty"`
+	Fix    finding.Fix `json:"fix,omitzero"`
+
+	IsAcceptable   bool `json:"acceptable"`
+	IsFailoverOnly bool `json:"failoverOnly,omitempty"` // it concerned only the offsets that MirrorMaker 2 syncs
+	IsUnknown      bool `json:"unknown,omitempty"`      // something could not be checked
 }
 
 // Times holds when each step of a move was observed, by the clock of the host that ran it. The time of a step that was

@@ -4,12 +4,10 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
 
-	"github.com/mm2doctor/mm2doctor/internal/disk"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
@@ -35,7 +33,7 @@ func (r *runner) write(ctx, waiting context.Context, p *plan.Plan, h *activityHi
 			return false, nil
 		}
 	}
-	if err := disk.WriteAtomic(r.Store.movePath(r.wave, planSuffix), p.Write); err != nil {
+	if err := r.Store.SavePlan(r.wave, p); err != nil {
 		return false, problem.Errorf(problem.WriteRefused, "saving the plan: %w; free some space, then run the same command again", err)
 	}
 	r.move.Times.Confirmed = r.Now().UTC()
@@ -51,7 +49,7 @@ func (r *runner) write(ctx, waiting context.Context, p *plan.Plan, h *activityHi
 		return false, problem.Wrap(cmp.Or(problem.KindOf(err), problem.Incomplete), err)
 	case result.Outcome.Result == apply.ResultDone && err == nil:
 		r.recordWrite(p, h.last)
-		r.move.discountUnwritten(p, result.Outcome)
+		discountUnwritten(r.move, p, result.Outcome)
 		return true, r.save()
 	}
 	if changed, ok := changedGroups(result.Outcome); ok {
@@ -69,7 +67,7 @@ func (r *runner) write(ctx, waiting context.Context, p *plan.Plan, h *activityHi
 func (r *runner) apply(ctx context.Context, p *plan.Plan, confirm func(question string, to plan.Cluster) error) (*operations.Result, error) {
 	s := r.sessionFor(r.move.groupIDs())
 	defer s.Close()
-	e := operations.Executor{Session: s, JournalPath: r.freeJournalPath(), BeforeWrite: r.BeforeWrite,
+	e := operations.Executor{Session: s, JournalPath: r.Store.FreeJournalPath(r.wave), BeforeWrite: r.BeforeWrite,
 		Options: apply.Options{Tool: r.Planning.Tool, IdleCheckDuration: -1, Now: r.Now, Sleep: r.Sleep, Progress: s.Progress}}
 	e.Confirm = func(_ context.Context, question string, to plan.Cluster) error {
 		if err := confirm(question, to); err != nil {
@@ -102,16 +100,6 @@ func (r *runner) confirm(ctx context.Context, question string, to plan.Cluster, 
 	return nil
 }
 
-func (r *runner) freeJournalPath() string {
-	path := r.Store.movePath(r.wave, "journal")
-	for n := 2; ; n++ {
-		if _, err := os.Lstat(path); err != nil {
-			return path
-		}
-		path = r.Store.movePath(r.wave, fmt.Sprintf("%d.journal", n))
-	}
-}
-
 // changedGroups returns the groups that apply refused because they changed after the plan was made, if that is all that went wrong.
 func changedGroups(out *apply.Outcome) (_ Wait, ok bool) {
 	w := Wait{Kind: WaitRefusal}
@@ -136,11 +124,11 @@ func (r *runner) recordWrite(p *plan.Plan, o *observation) {
 	}
 	m.MayMissEarlyWrites = r.isSourceLost() || r.isAccepted(AcceptTargetWrites)
 	if lag := replicationLagWait(p); lag.Records > 0 {
-		m.accept(Obstacle{ID: AcceptLag, Title: "Records were not replicated", Topics: lag.Names, IsAcceptable: true,
+		m.accept(RecordedObstacle{ID: AcceptLag, Title: "Records were not replicated", Topics: lag.Names, IsAcceptable: true,
 			Cause: finding.CountWithNoun(int(lag.Records), "record") + " had not reached the target"})
 	}
 	if !r.isSourceLost() && m.MayMissEarlyWrites {
-		m.accept(Obstacle{ID: AcceptTargetWrites, Title: "Records may still arrive on the " +
+		m.accept(RecordedObstacle{ID: AcceptTargetWrites, Title: "Records may still arrive on the " +
 			"target", Cause: "the target topics were not watched for new records",
 			IsAcceptable: true})
 	}
@@ -163,7 +151,7 @@ func (r *runner) recordWrite(p *plan.Plan, o *observation) {
 
 // discountUnwritten corrects the counts of the groups that group offset sync has brought to their planned offsets since
 // the plan was made. A rollback finds nothing to restore for them, and must know that they go back all the same.
-func (m *Move) discountUnwritten(p *plan.Plan, out *apply.Outcome) {
+func discountUnwritten(m *Move, p *plan.Plan, out *apply.Outcome) {
 	wasCorrect := map[string]bool{}
 	for _, g := range out.Groups {
 		wasCorrect[g.Group] = g.State == apply.StateAlreadyCorrect
@@ -189,7 +177,7 @@ func (r *runner) writtenByEarlierAttempts(p *plan.Plan) map[string]int {
 		earlier = earlier[:len(earlier)-1]
 	}
 	for _, name := range earlier {
-		journal, err := readFile(filepath.Join(r.Store.Dir, name), apply.ReadJournal)
+		journal, err := readJournal(filepath.Join(r.Store.Dir, name))
 		if err != nil || journal.BelongsToPlan(p) {
 			continue
 		}
@@ -206,4 +194,13 @@ func (r *runner) writtenByEarlierAttempts(p *plan.Plan) map[string]int {
 		}
 	}
 	return counts
+}
+
+func readJournal(path string) (*apply.JournalContents, error) {
+	f, err := os.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+	return apply.ReadJournal(f)
 }

@@ -105,7 +105,7 @@ func (r *runner) recordCommitting(v *apply.Verification) {
 
 // wasCommittedBefore reports whether an offset is the one that the group had before the write, as after a rollback.
 func (r *runner) wasCommittedBefore(group string, x apply.PartitionVerification) bool {
-	return slices.ContainsFunc(r.appliedPlan().groups[group].Rows, func(row plan.Row) bool {
+	return slices.ContainsFunc(r.appliedPlan().Group(group).Rows, func(row plan.Row) bool {
 		return row.TargetTopic == x.Topic && row.Partition == x.Partition && row.CurrentCommit != nil &&
 			row.CurrentCommit.Offset == x.Found.Offset
 	})

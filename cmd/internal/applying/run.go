@@ -168,13 +168,30 @@ func (a *Run) RollBack(ctx context.Context, l *apply.JournalContents, question s
 
 // recordInWave enters a rollback in the history of cutover, if the journal belongs to one of its waves.
 func (a *Run) recordInWave(rollback cutover.Rollback, out *apply.Outcome) {
-	switch wave, err := rollback.Record(out, a.Now()); {
+	if out == nil || out.DryRun || !out.ChangesOffsets() {
+		return
+	}
+	switch wave, err := rollback.Record(restoredGroups(out), a.Now()); {
 	case err != nil:
 		out.Remarks = append(out.Remarks, fmt.Sprintf("the rollback could not be recorded in wave %s (%v); mm2doctor cutover "+
 			"status finds it by the offsets", wave, err))
 	case wave != "":
 		out.Remarks = append(out.Remarks, fmt.Sprintf("the rollback is recorded in wave %s: run its applications on the source", wave))
 	}
+}
+
+// restoredGroups returns the groups for which a rollback has restored every offset in the journal.
+func restoredGroups(out *apply.Outcome) (ids []string) {
+	for _, g := range out.Groups {
+		if !slices.ContainsFunc(g.Partitions, isNotRestored) {
+			ids = append(ids, g.Group)
+		}
+	}
+	return ids
+}
+
+func isNotRestored(p apply.PartitionOutcome) bool {
+	return p.State != apply.StateWritten && p.State != apply.StateOffsetDeleted && p.State != apply.StateAlreadyCorrect
 }
 
 // ReportNothingWritten handles an error that occurred before any offset was written. It reports the error to the -o json outputs and

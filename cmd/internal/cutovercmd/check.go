@@ -71,7 +71,7 @@ func (o *cutoverOptions) check(ctx context.Context) error {
 	if err != nil {
 		return o.explainUnknownGroup(ctx, q, err)
 	}
-	q.Store.WriteObstacleScripts(x, "")
+	cutover.WriteObstacleScripts(q.Store.Dir, x, "")
 	if err := output.Write(outs, o.Streams, func(w io.Writer, screen term.Screen, format string) error {
 		if format == "json" {
 			return term.WriteIndentedJSON(w, x)

@@ -69,7 +69,7 @@ func (o *cutoverOptions) status(ctx context.Context) error {
 	if !status.IsLive && len(status.Groups) == 0 {
 		return o.noWavesError()
 	}
-	q.Store.WriteTaskScripts(status.Tasks)
+	cutover.WriteTaskScripts(q.Store.Dir, status.Tasks)
 	err = output.Write(outs, o.Streams, func(w io.Writer, screen term.Screen, format string) error {
 		if format == "json" {
 			return term.WriteIndentedJSON(output.WithVerdict(w, render.StatusVerdict(status)), status)

@@ -216,7 +216,7 @@ func (c *Checklist) printWritten(w stepWriter, m *cutover.Move) {
 		producers = ". Leave the producers and MirrorMaker 2 running."
 	}
 	w.line("YOU", term.StyleWarning, stepResume, "Start your consumers now on %q%s", m.To.Alias, producers)
-	writeSubscriptions(w.FieldWriter, m.Subscriptions(), c.Options)
+	writeSubscriptions(w.FieldWriter, cutover.Subscriptions(m), c.Options)
 }
 
 func (c *Checklist) printCheck(w stepWriter, e cutover.Event, m *cutover.Move) {

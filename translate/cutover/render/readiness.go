@@ -84,7 +84,7 @@ func writeReadiness(w io.Writer, x *cutover.Readiness, o Options, preface string
 		field("accepted", a.Title+" ("+a.ID+")")
 	}
 	for _, lost := range x.Unavoidable {
-		field("loss", describeUnavoidable(lost))
+		field("loss", describeUnavoidable(lost.Record()))
 	}
 	if x.Offsets != nil && x.Offsets.Partitions > 0 && x.Verdict == cutover.Ready {
 		field("offsets", describeTranslatable(x.Offsets)+"; skipped: "+describeSkipped(x.Offsets))
@@ -304,7 +304,7 @@ func describeSkipped(x *cutover.Offsets) string {
 	return text
 }
 
-func describeUnavoidable(o cutover.Obstacle) string {
+func describeUnavoidable(o cutover.RecordedObstacle) string {
 	if o.ID == cutover.UnreplicatedTopics {
 		return fmt.Sprintf("%s (%s): %s", o.Title, strings.Join(o.Topics, ", "), o.Cause)
 	}

@@ -273,7 +273,7 @@ func remarkFields(m *cutover.Move) (fields []layout.Field) {
 	for _, note := range m.Notes {
 		fields = append(fields, layout.Field{Label: "note", Text: note})
 	}
-	for _, s := range m.Subscriptions() {
+	for _, s := range cutover.Subscriptions(m) {
 		fields = append(fields, layout.Field{Label: "subscribe", Text: strings.Join(s.Groups, ", ") + ": " + strings.Join(s.Topics, ", ")})
 	}
 	if len(m.Journals) > 0 {
