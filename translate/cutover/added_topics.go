@@ -22,31 +22,31 @@ func (r *route) addLackingTopics(ctx context.Context, x *Readiness, v *sourceVie
 		return err
 	}
 	x.Topics, r.outputs = sortedSet(append(x.Topics, named...)), sortedSet(append(r.outputs, named...))
-	first, hasArrived := r.history.firstArrivalOn(r.fromInfo.Alias, x.Groups)
-	if !hasArrived || renamesTopics(r.previous.topics) { // a topic with a name of its own returns as a whole
+	first, hasArrived := r.history.FirstArrivalOn(r.fromInfo.Alias, x.Groups)
+	if !hasArrived || RenamesTopics(r.previous.Topics) { // a topic with a name of its own returns as a whole
 		return nil
 	}
 	if first.IsFailover() {
 		named = slices.Clone(r.outputs)
 	}
 	onBoth, err := r.to.topics(ctx)
-	carried, _ := topicNames(first.Topics)
+	carried, _ := TopicNames(first.Topics)
 	lacking := slices.DeleteFunc(named, func(topic string) bool {
-		return !sortedContains(onBoth, topic) || sortedContains(carried, topic) || r.history.ProducersOf(topic).cluster == r.fromInfo.Alias
+		return !sortedContains(onBoth, topic) || sortedContains(carried, topic) || r.history.ProducersOf(topic).Cluster == r.fromInfo.Alias
 	})
 	if err != nil || len(lacking) == 0 {
 		return err
 	}
 	x.Notes = append(x.Notes, r.addTopicsTo(first, lacking))
-	r.history = newHistory(r.Store, r.waves, r.history.home)
-	r.previous = r.history.arrivalBefore(r.fromInfo.Alias, x.Set)
-	return r.saveCorrected(first.wave)
+	r.history = NewHistory(r.Store, r.waves, r.history.Home)
+	r.previous = r.history.ArrivalBefore(r.fromInfo.Alias, x.Set)
+	return r.saveCorrected(first.Wave)
 }
 
-// firstArrivalOn returns the earliest of the moves with which the groups last came to a cluster.
-func (h *history) firstArrivalOn(alias string, groups []string) (first entry, hasArrived bool) {
+// FirstArrivalOn returns the earliest of the moves with which the groups last came to a cluster.
+func (h *History) FirstArrivalOn(alias string, groups []string) (first Entry, hasArrived bool) {
 	for _, id := range groups {
-		last, hasMoved := h.lastArrival(id)
+		last, hasMoved := h.LastArrival(id)
 		if hasMoved && last.To.Alias == alias && (!hasArrived || last.Times.Written.Before(first.Times.Written)) {
 			first, hasArrived = last, true
 		}
@@ -55,9 +55,9 @@ func (h *history) firstArrivalOn(alias string, groups []string) (first entry, ha
 }
 
 // addTopicsTo returns a note on the change, which the move also keeps.
-func (r *route) addTopicsTo(e entry, topics []string) string {
+func (r *route) addTopicsTo(e Entry, topics []string) string {
 	ends := map[string][]int64{}
-	for _, end := range r.Store.failoverRecord(e).LogEnds {
+	for _, end := range r.Store.FailoverRecord(e).LogEnds {
 		ends[end.Topic] = append(ends[end.Topic], end.Target)
 	}
 	var unbounded []string
@@ -67,8 +67,8 @@ func (r *route) addTopicsTo(e entry, topics []string) string {
 			unbounded = append(unbounded, topic)
 		}
 	}
-	sortTopics(e.Topics)
-	note := fmt.Sprintf("Added to wave %s for the way back: %s.", e.wave.Name, flow.JoinTruncated(topics, 5))
+	SortTopics(e.Topics)
+	note := fmt.Sprintf("Added to wave %s for the way back: %s.", e.Wave.Name, flow.JoinTruncated(topics, 5))
 	if len(unbounded) > 0 {
 		note += fmt.Sprintf(" Nothing records where the replicated records end in %s, so they return too, as duplicates.",
 			flow.JoinTruncated(unbounded, 5))
@@ -82,17 +82,17 @@ func (r *route) saveCorrected(w *Wave) error {
 		return nil
 	}
 	if w != r.wave { // the run holds the lock of its own wave
-		unlock, err := r.Store.lock(w.Name)
+		unlock, err := r.Store.Lock(w.Name)
 		if err != nil {
 			return err
 		}
 		defer unlock()
-		if now, err := r.Store.read(w.Name); err != nil || now.Digest != w.Digest {
+		if now, err := r.Store.Read(w.Name); err != nil || now.Digest != w.Digest {
 			return problem.Errorf(problem.WriteRefused, "wave %s has changed during the check; run the same command again", w.Name)
 		}
 	}
 	w.SchemaVersion = WaveFormat
-	if err := r.Store.save(w); err != nil {
+	if err := r.Store.Save(w); err != nil {
 		return problem.Errorf(problem.WriteRefused, "saving %s: %w; free some space", r.Store.WavePath(w.Name), err)
 	}
 	return nil

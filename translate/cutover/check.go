@@ -141,7 +141,7 @@ func (r *route) newReadiness() *Readiness {
 		Time:          r.Now().UTC(),
 		From:          r.fromInfo,
 		To:            r.toInfo,
-		Set:           Set{[]string{}, []string{}},
+		Set:           Set{Groups: []string{}, Topics: []string{}},
 		LinkedSets:    []Set{},
 		FreeName:      r.freeName("wave"),
 
@@ -281,9 +281,9 @@ func (r *route) checkReplication(ctx context.Context, x *Readiness, v *sourceVie
 func (r *route) checkApplications(ctx context.Context, x *Readiness, v *sourceView, obstacles []Obstacle) ([]Obstacle, error) {
 	obstacles = append(obstacles, unreplicatedTopicsObstacle(r.outgoingTopics(x.Topics), x.plan, obstacles)...)
 	obstacles = append(obstacles, r.accessObstacles(ctx, x, v)...)
-	moving := Set{x.Groups, r.movingTopics(x.Topics)}
+	moving := Set{Groups: x.Groups, Topics: r.movingTopics(x.Topics)}
 	r.noteResidents(x, v)
-	x.Streams = streamsApplications(x.plan, v, r.history.cameByFailover)
+	x.Streams = streamsApplications(x.plan, v, r.history.CameByFailover)
 	x.Notes = slices.Concat(x.Notes, externalOffsetsNotes(x.Groups, v.inventory.Uncommitted), pipelineNotes(v.inventory, moving))
 	if r.isSourceLost() { // no producer can stay, and no other group is worse off for this move
 		return obstacles, nil
@@ -292,7 +292,7 @@ func (r *route) checkApplications(ctx context.Context, x *Readiness, v *sourceVi
 		x.Notes = append(x.Notes, "Records are replicated in both directions, so the producers need not move. To leave them running, add --consumers-only.")
 	}
 	unsubscribed, err := r.unsubscribedObstacle(ctx, moving.Topics)
-	return slices.Concat(obstacles, sharedTopicsObstacle(v.sharedWithOthers(moving, r.isUnaffected), x, r.wave.hasWritten()), unsubscribed), err
+	return slices.Concat(obstacles, sharedTopicsObstacle(v.sharedWithOthers(moving, r.isUnaffected), x, r.wave.HasWritten()), unsubscribed), err
 }
 
 func hasObstacle(obstacles []Obstacle, id string) bool {
@@ -302,10 +302,10 @@ func hasObstacle(obstacles []Obstacle, id string) bool {
 // isUnaffected reports whether a group outside the wave loses nothing if the producers of a topic move. One that lives on
 // the other cluster may still have offsets on the cluster being left.
 func (r *route) isUnaffected(group, topic string) bool {
-	isPlacedByHistory := r.history.hasMoved(group) || r.previous != nil && !r.pair.isTwoWay
-	isElsewhere := isPlacedByHistory && r.history.location(group) != r.fromInfo.Alias
+	isPlacedByHistory := r.history.HasMoved(group) || r.previous != nil && !r.pair.isTwoWay
+	isElsewhere := isPlacedByHistory && r.history.Location(group) != r.fromInfo.Alias
 	producers := r.history.ProducersOf(topic)
-	haveStayedOnTarget := !r.pair.isTwoWay && producers.cluster == r.toInfo.Alias && slices.Contains(producers.readers, group)
+	haveStayedOnTarget := !r.pair.isTwoWay && producers.Cluster == r.toInfo.Alias && slices.Contains(producers.Readers, group)
 	return isElsewhere || haveStayedOnTarget || r.isResident(group) || r.getsRecordsOfTarget(group, topic)
 }
 
@@ -377,7 +377,7 @@ func (r *route) isInOtherWave(topic string) bool {
 func (r *route) addPlan(ctx context.Context, x *Readiness) []Obstacle {
 	obstacles, notes := r.obstaclesOfPlan(ctx, x.plan)
 	x.Notes, x.Offsets, x.LastLag = append(x.Notes, notes...), totalOffsets(x.plan), lastKnownLag(x.plan)
-	if topics := topicsToRead(x.plan); renamesTopics(topicMoves(x.plan)) {
+	if topics := topicsToRead(x.plan); RenamesTopics(topicMoves(x.plan)) {
 		x.Subscriptions = subscriptionsOf(x.Groups, func(id string) []string { return topics[id] })
 	}
 	return obstacles

@@ -125,7 +125,7 @@ func comparePausedLogs(ctx context.Context, from, to *cluster, topics, previous 
 				c.Verdict = t.Verdict
 			}
 		}
-		c.Topics = append(c.Topics, TopicComparison{t.Topic, t.Verdict, t.Sample != nil, t.Counts, t.InconclusiveReasons})
+		c.Topics = append(c.Topics, TopicComparison{Topic: t.Topic, Verdict: t.Verdict, IsSample: t.Sample != nil, Counts: t.Counts, InconclusiveReasons: t.InconclusiveReasons})
 	}
 	return c
 }

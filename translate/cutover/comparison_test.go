@@ -30,7 +30,7 @@ func TestRecordsBeforeAFailbackHaveNotExpired(t *testing.T) {
 		return c
 	}
 	from, to := withTenRecords(), withTenRecords()
-	back := []TopicMove{{"orders", "orders", []int64{10}, []int64{10}, ProducersMove}}
+	back := []TopicMove{{Topic: "orders", TargetTopic: "orders", SourceEnds: []int64{10}, TargetEnds: []int64{10}, Producers: ProducersMove}}
 	for name, c := range map[string]struct {
 		endsWhenLeft   []int64
 		isInconclusive bool
@@ -39,7 +39,7 @@ func TestRecordsBeforeAFailbackHaveNotExpired(t *testing.T) {
 		"after a cutover":       {[]int64{6}, false},
 		"with two late records": {[]int64{4}, true},
 	} {
-		got := comparePausedLogs(t.Context(), from, to, back, []TopicMove{{"orders", "orders", c.endsWhenLeft, []int64{6}, ProducersMove}})
+		got := comparePausedLogs(t.Context(), from, to, back, []TopicMove{{Topic: "orders", TargetTopic: "orders", SourceEnds: c.endsWhenLeft, TargetEnds: []int64{6}, Producers: ProducersMove}})
 		maps.DeleteFunc(got.Counts, func(_ compare.RecordStatus, n int64) bool { return n == 0 })
 		if !maps.Equal(got.Counts, compare.RecordCounts{compare.Same: 4}) || (got.Verdict == compare.VerdictUnknown) != c.isInconclusive {
 			t.Errorf("%s: %+v", name, got)

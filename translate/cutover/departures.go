@@ -17,19 +17,19 @@ func (s Store) AddDepartures(snap *snapshot.Snapshot, waves []*Wave) {
 		if f.Moves == nil {
 			continue
 		}
-		h := newHistory(s, waves, mm2.FlowID{Source: f.Source, Target: f.Target})
+		h := NewHistory(s, waves, mm2.FlowID{Source: f.Source, Target: f.Target})
 		for _, group := range f.Moves.Returned {
 			snap.Flows[i].StoredProofs = append(snap.Flows[i].StoredProofs, h.departuresFromTarget(f, group)...)
 		}
 	}
 }
 
-func (h *history) departuresFromTarget(f *flow.Flow, group string) (proofs []snapshot.StoredProof) {
-	last, hasMoved := h.lastArrival(group)
-	if !hasMoved || h.planOf(last).Group(group) == nil {
+func (h *History) departuresFromTarget(f *flow.Flow, group string) (proofs []snapshot.StoredProof) {
+	last, hasMoved := h.LastArrival(group)
+	if !hasMoved || h.PlanOf(last).Group(group) == nil {
 		return nil
 	}
-	planned := h.planOf(last).Group(group)
+	planned := h.PlanOf(last).Group(group)
 	stay := stayBefore(last, planned)
 	for _, row := range planned.Rows {
 		left, wasObserved := stay.Departure[kafka.TopicPartition{Topic: row.Topic, Partition: row.Partition}]

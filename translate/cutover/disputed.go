@@ -37,15 +37,15 @@ func (r *runner) reopenDisputedMoves() (groups []string, _ error) {
 	if !r.isSourceLost() || r.State == nil || r.State.Flow != r.direction().String() {
 		return nil, nil
 	}
-	for _, e := range r.history.written {
-		if e.wave != r.wave || e.IsFinished() || e.From.Alias != r.fromInfo.Alias {
+	for _, e := range r.history.Written {
+		if e.Wave != r.wave || e.IsFinished() || e.From.Alias != r.fromInfo.Alias {
 			continue
 		}
 		selected := r.selectedGroupsOf(e)
 		if len(selected) == 0 {
 			continue
 		}
-		switch committing, err := r.history.committedSince(e, r.State); {
+		switch committing, err := r.history.CommittedSince(e, r.State); {
 		case err != nil:
 			return nil, err
 		case len(committing) == 0:
@@ -56,13 +56,13 @@ func (r *runner) reopenDisputedMoves() (groups []string, _ error) {
 		}
 	}
 	for _, id := range groups {
-		r.history.disregardLastStay(id)
+		r.history.DisregardLastStay(id)
 	}
 	return sortedSet(groups), nil
 }
 
 // selectedGroupsOf returns the groups for which a move is still the last one, and that the wave selects today.
-func (r *runner) selectedGroupsOf(e entry) (groups []string) {
+func (r *runner) selectedGroupsOf(e Entry) (groups []string) {
 	matcher := func(patterns []string) func(string) bool {
 		if matches, err := flow.CompileNameMatcher(patterns); err == nil && len(patterns) > 0 {
 			return matches
@@ -72,7 +72,7 @@ func (r *runner) selectedGroupsOf(e entry) (groups []string) {
 	sel := r.wave.Selection
 	isNamed, isExcluded, isNamedTopic := matcher(sel.Groups), matcher(sel.ExcludedGroups), matcher(sel.Topics)
 	for _, g := range e.Groups {
-		last, _ := r.history.lastArrival(g.ID)
+		last, _ := r.history.LastArrival(g.ID)
 		fitsTopics := len(sel.Topics) == 0 || slices.ContainsFunc(slices.Concat(g.SourceTopics, g.Topics), isNamedTopic)
 		isSelected := isNamed(g.ID) || len(sel.Groups) == 0 && fitsTopics
 		if last.Move == e.Move && isSelected && !isExcluded(g.ID) {
@@ -82,12 +82,12 @@ func (r *runner) selectedGroupsOf(e entry) (groups []string) {
 	return groups
 }
 
-// committedSince returns the groups of a move that were seen on its source after the write, at other offsets than it has
+// CommittedSince returns the groups of a move that were seen on its source after the write, at other offsets than it has
 // translated. The time alone shows nothing, because a state file also renews that of an unchanged offset.
-func (h *history) committedSince(e entry, state *statefile.State) (groups []string, _ error) {
-	stored := h.planOf(e)
-	if stored.err != nil {
-		return nil, stored.err
+func (h *History) CommittedSince(e Entry, state *statefile.State) (groups []string, _ error) {
+	stored := h.PlanOf(e)
+	if stored.Err != nil {
+		return nil, stored.Err
 	}
 	type key struct {
 		group string
@@ -105,7 +105,7 @@ func (h *history) committedSince(e entry, state *statefile.State) (groups []stri
 		isFirstCommit := !wasTranslated && saved.Target >= 0
 		hasChanged := isFirstCommit || wasTranslated && before != cmp.Or(saved.TruncatedCommit, saved.Offset)
 		isSeenAfterWrite := saved.Time > e.Times.Written.UnixMilli()
-		isMoved := stored.Group(saved.Group) != nil && h.location(saved.Group) == e.To.Alias
+		isMoved := stored.Group(saved.Group) != nil && h.Location(saved.Group) == e.To.Alias
 		if isMoved && isSeenAfterWrite && hasChanged {
 			groups = append(groups, saved.Group)
 		}
@@ -113,16 +113,16 @@ func (h *history) committedSince(e entry, state *statefile.State) (groups []stri
 	return sortedSet(groups), nil
 }
 
-// disregardLastStay makes this run plan as if the group had never left, so that what it has read in a drill does not
+// DisregardLastStay makes this run plan as if the group had never left, so that what it has read in a drill does not
 // count as consumed. The waves' files keep the moves.
-func (h *history) disregardLastStay(group string) {
-	standby := h.location(group)
-	for last, hasMoved := h.lastArrival(group); hasMoved && last.To.Alias == standby; last, hasMoved = h.lastArrival(group) {
+func (h *History) DisregardLastStay(group string) {
+	standby := h.Location(group)
+	for last, hasMoved := h.LastArrival(group); hasMoved && last.To.Alias == standby; last, hasMoved = h.LastArrival(group) {
 		h.arrivals[group], h.rolledBack[group] = h.arrivals[group][:len(h.arrivals[group])-1], last
 	}
 }
 
-func (r *runner) disputedMoveError(e entry, groups []string) error {
+func (r *runner) disputedMoveError(e Entry, groups []string) error {
 	var waveForOthers string
 	if onlyContinues := r.move != nil && r.move.IsWritten(); !onlyContinues {
 		waveForOthers = r.freeName(FailoverWave)

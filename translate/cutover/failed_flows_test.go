@@ -13,11 +13,11 @@ import (
 func TestAFailedTaskCountsWhileGroupsDependOnItsFlow(t *testing.T) {
 	s := flows.JustStarted(t, 60*flows.Minute)
 	s.Flows[0].Tasks = snapshot.KnownFact([]snapshot.TaskStatus{{Connector: flow.SourceConnectorClass, State: "FAILED", Trace: "denied"}})
-	r := &route{Request: &Request{}, history: newHistory(Store{}, nil, mm2.ParseFlowID("a->b"))}
+	r := &route{Request: &Request{}, history: NewHistory(Store{}, nil, mm2.ParseFlowID("a->b"))}
 	tasksWithGroupOn := func(alias string) []Task {
 		state := PairState{
 			Clusters: map[string]ClusterState{"a": {IsConnected: true}, "b": {IsConnected: true}},
-			Flows:    flowsBySource{"a": flow.NewModel(s).Flows[0]},
+			Flows:    FlowsBySource{"a": flow.NewModel(s).Flows[0]},
 			Groups:   []GroupStatus{{Cluster: alias}},
 		}
 		return r.withInstructions(r.history.RemainingTasks(state), state.Flows)

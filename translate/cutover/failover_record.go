@@ -50,9 +50,9 @@ func (s Store) SaveFailoverRecord(w *Wave, record *statefile.State) error {
 	return disk.WriteAtomic(s.movePath(w, failoverSuffix), record.Write)
 }
 
-// failoverRecord is empty for a planned move, and if the file is missing or damaged.
-func (s Store) failoverRecord(e entry) *statefile.State {
-	record, err := readFile(filepath.Join(s.Dir, moveFileName(e.wave, e.number, failoverSuffix)), statefile.Read)
+// FailoverRecord is empty for a planned move, and if the file is missing or damaged.
+func (s Store) FailoverRecord(e Entry) *statefile.State {
+	record, err := readFile(filepath.Join(s.Dir, moveFileName(e.Wave, e.Number, failoverSuffix)), statefile.Read)
 	if err != nil || !e.IsFailover() {
 		return &statefile.State{}
 	}
@@ -62,17 +62,17 @@ func (s Store) failoverRecord(e entry) *statefile.State {
 // DeploymentOfLastFailover returns nil unless the last move along a selected flow was a failover that saved it.
 func (s Store) DeploymentOfLastFailover(isSelected func(mm2.FlowID) bool) *saved.Deployment {
 	waves, _ := s.Waves() // the command reports that
-	var last entry
+	var last Entry
 	for _, w := range waves {
 		for i, m := range w.Moves {
 			counts := isSelected(mm2.ParseFlowID(w.Flow)) && (m.IsWritten() || m.IsPending() && m.IsFailover())
 			if counts && (last.Move == nil || m.Times.Checked.After(last.Times.Checked)) {
-				last = entry{m, w, i + 1}
+				last = Entry{Move: m, Wave: w, Number: i + 1}
 			}
 		}
 	}
 	if last.Move == nil {
 		return nil
 	}
-	return s.failoverRecord(last).Deployment
+	return s.FailoverRecord(last).Deployment
 }

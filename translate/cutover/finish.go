@@ -16,8 +16,8 @@ import (
 // log end offsets at the time of the cutover.
 func (r *runner) finish(ctx, waiting context.Context) error {
 	stored := r.appliedPlan()
-	if stored.err != nil {
-		return stored.err
+	if stored.Err != nil {
+		return stored.Err
 	}
 	p := stored.Plan
 	comparing, stop := context.WithCancel(waiting)
@@ -27,7 +27,7 @@ func (r *runner) finish(ctx, waiting context.Context) error {
 	if wantsComparison {
 		var previous []TopicMove
 		if r.previous != nil {
-			previous = append(previous, pausedTopics(r.previous.topics)...)
+			previous = append(previous, PausedTopics(r.previous.Topics)...)
 		}
 		topics := r.comparableTopics(previous)
 		go func() { compared <- comparePausedLogs(comparing, r.from, r.to, topics, previous) }()
@@ -64,7 +64,7 @@ func (r *runner) comparableTopics(previous []TopicMove) []TopicMove {
 	for _, t := range previous {
 		hasUnknownStart[t.Topic] = t.Topic == t.TargetTopic && t.SourceEnds == nil
 	}
-	replicated := slices.DeleteFunc(pausedTopics(r.move.Topics), TopicMove.isFromReplica)
+	replicated := slices.DeleteFunc(PausedTopics(r.move.Topics), TopicMove.IsFromReplica)
 	topics := slices.DeleteFunc(slices.Clone(replicated), func(t TopicMove) bool { return hasUnknownStart[t.Topic] })
 	if len(topics) < len(replicated) {
 		r.move.Notes = sortedSet(append(r.move.Notes, "topics with the same name on both clusters were not "+
@@ -109,9 +109,9 @@ func (r *runner) resumeWaits() []Wait {
 	awaitsAll := r.move.IsFailover() && r.mayResumeMore()
 	for i := range r.move.Groups {
 		switch g := &r.move.Groups[i]; {
-		case r.awaits(g) && (g.isAwaited() || awaitsAll):
+		case r.awaits(g) && (g.IsAwaited() || awaitsAll):
 			absent.Names = append(absent.Names, g.ID)
-		case r.lacksProgress(g) && g.isAwaited():
+		case r.lacksProgress(g) && g.IsAwaited():
 			standing.Names = append(standing.Names, g.ID)
 		}
 	}
@@ -125,8 +125,8 @@ func (r *runner) topicsThatMustNotGrow(ctx context.Context) []string {
 		return nil
 	}
 	back := r.readFlows(ctx)[r.toInfo.Alias]
-	topics, _ := topicNames(slices.DeleteFunc(pausedTopics(r.move.Topics), func(t TopicMove) bool {
-		return t.isFromReplica() || t.Topic == t.TargetTopic && back != nil && back.SourceTopicFilterDecision(t.Topic).IsIncluded()
+	topics, _ := TopicNames(slices.DeleteFunc(PausedTopics(r.move.Topics), func(t TopicMove) bool {
+		return t.IsFromReplica() || t.Topic == t.TargetTopic && back != nil && back.SourceTopicFilterDecision(t.Topic).IsIncluded()
 	}))
 	return topics
 }
@@ -150,7 +150,7 @@ const sourceReadTimeout = 5 * time.Second
 func (r *runner) watchSource(ctx context.Context, p *plan.Plan, topics []string, previous time.Time) {
 	ctx, cancel := context.WithTimeout(ctx, sourceReadTimeout)
 	defer cancel()
-	a, err := r.observeSource(ctx, r.move.groupIDs(), topics, previous)
+	a, err := r.observeSource(ctx, r.move.GroupIDs(), topics, previous)
 	if err != nil {
 		r.move.Notes = sortedSet(append(r.move.Notes,
 			"the source could not always be read after the offsets were set, so later activity there may have been "+
@@ -166,7 +166,7 @@ func (r *runner) watchSource(ctx context.Context, p *plan.Plan, topics []string,
 		}
 	}
 	r.recordIncident(LateConsumers, slices.DeleteFunc(groups, func(id string) bool {
-		return r.history.location(id) != r.toInfo.Alias // a later move has taken it back
+		return r.history.Location(id) != r.toInfo.Alias // a later move has taken it back
 	}), "")
 	r.recordIncident(LateRecords, a.grownTopics(endsOf(r.move.Topics, true)), "")
 }
@@ -177,7 +177,7 @@ func (r *runner) mayKeepStandby(g apply.LiveGroup, commit apply.LiveOffset) bool
 }
 
 func (r *runner) recordIncident(kind IncidentKind, names []string, detail string) {
-	if incident := r.move.addIncident(kind, r.Now(), names, detail); incident != nil {
+	if incident := r.move.AddIncident(kind, r.Now(), names, detail); incident != nil {
 		r.report(Event{Kind: EventIncident, Incident: incident})
 	}
 }
@@ -186,7 +186,7 @@ func (r *runner) recordIncident(kind IncidentKind, names []string, detail string
 func (r *runner) reportRemaining(ctx context.Context) {
 	// groups.exclude is one list, so its new value must also have the groups of waves that ran beside this one.
 	if waves, err := r.Store.Waves(); err == nil {
-		r.history = newHistory(r.Store, waves, r.direction())
+		r.history = NewHistory(r.Store, waves, r.direction())
 	}
 	state := PairState{
 		Clusters: map[string]ClusterState{r.fromInfo.Alias: {IsRead: !r.isSourceLost()}},

@@ -10,16 +10,16 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
-// flowsBySource holds the enabled flows between two clusters, by the alias of their source.
-type flowsBySource map[string]*flow.Flow
+// FlowsBySource holds the enabled flows between two clusters, by the alias of their source.
+type FlowsBySource map[string]*flow.Flow
 
 // readFlows reads the settings and the state of the flows between the route's clusters. What it cannot read is unknown
 // in the result, which then leads to advice that may be needless, never to silence.
-func (r *route) readFlows(ctx context.Context) flowsBySource {
+func (r *route) readFlows(ctx context.Context) FlowsBySource {
 	return r.readFlowsWithGroups(ctx, false)
 }
 
-func (r *route) readFlowsWithGroups(ctx context.Context, withGroups bool) flowsBySource {
+func (r *route) readFlowsWithGroups(ctx context.Context, withGroups bool) FlowsBySource {
 	s := r.Session.Fork()
 	defer s.Close()
 	s.Request.Flows, s.Request.UnselectedFlows = r.enabledFlows(), nil
@@ -29,7 +29,7 @@ func (r *route) readFlowsWithGroups(ctx context.Context, withGroups bool) flowsB
 			s.MarkClusterLost(alias)
 		}
 	}
-	flows := flowsBySource{}
+	flows := FlowsBySource{}
 	if snap, err := s.TakeSnapshot(ctx); err == nil { // it fails only if ctx has ended, which the caller reports
 		for _, f := range flow.NewModel(snap).Flows {
 			flows[f.Source] = f
@@ -38,28 +38,28 @@ func (r *route) readFlowsWithGroups(ctx context.Context, withGroups bool) flowsB
 	return flows
 }
 
-// maySyncOffsets reports whether a flow, which may be nil, is set up to commit group offsets on its target.
-func maySyncOffsets(f *flow.Flow) bool {
+// MaySyncOffsets reports whether a flow, which may be nil, is set up to commit group offsets on its target.
+func MaySyncOffsets(f *flow.Flow) bool {
 	if f == nil || f.IsGroupOffsetSyncOn() == tristate.No {
 		return false
 	}
-	return !f.RunsOnConnect() || mayHaveCheckpointConnector(f)
+	return !f.RunsOnConnect() || MayHaveCheckpointConnector(f)
 }
 
-func mayHaveCheckpointConnector(f *flow.Flow) bool {
+func MayHaveCheckpointConnector(f *flow.Flow) bool {
 	if running := f.Settings().Running; running != nil {
 		return len(running.Checkpoint) > 0
 	}
 	return !f.HasOnlySourceConnector()
 }
 
-func (r *route) newSightings(flows flowsBySource) sightings {
+func (r *route) newSightings(flows FlowsBySource) sightings {
 	from, to := r.fromInfo.Alias, r.toInfo.Alias
-	return sightings{from: {isSyncedTo: maySyncOffsets(flows[to])}, to: {isSyncedTo: maySyncOffsets(flows[from])}}
+	return sightings{from: {isSyncedTo: MaySyncOffsets(flows[to])}, to: {isSyncedTo: MaySyncOffsets(flows[from])}}
 }
 
-// isHalted reports whether somebody has stopped a flow. One that has failed is not halted: it may come back any time.
-func isHalted(f *flow.Flow) bool {
+// IsHalted reports whether somebody has stopped a flow. One that has failed is not halted: it may come back any time.
+func IsHalted(f *flow.Flow) bool {
 	state, _ := activity.Liveness(f)
 	return activity.PausedOrStoppedState(f, flow.SourceConnectorClass) != "" || !f.RunsOnConnect() && state == activity.LivenessDown
 }
@@ -88,7 +88,7 @@ func renderFix(f *flow.Flow, fix repair.Fix) finding.Fix {
 // stopFix stops the connectors of a flow. In dedicated mode, that ends the process.
 func stopFix(f *flow.Flow) finding.Fix {
 	connectors := []string{flow.SourceConnectorClass}
-	if mayHaveCheckpointConnector(f) {
+	if MayHaveCheckpointConnector(f) {
 		connectors = flow.SourceAndCheckpointConnectors
 	}
 	return finding.Fix{Mode: repair.DeploymentMode(f), Steps: repair.RenderSteps(f, repair.StopStep(connectors))}
@@ -118,7 +118,7 @@ const maxTopicFlags = 20
 // excludes them from the flow.
 func ExportFlags(file, source, target string, topics []TopicMove) []string {
 	flags := []string{"--flow", source + ":" + target, "--accept", "target-only", "--export", file}
-	if len(topics) > 0 && len(topics) <= maxTopicFlags && !renamesTopics(topics) {
+	if len(topics) > 0 && len(topics) <= maxTopicFlags && !RenamesTopics(topics) {
 		flags = append(flags, "--topic", "*")
 		for _, t := range topics {
 			flags = append(flags, "--topic", t.Topic)

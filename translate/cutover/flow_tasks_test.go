@@ -48,7 +48,7 @@ func TestExportCoversGroupsWhosePlaceIsInDoubt(t *testing.T) {
 		t.Fatal(err)
 	}
 	id := mm2.ParseFlowID(waves[0].Flow)
-	r := &route{Request: &Request{}, history: newHistory(store, waves, id)}
+	r := &route{Request: &Request{}, history: NewHistory(store, waves, id)}
 	r.CompareCommand = func(flags ...string) string { return strings.Join(flags, " ") }
 	state := PairState{Clusters: map[string]ClusterState{id.Source: {IsRead: true}, id.Target: {IsRead: true}}}
 	exportTask := func() Task {
@@ -60,7 +60,7 @@ func TestExportCoversGroupsWhosePlaceIsInDoubt(t *testing.T) {
 	if got := exportTask().Topics; !slices.Equal(got, []string{"invoices"}) {
 		t.Errorf("the topics of nightly are %v", got)
 	}
-	for _, g := range r.history.recordedStatus() {
+	for _, g := range r.history.RecordedStatus() {
 		if g.Group != "nightly" {
 			g.State = ActiveOnBoth
 			state.Groups = append(state.Groups, g)
@@ -81,7 +81,7 @@ func TestExportCoversTopicsOutsideTheWave(t *testing.T) {
 func TestOnlyTheConnectorsOfALostWorkerAreStopped(t *testing.T) {
 	f := snapshot.Flow{Source: "b", Target: "a", Mode: mm2.ModeConnect, ConnectURL: "http://worker", WorkerVersion: "4.1.1", SourceConnector: "back"}
 	f.FileConfig = snapshot.KnownFact(snapshot.ConnectorConfigs{Enabled: true, Source: []snapshot.ConfigEntry{{Key: "topics", Value: "orders"}}})
-	if steps := stopFix(modelOf(f)).Steps; len(steps) != 1 || steps[0].Text != "stop the connector back" || maySyncOffsets(modelOf(f)) {
+	if steps := stopFix(modelOf(f)).Steps; len(steps) != 1 || steps[0].Text != "stop the connector back" || MaySyncOffsets(modelOf(f)) {
 		t.Errorf("as saved from the worker: %+v", steps)
 	}
 	if f.File = "back.json"; len(stopFix(modelOf(f)).Steps) != 2 {

@@ -37,7 +37,7 @@ func runnerOf(w *Wave, others ...*Wave) *runner {
 	run := &Run{Name: w.Name}
 	run.Now, run.RunCommand = func() time.Time { return written.Written }, func(*Wave, ...string) string { return "" }
 	r := &route{Request: &run.Request, wave: w, fromInfo: plan.Cluster{Alias: "a"}, toInfo: plan.Cluster{Alias: "b"}}
-	r.history = newHistory(Store{}, append(others, w), r.direction())
+	r.history = NewHistory(Store{}, append(others, w), r.direction())
 	return &runner{Request: r.Request, Run: run, route: r}
 }
 
@@ -96,7 +96,7 @@ func TestMoveYieldsToAWaveThatTookItsGroupDuringTheCheck(t *testing.T) {
 	r := runnerOf(waveOf("w", pending, "billing"))
 	r.Store.Dir, r.wave.LastMove().From.Lost = t.TempDir(), true
 	r.forgetSource() // there are then no source offsets to save
-	must(t, r.Store.save(waveOf("faster", pending, "billing")))
+	must(t, r.Store.Save(waveOf("faster", pending, "billing")))
 	if err := r.storeNewMove(t.Context(), r.wave.LastMove(), nil); !isRefusal(err) || !r.wave.LastMove().IsGivenUp() {
 		t.Error(err)
 	}
@@ -122,7 +122,7 @@ func TestInterruptedMoveIsCheckedAgainAfterAChange(t *testing.T) {
 func TestInterruptedMoveLosesTheGroupsOfALaterFailover(t *testing.T) {
 	r := runnerOf(waveOf("w", pending, "billing"), waveOf("failover", written, "billing"))
 	r.move = r.wave.LastMove()
-	if _, err := r.findNextMove(t.Context()); err != nil || len(r.ownGroups) > 0 || r.history.isUnderWay(r.move) {
+	if _, err := r.findNextMove(t.Context()); err != nil || len(r.ownGroups) > 0 || r.history.IsUnderWay(r.move) {
 		t.Error(r.ownGroups, err)
 	}
 }
@@ -227,12 +227,12 @@ func TestLoweredOffsetIsNotAlwaysWrittenAgain(t *testing.T) {
 func TestStoreRefusesFilesThatDoNotBelongTogether(t *testing.T) {
 	s, w, p := Store{Dir: t.TempDir()}, waveOf("w", written, "billing"), &plan.Plan{SchemaVersion: plan.SchemaVersion, Command: "translate"}
 	p.SetDigest()
-	must(t, cmp.Or(s.save(w), s.SavePlan(w, p)))
+	must(t, cmp.Or(s.Save(w), s.SavePlan(w, p)))
 	if _, err := s.readPlan(w, 1); !strings.Contains(fmt.Sprint(err), "not the plan that was applied") {
 		t.Error(err)
 	}
 	must(t, os.Rename(s.WavePath("w"), s.WavePath("copy")))
-	if _, err := s.read("copy"); err == nil {
+	if _, err := s.Read("copy"); err == nil {
 		t.Error("a renamed wave was read")
 	}
 	must(t, os.Remove(s.WavePath("copy")))

@@ -10,82 +10,82 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/planner"
 )
 
-// history says where each group has run, by the moves of all waves between two clusters. A group may be in several
+// History says where each group has run, by the moves of all waves between two clusters. A group may be in several
 // waves, such as a planned one and a later failover. The history says what to expect; the clusters say what is true.
-type history struct {
+type History struct {
 	store Store
-	waves []*Wave
-	// home is the flow of the first wave. On a one-way pair, a group that has never moved is on its source.
-	home mm2.FlowID
+	Waves []*Wave
+	// Home is the flow of the first wave. On a one-way pair, a group that has never moved is on its source.
+	Home mm2.FlowID
 
-	written    []entry            // oldest first
-	arrivals   map[string][]entry // by group, oldest first, without the moves that were rolled back for it
-	rolledBack map[string]entry   // the groups whose last move was rolled back
-	pending    map[string]entry   // the groups in a move that has not written its offsets yet
+	Written    []Entry            // oldest first
+	arrivals   map[string][]Entry // by group, oldest first, without the moves that were rolled back for it
+	rolledBack map[string]Entry   // the groups whose last move was rolled back
+	pending    map[string]Entry   // the groups in a move that has not written its offsets yet
 
-	producers map[string]producerPlace // by the name under which they write their topic
+	producers map[string]ProducerLocation // by the name under which they write their topic
 
-	plans map[*Move]*storedPlan
+	plans map[*Move]*StoredPlan
 }
 
-// entry is one move of one wave.
-type entry struct {
+// Entry is one move of one wave.
+type Entry struct {
 	*Move
-	wave   *Wave
-	number int // from 1
+	Wave   *Wave
+	Number int // from 1
 }
 
-// storedPlan is the plan that a move has applied, or why it cannot be read.
-type storedPlan struct {
+// StoredPlan is the plan that a move has applied, or why it cannot be read.
+type StoredPlan struct {
 	*plan.Plan
 	groups map[string]*plan.Group
-	err    error
+	Err    error
 }
 
 // Group returns a group's part of the plan. It is nil if the plan lacks the group, or could not be read.
-func (p *storedPlan) Group(id string) *plan.Group { return p.groups[id] }
+func (p *StoredPlan) Group(id string) *plan.Group { return p.groups[id] }
 
-// newHistory returns the history of the waves that move along a flow or against it.
-func newHistory(store Store, all []*Wave, id mm2.FlowID) *history {
-	h := &history{
+// NewHistory returns the history of the waves that move along a flow or against it.
+func NewHistory(store Store, all []*Wave, id mm2.FlowID) *History {
+	h := &History{
 		store:      store,
-		home:       id,
-		arrivals:   map[string][]entry{},
-		rolledBack: map[string]entry{},
-		pending:    map[string]entry{},
-		producers:  map[string]producerPlace{},
-		plans:      map[*Move]*storedPlan{},
+		Home:       id,
+		arrivals:   map[string][]Entry{},
+		rolledBack: map[string]Entry{},
+		pending:    map[string]Entry{},
+		producers:  map[string]ProducerLocation{},
+		plans:      map[*Move]*StoredPlan{},
 	}
 	for _, w := range all {
 		if len(w.Moves) > 0 && (w.Flow == id.String() || w.Flow == id.Reversed().String()) {
-			h.waves = append(h.waves, w)
+			h.Waves = append(h.Waves, w)
 		}
 	}
-	for _, w := range h.waves {
+	for _, w := range h.Waves {
 		for i, m := range w.Moves {
 			if m.IsWritten() {
-				h.written = append(h.written, entry{m, w, i + 1})
+				h.Written = append(h.Written, Entry{Move: m, Wave: w, Number: i + 1})
 			}
 		}
 	}
-	slices.SortStableFunc(h.written, func(a, b entry) int { return a.Times.Written.Compare(b.Times.Written) })
-	if len(h.written) > 0 {
-		h.home = mm2.FlowID{Source: h.written[0].From.Alias, Target: h.written[0].To.Alias}
+	slices.SortStableFunc(h.Written, func(a, b Entry) int { return a.Times.Written.Compare(b.Times.Written) })
+	if len(h.Written) > 0 {
+		h.Home = mm2.FlowID{Source: h.Written[0].From.Alias, Target: h.Written[0].To.Alias}
 	}
-	for _, e := range h.written {
+	for _, e := range h.Written {
 		h.addWritten(e)
 		h.addProducers(e)
 	}
-	for _, w := range h.waves {
+	for _, w := range h.Waves {
 		if m := w.LastMove(); m.IsPending() {
-			h.addPending(entry{m, w, len(w.Moves)})
+			h.addPending(Entry{Move: m, Wave: w, Number: len(w.Moves)})
 		}
 	}
 	return h
 }
 
-func (h *history) addWritten(e entry) {
-	undone := e.namesIn(RolledBackOffsets)
+func (h *History) addWritten(e Entry) {
+	undone := e.NamesIn(RolledBackOffsets)
 	for _, g := range e.Groups {
 		if sortedContains(undone, g.ID) {
 			h.rolledBack[g.ID] = e
@@ -97,47 +97,47 @@ func (h *history) addWritten(e entry) {
 }
 
 // addPending leaves out the groups that a failover has taken away since the move was checked.
-func (h *history) addPending(e entry) {
+func (h *History) addPending(e Entry) {
 	for _, g := range e.Groups {
-		if last, hasMoved := h.lastArrival(g.ID); !hasMoved || last.Times.Written.Before(e.Times.Checked) {
+		if last, hasMoved := h.LastArrival(g.ID); !hasMoved || last.Times.Written.Before(e.Times.Checked) {
 			h.pending[g.ID] = e
 		}
 	}
 }
 
-// isUnderWay reports whether a move is unfinished, and still the last one of any of its groups.
-func (h *history) isUnderWay(m *Move) bool {
+// IsUnderWay reports whether a move is unfinished, and still the last one of any of its groups.
+func (h *History) IsUnderWay(m *Move) bool {
 	if m.IsProducersOnly() {
 		expected := m.From.Alias
 		if m.IsWritten() {
 			expected = m.To.Alias
 		}
-		isAsLeft := func(t TopicMove) bool { return h.producers[t.producersTopic()].cluster == expected }
+		isAsLeft := func(t TopicMove) bool { return h.producers[t.producersTopic()].Cluster == expected }
 		return !m.IsFinished() && !m.IsGivenUp() && slices.ContainsFunc(m.Topics, isAsLeft)
 	}
 	return !m.IsFinished() && slices.ContainsFunc(m.Groups, func(g GroupMove) bool {
-		last, _ := h.lastArrival(g.ID)
+		last, _ := h.LastArrival(g.ID)
 		return h.pending[g.ID].Move == m || last.Move == m || h.rolledBack[g.ID].Move == m
 	})
 }
 
-func (h *history) lastArrival(group string) (_ entry, hasMoved bool) {
+func (h *History) LastArrival(group string) (_ Entry, hasMoved bool) {
 	arrivals := h.arrivals[group]
 	if len(arrivals) == 0 {
-		return entry{}, false
+		return Entry{}, false
 	}
 	return arrivals[len(arrivals)-1], true
 }
 
 // PendingMove returns the move that has taken a group, and has yet to write its offsets.
-func (h *history) PendingMove(group string) (_ entry, isPending bool) {
+func (h *History) PendingMove(group string) (_ Entry, isPending bool) {
 	e, isPending := h.pending[group]
 	return e, isPending
 }
 
-// location returns the alias of the cluster on which a group should run.
-func (h *history) location(group string) string {
-	if last, hasMoved := h.lastArrival(group); hasMoved {
+// Location returns the alias of the cluster on which a group should run.
+func (h *History) Location(group string) string {
+	if last, hasMoved := h.LastArrival(group); hasMoved {
 		return last.To.Alias
 	}
 	if undone, ok := h.rolledBack[group]; ok {
@@ -146,52 +146,52 @@ func (h *history) location(group string) string {
 	if e, isPending := h.pending[group]; isPending {
 		return e.From.Alias
 	}
-	return h.home.Source
+	return h.Home.Source
 }
 
-// origin returns the alias of the cluster on which a group ran before its first move.
-func (h *history) origin(group string) string {
+// Origin returns the alias of the cluster on which a group ran before its first move.
+func (h *History) Origin(group string) string {
 	if arrivals := h.arrivals[group]; len(arrivals) > 0 {
 		return arrivals[0].From.Alias
 	}
-	return h.location(group)
+	return h.Location(group)
 }
 
-// hasMoved reports whether any move has ever written offsets for the group.
-func (h *history) hasMoved(group string) bool {
+// HasMoved reports whether any move has ever written offsets for the group.
+func (h *History) HasMoved(group string) bool {
 	_, wasRolledBack := h.rolledBack[group]
 	return wasRolledBack || len(h.arrivals[group]) > 0
 }
 
-// wasRolledBack reports whether the group's last move was rolled back.
-func (h *history) wasRolledBack(group string) bool {
+// WasRolledBack reports whether the group's last move was rolled back.
+func (h *History) WasRolledBack(group string) bool {
 	_, found := h.rolledBack[group]
 	return found
 }
 
-// groupsOn returns the groups that a move has brought to a cluster, and that are still there, sorted.
-func (h *history) groupsOn(alias string) (groups []string) {
+// GroupsOn returns the groups that a move has brought to a cluster, and that are still there, sorted.
+func (h *History) GroupsOn(alias string) (groups []string) {
 	for id := range h.arrivals {
-		if h.location(id) == alias {
+		if h.Location(id) == alias {
 			groups = append(groups, id)
 		}
 	}
 	return sortedSet(groups)
 }
 
-// after returns a time to record for a new step: now, unless the host's clock is behind that of an earlier step. The
+// NextTime returns a time to record for a new step: now, unless the host's clock is behind that of an earlier step. The
 // order of these times is the order of the moves.
-func (h *history) after(now time.Time) time.Time {
-	if n := len(h.written); n > 0 {
-		return laterTime(now, h.written[n-1].Times.Written.Add(time.Millisecond)).UTC()
+func (h *History) NextTime(now time.Time) time.Time {
+	if n := len(h.Written); n > 0 {
+		return laterTime(now, h.Written[n-1].Times.Written.Add(time.Millisecond)).UTC()
 	}
 	return now.UTC()
 }
 
-func (h *history) planOf(e entry) *storedPlan {
+func (h *History) PlanOf(e Entry) *StoredPlan {
 	if h.plans[e.Move] == nil {
-		stored := &storedPlan{groups: map[string]*plan.Group{}}
-		if stored.Plan, stored.err = h.store.readPlan(e.wave, e.number); stored.err == nil {
+		stored := &StoredPlan{groups: map[string]*plan.Group{}}
+		if stored.Plan, stored.Err = h.store.readPlan(e.Wave, e.Number); stored.Err == nil {
 			for i := range stored.Groups {
 				stored.groups[stored.Groups[i].Group] = &stored.Groups[i]
 			}
@@ -202,25 +202,25 @@ func (h *history) planOf(e entry) *storedPlan {
 }
 
 // PlanErrors returns the errors of the plans that PlanOf has failed to read so far, oldest move first.
-func (h *history) PlanErrors() (errs []error) {
-	for _, e := range h.written {
-		if stored := h.plans[e.Move]; stored != nil && stored.err != nil {
-			errs = append(errs, stored.err)
+func (h *History) PlanErrors() (errs []error) {
+	for _, e := range h.Written {
+		if stored := h.plans[e.Move]; stored != nil && stored.Err != nil {
+			errs = append(errs, stored.Err)
 		}
 	}
 	return errs
 }
 
-// staysOn returns the last stay on a cluster of each of the groups that has been there. Without the plan of its move,
+// StaysOn returns the last stay on a cluster of each of the groups that has been there. Without the plan of its move,
 // the offsets at which a group left count as not observed.
-func (h *history) staysOn(alias string, groups []string) map[string]planner.Stay {
+func (h *History) StaysOn(alias string, groups []string) map[string]planner.Stay {
 	stays := map[string]planner.Stay{}
 	for _, id := range groups {
-		last, hasMoved := h.lastArrival(id)
+		last, hasMoved := h.LastArrival(id)
 		if !hasMoved {
 			continue
 		}
-		planned := h.planOf(last).Group(id)
+		planned := h.PlanOf(last).Group(id)
 		if last.To.Alias == alias { // it is moved there once more
 			stays[id] = planner.Stay{Topics: last.Group(id).Topics, HasRun: last.Group(id).HasRun()}
 		} else {
@@ -231,14 +231,14 @@ func (h *history) staysOn(alias string, groups []string) map[string]planner.Stay
 }
 
 // failoversFrom returns, by partition, the planned offsets of the groups whose last move was a failover from a cluster.
-func (h *history) failoversFrom(alias string, groups []string) planner.Failovers {
+func (h *History) failoversFrom(alias string, groups []string) planner.Failovers {
 	rows := planner.Failovers{}
 	for _, id := range groups {
-		last, hasMoved := h.lastArrival(id)
-		if !hasMoved || !last.IsFailover() || last.From.Alias != alias || h.planOf(last).Group(id) == nil {
+		last, hasMoved := h.LastArrival(id)
+		if !hasMoved || !last.IsFailover() || last.From.Alias != alias || h.PlanOf(last).Group(id) == nil {
 			continue
 		}
-		for _, row := range h.planOf(last).Group(id).Rows {
+		for _, row := range h.PlanOf(last).Group(id).Rows {
 			tp := kafka.TopicPartition{Topic: row.Topic, Partition: row.Partition}
 			rows[tp] = append(rows[tp], &row)
 		}
@@ -247,7 +247,7 @@ func (h *history) failoversFrom(alias string, groups []string) planner.Failovers
 }
 
 // stayBefore returns the stay that ended with a move. planned is nil if the move's plan is missing.
-func stayBefore(e entry, planned *plan.Group) planner.Stay {
+func stayBefore(e Entry, planned *plan.Group) planner.Stay {
 	stay := planner.Stay{HasRun: true, WasLost: e.IsFailover()}
 	if planned == nil {
 		return stay
@@ -270,21 +270,21 @@ func stayBefore(e entry, planned *plan.Group) planner.Stay {
 	return stay
 }
 
-// arrival sums up the moves that have brought some groups to a cluster. Their next move begins from there.
-type arrival struct {
-	from, to string
-	// topics has the log end offsets at which the producers changed clusters.
-	topics []TopicMove
-	// mayMissEarlyWrites is set if producers may have written before those offsets were read, at the time confirmed.
-	mayMissEarlyWrites bool
-	confirmed          time.Time
-	// wasReplicated is set if a flow has replicated records along with one of the moves.
-	wasReplicated bool
+// Arrival sums up the moves that have brought some groups to a cluster. Their next move begins from there.
+type Arrival struct {
+	From, To string
+	// Topics has the log end offsets at which the producers changed clusters.
+	Topics []TopicMove
+	// MayMissEarlyWrites is set if producers may have written before those offsets were read, at the time confirmed.
+	MayMissEarlyWrites bool
+	Confirmed          time.Time
+	// WasReplicated is set if a flow has replicated records along with one of the moves.
+	WasReplicated bool
 }
 
 // arrivalOn returns how groups came to a cluster, or nil if no move has brought any of them there.
-func (h *history) arrivalOn(alias string, groups []string) *arrival {
-	var a *arrival
+func (h *History) arrivalOn(alias string, groups []string) *Arrival {
+	var a *Arrival
 	isCarried, isSeen := map[string]bool{}, map[*Move]bool{}
 	groups = sortedSet(slices.Clone(groups))
 	for _, id := range groups {
@@ -293,10 +293,10 @@ func (h *history) arrivalOn(alias string, groups []string) *arrival {
 				continue
 			}
 			if isSeen[e.Move] = true; a == nil {
-				a = &arrival{from: e.From.Alias, to: alias}
+				a = &Arrival{From: e.From.Alias, To: alias}
 			}
-			followsFlow := e.From.Alias == h.home.Source || !e.IsReverse && !e.IsFailover()
-			a.wasReplicated = a.wasReplicated || followsFlow || e.UsesReturnFlow
+			followsFlow := e.From.Alias == h.Home.Source || !e.IsReverse && !e.IsFailover()
+			a.WasReplicated = a.WasReplicated || followsFlow || e.UsesReturnFlow
 			for _, topic := range h.topicsCarriedBy(e.Move, groups) {
 				isCarried[topic] = true
 			}
@@ -308,9 +308,9 @@ func (h *history) arrivalOn(alias string, groups []string) *arrival {
 	return a
 }
 
-// arrivalBefore returns how the groups of a move came to its source. For a move of producers, it takes their consumers.
-func (h *history) arrivalBefore(from string, set Set) *arrival {
-	readers := h.groupsAheadOf(from, set.Topics...)
+// ArrivalBefore returns how the groups of a move came to its source. For a move of producers, it takes their consumers.
+func (h *History) ArrivalBefore(from string, set Set) *Arrival {
+	readers := h.GroupsAheadOf(from, set.Topics...)
 	if len(set.Groups) > 0 {
 		readers = set.Groups
 	}
@@ -319,7 +319,7 @@ func (h *history) arrivalBefore(from string, set Set) *arrival {
 
 // topicsCarriedBy returns the topics of a move, without those that only its other groups consume, and without those
 // that none consumes and whose producers have gone back since. groups is sorted.
-func (h *history) topicsCarriedBy(m *Move, groups []string) (topics []string) {
+func (h *History) topicsCarriedBy(m *Move, groups []string) (topics []string) {
 	isOwn := map[string]bool{} // lacks the topics that no group consumes
 	for _, g := range m.Groups {
 		for _, topic := range slices.Concat(g.SourceTopics, g.Topics) {
@@ -329,7 +329,7 @@ func (h *history) topicsCarriedBy(m *Move, groups []string) (topics []string) {
 	for _, t := range m.Topics {
 		ownsSource, isSourceConsumed := isOwn[t.Topic]
 		ownsTarget, isTargetConsumed := isOwn[t.TargetTopic]
-		hasGoneBack := t.Producers == ProducersMove && h.producers[t.producersTopic()].cluster == m.From.Alias
+		hasGoneBack := t.Producers == ProducersMove && h.producers[t.producersTopic()].Cluster == m.From.Alias
 		if ownsSource || ownsTarget || !isSourceConsumed && !isTargetConsumed && !hasGoneBack {
 			topics = append(topics, t.Topic)
 		}
@@ -340,21 +340,21 @@ func (h *history) topicsCarriedBy(m *Move, groups []string) (topics []string) {
 // addHandovers finds, for each of the topics, the move at which its producers changed clusters. Several waves can share
 // a topic, and a wave can be moved once more. The earliest of these moves counts, unless the source has grown after it:
 // the producers were then still there.
-func (h *history) addHandovers(a *arrival, topics map[string]bool) {
+func (h *History) addHandovers(a *Arrival, topics map[string]bool) {
 	type handover struct {
 		TopicMove
 		move *Move
 	}
 	handovers := map[string]handover{}
-	for _, e := range h.written {
+	for _, e := range h.Written {
 		for _, t := range e.Topics {
 			earlier, hasEarlier := handovers[t.Topic]
 			switch {
 			case t.Producers != ProducersMove:
-				if e.To.Alias == a.to && topics[t.Topic] && earlier.move == nil {
+				if e.To.Alias == a.To && topics[t.Topic] && earlier.move == nil {
 					handovers[t.Topic] = handover{TopicMove: t}
 				}
-			case e.To.Alias != a.to:
+			case e.To.Alias != a.To:
 				if hasEarlier {
 					earlier.move = nil // the producers have gone back since
 					handovers[t.Topic] = earlier
@@ -366,19 +366,19 @@ func (h *history) addHandovers(a *arrival, topics map[string]bool) {
 		}
 	}
 	for _, x := range handovers {
-		a.topics = append(a.topics, x.TopicMove)
+		a.Topics = append(a.Topics, x.TopicMove)
 		if x.move != nil && x.move.MayMissEarlyWrites {
-			a.mayMissEarlyWrites, a.confirmed = true, laterTime(a.confirmed, x.move.Times.Confirmed)
+			a.MayMissEarlyWrites, a.Confirmed = true, laterTime(a.Confirmed, x.move.Times.Confirmed)
 		}
 	}
-	sortTopics(a.topics)
+	SortTopics(a.Topics)
 }
 
 // HasMovedOn reports whether another of the waves has since moved any of the groups of a wave's last move.
 func HasMovedOn(w *Wave, waves []*Wave) bool {
-	h, m := newHistory(Store{}, waves, mm2.ParseFlowID(w.Flow)), w.LastMove()
+	h, m := NewHistory(Store{}, waves, mm2.ParseFlowID(w.Flow)), w.LastMove()
 	return slices.ContainsFunc(m.Groups, func(g GroupMove) bool {
-		last, hasMoved := h.lastArrival(g.ID)
+		last, hasMoved := h.LastArrival(g.ID)
 		return hasMoved && last.Times.Written.After(laterTime(m.Times.Written, m.Times.Checked))
 	})
 }

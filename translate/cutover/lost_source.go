@@ -30,7 +30,7 @@ func (r *route) savedInventory() *saved.Inventory {
 func (r *route) recallInventory(ctx context.Context, x *Readiness) (_ *sourceView, err error) {
 	s := r.Session.Fork()
 	defer s.Close()
-	if x.plan, err = r.planWith(ctx, s, planner.Selection{Move: r.moveOf(r.history.groupsOn(r.fromInfo.Alias))}, false); err != nil {
+	if x.plan, err = r.planWith(ctx, s, planner.Selection{Move: r.moveOf(r.history.GroupsOn(r.fromInfo.Alias))}, false); err != nil {
 		return nil, err
 	}
 	known := *cmp.Or(r.savedInventory(), &saved.Inventory{})
@@ -84,7 +84,7 @@ func (r *route) addUnconsumedTopics(x *Readiness, v *sourceView) {
 	}
 	used, known := v.setOf(slices.Collect(maps.Keys(v.topicsOf)), x.Topics).Topics, r.savedInventory()
 	unused := slices.DeleteFunc(r.replicatedTopics(), func(topic string) bool {
-		mayBeOfTarget := known != nil && !sortedContains(known.Topics, topic) || r.history.ProducersOf(topic).cluster == r.toInfo.Alias
+		mayBeOfTarget := known != nil && !sortedContains(known.Topics, topic) || r.history.ProducersOf(topic).Cluster == r.toInfo.Alias
 		return sortedContains(used, topic) || mayBeOfTarget
 	})
 	switch sel := r.wave.Selection; {
@@ -114,7 +114,7 @@ func (r *route) checkFailover(ctx context.Context, x *Readiness, v *sourceView) 
 	// The source may be alive, so nobody must stop MirrorMaker 2 now.
 	obstacles = append(obstacles, r.StandIn.report(x)...)
 	isOverwrite := func(o Obstacle) bool { return o.ID == codes.WillBeOverwritten.String() }
-	if slices.ContainsFunc(obstacles, isOverwrite) || maySyncOffsets(f) {
+	if slices.ContainsFunc(obstacles, isOverwrite) || MaySyncOffsets(f) {
 		x.Notes = append(x.Notes, fmt.Sprintf("In a real failover, you may have to stop the flow %s first, "+
 			"because MirrorMaker 2 could overwrite the planned offsets with higher checkpoints (%s). Do not "+
 			"stop the flow for this dry run.", r.direction(), codes.WillBeOverwritten))
@@ -125,7 +125,7 @@ func (r *route) checkFailover(ctx context.Context, x *Readiness, v *sourceView) 
 // resumingFlowNotes warns of a flow that a failover has left behind, and that is not seen to be stopped. A Connect worker
 // keeps its connectors in its config topic, and starts them unasked. f may be nil.
 func resumingFlowNotes(f *flow.Flow) []string {
-	if f == nil || !f.RunsOnConnect() || isHalted(f) {
+	if f == nil || !f.RunsOnConnect() || IsHalted(f) {
 		return nil
 	}
 	return []string{fmt.Sprintf("%s is not seen to be stopped. It resumes by itself when %q and its worker are back, and then "+
@@ -135,14 +135,14 @@ func resumingFlowNotes(f *flow.Flow) []string {
 
 // resumingFlowNotesOfHistory is for status. Once the source and the worker both answer, the flow has resumed.
 func (r *route) resumingFlowNotesOfHistory(seen sightings) []string {
-	n := len(r.history.written)
-	if n == 0 || !r.history.written[n-1].IsFailover() {
+	n := len(r.history.Written)
+	if n == 0 || !r.history.Written[n-1].IsFailover() {
 		return nil
 	}
-	lost := r.history.written[n-1].From.Alias
+	lost := r.history.Written[n-1].From.Alias
 	f := r.pair.flows[lost]
 	if f != nil && f.RunsOnConnect() && seen[lost].isRead() {
-		if state, _ := activity.Liveness(f); state == activity.LivenessRunning && !isHalted(f) {
+		if state, _ := activity.Liveness(f); state == activity.LivenessRunning && !IsHalted(f) {
 			return []string{fmt.Sprintf("%s runs again after the failover. It appends old records after new ones on %q, "+
 				"and groups that had consumed them get them twice.", f.Name(), f.Target)}
 		}

@@ -10,7 +10,7 @@ import (
 // migration is the result of all moves in one direction: some groups have left one cluster, its source, and now run on
 // the other.
 type migration struct {
-	history  *history
+	history  *History
 	from, to string // aliases
 	source   ClusterState
 	isTwoWay bool
@@ -23,7 +23,7 @@ type migration struct {
 }
 
 // newMigration returns a migration without groups.
-func (h *history) newMigration(direction mm2.FlowID, pair PairState) migration {
+func (h *History) newMigration(direction mm2.FlowID, pair PairState) migration {
 	return migration{
 		history:  h,
 		from:     direction.Source,
@@ -37,8 +37,8 @@ func (h *history) newMigration(direction mm2.FlowID, pair PairState) migration {
 
 // migrations returns one migration for each cluster to which groups have moved. It leaves out a cluster that cannot be
 // read, since only a failover matters for its groups.
-func (h *history) migrations(pair PairState) (migrations []migration) {
-	for _, direction := range []mm2.FlowID{h.home.Reversed(), h.home} {
+func (h *History) migrations(pair PairState) (migrations []migration) {
+	for _, direction := range []mm2.FlowID{h.Home.Reversed(), h.Home} {
 		m := h.newMigration(direction, pair)
 		m.moved, m.staying = h.splitByArrival(pair.Groups, m.to)
 		if len(m.moved) > 0 && pair.Clusters[m.to].IsRead {
@@ -50,13 +50,13 @@ func (h *history) migrations(pair PairState) (migrations []migration) {
 
 // splitByArrival returns the groups that have settled on a cluster after a move, and those that may still need the
 // other one. A group that has always run there is in neither list.
-func (h *history) splitByArrival(groups []GroupStatus, alias string) (moved, staying []string) {
+func (h *History) splitByArrival(groups []GroupStatus, alias string) (moved, staying []string) {
 	for _, g := range groups {
-		if g.Flow != h.home.String() {
+		if g.Flow != h.Home.String() {
 			continue
 		}
 		_, isPending := h.pending[g.Group]
-		_, hasMoved := h.lastArrival(g.Group)
+		_, hasMoved := h.LastArrival(g.Group)
 		switch {
 		case g.Cluster != alias || g.NeedsAttention() || isPending:
 			staying = append(staying, g.Group)
@@ -71,18 +71,18 @@ func (m migration) forwardTask(kind TaskKind) Todo { return Todo{Kind: kind, Fro
 func (m migration) backTask(kind TaskKind) Todo    { return Todo{Kind: kind, From: m.to, To: m.from} }
 
 // isReturn reports whether the migration goes against the first move of the history.
-func (m migration) isReturn() bool { return m.to == m.history.home.Source }
+func (m migration) isReturn() bool { return m.to == m.history.Home.Source }
 
-func (m migration) wasFailover() bool { return slices.ContainsFunc(m.moved, m.history.cameByFailover) }
+func (m migration) wasFailover() bool { return slices.ContainsFunc(m.moved, m.history.CameByFailover) }
 
 // needsForwardFlow reports whether records may still be produced on the source, and must reach the groups.
 func (m migration) needsForwardFlow() bool {
-	return m.isTwoWay || len(m.history.producersLeftOn(m.from).Topics) > 0
+	return m.isTwoWay || len(m.history.ProducersLeftOn(m.from).Topics) > 0
 }
 
 // producerTopics returns the names under which producers write the groups' topics, on either cluster.
 func (m migration) producerTopics(groups []string) (topics []string) {
-	for _, t := range m.history.arrivalOn(m.to, groups).topics {
+	for _, t := range m.history.arrivalOn(m.to, groups).Topics {
 		topics = append(topics, t.producersTopic())
 	}
 	return sortedSet(topics)

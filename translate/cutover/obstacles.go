@@ -326,9 +326,9 @@ func sharedTopicsObstacle(shared Set, x *Readiness, hasMoved bool) []Obstacle {
 
 // unreplicatedTopicsObstacle names the topics that have no target topic, unless another obstacle already does.
 func unreplicatedTopicsObstacle(topics []string, p *plan.Plan, others []Obstacle) []Obstacle {
-	moved, _ := topicNames(topicMoves(p))
+	moved, _ := TopicNames(topicMoves(p))
 	for _, row := range p.Rows() {
-		if row.SourceCommit != nil && (TopicMove{Topic: row.Topic, TargetTopic: row.TargetTopic}).isFromReplica() {
+		if row.SourceCommit != nil && (TopicMove{Topic: row.Topic, TargetTopic: row.TargetTopic}).IsFromReplica() {
 			moved = append(moved, row.Topic) // its records came from the target
 		}
 	}

@@ -14,7 +14,7 @@ import (
 
 // pair is what the flows between a route's clusters show: whether each is the other's standby, and where groups live.
 type pair struct {
-	flows    flowsBySource
+	flows    FlowsBySource
 	isTwoWay bool
 	// showsHomes is set if the groups were read. Otherwise a group that no wave has moved is taken for one of the source.
 	showsHomes bool

@@ -41,13 +41,13 @@ func (r *runner) awaitQuietAndWrite(ctx, waiting context.Context) error {
 // addTopics adds the topics that the groups have begun to consume since the readiness check, as with a pattern
 // subscription. If it adds any, the quiet period must start again, because their producers have not been watched.
 func (r *runner) addTopics(p *plan.Plan) (hasAdded bool) {
-	known, _ := topicNames(r.move.Topics)
+	known, _ := TopicNames(r.move.Topics)
 	for _, t := range r.withRoles(topicMoves(p)) {
 		if !sortedContains(known, t.Topic) {
 			r.move.Topics, hasAdded = append(r.move.Topics, t), true
 		}
 	}
-	sortTopics(r.move.Topics)
+	SortTopics(r.move.Topics)
 	return hasAdded
 }
 
@@ -59,9 +59,9 @@ func (r *runner) newActivityHistory() *activityHistory {
 
 // observe adds an observation of both clusters to the history.
 func (r *runner) observe(ctx context.Context, h *activityHistory) (isStill bool, _ error) {
-	o, groups := &observation{time: r.Now()}, r.move.groupIDs()
+	o, groups := &observation{time: r.Now()}, r.move.GroupIDs()
 	previous := cmp.Or(h.last, o).time
-	_, to := topicNames(r.move.Topics)
+	_, to := TopicNames(r.move.Topics)
 	from, err := r.watchedTopics(ctx)
 	if err != nil {
 		return false, err
@@ -103,11 +103,11 @@ func (r *route) observeSource(ctx context.Context, groups, topics []string, prev
 // previous move that now exist on the source: producers may have begun to write to one that did not exist at the
 // readiness check, or had no target topic.
 func (r *runner) watchedTopics(ctx context.Context) ([]string, error) {
-	topics, _ := topicNames(r.move.Topics)
+	topics, _ := TopicNames(r.move.Topics)
 	if r.previous == nil || r.isSourceLost() || r.move.IsProducersOnly() {
 		return topics, nil
 	}
-	earlier, _ := topicNames(r.previous.topics)
+	earlier, _ := TopicNames(r.previous.Topics)
 	if earlier = slices.DeleteFunc(earlier, func(t string) bool { return sortedContains(topics, t) }); len(earlier) == 0 {
 		return topics, nil
 	}
@@ -201,7 +201,7 @@ func (r *runner) newCandidatePlan(ctx context.Context) (*candidatePlan, error) {
 	if err := r.requireReturnFlow(ctx, topics); err != nil {
 		return nil, err
 	}
-	if c.plan, err = r.plan(ctx, Set{r.move.groupIDs(), topics}, true); err != nil {
+	if c.plan, err = r.plan(ctx, Set{Groups: r.move.GroupIDs(), Topics: topics}, true); err != nil {
 		return nil, err
 	}
 	if c.plan.HasConnectionErrors() {
@@ -219,10 +219,10 @@ func (r *runner) setAwaitedLag(c *candidatePlan) {
 
 func (r *runner) stopOnObstacles(obstacles []Obstacle, notes []string) error {
 	x := r.newReadiness()
-	x.Groups, x.Notes = r.move.groupIDs(), notes
-	x.Topics, _ = topicNames(r.move.Topics)
+	x.Groups, x.Notes = r.move.GroupIDs(), notes
+	x.Topics, _ = TopicNames(r.move.Topics)
 	x.setVerdict(obstacles, r.acceptedIDs())
-	r.move.accept(recorded(x.Accepted)...)
+	r.move.Accept(recorded(x.Accepted)...)
 	r.move.AddUnavoidable(recorded(x.Unavoidable)...)
 	r.accepted = r.move.Accepted
 	return r.stopUnlessReady(x)

@@ -70,11 +70,11 @@ func (s sightings) other(alias string) *sighting {
 }
 
 // place compares where a group runs, and its offsets, with its history.
-func (s sightings) place(h *history, group string) residence.Placement {
-	location := h.location(group)
+func (s sightings) place(h *History, group string) residence.Placement {
+	location := h.Location(group)
 	here, there := s[location], s.other(location)
 	expected, other := here.of(group), there.of(group)
-	if last, hasMoved := h.lastArrival(group); hasMoved && h.planOf(last).Group(group) != nil {
+	if last, hasMoved := h.LastArrival(group); hasMoved && h.PlanOf(last).Group(group) != nil {
 		expected.SinceMove, expected.LacksOffsets = here.compareWithArrival(h, last, group)
 		other.SinceMove = there.authorsSinceDeparture(h, last, group)
 	}
@@ -86,9 +86,9 @@ func (r *route) idleGroupsOn(alias string, here *sighting) (idle []string) {
 	if !here.isRead() {
 		return nil
 	}
-	for _, id := range r.history.groupsOn(alias) {
-		last, _ := r.history.lastArrival(id)
-		if r.history.planOf(last).Group(id) == nil {
+	for _, id := range r.history.GroupsOn(alias) {
+		last, _ := r.history.LastArrival(id)
+		if r.history.PlanOf(last).Group(id) == nil {
 			continue
 		}
 		group := here.of(id)
@@ -102,11 +102,11 @@ func (r *route) idleGroupsOn(alias string, here *sighting) (idle []string) {
 
 // compareWithArrival compares a group's offsets with those that its move has written. It lacks offsets if one is lower or
 // gone, or if it has none in a producers' topic that was created after the move.
-func (s *sighting) compareWithArrival(h *history, e entry, group string) (advancedBy []committer.Author, lacksOffsets bool) {
+func (s *sighting) compareWithArrival(h *History, e Entry, group string) (advancedBy []committer.Author, lacksOffsets bool) {
 	if !s.isRead() {
 		return nil, false
 	}
-	stored, live := h.planOf(e), s.groups[group]
+	stored, live := h.PlanOf(e), s.groups[group]
 	for _, row := range stored.Group(group).Rows {
 		if !row.HasAcceptedOffset() || !sortedContains(s.topics, row.TargetTopic) {
 			continue
@@ -125,7 +125,7 @@ func (s *sighting) compareWithArrival(h *history, e entry, group string) (advanc
 
 // authorsSinceDeparture says who has committed for a group on the cluster that it left. After a failover, nobody knows
 // the offsets at which the group left.
-func (s *sighting) authorsSinceDeparture(h *history, e entry, group string) (authors []committer.Author) {
+func (s *sighting) authorsSinceDeparture(h *History, e Entry, group string) (authors []committer.Author) {
 	live := s.groups[group]
 	if noticed := e.Group(group).NoticedOffsetSum; noticed > 0 {
 		if offsetSum(live) <= noticed {
@@ -136,7 +136,7 @@ func (s *sighting) authorsSinceDeparture(h *history, e entry, group string) (aut
 		}
 		return authors
 	}
-	for _, row := range h.planOf(e).Group(group).Rows {
+	for _, row := range h.PlanOf(e).Group(group).Rows {
 		now, isCommitted := live.Offsets[kafka.TopicPartition{Topic: row.Topic, Partition: row.Partition}]
 		hasChanged := isCommitted && row.SourceOrigin == plan.FromCommit && now.Offset != row.SourceCommit.Offset
 		if hasChanged && live.Type != kafka.TypeShare {
@@ -185,9 +185,9 @@ func (r *route) lookAtClusters(
 
 func (r *route) needsSecondLook(groups []string, seen sightings) bool {
 	for _, id := range groups {
-		last, hasMoved := r.history.lastArrival(id)
+		last, hasMoved := r.history.LastArrival(id)
 		mayHaveReconnected := hasMoved && last.IsFailover() && len(seen[last.From.Alias].groups[id].Offsets) > 0
-		wasRolledBack := r.history.wasRolledBack(id) // no departure says which offsets it should have on the target
+		wasRolledBack := r.history.WasRolledBack(id) // no departure says which offsets it should have on the target
 		if mayHaveReconnected || wasRolledBack || seen.place(r.history, id) == residence.CommittedOnBoth {
 			return true
 		}

@@ -112,17 +112,17 @@ func subscriptionsOf(groups []string, topicsOf func(group string) []string) (out
 	return out
 }
 
-// renamesTopics reports whether consumers need other topic names after the plan than before.
-func renamesTopics(topics []TopicMove) bool {
+// RenamesTopics reports whether consumers need other topic names after the plan than before.
+func RenamesTopics(topics []TopicMove) bool {
 	return slices.ContainsFunc(topics, func(t TopicMove) bool { return t.Topic != t.TargetTopic })
 }
 
 // Subscriptions returns what the move's groups must consume on the target, or nil if all topics keep their names.
 func Subscriptions(m *Move) []Subscription {
-	if !renamesTopics(m.Topics) && len(m.Topics) > 0 {
+	if !RenamesTopics(m.Topics) && len(m.Topics) > 0 {
 		return nil
 	}
-	return subscriptionsOf(m.groupIDs(), func(id string) []string {
+	return subscriptionsOf(m.GroupIDs(), func(id string) []string {
 		return m.Group(id).Topics
 	})
 }

@@ -46,7 +46,7 @@ func (r *route) isFilledFromTarget(topic string) bool {
 	}
 	// With one name on both clusters, the flow still covers a topic whose producers have left its source.
 	comesOneWay := back.TargetTopicName(topic) == topic && back.IsReplicatedTopic(topic) && (own == nil || !own.IsReplicatedTopic(topic))
-	producers := r.history.ProducersOf(topic).cluster
+	producers := r.history.ProducersOf(topic).Cluster
 	return comesOneWay && (producers == r.toInfo.Alias || producers == "" && r.pair.isTwoWay)
 }
 
@@ -79,8 +79,8 @@ func (r *route) withRoles(topics []TopicMove) []TopicMove {
 	return topics
 }
 
-// pausedTopics returns the topics that stand still during their move.
-func pausedTopics(topics []TopicMove) []TopicMove {
+// PausedTopics returns the topics that stand still during their move.
+func PausedTopics(topics []TopicMove) []TopicMove {
 	return slices.DeleteFunc(slices.Clone(topics), func(t TopicMove) bool { return t.Producers != ProducersMove })
 }
 
@@ -99,8 +99,8 @@ func (r *route) outputsOf(groups []string, v *sourceView) (topics []string) {
 				topics = append(topics, topic)
 			}
 		}
-		if last, hasMoved := r.history.lastArrival(id); hasMoved && last.IsConsumersOnly && last.wave == r.wave && !isSeen[last.Move] {
-			brought, _ := topicNames(pausedTopics(last.Topics))
+		if last, hasMoved := r.history.LastArrival(id); hasMoved && last.IsConsumersOnly && last.Wave == r.wave && !isSeen[last.Move] {
+			brought, _ := TopicNames(PausedTopics(last.Topics))
 			topics, isSeen[last.Move] = append(topics, brought...), true
 		}
 	}
@@ -144,18 +144,18 @@ func consumedLag(e plan.LogEnd, rows []*plan.Row) (records int64, isKnown bool) 
 	return records, isKnown
 }
 
-// producerPlace is where the history has the producers of a topic.
-type producerPlace struct {
-	cluster string
-	// readers are the groups that have moved without these producers.
-	readers []string
+// ProducerLocation is where the history has the producers of a topic.
+type ProducerLocation struct {
+	Cluster string
+	// Readers are the groups that have moved without these producers.
+	Readers []string
 }
 
 // ProducersOf returns where the producers of a topic run. It is zero if no move has recorded that.
-func (h *history) ProducersOf(topic string) producerPlace { return h.producers[topic] }
+func (h *History) ProducersOf(topic string) ProducerLocation { return h.producers[topic] }
 
 // addProducers takes the written moves in their order.
-func (h *history) addProducers(e entry) {
+func (h *History) addProducers(e Entry) {
 	if e.IsRolledBack() {
 		return
 	}
@@ -163,46 +163,46 @@ func (h *history) addProducers(e entry) {
 		name := t.producersTopic()
 		switch {
 		case t.Producers == ProducersMove:
-			h.producers[name] = producerPlace{cluster: e.To.Alias}
-		case t.Producers == ProducersStay && h.producers[name].cluster == "":
-			h.producers[name] = producerPlace{cluster: e.From.Alias}
+			h.producers[name] = ProducerLocation{Cluster: e.To.Alias}
+		case t.Producers == ProducersStay && h.producers[name].Cluster == "":
+			h.producers[name] = ProducerLocation{Cluster: e.From.Alias}
 		}
 	}
 	for _, g := range e.Groups { // a topic without records, or of a lost cluster, may be missing from e.Topics
 		for _, name := range g.Topics {
 			if place, isKnown := h.producers[name]; isKnown && e.IsConsumersOnly {
-				h.producers[name] = producerPlace{place.cluster, append(place.readers, g.ID)}
+				h.producers[name] = ProducerLocation{Cluster: place.Cluster, Readers: append(place.Readers, g.ID)}
 			} else if isKnown {
-				h.producers[name] = producerPlace{cluster: e.To.Alias}
+				h.producers[name] = ProducerLocation{Cluster: e.To.Alias}
 			}
 		}
 	}
 }
 
-// producersLeftOn returns the topics whose producers are still on a cluster, and the groups that have gone ahead of them.
-func (h *history) producersLeftOn(alias string) (left Set) {
+// ProducersLeftOn returns the topics whose producers are still on a cluster, and the groups that have gone ahead of them.
+func (h *History) ProducersLeftOn(alias string) (left Set) {
 	for topic := range h.producers {
-		if ahead := h.groupsAheadOf(alias, topic); len(ahead) > 0 {
+		if ahead := h.GroupsAheadOf(alias, topic); len(ahead) > 0 {
 			left.Groups, left.Topics = append(left.Groups, ahead...), append(left.Topics, topic)
 		}
 	}
-	return Set{sortedSet(left.Groups), sortedSet(left.Topics)}
+	return Set{Groups: sortedSet(left.Groups), Topics: sortedSet(left.Topics)}
 }
 
-// groupsAheadOf returns the groups that have left the producers of the topics behind on a cluster.
-func (h *history) groupsAheadOf(alias string, topics ...string) (groups []string) {
+// GroupsAheadOf returns the groups that have left the producers of the topics behind on a cluster.
+func (h *History) GroupsAheadOf(alias string, topics ...string) (groups []string) {
 	for _, topic := range topics {
-		if place := h.producers[topic]; place.cluster == alias {
-			groups = append(groups, place.readers...)
+		if place := h.producers[topic]; place.Cluster == alias {
+			groups = append(groups, place.Readers...)
 		}
 	}
-	return slices.DeleteFunc(sortedSet(groups), func(id string) bool { return h.location(id) == alias })
+	return slices.DeleteFunc(sortedSet(groups), func(id string) bool { return h.Location(id) == alias })
 }
 
 // followingTopics returns the topics whose producers follow their consumers with this wave. On a two-way pair they can
 // stay for good, so only --topic or a failover takes them.
 func (r *route) followingTopics() []string {
-	sel, left := r.wave.Selection, r.history.producersLeftOn(r.fromInfo.Alias).Topics
+	sel, left := r.wave.Selection, r.history.ProducersLeftOn(r.fromInfo.Alias).Topics
 	switch {
 	case r.wave.IsConsumersOnly || len(sel.Groups) > 0:
 		return nil
@@ -219,7 +219,7 @@ func (r *route) followingTopics() []string {
 
 // unsubscribedObstacle names the groups that have gone ahead, and would not read what the producers write on the target.
 func (r *route) unsubscribedObstacle(ctx context.Context, topics []string) ([]Obstacle, error) {
-	ahead := r.history.groupsAheadOf(r.fromInfo.Alias, topics...)
+	ahead := r.history.GroupsAheadOf(r.fromInfo.Alias, topics...)
 	if len(ahead) == 0 {
 		return nil, nil
 	}
@@ -229,7 +229,7 @@ func (r *route) unsubscribedObstacle(ctx context.Context, topics []string) ([]Ob
 	}
 	var deaf Set
 	for _, topic := range topics {
-		for _, id := range r.history.groupsAheadOf(r.fromInfo.Alias, topic) {
+		for _, id := range r.history.GroupsAheadOf(r.fromInfo.Alias, topic) {
 			reads := live[id].SubscribedTopics
 			if len(reads) == 0 {
 				reads = live[id].CommittedTopics()

@@ -40,7 +40,7 @@ func TestOnlyOwnOutputMovesWithConsumers(t *testing.T) {
 	}
 	v.addChangelogs()
 	v.addOutputs([]saved.Pipeline{{Group: "app", Outputs: words("totals"), IsCertain: true}, {Group: "app", Outputs: words("guessed")}})
-	r := &route{wave: &Wave{IsConsumersOnly: true}, history: newHistory(Store{}, nil, mm2.FlowID{})}
+	r := &route{wave: &Wave{IsConsumersOnly: true}, history: NewHistory(Store{}, nil, mm2.FlowID{})}
 	r.outputs = r.outputsOf(words("app"), v)
 	if got := r.movingTopics(v.topics); !slices.Equal(got, words("app-by-key-repartition app-sums-changelog totals")) {
 		t.Error(got)

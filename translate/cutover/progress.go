@@ -156,12 +156,12 @@ func (f *firstRecord) mayExist(ctx context.Context, c *cluster, tp kafka.TopicPa
 }
 
 // progressNotes names the groups that an unfinished move has seen join, but not resume.
-func progressNotes(h *history) (notes []string) {
-	for _, w := range h.waves {
+func progressNotes(h *History) (notes []string) {
+	for _, w := range h.Waves {
 		var standing []string
 		m := w.LastMove()
 		for _, g := range m.Groups {
-			if last, _ := h.lastArrival(g.ID); last.Move == m && g.HasRun() && g.isAwaited() {
+			if last, _ := h.LastArrival(g.ID); last.Move == m && g.HasRun() && g.IsAwaited() {
 				standing = append(standing, g.ID)
 			}
 		}

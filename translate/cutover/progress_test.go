@@ -46,7 +46,7 @@ func TestAGroupResumesByProgress(t *testing.T) {
 		"has nothing, and crashes":   {10, []poll{{"m", 10, held}, {"", 10, held}}, "waits for progress, left [billing]"},
 	} {
 		move := &Move{Groups: []GroupMove{{ID: "billing", LastActive: m.now}}}
-		way := &route{Request: &m.Request, to: target, wave: &Wave{Moves: []*Move{move}}, history: newHistory(m.Store, nil, mm2.FlowID{})}
+		way := &route{Request: &m.Request, to: target, wave: &Wave{Moves: []*Move{move}}, history: NewHistory(m.Store, nil, mm2.FlowID{})}
 		m.Report = func(Event) {}
 		r, watch := &runner{Request: &m.Request, Run: &m.Run, route: way, move: move}, newProgressWatch(target, &plan.Plan{})
 		watch.mayBeRaised["billing"] = true
@@ -65,7 +65,7 @@ func TestAGroupResumesByProgress(t *testing.T) {
 		} else if move.Groups[0].HadNoRecords {
 			got += " without records"
 		}
-		if got += fmt.Sprint(", left ", move.namesIn(LeftWithoutProgress)); got != c.want {
+		if got += fmt.Sprint(", left ", move.NamesIn(LeftWithoutProgress)); got != c.want {
 			t.Errorf("%s: %s; want %s", name, got, c.want)
 		}
 	}

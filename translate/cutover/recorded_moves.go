@@ -32,7 +32,7 @@ func (s Store) AddMoves(snap *snapshot.Snapshot, waves []*Wave) (isUsed bool) {
 	snap.Flows, snap.UnselectedFlows = slices.Clone(snap.Flows), slices.Clone(snap.UnselectedFlows) // copies of a snapshot share them
 	for _, f := range flow.NewModel(snap).AllFlows {
 		id := mm2.FlowID{Source: f.Source, Target: f.Target}
-		if h := newHistory(s, waves, id); len(h.written) > 0 && h.isAboutClustersOf(f) {
+		if h := NewHistory(s, waves, id); len(h.Written) > 0 && h.isAboutClustersOf(f) {
 			f.Moves, isUsed = h.movesAlong(id), true
 			f.Moves.Dir = s.DirFlag()
 		}
@@ -46,7 +46,7 @@ func (s Store) FailoversAlong(f *snapshot.Flow, waves []*Wave) planner.Failovers
 	if f.Moves == nil {
 		return nil
 	}
-	return newHistory(s, waves, mm2.FlowID{Source: f.Source, Target: f.Target}).failoversFrom(f.Source, f.Moves.FailedOver)
+	return NewHistory(s, waves, mm2.FlowID{Source: f.Source, Target: f.Target}).failoversFrom(f.Source, f.Moves.FailedOver)
 }
 
 // LastJournals returns the paths of the journals of each wave's last move. They prove the offsets that it has written.
@@ -60,17 +60,17 @@ func (s Store) LastJournals(waves []*Wave) (paths []string) {
 }
 
 // isAboutClustersOf reports whether the aliases in the history lead to the flow's clusters, as far as their IDs are known.
-func (h *history) isAboutClustersOf(f *flow.Flow) bool {
+func (h *History) isAboutClustersOf(f *flow.Flow) bool {
 	ids := map[string]string{f.Source: f.Src.ID.OrZero(), f.Target: f.Dst.ID.OrZero()}
 	differs := func(c plan.Cluster) bool { return c.ID != "" && ids[c.Alias] != "" && c.ID != ids[c.Alias] }
-	return !slices.ContainsFunc(h.written, func(e entry) bool { return differs(e.From) || differs(e.To) })
+	return !slices.ContainsFunc(h.Written, func(e Entry) bool { return differs(e.From) || differs(e.To) })
 }
 
-func (h *history) movesAlong(id mm2.FlowID) *snapshot.RecordedMoves {
-	moves := &snapshot.RecordedMoves{OnTarget: h.groupsOn(id.Target), Returned: h.groupsOn(id.Source)}
-	moves.IsReturnFlow = id != h.home && !h.written[0].IsTwoWay
+func (h *History) movesAlong(id mm2.FlowID) *snapshot.RecordedMoves {
+	moves := &snapshot.RecordedMoves{OnTarget: h.GroupsOn(id.Target), Returned: h.GroupsOn(id.Source)}
+	moves.IsReturnFlow = id != h.Home && !h.Written[0].IsTwoWay
 	for _, topic := range slices.Sorted(maps.Keys(h.producers)) {
-		switch h.producers[topic].cluster {
+		switch h.producers[topic].Cluster {
 		case id.Source:
 			moves.ProducedOnSource = append(moves.ProducedOnSource, topic)
 		case id.Target:
@@ -78,7 +78,7 @@ func (h *history) movesAlong(id mm2.FlowID) *snapshot.RecordedMoves {
 		}
 	}
 	for _, group := range moves.OnTarget {
-		last, _ := h.lastArrival(group)
+		last, _ := h.LastArrival(group)
 		if written := last.Group(group).Offsets; last.IsFailover() {
 			moves.FailedOver = append(moves.FailedOver, group)
 		} else if written != nil && written.MaxDuplicates > 0 {

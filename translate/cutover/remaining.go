@@ -9,7 +9,7 @@ import (
 // PairState is what was read from the two clusters of a history, and from the flows between them.
 type PairState struct {
 	Clusters map[string]ClusterState // by alias
-	Flows    flowsBySource
+	Flows    FlowsBySource
 	// Groups are the recorded states of the groups, corrected by what the clusters show.
 	Groups []GroupStatus
 
@@ -34,7 +34,7 @@ type ClusterState struct {
 //
 // For example, after all groups have moved from a to b, the flow a->b must exclude them (TaskExcludeGroups). The
 // operator may then make a their standby (TaskKeepStandby), shut it down (TaskSwitchOff) or return (TaskMoveBack).
-func (h *history) RemainingTasks(pair PairState) []Todo {
+func (h *History) RemainingTasks(pair PairState) []Todo {
 	tasks := slices.Concat(
 		h.failedFlowTasks(pair),
 		h.misplacedGroupTasks(pair.Groups),
@@ -61,7 +61,7 @@ func (h *history) RemainingTasks(pair PairState) []Todo {
 
 // TopicsToMeasure returns, by cluster, the topics whose log end offsets RemainingTasks needs. They show whether
 // producers still write to a cluster that the groups have left.
-func (h *history) TopicsToMeasure(pair PairState) map[string][]string {
+func (h *History) TopicsToMeasure(pair PairState) map[string][]string {
 	topics := map[string][]string{}
 	for _, m := range h.migrations(pair) {
 		if m.maySwitchOffSource() || m.mayRemoveFlow() {
@@ -73,8 +73,8 @@ func (h *history) TopicsToMeasure(pair PairState) map[string][]string {
 
 // TasksAfterMove returns the changes to MirrorMaker 2 without which it could undo a move in this direction, or would
 // keep no standby. Of the clusters, it needs to know only whether the source can be read.
-func (h *history) TasksAfterMove(direction mm2.FlowID, pair PairState) []Todo {
+func (h *History) TasksAfterMove(direction mm2.FlowID, pair PairState) []Todo {
 	m := h.newMigration(direction, pair)
-	m.moved = h.groupsOn(direction.Target)
+	m.moved = h.GroupsOn(direction.Target)
 	return append(m.protectingTasks(), m.inclusionTasks()...)
 }

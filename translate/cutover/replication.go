@@ -113,7 +113,7 @@ func (r *route) withReturnLag(ctx context.Context, obstacles []Obstacle, p *plan
 // recheckArrivals stops a resumed move whose replication has ceased since its readiness check. Once the consumers are
 // stopped, that would only prolong the downtime.
 func (r *runner) recheckArrivals(ctx context.Context) error {
-	groups, err := r.from.groups(ctx, r.move.groupIDs())
+	groups, err := r.from.groups(ctx, r.move.GroupIDs())
 	if err != nil || len(clusterActivity{groups: groups}.runningGroups()) == 0 {
 		return err
 	}

@@ -40,10 +40,10 @@ func (r *route) checkReturnFlow(ctx context.Context, topics []string) (_ []Obsta
 	if created, ok := operations.ReturnFlowToCreate(r.Session, r.direction()); ok {
 		o.flowToCreate = describeNewFlow(created)
 	}
-	if r.previous.mayMissEarlyWrites {
+	if r.previous.MayMissEarlyWrites {
 		o.Impact += fmt.Sprintf(" These start offsets are the log ends at %s. If producers wrote to %q before that "+
 			"time, lower the start offsets.",
-			r.previous.confirmed.Format(time.RFC3339), q.From)
+			r.previous.Confirmed.Format(time.RFC3339), q.From)
 	}
 	late, err := r.topicsGrownSinceMove(ctx)
 	if len(late) > 0 {
@@ -58,11 +58,11 @@ func (r *route) checkReturnFlow(ctx context.Context, topics []string) (_ []Obsta
 //
 // In a topic with the same name on both clusters, the records above the log end offsets recorded at that move are new.
 // A topic that MirrorMaker 2 renamed holds only replicated records, and is left out.
-func returnFlowQuery(previous *arrival, ends map[string][]int64) (q operations.ReturnFlowQuery, hasNewRecords bool) {
-	q = operations.ReturnFlowQuery{From: previous.to, To: previous.from, StartOffsets: map[kafka.TopicPartition]int64{}}
+func returnFlowQuery(previous *Arrival, ends map[string][]int64) (q operations.ReturnFlowQuery, hasNewRecords bool) {
+	q = operations.ReturnFlowQuery{From: previous.To, To: previous.From, StartOffsets: map[kafka.TopicPartition]int64{}}
 	replicas := map[string]TopicMove{}
-	for _, t := range previous.topics {
-		if !t.isFromReplica() {
+	for _, t := range previous.Topics {
+		if !t.IsFromReplica() {
 			replicas[t.TargetTopic] = t
 		}
 	}
@@ -89,7 +89,7 @@ func returnFlowQuery(previous *arrival, ends map[string][]int64) (q operations.R
 func (r *route) topicsGrownSinceMove(ctx context.Context) ([]string, error) {
 	var names []string
 	recorded := map[string][]int64{}
-	for _, t := range r.previous.topics {
+	for _, t := range r.previous.Topics {
 		if t.Topic == t.TargetTopic && t.SourceEnds != nil && t.Producers == ProducersMove {
 			names, recorded[t.Topic] = append(names, t.Topic), t.SourceEnds
 		}

@@ -27,7 +27,7 @@ func BeginRollback(journalPath string) (Rollback, error) {
 		return Rollback{}, nil
 	}
 	r.wave = match[1]
-	if r.unlock, r.lockErr = r.store.lock(r.wave); problem.KindOf(r.lockErr) == problem.WriteRefused {
+	if r.unlock, r.lockErr = r.store.Lock(r.wave); problem.KindOf(r.lockErr) == problem.WriteRefused {
 		return Rollback{}, problem.New(problem.WriteRefused, codes.JournalUnwritable,
 			"wave "+r.wave+" cannot be rolled back while another mm2doctor process is running it",
 			"stop cutover run with Ctrl+C, then roll back")
@@ -53,7 +53,7 @@ func (r Rollback) Record(restoredGroups []string, now time.Time) (wave string, _
 	if r.lockErr != nil {
 		return r.wave, r.lockErr
 	}
-	w, err := r.store.read(r.wave)
+	w, err := r.store.Read(r.wave)
 	if err != nil {
 		return r.wave, err
 	}
@@ -71,11 +71,11 @@ func (r Rollback) Record(restoredGroups []string, now time.Time) (wave string, _
 	if restored = sortedSet(restored); len(restored) > 0 {
 		restored = append(restored, m.unwrittenGroupsIfAllOf(restored)...)
 	}
-	if m.addIncident(RolledBackOffsets, now, restored, "") == nil {
+	if m.AddIncident(RolledBackOffsets, now, restored, "") == nil {
 		return "", nil
 	}
 	w.SchemaVersion = WaveFormat
-	return w.Name, r.store.save(w)
+	return w.Name, r.store.Save(w)
 }
 
 // unwrittenGroupsIfAllOf returns the groups whose offsets were correct already, and so are in no journal, if all other

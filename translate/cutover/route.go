@@ -61,9 +61,9 @@ type route struct {
 	*Request
 	wave     *Wave   // has no name for a check
 	waves    []*Wave // all in the directory
-	history  *history
+	history  *History
 	pair     pair
-	previous *arrival // how the groups came to the source; nil if no move has brought them there
+	previous *Arrival // how the groups came to the source; nil if no move has brought them there
 
 	// ownGroups are the groups that a wave which has moved before is to move now. movesAgain is set if an earlier move
 	// should have put them on the target already.
@@ -98,7 +98,7 @@ func newRoute(ctx context.Context, q *Request, w *Wave, waves []*Wave) (*route, 
 		w.Flow = id.String()
 	}
 	direction := mm2.ParseFlowID(w.Flow)
-	r.history = newHistory(q.Store, waves, direction)
+	r.history = NewHistory(q.Store, waves, direction)
 	if q.Planning.Reverse {
 		direction = direction.Reversed()
 	}
@@ -124,7 +124,7 @@ func (r *route) selectFlow(ctx context.Context) (mm2.FlowID, error) {
 	}
 	if n := len(r.waves); n > 0 {
 		// The history knows this direction, even if its flow has been removed since, or never existed.
-		home := newHistory(r.Store, r.waves, mm2.ParseFlowID(r.waves[n-1].Flow)).home
+		home := NewHistory(r.Store, r.waves, mm2.ParseFlowID(r.waves[n-1].Flow)).Home
 		o.Flow = cmp.Or(o.Flow, home.String())
 		if id := mm2.ParseFlowID(normalizedFlow(o.Flow)); id == home || id == home.Reversed() {
 			if err := s.IncludeFormerFlow(ctx, id); err != nil {
@@ -168,7 +168,7 @@ func (r *route) isConnectedToBoth() bool {
 
 // checkClusterIDs refuses to go on if an alias leads to another cluster than it did in one of the recorded moves.
 func (r *route) checkClusterIDs() error {
-	for _, w := range r.history.waves {
+	for _, w := range r.history.Waves {
 		for _, m := range w.Moves {
 			for _, recorded := range []plan.Cluster{m.From, m.To} {
 				for _, now := range []plan.Cluster{r.fromInfo, r.toInfo} {
@@ -231,7 +231,7 @@ func (r *route) planningOptions() operations.Options {
 	o := r.Planning
 	o.Flow, o.Reverse = r.direction().String(), false
 	isEnabled := slices.ContainsFunc(r.enabledFlows(), func(f snapshot.Flow) bool { return f.Source == r.toInfo.Alias })
-	isWayBack := r.previous != nil && (r.previous.wasReplicated || isEnabled)
+	isWayBack := r.previous != nil && (r.previous.WasReplicated || isEnabled)
 	if isWayBack && !r.isSourceLost() && !r.isActiveActive() {
 		o.Flow, o.Reverse = r.direction().Reversed().String(), true
 	}
@@ -261,7 +261,7 @@ func (r *route) plan(ctx context.Context, set Set, allOrNothing bool) (*plan.Pla
 func (r *route) moveOf(groups []string) *planner.Move {
 	return &planner.Move{
 		Subscriptions:        r.sourceTopics,
-		Stays:                r.history.staysOn(r.toInfo.Alias, groups),
+		Stays:                r.history.StaysOn(r.toInfo.Alias, groups),
 		StaleEpochs:          r.staleEpochs,
 		IsTwoWay:             r.pair.isTwoWay,
 		IsConsumersOnly:      r.wave.IsConsumersOnly,

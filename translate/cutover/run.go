@@ -103,7 +103,7 @@ func (run Run) Execute(ctx context.Context) (*Wave, error) {
 		return nil, err
 	}
 	if !run.DryRun {
-		unlock, err := run.Store.lock(run.Name)
+		unlock, err := run.Store.Lock(run.Name)
 		if err != nil {
 			return nil, err
 		}
@@ -147,7 +147,7 @@ func (run *Run) giveUp(w *Wave) (*Wave, error) {
 			"--dry-run, this command abandons that move", w.Name, w.LastMove().To.Alias)
 	}
 	w.SchemaVersion, w.LastMove().Times.GivenUp = WaveFormat, run.Now().UTC()
-	if err := run.Store.save(w); err != nil {
+	if err := run.Store.Save(w); err != nil {
 		return nil, problem.Errorf(problem.WriteRefused, "saving %s: %w; free some space", run.Store.WavePath(w.Name), err)
 	}
 	run.Report(Event{Time: w.LastMove().Times.GivenUp, Kind: EventGivenUp, Wave: w})
@@ -178,7 +178,7 @@ func (run *Run) findWave(waves []*Wave) (*Wave, error) {
 	}
 	i := slices.IndexFunc(waves, func(w *Wave) bool { return strings.EqualFold(w.Name, run.Name) })
 	if i < 0 {
-		if run.Planning.Reverse && !slices.ContainsFunc(waves, (*Wave).hasWritten) {
+		if run.Planning.Reverse && !slices.ContainsFunc(waves, (*Wave).HasWritten) {
 			return refuse("--reverse moves groups back, but %s records no earlier move; name the directory of that "+
 				"move with --dir, or use translate --reverse", run.Store.Dir)
 		}
@@ -188,16 +188,16 @@ func (run *Run) findWave(waves []*Wave) (*Wave, error) {
 		return &Wave{Command: "cutover", Name: run.Name, Selection: run.Selection}, nil
 	}
 	w := waves[i]
-	switch isUnused := !w.hasWritten() && !w.LastMove().IsPending(); {
+	switch isUnused := !w.HasWritten() && !w.LastMove().IsPending(); {
 	case w.Name != run.Name:
 		return refuse("there is a wave %s already, and file names may ignore case; use that name, or another", w.Name)
-	case run.Selection.equal(w.Selection):
+	case run.Selection.Equal(w.Selection):
 	case w.IsReusable() && run.isSourceLost():
 		w.Selection, run.hasNewSelection = run.Selection, true
-	case run.Selection.isEmpty():
+	case run.Selection.IsEmpty():
 	case isUnused:
 		w.Selection = run.Selection
-	case w.isTurnedBackBy(run.Planning.Reverse) && !run.isSourceLost() && run.Selection.addsOnlyTopicsTo(w.Selection):
+	case w.IsTurnedBackBy(run.Planning.Reverse) && !run.isSourceLost() && run.Selection.AddsOnlyTopicsTo(w.Selection):
 		if run.AddedTopics = session.NamesWithoutWildcards(run.Selection.Topics); len(run.AddedTopics) < len(run.Selection.Topics) {
 			return refuse("--topic adds a topic to the history of wave %s for good; name each one, without wildcards", w.Name)
 		}
@@ -219,8 +219,8 @@ func (run *Run) findWave(waves []*Wave) (*Wave, error) {
 func newRunner(ctx context.Context, run *Run, w *Wave, waves []*Wave) (*runner, error) {
 	r := &runner{Request: &run.Request, Run: run}
 	if len(w.Moves) > 0 {
-		h := newHistory(run.Store, waves, mm2.ParseFlowID(w.Flow))
-		if last := w.LastMove(); last.IsReverse == run.Planning.Reverse && h.isUnderWay(last) {
+		h := NewHistory(run.Store, waves, mm2.ParseFlowID(w.Flow))
+		if last := w.LastMove(); last.IsReverse == run.Planning.Reverse && h.IsUnderWay(last) {
 			r.move = last
 		}
 		if r.move != nil && r.move.IsWritten() && run.hasNewSelection {
@@ -235,15 +235,15 @@ func newRunner(ctx context.Context, run *Run, w *Wave, waves []*Wave) (*runner, 
 		r.forgetSource()
 		err = r.checkClusterIDs()
 	}
-	isOnSource := func(id string) bool { return r.history.location(id) == r.fromInfo.Alias }
-	hasArrived := r.move == nil && w.hasWritten() && !r.isSourceLost() && !slices.ContainsFunc(w.groupIDs(), isOnSource)
+	isOnSource := func(id string) bool { return r.history.Location(id) == r.fromInfo.Alias }
+	hasArrived := r.move == nil && w.HasWritten() && !r.isSourceLost() && !slices.ContainsFunc(w.GroupIDs(), isOnSource)
 	if hasArrived && unreadableCluster(err) == r.fromInfo.Alias { // the source may have been switched off since
 		return nil, r.alreadyMovedError()
 	}
 	if r.move != nil {
 		r.accepted, r.sourceTopics = r.move.Accepted, map[string][]string{}
-		r.outputs, _ = topicNames(pausedTopics(r.move.Topics))
-		r.previous = r.history.arrivalBefore(r.fromInfo.Alias, Set{r.move.groupIDs(), r.outputs})
+		r.outputs, _ = TopicNames(PausedTopics(r.move.Topics))
+		r.previous = r.history.ArrivalBefore(r.fromInfo.Alias, Set{Groups: r.move.GroupIDs(), Topics: r.outputs})
 		for _, g := range r.move.Groups {
 			r.sourceTopics[g.ID] = g.SourceTopics
 		}
@@ -278,7 +278,7 @@ func (r *runner) runSteps(ctx, waiting context.Context) error {
 	}
 	r.useSavedLedgers()
 	if r.needsCheck() {
-		if err := r.begin(waiting); errors.Is(err, errNoGroupLeft) && r.wave.hasWritten() {
+		if err := r.begin(waiting); errors.Is(err, errNoGroupLeft) && r.wave.HasWritten() {
 			return r.alreadyMovedError()
 		} else if err != nil {
 			return err
@@ -292,10 +292,10 @@ func (r *runner) runSteps(ctx, waiting context.Context) error {
 	if r.DryRun {
 		return r.reportCurrentWaits(waiting)
 	}
-	r.move.Runs = append(r.move.Runs, Invocation{r.Operator, r.Now().UTC(), r.Planning.Tool})
+	r.move.Runs = append(r.move.Runs, Invocation{Operator: r.Operator, Time: r.Now().UTC(), Tool: r.Planning.Tool})
 	for _, statement := range statements {
 		if r.isAccepted(statement.ID) {
-			r.move.accept(statement)
+			r.move.Accept(statement)
 		}
 	}
 	if err := r.save(); err != nil {
@@ -329,7 +329,7 @@ func (r *runner) findNextMove(ctx context.Context) (isDone bool, _ error) {
 		return false, err
 	}
 	if r.move != nil && r.move.IsPending() {
-		r.ownGroups = slices.DeleteFunc(r.move.groupIDs(), func(id string) bool {
+		r.ownGroups = slices.DeleteFunc(r.move.GroupIDs(), func(id string) bool {
 			pending, _ := r.history.PendingMove(id)
 			return pending.Move != r.move
 		})
@@ -339,7 +339,7 @@ func (r *runner) findNextMove(ctx context.Context) (isDone bool, _ error) {
 		r.ownGroups, r.move, r.accepted = reopened, nil, nil
 		return false, nil
 	}
-	if !r.wave.hasWritten() {
+	if !r.wave.HasWritten() {
 		return false, nil
 	}
 	var changed []string
@@ -349,7 +349,7 @@ func (r *runner) findNextMove(ctx context.Context) (isDone bool, _ error) {
 			return false, err
 		}
 		// A script that only asks for the report must not undo a rollback. It is told first.
-		if incident := r.move.addIncident(ChangedOffsets, r.Now(), changed, reason); incident != nil && r.Confirm == nil && !r.DryRun {
+		if incident := r.move.AddIncident(ChangedOffsets, r.Now(), changed, reason); incident != nil && r.Confirm == nil && !r.DryRun {
 			r.report(Event{Kind: EventContinued})
 			r.report(Event{Kind: EventIncident, Incident: incident})
 			return false, problem.Errorf(problem.CheckFailed, "the offsets of %s on %q are no longer those that "+
@@ -412,7 +412,7 @@ func (r *runner) begin(ctx context.Context) error {
 		Notes:           x.Notes,
 		Streams:         x.Streams,
 		UsesReturnFlow:  x.usesReturnFlow,
-		Times:           Times{Started: started, Checked: r.history.after(r.Now())},
+		Times:           Times{Started: started, Checked: r.history.NextTime(r.Now())},
 	}
 	for _, id := range x.Groups {
 		m.Groups = append(m.Groups, GroupMove{ID: id, SourceTopics: r.sourceTopics[id]})
@@ -421,7 +421,7 @@ func (r *runner) begin(ctx context.Context) error {
 		m.From.ID = r.State.SourceID
 	}
 	if old := r.move; old != nil {
-		m.keepHistoryOf(old)
+		m.KeepHistoryOf(old)
 		r.wave.Moves = r.wave.Moves[:len(r.wave.Moves)-1]
 	}
 	if !slices.Contains(r.waves, r.wave) {
@@ -449,8 +449,8 @@ func (r *runner) storeNewMove(ctx context.Context, m *Move, x *Readiness) error 
 	}
 	waves, err := r.Store.Waves()
 	others := *r.route
-	others.history = newHistory(r.Store, slices.DeleteFunc(waves, func(w *Wave) bool { return w.Name == r.Name }), r.direction())
-	if err = cmp.Or(err, others.refusePending(m.groupIDs())); err != nil {
+	others.history = NewHistory(r.Store, slices.DeleteFunc(waves, func(w *Wave) bool { return w.Name == r.Name }), r.direction())
+	if err = cmp.Or(err, others.refusePending(m.GroupIDs())); err != nil {
 		m.Times.GivenUp = r.Now().UTC()
 		_ = r.save() // if this fails, the move stays pending, and cutover status says how to give it up
 	}
@@ -474,7 +474,7 @@ func (r *runner) useSavedOffsets() error {
 		return nil
 	}
 	var interrupted *Wave
-	for _, w := range r.history.waves {
+	for _, w := range r.history.Waves {
 		if m := w.LastMove(); m.IsPending() && !m.IsProducersOnly() && m.From.Alias == r.fromInfo.Alias && (interrupted == nil || w == r.wave) {
 			interrupted = w
 		}
@@ -521,7 +521,7 @@ func (r *runner) report(e Event) {
 
 func (r *runner) save() error {
 	r.savedAt, r.wave.SchemaVersion = r.Now(), WaveFormat
-	if err := r.Store.save(r.wave); err != nil {
+	if err := r.Store.Save(r.wave); err != nil {
 		return problem.Errorf(problem.WriteRefused, "saving %s: %w; free some space, then run the same command again", r.Store.WavePath(r.Name),
 			err)
 	}

@@ -91,7 +91,7 @@ func (v *sourceView) setOf(groups, moreTopics []string) Set {
 	for _, id := range groups {
 		topics = append(topics, v.usedBy(id)...)
 	}
-	return Set{groups, sortedSet(topics)}
+	return Set{Groups: groups, Topics: sortedSet(topics)}
 }
 
 // namesMatching returns the names that match a pattern. A pattern that matches nothing is an error: it would silently leave a group behind.
@@ -155,7 +155,7 @@ func (v *sourceView) sharedWithOthers(set Set, isUnaffected func(group, topic st
 			shared.Groups, shared.Topics = append(shared.Groups, id), append(shared.Topics, common...)
 		}
 	}
-	return Set{sortedSet(shared.Groups), sortedSet(shared.Topics)}
+	return Set{Groups: sortedSet(shared.Groups), Topics: sortedSet(shared.Topics)}
 }
 
 // sortedSet sorts names in place, and removes repeated ones.

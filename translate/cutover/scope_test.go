@@ -29,7 +29,7 @@ func TestSelection(t *testing.T) {
 		{Selection{ExcludedGroups: words("app billing")}, "ledger", "payments"},
 	} {
 		got, err := testInventory().selectSet(c.sel, func(id string) bool { return id != "web" })
-		if want := (Set{words(c.groups), words(c.topics)}); err != nil || !reflect.DeepEqual(got, want) {
+		if want := (Set{Groups: words(c.groups), Topics: words(c.topics)}); err != nil || !reflect.DeepEqual(got, want) {
 			t.Errorf("%+v: %v, %v; want %v", c.sel, got, err, want)
 		}
 	}
@@ -41,12 +41,12 @@ func TestSelection(t *testing.T) {
 
 func TestGroupsAreLinkedThroughOthers(t *testing.T) {
 	v := testInventory()
-	want := []Set{{words("app billing ledger"), words("app-store-changelog orders payments")}, {words("web"), words("clicks")}}
+	want := []Set{{Groups: words("app billing ledger"), Topics: words("app-store-changelog orders payments")}, {Groups: words("web"), Topics: words("clicks")}}
 	if got := v.linkedSets(words("app billing ledger web")); !reflect.DeepEqual(got, want) {
 		t.Errorf("linked: %v", got)
 	}
 	shared := v.sharedWithOthers(v.setOf(words("billing"), nil), func(id, _ string) bool { return id == "app" })
-	if !reflect.DeepEqual(shared, Set{words("ledger"), words("payments")}) {
+	if !reflect.DeepEqual(shared, Set{Groups: words("ledger"), Topics: words("payments")}) {
 		t.Errorf("shared: %v", shared)
 	}
 }
@@ -64,7 +64,7 @@ func TestReturnFlowStartsAtTheEndsOfThePause(t *testing.T) {
 		{"default, only replicated records", "a.orders", map[string][]int64{"a.orders": {45}, "orders": {0}}, false, 0},
 		{"default", "a.orders", map[string][]int64{"a.orders": {40}, "orders": {3}}, true, 0},
 	} {
-		previous := &arrival{from: "a", to: "b", topics: []TopicMove{{"orders", c.target, []int64{70}, []int64{40}, ProducersMove}}}
+		previous := &Arrival{From: "a", To: "b", Topics: []TopicMove{{Topic: "orders", TargetTopic: c.target, SourceEnds: []int64{70}, TargetEnds: []int64{40}, Producers: ProducersMove}}}
 		q, isNeeded := returnFlowQuery(previous, c.ends)
 		if isNeeded != c.isNeeded || !reflect.DeepEqual(q.Topics, words("orders")) || q.StartOffsets[kafka.TopicPartition{Topic: "orders"}] != c.start {
 			t.Errorf("%s: %+v, needed %v", c.name, q, isNeeded)

@@ -22,7 +22,7 @@ var errNoGroupLeft = errors.New("no group is left to move")
 func (r *route) selectSet(v *sourceView) (Set, error) {
 	groups, topics := r.ownGroups, []string(nil)
 	// A failover takes all that its selection matches today, since its name may have been used for an earlier one.
-	if !r.wave.hasWritten() || r.isSourceLost() && !r.movesAgain {
+	if !r.wave.HasWritten() || r.isSourceLost() && !r.movesAgain {
 		following := r.followingTopics()
 		if r.isSourceLost() {
 			v.topics = sortedSet(append(v.topics, following...))
@@ -36,8 +36,8 @@ func (r *route) selectSet(v *sourceView) (Set, error) {
 	if err := r.refusePending(groups); err != nil {
 		return Set{}, err
 	}
-	if r.previous = r.history.arrivalBefore(r.fromInfo.Alias, Set{groups, topics}); r.previous != nil && len(groups) > 0 {
-		from, to := topicNames(r.previous.topics)
+	if r.previous = r.history.ArrivalBefore(r.fromInfo.Alias, Set{Groups: groups, Topics: topics}); r.previous != nil && len(groups) > 0 {
+		from, to := TopicNames(r.previous.Topics)
 		topics = slices.Concat(topics, from, to)
 	}
 	r.outputs = r.outputsOf(groups, v)
@@ -53,7 +53,7 @@ func (r *route) selectByFlags(v *sourceView) (Set, error) {
 			return err != nil
 		})
 	}
-	arrived := h.groupsOn(from)
+	arrived := h.GroupsOn(from)
 	for _, id := range arrived { // its offsets there may have expired
 		if v.topicsOf[id] == nil {
 			v.topicsOf[id] = []string{}
@@ -61,14 +61,14 @@ func (r *route) selectByFlags(v *sourceView) (Set, error) {
 	}
 	// MirrorMaker 2 gives a group offsets on a cluster where it has never run. So a move against the first direction takes
 	// only the groups that came from there, unless --flow and --group say that others are at home there.
-	isWayBack := r.Planning.Reverse || from != h.home.Source && len(arrived) > 0 && len(sel.Groups) == 0
+	isWayBack := r.Planning.Reverse || from != h.Home.Source && len(arrived) > 0 && len(sel.Groups) == 0
 	isHere := func(id string) bool {
-		return h.location(id) == from || (!isWayBack || r.pair.isTwoWay) && !h.hasMoved(id)
+		return h.Location(id) == from || (!isWayBack || r.pair.isTwoWay) && !h.HasMoved(id)
 	}
 	// On a two-way pair, the source has groups of its own, which --reverse does not take.
 	takesOnlyGuests := r.pair.isTwoWay && r.Planning.Reverse && !r.isSourceLost()
 	isFree := func(id string) bool {
-		isGuest := h.hasMoved(id) && h.origin(id) != from
+		isGuest := h.HasMoved(id) && h.Origin(id) != from
 		return isHere(id) && !r.isResident(id) && !r.isPendingElsewhere(id) && (isGuest || !takesOnlyGuests)
 	}
 	set, err := v.selectSet(sel, isFree)
@@ -83,15 +83,15 @@ func (r *route) selectByFlags(v *sourceView) (Set, error) {
 	switch {
 	case len(elsewhere) == 0:
 		return set, nil
-	case r.wave.hasWritten() || r.isSourceLost() && len(elsewhere) < len(set.Groups):
+	case r.wave.HasWritten() || r.isSourceLost() && len(elsewhere) < len(set.Groups):
 		if set.Groups = slices.DeleteFunc(set.Groups, func(id string) bool { return !isHere(id) }); len(set.Groups) == 0 {
 			return set, v.noGroupLeft()
 		}
 		return v.setOf(set.Groups, nil), nil
 	}
 	why := fmt.Sprintf("no wave has moved %s to %q", elsewhere[0], from)
-	if last, hasMoved := h.lastArrival(elsewhere[0]); hasMoved {
-		why = fmt.Sprintf("%s has moved to %q with wave %s", elsewhere[0], last.To.Alias, last.wave.Name)
+	if last, hasMoved := h.LastArrival(elsewhere[0]); hasMoved {
+		why = fmt.Sprintf("%s has moved to %q with wave %s", elsewhere[0], last.To.Alias, last.Wave.Name)
 	}
 	return set, problem.Errorf(problem.WriteRefused, "%s; nothing was written. Leave out %s with --exclude-group; "+
 		"mm2doctor cutover status shows where each group is, and how to move it", why, flow.JoinTruncated(elsewhere, 5))
@@ -100,7 +100,7 @@ func (r *route) selectByFlags(v *sourceView) (Set, error) {
 // isPendingElsewhere reports whether another wave has begun to move the group. A failover does not wait for that.
 func (r *route) isPendingElsewhere(group string) bool {
 	e, isPending := r.history.PendingMove(group)
-	return isPending && e.wave.Name != r.wave.Name && !r.isSourceLost()
+	return isPending && e.Wave.Name != r.wave.Name && !r.isSourceLost()
 }
 
 func (r *route) refusePending(groups []string) error {
@@ -111,8 +111,8 @@ func (r *route) refusePending(groups []string) error {
 	e, _ := r.history.PendingMove(taken[0])
 	return problem.Errorf(problem.WriteRefused, "%s is being moved by wave %s; nothing was written. Leave out %s "+
 		"with --exclude-group, or continue that wave. To abandon that wave instead: %s",
-		taken[0], e.wave.Name, flow.JoinTruncated(taken, 5),
-		r.commandTo(e.wave, e.From.Alias))
+		taken[0], e.Wave.Name, flow.JoinTruncated(taken, 5),
+		r.commandTo(e.Wave, e.From.Alias))
 }
 
 // chooseGroups finds out what is left to do for a wave that has written offsets before. Groups that are not where their
@@ -122,12 +122,12 @@ func (r *route) refusePending(groups []string) error {
 // only recorded that groups committed on the source after they had left.
 func (r *runner) chooseGroups(ctx context.Context, changed []string) (hasNoticed bool, _ error) {
 	var arrived []string
-	for _, id := range r.wave.groupIDs() {
-		last, hasMoved := r.history.lastArrival(id)
+	for _, id := range r.wave.GroupIDs() {
+		last, hasMoved := r.history.LastArrival(id)
 		switch {
-		case r.history.location(id) == r.fromInfo.Alias:
+		case r.history.Location(id) == r.fromInfo.Alias:
 			r.ownGroups = append(r.ownGroups, id)
-		case hasMoved && last.wave == r.wave:
+		case hasMoved && last.Wave == r.wave:
 			arrived = append(arrived, id)
 		}
 	}
@@ -164,19 +164,19 @@ func (r *runner) chooseGroups(ctx context.Context, changed []string) (hasNoticed
 func (r *runner) recordLateCommits(groups []string, source *sighting) error {
 	byMove := map[*Move][]string{}
 	for _, id := range groups {
-		last, _ := r.history.lastArrival(id)
+		last, _ := r.history.LastArrival(id)
 		last.Group(id).NoticedOffsetSum = offsetSum(source.groups[id])
 		byMove[last.Move] = append(byMove[last.Move], id)
 	}
 	for m, names := range byMove {
-		m.addIncident(LateConsumers, r.Now(), names, "")
+		m.AddIncident(LateConsumers, r.Now(), names, "")
 	}
 	return r.save()
 }
 
 // alreadyMovedError refuses a run that has nothing to do.
 func (r *runner) alreadyMovedError() error {
-	if last := r.wave.LastMove(); len(r.wave.groupIDs()) == 0 {
+	if last := r.wave.LastMove(); len(r.wave.GroupIDs()) == 0 {
 		return problem.Errorf(problem.WriteRefused, "wave %s has moved only producers, to %q; nothing was written. They go "+
 			"back together with their consumers, and mm2doctor cutover status shows how", r.wave.Name, last.To.Alias)
 	}

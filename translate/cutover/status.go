@@ -120,14 +120,14 @@ func ReadStatus(ctx context.Context, q Request) (*Status, error) {
 		if id == live.Reversed() { // until a move has written offsets, the history has no direction of its own
 			id = live
 		}
-		h := newHistory(q.Store, waves, id)
-		s.Groups = append(s.Groups, h.recordedStatus()...)
-		for _, w := range h.waves {
+		h := NewHistory(q.Store, waves, id)
+		s.Groups = append(s.Groups, h.RecordedStatus()...)
+		for _, w := range h.Waves {
 			isListed[w] = true
 		}
 	}
-	r.history = newHistory(q.Store, waves, live)
-	r.fromInfo.Alias, r.toInfo.Alias = r.history.home.Source, r.history.home.Target
+	r.history = NewHistory(q.Store, waves, live)
+	r.fromInfo.Alias, r.toInfo.Alias = r.history.Home.Source, r.history.Home.Target
 	if q.Session == nil {
 		s.Tasks = append(s.Tasks, r.withInstructions(r.history.UnfinishedMoveTasks(s.Groups), nil)...)
 		return s, nil
@@ -140,11 +140,11 @@ func ReadStatus(ctx context.Context, q Request) (*Status, error) {
 	return s, nil
 }
 
-// recordedStatus returns the status of each group as the waves have recorded it.
-func (h *history) recordedStatus() (groups []GroupStatus) {
-	for _, w := range h.waves {
-		for _, id := range w.groupIDs() {
-			if status, last := h.statusOf(id); last == w {
+// RecordedStatus returns the status of each group as the waves have recorded it.
+func (h *History) RecordedStatus() (groups []GroupStatus) {
+	for _, w := range h.Waves {
+		for _, id := range w.GroupIDs() {
+			if status, last := h.StatusOf(id); last == w {
 				groups = append(groups, status)
 			}
 		}
@@ -152,29 +152,29 @@ func (h *history) recordedStatus() (groups []GroupStatus) {
 	return groups
 }
 
-// statusOf returns the status of a group, and the wave that decides it. That is nil if all its moves were given up.
-func (h *history) statusOf(group string) (GroupStatus, *Wave) {
-	s := GroupStatus{Group: group, Flow: h.home.String(), Cluster: h.location(group), State: Moved}
-	isHome := s.Cluster == h.origin(group)
+// StatusOf returns the status of a group, and the wave that decides it. That is nil if all its moves were given up.
+func (h *History) StatusOf(group string) (GroupStatus, *Wave) {
+	s := GroupStatus{Group: group, Flow: h.Home.String(), Cluster: h.Location(group), State: Moved}
+	isHome := s.Cluster == h.Origin(group)
 	if isHome {
 		s.State = RolledBack
 	}
 	e, isPending := h.pending[group]
 	switch undone, wasRolledBack := h.rolledBack[group]; {
-	case isPending && e.From.Alias == h.origin(group):
+	case isPending && e.From.Alias == h.Origin(group):
 		s.State, s.Since = Moving, e.Times.Started
 	case isPending:
 		s.State, s.Since = MovingBack, e.Times.Started
 	case wasRolledBack:
 		e, s.Since = undone, undone.timeOf(RolledBackOffsets)
-	case h.hasMoved(group):
-		e, _ = h.lastArrival(group)
+	case h.HasMoved(group):
+		e, _ = h.LastArrival(group)
 		s.Since = e.Times.Written
 	default:
 		return s, nil
 	}
-	s.Wave = e.wave.Name
-	return s, e.wave
+	s.Wave = e.Wave.Name
+	return s, e.Wave
 }
 
 // compareWithClusters adds the groups that are in no wave, corrects the state of each group by what the clusters show,
@@ -191,14 +191,14 @@ func (s *Status) compareWithClusters(ctx context.Context, r *route) error {
 		}
 		clusters[info.Alias] = c
 	}
-	r.from, r.to = clusters[h.home.Source], clusters[h.home.Target]
+	r.from, r.to = clusters[h.Home.Source], clusters[h.Home.Target]
 	if err := r.checkClusterIDs(); err != nil {
 		return err
 	}
 	r.readPair(ctx)
 	var listed []string
 	for alias, c := range clusters {
-		if c == nil || alias != h.home.Source && !r.pair.isTwoWay {
+		if c == nil || alias != h.Home.Source && !r.pair.isTwoWay {
 			continue
 		}
 		if v, err := c.inventory(ctx); err != nil {
@@ -207,12 +207,12 @@ func (s *Status) compareWithClusters(ctx context.Context, r *route) error {
 			listed = slices.AppendSeq(listed, maps.Keys(v.Consumed))
 		}
 	}
-	r.from, r.to = clusters[h.home.Source], clusters[h.home.Target]
+	r.from, r.to = clusters[h.Home.Source], clusters[h.Home.Target]
 	s.addGroupsInNoWave(r, sortedSet(listed))
 
 	var ids []string
 	for _, g := range s.Groups {
-		if g.Flow == h.home.String() {
+		if g.Flow == h.Home.String() {
 			ids = append(ids, g.Group)
 		}
 	}
@@ -220,8 +220,8 @@ func (s *Status) compareWithClusters(ctx context.Context, r *route) error {
 	seen := r.newSightings(flows)
 	maps.Copy(errs, r.lookAtClusters(ctx, clusters, seen, sortedSet(ids), commitPause))
 	for i := range s.Groups {
-		if g := &s.Groups[i]; g.Flow == h.home.String() {
-			g.correct(r, seen)
+		if g := &s.Groups[i]; g.Flow == h.Home.String() {
+			r.correctStatus(g, seen)
 		}
 	}
 	for _, alias := range slices.Sorted(maps.Keys(errs)) {
@@ -266,12 +266,12 @@ func (r *route) readPairState(ctx context.Context, s *Status, seen sightings) Pa
 func (s *Status) addGroupsInNoWave(r *route, ids []string) {
 	h := r.history
 	for _, id := range ids {
-		if _, w := h.statusOf(id); w != nil {
+		if _, w := h.StatusOf(id); w != nil {
 			continue
 		}
-		g := GroupStatus{Group: id, Flow: h.home.String(), Cluster: h.home.Source, State: OnSource}
+		g := GroupStatus{Group: id, Flow: h.Home.String(), Cluster: h.Home.Source, State: OnSource}
 		switch home := r.pair.homeOf(id); {
-		case home == h.home.Target:
+		case home == h.Home.Target:
 			g.State, g.Cluster = AtHomeOnTarget, home
 		case home == "" && r.pair.isTwoWay:
 			g.State, g.Cluster = HomeUnknown, ""
@@ -280,8 +280,8 @@ func (s *Status) addGroupsInNoWave(r *route, ids []string) {
 	}
 }
 
-// correct counts the group's members, and changes its state if the clusters contradict its history.
-func (g *GroupStatus) correct(r *route, seen sightings) {
+// correctStatus counts the group's members, and changes its state if the clusters contradict its history.
+func (r *route) correctStatus(g *GroupStatus, seen sightings) {
 	h := r.history
 	members := func(alias string) *int {
 		if !seen[alias].isRead() {
@@ -289,7 +289,7 @@ func (g *GroupStatus) correct(r *route, seen sightings) {
 		}
 		return new(len(seen[alias].groups[g.Group].Members))
 	}
-	g.SourceMembers, g.TargetMembers = members(h.home.Source), members(h.home.Target)
+	g.SourceMembers, g.TargetMembers = members(h.Home.Source), members(h.Home.Target)
 	if r.pair.runsOnBothByDesign(g.Group) {
 		g.State, g.Cluster = AtHomeOnBoth, ""
 		return
@@ -306,7 +306,7 @@ func (g *GroupStatus) correct(r *route, seen sightings) {
 		if g.Wave != "" {
 			g.State = WrongCluster
 		} else if g.State != AtHomeOnTarget {
-			g.State, g.Cluster = OnTarget, h.home.Target
+			g.State, g.Cluster = OnTarget, h.Home.Target
 		}
 	case residence.CommittedOnBoth:
 		g.Problem = CommittedOnBoth

@@ -94,8 +94,8 @@ func (s Store) MissingFiles(waves []*Wave) (names []string) {
 	return slices.DeleteFunc(names, func(name string) bool { return !s.lacksFile(name) })
 }
 
-// lock keeps other processes from running the wave until unlock is called.
-func (s Store) lock(name string) (unlock func(), err error) {
+// Lock keeps other processes from running the wave until unlock is called.
+func (s Store) Lock(name string) (unlock func(), err error) {
 	var f *os.File
 	if err = os.MkdirAll(s.Dir, 0o700); err == nil {
 		f, err = os.OpenFile(filepath.Join(s.Dir, "."+name+".lock"), os.O_RDWR|os.O_CREATE, 0o600)
@@ -126,7 +126,7 @@ func (s Store) Waves() ([]*Wave, error) {
 		if !isWave || strings.HasPrefix(name, ".") {
 			continue
 		}
-		w, err := s.read(name)
+		w, err := s.Read(name)
 		if err != nil {
 			if _, isNewer := errors.AsType[newerFormatError](err); isNewer {
 				return nil, problem.Usagef("%s: %v", s.WavePath(name), err)
@@ -139,7 +139,7 @@ func (s Store) Waves() ([]*Wave, error) {
 	return waves, nil
 }
 
-func (s Store) read(name string) (*Wave, error) {
+func (s Store) Read(name string) (*Wave, error) {
 	if info, err := os.Stat(s.WavePath(name)); err == nil && !info.Mode().IsRegular() {
 		return nil, errors.New("not a regular file")
 	}
@@ -214,7 +214,7 @@ func (w *Wave) digest() string {
 
 func digestOf(text []byte) string { return fmt.Sprintf("sha256:%x", sha256.Sum256(text)) }
 
-func (s Store) save(w *Wave) error {
+func (s Store) Save(w *Wave) error {
 	w.Digest = w.digest()
 	return disk.WriteAtomic(s.WavePath(w.Name), func(to io.Writer) error {
 		e := json.NewEncoder(limit.Wave.Writer("", to))
@@ -261,12 +261,12 @@ func (s Store) ReadState(w *Wave) (*statefile.State, error) {
 }
 
 // SavedStatePath returns the path of the state file that a move has saved. For a failover, that is its record.
-func (s Store) SavedStatePath(e entry) string {
+func (s Store) SavedStatePath(e Entry) string {
 	suffix := stateSuffix
 	if e.IsFailover() {
 		suffix = failoverSuffix
 	}
-	return filepath.Join(s.Dir, moveFileName(e.wave, e.number, suffix))
+	return filepath.Join(s.Dir, moveFileName(e.Wave, e.Number, suffix))
 }
 
 // FreeJournalPath returns an unused path for a journal of the wave's last move. Each attempt to write has its own.

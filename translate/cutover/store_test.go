@@ -33,7 +33,7 @@ func TestFormat1OpensAndIsSavedUnchanged(t *testing.T) {
 		t.Errorf("%d groups, offsets %+v, downtime %v", len(m.Groups), m.Offsets, downtime)
 	}
 	s := Store{Dir: t.TempDir()}
-	if err := s.save(waves[0]); err != nil {
+	if err := s.Save(waves[0]); err != nil {
 		t.Fatal(err)
 	}
 	if again, err := s.Waves(); err != nil || !reflect.DeepEqual(again, waves) {
@@ -57,8 +57,8 @@ func TestFormat3Opens(t *testing.T) {
 	if err != nil || len(waves) != 1 {
 		t.Fatal(waves, err)
 	}
-	left := newHistory(Store{}, waves, mm2.ParseFlowID(waves[0].Flow)).producersLeftOn("a")
-	if !waves[0].IsConsumersOnly || !reflect.DeepEqual(left, Set{words("group-2"), words("payments")}) {
+	left := NewHistory(Store{}, waves, mm2.ParseFlowID(waves[0].Flow)).ProducersLeftOn("a")
+	if !waves[0].IsConsumersOnly || !reflect.DeepEqual(left, Set{Groups: words("group-2"), Topics: words("payments")}) {
 		t.Errorf("%+v leaves %v", waves[0], left)
 	}
 }

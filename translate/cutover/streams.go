@@ -80,7 +80,7 @@ func commitsAsStreams(p *plan.Plan, group string) bool {
 	})
 }
 
-func (h *history) cameByFailover(group string) bool {
-	last, hasMoved := h.lastArrival(group)
+func (h *History) CameByFailover(group string) bool {
+	last, hasMoved := h.LastArrival(group)
 	return hasMoved && last.IsFailover()
 }

@@ -32,7 +32,7 @@ type Task struct {
 }
 
 // withInstructions adds command lines and fixes to the tasks that follow from the history.
-func (r *route) withInstructions(remaining []Todo, flows flowsBySource) (tasks []Task) {
+func (r *route) withInstructions(remaining []Todo, flows FlowsBySource) (tasks []Task) {
 	for _, t := range remaining {
 		task := Task{
 			Kind:                  t.Kind,
@@ -131,7 +131,7 @@ func moveFlags(m *NextMove) (flags []string) {
 
 // suggestedWave returns a wave with an unused name, and with the flow that its command line would select.
 func (r *route) suggestedWave(prefix string) *Wave {
-	id := r.history.home
+	id := r.history.Home
 	if r.Planning.Flow != "" {
 		id = mm2.ParseFlowID(normalizedFlow(r.Planning.Flow))
 	}
@@ -187,11 +187,11 @@ func (r *route) commandTo(w *Wave, alias string, flags ...string) string {
 	return r.RunCommand(w, flags...)
 }
 
-func (h *history) otherCluster(alias string) string {
-	if alias == h.home.Source {
-		return h.home.Target
+func (h *History) OtherCluster(alias string) string {
+	if alias == h.Home.Source {
+		return h.Home.Target
 	}
-	return h.home.Source
+	return h.Home.Source
 }
 
 func (r *route) waveNamed(name string) *Wave {
@@ -207,6 +207,6 @@ func (w *Wave) IsReusable() bool { return w.Name == FailoverWave }
 
 // failoverCommand returns the command line of a failover of all groups to a cluster. It is the one that diagnose offers.
 func (r *route) failoverCommand(to string) string {
-	id := mm2.FlowID{Source: r.history.otherCluster(to), Target: to}
+	id := mm2.FlowID{Source: r.history.OtherCluster(to), Target: to}
 	return r.RunCommand(&Wave{Name: FailoverWave}, "--flow", id.FlagValue(), "--source-lost")
 }

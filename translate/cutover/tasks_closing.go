@@ -27,7 +27,7 @@ func (m migration) maySwitchOffSource() bool { return !m.isReturn() && m.isSourc
 
 // mayRemoveFlow reports whether a flow that was set up for a failback has done its job.
 func (m migration) mayRemoveFlow() bool {
-	isRunning := m.forward != nil && !isHalted(m.forward)
+	isRunning := m.forward != nil && !IsHalted(m.forward)
 	haveAllReturned := m.isReturn() && len(m.staying) == 0
 	return isRunning && haveAllReturned && m.isSourceDispensable()
 }
@@ -40,7 +40,7 @@ func (m migration) isSourceDispensable() bool {
 
 // mayStillRollBack reports whether a group's planned move has not finished.
 func (m migration) mayStillRollBack(group string) bool {
-	last, hasMoved := m.history.lastArrival(group)
+	last, hasMoved := m.history.LastArrival(group)
 	return hasMoved && !last.IsFailover() && !last.IsFinished()
 }
 
@@ -52,11 +52,11 @@ func (m migration) wayBackTasks() []Todo {
 	t := m.backTask(TaskMoveBack)
 	movesProducers := false
 	for _, id := range m.moved {
-		if m.history.origin(id) != m.from {
+		if m.history.Origin(id) != m.from {
 			continue
 		}
 		t.Groups = append(t.Groups, id)
-		if last, _ := m.history.lastArrival(id); !last.IsConsumersOnly && !last.IsActiveActive() {
+		if last, _ := m.history.LastArrival(id); !last.IsConsumersOnly && !last.IsActiveActive() {
 			movesProducers = true
 		}
 	}
@@ -76,10 +76,10 @@ func (m migration) exportTask() Todo {
 	groups := slices.Concat(m.moved, m.staying)
 	t := m.forwardTask(TaskExportLost)
 	t.Topics = m.producerTopics(groups)
-	t.Export = &Export{Topics: m.history.arrivalOn(m.to, groups).topics}
-	for _, e := range m.history.written {
+	t.Export = &Export{Topics: m.history.arrivalOn(m.to, groups).Topics}
+	for _, e := range m.history.Written {
 		if e.IsFailover() && e.From.Alias == m.from {
-			t.Export.File = e.wave.ExportFile(e.Move)
+			t.Export.File = e.Wave.ExportFile(e.Move)
 		}
 	}
 	return t
@@ -92,8 +92,8 @@ func (m migration) topicsInUse() []string {
 		return m.applicationTopics()
 	}
 	endsAtMove := map[string][]int64{}
-	for _, e := range m.history.written {
-		for _, t := range pausedTopics(e.Topics) {
+	for _, e := range m.history.Written {
+		for _, t := range PausedTopics(e.Topics) {
 			if e.From.Alias == m.from && t.SourceEnds != nil {
 				endsAtMove[t.Topic] = t.SourceEnds
 			}

@@ -10,11 +10,11 @@ import (
 
 // failedFlowTasks names the first failed connector of each flow that the groups depend on. If a cluster does not
 // answer, that is the cause, and has a task of its own.
-func (h *history) failedFlowTasks(pair PairState) (tasks []Todo) {
-	if !pair.Clusters[h.home.Source].IsConnected || !pair.Clusters[h.home.Target].IsConnected {
+func (h *History) failedFlowTasks(pair PairState) (tasks []Todo) {
+	if !pair.Clusters[h.Home.Source].IsConnected || !pair.Clusters[h.Home.Target].IsConnected {
 		return nil
 	}
-	for _, id := range []mm2.FlowID{h.home, h.home.Reversed()} {
+	for _, id := range []mm2.FlowID{h.Home, h.Home.Reversed()} {
 		f := pair.Flows[id.Source]
 		if f == nil {
 			continue
@@ -28,12 +28,12 @@ func (h *history) failedFlowTasks(pair PairState) (tasks []Todo) {
 
 // neededConnectors returns the classes of the connectors that must work in the flow from a cluster. Groups that run
 // there need records and checkpoints on their standby. Groups that have left their producers there need only records.
-func (h *history) neededConnectors(source string, pair PairState) []string {
+func (h *History) neededConnectors(source string, pair PairState) []string {
 	hasGroups := slices.ContainsFunc(pair.Groups, func(g GroupStatus) bool { return g.Cluster == source })
 	switch {
 	case hasGroups || pair.IsTwoWay:
 		return flow.SourceAndCheckpointConnectors
-	case len(h.producersLeftOn(source).Topics) > 0:
+	case len(h.ProducersLeftOn(source).Topics) > 0:
 		return []string{flow.SourceConnectorClass}
 	}
 	return nil

@@ -10,7 +10,7 @@ import (
 
 // flowTasks returns what to change in MirrorMaker 2 so that nothing can undo the moves, and what may be switched off
 // afterwards.
-func (h *history) flowTasks(pair PairState) (tasks []Todo) {
+func (h *History) flowTasks(pair PairState) (tasks []Todo) {
 	for _, m := range h.migrations(pair) {
 		tasks = append(tasks, m.protectingTasks()...)
 		if m.source.IsRead {
@@ -27,12 +27,12 @@ func (m migration) protectingTasks() []Todo {
 		return nil
 	}
 	if m.mustStopFlow() {
-		if isHalted(m.forward) {
+		if IsHalted(m.forward) {
 			return nil
 		}
 		return []Todo{m.forwardTask(TaskStopFlow)}
 	}
-	if !maySyncOffsets(m.forward) {
+	if !MaySyncOffsets(m.forward) {
 		return nil
 	}
 	synced := slices.DeleteFunc(slices.Clone(m.moved), func(id string) bool {
@@ -72,7 +72,7 @@ func (m migration) exclusionTask(groups []string) Todo {
 // oldTaskWarning covers the time between the exclusion of the groups and the end of the checkpoint task that still
 // syncs them.
 func (m migration) oldTaskWarning() []Todo {
-	if isHalted(m.forward) {
+	if IsHalted(m.forward) {
 		return nil
 	}
 	t := m.forwardTask(TaskMindOldTask)
@@ -91,7 +91,7 @@ func (m migration) oldTaskWarning() []Todo {
 // supplyTasks resume the flow that the groups came along, if producers may still run on its source. The groups'
 // exclusion comes first.
 func (m migration) supplyTasks() []Todo {
-	isCutOff := m.forward != nil && m.needsForwardFlow() && isHalted(m.forward)
+	isCutOff := m.forward != nil && m.needsForwardFlow() && IsHalted(m.forward)
 	if !isCutOff || len(m.protectingTasks()) > 0 {
 		return nil
 	}
@@ -102,7 +102,7 @@ func (m migration) supplyTasks() []Todo {
 
 // standbyTasks make the cluster that the groups have left ready for their return.
 func (m migration) standbyTasks() (tasks []Todo) {
-	if m.hasStandbyFlow() && isHalted(m.back) {
+	if m.hasStandbyFlow() && IsHalted(m.back) {
 		tasks = append(tasks, m.backTask(TaskResumeFlow))
 	}
 	tasks = append(tasks, m.inclusionTasks()...)
@@ -110,7 +110,7 @@ func (m migration) standbyTasks() (tasks []Todo) {
 	t := m.backTask(TaskKeepStandby)
 	for _, topic := range m.producerTopics(m.moved) {
 		isReplicated := m.back != nil && m.back.SourceTopicFilterDecision(topic).Passes
-		if !isReplicated && m.history.producers[topic].cluster != m.from {
+		if !isReplicated && m.history.producers[topic].Cluster != m.from {
 			t.Topics = append(t.Topics, topic)
 		}
 	}

@@ -8,11 +8,11 @@ import (
 
 // misplacedGroupTasks returns what to do about the groups whose members or offsets contradict their history. Groups
 // of one wave with the same problem share a task.
-func (h *history) misplacedGroupTasks(groups []GroupStatus) (tasks []Todo) {
+func (h *History) misplacedGroupTasks(groups []GroupStatus) (tasks []Todo) {
 	alike := map[misplacement][]string{}
 	for _, g := range groups {
 		if remedy, isNeeded := h.remedyFor(g); isNeeded {
-			key := misplacement{remedy: remedy, wave: g.Wave, cluster: g.Cluster, wasRolledBack: h.wasRolledBack(g.Group)}
+			key := misplacement{remedy: remedy, wave: g.Wave, cluster: g.Cluster, wasRolledBack: h.WasRolledBack(g.Group)}
 			alike[key] = append(alike[key], g.Group)
 		}
 	}
@@ -36,7 +36,7 @@ type misplacement struct {
 	wasRolledBack bool
 }
 
-func (h *history) remedyFor(g GroupStatus) (_ TaskKind, isNeeded bool) {
+func (h *History) remedyFor(g GroupStatus) (_ TaskKind, isNeeded bool) {
 	_, isPending := h.pending[g.Group]
 	switch {
 	case g.State == ActiveOnBoth:
@@ -53,10 +53,10 @@ func (h *history) remedyFor(g GroupStatus) (_ TaskKind, isNeeded bool) {
 	return "", false
 }
 
-func (h *history) misplacementTask(m misplacement, groups []string) Todo {
+func (h *History) misplacementTask(m misplacement, groups []string) Todo {
 	t := Todo{Kind: m.remedy, To: m.cluster, Wave: m.wave, Groups: groups}
 	if m.cluster != "" {
-		t.From = h.otherCluster(m.cluster)
+		t.From = h.OtherCluster(m.cluster)
 	}
 	if m.wasRolledBack && m.remedy == TaskMoveAgain { // they run where their move was to take them
 		t.Kind = TaskContinueMove
@@ -77,12 +77,12 @@ func (h *history) misplacementTask(m misplacement, groups []string) Todo {
 
 // idleGroupTasks name the groups that a finished failover has not seen resume, and that have not run since. Nobody
 // knows whether they were running when the source was lost.
-func (h *history) idleGroupTasks(pair PairState) (tasks []Todo) {
+func (h *History) idleGroupTasks(pair PairState) (tasks []Todo) {
 	for _, alias := range slices.Sorted(maps.Keys(pair.Clusters)) {
-		t := Todo{Kind: TaskStartOthers, From: h.otherCluster(alias), To: alias}
+		t := Todo{Kind: TaskStartOthers, From: h.OtherCluster(alias), To: alias}
 		for _, id := range pair.Clusters[alias].IdleGroups {
-			last, _ := h.lastArrival(id)
-			if h.cameByFailover(id) && last.IsFinished() && last.Group(id).Resumed.IsZero() {
+			last, _ := h.LastArrival(id)
+			if h.CameByFailover(id) && last.IsFinished() && last.Group(id).Resumed.IsZero() {
 				t.Groups = append(t.Groups, id)
 			}
 		}

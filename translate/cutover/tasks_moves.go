@@ -8,14 +8,14 @@ import (
 
 // UnfinishedMoveTasks returns how to go on with each wave's last move, or give it up. Nobody is told to start the
 // consumers of a wave while one of its groups needs attention.
-func (h *history) UnfinishedMoveTasks(groups []GroupStatus) (tasks []Todo) {
+func (h *History) UnfinishedMoveTasks(groups []GroupStatus) (tasks []Todo) {
 	needsAttention := map[string]bool{} // by wave
 	for _, g := range groups {
 		if g.NeedsAttention() {
 			needsAttention[g.Wave] = true
 		}
 	}
-	for _, w := range h.waves {
+	for _, w := range h.Waves {
 		t := h.continuationOf(w)
 		hasWork := len(t.Groups)+len(t.Topics) > 0
 		isPremature := t.Kind == TaskStartConsumers && needsAttention[w.Name]
@@ -27,7 +27,7 @@ func (h *history) UnfinishedMoveTasks(groups []GroupStatus) (tasks []Todo) {
 }
 
 // continuationOf returns the next step of a wave's last move. It has no groups and no topics if nothing is left to do.
-func (h *history) continuationOf(w *Wave) Todo {
+func (h *History) continuationOf(w *Wave) Todo {
 	m := w.LastMove()
 	t := Todo{
 		Kind:    TaskContinueMove,
@@ -44,8 +44,8 @@ func (h *history) continuationOf(w *Wave) Todo {
 			t.Groups = append(t.Groups, g.ID)
 		}
 	}
-	if m.IsProducersOnly() && h.isUnderWay(m) {
-		t.Topics, _ = topicNames(m.Topics)
+	if m.IsProducersOnly() && h.IsUnderWay(m) {
+		t.Topics, _ = TopicNames(m.Topics)
 	}
 	// Producers that have moved go back only together with their consumers.
 	if !m.IsProducersOnly() || !m.IsWritten() {
@@ -54,17 +54,17 @@ func (h *history) continuationOf(w *Wave) Todo {
 	return t
 }
 
-func (h *history) isBeingMovedBy(m *Move, group string) bool {
+func (h *History) isBeingMovedBy(m *Move, group string) bool {
 	if pending, isPending := h.pending[group]; isPending {
 		return pending.Move == m
 	}
-	last, _ := h.lastArrival(group)
+	last, _ := h.LastArrival(group)
 	return last.Move == m && !m.IsFinished()
 }
 
 // failoverTasks offers a failover from a cluster that cannot be read, unless all known groups have left it.
-func (h *history) failoverTasks(pair PairState) []Todo {
-	unread, survivor := h.home.Source, h.home.Target
+func (h *History) failoverTasks(pair PairState) []Todo {
+	unread, survivor := h.Home.Source, h.Home.Target
 	if pair.Clusters[unread].IsRead == pair.Clusters[survivor].IsRead {
 		return nil
 	}
@@ -75,7 +75,7 @@ func (h *history) failoverTasks(pair PairState) []Todo {
 		Kind:    TaskFailOver,
 		From:    unread,
 		To:      survivor,
-		Topics:  h.producersLeftOn(unread).Topics,
+		Topics:  h.ProducersLeftOn(unread).Topics,
 		Forward: &NextMove{To: survivor, IsFailover: true},
 	}
 	for _, g := range pair.Groups {
@@ -85,7 +85,7 @@ func (h *history) failoverTasks(pair PairState) []Todo {
 	}
 
 	// The groups that are in no wave cannot be listed without their cluster.
-	isHome := unread == h.home.Source || pair.IsTwoWay
+	isHome := unread == h.Home.Source || pair.IsTwoWay
 	mayHaveOthers := isHome && !h.hasFailedOverAllFrom(unread)
 	if len(t.Groups)+len(t.Topics) == 0 && !mayHaveOthers {
 		return nil
@@ -95,24 +95,24 @@ func (h *history) failoverTasks(pair PairState) []Todo {
 
 // hasFailedOverAllFrom reports whether the last move that touched a cluster was a failover of all its groups,
 // apart from those that the operator has excluded.
-func (h *history) hasFailedOverAllFrom(alias string) bool {
-	if len(h.written) == 0 {
+func (h *History) hasFailedOverAllFrom(alias string) bool {
+	if len(h.Written) == 0 {
 		return false
 	}
-	last := h.written[len(h.written)-1]
-	sel := last.wave.Selection
+	last := h.Written[len(h.Written)-1]
+	sel := last.Wave.Selection
 	return last.From.Alias == alias && last.IsFailover() && (last.TakesAll || len(sel.Groups)+len(sel.Topics) == 0)
 }
 
 // producerTasks name the producers that have yet to follow their consumers. On a two-way pair they can stay for good.
-func (h *history) producerTasks(pair PairState) (tasks []Todo) {
-	hasPendingMove := func(w *Wave) bool { return w.LastMove().IsPending() && h.isUnderWay(w.LastMove()) }
-	areBothRead := pair.Clusters[h.home.Source].IsRead && pair.Clusters[h.home.Target].IsRead
-	if pair.IsTwoWay || !areBothRead || slices.ContainsFunc(h.waves, hasPendingMove) {
+func (h *History) producerTasks(pair PairState) (tasks []Todo) {
+	hasPendingMove := func(w *Wave) bool { return w.LastMove().IsPending() && h.IsUnderWay(w.LastMove()) }
+	areBothRead := pair.Clusters[h.Home.Source].IsRead && pair.Clusters[h.Home.Target].IsRead
+	if pair.IsTwoWay || !areBothRead || slices.ContainsFunc(h.Waves, hasPendingMove) {
 		return nil
 	}
-	for _, id := range []mm2.FlowID{h.home, h.home.Reversed()} {
-		if left := h.producersLeftOn(id.Source); len(left.Topics) > 0 {
+	for _, id := range []mm2.FlowID{h.Home, h.Home.Reversed()} {
+		if left := h.ProducersLeftOn(id.Source); len(left.Topics) > 0 {
 			tasks = append(tasks, Todo{
 				Kind:    TaskMoveProducers,
 				From:    id.Source,

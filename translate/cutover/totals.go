@@ -71,7 +71,7 @@ func Total(waves []*Wave) (sum *Offsets, moves int) {
 			if moves++; sum == nil {
 				sum = &Offsets{}
 			}
-			sum.add(m.Offsets)
+			sum.Add(m.Offsets)
 			if m.Offsets.Assumptions != "" {
 				assumptions = append(assumptions, strings.Split(m.Offsets.Assumptions, ", and ")...)
 			}
@@ -83,7 +83,7 @@ func Total(waves []*Wave) (sum *Offsets, moves int) {
 	return sum, moves
 }
 
-func (x *Offsets) add(other *Offsets) {
+func (x *Offsets) Add(other *Offsets) {
 	x.Partitions += other.Partitions
 	x.Written += other.Written
 	x.Unchanged += other.Unchanged

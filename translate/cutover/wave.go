@@ -39,10 +39,10 @@ type Wave struct {
 
 func (w *Wave) LastMove() *Move { return w.Moves[len(w.Moves)-1] }
 
-func (w *Wave) hasWritten() bool { return slices.ContainsFunc(w.Moves, (*Move).IsWritten) }
+func (w *Wave) HasWritten() bool { return slices.ContainsFunc(w.Moves, (*Move).IsWritten) }
 
-// isTurnedBackBy reports whether a move in this direction goes against the last one that has written its offsets.
-func (w *Wave) isTurnedBackBy(isReverse bool) bool {
+// IsTurnedBackBy reports whether a move in this direction goes against the last one that has written its offsets.
+func (w *Wave) IsTurnedBackBy(isReverse bool) bool {
 	for _, m := range slices.Backward(w.Moves) {
 		if m.IsWritten() {
 			return m.IsReverse != isReverse
@@ -51,11 +51,11 @@ func (w *Wave) isTurnedBackBy(isReverse bool) bool {
 	return false
 }
 
-// groupIDs returns the groups of all moves, sorted.
-func (w *Wave) groupIDs() (ids []string) {
+// GroupIDs returns the groups of all moves, sorted.
+func (w *Wave) GroupIDs() (ids []string) {
 	for _, m := range w.Moves {
 		if m.IsWritten() || m.IsPending() {
-			ids = append(ids, m.groupIDs()...)
+			ids = append(ids, m.GroupIDs()...)
 		}
 	}
 	return sortedSet(ids)
@@ -70,20 +70,20 @@ type Selection struct {
 	Topics []string `json:"topics,omitempty"`
 }
 
-func (s Selection) isEmpty() bool { return len(s.Groups)+len(s.ExcludedGroups)+len(s.Topics) == 0 }
+func (s Selection) IsEmpty() bool { return len(s.Groups)+len(s.ExcludedGroups)+len(s.Topics) == 0 }
 
-func (s Selection) equal(other Selection) bool {
+func (s Selection) Equal(other Selection) bool {
 	same := func(a, b []string) bool {
 		return slices.Equal(slices.Sorted(slices.Values(a)), slices.Sorted(slices.Values(b)))
 	}
 	return same(s.Groups, other.Groups) && same(s.ExcludedGroups, other.ExcludedGroups) && same(s.Topics, other.Topics)
 }
 
-// addsOnlyTopicsTo reports whether s names topics, and either no groups or those of the other selection.
-func (s Selection) addsOnlyTopicsTo(other Selection) bool {
+// AddsOnlyTopicsTo reports whether s names topics, and either no groups or those of the other selection.
+func (s Selection) AddsOnlyTopicsTo(other Selection) bool {
 	hasTopics := len(s.Topics) > 0
 	s.Topics, other.Topics = nil, nil
-	return hasTopics && (s.isEmpty() || s.equal(other))
+	return hasTopics && (s.IsEmpty() || s.Equal(other))
 }
 
 // Move records one cutover, failover or failback of a wave.
@@ -131,14 +131,14 @@ func (m *Move) IsFailover() bool { return m.From.Lost }
 func (m *Move) IsProducersOnly() bool { return len(m.Groups) == 0 }
 
 // IsActiveActive reports whether the groups get all records, on whichever cluster the producers run.
-func (m *Move) IsActiveActive() bool { return m.IsTwoWay && renamesTopics(m.Topics) }
+func (m *Move) IsActiveActive() bool { return m.IsTwoWay && RenamesTopics(m.Topics) }
 
 // IsPending reports whether the move has begun, and has yet to write its offsets.
 func (m *Move) IsPending() bool { return !m.IsWritten() && !m.IsGivenUp() }
 
 // IsRolledBack reports whether a rollback has restored the offsets of all its groups.
 func (m *Move) IsRolledBack() bool {
-	undone := m.namesIn(RolledBackOffsets)
+	undone := m.NamesIn(RolledBackOffsets)
 	return len(undone) > 0 && len(undone) == len(m.Groups)
 }
 
@@ -158,7 +158,7 @@ func (m *Move) HasTrouble() bool {
 // and if none was seen running before.
 func (m *Move) Downtime() (longest time.Duration, isKnown bool) {
 	for _, g := range m.Groups {
-		if g.isAwaited() {
+		if g.IsAwaited() {
 			return 0, false
 		}
 		if d, ok := g.Downtime(); ok {
@@ -168,7 +168,7 @@ func (m *Move) Downtime() (longest time.Duration, isKnown bool) {
 	return longest, isKnown
 }
 
-func (m *Move) groupIDs() []string {
+func (m *Move) GroupIDs() []string {
 	ids := make([]string, len(m.Groups))
 	for i, g := range m.Groups {
 		ids[i] = g.ID
@@ -176,11 +176,11 @@ func (m *Move) groupIDs() []string {
 	return ids
 }
 
-// keepHistoryOf takes over what an earlier attempt at the same move has observed and written.
-func (m *Move) keepHistoryOf(old *Move) {
+// KeepHistoryOf takes over what an earlier attempt at the same move has observed and written.
+func (m *Move) KeepHistoryOf(old *Move) {
 	m.Runs, m.Journals = old.Runs, old.Journals
 	m.Times.Started, m.Times.LastRecord, m.Times.LastConsumer = old.Times.Started, old.Times.LastRecord, old.Times.LastConsumer
-	m.accept(old.Accepted...)
+	m.Accept(old.Accepted...)
 	for _, g := range old.Groups {
 		if moved := m.Group(g.ID); moved != nil {
 			moved.LastActive = g.LastActive
@@ -188,7 +188,7 @@ func (m *Move) keepHistoryOf(old *Move) {
 	}
 }
 
-func (m *Move) accept(obstacles ...RecordedObstacle) { m.Accepted = withNewIDs(m.Accepted, obstacles) }
+func (m *Move) Accept(obstacles ...RecordedObstacle) { m.Accepted = withNewIDs(m.Accepted, obstacles) }
 
 // AddUnavoidable records obstacles that only the lost source could remove. Each replaces an earlier one with its ID.
 func (m *Move) AddUnavoidable(obstacles ...RecordedObstacle) {
@@ -228,8 +228,8 @@ func (m *Move) Group(id string) *GroupMove {
 	return &m.Groups[i]
 }
 
-// namesIn returns the groups or topics of all incidents of a kind, sorted.
-func (m *Move) namesIn(kind IncidentKind) (names []string) {
+// NamesIn returns the groups or topics of all incidents of a kind, sorted.
+func (m *Move) NamesIn(kind IncidentKind) (names []string) {
 	for _, i := range m.Incidents {
 		if i.Kind == kind {
 			names = append(names, i.Names...)
@@ -247,25 +247,25 @@ func (m *Move) timeOf(kind IncidentKind) (last time.Time) {
 	return last
 }
 
-// addIncident records an incident for those of the names that have none of its kind yet. It returns nil if none is left.
-func (m *Move) addIncident(kind IncidentKind, at time.Time, names []string, detail string) *Incident {
-	known := m.namesIn(kind)
+// AddIncident records an incident for those of the names that have none of its kind yet. It returns nil if none is left.
+func (m *Move) AddIncident(kind IncidentKind, at time.Time, names []string, detail string) *Incident {
+	known := m.NamesIn(kind)
 	names = slices.DeleteFunc(sortedSet(slices.Clone(names)), func(name string) bool { return sortedContains(known, name) })
 	if len(names) == 0 {
 		return nil
 	}
-	m.Incidents = append(m.Incidents, Incident{kind, at.UTC(), names, detail})
+	m.Incidents = append(m.Incidents, Incident{Kind: kind, Time: at.UTC(), Names: names, Detail: detail})
 	return &m.Incidents[len(m.Incidents)-1]
 }
 
-func topicNames(topics []TopicMove) (from, to []string) {
+func TopicNames(topics []TopicMove) (from, to []string) {
 	for _, t := range topics {
 		from, to = append(from, t.Topic), append(to, t.TargetTopic)
 	}
 	return from, to
 }
 
-func sortTopics(topics []TopicMove) {
+func SortTopics(topics []TopicMove) {
 	slices.SortFunc(topics, func(a, b TopicMove) int { return cmp.Compare(a.Topic, b.Topic) })
 }
 
@@ -327,9 +327,9 @@ type GroupMove struct {
 // HasRun reports whether the group was seen on the target, with or without progress.
 func (g *GroupMove) HasRun() bool { return !g.Joined.IsZero() || !g.Resumed.IsZero() }
 
-// isAwaited reports whether the move waits for the group to resume. One that was idle before is awaited only if it
+// IsAwaited reports whether the move waits for the group to resume. One that was idle before is awaited only if it
 // has started, and has records to consume.
-func (g *GroupMove) isAwaited() bool {
+func (g *GroupMove) IsAwaited() bool {
 	return g.Resumed.IsZero() && (g.HasRun() && !g.HadNoRecords || !g.LastActive.IsZero())
 }
 
@@ -359,7 +359,7 @@ func (t TopicMove) producersTopic() string {
 // isToReplica reports whether the target topic is a remote topic such as a.orders, which only MirrorMaker 2 writes.
 // isFromReplica says that of the source topic. A replication policy that renames topics lengthens their names.
 func (t TopicMove) isToReplica() bool   { return len(t.TargetTopic) > len(t.Topic) }
-func (t TopicMove) isFromReplica() bool { return len(t.TargetTopic) < len(t.Topic) }
+func (t TopicMove) IsFromReplica() bool { return len(t.TargetTopic) < len(t.Topic) }
 
 // Offsets sums up the written offsets of a move or a group, from its plan.
 type Offsets struct {

@@ -65,7 +65,7 @@ func (r *runner) write(ctx, waiting context.Context, p *plan.Plan, h *activityHi
 
 // apply writes a plan with a new journal, which it records in the move. Nothing is written if confirm returns an error.
 func (r *runner) apply(ctx context.Context, p *plan.Plan, confirm func(question string, to plan.Cluster) error) (*operations.Result, error) {
-	s := r.sessionFor(r.move.groupIDs())
+	s := r.sessionFor(r.move.GroupIDs())
 	defer s.Close()
 	e := operations.Executor{Session: s, JournalPath: r.Store.FreeJournalPath(r.wave), BeforeWrite: r.BeforeWrite,
 		Options: apply.Options{Tool: r.Planning.Tool, IdleCheckDuration: -1, Now: r.Now, Sleep: r.Sleep, Progress: s.Progress}}
@@ -118,17 +118,17 @@ func changedGroups(out *apply.Outcome) (_ Wait, ok bool) {
 func (r *runner) recordWrite(p *plan.Plan, o *observation) {
 	m := r.move
 	r.writtenAt = r.Now()
-	m.Times.Written, m.PlanDigest, m.Offsets = r.history.after(r.writtenAt), p.Digest, totalOffsets(p)
+	m.Times.Written, m.PlanDigest, m.Offsets = r.history.NextTime(r.writtenAt), p.Digest, totalOffsets(p)
 	if r.isWriter = true; r.Confirm == nil {
 		m.Notes = sortedSet(append(m.Notes, "nobody was asked to confirm the write (--yes)"))
 	}
 	m.MayMissEarlyWrites = r.isSourceLost() || r.isAccepted(AcceptTargetWrites)
 	if lag := replicationLagWait(p); lag.Records > 0 {
-		m.accept(RecordedObstacle{ID: AcceptLag, Title: "Records were not replicated", Topics: lag.Names, IsAcceptable: true,
+		m.Accept(RecordedObstacle{ID: AcceptLag, Title: "Records were not replicated", Topics: lag.Names, IsAcceptable: true,
 			Cause: finding.CountWithNoun(int(lag.Records), "record") + " had not reached the target"})
 	}
 	if !r.isSourceLost() && m.MayMissEarlyWrites {
-		m.accept(RecordedObstacle{ID: AcceptTargetWrites, Title: "Records may still arrive on the " +
+		m.Accept(RecordedObstacle{ID: AcceptTargetWrites, Title: "Records may still arrive on the " +
 			"target", Cause: "the target topics were not watched for new records",
 			IsAcceptable: true})
 	}
@@ -146,7 +146,7 @@ func (r *runner) recordWrite(p *plan.Plan, o *observation) {
 		moved.Offsets.Written += earlier[g.Group]
 		m.Offsets.Written += earlier[g.Group]
 	}
-	r.history = newHistory(r.Store, r.waves, r.direction())
+	r.history = NewHistory(r.Store, r.waves, r.direction())
 }
 
 // discountUnwritten corrects the counts of the groups that group offset sync has brought to their planned offsets since

@@ -200,14 +200,14 @@ func TestRunRefusesALockedWaveAndOtherClusters(t *testing.T) {
 			t.Errorf("got %q and %v, want %q", got, err, reason)
 		}
 	}
-	unlock, err := m.Store.lock(m.Name)
+	unlock, err := m.Store.Lock(m.Name)
 	must(t, err)
 	expectRefusal("another mm2doctor process")
 	unlock()
 	for _, ids := range [][2]string{{"staging", "b"}, {"a", "staging"}} {
 		earlier := waveOf("earlier", written, "audit")
 		earlier.Moves[0].From.ID, earlier.Moves[0].To.ID = ids[0], ids[1]
-		must(t, m.Store.save(earlier))
+		must(t, m.Store.Save(earlier))
 		expectRefusal("belongs to other clusters")
 	}
 }

@@ -18,7 +18,7 @@ import (
 func (r *runner) verify(ctx context.Context, p *plan.Plan, known []string) (*apply.Verification, error) {
 	v, err := apply.Verify(ctx, p, apply.NewTarget(r.to.client), apply.Options{Now: r.Now})
 	if changed, _ := r.changedOffsets(p, v, known); len(changed) > 0 { // only the checkpoints show whether MirrorMaker 2 did it
-		s := r.sessionFor(r.move.groupIDs())
+		s := r.sessionFor(r.move.GroupIDs())
 		defer s.Close()
 		v, err = (&operations.Executor{Session: s}).Verify(ctx, p, 0)
 	}
@@ -39,16 +39,16 @@ func (r *runner) verify(ctx context.Context, p *plan.Plan, known []string) (*app
 }
 
 // appliedPlan returns the plan that the move has written.
-func (r *runner) appliedPlan() *storedPlan {
-	return r.history.planOf(entry{r.move, r.wave, len(r.wave.Moves)})
+func (r *runner) appliedPlan() *StoredPlan {
+	return r.history.PlanOf(Entry{Move: r.move, Wave: r.wave, Number: len(r.wave.Moves)})
 }
 
 // changedSinceWrite returns the groups whose offsets an earlier run has written, and that were since rolled back or
 // overwritten, and the reason for the first.
 func (r *runner) changedSinceWrite(ctx context.Context) (groups []string, reason string, _ error) {
 	stored := r.appliedPlan()
-	if stored.err != nil {
-		return nil, "", stored.err
+	if stored.Err != nil {
+		return nil, "", stored.Err
 	}
 	v, err := r.verify(ctx, stored.Plan, nil)
 	if err != nil {
@@ -68,7 +68,7 @@ func (r *runner) lacksProgress(g *GroupMove) bool {
 }
 
 func (r *runner) hasMovedOn(g *GroupMove) bool {
-	last, hasMoved := r.history.lastArrival(g.ID)
+	last, hasMoved := r.history.LastArrival(g.ID)
 	return hasMoved && r.move.IsWritten() && last.Times.Written.After(r.move.Times.Written)
 }
 
@@ -139,7 +139,7 @@ func (r *runner) recordCommitsToNewTopics(ctx context.Context) error {
 // watchTarget records which groups have resumed on the target. It also records an incident if another client has
 // changed a group's offsets there before the group resumed.
 func (r *runner) watchTarget(ctx, waiting context.Context, p *plan.Plan, watch *progressWatch) error {
-	known := r.move.namesIn(ChangedOffsets)
+	known := r.move.NamesIn(ChangedOffsets)
 	v, err := r.verify(waiting, p, known)
 	if err == nil && r.rewriteLowered(ctx, p, v, known) {
 		v, err = r.verify(waiting, p, known)
@@ -169,8 +169,8 @@ func (r *runner) recordJoined(v *apply.Verification) {
 			if isBelowPlan(x) {
 				again := &Offsets{Duplicates: x.Planned.Offset - x.Found.Offset, MaxDuplicates: x.Planned.Offset - x.Found.Offset}
 				below, distance = append(below, g.Group), distance+again.Duplicates
-				r.move.Offsets.add(again)
-				moved.Offsets.add(again)
+				r.move.Offsets.Add(again)
+				moved.Offsets.Add(again)
 			}
 		}
 	}
