@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/acl/access"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/translate/history"
 )
 
 // securedCluster takes ACLs as "USER OPERATION RESOURCE NAME [HOST]". A name that ends with ~ is a prefix, and !USER makes a DENY.
@@ -45,7 +46,7 @@ func checkACLs(apps access.Applications, source, target snapshot.Cluster) *Readi
 }
 
 // billingWave has the group billing, which consumes the first topic.
-func billingWave(topics ...TopicMove) access.Applications {
+func billingWave(topics ...history.TopicMove) access.Applications {
 	apps := access.Applications{Groups: words("billing"), TopicsOf: map[string][]string{"billing": {topics[0].Topic}},
 		TargetNames: map[string]string{}, Tools: words("User:mm2"), AreMoving: true}
 	for _, t := range topics {
@@ -124,7 +125,7 @@ func TestApplicationACLs(t *testing.T) {
 		"hidden default":                {source, withSetting(b(readsAll), hiddenDefault), "?billing[billing][]", ""},
 		"hidden default and other ACLs": {source, withSetting(b(readsAll, "mm2 READ GROUP *"), hiddenDefault), "billing[billing][]", ""},
 	} {
-		x := checkACLs(billingWave(TopicMove{Topic: "orders", TargetTopic: "a.orders"}), c.source, c.target)
+		x := checkACLs(billingWave(history.TopicMove{Topic: "orders", TargetTopic: "a.orders"}), c.source, c.target)
 		got, note := summarizeACLs(x), strings.Join(x.Notes, "\n")
 		if got != c.want || len(x.Notes) != min(1, len(c.note)) || !strings.Contains(note, c.note) {
 			t.Errorf("%s: %q with notes %q; want %q and %q", name, got, note, c.want, c.note)
@@ -134,7 +135,7 @@ func TestApplicationACLs(t *testing.T) {
 
 func TestApplicationACLsAskOnlyForWhatIsUsed(t *testing.T) {
 	source := securedCluster("a", "billing READ GROUP billing", "billing READ TOPIC *", "CN=mirror WRITE TOPIC b.~", "shop WRITE TOPIC stock")
-	wave := billingWave(TopicMove{Topic: "b.orders", TargetTopic: "orders"}, TopicMove{Topic: "stock", TargetTopic: "a.stock"})
+	wave := billingWave(history.TopicMove{Topic: "b.orders", TargetTopic: "orders"}, history.TopicMove{Topic: "stock", TargetTopic: "a.stock"})
 	x := checkACLs(wave, source, securedCluster("b"))
 	if got, want := summarizeACLs(x), "billing[billing][orders] shop[][stock]"; got != want || x.Notes != nil || len(x.Obstacles) != 1 {
 		t.Errorf("%q with notes %q, want %q in one obstacle", got, x.Notes, want)
@@ -147,7 +148,7 @@ func TestOnlyTheFixForMM2DoctorRemovesADeny(t *testing.T) {
 	want := []string{`--remove --force --deny-principal 'User:CN=o'\''x,O=y' --operation All --group bill --resource-pattern-type prefixed`,
 		`--add --allow-principal 'User:CN=o'\''x,O=y' --operation Read --topic orders`}
 
-	obstacles := checkACLs(billingWave(TopicMove{Topic: "orders", TargetTopic: "orders"}), source, target).Obstacles
+	obstacles := checkACLs(billingWave(history.TopicMove{Topic: "orders", TargetTopic: "orders"}), source, target).Obstacles
 	if got := commandsOf(obstacles); !slices.Equal(got, want[1:]) || !strings.Contains(obstacles[0].Fix.Text, "ALL on group bill* on the target") {
 		t.Errorf("for an application: %q after %q", got, obstacles[0].Fix.Text)
 	}
@@ -176,7 +177,7 @@ func TestTransactionalIDsAreCompared(t *testing.T) {
 			want: "WRITE on transactional_id pay* (a DENY applies: ALL on transactional_id payroll on the source), 1, 0"},
 	} {
 		both := []string{"billing READ GROUP billing", "billing READ TOPIC orders"}
-		wave := billingWave(TopicMove{Topic: "orders", TargetTopic: "orders"})
+		wave := billingWave(history.TopicMove{Topic: "orders", TargetTopic: "orders"})
 		wave.CommitsInTransactions = map[string]bool{"billing": !c.isPlain}
 		x := checkACLs(wave, securedCluster("a", append(c.source, both...)...), securedCluster("b", append(c.target, both...)...))
 		gaps := strings.Join(repair.PermissionTexts(x.MissingACLs), "; ")
@@ -195,7 +196,7 @@ func TestProducersNeedACLsOnlyIfTheyMove(t *testing.T) {
 	}{
 		"shop[][orders till]": {}, "shop[][orders]": {plain: orders}, "": {stay: words("orders")},
 	} {
-		wave := billingWave(TopicMove{Topic: "orders", TargetTopic: "a.orders"})
+		wave := billingWave(history.TopicMove{Topic: "orders", TargetTopic: "a.orders"})
 		wave.StayingTopics, wave.HasNoTransactions = c.stay, c.plain
 		if got := summarizeACLs(checkACLs(wave, source, securedCluster("b"))); got != want {
 			t.Errorf("%q, want %q", got, want)
@@ -204,8 +205,8 @@ func TestProducersNeedACLsOnlyIfTheyMove(t *testing.T) {
 }
 
 func TestStreamsMayOnlyReadReplicas(t *testing.T) {
-	wave := billingWave(TopicMove{Topic: "billing-x-repartition", TargetTopic: "a.billing-x-repartition"},
-		TopicMove{Topic: "billing-y-changelog", TargetTopic: "a.billing-y-changelog"})
+	wave := billingWave(history.TopicMove{Topic: "billing-x-repartition", TargetTopic: "a.billing-x-repartition"},
+		history.TopicMove{Topic: "billing-y-changelog", TargetTopic: "a.billing-y-changelog"})
 	wave.Rename = func(name string) string { return "a." + name }
 	source := securedCluster("a", "billing READ GROUP billing", "billing ALL TOPIC billing-~", "billing READ TOPIC a~")
 	x := checkACLs(wave, source, securedCluster("b", "billing READ GROUP billing"))

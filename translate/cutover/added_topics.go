@@ -7,6 +7,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/translate/history"
 )
 
 // The way back replicates the topics whose producers have moved. If a wave lacked one, the history is corrected, so that
@@ -23,14 +24,14 @@ func (r *route) addLackingTopics(ctx context.Context, x *Readiness, v *sourceVie
 	}
 	x.Topics, r.outputs = sortedSet(append(x.Topics, named...)), sortedSet(append(r.outputs, named...))
 	first, hasArrived := r.history.FirstArrivalOn(r.fromInfo.Alias, x.Groups)
-	if !hasArrived || RenamesTopics(r.previous.Topics) { // a topic with a name of its own returns as a whole
+	if !hasArrived || history.RenamesTopics(r.previous.Topics) { // a topic with a name of its own returns as a whole
 		return nil
 	}
 	if first.IsFailover() {
 		named = slices.Clone(r.outputs)
 	}
 	onBoth, err := r.to.topics(ctx)
-	carried, _ := TopicNames(first.Topics)
+	carried, _ := history.TopicNames(first.Topics)
 	lacking := slices.DeleteFunc(named, func(topic string) bool {
 		return !sortedContains(onBoth, topic) || sortedContains(carried, topic) || r.history.ProducersOf(topic).Cluster == r.fromInfo.Alias
 	})
@@ -38,36 +39,25 @@ func (r *route) addLackingTopics(ctx context.Context, x *Readiness, v *sourceVie
 		return err
 	}
 	x.Notes = append(x.Notes, r.addTopicsTo(first, lacking))
-	r.history = NewHistory(r.Store, r.waves, r.history.Home)
+	r.history = history.New(r.Store, r.waves, r.history.Home)
 	r.previous = r.history.ArrivalBefore(r.fromInfo.Alias, x.Set)
 	return r.saveCorrected(first.Wave)
 }
 
-// FirstArrivalOn returns the earliest of the moves with which the groups last came to a cluster.
-func (h *History) FirstArrivalOn(alias string, groups []string) (first Entry, hasArrived bool) {
-	for _, id := range groups {
-		last, hasMoved := h.LastArrival(id)
-		if hasMoved && last.To.Alias == alias && (!hasArrived || last.Times.Written.Before(first.Times.Written)) {
-			first, hasArrived = last, true
-		}
-	}
-	return first, hasArrived
-}
-
 // addTopicsTo returns a note on the change, which the move also keeps.
-func (r *route) addTopicsTo(e Entry, topics []string) string {
+func (r *route) addTopicsTo(e history.Entry, topics []string) string {
 	ends := map[string][]int64{}
 	for _, end := range r.Store.FailoverRecord(e).LogEnds {
 		ends[end.Topic] = append(ends[end.Topic], end.Target)
 	}
 	var unbounded []string
 	for _, topic := range topics {
-		e.Topics = append(e.Topics, TopicMove{Topic: topic, TargetTopic: topic, TargetEnds: ends[topic]})
+		e.Topics = append(e.Topics, history.TopicMove{Topic: topic, TargetTopic: topic, TargetEnds: ends[topic]})
 		if ends[topic] == nil {
 			unbounded = append(unbounded, topic)
 		}
 	}
-	SortTopics(e.Topics)
+	history.SortTopics(e.Topics)
 	note := fmt.Sprintf("Added to wave %s for the way back: %s.", e.Wave.Name, flow.JoinTruncated(topics, 5))
 	if len(unbounded) > 0 {
 		note += fmt.Sprintf(" Nothing records where the replicated records end in %s, so they return too, as duplicates.",
@@ -77,7 +67,7 @@ func (r *route) addTopicsTo(e Entry, topics []string) string {
 	return note
 }
 
-func (r *route) saveCorrected(w *Wave) error {
+func (r *route) saveCorrected(w *history.Wave) error {
 	if isCheck := r.wave.Name == ""; isCheck || r.IsRehearsal {
 		return nil
 	}
@@ -91,7 +81,7 @@ func (r *route) saveCorrected(w *Wave) error {
 			return problem.Errorf(problem.WriteRefused, "wave %s has changed during the check; run the same command again", w.Name)
 		}
 	}
-	w.SchemaVersion = WaveFormat
+	w.SchemaVersion = history.WaveFormat
 	if err := r.Store.Save(w); err != nil {
 		return problem.Errorf(problem.WriteRefused, "saving %s: %w; free some space", r.Store.WavePath(w.Name), err)
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/acl/access"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/inventory"
 )
 
@@ -28,7 +29,7 @@ func (r *route) applications(ctx context.Context, x *Readiness, v *sourceView, s
 		apps.Tools = append(apps.Tools, f.Principal.Source, f.Principal.Target)
 	}
 	for _, t := range topicMoves(x.plan) {
-		if apps.TargetNames[t.Topic] = t.TargetTopic; r.roleOf(t.Topic) != ProducersMove {
+		if apps.TargetNames[t.Topic] = t.TargetTopic; r.roleOf(t.Topic) != history.ProducersMove {
 			apps.StayingTopics = append(apps.StayingTopics, t.Topic)
 		}
 	}

@@ -19,6 +19,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/saved"
+	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/inventory"
 	"github.com/mm2doctor/mm2doctor/translate/operations"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
@@ -42,29 +43,29 @@ type Readiness struct {
 	Verdict       Verdict          `json:"verdict"`
 	From          plan.Cluster     `json:"from"`
 	To            plan.Cluster     `json:"to"`
-	Set
+	history.Set
 	IsConsumersOnly bool `json:"consumersOnly,omitempty"`
 	// Residents are the groups that were left out because they live on the target, or on both clusters by design.
 	Residents []string   `json:"residents,omitempty"`
 	Obstacles []Obstacle `json:"obstacles"`
 	Accepted  []Obstacle `json:"accepted,omitempty"`
 	// Unavoidable are the obstacles that only a lost source could remove. They stop no failover, and nobody has accepted them.
-	Unavoidable []Obstacle `json:"unavoidable,omitempty"`
-	Notes       []string   `json:"notes"`
-	LinkedSets  []Set      `json:"linkedSets"` // groups that share topics, and so move together
+	Unavoidable []Obstacle    `json:"unavoidable,omitempty"`
+	Notes       []string      `json:"notes"`
+	LinkedSets  []history.Set `json:"linkedSets"` // groups that share topics, and so move together
 	// UnconsumedTopics are the replicated topics that no group consumes. They belong to no wave unless --topic selects
 	// them.
 	UnconsumedTopics []string `json:"unconsumedTopics,omitempty"`
 	// Subscriptions says what the groups must consume on the target, if topics have other names there.
-	Subscriptions []Subscription `json:"subscriptions,omitempty"`
-	Offsets       *Offsets       `json:"offsets,omitempty"`  // of a plan made now
-	Failover      *FailoverCost  `json:"failover,omitempty"` // nil unless the flow was diagnosed
-	LastLag       *LastKnownLag  `json:"lastKnownLag,omitempty"`
+	Subscriptions []Subscription        `json:"subscriptions,omitempty"`
+	Offsets       *history.Offsets      `json:"offsets,omitempty"`  // of a plan made now
+	Failover      *FailoverCost         `json:"failover,omitempty"` // nil unless the flow was diagnosed
+	LastLag       *history.LastKnownLag `json:"lastKnownLag,omitempty"`
 	// MissingACLs are the permissions that the applications have on the source, and lack on the target.
 	MissingACLs      access.Gaps `json:"missingAcls,omitempty"`
 	HasUncheckedACLs bool        `json:"uncheckedAcls,omitempty"` // a note says which
 
-	Streams []StreamsApplication `json:"streams,omitempty"`
+	Streams []history.StreamsApplication `json:"streams,omitempty"`
 
 	FreeName string `json:"-"` // a name that no wave has yet
 
@@ -97,7 +98,7 @@ func Check(ctx context.Context, q Request) (*Readiness, error) {
 	}
 	reading, cancel := q.Session.ContextWithDeadline(ctx)
 	defer cancel()
-	r, err := newRoute(reading, &q, &Wave{Selection: q.Selection, IsConsumersOnly: q.IsConsumersOnly}, waves)
+	r, err := newRoute(reading, &q, &history.Wave{Selection: q.Selection, IsConsumersOnly: q.IsConsumersOnly}, waves)
 	var ready *Readiness
 	if err == nil {
 		ready, err = r.check(reading)
@@ -141,8 +142,8 @@ func (r *route) newReadiness() *Readiness {
 		Time:          r.Now().UTC(),
 		From:          r.fromInfo,
 		To:            r.toInfo,
-		Set:           Set{Groups: []string{}, Topics: []string{}},
-		LinkedSets:    []Set{},
+		Set:           history.Set{Groups: []string{}, Topics: []string{}},
+		LinkedSets:    []history.Set{},
 		FreeName:      r.freeName("wave"),
 
 		IsConsumersOnly: r.wave.IsConsumersOnly,
@@ -281,7 +282,7 @@ func (r *route) checkReplication(ctx context.Context, x *Readiness, v *sourceVie
 func (r *route) checkApplications(ctx context.Context, x *Readiness, v *sourceView, obstacles []Obstacle) ([]Obstacle, error) {
 	obstacles = append(obstacles, unreplicatedTopicsObstacle(r.outgoingTopics(x.Topics), x.plan, obstacles)...)
 	obstacles = append(obstacles, r.accessObstacles(ctx, x, v)...)
-	moving := Set{Groups: x.Groups, Topics: r.movingTopics(x.Topics)}
+	moving := history.Set{Groups: x.Groups, Topics: r.movingTopics(x.Topics)}
 	r.noteResidents(x, v)
 	x.Streams = streamsApplications(x.plan, v, r.history.CameByFailover)
 	x.Notes = slices.Concat(x.Notes, externalOffsetsNotes(x.Groups, v.inventory.Uncommitted), pipelineNotes(v.inventory, moving))
@@ -366,8 +367,8 @@ func (r *route) diagnose(ctx context.Context, x *Readiness, v *sourceView) ([]Ob
 }
 
 func (r *route) isInOtherWave(topic string) bool {
-	return slices.ContainsFunc(r.waves, func(w *Wave) bool {
-		_, found := slices.BinarySearchFunc(w.Moves[0].Topics, topic, func(t TopicMove, name string) int { return cmp.Compare(t.Topic, name) })
+	return slices.ContainsFunc(r.waves, func(w *history.Wave) bool {
+		_, found := slices.BinarySearchFunc(w.Moves[0].Topics, topic, func(t history.TopicMove, name string) int { return cmp.Compare(t.Topic, name) })
 		return found && w != r.wave
 	})
 }
@@ -377,7 +378,7 @@ func (r *route) isInOtherWave(topic string) bool {
 func (r *route) addPlan(ctx context.Context, x *Readiness) []Obstacle {
 	obstacles, notes := r.obstaclesOfPlan(ctx, x.plan)
 	x.Notes, x.Offsets, x.LastLag = append(x.Notes, notes...), totalOffsets(x.plan), lastKnownLag(x.plan)
-	if topics := topicsToRead(x.plan); RenamesTopics(topicMoves(x.plan)) {
+	if topics := topicsToRead(x.plan); history.RenamesTopics(topicMoves(x.plan)) {
 		x.Subscriptions = subscriptionsOf(x.Groups, func(id string) []string { return topics[id] })
 	}
 	return obstacles
@@ -389,7 +390,7 @@ func (r *route) obstaclesOfPlan(ctx context.Context, p *plan.Plan) (obstacles []
 }
 
 // pipelineNotes names the groups that write topics of the wave, or whose output the wave takes along.
-func pipelineNotes(v *saved.Inventory, wave Set) (notes []string) {
+func pipelineNotes(v *saved.Inventory, wave history.Set) (notes []string) {
 	if v.IsOffsetsTopicHidden {
 		notes = append(notes, fmt.Sprintf("mm2doctor could not check whether one application produces what another "+
 			"consumes, because %v. Move such applications together.", v.PipelinesError))

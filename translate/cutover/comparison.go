@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 	"github.com/mm2doctor/mm2doctor/translate/compare"
 	"github.com/mm2doctor/mm2doctor/translate/fetch"
+	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
@@ -60,7 +61,7 @@ func (l pausedLog) mayHaveExpired(ctx context.Context, topic string) bool {
 	})
 }
 
-func endsOf(topics []TopicMove, ofSource bool) map[string][]int64 {
+func endsOf(topics []history.TopicMove, ofSource bool) map[string][]int64 {
 	ends := map[string][]int64{}
 	for _, t := range topics {
 		if ofSource {
@@ -77,7 +78,7 @@ func endsOf(topics []TopicMove, ofSource bool) map[string][]int64 {
 //
 // If the topics have moved before, it compares only the records produced since. Older records were replicated in the
 // other direction, so their duplicates and aborted records would now look like missing records.
-func comparePausedLogs(ctx context.Context, from, to *cluster, topics, previous []TopicMove) *Comparison {
+func comparePausedLogs(ctx context.Context, from, to *cluster, topics, previous []history.TopicMove) *history.Comparison {
 	source := pausedLog{&fetch.LogReader{Client: from.client}, endsOf(previous, false), endsOf(topics, true)}
 	target := pausedLog{&fetch.LogReader{Client: to.client}, endsOf(previous, true), endsOf(topics, false)}
 	o := compare.Options{Seed: rand.Uint64(), MaxTempBytes: comparisonTempBytes}
@@ -100,7 +101,7 @@ func comparePausedLogs(ctx context.Context, from, to *cluster, topics, previous 
 		o.SampleBlocks = sampleBlocks
 	}
 	report := compare.Run(ctx, source, target, pairs, o)
-	c := &Comparison{Verdict: report.Verdict, Counts: report.Counts}
+	c := &history.Comparison{Verdict: report.Verdict, Counts: report.Counts}
 	for _, t := range report.Topics {
 		// After a previous move, pausedLog reports a raised log start offset. Package compare mistakes that for
 		// retention, and counts the first records of the other log as expired.
@@ -125,7 +126,7 @@ func comparePausedLogs(ctx context.Context, from, to *cluster, topics, previous 
 				c.Verdict = t.Verdict
 			}
 		}
-		c.Topics = append(c.Topics, TopicComparison{Topic: t.Topic, Verdict: t.Verdict, IsSample: t.Sample != nil, Counts: t.Counts, InconclusiveReasons: t.InconclusiveReasons})
+		c.Topics = append(c.Topics, history.TopicComparison{Topic: t.Topic, Verdict: t.Verdict, IsSample: t.Sample != nil, Counts: t.Counts, InconclusiveReasons: t.InconclusiveReasons})
 	}
 	return c
 }

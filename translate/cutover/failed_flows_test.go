@@ -8,17 +8,18 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/translate/history"
 )
 
 func TestAFailedTaskCountsWhileGroupsDependOnItsFlow(t *testing.T) {
 	s := flows.JustStarted(t, 60*flows.Minute)
 	s.Flows[0].Tasks = snapshot.KnownFact([]snapshot.TaskStatus{{Connector: flow.SourceConnectorClass, State: "FAILED", Trace: "denied"}})
-	r := &route{Request: &Request{}, history: NewHistory(Store{}, nil, mm2.ParseFlowID("a->b"))}
+	r := &route{Request: &Request{}, history: history.New(history.Store{}, nil, mm2.ParseFlowID("a->b"))}
 	tasksWithGroupOn := func(alias string) []Task {
-		state := PairState{
-			Clusters: map[string]ClusterState{"a": {IsConnected: true}, "b": {IsConnected: true}},
-			Flows:    FlowsBySource{"a": flow.NewModel(s).Flows[0]},
-			Groups:   []GroupStatus{{Cluster: alias}},
+		state := history.PairState{
+			Clusters: map[string]history.ClusterState{"a": {IsConnected: true}, "b": {IsConnected: true}},
+			Flows:    history.FlowsBySource{"a": flow.NewModel(s).Flows[0]},
+			Groups:   []history.GroupStatus{{Cluster: alias}},
 		}
 		return r.withInstructions(r.history.RemainingTasks(state), state.Flows)
 	}

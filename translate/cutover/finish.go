@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
+	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
@@ -22,12 +23,12 @@ func (r *runner) finish(ctx, waiting context.Context) error {
 	p := stored.Plan
 	comparing, stop := context.WithCancel(waiting)
 	defer stop()
-	compared := make(chan *Comparison, 1)
+	compared := make(chan *history.Comparison, 1)
 	wantsComparison := r.move.Comparison == nil && !r.isSourceLost() && !r.NoComparison
 	if wantsComparison {
-		var previous []TopicMove
+		var previous []history.TopicMove
 		if r.previous != nil {
-			previous = append(previous, PausedTopics(r.previous.Topics)...)
+			previous = append(previous, history.PausedTopics(r.previous.Topics)...)
 		}
 		topics := r.comparableTopics(previous)
 		go func() { compared <- comparePausedLogs(comparing, r.from, r.to, topics, previous) }()
@@ -59,13 +60,13 @@ func (r *runner) finish(ctx, waiting context.Context) error {
 
 // comparableTopics leaves out the topics with one name on both clusters that a failover has brought here. Nobody knows
 // where the lost cluster's own records end, and those that came back begin.
-func (r *runner) comparableTopics(previous []TopicMove) []TopicMove {
+func (r *runner) comparableTopics(previous []history.TopicMove) []history.TopicMove {
 	hasUnknownStart := map[string]bool{}
 	for _, t := range previous {
 		hasUnknownStart[t.Topic] = t.Topic == t.TargetTopic && t.SourceEnds == nil
 	}
-	replicated := slices.DeleteFunc(PausedTopics(r.move.Topics), TopicMove.IsFromReplica)
-	topics := slices.DeleteFunc(slices.Clone(replicated), func(t TopicMove) bool { return hasUnknownStart[t.Topic] })
+	replicated := slices.DeleteFunc(history.PausedTopics(r.move.Topics), history.TopicMove.IsFromReplica)
+	topics := slices.DeleteFunc(slices.Clone(replicated), func(t history.TopicMove) bool { return hasUnknownStart[t.Topic] })
 	if len(topics) < len(replicated) {
 		r.move.Notes = sortedSet(append(r.move.Notes, "topics with the same name on both clusters were not "+
 			"compared, because their offsets at the time of the failover are unknown"))
@@ -125,7 +126,7 @@ func (r *runner) topicsThatMustNotGrow(ctx context.Context) []string {
 		return nil
 	}
 	back := r.readFlows(ctx)[r.toInfo.Alias]
-	topics, _ := TopicNames(slices.DeleteFunc(PausedTopics(r.move.Topics), func(t TopicMove) bool {
+	topics, _ := history.TopicNames(slices.DeleteFunc(history.PausedTopics(r.move.Topics), func(t history.TopicMove) bool {
 		return t.IsFromReplica() || t.Topic == t.TargetTopic && back != nil && back.SourceTopicFilterDecision(t.Topic).IsIncluded()
 	}))
 	return topics
@@ -165,10 +166,10 @@ func (r *runner) watchSource(ctx context.Context, p *plan.Plan, topics []string,
 			groups = append(groups, g.Group)
 		}
 	}
-	r.recordIncident(LateConsumers, slices.DeleteFunc(groups, func(id string) bool {
+	r.recordIncident(history.LateConsumers, slices.DeleteFunc(groups, func(id string) bool {
 		return r.history.Location(id) != r.toInfo.Alias // a later move has taken it back
 	}), "")
-	r.recordIncident(LateRecords, a.grownTopics(endsOf(r.move.Topics, true)), "")
+	r.recordIncident(history.LateRecords, a.grownTopics(endsOf(r.move.Topics, true)), "")
 }
 
 // mayKeepStandby reports whether a commit on the source may be that of the opposite flow, or of follow.
@@ -176,7 +177,7 @@ func (r *runner) mayKeepStandby(g apply.LiveGroup, commit apply.LiveOffset) bool
 	return r.move.IsTwoWay && !g.AuthorOf(commit.CommittedOffset, committer.GroupOffsetSync{}).Is(committer.Consumer)
 }
 
-func (r *runner) recordIncident(kind IncidentKind, names []string, detail string) {
+func (r *runner) recordIncident(kind history.IncidentKind, names []string, detail string) {
 	if incident := r.move.AddIncident(kind, r.Now(), names, detail); incident != nil {
 		r.report(Event{Kind: EventIncident, Incident: incident})
 	}
@@ -186,10 +187,10 @@ func (r *runner) recordIncident(kind IncidentKind, names []string, detail string
 func (r *runner) reportRemaining(ctx context.Context) {
 	// groups.exclude is one list, so its new value must also have the groups of waves that ran beside this one.
 	if waves, err := r.Store.Waves(); err == nil {
-		r.history = NewHistory(r.Store, waves, r.direction())
+		r.history = history.New(r.Store, waves, r.direction())
 	}
-	state := PairState{
-		Clusters: map[string]ClusterState{r.fromInfo.Alias: {IsRead: !r.isSourceLost()}},
+	state := history.PairState{
+		Clusters: map[string]history.ClusterState{r.fromInfo.Alias: {IsRead: !r.isSourceLost()}},
 		Flows:    r.readFlows(ctx),
 		IsTwoWay: r.move.IsTwoWay,
 	}

@@ -7,19 +7,16 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
-	"github.com/mm2doctor/mm2doctor/internal/tristate"
+	"github.com/mm2doctor/mm2doctor/translate/history"
 )
-
-// FlowsBySource holds the enabled flows between two clusters, by the alias of their source.
-type FlowsBySource map[string]*flow.Flow
 
 // readFlows reads the settings and the state of the flows between the route's clusters. What it cannot read is unknown
 // in the result, which then leads to advice that may be needless, never to silence.
-func (r *route) readFlows(ctx context.Context) FlowsBySource {
+func (r *route) readFlows(ctx context.Context) history.FlowsBySource {
 	return r.readFlowsWithGroups(ctx, false)
 }
 
-func (r *route) readFlowsWithGroups(ctx context.Context, withGroups bool) FlowsBySource {
+func (r *route) readFlowsWithGroups(ctx context.Context, withGroups bool) history.FlowsBySource {
 	s := r.Session.Fork()
 	defer s.Close()
 	s.Request.Flows, s.Request.UnselectedFlows = r.enabledFlows(), nil
@@ -29,7 +26,7 @@ func (r *route) readFlowsWithGroups(ctx context.Context, withGroups bool) FlowsB
 			s.MarkClusterLost(alias)
 		}
 	}
-	flows := FlowsBySource{}
+	flows := history.FlowsBySource{}
 	if snap, err := s.TakeSnapshot(ctx); err == nil { // it fails only if ctx has ended, which the caller reports
 		for _, f := range flow.NewModel(snap).Flows {
 			flows[f.Source] = f
@@ -38,37 +35,16 @@ func (r *route) readFlowsWithGroups(ctx context.Context, withGroups bool) FlowsB
 	return flows
 }
 
-// MaySyncOffsets reports whether a flow, which may be nil, is set up to commit group offsets on its target.
-func MaySyncOffsets(f *flow.Flow) bool {
-	if f == nil || f.IsGroupOffsetSyncOn() == tristate.No {
-		return false
-	}
-	return !f.RunsOnConnect() || MayHaveCheckpointConnector(f)
-}
-
-func MayHaveCheckpointConnector(f *flow.Flow) bool {
-	if running := f.Settings().Running; running != nil {
-		return len(running.Checkpoint) > 0
-	}
-	return !f.HasOnlySourceConnector()
-}
-
-func (r *route) newSightings(flows FlowsBySource) sightings {
+func (r *route) newSightings(flows history.FlowsBySource) sightings {
 	from, to := r.fromInfo.Alias, r.toInfo.Alias
-	return sightings{from: {isSyncedTo: MaySyncOffsets(flows[to])}, to: {isSyncedTo: MaySyncOffsets(flows[from])}}
-}
-
-// IsHalted reports whether somebody has stopped a flow. One that has failed is not halted: it may come back any time.
-func IsHalted(f *flow.Flow) bool {
-	state, _ := activity.Liveness(f)
-	return activity.PausedOrStoppedState(f, flow.SourceConnectorClass) != "" || !f.RunsOnConnect() && state == activity.LivenessDown
+	return sightings{from: {isSyncedTo: history.MaySyncOffsets(flows[to])}, to: {isSyncedTo: history.MaySyncOffsets(flows[from])}}
 }
 
 // deferSecondGroupsExcludeEdit keeps one fix for groups.exclude of a flow that some groups have come along, and to
 // whose source others have returned. Each fix sets the whole value, so the second would revert the first.
 func deferSecondGroupsExcludeEdit(tasks []Task) {
 	isEdited := map[string]bool{} // by the flow's source
-	for _, kind := range []TaskKind{TaskExcludeGroups, TaskIncludeGroups, TaskExcludeBeforeResume} {
+	for _, kind := range []history.TaskKind{history.TaskExcludeGroups, history.TaskIncludeGroups, history.TaskExcludeBeforeResume} {
 		for i, t := range tasks {
 			if t.Kind != kind || len(t.Fix.Steps) == 0 {
 				continue
@@ -88,7 +64,7 @@ func renderFix(f *flow.Flow, fix repair.Fix) finding.Fix {
 // stopFix stops the connectors of a flow. In dedicated mode, that ends the process.
 func stopFix(f *flow.Flow) finding.Fix {
 	connectors := []string{flow.SourceConnectorClass}
-	if MayHaveCheckpointConnector(f) {
+	if history.MayHaveCheckpointConnector(f) {
 		connectors = flow.SourceAndCheckpointConnectors
 	}
 	return finding.Fix{Mode: repair.DeploymentMode(f), Steps: repair.RenderSteps(f, repair.StopStep(connectors))}
@@ -116,9 +92,9 @@ const maxTopicFlags = 20
 //
 // They cover all topics of the flow. Those of the move that keep their names are also named, because the way back
 // excludes them from the flow.
-func ExportFlags(file, source, target string, topics []TopicMove) []string {
+func ExportFlags(file, source, target string, topics []history.TopicMove) []string {
 	flags := []string{"--flow", source + ":" + target, "--accept", "target-only", "--export", file}
-	if len(topics) > 0 && len(topics) <= maxTopicFlags && !RenamesTopics(topics) {
+	if len(topics) > 0 && len(topics) <= maxTopicFlags && !history.RenamesTopics(topics) {
 		flags = append(flags, "--topic", "*")
 		for _, t := range topics {
 			flags = append(flags, "--topic", t.Topic)

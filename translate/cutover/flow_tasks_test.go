@@ -5,64 +5,34 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/mm2doctor/mm2doctor/fixtures/support/flows"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
-	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/translate/history"
 )
 
-// On Kafka 3.7.2, a checkpoint task rewound a group half a minute after groups.exclude had replaced that task.
-func TestOldCheckpointTaskOutlivesTheExclusion(t *testing.T) {
-	for name, c := range map[string]struct {
-		startedAgoMs int64 // 0 if the Connect REST API is the only source of task states
-		kind         TaskKind
-		seconds      int64
-	}{
-		"just replaced":     {25_000, TaskAwaitOldTask, 100},
-		"replaced long ago": {10 * flows.Minute, "", 0},
-		"unknown":           {0, TaskMindOldTask, 125},
-	} {
-		s := flows.JustStarted(t, 60*flows.Minute)
-		tasks := s.Flows[0].Tasks.OrZero()
-		for i := range tasks {
-			if tasks[i].Time = 0; c.startedAgoMs > 0 {
-				tasks[i].Time = s.TakenAt - c.startedAgoMs
-			}
-		}
-		m := migration{from: "a", to: "b", forward: flow.NewModel(s).Flows[0], moved: []string{"billing"}}
-		var got Todo
-		for _, task := range m.oldTaskWarning() {
-			got = task
-		}
-		if got.Kind != c.kind || got.OldTaskSeconds != c.seconds {
-			t.Errorf("%s: %q for %d s, want %q for %d s", name, got.Kind, got.OldTaskSeconds, c.kind, c.seconds)
-		}
-	}
-}
-
 func TestExportCoversGroupsWhosePlaceIsInDoubt(t *testing.T) {
-	store := Store{Dir: "../../fixtures/recorded/formats/2"}
+	store := history.Store{Dir: "../../fixtures/recorded/formats/2"}
 	waves, err := store.Waves()
 	if err != nil {
 		t.Fatal(err)
 	}
 	id := mm2.ParseFlowID(waves[0].Flow)
-	r := &route{Request: &Request{}, history: NewHistory(store, waves, id)}
+	r := &route{Request: &Request{}, history: history.New(store, waves, id)}
 	r.CompareCommand = func(flags ...string) string { return strings.Join(flags, " ") }
-	state := PairState{Clusters: map[string]ClusterState{id.Source: {IsRead: true}, id.Target: {IsRead: true}}}
+	state := history.PairState{Clusters: map[string]history.ClusterState{id.Source: {IsRead: true}, id.Target: {IsRead: true}}}
 	exportTask := func() Task {
 		tasks := r.history.RemainingTasks(state)
-		return r.withInstructions(slices.DeleteFunc(tasks, func(t Todo) bool { return t.Kind != TaskExportLost }), nil)[0]
+		return r.withInstructions(slices.DeleteFunc(tasks, func(t history.Task) bool { return t.Kind != history.TaskExportLost }), nil)[0]
 	}
 
-	state.Groups = []GroupStatus{{Group: "nightly", Flow: id.String(), Cluster: id.Target}}
+	state.Groups = []history.GroupStatus{{Group: "nightly", Flow: id.String(), Cluster: id.Target}}
 	if got := exportTask().Topics; !slices.Equal(got, []string{"invoices"}) {
 		t.Errorf("the topics of nightly are %v", got)
 	}
 	for _, g := range r.history.RecordedStatus() {
 		if g.Group != "nightly" {
-			g.State = ActiveOnBoth
+			g.State = history.ActiveOnBoth
 			state.Groups = append(state.Groups, g)
 		}
 	}
@@ -72,7 +42,7 @@ func TestExportCoversGroupsWhosePlaceIsInDoubt(t *testing.T) {
 }
 
 func TestExportCoversTopicsOutsideTheWave(t *testing.T) {
-	flags := ExportFlags("lost.jsonl", "a", "b", []TopicMove{{Topic: "orders", TargetTopic: "orders"}})
+	flags := ExportFlags("lost.jsonl", "a", "b", []history.TopicMove{{Topic: "orders", TargetTopic: "orders"}})
 	if got := strings.Join(flags, " "); !strings.HasSuffix(got, "lost.jsonl --topic * --topic orders") {
 		t.Error(got)
 	}
@@ -81,7 +51,7 @@ func TestExportCoversTopicsOutsideTheWave(t *testing.T) {
 func TestOnlyTheConnectorsOfALostWorkerAreStopped(t *testing.T) {
 	f := snapshot.Flow{Source: "b", Target: "a", Mode: mm2.ModeConnect, ConnectURL: "http://worker", WorkerVersion: "4.1.1", SourceConnector: "back"}
 	f.FileConfig = snapshot.KnownFact(snapshot.ConnectorConfigs{Enabled: true, Source: []snapshot.ConfigEntry{{Key: "topics", Value: "orders"}}})
-	if steps := stopFix(modelOf(f)).Steps; len(steps) != 1 || steps[0].Text != "stop the connector back" || MaySyncOffsets(modelOf(f)) {
+	if steps := stopFix(modelOf(f)).Steps; len(steps) != 1 || steps[0].Text != "stop the connector back" || history.MaySyncOffsets(modelOf(f)) {
 		t.Errorf("as saved from the worker: %+v", steps)
 	}
 	if f.File = "back.json"; len(stopFix(modelOf(f)).Steps) != 2 {
@@ -92,9 +62,9 @@ func TestOnlyTheConnectorsOfALostWorkerAreStopped(t *testing.T) {
 func TestOneFixAtATimeEditsGroupsExclude(t *testing.T) {
 	fix := finding.Fix{Steps: []finding.FixStep{{Text: "set groups.exclude"}}}
 	tasks := []Task{
-		{Kind: TaskIncludeGroups, From: "a", Fix: fix},
-		{Kind: TaskExcludeGroups, From: "a", Fix: fix},
-		{Kind: TaskIncludeGroups, From: "b", Fix: fix},
+		{Kind: history.TaskIncludeGroups, From: "a", Fix: fix},
+		{Kind: history.TaskExcludeGroups, From: "a", Fix: fix},
+		{Kind: history.TaskIncludeGroups, From: "b", Fix: fix},
 	}
 	deferSecondGroupsExcludeEdit(tasks)
 	for i, want := range []int{0, 1, 1} {

@@ -1,11 +1,7 @@
 package cutover
 
 import (
-	"cmp"
-	"fmt"
-	"os"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -17,27 +13,28 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
+	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
 var (
-	pending = Times{Checked: time.Unix(1000, 0)}
-	written = Times{Checked: pending.Checked, Written: time.Unix(1001, 0)}
+	pending = history.Times{Checked: time.Unix(1000, 0)}
+	written = history.Times{Checked: pending.Checked, Written: time.Unix(1001, 0)}
 )
 
 // waveOf returns a wave with one move of one group from a to b.
-func waveOf(name string, times Times, group string) *Wave {
-	m := &Move{From: plan.Cluster{Alias: "a"}, To: plan.Cluster{Alias: "b"}, Times: times, Groups: []GroupMove{{ID: group}}}
-	return &Wave{Command: "cutover", Name: name, Flow: "a->b", Selection: Selection{Groups: words(group)}, Moves: []*Move{m}}
+func waveOf(name string, times history.Times, group string) *history.Wave {
+	m := &history.Move{From: plan.Cluster{Alias: "a"}, To: plan.Cluster{Alias: "b"}, Times: times, Groups: []history.GroupMove{{ID: group}}}
+	return &history.Wave{Command: "cutover", Name: name, Flow: "a->b", Selection: history.Selection{Groups: words(group)}, Moves: []*history.Move{m}}
 }
 
 // runnerOf returns a runner of w from a to b that has no connections.
-func runnerOf(w *Wave, others ...*Wave) *runner {
+func runnerOf(w *history.Wave, others ...*history.Wave) *runner {
 	run := &Run{Name: w.Name}
-	run.Now, run.RunCommand = func() time.Time { return written.Written }, func(*Wave, ...string) string { return "" }
+	run.Now, run.RunCommand = func() time.Time { return written.Written }, func(*history.Wave, ...string) string { return "" }
 	r := &route{Request: &run.Request, wave: w, fromInfo: plan.Cluster{Alias: "a"}, toInfo: plan.Cluster{Alias: "b"}}
-	r.history = NewHistory(Store{}, append(others, w), r.direction())
+	r.history = history.New(history.Store{}, append(others, w), r.direction())
 	return &runner{Request: r.Request, Run: run, route: r}
 }
 
@@ -45,7 +42,7 @@ func isRefusal(err error) bool { return problem.KindOf(err) == problem.WriteRefu
 
 func TestRunMustAgreeWithItsWave(t *testing.T) {
 	for name, c := range map[string]struct {
-		times                Times
+		times                history.Times
 		wave, groups         string
 		isReverse, isRefused bool
 	}{
@@ -53,14 +50,14 @@ func TestRunMustAgreeWithItsWave(t *testing.T) {
 		"no selection":             {written, "w", "", false, false},
 		"other groups, written":    {written, "w", "audit", false, true},
 		"other groups, pending":    {pending, "w", "audit", false, true},
-		"other groups, given up":   {Times{GivenUp: pending.Checked}, "w", "audit", false, false},
+		"other groups, given up":   {history.Times{GivenUp: pending.Checked}, "w", "audit", false, false},
 		"name in another case":     {written, "W", "billing", false, true},
 		"failback after a move":    {written, "back", "", true, false},
 		"failback before any move": {pending, "back", "", true, true},
 	} {
 		run := Run{Name: c.wave}
 		run.Selection.Groups, run.Planning.Reverse = words(c.groups), c.isReverse
-		if _, err := run.findWave([]*Wave{waveOf("w", c.times, "billing")}); isRefusal(err) != c.isRefused {
+		if _, err := run.findWave([]*history.Wave{waveOf("w", c.times, "billing")}); isRefusal(err) != c.isRefused {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
@@ -80,7 +77,7 @@ func TestWaveTakesOnlyFreeGroupsOnItsSource(t *testing.T) {
 		"failback":                {isReverse: true, want: "moved"},
 		"failback, never moved":   {named: "free", isReverse: true},
 	} {
-		w := &Wave{Name: "w", Selection: Selection{Groups: words(c.named)}}
+		w := &history.Wave{Name: "w", Selection: history.Selection{Groups: words(c.named)}}
 		r := runnerOf(w, waveOf("first", written, "moved"), waveOf("second", pending, "moving"))
 		if r.Planning.SourceLost, r.Planning.Reverse = c.isLost, c.isReverse; c.isReverse {
 			r.fromInfo, r.toInfo = r.toInfo, r.fromInfo
@@ -221,22 +218,5 @@ func TestLoweredOffsetIsNotAlwaysWrittenAgain(t *testing.T) {
 		if r.rewriteLowered(t.Context(), &plan.Plan{}, v, nil) {
 			t.Error(name)
 		}
-	}
-}
-
-func TestStoreRefusesFilesThatDoNotBelongTogether(t *testing.T) {
-	s, w, p := Store{Dir: t.TempDir()}, waveOf("w", written, "billing"), &plan.Plan{SchemaVersion: plan.SchemaVersion, Command: "translate"}
-	p.SetDigest()
-	must(t, cmp.Or(s.Save(w), s.SavePlan(w, p)))
-	if _, err := s.readPlan(w, 1); !strings.Contains(fmt.Sprint(err), "not the plan that was applied") {
-		t.Error(err)
-	}
-	must(t, os.Rename(s.WavePath("w"), s.WavePath("copy")))
-	if _, err := s.Read("copy"); err == nil {
-		t.Error("a renamed wave was read")
-	}
-	must(t, os.Remove(s.WavePath("copy")))
-	if _, err := s.Waves(); err == nil {
-		t.Error("a plan without its wave went unnoticed")
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/flow/loops"
+	"github.com/mm2doctor/mm2doctor/translate/history"
 )
 
 // knownLoop returns the loop that readPair has seen.
@@ -74,9 +75,9 @@ func (s *Status) addLoops(ctx context.Context, r *route) {
 		switch f.Severity {
 		case finding.Error:
 			loop := r.knownLoop()
-			t := Task{Kind: TaskEndLoop, From: r.fromInfo.Alias, To: r.toInfo.Alias, Topics: loop.Topics, Fix: fix}
+			t := Task{Kind: history.TaskEndLoop, From: r.fromInfo.Alias, To: r.toInfo.Alias, Topics: loop.Topics, Fix: fix}
 			if loop.Exists() && loop.Halted != nil {
-				t.Kind, t.From, t.To = TaskPreventLoop, loop.Halted.Source, loop.Halted.Target
+				t.Kind, t.From, t.To = history.TaskPreventLoop, loop.Halted.Source, loop.Halted.Target
 			}
 			s.Tasks = append(s.Tasks, t)
 		case finding.Warning:
@@ -87,5 +88,5 @@ func (s *Status) addLoops(ctx context.Context, r *route) {
 
 // HasLoop reports whether records are replicated in a loop, or would be if a flow were resumed.
 func (s *Status) HasLoop() bool {
-	return slices.ContainsFunc(s.Tasks, func(t Task) bool { return t.Kind == TaskEndLoop || t.Kind == TaskPreventLoop })
+	return slices.ContainsFunc(s.Tasks, func(t Task) bool { return t.Kind == history.TaskEndLoop || t.Kind == history.TaskPreventLoop })
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/saved"
+	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/planner"
 )
@@ -114,7 +115,7 @@ func (r *route) checkFailover(ctx context.Context, x *Readiness, v *sourceView) 
 	// The source may be alive, so nobody must stop MirrorMaker 2 now.
 	obstacles = append(obstacles, r.StandIn.report(x)...)
 	isOverwrite := func(o Obstacle) bool { return o.ID == codes.WillBeOverwritten.String() }
-	if slices.ContainsFunc(obstacles, isOverwrite) || MaySyncOffsets(f) {
+	if slices.ContainsFunc(obstacles, isOverwrite) || history.MaySyncOffsets(f) {
 		x.Notes = append(x.Notes, fmt.Sprintf("In a real failover, you may have to stop the flow %s first, "+
 			"because MirrorMaker 2 could overwrite the planned offsets with higher checkpoints (%s). Do not "+
 			"stop the flow for this dry run.", r.direction(), codes.WillBeOverwritten))
@@ -125,7 +126,7 @@ func (r *route) checkFailover(ctx context.Context, x *Readiness, v *sourceView) 
 // resumingFlowNotes warns of a flow that a failover has left behind, and that is not seen to be stopped. A Connect worker
 // keeps its connectors in its config topic, and starts them unasked. f may be nil.
 func resumingFlowNotes(f *flow.Flow) []string {
-	if f == nil || !f.RunsOnConnect() || IsHalted(f) {
+	if f == nil || !f.RunsOnConnect() || history.IsHalted(f) {
 		return nil
 	}
 	return []string{fmt.Sprintf("%s is not seen to be stopped. It resumes by itself when %q and its worker are back, and then "+
@@ -142,7 +143,7 @@ func (r *route) resumingFlowNotesOfHistory(seen sightings) []string {
 	lost := r.history.Written[n-1].From.Alias
 	f := r.pair.flows[lost]
 	if f != nil && f.RunsOnConnect() && seen[lost].isRead() {
-		if state, _ := activity.Liveness(f); state == activity.LivenessRunning && !IsHalted(f) {
+		if state, _ := activity.Liveness(f); state == activity.LivenessRunning && !history.IsHalted(f) {
 			return []string{fmt.Sprintf("%s runs again after the failover. It appends old records after new ones on %q, "+
 				"and groups that had consumed them get them twice.", f.Name(), f.Target)}
 		}

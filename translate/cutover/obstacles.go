@@ -14,6 +14,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
@@ -39,8 +40,8 @@ type Obstacle struct {
 }
 
 // Record returns the obstacle as a wave's file keeps it.
-func (o Obstacle) Record() RecordedObstacle {
-	return RecordedObstacle{
+func (o Obstacle) Record() history.Obstacle {
+	return history.Obstacle{
 		ID:             o.ID,
 		Title:          o.Title,
 		Cause:          o.Cause,
@@ -54,7 +55,7 @@ func (o Obstacle) Record() RecordedObstacle {
 	}
 }
 
-func recorded(obstacles []Obstacle) (records []RecordedObstacle) {
+func recorded(obstacles []Obstacle) (records []history.Obstacle) {
 	for _, o := range obstacles {
 		records = append(records, o.Record())
 	}
@@ -88,7 +89,7 @@ var namedObstacles = []string{SharedTopics, UnreplicatedTopics, MissingTopics, L
 const formerObstacle = "no-committed-offset"
 
 // statements are what the operator says with --accept about things that cannot be observed, as the report records them.
-var statements = []RecordedObstacle{
+var statements = []history.Obstacle{
 	{ID: AcceptStartAtEnd, Title: "Partitions without a commit start at the end", Cause: "the operator chose so", IsAcceptable: true},
 	{ID: AcceptKeepOffsets, Title: "The groups have consumed up to their offsets on the target", Cause: "the operator said so", IsAcceptable: true},
 	{ID: plan.AcceptOriginsDeleted, Title: "Records that the source has deleted need no proof", Cause: "the operator chose so", IsAcceptable: true},
@@ -296,7 +297,7 @@ func (r *route) withOverwriteFix(ctx context.Context, obstacles []Obstacle) []Ob
 
 // sharedTopicsObstacle returns an obstacle if groups outside the wave consume its topics. shared lists those groups and
 // topics.
-func sharedTopicsObstacle(shared Set, x *Readiness, hasMoved bool) []Obstacle {
+func sharedTopicsObstacle(shared history.Set, x *Readiness, hasMoved bool) []Obstacle {
 	if len(shared.Groups) == 0 {
 		return nil
 	}
@@ -326,9 +327,9 @@ func sharedTopicsObstacle(shared Set, x *Readiness, hasMoved bool) []Obstacle {
 
 // unreplicatedTopicsObstacle names the topics that have no target topic, unless another obstacle already does.
 func unreplicatedTopicsObstacle(topics []string, p *plan.Plan, others []Obstacle) []Obstacle {
-	moved, _ := TopicNames(topicMoves(p))
+	moved, _ := history.TopicNames(topicMoves(p))
 	for _, row := range p.Rows() {
-		if row.SourceCommit != nil && (TopicMove{Topic: row.Topic, TargetTopic: row.TargetTopic}).IsFromReplica() {
+		if row.SourceCommit != nil && (history.TopicMove{Topic: row.Topic, TargetTopic: row.TargetTopic}).IsFromReplica() {
 			moved = append(moved, row.Topic) // its records came from the target
 		}
 	}
@@ -411,11 +412,11 @@ func lostOffsetsObstacle(saved *statefile.State, savedPath string, p *plan.Plan)
 }
 
 // topicMoves returns the plan's topics that have a target topic.
-func topicMoves(p *plan.Plan) []TopicMove {
-	out := []TopicMove{}
+func topicMoves(p *plan.Plan) []history.TopicMove {
+	out := []history.TopicMove{}
 	for _, e := range p.LogEnds { // sorted by topic
 		if len(out) == 0 || out[len(out)-1].Topic != e.From.Topic {
-			out = append(out, TopicMove{Topic: e.From.Topic, TargetTopic: e.To.Topic})
+			out = append(out, history.TopicMove{Topic: e.From.Topic, TargetTopic: e.To.Topic})
 		}
 	}
 	return out

@@ -9,12 +9,13 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/planner"
 )
 
 // pair is what the flows between a route's clusters show: whether each is the other's standby, and where groups live.
 type pair struct {
-	flows    FlowsBySource
+	flows    history.FlowsBySource
 	isTwoWay bool
 	// showsHomes is set if the groups were read. Otherwise a group that no wave has moved is taken for one of the source.
 	showsHomes bool

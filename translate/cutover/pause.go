@@ -11,6 +11,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
@@ -41,13 +42,13 @@ func (r *runner) awaitQuietAndWrite(ctx, waiting context.Context) error {
 // addTopics adds the topics that the groups have begun to consume since the readiness check, as with a pattern
 // subscription. If it adds any, the quiet period must start again, because their producers have not been watched.
 func (r *runner) addTopics(p *plan.Plan) (hasAdded bool) {
-	known, _ := TopicNames(r.move.Topics)
+	known, _ := history.TopicNames(r.move.Topics)
 	for _, t := range r.withRoles(topicMoves(p)) {
 		if !sortedContains(known, t.Topic) {
 			r.move.Topics, hasAdded = append(r.move.Topics, t), true
 		}
 	}
-	SortTopics(r.move.Topics)
+	history.SortTopics(r.move.Topics)
 	return hasAdded
 }
 
@@ -61,7 +62,7 @@ func (r *runner) newActivityHistory() *activityHistory {
 func (r *runner) observe(ctx context.Context, h *activityHistory) (isStill bool, _ error) {
 	o, groups := &observation{time: r.Now()}, r.move.GroupIDs()
 	previous := cmp.Or(h.last, o).time
-	_, to := TopicNames(r.move.Topics)
+	_, to := history.TopicNames(r.move.Topics)
 	from, err := r.watchedTopics(ctx)
 	if err != nil {
 		return false, err
@@ -75,7 +76,7 @@ func (r *runner) observe(ctx context.Context, h *activityHistory) (isStill bool,
 	}
 	h.liveOnSource, h.liveOnTarget = map[string]bool{}, map[string]bool{}
 	for _, topic := range from {
-		h.liveOnSource[topic] = r.roleOf(topic) != ProducersMove
+		h.liveOnSource[topic] = r.roleOf(topic) != history.ProducersMove
 	}
 	for _, t := range r.move.Topics {
 		h.liveOnTarget[t.TargetTopic] = h.liveOnSource[t.Topic]
@@ -103,11 +104,11 @@ func (r *route) observeSource(ctx context.Context, groups, topics []string, prev
 // previous move that now exist on the source: producers may have begun to write to one that did not exist at the
 // readiness check, or had no target topic.
 func (r *runner) watchedTopics(ctx context.Context) ([]string, error) {
-	topics, _ := TopicNames(r.move.Topics)
+	topics, _ := history.TopicNames(r.move.Topics)
 	if r.previous == nil || r.isSourceLost() || r.move.IsProducersOnly() {
 		return topics, nil
 	}
-	earlier, _ := TopicNames(r.previous.Topics)
+	earlier, _ := history.TopicNames(r.previous.Topics)
 	if earlier = slices.DeleteFunc(earlier, func(t string) bool { return sortedContains(topics, t) }); len(earlier) == 0 {
 		return topics, nil
 	}
@@ -201,7 +202,7 @@ func (r *runner) newCandidatePlan(ctx context.Context) (*candidatePlan, error) {
 	if err := r.requireReturnFlow(ctx, topics); err != nil {
 		return nil, err
 	}
-	if c.plan, err = r.plan(ctx, Set{Groups: r.move.GroupIDs(), Topics: topics}, true); err != nil {
+	if c.plan, err = r.plan(ctx, history.Set{Groups: r.move.GroupIDs(), Topics: topics}, true); err != nil {
 		return nil, err
 	}
 	if c.plan.HasConnectionErrors() {
@@ -220,7 +221,7 @@ func (r *runner) setAwaitedLag(c *candidatePlan) {
 func (r *runner) stopOnObstacles(obstacles []Obstacle, notes []string) error {
 	x := r.newReadiness()
 	x.Groups, x.Notes = r.move.GroupIDs(), notes
-	x.Topics, _ = TopicNames(r.move.Topics)
+	x.Topics, _ = history.TopicNames(r.move.Topics)
 	x.setVerdict(obstacles, r.acceptedIDs())
 	r.move.Accept(recorded(x.Accepted)...)
 	r.move.AddUnavoidable(recorded(x.Unavoidable)...)

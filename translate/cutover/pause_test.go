@@ -13,6 +13,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/translate/history"
 )
 
 func (m *testMove) expectAfter(when string, change func(*testMove), want string) {
@@ -55,7 +56,7 @@ func TestFailedReadRestartsTheQuietPeriod(t *testing.T) {
 
 func TestPlanWithAFailedReadIsNoCandidate(t *testing.T) {
 	m, w := newTestMove(t), waveOf("w", pending, "billing")
-	r, err := newRunner(t.Context(), &m.Run, w, []*Wave{w})
+	r, err := newRunner(t.Context(), &m.Run, w, []*history.Wave{w})
 	must(t, err)
 	m.brokers["b"].Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.ListOffsets}, Err: kerr.UnknownServerError, Count: -1})
 	if c, err := r.newCandidatePlan(t.Context()); c != nil || problem.KindOf(err) != problem.Incomplete {
@@ -103,7 +104,7 @@ func TestProducersFollowOnlyGroupsThatReadTheirTopic(t *testing.T) {
 	m.expect("written after 15s, at 5")
 	_, err := kadm.NewClient(m.b).DeleteOffsets(t.Context(), "billing", kadm.TopicsSet{"orders": {0: {}}})
 	must(t, err)
-	m.Name, m.IsConsumersOnly, m.Selection = "producers", false, Selection{Topics: words("orders")}
+	m.Name, m.IsConsumersOnly, m.Selection = "producers", false, history.Selection{Topics: words("orders")}
 	m.expect("blocked shared-topics, at 5")
 	m.commit(m.b, "billing", "orders", 0)
 	m.expect("written after 15s, at 5")

@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
+	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
@@ -70,7 +71,7 @@ func (s sightings) other(alias string) *sighting {
 }
 
 // place compares where a group runs, and its offsets, with its history.
-func (s sightings) place(h *History, group string) residence.Placement {
+func (s sightings) place(h *history.History, group string) residence.Placement {
 	location := h.Location(group)
 	here, there := s[location], s.other(location)
 	expected, other := here.of(group), there.of(group)
@@ -102,7 +103,7 @@ func (r *route) idleGroupsOn(alias string, here *sighting) (idle []string) {
 
 // compareWithArrival compares a group's offsets with those that its move has written. It lacks offsets if one is lower or
 // gone, or if it has none in a producers' topic that was created after the move.
-func (s *sighting) compareWithArrival(h *History, e Entry, group string) (advancedBy []committer.Author, lacksOffsets bool) {
+func (s *sighting) compareWithArrival(h *history.History, e history.Entry, group string) (advancedBy []committer.Author, lacksOffsets bool) {
 	if !s.isRead() {
 		return nil, false
 	}
@@ -125,7 +126,7 @@ func (s *sighting) compareWithArrival(h *History, e Entry, group string) (advanc
 
 // authorsSinceDeparture says who has committed for a group on the cluster that it left. After a failover, nobody knows
 // the offsets at which the group left.
-func (s *sighting) authorsSinceDeparture(h *History, e Entry, group string) (authors []committer.Author) {
+func (s *sighting) authorsSinceDeparture(h *history.History, e history.Entry, group string) (authors []committer.Author) {
 	live := s.groups[group]
 	if noticed := e.Group(group).NoticedOffsetSum; noticed > 0 {
 		if offsetSum(live) <= noticed {

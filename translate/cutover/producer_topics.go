@@ -12,6 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
@@ -76,7 +77,7 @@ func (r *route) missingTopicsObstacle(ctx context.Context, p *plan.Plan) []Obsta
 }
 
 // Subscription lists the topics that some groups must consume on the target.
-type Subscription = Set
+type Subscription = history.Set
 
 // topicsToRead returns, by group, the topics that it must consume on the target.
 func topicsToRead(p *plan.Plan) map[string][]string {
@@ -112,14 +113,9 @@ func subscriptionsOf(groups []string, topicsOf func(group string) []string) (out
 	return out
 }
 
-// RenamesTopics reports whether consumers need other topic names after the plan than before.
-func RenamesTopics(topics []TopicMove) bool {
-	return slices.ContainsFunc(topics, func(t TopicMove) bool { return t.Topic != t.TargetTopic })
-}
-
 // Subscriptions returns what the move's groups must consume on the target, or nil if all topics keep their names.
-func Subscriptions(m *Move) []Subscription {
-	if !RenamesTopics(m.Topics) && len(m.Topics) > 0 {
+func Subscriptions(m *history.Move) []Subscription {
+	if !history.RenamesTopics(m.Topics) && len(m.Topics) > 0 {
 		return nil
 	}
 	return subscriptionsOf(m.GroupIDs(), func(id string) []string {

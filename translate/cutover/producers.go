@@ -7,33 +7,24 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
 // Consumers and producers move separately. This file decides whose producers a move stops, and what it then waits for.
 
-// ProducerRole says what a move does with the producers of one of its source topics.
-type ProducerRole string
-
-const (
-	ProducersMove      ProducerRole = ""          // they are stopped, and start again on the target
-	ProducersStay      ProducerRole = "stay"      // they keep running on the source
-	ProducersOnTarget  ProducerRole = "on-target" // MirrorMaker 2 writes the topic, with records of the target
-	ProducersElsewhere ProducerRole = "elsewhere" // MirrorMaker 2 writes it, with its own records or those of a third cluster
-)
-
-func (r *route) roleOf(topic string) ProducerRole {
+func (r *route) roleOf(topic string) history.ProducerRole {
 	switch {
 	case r.isSourceLost():
-		return ProducersMove
+		return history.ProducersMove
 	case r.isFilledFromTarget(topic):
-		return ProducersOnTarget
+		return history.ProducersOnTarget
 	case r.isFilledFromElsewhere(topic):
-		return ProducersElsewhere
+		return history.ProducersElsewhere
 	case r.wave.IsConsumersOnly && !sortedContains(r.outputs, topic):
-		return ProducersStay
+		return history.ProducersStay
 	}
-	return ProducersMove
+	return history.ProducersMove
 }
 
 func (r *route) isFilledFromTarget(topic string) bool {
@@ -64,7 +55,7 @@ func (r *route) isFilledFromElsewhere(topic string) bool {
 
 // movingTopics returns those of the source topics whose producers move.
 func (r *route) movingTopics(topics []string) []string {
-	return slices.DeleteFunc(slices.Clone(topics), func(topic string) bool { return r.roleOf(topic) != ProducersMove })
+	return slices.DeleteFunc(slices.Clone(topics), func(topic string) bool { return r.roleOf(topic) != history.ProducersMove })
 }
 
 // outgoingTopics returns those of the source topics that must be replicated to the target, and have not come from there.
@@ -72,16 +63,11 @@ func (r *route) outgoingTopics(topics []string) []string {
 	return slices.DeleteFunc(slices.Clone(topics), r.isFilledFromTarget)
 }
 
-func (r *route) withRoles(topics []TopicMove) []TopicMove {
+func (r *route) withRoles(topics []history.TopicMove) []history.TopicMove {
 	for i := range topics {
 		topics[i].Producers = r.roleOf(topics[i].Topic)
 	}
 	return topics
-}
-
-// PausedTopics returns the topics that stand still during their move.
-func PausedTopics(topics []TopicMove) []TopicMove {
-	return slices.DeleteFunc(slices.Clone(topics), func(t TopicMove) bool { return t.Producers != ProducersMove })
 }
 
 // outputsOf returns the topics that the groups themselves write: in their transactions, as Kafka Streams applications,
@@ -90,7 +76,7 @@ func (r *route) outputsOf(groups []string, v *sourceView) (topics []string) {
 	if sel := r.wave.Selection; len(sel.Groups) > 0 {
 		topics, _ = namesMatching("--topic", sel.Topics, v.topics, "") // the selection reports a pattern without a match
 	}
-	isSeen := map[*Move]bool{}
+	isSeen := map[*history.Move]bool{}
 	for _, id := range groups {
 		topics = append(topics, v.outputs[id]...)
 		topics = append(topics, v.changelogsOf(id)...)
@@ -100,7 +86,7 @@ func (r *route) outputsOf(groups []string, v *sourceView) (topics []string) {
 			}
 		}
 		if last, hasMoved := r.history.LastArrival(id); hasMoved && last.IsConsumersOnly && last.Wave == r.wave && !isSeen[last.Move] {
-			brought, _ := TopicNames(PausedTopics(last.Topics))
+			brought, _ := history.TopicNames(history.PausedTopics(last.Topics))
 			topics, isSeen[last.Move] = append(topics, brought...), true
 		}
 	}
@@ -119,7 +105,7 @@ func (r *route) limitLagToCommits(p *plan.Plan) {
 	}
 	for i := range p.LogEnds {
 		e := &p.LogEnds[i]
-		if role := r.roleOf(e.From.Topic); role == ProducersStay || role == ProducersElsewhere {
+		if role := r.roleOf(e.From.Topic); role == history.ProducersStay || role == history.ProducersElsewhere {
 			e.Unreplicated, e.IsKnown = consumedLag(*e, rows[e.From])
 		}
 	}
@@ -142,61 +128,6 @@ func consumedLag(e plan.LogEnd, rows []*plan.Row) (records int64, isKnown bool) 
 		records = min(records, e.Unreplicated)
 	}
 	return records, isKnown
-}
-
-// ProducerLocation is where the history has the producers of a topic.
-type ProducerLocation struct {
-	Cluster string
-	// Readers are the groups that have moved without these producers.
-	Readers []string
-}
-
-// ProducersOf returns where the producers of a topic run. It is zero if no move has recorded that.
-func (h *History) ProducersOf(topic string) ProducerLocation { return h.producers[topic] }
-
-// addProducers takes the written moves in their order.
-func (h *History) addProducers(e Entry) {
-	if e.IsRolledBack() {
-		return
-	}
-	for _, t := range e.Topics {
-		name := t.producersTopic()
-		switch {
-		case t.Producers == ProducersMove:
-			h.producers[name] = ProducerLocation{Cluster: e.To.Alias}
-		case t.Producers == ProducersStay && h.producers[name].Cluster == "":
-			h.producers[name] = ProducerLocation{Cluster: e.From.Alias}
-		}
-	}
-	for _, g := range e.Groups { // a topic without records, or of a lost cluster, may be missing from e.Topics
-		for _, name := range g.Topics {
-			if place, isKnown := h.producers[name]; isKnown && e.IsConsumersOnly {
-				h.producers[name] = ProducerLocation{Cluster: place.Cluster, Readers: append(place.Readers, g.ID)}
-			} else if isKnown {
-				h.producers[name] = ProducerLocation{Cluster: e.To.Alias}
-			}
-		}
-	}
-}
-
-// ProducersLeftOn returns the topics whose producers are still on a cluster, and the groups that have gone ahead of them.
-func (h *History) ProducersLeftOn(alias string) (left Set) {
-	for topic := range h.producers {
-		if ahead := h.GroupsAheadOf(alias, topic); len(ahead) > 0 {
-			left.Groups, left.Topics = append(left.Groups, ahead...), append(left.Topics, topic)
-		}
-	}
-	return Set{Groups: sortedSet(left.Groups), Topics: sortedSet(left.Topics)}
-}
-
-// GroupsAheadOf returns the groups that have left the producers of the topics behind on a cluster.
-func (h *History) GroupsAheadOf(alias string, topics ...string) (groups []string) {
-	for _, topic := range topics {
-		if place := h.producers[topic]; place.Cluster == alias {
-			groups = append(groups, place.Readers...)
-		}
-	}
-	return slices.DeleteFunc(sortedSet(groups), func(id string) bool { return h.Location(id) == alias })
 }
 
 // followingTopics returns the topics whose producers follow their consumers with this wave. On a two-way pair they can
@@ -227,7 +158,7 @@ func (r *route) unsubscribedObstacle(ctx context.Context, topics []string) ([]Ob
 	if err != nil {
 		return nil, err
 	}
-	var deaf Set
+	var deaf history.Set
 	for _, topic := range topics {
 		for _, id := range r.history.GroupsAheadOf(r.fromInfo.Alias, topic) {
 			reads := live[id].SubscribedTopics

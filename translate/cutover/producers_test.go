@@ -7,6 +7,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/saved"
 	"github.com/mm2doctor/mm2doctor/translate/exactness"
+	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
@@ -40,7 +41,7 @@ func TestOnlyOwnOutputMovesWithConsumers(t *testing.T) {
 	}
 	v.addChangelogs()
 	v.addOutputs([]saved.Pipeline{{Group: "app", Outputs: words("totals"), IsCertain: true}, {Group: "app", Outputs: words("guessed")}})
-	r := &route{wave: &Wave{IsConsumersOnly: true}, history: NewHistory(Store{}, nil, mm2.FlowID{})}
+	r := &route{wave: &history.Wave{IsConsumersOnly: true}, history: history.New(history.Store{}, nil, mm2.FlowID{})}
 	r.outputs = r.outputsOf(words("app"), v)
 	if got := r.movingTopics(v.topics); !slices.Equal(got, words("app-by-key-repartition app-sums-changelog totals")) {
 		t.Error(got)

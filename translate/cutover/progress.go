@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
+	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
@@ -57,7 +58,7 @@ func isTakenOver(x apply.PartitionVerification) bool {
 // recordProgress decides which of the groups that have been seen on the target have resumed.
 func (r *runner) recordProgress(ctx context.Context, v *apply.Verification, w *progressWatch) error {
 	var topics []string
-	joined := map[*GroupMove]apply.GroupVerification{}
+	joined := map[*history.GroupMove]apply.GroupVerification{}
 	for _, seen := range v.Groups {
 		if moved := r.move.Group(seen.Group); moved != nil && moved.HasRun() && r.lacksProgress(moved) {
 			joined[moved], topics = seen, append(topics, moved.MissingTopics...)
@@ -86,7 +87,7 @@ func (r *runner) recordProgress(ctx context.Context, v *apply.Verification, w *p
 			left, w.hasLeft[g.ID] = append(left, g.ID), true
 		}
 	}
-	r.recordIncident(LeftWithoutProgress, left, "")
+	r.recordIncident(history.LeftWithoutProgress, left, "")
 	return nil
 }
 
@@ -156,7 +157,7 @@ func (f *firstRecord) mayExist(ctx context.Context, c *cluster, tp kafka.TopicPa
 }
 
 // progressNotes names the groups that an unfinished move has seen join, but not resume.
-func progressNotes(h *History) (notes []string) {
+func progressNotes(h *history.History) (notes []string) {
 	for _, w := range h.Waves {
 		var standing []string
 		m := w.LastMove()

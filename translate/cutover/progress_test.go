@@ -9,6 +9,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
+	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
@@ -45,8 +46,8 @@ func TestAGroupResumesByProgress(t *testing.T) {
 		"has nothing that it reads":  {10, []poll{{"m", 10, held}}, "resumed at 1 without records, left []"},
 		"has nothing, and crashes":   {10, []poll{{"m", 10, held}, {"", 10, held}}, "waits for progress, left [billing]"},
 	} {
-		move := &Move{Groups: []GroupMove{{ID: "billing", LastActive: m.now}}}
-		way := &route{Request: &m.Request, to: target, wave: &Wave{Moves: []*Move{move}}, history: NewHistory(m.Store, nil, mm2.FlowID{})}
+		move := &history.Move{Groups: []history.GroupMove{{ID: "billing", LastActive: m.now}}}
+		way := &route{Request: &m.Request, to: target, wave: &history.Wave{Moves: []*history.Move{move}}, history: history.New(m.Store, nil, mm2.FlowID{})}
 		m.Report = func(Event) {}
 		r, watch := &runner{Request: &m.Request, Run: &m.Run, route: way, move: move}, newProgressWatch(target, &plan.Plan{})
 		watch.mayBeRaised["billing"] = true
@@ -65,7 +66,7 @@ func TestAGroupResumesByProgress(t *testing.T) {
 		} else if move.Groups[0].HadNoRecords {
 			got += " without records"
 		}
-		if got += fmt.Sprint(", left ", move.NamesIn(LeftWithoutProgress)); got != c.want {
+		if got += fmt.Sprint(", left ", move.NamesIn(history.LeftWithoutProgress)); got != c.want {
 			t.Errorf("%s: %s; want %s", name, got, c.want)
 		}
 	}

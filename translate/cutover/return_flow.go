@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/operations"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -58,9 +59,9 @@ func (r *route) checkReturnFlow(ctx context.Context, topics []string) (_ []Obsta
 //
 // In a topic with the same name on both clusters, the records above the log end offsets recorded at that move are new.
 // A topic that MirrorMaker 2 renamed holds only replicated records, and is left out.
-func returnFlowQuery(previous *Arrival, ends map[string][]int64) (q operations.ReturnFlowQuery, hasNewRecords bool) {
+func returnFlowQuery(previous *history.Arrival, ends map[string][]int64) (q operations.ReturnFlowQuery, hasNewRecords bool) {
 	q = operations.ReturnFlowQuery{From: previous.To, To: previous.From, StartOffsets: map[kafka.TopicPartition]int64{}}
-	replicas := map[string]TopicMove{}
+	replicas := map[string]history.TopicMove{}
 	for _, t := range previous.Topics {
 		if !t.IsFromReplica() {
 			replicas[t.TargetTopic] = t
@@ -90,7 +91,7 @@ func (r *route) topicsGrownSinceMove(ctx context.Context) ([]string, error) {
 	var names []string
 	recorded := map[string][]int64{}
 	for _, t := range r.previous.Topics {
-		if t.Topic == t.TargetTopic && t.SourceEnds != nil && t.Producers == ProducersMove {
+		if t.Topic == t.TargetTopic && t.SourceEnds != nil && t.Producers == history.ProducersMove {
 			names, recorded[t.Topic] = append(names, t.Topic), t.SourceEnds
 		}
 	}

@@ -16,6 +16,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/fetch"
+	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/operations"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/planner"
@@ -25,8 +26,8 @@ import (
 // Request describes a move to check or to run.
 type Request struct {
 	Session   *session.Session // opened without filters for groups, topics or flows that would hide the wave's
-	Store     Store
-	Selection Selection
+	Store     history.Store
+	Selection history.Selection
 	Accept    []string // IDs of obstacles
 	// AddedTopics are named with --topic on a way back: topics that the groups have written since they came.
 	AddedTopics []string
@@ -44,7 +45,7 @@ type Request struct {
 	StandIn *StandInTrial
 
 	// These return command lines of cutover run, compare and diagnose for the same clusters.
-	RunCommand      func(wave *Wave, flags ...string) string
+	RunCommand      func(wave *history.Wave, flags ...string) string
 	CompareCommand  func(flags ...string) string
 	DiagnoseCommand func(flags ...string) string
 
@@ -59,17 +60,17 @@ func (q *Request) isSourceLost() bool { return q.Planning.SourceLost }
 // lost.
 type route struct {
 	*Request
-	wave     *Wave   // has no name for a check
-	waves    []*Wave // all in the directory
-	history  *History
+	wave     *history.Wave   // has no name for a check
+	waves    []*history.Wave // all in the directory
+	history  *history.History
 	pair     pair
-	previous *Arrival // how the groups came to the source; nil if no move has brought them there
+	previous *history.Arrival // how the groups came to the source; nil if no move has brought them there
 
 	// ownGroups are the groups that a wave which has moved before is to move now. movesAgain is set if an earlier move
 	// should have put them on the target already.
 	ownGroups    []string
 	movesAgain   bool
-	accepted     []RecordedObstacle  // by earlier runs of the move
+	accepted     []history.Obstacle  // by earlier runs of the move
 	sourceTopics map[string][]string // by group: the topics in which it has committed, or to which it subscribes
 	outputs      []string            // the topics that the groups themselves write, sorted
 	takesAll     bool                // see Move.TakesAll
@@ -81,7 +82,7 @@ type route struct {
 }
 
 // newRoute connects to the clusters of the wave's next move, or of its unfinished one. It sets the flow of a new wave.
-func newRoute(ctx context.Context, q *Request, w *Wave, waves []*Wave) (*route, error) {
+func newRoute(ctx context.Context, q *Request, w *history.Wave, waves []*history.Wave) (*route, error) {
 	if !q.Session.IsLive() {
 		return nil, problem.Usagef("cutover observes live clusters, but the input is a snapshot; pass the configuration of MirrorMaker 2")
 	}
@@ -98,7 +99,7 @@ func newRoute(ctx context.Context, q *Request, w *Wave, waves []*Wave) (*route, 
 		w.Flow = id.String()
 	}
 	direction := mm2.ParseFlowID(w.Flow)
-	r.history = NewHistory(q.Store, waves, direction)
+	r.history = history.New(q.Store, waves, direction)
 	if q.Planning.Reverse {
 		direction = direction.Reversed()
 	}
@@ -124,7 +125,7 @@ func (r *route) selectFlow(ctx context.Context) (mm2.FlowID, error) {
 	}
 	if n := len(r.waves); n > 0 {
 		// The history knows this direction, even if its flow has been removed since, or never existed.
-		home := NewHistory(r.Store, r.waves, mm2.ParseFlowID(r.waves[n-1].Flow)).Home
+		home := history.New(r.Store, r.waves, mm2.ParseFlowID(r.waves[n-1].Flow)).Home
 		o.Flow = cmp.Or(o.Flow, home.String())
 		if id := mm2.ParseFlowID(normalizedFlow(o.Flow)); id == home || id == home.Reversed() {
 			if err := s.IncludeFormerFlow(ctx, id); err != nil {
@@ -188,7 +189,7 @@ func (r *route) checkClusterIDs() error {
 func (r *route) freeName(prefix string) string {
 	for n := 1; ; n++ {
 		name := fmt.Sprintf("%s-%d", prefix, n)
-		if !slices.ContainsFunc(r.waves, func(w *Wave) bool { return strings.EqualFold(w.Name, name) }) {
+		if !slices.ContainsFunc(r.waves, func(w *history.Wave) bool { return strings.EqualFold(w.Name, name) }) {
 			return name
 		}
 	}
@@ -239,7 +240,7 @@ func (r *route) planningOptions() operations.Options {
 }
 
 // plan translates the offsets of groups, and measures how far all topics are replicated. It writes nothing.
-func (r *route) plan(ctx context.Context, set Set, allOrNothing bool) (*plan.Plan, error) {
+func (r *route) plan(ctx context.Context, set history.Set, allOrNothing bool) (*plan.Plan, error) {
 	s := r.sessionFor(set.Groups)
 	defer s.Close()
 	s.Request.AllReplicatedTopics = true

@@ -15,6 +15,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
+	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/operations"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
@@ -62,18 +63,18 @@ const (
 
 // Event reports the progress of a move. Its pointers are valid only during the call of Run.Report.
 type Event struct {
-	Time      time.Time      `json:"time"`
-	Kind      EventKind      `json:"event"`
-	Waits     []Wait         `json:"waits,omitempty"`
-	Groups    []string       `json:"groups,omitempty"`
-	Readiness *Readiness     `json:"readiness,omitempty"`
-	Offsets   *Offsets       `json:"offsets,omitempty"`
-	Outcome   *apply.Outcome `json:"outcome,omitempty"`
-	Incident  *Incident      `json:"incident,omitempty"`
-	Tasks     []Task         `json:"tasks,omitempty"`
-	Wave      *Wave          `json:"-"`
+	Time      time.Time         `json:"time"`
+	Kind      EventKind         `json:"event"`
+	Waits     []Wait            `json:"waits,omitempty"`
+	Groups    []string          `json:"groups,omitempty"`
+	Readiness *Readiness        `json:"readiness,omitempty"`
+	Offsets   *history.Offsets  `json:"offsets,omitempty"`
+	Outcome   *apply.Outcome    `json:"outcome,omitempty"`
+	Incident  *history.Incident `json:"incident,omitempty"`
+	Tasks     []Task            `json:"tasks,omitempty"`
+	Wave      *history.Wave     `json:"-"`
 
-	Streams []StreamsApplication `json:"streams,omitempty"` // of EventQuiet
+	Streams []history.StreamsApplication `json:"streams,omitempty"` // of EventQuiet
 }
 
 // ErrNotReady and ErrUnknown end a run whose obstacles were reported in an EventBlocked.
@@ -87,7 +88,7 @@ type runner struct {
 	*Request // Run and route both embed this same Request; this field resolves the ambiguity
 	*Run
 	*route
-	move *Move
+	move *history.Move
 	// When this process last saved the wave, wrote the offsets, and saw a group resume. Unlike the recorded times, these
 	// have a monotonic reading.
 	savedAt, writtenAt, resumedAt time.Time
@@ -98,8 +99,8 @@ type runner struct {
 
 // Execute runs the remaining steps of the move. It returns the wave's current state even if there is an error. The wave
 // is nil in a dry run, and if no move has begun.
-func (run Run) Execute(ctx context.Context) (*Wave, error) {
-	if err := CheckName(run.Name); err != nil {
+func (run Run) Execute(ctx context.Context) (*history.Wave, error) {
+	if err := history.CheckName(run.Name); err != nil {
 		return nil, err
 	}
 	if !run.DryRun {
@@ -141,12 +142,12 @@ func (run Run) Execute(ctx context.Context) (*Wave, error) {
 }
 
 // giveUp ends a move that has not written its offsets. It needs no cluster.
-func (run *Run) giveUp(w *Wave) (*Wave, error) {
+func (run *Run) giveUp(w *history.Wave) (*history.Wave, error) {
 	if run.DryRun {
 		return nil, problem.Errorf(problem.WriteRefused, "wave %s has not set its offsets on %q; without "+
 			"--dry-run, this command abandons that move", w.Name, w.LastMove().To.Alias)
 	}
-	w.SchemaVersion, w.LastMove().Times.GivenUp = WaveFormat, run.Now().UTC()
+	w.SchemaVersion, w.LastMove().Times.GivenUp = history.WaveFormat, run.Now().UTC()
 	if err := run.Store.Save(w); err != nil {
 		return nil, problem.Errorf(problem.WriteRefused, "saving %s: %w; free some space", run.Store.WavePath(w.Name), err)
 	}
@@ -172,20 +173,20 @@ func explainDeadline(waiting context.Context, err error) error {
 
 // findWave returns the wave that the run names, or a new one. It returns an error if the run contradicts the wave, for
 // example if it selects other groups.
-func (run *Run) findWave(waves []*Wave) (*Wave, error) {
-	refuse := func(format string, args ...any) (*Wave, error) {
+func (run *Run) findWave(waves []*history.Wave) (*history.Wave, error) {
+	refuse := func(format string, args ...any) (*history.Wave, error) {
 		return nil, problem.Errorf(problem.WriteRefused, "%s; nothing was written", fmt.Sprintf(format, args...))
 	}
-	i := slices.IndexFunc(waves, func(w *Wave) bool { return strings.EqualFold(w.Name, run.Name) })
+	i := slices.IndexFunc(waves, func(w *history.Wave) bool { return strings.EqualFold(w.Name, run.Name) })
 	if i < 0 {
-		if run.Planning.Reverse && !slices.ContainsFunc(waves, (*Wave).HasWritten) {
+		if run.Planning.Reverse && !slices.ContainsFunc(waves, (*history.Wave).HasWritten) {
 			return refuse("--reverse moves groups back, but %s records no earlier move; name the directory of that "+
 				"move with --dir, or use translate --reverse", run.Store.Dir)
 		}
 		if len(run.Selection.Groups) > 0 {
 			run.AddedTopics = session.NamesWithoutWildcards(run.Selection.Topics)
 		}
-		return &Wave{Command: "cutover", Name: run.Name, Selection: run.Selection}, nil
+		return &history.Wave{Command: "cutover", Name: run.Name, Selection: run.Selection}, nil
 	}
 	w := waves[i]
 	switch isUnused := !w.HasWritten() && !w.LastMove().IsPending(); {
@@ -216,10 +217,10 @@ func (run *Run) findWave(waves []*Wave) (*Wave, error) {
 	return w, nil
 }
 
-func newRunner(ctx context.Context, run *Run, w *Wave, waves []*Wave) (*runner, error) {
+func newRunner(ctx context.Context, run *Run, w *history.Wave, waves []*history.Wave) (*runner, error) {
 	r := &runner{Request: &run.Request, Run: run}
 	if len(w.Moves) > 0 {
-		h := NewHistory(run.Store, waves, mm2.ParseFlowID(w.Flow))
+		h := history.New(run.Store, waves, mm2.ParseFlowID(w.Flow))
 		if last := w.LastMove(); last.IsReverse == run.Planning.Reverse && h.IsUnderWay(last) {
 			r.move = last
 		}
@@ -242,8 +243,8 @@ func newRunner(ctx context.Context, run *Run, w *Wave, waves []*Wave) (*runner, 
 	}
 	if r.move != nil {
 		r.accepted, r.sourceTopics = r.move.Accepted, map[string][]string{}
-		r.outputs, _ = TopicNames(PausedTopics(r.move.Topics))
-		r.previous = r.history.ArrivalBefore(r.fromInfo.Alias, Set{Groups: r.move.GroupIDs(), Topics: r.outputs})
+		r.outputs, _ = history.TopicNames(history.PausedTopics(r.move.Topics))
+		r.previous = r.history.ArrivalBefore(r.fromInfo.Alias, history.Set{Groups: r.move.GroupIDs(), Topics: r.outputs})
 		for _, g := range r.move.Groups {
 			r.sourceTopics[g.ID] = g.SourceTopics
 		}
@@ -292,7 +293,7 @@ func (r *runner) runSteps(ctx, waiting context.Context) error {
 	if r.DryRun {
 		return r.reportCurrentWaits(waiting)
 	}
-	r.move.Runs = append(r.move.Runs, Invocation{Operator: r.Operator, Time: r.Now().UTC(), Tool: r.Planning.Tool})
+	r.move.Runs = append(r.move.Runs, history.Invocation{Operator: r.Operator, Time: r.Now().UTC(), Tool: r.Planning.Tool})
 	for _, statement := range statements {
 		if r.isAccepted(statement.ID) {
 			r.move.Accept(statement)
@@ -349,7 +350,7 @@ func (r *runner) findNextMove(ctx context.Context) (isDone bool, _ error) {
 			return false, err
 		}
 		// A script that only asks for the report must not undo a rollback. It is told first.
-		if incident := r.move.AddIncident(ChangedOffsets, r.Now(), changed, reason); incident != nil && r.Confirm == nil && !r.DryRun {
+		if incident := r.move.AddIncident(history.ChangedOffsets, r.Now(), changed, reason); incident != nil && r.Confirm == nil && !r.DryRun {
 			r.report(Event{Kind: EventContinued})
 			r.report(Event{Kind: EventIncident, Incident: incident})
 			return false, problem.Errorf(problem.CheckFailed, "the offsets of %s on %q are no longer those that "+
@@ -398,12 +399,12 @@ func (r *runner) begin(ctx context.Context) error {
 			return err
 		}
 	}
-	m := &Move{
+	m := &history.Move{
 		IsReverse:       r.Planning.Reverse,
 		From:            r.fromInfo,
 		To:              r.toInfo,
 		Topics:          r.withRoles(topicMoves(x.plan)),
-		Groups:          []GroupMove{},
+		Groups:          []history.GroupMove{},
 		IsConsumersOnly: x.IsConsumersOnly,
 		IsTwoWay:        r.pair.isTwoWay,
 		TakesAll:        r.takesAll,
@@ -412,10 +413,10 @@ func (r *runner) begin(ctx context.Context) error {
 		Notes:           x.Notes,
 		Streams:         x.Streams,
 		UsesReturnFlow:  x.usesReturnFlow,
-		Times:           Times{Started: started, Checked: r.history.NextTime(r.Now())},
+		Times:           history.Times{Started: started, Checked: r.history.NextTime(r.Now())},
 	}
 	for _, id := range x.Groups {
-		m.Groups = append(m.Groups, GroupMove{ID: id, SourceTopics: r.sourceTopics[id]})
+		m.Groups = append(m.Groups, history.GroupMove{ID: id, SourceTopics: r.sourceTopics[id]})
 	}
 	if m.IsFailover() && r.State != nil {
 		m.From.ID = r.State.SourceID
@@ -440,7 +441,7 @@ func (r *runner) begin(ctx context.Context) error {
 
 // storeNewMove saves a new move and the source offsets of its groups. Another process may have put the same groups into
 // another wave meanwhile, so it checks for that again once its own file is visible.
-func (r *runner) storeNewMove(ctx context.Context, m *Move, x *Readiness) error {
+func (r *runner) storeNewMove(ctx context.Context, m *history.Move, x *Readiness) error {
 	if err := r.saveSource(ctx, x); err != nil {
 		return problem.Errorf(problem.WriteRefused, "saving the offsets: %w; nothing was written to Kafka; free some space, or use --dir", err)
 	}
@@ -449,7 +450,7 @@ func (r *runner) storeNewMove(ctx context.Context, m *Move, x *Readiness) error 
 	}
 	waves, err := r.Store.Waves()
 	others := *r.route
-	others.history = NewHistory(r.Store, slices.DeleteFunc(waves, func(w *Wave) bool { return w.Name == r.Name }), r.direction())
+	others.history = history.New(r.Store, slices.DeleteFunc(waves, func(w *history.Wave) bool { return w.Name == r.Name }), r.direction())
 	if err = cmp.Or(err, others.refusePending(m.GroupIDs())); err != nil {
 		m.Times.GivenUp = r.Now().UTC()
 		_ = r.save() // if this fails, the move stays pending, and cutover status says how to give it up
@@ -473,7 +474,7 @@ func (r *runner) useSavedOffsets() error {
 	if !r.isSourceLost() || r.State != nil || r.move != nil && r.move.IsWritten() {
 		return nil
 	}
-	var interrupted *Wave
+	var interrupted *history.Wave
 	for _, w := range r.history.Waves {
 		if m := w.LastMove(); m.IsPending() && !m.IsProducersOnly() && m.From.Alias == r.fromInfo.Alias && (interrupted == nil || w == r.wave) {
 			interrupted = w
@@ -520,7 +521,7 @@ func (r *runner) report(e Event) {
 }
 
 func (r *runner) save() error {
-	r.savedAt, r.wave.SchemaVersion = r.Now(), WaveFormat
+	r.savedAt, r.wave.SchemaVersion = r.Now(), history.WaveFormat
 	if err := r.Store.Save(r.wave); err != nil {
 		return problem.Errorf(problem.WriteRefused, "saving %s: %w; free some space, then run the same command again", r.Store.WavePath(r.Name),
 			err)

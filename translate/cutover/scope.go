@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/saved"
+	"github.com/mm2doctor/mm2doctor/translate/history"
 )
 
 // sourceView says which groups and topics of one cluster belong together.
@@ -54,21 +55,15 @@ func (v *sourceView) usedBy(group string) []string {
 	return slices.Concat(v.topicsOf[group], v.outputs[group])
 }
 
-// Set holds groups and topics, each sorted.
-type Set struct {
-	Groups []string `json:"groups"`
-	Topics []string `json:"topics"`
-}
-
 // selectSet returns the selected groups with all of their topics, because a group cannot move with only some. Unless
 // --group names it, a group is selected only if isFree reports that it can move.
-func (v *sourceView) selectSet(sel Selection, isFree func(group string) bool) (Set, error) {
+func (v *sourceView) selectSet(sel history.Selection, isFree func(group string) bool) (history.Set, error) {
 	ids := slices.Sorted(maps.Keys(v.topicsOf))
 	named, err1 := namesMatching("--group", sel.Groups, ids, "group with committed offsets on "+v.alias)
 	excluded, err2 := namesMatching("--exclude-group", sel.ExcludedGroups, ids, "group with committed offsets on "+v.alias)
 	topics, err3 := namesMatching("--topic", sel.Topics, v.topics, "topic on "+v.alias)
 	if err := cmp.Or(err1, err2, err3); err != nil {
-		return Set{}, err
+		return history.Set{}, err
 	}
 	if len(sel.Groups) == 0 {
 		named = slices.DeleteFunc(ids, func(id string) bool {
@@ -77,7 +72,7 @@ func (v *sourceView) selectSet(sel Selection, isFree func(group string) bool) (S
 	}
 	groups := slices.DeleteFunc(named, func(id string) bool { return sortedContains(excluded, id) })
 	if len(groups) == 0 {
-		return Set{Topics: topics}, v.noGroupLeft()
+		return history.Set{Topics: topics}, v.noGroupLeft()
 	}
 	return v.setOf(groups, topics), nil
 }
@@ -86,12 +81,12 @@ func (v *sourceView) noGroupLeft() error {
 	return problem.Errorf(problem.Usage, "%w on %s; mm2doctor cutover status shows all groups", errNoGroupLeft, v.alias)
 }
 
-func (v *sourceView) setOf(groups, moreTopics []string) Set {
+func (v *sourceView) setOf(groups, moreTopics []string) history.Set {
 	topics := slices.DeleteFunc(slices.Clone(moreTopics), func(t string) bool { return !sortedContains(v.topics, t) })
 	for _, id := range groups {
 		topics = append(topics, v.usedBy(id)...)
 	}
-	return Set{Groups: groups, Topics: sortedSet(topics)}
+	return history.Set{Groups: groups, Topics: sortedSet(topics)}
 }
 
 // namesMatching returns the names that match a pattern. A pattern that matches nothing is an error: it would silently leave a group behind.
@@ -120,14 +115,14 @@ func namesMatching(flag string, patterns, names []string, what string) ([]string
 }
 
 // linkedSets divides groups into those that share topics, directly or through other groups. The largest set comes first.
-func (v *sourceView) linkedSets(groups []string) []Set {
+func (v *sourceView) linkedSets(groups []string) []history.Set {
 	readers := map[string][]string{}
 	for _, id := range groups {
 		for _, topic := range v.usedBy(id) {
 			readers[topic] = append(readers[topic], id)
 		}
 	}
-	sets, seen := []Set{}, map[string]bool{}
+	sets, seen := []history.Set{}, map[string]bool{}
 	for _, first := range groups {
 		var members []string
 		for queue := []string{first}; len(queue) > 0; queue = queue[1:] {
@@ -143,19 +138,19 @@ func (v *sourceView) linkedSets(groups []string) []Set {
 			sets = append(sets, v.setOf(sortedSet(members), nil))
 		}
 	}
-	slices.SortStableFunc(sets, func(a, b Set) int { return len(b.Groups) - len(a.Groups) })
+	slices.SortStableFunc(sets, func(a, b history.Set) int { return len(b.Groups) - len(a.Groups) })
 	return sets
 }
 
 // sharedWithOthers returns the groups outside a set that consume its topics, and those topics.
-func (v *sourceView) sharedWithOthers(set Set, isUnaffected func(group, topic string) bool) (shared Set) {
+func (v *sourceView) sharedWithOthers(set history.Set, isUnaffected func(group, topic string) bool) (shared history.Set) {
 	for id, topics := range v.topicsOf {
 		common := slices.DeleteFunc(slices.Clone(topics), func(t string) bool { return !sortedContains(set.Topics, t) || isUnaffected(id, t) })
 		if len(common) > 0 && !sortedContains(set.Groups, id) {
 			shared.Groups, shared.Topics = append(shared.Groups, id), append(shared.Topics, common...)
 		}
 	}
-	return Set{Groups: sortedSet(shared.Groups), Topics: sortedSet(shared.Topics)}
+	return history.Set{Groups: sortedSet(shared.Groups), Topics: sortedSet(shared.Topics)}
 }
 
 // sortedSet sorts names in place, and removes repeated ones.

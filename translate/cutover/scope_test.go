@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
@@ -20,20 +21,20 @@ func words(text string) []string { return strings.Fields(text) }
 
 func TestSelection(t *testing.T) {
 	for _, c := range []struct {
-		sel            Selection
+		sel            history.Selection
 		groups, topics string
 	}{
-		{Selection{}, "app billing ledger", "app-store-changelog orders payments"},
-		{Selection{Groups: words("w*"), Topics: words("audit")}, "web", "audit clicks"},
-		{Selection{Topics: words("payments")}, "billing ledger", "orders payments"},
-		{Selection{ExcludedGroups: words("app billing")}, "ledger", "payments"},
+		{history.Selection{}, "app billing ledger", "app-store-changelog orders payments"},
+		{history.Selection{Groups: words("w*"), Topics: words("audit")}, "web", "audit clicks"},
+		{history.Selection{Topics: words("payments")}, "billing ledger", "orders payments"},
+		{history.Selection{ExcludedGroups: words("app billing")}, "ledger", "payments"},
 	} {
 		got, err := testInventory().selectSet(c.sel, func(id string) bool { return id != "web" })
-		if want := (Set{Groups: words(c.groups), Topics: words(c.topics)}); err != nil || !reflect.DeepEqual(got, want) {
+		if want := (history.Set{Groups: words(c.groups), Topics: words(c.topics)}); err != nil || !reflect.DeepEqual(got, want) {
 			t.Errorf("%+v: %v, %v; want %v", c.sel, got, err, want)
 		}
 	}
-	_, err := testInventory().selectSet(Selection{Groups: words("app biling")}, nil)
+	_, err := testInventory().selectSet(history.Selection{Groups: words("app biling")}, nil)
 	if err == nil || !strings.Contains(err.Error(), "did you mean billing?") {
 		t.Errorf("a misspelled group: %v", err)
 	}
@@ -41,12 +42,12 @@ func TestSelection(t *testing.T) {
 
 func TestGroupsAreLinkedThroughOthers(t *testing.T) {
 	v := testInventory()
-	want := []Set{{Groups: words("app billing ledger"), Topics: words("app-store-changelog orders payments")}, {Groups: words("web"), Topics: words("clicks")}}
+	want := []history.Set{{Groups: words("app billing ledger"), Topics: words("app-store-changelog orders payments")}, {Groups: words("web"), Topics: words("clicks")}}
 	if got := v.linkedSets(words("app billing ledger web")); !reflect.DeepEqual(got, want) {
 		t.Errorf("linked: %v", got)
 	}
 	shared := v.sharedWithOthers(v.setOf(words("billing"), nil), func(id, _ string) bool { return id == "app" })
-	if !reflect.DeepEqual(shared, Set{Groups: words("ledger"), Topics: words("payments")}) {
+	if !reflect.DeepEqual(shared, history.Set{Groups: words("ledger"), Topics: words("payments")}) {
 		t.Errorf("shared: %v", shared)
 	}
 }
@@ -64,7 +65,7 @@ func TestReturnFlowStartsAtTheEndsOfThePause(t *testing.T) {
 		{"default, only replicated records", "a.orders", map[string][]int64{"a.orders": {45}, "orders": {0}}, false, 0},
 		{"default", "a.orders", map[string][]int64{"a.orders": {40}, "orders": {3}}, true, 0},
 	} {
-		previous := &Arrival{From: "a", To: "b", Topics: []TopicMove{{Topic: "orders", TargetTopic: c.target, SourceEnds: []int64{70}, TargetEnds: []int64{40}, Producers: ProducersMove}}}
+		previous := &history.Arrival{From: "a", To: "b", Topics: []history.TopicMove{{Topic: "orders", TargetTopic: c.target, SourceEnds: []int64{70}, TargetEnds: []int64{40}, Producers: history.ProducersMove}}}
 		q, isNeeded := returnFlowQuery(previous, c.ends)
 		if isNeeded != c.isNeeded || !reflect.DeepEqual(q.Topics, words("orders")) || q.StartOffsets[kafka.TopicPartition{Topic: "orders"}] != c.start {
 			t.Errorf("%s: %+v, needed %v", c.name, q, isNeeded)

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
@@ -12,7 +13,7 @@ func TestScriptsOfObstacles(t *testing.T) {
 	plain := finding.Fix{Steps: []finding.FixStep{{Text: "restart MirrorMaker 2"}}}
 	returnFlow := Obstacle{Fix: plain, needsReturnFlow: true}
 	x := &Readiness{From: plan.Cluster{Alias: "../b"}, To: plan.Cluster{Alias: "a.1"}, Obstacles: []Obstacle{returnFlow, returnFlow, {Fix: plain}}}
-	store := Store{Dir: t.TempDir()}
+	store := history.Store{Dir: t.TempDir()}
 	WriteObstacleScripts(store.Dir, x, "web")
 	base := filepath.Join(store.Dir, "web-return-flow-b-to-a-1")
 	for i, want := range []string{base + ".sh", base + "-part2.sh", ""} {

@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/translate/history"
 )
 
 // The functions in this file decide, from the history, which groups a run moves.
@@ -19,7 +20,7 @@ import (
 var errNoGroupLeft = errors.New("no group is left to move")
 
 // selectSet returns the groups of the next move, with their topics. It also sets r.previous and r.outputs.
-func (r *route) selectSet(v *sourceView) (Set, error) {
+func (r *route) selectSet(v *sourceView) (history.Set, error) {
 	groups, topics := r.ownGroups, []string(nil)
 	// A failover takes all that its selection matches today, since its name may have been used for an earlier one.
 	if !r.wave.HasWritten() || r.isSourceLost() && !r.movesAgain {
@@ -29,15 +30,15 @@ func (r *route) selectSet(v *sourceView) (Set, error) {
 		}
 		selected, err := r.selectByFlags(v)
 		if err != nil && (len(groups)+len(following) == 0 || !errors.Is(err, errNoGroupLeft)) {
-			return Set{}, r.withResidents(err, v)
+			return history.Set{}, r.withResidents(err, v)
 		}
 		groups, topics = sortedSet(slices.Concat(groups, selected.Groups)), slices.Concat(selected.Topics, following)
 	}
 	if err := r.refusePending(groups); err != nil {
-		return Set{}, err
+		return history.Set{}, err
 	}
-	if r.previous = r.history.ArrivalBefore(r.fromInfo.Alias, Set{Groups: groups, Topics: topics}); r.previous != nil && len(groups) > 0 {
-		from, to := TopicNames(r.previous.Topics)
+	if r.previous = r.history.ArrivalBefore(r.fromInfo.Alias, history.Set{Groups: groups, Topics: topics}); r.previous != nil && len(groups) > 0 {
+		from, to := history.TopicNames(r.previous.Topics)
 		topics = slices.Concat(topics, from, to)
 	}
 	r.outputs = r.outputsOf(groups, v)
@@ -45,7 +46,7 @@ func (r *route) selectSet(v *sourceView) (Set, error) {
 }
 
 // selectByFlags returns the groups on the source that --group, --exclude-group and --topic select.
-func (r *route) selectByFlags(v *sourceView) (Set, error) {
+func (r *route) selectByFlags(v *sourceView) (history.Set, error) {
 	h, from, sel := r.history, r.fromInfo.Alias, r.wave.Selection
 	if r.isSourceLost() && len(sel.Groups) > 0 && r.savedInventory() == nil { // not all topics of the source are known
 		sel.Topics = slices.DeleteFunc(slices.Clone(sel.Topics), func(pattern string) bool {
@@ -162,14 +163,14 @@ func (r *runner) chooseGroups(ctx context.Context, changed []string) (hasNoticed
 // recordLateCommits records that groups have committed on the source after they had left, and have stopped doing so.
 // From now on only further commits count.
 func (r *runner) recordLateCommits(groups []string, source *sighting) error {
-	byMove := map[*Move][]string{}
+	byMove := map[*history.Move][]string{}
 	for _, id := range groups {
 		last, _ := r.history.LastArrival(id)
 		last.Group(id).NoticedOffsetSum = offsetSum(source.groups[id])
 		byMove[last.Move] = append(byMove[last.Move], id)
 	}
 	for m, names := range byMove {
-		m.AddIncident(LateConsumers, r.Now(), names, "")
+		m.AddIncident(history.LateConsumers, r.Now(), names, "")
 	}
 	return r.save()
 }

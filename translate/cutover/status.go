@@ -10,73 +10,28 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
-)
-
-// GroupState says where a group stands in a migration.
-type GroupState string
-
-const (
-	OnSource     GroupState = "on-source"
-	OnTarget     GroupState = "on-target" // it runs only there, but no wave has moved it
-	Moving       GroupState = "moving"    // its wave has begun a move, and has not written its offsets yet
-	Moved        GroupState = "moved"
-	MovingBack   GroupState = "moving-back"
-	RolledBack   GroupState = "rolled-back" // it is on the source again, by a failback or a rollback
-	ActiveOnBoth GroupState = "active-on-both"
-	WrongCluster GroupState = "on-wrong-cluster" // it runs only on the cluster that it has left, or has not moved to yet
-
-	AtHomeOnTarget GroupState = "at-home-on-target" // it belongs there, and has never moved
-	AtHomeOnBoth   GroupState = "at-home-on-both"   // it runs on both clusters by design
-	HomeUnknown    GroupState = "home-unknown"      // nothing shows to which cluster of a two-way pair it belongs
-)
-
-// GroupProblem is something wrong with a group that is on the right cluster.
-type GroupProblem string
-
-const (
-	OffsetsChanged  GroupProblem = "offsets-changed"   // it lacks offsets that its move has written
-	CommittedOnBoth GroupProblem = "committed-on-both" // it has also committed on the cluster that it left
 )
 
 // Status is the result of `cutover status`. It lists each group once: first those of each wave, in the order in which
 // the waves were started, and then those that are in no wave.
 type Status struct {
-	SchemaVersion int              `json:"schemaVersion"`
-	Tool          finding.ToolInfo `json:"tool"`
-	Command       string           `json:"command"`
-	Groups        []GroupStatus    `json:"groups"`
-	Tasks         []Task           `json:"tasks"` // what is left to do, the most urgent first
-	IsLive        bool             `json:"live"`  // the clusters were contacted
-	Dir           string           `json:"directory"`
-	Waves         int              `json:"waves"`                // how many were found there
-	ReadErrors    []string         `json:"readErrors,omitempty"` // of the clusters and plans that could not be read
-	Notes         []string         `json:"notes,omitempty"`      // risks for which there is no task
-}
-
-type GroupStatus struct {
-	Group   string       `json:"group"`
-	Wave    string       `json:"wave,omitempty"` // the last that has moved it
-	Flow    string       `json:"flow"`
-	State   GroupState   `json:"state"`
-	Problem GroupProblem `json:"problem,omitempty"`
-	Cluster string       `json:"cluster"` // the alias of the cluster on which it should run; empty for both, or if unknown
-	Since   time.Time    `json:"since,omitzero"`
-	// IsAwayFromHome is set if it runs on another cluster than its declaration or the history says, as in a drill.
-	IsAwayFromHome bool `json:"awayFromHome,omitempty"`
-	// The numbers of members on the flow's source and target; nil if unknown.
-	SourceMembers *int `json:"sourceMembers"`
-	TargetMembers *int `json:"targetMembers"`
-}
-
-// NeedsAttention reports whether the clusters contradict the group's history.
-func (g GroupStatus) NeedsAttention() bool {
-	return g.State == ActiveOnBoth || g.State == WrongCluster || g.Problem != ""
+	SchemaVersion int                   `json:"schemaVersion"`
+	Tool          finding.ToolInfo      `json:"tool"`
+	Command       string                `json:"command"`
+	Groups        []history.GroupStatus `json:"groups"`
+	Tasks         []Task                `json:"tasks"` // what is left to do, the most urgent first
+	IsLive        bool                  `json:"live"`  // the clusters were contacted
+	Dir           string                `json:"directory"`
+	Waves         int                   `json:"waves"`                // how many were found there
+	ReadErrors    []string              `json:"readErrors,omitempty"` // of the clusters and plans that could not be read
+	Notes         []string              `json:"notes,omitempty"`      // risks for which there is no task
 }
 
 // NeedsAttention reports whether the clusters contradict the history of any group, or have a loop or a failed flow.
 func (s *Status) NeedsAttention() bool {
-	return s.HasLoop() || s.HasFailedFlow() || slices.ContainsFunc(s.Groups, GroupStatus.NeedsAttention)
+	return s.HasLoop() || s.HasFailedFlow() || slices.ContainsFunc(s.Groups, history.GroupStatus.NeedsAttention)
 }
 
 // commitPause is a little more than the default of auto.commit.interval.ms. Two looks that far apart show whether a
@@ -93,7 +48,7 @@ func ReadStatus(ctx context.Context, q Request) (*Status, error) {
 		SchemaVersion: SchemaVersion,
 		Tool:          q.Planning.Tool,
 		Command:       "cutover status",
-		Groups:        []GroupStatus{},
+		Groups:        []history.GroupStatus{},
 		Tasks:         []Task{},
 		IsLive:        q.Session != nil,
 		Dir:           q.Store.Dir,
@@ -111,7 +66,7 @@ func ReadStatus(ctx context.Context, q Request) (*Status, error) {
 			return nil, err
 		}
 	}
-	isListed := map[*Wave]bool{}
+	isListed := map[*history.Wave]bool{}
 	for _, w := range waves {
 		if isListed[w] {
 			continue
@@ -120,13 +75,13 @@ func ReadStatus(ctx context.Context, q Request) (*Status, error) {
 		if id == live.Reversed() { // until a move has written offsets, the history has no direction of its own
 			id = live
 		}
-		h := NewHistory(q.Store, waves, id)
+		h := history.New(q.Store, waves, id)
 		s.Groups = append(s.Groups, h.RecordedStatus()...)
 		for _, w := range h.Waves {
 			isListed[w] = true
 		}
 	}
-	r.history = NewHistory(q.Store, waves, live)
+	r.history = history.New(q.Store, waves, live)
 	r.fromInfo.Alias, r.toInfo.Alias = r.history.Home.Source, r.history.Home.Target
 	if q.Session == nil {
 		s.Tasks = append(s.Tasks, r.withInstructions(r.history.UnfinishedMoveTasks(s.Groups), nil)...)
@@ -138,43 +93,6 @@ func ReadStatus(ctx context.Context, q Request) (*Status, error) {
 		return nil, err
 	}
 	return s, nil
-}
-
-// RecordedStatus returns the status of each group as the waves have recorded it.
-func (h *History) RecordedStatus() (groups []GroupStatus) {
-	for _, w := range h.Waves {
-		for _, id := range w.GroupIDs() {
-			if status, last := h.StatusOf(id); last == w {
-				groups = append(groups, status)
-			}
-		}
-	}
-	return groups
-}
-
-// StatusOf returns the status of a group, and the wave that decides it. That is nil if all its moves were given up.
-func (h *History) StatusOf(group string) (GroupStatus, *Wave) {
-	s := GroupStatus{Group: group, Flow: h.Home.String(), Cluster: h.Location(group), State: Moved}
-	isHome := s.Cluster == h.Origin(group)
-	if isHome {
-		s.State = RolledBack
-	}
-	e, isPending := h.pending[group]
-	switch undone, wasRolledBack := h.rolledBack[group]; {
-	case isPending && e.From.Alias == h.Origin(group):
-		s.State, s.Since = Moving, e.Times.Started
-	case isPending:
-		s.State, s.Since = MovingBack, e.Times.Started
-	case wasRolledBack:
-		e, s.Since = undone, undone.timeOf(RolledBackOffsets)
-	case h.HasMoved(group):
-		e, _ = h.LastArrival(group)
-		s.Since = e.Times.Written
-	default:
-		return s, nil
-	}
-	s.Wave = e.Wave.Name
-	return s, e.Wave
 }
 
 // compareWithClusters adds the groups that are in no wave, corrects the state of each group by what the clusters show,
@@ -239,16 +157,16 @@ func (s *Status) compareWithClusters(ctx context.Context, r *route) error {
 }
 
 // readPairState gathers all that decides what is left to do.
-func (r *route) readPairState(ctx context.Context, s *Status, seen sightings) PairState {
-	state := PairState{
-		Clusters: map[string]ClusterState{},
+func (r *route) readPairState(ctx context.Context, s *Status, seen sightings) history.PairState {
+	state := history.PairState{
+		Clusters: map[string]history.ClusterState{},
 		Flows:    r.pair.flows,
 		Groups:   s.Groups,
 		IsTwoWay: r.pair.isTwoWay,
 		HasLoop:  s.HasLoop(),
 	}
 	for alias, here := range seen {
-		state.Clusters[alias] = ClusterState{
+		state.Clusters[alias] = history.ClusterState{
 			IsConnected: r.isConnectedTo(alias),
 			IsRead:      here.isRead(),
 			Topics:      here.topics,
@@ -269,19 +187,19 @@ func (s *Status) addGroupsInNoWave(r *route, ids []string) {
 		if _, w := h.StatusOf(id); w != nil {
 			continue
 		}
-		g := GroupStatus{Group: id, Flow: h.Home.String(), Cluster: h.Home.Source, State: OnSource}
+		g := history.GroupStatus{Group: id, Flow: h.Home.String(), Cluster: h.Home.Source, State: history.OnSource}
 		switch home := r.pair.homeOf(id); {
 		case home == h.Home.Target:
-			g.State, g.Cluster = AtHomeOnTarget, home
+			g.State, g.Cluster = history.AtHomeOnTarget, home
 		case home == "" && r.pair.isTwoWay:
-			g.State, g.Cluster = HomeUnknown, ""
+			g.State, g.Cluster = history.HomeUnknown, ""
 		}
 		s.Groups = append(s.Groups, g)
 	}
 }
 
 // correctStatus counts the group's members, and changes its state if the clusters contradict its history.
-func (r *route) correctStatus(g *GroupStatus, seen sightings) {
+func (r *route) correctStatus(g *history.GroupStatus, seen sightings) {
 	h := r.history
 	members := func(alias string) *int {
 		if !seen[alias].isRead() {
@@ -291,7 +209,7 @@ func (r *route) correctStatus(g *GroupStatus, seen sightings) {
 	}
 	g.SourceMembers, g.TargetMembers = members(h.Home.Source), members(h.Home.Target)
 	if r.pair.runsOnBothByDesign(g.Group) {
-		g.State, g.Cluster = AtHomeOnBoth, ""
+		g.State, g.Cluster = history.AtHomeOnBoth, ""
 		return
 	}
 	placement := seen.place(h, g.Group)
@@ -301,16 +219,16 @@ func (r *route) correctStatus(g *GroupStatus, seen sightings) {
 	}
 	switch placement {
 	case residence.RunsOnBoth:
-		g.State = ActiveOnBoth
+		g.State = history.ActiveOnBoth
 	case residence.RunsElsewhere:
 		if g.Wave != "" {
-			g.State = WrongCluster
-		} else if g.State != AtHomeOnTarget {
-			g.State, g.Cluster = OnTarget, h.Home.Target
+			g.State = history.WrongCluster
+		} else if g.State != history.AtHomeOnTarget {
+			g.State, g.Cluster = history.OnTarget, h.Home.Target
 		}
 	case residence.CommittedOnBoth:
-		g.Problem = CommittedOnBoth
+		g.Problem = history.CommittedOnBoth
 	case residence.OffsetsAreAmiss:
-		g.Problem = OffsetsChanged
+		g.Problem = history.OffsetsChanged
 	}
 }

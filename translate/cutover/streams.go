@@ -4,28 +4,12 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
-// StreamsApplication is a moving group that has a changelog topic, or that commits as Kafka Streams does.
-type StreamsApplication struct {
-	Group string    `json:"group"`
-	Risk  StateRisk `json:"risk,omitempty"` // empty if none is known
-}
-
-// StateRisk is a reason why an application's state stores may not match its offsets on the target. Kafka Streams
-// commits both in one transaction, but MirrorMaker 2 replicates each partition by itself.
-type StateRisk string
-
-const (
-	RiskNoChangelog    StateRisk = "no-changelog" // a changelog does not reach the target under its own name
-	RiskFailover       StateRisk = "failover"
-	RiskAfterFailover  StateRisk = "after-failover"  // the target's topics still have what the failover left behind
-	RiskInexactOffsets StateRisk = "inexact-offsets" // records come twice or not at all
-)
-
 // streamsApplications returns those among the groups of a plan.
-func streamsApplications(p *plan.Plan, v *sourceView, cameByFailover func(group string) bool) (found []StreamsApplication) {
+func streamsApplications(p *plan.Plan, v *sourceView, cameByFailover func(group string) bool) (found []history.StreamsApplication) {
 	arrives := map[string]bool{}
 	for _, t := range topicMoves(p) {
 		arrives[t.Topic] = t.Topic == t.TargetTopic
@@ -35,14 +19,14 @@ func streamsApplications(p *plan.Plan, v *sourceView, cameByFailover func(group 
 		if len(changelogs) == 0 && !commitsAsStreams(p, g.Group) {
 			continue
 		}
-		application := StreamsApplication{Group: g.Group}
+		application := history.StreamsApplication{Group: g.Group}
 		switch {
 		case slices.ContainsFunc(changelogs, func(topic string) bool { return !arrives[topic] }):
-			application.Risk = RiskNoChangelog
+			application.Risk = history.RiskNoChangelog
 		case isFailoverPlan(p):
-			application.Risk = RiskFailover
+			application.Risk = history.RiskFailover
 		case cameByFailover(g.Group):
-			application.Risk = RiskAfterFailover
+			application.Risk = history.RiskAfterFailover
 		}
 		found = append(found, application)
 	}
@@ -50,7 +34,7 @@ func streamsApplications(p *plan.Plan, v *sourceView, cameByFailover func(group 
 }
 
 // withFinalRisks adds what only the plan of stopped applications can show.
-func withFinalRisks(applications []StreamsApplication, p *plan.Plan) []StreamsApplication {
+func withFinalRisks(applications []history.StreamsApplication, p *plan.Plan) []history.StreamsApplication {
 	isInexact := map[string]bool{}
 	for _, g := range p.Groups {
 		sum := sumOffsets(p, g)
@@ -60,7 +44,7 @@ func withFinalRisks(applications []StreamsApplication, p *plan.Plan) []StreamsAp
 	applications = slices.Clone(applications)
 	for i, application := range applications {
 		if application.Risk == "" && (isInexact[application.Group] || leavesRecordsBehind) {
-			applications[i].Risk = RiskInexactOffsets
+			applications[i].Risk = history.RiskInexactOffsets
 		}
 	}
 	return applications
@@ -78,9 +62,4 @@ func commitsAsStreams(p *plan.Plan, group string) bool {
 	return slices.ContainsFunc(p.Caveats, func(c plan.Caveat) bool {
 		return c.Kind == plan.CaveatStreamsState && slices.ContainsFunc(c.Subjects, isGroup)
 	})
-}
-
-func (h *History) CameByFailover(group string) bool {
-	last, hasMoved := h.LastArrival(group)
-	return hasMoved && last.IsFailover()
 }

@@ -7,11 +7,12 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/translate/history"
 )
 
 // Task is something that is left to do after a move, with the command lines or the change to MirrorMaker 2 that do it.
 type Task struct {
-	Kind TaskKind `json:"kind"`
+	Kind history.TaskKind `json:"kind"`
 	// From and To are the aliases of the cluster that the groups have left or are to leave, and of the other one. For a
 	// task about a flow, they are its source and target.
 	From   string   `json:"from"`
@@ -32,7 +33,7 @@ type Task struct {
 }
 
 // withInstructions adds command lines and fixes to the tasks that follow from the history.
-func (r *route) withInstructions(remaining []Todo, flows FlowsBySource) (tasks []Task) {
+func (r *route) withInstructions(remaining []history.Task, flows history.FlowsBySource) (tasks []Task) {
 	for _, t := range remaining {
 		task := Task{
 			Kind:                  t.Kind,
@@ -57,22 +58,22 @@ func (r *route) withInstructions(remaining []Todo, flows FlowsBySource) (tasks [
 }
 
 // taskFix returns the change that a task makes to a flow. It is zero for a task that changes none.
-func taskFix(t Todo, f *flow.Flow) finding.Fix {
+func taskFix(t history.Task, f *flow.Flow) finding.Fix {
 	switch t.Kind {
-	case TaskExcludeGroups, TaskExcludeBeforeResume:
+	case history.TaskExcludeGroups, history.TaskExcludeBeforeResume:
 		return renderFix(f, repair.ExcludeGroupsFix(f, t.Groups, "Add these groups to groups.exclude"))
-	case TaskIncludeGroups:
+	case history.TaskIncludeGroups:
 		return renderFix(f, repair.UndoGroupExclusionFix(f, t.Groups, "Remove these groups from groups.exclude"))
-	case TaskResumeFlow:
+	case history.TaskResumeFlow:
 		return resumeFix(f)
-	case TaskStopFlow:
+	case history.TaskStopFlow:
 		fix := stopFix(f)
 		if !f.RunsOnConnect() {
 			fix.Text = "If you have stopped MirrorMaker 2 already, nothing is left to do. This reminder ends " +
 				"once its heartbeats have been missing for a few minutes."
 		}
 		return fix
-	case TaskRemoveReturnFlow:
+	case history.TaskRemoveReturnFlow:
 		if !f.RunsOnConnect() { // the process runs the other flow too
 			return finding.Fix{Mode: repair.DeploymentMode(f), Steps: repair.RenderSteps(f, repair.DisableFlowStep())}
 		}
@@ -82,18 +83,18 @@ func taskFix(t Todo, f *flow.Flow) finding.Fix {
 }
 
 // taskCommand returns the command line that does a task, or "" if mm2doctor cannot do it.
-func (r *route) taskCommand(t Todo) string {
+func (r *route) taskCommand(t history.Task) string {
 	switch t.Kind {
-	case TaskRepairFlow:
+	case history.TaskRepairFlow:
 		return r.DiagnoseCommand("--flow", mm2.FlowID{Source: t.From, Target: t.To}.FlagValue())
-	case TaskExportLost:
+	case history.TaskExportLost:
 		return r.CompareCommand(ExportFlags(t.Export.File, t.From, t.To, t.Export.Topics)...)
 	}
 	return r.moveCommand(t.Forward)
 }
 
 // moveCommand returns the command line of a move, or "" for nil.
-func (r *route) moveCommand(m *NextMove) string {
+func (r *route) moveCommand(m *history.NextMove) string {
 	switch {
 	case m == nil:
 		return ""
@@ -107,7 +108,7 @@ func (r *route) moveCommand(m *NextMove) string {
 	return r.commandTo(r.suggestedWave("back"), m.To, moveFlags(m)...)
 }
 
-func moveFlags(m *NextMove) (flags []string) {
+func moveFlags(m *history.NextMove) (flags []string) {
 	if m.IsFailover {
 		flags = append(flags, "--source-lost")
 	}
@@ -130,83 +131,28 @@ func moveFlags(m *NextMove) (flags []string) {
 }
 
 // suggestedWave returns a wave with an unused name, and with the flow that its command line would select.
-func (r *route) suggestedWave(prefix string) *Wave {
+func (r *route) suggestedWave(prefix string) *history.Wave {
 	id := r.history.Home
 	if r.Planning.Flow != "" {
 		id = mm2.ParseFlowID(normalizedFlow(r.Planning.Flow))
 	}
-	return &Wave{Name: r.freeName(prefix), Flow: id.String()}
-}
-
-// TaskKind says what a Task is. The kinds are listed from the most urgent on.
-type TaskKind string
-
-const (
-	TaskEndLoop     TaskKind = "end-loop"     // Topics are replicated in both directions
-	TaskPreventLoop TaskKind = "prevent-loop" // they would be, if the flow were resumed
-	TaskRepairFlow  TaskKind = "repair-flow"  // a connector or task has failed
-
-	TaskStopSecondCopy TaskKind = "stop-second-copy" // the groups run on both clusters
-	TaskMoveAgain      TaskKind = "move-again"       // they run only on the cluster that they have left
-	TaskSetOffsets     TaskKind = "set-offsets"      // they lack offsets that were written
-	TaskRecordCommits  TaskKind = "record-commits"   // they have also committed on the cluster that they have left
-	TaskFailOver       TaskKind = "fail-over"        // their cluster cannot be read
-	TaskContinueMove   TaskKind = "continue-move"    // their move has not written its offsets
-	TaskStartConsumers TaskKind = "start-consumers"  // their move has not seen them resume
-
-	TaskStopFlow      TaskKind = "stop-flow"      // its source is lost
-	TaskExcludeGroups TaskKind = "exclude-groups" // its group offset sync can still change their offsets
-	TaskAwaitOldTask  TaskKind = "await-old-task" // it excludes them, but a task with the earlier settings may still run
-	TaskResumeFlow    TaskKind = "resume-flow"    // it is stopped, but keeps a standby, or brings Groups their records
-	TaskIncludeGroups TaskKind = "include-groups" // they are back on its source, and it excludes them
-	TaskMoveProducers TaskKind = "move-producers" // those of Topics have yet to follow Groups
-
-	TaskStartOthers         TaskKind = "start-others"          // they have not run since their failover, and may not have run before
-	TaskExcludeBeforeResume TaskKind = "exclude-before-resume" // as TaskExcludeGroups, but the connector is stopped
-	TaskMindOldTask         TaskKind = "mind-old-task"         // as TaskAwaitOldTask, but it is unknown when the settings changed
-	TaskExportLost          TaskKind = "export-lost"           // the lost source is back
-	TaskRemoveReturnFlow    TaskKind = "remove-return-flow"    // no group is on its source; Topics still grow there
-	TaskKeepStandby         TaskKind = "keep-standby"          // Topics are written on From, and not replicated to To
-	TaskSwitchOff           TaskKind = "switch-off"            // From can go, unless Groups or Topics are still in use there
-	TaskMoveBack            TaskKind = "move-back"
-)
-
-// IsOptional reports whether a move is finished without the task.
-func (k TaskKind) IsOptional() bool {
-	return slices.Contains([]TaskKind{
-		TaskStartOthers, TaskExcludeBeforeResume, TaskMindOldTask, TaskExportLost, TaskRemoveReturnFlow,
-		TaskKeepStandby, TaskSwitchOff, TaskMoveBack,
-	}, k)
+	return &history.Wave{Name: r.freeName(prefix), Flow: id.String()}
 }
 
 // commandTo returns the command line that moves a wave to a cluster.
-func (r *route) commandTo(w *Wave, alias string, flags ...string) string {
+func (r *route) commandTo(w *history.Wave, alias string, flags ...string) string {
 	if mm2.ParseFlowID(w.Flow).Source == alias {
 		flags = append([]string{"--reverse"}, flags...)
 	}
 	return r.RunCommand(w, flags...)
 }
 
-func (h *History) OtherCluster(alias string) string {
-	if alias == h.Home.Source {
-		return h.Home.Target
-	}
-	return h.Home.Source
+func (r *route) waveNamed(name string) *history.Wave {
+	return r.waves[slices.IndexFunc(r.waves, func(w *history.Wave) bool { return w.Name == name })]
 }
-
-func (r *route) waveNamed(name string) *Wave {
-	return r.waves[slices.IndexFunc(r.waves, func(w *Wave) bool { return w.Name == name })]
-}
-
-// FailoverWave is the name that all commands suggest for a failover.
-const FailoverWave = "failover"
-
-// IsReusable reports whether each failover of the wave takes the groups that its own flags select. Other waves keep the
-// selection with which they were started.
-func (w *Wave) IsReusable() bool { return w.Name == FailoverWave }
 
 // failoverCommand returns the command line of a failover of all groups to a cluster. It is the one that diagnose offers.
 func (r *route) failoverCommand(to string) string {
 	id := mm2.FlowID{Source: r.history.OtherCluster(to), Target: to}
-	return r.RunCommand(&Wave{Name: FailoverWave}, "--flow", id.FlagValue(), "--source-lost")
+	return r.RunCommand(&history.Wave{Name: history.FailoverWave}, "--flow", id.FlagValue(), "--source-lost")
 }

@@ -1,18 +1,18 @@
 package cutover
 
 import (
-	"strings"
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
+	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
 // sumOffsets totals the planned offsets of the given groups, over all their partitions: how many are to be committed,
 // the duplicates and skipped records that they cause, and their evidence levels and assumptions. A partition without an
 // accepted target offset counts only as Unchanged.
-func sumOffsets(p *plan.Plan, groups ...plan.Group) *Offsets {
-	sum := &Offsets{IsFromLostSource: isFailoverPlan(p)}
+func sumOffsets(p *plan.Plan, groups ...plan.Group) *history.Offsets {
+	sum := &history.Offsets{IsFromLostSource: isFailoverPlan(p)}
 	var assumptions proof.Assumptions
 	var unrecorded int64
 	for _, g := range groups {
@@ -46,7 +46,7 @@ func sumOffsets(p *plan.Plan, groups ...plan.Group) *Offsets {
 	return sum
 }
 
-func totalOffsets(p *plan.Plan) *Offsets {
+func totalOffsets(p *plan.Plan) *history.Offsets {
 	sum := sumOffsets(p, p.Groups...)
 	sum.Unreplicated = new(replicationLagWait(p).Records)
 	for _, e := range p.LogEnds {
@@ -59,51 +59,6 @@ func totalOffsets(p *plan.Plan) *Offsets {
 
 // isFailoverPlan reports whether a plan was made without its source.
 func isFailoverPlan(p *plan.Plan) bool { return p.From.Lost }
-
-// Total sums up the offsets of all moves that have written some and were not rolled back, or returns nil if there is none.
-func Total(waves []*Wave) (sum *Offsets, moves int) {
-	var assumptions []string
-	for _, w := range waves {
-		for _, m := range w.Moves {
-			if !m.IsWritten() || m.IsRolledBack() {
-				continue
-			}
-			if moves++; sum == nil {
-				sum = &Offsets{}
-			}
-			sum.Add(m.Offsets)
-			if m.Offsets.Assumptions != "" {
-				assumptions = append(assumptions, strings.Split(m.Offsets.Assumptions, ", and ")...)
-			}
-		}
-	}
-	if sum != nil {
-		sum.Assumptions = strings.Join(sortedSet(assumptions), ", and ")
-	}
-	return sum, moves
-}
-
-func (x *Offsets) Add(other *Offsets) {
-	x.Partitions += other.Partitions
-	x.Written += other.Written
-	x.Unchanged += other.Unchanged
-	x.Duplicates += other.Duplicates
-	x.MaxDuplicates += other.MaxDuplicates
-	x.Skipped += other.Skipped
-	x.MaxSkipped += other.MaxSkipped
-	x.IsSkippedUnknown = x.IsSkippedUnknown || other.IsSkippedUnknown
-	x.Missing = x.Missing.Plus(other.Missing)
-	x.Evidence.AddAll(other.Evidence)
-	switch {
-	case !other.IsFromLostSource:
-	case !x.IsFromLostSource:
-		x.IsFromLostSource, x.MaxUnrecordedDuplicates = true, other.MaxUnrecordedDuplicates
-	case x.MaxUnrecordedDuplicates != nil && other.MaxUnrecordedDuplicates != nil:
-		x.MaxUnrecordedDuplicates = new(*x.MaxUnrecordedDuplicates + *other.MaxUnrecordedDuplicates)
-	default:
-		x.MaxUnrecordedDuplicates = nil // one failover without a limit leaves the total without one
-	}
-}
 
 // replicationLagWait returns the topics whose last records the target lacks. The result has no names if there are none.
 func replicationLagWait(p *plan.Plan) Wait {
@@ -125,8 +80,8 @@ func lagWaitOf(ends []plan.LogEnd) Wait {
 }
 
 // lastKnownLag returns nil unless the source is lost and its lag was recorded.
-func lastKnownLag(p *plan.Plan) *LastKnownLag {
-	lag := &LastKnownLag{TotalPartitions: len(p.LogEnds)}
+func lastKnownLag(p *plan.Plan) *history.LastKnownLag {
+	lag := &history.LastKnownLag{TotalPartitions: len(p.LogEnds)}
 	for _, c := range p.Caveats {
 		for _, s := range c.Subjects {
 			at, err := time.Parse(time.RFC3339, s.MeasuredAt)

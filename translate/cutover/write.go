@@ -12,6 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
+	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/operations"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -124,11 +125,11 @@ func (r *runner) recordWrite(p *plan.Plan, o *observation) {
 	}
 	m.MayMissEarlyWrites = r.isSourceLost() || r.isAccepted(AcceptTargetWrites)
 	if lag := replicationLagWait(p); lag.Records > 0 {
-		m.Accept(RecordedObstacle{ID: AcceptLag, Title: "Records were not replicated", Topics: lag.Names, IsAcceptable: true,
+		m.Accept(history.Obstacle{ID: AcceptLag, Title: "Records were not replicated", Topics: lag.Names, IsAcceptable: true,
 			Cause: finding.CountWithNoun(int(lag.Records), "record") + " had not reached the target"})
 	}
 	if !r.isSourceLost() && m.MayMissEarlyWrites {
-		m.Accept(RecordedObstacle{ID: AcceptTargetWrites, Title: "Records may still arrive on the " +
+		m.Accept(history.Obstacle{ID: AcceptTargetWrites, Title: "Records may still arrive on the " +
 			"target", Cause: "the target topics were not watched for new records",
 			IsAcceptable: true})
 	}
@@ -146,12 +147,12 @@ func (r *runner) recordWrite(p *plan.Plan, o *observation) {
 		moved.Offsets.Written += earlier[g.Group]
 		m.Offsets.Written += earlier[g.Group]
 	}
-	r.history = NewHistory(r.Store, r.waves, r.direction())
+	r.history = history.New(r.Store, r.waves, r.direction())
 }
 
 // discountUnwritten corrects the counts of the groups that group offset sync has brought to their planned offsets since
 // the plan was made. A rollback finds nothing to restore for them, and must know that they go back all the same.
-func discountUnwritten(m *Move, p *plan.Plan, out *apply.Outcome) {
+func discountUnwritten(m *history.Move, p *plan.Plan, out *apply.Outcome) {
 	wasCorrect := map[string]bool{}
 	for _, g := range out.Groups {
 		wasCorrect[g.Group] = g.State == apply.StateAlreadyCorrect

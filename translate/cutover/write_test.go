@@ -23,6 +23,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
+	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
@@ -68,7 +69,7 @@ func newTestMove(t *testing.T) *testMove {
 	m.Diagnosis.LoadEngineOptions = func() (engine.Options, error) { // no MirrorMaker 2 runs here
 		return engine.Options{OnlyCodes: []finding.Code{codes.SameCluster}}, nil
 	}
-	m.RunCommand = func(*Wave, ...string) string { return "" }
+	m.RunCommand = func(*history.Wave, ...string) string { return "" }
 	m.configure("")
 	return m
 }

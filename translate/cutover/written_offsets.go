@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/translate/apply"
+	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/operations"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -39,8 +40,8 @@ func (r *runner) verify(ctx context.Context, p *plan.Plan, known []string) (*app
 }
 
 // appliedPlan returns the plan that the move has written.
-func (r *runner) appliedPlan() *StoredPlan {
-	return r.history.PlanOf(Entry{Move: r.move, Wave: r.wave, Number: len(r.wave.Moves)})
+func (r *runner) appliedPlan() *history.StoredPlan {
+	return r.history.PlanOf(history.Entry{Move: r.move, Wave: r.wave, Number: len(r.wave.Moves)})
 }
 
 // changedSinceWrite returns the groups whose offsets an earlier run has written, and that were since rolled back or
@@ -60,26 +61,26 @@ func (r *runner) changedSinceWrite(ctx context.Context) (groups []string, reason
 }
 
 // awaits reports whether the group has yet to be seen on the target, and no later move has taken it elsewhere.
-func (r *runner) awaits(g *GroupMove) bool { return !g.HasRun() && !r.hasMovedOn(g) }
+func (r *runner) awaits(g *history.GroupMove) bool { return !g.HasRun() && !r.hasMovedOn(g) }
 
 // lacksProgress is like awaits, but holds until the group has consumed something.
-func (r *runner) lacksProgress(g *GroupMove) bool {
+func (r *runner) lacksProgress(g *history.GroupMove) bool {
 	return (g.Resumed.IsZero() || g.HadNoRecords) && !r.hasMovedOn(g)
 }
 
-func (r *runner) hasMovedOn(g *GroupMove) bool {
+func (r *runner) hasMovedOn(g *history.GroupMove) bool {
 	last, hasMoved := r.history.LastArrival(g.ID)
 	return hasMoved && r.move.IsWritten() && last.Times.Written.After(r.move.Times.Written)
 }
 
-func (r *runner) markJoined(g *GroupMove) {
+func (r *runner) markJoined(g *history.GroupMove) {
 	if !g.HasRun() {
 		r.resumedAt = r.Now()
 		g.Joined = r.resumedAt.UTC()
 	}
 }
 
-func (r *runner) markResumed(g *GroupMove) {
+func (r *runner) markResumed(g *history.GroupMove) {
 	r.markJoined(g)
 	g.Resumed, g.HadNoRecords = g.Joined, false
 }
@@ -139,7 +140,7 @@ func (r *runner) recordCommitsToNewTopics(ctx context.Context) error {
 // watchTarget records which groups have resumed on the target. It also records an incident if another client has
 // changed a group's offsets there before the group resumed.
 func (r *runner) watchTarget(ctx, waiting context.Context, p *plan.Plan, watch *progressWatch) error {
-	known := r.move.NamesIn(ChangedOffsets)
+	known := r.move.NamesIn(history.ChangedOffsets)
 	v, err := r.verify(waiting, p, known)
 	if err == nil && r.rewriteLowered(ctx, p, v, known) {
 		v, err = r.verify(waiting, p, known)
@@ -149,7 +150,7 @@ func (r *runner) watchTarget(ctx, waiting context.Context, p *plan.Plan, watch *
 	}
 	r.recordCommitting(v)
 	changed, reason := r.changedOffsets(p, v, known)
-	r.recordIncident(ChangedOffsets, changed, reason)
+	r.recordIncident(history.ChangedOffsets, changed, reason)
 	r.recordJoined(v)
 	return cmp.Or(r.recordCommitsToNewTopics(waiting), r.recordProgress(waiting, v, watch))
 }
@@ -167,14 +168,14 @@ func (r *runner) recordJoined(v *apply.Verification) {
 		r.markJoined(moved)
 		for _, x := range g.Partitions {
 			if isBelowPlan(x) {
-				again := &Offsets{Duplicates: x.Planned.Offset - x.Found.Offset, MaxDuplicates: x.Planned.Offset - x.Found.Offset}
+				again := &history.Offsets{Duplicates: x.Planned.Offset - x.Found.Offset, MaxDuplicates: x.Planned.Offset - x.Found.Offset}
 				below, distance = append(below, g.Group), distance+again.Duplicates
 				r.move.Offsets.Add(again)
 				moved.Offsets.Add(again)
 			}
 		}
 	}
-	r.recordIncident(ResumedBelow, below, fmt.Sprintf("by at least %d in total", distance))
+	r.recordIncident(history.ResumedBelow, below, fmt.Sprintf("by at least %d in total", distance))
 }
 
 func isBelowPlan(x apply.PartitionVerification) bool {

@@ -18,7 +18,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
-	"github.com/mm2doctor/mm2doctor/translate/cutover"
+	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/operations"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/render"
@@ -150,7 +150,7 @@ func outcomeExitCode(out *apply.Outcome) int {
 
 // RollBack asks for confirmation and undoes the writes in a journal. remarks are extra notes, printed only if the rollback wrote something.
 func (a *Run) RollBack(ctx context.Context, l *apply.JournalContents, question string, remarks ...string) error {
-	ofWave, err := cutover.BeginRollback(l.Path)
+	ofWave, err := history.BeginRollback(l.Path)
 	switch {
 	case err == nil:
 		defer ofWave.End()
@@ -167,7 +167,7 @@ func (a *Run) RollBack(ctx context.Context, l *apply.JournalContents, question s
 }
 
 // recordInWave enters a rollback in the history of cutover, if the journal belongs to one of its waves.
-func (a *Run) recordInWave(rollback cutover.Rollback, out *apply.Outcome) {
+func (a *Run) recordInWave(rollback history.Rollback, out *apply.Outcome) {
 	if out == nil || out.DryRun || !out.ChangesOffsets() {
 		return
 	}

@@ -11,7 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/collect/assemble"
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/internal/term"
-	"github.com/mm2doctor/mm2doctor/translate/cutover"
+	"github.com/mm2doctor/mm2doctor/translate/history"
 )
 
 // CommonOptions holds the flags and the environment (streams and clock) of every command that reads clusters.
@@ -22,7 +22,7 @@ type CommonOptions struct {
 	Quiet   bool
 
 	// LoadDeployment sets these.
-	History             *cutover.HistoryReader
+	History             *history.Reader
 	configuredStateFile string
 	settingsErr         error
 
@@ -43,7 +43,7 @@ func NewCommonOptions(s *term.Streams) CommonOptions {
 	if s.Clock != nil {
 		o.Now, o.Sleep = s.Clock.Now, s.Clock.Sleep
 	}
-	o.History = &cutover.HistoryReader{Store: cutover.Store{Dir: cutover.DefaultDir}, Note: o.note}
+	o.History = &history.Reader{Store: history.Store{Dir: history.DefaultDir}, Note: o.note}
 	return o
 }
 

@@ -13,7 +13,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/secret"
 	"github.com/mm2doctor/mm2doctor/internal/settingsfile"
 	"github.com/mm2doctor/mm2doctor/internal/term"
-	"github.com/mm2doctor/mm2doctor/translate/cutover"
+	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/operations"
 )
 
@@ -21,10 +21,10 @@ import (
 // client files, the history, the state file and the declared homes. Every command calls it first. --flow, --group and
 // --topic have no part in it.
 func (o *CommonOptions) LoadDeployment(args []string) error {
-	o.History = &cutover.HistoryReader{Store: cutover.Store{Dir: cutover.DefaultDir}, Note: o.note}
+	o.History = &history.Reader{Store: history.Store{Dir: history.DefaultDir}, Note: o.note}
 	o.Files = nil
 	for _, arg := range args {
-		if store, isStore := cutover.StoreAt(arg); isStore {
+		if store, isStore := history.StoreAt(arg); isStore {
 			o.History.Store, o.History.IsArgument = store, true
 		} else {
 			o.Files = append(o.Files, arg)
@@ -115,11 +115,11 @@ func (o *CommonOptions) takeWaves(dir string) {
 		return
 	}
 	store.Dir = dir
-	usual, _ := os.Stat(cutover.DefaultDir)
+	usual, _ := os.Stat(history.DefaultDir)
 	configured, _ := os.Stat(dir)
-	if waves, _ := (cutover.Store{Dir: cutover.DefaultDir}).Waves(); len(waves) > 0 && !os.SameFile(usual, configured) {
+	if waves, _ := (history.Store{Dir: history.DefaultDir}).Waves(); len(waves) > 0 && !os.SameFile(usual, configured) {
 		o.Streams.Notef("%s also has waves, which are not read. If they are of this deployment, move their files into %s",
-			cutover.DefaultDir, dir)
+			history.DefaultDir, dir)
 	}
 }
 

@@ -20,6 +20,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/cutover"
 	"github.com/mm2doctor/mm2doctor/translate/cutover/render"
+	"github.com/mm2doctor/mm2doctor/translate/history"
 )
 
 // cutoverOptions holds the flags that the subcommands of cutover share. Those for planning are the same as for translate.
@@ -62,7 +63,7 @@ cutover never stops an application or changes MirrorMaker 2. It writes only grou
 }
 
 func (o *cutoverOptions) addDirFlag(c *cobra.Command) {
-	c.Flags().StringVar(&o.dirFlag, "dir", cutover.DefaultDir, "directory with the state, journals, scripts and reports of all waves")
+	c.Flags().StringVar(&o.dirFlag, "dir", history.DefaultDir, "directory with the state, journals, scripts and reports of all waves")
 }
 
 // load loads the deployment, with the directory of --dir if that is given.
@@ -105,7 +106,7 @@ func (o *cutoverOptions) addQuietFlag(c *cobra.Command) {
 func (o *cutoverOptions) request(ctx context.Context) (q cutover.Request, err error) {
 	q = cutover.Request{Store: o.History.Store, Now: o.Now, Sleep: o.Sleep, IsConsumersOnly: o.ConsumersOnly,
 		RunCommand: o.waveCommandLine, CompareCommand: o.compareCommandLine, DiagnoseCommand: o.diagnoseCommandLine,
-		Selection: cutover.Selection{Groups: o.Groups, ExcludedGroups: o.ExcludedGroups, Topics: o.Topics}}
+		Selection: history.Selection{Groups: o.Groups, ExcludedGroups: o.ExcludedGroups, Topics: o.Topics}}
 	for _, text := range o.Accept {
 		id, err := cutover.ParseObstacleID(text)
 		if err != nil {
@@ -170,7 +171,7 @@ func (o *cutoverOptions) renderOptions(screen term.Screen) render.Options {
 
 // waveCommandLine returns a command line that runs a wave. --reverse among the flags refers to the wave's own flow, which
 // therefore replaces any other that was given.
-func (o *cutoverOptions) waveCommandLine(w *cutover.Wave, flags ...string) string {
+func (o *cutoverOptions) waveCommandLine(w *history.Wave, flags ...string) string {
 	if len(o.Flows) > 0 && !slices.Contains(flags, "--flow") {
 		flags = append([]string{"--flow", input.FormatFlowFlag(w.Flow)}, flags...)
 	}
@@ -211,7 +212,7 @@ func (o *cutoverOptions) outputs(formats ...string) ([]output.Destination, error
 		return nil, err
 	}
 	for _, out := range outs {
-		if cutover.IsStoredFile(out.File) {
+		if history.IsStoredFile(out.File) {
 			return nil, problem.Usagef("-o %s=%s: that name is kept for the files of a wave; choose another", out.Format, out.File)
 		}
 	}

@@ -15,13 +15,14 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/cutover"
 	"github.com/mm2doctor/mm2doctor/translate/cutover/render"
+	"github.com/mm2doctor/mm2doctor/translate/history"
 )
 
 func (o *cutoverOptions) noWavesError() error {
 	return problem.Usagef("there is no wave in %s; name the directory with --dir, or begin with mm2doctor cutover check CONFIG", o.History.Store.Dir)
 }
 
-func (o *cutoverOptions) checkWaveExists(waves []*cutover.Wave, name string) error {
+func (o *cutoverOptions) checkWaveExists(waves []*history.Wave, name string) error {
 	var known []string
 	for _, w := range waves {
 		known = append(known, w.Name)
@@ -57,7 +58,7 @@ The text format is a summary.`,
 	return c
 }
 
-func (o *cutoverOptions) newReport(waves ...*cutover.Wave) *render.Report {
+func (o *cutoverOptions) newReport(waves ...*history.Wave) *render.Report {
 	store := o.History.Store
 	all, _ := store.Waves() // they were read a moment ago
 	return &render.Report{
@@ -67,7 +68,7 @@ func (o *cutoverOptions) newReport(waves ...*cutover.Wave) *render.Report {
 		Waves:          waves,
 		MissingFiles:   store.MissingFiles(waves),
 		RunCommand:     o.waveCommandLine,
-		HasMovedOn:     func(w *cutover.Wave) bool { return cutover.HasMovedOn(w, all) },
+		HasMovedOn:     func(w *history.Wave) bool { return history.HasMovedOn(w, all) },
 		StatusCommand:  o.commandLine([]string{"status"}, nil),
 		CompareCommand: o.compareCommandLine,
 	}
@@ -90,7 +91,7 @@ func (o *cutoverOptions) report(names []string) error {
 			return err
 		}
 	}
-	report := o.newReport(slices.DeleteFunc(waves, func(w *cutover.Wave) bool { return len(names) > 0 && !slices.Contains(names, w.Name) })...)
+	report := o.newReport(slices.DeleteFunc(waves, func(w *history.Wave) bool { return len(names) > 0 && !slices.Contains(names, w.Name) })...)
 	err = output.Write(outs, o.Streams, func(w io.Writer, screen term.Screen, format string) error {
 		switch format {
 		case "html":

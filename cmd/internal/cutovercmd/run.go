@@ -25,6 +25,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/cutover"
 	"github.com/mm2doctor/mm2doctor/translate/cutover/render"
+	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
@@ -98,7 +99,7 @@ func (o *cutoverRunOptions) checkFlags(name string) error {
 	case o.QuietPeriod <= 0:
 		return problem.Usagef("--quiet-period %s: must be greater than zero", o.QuietPeriod)
 	}
-	return cmp.Or(cutover.CheckName(name), o.CheckCanConfirm(o.Streams))
+	return cmp.Or(history.CheckName(name), o.CheckCanConfirm(o.Streams))
 }
 
 func (o *cutoverRunOptions) run(ctx context.Context, name string) error {
@@ -156,7 +157,7 @@ func (o *cutoverRunOptions) noteUnknownWave(name string) {
 }
 
 // verdict returns "" if an error has cut the run short.
-func (o *cutoverRunOptions) verdict(wave *cutover.Wave, err error) string {
+func (o *cutoverRunOptions) verdict(wave *history.Wave, err error) string {
 	switch {
 	case errors.Is(err, cutover.ErrNotReady):
 		return string(cutover.NotReady)
@@ -211,7 +212,7 @@ func (o *cutoverRunOptions) runArgs() []string {
 
 // summarize prints the wave's verdict and, if offsets were written, saves its HTML report. A failure to save is only a
 // warning, because the exit code must tell what happened to the offsets.
-func (o *cutoverRunOptions) summarize(wave *cutover.Wave, store cutover.Store, list *render.Checklist) {
+func (o *cutoverRunOptions) summarize(wave *history.Wave, store history.Store, list *render.Checklist) {
 	report := o.newReport(wave)
 	report.Remaining = list.Remaining
 	if !list.IsJSON {
@@ -233,7 +234,7 @@ func (o *cutoverRunOptions) summarize(wave *cutover.Wave, store cutover.Store, l
 
 // runExitError returns the error that sets the exit code of cutover run. exit.Interrupted and exit.Refused mean that
 // nothing was written, so an interrupt or a refusal after a write gives exit.Partial.
-func runExitError(ctx context.Context, wave *cutover.Wave, err, outputErr error) error {
+func runExitError(ctx context.Context, wave *history.Wave, err, outputErr error) error {
 	hasWritten := wave != nil && (wave.LastMove().IsWritten() || len(wave.LastMove().Journals) > 0)
 	switch {
 	case err == nil && hasWritten && outputErr != nil:

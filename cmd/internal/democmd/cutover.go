@@ -13,6 +13,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/demo"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/translate/cutover"
+	"github.com/mm2doctor/mm2doctor/translate/history"
 )
 
 const (
@@ -90,9 +91,9 @@ func (o *demoOptions) moveWave(ctx context.Context, p *demo.ClusterPair, file st
 // requires, until ctx ends. Those consumers run inside this process, where the user cannot stop or start them, so
 // cutover run would otherwise wait forever.
 func (o *demoOptions) simulateConsumers(ctx context.Context, p *demo.ClusterPair) error {
-	store := cutover.Store{Dir: filepath.Join(filepath.Dir(p.PropertiesPath), cutover.DefaultDir)}
+	store := history.Store{Dir: filepath.Join(filepath.Dir(p.PropertiesPath), history.DefaultDir)}
 	isStopped := map[string]bool{}
-	play := func(m *cutover.Move, id string) error {
+	play := func(m *history.Move, id string) error {
 		if m.IsWritten() {
 			if !isStopped[id] {
 				return nil

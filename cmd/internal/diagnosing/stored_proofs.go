@@ -7,13 +7,13 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
-	"github.com/mm2doctor/mm2doctor/translate/cutover"
+	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/operations"
 )
 
 // journalsOf returns the journals of the waves. Without them, the exact offsets of a moved group that has not started
 // yet would be unknown. A journal that is gone or damaged only leaves them so.
-func (o *Options) journalsOf(waves []*cutover.Wave) (files []*operations.ProofFile) {
+func (o *Options) journalsOf(waves []*history.Wave) (files []*operations.ProofFile) {
 	journals := map[string]*operations.ProofFile{}
 	for _, path := range o.History.Store.LastJournals(waves) {
 		journals[path] = cmp.Or(o.journals[path], &operations.ProofFile{Path: path, Role: operations.WaveJournal})

@@ -12,6 +12,7 @@ import (
 	layout "github.com/mm2doctor/mm2doctor/diagnose/render"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/cutover"
+	"github.com/mm2doctor/mm2doctor/translate/history"
 	planrender "github.com/mm2doctor/mm2doctor/translate/render"
 )
 
@@ -195,7 +196,7 @@ func (c *Checklist) printStep(w stepWriter, e cutover.Event) {
 			"and read back: %s", c.names(e.Groups))
 	case cutover.EventIncident:
 		status, style := "note", term.StylePlain
-		if e.Incident.IsTrouble() || e.Incident.Kind == cutover.LeftWithoutProgress {
+		if e.Incident.IsTrouble() || e.Incident.Kind == history.LeftWithoutProgress {
 			status, style = "warn", term.StyleError
 		}
 		w.line(status, style, stepResume, "%s", describeIncident(e.Incident, m, c.Options))
@@ -204,7 +205,7 @@ func (c *Checklist) printStep(w stepWriter, e cutover.Event) {
 	}
 }
 
-func (c *Checklist) printWritten(w stepWriter, m *cutover.Move) {
+func (c *Checklist) printWritten(w stepWriter, m *history.Move) {
 	if m.IsProducersOnly() {
 		w.line("YOU", term.StyleWarning, stepResume, "Start the producers now on %q.", m.To.Alias)
 		return
@@ -219,7 +220,7 @@ func (c *Checklist) printWritten(w stepWriter, m *cutover.Move) {
 	writeSubscriptions(w.FieldWriter, cutover.Subscriptions(m), c.Options)
 }
 
-func (c *Checklist) printCheck(w stepWriter, e cutover.Event, m *cutover.Move) {
+func (c *Checklist) printCheck(w stepWriter, e cutover.Event, m *history.Move) {
 	text := "no obstacle"
 	if len(m.Accepted) > 0 {
 		text = "you accepted " + acceptedIDs(m)
@@ -248,7 +249,7 @@ func (c *Checklist) printCheck(w stepWriter, e cutover.Event, m *cutover.Move) {
 	}
 }
 
-func acceptedIDs(m *cutover.Move) string {
+func acceptedIDs(m *history.Move) string {
 	var ids []string
 	for _, o := range m.Accepted {
 		ids = append(ids, o.ID)
@@ -257,7 +258,7 @@ func acceptedIDs(m *cutover.Move) string {
 	return strings.Join(slices.Compact(ids), ", ")
 }
 
-func (c *Checklist) printQuiet(w stepWriter, e cutover.Event, m *cutover.Move) {
+func (c *Checklist) printQuiet(w stepWriter, e cutover.Event, m *history.Move) {
 	c.shown = nil
 	if m.IsFailover() {
 		w.ok(stepQuiet, "no consumer of this wave runs on %q; %q is assumed lost, and was not contacted", m.To.Alias, m.From.Alias)
@@ -303,7 +304,7 @@ func previewWait(kind cutover.WaitKind, from, to string) string {
 
 // describeWait returns the checklist line for a condition that the cutover waits for. status is "YOU" if the operator
 // must act, "plan" if only the real run would ask for that, and "wait" otherwise.
-func (c *Checklist) describeWait(w cutover.Wait, m *cutover.Move) (status, text string) {
+func (c *Checklist) describeWait(w cutover.Wait, m *history.Move) (status, text string) {
 	from, to, names := m.From.Alias, m.To.Alias, c.names(w.Names)
 	member := ""
 	if w.Detail != "" && len(w.Names) > 0 {

@@ -6,13 +6,14 @@ import (
 	"testing"
 
 	"github.com/mm2doctor/mm2doctor/translate/cutover"
+	"github.com/mm2doctor/mm2doctor/translate/history"
 )
 
 // printDryRun returns what a dry run prints for an event, on one line.
-func printDryRun(e cutover.Event, m cutover.Move) string {
+func printDryRun(e cutover.Event, m history.Move) string {
 	var out strings.Builder
 	m.From.Alias, m.To.Alias = "a", "b"
-	e.Wave = &cutover.Wave{Moves: []*cutover.Move{&m}}
+	e.Wave = &history.Wave{Moves: []*history.Move{&m}}
 	(&Checklist{Out: &out, IsDryRun: true, Progress: func(string) {}}).Print(e)
 	return strings.Join(strings.Fields(out.String()), " ")
 }
@@ -27,7 +28,7 @@ func TestDryRunGivesNoOrders(t *testing.T) {
 		cutover.WaitTargetConsumers: `plan consumers The real run would wait for the consumers on "b" to stop.`,
 		cutover.WaitTargetRecords:   `plan replication The real run would wait until no more records arrive on "b"`,
 	} {
-		for _, m := range []cutover.Move{{}, {IsReverse: true}, {IsConsumersOnly: true}} {
+		for _, m := range []history.Move{{}, {IsReverse: true}, {IsConsumersOnly: true}} {
 			waits := []cutover.Wait{{Kind: kind, Names: []string{"billing"}}}
 			got := printDryRun(cutover.Event{Kind: cutover.EventWaiting, Waits: waits}, m)
 			if order.MatchString(got) || !strings.Contains(got, want) || !strings.HasSuffix(got, ": billing") {
@@ -39,7 +40,7 @@ func TestDryRunGivesNoOrders(t *testing.T) {
 
 func TestDryRunLeavesFixesToTheRealRun(t *testing.T) {
 	x := &cutover.Readiness{Verdict: cutover.NotReady, Obstacles: []cutover.Obstacle{{}}}
-	got := printDryRun(cutover.Event{Kind: cutover.EventBlocked, Readiness: x}, cutover.Move{})
+	got := printDryRun(cutover.Event{Kind: cutover.EventBlocked, Readiness: x}, history.Move{})
 	if want := "The real run would ask for the fixes below. Obstacle 1"; !strings.Contains(got, want) {
 		t.Errorf("got  %s\nwant %s", got, want)
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/cutover"
+	"github.com/mm2doctor/mm2doctor/translate/history"
 	planrender "github.com/mm2doctor/mm2doctor/translate/render"
 )
 
@@ -249,7 +250,7 @@ func writeSubscriptions(out *layout.FieldWriter, subscriptions []cutover.Subscri
 	}
 }
 
-func describeTranslatable(x *cutover.Offsets) string {
+func describeTranslatable(x *history.Offsets) string {
 	text := fmt.Sprintf("%d can be translated", x.Partitions-x.Initial)
 	if x.Initial > 0 {
 		text += fmt.Sprintf(", and %d set in partitions that are new to the groups", x.Initial)
@@ -259,7 +260,7 @@ func describeTranslatable(x *cutover.Offsets) string {
 
 // describeEvidence says how sure it is that offsets skip nothing. Proved and bounded offsets are counted together: both
 // are safe, and the duplicates that a bounded offset may cause are already in the range of duplicates.
-func describeEvidence(x *cutover.Offsets) string {
+func describeEvidence(x *history.Offsets) string {
 	var parts []string
 	for _, level := range []struct {
 		n    int
@@ -282,7 +283,7 @@ func describeEvidence(x *cutover.Offsets) string {
 
 // skippedCell formats the number of skipped records. It returns "not verified" if any offset is unverified or was not
 // translated.
-func skippedCell(x *cutover.Offsets) string {
+func skippedCell(x *history.Offsets) string {
 	if x.Evidence.Unverified+x.Unchanged > 0 {
 		return "not verified"
 	}
@@ -292,7 +293,7 @@ func skippedCell(x *cutover.Offsets) string {
 	return planrender.FormatRange(x.Skipped, x.MaxSkipped)
 }
 
-func describeSkipped(x *cutover.Offsets) string {
+func describeSkipped(x *history.Offsets) string {
 	text := skippedCell(x)
 	if x.Unchanged > 0 {
 		text += ", " + count(x.Unchanged, "partition") + " not translated"
@@ -304,7 +305,7 @@ func describeSkipped(x *cutover.Offsets) string {
 	return text
 }
 
-func describeUnavoidable(o cutover.RecordedObstacle) string {
+func describeUnavoidable(o history.Obstacle) string {
 	if o.ID == cutover.UnreplicatedTopics {
 		return fmt.Sprintf("%s (%s): %s", o.Title, strings.Join(o.Topics, ", "), o.Cause)
 	}
@@ -312,14 +313,14 @@ func describeUnavoidable(o cutover.RecordedObstacle) string {
 }
 
 // missingSuffix follows the number of skipped records, so that a 0 is not read as "nothing is lost".
-func missingSuffix(x *cutover.Offsets) string {
+func missingSuffix(x *history.Offsets) string {
 	if x.Missing.Max == 0 {
 		return ""
 	}
 	return "; missing on the target: " + finding.CountOf(x.Missing).String()
 }
 
-func duplicatesCell(x *cutover.Offsets) string {
+func duplicatesCell(x *history.Offsets) string {
 	switch {
 	case x.MaxUnrecordedDuplicates != nil:
 		return planrender.FormatRange(x.Duplicates, x.MaxDuplicates+*x.MaxUnrecordedDuplicates)
@@ -329,7 +330,7 @@ func duplicatesCell(x *cutover.Offsets) string {
 	return planrender.FormatRange(x.Duplicates, x.MaxDuplicates)
 }
 
-func describeCounts(x *cutover.Offsets) string {
+func describeCounts(x *history.Offsets) string {
 	duplicates := duplicatesCell(x)
 	if x.MaxUnrecordedDuplicates != nil {
 		duplicates += " of the records replicated so far"
@@ -340,7 +341,7 @@ func describeCounts(x *cutover.Offsets) string {
 	return fmt.Sprintf("duplicates: %s; skipped: %s", duplicates, describeSkipped(x))
 }
 
-func describeLastLag(lag *cutover.LastKnownLag, source string) string {
+func describeLastLag(lag *history.LastKnownLag, source string) string {
 	text := fmt.Sprintf("it is unknown how many records on %q were never replicated. ", source)
 	if lag == nil {
 		return text + "No earlier measurement of the replication lag is available " +

@@ -15,6 +15,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/compare"
 	comparerender "github.com/mm2doctor/mm2doctor/translate/compare/render"
 	"github.com/mm2doctor/mm2doctor/translate/cutover"
+	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
@@ -24,12 +25,12 @@ type Report struct {
 	SchemaVersion int              `json:"schemaVersion"`
 	Tool          finding.ToolInfo `json:"tool"`
 	Command       string           `json:"command"`
-	Waves         []*cutover.Wave  `json:"waves"`
+	Waves         []*history.Wave  `json:"waves"`
 	MissingFiles  []string         `json:"missingFiles,omitempty"` // plans and journals that the waves name
 	// RunCommand returns the command line that runs a wave, with further flags.
-	RunCommand func(wave *cutover.Wave, flags ...string) string `json:"-"`
+	RunCommand func(wave *history.Wave, flags ...string) string `json:"-"`
 	// HasMovedOn, if not nil, reports whether a later wave has taken any of the groups of a wave's last move.
-	HasMovedOn    func(*cutover.Wave) bool `json:"-"`
+	HasMovedOn    func(*history.Wave) bool `json:"-"`
 	StatusCommand string                   `json:"-"`
 	// CompareCommand returns the command line of compare for the same clusters.
 	CompareCommand func(flags ...string) string `json:"-"`
@@ -50,7 +51,7 @@ func formatDuration(d time.Duration) string {
 }
 
 // verdictOf describes a wave by its last move.
-func verdictOf(w *cutover.Wave) (word string, style term.Style, text string) {
+func verdictOf(w *history.Wave) (word string, style term.Style, text string) {
 	m := w.LastMove()
 	groups := describeMovers(len(m.Groups), len(m.Topics))
 	word, style = "DONE", term.StyleSuccess
@@ -78,7 +79,7 @@ func verdictOf(w *cutover.Wave) (word string, style term.Style, text string) {
 	if m.IsProducersOnly() {
 		counts = "no offset had to be set"
 	}
-	if slices.ContainsFunc(m.Incidents, cutover.Incident.MayRaiseCounts) {
+	if slices.ContainsFunc(m.Incidents, history.Incident.MayRaiseCounts) {
 		counts = "the warnings may raise these numbers: " + counts
 	}
 	// Report the record differences of earlier moves too, because they remain on the cluster after a later move.
@@ -92,7 +93,7 @@ func verdictOf(w *cutover.Wave) (word string, style term.Style, text string) {
 				i+1, m.To.Alias, describeIncompleteComparison(m.Comparison))
 		}
 	}
-	if i := slices.IndexFunc(w.Moves, (*cutover.Move).HasTrouble); i >= 0 && w.Moves[i] != m {
+	if i := slices.IndexFunc(w.Moves, (*history.Move).HasTrouble); i >= 0 && w.Moves[i] != m {
 		counts += fmt.Sprintf("; move %d had warnings", i+1)
 	}
 	return word, style, fmt.Sprintf("wave %s: %s %s from %q to %q; %s", w.Name, groups, verb, m.From.Alias, m.To.Alias, counts)
@@ -116,7 +117,7 @@ func (r *Report) WriteSummary(w io.Writer, o Options) error {
 
 // totalField sums up all moves, or is empty if there is only one.
 func (r *Report) totalField() layout.Field {
-	sum, moves := cutover.Total(r.Waves)
+	sum, moves := history.Total(r.Waves)
 	if moves < 2 {
 		return layout.Field{}
 	}
@@ -203,7 +204,7 @@ func describeCluster(c plan.Cluster) string {
 	return text + ", at " + strings.Join(c.Bootstrap, ",")
 }
 
-func originFields(m *cutover.Move) []layout.Field {
+func originFields(m *history.Move) []layout.Field {
 	fields := []layout.Field{{Label: "from", Text: describeCluster(m.From)}, {Label: "to", Text: describeCluster(m.To)}}
 	for _, run := range m.Runs {
 		fields = append(fields, layout.Field{Label: "run by",
@@ -217,7 +218,7 @@ func originFields(m *cutover.Move) []layout.Field {
 	return fields
 }
 
-func outcomeFields(m *cutover.Move, o Options) (fields []layout.Field) {
+func outcomeFields(m *history.Move, o Options) (fields []layout.Field) {
 	if !m.IsWritten() {
 		return nil
 	}
@@ -259,7 +260,7 @@ func outcomeFields(m *cutover.Move, o Options) (fields []layout.Field) {
 	return fields
 }
 
-func remarkFields(m *cutover.Move) (fields []layout.Field) {
+func remarkFields(m *history.Move) (fields []layout.Field) {
 	for _, o := range m.Accepted {
 		text := fmt.Sprintf("%s (%s): %s", o.Title, o.ID, o.Cause)
 		if names := slices.Concat(o.Groups, o.Topics); len(names) > 0 {
@@ -285,7 +286,7 @@ func remarkFields(m *cutover.Move) (fields []layout.Field) {
 }
 
 // nextFields returns the way forward and the way back from a wave's last move.
-func (r *Report) nextFields(w *cutover.Wave) []layout.Field {
+func (r *Report) nextFields(w *history.Wave) []layout.Field {
 	m := w.LastMove()
 	var same, opposite []string
 	if opposite = []string{"--reverse"}; m.IsReverse {
@@ -342,7 +343,7 @@ func (r *Report) nextFields(w *cutover.Wave) []layout.Field {
 	return []layout.Field{next, lost, wayBack}
 }
 
-func describeUnreplicated(x *cutover.Offsets, m *cutover.Move) string {
+func describeUnreplicated(x *history.Offsets, m *history.Move) string {
 	if x.Unreplicated == nil {
 		return "it is unknown whether the last records of every partition were replicated"
 	}
@@ -352,20 +353,20 @@ func describeUnreplicated(x *cutover.Offsets, m *cutover.Move) string {
 	return count(int(*x.Unreplicated), "unreplicated record") + " at the time of the move"
 }
 
-func describeIncident(x *cutover.Incident, m *cutover.Move, o Options) string {
+func describeIncident(x *history.Incident, m *history.Move, o Options) string {
 	switch names := o.names(x.Names); x.Kind {
-	case cutover.LateRecords:
+	case history.LateRecords:
 		return fmt.Sprintf("Records were written on %q after the quiet period: %s. Consumers on %q get these "+
 			"records only while MirrorMaker 2 replicates these topics.", m.From.Alias, names, m.To.Alias)
-	case cutover.LateConsumers:
+	case history.LateConsumers:
 		return fmt.Sprintf("Consumers ran on %q again: %s. Stop them: what they consume is consumed again on %q.",
 			m.From.Alias, names, m.To.Alias)
-	case cutover.ResumedBelow:
+	case history.ResumedBelow:
 		return fmt.Sprintf("Consumers run on %q below their planned offsets (%s), so they get duplicates: %s.",
 			m.To.Alias, x.Detail, names)
-	case cutover.LeftWithoutProgress:
+	case history.LeftWithoutProgress:
 		return fmt.Sprintf("Consumers joined on %q, and left without progress: %s. If they have failed, their logs say why.", m.To.Alias, names)
-	case cutover.RolledBackOffsets:
+	case history.RolledBackOffsets:
 		return fmt.Sprintf("translate rollback restored the earlier offsets on %q: %s.", m.To.Alias, names)
 	default:
 		return fmt.Sprintf("Offsets on %q have changed: %s (%s). Do not start these groups until you have run this "+
@@ -373,7 +374,7 @@ func describeIncident(x *cutover.Incident, m *cutover.Move, o Options) string {
 	}
 }
 
-func describeResumed(m *cutover.Move, o Options) string {
+func describeResumed(m *history.Move, o Options) string {
 	var idle, standing, untried []string
 	for _, g := range m.Groups {
 		switch {
@@ -399,13 +400,13 @@ func describeResumed(m *cutover.Move, o Options) string {
 	return text
 }
 
-func hasNoUnexplainedDifference(c *cutover.Comparison) bool {
+func hasNoUnexplainedDifference(c *history.Comparison) bool {
 	return c.Verdict.Rank() <= compare.VerdictSampleMatches.Rank()
 }
 
-func describeComparison(c *cutover.Comparison) string {
+func describeComparison(c *history.Comparison) string {
 	text := "compared in full: "
-	if slices.ContainsFunc(c.Topics, func(t cutover.TopicComparison) bool { return t.IsSample }) {
+	if slices.ContainsFunc(c.Topics, func(t history.TopicComparison) bool { return t.IsSample }) {
 		text = "compared as a sample: "
 	}
 	text += count(int(c.Counts[compare.Same]), "record") + " identical, " + describeDifferences(c.Counts)
@@ -421,7 +422,7 @@ func describeComparison(c *cutover.Comparison) string {
 }
 
 // describeIncompleteComparison says why a comparison is not complete.
-func describeIncompleteComparison(c *cutover.Comparison) string {
+func describeIncompleteComparison(c *history.Comparison) string {
 	if c.Counts.Sum(compare.DifferenceStatuses...) == 0 {
 		return "inconclusive"
 	}
@@ -446,11 +447,11 @@ func describeDifferences(counts compare.RecordCounts) string {
 	return strings.Join(parts, ", ")
 }
 
-func stepTable(title string, m *cutover.Move) layout.Section {
+func stepTable(title string, m *history.Move) layout.Section {
 	s := layout.Section{Title: title + ": steps", Columns: []string{"step", "time", "since the start"}}
 	var resumed time.Time
 	if _, isKnown := m.Downtime(); isKnown {
-		resumed = slices.MaxFunc(m.Groups, func(a, b cutover.GroupMove) int { return a.Resumed.Compare(b.Resumed) }).Resumed
+		resumed = slices.MaxFunc(m.Groups, func(a, b history.GroupMove) int { return a.Resumed.Compare(b.Resumed) }).Resumed
 	}
 	t := m.Times
 	for _, step := range []struct {
@@ -469,7 +470,7 @@ func stepTable(title string, m *cutover.Move) layout.Section {
 	return s
 }
 
-func groupTable(title string, m *cutover.Move) layout.Section {
+func groupTable(title string, m *history.Move) layout.Section {
 	s := layout.Section{Title: title + ": groups",
 		Columns: []string{"group", "resumed", "downtime", "offsets", "duplicates", "skipped", "evidence"}}
 	for _, g := range m.Groups {
@@ -488,7 +489,7 @@ func groupTable(title string, m *cutover.Move) layout.Section {
 	return s
 }
 
-func comparisonTable(title string, c *cutover.Comparison) layout.Section {
+func comparisonTable(title string, c *history.Comparison) layout.Section {
 	s := layout.Section{Title: title + ": records", Columns: []string{"topic", "differences", "same", "verdict"}}
 	for _, t := range c.Topics {
 		differences := strings.Join(append([]string{describeDifferences(t.Counts)}, t.InconclusiveReasons...), "; ")

@@ -7,17 +7,17 @@ import (
 
 	layout "github.com/mm2doctor/mm2doctor/diagnose/render"
 	"github.com/mm2doctor/mm2doctor/translate/compare"
-	"github.com/mm2doctor/mm2doctor/translate/cutover"
+	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
 func TestReportOfAStoredWave(t *testing.T) {
-	waves, err := cutover.Store{Dir: "../../../fixtures/recorded/formats/1"}.Waves()
+	waves, err := history.Store{Dir: "../../../fixtures/recorded/formats/1"}.Waves()
 	if err != nil {
 		t.Fatal(err)
 	}
 	waves[0].LastMove().Groups[0].ID = "<b>|x"
-	r := &Report{Waves: waves, RunCommand: func(w *cutover.Wave, flags ...string) string { return "run " + w.Name + " " + strings.Join(flags, " ") }}
+	r := &Report{Waves: waves, RunCommand: func(w *history.Wave, flags ...string) string { return "run " + w.Name + " " + strings.Join(flags, " ") }}
 	var page, markdown strings.Builder
 	if err := layout.WriteDocumentPage(&page, r.Document()); err != nil {
 		t.Fatal(err)
@@ -36,15 +36,15 @@ func TestReportOfAStoredWave(t *testing.T) {
 }
 
 func TestCountsAreQualifiedAfterAnIncident(t *testing.T) {
-	waves, err := cutover.Store{Dir: "../../../fixtures/recorded/formats/1"}.Waves()
+	waves, err := history.Store{Dir: "../../../fixtures/recorded/formats/1"}.Waves()
 	if err != nil {
 		t.Fatal(err)
 	}
-	waves[0].LastMove().Incidents = []cutover.Incident{{Kind: cutover.ChangedOffsets, Names: []string{"billing"}}}
+	waves[0].LastMove().Incidents = []history.Incident{{Kind: history.ChangedOffsets, Names: []string{"billing"}}}
 	if word, _, text := verdictOf(waves[0]); word != "PARTIAL" || !strings.Contains(text, "moved with warnings") || !strings.Contains(text, "may raise these numbers: duplicates: 0") {
 		t.Errorf("%s %s", word, text)
 	}
-	waves[0].LastMove().Incidents[0].Kind = cutover.LeftWithoutProgress
+	waves[0].LastMove().Incidents[0].Kind = history.LeftWithoutProgress
 	if word, _, text := verdictOf(waves[0]); word != "DONE" || strings.Contains(text, "warnings") {
 		t.Errorf("after the crash of a consumer: %s %s", word, text)
 	}
@@ -52,13 +52,13 @@ func TestCountsAreQualifiedAfterAnIncident(t *testing.T) {
 
 func TestWaveIsUndoneOnlyIfEveryGroupWasRolledBack(t *testing.T) {
 	for want, rolledBack := range map[string][]string{"UNDONE": {"billing", "search"}, "PARTIAL": {"billing"}} {
-		move := &cutover.Move{
-			Times:     cutover.Times{Written: time.Unix(1, 0)},
-			Offsets:   &cutover.Offsets{},
-			Groups:    []cutover.GroupMove{{ID: "billing"}, {ID: "search"}},
-			Incidents: []cutover.Incident{{Kind: cutover.RolledBackOffsets, Names: rolledBack}},
+		move := &history.Move{
+			Times:     history.Times{Written: time.Unix(1, 0)},
+			Offsets:   &history.Offsets{},
+			Groups:    []history.GroupMove{{ID: "billing"}, {ID: "search"}},
+			Incidents: []history.Incident{{Kind: history.RolledBackOffsets, Names: rolledBack}},
 		}
-		wave, unfinished := &cutover.Wave{Moves: []*cutover.Move{move}}, &cutover.Wave{Moves: []*cutover.Move{{}}}
+		wave, unfinished := &history.Wave{Moves: []*history.Move{move}}, &history.Wave{Moves: []*history.Move{{}}}
 		if word := WavesVerdict(wave); word != want {
 			t.Errorf("after a rollback of %v: %s, want %s", rolledBack, word, want)
 		}
@@ -69,13 +69,13 @@ func TestWaveIsUndoneOnlyIfEveryGroupWasRolledBack(t *testing.T) {
 }
 
 func TestVerdictKeepsWhatEarlierMovesLeftBehind(t *testing.T) {
-	aborted := &cutover.Comparison{Verdict: compare.VerdictDifferent,
+	aborted := &history.Comparison{Verdict: compare.VerdictDifferent,
 		Counts: compare.RecordCounts{compare.ReplicatedDespiteAbort: 270, compare.ExpiredOnSource: 7400}}
-	a, b, done := plan.Cluster{Alias: "a"}, plan.Cluster{Alias: "b"}, cutover.Times{Written: time.Unix(1, 0), Finished: time.Unix(2, 0)}
-	wave := &cutover.Wave{Name: "pay", Moves: []*cutover.Move{
-		{From: a, To: b, Times: done, Comparison: aborted, Incidents: []cutover.Incident{{Kind: cutover.LateConsumers}}},
-		{From: b, To: a, Times: done, IsReverse: true, UsesReturnFlow: true, Offsets: &cutover.Offsets{}, Groups: []cutover.GroupMove{{ID: "billing"}},
-			Topics: []cutover.TopicMove{{Topic: "orders", TargetTopic: "orders"}}}}}
+	a, b, done := plan.Cluster{Alias: "a"}, plan.Cluster{Alias: "b"}, history.Times{Written: time.Unix(1, 0), Finished: time.Unix(2, 0)}
+	wave := &history.Wave{Name: "pay", Moves: []*history.Move{
+		{From: a, To: b, Times: done, Comparison: aborted, Incidents: []history.Incident{{Kind: history.LateConsumers}}},
+		{From: b, To: a, Times: done, IsReverse: true, UsesReturnFlow: true, Offsets: &history.Offsets{}, Groups: []history.GroupMove{{ID: "billing"}},
+			Topics: []history.TopicMove{{Topic: "orders", TargetTopic: "orders"}}}}}
 	const want = `. Record comparison after move 1 (to "b"): 270 records aborted on the source but readable on the target; move 1 had warnings`
 	if word, _, text := verdictOf(wave); word != "DONE" || !strings.Contains(text, "moved back") || !strings.HasSuffix(text, want) {
 		t.Errorf("%s %s", word, text)
@@ -84,7 +84,7 @@ func TestVerdictKeepsWhatEarlierMovesLeftBehind(t *testing.T) {
 	if fields := outcomeFields(wave.LastMove(), Options{}); fields[len(fields)-1].Text != noStandby {
 		t.Errorf("%+v", fields)
 	}
-	r := &Report{RunCommand: func(w *cutover.Wave, flags ...string) string { return w.Name + " " + strings.Join(flags, " ") }}
+	r := &Report{RunCommand: func(w *history.Wave, flags ...string) string { return w.Name + " " + strings.Join(flags, " ") }}
 	r.StatusCommand = "status" // it reads from the flows whether "b" is still kept as a standby
 	if next := r.nextFields(wave); next[0].Command != "status" || next[1].Command != "pay " {
 		t.Errorf("%+v", next)
@@ -92,7 +92,7 @@ func TestVerdictKeepsWhatEarlierMovesLeftBehind(t *testing.T) {
 }
 
 func TestSkippedIsNoStrongerThanItsEvidence(t *testing.T) {
-	for want, x := range map[string]cutover.Offsets{
+	for want, x := range map[string]history.Offsets{
 		"0 (2 offsets verified)":   {Partitions: 2, Evidence: plan.EvidenceCounts{Proved: 2}},
 		"0-4 (2 offsets verified)": {Partitions: 2, MaxSkipped: 4, Evidence: plan.EvidenceCounts{Proved: 1, Bounded: 1}},
 		"0 (1 offset assumed safe). This assumes that the order was kept": {Partitions: 1, Assumptions: "the order was kept", Evidence: plan.EvidenceCounts{Assumed: 1}},
@@ -105,24 +105,24 @@ func TestSkippedIsNoStrongerThanItsEvidence(t *testing.T) {
 }
 
 func TestDuplicatesOfAFailoverHaveALimit(t *testing.T) {
-	planned := cutover.Offsets{Duplicates: 1, MaxDuplicates: 2}
-	ofEarlierRelease := cutover.Offsets{Duplicates: 3, MaxDuplicates: 5, IsFromLostSource: true}
+	planned := history.Offsets{Duplicates: 1, MaxDuplicates: 2}
+	ofEarlierRelease := history.Offsets{Duplicates: 3, MaxDuplicates: 5, IsFromLostSource: true}
 	failover := ofEarlierRelease
 	failover.MaxUnrecordedDuplicates = new(int64(100))
-	for want, moves := range map[string][]cutover.Offsets{
+	for want, moves := range map[string][]history.Offsets{
 		"1-2":          {planned},
 		"3-105":        {failover},
 		"8-214":        {planned, failover, failover, planned},
 		"6-10 or more": {failover, ofEarlierRelease},
 		"7-12 or more": {ofEarlierRelease, planned, failover},
 	} {
-		wave := &cutover.Wave{}
+		wave := &history.Wave{}
 		for i := range moves {
-			move := &cutover.Move{Offsets: &moves[i]}
+			move := &history.Move{Offsets: &moves[i]}
 			move.Times.Written = time.Unix(1, 0)
 			wave.Moves = append(wave.Moves, move)
 		}
-		if sum, _ := cutover.Total([]*cutover.Wave{wave}); duplicatesCell(sum) != want {
+		if sum, _ := history.Total([]*history.Wave{wave}); duplicatesCell(sum) != want {
 			t.Errorf("%q, want %q", duplicatesCell(sum), want)
 		}
 	}

@@ -10,32 +10,33 @@ import (
 	layout "github.com/mm2doctor/mm2doctor/diagnose/render"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/cutover"
+	"github.com/mm2doctor/mm2doctor/translate/history"
 )
 
 // stateLabels is in the order in which the headline counts the groups.
 var stateLabels = []struct{ state, label string }{
-	{string(cutover.ActiveOnBoth), "active on both"},
-	{string(cutover.WrongCluster), "on the wrong cluster"},
-	{string(cutover.OffsetsChanged), "with changed offsets"},
-	{string(cutover.CommittedOnBoth), "with commits on both"},
+	{string(history.ActiveOnBoth), "active on both"},
+	{string(history.WrongCluster), "on the wrong cluster"},
+	{string(history.OffsetsChanged), "with changed offsets"},
+	{string(history.CommittedOnBoth), "with commits on both"},
 	{awayFromDeclaredHome, "away from the declared home"},
-	{string(cutover.Moving), "moving"},
-	{string(cutover.MovingBack), "moving back"},
-	{string(cutover.Moved), "moved"},
-	{string(cutover.RolledBack), "back on the source"},
-	{string(cutover.OnTarget), "on the target without a wave"},
-	{string(cutover.OnSource), "on the source"},
-	{string(cutover.AtHomeOnTarget), "at home on the target"},
-	{string(cutover.AtHomeOnBoth), "on both by design"},
-	{string(cutover.HomeUnknown), "with an unknown home"},
+	{string(history.Moving), "moving"},
+	{string(history.MovingBack), "moving back"},
+	{string(history.Moved), "moved"},
+	{string(history.RolledBack), "back on the source"},
+	{string(history.OnTarget), "on the target without a wave"},
+	{string(history.OnSource), "on the source"},
+	{string(history.AtHomeOnTarget), "at home on the target"},
+	{string(history.AtHomeOnBoth), "on both by design"},
+	{string(history.HomeUnknown), "with an unknown home"},
 }
 
 const awayFromDeclaredHome = "away"
 
-func labelOf(g cutover.GroupStatus) string {
+func labelOf(g history.GroupStatus) string {
 	state := cmp.Or(string(g.Problem), string(g.State))
-	if state == string(cutover.RolledBack) && strings.HasSuffix(g.Flow, "->"+g.Cluster) {
-		state = string(cutover.AtHomeOnTarget)
+	if state == string(history.RolledBack) && strings.HasSuffix(g.Flow, "->"+g.Cluster) {
+		state = string(history.AtHomeOnTarget)
 	}
 	if mayBeInDrill(g) {
 		state = awayFromDeclaredHome
@@ -50,7 +51,7 @@ func labelOf(g cutover.GroupStatus) string {
 
 // statusForm is a way to shorten the status.
 type statusForm struct {
-	rowOf       func(cutover.GroupStatus) rowKey
+	rowOf       func(history.GroupStatus) rowKey
 	defersTasks bool // only name the tasks that can wait until the required ones are done
 }
 
@@ -128,7 +129,7 @@ func writeStatusNotes(out *layout.FieldWriter, s *cutover.Status) {
 	if slices.ContainsFunc(s.Groups, hasUnknownHome) {
 		out.Field(layout.Field{Label: "note", Text: "Declare where a group with an unknown home lives, under homes in .mm2doctor.yaml."})
 	}
-	if i := slices.IndexFunc(s.Groups, func(g cutover.GroupStatus) bool { return g.State == cutover.AtHomeOnTarget }); i >= 0 {
+	if i := slices.IndexFunc(s.Groups, func(g history.GroupStatus) bool { return g.State == history.AtHomeOnTarget }); i >= 0 {
 		out.Field(layout.Field{Label: "note", Text: "Source and target are those of " + s.Groups[i].Flow + "."})
 	}
 	if !s.IsLive {
@@ -137,16 +138,16 @@ func writeStatusNotes(out *layout.FieldWriter, s *cutover.Status) {
 	}
 }
 
-func hasMovedWithoutWave(g cutover.GroupStatus) bool {
-	return g.State == cutover.OnTarget && !g.IsAwayFromHome
+func hasMovedWithoutWave(g history.GroupStatus) bool {
+	return g.State == history.OnTarget && !g.IsAwayFromHome
 }
 
 // mayBeInDrill leaves out the groups that contradict the history, which have a task.
-func mayBeInDrill(g cutover.GroupStatus) bool { return g.IsAwayFromHome && !g.NeedsAttention() }
+func mayBeInDrill(g history.GroupStatus) bool { return g.IsAwayFromHome && !g.NeedsAttention() }
 
-func hasUnknownHome(g cutover.GroupStatus) bool { return g.State == cutover.HomeUnknown }
+func hasUnknownHome(g history.GroupStatus) bool { return g.State == history.HomeUnknown }
 
-func isAboutUnknownOldTask(t cutover.Task) bool { return t.Kind == cutover.TaskMindOldTask }
+func isAboutUnknownOldTask(t cutover.Task) bool { return t.Kind == history.TaskMindOldTask }
 
 func statusVerdict(s *cutover.Status) (word string, style term.Style, text string) {
 	counts := map[string]int{}

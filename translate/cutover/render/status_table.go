@@ -8,22 +8,22 @@ import (
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/term"
-	"github.com/mm2doctor/mm2doctor/translate/cutover"
+	"github.com/mm2doctor/mm2doctor/translate/history"
 )
 
 // rowKey is what the groups in one row of the status table have in common.
 type rowKey struct{ flow, state, wave, group string }
 
-func rowPerGroup(g cutover.GroupStatus) rowKey { return rowKey{g.Flow, labelOf(g), g.Wave, g.Group} }
+func rowPerGroup(g history.GroupStatus) rowKey { return rowKey{g.Flow, labelOf(g), g.Wave, g.Group} }
 
-func rowPerWave(g cutover.GroupStatus) rowKey {
+func rowPerWave(g history.GroupStatus) rowKey {
 	return rowKey{flow: g.Flow, state: labelOf(g), wave: g.Wave}
 }
 
-func rowPerState(g cutover.GroupStatus) rowKey { return rowKey{flow: g.Flow, state: labelOf(g)} }
+func rowPerState(g history.GroupStatus) rowKey { return rowKey{flow: g.Flow, state: labelOf(g)} }
 
 // statusRows returns the groups of each row, in the order of their first ones.
-func statusRows(groups []cutover.GroupStatus, keyOf func(cutover.GroupStatus) rowKey) (rows [][]cutover.GroupStatus) {
+func statusRows(groups []history.GroupStatus, keyOf func(history.GroupStatus) rowKey) (rows [][]history.GroupStatus) {
 	index := map[rowKey]int{}
 	for _, g := range groups {
 		key := keyOf(g)
@@ -35,7 +35,7 @@ func statusRows(groups []cutover.GroupStatus, keyOf func(cutover.GroupStatus) ro
 	return rows
 }
 
-func statusTable(rows [][]cutover.GroupStatus, isLive bool, screen term.Screen) *term.Table {
+func statusTable(rows [][]history.GroupStatus, isLive bool, screen term.Screen) *term.Table {
 	table := &term.Table{MoreHint: "(-o json)", Columns: []term.Column{
 		{Title: "wave"},
 		{Title: "group", Shrinkable: true},
@@ -52,7 +52,7 @@ func statusTable(rows [][]cutover.GroupStatus, isLive bool, screen term.Screen) 
 	return table.WithinWidth(screen.TextWidth())
 }
 
-func statusCells(groups []cutover.GroupStatus, screen term.Screen) []string {
+func statusCells(groups []history.GroupStatus, screen term.Screen) []string {
 	var waves []string
 	var times []time.Time
 	var onSource, onTarget []*int

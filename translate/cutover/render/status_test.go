@@ -7,15 +7,16 @@ import (
 	"testing"
 
 	"github.com/mm2doctor/mm2doctor/translate/cutover"
+	"github.com/mm2doctor/mm2doctor/translate/history"
 )
 
 // The Connect REST API does not tell when a task was replaced, so the old one may still be committing offsets.
 func TestVerdictNamesTheDelayOfAnExclusion(t *testing.T) {
-	s := &cutover.Status{IsLive: true, Waves: 1, Groups: []cutover.GroupStatus{{Group: "billing", State: cutover.Moved}}}
+	s := &cutover.Status{IsLive: true, Waves: 1, Groups: []history.GroupStatus{{Group: "billing", State: history.Moved}}}
 	if word, _, text := statusVerdict(s); word != "HEALTHY" || text != "1 group: 1 moved" {
 		t.Errorf("without a task: %s %s", word, text)
 	}
-	s.Tasks = []cutover.Task{{Kind: cutover.TaskMindOldTask, OldTaskSeconds: 125}}
+	s.Tasks = []cutover.Task{{Kind: history.TaskMindOldTask, OldTaskSeconds: 125}}
 	const want = "1 group: 1 moved; a change of groups.exclude takes effect only after 125 s"
 	if _, _, text := statusVerdict(s); text != want {
 		t.Errorf("%q, want %q", text, want)
@@ -34,9 +35,9 @@ func TestStatusMergesRowsToFitAScreen(t *testing.T) {
 		{40, 2, true, "w1 g39 moved - ? 2"},
 		{100, 2, true, "51 more (-o json)"},
 	} {
-		s := &cutover.Status{IsLive: true, Waves: c.waves, Groups: []cutover.GroupStatus{{Group: "twice", Wave: "w1", State: cutover.ActiveOnBoth}}}
+		s := &cutover.Status{IsLive: true, Waves: c.waves, Groups: []history.GroupStatus{{Group: "twice", Wave: "w1", State: history.ActiveOnBoth}}}
 		for i := range c.groups {
-			g := cutover.GroupStatus{Group: fmt.Sprint("g", i), Wave: fmt.Sprint("w", i%c.waves), State: cutover.Moved, TargetMembers: new(2)}
+			g := history.GroupStatus{Group: fmt.Sprint("g", i), Wave: fmt.Sprint("w", i%c.waves), State: history.Moved, TargetMembers: new(2)}
 			s.Groups = append(s.Groups, g)
 		}
 		var out strings.Builder
@@ -51,12 +52,12 @@ func TestStatusMergesRowsToFitAScreen(t *testing.T) {
 }
 
 func TestExportComesBeforeMirrorMakerStarts(t *testing.T) {
-	tasks := []cutover.Task{{Kind: cutover.TaskStopFlow}, {Kind: cutover.TaskResumeFlow}, {Kind: cutover.TaskExportLost}, {Kind: cutover.TaskMoveBack}}
+	tasks := []cutover.Task{{Kind: history.TaskStopFlow}, {Kind: history.TaskResumeFlow}, {Kind: history.TaskExportLost}, {Kind: history.TaskMoveBack}}
 	want := []cutover.Task{tasks[0], tasks[2], tasks[1], tasks[3]}
 	if got := withExportBeforeRestart(tasks); !reflect.DeepEqual(got, want) {
 		t.Errorf("got %v, want %v", got, want)
 	}
-	if tasks[1].Kind != cutover.TaskResumeFlow {
+	if tasks[1].Kind != history.TaskResumeFlow {
 		t.Error("the order for JSON has changed too")
 	}
 }

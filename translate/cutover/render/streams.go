@@ -6,26 +6,27 @@ import (
 	layout "github.com/mm2doctor/mm2doctor/diagnose/render"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/cutover"
+	"github.com/mm2doctor/mm2doctor/translate/history"
 )
 
 // stateRisks has a sentence for each risk, about the groups and the target's alias.
 var stateRisks = []struct {
-	risk   cutover.StateRisk
+	risk   history.StateRisk
 	format string
 }{
-	{cutover.RiskNoChangelog, "The Kafka Streams state of %s does not move: the changelogs do not reach %q under their own " +
+	{history.RiskNoChangelog, "The Kafka Streams state of %s does not move: the changelogs do not reach %q under their own " +
 		"names. The stores are restored empty or outdated, without an error."},
-	{cutover.RiskFailover, "No failover keeps the Kafka Streams state of %s exact. The changelogs on %q may be ahead of " +
+	{history.RiskFailover, "No failover keeps the Kafka Streams state of %s exact. The changelogs on %q may be ahead of " +
 		"the offsets or behind them, so aggregates can count records twice or miss them, even with exactly-once."},
-	{cutover.RiskAfterFailover, "This move does not repair the Kafka Streams state of %s. The failover's errors stay, and " +
+	{history.RiskAfterFailover, "This move does not repair the Kafka Streams state of %s. The failover's errors stay, and " +
 		"the records that it left on %q can be counted twice."},
-	{cutover.RiskInexactOffsets, "The Kafka Streams state of %s may be wrong on %q, because this move may repeat or " +
+	{history.RiskInexactOffsets, "The Kafka Streams state of %s may be wrong on %q, because this move may repeat or " +
 		"leave out records."},
 }
 
 const streamsGuide = "See mm2doctor explain streams."
 
-func groupsAtRisk(applications []cutover.StreamsApplication, risk cutover.StateRisk) (groups []string) {
+func groupsAtRisk(applications []history.StreamsApplication, risk history.StateRisk) (groups []string) {
 	for _, application := range applications {
 		if application.Risk == risk {
 			groups = append(groups, application.Group)
@@ -35,7 +36,7 @@ func groupsAtRisk(applications []cutover.StreamsApplication, risk cutover.StateR
 }
 
 // streamsWarnings says what no step of the move can keep right.
-func streamsWarnings(applications []cutover.StreamsApplication, target string, o Options) (warnings []string) {
+func streamsWarnings(applications []history.StreamsApplication, target string, o Options) (warnings []string) {
 	for _, r := range stateRisks {
 		if groups := groupsAtRisk(applications, r.risk); len(groups) > 0 {
 			warnings = append(warnings, fmt.Sprintf(r.format, o.names(groups), target)+
@@ -46,7 +47,7 @@ func streamsWarnings(applications []cutover.StreamsApplication, target string, o
 }
 
 // streamsConditions announces the steps for the applications whose state can move. It is empty if there is none.
-func streamsConditions(applications []cutover.StreamsApplication, target string, o Options) string {
+func streamsConditions(applications []history.StreamsApplication, target string, o Options) string {
 	groups := groupsAtRisk(applications, "")
 	if len(groups) == 0 {
 		return ""
@@ -63,7 +64,7 @@ func writeStreams(out *layout.FieldWriter, x *cutover.Readiness, o Options) {
 }
 
 // announceStreams comes before anything is stopped. A real failover stops nothing, and warns at its confirmation.
-func (c *Checklist) announceStreams(w stepWriter, m *cutover.Move) {
+func (c *Checklist) announceStreams(w stepWriter, m *history.Move) {
 	if m.IsWritten() || m.IsFailover() && !c.IsDryRun {
 		return
 	}
@@ -73,7 +74,7 @@ func (c *Checklist) announceStreams(w stepWriter, m *cutover.Move) {
 	c.warnOfStreams(w, m.Streams, m.To.Alias)
 }
 
-func (c *Checklist) warnOfStreams(w stepWriter, applications []cutover.StreamsApplication, target string) {
+func (c *Checklist) warnOfStreams(w stepWriter, applications []history.StreamsApplication, target string) {
 	for _, warning := range streamsWarnings(applications, target, c.Options) {
 		w.line("warn", term.StyleWarning, stepState, "%s", warning)
 	}
@@ -81,10 +82,10 @@ func (c *Checklist) warnOfStreams(w stepWriter, applications []cutover.StreamsAp
 
 // printStreamsSteps comes before the consumers are started. Kafka Streams trusts the changelog offsets in its local
 // checkpoint files, on whichever cluster they were taken.
-func (c *Checklist) printStreamsSteps(w stepWriter, m *cutover.Move) {
+func (c *Checklist) printStreamsSteps(w stepWriter, m *history.Move) {
 	var restored []string
 	for _, application := range m.Streams {
-		if application.Risk != cutover.RiskNoChangelog {
+		if application.Risk != history.RiskNoChangelog {
 			restored = append(restored, application.Group)
 		}
 	}
@@ -92,7 +93,7 @@ func (c *Checklist) printStreamsSteps(w stepWriter, m *cutover.Move) {
 		w.line("YOU", term.StyleWarning, stepState, "Delete the local state of %s before the first start on %q: on each "+
 			"instance, the directory of that name in state.dir.", c.names(restored), m.To.Alias)
 	}
-	if groups := groupsAtRisk(m.Streams, cutover.RiskNoChangelog); len(groups) > 0 {
+	if groups := groupsAtRisk(m.Streams, history.RiskNoChangelog); len(groups) > 0 {
 		w.line("YOU", term.StyleWarning, stepState, "Rebuild the state of %s on %q, unless it may be lost. %s",
 			c.names(groups), m.To.Alias, streamsGuide)
 	}

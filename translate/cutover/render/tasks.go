@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/translate/cutover"
+	"github.com/mm2doctor/mm2doctor/translate/history"
 )
 
 // writeTask writes a task with its way forward and, if it has one, its way back.
@@ -19,7 +20,7 @@ func writeTask(out *layout.FieldWriter, t *cutover.Task, o Options) {
 	if t.Kind.IsOptional() {
 		label = "you can"
 	}
-	if t.Kind == cutover.TaskMindOldTask {
+	if t.Kind == history.TaskMindOldTask {
 		label = "note"
 	}
 	text, back := describeTask(t, o)
@@ -37,7 +38,7 @@ func writeTask(out *layout.FieldWriter, t *cutover.Task, o Options) {
 // withExportBeforeRestart orders the tasks for a reader who works from the top: once MirrorMaker 2 has replicated the lost
 // records, a comparison no longer finds them. JSON keeps the required tasks first, because a script may read only the first.
 func withExportBeforeRestart(tasks []cutover.Task) []cutover.Task {
-	export := slices.IndexFunc(tasks, func(t cutover.Task) bool { return t.Kind == cutover.TaskExportLost })
+	export := slices.IndexFunc(tasks, func(t cutover.Task) bool { return t.Kind == history.TaskExportLost })
 	restart := slices.IndexFunc(tasks, mayStartFlow)
 	if restart < 0 || export < restart {
 		return tasks
@@ -47,7 +48,7 @@ func withExportBeforeRestart(tasks []cutover.Task) []cutover.Task {
 
 func mayStartFlow(t cutover.Task) bool {
 	switch t.Kind {
-	case cutover.TaskRepairFlow, cutover.TaskExcludeGroups, cutover.TaskIncludeGroups, cutover.TaskExcludeBeforeResume, cutover.TaskResumeFlow:
+	case history.TaskRepairFlow, history.TaskExcludeGroups, history.TaskIncludeGroups, history.TaskExcludeBeforeResume, history.TaskResumeFlow:
 		return true
 	}
 	return false
@@ -56,11 +57,11 @@ func mayStartFlow(t cutover.Task) bool {
 // deferrableSubject names a task that loses nothing if it is shown only after the required ones are done.
 func deferrableSubject(t *cutover.Task) (subject string, canWait bool) {
 	switch t.Kind {
-	case cutover.TaskKeepStandby:
+	case history.TaskKeepStandby:
 		return fmt.Sprintf("how to keep cluster %q as a standby", t.To), true
-	case cutover.TaskSwitchOff:
+	case history.TaskSwitchOff:
 		return fmt.Sprintf("when cluster %q can be shut down", t.From), true
-	case cutover.TaskRemoveReturnFlow:
+	case history.TaskRemoveReturnFlow:
 		return fmt.Sprintf("when to stop %s->%s", t.From, t.To), true
 	}
 	return "", false
@@ -72,9 +73,9 @@ func summarizeTasks(tasks []cutover.Task, o Options) string {
 	for _, t := range tasks {
 		text, _ := describeTask(&t, o)
 		switch t.Kind {
-		case cutover.TaskExcludeGroups:
+		case history.TaskExcludeGroups:
 			text = fmt.Sprintf("MirrorMaker 2 can still overwrite the offsets of stopped groups on %q.", t.To)
-		case cutover.TaskIncludeGroups:
+		case history.TaskIncludeGroups:
 			text = fmt.Sprintf("%s->%s still excludes groups that have returned.", t.From, t.To)
 		}
 		sentences = append(sentences, text)
@@ -87,91 +88,91 @@ func describeTask(t *cutover.Task, o Options) (text, back string) {
 	groups, topics, flow := o.names(t.Groups), o.names(t.Topics), t.From+"->"+t.To
 	oldTaskTime := fmt.Sprintf("%d s", t.OldTaskSeconds)
 	switch t.Kind {
-	case cutover.TaskEndLoop:
+	case history.TaskEndLoop:
 		return fmt.Sprintf("End the loop (%s): the records of %s are replicated between %q and %q without end. The "+
 			"duplicates so far stay in both logs, where consumers read them, and no later count includes them.",
 			codes.FailbackReinjects, cmp.Or(topics, "some topics"), t.From, t.To), ""
-	case cutover.TaskPreventLoop:
+	case history.TaskPreventLoop:
 		return fmt.Sprintf("Do not resume %s yet: the records of %s would loop (%s).", flow, topics, codes.FailbackReinjects), ""
-	case cutover.TaskRepairFlow:
+	case history.TaskRepairFlow:
 		return fmt.Sprintf("Repair %s (%s). This command shows the cause and the fix:", flow, t.Failure), ""
-	case cutover.TaskStopSecondCopy:
+	case history.TaskStopSecondCopy:
 		if t.To == "" {
 			return fmt.Sprintf("These groups run on both clusters: %s. Stop them where they do not belong. If that is "+
 				"intended, declare both clusters under homes in .mm2doctor.yaml.", groups), ""
 		}
 		return fmt.Sprintf("These groups run on both clusters: %s. Stop them on %q, and leave them running on %q. A consumer that "+
 			"was killed counts as running until its session times out, by default after 45 s.", groups, t.From, t.To), ""
-	case cutover.TaskMoveAgain:
+	case history.TaskMoveAgain:
 		return fmt.Sprintf("These groups have moved to %q, but consume only on %q: %s. Leave them running, and move them again:",
 			t.To, t.From, groups), fmt.Sprintf("Move them back to %q:", t.From)
-	case cutover.TaskSetOffsets:
+	case history.TaskSetOffsets:
 		return fmt.Sprintf("These groups lack offsets that they need on %q: %s. Set the offsets again before you "+
 			"start the groups there:",
 			t.To, groups), fmt.Sprintf("Move them back to %q:", t.From)
-	case cutover.TaskRecordCommits:
+	case history.TaskRecordCommits:
 		return fmt.Sprintf("These groups have committed on %q since they left it: %s. Some records were consumed "+
 			"twice. This command finds and records where the groups run now:", t.From, groups), ""
-	case cutover.TaskFailOver:
+	case history.TaskFailOver:
 		return repair.Failover{Source: strconv.Quote(t.From)}.Condition(), ""
-	case cutover.TaskContinueMove:
+	case history.TaskContinueMove:
 		if len(t.Groups) == 0 {
 			return fmt.Sprintf("Wave %s has yet to move the producers of %s to %q. Continue the move:", t.Wave, topics, t.To),
 				fmt.Sprintf("Abandon the move, and keep the producers on %q:", t.From)
 		}
 		return fmt.Sprintf("Wave %s has yet to set the offsets of %s on %q. Continue the move:", t.Wave, groups, t.To),
 			fmt.Sprintf("Abandon the move, and keep the applications on %q:", t.From)
-	case cutover.TaskStartConsumers:
+	case history.TaskStartConsumers:
 		if len(t.Groups) == 0 {
 			return fmt.Sprintf("Start the producers of %s on %q. This command completes the report:", topics, t.To), ""
 		}
 		return fmt.Sprintf("Start the consumers of wave %s on %q, then any producers that move. This command watches the "+
 				"consumers resume:", t.Wave, t.To),
 			fmt.Sprintf("Move the wave back to %q:", t.From)
-	case cutover.TaskStopFlow:
+	case history.TaskStopFlow:
 		return fmt.Sprintf("Stop %s before it reads %q again. Otherwise MirrorMaker 2 changes group offsets on %q, and "+
 			"appends old records after new ones.",
 			flow, t.From, t.To), ""
-	case cutover.TaskExcludeGroups:
+	case history.TaskExcludeGroups:
 		if len(t.Groups) > 2 && len(t.Fix.Steps) > 0 { // the fix names them
 			groups = count(len(t.Groups), "group")
 		}
 		return fmt.Sprintf("%s can still overwrite the offsets of %s on %q. Keep the consumers running until %s after the fix "+
 			"has taken effect.", flow, groups, t.To, oldTaskTime), ""
-	case cutover.TaskAwaitOldTask:
+	case history.TaskAwaitOldTask:
 		return fmt.Sprintf("Keep these groups running for another %s: %s. The checkpoint task of %s has just been replaced, "+
 			"and the old one may still change their offsets while they are stopped.", oldTaskTime, groups, flow), ""
-	case cutover.TaskMindOldTask:
+	case history.TaskMindOldTask:
 		return fmt.Sprintf("If you have only just added the groups to groups.exclude, keep them running for %s. Until then, "+
 			"the old checkpoint task of %s may still change their offsets.", oldTaskTime, flow), ""
-	case cutover.TaskExcludeBeforeResume:
+	case history.TaskExcludeBeforeResume:
 		return fmt.Sprintf("Before you resume %s, add these groups to groups.exclude, so that MirrorMaker 2 does "+
 			"not change their offsets on %q: %s.", flow, t.To, groups), ""
-	case cutover.TaskMoveProducers:
+	case history.TaskMoveProducers:
 		return fmt.Sprintf("The producers of these topics are still on %q: %s. Keep %s running until they have followed "+
 			"their consumers. This command moves them, with any group that still consumes the topics there:", t.From, topics, flow), ""
-	case cutover.TaskResumeFlow:
+	case history.TaskResumeFlow:
 		if len(t.Groups) > 0 {
 			return fmt.Sprintf("%s is stopped, so these groups get nothing that is produced on %q: %s.", flow, t.From, groups), ""
 		}
 		return fmt.Sprintf("The groups are on %q now, but %s is stopped, so %q is not kept up to date as a "+
 			"standby.", t.From, flow, t.To), ""
-	case cutover.TaskIncludeGroups:
+	case history.TaskIncludeGroups:
 		return fmt.Sprintf("These groups are on %q now, but %s syncs no offsets for them: %s.", t.From, flow, groups), ""
-	case cutover.TaskStartOthers:
+	case history.TaskStartOthers:
 		return fmt.Sprintf("These groups have not run on %q since the failover: %s. Start those that should run.", t.To, groups), ""
-	case cutover.TaskExportLost:
+	case history.TaskExportLost:
 		return fmt.Sprintf("%q is back. Save its unreplicated records, if you have not yet, before %s runs again:", t.From, flow), ""
-	case cutover.TaskRemoveReturnFlow:
+	case history.TaskRemoveReturnFlow:
 		if len(t.Topics) > 0 {
 			return fmt.Sprintf("Stop %s once nothing writes to these topics on %q any more: %s.", flow, t.From, topics), ""
 		}
 		return fmt.Sprintf("Stop %s: no group and no producer is left on %q. Keep this flow's target topics until "+
 			"their records are consumed.", flow, t.From), ""
-	case cutover.TaskKeepStandby:
+	case history.TaskKeepStandby:
 		return fmt.Sprintf("Make %q a standby. So far, nothing replicates the records that are produced to %s on "+
 			"%q. Once such records exist, this command shows how to replicate them:", t.To, topics, t.From), ""
-	case cutover.TaskSwitchOff:
+	case history.TaskSwitchOff:
 		return describeSwitchOff(t, o), ""
 	}
 	return fmt.Sprintf("Move the groups back to %q, including the records produced on %q:", t.To, t.From), ""

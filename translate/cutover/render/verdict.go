@@ -1,6 +1,9 @@
 package render
 
-import "github.com/mm2doctor/mm2doctor/translate/cutover"
+import (
+	"github.com/mm2doctor/mm2doctor/translate/cutover"
+	"github.com/mm2doctor/mm2doctor/translate/history"
+)
 
 // StatusVerdict returns the word with which WriteStatus begins.
 func StatusVerdict(s *cutover.Status) string {
@@ -9,7 +12,7 @@ func StatusVerdict(s *cutover.Status) string {
 }
 
 // WavesVerdict returns the word of the wave that most needs attention.
-func WavesVerdict(waves ...*cutover.Wave) string {
+func WavesVerdict(waves ...*history.Wave) string {
 	verdict := "DONE"
 	for _, w := range waves {
 		if word, _, _ := verdictOf(w); word == "PARTIAL" || verdict == "DONE" {

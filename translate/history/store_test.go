@@ -1,7 +1,8 @@
-package cutover
+package history
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"os"
 	"reflect"
@@ -10,6 +11,7 @@ import (
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
 var format1 = Store{Dir: "../../fixtures/recorded/formats/1"}
@@ -57,7 +59,7 @@ func TestFormat3Opens(t *testing.T) {
 	if err != nil || len(waves) != 1 {
 		t.Fatal(waves, err)
 	}
-	left := NewHistory(Store{}, waves, mm2.ParseFlowID(waves[0].Flow)).ProducersLeftOn("a")
+	left := New(Store{}, waves, mm2.ParseFlowID(waves[0].Flow)).ProducersLeftOn("a")
 	if !waves[0].IsConsumersOnly || !reflect.DeepEqual(left, Set{Groups: words("group-2"), Topics: words("payments")}) {
 		t.Errorf("%+v leaves %v", waves[0], left)
 	}
@@ -106,4 +108,32 @@ func FuzzParseWave(f *testing.F) {
 			t.Error("a wave without a move was accepted")
 		}
 	})
+}
+
+func TestStoreRefusesFilesThatDoNotBelongTogether(t *testing.T) {
+	s := Store{Dir: t.TempDir()}
+	w := &Wave{Command: "cutover", Name: "w", Moves: []*Move{{Times: Times{Written: time.Unix(1001, 0)}}}}
+	p := &plan.Plan{SchemaVersion: plan.SchemaVersion, Command: "translate"}
+	p.SetDigest()
+	must(t, cmp.Or(s.Save(w), s.SavePlan(w, p)))
+	if _, err := s.readPlan(w, 1); !strings.Contains(fmt.Sprint(err), "not the plan that was applied") {
+		t.Error(err)
+	}
+	must(t, os.Rename(s.WavePath("w"), s.WavePath("copy")))
+	if _, err := s.Read("copy"); err == nil {
+		t.Error("a renamed wave was read")
+	}
+	must(t, os.Remove(s.WavePath("copy")))
+	if _, err := s.Waves(); err == nil {
+		t.Error("a plan without its wave went unnoticed")
+	}
+}
+
+func words(text string) []string { return strings.Fields(text) }
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
 }

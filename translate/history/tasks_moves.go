@@ -1,4 +1,4 @@
-package cutover
+package history
 
 import (
 	"slices"
@@ -8,7 +8,7 @@ import (
 
 // UnfinishedMoveTasks returns how to go on with each wave's last move, or give it up. Nobody is told to start the
 // consumers of a wave while one of its groups needs attention.
-func (h *History) UnfinishedMoveTasks(groups []GroupStatus) (tasks []Todo) {
+func (h *History) UnfinishedMoveTasks(groups []GroupStatus) (tasks []Task) {
 	needsAttention := map[string]bool{} // by wave
 	for _, g := range groups {
 		if g.NeedsAttention() {
@@ -27,9 +27,9 @@ func (h *History) UnfinishedMoveTasks(groups []GroupStatus) (tasks []Todo) {
 }
 
 // continuationOf returns the next step of a wave's last move. It has no groups and no topics if nothing is left to do.
-func (h *History) continuationOf(w *Wave) Todo {
+func (h *History) continuationOf(w *Wave) Task {
 	m := w.LastMove()
-	t := Todo{
+	t := Task{
 		Kind:    TaskContinueMove,
 		From:    m.From.Alias,
 		To:      m.To.Alias,
@@ -63,7 +63,7 @@ func (h *History) isBeingMovedBy(m *Move, group string) bool {
 }
 
 // failoverTasks offers a failover from a cluster that cannot be read, unless all known groups have left it.
-func (h *History) failoverTasks(pair PairState) []Todo {
+func (h *History) failoverTasks(pair PairState) []Task {
 	unread, survivor := h.Home.Source, h.Home.Target
 	if pair.Clusters[unread].IsRead == pair.Clusters[survivor].IsRead {
 		return nil
@@ -71,7 +71,7 @@ func (h *History) failoverTasks(pair PairState) []Todo {
 	if pair.Clusters[unread].IsRead {
 		unread, survivor = survivor, unread
 	}
-	t := Todo{
+	t := Task{
 		Kind:    TaskFailOver,
 		From:    unread,
 		To:      survivor,
@@ -90,7 +90,7 @@ func (h *History) failoverTasks(pair PairState) []Todo {
 	if len(t.Groups)+len(t.Topics) == 0 && !mayHaveOthers {
 		return nil
 	}
-	return []Todo{t}
+	return []Task{t}
 }
 
 // hasFailedOverAllFrom reports whether the last move that touched a cluster was a failover of all its groups,
@@ -105,7 +105,7 @@ func (h *History) hasFailedOverAllFrom(alias string) bool {
 }
 
 // producerTasks name the producers that have yet to follow their consumers. On a two-way pair they can stay for good.
-func (h *History) producerTasks(pair PairState) (tasks []Todo) {
+func (h *History) producerTasks(pair PairState) (tasks []Task) {
 	hasPendingMove := func(w *Wave) bool { return w.LastMove().IsPending() && h.IsUnderWay(w.LastMove()) }
 	areBothRead := pair.Clusters[h.Home.Source].IsRead && pair.Clusters[h.Home.Target].IsRead
 	if pair.IsTwoWay || !areBothRead || slices.ContainsFunc(h.Waves, hasPendingMove) {
@@ -113,7 +113,7 @@ func (h *History) producerTasks(pair PairState) (tasks []Todo) {
 	}
 	for _, id := range []mm2.FlowID{h.Home, h.Home.Reversed()} {
 		if left := h.ProducersLeftOn(id.Source); len(left.Topics) > 0 {
-			tasks = append(tasks, Todo{
+			tasks = append(tasks, Task{
 				Kind:    TaskMoveProducers,
 				From:    id.Source,
 				To:      id.Target,

@@ -1,4 +1,4 @@
-package cutover
+package history
 
 import (
 	"fmt"
@@ -12,9 +12,9 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/planner"
 )
 
-// HistoryReader gives every command the history of the waves. It looks for changes at each snapshot, since watch and
+// Reader gives every command the history of the waves. It looks for changes at each snapshot, since watch and
 // follow outlast them. It is safe for concurrent use.
-type HistoryReader struct {
+type Reader struct {
 	Store Store
 	// IsArgument is set if the store is among the command's arguments. One that was merely found may be about other
 	// clusters, and says nothing about a stored snapshot.
@@ -29,7 +29,7 @@ type HistoryReader struct {
 
 // AddMoves adds the history to a snapshot. If the waves can no longer be read, it adds what was read before, so that a
 // damaged file turns no known home into a guess.
-func (r *HistoryReader) AddMoves(snap *snapshot.Snapshot) {
+func (r *Reader) AddMoves(snap *snapshot.Snapshot) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	err := r.refresh()
@@ -50,7 +50,7 @@ func (r *HistoryReader) AddMoves(snap *snapshot.Snapshot) {
 }
 
 // refresh reads the waves if a file has changed.
-func (r *HistoryReader) refresh() error {
+func (r *Reader) refresh() error {
 	var files []fs.FileInfo
 	entries, _ := os.ReadDir(r.Store.Dir) // Store.Waves reports the errors
 	for _, e := range entries {
@@ -73,7 +73,7 @@ func isUnchanged(now, before fs.FileInfo) bool {
 }
 
 // Waves returns the waves that AddMoves has last used.
-func (r *HistoryReader) Waves() []*Wave {
+func (r *Reader) Waves() []*Wave {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.waves
@@ -81,7 +81,7 @@ func (r *HistoryReader) Waves() []*Wave {
 
 // FailoversAlong takes a flow of a snapshot that AddMoves has completed. It fails if the waves cannot be read, since a
 // failback that does not know of the failover may skip records.
-func (r *HistoryReader) FailoversAlong(f *snapshot.Flow) (planner.Failovers, error) {
+func (r *Reader) FailoversAlong(f *snapshot.Flow) (planner.Failovers, error) {
 	waves, err := r.Store.Waves()
 	if err != nil {
 		return nil, err

@@ -1,4 +1,4 @@
-package cutover
+package history
 
 import (
 	"slices"
@@ -67,8 +67,8 @@ func (h *History) splitByArrival(groups []GroupStatus, alias string) (moved, sta
 	return sortedSet(moved), sortedSet(staying)
 }
 
-func (m migration) forwardTask(kind TaskKind) Todo { return Todo{Kind: kind, From: m.from, To: m.to} }
-func (m migration) backTask(kind TaskKind) Todo    { return Todo{Kind: kind, From: m.to, To: m.from} }
+func (m migration) forwardTask(kind TaskKind) Task { return Task{Kind: kind, From: m.from, To: m.to} }
+func (m migration) backTask(kind TaskKind) Task    { return Task{Kind: kind, From: m.to, To: m.from} }
 
 // isReturn reports whether the migration goes against the first move of the history.
 func (m migration) isReturn() bool { return m.to == m.history.Home.Source }

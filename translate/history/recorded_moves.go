@@ -1,9 +1,7 @@
-package cutover
+package history
 
 import (
 	"maps"
-	"os"
-	"path/filepath"
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
@@ -12,16 +10,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/planner"
 )
-
-// StoreAt returns the store that a path names: a directory with waves, or the file of one of them.
-func StoreAt(path string) (_ Store, isStore bool) {
-	if IsStoredFile(path) {
-		_, err := os.Stat(path)
-		return Store{Dir: filepath.Dir(path)}, err == nil
-	}
-	entries, _ := os.ReadDir(path) // what is not a readable directory is some other input
-	return Store{Dir: path}, slices.ContainsFunc(entries, func(e os.DirEntry) bool { return IsStoredFile(e.Name()) })
-}
 
 // AddMoves tells each flow of a snapshot which groups the waves have moved along it. It reports whether any wave was
 // about the snapshot's clusters.
@@ -32,7 +20,7 @@ func (s Store) AddMoves(snap *snapshot.Snapshot, waves []*Wave) (isUsed bool) {
 	snap.Flows, snap.UnselectedFlows = slices.Clone(snap.Flows), slices.Clone(snap.UnselectedFlows) // copies of a snapshot share them
 	for _, f := range flow.NewModel(snap).AllFlows {
 		id := mm2.FlowID{Source: f.Source, Target: f.Target}
-		if h := NewHistory(s, waves, id); len(h.Written) > 0 && h.isAboutClustersOf(f) {
+		if h := New(s, waves, id); len(h.Written) > 0 && h.isAboutClustersOf(f) {
 			f.Moves, isUsed = h.movesAlong(id), true
 			f.Moves.Dir = s.DirFlag()
 		}
@@ -46,17 +34,7 @@ func (s Store) FailoversAlong(f *snapshot.Flow, waves []*Wave) planner.Failovers
 	if f.Moves == nil {
 		return nil
 	}
-	return NewHistory(s, waves, mm2.FlowID{Source: f.Source, Target: f.Target}).failoversFrom(f.Source, f.Moves.FailedOver)
-}
-
-// LastJournals returns the paths of the journals of each wave's last move. They prove the offsets that it has written.
-func (s Store) LastJournals(waves []*Wave) (paths []string) {
-	for _, w := range waves {
-		for _, name := range w.LastMove().Journals {
-			paths = append(paths, filepath.Join(s.Dir, name))
-		}
-	}
-	return paths
+	return New(s, waves, mm2.FlowID{Source: f.Source, Target: f.Target}).failoversFrom(f.Source, f.Moves.FailedOver)
 }
 
 // isAboutClustersOf reports whether the aliases in the history lead to the flow's clusters, as far as their IDs are known.

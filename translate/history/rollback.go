@@ -1,4 +1,4 @@
-package cutover
+package history
 
 import (
 	"path/filepath"

@@ -1,4 +1,4 @@
-package cutover
+package history
 
 import (
 	"cmp"
@@ -8,7 +8,7 @@ import (
 
 // misplacedGroupTasks returns what to do about the groups whose members or offsets contradict their history. Groups
 // of one wave with the same problem share a task.
-func (h *History) misplacedGroupTasks(groups []GroupStatus) (tasks []Todo) {
+func (h *History) misplacedGroupTasks(groups []GroupStatus) (tasks []Task) {
 	alike := map[misplacement][]string{}
 	for _, g := range groups {
 		if remedy, isNeeded := h.remedyFor(g); isNeeded {
@@ -21,7 +21,7 @@ func (h *History) misplacedGroupTasks(groups []GroupStatus) (tasks []Todo) {
 	}
 
 	order := []TaskKind{TaskStopSecondCopy, TaskMoveAgain, TaskContinueMove, TaskSetOffsets, TaskRecordCommits}
-	slices.SortFunc(tasks, func(a, b Todo) int {
+	slices.SortFunc(tasks, func(a, b Task) int {
 		byUrgency := slices.Index(order, a.Kind) - slices.Index(order, b.Kind)
 		return cmp.Or(byUrgency, cmp.Compare(a.Groups[0], b.Groups[0]))
 	})
@@ -53,8 +53,8 @@ func (h *History) remedyFor(g GroupStatus) (_ TaskKind, isNeeded bool) {
 	return "", false
 }
 
-func (h *History) misplacementTask(m misplacement, groups []string) Todo {
-	t := Todo{Kind: m.remedy, To: m.cluster, Wave: m.wave, Groups: groups}
+func (h *History) misplacementTask(m misplacement, groups []string) Task {
+	t := Task{Kind: m.remedy, To: m.cluster, Wave: m.wave, Groups: groups}
 	if m.cluster != "" {
 		t.From = h.OtherCluster(m.cluster)
 	}
@@ -77,9 +77,9 @@ func (h *History) misplacementTask(m misplacement, groups []string) Todo {
 
 // idleGroupTasks name the groups that a finished failover has not seen resume, and that have not run since. Nobody
 // knows whether they were running when the source was lost.
-func (h *History) idleGroupTasks(pair PairState) (tasks []Todo) {
+func (h *History) idleGroupTasks(pair PairState) (tasks []Task) {
 	for _, alias := range slices.Sorted(maps.Keys(pair.Clusters)) {
-		t := Todo{Kind: TaskStartOthers, From: h.OtherCluster(alias), To: alias}
+		t := Task{Kind: TaskStartOthers, From: h.OtherCluster(alias), To: alias}
 		for _, id := range pair.Clusters[alias].IdleGroups {
 			last, _ := h.LastArrival(id)
 			if h.CameByFailover(id) && last.IsFinished() && last.Group(id).Resumed.IsZero() {

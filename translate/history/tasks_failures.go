@@ -1,4 +1,4 @@
-package cutover
+package history
 
 import (
 	"slices"
@@ -10,7 +10,7 @@ import (
 
 // failedFlowTasks names the first failed connector of each flow that the groups depend on. If a cluster does not
 // answer, that is the cause, and has a task of its own.
-func (h *History) failedFlowTasks(pair PairState) (tasks []Todo) {
+func (h *History) failedFlowTasks(pair PairState) (tasks []Task) {
 	if !pair.Clusters[h.Home.Source].IsConnected || !pair.Clusters[h.Home.Target].IsConnected {
 		return nil
 	}
@@ -20,7 +20,7 @@ func (h *History) failedFlowTasks(pair PairState) (tasks []Todo) {
 			continue
 		}
 		if failure := firstFailure(f, h.neededConnectors(id.Source, pair)); failure != nil {
-			tasks = append(tasks, Todo{Kind: TaskRepairFlow, From: id.Source, To: id.Target, Failure: failure})
+			tasks = append(tasks, Task{Kind: TaskRepairFlow, From: id.Source, To: id.Target, Failure: failure})
 		}
 	}
 	return tasks

@@ -1,4 +1,4 @@
-package cutover
+package history
 
 import (
 	"slices"
@@ -34,7 +34,7 @@ type ClusterState struct {
 //
 // For example, after all groups have moved from a to b, the flow a->b must exclude them (TaskExcludeGroups). The
 // operator may then make a their standby (TaskKeepStandby), shut it down (TaskSwitchOff) or return (TaskMoveBack).
-func (h *History) RemainingTasks(pair PairState) []Todo {
+func (h *History) RemainingTasks(pair PairState) []Task {
 	tasks := slices.Concat(
 		h.failedFlowTasks(pair),
 		h.misplacedGroupTasks(pair.Groups),
@@ -45,10 +45,10 @@ func (h *History) RemainingTasks(pair PairState) []Todo {
 		h.producerTasks(pair),
 	)
 	if pair.HasLoop {
-		tasks = slices.DeleteFunc(tasks, Todo.isUnsafeInLoop)
+		tasks = slices.DeleteFunc(tasks, Task.isUnsafeInLoop)
 	}
 
-	var required, optional []Todo
+	var required, optional []Task
 	for _, t := range tasks {
 		if t.Kind.IsOptional() {
 			optional = append(optional, t)
@@ -73,7 +73,7 @@ func (h *History) TopicsToMeasure(pair PairState) map[string][]string {
 
 // TasksAfterMove returns the changes to MirrorMaker 2 without which it could undo a move in this direction, or would
 // keep no standby. Of the clusters, it needs to know only whether the source can be read.
-func (h *History) TasksAfterMove(direction mm2.FlowID, pair PairState) []Todo {
+func (h *History) TasksAfterMove(direction mm2.FlowID, pair PairState) []Task {
 	m := h.newMigration(direction, pair)
 	m.moved = h.GroupsOn(direction.Target)
 	return append(m.protectingTasks(), m.inclusionTasks()...)

@@ -1,10 +1,10 @@
-package cutover
+package history
 
 import "slices"
 
 // closingTasks say what to save from the cluster that the groups have left, what may be switched off, and how to go
 // back. All of them are optional.
-func (m migration) closingTasks() (tasks []Todo) {
+func (m migration) closingTasks() (tasks []Task) {
 	if m.wasFailover() {
 		tasks = append(tasks, m.exportTask())
 	}
@@ -45,7 +45,7 @@ func (m migration) mayStillRollBack(group string) bool {
 }
 
 // wayBackTasks offer to return the groups to the cluster on which they first ran.
-func (m migration) wayBackTasks() []Todo {
+func (m migration) wayBackTasks() []Task {
 	if m.isReturn() && !m.isTwoWay {
 		return nil
 	}
@@ -67,12 +67,12 @@ func (m migration) wayBackTasks() []Todo {
 	if m.isTwoWay { // the cluster has groups of its own
 		t.Forward.Groups = t.Groups
 	}
-	return []Todo{t}
+	return []Task{t}
 }
 
 // exportTask saves the records that the last failover has left behind. It includes the topics of groups whose location
 // is in doubt, as it is for all that were running: a cluster that has just returned still lists their members.
-func (m migration) exportTask() Todo {
+func (m migration) exportTask() Task {
 	groups := slices.Concat(m.moved, m.staying)
 	t := m.forwardTask(TaskExportLost)
 	t.Topics = m.producerTopics(groups)

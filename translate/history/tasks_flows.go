@@ -1,4 +1,4 @@
-package cutover
+package history
 
 import (
 	"slices"
@@ -10,7 +10,7 @@ import (
 
 // flowTasks returns what to change in MirrorMaker 2 so that nothing can undo the moves, and what may be switched off
 // afterwards.
-func (h *History) flowTasks(pair PairState) (tasks []Todo) {
+func (h *History) flowTasks(pair PairState) (tasks []Task) {
 	for _, m := range h.migrations(pair) {
 		tasks = append(tasks, m.protectingTasks()...)
 		if m.source.IsRead {
@@ -22,7 +22,7 @@ func (h *History) flowTasks(pair PairState) (tasks []Todo) {
 
 // protectingTasks keep the flow that the groups came along from undoing their move. Its group offset sync commits
 // whenever a group has no members, and up to 3.7.2 it rewinds a group on the new consumer protocol (KIP-848).
-func (m migration) protectingTasks() []Todo {
+func (m migration) protectingTasks() []Task {
 	if m.forward == nil {
 		return nil
 	}
@@ -30,7 +30,7 @@ func (m migration) protectingTasks() []Todo {
 		if IsHalted(m.forward) {
 			return nil
 		}
-		return []Todo{m.forwardTask(TaskStopFlow)}
+		return []Task{m.forwardTask(TaskStopFlow)}
 	}
 	if !MaySyncOffsets(m.forward) {
 		return nil
@@ -40,7 +40,7 @@ func (m migration) protectingTasks() []Todo {
 		return filter.Known && !filter.Passes
 	})
 	if len(synced) > 0 {
-		return []Todo{m.exclusionTask(synced)}
+		return []Task{m.exclusionTask(synced)}
 	}
 	return m.oldTaskWarning()
 }
@@ -55,7 +55,7 @@ func (m migration) mustStopFlow() bool {
 	return !m.source.IsRead || isWorkerDown && !m.needsForwardFlow()
 }
 
-func (m migration) exclusionTask(groups []string) Todo {
+func (m migration) exclusionTask(groups []string) Task {
 	t := m.forwardTask(TaskExcludeGroups)
 	t.Groups = groups
 	t.ReplicatesLostRecords = m.wasFailover()
@@ -71,7 +71,7 @@ func (m migration) exclusionTask(groups []string) Todo {
 
 // oldTaskWarning covers the time between the exclusion of the groups and the end of the checkpoint task that still
 // syncs them.
-func (m migration) oldTaskWarning() []Todo {
+func (m migration) oldTaskWarning() []Task {
 	if IsHalted(m.forward) {
 		return nil
 	}
@@ -85,23 +85,23 @@ func (m migration) oldTaskWarning() []Todo {
 		return nil
 	}
 	t.Groups, t.OldTaskSeconds = m.moved, leftMs/1000
-	return []Todo{t}
+	return []Task{t}
 }
 
 // supplyTasks resume the flow that the groups came along, if producers may still run on its source. The groups'
 // exclusion comes first.
-func (m migration) supplyTasks() []Todo {
+func (m migration) supplyTasks() []Task {
 	isCutOff := m.forward != nil && m.needsForwardFlow() && IsHalted(m.forward)
 	if !isCutOff || len(m.protectingTasks()) > 0 {
 		return nil
 	}
 	t := m.forwardTask(TaskResumeFlow)
 	t.Groups, t.ReplicatesLostRecords = m.moved, m.wasFailover()
-	return []Todo{t}
+	return []Task{t}
 }
 
 // standbyTasks make the cluster that the groups have left ready for their return.
-func (m migration) standbyTasks() (tasks []Todo) {
+func (m migration) standbyTasks() (tasks []Task) {
 	if m.hasStandbyFlow() && IsHalted(m.back) {
 		tasks = append(tasks, m.backTask(TaskResumeFlow))
 	}
@@ -129,7 +129,7 @@ func (m migration) hasStandbyFlow() bool {
 
 // inclusionTasks undo the exclusion with which the groups' previous move ended. That names each group in
 // groups.exclude; a wider pattern is the operator's own.
-func (m migration) inclusionTasks() []Todo {
+func (m migration) inclusionTasks() []Task {
 	if !m.hasStandbyFlow() {
 		return nil
 	}
@@ -143,5 +143,5 @@ func (m migration) inclusionTasks() []Todo {
 	if len(t.Groups) == 0 {
 		return nil
 	}
-	return []Todo{t}
+	return []Task{t}
 }

@@ -1,4 +1,4 @@
-package cutover
+package history
 
 import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
@@ -17,7 +17,7 @@ func (s Store) AddDepartures(snap *snapshot.Snapshot, waves []*Wave) {
 		if f.Moves == nil {
 			continue
 		}
-		h := NewHistory(s, waves, mm2.FlowID{Source: f.Source, Target: f.Target})
+		h := New(s, waves, mm2.FlowID{Source: f.Source, Target: f.Target})
 		for _, group := range f.Moves.Returned {
 			snap.Flows[i].StoredProofs = append(snap.Flows[i].StoredProofs, h.departuresFromTarget(f, group)...)
 		}

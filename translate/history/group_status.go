@@ -1,0 +1,86 @@
+package history
+
+import "time"
+
+// GroupState says where a group stands in a migration.
+type GroupState string
+
+const (
+	OnSource     GroupState = "on-source"
+	OnTarget     GroupState = "on-target" // it runs only there, but no wave has moved it
+	Moving       GroupState = "moving"    // its wave has begun a move, and has not written its offsets yet
+	Moved        GroupState = "moved"
+	MovingBack   GroupState = "moving-back"
+	RolledBack   GroupState = "rolled-back" // it is on the source again, by a failback or a rollback
+	ActiveOnBoth GroupState = "active-on-both"
+	WrongCluster GroupState = "on-wrong-cluster" // it runs only on the cluster that it has left, or has not moved to yet
+
+	AtHomeOnTarget GroupState = "at-home-on-target" // it belongs there, and has never moved
+	AtHomeOnBoth   GroupState = "at-home-on-both"   // it runs on both clusters by design
+	HomeUnknown    GroupState = "home-unknown"      // nothing shows to which cluster of a two-way pair it belongs
+)
+
+// GroupProblem is something wrong with a group that is on the right cluster.
+type GroupProblem string
+
+const (
+	OffsetsChanged  GroupProblem = "offsets-changed"   // it lacks offsets that its move has written
+	CommittedOnBoth GroupProblem = "committed-on-both" // it has also committed on the cluster that it left
+)
+
+type GroupStatus struct {
+	Group   string       `json:"group"`
+	Wave    string       `json:"wave,omitempty"` // the last that has moved it
+	Flow    string       `json:"flow"`
+	State   GroupState   `json:"state"`
+	Problem GroupProblem `json:"problem,omitempty"`
+	Cluster string       `json:"cluster"` // the alias of the cluster on which it should run; empty for both, or if unknown
+	Since   time.Time    `json:"since,omitzero"`
+	// IsAwayFromHome is set if it runs on another cluster than its declaration or the history says, as in a drill.
+	IsAwayFromHome bool `json:"awayFromHome,omitempty"`
+	// The numbers of members on the flow's source and target; nil if unknown.
+	SourceMembers *int `json:"sourceMembers"`
+	TargetMembers *int `json:"targetMembers"`
+}
+
+// NeedsAttention reports whether the clusters contradict the group's history.
+func (g GroupStatus) NeedsAttention() bool {
+	return g.State == ActiveOnBoth || g.State == WrongCluster || g.Problem != ""
+}
+
+// RecordedStatus returns the status of each group as the waves have recorded it.
+func (h *History) RecordedStatus() (groups []GroupStatus) {
+	for _, w := range h.Waves {
+		for _, id := range w.GroupIDs() {
+			if status, last := h.StatusOf(id); last == w {
+				groups = append(groups, status)
+			}
+		}
+	}
+	return groups
+}
+
+// StatusOf returns the status of a group, and the wave that decides it. That is nil if all its moves were given up.
+func (h *History) StatusOf(group string) (GroupStatus, *Wave) {
+	s := GroupStatus{Group: group, Flow: h.Home.String(), Cluster: h.Location(group), State: Moved}
+	isHome := s.Cluster == h.Origin(group)
+	if isHome {
+		s.State = RolledBack
+	}
+	e, isPending := h.pending[group]
+	switch undone, wasRolledBack := h.rolledBack[group]; {
+	case isPending && e.From.Alias == h.Origin(group):
+		s.State, s.Since = Moving, e.Times.Started
+	case isPending:
+		s.State, s.Since = MovingBack, e.Times.Started
+	case wasRolledBack:
+		e, s.Since = undone, undone.timeOf(RolledBackOffsets)
+	case h.HasMoved(group):
+		e, _ = h.LastArrival(group)
+		s.Since = e.Times.Written
+	default:
+		return s, nil
+	}
+	s.Wave = e.Wave.Name
+	return s, e.Wave
+}

@@ -1,0 +1,211 @@
+// Package history keeps the record of cutovers, failovers and failbacks, and says what follows from it.
+//
+// A Wave is a named set of consumer groups, and a Move takes it to the other cluster. A Store is the directory with
+// their files. A History merges the moves of all waves between two clusters: it knows where each group and each topic's
+// producers should run and, given what was read from the clusters, what is left to do.
+//
+// The package never contacts a cluster. Moves are made by translate/cutover.
+package history
+
+import (
+	"slices"
+	"time"
+
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+)
+
+// History says where each group has run, by the moves of all waves between two clusters. A group may be in several
+// waves, such as a planned one and a later failover. The history says what to expect; the clusters say what is true.
+type History struct {
+	store Store
+	Waves []*Wave
+	// Home is the flow of the first wave. On a one-way pair, a group that has never moved is on its source.
+	Home mm2.FlowID
+
+	Written    []Entry            // oldest first
+	arrivals   map[string][]Entry // by group, oldest first, without the moves that were rolled back for it
+	rolledBack map[string]Entry   // the groups whose last move was rolled back
+	pending    map[string]Entry   // the groups in a move that has not written its offsets yet
+
+	producers map[string]ProducerLocation // by the name under which they write their topic
+
+	plans map[*Move]*StoredPlan
+}
+
+// Entry is one move of one wave.
+type Entry struct {
+	*Move
+	Wave   *Wave
+	Number int // from 1
+}
+
+// New returns the history of the waves that move along a flow or against it.
+func New(store Store, all []*Wave, id mm2.FlowID) *History {
+	h := &History{
+		store:      store,
+		Home:       id,
+		arrivals:   map[string][]Entry{},
+		rolledBack: map[string]Entry{},
+		pending:    map[string]Entry{},
+		producers:  map[string]ProducerLocation{},
+		plans:      map[*Move]*StoredPlan{},
+	}
+	for _, w := range all {
+		if len(w.Moves) > 0 && (w.Flow == id.String() || w.Flow == id.Reversed().String()) {
+			h.Waves = append(h.Waves, w)
+		}
+	}
+	for _, w := range h.Waves {
+		for i, m := range w.Moves {
+			if m.IsWritten() {
+				h.Written = append(h.Written, Entry{Move: m, Wave: w, Number: i + 1})
+			}
+		}
+	}
+	slices.SortStableFunc(h.Written, func(a, b Entry) int { return a.Times.Written.Compare(b.Times.Written) })
+	if len(h.Written) > 0 {
+		h.Home = mm2.FlowID{Source: h.Written[0].From.Alias, Target: h.Written[0].To.Alias}
+	}
+	for _, e := range h.Written {
+		h.addWritten(e)
+		h.addProducers(e)
+	}
+	for _, w := range h.Waves {
+		if m := w.LastMove(); m.IsPending() {
+			h.addPending(Entry{Move: m, Wave: w, Number: len(w.Moves)})
+		}
+	}
+	return h
+}
+
+func (h *History) addWritten(e Entry) {
+	undone := e.NamesIn(RolledBackOffsets)
+	for _, g := range e.Groups {
+		if sortedContains(undone, g.ID) {
+			h.rolledBack[g.ID] = e
+			continue
+		}
+		delete(h.rolledBack, g.ID)
+		h.arrivals[g.ID] = append(h.arrivals[g.ID], e)
+	}
+}
+
+// addPending leaves out the groups that a failover has taken away since the move was checked.
+func (h *History) addPending(e Entry) {
+	for _, g := range e.Groups {
+		if last, hasMoved := h.LastArrival(g.ID); !hasMoved || last.Times.Written.Before(e.Times.Checked) {
+			h.pending[g.ID] = e
+		}
+	}
+}
+
+// IsUnderWay reports whether a move is unfinished, and still the last one of any of its groups.
+func (h *History) IsUnderWay(m *Move) bool {
+	if m.IsProducersOnly() {
+		expected := m.From.Alias
+		if m.IsWritten() {
+			expected = m.To.Alias
+		}
+		isAsLeft := func(t TopicMove) bool { return h.producers[t.producersTopic()].Cluster == expected }
+		return !m.IsFinished() && !m.IsGivenUp() && slices.ContainsFunc(m.Topics, isAsLeft)
+	}
+	return !m.IsFinished() && slices.ContainsFunc(m.Groups, func(g GroupMove) bool {
+		last, _ := h.LastArrival(g.ID)
+		return h.pending[g.ID].Move == m || last.Move == m || h.rolledBack[g.ID].Move == m
+	})
+}
+
+func (h *History) LastArrival(group string) (_ Entry, hasMoved bool) {
+	arrivals := h.arrivals[group]
+	if len(arrivals) == 0 {
+		return Entry{}, false
+	}
+	return arrivals[len(arrivals)-1], true
+}
+
+// PendingMove returns the move that has taken a group, and has yet to write its offsets.
+func (h *History) PendingMove(group string) (_ Entry, isPending bool) {
+	e, isPending := h.pending[group]
+	return e, isPending
+}
+
+// Location returns the alias of the cluster on which a group should run.
+func (h *History) Location(group string) string {
+	if last, hasMoved := h.LastArrival(group); hasMoved {
+		return last.To.Alias
+	}
+	if undone, ok := h.rolledBack[group]; ok {
+		return undone.From.Alias
+	}
+	if e, isPending := h.pending[group]; isPending {
+		return e.From.Alias
+	}
+	return h.Home.Source
+}
+
+// Origin returns the alias of the cluster on which a group ran before its first move.
+func (h *History) Origin(group string) string {
+	if arrivals := h.arrivals[group]; len(arrivals) > 0 {
+		return arrivals[0].From.Alias
+	}
+	return h.Location(group)
+}
+
+// HasMoved reports whether any move has ever written offsets for the group.
+func (h *History) HasMoved(group string) bool {
+	_, wasRolledBack := h.rolledBack[group]
+	return wasRolledBack || len(h.arrivals[group]) > 0
+}
+
+// WasRolledBack reports whether the group's last move was rolled back.
+func (h *History) WasRolledBack(group string) bool {
+	_, found := h.rolledBack[group]
+	return found
+}
+
+// GroupsOn returns the groups that a move has brought to a cluster, and that are still there, sorted.
+func (h *History) GroupsOn(alias string) (groups []string) {
+	for id := range h.arrivals {
+		if h.Location(id) == alias {
+			groups = append(groups, id)
+		}
+	}
+	return sortedSet(groups)
+}
+
+// NextTime returns a time to record for a new step: now, unless the host's clock is behind that of an earlier step. The
+// order of these times is the order of the moves.
+func (h *History) NextTime(now time.Time) time.Time {
+	if n := len(h.Written); n > 0 {
+		return laterTime(now, h.Written[n-1].Times.Written.Add(time.Millisecond)).UTC()
+	}
+	return now.UTC()
+}
+
+func (h *History) OtherCluster(alias string) string {
+	if alias == h.Home.Source {
+		return h.Home.Target
+	}
+	return h.Home.Source
+}
+
+func (h *History) CameByFailover(group string) bool {
+	last, hasMoved := h.LastArrival(group)
+	return hasMoved && last.IsFailover()
+}
+
+// HasMovedOn reports whether another of the waves has since moved any of the groups of a wave's last move.
+func HasMovedOn(w *Wave, waves []*Wave) bool {
+	h, m := New(Store{}, waves, mm2.ParseFlowID(w.Flow)), w.LastMove()
+	return slices.ContainsFunc(m.Groups, func(g GroupMove) bool {
+		last, hasMoved := h.LastArrival(g.ID)
+		return hasMoved && last.Times.Written.After(laterTime(m.Times.Written, m.Times.Checked))
+	})
+}
+
+func laterTime(a, b time.Time) time.Time {
+	if b.After(a) {
+		return b
+	}
+	return a
+}

@@ -1,0 +1,65 @@
+package history
+
+import (
+	"slices"
+	"time"
+)
+
+// Incident is something unexpected that was seen after the offsets were written.
+type Incident struct {
+	Kind   IncidentKind `json:"kind"`
+	Time   time.Time    `json:"time"`
+	Names  []string     `json:"names"` // groups or topics
+	Detail string       `json:"detail,omitempty"`
+}
+
+// IsTrouble reports whether the incident means harm, and is not something that the operator may well have intended.
+// A group that has left is waited for, so it cannot go unnoticed.
+func (i Incident) IsTrouble() bool {
+	return i.Kind != LateRecords && i.Kind != RolledBackOffsets && i.Kind != LeftWithoutProgress
+}
+
+// MayRaiseCounts reports whether the groups may get more duplicates, or skip more records, than the plan says.
+func (i Incident) MayRaiseCounts() bool { return i.IsTrouble() || i.Kind == RolledBackOffsets }
+
+type IncidentKind string
+
+const (
+	LateRecords       IncidentKind = "records-on-source"   // harmless if producers were meant to stay on the source
+	LateConsumers     IncidentKind = "consumers-on-source" // they may consume what the group also consumes on the target
+	ChangedOffsets    IncidentKind = "offsets-changed"     // on the target, before the group had resumed
+	ResumedBelow      IncidentKind = "resumed-below-plan"  // its offsets were lower than planned when it was first seen on the target
+	RolledBackOffsets IncidentKind = "rolled-back"         // translate rollback has restored the offsets that the groups had before
+
+	LeftWithoutProgress IncidentKind = "left-without-progress" // it joined on the target, and left without consuming
+)
+
+// NamesIn returns the groups or topics of all incidents of a kind, sorted.
+func (m *Move) NamesIn(kind IncidentKind) (names []string) {
+	for _, i := range m.Incidents {
+		if i.Kind == kind {
+			names = append(names, i.Names...)
+		}
+	}
+	return sortedSet(names)
+}
+
+func (m *Move) timeOf(kind IncidentKind) (last time.Time) {
+	for _, i := range m.Incidents {
+		if i.Kind == kind {
+			last = i.Time
+		}
+	}
+	return last
+}
+
+// AddIncident records an incident for those of the names that have none of its kind yet. It returns nil if none is left.
+func (m *Move) AddIncident(kind IncidentKind, at time.Time, names []string, detail string) *Incident {
+	known := m.NamesIn(kind)
+	names = slices.DeleteFunc(sortedSet(slices.Clone(names)), func(name string) bool { return sortedContains(known, name) })
+	if len(names) == 0 {
+		return nil
+	}
+	m.Incidents = append(m.Incidents, Incident{Kind: kind, Time: at.UTC(), Names: names, Detail: detail})
+	return &m.Incidents[len(m.Incidents)-1]
+}

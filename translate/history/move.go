@@ -1,0 +1,157 @@
+package history
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/translate/compare"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
+)
+
+// Move records one cutover, failover or failback of a wave.
+type Move struct {
+	IsReverse bool         `json:"reverse,omitempty"`
+	From      plan.Cluster `json:"from"`
+	To        plan.Cluster `json:"to"`
+	Runs      []Invocation `json:"runs"`
+	Times     Times        `json:"times"`
+	QuietMs   int64        `json:"quietMs,omitempty"` // how long all clients were inactive before the write
+	Groups    []GroupMove  `json:"groups"`            // sorted by ID; empty if only producers move
+	Topics    []TopicMove  `json:"topics"`            // sorted by name
+	// IsConsumersOnly is set if no producer moved, apart from the groups themselves.
+	IsConsumersOnly bool `json:"consumersOnly,omitempty"`
+	// IsTwoWay is set if each cluster was the standby of the other.
+	IsTwoWay bool `json:"twoWay,omitempty"`
+	// TakesAll is set for a failover that left no known group on the lost cluster.
+	TakesAll bool `json:"takesAll,omitempty"`
+	// UsesReturnFlow is set if records that were produced since the previous move had to be replicated back.
+	UsesReturnFlow bool `json:"usesReturnFlow,omitempty"`
+	// MayMissEarlyWrites is set if producers may have written to the target before its log end offsets were recorded.
+	MayMissEarlyWrites bool `json:"mayMissEarlyWrites,omitempty"`
+	// Streams are the Kafka Streams applications among the groups, as the check found them.
+	Streams []StreamsApplication `json:"streams,omitempty"`
+
+	Accepted    []Obstacle    `json:"accepted,omitempty"`
+	Unavoidable []Obstacle    `json:"unavoidable,omitempty"` // only the lost source could have removed them
+	Notes       []string      `json:"notes,omitempty"`
+	Incidents   []Incident    `json:"incidents,omitempty"`
+	PlanDigest  string        `json:"planDigest,omitempty"`
+	Journals    []string      `json:"journals,omitempty"` // file names, oldest first; each interrupted write leaves one
+	Offsets     *Offsets      `json:"offsets,omitempty"`  // nil until they are written
+	LastLag     *LastKnownLag `json:"lastKnownLag,omitempty"`
+	Comparison  *Comparison   `json:"comparison,omitempty"`
+}
+
+func (m *Move) IsWritten() bool  { return !m.Times.Written.IsZero() }
+func (m *Move) IsFinished() bool { return !m.Times.Finished.IsZero() }
+func (m *Move) IsGivenUp() bool  { return !m.Times.GivenUp.IsZero() }
+
+// IsFailover reports whether the move was made without its source, which may have come back since.
+func (m *Move) IsFailover() bool { return m.From.Lost }
+
+// IsProducersOnly reports whether the move takes producers whose consumers have gone ahead, and so sets no offset.
+func (m *Move) IsProducersOnly() bool { return len(m.Groups) == 0 }
+
+// IsActiveActive reports whether the groups get all records, on whichever cluster the producers run.
+func (m *Move) IsActiveActive() bool { return m.IsTwoWay && RenamesTopics(m.Topics) }
+
+// IsPending reports whether the move has begun, and has yet to write its offsets.
+func (m *Move) IsPending() bool { return !m.IsWritten() && !m.IsGivenUp() }
+
+// IsRolledBack reports whether a rollback has restored the offsets of all its groups.
+func (m *Move) IsRolledBack() bool {
+	undone := m.NamesIn(RolledBackOffsets)
+	return len(undone) > 0 && len(undone) == len(m.Groups)
+}
+
+// HasTrouble reports whether the move needs the operator's attention: the comparison found missing, modified or
+// misplaced records, or a troubling incident occurred after the offsets were written.
+func (m *Move) HasTrouble() bool {
+	harmful := []compare.RecordStatus{compare.Missing, compare.MissingFromSample, compare.NotYetReplicated, compare.Modified,
+		compare.OutOfOrder, compare.InOtherPartition}
+	if m.IsReverse { // see comparePausedLogs
+		harmful = append(harmful, compare.ExpiredOnTarget)
+	}
+	return m.Comparison != nil && m.Comparison.Counts.Sum(harmful...) > 0 ||
+		slices.ContainsFunc(m.Incidents, Incident.IsTrouble)
+}
+
+// Downtime returns the longest time for which a group was seen running on neither cluster. It is unknown until all groups have resumed,
+// and if none was seen running before.
+func (m *Move) Downtime() (longest time.Duration, isKnown bool) {
+	for _, g := range m.Groups {
+		if g.IsAwaited() {
+			return 0, false
+		}
+		if d, ok := g.Downtime(); ok {
+			longest, isKnown = max(longest, d), true
+		}
+	}
+	return longest, isKnown
+}
+
+func (m *Move) GroupIDs() []string {
+	ids := make([]string, len(m.Groups))
+	for i, g := range m.Groups {
+		ids[i] = g.ID
+	}
+	return ids
+}
+
+// KeepHistoryOf takes over what an earlier attempt at the same move has observed and written.
+func (m *Move) KeepHistoryOf(old *Move) {
+	m.Runs, m.Journals = old.Runs, old.Journals
+	m.Times.Started, m.Times.LastRecord, m.Times.LastConsumer = old.Times.Started, old.Times.LastRecord, old.Times.LastConsumer
+	m.Accept(old.Accepted...)
+	for _, g := range old.Groups {
+		if moved := m.Group(g.ID); moved != nil {
+			moved.LastActive = g.LastActive
+		}
+	}
+}
+
+// Group returns the record of one of the move's groups, or nil if it has no such group.
+func (m *Move) Group(id string) *GroupMove {
+	i, found := slices.BinarySearchFunc(m.Groups, id, func(g GroupMove, id string) int { return cmp.Compare(g.ID, id) })
+	if !found {
+		return nil
+	}
+	return &m.Groups[i]
+}
+
+// TopicsWithoutStandby returns the topics that a return flow has brought back under the same name. Such a topic can be
+// replicated in only one direction, so what its producers write after the move does not reach the other cluster.
+func (m *Move) TopicsWithoutStandby() (topics []string) {
+	if !m.UsesReturnFlow {
+		return nil
+	}
+	for _, t := range m.Topics {
+		if t.Topic == t.TargetTopic && t.Producers == ProducersMove {
+			topics = append(topics, t.Topic)
+		}
+	}
+	return topics
+}
+
+// Invocation records who started or resumed a move.
+type Invocation struct {
+	Operator string           `json:"operator"` // USER@HOST, as the operating system reports them
+	Time     time.Time        `json:"time"`
+	Tool     finding.ToolInfo `json:"tool"`
+}
+
+// Times holds when each step of a move was observed, by the clock of the host that ran it. The time of a step that was
+// not observed is zero.
+type Times struct {
+	Started      time.Time `json:"started"`
+	Checked      time.Time `json:"checked"`
+	LastRecord   time.Time `json:"lastRecord,omitzero"`   // a source log last grew
+	LastConsumer time.Time `json:"lastConsumer,omitzero"` // a group last had members or committed on the source
+	Replicated   time.Time `json:"replicated,omitzero"`   // the quiet period began, with all log ends replicated
+	Confirmed    time.Time `json:"confirmed,omitzero"`
+	Written      time.Time `json:"written,omitzero"`
+	Finished     time.Time `json:"finished,omitzero"`
+	GivenUp      time.Time `json:"givenUp,omitzero"` // before the offsets were written
+}

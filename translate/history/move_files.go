@@ -1,0 +1,112 @@
+package history
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/disk"
+	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/statefile"
+)
+
+const (
+	planSuffix  = "plan.json"
+	stateSuffix = "state.json"
+)
+
+// movePath returns the path of a file that belongs to the wave's last move.
+func (s Store) movePath(w *Wave, suffix string) string {
+	return filepath.Join(s.Dir, moveFileName(w, len(w.Moves), suffix))
+}
+
+func moveFileName(w *Wave, number int, suffix string) string {
+	return fmt.Sprintf("%s.%d.%s", w.Name, number, suffix)
+}
+
+// readPlan returns the plan that a move has applied. Moves are numbered from 1.
+func (s Store) readPlan(w *Wave, number int) (*plan.Plan, error) {
+	path := filepath.Join(s.Dir, moveFileName(w, number, planSuffix))
+	p, err := readFile(path, plan.Read)
+	if err == nil && p.Digest != w.Moves[number-1].PlanDigest {
+		err = errors.New("this is not the plan that was applied")
+	}
+	if err != nil {
+		return nil, problem.Usagef("%s: %v; restore the file: the offsets of wave %s are written, and are checked against it", path, err, w.Name)
+	}
+	return p, nil
+}
+
+// SavePlan saves the plan that the wave's last move is about to apply.
+func (s Store) SavePlan(w *Wave, p *plan.Plan) error {
+	return disk.WriteAtomic(s.movePath(w, planSuffix), p.Write)
+}
+
+// StatePath returns the path of the state file in which the wave's last move keeps the source's offsets, as its
+// readiness check found them. They are needed if the offsets expire, or the source is lost during the move.
+func (s Store) StatePath(w *Wave) string { return s.movePath(w, stateSuffix) }
+
+// SaveState replaces the file at StatePath.
+func (s Store) SaveState(w *Wave, state *statefile.State) error {
+	return disk.WriteAtomic(s.StatePath(w), state.Write)
+}
+
+// ReadState reads the file at StatePath.
+func (s Store) ReadState(w *Wave) (*statefile.State, error) {
+	return readFile(s.StatePath(w), statefile.Read)
+}
+
+// SavedStatePath returns the path of the state file that a move has saved. For a failover, that is its record.
+func (s Store) SavedStatePath(e Entry) string {
+	suffix := stateSuffix
+	if e.IsFailover() {
+		suffix = failoverSuffix
+	}
+	return filepath.Join(s.Dir, moveFileName(e.Wave, e.Number, suffix))
+}
+
+// FreeJournalPath returns an unused path for a journal of the wave's last move. Each attempt to write has its own.
+func (s Store) FreeJournalPath(w *Wave) string {
+	path := s.movePath(w, "journal")
+	for n := 2; ; n++ {
+		if _, err := os.Lstat(path); err != nil {
+			return path
+		}
+		path = s.movePath(w, fmt.Sprintf("%d.journal", n))
+	}
+}
+
+// LastJournals returns the paths of the journals of each wave's last move. They prove the offsets that it has written.
+func (s Store) LastJournals(waves []*Wave) (paths []string) {
+	for _, w := range waves {
+		for _, name := range w.LastMove().Journals {
+			paths = append(paths, filepath.Join(s.Dir, name))
+		}
+	}
+	return paths
+}
+
+// MissingFiles returns the names of the plans and journals that the waves refer to, but that are no longer in the directory.
+func (s Store) MissingFiles(waves []*Wave) (names []string) {
+	for _, w := range waves {
+		for i, m := range w.Moves {
+			if names = append(names, m.Journals...); m.IsWritten() {
+				names = append(names, moveFileName(w, i+1, planSuffix))
+			}
+		}
+	}
+	return slices.DeleteFunc(names, func(name string) bool { return !s.lacksFile(name) })
+}
+
+func readFile[T any](path string, read func(io.Reader) (*T, error)) (*T, error) {
+	f, err := os.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+	return read(f)
+}

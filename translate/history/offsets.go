@@ -1,0 +1,89 @@
+package history
+
+import (
+	"strings"
+	"time"
+
+	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
+)
+
+// Offsets sums up the written offsets of a move or a group, from its plan.
+type Offsets struct {
+	Partitions    int                 `json:"partitions"`
+	Written       int                 `json:"written"`             // the others were already correct
+	Unchanged     int                 `json:"unchanged,omitempty"` // not translated (--fallback leave), and not counted in Partitions
+	Duplicates    int64               `json:"duplicates"`
+	MaxDuplicates int64               `json:"maxDuplicates"`
+	Skipped       int64               `json:"skipped"`
+	MaxSkipped    int64               `json:"maxSkipped"` // includes unconsumed records that the target has deleted
+	Evidence      plan.EvidenceCounts `json:"evidenceLevels"`
+	Assumptions   string              `json:"assumptions,omitempty"`
+	// Missing counts the unconsumed records that the target lacks or has deleted, although the source had them.
+	Missing loss.Count `json:"missing,omitzero"`
+	// Initial counts those of Partitions in which the group has no source offset, as in the topics that producers move to.
+	Initial int `json:"-"`
+	// IsSkippedUnknown is set if a warning of the plan says that more records than MaxSkipped may be skipped.
+	IsSkippedUnknown bool `json:"skippedUnknown,omitempty"`
+	// IsFromLostSource means that the group may have consumed further after its offsets were last recorded. Those are duplicates too.
+	IsFromLostSource bool `json:"sourceLost,omitempty"`
+	// MaxUnrecordedDuplicates is the most that those add to MaxDuplicates: a group cannot get more records twice than
+	// the target holds above its offsets. It is nil unless the source was lost and all partitions were translated, and
+	// in waves of earlier releases.
+	MaxUnrecordedDuplicates *int64 `json:"maxUnrecordedDuplicates,omitempty"`
+	// Unreplicated counts the records at the ends of the source logs that the target lacked; nil if that is unknown, and for a group.
+	Unreplicated *int64 `json:"unreplicated,omitempty"`
+}
+
+func (x *Offsets) Add(other *Offsets) {
+	x.Partitions += other.Partitions
+	x.Written += other.Written
+	x.Unchanged += other.Unchanged
+	x.Duplicates += other.Duplicates
+	x.MaxDuplicates += other.MaxDuplicates
+	x.Skipped += other.Skipped
+	x.MaxSkipped += other.MaxSkipped
+	x.IsSkippedUnknown = x.IsSkippedUnknown || other.IsSkippedUnknown
+	x.Missing = x.Missing.Plus(other.Missing)
+	x.Evidence.AddAll(other.Evidence)
+	switch {
+	case !other.IsFromLostSource:
+	case !x.IsFromLostSource:
+		x.IsFromLostSource, x.MaxUnrecordedDuplicates = true, other.MaxUnrecordedDuplicates
+	case x.MaxUnrecordedDuplicates != nil && other.MaxUnrecordedDuplicates != nil:
+		x.MaxUnrecordedDuplicates = new(*x.MaxUnrecordedDuplicates + *other.MaxUnrecordedDuplicates)
+	default:
+		x.MaxUnrecordedDuplicates = nil // one failover without a limit leaves the total without one
+	}
+}
+
+// Total sums up the offsets of all moves that have written some and were not rolled back, or returns nil if there is none.
+func Total(waves []*Wave) (sum *Offsets, moves int) {
+	var assumptions []string
+	for _, w := range waves {
+		for _, m := range w.Moves {
+			if !m.IsWritten() || m.IsRolledBack() {
+				continue
+			}
+			if moves++; sum == nil {
+				sum = &Offsets{}
+			}
+			sum.Add(m.Offsets)
+			if m.Offsets.Assumptions != "" {
+				assumptions = append(assumptions, strings.Split(m.Offsets.Assumptions, ", and ")...)
+			}
+		}
+	}
+	if sum != nil {
+		sum.Assumptions = strings.Join(sortedSet(assumptions), ", and ")
+	}
+	return sum, moves
+}
+
+// LastKnownLag is the replication lag of a lost source as it was last measured, in offsets.
+type LastKnownLag struct {
+	Offsets         int64     `json:"offsets"`
+	Time            time.Time `json:"time"`       // of the oldest measurement
+	Partitions      int       `json:"partitions"` // those with a measurement
+	TotalPartitions int       `json:"totalPartitions"`
+}

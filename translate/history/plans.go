@@ -1,0 +1,99 @@
+package history
+
+import (
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/planner"
+)
+
+// StoredPlan is the plan that a move has applied, or why it cannot be read.
+type StoredPlan struct {
+	*plan.Plan
+	groups map[string]*plan.Group
+	Err    error
+}
+
+// Group returns a group's part of the plan. It is nil if the plan lacks the group, or could not be read.
+func (p *StoredPlan) Group(id string) *plan.Group { return p.groups[id] }
+
+func (h *History) PlanOf(e Entry) *StoredPlan {
+	if h.plans[e.Move] == nil {
+		stored := &StoredPlan{groups: map[string]*plan.Group{}}
+		if stored.Plan, stored.Err = h.store.readPlan(e.Wave, e.Number); stored.Err == nil {
+			for i := range stored.Groups {
+				stored.groups[stored.Groups[i].Group] = &stored.Groups[i]
+			}
+		}
+		h.plans[e.Move] = stored
+	}
+	return h.plans[e.Move]
+}
+
+// PlanErrors returns the errors of the plans that PlanOf has failed to read so far, oldest move first.
+func (h *History) PlanErrors() (errs []error) {
+	for _, e := range h.Written {
+		if stored := h.plans[e.Move]; stored != nil && stored.Err != nil {
+			errs = append(errs, stored.Err)
+		}
+	}
+	return errs
+}
+
+// StaysOn returns the last stay on a cluster of each of the groups that has been there. Without the plan of its move,
+// the offsets at which a group left count as not observed.
+func (h *History) StaysOn(alias string, groups []string) map[string]planner.Stay {
+	stays := map[string]planner.Stay{}
+	for _, id := range groups {
+		last, hasMoved := h.LastArrival(id)
+		if !hasMoved {
+			continue
+		}
+		planned := h.PlanOf(last).Group(id)
+		if last.To.Alias == alias { // it is moved there once more
+			stays[id] = planner.Stay{Topics: last.Group(id).Topics, HasRun: last.Group(id).HasRun()}
+		} else {
+			stays[id] = stayBefore(last, planned)
+		}
+	}
+	return stays
+}
+
+// failoversFrom returns, by partition, the planned offsets of the groups whose last move was a failover from a cluster.
+func (h *History) failoversFrom(alias string, groups []string) planner.Failovers {
+	rows := planner.Failovers{}
+	for _, id := range groups {
+		last, hasMoved := h.LastArrival(id)
+		if !hasMoved || !last.IsFailover() || last.From.Alias != alias || h.PlanOf(last).Group(id) == nil {
+			continue
+		}
+		for _, row := range h.PlanOf(last).Group(id).Rows {
+			tp := kafka.TopicPartition{Topic: row.Topic, Partition: row.Partition}
+			rows[tp] = append(rows[tp], &row)
+		}
+	}
+	return rows
+}
+
+// stayBefore returns the stay that ended with a move. planned is nil if the move's plan is missing.
+func stayBefore(e Entry, planned *plan.Group) planner.Stay {
+	stay := planner.Stay{HasRun: true, WasLost: e.IsFailover()}
+	if planned == nil {
+		return stay
+	}
+	if !e.IsFailover() {
+		stay.Departure = map[kafka.TopicPartition]planner.Departure{}
+	}
+	for _, row := range planned.Rows {
+		stay.Topics = append(stay.Topics, row.Topic)
+		if row.SourceCommit != nil && (row.SourceOrigin == plan.FromCommit || row.SourceOrigin == plan.FromLogEnd) {
+			offset := row.SourceCommit.Offset
+			if row.ResumeAt != nil {
+				offset = *row.ResumeAt
+			}
+			tp := kafka.TopicPartition{Topic: row.Topic, Partition: row.Partition}
+			stay.Departure[tp] = planner.Departure{Offset: offset, TopicID: row.TopicID}
+		}
+	}
+	stay.Topics = sortedSet(stay.Topics)
+	return stay
+}

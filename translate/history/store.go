@@ -1,0 +1,148 @@
+package history
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/mm2doctor/mm2doctor/internal/disk"
+	"github.com/mm2doctor/mm2doctor/internal/lazy"
+	"github.com/mm2doctor/mm2doctor/internal/limit"
+	"github.com/mm2doctor/mm2doctor/internal/problem"
+)
+
+// DefaultDir is where the waves are kept, unless --dir says otherwise.
+const DefaultDir = "mm2doctor-cutover"
+
+// Store is the directory that holds the files of all waves of a migration.
+type Store struct {
+	Dir string
+	// ConfiguredDir is the directory that the settings file names instead of DefaultDir, or "".
+	ConfiguredDir string
+}
+
+// StoreAt returns the store that a path names: a directory with waves, or the file of one of them.
+func StoreAt(path string) (_ Store, isStore bool) {
+	if IsStoredFile(path) {
+		_, err := os.Stat(path)
+		return Store{Dir: filepath.Dir(path)}, err == nil
+	}
+	entries, _ := os.ReadDir(path) // what is not a readable directory is some other input
+	return Store{Dir: path}, slices.ContainsFunc(entries, func(e os.DirEntry) bool { return IsStoredFile(e.Name()) })
+}
+
+// DirFlag returns the --dir with which a suggested command finds the store, or "" if it needs none.
+func (s Store) DirFlag() string {
+	if filepath.Clean(s.Dir) == filepath.Clean(cmp.Or(s.ConfiguredDir, DefaultDir)) {
+		return ""
+	}
+	return s.Dir
+}
+
+const waveSuffix = ".wave.json"
+
+// validName matches the name of a wave. It excludes dots, because they separate the name from the other parts of a file
+// name.
+var validName = lazy.MustCompile(`^[\pL\pN][\pL\pN_-]{0,63}$`)
+
+// journalName matches the journal of a move, and captures the name of its wave.
+var journalName = lazy.MustCompile(`^([^.]+)(?:\.\d+){1,2}\.journal$`)
+
+// writeEvidenceName also matches the plan of a move, since a move that finds all offsets correct has no journal.
+var writeEvidenceName = lazy.MustCompile(`^([^.]+)(?:\.\d+){1,2}\.(?:journal|plan\.json)$`)
+
+func CheckName(name string) error {
+	if !validName.MatchString(name) {
+		return problem.Usagef("%q cannot be the name of a wave: use up to 64 letters, digits, - and _; the name comes before the configuration",
+			name)
+	}
+	return nil
+}
+
+func (s Store) WavePath(name string) string { return filepath.Join(s.Dir, name+waveSuffix) }
+
+func (s Store) ReportPath(name string) string { return filepath.Join(s.Dir, name+".html") }
+
+// IsStoredFile reports whether a path is named like the file of a wave.
+func IsStoredFile(path string) bool { return strings.HasSuffix(path, waveSuffix) }
+
+func (s Store) lacksFile(name string) bool {
+	_, err := os.Stat(filepath.Join(s.Dir, name))
+	return errors.Is(err, fs.ErrNotExist)
+}
+
+// Lock keeps other processes from running the wave until unlock is called.
+func (s Store) Lock(name string) (unlock func(), err error) {
+	var f *os.File
+	if err = os.MkdirAll(s.Dir, 0o700); err == nil {
+		f, err = os.OpenFile(filepath.Join(s.Dir, "."+name+".lock"), os.O_RDWR|os.O_CREATE, 0o600)
+	}
+	if err != nil {
+		return nil, problem.Usagef("the files of the wave cannot be kept: %v; choose a writable directory with --dir", err)
+	}
+	if disk.Lock(f) != nil {
+		f.Close()
+		return nil, problem.Errorf(problem.WriteRefused, "another mm2doctor process is running wave %s; let it finish, or stop it first", name)
+	}
+	return func() { f.Close() }, nil
+}
+
+// Waves returns all waves in the order in which they were started. One unreadable file is an error, since its groups would be unknown.
+func (s Store) Waves() ([]*Wave, error) {
+	entries, err := os.ReadDir(s.Dir)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return nil, problem.Usagef("reading the waves: %v; name their directory with --dir", err)
+	}
+	var waves []*Wave
+	for _, e := range entries {
+		if m := writeEvidenceName.FindStringSubmatch(e.Name()); m != nil && s.lacksFile(m[1]+waveSuffix) {
+			return nil, problem.Usagef("%s is missing, but %s shows that this wave has written offsets; restore the file, or move the wave's "+
+				"other files out of the directory", s.WavePath(m[1]), e.Name())
+		}
+		name, isWave := strings.CutSuffix(e.Name(), waveSuffix)
+		if !isWave || strings.HasPrefix(name, ".") {
+			continue
+		}
+		w, err := s.Read(name)
+		if err != nil {
+			if _, isNewer := errors.AsType[newerFormatError](err); isNewer {
+				return nil, problem.Usagef("%s: %v", s.WavePath(name), err)
+			}
+			return nil, problem.Usagef("%s: %v; restore the file, or move it out of the directory", s.WavePath(name), err)
+		}
+		waves = append(waves, w)
+	}
+	slices.SortStableFunc(waves, func(a, b *Wave) int { return a.Moves[0].Times.Started.Compare(b.Moves[0].Times.Started) })
+	return waves, nil
+}
+
+func (s Store) Read(name string) (*Wave, error) {
+	if info, err := os.Stat(s.WavePath(name)); err == nil && !info.Mode().IsRegular() {
+		return nil, errors.New("not a regular file")
+	}
+	text, err := limit.Wave.ReadFile(s.WavePath(name))
+	if err != nil {
+		return nil, err
+	}
+	w, err := parseWave(text)
+	if err == nil && w.Name != name {
+		return nil, fmt.Errorf("this is a copy of the file of wave %q", w.Name)
+	}
+	return w, err
+}
+
+func (s Store) Save(w *Wave) error {
+	w.Digest = w.digest()
+	return disk.WriteAtomic(s.WavePath(w.Name), func(to io.Writer) error {
+		e := json.NewEncoder(limit.Wave.Writer("", to))
+		e.SetIndent("", " ")
+		return e.Encode(w)
+	})
+}

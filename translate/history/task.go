@@ -1,0 +1,97 @@
+package history
+
+import "slices"
+
+// Task is something that the operator has yet to do after a move, or may do next. It holds no advice and no command
+// line: those are made from its values.
+type Task struct {
+	Kind TaskKind
+	// From and To are the aliases of the cluster that the groups have left or are to leave, and of the other one. For a
+	// task about a flow, they are its source and target.
+	From, To string
+	Wave     string
+	Groups   []string
+	Topics   []string
+
+	// Forward is the move that does the task, and Back the one that returns instead. Either may be nil.
+	Forward, Back *NextMove
+
+	Failure *Failure // set for TaskRepairFlow
+	Export  *Export  // set for TaskExportLost
+
+	// OldTaskSeconds is how long a checkpoint task with the earlier settings may go on committing after a change.
+	OldTaskSeconds int64
+	// ReplicatesLostRecords is set if the flow, once it runs again, brings the records that a failover has left behind.
+	ReplicatesLostRecords bool
+}
+
+// TaskKind says what a Task is. The kinds are listed from the most urgent on.
+type TaskKind string
+
+const (
+	TaskEndLoop     TaskKind = "end-loop"     // Topics are replicated in both directions
+	TaskPreventLoop TaskKind = "prevent-loop" // they would be, if the flow were resumed
+	TaskRepairFlow  TaskKind = "repair-flow"  // a connector or task has failed
+
+	TaskStopSecondCopy TaskKind = "stop-second-copy" // the groups run on both clusters
+	TaskMoveAgain      TaskKind = "move-again"       // they run only on the cluster that they have left
+	TaskSetOffsets     TaskKind = "set-offsets"      // they lack offsets that were written
+	TaskRecordCommits  TaskKind = "record-commits"   // they have also committed on the cluster that they have left
+	TaskFailOver       TaskKind = "fail-over"        // their cluster cannot be read
+	TaskContinueMove   TaskKind = "continue-move"    // their move has not written its offsets
+	TaskStartConsumers TaskKind = "start-consumers"  // their move has not seen them resume
+
+	TaskStopFlow      TaskKind = "stop-flow"      // its source is lost
+	TaskExcludeGroups TaskKind = "exclude-groups" // its group offset sync can still change their offsets
+	TaskAwaitOldTask  TaskKind = "await-old-task" // it excludes them, but a task with the earlier settings may still run
+	TaskResumeFlow    TaskKind = "resume-flow"    // it is stopped, but keeps a standby, or brings Groups their records
+	TaskIncludeGroups TaskKind = "include-groups" // they are back on its source, and it excludes them
+	TaskMoveProducers TaskKind = "move-producers" // those of Topics have yet to follow Groups
+
+	TaskStartOthers         TaskKind = "start-others"          // they have not run since their failover, and may not have run before
+	TaskExcludeBeforeResume TaskKind = "exclude-before-resume" // as TaskExcludeGroups, but the connector is stopped
+	TaskMindOldTask         TaskKind = "mind-old-task"         // as TaskAwaitOldTask, but it is unknown when the settings changed
+	TaskExportLost          TaskKind = "export-lost"           // the lost source is back
+	TaskRemoveReturnFlow    TaskKind = "remove-return-flow"    // no group is on its source; Topics still grow there
+	TaskKeepStandby         TaskKind = "keep-standby"          // Topics are written on From, and not replicated to To
+	TaskSwitchOff           TaskKind = "switch-off"            // From can go, unless Groups or Topics are still in use there
+	TaskMoveBack            TaskKind = "move-back"
+)
+
+// IsOptional reports whether a move is finished without the task.
+func (k TaskKind) IsOptional() bool {
+	return slices.Contains([]TaskKind{
+		TaskStartOthers, TaskExcludeBeforeResume, TaskMindOldTask, TaskExportLost, TaskRemoveReturnFlow,
+		TaskKeepStandby, TaskSwitchOff, TaskMoveBack,
+	}, k)
+}
+
+// NextMove is a move that the operator can start or continue.
+type NextMove struct {
+	To   string // the alias of its target
+	Wave string // empty for a new wave
+	// Groups and Topics select what a new wave moves. Without either, it moves all groups of the other cluster.
+	Groups, Topics []string
+
+	IsFailover      bool
+	IsDryRun        bool
+	IsConsumersOnly bool
+	KeepsOffsets    bool // the groups have consumed up to their offsets on the target
+}
+
+// Failure is the error of a connector, or of one of its tasks.
+type Failure struct {
+	ConnectorClass string
+	Message        string
+}
+
+// Export says where to save the records that a failover has left behind, and which topics that move took.
+type Export struct {
+	File   string
+	Topics []TopicMove
+}
+
+// isUnsafeInLoop reports whether a task would restart a loop, or assumes that each topic is replicated one way.
+func (t Task) isUnsafeInLoop() bool {
+	return t.Kind == TaskResumeFlow || t.Kind == TaskRepairFlow || t.Kind.IsOptional()
+}

@@ -1,0 +1,89 @@
+package history
+
+import (
+	"fmt"
+	"slices"
+)
+
+// WaveFormat is the format version of a wave's file. In format 1, a group belongs to one wave, and the moves alternate
+// in direction. In format 2, a move may take only some of the wave's groups, be given up, or be rolled back. In format 3,
+// it may take only consumers, or only producers. Format 4 tells a group that has joined from one that has resumed,
+// and lists the Kafka Streams applications. Format 5 adds unavoidable obstacles, and counts missing records.
+const WaveFormat = 5
+
+// Wave is a set of groups that move together, with the history of their moves. It holds no secrets.
+type Wave struct {
+	SchemaVersion int       `json:"schemaVersion"`
+	Command       string    `json:"command"` // always "cutover"
+	Name          string    `json:"name"`
+	Flow          string    `json:"flow"` // "a->b", the direction of the first move
+	Selection     Selection `json:"selection"`
+	// IsConsumersOnly is set if the wave leaves its producers running.
+	IsConsumersOnly bool    `json:"consumersOnly,omitempty"`
+	Moves           []*Move `json:"moves"`  // oldest first
+	Digest          string  `json:"digest"` // SHA-256 of the other fields
+}
+
+func (w *Wave) LastMove() *Move { return w.Moves[len(w.Moves)-1] }
+
+func (w *Wave) HasWritten() bool { return slices.ContainsFunc(w.Moves, (*Move).IsWritten) }
+
+// IsTurnedBackBy reports whether a move in this direction goes against the last one that has written its offsets.
+func (w *Wave) IsTurnedBackBy(isReverse bool) bool {
+	for _, m := range slices.Backward(w.Moves) {
+		if m.IsWritten() {
+			return m.IsReverse != isReverse
+		}
+	}
+	return false
+}
+
+// GroupIDs returns the groups of all moves, sorted.
+func (w *Wave) GroupIDs() (ids []string) {
+	for _, m := range w.Moves {
+		if m.IsWritten() || m.IsPending() {
+			ids = append(ids, m.GroupIDs()...)
+		}
+	}
+	return sortedSet(ids)
+}
+
+// FailoverWave is the name that all commands suggest for a failover.
+const FailoverWave = "failover"
+
+// IsReusable reports whether each failover of the wave takes the groups that its own flags select. Other waves keep the
+// selection with which they were started.
+func (w *Wave) IsReusable() bool { return w.Name == FailoverWave }
+
+// ExportFile names the file for the records that one of the wave's failovers has left behind. An export replaces its
+// file, which may be all that is left of those records. The time keeps the name unique where a new history numbers
+// its moves from 1 again.
+func (w *Wave) ExportFile(m *Move) string {
+	number := slices.Index(w.Moves, m) + 1
+	return fmt.Sprintf("%s-%d-lost-%s.jsonl", w.Name, number, m.Times.Written.UTC().Format("20060102T150405Z"))
+}
+
+// Selection says which groups and topics belong to a wave. Each entry is a name, a glob, or a Java regular expression
+// between slashes. The zero value selects all groups on the source that no other wave is moving.
+type Selection struct {
+	Groups         []string `json:"groups,omitempty"`
+	ExcludedGroups []string `json:"excludedGroups,omitempty"`
+	// Topics are added to those that the groups consume. Without Groups, they also select the groups that consume them.
+	Topics []string `json:"topics,omitempty"`
+}
+
+func (s Selection) IsEmpty() bool { return len(s.Groups)+len(s.ExcludedGroups)+len(s.Topics) == 0 }
+
+func (s Selection) Equal(other Selection) bool {
+	same := func(a, b []string) bool {
+		return slices.Equal(slices.Sorted(slices.Values(a)), slices.Sorted(slices.Values(b)))
+	}
+	return same(s.Groups, other.Groups) && same(s.ExcludedGroups, other.ExcludedGroups) && same(s.Topics, other.Topics)
+}
+
+// AddsOnlyTopicsTo reports whether s names topics, and either no groups or those of the other selection.
+func (s Selection) AddsOnlyTopicsTo(other Selection) bool {
+	hasTopics := len(s.Topics) > 0
+	s.Topics, other.Topics = nil, nil
+	return hasTopics && (s.IsEmpty() || s.Equal(other))
+}

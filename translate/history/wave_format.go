@@ -1,0 +1,73 @@
+package history
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/confdoc"
+	"github.com/mm2doctor/mm2doctor/internal/lazy"
+)
+
+// newerFormatError refuses a wave that a later release has written.
+type newerFormatError struct {
+	format  int
+	release string
+}
+
+func (e newerFormatError) Error() string {
+	return fmt.Sprintf("it has format %d, and needs a newer mm2doctor; use the release that wrote it, %s", e.format, e.release)
+}
+
+var toolVersion = lazy.MustCompile(`"version":\s*"([^"]*)"`)
+
+// maxReformattedBytes limits the files that are decoded although their text does not match their digest. Decoding can
+// take many times a file's size in memory.
+const maxReformattedBytes = 8 << 20
+
+// parseWave parses the file of a wave and verifies its digest. It accepts another encoding or layout, as editors, jq
+// and version control leave it, but no changed value.
+func parseWave(text []byte) (*Wave, error) {
+	text = confdoc.PlainText(text)
+	var head struct {
+		SchemaVersion   int
+		Command, Digest string
+	}
+	if err := json.Unmarshal(text, &head); err != nil {
+		return nil, fmt.Errorf("not the file of a wave, which is JSON: %w", err)
+	}
+	switch {
+	case head.Command != "cutover" || head.Digest == "":
+		return nil, errors.New("not the file of a wave")
+	case head.SchemaVersion > WaveFormat:
+		newer := newerFormatError{head.SchemaVersion, "or a later one"}
+		for _, match := range toolVersion.FindAllSubmatch(text, -1) {
+			newer.release = string(match[1])
+		}
+		return nil, newer
+	}
+	// The digest covers the text, not the decoded value, so that it stays valid when a later release adds fields.
+	var compact bytes.Buffer
+	err := json.Compact(&compact, text)
+	unsigned := bytes.Replace(compact.Bytes(), []byte(`"digest":"`+head.Digest+`"`), []byte(`"digest":""`), 1)
+	hasSameText := digestOf(unsigned) == head.Digest
+	w := &Wave{}
+	isDecoded := err == nil && (hasSameText || len(text) <= maxReformattedBytes) && json.Unmarshal(text, w) == nil
+	if !isDecoded || !hasSameText && w.digest() != head.Digest || len(w.Moves) == 0 || slices.Contains(w.Moves, nil) {
+		return nil, errors.New("it was changed after mm2doctor wrote it")
+	}
+	return w, nil
+}
+
+// digest returns the digest of the wave's JSON, taken with an empty digest field.
+func (w *Wave) digest() string {
+	unsigned := *w
+	unsigned.Digest = ""
+	text, _ := json.Marshal(&unsigned) // if this fails, so does saving the wave
+	return digestOf(text)
+}
+
+func digestOf(text []byte) string { return fmt.Sprintf("sha256:%x", sha256.Sum256(text)) }
