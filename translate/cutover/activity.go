@@ -52,35 +52,6 @@ func (a clusterActivity) committingGroups(earlier clusterActivity) (ids []string
 	return sortedSet(ids)
 }
 
-// WaitKind is a condition that a cutover waits for before it continues. The comment on each kind says what Wait.Names
-// then lists.
-type WaitKind string
-
-const (
-	WaitProducers       WaitKind = "producers"         // source topics that grew within the quiet period
-	WaitTransactions    WaitKind = "open-transactions" // source topics
-	WaitConsumers       WaitKind = "consumers"         // groups with members on the source
-	WaitCommits         WaitKind = "commits"           // groups that commit on the source without members
-	WaitTargetConsumers WaitKind = "target-consumers"  // groups with members on the target
-	WaitTargetRecords   WaitKind = "target-records"    // target topics that grow although their source topics do not
-	WaitLag             WaitKind = "lag"               // source topics with unreplicated records
-	WaitRefusal         WaitKind = "refused"           // groups that changed after they were planned
-	WaitCluster         WaitKind = "unreadable"        // a cluster
-	WaitQuiet           WaitKind = "quiet-period"
-	WaitResume          WaitKind = "resume"      // groups that do not run on the target yet
-	WaitProgress        WaitKind = "progress"    // groups that have joined there, and have not committed past their offsets
-	WaitOffsetSync      WaitKind = "offset-sync" // only idle groups are left, whose offsets MirrorMaker 2 might still replace
-)
-
-// Wait is one condition that a cutover is waiting for, with the groups, topics or clusters that hold it up.
-type Wait struct {
-	Kind    WaitKind `json:"kind"`
-	Names   []string `json:"names,omitempty"`
-	Records int64    `json:"records,omitempty"`
-	Detail  string   `json:"detail,omitempty"`  // a member of the first group, or an error
-	Command string   `json:"command,omitempty"` // the failover, if the source cannot be read
-}
-
 // activityHistory records when topics and groups were last active, by comparing each observation of the clusters with
 // the previous one. Log end offsets only grow, so two equal observations also show that nothing was produced between
 // them.

@@ -86,7 +86,12 @@ func (s *Status) addLoops(ctx context.Context, r *route) {
 	}
 }
 
-// HasLoop reports whether records are replicated in a loop, or would be if a flow were resumed.
-func (s *Status) HasLoop() bool {
-	return slices.ContainsFunc(s.Tasks, func(t Task) bool { return t.Kind == history.TaskEndLoop || t.Kind == history.TaskPreventLoop })
+// loopObstacles reports topics that are replicated in a loop between the route's clusters.
+func (r *route) loopObstacles(ctx context.Context) ([]Obstacle, error) {
+	report, err := r.diagnoseLoops(ctx)
+	if err != nil {
+		return nil, err
+	}
+	obstacles, _ := diagnosisObstacles(report, false)
+	return obstacles, nil
 }

@@ -11,12 +11,9 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
-	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
-	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
 // Obstacle is a reason not to move a wave yet.
@@ -108,56 +105,6 @@ func ParseObstacleID(text string) (string, error) {
 		}
 	}
 	return "", fmt.Errorf("must be the code of an obstacle, such as MM2D-120, or one of %s", strings.Join(namedObstacles, ", "))
-}
-
-// diagnosisObstacles converts the findings of a diagnosis into obstacles and notes. Every error is an obstacle, so that
-// a flow that diagnose reports as BROKEN is never ready. So are the warnings about records, excluded groups and
-// connections.
-func diagnosisObstacles(r *finding.Report, ranAllChecks bool) (obstacles []Obstacle, notes []string) {
-	lacksRecords := slices.ContainsFunc(r.Partitions, func(p finding.PartitionResult) bool { return p.Outcome == finding.OutcomeRecordsMissing })
-	for _, f := range r.Findings {
-		isAboutRecords := f.Stage == finding.StageReplication || slices.Contains([]finding.Code{
-			codes.GroupTopicFilteredOut, codes.ACLMissing, codes.TargetRetentionShorter, codes.TargetKeepsLess,
-		}, f.Code) || f.Slug == slugs.NoStandbyOffset && lacksRecords || slices.ContainsFunc(f.Consequences, isReplicationProblem)
-		switch {
-		case f.Severity == finding.Info:
-		case f.Slug == slugs.NoStandbyOffset && !isAboutRecords: // the move sets these offsets
-		case f.Slug == slugs.GroupAwayFromHome: // noteResidents names these groups, also for a move that is not diagnosed
-		case f.Code == codes.ApplicationACLMissing: // accessObstacles makes the same comparison, for the wave
-		case f.Severity == finding.Error || isAboutRecords || f.Code == codes.GroupFilteredOut || finding.IsConnectionCode(f.Code):
-			o := obstacleOf(&f, modeOf(r))
-			o.IsAcceptable, o.IsFailoverOnly = true, !isAboutRecords && (f.Stage == finding.StageCheckpoints || f.Stage == finding.StageCommit)
-			obstacles = append(obstacles, o)
-		default:
-			notes = append(notes, f.CodeText+": "+f.Cause)
-		}
-	}
-	for _, s := range r.Stages {
-		if ranAllChecks && s.Stage == finding.StageReplication && s.Status == "unknown" && len(obstacles) == 0 {
-			obstacles = append(obstacles, Obstacle{
-				ID:           UnknownReplication,
-				Title:        "Replication could not be checked",
-				Cause:        "it is unknown whether all records are being replicated, although " + s.Text,
-				Fix:          textFix("If MirrorMaker 2 has just started, try again in a minute. Otherwise mm2doctor diagnose -v shows what is unknown."),
-				IsAcceptable: true,
-				IsUnknown:    true,
-			})
-		}
-	}
-	return obstacles, notes
-}
-
-// isReplicationProblem reports whether a finding that is listed under its cause warns about the replication of records.
-func isReplicationProblem(effect finding.RelatedFinding) bool {
-	info := finding.LookupSlug(effect.Slug)
-	return effect.Severity >= finding.Warning && info != nil && info.Stage == finding.StageReplication
-}
-
-func modeOf(r *finding.Report) mm2.DeploymentMode {
-	if len(r.Flows) == 0 {
-		return ""
-	}
-	return r.Flows[0].Mode
 }
 
 func textFix(format string, args ...any) finding.Fix {
@@ -295,133 +242,6 @@ func (r *route) withOverwriteFix(ctx context.Context, obstacles []Obstacle) []Ob
 	return obstacles
 }
 
-// sharedTopicsObstacle returns an obstacle if groups outside the wave consume its topics. shared lists those groups and
-// topics.
-func sharedTopicsObstacle(shared history.Set, x *Readiness, hasMoved bool) []Obstacle {
-	if len(shared.Groups) == 0 {
-		return nil
-	}
-	from, to, remedy := x.From.Alias, x.To.Alias, "Add these groups to this move with --group."
-	if hasMoved { // groups cannot be added to a wave that has already moved
-		remedy = "Move all groups together: run cutover with a new wave name and without --group."
-	}
-	if x.IsConsumersOnly {
-		return []Obstacle{{
-			ID:           SharedTopics,
-			Title:        "Groups outside this move consume its output",
-			Groups:       shared.Groups,
-			Topics:       shared.Topics,
-			Cause:        fmt.Sprintf("these groups stay on %q, and the moving groups will write these topics on %q", from, to),
-			Impact:       "These groups get no more records from the moving groups.",
-			Fix:          textFix("Move these groups first, or in the same wave."),
-			IsAcceptable: true,
-		}}
-	}
-	return []Obstacle{{ID: SharedTopics, Title: "Groups outside this move consume the same topics",
-		Groups: shared.Groups, Topics: shared.Topics,
-		IsAcceptable: true,
-		Cause:        fmt.Sprintf("these groups stay on %q", from),
-		Impact:       fmt.Sprintf("These groups get no more records once the producers write to %q.", to),
-		Fix:          textFix("%s Or leave the producers on %q with --consumers-only.", remedy, from)}}
-}
-
-// unreplicatedTopicsObstacle names the topics that have no target topic, unless another obstacle already does.
-func unreplicatedTopicsObstacle(topics []string, p *plan.Plan, others []Obstacle) []Obstacle {
-	moved, _ := history.TopicNames(topicMoves(p))
-	for _, row := range p.Rows() {
-		if row.SourceCommit != nil && (history.TopicMove{Topic: row.Topic, TargetTopic: row.TargetTopic}).IsFromReplica() {
-			moved = append(moved, row.Topic) // its records came from the target
-		}
-	}
-	moved = sortedSet(append(moved, p.EmptyTopics...))
-	topics = slices.DeleteFunc(slices.Clone(topics), func(topic string) bool {
-		return sortedContains(moved, topic) || slices.ContainsFunc(others, func(o Obstacle) bool { return sortedContains(o.Topics, topic) })
-	})
-	if len(topics) == 0 {
-		return nil
-	}
-	return []Obstacle{{ID: UnreplicatedTopics, Title: "Topics in this move are not replicated",
-		Topics: topics, IsAcceptable: true,
-		Cause: fmt.Sprintf("no target topic was found on %q", p.To.Alias),
-		Fix: textFix("Add these topics to MirrorMaker 2's topic filter. mm2doctor diagnose --topic %s shows why "+
-			"that topic is not replicated.", topics[0])}}
-}
-
-// unknownEndsObstacle names the partitions with records for which the plan cannot tell whether the last ones are replicated.
-func unknownEndsObstacle(p *plan.Plan, sourceEnds map[string][]int64) []Obstacle {
-	isKnown := map[kafka.TopicPartition]bool{}
-	for _, e := range p.LogEnds {
-		isKnown[e.From] = e.IsKnown
-	}
-	var topics, partitions []string
-	for topic, ends := range sourceEnds {
-		for id, end := range ends {
-			if tp := (kafka.TopicPartition{Topic: topic, Partition: int32(id)}); end > 0 && !isKnown[tp] {
-				topics, partitions = append(topics, topic), append(partitions, tp.String())
-			}
-		}
-	}
-	if len(topics) == 0 {
-		return nil
-	}
-	topics = sortedSet(topics)
-	return []Obstacle{{
-		ID:           UnknownReplication,
-		Title:        "It is unknown whether the last records are replicated",
-		Topics:       topics,
-		IsAcceptable: true,
-		IsUnknown:    true,
-		Cause:        fmt.Sprintf("neither offset syncs nor records show where %s end on %q", flow.JoinTruncated(sortedSet(partitions), 5), p.To.Alias),
-		Fix:          textFix("mm2doctor compare --topic %s shows whether records are missing.", topics[0]),
-	}}
-}
-
-// lostOffsetsObstacle names the groups that had committed offsets when the cutover was first checked, but lack some of
-// them in plan p. A broker may expire the old offsets of a group on the new consumer protocol (KIP-848) as soon as the
-// group is empty.
-func lostOffsetsObstacle(saved *statefile.State, savedPath string, p *plan.Plan) []Obstacle {
-	type key struct {
-		group, topic string
-		partition    int32
-	}
-	planned := map[key]bool{}
-	for g, r := range p.Rows() {
-		if r.SourceOrigin == plan.FromCommit {
-			planned[key{g.Group, r.Topic, r.Partition}] = true
-		}
-	}
-	var groups []string
-	for _, x := range saved.Positions {
-		if !planned[key{x.Group, x.Topic, x.Partition}] {
-			groups = append(groups, x.Group)
-		}
-	}
-	if groups = sortedSet(groups); len(groups) == 0 {
-		return nil
-	}
-	return []Obstacle{{
-		ID:           LostOffsets,
-		Title:        "Groups have lost committed offsets since the check",
-		Groups:       groups,
-		IsAcceptable: true,
-		Cause:        fmt.Sprintf("their offsets on %q have expired or were deleted", p.From.Alias),
-		Fix: textFix("The check saved the offsets. Set them with mm2doctor translate --source-lost --state %s "+
-			"--group GROUP --apply, then accept this obstacle.",
-			finding.ShellQuote(savedPath)),
-	}}
-}
-
-// topicMoves returns the plan's topics that have a target topic.
-func topicMoves(p *plan.Plan) []history.TopicMove {
-	out := []history.TopicMove{}
-	for _, e := range p.LogEnds { // sorted by topic
-		if len(out) == 0 || out[len(out)-1].Topic != e.From.Topic {
-			out = append(out, history.TopicMove{Topic: e.From.Topic, TargetTopic: e.To.Topic})
-		}
-	}
-	return out
-}
-
 // splitAccepted separates the obstacles that the operator has accepted (ids) from those that remain. Among the
 // remaining ones, those with IsUnknown set are sorted last.
 func splitAccepted(all []Obstacle, ids []string) (remaining, accepted []Obstacle) {
@@ -438,4 +258,15 @@ func splitAccepted(all []Obstacle, ids []string) (remaining, accepted []Obstacle
 		return cmp.Or(rank[a.IsUnknown]-rank[b.IsUnknown], rank[a.IsFailoverOnly]-rank[b.IsFailoverOnly])
 	})
 	return remaining, accepted
+}
+
+func hasObstacle(obstacles []Obstacle, id string) bool {
+	return slices.ContainsFunc(obstacles, func(o Obstacle) bool { return o.ID == id })
+}
+
+// withoutIDsOf returns the obstacles whose ID is not that of one in reported.
+func withoutIDsOf(reported, obstacles []Obstacle) []Obstacle {
+	return slices.DeleteFunc(obstacles, func(o Obstacle) bool {
+		return slices.ContainsFunc(reported, func(x Obstacle) bool { return x.ID == o.ID })
+	})
 }

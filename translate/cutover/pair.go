@@ -2,15 +2,14 @@ package cutover
 
 import (
 	"context"
-	"errors"
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/committer"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
-	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/history"
-	"github.com/mm2doctor/mm2doctor/translate/planner"
 )
 
 // pair is what the flows between a route's clusters show: whether each is the other's standby, and where groups live.
@@ -33,15 +32,6 @@ func (r *route) readPair(ctx context.Context) {
 	if r.pair.showsHomes = needsHomes || r.pair.isTwoWay; r.pair.showsHomes && !hasGroups {
 		r.pair.flows = r.readFlowsWithGroups(ctx, true)
 	}
-}
-
-// isResident reports whether a group lives on the move's target, or on both clusters by design.
-func (r *route) isResident(group string) bool {
-	f := r.pair.flows[r.fromInfo.Alias]
-	if f == nil {
-		return r.pair.runsOnBothByDesign(group)
-	}
-	return r.pair.showsHomes && residence.IsResident(f, group, r.isSourceLost())
 }
 
 func (p pair) runsOnBothByDesign(group string) bool {
@@ -109,47 +99,43 @@ func (r *route) getsRecordsOfTarget(group, topic string) bool {
 	return false
 }
 
-// leftOutResidents returns the groups that a move without --group leaves out because they live on the target, and a
-// note that names them.
-func (r *route) leftOutResidents(v *sourceView, moving []string) (ids, notes []string) {
-	f := r.pair.flows[r.fromInfo.Alias]
-	if f == nil || len(r.wave.Selection.Groups) > 0 {
-		return nil, nil
-	}
-	for id := range v.topicsOf {
-		if r.isResident(id) && !sortedContains(moving, id) {
-			ids = append(ids, id)
+// flowsBetweenClusters returns the flows of the input between the route's two clusters, in either direction.
+func (r *route) flowsBetweenClusters() (flows []snapshot.Flow) {
+	for _, id := range []mm2.FlowID{r.direction(), r.direction().Reversed()} {
+		if f, ok := r.Session.FindFlow(id); ok {
+			flows = append(flows, f)
 		}
 	}
-	if slices.Sort(ids); len(ids) > 0 {
-		notes = append(notes, planner.DescribeResidents(f, ids, r.isSourceLost()))
-	}
-	return ids, notes
+	return flows
 }
 
-func (r *route) noteResidents(x *Readiness, v *sourceView) {
-	ids, notes := r.leftOutResidents(v, x.Groups)
-	x.Residents, x.Notes = ids, append(x.Notes, notes...)
-	if f := r.pair.flows[r.fromInfo.Alias]; f != nil {
-		if away := planner.DescribeGroupsAway(f, slices.Concat(x.Groups, ids)); away != nil {
-			x.Notes = append(x.Notes, away.Message)
+func (r *route) enabledFlows() []snapshot.Flow {
+	return slices.DeleteFunc(r.flowsBetweenClusters(), func(f snapshot.Flow) bool {
+		return f.FileConfig.Known() && !f.FileConfig.OrZero().Enabled
+	})
+}
+
+// readFlows reads the settings and the state of the flows between the route's clusters. What it cannot read is unknown
+// in the result, which then leads to advice that may be needless, never to silence.
+func (r *route) readFlows(ctx context.Context) history.FlowsBySource {
+	return r.readFlowsWithGroups(ctx, false)
+}
+
+func (r *route) readFlowsWithGroups(ctx context.Context, withGroups bool) history.FlowsBySource {
+	s := r.Session.Fork()
+	defer s.Close()
+	s.Request.Flows, s.Request.UnselectedFlows = r.enabledFlows(), nil
+	s.Request.GroupFilter = func(string) bool { return withGroups }
+	for _, alias := range []string{r.fromInfo.Alias, r.toInfo.Alias} {
+		if !r.isConnectedTo(alias) {
+			s.MarkClusterLost(alias)
 		}
 	}
-}
-
-// withResidents names them in an error that says that no group is left.
-func (r *route) withResidents(err error, v *sourceView) error {
-	if _, notes := r.leftOutResidents(v, nil); len(notes) > 0 && errors.Is(err, errNoGroupLeft) {
-		return problem.Errorf(problem.WriteRefused, "%w: %s", errNoGroupLeft, notes[0])
-	}
-	return err
-}
-
-// addSurvivors adds the target's own groups to what is known of a lost source, so that --exclude-group can name them.
-func (r *route) addSurvivors(v *sourceView) {
-	if f := r.pair.flows[r.fromInfo.Alias]; f != nil && len(r.wave.Selection.Groups) == 0 {
-		for _, id := range planner.Survivors(f) {
-			v.topicsOf[id] = []string{}
+	flows := history.FlowsBySource{}
+	if snap, err := s.TakeSnapshot(ctx); err == nil { // it fails only if ctx has ended, which the caller reports
+		for _, f := range flow.NewModel(snap).Flows {
+			flows[f.Source] = f
 		}
 	}
+	return flows
 }

@@ -1,15 +1,12 @@
 package cutover
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"maps"
 	"slices"
-	"sync"
 	"time"
 
-	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
@@ -50,81 +47,6 @@ func (r *runner) addTopics(p *plan.Plan) (hasAdded bool) {
 	}
 	history.SortTopics(r.move.Topics)
 	return hasAdded
-}
-
-func (r *runner) newActivityHistory() *activityHistory {
-	h := newActivityHistory(r.Quiet, r.isSourceLost() || r.isAccepted(AcceptTargetWrites))
-	h.groupsAreProducers = r.move.IsConsumersOnly
-	return h
-}
-
-// observe adds an observation of both clusters to the history.
-func (r *runner) observe(ctx context.Context, h *activityHistory) (isStill bool, _ error) {
-	o, groups := &observation{time: r.Now()}, r.move.GroupIDs()
-	previous := cmp.Or(h.last, o).time
-	_, to := history.TopicNames(r.move.Topics)
-	from, err := r.watchedTopics(ctx)
-	if err != nil {
-		return false, err
-	}
-	var fromErr, toErr error
-	var wg sync.WaitGroup
-	wg.Go(func() { o.from, fromErr = r.observeSource(ctx, groups, from, previous) })
-	o.to, toErr = r.to.observe(ctx, groups, to, previous)
-	if wg.Wait(); fromErr != nil || toErr != nil {
-		return false, cmp.Or(fromErr, toErr)
-	}
-	h.liveOnSource, h.liveOnTarget = map[string]bool{}, map[string]bool{}
-	for _, topic := range from {
-		h.liveOnSource[topic] = r.roleOf(topic) != history.ProducersMove
-	}
-	for _, t := range r.move.Topics {
-		h.liveOnTarget[t.TargetTopic] = h.liveOnSource[t.Topic]
-	}
-	isStill = h.add(o)
-	times := &r.move.Times
-	times.LastRecord = laterTime(times.LastRecord, latestTime(h.grew)).UTC()
-	times.LastConsumer = laterTime(times.LastConsumer, latestTime(h.active)).UTC()
-	for i := range r.move.Groups {
-		g := &r.move.Groups[i]
-		g.LastActive = laterTime(g.LastActive, h.active[g.ID]).UTC()
-	}
-	return isStill, nil
-}
-
-// observeSource reads groups and log end offsets on the source. A lost source shows no activity.
-func (r *route) observeSource(ctx context.Context, groups, topics []string, previous time.Time) (clusterActivity, error) {
-	if r.isSourceLost() {
-		return clusterActivity{}, nil
-	}
-	return r.from.observe(ctx, groups, topics, previous)
-}
-
-// watchedTopics returns the source topics of the move. In a failback, it adds the topics of the
-// previous move that now exist on the source: producers may have begun to write to one that did not exist at the
-// readiness check, or had no target topic.
-func (r *runner) watchedTopics(ctx context.Context) ([]string, error) {
-	topics, _ := history.TopicNames(r.move.Topics)
-	if r.previous == nil || r.isSourceLost() || r.move.IsProducersOnly() {
-		return topics, nil
-	}
-	earlier, _ := history.TopicNames(r.previous.Topics)
-	if earlier = slices.DeleteFunc(earlier, func(t string) bool { return sortedContains(topics, t) }); len(earlier) == 0 {
-		return topics, nil
-	}
-	existing, err := r.from.topics(ctx)
-	return sortedSet(append(topics, slices.DeleteFunc(earlier, func(t string) bool { return !sortedContains(existing, t) })...)), err
-}
-
-// requireReturnFlow returns an error if records were produced since the previous move, but no flow replicates them
-// back. The readiness check tests this too, but the first such record may have arrived after it.
-func (r *runner) requireReturnFlow(ctx context.Context, topics []string) error {
-	obstacles, isUsed, err := r.checkReturnFlow(ctx, topics)
-	if err != nil || len(obstacles) > 0 {
-		return cmp.Or(err, r.stopOnObstacles(obstacles, nil))
-	}
-	r.move.UsesReturnFlow = r.move.UsesReturnFlow || isUsed
-	return nil
 }
 
 // candidatePlan is a plan that is applied if no producer or consumer is active for the quiet period (Run.Quiet),
@@ -185,14 +107,6 @@ func (r *runner) awaitQuiet(ctx context.Context, h *activityHistory) (*plan.Plan
 	}
 }
 
-func unreadableClusterWait(err error) Wait {
-	w := Wait{Kind: WaitCluster, Detail: finding.MaskURLPasswords(err.Error())}
-	if alias := unreadableCluster(err); alias != "" {
-		w.Names = []string{alias}
-	}
-	return w
-}
-
 func (r *runner) newCandidatePlan(ctx context.Context) (*candidatePlan, error) {
 	c := &candidatePlan{started: r.Now()}
 	topics, err := r.watchedTopics(ctx)
@@ -216,17 +130,6 @@ func (r *runner) setAwaitedLag(c *candidatePlan) {
 	if !r.isAccepted(AcceptLag) {
 		c.lag = replicationLagWait(c.plan)
 	}
-}
-
-func (r *runner) stopOnObstacles(obstacles []Obstacle, notes []string) error {
-	x := r.newReadiness()
-	x.Groups, x.Notes = r.move.GroupIDs(), notes
-	x.Topics, _ = history.TopicNames(r.move.Topics)
-	x.setVerdict(obstacles, r.acceptedIDs())
-	r.move.Accept(recorded(x.Accepted)...)
-	r.move.AddUnavoidable(recorded(x.Unavoidable)...)
-	r.accepted = r.move.Accepted
-	return r.stopUnlessReady(x)
 }
 
 func (r *runner) checkFinalPlan(ctx context.Context, p *plan.Plan, o *observation) error {
@@ -253,29 +156,4 @@ func (r *runner) checkFinalPlan(ctx context.Context, p *plan.Plan, o *observatio
 	}
 	r.move.Notes = sortedSet(append(r.move.Notes, notes...))
 	return r.stopOnObstacles(obstacles, notes)
-}
-
-func (r *runner) lostOffsets(p *plan.Plan) ([]Obstacle, error) {
-	path := r.Store.StatePath(r.wave)
-	saved, err := r.Store.ReadState(r.wave)
-	if err != nil {
-		return nil, problem.Usagef("%s: %v; restore the file, or delete %s and start again", path, err, r.Store.WavePath(r.Name))
-	}
-	return lostOffsetsObstacle(saved, path, p), nil
-}
-
-// reportCurrentWaits reports what the move would wait for right now.
-func (r *runner) reportCurrentWaits(ctx context.Context) error {
-	if r.move.IsWritten() {
-		return nil
-	}
-	h := r.newActivityHistory()
-	_, err := r.observe(ctx, h)
-	if err = cmp.Or(err, r.Sleep(ctx, r.Poll)); err != nil {
-		return err
-	}
-	if _, err = r.observe(ctx, h); err == nil {
-		r.report(Event{Kind: EventWaiting, Waits: h.waits()})
-	}
-	return err
 }

@@ -1,14 +1,11 @@
 package cutover
 
 import (
-	"context"
-	"fmt"
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/history"
-	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
 // Consumers and producers move separately. This file decides whose producers a move stops, and what it then waits for.
@@ -93,43 +90,6 @@ func (r *route) outputsOf(groups []string, v *sourceView) (topics []string) {
 	return sortedSet(topics)
 }
 
-// limitLagToCommits reduces the plan's lag in each topic that is still being written to the records that the groups have
-// consumed. They would get those again. The others reach them through MirrorMaker 2.
-func (r *route) limitLagToCommits(p *plan.Plan) {
-	rows := map[kafka.TopicPartition][]*plan.Row{}
-	for _, row := range p.Rows() {
-		if row.SourceCommit != nil {
-			tp := kafka.TopicPartition{Topic: row.Topic, Partition: row.Partition}
-			rows[tp] = append(rows[tp], row)
-		}
-	}
-	for i := range p.LogEnds {
-		e := &p.LogEnds[i]
-		if role := r.roleOf(e.From.Topic); role == history.ProducersStay || role == history.ProducersElsewhere {
-			e.Unreplicated, e.IsKnown = consumedLag(*e, rows[e.From])
-		}
-	}
-}
-
-func consumedLag(e plan.LogEnd, rows []*plan.Row) (records int64, isKnown bool) {
-	isKnown = true
-	for _, row := range rows {
-		switch {
-		case row.Verdict.FoundFirstUnconsumed():
-		case row.Unreplicated > 0:
-			records = max(records, row.Unreplicated)
-		case e.IsKnown:
-			records = max(records, e.Unreplicated-(row.SourceEnd-row.SourceOffset()))
-		default:
-			isKnown = false
-		}
-	}
-	if e.IsKnown { // a commit beyond the log end is never replicated
-		records = min(records, e.Unreplicated)
-	}
-	return records, isKnown
-}
-
 // followingTopics returns the topics whose producers follow their consumers with this wave. On a two-way pair they can
 // stay for good, so only --topic or a failover takes them.
 func (r *route) followingTopics() []string {
@@ -146,41 +106,4 @@ func (r *route) followingTopics() []string {
 		named = append(named, matches...)
 	}
 	return sortedSet(named)
-}
-
-// unsubscribedObstacle names the groups that have gone ahead, and would not read what the producers write on the target.
-func (r *route) unsubscribedObstacle(ctx context.Context, topics []string) ([]Obstacle, error) {
-	ahead := r.history.GroupsAheadOf(r.fromInfo.Alias, topics...)
-	if len(ahead) == 0 {
-		return nil, nil
-	}
-	live, err := r.to.groups(ctx, ahead)
-	if err != nil {
-		return nil, err
-	}
-	var deaf history.Set
-	for _, topic := range topics {
-		for _, id := range r.history.GroupsAheadOf(r.fromInfo.Alias, topic) {
-			reads := live[id].SubscribedTopics
-			if len(reads) == 0 {
-				reads = live[id].CommittedTopics()
-			}
-			if !slices.Contains(reads, topic) {
-				deaf.Groups, deaf.Topics = append(deaf.Groups, id), append(deaf.Topics, topic)
-			}
-		}
-	}
-	if len(deaf.Groups) == 0 {
-		return nil, nil
-	}
-	return []Obstacle{{
-		ID:           SharedTopics,
-		Title:        "Groups that have moved do not consume the producers' topics",
-		Groups:       sortedSet(deaf.Groups),
-		Topics:       sortedSet(deaf.Topics),
-		Cause:        fmt.Sprintf("these groups do not subscribe to these topics on %q, or are stopped and have no offset in them", r.toInfo.Alias),
-		Impact:       fmt.Sprintf("They would miss what the producers write to %q.", r.toInfo.Alias),
-		Fix:          textFix("Make sure that the topics exist on %q, and run the groups with these topics in their subscriptions.", r.toInfo.Alias),
-		IsAcceptable: true,
-	}}, nil
 }

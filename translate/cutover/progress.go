@@ -2,11 +2,9 @@ package cutover
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"time"
 
-	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
@@ -154,22 +152,4 @@ func (f *firstRecord) mayExist(ctx context.Context, c *cluster, tp kafka.TopicPa
 		f.offset = page.NextOffset
 	}
 	return f.isFound
-}
-
-// progressNotes names the groups that an unfinished move has seen join, but not resume.
-func progressNotes(h *history.History) (notes []string) {
-	for _, w := range h.Waves {
-		var standing []string
-		m := w.LastMove()
-		for _, g := range m.Groups {
-			if last, _ := h.LastArrival(g.ID); last.Move == m && g.HasRun() && g.IsAwaited() {
-				standing = append(standing, g.ID)
-			}
-		}
-		if len(standing) > 0 && !m.IsFinished() {
-			notes = append(notes, fmt.Sprintf("Wave %s saw these groups join on %q, but make no progress: %s.",
-				w.Name, m.To.Alias, flow.JoinTruncated(standing, 8)))
-		}
-	}
-	return notes
 }

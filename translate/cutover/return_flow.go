@@ -1,15 +1,18 @@
 package cutover
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
 	"time"
 
+	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/operations"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
@@ -121,4 +124,34 @@ func explainByReturnLag(obstacles []Obstacle, p *plan.Plan) []Obstacle {
 		Fix: textFix("Make sure that MirrorMaker 2 runs, and try again. A flow needs two or three minutes to "+
 			"start, and the lag grows until then. If the lag lasts longer, mm2doctor diagnose --flow %s:%s shows "+
 			"why.", p.From.Alias, p.To.Alias)})
+}
+
+// requireReturnFlow returns an error if records were produced since the previous move, but no flow replicates them
+// back. The readiness check tests this too, but the first such record may have arrived after it.
+func (r *runner) requireReturnFlow(ctx context.Context, topics []string) error {
+	obstacles, isUsed, err := r.checkReturnFlow(ctx, topics)
+	if err != nil || len(obstacles) > 0 {
+		return cmp.Or(err, r.stopOnObstacles(obstacles, nil))
+	}
+	r.move.UsesReturnFlow = r.move.UsesReturnFlow || isUsed
+	return nil
+}
+
+// NewFlow says where a flow that a fix deploys will be found.
+type NewFlow struct {
+	Connector     string // the name of its source connector
+	Resource      string // the name of its KafkaMirrorMaker2 resource; empty without Strimzi
+	ExportCommand string // prints that resource; empty if mm2doctor reads resources from Kubernetes itself
+}
+
+func describeNewFlow(f snapshot.Flow) *NewFlow {
+	created := &NewFlow{Connector: f.SourceConnector}
+	if f.Resource == nil {
+		return created
+	}
+	created.Resource = f.Resource.Name
+	if f.Resource.Live == nil {
+		created.ExportCommand = repair.KubectlCommand(modelOf(f), "get", "-o yaml")
+	}
+	return created
 }

@@ -6,55 +6,16 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"sync/atomic"
 	"time"
 
-	"github.com/mm2doctor/mm2doctor/diagnose"
-	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
-	"github.com/mm2doctor/mm2doctor/internal/session"
-	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/fetch"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/operations"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/planner"
-	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
-
-// Request describes a move to check or to run.
-type Request struct {
-	Session   *session.Session // opened without filters for groups, topics or flows that would hide the wave's
-	Store     history.Store
-	Selection history.Selection
-	Accept    []string // IDs of obstacles
-	// AddedTopics are named with --topic on a way back: topics that the groups have written since they came.
-	AddedTopics []string
-
-	// Planning gives the flow, the direction and the read budget. A wave that has moved before keeps the flow that is
-	// recorded in its file.
-	Planning    operations.Options
-	PlanOptions plan.Options
-	State       *statefile.State // the state file of watch or follow, used if the source is lost; may be nil
-	Diagnosis   diagnose.Options
-
-	IsConsumersOnly bool // the producers keep running
-	IsRehearsal     bool // nothing will be written
-	// StandIn is set in the rehearsal of a failover that was given a configuration.
-	StandIn *StandInTrial
-
-	// These return command lines of cutover run, compare and diagnose for the same clusters.
-	RunCommand      func(wave *history.Wave, flags ...string) string
-	CompareCommand  func(flags ...string) string
-	DiagnoseCommand func(flags ...string) string
-
-	Now   func() time.Time
-	Sleep func(context.Context, time.Duration) error
-}
-
-// isSourceLost reports whether the operator has given up the source, which is then never contacted.
-func (q *Request) isSourceLost() bool { return q.Planning.SourceLost }
 
 // route is a Request for which the direction of the move is known and both clusters are connected, unless the source is
 // lost.
@@ -195,82 +156,8 @@ func (r *route) freeName(prefix string) string {
 	}
 }
 
-// sessionFor returns a session that reads only these groups. The caller closes it.
-func (r *route) sessionFor(groups []string) *session.Session {
-	s := r.Session.Fork()
-	s.Request.GroupFilter = func(id string) bool { return sortedContains(groups, id) }
-	s.Request.NamedGroups, s.Request.Scope.Groups = slices.Clip(groups), quotePatterns(groups)
-	return s
-}
-
-// keepOnlyFlow makes a session read one flow, and reports whether it has that flow.
-func keepOnlyFlow(s *session.Session, name string) bool {
-	flows := &s.Request.Flows
-	s.Request.UnselectedFlows = slices.Concat(s.Request.UnselectedFlows, slices.DeleteFunc(slices.Clone(*flows), func(f snapshot.Flow) bool {
-		return f.Name() == name
-	}))
-	*flows = slices.DeleteFunc(*flows, func(f snapshot.Flow) bool { return f.Name() != name })
-	return len(*flows) > 0
-}
-
-func quotePatterns(names []string) []string {
-	out := make([]string, len(names))
-	for i, name := range names {
-		out[i] = flow.QuotePattern(name)
-	}
-	return out
-}
-
 func (r *route) direction() mm2.FlowID {
 	return mm2.FlowID{Source: r.fromInfo.Alias, Target: r.toInfo.Alias}
-}
-
-// planningOptions returns the options for translating the offsets of this move. If the move reverses an earlier one, it
-// is planned as a failback of the flow that the earlier move used. Such a plan covers both the records that this flow
-// has replicated, and those produced since. On an active/active pair, both directions are alike.
-func (r *route) planningOptions() operations.Options {
-	o := r.Planning
-	o.Flow, o.Reverse = r.direction().String(), false
-	isEnabled := slices.ContainsFunc(r.enabledFlows(), func(f snapshot.Flow) bool { return f.Source == r.toInfo.Alias })
-	isWayBack := r.previous != nil && (r.previous.WasReplicated || isEnabled)
-	if isWayBack && !r.isSourceLost() && !r.isActiveActive() {
-		o.Flow, o.Reverse = r.direction().Reversed().String(), true
-	}
-	return o
-}
-
-// plan translates the offsets of groups, and measures how far all topics are replicated. It writes nothing.
-func (r *route) plan(ctx context.Context, set history.Set, allOrNothing bool) (*plan.Plan, error) {
-	s := r.sessionFor(set.Groups)
-	defer s.Close()
-	s.Request.AllReplicatedTopics = true
-	sel := planner.Selection{Groups: quotePatterns(set.Groups), ExtraTopics: set.Topics, Move: r.moveOf(set.Groups)}
-	sel.Move.IsProducersOnly = len(set.Groups) == 0
-	p, err := r.planWith(ctx, s, sel, allOrNothing)
-	if err != nil {
-		return nil, err
-	}
-	for g, row := range p.Rows() {
-		if row.HasStaleEpoch {
-			r.staleEpochs[planner.CommittedEpochOf(g.Group, row)] = true
-		}
-	}
-	return p, nil
-}
-
-// moveOf tells a plan what the history and the operator know about the groups.
-func (r *route) moveOf(groups []string) *planner.Move {
-	return &planner.Move{
-		Subscriptions:        r.sourceTopics,
-		Stays:                r.history.StaysOn(r.toInfo.Alias, groups),
-		StaleEpochs:          r.staleEpochs,
-		IsTwoWay:             r.pair.isTwoWay,
-		IsConsumersOnly:      r.wave.IsConsumersOnly,
-		StartsAtEnd:          r.isAccepted(AcceptStartAtEnd),
-		KeepsTargetOffsets:   r.isAccepted(AcceptKeepOffsets),
-		KeepsRestoredOffsets: r.isAccepted(LostOffsets),
-		AcceptsLag:           r.isAccepted(AcceptLag),
-	}
 }
 
 // acceptedIDs returns the IDs that this run or an earlier one of the move was given with --accept.
@@ -283,39 +170,3 @@ func (r *route) acceptedIDs() []string {
 }
 
 func (r *route) isAccepted(id string) bool { return slices.Contains(r.acceptedIDs(), id) }
-
-// downtimeComparisonBytes limits the final plan's reading of ranges that nothing speaks against, if the readiness check
-// could not afford them all. It would otherwise spend a second read budget on them while the clients are stopped.
-const downtimeComparisonBytes = 64 << 20
-
-func (r *route) planWith(ctx context.Context, s *session.Session, sel planner.Selection, allOrNothing bool) (*plan.Plan, error) {
-	o := r.planningOptions()
-	if isFinal := allOrNothing; isFinal && o.Ledgers.HasUnreadRanges() && !r.PlanOptions.RequireProof {
-		o.ComparisonBytes = new(atomic.Int64)
-		o.ComparisonBytes.Store(downtimeComparisonBytes)
-	}
-	if !o.Reverse {
-		keepOnlyFlow(s, o.Flow)
-		// A group that has been on the target may read topics that either flow has written, and neither need still exist.
-		for _, id := range []mm2.FlowID{r.direction(), r.direction().Reversed()} {
-			if len(sel.Move.Stays) == 0 && !r.isActiveActive() {
-				break
-			}
-			if err := s.IncludeFormerFlow(ctx, id); err != nil {
-				return nil, err
-			}
-		}
-	}
-	pl, err := operations.NewPlanner(ctx, s, o)
-	if err != nil {
-		return nil, err
-	}
-	sel.Options, sel.State, sel.Now = r.PlanOptions, r.State, r.Now().UTC().Format(time.RFC3339)
-	sel.Options.AllGroups, sel.Options.IncludeStreams, sel.Options.AllOrNothing = true, true, allOrNothing
-	sel.Options.Accept = slices.DeleteFunc(slices.Clone(plan.Acceptable), func(id string) bool { return !r.isAccepted(id) })
-	p, _, err := pl.Plan(ctx, sel)
-	if err == nil && (p.From.Alias != r.fromInfo.Alias || p.To.Alias != r.toInfo.Alias) {
-		return nil, problem.Usagef("the input has no flow along which offsets can be translated from %q to %q", r.fromInfo.Alias, r.toInfo.Alias)
-	}
-	return p, err
-}

@@ -1,15 +1,11 @@
 package cutover
 
 import (
-	"cmp"
-	"context"
 	"errors"
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 )
@@ -114,80 +110,4 @@ func (r *route) refusePending(groups []string) error {
 		"with --exclude-group, or continue that wave. To abandon that wave instead: %s",
 		taken[0], e.Wave.Name, flow.JoinTruncated(taken, 5),
 		r.commandTo(e.Wave, e.From.Alias))
-}
-
-// chooseGroups finds out what is left to do for a wave that has written offsets before. Groups that are not where their
-// move has put them come first, and are moved once more. Otherwise it is the turn of the wave's groups on the source.
-//
-// changed are the groups whose offsets are known to differ from those that were written. hasNoticed is set if it has
-// only recorded that groups committed on the source after they had left.
-func (r *runner) chooseGroups(ctx context.Context, changed []string) (hasNoticed bool, _ error) {
-	var arrived []string
-	for _, id := range r.wave.GroupIDs() {
-		last, hasMoved := r.history.LastArrival(id)
-		switch {
-		case r.history.Location(id) == r.fromInfo.Alias:
-			r.ownGroups = append(r.ownGroups, id)
-		case hasMoved && last.Wave == r.wave:
-			arrived = append(arrived, id)
-		}
-	}
-	if len(arrived) == 0 {
-		return false, nil
-	}
-	seen := r.newSightings(r.readFlows(ctx))
-	clusters := map[string]*cluster{r.fromInfo.Alias: r.from, r.toInfo.Alias: r.to}
-	errs := r.lookAtClusters(ctx, clusters, seen, arrived, r.Quiet)
-	if err := cmp.Or(errs[r.toInfo.Alias], errs[r.fromInfo.Alias]); err != nil {
-		return false, err
-	}
-	displaced := slices.DeleteFunc(changed, func(id string) bool { return !sortedContains(arrived, id) })
-	var late []string
-	for _, id := range arrived {
-		switch seen.place(r.history, id) {
-		case residence.RunsElsewhere, residence.OffsetsAreAmiss:
-			displaced = append(displaced, id)
-		case residence.CommittedOnBoth:
-			late = append(late, id)
-		}
-	}
-	if len(displaced) > 0 {
-		r.ownGroups, r.movesAgain = sortedSet(displaced), true
-	}
-	if len(late) == 0 || r.DryRun {
-		return false, nil
-	}
-	return true, r.recordLateCommits(late, seen[r.fromInfo.Alias])
-}
-
-// recordLateCommits records that groups have committed on the source after they had left, and have stopped doing so.
-// From now on only further commits count.
-func (r *runner) recordLateCommits(groups []string, source *sighting) error {
-	byMove := map[*history.Move][]string{}
-	for _, id := range groups {
-		last, _ := r.history.LastArrival(id)
-		last.Group(id).NoticedOffsetSum = offsetSum(source.groups[id])
-		byMove[last.Move] = append(byMove[last.Move], id)
-	}
-	for m, names := range byMove {
-		m.AddIncident(history.LateConsumers, r.Now(), names, "")
-	}
-	return r.save()
-}
-
-// alreadyMovedError refuses a run that has nothing to do.
-func (r *runner) alreadyMovedError() error {
-	if last := r.wave.LastMove(); len(r.wave.GroupIDs()) == 0 {
-		return problem.Errorf(problem.WriteRefused, "wave %s has moved only producers, to %q; nothing was written. They go "+
-			"back together with their consumers, and mm2doctor cutover status shows how", r.wave.Name, last.To.Alias)
-	}
-	to, since := r.toInfo.Alias, ""
-	for _, m := range r.wave.Moves {
-		if m.IsWritten() && m.To.Alias == to {
-			since = ", since " + m.Times.Written.Format(time.RFC3339)
-		}
-	}
-	return problem.Errorf(problem.WriteRefused, "wave %s is already on %q%s; nothing was written. mm2doctor "+
-		"cutover status shows what is left to do. To move the wave back: %s",
-		r.wave.Name, to, since, r.commandTo(r.wave, r.fromInfo.Alias))
 }

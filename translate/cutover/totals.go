@@ -1,8 +1,6 @@
 package cutover
 
 import (
-	"time"
-
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
@@ -55,47 +53,4 @@ func totalOffsets(p *plan.Plan) *history.Offsets {
 		}
 	}
 	return sum
-}
-
-// isFailoverPlan reports whether a plan was made without its source.
-func isFailoverPlan(p *plan.Plan) bool { return p.From.Lost }
-
-// replicationLagWait returns the topics whose last records the target lacks. The result has no names if there are none.
-func replicationLagWait(p *plan.Plan) Wait {
-	if isFailoverPlan(p) {
-		return Wait{Kind: WaitLag}
-	}
-	return lagWaitOf(p.LogEnds)
-}
-
-func lagWaitOf(ends []plan.LogEnd) Wait {
-	w := Wait{Kind: WaitLag}
-	for _, e := range ends {
-		if e.Unreplicated > 0 {
-			w.Names, w.Records = append(w.Names, e.From.Topic), w.Records+e.Unreplicated
-		}
-	}
-	w.Names = sortedSet(w.Names)
-	return w
-}
-
-// lastKnownLag returns nil unless the source is lost and its lag was recorded.
-func lastKnownLag(p *plan.Plan) *history.LastKnownLag {
-	lag := &history.LastKnownLag{TotalPartitions: len(p.LogEnds)}
-	for _, c := range p.Caveats {
-		for _, s := range c.Subjects {
-			at, err := time.Parse(time.RFC3339, s.MeasuredAt)
-			if c.Kind != plan.CaveatUnknownDataLoss || err != nil || s.Records == nil {
-				continue
-			}
-			if lag.Time.IsZero() || at.Before(lag.Time) {
-				lag.Time = at
-			}
-			lag.Offsets, lag.Partitions = lag.Offsets+*s.Records, lag.Partitions+1
-		}
-	}
-	if lag.Partitions == 0 {
-		return nil
-	}
-	return lag
 }

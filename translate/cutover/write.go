@@ -8,11 +8,9 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
-	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/operations"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -114,94 +112,4 @@ func changedGroups(out *apply.Outcome) (_ Wait, ok bool) {
 		}
 	}
 	return w, len(w.Names) > 0 && !out.Wrote
-}
-
-func (r *runner) recordWrite(p *plan.Plan, o *observation) {
-	m := r.move
-	r.writtenAt = r.Now()
-	m.Times.Written, m.PlanDigest, m.Offsets = r.history.NextTime(r.writtenAt), p.Digest, totalOffsets(p)
-	if r.isWriter = true; r.Confirm == nil {
-		m.Notes = sortedSet(append(m.Notes, "nobody was asked to confirm the write (--yes)"))
-	}
-	m.MayMissEarlyWrites = r.isSourceLost() || r.isAccepted(AcceptTargetWrites)
-	if lag := replicationLagWait(p); lag.Records > 0 {
-		m.Accept(history.Obstacle{ID: AcceptLag, Title: "Records were not replicated", Topics: lag.Names, IsAcceptable: true,
-			Cause: finding.CountWithNoun(int(lag.Records), "record") + " had not reached the target"})
-	}
-	if !r.isSourceLost() && m.MayMissEarlyWrites {
-		m.Accept(history.Obstacle{ID: AcceptTargetWrites, Title: "Records may still arrive on the " +
-			"target", Cause: "the target topics were not watched for new records",
-			IsAcceptable: true})
-	}
-	for i := range m.Topics {
-		t := &m.Topics[i]
-		t.SourceEnds, t.TargetEnds = o.from.ends[t.Topic], o.to.ends[t.TargetTopic]
-	}
-	topics, missing, earlier := topicsToRead(p), missingTopicsOf(p), r.writtenByEarlierAttempts(p)
-	for _, g := range p.Groups {
-		moved := m.Group(g.Group)
-		if moved == nil {
-			continue
-		}
-		moved.Offsets, moved.Topics, moved.MissingTopics = sumOffsets(p, g), topics[g.Group], missing[g.Group]
-		moved.Offsets.Written += earlier[g.Group]
-		m.Offsets.Written += earlier[g.Group]
-	}
-	r.history = history.New(r.Store, r.waves, r.direction())
-}
-
-// discountUnwritten corrects the counts of the groups that group offset sync has brought to their planned offsets since
-// the plan was made. A rollback finds nothing to restore for them, and must know that they go back all the same.
-func discountUnwritten(m *history.Move, p *plan.Plan, out *apply.Outcome) {
-	wasCorrect := map[string]bool{}
-	for _, g := range out.Groups {
-		wasCorrect[g.Group] = g.State == apply.StateAlreadyCorrect
-	}
-	for g, row := range p.Rows() {
-		if moved := m.Group(g.Group); moved != nil && wasCorrect[g.Group] && row.Action == plan.ActionCommit {
-			moved.Offsets.Written--
-			m.Offsets.Written--
-		}
-	}
-}
-
-// writtenByEarlierAttempts counts, by group, the offsets that the plan finds already correct because an interrupted
-// attempt has written them. A journal that cannot be read adds nothing.
-func (r *runner) writtenByEarlierAttempts(p *plan.Plan) map[string]int {
-	type key struct {
-		group, topic string
-		partition    int32
-	}
-	wasToCommit := map[key]bool{}
-	earlier := r.move.Journals
-	if p.Summary.ToCommit > 0 && len(earlier) > 0 { // the last one is that of this plan
-		earlier = earlier[:len(earlier)-1]
-	}
-	for _, name := range earlier {
-		journal, err := readJournal(filepath.Join(r.Store.Dir, name))
-		if err != nil || journal.BelongsToPlan(p) {
-			continue
-		}
-		for g, row := range journal.Header.Plan.Rows() {
-			if row.Action == plan.ActionCommit {
-				wasToCommit[key{g.Group, row.TargetTopic, row.Partition}] = true
-			}
-		}
-	}
-	counts := map[string]int{}
-	for g, row := range p.Rows() {
-		if row.Action == plan.ActionAlreadyCorrect && wasToCommit[key{g.Group, row.TargetTopic, row.Partition}] {
-			counts[g.Group]++
-		}
-	}
-	return counts
-}
-
-func readJournal(path string) (*apply.JournalContents, error) {
-	f, err := os.Open(path)
-	if err != nil {
-		return nil, err
-	}
-	defer f.Close()
-	return apply.ReadJournal(f)
 }

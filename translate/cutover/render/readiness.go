@@ -1,12 +1,9 @@
-// Package render formats the readiness, progress, status and report of a cutover. All numbers and verdicts come from
-// package cutover.
 package render
 
 import (
 	"cmp"
 	"fmt"
 	"io"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -16,51 +13,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/cutover"
 	"github.com/mm2doctor/mm2doctor/translate/history"
-	planrender "github.com/mm2doctor/mm2doctor/translate/render"
 )
-
-type Options struct {
-	Screen  term.Screen
-	Verbose bool // list all names, and the full commands of fixes
-	// IsVerdictOnly reduces the output to one line.
-	IsVerdictOnly bool
-	// Next is the command line to run once the wave is ready. It is empty if `cutover run` stopped at an obstacle; the
-	// user is then told to repeat the same command.
-	Next string
-	// RerunWith returns the command line of the current run with one more input.
-	RerunWith func(input string) string
-}
-
-// names lists the first few names, or all if Verbose is set.
-func (o Options) names(all []string) string {
-	const shown = 8
-	if o.Verbose || len(all) <= shown {
-		return strings.Join(all, ", ")
-	}
-	return fmt.Sprintf("%s and %d more", strings.Join(all[:shown], ", "), len(all)-shown)
-}
-
-func (o Options) writeVerdictLine(w io.Writer, word string, style term.Style, text string) error {
-	_, err := fmt.Fprintln(w, o.Screen.ApplyStyle(style, word), o.Screen.Sanitize(text))
-	return err
-}
-
-func count(n int, noun string) string { return finding.CountWithNoun(n, noun) }
-
-// describeMovers names the groups of a move, or its producers if it has no group.
-func describeMovers(groups, topics int) string {
-	if groups == 0 && topics > 0 {
-		return "the producers of " + count(topics, "topic")
-	}
-	return count(groups, "group")
-}
-
-func describeSize(groups, topics int) string {
-	if groups == 0 {
-		return describeMovers(groups, topics)
-	}
-	return count(groups, "group") + " and " + count(topics, "topic")
-}
 
 func WriteReadiness(w io.Writer, x *cutover.Readiness, o Options) error {
 	return writeReadiness(w, x, o, "")
@@ -225,132 +178,9 @@ func writeLinkedSets(out *layout.FieldWriter, x *cutover.Readiness, o Options) {
 	}
 }
 
-// announceSubscriptions gives an example. The run lists them all when the consumers are to start.
-func announceSubscriptions(out *layout.FieldWriter, subscriptions []cutover.Subscription, o Options) {
-	if o.Verbose || len(subscriptions) < 2 {
-		writeSubscriptions(out, subscriptions, o)
-		return
-	}
-	shortest := slices.MinFunc(subscriptions, func(a, b cutover.Subscription) int { return len(a.Topics) - len(b.Topics) })
-	out.Field(layout.Field{Label: "subscribe", Text: fmt.Sprintf("Topic names change. For example, %s must then consume %s. -v lists all groups.",
-		shortest.Groups[0], o.names(shortest.Topics))})
-}
-
-// writeSubscriptions lists what the groups must consume on the target.
-func writeSubscriptions(out *layout.FieldWriter, subscriptions []cutover.Subscription, o Options) {
-	const shown = 12
-	label := "subscribe"
-	for i, s := range subscriptions {
-		if i == shown && !o.Verbose {
-			out.Field(layout.Field{Label: label, Text: fmt.Sprintf("and %d more; -v and the report list them", len(subscriptions)-shown)})
-			return
-		}
-		out.Field(layout.Field{Label: label, Text: o.names(s.Groups) + ": " + o.names(s.Topics)})
-		label = " "
-	}
-}
-
-func describeTranslatable(x *history.Offsets) string {
-	text := fmt.Sprintf("%d can be translated", x.Partitions-x.Initial)
-	if x.Initial > 0 {
-		text += fmt.Sprintf(", and %d set in partitions that are new to the groups", x.Initial)
-	}
-	return text
-}
-
-// describeEvidence says how sure it is that offsets skip nothing. Proved and bounded offsets are counted together: both
-// are safe, and the duplicates that a bounded offset may cause are already in the range of duplicates.
-func describeEvidence(x *history.Offsets) string {
-	var parts []string
-	for _, level := range []struct {
-		n    int
-		name string
-	}{
-		{x.Evidence.Proved + x.Evidence.Bounded, "verified"},
-		{x.Evidence.Assumed, "assumed safe"},
-		{x.Evidence.Unverified, "not verified"},
-	} {
-		switch {
-		case level.n == 0:
-		case len(parts) == 0:
-			parts = append(parts, count(level.n, "offset")+" "+level.name)
-		default:
-			parts = append(parts, fmt.Sprintf("%d %s", level.n, level.name))
-		}
-	}
-	return strings.Join(parts, ", ")
-}
-
-// skippedCell formats the number of skipped records. It returns "not verified" if any offset is unverified or was not
-// translated.
-func skippedCell(x *history.Offsets) string {
-	if x.Evidence.Unverified+x.Unchanged > 0 {
-		return "not verified"
-	}
-	if x.IsSkippedUnknown {
-		return "unknown"
-	}
-	return planrender.FormatRange(x.Skipped, x.MaxSkipped)
-}
-
-func describeSkipped(x *history.Offsets) string {
-	text := skippedCell(x)
-	if x.Unchanged > 0 {
-		text += ", " + count(x.Unchanged, "partition") + " not translated"
-	}
-	text += " (" + describeEvidence(x) + ")" + missingSuffix(x)
-	if x.Assumptions != "" {
-		text += ". This assumes that " + x.Assumptions
-	}
-	return text
-}
-
 func describeUnavoidable(o history.Obstacle) string {
 	if o.ID == cutover.UnreplicatedTopics {
 		return fmt.Sprintf("%s (%s): %s", o.Title, strings.Join(o.Topics, ", "), o.Cause)
 	}
 	return o.Title + ": " + o.Cause
-}
-
-// missingSuffix follows the number of skipped records, so that a 0 is not read as "nothing is lost".
-func missingSuffix(x *history.Offsets) string {
-	if x.Missing.Max == 0 {
-		return ""
-	}
-	return "; missing on the target: " + finding.CountOf(x.Missing).String()
-}
-
-func duplicatesCell(x *history.Offsets) string {
-	switch {
-	case x.MaxUnrecordedDuplicates != nil:
-		return planrender.FormatRange(x.Duplicates, x.MaxDuplicates+*x.MaxUnrecordedDuplicates)
-	case x.IsFromLostSource:
-		return planrender.FormatRange(x.Duplicates, x.MaxDuplicates) + " or more"
-	}
-	return planrender.FormatRange(x.Duplicates, x.MaxDuplicates)
-}
-
-func describeCounts(x *history.Offsets) string {
-	duplicates := duplicatesCell(x)
-	if x.MaxUnrecordedDuplicates != nil {
-		duplicates += " of the records replicated so far"
-	}
-	if x.IsFromLostSource {
-		duplicates += ", depending on how much was consumed after the source offsets were last recorded"
-	}
-	return fmt.Sprintf("duplicates: %s; skipped: %s", duplicates, describeSkipped(x))
-}
-
-func describeLastLag(lag *history.LastKnownLag, source string) string {
-	text := fmt.Sprintf("it is unknown how many records on %q were never replicated. ", source)
-	if lag == nil {
-		return text + "No earlier measurement of the replication lag is available " +
-			"(mm2doctor watch --state-out saves one)"
-	}
-	text += fmt.Sprintf("The last known replication lag was about %s, at %s",
-		count(int(lag.Offsets), "record"), formatTime(lag.Time))
-	if lag.Partitions < lag.TotalPartitions {
-		text += fmt.Sprintf(", in %d of %d partitions", lag.Partitions, lag.TotalPartitions)
-	}
-	return text
 }

@@ -1,8 +1,6 @@
 package cutover
 
 import (
-	"context"
-
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
@@ -10,34 +8,29 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/history"
 )
 
-// readFlows reads the settings and the state of the flows between the route's clusters. What it cannot read is unknown
-// in the result, which then leads to advice that may be needless, never to silence.
-func (r *route) readFlows(ctx context.Context) history.FlowsBySource {
-	return r.readFlowsWithGroups(ctx, false)
-}
-
-func (r *route) readFlowsWithGroups(ctx context.Context, withGroups bool) history.FlowsBySource {
-	s := r.Session.Fork()
-	defer s.Close()
-	s.Request.Flows, s.Request.UnselectedFlows = r.enabledFlows(), nil
-	s.Request.GroupFilter = func(string) bool { return withGroups }
-	for _, alias := range []string{r.fromInfo.Alias, r.toInfo.Alias} {
-		if !r.isConnectedTo(alias) {
-			s.MarkClusterLost(alias)
+// taskFix returns the change that a task makes to a flow. It is zero for a task that changes none.
+func taskFix(t history.Task, f *flow.Flow) finding.Fix {
+	switch t.Kind {
+	case history.TaskExcludeGroups, history.TaskExcludeBeforeResume:
+		return renderFix(f, repair.ExcludeGroupsFix(f, t.Groups, "Add these groups to groups.exclude"))
+	case history.TaskIncludeGroups:
+		return renderFix(f, repair.UndoGroupExclusionFix(f, t.Groups, "Remove these groups from groups.exclude"))
+	case history.TaskResumeFlow:
+		return resumeFix(f)
+	case history.TaskStopFlow:
+		fix := stopFix(f)
+		if !f.RunsOnConnect() {
+			fix.Text = "If you have stopped MirrorMaker 2 already, nothing is left to do. This reminder ends " +
+				"once its heartbeats have been missing for a few minutes."
 		}
-	}
-	flows := history.FlowsBySource{}
-	if snap, err := s.TakeSnapshot(ctx); err == nil { // it fails only if ctx has ended, which the caller reports
-		for _, f := range flow.NewModel(snap).Flows {
-			flows[f.Source] = f
+		return fix
+	case history.TaskRemoveReturnFlow:
+		if !f.RunsOnConnect() { // the process runs the other flow too
+			return finding.Fix{Mode: repair.DeploymentMode(f), Steps: repair.RenderSteps(f, repair.DisableFlowStep())}
 		}
+		return stopFix(f)
 	}
-	return flows
-}
-
-func (r *route) newSightings(flows history.FlowsBySource) sightings {
-	from, to := r.fromInfo.Alias, r.toInfo.Alias
-	return sightings{from: {isSyncedTo: history.MaySyncOffsets(flows[to])}, to: {isSyncedTo: history.MaySyncOffsets(flows[from])}}
+	return finding.Fix{}
 }
 
 // deferSecondGroupsExcludeEdit keeps one fix for groups.exclude of a flow that some groups have come along, and to
@@ -82,23 +75,4 @@ func resumeFix(f *flow.Flow) finding.Fix {
 		steps = append(steps, repair.StartStep(flow.SourceAndCheckpointConnectors))
 	}
 	return finding.Fix{Mode: repair.DeploymentMode(f), Steps: repair.RenderSteps(f, steps...)}
-}
-
-// maxTopicFlags limits the topics that a printed command names one by one.
-const maxTopicFlags = 20
-
-// ExportFlags returns the flags of `compare --export` that save the records which a lost source did not replicate. They
-// allow target-only records, because producers have written to the target since.
-//
-// They cover all topics of the flow. Those of the move that keep their names are also named, because the way back
-// excludes them from the flow.
-func ExportFlags(file, source, target string, topics []history.TopicMove) []string {
-	flags := []string{"--flow", source + ":" + target, "--accept", "target-only", "--export", file}
-	if len(topics) > 0 && len(topics) <= maxTopicFlags && !history.RenamesTopics(topics) {
-		flags = append(flags, "--topic", "*")
-		for _, t := range topics {
-			flags = append(flags, "--topic", t.Topic)
-		}
-	}
-	return flags
 }

@@ -5,11 +5,8 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/mm2doctor/mm2doctor/internal/finding"
-	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
-	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/saved"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 )
@@ -89,31 +86,6 @@ func (v *sourceView) setOf(groups, moreTopics []string) history.Set {
 	return history.Set{Groups: groups, Topics: sortedSet(topics)}
 }
 
-// namesMatching returns the names that match a pattern. A pattern that matches nothing is an error: it would silently leave a group behind.
-func namesMatching(flag string, patterns, names []string, what string) ([]string, error) {
-	var out []string
-	for _, pattern := range patterns {
-		if flow.IsLiteralPattern(pattern) && sortedContains(names, pattern) {
-			out = append(out, pattern)
-			continue
-		}
-		matches, err := session.CompileNameFilter(flag, []string{pattern})
-		if err != nil {
-			return nil, err
-		}
-		found := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !matches(name) })
-		if len(found) == 0 {
-			advice := "check the name, and repeat the flag for each"
-			if similar := finding.SimilarNames(names, pattern); len(similar) > 0 {
-				advice = "did you mean " + similar[0] + "?"
-			}
-			return nil, problem.Usagef("%s %s matches no %s; %s", flag, pattern, what, advice)
-		}
-		out = append(out, found...)
-	}
-	return sortedSet(out), nil
-}
-
 // linkedSets divides groups into those that share topics, directly or through other groups. The largest set comes first.
 func (v *sourceView) linkedSets(groups []string) []history.Set {
 	readers := map[string][]string{}
@@ -151,19 +123,4 @@ func (v *sourceView) sharedWithOthers(set history.Set, isUnaffected func(group, 
 		}
 	}
 	return history.Set{Groups: sortedSet(shared.Groups), Topics: sortedSet(shared.Topics)}
-}
-
-// sortedSet sorts names in place, and removes repeated ones.
-func sortedSet(names []string) []string {
-	slices.Sort(names)
-	return slices.Compact(names)
-}
-
-func sortedContains(sorted []string, name string) bool {
-	_, found := slices.BinarySearch(sorted, name)
-	return found
-}
-
-func overlaps(names, sorted []string) bool {
-	return slices.ContainsFunc(names, func(name string) bool { return sortedContains(sorted, name) })
 }

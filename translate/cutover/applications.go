@@ -1,0 +1,149 @@
+package cutover
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot/saved"
+	"github.com/mm2doctor/mm2doctor/translate/history"
+)
+
+// checkApplications adds what the groups would lack on the target, and what other groups would lose.
+func (r *route) checkApplications(ctx context.Context, x *Readiness, v *sourceView, obstacles []Obstacle) ([]Obstacle, error) {
+	obstacles = append(obstacles, unreplicatedTopicsObstacle(r.outgoingTopics(x.Topics), x.plan, obstacles)...)
+	obstacles = append(obstacles, r.accessObstacles(ctx, x, v)...)
+	moving := history.Set{Groups: x.Groups, Topics: r.movingTopics(x.Topics)}
+	r.noteResidents(x, v)
+	x.Streams = streamsApplications(x.plan, v, r.history.CameByFailover)
+	x.Notes = slices.Concat(x.Notes, externalOffsetsNotes(x.Groups, v.inventory.Uncommitted), pipelineNotes(v.inventory, moving))
+	if r.isSourceLost() { // no producer can stay, and no other group is worse off for this move
+		return obstacles, nil
+	}
+	if r.isActiveActive() && !x.IsConsumersOnly && len(x.Groups) > 0 {
+		x.Notes = append(x.Notes, "Records are replicated in both directions, so the producers need not move. To leave them running, add --consumers-only.")
+	}
+	unsubscribed, err := r.unsubscribedObstacle(ctx, moving.Topics)
+	return slices.Concat(obstacles, sharedTopicsObstacle(v.sharedWithOthers(moving, r.isUnaffected), x, r.wave.HasWritten()), unsubscribed), err
+}
+
+// isUnaffected reports whether a group outside the wave loses nothing if the producers of a topic move. One that lives on
+// the other cluster may still have offsets on the cluster being left.
+func (r *route) isUnaffected(group, topic string) bool {
+	isPlacedByHistory := r.history.HasMoved(group) || r.previous != nil && !r.pair.isTwoWay
+	isElsewhere := isPlacedByHistory && r.history.Location(group) != r.fromInfo.Alias
+	producers := r.history.ProducersOf(topic)
+	haveStayedOnTarget := !r.pair.isTwoWay && producers.Cluster == r.toInfo.Alias && slices.Contains(producers.Readers, group)
+	return isElsewhere || haveStayedOnTarget || r.isResident(group) || r.getsRecordsOfTarget(group, topic)
+}
+
+// sharedTopicsObstacle returns an obstacle if groups outside the wave consume its topics. shared lists those groups and
+// topics.
+func sharedTopicsObstacle(shared history.Set, x *Readiness, hasMoved bool) []Obstacle {
+	if len(shared.Groups) == 0 {
+		return nil
+	}
+	from, to, remedy := x.From.Alias, x.To.Alias, "Add these groups to this move with --group."
+	if hasMoved { // groups cannot be added to a wave that has already moved
+		remedy = "Move all groups together: run cutover with a new wave name and without --group."
+	}
+	if x.IsConsumersOnly {
+		return []Obstacle{{
+			ID:           SharedTopics,
+			Title:        "Groups outside this move consume its output",
+			Groups:       shared.Groups,
+			Topics:       shared.Topics,
+			Cause:        fmt.Sprintf("these groups stay on %q, and the moving groups will write these topics on %q", from, to),
+			Impact:       "These groups get no more records from the moving groups.",
+			Fix:          textFix("Move these groups first, or in the same wave."),
+			IsAcceptable: true,
+		}}
+	}
+	return []Obstacle{{ID: SharedTopics, Title: "Groups outside this move consume the same topics",
+		Groups: shared.Groups, Topics: shared.Topics,
+		IsAcceptable: true,
+		Cause:        fmt.Sprintf("these groups stay on %q", from),
+		Impact:       fmt.Sprintf("These groups get no more records once the producers write to %q.", to),
+		Fix:          textFix("%s Or leave the producers on %q with --consumers-only.", remedy, from)}}
+}
+
+// unsubscribedObstacle names the groups that have gone ahead, and would not read what the producers write on the target.
+func (r *route) unsubscribedObstacle(ctx context.Context, topics []string) ([]Obstacle, error) {
+	ahead := r.history.GroupsAheadOf(r.fromInfo.Alias, topics...)
+	if len(ahead) == 0 {
+		return nil, nil
+	}
+	live, err := r.to.groups(ctx, ahead)
+	if err != nil {
+		return nil, err
+	}
+	var deaf history.Set
+	for _, topic := range topics {
+		for _, id := range r.history.GroupsAheadOf(r.fromInfo.Alias, topic) {
+			reads := live[id].SubscribedTopics
+			if len(reads) == 0 {
+				reads = live[id].CommittedTopics()
+			}
+			if !slices.Contains(reads, topic) {
+				deaf.Groups, deaf.Topics = append(deaf.Groups, id), append(deaf.Topics, topic)
+			}
+		}
+	}
+	if len(deaf.Groups) == 0 {
+		return nil, nil
+	}
+	return []Obstacle{{
+		ID:           SharedTopics,
+		Title:        "Groups that have moved do not consume the producers' topics",
+		Groups:       sortedSet(deaf.Groups),
+		Topics:       sortedSet(deaf.Topics),
+		Cause:        fmt.Sprintf("these groups do not subscribe to these topics on %q, or are stopped and have no offset in them", r.toInfo.Alias),
+		Impact:       fmt.Sprintf("They would miss what the producers write to %q.", r.toInfo.Alias),
+		Fix:          textFix("Make sure that the topics exist on %q, and run the groups with these topics in their subscriptions.", r.toInfo.Alias),
+		IsAcceptable: true,
+	}}, nil
+}
+
+// pipelineNotes names the groups that write topics of the wave, or whose output the wave takes along.
+func pipelineNotes(v *saved.Inventory, wave history.Set) (notes []string) {
+	if v.IsOffsetsTopicHidden {
+		notes = append(notes, fmt.Sprintf("mm2doctor could not check whether one application produces what another "+
+			"consumes, because %v. Move such applications together.", v.PipelinesError))
+	} else if v.PipelinesError != "" {
+		notes = append(notes, "mm2doctor could not fully check whether one application produces what another "+
+			"consumes: "+v.PipelinesError)
+	}
+	for _, p := range v.Pipelines {
+		verb, outputs := "writes", flow.JoinTruncated(p.Outputs, 5)
+		if !p.IsCertain {
+			verb = "may write"
+		}
+		switch {
+		case sortedContains(wave.Groups, p.Group):
+			notes = append(notes, fmt.Sprintf("%s %s %s in its transactions. Move the consumers of that output "+
+				"together with this group, or earlier.", p.Group, verb, outputs))
+		case overlaps(p.Outputs, wave.Topics):
+			notes = append(notes, fmt.Sprintf("%s is not in this move, but %s %s. During the move, this group has to stop "+
+				"with the producers, and then restart on the same cluster.",
+				p.Group, verb, outputs))
+		}
+	}
+	return notes
+}
+
+// externalOffsetsNotes names the consumers that may not use the offsets that a move sets.
+func externalOffsetsNotes(groups, uncommitted []string) (notes []string) {
+	sinks := slices.DeleteFunc(slices.Clone(groups), func(id string) bool { return !strings.HasPrefix(id, "connect-") })
+	if len(sinks) > 0 {
+		notes = append(notes, "A Connect sink that keeps its offsets in its own system (HDFS, S3 with "+
+			"exactly-once, Snowflake, Iceberg) ignores the offsets that cutover sets. Check whether these groups "+
+			"are such sinks: "+flow.JoinTruncated(sinks, 5))
+	}
+	if len(uncommitted) > 0 {
+		notes = append(notes, "Cutover does not move groups that run without committed offsets. The application or "+
+			"auto.offset.reset decides where these groups start: "+flow.JoinTruncated(sortedSet(uncommitted), 5))
+	}
+	return notes
+}

@@ -1,0 +1,122 @@
+package cutover
+
+import (
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/translate/history"
+	"github.com/mm2doctor/mm2doctor/translate/operations"
+)
+
+// taskCommand returns the command line that does a task, or "" if mm2doctor cannot do it.
+func (r *route) taskCommand(t history.Task) string {
+	switch t.Kind {
+	case history.TaskRepairFlow:
+		return r.DiagnoseCommand("--flow", mm2.FlowID{Source: t.From, Target: t.To}.FlagValue())
+	case history.TaskExportLost:
+		return r.CompareCommand(ExportFlags(t.Export.File, t.From, t.To, t.Export.Topics)...)
+	}
+	return r.moveCommand(t.Forward)
+}
+
+// moveCommand returns the command line of a move, or "" for nil.
+func (r *route) moveCommand(m *history.NextMove) string {
+	switch {
+	case m == nil:
+		return ""
+	case m.Wave != "":
+		return r.commandTo(r.waveNamed(m.Wave), m.To, moveFlags(m)...)
+	case m.IsFailover:
+		return r.failoverCommand(m.To)
+	case len(m.Topics) > 0:
+		return r.commandTo(r.suggestedWave("producers"), m.To, moveFlags(m)...)
+	}
+	return r.commandTo(r.suggestedWave("back"), m.To, moveFlags(m)...)
+}
+
+func moveFlags(m *history.NextMove) (flags []string) {
+	if m.IsFailover {
+		flags = append(flags, "--source-lost")
+	}
+	if m.IsDryRun {
+		flags = append(flags, "--dry-run")
+	}
+	if m.IsConsumersOnly {
+		flags = append(flags, "--consumers-only")
+	}
+	if m.KeepsOffsets {
+		flags = append(flags, "--accept", AcceptKeepOffsets)
+	}
+	for _, topic := range m.Topics {
+		flags = append(flags, "--topic", topic)
+	}
+	for _, pattern := range quotePatterns(m.Groups) {
+		flags = append(flags, "--group", pattern)
+	}
+	return flags
+}
+
+// suggestedWave returns a wave with an unused name, and with the flow that its command line would select.
+func (r *route) suggestedWave(prefix string) *history.Wave {
+	id := r.history.Home
+	if r.Planning.Flow != "" {
+		id = mm2.ParseFlowID(normalizedFlow(r.Planning.Flow))
+	}
+	return &history.Wave{Name: r.freeName(prefix), Flow: id.String()}
+}
+
+// commandTo returns the command line that moves a wave to a cluster.
+func (r *route) commandTo(w *history.Wave, alias string, flags ...string) string {
+	if mm2.ParseFlowID(w.Flow).Source == alias {
+		flags = append([]string{"--reverse"}, flags...)
+	}
+	return r.RunCommand(w, flags...)
+}
+
+func (r *route) waveNamed(name string) *history.Wave {
+	return r.waves[slices.IndexFunc(r.waves, func(w *history.Wave) bool { return w.Name == name })]
+}
+
+// failoverCommand returns the command line of a failover of all groups to a cluster. It is the one that diagnose offers.
+func (r *route) failoverCommand(to string) string {
+	id := mm2.FlowID{Source: r.history.OtherCluster(to), Target: to}
+	return r.RunCommand(&history.Wave{Name: history.FailoverWave}, "--flow", id.FlagValue(), "--source-lost")
+}
+
+// failoverAfter returns the command line of a failover, if err says that the source could not be read. One that
+// is too old has answered, so it is not lost.
+func (r *route) failoverAfter(err error) string {
+	if unreadableCluster(err) != r.fromInfo.Alias || operations.ToCodedError(err).Code == codes.APIUnsupported {
+		return ""
+	}
+	return r.failoverCommand(r.toInfo.Alias)
+}
+
+// withFailoverAdvice adds the command line of a failover to an error that says that the source could not be read.
+func (r *route) withFailoverAdvice(err error) error {
+	if command := r.failoverAfter(err); command != "" {
+		return problem.Errorf(problem.Incomplete, "%w; if it is lost for good, fail over: %s", err, command)
+	}
+	return err
+}
+
+// maxTopicFlags limits the topics that a printed command names one by one.
+const maxTopicFlags = 20
+
+// ExportFlags returns the flags of `compare --export` that save the records which a lost source did not replicate. They
+// allow target-only records, because producers have written to the target since.
+//
+// They cover all topics of the flow. Those of the move that keep their names are also named, because the way back
+// excludes them from the flow.
+func ExportFlags(file, source, target string, topics []history.TopicMove) []string {
+	flags := []string{"--flow", source + ":" + target, "--accept", "target-only", "--export", file}
+	if len(topics) > 0 && len(topics) <= maxTopicFlags && !history.RenamesTopics(topics) {
+		flags = append(flags, "--topic", "*")
+		for _, t := range topics {
+			flags = append(flags, "--topic", t.Topic)
+		}
+	}
+	return flags
+}

@@ -1,0 +1,82 @@
+package cutover
+
+import (
+	"time"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/translate/apply"
+	"github.com/mm2doctor/mm2doctor/translate/history"
+)
+
+// EventKind says what has happened in a move. The kinds are listed in the order of the steps.
+type EventKind string
+
+const (
+	EventChecked   EventKind = "checked"
+	EventContinued EventKind = "continued" // an interrupted move goes on
+	EventWaiting   EventKind = "waiting"   // repeated at each observation
+	EventQuiet     EventKind = "quiet"     // the quiet period has passed, and the plan is ready
+	EventBlocked   EventKind = "blocked"   // there are obstacles; the run ends
+	EventRefused   EventKind = "write-incomplete"
+	EventWritten   EventKind = "written"   // consumers may start
+	EventRewritten EventKind = "rewritten" // MirrorMaker 2 had lowered the offsets of Groups, and they were written again
+	EventIncident  EventKind = "incident"
+	EventResumed   EventKind = "resumed" // all awaited groups run on the target
+	EventCompared  EventKind = "compared"
+	EventFinished  EventKind = "finished"
+	EventRemaining EventKind = "remaining" // changes to MirrorMaker 2 that the move still needs
+	EventGivenUp   EventKind = "given-up"
+)
+
+// Event reports the progress of a move. Its pointers are valid only during the call of Run.Report.
+type Event struct {
+	Time      time.Time         `json:"time"`
+	Kind      EventKind         `json:"event"`
+	Waits     []Wait            `json:"waits,omitempty"`
+	Groups    []string          `json:"groups,omitempty"`
+	Readiness *Readiness        `json:"readiness,omitempty"`
+	Offsets   *history.Offsets  `json:"offsets,omitempty"`
+	Outcome   *apply.Outcome    `json:"outcome,omitempty"`
+	Incident  *history.Incident `json:"incident,omitempty"`
+	Tasks     []Task            `json:"tasks,omitempty"`
+	Wave      *history.Wave     `json:"-"`
+
+	Streams []history.StreamsApplication `json:"streams,omitempty"` // of EventQuiet
+}
+
+// WaitKind is a condition that a cutover waits for before it continues. The comment on each kind says what Wait.Names
+// then lists.
+type WaitKind string
+
+const (
+	WaitProducers       WaitKind = "producers"         // source topics that grew within the quiet period
+	WaitTransactions    WaitKind = "open-transactions" // source topics
+	WaitConsumers       WaitKind = "consumers"         // groups with members on the source
+	WaitCommits         WaitKind = "commits"           // groups that commit on the source without members
+	WaitTargetConsumers WaitKind = "target-consumers"  // groups with members on the target
+	WaitTargetRecords   WaitKind = "target-records"    // target topics that grow although their source topics do not
+	WaitLag             WaitKind = "lag"               // source topics with unreplicated records
+	WaitRefusal         WaitKind = "refused"           // groups that changed after they were planned
+	WaitCluster         WaitKind = "unreadable"        // a cluster
+	WaitQuiet           WaitKind = "quiet-period"
+	WaitResume          WaitKind = "resume"      // groups that do not run on the target yet
+	WaitProgress        WaitKind = "progress"    // groups that have joined there, and have not committed past their offsets
+	WaitOffsetSync      WaitKind = "offset-sync" // only idle groups are left, whose offsets MirrorMaker 2 might still replace
+)
+
+// Wait is one condition that a cutover is waiting for, with the groups, topics or clusters that hold it up.
+type Wait struct {
+	Kind    WaitKind `json:"kind"`
+	Names   []string `json:"names,omitempty"`
+	Records int64    `json:"records,omitempty"`
+	Detail  string   `json:"detail,omitempty"`  // a member of the first group, or an error
+	Command string   `json:"command,omitempty"` // the failover, if the source cannot be read
+}
+
+func unreadableClusterWait(err error) Wait {
+	w := Wait{Kind: WaitCluster, Detail: finding.MaskURLPasswords(err.Error())}
+	if alias := unreadableCluster(err); alias != "" {
+		w.Names = []string{alias}
+	}
+	return w
+}

@@ -1,0 +1,86 @@
+package cutover
+
+import (
+	"time"
+
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/translate/history"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
+)
+
+// replicationLagWait returns the topics whose last records the target lacks. The result has no names if there are none.
+func replicationLagWait(p *plan.Plan) Wait {
+	if isFailoverPlan(p) {
+		return Wait{Kind: WaitLag}
+	}
+	return lagWaitOf(p.LogEnds)
+}
+
+func lagWaitOf(ends []plan.LogEnd) Wait {
+	w := Wait{Kind: WaitLag}
+	for _, e := range ends {
+		if e.Unreplicated > 0 {
+			w.Names, w.Records = append(w.Names, e.From.Topic), w.Records+e.Unreplicated
+		}
+	}
+	w.Names = sortedSet(w.Names)
+	return w
+}
+
+// lastKnownLag returns nil unless the source is lost and its lag was recorded.
+func lastKnownLag(p *plan.Plan) *history.LastKnownLag {
+	lag := &history.LastKnownLag{TotalPartitions: len(p.LogEnds)}
+	for _, c := range p.Caveats {
+		for _, s := range c.Subjects {
+			at, err := time.Parse(time.RFC3339, s.MeasuredAt)
+			if c.Kind != plan.CaveatUnknownDataLoss || err != nil || s.Records == nil {
+				continue
+			}
+			if lag.Time.IsZero() || at.Before(lag.Time) {
+				lag.Time = at
+			}
+			lag.Offsets, lag.Partitions = lag.Offsets+*s.Records, lag.Partitions+1
+		}
+	}
+	if lag.Partitions == 0 {
+		return nil
+	}
+	return lag
+}
+
+// limitLagToCommits reduces the plan's lag in each topic that is still being written to the records that the groups have
+// consumed. They would get those again. The others reach them through MirrorMaker 2.
+func (r *route) limitLagToCommits(p *plan.Plan) {
+	rows := map[kafka.TopicPartition][]*plan.Row{}
+	for _, row := range p.Rows() {
+		if row.SourceCommit != nil {
+			tp := kafka.TopicPartition{Topic: row.Topic, Partition: row.Partition}
+			rows[tp] = append(rows[tp], row)
+		}
+	}
+	for i := range p.LogEnds {
+		e := &p.LogEnds[i]
+		if role := r.roleOf(e.From.Topic); role == history.ProducersStay || role == history.ProducersElsewhere {
+			e.Unreplicated, e.IsKnown = consumedLag(*e, rows[e.From])
+		}
+	}
+}
+
+func consumedLag(e plan.LogEnd, rows []*plan.Row) (records int64, isKnown bool) {
+	isKnown = true
+	for _, row := range rows {
+		switch {
+		case row.Verdict.FoundFirstUnconsumed():
+		case row.Unreplicated > 0:
+			records = max(records, row.Unreplicated)
+		case e.IsKnown:
+			records = max(records, e.Unreplicated-(row.SourceEnd-row.SourceOffset()))
+		default:
+			isKnown = false
+		}
+	}
+	if e.IsKnown { // a commit beyond the log end is never replicated
+		records = min(records, e.Unreplicated)
+	}
+	return records, isKnown
+}

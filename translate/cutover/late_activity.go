@@ -1,0 +1,60 @@
+package cutover
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/mm2doctor/mm2doctor/internal/committer"
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/translate/apply"
+	"github.com/mm2doctor/mm2doctor/translate/history"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
+)
+
+// sourceReadTimeout limits each read of the source after the offsets are written. The source may be shut down by then,
+// which must not keep the cutover from finishing.
+const sourceReadTimeout = 5 * time.Second
+
+// watchSource records producers and consumers that have become active on the source again.
+func (r *runner) watchSource(ctx context.Context, p *plan.Plan, topics []string, previous time.Time) {
+	ctx, cancel := context.WithTimeout(ctx, sourceReadTimeout)
+	defer cancel()
+	a, err := r.observeSource(ctx, r.move.GroupIDs(), topics, previous)
+	if err != nil {
+		r.move.Notes = sortedSet(append(r.move.Notes,
+			"the source could not always be read after the offsets were set, so later activity there may have been "+
+				"missed"))
+		return
+	}
+	groups := a.runningGroups()
+	for g, row := range p.Rows() {
+		o, ok := a.groups[g.Group].Offsets[kafka.TopicPartition{Topic: row.Topic, Partition: row.Partition}]
+		hasChanged := ok && row.SourceOrigin == plan.FromCommit && o.Offset != row.SourceCommit.Offset
+		if hasChanged && g.Type != string(kafka.TypeShare) && !r.mayKeepStandby(a.groups[g.Group], o) {
+			groups = append(groups, g.Group)
+		}
+	}
+	r.recordIncident(history.LateConsumers, slices.DeleteFunc(groups, func(id string) bool {
+		return r.history.Location(id) != r.toInfo.Alias // a later move has taken it back
+	}), "")
+	r.recordIncident(history.LateRecords, a.grownTopics(endsOf(r.move.Topics, true)), "")
+}
+
+// topicsThatMustNotGrow returns the source topics whose producers have moved, except those that are replicated from the
+// target. They grow when the producers write there, as they should.
+func (r *runner) topicsThatMustNotGrow(ctx context.Context) []string {
+	if r.isSourceLost() {
+		return nil
+	}
+	back := r.readFlows(ctx)[r.toInfo.Alias]
+	topics, _ := history.TopicNames(slices.DeleteFunc(history.PausedTopics(r.move.Topics), func(t history.TopicMove) bool {
+		return t.IsFromReplica() || t.Topic == t.TargetTopic && back != nil && back.SourceTopicFilterDecision(t.Topic).IsIncluded()
+	}))
+	return topics
+}
+
+// mayKeepStandby reports whether a commit on the source may be that of the opposite flow, or of follow.
+func (r *runner) mayKeepStandby(g apply.LiveGroup, commit apply.LiveOffset) bool {
+	return r.move.IsTwoWay && !g.AuthorOf(commit.CommittedOffset, committer.GroupOffsetSync{}).Is(committer.Consumer)
+}

@@ -1,0 +1,50 @@
+package cutover
+
+import (
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/internal/session"
+)
+
+// namesMatching returns the names that match a pattern. A pattern that matches nothing is an error: it would silently leave a group behind.
+func namesMatching(flag string, patterns, names []string, what string) ([]string, error) {
+	var out []string
+	for _, pattern := range patterns {
+		if flow.IsLiteralPattern(pattern) && sortedContains(names, pattern) {
+			out = append(out, pattern)
+			continue
+		}
+		matches, err := session.CompileNameFilter(flag, []string{pattern})
+		if err != nil {
+			return nil, err
+		}
+		found := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !matches(name) })
+		if len(found) == 0 {
+			advice := "check the name, and repeat the flag for each"
+			if similar := finding.SimilarNames(names, pattern); len(similar) > 0 {
+				advice = "did you mean " + similar[0] + "?"
+			}
+			return nil, problem.Usagef("%s %s matches no %s; %s", flag, pattern, what, advice)
+		}
+		out = append(out, found...)
+	}
+	return sortedSet(out), nil
+}
+
+// sortedSet sorts names in place, and removes repeated ones.
+func sortedSet(names []string) []string {
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
+func sortedContains(sorted []string, name string) bool {
+	_, found := slices.BinarySearch(sorted, name)
+	return found
+}
+
+func overlaps(names, sorted []string) bool {
+	return slices.ContainsFunc(names, func(name string) bool { return sortedContains(sorted, name) })
+}

@@ -1,0 +1,91 @@
+package cutover
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/mm2doctor/mm2doctor/translate/history"
+)
+
+func (r *runner) newActivityHistory() *activityHistory {
+	h := newActivityHistory(r.Quiet, r.isSourceLost() || r.isAccepted(AcceptTargetWrites))
+	h.groupsAreProducers = r.move.IsConsumersOnly
+	return h
+}
+
+// observe adds an observation of both clusters to the history.
+func (r *runner) observe(ctx context.Context, h *activityHistory) (isStill bool, _ error) {
+	o, groups := &observation{time: r.Now()}, r.move.GroupIDs()
+	previous := cmp.Or(h.last, o).time
+	_, to := history.TopicNames(r.move.Topics)
+	from, err := r.watchedTopics(ctx)
+	if err != nil {
+		return false, err
+	}
+	var fromErr, toErr error
+	var wg sync.WaitGroup
+	wg.Go(func() { o.from, fromErr = r.observeSource(ctx, groups, from, previous) })
+	o.to, toErr = r.to.observe(ctx, groups, to, previous)
+	if wg.Wait(); fromErr != nil || toErr != nil {
+		return false, cmp.Or(fromErr, toErr)
+	}
+	h.liveOnSource, h.liveOnTarget = map[string]bool{}, map[string]bool{}
+	for _, topic := range from {
+		h.liveOnSource[topic] = r.roleOf(topic) != history.ProducersMove
+	}
+	for _, t := range r.move.Topics {
+		h.liveOnTarget[t.TargetTopic] = h.liveOnSource[t.Topic]
+	}
+	isStill = h.add(o)
+	times := &r.move.Times
+	times.LastRecord = laterTime(times.LastRecord, latestTime(h.grew)).UTC()
+	times.LastConsumer = laterTime(times.LastConsumer, latestTime(h.active)).UTC()
+	for i := range r.move.Groups {
+		g := &r.move.Groups[i]
+		g.LastActive = laterTime(g.LastActive, h.active[g.ID]).UTC()
+	}
+	return isStill, nil
+}
+
+// observeSource reads groups and log end offsets on the source. A lost source shows no activity.
+func (r *route) observeSource(ctx context.Context, groups, topics []string, previous time.Time) (clusterActivity, error) {
+	if r.isSourceLost() {
+		return clusterActivity{}, nil
+	}
+	return r.from.observe(ctx, groups, topics, previous)
+}
+
+// watchedTopics returns the source topics of the move. In a failback, it adds the topics of the
+// previous move that now exist on the source: producers may have begun to write to one that did not exist at the
+// readiness check, or had no target topic.
+func (r *runner) watchedTopics(ctx context.Context) ([]string, error) {
+	topics, _ := history.TopicNames(r.move.Topics)
+	if r.previous == nil || r.isSourceLost() || r.move.IsProducersOnly() {
+		return topics, nil
+	}
+	earlier, _ := history.TopicNames(r.previous.Topics)
+	if earlier = slices.DeleteFunc(earlier, func(t string) bool { return sortedContains(topics, t) }); len(earlier) == 0 {
+		return topics, nil
+	}
+	existing, err := r.from.topics(ctx)
+	return sortedSet(append(topics, slices.DeleteFunc(earlier, func(t string) bool { return !sortedContains(existing, t) })...)), err
+}
+
+// reportCurrentWaits reports what the move would wait for right now.
+func (r *runner) reportCurrentWaits(ctx context.Context) error {
+	if r.move.IsWritten() {
+		return nil
+	}
+	h := r.newActivityHistory()
+	_, err := r.observe(ctx, h)
+	if err = cmp.Or(err, r.Sleep(ctx, r.Poll)); err != nil {
+		return err
+	}
+	if _, err = r.observe(ctx, h); err == nil {
+		r.report(Event{Kind: EventWaiting, Waits: h.waits()})
+	}
+	return err
+}

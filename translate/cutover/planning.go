@@ -1,0 +1,131 @@
+package cutover
+
+import (
+	"context"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/internal/session"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/translate/history"
+	"github.com/mm2doctor/mm2doctor/translate/operations"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/planner"
+)
+
+// planningOptions returns the options for translating the offsets of this move. If the move reverses an earlier one, it
+// is planned as a failback of the flow that the earlier move used. Such a plan covers both the records that this flow
+// has replicated, and those produced since. On an active/active pair, both directions are alike.
+func (r *route) planningOptions() operations.Options {
+	o := r.Planning
+	o.Flow, o.Reverse = r.direction().String(), false
+	isEnabled := slices.ContainsFunc(r.enabledFlows(), func(f snapshot.Flow) bool { return f.Source == r.toInfo.Alias })
+	isWayBack := r.previous != nil && (r.previous.WasReplicated || isEnabled)
+	if isWayBack && !r.isSourceLost() && !r.isActiveActive() {
+		o.Flow, o.Reverse = r.direction().Reversed().String(), true
+	}
+	return o
+}
+
+// plan translates the offsets of groups, and measures how far all topics are replicated. It writes nothing.
+func (r *route) plan(ctx context.Context, set history.Set, allOrNothing bool) (*plan.Plan, error) {
+	s := r.sessionFor(set.Groups)
+	defer s.Close()
+	s.Request.AllReplicatedTopics = true
+	sel := planner.Selection{Groups: quotePatterns(set.Groups), ExtraTopics: set.Topics, Move: r.moveOf(set.Groups)}
+	sel.Move.IsProducersOnly = len(set.Groups) == 0
+	p, err := r.planWith(ctx, s, sel, allOrNothing)
+	if err != nil {
+		return nil, err
+	}
+	for g, row := range p.Rows() {
+		if row.HasStaleEpoch {
+			r.staleEpochs[planner.CommittedEpochOf(g.Group, row)] = true
+		}
+	}
+	return p, nil
+}
+
+// moveOf tells a plan what the history and the operator know about the groups.
+func (r *route) moveOf(groups []string) *planner.Move {
+	return &planner.Move{
+		Subscriptions:        r.sourceTopics,
+		Stays:                r.history.StaysOn(r.toInfo.Alias, groups),
+		StaleEpochs:          r.staleEpochs,
+		IsTwoWay:             r.pair.isTwoWay,
+		IsConsumersOnly:      r.wave.IsConsumersOnly,
+		StartsAtEnd:          r.isAccepted(AcceptStartAtEnd),
+		KeepsTargetOffsets:   r.isAccepted(AcceptKeepOffsets),
+		KeepsRestoredOffsets: r.isAccepted(LostOffsets),
+		AcceptsLag:           r.isAccepted(AcceptLag),
+	}
+}
+
+// downtimeComparisonBytes limits the final plan's reading of ranges that nothing speaks against, if the readiness check
+// could not afford them all. It would otherwise spend a second read budget on them while the clients are stopped.
+const downtimeComparisonBytes = 64 << 20
+
+func (r *route) planWith(ctx context.Context, s *session.Session, sel planner.Selection, allOrNothing bool) (*plan.Plan, error) {
+	o := r.planningOptions()
+	if isFinal := allOrNothing; isFinal && o.Ledgers.HasUnreadRanges() && !r.PlanOptions.RequireProof {
+		o.ComparisonBytes = new(atomic.Int64)
+		o.ComparisonBytes.Store(downtimeComparisonBytes)
+	}
+	if !o.Reverse {
+		keepOnlyFlow(s, o.Flow)
+		// A group that has been on the target may read topics that either flow has written, and neither need still exist.
+		for _, id := range []mm2.FlowID{r.direction(), r.direction().Reversed()} {
+			if len(sel.Move.Stays) == 0 && !r.isActiveActive() {
+				break
+			}
+			if err := s.IncludeFormerFlow(ctx, id); err != nil {
+				return nil, err
+			}
+		}
+	}
+	pl, err := operations.NewPlanner(ctx, s, o)
+	if err != nil {
+		return nil, err
+	}
+	sel.Options, sel.State, sel.Now = r.PlanOptions, r.State, r.Now().UTC().Format(time.RFC3339)
+	sel.Options.AllGroups, sel.Options.IncludeStreams, sel.Options.AllOrNothing = true, true, allOrNothing
+	sel.Options.Accept = slices.DeleteFunc(slices.Clone(plan.Acceptable), func(id string) bool { return !r.isAccepted(id) })
+	p, _, err := pl.Plan(ctx, sel)
+	if err == nil && (p.From.Alias != r.fromInfo.Alias || p.To.Alias != r.toInfo.Alias) {
+		return nil, problem.Usagef("the input has no flow along which offsets can be translated from %q to %q", r.fromInfo.Alias, r.toInfo.Alias)
+	}
+	return p, err
+}
+
+// addPlan copies the notes, offset totals, subscriptions and last known lag of x.plan into x, and returns the plan's
+// obstacles.
+func (r *route) addPlan(ctx context.Context, x *Readiness) []Obstacle {
+	obstacles, notes := r.obstaclesOfPlan(ctx, x.plan)
+	x.Notes, x.Offsets, x.LastLag = append(x.Notes, notes...), totalOffsets(x.plan), lastKnownLag(x.plan)
+	if topics := topicsToRead(x.plan); history.RenamesTopics(topicMoves(x.plan)) {
+		x.Subscriptions = subscriptionsOf(x.Groups, func(id string) []string { return topics[id] })
+	}
+	return obstacles
+}
+
+func (r *route) obstaclesOfPlan(ctx context.Context, p *plan.Plan) (obstacles []Obstacle, notes []string) {
+	obstacles, notes = planObstacles(p)
+	return append(r.withOverwriteFix(ctx, obstacles), r.missingTopicsObstacle(ctx, p)...), notes
+}
+
+// topicMoves returns the plan's topics that have a target topic.
+func topicMoves(p *plan.Plan) []history.TopicMove {
+	out := []history.TopicMove{}
+	for _, e := range p.LogEnds { // sorted by topic
+		if len(out) == 0 || out[len(out)-1].Topic != e.From.Topic {
+			out = append(out, history.TopicMove{Topic: e.From.Topic, TargetTopic: e.To.Topic})
+		}
+	}
+	return out
+}
+
+// isFailoverPlan reports whether a plan was made without its source.
+func isFailoverPlan(p *plan.Plan) bool { return p.From.Lost }

@@ -1,0 +1,114 @@
+package cutover
+
+import (
+	"cmp"
+	"time"
+
+	"github.com/mm2doctor/mm2doctor/internal/acl/access"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot/saved"
+	"github.com/mm2doctor/mm2doctor/translate/history"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
+)
+
+type Verdict string
+
+const (
+	Ready    Verdict = "ready"
+	NotReady Verdict = "not-ready"
+	Unknown  Verdict = "unknown"
+)
+
+// Readiness says whether a wave (a set of consumer groups that are cut over together) could move to the other cluster
+// now, if its applications were stopped.
+type Readiness struct {
+	SchemaVersion int              `json:"schemaVersion"`
+	Tool          finding.ToolInfo `json:"tool"`
+	Command       string           `json:"command"`
+	Time          time.Time        `json:"time"`
+	Verdict       Verdict          `json:"verdict"`
+	From          plan.Cluster     `json:"from"`
+	To            plan.Cluster     `json:"to"`
+	history.Set
+	IsConsumersOnly bool `json:"consumersOnly,omitempty"`
+	// Residents are the groups that were left out because they live on the target, or on both clusters by design.
+	Residents []string   `json:"residents,omitempty"`
+	Obstacles []Obstacle `json:"obstacles"`
+	Accepted  []Obstacle `json:"accepted,omitempty"`
+	// Unavoidable are the obstacles that only a lost source could remove. They stop no failover, and nobody has accepted them.
+	Unavoidable []Obstacle    `json:"unavoidable,omitempty"`
+	Notes       []string      `json:"notes"`
+	LinkedSets  []history.Set `json:"linkedSets"` // groups that share topics, and so move together
+	// UnconsumedTopics are the replicated topics that no group consumes. They belong to no wave unless --topic selects
+	// them.
+	UnconsumedTopics []string `json:"unconsumedTopics,omitempty"`
+	// Subscriptions says what the groups must consume on the target, if topics have other names there.
+	Subscriptions []Subscription        `json:"subscriptions,omitempty"`
+	Offsets       *history.Offsets      `json:"offsets,omitempty"`  // of a plan made now
+	Failover      *FailoverCost         `json:"failover,omitempty"` // nil unless the flow was diagnosed
+	LastLag       *history.LastKnownLag `json:"lastKnownLag,omitempty"`
+	// MissingACLs are the permissions that the applications have on the source, and lack on the target.
+	MissingACLs      access.Gaps `json:"missingAcls,omitempty"`
+	HasUncheckedACLs bool        `json:"uncheckedAcls,omitempty"` // a note says which
+
+	Streams []history.StreamsApplication `json:"streams,omitempty"`
+
+	FreeName string `json:"-"` // a name that no wave has yet
+
+	// FlowToCreate is a flow that an obstacle's fix deploys outside the input. The next run must be given it too.
+	FlowToCreate *NewFlow `json:"-"`
+
+	plan           *plan.Plan
+	inventory      *saved.Inventory // nil if the source is lost
+	usesReturnFlow bool
+}
+
+// IsFailover reports whether the check was made without the source.
+func (x *Readiness) IsFailover() bool { return x.From.Lost }
+
+// FailoverCost is what losing the source right now would cost, with only the offsets that are on the target already.
+type FailoverCost struct {
+	Text           string              `json:"text"`
+	ResumingGroups int                 `json:"resumingGroups"`
+	Duplicates     *finding.CountRange `json:"duplicates,omitempty"`
+	Unreplicated   *finding.CountRange `json:"unreplicated,omitempty"`
+	// Headline is Text without its reasons. It is empty if all groups would resume, or Text names a loss.
+	Headline string `json:"-"`
+}
+
+// newReadiness returns the report of "cutover check" with only its header filled in. It has no groups, topics or
+// verdict yet.
+func (r *route) newReadiness() *Readiness {
+	return &Readiness{
+		SchemaVersion: SchemaVersion,
+		Tool:          r.Planning.Tool,
+		Command:       "cutover check",
+		Time:          r.Now().UTC(),
+		From:          r.fromInfo,
+		To:            r.toInfo,
+		Set:           history.Set{Groups: []string{}, Topics: []string{}},
+		LinkedSets:    []history.Set{},
+		FreeName:      r.freeName("wave"),
+
+		IsConsumersOnly: r.wave.IsConsumersOnly,
+	}
+}
+
+func (x *Readiness) setVerdict(obstacles []Obstacle, accept []string) {
+	x.Obstacles, x.Accepted = splitAccepted(obstacles, accept)
+	if x.IsFailover() {
+		x.Obstacles, x.Unavoidable = splitAccepted(x.Obstacles, []string{MissingRecords, UnreplicatedTopics})
+	}
+	x.Notes = append([]string{}, x.Notes...)
+	for _, o := range x.Obstacles {
+		x.FlowToCreate = cmp.Or(x.FlowToCreate, o.flowToCreate)
+	}
+	switch {
+	case len(x.Obstacles) == 0:
+		x.Verdict = Ready
+	case x.Obstacles[0].IsUnknown:
+		x.Verdict = Unknown
+	default:
+		x.Verdict = NotReady
+	}
+}

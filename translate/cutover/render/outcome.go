@@ -1,0 +1,97 @@
+package render
+
+import (
+	"fmt"
+
+	layout "github.com/mm2doctor/mm2doctor/diagnose/render"
+	"github.com/mm2doctor/mm2doctor/translate/history"
+)
+
+func outcomeFields(m *history.Move, o Options) (fields []layout.Field) {
+	if !m.IsWritten() {
+		return nil
+	}
+	add := func(label, text string) { fields = append(fields, layout.Field{Label: label, Text: text}) }
+	for i := range m.Incidents {
+		incident, label := &m.Incidents[i], "note"
+		if incident.IsTrouble() {
+			label = "warning"
+		}
+		add(label, incident.Time.Format("15:04:05Z ")+describeIncident(incident, m, o))
+	}
+	if m.IsRolledBack() {
+		return fields
+	}
+	if downtime, isKnown := m.Downtime(); isKnown {
+		text := fmt.Sprintf("%s for the group that was stopped longest, including %s for the quiet period and the offsets. "+
+			"A consumer that did not leave its group, as in Kafka Streams, was down longer by its session timeout.",
+			formatDuration(downtime), formatDuration(m.Times.Written.Sub(m.Times.Replicated)))
+		if len(m.Runs) > 1 {
+			text += " Nothing was observed between the runs of this move, so the downtime may have been shorter."
+		}
+		add("downtime", text)
+	} else if m.IsFinished() && !m.IsProducersOnly() {
+		add("downtime", "unknown, because no group was seen running both before and after the move")
+	}
+	if m.IsFailover() {
+		add("RPO", describeLastLag(m.LastLag, m.From.Alias))
+	} else {
+		add("RPO", describeUnreplicated(m.Offsets, m))
+	}
+	if m.Comparison != nil {
+		add("records", describeComparison(m.Comparison))
+	} else if m.IsFinished() {
+		add("records", "not compared")
+	}
+	if topics := m.TopicsWithoutStandby(); len(topics) > 0 {
+		add("standby", fmt.Sprintf("none until the flow is turned around: %q gets no new records of %s", m.From.Alias, o.names(topics)))
+	}
+	return fields
+}
+
+func describeIncident(x *history.Incident, m *history.Move, o Options) string {
+	switch names := o.names(x.Names); x.Kind {
+	case history.LateRecords:
+		return fmt.Sprintf("Records were written on %q after the quiet period: %s. Consumers on %q get these "+
+			"records only while MirrorMaker 2 replicates these topics.", m.From.Alias, names, m.To.Alias)
+	case history.LateConsumers:
+		return fmt.Sprintf("Consumers ran on %q again: %s. Stop them: what they consume is consumed again on %q.",
+			m.From.Alias, names, m.To.Alias)
+	case history.ResumedBelow:
+		return fmt.Sprintf("Consumers run on %q below their planned offsets (%s), so they get duplicates: %s.",
+			m.To.Alias, x.Detail, names)
+	case history.LeftWithoutProgress:
+		return fmt.Sprintf("Consumers joined on %q, and left without progress: %s. If they have failed, their logs say why.", m.To.Alias, names)
+	case history.RolledBackOffsets:
+		return fmt.Sprintf("translate rollback restored the earlier offsets on %q: %s.", m.To.Alias, names)
+	default:
+		return fmt.Sprintf("Offsets on %q have changed: %s (%s). Do not start these groups until you have run this "+
+			"wave again to set their offsets.", m.To.Alias, names, x.Detail)
+	}
+}
+
+func describeResumed(m *history.Move, o Options) string {
+	var idle, standing, untried []string
+	for _, g := range m.Groups {
+		switch {
+		case !g.HasRun():
+			idle = append(idle, g.ID)
+		case g.Resumed.IsZero():
+			standing = append(standing, g.ID)
+		case g.HadNoRecords:
+			untried = append(untried, g.ID)
+		}
+	}
+	text := fmt.Sprintf("%d of %s resumed on %q", len(m.Groups)-len(idle)-len(standing), count(len(m.Groups), "group"), m.To.Alias)
+	if len(untried) > 0 {
+		text += ". No record waits for these, so only their joining was seen: " + o.names(untried)
+	}
+	if len(standing) > 0 {
+		text += ". These have joined, but made no progress: " + o.names(standing)
+	}
+	if len(idle) > 0 {
+		text += ". The following groups may have been stopped before the move, so mm2doctor did not wait " +
+			"for them: " + o.names(idle)
+	}
+	return text
+}

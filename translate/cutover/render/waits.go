@@ -1,0 +1,135 @@
+package render
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/mm2doctor/mm2doctor/translate/cutover"
+	"github.com/mm2doctor/mm2doctor/translate/history"
+)
+
+type shownWait struct {
+	names []string
+	at    time.Time
+}
+
+// A condition that the cutover waits for is printed again after a second if it names a new group or topic, after
+// repeatChanged if it names fewer, and after repeatSame in any case.
+const (
+	repeatChanged = 5 * time.Second
+	repeatSame    = time.Minute
+)
+
+// waitsToPrint returns those of the event's waits that are to be printed now. A wait is printed at once if the previous
+// event had none of its kind. It is printed again after a second if it names a new group or topic, after repeatChanged
+// if it names fewer, and after repeatSame in any case.
+func (c *Checklist) waitsToPrint(e cutover.Event) (waits []cutover.Wait) {
+	if len(e.Waits) == 0 {
+		return nil
+	}
+	before := c.shown
+	c.shown = map[cutover.WaitKind]shownWait{}
+	for _, w := range e.Waits {
+		last, wasShown := before[w.Kind]
+		isNew := func(name string) bool { _, found := slices.BinarySearch(last.names, name); return !found }
+		age := e.Time.Sub(last.at)
+		hasChanged := slices.ContainsFunc(w.Names, isNew) && age >= time.Second || len(w.Names) != len(last.names) && age >= repeatChanged
+		if !wasShown || hasChanged || age >= repeatSame {
+			waits, last = append(waits, w), shownWait{w.Names, e.Time}
+		}
+		c.shown[w.Kind] = last
+	}
+	return waits
+}
+
+func summarizeWaits(waits []cutover.Wait) string {
+	var steps []string
+	for _, w := range waits {
+		steps = append(steps, stepNames[stepOfWait[w.Kind]])
+	}
+	return "waiting: " + cmp.Or(strings.Join(slices.Compact(steps), ", "), "next observation")
+}
+
+// previewWait describes, for a dry run, a wait in which the real run tells the operator to stop something. It returns ""
+// for any other wait.
+func previewWait(kind cutover.WaitKind, from, to string) string {
+	switch kind {
+	case cutover.WaitProducers:
+		return fmt.Sprintf("for the producers on %q to stop. These topics get records", from)
+	case cutover.WaitTransactions:
+		return fmt.Sprintf("for the open transactions on %q to end", from)
+	case cutover.WaitConsumers:
+		return fmt.Sprintf("for the consumers on %q to stop. These groups have members", from)
+	case cutover.WaitCommits:
+		return fmt.Sprintf("for the commits on %q to stop. These groups commit without members", from)
+	case cutover.WaitTargetConsumers:
+		return fmt.Sprintf("for the consumers on %q to stop. These groups have members", to)
+	case cutover.WaitTargetRecords:
+		return fmt.Sprintf("until no more records arrive on %q, unless you add --accept %s. Topics", to, cutover.AcceptTargetWrites)
+	}
+	return ""
+}
+
+// describeWait returns the checklist line for a condition that the cutover waits for. status is "YOU" if the operator
+// must act, "plan" if only the real run would ask for that, and "wait" otherwise.
+func (c *Checklist) describeWait(w cutover.Wait, m *history.Move) (status, text string) {
+	from, to, names := m.From.Alias, m.To.Alias, c.names(w.Names)
+	member := ""
+	if w.Detail != "" && len(w.Names) > 0 {
+		member = fmt.Sprintf(" (in %s: %s)", w.Names[0], w.Detail)
+	}
+	if preview := previewWait(w.Kind, from, to); c.IsDryRun && preview != "" {
+		return "plan", "The real run would wait " + preview + ": " + names + member
+	}
+	switch w.Kind {
+	case cutover.WaitProducers:
+		return "YOU", fmt.Sprintf("Stop the producers on %q. These topics got records in the last %s: "+
+			"%s", from, formatDuration(c.Quiet), names)
+	case cutover.WaitTransactions:
+		return "YOU", fmt.Sprintf("End the open transactions on %q, or wait for their transaction.timeout.ms: %s", from, names)
+	case cutover.WaitConsumers:
+		return "YOU", fmt.Sprintf("Stop the consumers on %q. These groups still have members: %s%s. A stopped "+
+			"Kafka Streams application, static member or killed "+
+			"consumer stays until its session times out, by default after 45 s.", from, names, member)
+	case cutover.WaitCommits:
+		return "YOU", fmt.Sprintf("Stop the clients that commit on %q without joining their group, such as "+
+			"consumers that use assign(). Groups: %s", from, names)
+	case cutover.WaitTargetConsumers:
+		return "YOU", fmt.Sprintf("Stop the consumers on %q: their offsets are not set yet. These groups have "+
+			"members: %s%s", to, names, member)
+	case cutover.WaitTargetRecords:
+		return "wait", fmt.Sprintf("Records still arrive on %q: %s. If MirrorMaker 2 is catching up, wait. "+
+			"Otherwise stop the producers on that cluster, or add --accept %s.", to, names, cutover.AcceptTargetWrites)
+	case cutover.WaitLag:
+		if m.IsConsumersOnly {
+			return "wait", fmt.Sprintf("MirrorMaker 2 has yet to replicate %s that the groups have consumed or written: %s. If "+
+				"this lag does not shrink, mm2doctor diagnose shows why.", count(int(w.Records), "record"), names)
+		}
+		return "wait", fmt.Sprintf("MirrorMaker 2 has yet to replicate %s: %s. If this lag does not shrink, "+
+			"mm2doctor diagnose shows why. To move without these records, add --accept %s.",
+			count(int(w.Records), "record"), names, cutover.AcceptLag)
+	case cutover.WaitRefusal:
+		return "wait", fmt.Sprintf("Nothing was written, because MirrorMaker 2 or another client changed these "+
+			"groups after their offsets were planned: %s%s", names, member)
+	case cutover.WaitQuiet:
+		return "wait", fmt.Sprintf("The applications appear to be stopped. Waiting %s to confirm that they stay "+
+			"stopped.", formatDuration(c.Quiet))
+	case cutover.WaitResume:
+		return "wait", fmt.Sprintf("These groups have not joined or committed on %q yet: %s. To stop waiting for "+
+			"them, run the same command again with --accept %s.", to, names, cutover.AcceptResumed)
+	case cutover.WaitProgress:
+		return "wait", fmt.Sprintf("These groups have joined on %q, but have not committed past their new offsets: %s. If that "+
+			"lasts, look at their logs. To stop waiting, run the same command again with --accept %s.", to, names, cutover.AcceptResumed)
+	case cutover.WaitOffsetSync:
+		return "wait", "Checking that MirrorMaker 2 does not overwrite the new offsets of groups that have not " +
+			"started yet."
+	}
+	text = "Trying again: " + w.Detail
+	if w.Command != "" {
+		text += fmt.Sprintf(". If %q is lost for good, stop this command and fail over:", from)
+	}
+	return "wait", text
+}

@@ -1,0 +1,46 @@
+package cutover
+
+import (
+	"context"
+	"time"
+
+	"github.com/mm2doctor/mm2doctor/diagnose"
+	"github.com/mm2doctor/mm2doctor/internal/session"
+	"github.com/mm2doctor/mm2doctor/translate/history"
+	"github.com/mm2doctor/mm2doctor/translate/operations"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/statefile"
+)
+
+// Request describes a move to check or to run.
+type Request struct {
+	Session   *session.Session // opened without filters for groups, topics or flows that would hide the wave's
+	Store     history.Store
+	Selection history.Selection
+	Accept    []string // IDs of obstacles
+	// AddedTopics are named with --topic on a way back: topics that the groups have written since they came.
+	AddedTopics []string
+
+	// Planning gives the flow, the direction and the read budget. A wave that has moved before keeps the flow that is
+	// recorded in its file.
+	Planning    operations.Options
+	PlanOptions plan.Options
+	State       *statefile.State // the state file of watch or follow, used if the source is lost; may be nil
+	Diagnosis   diagnose.Options
+
+	IsConsumersOnly bool // the producers keep running
+	IsRehearsal     bool // nothing will be written
+	// StandIn is set in the rehearsal of a failover that was given a configuration.
+	StandIn *StandInTrial
+
+	// These return command lines of cutover run, compare and diagnose for the same clusters.
+	RunCommand      func(wave *history.Wave, flags ...string) string
+	CompareCommand  func(flags ...string) string
+	DiagnoseCommand func(flags ...string) string
+
+	Now   func() time.Time
+	Sleep func(context.Context, time.Duration) error
+}
+
+// isSourceLost reports whether the operator has given up the source, which is then never contacted.
+func (q *Request) isSourceLost() bool { return q.Planning.SourceLost }

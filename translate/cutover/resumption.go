@@ -1,0 +1,130 @@
+package cutover
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/translate/apply"
+	"github.com/mm2doctor/mm2doctor/translate/history"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
+)
+
+// watchTarget records which groups have resumed on the target. It also records an incident if another client has
+// changed a group's offsets there before the group resumed.
+func (r *runner) watchTarget(ctx, waiting context.Context, p *plan.Plan, watch *progressWatch) error {
+	known := r.move.NamesIn(history.ChangedOffsets)
+	v, err := r.verify(waiting, p, known)
+	if err == nil && r.rewriteLowered(ctx, p, v, known) {
+		v, err = r.verify(waiting, p, known)
+	}
+	if err != nil {
+		return err
+	}
+	r.recordCommitting(v)
+	changed, reason := r.changedOffsets(p, v, known)
+	r.recordIncident(history.ChangedOffsets, changed, reason)
+	r.recordJoined(v)
+	return cmp.Or(r.recordCommitsToNewTopics(waiting), r.recordProgress(waiting, v, watch))
+}
+
+// awaits reports whether the group has yet to be seen on the target, and no later move has taken it elsewhere.
+func (r *runner) awaits(g *history.GroupMove) bool { return !g.HasRun() && !r.hasMovedOn(g) }
+
+// lacksProgress is like awaits, but holds until the group has consumed something.
+func (r *runner) lacksProgress(g *history.GroupMove) bool {
+	return (g.Resumed.IsZero() || g.HadNoRecords) && !r.hasMovedOn(g)
+}
+
+func (r *runner) hasMovedOn(g *history.GroupMove) bool {
+	last, hasMoved := r.history.LastArrival(g.ID)
+	return hasMoved && r.move.IsWritten() && last.Times.Written.After(r.move.Times.Written)
+}
+
+func (r *runner) markJoined(g *history.GroupMove) {
+	if !g.HasRun() {
+		r.resumedAt = r.Now()
+		g.Joined = r.resumedAt.UTC()
+	}
+}
+
+func (r *runner) markResumed(g *history.GroupMove) {
+	r.markJoined(g)
+	g.Resumed, g.HadNoRecords = g.Joined, false
+}
+
+// recordCommitting records the groups that have resumed without members, as consumers that use assign() do. Older
+// clients commit no leader epoch either. All that shows of them is an offset that has advanced, and not by MirrorMaker 2.
+func (r *runner) recordCommitting(v *apply.Verification) {
+	for _, g := range v.Groups {
+		moved := r.move.Group(g.Group)
+		if moved == nil || !r.lacksProgress(moved) || len(g.Members) > 0 {
+			continue
+		}
+		hasAdvanced := func(x apply.PartitionVerification) bool {
+			return x.Verdict == apply.VerdictChangedByOtherClient && x.Found != nil && x.Planned != nil &&
+				x.Found.Offset > x.Planned.Offset && !r.wasCommittedBefore(g.Group, x)
+		}
+		isAmiss := func(x apply.PartitionVerification) bool { return x.Found == nil || isBelowPlan(x) }
+		if slices.ContainsFunc(g.Partitions, hasAdvanced) && !slices.ContainsFunc(g.Partitions, isAmiss) {
+			r.markResumed(moved)
+		}
+	}
+}
+
+// wasCommittedBefore reports whether an offset is the one that the group had before the write, as after a rollback.
+func (r *runner) wasCommittedBefore(group string, x apply.PartitionVerification) bool {
+	return slices.ContainsFunc(r.appliedPlan().Group(group).Rows, func(row plan.Row) bool {
+		return row.TargetTopic == x.Topic && row.Partition == x.Partition && row.CurrentCommit != nil &&
+			row.CurrentCommit.Offset == x.Found.Offset
+	})
+}
+
+// recordCommitsToNewTopics records the groups that have committed to a producers' topic which was created after the
+// write, and so is not in the plan.
+func (r *runner) recordCommitsToNewTopics(ctx context.Context) error {
+	var ids []string
+	for i := range r.move.Groups {
+		if g := &r.move.Groups[i]; len(g.MissingTopics) > 0 && r.lacksProgress(g) {
+			ids = append(ids, g.ID)
+		}
+	}
+	if len(ids) == 0 {
+		return nil
+	}
+	groups, err := r.to.groups(ctx, ids)
+	for id, live := range groups {
+		g := r.move.Group(id)
+		for tp, commit := range live.Offsets {
+			// A member commits offset 0 without having consumed anything. Of one that uses assign(), that is the only sign.
+			if slices.Contains(g.MissingTopics, tp.Topic) && (commit.Offset > 0 || commit.Offset == 0 && !g.HasRun()) {
+				r.markResumed(g)
+			}
+		}
+	}
+	return err
+}
+
+// recordJoined records when each group was first seen with members, or with commits of its consumers, on the target.
+// It records an incident for those whose offsets are below the planned ones.
+func (r *runner) recordJoined(v *apply.Verification) {
+	var below []string
+	var distance int64
+	for _, g := range v.Groups {
+		moved := r.move.Group(g.Group)
+		if moved == nil || !r.awaits(moved) || len(g.Members) == 0 && !slices.ContainsFunc(g.Partitions, isTakenOver) {
+			continue
+		}
+		r.markJoined(moved)
+		for _, x := range g.Partitions {
+			if isBelowPlan(x) {
+				again := &history.Offsets{Duplicates: x.Planned.Offset - x.Found.Offset, MaxDuplicates: x.Planned.Offset - x.Found.Offset}
+				below, distance = append(below, g.Group), distance+again.Duplicates
+				r.move.Offsets.Add(again)
+				moved.Offsets.Add(again)
+			}
+		}
+	}
+	r.recordIncident(history.ResumedBelow, below, fmt.Sprintf("by at least %d in total", distance))
+}

@@ -1,0 +1,43 @@
+package cutover
+
+import (
+	"reflect"
+	"testing"
+
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/translate/history"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
+)
+
+func TestReturnFlowStartsAtTheEndsOfThePause(t *testing.T) {
+	for _, c := range []struct {
+		name, target string
+		ends         map[string][]int64
+		isNeeded     bool
+		start        int64
+	}{
+		{"identity, nothing produced", "orders", map[string][]int64{"orders": {40}}, false, 40},
+		{"identity", "orders", map[string][]int64{"orders": {41}}, true, 40},
+		{"identity, added partition", "orders", map[string][]int64{"orders": {40, 1}}, true, 40},
+		{"default, only replicated records", "a.orders", map[string][]int64{"a.orders": {45}, "orders": {0}}, false, 0},
+		{"default", "a.orders", map[string][]int64{"a.orders": {40}, "orders": {3}}, true, 0},
+	} {
+		previous := &history.Arrival{From: "a", To: "b", Topics: []history.TopicMove{{Topic: "orders", TargetTopic: c.target, SourceEnds: []int64{70}, TargetEnds: []int64{40}, Producers: history.ProducersMove}}}
+		q, isNeeded := returnFlowQuery(previous, c.ends)
+		if isNeeded != c.isNeeded || !reflect.DeepEqual(q.Topics, words("orders")) || q.StartOffsets[kafka.TopicPartition{Topic: "orders"}] != c.start {
+			t.Errorf("%s: %+v, needed %v", c.name, q, isNeeded)
+		}
+	}
+}
+
+func TestStartingReturnFlowIsOneObstacle(t *testing.T) {
+	obstacles := []Obstacle{{ID: "MM2D-709", Topics: words("orders")}, {ID: "MM2D-709", Topics: words("clicks")}, {ID: MissingRecords}}
+	p := &plan.Plan{LogEnds: []plan.LogEnd{{From: kafka.TopicPartition{Topic: "orders"}, Unreplicated: 176, IsKnown: true}}}
+	got := explainByReturnLag(obstacles, p)
+	if len(got) != 2 || got[0].Topics[0] != "clicks" || got[1].ID != AcceptLag || got[1].IsAcceptable {
+		t.Errorf("with lag: %+v", got)
+	}
+	if got := explainByReturnLag(obstacles, &plan.Plan{}); !reflect.DeepEqual(got, obstacles) {
+		t.Errorf("without lag: %+v", got)
+	}
+}

@@ -1,0 +1,179 @@
+package cutover
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/translate/history"
+)
+
+// runner carries out one move.
+type runner struct {
+	*Request // Run and route both embed this same Request; this field resolves the ambiguity
+	*Run
+	*route
+	move *history.Move
+	// When this process last saved the wave, wrote the offsets, and saw a group resume. Unlike the recorded times, these
+	// have a monotonic reading.
+	savedAt, writtenAt, resumedAt time.Time
+	// isWriter is set if this run, and not an earlier one, has written the move's offsets, and so had the operator's consent.
+	isWriter  bool
+	rewritten []string // the groups for which this run has tried a second write
+}
+
+func newRunner(ctx context.Context, run *Run, w *history.Wave, waves []*history.Wave) (*runner, error) {
+	r := &runner{Request: &run.Request, Run: run}
+	if len(w.Moves) > 0 {
+		h := history.New(run.Store, waves, mm2.ParseFlowID(w.Flow))
+		if last := w.LastMove(); last.IsReverse == run.Planning.Reverse && h.IsUnderWay(last) {
+			r.move = last
+		}
+		if r.move != nil && r.move.IsWritten() && run.hasNewSelection {
+			r.move = nil
+		}
+	}
+	var err error
+	if r.route, err = newRoute(ctx, &run.Request, w, waves); r.route == nil {
+		return nil, err
+	}
+	if r.continuesFailover() && unreadableCluster(err) == r.fromInfo.Alias {
+		r.forgetSource()
+		err = r.checkClusterIDs()
+	}
+	isOnSource := func(id string) bool { return r.history.Location(id) == r.fromInfo.Alias }
+	hasArrived := r.move == nil && w.HasWritten() && !r.isSourceLost() && !slices.ContainsFunc(w.GroupIDs(), isOnSource)
+	if hasArrived && unreadableCluster(err) == r.fromInfo.Alias { // the source may have been switched off since
+		return nil, r.alreadyMovedError()
+	}
+	if r.move != nil {
+		r.accepted, r.sourceTopics = r.move.Accepted, map[string][]string{}
+		r.outputs, _ = history.TopicNames(history.PausedTopics(r.move.Topics))
+		r.previous = r.history.ArrivalBefore(r.fromInfo.Alias, history.Set{Groups: r.move.GroupIDs(), Topics: r.outputs})
+		for _, g := range r.move.Groups {
+			r.sourceTopics[g.ID] = g.SourceTopics
+		}
+	}
+	return r, r.withFailoverAdvice(err)
+}
+
+// continuesFailover reports whether the run goes on with a failover whose offsets are written.
+func (r *runner) continuesFailover() bool {
+	return r.move != nil && r.move.IsFailover() && r.move.IsWritten()
+}
+
+// forgetSource has the effect of --source-lost.
+func (r *runner) forgetSource() { r.from, r.fromInfo.Lost, r.Planning.SourceLost = nil, true, true }
+
+// runSteps checks the move, writes the offsets and waits for the consumers, skipping what an earlier process has done.
+// The context named waiting ends at --deadline and limits reads and waits. Offset writes use ctx, so that the deadline
+// cannot interrupt them.
+func (r *runner) runSteps(ctx, waiting context.Context) error {
+	if isDone, err := r.findNextMove(waiting); isDone || err != nil {
+		return err
+	}
+	if r.continuesFailover() { // a source that is back was needed only to find groups that still run there
+		r.forgetSource()
+	}
+	if err := r.useSavedOffsets(); err != nil {
+		return err
+	}
+	r.useSavedLedgers()
+	if r.needsCheck() {
+		if err := r.begin(waiting); errors.Is(err, errNoGroupLeft) && r.wave.HasWritten() {
+			return r.alreadyMovedError()
+		} else if err != nil {
+			return err
+		}
+	} else {
+		if err := r.recheckDeployment(waiting); err != nil {
+			return err
+		}
+		r.report(Event{Kind: EventContinued})
+	}
+	if r.DryRun {
+		return r.reportCurrentWaits(waiting)
+	}
+	r.move.Runs = append(r.move.Runs, history.Invocation{Operator: r.Operator, Time: r.Now().UTC(), Tool: r.Planning.Tool})
+	for _, statement := range statements {
+		if r.isAccepted(statement.ID) {
+			r.move.Accept(statement)
+		}
+	}
+	if err := r.save(); err != nil {
+		return err
+	}
+	if !r.move.IsWritten() {
+		if err := r.awaitQuietAndWrite(ctx, waiting); err != nil {
+			return err
+		}
+	}
+	r.report(Event{Kind: EventWritten, Offsets: r.move.Offsets})
+	if r.move.IsFailover() { // the source may return at any moment
+		r.reportRemaining(waiting)
+	}
+	if r.NoWait {
+		return nil
+	}
+	if err := r.finish(ctx, waiting); err != nil || r.move.IsFailover() {
+		return err
+	}
+	r.reportRemaining(waiting)
+	return nil
+}
+
+func (r *runner) stopOnObstacles(obstacles []Obstacle, notes []string) error {
+	x := r.newReadiness()
+	x.Groups, x.Notes = r.move.GroupIDs(), notes
+	x.Topics, _ = history.TopicNames(r.move.Topics)
+	x.setVerdict(obstacles, r.acceptedIDs())
+	r.move.Accept(recorded(x.Accepted)...)
+	r.move.AddUnavoidable(recorded(x.Unavoidable)...)
+	r.accepted = r.move.Accepted
+	return r.stopUnlessReady(x)
+}
+
+func (r *runner) stopUnlessReady(x *Readiness) error {
+	if x.Verdict == Ready {
+		return nil
+	}
+	WriteObstacleScripts(r.Store.Dir, x, r.Name)
+	if r.report(Event{Kind: EventBlocked, Readiness: x}); x.Verdict == Unknown {
+		return ErrUnknown
+	}
+	return ErrNotReady
+}
+
+func (r *runner) report(e Event) {
+	e.Time, e.Wave = r.Now().UTC(), r.wave
+	r.Report(e)
+}
+
+func (r *runner) save() error {
+	r.savedAt, r.wave.SchemaVersion = r.Now(), history.WaveFormat
+	if err := r.Store.Save(r.wave); err != nil {
+		return problem.Errorf(problem.WriteRefused, "saving %s: %w; free some space, then run the same command again", r.Store.WavePath(r.Name),
+			err)
+	}
+	return nil
+}
+
+// saveEvery is how often the wave's file is saved while waiting, so that a killed process loses few of the recorded
+// times.
+const saveEvery = 5 * time.Second
+
+// pause waits until the next observation is due.
+func (r *runner) pause(ctx context.Context, d time.Duration) error {
+	if r.Now().Sub(r.savedAt) >= saveEvery {
+		if err := r.save(); err != nil {
+			return err
+		}
+	}
+	if r.Sleep(ctx, d) != nil {
+		return problem.Wrap(problem.Incomplete, context.Cause(ctx))
+	}
+	return nil
+}

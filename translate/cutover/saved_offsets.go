@@ -1,0 +1,105 @@
+package cutover
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/translate/history"
+	"github.com/mm2doctor/mm2doctor/translate/operations"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/statefile"
+)
+
+func (r *runner) saveSource(ctx context.Context, x *Readiness) error {
+	if r.isSourceLost() {
+		return r.saveFailoverRecord(ctx)
+	}
+	state := operations.StateOf(x.plan, r.Planning.Ledgers)
+	state.Flow = r.direction().String() // the plan of a failback names the opposite flow
+	state.Facts = statefile.Facts{Deployment: r.Session.Describe(r.direction()), Inventory: x.inventory}
+	return r.Store.SaveState(r.wave, state)
+}
+
+// useSavedOffsets handles a source that was lost in the middle of a cutover. Unless --state was given, it loads the
+// source offsets that the readiness check of that cutover saved.
+func (r *runner) useSavedOffsets() error {
+	if !r.isSourceLost() || r.State != nil || r.move != nil && r.move.IsWritten() {
+		return nil
+	}
+	var interrupted *history.Wave
+	for _, w := range r.history.Waves {
+		if m := w.LastMove(); m.IsPending() && !m.IsProducersOnly() && m.From.Alias == r.fromInfo.Alias && (interrupted == nil || w == r.wave) {
+			interrupted = w
+		}
+	}
+	if interrupted == nil {
+		return nil
+	}
+	path := r.Store.StatePath(interrupted)
+	state, err := r.Store.ReadState(interrupted)
+	if err != nil && !errors.Is(err, os.ErrNotExist) {
+		return problem.Usagef("%s: %v; restore the file, or pass another with --state", path, err)
+	}
+	if r.State = state; state != nil {
+		r.Planning.Ledgers.RestoreState(state)
+	}
+	return nil
+}
+
+// useSavedLedgers spares an interrupted move the reading that its readiness check has done.
+func (r *runner) useSavedLedgers() {
+	if r.isSourceLost() || r.move == nil || r.move.IsWritten() {
+		return
+	}
+	if state, err := r.Store.ReadState(r.wave); err == nil { // lostOffsets reports an error
+		r.Planning.Ledgers.RestoreState(state)
+	}
+}
+
+func (r *runner) lostOffsets(p *plan.Plan) ([]Obstacle, error) {
+	path := r.Store.StatePath(r.wave)
+	saved, err := r.Store.ReadState(r.wave)
+	if err != nil {
+		return nil, problem.Usagef("%s: %v; restore the file, or delete %s and start again", path, err, r.Store.WavePath(r.Name))
+	}
+	return lostOffsetsObstacle(saved, path, p), nil
+}
+
+// lostOffsetsObstacle names the groups that had committed offsets when the cutover was first checked, but lack some of
+// them in plan p. A broker may expire the old offsets of a group on the new consumer protocol (KIP-848) as soon as the
+// group is empty.
+func lostOffsetsObstacle(saved *statefile.State, savedPath string, p *plan.Plan) []Obstacle {
+	type key struct {
+		group, topic string
+		partition    int32
+	}
+	planned := map[key]bool{}
+	for g, r := range p.Rows() {
+		if r.SourceOrigin == plan.FromCommit {
+			planned[key{g.Group, r.Topic, r.Partition}] = true
+		}
+	}
+	var groups []string
+	for _, x := range saved.Positions {
+		if !planned[key{x.Group, x.Topic, x.Partition}] {
+			groups = append(groups, x.Group)
+		}
+	}
+	if groups = sortedSet(groups); len(groups) == 0 {
+		return nil
+	}
+	return []Obstacle{{
+		ID:           LostOffsets,
+		Title:        "Groups have lost committed offsets since the check",
+		Groups:       groups,
+		IsAcceptable: true,
+		Cause:        fmt.Sprintf("their offsets on %q have expired or were deleted", p.From.Alias),
+		Fix: textFix("The check saved the offsets. Set them with mm2doctor translate --source-lost --state %s "+
+			"--group GROUP --apply, then accept this obstacle.",
+			finding.ShellQuote(savedPath)),
+	}}
+}

@@ -1,0 +1,116 @@
+package cutover
+
+import (
+	"context"
+	"sync"
+	"time"
+
+	"github.com/mm2doctor/mm2doctor/internal/committer"
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/translate/apply"
+	"github.com/mm2doctor/mm2doctor/translate/history"
+)
+
+// sighting is what one cluster shows of some groups.
+type sighting struct {
+	groups map[string]apply.LiveGroup // nil if the cluster could not be read
+	topics []string
+	// betweenLooks has, by group, the authors of the commits that changed between two observations.
+	betweenLooks map[string][]committer.Author
+	// isSyncedTo is set if MirrorMaker 2 may commit group offsets on this cluster.
+	isSyncedTo bool
+}
+
+func (s *sighting) isRead() bool { return s.groups != nil }
+
+func (s *sighting) of(group string) residence.Sighting {
+	return residence.Sighting{IsRead: s.isRead(), HasMembers: s.groups[group].IsRunning(), BetweenLooks: s.betweenLooks[group]}
+}
+
+func (s *sighting) authorOf(g apply.LiveGroup, commit apply.LiveOffset) committer.Author {
+	return g.AuthorOf(commit.CommittedOffset, committer.GroupOffsetSync{IsOff: !s.isSyncedTo})
+}
+
+// look reads the groups. If it has read them before, it notes which have committed since.
+func (s *sighting) look(ctx context.Context, c *cluster, ids []string) error {
+	groups, err := c.groups(ctx, ids)
+	if err != nil {
+		return err
+	}
+	if s.topics == nil {
+		if s.topics, err = c.topics(ctx); err != nil {
+			return err
+		}
+	}
+	if s.betweenLooks == nil {
+		s.betweenLooks = map[string][]committer.Author{}
+	}
+	for id, before := range s.groups {
+		for tp, now := range groups[id].Offsets {
+			if now.Offset != before.Offsets[tp].Offset {
+				s.betweenLooks[id] = append(s.betweenLooks[id], s.authorOf(groups[id], now))
+			}
+		}
+	}
+	s.groups = groups
+	return nil
+}
+
+// sightings holds a sighting of each of the two clusters, by alias.
+type sightings map[string]*sighting
+
+func (s sightings) other(alias string) *sighting {
+	for name, x := range s {
+		if name != alias {
+			return x
+		}
+	}
+	return &sighting{}
+}
+
+func (r *route) newSightings(flows history.FlowsBySource) sightings {
+	from, to := r.fromInfo.Alias, r.toInfo.Alias
+	return sightings{from: {isSyncedTo: history.MaySyncOffsets(flows[to])}, to: {isSyncedTo: history.MaySyncOffsets(flows[from])}}
+}
+
+// lookAtClusters reads the groups on both clusters, and returns the errors by alias. A nil cluster is lost. If one look
+// leaves open where a consumer without members runs, it looks again after the pause.
+func (r *route) lookAtClusters(
+	ctx context.Context, clusters map[string]*cluster, seen sightings, groups []string, pause time.Duration,
+) map[string]error {
+	errs := map[string]error{}
+	var mu sync.Mutex
+	look := func() {
+		var wg sync.WaitGroup
+		for alias, c := range clusters {
+			if c == nil {
+				continue
+			}
+			wg.Go(func() {
+				if err := seen[alias].look(ctx, c, groups); err != nil {
+					mu.Lock()
+					defer mu.Unlock()
+					errs[alias], seen[alias].groups = err, nil
+				}
+			})
+		}
+		wg.Wait()
+	}
+	look()
+	if len(errs) == 0 && r.needsSecondLook(groups, seen) && r.Sleep(ctx, pause) == nil {
+		look()
+	}
+	return errs
+}
+
+func (r *route) needsSecondLook(groups []string, seen sightings) bool {
+	for _, id := range groups {
+		last, hasMoved := r.history.LastArrival(id)
+		mayHaveReconnected := hasMoved && last.IsFailover() && len(seen[last.From.Alias].groups[id].Offsets) > 0
+		wasRolledBack := r.history.WasRolledBack(id) // no departure says which offsets it should have on the target
+		if mayHaveReconnected || wasRolledBack || seen.place(r.history, id) == residence.CommittedOnBoth {
+			return true
+		}
+	}
+	return false
+}

@@ -1,0 +1,57 @@
+package cutover
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/translate/history"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
+)
+
+// Subscription lists the topics that some groups must consume on the target.
+type Subscription = history.Set
+
+// topicsToRead returns, by group, the topics that it must consume on the target.
+func topicsToRead(p *plan.Plan) map[string][]string {
+	topics := missingTopicsOf(p)
+	for g, row := range p.Rows() {
+		if list := topics[g.Group]; len(list) == 0 || list[len(list)-1] != row.TargetTopic {
+			topics[g.Group] = append(list, row.TargetTopic)
+		}
+	}
+	for id, list := range topics {
+		topics[id] = sortedSet(list)
+	}
+	return topics
+}
+
+// subscriptionsOf puts groups with the same topics together, in the order of the groups.
+func subscriptionsOf(groups []string, topicsOf func(group string) []string) (out []Subscription) {
+	index := map[string]int{}
+	for _, id := range groups {
+		// Kafka Streams names its repartition topics itself.
+		topics := slices.DeleteFunc(slices.Clone(topicsOf(id)), func(topic string) bool {
+			return kafka.HasRepartitionSuffix(topic) && strings.Contains(topic, id+"-")
+		})
+		if len(topics) == 0 {
+			continue
+		}
+		key := strings.Join(topics, " ")
+		if _, isKnown := index[key]; !isKnown {
+			index[key], out = len(out), append(out, Subscription{Topics: topics})
+		}
+		out[index[key]].Groups = append(out[index[key]].Groups, id)
+	}
+	return out
+}
+
+// Subscriptions returns what the move's groups must consume on the target, or nil if all topics keep their names.
+func Subscriptions(m *history.Move) []Subscription {
+	if !history.RenamesTopics(m.Topics) && len(m.Topics) > 0 {
+		return nil
+	}
+	return subscriptionsOf(m.GroupIDs(), func(id string) []string {
+		return m.Group(id).Topics
+	})
+}

@@ -1,0 +1,62 @@
+package cutover
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/translate/history"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
+)
+
+// unreplicatedTopicsObstacle names the topics that have no target topic, unless another obstacle already does.
+func unreplicatedTopicsObstacle(topics []string, p *plan.Plan, others []Obstacle) []Obstacle {
+	moved, _ := history.TopicNames(topicMoves(p))
+	for _, row := range p.Rows() {
+		if row.SourceCommit != nil && (history.TopicMove{Topic: row.Topic, TargetTopic: row.TargetTopic}).IsFromReplica() {
+			moved = append(moved, row.Topic) // its records came from the target
+		}
+	}
+	moved = sortedSet(append(moved, p.EmptyTopics...))
+	topics = slices.DeleteFunc(slices.Clone(topics), func(topic string) bool {
+		return sortedContains(moved, topic) || slices.ContainsFunc(others, func(o Obstacle) bool { return sortedContains(o.Topics, topic) })
+	})
+	if len(topics) == 0 {
+		return nil
+	}
+	return []Obstacle{{ID: UnreplicatedTopics, Title: "Topics in this move are not replicated",
+		Topics: topics, IsAcceptable: true,
+		Cause: fmt.Sprintf("no target topic was found on %q", p.To.Alias),
+		Fix: textFix("Add these topics to MirrorMaker 2's topic filter. mm2doctor diagnose --topic %s shows why "+
+			"that topic is not replicated.", topics[0])}}
+}
+
+// unknownEndsObstacle names the partitions with records for which the plan cannot tell whether the last ones are replicated.
+func unknownEndsObstacle(p *plan.Plan, sourceEnds map[string][]int64) []Obstacle {
+	isKnown := map[kafka.TopicPartition]bool{}
+	for _, e := range p.LogEnds {
+		isKnown[e.From] = e.IsKnown
+	}
+	var topics, partitions []string
+	for topic, ends := range sourceEnds {
+		for id, end := range ends {
+			if tp := (kafka.TopicPartition{Topic: topic, Partition: int32(id)}); end > 0 && !isKnown[tp] {
+				topics, partitions = append(topics, topic), append(partitions, tp.String())
+			}
+		}
+	}
+	if len(topics) == 0 {
+		return nil
+	}
+	topics = sortedSet(topics)
+	return []Obstacle{{
+		ID:           UnknownReplication,
+		Title:        "It is unknown whether the last records are replicated",
+		Topics:       topics,
+		IsAcceptable: true,
+		IsUnknown:    true,
+		Cause:        fmt.Sprintf("neither offset syncs nor records show where %s end on %q", flow.JoinTruncated(sortedSet(partitions), 5), p.To.Alias),
+		Fix:          textFix("mm2doctor compare --topic %s shows whether records are missing.", topics[0]),
+	}}
+}
