@@ -13,8 +13,8 @@ import (
 )
 
 // accessObstacles returns obstacles for the ACLs that mm2doctor and the applications being moved lack on the target.
-// Anything that cannot be checked is added to x.Notes.
-func (r *route) accessObstacles(ctx context.Context, x *Readiness, v *sourceView) (obstacles []Obstacle) {
+// Anything that cannot be checked is added to ready.Notes.
+func (r *route) accessObstacles(ctx context.Context, ready *Readiness, view *sourceView) (obstacles []Obstacle) {
 	aliases := []string{r.toInfo.Alias}
 	if !r.isSourceLost() {
 		aliases = append(aliases, r.fromInfo.Alias)
@@ -32,23 +32,23 @@ func (r *route) accessObstacles(ctx context.Context, x *Readiness, v *sourceView
 	}
 
 	var consumed []string
-	for _, row := range x.plan.Rows() {
+	for _, row := range ready.plan.Rows() {
 		consumed = append(consumed, row.TargetTopic)
 	}
 	consumed = slices.DeleteFunc(sortedSet(consumed), func(name string) bool { return name == "" })
-	deniedGroups, groupErr := r.to.client.GroupsWithoutRead(ctx, x.Groups)
+	deniedGroups, groupErr := r.to.client.GroupsWithoutRead(ctx, ready.Groups)
 	deniedTopics, topicErr := r.to.client.TopicsWithoutRead(ctx, consumed)
 	if err := cmp.Or(groupErr, topicErr); err != nil {
-		x.Notes = append(x.Notes, fmt.Sprintf("mm2doctor could not check whether it is allowed to commit offsets "+
+		ready.Notes = append(ready.Notes, fmt.Sprintf("mm2doctor could not check whether it is allowed to commit offsets "+
 			"on %q: %v", target.Alias, err))
 	}
 	obstacles = commitDeniedObstacle(target, deniedGroups, deniedTopics, r.Planning.Reverse)
 	source := model.Clusters[r.fromInfo.Alias]
 	if source == nil {
-		x.noteUncheckedACLs(": no state file has the ACLs of %q", r.fromInfo.Alias)
+		ready.noteUncheckedACLs(": no state file has the ACLs of %q", r.fromInfo.Alias)
 		return obstacles
 	}
-	return append(obstacles, x.compareACLs(r.applications(ctx, x, v, source), source, target)...)
+	return append(obstacles, ready.compareACLs(r.applications(ctx, ready, view, source), source, target)...)
 }
 
 // aclLookup finds the ACLs of one resource.

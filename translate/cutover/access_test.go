@@ -40,9 +40,9 @@ func withSetting(c snapshot.Cluster, e snapshot.ConfigEntry) snapshot.Cluster {
 
 func checkACLs(apps access.Applications, source, target snapshot.Cluster) *Readiness {
 	model := flow.NewModel(&snapshot.Snapshot{Clusters: []snapshot.Cluster{source, target}})
-	x := &Readiness{}
-	x.Obstacles = x.compareACLs(apps, model.Clusters["a"], model.Clusters["b"])
-	return x
+	ready := &Readiness{}
+	ready.Obstacles = ready.compareACLs(apps, model.Clusters["a"], model.Clusters["b"])
+	return ready
 }
 
 // billingWave has the group billing, which consumes the first topic.
@@ -56,15 +56,15 @@ func billingWave(topics ...history.TopicMove) access.Applications {
 }
 
 // summarizeACLs gives what is needed as principal[groups][others], after a ? if the obstacle is unknown.
-func summarizeACLs(x *Readiness) string {
+func summarizeACLs(ready *Readiness) string {
 	var parts []string
-	for _, own := range x.MissingACLs.Needed().ByPrincipal() {
+	for _, own := range ready.MissingACLs.Needed().ByPrincipal() {
 		names := map[bool][]string{}
 		for _, g := range own {
 			names[g.Resource == "GROUP"] = append(names[g.Resource == "GROUP"], g.Name)
 		}
 		text := fmt.Sprint(strings.TrimPrefix(own[0].Principal, "User:"), names[true], "", names[false])
-		if x.Obstacles[0].IsUnknown {
+		if ready.Obstacles[0].IsUnknown {
 			text = "?" + text
 		}
 		parts = append(parts, text)
@@ -125,9 +125,9 @@ func TestApplicationACLs(t *testing.T) {
 		"hidden default":                {source, withSetting(b(readsAll), hiddenDefault), "?billing[billing][]", ""},
 		"hidden default and other ACLs": {source, withSetting(b(readsAll, "mm2 READ GROUP *"), hiddenDefault), "billing[billing][]", ""},
 	} {
-		x := checkACLs(billingWave(history.TopicMove{Topic: "orders", TargetTopic: "a.orders"}), c.source, c.target)
-		got, note := summarizeACLs(x), strings.Join(x.Notes, "\n")
-		if got != c.want || len(x.Notes) != min(1, len(c.note)) || !strings.Contains(note, c.note) {
+		ready := checkACLs(billingWave(history.TopicMove{Topic: "orders", TargetTopic: "a.orders"}), c.source, c.target)
+		got, note := summarizeACLs(ready), strings.Join(ready.Notes, "\n")
+		if got != c.want || len(ready.Notes) != min(1, len(c.note)) || !strings.Contains(note, c.note) {
 			t.Errorf("%s: %q with notes %q; want %q and %q", name, got, note, c.want, c.note)
 		}
 	}
@@ -136,9 +136,9 @@ func TestApplicationACLs(t *testing.T) {
 func TestApplicationACLsAskOnlyForWhatIsUsed(t *testing.T) {
 	source := securedCluster("a", "billing READ GROUP billing", "billing READ TOPIC *", "CN=mirror WRITE TOPIC b.~", "shop WRITE TOPIC stock")
 	wave := billingWave(history.TopicMove{Topic: "b.orders", TargetTopic: "orders"}, history.TopicMove{Topic: "stock", TargetTopic: "a.stock"})
-	x := checkACLs(wave, source, securedCluster("b"))
-	if got, want := summarizeACLs(x), "billing[billing][orders] shop[][stock]"; got != want || x.Notes != nil || len(x.Obstacles) != 1 {
-		t.Errorf("%q with notes %q, want %q in one obstacle", got, x.Notes, want)
+	ready := checkACLs(wave, source, securedCluster("b"))
+	if got, want := summarizeACLs(ready), "billing[billing][orders] shop[][stock]"; got != want || ready.Notes != nil || len(ready.Obstacles) != 1 {
+		t.Errorf("%q with notes %q, want %q in one obstacle", got, ready.Notes, want)
 	}
 }
 
@@ -179,9 +179,9 @@ func TestTransactionalIDsAreCompared(t *testing.T) {
 		both := []string{"billing READ GROUP billing", "billing READ TOPIC orders"}
 		wave := billingWave(history.TopicMove{Topic: "orders", TargetTopic: "orders"})
 		wave.CommitsInTransactions = map[string]bool{"billing": !c.isPlain}
-		x := checkACLs(wave, securedCluster("a", append(c.source, both...)...), securedCluster("b", append(c.target, both...)...))
-		gaps := strings.Join(repair.PermissionTexts(x.MissingACLs), "; ")
-		if got := fmt.Sprintf("%s, %d, %d", gaps, len(x.Obstacles), len(commandsOf(x.Obstacles))); got != c.want {
+		ready := checkACLs(wave, securedCluster("a", append(c.source, both...)...), securedCluster("b", append(c.target, both...)...))
+		gaps := strings.Join(repair.PermissionTexts(ready.MissingACLs), "; ")
+		if got := fmt.Sprintf("%s, %d, %d", gaps, len(ready.Obstacles), len(commandsOf(ready.Obstacles))); got != c.want {
 			t.Errorf("%s: %q, want %q", name, got, c.want)
 		}
 	}
@@ -209,14 +209,14 @@ func TestStreamsMayOnlyReadReplicas(t *testing.T) {
 		history.TopicMove{Topic: "billing-y-changelog", TargetTopic: "a.billing-y-changelog"})
 	wave.Rename = func(name string) string { return "a." + name }
 	source := securedCluster("a", "billing READ GROUP billing", "billing ALL TOPIC billing-~", "billing READ TOPIC a~")
-	x := checkACLs(wave, source, securedCluster("b", "billing READ GROUP billing"))
+	ready := checkACLs(wave, source, securedCluster("b", "billing READ GROUP billing"))
 	want := []string{
 		"READ on topic a.billing-x-repartition", "READ/DELETE/WRITE/CREATE on topic billing-x-repartition",
 		"READ on topic a.billing-y-changelog", "READ/WRITE/CREATE on topic billing-y-changelog",
 		"READ on topic a.billing-*", "READ/WRITE/CREATE/DELETE/DESCRIBE_CONFIGS on topic billing-*",
 		"READ on topic a.a* (a wildcard)", "READ on topic a* (a wildcard)", // it would cover every replica
 	}
-	if got := repair.PermissionTexts(x.MissingACLs); !slices.Equal(got, want) || !slices.Equal(repair.PermissionTexts(x.MissingACLs.Needed()), want[:4]) {
+	if got := repair.PermissionTexts(ready.MissingACLs); !slices.Equal(got, want) || !slices.Equal(repair.PermissionTexts(ready.MissingACLs.Needed()), want[:4]) {
 		t.Errorf("%q, want %q", got, want)
 	}
 }
@@ -248,8 +248,8 @@ func BenchmarkApplicationACLs(b *testing.B) {
 	}
 	source, target := securedCluster("a", acls...), securedCluster("b", acls[1:]...)
 	for b.Loop() {
-		if x := checkACLs(apps, source, target); summarizeACLs(x) != "app-000[app-000][]" {
-			b.Fatal(summarizeACLs(x))
+		if ready := checkACLs(apps, source, target); summarizeACLs(ready) != "app-000[app-000][]" {
+			b.Fatal(summarizeACLs(ready))
 		}
 	}
 }

@@ -52,10 +52,10 @@ func (a clusterActivity) committingGroups(earlier clusterActivity) (ids []string
 	return sortedSet(ids)
 }
 
-// activityHistory records when topics and groups were last active, by comparing each observation of the clusters with
+// activityLog records when topics and groups were last active, by comparing each observation of the clusters with
 // the previous one. Log end offsets only grow, so two equal observations also show that nothing was produced between
 // them.
-type activityHistory struct {
+type activityLog struct {
 	quiet               time.Duration
 	ignoresTargetWrites bool
 	// These topics may grow, because their producers do not move.
@@ -69,20 +69,20 @@ type activityHistory struct {
 	active                      map[string]time.Time // when each group last had members or committed on the source
 }
 
-func newActivityHistory(quiet time.Duration, ignoresTargetWrites bool) *activityHistory {
+func newActivityLog(quiet time.Duration, ignoresTargetWrites bool) *activityLog {
 	empty := func() map[string]time.Time { return map[string]time.Time{} }
-	return &activityHistory{quiet: quiet, ignoresTargetWrites: ignoresTargetWrites, grew: empty(), targetGrew: empty(), committed: empty(),
+	return &activityLog{quiet: quiet, ignoresTargetWrites: ignoresTargetWrites, grew: empty(), targetGrew: empty(), committed: empty(),
 		active: empty()}
 }
 
 // add records an observation. It reports whether the applications are stopped: no group has members, no transaction is
 // open on the source, and no watched offset has changed since the previous observation.
-func (h *activityHistory) add(o *observation) (isStill bool) {
-	before := h.last
-	if h.last = o; before == nil {
+func (l *activityLog) add(o *observation) (isStill bool) {
+	before := l.last
+	if l.last = o; before == nil {
 		before = &observation{}
 	}
-	o.from.withTransaction = withoutLive(o.from.withTransaction, h.liveOnSource)
+	o.from.withTransaction = withoutLive(o.from.withTransaction, l.liveOnSource)
 	isStill = !before.time.IsZero() && len(o.from.withTransaction) == 0 && len(o.to.runningGroups()) == 0
 	mark := func(times map[string]time.Time, names []string) {
 		for _, name := range names {
@@ -90,13 +90,13 @@ func (h *activityHistory) add(o *observation) (isStill bool) {
 		}
 	}
 	committing := o.from.committingGroups(before.from)
-	mark(h.active, slices.Concat(o.from.runningGroups(), committing))
-	mark(h.committed, slices.DeleteFunc(committing, func(id string) bool {
+	mark(l.active, slices.Concat(o.from.runningGroups(), committing))
+	mark(l.committed, slices.DeleteFunc(committing, func(id string) bool {
 		return o.from.groups[id].IsRunning() || before.from.groups[id].IsRunning()
 	}))
-	mark(h.grew, withoutLive(o.from.grownTopics(before.from.ends), h.liveOnSource))
-	if !h.ignoresTargetWrites {
-		mark(h.targetGrew, withoutLive(o.to.grownTopics(before.to.ends), h.liveOnTarget))
+	mark(l.grew, withoutLive(o.from.grownTopics(before.from.ends), l.liveOnSource))
+	if !l.ignoresTargetWrites {
+		mark(l.targetGrew, withoutLive(o.to.grownTopics(before.to.ends), l.liveOnTarget))
 	}
 	return isStill
 }
@@ -106,8 +106,8 @@ func withoutLive(topics []string, isLive map[string]bool) []string {
 }
 
 // waits returns what the applications must still do, in the order in which they should do it.
-func (h *activityHistory) waits() (waits []Wait) {
-	o := h.last
+func (l *activityLog) waits() (waits []Wait) {
+	o := l.last
 	add := func(kind WaitKind, names []string, groups map[string]apply.LiveGroup) {
 		if len(names) == 0 {
 			return
@@ -118,30 +118,30 @@ func (h *activityHistory) waits() (waits []Wait) {
 		}
 		waits = append(waits, w)
 	}
-	written := h.recent(h.grew)
-	if isOwnOutput := h.groupsAreProducers && len(h.recent(h.active)) > 0; !isOwnOutput {
+	written := l.recent(l.grew)
+	if isOwnOutput := l.groupsAreProducers && len(l.recent(l.active)) > 0; !isOwnOutput {
 		add(WaitProducers, written, nil)
 		add(WaitTransactions, slices.DeleteFunc(slices.Clone(o.from.withTransaction), func(t string) bool { return sortedContains(written, t) }), nil)
 	}
 	add(WaitConsumers, o.from.runningGroups(), o.from.groups)
-	add(WaitCommits, h.recent(h.committed), nil)
+	add(WaitCommits, l.recent(l.committed), nil)
 	add(WaitTargetConsumers, o.to.runningGroups(), o.to.groups)
 	// While the source topics still grow, replication explains new records on the target.
 	if len(written) == 0 {
-		add(WaitTargetRecords, h.since(h.targetGrew, latestTime(h.grew).Add(h.quiet)), nil)
+		add(WaitTargetRecords, l.since(l.targetGrew, latestTime(l.grew).Add(l.quiet)), nil)
 	}
 	return waits
 }
 
-func (h *activityHistory) recent(times map[string]time.Time) []string {
-	return h.since(times, time.Time{})
+func (l *activityLog) recent(times map[string]time.Time) []string {
+	return l.since(times, time.Time{})
 }
 
-// since returns the topics or groups that were active after start, and less than h.quiet before the latest observation.
+// since returns the topics or groups that were active after start, and less than the quiet period before the latest observation.
 // times holds when each was last active.
-func (h *activityHistory) since(times map[string]time.Time, start time.Time) (names []string) {
+func (l *activityLog) since(times map[string]time.Time, start time.Time) (names []string) {
 	for name, at := range times {
-		if h.last.time.Sub(at) < h.quiet && at.After(start) {
+		if l.last.time.Sub(at) < l.quiet && at.After(start) {
 			names = append(names, name)
 		}
 	}

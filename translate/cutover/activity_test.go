@@ -37,27 +37,27 @@ func TestEveryKindOfActivityIsNamed(t *testing.T) {
 		"target record":   {func(o *observation) { o.to.ends["a.orders"][0]++ }, []Wait{{Kind: WaitTargetRecords, Names: []string{"a.orders"}}}},
 		"offset sync":     {func(o *observation) { o.to.groups = committed(4) }, nil},
 	} {
-		h, next := newActivityHistory(10*time.Second, false), stillObservation(1)
-		if h.add(stillObservation(0)) {
+		log, next := newActivityLog(10*time.Second, false), stillObservation(1)
+		if log.add(stillObservation(0)) {
 			t.Errorf("%s: one observation counts as still", name)
 		}
 		c.change(next)
-		if isStill := h.add(next); isStill != (c.want == nil) || !reflect.DeepEqual(h.waits(), c.want) {
-			t.Errorf("%s: still %v, waits %+v; want %+v", name, isStill, h.waits(), c.want)
+		if isStill := log.add(next); isStill != (c.want == nil) || !reflect.DeepEqual(log.waits(), c.want) {
+			t.Errorf("%s: still %v, waits %+v; want %+v", name, isStill, log.waits(), c.want)
 		}
 	}
 }
 
 func TestProducerIsNamedForOneQuietPeriod(t *testing.T) {
-	h, first := newActivityHistory(10*time.Second, false), stillObservation(0)
+	log, first := newActivityLog(10*time.Second, false), stillObservation(0)
 	first.from.ends["orders"][0]--
-	h.add(first)
+	log.add(first)
 	for second, want := range []int{1: 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 0} {
 		if second == 0 {
 			continue
 		}
-		if h.add(stillObservation(second)); len(h.waits()) != want {
-			t.Errorf("second %d: %+v", second, h.waits())
+		if log.add(stillObservation(second)); len(log.waits()) != want {
+			t.Errorf("second %d: %+v", second, log.waits())
 		}
 	}
 }

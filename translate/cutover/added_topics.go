@@ -14,16 +14,16 @@ import (
 // every later command knows where that topic is written.
 
 // addLackingTopics adds to the groups' arrival the topics that --topic names and, after a failover, what they write.
-func (r *route) addLackingTopics(ctx context.Context, x *Readiness, v *sourceView) error {
-	if r.previous == nil || r.isSourceLost() || len(x.Groups) == 0 {
+func (r *route) addLackingTopics(ctx context.Context, ready *Readiness, view *sourceView) error {
+	if r.previous == nil || r.isSourceLost() || len(ready.Groups) == 0 {
 		return nil
 	}
-	named, err := namesMatching("--topic", r.AddedTopics, v.topics, "topic on "+v.alias)
+	named, err := namesMatching("--topic", r.AddedTopics, view.topics, "topic on "+view.alias)
 	if err != nil {
 		return err
 	}
-	x.Topics, r.outputs = sortedSet(append(x.Topics, named...)), sortedSet(append(r.outputs, named...))
-	first, hasArrived := r.history.FirstArrivalOn(r.fromInfo.Alias, x.Groups)
+	ready.Topics, r.outputs = sortedSet(append(ready.Topics, named...)), sortedSet(append(r.outputs, named...))
+	first, hasArrived := r.history.FirstArrivalOn(r.fromInfo.Alias, ready.Groups)
 	if !hasArrived || history.RenamesTopics(r.previous.Topics) { // a topic with a name of its own returns as a whole
 		return nil
 	}
@@ -38,9 +38,9 @@ func (r *route) addLackingTopics(ctx context.Context, x *Readiness, v *sourceVie
 	if err != nil || len(lacking) == 0 {
 		return err
 	}
-	x.Notes = append(x.Notes, r.addTopicsTo(first, lacking))
+	ready.Notes = append(ready.Notes, r.addTopicsTo(first, lacking))
 	r.history = history.New(r.Store, r.waves, r.history.Home)
-	r.previous = r.history.ArrivalBefore(r.fromInfo.Alias, x.Set)
+	r.previous = r.history.ArrivalBefore(r.fromInfo.Alias, ready.Set)
 	return r.saveCorrected(first.Wave)
 }
 

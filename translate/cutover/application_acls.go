@@ -15,9 +15,9 @@ import (
 )
 
 // applications describes what the applications of a wave use.
-func (r *route) applications(ctx context.Context, x *Readiness, v *sourceView, source *flow.Cluster) access.Applications {
+func (r *route) applications(ctx context.Context, ready *Readiness, view *sourceView, source *flow.Cluster) access.Applications {
 	apps := access.Applications{
-		Groups:                x.Groups,
+		Groups:                ready.Groups,
 		TopicsOf:              map[string][]string{},
 		TargetNames:           map[string]string{},
 		Tools:                 []string{source.Principal},
@@ -28,21 +28,21 @@ func (r *route) applications(ctx context.Context, x *Readiness, v *sourceView, s
 	for _, f := range r.Session.AllFlows() {
 		apps.Tools = append(apps.Tools, f.Principal.Source, f.Principal.Target)
 	}
-	for _, t := range topicMoves(x.plan) {
+	for _, t := range topicMoves(ready.plan) {
 		if apps.TargetNames[t.Topic] = t.TargetTopic; r.roleOf(t.Topic) != history.ProducersMove {
 			apps.StayingTopics = append(apps.StayingTopics, t.Topic)
 		}
 	}
-	for _, id := range x.Groups {
-		apps.TopicsOf[id], apps.CommitsInTransactions[id] = v.topicsOf[id], len(v.outputs[id]) > 0
-		for _, topic := range v.usedBy(id) {
+	for _, id := range ready.Groups {
+		apps.TopicsOf[id], apps.CommitsInTransactions[id] = view.topicsOf[id], len(view.outputs[id]) > 0
+		for _, topic := range view.usedBy(id) {
 			if apps.TargetNames[topic] == "" { // it is not replicated, but the application uses it all the same
 				apps.TargetNames[topic] = r.nameOnTarget(topic)
 			}
 		}
 	}
 	if !r.isSourceLost() {
-		apps.HasNoTransactions = inventory.NewReader(r.from.client).TopicsWithoutTransactions(ctx, r.movingTopics(x.Topics))
+		apps.HasNoTransactions = inventory.NewReader(r.from.client).TopicsWithoutTransactions(ctx, r.movingTopics(ready.Topics))
 	}
 	return apps
 }
@@ -67,55 +67,55 @@ func (r *route) nameOnTarget(topic string) string {
 }
 
 // compareACLs returns the obstacle if the applications lack a permission on the target that they need. It adds the other
-// gaps to x, and notes on what could not be compared.
-func (x *Readiness) compareACLs(apps access.Applications, source, target *flow.Cluster) []Obstacle {
+// gaps to ready, and notes on what could not be compared.
+func (r *Readiness) compareACLs(apps access.Applications, source, target *flow.Cluster) []Obstacle {
 	onSource, sourceReason := source.Authorizer()
 	onTarget, targetReason := target.Authorizer()
 	switch {
 	case targetReason != nil && targetReason.Code == "none":
 		if len(source.Acls.ValueOr(nil))+len(target.Acls.ValueOr(nil)) > 0 {
-			x.noteUncheckedACLs(": its brokers do not name their authorizer")
+			r.noteUncheckedACLs(": its brokers do not name their authorizer")
 		}
 	case targetReason != nil:
-		x.noteUncheckedACLs(": %s", targetReason)
+		r.noteUncheckedACLs(": %s", targetReason)
 	case sourceReason != nil:
-		x.noteUncheckedACLs(", because %q does not show their principals: %s", source.Alias, sourceReason)
+		r.noteUncheckedACLs(", because %q does not show their principals: %s", source.Alias, sourceReason)
 	}
 	if sourceReason != nil || targetReason != nil {
 		return nil
 	}
 
 	compared := apps.Compare(onSource, onTarget)
-	x.MissingACLs = compared.Gaps
-	x.noteUncompared(compared, source.Alias)
+	r.MissingACLs = compared.Gaps
+	r.noteUncompared(compared, source.Alias)
 	if len(compared.Gaps.Needed()) > 0 {
 		return []Obstacle{applicationACLsObstacle(compared.Gaps, source, target, slices.Contains(apps.Tools, ""))}
 	}
 	if len(compared.Gaps) > 0 {
-		x.Notes = append(x.Notes, fmt.Sprintf("The applications have permissions on %q that they lack on %q. mm2doctor cannot see "+
+		r.Notes = append(r.Notes, fmt.Sprintf("The applications have permissions on %q that they lack on %q. mm2doctor cannot see "+
 			"whether they need these: %s.", source.Alias, target.Alias, repair.DescribeGaps(compared.Gaps)))
 	}
 	return nil
 }
 
-func (x *Readiness) noteUncheckedACLs(format string, args ...any) {
-	x.HasUncheckedACLs = true
-	x.Notes = append(x.Notes, fmt.Sprintf("The applications' ACLs on %q were not checked", x.To.Alias)+fmt.Sprintf(format, args...))
+func (r *Readiness) noteUncheckedACLs(format string, args ...any) {
+	r.HasUncheckedACLs = true
+	r.Notes = append(r.Notes, fmt.Sprintf("The applications' ACLs on %q were not checked", r.To.Alias)+fmt.Sprintf(format, args...))
 }
 
-func (x *Readiness) noteUncompared(c access.Comparison, source string) {
+func (r *Readiness) noteUncompared(c access.Comparison, source string) {
 	if groups := c.Unnamed.Consumers; len(groups) > 0 {
-		x.noteUncheckedACLs(" for %s: no ACL on %q names a principal for them", flow.JoinTruncated(groups, 5), source)
+		r.noteUncheckedACLs(" for %s: no ACL on %q names a principal for them", flow.JoinTruncated(groups, 5), source)
 	}
 	if topics := c.Unnamed.Producers; len(topics) > 0 {
-		x.noteUncheckedACLs(" for the producers of %s: no ACL on %q names a principal for them", flow.JoinTruncated(topics, 5), source)
+		r.noteUncheckedACLs(" for the producers of %s: no ACL on %q names a principal for them", flow.JoinTruncated(topics, 5), source)
 	}
 	if groups := c.Unnamed.TransactionalIDs; len(groups) > 0 {
-		x.noteUncheckedACLs(" for the transactions of %s: their principals have no ACL on %q that names a transactional id",
+		r.noteUncheckedACLs(" for the transactions of %s: their principals have no ACL on %q that names a transactional id",
 			flow.JoinTruncated(groups, 5), source)
 	}
 	if len(c.HostBound) > 0 {
-		x.noteUncheckedACLs(" in full. Make sure that the clients' addresses fit: %s", repair.DescribeGaps(c.HostBound))
+		r.noteUncheckedACLs(" in full. Make sure that the clients' addresses fit: %s", repair.DescribeGaps(c.HostBound))
 	}
 }
 

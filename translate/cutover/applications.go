@@ -12,21 +12,21 @@ import (
 )
 
 // checkApplications adds what the groups would lack on the target, and what other groups would lose.
-func (r *route) checkApplications(ctx context.Context, x *Readiness, v *sourceView, obstacles []Obstacle) ([]Obstacle, error) {
-	obstacles = append(obstacles, unreplicatedTopicsObstacle(r.outgoingTopics(x.Topics), x.plan, obstacles)...)
-	obstacles = append(obstacles, r.accessObstacles(ctx, x, v)...)
-	moving := history.Set{Groups: x.Groups, Topics: r.movingTopics(x.Topics)}
-	r.noteResidents(x, v)
-	x.Streams = streamsApplications(x.plan, v, r.history.CameByFailover)
-	x.Notes = slices.Concat(x.Notes, externalOffsetsNotes(x.Groups, v.inventory.Uncommitted), pipelineNotes(v.inventory, moving))
+func (r *route) checkApplications(ctx context.Context, ready *Readiness, view *sourceView, obstacles []Obstacle) ([]Obstacle, error) {
+	obstacles = append(obstacles, unreplicatedTopicsObstacle(r.outgoingTopics(ready.Topics), ready.plan, obstacles)...)
+	obstacles = append(obstacles, r.accessObstacles(ctx, ready, view)...)
+	moving := history.Set{Groups: ready.Groups, Topics: r.movingTopics(ready.Topics)}
+	r.noteResidents(ready, view)
+	ready.Streams = streamsApplications(ready.plan, view, r.history.CameByFailover)
+	ready.Notes = slices.Concat(ready.Notes, externalOffsetsNotes(ready.Groups, view.inventory.Uncommitted), pipelineNotes(view.inventory, moving))
 	if r.isSourceLost() { // no producer can stay, and no other group is worse off for this move
 		return obstacles, nil
 	}
-	if r.isActiveActive() && !x.IsConsumersOnly && len(x.Groups) > 0 {
-		x.Notes = append(x.Notes, "Records are replicated in both directions, so the producers need not move. To leave them running, add --consumers-only.")
+	if r.isActiveActive() && !ready.IsConsumersOnly && len(ready.Groups) > 0 {
+		ready.Notes = append(ready.Notes, "Records are replicated in both directions, so the producers need not move. To leave them running, add --consumers-only.")
 	}
 	unsubscribed, err := r.unsubscribedObstacle(ctx, moving.Topics)
-	return slices.Concat(obstacles, sharedTopicsObstacle(v.sharedWithOthers(moving, r.isUnaffected), x, r.wave.HasWritten()), unsubscribed), err
+	return slices.Concat(obstacles, sharedTopicsObstacle(view.sharedWithOthers(moving, r.isUnaffected), ready, r.wave.HasWritten()), unsubscribed), err
 }
 
 // isUnaffected reports whether a group outside the wave loses nothing if the producers of a topic move. One that lives on
@@ -41,15 +41,15 @@ func (r *route) isUnaffected(group, topic string) bool {
 
 // sharedTopicsObstacle returns an obstacle if groups outside the wave consume its topics. shared lists those groups and
 // topics.
-func sharedTopicsObstacle(shared history.Set, x *Readiness, hasMoved bool) []Obstacle {
+func sharedTopicsObstacle(shared history.Set, ready *Readiness, hasMoved bool) []Obstacle {
 	if len(shared.Groups) == 0 {
 		return nil
 	}
-	from, to, remedy := x.From.Alias, x.To.Alias, "Add these groups to this move with --group."
+	from, to, remedy := ready.From.Alias, ready.To.Alias, "Add these groups to this move with --group."
 	if hasMoved { // groups cannot be added to a wave that has already moved
 		remedy = "Move all groups together: run cutover with a new wave name and without --group."
 	}
-	if x.IsConsumersOnly {
+	if ready.IsConsumersOnly {
 		return []Obstacle{{
 			ID:           SharedTopics,
 			Title:        "Groups outside this move consume its output",

@@ -29,15 +29,15 @@ func (r *runner) needsCheck() bool {
 // the groups' current source offsets.
 func (r *runner) begin(ctx context.Context) error {
 	started := r.Now().UTC()
-	x, err := r.check(ctx)
+	ready, err := r.check(ctx)
 	if err != nil {
 		return err
 	}
-	if err := r.stopUnlessReady(x); err != nil {
+	if err := r.stopUnlessReady(ready); err != nil {
 		return err
 	}
 	if r.move != nil && !r.isSourceLost() && !r.move.IsFailover() { // the saved offsets are about to be replaced, and may be the only copy
-		lost, err := r.lostOffsets(x.plan)
+		lost, err := r.lostOffsets(ready.plan)
 		if err = cmp.Or(err, r.stopOnObstacles(lost, nil)); err != nil {
 			return err
 		}
@@ -46,19 +46,19 @@ func (r *runner) begin(ctx context.Context) error {
 		IsReverse:       r.Planning.Reverse,
 		From:            r.fromInfo,
 		To:              r.toInfo,
-		Topics:          r.withRoles(topicMoves(x.plan)),
+		Topics:          r.withRoles(topicMoves(ready.plan)),
 		Groups:          []history.GroupMove{},
-		IsConsumersOnly: x.IsConsumersOnly,
+		IsConsumersOnly: ready.IsConsumersOnly,
 		IsTwoWay:        r.pair.isTwoWay,
 		TakesAll:        r.takesAll,
-		Accepted:        recorded(x.Accepted),
-		Unavoidable:     recorded(x.Unavoidable),
-		Notes:           x.Notes,
-		Streams:         x.Streams,
-		UsesReturnFlow:  x.usesReturnFlow,
+		Accepted:        recorded(ready.Accepted),
+		Unavoidable:     recorded(ready.Unavoidable),
+		Notes:           ready.Notes,
+		Streams:         ready.Streams,
+		UsesReturnFlow:  ready.usesReturnFlow,
 		Times:           history.Times{Started: started, Checked: r.history.NextTime(r.Now())},
 	}
-	for _, id := range x.Groups {
+	for _, id := range ready.Groups {
 		m.Groups = append(m.Groups, history.GroupMove{ID: id, SourceTopics: r.sourceTopics[id]})
 	}
 	if m.IsFailover() && r.State != nil {
@@ -73,19 +73,19 @@ func (r *runner) begin(ctx context.Context) error {
 	}
 	r.wave.Moves = append(r.wave.Moves, m)
 	if !r.DryRun {
-		if err := r.storeNewMove(ctx, m, x); err != nil {
+		if err := r.storeNewMove(ctx, m, ready); err != nil {
 			return err
 		}
 	}
 	r.move, r.accepted = m, m.Accepted
-	r.report(Event{Kind: EventChecked, Readiness: x})
+	r.report(Event{Kind: EventChecked, Readiness: ready})
 	return nil
 }
 
 // storeNewMove saves a new move and the source offsets of its groups. Another process may have put the same groups into
 // another wave meanwhile, so it checks for that again once its own file is visible.
-func (r *runner) storeNewMove(ctx context.Context, m *history.Move, x *Readiness) error {
-	if err := r.saveSource(ctx, x); err != nil {
+func (r *runner) storeNewMove(ctx context.Context, m *history.Move, ready *Readiness) error {
+	if err := r.saveSource(ctx, ready); err != nil {
 		return problem.Errorf(problem.WriteRefused, "saving the offsets: %w; nothing was written to Kafka; free some space, or use --dir", err)
 	}
 	if err := r.save(); err != nil || r.move != nil {

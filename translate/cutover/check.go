@@ -50,49 +50,49 @@ func Check(ctx context.Context, q Request) (*Readiness, error) {
 
 func (r *route) check(ctx context.Context) (*Readiness, error) {
 	r.readPair(ctx)
-	x := r.newReadiness()
-	obstacles, err := r.findObstacles(ctx, x)
+	ready := r.newReadiness()
+	obstacles, err := r.findObstacles(ctx, ready)
 	if err != nil {
 		return nil, err
 	}
-	x.setVerdict(obstacles, r.acceptedIDs())
-	return x, nil
+	ready.setVerdict(obstacles, r.acceptedIDs())
+	return ready, nil
 }
 
-// findObstacles selects the wave, and fills in x.
-func (r *route) findObstacles(ctx context.Context, x *Readiness) (obstacles []Obstacle, _ error) {
-	v, err := r.readInventory(ctx, x)
+// findObstacles selects the wave, and fills in ready.
+func (r *route) findObstacles(ctx context.Context, ready *Readiness) (obstacles []Obstacle, _ error) {
+	view, err := r.readInventory(ctx, ready)
 	if err != nil {
 		return nil, err
 	}
-	if isNothingKnown := r.isSourceLost() && len(v.inventory.Consumed)+len(r.followingTopics()) == 0; isNothingKnown {
-		x.Notes = nil // the plan has them, and says where offsets could come from
-		return r.addPlan(ctx, x), nil
+	if isNothingKnown := r.isSourceLost() && len(view.inventory.Consumed)+len(r.followingTopics()) == 0; isNothingKnown {
+		ready.Notes = nil // the plan has them, and says where offsets could come from
+		return r.addPlan(ctx, ready), nil
 	}
-	if x.Set, err = r.selectSet(v); err == nil {
-		err = r.addLackingTopics(ctx, x, v)
+	if ready.Set, err = r.selectSet(view); err == nil {
+		err = r.addLackingTopics(ctx, ready, view)
 	}
 	if err != nil {
 		return nil, err
 	}
-	if !x.IsConsumersOnly {
-		x.LinkedSets = v.linkedSets(x.Groups)
+	if !ready.IsConsumersOnly {
+		ready.LinkedSets = view.linkedSets(ready.Groups)
 	}
 	if r.isSourceLost() {
-		obstacles, err = r.checkFailover(ctx, x, v)
+		obstacles, err = r.checkFailover(ctx, ready, view)
 	} else {
-		obstacles, err = r.checkReplication(ctx, x, v)
+		obstacles, err = r.checkReplication(ctx, ready, view)
 	}
-	if err != nil || x.plan == nil {
+	if err != nil || ready.plan == nil {
 		return obstacles, err
 	}
-	return r.checkApplications(ctx, x, v, obstacles)
+	return r.checkApplications(ctx, ready, view, obstacles)
 }
 
 // readInventory also sets r.sourceTopics.
-func (r *route) readInventory(ctx context.Context, x *Readiness) (*sourceView, error) {
+func (r *route) readInventory(ctx context.Context, ready *Readiness) (*sourceView, error) {
 	if r.isSourceLost() {
-		return r.recallInventory(ctx, x)
+		return r.recallInventory(ctx, ready)
 	}
 	started := r.Now()
 	known, err := r.from.inventory(ctx)
@@ -100,18 +100,18 @@ func (r *route) readInventory(ctx context.Context, x *Readiness) (*sourceView, e
 		return nil, err
 	}
 	inventory.NewReader(r.from.client).AddPipelines(ctx, known, nil)
-	known.ReadAt, r.sourceTopics, x.inventory = started.UnixMilli(), known.Consumed, known
+	known.ReadAt, r.sourceTopics, ready.inventory = started.UnixMilli(), known.Consumed, known
 	return newSourceView(r.from.alias, known), nil
 }
 
-// checkReplication finds what keeps the wave's records and offsets from the target. It sets x.plan, unless a flow must
+// checkReplication finds what keeps the wave's records and offsets from the target. It sets ready.plan, unless a flow must
 // be set up or repaired first.
-func (r *route) checkReplication(ctx context.Context, x *Readiness, v *sourceView) ([]Obstacle, error) {
-	returnFlow, isUsed, err := r.checkReturnFlow(ctx, x.Topics)
+func (r *route) checkReplication(ctx context.Context, ready *Readiness, view *sourceView) ([]Obstacle, error) {
+	returnFlow, isUsed, err := r.checkReturnFlow(ctx, ready.Topics)
 	if err != nil {
 		return nil, err
 	}
-	x.usesReturnFlow = isUsed
+	ready.usesReturnFlow = isUsed
 	loops, err := r.loopObstacles(ctx)
 	if err != nil {
 		return nil, err
@@ -122,11 +122,11 @@ func (r *route) checkReplication(ctx context.Context, x *Readiness, v *sourceVie
 		if len(unapplied) > 0 && !r.isAccepted(unapplied[0].ID) {
 			// The steps follow from the spec. If its exclusion is not in effect, they could start a loop.
 			returnFlow = nil
-			x.Notes = append(x.Notes, "This move also needs a return flow. Its steps are shown once the resource is applied.")
+			ready.Notes = append(ready.Notes, "This move also needs a return flow. Its steps are shown once the resource is applied.")
 		}
 		return slices.Concat(unapplied, withoutIDsOf(returnFlow, loops), returnFlow), nil
 	}
-	diagnosed, err := r.diagnose(ctx, x, v)
+	diagnosed, err := r.diagnose(ctx, ready, view)
 	if err != nil {
 		return nil, err
 	}
@@ -135,20 +135,20 @@ func (r *route) checkReplication(ctx context.Context, x *Readiness, v *sourceVie
 	if down := codes.SourceConnectorNotWorking.String(); isUsed && hasObstacle(obstacles, down) && !r.isAccepted(down) {
 		return obstacles, nil
 	}
-	if x.plan, err = r.plan(ctx, x.Set, false); err != nil {
+	if ready.plan, err = r.plan(ctx, ready.Set, false); err != nil {
 		return nil, err
 	}
-	if slices.ContainsFunc(x.plan.Groups, func(g plan.Group) bool { return g.Persistence.IsPrevented }) {
+	if slices.ContainsFunc(ready.plan.Groups, func(g plan.Group) bool { return g.Persistence.IsPrevented }) {
 		// The operator has switched off the sync for these groups, as the fix of MM2D-710 says.
 		obstacles = slices.DeleteFunc(obstacles, func(o Obstacle) bool { return o.IsFailoverOnly })
 	}
-	obstacles = append(obstacles, r.addPlan(ctx, x)...)
+	obstacles = append(obstacles, r.addPlan(ctx, ready)...)
 	if isUsed && !r.isActiveActive() {
-		if obstacles, err = r.withReturnLag(ctx, obstacles, x.plan); err != nil {
+		if obstacles, err = r.withReturnLag(ctx, obstacles, ready.plan); err != nil {
 			return nil, err
 		}
 	} else if remaining, _ := splitAccepted(obstacles, r.acceptedIDs()); len(remaining) == 0 { // otherwise not worth the wait
-		standing, err := r.arrivalObstacles(ctx, x.plan)
+		standing, err := r.arrivalObstacles(ctx, ready.plan)
 		if err != nil {
 			return nil, err
 		}

@@ -20,12 +20,12 @@ import (
 var returnFlowCodes = []finding.Code{codes.ClusterUnreachable, codes.AuthenticationFailed, codes.EvidenceDenied, codes.SourceConnectorNotWorking, codes.RecordsRejected, codes.AbortedRecordsReplicated, codes.SameCluster, codes.FailbackReinjects}
 
 // diagnose runs the checks of the diagnose command on the flow that replicates the wave's records to its target, and
-// returns the findings that are obstacles. It adds the notes and the cost of a failover to x.
-func (r *route) diagnose(ctx context.Context, x *Readiness, v *sourceView) ([]Obstacle, error) {
-	s := r.sessionFor(x.Groups)
+// returns the findings that are obstacles. It adds the notes and the cost of a failover to ready.
+func (r *route) diagnose(ctx context.Context, ready *Readiness, view *sourceView) ([]Obstacle, error) {
+	s := r.sessionFor(ready.Groups)
 	defer s.Close()
-	isFirst := r.previous == nil && len(x.Groups) > 0
-	if needsFlow := r.previous == nil || x.usesReturnFlow; !needsFlow || !r.selectOwnFlow(s) {
+	isFirst := r.previous == nil && len(ready.Groups) > 0
+	if needsFlow := r.previous == nil || ready.usesReturnFlow; !needsFlow || !r.selectOwnFlow(s) {
 		return nil, nil
 	}
 	s.Request.AllReplicatedTopics = true
@@ -48,9 +48,9 @@ func (r *route) diagnose(ctx context.Context, x *Readiness, v *sourceView) ([]Ob
 	if !isFirst { // a return flow that is starting looks like that, and the plan shows whether records are missing
 		obstacles = slices.DeleteFunc(obstacles, func(o Obstacle) bool { return o.ID == codes.NoKnownCause.String() })
 	}
-	if x.Notes = append(x.Notes, notes...); isFirst {
+	if ready.Notes = append(ready.Notes, notes...); isFirst {
 		sum := result.Report.Summary
-		x.Failover = &FailoverCost{
+		ready.Failover = &FailoverCost{
 			Text:           sum.Text,
 			ResumingGroups: sum.ResumingGroups,
 			Duplicates:     sum.Duplicates,
@@ -58,15 +58,15 @@ func (r *route) diagnose(ctx context.Context, x *Readiness, v *sourceView) ([]Ob
 		}
 		namesLoss := sum.Outcome == finding.OutcomeSkipsRecords || sum.Outcome == finding.OutcomeRecordsMissing
 		if !namesLoss && (sum.ResumingGroups == 0 || sum.ResumingGroups < sum.ExpectedGroups) {
-			x.Failover.Headline = sum.Headline
+			ready.Failover.Headline = sum.Headline
 		}
-		consumed := v.setOf(slices.Collect(maps.Keys(v.topicsOf)), x.Topics).Topics
+		consumed := view.setOf(slices.Collect(maps.Keys(view.topicsOf)), ready.Topics).Topics
 		for _, t := range result.Report.LagByTopic() {
 			if !sortedContains(consumed, t.Topic) && !r.isInOtherWave(t.Topic) {
-				x.UnconsumedTopics = append(x.UnconsumedTopics, t.Topic)
+				ready.UnconsumedTopics = append(ready.UnconsumedTopics, t.Topic)
 			}
 		}
-		slices.Sort(x.UnconsumedTopics)
+		slices.Sort(ready.UnconsumedTopics)
 	}
 	return obstacles, nil
 }

@@ -207,14 +207,16 @@ func TestLoweredOffsetIsNotAlwaysWrittenAgain(t *testing.T) {
 		"an earlier run had the consent": func(r *runner, _ *apply.PartitionVerification) { r.isWriter = false },
 		"tried before":                   func(r *runner, _ *apply.PartitionVerification) { r.rewritten = words("billing") },
 		"the group has resumed":          func(r *runner, _ *apply.PartitionVerification) { r.markResumed(&r.move.Groups[0]) },
-		"by another client":              func(_ *runner, x *apply.PartitionVerification) { x.Verdict = apply.VerdictChangedByOtherClient },
-		"raised":                         func(_ *runner, x *apply.PartitionVerification) { x.Found.Offset = 9 },
+		"by another client": func(_ *runner, partition *apply.PartitionVerification) {
+			partition.Verdict = apply.VerdictChangedByOtherClient
+		},
+		"raised": func(_ *runner, partition *apply.PartitionVerification) { partition.Found.Offset = 9 },
 	} {
 		r := runnerOf(waveOf("w", written, "billing"))
 		r.move, r.isWriter = r.wave.LastMove(), true
-		x := apply.PartitionVerification{Verdict: apply.VerdictOverwrittenByMM2, Planned: &plan.CommittedOffset{Offset: 5}, Found: &plan.CommittedOffset{}}
-		change(r, &x)
-		v := &apply.Verification{Groups: []apply.GroupVerification{{Group: "billing", Partitions: []apply.PartitionVerification{x}}}}
+		partition := apply.PartitionVerification{Verdict: apply.VerdictOverwrittenByMM2, Planned: &plan.CommittedOffset{Offset: 5}, Found: &plan.CommittedOffset{}}
+		change(r, &partition)
+		v := &apply.Verification{Groups: []apply.GroupVerification{{Group: "billing", Partitions: []apply.PartitionVerification{partition}}}}
 		if r.rewriteLowered(t.Context(), &plan.Plan{}, v, nil) {
 			t.Error(name)
 		}

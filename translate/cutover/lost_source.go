@@ -27,16 +27,16 @@ func (r *route) savedInventory() *saved.Inventory {
 }
 
 // recallInventory returns the inventory of a lost source: that of the state file, completed by the checkpoints and the
-// target's topics, which may be newer. It has only the groups whose offsets are known, and sets x.plan for all of them.
-func (r *route) recallInventory(ctx context.Context, x *Readiness) (_ *sourceView, err error) {
+// target's topics, which may be newer. It has only the groups whose offsets are known, and sets ready.plan for all of them.
+func (r *route) recallInventory(ctx context.Context, ready *Readiness) (_ *sourceView, err error) {
 	s := r.Session.Fork()
 	defer s.Close()
-	if x.plan, err = r.planWith(ctx, s, planner.Selection{Move: r.moveOf(r.history.GroupsOn(r.fromInfo.Alias))}, false); err != nil {
+	if ready.plan, err = r.planWith(ctx, s, planner.Selection{Move: r.moveOf(r.history.GroupsOn(r.fromInfo.Alias))}, false); err != nil {
 		return nil, err
 	}
 	known := *cmp.Or(r.savedInventory(), &saved.Inventory{})
 	topics, consumed := slices.Concat(known.Topics, r.replicatedTopics()), map[string][]string{}
-	for g, row := range x.plan.Rows() {
+	for g, row := range ready.plan.Rows() {
 		consumed[g.Group], topics = append(consumed[g.Group], row.Topic), append(topics, row.Topic)
 	}
 	for id := range consumed {
@@ -44,18 +44,18 @@ func (r *route) recallInventory(ctx context.Context, x *Readiness) (_ *sourceVie
 	}
 	r.sourceTopics = known.Consumed
 	known.Topics, known.Consumed = sortedSet(topics), consumed
-	v := newSourceView(r.fromInfo.Alias+" that the state file or the checkpoints record", &known)
-	r.addSurvivors(v)
+	view := newSourceView(r.fromInfo.Alias+" that the state file or the checkpoints record", &known)
+	r.addSurvivors(view)
 	// Only the plan for all groups names those that it lacks.
 	isAboutOthers := func(c plan.Caveat) bool {
 		return c.Kind == plan.CaveatUnknownGroups || c.Kind == plan.CaveatExcludedTopics
 	}
-	for _, c := range x.plan.Caveats {
+	for _, c := range ready.plan.Caveats {
 		if isAboutOthers(c) {
-			x.Notes = append(x.Notes, c.Text())
+			ready.Notes = append(ready.Notes, c.Text())
 		}
 	}
-	return v, nil
+	return view, nil
 }
 
 // replicatedTopics returns the source's topics that the flow has created on the target.
@@ -79,11 +79,11 @@ func (r *route) replicatedTopics() (topics []string) {
 
 // addUnconsumedTopics accounts for the replicated topics that no group uses. Their producers have lost their cluster too,
 // so a failover of all groups takes them along, and the way back then replicates them.
-func (r *route) addUnconsumedTopics(x *Readiness, v *sourceView) {
+func (r *route) addUnconsumedTopics(ready *Readiness, view *sourceView) {
 	if r.pair.isTwoWay { // producers may run on either cluster
 		return
 	}
-	used, known := v.setOf(slices.Collect(maps.Keys(v.topicsOf)), x.Topics).Topics, r.savedInventory()
+	used, known := view.setOf(slices.Collect(maps.Keys(view.topicsOf)), ready.Topics).Topics, r.savedInventory()
 	unused := slices.DeleteFunc(r.replicatedTopics(), func(topic string) bool {
 		mayBeOfTarget := known != nil && !sortedContains(known.Topics, topic) || r.history.ProducersOf(topic).Cluster == r.toInfo.Alias
 		return sortedContains(used, topic) || mayBeOfTarget
@@ -91,32 +91,32 @@ func (r *route) addUnconsumedTopics(x *Readiness, v *sourceView) {
 	switch sel := r.wave.Selection; {
 	case len(unused) == 0:
 	case known != nil && len(sel.Groups)+len(sel.Topics) == 0:
-		x.Topics = sortedSet(append(x.Topics, unused...))
+		ready.Topics = sortedSet(append(ready.Topics, unused...))
 	default:
-		x.Notes = append(x.Notes, fmt.Sprintf("No known group consumes %s. If producers write there on %q, add each with --topic, "+
+		ready.Notes = append(ready.Notes, fmt.Sprintf("No known group consumes %s. If producers write there on %q, add each with --topic, "+
 			"now or on the way back. Otherwise their records stay behind.", flow.JoinTruncated(sortedSet(unused), 5), r.toInfo.Alias))
 	}
 }
 
 // checkFailover takes the place of checkReplication, since nothing is replicated any more.
-func (r *route) checkFailover(ctx context.Context, x *Readiness, v *sourceView) (_ []Obstacle, err error) {
-	r.addUnconsumedTopics(x, v)
-	if x.plan, err = r.plan(ctx, x.Set, false); err != nil {
+func (r *route) checkFailover(ctx context.Context, ready *Readiness, view *sourceView) (_ []Obstacle, err error) {
+	r.addUnconsumedTopics(ready, view)
+	if ready.plan, err = r.plan(ctx, ready.Set, false); err != nil {
 		return nil, err
 	}
-	obstacles, f := r.addPlan(ctx, x), r.pair.flows[r.fromInfo.Alias]
+	obstacles, f := r.addPlan(ctx, ready), r.pair.flows[r.fromInfo.Alias]
 	if r.savedInventory() == nil {
-		x.Notes = append(x.Notes, "No state file says what the groups write, or which ACLs they need. Add each output topic with --topic.")
+		ready.Notes = append(ready.Notes, "No state file says what the groups write, or which ACLs they need. Add each output topic with --topic.")
 	}
 	if !r.IsRehearsal {
-		x.Notes = append(x.Notes, resumingFlowNotes(f)...)
+		ready.Notes = append(ready.Notes, resumingFlowNotes(f)...)
 		return obstacles, nil
 	}
 	// The source may be alive, so nobody must stop MirrorMaker 2 now.
-	obstacles = append(obstacles, r.StandIn.report(x)...)
+	obstacles = append(obstacles, r.StandIn.report(ready)...)
 	isOverwrite := func(o Obstacle) bool { return o.ID == codes.WillBeOverwritten.String() }
 	if slices.ContainsFunc(obstacles, isOverwrite) || history.MaySyncOffsets(f) {
-		x.Notes = append(x.Notes, fmt.Sprintf("In a real failover, you may have to stop the flow %s first, "+
+		ready.Notes = append(ready.Notes, fmt.Sprintf("In a real failover, you may have to stop the flow %s first, "+
 			"because MirrorMaker 2 could overwrite the planned offsets with higher checkpoints (%s). Do not "+
 			"stop the flow for this dry run.", r.direction(), codes.WillBeOverwritten))
 	}

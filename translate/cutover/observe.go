@@ -10,16 +10,16 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/history"
 )
 
-func (r *runner) newActivityHistory() *activityHistory {
-	h := newActivityHistory(r.Quiet, r.isSourceLost() || r.isAccepted(AcceptTargetWrites))
-	h.groupsAreProducers = r.move.IsConsumersOnly
-	return h
+func (r *runner) newActivityLog() *activityLog {
+	log := newActivityLog(r.Quiet, r.isSourceLost() || r.isAccepted(AcceptTargetWrites))
+	log.groupsAreProducers = r.move.IsConsumersOnly
+	return log
 }
 
 // observe adds an observation of both clusters to the history.
-func (r *runner) observe(ctx context.Context, h *activityHistory) (isStill bool, _ error) {
+func (r *runner) observe(ctx context.Context, log *activityLog) (isStill bool, _ error) {
 	o, groups := &observation{time: r.Now()}, r.move.GroupIDs()
-	previous := cmp.Or(h.last, o).time
+	previous := cmp.Or(log.last, o).time
 	_, to := history.TopicNames(r.move.Topics)
 	from, err := r.watchedTopics(ctx)
 	if err != nil {
@@ -32,20 +32,20 @@ func (r *runner) observe(ctx context.Context, h *activityHistory) (isStill bool,
 	if wg.Wait(); fromErr != nil || toErr != nil {
 		return false, cmp.Or(fromErr, toErr)
 	}
-	h.liveOnSource, h.liveOnTarget = map[string]bool{}, map[string]bool{}
+	log.liveOnSource, log.liveOnTarget = map[string]bool{}, map[string]bool{}
 	for _, topic := range from {
-		h.liveOnSource[topic] = r.roleOf(topic) != history.ProducersMove
+		log.liveOnSource[topic] = r.roleOf(topic) != history.ProducersMove
 	}
 	for _, t := range r.move.Topics {
-		h.liveOnTarget[t.TargetTopic] = h.liveOnSource[t.Topic]
+		log.liveOnTarget[t.TargetTopic] = log.liveOnSource[t.Topic]
 	}
-	isStill = h.add(o)
+	isStill = log.add(o)
 	times := &r.move.Times
-	times.LastRecord = laterTime(times.LastRecord, latestTime(h.grew)).UTC()
-	times.LastConsumer = laterTime(times.LastConsumer, latestTime(h.active)).UTC()
+	times.LastRecord = laterTime(times.LastRecord, latestTime(log.grew)).UTC()
+	times.LastConsumer = laterTime(times.LastConsumer, latestTime(log.active)).UTC()
 	for i := range r.move.Groups {
 		g := &r.move.Groups[i]
-		g.LastActive = laterTime(g.LastActive, h.active[g.ID]).UTC()
+		g.LastActive = laterTime(g.LastActive, log.active[g.ID]).UTC()
 	}
 	return isStill, nil
 }
@@ -79,13 +79,13 @@ func (r *runner) reportCurrentWaits(ctx context.Context) error {
 	if r.move.IsWritten() {
 		return nil
 	}
-	h := r.newActivityHistory()
-	_, err := r.observe(ctx, h)
+	log := r.newActivityLog()
+	_, err := r.observe(ctx, log)
 	if err = cmp.Or(err, r.Sleep(ctx, r.Poll)); err != nil {
 		return err
 	}
-	if _, err = r.observe(ctx, h); err == nil {
-		r.report(Event{Kind: EventWaiting, Waits: h.waits()})
+	if _, err = r.observe(ctx, log); err == nil {
+		r.report(Event{Kind: EventWaiting, Waits: log.waits()})
 	}
 	return err
 }

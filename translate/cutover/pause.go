@@ -16,21 +16,21 @@ import (
 // writes the offsets. Every attempt, also after the process was killed, starts with a new quiet period and a new plan.
 // That plan finds the offsets of an earlier attempt already correct.
 func (r *runner) awaitQuietAndWrite(ctx, waiting context.Context) error {
-	h := r.newActivityHistory()
+	log := r.newActivityLog()
 	for {
-		p, err := r.awaitQuiet(waiting, h)
+		p, err := r.awaitQuiet(waiting, log)
 		if err != nil {
 			return err
 		}
 		if r.addTopics(p) {
 			continue
 		}
-		if err := r.checkFinalPlan(waiting, p, h.last); err != nil {
+		if err := r.checkFinalPlan(waiting, p, log.last); err != nil {
 			return err
 		}
 		r.move.LastLag = lastKnownLag(p)
 		r.report(Event{Kind: EventQuiet, Offsets: totalOffsets(p), Streams: withFinalRisks(r.move.Streams, p)})
-		if isWritten, err := r.write(ctx, waiting, p, h); isWritten || err != nil {
+		if isWritten, err := r.write(ctx, waiting, p, log); isWritten || err != nil {
 			return err
 		}
 	}
@@ -62,24 +62,24 @@ type candidatePlan struct {
 //
 // The wait also reveals clients that commit on the target: the plan holds the offsets that the groups had there, and
 // applying it reads them again.
-func (r *runner) awaitQuiet(ctx context.Context, h *activityHistory) (*plan.Plan, error) {
-	var c *candidatePlan
+func (r *runner) awaitQuiet(ctx context.Context, log *activityLog) (*plan.Plan, error) {
+	var candidate *candidatePlan
 	for {
-		isFirst := h.last == nil
-		isStill, err := r.observe(ctx, h)
+		isFirst := log.last == nil
+		isStill, err := r.observe(ctx, log)
 		switch {
 		case !isStill:
 			// Check for the flow that replicates records back now, so that the applications are not stopped in vain.
-			if c = nil; err == nil && len(h.grew) > 0 && !r.move.UsesReturnFlow {
-				err = r.requireReturnFlow(ctx, slices.Sorted(maps.Keys(h.last.from.ends)))
+			if candidate = nil; err == nil && len(log.grew) > 0 && !r.move.UsesReturnFlow {
+				err = r.requireReturnFlow(ctx, slices.Sorted(maps.Keys(log.last.from.ends)))
 			}
-		case c == nil, c.lag.Records > 0 && h.last.time.Sub(c.started) >= r.Quiet:
-			if c, err = r.newCandidatePlan(ctx); err == nil {
-				r.setAwaitedLag(c)
+		case candidate == nil, candidate.lag.Records > 0 && log.last.time.Sub(candidate.started) >= r.Quiet:
+			if candidate, err = r.newCandidatePlan(ctx); err == nil {
+				r.setAwaitedLag(candidate)
 			}
-		case h.last.time.Sub(c.started) >= r.Quiet:
-			r.move.Times.Replicated, r.move.QuietMs = c.started.UTC(), h.last.time.Sub(c.started).Milliseconds()
-			return c.plan, nil
+		case log.last.time.Sub(candidate.started) >= r.Quiet:
+			r.move.Times.Replicated, r.move.QuietMs = candidate.started.UTC(), log.last.time.Sub(candidate.started).Milliseconds()
+			return candidate.plan, nil
 		}
 		var waits []Wait
 		pause := r.Poll
@@ -93,12 +93,12 @@ func (r *runner) awaitQuiet(ctx context.Context, h *activityHistory) (*plan.Plan
 			return nil, err
 		// Report nothing yet. Producers are to be stopped first, and it takes two observations to see them.
 		case isFirst:
-		case c == nil:
-			waits = h.waits()
-		case c.lag.Records > 0:
-			waits = append(h.waits(), c.lag)
+		case candidate == nil:
+			waits = log.waits()
+		case candidate.lag.Records > 0:
+			waits = append(log.waits(), candidate.lag)
 		default:
-			waits, pause = []Wait{{Kind: WaitQuiet}}, max(0, min(pause, c.started.Add(r.Quiet).Sub(r.Now())))
+			waits, pause = []Wait{{Kind: WaitQuiet}}, max(0, min(pause, candidate.started.Add(r.Quiet).Sub(r.Now())))
 		}
 		r.report(Event{Kind: EventWaiting, Waits: waits})
 		if err := r.pause(ctx, pause); err != nil {
@@ -108,7 +108,7 @@ func (r *runner) awaitQuiet(ctx context.Context, h *activityHistory) (*plan.Plan
 }
 
 func (r *runner) newCandidatePlan(ctx context.Context) (*candidatePlan, error) {
-	c := &candidatePlan{started: r.Now()}
+	candidate := &candidatePlan{started: r.Now()}
 	topics, err := r.watchedTopics(ctx)
 	if err != nil {
 		return nil, err
@@ -116,19 +116,19 @@ func (r *runner) newCandidatePlan(ctx context.Context) (*candidatePlan, error) {
 	if err := r.requireReturnFlow(ctx, topics); err != nil {
 		return nil, err
 	}
-	if c.plan, err = r.plan(ctx, history.Set{Groups: r.move.GroupIDs(), Topics: topics}, true); err != nil {
+	if candidate.plan, err = r.plan(ctx, history.Set{Groups: r.move.GroupIDs(), Topics: topics}, true); err != nil {
 		return nil, err
 	}
-	if c.plan.HasConnectionErrors() {
-		return nil, problem.Errorf(problem.Incomplete, "%s", c.plan.Findings[0].Cause)
+	if candidate.plan.HasConnectionErrors() {
+		return nil, problem.Errorf(problem.Incomplete, "%s", candidate.plan.Findings[0].Cause)
 	}
-	return c, nil
+	return candidate, nil
 }
 
-func (r *runner) setAwaitedLag(c *candidatePlan) {
-	r.limitLagToCommits(c.plan)
+func (r *runner) setAwaitedLag(candidate *candidatePlan) {
+	r.limitLagToCommits(candidate.plan)
 	if !r.isAccepted(AcceptLag) {
-		c.lag = replicationLagWait(c.plan)
+		candidate.lag = replicationLagWait(candidate.plan)
 	}
 }
 

@@ -59,8 +59,8 @@ func TestPlanWithAFailedReadIsNoCandidate(t *testing.T) {
 	r, err := newRunner(t.Context(), &m.Run, w, []*history.Wave{w})
 	must(t, err)
 	m.brokers["b"].Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.ListOffsets}, Err: kerr.UnknownServerError, Count: -1})
-	if c, err := r.newCandidatePlan(t.Context()); c != nil || problem.KindOf(err) != problem.Incomplete {
-		t.Errorf("got %+v and %v, want an incomplete read", c, err)
+	if candidate, err := r.newCandidatePlan(t.Context()); candidate != nil || problem.KindOf(err) != problem.Incomplete {
+		t.Errorf("got %+v and %v, want an incomplete read", candidate, err)
 	}
 }
 

@@ -100,13 +100,13 @@ func (r *route) planWith(ctx context.Context, s *session.Session, sel planner.Se
 	return p, err
 }
 
-// addPlan copies the notes, offset totals, subscriptions and last known lag of x.plan into x, and returns the plan's
+// addPlan copies the notes, offset totals, subscriptions and last known lag of ready.plan into ready, and returns the plan's
 // obstacles.
-func (r *route) addPlan(ctx context.Context, x *Readiness) []Obstacle {
-	obstacles, notes := r.obstaclesOfPlan(ctx, x.plan)
-	x.Notes, x.Offsets, x.LastLag = append(x.Notes, notes...), totalOffsets(x.plan), lastKnownLag(x.plan)
-	if topics := topicsToRead(x.plan); history.RenamesTopics(topicMoves(x.plan)) {
-		x.Subscriptions = subscriptionsOf(x.Groups, func(id string) []string { return topics[id] })
+func (r *route) addPlan(ctx context.Context, ready *Readiness) []Obstacle {
+	obstacles, notes := r.obstaclesOfPlan(ctx, ready.plan)
+	ready.Notes, ready.Offsets, ready.LastLag = append(ready.Notes, notes...), totalOffsets(ready.plan), lastKnownLag(ready.plan)
+	if topics := topicsToRead(ready.plan); history.RenamesTopics(topicMoves(ready.plan)) {
+		ready.Subscriptions = subscriptionsOf(ready.Groups, func(id string) []string { return topics[id] })
 	}
 	return obstacles
 }

@@ -69,15 +69,15 @@ func (r *route) withRoles(topics []history.TopicMove) []history.TopicMove {
 
 // outputsOf returns the topics that the groups themselves write: in their transactions, as Kafka Streams applications,
 // or by the operator's word. What has come with them goes back with them, even if they have not written it since.
-func (r *route) outputsOf(groups []string, v *sourceView) (topics []string) {
+func (r *route) outputsOf(groups []string, view *sourceView) (topics []string) {
 	if sel := r.wave.Selection; len(sel.Groups) > 0 {
-		topics, _ = namesMatching("--topic", sel.Topics, v.topics, "") // the selection reports a pattern without a match
+		topics, _ = namesMatching("--topic", sel.Topics, view.topics, "") // the selection reports a pattern without a match
 	}
 	isSeen := map[*history.Move]bool{}
 	for _, id := range groups {
-		topics = append(topics, v.outputs[id]...)
-		topics = append(topics, v.changelogsOf(id)...)
-		for _, topic := range v.topicsOf[id] {
+		topics = append(topics, view.outputs[id]...)
+		topics = append(topics, view.changelogsOf(id)...)
+		for _, topic := range view.topicsOf[id] {
 			if kafka.IsRepartitionTopic(topic, id) {
 				topics = append(topics, topic)
 			}

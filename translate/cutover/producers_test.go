@@ -35,15 +35,15 @@ func TestConsumersWaitOnlyForTheirCommits(t *testing.T) {
 }
 
 func TestOnlyOwnOutputMovesWithConsumers(t *testing.T) {
-	v := &sourceView{
+	view := &sourceView{
 		topics:   words("app-by-key-repartition app-sums-changelog guessed orders totals"),
 		topicsOf: map[string][]string{"app": words("app-by-key-repartition orders")},
 	}
-	v.addChangelogs()
-	v.addOutputs([]saved.Pipeline{{Group: "app", Outputs: words("totals"), IsCertain: true}, {Group: "app", Outputs: words("guessed")}})
+	view.addChangelogs()
+	view.addOutputs([]saved.Pipeline{{Group: "app", Outputs: words("totals"), IsCertain: true}, {Group: "app", Outputs: words("guessed")}})
 	r := &route{wave: &history.Wave{IsConsumersOnly: true}, history: history.New(history.Store{}, nil, mm2.FlowID{})}
-	r.outputs = r.outputsOf(words("app"), v)
-	if got := r.movingTopics(v.topics); !slices.Equal(got, words("app-by-key-repartition app-sums-changelog totals")) {
+	r.outputs = r.outputsOf(words("app"), view)
+	if got := r.movingTopics(view.topics); !slices.Equal(got, words("app-by-key-repartition app-sums-changelog totals")) {
 		t.Error(got)
 	}
 }

@@ -49,8 +49,8 @@ func newProgressWatch(target *cluster, p *plan.Plan) *progressWatch {
 	return &progressWatch{target: target, mayBeRaised: groupsThatSyncMayRaise(p), first: map[groupPartition]*firstRecord{}, hasLeft: map[string]bool{}}
 }
 
-func isTakenOver(x apply.PartitionVerification) bool {
-	return x.Verdict == apply.VerdictTakenOverByConsumers
+func isTakenOver(partition apply.PartitionVerification) bool {
+	return partition.Verdict == apply.VerdictTakenOverByConsumers
 }
 
 // recordProgress decides which of the groups that have been seen on the target have resumed.
@@ -60,8 +60,8 @@ func (r *runner) recordProgress(ctx context.Context, v *apply.Verification, w *p
 	for _, seen := range v.Groups {
 		if moved := r.move.Group(seen.Group); moved != nil && moved.HasRun() && r.lacksProgress(moved) {
 			joined[moved], topics = seen, append(topics, moved.MissingTopics...)
-			for _, x := range seen.Partitions {
-				topics = append(topics, x.Topic)
+			for _, partition := range seen.Partitions {
+				topics = append(topics, partition.Topic)
 			}
 		}
 	}
@@ -96,14 +96,14 @@ func (w *progressWatch) progressOf(ctx context.Context, g apply.GroupVerificatio
 			reached = recordsWait
 		}
 	}
-	for _, x := range g.Partitions {
-		if x.Planned == nil || x.Found == nil || int(x.Partition) >= len(ends[x.Topic]) {
+	for _, partition := range g.Partitions {
+		if partition.Planned == nil || partition.Found == nil || int(partition.Partition) >= len(ends[partition.Topic]) {
 			continue
 		}
-		tp := kafka.TopicPartition{Topic: x.Topic, Partition: x.Partition}
-		first := w.searchFor(g, tp, x)
-		isPassed := func() bool { return isTakenOver(x) && x.Found.Offset > first.offset }
-		if canTellMore := reached == nothingWaits || isPassed(); !canTellMore || !first.mayExist(ctx, w.target, tp, ends[x.Topic][x.Partition]) {
+		tp := kafka.TopicPartition{Topic: partition.Topic, Partition: partition.Partition}
+		first := w.searchFor(g, tp, partition)
+		isPassed := func() bool { return isTakenOver(partition) && partition.Found.Offset > first.offset }
+		if canTellMore := reached == nothingWaits || isPassed(); !canTellMore || !first.mayExist(ctx, w.target, tp, ends[partition.Topic][partition.Partition]) {
 			continue
 		}
 		if isPassed() {
@@ -116,15 +116,15 @@ func (w *progressWatch) progressOf(ctx context.Context, g apply.GroupVerificatio
 
 // searchFor begins at the planned offset, or at one to which MirrorMaker 2 may have raised that. It commits only while the
 // group has no members, and without a leader epoch.
-func (w *progressWatch) searchFor(g apply.GroupVerification, tp kafka.TopicPartition, x apply.PartitionVerification) *firstRecord {
+func (w *progressWatch) searchFor(g apply.GroupVerification, tp kafka.TopicPartition, partition apply.PartitionVerification) *firstRecord {
 	key := groupPartition{g.Group, tp}
 	if w.first[key] == nil {
-		w.first[key] = &firstRecord{offset: x.Planned.Offset}
+		w.first[key] = &firstRecord{offset: partition.Planned.Offset}
 	}
 	first, hasMembers := w.first[key], len(g.Members) > 0
-	mayBeSynced := hasMembers && !first.isSettled && w.mayBeRaised[g.Group] && x.Found.LeaderEpoch < 0
-	if mayBeSynced && x.Found.Offset > first.offset {
-		*first = firstRecord{offset: x.Found.Offset}
+	mayBeSynced := hasMembers && !first.isSettled && w.mayBeRaised[g.Group] && partition.Found.LeaderEpoch < 0
+	if mayBeSynced && partition.Found.Offset > first.offset {
+		*first = firstRecord{offset: partition.Found.Offset}
 	}
 	first.isSettled = hasMembers
 	return first

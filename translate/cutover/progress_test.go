@@ -53,9 +53,9 @@ func TestAGroupResumesByProgress(t *testing.T) {
 		watch.mayBeRaised["billing"] = true
 		for i, p := range c.polls {
 			m.now = time.Unix(int64(i+1), 0)
-			x := apply.PartitionVerification{Topic: "a.orders", Verdict: p.verdict,
+			partition := apply.PartitionVerification{Topic: "a.orders", Verdict: p.verdict,
 				Planned: &plan.CommittedOffset{Offset: c.planned}, Found: &plan.CommittedOffset{Offset: p.offset, LeaderEpoch: -1}}
-			seen := apply.GroupVerification{Group: "billing", Members: words(p.members), Partitions: []apply.PartitionVerification{x}}
+			seen := apply.GroupVerification{Group: "billing", Members: words(p.members), Partitions: []apply.PartitionVerification{partition}}
 			v := &apply.Verification{Groups: []apply.GroupVerification{seen}}
 			r.recordJoined(v)
 			must(t, r.recordProgress(t.Context(), v, watch))

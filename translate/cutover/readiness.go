@@ -64,7 +64,7 @@ type Readiness struct {
 }
 
 // IsFailover reports whether the check was made without the source.
-func (x *Readiness) IsFailover() bool { return x.From.Lost }
+func (r *Readiness) IsFailover() bool { return r.From.Lost }
 
 // FailoverCost is what losing the source right now would cost, with only the offsets that are on the target already.
 type FailoverCost struct {
@@ -94,21 +94,21 @@ func (r *route) newReadiness() *Readiness {
 	}
 }
 
-func (x *Readiness) setVerdict(obstacles []Obstacle, accept []string) {
-	x.Obstacles, x.Accepted = splitAccepted(obstacles, accept)
-	if x.IsFailover() {
-		x.Obstacles, x.Unavoidable = splitAccepted(x.Obstacles, []string{MissingRecords, UnreplicatedTopics})
+func (r *Readiness) setVerdict(obstacles []Obstacle, accept []string) {
+	r.Obstacles, r.Accepted = splitAccepted(obstacles, accept)
+	if r.IsFailover() {
+		r.Obstacles, r.Unavoidable = splitAccepted(r.Obstacles, []string{MissingRecords, UnreplicatedTopics})
 	}
-	x.Notes = append([]string{}, x.Notes...)
-	for _, o := range x.Obstacles {
-		x.FlowToCreate = cmp.Or(x.FlowToCreate, o.flowToCreate)
+	r.Notes = append([]string{}, r.Notes...)
+	for _, o := range r.Obstacles {
+		r.FlowToCreate = cmp.Or(r.FlowToCreate, o.flowToCreate)
 	}
 	switch {
-	case len(x.Obstacles) == 0:
-		x.Verdict = Ready
-	case x.Obstacles[0].IsUnknown:
-		x.Verdict = Unknown
+	case len(r.Obstacles) == 0:
+		r.Verdict = Ready
+	case r.Obstacles[0].IsUnknown:
+		r.Verdict = Unknown
 	default:
-		x.Verdict = NotReady
+		r.Verdict = NotReady
 	}
 }

@@ -117,11 +117,11 @@ func (r *runner) recheckArrivals(ctx context.Context) error {
 	if err != nil || len(clusterActivity{groups: groups}.runningGroups()) == 0 {
 		return err
 	}
-	c, err := r.newCandidatePlan(ctx)
+	candidate, err := r.newCandidatePlan(ctx)
 	if err != nil {
 		return err
 	}
-	obstacles, err := r.arrivalObstacles(ctx, c.plan)
+	obstacles, err := r.arrivalObstacles(ctx, candidate.plan)
 	if err != nil {
 		return err
 	}

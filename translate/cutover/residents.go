@@ -20,12 +20,12 @@ func (r *route) isResident(group string) bool {
 
 // leftOutResidents returns the groups that a move without --group leaves out because they live on the target, and a
 // note that names them.
-func (r *route) leftOutResidents(v *sourceView, moving []string) (ids, notes []string) {
+func (r *route) leftOutResidents(view *sourceView, moving []string) (ids, notes []string) {
 	f := r.pair.flows[r.fromInfo.Alias]
 	if f == nil || len(r.wave.Selection.Groups) > 0 {
 		return nil, nil
 	}
-	for id := range v.topicsOf {
+	for id := range view.topicsOf {
 		if r.isResident(id) && !sortedContains(moving, id) {
 			ids = append(ids, id)
 		}
@@ -36,29 +36,29 @@ func (r *route) leftOutResidents(v *sourceView, moving []string) (ids, notes []s
 	return ids, notes
 }
 
-func (r *route) noteResidents(x *Readiness, v *sourceView) {
-	ids, notes := r.leftOutResidents(v, x.Groups)
-	x.Residents, x.Notes = ids, append(x.Notes, notes...)
+func (r *route) noteResidents(ready *Readiness, view *sourceView) {
+	ids, notes := r.leftOutResidents(view, ready.Groups)
+	ready.Residents, ready.Notes = ids, append(ready.Notes, notes...)
 	if f := r.pair.flows[r.fromInfo.Alias]; f != nil {
-		if away := planner.DescribeGroupsAway(f, slices.Concat(x.Groups, ids)); away != nil {
-			x.Notes = append(x.Notes, away.Message)
+		if away := planner.DescribeGroupsAway(f, slices.Concat(ready.Groups, ids)); away != nil {
+			ready.Notes = append(ready.Notes, away.Message)
 		}
 	}
 }
 
 // withResidents names them in an error that says that no group is left.
-func (r *route) withResidents(err error, v *sourceView) error {
-	if _, notes := r.leftOutResidents(v, nil); len(notes) > 0 && errors.Is(err, errNoGroupLeft) {
+func (r *route) withResidents(err error, view *sourceView) error {
+	if _, notes := r.leftOutResidents(view, nil); len(notes) > 0 && errors.Is(err, errNoGroupLeft) {
 		return problem.Errorf(problem.WriteRefused, "%w: %s", errNoGroupLeft, notes[0])
 	}
 	return err
 }
 
 // addSurvivors adds the target's own groups to what is known of a lost source, so that --exclude-group can name them.
-func (r *route) addSurvivors(v *sourceView) {
+func (r *route) addSurvivors(view *sourceView) {
 	if f := r.pair.flows[r.fromInfo.Alias]; f != nil && len(r.wave.Selection.Groups) == 0 {
 		for _, id := range planner.Survivors(f) {
-			v.topicsOf[id] = []string{}
+			view.topicsOf[id] = []string{}
 		}
 	}
 }

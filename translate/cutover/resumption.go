@@ -62,11 +62,13 @@ func (r *runner) recordCommitting(v *apply.Verification) {
 		if moved == nil || !r.lacksProgress(moved) || len(g.Members) > 0 {
 			continue
 		}
-		hasAdvanced := func(x apply.PartitionVerification) bool {
-			return x.Verdict == apply.VerdictChangedByOtherClient && x.Found != nil && x.Planned != nil &&
-				x.Found.Offset > x.Planned.Offset && !r.wasCommittedBefore(g.Group, x)
+		hasAdvanced := func(partition apply.PartitionVerification) bool {
+			return partition.Verdict == apply.VerdictChangedByOtherClient && partition.Found != nil && partition.Planned != nil &&
+				partition.Found.Offset > partition.Planned.Offset && !r.wasCommittedBefore(g.Group, partition)
 		}
-		isAmiss := func(x apply.PartitionVerification) bool { return x.Found == nil || isBelowPlan(x) }
+		isAmiss := func(partition apply.PartitionVerification) bool {
+			return partition.Found == nil || isBelowPlan(partition)
+		}
 		if slices.ContainsFunc(g.Partitions, hasAdvanced) && !slices.ContainsFunc(g.Partitions, isAmiss) {
 			r.markResumed(moved)
 		}
@@ -74,10 +76,10 @@ func (r *runner) recordCommitting(v *apply.Verification) {
 }
 
 // wasCommittedBefore reports whether an offset is the one that the group had before the write, as after a rollback.
-func (r *runner) wasCommittedBefore(group string, x apply.PartitionVerification) bool {
+func (r *runner) wasCommittedBefore(group string, partition apply.PartitionVerification) bool {
 	return slices.ContainsFunc(r.appliedPlan().Group(group).Rows, func(row plan.Row) bool {
-		return row.TargetTopic == x.Topic && row.Partition == x.Partition && row.CurrentCommit != nil &&
-			row.CurrentCommit.Offset == x.Found.Offset
+		return row.TargetTopic == partition.Topic && row.Partition == partition.Partition && row.CurrentCommit != nil &&
+			row.CurrentCommit.Offset == partition.Found.Offset
 	})
 }
 
@@ -117,9 +119,9 @@ func (r *runner) recordJoined(v *apply.Verification) {
 			continue
 		}
 		r.markJoined(moved)
-		for _, x := range g.Partitions {
-			if isBelowPlan(x) {
-				again := &history.Offsets{Duplicates: x.Planned.Offset - x.Found.Offset, MaxDuplicates: x.Planned.Offset - x.Found.Offset}
+		for _, partition := range g.Partitions {
+			if isBelowPlan(partition) {
+				again := &history.Offsets{Duplicates: partition.Planned.Offset - partition.Found.Offset, MaxDuplicates: partition.Planned.Offset - partition.Found.Offset}
 				below, distance = append(below, g.Group), distance+again.Duplicates
 				r.move.Offsets.Add(again)
 				moved.Offsets.Add(again)

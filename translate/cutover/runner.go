@@ -126,22 +126,22 @@ func (r *runner) runSteps(ctx, waiting context.Context) error {
 }
 
 func (r *runner) stopOnObstacles(obstacles []Obstacle, notes []string) error {
-	x := r.newReadiness()
-	x.Groups, x.Notes = r.move.GroupIDs(), notes
-	x.Topics, _ = history.TopicNames(r.move.Topics)
-	x.setVerdict(obstacles, r.acceptedIDs())
-	r.move.Accept(recorded(x.Accepted)...)
-	r.move.AddUnavoidable(recorded(x.Unavoidable)...)
+	ready := r.newReadiness()
+	ready.Groups, ready.Notes = r.move.GroupIDs(), notes
+	ready.Topics, _ = history.TopicNames(r.move.Topics)
+	ready.setVerdict(obstacles, r.acceptedIDs())
+	r.move.Accept(recorded(ready.Accepted)...)
+	r.move.AddUnavoidable(recorded(ready.Unavoidable)...)
 	r.accepted = r.move.Accepted
-	return r.stopUnlessReady(x)
+	return r.stopUnlessReady(ready)
 }
 
-func (r *runner) stopUnlessReady(x *Readiness) error {
-	if x.Verdict == Ready {
+func (r *runner) stopUnlessReady(ready *Readiness) error {
+	if ready.Verdict == Ready {
 		return nil
 	}
-	WriteObstacleScripts(r.Store.Dir, x, r.Name)
-	if r.report(Event{Kind: EventBlocked, Readiness: x}); x.Verdict == Unknown {
+	WriteObstacleScripts(r.Store.Dir, ready, r.Name)
+	if r.report(Event{Kind: EventBlocked, Readiness: ready}); ready.Verdict == Unknown {
 		return ErrUnknown
 	}
 	return ErrNotReady

@@ -14,13 +14,13 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
-func (r *runner) saveSource(ctx context.Context, x *Readiness) error {
+func (r *runner) saveSource(ctx context.Context, ready *Readiness) error {
 	if r.isSourceLost() {
 		return r.saveFailoverRecord(ctx)
 	}
-	state := operations.StateOf(x.plan, r.Planning.Ledgers)
+	state := operations.StateOf(ready.plan, r.Planning.Ledgers)
 	state.Flow = r.direction().String() // the plan of a failback names the opposite flow
-	state.Facts = statefile.Facts{Deployment: r.Session.Describe(r.direction()), Inventory: x.inventory}
+	state.Facts = statefile.Facts{Deployment: r.Session.Describe(r.direction()), Inventory: ready.inventory}
 	return r.Store.SaveState(r.wave, state)
 }
 

@@ -17,14 +17,14 @@ type FixScript struct {
 
 // WriteObstacleScripts writes the scripts that the remaining obstacles need. Their names begin with that of the wave,
 // which is empty for a check, so that one wave does not replace the script of another.
-func WriteObstacleScripts(dir string, x *Readiness, wave string) {
+func WriteObstacleScripts(dir string, ready *Readiness, wave string) {
 	w := scriptWriter{dir, map[string]int{}}
-	for i := range x.Obstacles {
-		o := &x.Obstacles[i]
+	for i := range ready.Obstacles {
+		o := &ready.Obstacles[i]
 		// Even plain steps of a return flow start a loop if they are taken in the wrong order.
 		if o.Fix.NeedsScript() || (o.needsReturnFlow || o.ID == ApplicationACLs) && len(o.Fix.Steps) > 0 {
-			purpose := fmt.Sprintf("Removes an obstacle to moving from %q to %q: %s (%s)", x.From.Alias, x.To.Alias, o.Title, o.ID)
-			o.FixScript = w.write(scriptName(wave, o.remedyName(), x.From.Alias, "to", x.To.Alias), purpose, &o.Fix)
+			purpose := fmt.Sprintf("Removes an obstacle to moving from %q to %q: %s (%s)", ready.From.Alias, ready.To.Alias, o.Title, o.ID)
+			o.FixScript = w.write(scriptName(wave, o.remedyName(), ready.From.Alias, "to", ready.To.Alias), purpose, &o.Fix)
 		}
 	}
 }

@@ -12,12 +12,12 @@ import (
 func TestScriptsOfObstacles(t *testing.T) {
 	plain := finding.Fix{Steps: []finding.FixStep{{Text: "restart MirrorMaker 2"}}}
 	returnFlow := Obstacle{Fix: plain, needsReturnFlow: true}
-	x := &Readiness{From: plan.Cluster{Alias: "../b"}, To: plan.Cluster{Alias: "a.1"}, Obstacles: []Obstacle{returnFlow, returnFlow, {Fix: plain}}}
+	ready := &Readiness{From: plan.Cluster{Alias: "../b"}, To: plan.Cluster{Alias: "a.1"}, Obstacles: []Obstacle{returnFlow, returnFlow, {Fix: plain}}}
 	store := history.Store{Dir: t.TempDir()}
-	WriteObstacleScripts(store.Dir, x, "web")
+	WriteObstacleScripts(store.Dir, ready, "web")
 	base := filepath.Join(store.Dir, "web-return-flow-b-to-a-1")
 	for i, want := range []string{base + ".sh", base + "-part2.sh", ""} {
-		if got := x.Obstacles[i].FixScript; got != (FixScript{ScriptPath: want}) {
+		if got := ready.Obstacles[i].FixScript; got != (FixScript{ScriptPath: want}) {
 			t.Errorf("obstacle %d: %+v, want %q", i, got, want)
 		}
 	}

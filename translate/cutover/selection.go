@@ -16,17 +16,17 @@ import (
 var errNoGroupLeft = errors.New("no group is left to move")
 
 // selectSet returns the groups of the next move, with their topics. It also sets r.previous and r.outputs.
-func (r *route) selectSet(v *sourceView) (history.Set, error) {
+func (r *route) selectSet(view *sourceView) (history.Set, error) {
 	groups, topics := r.ownGroups, []string(nil)
 	// A failover takes all that its selection matches today, since its name may have been used for an earlier one.
 	if !r.wave.HasWritten() || r.isSourceLost() && !r.movesAgain {
 		following := r.followingTopics()
 		if r.isSourceLost() {
-			v.topics = sortedSet(append(v.topics, following...))
+			view.topics = sortedSet(append(view.topics, following...))
 		}
-		selected, err := r.selectByFlags(v)
+		selected, err := r.selectByFlags(view)
 		if err != nil && (len(groups)+len(following) == 0 || !errors.Is(err, errNoGroupLeft)) {
-			return history.Set{}, r.withResidents(err, v)
+			return history.Set{}, r.withResidents(err, view)
 		}
 		groups, topics = sortedSet(slices.Concat(groups, selected.Groups)), slices.Concat(selected.Topics, following)
 	}
@@ -37,23 +37,23 @@ func (r *route) selectSet(v *sourceView) (history.Set, error) {
 		from, to := history.TopicNames(r.previous.Topics)
 		topics = slices.Concat(topics, from, to)
 	}
-	r.outputs = r.outputsOf(groups, v)
-	return v.setOf(append([]string{}, groups...), topics), nil
+	r.outputs = r.outputsOf(groups, view)
+	return view.setOf(append([]string{}, groups...), topics), nil
 }
 
 // selectByFlags returns the groups on the source that --group, --exclude-group and --topic select.
-func (r *route) selectByFlags(v *sourceView) (history.Set, error) {
+func (r *route) selectByFlags(view *sourceView) (history.Set, error) {
 	h, from, sel := r.history, r.fromInfo.Alias, r.wave.Selection
 	if r.isSourceLost() && len(sel.Groups) > 0 && r.savedInventory() == nil { // not all topics of the source are known
 		sel.Topics = slices.DeleteFunc(slices.Clone(sel.Topics), func(pattern string) bool {
-			_, err := namesMatching("--topic", []string{pattern}, v.topics, "")
+			_, err := namesMatching("--topic", []string{pattern}, view.topics, "")
 			return err != nil
 		})
 	}
 	arrived := h.GroupsOn(from)
 	for _, id := range arrived { // its offsets there may have expired
-		if v.topicsOf[id] == nil {
-			v.topicsOf[id] = []string{}
+		if view.topicsOf[id] == nil {
+			view.topicsOf[id] = []string{}
 		}
 	}
 	// MirrorMaker 2 gives a group offsets on a cluster where it has never run. So a move against the first direction takes
@@ -68,9 +68,9 @@ func (r *route) selectByFlags(v *sourceView) (history.Set, error) {
 		isGuest := h.HasMoved(id) && h.Origin(id) != from
 		return isHere(id) && !r.isResident(id) && !r.isPendingElsewhere(id) && (isGuest || !takesOnlyGuests)
 	}
-	set, err := v.selectSet(sel, isFree)
+	set, err := view.selectSet(sel, isFree)
 	r.takesAll = r.isSourceLost()
-	for id := range v.topicsOf {
+	for id := range view.topicsOf {
 		r.takesAll = r.takesAll && (!isFree(id) || sortedContains(set.Groups, id))
 	}
 	if err != nil {
@@ -82,9 +82,9 @@ func (r *route) selectByFlags(v *sourceView) (history.Set, error) {
 		return set, nil
 	case r.wave.HasWritten() || r.isSourceLost() && len(elsewhere) < len(set.Groups):
 		if set.Groups = slices.DeleteFunc(set.Groups, func(id string) bool { return !isHere(id) }); len(set.Groups) == 0 {
-			return set, v.noGroupLeft()
+			return set, view.noGroupLeft()
 		}
-		return v.setOf(set.Groups, nil), nil
+		return view.setOf(set.Groups, nil), nil
 	}
 	why := fmt.Sprintf("no wave has moved %s to %q", elsewhere[0], from)
 	if last, hasMoved := h.LastArrival(elsewhere[0]); hasMoved {

@@ -21,10 +21,10 @@ type sourceView struct {
 }
 
 func newSourceView(alias string, known *saved.Inventory) *sourceView {
-	v := &sourceView{inventory: known, alias: alias, topics: slices.Clone(known.Topics), topicsOf: maps.Clone(known.Consumed)}
-	v.addChangelogs()
-	v.addOutputs(known.Pipelines)
-	return v
+	view := &sourceView{inventory: known, alias: alias, topics: slices.Clone(known.Topics), topicsOf: maps.Clone(known.Consumed)}
+	view.addChangelogs()
+	view.addOutputs(known.Pipelines)
+	return view
 }
 
 // addChangelogs adds each Kafka Streams changelog topic to the topics of its application's group. It would otherwise

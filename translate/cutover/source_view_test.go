@@ -9,10 +9,10 @@ import (
 )
 
 func testInventory() *sourceView {
-	v := &sourceView{alias: "a", topics: []string{"app-store-changelog", "audit", "clicks", "orders", "payments"},
+	view := &sourceView{alias: "a", topics: []string{"app-store-changelog", "audit", "clicks", "orders", "payments"},
 		topicsOf: map[string][]string{"app": {"orders"}, "billing": {"orders", "payments"}, "ledger": {"payments"}, "web": {"clicks"}}}
-	v.addChangelogs()
-	return v
+	view.addChangelogs()
+	return view
 }
 
 func words(text string) []string { return strings.Fields(text) }
@@ -39,12 +39,12 @@ func TestSelection(t *testing.T) {
 }
 
 func TestGroupsAreLinkedThroughOthers(t *testing.T) {
-	v := testInventory()
+	view := testInventory()
 	want := []history.Set{{Groups: words("app billing ledger"), Topics: words("app-store-changelog orders payments")}, {Groups: words("web"), Topics: words("clicks")}}
-	if got := v.linkedSets(words("app billing ledger web")); !reflect.DeepEqual(got, want) {
+	if got := view.linkedSets(words("app billing ledger web")); !reflect.DeepEqual(got, want) {
 		t.Errorf("linked: %v", got)
 	}
-	shared := v.sharedWithOthers(v.setOf(words("billing"), nil), func(id, _ string) bool { return id == "app" })
+	shared := view.sharedWithOthers(view.setOf(words("billing"), nil), func(id, _ string) bool { return id == "app" })
 	if !reflect.DeepEqual(shared, history.Set{Groups: words("ledger"), Topics: words("payments")}) {
 		t.Errorf("shared: %v", shared)
 	}

@@ -17,30 +17,30 @@ type StandInTrial struct {
 	Err                   error
 }
 
-// report returns an obstacle, or adds a note to x. t may be nil.
-func (t *StandInTrial) report(x *Readiness) []Obstacle {
+// report returns an obstacle, or adds a note to ready. t may be nil.
+func (t *StandInTrial) report(ready *Readiness) []Obstacle {
 	const remoteRisk = "This command needs the Connect worker or the Kubernetes API, which a disaster may take away."
 	const localRisk = "Keep the configuration, and the secrets that it names, on a host that survives the source."
 	switch {
 	case t == nil:
 	case t.HasPassed:
-		x.Notes = append(x.Notes, fmt.Sprintf("%q was also reached with the state file in place of the configuration, so a "+
-			"failover needs no Connect worker and no Kubernetes API.", x.To.Alias))
+		ready.Notes = append(ready.Notes, fmt.Sprintf("%q was also reached with the state file in place of the configuration, so a "+
+			"failover needs no Connect worker and no Kubernetes API.", ready.To.Alias))
 	case t.Err != nil && t.IsConfigurationRemote:
 		return []Obstacle{{
 			ID:           NeedsConfiguration,
 			Title:        "The state file cannot stand in for the configuration",
 			Cause:        t.Err.Error(),
 			Impact:       remoteRisk,
-			Fix:          textFix("Rehearse with what reaches %q from this host: --target-config, and --target for another address.", x.To.Alias),
+			Fix:          textFix("Rehearse with what reaches %q from this host: --target-config, and --target for another address.", ready.To.Alias),
 			IsAcceptable: true,
 		}}
 	case t.Err != nil:
-		x.Notes = append(x.Notes, fmt.Sprintf("%s The state file cannot stand in for it: %v.", localRisk, t.Err))
+		ready.Notes = append(ready.Notes, fmt.Sprintf("%s The state file cannot stand in for it: %v.", localRisk, t.Err))
 	case t.IsConfigurationRemote:
-		x.Notes = append(x.Notes, remoteRisk+" A state file of this release can stand in for them.")
+		ready.Notes = append(ready.Notes, remoteRisk+" A state file of this release can stand in for them.")
 	default:
-		x.Notes = append(x.Notes, localRisk)
+		ready.Notes = append(ready.Notes, localRisk)
 	}
 	return nil
 }

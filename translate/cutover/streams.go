@@ -9,13 +9,13 @@ import (
 )
 
 // streamsApplications returns those among the groups of a plan.
-func streamsApplications(p *plan.Plan, v *sourceView, cameByFailover func(group string) bool) (found []history.StreamsApplication) {
+func streamsApplications(p *plan.Plan, view *sourceView, cameByFailover func(group string) bool) (found []history.StreamsApplication) {
 	arrives := map[string]bool{}
 	for _, t := range topicMoves(p) {
 		arrives[t.Topic] = t.Topic == t.TargetTopic
 	}
 	for _, g := range p.Groups {
-		changelogs := v.changelogsOf(g.Group)
+		changelogs := view.changelogsOf(g.Group)
 		if len(changelogs) == 0 && !commitsAsStreams(p, g.Group) {
 			continue
 		}

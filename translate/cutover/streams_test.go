@@ -11,7 +11,7 @@ import (
 
 func TestRiskToStreamsState(t *testing.T) {
 	const changelog = "totals-counts-changelog"
-	v := newSourceView("a", &saved.Inventory{
+	view := newSourceView("a", &saved.Inventory{
 		Topics:   []string{"orders", changelog},
 		Consumed: map[string][]string{"totals": {"orders"}, "reader": {changelog}},
 	})
@@ -32,7 +32,7 @@ func TestRiskToStreamsState(t *testing.T) {
 		p := &plan.Plan{Groups: []plan.Group{{Group: "totals", Rows: rows}, {Group: "reader"}}, LogEnds: make([]plan.LogEnd, 1)}
 		p.LogEnds[0].From.Topic, p.LogEnds[0].To.Topic = changelog, changelog
 		c.change(p)
-		got := withFinalRisks(streamsApplications(p, v, func(string) bool { return c.cameByFailover }), p)
+		got := withFinalRisks(streamsApplications(p, view, func(string) bool { return c.cameByFailover }), p)
 		if want := []history.StreamsApplication{{"totals", c.want}}; !slices.Equal(got, want) {
 			t.Errorf("%s: got %v, want %v", name, got, want)
 		}

@@ -18,7 +18,7 @@ import (
 var errActiveAgain = errors.New("the wave is no longer quiet")
 
 // write applies the plan. It returns false, without an error, if something changed just before and the move must wait again.
-func (r *runner) write(ctx, waiting context.Context, p *plan.Plan, h *activityHistory) (isWritten bool, _ error) {
+func (r *runner) write(ctx, waiting context.Context, p *plan.Plan, log *activityLog) (isWritten bool, _ error) {
 	p.SetDigest()
 	// Applying a plan without commits reads nothing from the target. Verify it here, to notice a commit during the
 	// quiet period.
@@ -37,17 +37,17 @@ func (r *runner) write(ctx, waiting context.Context, p *plan.Plan, h *activityHi
 	}
 	r.move.Times.Confirmed = r.Now().UTC()
 	if r.move.IsProducersOnly() {
-		r.recordWrite(p, h.last)
+		r.recordWrite(p, log.last)
 		return true, r.save()
 	}
-	result, err := r.apply(ctx, p, func(question string, to plan.Cluster) error { return r.confirm(waiting, question, to, h) })
+	result, err := r.apply(ctx, p, func(question string, to plan.Cluster) error { return r.confirm(waiting, question, to, log) })
 	switch {
 	case errors.Is(err, errActiveAgain):
 		return false, nil
 	case result == nil || result.Outcome == nil:
 		return false, problem.Wrap(cmp.Or(problem.KindOf(err), problem.Incomplete), err)
 	case result.Outcome.Result == apply.ResultDone && err == nil:
-		r.recordWrite(p, h.last)
+		r.recordWrite(p, log.last)
 		discountUnwritten(r.move, p, result.Outcome)
 		return true, r.save()
 	}
@@ -85,7 +85,7 @@ func (r *runner) apply(ctx context.Context, p *plan.Plan, confirm func(question 
 
 // confirm asks the operator to confirm the write. The answer may take minutes, so confirm then checks again that no
 // producer or consumer has become active.
-func (r *runner) confirm(ctx context.Context, question string, to plan.Cluster, h *activityHistory) error {
+func (r *runner) confirm(ctx context.Context, question string, to plan.Cluster, log *activityLog) error {
 	if r.Confirm == nil {
 		return nil
 	}
@@ -93,7 +93,7 @@ func (r *runner) confirm(ctx context.Context, question string, to plan.Cluster, 
 		return err
 	}
 	r.move.Times.Confirmed = r.Now().UTC()
-	if isStill, _ := r.observe(ctx, h); !isStill { // the next observation reports a failed read
+	if isStill, _ := r.observe(ctx, log); !isStill { // the next observation reports a failed read
 		return errActiveAgain
 	}
 	return nil

@@ -30,9 +30,9 @@ func (r *runner) verify(ctx context.Context, p *plan.Plan, known []string) (*app
 		return nil, r.to.wrapReadError(errors.New(v.Refusal.Reason))
 	}
 	for _, g := range v.Groups {
-		for _, x := range g.Partitions {
-			if x.Verdict == apply.VerdictUnreadable {
-				return nil, r.to.wrapReadError(fmt.Errorf("group %s: %s", g.Group, x.Reason))
+		for _, partition := range g.Partitions {
+			if partition.Verdict == apply.VerdictUnreadable {
+				return nil, r.to.wrapReadError(fmt.Errorf("group %s: %s", g.Group, partition.Reason))
 			}
 		}
 	}
@@ -60,8 +60,8 @@ func (r *runner) changedSinceWrite(ctx context.Context) (groups []string, reason
 	return sortedSet(groups), reason, nil
 }
 
-func isBelowPlan(x apply.PartitionVerification) bool {
-	return x.Found != nil && x.Planned != nil && x.Found.Offset < x.Planned.Offset
+func isBelowPlan(partition apply.PartitionVerification) bool {
+	return partition.Found != nil && partition.Planned != nil && partition.Found.Offset < partition.Planned.Offset
 }
 
 // rewriteLowered applies the plan again to the groups whose offsets a group offset sync has lowered (see maySyncUndoWrite), and reports
@@ -71,8 +71,8 @@ func (r *runner) rewriteLowered(ctx context.Context, p *plan.Plan, v *apply.Veri
 	changed, _ := r.changedOffsets(p, v, known)
 	var lowered []string
 	for _, g := range v.Groups {
-		wasLowered := slices.ContainsFunc(g.Partitions, func(x apply.PartitionVerification) bool {
-			return x.Verdict == apply.VerdictOverwrittenByMM2 && isBelowPlan(x)
+		wasLowered := slices.ContainsFunc(g.Partitions, func(partition apply.PartitionVerification) bool {
+			return partition.Verdict == apply.VerdictOverwrittenByMM2 && isBelowPlan(partition)
 		})
 		if wasLowered && sortedContains(changed, g.Group) && !sortedContains(r.rewritten, g.Group) {
 			lowered = append(lowered, g.Group)
@@ -113,12 +113,12 @@ func (r *runner) changedOffsets(p *plan.Plan, v *apply.Verification, known []str
 		if moved == nil || !r.awaits(moved) || sortedContains(known, g.Group) {
 			continue
 		}
-		for _, x := range g.Partitions {
-			switch x.Verdict {
+		for _, partition := range g.Partitions {
+			switch partition.Verdict {
 			case apply.VerdictAsPlanned, apply.VerdictTakenOverByConsumers, apply.VerdictUnreadable:
 			default:
-				if isRaised := x.Verdict == apply.VerdictOverwrittenByMM2 && x.Found.Offset > x.Planned.Offset; !isRaised || !mayBeRaised[g.Group] {
-					groups, reason = append(groups, g.Group), cmp.Or(reason, x.Reason)
+				if isRaised := partition.Verdict == apply.VerdictOverwrittenByMM2 && partition.Found.Offset > partition.Planned.Offset; !isRaised || !mayBeRaised[g.Group] {
+					groups, reason = append(groups, g.Group), cmp.Or(reason, partition.Reason)
 				}
 			}
 		}

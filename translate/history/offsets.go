@@ -35,25 +35,25 @@ type Offsets struct {
 	Unreplicated *int64 `json:"unreplicated,omitempty"`
 }
 
-func (x *Offsets) Add(other *Offsets) {
-	x.Partitions += other.Partitions
-	x.Written += other.Written
-	x.Unchanged += other.Unchanged
-	x.Duplicates += other.Duplicates
-	x.MaxDuplicates += other.MaxDuplicates
-	x.Skipped += other.Skipped
-	x.MaxSkipped += other.MaxSkipped
-	x.IsSkippedUnknown = x.IsSkippedUnknown || other.IsSkippedUnknown
-	x.Missing = x.Missing.Plus(other.Missing)
-	x.Evidence.AddAll(other.Evidence)
+func (o *Offsets) Add(other *Offsets) {
+	o.Partitions += other.Partitions
+	o.Written += other.Written
+	o.Unchanged += other.Unchanged
+	o.Duplicates += other.Duplicates
+	o.MaxDuplicates += other.MaxDuplicates
+	o.Skipped += other.Skipped
+	o.MaxSkipped += other.MaxSkipped
+	o.IsSkippedUnknown = o.IsSkippedUnknown || other.IsSkippedUnknown
+	o.Missing = o.Missing.Plus(other.Missing)
+	o.Evidence.AddAll(other.Evidence)
 	switch {
 	case !other.IsFromLostSource:
-	case !x.IsFromLostSource:
-		x.IsFromLostSource, x.MaxUnrecordedDuplicates = true, other.MaxUnrecordedDuplicates
-	case x.MaxUnrecordedDuplicates != nil && other.MaxUnrecordedDuplicates != nil:
-		x.MaxUnrecordedDuplicates = new(*x.MaxUnrecordedDuplicates + *other.MaxUnrecordedDuplicates)
+	case !o.IsFromLostSource:
+		o.IsFromLostSource, o.MaxUnrecordedDuplicates = true, other.MaxUnrecordedDuplicates
+	case o.MaxUnrecordedDuplicates != nil && other.MaxUnrecordedDuplicates != nil:
+		o.MaxUnrecordedDuplicates = new(*o.MaxUnrecordedDuplicates + *other.MaxUnrecordedDuplicates)
 	default:
-		x.MaxUnrecordedDuplicates = nil // one failover without a limit leaves the total without one
+		o.MaxUnrecordedDuplicates = nil // one failover without a limit leaves the total without one
 	}
 }
 

@@ -195,9 +195,9 @@ func (c *Checklist) printCheck(w stepWriter, e cutover.Event, m *history.Move) {
 		w.line("LOSS", term.StyleWarning, stepCheck, "%s", describeUnavoidable(lost))
 	}
 	if e.Readiness != nil && c.IsDryRun && !m.IsProducersOnly() {
-		x := e.Readiness.Offsets
+		sum := e.Readiness.Offsets
 		w.line("plan", term.StylePlain, stepOffsets, "right now: %d to set, %d already correct; %s",
-			x.Written, x.Partitions-x.Written, describeCounts(x))
+			sum.Written, sum.Partitions-sum.Written, describeCounts(sum))
 	}
 	if e.Readiness != nil {
 		for _, note := range e.Readiness.Notes {

@@ -39,8 +39,8 @@ func TestDryRunGivesNoOrders(t *testing.T) {
 }
 
 func TestDryRunLeavesFixesToTheRealRun(t *testing.T) {
-	x := &cutover.Readiness{Verdict: cutover.NotReady, Obstacles: []cutover.Obstacle{{}}}
-	got := printDryRun(cutover.Event{Kind: cutover.EventBlocked, Readiness: x}, history.Move{})
+	ready := &cutover.Readiness{Verdict: cutover.NotReady, Obstacles: []cutover.Obstacle{{}}}
+	got := printDryRun(cutover.Event{Kind: cutover.EventBlocked, Readiness: ready}, history.Move{})
 	if want := "The real run would ask for the fixes below. Obstacle 1"; !strings.Contains(got, want) {
 		t.Errorf("got  %s\nwant %s", got, want)
 	}

@@ -145,8 +145,8 @@ func groupTable(title string, m *history.Move) layout.Section {
 		if d, isKnown := g.Downtime(); isKnown {
 			row[2] = formatDuration(d)
 		}
-		if x := g.Offsets; x != nil {
-			copy(row[3:], []string{strconv.Itoa(x.Partitions), duplicatesCell(x), skippedCell(x) + missingSuffix(x), describeEvidence(x)})
+		if sum := g.Offsets; sum != nil {
+			copy(row[3:], []string{strconv.Itoa(sum.Partitions), duplicatesCell(sum), skippedCell(sum) + missingSuffix(sum), describeEvidence(sum)})
 		}
 		s.Rows = append(s.Rows, row)
 	}

@@ -9,25 +9,25 @@ import (
 	planrender "github.com/mm2doctor/mm2doctor/translate/render"
 )
 
-func describeTranslatable(x *history.Offsets) string {
-	text := fmt.Sprintf("%d can be translated", x.Partitions-x.Initial)
-	if x.Initial > 0 {
-		text += fmt.Sprintf(", and %d set in partitions that are new to the groups", x.Initial)
+func describeTranslatable(sum *history.Offsets) string {
+	text := fmt.Sprintf("%d can be translated", sum.Partitions-sum.Initial)
+	if sum.Initial > 0 {
+		text += fmt.Sprintf(", and %d set in partitions that are new to the groups", sum.Initial)
 	}
 	return text
 }
 
 // describeEvidence says how sure it is that offsets skip nothing. Proved and bounded offsets are counted together: both
 // are safe, and the duplicates that a bounded offset may cause are already in the range of duplicates.
-func describeEvidence(x *history.Offsets) string {
+func describeEvidence(sum *history.Offsets) string {
 	var parts []string
 	for _, level := range []struct {
 		n    int
 		name string
 	}{
-		{x.Evidence.Proved + x.Evidence.Bounded, "verified"},
-		{x.Evidence.Assumed, "assumed safe"},
-		{x.Evidence.Unverified, "not verified"},
+		{sum.Evidence.Proved + sum.Evidence.Bounded, "verified"},
+		{sum.Evidence.Assumed, "assumed safe"},
+		{sum.Evidence.Unverified, "not verified"},
 	} {
 		switch {
 		case level.n == 0:
@@ -42,55 +42,55 @@ func describeEvidence(x *history.Offsets) string {
 
 // skippedCell formats the number of skipped records. It returns "not verified" if any offset is unverified or was not
 // translated.
-func skippedCell(x *history.Offsets) string {
-	if x.Evidence.Unverified+x.Unchanged > 0 {
+func skippedCell(sum *history.Offsets) string {
+	if sum.Evidence.Unverified+sum.Unchanged > 0 {
 		return "not verified"
 	}
-	if x.IsSkippedUnknown {
+	if sum.IsSkippedUnknown {
 		return "unknown"
 	}
-	return planrender.FormatRange(x.Skipped, x.MaxSkipped)
+	return planrender.FormatRange(sum.Skipped, sum.MaxSkipped)
 }
 
-func describeSkipped(x *history.Offsets) string {
-	text := skippedCell(x)
-	if x.Unchanged > 0 {
-		text += ", " + count(x.Unchanged, "partition") + " not translated"
+func describeSkipped(sum *history.Offsets) string {
+	text := skippedCell(sum)
+	if sum.Unchanged > 0 {
+		text += ", " + count(sum.Unchanged, "partition") + " not translated"
 	}
-	text += " (" + describeEvidence(x) + ")" + missingSuffix(x)
-	if x.Assumptions != "" {
-		text += ". This assumes that " + x.Assumptions
+	text += " (" + describeEvidence(sum) + ")" + missingSuffix(sum)
+	if sum.Assumptions != "" {
+		text += ". This assumes that " + sum.Assumptions
 	}
 	return text
 }
 
 // missingSuffix follows the number of skipped records, so that a 0 is not read as "nothing is lost".
-func missingSuffix(x *history.Offsets) string {
-	if x.Missing.Max == 0 {
+func missingSuffix(sum *history.Offsets) string {
+	if sum.Missing.Max == 0 {
 		return ""
 	}
-	return "; missing on the target: " + finding.CountOf(x.Missing).String()
+	return "; missing on the target: " + finding.CountOf(sum.Missing).String()
 }
 
-func duplicatesCell(x *history.Offsets) string {
+func duplicatesCell(sum *history.Offsets) string {
 	switch {
-	case x.MaxUnrecordedDuplicates != nil:
-		return planrender.FormatRange(x.Duplicates, x.MaxDuplicates+*x.MaxUnrecordedDuplicates)
-	case x.IsFromLostSource:
-		return planrender.FormatRange(x.Duplicates, x.MaxDuplicates) + " or more"
+	case sum.MaxUnrecordedDuplicates != nil:
+		return planrender.FormatRange(sum.Duplicates, sum.MaxDuplicates+*sum.MaxUnrecordedDuplicates)
+	case sum.IsFromLostSource:
+		return planrender.FormatRange(sum.Duplicates, sum.MaxDuplicates) + " or more"
 	}
-	return planrender.FormatRange(x.Duplicates, x.MaxDuplicates)
+	return planrender.FormatRange(sum.Duplicates, sum.MaxDuplicates)
 }
 
-func describeCounts(x *history.Offsets) string {
-	duplicates := duplicatesCell(x)
-	if x.MaxUnrecordedDuplicates != nil {
+func describeCounts(sum *history.Offsets) string {
+	duplicates := duplicatesCell(sum)
+	if sum.MaxUnrecordedDuplicates != nil {
 		duplicates += " of the records replicated so far"
 	}
-	if x.IsFromLostSource {
+	if sum.IsFromLostSource {
 		duplicates += ", depending on how much was consumed after the source offsets were last recorded"
 	}
-	return fmt.Sprintf("duplicates: %s; skipped: %s", duplicates, describeSkipped(x))
+	return fmt.Sprintf("duplicates: %s; skipped: %s", duplicates, describeSkipped(sum))
 }
 
 func describeLastLag(lag *history.LastKnownLag, source string) string {
@@ -107,12 +107,12 @@ func describeLastLag(lag *history.LastKnownLag, source string) string {
 	return text
 }
 
-func describeUnreplicated(x *history.Offsets, m *history.Move) string {
-	if x.Unreplicated == nil {
+func describeUnreplicated(sum *history.Offsets, m *history.Move) string {
+	if sum.Unreplicated == nil {
 		return "it is unknown whether the last records of every partition were replicated"
 	}
 	if m.IsConsumersOnly {
-		return count(int(*x.Unreplicated), "unreplicated record") + " among those that the groups had consumed or written; later ones need MirrorMaker 2"
+		return count(int(*sum.Unreplicated), "unreplicated record") + " among those that the groups had consumed or written; later ones need MirrorMaker 2"
 	}
-	return count(int(*x.Unreplicated), "unreplicated record") + " at the time of the move"
+	return count(int(*sum.Unreplicated), "unreplicated record") + " at the time of the move"
 }

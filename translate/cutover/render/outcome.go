@@ -49,8 +49,8 @@ func outcomeFields(m *history.Move, o Options) (fields []layout.Field) {
 	return fields
 }
 
-func describeIncident(x *history.Incident, m *history.Move, o Options) string {
-	switch names := o.names(x.Names); x.Kind {
+func describeIncident(incident *history.Incident, m *history.Move, o Options) string {
+	switch names := o.names(incident.Names); incident.Kind {
 	case history.LateRecords:
 		return fmt.Sprintf("Records were written on %q after the quiet period: %s. Consumers on %q get these "+
 			"records only while MirrorMaker 2 replicates these topics.", m.From.Alias, names, m.To.Alias)
@@ -59,14 +59,14 @@ func describeIncident(x *history.Incident, m *history.Move, o Options) string {
 			m.From.Alias, names, m.To.Alias)
 	case history.ResumedBelow:
 		return fmt.Sprintf("Consumers run on %q below their planned offsets (%s), so they get duplicates: %s.",
-			m.To.Alias, x.Detail, names)
+			m.To.Alias, incident.Detail, names)
 	case history.LeftWithoutProgress:
 		return fmt.Sprintf("Consumers joined on %q, and left without progress: %s. If they have failed, their logs say why.", m.To.Alias, names)
 	case history.RolledBackOffsets:
 		return fmt.Sprintf("translate rollback restored the earlier offsets on %q: %s.", m.To.Alias, names)
 	default:
 		return fmt.Sprintf("Offsets on %q have changed: %s (%s). Do not start these groups until you have run this "+
-			"wave again to set their offsets.", m.To.Alias, names, x.Detail)
+			"wave again to set their offsets.", m.To.Alias, names, incident.Detail)
 	}
 }
 

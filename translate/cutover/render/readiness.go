@@ -15,58 +15,58 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/history"
 )
 
-func WriteReadiness(w io.Writer, x *cutover.Readiness, o Options) error {
-	return writeReadiness(w, x, o, "")
+func WriteReadiness(w io.Writer, ready *cutover.Readiness, o Options) error {
+	return writeReadiness(w, ready, o, "")
 }
 
 // writeReadiness puts the preface, if there is one, between the verdict and the obstacles.
-func writeReadiness(w io.Writer, x *cutover.Readiness, o Options, preface string) error {
+func writeReadiness(w io.Writer, ready *cutover.Readiness, o Options, preface string) error {
 	if o.IsVerdictOnly {
-		word, style, text := readinessVerdict(x)
+		word, style, text := readinessVerdict(ready)
 		return o.writeVerdictLine(w, word, style, text)
 	}
 	out := layout.NewFieldWriter(o.Screen)
-	out.Headline(readinessVerdict(x))
+	out.Headline(readinessVerdict(ready))
 	out.Field(layout.Field{Label: "note", Text: preface})
-	for i := range x.Obstacles {
+	for i := range ready.Obstacles {
 		out.Blank()
-		writeObstacle(out, i+1, x.Obstacles[i], x.MissingACLs, o)
+		writeObstacle(out, i+1, ready.Obstacles[i], ready.MissingACLs, o)
 	}
 	out.Blank()
 	field := func(label, text string) { out.Field(layout.Field{Label: label, Text: text}) }
-	for _, a := range x.Accepted {
+	for _, a := range ready.Accepted {
 		field("accepted", a.Title+" ("+a.ID+")")
 	}
-	for _, lost := range x.Unavoidable {
+	for _, lost := range ready.Unavoidable {
 		field("loss", describeUnavoidable(lost.Record()))
 	}
-	if x.Offsets != nil && x.Offsets.Partitions > 0 && x.Verdict == cutover.Ready {
-		field("offsets", describeTranslatable(x.Offsets)+"; skipped: "+describeSkipped(x.Offsets))
+	if ready.Offsets != nil && ready.Offsets.Partitions > 0 && ready.Verdict == cutover.Ready {
+		field("offsets", describeTranslatable(ready.Offsets)+"; skipped: "+describeSkipped(ready.Offsets))
 	}
-	if x.IsFailover() {
-		field("RPO", describeLastLag(x.LastLag, x.From.Alias))
+	if ready.IsFailover() {
+		field("RPO", describeLastLag(ready.LastLag, ready.From.Alias))
 	}
-	if f := x.Failover; f != nil && o.Next != "" {
-		field("failover", fmt.Sprintf("If %q were lost now, %s", x.From.Alias, describeFailover(f)))
+	if f := ready.Failover; f != nil && o.Next != "" {
+		field("failover", fmt.Sprintf("If %q were lost now, %s", ready.From.Alias, describeFailover(f)))
 	}
 	if o.Next != "" {
-		writeLinkedSets(out, x, o)
-		announceSubscriptions(out, x.Subscriptions, o)
+		writeLinkedSets(out, ready, o)
+		announceSubscriptions(out, ready.Subscriptions, o)
 	}
-	for _, note := range x.Notes {
+	for _, note := range ready.Notes {
 		field("note", note)
 	}
-	writeStreams(out, x, o)
+	writeStreams(out, ready, o)
 	out.Blank()
 	if out.IsLong() {
-		out.Headline(readinessVerdict(x))
+		out.Headline(readinessVerdict(ready))
 	}
 	switch {
-	case x.Verdict == cutover.Ready:
+	case ready.Verdict == cutover.Ready:
 		out.Field(layout.Field{Label: "next", Text: "Leave the applications running. This command tells you when " +
 			"to stop them:", Command: o.Next})
-	case x.FlowToCreate != nil && o.RerunWith != nil:
-		out.Field(rerunWithNewFlow(x.FlowToCreate, o))
+	case ready.FlowToCreate != nil && o.RerunWith != nil:
+		out.Field(rerunWithNewFlow(ready.FlowToCreate, o))
 	case o.Next == "":
 		field("next", "No offset was written. Fix the obstacles, then run the same command again.")
 	}
@@ -94,44 +94,44 @@ func rerunWithNewFlow(f *cutover.NewFlow, o Options) layout.Field {
 	return next
 }
 
-func readinessVerdict(x *cutover.Readiness) (word string, style term.Style, text string) {
-	way := fmt.Sprintf("from %q to %q", x.From.Alias, x.To.Alias)
-	switch x.Verdict {
+func readinessVerdict(ready *cutover.Readiness) (word string, style term.Style, text string) {
+	way := fmt.Sprintf("from %q to %q", ready.From.Alias, ready.To.Alias)
+	switch ready.Verdict {
 	case cutover.Ready:
-		text = describeSize(len(x.Groups), len(x.Topics)) + " can move " + way
-		if x.IsConsumersOnly {
-			text = count(len(x.Groups), "group") + " can move " + way + ", while the producers keep running"
+		text = describeSize(len(ready.Groups), len(ready.Topics)) + " can move " + way
+		if ready.IsConsumersOnly {
+			text = count(len(ready.Groups), "group") + " can move " + way + ", while the producers keep running"
 		}
-		if x.HasUncheckedACLs {
+		if ready.HasUncheckedACLs {
 			text += "; not all of the applications' ACLs could be checked"
 		}
 		return "READY", term.StyleSuccess, text
 	case cutover.NotReady:
-		text = fmt.Sprintf("%s to moving %s %s", count(len(x.Obstacles), "obstacle"), describeMovers(len(x.Groups), len(x.Topics)), way)
+		text = fmt.Sprintf("%s to moving %s %s", count(len(ready.Obstacles), "obstacle"), describeMovers(len(ready.Groups), len(ready.Topics)), way)
 		return "NOT READY", term.StyleError, text
 	}
 	return "UNKNOWN", term.StyleUnknown, "the move " + way + " could not be checked"
 }
 
-func writeObstacle(out *layout.FieldWriter, number int, x cutover.Obstacle, missingACLs access.Gaps, o Options) {
-	out.Headline("Obstacle "+strconv.Itoa(number), term.StyleBold, x.Title+" ("+x.ID+")")
-	if x.ID == cutover.ApplicationACLs { // the list says what the names and the commands would say
+func writeObstacle(out *layout.FieldWriter, number int, obstacle cutover.Obstacle, missingACLs access.Gaps, o Options) {
+	out.Headline("Obstacle "+strconv.Itoa(number), term.StyleBold, obstacle.Title+" ("+obstacle.ID+")")
+	if obstacle.ID == cutover.ApplicationACLs { // the list says what the names and the commands would say
 		writeMissingACLs(out, missingACLs, o)
-		if x.Groups, x.Topics = nil, nil; x.ScriptPath != "" && !o.Verbose {
-			x.Fix.Steps = nil
+		if obstacle.Groups, obstacle.Topics = nil, nil; obstacle.ScriptPath != "" && !o.Verbose {
+			obstacle.Fix.Steps = nil
 		}
 	}
-	for _, f := range []layout.Field{{Label: "groups", Text: o.names(x.Groups)}, {Label: "topics", Text: o.names(x.Topics)},
-		{Label: "cause", Text: x.Cause}, {Label: "impact", Text: x.Impact}} {
+	for _, f := range []layout.Field{{Label: "groups", Text: o.names(obstacle.Groups)}, {Label: "topics", Text: o.names(obstacle.Topics)},
+		{Label: "cause", Text: obstacle.Cause}, {Label: "impact", Text: obstacle.Impact}} {
 		out.Field(f)
 	}
-	writeFix(out, &x.Fix, x.FixScript, o)
+	writeFix(out, &obstacle.Fix, obstacle.FixScript, o)
 	switch {
-	case x.IsFailoverOnly:
-		out.Field(layout.Field{Label: "or", Text: "add --accept " + x.ID +
+	case obstacle.IsFailoverOnly:
+		out.Field(layout.Field{Label: "or", Text: "add --accept " + obstacle.ID +
 			". This obstacle does not affect a planned move, because cutover sets the offsets itself."})
-	case x.IsAcceptable:
-		out.Field(layout.Field{Label: "or", Text: "add --accept " + x.ID + " to move anyway. The cutover report " +
+	case obstacle.IsAcceptable:
+		out.Field(layout.Field{Label: "or", Text: "add --accept " + obstacle.ID + " to move anyway. The cutover report " +
 			"records your choice."})
 	}
 }
@@ -148,10 +148,10 @@ func describeFailover(f *cutover.FailoverCost) string {
 }
 
 // writeLinkedSets lists the groups that must move together. A group that shares no topic is only counted.
-func writeLinkedSets(out *layout.FieldWriter, x *cutover.Readiness, o Options) {
+func writeLinkedSets(out *layout.FieldWriter, ready *cutover.Readiness, o Options) {
 	const shown = 6
 	label, alone, more := "together", 0, 0
-	for i, s := range x.LinkedSets {
+	for i, s := range ready.LinkedSets {
 		switch {
 		case len(s.Groups) == 1 && !o.Verbose:
 			alone++
@@ -166,14 +166,14 @@ func writeLinkedSets(out *layout.FieldWriter, x *cutover.Readiness, o Options) {
 	if more > 0 {
 		rest = append(rest, count(more, "more set"))
 	}
-	if alone > 0 && len(x.LinkedSets) > 1 {
+	if alone > 0 && len(ready.LinkedSets) > 1 {
 		rest = append(rest, count(alone, "group")+" sharing no topic with the rest of this move")
 	}
 	if len(rest) > 0 {
 		out.Field(layout.Field{Label: label, Text: strings.Join(rest, ", and ") + "; -v lists them"})
 	}
-	if len(x.UnconsumedTopics) > 0 && !x.IsConsumersOnly {
-		out.Field(layout.Field{Label: "topics", Text: "no group consumes " + o.names(x.UnconsumedTopics) +
+	if len(ready.UnconsumedTopics) > 0 && !ready.IsConsumersOnly {
+		out.Field(layout.Field{Label: "topics", Text: "no group consumes " + o.names(ready.UnconsumedTopics) +
 			". To include such a topic and its producers in the move, name it with --topic."})
 	}
 }

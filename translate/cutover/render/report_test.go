@@ -92,13 +92,13 @@ func TestVerdictKeepsWhatEarlierMovesLeftBehind(t *testing.T) {
 }
 
 func TestSkippedIsNoStrongerThanItsEvidence(t *testing.T) {
-	for want, x := range map[string]history.Offsets{
+	for want, sum := range map[string]history.Offsets{
 		"0 (2 offsets verified)":   {Partitions: 2, Evidence: plan.EvidenceCounts{Proved: 2}},
 		"0-4 (2 offsets verified)": {Partitions: 2, MaxSkipped: 4, Evidence: plan.EvidenceCounts{Proved: 1, Bounded: 1}},
 		"0 (1 offset assumed safe). This assumes that the order was kept": {Partitions: 1, Assumptions: "the order was kept", Evidence: plan.EvidenceCounts{Assumed: 1}},
 		"not verified (1 offset verified, 1 not verified)":                {Partitions: 2, Evidence: plan.EvidenceCounts{Proved: 1, Unverified: 1}},
 	} {
-		if got := describeSkipped(&x); got != want {
+		if got := describeSkipped(&sum); got != want {
 			t.Errorf("%q, want %q", got, want)
 		}
 	}

@@ -56,9 +56,9 @@ func streamsConditions(applications []history.StreamsApplication, target string,
 		"without its local state. %s", o.names(groups), target, streamsGuide)
 }
 
-func writeStreams(out *layout.FieldWriter, x *cutover.Readiness, o Options) {
-	out.Field(layout.Field{Label: "note", Text: streamsConditions(x.Streams, x.To.Alias, o)})
-	for _, warning := range streamsWarnings(x.Streams, x.To.Alias, o) {
+func writeStreams(out *layout.FieldWriter, ready *cutover.Readiness, o Options) {
+	out.Field(layout.Field{Label: "note", Text: streamsConditions(ready.Streams, ready.To.Alias, o)})
+	for _, warning := range streamsWarnings(ready.Streams, ready.To.Alias, o) {
 		out.Field(layout.Field{Label: "warning", Text: warning})
 	}
 }
