@@ -15,6 +15,7 @@ type Comparison struct {
 	Topics  []TopicComparison    `json:"topics"`
 }
 
+// TopicComparison is one topic's part of a Comparison.
 type TopicComparison struct {
 	Topic               string               `json:"topic"`
 	Verdict             compare.Verdict      `json:"verdict"`

@@ -7,8 +7,9 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-// AddDepartures follows AddMoves. A group has consumed all records below the offsets at which it left a cluster, so these
-// are added as proofs for its way back. Its present commits there prove nothing, since a drill may have made them.
+// AddDepartures adds proofs for the groups' way back to a snapshot that AddMoves has completed. A group has consumed
+// all records below the offsets at which it left a cluster. Its present commits there prove nothing, since a drill may
+// have made them.
 func (s Store) AddDepartures(snap *snapshot.Snapshot, waves []*Wave) {
 	if len(waves) == 0 {
 		return
@@ -24,6 +25,8 @@ func (s Store) AddDepartures(snap *snapshot.Snapshot, waves []*Wave) {
 	}
 }
 
+// departuresFromTarget pairs the offsets at which a group arrived on a flow's source with those at which it left the
+// flow's target. It skips a topic that was recreated since.
 func (h *History) departuresFromTarget(f *flow.Flow, group string) (proofs []snapshot.StoredProof) {
 	last, hasMoved := h.LastArrival(group)
 	if !hasMoved || h.PlanOf(last).Group(group) == nil {
@@ -33,8 +36,11 @@ func (h *History) departuresFromTarget(f *flow.Flow, group string) (proofs []sna
 	stay := stayBefore(last, planned)
 	for _, row := range planned.Rows {
 		left, wasObserved := stay.Departure[kafka.TopicPartition{Topic: row.Topic, Partition: row.Partition}]
+		if !wasObserved {
+			continue
+		}
 		isSameTopic := left.TopicID != "" && left.TopicID == f.Dst.TopicID(row.Topic)
-		if wasObserved && isSameTopic && row.TargetOffset != nil && f.IsReplicatedFromTarget(row.TargetTopic) {
+		if isSameTopic && row.TargetOffset != nil && f.IsReplicatedFromTarget(row.TargetTopic) {
 			proofs = append(proofs, snapshot.StoredProof{
 				Group:        group,
 				Topic:        row.TargetTopic,

@@ -2,8 +2,8 @@ package history
 
 import (
 	"cmp"
+	"slices"
 
-	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
@@ -15,18 +15,18 @@ func (h *History) CommittedSince(e Entry, state *statefile.State) (groups []stri
 		return nil, stored.Err
 	}
 	type key struct {
-		group string
-		kafka.TopicPartition
+		group, topic string
+		partition    int32
 	}
 	translated := map[key]int64{}
 	for g, row := range stored.Rows() {
 		if row.SourceCommit != nil {
-			translated[key{g.Group, kafka.TopicPartition{Topic: row.Topic, Partition: row.Partition}}] = row.SourceCommit.Offset
+			translated[key{g.Group, row.Topic, row.Partition}] = row.SourceCommit.Offset
 		}
 	}
 	for i := range state.Positions {
 		saved := &state.Positions[i]
-		before, wasTranslated := translated[key{saved.Group, kafka.TopicPartition{Topic: saved.Topic, Partition: saved.Partition}}]
+		before, wasTranslated := translated[key{saved.Group, saved.Topic, saved.Partition}]
 		isFirstCommit := !wasTranslated && saved.Target >= 0
 		hasChanged := isFirstCommit || wasTranslated && before != cmp.Or(saved.TruncatedCommit, saved.Offset)
 		isSeenAfterWrite := saved.Time > e.Times.Written.UnixMilli()
@@ -38,11 +38,15 @@ func (h *History) CommittedSince(e Entry, state *statefile.State) (groups []stri
 	return sortedSet(groups), nil
 }
 
-// DisregardLastStay makes this run plan as if the group had never left, so that what it has read in a drill does not
-// count as consumed. The waves' files keep the moves.
+// DisregardLastStay makes the history answer as if the group's last move had been rolled back, so that what it has read
+// in a drill does not count as consumed. The waves' files keep the moves.
 func (h *History) DisregardLastStay(group string) {
 	standby := h.Location(group)
-	for last, hasMoved := h.LastArrival(group); hasMoved && last.To.Alias == standby; last, hasMoved = h.LastArrival(group) {
-		h.arrivals[group], h.rolledBack[group] = h.arrivals[group][:len(h.arrivals[group])-1], last
+	for i, e := range slices.Backward(h.arrivals[group]) {
+		if e.To.Alias != standby {
+			break
+		}
+		h.arrivals[group] = h.arrivals[group][:i]
+		h.rolledBack[group] = e
 	}
 }

@@ -18,7 +18,8 @@ func (s Store) SaveFailoverRecord(w *Wave, record *statefile.State) error {
 	return disk.WriteAtomic(s.movePath(w, failoverSuffix), record.Write)
 }
 
-// FailoverRecord is empty for a planned move, and if the file is missing or damaged.
+// FailoverRecord returns what a failover has saved. It is empty for a planned move, and if the file is missing or
+// damaged.
 func (s Store) FailoverRecord(e Entry) *statefile.State {
 	record, err := readFile(filepath.Join(s.Dir, moveFileName(e.Wave, e.Number, failoverSuffix)), statefile.Read)
 	if err != nil || !e.IsFailover() {
@@ -27,16 +28,16 @@ func (s Store) FailoverRecord(e Entry) *statefile.State {
 	return record
 }
 
-// DeploymentOfLastFailover returns nil unless the last move along a selected flow was a failover that saved it.
+// DeploymentOfLastFailover returns the clusters and flows that a failover has saved, so that later commands need no
+// configuration. It is nil unless the last move along a selected flow was such a failover.
 func (s Store) DeploymentOfLastFailover(isSelected func(mm2.FlowID) bool) *saved.Deployment {
-	waves, _ := s.Waves() // the command reports that
+	waves, _ := s.Waves() // a command that needs the waves reads them again, and reports the error
 	var last Entry
-	for _, w := range waves {
-		for i, m := range w.Moves {
-			counts := isSelected(mm2.ParseFlowID(w.Flow)) && (m.IsWritten() || m.IsPending() && m.IsFailover())
-			if counts && (last.Move == nil || m.Times.Checked.After(last.Times.Checked)) {
-				last = Entry{Move: m, Wave: w, Number: i + 1}
-			}
+	for _, e := range entriesOf(waves) {
+		hasTakenEffect := e.IsWritten() || e.IsPending() && e.IsFailover()
+		isLatest := last.Move == nil || e.Times.Checked.After(last.Times.Checked)
+		if hasTakenEffect && isLatest && isSelected(mm2.ParseFlowID(e.Wave.Flow)) {
+			last = e
 		}
 	}
 	if last.Move == nil {

@@ -17,6 +17,7 @@ func MaySyncOffsets(f *flow.Flow) bool {
 	return !f.RunsOnConnect() || MayHaveCheckpointConnector(f)
 }
 
+// MayHaveCheckpointConnector reports whether a flow has a MirrorCheckpointConnector, or is not known to lack one.
 func MayHaveCheckpointConnector(f *flow.Flow) bool {
 	if running := f.Settings().Running; running != nil {
 		return len(running.Checkpoint) > 0

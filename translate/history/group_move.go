@@ -2,6 +2,7 @@ package history
 
 import "time"
 
+// GroupMove is one consumer group's part in a move.
 type GroupMove struct {
 	ID         string    `json:"group"`
 	LastActive time.Time `json:"lastActive,omitzero"` // on the source; zero if it was never seen running
@@ -27,9 +28,12 @@ func (g *GroupMove) HasRun() bool { return !g.Joined.IsZero() || !g.Resumed.IsZe
 // IsAwaited reports whether the move waits for the group to resume. One that was idle before is awaited only if it
 // has started, and has records to consume.
 func (g *GroupMove) IsAwaited() bool {
-	return g.Resumed.IsZero() && (g.HasRun() && !g.HadNoRecords || !g.LastActive.IsZero())
+	wasActive := !g.LastActive.IsZero()
+	hasRecordsToConsume := g.HasRun() && !g.HadNoRecords
+	return g.Resumed.IsZero() && (wasActive || hasRecordsToConsume)
 }
 
+// Downtime returns the time between the group's last activity on the source and its start on the target.
 func (g *GroupMove) Downtime() (_ time.Duration, isKnown bool) {
 	return g.Resumed.Sub(g.LastActive), !g.Resumed.IsZero() && !g.LastActive.IsZero()
 }

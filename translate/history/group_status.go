@@ -28,6 +28,7 @@ const (
 	CommittedOnBoth GroupProblem = "committed-on-both" // it has also committed on the cluster that it left
 )
 
+// GroupStatus says where one group should run, and whether the clusters agree.
 type GroupStatus struct {
 	Group   string       `json:"group"`
 	Wave    string       `json:"wave,omitempty"` // the last that has moved it

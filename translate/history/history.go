@@ -17,19 +17,18 @@ import (
 // History says where each group has run, by the moves of all waves between two clusters. A group may be in several
 // waves, such as a planned one and a later failover. The history says what to expect; the clusters say what is true.
 type History struct {
+	// Home is the direction of the first move. On a one-way pair, a group that has never moved is on its source.
+	Home    mm2.FlowID
+	Waves   []*Wave // in the order in which they were started
+	Written []Entry // the moves that have written their offsets, oldest first
+
+	arrivals   map[string][]Entry          // by group, oldest first, without the moves that were rolled back for it
+	rolledBack map[string]Entry            // the groups whose last move was rolled back
+	pending    map[string]Entry            // the groups in a move that has not written its offsets yet
+	producers  map[string]ProducerLocation // by the name under which they write their topic
+
 	store Store
-	Waves []*Wave
-	// Home is the flow of the first wave. On a one-way pair, a group that has never moved is on its source.
-	Home mm2.FlowID
-
-	Written    []Entry            // oldest first
-	arrivals   map[string][]Entry // by group, oldest first, without the moves that were rolled back for it
-	rolledBack map[string]Entry   // the groups whose last move was rolled back
-	pending    map[string]Entry   // the groups in a move that has not written its offsets yet
-
-	producers map[string]ProducerLocation // by the name under which they write their topic
-
-	plans map[*Move]*StoredPlan
+	plans map[*Move]*StoredPlan // read from the store on first use
 }
 
 // Entry is one move of one wave.
@@ -51,21 +50,18 @@ func New(store Store, all []*Wave, id mm2.FlowID) *History {
 		plans:      map[*Move]*StoredPlan{},
 	}
 	for _, w := range all {
-		if len(w.Moves) > 0 && (w.Flow == id.String() || w.Flow == id.Reversed().String()) {
+		isOfPair := w.Flow == id.String() || w.Flow == id.Reversed().String()
+		if isOfPair && len(w.Moves) > 0 {
 			h.Waves = append(h.Waves, w)
 		}
 	}
-	for _, w := range h.Waves {
-		for i, m := range w.Moves {
-			if m.IsWritten() {
-				h.Written = append(h.Written, Entry{Move: m, Wave: w, Number: i + 1})
-			}
-		}
-	}
+
+	h.Written = slices.DeleteFunc(entriesOf(h.Waves), func(e Entry) bool { return !e.IsWritten() })
 	slices.SortStableFunc(h.Written, func(a, b Entry) int { return a.Times.Written.Compare(b.Times.Written) })
 	if len(h.Written) > 0 {
 		h.Home = mm2.FlowID{Source: h.Written[0].From.Alias, Target: h.Written[0].To.Alias}
 	}
+
 	for _, e := range h.Written {
 		h.addWritten(e)
 		h.addProducers(e)
@@ -76,6 +72,16 @@ func New(store Store, all []*Wave, id mm2.FlowID) *History {
 		}
 	}
 	return h
+}
+
+// entriesOf returns all moves, wave by wave.
+func entriesOf(waves []*Wave) (entries []Entry) {
+	for _, w := range waves {
+		for i, m := range w.Moves {
+			entries = append(entries, Entry{Move: m, Wave: w, Number: i + 1})
+		}
+	}
+	return entries
 }
 
 func (h *History) addWritten(e Entry) {
@@ -90,7 +96,8 @@ func (h *History) addWritten(e Entry) {
 	}
 }
 
-// addPending leaves out the groups that a failover has taken away since the move was checked.
+// addPending records a move that has yet to write its offsets. It leaves out the groups that a failover has taken away
+// since the move was checked.
 func (h *History) addPending(e Entry) {
 	for _, g := range e.Groups {
 		if last, hasMoved := h.LastArrival(g.ID); !hasMoved || last.Times.Written.Before(e.Times.Checked) {
@@ -115,6 +122,7 @@ func (h *History) IsUnderWay(m *Move) bool {
 	})
 }
 
+// LastArrival returns the last move that has written a group's offsets, and was not rolled back.
 func (h *History) LastArrival(group string) (_ Entry, hasMoved bool) {
 	arrivals := h.arrivals[group]
 	if len(arrivals) == 0 {
@@ -153,8 +161,7 @@ func (h *History) Origin(group string) string {
 
 // HasMoved reports whether any move has ever written offsets for the group.
 func (h *History) HasMoved(group string) bool {
-	_, wasRolledBack := h.rolledBack[group]
-	return wasRolledBack || len(h.arrivals[group]) > 0
+	return h.WasRolledBack(group) || len(h.arrivals[group]) > 0
 }
 
 // WasRolledBack reports whether the group's last move was rolled back.
@@ -182,6 +189,7 @@ func (h *History) NextTime(now time.Time) time.Time {
 	return now.UTC()
 }
 
+// OtherCluster returns the alias of the pair's other cluster.
 func (h *History) OtherCluster(alias string) string {
 	if alias == h.Home.Source {
 		return h.Home.Target
@@ -189,6 +197,7 @@ func (h *History) OtherCluster(alias string) string {
 	return h.Home.Source
 }
 
+// CameByFailover reports whether a group's last move was a failover.
 func (h *History) CameByFailover(group string) bool {
 	last, hasMoved := h.LastArrival(group)
 	return hasMoved && last.IsFailover()

@@ -22,6 +22,7 @@ func (i Incident) IsTrouble() bool {
 // MayRaiseCounts reports whether the groups may get more duplicates, or skip more records, than the plan says.
 func (i Incident) MayRaiseCounts() bool { return i.IsTrouble() || i.Kind == RolledBackOffsets }
 
+// IncidentKind says what an Incident is about.
 type IncidentKind string
 
 const (
@@ -56,7 +57,8 @@ func (m *Move) timeOf(kind IncidentKind) (last time.Time) {
 // AddIncident records an incident for those of the names that have none of its kind yet. It returns nil if none is left.
 func (m *Move) AddIncident(kind IncidentKind, at time.Time, names []string, detail string) *Incident {
 	known := m.NamesIn(kind)
-	names = slices.DeleteFunc(sortedSet(slices.Clone(names)), func(name string) bool { return sortedContains(known, name) })
+	names = sortedSet(slices.Clone(names))
+	names = slices.DeleteFunc(names, func(name string) bool { return sortedContains(known, name) })
 	if len(names) == 0 {
 		return nil
 	}

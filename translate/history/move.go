@@ -44,9 +44,14 @@ type Move struct {
 	Comparison  *Comparison   `json:"comparison,omitempty"`
 }
 
-func (m *Move) IsWritten() bool  { return !m.Times.Written.IsZero() }
+// IsWritten reports whether the groups' offsets were set on the target, so that their consumers may start there.
+func (m *Move) IsWritten() bool { return !m.Times.Written.IsZero() }
+
+// IsFinished reports whether the move has nothing left to wait for or to compare.
 func (m *Move) IsFinished() bool { return !m.Times.Finished.IsZero() }
-func (m *Move) IsGivenUp() bool  { return !m.Times.GivenUp.IsZero() }
+
+// IsGivenUp reports whether the operator has abandoned the move before it wrote its offsets.
+func (m *Move) IsGivenUp() bool { return !m.Times.GivenUp.IsZero() }
 
 // IsFailover reports whether the move was made without its source, which may have come back since.
 func (m *Move) IsFailover() bool { return m.From.Lost }
@@ -69,13 +74,17 @@ func (m *Move) IsRolledBack() bool {
 // HasTrouble reports whether the move needs the operator's attention: the comparison found missing, modified or
 // misplaced records, or a troubling incident occurred after the offsets were written.
 func (m *Move) HasTrouble() bool {
-	harmful := []compare.RecordStatus{compare.Missing, compare.MissingFromSample, compare.NotYetReplicated, compare.Modified,
-		compare.OutOfOrder, compare.InOtherPartition}
-	if m.IsReverse { // see comparePausedLogs
+	harmful := []compare.RecordStatus{
+		compare.Missing, compare.MissingFromSample, compare.NotYetReplicated,
+		compare.Modified, compare.OutOfOrder, compare.InOtherPartition,
+	}
+	// A failback compares only what was produced since the previous move. If the target lacks the first of those
+	// records, they look expired.
+	if m.IsReverse {
 		harmful = append(harmful, compare.ExpiredOnTarget)
 	}
-	return m.Comparison != nil && m.Comparison.Counts.Sum(harmful...) > 0 ||
-		slices.ContainsFunc(m.Incidents, Incident.IsTrouble)
+	hasDamagedRecords := m.Comparison != nil && m.Comparison.Counts.Sum(harmful...) > 0
+	return hasDamagedRecords || slices.ContainsFunc(m.Incidents, Incident.IsTrouble)
 }
 
 // Downtime returns the longest time for which a group was seen running on neither cluster. It is unknown until all groups have resumed,
@@ -92,6 +101,7 @@ func (m *Move) Downtime() (longest time.Duration, isKnown bool) {
 	return longest, isKnown
 }
 
+// GroupIDs returns the move's groups, sorted.
 func (m *Move) GroupIDs() []string {
 	ids := make([]string, len(m.Groups))
 	for i, g := range m.Groups {
@@ -103,7 +113,9 @@ func (m *Move) GroupIDs() []string {
 // KeepHistoryOf takes over what an earlier attempt at the same move has observed and written.
 func (m *Move) KeepHistoryOf(old *Move) {
 	m.Runs, m.Journals = old.Runs, old.Journals
-	m.Times.Started, m.Times.LastRecord, m.Times.LastConsumer = old.Times.Started, old.Times.LastRecord, old.Times.LastConsumer
+	m.Times.Started = old.Times.Started
+	m.Times.LastRecord = old.Times.LastRecord
+	m.Times.LastConsumer = old.Times.LastConsumer
 	m.Accept(old.Accepted...)
 	for _, g := range old.Groups {
 		if moved := m.Group(g.ID); moved != nil {
@@ -111,6 +123,9 @@ func (m *Move) KeepHistoryOf(old *Move) {
 		}
 	}
 }
+
+// AddNotes adds notes for the report. It sorts them, and keeps each once.
+func (m *Move) AddNotes(notes ...string) { m.Notes = sortedSet(append(m.Notes, notes...)) }
 
 // Group returns the record of one of the move's groups, or nil if it has no such group.
 func (m *Move) Group(id string) *GroupMove {

@@ -14,6 +14,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
+// The files of a move are named WAVE.NUMBER.SUFFIX, such as billing.2.plan.json for the plan of the second move.
 const (
 	planSuffix  = "plan.json"
 	stateSuffix = "state.json"
@@ -92,11 +93,10 @@ func (s Store) LastJournals(waves []*Wave) (paths []string) {
 
 // MissingFiles returns the names of the plans and journals that the waves refer to, but that are no longer in the directory.
 func (s Store) MissingFiles(waves []*Wave) (names []string) {
-	for _, w := range waves {
-		for i, m := range w.Moves {
-			if names = append(names, m.Journals...); m.IsWritten() {
-				names = append(names, moveFileName(w, i+1, planSuffix))
-			}
+	for _, e := range entriesOf(waves) {
+		names = append(names, e.Journals...)
+		if e.IsWritten() {
+			names = append(names, moveFileName(e.Wave, e.Number, planSuffix))
 		}
 	}
 	return slices.DeleteFunc(names, func(name string) bool { return !s.lacksFile(name) })

@@ -21,6 +21,7 @@ type Obstacle struct {
 	IsUnknown      bool `json:"unknown,omitempty"`      // something could not be checked
 }
 
+// Accept records obstacles that the operator has accepted. It keeps the first of each ID.
 func (m *Move) Accept(obstacles ...Obstacle) { m.Accepted = withNewIDs(m.Accepted, obstacles) }
 
 // AddUnavoidable records obstacles that only the lost source could remove. Each replaces an earlier one with its ID.

@@ -35,6 +35,7 @@ type Offsets struct {
 	Unreplicated *int64 `json:"unreplicated,omitempty"`
 }
 
+// Add adds the counts of other. It leaves Assumptions, Initial and Unreplicated as they are.
 func (o *Offsets) Add(other *Offsets) {
 	o.Partitions += other.Partitions
 	o.Written += other.Written
@@ -59,24 +60,23 @@ func (o *Offsets) Add(other *Offsets) {
 
 // Total sums up the offsets of all moves that have written some and were not rolled back, or returns nil if there is none.
 func Total(waves []*Wave) (sum *Offsets, moves int) {
+	const separator = ", and " // as plan.FormatAssumptions joins them
+	sum = &Offsets{}
 	var assumptions []string
-	for _, w := range waves {
-		for _, m := range w.Moves {
-			if !m.IsWritten() || m.IsRolledBack() {
-				continue
-			}
-			if moves++; sum == nil {
-				sum = &Offsets{}
-			}
-			sum.Add(m.Offsets)
-			if m.Offsets.Assumptions != "" {
-				assumptions = append(assumptions, strings.Split(m.Offsets.Assumptions, ", and ")...)
-			}
+	for _, e := range entriesOf(waves) {
+		if !e.IsWritten() || e.IsRolledBack() {
+			continue
+		}
+		moves++
+		sum.Add(e.Offsets)
+		if e.Offsets.Assumptions != "" {
+			assumptions = append(assumptions, strings.Split(e.Offsets.Assumptions, separator)...)
 		}
 	}
-	if sum != nil {
-		sum.Assumptions = strings.Join(sortedSet(assumptions), ", and ")
+	if moves == 0 {
+		return nil, 0
 	}
+	sum.Assumptions = strings.Join(sortedSet(assumptions), separator)
 	return sum, moves
 }
 

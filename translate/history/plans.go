@@ -16,17 +16,20 @@ type StoredPlan struct {
 // Group returns a group's part of the plan. It is nil if the plan lacks the group, or could not be read.
 func (p *StoredPlan) Group(id string) *plan.Group { return p.groups[id] }
 
+// PlanOf returns the plan that a move has applied. It reads the file only once.
 func (h *History) PlanOf(e Entry) *StoredPlan {
-	if h.plans[e.Move] == nil {
-		stored := &StoredPlan{groups: map[string]*plan.Group{}}
-		if stored.Plan, stored.Err = h.store.readPlan(e.Wave, e.Number); stored.Err == nil {
-			for i := range stored.Groups {
-				stored.groups[stored.Groups[i].Group] = &stored.Groups[i]
-			}
-		}
-		h.plans[e.Move] = stored
+	if stored := h.plans[e.Move]; stored != nil {
+		return stored
 	}
-	return h.plans[e.Move]
+	p, err := h.store.readPlan(e.Wave, e.Number)
+	stored := &StoredPlan{Plan: p, Err: err, groups: map[string]*plan.Group{}}
+	if err == nil {
+		for i := range p.Groups {
+			stored.groups[p.Groups[i].Group] = &p.Groups[i]
+		}
+	}
+	h.plans[e.Move] = stored
+	return stored
 }
 
 // PlanErrors returns the errors of the plans that PlanOf has failed to read so far, oldest move first.
@@ -63,7 +66,8 @@ func (h *History) failoversFrom(alias string, groups []string) planner.Failovers
 	rows := planner.Failovers{}
 	for _, id := range groups {
 		last, hasMoved := h.LastArrival(id)
-		if !hasMoved || !last.IsFailover() || last.From.Alias != alias || h.PlanOf(last).Group(id) == nil {
+		hasFailedOver := hasMoved && last.IsFailover() && last.From.Alias == alias
+		if !hasFailedOver || h.PlanOf(last).Group(id) == nil {
 			continue
 		}
 		for _, row := range h.PlanOf(last).Group(id).Rows {

@@ -12,7 +12,7 @@ type ProducerLocation struct {
 // ProducersOf returns where the producers of a topic run. It is zero if no move has recorded that.
 func (h *History) ProducersOf(topic string) ProducerLocation { return h.producers[topic] }
 
-// addProducers takes the written moves in their order.
+// addProducers records where a move has left the producers of its topics. Moves must be added oldest first.
 func (h *History) addProducers(e Entry) {
 	if e.IsRolledBack() {
 		return

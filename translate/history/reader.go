@@ -69,7 +69,8 @@ func (r *Reader) refresh() error {
 }
 
 func isUnchanged(now, before fs.FileInfo) bool {
-	return now.Name() == before.Name() && os.SameFile(now, before) && now.Size() == before.Size() && now.ModTime().Equal(before.ModTime())
+	isSameFile := now.Name() == before.Name() && os.SameFile(now, before)
+	return isSameFile && now.Size() == before.Size() && now.ModTime().Equal(before.ModTime())
 }
 
 // Waves returns the waves that AddMoves has last used.
@@ -79,8 +80,8 @@ func (r *Reader) Waves() []*Wave {
 	return r.waves
 }
 
-// FailoversAlong takes a flow of a snapshot that AddMoves has completed. It fails if the waves cannot be read, since a
-// failback that does not know of the failover may skip records.
+// FailoversAlong is like Store.FailoversAlong, for the waves that are stored now. It fails if they cannot be read,
+// since a failback that does not know of the failover may skip records.
 func (r *Reader) FailoversAlong(f *snapshot.Flow) (planner.Failovers, error) {
 	waves, err := r.Store.Waves()
 	if err != nil {

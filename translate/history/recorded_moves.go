@@ -17,7 +17,8 @@ func (s Store) AddMoves(snap *snapshot.Snapshot, waves []*Wave) (isUsed bool) {
 	if len(waves) == 0 {
 		return false
 	}
-	snap.Flows, snap.UnselectedFlows = slices.Clone(snap.Flows), slices.Clone(snap.UnselectedFlows) // copies of a snapshot share them
+	// Copies of a snapshot share these slices.
+	snap.Flows, snap.UnselectedFlows = slices.Clone(snap.Flows), slices.Clone(snap.UnselectedFlows)
 	for _, f := range flow.NewModel(snap).AllFlows {
 		id := mm2.FlowID{Source: f.Source, Target: f.Target}
 		if h := New(s, waves, id); len(h.Written) > 0 && h.isAboutClustersOf(f) {
@@ -34,7 +35,8 @@ func (s Store) FailoversAlong(f *snapshot.Flow, waves []*Wave) planner.Failovers
 	if f.Moves == nil {
 		return nil
 	}
-	return New(s, waves, mm2.FlowID{Source: f.Source, Target: f.Target}).failoversFrom(f.Source, f.Moves.FailedOver)
+	h := New(s, waves, mm2.FlowID{Source: f.Source, Target: f.Target})
+	return h.failoversFrom(f.Source, f.Moves.FailedOver)
 }
 
 // isAboutClustersOf reports whether the aliases in the history lead to the flow's clusters, as far as their IDs are known.
@@ -44,6 +46,7 @@ func (h *History) isAboutClustersOf(f *flow.Flow) bool {
 	return !slices.ContainsFunc(h.Written, func(e Entry) bool { return differs(e.From) || differs(e.To) })
 }
 
+// movesAlong sums up the history from the point of view of one flow.
 func (h *History) movesAlong(id mm2.FlowID) *snapshot.RecordedMoves {
 	moves := &snapshot.RecordedMoves{OnTarget: h.GroupsOn(id.Target), Returned: h.GroupsOn(id.Source)}
 	moves.IsReturnFlow = id != h.Home && !h.Written[0].IsTwoWay

@@ -58,6 +58,7 @@ var journalName = lazy.MustCompile(`^([^.]+)(?:\.\d+){1,2}\.journal$`)
 // writeEvidenceName also matches the plan of a move, since a move that finds all offsets correct has no journal.
 var writeEvidenceName = lazy.MustCompile(`^([^.]+)(?:\.\d+){1,2}\.(?:journal|plan\.json)$`)
 
+// CheckName returns an error unless a wave can have this name, which becomes part of its files' names.
 func CheckName(name string) error {
 	if !validName.MatchString(name) {
 		return problem.Usagef("%q cannot be the name of a wave: use up to 64 letters, digits, - and _; the name comes before the configuration",
@@ -66,8 +67,10 @@ func CheckName(name string) error {
 	return nil
 }
 
+// WavePath returns the path of a wave's file.
 func (s Store) WavePath(name string) string { return filepath.Join(s.Dir, name+waveSuffix) }
 
+// ReportPath returns the path of a wave's HTML report.
 func (s Store) ReportPath(name string) string { return filepath.Join(s.Dir, name+".html") }
 
 // IsStoredFile reports whether a path is named like the file of a wave.
@@ -123,6 +126,7 @@ func (s Store) Waves() ([]*Wave, error) {
 	return waves, nil
 }
 
+// Read reads the file of one wave, and verifies that it is unchanged.
 func (s Store) Read(name string) (*Wave, error) {
 	if info, err := os.Stat(s.WavePath(name)); err == nil && !info.Mode().IsRegular() {
 		return nil, errors.New("not a regular file")
@@ -138,6 +142,7 @@ func (s Store) Read(name string) (*Wave, error) {
 	return w, err
 }
 
+// Save updates a wave's digest, and replaces its file atomically. The caller holds the wave's lock.
 func (s Store) Save(w *Wave) error {
 	w.Digest = w.digest()
 	return disk.WriteAtomic(s.WavePath(w.Name), func(to io.Writer) error {

@@ -101,7 +101,8 @@ func (h *History) hasFailedOverAllFrom(alias string) bool {
 	}
 	last := h.Written[len(h.Written)-1]
 	sel := last.Wave.Selection
-	return last.From.Alias == alias && last.IsFailover() && (last.TakesAll || len(sel.Groups)+len(sel.Topics) == 0)
+	tookAll := last.TakesAll || len(sel.Groups)+len(sel.Topics) == 0
+	return last.From.Alias == alias && last.IsFailover() && tookAll
 }
 
 // producerTasks name the producers that have yet to follow their consumers. On a two-way pair they can stay for good.

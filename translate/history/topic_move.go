@@ -24,10 +24,17 @@ func (t TopicMove) producersTopic() string {
 	return t.TargetTopic
 }
 
-// isToReplica reports whether the target topic is a remote topic such as a.orders, which only MirrorMaker 2 writes.
-// isFromReplica says that of the source topic. A replication policy that renames topics lengthens their names.
-func (t TopicMove) isToReplica() bool   { return len(t.TargetTopic) > len(t.Topic) }
+// isToReplica reports whether the target topic is a remote topic such as a.orders, which only MirrorMaker 2 writes. A
+// replication policy that renames topics lengthens their names.
+func (t TopicMove) isToReplica() bool { return len(t.TargetTopic) > len(t.Topic) }
+
+// IsFromReplica reports whether the source topic is a remote topic, as in a failback from a.orders to orders.
 func (t TopicMove) IsFromReplica() bool { return len(t.TargetTopic) < len(t.Topic) }
+
+// hasGrownSince reports whether the source topic is known to have got records between two moves.
+func (t TopicMove) hasGrownSince(earlier TopicMove) bool {
+	return t.SourceEnds != nil && earlier.SourceEnds != nil && !slices.Equal(t.SourceEnds, earlier.SourceEnds)
+}
 
 // ProducerRole says what a move does with the producers of one of its source topics.
 type ProducerRole string
@@ -39,6 +46,7 @@ const (
 	ProducersElsewhere ProducerRole = "elsewhere" // MirrorMaker 2 writes it, with its own records or those of a third cluster
 )
 
+// TopicNames returns the names of topics on the source and on the target, in the same order.
 func TopicNames(topics []TopicMove) (from, to []string) {
 	for _, t := range topics {
 		from, to = append(from, t.Topic), append(to, t.TargetTopic)
@@ -46,16 +54,17 @@ func TopicNames(topics []TopicMove) (from, to []string) {
 	return from, to
 }
 
+// SortTopics sorts topics by their names on the source.
 func SortTopics(topics []TopicMove) {
 	slices.SortFunc(topics, func(a, b TopicMove) int { return cmp.Compare(a.Topic, b.Topic) })
 }
 
-// PausedTopics returns the topics that stand still during their move.
+// PausedTopics returns the topics whose producers are stopped for the move, so that their logs do not grow.
 func PausedTopics(topics []TopicMove) []TopicMove {
 	return slices.DeleteFunc(slices.Clone(topics), func(t TopicMove) bool { return t.Producers != ProducersMove })
 }
 
-// RenamesTopics reports whether consumers need other topic names after the plan than before.
+// RenamesTopics reports whether consumers need other topic names after the move than before.
 func RenamesTopics(topics []TopicMove) bool {
 	return slices.ContainsFunc(topics, func(t TopicMove) bool { return t.Topic != t.TargetTopic })
 }

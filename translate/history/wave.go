@@ -24,8 +24,10 @@ type Wave struct {
 	Digest          string  `json:"digest"` // SHA-256 of the other fields
 }
 
+// LastMove returns the wave's latest move. A stored wave has at least one.
 func (w *Wave) LastMove() *Move { return w.Moves[len(w.Moves)-1] }
 
+// HasWritten reports whether any move of the wave has written its offsets.
 func (w *Wave) HasWritten() bool { return slices.ContainsFunc(w.Moves, (*Move).IsWritten) }
 
 // IsTurnedBackBy reports whether a move in this direction goes against the last one that has written its offsets.
@@ -72,8 +74,10 @@ type Selection struct {
 	Topics []string `json:"topics,omitempty"`
 }
 
+// IsEmpty reports whether the selection has no pattern.
 func (s Selection) IsEmpty() bool { return len(s.Groups)+len(s.ExcludedGroups)+len(s.Topics) == 0 }
 
+// Equal reports whether two selections have the same patterns, in any order.
 func (s Selection) Equal(other Selection) bool {
 	same := func(a, b []string) bool {
 		return slices.Equal(slices.Sorted(slices.Values(a)), slices.Sorted(slices.Values(b)))

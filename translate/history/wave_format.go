@@ -43,23 +43,44 @@ func parseWave(text []byte) (*Wave, error) {
 	case head.Command != "cutover" || head.Digest == "":
 		return nil, errors.New("not the file of a wave")
 	case head.SchemaVersion > WaveFormat:
-		newer := newerFormatError{head.SchemaVersion, "or a later one"}
-		for _, match := range toolVersion.FindAllSubmatch(text, -1) {
-			newer.release = string(match[1])
-		}
-		return nil, newer
+		return nil, newerFormatError{format: head.SchemaVersion, release: lastReleaseIn(text)}
 	}
-	// The digest covers the text, not the decoded value, so that it stays valid when a later release adds fields.
-	var compact bytes.Buffer
-	err := json.Compact(&compact, text)
-	unsigned := bytes.Replace(compact.Bytes(), []byte(`"digest":"`+head.Digest+`"`), []byte(`"digest":""`), 1)
-	hasSameText := digestOf(unsigned) == head.Digest
+
+	hasSameText := matchesDigest(text, head.Digest)
+	if !hasSameText && len(text) > maxReformattedBytes {
+		return nil, errChanged
+	}
 	w := &Wave{}
-	isDecoded := err == nil && (hasSameText || len(text) <= maxReformattedBytes) && json.Unmarshal(text, w) == nil
-	if !isDecoded || !hasSameText && w.digest() != head.Digest || len(w.Moves) == 0 || slices.Contains(w.Moves, nil) {
-		return nil, errors.New("it was changed after mm2doctor wrote it")
+	if json.Unmarshal(text, w) != nil {
+		return nil, errChanged
+	}
+	hasSameValues := hasSameText || w.digest() == head.Digest
+	if !hasSameValues || len(w.Moves) == 0 || slices.Contains(w.Moves, nil) {
+		return nil, errChanged
 	}
 	return w, nil
+}
+
+var errChanged = errors.New("it was changed after mm2doctor wrote it")
+
+// lastReleaseIn names the release that last ran a wave. It searches the text, since the format is not known.
+func lastReleaseIn(text []byte) string {
+	matches := toolVersion.FindAllSubmatch(text, -1)
+	if len(matches) == 0 {
+		return "or a later one"
+	}
+	return string(matches[len(matches)-1][1])
+}
+
+// matchesDigest checks the text, and not the decoded value, so that a digest stays valid when a later release adds
+// fields.
+func matchesDigest(text []byte, digest string) bool {
+	var compact bytes.Buffer
+	if json.Compact(&compact, text) != nil {
+		return false
+	}
+	unsigned := bytes.Replace(compact.Bytes(), []byte(`"digest":"`+digest+`"`), []byte(`"digest":""`), 1)
+	return digestOf(unsigned) == digest
 }
 
 // digest returns the digest of the wave's JSON, taken with an empty digest field.
