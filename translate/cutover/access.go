@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"slices"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/acl/access"
@@ -14,7 +13,24 @@ import (
 
 // accessObstacles returns obstacles for the ACLs that mm2doctor and the applications being moved lack on the target.
 // Anything that cannot be checked is added to ready.Notes.
-func (r *route) accessObstacles(ctx context.Context, ready *Readiness, view *sourceView) (obstacles []Obstacle) {
+func (r *route) accessObstacles(ctx context.Context, ready *Readiness, view *sourceView) []Obstacle {
+	source, target := r.readACLs(ctx)
+	// Skip the checks only if the brokers answered SECURITY_DISABLED. A missing authorizer.class.name is not enough,
+	// because a broker that is not Apache Kafka may enforce ACLs without that setting.
+	if target.Acls.Absent() {
+		return nil
+	}
+	obstacles := r.checkOwnAccess(ctx, ready, target)
+	if source == nil {
+		ready.noteUncheckedACLs(": no state file has the ACLs of %q", r.fromInfo.Alias)
+		return obstacles
+	}
+	apps := r.applications(ctx, ready, view, source)
+	return append(obstacles, ready.compareACLs(apps, source, target)...)
+}
+
+// readACLs returns both clusters with their ACLs. A lost source comes from the state file, and is nil if that lacks it.
+func (r *route) readACLs(ctx context.Context) (source, target *flow.Cluster) {
 	aliases := []string{r.toInfo.Alias}
 	if !r.isSourceLost() {
 		aliases = append(aliases, r.fromInfo.Alias)
@@ -23,32 +39,24 @@ func (r *route) accessObstacles(ctx context.Context, ready *Readiness, view *sou
 	if known := r.savedInventory(); r.isSourceLost() && known != nil && known.Access != nil {
 		acls.Clusters = append(acls.Clusters, *known.Access)
 	}
-	model := flow.NewModel(acls)
-	target := model.Clusters[r.toInfo.Alias]
-	// Skip the checks only if the brokers answered SECURITY_DISABLED. A missing authorizer.class.name is not enough,
-	// because a broker that is not Apache Kafka may enforce ACLs without that setting.
-	if target.Acls.Absent() {
-		return nil
-	}
+	clusters := flow.NewModel(acls).Clusters
+	return clusters[r.fromInfo.Alias], clusters[r.toInfo.Alias]
+}
 
+// checkOwnAccess asks the target whether mm2doctor has READ on the groups and their topics, which a commit needs.
+func (r *route) checkOwnAccess(ctx context.Context, ready *Readiness, target *flow.Cluster) []Obstacle {
 	var consumed []string
 	for _, row := range ready.plan.Rows() {
 		consumed = append(consumed, row.TargetTopic)
 	}
-	consumed = slices.DeleteFunc(sortedSet(consumed), func(name string) bool { return name == "" })
+	consumed = filter(sortedSet(consumed), func(name string) bool { return name != "" })
+
 	deniedGroups, groupErr := r.to.client.GroupsWithoutRead(ctx, ready.Groups)
 	deniedTopics, topicErr := r.to.client.TopicsWithoutRead(ctx, consumed)
 	if err := cmp.Or(groupErr, topicErr); err != nil {
-		ready.Notes = append(ready.Notes, fmt.Sprintf("mm2doctor could not check whether it is allowed to commit offsets "+
-			"on %q: %v", target.Alias, err))
+		ready.notef("mm2doctor could not check whether it is allowed to commit offsets on %q: %v", target.Alias, err)
 	}
-	obstacles = commitDeniedObstacle(target, deniedGroups, deniedTopics, r.Planning.Reverse)
-	source := model.Clusters[r.fromInfo.Alias]
-	if source == nil {
-		ready.noteUncheckedACLs(": no state file has the ACLs of %q", r.fromInfo.Alias)
-		return obstacles
-	}
-	return append(obstacles, ready.compareACLs(r.applications(ctx, ready, view, source), source, target)...)
+	return commitDeniedObstacle(target, deniedGroups, deniedTopics, r.Planning.Reverse)
 }
 
 // aclLookup finds the ACLs of one resource.
@@ -58,6 +66,7 @@ type aclLookup = func(access.Operation) access.Authorizer
 // `mm2doctor acls` instead.
 const maxACLCommands = 10
 
+// commitDeniedObstacle returns an obstacle for the groups and topics on which mm2doctor lacks READ, if there are any.
 func commitDeniedObstacle(target *flow.Cluster, groups, topics []string, isReverse bool) []Obstacle {
 	var missing []access.Operation
 	for _, id := range groups {

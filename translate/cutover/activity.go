@@ -1,6 +1,7 @@
 package cutover
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"time"
@@ -43,9 +44,9 @@ func (a clusterActivity) grownTopics(earlier map[string][]int64) (topics []strin
 // committingGroups returns the groups whose committed offsets differ from the earlier ones. This is the only sign of a
 // consumer that uses assign(), because it is not a group member.
 func (a clusterActivity) committingGroups(earlier clusterActivity) (ids []string) {
+	isSameOffset := func(a, b apply.LiveOffset) bool { return a.Offset == b.Offset }
 	for id, g := range a.groups {
-		before, ok := earlier.groups[id]
-		if ok && !maps.EqualFunc(g.Offsets, before.Offsets, func(a, b apply.LiveOffset) bool { return a.Offset == b.Offset }) {
+		if before, ok := earlier.groups[id]; ok && !maps.EqualFunc(g.Offsets, before.Offsets, isSameOffset) {
 			ids = append(ids, id)
 		}
 	}
@@ -63,25 +64,29 @@ type activityLog struct {
 	// groupsAreProducers is set if the other topics are the groups' own output, which ends when they stop.
 	groupsAreProducers bool
 
-	last *observation
-	// When each source topic last grew, each target topic last grew, and each group last committed on the source without having members.
-	grew, targetGrew, committed map[string]time.Time
-	active                      map[string]time.Time // when each group last had members or committed on the source
+	last       *observation
+	grew       map[string]time.Time // when each source topic last grew
+	targetGrew map[string]time.Time // when each target topic last grew
+	committed  map[string]time.Time // when each group last committed on the source without having members
+	active     map[string]time.Time // when each group last had members or committed on the source
 }
 
 func newActivityLog(quiet time.Duration, ignoresTargetWrites bool) *activityLog {
-	empty := func() map[string]time.Time { return map[string]time.Time{} }
-	return &activityLog{quiet: quiet, ignoresTargetWrites: ignoresTargetWrites, grew: empty(), targetGrew: empty(), committed: empty(),
-		active: empty()}
+	return &activityLog{
+		quiet:               quiet,
+		ignoresTargetWrites: ignoresTargetWrites,
+		grew:                map[string]time.Time{},
+		targetGrew:          map[string]time.Time{},
+		committed:           map[string]time.Time{},
+		active:              map[string]time.Time{},
+	}
 }
 
 // add records an observation. It reports whether the applications are stopped: no group has members, no transaction is
 // open on the source, and no watched offset has changed since the previous observation.
 func (l *activityLog) add(o *observation) (isStill bool) {
-	before := l.last
-	if l.last = o; before == nil {
-		before = &observation{}
-	}
+	before := cmp.Or(l.last, &observation{})
+	l.last = o
 	o.from.withTransaction = withoutLive(o.from.withTransaction, l.liveOnSource)
 	isStill = !before.time.IsZero() && len(o.from.withTransaction) == 0 && len(o.to.runningGroups()) == 0
 	mark := func(times map[string]time.Time, names []string) {
@@ -121,7 +126,7 @@ func (l *activityLog) waits() (waits []Wait) {
 	written := l.recent(l.grew)
 	if isOwnOutput := l.groupsAreProducers && len(l.recent(l.active)) > 0; !isOwnOutput {
 		add(WaitProducers, written, nil)
-		add(WaitTransactions, slices.DeleteFunc(slices.Clone(o.from.withTransaction), func(t string) bool { return sortedContains(written, t) }), nil)
+		add(WaitTransactions, without(o.from.withTransaction, written), nil)
 	}
 	add(WaitConsumers, o.from.runningGroups(), o.from.groups)
 	add(WaitCommits, l.recent(l.committed), nil)

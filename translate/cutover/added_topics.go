@@ -6,14 +6,12 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 )
 
-// The way back replicates the topics whose producers have moved. If a wave lacked one, the history is corrected, so that
-// every later command knows where that topic is written.
-
-// addLackingTopics adds to the groups' arrival the topics that --topic names and, after a failover, what they write.
+// addLackingTopics corrects the move that brought the groups to the source. It adds the topics that --topic names and,
+// after a failover, those that the groups write. The way back replicates only the topics whose producers are recorded
+// to have moved, so records in any other would stay behind.
 func (r *route) addLackingTopics(ctx context.Context, ready *Readiness, view *sourceView) error {
 	if r.previous == nil || r.isSourceLost() || len(ready.Groups) == 0 {
 		return nil
@@ -32,19 +30,19 @@ func (r *route) addLackingTopics(ctx context.Context, ready *Readiness, view *so
 	}
 	onBoth, err := r.to.topics(ctx)
 	carried, _ := history.TopicNames(first.Topics)
-	lacking := slices.DeleteFunc(named, func(topic string) bool {
-		return !sortedContains(onBoth, topic) || sortedContains(carried, topic) || r.history.ProducersOf(topic).Cluster == r.fromInfo.Alias
+	lacking := filter(without(intersect(named, onBoth), carried), func(topic string) bool {
+		return r.history.ProducersOf(topic).Cluster != r.fromInfo.Alias
 	})
 	if err != nil || len(lacking) == 0 {
 		return err
 	}
-	ready.Notes = append(ready.Notes, r.addTopicsTo(first, lacking))
+	ready.note(r.addTopicsTo(first, lacking))
 	r.history = history.New(r.Store, r.waves, r.history.Home)
 	r.previous = r.history.ArrivalBefore(r.fromInfo.Alias, ready.Set)
 	return r.saveCorrected(first.Wave)
 }
 
-// addTopicsTo returns a note on the change, which the move also keeps.
+// addTopicsTo adds topics to a recorded move. It returns a note on the change, which the move also keeps.
 func (r *route) addTopicsTo(e history.Entry, topics []string) string {
 	ends := map[string][]int64{}
 	for _, end := range r.Store.FailoverRecord(e).LogEnds {
@@ -67,6 +65,7 @@ func (r *route) addTopicsTo(e history.Entry, topics []string) string {
 	return note
 }
 
+// saveCorrected saves a wave to which topics were added. A check or a dry run saves nothing.
 func (r *route) saveCorrected(w *history.Wave) error {
 	if isCheck := r.wave.Name == ""; isCheck || r.IsRehearsal {
 		return nil
@@ -78,12 +77,12 @@ func (r *route) saveCorrected(w *history.Wave) error {
 		}
 		defer unlock()
 		if now, err := r.Store.Read(w.Name); err != nil || now.Digest != w.Digest {
-			return problem.Errorf(problem.WriteRefused, "wave %s has changed during the check; run the same command again", w.Name)
+			return refusef("wave %s has changed during the check; run the same command again", w.Name)
 		}
 	}
 	w.SchemaVersion = history.WaveFormat
 	if err := r.Store.Save(w); err != nil {
-		return problem.Errorf(problem.WriteRefused, "saving %s: %w; free some space", r.Store.WavePath(w.Name), err)
+		return refusef("saving %s: %w; free some space", r.Store.WavePath(w.Name), err)
 	}
 	return nil
 }

@@ -92,15 +92,15 @@ func (r *Readiness) compareACLs(apps access.Applications, source, target *flow.C
 		return []Obstacle{applicationACLsObstacle(compared.Gaps, source, target, slices.Contains(apps.Tools, ""))}
 	}
 	if len(compared.Gaps) > 0 {
-		r.Notes = append(r.Notes, fmt.Sprintf("The applications have permissions on %q that they lack on %q. mm2doctor cannot see "+
-			"whether they need these: %s.", source.Alias, target.Alias, repair.DescribeGaps(compared.Gaps)))
+		r.notef("The applications have permissions on %q that they lack on %q. mm2doctor cannot see "+
+			"whether they need these: %s.", source.Alias, target.Alias, repair.DescribeGaps(compared.Gaps))
 	}
 	return nil
 }
 
 func (r *Readiness) noteUncheckedACLs(format string, args ...any) {
 	r.HasUncheckedACLs = true
-	r.Notes = append(r.Notes, fmt.Sprintf("The applications' ACLs on %q were not checked", r.To.Alias)+fmt.Sprintf(format, args...))
+	r.note(fmt.Sprintf("The applications' ACLs on %q were not checked", r.To.Alias) + fmt.Sprintf(format, args...))
 }
 
 func (r *Readiness) noteUncompared(c access.Comparison, source string) {
@@ -119,6 +119,8 @@ func (r *Readiness) noteUncompared(c access.Comparison, source string) {
 	}
 }
 
+// applicationACLsObstacle describes the permissions that the applications need and lack. mayNameTool is set if a
+// principal of MirrorMaker 2 or mm2doctor is unknown, and so may have been taken for an application.
 func applicationACLsObstacle(gaps access.Gaps, source, target *flow.Cluster, mayNameTool bool) Obstacle {
 	needed := gaps.Needed()
 	fix := repair.ApplicationACLsFix(target, gaps, fmt.Sprintf("Grant the missing permissions, as a principal that may alter ACLs. "+

@@ -11,32 +11,42 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/history"
 )
 
-// checkApplications adds what the groups would lack on the target, and what other groups would lose.
-func (r *route) checkApplications(ctx context.Context, ready *Readiness, view *sourceView, obstacles []Obstacle) ([]Obstacle, error) {
-	obstacles = append(obstacles, unreplicatedTopicsObstacle(r.outgoingTopics(ready.Topics), ready.plan, obstacles)...)
-	obstacles = append(obstacles, r.accessObstacles(ctx, ready, view)...)
+// checkApplications adds to the obstacles what the groups would lack on the target, and what other groups would lose.
+func (r *route) checkApplications(
+	ctx context.Context, ready *Readiness, view *sourceView, obstacles []Obstacle,
+) ([]Obstacle, error) {
+	unreplicated := unreplicatedTopicsObstacle(r.outgoingTopics(ready.Topics), ready.plan, obstacles)
+	obstacles = slices.Concat(obstacles, unreplicated, r.accessObstacles(ctx, ready, view))
+
 	moving := history.Set{Groups: ready.Groups, Topics: r.movingTopics(ready.Topics)}
 	r.noteResidents(ready, view)
 	ready.Streams = streamsApplications(ready.plan, view, r.history.CameByFailover)
-	ready.Notes = slices.Concat(ready.Notes, externalOffsetsNotes(ready.Groups, view.inventory.Uncommitted), pipelineNotes(view.inventory, moving))
+	ready.note(externalOffsetsNotes(ready.Groups, view.inventory.Uncommitted)...)
+	ready.note(pipelineNotes(view.inventory, moving)...)
 	if r.isSourceLost() { // no producer can stay, and no other group is worse off for this move
 		return obstacles, nil
 	}
+
 	if r.isActiveActive() && !ready.IsConsumersOnly && len(ready.Groups) > 0 {
-		ready.Notes = append(ready.Notes, "Records are replicated in both directions, so the producers need not move. To leave them running, add --consumers-only.")
+		ready.note("Records are replicated in both directions, so the producers need not move. " +
+			"To leave them running, add --consumers-only.")
 	}
 	unsubscribed, err := r.unsubscribedObstacle(ctx, moving.Topics)
-	return slices.Concat(obstacles, sharedTopicsObstacle(view.sharedWithOthers(moving, r.isUnaffected), ready, r.wave.HasWritten()), unsubscribed), err
+	shared := sharedTopicsObstacle(view.sharedWithOthers(moving, r.isUnaffected), ready, r.wave.HasWritten())
+	return slices.Concat(obstacles, shared, unsubscribed), err
 }
 
 // isUnaffected reports whether a group outside the wave loses nothing if the producers of a topic move. One that lives on
 // the other cluster may still have offsets on the cluster being left.
 func (r *route) isUnaffected(group, topic string) bool {
-	isPlacedByHistory := r.history.HasMoved(group) || r.previous != nil && !r.pair.isTwoWay
-	isElsewhere := isPlacedByHistory && r.history.Location(group) != r.fromInfo.Alias
+	isOneWay := !r.pair.isTwoWay
+	isPlacedByHistory := r.history.HasMoved(group) || r.previous != nil && isOneWay
+	if isPlacedByHistory && r.history.Location(group) != r.fromInfo.Alias {
+		return true
+	}
 	producers := r.history.ProducersOf(topic)
-	haveStayedOnTarget := !r.pair.isTwoWay && producers.Cluster == r.toInfo.Alias && slices.Contains(producers.Readers, group)
-	return isElsewhere || haveStayedOnTarget || r.isResident(group) || r.getsRecordsOfTarget(group, topic)
+	haveStayedOnTarget := isOneWay && producers.Cluster == r.toInfo.Alias && slices.Contains(producers.Readers, group)
+	return haveStayedOnTarget || r.isResident(group) || r.getsRecordsOfTarget(group, topic)
 }
 
 // sharedTopicsObstacle returns an obstacle if groups outside the wave consume its topics. shared lists those groups and
@@ -61,12 +71,16 @@ func sharedTopicsObstacle(shared history.Set, ready *Readiness, hasMoved bool) [
 			IsAcceptable: true,
 		}}
 	}
-	return []Obstacle{{ID: SharedTopics, Title: "Groups outside this move consume the same topics",
-		Groups: shared.Groups, Topics: shared.Topics,
+	return []Obstacle{{
+		ID:           SharedTopics,
+		Title:        "Groups outside this move consume the same topics",
+		Groups:       shared.Groups,
+		Topics:       shared.Topics,
 		IsAcceptable: true,
 		Cause:        fmt.Sprintf("these groups stay on %q", from),
 		Impact:       fmt.Sprintf("These groups get no more records once the producers write to %q.", to),
-		Fix:          textFix("%s Or leave the producers on %q with --consumers-only.", remedy, from)}}
+		Fix:          textFix("%s Or leave the producers on %q with --consumers-only.", remedy, from),
+	}}
 }
 
 // unsubscribedObstacle names the groups that have gone ahead, and would not read what the producers write on the target.
@@ -79,7 +93,7 @@ func (r *route) unsubscribedObstacle(ctx context.Context, topics []string) ([]Ob
 	if err != nil {
 		return nil, err
 	}
-	var deaf history.Set
+	var unsubscribed history.Set
 	for _, topic := range topics {
 		for _, id := range r.history.GroupsAheadOf(r.fromInfo.Alias, topic) {
 			reads := live[id].SubscribedTopics
@@ -87,18 +101,18 @@ func (r *route) unsubscribedObstacle(ctx context.Context, topics []string) ([]Ob
 				reads = live[id].CommittedTopics()
 			}
 			if !slices.Contains(reads, topic) {
-				deaf.Groups, deaf.Topics = append(deaf.Groups, id), append(deaf.Topics, topic)
+				unsubscribed.Groups, unsubscribed.Topics = append(unsubscribed.Groups, id), append(unsubscribed.Topics, topic)
 			}
 		}
 	}
-	if len(deaf.Groups) == 0 {
+	if len(unsubscribed.Groups) == 0 {
 		return nil, nil
 	}
 	return []Obstacle{{
 		ID:           SharedTopics,
 		Title:        "Groups that have moved do not consume the producers' topics",
-		Groups:       sortedSet(deaf.Groups),
-		Topics:       sortedSet(deaf.Topics),
+		Groups:       sortedSet(unsubscribed.Groups),
+		Topics:       sortedSet(unsubscribed.Topics),
 		Cause:        fmt.Sprintf("these groups do not subscribe to these topics on %q, or are stopped and have no offset in them", r.toInfo.Alias),
 		Impact:       fmt.Sprintf("They would miss what the producers write to %q.", r.toInfo.Alias),
 		Fix:          textFix("Make sure that the topics exist on %q, and run the groups with these topics in their subscriptions.", r.toInfo.Alias),
@@ -135,7 +149,7 @@ func pipelineNotes(v *saved.Inventory, wave history.Set) (notes []string) {
 
 // externalOffsetsNotes names the consumers that may not use the offsets that a move sets.
 func externalOffsetsNotes(groups, uncommitted []string) (notes []string) {
-	sinks := slices.DeleteFunc(slices.Clone(groups), func(id string) bool { return !strings.HasPrefix(id, "connect-") })
+	sinks := filter(groups, func(id string) bool { return strings.HasPrefix(id, "connect-") })
 	if len(sinks) > 0 {
 		notes = append(notes, "A Connect sink that keeps its offsets in its own system (HDFS, S3 with "+
 			"exactly-once, Snowflake, Iceberg) ignores the offsets that cutover sets. Check whether these groups "+

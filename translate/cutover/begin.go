@@ -3,10 +3,10 @@ package cutover
 import (
 	"cmp"
 	"context"
+	"errors"
 	"slices"
 	"time"
 
-	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 )
 
@@ -14,15 +14,44 @@ import (
 // does not repeat the check, so that a quick restart does not prolong the downtime.
 const recheckAfter = time.Hour
 
+// beginOrContinue checks as much as the move needs before the operator is asked to stop anything. If it succeeds,
+// r.move is set.
+func (r *runner) beginOrContinue(ctx context.Context) error {
+	if r.continuesFailover() { // a source that is back was needed only to find groups that still run there
+		r.forgetSource()
+	}
+	if err := r.useSavedOffsets(); err != nil {
+		return err
+	}
+	r.useSavedLedgers()
+
+	if r.needsCheck() {
+		err := r.begin(ctx)
+		if errors.Is(err, errNoGroupLeft) && r.wave.HasWritten() {
+			return r.alreadyMovedError()
+		}
+		return err
+	}
+	if err := r.recheckDeployment(ctx); err != nil {
+		return err
+	}
+	r.report(Event{Kind: EventContinued})
+	return nil
+}
+
 // needsCheck reports whether the move is new, or its readiness check no longer applies.
 func (r *runner) needsCheck() bool {
 	m := r.move
-	if m == nil || m.IsWritten() {
-		return m == nil
+	if m == nil {
+		return true
 	}
-	hasChanged := m.IsFailover() != r.isSourceLost() || len(r.ownGroups) != len(m.Groups) || r.hasNewSelection
-	hasChanged = hasChanged || m.IsConsumersOnly != r.wave.IsConsumersOnly || len(r.AddedTopics) > 0
-	return r.DryRun || hasChanged || r.Now().Sub(m.Times.Checked) > recheckAfter
+	if m.IsWritten() {
+		return false
+	}
+	isOtherKind := m.IsFailover() != r.isSourceLost() || m.IsConsumersOnly != r.wave.IsConsumersOnly
+	hasOtherScope := len(r.ownGroups) != len(m.Groups) || r.hasNewSelection || len(r.AddedTopics) > 0
+	isOutdated := isOtherKind || hasOtherScope || r.Now().Sub(m.Times.Checked) > recheckAfter
+	return r.DryRun || isOutdated
 }
 
 // begin runs the readiness check. If that passes, it adds the move to the wave and, except in a dry run, saves it with
@@ -42,6 +71,28 @@ func (r *runner) begin(ctx context.Context) error {
 			return err
 		}
 	}
+
+	m := r.newMove(ready, started)
+	if old := r.move; old != nil {
+		m.KeepHistoryOf(old)
+		r.wave.Moves = r.wave.Moves[:len(r.wave.Moves)-1]
+	}
+	if !slices.Contains(r.waves, r.wave) {
+		r.waves = append(r.waves, r.wave)
+	}
+	r.wave.Moves = append(r.wave.Moves, m)
+	if !r.DryRun {
+		if err := r.storeNewMove(ctx, m, ready); err != nil {
+			return err
+		}
+	}
+	r.move, r.accepted = m, m.Accepted
+	r.report(Event{Kind: EventChecked, Readiness: ready})
+	return nil
+}
+
+// newMove returns the record of a move that has passed its readiness check.
+func (r *runner) newMove(ready *Readiness, started time.Time) *history.Move {
 	m := &history.Move{
 		IsReverse:       r.Planning.Reverse,
 		From:            r.fromInfo,
@@ -64,36 +115,22 @@ func (r *runner) begin(ctx context.Context) error {
 	if m.IsFailover() && r.State != nil {
 		m.From.ID = r.State.SourceID
 	}
-	if old := r.move; old != nil {
-		m.KeepHistoryOf(old)
-		r.wave.Moves = r.wave.Moves[:len(r.wave.Moves)-1]
-	}
-	if !slices.Contains(r.waves, r.wave) {
-		r.waves = append(r.waves, r.wave)
-	}
-	r.wave.Moves = append(r.wave.Moves, m)
-	if !r.DryRun {
-		if err := r.storeNewMove(ctx, m, ready); err != nil {
-			return err
-		}
-	}
-	r.move, r.accepted = m, m.Accepted
-	r.report(Event{Kind: EventChecked, Readiness: ready})
-	return nil
+	return m
 }
 
 // storeNewMove saves a new move and the source offsets of its groups. Another process may have put the same groups into
 // another wave meanwhile, so it checks for that again once its own file is visible.
 func (r *runner) storeNewMove(ctx context.Context, m *history.Move, ready *Readiness) error {
 	if err := r.saveSource(ctx, ready); err != nil {
-		return problem.Errorf(problem.WriteRefused, "saving the offsets: %w; nothing was written to Kafka; free some space, or use --dir", err)
+		return refusef("saving the offsets: %w; nothing was written to Kafka; free some space, or use --dir", err)
 	}
 	if err := r.save(); err != nil || r.move != nil {
 		return err
 	}
 	waves, err := r.Store.Waves()
+	otherWaves := filter(waves, func(w *history.Wave) bool { return w.Name != r.Name })
 	others := *r.route
-	others.history = history.New(r.Store, slices.DeleteFunc(waves, func(w *history.Wave) bool { return w.Name == r.Name }), r.direction())
+	others.history = history.New(r.Store, otherWaves, r.direction())
 	if err = cmp.Or(err, others.refusePending(m.GroupIDs())); err != nil {
 		m.Times.GivenUp = r.Now().UTC()
 		_ = r.save() // if this fails, the move stays pending, and cutover status says how to give it up

@@ -31,8 +31,15 @@ func Check(ctx context.Context, q Request) (*Readiness, error) {
 	if r == nil || ctx.Err() != nil || problem.KindOf(err) != problem.Incomplete {
 		return ready, err
 	}
-	cause := operations.ToCodedError(err)
 	ready = r.newReadiness()
+	unread := r.unreadableClusterObstacle(err)
+	ready.setVerdict([]Obstacle{unread}, nil)
+	return ready, nil
+}
+
+// unreadableClusterObstacle explains a failed read. If it is the source that failed, the fix also offers a failover.
+func (r *route) unreadableClusterObstacle(err error) Obstacle {
+	cause := operations.ToCodedError(err)
 	unread := Obstacle{
 		ID:        cause.Code.String(),
 		Title:     "A cluster could not be read",
@@ -44,10 +51,10 @@ func Check(ctx context.Context, q Request) (*Readiness, error) {
 		text := repair.Failover{Source: strconv.Quote(r.fromInfo.Alias)}.Condition()
 		unread.Fix.Steps = []finding.FixStep{{Text: text, Command: command}}
 	}
-	ready.setVerdict([]Obstacle{unread}, nil)
-	return ready, nil
+	return unread
 }
 
+// check runs the readiness check on connected clusters.
 func (r *route) check(ctx context.Context) (*Readiness, error) {
 	r.readPair(ctx)
 	ready := r.newReadiness()
@@ -89,7 +96,7 @@ func (r *route) findObstacles(ctx context.Context, ready *Readiness) (obstacles 
 	return r.checkApplications(ctx, ready, view, obstacles)
 }
 
-// readInventory also sets r.sourceTopics.
+// readInventory reads the source's groups and topics, or recalls them if it is lost. It also sets r.sourceTopics.
 func (r *route) readInventory(ctx context.Context, ready *Readiness) (*sourceView, error) {
 	if r.isSourceLost() {
 		return r.recallInventory(ctx, ready)
@@ -107,34 +114,43 @@ func (r *route) readInventory(ctx context.Context, ready *Readiness) (*sourceVie
 // checkReplication finds what keeps the wave's records and offsets from the target. It sets ready.plan, unless a flow must
 // be set up or repaired first.
 func (r *route) checkReplication(ctx context.Context, ready *Readiness, view *sourceView) ([]Obstacle, error) {
-	returnFlow, isUsed, err := r.checkReturnFlow(ctx, ready.Topics)
+	missingReturnFlow, usesReturnFlow, err := r.checkReturnFlow(ctx, ready.Topics)
 	if err != nil {
 		return nil, err
 	}
-	ready.usesReturnFlow = isUsed
+	ready.usesReturnFlow = usesReturnFlow
 	loops, err := r.loopObstacles(ctx)
 	if err != nil {
 		return nil, err
 	}
+
 	// If the flow that replicates records back is missing, go no further: other obstacles would be its consequences.
-	if len(returnFlow) > 0 {
+	if len(missingReturnFlow) > 0 {
 		unapplied := r.unappliedSpecObstacles()
 		if len(unapplied) > 0 && !r.isAccepted(unapplied[0].ID) {
 			// The steps follow from the spec. If its exclusion is not in effect, they could start a loop.
-			returnFlow = nil
-			ready.Notes = append(ready.Notes, "This move also needs a return flow. Its steps are shown once the resource is applied.")
+			ready.note("This move also needs a return flow. Its steps are shown once the resource is applied.")
+			return slices.Concat(unapplied, loops), nil
 		}
-		return slices.Concat(unapplied, withoutIDsOf(returnFlow, loops), returnFlow), nil
+		return slices.Concat(unapplied, withoutIDsOf(missingReturnFlow, loops), missingReturnFlow), nil
 	}
+
 	diagnosed, err := r.diagnose(ctx, ready, view)
 	if err != nil {
 		return nil, err
 	}
 	obstacles := slices.Concat(r.unappliedSpecObstacles(), loops, withoutIDsOf(loops, diagnosed))
-	// The same holds for a flow that does not run.
-	if down := codes.SourceConnectorNotWorking.String(); isUsed && hasObstacle(obstacles, down) && !r.isAccepted(down) {
+	// The same holds for a return flow that does not run.
+	connectorDown := codes.SourceConnectorNotWorking.String()
+	if usesReturnFlow && hasObstacle(obstacles, connectorDown) && !r.isAccepted(connectorDown) {
 		return obstacles, nil
 	}
+	return r.checkPlan(ctx, ready, obstacles)
+}
+
+// checkPlan translates the groups' current offsets into ready.plan. To the obstacles found so far, it adds those of
+// the plan, and one if its replication lag is not seen to shrink.
+func (r *route) checkPlan(ctx context.Context, ready *Readiness, obstacles []Obstacle) (_ []Obstacle, err error) {
 	if ready.plan, err = r.plan(ctx, ready.Set, false); err != nil {
 		return nil, err
 	}
@@ -143,16 +159,13 @@ func (r *route) checkReplication(ctx context.Context, ready *Readiness, view *so
 		obstacles = slices.DeleteFunc(obstacles, func(o Obstacle) bool { return o.IsFailoverOnly })
 	}
 	obstacles = append(obstacles, r.addPlan(ctx, ready)...)
-	if isUsed && !r.isActiveActive() {
-		if obstacles, err = r.withReturnLag(ctx, obstacles, ready.plan); err != nil {
-			return nil, err
-		}
-	} else if remaining, _ := splitAccepted(obstacles, r.acceptedIDs()); len(remaining) == 0 { // otherwise not worth the wait
-		standing, err := r.arrivalObstacles(ctx, ready.plan)
-		if err != nil {
-			return nil, err
-		}
-		obstacles = append(obstacles, standing...)
+
+	if ready.usesReturnFlow && !r.isActiveActive() {
+		return r.withReturnLag(ctx, obstacles, ready.plan)
 	}
-	return obstacles, nil
+	if remaining, _ := splitAccepted(obstacles, r.acceptedIDs()); len(remaining) > 0 {
+		return obstacles, nil // it is not worth waiting for records to arrive
+	}
+	stalled, err := r.arrivalObstacles(ctx, ready.plan)
+	return append(obstacles, stalled...), err
 }

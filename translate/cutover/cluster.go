@@ -24,6 +24,7 @@ type cluster struct {
 	client *wire.Client
 }
 
+// openCluster returns one of a session's clusters. It sends no request.
 func openCluster(s *session.Session, alias string) (*cluster, error) {
 	for _, c := range s.Request.Clusters {
 		if c.Alias == alias && c.Client != nil {
@@ -63,7 +64,7 @@ func (c *cluster) topics(ctx context.Context) ([]string, error) {
 	return names, c.wrapReadError(err)
 }
 
-// inventory leaves out the pipelines.
+// inventory reads the cluster's groups and what they consume, but not what they write.
 func (c *cluster) inventory(ctx context.Context) (*saved.Inventory, error) {
 	v, err := inventory.NewReader(c.client).Groups(ctx)
 	return v, c.wrapReadError(err)
@@ -122,7 +123,7 @@ func (c *cluster) endsOfExisting(ctx context.Context, topics []string) (map[stri
 	if err != nil {
 		return nil, err
 	}
-	ends, _, err := c.logEnds(ctx, slices.DeleteFunc(slices.Clone(topics), func(topic string) bool { return !sortedContains(existing, topic) }))
+	ends, _, err := c.logEnds(ctx, intersect(topics, existing))
 	return ends, err
 }
 
@@ -137,6 +138,7 @@ func (c *cluster) observe(ctx context.Context, groups, topics []string, previous
 	return a, cmp.Or(err, groupErr)
 }
 
+// unreadableCluster returns the alias of the cluster that an error failed to read, or "".
 func unreadableCluster(err error) string {
 	if e, ok := errors.AsType[*ReadError](err); ok {
 		return e.Cluster

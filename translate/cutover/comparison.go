@@ -57,20 +57,9 @@ func (l pausedLog) mayHaveExpired(ctx context.Context, topic string) bool {
 		queries = append(queries, wire.ListOffsetsQuery{Topic: topic, Partition: int32(id), Timestamp: wire.EarliestTimestamp})
 	}
 	return slices.ContainsFunc(l.Client.ListOffsets(ctx, queries), func(start wire.ListedOffset) bool {
-		return start.Err != nil || start.Offset > offsetIn(l.starts, kafka.TopicPartition{Topic: topic, Partition: start.Partition})
+		tp := kafka.TopicPartition{Topic: topic, Partition: start.Partition}
+		return start.Err != nil || start.Offset > offsetIn(l.starts, tp)
 	})
-}
-
-func endsOf(topics []history.TopicMove, ofSource bool) map[string][]int64 {
-	ends := map[string][]int64{}
-	for _, t := range topics {
-		if ofSource {
-			ends[t.Topic] = t.SourceEnds
-		} else {
-			ends[t.TargetTopic] = t.TargetEnds
-		}
-	}
-	return ends
 }
 
 // comparePausedLogs compares the records of both clusters up to the log end offsets that were recorded while the
@@ -79,54 +68,92 @@ func endsOf(topics []history.TopicMove, ofSource bool) map[string][]int64 {
 // If the topics have moved before, it compares only the records produced since. Older records were replicated in the
 // other direction, so their duplicates and aborted records would now look like missing records.
 func comparePausedLogs(ctx context.Context, from, to *cluster, topics, previous []history.TopicMove) *history.Comparison {
-	source := pausedLog{&fetch.LogReader{Client: from.client}, endsOf(previous, false), endsOf(topics, true)}
-	target := pausedLog{&fetch.LogReader{Client: to.client}, endsOf(previous, true), endsOf(topics, false)}
-	o := compare.Options{Seed: rand.Uint64(), MaxTempBytes: comparisonTempBytes}
-	var pairs []compare.TopicPair
-	var offsets int64
-	for _, t := range topics {
-		before := offsets
-		for id, end := range t.SourceEnds {
-			offsets += max(0, end-offsetIn(source.starts, kafka.TopicPartition{Topic: t.Topic, Partition: int32(id)}))
-		}
-		if offsets > before {
-			pairs = append(pairs, compare.TopicPair{Topic: t.Topic, TargetTopic: t.TargetTopic, Partitions: len(t.SourceEnds),
-				TargetPartitions: len(t.TargetEnds)})
-		}
-	}
+	// The previous move went the other way, so its target is this move's source.
+	source := pausedLog{&fetch.LogReader{Client: from.client}, targetEnds(previous), sourceEnds(topics)}
+	target := pausedLog{&fetch.LogReader{Client: to.client}, sourceEnds(previous), targetEnds(topics)}
+	pairs, offsets := pairsWithRecords(topics, source)
 	if len(pairs) == 0 {
 		return nil
 	}
+	options := compare.Options{Seed: rand.Uint64(), MaxTempBytes: comparisonTempBytes}
 	if offsets > fullComparisonOffsets {
-		o.SampleBlocks = sampleBlocks
+		options.SampleBlocks = sampleBlocks
 	}
-	report := compare.Run(ctx, source, target, pairs, o)
-	c := &history.Comparison{Verdict: report.Verdict, Counts: report.Counts}
+	report := compare.Run(ctx, source, target, pairs, options)
+
+	result := &history.Comparison{Verdict: report.Verdict, Counts: report.Counts}
 	for _, t := range report.Topics {
+		topic := history.TopicComparison{
+			Topic:               t.Topic,
+			Verdict:             t.Verdict,
+			IsSample:            t.Sample != nil,
+			Counts:              t.Counts,
+			InconclusiveReasons: t.InconclusiveReasons,
+		}
 		// After a previous move, pausedLog reports a raised log start offset. Package compare mistakes that for
 		// retention, and counts the first records of the other log as expired.
-		var doubts []string
 		if previous != nil && t.Counts[compare.ExpiredOnTarget] > 0 {
-			doubts = append(doubts, "the first records are not on the target, and may never have been replicated")
+			addDoubt(result, &topic, "the first records are not on the target, and may never have been replicated")
 		}
 		if earlier := t.Counts[compare.ExpiredOnSource]; earlier > 0 && !source.mayHaveExpired(ctx, t.Topic) {
-			delete(t.Counts, compare.ExpiredOnSource)
-			c.Counts[compare.ExpiredOnSource] -= earlier
+			delete(topic.Counts, compare.ExpiredOnSource)
+			result.Counts[compare.ExpiredOnSource] -= earlier
 			// A failover cannot record where the lost cluster's logs ended, so these then include all older records.
 			if isStartRecorded := target.starts[t.TargetTopic] != nil; isStartRecorded {
-				doubts = append(doubts, "since the previous move, the target got other records before the first replicated one")
+				const doubt = "since the previous move, the target got other records before the first replicated one"
+				addDoubt(result, &topic, doubt)
 			}
 		}
-		if len(doubts) > 0 {
-			t.InconclusiveReasons = append(t.InconclusiveReasons, doubts...)
-			if t.Verdict != compare.VerdictDifferent {
-				t.Verdict = compare.VerdictUnknown
-			}
-			if t.Verdict.Rank() > c.Verdict.Rank() {
-				c.Verdict = t.Verdict
-			}
-		}
-		c.Topics = append(c.Topics, history.TopicComparison{Topic: t.Topic, Verdict: t.Verdict, IsSample: t.Sample != nil, Counts: t.Counts, InconclusiveReasons: t.InconclusiveReasons})
+		result.Topics = append(result.Topics, topic)
 	}
-	return c
+	return result
+}
+
+// pairsWithRecords returns the topics that have something to compare, and the number of their source offsets.
+func pairsWithRecords(topics []history.TopicMove, source pausedLog) (pairs []compare.TopicPair, total int64) {
+	for _, t := range topics {
+		var offsets int64
+		for id, end := range t.SourceEnds {
+			start := offsetIn(source.starts, kafka.TopicPartition{Topic: t.Topic, Partition: int32(id)})
+			offsets += max(0, end-start)
+		}
+		if offsets == 0 {
+			continue
+		}
+		total += offsets
+		pairs = append(pairs, compare.TopicPair{
+			Topic:            t.Topic,
+			TargetTopic:      t.TargetTopic,
+			Partitions:       len(t.SourceEnds),
+			TargetPartitions: len(t.TargetEnds),
+		})
+	}
+	return pairs, total
+}
+
+// addDoubt makes the verdicts on a topic and on the whole comparison unknown, unless they are worse already.
+func addDoubt(all *history.Comparison, topic *history.TopicComparison, reason string) {
+	topic.InconclusiveReasons = append(topic.InconclusiveReasons, reason)
+	if topic.Verdict != compare.VerdictDifferent {
+		topic.Verdict = compare.VerdictUnknown
+	}
+	if topic.Verdict.Rank() > all.Verdict.Rank() {
+		all.Verdict = topic.Verdict
+	}
+}
+
+func sourceEnds(topics []history.TopicMove) map[string][]int64 {
+	ends := map[string][]int64{}
+	for _, t := range topics {
+		ends[t.Topic] = t.SourceEnds
+	}
+	return ends
+}
+
+func targetEnds(topics []history.TopicMove) map[string][]int64 {
+	ends := map[string][]int64{}
+	for _, t := range topics {
+		ends[t.TargetTopic] = t.TargetEnds
+	}
+	return ends
 }

@@ -1,9 +1,7 @@
 package cutover
 
 import (
-	"cmp"
 	"context"
-	"maps"
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/diagnose"
@@ -24,95 +22,133 @@ var returnFlowCodes = []finding.Code{codes.ClusterUnreachable, codes.Authenticat
 func (r *route) diagnose(ctx context.Context, ready *Readiness, view *sourceView) ([]Obstacle, error) {
 	s := r.sessionFor(ready.Groups)
 	defer s.Close()
-	isFirst := r.previous == nil && len(ready.Groups) > 0
 	if needsFlow := r.previous == nil || ready.usesReturnFlow; !needsFlow || !r.selectOwnFlow(s) {
 		return nil, nil
 	}
 	s.Request.AllReplicatedTopics = true
+
+	isFirstMove := r.previous == nil && len(ready.Groups) > 0
+	result, err := diagnose.Run(ctx, s, r.diagnosisOptions(isFirstMove))
+	if err != nil {
+		return nil, err
+	}
+	report := result.Report
+	if len(r.wave.Selection.Groups) > 0 { // naming a group says where it lives
+		report.Findings = filter(report.Findings, func(f finding.Finding) bool { return f.Code != codes.GroupHomeUnknown })
+	}
+
+	obstacles, notes := diagnosisObstacles(report, isFirstMove)
+	ready.note(notes...)
+	if !isFirstMove {
+		// A return flow that is starting looks like a fault without a cause. The plan shows if records are missing.
+		return filter(obstacles, func(o Obstacle) bool { return o.ID != codes.NoKnownCause.String() }), nil
+	}
+	ready.Failover = failoverCostOf(report)
+	ready.UnconsumedTopics = r.topicsInNoWave(report, view.usedTopics(ready.Topics))
+	return obstacles, nil
+}
+
+func (r *route) diagnosisOptions(runsAllChecks bool) diagnose.Options {
 	o := r.Diagnosis
 	o.LoadEngineOptions = func() (engine.Options, error) {
 		options, err := r.Diagnosis.LoadEngineOptions()
-		if options.MeasureLag = true; !isFirst {
+		options.MeasureLag = true
+		if !runsAllChecks {
 			options.OnlyCodes = returnFlowCodes
 		}
 		return options, err
 	}
-	result, err := diagnose.Run(ctx, s, o)
-	if err != nil {
-		return nil, err
-	}
-	if len(r.wave.Selection.Groups) > 0 { // naming a group says where it lives
-		result.Report.Findings = slices.DeleteFunc(result.Report.Findings, func(f finding.Finding) bool { return f.Code == codes.GroupHomeUnknown })
-	}
-	obstacles, notes := diagnosisObstacles(result.Report, isFirst)
-	if !isFirst { // a return flow that is starting looks like that, and the plan shows whether records are missing
-		obstacles = slices.DeleteFunc(obstacles, func(o Obstacle) bool { return o.ID == codes.NoKnownCause.String() })
-	}
-	if ready.Notes = append(ready.Notes, notes...); isFirst {
-		sum := result.Report.Summary
-		ready.Failover = &FailoverCost{
-			Text:           sum.Text,
-			ResumingGroups: sum.ResumingGroups,
-			Duplicates:     sum.Duplicates,
-			Unreplicated:   sum.Unreplicated,
-		}
-		namesLoss := sum.Outcome == finding.OutcomeSkipsRecords || sum.Outcome == finding.OutcomeRecordsMissing
-		if !namesLoss && (sum.ResumingGroups == 0 || sum.ResumingGroups < sum.ExpectedGroups) {
-			ready.Failover.Headline = sum.Headline
-		}
-		consumed := view.setOf(slices.Collect(maps.Keys(view.topicsOf)), ready.Topics).Topics
-		for _, t := range result.Report.LagByTopic() {
-			if !sortedContains(consumed, t.Topic) && !r.isInOtherWave(t.Topic) {
-				ready.UnconsumedTopics = append(ready.UnconsumedTopics, t.Topic)
-			}
-		}
-		slices.Sort(ready.UnconsumedTopics)
-	}
-	return obstacles, nil
+	return o
 }
 
-func (r *route) isInOtherWave(topic string) bool {
-	return slices.ContainsFunc(r.waves, func(w *history.Wave) bool {
-		_, found := slices.BinarySearchFunc(w.Moves[0].Topics, topic, func(t history.TopicMove, name string) int { return cmp.Compare(t.Topic, name) })
-		return found && w != r.wave
-	})
+func failoverCostOf(report *finding.Report) *FailoverCost {
+	sum := report.Summary
+	cost := &FailoverCost{
+		Text:           sum.Text,
+		ResumingGroups: sum.ResumingGroups,
+		Duplicates:     sum.Duplicates,
+		Unreplicated:   sum.Unreplicated,
+	}
+	namesLoss := sum.Outcome == finding.OutcomeSkipsRecords || sum.Outcome == finding.OutcomeRecordsMissing
+	wouldAllResume := sum.ResumingGroups > 0 && sum.ResumingGroups >= sum.ExpectedGroups
+	if !namesLoss && !wouldAllResume {
+		cost.Headline = sum.Headline
+	}
+	return cost
+}
+
+// topicsInNoWave returns the replicated topics that are neither among the used ones nor part of another wave, sorted.
+func (r *route) topicsInNoWave(report *finding.Report, used []string) (topics []string) {
+	for _, t := range report.LagByTopic() {
+		topics = append(topics, t.Topic)
+	}
+	for _, w := range r.waves {
+		if w != r.wave {
+			taken, _ := history.TopicNames(w.Moves[0].Topics)
+			topics = without(topics, taken)
+		}
+	}
+	slices.Sort(topics)
+	return without(topics, used)
 }
 
 // diagnosisObstacles converts the findings of a diagnosis into obstacles and notes. Every error is an obstacle, so that
 // a flow that diagnose reports as BROKEN is never ready. So are the warnings about records, excluded groups and
 // connections.
 func diagnosisObstacles(r *finding.Report, ranAllChecks bool) (obstacles []Obstacle, notes []string) {
-	lacksRecords := slices.ContainsFunc(r.Partitions, func(p finding.PartitionResult) bool { return p.Outcome == finding.OutcomeRecordsMissing })
+	lacksRecords := slices.ContainsFunc(r.Partitions, func(p finding.PartitionResult) bool {
+		return p.Outcome == finding.OutcomeRecordsMissing
+	})
 	for _, f := range r.Findings {
-		isAboutRecords := f.Stage == finding.StageReplication || slices.Contains([]finding.Code{
-			codes.GroupTopicFilteredOut, codes.ACLMissing, codes.TargetRetentionShorter, codes.TargetKeepsLess,
-		}, f.Code) || f.Slug == slugs.NoStandbyOffset && lacksRecords || slices.ContainsFunc(f.Consequences, isReplicationProblem)
+		isAboutRecords := concernsRecords(&f) || f.Slug == slugs.NoStandbyOffset && lacksRecords
+		isGraveWarning := isAboutRecords || f.Code == codes.GroupFilteredOut || finding.IsConnectionCode(f.Code)
 		switch {
 		case f.Severity == finding.Info:
 		case f.Slug == slugs.NoStandbyOffset && !isAboutRecords: // the move sets these offsets
-		case f.Slug == slugs.GroupAwayFromHome: // noteResidents names these groups, also for a move that is not diagnosed
+		case f.Slug == slugs.GroupAwayFromHome: // noteResidents names these groups, also without a diagnosis
 		case f.Code == codes.ApplicationACLMissing: // accessObstacles makes the same comparison, for the wave
-		case f.Severity == finding.Error || isAboutRecords || f.Code == codes.GroupFilteredOut || finding.IsConnectionCode(f.Code):
+		case f.Severity == finding.Error || isGraveWarning:
+			isAboutOffsets := f.Stage == finding.StageCheckpoints || f.Stage == finding.StageCommit
 			o := obstacleOf(&f, modeOf(r))
-			o.IsAcceptable, o.IsFailoverOnly = true, !isAboutRecords && (f.Stage == finding.StageCheckpoints || f.Stage == finding.StageCommit)
+			o.IsAcceptable = true
+			o.IsFailoverOnly = isAboutOffsets && !isAboutRecords
 			obstacles = append(obstacles, o)
 		default:
 			notes = append(notes, f.CodeText+": "+f.Cause)
 		}
 	}
+	if ranAllChecks && len(obstacles) == 0 {
+		obstacles = uncheckedReplicationObstacle(r)
+	}
+	return obstacles, notes
+}
+
+// uncheckedReplicationObstacle returns an obstacle if the diagnosis could not tell whether records are replicated.
+func uncheckedReplicationObstacle(r *finding.Report) []Obstacle {
+	const advice = "If MirrorMaker 2 has just started, try again in a minute. " +
+		"Otherwise mm2doctor diagnose -v shows what is unknown."
 	for _, s := range r.Stages {
-		if ranAllChecks && s.Stage == finding.StageReplication && s.Status == "unknown" && len(obstacles) == 0 {
-			obstacles = append(obstacles, Obstacle{
+		if s.Stage == finding.StageReplication && s.Status == "unknown" {
+			return []Obstacle{{
 				ID:           UnknownReplication,
 				Title:        "Replication could not be checked",
 				Cause:        "it is unknown whether all records are being replicated, although " + s.Text,
-				Fix:          textFix("If MirrorMaker 2 has just started, try again in a minute. Otherwise mm2doctor diagnose -v shows what is unknown."),
+				Fix:          textFix(advice),
 				IsAcceptable: true,
 				IsUnknown:    true,
-			})
+			}}
 		}
 	}
-	return obstacles, notes
+	return nil
+}
+
+// concernsRecords reports whether a finding, or one that it causes, means that the target may lack records.
+func concernsRecords(f *finding.Finding) bool {
+	switch f.Code {
+	case codes.GroupTopicFilteredOut, codes.ACLMissing, codes.TargetRetentionShorter, codes.TargetKeepsLess:
+		return true
+	}
+	return f.Stage == finding.StageReplication || slices.ContainsFunc(f.Consequences, isReplicationProblem)
 }
 
 // isReplicationProblem reports whether a finding that is listed under its cause warns about the replication of records.

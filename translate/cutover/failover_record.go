@@ -10,6 +10,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
+// saveFailoverRecord saves the deployment, and the target's log end offsets in all replicated topics. If topics keep
+// their names, these offsets show the way back where the replicated records end and the new ones begin.
 func (r *runner) saveFailoverRecord(ctx context.Context) error {
 	record := &statefile.State{
 		Tool:      r.Planning.Tool.Name + " " + r.Planning.Tool.Version,
@@ -20,7 +22,7 @@ func (r *runner) saveFailoverRecord(ctx context.Context) error {
 	if r.State != nil {
 		record.Deployment = r.State.Deployment
 	}
-	if f := r.pair.flows[r.fromInfo.Alias]; f != nil && f.EffectiveReplicationPolicy().KeepsNames() {
+	if f := r.forwardFlow(); f != nil && f.EffectiveReplicationPolicy().KeepsNames() {
 		reading, cancel := context.WithTimeout(ctx, otherEndsTimeout)
 		defer cancel()
 		ends, _, _ := r.to.logEnds(reading, r.replicatedTopics()) // without them, a topic returns from its start

@@ -54,8 +54,9 @@ func (r *runner) finish(ctx, waiting context.Context) error {
 	return nil
 }
 
-// comparableTopics leaves out the topics with one name on both clusters that a failover has brought here. Nobody knows
-// where the lost cluster's own records end, and those that came back begin.
+// comparableTopics returns the topics whose records can be compared. It leaves out those with one name on both clusters
+// that a failover has brought here: nobody knows where the lost cluster's own records end, and those that came back
+// begin.
 func (r *runner) comparableTopics(previous []history.TopicMove) []history.TopicMove {
 	hasUnknownStart := map[string]bool{}
 	for _, t := range previous {
@@ -64,12 +65,14 @@ func (r *runner) comparableTopics(previous []history.TopicMove) []history.TopicM
 	replicated := slices.DeleteFunc(history.PausedTopics(r.move.Topics), history.TopicMove.IsFromReplica)
 	topics := slices.DeleteFunc(slices.Clone(replicated), func(t history.TopicMove) bool { return hasUnknownStart[t.Topic] })
 	if len(topics) < len(replicated) {
-		r.move.Notes = sortedSet(append(r.move.Notes, "topics with the same name on both clusters were not "+
-			"compared, because their offsets at the time of the failover are unknown"))
+		r.move.AddNotes("topics with the same name on both clusters were not " +
+			"compared, because their offsets at the time of the failover are unknown")
 	}
 	return topics
 }
 
+// awaitConsumers watches both clusters until the groups have resumed on the target, and MirrorMaker 2 can no longer
+// undo the write.
 func (r *runner) awaitConsumers(ctx, waiting context.Context, p *plan.Plan) error {
 	topics, watch := r.topicsThatMustNotGrow(waiting), newProgressWatch(r.to, p)
 	for previous := r.Now(); ; {
@@ -102,17 +105,17 @@ func (r *runner) resumeWaits() []Wait {
 	if r.isAccepted(AcceptResumed) {
 		return nil
 	}
-	absent, standing := Wait{Kind: WaitResume}, Wait{Kind: WaitProgress}
+	absent, stalled := Wait{Kind: WaitResume}, Wait{Kind: WaitProgress}
 	awaitsAll := r.move.IsFailover() && r.mayResumeMore()
 	for i := range r.move.Groups {
 		switch g := &r.move.Groups[i]; {
 		case r.awaits(g) && (g.IsAwaited() || awaitsAll):
 			absent.Names = append(absent.Names, g.ID)
 		case r.lacksProgress(g) && g.IsAwaited():
-			standing.Names = append(standing.Names, g.ID)
+			stalled.Names = append(stalled.Names, g.ID)
 		}
 	}
-	return slices.DeleteFunc([]Wait{absent, standing}, func(w Wait) bool { return len(w.Names) == 0 })
+	return slices.DeleteFunc([]Wait{absent, stalled}, func(w Wait) bool { return len(w.Names) == 0 })
 }
 
 // mayResumeMore reports whether to keep waiting for groups after a failover: none has resumed on the target yet, or the
@@ -120,8 +123,10 @@ func (r *runner) resumeWaits() []Wait {
 // those would never end.
 func (r *runner) mayResumeMore() bool {
 	last := r.resumedAt
-	for i := 0; r.resumedAt.IsZero() && i < len(r.move.Groups); i++ { // an earlier process saw them
-		last = laterTime(last, r.move.Groups[i].Resumed)
+	if last.IsZero() { // an earlier process may have seen them
+		for _, g := range r.move.Groups {
+			last = laterTime(last, g.Resumed)
+		}
 	}
 	return last.IsZero() || r.Now().Sub(last) < r.Quiet
 }

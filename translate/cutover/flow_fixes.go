@@ -43,7 +43,8 @@ func deferSecondGroupsExcludeEdit(tasks []Task) {
 				continue
 			}
 			if isEdited[t.From] {
-				tasks[i].Fix = finding.Fix{Mode: t.Fix.Mode, Text: "Make the other change of groups.exclude first. Then cutover status shows this one."}
+				const advice = "Make the other change of groups.exclude first. Then cutover status shows this one."
+				tasks[i].Fix = finding.Fix{Mode: t.Fix.Mode, Text: advice}
 			}
 			isEdited[t.From] = true
 		}

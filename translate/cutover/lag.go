@@ -27,7 +27,7 @@ func lagWaitOf(ends []plan.LogEnd) Wait {
 	return w
 }
 
-// lastKnownLag returns nil unless the source is lost and its lag was recorded.
+// lastKnownLag returns the replication lag of a lost source as the state file has it, or nil if none was recorded.
 func lastKnownLag(p *plan.Plan) *history.LastKnownLag {
 	lag := &history.LastKnownLag{TotalPartitions: len(p.LogEnds)}
 	for _, c := range p.Caveats {
@@ -66,6 +66,7 @@ func (r *route) limitLagToCommits(p *plan.Plan) {
 	}
 }
 
+// consumedLag returns how many records of a partition the groups have consumed, although they are not replicated yet.
 func consumedLag(e plan.LogEnd, rows []*plan.Row) (records int64, isKnown bool) {
 	isKnown = true
 	for _, row := range rows {

@@ -22,9 +22,8 @@ func (r *runner) watchSource(ctx context.Context, p *plan.Plan, topics []string,
 	defer cancel()
 	a, err := r.observeSource(ctx, r.move.GroupIDs(), topics, previous)
 	if err != nil {
-		r.move.Notes = sortedSet(append(r.move.Notes,
-			"the source could not always be read after the offsets were set, so later activity there may have been "+
-				"missed"))
+		r.move.AddNotes("the source could not always be read after the offsets were set, so later activity there may have been " +
+			"missed")
 		return
 	}
 	groups := a.runningGroups()
@@ -38,19 +37,22 @@ func (r *runner) watchSource(ctx context.Context, p *plan.Plan, topics []string,
 	r.recordIncident(history.LateConsumers, slices.DeleteFunc(groups, func(id string) bool {
 		return r.history.Location(id) != r.toInfo.Alias // a later move has taken it back
 	}), "")
-	r.recordIncident(history.LateRecords, a.grownTopics(endsOf(r.move.Topics, true)), "")
+	r.recordIncident(history.LateRecords, a.grownTopics(sourceEnds(r.move.Topics)), "")
 }
 
 // topicsThatMustNotGrow returns the source topics whose producers have moved, except those that are replicated from the
 // target. They grow when the producers write there, as they should.
-func (r *runner) topicsThatMustNotGrow(ctx context.Context) []string {
+func (r *runner) topicsThatMustNotGrow(ctx context.Context) (topics []string) {
 	if r.isSourceLost() {
 		return nil
 	}
 	back := r.readFlows(ctx)[r.toInfo.Alias]
-	topics, _ := history.TopicNames(slices.DeleteFunc(history.PausedTopics(r.move.Topics), func(t history.TopicMove) bool {
-		return t.IsFromReplica() || t.Topic == t.TargetTopic && back != nil && back.SourceTopicFilterDecision(t.Topic).IsIncluded()
-	}))
+	for _, t := range history.PausedTopics(r.move.Topics) {
+		comesBack := t.Topic == t.TargetTopic && back != nil && back.SourceTopicFilterDecision(t.Topic).IsIncluded()
+		if !t.IsFromReplica() && !comesBack {
+			topics = append(topics, t.Topic)
+		}
+	}
 	return topics
 }
 

@@ -67,7 +67,9 @@ func (s *Status) addLoops(ctx context.Context, r *route) {
 		s.ReadErrors = append(s.ReadErrors, "a loop cannot be ruled out: "+err.Error())
 		return
 	}
-	if f := r.pair.flows[r.fromInfo.Alias]; f != nil && r.mayLoop() && loops.KeepsNamesBothWays(f) && loops.HasTransforms(f) {
+	own := r.forwardFlow()
+	dependsOnTransforms := own != nil && loops.KeepsNamesBothWays(own) && loops.HasTransforms(own)
+	if dependsOnTransforms && r.mayLoop() {
 		s.Notes = append(s.Notes, "A loop was not checked: topics keep their names, and the effect of the transforms is unknown.")
 	}
 	for _, f := range report.Findings {

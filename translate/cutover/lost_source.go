@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"maps"
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
@@ -16,9 +15,9 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/planner"
 )
 
-// A failover is a move whose source is a file. This file has the little in which it differs.
+// A failover is checked like any other move, with the state file in place of the source. This file has the differences.
 
-// savedInventory returns nil if there is no state file, or it has no inventory.
+// savedInventory returns the source's groups and topics as the state file has them, or nil if it has none.
 func (r *route) savedInventory() *saved.Inventory {
 	if r.State == nil {
 		return nil
@@ -31,7 +30,8 @@ func (r *route) savedInventory() *saved.Inventory {
 func (r *route) recallInventory(ctx context.Context, ready *Readiness) (_ *sourceView, err error) {
 	s := r.Session.Fork()
 	defer s.Close()
-	if ready.plan, err = r.planWith(ctx, s, planner.Selection{Move: r.moveOf(r.history.GroupsOn(r.fromInfo.Alias))}, false); err != nil {
+	allGroups := planner.Selection{Move: r.moveOf(r.history.GroupsOn(r.fromInfo.Alias))}
+	if ready.plan, err = r.planWith(ctx, s, allGroups, false); err != nil {
 		return nil, err
 	}
 	known := *cmp.Or(r.savedInventory(), &saved.Inventory{})
@@ -52,7 +52,7 @@ func (r *route) recallInventory(ctx context.Context, ready *Readiness) (_ *sourc
 	}
 	for _, c := range ready.plan.Caveats {
 		if isAboutOthers(c) {
-			ready.Notes = append(ready.Notes, c.Text())
+			ready.note(c.Text())
 		}
 	}
 	return view, nil
@@ -60,7 +60,7 @@ func (r *route) recallInventory(ctx context.Context, ready *Readiness) (_ *sourc
 
 // replicatedTopics returns the source's topics that the flow has created on the target.
 func (r *route) replicatedTopics() (topics []string) {
-	f := r.pair.flows[r.fromInfo.Alias]
+	f := r.forwardFlow()
 	if f == nil {
 		return nil
 	}
@@ -83,42 +83,44 @@ func (r *route) addUnconsumedTopics(ready *Readiness, view *sourceView) {
 	if r.pair.isTwoWay { // producers may run on either cluster
 		return
 	}
-	used, known := view.setOf(slices.Collect(maps.Keys(view.topicsOf)), ready.Topics).Topics, r.savedInventory()
-	unused := slices.DeleteFunc(r.replicatedTopics(), func(topic string) bool {
-		mayBeOfTarget := known != nil && !sortedContains(known.Topics, topic) || r.history.ProducersOf(topic).Cluster == r.toInfo.Alias
-		return sortedContains(used, topic) || mayBeOfTarget
-	})
+	unused := without(r.replicatedTopics(), view.usedTopics(ready.Topics))
+	unused = filter(unused, func(topic string) bool { return r.history.ProducersOf(topic).Cluster != r.toInfo.Alias })
+	known := r.savedInventory()
+	if known != nil { // any other topic may be the target's own
+		unused = intersect(unused, known.Topics)
+	}
 	switch sel := r.wave.Selection; {
 	case len(unused) == 0:
 	case known != nil && len(sel.Groups)+len(sel.Topics) == 0:
 		ready.Topics = sortedSet(append(ready.Topics, unused...))
 	default:
-		ready.Notes = append(ready.Notes, fmt.Sprintf("No known group consumes %s. If producers write there on %q, add each with --topic, "+
-			"now or on the way back. Otherwise their records stay behind.", flow.JoinTruncated(sortedSet(unused), 5), r.toInfo.Alias))
+		ready.notef("No known group consumes %s. If producers write there on %q, add each with --topic, "+
+			"now or on the way back. Otherwise their records stay behind.", flow.JoinTruncated(sortedSet(unused), 5), r.toInfo.Alias)
 	}
 }
 
-// checkFailover takes the place of checkReplication, since nothing is replicated any more.
+// checkFailover plans the groups' offsets without the source, and returns the obstacles. Replication has ended, and so
+// is not checked.
 func (r *route) checkFailover(ctx context.Context, ready *Readiness, view *sourceView) (_ []Obstacle, err error) {
 	r.addUnconsumedTopics(ready, view)
 	if ready.plan, err = r.plan(ctx, ready.Set, false); err != nil {
 		return nil, err
 	}
-	obstacles, f := r.addPlan(ctx, ready), r.pair.flows[r.fromInfo.Alias]
+	obstacles, f := r.addPlan(ctx, ready), r.forwardFlow()
 	if r.savedInventory() == nil {
-		ready.Notes = append(ready.Notes, "No state file says what the groups write, or which ACLs they need. Add each output topic with --topic.")
+		ready.note("No state file says what the groups write, or which ACLs they need. Add each output topic with --topic.")
 	}
 	if !r.IsRehearsal {
-		ready.Notes = append(ready.Notes, resumingFlowNotes(f)...)
+		ready.note(resumingFlowNotes(f)...)
 		return obstacles, nil
 	}
 	// The source may be alive, so nobody must stop MirrorMaker 2 now.
 	obstacles = append(obstacles, r.StandIn.report(ready)...)
 	isOverwrite := func(o Obstacle) bool { return o.ID == codes.WillBeOverwritten.String() }
 	if slices.ContainsFunc(obstacles, isOverwrite) || history.MaySyncOffsets(f) {
-		ready.Notes = append(ready.Notes, fmt.Sprintf("In a real failover, you may have to stop the flow %s first, "+
+		ready.notef("In a real failover, you may have to stop the flow %s first, "+
 			"because MirrorMaker 2 could overwrite the planned offsets with higher checkpoints (%s). Do not "+
-			"stop the flow for this dry run.", r.direction(), codes.WillBeOverwritten))
+			"stop the flow for this dry run.", r.direction(), codes.WillBeOverwritten)
 	}
 	return slices.DeleteFunc(obstacles, isOverwrite), nil
 }
@@ -134,7 +136,8 @@ func resumingFlowNotes(f *flow.Flow) []string {
 		"starting, or block its way to %[3]q in the firewall until you have stopped them.", f.Name(), f.Source, f.Target)}
 }
 
-// resumingFlowNotesOfHistory is for status. Once the source and the worker both answer, the flow has resumed.
+// resumingFlowNotesOfHistory warns of the flow from the lost cluster, if the last move was a failover. Once that
+// cluster and the worker both answer, the flow has resumed.
 func (r *route) resumingFlowNotesOfHistory(seen sightings) []string {
 	n := len(r.history.Written)
 	if n == 0 || !r.history.Written[n-1].IsFailover() {

@@ -21,7 +21,7 @@ func namesMatching(flag string, patterns, names []string, what string) ([]string
 		if err != nil {
 			return nil, err
 		}
-		found := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !matches(name) })
+		found := filter(names, matches)
 		if len(found) == 0 {
 			advice := "check the name, and repeat the flag for each"
 			if similar := finding.SimilarNames(names, pattern); len(similar) > 0 {
@@ -43,6 +43,21 @@ func sortedSet(names []string) []string {
 func sortedContains(sorted []string, name string) bool {
 	_, found := slices.BinarySearch(sorted, name)
 	return found
+}
+
+// filter returns a copy of a list with only the elements that satisfy keep.
+func filter[T any](list []T, keep func(T) bool) []T {
+	return slices.DeleteFunc(slices.Clone(list), func(element T) bool { return !keep(element) })
+}
+
+// intersect returns the names that are in the sorted list.
+func intersect(names, sorted []string) []string {
+	return filter(names, func(name string) bool { return sortedContains(sorted, name) })
+}
+
+// without returns the names that are not in the sorted list.
+func without(names, sorted []string) []string {
+	return filter(names, func(name string) bool { return !sortedContains(sorted, name) })
 }
 
 func overlaps(names, sorted []string) bool {

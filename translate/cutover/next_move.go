@@ -34,20 +34,10 @@ func (r *runner) findNextMove(ctx context.Context) (isDone bool, _ error) {
 	if !r.wave.HasWritten() {
 		return false, nil
 	}
-	var changed []string
-	if r.move != nil && !r.move.IsProducersOnly() {
-		var reason string
-		if changed, reason, err = r.changedSinceWrite(ctx); err != nil {
-			return false, err
-		}
-		// A script that only asks for the report must not undo a rollback. It is told first.
-		if incident := r.move.AddIncident(history.ChangedOffsets, r.Now(), changed, reason); incident != nil && r.Confirm == nil && !r.DryRun {
-			r.report(Event{Kind: EventContinued})
-			r.report(Event{Kind: EventIncident, Incident: incident})
-			return false, problem.Errorf(problem.CheckFailed, "the offsets of %s on %q are no longer those that "+
-				"were written; do not start these groups there. Run the same command again to set the "+
-				"offsets", flow.JoinTruncated(changed, 5), r.toInfo.Alias)
-		}
+
+	changed, err := r.recordChangedOffsets(ctx)
+	if err != nil {
+		return false, err
 	}
 	hasNoticed, err := r.chooseGroups(ctx, changed)
 	switch {
@@ -60,6 +50,29 @@ func (r *runner) findNextMove(ctx context.Context) (isDone bool, _ error) {
 		return true, err
 	}
 	return false, r.alreadyMovedError()
+}
+
+// recordChangedOffsets returns the groups whose offsets are no longer those that r.move has written, and records an
+// incident for them. If that is news, a run that nobody confirms fails: a script that only asks for the report must not
+// undo a rollback.
+func (r *runner) recordChangedOffsets(ctx context.Context) ([]string, error) {
+	if r.move == nil || r.move.IsProducersOnly() {
+		return nil, nil
+	}
+	changed, reason, err := r.changedSinceWrite(ctx)
+	if err != nil {
+		return nil, err
+	}
+	incident := r.move.AddIncident(history.ChangedOffsets, r.Now(), changed, reason)
+	writesUnasked := r.Confirm == nil && !r.DryRun
+	if incident == nil || !writesUnasked {
+		return changed, nil
+	}
+	r.report(Event{Kind: EventContinued})
+	r.report(Event{Kind: EventIncident, Incident: incident})
+	return nil, problem.Errorf(problem.CheckFailed, "the offsets of %s on %q are no longer those that were written; "+
+		"do not start these groups there. Run the same command again to set the offsets",
+		flow.JoinTruncated(changed, 5), r.toInfo.Alias)
 }
 
 // chooseGroups finds out what is left to do for a wave that has written offsets before. Groups that are not where their
@@ -82,12 +95,11 @@ func (r *runner) chooseGroups(ctx context.Context, changed []string) (hasNoticed
 		return false, nil
 	}
 	seen := r.newSightings(r.readFlows(ctx))
-	clusters := map[string]*cluster{r.fromInfo.Alias: r.from, r.toInfo.Alias: r.to}
-	errs := r.lookAtClusters(ctx, clusters, seen, arrived, r.Quiet)
+	errs := r.lookAtClusters(ctx, seen, arrived, r.Quiet)
 	if err := cmp.Or(errs[r.toInfo.Alias], errs[r.fromInfo.Alias]); err != nil {
 		return false, err
 	}
-	displaced := slices.DeleteFunc(changed, func(id string) bool { return !sortedContains(arrived, id) })
+	displaced := intersect(changed, arrived)
 	var late []string
 	for _, id := range arrived {
 		switch seen.place(r.history, id) {
@@ -124,7 +136,7 @@ func (r *runner) recordLateCommits(groups []string, source *sighting) error {
 // alreadyMovedError refuses a run that has nothing to do.
 func (r *runner) alreadyMovedError() error {
 	if last := r.wave.LastMove(); len(r.wave.GroupIDs()) == 0 {
-		return problem.Errorf(problem.WriteRefused, "wave %s has moved only producers, to %q; nothing was written. They go "+
+		return refusef("wave %s has moved only producers, to %q; nothing was written. They go "+
 			"back together with their consumers, and mm2doctor cutover status shows how", r.wave.Name, last.To.Alias)
 	}
 	to, since := r.toInfo.Alias, ""
@@ -133,7 +145,7 @@ func (r *runner) alreadyMovedError() error {
 			since = ", since " + m.Times.Written.Format(time.RFC3339)
 		}
 	}
-	return problem.Errorf(problem.WriteRefused, "wave %s is already on %q%s; nothing was written. mm2doctor "+
+	return refusef("wave %s is already on %q%s; nothing was written. mm2doctor "+
 		"cutover status shows what is left to do. To move the wave back: %s",
 		r.wave.Name, to, since, r.commandTo(r.wave, r.fromInfo.Alias))
 }

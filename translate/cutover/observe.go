@@ -3,7 +3,6 @@ package cutover
 import (
 	"cmp"
 	"context"
-	"slices"
 	"sync"
 	"time"
 
@@ -16,7 +15,7 @@ func (r *runner) newActivityLog() *activityLog {
 	return log
 }
 
-// observe adds an observation of both clusters to the history.
+// observe reads both clusters at once, and adds the result to the log. It reports whether the applications are stopped.
 func (r *runner) observe(ctx context.Context, log *activityLog) (isStill bool, _ error) {
 	o, groups := &observation{time: r.Now()}, r.move.GroupIDs()
 	previous := cmp.Or(log.last, o).time
@@ -40,6 +39,12 @@ func (r *runner) observe(ctx context.Context, log *activityLog) (isStill bool, _
 		log.liveOnTarget[t.TargetTopic] = log.liveOnSource[t.Topic]
 	}
 	isStill = log.add(o)
+	r.recordActivity(log)
+	return isStill, nil
+}
+
+// recordActivity records when producers and consumers were last active, from which the report counts the downtime.
+func (r *runner) recordActivity(log *activityLog) {
 	times := &r.move.Times
 	times.LastRecord = laterTime(times.LastRecord, latestTime(log.grew)).UTC()
 	times.LastConsumer = laterTime(times.LastConsumer, latestTime(log.active)).UTC()
@@ -47,7 +52,6 @@ func (r *runner) observe(ctx context.Context, log *activityLog) (isStill bool, _
 		g := &r.move.Groups[i]
 		g.LastActive = laterTime(g.LastActive, log.active[g.ID]).UTC()
 	}
-	return isStill, nil
 }
 
 // observeSource reads groups and log end offsets on the source. A lost source shows no activity.
@@ -67,11 +71,11 @@ func (r *runner) watchedTopics(ctx context.Context) ([]string, error) {
 		return topics, nil
 	}
 	earlier, _ := history.TopicNames(r.previous.Topics)
-	if earlier = slices.DeleteFunc(earlier, func(t string) bool { return sortedContains(topics, t) }); len(earlier) == 0 {
+	if earlier = without(earlier, topics); len(earlier) == 0 {
 		return topics, nil
 	}
 	existing, err := r.from.topics(ctx)
-	return sortedSet(append(topics, slices.DeleteFunc(earlier, func(t string) bool { return !sortedContains(existing, t) })...)), err
+	return sortedSet(append(topics, intersect(earlier, existing)...)), err
 }
 
 // reportCurrentWaits reports what the move would wait for right now.

@@ -78,20 +78,22 @@ const (
 	AcceptResumed      = "resumed"        // do not wait for groups that cannot be seen running on the target
 )
 
-var namedObstacles = []string{SharedTopics, UnreplicatedTopics, MissingTopics, LostOffsets, MissingRecords,
-	UnknownReplication, CommitDenied, ApplicationACLs, AcceptLag, AcceptTargetWrites, AcceptStartAtEnd, AcceptKeepOffsets, AcceptResumed,
-	SuspectRecords, NeedsConfiguration, plan.AcceptOriginsDeleted, plan.AcceptStaleEpoch}
+var namedObstacles = []string{
+	SharedTopics, UnreplicatedTopics, MissingTopics, LostOffsets, MissingRecords, UnknownReplication, CommitDenied,
+	ApplicationACLs, AcceptLag, AcceptTargetWrites, AcceptStartAtEnd, AcceptKeepOffsets, AcceptResumed,
+	SuspectRecords, NeedsConfiguration, plan.AcceptOriginsDeleted, plan.AcceptStaleEpoch,
+}
 
 // formerObstacle is no obstacle any more, since such partitions get an offset. Scripts may still accept it.
 const formerObstacle = "no-committed-offset"
 
 // statements are what the operator says with --accept about things that cannot be observed, as the report records them.
-var statements = []history.Obstacle{
-	{ID: AcceptStartAtEnd, Title: "Partitions without a commit start at the end", Cause: "the operator chose so", IsAcceptable: true},
-	{ID: AcceptKeepOffsets, Title: "The groups have consumed up to their offsets on the target", Cause: "the operator said so", IsAcceptable: true},
-	{ID: plan.AcceptOriginsDeleted, Title: "Records that the source has deleted need no proof", Cause: "the operator chose so", IsAcceptable: true},
-	{ID: plan.AcceptStaleEpoch, Title: "The consumers commit stale leader epochs", Cause: "the operator said so", IsAcceptable: true},
-	{ID: AcceptResumed, Title: "The groups run on the target", Cause: "the operator said so", IsAcceptable: true},
+var statements = []struct{ id, title, cause string }{
+	{AcceptStartAtEnd, "Partitions without a commit start at the end", "the operator chose so"},
+	{AcceptKeepOffsets, "The groups have consumed up to their offsets on the target", "the operator said so"},
+	{plan.AcceptOriginsDeleted, "Records that the source has deleted need no proof", "the operator chose so"},
+	{plan.AcceptStaleEpoch, "The consumers commit stale leader epochs", "the operator said so"},
+	{AcceptResumed, "The groups run on the target", "the operator said so"},
 }
 
 // ParseObstacleID returns the ID for a value of --accept, which may be a code without its prefix.
@@ -192,8 +194,8 @@ func planObstacles(p *plan.Plan) (obstacles []Obstacle, notes []string) {
 				c.Message += ". To skip these records, add --accept " + AcceptStartAtEnd
 			}
 			notes = append(notes, c.Message)
-		case plan.CaveatExcludedGroups, plan.CaveatUnknownGroups, plan.CaveatExcludedTopics, plan.CaveatUnreadRanges, plan.CaveatUnusedState,
-			plan.CaveatDeletedGroups, plan.CaveatStateAge:
+		case plan.CaveatExcludedGroups, plan.CaveatUnknownGroups, plan.CaveatExcludedTopics, plan.CaveatUnreadRanges,
+			plan.CaveatUnusedState, plan.CaveatDeletedGroups, plan.CaveatStateAge:
 			notes = append(notes, withCommandOfFlags(c.Text()))
 		}
 	}

@@ -20,7 +20,8 @@ type pair struct {
 	showsHomes bool
 }
 
-// readPair sets r.pair. It spares a one-way pair the reading of all groups.
+// readPair reads the flows between the clusters into r.pair. It reads all groups too, but only if it matters where each
+// is at home.
 func (r *route) readPair(ctx context.Context) {
 	described, enabled := len(r.flowsBetweenClusters()), len(r.enabledFlows())
 	needsHomes := r.isSourceLost() || len(r.Session.Request.Scope.Homes) > 0
@@ -34,6 +35,12 @@ func (r *route) readPair(ctx context.Context) {
 	}
 }
 
+// forwardFlow returns the enabled flow from the move's source to its target, or nil.
+func (r *route) forwardFlow() *flow.Flow { return r.pair.flows[r.fromInfo.Alias] }
+
+// backFlow returns the enabled flow from the move's target to its source, or nil.
+func (r *route) backFlow() *flow.Flow { return r.pair.flows[r.toInfo.Alias] }
+
 func (p pair) runsOnBothByDesign(group string) bool {
 	for _, f := range p.flows {
 		if p.showsHomes && residence.RunsOnBothByDesign(f, group) {
@@ -43,6 +50,7 @@ func (p pair) runsOnBothByDesign(group string) bool {
 	return false
 }
 
+// isAway reports whether a group runs on another cluster than its home, as in a drill.
 func (p pair) isAway(group string) bool {
 	for _, f := range p.flows {
 		if p.showsHomes && residence.Of(f, group).IsAway() {
@@ -72,7 +80,7 @@ func (p pair) homeOf(group string) string {
 
 // isActiveActive reports whether records can be produced on either cluster, and reach the other under a name of their own.
 func (r *route) isActiveActive() bool {
-	f := r.pair.flows[r.fromInfo.Alias]
+	f := r.forwardFlow()
 	if f == nil || !r.pair.isTwoWay {
 		return false
 	}
@@ -83,7 +91,7 @@ func (r *route) isActiveActive() bool {
 
 // getsRecordsOfTarget reports whether a group that stays on the source also consumes what is produced to a topic on the target.
 func (r *route) getsRecordsOfTarget(group, topic string) bool {
-	back := r.pair.flows[r.toInfo.Alias]
+	back := r.backFlow()
 	if back == nil || !r.isActiveActive() || !back.IsReplicatedTopic(topic) {
 		return false
 	}

@@ -132,6 +132,8 @@ func (r *runner) setAwaitedLag(candidate *candidatePlan) {
 	}
 }
 
+// checkFinalPlan stops the move if the plan that is about to be applied has obstacles. They may have arisen since the
+// readiness check.
 func (r *runner) checkFinalPlan(ctx context.Context, p *plan.Plan, o *observation) error {
 	obstacles, notes := r.obstaclesOfPlan(ctx, p)
 	if r.move.UsesReturnFlow && !r.isAccepted(AcceptLag) {
@@ -147,13 +149,13 @@ func (r *runner) checkFinalPlan(ctx context.Context, p *plan.Plan, o *observatio
 			consumed = append(consumed, g.CommittedTopics()...)
 		}
 		for _, known := range slices.Concat(r.move.Accepted, r.move.Unavoidable) {
-			consumed = slices.DeleteFunc(consumed, func(topic string) bool { return sortedContains(known.Topics, topic) })
+			consumed = without(consumed, known.Topics)
 		}
 		outgoing := maps.Clone(o.from.ends)
 		maps.DeleteFunc(outgoing, func(topic string, _ []int64) bool { return r.isFilledFromTarget(topic) })
-		obstacles = slices.Concat(obstacles, unknownEndsObstacle(p, outgoing), lost,
-			unreplicatedTopicsObstacle(sortedSet(consumed), p, obstacles))
+		unreplicated := unreplicatedTopicsObstacle(sortedSet(consumed), p, obstacles)
+		obstacles = slices.Concat(obstacles, unknownEndsObstacle(p, outgoing), lost, unreplicated)
 	}
-	r.move.Notes = sortedSet(append(r.move.Notes, notes...))
+	r.move.AddNotes(notes...)
 	return r.stopOnObstacles(obstacles, notes)
 }

@@ -30,14 +30,15 @@ func (r *route) planningOptions() operations.Options {
 	return o
 }
 
-// plan translates the offsets of groups, and measures how far all topics are replicated. It writes nothing.
-func (r *route) plan(ctx context.Context, set history.Set, allOrNothing bool) (*plan.Plan, error) {
+// plan translates the offsets of groups, and measures how far all topics are replicated. It writes nothing. A final
+// plan is made while the applications are stopped, and is applied to all groups or to none.
+func (r *route) plan(ctx context.Context, set history.Set, isFinal bool) (*plan.Plan, error) {
 	s := r.sessionFor(set.Groups)
 	defer s.Close()
 	s.Request.AllReplicatedTopics = true
 	sel := planner.Selection{Groups: quotePatterns(set.Groups), ExtraTopics: set.Topics, Move: r.moveOf(set.Groups)}
 	sel.Move.IsProducersOnly = len(set.Groups) == 0
-	p, err := r.planWith(ctx, s, sel, allOrNothing)
+	p, err := r.planWith(ctx, s, sel, isFinal)
 	if err != nil {
 		return nil, err
 	}
@@ -68,19 +69,20 @@ func (r *route) moveOf(groups []string) *planner.Move {
 // could not afford them all. It would otherwise spend a second read budget on them while the clients are stopped.
 const downtimeComparisonBytes = 64 << 20
 
-func (r *route) planWith(ctx context.Context, s *session.Session, sel planner.Selection, allOrNothing bool) (*plan.Plan, error) {
+// planWith makes a plan for any selection. It changes the flows of s, which must be a fork of the session.
+func (r *route) planWith(ctx context.Context, s *session.Session, sel planner.Selection, isFinal bool) (*plan.Plan, error) {
 	o := r.planningOptions()
-	if isFinal := allOrNothing; isFinal && o.Ledgers.HasUnreadRanges() && !r.PlanOptions.RequireProof {
+	if isFinal && o.Ledgers.HasUnreadRanges() && !r.PlanOptions.RequireProof {
 		o.ComparisonBytes = new(atomic.Int64)
 		o.ComparisonBytes.Store(downtimeComparisonBytes)
 	}
 	if !o.Reverse {
 		keepOnlyFlow(s, o.Flow)
-		// A group that has been on the target may read topics that either flow has written, and neither need still exist.
+	}
+	// A group that has been on the target may read topics that either flow has written, and neither need still exist.
+	needsBothFlows := len(sel.Move.Stays) > 0 || r.isActiveActive()
+	if !o.Reverse && needsBothFlows {
 		for _, id := range []mm2.FlowID{r.direction(), r.direction().Reversed()} {
-			if len(sel.Move.Stays) == 0 && !r.isActiveActive() {
-				break
-			}
 			if err := s.IncludeFormerFlow(ctx, id); err != nil {
 				return nil, err
 			}
@@ -91,8 +93,8 @@ func (r *route) planWith(ctx context.Context, s *session.Session, sel planner.Se
 		return nil, err
 	}
 	sel.Options, sel.State, sel.Now = r.PlanOptions, r.State, r.Now().UTC().Format(time.RFC3339)
-	sel.Options.AllGroups, sel.Options.IncludeStreams, sel.Options.AllOrNothing = true, true, allOrNothing
-	sel.Options.Accept = slices.DeleteFunc(slices.Clone(plan.Acceptable), func(id string) bool { return !r.isAccepted(id) })
+	sel.Options.AllGroups, sel.Options.IncludeStreams, sel.Options.AllOrNothing = true, true, isFinal
+	sel.Options.Accept = filter(plan.Acceptable, r.isAccepted)
 	p, _, err := pl.Plan(ctx, sel)
 	if err == nil && (p.From.Alias != r.fromInfo.Alias || p.To.Alias != r.toInfo.Alias) {
 		return nil, problem.Usagef("the input has no flow along which offsets can be translated from %q to %q", r.fromInfo.Alias, r.toInfo.Alias)

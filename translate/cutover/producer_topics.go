@@ -31,14 +31,33 @@ func missingTopicsOf(p *plan.Plan) map[string][]string {
 }
 
 // missingTopicsObstacle returns an obstacle for the topics that producers will not find on the target. MirrorMaker 2
-// creates a.orders there, but not orders, and a broker accepts no offset for a topic that does not exist. Its fix creates
-// each topic like its remote topic, which can be read even if the source is lost.
+// creates a.orders there, but not orders, and a broker accepts no offset for a topic that does not exist.
 func (r *route) missingTopicsObstacle(ctx context.Context, p *plan.Plan) []Obstacle {
 	missing := missingTopicsOf(p)
 	topics := sortedSet(slices.Concat(slices.Collect(maps.Values(missing))...))
 	if len(topics) == 0 {
 		return nil
 	}
+	commands := r.createTopicCommands(ctx, p, topics)
+	fix := textFix("Create these topics before you run the cutover.")
+	fix.Steps = []finding.FixStep{{Text: "create the topics", Command: strings.Join(commands, " &&\n")}}
+	return []Obstacle{{
+		ID:     MissingTopics,
+		Title:  fmt.Sprintf("Topics that your producers will write to are missing on %q", r.toInfo.Alias),
+		Topics: topics,
+		Cause: "after the move, your producers write to these topics, but MirrorMaker 2 does not create them. " +
+			"It creates only topics whose names begin with a cluster alias. No group offset can be set in a missing " +
+			"topic",
+		Impact: "A group with auto.offset.reset=latest skips the records that reach these topics before the " +
+			"group starts.",
+		Fix:          fix,
+		IsAcceptable: true,
+	}}
+}
+
+// createTopicCommands returns the commands that create topics on the target. Each gets the partitions and settings of
+// its remote topic, which can be read even if the source is lost.
+func (r *route) createTopicCommands(ctx context.Context, p *plan.Plan, topics []string) []string {
 	remote, partitions := map[string]string{}, map[string]int32{}
 	for _, row := range p.Rows() {
 		if sortedContains(topics, row.Topic) {
@@ -58,18 +77,5 @@ func (r *route) missingTopicsObstacle(ctx context.Context, p *plan.Plan) []Obsta
 		}
 		commands = append(commands, repair.TopicsCommand(repair.AsAdmin(target), args))
 	}
-	fix := textFix("Create these topics before you run the cutover.")
-	fix.Steps = []finding.FixStep{{Text: "create the topics", Command: strings.Join(commands, " &&\n")}}
-	return []Obstacle{{
-		ID:     MissingTopics,
-		Title:  fmt.Sprintf("Topics that your producers will write to are missing on %q", r.toInfo.Alias),
-		Topics: topics,
-		Cause: "after the move, your producers write to these topics, but MirrorMaker 2 does not create them. " +
-			"It creates only topics whose names begin with a cluster alias. No group offset can be set in a missing " +
-			"topic",
-		Impact: "A group with auto.offset.reset=latest skips the records that reach these topics before the " +
-			"group starts.",
-		Fix:          fix,
-		IsAcceptable: true,
-	}}
+	return commands
 }

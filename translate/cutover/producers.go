@@ -10,6 +10,7 @@ import (
 
 // Consumers and producers move separately. This file decides whose producers a move stops, and what it then waits for.
 
+// roleOf says what the move does with the producers of a source topic.
 func (r *route) roleOf(topic string) history.ProducerRole {
 	switch {
 	case r.isSourceLost():
@@ -24,8 +25,9 @@ func (r *route) roleOf(topic string) history.ProducerRole {
 	return history.ProducersMove
 }
 
+// isFilledFromTarget reports whether MirrorMaker 2 writes a source topic with records of the target.
 func (r *route) isFilledFromTarget(topic string) bool {
-	own, back := r.pair.flows[r.fromInfo.Alias], r.pair.flows[r.toInfo.Alias]
+	own, back := r.forwardFlow(), r.backFlow()
 	if back == nil { // the input may have only one direction
 		return own != nil && r.pair.isTwoWay && own.IsReplicatedFromTarget(topic)
 	}
@@ -33,13 +35,16 @@ func (r *route) isFilledFromTarget(topic string) bool {
 		return true
 	}
 	// With one name on both clusters, the flow still covers a topic whose producers have left its source.
-	comesOneWay := back.TargetTopicName(topic) == topic && back.IsReplicatedTopic(topic) && (own == nil || !own.IsReplicatedTopic(topic))
+	comesIn := back.TargetTopicName(topic) == topic && back.IsReplicatedTopic(topic)
+	goesOut := own != nil && own.IsReplicatedTopic(topic)
 	producers := r.history.ProducersOf(topic).Cluster
-	return comesOneWay && (producers == r.toInfo.Alias || producers == "" && r.pair.isTwoWay)
+	isProducedOnTarget := producers == r.toInfo.Alias || producers == "" && r.pair.isTwoWay
+	return comesIn && !goesOut && isProducedOnTarget
 }
 
+// isFilledFromElsewhere reports whether a source topic is internal, or is replicated from a third cluster.
 func (r *route) isFilledFromElsewhere(topic string) bool {
-	own := r.pair.flows[r.fromInfo.Alias]
+	own := r.forwardFlow()
 	if own == nil {
 		return false
 	}
@@ -82,7 +87,9 @@ func (r *route) outputsOf(groups []string, view *sourceView) (topics []string) {
 				topics = append(topics, topic)
 			}
 		}
-		if last, hasMoved := r.history.LastArrival(id); hasMoved && last.IsConsumersOnly && last.Wave == r.wave && !isSeen[last.Move] {
+		last, hasMoved := r.history.LastArrival(id)
+		cameWithoutProducers := hasMoved && last.IsConsumersOnly && last.Wave == r.wave
+		if cameWithoutProducers && !isSeen[last.Move] {
 			brought, _ := history.TopicNames(history.PausedTopics(last.Topics))
 			topics, isSeen[last.Move] = append(topics, brought...), true
 		}

@@ -53,6 +53,12 @@ func isTakenOver(partition apply.PartitionVerification) bool {
 	return partition.Verdict == apply.VerdictTakenOverByConsumers
 }
 
+// showsConsumers reports whether a group has members or commits of its consumers. One that uses assign() is no member,
+// but may commit the offset at which it stands.
+func showsConsumers(g apply.GroupVerification) bool {
+	return len(g.Members) > 0 || slices.ContainsFunc(g.Partitions, isTakenOver)
+}
+
 // recordProgress decides which of the groups that have been seen on the target have resumed.
 func (r *runner) recordProgress(ctx context.Context, v *apply.Verification, w *progressWatch) error {
 	var topics []string
@@ -75,11 +81,9 @@ func (r *runner) recordProgress(ctx context.Context, v *apply.Verification, w *p
 		if w.hasLeft[g.ID] && (reached == hasConsumed || len(seen.Members) > 0) { // it was down until now
 			g.Joined, w.hasLeft[g.ID] = r.Now().UTC(), false
 		}
-		// A consumer that uses assign() is no member, but may commit the offset at which it stands.
-		mayRun := len(seen.Members) > 0 || slices.ContainsFunc(seen.Partitions, isTakenOver)
 		g.Resumed, g.HadNoRecords = time.Time{}, reached == nothingWaits
 		switch {
-		case reached == hasConsumed, reached == nothingWaits && mayRun:
+		case reached == hasConsumed, reached == nothingWaits && showsConsumers(seen):
 			g.Resumed = g.Joined
 		case len(seen.Members) == 0:
 			left, w.hasLeft[g.ID] = append(left, g.ID), true
@@ -89,7 +93,8 @@ func (r *runner) recordProgress(ctx context.Context, v *apply.Verification, w *p
 	return nil
 }
 
-// progressOf also looks at the producers' topics that were created after the write, and so are not in the plan.
+// progressOf says how far a group has come, given the target's log end offsets. newTopics are the producers' topics
+// that were created after the write, and so are not in the plan.
 func (w *progressWatch) progressOf(ctx context.Context, g apply.GroupVerification, newTopics []string, ends map[string][]int64) (reached progress) {
 	for _, topic := range newTopics {
 		if slices.ContainsFunc(ends[topic], func(end int64) bool { return end > 0 }) {
@@ -103,7 +108,8 @@ func (w *progressWatch) progressOf(ctx context.Context, g apply.GroupVerificatio
 		tp := kafka.TopicPartition{Topic: partition.Topic, Partition: partition.Partition}
 		first := w.searchFor(g, tp, partition)
 		isPassed := func() bool { return isTakenOver(partition) && partition.Found.Offset > first.offset }
-		if canTellMore := reached == nothingWaits || isPassed(); !canTellMore || !first.mayExist(ctx, w.target, tp, ends[partition.Topic][partition.Partition]) {
+		canTellMore := reached == nothingWaits || isPassed()
+		if !canTellMore || !first.mayExist(ctx, w.target, tp, ends[tp.Topic][tp.Partition]) {
 			continue
 		}
 		if isPassed() {
@@ -114,15 +120,17 @@ func (w *progressWatch) progressOf(ctx context.Context, g apply.GroupVerificatio
 	return reached
 }
 
-// searchFor begins at the planned offset, or at one to which MirrorMaker 2 may have raised that. It commits only while the
-// group has no members, and without a leader epoch.
+// searchFor returns the search for a group's first record in a partition. It begins at the planned offset, or at one to
+// which MirrorMaker 2 may have raised that. MirrorMaker 2 commits only while the group has no members, and without a
+// leader epoch.
 func (w *progressWatch) searchFor(g apply.GroupVerification, tp kafka.TopicPartition, partition apply.PartitionVerification) *firstRecord {
 	key := groupPartition{g.Group, tp}
 	if w.first[key] == nil {
 		w.first[key] = &firstRecord{offset: partition.Planned.Offset}
 	}
 	first, hasMembers := w.first[key], len(g.Members) > 0
-	mayBeSynced := hasMembers && !first.isSettled && w.mayBeRaised[g.Group] && partition.Found.LeaderEpoch < 0
+	hasJustJoined := hasMembers && !first.isSettled
+	mayBeSynced := hasJustJoined && w.mayBeRaised[g.Group] && partition.Found.LeaderEpoch < 0
 	if mayBeSynced && partition.Found.Offset > first.offset {
 		*first = firstRecord{offset: partition.Found.Offset}
 	}

@@ -2,6 +2,7 @@ package cutover
 
 import (
 	"cmp"
+	"fmt"
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/acl/access"
@@ -11,6 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
+// Verdict is the result of a readiness check.
 type Verdict string
 
 const (
@@ -66,6 +68,10 @@ type Readiness struct {
 // IsFailover reports whether the check was made without the source.
 func (r *Readiness) IsFailover() bool { return r.From.Lost }
 
+func (r *Readiness) note(notes ...string) { r.Notes = append(r.Notes, notes...) }
+
+func (r *Readiness) notef(format string, args ...any) { r.note(fmt.Sprintf(format, args...)) }
+
 // FailoverCost is what losing the source right now would cost, with only the offsets that are on the target already.
 type FailoverCost struct {
 	Text           string              `json:"text"`
@@ -94,6 +100,8 @@ func (r *route) newReadiness() *Readiness {
 	}
 }
 
+// setVerdict sorts the obstacles into remaining, accepted and unavoidable ones. Only the remaining ones decide the
+// verdict.
 func (r *Readiness) setVerdict(obstacles []Obstacle, accept []string) {
 	r.Obstacles, r.Accepted = splitAccepted(obstacles, accept)
 	if r.IsFailover() {

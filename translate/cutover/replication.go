@@ -26,22 +26,22 @@ const (
 
 // awaitArrivals waits until MirrorMaker 2 has replicated records of each partition that had lag when the plan was made. It
 // returns those for which that was not seen.
-func (r *route) awaitArrivals(ctx context.Context, p *plan.Plan) (standing []plan.LogEnd, _ error) {
-	standing = slices.DeleteFunc(slices.Clone(p.LogEnds), func(e plan.LogEnd) bool { return e.Unreplicated <= 0 })
+func (r *route) awaitArrivals(ctx context.Context, p *plan.Plan) (stalled []plan.LogEnd, _ error) {
+	stalled = slices.DeleteFunc(slices.Clone(p.LogEnds), func(e plan.LogEnd) bool { return e.Unreplicated <= 0 })
 	s := r.sessionFor(nil)
 	defer s.Close()
-	if len(standing) == 0 || !r.selectOwnFlow(s) {
-		return standing, nil
+	if len(stalled) == 0 || !r.selectOwnFlow(s) {
+		return stalled, nil
 	}
 	s.Request.AllReplicatedTopics = true
 	s.ReadIncrementally()
 	first, err := s.TakeSnapshot(ctx)
 	for latest, began := first, r.Now(); err == nil; {
 		var timeout time.Duration
-		standing, timeout = withoutArrivals(standing, latest)
+		stalled, timeout = withoutArrivals(stalled, latest)
 		waited := r.Now().Sub(began)
-		if len(standing) == 0 || waited >= timeout {
-			return standing, nil
+		if len(stalled) == 0 || waited >= timeout {
+			return stalled, nil
 		}
 		if err = r.Sleep(ctx, max(minArrivalPoll, waited/4)); err == nil {
 			latest, err = s.TakeSnapshotWithPrevious(ctx, first)
@@ -52,19 +52,19 @@ func (r *route) awaitArrivals(ctx context.Context, p *plan.Plan) (standing []pla
 
 // withoutArrivals returns the partitions for which a snapshot of their flow confirms no arrival, and how long they are
 // worth waiting for. If all of them get records from somebody, that is until the connector must have stored its offsets.
-func withoutArrivals(ends []plan.LogEnd, s *snapshot.Snapshot) (standing []plan.LogEnd, timeout time.Duration) {
+func withoutArrivals(ends []plan.LogEnd, s *snapshot.Snapshot) (stalled []plan.LogEnd, timeout time.Duration) {
 	f := flow.NewModel(s).Flows[0]
 	timeout = time.Duration(activity.ReplicationDeadlines(f).TraceMs) * time.Millisecond
 	timeout = min(max(timeout, arrivalTimeout), maxConfirmationWait)
 	for _, e := range ends {
 		switch activity.Progress(f.ResolveGroupPartition("", e.From.Topic, e.From.Partition)).ArrivalSince(e.TargetEnd) {
 		case lag.NoArrival:
-			standing, timeout = append(standing, e), arrivalTimeout
+			stalled, timeout = append(stalled, e), arrivalTimeout
 		case lag.UnconfirmedArrival:
-			standing = append(standing, e)
+			stalled = append(stalled, e)
 		}
 	}
-	return standing, timeout
+	return stalled, timeout
 }
 
 // arrivalObstacles returns an obstacle if the move would wait for replication that is not seen to work.
@@ -72,21 +72,21 @@ func (r *route) arrivalObstacles(ctx context.Context, p *plan.Plan) ([]Obstacle,
 	if r.isAccepted(AcceptLag) {
 		return nil, nil
 	}
-	standing, err := r.awaitArrivals(ctx, p)
-	return r.noArrivalsObstacle(standing), err
+	stalled, err := r.awaitArrivals(ctx, p)
+	return r.noArrivalsObstacle(stalled), err
 }
 
-func (r *route) noArrivalsObstacle(standing []plan.LogEnd) []Obstacle {
-	if len(standing) == 0 {
+func (r *route) noArrivalsObstacle(stalled []plan.LogEnd) []Obstacle {
+	if len(stalled) == 0 {
 		return nil
 	}
-	waiting, id := lagWaitOf(standing), r.direction()
+	waiting, id := lagWaitOf(stalled), r.direction()
 	return []Obstacle{{
 		ID:     UnknownReplication,
 		Title:  "Replication was not seen to work",
 		Topics: waiting.Names,
 		Cause: fmt.Sprintf("the replication lag is %s in %s, and MirrorMaker 2 was not seen to replicate any of them to %q",
-			finding.CountWithNoun(int(waiting.Records), "record"), finding.CountWithNoun(len(standing), "partition"), id.Target),
+			finding.CountWithNoun(int(waiting.Records), "record"), finding.CountWithNoun(len(stalled), "partition"), id.Target),
 		Impact: "The applications would stay stopped while the move waits for these records.",
 		Fix: textFix("Leave the applications running. Make sure that MirrorMaker 2 runs, and try again. A flow needs two "+
 			"or three minutes to start. If the lag stays, mm2doctor diagnose --flow %s:%s shows why.", id.Source, id.Target),
@@ -96,18 +96,18 @@ func (r *route) noArrivalsObstacle(standing []plan.LogEnd) []Obstacle {
 
 // withReturnLag revises the obstacles of a failback's plan, which takes records that are on their way back for missing.
 func (r *route) withReturnLag(ctx context.Context, obstacles []Obstacle, p *plan.Plan) ([]Obstacle, error) {
-	standing, err := r.awaitArrivals(ctx, p)
-	if givesUpRecords := len(standing) > 0 && r.isAccepted(AcceptLag); err != nil || givesUpRecords {
+	stalled, err := r.awaitArrivals(ctx, p)
+	if givesUpRecords := len(stalled) > 0 && r.isAccepted(AcceptLag); err != nil || givesUpRecords {
 		return obstacles, err
 	}
 	obstacles = explainByReturnLag(obstacles, p)
-	if len(standing) == 0 { // the move waits for the rest, and then checks again
+	if len(stalled) == 0 { // the move waits for the rest, and then checks again
 		return slices.DeleteFunc(obstacles, func(o Obstacle) bool { return o.ID == AcceptLag }), nil
 	}
 	if hasObstacle(obstacles, AcceptLag) {
 		return obstacles, nil
 	}
-	return append(obstacles, r.noArrivalsObstacle(standing)...), nil
+	return append(obstacles, r.noArrivalsObstacle(stalled)...), nil
 }
 
 // recheckArrivals stops a resumed move whose replication has ceased since its readiness check. Once the consumers are

@@ -5,13 +5,12 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
-	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/translate/planner"
 )
 
 // isResident reports whether a group lives on the move's target, or on both clusters by design.
 func (r *route) isResident(group string) bool {
-	f := r.pair.flows[r.fromInfo.Alias]
+	f := r.forwardFlow()
 	if f == nil {
 		return r.pair.runsOnBothByDesign(group)
 	}
@@ -21,7 +20,7 @@ func (r *route) isResident(group string) bool {
 // leftOutResidents returns the groups that a move without --group leaves out because they live on the target, and a
 // note that names them.
 func (r *route) leftOutResidents(view *sourceView, moving []string) (ids, notes []string) {
-	f := r.pair.flows[r.fromInfo.Alias]
+	f := r.forwardFlow()
 	if f == nil || len(r.wave.Selection.Groups) > 0 {
 		return nil, nil
 	}
@@ -36,27 +35,28 @@ func (r *route) leftOutResidents(view *sourceView, moving []string) (ids, notes 
 	return ids, notes
 }
 
+// noteResidents names the groups that the move leaves out, and those that run away from their home.
 func (r *route) noteResidents(ready *Readiness, view *sourceView) {
 	ids, notes := r.leftOutResidents(view, ready.Groups)
 	ready.Residents, ready.Notes = ids, append(ready.Notes, notes...)
-	if f := r.pair.flows[r.fromInfo.Alias]; f != nil {
+	if f := r.forwardFlow(); f != nil {
 		if away := planner.DescribeGroupsAway(f, slices.Concat(ready.Groups, ids)); away != nil {
-			ready.Notes = append(ready.Notes, away.Message)
+			ready.note(away.Message)
 		}
 	}
 }
 
-// withResidents names them in an error that says that no group is left.
+// withResidents adds the groups that live on the target to an error that says that no group is left to move.
 func (r *route) withResidents(err error, view *sourceView) error {
 	if _, notes := r.leftOutResidents(view, nil); len(notes) > 0 && errors.Is(err, errNoGroupLeft) {
-		return problem.Errorf(problem.WriteRefused, "%w: %s", errNoGroupLeft, notes[0])
+		return refusef("%w: %s", errNoGroupLeft, notes[0])
 	}
 	return err
 }
 
 // addSurvivors adds the target's own groups to what is known of a lost source, so that --exclude-group can name them.
 func (r *route) addSurvivors(view *sourceView) {
-	if f := r.pair.flows[r.fromInfo.Alias]; f != nil && len(r.wave.Selection.Groups) == 0 {
+	if f := r.forwardFlow(); f != nil && len(r.wave.Selection.Groups) == 0 {
 		for _, id := range planner.Survivors(f) {
 			view.topicsOf[id] = []string{}
 		}

@@ -63,8 +63,8 @@ func (r *runner) recordCommitting(v *apply.Verification) {
 			continue
 		}
 		hasAdvanced := func(partition apply.PartitionVerification) bool {
-			return partition.Verdict == apply.VerdictChangedByOtherClient && partition.Found != nil && partition.Planned != nil &&
-				partition.Found.Offset > partition.Planned.Offset && !r.wasCommittedBefore(g.Group, partition)
+			isByOtherClient := partition.Verdict == apply.VerdictChangedByOtherClient
+			return isByOtherClient && isAbovePlan(partition) && !r.wasCommittedBefore(g.Group, partition)
 		}
 		isAmiss := func(partition apply.PartitionVerification) bool {
 			return partition.Found == nil || isBelowPlan(partition)
@@ -78,8 +78,8 @@ func (r *runner) recordCommitting(v *apply.Verification) {
 // wasCommittedBefore reports whether an offset is the one that the group had before the write, as after a rollback.
 func (r *runner) wasCommittedBefore(group string, partition apply.PartitionVerification) bool {
 	return slices.ContainsFunc(r.appliedPlan().Group(group).Rows, func(row plan.Row) bool {
-		return row.TargetTopic == partition.Topic && row.Partition == partition.Partition && row.CurrentCommit != nil &&
-			row.CurrentCommit.Offset == partition.Found.Offset
+		isSamePartition := row.TargetTopic == partition.Topic && row.Partition == partition.Partition
+		return isSamePartition && row.CurrentCommit != nil && row.CurrentCommit.Offset == partition.Found.Offset
 	})
 }
 
@@ -100,7 +100,8 @@ func (r *runner) recordCommitsToNewTopics(ctx context.Context) error {
 		g := r.move.Group(id)
 		for tp, commit := range live.Offsets {
 			// A member commits offset 0 without having consumed anything. Of one that uses assign(), that is the only sign.
-			if slices.Contains(g.MissingTopics, tp.Topic) && (commit.Offset > 0 || commit.Offset == 0 && !g.HasRun()) {
+			showsProgress := commit.Offset > 0 || commit.Offset == 0 && !g.HasRun()
+			if showsProgress && slices.Contains(g.MissingTopics, tp.Topic) {
 				r.markResumed(g)
 			}
 		}
@@ -115,14 +116,16 @@ func (r *runner) recordJoined(v *apply.Verification) {
 	var distance int64
 	for _, g := range v.Groups {
 		moved := r.move.Group(g.Group)
-		if moved == nil || !r.awaits(moved) || len(g.Members) == 0 && !slices.ContainsFunc(g.Partitions, isTakenOver) {
+		if moved == nil || !r.awaits(moved) || !showsConsumers(g) {
 			continue
 		}
 		r.markJoined(moved)
 		for _, partition := range g.Partitions {
 			if isBelowPlan(partition) {
-				again := &history.Offsets{Duplicates: partition.Planned.Offset - partition.Found.Offset, MaxDuplicates: partition.Planned.Offset - partition.Found.Offset}
-				below, distance = append(below, g.Group), distance+again.Duplicates
+				duplicates := partition.Planned.Offset - partition.Found.Offset
+				below = append(below, g.Group)
+				distance += duplicates
+				again := &history.Offsets{Duplicates: duplicates, MaxDuplicates: duplicates}
 				r.move.Offsets.Add(again)
 				moved.Offsets.Add(again)
 			}

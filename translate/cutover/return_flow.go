@@ -119,11 +119,15 @@ func explainByReturnLag(obstacles []Obstacle, p *plan.Plan) []Obstacle {
 	if lag.Records == 0 || len(rest) == len(obstacles) {
 		return obstacles
 	}
-	return append(rest, Obstacle{ID: AcceptLag, Title: "Records have not been replicated yet", Topics: lag.Names,
-		Cause: fmt.Sprintf("%s on %q only", finding.CountWithNoun(int(lag.Records), "record"), p.From.Alias),
+	return append(rest, Obstacle{
+		ID:     AcceptLag,
+		Title:  "Records have not been replicated yet",
+		Topics: lag.Names,
+		Cause:  fmt.Sprintf("%s on %q only", finding.CountWithNoun(int(lag.Records), "record"), p.From.Alias),
 		Fix: textFix("Make sure that MirrorMaker 2 runs, and try again. A flow needs two or three minutes to "+
 			"start, and the lag grows until then. If the lag lasts longer, mm2doctor diagnose --flow %s:%s shows "+
-			"why.", p.From.Alias, p.To.Alias)})
+			"why.", p.From.Alias, p.To.Alias),
+	})
 }
 
 // requireReturnFlow returns an error if records were produced since the previous move, but no flow replicates them

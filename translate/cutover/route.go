@@ -104,6 +104,8 @@ func (r *route) selectFlow(ctx context.Context) (mm2.FlowID, error) {
 // normalizedFlow turns the form "a:b" of --flow into a flow's name.
 func normalizedFlow(flag string) string { return strings.Replace(flag, ":", "->", 1) }
 
+// connect opens the cluster that info names, and fills in its address and ID. The cluster is nil only if the input
+// lacks it.
 func (r *route) connect(ctx context.Context, info *plan.Cluster) (c *cluster, err error) {
 	if c, err = openCluster(r.Session, info.Alias); err == nil {
 		info.Bootstrap = r.Session.ClientConfigs[info.Alias].Bootstrap
@@ -120,6 +122,14 @@ func (r *route) clusterNamed(alias string) *cluster {
 	return r.to
 }
 
+func (r *route) setConnection(alias string, c *cluster) {
+	if alias == r.fromInfo.Alias {
+		r.from = c
+	} else {
+		r.to = c
+	}
+}
+
 // isConnectedTo reports whether requests can be sent to a cluster. One without a connection need not be lost:
 // cutover status goes on without whichever cluster fails to answer.
 func (r *route) isConnectedTo(alias string) bool { return r.clusterNamed(alias) != nil }
@@ -132,15 +142,21 @@ func (r *route) isConnectedToBoth() bool {
 func (r *route) checkClusterIDs() error {
 	for _, w := range r.history.Waves {
 		for _, m := range w.Moves {
-			for _, recorded := range []plan.Cluster{m.From, m.To} {
-				for _, now := range []plan.Cluster{r.fromInfo, r.toInfo} {
-					if recorded.Alias == now.Alias && recorded.ID != "" && r.isConnectedTo(now.Alias) && recorded.ID != now.ID {
-						return problem.Errorf(problem.WriteRefused, "%s belongs to other clusters: its %q has the ID %s, but the "+
-							"given address leads to %s; check the configuration, or keep this migration in another directory "+
-							"with --dir", r.Store.WavePath(w.Name), now.Alias, recorded.ID, now.ID)
-					}
-				}
+			if err := cmp.Or(r.checkClusterID(w, m.From), r.checkClusterID(w, m.To)); err != nil {
+				return err
 			}
+		}
+	}
+	return nil
+}
+
+func (r *route) checkClusterID(w *history.Wave, recorded plan.Cluster) error {
+	for _, now := range []plan.Cluster{r.fromInfo, r.toInfo} {
+		isComparable := recorded.Alias == now.Alias && recorded.ID != "" && r.isConnectedTo(now.Alias)
+		if isComparable && recorded.ID != now.ID {
+			return refusef("%s belongs to other clusters: its %q has the ID %s, but the given address leads to %s; "+
+				"check the configuration, or keep this migration in another directory with --dir",
+				r.Store.WavePath(w.Name), now.Alias, recorded.ID, now.ID)
 		}
 	}
 	return nil

@@ -37,6 +37,11 @@ var (
 	ErrUnknown  = problem.Wrap(problem.Incomplete, errors.New("the wave could not be checked"))
 )
 
+// refusef returns the error of a run that declines to write offsets.
+func refusef(format string, args ...any) error {
+	return problem.Errorf(problem.WriteRefused, format, args...)
+}
+
 // Execute runs the remaining steps of the move. It returns the wave's current state even if there is an error. The wave
 // is nil in a dry run, and if no move has begun.
 func (run Run) Execute(ctx context.Context) (*history.Wave, error) {
@@ -84,12 +89,12 @@ func (run Run) Execute(ctx context.Context) (*history.Wave, error) {
 // giveUp ends a move that has not written its offsets. It needs no cluster.
 func (run *Run) giveUp(w *history.Wave) (*history.Wave, error) {
 	if run.DryRun {
-		return nil, problem.Errorf(problem.WriteRefused, "wave %s has not set its offsets on %q; without "+
+		return nil, refusef("wave %s has not set its offsets on %q; without "+
 			"--dry-run, this command abandons that move", w.Name, w.LastMove().To.Alias)
 	}
 	w.SchemaVersion, w.LastMove().Times.GivenUp = history.WaveFormat, run.Now().UTC()
 	if err := run.Store.Save(w); err != nil {
-		return nil, problem.Errorf(problem.WriteRefused, "saving %s: %w; free some space", run.Store.WavePath(w.Name), err)
+		return nil, refusef("saving %s: %w; free some space", run.Store.WavePath(w.Name), err)
 	}
 	run.Report(Event{Time: w.LastMove().Times.GivenUp, Kind: EventGivenUp, Wave: w})
 	return w, nil

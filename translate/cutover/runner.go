@@ -2,7 +2,6 @@ package cutover
 
 import (
 	"context"
-	"errors"
 	"slices"
 	"time"
 
@@ -25,39 +24,57 @@ type runner struct {
 	rewritten []string // the groups for which this run has tried a second write
 }
 
+// newRunner connects to the clusters, and takes up the wave's last move if the run continues it.
 func newRunner(ctx context.Context, run *Run, w *history.Wave, waves []*history.Wave) (*runner, error) {
-	r := &runner{Request: &run.Request, Run: run}
-	if len(w.Moves) > 0 {
-		h := history.New(run.Store, waves, mm2.ParseFlowID(w.Flow))
-		if last := w.LastMove(); last.IsReverse == run.Planning.Reverse && h.IsUnderWay(last) {
-			r.move = last
-		}
-		if r.move != nil && r.move.IsWritten() && run.hasNewSelection {
-			r.move = nil
-		}
-	}
+	r := &runner{Request: &run.Request, Run: run, move: run.moveToContinue(w, waves)}
 	var err error
 	if r.route, err = newRoute(ctx, &run.Request, w, waves); r.route == nil {
 		return nil, err
 	}
-	if r.continuesFailover() && unreadableCluster(err) == r.fromInfo.Alias {
-		r.forgetSource()
-		err = r.checkClusterIDs()
-	}
-	isOnSource := func(id string) bool { return r.history.Location(id) == r.fromInfo.Alias }
-	hasArrived := r.move == nil && w.HasWritten() && !r.isSourceLost() && !slices.ContainsFunc(w.GroupIDs(), isOnSource)
-	if hasArrived && unreadableCluster(err) == r.fromInfo.Alias { // the source may have been switched off since
-		return nil, r.alreadyMovedError()
-	}
-	if r.move != nil {
-		r.accepted, r.sourceTopics = r.move.Accepted, map[string][]string{}
-		r.outputs, _ = history.TopicNames(history.PausedTopics(r.move.Topics))
-		r.previous = r.history.ArrivalBefore(r.fromInfo.Alias, history.Set{Groups: r.move.GroupIDs(), Topics: r.outputs})
-		for _, g := range r.move.Groups {
-			r.sourceTopics[g.ID] = g.SourceTopics
+	if unreadableCluster(err) == r.fromInfo.Alias {
+		switch {
+		case r.continuesFailover():
+			r.forgetSource()
+			err = r.checkClusterIDs()
+		case !r.isSourceLost() && r.hasWaveArrived(): // the source may have been switched off since
+			return nil, r.alreadyMovedError()
 		}
 	}
+	if r.move != nil {
+		r.recallCheck()
+	}
 	return r, r.withFailoverAdvice(err)
+}
+
+// moveToContinue returns the wave's last move if it is unfinished and goes in the run's direction, and otherwise nil.
+func (run *Run) moveToContinue(w *history.Wave, waves []*history.Wave) *history.Move {
+	if len(w.Moves) == 0 {
+		return nil
+	}
+	last := w.LastMove()
+	isUnderWay := history.New(run.Store, waves, mm2.ParseFlowID(w.Flow)).IsUnderWay(last)
+	isSuperseded := last.IsWritten() && run.hasNewSelection
+	if isUnderWay && last.IsReverse == run.Planning.Reverse && !isSuperseded {
+		return last
+	}
+	return nil
+}
+
+// hasWaveArrived reports whether all groups of the wave have left the source, and no move is left to continue.
+func (r *runner) hasWaveArrived() bool {
+	isOnSource := func(id string) bool { return r.history.Location(id) == r.fromInfo.Alias }
+	return r.move == nil && r.wave.HasWritten() && !slices.ContainsFunc(r.wave.GroupIDs(), isOnSource)
+}
+
+// recallCheck restores what the readiness check of a continued move had found.
+func (r *runner) recallCheck() {
+	r.accepted = r.move.Accepted
+	r.outputs, _ = history.TopicNames(history.PausedTopics(r.move.Topics))
+	r.previous = r.history.ArrivalBefore(r.fromInfo.Alias, history.Set{Groups: r.move.GroupIDs(), Topics: r.outputs})
+	r.sourceTopics = map[string][]string{}
+	for _, g := range r.move.Groups {
+		r.sourceTopics[g.ID] = g.SourceTopics
+	}
 }
 
 // continuesFailover reports whether the run goes on with a failover whose offsets are written.
@@ -75,37 +92,16 @@ func (r *runner) runSteps(ctx, waiting context.Context) error {
 	if isDone, err := r.findNextMove(waiting); isDone || err != nil {
 		return err
 	}
-	if r.continuesFailover() { // a source that is back was needed only to find groups that still run there
-		r.forgetSource()
-	}
-	if err := r.useSavedOffsets(); err != nil {
+	if err := r.beginOrContinue(waiting); err != nil {
 		return err
-	}
-	r.useSavedLedgers()
-	if r.needsCheck() {
-		if err := r.begin(waiting); errors.Is(err, errNoGroupLeft) && r.wave.HasWritten() {
-			return r.alreadyMovedError()
-		} else if err != nil {
-			return err
-		}
-	} else {
-		if err := r.recheckDeployment(waiting); err != nil {
-			return err
-		}
-		r.report(Event{Kind: EventContinued})
 	}
 	if r.DryRun {
 		return r.reportCurrentWaits(waiting)
 	}
-	r.move.Runs = append(r.move.Runs, history.Invocation{Operator: r.Operator, Time: r.Now().UTC(), Tool: r.Planning.Tool})
-	for _, statement := range statements {
-		if r.isAccepted(statement.ID) {
-			r.move.Accept(statement)
-		}
-	}
-	if err := r.save(); err != nil {
+	if err := r.recordInvocation(); err != nil {
 		return err
 	}
+
 	if !r.move.IsWritten() {
 		if err := r.awaitQuietAndWrite(ctx, waiting); err != nil {
 			return err
@@ -118,13 +114,29 @@ func (r *runner) runSteps(ctx, waiting context.Context) error {
 	if r.NoWait {
 		return nil
 	}
-	if err := r.finish(ctx, waiting); err != nil || r.move.IsFailover() {
+
+	if err := r.finish(ctx, waiting); err != nil {
 		return err
 	}
-	r.reportRemaining(waiting)
+	if !r.move.IsFailover() {
+		r.reportRemaining(waiting)
+	}
 	return nil
 }
 
+// recordInvocation saves who runs the move, and what they have stated with --accept.
+func (r *runner) recordInvocation() error {
+	invocation := history.Invocation{Operator: r.Operator, Time: r.Now().UTC(), Tool: r.Planning.Tool}
+	r.move.Runs = append(r.move.Runs, invocation)
+	for _, s := range statements {
+		if r.isAccepted(s.id) {
+			r.move.Accept(history.Obstacle{ID: s.id, Title: s.title, Cause: s.cause, IsAcceptable: true})
+		}
+	}
+	return r.save()
+}
+
+// stopOnObstacles records the accepted obstacles in the move, and returns an error if any other remains.
 func (r *runner) stopOnObstacles(obstacles []Obstacle, notes []string) error {
 	ready := r.newReadiness()
 	ready.Groups, ready.Notes = r.move.GroupIDs(), notes
@@ -136,6 +148,7 @@ func (r *runner) stopOnObstacles(obstacles []Obstacle, notes []string) error {
 	return r.stopUnlessReady(ready)
 }
 
+// stopUnlessReady reports the remaining obstacles, if there are any, and returns the error that ends the run.
 func (r *runner) stopUnlessReady(ready *Readiness) error {
 	if ready.Verdict == Ready {
 		return nil
@@ -155,7 +168,7 @@ func (r *runner) report(e Event) {
 func (r *runner) save() error {
 	r.savedAt, r.wave.SchemaVersion = r.Now(), history.WaveFormat
 	if err := r.Store.Save(r.wave); err != nil {
-		return problem.Errorf(problem.WriteRefused, "saving %s: %w; free some space, then run the same command again", r.Store.WavePath(r.Name),
+		return refusef("saving %s: %w; free some space, then run the same command again", r.Store.WavePath(r.Name),
 			err)
 	}
 	return nil

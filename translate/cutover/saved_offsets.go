@@ -14,6 +14,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
+// saveSource saves what is known of the source when a move begins, in case the source or its offsets are lost later.
 func (r *runner) saveSource(ctx context.Context, ready *Readiness) error {
 	if r.isSourceLost() {
 		return r.saveFailoverRecord(ctx)
@@ -27,12 +28,15 @@ func (r *runner) saveSource(ctx context.Context, ready *Readiness) error {
 // useSavedOffsets handles a source that was lost in the middle of a cutover. Unless --state was given, it loads the
 // source offsets that the readiness check of that cutover saved.
 func (r *runner) useSavedOffsets() error {
-	if !r.isSourceLost() || r.State != nil || r.move != nil && r.move.IsWritten() {
+	isWritten := r.move != nil && r.move.IsWritten()
+	if !r.isSourceLost() || r.State != nil || isWritten {
 		return nil
 	}
 	var interrupted *history.Wave
 	for _, w := range r.history.Waves {
-		if m := w.LastMove(); m.IsPending() && !m.IsProducersOnly() && m.From.Alias == r.fromInfo.Alias && (interrupted == nil || w == r.wave) {
+		m := w.LastMove()
+		hasSavedOffsets := m.IsPending() && !m.IsProducersOnly() && m.From.Alias == r.fromInfo.Alias
+		if hasSavedOffsets && (interrupted == nil || w == r.wave) {
 			interrupted = w
 		}
 	}
@@ -60,6 +64,7 @@ func (r *runner) useSavedLedgers() {
 	}
 }
 
+// lostOffsets compares a plan with the offsets that the readiness check has saved.
 func (r *runner) lostOffsets(p *plan.Plan) ([]Obstacle, error) {
 	path := r.Store.StatePath(r.wave)
 	saved, err := r.Store.ReadState(r.wave)

@@ -22,7 +22,8 @@ func WriteObstacleScripts(dir string, ready *Readiness, wave string) {
 	for i := range ready.Obstacles {
 		o := &ready.Obstacles[i]
 		// Even plain steps of a return flow start a loop if they are taken in the wrong order.
-		if o.Fix.NeedsScript() || (o.needsReturnFlow || o.ID == ApplicationACLs) && len(o.Fix.Steps) > 0 {
+		isAlwaysScripted := o.needsReturnFlow || o.ID == ApplicationACLs
+		if o.Fix.NeedsScript() || isAlwaysScripted && len(o.Fix.Steps) > 0 {
 			purpose := fmt.Sprintf("Removes an obstacle to moving from %q to %q: %s (%s)", ready.From.Alias, ready.To.Alias, o.Title, o.ID)
 			o.FixScript = w.write(scriptName(wave, o.remedyName(), ready.From.Alias, "to", ready.To.Alias), purpose, &o.Fix)
 		}

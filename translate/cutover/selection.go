@@ -3,10 +3,10 @@ package cutover
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 )
 
@@ -43,55 +43,74 @@ func (r *route) selectSet(view *sourceView) (history.Set, error) {
 
 // selectByFlags returns the groups on the source that --group, --exclude-group and --topic select.
 func (r *route) selectByFlags(view *sourceView) (history.Set, error) {
-	h, from, sel := r.history, r.fromInfo.Alias, r.wave.Selection
-	if r.isSourceLost() && len(sel.Groups) > 0 && r.savedInventory() == nil { // not all topics of the source are known
-		sel.Topics = slices.DeleteFunc(slices.Clone(sel.Topics), func(pattern string) bool {
+	sel := r.wave.Selection
+	mayLackTopics := r.isSourceLost() && r.savedInventory() == nil
+	if mayLackTopics && len(sel.Groups) > 0 { // a pattern without a match is then no mistake
+		sel.Topics = filter(sel.Topics, func(pattern string) bool {
 			_, err := namesMatching("--topic", []string{pattern}, view.topics, "")
-			return err != nil
+			return err == nil
 		})
 	}
-	arrived := h.GroupsOn(from)
-	for _, id := range arrived { // its offsets there may have expired
+	for _, id := range r.history.GroupsOn(r.fromInfo.Alias) { // its offsets there may have expired
 		if view.topicsOf[id] == nil {
 			view.topicsOf[id] = []string{}
 		}
 	}
-	// MirrorMaker 2 gives a group offsets on a cluster where it has never run. So a move against the first direction takes
-	// only the groups that came from there, unless --flow and --group say that others are at home there.
-	isWayBack := r.Planning.Reverse || from != h.Home.Source && len(arrived) > 0 && len(sel.Groups) == 0
-	isHere := func(id string) bool {
-		return h.Location(id) == from || (!isWayBack || r.pair.isTwoWay) && !h.HasMoved(id)
+
+	takesUnmoved := r.takesUnmovedGroups()
+	isOnSource := func(id string) bool {
+		return r.history.Location(id) == r.fromInfo.Alias || takesUnmoved && !r.history.HasMoved(id)
 	}
-	// On a two-way pair, the source has groups of its own, which --reverse does not take.
-	takesOnlyGuests := r.pair.isTwoWay && r.Planning.Reverse && !r.isSourceLost()
-	isFree := func(id string) bool {
-		isGuest := h.HasMoved(id) && h.Origin(id) != from
-		return isHere(id) && !r.isResident(id) && !r.isPendingElsewhere(id) && (isGuest || !takesOnlyGuests)
-	}
+	isFree := func(id string) bool { return isOnSource(id) && r.mayTakeUnnamed(id) }
 	set, err := view.selectSet(sel, isFree)
-	r.takesAll = r.isSourceLost()
-	for id := range view.topicsOf {
-		r.takesAll = r.takesAll && (!isFree(id) || sortedContains(set.Groups, id))
-	}
+	leftOut := without(slices.Collect(maps.Keys(view.topicsOf)), set.Groups)
+	r.takesAll = r.isSourceLost() && !slices.ContainsFunc(leftOut, isFree)
 	if err != nil {
 		return set, err
 	}
-	elsewhere := slices.DeleteFunc(slices.Clone(set.Groups), isHere)
+
+	onSource := filter(set.Groups, isOnSource)
+	elsewhere := without(set.Groups, onSource)
+	maySkipOthers := r.wave.HasWritten() || r.isSourceLost() && len(onSource) > 0
 	switch {
 	case len(elsewhere) == 0:
 		return set, nil
-	case r.wave.HasWritten() || r.isSourceLost() && len(elsewhere) < len(set.Groups):
-		if set.Groups = slices.DeleteFunc(set.Groups, func(id string) bool { return !isHere(id) }); len(set.Groups) == 0 {
-			return set, view.noGroupLeft()
-		}
-		return view.setOf(set.Groups, nil), nil
+	case !maySkipOthers:
+		return set, r.notOnSourceError(elsewhere)
+	case len(onSource) == 0:
+		return history.Set{Topics: set.Topics}, view.noGroupLeft()
 	}
-	why := fmt.Sprintf("no wave has moved %s to %q", elsewhere[0], from)
-	if last, hasMoved := h.LastArrival(elsewhere[0]); hasMoved {
-		why = fmt.Sprintf("%s has moved to %q with wave %s", elsewhere[0], last.To.Alias, last.Wave.Name)
+	return view.setOf(onSource, nil), nil
+}
+
+// takesUnmovedGroups reports whether a group that has never moved may be at home on the source. MirrorMaker 2 gives a
+// group offsets on a cluster where it has never run. So a move against the first direction takes only the groups that
+// came from there, unless --flow and --group say that others are at home there.
+func (r *route) takesUnmovedGroups() bool {
+	from := r.fromInfo.Alias
+	leavesStandby := from != r.history.Home.Source && len(r.history.GroupsOn(from)) > 0
+	isWayBack := r.Planning.Reverse || leavesStandby && len(r.wave.Selection.Groups) == 0
+	return !isWayBack || r.pair.isTwoWay
+}
+
+// mayTakeUnnamed reports whether a group on the source can be part of the move although --group does not name it.
+func (r *route) mayTakeUnnamed(group string) bool {
+	if r.isResident(group) || r.isPendingElsewhere(group) {
+		return false
 	}
-	return set, problem.Errorf(problem.WriteRefused, "%s; nothing was written. Leave out %s with --exclude-group; "+
-		"mm2doctor cutover status shows where each group is, and how to move it", why, flow.JoinTruncated(elsewhere, 5))
+	// On a two-way pair, the source has groups of its own, which --reverse does not take.
+	takesOnlyGuests := r.pair.isTwoWay && r.Planning.Reverse && !r.isSourceLost()
+	isGuest := r.history.HasMoved(group) && r.history.Origin(group) != r.fromInfo.Alias
+	return isGuest || !takesOnlyGuests
+}
+
+func (r *route) notOnSourceError(groups []string) error {
+	why := fmt.Sprintf("no wave has moved %s to %q", groups[0], r.fromInfo.Alias)
+	if last, hasMoved := r.history.LastArrival(groups[0]); hasMoved {
+		why = fmt.Sprintf("%s has moved to %q with wave %s", groups[0], last.To.Alias, last.Wave.Name)
+	}
+	return refusef("%s; nothing was written. Leave out %s with --exclude-group; "+
+		"mm2doctor cutover status shows where each group is, and how to move it", why, flow.JoinTruncated(groups, 5))
 }
 
 // isPendingElsewhere reports whether another wave has begun to move the group. A failover does not wait for that.
@@ -100,13 +119,14 @@ func (r *route) isPendingElsewhere(group string) bool {
 	return isPending && e.Wave.Name != r.wave.Name && !r.isSourceLost()
 }
 
+// refusePending returns an error if another wave has begun to move one of the groups.
 func (r *route) refusePending(groups []string) error {
-	taken := slices.DeleteFunc(slices.Clone(groups), func(id string) bool { return !r.isPendingElsewhere(id) })
+	taken := filter(groups, r.isPendingElsewhere)
 	if len(taken) == 0 {
 		return nil
 	}
 	e, _ := r.history.PendingMove(taken[0])
-	return problem.Errorf(problem.WriteRefused, "%s is being moved by wave %s; nothing was written. Leave out %s "+
+	return refusef("%s is being moved by wave %s; nothing was written. Leave out %s "+
 		"with --exclude-group, or continue that wave. To abandon that wave instead: %s",
 		taken[0], e.Wave.Name, flow.JoinTruncated(taken, 5),
 		r.commandTo(e.Wave, e.From.Alias))

@@ -18,12 +18,10 @@ func (r *route) sessionFor(groups []string) *session.Session {
 
 // keepOnlyFlow makes a session read one flow, and reports whether it has that flow.
 func keepOnlyFlow(s *session.Session, name string) bool {
-	flows := &s.Request.Flows
-	s.Request.UnselectedFlows = slices.Concat(s.Request.UnselectedFlows, slices.DeleteFunc(slices.Clone(*flows), func(f snapshot.Flow) bool {
-		return f.Name() == name
-	}))
-	*flows = slices.DeleteFunc(*flows, func(f snapshot.Flow) bool { return f.Name() != name })
-	return len(*flows) > 0
+	others := filter(s.Request.Flows, func(f snapshot.Flow) bool { return f.Name() != name })
+	s.Request.UnselectedFlows = slices.Concat(s.Request.UnselectedFlows, others)
+	s.Request.Flows = filter(s.Request.Flows, func(f snapshot.Flow) bool { return f.Name() == name })
+	return len(s.Request.Flows) > 0
 }
 
 // selectOwnFlow makes a session read only the flow in the direction of the move, and reports whether there is one. In a
@@ -38,6 +36,7 @@ func (r *route) selectOwnFlow(s *session.Session) bool {
 	return len(s.Request.Flows) > 0
 }
 
+// quotePatterns returns patterns that each match exactly one of the names.
 func quotePatterns(names []string) []string {
 	out := make([]string, len(names))
 	for i, name := range names {

@@ -68,41 +68,44 @@ func (s sightings) other(alias string) *sighting {
 	return &sighting{}
 }
 
+// newSightings returns an empty sighting of each cluster.
 func (r *route) newSightings(flows history.FlowsBySource) sightings {
 	from, to := r.fromInfo.Alias, r.toInfo.Alias
 	return sightings{from: {isSyncedTo: history.MaySyncOffsets(flows[to])}, to: {isSyncedTo: history.MaySyncOffsets(flows[from])}}
 }
 
-// lookAtClusters reads the groups on both clusters, and returns the errors by alias. A nil cluster is lost. If one look
-// leaves open where a consumer without members runs, it looks again after the pause.
-func (r *route) lookAtClusters(
-	ctx context.Context, clusters map[string]*cluster, seen sightings, groups []string, pause time.Duration,
-) map[string]error {
-	errs := map[string]error{}
-	var mu sync.Mutex
-	look := func() {
-		var wg sync.WaitGroup
-		for alias, c := range clusters {
-			if c == nil {
-				continue
-			}
-			wg.Go(func() {
-				if err := seen[alias].look(ctx, c, groups); err != nil {
-					mu.Lock()
-					defer mu.Unlock()
-					errs[alias], seen[alias].groups = err, nil
-				}
-			})
-		}
-		wg.Wait()
-	}
-	look()
+// lookAtClusters reads the groups into seen, from each connected cluster. If one look leaves open where a consumer
+// without members runs, it looks again after the pause.
+func (r *route) lookAtClusters(ctx context.Context, seen sightings, groups []string, pause time.Duration) readErrors {
+	errs := r.lookOnce(ctx, seen, groups)
 	if len(errs) == 0 && r.needsSecondLook(groups, seen) && r.Sleep(ctx, pause) == nil {
-		look()
+		return r.lookOnce(ctx, seen, groups)
 	}
 	return errs
 }
 
+func (r *route) lookOnce(ctx context.Context, seen sightings, groups []string) readErrors {
+	errs := readErrors{}
+	var mu sync.Mutex
+	var wg sync.WaitGroup
+	for alias, s := range seen {
+		if !r.isConnectedTo(alias) {
+			continue
+		}
+		wg.Go(func() {
+			if err := s.look(ctx, r.clusterNamed(alias), groups); err != nil {
+				s.groups = nil
+				mu.Lock()
+				defer mu.Unlock()
+				errs[alias] = err
+			}
+		})
+	}
+	wg.Wait()
+	return errs
+}
+
+// needsSecondLook reports whether a group may be committing without members, which only a change of its offsets shows.
 func (r *route) needsSecondLook(groups []string, seen sightings) bool {
 	for _, id := range groups {
 		last, hasMoved := r.history.LastArrival(id)

@@ -56,10 +56,11 @@ func (v *sourceView) usedBy(group string) []string {
 // --group names it, a group is selected only if isFree reports that it can move.
 func (v *sourceView) selectSet(sel history.Selection, isFree func(group string) bool) (history.Set, error) {
 	ids := slices.Sorted(maps.Keys(v.topicsOf))
-	named, err1 := namesMatching("--group", sel.Groups, ids, "group with committed offsets on "+v.alias)
-	excluded, err2 := namesMatching("--exclude-group", sel.ExcludedGroups, ids, "group with committed offsets on "+v.alias)
-	topics, err3 := namesMatching("--topic", sel.Topics, v.topics, "topic on "+v.alias)
-	if err := cmp.Or(err1, err2, err3); err != nil {
+	groupKind := "group with committed offsets on " + v.alias
+	named, groupErr := namesMatching("--group", sel.Groups, ids, groupKind)
+	excluded, excludedErr := namesMatching("--exclude-group", sel.ExcludedGroups, ids, groupKind)
+	topics, topicErr := namesMatching("--topic", sel.Topics, v.topics, "topic on "+v.alias)
+	if err := cmp.Or(groupErr, excludedErr, topicErr); err != nil {
 		return history.Set{}, err
 	}
 	if len(sel.Groups) == 0 {
@@ -67,7 +68,7 @@ func (v *sourceView) selectSet(sel history.Selection, isFree func(group string) 
 			return !isFree(id) || len(sel.Topics) > 0 && !overlaps(v.topicsOf[id], topics)
 		})
 	}
-	groups := slices.DeleteFunc(named, func(id string) bool { return sortedContains(excluded, id) })
+	groups := without(named, excluded)
 	if len(groups) == 0 {
 		return history.Set{Topics: topics}, v.noGroupLeft()
 	}
@@ -78,12 +79,18 @@ func (v *sourceView) noGroupLeft() error {
 	return problem.Errorf(problem.Usage, "%w on %s; mm2doctor cutover status shows all groups", errNoGroupLeft, v.alias)
 }
 
+// setOf returns groups with all topics that they use, and with those of moreTopics that exist.
 func (v *sourceView) setOf(groups, moreTopics []string) history.Set {
-	topics := slices.DeleteFunc(slices.Clone(moreTopics), func(t string) bool { return !sortedContains(v.topics, t) })
+	topics := intersect(moreTopics, v.topics)
 	for _, id := range groups {
 		topics = append(topics, v.usedBy(id)...)
 	}
 	return history.Set{Groups: groups, Topics: sortedSet(topics)}
+}
+
+// usedTopics returns the topics that any group reads or writes, and those of moreTopics that exist, sorted.
+func (v *sourceView) usedTopics(moreTopics []string) []string {
+	return v.setOf(slices.Collect(maps.Keys(v.topicsOf)), moreTopics).Topics
 }
 
 // linkedSets divides groups into those that share topics, directly or through other groups. The largest set comes first.
@@ -117,7 +124,7 @@ func (v *sourceView) linkedSets(groups []string) []history.Set {
 // sharedWithOthers returns the groups outside a set that consume its topics, and those topics.
 func (v *sourceView) sharedWithOthers(set history.Set, isUnaffected func(group, topic string) bool) (shared history.Set) {
 	for id, topics := range v.topicsOf {
-		common := slices.DeleteFunc(slices.Clone(topics), func(t string) bool { return !sortedContains(set.Topics, t) || isUnaffected(id, t) })
+		common := filter(intersect(topics, set.Topics), func(topic string) bool { return !isUnaffected(id, topic) })
 		if len(common) > 0 && !sortedContains(set.Groups, id) {
 			shared.Groups, shared.Topics = append(shared.Groups, id), append(shared.Topics, common...)
 		}

@@ -24,8 +24,8 @@ func (t *StandInTrial) report(ready *Readiness) []Obstacle {
 	switch {
 	case t == nil:
 	case t.HasPassed:
-		ready.Notes = append(ready.Notes, fmt.Sprintf("%q was also reached with the state file in place of the configuration, so a "+
-			"failover needs no Connect worker and no Kubernetes API.", ready.To.Alias))
+		ready.notef("%q was also reached with the state file in place of the configuration, so a "+
+			"failover needs no Connect worker and no Kubernetes API.", ready.To.Alias)
 	case t.Err != nil && t.IsConfigurationRemote:
 		return []Obstacle{{
 			ID:           NeedsConfiguration,
@@ -36,11 +36,11 @@ func (t *StandInTrial) report(ready *Readiness) []Obstacle {
 			IsAcceptable: true,
 		}}
 	case t.Err != nil:
-		ready.Notes = append(ready.Notes, fmt.Sprintf("%s The state file cannot stand in for it: %v.", localRisk, t.Err))
+		ready.notef("%s The state file cannot stand in for it: %v.", localRisk, t.Err)
 	case t.IsConfigurationRemote:
-		ready.Notes = append(ready.Notes, remoteRisk+" A state file of this release can stand in for them.")
+		ready.note(remoteRisk + " A state file of this release can stand in for them.")
 	default:
-		ready.Notes = append(ready.Notes, localRisk)
+		ready.note(localRisk)
 	}
 	return nil
 }

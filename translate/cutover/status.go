@@ -57,32 +57,12 @@ func ReadStatus(ctx context.Context, q Request) (*Status, error) {
 		Waves:         len(waves),
 	}
 	r := &route{Request: &q, waves: waves}
-	var live mm2.FlowID
-	if n := len(waves); n > 0 && q.Planning.Flow == "" {
-		live = mm2.ParseFlowID(waves[n-1].Flow)
-	} else if q.Session != nil {
-		if flows := q.Session.Flows(); len(flows) == 2 && flows[0].Source == flows[1].Target && flows[0].Target == flows[1].Source {
-			q.Planning.Flow = cmp.Or(q.Planning.Flow, flows[0].Name()) // either shows the whole pair
-		}
-		if live, err = r.selectFlow(ctx); err != nil {
-			return nil, err
-		}
+	live, err := r.flowOfStatus(ctx)
+	if err != nil {
+		return nil, err
 	}
-	isListed := map[*history.Wave]bool{}
-	for _, w := range waves {
-		if isListed[w] {
-			continue
-		}
-		id := mm2.ParseFlowID(w.Flow)
-		if id == live.Reversed() { // until a move has written offsets, the history has no direction of its own
-			id = live
-		}
-		h := history.New(q.Store, waves, id)
-		s.Groups = append(s.Groups, h.RecordedStatus()...)
-		for _, w := range h.Waves {
-			isListed[w] = true
-		}
-	}
+	s.addRecordedGroups(q.Store, waves, live)
+
 	r.history = history.New(q.Store, waves, live)
 	r.fromInfo.Alias, r.toInfo.Alias = r.history.Home.Source, r.history.Home.Target
 	if q.Session == nil {
@@ -95,4 +75,38 @@ func ReadStatus(ctx context.Context, q Request) (*Status, error) {
 		return nil, err
 	}
 	return s, nil
+}
+
+// flowOfStatus returns the flow whose clusters are compared with the history: that of --flow, of the latest wave, or of
+// the input. It is zero if there is none.
+func (r *route) flowOfStatus(ctx context.Context) (mm2.FlowID, error) {
+	if n := len(r.waves); n > 0 && r.Planning.Flow == "" {
+		return mm2.ParseFlowID(r.waves[n-1].Flow), nil
+	}
+	if r.Session == nil {
+		return mm2.FlowID{}, nil
+	}
+	flows := r.Session.Flows()
+	areOpposite := len(flows) == 2 && flows[0].Source == flows[1].Target && flows[0].Target == flows[1].Source
+	if areOpposite { // either shows the whole pair
+		r.Planning.Flow = cmp.Or(r.Planning.Flow, flows[0].Name())
+	}
+	return r.selectFlow(ctx)
+}
+
+// addRecordedGroups adds the groups of all waves, one pair of clusters after the other.
+func (s *Status) addRecordedGroups(store history.Store, waves []*history.Wave, live mm2.FlowID) {
+	var listed []*history.Wave
+	for _, w := range waves {
+		if slices.Contains(listed, w) {
+			continue
+		}
+		id := mm2.ParseFlowID(w.Flow)
+		if id == live.Reversed() { // until a move has written offsets, the history has no direction of its own
+			id = live
+		}
+		h := history.New(store, waves, id)
+		s.Groups = append(s.Groups, h.RecordedStatus()...)
+		listed = append(listed, h.Waves...)
+	}
 }

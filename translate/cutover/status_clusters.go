@@ -21,62 +21,76 @@ const commitPause = 6 * time.Second
 // compareWithClusters adds the groups that are in no wave, corrects the state of each group by what the clusters show,
 // and lists what is left to do.
 func (s *Status) compareWithClusters(ctx context.Context, r *route) error {
-	h, clusters, errs := r.history, map[string]*cluster{}, map[string]error{}
-	for _, info := range []*plan.Cluster{&r.fromInfo, &r.toInfo} {
-		c, err := r.connect(ctx, info)
-		switch {
-		case c == nil:
-			return err
-		case err != nil:
-			errs[info.Alias], c = err, nil
-		}
-		clusters[info.Alias] = c
-	}
-	r.from, r.to = clusters[h.Home.Source], clusters[h.Home.Target]
-	if err := r.checkClusterIDs(); err != nil {
+	errs, err := r.connectToReachable(ctx)
+	if err != nil {
 		return err
 	}
 	r.readPair(ctx)
-	var listed []string
-	for alias, c := range clusters {
-		if c == nil || alias != h.Home.Source && !r.pair.isTwoWay {
-			continue
-		}
-		if v, err := c.inventory(ctx); err != nil {
-			errs[alias], clusters[alias] = err, nil
-		} else {
-			listed = slices.AppendSeq(listed, maps.Keys(v.Consumed))
-		}
-	}
-	r.from, r.to = clusters[h.Home.Source], clusters[h.Home.Target]
-	s.addGroupsInNoWave(r, sortedSet(listed))
+	s.addGroupsInNoWave(r, r.listGroups(ctx, errs))
 
-	var ids []string
-	for _, g := range s.Groups {
-		if g.Flow == h.Home.String() {
-			ids = append(ids, g.Group)
+	groups := map[string]*history.GroupStatus{} // the directory may also have waves between other clusters
+	for i, g := range s.Groups {
+		if g.Flow == r.history.Home.String() {
+			groups[g.Group] = &s.Groups[i]
 		}
 	}
-	flows := r.pair.flows
-	seen := r.newSightings(flows)
-	maps.Copy(errs, r.lookAtClusters(ctx, clusters, seen, sortedSet(ids), commitPause))
-	for i := range s.Groups {
-		if g := &s.Groups[i]; g.Flow == h.Home.String() {
-			r.correctStatus(g, seen)
-		}
+	seen := r.newSightings(r.pair.flows)
+	maps.Copy(errs, r.lookAtClusters(ctx, seen, slices.Sorted(maps.Keys(groups)), commitPause))
+	for _, g := range groups {
+		r.correctStatus(g, seen)
 	}
+
 	for _, alias := range slices.Sorted(maps.Keys(errs)) {
 		s.ReadErrors = append(s.ReadErrors, finding.MaskURLPasswords(errs[alias].Error()))
 	}
-	for _, err := range h.PlanErrors() {
+	for _, err := range r.history.PlanErrors() {
 		s.ReadErrors = append(s.ReadErrors, err.Error())
 	}
 	s.addLoops(ctx, r)
-	s.Notes = append(s.Notes, progressNotes(h)...)
-	s.Notes = append(s.Notes, r.resumingFlowNotesOfHistory(seen)...)
-	remaining := h.RemainingTasks(r.readPairState(ctx, s, seen))
-	s.Tasks = append(s.Tasks, r.withInstructions(remaining, flows)...)
+	s.Notes = slices.Concat(s.Notes, progressNotes(r.history), r.resumingFlowNotesOfHistory(seen))
+
+	remaining := r.history.RemainingTasks(r.readPairState(ctx, s, seen))
+	s.Tasks = append(s.Tasks, r.withInstructions(remaining, r.pair.flows)...)
 	return nil
+}
+
+// readErrors holds the errors of the clusters that could not be read, by alias.
+type readErrors map[string]error
+
+// connectToReachable connects to each of the two clusters that answers. It fails only if the input lacks a cluster, or
+// leads to another one than the history has.
+func (r *route) connectToReachable(ctx context.Context) (readErrors, error) {
+	errs := readErrors{}
+	for _, info := range []*plan.Cluster{&r.fromInfo, &r.toInfo} {
+		switch c, err := r.connect(ctx, info); {
+		case c == nil:
+			return nil, err
+		case err != nil:
+			errs[info.Alias] = err
+		default:
+			r.setConnection(info.Alias, c)
+		}
+	}
+	return errs, r.checkClusterIDs()
+}
+
+// listGroups returns the groups of each cluster that can be a group's home, sorted. A cluster that fails is added to
+// errs, and is not asked again.
+func (r *route) listGroups(ctx context.Context, errs readErrors) (ids []string) {
+	homes := []string{r.fromInfo.Alias}
+	if r.pair.isTwoWay {
+		homes = append(homes, r.toInfo.Alias)
+	}
+	for _, alias := range filter(homes, r.isConnectedTo) {
+		listed, err := r.clusterNamed(alias).inventory(ctx)
+		if err != nil {
+			errs[alias] = err
+			r.setConnection(alias, nil)
+			continue
+		}
+		ids = slices.AppendSeq(ids, maps.Keys(listed.Consumed))
+	}
+	return sortedSet(ids)
 }
 
 // readPairState gathers all that decides what is left to do.
@@ -104,6 +118,7 @@ func (r *route) readPairState(ctx context.Context, s *Status, seen sightings) hi
 	return state
 }
 
+// addGroupsInNoWave adds those of the groups that the history does not know.
 func (s *Status) addGroupsInNoWave(r *route, ids []string) {
 	h := r.history
 	for _, id := range ids {
@@ -159,16 +174,16 @@ func (r *route) correctStatus(g *history.GroupStatus, seen sightings) {
 // progressNotes names the groups that an unfinished move has seen join, but not resume.
 func progressNotes(h *history.History) (notes []string) {
 	for _, w := range h.Waves {
-		var standing []string
+		var stalled []string
 		m := w.LastMove()
 		for _, g := range m.Groups {
 			if last, _ := h.LastArrival(g.ID); last.Move == m && g.HasRun() && g.IsAwaited() {
-				standing = append(standing, g.ID)
+				stalled = append(stalled, g.ID)
 			}
 		}
-		if len(standing) > 0 && !m.IsFinished() {
+		if len(stalled) > 0 && !m.IsFinished() {
 			notes = append(notes, fmt.Sprintf("Wave %s saw these groups join on %q, but make no progress: %s.",
-				w.Name, m.To.Alias, flow.JoinTruncated(standing, 8)))
+				w.Name, m.To.Alias, flow.JoinTruncated(stalled, 8)))
 		}
 	}
 	return notes

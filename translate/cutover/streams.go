@@ -8,7 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
-// streamsApplications returns those among the groups of a plan.
+// streamsApplications returns the Kafka Streams applications among the groups of a plan, with the risk to their state.
 func streamsApplications(p *plan.Plan, view *sourceView, cameByFailover func(group string) bool) (found []history.StreamsApplication) {
 	arrives := map[string]bool{}
 	for _, t := range topicMoves(p) {
@@ -38,7 +38,8 @@ func withFinalRisks(applications []history.StreamsApplication, p *plan.Plan) []h
 	isInexact := map[string]bool{}
 	for _, g := range p.Groups {
 		sum := sumOffsets(p, g)
-		isInexact[g.Group] = sum.MaxDuplicates > 0 || sum.MaxSkipped > 0 || sum.IsSkippedUnknown || sum.Unchanged > 0
+		maySkip := sum.MaxSkipped > 0 || sum.IsSkippedUnknown || sum.Unchanged > 0
+		isInexact[g.Group] = maySkip || sum.MaxDuplicates > 0
 	}
 	leavesRecordsBehind := replicationLagWait(p).Records > 0
 	applications = slices.Clone(applications)

@@ -44,6 +44,7 @@ func sumOffsets(p *plan.Plan, groups ...plan.Group) *history.Offsets {
 	return sum
 }
 
+// totalOffsets sums up a plan's offsets and its replication lag.
 func totalOffsets(p *plan.Plan) *history.Offsets {
 	sum := sumOffsets(p, p.Groups...)
 	sum.Unreplicated = new(replicationLagWait(p).Records)

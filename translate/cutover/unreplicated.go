@@ -2,7 +2,6 @@ package cutover
 
 import (
 	"fmt"
-	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
@@ -14,22 +13,28 @@ import (
 func unreplicatedTopicsObstacle(topics []string, p *plan.Plan, others []Obstacle) []Obstacle {
 	moved, _ := history.TopicNames(topicMoves(p))
 	for _, row := range p.Rows() {
-		if row.SourceCommit != nil && (history.TopicMove{Topic: row.Topic, TargetTopic: row.TargetTopic}).IsFromReplica() {
+		topic := history.TopicMove{Topic: row.Topic, TargetTopic: row.TargetTopic}
+		if row.SourceCommit != nil && topic.IsFromReplica() {
 			moved = append(moved, row.Topic) // its records came from the target
 		}
 	}
 	moved = sortedSet(append(moved, p.EmptyTopics...))
-	topics = slices.DeleteFunc(slices.Clone(topics), func(topic string) bool {
-		return sortedContains(moved, topic) || slices.ContainsFunc(others, func(o Obstacle) bool { return sortedContains(o.Topics, topic) })
-	})
+	topics = without(topics, moved)
+	for _, o := range others {
+		topics = without(topics, o.Topics)
+	}
 	if len(topics) == 0 {
 		return nil
 	}
-	return []Obstacle{{ID: UnreplicatedTopics, Title: "Topics in this move are not replicated",
-		Topics: topics, IsAcceptable: true,
-		Cause: fmt.Sprintf("no target topic was found on %q", p.To.Alias),
+	return []Obstacle{{
+		ID:           UnreplicatedTopics,
+		Title:        "Topics in this move are not replicated",
+		Topics:       topics,
+		IsAcceptable: true,
+		Cause:        fmt.Sprintf("no target topic was found on %q", p.To.Alias),
 		Fix: textFix("Add these topics to MirrorMaker 2's topic filter. mm2doctor diagnose --topic %s shows why "+
-			"that topic is not replicated.", topics[0])}}
+			"that topic is not replicated.", topics[0]),
+	}}
 }
 
 // unknownEndsObstacle names the partitions with records for which the plan cannot tell whether the last ones are replicated.
@@ -50,13 +55,14 @@ func unknownEndsObstacle(p *plan.Plan, sourceEnds map[string][]int64) []Obstacle
 		return nil
 	}
 	topics = sortedSet(topics)
+	listed := flow.JoinTruncated(sortedSet(partitions), 5)
 	return []Obstacle{{
 		ID:           UnknownReplication,
 		Title:        "It is unknown whether the last records are replicated",
 		Topics:       topics,
 		IsAcceptable: true,
 		IsUnknown:    true,
-		Cause:        fmt.Sprintf("neither offset syncs nor records show where %s end on %q", flow.JoinTruncated(sortedSet(partitions), 5), p.To.Alias),
+		Cause:        fmt.Sprintf("neither offset syncs nor records show where %s end on %q", listed, p.To.Alias),
 		Fix:          textFix("mm2doctor compare --topic %s shows whether records are missing.", topics[0]),
 	}}
 }

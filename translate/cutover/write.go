@@ -28,12 +28,13 @@ func (r *runner) write(ctx, waiting context.Context, p *plan.Plan, log *activity
 			return false, err
 		}
 		if groups, reason := r.changedOffsets(p, v, nil); len(groups) > 0 {
-			r.report(Event{Kind: EventWaiting, Waits: []Wait{{Kind: WaitRefusal, Names: sortedSet(groups), Detail: reason}}})
+			changed := Wait{Kind: WaitRefusal, Names: sortedSet(groups), Detail: reason}
+			r.report(Event{Kind: EventWaiting, Waits: []Wait{changed}})
 			return false, nil
 		}
 	}
 	if err := r.Store.SavePlan(r.wave, p); err != nil {
-		return false, problem.Errorf(problem.WriteRefused, "saving the plan: %w; free some space, then run the same command again", err)
+		return false, refusef("saving the plan: %w; free some space, then run the same command again", err)
 	}
 	r.move.Times.Confirmed = r.Now().UTC()
 	if r.move.IsProducersOnly() {
@@ -59,15 +60,25 @@ func (r *runner) write(ctx, waiting context.Context, p *plan.Plan, log *activity
 	if result.Outcome.Wrote {
 		return false, problem.Errorf(problem.PartialWrite, "only some offsets were written; do not start the consumers on %q yet", r.toInfo.Alias)
 	}
-	return false, problem.Errorf(problem.WriteRefused, "no offset was written")
+	return false, refusef("no offset was written")
 }
 
 // apply writes a plan with a new journal, which it records in the move. Nothing is written if confirm returns an error.
 func (r *runner) apply(ctx context.Context, p *plan.Plan, confirm func(question string, to plan.Cluster) error) (*operations.Result, error) {
 	s := r.sessionFor(r.move.GroupIDs())
 	defer s.Close()
-	e := operations.Executor{Session: s, JournalPath: r.Store.FreeJournalPath(r.wave), BeforeWrite: r.BeforeWrite,
-		Options: apply.Options{Tool: r.Planning.Tool, IdleCheckDuration: -1, Now: r.Now, Sleep: r.Sleep, Progress: s.Progress}}
+	e := operations.Executor{
+		Session:     s,
+		JournalPath: r.Store.FreeJournalPath(r.wave),
+		BeforeWrite: r.BeforeWrite,
+		Options: apply.Options{
+			Tool:              r.Planning.Tool,
+			IdleCheckDuration: -1, // the quiet period has shown that the groups are idle
+			Now:               r.Now,
+			Sleep:             r.Sleep,
+			Progress:          s.Progress,
+		},
+	}
 	e.Confirm = func(_ context.Context, question string, to plan.Cluster) error {
 		if err := confirm(question, to); err != nil {
 			return err

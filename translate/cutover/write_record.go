@@ -10,23 +10,17 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
+// recordWrite records in the move that a plan was applied, with the log end offsets of the last observation.
 func (r *runner) recordWrite(p *plan.Plan, o *observation) {
 	m := r.move
 	r.writtenAt = r.Now()
 	m.Times.Written, m.PlanDigest, m.Offsets = r.history.NextTime(r.writtenAt), p.Digest, totalOffsets(p)
 	if r.isWriter = true; r.Confirm == nil {
-		m.Notes = sortedSet(append(m.Notes, "nobody was asked to confirm the write (--yes)"))
+		m.AddNotes("nobody was asked to confirm the write (--yes)")
 	}
 	m.MayMissEarlyWrites = r.isSourceLost() || r.isAccepted(AcceptTargetWrites)
-	if lag := replicationLagWait(p); lag.Records > 0 {
-		m.Accept(history.Obstacle{ID: AcceptLag, Title: "Records were not replicated", Topics: lag.Names, IsAcceptable: true,
-			Cause: finding.CountWithNoun(int(lag.Records), "record") + " had not reached the target"})
-	}
-	if !r.isSourceLost() && m.MayMissEarlyWrites {
-		m.Accept(history.Obstacle{ID: AcceptTargetWrites, Title: "Records may still arrive on the " +
-			"target", Cause: "the target topics were not watched for new records",
-			IsAcceptable: true})
-	}
+	r.recordSkippedWaits(p)
+
 	for i := range m.Topics {
 		t := &m.Topics[i]
 		t.SourceEnds, t.TargetEnds = o.from.ends[t.Topic], o.to.ends[t.TargetTopic]
@@ -42,6 +36,27 @@ func (r *runner) recordWrite(p *plan.Plan, o *observation) {
 		m.Offsets.Written += earlier[g.Group]
 	}
 	r.history = history.New(r.Store, r.waves, r.direction())
+}
+
+// recordSkippedWaits records, as accepted obstacles, what the operator chose not to wait for.
+func (r *runner) recordSkippedWaits(p *plan.Plan) {
+	if lag := replicationLagWait(p); lag.Records > 0 {
+		r.move.Accept(history.Obstacle{
+			ID:           AcceptLag,
+			Title:        "Records were not replicated",
+			Cause:        finding.CountWithNoun(int(lag.Records), "record") + " had not reached the target",
+			Topics:       lag.Names,
+			IsAcceptable: true,
+		})
+	}
+	if !r.isSourceLost() && r.move.MayMissEarlyWrites {
+		r.move.Accept(history.Obstacle{
+			ID:           AcceptTargetWrites,
+			Title:        "Records may still arrive on the target",
+			Cause:        "the target topics were not watched for new records",
+			IsAcceptable: true,
+		})
+	}
 }
 
 // discountUnwritten corrects the counts of the groups that group offset sync has brought to their planned offsets since

@@ -64,6 +64,10 @@ func isBelowPlan(partition apply.PartitionVerification) bool {
 	return partition.Found != nil && partition.Planned != nil && partition.Found.Offset < partition.Planned.Offset
 }
 
+func isAbovePlan(partition apply.PartitionVerification) bool {
+	return partition.Found != nil && partition.Planned != nil && partition.Found.Offset > partition.Planned.Offset
+}
+
 // rewriteLowered applies the plan again to the groups whose offsets a group offset sync has lowered (see maySyncUndoWrite), and reports
 // whether there were any. It tries only once for each group. A failure needs no report of its own: the offsets then still differ from
 // the plan, which becomes an incident.
@@ -114,16 +118,23 @@ func (r *runner) changedOffsets(p *plan.Plan, v *apply.Verification, known []str
 			continue
 		}
 		for _, partition := range g.Partitions {
-			switch partition.Verdict {
-			case apply.VerdictAsPlanned, apply.VerdictTakenOverByConsumers, apply.VerdictUnreadable:
-			default:
-				if isRaised := partition.Verdict == apply.VerdictOverwrittenByMM2 && partition.Found.Offset > partition.Planned.Offset; !isRaised || !mayBeRaised[g.Group] {
-					groups, reason = append(groups, g.Group), cmp.Or(reason, partition.Reason)
-				}
+			if isUnexpectedChange(partition, mayBeRaised[g.Group]) {
+				groups = append(groups, g.Group)
+				reason = cmp.Or(reason, partition.Reason)
 			}
 		}
 	}
 	return groups, reason
+}
+
+func isUnexpectedChange(partition apply.PartitionVerification, maySyncRaise bool) bool {
+	switch partition.Verdict {
+	case apply.VerdictAsPlanned, apply.VerdictTakenOverByConsumers, apply.VerdictUnreadable:
+		return false
+	case apply.VerdictOverwrittenByMM2:
+		return !maySyncRaise || !isAbovePlan(partition)
+	}
+	return true
 }
 
 func groupsThatSyncMayRaise(p *plan.Plan) map[string]bool {
@@ -138,7 +149,8 @@ func groupsThatSyncMayRaise(p *plan.Plan) map[string]bool {
 // written for an idle group. MirrorMaker 2 first reads the target offsets of all groups, and commits afterwards
 // (KIP-545, 2.7). A sync that read them before the write would therefore commit its lower checkpoint.
 func (r *runner) maySyncUndoWrite(p *plan.Plan) bool {
-	return r.Now().Sub(cmp.Or(r.writtenAt, r.move.Times.Written)) < r.Quiet && slices.ContainsFunc(p.Groups, func(g plan.Group) bool {
+	isJustWritten := r.Now().Sub(cmp.Or(r.writtenAt, r.move.Times.Written)) < r.Quiet
+	return isJustWritten && slices.ContainsFunc(p.Groups, func(g plan.Group) bool {
 		moved := r.move.Group(g.Group)
 		return moved != nil && !moved.HasRun() && g.Persistence.IsOnlyRaised()
 	})
