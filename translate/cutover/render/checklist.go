@@ -98,11 +98,18 @@ const (
 var stepNames = [...]string{"clusters", "check", "producers", "consumers", "replication", "quiet", "offsets", "state", "resume"}
 
 var stepOfWait = map[cutover.WaitKind]int{
-	cutover.WaitProducers: stepProducers, cutover.WaitTransactions: stepProducers,
-	cutover.WaitConsumers: stepConsumers, cutover.WaitCommits: stepConsumers, cutover.WaitTargetConsumers: stepConsumers,
-	cutover.WaitTargetRecords: stepReplication, cutover.WaitLag: stepReplication,
-	cutover.WaitRefusal: stepOffsets, cutover.WaitQuiet: stepQuiet, cutover.WaitResume: stepResume, cutover.WaitOffsetSync: stepResume,
-	cutover.WaitProgress: stepResume,
+	cutover.WaitProducers:       stepProducers,
+	cutover.WaitTransactions:    stepProducers,
+	cutover.WaitConsumers:       stepConsumers,
+	cutover.WaitCommits:         stepConsumers,
+	cutover.WaitTargetConsumers: stepConsumers,
+	cutover.WaitTargetRecords:   stepReplication,
+	cutover.WaitLag:             stepReplication,
+	cutover.WaitRefusal:         stepOffsets,
+	cutover.WaitQuiet:           stepQuiet,
+	cutover.WaitResume:          stepResume,
+	cutover.WaitOffsetSync:      stepResume,
+	cutover.WaitProgress:        stepResume,
 }
 
 type stepWriter struct {

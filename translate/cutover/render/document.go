@@ -35,8 +35,11 @@ func (r *Report) Document() *layout.Document {
 			if m == w.LastMove() {
 				fields = append(fields, r.nextFields(w)...)
 			}
-			d.Sections = append(d.Sections, layout.Section{Title: fmt.Sprintf("%s: from %q to %q", title, m.From.Alias, m.To.Alias), Fields: fields},
-				stepTable(title, m), groupTable(title, m))
+			overview := layout.Section{
+				Title:  fmt.Sprintf("%s: from %q to %q", title, m.From.Alias, m.To.Alias),
+				Fields: fields,
+			}
+			d.Sections = append(d.Sections, overview, stepTable(title, m), groupTable(title, m))
 			if m.Comparison != nil {
 				d.Sections = append(d.Sections, comparisonTable(title, m.Comparison))
 			}
@@ -121,10 +124,17 @@ func stepTable(title string, m *history.Move) layout.Section {
 	for _, step := range []struct {
 		name string
 		at   time.Time
-	}{{"started", t.Started}, {"checked", t.Checked},
-		{"last record seen on the source", t.LastRecord}, {"last consumer seen on the source", t.LastConsumer},
-		{"quiet period began", t.Replicated}, {"confirmed", t.Confirmed}, {"offsets written and read back", t.Written},
-		{"last group resumed", resumed}, {"finished", t.Finished}} {
+	}{
+		{"started", t.Started},
+		{"checked", t.Checked},
+		{"last record seen on the source", t.LastRecord},
+		{"last consumer seen on the source", t.LastConsumer},
+		{"quiet period began", t.Replicated},
+		{"confirmed", t.Confirmed},
+		{"offsets written and read back", t.Written},
+		{"last group resumed", resumed},
+		{"finished", t.Finished},
+	} {
 		row := []string{step.name, "not observed", ""}
 		if !step.at.IsZero() {
 			row = []string{step.name, formatTime(step.at), formatDuration(step.at.Sub(t.Started))}
@@ -146,7 +156,8 @@ func groupTable(title string, m *history.Move) layout.Section {
 			row[2] = formatDuration(d)
 		}
 		if sum := g.Offsets; sum != nil {
-			copy(row[3:], []string{strconv.Itoa(sum.Partitions), duplicatesCell(sum), skippedCell(sum) + missingSuffix(sum), describeEvidence(sum)})
+			skipped := skippedCell(sum) + missingSuffix(sum)
+			copy(row[3:], []string{strconv.Itoa(sum.Partitions), duplicatesCell(sum), skipped, describeEvidence(sum)})
 		}
 		s.Rows = append(s.Rows, row)
 	}

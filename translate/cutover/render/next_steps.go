@@ -12,17 +12,7 @@ import (
 // nextFields returns the way forward and the way back from a wave's last move.
 func (r *Report) nextFields(w *history.Wave) []layout.Field {
 	m := w.LastMove()
-	var same, opposite []string
-	if opposite = []string{"--reverse"}; m.IsReverse {
-		same, opposite = opposite, nil
-	}
-	if m.IsFailover() {
-		same = append(same, "--source-lost")
-	}
-	if m.IsFailover() && m.IsWritten() && m.IsActiveActive() { // the survivor's own producers write the same topics
-		opposite = append(opposite, "--consumers-only")
-	}
-	again, back := r.RunCommand(w, same...), r.RunCommand(w, opposite...)
+	again, back := r.commandsOf(w)
 	next := layout.Field{Label: "next", Text: "See what is left to do:", Command: r.StatusCommand}
 	wayBack := layout.Field{Label: "way back", Text: fmt.Sprintf("to %q, including the records produced on %q "+
 		"since the move:", m.From.Alias, m.To.Alias), Command: back}
@@ -65,4 +55,20 @@ func (r *Report) nextFields(w *history.Wave) []layout.Field {
 		Command: r.CompareCommand(export...),
 	}
 	return []layout.Field{next, lost, wayBack}
+}
+
+// commandsOf returns the command lines that continue a wave's last move, and that reverse it.
+func (r *Report) commandsOf(w *history.Wave) (again, back string) {
+	m := w.LastMove()
+	var same, opposite []string
+	if opposite = []string{"--reverse"}; m.IsReverse {
+		same, opposite = opposite, nil
+	}
+	if m.IsFailover() {
+		same = append(same, "--source-lost")
+	}
+	if m.IsFailover() && m.IsWritten() && m.IsActiveActive() { // the survivor's own producers write the same topics
+		opposite = append(opposite, "--consumers-only")
+	}
+	return r.RunCommand(w, same...), r.RunCommand(w, opposite...)
 }

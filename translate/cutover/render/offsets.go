@@ -111,8 +111,9 @@ func describeUnreplicated(sum *history.Offsets, m *history.Move) string {
 	if sum.Unreplicated == nil {
 		return "it is unknown whether the last records of every partition were replicated"
 	}
+	records := count(int(*sum.Unreplicated), "unreplicated record")
 	if m.IsConsumersOnly {
-		return count(int(*sum.Unreplicated), "unreplicated record") + " among those that the groups had consumed or written; later ones need MirrorMaker 2"
+		return records + " among those that the groups had consumed or written; later ones need MirrorMaker 2"
 	}
-	return count(int(*sum.Unreplicated), "unreplicated record") + " at the time of the move"
+	return records + " at the time of the move"
 }

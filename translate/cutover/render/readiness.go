@@ -107,7 +107,8 @@ func readinessVerdict(ready *cutover.Readiness) (word string, style term.Style, 
 		}
 		return "READY", term.StyleSuccess, text
 	case cutover.NotReady:
-		text = fmt.Sprintf("%s to moving %s %s", count(len(ready.Obstacles), "obstacle"), describeMovers(len(ready.Groups), len(ready.Topics)), way)
+		movers := describeMovers(len(ready.Groups), len(ready.Topics))
+		text = fmt.Sprintf("%s to moving %s %s", count(len(ready.Obstacles), "obstacle"), movers, way)
 		return "NOT READY", term.StyleError, text
 	}
 	return "UNKNOWN", term.StyleUnknown, "the move " + way + " could not be checked"
@@ -121,10 +122,10 @@ func writeObstacle(out *layout.FieldWriter, number int, obstacle cutover.Obstacl
 			obstacle.Fix.Steps = nil
 		}
 	}
-	for _, f := range []layout.Field{{Label: "groups", Text: o.names(obstacle.Groups)}, {Label: "topics", Text: o.names(obstacle.Topics)},
-		{Label: "cause", Text: obstacle.Cause}, {Label: "impact", Text: obstacle.Impact}} {
-		out.Field(f)
-	}
+	out.Field(layout.Field{Label: "groups", Text: o.names(obstacle.Groups)})
+	out.Field(layout.Field{Label: "topics", Text: o.names(obstacle.Topics)})
+	out.Field(layout.Field{Label: "cause", Text: obstacle.Cause})
+	out.Field(layout.Field{Label: "impact", Text: obstacle.Impact})
 	writeFix(out, &obstacle.Fix, obstacle.FixScript, o)
 	switch {
 	case obstacle.IsFailoverOnly:

@@ -57,6 +57,13 @@ func verdictOf(w *history.Wave) (word string, style term.Style, text string) {
 	case m.IsReverse:
 		verb = "moved back"
 	}
+	counts := describeResult(w)
+	return word, style, fmt.Sprintf("wave %s: %s %s from %q to %q; %s", w.Name, groups, verb, m.From.Alias, m.To.Alias, counts)
+}
+
+// describeResult gives the counts of a wave's last move, and what any of its moves has found wrong.
+func describeResult(w *history.Wave) string {
+	m := w.LastMove()
 	counts := describeCounts(m.Offsets)
 	if m.IsProducersOnly() {
 		counts = "no offset had to be set"
@@ -78,7 +85,7 @@ func verdictOf(w *history.Wave) (word string, style term.Style, text string) {
 	if i := slices.IndexFunc(w.Moves, (*history.Move).HasTrouble); i >= 0 && w.Moves[i] != m {
 		counts += fmt.Sprintf("; move %d had warnings", i+1)
 	}
-	return word, style, fmt.Sprintf("wave %s: %s %s from %q to %q; %s", w.Name, groups, verb, m.From.Alias, m.To.Alias, counts)
+	return counts
 }
 
 // WriteSummary writes the verdict of each wave and what to know about its last move.
@@ -108,7 +115,9 @@ func (r *Report) totalField() layout.Field {
 	for _, w := range r.Waves {
 		for _, m := range w.Moves {
 			hasWarnings = hasWarnings || m.HasTrouble()
-			hasLoss = hasLoss || m.IsWritten() && (m.Offsets.Unreplicated == nil || *m.Offsets.Unreplicated > 0)
+			if m.IsWritten() && (m.Offsets.Unreplicated == nil || *m.Offsets.Unreplicated > 0) {
+				hasLoss = true
+			}
 		}
 	}
 	if hasLoss {

@@ -97,7 +97,7 @@ func (form statusForm) write(out *layout.FieldWriter, s *cutover.Status, o Optio
 	for _, reason := range s.ReadErrors {
 		out.Field(layout.Field{Label: "unknown", Text: reason})
 	}
-	hasRequiredTask := slices.ContainsFunc(s.Tasks, func(t cutover.Task) bool { return !t.Kind.IsOptional() })
+	hasRequiredTask := requiredTasks(s) > 0
 	var deferred []string
 	for _, task := range withExportBeforeRestart(s.Tasks) {
 		if subject, canWait := deferrableSubject(&task); canWait && hasRequiredTask && form.defersTasks {
@@ -114,27 +114,28 @@ func (form statusForm) write(out *layout.FieldWriter, s *cutover.Status, o Optio
 }
 
 func writeStatusNotes(out *layout.FieldWriter, s *cutover.Status) {
+	note := func(text string) { out.Field(layout.Field{Label: "note", Text: text}) }
 	for _, text := range s.Notes {
-		out.Field(layout.Field{Label: "note", Text: text})
+		note(text)
 	}
 	if slices.ContainsFunc(s.Groups, hasMovedWithoutWave) {
-		out.Field(layout.Field{Label: "note", Text: "Some groups are on the target without a recorded move (wave), " +
+		note("Some groups are on the target without a recorded move (wave), " +
 			"so nothing is known about their offsets. If their move was recorded in another directory, copy its " +
-			"files into " + s.Dir + "."})
+			"files into " + s.Dir + ".")
 	}
 	if slices.ContainsFunc(s.Groups, mayBeInDrill) {
-		out.Field(layout.Field{Label: "note", Text: "A group that runs away from its declared home may be in a drill. If it " +
-			"has moved, correct homes in .mm2doctor.yaml."})
+		note("A group that runs away from its declared home may be in a drill. If it " +
+			"has moved, correct homes in .mm2doctor.yaml.")
 	}
 	if slices.ContainsFunc(s.Groups, hasUnknownHome) {
-		out.Field(layout.Field{Label: "note", Text: "Declare where a group with an unknown home lives, under homes in .mm2doctor.yaml."})
+		note("Declare where a group with an unknown home lives, under homes in .mm2doctor.yaml.")
 	}
 	if i := slices.IndexFunc(s.Groups, func(g history.GroupStatus) bool { return g.State == history.AtHomeOnTarget }); i >= 0 {
-		out.Field(layout.Field{Label: "note", Text: "Source and target are those of " + s.Groups[i].Flow + "."})
+		note("Source and target are those of " + s.Groups[i].Flow + ".")
 	}
 	if !s.IsLive {
-		out.Field(layout.Field{Label: "note", Text: "This status comes only from the recorded moves. To check the " +
-			"clusters and see what is left to do, add the MirrorMaker 2 configuration to the command."})
+		note("This status comes only from the recorded moves. To check the " +
+			"clusters and see what is left to do, add the MirrorMaker 2 configuration to the command.")
 	}
 }
 
@@ -150,35 +151,8 @@ func hasUnknownHome(g history.GroupStatus) bool { return g.State == history.Home
 func isAboutUnknownOldTask(t cutover.Task) bool { return t.Kind == history.TaskMindOldTask }
 
 func statusVerdict(s *cutover.Status) (word string, style term.Style, text string) {
-	counts := map[string]int{}
-	for _, g := range s.Groups {
-		counts[labelOf(g)]++
-	}
-	var parts []string
-	for _, x := range stateLabels {
-		if counts[x.label] > 0 {
-			parts = append(parts, fmt.Sprintf("%d %s", counts[x.label], x.label))
-		}
-	}
-	text = strings.TrimSuffix(count(len(s.Groups), "group")+": "+strings.Join(parts, ", "), ": ")
-	if s.HasLoop() {
-		text = "the flows form a replication loop; " + text
-	}
-	if s.HasFailedFlow() {
-		text = "a task of MirrorMaker 2 has failed; " + text
-	}
-	isOptional := func(t cutover.Task) bool { return t.Kind.IsOptional() }
-	left := len(slices.DeleteFunc(slices.Clone(s.Tasks), isOptional))
-	if left > 0 {
-		text += "; " + count(left, "step") + " left"
-	}
-	// The verdict line stands alone with -q, and must not promise more than is known.
-	if i := slices.IndexFunc(s.Tasks, isAboutUnknownOldTask); i >= 0 {
-		text += fmt.Sprintf("; a change of groups.exclude takes effect only after %d s", s.Tasks[i].OldTaskSeconds)
-	}
-	if s.Waves == 0 {
-		text += "; no wave was found in " + s.Dir
-	}
+	left := requiredTasks(s)
+	text = summarizeStatus(s)
 	switch {
 	case s.NeedsAttention():
 		return "BROKEN", term.StyleError, text
@@ -196,4 +170,45 @@ func statusVerdict(s *cutover.Status) (word string, style term.Style, text strin
 		return "NO WAVES", term.StylePlain, text
 	}
 	return "HEALTHY", term.StyleSuccess, text
+}
+
+// summarizeStatus counts the groups in each state, and the steps that are left.
+func summarizeStatus(s *cutover.Status) string {
+	counts := map[string]int{}
+	for _, g := range s.Groups {
+		counts[labelOf(g)]++
+	}
+	var parts []string
+	for _, x := range stateLabels {
+		if counts[x.label] > 0 {
+			parts = append(parts, fmt.Sprintf("%d %s", counts[x.label], x.label))
+		}
+	}
+	text := strings.TrimSuffix(count(len(s.Groups), "group")+": "+strings.Join(parts, ", "), ": ")
+	if s.HasLoop() {
+		text = "the flows form a replication loop; " + text
+	}
+	if s.HasFailedFlow() {
+		text = "a task of MirrorMaker 2 has failed; " + text
+	}
+	if left := requiredTasks(s); left > 0 {
+		text += "; " + count(left, "step") + " left"
+	}
+	// The verdict line stands alone with -q, and must not promise more than is known.
+	if i := slices.IndexFunc(s.Tasks, isAboutUnknownOldTask); i >= 0 {
+		text += fmt.Sprintf("; a change of groups.exclude takes effect only after %d s", s.Tasks[i].OldTaskSeconds)
+	}
+	if s.Waves == 0 {
+		text += "; no wave was found in " + s.Dir
+	}
+	return text
+}
+
+func requiredTasks(s *cutover.Status) (n int) {
+	for _, t := range s.Tasks {
+		if !t.Kind.IsOptional() {
+			n++
+		}
+	}
+	return n
 }

@@ -15,8 +15,9 @@ func announceSubscriptions(out *layout.FieldWriter, subscriptions []cutover.Subs
 		return
 	}
 	shortest := slices.MinFunc(subscriptions, func(a, b cutover.Subscription) int { return len(a.Topics) - len(b.Topics) })
-	out.Field(layout.Field{Label: "subscribe", Text: fmt.Sprintf("Topic names change. For example, %s must then consume %s. -v lists all groups.",
-		shortest.Groups[0], o.names(shortest.Topics))})
+	example := fmt.Sprintf("Topic names change. For example, %s must then consume %s. -v lists all groups.",
+		shortest.Groups[0], o.names(shortest.Topics))
+	out.Field(layout.Field{Label: "subscribe", Text: example})
 }
 
 // writeSubscriptions lists what the groups must consume on the target.

@@ -36,8 +36,14 @@ func (c *Checklist) waitsToPrint(e cutover.Event) (waits []cutover.Wait) {
 		last, wasShown := before[w.Kind]
 		isNew := func(name string) bool { _, found := slices.BinarySearch(last.names, name); return !found }
 		age := e.Time.Sub(last.at)
-		hasChanged := slices.ContainsFunc(w.Names, isNew) && age >= time.Second || len(w.Names) != len(last.names) && age >= repeatChanged
-		if !wasShown || hasChanged || age >= repeatSame {
+		repeatAfter := repeatSame
+		switch {
+		case slices.ContainsFunc(w.Names, isNew):
+			repeatAfter = time.Second
+		case len(w.Names) != len(last.names):
+			repeatAfter = repeatChanged
+		}
+		if !wasShown || age >= repeatAfter {
 			waits, last = append(waits, w), shownWait{w.Names, e.Time}
 		}
 		c.shown[w.Kind] = last
