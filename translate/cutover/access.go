@@ -91,7 +91,8 @@ func commitDeniedObstacle(target *flow.Cluster, groups, topics []string, isRever
 		if isReverse {
 			purpose = "failback"
 		}
-		o.Fix = textFix("Add the ACLs that mm2doctor acls CONFIG --for %s --principal %s prints.", purpose, finding.ShellQuote(principal))
+		o.Fix = textFix("Add the ACLs that mm2doctor acls CONFIG --for %s --principal %s prints.",
+			purpose, finding.ShellQuote(principal))
 	}
 	if target.Principal == "" {
 		o.Fix.Text += " Replace USER by the name under which the brokers know mm2doctor."

@@ -142,8 +142,8 @@ func (l *activityLog) recent(times map[string]time.Time) []string {
 	return l.since(times, time.Time{})
 }
 
-// since returns the topics or groups that were active after start, and less than the quiet period before the latest observation.
-// times holds when each was last active.
+// since returns the topics or groups that were active after start, and less than the quiet period before the latest
+// observation. times holds when each was last active.
 func (l *activityLog) since(times map[string]time.Time, start time.Time) (names []string) {
 	for name, at := range times {
 		if l.last.time.Sub(at) < l.quiet && at.After(start) {

@@ -20,7 +20,8 @@ func (r *route) addLackingTopics(ctx context.Context, ready *Readiness, view *so
 	if err != nil {
 		return err
 	}
-	ready.Topics, r.outputs = sortedSet(append(ready.Topics, named...)), sortedSet(append(r.outputs, named...))
+	ready.Topics = sortedSet(append(ready.Topics, named...))
+	r.outputs = sortedSet(append(r.outputs, named...))
 	first, hasArrived := r.history.FirstArrivalOn(r.fromInfo.Alias, ready.Groups)
 	if !hasArrived || history.RenamesTopics(r.previous.Topics) { // a topic with a name of its own returns as a whole
 		return nil

@@ -15,7 +15,9 @@ import (
 )
 
 // applications describes what the applications of a wave use.
-func (r *route) applications(ctx context.Context, ready *Readiness, view *sourceView, source *flow.Cluster) access.Applications {
+func (r *route) applications(
+	ctx context.Context, ready *Readiness, view *sourceView, source *flow.Cluster,
+) access.Applications {
 	apps := access.Applications{
 		Groups:                ready.Groups,
 		TopicsOf:              map[string][]string{},
@@ -29,7 +31,8 @@ func (r *route) applications(ctx context.Context, ready *Readiness, view *source
 		apps.Tools = append(apps.Tools, f.Principal.Source, f.Principal.Target)
 	}
 	for _, t := range topicMoves(ready.plan) {
-		if apps.TargetNames[t.Topic] = t.TargetTopic; r.roleOf(t.Topic) != history.ProducersMove {
+		apps.TargetNames[t.Topic] = t.TargetTopic
+		if r.roleOf(t.Topic) != history.ProducersMove {
 			apps.StayingTopics = append(apps.StayingTopics, t.Topic)
 		}
 	}
@@ -66,8 +69,8 @@ func (r *route) nameOnTarget(topic string) string {
 	return replica
 }
 
-// compareACLs returns the obstacle if the applications lack a permission on the target that they need. It adds the other
-// gaps to ready, and notes on what could not be compared.
+// compareACLs returns the obstacle if the applications lack a permission on the target that they need. It adds the
+// other gaps to ready, and notes on what could not be compared.
 func (r *Readiness) compareACLs(apps access.Applications, source, target *flow.Cluster) []Obstacle {
 	onSource, sourceReason := source.Authorizer()
 	onTarget, targetReason := target.Authorizer()
@@ -108,10 +111,12 @@ func (r *Readiness) noteUncompared(c access.Comparison, source string) {
 		r.noteUncheckedACLs(" for %s: no ACL on %q names a principal for them", flow.JoinTruncated(groups, 5), source)
 	}
 	if topics := c.Unnamed.Producers; len(topics) > 0 {
-		r.noteUncheckedACLs(" for the producers of %s: no ACL on %q names a principal for them", flow.JoinTruncated(topics, 5), source)
+		r.noteUncheckedACLs(" for the producers of %s: no ACL on %q names a principal for them",
+			flow.JoinTruncated(topics, 5), source)
 	}
 	if groups := c.Unnamed.TransactionalIDs; len(groups) > 0 {
-		r.noteUncheckedACLs(" for the transactions of %s: their principals have no ACL on %q that names a transactional id",
+		r.noteUncheckedACLs(" for the transactions of %s: their principals have no ACL on %q that "+
+			"names a transactional id",
 			flow.JoinTruncated(groups, 5), source)
 	}
 	if len(c.HostBound) > 0 {
@@ -123,8 +128,9 @@ func (r *Readiness) noteUncompared(c access.Comparison, source string) {
 // principal of MirrorMaker 2 or mm2doctor is unknown, and so may have been taken for an application.
 func applicationACLsObstacle(gaps access.Gaps, source, target *flow.Cluster, mayNameTool bool) Obstacle {
 	needed := gaps.Needed()
-	fix := repair.ApplicationACLsFix(target, gaps, fmt.Sprintf("Grant the missing permissions, as a principal that may alter ACLs. "+
-		"The commands grant all that has no remark in parentheses, and no more than on %q.", source.Alias))
+	fix := repair.ApplicationACLsFix(target, gaps, fmt.Sprintf("Grant the missing permissions, "+
+		"as a principal that may alter ACLs. The commands grant all that has no remark in parentheses, "+
+		"and no more than on %q.", source.Alias))
 	o := Obstacle{
 		ID:    ApplicationACLs,
 		Title: "Applications lack ACLs on the target",

@@ -36,8 +36,8 @@ func (r *route) checkApplications(
 	return slices.Concat(obstacles, shared, unsubscribed), err
 }
 
-// isUnaffected reports whether a group outside the wave loses nothing if the producers of a topic move. One that lives on
-// the other cluster may still have offsets on the cluster being left.
+// isUnaffected reports whether a group outside the wave loses nothing if the producers of a topic move. One that lives
+// on the other cluster may still have offsets on the cluster being left.
 func (r *route) isUnaffected(group, topic string) bool {
 	isOneWay := !r.pair.isTwoWay
 	isPlacedByHistory := r.history.HasMoved(group) || r.previous != nil && isOneWay
@@ -61,11 +61,12 @@ func sharedTopicsObstacle(shared history.Set, ready *Readiness, hasMoved bool) [
 	}
 	if ready.IsConsumersOnly {
 		return []Obstacle{{
-			ID:           SharedTopics,
-			Title:        "Groups outside this move consume its output",
-			Groups:       shared.Groups,
-			Topics:       shared.Topics,
-			Cause:        fmt.Sprintf("these groups stay on %q, and the moving groups will write these topics on %q", from, to),
+			ID:     SharedTopics,
+			Title:  "Groups outside this move consume its output",
+			Groups: shared.Groups,
+			Topics: shared.Topics,
+			Cause: fmt.Sprintf("these groups stay on %q, and the moving groups will write these topics on %q",
+				from, to),
 			Impact:       "These groups get no more records from the moving groups.",
 			Fix:          textFix("Move these groups first, or in the same wave."),
 			IsAcceptable: true,
@@ -83,7 +84,8 @@ func sharedTopicsObstacle(shared history.Set, ready *Readiness, hasMoved bool) [
 	}}
 }
 
-// unsubscribedObstacle names the groups that have gone ahead, and would not read what the producers write on the target.
+// unsubscribedObstacle names the groups that have gone ahead, and would not read what the producers write on the
+// target.
 func (r *route) unsubscribedObstacle(ctx context.Context, topics []string) ([]Obstacle, error) {
 	ahead := r.history.GroupsAheadOf(r.fromInfo.Alias, topics...)
 	if len(ahead) == 0 {
@@ -101,7 +103,8 @@ func (r *route) unsubscribedObstacle(ctx context.Context, topics []string) ([]Ob
 				reads = live[id].CommittedTopics()
 			}
 			if !slices.Contains(reads, topic) {
-				unsubscribed.Groups, unsubscribed.Topics = append(unsubscribed.Groups, id), append(unsubscribed.Topics, topic)
+				unsubscribed.Groups = append(unsubscribed.Groups, id)
+				unsubscribed.Topics = append(unsubscribed.Topics, topic)
 			}
 		}
 	}
@@ -109,13 +112,15 @@ func (r *route) unsubscribedObstacle(ctx context.Context, topics []string) ([]Ob
 		return nil, nil
 	}
 	return []Obstacle{{
-		ID:           SharedTopics,
-		Title:        "Groups that have moved do not consume the producers' topics",
-		Groups:       sortedSet(unsubscribed.Groups),
-		Topics:       sortedSet(unsubscribed.Topics),
-		Cause:        fmt.Sprintf("these groups do not subscribe to these topics on %q, or are stopped and have no offset in them", r.toInfo.Alias),
-		Impact:       fmt.Sprintf("They would miss what the producers write to %q.", r.toInfo.Alias),
-		Fix:          textFix("Make sure that the topics exist on %q, and run the groups with these topics in their subscriptions.", r.toInfo.Alias),
+		ID:     SharedTopics,
+		Title:  "Groups that have moved do not consume the producers' topics",
+		Groups: sortedSet(unsubscribed.Groups),
+		Topics: sortedSet(unsubscribed.Topics),
+		Cause: fmt.Sprintf("these groups do not subscribe to these topics on %q, "+
+			"or are stopped and have no offset in them", r.toInfo.Alias),
+		Impact: fmt.Sprintf("They would miss what the producers write to %q.", r.toInfo.Alias),
+		Fix: textFix("Make sure that the topics exist on %q, "+
+			"and run the groups with these topics in their subscriptions.", r.toInfo.Alias),
 		IsAcceptable: true,
 	}}, nil
 }
@@ -139,8 +144,8 @@ func pipelineNotes(v *saved.Inventory, wave history.Set) (notes []string) {
 			notes = append(notes, fmt.Sprintf("%s %s %s in its transactions. Move the consumers of that output "+
 				"together with this group, or earlier.", p.Group, verb, outputs))
 		case overlaps(p.Outputs, wave.Topics):
-			notes = append(notes, fmt.Sprintf("%s is not in this move, but %s %s. During the move, this group has to stop "+
-				"with the producers, and then restart on the same cluster.",
+			notes = append(notes, fmt.Sprintf("%s is not in this move, but %s %s. During the move, "+
+				"this group has to stop with the producers, and then restart on the same cluster.",
 				p.Group, verb, outputs))
 		}
 	}

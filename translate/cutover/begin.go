@@ -65,7 +65,8 @@ func (r *runner) begin(ctx context.Context) error {
 	if err := r.stopUnlessReady(ready); err != nil {
 		return err
 	}
-	if r.move != nil && !r.isSourceLost() && !r.move.IsFailover() { // the saved offsets are about to be replaced, and may be the only copy
+	if r.move != nil && !r.isSourceLost() && !r.move.IsFailover() {
+		// The saved offsets are about to be replaced, and may be the only copy.
 		lost, err := r.lostOffsets(ready.plan)
 		if err = cmp.Or(err, r.stopOnObstacles(lost, nil)); err != nil {
 			return err
@@ -138,8 +139,8 @@ func (r *runner) storeNewMove(ctx context.Context, m *history.Move, ready *Readi
 	return err
 }
 
-// recheckDeployment stops a move that is resumed before its write, if a resource is not applied, or records loop or do not
-// arrive. The steps that set up a return flow are taken between two runs, and so after the readiness check.
+// recheckDeployment stops a move that is resumed before its write, if a resource is not applied, or records loop or do
+// not arrive. The steps that set up a return flow are taken between two runs, and so after the readiness check.
 func (r *runner) recheckDeployment(ctx context.Context) error {
 	if r.isSourceLost() || r.move.IsWritten() {
 		return nil

@@ -15,7 +15,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
-// Check reports whether the selected groups could move. It writes nothing. A cluster that cannot be read makes the verdict Unknown.
+// Check reports whether the selected groups could move. It writes nothing. A cluster that cannot be read makes the
+// verdict Unknown.
 func Check(ctx context.Context, q Request) (*Readiness, error) {
 	waves, err := q.Store.Waves()
 	if err != nil {
@@ -111,8 +112,8 @@ func (r *route) readInventory(ctx context.Context, ready *Readiness) (*sourceVie
 	return newSourceView(r.from.alias, known), nil
 }
 
-// checkReplication finds what keeps the wave's records and offsets from the target. It sets ready.plan, unless a flow must
-// be set up or repaired first.
+// checkReplication finds what keeps the wave's records and offsets from the target. It sets ready.plan, unless a flow
+// must be set up or repaired first.
 func (r *route) checkReplication(ctx context.Context, ready *Readiness, view *sourceView) ([]Obstacle, error) {
 	missingReturnFlow, usesReturnFlow, err := r.checkReturnFlow(ctx, ready.Topics)
 	if err != nil {

@@ -31,7 +31,8 @@ func openCluster(s *session.Session, alias string) (*cluster, error) {
 			return &cluster{alias, c.Client}, nil
 		}
 	}
-	return nil, problem.Usagef("the input has no connection to cluster %q; pass the configuration of MirrorMaker 2 that names it", alias)
+	return nil, problem.Usagef("the input has no connection to cluster %q; "+
+		"pass the configuration of MirrorMaker 2 that names it", alias)
 }
 
 // ReadError reports a cluster that could not be read.
@@ -80,9 +81,11 @@ func (c *cluster) groups(ctx context.Context, ids []string) (map[string]apply.Li
 	return groups, nil
 }
 
-// logEnds returns each topic's log end offsets by partition, and the topics with an open transaction. It reads the metadata each time, so
-// that an added partition is seen.
-func (c *cluster) logEnds(ctx context.Context, topics []string) (ends map[string][]int64, withTransaction []string, err error) {
+// logEnds returns each topic's log end offsets by partition, and the topics with an open transaction. It reads the
+// metadata each time, so that an added partition is seen.
+func (c *cluster) logEnds(
+	ctx context.Context, topics []string,
+) (ends map[string][]int64, withTransaction []string, err error) {
 	metadata, err := c.client.Metadata(ctx, append([]string{}, topics...))
 	if err != nil {
 		return nil, nil, c.wrapReadError(err)
@@ -93,10 +96,15 @@ func (c *cluster) logEnds(ctx context.Context, topics []string) (ends map[string
 			return nil, nil, c.wrapReadError(fmt.Errorf("topic %s: %w", t.Name, t.Err))
 		}
 		for _, p := range t.Partitions {
-			queries = append(queries, wire.ListOffsetsQuery{Topic: t.Name, Partition: p.ID, Timestamp: wire.LatestTimestamp})
+			queries = append(queries, wire.ListOffsetsQuery{
+				Topic:     t.Name,
+				Partition: p.ID,
+				Timestamp: wire.LatestTimestamp,
+			})
 		}
 	}
-	// The end is read before the last stable offset. Otherwise a record produced in between would look like an open transaction.
+	// The end is read before the last stable offset. Otherwise a record produced in between would look like an open
+	// transaction.
 	latest := c.client.ListOffsets(ctx, queries)
 	for i := range queries {
 		queries[i].ReadCommitted = true

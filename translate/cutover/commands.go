@@ -79,7 +79,8 @@ func (r *route) waveNamed(name string) *history.Wave {
 	return r.waves[slices.IndexFunc(r.waves, func(w *history.Wave) bool { return w.Name == name })]
 }
 
-// failoverCommand returns the command line of a failover of all groups to a cluster. It is the one that diagnose offers.
+// failoverCommand returns the command line of a failover of all groups to a cluster. It is the one that diagnose
+// offers.
 func (r *route) failoverCommand(to string) string {
 	id := mm2.FlowID{Source: r.history.OtherCluster(to), Target: to}
 	return r.RunCommand(&history.Wave{Name: history.FailoverWave}, "--flow", id.FlagValue(), "--source-lost")

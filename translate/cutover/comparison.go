@@ -54,7 +54,11 @@ func (l pausedLog) OffsetAt(ctx context.Context, p kafka.TopicPartition, ms int6
 func (l pausedLog) mayHaveExpired(ctx context.Context, topic string) bool {
 	var queries []wire.ListOffsetsQuery
 	for id := range l.ends[topic] {
-		queries = append(queries, wire.ListOffsetsQuery{Topic: topic, Partition: int32(id), Timestamp: wire.EarliestTimestamp})
+		queries = append(queries, wire.ListOffsetsQuery{
+			Topic:     topic,
+			Partition: int32(id),
+			Timestamp: wire.EarliestTimestamp,
+		})
 	}
 	return slices.ContainsFunc(l.Client.ListOffsets(ctx, queries), func(start wire.ListedOffset) bool {
 		tp := kafka.TopicPartition{Topic: topic, Partition: start.Partition}

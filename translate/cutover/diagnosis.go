@@ -15,7 +15,16 @@ import (
 
 // returnFlowCodes are the diagnostic checks that apply to a return flow, which replicates records back for a failback.
 // Such a flow starts in the middle of its topics and syncs no group offsets.
-var returnFlowCodes = []finding.Code{codes.ClusterUnreachable, codes.AuthenticationFailed, codes.EvidenceDenied, codes.SourceConnectorNotWorking, codes.RecordsRejected, codes.AbortedRecordsReplicated, codes.SameCluster, codes.FailbackReinjects}
+var returnFlowCodes = []finding.Code{
+	codes.ClusterUnreachable,
+	codes.AuthenticationFailed,
+	codes.EvidenceDenied,
+	codes.SourceConnectorNotWorking,
+	codes.RecordsRejected,
+	codes.AbortedRecordsReplicated,
+	codes.SameCluster,
+	codes.FailbackReinjects,
+}
 
 // diagnose runs the checks of the diagnose command on the flow that replicates the wave's records to its target, and
 // returns the findings that are obstacles. It adds the notes and the cost of a failover to ready.
@@ -34,7 +43,9 @@ func (r *route) diagnose(ctx context.Context, ready *Readiness, view *sourceView
 	}
 	report := result.Report
 	if len(r.wave.Selection.Groups) > 0 { // naming a group says where it lives
-		report.Findings = filter(report.Findings, func(f finding.Finding) bool { return f.Code != codes.GroupHomeUnknown })
+		report.Findings = filter(report.Findings, func(f finding.Finding) bool {
+			return f.Code != codes.GroupHomeUnknown
+		})
 	}
 
 	obstacles, notes := diagnosisObstacles(report, isFirstMove)

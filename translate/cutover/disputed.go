@@ -10,8 +10,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/history"
 )
 
-// A move is disputed if its groups have gone on committing on the cluster that they left. Either it was a drill, or those
-// are stragglers. Only the operator can say which.
+// A move is disputed if its groups have gone on committing on the cluster that they left. Either it was a drill, or
+// those are stragglers. Only the operator can say which.
 
 // DisputedMoveError refuses a failover under the name of an unfinished, disputed move.
 type DisputedMoveError struct {
@@ -25,7 +25,8 @@ type DisputedMoveError struct {
 }
 
 func (e *DisputedMoveError) Error() string {
-	return fmt.Sprintf("wave %s set its offsets on %q at %s, but the state file shows newer commits of %s on %q; nothing was written",
+	return fmt.Sprintf("wave %s set its offsets on %q at %s, but the state file shows newer commits of %s on %q; "+
+		"nothing was written",
 		e.Wave, e.To, e.Written.Format(time.RFC3339), flow.JoinTruncated(e.Groups, 5), e.From)
 }
 
@@ -68,7 +69,9 @@ func (r *runner) selectedGroupsOf(e history.Entry) (groups []string) {
 		return func(string) bool { return false } // the readiness check reports an invalid pattern
 	}
 	sel := r.wave.Selection
-	isNamed, isExcluded, isNamedTopic := matcher(sel.Groups), matcher(sel.ExcludedGroups), matcher(sel.Topics)
+	isNamed := matcher(sel.Groups)
+	isExcluded := matcher(sel.ExcludedGroups)
+	isNamedTopic := matcher(sel.Topics)
 	for _, g := range e.Groups {
 		last, _ := r.history.LastArrival(g.ID)
 		fitsTopics := len(sel.Topics) == 0 || slices.ContainsFunc(slices.Concat(g.SourceTopics, g.Topics), isNamedTopic)

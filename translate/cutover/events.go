@@ -59,9 +59,11 @@ const (
 	WaitRefusal         WaitKind = "refused"           // groups that changed after they were planned
 	WaitCluster         WaitKind = "unreadable"        // a cluster
 	WaitQuiet           WaitKind = "quiet-period"
-	WaitResume          WaitKind = "resume"      // groups that do not run on the target yet
-	WaitProgress        WaitKind = "progress"    // groups that have joined there, and have not committed past their offsets
-	WaitOffsetSync      WaitKind = "offset-sync" // only idle groups are left, whose offsets MirrorMaker 2 might still replace
+	WaitResume          WaitKind = "resume" // groups that do not run on the target yet
+	// Groups that have joined there, and have not committed past their offsets.
+	WaitProgress WaitKind = "progress"
+	// Only idle groups are left, whose offsets MirrorMaker 2 might still replace.
+	WaitOffsetSync WaitKind = "offset-sync"
 )
 
 // Wait is one condition that a cutover is waiting for, with the groups, topics or clusters that hold it up.

@@ -29,7 +29,13 @@ func (r *runner) saveFailoverRecord(ctx context.Context) error {
 		for _, topic := range slices.Sorted(maps.Keys(ends)) {
 			for id, end := range ends[topic] {
 				record.LogEnds = append(record.LogEnds,
-					statefile.LogEnds{Topic: topic, Partition: int32(id), Source: kafka.NoOffset, Target: end, Time: record.WrittenAt})
+					statefile.LogEnds{
+						Topic:     topic,
+						Partition: int32(id),
+						Source:    kafka.NoOffset,
+						Target:    end,
+						Time:      record.WrittenAt,
+					})
 			}
 		}
 	}

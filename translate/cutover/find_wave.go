@@ -19,7 +19,8 @@ func (run *Run) findWave(waves []*history.Wave) (*history.Wave, error) {
 	}
 	w := waves[i]
 	if w.Name != run.Name {
-		return nil, refuseRun("there is a wave %s already, and file names may ignore case; use that name, or another", w.Name)
+		return nil, refuseRun("there is a wave %s already, and file names may ignore case; use that name, or another",
+			w.Name)
 	}
 	if err := run.reconcileSelection(w); err != nil {
 		return nil, err
@@ -56,7 +57,8 @@ func (run *Run) reconcileSelection(w *history.Wave) error {
 	case isFailback && run.Selection.AddsOnlyTopicsTo(w.Selection):
 		run.AddedTopics = session.NamesWithoutWildcards(run.Selection.Topics)
 		if len(run.AddedTopics) < len(run.Selection.Topics) {
-			return refuseRun("--topic adds a topic to the history of wave %s for good; name each one, without wildcards", w.Name)
+			return refuseRun("--topic adds a topic to the history of wave %s for good; name each one, "+
+				"without wildcards", w.Name)
 		}
 	default:
 		return refuseRun("wave %s was started with other groups or topics; omit the group and topic flags to "+

@@ -63,7 +63,9 @@ func (r *runner) comparableTopics(previous []history.TopicMove) []history.TopicM
 		hasUnknownStart[t.Topic] = t.Topic == t.TargetTopic && t.SourceEnds == nil
 	}
 	replicated := slices.DeleteFunc(history.PausedTopics(r.move.Topics), history.TopicMove.IsFromReplica)
-	topics := slices.DeleteFunc(slices.Clone(replicated), func(t history.TopicMove) bool { return hasUnknownStart[t.Topic] })
+	topics := slices.DeleteFunc(slices.Clone(replicated), func(t history.TopicMove) bool {
+		return hasUnknownStart[t.Topic]
+	})
 	if len(topics) < len(replicated) {
 		r.move.AddNotes("topics with the same name on both clusters were not " +
 			"compared, because their offsets at the time of the failover are unknown")

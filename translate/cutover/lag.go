@@ -20,7 +20,8 @@ func lagWaitOf(ends []plan.LogEnd) Wait {
 	w := Wait{Kind: WaitLag}
 	for _, e := range ends {
 		if e.Unreplicated > 0 {
-			w.Names, w.Records = append(w.Names, e.From.Topic), w.Records+e.Unreplicated
+			w.Names = append(w.Names, e.From.Topic)
+			w.Records = w.Records + e.Unreplicated
 		}
 	}
 	w.Names = sortedSet(w.Names)
@@ -48,8 +49,8 @@ func lastKnownLag(p *plan.Plan) *history.LastKnownLag {
 	return lag
 }
 
-// limitLagToCommits reduces the plan's lag in each topic that is still being written to the records that the groups have
-// consumed. They would get those again. The others reach them through MirrorMaker 2.
+// limitLagToCommits reduces the plan's lag in each topic that is still being written to the records that the groups
+// have consumed. They would get those again. The others reach them through MirrorMaker 2.
 func (r *route) limitLagToCommits(p *plan.Plan) {
 	rows := map[kafka.TopicPartition][]*plan.Row{}
 	for _, row := range p.Rows() {

@@ -22,8 +22,8 @@ func (r *runner) watchSource(ctx context.Context, p *plan.Plan, topics []string,
 	defer cancel()
 	a, err := r.observeSource(ctx, r.move.GroupIDs(), topics, previous)
 	if err != nil {
-		r.move.AddNotes("the source could not always be read after the offsets were set, so later activity there may have been " +
-			"missed")
+		r.move.AddNotes("the source could not always be read after the offsets were set, " +
+			"so later activity there may have been missed")
 		return
 	}
 	groups := a.runningGroups()

@@ -49,14 +49,17 @@ func (r *route) diagnoseLoops(ctx context.Context) (*finding.Report, error) {
 	defer s.Close()
 	needsGroups := r.knownLoop().Exists() // they decide which flow the fix cuts
 	s.Request.Flows, s.Request.UnselectedFlows = r.enabledFlows(), nil
-	s.Request.GroupFilter, s.Request.AllReplicatedTopics = func(string) bool { return needsGroups }, true
+	s.Request.GroupFilter = func(string) bool { return needsGroups }
+	s.Request.AllReplicatedTopics = true
 	snap, err := s.TakeSnapshot(ctx)
 	if err != nil {
 		return nil, err
 	}
 	options.OnlyCodes, options.FindingsOnly = []finding.Code{codes.FailbackReinjects}, true
 	report, _ := engine.Run(snap, options)
-	report.Findings = slices.DeleteFunc(report.Findings, func(f finding.Finding) bool { return f.Code != codes.FailbackReinjects })
+	report.Findings = slices.DeleteFunc(report.Findings, func(f finding.Finding) bool {
+		return f.Code != codes.FailbackReinjects
+	})
 	return report, nil
 }
 
@@ -70,14 +73,21 @@ func (s *Status) addLoops(ctx context.Context, r *route) {
 	own := r.forwardFlow()
 	dependsOnTransforms := own != nil && loops.KeepsNamesBothWays(own) && loops.HasTransforms(own)
 	if dependsOnTransforms && r.mayLoop() {
-		s.Notes = append(s.Notes, "A loop was not checked: topics keep their names, and the effect of the transforms is unknown.")
+		s.Notes = append(s.Notes, "A loop was not checked: topics keep their names, "+
+			"and the effect of the transforms is unknown.")
 	}
 	for _, f := range report.Findings {
 		fix := obstacleOf(&f, modeOf(report)).Fix
 		switch f.Severity {
 		case finding.Error:
 			loop := r.knownLoop()
-			t := Task{Kind: history.TaskEndLoop, From: r.fromInfo.Alias, To: r.toInfo.Alias, Topics: loop.Topics, Fix: fix}
+			t := Task{
+				Kind:   history.TaskEndLoop,
+				From:   r.fromInfo.Alias,
+				To:     r.toInfo.Alias,
+				Topics: loop.Topics,
+				Fix:    fix,
+			}
 			if loop.Exists() && loop.Halted != nil {
 				t.Kind, t.From, t.To = history.TaskPreventLoop, loop.Halted.Source, loop.Halted.Target
 			}

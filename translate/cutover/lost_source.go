@@ -26,7 +26,8 @@ func (r *route) savedInventory() *saved.Inventory {
 }
 
 // recallInventory returns the inventory of a lost source: that of the state file, completed by the checkpoints and the
-// target's topics, which may be newer. It has only the groups whose offsets are known, and sets ready.plan for all of them.
+// target's topics, which may be newer. It has only the groups whose offsets are known, and sets ready.plan for all of
+// them.
 func (r *route) recallInventory(ctx context.Context, ready *Readiness) (_ *sourceView, err error) {
 	s := r.Session.Fork()
 	defer s.Close()
@@ -37,7 +38,8 @@ func (r *route) recallInventory(ctx context.Context, ready *Readiness) (_ *sourc
 	known := *cmp.Or(r.savedInventory(), &saved.Inventory{})
 	topics, consumed := slices.Concat(known.Topics, r.replicatedTopics()), map[string][]string{}
 	for g, row := range ready.plan.Rows() {
-		consumed[g.Group], topics = append(consumed[g.Group], row.Topic), append(topics, row.Topic)
+		consumed[g.Group] = append(consumed[g.Group], row.Topic)
+		topics = append(topics, row.Topic)
 	}
 	for id := range consumed {
 		consumed[id] = sortedSet(append(consumed[id], known.Consumed[id]...))
@@ -77,8 +79,8 @@ func (r *route) replicatedTopics() (topics []string) {
 	return topics
 }
 
-// addUnconsumedTopics accounts for the replicated topics that no group uses. Their producers have lost their cluster too,
-// so a failover of all groups takes them along, and the way back then replicates them.
+// addUnconsumedTopics accounts for the replicated topics that no group uses. Their producers have lost their cluster
+// too, so a failover of all groups takes them along, and the way back then replicates them.
 func (r *route) addUnconsumedTopics(ready *Readiness, view *sourceView) {
 	if r.pair.isTwoWay { // producers may run on either cluster
 		return
@@ -95,7 +97,8 @@ func (r *route) addUnconsumedTopics(ready *Readiness, view *sourceView) {
 		ready.Topics = sortedSet(append(ready.Topics, unused...))
 	default:
 		ready.notef("No known group consumes %s. If producers write there on %q, add each with --topic, "+
-			"now or on the way back. Otherwise their records stay behind.", flow.JoinTruncated(sortedSet(unused), 5), r.toInfo.Alias)
+			"now or on the way back. Otherwise their records stay behind.",
+			flow.JoinTruncated(sortedSet(unused), 5), r.toInfo.Alias)
 	}
 }
 
@@ -108,7 +111,8 @@ func (r *route) checkFailover(ctx context.Context, ready *Readiness, view *sourc
 	}
 	obstacles, f := r.addPlan(ctx, ready), r.forwardFlow()
 	if r.savedInventory() == nil {
-		ready.note("No state file says what the groups write, or which ACLs they need. Add each output topic with --topic.")
+		ready.note("No state file says what the groups write, or which ACLs they need. " +
+			"Add each output topic with --topic.")
 	}
 	if !r.IsRehearsal {
 		ready.note(resumingFlowNotes(f)...)
@@ -125,15 +129,16 @@ func (r *route) checkFailover(ctx context.Context, ready *Readiness, view *sourc
 	return slices.DeleteFunc(obstacles, isOverwrite), nil
 }
 
-// resumingFlowNotes warns of a flow that a failover has left behind, and that is not seen to be stopped. A Connect worker
-// keeps its connectors in its config topic, and starts them unasked. f may be nil.
+// resumingFlowNotes warns of a flow that a failover has left behind, and that is not seen to be stopped. A Connect
+// worker keeps its connectors in its config topic, and starts them unasked. f may be nil.
 func resumingFlowNotes(f *flow.Flow) []string {
 	if f == nil || !f.RunsOnConnect() || history.IsHalted(f) {
 		return nil
 	}
-	return []string{fmt.Sprintf("%s is not seen to be stopped. It resumes by itself when %q and its worker are back, and then "+
-		"appends old records after new ones on %q. To prevent that, stop its connectors. If the worker is down, keep it from "+
-		"starting, or block its way to %[3]q in the firewall until you have stopped them.", f.Name(), f.Source, f.Target)}
+	return []string{fmt.Sprintf("%s is not seen to be stopped. It resumes by itself when %q and its worker are back, "+
+		"and then appends old records after new ones on %q. To prevent that, stop its connectors. "+
+		"If the worker is down, keep it from starting, or block its way to %[3]q in the firewall until "+
+		"you have stopped them.", f.Name(), f.Source, f.Target)}
 }
 
 // resumingFlowNotesOfHistory warns of the flow from the lost cluster, if the last move was a failover. Once that

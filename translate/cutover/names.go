@@ -9,7 +9,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/session"
 )
 
-// namesMatching returns the names that match a pattern. A pattern that matches nothing is an error: it would silently leave a group behind.
+// namesMatching returns the names that match a pattern. A pattern that matches nothing is an error: it would silently
+// leave a group behind.
 func namesMatching(flag string, patterns, names []string, what string) ([]string, error) {
 	var out []string
 	for _, pattern := range patterns {

@@ -28,7 +28,8 @@ func (r *runner) observe(ctx context.Context, log *activityLog) (isStill bool, _
 	var wg sync.WaitGroup
 	wg.Go(func() { o.from, fromErr = r.observeSource(ctx, groups, from, previous) })
 	o.to, toErr = r.to.observe(ctx, groups, to, previous)
-	if wg.Wait(); fromErr != nil || toErr != nil {
+	wg.Wait()
+	if fromErr != nil || toErr != nil {
 		return false, cmp.Or(fromErr, toErr)
 	}
 	log.liveOnSource, log.liveOnTarget = map[string]bool{}, map[string]bool{}
@@ -71,7 +72,8 @@ func (r *runner) watchedTopics(ctx context.Context) ([]string, error) {
 		return topics, nil
 	}
 	earlier, _ := history.TopicNames(r.previous.Topics)
-	if earlier = without(earlier, topics); len(earlier) == 0 {
+	earlier = without(earlier, topics)
+	if len(earlier) == 0 {
 		return topics, nil
 	}
 	existing, err := r.from.topics(ctx)

@@ -106,7 +106,8 @@ func ParseObstacleID(text string) (string, error) {
 			return id, nil
 		}
 	}
-	return "", fmt.Errorf("must be the code of an obstacle, such as MM2D-120, or one of %s", strings.Join(namedObstacles, ", "))
+	return "", fmt.Errorf("must be the code of an obstacle, such as MM2D-120, or one of %s",
+		strings.Join(namedObstacles, ", "))
 }
 
 func textFix(format string, args ...any) finding.Fix {
@@ -121,10 +122,12 @@ func obstacleOf(f *finding.Finding, mode mm2.DeploymentMode) Obstacle {
 		o.Title = info.Title
 	}
 	for _, s := range append(slices.Clone(f.Subjects), f.Subject) {
-		o.Groups, o.Topics = append(o.Groups, s.Group), append(o.Topics, s.Topic)
+		o.Groups = append(o.Groups, s.Group)
+		o.Topics = append(o.Topics, s.Topic)
 	}
 	isEmpty := func(name string) bool { return name == "" }
-	o.Groups, o.Topics = sortedSet(slices.DeleteFunc(o.Groups, isEmpty)), sortedSet(slices.DeleteFunc(o.Topics, isEmpty))
+	o.Groups = sortedSet(slices.DeleteFunc(o.Groups, isEmpty))
+	o.Topics = sortedSet(slices.DeleteFunc(o.Topics, isEmpty))
 	if len(f.Fixes) > 0 {
 		o.Fix = f.Fixes[max(0, slices.IndexFunc(f.Fixes, func(x finding.Fix) bool {
 			return x.Mode == mode || x.Mode == mm2.ModeKafka || x.Mode == ""
@@ -162,8 +165,9 @@ func planObstacles(p *plan.Plan) (obstacles []Obstacle, notes []string) {
 				"If a failover drill or MirrorMaker 2 committed the offsets, or you are unsure, add "+
 				"--allow-rewind. A rewind skips no records.", p.To.Alias, AcceptKeepOffsets)
 			if rewound := p.StandbyRewinds(); len(rewound.Groups) > 0 && rewound.IsAll {
-				o.Fix = textFix("Add --max-duplicates %d. These groups have had no members on %q, and their offsets there "+
-					"cannot be verified without the source. The lower ones only cause duplicates.", rewound.MaxDistance, p.To.Alias)
+				o.Fix = textFix("Add --max-duplicates %d. These groups have had no members on %q, "+
+					"and their offsets there cannot be verified without the source. "+
+					"The lower ones only cause duplicates.", rewound.MaxDistance, p.To.Alias)
 			}
 			if passesOverNewerCheckpoint(p) {
 				o.Fix.Text = "MirrorMaker 2's checkpoints are newer than the state file. They are used if you add " +
@@ -172,7 +176,9 @@ func planObstacles(p *plan.Plan) (obstacles []Obstacle, notes []string) {
 		case f.Slug == slugs.RecordsMissing && p.Absent().Min > 0, f.Slug == slugs.ForeignRecords:
 			o.ID, o.Title, o.IsAcceptable = MissingRecords, "Consumers would not get every record", true
 		case f.Slug == slugs.SuspectRecords && !isFailoverPlan(p): // a failover cannot wait, and gets a note
-			o.ID, o.Title, o.IsAcceptable = SuspectRecords, "Consumers may skip records of other producers", true
+			o.ID = SuspectRecords
+			o.Title = "Consumers may skip records of other producers"
+			o.IsAcceptable = true
 		case f.Code == codes.WrongCluster && p.To.ID == "": // only a warning in a plan, but the write would be refused
 			o.Fix = textFix("Connect through an address that reports the cluster id. Or export the offsets with " +
 				"mm2doctor translate -o csv, and set them with kafka-consumer-groups.sh.")
@@ -222,7 +228,8 @@ func overwrittenGroups(p *plan.Plan) (groups []string) {
 }
 
 // withOverwriteFix gives the obstacle MM2D-710 a fix after which it is gone. Replication must go on during a planned
-// move, so that fix excludes the groups. Without its source, MirrorMaker 2 takes no new setting, and is stopped instead.
+// move, so that fix excludes the groups. Without its source, MirrorMaker 2 takes no new setting, and is stopped
+// instead.
 func (r *route) withOverwriteFix(ctx context.Context, obstacles []Obstacle) []Obstacle {
 	for i := range obstacles {
 		o := &obstacles[i]

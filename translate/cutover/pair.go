@@ -16,7 +16,8 @@ import (
 type pair struct {
 	flows    history.FlowsBySource
 	isTwoWay bool
-	// showsHomes is set if the groups were read. Otherwise a group that no wave has moved is taken for one of the source.
+	// showsHomes is set if the groups were read. Otherwise a group that no wave has moved is taken for one of the
+	// source.
 	showsHomes bool
 }
 
@@ -30,7 +31,8 @@ func (r *route) readPair(ctx context.Context) {
 	for _, f := range r.pair.flows {
 		r.pair.isTwoWay = residence.Pairing{IsOppositeDisabled: enabled < described}.IsTwoWay(f)
 	}
-	if r.pair.showsHomes = needsHomes || r.pair.isTwoWay; r.pair.showsHomes && !hasGroups {
+	r.pair.showsHomes = needsHomes || r.pair.isTwoWay
+	if r.pair.showsHomes && !hasGroups {
 		r.pair.flows = r.readFlowsWithGroups(ctx, true)
 	}
 }
@@ -72,13 +74,15 @@ func (p pair) homeOf(group string) string {
 		}
 		aliases = append(aliases, home.Alias(f))
 	}
-	if aliases = sortedSet(aliases); len(aliases) != 1 { // the flows differ if one cannot read the group
+	aliases = sortedSet(aliases)
+	if len(aliases) != 1 { // the flows differ if one cannot read the group
 		return ""
 	}
 	return aliases[0]
 }
 
-// isActiveActive reports whether records can be produced on either cluster, and reach the other under a name of their own.
+// isActiveActive reports whether records can be produced on either cluster, and reach the other under a name of their
+// own.
 func (r *route) isActiveActive() bool {
 	f := r.forwardFlow()
 	if f == nil || !r.pair.isTwoWay {
@@ -89,7 +93,8 @@ func (r *route) isActiveActive() bool {
 	return isKnown && replica != topic
 }
 
-// getsRecordsOfTarget reports whether a group that stays on the source also consumes what is produced to a topic on the target.
+// getsRecordsOfTarget reports whether a group that stays on the source also consumes what is produced to a topic on the
+// target.
 func (r *route) getsRecordsOfTarget(group, topic string) bool {
 	back := r.backFlow()
 	if back == nil || !r.isActiveActive() || !back.IsReplicatedTopic(topic) {

@@ -42,7 +42,8 @@ func (r *runner) addTopics(p *plan.Plan) (hasAdded bool) {
 	known, _ := history.TopicNames(r.move.Topics)
 	for _, t := range r.withRoles(topicMoves(p)) {
 		if !sortedContains(known, t.Topic) {
-			r.move.Topics, hasAdded = append(r.move.Topics, t), true
+			r.move.Topics = append(r.move.Topics, t)
+			hasAdded = true
 		}
 	}
 	history.SortTopics(r.move.Topics)
@@ -70,7 +71,8 @@ func (r *runner) awaitQuiet(ctx context.Context, log *activityLog) (*plan.Plan, 
 		switch {
 		case !isStill:
 			// Check for the flow that replicates records back now, so that the applications are not stopped in vain.
-			if candidate = nil; err == nil && len(log.grew) > 0 && !r.move.UsesReturnFlow {
+			candidate = nil
+			if err == nil && len(log.grew) > 0 && !r.move.UsesReturnFlow {
 				err = r.requireReturnFlow(ctx, slices.Sorted(maps.Keys(log.last.from.ends)))
 			}
 		case candidate == nil, candidate.lag.Records > 0 && log.last.time.Sub(candidate.started) >= r.Quiet:
@@ -78,7 +80,8 @@ func (r *runner) awaitQuiet(ctx context.Context, log *activityLog) (*plan.Plan, 
 				r.setAwaitedLag(candidate)
 			}
 		case log.last.time.Sub(candidate.started) >= r.Quiet:
-			r.move.Times.Replicated, r.move.QuietMs = candidate.started.UTC(), log.last.time.Sub(candidate.started).Milliseconds()
+			r.move.Times.Replicated = candidate.started.UTC()
+			r.move.QuietMs = log.last.time.Sub(candidate.started).Milliseconds()
 			return candidate.plan, nil
 		}
 		var waits []Wait
@@ -98,7 +101,8 @@ func (r *runner) awaitQuiet(ctx context.Context, log *activityLog) (*plan.Plan, 
 		case candidate.lag.Records > 0:
 			waits = append(log.waits(), candidate.lag)
 		default:
-			waits, pause = []Wait{{Kind: WaitQuiet}}, max(0, min(pause, candidate.started.Add(r.Quiet).Sub(r.Now())))
+			waits = []Wait{{Kind: WaitQuiet}}
+			pause = max(0, min(pause, candidate.started.Add(r.Quiet).Sub(r.Now())))
 		}
 		r.report(Event{Kind: EventWaiting, Waits: waits})
 		if err := r.pause(ctx, pause); err != nil {

@@ -40,9 +40,11 @@ func (r *route) idleGroupsOn(alias string, here *sighting) (idle []string) {
 	return idle
 }
 
-// compareWithArrival compares a group's offsets with those that its move has written. It lacks offsets if one is lower or
-// gone, or if it has none in a producers' topic that was created after the move.
-func (s *sighting) compareWithArrival(h *history.History, e history.Entry, group string) (advancedBy []committer.Author, lacksOffsets bool) {
+// compareWithArrival compares a group's offsets with those that its move has written. It lacks offsets if one is lower
+// or gone, or if it has none in a producers' topic that was created after the move.
+func (s *sighting) compareWithArrival(
+	h *history.History, e history.Entry, group string,
+) (advancedBy []committer.Author, lacksOffsets bool) {
 	if !s.isRead() {
 		return nil, false
 	}

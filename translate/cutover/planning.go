@@ -97,16 +97,19 @@ func (r *route) planWith(ctx context.Context, s *session.Session, sel planner.Se
 	sel.Options.Accept = filter(plan.Acceptable, r.isAccepted)
 	p, _, err := pl.Plan(ctx, sel)
 	if err == nil && (p.From.Alias != r.fromInfo.Alias || p.To.Alias != r.toInfo.Alias) {
-		return nil, problem.Usagef("the input has no flow along which offsets can be translated from %q to %q", r.fromInfo.Alias, r.toInfo.Alias)
+		return nil, problem.Usagef("the input has no flow along which offsets can be translated from %q to %q",
+			r.fromInfo.Alias, r.toInfo.Alias)
 	}
 	return p, err
 }
 
-// addPlan copies the notes, offset totals, subscriptions and last known lag of ready.plan into ready, and returns the plan's
-// obstacles.
+// addPlan copies the notes, offset totals, subscriptions and last known lag of ready.plan into ready, and returns the
+// plan's obstacles.
 func (r *route) addPlan(ctx context.Context, ready *Readiness) []Obstacle {
 	obstacles, notes := r.obstaclesOfPlan(ctx, ready.plan)
-	ready.Notes, ready.Offsets, ready.LastLag = append(ready.Notes, notes...), totalOffsets(ready.plan), lastKnownLag(ready.plan)
+	ready.Notes = append(ready.Notes, notes...)
+	ready.Offsets = totalOffsets(ready.plan)
+	ready.LastLag = lastKnownLag(ready.plan)
 	if topics := topicsToRead(ready.plan); history.RenamesTopics(topicMoves(ready.plan)) {
 		ready.Subscriptions = subscriptionsOf(ready.Groups, func(id string) []string { return topics[id] })
 	}

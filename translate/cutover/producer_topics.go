@@ -61,7 +61,8 @@ func (r *route) createTopicCommands(ctx context.Context, p *plan.Plan, topics []
 	remote, partitions := map[string]string{}, map[string]int32{}
 	for _, row := range p.Rows() {
 		if sortedContains(topics, row.Topic) {
-			remote[row.Topic], partitions[row.Topic] = row.TargetTopic, max(partitions[row.Topic], row.Partition+1)
+			remote[row.Topic] = row.TargetTopic
+			partitions[row.Topic] = max(partitions[row.Topic], row.Partition+1)
 		}
 	}
 	settings := r.to.client.DescribeTopicConfigs(ctx, slices.Collect(maps.Values(remote)), copiedSettings...)
@@ -69,7 +70,8 @@ func (r *route) createTopicCommands(ctx context.Context, p *plan.Plan, topics []
 	target := flow.ClusterByAlias(&snapshot.Snapshot{Clusters: []snapshot.Cluster{cluster}}, cluster.Alias)
 	var commands []string
 	for _, topic := range topics {
-		args := fmt.Sprintf("--create --if-not-exists --topic %s --partitions %d", finding.ShellQuote(topic), max(1, partitions[topic]))
+		args := fmt.Sprintf("--create --if-not-exists --topic %s --partitions %d",
+			finding.ShellQuote(topic), max(1, partitions[topic]))
 		for _, e := range settings[remote[topic]].Entries {
 			if e.Value != nil && !e.Default {
 				args += " --config " + finding.ShellQuote(e.Name+"="+*e.Value)

@@ -57,10 +57,13 @@ func (r *route) isFilledFromElsewhere(topic string) bool {
 
 // movingTopics returns those of the source topics whose producers move.
 func (r *route) movingTopics(topics []string) []string {
-	return slices.DeleteFunc(slices.Clone(topics), func(topic string) bool { return r.roleOf(topic) != history.ProducersMove })
+	return slices.DeleteFunc(slices.Clone(topics), func(topic string) bool {
+		return r.roleOf(topic) != history.ProducersMove
+	})
 }
 
-// outgoingTopics returns those of the source topics that must be replicated to the target, and have not come from there.
+// outgoingTopics returns those of the source topics that must be replicated to the target, and have not come from
+// there.
 func (r *route) outgoingTopics(topics []string) []string {
 	return slices.DeleteFunc(slices.Clone(topics), r.isFilledFromTarget)
 }
@@ -76,7 +79,8 @@ func (r *route) withRoles(topics []history.TopicMove) []history.TopicMove {
 // or by the operator's word. What has come with them goes back with them, even if they have not written it since.
 func (r *route) outputsOf(groups []string, view *sourceView) (topics []string) {
 	if sel := r.wave.Selection; len(sel.Groups) > 0 {
-		topics, _ = namesMatching("--topic", sel.Topics, view.topics, "") // the selection reports a pattern without a match
+		// The selection reports a pattern without a match.
+		topics, _ = namesMatching("--topic", sel.Topics, view.topics, "")
 	}
 	isSeen := map[*history.Move]bool{}
 	for _, id := range groups {
@@ -91,7 +95,8 @@ func (r *route) outputsOf(groups []string, view *sourceView) (topics []string) {
 		cameWithoutProducers := hasMoved && last.IsConsumersOnly && last.Wave == r.wave
 		if cameWithoutProducers && !isSeen[last.Move] {
 			brought, _ := history.TopicNames(history.PausedTopics(last.Topics))
-			topics, isSeen[last.Move] = append(topics, brought...), true
+			topics = append(topics, brought...)
+			isSeen[last.Move] = true
 		}
 	}
 	return sortedSet(topics)

@@ -12,8 +12,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
-// An application can join its group and then fail at its first record. So a group for which records wait has resumed only
-// when its consumers commit past one of them.
+// An application can join its group and then fail at its first record. So a group for which records wait has resumed
+// only when its consumers commit past one of them.
 
 // progress is how far a group has come on the target. Of its partitions, the highest counts.
 type progress int
@@ -46,7 +46,12 @@ type progressWatch struct {
 }
 
 func newProgressWatch(target *cluster, p *plan.Plan) *progressWatch {
-	return &progressWatch{target: target, mayBeRaised: groupsThatSyncMayRaise(p), first: map[groupPartition]*firstRecord{}, hasLeft: map[string]bool{}}
+	return &progressWatch{
+		target:      target,
+		mayBeRaised: groupsThatSyncMayRaise(p),
+		first:       map[groupPartition]*firstRecord{},
+		hasLeft:     map[string]bool{},
+	}
 }
 
 func isTakenOver(partition apply.PartitionVerification) bool {
@@ -65,7 +70,8 @@ func (r *runner) recordProgress(ctx context.Context, v *apply.Verification, w *p
 	joined := map[*history.GroupMove]apply.GroupVerification{}
 	for _, seen := range v.Groups {
 		if moved := r.move.Group(seen.Group); moved != nil && moved.HasRun() && r.lacksProgress(moved) {
-			joined[moved], topics = seen, append(topics, moved.MissingTopics...)
+			joined[moved] = seen
+			topics = append(topics, moved.MissingTopics...)
 			for _, partition := range seen.Partitions {
 				topics = append(topics, partition.Topic)
 			}
@@ -86,7 +92,8 @@ func (r *runner) recordProgress(ctx context.Context, v *apply.Verification, w *p
 		case reached == hasConsumed, reached == nothingWaits && showsConsumers(seen):
 			g.Resumed = g.Joined
 		case len(seen.Members) == 0:
-			left, w.hasLeft[g.ID] = append(left, g.ID), true
+			left = append(left, g.ID)
+			w.hasLeft[g.ID] = true
 		}
 	}
 	r.recordIncident(history.LeftWithoutProgress, left, "")
@@ -95,7 +102,9 @@ func (r *runner) recordProgress(ctx context.Context, v *apply.Verification, w *p
 
 // progressOf says how far a group has come, given the target's log end offsets. newTopics are the producers' topics
 // that were created after the write, and so are not in the plan.
-func (w *progressWatch) progressOf(ctx context.Context, g apply.GroupVerification, newTopics []string, ends map[string][]int64) (reached progress) {
+func (w *progressWatch) progressOf(
+	ctx context.Context, g apply.GroupVerification, newTopics []string, ends map[string][]int64,
+) (reached progress) {
 	for _, topic := range newTopics {
 		if slices.ContainsFunc(ends[topic], func(end int64) bool { return end > 0 }) {
 			reached = recordsWait
@@ -123,7 +132,9 @@ func (w *progressWatch) progressOf(ctx context.Context, g apply.GroupVerificatio
 // searchFor returns the search for a group's first record in a partition. It begins at the planned offset, or at one to
 // which MirrorMaker 2 may have raised that. MirrorMaker 2 commits only while the group has no members, and without a
 // leader epoch.
-func (w *progressWatch) searchFor(g apply.GroupVerification, tp kafka.TopicPartition, partition apply.PartitionVerification) *firstRecord {
+func (w *progressWatch) searchFor(
+	g apply.GroupVerification, tp kafka.TopicPartition, partition apply.PartitionVerification,
+) *firstRecord {
 	key := groupPartition{g.Group, tp}
 	if w.first[key] == nil {
 		w.first[key] = &firstRecord{offset: partition.Planned.Offset}

@@ -37,7 +37,8 @@ type Readiness struct {
 	Residents []string   `json:"residents,omitempty"`
 	Obstacles []Obstacle `json:"obstacles"`
 	Accepted  []Obstacle `json:"accepted,omitempty"`
-	// Unavoidable are the obstacles that only a lost source could remove. They stop no failover, and nobody has accepted them.
+	// Unavoidable are the obstacles that only a lost source could remove. They stop no failover, and nobody has
+	// accepted them.
 	Unavoidable []Obstacle    `json:"unavoidable,omitempty"`
 	Notes       []string      `json:"notes"`
 	LinkedSets  []history.Set `json:"linkedSets"` // groups that share topics, and so move together

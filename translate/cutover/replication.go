@@ -14,9 +14,9 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
-// A move waits for the replication lag while the applications are stopped. So before anything is stopped, each partition
-// with lag must be seen to get records from MirrorMaker 2. A diagnosis without findings does not show that: it allows
-// minutes for a restart.
+// A move waits for the replication lag while the applications are stopped. So before anything is stopped, each
+// partition with lag must be seen to get records from MirrorMaker 2. A diagnosis without findings does not show that:
+// it allows minutes for a restart.
 const (
 	arrivalTimeout = 10 * time.Second
 	// maxConfirmationWait limits the wait for a connector that seldom stores its offsets.
@@ -24,8 +24,8 @@ const (
 	minArrivalPoll      = time.Second
 )
 
-// awaitArrivals waits until MirrorMaker 2 has replicated records of each partition that had lag when the plan was made. It
-// returns those for which that was not seen.
+// awaitArrivals waits until MirrorMaker 2 has replicated records of each partition that had lag when the plan was made.
+// It returns those for which that was not seen.
 func (r *route) awaitArrivals(ctx context.Context, p *plan.Plan) (stalled []plan.LogEnd, _ error) {
 	stalled = slices.DeleteFunc(slices.Clone(p.LogEnds), func(e plan.LogEnd) bool { return e.Unreplicated <= 0 })
 	s := r.sessionFor(nil)
@@ -51,7 +51,8 @@ func (r *route) awaitArrivals(ctx context.Context, p *plan.Plan) (stalled []plan
 }
 
 // withoutArrivals returns the partitions for which a snapshot of their flow confirms no arrival, and how long they are
-// worth waiting for. If all of them get records from somebody, that is until the connector must have stored its offsets.
+// worth waiting for. If all of them get records from somebody, that is until the connector must have stored its
+// offsets.
 func withoutArrivals(ends []plan.LogEnd, s *snapshot.Snapshot) (stalled []plan.LogEnd, timeout time.Duration) {
 	f := flow.NewModel(s).Flows[0]
 	timeout = time.Duration(activity.ReplicationDeadlines(f).TraceMs) * time.Millisecond
@@ -59,7 +60,8 @@ func withoutArrivals(ends []plan.LogEnd, s *snapshot.Snapshot) (stalled []plan.L
 	for _, e := range ends {
 		switch activity.Progress(f.ResolveGroupPartition("", e.From.Topic, e.From.Partition)).ArrivalSince(e.TargetEnd) {
 		case lag.NoArrival:
-			stalled, timeout = append(stalled, e), arrivalTimeout
+			stalled = append(stalled, e)
+			timeout = arrivalTimeout
 		case lag.UnconfirmedArrival:
 			stalled = append(stalled, e)
 		}
@@ -85,11 +87,13 @@ func (r *route) noArrivalsObstacle(stalled []plan.LogEnd) []Obstacle {
 		ID:     UnknownReplication,
 		Title:  "Replication was not seen to work",
 		Topics: waiting.Names,
-		Cause: fmt.Sprintf("the replication lag is %s in %s, and MirrorMaker 2 was not seen to replicate any of them to %q",
+		Cause: fmt.Sprintf("the replication lag is %s in %s, and MirrorMaker 2 was not seen to "+
+			"replicate any of them to %q",
 			finding.CountWithNoun(int(waiting.Records), "record"), finding.CountWithNoun(len(stalled), "partition"), id.Target),
 		Impact: "The applications would stay stopped while the move waits for these records.",
-		Fix: textFix("Leave the applications running. Make sure that MirrorMaker 2 runs, and try again. A flow needs two "+
-			"or three minutes to start. If the lag stays, mm2doctor diagnose --flow %s:%s shows why.", id.Source, id.Target),
+		Fix: textFix("Leave the applications running. Make sure that MirrorMaker 2 runs, and try again. "+
+			"A flow needs two or three minutes to start. If the lag stays, mm2doctor diagnose --flow %s:%s shows why.",
+			id.Source, id.Target),
 		IsAcceptable: true,
 	}}
 }

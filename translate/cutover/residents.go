@@ -29,7 +29,8 @@ func (r *route) leftOutResidents(view *sourceView, moving []string) (ids, notes 
 			ids = append(ids, id)
 		}
 	}
-	if slices.Sort(ids); len(ids) > 0 {
+	slices.Sort(ids)
+	if len(ids) > 0 {
 		notes = append(notes, planner.DescribeResidents(f, ids, r.isSourceLost()))
 	}
 	return ids, notes
@@ -38,7 +39,8 @@ func (r *route) leftOutResidents(view *sourceView, moving []string) (ids, notes 
 // noteResidents names the groups that the move leaves out, and those that run away from their home.
 func (r *route) noteResidents(ready *Readiness, view *sourceView) {
 	ids, notes := r.leftOutResidents(view, ready.Groups)
-	ready.Residents, ready.Notes = ids, append(ready.Notes, notes...)
+	ready.Residents = ids
+	ready.Notes = append(ready.Notes, notes...)
 	if f := r.forwardFlow(); f != nil {
 		if away := planner.DescribeGroupsAway(f, slices.Concat(ready.Groups, ids)); away != nil {
 			ready.note(away.Message)

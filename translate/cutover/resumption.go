@@ -55,7 +55,8 @@ func (r *runner) markResumed(g *history.GroupMove) {
 }
 
 // recordCommitting records the groups that have resumed without members, as consumers that use assign() do. Older
-// clients commit no leader epoch either. All that shows of them is an offset that has advanced, and not by MirrorMaker 2.
+// clients commit no leader epoch either. All that shows of them is an offset that has advanced, and not by
+// MirrorMaker 2.
 func (r *runner) recordCommitting(v *apply.Verification) {
 	for _, g := range v.Groups {
 		moved := r.move.Group(g.Group)
@@ -99,7 +100,8 @@ func (r *runner) recordCommitsToNewTopics(ctx context.Context) error {
 	for id, live := range groups {
 		g := r.move.Group(id)
 		for tp, commit := range live.Offsets {
-			// A member commits offset 0 without having consumed anything. Of one that uses assign(), that is the only sign.
+			// A member commits offset 0 without having consumed anything. Of one that uses assign(), that is the only
+			// sign.
 			showsProgress := commit.Offset > 0 || commit.Offset == 0 && !g.HasRun()
 			if showsProgress && slices.Contains(g.MissingTopics, tp.Topic) {
 				r.markResumed(g)

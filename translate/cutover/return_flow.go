@@ -18,8 +18,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
-// checkReturnFlow reports whether records were produced to the wave's topics since its groups came to the source. They must then be replicated back,
-// and the obstacle says how to set that up if no flow does.
+// checkReturnFlow reports whether records were produced to the wave's topics since its groups came to the source. They
+// must then be replicated back, and the obstacle says how to set that up if no flow does.
 func (r *route) checkReturnFlow(ctx context.Context, topics []string) (_ []Obstacle, isNeeded bool, _ error) {
 	if r.previous == nil || r.isSourceLost() {
 		return nil, false, nil
@@ -40,7 +40,8 @@ func (r *route) checkReturnFlow(ctx context.Context, topics []string) (_ []Obsta
 	}
 	o := obstacleOf(f, "")
 	o.needsReturnFlow = true
-	o.Title, o.Topics = fmt.Sprintf("Records that were produced on %q must be replicated back", q.From), q.Topics
+	o.Title = fmt.Sprintf("Records that were produced on %q must be replicated back", q.From)
+	o.Topics = q.Topics
 	if created, ok := operations.ReturnFlowToCreate(r.Session, r.direction()); ok {
 		o.flowToCreate = describeNewFlow(created)
 	}
@@ -51,7 +52,8 @@ func (r *route) checkReturnFlow(ctx context.Context, topics []string) (_ []Obsta
 	}
 	late, err := r.topicsGrownSinceMove(ctx)
 	if len(late) > 0 {
-		o.Impact += fmt.Sprintf(" %s also grew on %q after the move; if those records were replicated, they come back as duplicates.",
+		o.Impact += fmt.Sprintf(" %s also grew on %q after the move; if those records were replicated, "+
+			"they come back as duplicates.",
 			flow.JoinTruncated(late, 5), q.To)
 	}
 	return []Obstacle{o}, true, err
@@ -89,13 +91,15 @@ func returnFlowQuery(previous *history.Arrival, ends map[string][]int64) (q oper
 	return q, hasNewRecords
 }
 
-// topicsGrownSinceMove returns the topics with one name on both clusters that have grown on the previous move's source since its pause.
+// topicsGrownSinceMove returns the topics with one name on both clusters that have grown on the previous move's source
+// since its pause.
 func (r *route) topicsGrownSinceMove(ctx context.Context) ([]string, error) {
 	var names []string
 	recorded := map[string][]int64{}
 	for _, t := range r.previous.Topics {
 		if t.Topic == t.TargetTopic && t.SourceEnds != nil && t.Producers == history.ProducersMove {
-			names, recorded[t.Topic] = append(names, t.Topic), t.SourceEnds
+			names = append(names, t.Topic)
+			recorded[t.Topic] = t.SourceEnds
 		}
 	}
 	ends, _, err := r.to.logEnds(ctx, names)
@@ -108,7 +112,8 @@ func (r *route) topicsGrownSinceMove(ctx context.Context) ([]string, error) {
 func explainByReturnLag(obstacles []Obstacle, p *plan.Plan) []Obstacle {
 	for i, o := range obstacles {
 		if o.ID == codes.Untranslatable.String() {
-			obstacles[i].Fix.Text = fmt.Sprintf("If the flow %s->%s has just been started, try again in a minute or two. Otherwise: %s",
+			obstacles[i].Fix.Text = fmt.Sprintf("If the flow %s->%s has just been started, "+
+				"try again in a minute or two. Otherwise: %s",
 				p.From.Alias, p.To.Alias, o.Fix.Text)
 		}
 	}

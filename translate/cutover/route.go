@@ -45,7 +45,8 @@ type route struct {
 // newRoute connects to the clusters of the wave's next move, or of its unfinished one. It sets the flow of a new wave.
 func newRoute(ctx context.Context, q *Request, w *history.Wave, waves []*history.Wave) (*route, error) {
 	if !q.Session.IsLive() {
-		return nil, problem.Usagef("cutover observes live clusters, but the input is a snapshot; pass the configuration of MirrorMaker 2")
+		return nil, problem.Usagef("cutover observes live clusters, but the input is a snapshot; " +
+			"pass the configuration of MirrorMaker 2")
 	}
 	if q.Planning.Ledgers == nil { // the plan in the downtime must not read again what the readiness check has read
 		q.Planning.Ledgers = &fetch.Ledgers{}
@@ -64,7 +65,8 @@ func newRoute(ctx context.Context, q *Request, w *history.Wave, waves []*history
 	if q.Planning.Reverse {
 		direction = direction.Reversed()
 	}
-	r.fromInfo, r.toInfo = plan.Cluster{Alias: direction.Source, Lost: q.isSourceLost()}, plan.Cluster{Alias: direction.Target}
+	r.fromInfo = plan.Cluster{Alias: direction.Source, Lost: q.isSourceLost()}
+	r.toInfo = plan.Cluster{Alias: direction.Target}
 	var err error
 	if r.to, err = r.connect(ctx, &r.toInfo); err == nil && !r.isSourceLost() {
 		r.from, err = r.connect(ctx, &r.fromInfo)

@@ -16,10 +16,11 @@ type runner struct {
 	*Run
 	*route
 	move *history.Move
-	// When this process last saved the wave, wrote the offsets, and saw a group resume. Unlike the recorded times, these
-	// have a monotonic reading.
+	// When this process last saved the wave, wrote the offsets, and saw a group resume. Unlike the recorded times,
+	// these have a monotonic reading.
 	savedAt, writtenAt, resumedAt time.Time
-	// isWriter is set if this run, and not an earlier one, has written the move's offsets, and so had the operator's consent.
+	// isWriter is set if this run, and not an earlier one, has written the move's offsets, and so had the operator's
+	// consent.
 	isWriter  bool
 	rewritten []string // the groups for which this run has tried a second write
 }
@@ -154,7 +155,8 @@ func (r *runner) stopUnlessReady(ready *Readiness) error {
 		return nil
 	}
 	WriteObstacleScripts(r.Store.Dir, ready, r.Name)
-	if r.report(Event{Kind: EventBlocked, Readiness: ready}); ready.Verdict == Unknown {
+	r.report(Event{Kind: EventBlocked, Readiness: ready})
+	if ready.Verdict == Unknown {
 		return ErrUnknown
 	}
 	return ErrNotReady

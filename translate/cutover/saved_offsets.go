@@ -48,7 +48,8 @@ func (r *runner) useSavedOffsets() error {
 	if err != nil && !errors.Is(err, os.ErrNotExist) {
 		return problem.Usagef("%s: %v; restore the file, or pass another with --state", path, err)
 	}
-	if r.State = state; state != nil {
+	r.State = state
+	if state != nil {
 		r.Planning.Ledgers.RestoreState(state)
 	}
 	return nil
@@ -69,7 +70,8 @@ func (r *runner) lostOffsets(p *plan.Plan) ([]Obstacle, error) {
 	path := r.Store.StatePath(r.wave)
 	saved, err := r.Store.ReadState(r.wave)
 	if err != nil {
-		return nil, problem.Usagef("%s: %v; restore the file, or delete %s and start again", path, err, r.Store.WavePath(r.Name))
+		return nil, problem.Usagef("%s: %v; restore the file, or delete %s and start again",
+			path, err, r.Store.WavePath(r.Name))
 	}
 	return lostOffsetsObstacle(saved, path, p), nil
 }
@@ -94,7 +96,8 @@ func lostOffsetsObstacle(saved *statefile.State, savedPath string, p *plan.Plan)
 			groups = append(groups, x.Group)
 		}
 	}
-	if groups = sortedSet(groups); len(groups) == 0 {
+	groups = sortedSet(groups)
+	if len(groups) == 0 {
 		return nil
 	}
 	return []Obstacle{{

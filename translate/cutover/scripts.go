@@ -24,7 +24,8 @@ func WriteObstacleScripts(dir string, ready *Readiness, wave string) {
 		// Even plain steps of a return flow start a loop if they are taken in the wrong order.
 		isAlwaysScripted := o.needsReturnFlow || o.ID == ApplicationACLs
 		if o.Fix.NeedsScript() || isAlwaysScripted && len(o.Fix.Steps) > 0 {
-			purpose := fmt.Sprintf("Removes an obstacle to moving from %q to %q: %s (%s)", ready.From.Alias, ready.To.Alias, o.Title, o.ID)
+			purpose := fmt.Sprintf("Removes an obstacle to moving from %q to %q: %s (%s)",
+				ready.From.Alias, ready.To.Alias, o.Title, o.ID)
 			o.FixScript = w.write(scriptName(wave, o.remedyName(), ready.From.Alias, "to", ready.To.Alias), purpose, &o.Fix)
 		}
 	}
@@ -42,7 +43,8 @@ func (o *Obstacle) remedyName() string {
 	return "fix-" + o.ID
 }
 
-// WriteTaskScripts writes the scripts that tasks need. A task about a flow covers all waves, so its script is named after none.
+// WriteTaskScripts writes the scripts that tasks need. A task about a flow covers all waves, so its script is named
+// after none.
 func WriteTaskScripts(dir string, tasks []Task) {
 	w := scriptWriter{dir, map[string]int{}}
 	for i := range tasks {
@@ -67,7 +69,8 @@ type scriptWriter struct {
 }
 
 func (w scriptWriter) write(name, purpose string, fix *finding.Fix) FixScript {
-	if w.uses[name]++; w.uses[name] > 1 {
+	w.uses[name]++
+	if w.uses[name] > 1 {
 		name += fmt.Sprintf("-part%d", w.uses[name])
 	}
 	path, err := script.WriteInto(w.dir, name, purpose, fix)

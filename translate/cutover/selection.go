@@ -28,12 +28,14 @@ func (r *route) selectSet(view *sourceView) (history.Set, error) {
 		if err != nil && (len(groups)+len(following) == 0 || !errors.Is(err, errNoGroupLeft)) {
 			return history.Set{}, r.withResidents(err, view)
 		}
-		groups, topics = sortedSet(slices.Concat(groups, selected.Groups)), slices.Concat(selected.Topics, following)
+		groups = sortedSet(slices.Concat(groups, selected.Groups))
+		topics = slices.Concat(selected.Topics, following)
 	}
 	if err := r.refusePending(groups); err != nil {
 		return history.Set{}, err
 	}
-	if r.previous = r.history.ArrivalBefore(r.fromInfo.Alias, history.Set{Groups: groups, Topics: topics}); r.previous != nil && len(groups) > 0 {
+	r.previous = r.history.ArrivalBefore(r.fromInfo.Alias, history.Set{Groups: groups, Topics: topics})
+	if r.previous != nil && len(groups) > 0 {
 		from, to := history.TopicNames(r.previous.Topics)
 		topics = slices.Concat(topics, from, to)
 	}

@@ -32,7 +32,9 @@ func (r *route) selectOwnFlow(s *session.Session) bool {
 		return true
 	}
 	s.Request.Flows = slices.DeleteFunc(r.enabledFlows(), func(f snapshot.Flow) bool { return f.Name() != name })
-	s.Request.UnselectedFlows = slices.DeleteFunc(s.Request.UnselectedFlows, func(f snapshot.Flow) bool { return f.Name() == name })
+	s.Request.UnselectedFlows = slices.DeleteFunc(s.Request.UnselectedFlows, func(f snapshot.Flow) bool {
+		return f.Name() == name
+	})
 	return len(s.Request.Flows) > 0
 }
 

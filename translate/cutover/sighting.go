@@ -24,7 +24,11 @@ type sighting struct {
 func (s *sighting) isRead() bool { return s.groups != nil }
 
 func (s *sighting) of(group string) residence.Sighting {
-	return residence.Sighting{IsRead: s.isRead(), HasMembers: s.groups[group].IsRunning(), BetweenLooks: s.betweenLooks[group]}
+	return residence.Sighting{
+		IsRead:       s.isRead(),
+		HasMembers:   s.groups[group].IsRunning(),
+		BetweenLooks: s.betweenLooks[group],
+	}
 }
 
 func (s *sighting) authorOf(g apply.LiveGroup, commit apply.LiveOffset) committer.Author {
@@ -71,7 +75,10 @@ func (s sightings) other(alias string) *sighting {
 // newSightings returns an empty sighting of each cluster.
 func (r *route) newSightings(flows history.FlowsBySource) sightings {
 	from, to := r.fromInfo.Alias, r.toInfo.Alias
-	return sightings{from: {isSyncedTo: history.MaySyncOffsets(flows[to])}, to: {isSyncedTo: history.MaySyncOffsets(flows[from])}}
+	return sightings{
+		from: {isSyncedTo: history.MaySyncOffsets(flows[to])},
+		to:   {isSyncedTo: history.MaySyncOffsets(flows[from])},
+	}
 }
 
 // lookAtClusters reads the groups into seen, from each connected cluster. If one look leaves open where a consumer

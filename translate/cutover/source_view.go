@@ -21,7 +21,12 @@ type sourceView struct {
 }
 
 func newSourceView(alias string, known *saved.Inventory) *sourceView {
-	view := &sourceView{inventory: known, alias: alias, topics: slices.Clone(known.Topics), topicsOf: maps.Clone(known.Consumed)}
+	view := &sourceView{
+		inventory: known,
+		alias:     alias,
+		topics:    slices.Clone(known.Topics),
+		topicsOf:  maps.Clone(known.Consumed),
+	}
 	view.addChangelogs()
 	view.addOutputs(known.Pipelines)
 	return view
@@ -93,7 +98,8 @@ func (v *sourceView) usedTopics(moreTopics []string) []string {
 	return v.setOf(slices.Collect(maps.Keys(v.topicsOf)), moreTopics).Topics
 }
 
-// linkedSets divides groups into those that share topics, directly or through other groups. The largest set comes first.
+// linkedSets divides groups into those that share topics, directly or through other groups. The largest set comes
+// first.
 func (v *sourceView) linkedSets(groups []string) []history.Set {
 	readers := map[string][]string{}
 	for _, id := range groups {
@@ -106,7 +112,8 @@ func (v *sourceView) linkedSets(groups []string) []history.Set {
 		var members []string
 		for queue := []string{first}; len(queue) > 0; queue = queue[1:] {
 			if id := queue[0]; !seen[id] {
-				seen[id], members = true, append(members, id)
+				seen[id] = true
+				members = append(members, id)
 				for _, topic := range v.usedBy(id) {
 					queue = append(queue, readers[topic]...)
 					delete(readers, topic)
@@ -126,7 +133,8 @@ func (v *sourceView) sharedWithOthers(set history.Set, isUnaffected func(group, 
 	for id, topics := range v.topicsOf {
 		common := filter(intersect(topics, set.Topics), func(topic string) bool { return !isUnaffected(id, topic) })
 		if len(common) > 0 && !sortedContains(set.Groups, id) {
-			shared.Groups, shared.Topics = append(shared.Groups, id), append(shared.Topics, common...)
+			shared.Groups = append(shared.Groups, id)
+			shared.Topics = append(shared.Topics, common...)
 		}
 	}
 	return history.Set{Groups: sortedSet(shared.Groups), Topics: sortedSet(shared.Topics)}

@@ -28,11 +28,12 @@ func (t *StandInTrial) report(ready *Readiness) []Obstacle {
 			"failover needs no Connect worker and no Kubernetes API.", ready.To.Alias)
 	case t.Err != nil && t.IsConfigurationRemote:
 		return []Obstacle{{
-			ID:           NeedsConfiguration,
-			Title:        "The state file cannot stand in for the configuration",
-			Cause:        t.Err.Error(),
-			Impact:       remoteRisk,
-			Fix:          textFix("Rehearse with what reaches %q from this host: --target-config, and --target for another address.", ready.To.Alias),
+			ID:     NeedsConfiguration,
+			Title:  "The state file cannot stand in for the configuration",
+			Cause:  t.Err.Error(),
+			Impact: remoteRisk,
+			Fix: textFix("Rehearse with what reaches %q from this host: --target-config, "+
+				"and --target for another address.", ready.To.Alias),
 			IsAcceptable: true,
 		}}
 	case t.Err != nil:
@@ -53,7 +54,8 @@ func CheckSurvivor(ctx context.Context, s *session.Session, state *statefile.Sta
 	}
 	id, err := c.id(ctx)
 	if err == nil && id != state.TargetID {
-		return fmt.Errorf("the address of %q leads to cluster %s, but the state file is for %s", c.alias, id, state.TargetID)
+		return fmt.Errorf("the address of %q leads to cluster %s, but the state file is for %s",
+			c.alias, id, state.TargetID)
 	}
 	return err
 }

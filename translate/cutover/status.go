@@ -32,7 +32,9 @@ func (s *Status) NeedsAttention() bool {
 
 // HasLoop reports whether records are replicated in a loop, or would be if a flow were resumed.
 func (s *Status) HasLoop() bool {
-	return slices.ContainsFunc(s.Tasks, func(t Task) bool { return t.Kind == history.TaskEndLoop || t.Kind == history.TaskPreventLoop })
+	return slices.ContainsFunc(s.Tasks, func(t Task) bool {
+		return t.Kind == history.TaskEndLoop || t.Kind == history.TaskPreventLoop
+	})
 }
 
 // HasFailedFlow reports whether a flow that the groups depend on has a failed connector or task.

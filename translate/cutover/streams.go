@@ -9,7 +9,9 @@ import (
 )
 
 // streamsApplications returns the Kafka Streams applications among the groups of a plan, with the risk to their state.
-func streamsApplications(p *plan.Plan, view *sourceView, cameByFailover func(group string) bool) (found []history.StreamsApplication) {
+func streamsApplications(
+	p *plan.Plan, view *sourceView, cameByFailover func(group string) bool,
+) (found []history.StreamsApplication) {
 	arrives := map[string]bool{}
 	for _, t := range topicMoves(p) {
 		arrives[t.Topic] = t.Topic == t.TargetTopic

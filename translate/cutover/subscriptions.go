@@ -39,7 +39,8 @@ func subscriptionsOf(groups []string, topicsOf func(group string) []string) (out
 		}
 		key := strings.Join(topics, " ")
 		if _, isKnown := index[key]; !isKnown {
-			index[key], out = len(out), append(out, Subscription{Topics: topics})
+			index[key] = len(out)
+			out = append(out, Subscription{Topics: topics})
 		}
 		out[index[key]].Groups = append(out[index[key]].Groups, id)
 	}

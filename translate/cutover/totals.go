@@ -20,7 +20,8 @@ func sumOffsets(p *plan.Plan, groups ...plan.Group) *history.Offsets {
 				sum.Unchanged++
 				continue
 			}
-			if sum.Partitions++; r.Action == plan.ActionCommit {
+			sum.Partitions++
+			if r.Action == plan.ActionCommit {
 				sum.Written++
 			}
 			if r.SourceCommit == nil {
@@ -28,7 +29,8 @@ func sumOffsets(p *plan.Plan, groups ...plan.Group) *history.Offsets {
 			}
 			low, high := r.SkippedRange()
 			maxDuplicates := max(r.Duplicates, r.MaxDuplicates)
-			sum.Duplicates, sum.MaxDuplicates = sum.Duplicates+r.Duplicates, sum.MaxDuplicates+maxDuplicates
+			sum.Duplicates = sum.Duplicates + r.Duplicates
+			sum.MaxDuplicates = sum.MaxDuplicates + maxDuplicates
 			unrecorded += max(0, r.TargetLogEnd-*r.TargetOffset-maxDuplicates)
 			sum.Skipped, sum.MaxSkipped = sum.Skipped+low, sum.MaxSkipped+high+r.DeletedOnTarget
 			sum.IsSkippedUnknown = sum.IsSkippedUnknown || r.IsSkippedUnknown()

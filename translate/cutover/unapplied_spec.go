@@ -13,8 +13,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-// unappliedSpecObstacles reports the Strimzi resources of the route that the operator has not applied. A failover does not
-// ask for them, because a lost source itself makes a resource NotReady.
+// unappliedSpecObstacles reports the Strimzi resources of the route that the operator has not applied. A failover does
+// not ask for them, because a lost source itself makes a resource NotReady.
 func (r *route) unappliedSpecObstacles() (obstacles []Obstacle) {
 	for _, f := range r.flowsBetweenClusters() {
 		for _, sign := range r.Session.UnappliedSpec(f) {
@@ -54,9 +54,11 @@ func unappliedSpecObstacle(f *flow.Flow, sign conf.UnappliedSpec) Obstacle {
 		}
 	case conf.ResourceNotReady:
 		o.Cause = fmt.Sprintf("the KafkaMirrorMaker2 %s is NotReady: %s", resource.Name, cmp.Or(sign.Message, "no reason is given"))
-		o.Fix.Text = "Correct what the operator reports, and wait until the resource is Ready. If a connector has failed, mm2doctor diagnose shows why."
+		o.Fix.Text = "Correct what the operator reports, and wait until the resource is Ready. " +
+			"If a connector has failed, mm2doctor diagnose shows why."
 	case conf.GenerationPending:
-		o.Cause = fmt.Sprintf("the operator has processed generation %s of the KafkaMirrorMaker2 %s, but not yet generation %s",
+		o.Cause = fmt.Sprintf("the operator has processed generation %s of the KafkaMirrorMaker2 %s, "+
+			"but not yet generation %s",
 			sign.Observed, resource.Name, sign.Current)
 		o.Fix.Text = "Wait for the operator. If that takes more than a few minutes, read its log."
 	}

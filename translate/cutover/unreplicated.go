@@ -37,7 +37,8 @@ func unreplicatedTopicsObstacle(topics []string, p *plan.Plan, others []Obstacle
 	}}
 }
 
-// unknownEndsObstacle names the partitions with records for which the plan cannot tell whether the last ones are replicated.
+// unknownEndsObstacle names the partitions with records for which the plan cannot tell whether the last ones are
+// replicated.
 func unknownEndsObstacle(p *plan.Plan, sourceEnds map[string][]int64) []Obstacle {
 	isKnown := map[kafka.TopicPartition]bool{}
 	for _, e := range p.LogEnds {
@@ -47,7 +48,8 @@ func unknownEndsObstacle(p *plan.Plan, sourceEnds map[string][]int64) []Obstacle
 	for topic, ends := range sourceEnds {
 		for id, end := range ends {
 			if tp := (kafka.TopicPartition{Topic: topic, Partition: int32(id)}); end > 0 && !isKnown[tp] {
-				topics, partitions = append(topics, topic), append(partitions, tp.String())
+				topics = append(topics, topic)
+				partitions = append(partitions, tp.String())
 			}
 		}
 	}

@@ -17,7 +17,8 @@ import (
 
 var errActiveAgain = errors.New("the wave is no longer quiet")
 
-// write applies the plan. It returns false, without an error, if something changed just before and the move must wait again.
+// write applies the plan. It returns false, without an error, if something changed just before and the move must wait
+// again.
 func (r *runner) write(ctx, waiting context.Context, p *plan.Plan, log *activityLog) (isWritten bool, _ error) {
 	p.SetDigest()
 	// Applying a plan without commits reads nothing from the target. Verify it here, to notice a commit during the
@@ -41,7 +42,9 @@ func (r *runner) write(ctx, waiting context.Context, p *plan.Plan, log *activity
 		r.recordWrite(p, log.last)
 		return true, r.save()
 	}
-	result, err := r.apply(ctx, p, func(question string, to plan.Cluster) error { return r.confirm(waiting, question, to, log) })
+	result, err := r.apply(ctx, p, func(question string, to plan.Cluster) error {
+		return r.confirm(waiting, question, to, log)
+	})
 	switch {
 	case errors.Is(err, errActiveAgain):
 		return false, nil
@@ -58,13 +61,16 @@ func (r *runner) write(ctx, waiting context.Context, p *plan.Plan, log *activity
 	}
 	r.report(Event{Kind: EventRefused, Outcome: result.Outcome})
 	if result.Outcome.Wrote {
-		return false, problem.Errorf(problem.PartialWrite, "only some offsets were written; do not start the consumers on %q yet", r.toInfo.Alias)
+		return false, problem.Errorf(problem.PartialWrite, "only some offsets were written; "+
+			"do not start the consumers on %q yet", r.toInfo.Alias)
 	}
 	return false, refusef("no offset was written")
 }
 
 // apply writes a plan with a new journal, which it records in the move. Nothing is written if confirm returns an error.
-func (r *runner) apply(ctx context.Context, p *plan.Plan, confirm func(question string, to plan.Cluster) error) (*operations.Result, error) {
+func (r *runner) apply(
+	ctx context.Context, p *plan.Plan, confirm func(question string, to plan.Cluster) error,
+) (*operations.Result, error) {
 	s := r.sessionFor(r.move.GroupIDs())
 	defer s.Close()
 	e := operations.Executor{
@@ -83,7 +89,8 @@ func (r *runner) apply(ctx context.Context, p *plan.Plan, confirm func(question 
 		if err := confirm(question, to); err != nil {
 			return err
 		}
-		r.move.Journals = append(r.move.Journals, filepath.Base(e.JournalPath)) // before the write, so that a kill cannot lose it
+		// Before the write, so that a kill cannot lose it.
+		r.move.Journals = append(r.move.Journals, filepath.Base(e.JournalPath))
 		return r.save()
 	}
 	result, err := e.Apply(ctx, p)
@@ -110,13 +117,15 @@ func (r *runner) confirm(ctx context.Context, question string, to plan.Cluster, 
 	return nil
 }
 
-// changedGroups returns the groups that apply refused because they changed after the plan was made, if that is all that went wrong.
+// changedGroups returns the groups that apply refused because they changed after the plan was made, if that is all that
+// went wrong.
 func changedGroups(out *apply.Outcome) (_ Wait, ok bool) {
 	w := Wait{Kind: WaitRefusal}
 	for _, g := range out.Groups {
 		switch g.Code {
 		case codes.RefusedActiveGroup, codes.PlanStale, codes.CommitsWithoutMembers:
-			w.Names, w.Detail = append(w.Names, g.Group), cmp.Or(w.Detail, g.Reason)
+			w.Names = append(w.Names, g.Group)
+			w.Detail = cmp.Or(w.Detail, g.Reason)
 		case 0, codes.PartlyApplied:
 		default:
 			return w, false

@@ -14,8 +14,11 @@ import (
 func (r *runner) recordWrite(p *plan.Plan, o *observation) {
 	m := r.move
 	r.writtenAt = r.Now()
-	m.Times.Written, m.PlanDigest, m.Offsets = r.history.NextTime(r.writtenAt), p.Digest, totalOffsets(p)
-	if r.isWriter = true; r.Confirm == nil {
+	m.Times.Written = r.history.NextTime(r.writtenAt)
+	m.PlanDigest = p.Digest
+	m.Offsets = totalOffsets(p)
+	r.isWriter = true
+	if r.Confirm == nil {
 		m.AddNotes("nobody was asked to confirm the write (--yes)")
 	}
 	m.MayMissEarlyWrites = r.isSourceLost() || r.isAccepted(AcceptTargetWrites)
@@ -31,7 +34,9 @@ func (r *runner) recordWrite(p *plan.Plan, o *observation) {
 		if moved == nil {
 			continue
 		}
-		moved.Offsets, moved.Topics, moved.MissingTopics = sumOffsets(p, g), topics[g.Group], missing[g.Group]
+		moved.Offsets = sumOffsets(p, g)
+		moved.Topics = topics[g.Group]
+		moved.MissingTopics = missing[g.Group]
 		moved.Offsets.Written += earlier[g.Group]
 		m.Offsets.Written += earlier[g.Group]
 	}

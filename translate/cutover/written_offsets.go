@@ -18,7 +18,8 @@ import (
 // already been reported, and need no explanation.
 func (r *runner) verify(ctx context.Context, p *plan.Plan, known []string) (*apply.Verification, error) {
 	v, err := apply.Verify(ctx, p, apply.NewTarget(r.to.client), apply.Options{Now: r.Now})
-	if changed, _ := r.changedOffsets(p, v, known); len(changed) > 0 { // only the checkpoints show whether MirrorMaker 2 did it
+	if changed, _ := r.changedOffsets(p, v, known); len(changed) > 0 {
+		// Only the checkpoints show whether MirrorMaker 2 did it.
 		s := r.sessionFor(r.move.GroupIDs())
 		defer s.Close()
 		v, err = (&operations.Executor{Session: s}).Verify(ctx, p, 0)
@@ -68,9 +69,9 @@ func isAbovePlan(partition apply.PartitionVerification) bool {
 	return partition.Found != nil && partition.Planned != nil && partition.Found.Offset > partition.Planned.Offset
 }
 
-// rewriteLowered applies the plan again to the groups whose offsets a group offset sync has lowered (see maySyncUndoWrite), and reports
-// whether there were any. It tries only once for each group. A failure needs no report of its own: the offsets then still differ from
-// the plan, which becomes an incident.
+// rewriteLowered applies the plan again to the groups whose offsets a group offset sync has lowered (see
+// maySyncUndoWrite), and reports whether there were any. It tries only once for each group. A failure needs no report
+// of its own: the offsets then still differ from the plan, which becomes an incident.
 func (r *runner) rewriteLowered(ctx context.Context, p *plan.Plan, v *apply.Verification, known []string) (hasTried bool) {
 	changed, _ := r.changedOffsets(p, v, known)
 	var lowered []string
@@ -97,8 +98,8 @@ func (r *runner) rewriteLowered(ctx context.Context, p *plan.Plan, v *apply.Veri
 		}
 	}
 	if len(written) > 0 {
-		r.move.Notes = append(r.move.Notes, "MirrorMaker 2 lowered offsets just after the write; they were written again while these "+
-			"groups had no members: "+strings.Join(written, ", "))
+		r.move.Notes = append(r.move.Notes, "MirrorMaker 2 lowered offsets just after the write; "+
+			"they were written again while these groups had no members: "+strings.Join(written, ", "))
 		r.report(Event{Kind: EventRewritten, Groups: written})
 	}
 	return true

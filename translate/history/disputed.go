@@ -7,8 +7,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
-// CommittedSince returns the groups of a move that were seen on its source after the write, at other offsets than it has
-// translated. The time alone shows nothing, because a state file also renews that of an unchanged offset.
+// CommittedSince returns the groups of a move that were seen on its source after the write, at other offsets than it
+// has translated. The time alone shows nothing, because a state file also renews that of an unchanged offset.
 func (h *History) CommittedSince(e Entry, state *statefile.State) (groups []string, _ error) {
 	stored := h.PlanOf(e)
 	if stored.Err != nil {

@@ -9,8 +9,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
-// failoverSuffix ends the name of a state file without offsets, which a failover leaves for the commands after it. It has
-// the deployment, and the target's log ends in all replicated topics, also those outside the wave.
+// failoverSuffix ends the name of a state file without offsets, which a failover leaves for the commands after it. It
+// has the deployment, and the target's log ends in all replicated topics, also those outside the wave.
 const failoverSuffix = "failover.json"
 
 // SaveFailoverRecord saves what later commands need to know of the wave's last move, which is a failover.

@@ -15,10 +15,12 @@ type GroupMove struct {
 
 	// SourceTopics are those in which it had committed, or to which it subscribed, when the move was checked.
 	SourceTopics []string `json:"sourceTopics,omitempty"`
-	// Topics are those that it must consume on the target. MissingTopics are those of them that did not exist at the write.
+	// Topics are those that it must consume on the target. MissingTopics are those of them that did not exist at the
+	// write.
 	Topics        []string `json:"topics,omitempty"`
 	MissingTopics []string `json:"missingTopics,omitempty"`
-	// NoticedOffsetSum is the sum of its offsets on the source, when it was last found to have committed there after it left.
+	// NoticedOffsetSum is the sum of its offsets on the source, when it was last found to have committed there after it
+	// left.
 	NoticedOffsetSum int64 `json:"noticedOffsetSum,omitempty"`
 }
 

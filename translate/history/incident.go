@@ -54,7 +54,8 @@ func (m *Move) timeOf(kind IncidentKind) (last time.Time) {
 	return last
 }
 
-// AddIncident records an incident for those of the names that have none of its kind yet. It returns nil if none is left.
+// AddIncident records an incident for those of the names that have none of its kind yet. It returns nil if none is
+// left.
 func (m *Move) AddIncident(kind IncidentKind, at time.Time, names []string, detail string) *Incident {
 	known := m.NamesIn(kind)
 	names = sortedSet(slices.Clone(names))

@@ -87,8 +87,8 @@ func (m *Move) HasTrouble() bool {
 	return hasDamagedRecords || slices.ContainsFunc(m.Incidents, Incident.IsTrouble)
 }
 
-// Downtime returns the longest time for which a group was seen running on neither cluster. It is unknown until all groups have resumed,
-// and if none was seen running before.
+// Downtime returns the longest time for which a group was seen running on neither cluster. It is unknown until all
+// groups have resumed, and if none was seen running before.
 func (m *Move) Downtime() (longest time.Duration, isKnown bool) {
 	for _, g := range m.Groups {
 		if g.IsAwaited() {

@@ -37,7 +37,8 @@ func (s Store) readPlan(w *Wave, number int) (*plan.Plan, error) {
 		err = errors.New("this is not the plan that was applied")
 	}
 	if err != nil {
-		return nil, problem.Usagef("%s: %v; restore the file: the offsets of wave %s are written, and are checked against it", path, err, w.Name)
+		return nil, problem.Usagef("%s: %v; restore the file: the offsets of wave %s are written, "+
+			"and are checked against it", path, err, w.Name)
 	}
 	return p, nil
 }
@@ -91,7 +92,8 @@ func (s Store) LastJournals(waves []*Wave) (paths []string) {
 	return paths
 }
 
-// MissingFiles returns the names of the plans and journals that the waves refer to, but that are no longer in the directory.
+// MissingFiles returns the names of the plans and journals that the waves refer to, but that are no longer in the
+// directory.
 func (s Store) MissingFiles(waves []*Wave) (names []string) {
 	for _, e := range entriesOf(waves) {
 		names = append(names, e.Journals...)

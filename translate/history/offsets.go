@@ -21,17 +21,20 @@ type Offsets struct {
 	Assumptions   string              `json:"assumptions,omitempty"`
 	// Missing counts the unconsumed records that the target lacks or has deleted, although the source had them.
 	Missing loss.Count `json:"missing,omitzero"`
-	// Initial counts those of Partitions in which the group has no source offset, as in the topics that producers move to.
+	// Initial counts those of Partitions in which the group has no source offset, as in the topics that producers move
+	// to.
 	Initial int `json:"-"`
 	// IsSkippedUnknown is set if a warning of the plan says that more records than MaxSkipped may be skipped.
 	IsSkippedUnknown bool `json:"skippedUnknown,omitempty"`
-	// IsFromLostSource means that the group may have consumed further after its offsets were last recorded. Those are duplicates too.
+	// IsFromLostSource means that the group may have consumed further after its offsets were last recorded. Those are
+	// duplicates too.
 	IsFromLostSource bool `json:"sourceLost,omitempty"`
 	// MaxUnrecordedDuplicates is the most that those add to MaxDuplicates: a group cannot get more records twice than
 	// the target holds above its offsets. It is nil unless the source was lost and all partitions were translated, and
 	// in waves of earlier releases.
 	MaxUnrecordedDuplicates *int64 `json:"maxUnrecordedDuplicates,omitempty"`
-	// Unreplicated counts the records at the ends of the source logs that the target lacked; nil if that is unknown, and for a group.
+	// Unreplicated counts the records at the ends of the source logs that the target lacked; nil if that is unknown,
+	// and for a group.
 	Unreplicated *int64 `json:"unreplicated,omitempty"`
 }
 
@@ -58,7 +61,8 @@ func (o *Offsets) Add(other *Offsets) {
 	}
 }
 
-// Total sums up the offsets of all moves that have written some and were not rolled back, or returns nil if there is none.
+// Total sums up the offsets of all moves that have written some and were not rolled back, or returns nil if there is
+// none.
 func Total(waves []*Wave) (sum *Offsets, moves int) {
 	const separator = ", and " // as plan.FormatAssumptions joins them
 	sum = &Offsets{}

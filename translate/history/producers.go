@@ -37,11 +37,13 @@ func (h *History) addProducers(e Entry) {
 	}
 }
 
-// ProducersLeftOn returns the topics whose producers are still on a cluster, and the groups that have gone ahead of them.
+// ProducersLeftOn returns the topics whose producers are still on a cluster, and the groups that have gone ahead of
+// them.
 func (h *History) ProducersLeftOn(alias string) (left Set) {
 	for topic := range h.producers {
 		if ahead := h.GroupsAheadOf(alias, topic); len(ahead) > 0 {
-			left.Groups, left.Topics = append(left.Groups, ahead...), append(left.Topics, topic)
+			left.Groups = append(left.Groups, ahead...)
+			left.Topics = append(left.Topics, topic)
 		}
 	}
 	return Set{Groups: sortedSet(left.Groups), Topics: sortedSet(left.Topics)}

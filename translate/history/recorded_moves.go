@@ -39,7 +39,8 @@ func (s Store) FailoversAlong(f *snapshot.Flow, waves []*Wave) planner.Failovers
 	return h.failoversFrom(f.Source, f.Moves.FailedOver)
 }
 
-// isAboutClustersOf reports whether the aliases in the history lead to the flow's clusters, as far as their IDs are known.
+// isAboutClustersOf reports whether the aliases in the history lead to the flow's clusters, as far as their IDs are
+// known.
 func (h *History) isAboutClustersOf(f *flow.Flow) bool {
 	ids := map[string]string{f.Source: f.Src.ID.OrZero(), f.Target: f.Dst.ID.OrZero()}
 	differs := func(c plan.Cluster) bool { return c.ID != "" && ids[c.Alias] != "" && c.ID != ids[c.Alias] }

@@ -68,7 +68,8 @@ func (r Rollback) Record(restoredGroups []string, now time.Time) (wave string, _
 			restored = append(restored, id)
 		}
 	}
-	if restored = sortedSet(restored); len(restored) > 0 {
+	restored = sortedSet(restored)
+	if len(restored) > 0 {
 		restored = append(restored, m.unwrittenGroupsIfAllOf(restored)...)
 	}
 	if m.AddIncident(RolledBackOffsets, now, restored, "") == nil {

@@ -61,7 +61,8 @@ var writeEvidenceName = lazy.MustCompile(`^([^.]+)(?:\.\d+){1,2}\.(?:journal|pla
 // CheckName returns an error unless a wave can have this name, which becomes part of its files' names.
 func CheckName(name string) error {
 	if !validName.MatchString(name) {
-		return problem.Usagef("%q cannot be the name of a wave: use up to 64 letters, digits, - and _; the name comes before the configuration",
+		return problem.Usagef("%q cannot be the name of a wave: use up to 64 letters, digits, - and _; "+
+			"the name comes before the configuration",
 			name)
 	}
 	return nil
@@ -88,16 +89,19 @@ func (s Store) Lock(name string) (unlock func(), err error) {
 		f, err = os.OpenFile(filepath.Join(s.Dir, "."+name+".lock"), os.O_RDWR|os.O_CREATE, 0o600)
 	}
 	if err != nil {
-		return nil, problem.Usagef("the files of the wave cannot be kept: %v; choose a writable directory with --dir", err)
+		return nil, problem.Usagef("the files of the wave cannot be kept: %v; choose a writable directory with --dir",
+			err)
 	}
 	if disk.Lock(f) != nil {
 		f.Close()
-		return nil, problem.Errorf(problem.WriteRefused, "another mm2doctor process is running wave %s; let it finish, or stop it first", name)
+		return nil, problem.Errorf(problem.WriteRefused, "another mm2doctor process is running wave %s; "+
+			"let it finish, or stop it first", name)
 	}
 	return func() { f.Close() }, nil
 }
 
-// Waves returns all waves in the order in which they were started. One unreadable file is an error, since its groups would be unknown.
+// Waves returns all waves in the order in which they were started. One unreadable file is an error, since its groups
+// would be unknown.
 func (s Store) Waves() ([]*Wave, error) {
 	entries, err := os.ReadDir(s.Dir)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -106,8 +110,8 @@ func (s Store) Waves() ([]*Wave, error) {
 	var waves []*Wave
 	for _, e := range entries {
 		if m := writeEvidenceName.FindStringSubmatch(e.Name()); m != nil && s.lacksFile(m[1]+waveSuffix) {
-			return nil, problem.Usagef("%s is missing, but %s shows that this wave has written offsets; restore the file, or move the wave's "+
-				"other files out of the directory", s.WavePath(m[1]), e.Name())
+			return nil, problem.Usagef("%s is missing, but %s shows that this wave has written offsets; "+
+				"restore the file, or move the wave's other files out of the directory", s.WavePath(m[1]), e.Name())
 		}
 		name, isWave := strings.CutSuffix(e.Name(), waveSuffix)
 		if !isWave || strings.HasPrefix(name, ".") {
@@ -122,7 +126,9 @@ func (s Store) Waves() ([]*Wave, error) {
 		}
 		waves = append(waves, w)
 	}
-	slices.SortStableFunc(waves, func(a, b *Wave) int { return a.Moves[0].Times.Started.Compare(b.Moves[0].Times.Started) })
+	slices.SortStableFunc(waves, func(a, b *Wave) int {
+		return a.Moves[0].Times.Started.Compare(b.Moves[0].Times.Started)
+	})
 	return waves, nil
 }
 

@@ -49,7 +49,8 @@ const (
 // TopicNames returns the names of topics on the source and on the target, in the same order.
 func TopicNames(topics []TopicMove) (from, to []string) {
 	for _, t := range topics {
-		from, to = append(from, t.Topic), append(to, t.TargetTopic)
+		from = append(from, t.Topic)
+		to = append(to, t.TargetTopic)
 	}
 	return from, to
 }

@@ -6,8 +6,8 @@ import (
 )
 
 // WaveFormat is the format version of a wave's file. In format 1, a group belongs to one wave, and the moves alternate
-// in direction. In format 2, a move may take only some of the wave's groups, be given up, or be rolled back. In format 3,
-// it may take only consumers, or only producers. Format 4 tells a group that has joined from one that has resumed,
+// in direction. In format 2, a move may take only some of the wave's groups, be given up, or be rolled back. In format
+// 3, it may take only consumers, or only producers. Format 4 tells a group that has joined from one that has resumed,
 // and lists the Kafka Streams applications. Format 5 adds unavoidable obstacles, and counts missing records.
 const WaveFormat = 5
 

@@ -19,7 +19,8 @@ type newerFormatError struct {
 }
 
 func (e newerFormatError) Error() string {
-	return fmt.Sprintf("it has format %d, and needs a newer mm2doctor; use the release that wrote it, %s", e.format, e.release)
+	return fmt.Sprintf("it has format %d, and needs a newer mm2doctor; use the release that wrote it, %s",
+		e.format, e.release)
 }
 
 var toolVersion = lazy.MustCompile(`"version":\s*"([^"]*)"`)

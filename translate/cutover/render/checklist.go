@@ -36,7 +36,8 @@ type Checklist struct {
 func (c *Checklist) Print(e cutover.Event) {
 	if e.Kind == cutover.EventWaiting {
 		c.Progress(summarizeWaits(e.Waits))
-		if e.Waits = c.waitsToPrint(e); len(e.Waits) == 0 {
+		e.Waits = c.waitsToPrint(e)
+		if len(e.Waits) == 0 {
 			return
 		}
 	}
@@ -79,7 +80,8 @@ func (c *Checklist) obstaclePreface() string {
 func (c *Checklist) PrintDryRunVerdict() {
 	fmt.Fprintln(c.Out)
 	out := layout.NewFieldWriter(c.Screen)
-	out.Headline("PLAN", term.StyleSuccess, "nothing was written. To make the move, run the same command without --dry-run.")
+	out.Headline("PLAN", term.StyleSuccess, "nothing was written. To make the move, "+
+		"run the same command without --dry-run.")
 	_ = out.Flush(c.Out) // see Print
 }
 
@@ -225,7 +227,8 @@ func acceptedIDs(m *history.Move) string {
 func (c *Checklist) printQuiet(w stepWriter, e cutover.Event, m *history.Move) {
 	c.shown = nil
 	if m.IsFailover() {
-		w.ok(stepQuiet, "no consumer of this wave runs on %q; %q is assumed lost, and was not contacted", m.To.Alias, m.From.Alias)
+		w.ok(stepQuiet, "no consumer of this wave runs on %q; %q is assumed lost, and was not contacted",
+			m.To.Alias, m.From.Alias)
 		w.line("warn", term.StyleWarning, stepQuiet, "%s", describeLastLag(m.LastLag, m.From.Alias))
 	} else {
 		absent := "new records, open transactions, members or commits"

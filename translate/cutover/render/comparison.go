@@ -40,7 +40,9 @@ func describeIncompleteComparison(c *history.Comparison) string {
 		return "inconclusive"
 	}
 	differences := maps.Clone(c.Counts)
-	maps.DeleteFunc(differences, func(s compare.RecordStatus, _ int64) bool { return !slices.Contains(compare.DifferenceStatuses, s) })
+	maps.DeleteFunc(differences, func(s compare.RecordStatus, _ int64) bool {
+		return !slices.Contains(compare.DifferenceStatuses, s)
+	})
 	return describeDifferences(differences)
 }
 

@@ -17,7 +17,9 @@ import (
 // Document returns the full report. It lists every move without truncating names, because it is kept as a record of the
 // migration.
 func (r *Report) Document() *layout.Document {
-	d := &layout.Document{Footer: r.Tool.Name + " " + r.Tool.Version + ". Times are those of the host that ran each step."}
+	d := &layout.Document{
+		Footer: r.Tool.Name + " " + r.Tool.Version + ". Times are those of the host that ran each step.",
+	}
 	d.Word, d.Style, d.Headline = verdictOf(r.Waves[0])
 	if len(r.Waves) > 1 {
 		r.summarize(d)
@@ -59,9 +61,11 @@ func (r *Report) summarize(d *layout.Document) {
 		if slices.Index(worstLast, style) > slices.Index(worstLast, d.Style) {
 			d.Word, d.Style = word, style
 		}
-		table.Rows, parts = append(table.Rows, []string{w.Name, word + ": " + text}), append(parts, w.Name+" "+strings.ToLower(word))
+		table.Rows = append(table.Rows, []string{w.Name, word + ": " + text})
+		parts = append(parts, w.Name+" "+strings.ToLower(word))
 	}
-	d.Headline, d.Sections = count(len(r.Waves), "wave")+": "+strings.Join(parts, ", "), []layout.Section{table}
+	d.Headline = count(len(r.Waves), "wave") + ": " + strings.Join(parts, ", ")
+	d.Sections = []layout.Section{table}
 }
 
 func describeCluster(c plan.Cluster) string {
@@ -83,7 +87,8 @@ func originFields(m *history.Move) []layout.Field {
 	}
 	if m.IsWritten() && !m.IsProducersOnly() {
 		fields = append(fields, layout.Field{Label: "offsets", Text: fmt.Sprintf(
-			"%d written and read back, %d already correct; %s. The counts come from plan %s; the applications were not audited.",
+			"%d written and read back, %d already correct; %s. The counts come from plan %s; "+
+				"the applications were not audited.",
 			m.Offsets.Written, m.Offsets.Partitions-m.Offsets.Written, describeCounts(m.Offsets), m.PlanDigest)})
 	}
 	return fields
@@ -104,7 +109,10 @@ func remarkFields(m *history.Move) (fields []layout.Field) {
 		fields = append(fields, layout.Field{Label: "note", Text: note})
 	}
 	for _, s := range cutover.Subscriptions(m) {
-		fields = append(fields, layout.Field{Label: "subscribe", Text: strings.Join(s.Groups, ", ") + ": " + strings.Join(s.Topics, ", ")})
+		fields = append(fields, layout.Field{
+			Label: "subscribe",
+			Text:  strings.Join(s.Groups, ", ") + ": " + strings.Join(s.Topics, ", "),
+		})
 	}
 	if len(m.Journals) > 0 {
 		fields = append(fields, layout.Field{Label: "journal", Text: strings.Join(m.Journals, ", ") +
@@ -118,7 +126,9 @@ func stepTable(title string, m *history.Move) layout.Section {
 	s := layout.Section{Title: title + ": steps", Columns: []string{"step", "time", "since the start"}}
 	var resumed time.Time
 	if _, isKnown := m.Downtime(); isKnown {
-		resumed = slices.MaxFunc(m.Groups, func(a, b history.GroupMove) int { return a.Resumed.Compare(b.Resumed) }).Resumed
+		resumed = slices.MaxFunc(m.Groups, func(a, b history.GroupMove) int {
+			return a.Resumed.Compare(b.Resumed)
+		}).Resumed
 	}
 	t := m.Times
 	for _, step := range []struct {

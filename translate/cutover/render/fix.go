@@ -7,7 +7,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/cutover"
 )
 
-// writeFix writes a fix and the command that runs its script. If that could not be written, the full commands replace it.
+// writeFix writes a fix and the command that runs its script. If that could not be written, the full commands replace
+// it.
 func writeFix(out *layout.FieldWriter, fix *finding.Fix, written cutover.FixScript, o Options) {
 	if o.Verbose || written.ScriptError != "" {
 		out.FixWithCommands(fix)
@@ -19,7 +20,11 @@ func writeFix(out *layout.FieldWriter, fix *finding.Fix, written cutover.FixScri
 		out.Field(layout.Field{Label: "script", Text: "not written: " + written.ScriptError +
 			". Take the steps above in their order, or make the directory writable and run this again."})
 	case path != "":
-		out.Field(layout.Field{Label: "script", Text: "This runs the fix; its undo is beside it:", Command: script.RunCommand(path)})
+		out.Field(layout.Field{
+			Label:   "script",
+			Text:    "This runs the fix; its undo is beside it:",
+			Command: script.RunCommand(path),
+		})
 	}
 	if fix.Afterwards != "" {
 		out.Field(layout.Field{Label: "then", Text: fix.Afterwards})

@@ -28,8 +28,8 @@ func (r *Report) nextFields(w *history.Wave) []layout.Field {
 	case m.IsGivenUp(), m.IsWritten() && m.IsRolledBack():
 		text := fmt.Sprintf("Run the applications on %q. Do not start these groups on %q.", m.From.Alias, m.To.Alias)
 		if m.IsGivenUp() && len(m.Journals) > 0 {
-			text += fmt.Sprintf(" An interrupted write may have changed their offsets there; translate rollback restores "+
-				"them from %s.", strings.Join(m.Journals, ", "))
+			text += fmt.Sprintf(" An interrupted write may have changed their offsets there; "+
+				"translate rollback restores them from %s.", strings.Join(m.Journals, ", "))
 		}
 		return []layout.Field{{Label: "next", Text: text}, {Label: "or", Text: "Move the groups after " +
 			"all:", Command: again}}
@@ -39,7 +39,8 @@ func (r *Report) nextFields(w *history.Wave) []layout.Field {
 	case !m.IsFinished() && m.HasTrouble():
 		next.Text, next.Command = "Resolve the warnings, then continue the move:", again
 	case !m.IsFinished() && m.IsProducersOnly():
-		next.Text, next.Command = fmt.Sprintf("Start the producers on %q. This command completes the report:", m.To.Alias), again
+		next.Text = fmt.Sprintf("Start the producers on %q. This command completes the report:", m.To.Alias)
+		next.Command = again
 	case !m.IsFinished():
 		next.Text, next.Command = fmt.Sprintf("Start the consumers on %q. This command watches them resume, and "+
 			"completes the report:", m.To.Alias), again
@@ -61,7 +62,8 @@ func (r *Report) nextFields(w *history.Wave) []layout.Field {
 func (r *Report) commandsOf(w *history.Wave) (again, back string) {
 	m := w.LastMove()
 	var same, opposite []string
-	if opposite = []string{"--reverse"}; m.IsReverse {
+	opposite = []string{"--reverse"}
+	if m.IsReverse {
 		same, opposite = opposite, nil
 	}
 	if m.IsFailover() {

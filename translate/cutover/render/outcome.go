@@ -23,8 +23,9 @@ func outcomeFields(m *history.Move, o Options) (fields []layout.Field) {
 		return fields
 	}
 	if downtime, isKnown := m.Downtime(); isKnown {
-		text := fmt.Sprintf("%s for the group that was stopped longest, including %s for the quiet period and the offsets. "+
-			"A consumer that did not leave its group, as in Kafka Streams, was down longer by its session timeout.",
+		text := fmt.Sprintf("%s for the group that was stopped longest, "+
+			"including %s for the quiet period and the offsets. A consumer that did not leave its group, "+
+			"as in Kafka Streams, was down longer by its session timeout.",
 			formatDuration(downtime), formatDuration(m.Times.Written.Sub(m.Times.Replicated)))
 		if len(m.Runs) > 1 {
 			text += " Nothing was observed between the runs of this move, so the downtime may have been shorter."
@@ -44,7 +45,8 @@ func outcomeFields(m *history.Move, o Options) (fields []layout.Field) {
 		add("records", "not compared")
 	}
 	if topics := m.TopicsWithoutStandby(); len(topics) > 0 {
-		add("standby", fmt.Sprintf("none until the flow is turned around: %q gets no new records of %s", m.From.Alias, o.names(topics)))
+		add("standby", fmt.Sprintf("none until the flow is turned around: %q gets no new records of %s",
+			m.From.Alias, o.names(topics)))
 	}
 	return fields
 }
@@ -61,7 +63,8 @@ func describeIncident(incident *history.Incident, m *history.Move, o Options) st
 		return fmt.Sprintf("Consumers run on %q below their planned offsets (%s), so they get duplicates: %s.",
 			m.To.Alias, incident.Detail, names)
 	case history.LeftWithoutProgress:
-		return fmt.Sprintf("Consumers joined on %q, and left without progress: %s. If they have failed, their logs say why.", m.To.Alias, names)
+		return fmt.Sprintf("Consumers joined on %q, and left without progress: %s. If they have failed, "+
+			"their logs say why.", m.To.Alias, names)
 	case history.RolledBackOffsets:
 		return fmt.Sprintf("translate rollback restored the earlier offsets on %q: %s.", m.To.Alias, names)
 	default:

@@ -118,7 +118,8 @@ func writeObstacle(out *layout.FieldWriter, number int, obstacle cutover.Obstacl
 	out.Headline("Obstacle "+strconv.Itoa(number), term.StyleBold, obstacle.Title+" ("+obstacle.ID+")")
 	if obstacle.ID == cutover.ApplicationACLs { // the list says what the names and the commands would say
 		writeMissingACLs(out, missingACLs, o)
-		if obstacle.Groups, obstacle.Topics = nil, nil; obstacle.ScriptPath != "" && !o.Verbose {
+		obstacle.Groups, obstacle.Topics = nil, nil
+		if obstacle.ScriptPath != "" && !o.Verbose {
 			obstacle.Fix.Steps = nil
 		}
 	}
@@ -159,7 +160,10 @@ func writeLinkedSets(out *layout.FieldWriter, ready *cutover.Readiness, o Option
 		case i >= shown && !o.Verbose:
 			more++
 		default:
-			out.Field(layout.Field{Label: label, Text: fmt.Sprintf("%s (topics: %s)", o.names(s.Groups), o.names(s.Topics))})
+			out.Field(layout.Field{
+				Label: label,
+				Text:  fmt.Sprintf("%s (topics: %s)", o.names(s.Groups), o.names(s.Topics)),
+			})
 			label = " "
 		}
 	}

@@ -43,11 +43,14 @@ func verdictOf(w *history.Wave) (word string, style term.Style, text string) {
 		return word, term.StyleWarning, fmt.Sprintf("wave %s was abandoned: %s did not move to "+
 			"%q", w.Name, groups, m.To.Alias)
 	case m.IsWritten() && m.IsRolledBack():
-		return "UNDONE", term.StyleWarning, fmt.Sprintf("wave %s is rolled back: %s did not move to %q", w.Name, groups, m.To.Alias)
+		return "UNDONE", term.StyleWarning, fmt.Sprintf("wave %s is rolled back: %s did not move to %q",
+			w.Name, groups, m.To.Alias)
 	case m.IsProducersOnly() && !m.IsFinished():
-		return "PARTIAL", term.StyleUnknown, fmt.Sprintf("wave %s: the move of %s to %q is not finished", w.Name, groups, m.To.Alias)
+		return "PARTIAL", term.StyleUnknown, fmt.Sprintf("wave %s: the move of %s to %q is not finished",
+			w.Name, groups, m.To.Alias)
 	case !m.IsWritten():
-		return "PARTIAL", term.StyleUnknown, fmt.Sprintf("wave %s: the offsets of %s are not set on %q yet", w.Name, groups, m.To.Alias)
+		return "PARTIAL", term.StyleUnknown, fmt.Sprintf("wave %s: the offsets of %s are not set on %q yet",
+			w.Name, groups, m.To.Alias)
 	case m.HasTrouble():
 		word, style, verb = "PARTIAL", term.StyleError, "moved with warnings"
 	case !m.IsFinished():
@@ -134,5 +137,8 @@ func (r *Report) missingFilesField(o Options) layout.Field {
 	if len(r.MissingFiles) == 0 {
 		return layout.Field{}
 	}
-	return layout.Field{Label: "warning", Text: "These plans and journals are no longer in the directory: " + o.names(r.MissingFiles)}
+	return layout.Field{
+		Label: "warning",
+		Text:  "These plans and journals are no longer in the directory: " + o.names(r.MissingFiles),
+	}
 }

@@ -88,7 +88,8 @@ func WriteStatus(w io.Writer, s *cutover.Status, o Options) error {
 }
 
 func (form statusForm) write(out *layout.FieldWriter, s *cutover.Status, o Options) error {
-	if out.Blank(); len(s.Groups) > 0 {
+	out.Blank()
+	if len(s.Groups) > 0 {
 		if err := out.Table(statusTable(statusRows(s.Groups, form.rowOf), s.IsLive, o.Screen)); err != nil {
 			return err
 		}

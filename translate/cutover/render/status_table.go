@@ -28,7 +28,8 @@ func statusRows(groups []history.GroupStatus, keyOf func(history.GroupStatus) ro
 	for _, g := range groups {
 		key := keyOf(g)
 		if _, exists := index[key]; !exists {
-			index[key], rows = len(rows), append(rows, nil)
+			index[key] = len(rows)
+			rows = append(rows, nil)
 		}
 		rows[index[key]] = append(rows[index[key]], g)
 	}
@@ -44,7 +45,10 @@ func statusTable(rows [][]history.GroupStatus, isLive bool, screen term.Screen) 
 	}}
 	if isLive {
 		table.Columns = append(table.Columns,
-			term.Column{Title: "members\non source", IsNumeric: true}, term.Column{Title: "members\non target", IsNumeric: true})
+			term.Column{
+				Title:     "members\non source",
+				IsNumeric: true,
+			}, term.Column{Title: "members\non target", IsNumeric: true})
 	}
 	for _, groups := range rows {
 		table.Add(statusCells(groups, screen)[:len(table.Columns)]...)
@@ -57,8 +61,10 @@ func statusCells(groups []history.GroupStatus, screen term.Screen) []string {
 	var times []time.Time
 	var onSource, onTarget []*int
 	for _, g := range groups {
-		waves, times = append(waves, g.Wave), append(times, g.Since)
-		onSource, onTarget = append(onSource, g.SourceMembers), append(onTarget, g.TargetMembers)
+		waves = append(waves, g.Wave)
+		times = append(times, g.Since)
+		onSource = append(onSource, g.SourceMembers)
+		onTarget = append(onTarget, g.TargetMembers)
 	}
 	wave, name, since := cmp.Or(waves[0], "-"), screen.Sanitize(groups[0].Group), "-"
 	if len(slices.Compact(waves)) > 1 {

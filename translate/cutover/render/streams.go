@@ -14,12 +14,14 @@ var stateRisks = []struct {
 	risk   history.StateRisk
 	format string
 }{
-	{history.RiskNoChangelog, "The Kafka Streams state of %s does not move: the changelogs do not reach %q under their own " +
-		"names. The stores are restored empty or outdated, without an error."},
-	{history.RiskFailover, "No failover keeps the Kafka Streams state of %s exact. The changelogs on %q may be ahead of " +
-		"the offsets or behind them, so aggregates can count records twice or miss them, even with exactly-once."},
-	{history.RiskAfterFailover, "This move does not repair the Kafka Streams state of %s. The failover's errors stay, and " +
-		"the records that it left on %q can be counted twice."},
+	{history.RiskNoChangelog, "The Kafka Streams state of %s does not move: " +
+		"the changelogs do not reach %q under their own names. The stores are restored empty or outdated, " +
+		"without an error."},
+	{history.RiskFailover, "No failover keeps the Kafka Streams state of %s exact. " +
+		"The changelogs on %q may be ahead of the offsets or behind them, " +
+		"so aggregates can count records twice or miss them, even with exactly-once."},
+	{history.RiskAfterFailover, "This move does not repair the Kafka Streams state of %s. " +
+		"The failover's errors stay, and the records that it left on %q can be counted twice."},
 	{history.RiskInexactOffsets, "The Kafka Streams state of %s may be wrong on %q, because this move may repeat or " +
 		"leave out records."},
 }
@@ -52,8 +54,8 @@ func streamsConditions(applications []history.StreamsApplication, target string,
 	if len(groups) == 0 {
 		return ""
 	}
-	return fmt.Sprintf("To keep the Kafka Streams state of %s right, each instance must shut down cleanly, and start on %q "+
-		"without its local state. %s", o.names(groups), target, streamsGuide)
+	return fmt.Sprintf("To keep the Kafka Streams state of %s right, each instance must shut down cleanly, "+
+		"and start on %q without its local state. %s", o.names(groups), target, streamsGuide)
 }
 
 func writeStreams(out *layout.FieldWriter, ready *cutover.Readiness, o Options) {

@@ -14,7 +14,9 @@ func announceSubscriptions(out *layout.FieldWriter, subscriptions []cutover.Subs
 		writeSubscriptions(out, subscriptions, o)
 		return
 	}
-	shortest := slices.MinFunc(subscriptions, func(a, b cutover.Subscription) int { return len(a.Topics) - len(b.Topics) })
+	shortest := slices.MinFunc(subscriptions, func(a, b cutover.Subscription) int {
+		return len(a.Topics) - len(b.Topics)
+	})
 	example := fmt.Sprintf("Topic names change. For example, %s must then consume %s. -v lists all groups.",
 		shortest.Groups[0], o.names(shortest.Topics))
 	out.Field(layout.Field{Label: "subscribe", Text: example})
@@ -26,7 +28,10 @@ func writeSubscriptions(out *layout.FieldWriter, subscriptions []cutover.Subscri
 	label := "subscribe"
 	for i, s := range subscriptions {
 		if i == shown && !o.Verbose {
-			out.Field(layout.Field{Label: label, Text: fmt.Sprintf("and %d more; -v and the report list them", len(subscriptions)-shown)})
+			out.Field(layout.Field{
+				Label: label,
+				Text:  fmt.Sprintf("and %d more; -v and the report list them", len(subscriptions)-shown),
+			})
 			return
 		}
 		out.Field(layout.Field{Label: label, Text: o.names(s.Groups) + ": " + o.names(s.Topics)})

@@ -39,10 +39,12 @@ func describeMoveTask(t *cutover.Task, o Options) string {
 			return fmt.Sprintf("These groups run on both clusters: %s. Stop them where they do not belong. If that is "+
 				"intended, declare both clusters under homes in .mm2doctor.yaml.", groups)
 		}
-		return fmt.Sprintf("These groups run on both clusters: %s. Stop them on %q, and leave them running on %q. A consumer that "+
-			"was killed counts as running until its session times out, by default after 45 s.", groups, t.From, t.To)
+		return fmt.Sprintf("These groups run on both clusters: %s. Stop them on %q, and leave them running on %q. "+
+			"A consumer that was killed counts as running until its session times out, by default after 45 s.",
+			groups, t.From, t.To)
 	case history.TaskMoveAgain:
-		return fmt.Sprintf("These groups have moved to %q, but consume only on %q: %s. Leave them running, and move them again:",
+		return fmt.Sprintf("These groups have moved to %q, but consume only on %q: %s. Leave them running, "+
+			"and move them again:",
 			t.To, t.From, groups)
 	case history.TaskSetOffsets:
 		return fmt.Sprintf("These groups lack offsets that they need on %q: %s. Set the offsets again before you "+
@@ -55,18 +57,20 @@ func describeMoveTask(t *cutover.Task, o Options) string {
 		return repair.Failover{Source: strconv.Quote(t.From)}.Condition()
 	case history.TaskContinueMove:
 		if len(t.Groups) == 0 {
-			return fmt.Sprintf("Wave %s has yet to move the producers of %s to %q. Continue the move:", t.Wave, topics, t.To)
+			return fmt.Sprintf("Wave %s has yet to move the producers of %s to %q. Continue the move:",
+				t.Wave, topics, t.To)
 		}
 		return fmt.Sprintf("Wave %s has yet to set the offsets of %s on %q. Continue the move:", t.Wave, groups, t.To)
 	case history.TaskStartConsumers:
 		if len(t.Groups) == 0 {
 			return fmt.Sprintf("Start the producers of %s on %q. This command completes the report:", topics, t.To)
 		}
-		return fmt.Sprintf("Start the consumers of wave %s on %q, then any producers that move. This command watches the "+
-			"consumers resume:", t.Wave, t.To)
+		return fmt.Sprintf("Start the consumers of wave %s on %q, then any producers that move. "+
+			"This command watches the consumers resume:", t.Wave, t.To)
 	case history.TaskMoveProducers:
-		return fmt.Sprintf("The producers of these topics are still on %q: %s. Keep %s running until they have followed "+
-			"their consumers. This command moves them, with any group that still consumes the topics there:", t.From, topics, flow)
+		return fmt.Sprintf("The producers of these topics are still on %q: %s. "+
+			"Keep %s running until they have followed their consumers. This command moves them, "+
+			"with any group that still consumes the topics there:", t.From, topics, flow)
 	}
 	return ""
 }
@@ -81,7 +85,8 @@ func describeFlowTask(t *cutover.Task, o Options) string {
 			"duplicates so far stay in both logs, where consumers read them, and no later count includes them.",
 			codes.FailbackReinjects, cmp.Or(topics, "some topics"), t.From, t.To)
 	case history.TaskPreventLoop:
-		return fmt.Sprintf("Do not resume %s yet: the records of %s would loop (%s).", flow, topics, codes.FailbackReinjects)
+		return fmt.Sprintf("Do not resume %s yet: the records of %s would loop (%s).",
+			flow, topics, codes.FailbackReinjects)
 	case history.TaskRepairFlow:
 		return fmt.Sprintf("Repair %s (%s). This command shows the cause and the fix:", flow, t.Failure)
 	case history.TaskStopFlow:
@@ -92,14 +97,16 @@ func describeFlowTask(t *cutover.Task, o Options) string {
 		if len(t.Groups) > 2 && len(t.Fix.Steps) > 0 { // the fix names them
 			groups = count(len(t.Groups), "group")
 		}
-		return fmt.Sprintf("%s can still overwrite the offsets of %s on %q. Keep the consumers running until %s after the fix "+
-			"has taken effect.", flow, groups, t.To, oldTaskTime)
+		return fmt.Sprintf("%s can still overwrite the offsets of %s on %q. "+
+			"Keep the consumers running until %s after the fix has taken effect.", flow, groups, t.To, oldTaskTime)
 	case history.TaskAwaitOldTask:
-		return fmt.Sprintf("Keep these groups running for another %s: %s. The checkpoint task of %s has just been replaced, "+
+		return fmt.Sprintf("Keep these groups running for another %s: %s. "+
+			"The checkpoint task of %s has just been replaced, "+
 			"and the old one may still change their offsets while they are stopped.", oldTaskTime, groups, flow)
 	case history.TaskResumeFlow:
 		if len(t.Groups) > 0 {
-			return fmt.Sprintf("%s is stopped, so these groups get nothing that is produced on %q: %s.", flow, t.From, groups)
+			return fmt.Sprintf("%s is stopped, so these groups get nothing that is produced on %q: %s.",
+				flow, t.From, groups)
 		}
 		return fmt.Sprintf("The groups are on %q now, but %s is stopped, so %q is not kept up to date as a "+
 			"standby.", t.From, flow, t.To)
@@ -115,15 +122,17 @@ func describeOptionalTask(t *cutover.Task, o Options) string {
 	oldTaskTime := fmt.Sprintf("%d s", t.OldTaskSeconds)
 	switch t.Kind {
 	case history.TaskStartOthers:
-		return fmt.Sprintf("These groups have not run on %q since the failover: %s. Start those that should run.", t.To, groups)
+		return fmt.Sprintf("These groups have not run on %q since the failover: %s. Start those that should run.",
+			t.To, groups)
 	case history.TaskExcludeBeforeResume:
 		return fmt.Sprintf("Before you resume %s, add these groups to groups.exclude, so that MirrorMaker 2 does "+
 			"not change their offsets on %q: %s.", flow, t.To, groups)
 	case history.TaskMindOldTask:
-		return fmt.Sprintf("If you have only just added the groups to groups.exclude, keep them running for %s. Until then, "+
-			"the old checkpoint task of %s may still change their offsets.", oldTaskTime, flow)
+		return fmt.Sprintf("If you have only just added the groups to groups.exclude, keep them running for %s. "+
+			"Until then, the old checkpoint task of %s may still change their offsets.", oldTaskTime, flow)
 	case history.TaskExportLost:
-		return fmt.Sprintf("%q is back. Save its unreplicated records, if you have not yet, before %s runs again:", t.From, flow)
+		return fmt.Sprintf("%q is back. Save its unreplicated records, if you have not yet, before %s runs again:",
+			t.From, flow)
 	case history.TaskRemoveReturnFlow:
 		if len(t.Topics) > 0 {
 			return fmt.Sprintf("Stop %s once nothing writes to these topics on %q any more: %s.", flow, t.From, topics)

@@ -21,8 +21,9 @@ func writeTask(out *layout.FieldWriter, t *cutover.Task, o Options) {
 	}
 	text := describeTask(t, o)
 	if t.ReplicatesLostRecords {
-		text += fmt.Sprintf(" Once the flow runs, it replicates the records that the failover left behind, also those that were "+
-			"consumed on %q. A failback duplicates them there if a topic keeps its name, so add such topics to topics.exclude.", t.From)
+		text += fmt.Sprintf(" Once the flow runs, it replicates the records that the failover left behind, "+
+			"also those that were consumed on %q. A failback duplicates them there if a topic keeps its name, "+
+			"so add such topics to topics.exclude.", t.From)
 	}
 	out.Field(layout.Field{Label: label, Text: text, Command: t.Command})
 	writeFix(out, &t.Fix, t.FixScript, o)
@@ -31,8 +32,9 @@ func writeTask(out *layout.FieldWriter, t *cutover.Task, o Options) {
 	}
 }
 
-// withExportBeforeRestart orders the tasks for a reader who works from the top: once MirrorMaker 2 has replicated the lost
-// records, a comparison no longer finds them. JSON keeps the required tasks first, because a script may read only the first.
+// withExportBeforeRestart orders the tasks for a reader who works from the top: once MirrorMaker 2 has replicated the
+// lost records, a comparison no longer finds them. JSON keeps the required tasks first, because a script may read only
+// the first.
 func withExportBeforeRestart(tasks []cutover.Task) []cutover.Task {
 	export := slices.IndexFunc(tasks, func(t cutover.Task) bool { return t.Kind == history.TaskExportLost })
 	restart := slices.IndexFunc(tasks, mayStartFlow)

@@ -44,7 +44,8 @@ func (c *Checklist) waitsToPrint(e cutover.Event) (waits []cutover.Wait) {
 			repeatAfter = repeatChanged
 		}
 		if !wasShown || age >= repeatAfter {
-			waits, last = append(waits, w), shownWait{w.Names, e.Time}
+			waits = append(waits, w)
+			last = shownWait{w.Names, e.Time}
 		}
 		c.shown[w.Kind] = last
 	}
@@ -59,8 +60,8 @@ func summarizeWaits(waits []cutover.Wait) string {
 	return "waiting: " + cmp.Or(strings.Join(slices.Compact(steps), ", "), "next observation")
 }
 
-// previewWait describes, for a dry run, a wait in which the real run tells the operator to stop something. It returns ""
-// for any other wait.
+// previewWait describes, for a dry run, a wait in which the real run tells the operator to stop something. It returns
+// "" for any other wait.
 func previewWait(kind cutover.WaitKind, from, to string) string {
 	switch kind {
 	case cutover.WaitProducers:
@@ -74,7 +75,8 @@ func previewWait(kind cutover.WaitKind, from, to string) string {
 	case cutover.WaitTargetConsumers:
 		return fmt.Sprintf("for the consumers on %q to stop. These groups have members", to)
 	case cutover.WaitTargetRecords:
-		return fmt.Sprintf("until no more records arrive on %q, unless you add --accept %s. Topics", to, cutover.AcceptTargetWrites)
+		return fmt.Sprintf("until no more records arrive on %q, unless you add --accept %s. Topics",
+			to, cutover.AcceptTargetWrites)
 	}
 	return ""
 }
@@ -95,7 +97,8 @@ func (c *Checklist) describeWait(w cutover.Wait, m *history.Move) (status, text 
 		return "YOU", fmt.Sprintf("Stop the producers on %q. These topics got records in the last %s: "+
 			"%s", from, formatDuration(c.Quiet), names)
 	case cutover.WaitTransactions:
-		return "YOU", fmt.Sprintf("End the open transactions on %q, or wait for their transaction.timeout.ms: %s", from, names)
+		return "YOU", fmt.Sprintf("End the open transactions on %q, or wait for their transaction.timeout.ms: %s",
+			from, names)
 	case cutover.WaitConsumers:
 		return "YOU", fmt.Sprintf("Stop the consumers on %q. These groups still have members: %s%s. A stopped "+
 			"Kafka Streams application, static member or killed "+
@@ -111,8 +114,9 @@ func (c *Checklist) describeWait(w cutover.Wait, m *history.Move) (status, text 
 			"Otherwise stop the producers on that cluster, or add --accept %s.", to, names, cutover.AcceptTargetWrites)
 	case cutover.WaitLag:
 		if m.IsConsumersOnly {
-			return "wait", fmt.Sprintf("MirrorMaker 2 has yet to replicate %s that the groups have consumed or written: %s. If "+
-				"this lag does not shrink, mm2doctor diagnose shows why.", count(int(w.Records), "record"), names)
+			return "wait", fmt.Sprintf("MirrorMaker 2 has yet to replicate %s that the groups have consumed or "+
+				"written: %s. If this lag does not shrink, mm2doctor diagnose shows why.",
+				count(int(w.Records), "record"), names)
 		}
 		return "wait", fmt.Sprintf("MirrorMaker 2 has yet to replicate %s: %s. If this lag does not shrink, "+
 			"mm2doctor diagnose shows why. To move without these records, add --accept %s.",
@@ -127,8 +131,9 @@ func (c *Checklist) describeWait(w cutover.Wait, m *history.Move) (status, text 
 		return "wait", fmt.Sprintf("These groups have not joined or committed on %q yet: %s. To stop waiting for "+
 			"them, run the same command again with --accept %s.", to, names, cutover.AcceptResumed)
 	case cutover.WaitProgress:
-		return "wait", fmt.Sprintf("These groups have joined on %q, but have not committed past their new offsets: %s. If that "+
-			"lasts, look at their logs. To stop waiting, run the same command again with --accept %s.", to, names, cutover.AcceptResumed)
+		return "wait", fmt.Sprintf("These groups have joined on %q, but have not committed past their new offsets: "+
+			"%s. If that lasts, look at their logs. To stop waiting, run the same command again with --accept %s.",
+			to, names, cutover.AcceptResumed)
 	case cutover.WaitOffsetSync:
 		return "wait", "Checking that MirrorMaker 2 does not overwrite the new offsets of groups that have not " +
 			"started yet."
