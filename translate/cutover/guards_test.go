@@ -12,7 +12,9 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
+	"github.com/mm2doctor/mm2doctor/translate/fetch"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
@@ -91,10 +93,10 @@ func TestWaveTakesOnlyFreeGroupsOnItsSource(t *testing.T) {
 
 func TestMoveYieldsToAWaveThatTookItsGroupDuringTheCheck(t *testing.T) {
 	r := runnerOf(waveOf("w", pending, "billing"))
-	r.Store.Dir, r.wave.LastMove().From.Lost = t.TempDir(), true
-	r.forgetSource() // there are then no source offsets to save
+	r.Store.Dir, r.Session, r.Planning.Ledgers = t.TempDir(), &session.Session{}, &fetch.Ledgers{}
 	must(t, r.Store.Save(waveOf("faster", pending, "billing")))
-	if err := r.storeNewMove(t.Context(), r.wave.LastMove(), nil); !isRefusal(err) || !r.wave.LastMove().IsGivenUp() {
+	err := r.storeNewMove(t.Context(), r.wave.LastMove(), &Readiness{plan: &plan.Plan{}})
+	if !isRefusal(err) || !r.wave.LastMove().IsGivenUp() {
 		t.Error(err)
 	}
 }

@@ -41,7 +41,7 @@ func TestOnlyOwnOutputMovesWithConsumers(t *testing.T) {
 	}
 	view.addChangelogs()
 	view.addOutputs([]saved.Pipeline{{Group: "app", Outputs: words("totals"), IsCertain: true}, {Group: "app", Outputs: words("guessed")}})
-	r := &route{wave: &history.Wave{IsConsumersOnly: true}, history: history.New(history.Store{}, nil, mm2.FlowID{})}
+	r := &route{Request: &Request{}, wave: &history.Wave{IsConsumersOnly: true}, history: history.New(history.Store{}, nil, mm2.FlowID{})}
 	r.outputs = r.outputsOf(words("app"), view)
 	if got := r.movingTopics(view.topics); !slices.Equal(got, words("app-by-key-repartition app-sums-changelog totals")) {
 		t.Error(got)
