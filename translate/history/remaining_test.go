@@ -154,7 +154,7 @@ func TestWhichTasksRemain(t *testing.T) {
 		"still synced":      {[]change{syncing}, "exclude-groups " + optional},
 		"sync stopped":      {[]change{stopped}, "exclude-before-resume " + optional},
 		"excluded":          {[]change{excluding}, optional},
-		"unused flow fails": {[]change{failed}, optional},
+		"unused flow fails": {[]change{failed}, "mind-old-task " + optional},
 		"rolled back":       {[]change{rolledBack, syncing}, ""},
 		"loop":              {[]change{syncing, loop}, "exclude-groups"},
 
@@ -166,7 +166,7 @@ func TestWhichTasksRemain(t *testing.T) {
 		"producers left":  {[]change{consumersOnly, excluding}, "move-producers move-back"},
 		"supply stopped":  {[]change{consumersOnly, stoppedExcluding}, "resume-flow move-producers move-back"},
 		"exclusion first": {[]change{consumersOnly, stopped}, "exclude-groups move-producers move-back"},
-		"supply fails":    {[]change{consumersOnly, failed}, "repair-flow move-producers move-back"},
+		"supply fails":    {[]change{consumersOnly, failed}, "repair-flow move-producers mind-old-task move-back"},
 		"two-way":         {[]change{consumersOnly, twoWay, returnFlow}, "include-groups move-back"},
 
 		"source down":    {[]change{sourceDown}, "fail-over"},
