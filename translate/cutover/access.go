@@ -75,6 +75,7 @@ func commitDeniedObstacle(target *flow.Cluster, groups, topics []string, isRever
 	for _, name := range topics {
 		missing = append(missing, access.TopicOperation("READ", name))
 	}
+
 	if len(missing) == 0 {
 		return nil
 	}
@@ -94,6 +95,7 @@ func commitDeniedObstacle(target *flow.Cluster, groups, topics []string, isRever
 		o.Fix = textFix("Add the ACLs that mm2doctor acls CONFIG --for %s --principal %s prints.",
 			purpose, finding.ShellQuote(principal))
 	}
+
 	if target.Principal == "" {
 		o.Fix.Text += " Replace USER by the name under which the brokers know mm2doctor."
 	}

@@ -106,7 +106,12 @@ func TestApplicationACLs(t *testing.T) {
 		"copied without renaming": {source, b("billing READ GROUP billing", "billing READ TOPIC orders"), "billing[][a.orders]", ""},
 		"hidden on the target":    {source, hidden, "", "no Describe"},
 		"authorizer not named":    {source, unnamed, "", "do not name their authorizer"},
-		"open group":              {securedCluster("a", "* ALL GROUP billing", "shop WRITE TOPIC orders"), b(), "", `for billing: no ACL on "a"`},
+		"open group": {
+			securedCluster("a", "* ALL GROUP billing", "shop WRITE TOPIC orders"),
+			b(),
+			"",
+			`for billing: no ACL on "a"`,
+		},
 		"open topic": {securedCluster("a", "billing READ GROUP billing", "* ALL TOPIC orders"), complete, "",
 			`for the producers of orders: no ACL on "a"`},
 		"source without authorizer": {snapshot.Cluster{Alias: "a", Acls: snapshot.AbsentFact[[]snapshot.Acl]()}, complete, "",
@@ -120,8 +125,18 @@ func TestApplicationACLs(t *testing.T) {
 		"denied one host on the target": {source, b(readsAll, "!billing READ GROUP billing 10.0.0.1"), "billing[billing][]", ""},
 		"allowed one host on the target": {source, b(readsAll, "billing READ GROUP billing 10.0.0.1"), "",
 			"User:billing READ on group billing (limited to certain hosts: ALLOW from 10.0.0.1)"},
-		"super user":                    {source, withSetting(b(), snapshot.ConfigEntry{Key: "super.users", Value: "User:billing"}), "", ""},
-		"open by default":               {source, withSetting(b(readsAll), snapshot.ConfigEntry{Key: access.KeyAllowIfNoACL, Value: "true"}), "", ""},
+		"super user": {
+			source,
+			withSetting(b(), snapshot.ConfigEntry{Key: "super.users", Value: "User:billing"}),
+			"",
+			"",
+		},
+		"open by default": {
+			source,
+			withSetting(b(readsAll), snapshot.ConfigEntry{Key: access.KeyAllowIfNoACL, Value: "true"}),
+			"",
+			"",
+		},
 		"hidden default":                {source, withSetting(b(readsAll), hiddenDefault), "?billing[billing][]", ""},
 		"hidden default and other ACLs": {source, withSetting(b(readsAll, "mm2 READ GROUP *"), hiddenDefault), "billing[billing][]", ""},
 	} {
@@ -134,10 +149,20 @@ func TestApplicationACLs(t *testing.T) {
 }
 
 func TestApplicationACLsAskOnlyForWhatIsUsed(t *testing.T) {
-	source := securedCluster("a", "billing READ GROUP billing", "billing READ TOPIC *", "CN=mirror WRITE TOPIC b.~", "shop WRITE TOPIC stock")
-	wave := billingWave(history.TopicMove{Topic: "b.orders", TargetTopic: "orders"}, history.TopicMove{Topic: "stock", TargetTopic: "a.stock"})
+	source := securedCluster(
+		"a",
+		"billing READ GROUP billing",
+		"billing READ TOPIC *",
+		"CN=mirror WRITE TOPIC b.~",
+		"shop WRITE TOPIC stock",
+	)
+	wave := billingWave(
+		history.TopicMove{Topic: "b.orders", TargetTopic: "orders"},
+		history.TopicMove{Topic: "stock", TargetTopic: "a.stock"},
+	)
 	ready := checkACLs(wave, source, securedCluster("b"))
-	if got, want := summarizeACLs(ready), "billing[billing][orders] shop[][stock]"; got != want || ready.Notes != nil || len(ready.Obstacles) != 1 {
+	got, want := summarizeACLs(ready), "billing[billing][orders] shop[][stock]"
+	if got != want || ready.Notes != nil || len(ready.Obstacles) != 1 {
 		t.Errorf("%q with notes %q, want %q in one obstacle", got, ready.Notes, want)
 	}
 }
@@ -149,7 +174,8 @@ func TestOnlyTheFixForMM2DoctorRemovesADeny(t *testing.T) {
 		`--add --allow-principal 'User:CN=o'\''x,O=y' --operation Read --topic orders`}
 
 	obstacles := checkACLs(billingWave(history.TopicMove{Topic: "orders", TargetTopic: "orders"}), source, target).Obstacles
-	if got := commandsOf(obstacles); !slices.Equal(got, want[1:]) || !strings.Contains(obstacles[0].Fix.Text, "ALL on group bill* on the target") {
+	got := commandsOf(obstacles)
+	if !slices.Equal(got, want[1:]) || !strings.Contains(obstacles[0].Fix.Text, "ALL on group bill* on the target") {
 		t.Errorf("for an application: %q after %q", got, obstacles[0].Fix.Text)
 	}
 	target.Principal = "User:CN=o'x,O=y"
@@ -172,7 +198,10 @@ func TestTransactionalIDsAreCompared(t *testing.T) {
 		"only a literal": {source: []string{own}, target: []string{"billing WRITE TRANSACTIONAL_ID pay"},
 			want: "WRITE on transactional_id pay* (allowed in part), 1, 0"},
 		"wildcard": {source: []string{"billing WRITE TRANSACTIONAL_ID *"}, want: "WRITE on transactional_id * (a wildcard), 1, 0"},
-		"one host": {source: []string{own + " 10.0.0.1"}, want: "WRITE on transactional_id pay* (limited to certain hosts: ALLOW from 10.0.0.1), 1, 0"},
+		"one host": {
+			source: []string{own + " 10.0.0.1"},
+			want:   "WRITE on transactional_id pay* (limited to certain hosts: ALLOW from 10.0.0.1), 1, 0",
+		},
 		"a DENY inside it": {source: []string{own, "!* ALL TRANSACTIONAL_ID payroll"},
 			want: "WRITE on transactional_id pay* (a DENY applies: ALL on transactional_id payroll on the source), 1, 0"},
 	} {
@@ -216,7 +245,8 @@ func TestStreamsMayOnlyReadReplicas(t *testing.T) {
 		"READ on topic a.billing-*", "READ/WRITE/CREATE/DELETE/DESCRIBE_CONFIGS on topic billing-*",
 		"READ on topic a.a* (a wildcard)", "READ on topic a* (a wildcard)", // it would cover every replica
 	}
-	if got := repair.PermissionTexts(ready.MissingACLs); !slices.Equal(got, want) || !slices.Equal(repair.PermissionTexts(ready.MissingACLs.Needed()), want[:4]) {
+	got := repair.PermissionTexts(ready.MissingACLs)
+	if !slices.Equal(got, want) || !slices.Equal(repair.PermissionTexts(ready.MissingACLs.Needed()), want[:4]) {
 		t.Errorf("%q, want %q", got, want)
 	}
 }

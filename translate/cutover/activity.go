@@ -123,6 +123,7 @@ func (l *activityLog) waits() (waits []Wait) {
 		}
 		waits = append(waits, w)
 	}
+
 	written := l.recent(l.grew)
 	if isOwnOutput := l.groupsAreProducers && len(l.recent(l.active)) > 0; !isOwnOutput {
 		add(WaitProducers, written, nil)
@@ -131,6 +132,7 @@ func (l *activityLog) waits() (waits []Wait) {
 	add(WaitConsumers, o.from.runningGroups(), o.from.groups)
 	add(WaitCommits, l.recent(l.committed), nil)
 	add(WaitTargetConsumers, o.to.runningGroups(), o.to.groups)
+
 	// While the source topics still grow, replication explains new records on the target.
 	if len(written) == 0 {
 		add(WaitTargetRecords, l.since(l.targetGrew, latestTime(l.grew).Add(l.quiet)), nil)

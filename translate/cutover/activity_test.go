@@ -27,15 +27,27 @@ func TestEveryKindOfActivityIsNamed(t *testing.T) {
 		change func(*observation)
 		want   []Wait
 	}{
-		"nothing":         {func(*observation) {}, nil},
-		"one record":      {func(o *observation) { o.from.ends["orders"][1]++ }, []Wait{{Kind: WaitProducers, Names: orders}}},
-		"added partition": {func(o *observation) { o.from.ends["orders"] = []int64{7, 9, 0} }, []Wait{{Kind: WaitProducers, Names: orders}}},
-		"transaction":     {func(o *observation) { o.from.withTransaction = orders }, []Wait{{Kind: WaitTransactions, Names: orders}}},
-		"member":          {func(o *observation) { o.from.groups = committed(6, "m") }, []Wait{{Kind: WaitConsumers, Names: billing, Detail: "m"}}},
-		"assign()":        {func(o *observation) { o.from.groups = committed(6) }, []Wait{{Kind: WaitCommits, Names: billing}}},
-		"target member":   {func(o *observation) { o.to.groups = committed(3, "m") }, []Wait{{Kind: WaitTargetConsumers, Names: billing, Detail: "m"}}},
-		"target record":   {func(o *observation) { o.to.ends["a.orders"][0]++ }, []Wait{{Kind: WaitTargetRecords, Names: []string{"a.orders"}}}},
-		"offset sync":     {func(o *observation) { o.to.groups = committed(4) }, nil},
+		"nothing":    {func(*observation) {}, nil},
+		"one record": {func(o *observation) { o.from.ends["orders"][1]++ }, []Wait{{Kind: WaitProducers, Names: orders}}},
+		"added partition": {
+			func(o *observation) { o.from.ends["orders"] = []int64{7, 9, 0} },
+			[]Wait{{Kind: WaitProducers, Names: orders}},
+		},
+		"transaction": {func(o *observation) { o.from.withTransaction = orders }, []Wait{{Kind: WaitTransactions, Names: orders}}},
+		"member": {
+			func(o *observation) { o.from.groups = committed(6, "m") },
+			[]Wait{{Kind: WaitConsumers, Names: billing, Detail: "m"}},
+		},
+		"assign()": {func(o *observation) { o.from.groups = committed(6) }, []Wait{{Kind: WaitCommits, Names: billing}}},
+		"target member": {
+			func(o *observation) { o.to.groups = committed(3, "m") },
+			[]Wait{{Kind: WaitTargetConsumers, Names: billing, Detail: "m"}},
+		},
+		"target record": {
+			func(o *observation) { o.to.ends["a.orders"][0]++ },
+			[]Wait{{Kind: WaitTargetRecords, Names: []string{"a.orders"}}},
+		},
+		"offset sync": {func(o *observation) { o.to.groups = committed(4) }, nil},
 	} {
 		log, next := newActivityLog(10*time.Second, false), stillObservation(1)
 		if log.add(stillObservation(0)) {

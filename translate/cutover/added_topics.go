@@ -20,6 +20,7 @@ func (r *route) addLackingTopics(ctx context.Context, ready *Readiness, view *so
 	if err != nil {
 		return err
 	}
+
 	ready.Topics = sortedSet(append(ready.Topics, named...))
 	r.outputs = sortedSet(append(r.outputs, named...))
 	first, hasArrived := r.history.FirstArrivalOn(r.fromInfo.Alias, ready.Groups)
@@ -29,6 +30,7 @@ func (r *route) addLackingTopics(ctx context.Context, ready *Readiness, view *so
 	if first.IsFailover() {
 		named = slices.Clone(r.outputs)
 	}
+
 	onBoth, err := r.to.topics(ctx)
 	carried, _ := history.TopicNames(first.Topics)
 	lacking := filter(without(intersect(named, onBoth), carried), func(topic string) bool {

@@ -27,6 +27,7 @@ func (r *route) applications(
 		CommitsInTransactions: map[string]bool{},
 		Rename:                r.nameOnTarget,
 	}
+
 	for _, f := range r.Session.AllFlows() {
 		apps.Tools = append(apps.Tools, f.Principal.Source, f.Principal.Target)
 	}
@@ -36,6 +37,7 @@ func (r *route) applications(
 			apps.StayingTopics = append(apps.StayingTopics, t.Topic)
 		}
 	}
+
 	for _, id := range ready.Groups {
 		apps.TopicsOf[id], apps.CommitsInTransactions[id] = view.topicsOf[id], len(view.outputs[id]) > 0
 		for _, topic := range view.usedBy(id) {
@@ -44,8 +46,10 @@ func (r *route) applications(
 			}
 		}
 	}
+
 	if !r.isSourceLost() {
-		apps.HasNoTransactions = inventory.NewReader(r.from.client).TopicsWithoutTransactions(ctx, r.movingTopics(ready.Topics))
+		reader := inventory.NewReader(r.from.client)
+		apps.HasNoTransactions = reader.TopicsWithoutTransactions(ctx, r.movingTopics(ready.Topics))
 	}
 	return apps
 }
@@ -141,6 +145,7 @@ func applicationACLsObstacle(gaps access.Gaps, source, target *flow.Cluster, may
 		IsAcceptable: true,
 		IsUnknown:    true,
 	}
+
 	if target.HidesSetting(access.KeySuperUsers) {
 		o.Impact += ", unless the principal is in super.users, which the brokers do not show"
 	}
@@ -159,6 +164,7 @@ func applicationACLsObstacle(gaps access.Gaps, source, target *flow.Cluster, may
 			o.Topics = append(o.Topics, g.Name)
 		}
 	}
+
 	o.Groups, o.Topics = sortedSet(o.Groups), sortedSet(o.Topics)
 	if o.IsUnknown {
 		o.Title = "Applications may lack ACLs on the target"

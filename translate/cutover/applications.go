@@ -59,6 +59,7 @@ func sharedTopicsObstacle(shared history.Set, ready *Readiness, hasMoved bool) [
 	if hasMoved { // groups cannot be added to a wave that has already moved
 		remedy = "Move all groups together: run cutover with a new wave name and without --group."
 	}
+
 	if ready.IsConsumersOnly {
 		return []Obstacle{{
 			ID:     SharedTopics,
@@ -72,6 +73,7 @@ func sharedTopicsObstacle(shared history.Set, ready *Readiness, hasMoved bool) [
 			IsAcceptable: true,
 		}}
 	}
+
 	return []Obstacle{{
 		ID:           SharedTopics,
 		Title:        "Groups outside this move consume the same topics",
@@ -95,6 +97,7 @@ func (r *route) unsubscribedObstacle(ctx context.Context, topics []string) ([]Ob
 	if err != nil {
 		return nil, err
 	}
+
 	var unsubscribed history.Set
 	for _, topic := range topics {
 		for _, id := range r.history.GroupsAheadOf(r.fromInfo.Alias, topic) {
@@ -108,6 +111,7 @@ func (r *route) unsubscribedObstacle(ctx context.Context, topics []string) ([]Ob
 			}
 		}
 	}
+
 	if len(unsubscribed.Groups) == 0 {
 		return nil, nil
 	}
@@ -134,6 +138,7 @@ func pipelineNotes(v *saved.Inventory, wave history.Set) (notes []string) {
 		notes = append(notes, "mm2doctor could not fully check whether one application produces what another "+
 			"consumes: "+v.PipelinesError)
 	}
+
 	for _, p := range v.Pipelines {
 		verb, outputs := "writes", flow.JoinTruncated(p.Outputs, 5)
 		if !p.IsCertain {

@@ -110,6 +110,7 @@ func (r *runner) newMove(ready *Readiness, started time.Time) *history.Move {
 		UsesReturnFlow:  ready.usesReturnFlow,
 		Times:           history.Times{Started: started, Checked: r.history.NextTime(r.Now())},
 	}
+
 	for _, id := range ready.Groups {
 		m.Groups = append(m.Groups, history.GroupMove{ID: id, SourceTopics: r.sourceTopics[id]})
 	}

@@ -77,6 +77,7 @@ func (r *route) findObstacles(ctx context.Context, ready *Readiness) (obstacles 
 		ready.Notes = nil // the plan has them, and says where offsets could come from
 		return r.addPlan(ctx, ready), nil
 	}
+
 	if ready.Set, err = r.selectSet(view); err == nil {
 		err = r.addLackingTopics(ctx, ready, view)
 	}
@@ -86,6 +87,7 @@ func (r *route) findObstacles(ctx context.Context, ready *Readiness) (obstacles 
 	if !ready.IsConsumersOnly {
 		ready.LinkedSets = view.linkedSets(ready.Groups)
 	}
+
 	if r.isSourceLost() {
 		obstacles, err = r.checkFailover(ctx, ready, view)
 	} else {
@@ -152,7 +154,7 @@ func (r *route) checkReplication(ctx context.Context, ready *Readiness, view *so
 // checkPlan translates the groups' current offsets into ready.plan. To the obstacles found so far, it adds those of
 // the plan, and one if its replication lag is not seen to shrink.
 func (r *route) checkPlan(ctx context.Context, ready *Readiness, obstacles []Obstacle) (_ []Obstacle, err error) {
-	if ready.plan, err = r.plan(ctx, ready.Set, false); err != nil {
+	if ready.plan, err = r.plan(ctx, ready.Set, forCheck); err != nil {
 		return nil, err
 	}
 	if slices.ContainsFunc(ready.plan.Groups, func(g plan.Group) bool { return g.Persistence.IsPrevented }) {

@@ -103,6 +103,7 @@ func (c *cluster) logEnds(
 			})
 		}
 	}
+
 	// The end is read before the last stable offset. Otherwise a record produced in between would look like an open
 	// transaction.
 	latest := c.client.ListOffsets(ctx, queries)

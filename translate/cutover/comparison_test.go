@@ -31,7 +31,7 @@ func TestRecordsBeforeAFailbackHaveNotExpired(t *testing.T) {
 		return c
 	}
 	from, to := withTenRecords(), withTenRecords()
-	back := []history.TopicMove{{Topic: "orders", TargetTopic: "orders", SourceEnds: []int64{10}, TargetEnds: []int64{10}, Producers: history.ProducersMove}}
+	back := []history.TopicMove{{Topic: "orders", TargetTopic: "orders", SourceEnds: []int64{10}, TargetEnds: []int64{10}}}
 	for name, c := range map[string]struct {
 		endsWhenLeft   []int64
 		isInconclusive bool
@@ -40,7 +40,8 @@ func TestRecordsBeforeAFailbackHaveNotExpired(t *testing.T) {
 		"after a cutover":       {[]int64{6}, false},
 		"with two late records": {[]int64{4}, true},
 	} {
-		got := comparePausedLogs(t.Context(), from, to, back, []history.TopicMove{{Topic: "orders", TargetTopic: "orders", SourceEnds: c.endsWhenLeft, TargetEnds: []int64{6}, Producers: history.ProducersMove}})
+		previous := []history.TopicMove{{Topic: "orders", TargetTopic: "orders", SourceEnds: c.endsWhenLeft, TargetEnds: []int64{6}}}
+		got := comparePausedLogs(t.Context(), from, to, back, previous)
 		maps.DeleteFunc(got.Counts, func(_ compare.RecordStatus, n int64) bool { return n == 0 })
 		if !maps.Equal(got.Counts, compare.RecordCounts{compare.Same: 4}) || (got.Verdict == compare.VerdictUnknown) != c.isInconclusive {
 			t.Errorf("%s: %+v", name, got)

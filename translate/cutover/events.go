@@ -59,11 +59,9 @@ const (
 	WaitRefusal         WaitKind = "refused"           // groups that changed after they were planned
 	WaitCluster         WaitKind = "unreadable"        // a cluster
 	WaitQuiet           WaitKind = "quiet-period"
-	WaitResume          WaitKind = "resume" // groups that do not run on the target yet
-	// Groups that have joined there, and have not committed past their offsets.
-	WaitProgress WaitKind = "progress"
-	// Only idle groups are left, whose offsets MirrorMaker 2 might still replace.
-	WaitOffsetSync WaitKind = "offset-sync"
+	WaitResume          WaitKind = "resume"      // groups that do not run on the target yet
+	WaitProgress        WaitKind = "progress"    // groups that have joined there, but consumed nothing
+	WaitOffsetSync      WaitKind = "offset-sync" // none: MirrorMaker 2 may still replace idle groups' offsets
 )
 
 // Wait is one condition that a cutover is waiting for, with the groups, topics or clusters that hold it up.

@@ -22,6 +22,7 @@ func (r *runner) saveFailoverRecord(ctx context.Context) error {
 	if r.State != nil {
 		record.Deployment = r.State.Deployment
 	}
+
 	if f := r.forwardFlow(); f != nil && f.EffectiveReplicationPolicy().KeepsNames() {
 		reading, cancel := context.WithTimeout(ctx, otherEndsTimeout)
 		defer cancel()

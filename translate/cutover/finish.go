@@ -29,6 +29,7 @@ func (r *runner) finish(ctx, waiting context.Context) error {
 		topics := r.comparableTopics(previous)
 		go func() { compared <- comparePausedLogs(comparing, r.from, r.to, topics, previous) }()
 	}
+
 	if !r.move.IsProducersOnly() {
 		if err := r.awaitConsumers(ctx, waiting, p); err != nil {
 			return err
@@ -46,6 +47,7 @@ func (r *runner) finish(ctx, waiting context.Context) error {
 			r.report(Event{Kind: EventCompared})
 		}
 	}
+
 	r.move.Times.Finished = r.Now().UTC()
 	if err := r.save(); err != nil {
 		return err

@@ -37,7 +37,8 @@ func taskFix(t history.Task, f *flow.Flow) finding.Fix {
 // whose source others have returned. Each fix sets the whole value, so the second would revert the first.
 func deferSecondGroupsExcludeEdit(tasks []Task) {
 	isEdited := map[string]bool{} // by the flow's source
-	for _, kind := range []history.TaskKind{history.TaskExcludeGroups, history.TaskIncludeGroups, history.TaskExcludeBeforeResume} {
+	byUrgency := []history.TaskKind{history.TaskExcludeGroups, history.TaskIncludeGroups, history.TaskExcludeBeforeResume}
+	for _, kind := range byUrgency {
 		for i, t := range tasks {
 			if t.Kind != kind || len(t.Fix.Steps) == 0 {
 				continue

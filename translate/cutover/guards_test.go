@@ -28,7 +28,13 @@ var (
 // waveOf returns a wave with one move of one group from a to b.
 func waveOf(name string, times history.Times, group string) *history.Wave {
 	m := &history.Move{From: plan.Cluster{Alias: "a"}, To: plan.Cluster{Alias: "b"}, Times: times, Groups: []history.GroupMove{{ID: group}}}
-	return &history.Wave{Command: "cutover", Name: name, Flow: "a->b", Selection: history.Selection{Groups: words(group)}, Moves: []*history.Move{m}}
+	return &history.Wave{
+		Command:   "cutover",
+		Name:      name,
+		Flow:      "a->b",
+		Selection: history.Selection{Groups: words(group)},
+		Moves:     []*history.Move{m},
+	}
 }
 
 // runnerOf returns a runner of w from a to b that has no connections.
@@ -143,8 +149,18 @@ func TestFinalPlanIsChecked(t *testing.T) {
 		"expired offset":      {func(p *plan.Plan) { p.Groups = nil }, LostOffsets, ErrNotReady, nil},
 		"missing records":     {finds(finding.Finding{Slug: slugs.RecordsMissing}), MissingRecords, ErrNotReady, nil},
 		"target-only records": {finds(finding.Finding{Slug: slugs.ForeignRecords}), MissingRecords, ErrNotReady, nil},
-		"rewind":              {finds(finding.Finding{Code: codes.PlanWouldRewind, Severity: finding.Error}), "MM2D-704", ErrNotReady, ErrNotReady},
-		"active group":        {finds(finding.Finding{Code: codes.RefusedActiveGroup, Severity: finding.Error}), "MM2D-701", ErrNotReady, ErrNotReady},
+		"rewind": {
+			finds(finding.Finding{Code: codes.PlanWouldRewind, Severity: finding.Error}),
+			"MM2D-704",
+			ErrNotReady,
+			ErrNotReady,
+		},
+		"active group": {
+			finds(finding.Finding{Code: codes.RefusedActiveGroup, Severity: finding.Error}),
+			"MM2D-701",
+			ErrNotReady,
+			ErrNotReady,
+		},
 	} {
 		r := runnerOf(waveOf("w", pending, "billing"))
 		r.move, r.from, r.Store.Dir, r.Report = r.wave.LastMove(), &cluster{}, t.TempDir(), func(Event) {}
@@ -156,7 +172,8 @@ func TestFinalPlanIsChecked(t *testing.T) {
 		}
 		c.change(p)
 		for _, want := range []error{c.want, c.ifAccepted} {
-			if err := r.checkFinalPlan(t.Context(), p, &observation{from: clusterActivity{ends: map[string][]int64{"orders": {7}}}}); err != want {
+			err := r.checkFinalPlan(t.Context(), p, &observation{from: clusterActivity{ends: map[string][]int64{"orders": {7}}}})
+			if err != want {
 				t.Errorf("%s, accepting %v: got %v, want %v", name, r.Accept, err, want)
 			}
 			r.Accept = words(c.id)
@@ -216,9 +233,16 @@ func TestLoweredOffsetIsNotAlwaysWrittenAgain(t *testing.T) {
 	} {
 		r := runnerOf(waveOf("w", written, "billing"))
 		r.move, r.isWriter = r.wave.LastMove(), true
-		partition := apply.PartitionVerification{Verdict: apply.VerdictOverwrittenByMM2, Planned: &plan.CommittedOffset{Offset: 5}, Found: &plan.CommittedOffset{}}
+		partition := apply.PartitionVerification{
+			Verdict: apply.VerdictOverwrittenByMM2,
+			Planned: &plan.CommittedOffset{Offset: 5},
+			Found:   &plan.CommittedOffset{},
+		}
 		change(r, &partition)
-		v := &apply.Verification{Groups: []apply.GroupVerification{{Group: "billing", Partitions: []apply.PartitionVerification{partition}}}}
+		v := &apply.Verification{Groups: []apply.GroupVerification{{
+			Group:      "billing",
+			Partitions: []apply.PartitionVerification{partition},
+		}}}
 		if r.rewriteLowered(t.Context(), &plan.Plan{}, v, nil) {
 			t.Error(name)
 		}

@@ -45,6 +45,7 @@ func (r *route) diagnoseLoops(ctx context.Context) (*finding.Report, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	s := r.Session.Fork()
 	defer s.Close()
 	needsGroups := r.knownLoop().Exists() // they decide which flow the fix cuts
@@ -55,6 +56,7 @@ func (r *route) diagnoseLoops(ctx context.Context) (*finding.Report, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	options.OnlyCodes, options.FindingsOnly = []finding.Code{codes.FailbackReinjects}, true
 	report, _ := engine.Run(snap, options)
 	report.Findings = slices.DeleteFunc(report.Findings, func(f finding.Finding) bool {
@@ -76,6 +78,7 @@ func (s *Status) addLoops(ctx context.Context, r *route) {
 		s.Notes = append(s.Notes, "A loop was not checked: topics keep their names, "+
 			"and the effect of the transforms is unknown.")
 	}
+
 	for _, f := range report.Findings {
 		fix := obstacleOf(&f, modeOf(report)).Fix
 		switch f.Severity {

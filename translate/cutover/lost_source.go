@@ -32,7 +32,7 @@ func (r *route) recallInventory(ctx context.Context, ready *Readiness) (_ *sourc
 	s := r.Session.Fork()
 	defer s.Close()
 	allGroups := planner.Selection{Move: r.moveOf(r.history.GroupsOn(r.fromInfo.Alias))}
-	if ready.plan, err = r.planWith(ctx, s, allGroups, false); err != nil {
+	if ready.plan, err = r.planWith(ctx, s, allGroups, forCheck); err != nil {
 		return nil, err
 	}
 	known := *cmp.Or(r.savedInventory(), &saved.Inventory{})
@@ -41,6 +41,7 @@ func (r *route) recallInventory(ctx context.Context, ready *Readiness) (_ *sourc
 		consumed[g.Group] = append(consumed[g.Group], row.Topic)
 		topics = append(topics, row.Topic)
 	}
+
 	for id := range consumed {
 		consumed[id] = sortedSet(append(consumed[id], known.Consumed[id]...))
 	}
@@ -48,12 +49,10 @@ func (r *route) recallInventory(ctx context.Context, ready *Readiness) (_ *sourc
 	known.Topics, known.Consumed = sortedSet(topics), consumed
 	view := newSourceView(r.fromInfo.Alias+" that the state file or the checkpoints record", &known)
 	r.addSurvivors(view)
+
 	// Only the plan for all groups names those that it lacks.
-	isAboutOthers := func(c plan.Caveat) bool {
-		return c.Kind == plan.CaveatUnknownGroups || c.Kind == plan.CaveatExcludedTopics
-	}
 	for _, c := range ready.plan.Caveats {
-		if isAboutOthers(c) {
+		if c.Kind == plan.CaveatUnknownGroups || c.Kind == plan.CaveatExcludedTopics {
 			ready.note(c.Text())
 		}
 	}
@@ -106,7 +105,7 @@ func (r *route) addUnconsumedTopics(ready *Readiness, view *sourceView) {
 // is not checked.
 func (r *route) checkFailover(ctx context.Context, ready *Readiness, view *sourceView) (_ []Obstacle, err error) {
 	r.addUnconsumedTopics(ready, view)
-	if ready.plan, err = r.plan(ctx, ready.Set, false); err != nil {
+	if ready.plan, err = r.plan(ctx, ready.Set, forCheck); err != nil {
 		return nil, err
 	}
 	obstacles, f := r.addPlan(ctx, ready), r.forwardFlow()

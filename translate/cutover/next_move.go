@@ -91,6 +91,7 @@ func (r *runner) chooseGroups(ctx context.Context, changed []string) (hasNoticed
 			arrived = append(arrived, id)
 		}
 	}
+
 	if len(arrived) == 0 {
 		return false, nil
 	}
@@ -99,6 +100,7 @@ func (r *runner) chooseGroups(ctx context.Context, changed []string) (hasNoticed
 	if err := cmp.Or(errs[r.toInfo.Alias], errs[r.fromInfo.Alias]); err != nil {
 		return false, err
 	}
+
 	displaced := intersect(changed, arrived)
 	var late []string
 	for _, id := range arrived {
@@ -109,6 +111,7 @@ func (r *runner) chooseGroups(ctx context.Context, changed []string) (hasNoticed
 			late = append(late, id)
 		}
 	}
+
 	if len(displaced) > 0 {
 		r.ownGroups, r.movesAgain = sortedSet(displaced), true
 	}

@@ -24,6 +24,7 @@ func (r *runner) observe(ctx context.Context, log *activityLog) (isStill bool, _
 	if err != nil {
 		return false, err
 	}
+
 	var fromErr, toErr error
 	var wg sync.WaitGroup
 	wg.Go(func() { o.from, fromErr = r.observeSource(ctx, groups, from, previous) })
@@ -32,6 +33,7 @@ func (r *runner) observe(ctx context.Context, log *activityLog) (isStill bool, _
 	if fromErr != nil || toErr != nil {
 		return false, cmp.Or(fromErr, toErr)
 	}
+
 	log.liveOnSource, log.liveOnTarget = map[string]bool{}, map[string]bool{}
 	for _, topic := range from {
 		log.liveOnSource[topic] = r.roleOf(topic) != history.ProducersMove

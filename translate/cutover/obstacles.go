@@ -193,6 +193,7 @@ func planObstacles(p *plan.Plan) (obstacles []Obstacle, notes []string) {
 		}
 		obstacles = append(obstacles, o)
 	}
+
 	for _, c := range p.Caveats {
 		switch c.Kind {
 		case plan.CaveatUncommittedPartitions:

@@ -68,22 +68,24 @@ func (r *runner) awaitQuiet(ctx context.Context, log *activityLog) (*plan.Plan, 
 	for {
 		isFirst := log.last == nil
 		isStill, err := r.observe(ctx, log)
+		hasPeriodPassed := candidate != nil && log.last.time.Sub(candidate.started) >= r.Quiet
 		switch {
 		case !isStill:
-			// Check for the flow that replicates records back now, so that the applications are not stopped in vain.
 			candidate = nil
+			// Check for the flow that replicates records back now, so that the applications are not stopped in vain.
 			if err == nil && len(log.grew) > 0 && !r.move.UsesReturnFlow {
 				err = r.requireReturnFlow(ctx, slices.Sorted(maps.Keys(log.last.from.ends)))
 			}
-		case candidate == nil, candidate.lag.Records > 0 && log.last.time.Sub(candidate.started) >= r.Quiet:
+		case candidate == nil, hasPeriodPassed && candidate.lag.Records > 0: // only a new plan shows if the lag is gone
 			if candidate, err = r.newCandidatePlan(ctx); err == nil {
 				r.setAwaitedLag(candidate)
 			}
-		case log.last.time.Sub(candidate.started) >= r.Quiet:
+		case hasPeriodPassed:
 			r.move.Times.Replicated = candidate.started.UTC()
 			r.move.QuietMs = log.last.time.Sub(candidate.started).Milliseconds()
 			return candidate.plan, nil
 		}
+
 		var waits []Wait
 		pause := r.Poll
 		switch {
@@ -120,7 +122,8 @@ func (r *runner) newCandidatePlan(ctx context.Context) (*candidatePlan, error) {
 	if err := r.requireReturnFlow(ctx, topics); err != nil {
 		return nil, err
 	}
-	if candidate.plan, err = r.plan(ctx, history.Set{Groups: r.move.GroupIDs(), Topics: topics}, true); err != nil {
+	moving := history.Set{Groups: r.move.GroupIDs(), Topics: topics}
+	if candidate.plan, err = r.plan(ctx, moving, forWrite); err != nil {
 		return nil, err
 	}
 	if candidate.plan.HasConnectionErrors() {

@@ -30,15 +30,22 @@ func (r *route) planningOptions() operations.Options {
 	return o
 }
 
-// plan translates the offsets of groups, and measures how far all topics are replicated. It writes nothing. A final
-// plan is made while the applications are stopped, and is applied to all groups or to none.
-func (r *route) plan(ctx context.Context, set history.Set, isFinal bool) (*plan.Plan, error) {
+// planPurpose says at which step of a move a plan is made.
+type planPurpose int
+
+const (
+	forCheck planPurpose = iota // while the applications run
+	forWrite                    // while they are stopped; the plan is applied to all groups or to none
+)
+
+// plan translates the offsets of groups, and measures how far all topics are replicated. It writes nothing.
+func (r *route) plan(ctx context.Context, set history.Set, purpose planPurpose) (*plan.Plan, error) {
 	s := r.sessionFor(set.Groups)
 	defer s.Close()
 	s.Request.AllReplicatedTopics = true
 	sel := planner.Selection{Groups: quotePatterns(set.Groups), ExtraTopics: set.Topics, Move: r.moveOf(set.Groups)}
 	sel.Move.IsProducersOnly = len(set.Groups) == 0
-	p, err := r.planWith(ctx, s, sel, isFinal)
+	p, err := r.planWith(ctx, s, sel, purpose)
 	if err != nil {
 		return nil, err
 	}
@@ -70,8 +77,9 @@ func (r *route) moveOf(groups []string) *planner.Move {
 const downtimeComparisonBytes = 64 << 20
 
 // planWith makes a plan for any selection. It changes the flows of s, which must be a fork of the session.
-func (r *route) planWith(ctx context.Context, s *session.Session, sel planner.Selection, isFinal bool) (*plan.Plan, error) {
+func (r *route) planWith(ctx context.Context, s *session.Session, sel planner.Selection, purpose planPurpose) (*plan.Plan, error) {
 	o := r.planningOptions()
+	isFinal := purpose == forWrite
 	if isFinal && o.Ledgers.HasUnreadRanges() && !r.PlanOptions.RequireProof {
 		o.ComparisonBytes = new(atomic.Int64)
 		o.ComparisonBytes.Store(downtimeComparisonBytes)
@@ -79,6 +87,7 @@ func (r *route) planWith(ctx context.Context, s *session.Session, sel planner.Se
 	if !o.Reverse {
 		keepOnlyFlow(s, o.Flow)
 	}
+
 	// A group that has been on the target may read topics that either flow has written, and neither need still exist.
 	needsBothFlows := len(sel.Move.Stays) > 0 || r.isActiveActive()
 	if !o.Reverse && needsBothFlows {
@@ -88,6 +97,7 @@ func (r *route) planWith(ctx context.Context, s *session.Session, sel planner.Se
 			}
 		}
 	}
+
 	pl, err := operations.NewPlanner(ctx, s, o)
 	if err != nil {
 		return nil, err

@@ -15,7 +15,13 @@ import (
 )
 
 // copiedSettings are the topic settings that decide which records a topic accepts and keeps.
-var copiedSettings = []string{"cleanup.policy", "max.message.bytes", "message.timestamp.type", "retention.bytes", "retention.ms"}
+var copiedSettings = []string{
+	"cleanup.policy",
+	"max.message.bytes",
+	"message.timestamp.type",
+	"retention.bytes",
+	"retention.ms",
+}
 
 // missingTopicsOf returns, by group, the topics that producers would write on the target, and that do not exist there.
 func missingTopicsOf(p *plan.Plan) map[string][]string {

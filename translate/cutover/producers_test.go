@@ -27,7 +27,12 @@ func TestConsumersWaitOnlyForTheirCommits(t *testing.T) {
 		"beyond the log end":   {end: plan.LogEnd{IsKnown: true}, commit: 150, unreplicated: 50},
 		"no evidence":          {commit: 60, isUnknown: true},
 	} {
-		row := &plan.Row{SourceCommit: &plan.CommittedOffset{Offset: c.commit}, SourceEnd: 100, Unreplicated: c.unreplicated, Verdict: c.verdict}
+		row := &plan.Row{
+			SourceCommit: &plan.CommittedOffset{Offset: c.commit},
+			SourceEnd:    100,
+			Unreplicated: c.unreplicated,
+			Verdict:      c.verdict,
+		}
 		if got, isKnown := consumedLag(c.end, []*plan.Row{row}); got != c.want || isKnown == c.isUnknown {
 			t.Errorf("%s: %d, known: %t", name, got, isKnown)
 		}

@@ -77,6 +77,7 @@ func (r *runner) recordProgress(ctx context.Context, v *apply.Verification, w *p
 			}
 		}
 	}
+
 	ends, err := r.to.endsOfExisting(ctx, sortedSet(topics))
 	if err != nil {
 		return err
@@ -110,6 +111,7 @@ func (w *progressWatch) progressOf(
 			reached = recordsWait
 		}
 	}
+
 	for _, partition := range g.Partitions {
 		if partition.Planned == nil || partition.Found == nil || int(partition.Partition) >= len(ends[partition.Topic]) {
 			continue

@@ -35,11 +35,15 @@ func TestAGroupResumesByProgress(t *testing.T) {
 		polls   []poll // one each second
 		want    string
 	}{
-		"joins":                      {5, []poll{{"m", 5, held}}, "waits for progress, left []"},
-		"commits where it stands":    {5, []poll{{"m", 5, own}}, "waits for progress, left []"},
-		"consumes":                   {5, []poll{{"m", 5, held}, {"m", 6, own}}, "resumed at 1, left []"},
-		"crashes":                    {5, []poll{{"m", 5, held}, {"", 5, held}}, "waits for progress, left [billing]"},
-		"crashes, and is repaired":   {5, []poll{{"m", 5, held}, {"", 5, held}, {"m", 5, held}, {"m", 6, own}}, "resumed at 3, left [billing]"},
+		"joins":                   {5, []poll{{"m", 5, held}}, "waits for progress, left []"},
+		"commits where it stands": {5, []poll{{"m", 5, own}}, "waits for progress, left []"},
+		"consumes":                {5, []poll{{"m", 5, held}, {"m", 6, own}}, "resumed at 1, left []"},
+		"crashes":                 {5, []poll{{"m", 5, held}, {"", 5, held}}, "waits for progress, left [billing]"},
+		"crashes, and is repaired": {
+			5,
+			[]poll{{"m", 5, held}, {"", 5, held}, {"m", 5, held}, {"m", 6, own}},
+			"resumed at 3, left [billing]",
+		},
 		"joins at a synced offset":   {5, []poll{{"", 7, synced}, {"m", 7, own}}, "waits for progress, left []"},
 		"was synced before this run": {5, []poll{{"m", 7, own}}, "waits for progress, left []"},
 		"passes only a marker":       {10, []poll{{"m", 10, held}, {"m", 12, own}}, "resumed at 1 without records, left []"},
@@ -47,7 +51,12 @@ func TestAGroupResumesByProgress(t *testing.T) {
 		"has nothing, and crashes":   {10, []poll{{"m", 10, held}, {"", 10, held}}, "waits for progress, left [billing]"},
 	} {
 		move := &history.Move{Groups: []history.GroupMove{{ID: "billing", LastActive: m.now}}}
-		way := &route{Request: &m.Request, to: target, wave: &history.Wave{Moves: []*history.Move{move}}, history: history.New(m.Store, nil, mm2.FlowID{})}
+		way := &route{
+			Request: &m.Request,
+			to:      target,
+			wave:    &history.Wave{Moves: []*history.Move{move}},
+			history: history.New(m.Store, nil, mm2.FlowID{}),
+		}
 		m.Report = func(Event) {}
 		r, watch := &runner{Request: &m.Request, Run: &m.Run, route: way, move: move}, newProgressWatch(target, &plan.Plan{})
 		watch.mayBeRaised["billing"] = true
@@ -55,7 +64,11 @@ func TestAGroupResumesByProgress(t *testing.T) {
 			m.now = time.Unix(int64(i+1), 0)
 			partition := apply.PartitionVerification{Topic: "a.orders", Verdict: p.verdict,
 				Planned: &plan.CommittedOffset{Offset: c.planned}, Found: &plan.CommittedOffset{Offset: p.offset, LeaderEpoch: -1}}
-			seen := apply.GroupVerification{Group: "billing", Members: words(p.members), Partitions: []apply.PartitionVerification{partition}}
+			seen := apply.GroupVerification{
+				Group:      "billing",
+				Members:    words(p.members),
+				Partitions: []apply.PartitionVerification{partition},
+			}
 			v := &apply.Verification{Groups: []apply.GroupVerification{seen}}
 			r.recordJoined(v)
 			must(t, r.recordProgress(t.Context(), v, watch))

@@ -28,6 +28,7 @@ func (r *route) checkReturnFlow(ctx context.Context, topics []string) (_ []Obsta
 	if err != nil {
 		return nil, false, err
 	}
+
 	q, isNeeded := returnFlowQuery(r.previous, ends)
 	if !isNeeded {
 		return nil, false, nil
@@ -38,6 +39,7 @@ func (r *route) checkReturnFlow(ctx context.Context, topics []string) (_ []Obsta
 	if f == nil {
 		return nil, true, err
 	}
+
 	o := obstacleOf(f, "")
 	o.needsReturnFlow = true
 	o.Title = fmt.Sprintf("Records that were produced on %q must be replicated back", q.From)
@@ -50,6 +52,7 @@ func (r *route) checkReturnFlow(ctx context.Context, topics []string) (_ []Obsta
 			"time, lower the start offsets.",
 			r.previous.Confirmed.Format(time.RFC3339), q.From)
 	}
+
 	late, err := r.topicsGrownSinceMove(ctx)
 	if len(late) > 0 {
 		o.Impact += fmt.Sprintf(" %s also grew on %q after the move; if those records were replicated, "+
@@ -72,6 +75,7 @@ func returnFlowQuery(previous *history.Arrival, ends map[string][]int64) (q oper
 			replicas[t.TargetTopic] = t
 		}
 	}
+
 	for topic, now := range ends {
 		t, isReplica := replicas[topic]
 		if isReplica && t.Topic != topic {
@@ -117,6 +121,7 @@ func explainByReturnLag(obstacles []Obstacle, p *plan.Plan) []Obstacle {
 				p.From.Alias, p.To.Alias, o.Fix.Text)
 		}
 	}
+
 	lag := replicationLagWait(p)
 	rest := slices.DeleteFunc(slices.Clone(obstacles), func(o Obstacle) bool {
 		return o.ID == MissingRecords || o.ID == codes.Untranslatable.String() && overlaps(o.Topics, lag.Names)

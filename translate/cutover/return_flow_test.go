@@ -22,9 +22,14 @@ func TestReturnFlowStartsAtTheEndsOfThePause(t *testing.T) {
 		{"default, only replicated records", "a.orders", map[string][]int64{"a.orders": {45}, "orders": {0}}, false, 0},
 		{"default", "a.orders", map[string][]int64{"a.orders": {40}, "orders": {3}}, true, 0},
 	} {
-		previous := &history.Arrival{From: "a", To: "b", Topics: []history.TopicMove{{Topic: "orders", TargetTopic: c.target, SourceEnds: []int64{70}, TargetEnds: []int64{40}, Producers: history.ProducersMove}}}
+		previous := &history.Arrival{
+			From:   "a",
+			To:     "b",
+			Topics: []history.TopicMove{{Topic: "orders", TargetTopic: c.target, SourceEnds: []int64{70}, TargetEnds: []int64{40}}},
+		}
 		q, isNeeded := returnFlowQuery(previous, c.ends)
-		if isNeeded != c.isNeeded || !reflect.DeepEqual(q.Topics, words("orders")) || q.StartOffsets[kafka.TopicPartition{Topic: "orders"}] != c.start {
+		start := q.StartOffsets[kafka.TopicPartition{Topic: "orders"}]
+		if isNeeded != c.isNeeded || !reflect.DeepEqual(q.Topics, words("orders")) || start != c.start {
 			t.Errorf("%s: %+v, needed %v", c.name, q, isNeeded)
 		}
 	}

@@ -51,6 +51,7 @@ func newRoute(ctx context.Context, q *Request, w *history.Wave, waves []*history
 	if q.Planning.Ledgers == nil { // the plan in the downtime must not read again what the readiness check has read
 		q.Planning.Ledgers = &fetch.Ledgers{}
 	}
+
 	q.Planning.Records = cmp.Or(q.Planning.Records, &fetch.RecordStore{Now: time.Now})
 	r := &route{Request: q, wave: w, waves: waves, staleEpochs: map[planner.CommittedEpoch]bool{}}
 	if w.Flow == "" {
@@ -60,6 +61,7 @@ func newRoute(ctx context.Context, q *Request, w *history.Wave, waves []*history
 		}
 		w.Flow = id.String()
 	}
+
 	direction := mm2.ParseFlowID(w.Flow)
 	r.history = history.New(q.Store, waves, direction)
 	if q.Planning.Reverse {

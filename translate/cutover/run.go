@@ -55,6 +55,7 @@ func (run Run) Execute(ctx context.Context) (*history.Wave, error) {
 		}
 		defer unlock()
 	}
+
 	run.IsRehearsal = run.DryRun
 	waves, err := run.Store.Waves()
 	if err != nil {
@@ -64,6 +65,7 @@ func (run Run) Execute(ctx context.Context) (*history.Wave, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	if len(w.Moves) > 0 && w.LastMove().IsPending() && w.LastMove().IsReverse != run.Planning.Reverse {
 		return run.giveUp(w)
 	}
@@ -74,6 +76,7 @@ func (run Run) Execute(ctx context.Context) (*history.Wave, error) {
 	if err != nil {
 		return nil, explainDeadline(waiting, err)
 	}
+
 	err = r.withFailoverAdvice(explainDeadline(waiting, r.runSteps(ctx, waiting)))
 	switch {
 	case run.DryRun:

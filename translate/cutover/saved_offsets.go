@@ -40,6 +40,7 @@ func (r *runner) useSavedOffsets() error {
 			interrupted = w
 		}
 	}
+
 	if interrupted == nil {
 		return nil
 	}
@@ -48,6 +49,7 @@ func (r *runner) useSavedOffsets() error {
 	if err != nil && !errors.Is(err, os.ErrNotExist) {
 		return problem.Usagef("%s: %v; restore the file, or pass another with --state", path, err)
 	}
+
 	r.State = state
 	if state != nil {
 		r.Planning.Ledgers.RestoreState(state)
@@ -90,6 +92,7 @@ func lostOffsetsObstacle(saved *statefile.State, savedPath string, p *plan.Plan)
 			planned[key{g.Group, r.Topic, r.Partition}] = true
 		}
 	}
+
 	var groups []string
 	for _, x := range saved.Positions {
 		if !planned[key{x.Group, x.Topic, x.Partition}] {
@@ -100,6 +103,7 @@ func lostOffsetsObstacle(saved *statefile.State, savedPath string, p *plan.Plan)
 	if len(groups) == 0 {
 		return nil
 	}
+
 	return []Obstacle{{
 		ID:           LostOffsets,
 		Title:        "Groups have lost committed offsets since the check",

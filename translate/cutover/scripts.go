@@ -49,7 +49,8 @@ func WriteTaskScripts(dir string, tasks []Task) {
 	w := scriptWriter{dir, map[string]int{}}
 	for i := range tasks {
 		if t := &tasks[i]; t.Fix.NeedsScript() {
-			purpose := fmt.Sprintf("Changes %s->%s after a move: %s", t.From, t.To, strings.ReplaceAll(string(t.Kind), "-", " "))
+			action := strings.ReplaceAll(string(t.Kind), "-", " ")
+			purpose := fmt.Sprintf("Changes %s->%s after a move: %s", t.From, t.To, action)
 			t.FixScript = w.write(scriptName(string(t.Kind), t.From, "to", t.To), purpose, &t.Fix)
 		}
 	}

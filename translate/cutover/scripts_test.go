@@ -12,7 +12,11 @@ import (
 func TestScriptsOfObstacles(t *testing.T) {
 	plain := finding.Fix{Steps: []finding.FixStep{{Text: "restart MirrorMaker 2"}}}
 	returnFlow := Obstacle{Fix: plain, needsReturnFlow: true}
-	ready := &Readiness{From: plan.Cluster{Alias: "../b"}, To: plan.Cluster{Alias: "a.1"}, Obstacles: []Obstacle{returnFlow, returnFlow, {Fix: plain}}}
+	ready := &Readiness{
+		From:      plan.Cluster{Alias: "../b"},
+		To:        plan.Cluster{Alias: "a.1"},
+		Obstacles: []Obstacle{returnFlow, returnFlow, {Fix: plain}},
+	}
 	store := history.Store{Dir: t.TempDir()}
 	WriteObstacleScripts(store.Dir, ready, "web")
 	base := filepath.Join(store.Dir, "web-return-flow-b-to-a-1")

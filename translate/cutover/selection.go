@@ -31,6 +31,7 @@ func (r *route) selectSet(view *sourceView) (history.Set, error) {
 		groups = sortedSet(slices.Concat(groups, selected.Groups))
 		topics = slices.Concat(selected.Topics, following)
 	}
+
 	if err := r.refusePending(groups); err != nil {
 		return history.Set{}, err
 	}

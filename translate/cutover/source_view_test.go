@@ -40,7 +40,10 @@ func TestSelection(t *testing.T) {
 
 func TestGroupsAreLinkedThroughOthers(t *testing.T) {
 	view := testInventory()
-	want := []history.Set{{Groups: words("app billing ledger"), Topics: words("app-store-changelog orders payments")}, {Groups: words("web"), Topics: words("clicks")}}
+	want := []history.Set{
+		{Groups: words("app billing ledger"), Topics: words("app-store-changelog orders payments")},
+		{Groups: words("web"), Topics: words("clicks")},
+	}
 	if got := view.linkedSets(words("app billing ledger web")); !reflect.DeepEqual(got, want) {
 		t.Errorf("linked: %v", got)
 	}

@@ -145,6 +145,7 @@ func (r *route) correctStatus(g *history.GroupStatus, seen sightings) {
 		}
 		return new(len(seen[alias].groups[g.Group].Members))
 	}
+
 	g.SourceMembers, g.TargetMembers = members(h.Home.Source), members(h.Home.Target)
 	if r.pair.runsOnBothByDesign(g.Group) {
 		g.State, g.Cluster = history.AtHomeOnBoth, ""
@@ -155,6 +156,7 @@ func (r *route) correctStatus(g *history.GroupStatus, seen sightings) {
 	if g.Wave != "" { // the move may be under way, and the history says where to expect it then
 		g.IsAwayFromHome = placement == residence.RunsOnBoth || placement == residence.RunsElsewhere
 	}
+
 	switch placement {
 	case residence.RunsOnBoth:
 		g.State = history.ActiveOnBoth

@@ -51,9 +51,20 @@ func TestExportCoversTopicsOutsideTheWave(t *testing.T) {
 }
 
 func TestOnlyTheConnectorsOfALostWorkerAreStopped(t *testing.T) {
-	f := snapshot.Flow{Source: "b", Target: "a", Mode: mm2.ModeConnect, ConnectURL: "http://worker", WorkerVersion: "4.1.1", SourceConnector: "back"}
-	f.FileConfig = snapshot.KnownFact(snapshot.ConnectorConfigs{Enabled: true, Source: []snapshot.ConfigEntry{{Key: "topics", Value: "orders"}}})
-	if steps := stopFix(modelOf(f)).Steps; len(steps) != 1 || steps[0].Text != "stop the connector back" || history.MaySyncOffsets(modelOf(f)) {
+	f := snapshot.Flow{
+		Source:          "b",
+		Target:          "a",
+		Mode:            mm2.ModeConnect,
+		ConnectURL:      "http://worker",
+		WorkerVersion:   "4.1.1",
+		SourceConnector: "back",
+	}
+	f.FileConfig = snapshot.KnownFact(snapshot.ConnectorConfigs{
+		Enabled: true,
+		Source:  []snapshot.ConfigEntry{{Key: "topics", Value: "orders"}},
+	})
+	steps := stopFix(modelOf(f)).Steps
+	if len(steps) != 1 || steps[0].Text != "stop the connector back" || history.MaySyncOffsets(modelOf(f)) {
 		t.Errorf("as saved from the worker: %+v", steps)
 	}
 	if f.File = "back.json"; len(stopFix(modelOf(f)).Steps) != 2 {
@@ -91,7 +102,8 @@ func TestAFailedTaskCountsWhileGroupsDependOnItsFlow(t *testing.T) {
 	r.DiagnoseCommand = func(flags ...string) string { return strings.Join(flags, " ") }
 
 	status := Status{Tasks: tasksWithGroupOn("a")}
-	if !status.NeedsAttention() || status.Tasks[0].Failure != "MirrorSourceConnector: task 0 failed: denied" || status.Tasks[0].Command != "--flow a:b" {
+	const failure = "MirrorSourceConnector: task 0 failed: denied"
+	if !status.NeedsAttention() || status.Tasks[0].Failure != failure || status.Tasks[0].Command != "--flow a:b" {
 		t.Errorf("with a group on a: %+v", status.Tasks)
 	}
 	if tasks := tasksWithGroupOn("b"); tasks != nil {

@@ -39,6 +39,7 @@ func sumOffsets(p *plan.Plan, groups ...plan.Group) *history.Offsets {
 			assumptions |= r.Assumptions
 		}
 	}
+
 	sum.Assumptions = plan.FormatAssumptions(assumptions)
 	if isFailoverPlan(p) && sum.Unchanged == 0 {
 		sum.MaxUnrecordedDuplicates = &unrecorded

@@ -33,6 +33,7 @@ func unappliedSpecObstacle(f *flow.Flow, sign conf.UnappliedSpec) Obstacle {
 		Fix:          finding.Fix{Mode: mm2.ModeStrimzi},
 		IsAcceptable: true,
 	}
+
 	step := finding.FixStep{
 		Text:    "show the operator's conditions",
 		Command: repair.KubectlCommand(f, "get", "-o jsonpath='{.status.conditions}'"),
@@ -53,7 +54,8 @@ func unappliedSpecObstacle(f *flow.Flow, sign conf.UnappliedSpec) Obstacle {
 			UndoCommand: pause,
 		}
 	case conf.ResourceNotReady:
-		o.Cause = fmt.Sprintf("the KafkaMirrorMaker2 %s is NotReady: %s", resource.Name, cmp.Or(sign.Message, "no reason is given"))
+		reason := cmp.Or(sign.Message, "no reason is given")
+		o.Cause = fmt.Sprintf("the KafkaMirrorMaker2 %s is NotReady: %s", resource.Name, reason)
 		o.Fix.Text = "Correct what the operator reports, and wait until the resource is Ready. " +
 			"If a connector has failed, mm2doctor diagnose shows why."
 	case conf.GenerationPending:
@@ -62,6 +64,7 @@ func unappliedSpecObstacle(f *flow.Flow, sign conf.UnappliedSpec) Obstacle {
 			sign.Observed, resource.Name, sign.Current)
 		o.Fix.Text = "Wait for the operator. If that takes more than a few minutes, read its log."
 	}
+
 	if resource.Live == nil {
 		o.Fix.Text += " Then bring the resource's file up to date."
 	}

@@ -18,6 +18,7 @@ func unreplicatedTopicsObstacle(topics []string, p *plan.Plan, others []Obstacle
 			moved = append(moved, row.Topic) // its records came from the target
 		}
 	}
+
 	moved = sortedSet(append(moved, p.EmptyTopics...))
 	topics = without(topics, moved)
 	for _, o := range others {
@@ -26,6 +27,7 @@ func unreplicatedTopicsObstacle(topics []string, p *plan.Plan, others []Obstacle
 	if len(topics) == 0 {
 		return nil
 	}
+
 	return []Obstacle{{
 		ID:           UnreplicatedTopics,
 		Title:        "Topics in this move are not replicated",
@@ -53,6 +55,7 @@ func unknownEndsObstacle(p *plan.Plan, sourceEnds map[string][]int64) []Obstacle
 			}
 		}
 	}
+
 	if len(topics) == 0 {
 		return nil
 	}

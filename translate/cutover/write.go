@@ -34,6 +34,7 @@ func (r *runner) write(ctx, waiting context.Context, p *plan.Plan, log *activity
 			return false, nil
 		}
 	}
+
 	if err := r.Store.SavePlan(r.wave, p); err != nil {
 		return false, refusef("saving the plan: %w; free some space, then run the same command again", err)
 	}
@@ -42,6 +43,7 @@ func (r *runner) write(ctx, waiting context.Context, p *plan.Plan, log *activity
 		r.recordWrite(p, log.last)
 		return true, r.save()
 	}
+
 	result, err := r.apply(ctx, p, func(question string, to plan.Cluster) error {
 		return r.confirm(waiting, question, to, log)
 	})
@@ -55,6 +57,7 @@ func (r *runner) write(ctx, waiting context.Context, p *plan.Plan, log *activity
 		discountUnwritten(r.move, p, result.Outcome)
 		return true, r.save()
 	}
+
 	if changed, ok := changedGroups(result.Outcome); ok {
 		r.report(Event{Kind: EventWaiting, Waits: []Wait{changed}})
 		return false, nil
@@ -85,14 +88,16 @@ func (r *runner) apply(
 			Progress:          s.Progress,
 		},
 	}
+
 	e.Confirm = func(_ context.Context, question string, to plan.Cluster) error {
 		if err := confirm(question, to); err != nil {
 			return err
 		}
-		// Before the write, so that a kill cannot lose it.
+		// The journal is recorded before the write, so that a kill cannot lose it.
 		r.move.Journals = append(r.move.Journals, filepath.Base(e.JournalPath))
 		return r.save()
 	}
+
 	result, err := e.Apply(ctx, p)
 	r.move.Journals = slices.DeleteFunc(r.move.Journals, func(name string) bool {
 		info, err := os.Stat(filepath.Join(r.Store.Dir, name))

@@ -91,6 +91,7 @@ func (r *runner) writtenByEarlierAttempts(p *plan.Plan) map[string]int {
 	if p.Summary.ToCommit > 0 && len(earlier) > 0 { // the last one is that of this plan
 		earlier = earlier[:len(earlier)-1]
 	}
+
 	for _, name := range earlier {
 		journal, err := readJournal(filepath.Join(r.Store.Dir, name))
 		if err != nil || journal.BelongsToPlan(p) {
@@ -102,6 +103,7 @@ func (r *runner) writtenByEarlierAttempts(p *plan.Plan) map[string]int {
 			}
 		}
 	}
+
 	counts := map[string]int{}
 	for g, row := range p.Rows() {
 		if row.Action == plan.ActionAlreadyCorrect && wasToCommit[key{g.Group, row.TargetTopic, row.Partition}] {

@@ -83,6 +83,7 @@ func (r *runner) rewriteLowered(ctx context.Context, p *plan.Plan, v *apply.Veri
 			lowered = append(lowered, g.Group)
 		}
 	}
+
 	if len(lowered) == 0 || !r.isWriter {
 		return false
 	}
@@ -91,6 +92,7 @@ func (r *runner) rewriteLowered(ctx context.Context, p *plan.Plan, v *apply.Veri
 	if result == nil || result.Outcome == nil {
 		return true
 	}
+
 	var written []string
 	for _, g := range result.Outcome.Groups {
 		if g.State == apply.StateWritten {

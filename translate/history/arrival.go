@@ -35,6 +35,7 @@ func (h *History) arrivalOn(alias string, groups []string) *Arrival {
 			isCarried[topic] = true
 		}
 	}
+
 	for _, handover := range h.handoversTo(alias, isCarried) {
 		a.Topics = append(a.Topics, handover.topic)
 		if m := handover.move; m != nil && m.MayMissEarlyWrites {

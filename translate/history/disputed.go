@@ -18,6 +18,7 @@ func (h *History) CommittedSince(e Entry, state *statefile.State) (groups []stri
 		group, topic string
 		partition    int32
 	}
+
 	translated := map[key]int64{}
 	for g, row := range stored.Rows() {
 		if row.SourceCommit != nil {

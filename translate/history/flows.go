@@ -28,5 +28,7 @@ func MayHaveCheckpointConnector(f *flow.Flow) bool {
 // IsHalted reports whether somebody has stopped a flow. One that has failed is not halted: it may come back any time.
 func IsHalted(f *flow.Flow) bool {
 	state, _ := activity.Liveness(f)
-	return activity.PausedOrStoppedState(f, flow.SourceConnectorClass) != "" || !f.RunsOnConnect() && state == activity.LivenessDown
+	isConnectorStopped := activity.PausedOrStoppedState(f, flow.SourceConnectorClass) != ""
+	isProcessStopped := !f.RunsOnConnect() && state == activity.LivenessDown
+	return isConnectorStopped || isProcessStopped
 }

@@ -57,6 +57,7 @@ func (r Rollback) Record(restoredGroups []string, now time.Time) (wave string, _
 	if err != nil {
 		return r.wave, err
 	}
+
 	at := slices.IndexFunc(w.Moves, func(m *Move) bool { return slices.Contains(m.Journals, r.journal) })
 	if at < 0 || !w.Moves[at].IsWritten() {
 		return "", nil
@@ -68,6 +69,7 @@ func (r Rollback) Record(restoredGroups []string, now time.Time) (wave string, _
 			restored = append(restored, id)
 		}
 	}
+
 	restored = sortedSet(restored)
 	if len(restored) > 0 {
 		restored = append(restored, m.unwrittenGroupsIfAllOf(restored)...)

@@ -62,8 +62,7 @@ var writeEvidenceName = lazy.MustCompile(`^([^.]+)(?:\.\d+){1,2}\.(?:journal|pla
 func CheckName(name string) error {
 	if !validName.MatchString(name) {
 		return problem.Usagef("%q cannot be the name of a wave: use up to 64 letters, digits, - and _; "+
-			"the name comes before the configuration",
-			name)
+			"the name comes before the configuration", name)
 	}
 	return nil
 }
@@ -118,10 +117,10 @@ func (s Store) Waves() ([]*Wave, error) {
 			continue
 		}
 		w, err := s.Read(name)
+		if _, isNewer := errors.AsType[newerFormatError](err); isNewer {
+			return nil, problem.Usagef("%s: %v", s.WavePath(name), err)
+		}
 		if err != nil {
-			if _, isNewer := errors.AsType[newerFormatError](err); isNewer {
-				return nil, problem.Usagef("%s: %v", s.WavePath(name), err)
-			}
 			return nil, problem.Usagef("%s: %v; restore the file, or move it out of the directory", s.WavePath(name), err)
 		}
 		waves = append(waves, w)

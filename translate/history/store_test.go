@@ -31,7 +31,9 @@ func TestFormat1OpensAndIsSavedUnchanged(t *testing.T) {
 	}
 	m := waves[0].LastMove()
 	downtime, isKnown := m.Downtime()
-	if len(m.Groups) != 12 || m.Offsets.Evidence.Proved != 87 || !isKnown || downtime.Round(time.Second) != 57*time.Second || !m.IsFinished() {
+	hasAllOffsets := len(m.Groups) == 12 && m.Offsets.Evidence.Proved == 87
+	hasDowntime := isKnown && downtime.Round(time.Second) == 57*time.Second
+	if !hasAllOffsets || !hasDowntime || !m.IsFinished() {
 		t.Errorf("%d groups, offsets %+v, downtime %v", len(m.Groups), m.Offsets, downtime)
 	}
 	s := Store{Dir: t.TempDir()}
@@ -49,7 +51,8 @@ func TestFormat2Opens(t *testing.T) {
 		t.Fatal(waves, err)
 	}
 	m := waves[0].LastMove()
-	if topics := m.Group("nightly").Topics; !m.From.Lost || m.Offsets.MaxDuplicates != 2199 || !reflect.DeepEqual(topics, words("dc1.invoices invoices")) {
+	topics := m.Group("nightly").Topics
+	if !m.From.Lost || m.Offsets.MaxDuplicates != 2199 || !reflect.DeepEqual(topics, words("dc1.invoices invoices")) {
 		t.Errorf("from %+v, offsets %+v, topics %v", m.From, m.Offsets, topics)
 	}
 }

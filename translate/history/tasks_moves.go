@@ -36,6 +36,7 @@ func (h *History) continuationOf(w *Wave) Task {
 		Wave:    w.Name,
 		Forward: &NextMove{To: m.To.Alias, Wave: w.Name, IsFailover: m.IsFailover()},
 	}
+
 	if m.IsWritten() {
 		t.Kind = TaskStartConsumers
 	}
@@ -44,6 +45,7 @@ func (h *History) continuationOf(w *Wave) Task {
 			t.Groups = append(t.Groups, g.ID)
 		}
 	}
+
 	if m.IsProducersOnly() && h.IsUnderWay(m) {
 		t.Topics, _ = TopicNames(m.Topics)
 	}

@@ -41,6 +41,7 @@ func (c *Checklist) Print(e cutover.Event) {
 			return
 		}
 	}
+
 	if c.IsJSON {
 		_ = json.NewEncoder(c.Out).Encode(struct {
 			cutover.Event
@@ -97,7 +98,17 @@ const (
 	stepResume
 )
 
-var stepNames = [...]string{"clusters", "check", "producers", "consumers", "replication", "quiet", "offsets", "state", "resume"}
+var stepNames = [...]string{
+	"clusters",
+	"check",
+	"producers",
+	"consumers",
+	"replication",
+	"quiet",
+	"offsets",
+	"state",
+	"resume",
+}
 
 var stepOfWait = map[cutover.WaitKind]int{
 	cutover.WaitProducers:       stepProducers,
@@ -199,6 +210,7 @@ func (c *Checklist) printCheck(w stepWriter, e cutover.Event, m *history.Move) {
 	case !m.IsFailover() && !c.IsDryRun && !m.IsProducersOnly():
 		text += ". The groups' source offsets are saved"
 	}
+
 	w.ok(stepCheck, "%s", text)
 	for _, lost := range m.Unavoidable {
 		w.line("LOSS", term.StyleWarning, stepCheck, "%s", describeUnavoidable(lost))
@@ -208,6 +220,7 @@ func (c *Checklist) printCheck(w stepWriter, e cutover.Event, m *history.Move) {
 		w.line("plan", term.StylePlain, stepOffsets, "right now: %d to set, %d already correct; %s",
 			sum.Written, sum.Partitions-sum.Written, describeCounts(sum))
 	}
+
 	if e.Readiness != nil {
 		for _, note := range e.Readiness.Notes {
 			w.line("note", term.StylePlain, stepCheck, "%s", note)

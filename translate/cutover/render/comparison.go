@@ -48,7 +48,8 @@ func describeIncompleteComparison(c *history.Comparison) string {
 
 func describeDifferences(counts compare.RecordCounts) string {
 	var parts []string
-	for _, status := range slices.Concat(compare.DifferenceStatuses, compare.InconclusiveStatuses, compare.RetentionOrCompactionStatuses) {
+	statuses := slices.Concat(compare.DifferenceStatuses, compare.InconclusiveStatuses, compare.RetentionOrCompactionStatuses)
+	for _, status := range statuses {
 		if n := counts[status]; n > 0 && status == compare.ReplicatedDespiteAbort {
 			parts = append(parts, fmt.Sprintf("%s aborted on the source but readable on the target",
 				count(int(n), "record")))

@@ -24,6 +24,7 @@ func (r *Report) Document() *layout.Document {
 	if len(r.Waves) > 1 {
 		r.summarize(d)
 	}
+
 	if f := r.totalField(); f.Text != "" {
 		d.Sections = append(d.Sections, layout.Section{Title: "All moves", Fields: []layout.Field{f}})
 	}
@@ -102,6 +103,7 @@ func remarkFields(m *history.Move) (fields []layout.Field) {
 		}
 		fields = append(fields, layout.Field{Label: "accepted", Text: text})
 	}
+
 	for _, lost := range m.Unavoidable {
 		fields = append(fields, layout.Field{Label: "loss", Text: describeUnavoidable(lost)})
 	}
@@ -114,6 +116,7 @@ func remarkFields(m *history.Move) (fields []layout.Field) {
 			Text:  strings.Join(s.Groups, ", ") + ": " + strings.Join(s.Topics, ", "),
 		})
 	}
+
 	if len(m.Journals) > 0 {
 		fields = append(fields, layout.Field{Label: "journal", Text: strings.Join(m.Journals, ", ") +
 			", in the wave's directory. Until consumers start, mm2doctor translate rollback can restore the " +
@@ -130,6 +133,7 @@ func stepTable(title string, m *history.Move) layout.Section {
 			return a.Resumed.Compare(b.Resumed)
 		}).Resumed
 	}
+
 	t := m.Times
 	for _, step := range []struct {
 		name string

@@ -21,6 +21,7 @@ func (r *Report) nextFields(w *history.Wave) []layout.Field {
 	} else if m.IsProducersOnly() && m.IsWritten() {
 		wayBack.Text, wayBack.Command = "together with the consumers; cutover status shows how", ""
 	}
+
 	switch {
 	case r.HasMovedOn != nil && r.HasMovedOn(w):
 		next.Text = "Another wave has moved some of these groups since. See where they are:"
@@ -45,6 +46,7 @@ func (r *Report) nextFields(w *history.Wave) []layout.Field {
 		next.Text, next.Command = fmt.Sprintf("Start the consumers on %q. This command watches them resume, and "+
 			"completes the report:", m.To.Alias), again
 	}
+
 	if !m.IsFailover() || !m.IsWritten() {
 		return []layout.Field{next, wayBack}
 	}

@@ -19,6 +19,7 @@ func outcomeFields(m *history.Move, o Options) (fields []layout.Field) {
 		}
 		add(label, incident.Time.Format("15:04:05Z ")+describeIncident(incident, m, o))
 	}
+
 	if m.IsRolledBack() {
 		return fields
 	}
@@ -34,6 +35,7 @@ func outcomeFields(m *history.Move, o Options) (fields []layout.Field) {
 	} else if m.IsFinished() && !m.IsProducersOnly() {
 		add("downtime", "unknown, because no group was seen running both before and after the move")
 	}
+
 	if m.IsFailover() {
 		add("RPO", describeLastLag(m.LastLag, m.From.Alias))
 	} else {
@@ -44,6 +46,7 @@ func outcomeFields(m *history.Move, o Options) (fields []layout.Field) {
 	} else if m.IsFinished() {
 		add("records", "not compared")
 	}
+
 	if topics := m.TopicsWithoutStandby(); len(topics) > 0 {
 		add("standby", fmt.Sprintf("none until the flow is turned around: %q gets no new records of %s",
 			m.From.Alias, o.names(topics)))
@@ -85,13 +88,16 @@ func describeResumed(m *history.Move, o Options) string {
 			untried = append(untried, g.ID)
 		}
 	}
-	text := fmt.Sprintf("%d of %s resumed on %q", len(m.Groups)-len(idle)-len(standing), count(len(m.Groups), "group"), m.To.Alias)
+
+	resumed := len(m.Groups) - len(idle) - len(standing)
+	text := fmt.Sprintf("%d of %s resumed on %q", resumed, count(len(m.Groups), "group"), m.To.Alias)
 	if len(untried) > 0 {
 		text += ". No record waits for these, so only their joining was seen: " + o.names(untried)
 	}
 	if len(standing) > 0 {
 		text += ". These have joined, but made no progress: " + o.names(standing)
 	}
+
 	if len(idle) > 0 {
 		text += ". The following groups may have been stopped before the move, so mm2doctor did not wait " +
 			"for them: " + o.names(idle)

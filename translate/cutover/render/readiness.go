@@ -32,6 +32,7 @@ func writeReadiness(w io.Writer, ready *cutover.Readiness, o Options, preface st
 		out.Blank()
 		writeObstacle(out, i+1, ready.Obstacles[i], ready.MissingACLs, o)
 	}
+
 	out.Blank()
 	field := func(label, text string) { out.Field(layout.Field{Label: label, Text: text}) }
 	for _, a := range ready.Accepted {
@@ -40,6 +41,7 @@ func writeReadiness(w io.Writer, ready *cutover.Readiness, o Options, preface st
 	for _, lost := range ready.Unavoidable {
 		field("loss", describeUnavoidable(lost.Record()))
 	}
+
 	if ready.Offsets != nil && ready.Offsets.Partitions > 0 && ready.Verdict == cutover.Ready {
 		field("offsets", describeTranslatable(ready.Offsets)+"; skipped: "+describeSkipped(ready.Offsets))
 	}
@@ -49,6 +51,7 @@ func writeReadiness(w io.Writer, ready *cutover.Readiness, o Options, preface st
 	if f := ready.Failover; f != nil && o.Next != "" {
 		field("failover", fmt.Sprintf("If %q were lost now, %s", ready.From.Alias, describeFailover(f)))
 	}
+
 	if o.Next != "" {
 		writeLinkedSets(out, ready, o)
 		announceSubscriptions(out, ready.Subscriptions, o)
@@ -61,6 +64,7 @@ func writeReadiness(w io.Writer, ready *cutover.Readiness, o Options, preface st
 	if out.IsLong() {
 		out.Headline(readinessVerdict(ready))
 	}
+
 	switch {
 	case ready.Verdict == cutover.Ready:
 		out.Field(layout.Field{Label: "next", Text: "Leave the applications running. This command tells you when " +
@@ -167,6 +171,7 @@ func writeLinkedSets(out *layout.FieldWriter, ready *cutover.Readiness, o Option
 			label = " "
 		}
 	}
+
 	var rest []string
 	if more > 0 {
 		rest = append(rest, count(more, "more set"))

@@ -74,6 +74,7 @@ func describeResult(w *history.Wave) string {
 	if slices.ContainsFunc(m.Incidents, history.Incident.MayRaiseCounts) {
 		counts = "the warnings may raise these numbers: " + counts
 	}
+
 	// Report the record differences of earlier moves too, because they remain on the cluster after a later move.
 	for i, m := range w.Moves {
 		switch {

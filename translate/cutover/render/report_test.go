@@ -17,7 +17,10 @@ func TestReportOfAStoredWave(t *testing.T) {
 		t.Fatal(err)
 	}
 	waves[0].LastMove().Groups[0].ID = "<b>|x"
-	r := &Report{Waves: waves, RunCommand: func(w *history.Wave, flags ...string) string { return "run " + w.Name + " " + strings.Join(flags, " ") }}
+	r := &Report{
+		Waves:      waves,
+		RunCommand: func(w *history.Wave, flags ...string) string { return "run " + w.Name + " " + strings.Join(flags, " ") },
+	}
 	var page, markdown strings.Builder
 	if err := layout.WriteDocumentPage(&page, r.Document()); err != nil {
 		t.Fatal(err)
@@ -26,7 +29,8 @@ func TestReportOfAStoredWave(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, text := range []string{page.String(), markdown.String()} {
-		for _, want := range []string{"DONE", "groups moved from", "bastion", "wYeDdWK83tcrMzf79SOQiA", "9S9CtaAwxComsJE0tk0Y4Q", "57 s", "20402 records identical",
+		for _, want := range []string{"DONE", "groups moved from", "bastion", "wYeDdWK83tcrMzf79SOQiA", "9S9CtaAwxComsJE0tk0Y4Q",
+			"57 s", "20402 records identical",
 			"7 written and read back, 80 already correct", "run w3 --reverse"} {
 			if !strings.Contains(text, want) || strings.Contains(text, "<b>|x") {
 				t.Fatalf("lacks %q, or has a group's name as markup:\n%s", want, text)
@@ -41,7 +45,9 @@ func TestCountsAreQualifiedAfterAnIncident(t *testing.T) {
 		t.Fatal(err)
 	}
 	waves[0].LastMove().Incidents = []history.Incident{{Kind: history.ChangedOffsets, Names: []string{"billing"}}}
-	if word, _, text := verdictOf(waves[0]); word != "PARTIAL" || !strings.Contains(text, "moved with warnings") || !strings.Contains(text, "may raise these numbers: duplicates: 0") {
+	word, _, text := verdictOf(waves[0])
+	const counts = "may raise these numbers: duplicates: 0"
+	if word != "PARTIAL" || !strings.Contains(text, "moved with warnings") || !strings.Contains(text, counts) {
 		t.Errorf("%s %s", word, text)
 	}
 	waves[0].LastMove().Incidents[0].Kind = history.LeftWithoutProgress
@@ -74,9 +80,11 @@ func TestVerdictKeepsWhatEarlierMovesLeftBehind(t *testing.T) {
 	a, b, done := plan.Cluster{Alias: "a"}, plan.Cluster{Alias: "b"}, history.Times{Written: time.Unix(1, 0), Finished: time.Unix(2, 0)}
 	wave := &history.Wave{Name: "pay", Moves: []*history.Move{
 		{From: a, To: b, Times: done, Comparison: aborted, Incidents: []history.Incident{{Kind: history.LateConsumers}}},
-		{From: b, To: a, Times: done, IsReverse: true, UsesReturnFlow: true, Offsets: &history.Offsets{}, Groups: []history.GroupMove{{ID: "billing"}},
+		{From: b, To: a, Times: done, IsReverse: true, UsesReturnFlow: true,
+			Offsets: &history.Offsets{}, Groups: []history.GroupMove{{ID: "billing"}},
 			Topics: []history.TopicMove{{Topic: "orders", TargetTopic: "orders"}}}}}
-	const want = `. Record comparison after move 1 (to "b"): 270 records aborted on the source but readable on the target; move 1 had warnings`
+	const want = `. Record comparison after move 1 (to "b"): ` +
+		`270 records aborted on the source but readable on the target; move 1 had warnings`
 	if word, _, text := verdictOf(wave); word != "DONE" || !strings.Contains(text, "moved back") || !strings.HasSuffix(text, want) {
 		t.Errorf("%s %s", word, text)
 	}
@@ -95,8 +103,15 @@ func TestSkippedIsNoStrongerThanItsEvidence(t *testing.T) {
 	for want, sum := range map[string]history.Offsets{
 		"0 (2 offsets verified)":   {Partitions: 2, Evidence: plan.EvidenceCounts{Proved: 2}},
 		"0-4 (2 offsets verified)": {Partitions: 2, MaxSkipped: 4, Evidence: plan.EvidenceCounts{Proved: 1, Bounded: 1}},
-		"0 (1 offset assumed safe). This assumes that the order was kept": {Partitions: 1, Assumptions: "the order was kept", Evidence: plan.EvidenceCounts{Assumed: 1}},
-		"not verified (1 offset verified, 1 not verified)":                {Partitions: 2, Evidence: plan.EvidenceCounts{Proved: 1, Unverified: 1}},
+		"0 (1 offset assumed safe). This assumes that the order was kept": {
+			Partitions:  1,
+			Assumptions: "the order was kept",
+			Evidence:    plan.EvidenceCounts{Assumed: 1},
+		},
+		"not verified (1 offset verified, 1 not verified)": {
+			Partitions: 2,
+			Evidence:   plan.EvidenceCounts{Proved: 1, Unverified: 1},
+		},
 	} {
 		if got := describeSkipped(&sum); got != want {
 			t.Errorf("%q, want %q", got, want)

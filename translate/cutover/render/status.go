@@ -98,6 +98,7 @@ func (form statusForm) write(out *layout.FieldWriter, s *cutover.Status, o Optio
 	for _, reason := range s.ReadErrors {
 		out.Field(layout.Field{Label: "unknown", Text: reason})
 	}
+
 	hasRequiredTask := requiredTasks(s) > 0
 	var deferred []string
 	for _, task := range withExportBeforeRestart(s.Tasks) {
@@ -107,6 +108,7 @@ func (form statusForm) write(out *layout.FieldWriter, s *cutover.Status, o Optio
 			writeTask(out, &task, o)
 		}
 	}
+
 	if len(deferred) > 0 {
 		out.Field(layout.Field{Label: "later", Text: "status shows " + strings.Join(deferred, ", and ") + "."})
 	}
@@ -124,6 +126,7 @@ func writeStatusNotes(out *layout.FieldWriter, s *cutover.Status) {
 			"so nothing is known about their offsets. If their move was recorded in another directory, copy its " +
 			"files into " + s.Dir + ".")
 	}
+
 	if slices.ContainsFunc(s.Groups, mayBeInDrill) {
 		note("A group that runs away from its declared home may be in a drill. If it " +
 			"has moved, correct homes in .mm2doctor.yaml.")
@@ -165,8 +168,8 @@ func statusVerdict(s *cutover.Status) (word string, style term.Style, text strin
 		return "PARTIAL", term.StyleWarning, text
 	case slices.ContainsFunc(s.Groups, mayBeInDrill):
 		return "UNCONFIRMED", term.StyleUnknown, text
-	case slices.ContainsFunc(s.Groups, hasMovedWithoutWave), slices.ContainsFunc(s.Groups, hasUnknownHome): // nothing to compare with
-		return "UNCONFIRMED", term.StyleUnknown, text
+	case slices.ContainsFunc(s.Groups, hasMovedWithoutWave), slices.ContainsFunc(s.Groups, hasUnknownHome):
+		return "UNCONFIRMED", term.StyleUnknown, text // nothing to compare with
 	case s.Waves == 0:
 		return "NO WAVES", term.StylePlain, text
 	}
@@ -185,6 +188,7 @@ func summarizeStatus(s *cutover.Status) string {
 			parts = append(parts, fmt.Sprintf("%d %s", counts[x.label], x.label))
 		}
 	}
+
 	text := strings.TrimSuffix(count(len(s.Groups), "group")+": "+strings.Join(parts, ", "), ": ")
 	if s.HasLoop() {
 		text = "the flows form a replication loop; " + text
@@ -195,6 +199,7 @@ func summarizeStatus(s *cutover.Status) string {
 	if left := requiredTasks(s); left > 0 {
 		text += "; " + count(left, "step") + " left"
 	}
+
 	// The verdict line stands alone with -q, and must not promise more than is known.
 	if i := slices.IndexFunc(s.Tasks, isAboutUnknownOldTask); i >= 0 {
 		text += fmt.Sprintf("; a change of groups.exclude takes effect only after %d s", s.Tasks[i].OldTaskSeconds)

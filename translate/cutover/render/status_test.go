@@ -35,9 +35,18 @@ func TestStatusMergesRowsToFitAScreen(t *testing.T) {
 		{40, 2, true, "w1 g39 moved - ? 2"},
 		{100, 2, true, "51 more (-o json)"},
 	} {
-		s := &cutover.Status{IsLive: true, Waves: c.waves, Groups: []history.GroupStatus{{Group: "twice", Wave: "w1", State: history.ActiveOnBoth}}}
+		s := &cutover.Status{
+			IsLive: true,
+			Waves:  c.waves,
+			Groups: []history.GroupStatus{{Group: "twice", Wave: "w1", State: history.ActiveOnBoth}},
+		}
 		for i := range c.groups {
-			g := history.GroupStatus{Group: fmt.Sprint("g", i), Wave: fmt.Sprint("w", i%c.waves), State: history.Moved, TargetMembers: new(2)}
+			g := history.GroupStatus{
+				Group:         fmt.Sprint("g", i),
+				Wave:          fmt.Sprint("w", i%c.waves),
+				State:         history.Moved,
+				TargetMembers: new(2),
+			}
 			s.Groups = append(s.Groups, g)
 		}
 		var out strings.Builder
@@ -52,7 +61,12 @@ func TestStatusMergesRowsToFitAScreen(t *testing.T) {
 }
 
 func TestExportComesBeforeMirrorMakerStarts(t *testing.T) {
-	tasks := []cutover.Task{{Kind: history.TaskStopFlow}, {Kind: history.TaskResumeFlow}, {Kind: history.TaskExportLost}, {Kind: history.TaskMoveBack}}
+	tasks := []cutover.Task{
+		{Kind: history.TaskStopFlow},
+		{Kind: history.TaskResumeFlow},
+		{Kind: history.TaskExportLost},
+		{Kind: history.TaskMoveBack},
+	}
 	want := []cutover.Task{tasks[0], tasks[2], tasks[1], tasks[3]}
 	if got := withExportBeforeRestart(tasks); !reflect.DeepEqual(got, want) {
 		t.Errorf("got %v, want %v", got, want)

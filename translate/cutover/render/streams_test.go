@@ -23,7 +23,8 @@ func TestStreamsWarningComesBeforeTheWriteAndItsStepBeforeTheStart(t *testing.T)
 		}
 		m.From.Lost = risk == history.RiskFailover
 		for _, kind := range []cutover.EventKind{cutover.EventChecked, cutover.EventQuiet} {
-			if got := printDryRun(cutover.Event{Kind: kind, Offsets: m.Offsets, Streams: m.Streams}, m); !strings.Contains(got, want.warning) {
+			got := printDryRun(cutover.Event{Kind: kind, Offsets: m.Offsets, Streams: m.Streams}, m)
+			if !strings.Contains(got, want.warning) {
 				t.Errorf("%s, when %s: %s", risk, kind, got)
 			}
 		}

@@ -92,23 +92,11 @@ func (c *Checklist) describeWait(w cutover.Wait, m *history.Move) (status, text 
 	if preview := previewWait(w.Kind, from, to); c.IsDryRun && preview != "" {
 		return "plan", "The real run would wait " + preview + ": " + names + member
 	}
+
+	if request := c.requestToStop(w.Kind, m, names, member); request != "" {
+		return "YOU", request
+	}
 	switch w.Kind {
-	case cutover.WaitProducers:
-		return "YOU", fmt.Sprintf("Stop the producers on %q. These topics got records in the last %s: "+
-			"%s", from, formatDuration(c.Quiet), names)
-	case cutover.WaitTransactions:
-		return "YOU", fmt.Sprintf("End the open transactions on %q, or wait for their transaction.timeout.ms: %s",
-			from, names)
-	case cutover.WaitConsumers:
-		return "YOU", fmt.Sprintf("Stop the consumers on %q. These groups still have members: %s%s. A stopped "+
-			"Kafka Streams application, static member or killed "+
-			"consumer stays until its session times out, by default after 45 s.", from, names, member)
-	case cutover.WaitCommits:
-		return "YOU", fmt.Sprintf("Stop the clients that commit on %q without joining their group, such as "+
-			"consumers that use assign(). Groups: %s", from, names)
-	case cutover.WaitTargetConsumers:
-		return "YOU", fmt.Sprintf("Stop the consumers on %q: their offsets are not set yet. These groups have "+
-			"members: %s%s", to, names, member)
 	case cutover.WaitTargetRecords:
 		return "wait", fmt.Sprintf("Records still arrive on %q: %s. If MirrorMaker 2 is catching up, wait. "+
 			"Otherwise stop the producers on that cluster, or add --accept %s.", to, names, cutover.AcceptTargetWrites)
@@ -138,9 +126,34 @@ func (c *Checklist) describeWait(w cutover.Wait, m *history.Move) (status, text 
 		return "wait", "Checking that MirrorMaker 2 does not overwrite the new offsets of groups that have not " +
 			"started yet."
 	}
+
 	text = "Trying again: " + w.Detail
 	if w.Command != "" {
 		text += fmt.Sprintf(". If %q is lost for good, stop this command and fail over:", from)
 	}
 	return "wait", text
+}
+
+// requestToStop tells the operator what to stop. It returns "" for a wait that may end by itself.
+func (c *Checklist) requestToStop(kind cutover.WaitKind, m *history.Move, names, member string) string {
+	from, to := m.From.Alias, m.To.Alias
+	switch kind {
+	case cutover.WaitProducers:
+		return fmt.Sprintf("Stop the producers on %q. These topics got records in the last %s: "+
+			"%s", from, formatDuration(c.Quiet), names)
+	case cutover.WaitTransactions:
+		return fmt.Sprintf("End the open transactions on %q, or wait for their transaction.timeout.ms: %s",
+			from, names)
+	case cutover.WaitConsumers:
+		return fmt.Sprintf("Stop the consumers on %q. These groups still have members: %s%s. A stopped "+
+			"Kafka Streams application, static member or killed "+
+			"consumer stays until its session times out, by default after 45 s.", from, names, member)
+	case cutover.WaitCommits:
+		return fmt.Sprintf("Stop the clients that commit on %q without joining their group, such as "+
+			"consumers that use assign(). Groups: %s", from, names)
+	case cutover.WaitTargetConsumers:
+		return fmt.Sprintf("Stop the consumers on %q: their offsets are not set yet. These groups have "+
+			"members: %s%s", to, names, member)
+	}
+	return ""
 }
