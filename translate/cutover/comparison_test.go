@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 	"github.com/mm2doctor/mm2doctor/translate/compare"
 	"github.com/mm2doctor/mm2doctor/translate/history"
@@ -16,18 +17,13 @@ import (
 func TestRecordsBeforeAFailbackHaveNotExpired(t *testing.T) {
 	withTenRecords := func() *cluster {
 		k, c := startCluster(t)
-		producer, err := kgo.NewClient(kgo.SeedBrokers(k.ListenAddrs()...), kgo.RecordPartitioner(kgo.ManualPartitioner()))
-		if err != nil {
-			t.Fatal(err)
-		}
+		producer := fakekafka.Client(t, k.ListenAddrs(), kgo.RecordPartitioner(kgo.ManualPartitioner()))
 		defer producer.Close()
 		var records []*kgo.Record
 		for i := range int64(10) {
 			records = append(records, &kgo.Record{Topic: "orders", Value: []byte{byte(i)}, Timestamp: time.Unix(4e9+i, 0)})
 		}
-		if err := producer.ProduceSync(t.Context(), records...).FirstErr(); err != nil {
-			t.Fatal(err)
-		}
+		fakekafka.Produce(t, producer, records...)
 		return c
 	}
 	from, to := withTenRecords(), withTenRecords()
@@ -50,9 +46,7 @@ func TestRecordsBeforeAFailbackHaveNotExpired(t *testing.T) {
 }
 
 func startCluster(t *testing.T) (*kfake.Cluster, *cluster) {
-	k, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(200, "enriched", "orders"))
-	must(t, err)
-	t.Cleanup(k.Close)
+	k := fakekafka.Start(t, kfake.SeedTopics(200, "enriched", "orders"))
 	client, err := wire.NewClient(wire.Config{Bootstrap: k.ListenAddrs(), Timeout: 5 * time.Second, Alias: "a"})
 	must(t, err)
 	t.Cleanup(client.Close)

@@ -16,6 +16,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/engine"
+	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
 	"github.com/mm2doctor/mm2doctor/formatters"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
@@ -49,12 +50,8 @@ func newTestMove(t *testing.T) *testMove {
 	const syncsTopic = "mm2-offset-syncs.b.internal"
 	m := &testMove{t: t, now: time.Now(), brokers: map[string]*kfake.Cluster{}}
 	start := func(alias string, topics ...string) *kgo.Client {
-		k, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.ClusterID(alias), kfake.SeedTopics(1, topics...))
-		must(t, err)
-		t.Cleanup(k.Close)
-		c, err := kgo.NewClient(kgo.SeedBrokers(k.ListenAddrs()...), kgo.DisableIdempotentWrite(), kgo.ProducerLinger(0))
-		must(t, err)
-		t.Cleanup(c.Close)
+		k := fakekafka.Start(t, kfake.ClusterID(alias), kfake.SeedTopics(1, topics...))
+		c := fakekafka.Client(t, k.ListenAddrs(), kgo.DisableIdempotentWrite(), kgo.ProducerLinger(0))
 		m.brokers[alias] = k
 		return c
 	}
@@ -62,7 +59,8 @@ func newTestMove(t *testing.T) *testMove {
 	m.replicate(0, 10)
 	m.commit(m.a, "billing", "orders", 5)
 	key, value, err := formatters.EncodeOffsetSync(mm2.OffsetSync{Topic: "orders"})
-	must(t, cmp.Or(err, m.a.ProduceSync(t.Context(), &kgo.Record{Topic: syncsTopic, Key: key, Value: value}).FirstErr()))
+	must(t, err)
+	fakekafka.Produce(t, m.a, &kgo.Record{Topic: syncsTopic, Key: key, Value: value})
 
 	m.Run = Run{Name: "w", Quiet: 10 * time.Second, Poll: 5 * time.Second, NoWait: true}
 	m.Store.Dir, m.Selection.Groups, m.Now = t.TempDir(), words("billing"), func() time.Time { return m.now }
@@ -91,7 +89,7 @@ func (m *testMove) configure(settings string) {
 
 func (m *testMove) produce(c *kgo.Client, topic string, from, to int64) {
 	for i := from; i < to; i++ {
-		must(m.t, c.ProduceSync(m.t.Context(), &kgo.Record{Topic: topic, Value: fmt.Append(nil, i), Timestamp: time.Unix(4e9+i, 0)}).FirstErr())
+		fakekafka.Produce(m.t, c, &kgo.Record{Topic: topic, Value: fmt.Append(nil, i), Timestamp: time.Unix(4e9+i, 0)})
 	}
 }
 
@@ -101,8 +99,7 @@ func (m *testMove) replicate(from, to int64) {
 }
 
 func (m *testMove) commit(c *kgo.Client, group, topic string, offset int64) {
-	offsets := kadm.OffsetsList{{Topic: topic, At: offset, LeaderEpoch: -1}}.Offsets()
-	must(m.t, kadm.NewClient(c).CommitAllOffsets(m.t.Context(), group, offsets))
+	fakekafka.Commit(m.t, kadm.NewClient(c), group, fakekafka.Offset(topic, 0, offset))
 }
 
 // execute calls change at the first event or wait of the given name, and interrupts the run after 40 simulated seconds. It
