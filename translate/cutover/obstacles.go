@@ -10,7 +10,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
-	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
@@ -134,88 +133,6 @@ func obstacleOf(f *finding.Finding, mode mm2.DeploymentMode) Obstacle {
 		}))]
 	}
 	return o
-}
-
-// passesOverNewerCheckpoint reports whether a failover would rewind a group to the state file's offset, although its
-// checkpoint is newer. The planner does so if a release up to 3.4.0, whose checkpoints can skip, may have written it.
-func passesOverNewerCheckpoint(p *plan.Plan) bool {
-	for _, r := range p.Rows() {
-		if r.RefusalCode == codes.PlanWouldRewind && r.SourceOrigin == plan.FromCheckpoint && r.Basis == plan.ByState {
-			return true
-		}
-	}
-	return false
-}
-
-// planObstacles converts a plan's refusals and warnings into obstacles and notes. --accept cannot override a refusal,
-// because only the flags that the refusal names change the plan.
-func planObstacles(p *plan.Plan) (obstacles []Obstacle, notes []string) {
-	for _, f := range p.Findings {
-		o := obstacleOf(&f, "")
-		o.Fix.Text = withCommandOfFlags(o.Fix.Text)
-		switch {
-		case f.Code == codes.WillBeOverwritten:
-			o.IsAcceptable = true
-			if f.Slug == slugs.MayNotHold {
-				o.Title = "MirrorMaker 2 may overwrite the offset that is set"
-			}
-			o.Groups = overwrittenGroups(p)
-		case f.Code == codes.PlanWouldRewind && f.Severity == finding.Error:
-			o.Fix = textFix("If these groups really consumed up to their current offsets on %q, add --accept %s. "+
-				"If a failover drill or MirrorMaker 2 committed the offsets, or you are unsure, add "+
-				"--allow-rewind. A rewind skips no records.", p.To.Alias, AcceptKeepOffsets)
-			if rewound := p.StandbyRewinds(); len(rewound.Groups) > 0 && rewound.IsAll {
-				o.Fix = textFix("Add --max-duplicates %d. These groups have had no members on %q, "+
-					"and their offsets there cannot be verified without the source. "+
-					"The lower ones only cause duplicates.", rewound.MaxDistance, p.To.Alias)
-			}
-			if passesOverNewerCheckpoint(p) {
-				o.Fix.Text = "MirrorMaker 2's checkpoints are newer than the state file. They are used if you add " +
-					"--mm2-version with your version, and that is 3.4.1 or newer. " + o.Fix.Text
-			}
-		case f.Slug == slugs.RecordsMissing && p.Absent().Min > 0, f.Slug == slugs.ForeignRecords:
-			o.ID, o.Title, o.IsAcceptable = MissingRecords, "Consumers would not get every record", true
-		case f.Slug == slugs.SuspectRecords && !isFailoverPlan(p): // a failover cannot wait, and gets a note
-			o.ID = SuspectRecords
-			o.Title = "Consumers may skip records of other producers"
-			o.IsAcceptable = true
-		case f.Code == codes.WrongCluster && p.To.ID == "": // only a warning in a plan, but the write would be refused
-			o.Fix = textFix("Connect through an address that reports the cluster id. Or export the offsets with " +
-				"mm2doctor translate -o csv, and set them with kafka-consumer-groups.sh.")
-		case f.Slug == slugs.ReplicationBehind: // not an obstacle: the cutover waits for replication
-			continue
-		case f.Slug == slugs.SourceTruncated, f.Code == codes.APIUnsupported:
-			notes = append(notes, f.Cause+"; "+o.Fix.Text)
-			continue
-		case f.Severity < finding.Error:
-			notes = append(notes, f.Cause)
-			continue
-		}
-		obstacles = append(obstacles, o)
-	}
-
-	for _, c := range p.Caveats {
-		switch c.Kind {
-		case plan.CaveatUncommittedPartitions:
-			if c.Subjects[0].Records != nil && !startsAtEnd(p) {
-				c.Message += ". To skip these records, add --accept " + AcceptStartAtEnd
-			}
-			notes = append(notes, c.Message)
-		case plan.CaveatExcludedGroups, plan.CaveatUnknownGroups, plan.CaveatExcludedTopics, plan.CaveatUnreadRanges,
-			plan.CaveatUnusedState, plan.CaveatDeletedGroups, plan.CaveatStateAge:
-			notes = append(notes, withCommandOfFlags(c.Text()))
-		}
-	}
-	return obstacles, notes
-}
-
-func startsAtEnd(p *plan.Plan) bool {
-	for _, row := range p.Rows() {
-		if row.SourceOrigin == plan.FromLogEnd {
-			return true
-		}
-	}
-	return false
 }
 
 // overwrittenGroups returns all groups whose offsets MirrorMaker 2 may overwrite. A finding names only the first ones.

@@ -1,0 +1,123 @@
+package cutover
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/finding/option"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
+)
+
+// Options are those of the planner that the cutover commands offer.
+var Options = []option.Option{
+	option.Group, option.Topic, option.State, option.MM2Version, option.Accept, option.Fallback, option.AllowRewind,
+	option.AllowSkip, option.RequireProof, option.MaxDuplicates, option.IgnoreTargetOnly, option.ReadBudget,
+}
+
+// lackingOptionsNote returns what to append to advice if some of its options need another command.
+func lackingOptionsNote(advised []option.Option) string {
+	var lacking []string
+	for _, o := range advised {
+		if !slices.Contains(Options, o) {
+			lacking = append(lacking, o.String())
+		}
+	}
+	if len(lacking) == 0 {
+		return ""
+	}
+	return " (with mm2doctor translate: cutover has no " + strings.Join(lacking, " or ") + ")"
+}
+
+// planObstacles converts a plan's refusals and warnings into obstacles and notes. --accept cannot override a refusal,
+// because only the options that the refusal names change the plan.
+func planObstacles(p *plan.Plan) (obstacles []Obstacle, notes []string) {
+	for _, f := range p.Findings {
+		o := obstacleOf(&f, "")
+		o.Fix.Text += lackingOptionsNote(o.Fix.Options)
+		switch {
+		case f.Code == codes.WillBeOverwritten:
+			o.IsAcceptable, o.Groups = true, overwrittenGroups(p)
+			if f.Slug == slugs.MayNotHold {
+				o.Title = "MirrorMaker 2 may overwrite the offset that is set"
+			}
+		case f.Code == codes.PlanWouldRewind && f.Severity == finding.Error:
+			o.Fix = rewindFix(p)
+		case f.Slug == slugs.RecordsMissing && p.Absent().Min > 0, f.Slug == slugs.ForeignRecords:
+			o.ID, o.IsAcceptable = MissingRecords, true
+			o.Title = "Consumers would not get every record"
+		case f.Slug == slugs.SuspectRecords && !isFailoverPlan(p): // a failover cannot wait, and gets a note
+			o.ID, o.IsAcceptable = SuspectRecords, true
+			o.Title = "Consumers may skip records of other producers"
+		case f.Code == codes.WrongCluster && p.To.ID == "": // only a warning in a plan, but the write would be refused
+			o.Fix = textFix("Connect through an address that reports the cluster id. Or export the offsets with " +
+				"mm2doctor translate -o csv, and set them with kafka-consumer-groups.sh.")
+		case f.Slug == slugs.ReplicationBehind: // not an obstacle: the cutover waits for replication
+			continue
+		case f.Slug == slugs.SourceTruncated, f.Code == codes.APIUnsupported:
+			notes = append(notes, f.Cause+"; "+o.Fix.Text)
+			continue
+		case f.Severity < finding.Error:
+			notes = append(notes, f.Cause)
+			continue
+		}
+		obstacles = append(obstacles, o)
+	}
+	return obstacles, append(notes, caveatNotes(p)...)
+}
+
+// rewindFix replaces the planner's advice, since a move can also keep the offsets, or rewind within --max-duplicates.
+func rewindFix(p *plan.Plan) finding.Fix {
+	fix := textFix("If these groups really consumed up to their current offsets on %q, add --accept %s. "+
+		"If a failover drill or MirrorMaker 2 committed the offsets, or you are unsure, add "+
+		"--allow-rewind. A rewind skips no records.", p.To.Alias, AcceptKeepOffsets)
+	if rewound := p.StandbyRewinds(); len(rewound.Groups) > 0 && rewound.IsAll {
+		fix = textFix("Add --max-duplicates %d. These groups have had no members on %q, "+
+			"and their offsets there cannot be verified without the source. "+
+			"The lower ones only cause duplicates.", rewound.MaxDistance, p.To.Alias)
+	}
+	if passesOverNewerCheckpoint(p) {
+		fix.Text = "MirrorMaker 2's checkpoints are newer than the state file. They are used if you add " +
+			"--mm2-version with your version, and that is 3.4.1 or newer. " + fix.Text
+	}
+	return fix
+}
+
+// passesOverNewerCheckpoint reports whether a failover would rewind a group to the state file's offset, although its
+// checkpoint is newer. The planner does so if a release up to 3.4.0, whose checkpoints can skip, may have written it.
+func passesOverNewerCheckpoint(p *plan.Plan) bool {
+	for _, r := range p.Rows() {
+		if r.RefusalCode == codes.PlanWouldRewind && r.SourceOrigin == plan.FromCheckpoint && r.Basis == plan.ByState {
+			return true
+		}
+	}
+	return false
+}
+
+// caveatNotes leaves out the caveats that a move checks or reports by itself.
+func caveatNotes(p *plan.Plan) (notes []string) {
+	for _, c := range p.Caveats {
+		switch c.Kind {
+		case plan.CaveatUncommittedPartitions:
+			if c.Subjects[0].Records != nil && !startsAtEnd(p) {
+				c.Message += ". To skip these records, add --accept " + AcceptStartAtEnd
+			}
+			notes = append(notes, c.Message)
+		case plan.CaveatExcludedGroups, plan.CaveatUnknownGroups, plan.CaveatExcludedTopics, plan.CaveatUnreadRanges,
+			plan.CaveatUnusedState, plan.CaveatDeletedGroups, plan.CaveatStateAge:
+			notes = append(notes, c.Text()+lackingOptionsNote(c.Options))
+		}
+	}
+	return notes
+}
+
+func startsAtEnd(p *plan.Plan) bool {
+	for _, row := range p.Rows() {
+		if row.SourceOrigin == plan.FromLogEnd {
+			return true
+		}
+	}
+	return false
+}
