@@ -33,7 +33,7 @@ func TestRiskToStreamsState(t *testing.T) {
 		p.LogEnds[0].From.Topic, p.LogEnds[0].To.Topic = changelog, changelog
 		c.change(p)
 		got := withFinalRisks(streamsApplications(p, view, func(string) bool { return c.cameByFailover }), p)
-		if want := []history.StreamsApplication{{"totals", c.want}}; !slices.Equal(got, want) {
+		if want := []history.StreamsApplication{{Group: "totals", Risk: c.want}}; !slices.Equal(got, want) {
 			t.Errorf("%s: got %v, want %v", name, got, want)
 		}
 	}
