@@ -34,7 +34,7 @@ func TestEventReferenceMatchesTheCode(t *testing.T) {
 		{"cutover run", "event", submatches(`EventKind = "(.+?)"`, cutover)},
 		{"cutover run", "field", append(fieldsOf(cutover, "Event"), addedByChecklist...)},
 		{"cutover run", "wait", submatches(`WaitKind = "(.+?)"`, cutover)},
-		{"cutover run", "incident", submatches(`IncidentKind = "(.+?)"`, cutover)},
+		{"cutover run", "incident", submatches(`IncidentKind = "(.+?)"`, readFiles(t, "../translate/history/incident.go"))},
 	} {
 		_, section, _ := strings.Cut(page, "\n## "+tt.section+"\n")
 		var got []string
