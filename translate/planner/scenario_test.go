@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/fixtures/expected/plans"
 	"github.com/mm2doctor/mm2doctor/fixtures/support/golden"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/option"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/planner"
@@ -76,10 +77,12 @@ func (out *transcript) addPlan(p *plan.Plan) {
 		out.add("  cause", f.Cause)
 		for _, fix := range f.Fixes {
 			out.add("  fix", fix.Text)
+			out.addOptions(fix.Options)
 		}
 	}
 	for _, c := range p.Caveats {
 		out.add("caveat "+string(c.Kind), c.Message)
+		out.addOptions(c.Options)
 	}
 	out.add("scope", p.Scope.Rule)
 	for _, x := range p.Scope.Exclusions {
@@ -87,6 +90,12 @@ func (out *transcript) addPlan(p *plan.Plan) {
 	}
 	for i := range p.Groups {
 		out.addGroup(&p.Groups[i])
+	}
+}
+
+func (out *transcript) addOptions(options []option.Option) {
+	if len(options) > 0 {
+		fmt.Fprintln(out, "  options:", options)
 	}
 }
 
