@@ -20,10 +20,10 @@ func (d *Draft) decideActions() {
 }
 
 func (d *Draft) decideGroupAction(g *groupDraft) {
-	var firstOfRows *message
+	var firstOfRows *statement
 	for _, x := range g.rows {
 		if x.problem != nil {
-			x.refusal = new(d.describeRow(x))
+			x.refusal = &statement{x.problem.class(), d.describeRow(x)} // while the row still has its offset
 			x.refuse(x.refusal.code, x.refusal.reason)
 			firstOfRows = cmp.Or(firstOfRows, x.refusal)
 		}
@@ -43,9 +43,9 @@ func (d *Draft) decideGroupAction(g *groupDraft) {
 }
 
 // refusalOfGroup returns the first reason to commit none of a group's offsets, or nil.
-func (d *Draft) refusalOfGroup(g *groupDraft) *message {
+func (d *Draft) refusalOfGroup(g *groupDraft) *statement {
 	if problems := slices.Concat(d.problems, g.problems); len(problems) > 0 {
-		return new(problems[0].describe(d))
+		return new(d.state(problems[0]))
 	}
 	if g.isUnnamed {
 		return nil
@@ -63,12 +63,12 @@ func (g *groupDraft) hasRowWith(action plan.Action) bool {
 }
 
 // refuse refuses a group. Its accepted partitions are refused too, with the short rowReason.
-func (g *groupDraft) refuse(m message, rowReason string) {
-	g.group.Action, g.group.RefusalCode = plan.ActionRefused, m.code
-	g.group.Reason, g.group.Fix = m.reason, m.fix.text
+func (g *groupDraft) refuse(s statement, rowReason string) {
+	g.group.Action, g.group.RefusalCode = plan.ActionRefused, s.code
+	g.group.Reason, g.group.Fix = s.reason, s.fix.text
 	for _, x := range g.rows {
 		if x.row.HasAcceptedOffset() {
-			x.refuse(m.code, rowReason)
+			x.refuse(s.code, rowReason)
 		}
 	}
 }
@@ -96,7 +96,7 @@ func (d *Draft) refuseAllIfAnyIsRefused() {
 	}
 	for _, g := range d.groups {
 		if g.group.Action != plan.ActionRefused {
-			g.refuse(first.describe(d), refusedWithOtherGroup)
+			g.refuse(d.state(first), refusedWithOtherGroup)
 		}
 	}
 }

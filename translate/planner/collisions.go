@@ -18,9 +18,9 @@ func (p *drafter) refuseCollisions() {
 		groupsByTarget[g.group.TargetGroup] = append(groupsByTarget[g.group.TargetGroup], g.group.Group)
 	}
 	for _, g := range p.draft.groups {
-		g.object(g.checkPartitionsDiffer())
+		g.addProblem(g.checkPartitionsDiffer())
 		if groups := groupsByTarget[g.group.TargetGroup]; len(groups) > 1 {
-			g.object(groupCollision{groups, g.group.TargetGroup})
+			g.addProblem(groupCollision{groups, g.group.TargetGroup})
 		}
 	}
 }

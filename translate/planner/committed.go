@@ -55,7 +55,7 @@ func (p *drafter) addGroup(source *snapshot.Group) {
 	g := p.newGroup(source.ID, kind)
 	problemsOnTarget := len(g.problems)
 	if !isKnown {
-		g.object(unknownFact{fact: groupType, cluster: p.from, group: source.ID, reason: source.Type.Reason()})
+		g.addProblem(unknownFact{fact: groupType, cluster: p.from, group: source.ID, reason: source.Type.Reason()})
 	}
 	if g.isShare {
 		p.addShareGroupRows(g, source)
@@ -87,7 +87,7 @@ func (p *drafter) newGroup(id string, kind kafka.GroupType) *groupDraft {
 func (p *drafter) addOffsetRows(g *groupDraft, source *snapshot.Group) {
 	if source.Offsets.Unknown() {
 		reason := cmp.Or(source.Offsets.Reason(), notAsked)
-		g.object(unknownFact{fact: groupOffsets, cluster: p.from, group: source.ID, reason: reason})
+		g.addProblem(unknownFact{fact: groupOffsets, cluster: p.from, group: source.ID, reason: reason})
 		return
 	}
 	offsets := source.Offsets.OrZero()

@@ -116,7 +116,7 @@ type rowDraft struct {
 	owner         *groupDraft
 	lookupIndex   int // index in Draft.positions; -1 if there is no offset to translate
 	problem       problem
-	refusal       *message // the problem in words, once all rows are resolved
+	refusal       *statement // the problem in words, once all rows are resolved
 	override      *int64
 	sourceBounds  *[2]int64                           // share groups: bounds of the source offset
 	shareProgress *int64                              // share groups: the highest offset the target group may have reached; nil if not started

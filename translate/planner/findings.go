@@ -15,10 +15,10 @@ func (d *Draft) setFindings(p *plan.Plan, answers []TranslationResult) {
 	ofRows := answers[:min(len(answers), d.rowPositions)]
 	p.Findings = slices.Concat(d.findings, d.readFailureFindings(ofRows), d.refusalFindings())
 	if failed := d.firstFailedRequest(); failed != nil && !p.HasConnectionErrors() {
-		p.Findings = append(p.Findings, d.finding(failed.describe(d)))
+		p.Findings = append(p.Findings, d.finding(d.state(failed)))
 	}
 	if accepted := d.acceptedExtrapolations(); accepted.offsets > 0 {
-		f := d.finding(accepted.describe(d))
+		f := d.finding(d.state(accepted))
 		f.Severity, f.SubjectCount = finding.Warning, accepted.offsets
 		p.Findings = append(p.Findings, f)
 	}
@@ -30,26 +30,26 @@ func (d *Draft) setFindings(p *plan.Plan, answers []TranslationResult) {
 	}
 }
 
-func (d *Draft) finding(m message) finding.Finding {
+func (d *Draft) finding(s statement) finding.Finding {
 	f := finding.Finding{
-		Code:         m.code,
-		ID:           m.code.String(),
-		CodeText:     m.code.String(),
+		Code:         s.code,
+		ID:           s.code.String(),
+		CodeText:     s.code.String(),
 		Severity:     finding.Error,
 		Stage:        finding.StageNone,
 		Flow:         d.flow.Name(),
-		Cause:        m.reason,
-		Docs:         "docs/codes/" + m.code.String() + ".md",
-		Kind:         strings.Join(sortedSet(m.topics), ","),
-		Subject:      m.subject,
+		Cause:        s.reason,
+		Docs:         "docs/codes/" + s.code.String() + ".md",
+		Kind:         strings.Join(sortedSet(s.topics), ","),
+		Subject:      s.subject,
 		SubjectCount: 1,
 	}
-	if info := finding.LookupCode(m.code); info != nil {
+	if info := finding.LookupCode(s.code); info != nil {
 		f.Slug, f.Severity, f.Stage = info.Slug, info.Severity, info.Stage
 	}
-	f.Slug = cmp.Or(m.slug, f.Slug)
-	if m.fix.text != "" {
-		f.Fixes = []finding.Fix{{Mode: mm2.ModeKafka, Text: m.fix.text, Options: m.fix.options}}
+	f.Slug = cmp.Or(s.slug, f.Slug)
+	if s.fix.text != "" {
+		f.Fixes = []finding.Fix{{Mode: mm2.ModeKafka, Text: s.fix.text, Options: s.fix.options}}
 	}
 	return f
 }
@@ -58,7 +58,7 @@ func (d *Draft) finding(m message) finding.Finding {
 func (d *Draft) refusalFindings() []finding.Finding {
 	merged := &mergedFindings{draft: d, indexByKey: map[findingKey]int{}}
 	for _, p := range d.problems {
-		merged.add(p.describe(d), finding.Subject{})
+		merged.add(d.state(p), finding.Subject{})
 	}
 	if len(d.problems) == 0 {
 		for _, g := range d.groups {
@@ -80,18 +80,17 @@ type mergedFindings struct {
 }
 
 type findingKey struct {
-	code   finding.Code
-	slug   finding.Slug
+	class
 	reason string // only without a group, where no list of subjects tells the problems apart
 }
 
-func (mf *mergedFindings) add(m message, subject finding.Subject) *finding.Finding {
-	key := findingKey{code: m.code, slug: m.slug}
+func (mf *mergedFindings) add(s statement, subject finding.Subject) *finding.Finding {
+	key := findingKey{class: s.class}
 	if subject.Group == "" {
-		key.reason = m.reason
+		key.reason = s.reason
 	}
 	if _, exists := mf.indexByKey[key]; !exists {
-		first := mf.draft.finding(m)
+		first := mf.draft.finding(s)
 		first.Subject, first.SubjectCount = subject, 0
 		mf.indexByKey[key] = len(mf.findings)
 		mf.findings = append(mf.findings, first)
@@ -106,7 +105,7 @@ func (mf *mergedFindings) add(m message, subject finding.Subject) *finding.Findi
 
 func (mf *mergedFindings) addRefusals(g *groupDraft) {
 	for _, p := range g.problems {
-		mf.add(p.describe(mf.draft), finding.Subject{Group: g.group.Group})
+		mf.add(mf.draft.state(p), finding.Subject{Group: g.group.Group})
 	}
 	for _, x := range g.rows {
 		if x.refusal != nil {
@@ -120,7 +119,7 @@ func (mf *mergedFindings) addOverwrite(g *groupDraft) {
 	if !forecast.MayBeOverwritten() {
 		return
 	}
-	f := mf.add(describeOverwrite(g), finding.Subject{Group: g.group.Group})
+	f := mf.add(mf.draft.state(mayBeOverwritten{g}), finding.Subject{Group: g.group.Group})
 	if forecast.Status == plan.StatusUnknown {
 		f.Severity = finding.Warning
 	}

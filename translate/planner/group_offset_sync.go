@@ -11,6 +11,9 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
+// mayBeOverwritten is the problem that a group's offsets may not last, according to its forecast.
+type mayBeOverwritten struct{ *groupDraft }
+
 // forecastOverwrite predicts whether MirrorMaker 2's group offset sync (2.7.0 and later) will change a group's offsets.
 func (d *Draft) forecastOverwrite(g *groupDraft) plan.OverwriteForecast {
 	mode := d.syncModeFor(g)

@@ -183,7 +183,7 @@ func (p *drafter) addUncommittedRows(g *groupDraft, topic string, planned map[ka
 // offsets, so the group starts at the first record that it has not had.
 func (p *drafter) addStartRows(g *groupDraft, stream, target string, planned map[kafka.TopicPartition]bool) {
 	if topic := p.to.LookupTopic(target); topic.Unknown() {
-		g.object(unknownFact{fact: topicExistence, cluster: p.to, at: kafka.TopicPartition{Topic: target}, reason: topic.Reason()})
+		g.addProblem(unknownFact{fact: topicExistence, cluster: p.to, at: kafka.TopicPartition{Topic: target}, reason: topic.Reason()})
 		return
 	}
 	for part := range int32(partitionsOf(p.to, target)) {

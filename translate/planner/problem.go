@@ -2,6 +2,7 @@ package planner
 
 import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -10,6 +11,7 @@ import (
 // problem is what a guard has found against a plan, a group or an offset, or warns of. Each kind is a type beside its
 // guard, with the facts of the case. Guards return nil if they have no objection.
 type problem interface {
+	class() class
 	describe(d *Draft) message
 }
 
@@ -29,41 +31,32 @@ type neededFact int
 const (
 	groupMembers neededFact = iota
 	groupType
-	groupOffsets
-	shareGroupProgress
-	currentOffset
-	currentShareProgress
+	groupOffsets         // in all partitions, on the source
+	shareGroupProgress   // the same for a share group
+	currentOffset        // in one partition, on the target
+	currentShareProgress // the same for a share group
 	topicExistence
 	partitionExistence
 	partitionCount
 	logBounds
 )
 
-// failedRead is a problem that is caused only by data that could not be read.
+// failedRead is a problem that is caused only by data that could not be read. If a request has failed, the plan
+// also reports the cluster as unreachable.
 type failedRead interface {
 	cause() *snapshot.UnknownReason
 }
 
 func (u unknownFact) cause() *snapshot.UnknownReason { return u.reason }
 
-// refusesGroup reports whether the problem of one partition refuses its whole group. One that has no translation does not,
-// since the group's other offsets are right all the same.
+// refusesGroup reports whether the problem of one partition refuses its whole group.
 func (d *Draft) refusesGroup(p problem) bool {
-	switch p := p.(type) {
+	switch p.(type) {
 	case wouldRewind, notProved:
 		return !d.sel.RefusePerPartition
-	case unknownFact:
-		return p.fact == currentOffset || p.fact == currentShareProgress
-	case unmatchedTopic:
-		return !p.matchesInSomeFields()
-	case untranslatable, unreadTranslation, unreadTimestamp, positionBeyondLog, notReplicatedBack, mayBeMisplaced, misplacedSibling:
-		return false
-	case unknownTargetName, localTopic, noTargetPartition, positionNotReplicated, noPartitionForLine, unknownPartitionForLine:
-		return false
-	case sparseTarget, severalTargets, unreadSample, unaffordableSample:
-		return false
 	}
-	return true
+	// If a partition merely has no translation, the group's other offsets are right all the same.
+	return p.class().code != codes.Untranslatable
 }
 
 // refusePlan adds a problem that refuses all groups. It does nothing if p is nil.
@@ -73,8 +66,8 @@ func (d *Draft) refusePlan(p problem) {
 	}
 }
 
-// object adds a problem that refuses the group. It does nothing if p is nil.
-func (g *groupDraft) object(p problem) {
+// addProblem adds a problem that refuses the group. It does nothing if p is nil.
+func (g *groupDraft) addProblem(p problem) {
 	if p != nil {
 		g.problems = append(g.problems, p)
 	}
@@ -82,12 +75,13 @@ func (g *groupDraft) object(p problem) {
 
 // report adds a finding that refuses nothing, with the severity of its code.
 func (d *Draft) report(p problem) {
-	d.findings = append(d.findings, d.finding(p.describe(d)))
+	d.findings = append(d.findings, d.finding(d.state(p)))
 }
 
 func (d *Draft) reportAs(severity finding.Severity, p problem) {
-	d.report(p)
-	d.findings[len(d.findings)-1].Severity = severity
+	f := d.finding(d.state(p))
+	f.Severity = severity
+	d.findings = append(d.findings, f)
 }
 
 func (d *Draft) warn(p problem) { d.reportAs(finding.Warning, p) }

@@ -46,7 +46,7 @@ func (d *Draft) readFailureFindings(answers []TranslationResult) (findings []fin
 		}
 	}
 	for _, code := range slices.Sorted(maps.Keys(byCode)) {
-		f := d.finding(unreadRecords{byCode[code], len(answers)}.describe(d))
+		f := d.finding(d.state(unreadRecords{byCode[code], len(answers)}))
 		f.Severity = max(f.Severity, finding.Warning)
 		findings = append(findings, f)
 	}

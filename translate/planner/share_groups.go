@@ -13,7 +13,7 @@ import (
 func (p *drafter) addShareGroupRows(g *groupDraft, source *snapshot.Group) {
 	if source.SharePositions.Unknown() {
 		reason := cmp.Or(source.SharePositions.Reason(), notAsked)
-		g.object(unknownFact{fact: shareGroupProgress, cluster: p.from, group: source.ID, reason: reason})
+		g.addProblem(unknownFact{fact: shareGroupProgress, cluster: p.from, group: source.ID, reason: reason})
 		return
 	}
 	var topics []string
@@ -43,7 +43,7 @@ func (p *drafter) addShareGroupRows(g *groupDraft, source *snapshot.Group) {
 func (p *drafter) addUnconsumedShareRows(g *groupDraft, topic string, consumed map[int32]bool) {
 	found := p.from.LookupTopic(topic)
 	if !found.Known() {
-		g.object(unknownFact{fact: partitionCount, cluster: p.from, at: kafka.TopicPartition{Topic: topic}, reason: found.Reason()})
+		g.addProblem(unknownFact{fact: partitionCount, cluster: p.from, at: kafka.TopicPartition{Topic: topic}, reason: found.Reason()})
 		return
 	}
 	for _, partition := range found.OrZero().Partitions {

@@ -35,10 +35,10 @@ func (u unknownBrokers) cause() *snapshot.UnknownReason { return u.reason }
 func (p *drafter) checkTargetGroup(g *groupDraft) {
 	switch found := flow.LookupGroup(p.to, g.group.TargetGroup); {
 	case found.Unknown():
-		g.object(unknownFact{fact: groupMembers, cluster: p.to, group: g.group.TargetGroup, reason: found.Reason()})
+		g.addProblem(unknownFact{fact: groupMembers, cluster: p.to, group: g.group.TargetGroup, reason: found.Reason()})
 	case found.Absent():
 		g.group.TargetState = string(kafka.StateDead)
-		g.object(p.checkTypes(g))
+		g.addProblem(p.checkTypes(g))
 	default:
 		g.target = new(found.OrZero())
 		p.checkExistingGroup(g)
@@ -49,19 +49,19 @@ func (p *drafter) checkExistingGroup(g *groupDraft) {
 	state := g.target.State.OrZero()
 	g.group.TargetState = string(state)
 	if state != kafka.StateEmpty {
-		g.object(activeGroup{g})
+		g.addProblem(activeGroup{g})
 	}
 	kind, isKnown := g.target.EffectiveType()
 	if !isKnown {
-		g.object(unknownFact{fact: groupType, cluster: p.to, group: g.group.TargetGroup, reason: g.target.Type.Reason()})
+		g.addProblem(unknownFact{fact: groupType, cluster: p.to, group: g.group.TargetGroup, reason: g.target.Type.Reason()})
 		return
 	}
 	g.group.TargetType = string(kind)
-	g.object(p.checkTypes(g))
+	g.addProblem(p.checkTypes(g))
 	if state != kafka.StateEmpty {
 		return
 	}
-	g.object(p.checkOutsideCommits(g))
+	g.addProblem(p.checkOutsideCommits(g))
 	// A commit does not extend the offset retention of a classic group that once had members (KIP-211).
 	if kind == kafka.TypeClassic && g.hadMembersOnTarget() && p.sel.Options.RetentionMs <= 0 {
 		g.remark(p.offsetExpiryRemark(g.target))

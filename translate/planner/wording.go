@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
-	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/finding/option"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -14,13 +13,19 @@ import (
 
 // message is a problem in words.
 type message struct {
-	code    finding.Code
-	slug    finding.Slug // tells apart the causes that share a code; may be empty
 	subject finding.Subject
 	topics  []string // with the slug, they identify a warning from one plan to the next
 	reason  string
 	fix     advice
 }
+
+// statement is a problem as a plan reports it.
+type statement struct {
+	class
+	message
+}
+
+func (d *Draft) state(p problem) statement { return statement{p.class(), p.describe(d)} }
 
 // advice is what the operator can do, with the options that it takes.
 type advice struct {
@@ -30,8 +35,10 @@ type advice struct {
 
 func (a advice) String() string { return a.text }
 
-// advise formats advice, and notes the options among args, including those of other advice. A flag belongs in the format
-// itself if it is to be omitted, or if the text names its command.
+// advise formats advice, and notes the options among args, including those of other advice. A flag that the running
+// command need not offer is plain text:
+//
+//	advise("add %s, or omit --require-proof, or use translate --no-records", option.AllowSkip)
 func advise(format string, args ...any) advice {
 	a := advice{text: fmt.Sprintf(format, args...)}
 	for _, arg := range args {
@@ -45,39 +52,39 @@ func advise(format string, args ...any) advice {
 	return a
 }
 
-func (u unknownFact) describe(*Draft) message {
-	code, what, cluster := codes.Untranslatable, "", u.cluster.Alias
-	switch u.fact {
+func (u unknownFact) describe(*Draft) message { return cannotDetermine(u.what(), u.reason) }
+
+func (u unknownFact) what() string {
+	switch cluster := u.cluster.Alias; u.fact {
 	case groupMembers:
-		code, what = codes.RefusedActiveGroup, fmt.Sprintf("whether group %s exists and has members on %s", u.group, cluster)
+		return fmt.Sprintf("whether group %s exists and has members on %s", u.group, cluster)
 	case groupType:
-		code, what = codes.RefusedGroupType, fmt.Sprintf("the type of group %s on %s", u.group, cluster)
+		return fmt.Sprintf("the type of group %s on %s", u.group, cluster)
 	case currentOffset:
-		code, what = codes.PlanWouldRewind, fmt.Sprintf("the committed offset of group %s in %s on %s", u.group, u.at, cluster)
+		return fmt.Sprintf("the committed offset of group %s in %s on %s", u.group, u.at, cluster)
 	case currentShareProgress:
-		code, what = codes.PlanWouldRewind, fmt.Sprintf("the progress of share group %s in %s on %s", u.group, u.at, cluster)
+		return fmt.Sprintf("the progress of share group %s in %s on %s", u.group, u.at, cluster)
 	case groupOffsets:
-		what = fmt.Sprintf("the committed offsets of group %s on %s", u.group, cluster)
+		return fmt.Sprintf("the committed offsets of group %s on %s", u.group, cluster)
 	case shareGroupProgress:
-		what = fmt.Sprintf("the progress of share group %s on %s", u.group, cluster)
+		return fmt.Sprintf("the progress of share group %s on %s", u.group, cluster)
 	case topicExistence:
-		what = fmt.Sprintf("whether topic %s exists on %s", u.at.Topic, cluster)
+		return fmt.Sprintf("whether topic %s exists on %s", u.at.Topic, cluster)
 	case partitionExistence:
-		what = fmt.Sprintf("whether %s exists on %s", u.at, cluster)
+		return fmt.Sprintf("whether %s exists on %s", u.at, cluster)
 	case partitionCount:
-		what = fmt.Sprintf("how many partitions %s has", u.at.Topic)
-	case logBounds:
-		what = fmt.Sprintf("the log start and end offsets of %s on %s", u.at, cluster)
+		return fmt.Sprintf("how many partitions %s has", u.at.Topic)
+	default:
+		return fmt.Sprintf("the log start and end offsets of %s on %s", u.at, cluster)
 	}
-	return cannotDetermine(code, what, u.reason)
 }
 
-func cannotDetermine(code finding.Code, what string, reason *snapshot.UnknownReason) message {
+func cannotDetermine(what string, reason *snapshot.UnknownReason) message {
 	fix := advise("try again; -v shows what could not be read")
 	if reason != nil && reason.Code == "denied" {
 		fix = advise("grant mm2doctor's user permission to read it (mm2doctor diagnose shows the ACL under MM2D-003), then plan again")
 	}
-	return message{code: code, reason: "cannot determine " + what + ": " + reason.String(), fix: fix}
+	return message{reason: "cannot determine " + what + ": " + reason.String(), fix: fix}
 }
 
 // maxListed is how many names a sentence lists before it counts the rest.
@@ -91,6 +98,7 @@ func formatTime(ms int64) string { return time.UnixMilli(ms).UTC().Format(time.R
 
 func (d *Draft) ageOf(ms int64) string { return finding.FormatAge(max(0, d.now-ms)) }
 
+// didYouMean returns the beginning of a piece of advice, such as "did you mean orders? Otherwise ", or "".
 func didYouMean[T any](all []T, nameOf func(T) string, typed string) string {
 	var names []string
 	for _, x := range all {

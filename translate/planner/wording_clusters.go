@@ -6,9 +6,7 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
-	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/finding/option"
-	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -17,7 +15,6 @@ import (
 
 func (sameCluster) describe(d *Draft) message {
 	return message{
-		code: codes.WrongCluster,
 		reason: fmt.Sprintf("%s and %s are the same cluster: both addresses lead to cluster id %s",
 			d.from.Alias, d.to.Alias, d.to.ID.OrZero()),
 		fix: advise("correct the address of one of them"),
@@ -26,7 +23,6 @@ func (sameCluster) describe(d *Draft) message {
 
 func (unknownTargetID) describe(d *Draft) message {
 	return message{
-		code: codes.WrongCluster,
 		reason: fmt.Sprintf("the cluster id of %s is unknown (%s): apply will refuse this plan, "+
 			"because it cannot confirm that it writes to the intended cluster", d.to.Alias, cmp.Or(d.to.ID.Reason(), notAsked)),
 		fix: advise("plan again with a connection to %s", d.to.Alias),
@@ -35,7 +31,6 @@ func (unknownTargetID) describe(d *Draft) message {
 
 func (o outdatedData) describe(*Draft) message {
 	return message{
-		code: codes.PlanStale,
 		reason: fmt.Sprintf("this plan is based on data read %s ago, and the limit is %s: apply will refuse it",
 			finding.FormatAge(o.ageMs), finding.FormatAge(plan.MaxAge.Milliseconds())),
 		fix: advise("plan again with a connection to the clusters"),
@@ -44,7 +39,6 @@ func (o outdatedData) describe(*Draft) message {
 
 func (stateOfOtherFlow) describe(d *Draft) message {
 	return message{
-		code:   codes.WrongCluster,
 		reason: fmt.Sprintf("the state file is for flow %s, not %s", d.sel.State.Flow, d.flow.Name()),
 		fix:    advise("use the state file of this flow, or correct --flow if the groups are to move along %s", d.sel.State.Flow),
 	}
@@ -52,7 +46,6 @@ func (stateOfOtherFlow) describe(d *Draft) message {
 
 func (stateOfOtherTarget) describe(d *Draft) message {
 	return message{
-		code:   codes.WrongCluster,
 		reason: fmt.Sprintf("the state file is for target cluster %s, but %s is %s", d.sel.State.TargetID, d.to.Alias, d.to.ID.OrZero()),
 		fix:    advise("use the state file of this flow"),
 	}
@@ -60,7 +53,6 @@ func (stateOfOtherTarget) describe(d *Draft) message {
 
 func (snapshotOfOtherFlow) describe(d *Draft) message {
 	return message{
-		code:   codes.WrongCluster,
 		reason: "the snapshot does not contain flow " + d.flow.Name(),
 		fix:    advise("use a snapshot of this flow"),
 	}
@@ -68,7 +60,6 @@ func (snapshotOfOtherFlow) describe(d *Draft) message {
 
 func (s snapshotOfOtherTarget) describe(d *Draft) message {
 	return message{
-		code:   codes.WrongCluster,
 		reason: fmt.Sprintf("the snapshot is for target cluster %s, but %s is %s", s.clusterID, d.to.Alias, d.to.ID.OrZero()),
 		fix:    advise("use a snapshot of this flow"),
 	}
@@ -76,7 +67,6 @@ func (s snapshotOfOtherTarget) describe(d *Draft) message {
 
 func (s snapshotOfOtherSource) describe(d *Draft) message {
 	return message{
-		code:   codes.WrongCluster,
 		reason: fmt.Sprintf("the snapshot is for source cluster %s, but the state file is for %s", s.clusterID, d.sel.State.SourceID),
 		fix:    advise("omit the one that does not belong to this flow"),
 	}
@@ -87,7 +77,6 @@ func (s swappedSyncs) describe(d *Draft) message {
 	example := fmt.Sprintf("%s has an offset sync %d -> %d, but its log end offset is %d on %s and %d on %s",
 		first.partition, first.upstream, first.downstream, first.sourceEnd, d.flow.Source, first.targetEnd, d.flow.Target)
 	return message{
-		code:   codes.WrongDirection,
 		reason: fmt.Sprintf("%s; source and target are probably swapped (%s)", example, count(len(s.syncs), "partition")),
 		fix:    advise("swap the addresses or the aliases, or select the other flow"),
 	}
@@ -96,7 +85,6 @@ func (s swappedSyncs) describe(d *Draft) message {
 func (checkpointsOnSource) describe(d *Draft) message {
 	found := d.flow.MisplacedCheckpointsTopic.OrZero()
 	return message{
-		code: codes.WrongDirection,
 		reason: fmt.Sprintf("the checkpoints topic of %s should be on the target cluster, but is on the source cluster %s (%s)",
 			d.flow.Name(), found.Cluster, found.Topic),
 		fix: advise("Run mm2doctor diagnose. Probably source and target are swapped, or the Connect worker writes to " +
@@ -107,7 +95,6 @@ func (checkpointsOnSource) describe(d *Draft) message {
 func (flowNeverRan) describe(d *Draft) message {
 	f := d.flow
 	return message{
-		code:   codes.WrongDirection,
 		reason: f.Name() + " is not enabled, and no offset syncs show that it ever ran",
 		fix: advise("with --reverse, name the flow that the consumers failed over along; "+
 			"to fail back to %s, use --flow %s:%s --reverse", f.Target, f.Target, f.Source),
@@ -124,7 +111,6 @@ func (onlyReverseFlowRan) describe(d *Draft) message {
 		traces = append(traces, fmt.Sprintf("checkpoints of %s in %s", back.Name(), back.CheckpointSummary.OrZero().Topic))
 	}
 	return message{
-		code: codes.WrongDirection,
 		reason: fmt.Sprintf("found no trace of %s, but found %s: source and target are probably swapped",
 			d.flow.Name(), strings.Join(traces, " and ")),
 		fix: advise("swap source and target, select the other flow (--flow), or use --reverse for a failback"),
@@ -134,7 +120,6 @@ func (onlyReverseFlowRan) describe(d *Draft) message {
 func (unprovedDirection) describe(d *Draft) message {
 	f := d.flow
 	return message{
-		code: codes.WrongDirection,
 		reason: fmt.Sprintf("there is no proof that %s is replicated to %s: %s, and %s",
 			f.Source, f.Target, describeLack("offset syncs", f.Syncs), describeLack("checkpoints", f.CheckpointSummary)),
 		fix: advise("an offset sync is proof, and MirrorMaker 2 writes one for the first record it replicates "+
@@ -153,7 +138,6 @@ func describeLack[T any](name string, fact snapshot.Fact[T]) string {
 
 func (f failedRequest) describe(*Draft) message {
 	return message{
-		code:   codes.ClusterUnreachable,
 		reason: "some requests to a cluster failed: " + f.reason.String(),
 		fix:    advise("plan again when it is reachable"),
 	}
@@ -165,7 +149,7 @@ const OldFormatAdvice = "offset syncs still translate such offsets, with more du
 
 func (u unreadRecords) describe(*Draft) message {
 	first := u.failures[0]
-	m := message{code: first.code(), slug: slugs.RecordsNotRead}
+	var m message
 	m.reason = fmt.Sprintf("reading failed for %d of %s, so this plan may be less exact than it could be: %s",
 		len(u.failures), count(u.positions, "position"), first.Reason)
 	switch {

@@ -6,9 +6,7 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
-	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/finding/option"
-	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -23,7 +21,6 @@ const (
 
 func (o otherGroupRefused) describe(*Draft) message {
 	return message{
-		code:   o.code,
 		reason: fmt.Sprintf("--all-or-nothing was given, and group %s is refused: %s", o.group, o.reason),
 		fix:    advise("fix that group, or omit --all-or-nothing"),
 	}
@@ -34,7 +31,6 @@ func (a activeGroup) describe(d *Draft) message {
 	stop := advise("Stop the consumers of %s on %s. When the group is Empty, create the plan again. A "+
 		"static or crashed member stays in the group until its session times out", id, d.to.Alias)
 	return message{
-		code: codes.RefusedActiveGroup,
 		reason: fmt.Sprintf("group %s is %s on %s, but must be Empty for its offsets to be set. %s",
 			id, a.group.TargetState, d.to.Alias, describeMembers(a.target.Members.OrZero())),
 		fix: d.withHomeFirst(a.groupDraft, stop),
@@ -67,7 +63,6 @@ func (o outsideCommit) describe(d *Draft) message {
 	stop := advise("find and stop whatever commits to it (a stream processor, a connector that stores its offsets in Kafka, " +
 		"a job without subscribe()), then plan again")
 	return message{
-		code: codes.CommitsWithoutMembers,
 		reason: fmt.Sprintf("group %s has no members on %s, but its offset in %s moved from %d to %d between two checks, "+
 			"and not by MirrorMaker 2: consumers that use assign(), or a tool, are committing to it",
 			o.target.ID, d.to.Alias, o.partition, o.from, o.to),
@@ -100,7 +95,6 @@ func (in *inputs) withHomeFirst(g *groupDraft, fix advice) advice {
 func (i incompatibleTypes) describe(d *Draft) message {
 	g := i.group
 	return message{
-		code: codes.RefusedGroupType,
 		reason: fmt.Sprintf("group %s is a %s group on %s, but group %s is a %s group on %s, and these types cannot be converted",
 			g.Group, g.Type, d.from.Alias, g.TargetGroup, g.TargetType, d.to.Alias),
 		fix: advise("give the application a different group id there (%s %s=NEW), "+
@@ -110,7 +104,6 @@ func (i incompatibleTypes) describe(d *Draft) message {
 
 func (u unaskedStreams) describe(d *Draft) message {
 	return message{
-		code:   codes.RefusedGroupType,
 		reason: fmt.Sprintf("group %s is a streams group on %s", u.group.TargetGroup, d.to.Alias),
 		fix:    advise("streams groups are changed only with %s", option.IncludeStreams),
 	}
@@ -122,7 +115,6 @@ func (o oldBrokers) describe(d *Draft) message {
 		effect = "before 4.2, a group created there by setting offsets prevents the streams application from joining"
 	}
 	return message{
-		code:   codes.RefusedGroupType,
 		reason: fmt.Sprintf("%s runs Kafka %s, and %s", d.to.Alias, d.to.Version.OrZero(), effect),
 		fix: advise("upgrade the brokers of %s to 4.2 or later, or let the application start there from its own offset reset policy",
 			d.to.Alias),
@@ -131,14 +123,12 @@ func (o oldBrokers) describe(d *Draft) message {
 
 func (u unknownBrokers) describe(d *Draft) message {
 	what := fmt.Sprintf("the Kafka version of %s, and so whether it can set offsets for a %s group", d.to.Alias, u.kind)
-	return cannotDetermine(codes.RefusedGroupType, what, u.reason)
+	return cannotDetermine(what, u.reason)
 }
 
 func (c partitionCollision) describe(d *Draft) message {
 	first, second := c.first.row, c.second.row
 	return message{
-		code: codes.Untranslatable,
-		slug: slugs.TwoInOne,
 		reason: fmt.Sprintf("the offsets of group %s in %s and in %s both map to %s on %s",
 			c.first.groupID(), first.SourcePartition(), second.SourcePartition(), first.TargetPartition(), d.to.Alias),
 		fix: advise("correct %s, or use %s to select only one of the topics", option.TopicMap, option.Topic),
@@ -148,8 +138,6 @@ func (c partitionCollision) describe(d *Draft) message {
 func (c groupCollision) describe(d *Draft) message {
 	names := strings.Join(slices.Sorted(slices.Values(c.groups)), " and ")
 	return message{
-		code:   codes.Untranslatable,
-		slug:   slugs.TwoInOne,
 		reason: fmt.Sprintf("groups %s of %s would both be written to group %s on %s", names, d.from.Alias, c.target, d.to.Alias),
 		fix:    advise("map one to a different id with %s, or select only one with %s", option.GroupMap, option.Group),
 	}

@@ -4,9 +4,7 @@ import (
 	"cmp"
 	"fmt"
 
-	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/finding/option"
-	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -30,7 +28,6 @@ func (d *Draft) describeRow(x *rowDraft) message {
 func (p positionBeyondLog) describe(d *Draft) message {
 	r := p.row
 	return message{
-		code: codes.Untranslatable,
 		reason: fmt.Sprintf("%s ends at %d on %s, below the given offset %d",
 			r.SourcePartition(), r.SourceEnd, d.from.Alias, r.SourceCommit.Offset),
 		fix: advise("specify the offset of the next record to consume on %s", d.from.Alias),
@@ -39,7 +36,6 @@ func (p positionBeyondLog) describe(d *Draft) message {
 
 func (u untranslatable) describe(*Draft) message {
 	return message{
-		code:   codes.Untranslatable,
 		reason: fmt.Sprintf("the offset in %s cannot be translated to %s: %s", u.row.SourcePartition(), u.row.TargetPartition(), u.why),
 		fix: advise("Choose a start with %s. Its value earliest reads the whole partition again, latest and "+
 			"timestamp:TIME skip all earlier records, and leave sets no offset, so that auto.offset.reset applies", option.Fallback),
@@ -51,13 +47,13 @@ func (u unreadTranslation) describe(d *Draft) message {
 	if commit := u.row.SourceCommit; commit != nil {
 		what = fmt.Sprintf("the translation of offset %d of %s to %s", commit.Offset, u.row.SourcePartition(), d.to.Alias)
 	}
-	return cannotDetermine(codes.Untranslatable, what, failedBecause(u.failure))
+	return cannotDetermine(what, failedBecause(u.failure))
 }
 
 func (u unreadTimestamp) describe(d *Draft) message {
 	timestamp, _ := d.sel.Options.Fallback.Timestamp()
 	what := fmt.Sprintf("the first offset of %s at or after %s", u.row.TargetPartition(), formatTime(timestamp))
-	return cannotDetermine(codes.Untranslatable, what, failedBecause(cmp.Or(u.failure, "no response")))
+	return cannotDetermine(what, failedBecause(cmp.Or(u.failure, "no response")))
 }
 
 func (n notReplicatedBack) describe(d *Draft) message {
@@ -67,8 +63,6 @@ func (n notReplicatedBack) describe(d *Draft) message {
 		lack = fmt.Sprintf("%s, whether or not group %s has consumed them, are not on %s", records, n.groupID(), d.to.Alias)
 	}
 	return message{
-		code:   codes.Untranslatable,
-		slug:   slugs.NotReplicatedBack,
 		reason: lack + ": " + n.found.Reason,
 		fix: advise("wait until they are replicated back, then plan again; "+
 			"records produced on %s to a topic that no flow replicates back will never arrive", d.from.Alias),
@@ -77,8 +71,6 @@ func (n notReplicatedBack) describe(d *Draft) message {
 
 func (m mayBeMisplaced) describe(*Draft) message {
 	return message{
-		code:   codes.Untranslatable,
-		slug:   slugs.RecordsMayHaveMoved,
 		reason: fmt.Sprintf("%s: %s", m.row.SourcePartition(), m.evidence),
 		fix: advise("if mm2doctor compare finds no moved records, %s accepts the offsets that were found; "+
 			"%s earliest reprocesses the whole partition", option.AllowSkip, option.Fallback),
@@ -87,8 +79,6 @@ func (m mayBeMisplaced) describe(*Draft) message {
 
 func (m misplacedSibling) describe(*Draft) message {
 	return message{
-		code:   codes.Untranslatable,
-		slug:   slugs.RecordsMoved,
 		topics: []string{m.row.Topic},
 		reason: fmt.Sprintf("unconsumed records of %s were replicated to a different partition, and may be skipped in %s",
 			m.row.Topic, m.row.TargetPartition()),
@@ -98,7 +88,6 @@ func (m misplacedSibling) describe(*Draft) message {
 
 func (e mayBeExtrapolated) describe(d *Draft) message {
 	m := message{
-		code: codes.PlanWouldSkip,
 		reason: fmt.Sprintf("only MirrorMaker 2's own translated offset %d is available for %s, and it may skip records: ",
 			e.offset, e.row.TargetPartition()),
 		fix: advise("%s earliest makes the groups consume everything again, and skips nothing. To accept the risk "+
@@ -139,8 +128,6 @@ func (c costlyOffset) describe(d *Draft) message {
 		accept.text += " covers the costliest offset of the plan, and"
 	}
 	return message{
-		code:   codes.PlanWouldSkip,
-		slug:   slugs.SafeOffsetCostly,
 		topics: []string{r.TargetTopic},
 		reason: reason,
 		fix: advise("%s accepts offset %d%s; %s accepts offset %d%s",
@@ -161,8 +148,6 @@ func (n notProved) describe(*Draft) message {
 		lack = "skips nothing only if " + plan.SummarizeAssumptions(r.Assumptions) + plan.FormatAssumedRange(r.Grade)
 	}
 	return message{
-		code:   codes.PlanWouldSkip,
-		slug:   slugs.NotProved,
 		reason: fmt.Sprintf("--require-proof: offset %d of %s %s", *r.TargetOffset, r.TargetPartition(), lack),
 		fix:    n.advice(),
 	}
@@ -199,7 +184,6 @@ func (w wouldSkip) describe(d *Draft) message {
 			d.from.Alias, option.Position, fix)
 	}
 	return message{
-		code: codes.PlanWouldSkip,
 		reason: fmt.Sprintf("group %s would skip %s of %s by starting at offset %d (%s)",
 			w.owner.group.TargetGroup, records, r.TargetPartition(), *r.TargetOffset, r.Basis.Label()),
 		fix: fix,
@@ -226,7 +210,7 @@ func (w wouldRewind) describe(d *Draft) message {
 	if w.mayBeOfConsumer || residence.HasAssignments(d.flow) {
 		fix = d.withHomeFirst(w.owner, fix)
 	}
-	return message{code: codes.PlanWouldRewind, reason: reason, fix: fix}
+	return message{reason: reason, fix: fix}
 }
 
 func (w wouldRewind) advice(d *Draft) advice {
@@ -268,7 +252,6 @@ func (g *groupDraft) replayWarning() string {
 func (w wouldRedeliver) describe(d *Draft) message {
 	progress, start := *w.shareProgress, *w.row.TargetOffset
 	return message{
-		code: codes.PlanWouldRewind,
 		reason: fmt.Sprintf("share group %s has reached offset %d in %s, and setting its start offset to %d "+
 			"redelivers what it has processed since then, up to %s",
 			w.owner.group.TargetGroup, progress, w.row.TargetPartition(), start, count(progress-start, "record")),
@@ -279,7 +262,6 @@ func (w wouldRedeliver) describe(d *Draft) message {
 
 func (w wouldAdvanceHome) describe(d *Draft) message {
 	return message{
-		code: codes.PlanWouldSkip,
 		reason: fmt.Sprintf("group %s lives on %s, and its offsets on %s may be left over or those of a drill. With them, "+
 			"it could skip records at its home", w.groupID(), d.to.Alias, d.from.Alias),
 		fix: advise("Leave the group as it is. If it lives on %s, %s. If it has really processed these records there, "+

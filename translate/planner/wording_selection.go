@@ -8,9 +8,7 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
-	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/finding/option"
-	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -123,7 +121,6 @@ func (n noSuchGroup) describe(d *Draft) message {
 		guess += "repeat --group for each group, or "
 	}
 	return message{
-		code:    codes.GroupNotOnSource,
 		subject: finding.Subject{Group: n.pattern},
 		reason:  reason,
 		fix:     advise("%scheck the name: diagnose -v, with the same input, lists the groups", guess),
@@ -132,8 +129,6 @@ func (n noSuchGroup) describe(d *Draft) message {
 
 func (n noSuchTopic) describe(d *Draft) message {
 	return message{
-		code:    codes.GroupNotOnSource,
-		slug:    slugs.TopicNotOnSource,
 		subject: finding.Subject{Topic: n.pattern},
 		reason:  fmt.Sprintf("--topic %s matches no topic on %s", n.pattern, d.from.Alias),
 		fix: advise("%suse the name as it appears on %s; mm2doctor diagnose --topic shows the command that lists the topics",
@@ -157,44 +152,44 @@ func (u unusedTopicMap) describe(d *Draft) message {
 
 func (d *Draft) unusedMap(name, reason string) message {
 	return message{
-		code:    codes.GroupNotOnSource,
 		subject: finding.Subject{Group: name},
 		reason:  reason,
 		fix:     advise("use the name as it appears on %s", d.from.Alias),
 	}
 }
 
-func notCovered(reason string, fix advice) message {
-	return message{code: codes.Untranslatable, slug: slugs.NotCovered, reason: reason, fix: fix}
-}
-
 func (u unreplicatedTopics) describe(d *Draft) message {
 	reason := fmt.Sprintf("--topic %s: offsets in %s are not translated: %s",
 		u.pattern, abbreviatedList(u.topics), d.whyNotReplicated(u.first))
-	return notCovered(reason, d.adviseOnUnreplicated(u.first.topic))
+	fix := d.adviseOnUnreplicated(u.first.topic)
+	return message{reason: reason, fix: fix}
 }
 
 func (t topicsOfFilteredGroups) describe(d *Draft) message {
 	reason := fmt.Sprintf("--topic %s: offsets in %s are not translated: the group filter of %s excludes %s",
 		t.pattern, abbreviatedList(t.topics), d.flow.Name(), abbreviatedList(t.groups))
-	return notCovered(reason, advise("select the groups with %s, or use %s", option.Group, option.AllGroups))
+	fix := advise("select the groups with %s, or use %s", option.Group, option.AllGroups)
+	return message{reason: reason, fix: fix}
 }
 
 func (u unconsumedTopics) describe(d *Draft) message {
 	reason := fmt.Sprintf("--topic %s: none of the selected groups has a committed offset in %s on %s",
 		u.pattern, abbreviatedList(u.topics), d.from.Alias)
-	return notCovered(reason, advise("-v lists the excluded groups; %s translates an offset that belongs to no group", option.Position))
+	fix := advise("-v lists the excluded groups; %s translates an offset that belongs to no group", option.Position)
+	return message{reason: reason, fix: fix}
 }
 
 func (g groupInUnreplicatedTopics) describe(d *Draft) message {
 	reason := fmt.Sprintf("the offsets of group %s in %s are not translated, because %s",
 		g.pattern, abbreviatedList(g.topics), d.whyNotReplicated(g.first))
-	return notCovered(reason, d.adviseOnUnreplicated(g.first.topic))
+	fix := d.adviseOnUnreplicated(g.first.topic)
+	return message{reason: reason, fix: fix}
 }
 
 func (g groupOutOfScope) describe(d *Draft) message {
 	reason := fmt.Sprintf("--group %s: no offsets are translated; not in scope: %s", g.pattern, d.describeExclusion(g.exclusion))
-	return notCovered(reason, advise("check the name: diagnose -v, with the same input, lists the groups and their topics"))
+	fix := advise("check the name: diagnose -v, with the same input, lists the groups and their topics")
+	return message{reason: reason, fix: fix}
 }
 
 func (u unlistedGroups) describe(d *Draft) message {
@@ -207,15 +202,13 @@ func (u unlistedGroups) describe(d *Draft) message {
 		reason += fmt.Sprintf(" (and for %d more)", more)
 	}
 	return message{
-		code:   codes.ClusterUnreachable,
-		slug:   slugs.GroupsNotListed,
 		reason: reason,
 		fix:    advise("plan again when that broker is reachable, or specify the groups: %s NAME looks up each one directly", option.Group),
 	}
 }
 
 func (n nothingSaved) describe(d *Draft) message {
-	m := message{code: codes.Untranslatable, slug: slugs.NothingRemembered}
+	var m message
 	m.fix = advise("provide what was saved while %s was reachable (%s FILE, a snapshot), or set your own offsets with %s",
 		d.from.Alias, option.State, option.FromFile)
 	switch {

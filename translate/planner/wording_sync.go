@@ -2,21 +2,12 @@ package planner
 
 import (
 	"fmt"
-
-	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
-	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
-	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
 // This file words what MirrorMaker 2's group offset sync will do to the planned offsets.
 
-func describeOverwrite(g *groupDraft) message {
-	forecast := g.group.Persistence
-	m := message{code: codes.WillBeOverwritten, reason: "group " + g.group.TargetGroup + ": " + forecast.Reason}
-	if forecast.Status == plan.StatusUnknown {
-		m.slug = slugs.MayNotHold
-	}
-	return m
+func (m mayBeOverwritten) describe(*Draft) message {
+	return message{reason: "group " + m.group.TargetGroup + ": " + m.group.Persistence.Reason}
 }
 
 // describeSyncMode takes any mode but syncOn.

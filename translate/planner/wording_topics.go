@@ -5,16 +5,13 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/finding/option"
-	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 )
 
 // This file words the problems of finding a topic or a partition on the target.
 
 func (u unknownTargetName) describe(*Draft) message {
 	return message{
-		code:   codes.Untranslatable,
 		reason: fmt.Sprintf("the name of the target topic for %s is unknown: the replication policy is a custom one", u.topic),
 		fix:    advise("specify it: %s %s=NAME", option.TopicMap, u.topic),
 	}
@@ -22,7 +19,6 @@ func (u unknownTargetName) describe(*Draft) message {
 
 func (l localTopic) describe(d *Draft) message {
 	return message{
-		code:   codes.Untranslatable,
 		reason: fmt.Sprintf("%s is a local topic of %s, and no flow replicates it back to %s", l.topic, d.from.Alias, d.to.Alias),
 		fix: advise("replicate it (with a flow %s->%s) before the application fails back, or %s",
 			d.from.Alias, d.to.Alias, d.adviseOmittingTopic()),
@@ -40,7 +36,6 @@ func (n noTargetPartition) describe(d *Draft) message {
 		fix = advise("add the partition to the target topic and let the replicator fill it; or %s", d.adviseOmittingTopic())
 	}
 	return message{
-		code:   codes.Untranslatable,
 		reason: fmt.Sprintf("%s has no target partition on %s, because %s", r.SourcePartition(), d.to.Alias, cause),
 		fix:    fix,
 	}
@@ -48,7 +43,6 @@ func (n noTargetPartition) describe(d *Draft) message {
 
 func (p positionNotReplicated) describe(d *Draft) message {
 	return message{
-		code:   codes.Untranslatable,
 		reason: d.whyNotReplicated(p.topicRoute),
 		fix:    advise("%s%s", adviseMapping(p.topic), d.byContentHint()),
 	}
@@ -56,7 +50,6 @@ func (p positionNotReplicated) describe(d *Draft) message {
 
 func (n noPartitionForLine) describe(d *Draft) message {
 	return message{
-		code:   codes.Untranslatable,
 		reason: fmt.Sprintf("line %d: there is no %s-%d on %s", n.line.Line, n.line.Topic, n.line.Partition, d.to.Alias),
 		fix:    advise("the file must use the topic names on %s: correct it, or use %s", d.to.Alias, option.TopicMap),
 	}
@@ -64,7 +57,7 @@ func (n noPartitionForLine) describe(d *Draft) message {
 
 func (u unknownPartitionForLine) describe(d *Draft) message {
 	what := fmt.Sprintf("line %d: whether %s-%d exists on %s", u.line.Line, u.line.Topic, u.line.Partition, d.to.Alias)
-	return cannotDetermine(codes.Untranslatable, what, u.reason)
+	return cannotDetermine(what, u.reason)
 }
 
 func (d *Draft) whyNotReplicated(t topicRoute) string {
@@ -107,12 +100,11 @@ func (d *Draft) byContentHint() string {
 
 func (u unreadSample) describe(d *Draft) message {
 	what := fmt.Sprintf("whether %s on %s is replicated from %s", cmp.Or(u.target.Topic, "a topic"), d.to.Alias, u.topic)
-	return cannotDetermine(codes.Untranslatable, what, u.cause())
+	return cannotDetermine(what, u.cause())
 }
 
 func (u unaffordableSample) describe(*Draft) message {
 	return message{
-		code:   codes.Untranslatable,
 		reason: fmt.Sprintf("the target topic for %s could not be confirmed: %s", u.topic, u.target.Failure.Reason),
 		fix:    advise("raise %s, or plan fewer topics at a time with %s", option.ReadBudget, option.Topic),
 	}
@@ -121,15 +113,12 @@ func (u unaffordableSample) describe(*Draft) message {
 func (u unmatchedTopic) describe(d *Draft) message {
 	sample := u.target
 	m := message{
-		code:   codes.WrongDirection,
-		slug:   slugs.NotAReplica,
 		reason: fmt.Sprintf("there is no proof that %s on %s is replicated from %s on %s: ", sample.Topic, d.to.Alias, u.topic, d.from.Alias),
 		fix: advise("specify the target topic with %s %s=NAME, %s, or reprocess the whole topic with %s earliest",
 			option.TopicMap, u.topic, d.adviseOmittingTopic(), option.Fallback),
 	}
 	switch {
 	case u.matchesInSomeFields():
-		m.code, m.slug = codes.Untranslatable, slugs.RecordsChanged
 		m.reason += "the records match only in " + sample.MatchingFields.String()
 		m.fix = advise("if the replicator changes the other fields, use %s %s", option.Match, sample.MatchingFields)
 	case sample.TargetRecords == 0:
@@ -146,8 +135,6 @@ func (u unmatchedTopic) describe(d *Draft) message {
 
 func (s sparseTarget) describe(d *Draft) message {
 	return message{
-		code: codes.Untranslatable,
-		slug: slugs.SparseTarget,
 		reason: fmt.Sprintf("%s on %s contains only a few of the records of %s, like a retry or dead-letter topic",
 			s.target.Topic, d.to.Alias, s.topic),
 		fix: advise("if consumers should read it anyway, use %s %s=%s; otherwise %s",
@@ -157,8 +144,6 @@ func (s sparseTarget) describe(d *Draft) message {
 
 func (s severalTargets) describe(d *Draft) message {
 	return message{
-		code:   codes.Untranslatable,
-		slug:   slugs.SeveralTargetTopics,
 		reason: fmt.Sprintf("both %s and %s on %s contain the records of %s", s.first, s.second, d.to.Alias, s.topic),
 		fix:    advise("specify the one that consumers will read: %s %s=%s", option.TopicMap, s.topic, s.first),
 	}
@@ -166,7 +151,6 @@ func (s severalTargets) describe(d *Draft) message {
 
 func (o olderTarget) describe(d *Draft) message {
 	return message{
-		code: codes.WrongDirection,
 		reason: fmt.Sprintf("the records of %s on %s are older than the same records of %s on %s: source and target are probably swapped",
 			o.target.Topic, d.to.Alias, o.topic, d.from.Alias),
 		fix: advise("swap --source and --target; for a failback, or if the timestamps are not meaningful, use %s %s",
@@ -176,8 +160,6 @@ func (o olderTarget) describe(d *Draft) message {
 
 func (t targetsAhead) describe(d *Draft) message {
 	return message{
-		code:   codes.WrongDirection,
-		slug:   slugs.TargetGoesOn,
 		topics: t.topics,
 		reason: fmt.Sprintf("%s has newer records than %s in %s: producers already write there, or source and target are swapped",
 			d.to.Alias, d.from.Alias, abbreviatedList(t.topics)),
@@ -193,8 +175,6 @@ func (u unpairedTopics) describe(d *Draft) message {
 		reason += "; the search could not read " + abbreviatedList(u.unreadable)
 	}
 	return message{
-		code:   codes.Untranslatable,
-		slug:   slugs.NoTargetTopic,
 		topics: u.topics,
 		reason: reason,
 		fix:    advise("if there is one, specify it: %s %s=NAME", option.TopicMap, slices.Min(u.topics)),
@@ -203,8 +183,6 @@ func (u unpairedTopics) describe(d *Draft) message {
 
 func (u unprovedMap) describe(*Draft) message {
 	return message{
-		code: codes.Untranslatable,
-		slug: slugs.MapUnproved,
 		reason: fmt.Sprintf("there is no proof that %s is replicated from %s: no offset was matched exactly there, "+
 			"and MirrorMaker 2's own target topic has a different name", u.target, u.topic),
 		fix: advise("check %s %s=%s; with %s, a sample of the records confirms or rejects the mapping",

@@ -7,7 +7,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/finding/option"
-	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/loops"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
@@ -18,7 +17,7 @@ import (
 
 func (l replicationLoop) describe(d *Draft) message {
 	text := DescribeLoop(d.flow, l.topics)
-	return message{code: text.Code, topics: l.topics, reason: text.Reason, fix: advice{text: text.Fix}}
+	return message{topics: l.topics, reason: text.Reason, fix: advice{text: text.Fix}}
 }
 
 // DescribeLoop says what a loop of these topics means for translated offsets.
@@ -48,8 +47,6 @@ func (a absentRecords) describe(d *Draft) message {
 	}
 	records := finding.CountOf(a.Total()).WithNoun("unconsumed record")
 	return message{
-		code:   codes.Untranslatable,
-		slug:   slugs.RecordsMissing,
 		topics: a.topics,
 		reason: fmt.Sprintf("%s is missing %s of %s: they %s",
 			d.to.Alias, records, abbreviatedList(a.partitions), strings.Join(causes, ", or ")),
@@ -59,8 +56,6 @@ func (a absentRecords) describe(d *Draft) message {
 
 func (s shortTargets) describe(d *Draft) message {
 	return message{
-		code: codes.Untranslatable,
-		slug: slugs.ReplicationBehind,
 		reason: fmt.Sprintf("the target log of %s ends below the committed offset, so the log end offset is used: "+
 			"%s consumed on %s would be consumed again if replication catches up. The unchanged offset is out of range: "+
 			"auto.offset.reset=earliest would reprocess up to %s, and latest would skip whatever is written before the consumer starts",
@@ -71,8 +66,6 @@ func (s shortTargets) describe(d *Draft) message {
 
 func (m misplacedRecords) describe(d *Draft) message {
 	return message{
-		code:   codes.Untranslatable,
-		slug:   slugs.RecordsMoved,
 		topics: m.topics,
 		reason: fmt.Sprintf("unconsumed records of %s are in different partitions on %s: "+
 			"each offset is before the first unconsumed record from any source partition", abbreviatedList(m.topics), d.to.Alias),
@@ -83,8 +76,6 @@ func (m misplacedRecords) describe(d *Draft) message {
 
 func (e earlierRecords) describe(d *Draft) message {
 	return message{
-		code:   codes.PlanWouldSkip,
-		slug:   slugs.ForeignRecords,
 		topics: e.topics,
 		reason: fmt.Sprintf("there are target-only records below the offsets in %s (%d found below one offset): they were there "+
 			"before replication began, and consumers will not read them. They are skipped unless the groups consumed them on %s",
@@ -99,8 +90,6 @@ func adviseLowerOffsets() advice {
 
 func (r recreatedSources) describe(d *Draft) message {
 	return message{
-		code:   codes.Untranslatable,
-		slug:   slugs.RecordsMissing,
 		topics: r.topics,
 		reason: fmt.Sprintf("%s may lack unconsumed records of %s, and have old ones in their place: the topic "+
 			"seems to have been recreated on %s", d.to.Alias, abbreviatedList(r.topics), d.from.Alias),
@@ -110,8 +99,6 @@ func (r recreatedSources) describe(d *Draft) message {
 
 func (r recreatedTargets) describe(*Draft) message {
 	return message{
-		code:   codes.PlanWouldSkip,
-		slug:   slugs.SuspectRecords,
 		topics: r.topics,
 		reason: fmt.Sprintf("the offsets in %s may skip records: they come from offset syncs, which the records or another "+
 			"partition's log contradict, as after a topic was recreated", abbreviatedList(r.topics)),
@@ -120,20 +107,20 @@ func (r recreatedTargets) describe(*Draft) message {
 }
 
 func (l loweredOffsets) describe(*Draft) message {
-	m := describeObstacles(l.rows, slugs.StartsEarlier, "lowered to avoid skipping records")
+	m := describeObstacles(l.rows, "lowered to avoid skipping records")
 	m.fix = advise("use these offsets if the consumers tolerate the duplicates%s", adviseIgnoringTargetOnly(l.rows[0].row))
 	return m
 }
 
 func (s skippingOffsets) describe(*Draft) message {
-	m := describeObstacles(s.rows, slugs.SkipsRecords, "accepted because of --allow-skip")
+	m := describeObstacles(s.rows, "accepted because of --allow-skip")
 	m.fix = advise("raise %s instead, and these records are not skipped", option.MaxDuplicates)
 	return m
 }
 
-func describeObstacles(rows []*rowDraft, slug finding.Slug, outcome string) message {
+func describeObstacles(rows []*rowDraft, outcome string) message {
 	first := rows[0]
-	m := message{code: codes.PlanWouldSkip, slug: slug}
+	var m message
 	m.reason = fmt.Sprintf("%s %s. For group %s, %s",
 		count(len(rows), "offset"), outcome, first.groupID(), first.row.DescribeObstacle(first.row.Bound[0]))
 	for _, x := range rows {
@@ -144,8 +131,6 @@ func describeObstacles(rows []*rowDraft, slug finding.Slug, outcome string) mess
 
 func (s storedHolds) describe(*Draft) message {
 	return message{
-		code:   codes.PlanWouldSkip,
-		slug:   slugs.StartsEarlier,
 		topics: s.topics,
 		reason: fmt.Sprintf("the state file holds %s before records of %s that only the target has, which causes up to %s",
 			abbreviatedList(s.groups), abbreviatedList(s.topics), count(s.duplicates, "duplicate")),
@@ -155,8 +140,6 @@ func (s storedHolds) describe(*Draft) message {
 
 func (s storedDoubt) describe(*Draft) message {
 	return message{
-		code:   codes.PlanWouldSkip,
-		slug:   slugs.SuspectRecords,
 		topics: s.topics,
 		reason: fmt.Sprintf("the state file says that records of %s may be skipped: %s", abbreviatedList(s.topics), s.text),
 		fix:    adviseLowerOffsets(),
@@ -170,8 +153,6 @@ func (s suspectRecords) describe(*Draft) message {
 			"otherwise %s %s earliest starts the groups before them", option.RequireProof, option.Fallback)
 	}
 	return message{
-		code:   codes.PlanWouldSkip,
-		slug:   slugs.SuspectRecords,
 		topics: s.topics,
 		reason: fmt.Sprintf("the offsets in %s may skip records of other producers: %s", abbreviatedList(s.topics), s.sign()),
 		fix:    fix,
@@ -193,8 +174,6 @@ func (t truncatedCommits) describe(d *Draft) message {
 			x.groupID(), x.From.TopicPartition, x.row.SourceCommit.Offset, *x.row.ResumeAt))
 	}
 	return message{
-		code: codes.PlanWouldSkip,
-		slug: slugs.SourceTruncated,
 		reason: fmt.Sprintf("the log on %s was truncated below the committed offset of %s: "+
 			"the offset at which a consumer would resume there was translated instead", d.from.Alias, abbreviatedList(commits)),
 		fix: advise("use these offsets: MirrorMaker 2 translates the committed offset, " +
@@ -213,7 +192,7 @@ func (u undecidedEpochs) describe(*Draft) message {
 		reason += ". Also affected: " + abbreviatedList(names[1:])
 	}
 	fix := advice{EndedEpochAdvice, []option.Option{option.Accept}}
-	return message{code: codes.PlanWouldSkip, slug: slugs.SourceTruncated, reason: reason, fix: fix}
+	return message{reason: reason, fix: fix}
 }
 
 // DescribeEndedEpoch names both readings of a commit whose leader epoch ends at a lower offset.
@@ -229,8 +208,6 @@ const EndedEpochAdvice = "after an unclean leader election, or if you are unsure
 
 func (r rewoundConsumers) describe(d *Draft) message {
 	return message{
-		code: codes.PlanWouldRewind,
-		slug: slugs.RewindsConsumers,
 		reason: fmt.Sprintf("consumers of %s have run on %s, and the plan rewinds them: if they processed those records there, "+
 			"they get up to %s that it does not count", abbreviatedList(r.groups), d.to.Alias, count(r.distance, "duplicate")),
 		fix: advise("apply it only if that was a drill; if the groups last ran on %s, leave their offsets as they are", d.to.Alias),
@@ -239,8 +216,6 @@ func (r rewoundConsumers) describe(d *Draft) message {
 
 func (a acceptedExtrapolations) describe(*Draft) message {
 	return message{
-		code: codes.PlanWouldSkip,
-		slug: slugs.MaySkip,
 		reason: fmt.Sprintf("for %s in this plan, the only evidence is MirrorMaker 2's own translation, which may skip "+
 			"unconsumed records: accepted because of --allow-skip", count(a.offsets, "offset")),
 		fix: advise("%s earliest instead of --allow-skip reprocesses those partitions and skips nothing", option.Fallback),
