@@ -66,20 +66,23 @@ func (row GroupPartition) keepsTimestamps() bool {
 	return timestampType == "CreateTime" && !f.HasTransforms()
 }
 
+// MayMissRecordsAfterRecreation reports whether the group may stand below the offset at which the replication of a
+// recreated source topic began.
+func (row GroupPartition) MayMissRecordsAfterRecreation() bool {
+	if !row.Flow.MayHaveRecreatedSources() {
+		return false
+	}
+	start, from := row.Recreation().LateStart, row.SourceOffset().ValueOr(-1)
+	return start != nil && 0 <= from && from < start.MaxStart
+}
+
 // MissingAfterRecreation counts the records of a recreated source topic that the group has yet to consume, and that
 // were never replicated. If there is only a reason and no count, the target may lack some.
 func (row GroupPartition) MissingAfterRecreation() (missing *finding.CountRange, why string) {
-	if !row.Flow.MayHaveRecreatedSources() {
+	if !row.MayMissRecordsAfterRecreation() {
 		return nil, ""
 	}
-	r := row.Recreation().LateStart
-	if r == nil {
-		return nil, ""
-	}
-	from := row.SourceOffset().ValueOr(-1)
-	if from < 0 || from >= r.MaxStart {
-		return nil, ""
-	}
+	r, from := row.Recreation().LateStart, row.SourceOffset().OrZero()
 	if from >= r.MinStart {
 		return nil, fmt.Sprintf("%s seems to have been recreated on %s, so %s may lack records that the group has yet "+
 			"to consume", row.Topic, row.Flow.Source, row.Flow.Target)

@@ -209,7 +209,7 @@ func (l *locator) boundByOffsetSyncs() {
 			if p.src.err == nil {
 				a.Source = &source
 			} else if !isSourceLost {
-				a.SourceUnreadReason = describeReadError("the source log could not be read", p.from, p.src.err)
+				a.SourceError = errors.New(describeReadError("the source log could not be read", p.from, p.src.err))
 			}
 			if p.dst.err != nil {
 				addReason(a, describeReadError("the target log could not be read", p.to, p.dst.err))

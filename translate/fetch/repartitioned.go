@@ -25,7 +25,7 @@ func (l *locator) translateRepartitioned(ctx context.Context) {
 		for _, i := range topics[topic] {
 			a := &l.answers[i]
 			// Clear errors from the earlier partition-by-partition attempt: partition numbers do not correspond in a repartitioned topic.
-			a.Reason, a.SourceUnreadReason = "", ""
+			a.Reason, a.SourceError = "", nil
 			if failure != nil {
 				a.Reason = "the record comparison is incomplete: " + failure.Reason
 			}

@@ -251,8 +251,8 @@ func (p *Planner) locate(ctx context.Context, ps []planner.TranslationRequest, l
 	if err != nil {
 		return nil, problem.Wrap(problem.Incomplete, err)
 	}
-	if n := len(ps); n > 0 && !slices.ContainsFunc(answers, func(a planner.TranslationResult) bool { return a.SourceUnreadReason == "" }) {
-		cause := "cluster " + ps[0].From.Cluster + " became unreachable while it was being read: " + answers[0].SourceUnreadReason
+	if n := len(ps); n > 0 && !slices.ContainsFunc(answers, func(a planner.TranslationResult) bool { return a.SourceError == nil }) {
+		cause := "cluster " + ps[0].From.Cluster + " became unreachable while it was being read: " + answers[0].SourceError.Error()
 		err := problem.New(problem.Incomplete, 0, cause, "run again when it is reachable")
 		if ps[0].From.Cluster == p.Flow.Source {
 			err.Alternative = translateWithoutSource

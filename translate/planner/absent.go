@@ -93,7 +93,8 @@ func (d *Draft) countAbsent(x *rowDraft, t *TranslationResult, c *choice) {
 	// Compared records show again what they showed before, unless it was replicated since.
 	if s := d.entryWithHarm(x); s != nil && !t.hasRecordMatch() {
 		from = max(from, s.Harm.CountedFrom)
-		if absent.Dropped = t.holes().MissingFrom(from); c.isExactFromState() && from == commit {
+		absent.Dropped = t.holes().MissingFrom(from)
+		if c.isExactFromState() && from == commit {
 			absent.Dropped = t.holes().MissingFromExact(proof.OffsetPair{Source: commit, Target: c.proposed})
 		}
 		absent = absent.Or(s.Harm.Absent().After(from - max(s.Offset, s.Harm.CountedFrom)))
@@ -139,7 +140,8 @@ func (d *Draft) reportAbsent() {
 		if absent := x.row.Absent(); absent.Total().Min > 0 {
 			all.partitions = append(all.partitions, x.row.SourcePartition().String())
 			all.topics = append(all.topics, x.row.Topic)
-			all.Dropped, all.Deleted = all.Dropped.Plus(absent.Dropped), all.Deleted.Plus(absent.Deleted)
+			all.Dropped = all.Dropped.Plus(absent.Dropped)
+			all.Deleted = all.Deleted.Plus(absent.Deleted)
 		}
 	}
 	if len(all.partitions) > 0 {

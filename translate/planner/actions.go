@@ -75,7 +75,9 @@ func (g *groupDraft) refuse(s statement, rowReason string) {
 
 func (x *rowDraft) refuse(code finding.Code, reason string) {
 	r := x.row
-	r.Action, r.RefusalCode, r.Reason = plan.ActionRefused, code, reason
+	r.Action = plan.ActionRefused
+	r.RefusalCode = code
+	r.Reason = reason
 	r.RefusedOffset, r.TargetOffset = r.TargetOffset, nil
 	if isOffsetMeaningless := code == codes.WrongCluster || code == codes.WrongDirection; isOffsetMeaningless {
 		r.RefusedOffset = nil

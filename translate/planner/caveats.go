@@ -12,7 +12,8 @@ func (d *Draft) addCaveat(c plan.Caveat) { d.caveats = append(d.caveats, c) }
 
 // reportExcludedGroups names the groups that a filter keeps out of the plan. Their consumers still have to fail over.
 func (p *drafter) reportExcludedGroups() {
-	filtered, streams := p.excluded(filteredGroup, groupFilteredByDefault), p.excluded(streamsGroup)
+	filtered := p.excluded(filteredGroup, groupFilteredByDefault)
+	streams := p.excluded(streamsGroup)
 	if len(filtered)+len(streams) > 0 {
 		p.draft.addCaveat(excludedGroupsCaveat(filtered, streams))
 	}

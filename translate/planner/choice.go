@@ -1,8 +1,6 @@
 package planner
 
 import (
-	"fmt"
-
 	"github.com/mm2doctor/mm2doctor/internal/offset/account"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/translate/exactness"
@@ -62,7 +60,9 @@ func (c *choice) mayBeRaisedTo(offset int64) bool {
 // lowerTo replaces the offset by a lower one that skips no record. o gives the reason, and the duplicates that this
 // adds.
 func (c *choice) lowerTo(safe proof.Offset, o *account.Obstacle) {
-	c.offset, c.proposed, c.obstacle = safe, safe.Value(), o
+	c.offset = safe
+	c.proposed = safe.Value()
+	c.obstacle = o
 	c.verdict, c.bound = exactness.LowerBound, &[2]int64{safe.Value(), c.bound[1]}
 	c.duplicates, c.maxDuplicates = o.Duplicates.Min, c.maxDuplicates+o.Duplicates.Max
 	c.evidence = search.DescribeObstacle(o) + "; " + c.evidence
@@ -70,12 +70,15 @@ func (c *choice) lowerTo(safe proof.Offset, o *account.Obstacle) {
 
 // fillRow copies a choice into the row. The row gets no offset if the choice has a problem.
 func fillRow(r *plan.Row, c *choice) {
-	r.Basis, r.Verdict, r.Bound = c.basis, c.verdict, c.bound
+	r.Basis = c.basis
+	r.Verdict = c.verdict
+	r.Bound = c.bound
 	r.Evidence, r.NotComparedReason = c.evidence, c.notCompared
 	r.Duplicates, r.MaxDuplicates = c.duplicates, c.maxDuplicates
 	r.DeletedOnTarget, r.Unreplicated = c.deletedOnTarget, c.unreplicated
 	r.Obstacle, r.Sync = c.obstacle, c.sync
-	if r.Skipped = c.skipped; c.skipped > 0 && c.skippedIsAtMost != "" {
+	r.Skipped = c.skipped
+	if c.skipped > 0 && c.skippedIsAtMost != "" {
 		r.MarkUnknown("skipped", "at most: "+c.skippedIsAtMost)
 	}
 	if c.basis == plan.ByFile {
@@ -89,15 +92,9 @@ func fillRow(r *plan.Row, c *choice) {
 		c.offset = proof.LogStart(r.TargetLog())
 	}
 	r.SetOffset(c.offset.AtMost(r.TargetLogEnd))
-	switch start := r.TargetLogStart; {
-	case c.proposed < start:
-		r.DeletedOnTarget = max(r.DeletedOnTarget, start-c.proposed)
-		r.ClampNote = fmt.Sprintf("raised from %d to the log start offset %d: earlier records were deleted (at most %d)",
-			c.proposed, start, start-c.proposed)
-	case c.proposed > r.TargetLogEnd:
-		r.ClampNote = fmt.Sprintf("lowered from %d to the log end offset %d", c.proposed, r.TargetLogEnd)
-	case r.DeletedOnTarget > 0:
-		r.ClampNote = fmt.Sprintf("at the log start offset %d: earlier records were deleted", start)
+	if c.proposed < r.TargetLogStart {
+		r.DeletedOnTarget = max(r.DeletedOnTarget, r.TargetLogStart-c.proposed)
 	}
+	r.ClampNote = describeClamp(r, c.proposed)
 	r.MaxDuplicates = max(r.Duplicates, min(r.MaxDuplicates, r.TargetLogEnd-*r.TargetOffset))
 }

@@ -80,7 +80,9 @@ func (d *Draft) fromLogStart(x *rowDraft) *choice {
 		evidence: "the group has no offset on " + d.from.Alias + " for these records",
 	}
 	if stay, _ := d.sel.Move.stayOf(x.groupID()); stay.HasRun || d.sel.SourceLost || row.SourceOrigin != plan.FromNowhere {
-		c.verdict, c.bound[1], c.maxDuplicates = exactness.LowerBound, row.TargetLogEnd, row.TargetLogEnd-row.TargetLogStart
+		c.verdict = exactness.LowerBound
+		c.bound[1] = row.TargetLogEnd
+		c.maxDuplicates = row.TargetLogEnd - row.TargetLogStart
 	}
 	return c
 }
@@ -98,8 +100,13 @@ func (d *Draft) aboveConsumed(x *rowDraft, t *TranslationResult, c *choice) *cho
 		return c
 	}
 	raised := *c
-	raised.offset, raised.proposed, raised.obstacle = safe, consumed, nil
-	raised.basis, raised.duplicates, raised.skipped, raised.deletedOnTarget = plan.ByDeparture, 0, 0, 0
+	raised.offset = safe
+	raised.proposed = consumed
+	raised.obstacle = nil
+	raised.basis = plan.ByDeparture
+	raised.duplicates = 0
+	raised.skipped = 0
+	raised.deletedOnTarget = 0
 	raised.evidence = "the group has consumed up to here on " + d.to.Alias
 	raised.bound = &[2]int64{consumed, consumed}
 	if c.bound != nil {

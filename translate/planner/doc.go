@@ -3,7 +3,7 @@
 // a plan.Plan.
 //
 // It decides first and words last: a guard returns a typed problem, and only the files named wording*.go turn problems
-// into sentences and advice.
+// into sentences and advice. A row's short notes of evidence may stand where its offset is chosen.
 //
 // The package does not connect to clusters, open files or read the clock. In its comments, "source" is the cluster that
 // offsets come from and "target" the one they are committed to, even in a failback.

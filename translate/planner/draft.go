@@ -119,7 +119,7 @@ type rowDraft struct {
 	refusal       *statement // the problem in words, once all rows are resolved
 	override      *int64
 	sourceBounds  *[2]int64                           // share groups: bounds of the source offset
-	shareProgress *int64                              // share groups: the highest offset the target group may have reached; nil if not started
+	shareProgress *int64                              // share groups: how far it may have got on the target; may be nil
 	counts        []plan.OffsetImpact                 // duplicates and skipped records at the current commit, the checkpoint, etc.
 	topicOffsets  []int64                             // repartitioned topics: the source offsets of all partitions
 	checkpoint    snapshot.Fact[*snapshot.Checkpoint] // the latest one for this group and target partition

@@ -84,7 +84,9 @@ func (d *Draft) fromExtrapolated(x *rowDraft, basis plan.TranslationMethod, offs
 	r, o := x.row, d.sel.Options
 	const doubt = "MirrorMaker 2 3.4.0 or earlier may have written this offset, in which case it may be past unconsumed records"
 	c := uncheckedChoice(r, basis, offset, doubt)
-	c.evidence, c.sync, c.bound = evidence, r.Sync, &[2]int64{r.TargetLogStart, r.TargetLogEnd}
+	c.evidence = evidence
+	c.sync = r.Sync
+	c.bound = &[2]int64{r.TargetLogStart, r.TargetLogEnd}
 	switch {
 	case o.AllowSkip:
 		d.unproved = append(d.unproved, x)

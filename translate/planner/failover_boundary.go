@@ -41,7 +41,8 @@ func (p *drafter) addFailover(c *partitionMapping, forward OffsetSyncsRef) {
 	if f.ReplicatedTo == 0 { // nothing is known
 		f.ReplicatedTo = c.target.OrZero().Start.OrZero()
 	}
-	if c.Syncs.Topics.Failover = f; c.alternative != nil {
+	c.Syncs.Topics.Failover = f
+	if c.alternative != nil {
 		c.alternative.Syncs.Topics.Failover = f
 	}
 }

@@ -45,7 +45,9 @@ func (d *Draft) finding(s statement) finding.Finding {
 		SubjectCount: 1,
 	}
 	if info := finding.LookupCode(s.code); info != nil {
-		f.Slug, f.Severity, f.Stage = info.Slug, info.Severity, info.Stage
+		f.Slug = info.Slug
+		f.Severity = info.Severity
+		f.Stage = info.Stage
 	}
 	f.Slug = cmp.Or(s.slug, f.Slug)
 	if s.fix.text != "" {

@@ -32,19 +32,35 @@ func (d *Draft) fromRecords(x *rowDraft, t *TranslationResult) *choice {
 			c.bound[1] = max(found.High, found.Obstacle.Proposed)
 		}
 	}
+	d.applyVerdict(x, t, c)
+	if d.hasUnprovedMap(x) && c.basis == plan.ByRecords && found.Offset > r.TargetLogStart {
+		c.offset = proof.Unchecked(found.Offset) // --topic-map may be wrong: unrelated topics can share a few records
+	}
+	c.keepEquivalentOffset(r)
+	return c
+}
+
+// applyVerdict adds to c what only some results of a search have, such as unreplicated or deleted records.
+func (d *Draft) applyVerdict(x *rowDraft, t *TranslationResult, c *choice) {
+	r, found := x.row, t.RecordMatch
 	switch found.Verdict {
 	case search.NotReplicated:
 		c.basis, c.unreplicated = plan.ByLogEnd, found.Unreplicated
-		if d.sel.Reverse && (d.sel.Move == nil || !d.sel.Move.AcceptsLag) {
+		acceptsLag := d.sel.Move != nil && d.sel.Move.AcceptsLag
+		if d.sel.Reverse && !acceptsLag {
 			c.problem = notReplicatedBack{x, found}
 		}
 	case search.Exact, search.ExactMayRepeat:
 		const content = search.FieldKey | search.FieldValue
-		if keeps := x.Syncs.Replication.PreservedFields; keeps != 0 && keeps&content != content {
-			c.verdict, c.evidence = exactness.ExactOnComparedFields, found.Reason+"; only "+keeps.String()+" compared"
+		compared := x.Syncs.Replication.PreservedFields // 0 stands for all
+		if compared != 0 && compared&content != content {
+			c.verdict = exactness.ExactOnComparedFields
+			c.evidence = found.Reason + "; only " + compared.String() + " compared"
 		}
 		if r.SourceCommit != nil && t.missingOnBoth(r.SourceOffset()) > 0 {
-			c.basis, c.verdict, c.deletedOnTarget = plan.ByLogStart, exactness.DeletedOnTarget, t.missingOnBoth(r.SourceOffset())
+			c.basis = plan.ByLogStart
+			c.verdict = exactness.DeletedOnTarget
+			c.deletedOnTarget = t.missingOnBoth(r.SourceOffset())
 		}
 	case search.AtOffsetSync:
 		c.unreplicated = found.Unreplicated
@@ -56,11 +72,6 @@ func (d *Draft) fromRecords(x *rowDraft, t *TranslationResult) *choice {
 			c.deletedOnTarget = max(0, r.TargetLogStart-t.SyncBounds.Low)
 		}
 	}
-	if d.hasUnprovedMap(x) && c.basis == plan.ByRecords && found.Offset > r.TargetLogStart {
-		c.offset = proof.Unchecked(found.Offset) // --topic-map may be wrong: unrelated topics can share a few records
-	}
-	c.keepEquivalentOffset(r)
-	return c
 }
 
 // deletedOnBoth bounds the unconsumed records that neither cluster has, for a group that starts at the target's log
@@ -72,7 +83,8 @@ func deletedOnBoth(r *plan.Row, t *TranslationResult) int64 {
 	if t.Source == nil || r.SourceCommit == nil || !isFoundAtLogStart {
 		return 0
 	}
-	deletedOnSource, keptOnTarget := t.deletedOnSource(r.SourceOffset()), found.High-r.TargetLogStart
+	deletedOnSource := t.deletedOnSource(r.SourceOffset())
+	keptOnTarget := found.High - r.TargetLogStart
 	if deletedOnSource <= keptOnTarget+found.Missing {
 		return 0
 	}
@@ -101,17 +113,11 @@ type notReplicatedBack struct {
 
 // fromUnmatchedRecords handles an offset for which comparing records gave no verified result, and no other evidence may
 // be used. It returns a choice only if records may have moved to another partition.
-func (d *Draft) fromUnmatchedRecords(x *rowDraft, t *TranslationResult) (_ *choice, whyNot string) {
-	switch found := t.RecordMatch; {
-	case found == nil && d.unmatched[x.row.Topic] != nil:
-		return nil, d.unmatched[x.row.Topic].describe(d).reason
-	case found == nil:
-		return nil, t.Reason
-	case found.Misplaced == search.MaybeInOtherPartition:
-		return d.fromPossiblyMoved(x, t), found.Reason
-	default:
-		return nil, found.Reason
+func (d *Draft) fromUnmatchedRecords(x *rowDraft, t *TranslationResult) *choice {
+	if found := t.RecordMatch; found != nil && found.Misplaced == search.MaybeInOtherPartition {
+		return d.fromPossiblyMoved(x, t)
 	}
+	return nil
 }
 
 // verdictsOfRecords maps the result of comparing records to the verdict that is stored in a plan.

@@ -73,14 +73,16 @@ func (d *Draft) syncModeFor(g *groupDraft) syncMode {
 // allowForStoppedSync corrects a forecast that assumes a running checkpoint connector.
 func (d *Draft) allowForStoppedSync(g *groupDraft, forecast plan.OverwriteForecast) plan.OverwriteForecast {
 	isRunning, isKnown, evidence := activity.CheckpointConnectorRunning(d.groupSyncFlow)
-	isStopped, onlyAdvances := isKnown && !isRunning, forecast.Status == plan.StatusRaised
+	isStopped := isKnown && !isRunning
+	onlyAdvances := forecast.Status == plan.StatusRaised
 	// A move ends with the group's exclusion, so it does not matter what a restarted connector would do.
 	isPrevented := d.sel.Move != nil && (isStopped || d.cannotSync(g))
 	switch {
 	case isPrevented && !onlyAdvances:
 		return plan.OverwriteForecast{Status: plan.StatusHolds, IsPrevented: true, Reason: syncIsPrevented}
 	case isStopped && onlyAdvances:
-		forecast.Status, forecast.Reason = plan.StatusHolds, describeHarmlessRestart(evidence)
+		forecast.Status = plan.StatusHolds
+		forecast.Reason = describeHarmlessRestart(evidence)
 	case isStopped:
 		forecast.Reason += "; " + describeHarmfulRestart(evidence)
 	case !isKnown:

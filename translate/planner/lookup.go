@@ -103,9 +103,8 @@ type TranslationResult struct {
 	// ReadError is the bare text of the error that stopped the record comparison. Unlike Reason, it does not name the
 	// partition.
 	ReadError string
-	// SourceUnreadReason describes source data that could not be read. If it is set, a translation may exist although
-	// none was found.
-	SourceUnreadReason string
+	// SourceError is set if source data could not be read, so that a translation may exist although none was found.
+	SourceError error
 	// Failure is the first failed read on either cluster, or nil.
 	Failure *ReadFailure
 }
@@ -155,7 +154,8 @@ func (t *TranslationResult) settle(target proof.Range, commit, offset int64, bef
 			settled = own
 		}
 	}
-	if settled.Safe = settled.Safe.AsLowerBound(); t.refutesSyncs() && settled.Safe.Value() > target.Start {
+	settled.Safe = settled.Safe.AsLowerBound()
+	if t.refutesSyncs() && settled.Safe.Value() > target.Start {
 		settled.Safe = settled.Safe.Assuming(proof.AssumeSyncsCurrent)
 	}
 	return settled

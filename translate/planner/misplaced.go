@@ -50,7 +50,9 @@ func (d *Draft) fromPossiblyMoved(x *rowDraft, t *TranslationResult) *choice {
 		return &choice{problem: mayBeMisplaced{x, found.Reason}}
 	}
 	c := uncheckedChoice(r, plan.ByRecords, found.Offset, "records may have been replicated to a different partition")
-	c.evidence, c.bound, c.maxDuplicates = found.Reason, &[2]int64{r.TargetLogStart, found.High}, found.MaxDuplicates
+	c.evidence = found.Reason
+	c.bound = &[2]int64{r.TargetLogStart, found.High}
+	c.maxDuplicates = found.MaxDuplicates
 	return c
 }
 

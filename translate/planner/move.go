@@ -160,7 +160,8 @@ func (p *drafter) addUncommittedRows(g *groupDraft, topic string, planned map[ka
 		return
 	}
 	for part := range int32(partitionsOf(p.from, topic)) {
-		target, log := kafka.TopicPartition{Topic: r.target, Partition: part}, p.from.Partition(topic, part).OrZero()
+		target := kafka.TopicPartition{Topic: r.target, Partition: part}
+		log := p.from.Partition(topic, part).OrZero()
 		start, hasStart := log.Start.Value()
 		end, hasEnd := log.End.Value()
 		hasNothingToLose := start == end && p.to.Partition(r.target, part).Absent()

@@ -13,10 +13,13 @@ import (
 // records. --allow-skip chooses it if the safe offset would cause too many duplicates.
 func beyondObstacle(safe *choice) *choice {
 	c, o := *safe, safe.obstacle
-	c.offset, c.proposed, c.verdict = proof.Unchecked(o.Proposed), o.Proposed, exactness.Unverified
+	c.offset = proof.Unchecked(o.Proposed)
+	c.proposed = o.Proposed
+	c.verdict = exactness.Unverified
 	c.duplicates, c.maxDuplicates = 0, safe.maxDuplicates-o.Duplicates.Max
 	c.evidence = fmt.Sprintf("%s: the highest safe offset is %d, %s", option.AllowSkip, safe.offset.Value(), safe.evidence)
-	if c.skipped = o.Skipped.Max; o.Skipped.Min < o.Skipped.Max {
+	c.skipped = o.Skipped.Max
+	if o.Skipped.Min < o.Skipped.Max {
 		c.skippedIsAtMost = "not every record in between was compared"
 	}
 	return &c

@@ -72,7 +72,8 @@ func (o offlineTranslator) boundBySyncs(t *TranslationResult, request Translatio
 		o.bounds[syncs] = BoundsFuncFromSyncs(syncs)
 	}
 	t.Account = o.accounts[request.PartitionPair]
-	if t.SyncBounds, t.Reason = o.bounds[syncs](request.Offset, t.logEnds()); t.SyncBounds != nil {
+	t.SyncBounds, t.Reason = o.bounds[syncs](request.Offset, t.logEnds())
+	if t.SyncBounds != nil {
 		t.Reason = "a snapshot contains no records"
 		t.Impacts = t.SyncBounds.EstimateImpacts(*t.Target, request.CompareOffsets)
 	}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -19,13 +20,20 @@ type (
 	wouldAdvanceHome  struct{ *rowDraft }
 )
 
+// needsMoreReading reports whether the offset assumes something about records that a larger read budget would compare.
+func (n notProved) needsMoreReading() bool {
+	const aboutUnreadRecords = proof.AssumeOnlyReplicas | proof.AssumeSurplusIsRepeat | proof.AssumeInOrder
+	return n.row.Basis == plan.ByRecords && n.row.Assumptions&aboutUnreadRecords != 0
+}
+
 // checkLogBounds objects to a partition whose log offsets rule out any translation.
 func (d *Draft) checkLogBounds(x *rowDraft, t *TranslationResult) problem {
 	row := x.row
 	isPosition := len(d.sel.GrouplessOffsets) > 0 && x.topicOffsets == nil
+	isSourceEndKnown := row.SourceEnd >= 0
 	isTargetLogKnown := 0 <= row.TargetLogStart && row.TargetLogStart <= row.TargetLogEnd
 	switch {
-	case isPosition && row.SourceEnd >= 0 && row.SourceCommit.Offset > row.SourceEnd:
+	case isPosition && isSourceEndKnown && row.SourceCommit.Offset > row.SourceEnd:
 		return positionBeyondLog{x}
 	case !isTargetLogKnown:
 		return unknownFact{fact: logBounds, cluster: d.to, at: row.TargetPartition(), reason: x.whyTargetLogIsUnknown(t)}
@@ -46,7 +54,7 @@ func (d *Draft) acceptOffset(x *rowDraft, c *choice) problem {
 	if problem := d.checkOffset(x, c); problem != nil {
 		return problem
 	}
-	d.noteStandbyRewind(x)
+	d.noteStandbyRewind(x) // first, since such a rewind may need no flag
 	switch {
 	case d.rewindsUnasked(x):
 		return d.rewindOf(x)
@@ -69,11 +77,12 @@ func (d *Draft) acceptOffset(x *rowDraft, c *choice) problem {
 // checkOffset judges an offset by itself, wherever the group stands on the target.
 func (d *Draft) checkOffset(x *rowDraft, c *choice) problem {
 	options := &d.sel.Options
+	isCostlyAndSafe := options.IsCostly(c.obstacle) && c.skipped == 0
 	isCostAccepted := c.isStoredHold || d.sel.AcceptsCostlySafeOffsets
 	switch {
 	case c.problem != nil:
 		return c.problem
-	case options.IsCostly(c.obstacle) && c.skipped == 0 && !isCostAccepted:
+	case isCostlyAndSafe && !isCostAccepted:
 		return costlyOffset{x}
 	case options.LacksRequiredProof(x.row.Grade):
 		return notProved{x}
@@ -114,7 +123,9 @@ const (
 )
 
 func (d *Draft) standingOf(x *rowDraft) commitStanding {
-	current, source, planned := x.row.CurrentCommit, x.row.SourceCommit, *x.row.TargetOffset
+	current := x.row.CurrentCommit
+	source := x.row.SourceCommit
+	planned := *x.row.TargetOffset
 	setsRetention := d.sel.Options.RetentionMs > 0
 	switch {
 	case current == nil, current.Offset != planned, setsRetention:

@@ -16,7 +16,9 @@ func fromOverride(x *rowDraft, t *TranslationResult, translated *choice) *choice
 	to, low := r.ClampToTargetLog(given), r.TargetLogStart
 	c := &choice{offset: proof.Unchecked(to), proposed: given, basis: plan.ByFile, sync: r.Sync, skippedIsAtMost: fromOffsets}
 	if translated != nil {
-		c.bound, c.sync, c.verdict = translated.bound, translated.sync, translated.verdict
+		c.bound = translated.bound
+		c.sync = translated.sync
+		c.verdict = translated.verdict
 	}
 	if c.bound != nil {
 		low = c.bound[0]
@@ -24,9 +26,14 @@ func fromOverride(x *rowDraft, t *TranslationResult, translated *choice) *choice
 	}
 	switch impact := t.impactAt(given); {
 	case impact != nil && impact.IsExact:
-		c.duplicates, c.maxDuplicates, c.skipped, c.skippedIsAtMost = impact.Duplicates, impact.Duplicates, impact.Skipped, ""
+		c.duplicates = impact.Duplicates
+		c.maxDuplicates = impact.Duplicates
+		c.skipped = impact.Skipped
+		c.skippedIsAtMost = ""
 	case impact != nil:
-		c.maxDuplicates, c.skipped, c.evidence = impact.Duplicates, impact.Skipped, "upper bound, "+fromOffsets
+		c.maxDuplicates = impact.Duplicates
+		c.skipped = impact.Skipped
+		c.evidence = "upper bound, " + fromOffsets
 	case c.bound != nil:
 		c.skipped = max(0, to-low)
 	default:
@@ -40,7 +47,7 @@ func fromOverride(x *rowDraft, t *TranslationResult, translated *choice) *choice
 type (
 	untranslatable struct {
 		*rowDraft
-		why string
+		why noTranslation
 	}
 	// A read has failed, so there may be a translation after all.
 	unreadTranslation struct {
@@ -54,18 +61,17 @@ type (
 )
 
 // checkFallback takes a row that has no translation, and objects unless --fallback may decide about it.
-func (d *Draft) checkFallback(x *rowDraft, t *TranslationResult, why string) problem {
+func (d *Draft) checkFallback(x *rowDraft, t *TranslationResult, why noTranslation) problem {
 	fallback, hasCommit := d.sel.Options.Fallback, x.row.SourceCommit != nil
 	_, isTimestamp := fallback.Timestamp()
 	mayWorkNextTime := t.Failure != nil && !t.Failure.IsLasting()
-	isSourceUnread := t.SourceUnreadReason != ""
 	switch {
-	case mayWorkNextTime && (hasCommit || x.topicOffsets != nil):
+	case mayWorkNextTime && x.hasSourceOffset():
 		return unreadTranslation{x, t.Failure.Reason}
 	case isTimestamp && t.OffsetAtTimestamp == nil:
 		return unreadTimestamp{x, t.Reason}
-	case fallback == plan.FallbackLeave && isSourceUnread && hasCommit:
-		return unreadTranslation{x, t.SourceUnreadReason}
+	case fallback == plan.FallbackLeave && t.SourceError != nil && hasCommit:
+		return unreadTranslation{x, t.SourceError.Error()}
 	case isTimestamp, fallback == plan.FallbackEarliest, fallback == plan.FallbackLatest, fallback == plan.FallbackLeave:
 		return nil
 	}
@@ -73,11 +79,12 @@ func (d *Draft) checkFallback(x *rowDraft, t *TranslationResult, why string) pro
 }
 
 // fromFallback returns the offset for --fallback earliest, latest or timestamp:TIME, once checkFallback has allowed it.
-func (d *Draft) fromFallback(x *rowDraft, t *TranslationResult, why string) *choice {
+func (d *Draft) fromFallback(x *rowDraft, t *TranslationResult, why noTranslation) *choice {
 	r, fallback := x.row, d.sel.Options.Fallback
 	at := func(offset int64) *choice {
 		c := uncheckedChoice(r, plan.ByFallback, offset, "the group's translated offset is unknown")
-		c.evidence, c.sync = fmt.Sprintf("%s %s: %s", option.Fallback, fallback, why), r.Sync
+		c.evidence = fmt.Sprintf("%s %s: %s", option.Fallback, fallback, d.describeNoTranslation(x, why))
+		c.sync = r.Sync
 		return c
 	}
 	switch fallback {

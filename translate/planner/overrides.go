@@ -53,7 +53,8 @@ func (p *drafter) addOverrides() error {
 		return p.noSelectedLineError()
 	}
 	p.unpaired = nil // the file's offsets need no pairing of topics
-	p.draft.scope.TotalGroups, p.draft.scope.Rule = len(file.groups), scopeOfOffsetsFile
+	p.draft.scope.TotalGroups = len(file.groups)
+	p.draft.scope.Rule = scopeOfOffsetsFile
 	return nil
 }
 

@@ -1,6 +1,7 @@
 package planner_test
 
 import (
+	"errors"
 	"testing"
 
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -73,7 +74,7 @@ func TestUntranslatedOffsets(t *testing.T) {
 			name:    "not left unchanged if the source was not read",
 			changes: noEvidence,
 			sel:     leave,
-			lookup:  answering(planner.TranslationResult{SourceUnreadReason: "no answer"}),
+			lookup:  answering(planner.TranslationResult{SourceError: errors.New("no answer")}),
 			says:    "cannot determine the translation",
 		},
 		{

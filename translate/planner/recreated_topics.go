@@ -57,8 +57,7 @@ func (d *Draft) mayLackRecordsOfRecreatedSource(x *rowDraft) bool {
 	if d.sel.Reverse || !d.flow.MayHaveRecreatedSources() {
 		return false
 	}
-	_, why := d.flow.ResolveGroupPartition(x.groupID(), x.row.Topic, x.row.Partition).MissingAfterRecreation()
-	return why != ""
+	return d.flow.ResolveGroupPartition(x.groupID(), x.row.Topic, x.row.Partition).MayMissRecordsAfterRecreation()
 }
 
 // isRecreatedSince reports whether the target topic was recreated after the given time (ms), judging by its saved topic ids.

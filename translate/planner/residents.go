@@ -92,12 +92,15 @@ func (d *Draft) withoutAdvance(g *groupDraft, x *rowDraft, c *choice) *choice {
 	if row.CurrentCommit == nil || x.override != nil || c.problem != nil {
 		return c
 	}
-	current, translated := row.ClampToTargetLog(row.CurrentCommit.Offset), c.offset.Value()
+	current := row.ClampToTargetLog(row.CurrentCommit.Offset)
+	translated := c.offset.Value()
 	if translated <= current {
 		return c
 	}
 	held := *c
-	held.offset, held.proposed, held.obstacle = c.offset.AtMost(current).AsLowerBound(), current, nil
+	held.offset = c.offset.AtMost(current).AsLowerBound()
+	held.proposed = current
+	held.obstacle = nil
 	held.duplicates, held.maxDuplicates = 0, c.maxDuplicates+translated-current
 	held.skipped = min(c.skipped, current-row.TargetLogStart)
 	held.evidence = fmt.Sprintf("not advanced to %d, because the group may live on %s", translated, d.to.Alias)
@@ -123,4 +126,35 @@ func (p *drafter) reportGroupsAway() {
 	if away := DescribeGroupsAway(p.flow, ids); away != nil {
 		p.draft.addCaveat(*away)
 	}
+}
+
+// homeClaim says what speaks for the target being a group's home, where it must not be stopped or rewound lightly.
+type homeClaim int
+
+const (
+	noClaim homeClaim = iota
+	mayHaveMovedThere
+	assignedThere
+	movedThere // according to the history, and it does not run elsewhere
+)
+
+func (in *inputs) claimToTarget(g *groupDraft) (homeClaim, residence.Residence) {
+	// A wave is the operator's word that its groups have yet to arrive.
+	if in.sel.Move != nil || g.group.TargetGroup != g.group.Group {
+		return noClaim, residence.Residence{}
+	}
+	home, target := residence.Of(in.flow, g.group.Group), residence.OnTarget
+	if in.sel.Reverse {
+		target = residence.OnSource
+	}
+	isRecordedThere := home.Assigned == residence.Assignment{Home: target, By: residence.History}
+	switch {
+	case isRecordedThere && !home.IsAway():
+		return movedThere, home
+	case home.Assigned.Home.Includes(target):
+		return assignedThere, home
+	case !in.sel.Reverse && home.MayBelongOnTarget():
+		return mayHaveMovedThere, home
+	}
+	return noClaim, home
 }

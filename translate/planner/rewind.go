@@ -3,6 +3,7 @@ package planner
 import (
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/offset/checkpoint"
 	"github.com/mm2doctor/mm2doctor/translate/exactness"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
@@ -15,7 +16,8 @@ type wouldRewind struct {
 	current currentCommitKind
 	// needsMM2Version is set if the commit is a checkpoint, which the plan could use if it knew the release that wrote it.
 	needsMM2Version bool
-	mayBeOfConsumer bool
+	isToLowerBound  bool
+	dependsOnHome   bool // the commit may be progress of the group, if the target is its home
 }
 
 type currentCommitKind int
@@ -36,26 +38,36 @@ func (d *Draft) rewindsUnasked(x *rowDraft) bool {
 
 func (d *Draft) rewindOf(x *rowDraft) wouldRewind {
 	row := x.row
-	rewind := wouldRewind{rowDraft: x, current: d.kindOfCurrentCommit(x)}
-	switch {
-	case !x.isAtCheckpoint():
-		rewind.mayBeOfConsumer = !row.RewindsOnlyStandby && row.CurrentCommit.Offset <= row.TargetLogEnd
-	case row.Verdict != exactness.Exact && rewind.current != commitBeyondOldEpoch:
-		may, must := d.extrapolates()
-		rewind.needsMM2Version = may && !must
+	isInexact := row.Basis == plan.ByFallback || row.Bound != nil && row.Bound[0] < row.Bound[1]
+	isOfTool := x.isAtCheckpoint() || row.RewindsOnlyStandby
+	mayBeOfConsumer := !isOfTool && row.CurrentCommit.Offset <= row.TargetLogEnd
+	couldUseCheckpoint := x.isAtCheckpoint() && row.Verdict != exactness.Exact && !x.mayHaveStaleEpoch
+	return wouldRewind{
+		rowDraft:        x,
+		current:         d.kindOfCurrentCommit(x),
+		needsMM2Version: couldUseCheckpoint && d.isReleaseInDoubt(),
+		isToLowerBound:  isInexact && x.override == nil,
+		dependsOnHome:   mayBeOfConsumer || residence.HasAssignments(d.flow),
 	}
-	return rewind
+}
+
+// isReleaseInDoubt reports whether it is unknown if MirrorMaker 2 extrapolates its checkpoints, as it did up to 3.4.0.
+func (d *Draft) isReleaseInDoubt() bool {
+	may, must := d.extrapolates()
+	return may && !must
 }
 
 func (d *Draft) kindOfCurrentCommit(x *rowDraft) currentCommitKind {
-	switch row := x.row; {
+	row := x.row
+	hasOwnBounds := row.Bound != nil && row.Basis != plan.ByFile
+	switch {
 	case x.mayHaveStaleEpoch:
 		return commitBeyondOldEpoch
 	case x.isAtCheckpoint() && d.isCheckpointDoubtful(x):
 		return unexplainedCommit
 	case row.RewindsOnlyStandby:
 		return standbyCommit
-	case row.Bound != nil && row.Basis != plan.ByFile && row.CurrentCommit.Offset <= row.Bound[1]:
+	case hasOwnBounds && row.CurrentCommit.Offset <= row.Bound[1]:
 		return commitWithinBounds
 	}
 	return unexplainedCommit

@@ -74,7 +74,8 @@ func (p *drafter) redirect(r *route, topic, mapped string) {
 		r.returnSyncs = nil
 	}
 	r.target, r.syncs.HasSameTopicName = mapped, mapped == topic
-	if r.isRemapped = p.replicatesElsewhere(r.flow, topic, mapped); r.isRemapped {
+	r.isRemapped = p.replicatesElsewhere(r.flow, topic, mapped)
+	if r.isRemapped {
 		r.syncs.Flow, r.syncs.Cluster, r.syncs.HoleExcuse = "", "", loss.Unrelated // they describe a different target topic
 	}
 }
@@ -137,7 +138,8 @@ func (p *drafter) forwardRoute(topic string) route {
 	if stored := p.storedTargetTopic(topic); stored != "" && p.to.LookupTopic(name).Absent() {
 		name, isSure = stored, true
 	}
-	onTarget, filter := p.to.LookupTopic(name), p.flow.ExplainCheckpointTopicFilter(topic)
+	onTarget := p.to.LookupTopic(name)
+	filter := p.flow.ExplainCheckpointTopicFilter(topic)
 	overridesFilter := p.sel.namesTopic(topic) || p.sel.Options.AllGroups && onTarget.Known()
 	switch isMapped := p.sel.TopicMap[topic] != ""; {
 	case isMapped:

@@ -92,7 +92,8 @@ func (x *rowDraft) refuseWithoutLookup(p problem) { x.problem, x.lookupIndex = p
 // setTargetLog takes the log's offsets from the snapshot. The translation may replace them with newer ones.
 func (x *rowDraft) setTargetLog() {
 	log, r := x.target.OrZero(), x.row
-	r.TargetLogStart, r.TargetLogEnd = log.Start.ValueOr(kafka.NoOffset), log.End.ValueOr(kafka.NoOffset)
+	r.TargetLogStart = log.Start.ValueOr(kafka.NoOffset)
+	r.TargetLogEnd = log.End.ValueOr(kafka.NoOffset)
 	r.TargetLastStable = log.LastStable.ValueOr(r.TargetLogEnd)
 }
 

@@ -1,8 +1,6 @@
 package planner
 
 import (
-	"fmt"
-
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/offset/ranges"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -12,33 +10,24 @@ import (
 // is unknown.
 type BoundsFunc func(sourceOffset int64, ends ranges.LogEnds) (*SyncBounds, string)
 
-func BoundsFuncFromSyncs(ps *snapshot.PartitionSyncs) BoundsFunc {
-	l, why := offsetbounds.NewOffsetSyncLocator(ps)
+// BoundsFuncFromSyncs indexes a partition's offset syncs once, for the offsets of all its groups. syncs may be nil.
+func BoundsFuncFromSyncs(syncs *snapshot.PartitionSyncs) BoundsFunc {
+	locator, whyUnusable := offsetbounds.NewOffsetSyncLocator(syncs)
 	return func(sourceOffset int64, ends ranges.LogEnds) (*SyncBounds, string) {
-		if l == nil {
-			return nil, why
+		if locator == nil {
+			return nil, whyUnusable
 		}
-		return boundsFromSnapshot(l, ps, sourceOffset, ends)
-	}
-}
-
-func boundsFromSnapshot(l ranges.OffsetLocator, ps *snapshot.PartitionSyncs, sourceOffset int64, ends ranges.LogEnds) (*SyncBounds, string) {
-	b, ok := l.Locate(sourceOffset, ends)
-	switch {
-	case ok:
+		found, isBounded := locator.Locate(sourceOffset, ends)
+		if !isBounded {
+			return nil, whyUnbounded(syncs)
+		}
 		return &SyncBounds{
-			Low:               b.Low,
-			High:              b.High,
-			IsOpenEnded:       b.IsOpenEnded,
-			IsReplicatedAgain: b.IsReplicatedAgain,
-			SyncBelow:         b.SyncBelow,
-			SyncCount:         int(ps.Count),
+			Low:               found.Low,
+			High:              found.High,
+			IsOpenEnded:       found.IsOpenEnded,
+			IsReplicatedAgain: found.IsReplicatedAgain,
+			SyncBelow:         found.SyncBelow,
+			SyncCount:         int(syncs.Count),
 		}, ""
-	case ps.Rewinds > 1 && ps.SyncRuns == nil:
-		return nil, fmt.Sprintf("the offset syncs went backwards %d times, and the snapshot describes only the last time: "+
-			"an earlier replication run may have reached further than the latest", ps.Rewinds)
-	case ps.Evicted != nil:
-		return nil, fmt.Sprintf("the snapshot lacks the %d oldest offset ranges, and this offset may need one of them", ps.Evicted.Count)
 	}
-	return nil, "the current topics have no offset sync at or below the source offset"
 }

@@ -47,7 +47,8 @@ func setMatch(c *snapshot.RecordComparison, t *TranslationResult) {
 	c.TargetOffset, c.ResumeAt = &found.Offset, t.ResumeAt
 	switch {
 	case t.MayHaveStaleEpoch(c.SourceOffset):
-		c.MayHaveStaleEpoch, c.InexactReason = true, DescribeEndedEpoch(c.SourceOffset, *t.ResumeAt)
+		c.MayHaveStaleEpoch = true
+		c.InexactReason = DescribeEndedEpoch(c.SourceOffset, *t.ResumeAt)
 	case found.Verdict != search.Exact:
 		c.InexactReason = string(verdictsOfRecords[found.Verdict]) + ": " + found.Reason
 	default:
@@ -66,7 +67,8 @@ func setMatch(c *snapshot.RecordComparison, t *TranslationResult) {
 func setGrade(c *snapshot.RecordComparison, grade proof.Grade) {
 	names, _ := grade.Assumptions.MarshalText() // it does not fail
 	c.EvidenceLevel, c.SampleSpacing = string(grade.Level), grade.SampleSpacing
-	c.Assumptions, c.AssumptionsText = string(names), plan.FormatAssumptions(grade.Assumptions)
+	c.Assumptions = string(names)
+	c.AssumptionsText = plan.FormatAssumptions(grade.Assumptions)
 }
 
 func exactImpacts(impacts []plan.OffsetImpact) (exact []snapshot.ResumeImpact) {

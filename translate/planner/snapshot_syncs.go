@@ -95,6 +95,7 @@ func (ss *SnapshotSyncs) fillBounds(request *TranslationRequest, t *TranslationR
 		t.Reason = "the snapshot has no offset sync for the current topics at or below the source offset"
 		return
 	}
-	t.SyncBounds, t.Reason = NewSyncBounds(bounds, syncs.count, ss.old.TakenAt, t.Target.End), ""
+	t.SyncBounds = NewSyncBounds(bounds, syncs.count, ss.old.TakenAt, t.Target.End)
+	t.Reason = ""
 	t.Impacts = t.SyncBounds.EstimateImpacts(*t.Target, request.CompareOffsets)
 }

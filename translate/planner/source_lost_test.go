@@ -1,6 +1,7 @@
 package planner_test
 
 import (
+	"errors"
 	"strings"
 	"testing"
 
@@ -311,7 +312,8 @@ func TestStateFileKeepsOffsetOfRefusedGroup(t *testing.T) {
 func TestUnreadableSourceIsRefusedNotLeft(t *testing.T) {
 	unreadable := func(unread string) lookupFunc {
 		return func(p planner.TranslationRequest) planner.TranslationResult {
-			return planner.TranslationResult{Target: &search.Bounds{LastStable: 900000, End: 900000}, Reason: "nothing was compared", SourceUnreadReason: unread}
+			target := &search.Bounds{LastStable: 900000, End: 900000}
+			return planner.TranslationResult{Target: target, Reason: "nothing was compared", SourceError: errors.New(unread)}
 		}
 	}
 	gone := func(s *snapshot.Snapshot) {

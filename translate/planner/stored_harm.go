@@ -27,7 +27,8 @@ func (d *Draft) addStoredDeletions(x *rowDraft, c *choice) {
 	if s == nil || s.Harm.DeletedOnTarget == 0 {
 		return
 	}
-	advance, deletedSince := max(0, x.row.SourceOffset()-s.Offset), max(0, x.row.TargetLogStart-s.Target)
+	advance := max(0, x.row.SourceOffset()-s.Offset)
+	deletedSince := max(0, x.row.TargetLogStart-s.Target)
 	c.deletedOnTarget = max(c.deletedOnTarget, s.Harm.DeletedOnTarget+deletedSince-advance)
 }
 
@@ -39,7 +40,10 @@ func beyondTargetOnly(held *statefile.Entry) *statefile.Entry {
 		return held
 	}
 	s := *held
-	s.Target, s.Obstacle, s.Harm.Hold, s.Verdict = hold.Proposed, "", account.Obstacle{}, exactness.LowerBound
+	s.Target = hold.Proposed
+	s.Obstacle = ""
+	s.Harm.Hold = account.Obstacle{}
+	s.Verdict = exactness.LowerBound
 	s.Grade = s.WithAssumptions(proof.AssumeOtherProducersNotNeeded | proof.AssumeInOrder)
 	s.MaxDuplicates = max(0, s.MaxDuplicates-hold.Duplicates.Min)
 	return &s
@@ -93,4 +97,9 @@ func (d *Draft) reportStateAge() {
 	if d.sel.State != nil {
 		d.addCaveat(d.stateAgeCaveat(d.sel.State))
 	}
+}
+
+// hasOutdatedInventory reports whether the service that wrote a state file has failed to renew its list of groups and topics.
+func hasOutdatedInventory(s *statefile.State) bool {
+	return s.WrittenAt-s.Inventory.ReadAt > 2*statefile.FactsMaxAge.Milliseconds()
 }

@@ -39,7 +39,9 @@ func (d *Draft) fromStoredOffset(x *rowDraft, t *TranslationResult, s *statefile
 		c.offset = c.offset.AsLowerBound()
 	}
 	if hold := s.Harm.Hold; hold.Kind != "" && c.offset.Value() >= r.TargetLogStart {
-		c.obstacle, c.duplicates, c.isStoredHold = &hold, hold.Duplicates.Min, true
+		c.obstacle = &hold
+		c.duplicates = hold.Duplicates.Min
+		c.isStoredHold = true
 	}
 	switch {
 	case s.Obstacle == proof.Unaccounted:

@@ -35,9 +35,11 @@ type OffsetSyncsRef struct {
 
 // Partitions describes two logs and their offset syncs to package account. source and syncs are nil if they are unknown.
 func (r OffsetSyncsRef) Partitions(source *search.Bounds, target search.Bounds, syncs ranges.OffsetLocator) account.Partitions {
-	sourceLog, ends := account.UnknownLog, ranges.LogEnds{Source: -1, Target: target.End}
+	sourceLog := account.UnknownLog
+	ends := ranges.LogEnds{Source: -1, Target: target.End}
 	if source != nil {
-		sourceLog, ends.Source = proof.Range{Start: source.Start, End: source.End}, source.End
+		sourceLog = proof.Range{Start: source.Start, End: source.End}
+		ends.Source = source.End
 	}
 	var current []syncstore.Sync
 	if syncs != nil {
@@ -54,7 +56,8 @@ func (p *drafter) syncsAlong(f *flow.Flow, topic string, hasSameName bool) *Offs
 	// A return flow is made to jump over the records that the target had first.
 	if isReturnToOwnTopic := p.sel.Reverse && hasSameName; !isReturnToOwnTopic && !p.sel.NoMirrorMaker {
 		partition := f.ResolveGroupPartition("", topic, 0)
-		ref.HoleExcuse, ref.ToleratesErrors = partition.HoleExcuse(), partition.SourceConnector().ToleratesErrors()
+		ref.HoleExcuse = partition.HoleExcuse()
+		ref.ToleratesErrors = partition.SourceConnector().ToleratesErrors()
 	}
 	return ref
 }

@@ -72,7 +72,8 @@ func (g *groupDraft) hadMembersOnTarget() bool { return g.target != nil && g.tar
 
 // checkTypes refuses incompatible group types (KIP-932, KIP-848, KIP-1071), and types whose offsets the brokers cannot set.
 func (p *drafter) checkTypes(g *groupDraft) problem {
-	source, target := kafka.GroupType(g.group.Type), kafka.GroupType(g.group.TargetType)
+	source := kafka.GroupType(g.group.Type)
+	target := kafka.GroupType(g.group.TargetType)
 	version := p.to.Version.OrZero()
 	isOld, isVersionKnown := isBeforeKafka42(version)
 	isNew := target == ""

@@ -2,19 +2,18 @@ package planner
 
 import (
 	"cmp"
-	"fmt"
 
-	"github.com/mm2doctor/mm2doctor/internal/finding/option"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
-	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
 // updateLogBounds stores the log start, last stable and end offsets that were read while translating. It also stores
 // ResumeAt, which is set if the source log was truncated below the committed offset.
 func updateLogBounds(r *plan.Row, t *TranslationResult) {
 	if t.Target != nil {
-		r.TargetLogStart, r.TargetLastStable, r.TargetLogEnd = t.Target.Start, t.Target.LastStable, t.Target.End
+		r.TargetLogStart = t.Target.Start
+		r.TargetLastStable = t.Target.LastStable
+		r.TargetLogEnd = t.Target.End
 	}
 	if t.Source != nil && r.SourceOrigin != plan.FromNowhere {
 		r.SourceEnd = t.Source.End
@@ -58,11 +57,12 @@ func (d *Draft) chooseOrFallBack(x *rowDraft, t *TranslationResult) *choice {
 	case x.mayStartAtLogStart(d.sel.SourceLost):
 		return d.fromLogStart(x)
 	}
-	if x.problem = d.checkFallback(x, t, whyNot); x.problem != nil {
+	x.problem = d.checkFallback(x, t, whyNot)
+	if x.problem != nil {
 		return nil
 	}
 	if d.sel.Options.Fallback == plan.FallbackLeave {
-		x.row.Action, x.row.Reason = plan.ActionLeaveUnchanged, whyNot
+		x.row.Action, x.row.Reason = plan.ActionLeaveUnchanged, d.describeNoTranslation(x, whyNot).text
 		return nil
 	}
 	return d.fromFallback(x, t, whyNot)
@@ -75,40 +75,41 @@ func (x *rowDraft) mayStartAtLogStart(isSourceLost bool) bool {
 	return hasNoCommit || isSourceLost && x.consumedOnTarget > 0
 }
 
-const rewoundSinceSaved = "a newer checkpoint shows that the group was rewound after this offset was saved"
-
-// choose returns the translation, or the offset that the operator has chosen instead. If there is neither, it returns
-// the reason.
-func (d *Draft) choose(x *rowDraft, t *TranslationResult) (_ *choice, whyNot string) {
-	row, options := x.row, d.sel.Options
-	c, why := d.bestTranslation(x, t)
+// choose returns the translation, or the offset that the operator has chosen instead. If there is neither, it says why.
+func (d *Draft) choose(x *rowDraft, t *TranslationResult) (*choice, noTranslation) {
+	c, whyNot := d.bestTranslation(x, t)
+	options := &d.sel.Options
 	switch {
 	case x.override != nil:
-		return fromOverride(x, t, c), ""
-	case row.SourceCommit == nil && x.topicOffsets == nil:
-		return nil, "the group has no committed offset in this partition"
-	case c == nil:
-		return nil, cmp.Or(why, "no offset sync, no checkpoint and no matching records")
-	case c.problem != nil:
-		return c, ""
+		return fromOverride(x, t, c), noTranslation{}
+	case c == nil, c.problem != nil:
+		return c, whyNot
 	case x.predatesRewind && options.AllowSkip:
-		return uncheckedChoice(row, c.basis, c.offset.Value(), rewoundSinceSaved), ""
+		return uncheckedChoice(x.row, c.basis, c.offset.Value(), rewindAfterSaving), noTranslation{}
 	case x.predatesRewind:
-		return nil, fmt.Sprintf("%s (if this topic was not rewound, %s uses the saved offset)", rewoundSinceSaved, option.AllowSkip)
-	case d.restsOnRecreatedTarget(row, c):
-		return nil, row.TargetTopic + " was recreated since the state file was saved, and the offset syncs may describe the previous topic"
+		return nil, noTranslation{cause: rewoundSinceSaved}
+	case d.restsOnRecreatedTarget(x.row, c):
+		return nil, noTranslation{cause: recreatedSinceSaved}
 	}
+	c = d.withFinalGrade(x, t, c)
+	prefersLogStart := options.Fallback == plan.FallbackEarliest
+	if prefersLogStart && options.LacksRequiredProof(c.offset.Grade()) {
+		return nil, noTranslation{cause: lackOfProof, unproved: c.offset}
+	}
+	return c, noTranslation{}
+}
+
+// withFinalGrade applies all that can still lower the evidence level of a translation.
+func (d *Draft) withFinalGrade(x *rowDraft, t *TranslationResult, c *choice) *choice {
 	d.addCaveatsOfEvidence(x, t, c)
 	if x.wasDeleted {
-		c.offset, c.evidence = proof.Unchecked(c.offset.Value()), deletedSinceSaved+"; "+c.evidence
+		c.offset = proof.Unchecked(c.offset.Value())
+		c.evidence = deletedSinceSaved + "; " + c.evidence
 	}
-	if options.IsCostly(c.obstacle) && options.AllowSkip {
-		c = beyondObstacle(c)
+	if d.sel.Options.AllowSkip && d.sel.Options.IsCostly(c.obstacle) {
+		return beyondObstacle(c)
 	}
-	if options.LacksRequiredProof(c.offset.Grade()) && options.Fallback == plan.FallbackEarliest {
-		return nil, fmt.Sprintf("offset %d is %s, and %s was given", c.offset.Value(), c.offset.Grade().Level, option.RequireProof)
-	}
-	return c, ""
+	return c
 }
 
 // addCaveatsOfEvidence adds to c the assumptions and notes that apply however the offset was translated, such as a
@@ -143,13 +144,14 @@ func (d *Draft) addCaveatsOfEvidence(x *rowDraft, t *TranslationResult, c *choic
 // dropInapplicableSyncs clears t.SyncBounds if the offset syncs predate the recreation of the target topic. If
 // --topic-map names a topic that MirrorMaker 2 does not replicate to, it notes in t.Reason that the syncs do not apply.
 func (d *Draft) dropInapplicableSyncs(x *rowDraft, t *TranslationResult) {
-	switch b, name := t.SyncBounds, x.row.TargetTopic; {
-	case x.isRemapped && t.RecordMatch == nil:
-		t.Reason = "no records were compared, and MirrorMaker 2's offset syncs describe its own target topic, not " + name
-	case x.isRemapped && t.RecordMatch.Verdict == search.Unverified:
-		t.Reason = t.RecordMatch.Reason + ", and MirrorMaker 2's offset syncs describe its own target topic, not " + name
-	case b != nil && t.RecordMatch == nil && d.isRecreatedSince(x.row, b.syncTime()):
-		t.SyncBounds, t.Account, t.Impacts = nil, nil, nil
-		t.Reason = name + " was recreated, and the offset syncs may describe the previous topic"
+	hasOnlySyncs := t.SyncBounds != nil && t.RecordMatch == nil
+	switch {
+	case x.isRemapped && !t.hasRecordMatch():
+		t.Reason = describeSyncsOfOtherTopic(x.row, t.RecordMatch)
+	case hasOnlySyncs && d.isRecreatedSince(x.row, t.SyncBounds.syncTime()):
+		t.SyncBounds = nil
+		t.Account = nil
+		t.Impacts = nil
+		t.Reason = describeSyncsOfOldTopic(x.row)
 	}
 }

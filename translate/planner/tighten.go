@@ -22,7 +22,8 @@ func (d *Draft) tighten(x *rowDraft, t *TranslationResult, c *choice) *choice {
 	low, high := r.ClampToTargetLog(c.bound[0]), r.ClampToTargetLog(c.bound[1])
 	if impact := r.CurrentImpact; impact != nil && !impact.IsExact {
 		now := r.ClampToTargetLog(impact.Offset)
-		impact.Duplicates, impact.Skipped = min(max(0, high-now)+repeats, r.TargetLogEnd-now), max(0, now-low)
+		impact.Duplicates = min(max(0, high-now)+repeats, r.TargetLogEnd-now)
+		impact.Skipped = max(0, now-low)
 	}
 	return c
 }

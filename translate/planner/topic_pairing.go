@@ -160,7 +160,8 @@ func (p *drafter) pair(topic string, target SampledTargetTopic) route {
 func (p *drafter) routeUnmatched(topic string, candidates []SampledTargetTopic) route {
 	matchesInPart := func(c SampledTargetTopic) bool { return c.MatchingFields != 0 }
 	closest := candidates[max(0, slices.IndexFunc(candidates, matchesInPart))]
-	isOnlyCandidate, areBothEmpty := len(candidates) == 1, closest.SourceRecords+closest.TargetRecords == 0
+	isOnlyCandidate := len(candidates) == 1
+	areBothEmpty := closest.SourceRecords+closest.TargetRecords == 0
 	switch {
 	case isOnlyCandidate && areBothEmpty:
 		assumed := search.ReplicationTraits{PreservedFields: search.FieldKey | search.FieldValue}

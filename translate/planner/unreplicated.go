@@ -148,7 +148,9 @@ func (d *Draft) logEnds(answers []TranslationResult) []plan.LogEnd {
 		case m != nil && m.Verdict != search.Unverified && m.Verdict != search.Ambiguous:
 			e.Unreplicated, e.IsKnown = m.Unreplicated, true
 		case hasSyncs && behind > 0:
-			e.Unreplicated, e.IsKnown, e.IsEstimate = behind, true, true
+			e.Unreplicated = behind
+			e.IsKnown = true
+			e.IsEstimate = true
 		default: // a target that has grown more than the source also holds other records, which may hide a lag
 			e.IsKnown = e.IsEmpty || hasSyncs && behind == 0
 		}

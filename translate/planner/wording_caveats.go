@@ -214,7 +214,7 @@ func (d *Draft) stateAgeCaveat(s *statefile.State) plan.Caveat {
 	switch {
 	case s.Inventory == nil:
 		c.Message += ". This file does not say which groups were deleted, and may not say which records the target lacks"
-	case s.WrittenAt-s.Inventory.ReadAt > 2*statefile.FactsMaxAge.Milliseconds():
+	case hasOutdatedInventory(s):
 		c.Message += fmt.Sprintf(". Its list of groups, topics and ACLs is %s old", d.ageOf(s.Inventory.ReadAt))
 	}
 	return c

@@ -7,7 +7,6 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/option"
-	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -70,24 +69,16 @@ func (o outsideCommit) describe(d *Draft) message {
 	}
 }
 
-// withHomeFirst takes advice to stop or rewind a group on the cluster that is written. If the group may belong there, the
-// result says so first. A wave is the operator's word that its groups have yet to arrive.
+// withHomeFirst takes advice to stop or rewind a group on the target. If the group may belong there, the result says so first.
 func (in *inputs) withHomeFirst(g *groupDraft, fix advice) advice {
-	if in.sel.Move != nil || g.group.TargetGroup != g.group.Group {
-		return fix
-	}
-	r, written := residence.Of(in.flow, g.group.Group), residence.OnTarget
-	if in.sel.Reverse {
-		written = residence.OnSource
-	}
-	switch {
-	case r.Assigned == residence.Assignment{Home: written, By: residence.History} && !r.IsAway():
-		return advise("Leave the group as it is: %s. If it does not run there, %s", r.Describe(in.flow), r.HowToAssign())
-	case r.Assigned.Home.Includes(written):
-		return advise("Leave the group as it is: %s. Only if you mean to replace its progress there: %s", r.Describe(in.flow), fix)
-	case !in.sel.Reverse && r.MayBelongOnTarget():
+	switch claim, home := in.claimToTarget(g); claim {
+	case movedThere:
+		return advise("Leave the group as it is: %s. If it does not run there, %s", home.Describe(in.flow), home.HowToAssign())
+	case assignedThere:
+		return advise("Leave the group as it is: %s. Only if you mean to replace its progress there: %s", home.Describe(in.flow), fix)
+	case mayHaveMovedThere:
 		return advise("The group may have moved to %s, so first %s. Go on only if that is %s. %s",
-			in.to.Alias, r.HowToAssign(), in.from.Alias, fix)
+			in.to.Alias, home.HowToAssign(), in.from.Alias, fix)
 	}
 	return fix
 }

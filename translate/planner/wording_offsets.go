@@ -7,7 +7,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/option"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
-	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/exactness"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -34,11 +33,14 @@ func (p positionBeyondLog) describe(d *Draft) message {
 	}
 }
 
-func (u untranslatable) describe(*Draft) message {
+func (u untranslatable) describe(d *Draft) message {
+	why := d.describeNoTranslation(u.rowDraft, u.why)
+	fix := advise("Choose a start with %s. Its value earliest reads the whole partition again, latest and "+
+		"timestamp:TIME skip all earlier records, and leave sets no offset, so that auto.offset.reset applies", option.Fallback)
+	fix.options = append(fix.options, why.options...)
 	return message{
-		reason: fmt.Sprintf("the offset in %s cannot be translated to %s: %s", u.row.SourcePartition(), u.row.TargetPartition(), u.why),
-		fix: advise("Choose a start with %s. Its value earliest reads the whole partition again, latest and "+
-			"timestamp:TIME skip all earlier records, and leave sets no offset, so that auto.offset.reset applies", option.Fallback),
+		reason: fmt.Sprintf("the offset in %s cannot be translated to %s: %s", u.row.SourcePartition(), u.row.TargetPartition(), why),
+		fix:    fix,
 	}
 }
 
@@ -111,7 +113,8 @@ func (e mayBeExtrapolated) describe(d *Draft) message {
 	case unknownRelease:
 		m.reason = "the MirrorMaker 2 version is unknown, and checkpoints from version 3.4.0 or earlier can make a " +
 			"group skip records. The plan has no other way to translate the offsets"
-		m.fix = advise("Add %s with your MirrorMaker 2 version, such as 3.9.1. If you do not know the version, %s", option.MM2Version, m.fix)
+		m.fix = advise("Add %s with your MirrorMaker 2 version, such as 3.9.1. If you do not know the version, %s",
+			option.MM2Version, m.fix)
 	}
 	return m
 }
@@ -119,7 +122,8 @@ func (e mayBeExtrapolated) describe(d *Draft) message {
 // describe advises a value of --max-duplicates that covers all rows, since only the first row's fix may be shown.
 func (c costlyOffset) describe(d *Draft) message {
 	r, safe := c.row, *c.row.TargetOffset
-	reason, accept := r.DescribeObstacle(safe), advise("%s %d", option.MaxDuplicates, d.mostDuplicates)
+	reason := r.DescribeObstacle(safe)
+	accept := advise("%s %d", option.MaxDuplicates, d.mostDuplicates)
 	if c.isRewind() {
 		reason += fmt.Sprintf(". The group is already at offset %d there", r.CurrentCommit.Offset)
 		accept = advise("%s %s", accept, option.AllowRewind)
@@ -160,13 +164,12 @@ func (n notProved) advice() advice {
 	}
 	reprocess := advise("%s uses the log start offset instead (0 skipped, up to %d duplicates%s); "+
 		"without --require-proof the offset is accepted", command, r.TargetLogEnd-r.TargetLogStart, n.owner.replayWarning())
-	const aboutUnreadRecords = proof.AssumeOnlyReplicas | proof.AssumeSurplusIsRepeat | proof.AssumeInOrder
 	switch {
 	case n.override != nil:
 		return advise("offsets from a file are never verified: omit --from-file or --require-proof")
 	case plan.IsUnknowable(r.Grade):
 		return advise("%s; or %s", advice{plan.AcceptOriginsDeletedHint, []option.Option{option.Accept}}, reprocess)
-	case r.Basis == plan.ByRecords && r.Assumptions&aboutUnreadRecords != 0:
+	case n.needsMoreReading():
 		return advise("raise %s until the whole partition is compared; or %s", option.ReadBudget, reprocess)
 	}
 	return reprocess
@@ -195,19 +198,20 @@ func (w wouldRewind) describe(d *Draft) message {
 	reason := fmt.Sprintf("the plan would rewind group %s in %s from offset %d to %d. The group would then consume %s that it "+
 		"may have processed already", w.owner.group.TargetGroup, r.TargetPartition(), current, *r.TargetOffset, w.recordsBetween())
 	if current > r.TargetLogEnd {
-		reason += fmt.Sprintf(". The current offset %d cannot be right, because the partition's log end offset is %d", current, r.TargetLogEnd)
+		reason += fmt.Sprintf(". The current offset %d cannot be right, because the partition's log end offset is %d",
+			current, r.TargetLogEnd)
 	}
 	fix := w.advice(d)
 	if w.needsMM2Version {
 		fix = advise("%d is MirrorMaker 2's own checkpoint, and the version that wrote it is unknown: specify it (%s 3.9.1), "+
-			"because from 3.4.1 on a checkpoint is used as a lower bound unless the logs contradict it; %s", current, option.MM2Version, fix)
+			"because from 3.4.1 on a checkpoint is used as a lower bound unless the logs contradict it; %s",
+			current, option.MM2Version, fix)
 	}
-	isLowerBound := r.Basis == plan.ByFallback || r.Bound != nil && r.Bound[0] < r.Bound[1]
-	if isLowerBound && w.override == nil {
+	if w.isToLowerBound {
 		fix.text += fmt.Sprintf(". %d is only a lower bound: rewinding causes %d to %d duplicates in this partition%s",
 			*r.TargetOffset, r.Duplicates, r.MaxDuplicates, w.owner.replayWarning())
 	}
-	if w.mayBeOfConsumer || residence.HasAssignments(d.flow) {
+	if w.dependsOnHome {
 		fix = d.withHomeFirst(w.owner, fix)
 	}
 	return message{reason: reason, fix: fix}
@@ -267,25 +271,4 @@ func (w wouldAdvanceHome) describe(d *Draft) message {
 		fix: advise("Leave the group as it is. If it lives on %s, %s. If it has really processed these records there, "+
 			"%s sets the offset", d.from.Alias, residence.Of(d.flow, w.groupID()).HowToAssign(), option.AllowSkip),
 	}
-}
-
-func (x *rowDraft) noteWhyCommittedAgain(standing commitStanding) {
-	switch standing {
-	case wrongStreamTime:
-		x.row.Reason = "the offset is correct, but the stream time committed with it is not"
-	case unprovedEpoch:
-		x.row.Reason = fmt.Sprintf("the offset is correct, but it is not proved that consumers resume there "+
-			"with the committed leader epoch %d", x.row.CurrentCommit.LeaderEpoch)
-	}
-}
-
-func (d *Draft) describeCheckpoint(c *snapshot.Checkpoint) string {
-	return fmt.Sprintf("MirrorMaker 2's checkpoint %d -> %d of group %s, %s old", c.Upstream, c.Downstream, c.Group, d.ageOf(c.Time))
-}
-
-func (d *Draft) describeOwnCheckpoint(r *plan.Row, c *snapshot.Checkpoint) string {
-	if c.Upstream < r.SourceCommit.Offset {
-		return fmt.Sprintf("MirrorMaker 2's last checkpoint, %s old, for an earlier source offset (%d)", d.ageOf(c.Time), c.Upstream)
-	}
-	return fmt.Sprintf("equal to MirrorMaker 2's last checkpoint, %s old", d.ageOf(c.Time))
 }

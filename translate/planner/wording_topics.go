@@ -113,7 +113,8 @@ func (u unaffordableSample) describe(*Draft) message {
 func (u unmatchedTopic) describe(d *Draft) message {
 	sample := u.target
 	m := message{
-		reason: fmt.Sprintf("there is no proof that %s on %s is replicated from %s on %s: ", sample.Topic, d.to.Alias, u.topic, d.from.Alias),
+		reason: fmt.Sprintf("there is no proof that %s on %s is replicated from %s on %s: ",
+			sample.Topic, d.to.Alias, u.topic, d.from.Alias),
 		fix: advise("specify the target topic with %s %s=NAME, %s, or reprocess the whole topic with %s earliest",
 			option.TopicMap, u.topic, d.adviseOmittingTopic(), option.Fallback),
 	}

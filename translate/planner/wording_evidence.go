@@ -1,0 +1,124 @@
+package planner
+
+import (
+	"cmp"
+	"fmt"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding/option"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/search"
+)
+
+// This file says where a row's offset comes from, or why it has none.
+
+const (
+	rewindAfterSaving = "a newer checkpoint shows that the group was rewound after this offset was saved"
+	nothingBetter     = ": nothing better is available"
+)
+
+func (d *Draft) describeNoTranslation(x *rowDraft, why noTranslation) advice {
+	switch why.cause {
+	case noSourceCommit:
+		return advise("the group has no committed offset in this partition")
+	case rewoundSinceSaved:
+		return advise("%s (if this topic was not rewound, %s uses the saved offset)", rewindAfterSaving, option.AllowSkip)
+	case recreatedSinceSaved:
+		return advise("%s was recreated since the state file was saved, and the offset syncs may describe the previous topic",
+			x.row.TargetTopic)
+	case lackOfProof:
+		return advise("offset %d is %s, and --require-proof was given", why.unproved.Value(), why.unproved.Grade().Level)
+	}
+	return advice{text: cmp.Or(d.describeFailedLookup(x, why), "no offset sync, no checkpoint and no matching records")}
+}
+
+func (d *Draft) describeFailedLookup(x *rowDraft, why noTranslation) string {
+	t, unmatched := why.lookup, d.unmatched[x.row.Topic]
+	switch {
+	case why.cause == refutedSyncs:
+		const refuted = "records contradict this partition's offset syncs, on which MirrorMaker 2's own translation is also based: "
+		return cmp.Or(t.Reason, refuted+t.RecordMatch.Reason)
+	case why.cause == staleSyncs:
+		return t.Reason + ", and MirrorMaker 2's own offset may come from offset syncs of a log that was truncated or recreated"
+	case why.cause == unmatchedRecords && t.RecordMatch != nil:
+		return t.RecordMatch.Reason
+	case why.cause == unmatchedRecords && unmatched != nil:
+		return unmatched.describe(d).reason
+	}
+	return t.Reason
+}
+
+// describeSyncsOfOtherTopic takes the result of a search that has failed, or nil.
+func describeSyncsOfOtherTopic(r *plan.Row, found *search.Translation) string {
+	records := "no records were compared"
+	if found != nil {
+		records = found.Reason
+	}
+	return records + ", and MirrorMaker 2's offset syncs describe its own target topic, not " + r.TargetTopic
+}
+
+func describeSyncsOfOldTopic(r *plan.Row) string {
+	return r.TargetTopic + " was recreated, and the offset syncs may describe the previous topic"
+}
+
+func (d *Draft) describeSyncBounds(b *SyncBounds) string {
+	text := "bounded by " + count(b.SyncCount, "offset sync")
+	if b.SnapshotTime > 0 {
+		text += fmt.Sprintf(" from the snapshot, %s old", d.ageOf(b.SnapshotTime))
+	}
+	if b.IsNarrowedByCount {
+		text += " and the target's records between them"
+	}
+	return text
+}
+
+func describeSimulated(t *TranslationResult) string {
+	return "MirrorMaker 2's own translation: " + cmp.Or(t.Reason, "nothing better was found")
+}
+
+func (d *Draft) describeCheckpoint(c *snapshot.Checkpoint) string {
+	return fmt.Sprintf("MirrorMaker 2's checkpoint %d -> %d of group %s, %s old", c.Upstream, c.Downstream, c.Group, d.ageOf(c.Time))
+}
+
+func (d *Draft) describeOwnCheckpoint(r *plan.Row, c *snapshot.Checkpoint) string {
+	if c.Upstream < r.SourceCommit.Offset {
+		return fmt.Sprintf("MirrorMaker 2's last checkpoint, %s old, for an earlier source offset (%d)", d.ageOf(c.Time), c.Upstream)
+	}
+	return fmt.Sprintf("equal to MirrorMaker 2's last checkpoint, %s old", d.ageOf(c.Time))
+}
+
+func (x *rowDraft) noteWhyCommittedAgain(standing commitStanding) {
+	switch standing {
+	case wrongStreamTime:
+		x.row.Reason = "the offset is correct, but the stream time committed with it is not"
+	case unprovedEpoch:
+		x.row.Reason = fmt.Sprintf("the offset is correct, but it is not proved that consumers resume there "+
+			"with the committed leader epoch %d", x.row.CurrentCommit.LeaderEpoch)
+	}
+}
+
+// describeClamp says why a row's offset is not the proposed one, or is at the log start. It returns "" otherwise.
+func describeClamp(r *plan.Row, proposed int64) string {
+	switch start := r.TargetLogStart; {
+	case proposed < start:
+		return fmt.Sprintf("raised from %d to the log start offset %d: earlier records were deleted (at most %d)",
+			proposed, start, start-proposed)
+	case proposed > r.TargetLogEnd:
+		return fmt.Sprintf("lowered from %d to the log end offset %d", proposed, r.TargetLogEnd)
+	case r.DeletedOnTarget > 0:
+		return fmt.Sprintf("at the log start offset %d: earlier records were deleted", start)
+	}
+	return ""
+}
+
+// whyUnbounded says why the offset syncs of a snapshot give no bounds for an offset.
+func whyUnbounded(syncs *snapshot.PartitionSyncs) string {
+	switch {
+	case syncs.Rewinds > 1 && syncs.SyncRuns == nil:
+		return fmt.Sprintf("the offset syncs went backwards %d times, and the snapshot describes only the last time: "+
+			"an earlier replication run may have reached further than the latest", syncs.Rewinds)
+	case syncs.Evicted != nil:
+		return fmt.Sprintf("the snapshot lacks the %d oldest offset ranges, and this offset may need one of them", syncs.Evicted.Count)
+	}
+	return "the current topics have no offset sync at or below the source offset"
+}
