@@ -2,6 +2,7 @@
 # The release for this machine is built twice, installed, used and removed.
 . .ci/common.sh
 
+unset GOFLAGS # a release must be reproducible by its own flags
 prebuilt tools
 prebuilt kubernetes
 install rpm rpm

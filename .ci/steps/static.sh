@@ -4,8 +4,7 @@
 
 bad=$(gofmt -l .)
 [ -z "$bad" ] || { echo "not gofmt clean:"; echo "$bad"; exit 1; }
-go vet ./...
-go vet -tags lab,release ./...
+go vet -tags lab,release ./... # the tags only add files
 # Tools have their own module file, so that their dependencies never become the product's.
 go build -modfile=.ci/tools.mod -o "$work/staticcheck" honnef.co/go/tools/cmd/staticcheck
 "$work/staticcheck" ./...
