@@ -83,7 +83,8 @@ func newActivityLog(quiet time.Duration, ignoresTargetWrites bool) *activityLog 
 }
 
 // add records an observation. It reports whether the applications are stopped: no group has members, no transaction is
-// open on the source, and no watched offset has changed since the previous observation.
+// open on the source, and no watched offset has changed since the previous observation. It removes the topics that may
+// grow from o.from.withTransaction.
 func (l *activityLog) add(o *observation) (isStill bool) {
 	before := cmp.Or(l.last, &observation{})
 	l.last = o
@@ -113,31 +114,33 @@ func withoutLive(topics []string, isLive map[string]bool) []string {
 // waits returns what the applications must still do, in the order in which they should do it.
 func (l *activityLog) waits() (waits []Wait) {
 	o := l.last
-	add := func(kind WaitKind, names []string, groups map[string]apply.LiveGroup) {
-		if len(names) == 0 {
-			return
-		}
-		w := Wait{Kind: kind, Names: names}
-		if members := groups[names[0]].Members; len(members) > 0 {
-			w.Detail = members[0]
-		}
-		waits = append(waits, w)
-	}
-
 	written := l.recent(l.grew)
 	if isOwnOutput := l.groupsAreProducers && len(l.recent(l.active)) > 0; !isOwnOutput {
-		add(WaitProducers, written, nil)
-		add(WaitTransactions, without(o.from.withTransaction, written), nil)
+		waits = appendWait(waits, WaitProducers, written, nil)
+		waits = appendWait(waits, WaitTransactions, without(o.from.withTransaction, written), nil)
 	}
-	add(WaitConsumers, o.from.runningGroups(), o.from.groups)
-	add(WaitCommits, l.recent(l.committed), nil)
-	add(WaitTargetConsumers, o.to.runningGroups(), o.to.groups)
+	waits = appendWait(waits, WaitConsumers, o.from.runningGroups(), o.from.groups)
+	waits = appendWait(waits, WaitCommits, l.recent(l.committed), nil)
+	waits = appendWait(waits, WaitTargetConsumers, o.to.runningGroups(), o.to.groups)
 
 	// While the source topics still grow, replication explains new records on the target.
 	if len(written) == 0 {
-		add(WaitTargetRecords, l.since(l.targetGrew, latestTime(l.grew).Add(l.quiet)), nil)
+		waits = appendWait(waits, WaitTargetRecords, l.since(l.targetGrew, latestTime(l.grew).Add(l.quiet)), nil)
 	}
 	return waits
+}
+
+// appendWait appends a wait for the named topics or groups, if there are any. If groups has a member of the first one,
+// that member becomes the wait's detail.
+func appendWait(waits []Wait, kind WaitKind, names []string, groups map[string]apply.LiveGroup) []Wait {
+	if len(names) == 0 {
+		return waits
+	}
+	w := Wait{Kind: kind, Names: names}
+	if members := groups[names[0]].Members; len(members) > 0 {
+		w.Detail = members[0]
+	}
+	return append(waits, w)
 }
 
 func (l *activityLog) recent(times map[string]time.Time) []string {

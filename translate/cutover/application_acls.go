@@ -69,8 +69,7 @@ func (r *route) nameOnTarget(topic string) string {
 	if origin, isReplica := strings.CutPrefix(topic, targetPrefix); isReplica {
 		return origin
 	}
-	replica, _ := policy.FormatRemoteTopic(r.fromInfo.Alias, topic)
-	return replica
+	return policy.TargetTopicName(r.fromInfo.Alias, topic)
 }
 
 // compareACLs returns the obstacle if the applications lack a permission on the target that they need. It adds the
@@ -96,7 +95,8 @@ func (r *Readiness) compareACLs(apps access.Applications, source, target *flow.C
 	r.MissingACLs = compared.Gaps
 	r.noteUncompared(compared, source.Alias)
 	if len(compared.Gaps.Needed()) > 0 {
-		return []Obstacle{applicationACLsObstacle(compared.Gaps, source, target, slices.Contains(apps.Tools, ""))}
+		mayNameTool := slices.Contains(apps.Tools, "")
+		return []Obstacle{applicationACLsObstacle(compared.Gaps, source, target, mayNameTool)}
 	}
 	if len(compared.Gaps) > 0 {
 		r.notef("The applications have permissions on %q that they lack on %q. mm2doctor cannot see "+

@@ -32,19 +32,23 @@ func (e *DisputedMoveError) Error() string {
 
 // reopenDisputedMoves returns the groups that a failover must move again, which takes --allow-rewind. They are all
 // selected groups of a disputed move, since a drill also advances those that have been idle on the source.
+// It makes r.history disregard their last stay.
 func (r *runner) reopenDisputedMoves() (groups []string, _ error) {
-	if !r.isSourceLost() || r.State == nil || r.State.Flow != r.direction().String() {
+	isFailoverWithState := r.isSourceLost() && r.State != nil && r.State.Flow == r.direction().String()
+	if !isFailoverWithState {
 		return nil, nil
 	}
 	for _, e := range r.history.Written {
-		if e.Wave != r.wave || e.IsFinished() || e.From.Alias != r.fromInfo.Alias {
+		mayBeDisputed := e.Wave == r.wave && !e.IsFinished() && e.From.Alias == r.fromInfo.Alias
+		if !mayBeDisputed {
 			continue
 		}
 		selected := r.selectedGroupsOf(e)
 		if len(selected) == 0 {
 			continue
 		}
-		switch committing, err := r.history.CommittedSince(e, r.State); {
+		committing, err := r.history.CommittedSince(e, r.State)
+		switch {
 		case err != nil:
 			return nil, err
 		case len(committing) == 0:
@@ -62,16 +66,10 @@ func (r *runner) reopenDisputedMoves() (groups []string, _ error) {
 
 // selectedGroupsOf returns the groups for which a move is still the last one, and that the wave selects today.
 func (r *runner) selectedGroupsOf(e history.Entry) (groups []string) {
-	matcher := func(patterns []string) func(string) bool {
-		if matches, err := flow.CompileNameMatcher(patterns); err == nil && len(patterns) > 0 {
-			return matches
-		}
-		return func(string) bool { return false } // the readiness check reports an invalid pattern
-	}
 	sel := r.wave.Selection
-	isNamed := matcher(sel.Groups)
-	isExcluded := matcher(sel.ExcludedGroups)
-	isNamedTopic := matcher(sel.Topics)
+	isNamed := matcherOf(sel.Groups)
+	isExcluded := matcherOf(sel.ExcludedGroups)
+	isNamedTopic := matcherOf(sel.Topics)
 	for _, g := range e.Groups {
 		last, _ := r.history.LastArrival(g.ID)
 		fitsTopics := len(sel.Topics) == 0 || slices.ContainsFunc(slices.Concat(g.SourceTopics, g.Topics), isNamedTopic)
@@ -81,6 +79,14 @@ func (r *runner) selectedGroupsOf(e history.Entry) (groups []string) {
 		}
 	}
 	return groups
+}
+
+// matcherOf returns a test for names. Without patterns, or with an invalid one, it matches nothing.
+func matcherOf(patterns []string) func(string) bool {
+	if matches, err := flow.CompileNameMatcher(patterns); err == nil && len(patterns) > 0 {
+		return matches
+	}
+	return func(string) bool { return false } // the readiness check reports an invalid pattern
 }
 
 func (r *runner) disputedMoveError(e history.Entry, groups []string) error {

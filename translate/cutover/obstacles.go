@@ -127,12 +127,22 @@ func obstacleOf(f *finding.Finding, mode mm2.DeploymentMode) Obstacle {
 	isEmpty := func(name string) bool { return name == "" }
 	o.Groups = sortedSet(slices.DeleteFunc(o.Groups, isEmpty))
 	o.Topics = sortedSet(slices.DeleteFunc(o.Topics, isEmpty))
-	if len(f.Fixes) > 0 {
-		o.Fix = f.Fixes[max(0, slices.IndexFunc(f.Fixes, func(x finding.Fix) bool {
-			return x.Mode == mode || x.Mode == mm2.ModeKafka || x.Mode == ""
-		}))]
-	}
+	o.Fix = fixFor(f.Fixes, mode)
 	return o
+}
+
+// fixFor returns the first fix that suits the deployment mode or, if none does, the first of all.
+func fixFor(fixes []finding.Fix, mode mm2.DeploymentMode) finding.Fix {
+	if len(fixes) == 0 {
+		return finding.Fix{}
+	}
+	for _, fix := range fixes {
+		suitsAnyMode := fix.Mode == mm2.ModeKafka || fix.Mode == ""
+		if fix.Mode == mode || suitsAnyMode {
+			return fix
+		}
+	}
+	return fixes[0]
 }
 
 // overwrittenGroups returns all groups whose offsets MirrorMaker 2 may overwrite. A finding names only the first ones.
@@ -169,8 +179,8 @@ func (r *route) withOverwriteFix(ctx context.Context, obstacles []Obstacle) []Ob
 	return obstacles
 }
 
-// splitAccepted separates the obstacles that the operator has accepted (ids) from those that remain. Among the
-// remaining ones, those with IsUnknown set are sorted last.
+// splitAccepted separates the obstacles that the operator has accepted (ids) from those that remain. The remaining
+// ones are sorted by rank.
 func splitAccepted(all []Obstacle, ids []string) (remaining, accepted []Obstacle) {
 	remaining = []Obstacle{}
 	for _, o := range all {
@@ -180,20 +190,28 @@ func splitAccepted(all []Obstacle, ids []string) (remaining, accepted []Obstacle
 			remaining = append(remaining, o)
 		}
 	}
-	rank := map[bool]int{true: 1}
-	slices.SortStableFunc(remaining, func(a, b Obstacle) int {
-		return cmp.Or(rank[a.IsUnknown]-rank[b.IsUnknown], rank[a.IsFailoverOnly]-rank[b.IsFailoverOnly])
-	})
+	slices.SortStableFunc(remaining, func(a, b Obstacle) int { return cmp.Compare(a.rank(), b.rank()) })
 	return remaining, accepted
+}
+
+// rank puts proven obstacles before unknown ones. Within each, those that concern only a failover come last.
+func (o Obstacle) rank() int {
+	switch {
+	case o.IsUnknown && o.IsFailoverOnly:
+		return 3
+	case o.IsUnknown:
+		return 2
+	case o.IsFailoverOnly:
+		return 1
+	}
+	return 0
 }
 
 func hasObstacle(obstacles []Obstacle, id string) bool {
 	return slices.ContainsFunc(obstacles, func(o Obstacle) bool { return o.ID == id })
 }
 
-// withoutIDsOf returns the obstacles whose ID is not that of one in reported.
+// withoutIDsOf returns the obstacles whose ID is not that of one in reported. It filters obstacles in place.
 func withoutIDsOf(reported, obstacles []Obstacle) []Obstacle {
-	return slices.DeleteFunc(obstacles, func(o Obstacle) bool {
-		return slices.ContainsFunc(reported, func(x Obstacle) bool { return x.ID == o.ID })
-	})
+	return slices.DeleteFunc(obstacles, func(o Obstacle) bool { return hasObstacle(reported, o.ID) })
 }

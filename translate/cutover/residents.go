@@ -9,6 +9,9 @@ import (
 )
 
 // isResident reports whether a group lives on the move's target, or on both clusters by design.
+//
+// The input may have no enabled flow in the move's direction, as on the way back. Only the opposite flow is then left,
+// and it is asked only whether the group runs on both clusters.
 func (r *route) isResident(group string) bool {
 	f := r.forwardFlow()
 	if f == nil {
@@ -17,12 +20,16 @@ func (r *route) isResident(group string) bool {
 	return r.pair.showsHomes && residence.IsResident(f, group, r.isSourceLost())
 }
 
-// leftOutResidents returns the groups that a move without --group leaves out because they live on the target, and a
-// note that names them.
-func (r *route) leftOutResidents(view *sourceView, moving []string) (ids, notes []string) {
-	f := r.forwardFlow()
-	if f == nil || len(r.wave.Selection.Groups) > 0 {
-		return nil, nil
+// mayLeaveOutResidents reports whether the move chooses its groups without --group, and has a flow in its direction
+// by which to tell where they live.
+func (r *route) mayLeaveOutResidents() bool {
+	return r.forwardFlow() != nil && len(r.wave.Selection.Groups) == 0
+}
+
+// leftOutResidents returns the groups that a move without --group leaves out because they live on the target, sorted.
+func (r *route) leftOutResidents(view *sourceView, moving []string) (ids []string) {
+	if !r.mayLeaveOutResidents() {
+		return nil
 	}
 	for id := range view.topicsOf {
 		if r.isResident(id) && !sortedContains(moving, id) {
@@ -30,17 +37,21 @@ func (r *route) leftOutResidents(view *sourceView, moving []string) (ids, notes 
 		}
 	}
 	slices.Sort(ids)
-	if len(ids) > 0 {
-		notes = append(notes, planner.DescribeResidents(f, ids, r.isSourceLost()))
-	}
-	return ids, notes
+	return ids
 }
 
-// noteResidents names the groups that the move leaves out, and those that run away from their home.
+func (r *route) describeResidents(ids []string) string {
+	return planner.DescribeResidents(r.forwardFlow(), ids, r.isSourceLost())
+}
+
+// noteResidents names the groups that the move leaves out, and those that run away from their home, in
+// ready.Notes. It also sets ready.Residents.
 func (r *route) noteResidents(ready *Readiness, view *sourceView) {
-	ids, notes := r.leftOutResidents(view, ready.Groups)
+	ids := r.leftOutResidents(view, ready.Groups)
 	ready.Residents = ids
-	ready.Notes = append(ready.Notes, notes...)
+	if len(ids) > 0 {
+		ready.Notes = append(ready.Notes, r.describeResidents(ids))
+	}
 	if f := r.forwardFlow(); f != nil {
 		if away := planner.DescribeGroupsAway(f, slices.Concat(ready.Groups, ids)); away != nil {
 			ready.note(away.Message)
@@ -50,17 +61,19 @@ func (r *route) noteResidents(ready *Readiness, view *sourceView) {
 
 // withResidents adds the groups that live on the target to an error that says that no group is left to move.
 func (r *route) withResidents(err error, view *sourceView) error {
-	if _, notes := r.leftOutResidents(view, nil); len(notes) > 0 && errors.Is(err, errNoGroupLeft) {
-		return refusef("%w: %s", errNoGroupLeft, notes[0])
+	ids := r.leftOutResidents(view, nil)
+	if len(ids) > 0 && errors.Is(err, errNoGroupLeft) {
+		return refusef("%w: %s", errNoGroupLeft, r.describeResidents(ids))
 	}
 	return err
 }
 
 // addSurvivors adds the target's own groups to what is known of a lost source, so that --exclude-group can name them.
 func (r *route) addSurvivors(view *sourceView) {
-	if f := r.forwardFlow(); f != nil && len(r.wave.Selection.Groups) == 0 {
-		for _, id := range planner.Survivors(f) {
-			view.topicsOf[id] = []string{}
-		}
+	if !r.mayLeaveOutResidents() {
+		return
+	}
+	for _, id := range planner.Survivors(r.forwardFlow()) {
+		view.topicsOf[id] = []string{}
 	}
 }

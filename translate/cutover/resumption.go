@@ -12,7 +12,8 @@ import (
 )
 
 // watchTarget records which groups have resumed on the target. It also records an incident if another client has
-// changed a group's offsets there before the group resumed.
+// changed a group's offsets there before the group resumed. Offsets that MirrorMaker 2 has lowered may first be
+// written again.
 func (r *runner) watchTarget(ctx, waiting context.Context, p *plan.Plan, watch *progressWatch) error {
 	known := r.move.NamesIn(history.ChangedOffsets)
 	v, err := r.verify(waiting, p, known)
@@ -63,17 +64,25 @@ func (r *runner) recordCommitting(v *apply.Verification) {
 		if moved == nil || !r.lacksProgress(moved) || len(g.Members) > 0 {
 			continue
 		}
-		hasAdvanced := func(partition apply.PartitionVerification) bool {
-			isByOtherClient := partition.Verdict == apply.VerdictChangedByOtherClient
-			return isByOtherClient && isAbovePlan(partition) && !r.wasCommittedBefore(g.Group, partition)
-		}
-		isAmiss := func(partition apply.PartitionVerification) bool {
-			return partition.Found == nil || isBelowPlan(partition)
-		}
-		if slices.ContainsFunc(g.Partitions, hasAdvanced) && !slices.ContainsFunc(g.Partitions, isAmiss) {
+		if r.hasAdvancedByItself(g) && !slices.ContainsFunc(g.Partitions, isMissingOrBelowPlan) {
 			r.markResumed(moved)
 		}
 	}
+}
+
+// hasAdvancedByItself reports whether a client other than MirrorMaker 2 has committed a new offset above the plan.
+func (r *runner) hasAdvancedByItself(g apply.GroupVerification) bool {
+	for _, partition := range g.Partitions {
+		isByOtherClient := partition.Verdict == apply.VerdictChangedByOtherClient
+		if isByOtherClient && isAbovePlan(partition) && !r.wasCommittedBefore(g.Group, partition) {
+			return true
+		}
+	}
+	return false
+}
+
+func isMissingOrBelowPlan(partition apply.PartitionVerification) bool {
+	return partition.Found == nil || isBelowPlan(partition)
 }
 
 // wasCommittedBefore reports whether an offset is the one that the group had before the write, as after a rollback.
@@ -112,7 +121,7 @@ func (r *runner) recordCommitsToNewTopics(ctx context.Context) error {
 }
 
 // recordJoined records when each group was first seen with members, or with commits of its consumers, on the target.
-// It records an incident for those whose offsets are below the planned ones.
+// It records an incident for those whose offsets are below the planned ones, and counts the difference as duplicates.
 func (r *runner) recordJoined(v *apply.Verification) {
 	var below []string
 	var distance int64

@@ -139,14 +139,8 @@ func (s *Status) addGroupsInNoWave(r *route, ids []string) {
 // correctStatus counts the group's members, and changes its state if the clusters contradict its history.
 func (r *route) correctStatus(g *history.GroupStatus, seen sightings) {
 	h := r.history
-	members := func(alias string) *int {
-		if !seen[alias].isRead() {
-			return nil
-		}
-		return new(len(seen[alias].groups[g.Group].Members))
-	}
-
-	g.SourceMembers, g.TargetMembers = members(h.Home.Source), members(h.Home.Target)
+	g.SourceMembers = countMembers(seen[h.Home.Source], g.Group)
+	g.TargetMembers = countMembers(seen[h.Home.Target], g.Group)
 	if r.pair.runsOnBothByDesign(g.Group) {
 		g.State, g.Cluster = history.AtHomeOnBoth, ""
 		return
@@ -171,6 +165,14 @@ func (r *route) correctStatus(g *history.GroupStatus, seen sightings) {
 	case residence.OffsetsAreAmiss:
 		g.Problem = history.OffsetsChanged
 	}
+}
+
+// countMembers returns how many members a group has on a cluster, or nil if the cluster could not be read.
+func countMembers(here *sighting, group string) *int {
+	if !here.isRead() {
+		return nil
+	}
+	return new(len(here.groups[group].Members))
 }
 
 // progressNotes names the groups that an unfinished move has seen join, but not resume.

@@ -11,6 +11,8 @@ import (
 )
 
 // recordWrite records in the move that a plan was applied, with the log end offsets of the last observation.
+// It also marks this run as the writer (r.isWriter, r.writtenAt), and rebuilds r.history, in which the groups have now
+// moved. It does not save the wave.
 func (r *runner) recordWrite(p *plan.Plan, o *observation) {
 	m := r.move
 	r.writtenAt = r.Now()
@@ -28,19 +30,27 @@ func (r *runner) recordWrite(p *plan.Plan, o *observation) {
 		t := &m.Topics[i]
 		t.SourceEnds, t.TargetEnds = o.from.ends[t.Topic], o.to.ends[t.TargetTopic]
 	}
-	topics, missing, earlier := topicsToRead(p), missingTopicsOf(p), r.writtenByEarlierAttempts(p)
+	r.recordGroupOffsets(p)
+	r.history = history.New(r.Store, r.waves, r.direction())
+}
+
+// recordGroupOffsets records the offset counts and the topics of each group. Offsets that an interrupted attempt has
+// written count as written, both for the group and in the move's totals.
+func (r *runner) recordGroupOffsets(p *plan.Plan) {
+	topics := topicsToRead(p)
+	missing := missingTopicsOf(p)
+	writtenEarlier := r.writtenByEarlierAttempts(p)
 	for _, g := range p.Groups {
-		moved := m.Group(g.Group)
+		moved := r.move.Group(g.Group)
 		if moved == nil {
 			continue
 		}
 		moved.Offsets = sumOffsets(p, g)
 		moved.Topics = topics[g.Group]
 		moved.MissingTopics = missing[g.Group]
-		moved.Offsets.Written += earlier[g.Group]
-		m.Offsets.Written += earlier[g.Group]
+		moved.Offsets.Written += writtenEarlier[g.Group]
+		r.move.Offsets.Written += writtenEarlier[g.Group]
 	}
-	r.history = history.New(r.Store, r.waves, r.direction())
 }
 
 // recordSkippedWaits records, as accepted obstacles, what the operator chose not to wait for.
@@ -87,12 +97,7 @@ func (r *runner) writtenByEarlierAttempts(p *plan.Plan) map[string]int {
 		partition    int32
 	}
 	wasToCommit := map[key]bool{}
-	earlier := r.move.Journals
-	if p.Summary.ToCommit > 0 && len(earlier) > 0 { // the last one is that of this plan
-		earlier = earlier[:len(earlier)-1]
-	}
-
-	for _, name := range earlier {
+	for _, name := range r.earlierJournals(p) {
 		journal, err := readJournal(filepath.Join(r.Store.Dir, name))
 		if err != nil || journal.BelongsToPlan(p) {
 			continue
@@ -111,6 +116,16 @@ func (r *runner) writtenByEarlierAttempts(p *plan.Plan) map[string]int {
 		}
 	}
 	return counts
+}
+
+// earlierJournals returns the names of the move's journals, without that of the plan which was just applied.
+func (r *runner) earlierJournals(p *plan.Plan) []string {
+	journals := r.move.Journals
+	hasOwnJournal := p.Summary.ToCommit > 0 && len(journals) > 0
+	if hasOwnJournal {
+		return journals[:len(journals)-1]
+	}
+	return journals
 }
 
 func readJournal(path string) (*apply.JournalContents, error) {
