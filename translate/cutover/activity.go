@@ -92,7 +92,8 @@ func (l *activityLog) add(o *observation) (isStill bool) {
 	isStill = !before.time.IsZero() && len(o.from.withTransaction) == 0 && len(o.to.runningGroups()) == 0
 	mark := func(times map[string]time.Time, names []string) {
 		for _, name := range names {
-			times[name], isStill = o.time, false
+			times[name] = o.time
+			isStill = false
 		}
 	}
 	committing := o.from.committingGroups(before.from)
@@ -115,7 +116,8 @@ func withoutLive(topics []string, isLive map[string]bool) []string {
 func (l *activityLog) waits() (waits []Wait) {
 	o := l.last
 	written := l.recent(l.grew)
-	if isOwnOutput := l.groupsAreProducers && len(l.recent(l.active)) > 0; !isOwnOutput {
+	isOwnOutput := l.groupsAreProducers && len(l.recent(l.active)) > 0
+	if !isOwnOutput {
 		waits = appendWait(waits, WaitProducers, written, nil)
 		waits = appendWait(waits, WaitTransactions, without(o.from.withTransaction, written), nil)
 	}

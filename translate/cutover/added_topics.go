@@ -70,7 +70,8 @@ func (r *route) addTopicsTo(e history.Entry, topics []string) string {
 
 // saveCorrected saves a wave to which topics were added. A check or a dry run saves nothing.
 func (r *route) saveCorrected(w *history.Wave) error {
-	if isCheck := r.wave.Name == ""; isCheck || r.IsRehearsal {
+	isCheck := r.wave.Name == ""
+	if isCheck || r.IsRehearsal {
 		return nil
 	}
 	if w != r.wave { // the run holds the lock of its own wave

@@ -39,7 +39,8 @@ func (r *route) applications(
 	}
 
 	for _, id := range ready.Groups {
-		apps.TopicsOf[id], apps.CommitsInTransactions[id] = view.topicsOf[id], len(view.outputs[id]) > 0
+		apps.TopicsOf[id] = view.topicsOf[id]
+		apps.CommitsInTransactions[id] = len(view.outputs[id]) > 0
 		for _, topic := range view.usedBy(id) {
 			if apps.TargetNames[topic] == "" { // it is not replicated, but the application uses it all the same
 				apps.TargetNames[topic] = r.nameOnTarget(topic)

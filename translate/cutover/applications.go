@@ -55,7 +55,9 @@ func sharedTopicsObstacle(shared history.Set, ready *Readiness, hasMoved bool) [
 	if len(shared.Groups) == 0 {
 		return nil
 	}
-	from, to, remedy := ready.From.Alias, ready.To.Alias, "Add these groups to this move with --group."
+	from := ready.From.Alias
+	to := ready.To.Alias
+	remedy := "Add these groups to this move with --group."
 	if hasMoved { // groups cannot be added to a wave that has already moved
 		remedy = "Move all groups together: run cutover with a new wave name and without --group."
 	}
@@ -140,7 +142,8 @@ func pipelineNotes(v *saved.Inventory, wave history.Set) (notes []string) {
 	}
 
 	for _, p := range v.Pipelines {
-		verb, outputs := "writes", flow.JoinTruncated(p.Outputs, 5)
+		verb := "writes"
+		outputs := flow.JoinTruncated(p.Outputs, 5)
 		if !p.IsCertain {
 			verb = "may write"
 		}

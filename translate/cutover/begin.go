@@ -68,7 +68,8 @@ func (r *runner) begin(ctx context.Context) error {
 	if r.move != nil && !r.isSourceLost() && !r.move.IsFailover() {
 		// The saved offsets are about to be replaced, and may be the only copy.
 		lost, err := r.lostOffsets(ready.plan)
-		if err = cmp.Or(err, r.stopOnObstacles(lost, nil)); err != nil {
+		err = cmp.Or(err, r.stopOnObstacles(lost, nil))
+		if err != nil {
 			return err
 		}
 	}
@@ -133,7 +134,8 @@ func (r *runner) storeNewMove(ctx context.Context, m *history.Move, ready *Readi
 	otherWaves := filter(waves, func(w *history.Wave) bool { return w.Name != r.Name })
 	others := *r.route
 	others.history = history.New(r.Store, otherWaves, r.direction())
-	if err = cmp.Or(err, others.refusePending(m.GroupIDs())); err != nil {
+	err = cmp.Or(err, others.refusePending(m.GroupIDs()))
+	if err != nil {
 		m.Times.GivenUp = r.Now().UTC()
 		_ = r.save() // if this fails, the move stays pending, and cutover status says how to give it up
 	}

@@ -29,7 +29,8 @@ func Check(ctx context.Context, q Request) (*Readiness, error) {
 	if err == nil {
 		ready, err = r.check(reading)
 	}
-	if r == nil || ctx.Err() != nil || problem.KindOf(err) != problem.Incomplete {
+	isClusterUnreadable := r != nil && ctx.Err() == nil && problem.KindOf(err) == problem.Incomplete
+	if !isClusterUnreadable {
 		return ready, err
 	}
 	ready = r.newReadiness()
@@ -73,15 +74,17 @@ func (r *route) findObstacles(ctx context.Context, ready *Readiness) (obstacles 
 	if err != nil {
 		return nil, err
 	}
-	if isNothingKnown := r.isSourceLost() && len(view.inventory.Consumed)+len(r.followingTopics()) == 0; isNothingKnown {
+	isNothingKnown := r.isSourceLost() && len(view.inventory.Consumed)+len(r.followingTopics()) == 0
+	if isNothingKnown {
 		ready.Notes = nil // the plan has them, and says where offsets could come from
 		return r.addPlan(ctx, ready), nil
 	}
 
-	if ready.Set, err = r.selectSet(view); err == nil {
-		err = r.addLackingTopics(ctx, ready, view)
-	}
+	ready.Set, err = r.selectSet(view)
 	if err != nil {
+		return nil, err
+	}
+	if err := r.addLackingTopics(ctx, ready, view); err != nil {
 		return nil, err
 	}
 	if !ready.IsConsumersOnly {
@@ -99,7 +102,8 @@ func (r *route) findObstacles(ctx context.Context, ready *Readiness) (obstacles 
 	return r.checkApplications(ctx, ready, view, obstacles)
 }
 
-// readInventory reads the source's groups and topics, or recalls them if it is lost. It also sets r.sourceTopics.
+// readInventory reads the source's groups and topics, or recalls them if it is lost. It also sets r.sourceTopics,
+// and keeps what it has read in ready.inventory.
 func (r *route) readInventory(ctx context.Context, ready *Readiness) (*sourceView, error) {
 	if r.isSourceLost() {
 		return r.recallInventory(ctx, ready)
@@ -110,7 +114,9 @@ func (r *route) readInventory(ctx context.Context, ready *Readiness) (*sourceVie
 		return nil, err
 	}
 	inventory.NewReader(r.from.client).AddPipelines(ctx, known, nil)
-	known.ReadAt, r.sourceTopics, ready.inventory = started.UnixMilli(), known.Consumed, known
+	known.ReadAt = started.UnixMilli()
+	r.sourceTopics = known.Consumed
+	ready.inventory = known
 	return newSourceView(r.from.alias, known), nil
 }
 
@@ -154,7 +160,8 @@ func (r *route) checkReplication(ctx context.Context, ready *Readiness, view *so
 // checkPlan translates the groups' current offsets into ready.plan. To the obstacles found so far, it adds those of
 // the plan, and one if its replication lag is not seen to shrink.
 func (r *route) checkPlan(ctx context.Context, ready *Readiness, obstacles []Obstacle) (_ []Obstacle, err error) {
-	if ready.plan, err = r.plan(ctx, ready.Set, forCheck); err != nil {
+	ready.plan, err = r.plan(ctx, ready.Set, forCheck)
+	if err != nil {
 		return nil, err
 	}
 	if slices.ContainsFunc(ready.plan.Groups, func(g plan.Group) bool { return g.Persistence.IsPrevented }) {

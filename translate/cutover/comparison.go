@@ -103,7 +103,8 @@ func comparePausedLogs(ctx context.Context, from, to *cluster, topics, previous 
 			delete(topic.Counts, compare.ExpiredOnSource)
 			result.Counts[compare.ExpiredOnSource] -= earlier
 			// A failover cannot record where the lost cluster's logs ended, so these then include all older records.
-			if isStartRecorded := target.starts[t.TargetTopic] != nil; isStartRecorded {
+			isStartRecorded := target.starts[t.TargetTopic] != nil
+			if isStartRecorded {
 				const doubt = "since the previous move, the target got other records before the first replicated one"
 				addDoubt(result, &topic, doubt)
 			}

@@ -31,7 +31,8 @@ var returnFlowCodes = []finding.Code{
 func (r *route) diagnose(ctx context.Context, ready *Readiness, view *sourceView) ([]Obstacle, error) {
 	s := r.sessionFor(ready.Groups)
 	defer s.Close()
-	if needsFlow := r.previous == nil || ready.usesReturnFlow; !needsFlow || !r.selectOwnFlow(s) {
+	needsFlow := r.previous == nil || ready.usesReturnFlow
+	if !needsFlow || !r.selectOwnFlow(s) {
 		return nil, nil
 	}
 	s.Request.AllReplicatedTopics = true

@@ -91,7 +91,8 @@ func matcherOf(patterns []string) func(string) bool {
 
 func (r *runner) disputedMoveError(e history.Entry, groups []string) error {
 	var waveForOthers string
-	if onlyContinues := r.move != nil && r.move.IsWritten(); !onlyContinues {
+	onlyContinues := r.move != nil && r.move.IsWritten()
+	if !onlyContinues {
 		waveForOthers = r.freeName(history.FailoverWave)
 	}
 	return problem.Wrap(problem.WriteRefused, &DisputedMoveError{

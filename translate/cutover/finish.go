@@ -78,7 +78,8 @@ func (r *runner) comparableTopics(previous []history.TopicMove) []history.TopicM
 // awaitConsumers watches both clusters until the groups have resumed on the target, and MirrorMaker 2 can no longer
 // undo the write.
 func (r *runner) awaitConsumers(ctx, waiting context.Context, p *plan.Plan) error {
-	topics, watch := r.topicsThatMustNotGrow(waiting), newProgressWatch(r.to, p)
+	topics := r.topicsThatMustNotGrow(waiting)
+	watch := newProgressWatch(r.to, p)
 	for previous := r.Now(); ; {
 		now := r.Now()
 		r.to.client.RecoverFromBrokerFailures(previous)

@@ -92,7 +92,9 @@ func (s *Status) addLoops(ctx context.Context, r *route) {
 				Fix:    fix,
 			}
 			if loop.Exists() && loop.Halted != nil {
-				t.Kind, t.From, t.To = history.TaskPreventLoop, loop.Halted.Source, loop.Halted.Target
+				t.Kind = history.TaskPreventLoop
+				t.From = loop.Halted.Source
+				t.To = loop.Halted.Target
 			}
 			s.Tasks = append(s.Tasks, t)
 		case finding.Warning:

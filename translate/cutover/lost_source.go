@@ -32,7 +32,8 @@ func (r *route) recallInventory(ctx context.Context, ready *Readiness) (_ *sourc
 	s := r.Session.Fork()
 	defer s.Close()
 	allGroups := planner.Selection{Move: r.moveOf(r.history.GroupsOn(r.fromInfo.Alias))}
-	if ready.plan, err = r.planWith(ctx, s, allGroups, forCheck); err != nil {
+	ready.plan, err = r.planWith(ctx, s, allGroups, forCheck)
+	if err != nil {
 		return nil, err
 	}
 	known := *cmp.Or(r.savedInventory(), &saved.Inventory{})
@@ -105,10 +106,12 @@ func (r *route) addUnconsumedTopics(ready *Readiness, view *sourceView) {
 // is not checked.
 func (r *route) checkFailover(ctx context.Context, ready *Readiness, view *sourceView) (_ []Obstacle, err error) {
 	r.addUnconsumedTopics(ready, view)
-	if ready.plan, err = r.plan(ctx, ready.Set, forCheck); err != nil {
+	ready.plan, err = r.plan(ctx, ready.Set, forCheck)
+	if err != nil {
 		return nil, err
 	}
-	obstacles, f := r.addPlan(ctx, ready), r.forwardFlow()
+	obstacles := r.addPlan(ctx, ready)
+	f := r.forwardFlow()
 	if r.savedInventory() == nil {
 		ready.note("No state file says what the groups write, or which ACLs they need. " +
 			"Add each output topic with --topic.")

@@ -28,7 +28,9 @@ func (r *runner) findNextMove(ctx context.Context) (isDone bool, _ error) {
 		return false, nil
 	}
 	if len(reopened) > 0 {
-		r.ownGroups, r.move, r.accepted = reopened, nil, nil
+		r.ownGroups = reopened
+		r.move = nil
+		r.accepted = nil
 		return false, nil
 	}
 	if !r.wave.HasWritten() {
@@ -77,6 +79,7 @@ func (r *runner) recordChangedOffsets(ctx context.Context) ([]string, error) {
 
 // chooseGroups finds out what is left to do for a wave that has written offsets before. Groups that are not where their
 // move has put them come first, and are moved once more. Otherwise it is the turn of the wave's groups on the source.
+// It puts the chosen groups in r.ownGroups, and sets r.movesAgain in the first case.
 //
 // changed are the groups whose offsets are known to differ from those that were written. hasNoticed is set if it has
 // only recorded that groups committed on the source after they had left.
@@ -113,7 +116,8 @@ func (r *runner) chooseGroups(ctx context.Context, changed []string) (hasNoticed
 	}
 
 	if len(displaced) > 0 {
-		r.ownGroups, r.movesAgain = sortedSet(displaced), true
+		r.ownGroups = sortedSet(displaced)
+		r.movesAgain = true
 	}
 	if len(late) == 0 || r.DryRun {
 		return false, nil
@@ -142,7 +146,8 @@ func (r *runner) alreadyMovedError() error {
 		return refusef("wave %s has moved only producers, to %q; nothing was written. They go "+
 			"back together with their consumers, and mm2doctor cutover status shows how", r.wave.Name, last.To.Alias)
 	}
-	to, since := r.toInfo.Alias, ""
+	to := r.toInfo.Alias
+	since := ""
 	for _, m := range r.wave.Moves {
 		if m.IsWritten() && m.To.Alias == to {
 			since = ", since " + m.Times.Written.Format(time.RFC3339)

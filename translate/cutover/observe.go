@@ -89,10 +89,12 @@ func (r *runner) reportCurrentWaits(ctx context.Context) error {
 	}
 	log := r.newActivityLog()
 	_, err := r.observe(ctx, log)
-	if err = cmp.Or(err, r.Sleep(ctx, r.Poll)); err != nil {
+	err = cmp.Or(err, r.Sleep(ctx, r.Poll))
+	if err != nil {
 		return err
 	}
-	if _, err = r.observe(ctx, log); err == nil {
+	_, err = r.observe(ctx, log)
+	if err == nil {
 		r.report(Event{Kind: EventWaiting, Waits: log.waits()})
 	}
 	return err

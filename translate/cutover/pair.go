@@ -24,7 +24,8 @@ type pair struct {
 // readPair reads the flows between the clusters into r.pair. It reads all groups too, but only if it matters where each
 // is at home.
 func (r *route) readPair(ctx context.Context) {
-	described, enabled := len(r.flowsBetweenClusters()), len(r.enabledFlows())
+	described := len(r.flowsBetweenClusters())
+	enabled := len(r.enabledFlows())
 	needsHomes := r.isSourceLost() || len(r.Session.Request.Scope.Homes) > 0
 	hasGroups := needsHomes || enabled == 2
 	r.pair = pair{flows: r.readFlowsWithGroups(ctx, hasGroups)}
@@ -100,7 +101,8 @@ func (r *route) getsRecordsOfTarget(group, topic string) bool {
 	if back == nil || !r.isActiveActive() || !back.IsReplicatedTopic(topic) {
 		return false
 	}
-	g, replica := flow.LookupGroup(back.Dst, group).OrZero(), back.TargetTopicName(topic)
+	g := flow.LookupGroup(back.Dst, group).OrZero()
+	replica := back.TargetTopicName(topic)
 	if len(g.Subscriptions) > 0 {
 		return slices.Contains(g.Subscriptions, replica)
 	}

@@ -77,7 +77,8 @@ func (r *runner) awaitQuiet(ctx context.Context, log *activityLog) (*plan.Plan, 
 				err = r.requireReturnFlow(ctx, slices.Sorted(maps.Keys(log.last.from.ends)))
 			}
 		case candidate == nil, hasPeriodPassed && candidate.lag.Records > 0: // only a new plan shows if the lag is gone
-			if candidate, err = r.newCandidatePlan(ctx); err == nil {
+			candidate, err = r.newCandidatePlan(ctx)
+			if err == nil {
 				r.setAwaitedLag(candidate)
 			}
 		case hasPeriodPassed:
@@ -123,7 +124,8 @@ func (r *runner) newCandidatePlan(ctx context.Context) (*candidatePlan, error) {
 		return nil, err
 	}
 	moving := history.Set{Groups: r.move.GroupIDs(), Topics: topics}
-	if candidate.plan, err = r.plan(ctx, moving, forWrite); err != nil {
+	candidate.plan, err = r.plan(ctx, moving, forWrite)
+	if err != nil {
 		return nil, err
 	}
 	if candidate.plan.HasConnectionErrors() {

@@ -39,6 +39,7 @@ const (
 )
 
 // plan translates the offsets of groups, and measures how far all topics are replicated. It writes nothing.
+// It keeps the stale leader epochs that it finds in r.staleEpochs, for later plans.
 func (r *route) plan(ctx context.Context, set history.Set, purpose planPurpose) (*plan.Plan, error) {
 	s := r.sessionFor(set.Groups)
 	defer s.Close()
@@ -102,15 +103,23 @@ func (r *route) planWith(ctx context.Context, s *session.Session, sel planner.Se
 	if err != nil {
 		return nil, err
 	}
-	sel.Options, sel.State, sel.Now = r.PlanOptions, r.State, r.Now().UTC().Format(time.RFC3339)
-	sel.Options.AllGroups, sel.Options.IncludeStreams, sel.Options.AllOrNothing = true, true, isFinal
+	sel.Options = r.PlanOptions
+	sel.State = r.State
+	sel.Now = r.Now().UTC().Format(time.RFC3339)
+	sel.Options.AllGroups = true
+	sel.Options.IncludeStreams = true
+	sel.Options.AllOrNothing = isFinal
 	sel.Options.Accept = filter(plan.Acceptable, r.isAccepted)
 	p, _, err := pl.Plan(ctx, sel)
-	if err == nil && (p.From.Alias != r.fromInfo.Alias || p.To.Alias != r.toInfo.Alias) {
+	if err != nil {
+		return p, err
+	}
+	hasDirectionOfMove := p.From.Alias == r.fromInfo.Alias && p.To.Alias == r.toInfo.Alias
+	if !hasDirectionOfMove {
 		return nil, problem.Usagef("the input has no flow along which offsets can be translated from %q to %q",
 			r.fromInfo.Alias, r.toInfo.Alias)
 	}
-	return p, err
+	return p, nil
 }
 
 // addPlan copies the notes, offset totals, subscriptions and last known lag of ready.plan into ready, and returns the

@@ -105,7 +105,8 @@ func (r *route) outputsOf(groups []string, view *sourceView) (topics []string) {
 // followingTopics returns the topics whose producers follow their consumers with this wave. On a two-way pair they can
 // stay for good, so only --topic or a failover takes them.
 func (r *route) followingTopics() []string {
-	sel, left := r.wave.Selection, r.history.ProducersLeftOn(r.fromInfo.Alias).Topics
+	sel := r.wave.Selection
+	left := r.history.ProducersLeftOn(r.fromInfo.Alias).Topics
 	switch {
 	case r.wave.IsConsumersOnly || len(sel.Groups) > 0:
 		return nil

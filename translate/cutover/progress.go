@@ -85,10 +85,13 @@ func (r *runner) recordProgress(ctx context.Context, v *apply.Verification, w *p
 	var left []string
 	for g, seen := range joined {
 		reached := w.progressOf(ctx, seen, g.MissingTopics, ends)
-		if w.hasLeft[g.ID] && (reached == hasConsumed || len(seen.Members) > 0) { // it was down until now
-			g.Joined, w.hasLeft[g.ID] = r.Now().UTC(), false
+		isBack := w.hasLeft[g.ID] && (reached == hasConsumed || len(seen.Members) > 0)
+		if isBack { // it was down until now
+			g.Joined = r.Now().UTC()
+			w.hasLeft[g.ID] = false
 		}
-		g.Resumed, g.HadNoRecords = time.Time{}, reached == nothingWaits
+		g.Resumed = time.Time{}
+		g.HadNoRecords = reached == nothingWaits
 		switch {
 		case reached == hasConsumed, reached == nothingWaits && showsConsumers(seen):
 			g.Resumed = g.Joined
@@ -167,7 +170,8 @@ func (f *firstRecord) mayExist(ctx context.Context, c *cluster, tp kafka.TopicPa
 		if f.isFound || page.Err != nil || pages == maxUnreadablePages {
 			return true
 		}
-		if isAtOpenTransaction := page.NextOffset <= f.offset; isAtOpenTransaction {
+		isAtOpenTransaction := page.NextOffset <= f.offset
+		if isAtOpenTransaction {
 			break
 		}
 		f.offset = page.NextOffset

@@ -82,7 +82,8 @@ func (r *route) noArrivalsObstacle(stalled []plan.LogEnd) []Obstacle {
 	if len(stalled) == 0 {
 		return nil
 	}
-	waiting, id := lagWaitOf(stalled), r.direction()
+	waiting := lagWaitOf(stalled)
+	id := r.direction()
 	return []Obstacle{{
 		ID:     UnknownReplication,
 		Title:  "Replication was not seen to work",
@@ -101,7 +102,8 @@ func (r *route) noArrivalsObstacle(stalled []plan.LogEnd) []Obstacle {
 // withReturnLag revises the obstacles of a failback's plan, which takes records that are on their way back for missing.
 func (r *route) withReturnLag(ctx context.Context, obstacles []Obstacle, p *plan.Plan) ([]Obstacle, error) {
 	stalled, err := r.awaitArrivals(ctx, p)
-	if givesUpRecords := len(stalled) > 0 && r.isAccepted(AcceptLag); err != nil || givesUpRecords {
+	givesUpRecords := len(stalled) > 0 && r.isAccepted(AcceptLag)
+	if err != nil || givesUpRecords {
 		return obstacles, err
 	}
 	obstacles = explainByReturnLag(obstacles, p)

@@ -70,7 +70,8 @@ func newRoute(ctx context.Context, q *Request, w *history.Wave, waves []*history
 	r.fromInfo = plan.Cluster{Alias: direction.Source, Lost: q.isSourceLost()}
 	r.toInfo = plan.Cluster{Alias: direction.Target}
 	var err error
-	if r.to, err = r.connect(ctx, &r.toInfo); err == nil && !r.isSourceLost() {
+	r.to, err = r.connect(ctx, &r.toInfo)
+	if err == nil && !r.isSourceLost() {
 		r.from, err = r.connect(ctx, &r.fromInfo)
 	}
 	if err != nil {
@@ -111,7 +112,8 @@ func normalizedFlow(flag string) string { return strings.Replace(flag, ":", "->"
 // connect opens the cluster that info names, and fills in its address and ID. The cluster is nil only if the input
 // lacks it.
 func (r *route) connect(ctx context.Context, info *plan.Cluster) (c *cluster, err error) {
-	if c, err = openCluster(r.Session, info.Alias); err == nil {
+	c, err = openCluster(r.Session, info.Alias)
+	if err == nil {
 		info.Bootstrap = r.Session.ClientConfigs[info.Alias].Bootstrap
 		info.ID, err = c.id(ctx)
 	}

@@ -29,7 +29,8 @@ type runner struct {
 func newRunner(ctx context.Context, run *Run, w *history.Wave, waves []*history.Wave) (*runner, error) {
 	r := &runner{Request: &run.Request, Run: run, move: run.moveToContinue(w, waves)}
 	var err error
-	if r.route, err = newRoute(ctx, &run.Request, w, waves); r.route == nil {
+	r.route, err = newRoute(ctx, &run.Request, w, waves)
+	if r.route == nil {
 		return nil, err
 	}
 	if unreadableCluster(err) == r.fromInfo.Alias {

@@ -17,15 +17,18 @@ var errNoGroupLeft = errors.New("no group is left to move")
 
 // selectSet returns the groups of the next move, with their topics. It also sets r.previous and r.outputs.
 func (r *route) selectSet(view *sourceView) (history.Set, error) {
-	groups, topics := r.ownGroups, []string(nil)
+	groups := r.ownGroups
+	var topics []string
 	// A failover takes all that its selection matches today, since its name may have been used for an earlier one.
-	if !r.wave.HasWritten() || r.isSourceLost() && !r.movesAgain {
+	selectsAnew := !r.wave.HasWritten() || r.isSourceLost() && !r.movesAgain
+	if selectsAnew {
 		following := r.followingTopics()
 		if r.isSourceLost() {
 			view.topics = sortedSet(append(view.topics, following...))
 		}
 		selected, err := r.selectByFlags(view)
-		if err != nil && (len(groups)+len(following) == 0 || !errors.Is(err, errNoGroupLeft)) {
+		movesOnlyOthers := len(groups)+len(following) > 0 && errors.Is(err, errNoGroupLeft)
+		if err != nil && !movesOnlyOthers {
 			return history.Set{}, r.withResidents(err, view)
 		}
 		groups = sortedSet(slices.Concat(groups, selected.Groups))
@@ -44,7 +47,8 @@ func (r *route) selectSet(view *sourceView) (history.Set, error) {
 	return view.setOf(append([]string{}, groups...), topics), nil
 }
 
-// selectByFlags returns the groups on the source that --group, --exclude-group and --topic select.
+// selectByFlags returns the groups on the source that --group, --exclude-group and --topic select. It also sets
+// r.takesAll, and adds to view the groups that only the history places on the source.
 func (r *route) selectByFlags(view *sourceView) (history.Set, error) {
 	sel := r.wave.Selection
 	mayLackTopics := r.isSourceLost() && r.savedInventory() == nil

@@ -12,7 +12,8 @@ import (
 func (r *route) sessionFor(groups []string) *session.Session {
 	s := r.Session.Fork()
 	s.Request.GroupFilter = func(id string) bool { return sortedContains(groups, id) }
-	s.Request.NamedGroups, s.Request.Scope.Groups = slices.Clip(groups), quotePatterns(groups)
+	s.Request.NamedGroups = slices.Clip(groups)
+	s.Request.Scope.Groups = quotePatterns(groups)
 	return s
 }
 

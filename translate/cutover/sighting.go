@@ -42,7 +42,8 @@ func (s *sighting) look(ctx context.Context, c *cluster, ids []string) error {
 		return err
 	}
 	if s.topics == nil {
-		if s.topics, err = c.topics(ctx); err != nil {
+		s.topics, err = c.topics(ctx)
+		if err != nil {
 			return err
 		}
 	}

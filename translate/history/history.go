@@ -205,7 +205,8 @@ func (h *History) CameByFailover(group string) bool {
 
 // HasMovedOn reports whether another of the waves has since moved any of the groups of a wave's last move.
 func HasMovedOn(w *Wave, waves []*Wave) bool {
-	h, m := New(Store{}, waves, mm2.ParseFlowID(w.Flow)), w.LastMove()
+	h := New(Store{}, waves, mm2.ParseFlowID(w.Flow))
+	m := w.LastMove()
 	return slices.ContainsFunc(m.Groups, func(g GroupMove) bool {
 		last, hasMoved := h.LastArrival(g.ID)
 		return hasMoved && last.Times.Written.After(laterTime(m.Times.Written, m.Times.Checked))

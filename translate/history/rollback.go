@@ -27,7 +27,8 @@ func BeginRollback(journalPath string) (Rollback, error) {
 		return Rollback{}, nil
 	}
 	r.wave = match[1]
-	if r.unlock, r.lockErr = r.store.Lock(r.wave); problem.KindOf(r.lockErr) == problem.WriteRefused {
+	r.unlock, r.lockErr = r.store.Lock(r.wave)
+	if problem.KindOf(r.lockErr) == problem.WriteRefused {
 		return Rollback{}, problem.New(problem.WriteRefused, codes.JournalUnwritable,
 			"wave "+r.wave+" cannot be rolled back while another mm2doctor process is running it",
 			"stop cutover run with Ctrl+C, then roll back")
