@@ -25,7 +25,17 @@ type Task struct {
 	ReplicatesLostRecords bool
 }
 
-// TaskKind says what a Task is. The kinds are listed from the most urgent on.
+// TaskKind says what a Task is.
+//
+// The order of the constants has no effect. RemainingTasks orders the tasks, and misplacedGroupTasks those about groups
+// that contradict their history.
+//
+// A new kind needs:
+//   - a function that makes the task, which RemainingTasks calls at the task's place in the order;
+//   - an entry in IsOptional if a move is finished without it, or in isUnsafeInLoop if a loop must end first;
+//   - its fix in cutover/flow_fixes.go, if it changes MirrorMaker 2;
+//   - its command in cutover/commands.go, if that is not the move in Task.Forward;
+//   - its sentences in cutover/render/task_wording.go. In that package, tasks.go and status.go single out some kinds.
 type TaskKind string
 
 const (

@@ -1,0 +1,29 @@
+package render
+
+import (
+	"os"
+	"regexp"
+	"testing"
+
+	"github.com/mm2doctor/mm2doctor/translate/cutover"
+	"github.com/mm2doctor/mm2doctor/translate/history"
+)
+
+// The kinds are taken from the source, so that a new one fails here until it has its wording.
+func TestEveryTaskKindHasWording(t *testing.T) {
+	const file = "../../history/task.go"
+	source, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	constants := regexp.MustCompile(`TaskKind += "([^"]+)"`).FindAllSubmatch(source, -1)
+	if len(constants) == 0 {
+		t.Fatalf("%s declares no task kinds", file)
+	}
+	for _, match := range constants {
+		task := &cutover.Task{Kind: history.TaskKind(match[1]), From: "a", To: "b"}
+		if describeTask(task, Options{}) == "" {
+			t.Errorf("task kind %q has no wording", task.Kind)
+		}
+	}
+}
