@@ -12,7 +12,7 @@ import (
 func TestEveryWordOnAScreenIsDefined(t *testing.T) {
 	const label = `\b(?:field|label|commandField|writeCommands|writeLabeledLine)\("([A-Za-z][A-Za-z ]+)"`
 	for files, pattern := range map[string]string{
-		"translate/cutover/obstacles.go":     `(?m)^\t\w+ += "([a-z0-9-]+)"`,
+		"translate/cutover/accept.go":        `(?m)^\t\w+ += "([a-z0-9-]+)"`,
 		"translate/plan/accept.go":           `Accept\w+ += "([a-z0-9-]+)"`,
 		"internal/offset/proof/grade.go":     `(?:\t\{|Level = )"([a-z0-9-]+)"`,
 		"translate/history/group_status.go":  `Group(?:State|Problem) = "([a-z0-9-]+)"`,

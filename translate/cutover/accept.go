@@ -1,0 +1,61 @@
+package cutover
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
+)
+
+// The IDs of the obstacles that have no finding code.
+const (
+	SharedTopics       = "shared-topics"
+	UnreplicatedTopics = "unreplicated-topics"
+	MissingTopics      = "missing-topics"
+	LostOffsets        = "lost-offsets"
+	MissingRecords     = "missing-records"
+	SuspectRecords     = "suspect-records"
+	UnknownReplication = "unknown-replication"
+	CommitDenied       = "commit-denied"
+	ApplicationACLs    = "application-acls"
+	NeedsConfiguration = "needs-configuration"
+	AcceptLag          = "lag"            // do not wait for unreplicated records
+	AcceptTargetWrites = "target-records" // do not wait for the target logs to stand still
+	AcceptStartAtEnd   = "start-at-end"   // a partition without a commit starts after its present records
+	AcceptKeepOffsets  = "keep-offsets"   // the groups have consumed up to their offsets on the target
+	AcceptResumed      = "resumed"        // do not wait for groups that cannot be seen running on the target
+)
+
+var namedObstacles = []string{
+	SharedTopics, UnreplicatedTopics, MissingTopics, LostOffsets, MissingRecords, UnknownReplication, CommitDenied,
+	ApplicationACLs, AcceptLag, AcceptTargetWrites, AcceptStartAtEnd, AcceptKeepOffsets, AcceptResumed,
+	SuspectRecords, NeedsConfiguration, plan.AcceptOriginsDeleted, plan.AcceptStaleEpoch,
+}
+
+// formerObstacle is no obstacle any more, since such partitions get an offset. Scripts may still accept it.
+const formerObstacle = "no-committed-offset"
+
+// statements are what the operator says with --accept about things that cannot be observed, as the report records them.
+var statements = []struct{ id, title, cause string }{
+	{AcceptStartAtEnd, "Partitions without a commit start at the end", "the operator chose so"},
+	{AcceptKeepOffsets, "The groups have consumed up to their offsets on the target", "the operator said so"},
+	{plan.AcceptOriginsDeleted, "Records that the source has deleted need no proof", "the operator chose so"},
+	{plan.AcceptStaleEpoch, "The consumers commit stale leader epochs", "the operator said so"},
+	{AcceptResumed, "The groups run on the target", "the operator said so"},
+}
+
+// ParseObstacleID returns the ID for a value of --accept, which may be a code without its prefix.
+func ParseObstacleID(text string) (string, error) {
+	if name := strings.ToLower(text); slices.Contains(namedObstacles, name) || name == formerObstacle {
+		return name, nil
+	}
+	for _, c := range finding.Codes {
+		if id := c.Code.String(); strings.EqualFold(text, id) || "MM2D-"+text == id {
+			return id, nil
+		}
+	}
+	return "", fmt.Errorf("must be the code of an obstacle, such as MM2D-120, or one of %s",
+		strings.Join(namedObstacles, ", "))
+}
