@@ -50,7 +50,7 @@ func (s *Status) compareWithClusters(ctx context.Context, r *route) error {
 	s.Notes = slices.Concat(s.Notes, progressNotes(r.history), r.resumingFlowNotesOfHistory(seen))
 
 	remaining := r.history.RemainingTasks(r.readPairState(ctx, s, seen))
-	s.Tasks = append(s.Tasks, r.withInstructions(remaining, r.pair.flows)...)
+	s.Tasks = slices.Concat(s.Tasks, r.withInstructions(remaining, r.pair.flows))
 	return nil
 }
 
