@@ -9,7 +9,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
-// The IDs of the obstacles that have no finding code.
+// The IDs of the obstacles (reasons not to move groups yet) that have no finding code, and the other values of
+// --accept. The comment on an Accept constant says what the operator asks for or states by passing it.
 const (
 	SharedTopics       = "shared-topics"
 	UnreplicatedTopics = "unreplicated-topics"
@@ -28,13 +29,15 @@ const (
 	AcceptResumed      = "resumed"        // do not wait for groups that cannot be seen running on the target
 )
 
+// namedObstacles lists the values that --accept takes besides finding codes.
 var namedObstacles = []string{
 	SharedTopics, UnreplicatedTopics, MissingTopics, LostOffsets, MissingRecords, UnknownReplication, CommitDenied,
 	ApplicationACLs, AcceptLag, AcceptTargetWrites, AcceptStartAtEnd, AcceptKeepOffsets, AcceptResumed,
 	SuspectRecords, NeedsConfiguration, plan.AcceptOriginsDeleted, plan.AcceptStaleEpoch,
 }
 
-// formerObstacle is no obstacle any more, since such partitions get an offset. Scripts may still accept it.
+// formerObstacle is a value of --accept that has no effect, because a partition without a committed offset gets one in
+// the move. It is allowed so that scripts which pass it do not fail.
 const formerObstacle = "no-committed-offset"
 
 // statements are what the operator says with --accept about things that cannot be observed, as the report records them.
@@ -46,7 +49,8 @@ var statements = []struct{ id, title, cause string }{
 	{AcceptResumed, "The groups run on the target", "the operator said so"},
 }
 
-// ParseObstacleID returns the ID for a value of --accept, which may be a code without its prefix.
+// ParseObstacleID validates a value of --accept and returns its ID. It ignores case, and takes a finding code with or
+// without its prefix: both "120" and "mm2d-120" return "MM2D-120".
 func ParseObstacleID(text string) (string, error) {
 	if name := strings.ToLower(text); slices.Contains(namedObstacles, name) || name == formerObstacle {
 		return name, nil

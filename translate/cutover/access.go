@@ -11,8 +11,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 )
 
-// accessObstacles returns obstacles for the ACLs that mm2doctor and the applications being moved lack on the target.
-// Anything that cannot be checked is added to ready.Notes.
+// accessObstacles returns obstacles (reasons not to move the groups yet) for the ACLs that mm2doctor and the
+// applications being moved lack on the target. Anything that cannot be checked is added to ready.Notes.
 func (r *route) accessObstacles(ctx context.Context, ready *Readiness, view *sourceView) []Obstacle {
 	source, target := r.readACLs(ctx)
 	// Skip the checks only if the brokers answered SECURITY_DISABLED. A missing authorizer.class.name is not enough,
@@ -20,6 +20,7 @@ func (r *route) accessObstacles(ctx context.Context, ready *Readiness, view *sou
 	if target.Acls.Absent() {
 		return nil
 	}
+
 	obstacles := r.checkOwnAccess(ctx, ready, target)
 	if source == nil {
 		ready.noteUncheckedACLs(": no state file has the ACLs of %q", r.fromInfo.Alias)
@@ -29,7 +30,8 @@ func (r *route) accessObstacles(ctx context.Context, ready *Readiness, view *sou
 	return append(obstacles, ready.compareACLs(apps, source, target)...)
 }
 
-// readACLs returns both clusters with their ACLs. A lost source comes from the state file, and is nil if that lacks it.
+// readACLs returns both clusters with their ACLs. If the source is lost, its ACLs come from the state file; source is
+// nil if they were not saved there.
 func (r *route) readACLs(ctx context.Context) (source, target *flow.Cluster) {
 	aliases := []string{r.toInfo.Alias}
 	if !r.isSourceLost() {
@@ -86,6 +88,7 @@ func commitDeniedObstacle(target *flow.Cluster, groups, topics []string, isRever
 	o.Cause = fmt.Sprintf("the brokers of %q report that %s lacks READ on the listed groups or topics",
 		target.Alias, cmp.Or(target.Principal, "mm2doctor's user"))
 	o.Impact = "Setting the offsets would fail after the applications have been stopped."
+
 	isLong := len(missing) > maxACLCommands
 	if isLong {
 		purpose := "apply"
@@ -116,6 +119,7 @@ func aclObstacle(target *flow.Cluster, aclsOf aclLookup, principal string, missi
 			o.Topics = append(o.Topics, op.Name)
 		}
 	}
+
 	add, remove := repair.PlanACLChanges(target, aclsOf, principal, missing, false)
 	fix := repair.GrantACLsFixes(target, principal, "Change these ACLs, as a principal that is allowed to alter "+
 		"ACLs.", add)[0]

@@ -9,14 +9,15 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/apply"
 )
 
-// clusterActivity is the state of a wave's groups and topics on one cluster.
+// clusterActivity is the state, on one cluster, of the groups and topics that are being moved.
 type clusterActivity struct {
 	groups          map[string]apply.LiveGroup
 	ends            map[string][]int64 // log end offsets by topic and partition
 	withTransaction []string           // topics with an open transaction
 }
 
-// observation is the activity on both clusters. Its time is when the reads began, with the monotonic reading.
+// observation is the activity on the source (from) and the target (to) at one poll. Its time is when the reads began,
+// and includes the monotonic clock reading.
 type observation struct {
 	time     time.Time
 	from, to clusterActivity
@@ -90,6 +91,7 @@ func (l *activityLog) add(o *observation) (isStill bool) {
 	l.last = o
 	o.from.withTransaction = withoutLive(o.from.withTransaction, l.liveOnSource)
 	isStill = !before.time.IsZero() && len(o.from.withTransaction) == 0 && len(o.to.runningGroups()) == 0
+
 	mark := func(times map[string]time.Time, names []string) {
 		for _, name := range names {
 			times[name] = o.time
@@ -98,6 +100,7 @@ func (l *activityLog) add(o *observation) (isStill bool) {
 	}
 	committing := o.from.committingGroups(before.from)
 	mark(l.active, slices.Concat(o.from.runningGroups(), committing))
+	// A commit counts as one without members only if the group had none at either observation.
 	mark(l.committed, slices.DeleteFunc(committing, func(id string) bool {
 		return o.from.groups[id].IsRunning() || before.from.groups[id].IsRunning()
 	}))
@@ -108,6 +111,7 @@ func (l *activityLog) add(o *observation) (isStill bool) {
 	return isStill
 }
 
+// withoutLive removes, in place, the topics that may keep growing because their producers do not move.
 func withoutLive(topics []string, isLive map[string]bool) []string {
 	return slices.DeleteFunc(topics, func(topic string) bool { return isLive[topic] })
 }
@@ -116,6 +120,8 @@ func withoutLive(topics []string, isLive map[string]bool) []string {
 func (l *activityLog) waits() (waits []Wait) {
 	o := l.last
 	written := l.recent(l.grew)
+
+	// Do not ask for producers to be stopped while the groups that write the topics are still active.
 	isOwnOutput := l.groupsAreProducers && len(l.recent(l.active)) > 0
 	if !isOwnOutput {
 		waits = appendWait(waits, WaitProducers, written, nil)
@@ -145,6 +151,7 @@ func appendWait(waits []Wait, kind WaitKind, names []string, groups map[string]a
 	return append(waits, w)
 }
 
+// recent returns the topics or groups that were active less than the quiet period before the latest observation.
 func (l *activityLog) recent(times map[string]time.Time) []string {
 	return l.since(times, time.Time{})
 }

@@ -9,9 +9,12 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/history"
 )
 
-// addLackingTopics corrects the move that brought the groups to the source. It adds the topics that --topic names and,
-// after a failover, those that the groups write. The way back replicates only the topics whose producers are recorded
-// to have moved, so records in any other would stay behind.
+// addLackingTopics prepares a failback by adding topics to the record of the earlier move, which brought the groups to
+// the present source. It adds the topics that --topic names and, if that move was a failover, those that the groups
+// write. The named topics are also added to the present move.
+//
+// A failback replicates only the topics whose producers are recorded to have moved, so records in any other topic would
+// stay behind.
 func (r *route) addLackingTopics(ctx context.Context, ready *Readiness, view *sourceView) error {
 	if r.previous == nil || r.isSourceLost() || len(ready.Groups) == 0 {
 		return nil
@@ -31,6 +34,7 @@ func (r *route) addLackingTopics(ctx context.Context, ready *Readiness, view *so
 		named = slices.Clone(r.outputs)
 	}
 
+	// A topic is lacking if it exists on both clusters, but no recorded move has brought its producers here.
 	onBoth, err := r.to.topics(ctx)
 	carried, _ := history.TopicNames(first.Topics)
 	lacking := filter(without(intersect(named, onBoth), carried), func(topic string) bool {
@@ -39,13 +43,15 @@ func (r *route) addLackingTopics(ctx context.Context, ready *Readiness, view *so
 	if err != nil || len(lacking) == 0 {
 		return err
 	}
+
 	ready.note(r.addTopicsTo(first, lacking))
 	r.history = history.New(r.Store, r.waves, r.history.Home)
 	r.previous = r.history.ArrivalBefore(r.fromInfo.Alias, ready.Set)
 	return r.saveCorrected(first.Wave)
 }
 
-// addTopicsTo adds topics to a recorded move. It returns a note on the change, which the move also keeps.
+// addTopicsTo adds topics to a recorded move, with the target's log end offsets if a failover has saved them. It
+// returns a note on the change, which it also appends to the move's notes.
 func (r *route) addTopicsTo(e history.Entry, topics []string) string {
 	ends := map[string][]int64{}
 	for _, end := range r.Store.FailoverRecord(e).LogEnds {
@@ -59,6 +65,7 @@ func (r *route) addTopicsTo(e history.Entry, topics []string) string {
 		}
 	}
 	history.SortTopics(e.Topics)
+
 	note := fmt.Sprintf("Added to wave %s for the way back: %s.", e.Wave.Name, flow.JoinTruncated(topics, 5))
 	if len(unbounded) > 0 {
 		note += fmt.Sprintf(" Nothing records where the replicated records end in %s, so they return too, as duplicates.",
@@ -68,12 +75,14 @@ func (r *route) addTopicsTo(e history.Entry, topics []string) string {
 	return note
 }
 
-// saveCorrected saves a wave to which topics were added. A check or a dry run saves nothing.
+// saveCorrected saves the file of a wave (groups that move together) after topics were added to one of its moves. It
+// fails if another process has changed the file since it was read. A check or a dry run saves nothing.
 func (r *route) saveCorrected(w *history.Wave) error {
 	isCheck := r.wave.Name == ""
 	if isCheck || r.IsRehearsal {
 		return nil
 	}
+
 	if w != r.wave { // the run holds the lock of its own wave
 		unlock, err := r.Store.Lock(w.Name)
 		if err != nil {
@@ -84,6 +93,7 @@ func (r *route) saveCorrected(w *history.Wave) error {
 			return refusef("wave %s has changed during the check; run the same command again", w.Name)
 		}
 	}
+
 	w.SchemaVersion = history.WaveFormat
 	if err := r.Store.Save(w); err != nil {
 		return refusef("saving %s: %w; free some space", r.Store.WavePath(w.Name), err)

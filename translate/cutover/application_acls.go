@@ -14,7 +14,9 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/inventory"
 )
 
-// applications describes what the applications of a wave use.
+// applications returns the input for the comparison of ACLs: the groups being moved, the topics that they use, and the
+// names of those topics on the target. It lists the principals of mm2doctor and MirrorMaker 2 as tools, so that they
+// are not taken for applications.
 func (r *route) applications(
 	ctx context.Context, ready *Readiness, view *sourceView, source *flow.Cluster,
 ) access.Applications {
@@ -55,7 +57,8 @@ func (r *route) applications(
 	return apps
 }
 
-// nameOnTarget returns the name of a source topic's replica or, if it is a replica itself, that of its origin.
+// nameOnTarget returns the name that a source topic has on the target. In a move from a to b with
+// DefaultReplicationPolicy, "orders" becomes "a.orders", and "b.orders", which was replicated from b, becomes "orders".
 func (r *route) nameOnTarget(topic string) string {
 	flows := r.enabledFlows()
 	if len(flows) == 0 {
@@ -73,8 +76,9 @@ func (r *route) nameOnTarget(topic string) string {
 	return policy.TargetTopicName(r.fromInfo.Alias, topic)
 }
 
-// compareACLs returns the obstacle if the applications lack a permission on the target that they need. It adds the
-// other gaps to ready, and notes on what could not be compared.
+// compareACLs returns an obstacle (a reason not to move yet) if the applications need a permission that they have on
+// the source and lack on the target. It stores all missing permissions, needed or not, in r.MissingACLs, and adds notes
+// on what could not be compared.
 func (r *Readiness) compareACLs(apps access.Applications, source, target *flow.Cluster) []Obstacle {
 	onSource, sourceReason := source.Authorizer()
 	onTarget, targetReason := target.Authorizer()
@@ -106,11 +110,15 @@ func (r *Readiness) compareACLs(apps access.Applications, source, target *flow.C
 	return nil
 }
 
+// noteUncheckedACLs sets r.HasUncheckedACLs and adds a note. format continues the note's sentence, and so must begin
+// with a space or a punctuation mark.
 func (r *Readiness) noteUncheckedACLs(format string, args ...any) {
 	r.HasUncheckedACLs = true
 	r.note(fmt.Sprintf("The applications' ACLs on %q were not checked", r.To.Alias) + fmt.Sprintf(format, args...))
 }
 
+// noteUncompared adds notes on the clients that the comparison of ACLs could not cover: those that no ACL on the source
+// names, and those whose permissions depend on their host.
 func (r *Readiness) noteUncompared(c access.Comparison, source string) {
 	if groups := c.Unnamed.Consumers; len(groups) > 0 {
 		r.noteUncheckedACLs(" for %s: no ACL on %q names a principal for them", flow.JoinTruncated(groups, 5), source)
@@ -154,6 +162,8 @@ func applicationACLsObstacle(gaps access.Gaps, source, target *flow.Cluster, may
 	if mayNameTool {
 		o.Impact += " If only MirrorMaker 2 or mm2doctor is listed, accept this obstacle."
 	}
+
+	// The obstacle stays unknown only if allow.everyone.if.no.acl.found might allow every needed operation.
 	authorizer, _ := target.Authorizer()
 	aclsOf := authorizer.ByResource()
 	for _, g := range needed {

@@ -11,7 +11,9 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/history"
 )
 
-// checkApplications adds to the obstacles what the groups would lack on the target, and what other groups would lose.
+// checkApplications checks how the move of a wave (groups that move together) affects applications. It appends
+// obstacles, or reasons not to move yet, for the topics and ACLs that the wave would lack on the target, and for other
+// groups that would stop getting records. It also adds notes and the Kafka Streams applications to ready.
 func (r *route) checkApplications(
 	ctx context.Context, ready *Readiness, view *sourceView, obstacles []Obstacle,
 ) ([]Obstacle, error) {
@@ -36,14 +38,16 @@ func (r *route) checkApplications(
 	return slices.Concat(obstacles, shared, unsubscribed), err
 }
 
-// isUnaffected reports whether a group outside the wave loses nothing if the producers of a topic move. One that lives
-// on the other cluster may still have offsets on the cluster being left.
+// isUnaffected reports whether a group outside the wave loses nothing if the producers of a topic move to the target.
+// That is so if the group already runs on the target, although it may still have offsets on the source, or if the
+// target's records are replicated back to it.
 func (r *route) isUnaffected(group, topic string) bool {
 	isOneWay := !r.pair.isTwoWay
 	isPlacedByHistory := r.history.HasMoved(group) || r.previous != nil && isOneWay
 	if isPlacedByHistory && r.history.Location(group) != r.fromInfo.Alias {
 		return true
 	}
+
 	producers := r.history.ProducersOf(topic)
 	haveStayedOnTarget := isOneWay && producers.Cluster == r.toInfo.Alias && slices.Contains(producers.Readers, group)
 	return haveStayedOnTarget || r.isResident(group) || r.getsRecordsOfTarget(group, topic)
@@ -88,8 +92,9 @@ func sharedTopicsObstacle(shared history.Set, ready *Readiness, hasMoved bool) [
 	}}
 }
 
-// unsubscribedObstacle names the groups that have gone ahead, and would not read what the producers write on the
-// target.
+// unsubscribedObstacle returns an obstacle for the groups that moved to the target before their producers, and do not
+// consume the topics that those producers will write there. For example, a group that reads only "a.orders" on the
+// target would miss what is produced to "orders".
 func (r *route) unsubscribedObstacle(ctx context.Context, topics []string) ([]Obstacle, error) {
 	ahead := r.history.GroupsAheadOf(r.fromInfo.Alias, topics...)
 	if len(ahead) == 0 {
@@ -131,7 +136,8 @@ func (r *route) unsubscribedObstacle(ctx context.Context, topics []string) ([]Ob
 	}}, nil
 }
 
-// pipelineNotes names the groups that write topics of the wave, or whose output the wave takes along.
+// pipelineNotes returns notes on the groups that produce records in their transactions: one for each such group in the
+// wave, and one for each outside it that writes a topic of the wave. It also notes if the search for them failed.
 func pipelineNotes(v *saved.Inventory, wave history.Set) (notes []string) {
 	if v.IsOffsetsTopicHidden {
 		notes = append(notes, fmt.Sprintf("mm2doctor could not check whether one application produces what another "+
@@ -160,7 +166,8 @@ func pipelineNotes(v *saved.Inventory, wave history.Set) (notes []string) {
 	return notes
 }
 
-// externalOffsetsNotes names the consumers that may not use the offsets that a move sets.
+// externalOffsetsNotes returns notes on the consumers that may keep their offsets outside Kafka, where a move cannot
+// set them: Connect sinks, and the groups that run without committed offsets.
 func externalOffsetsNotes(groups, uncommitted []string) (notes []string) {
 	sinks := filter(groups, func(id string) bool { return strings.HasPrefix(id, "connect-") })
 	if len(sinks) > 0 {

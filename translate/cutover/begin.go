@@ -14,8 +14,9 @@ import (
 // does not repeat the check, so that a quick restart does not prolong the downtime.
 const recheckAfter = time.Hour
 
-// beginOrContinue checks as much as the move needs before the operator is asked to stop anything. If it succeeds,
-// r.move is set.
+// beginOrContinue runs the checks that come before the operator is asked to stop any application. A new move, or one
+// whose check is outdated, gets the full readiness check. For any other, at most the deployment of MirrorMaker 2 is
+// checked again. If it succeeds, r.move is set.
 func (r *runner) beginOrContinue(ctx context.Context) error {
 	if r.continuesFailover() { // a source that is back was needed only to find groups that still run there
 		r.forgetSource()
@@ -54,7 +55,8 @@ func (r *runner) needsCheck() bool {
 	return r.DryRun || isOutdated
 }
 
-// begin runs the readiness check. If that passes, it adds the move to the wave and, except in a dry run, saves it with
+// begin runs the readiness check. If that passes, it adds the move to the wave (the groups that move together, and the
+// record of their moves), in place of an interrupted move if there is one. Except in a dry run, it saves the move with
 // the groups' current source offsets.
 func (r *runner) begin(ctx context.Context) error {
 	started := r.Now().UTC()
@@ -65,6 +67,7 @@ func (r *runner) begin(ctx context.Context) error {
 	if err := r.stopUnlessReady(ready); err != nil {
 		return err
 	}
+
 	if r.move != nil && !r.isSourceLost() && !r.move.IsFailover() {
 		// The saved offsets are about to be replaced, and may be the only copy.
 		lost, err := r.lostOffsets(ready.plan)
@@ -83,6 +86,7 @@ func (r *runner) begin(ctx context.Context) error {
 		r.waves = append(r.waves, r.wave)
 	}
 	r.wave.Moves = append(r.wave.Moves, m)
+
 	if !r.DryRun {
 		if err := r.storeNewMove(ctx, m, ready); err != nil {
 			return err
@@ -130,6 +134,8 @@ func (r *runner) storeNewMove(ctx context.Context, m *history.Move, ready *Readi
 	if err := r.save(); err != nil || r.move != nil {
 		return err
 	}
+
+	// The move is new. Give it up if a pending move of another wave has one of its groups.
 	waves, err := r.Store.Waves()
 	otherWaves := filter(waves, func(w *history.Wave) bool { return w.Name != r.Name })
 	others := *r.route
@@ -142,8 +148,9 @@ func (r *runner) storeNewMove(ctx context.Context, m *history.Move, ready *Readi
 	return err
 }
 
-// recheckDeployment stops a move that is resumed before its write, if a resource is not applied, or records loop or do
-// not arrive. The steps that set up a return flow are taken between two runs, and so after the readiness check.
+// recheckDeployment checks MirrorMaker 2 again when a move is resumed before its offsets are written. It returns an
+// error if a KafkaMirrorMaker2 resource is not applied, records are replicated in a loop, or records do not reach the
+// target. The operator may have changed the deployment since the readiness check, as when setting up a failback.
 func (r *runner) recheckDeployment(ctx context.Context) error {
 	if r.isSourceLost() || r.move.IsWritten() {
 		return nil

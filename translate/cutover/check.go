@@ -22,6 +22,7 @@ func Check(ctx context.Context, q Request) (*Readiness, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	reading, cancel := q.Session.ContextWithDeadline(ctx)
 	defer cancel()
 	r, err := newRoute(reading, &q, &history.Wave{Selection: q.Selection, IsConsumersOnly: q.IsConsumersOnly}, waves)
@@ -29,6 +30,7 @@ func Check(ctx context.Context, q Request) (*Readiness, error) {
 	if err == nil {
 		ready, err = r.check(reading)
 	}
+
 	isClusterUnreadable := r != nil && ctx.Err() == nil && problem.KindOf(err) == problem.Incomplete
 	if !isClusterUnreadable {
 		return ready, err
@@ -39,7 +41,8 @@ func Check(ctx context.Context, q Request) (*Readiness, error) {
 	return ready, nil
 }
 
-// unreadableClusterObstacle explains a failed read. If it is the source that failed, the fix also offers a failover.
+// unreadableClusterObstacle converts the error of a failed read into an obstacle, that is, a reason not to move yet. If
+// the source could not be read, the obstacle's fix also offers a failover.
 func (r *route) unreadableClusterObstacle(err error) Obstacle {
 	cause := operations.ToCodedError(err)
 	unread := Obstacle{
@@ -68,7 +71,8 @@ func (r *route) check(ctx context.Context) (*Readiness, error) {
 	return ready, nil
 }
 
-// findObstacles selects the wave, and fills in ready.
+// findObstacles selects the wave (the groups and topics that move together), checks its replication and its
+// applications, and returns all obstacles, accepted or not. It fills in ready, except for the verdict.
 func (r *route) findObstacles(ctx context.Context, ready *Readiness) (obstacles []Obstacle, _ error) {
 	view, err := r.readInventory(ctx, ready)
 	if err != nil {
@@ -102,8 +106,8 @@ func (r *route) findObstacles(ctx context.Context, ready *Readiness) (obstacles 
 	return r.checkApplications(ctx, ready, view, obstacles)
 }
 
-// readInventory reads the source's groups and topics, or recalls them if it is lost. It also sets r.sourceTopics,
-// and keeps what it has read in ready.inventory.
+// readInventory reads the source's groups and topics, and keeps them in ready.inventory. If the source is lost, it
+// takes them from the state file and the checkpoints instead. In both cases it sets r.sourceTopics.
 func (r *route) readInventory(ctx context.Context, ready *Readiness) (*sourceView, error) {
 	if r.isSourceLost() {
 		return r.recallInventory(ctx, ready)
@@ -120,8 +124,9 @@ func (r *route) readInventory(ctx context.Context, ready *Readiness) (*sourceVie
 	return newSourceView(r.from.alias, known), nil
 }
 
-// checkReplication finds what keeps the wave's records and offsets from the target. It sets ready.plan, unless a flow
-// must be set up or repaired first.
+// checkReplication returns the obstacles to replicating the wave's records and translating its offsets. In a failback,
+// it also checks the return flow, which replicates back the records produced since the previous move. It sets
+// ready.plan, unless that flow must be set up or repaired first.
 func (r *route) checkReplication(ctx context.Context, ready *Readiness, view *sourceView) ([]Obstacle, error) {
 	missingReturnFlow, usesReturnFlow, err := r.checkReturnFlow(ctx, ready.Topics)
 	if err != nil {
@@ -149,7 +154,8 @@ func (r *route) checkReplication(ctx context.Context, ready *Readiness, view *so
 		return nil, err
 	}
 	obstacles := slices.Concat(r.unappliedSpecObstacles(), loops, withoutIDsOf(loops, diagnosed))
-	// The same holds for a return flow that does not run.
+
+	// Make no plan while the return flow is down: the plan's obstacles would only be consequences of that.
 	connectorDown := codes.SourceConnectorNotWorking.String()
 	if usesReturnFlow && hasObstacle(obstacles, connectorDown) && !r.isAccepted(connectorDown) {
 		return obstacles, nil

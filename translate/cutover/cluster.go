@@ -44,6 +44,7 @@ type ReadError struct {
 func (e *ReadError) Error() string { return fmt.Sprintf("reading cluster %q: %v", e.Cluster, e.Err) }
 func (e *ReadError) Unwrap() error { return e.Err }
 
+// wrapReadError wraps err in a ReadError that names the cluster, and marks it as problem.Incomplete. Nil stays nil.
 func (c *cluster) wrapReadError(err error) error {
 	if err == nil {
 		return nil
@@ -51,6 +52,7 @@ func (c *cluster) wrapReadError(err error) error {
 	return problem.Wrap(problem.Incomplete, &ReadError{c.alias, err})
 }
 
+// id connects to the cluster and returns its cluster ID.
 func (c *cluster) id(ctx context.Context) (string, error) {
 	if err := c.client.Connect(ctx); err != nil {
 		return "", c.wrapReadError(err)
@@ -71,6 +73,7 @@ func (c *cluster) inventory(ctx context.Context) (*saved.Inventory, error) {
 	return v, c.wrapReadError(err)
 }
 
+// groups returns the members and committed offsets of the given groups. It fails if any group cannot be read.
 func (c *cluster) groups(ctx context.Context, ids []string) (map[string]apply.LiveGroup, error) {
 	groups := apply.NewTarget(c.client).Groups(ctx, ids)
 	for _, id := range ids {
@@ -90,6 +93,7 @@ func (c *cluster) logEnds(
 	if err != nil {
 		return nil, nil, c.wrapReadError(err)
 	}
+
 	var queries []wire.ListOffsetsQuery
 	for _, t := range metadata.Topics {
 		if t.Err != nil {
@@ -136,7 +140,8 @@ func (c *cluster) endsOfExisting(ctx context.Context, topics []string) (map[stri
 	return ends, err
 }
 
-// observe reads a wave's groups and the log end offsets of its topics.
+// observe concurrently reads the given groups and the log end offsets of the given topics. previous is when the
+// previous poll began; idle connections are closed first if a broker has begun to fail since.
 func (c *cluster) observe(ctx context.Context, groups, topics []string, previous time.Time) (a clusterActivity, err error) {
 	c.client.RecoverFromBrokerFailures(previous)
 	var groupErr error
@@ -147,7 +152,7 @@ func (c *cluster) observe(ctx context.Context, groups, topics []string, previous
 	return a, cmp.Or(err, groupErr)
 }
 
-// unreadableCluster returns the alias of the cluster that an error failed to read, or "".
+// unreadableCluster returns the alias of the cluster that could not be read if err wraps a ReadError, or else "".
 func unreadableCluster(err error) string {
 	if e, ok := errors.AsType[*ReadError](err); ok {
 		return e.Cluster

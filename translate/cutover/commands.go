@@ -10,7 +10,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/operations"
 )
 
-// taskCommand returns the command line that does a task, or "" if mm2doctor cannot do it.
+// taskCommand returns the command line for a task (something left to do after a move), or "" if no mm2doctor command
+// does that task.
 func (r *route) taskCommand(t history.Task) string {
 	switch t.Kind {
 	case history.TaskRepairFlow:
@@ -36,6 +37,7 @@ func (r *route) moveCommand(m *history.NextMove) string {
 	return r.commandTo(r.suggestedWave("back"), m.To, moveFlags(m)...)
 }
 
+// moveFlags returns the flags of cutover run for a suggested move, except those that give its direction.
 func moveFlags(m *history.NextMove) (flags []string) {
 	if m.IsFailover {
 		flags = append(flags, "--source-lost")
@@ -58,7 +60,8 @@ func moveFlags(m *history.NextMove) (flags []string) {
 	return flags
 }
 
-// suggestedWave returns a wave with an unused name, and with the flow that its command line would select.
+// suggestedWave returns a placeholder for a new wave (groups that move together), to be named in a command line. It has
+// an unused name such as "back-1", and the flow that the command would select.
 func (r *route) suggestedWave(prefix string) *history.Wave {
 	id := r.history.Home
 	if r.Planning.Flow != "" {
@@ -67,7 +70,8 @@ func (r *route) suggestedWave(prefix string) *history.Wave {
 	return &history.Wave{Name: r.freeName(prefix), Flow: id.String()}
 }
 
-// commandTo returns the command line that moves a wave to a cluster.
+// commandTo returns the command line that moves a wave to the cluster with the given alias. It adds --reverse if that
+// cluster is the source of the wave's flow.
 func (r *route) commandTo(w *history.Wave, alias string, flags ...string) string {
 	if mm2.ParseFlowID(w.Flow).Source == alias {
 		flags = append([]string{"--reverse"}, flags...)
@@ -75,6 +79,7 @@ func (r *route) commandTo(w *history.Wave, alias string, flags ...string) string
 	return r.RunCommand(w, flags...)
 }
 
+// waveNamed returns the recorded wave with the given name, which must exist.
 func (r *route) waveNamed(name string) *history.Wave {
 	return r.waves[slices.IndexFunc(r.waves, func(w *history.Wave) bool { return w.Name == name })]
 }
@@ -86,8 +91,8 @@ func (r *route) failoverCommand(to string) string {
 	return r.RunCommand(&history.Wave{Name: history.FailoverWave}, "--flow", id.FlagValue(), "--source-lost")
 }
 
-// failoverAfter returns the command line of a failover, if err says that the source could not be read. One that
-// is too old has answered, so it is not lost.
+// failoverAfter returns the command line of a failover if err says that the source could not be read, or else "". It
+// also returns "" if the source's Kafka version is too old, because such a cluster is still reachable.
 func (r *route) failoverAfter(err error) string {
 	if unreadableCluster(err) != r.fromInfo.Alias || operations.ToCodedError(err).Code == codes.APIUnsupported {
 		return ""

@@ -28,6 +28,7 @@ type pausedLog struct {
 	starts, ends map[string][]int64
 }
 
+// offsetIn returns a partition's entry in offsets, which is indexed by topic and partition, or 0 if it has none.
 func offsetIn(offsets map[string][]int64, p kafka.TopicPartition) int64 {
 	if ofTopic := offsets[p.Topic]; int(p.Partition) < len(ofTopic) {
 		return ofTopic[p.Partition]
@@ -35,6 +36,8 @@ func offsetIn(offsets map[string][]int64, p kafka.TopicPartition) int64 {
 	return 0
 }
 
+// Bounds returns a partition's offset range, narrowed to l.starts and l.ends. For example, a log that now spans offsets
+// 0 to 150, with a recorded start of 40 and end of 100, is reported as spanning 40 to 100.
 func (l pausedLog) Bounds(ctx context.Context, p kafka.TopicPartition) (search.Bounds, error) {
 	b, err := l.LogReader.Bounds(ctx, p)
 	b.Start = max(b.Start, min(b.End, offsetIn(l.starts, p)))
@@ -42,6 +45,7 @@ func (l pausedLog) Bounds(ctx context.Context, p kafka.TopicPartition) (search.B
 	return search.Bounds{Start: b.Start, LastStable: min(b.LastStable, end), End: min(b.End, end)}, err
 }
 
+// OffsetAt looks up the offset for a timestamp. It returns kafka.NoOffset if that is at or past the recorded end.
 func (l pausedLog) OffsetAt(ctx context.Context, p kafka.TopicPartition, ms int64) (int64, error) {
 	offset, err := l.LogReader.OffsetAt(ctx, p, ms)
 	if offset >= offsetIn(l.ends, p) {
@@ -79,6 +83,7 @@ func comparePausedLogs(ctx context.Context, from, to *cluster, topics, previous 
 	if len(pairs) == 0 {
 		return nil
 	}
+
 	options := compare.Options{Seed: rand.Uint64(), MaxTempBytes: comparisonTempBytes}
 	if offsets > fullComparisonOffsets {
 		options.SampleBlocks = sampleBlocks
@@ -147,6 +152,7 @@ func addDoubt(all *history.Comparison, topic *history.TopicComparison, reason st
 	}
 }
 
+// sourceEnds returns the source's log end offsets that a move has recorded, by source topic and partition.
 func sourceEnds(topics []history.TopicMove) map[string][]int64 {
 	ends := map[string][]int64{}
 	for _, t := range topics {
@@ -155,6 +161,7 @@ func sourceEnds(topics []history.TopicMove) map[string][]int64 {
 	return ends
 }
 
+// targetEnds returns the target's log end offsets that a move has recorded, by target topic and partition.
 func targetEnds(topics []history.TopicMove) map[string][]int64 {
 	ends := map[string][]int64{}
 	for _, t := range topics {

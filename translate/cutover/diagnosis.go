@@ -26,8 +26,9 @@ var returnFlowCodes = []finding.Code{
 	codes.FailbackReinjects,
 }
 
-// diagnose runs the checks of the diagnose command on the flow that replicates the wave's records to its target, and
-// returns the findings that are obstacles. It adds the notes and the cost of a failover to ready.
+// diagnose runs the checks of the diagnose command on the flow that replicates the records of a wave (groups that move
+// together) to the target. It returns the findings that are obstacles, or reasons not to move yet, and adds notes to
+// ready. On the groups' first move, it also sets the cost of a failover and the topics that no group consumes.
 func (r *route) diagnose(ctx context.Context, ready *Readiness, view *sourceView) ([]Obstacle, error) {
 	s := r.sessionFor(ready.Groups)
 	defer s.Close()
@@ -60,6 +61,8 @@ func (r *route) diagnose(ctx context.Context, ready *Readiness, view *sourceView
 	return obstacles, nil
 }
 
+// diagnosisOptions returns r.Diagnosis with the measuring of replication lag switched on. Unless runsAllChecks is set,
+// the checks are limited to returnFlowCodes.
 func (r *route) diagnosisOptions(runsAllChecks bool) diagnose.Options {
 	o := r.Diagnosis
 	o.LoadEngineOptions = func() (engine.Options, error) {
@@ -73,6 +76,7 @@ func (r *route) diagnosisOptions(runsAllChecks bool) diagnose.Options {
 	return o
 }
 
+// failoverCostOf returns what losing the source now would cost, according to the summary of a diagnosis.
 func failoverCostOf(report *finding.Report) *FailoverCost {
 	sum := report.Summary
 	cost := &FailoverCost{
@@ -129,6 +133,7 @@ func diagnosisObstacles(r *finding.Report, ranAllChecks bool) (obstacles []Obsta
 			notes = append(notes, f.CodeText+": "+f.Cause)
 		}
 	}
+
 	if ranAllChecks && len(obstacles) == 0 {
 		obstacles = uncheckedReplicationObstacle(r)
 	}
@@ -169,6 +174,7 @@ func isReplicationProblem(effect finding.RelatedFinding) bool {
 	return effect.Severity >= finding.Warning && info != nil && info.Stage == finding.StageReplication
 }
 
+// modeOf returns how MirrorMaker 2 is deployed for the report's first flow, or "" if the report has no flow.
 func modeOf(r *finding.Report) mm2.DeploymentMode {
 	if len(r.Flows) == 0 {
 		return ""

@@ -13,7 +13,8 @@ import (
 // A move is disputed if its groups have gone on committing on the cluster that they left. Either it was a drill, or
 // those are stragglers. Only the operator can say which.
 
-// DisputedMoveError refuses a failover under the name of an unfinished, disputed move.
+// DisputedMoveError is returned for a failover of a wave (a named set of groups that move together) that has an
+// unfinished, disputed move.
 type DisputedMoveError struct {
 	Wave, From, To string
 	Written        time.Time
@@ -30,14 +31,18 @@ func (e *DisputedMoveError) Error() string {
 		e.Wave, e.To, e.Written.Format(time.RFC3339), flow.JoinTruncated(e.Groups, 5), e.From)
 }
 
-// reopenDisputedMoves returns the groups that a failover must move again, which takes --allow-rewind. They are all
-// selected groups of a disputed move, since a drill also advances those that have been idle on the source.
-// It makes r.history disregard their last stay.
+// reopenDisputedMoves returns the groups that a failover must move again because their last move is disputed. Without
+// --allow-rewind, it returns a DisputedMoveError instead.
+//
+// It returns all selected groups of such a move, since a drill also advances those that have been idle on the source.
+// It makes r.history treat their last move as rolled back, so that what they read in the drill does not count as
+// consumed.
 func (r *runner) reopenDisputedMoves() (groups []string, _ error) {
 	isFailoverWithState := r.isSourceLost() && r.State != nil && r.State.Flow == r.direction().String()
 	if !isFailoverWithState {
 		return nil, nil
 	}
+
 	for _, e := range r.history.Written {
 		mayBeDisputed := e.Wave == r.wave && !e.IsFinished() && e.From.Alias == r.fromInfo.Alias
 		if !mayBeDisputed {
@@ -47,6 +52,7 @@ func (r *runner) reopenDisputedMoves() (groups []string, _ error) {
 		if len(selected) == 0 {
 			continue
 		}
+
 		committing, err := r.history.CommittedSince(e, r.State)
 		switch {
 		case err != nil:
@@ -58,13 +64,15 @@ func (r *runner) reopenDisputedMoves() (groups []string, _ error) {
 			return nil, r.disputedMoveError(e, committing)
 		}
 	}
+
 	for _, id := range groups {
 		r.history.DisregardLastStay(id)
 	}
 	return sortedSet(groups), nil
 }
 
-// selectedGroupsOf returns the groups for which a move is still the last one, and that the wave selects today.
+// selectedGroupsOf returns the groups of the move e that have not moved since, and that the wave's current selection of
+// groups and topics includes.
 func (r *runner) selectedGroupsOf(e history.Entry) (groups []string) {
 	sel := r.wave.Selection
 	isNamed := matcherOf(sel.Groups)
@@ -81,7 +89,8 @@ func (r *runner) selectedGroupsOf(e history.Entry) (groups []string) {
 	return groups
 }
 
-// matcherOf returns a test for names. Without patterns, or with an invalid one, it matches nothing.
+// matcherOf returns a function that reports whether a name matches one of the patterns. Without patterns, or with an
+// invalid one, the function matches nothing.
 func matcherOf(patterns []string) func(string) bool {
 	if matches, err := flow.CompileNameMatcher(patterns); err == nil && len(patterns) > 0 {
 		return matches
@@ -89,6 +98,7 @@ func matcherOf(patterns []string) func(string) bool {
 	return func(string) bool { return false } // the readiness check reports an invalid pattern
 }
 
+// disputedMoveError returns the error for the move e, after which the given groups have committed on the source.
 func (r *runner) disputedMoveError(e history.Entry, groups []string) error {
 	var waveForOthers string
 	onlyContinues := r.move != nil && r.move.IsWritten()

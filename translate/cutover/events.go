@@ -73,6 +73,7 @@ type Wait struct {
 	Command string   `json:"command,omitempty"` // the failover, if the source cannot be read
 }
 
+// unreadableClusterWait returns the Wait for a failed read, with any passwords in the error's URLs masked.
 func unreadableClusterWait(err error) Wait {
 	w := Wait{Kind: WaitCluster, Detail: finding.MaskURLPasswords(err.Error())}
 	if alias := unreadableCluster(err); alias != "" {

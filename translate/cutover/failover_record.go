@@ -10,8 +10,9 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
-// saveFailoverRecord saves the deployment, and the target's log end offsets in all replicated topics. If topics keep
-// their names, these offsets show the way back where the replicated records end and the new ones begin.
+// saveFailoverRecord saves what a later failback needs to know about a failover: the deployment of MirrorMaker 2 from
+// the state file and, if topics have the same name on both clusters, the target's log end offsets in all replicated
+// topics. Records below those offsets were replicated; the later ones are new, and must be replicated back.
 func (r *runner) saveFailoverRecord(ctx context.Context) error {
 	record := &statefile.State{
 		Tool:      r.Planning.Tool.Name + " " + r.Planning.Tool.Version,
@@ -43,5 +44,6 @@ func (r *runner) saveFailoverRecord(ctx context.Context) error {
 	return r.Store.SaveFailoverRecord(r.wave, record)
 }
 
-// otherEndsTimeout keeps a topic outside the wave, such as one without a leader, from delaying a failover.
+// otherEndsTimeout limits the read of the target's log end offsets, so that a topic which is not being moved, and
+// perhaps has no leader, cannot hold up a failover.
 const otherEndsTimeout = 5 * time.Second

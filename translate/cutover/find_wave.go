@@ -10,8 +10,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/history"
 )
 
-// findWave returns the wave that the run names, or a new one. It returns an error if the run contradicts the wave, for
-// example if it selects other groups.
+// findWave returns the recorded wave (a named set of groups that move together) that has the run's name, or a new one.
+// It returns an error if the run contradicts the wave, for example if it selects other groups.
 func (run *Run) findWave(waves []*history.Wave) (*history.Wave, error) {
 	i := slices.IndexFunc(waves, func(w *history.Wave) bool { return strings.EqualFold(w.Name, run.Name) })
 	if i < 0 {
@@ -22,6 +22,7 @@ func (run *Run) findWave(waves []*history.Wave) (*history.Wave, error) {
 		return nil, refuseRun("there is a wave %s already, and file names may ignore case; use that name, or another",
 			w.Name)
 	}
+
 	if err := run.reconcileSelection(w); err != nil {
 		return nil, err
 	}
@@ -31,6 +32,8 @@ func (run *Run) findWave(waves []*history.Wave) (*history.Wave, error) {
 	return w, nil
 }
 
+// newWave returns an unsaved wave with the run's name and selection. It refuses --reverse unless another wave has
+// written offsets. If the run names groups, the topics that it names without wildcards become run.AddedTopics.
 func (run *Run) newWave(others []*history.Wave) (*history.Wave, error) {
 	if run.Planning.Reverse && !slices.ContainsFunc(others, (*history.Wave).HasWritten) {
 		return nil, refuseRun("--reverse moves groups back, but %s records no earlier move; "+
@@ -42,8 +45,9 @@ func (run *Run) newWave(others []*history.Wave) (*history.Wave, error) {
 	return &history.Wave{Command: "cutover", Name: run.Name, Selection: run.Selection}, nil
 }
 
-// reconcileSelection decides what the run's --group and --topic flags mean for an existing wave. They replace its
-// selection, add topics to its way back, or are refused.
+// reconcileSelection applies the run's --group and --topic flags to an existing wave. They replace the selection of a
+// wave that is still unused, or of the one that failovers reuse. In a failback, they may add topics to replicate back.
+// Any other change is an error.
 func (run *Run) reconcileSelection(w *history.Wave) error {
 	isUnused := !w.HasWritten() && !w.LastMove().IsPending()
 	isFailback := w.IsTurnedBackBy(run.Planning.Reverse) && !run.isSourceLost()
@@ -67,8 +71,8 @@ func (run *Run) reconcileSelection(w *history.Wave) error {
 	return nil
 }
 
-// orientFailover states the run's direction relative to the wave's flow. --flow or the state file say which cluster is
-// lost, whichever way the wave once moved.
+// orientFailover restates the direction of a failover in terms of the wave's recorded flow. For example, if the wave
+// has the flow a->b, and --flow or the state file names b->a because b is lost, the run becomes a->b with --reverse.
 func (run *Run) orientFailover(w *history.Wave) {
 	named := normalizedFlow(run.Planning.Flow)
 	if named == "" && run.State != nil && !run.Planning.Reverse {
@@ -80,6 +84,7 @@ func (run *Run) orientFailover(w *history.Wave) {
 	}
 }
 
+// refuseRun returns an error that refuses the run, and adds that nothing was written.
 func refuseRun(format string, args ...any) error {
 	return refusef("%s; nothing was written", fmt.Sprintf(format, args...))
 }

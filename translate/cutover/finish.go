@@ -9,14 +9,16 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
-// finish waits for the consumers to resume on the target. Meanwhile it compares the records of both clusters, up to the
-// log end offsets at the time of the cutover.
+// finish waits for the consumers to resume on the target, and then saves the move as finished. Meanwhile it compares
+// the records of both clusters, up to the log end offsets at the time of the cutover. waiting ends at --deadline and
+// limits reads and waits; ctx is used for offset writes.
 func (r *runner) finish(ctx, waiting context.Context) error {
 	stored := r.appliedPlan()
 	if stored.Err != nil {
 		return stored.Err
 	}
 	p := stored.Plan
+
 	comparing, stop := context.WithCancel(waiting)
 	defer stop()
 	compared := make(chan *history.Comparison, 1)
@@ -56,9 +58,11 @@ func (r *runner) finish(ctx, waiting context.Context) error {
 	return nil
 }
 
-// comparableTopics returns the topics whose records can be compared. It leaves out those with one name on both clusters
-// that a failover has brought here: nobody knows where the lost cluster's own records end, and those that came back
-// begin.
+// comparableTopics returns the topics whose records can be compared: those that were replicated to the target and whose
+// producers were stopped. previous holds the topics of the previous move.
+//
+// In a failback after a failover, it leaves out the topics with the same name on both clusters, and notes that in the
+// move. It is unknown where the lost cluster's own records end, and where those that were replicated back begin.
 func (r *runner) comparableTopics(previous []history.TopicMove) []history.TopicMove {
 	hasUnknownStart := map[string]bool{}
 	for _, t := range previous {
@@ -86,6 +90,7 @@ func (r *runner) awaitConsumers(ctx, waiting context.Context, p *plan.Plan) erro
 		r.watchSource(waiting, p, topics, previous)
 		err := r.watchTarget(ctx, waiting, p, watch)
 		previous = now
+
 		waits := r.resumeWaits()
 		switch {
 		case waiting.Err() != nil:
@@ -98,6 +103,7 @@ func (r *runner) awaitConsumers(ctx, waiting context.Context, p *plan.Plan) erro
 		default:
 			return nil
 		}
+
 		r.report(Event{Kind: EventWaiting, Waits: waits})
 		if err := r.pause(waiting, r.Poll); err != nil {
 			return err
@@ -105,7 +111,8 @@ func (r *runner) awaitConsumers(ctx, waiting context.Context, p *plan.Plan) erro
 	}
 }
 
-// resumeWaits names the groups that have yet to start on the target, and those that have yet to make progress.
+// resumeWaits returns a Wait for the groups that have yet to start on the target, and one for those that have started
+// but consumed nothing. It omits a Wait without groups, and returns nil with --accept resumed.
 func (r *runner) resumeWaits() []Wait {
 	if r.isAccepted(AcceptResumed) {
 		return nil
@@ -136,18 +143,22 @@ func (r *runner) mayResumeMore() bool {
 	return last.IsZero() || r.Now().Sub(last) < r.Quiet
 }
 
+// recordIncident records something unexpected about the named groups or topics in the move, and reports it if it is
+// new.
 func (r *runner) recordIncident(kind history.IncidentKind, names []string, detail string) {
 	if incident := r.move.AddIncident(kind, r.Now(), names, detail); incident != nil {
 		r.report(Event{Kind: EventIncident, Incident: incident})
 	}
 }
 
-// reportRemaining reports the changes to MirrorMaker 2 without which it could undo the move, or would keep no standby.
+// reportRemaining reports the changes that MirrorMaker 2 still needs after the move, and writes scripts for them.
+// Without these changes, it could overwrite the new offsets, or would not keep the other cluster ready for a failover.
 func (r *runner) reportRemaining(ctx context.Context) {
 	// groups.exclude is one list, so its new value must also have the groups of waves that ran beside this one.
 	if waves, err := r.Store.Waves(); err == nil {
 		r.history = history.New(r.Store, waves, r.direction())
 	}
+
 	state := history.PairState{
 		Clusters: map[string]history.ClusterState{r.fromInfo.Alias: {IsRead: !r.isSourceLost()}},
 		Flows:    r.readFlows(ctx),

@@ -8,7 +8,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/history"
 )
 
-// taskFix returns the change that a task makes to a flow. It is zero for a task that changes none.
+// taskFix returns the instructions for a task (something left to do after a move) that changes the flow f. For any
+// other task, it returns the zero Fix.
 func taskFix(t history.Task, f *flow.Flow) finding.Fix {
 	switch t.Kind {
 	case history.TaskExcludeGroups, history.TaskExcludeBeforeResume:
@@ -33,8 +34,9 @@ func taskFix(t history.Task, f *flow.Flow) finding.Fix {
 	return finding.Fix{}
 }
 
-// deferSecondGroupsExcludeEdit keeps one fix for groups.exclude of a flow that some groups have come along, and to
-// whose source others have returned. Each fix sets the whole value, so the second would revert the first.
+// deferSecondGroupsExcludeEdit keeps only the most urgent edit of each flow's groups.exclude, and replaces the fixes of
+// the others by advice to make that edit first. Each fix sets the whole value, so the second would revert the first. A
+// flow needs two edits if some groups have moved to its target, and others have returned to its source.
 func deferSecondGroupsExcludeEdit(tasks []Task) {
 	isEdited := map[string]bool{} // by the flow's source
 	byUrgency := []history.TaskKind{history.TaskExcludeGroups, history.TaskIncludeGroups, history.TaskExcludeBeforeResume}
@@ -56,7 +58,7 @@ func renderFix(f *flow.Flow, fix repair.Fix) finding.Fix {
 	return repair.RenderFixes(f, nil, []repair.Fix{fix})[0]
 }
 
-// stopFix stops the connectors of a flow. In dedicated mode, that ends the process.
+// stopFix returns the instructions for stopping a flow's connectors. In dedicated mode, they end the process.
 func stopFix(f *flow.Flow) finding.Fix {
 	connectors := []string{flow.SourceConnectorClass}
 	if history.MayHaveCheckpointConnector(f) {
@@ -65,7 +67,8 @@ func stopFix(f *flow.Flow) finding.Fix {
 	return finding.Fix{Mode: repair.DeploymentMode(f), Steps: repair.RenderSteps(f, repair.StopStep(connectors))}
 }
 
-// resumeFix resumes the connectors that are paused or stopped. If there is none, it is the process that was stopped.
+// resumeFix returns the instructions for resuming a flow's paused or stopped connectors. If no connector is in such a
+// state, the whole process is taken to be stopped, and the instructions start it.
 func resumeFix(f *flow.Flow) finding.Fix {
 	var steps []repair.Step
 	for _, connector := range flow.SourceAndCheckpointConnectors {

@@ -8,7 +8,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
-// replicationLagWait returns the topics whose last records the target lacks. The result has no names if there are none.
+// replicationLagWait returns a Wait that lists the topics with unreplicated records. It lists none in a failover,
+// because a lost source replicates nothing more.
 func replicationLagWait(p *plan.Plan) Wait {
 	if isFailoverPlan(p) {
 		return Wait{Kind: WaitLag}
@@ -16,6 +17,7 @@ func replicationLagWait(p *plan.Plan) Wait {
 	return lagWaitOf(p.LogEnds)
 }
 
+// lagWaitOf returns a Wait with the total of the partitions' unreplicated records, and the topics that have any.
 func lagWaitOf(ends []plan.LogEnd) Wait {
 	w := Wait{Kind: WaitLag}
 	for _, e := range ends {
@@ -28,7 +30,8 @@ func lagWaitOf(ends []plan.LogEnd) Wait {
 	return w
 }
 
-// lastKnownLag returns the replication lag of a lost source as the state file has it, or nil if none was recorded.
+// lastKnownLag returns the replication lag of a lost source as the state file has it, or nil if none was recorded. The
+// result sums the measured partitions, and has the time of the oldest measurement.
 func lastKnownLag(p *plan.Plan) *history.LastKnownLag {
 	lag := &history.LastKnownLag{TotalPartitions: len(p.LogEnds)}
 	for _, c := range p.Caveats {
@@ -49,8 +52,9 @@ func lastKnownLag(p *plan.Plan) *history.LastKnownLag {
 	return lag
 }
 
-// limitLagToCommits reduces the plan's lag in each topic that is still being written to the records that the groups
-// have consumed. They would get those again. The others reach them through MirrorMaker 2.
+// limitLagToCommits lowers the replication lag in p.LogEnds, for topics whose producers keep running, to the
+// unreplicated records that the groups have already consumed. The move need only wait for those, since they would
+// become duplicates. The later records reach the groups through MirrorMaker 2 after the move.
 func (r *route) limitLagToCommits(p *plan.Plan) {
 	rows := map[kafka.TopicPartition][]*plan.Row{}
 	for _, row := range p.Rows() {
@@ -59,6 +63,7 @@ func (r *route) limitLagToCommits(p *plan.Plan) {
 			rows[tp] = append(rows[tp], row)
 		}
 	}
+
 	for i := range p.LogEnds {
 		e := &p.LogEnds[i]
 		if role := r.roleOf(e.From.Topic); role == history.ProducersStay || role == history.ProducersElsewhere {
@@ -67,7 +72,11 @@ func (r *route) limitLagToCommits(p *plan.Plan) {
 	}
 }
 
-// consumedLag returns how many records of a partition the groups have consumed, although they are not replicated yet.
+// consumedLag returns the most unreplicated records that any group has consumed in a partition. Each row is the plan's
+// entry for one group in that partition.
+//
+// For example, if the source log ends at 100, its last 30 records are unreplicated, and a group has committed 90, the
+// result is 30 - (100 - 90) = 20.
 func consumedLag(e plan.LogEnd, rows []*plan.Row) (records int64, isKnown bool) {
 	isKnown = true
 	for _, row := range rows {
@@ -81,6 +90,7 @@ func consumedLag(e plan.LogEnd, rows []*plan.Row) (records int64, isKnown bool) 
 			isKnown = false
 		}
 	}
+
 	if e.IsKnown { // a commit beyond the log end is never replicated
 		records = min(records, e.Unreplicated)
 	}

@@ -16,7 +16,9 @@ import (
 // which must not keep the cutover from finishing.
 const sourceReadTimeout = 5 * time.Second
 
-// watchSource records producers and consumers that have become active on the source again.
+// watchSource reads the source once after the offsets were written. It records incidents in the move for groups that
+// run or have committed there again, and for topics that have grown. A failed read only adds a note. previous is when
+// the previous poll began.
 func (r *runner) watchSource(ctx context.Context, p *plan.Plan, topics []string, previous time.Time) {
 	ctx, cancel := context.WithTimeout(ctx, sourceReadTimeout)
 	defer cancel()
@@ -26,6 +28,8 @@ func (r *runner) watchSource(ctx context.Context, p *plan.Plan, topics []string,
 			"so later activity there may have been missed")
 		return
 	}
+
+	// A group without members was active too if its committed offset is no longer the one that the plan translated.
 	groups := a.runningGroups()
 	for g, row := range p.Rows() {
 		o, ok := a.groups[g.Group].Offsets[kafka.TopicPartition{Topic: row.Topic, Partition: row.Partition}]
@@ -34,14 +38,15 @@ func (r *runner) watchSource(ctx context.Context, p *plan.Plan, topics []string,
 			groups = append(groups, g.Group)
 		}
 	}
+
 	r.recordIncident(history.LateConsumers, slices.DeleteFunc(groups, func(id string) bool {
 		return r.history.Location(id) != r.toInfo.Alias // a later move has taken it back
 	}), "")
 	r.recordIncident(history.LateRecords, a.grownTopics(sourceEnds(r.move.Topics)), "")
 }
 
-// topicsThatMustNotGrow returns the source topics whose producers have moved, except those that are replicated from the
-// target. They grow when the producers write there, as they should.
+// topicsThatMustNotGrow returns the source topics whose producers have moved to the target. It leaves out topics that
+// are replicated back from the target, because those are expected to grow when the producers write there.
 func (r *runner) topicsThatMustNotGrow(ctx context.Context) (topics []string) {
 	if r.isSourceLost() {
 		return nil
@@ -56,7 +61,8 @@ func (r *runner) topicsThatMustNotGrow(ctx context.Context) (topics []string) {
 	return topics
 }
 
-// mayKeepStandby reports whether a commit on the source may be that of the opposite flow, or of follow.
+// mayKeepStandby reports whether a commit on the source may have been made by the opposite flow or by mm2doctor follow,
+// and not by a consumer. If each cluster is the other's standby, they keep a moved group's source offsets up to date.
 func (r *runner) mayKeepStandby(g apply.LiveGroup, commit apply.LiveOffset) bool {
 	return r.move.IsTwoWay && !g.AuthorOf(commit.CommittedOffset, committer.GroupOffsetSync{}).Is(committer.Consumer)
 }

@@ -12,7 +12,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/history"
 )
 
-// knownLoop returns the loop that readPair has seen.
+// knownLoop returns the replication loop (topics replicated back and forth between the two clusters) that the flows in
+// r.pair show, or the zero Loop. It sends no request.
 func (r *route) knownLoop() loops.Loop {
 	for _, alias := range []string{r.fromInfo.Alias, r.toInfo.Alias} {
 		if f := r.pair.flows[alias]; f != nil {
@@ -65,13 +66,15 @@ func (r *route) diagnoseLoops(ctx context.Context) (*finding.Report, error) {
 	return report, nil
 }
 
-// addLoops adds a task for each loop. One that can be neither proved nor ruled out makes the status unknown.
+// addLoops checks for replication loops, and adds a task for the operator to s.Tasks for each. A loop that can be
+// neither proved nor ruled out is added to s.ReadErrors, which makes the status unknown.
 func (s *Status) addLoops(ctx context.Context, r *route) {
 	report, err := r.diagnoseLoops(ctx)
 	if err != nil {
 		s.ReadErrors = append(s.ReadErrors, "a loop cannot be ruled out: "+err.Error())
 		return
 	}
+
 	own := r.forwardFlow()
 	dependsOnTransforms := own != nil && loops.KeepsNamesBothWays(own) && loops.HasTransforms(own)
 	if dependsOnTransforms && r.mayLoop() {
@@ -103,7 +106,8 @@ func (s *Status) addLoops(ctx context.Context, r *route) {
 	}
 }
 
-// loopObstacles reports topics that are replicated in a loop between the route's clusters.
+// loopObstacles returns obstacles (reasons not to move yet) for topics that are, or may be, replicated in a loop
+// between the two clusters.
 func (r *route) loopObstacles(ctx context.Context) ([]Obstacle, error) {
 	report, err := r.diagnoseLoops(ctx)
 	if err != nil {

@@ -25,9 +25,9 @@ func (r *route) savedInventory() *saved.Inventory {
 	return r.State.Inventory
 }
 
-// recallInventory returns the inventory of a lost source: that of the state file, completed by the checkpoints and the
-// target's topics, which may be newer. It has only the groups whose offsets are known, and sets ready.plan for all of
-// them.
+// recallInventory reconstructs the groups and topics of a lost source from the state file, and completes them from the
+// checkpoints and the target's topics, which may be newer. Of the source's groups, it includes only those whose offsets
+// are known, and sets ready.plan to a plan for all of them.
 func (r *route) recallInventory(ctx context.Context, ready *Readiness) (_ *sourceView, err error) {
 	s := r.Session.Fork()
 	defer s.Close()
@@ -36,6 +36,7 @@ func (r *route) recallInventory(ctx context.Context, ready *Readiness) (_ *sourc
 	if err != nil {
 		return nil, err
 	}
+
 	known := *cmp.Or(r.savedInventory(), &saved.Inventory{})
 	topics, consumed := slices.Concat(known.Topics, r.replicatedTopics()), map[string][]string{}
 	for g, row := range ready.plan.Rows() {
@@ -79,18 +80,21 @@ func (r *route) replicatedTopics() (topics []string) {
 	return topics
 }
 
-// addUnconsumedTopics accounts for the replicated topics that no group uses. Their producers have lost their cluster
-// too, so a failover of all groups takes them along, and the way back then replicates them.
+// addUnconsumedTopics adds the replicated topics that no group uses to ready.Topics, in a failover of all groups. Their
+// producers have lost their cluster too, and a failback replicates only the topics that have moved. If the failover
+// selects groups or topics, or no state file lists the source's topics, it only adds a note.
 func (r *route) addUnconsumedTopics(ready *Readiness, view *sourceView) {
 	if r.pair.isTwoWay { // producers may run on either cluster
 		return
 	}
+
 	unused := without(r.replicatedTopics(), view.usedTopics(ready.Topics))
 	unused = filter(unused, func(topic string) bool { return r.history.ProducersOf(topic).Cluster != r.toInfo.Alias })
 	known := r.savedInventory()
 	if known != nil { // any other topic may be the target's own
 		unused = intersect(unused, known.Topics)
 	}
+
 	switch sel := r.wave.Selection; {
 	case len(unused) == 0:
 	case known != nil && len(sel.Groups)+len(sel.Topics) == 0:
@@ -102,8 +106,8 @@ func (r *route) addUnconsumedTopics(ready *Readiness, view *sourceView) {
 	}
 }
 
-// checkFailover plans the groups' offsets without the source, and returns the obstacles. Replication has ended, and so
-// is not checked.
+// checkFailover sets ready.plan by translating the groups' offsets without the source, and returns the obstacles
+// (reasons not to move yet). Replication has ended, and so is not checked.
 func (r *route) checkFailover(ctx context.Context, ready *Readiness, view *sourceView) (_ []Obstacle, err error) {
 	r.addUnconsumedTopics(ready, view)
 	ready.plan, err = r.plan(ctx, ready.Set, forCheck)
@@ -111,6 +115,7 @@ func (r *route) checkFailover(ctx context.Context, ready *Readiness, view *sourc
 		return nil, err
 	}
 	obstacles := r.addPlan(ctx, ready)
+
 	f := r.forwardFlow()
 	if r.savedInventory() == nil {
 		ready.note("No state file says what the groups write, or which ACLs they need. " +
@@ -120,7 +125,8 @@ func (r *route) checkFailover(ctx context.Context, ready *Readiness, view *sourc
 		ready.note(resumingFlowNotes(f)...)
 		return obstacles, nil
 	}
-	// The source may be alive, so nobody must stop MirrorMaker 2 now.
+
+	// In a dry run the source may be alive, so the obstacle that asks for MirrorMaker 2 to be stopped becomes a note.
 	obstacles = append(obstacles, r.StandIn.report(ready)...)
 	isOverwrite := func(o Obstacle) bool { return o.ID == codes.WillBeOverwritten.String() }
 	if slices.ContainsFunc(obstacles, isOverwrite) || history.MaySyncOffsets(f) {
@@ -131,8 +137,9 @@ func (r *route) checkFailover(ctx context.Context, ready *Readiness, view *sourc
 	return slices.DeleteFunc(obstacles, isOverwrite), nil
 }
 
-// resumingFlowNotes warns of a flow that a failover has left behind, and that is not seen to be stopped. A Connect
-// worker keeps its connectors in its config topic, and starts them unasked. f may be nil.
+// resumingFlowNotes returns a warning that f, the flow from the lost cluster, will resume when that cluster is back. A
+// Connect worker keeps its connectors in its config topic, and starts them by itself. It returns nil if f is nil, does
+// not run on Connect, or is seen to be stopped.
 func resumingFlowNotes(f *flow.Flow) []string {
 	if f == nil || !f.RunsOnConnect() || history.IsHalted(f) {
 		return nil
@@ -143,8 +150,8 @@ func resumingFlowNotes(f *flow.Flow) []string {
 		"you have stopped them.", f.Name(), f.Source, f.Target)}
 }
 
-// resumingFlowNotesOfHistory warns of the flow from the lost cluster, if the last move was a failover. Once that
-// cluster and the worker both answer, the flow has resumed.
+// resumingFlowNotesOfHistory returns the warning of resumingFlowNotes if the last recorded move was a failover. If the
+// lost cluster is reachable again and its flow is running, it warns that the flow has already resumed.
 func (r *route) resumingFlowNotesOfHistory(seen sightings) []string {
 	n := len(r.history.Written)
 	if n == 0 || !r.history.Written[n-1].IsFailover() {

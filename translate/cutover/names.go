@@ -9,8 +9,9 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/session"
 )
 
-// namesMatching returns the names that match a pattern. A pattern that matches nothing is an error: it would silently
-// leave a group behind.
+// namesMatching returns the names that match any of the patterns, sorted. names must be sorted too. A pattern that
+// matches nothing is an error, since a typo would otherwise leave a group behind. flag and what word that error, as in
+// "--topic x matches no topic on a".
 func namesMatching(flag string, patterns, names []string, what string) ([]string, error) {
 	var out []string
 	for _, pattern := range patterns {
@@ -61,6 +62,7 @@ func without(names, sorted []string) []string {
 	return filter(names, func(name string) bool { return !sortedContains(sorted, name) })
 }
 
+// overlaps reports whether any of the names is in the sorted list.
 func overlaps(names, sorted []string) bool {
 	return slices.ContainsFunc(names, func(name string) bool { return sortedContains(sorted, name) })
 }

@@ -12,14 +12,17 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/history"
 )
 
-// findNextMove decides whether the run goes on with r.move, or begins a new move, for which it clears r.move. isDone is
-// set if there is no move to make, and the run has recorded an incident instead.
+// findNextMove decides what the run does with its wave (the groups that move together): it either continues r.move, or
+// begins a new move, for which r.move is cleared. If the wave already has moves, it puts the groups to move in
+// r.ownGroups. isDone is set if there is no move to make, and the run has only recorded late commits on the source.
 func (r *runner) findNextMove(ctx context.Context) (isDone bool, _ error) {
 	reopened, err := r.reopenDisputedMoves()
 	if err != nil {
 		r.move = nil // its summary would ask for the consumers to be started
 		return false, err
 	}
+
+	// Continue a move that has yet to write its offsets, with the groups for which it is still the pending move.
 	if r.move != nil && r.move.IsPending() {
 		r.ownGroups = slices.DeleteFunc(r.move.GroupIDs(), func(id string) bool {
 			pending, _ := r.history.PendingMove(id)
@@ -27,6 +30,8 @@ func (r *runner) findNextMove(ctx context.Context) (isDone bool, _ error) {
 		})
 		return false, nil
 	}
+
+	// Fail over again the groups that kept committing on the source after their move, as after a drill.
 	if len(reopened) > 0 {
 		r.ownGroups = reopened
 		r.move = nil
@@ -54,9 +59,9 @@ func (r *runner) findNextMove(ctx context.Context) (isDone bool, _ error) {
 	return false, r.alreadyMovedError()
 }
 
-// recordChangedOffsets returns the groups whose offsets are no longer those that r.move has written, and records an
-// incident for them. If that is news, a run that nobody confirms fails: a script that only asks for the report must not
-// undo a rollback.
+// recordChangedOffsets returns the groups whose target offsets are no longer those that r.move has written, and records
+// an incident for them. It fails if the incident is new and the run would write without asking for confirmation: a
+// script that reruns the command only to get the report must not undo a rollback.
 func (r *runner) recordChangedOffsets(ctx context.Context) ([]string, error) {
 	if r.move == nil || r.move.IsProducersOnly() {
 		return nil, nil
@@ -65,6 +70,7 @@ func (r *runner) recordChangedOffsets(ctx context.Context) ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	incident := r.move.AddIncident(history.ChangedOffsets, r.Now(), changed, reason)
 	writesUnasked := r.Confirm == nil && !r.DryRun
 	if incident == nil || !writesUnasked {
@@ -77,12 +83,12 @@ func (r *runner) recordChangedOffsets(ctx context.Context) ([]string, error) {
 		flow.JoinTruncated(changed, 5), r.toInfo.Alias)
 }
 
-// chooseGroups finds out what is left to do for a wave that has written offsets before. Groups that are not where their
-// move has put them come first, and are moved once more. Otherwise it is the turn of the wave's groups on the source.
-// It puts the chosen groups in r.ownGroups, and sets r.movesAgain in the first case.
+// chooseGroups sets r.ownGroups to the groups to move next, for a wave that has written offsets before. If groups that
+// were moved to the target run elsewhere or have wrong offsets there, it chooses those and sets r.movesAgain. Otherwise
+// it chooses the wave's groups that are on the source.
 //
 // changed are the groups whose offsets are known to differ from those that were written. hasNoticed is set if it has
-// only recorded that groups committed on the source after they had left.
+// recorded that groups committed on the source after they had left.
 func (r *runner) chooseGroups(ctx context.Context, changed []string) (hasNoticed bool, _ error) {
 	var arrived []string
 	for _, id := range r.wave.GroupIDs() {
@@ -125,8 +131,8 @@ func (r *runner) chooseGroups(ctx context.Context, changed []string) (hasNoticed
 	return true, r.recordLateCommits(late, seen[r.fromInfo.Alias])
 }
 
-// recordLateCommits records that groups have committed on the source after they had left, and have stopped doing so.
-// From now on only further commits count.
+// recordLateCommits records an incident for groups that committed on the source after they had left, and have since
+// stopped. It saves the sum of each group's source offsets, so that later runs report only further commits.
 func (r *runner) recordLateCommits(groups []string, source *sighting) error {
 	byMove := map[*history.Move][]string{}
 	for _, id := range groups {
@@ -140,7 +146,7 @@ func (r *runner) recordLateCommits(groups []string, source *sighting) error {
 	return r.save()
 }
 
-// alreadyMovedError refuses a run that has nothing to do.
+// alreadyMovedError returns the error for a run whose wave is already on the target, with advice on moving it back.
 func (r *runner) alreadyMovedError() error {
 	if last := r.wave.LastMove(); len(r.wave.GroupIDs()) == 0 {
 		return refusef("wave %s has moved only producers, to %q; nothing was written. They go "+

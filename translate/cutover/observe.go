@@ -9,6 +9,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/history"
 )
 
+// newActivityLog returns an empty log of when the move's topics and groups were last active. The log ignores new
+// records on the target in a failover, and with --accept target-records.
 func (r *runner) newActivityLog() *activityLog {
 	log := newActivityLog(r.Quiet, r.isSourceLost() || r.isAccepted(AcceptTargetWrites))
 	log.groupsAreProducers = r.move.IsConsumersOnly
@@ -34,6 +36,7 @@ func (r *runner) observe(ctx context.Context, log *activityLog) (isStill bool, _
 		return false, cmp.Or(fromErr, toErr)
 	}
 
+	// Topics whose producers do not move may keep growing on both clusters, and must not hold up the move.
 	log.liveOnSource, log.liveOnTarget = map[string]bool{}, map[string]bool{}
 	for _, topic := range from {
 		log.liveOnSource[topic] = r.roleOf(topic) != history.ProducersMove
@@ -73,6 +76,7 @@ func (r *runner) watchedTopics(ctx context.Context) ([]string, error) {
 	if r.previous == nil || r.isSourceLost() || r.move.IsProducersOnly() {
 		return topics, nil
 	}
+
 	earlier, _ := history.TopicNames(r.previous.Topics)
 	earlier = without(earlier, topics)
 	if len(earlier) == 0 {
@@ -82,7 +86,8 @@ func (r *runner) watchedTopics(ctx context.Context) ([]string, error) {
 	return sortedSet(append(topics, intersect(earlier, existing)...)), err
 }
 
-// reportCurrentWaits reports what the move would wait for right now.
+// reportCurrentWaits reports, for a dry run, what the move would wait for right now. It observes the clusters twice,
+// because producers show only as a change of the log end offsets.
 func (r *runner) reportCurrentWaits(ctx context.Context) error {
 	if r.move.IsWritten() {
 		return nil

@@ -14,7 +14,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
-// Obstacle is a reason not to move a wave yet.
+// Obstacle is a reason not to move a wave (a set of consumer groups that move together) yet.
 type Obstacle struct {
 	ID        string      `json:"id"` // a finding's code, or a name such as SharedTopics; --accept takes it
 	Title     string      `json:"title"`
@@ -34,7 +34,7 @@ type Obstacle struct {
 	needsReturnFlow bool
 }
 
-// Record returns the obstacle as a wave's file keeps it.
+// Record converts the obstacle to the form that is stored in the wave's history file.
 func (o Obstacle) Record() history.Obstacle {
 	return history.Obstacle{
 		ID:             o.ID,
@@ -57,6 +57,7 @@ func recorded(obstacles []Obstacle) (records []history.Obstacle) {
 	return records
 }
 
+// textFix returns a fix that consists of advice only, and suits every deployment mode.
 func textFix(format string, args ...any) finding.Fix {
 	return finding.Fix{Mode: mm2.ModeKafka, Text: fmt.Sprintf(format, args...)}
 }
@@ -103,9 +104,9 @@ func overwrittenGroups(p *plan.Plan) (groups []string) {
 	return groups
 }
 
-// withOverwriteFix gives the obstacle MM2D-710 a fix after which it is gone. Replication must go on during a planned
-// move, so that fix excludes the groups. Without its source, MirrorMaker 2 takes no new setting, and is stopped
-// instead.
+// withOverwriteFix replaces, in place, the fix of each obstacle MM2D-710 (MirrorMaker 2 would overwrite the new
+// offsets). In a planned move, replication must go on, so the fix adds the groups to groups.exclude. In a failover, the
+// fix stops the flow, because MirrorMaker 2 cannot apply a new setting without its source.
 func (r *route) withOverwriteFix(ctx context.Context, obstacles []Obstacle) []Obstacle {
 	for i := range obstacles {
 		o := &obstacles[i]
@@ -142,7 +143,8 @@ func splitAccepted(all []Obstacle, ids []string) (remaining, accepted []Obstacle
 	return remaining, accepted
 }
 
-// rank puts proven obstacles before unknown ones. Within each, those that concern only a failover come last.
+// rank returns the obstacle's sort key. Proven obstacles sort before unknown ones, and within each kind, those that
+// concern only a failover come last.
 func (o Obstacle) rank() int {
 	switch {
 	case o.IsUnknown && o.IsFailoverOnly:

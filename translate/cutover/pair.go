@@ -12,17 +12,18 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/history"
 )
 
-// pair is what the flows between a route's clusters show: whether each is the other's standby, and where groups live.
+// pair holds the flows between the two clusters of a move. They show whether each cluster is the other's standby
+// (isTwoWay), and each group's home, which is the cluster on which the group normally runs.
 type pair struct {
 	flows    history.FlowsBySource
 	isTwoWay bool
-	// showsHomes is set if the groups were read. Otherwise a group that no wave has moved is taken for one of the
-	// source.
+	// showsHomes is set if the groups were read to find their homes. Otherwise a group without a recorded move is
+	// assumed to run on the source.
 	showsHomes bool
 }
 
-// readPair reads the flows between the clusters into r.pair. It reads all groups too, but only if it matters where each
-// is at home.
+// readPair reads the flows between the clusters into r.pair. It reads all groups too if their homes may matter: in a
+// failover, if the operator has assigned homes, or if flows run in both directions.
 func (r *route) readPair(ctx context.Context) {
 	described := len(r.flowsBetweenClusters())
 	enabled := len(r.enabledFlows())
@@ -32,6 +33,8 @@ func (r *route) readPair(ctx context.Context) {
 	for _, f := range r.pair.flows {
 		r.pair.isTwoWay = residence.Pairing{IsOppositeDisabled: enabled < described}.IsTwoWay(f)
 	}
+
+	// The flows may turn out to be two-way although the input enables only one. The groups are then needed after all.
 	r.pair.showsHomes = needsHomes || r.pair.isTwoWay
 	if r.pair.showsHomes && !hasGroups {
 		r.pair.flows = r.readFlowsWithGroups(ctx, true)
@@ -44,6 +47,7 @@ func (r *route) forwardFlow() *flow.Flow { return r.pair.flows[r.fromInfo.Alias]
 // backFlow returns the enabled flow from the move's target to its source, or nil.
 func (r *route) backFlow() *flow.Flow { return r.pair.flows[r.toInfo.Alias] }
 
+// runsOnBothByDesign reports whether a group is known to be meant to run on both clusters at once.
 func (p pair) runsOnBothByDesign(group string) bool {
 	for _, f := range p.flows {
 		if p.showsHomes && residence.RunsOnBothByDesign(f, group) {
@@ -63,7 +67,8 @@ func (p pair) isAway(group string) bool {
 	return false
 }
 
-// homeOf returns the alias of the one cluster on which a group belongs, or "".
+// homeOf returns the alias of a group's home, or "" if no single cluster is known to be that. An assigned home comes
+// first. The observed one is used only on a two-way pair, and not if it may be the trace of a finished drill.
 func (p pair) homeOf(group string) string {
 	var aliases []string
 	for _, f := range p.flows {
@@ -82,8 +87,8 @@ func (p pair) homeOf(group string) string {
 	return aliases[0]
 }
 
-// isActiveActive reports whether records can be produced on either cluster, and reach the other under a name of their
-// own.
+// isActiveActive reports whether each cluster is the other's standby and replicated topics are renamed, as from
+// "orders" to "a.orders". Records can then be produced on either cluster.
 func (r *route) isActiveActive() bool {
 	f := r.forwardFlow()
 	if f == nil || !r.pair.isTwoWay {
@@ -106,6 +111,8 @@ func (r *route) getsRecordsOfTarget(group, topic string) bool {
 	if len(g.Subscriptions) > 0 {
 		return slices.Contains(g.Subscriptions, replica)
 	}
+
+	// Without subscriptions, go by the committed offsets. One that MirrorMaker 2 may have synced shows no consumer.
 	for _, o := range g.Offsets.OrZero() {
 		if o.Topic == replica && !committer.AuthorOf(flow.CommitEvidence(&g, o, back)).MayBe(committer.MirrorMaker) {
 			return true
@@ -124,18 +131,20 @@ func (r *route) flowsBetweenClusters() (flows []snapshot.Flow) {
 	return flows
 }
 
+// enabledFlows returns the flows between the two clusters, except those that the configuration is known to disable.
 func (r *route) enabledFlows() []snapshot.Flow {
 	return slices.DeleteFunc(r.flowsBetweenClusters(), func(f snapshot.Flow) bool {
 		return f.FileConfig.Known() && !f.FileConfig.OrZero().Enabled
 	})
 }
 
-// readFlows reads the settings and the state of the flows between the route's clusters. What it cannot read is unknown
-// in the result, which then leads to advice that may be needless, never to silence.
+// readFlows reads the settings and the state of the enabled flows between the two clusters. Whatever cannot be read is
+// unknown in the result, so that callers give advice that may be needless, rather than none.
 func (r *route) readFlows(ctx context.Context) history.FlowsBySource {
 	return r.readFlowsWithGroups(ctx, false)
 }
 
+// readFlowsWithGroups is like readFlows, but also reads all consumer groups if withGroups is set.
 func (r *route) readFlowsWithGroups(ctx context.Context, withGroups bool) history.FlowsBySource {
 	s := r.Session.Fork()
 	defer s.Close()
@@ -146,6 +155,7 @@ func (r *route) readFlowsWithGroups(ctx context.Context, withGroups bool) histor
 			s.MarkClusterLost(alias)
 		}
 	}
+
 	flows := history.FlowsBySource{}
 	if snap, err := s.TakeSnapshot(ctx); err == nil { // it fails only if ctx has ended, which the caller reports
 		for _, f := range flow.NewModel(snap).Flows {

@@ -87,6 +87,7 @@ func (r *runner) awaitQuiet(ctx context.Context, log *activityLog) (*plan.Plan, 
 			return candidate.plan, nil
 		}
 
+		// Report what the move is waiting for. A cluster that could not be read is tried again at the next poll.
 		var waits []Wait
 		pause := r.Poll
 		switch {
@@ -114,6 +115,8 @@ func (r *runner) awaitQuiet(ctx context.Context, log *activityLog) (*plan.Plan, 
 	}
 }
 
+// newCandidatePlan translates the groups' current offsets. It fails if a cluster cannot be read, or if a failback has
+// records to replicate back and no flow that does so.
 func (r *runner) newCandidatePlan(ctx context.Context) (*candidatePlan, error) {
 	candidate := &candidatePlan{started: r.Now()}
 	topics, err := r.watchedTopics(ctx)
@@ -123,6 +126,7 @@ func (r *runner) newCandidatePlan(ctx context.Context) (*candidatePlan, error) {
 	if err := r.requireReturnFlow(ctx, topics); err != nil {
 		return nil, err
 	}
+
 	moving := history.Set{Groups: r.move.GroupIDs(), Topics: topics}
 	candidate.plan, err = r.plan(ctx, moving, forWrite)
 	if err != nil {
@@ -134,6 +138,8 @@ func (r *runner) newCandidatePlan(ctx context.Context) (*candidatePlan, error) {
 	return candidate, nil
 }
 
+// setAwaitedLag sets candidate.lag to the replication lag that must be gone before the offsets are written, which is
+// none with --accept lag. In topics whose producers keep running, only records that the groups have consumed count.
 func (r *runner) setAwaitedLag(candidate *candidatePlan) {
 	r.limitLagToCommits(candidate.plan)
 	if !r.isAccepted(AcceptLag) {
@@ -141,18 +147,22 @@ func (r *runner) setAwaitedLag(candidate *candidatePlan) {
 	}
 }
 
-// checkFinalPlan stops the move if the plan that is about to be applied has obstacles. They may have arisen since the
-// readiness check.
+// checkFinalPlan returns an error if the plan that is about to be applied has obstacles (reasons not to move) that the
+// operator has not accepted. They may have arisen since the readiness check. o is the latest observation of the
+// clusters.
 func (r *runner) checkFinalPlan(ctx context.Context, p *plan.Plan, o *observation) error {
 	obstacles, notes := r.obstaclesOfPlan(ctx, p)
 	if r.move.UsesReturnFlow && !r.isAccepted(AcceptLag) {
 		obstacles = explainByReturnLag(obstacles, p)
 	}
+
 	if !r.isSourceLost() {
 		lost, err := r.lostOffsets(p)
 		if err != nil {
 			return err
 		}
+
+		// Each consumed topic must be replicated, unless an accepted or unavoidable obstacle already names it.
 		var consumed []string
 		for _, g := range o.from.groups {
 			consumed = append(consumed, g.CommittedTopics()...)
@@ -160,11 +170,13 @@ func (r *runner) checkFinalPlan(ctx context.Context, p *plan.Plan, o *observatio
 		for _, known := range slices.Concat(r.move.Accepted, r.move.Unavoidable) {
 			consumed = without(consumed, known.Topics)
 		}
+
 		outgoing := maps.Clone(o.from.ends)
 		maps.DeleteFunc(outgoing, func(topic string, _ []int64) bool { return r.isFilledFromTarget(topic) })
 		unreplicated := unreplicatedTopicsObstacle(sortedSet(consumed), p, obstacles)
 		obstacles = slices.Concat(obstacles, unknownEndsObstacle(p, outgoing), lost, unreplicated)
 	}
+
 	r.move.AddNotes(notes...)
 	return r.stopOnObstacles(obstacles, notes)
 }

@@ -9,7 +9,9 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
-// place compares where a group runs, and its offsets, with its history.
+// place reports whether a group is where the recorded moves say that it should be. It considers on which cluster the
+// group runs and, if the group has moved, who has committed for it on each cluster since. s holds what was read from
+// the two clusters.
 func (s sightings) place(h *history.History, group string) residence.Placement {
 	location := h.Location(group)
 	here, there := s[location], s.other(location)
@@ -40,14 +42,16 @@ func (r *route) idleGroupsOn(alias string, here *sighting) (idle []string) {
 	return idle
 }
 
-// compareWithArrival compares a group's offsets with those that its move has written. It lacks offsets if one is lower
-// or gone, or if it has none in a producers' topic that was created after the move.
+// compareWithArrival compares a group's committed offsets on this cluster with those that the move e has written there.
+// advancedBy has the author of each offset that is higher now. lacksOffsets is set if an offset is lower or gone, or if
+// the group has none in a topic that was missing at the move and has been created since.
 func (s *sighting) compareWithArrival(
 	h *history.History, e history.Entry, group string,
 ) (advancedBy []committer.Author, lacksOffsets bool) {
 	if !s.isRead() {
 		return nil, false
 	}
+
 	stored, live := h.PlanOf(e), s.groups[group]
 	for _, row := range stored.Group(group).Rows {
 		if !row.HasAcceptedOffset() || !sortedContains(s.topics, row.TargetTopic) {
@@ -59,16 +63,19 @@ func (s *sighting) compareWithArrival(
 		}
 		lacksOffsets = lacksOffsets || !isCommitted || now.Offset < *row.TargetOffset
 	}
+
 	for _, topic := range e.Group(group).MissingTopics {
 		lacksOffsets = lacksOffsets || sortedContains(s.topics, topic) && !sortedContains(live.CommittedTopics(), topic)
 	}
 	return advancedBy, lacksOffsets
 }
 
-// authorsSinceDeparture says who has committed for a group on the cluster that it left. After a failover, nobody knows
-// the offsets at which the group left.
+// authorsSinceDeparture returns the authors of the offsets that have changed on this cluster since the group left it in
+// the move e. A failover could not read the offsets at which the group left, so no change from those is found.
 func (s *sighting) authorsSinceDeparture(h *history.History, e history.Entry, group string) (authors []committer.Author) {
 	live := s.groups[group]
+
+	// If late commits have been recorded already, only a further rise of the offsets counts.
 	if noticed := e.Group(group).NoticedOffsetSum; noticed > 0 {
 		if offsetSum(live) <= noticed {
 			return nil
@@ -78,6 +85,7 @@ func (s *sighting) authorsSinceDeparture(h *history.History, e history.Entry, gr
 		}
 		return authors
 	}
+
 	for _, row := range h.PlanOf(e).Group(group).Rows {
 		now, isCommitted := live.Offsets[kafka.TopicPartition{Topic: row.Topic, Partition: row.Partition}]
 		hasChanged := isCommitted && row.SourceOrigin == plan.FromCommit && now.Offset != row.SourceCommit.Offset
@@ -88,6 +96,7 @@ func (s *sighting) authorsSinceDeparture(h *history.History, e history.Entry, gr
 	return authors
 }
 
+// offsetSum returns the sum of a group's committed offsets, which grows when the group advances in any partition.
 func offsetSum(g apply.LiveGroup) (sum int64) {
 	for _, o := range g.Offsets {
 		sum += max(0, o.Offset)

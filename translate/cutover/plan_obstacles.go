@@ -11,13 +11,14 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
-// Options are those of the planner that the cutover commands offer.
+// Options lists the options of offset translation that the cutover commands also have as flags.
 var Options = []option.Option{
 	option.Group, option.Topic, option.State, option.MM2Version, option.Accept, option.Fallback, option.AllowRewind,
 	option.AllowSkip, option.RequireProof, option.MaxDuplicates, option.IgnoreTargetOnly, option.ReadBudget,
 }
 
-// lackingOptionsNote returns what to append to advice if some of its options need another command.
+// lackingOptionsNote returns a suffix for advice that names options which only mm2doctor translate has. It returns ""
+// if cutover has all the advised options.
 func lackingOptionsNote(advised []option.Option) string {
 	var lacking []string
 	for _, o := range advised {
@@ -31,8 +32,9 @@ func lackingOptionsNote(advised []option.Option) string {
 	return " (with mm2doctor translate: cutover has no " + strings.Join(lacking, " or ") + ")"
 }
 
-// planObstacles converts a plan's refusals and warnings into obstacles and notes. --accept cannot override a refusal,
-// because only the options that the refusal names change the plan.
+// planObstacles converts the findings of a plan into obstacles (reasons not to move yet) and notes. Where the planner
+// has refused to set an offset, --accept cannot override the obstacle: only the options that the refusal names change
+// the plan.
 func planObstacles(p *plan.Plan) (obstacles []Obstacle, notes []string) {
 	for _, f := range p.Findings {
 		o := obstacleOf(&f, "")
@@ -68,7 +70,8 @@ func planObstacles(p *plan.Plan) (obstacles []Obstacle, notes []string) {
 	return obstacles, append(notes, caveatNotes(p)...)
 }
 
-// rewindFix replaces the planner's advice, since a move can also keep the offsets, or rewind within --max-duplicates.
+// rewindFix returns the fix for a plan that would lower offsets which groups already have on the target. It replaces
+// the planner's advice, since a move can also keep those offsets, or rewind within --max-duplicates.
 func rewindFix(p *plan.Plan) finding.Fix {
 	fix := textFix("If these groups really consumed up to their current offsets on %q, add --accept %s. "+
 		"If a failover drill or MirrorMaker 2 committed the offsets, or you are unsure, add "+
@@ -96,7 +99,7 @@ func passesOverNewerCheckpoint(p *plan.Plan) bool {
 	return false
 }
 
-// caveatNotes leaves out the caveats that a move checks or reports by itself.
+// caveatNotes returns the plan's caveats as notes, except those that a move checks or reports by itself.
 func caveatNotes(p *plan.Plan) (notes []string) {
 	for _, c := range p.Caveats {
 		switch c.Kind {
@@ -113,6 +116,7 @@ func caveatNotes(p *plan.Plan) (notes []string) {
 	return notes
 }
 
+// startsAtEnd reports whether the plan starts any partition without a committed offset at the source's log end.
 func startsAtEnd(p *plan.Plan) bool {
 	for _, row := range p.Rows() {
 		if row.SourceOrigin == plan.FromLogEnd {

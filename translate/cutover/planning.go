@@ -58,7 +58,8 @@ func (r *route) plan(ctx context.Context, set history.Set, purpose planPurpose) 
 	return p, nil
 }
 
-// moveOf tells a plan what the history and the operator know about the groups.
+// moveOf returns what the planner needs to know about the move of the groups: their subscriptions, the periods that
+// they have spent on the target before (stays), and what the operator has stated with --accept.
 func (r *route) moveOf(groups []string) *planner.Move {
 	return &planner.Move{
 		Subscriptions:        r.sourceTopics,
@@ -73,11 +74,13 @@ func (r *route) moveOf(groups []string) *planner.Move {
 	}
 }
 
-// downtimeComparisonBytes limits the final plan's reading of ranges that nothing speaks against, if the readiness check
-// could not afford them all. It would otherwise spend a second read budget on them while the clients are stopped.
+// downtimeComparisonBytes limits how much the final plan reads to compare offset ranges that show no sign of a problem.
+// It applies if the readiness check ran out of read budget for such ranges. The final plan would otherwise spend a
+// second budget on them while the clients are stopped.
 const downtimeComparisonBytes = 64 << 20
 
-// planWith makes a plan for any selection. It changes the flows of s, which must be a fork of the session.
+// planWith translates the offsets of the groups that sel selects, with the options of this move. It fails if the plan
+// does not lead from the move's source to its target. It changes the flows of s, which must be a fork of the session.
 func (r *route) planWith(ctx context.Context, s *session.Session, sel planner.Selection, purpose planPurpose) (*plan.Plan, error) {
 	o := r.planningOptions()
 	isFinal := purpose == forWrite
@@ -103,6 +106,7 @@ func (r *route) planWith(ctx context.Context, s *session.Session, sel planner.Se
 	if err != nil {
 		return nil, err
 	}
+
 	sel.Options = r.PlanOptions
 	sel.State = r.State
 	sel.Now = r.Now().UTC().Format(time.RFC3339)
@@ -114,6 +118,7 @@ func (r *route) planWith(ctx context.Context, s *session.Session, sel planner.Se
 	if err != nil {
 		return p, err
 	}
+
 	hasDirectionOfMove := p.From.Alias == r.fromInfo.Alias && p.To.Alias == r.toInfo.Alias
 	if !hasDirectionOfMove {
 		return nil, problem.Usagef("the input has no flow along which offsets can be translated from %q to %q",
@@ -135,6 +140,8 @@ func (r *route) addPlan(ctx context.Context, ready *Readiness) []Obstacle {
 	return obstacles
 }
 
+// obstaclesOfPlan returns the obstacles (reasons not to move yet) and notes that follow from a plan, including an
+// obstacle for the topics that producers will not find on the target.
 func (r *route) obstaclesOfPlan(ctx context.Context, p *plan.Plan) (obstacles []Obstacle, notes []string) {
 	obstacles, notes = planObstacles(p)
 	return append(r.withOverwriteFix(ctx, obstacles), r.missingTopicsObstacle(ctx, p)...), notes

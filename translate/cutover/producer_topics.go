@@ -36,8 +36,9 @@ func missingTopicsOf(p *plan.Plan) map[string][]string {
 	return missing
 }
 
-// missingTopicsObstacle returns an obstacle for the topics that producers will not find on the target. MirrorMaker 2
-// creates a.orders there, but not orders, and a broker accepts no offset for a topic that does not exist.
+// missingTopicsObstacle returns an obstacle (a reason not to move yet) for the topics that producers will not find on
+// the target. For example, MirrorMaker 2 creates "a.orders" there, but the producers will write to "orders". A broker
+// accepts no committed offset for a topic that does not exist.
 func (r *route) missingTopicsObstacle(ctx context.Context, p *plan.Plan) []Obstacle {
 	missing := missingTopicsOf(p)
 	topics := sortedSet(slices.Concat(slices.Collect(maps.Values(missing))...))
@@ -61,8 +62,8 @@ func (r *route) missingTopicsObstacle(ctx context.Context, p *plan.Plan) []Obsta
 	}}
 }
 
-// createTopicCommands returns the commands that create topics on the target. Each gets the partitions and settings of
-// its remote topic, which can be read even if the source is lost.
+// createTopicCommands returns the commands that create topics on the target. Each gets the partition count and the
+// copiedSettings of its replicated counterpart ("a.orders" for "orders"), which can be read even if the source is lost.
 func (r *route) createTopicCommands(ctx context.Context, p *plan.Plan, topics []string) []string {
 	remote, partitions := map[string]string{}, map[string]int32{}
 	for _, row := range p.Rows() {
@@ -71,9 +72,11 @@ func (r *route) createTopicCommands(ctx context.Context, p *plan.Plan, topics []
 			partitions[row.Topic] = max(partitions[row.Topic], row.Partition+1)
 		}
 	}
+
 	settings := r.to.client.DescribeTopicConfigs(ctx, slices.Collect(maps.Values(remote)), copiedSettings...)
 	cluster := r.Session.AccessTo(r.toInfo.Alias)
 	target := flow.ClusterByAlias(&snapshot.Snapshot{Clusters: []snapshot.Cluster{cluster}}, cluster.Alias)
+
 	var commands []string
 	for _, topic := range topics {
 		args := fmt.Sprintf("--create --if-not-exists --topic %s --partitions %d",

@@ -34,7 +34,9 @@ func (r *route) isFilledFromTarget(topic string) bool {
 	if origin, isReplica := back.SourceTopicOf(topic); isReplica && origin != topic {
 		return true
 	}
-	// With one name on both clusters, the flow still covers a topic whose producers have left its source.
+
+	// If the topic has one name on both clusters, the opposite flow may still include it after its producers have left
+	// the target. So also check where the producers run.
 	comesIn := back.TargetTopicName(topic) == topic && back.IsReplicatedTopic(topic)
 	goesOut := own != nil && own.IsReplicatedTopic(topic)
 	producers := r.history.ProducersOf(topic).Cluster
@@ -62,12 +64,13 @@ func (r *route) movingTopics(topics []string) []string {
 	})
 }
 
-// outgoingTopics returns those of the source topics that must be replicated to the target, and have not come from
-// there.
+// outgoingTopics returns the source topics that must be replicated to the target: all the given ones, except those that
+// are replicated from the target.
 func (r *route) outgoingTopics(topics []string) []string {
 	return slices.DeleteFunc(slices.Clone(topics), r.isFilledFromTarget)
 }
 
+// withRoles sets the Producers field of each topic in place, and returns topics.
 func (r *route) withRoles(topics []history.TopicMove) []history.TopicMove {
 	for i := range topics {
 		topics[i].Producers = r.roleOf(topics[i].Topic)
@@ -75,13 +78,15 @@ func (r *route) withRoles(topics []history.TopicMove) []history.TopicMove {
 	return topics
 }
 
-// outputsOf returns the topics that the groups themselves write: in their transactions, as Kafka Streams applications,
-// or by the operator's word. What has come with them goes back with them, even if they have not written it since.
+// outputsOf returns the topics that the groups themselves write, sorted: those in their transactions, their Kafka
+// Streams changelog and repartition topics, and those that --topic names together with --group. It includes the topics
+// that moved with the groups in an earlier --consumers-only move, even if the groups have not written them since.
 func (r *route) outputsOf(groups []string, view *sourceView) (topics []string) {
 	if sel := r.wave.Selection; len(sel.Groups) > 0 {
 		// The selection reports a pattern without a match.
 		topics, _ = namesMatching("--topic", sel.Topics, view.topics, "")
 	}
+
 	isSeen := map[*history.Move]bool{}
 	for _, id := range groups {
 		topics = append(topics, view.outputs[id]...)
@@ -91,6 +96,7 @@ func (r *route) outputsOf(groups []string, view *sourceView) (topics []string) {
 				topics = append(topics, topic)
 			}
 		}
+
 		last, hasMoved := r.history.LastArrival(id)
 		cameWithoutProducers := hasMoved && last.IsConsumersOnly && last.Wave == r.wave
 		if cameWithoutProducers && !isSeen[last.Move] {
@@ -102,8 +108,8 @@ func (r *route) outputsOf(groups []string, view *sourceView) (topics []string) {
 	return sortedSet(topics)
 }
 
-// followingTopics returns the topics whose producers follow their consumers with this wave. On a two-way pair they can
-// stay for good, so only --topic or a failover takes them.
+// followingTopics returns the topics whose consumers have moved earlier, and whose producers follow with this move. If
+// each cluster is the other's standby, producers can stay where they are, so only --topic or a failover moves them.
 func (r *route) followingTopics() []string {
 	sel := r.wave.Selection
 	left := r.history.ProducersLeftOn(r.fromInfo.Alias).Topics
@@ -113,6 +119,7 @@ func (r *route) followingTopics() []string {
 	case len(sel.Topics) == 0 && (r.isSourceLost() || !r.pair.isTwoWay):
 		return left
 	}
+
 	var named []string
 	for _, pattern := range sel.Topics {
 		matches, _ := namesMatching("--topic", []string{pattern}, left, "") // it may match other topics instead

@@ -15,7 +15,8 @@ import (
 // An application can join its group and then fail at its first record. So a group for which records wait has resumed
 // only when its consumers commit past one of them.
 
-// progress is how far a group has come on the target. Of its partitions, the highest counts.
+// progress says whether a group has records to consume on the target, and whether it has consumed any. A group's
+// progress is the highest value among its partitions.
 type progress int
 
 const (
@@ -29,7 +30,7 @@ type groupPartition struct {
 	kafka.TopicPartition
 }
 
-// firstRecord is the search for the first record that a group gets in a partition.
+// firstRecord holds the state of the search for the first record that a group will consume in a partition.
 type firstRecord struct {
 	offset  int64 // only markers and aborted records lie between the group's start and this offset
 	isFound bool
@@ -37,7 +38,8 @@ type firstRecord struct {
 	isSettled bool
 }
 
-// progressWatch is what one process has seen of the groups that have yet to make progress.
+// progressWatch keeps state between polls of the target: the groups whose offsets MirrorMaker 2 may raise, the search
+// for each first record, and the groups that joined and then left without consuming. It is not saved.
 type progressWatch struct {
 	target      *cluster
 	mayBeRaised map[string]bool // by group
@@ -54,17 +56,21 @@ func newProgressWatch(target *cluster, p *plan.Plan) *progressWatch {
 	}
 }
 
+// isTakenOver reports whether the group's consumers have taken over a partition: the group has members, or they have
+// advanced its offset.
 func isTakenOver(partition apply.PartitionVerification) bool {
 	return partition.Verdict == apply.VerdictTakenOverByConsumers
 }
 
-// showsConsumers reports whether a group has members or commits of its consumers. One that uses assign() is no member,
-// but may commit the offset at which it stands.
+// showsConsumers reports whether a group has members, or offsets that its consumers have committed. A consumer that
+// uses assign() is not a member, and shows only by its commits.
 func showsConsumers(g apply.GroupVerification) bool {
 	return len(g.Members) > 0 || slices.ContainsFunc(g.Partitions, isTakenOver)
 }
 
-// recordProgress decides which of the groups that have been seen on the target have resumed.
+// recordProgress updates the move's record of each group that was seen on the target but had consumed nothing. The
+// group has resumed if it has now consumed a record, or if it shows consumers and has no record to consume. Otherwise,
+// if it has no members any more, an incident is recorded.
 func (r *runner) recordProgress(ctx context.Context, v *apply.Verification, w *progressWatch) error {
 	var topics []string
 	joined := map[*history.GroupMove]apply.GroupVerification{}
@@ -82,6 +88,7 @@ func (r *runner) recordProgress(ctx context.Context, v *apply.Verification, w *p
 	if err != nil {
 		return err
 	}
+
 	var left []string
 	for g, seen := range joined {
 		reached := w.progressOf(ctx, seen, g.MissingTopics, ends)
@@ -122,6 +129,7 @@ func (w *progressWatch) progressOf(
 		tp := kafka.TopicPartition{Topic: partition.Topic, Partition: partition.Partition}
 		first := w.searchFor(g, tp, partition)
 		isPassed := func() bool { return isTakenOver(partition) && partition.Found.Offset > first.offset }
+		// Fetch records only if the result could raise the group's progress.
 		canTellMore := reached == nothingWaits || isPassed()
 		if !canTellMore || !first.mayExist(ctx, w.target, tp, ends[tp.Topic][tp.Partition]) {
 			continue
@@ -134,9 +142,10 @@ func (w *progressWatch) progressOf(
 	return reached
 }
 
-// searchFor returns the search for a group's first record in a partition. It begins at the planned offset, or at one to
-// which MirrorMaker 2 may have raised that. MirrorMaker 2 commits only while the group has no members, and without a
-// leader epoch.
+// searchFor returns the search for a group's first record in a partition, and creates it on first use. The search
+// begins at the planned offset. If the group joins at a higher offset that MirrorMaker 2 may have committed, it
+// restarts there, so that this commit is not taken for progress. MirrorMaker 2 commits only while the group has no
+// members, and without a leader epoch.
 func (w *progressWatch) searchFor(
 	g apply.GroupVerification, tp kafka.TopicPartition, partition apply.PartitionVerification,
 ) *firstRecord {
@@ -144,6 +153,7 @@ func (w *progressWatch) searchFor(
 	if w.first[key] == nil {
 		w.first[key] = &firstRecord{offset: partition.Planned.Offset}
 	}
+
 	first, hasMembers := w.first[key], len(g.Members) > 0
 	hasJustJoined := hasMembers && !first.isSettled
 	mayBeSynced := hasJustJoined && w.mayBeRaised[g.Group] && partition.Found.LeaderEpoch < 0
@@ -157,7 +167,9 @@ func (w *progressWatch) searchFor(
 // maxUnreadablePages limits one search for a readable record among markers and aborted records.
 const maxUnreadablePages = 16
 
-// mayExist goes on with the search. It is false only if a consumer with read_committed is known to get no record.
+// mayExist reports whether a consumer with read_committed may get a record between f.offset and end. It fetches from
+// f.offset, and advances that past transaction markers and aborted records. If a fetch fails or the page limit is
+// reached, it returns true.
 func (f *firstRecord) mayExist(ctx context.Context, c *cluster, tp kafka.TopicPartition, end int64) bool {
 	for pages := 0; !f.isFound && f.offset < end; pages++ {
 		q := wire.PageQuery{Topic: tp.Topic, Partition: tp.Partition, From: f.offset, ReadCommitted: true}

@@ -101,17 +101,22 @@ func (r *route) newReadiness() *Readiness {
 	}
 }
 
-// setVerdict sorts the obstacles into remaining, accepted and unavoidable ones. Only the remaining ones decide the
-// verdict.
+// setVerdict sorts the obstacles (reasons not to move yet) into remaining, accepted and unavoidable ones, and sets the
+// verdict. That is Ready if none remains, Unknown if all that remain are things that could not be checked, and
+// otherwise NotReady. accept holds the IDs given with --accept.
 func (r *Readiness) setVerdict(obstacles []Obstacle, accept []string) {
 	r.Obstacles, r.Accepted = splitAccepted(obstacles, accept)
 	if r.IsFailover() {
 		r.Obstacles, r.Unavoidable = splitAccepted(r.Obstacles, []string{MissingRecords, UnreplicatedTopics})
 	}
+
+	// An empty list must be [] in JSON, not null.
 	r.Notes = append([]string{}, r.Notes...)
 	for _, o := range r.Obstacles {
 		r.FlowToCreate = cmp.Or(r.FlowToCreate, o.flowToCreate)
 	}
+
+	// Proven obstacles are sorted first, so if the first is unknown, all are.
 	switch {
 	case len(r.Obstacles) == 0:
 		r.Verdict = Ready

@@ -33,6 +33,7 @@ func (r *route) awaitArrivals(ctx context.Context, p *plan.Plan) (stalled []plan
 	if len(stalled) == 0 || !r.selectOwnFlow(s) {
 		return stalled, nil
 	}
+
 	s.Request.AllReplicatedTopics = true
 	s.ReadIncrementally()
 	first, err := s.TakeSnapshot(ctx)
@@ -50,9 +51,10 @@ func (r *route) awaitArrivals(ctx context.Context, p *plan.Plan) (stalled []plan
 	return nil, r.to.wrapReadError(err)
 }
 
-// withoutArrivals returns the partitions for which a snapshot of their flow confirms no arrival, and how long they are
-// worth waiting for. If all of them get records from somebody, that is until the connector must have stored its
-// offsets.
+// withoutArrivals returns the partitions for which the snapshot does not confirm that MirrorMaker 2 has replicated a
+// record since the plan, and how long to wait for them in total. If any of them has got no record at all, that is
+// arrivalTimeout. Otherwise it is the time that the connector may take to store its offsets, which would confirm that
+// it wrote the new records.
 func withoutArrivals(ends []plan.LogEnd, s *snapshot.Snapshot) (stalled []plan.LogEnd, timeout time.Duration) {
 	f := flow.NewModel(s).Flows[0]
 	timeout = time.Duration(activity.ReplicationDeadlines(f).TraceMs) * time.Millisecond
@@ -69,7 +71,8 @@ func withoutArrivals(ends []plan.LogEnd, s *snapshot.Snapshot) (stalled []plan.L
 	return stalled, timeout
 }
 
-// arrivalObstacles returns an obstacle if the move would wait for replication that is not seen to work.
+// arrivalObstacles waits for records to reach the partitions with replication lag, and returns an obstacle (a reason
+// not to move yet) if that is not seen for some of them. With --accept lag, it checks nothing.
 func (r *route) arrivalObstacles(ctx context.Context, p *plan.Plan) ([]Obstacle, error) {
 	if r.isAccepted(AcceptLag) {
 		return nil, nil
@@ -78,6 +81,7 @@ func (r *route) arrivalObstacles(ctx context.Context, p *plan.Plan) ([]Obstacle,
 	return r.noArrivalsObstacle(stalled), err
 }
 
+// noArrivalsObstacle returns the obstacle for partitions whose replication has stalled, or nil if there are none.
 func (r *route) noArrivalsObstacle(stalled []plan.LogEnd) []Obstacle {
 	if len(stalled) == 0 {
 		return nil
@@ -99,13 +103,16 @@ func (r *route) noArrivalsObstacle(stalled []plan.LogEnd) []Obstacle {
 	}}
 }
 
-// withReturnLag revises the obstacles of a failback's plan, which takes records that are on their way back for missing.
+// withReturnLag revises the obstacles of a failback, whose plan reports records as missing while they are still being
+// replicated back. If records are seen to arrive, it drops those obstacles. If replication has stalled, it reports that
+// in their place, unless the operator has given up the records with --accept lag.
 func (r *route) withReturnLag(ctx context.Context, obstacles []Obstacle, p *plan.Plan) ([]Obstacle, error) {
 	stalled, err := r.awaitArrivals(ctx, p)
 	givesUpRecords := len(stalled) > 0 && r.isAccepted(AcceptLag)
 	if err != nil || givesUpRecords {
 		return obstacles, err
 	}
+
 	obstacles = explainByReturnLag(obstacles, p)
 	if len(stalled) == 0 { // the move waits for the rest, and then checks again
 		return slices.DeleteFunc(obstacles, func(o Obstacle) bool { return o.ID == AcceptLag }), nil
@@ -116,8 +123,8 @@ func (r *route) withReturnLag(ctx context.Context, obstacles []Obstacle, p *plan
 	return append(obstacles, r.noArrivalsObstacle(stalled)...), nil
 }
 
-// recheckArrivals stops a resumed move whose replication has ceased since its readiness check. Once the consumers are
-// stopped, that would only prolong the downtime.
+// recheckArrivals returns an error if replication has stalled since the readiness check of a resumed move. It skips the
+// check if the consumers are stopped already, because it would only prolong the downtime.
 func (r *runner) recheckArrivals(ctx context.Context) error {
 	groups, err := r.from.groups(ctx, r.move.GroupIDs())
 	if err != nil || len(clusterActivity{groups: groups}.runningGroups()) == 0 {

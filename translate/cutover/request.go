@@ -12,13 +12,14 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
-// Request describes a move to check or to run.
+// Request describes the move of a wave (a set of consumer groups that move together) to the other cluster. It is the
+// input of both Check and Run.
 type Request struct {
 	Session   *session.Session // opened without filters for groups, topics or flows that would hide the wave's
 	Store     history.Store
 	Selection history.Selection
 	Accept    []string // IDs of obstacles
-	// AddedTopics are named with --topic on a way back: topics that the groups have written since they came.
+	// AddedTopics are named with --topic in a failback: topics that the groups have written since their last move.
 	AddedTopics []string
 
 	// Planning gives the flow, the direction and the read budget. A wave that has moved before keeps the flow that is

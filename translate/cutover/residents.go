@@ -8,10 +8,11 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/planner"
 )
 
-// isResident reports whether a group lives on the move's target, or on both clusters by design.
+// isResident reports whether a group is a resident: one that already runs on the move's target, or on both clusters by
+// design, and so need not be moved.
 //
-// The input may have no enabled flow in the move's direction, as on the way back. Only the opposite flow is then left,
-// and it is asked only whether the group runs on both clusters.
+// In a failback, the input may have no enabled flow in the move's direction. Only groups that run on both clusters by
+// design are then recognized, through the opposite flow.
 func (r *route) isResident(group string) bool {
 	f := r.forwardFlow()
 	if f == nil {
@@ -40,12 +41,13 @@ func (r *route) leftOutResidents(view *sourceView, moving []string) (ids []strin
 	return ids
 }
 
+// describeResidents returns the text that tells the operator why these groups are not moved.
 func (r *route) describeResidents(ids []string) string {
 	return planner.DescribeResidents(r.forwardFlow(), ids, r.isSourceLost())
 }
 
-// noteResidents names the groups that the move leaves out, and those that run away from their home, in
-// ready.Notes. It also sets ready.Residents.
+// noteResidents sets ready.Residents to the residents that the move leaves out, and adds a note on them. Another note
+// names the groups that run on a cluster other than their usual one, as in a failover drill.
 func (r *route) noteResidents(ready *Readiness, view *sourceView) {
 	ids := r.leftOutResidents(view, ready.Groups)
 	ready.Residents = ids
@@ -68,7 +70,9 @@ func (r *route) withResidents(err error, view *sourceView) error {
 	return err
 }
 
-// addSurvivors adds the target's own groups to what is known of a lost source, so that --exclude-group can name them.
+// addSurvivors adds the survivors to view, which lists the groups of a lost source. Survivors are residents of the
+// target that consume a topic of that source. The state file may lack them, and --exclude-group must be able to name
+// them.
 func (r *route) addSurvivors(view *sourceView) {
 	if !r.mayLeaveOutResidents() {
 		return

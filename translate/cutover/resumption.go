@@ -23,6 +23,7 @@ func (r *runner) watchTarget(ctx, waiting context.Context, p *plan.Plan, watch *
 	if err != nil {
 		return err
 	}
+
 	r.recordCommitting(v)
 	changed, reason := r.changedOffsets(p, v, known)
 	r.recordIncident(history.ChangedOffsets, changed, reason)
@@ -33,16 +34,19 @@ func (r *runner) watchTarget(ctx, waiting context.Context, p *plan.Plan, watch *
 // awaits reports whether the group has yet to be seen on the target, and no later move has taken it elsewhere.
 func (r *runner) awaits(g *history.GroupMove) bool { return !g.HasRun() && !r.hasMovedOn(g) }
 
-// lacksProgress is like awaits, but holds until the group has consumed something.
+// lacksProgress reports whether the group has yet to consume a record on the target, and no later move has taken it
+// elsewhere.
 func (r *runner) lacksProgress(g *history.GroupMove) bool {
 	return (g.Resumed.IsZero() || g.HadNoRecords) && !r.hasMovedOn(g)
 }
 
+// hasMovedOn reports whether a later move than r.move has written offsets for the group.
 func (r *runner) hasMovedOn(g *history.GroupMove) bool {
 	last, hasMoved := r.history.LastArrival(g.ID)
 	return hasMoved && r.move.IsWritten() && last.Times.Written.After(r.move.Times.Written)
 }
 
+// markJoined records the current time as when the group was first seen on the target, unless it was seen before.
 func (r *runner) markJoined(g *history.GroupMove) {
 	if !g.HasRun() {
 		r.resumedAt = r.Now()
@@ -50,14 +54,15 @@ func (r *runner) markJoined(g *history.GroupMove) {
 	}
 }
 
+// markResumed records that the group has consumed on the target. It counts as resumed from the time it joined.
 func (r *runner) markResumed(g *history.GroupMove) {
 	r.markJoined(g)
 	g.Resumed, g.HadNoRecords = g.Joined, false
 }
 
-// recordCommitting records the groups that have resumed without members, as consumers that use assign() do. Older
-// clients commit no leader epoch either. All that shows of them is an offset that has advanced, and not by
-// MirrorMaker 2.
+// recordCommitting marks groups as resumed that consume without members, as consumers that use assign() do. Older
+// clients commit no leader epoch either, so the only sign is an offset that a client other than MirrorMaker 2 has
+// advanced. A group is not marked if any of its offsets is missing or below the planned one.
 func (r *runner) recordCommitting(v *apply.Verification) {
 	for _, g := range v.Groups {
 		moved := r.move.Group(g.Group)
@@ -93,8 +98,8 @@ func (r *runner) wasCommittedBefore(group string, partition apply.PartitionVerif
 	})
 }
 
-// recordCommitsToNewTopics records the groups that have committed to a producers' topic which was created after the
-// write, and so is not in the plan.
+// recordCommitsToNewTopics marks groups as resumed that have committed in a topic which was missing on the target when
+// the offsets were written. Such a topic is not in the plan, so verifying the plan does not show these commits.
 func (r *runner) recordCommitsToNewTopics(ctx context.Context) error {
 	var ids []string
 	for i := range r.move.Groups {
@@ -105,12 +110,13 @@ func (r *runner) recordCommitsToNewTopics(ctx context.Context) error {
 	if len(ids) == 0 {
 		return nil
 	}
+
 	groups, err := r.to.groups(ctx, ids)
 	for id, live := range groups {
 		g := r.move.Group(id)
 		for tp, commit := range live.Offsets {
-			// A member commits offset 0 without having consumed anything. Of one that uses assign(), that is the only
-			// sign.
+			// A member commits offset 0 without having consumed anything. But for a consumer that uses assign(), and so
+			// was never seen to join, that commit is the only sign that it runs.
 			showsProgress := commit.Offset > 0 || commit.Offset == 0 && !g.HasRun()
 			if showsProgress && slices.Contains(g.MissingTopics, tp.Topic) {
 				r.markResumed(g)

@@ -18,8 +18,9 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
-// checkReturnFlow reports whether records were produced to the wave's topics since its groups came to the source. They
-// must then be replicated back, and the obstacle says how to set that up if no flow does.
+// checkReturnFlow checks whether a failback needs a return flow, which replicates back the records produced since the
+// previous move. isNeeded is set if the topics have such records. If no flow replicates them, it returns an obstacle (a
+// reason not to move yet) that says how to set one up.
 func (r *route) checkReturnFlow(ctx context.Context, topics []string) (_ []Obstacle, isNeeded bool, _ error) {
 	if r.previous == nil || r.isSourceLost() {
 		return nil, false, nil
@@ -95,8 +96,8 @@ func returnFlowQuery(previous *history.Arrival, ends map[string][]int64) (q oper
 	return q, hasNewRecords
 }
 
-// topicsGrownSinceMove returns the topics with one name on both clusters that have grown on the previous move's source
-// since its pause.
+// topicsGrownSinceMove returns the topics with the same name on both clusters that have grown on the previous move's
+// source after their producers were stopped for that move.
 func (r *route) topicsGrownSinceMove(ctx context.Context) ([]string, error) {
 	var names []string
 	recorded := map[string][]int64{}
@@ -151,7 +152,7 @@ func (r *runner) requireReturnFlow(ctx context.Context, topics []string) error {
 	return nil
 }
 
-// NewFlow says where a flow that a fix deploys will be found.
+// NewFlow identifies a flow that the operator is advised to deploy, so that the next run can be pointed at it.
 type NewFlow struct {
 	Connector     string // the name of its source connector
 	Resource      string // the name of its KafkaMirrorMaker2 resource; empty without Strimzi

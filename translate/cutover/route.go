@@ -17,8 +17,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/planner"
 )
 
-// route is a Request for which the direction of the move is known and both clusters are connected, unless the source is
-// lost.
+// route is a Request to move a wave (a set of consumer groups that move together), for which the direction is known and
+// both clusters are connected, unless the source is lost. It also holds what the checks have found out so far.
 type route struct {
 	*Request
 	wave     *history.Wave   // has no name for a check
@@ -35,7 +35,8 @@ type route struct {
 	sourceTopics map[string][]string // by group: the topics in which it has committed, or to which it subscribes
 	outputs      []string            // the topics that the groups themselves write, sorted
 	takesAll     bool                // see Move.TakesAll
-	// staleEpochs can be seen only while the consumers run, and are needed after they have stopped.
+	// staleEpochs holds the stale leader epochs that earlier plans have found in commits. They can be detected only
+	// while the consumers run, and are needed after they have stopped.
 	staleEpochs map[planner.CommittedEpoch]bool
 
 	fromInfo, toInfo plan.Cluster
@@ -43,6 +44,7 @@ type route struct {
 }
 
 // newRoute connects to the clusters of the wave's next move, or of its unfinished one. It sets the flow of a new wave.
+// If a connection fails or a cluster has the wrong ID, it returns the route along with the error.
 func newRoute(ctx context.Context, q *Request, w *history.Wave, waves []*history.Wave) (*route, error) {
 	if !q.Session.IsLive() {
 		return nil, problem.Usagef("cutover observes live clusters, but the input is a snapshot; " +
@@ -69,6 +71,7 @@ func newRoute(ctx context.Context, q *Request, w *history.Wave, waves []*history
 	}
 	r.fromInfo = plan.Cluster{Alias: direction.Source, Lost: q.isSourceLost()}
 	r.toInfo = plan.Cluster{Alias: direction.Target}
+
 	var err error
 	r.to, err = r.connect(ctx, &r.toInfo)
 	if err == nil && !r.isSourceLost() {
@@ -99,6 +102,7 @@ func (r *route) selectFlow(ctx context.Context) (mm2.FlowID, error) {
 			}
 		}
 	}
+
 	p, err := operations.NewPlanner(ctx, s, o)
 	if err != nil {
 		return mm2.FlowID{}, err
@@ -106,7 +110,7 @@ func (r *route) selectFlow(ctx context.Context) (mm2.FlowID, error) {
 	return p.Flow, nil
 }
 
-// normalizedFlow turns the form "a:b" of --flow into a flow's name.
+// normalizedFlow turns the form "a:b" of --flow into the flow's name, "a->b".
 func normalizedFlow(flag string) string { return strings.Replace(flag, ":", "->", 1) }
 
 // connect opens the cluster that info names, and fills in its address and ID. The cluster is nil only if the input
@@ -144,7 +148,7 @@ func (r *route) isConnectedToBoth() bool {
 	return r.isConnectedTo(r.fromInfo.Alias) && r.isConnectedTo(r.toInfo.Alias)
 }
 
-// checkClusterIDs refuses to go on if an alias leads to another cluster than it did in one of the recorded moves.
+// checkClusterIDs returns an error if a connected cluster has another ID than its alias had in a recorded move.
 func (r *route) checkClusterIDs() error {
 	for _, w := range r.history.Waves {
 		for _, m := range w.Moves {
@@ -178,6 +182,7 @@ func (r *route) freeName(prefix string) string {
 	}
 }
 
+// direction returns the move's source and target as a flow ID. Such a flow need not exist.
 func (r *route) direction() mm2.FlowID {
 	return mm2.FlowID{Source: r.fromInfo.Alias, Target: r.toInfo.Alias}
 }

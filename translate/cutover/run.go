@@ -11,7 +11,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
-// Run is a request to make, or to resume, the next move of a wave.
+// Run is a request to make, or to resume, the next move of a wave: a named set of consumer groups that move to the
+// other cluster together.
 type Run struct {
 	Request
 	Name     string
@@ -31,7 +32,8 @@ type Run struct {
 	hasNewSelection bool // of a wave that has been used before
 }
 
-// ErrNotReady and ErrUnknown end a run whose obstacles were reported in an EventBlocked.
+// ErrNotReady and ErrUnknown end a run that has found obstacles (reasons not to move yet), which it has reported in an
+// EventBlocked. ErrUnknown means that all of them are things that could not be checked.
 var (
 	ErrNotReady = problem.Wrap(problem.WriteRefused, errors.New("the wave has obstacles"))
 	ErrUnknown  = problem.Wrap(problem.Incomplete, errors.New("the wave could not be checked"))
@@ -66,9 +68,11 @@ func (run Run) Execute(ctx context.Context) (*history.Wave, error) {
 		return nil, err
 	}
 
+	// A run in the opposite direction abandons a move that has yet to write its offsets.
 	if len(w.Moves) > 0 && w.LastMove().IsPending() && w.LastMove().IsReverse != run.Planning.Reverse {
 		return run.giveUp(w)
 	}
+
 	w.IsConsumersOnly = (w.IsConsumersOnly || run.IsConsumersOnly) && !run.isSourceLost()
 	waiting, cancel := run.Session.ContextWithDeadline(ctx)
 	defer cancel()
@@ -89,7 +93,8 @@ func (run Run) Execute(ctx context.Context) (*history.Wave, error) {
 	return nil, err
 }
 
-// giveUp ends a move that has not written its offsets. It needs no cluster.
+// giveUp records the wave's last move, which has not written its offsets, as abandoned. It contacts no cluster. In a
+// dry run, it only returns an error that says what would happen.
 func (run *Run) giveUp(w *history.Wave) (*history.Wave, error) {
 	if run.DryRun {
 		return nil, refusef("wave %s has not set its offsets on %q; without "+
@@ -103,7 +108,8 @@ func (run *Run) giveUp(w *history.Wave) (*history.Wave, error) {
 	return w, nil
 }
 
-// explainDeadline replaces the bare error of a read that --deadline cut short.
+// explainDeadline replaces a bare context.DeadlineExceeded by the reason why waiting has ended, which is --deadline. It
+// returns any other error unchanged.
 func explainDeadline(waiting context.Context, err error) error {
 	if _, isExplained := errors.AsType[*problem.Error](err); !isExplained && errors.Is(err, context.DeadlineExceeded) {
 		return problem.Wrap(problem.Incomplete, cmp.Or(context.Cause(waiting), err))

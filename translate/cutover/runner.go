@@ -10,7 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/history"
 )
 
-// runner carries out one move.
+// runner carries out one move of a wave (a set of consumer groups that move together) to the other cluster.
 type runner struct {
 	*Request // Run and route both embed this same Request; this field resolves the ambiguity
 	*Run
@@ -33,6 +33,8 @@ func newRunner(ctx context.Context, run *Run, w *history.Wave, waves []*history.
 	if r.route == nil {
 		return nil, err
 	}
+
+	// The source is not needed to finish a failover, or to tell that the wave has moved already.
 	if unreadableCluster(err) == r.fromInfo.Alias {
 		switch {
 		case r.continuesFailover():
@@ -42,6 +44,7 @@ func newRunner(ctx context.Context, run *Run, w *history.Wave, waves []*history.
 			return nil, r.alreadyMovedError()
 		}
 	}
+
 	if r.move != nil {
 		r.recallCheck()
 	}
@@ -84,7 +87,7 @@ func (r *runner) continuesFailover() bool {
 	return r.move != nil && r.move.IsFailover() && r.move.IsWritten()
 }
 
-// forgetSource has the effect of --source-lost.
+// forgetSource treats the source as lost for the rest of the run, as --source-lost does, so that it is not contacted.
 func (r *runner) forgetSource() { r.from, r.fromInfo.Lost, r.Planning.SourceLost = nil, true, true }
 
 // runSteps checks the move, writes the offsets and waits for the consumers, skipping what an earlier process has done.
@@ -138,7 +141,8 @@ func (r *runner) recordInvocation() error {
 	return r.save()
 }
 
-// stopOnObstacles records the accepted obstacles in the move, and returns an error if any other remains.
+// stopOnObstacles records in the move the obstacles (reasons not to move yet) that are accepted or unavoidable. If any
+// other remains, it reports that and returns the error that ends the run.
 func (r *runner) stopOnObstacles(obstacles []Obstacle, notes []string) error {
 	ready := r.newReadiness()
 	ready.Groups, ready.Notes = r.move.GroupIDs(), notes
@@ -181,7 +185,7 @@ func (r *runner) save() error {
 // times.
 const saveEvery = 5 * time.Second
 
-// pause waits until the next observation is due.
+// pause sleeps for d between two polls. It first saves the wave if the last save was at least saveEvery ago.
 func (r *runner) pause(ctx context.Context, d time.Duration) error {
 	if r.Now().Sub(r.savedAt) >= saveEvery {
 		if err := r.save(); err != nil {

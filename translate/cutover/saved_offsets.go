@@ -25,13 +25,15 @@ func (r *runner) saveSource(ctx context.Context, ready *Readiness) error {
 	return r.Store.SaveState(r.wave, state)
 }
 
-// useSavedOffsets handles a source that was lost in the middle of a cutover. Unless --state was given, it loads the
-// source offsets that the readiness check of that cutover saved.
+// useSavedOffsets sets r.State to the source offsets that an interrupted cutover has saved, so that a failover can use
+// them once the source is lost. If several waves (named sets of groups) were interrupted, it prefers the one being run.
+// It does nothing if --state was given, the offsets are already written, or no file was saved.
 func (r *runner) useSavedOffsets() error {
 	isWritten := r.move != nil && r.move.IsWritten()
 	if !r.isSourceLost() || r.State != nil || isWritten {
 		return nil
 	}
+
 	var interrupted *history.Wave
 	for _, w := range r.history.Waves {
 		m := w.LastMove()
@@ -57,7 +59,8 @@ func (r *runner) useSavedOffsets() error {
 	return nil
 }
 
-// useSavedLedgers spares an interrupted move the reading that its readiness check has done.
+// useSavedLedgers restores the ledgers, which cache what earlier translations have read, from the state file of an
+// interrupted move. The resumed move then need not read the same records again.
 func (r *runner) useSavedLedgers() {
 	if r.isSourceLost() || r.move == nil || r.move.IsWritten() {
 		return
@@ -67,7 +70,8 @@ func (r *runner) useSavedLedgers() {
 	}
 }
 
-// lostOffsets compares a plan with the offsets that the readiness check has saved.
+// lostOffsets returns an obstacle (a reason not to move) if plan p lacks committed offsets that the readiness check has
+// saved. It fails if the saved file cannot be read.
 func (r *runner) lostOffsets(p *plan.Plan) ([]Obstacle, error) {
 	path := r.Store.StatePath(r.wave)
 	saved, err := r.Store.ReadState(r.wave)

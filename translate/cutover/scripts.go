@@ -15,13 +15,14 @@ type FixScript struct {
 	ScriptError string `json:"scriptError,omitempty"`
 }
 
-// WriteObstacleScripts writes the scripts that the remaining obstacles need. Their names begin with that of the wave,
-// which is empty for a check, so that one wave does not replace the script of another.
+// WriteObstacleScripts writes a script into dir for each obstacle (a problem that blocks the move) whose fix needs one,
+// and records the path or the error in the obstacle. File names begin with wave, the name of the moving set of groups,
+// so that one wave does not overwrite the scripts of another. wave is empty for a check.
 func WriteObstacleScripts(dir string, ready *Readiness, wave string) {
 	w := scriptWriter{dir, map[string]int{}}
 	for i := range ready.Obstacles {
 		o := &ready.Obstacles[i]
-		// Even plain steps of a return flow start a loop if they are taken in the wrong order.
+		// The flow for a failback always gets a script: in the wrong order, its steps start a replication loop.
 		isAlwaysScripted := o.needsReturnFlow || o.ID == ApplicationACLs
 		if o.Fix.NeedsScript() || isAlwaysScripted && len(o.Fix.Steps) > 0 {
 			purpose := fmt.Sprintf("Removes an obstacle to moving from %q to %q: %s (%s)",
@@ -31,6 +32,8 @@ func WriteObstacleScripts(dir string, ready *Readiness, wave string) {
 	}
 }
 
+// remedyName returns the part of a script's name that says what it fixes: "return-flow", or "fix-" and the obstacle's
+// ID. An ID that is the code of a finding is replaced by its slug.
 func (o *Obstacle) remedyName() string {
 	if o.needsReturnFlow {
 		return "return-flow"
@@ -43,8 +46,8 @@ func (o *Obstacle) remedyName() string {
 	return "fix-" + o.ID
 }
 
-// WriteTaskScripts writes the scripts that tasks need. A task about a flow covers all waves, so its script is named
-// after none.
+// WriteTaskScripts writes a script into dir for each task whose fix needs one, and records the path or the error in the
+// task. The file names include no wave, because a change to a flow covers all waves.
 func WriteTaskScripts(dir string, tasks []Task) {
 	w := scriptWriter{dir, map[string]int{}}
 	for i := range tasks {
@@ -58,17 +61,19 @@ func WriteTaskScripts(dir string, tasks []Task) {
 
 var notInScriptName = lazy.MustCompile(`[^\pL\pN_]+`)
 
-// scriptName leaves out slashes, which an alias may have, and dots, which mark the files of a wave.
+// scriptName joins words into a file name, with a hyphen for each run of characters other than letters, digits and
+// underscores. This removes slashes, which an alias may have, and dots, which mark the files of a wave.
 func scriptName(words ...string) string {
 	return strings.Trim(notInScriptName.ReplaceAllString(strings.Join(words, "-"), "-"), "-")
 }
 
-// scriptWriter writes the scripts of one screen, each under a name of its own.
+// scriptWriter writes scripts into a directory, and counts the uses of each name to keep the names distinct.
 type scriptWriter struct {
 	dir  string
 	uses map[string]int
 }
 
+// write writes the script of a fix. A name that was used before gets the suffix -part2, -part3, and so on.
 func (w scriptWriter) write(name, purpose string, fix *finding.Fix) FixScript {
 	w.uses[name]++
 	if w.uses[name] > 1 {

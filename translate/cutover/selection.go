@@ -10,16 +10,19 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/history"
 )
 
-// The functions in this file decide, from the history, which groups a run moves.
+// The functions in this file decide, from the history, which groups a run moves. A wave is a named set of groups
+// that move together, and the history is the record of all waves' earlier moves.
 
 // errNoGroupLeft is returned if the selection matches only groups that are not on the source.
 var errNoGroupLeft = errors.New("no group is left to move")
 
-// selectSet returns the groups of the next move, with their topics. It also sets r.previous and r.outputs.
+// selectSet returns the groups of the next move, with their topics. It also sets r.previous to how the groups came to
+// the source, and r.outputs to the topics that they write. It fails if another wave is moving one of them.
 func (r *route) selectSet(view *sourceView) (history.Set, error) {
 	groups := r.ownGroups
 	var topics []string
-	// A failover takes all that its selection matches today, since its name may have been used for an earlier one.
+	// A wave that has moved before keeps its groups. A new failover evaluates the flags again, because it may reuse
+	// the wave of an earlier failover.
 	selectsAnew := !r.wave.HasWritten() || r.isSourceLost() && !r.movesAgain
 	if selectsAnew {
 		following := r.followingTopics()
@@ -38,6 +41,7 @@ func (r *route) selectSet(view *sourceView) (history.Set, error) {
 	if err := r.refusePending(groups); err != nil {
 		return history.Set{}, err
 	}
+
 	r.previous = r.history.ArrivalBefore(r.fromInfo.Alias, history.Set{Groups: groups, Topics: topics})
 	if r.previous != nil && len(groups) > 0 {
 		from, to := history.TopicNames(r.previous.Topics)
@@ -58,6 +62,7 @@ func (r *route) selectByFlags(view *sourceView) (history.Set, error) {
 			return err == nil
 		})
 	}
+
 	for _, id := range r.history.GroupsOn(r.fromInfo.Alias) { // its offsets there may have expired
 		if view.topicsOf[id] == nil {
 			view.topicsOf[id] = []string{}
@@ -76,6 +81,8 @@ func (r *route) selectByFlags(view *sourceView) (history.Set, error) {
 		return set, err
 	}
 
+	// --group may match groups that are not on the source. That is an error, unless the wave has moved before, or this
+	// is a failover with other groups to move.
 	onSource := filter(set.Groups, isOnSource)
 	elsewhere := without(set.Groups, onSource)
 	maySkipOthers := r.wave.HasWritten() || r.isSourceLost() && len(onSource) > 0
@@ -90,9 +97,11 @@ func (r *route) selectByFlags(view *sourceView) (history.Set, error) {
 	return view.setOf(onSource, nil), nil
 }
 
-// takesUnmovedGroups reports whether a group that has never moved may be at home on the source. MirrorMaker 2 gives a
-// group offsets on a cluster where it has never run. So a move against the first direction takes only the groups that
-// came from there, unless --flow and --group say that others are at home there.
+// takesUnmovedGroups reports whether the move may select groups that have never moved.
+//
+// Offsets on the source do not prove that a group runs there, since MirrorMaker 2 may have synced them. A move against
+// the first direction therefore takes only the groups that a move has brought to its source, unless --flow and --group
+// name others, or each cluster is the other's standby.
 func (r *route) takesUnmovedGroups() bool {
 	from := r.fromInfo.Alias
 	leavesStandby := from != r.history.Home.Source && len(r.history.GroupsOn(from)) > 0
@@ -100,7 +109,8 @@ func (r *route) takesUnmovedGroups() bool {
 	return !isWayBack || r.pair.isTwoWay
 }
 
-// mayTakeUnnamed reports whether a group on the source can be part of the move although --group does not name it.
+// mayTakeUnnamed reports whether a group on the source can be part of the move although --group does not name it. It
+// cannot if it is a resident, which belongs on the target or on both clusters, or if another wave is moving it.
 func (r *route) mayTakeUnnamed(group string) bool {
 	if r.isResident(group) || r.isPendingElsewhere(group) {
 		return false
@@ -111,6 +121,8 @@ func (r *route) mayTakeUnnamed(group string) bool {
 	return isGuest || !takesOnlyGuests
 }
 
+// notOnSourceError returns the error for selected groups that the history does not place on the source. It gives the
+// reason for the first of them.
 func (r *route) notOnSourceError(groups []string) error {
 	why := fmt.Sprintf("no wave has moved %s to %q", groups[0], r.fromInfo.Alias)
 	if last, hasMoved := r.history.LastArrival(groups[0]); hasMoved {
@@ -120,7 +132,8 @@ func (r *route) notOnSourceError(groups []string) error {
 		"mm2doctor cutover status shows where each group is, and how to move it", why, flow.JoinTruncated(groups, 5))
 }
 
-// isPendingElsewhere reports whether another wave has begun to move the group. A failover does not wait for that.
+// isPendingElsewhere reports whether another wave has begun to move the group. It is always false in a failover, which
+// does not wait for other waves.
 func (r *route) isPendingElsewhere(group string) bool {
 	e, isPending := r.history.PendingMove(group)
 	return isPending && e.Wave.Name != r.wave.Name && !r.isSourceLost()

@@ -11,7 +11,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/history"
 )
 
-// sighting is what one cluster shows of some groups.
+// sighting holds the members and committed offsets of some groups as last read from one cluster, and who has committed
+// between the reads. It is used to find out on which cluster a group runs.
 type sighting struct {
 	groups map[string]apply.LiveGroup // nil if the cluster could not be read
 	topics []string
@@ -23,6 +24,7 @@ type sighting struct {
 
 func (s *sighting) isRead() bool { return s.groups != nil }
 
+// of returns what was seen of one group, in the form that package residence evaluates.
 func (s *sighting) of(group string) residence.Sighting {
 	return residence.Sighting{
 		IsRead:       s.isRead(),
@@ -31,11 +33,13 @@ func (s *sighting) of(group string) residence.Sighting {
 	}
 }
 
+// authorOf returns who appears to have made a commit, such as a consumer or MirrorMaker 2.
 func (s *sighting) authorOf(g apply.LiveGroup, commit apply.LiveOffset) committer.Author {
 	return g.AuthorOf(commit.CommittedOffset, committer.GroupOffsetSync{IsOff: !s.isSyncedTo})
 }
 
-// look reads the groups. If it has read them before, it notes which have committed since.
+// look reads the groups from the cluster, and on the first call its topics too. On later calls, it adds the author of
+// each changed offset to betweenLooks.
 func (s *sighting) look(ctx context.Context, c *cluster, ids []string) error {
 	groups, err := c.groups(ctx, ids)
 	if err != nil {
@@ -47,6 +51,7 @@ func (s *sighting) look(ctx context.Context, c *cluster, ids []string) error {
 			return err
 		}
 	}
+
 	if s.betweenLooks == nil {
 		s.betweenLooks = map[string][]committer.Author{}
 	}
@@ -64,6 +69,7 @@ func (s *sighting) look(ctx context.Context, c *cluster, ids []string) error {
 // sightings holds a sighting of each of the two clusters, by alias.
 type sightings map[string]*sighting
 
+// other returns the sighting of the cluster that is not alias, or an empty one if there is none.
 func (s sightings) other(alias string) *sighting {
 	for name, x := range s {
 		if name != alias {
@@ -82,8 +88,9 @@ func (r *route) newSightings(flows history.FlowsBySource) sightings {
 	}
 }
 
-// lookAtClusters reads the groups into seen, from each connected cluster. If one look leaves open where a consumer
-// without members runs, it looks again after the pause.
+// lookAtClusters reads the groups into seen from each connected cluster, and returns the errors by alias. If a group
+// may be committing without members, as consumers that use assign() do, it reads again after pause to see whether the
+// offsets change.
 func (r *route) lookAtClusters(ctx context.Context, seen sightings, groups []string, pause time.Duration) readErrors {
 	errs := r.lookOnce(ctx, seen, groups)
 	if len(errs) == 0 && r.needsSecondLook(groups, seen) && r.Sleep(ctx, pause) == nil {
@@ -92,6 +99,7 @@ func (r *route) lookAtClusters(ctx context.Context, seen sightings, groups []str
 	return errs
 }
 
+// lookOnce reads the groups from the connected clusters concurrently. A cluster that fails is marked as not read.
 func (r *route) lookOnce(ctx context.Context, seen sightings, groups []string) readErrors {
 	errs := readErrors{}
 	var mu sync.Mutex
@@ -118,7 +126,7 @@ func (r *route) needsSecondLook(groups []string, seen sightings) bool {
 	for _, id := range groups {
 		last, hasMoved := r.history.LastArrival(id)
 		mayHaveReconnected := hasMoved && last.IsFailover() && len(seen[last.From.Alias].groups[id].Offsets) > 0
-		wasRolledBack := r.history.WasRolledBack(id) // no departure says which offsets it should have on the target
+		wasRolledBack := r.history.WasRolledBack(id) // its expected offsets on the target are not recorded
 		if mayHaveReconnected || wasRolledBack || seen.place(r.history, id) == residence.CommittedOnBoth {
 			return true
 		}

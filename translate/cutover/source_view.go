@@ -11,7 +11,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/history"
 )
 
-// sourceView says which groups and topics of one cluster belong together.
+// sourceView lists the topics of the cluster that groups are to leave, and which of them each group reads and writes.
+// It is used to decide which groups and topics must move together.
 type sourceView struct {
 	inventory *saved.Inventory
 	alias     string
@@ -42,7 +43,8 @@ func (v *sourceView) addChangelogs() {
 	}
 }
 
-// addOutputs makes the topics that a group certainly writes move with it. Their consumers then belong to its wave.
+// addOutputs records the topics that each group is known to write, so that they move with the group. It ignores
+// pipelines that are not certain.
 func (v *sourceView) addOutputs(pipelines []saved.Pipeline) {
 	v.outputs = map[string][]string{}
 	for _, p := range pipelines {
@@ -68,6 +70,7 @@ func (v *sourceView) selectSet(sel history.Selection, isFree func(group string) 
 	if err := cmp.Or(groupErr, excludedErr, topicErr); err != nil {
 		return history.Set{}, err
 	}
+
 	if len(sel.Groups) == 0 {
 		named = slices.DeleteFunc(ids, func(id string) bool {
 			return !isFree(id) || len(sel.Topics) > 0 && !overlaps(v.topicsOf[id], topics)
@@ -80,6 +83,7 @@ func (v *sourceView) selectSet(sel history.Selection, isFree func(group string) 
 	return v.setOf(groups, topics), nil
 }
 
+// noGroupLeft returns errNoGroupLeft as a usage error that names the cluster.
 func (v *sourceView) noGroupLeft() error {
 	return problem.Errorf(problem.Usage, "%w on %s; mm2doctor cutover status shows all groups", errNoGroupLeft, v.alias)
 }
@@ -99,7 +103,8 @@ func (v *sourceView) usedTopics(moreTopics []string) []string {
 }
 
 // linkedSets divides groups into those that share topics, directly or through other groups. The largest set comes
-// first.
+// first. For example, if g1 uses topic x, g2 uses x and y, g3 uses y, and g4 uses z, the sets are {g1, g2, g3} and
+// {g4}.
 func (v *sourceView) linkedSets(groups []string) []history.Set {
 	readers := map[string][]string{}
 	for _, id := range groups {
@@ -107,6 +112,8 @@ func (v *sourceView) linkedSets(groups []string) []history.Set {
 			readers[topic] = append(readers[topic], id)
 		}
 	}
+
+	// Search breadth-first from each group. A topic is deleted from readers so that it is followed only once.
 	sets, seen := []history.Set{}, map[string]bool{}
 	for _, first := range groups {
 		var members []string
@@ -124,11 +131,13 @@ func (v *sourceView) linkedSets(groups []string) []history.Set {
 			sets = append(sets, v.setOf(sortedSet(members), nil))
 		}
 	}
+
 	slices.SortStableFunc(sets, func(a, b history.Set) int { return len(b.Groups) - len(a.Groups) })
 	return sets
 }
 
-// sharedWithOthers returns the groups outside a set that consume its topics, and those topics.
+// sharedWithOthers returns the groups outside a set that consume its topics, and those topics. It ignores each pair of
+// group and topic for which isUnaffected returns true.
 func (v *sourceView) sharedWithOthers(set history.Set, isUnaffected func(group, topic string) bool) (shared history.Set) {
 	for id, topics := range v.topicsOf {
 		common := filter(intersect(topics, set.Topics), func(topic string) bool { return !isUnaffected(id, topic) })

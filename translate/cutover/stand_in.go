@@ -9,15 +9,17 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
-// StandInTrial says whether the state file can stand in for the configuration. With an older file or none, it has
-// neither passed nor an error.
+// StandInTrial is the result of trying to reach the target with the state file in place of MirrorMaker 2's
+// configuration, which a disaster may make unavailable. If there is no state file, or it is too old to describe the
+// clusters, HasPassed is false and Err is nil.
 type StandInTrial struct {
 	IsConfigurationRemote bool // it comes from a Connect worker or the Kubernetes API
 	HasPassed             bool
 	Err                   error
 }
 
-// report returns an obstacle, or adds a note to ready. t may be nil.
+// report returns an obstacle (a reason not to be ready) if the trial failed and the configuration is remote. For any
+// other result, it adds a note to ready. It does nothing if t is nil.
 func (t *StandInTrial) report(ready *Readiness) []Obstacle {
 	const remoteRisk = "This command needs the Connect worker or the Kubernetes API, which a disaster may take away."
 	const localRisk = "Keep the configuration, and the secrets that it names, on a host that survives the source."
@@ -46,7 +48,9 @@ func (t *StandInTrial) report(ready *Readiness) []Obstacle {
 	return nil
 }
 
-// CheckSurvivor returns an error unless a session reaches the target of a state file that has a deployment.
+// CheckSurvivor checks that a session can reach the cluster to which a failover would go, the target of the state
+// file's flow, and that its cluster ID is the saved one. The state file must include a deployment, which describes the
+// clusters and flows.
 func CheckSurvivor(ctx context.Context, s *session.Session, state *statefile.State) error {
 	c, err := openCluster(s, mm2.ParseFlowID(state.Flow).Target)
 	if err != nil {

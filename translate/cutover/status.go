@@ -11,7 +11,8 @@ import (
 )
 
 // Status is the result of `cutover status`. It lists each group once: first those of each wave, in the order in which
-// the waves were started, and then those that are in no wave.
+// the waves were started, and then those that are in no wave. A wave is a named set of groups that move to another
+// cluster together.
 type Status struct {
 	SchemaVersion int                   `json:"schemaVersion"`
 	Tool          finding.ToolInfo      `json:"tool"`
@@ -48,6 +49,7 @@ func ReadStatus(ctx context.Context, q Request) (*Status, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	s := &Status{
 		SchemaVersion: SchemaVersion,
 		Tool:          q.Planning.Tool,
@@ -58,6 +60,7 @@ func ReadStatus(ctx context.Context, q Request) (*Status, error) {
 		Dir:           q.Store.Dir,
 		Waves:         len(waves),
 	}
+
 	r := &route{Request: &q, waves: waves}
 	live, err := r.flowOfStatus(ctx)
 	if err != nil {
@@ -71,6 +74,7 @@ func ReadStatus(ctx context.Context, q Request) (*Status, error) {
 		s.Tasks = append(s.Tasks, r.withInstructions(r.history.UnfinishedMoveTasks(s.Groups), nil)...)
 		return s, nil
 	}
+
 	reading, cancel := q.Session.ContextWithDeadline(ctx)
 	defer cancel()
 	if err := cmp.Or(s.compareWithClusters(reading, r), ctx.Err()); err != nil {
@@ -96,7 +100,8 @@ func (r *route) flowOfStatus(ctx context.Context) (mm2.FlowID, error) {
 	return r.selectFlow(ctx)
 }
 
-// addRecordedGroups adds the groups of all waves, one pair of clusters after the other.
+// addRecordedGroups adds the recorded status of the groups of all waves, one pair of clusters after the other. live is
+// the flow that flowOfStatus has chosen.
 func (s *Status) addRecordedGroups(store history.Store, waves []*history.Wave, live mm2.FlowID) {
 	var listed []*history.Wave
 	for _, w := range waves {

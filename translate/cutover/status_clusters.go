@@ -14,12 +14,13 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
-// commitPause is a little more than the default of auto.commit.interval.ms. Two looks that far apart show whether a
-// consumer without members is running.
+// commitPause is the time between two reads of the groups' offsets. It is a little longer than the default of
+// auto.commit.interval.ms, so that a consumer that runs without group membership commits in between.
 const commitPause = 6 * time.Second
 
-// compareWithClusters adds the groups that are in no wave, corrects the state of each group by what the clusters show,
-// and lists what is left to do.
+// compareWithClusters completes a status that was built from the history, the stored record of the moves. It adds the
+// groups that are in no wave (a set of groups that move together), corrects each group's state by what the clusters
+// show, and lists what is left to do. An unreachable cluster is reported in s.ReadErrors.
 func (s *Status) compareWithClusters(ctx context.Context, r *route) error {
 	errs, err := r.connectToReachable(ctx)
 	if err != nil {
@@ -57,13 +58,13 @@ func (s *Status) compareWithClusters(ctx context.Context, r *route) error {
 // readErrors holds the errors of the clusters that could not be read, by alias.
 type readErrors map[string]error
 
-// connectToReachable connects to each of the two clusters that answers. It fails only if the input lacks a cluster, or
-// leads to another one than the history has.
+// connectToReachable connects to both clusters, and returns the errors of those that are unreachable. It fails only if
+// the input lacks a cluster, or a cluster's ID differs from the one in the history.
 func (r *route) connectToReachable(ctx context.Context) (readErrors, error) {
 	errs := readErrors{}
 	for _, info := range []*plan.Cluster{&r.fromInfo, &r.toInfo} {
 		switch c, err := r.connect(ctx, info); {
-		case c == nil:
+		case c == nil: // the input lacks this cluster
 			return nil, err
 		case err != nil:
 			errs[info.Alias] = err
@@ -74,8 +75,8 @@ func (r *route) connectToReachable(ctx context.Context) (readErrors, error) {
 	return errs, r.checkClusterIDs()
 }
 
-// listGroups returns the groups of each cluster that can be a group's home, sorted. A cluster that fails is added to
-// errs, and is not asked again.
+// listGroups returns, sorted, the groups on the source, and also those on the target if each cluster is the other's
+// standby. A cluster that fails is added to errs, and is not contacted again.
 func (r *route) listGroups(ctx context.Context, errs readErrors) (ids []string) {
 	homes := []string{r.fromInfo.Alias}
 	if r.pair.isTwoWay {
@@ -93,7 +94,8 @@ func (r *route) listGroups(ctx context.Context, errs readErrors) (ids []string) 
 	return sortedSet(ids)
 }
 
-// readPairState gathers all that decides what is left to do.
+// readPairState builds the input of History.RemainingTasks from what was seen on the two clusters, and reads the log
+// end offsets that it needs in addition.
 func (r *route) readPairState(ctx context.Context, s *Status, seen sightings) history.PairState {
 	state := history.PairState{
 		Clusters: map[string]history.ClusterState{},
@@ -110,6 +112,7 @@ func (r *route) readPairState(ctx context.Context, s *Status, seen sightings) hi
 			IdleGroups:  r.idleGroupsOn(alias, here),
 		}
 	}
+
 	for alias, topics := range r.history.TopicsToMeasure(state) {
 		measured := state.Clusters[alias]
 		measured.LogEnds, _, _ = r.clusterNamed(alias).logEnds(ctx, topics) // without them, all topics count as in use
@@ -145,6 +148,7 @@ func (r *route) correctStatus(g *history.GroupStatus, seen sightings) {
 		g.State, g.Cluster = history.AtHomeOnBoth, ""
 		return
 	}
+
 	placement := seen.place(h, g.Group)
 	g.IsAwayFromHome = r.pair.isAway(g.Group)
 	if g.Wave != "" { // the move may be under way, and the history says where to expect it then
@@ -175,7 +179,7 @@ func countMembers(here *sighting, group string) *int {
 	return new(len(here.groups[group].Members))
 }
 
-// progressNotes names the groups that an unfinished move has seen join, but not resume.
+// progressNotes returns a note for each unfinished move whose groups have joined on the target, but made no progress.
 func progressNotes(h *history.History) (notes []string) {
 	for _, w := range h.Waves {
 		var stalled []string

@@ -12,15 +12,18 @@ import (
 func streamsApplications(
 	p *plan.Plan, view *sourceView, cameByFailover func(group string) bool,
 ) (found []history.StreamsApplication) {
+	// Kafka Streams finds a changelog on the target only if it is replicated under the same name.
 	arrives := map[string]bool{}
 	for _, t := range topicMoves(p) {
 		arrives[t.Topic] = t.Topic == t.TargetTopic
 	}
+
 	for _, g := range p.Groups {
 		changelogs := view.changelogsOf(g.Group)
 		if len(changelogs) == 0 && !commitsAsStreams(p, g.Group) {
 			continue
 		}
+
 		application := history.StreamsApplication{Group: g.Group}
 		switch {
 		case slices.ContainsFunc(changelogs, func(topic string) bool { return !arrives[topic] }):
@@ -35,7 +38,9 @@ func streamsApplications(
 	return found
 }
 
-// withFinalRisks adds what only the plan of stopped applications can show.
+// withFinalRisks returns a copy of applications, with RiskInexactOffsets for each that has no other risk and may get
+// duplicates or miss records. p must have been made after the applications stopped, since only then are its counts
+// final.
 func withFinalRisks(applications []history.StreamsApplication, p *plan.Plan) []history.StreamsApplication {
 	isInexact := map[string]bool{}
 	for _, g := range p.Groups {
@@ -43,6 +48,7 @@ func withFinalRisks(applications []history.StreamsApplication, p *plan.Plan) []h
 		maySkip := sum.MaxSkipped > 0 || sum.IsSkippedUnknown || sum.Unchanged > 0
 		isInexact[g.Group] = maySkip || sum.MaxDuplicates > 0
 	}
+
 	leavesRecordsBehind := replicationLagWait(p).Records > 0
 	applications = slices.Clone(applications)
 	for i, application := range applications {
@@ -53,6 +59,7 @@ func withFinalRisks(applications []history.StreamsApplication, p *plan.Plan) []h
 	return applications
 }
 
+// changelogsOf returns the Kafka Streams changelog topics of a group's application.
 func (v *sourceView) changelogsOf(group string) []string {
 	return slices.DeleteFunc(slices.Clone(v.topicsOf[group]), func(topic string) bool {
 		_, isOwn := kafka.ChangelogOwner(topic, func(owner string) bool { return owner == group })
@@ -60,6 +67,8 @@ func (v *sourceView) changelogsOf(group string) []string {
 	})
 }
 
+// commitsAsStreams reports whether the plan has recognized the group as a Kafka Streams application, and so has a
+// caveat about its state.
 func commitsAsStreams(p *plan.Plan, group string) bool {
 	isGroup := func(s plan.CaveatSubject) bool { return s.Group == group }
 	return slices.ContainsFunc(p.Caveats, func(c plan.Caveat) bool {

@@ -12,7 +12,8 @@ import (
 // Subscription lists the topics that some groups must consume on the target.
 type Subscription = history.Set
 
-// topicsToRead returns, by group, the topics that it must consume on the target.
+// topicsToRead returns, by group, the topics that it must consume on the target. The lists are sorted, and include
+// topics that do not exist there yet.
 func topicsToRead(p *plan.Plan) map[string][]string {
 	topics := missingTopicsOf(p)
 	for g, row := range p.Rows() {
@@ -26,7 +27,8 @@ func topicsToRead(p *plan.Plan) map[string][]string {
 	return topics
 }
 
-// subscriptionsOf puts groups with the same topics together, in the order of the groups.
+// subscriptionsOf returns one Subscription for each distinct list of topics, with the groups that consume it, in the
+// order of groups. It omits a group's own repartition topics, and groups without any other topic.
 func subscriptionsOf(groups []string, topicsOf func(group string) []string) (out []Subscription) {
 	index := map[string]int{}
 	for _, id := range groups {
@@ -37,6 +39,7 @@ func subscriptionsOf(groups []string, topicsOf func(group string) []string) (out
 		if len(topics) == 0 {
 			continue
 		}
+
 		key := strings.Join(topics, " ")
 		if _, isKnown := index[key]; !isKnown {
 			index[key] = len(out)

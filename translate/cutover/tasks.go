@@ -27,7 +27,8 @@ type Task struct {
 	ReplicatesLostRecords bool `json:"replicatesLostRecords,omitempty"`
 }
 
-// withInstructions adds command lines and fixes to the tasks that follow from the history.
+// withInstructions converts the history's tasks, which hold only data, into Tasks with the command lines and the
+// changes to MirrorMaker 2 that carry them out.
 func (r *route) withInstructions(remaining []history.Task, flows history.FlowsBySource) (tasks []Task) {
 	for _, t := range remaining {
 		task := Task{

@@ -20,6 +20,7 @@ func sumOffsets(p *plan.Plan, groups ...plan.Group) *history.Offsets {
 				sum.Unchanged++
 				continue
 			}
+
 			sum.Partitions++
 			if r.Action == plan.ActionCommit {
 				sum.Written++
@@ -27,10 +28,13 @@ func sumOffsets(p *plan.Plan, groups ...plan.Group) *history.Offsets {
 			if r.SourceCommit == nil {
 				sum.Initial++
 			}
+
 			low, high := r.SkippedRange()
 			maxDuplicates := max(r.Duplicates, r.MaxDuplicates)
 			sum.Duplicates = sum.Duplicates + r.Duplicates
 			sum.MaxDuplicates = sum.MaxDuplicates + maxDuplicates
+			// The group may have consumed further on a lost source than was recorded, at worst all that the target has.
+			// With target offset 100, log end 150 and 10 duplicates already counted, that is 40 more.
 			unrecorded += max(0, r.TargetLogEnd-*r.TargetOffset-maxDuplicates)
 			sum.Skipped, sum.MaxSkipped = sum.Skipped+low, sum.MaxSkipped+high+r.DeletedOnTarget
 			sum.IsSkippedUnknown = sum.IsSkippedUnknown || r.IsSkippedUnknown()
@@ -47,7 +51,8 @@ func sumOffsets(p *plan.Plan, groups ...plan.Group) *history.Offsets {
 	return sum
 }
 
-// totalOffsets sums up a plan's offsets and its replication lag.
+// totalOffsets returns sumOffsets for all groups of a plan, with the replication lag in Unreplicated. That field is nil
+// if the lag of any partition is unknown, as it is in a failover.
 func totalOffsets(p *plan.Plan) *history.Offsets {
 	sum := sumOffsets(p, p.Groups...)
 	sum.Unreplicated = new(replicationLagWait(p).Records)

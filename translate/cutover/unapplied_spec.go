@@ -13,8 +13,9 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-// unappliedSpecObstacles reports the Strimzi resources of the route that the operator has not applied. A failover does
-// not ask for them, because a lost source itself makes a resource NotReady.
+// unappliedSpecObstacles returns an obstacle (a reason not to move) for each sign that the Strimzi operator has not
+// applied the KafkaMirrorMaker2 resource of a flow between the two clusters. A failover skips this check, because a
+// lost source itself makes a resource NotReady.
 func (r *route) unappliedSpecObstacles() (obstacles []Obstacle) {
 	for _, f := range r.flowsBetweenClusters() {
 		for _, sign := range r.Session.UnappliedSpec(f) {
@@ -24,6 +25,8 @@ func (r *route) unappliedSpecObstacles() (obstacles []Obstacle) {
 	return obstacles
 }
 
+// unappliedSpecObstacle describes the cause and the fix for one such sign: reconciliation is paused, the resource is
+// NotReady, or its latest generation has not been processed yet.
 func unappliedSpecObstacle(f *flow.Flow, sign conf.UnappliedSpec) Obstacle {
 	resource := f.StrimziResource()
 	o := Obstacle{

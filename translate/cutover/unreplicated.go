@@ -9,7 +9,9 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
-// unreplicatedTopicsObstacle names the topics that have no target topic, unless another obstacle already does.
+// unreplicatedTopicsObstacle returns one obstacle (a reason not to move) that lists those of topics for which the plan
+// has no target topic, or nil if there are none. It omits empty topics, consumed topics that were replicated from the
+// target, and topics that one of the other obstacles already lists.
 func unreplicatedTopicsObstacle(topics []string, p *plan.Plan, others []Obstacle) []Obstacle {
 	moved, _ := history.TopicNames(topicMoves(p))
 	for _, row := range p.Rows() {
@@ -39,13 +41,15 @@ func unreplicatedTopicsObstacle(topics []string, p *plan.Plan, others []Obstacle
 	}}
 }
 
-// unknownEndsObstacle names the partitions with records for which the plan cannot tell whether the last ones are
-// replicated.
+// unknownEndsObstacle returns one obstacle that lists the partitions for which the plan cannot tell whether the last
+// records are replicated, or nil if there are none. sourceEnds has the log end offsets by topic and partition; a
+// partition that was never written is ignored.
 func unknownEndsObstacle(p *plan.Plan, sourceEnds map[string][]int64) []Obstacle {
 	isKnown := map[kafka.TopicPartition]bool{}
 	for _, e := range p.LogEnds {
 		isKnown[e.From] = e.IsKnown
 	}
+
 	var topics, partitions []string
 	for topic, ends := range sourceEnds {
 		for id, end := range ends {

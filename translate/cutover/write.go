@@ -15,10 +15,15 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
+// errActiveAgain cancels a write if the moving producers and consumers are no longer known to be inactive once the
+// operator has confirmed it.
 var errActiveAgain = errors.New("the wave is no longer quiet")
 
-// write applies the plan. It returns false, without an error, if something changed just before and the move must wait
-// again.
+// write saves the plan, commits its offsets on the target, and records that in the move. It follows the quiet period,
+// in which the moving producers and consumers were seen to be inactive. It returns false, without an error, if
+// something has changed since and the move must wait again.
+//
+// The context waiting limits the verification and the confirmation, while ctx limits the commits.
 func (r *runner) write(ctx, waiting context.Context, p *plan.Plan, log *activityLog) (isWritten bool, _ error) {
 	p.SetDigest()
 	// Applying a plan without commits reads nothing from the target. Verify it here, to notice a commit during the
@@ -70,7 +75,8 @@ func (r *runner) write(ctx, waiting context.Context, p *plan.Plan, log *activity
 	return false, refusef("no offset was written")
 }
 
-// apply writes a plan with a new journal, which it records in the move. Nothing is written if confirm returns an error.
+// apply commits a plan's offsets on the target. It logs them in a new journal, the file from which they can be rolled
+// back, and records its name in the move. Nothing is written if confirm returns an error.
 func (r *runner) apply(
 	ctx context.Context, p *plan.Plan, confirm func(question string, to plan.Cluster) error,
 ) (*operations.Result, error) {
@@ -99,6 +105,8 @@ func (r *runner) apply(
 	}
 
 	result, err := e.Apply(ctx, p)
+
+	// Forget journals that are missing or empty: their attempts ended before they wrote anything.
 	r.move.Journals = slices.DeleteFunc(r.move.Journals, func(name string) bool {
 		info, err := os.Stat(filepath.Join(r.Store.Dir, name))
 		return errors.Is(err, os.ErrNotExist) || err == nil && info.Size() == 0
@@ -122,8 +130,8 @@ func (r *runner) confirm(ctx context.Context, question string, to plan.Cluster, 
 	return nil
 }
 
-// changedGroups returns the groups that apply refused because they changed after the plan was made, if that is all that
-// went wrong.
+// changedGroups returns a Wait with the groups that apply refused because they became active or changed after the plan
+// was made. ok is true only if nothing else went wrong and no offset was written, so that the move can try again.
 func changedGroups(out *apply.Outcome) (_ Wait, ok bool) {
 	w := Wait{Kind: WaitRefusal}
 	for _, g := range out.Groups {

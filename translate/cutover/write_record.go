@@ -53,7 +53,9 @@ func (r *runner) recordGroupOffsets(p *plan.Plan) {
 	}
 }
 
-// recordSkippedWaits records, as accepted obstacles, what the operator chose not to wait for.
+// recordSkippedWaits records the risks that the operator accepted instead of waiting: records that were not yet
+// replicated, and records that may still arrive on the target. Each is stored as an accepted obstacle, a problem that
+// would otherwise have blocked the move.
 func (r *runner) recordSkippedWaits(p *plan.Plan) {
 	if lag := replicationLagWait(p); lag.Records > 0 {
 		r.move.Accept(history.Obstacle{
@@ -74,8 +76,9 @@ func (r *runner) recordSkippedWaits(p *plan.Plan) {
 	}
 }
 
-// discountUnwritten corrects the counts of the groups that group offset sync has brought to their planned offsets since
-// the plan was made. A rollback finds nothing to restore for them, and must know that they go back all the same.
+// discountUnwritten subtracts from the Written counts the planned commits that proved unnecessary, because group offset
+// sync had brought the group to those offsets since the plan was made. A rollback has nothing to restore for such a
+// group, and relies on a count of 0 to record it as rolled back with the others.
 func discountUnwritten(m *history.Move, p *plan.Plan, out *apply.Outcome) {
 	wasCorrect := map[string]bool{}
 	for _, g := range out.Groups {

@@ -14,8 +14,9 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
-// verify compares the committed offsets on the target with the plan. known lists the groups whose changed offsets have
-// already been reported, and need no explanation.
+// verify compares the committed offsets on the target with the plan, and fails if any cannot be read. If offsets have
+// changed, it also reads MirrorMaker 2's checkpoints to find the cause. It skips that step if all changed groups are in
+// known, the sorted list of those already reported.
 func (r *runner) verify(ctx context.Context, p *plan.Plan, known []string) (*apply.Verification, error) {
 	v, err := apply.Verify(ctx, p, apply.NewTarget(r.to.client), apply.Options{Now: r.Now})
 	if changed, _ := r.changedOffsets(p, v, known); len(changed) > 0 {
@@ -24,6 +25,7 @@ func (r *runner) verify(ctx context.Context, p *plan.Plan, known []string) (*app
 		defer s.Close()
 		v, err = (&operations.Executor{Session: s}).Verify(ctx, p, 0)
 	}
+
 	switch {
 	case err != nil:
 		return nil, r.to.wrapReadError(err)
@@ -70,8 +72,9 @@ func isAbovePlan(partition apply.PartitionVerification) bool {
 }
 
 // rewriteLowered applies the plan again to the groups whose offsets a group offset sync has lowered (see
-// maySyncUndoWrite), and reports whether there were any. It tries only once for each group. A failure needs no report
-// of its own: the offsets then still differ from the plan, which becomes an incident.
+// maySyncUndoWrite), and reports whether it tried. It tries once for each group, and only in the run that wrote the
+// offsets. It returns no error: after a failure the offsets still differ from the plan, which is then recorded as an
+// incident.
 func (r *runner) rewriteLowered(ctx context.Context, p *plan.Plan, v *apply.Verification, known []string) (hasTried bool) {
 	changed, _ := r.changedOffsets(p, v, known)
 	var lowered []string
@@ -130,6 +133,9 @@ func (r *runner) changedOffsets(p *plan.Plan, v *apply.Verification, known []str
 	return groups, reason
 }
 
+// isUnexpectedChange reports whether a partition's offset differs from the plan for a reason other than the group's own
+// consumers. If maySyncRaise is set, an offset that MirrorMaker 2 has advanced is expected too. An unreadable offset
+// does not count as changed.
 func isUnexpectedChange(partition apply.PartitionVerification, maySyncRaise bool) bool {
 	switch partition.Verdict {
 	case apply.VerdictAsPlanned, apply.VerdictTakenOverByConsumers, apply.VerdictUnreadable:
@@ -140,6 +146,8 @@ func isUnexpectedChange(partition apply.PartitionVerification, maySyncRaise bool
 	return true
 }
 
+// groupsThatSyncMayRaise reports, by group, whether the plan expects that group offset sync may advance its offsets,
+// but only over records that the group has already consumed.
 func groupsThatSyncMayRaise(p *plan.Plan) map[string]bool {
 	mayBeRaised := map[string]bool{}
 	for _, g := range p.Groups {

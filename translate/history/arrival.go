@@ -5,7 +5,8 @@ import (
 	"time"
 )
 
-// Arrival sums up the moves that have brought some groups to a cluster. Their next move begins from there.
+// Arrival sums up the moves (cutovers, failovers or failbacks) that have brought some consumer groups to a cluster.
+// Their next move uses it to tell which records were produced there since.
 type Arrival struct {
 	From, To string
 	// Topics has the log end offsets at which the producers changed clusters.
@@ -24,6 +25,7 @@ func (h *History) arrivalOn(alias string, groups []string) *Arrival {
 	if len(moves) == 0 {
 		return nil
 	}
+
 	a := &Arrival{From: moves[0].From.Alias, To: alias}
 	isCarried := map[string]bool{}
 	for _, m := range moves {
@@ -59,7 +61,9 @@ func (h *History) movesTo(alias string, groups []string) (moves []*Move) {
 	return moves
 }
 
-// ArrivalBefore returns how the groups of a move came to its source. For a move of producers, it takes their consumers.
+// ArrivalBefore returns how the groups in set came to the cluster from, which they are about to leave, or nil if no
+// move brought them there. If set has no groups, only producers move, and the groups that have left those producers
+// behind are used instead.
 func (h *History) ArrivalBefore(from string, set Set) *Arrival {
 	readers := h.GroupsAheadOf(from, set.Topics...)
 	if len(set.Groups) > 0 {
@@ -68,8 +72,9 @@ func (h *History) ArrivalBefore(from string, set Set) *Arrival {
 	return h.arrivalOn(from, readers)
 }
 
-// topicsCarriedBy returns the topics of a move, without those that only its other groups consume, and without those
-// that none consumes and whose producers have gone back since. groups is sorted.
+// topicsCarriedBy returns the source topics that move m took along for the given groups, which must be sorted. These
+// are the topics that one of the groups consumes, and the topics that no group of the move consumes, unless their
+// producers have since gone back.
 func (h *History) topicsCarriedBy(m *Move, groups []string) (topics []string) {
 	isConsumed, isOwn := map[string]bool{}, map[string]bool{}
 	for _, g := range m.Groups {
@@ -78,6 +83,7 @@ func (h *History) topicsCarriedBy(m *Move, groups []string) (topics []string) {
 			isOwn[topic] = isOwn[topic] || sortedContains(groups, g.ID)
 		}
 	}
+
 	for _, t := range m.Topics {
 		isOfGroups := isOwn[t.Topic] || isOwn[t.TargetTopic]
 		hasNoConsumer := !isConsumed[t.Topic] && !isConsumed[t.TargetTopic]
@@ -95,9 +101,10 @@ type handover struct {
 	move  *Move // nil if the producers have stayed behind, or have gone back since
 }
 
-// handoversTo finds, for each of the topics, the move at which its producers came to a cluster. Several waves can share
-// a topic, and a wave can be moved once more. The earliest of these moves counts, unless the source has grown after it:
-// the producers were then still there.
+// handoversTo finds, for each of the topics, the move at which its producers came to a cluster.
+//
+// Several moves can include one topic, because groups that share it can move separately, and a move can be repeated.
+// The earliest move counts, unless the source topic grew after it, which shows that the producers had not left yet.
 func (h *History) handoversTo(alias string, topics map[string]bool) map[string]handover {
 	handovers := map[string]handover{}
 	for _, e := range h.Written {
@@ -105,9 +112,11 @@ func (h *History) handoversTo(alias string, topics map[string]bool) map[string]h
 			if !topics[t.Topic] {
 				continue
 			}
+
 			earlier, hasEarlier := handovers[t.Topic]
 			switch {
 			case e.To.Alias != alias:
+				// The move leaves the cluster. If it takes the producers, a later arrival replaces the earlier one.
 				if hasEarlier && t.Producers == ProducersMove {
 					handovers[t.Topic] = handover{topic: earlier.topic}
 				}

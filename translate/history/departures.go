@@ -7,9 +7,12 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-// AddDepartures adds proofs for the groups' way back to a snapshot that AddMoves has completed. A group has consumed
-// all records below the offsets at which it left a cluster. Its present commits there prove nothing, since a drill may
-// have made them.
+// AddDepartures adds a stored proof, which is a translation known to skip no record, for each partition of the groups
+// that have moved from a flow's target to its source. Call it after AddMoves.
+//
+// For example, a group left cluster a at offset 500 and was given offset 480 on b. It has consumed all records on a
+// below 500, so for the flow b->a, 500 is a safe translation of 480 and of any higher offset. The group's current
+// commits on a prove nothing, since a failover drill may have made them.
 func (s Store) AddDepartures(snap *snapshot.Snapshot, waves []*Wave) {
 	if len(waves) == 0 {
 		return
@@ -32,6 +35,7 @@ func (h *History) departuresFromTarget(f *flow.Flow, group string) (proofs []sna
 	if !hasMoved || h.PlanOf(last).Group(group) == nil {
 		return nil
 	}
+
 	planned := h.PlanOf(last).Group(group)
 	stay := stayBefore(last, planned)
 	for _, row := range planned.Rows {
@@ -39,6 +43,7 @@ func (h *History) departuresFromTarget(f *flow.Flow, group string) (proofs []sna
 		if !wasObserved {
 			continue
 		}
+		// The move went against this flow, so the plan's source is the flow's target.
 		isSameTopic := left.TopicID != "" && left.TopicID == f.Dst.TopicID(row.Topic)
 		if isSameTopic && row.TargetOffset != nil && f.IsReplicatedFromTarget(row.TargetTopic) {
 			proofs = append(proofs, snapshot.StoredProof{

@@ -7,13 +7,17 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
-// CommittedSince returns the groups of a move that were seen on its source after the write, at other offsets than it
-// has translated. The time alone shows nothing, because a state file also renews that of an unchanged offset.
+// CommittedSince returns the groups that move e has taken to its target, but that have committed on its source
+// afterwards according to a state file. The result is sorted. It fails if the move's plan cannot be read.
+//
+// A saved offset counts if it was seen after the move wrote its offsets, and is not the one that the move translated.
+// The time alone is not enough, because a state file also renews the timestamp of an unchanged offset.
 func (h *History) CommittedSince(e Entry, state *statefile.State) (groups []string, _ error) {
 	stored := h.PlanOf(e)
 	if stored.Err != nil {
 		return nil, stored.Err
 	}
+
 	type key struct {
 		group, topic string
 		partition    int32
@@ -25,6 +29,7 @@ func (h *History) CommittedSince(e Entry, state *statefile.State) (groups []stri
 			translated[key{g.Group, row.Topic, row.Partition}] = row.SourceCommit.Offset
 		}
 	}
+
 	for i := range state.Positions {
 		saved := &state.Positions[i]
 		before, wasTranslated := translated[key{saved.Group, saved.Topic, saved.Partition}]
@@ -39,8 +44,9 @@ func (h *History) CommittedSince(e Entry, state *statefile.State) (groups []stri
 	return sortedSet(groups), nil
 }
 
-// DisregardLastStay makes the history answer as if the group's last move had been rolled back, so that what it has read
-// in a drill does not count as consumed. The waves' files keep the moves.
+// DisregardLastStay treats the moves that last brought a group to its current cluster as rolled back, so that what the
+// group has read there in a failover drill does not count as consumed. It changes only this History, and no stored
+// file.
 func (h *History) DisregardLastStay(group string) {
 	standby := h.Location(group)
 	for i, e := range slices.Backward(h.arrivals[group]) {

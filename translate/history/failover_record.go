@@ -9,11 +9,12 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
-// failoverSuffix ends the name of a state file without offsets, which a failover leaves for the commands after it. It
-// has the deployment, and the target's log ends in all replicated topics, also those outside the wave.
+// failoverSuffix ends the file name of a failover record: a state file without group offsets, which a failover saves
+// for later commands. The record describes the clusters and flows, and has the target's log end offsets in all
+// replicated topics, including those that did not move.
 const failoverSuffix = "failover.json"
 
-// SaveFailoverRecord saves what later commands need to know of the wave's last move, which is a failover.
+// SaveFailoverRecord writes the failover record of the wave's last move, which must be a failover.
 func (s Store) SaveFailoverRecord(w *Wave, record *statefile.State) error {
 	return disk.WriteAtomic(s.movePath(w, failoverSuffix), record.Write)
 }

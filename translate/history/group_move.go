@@ -2,7 +2,7 @@ package history
 
 import "time"
 
-// GroupMove is one consumer group's part in a move.
+// GroupMove records what happened to one consumer group in a move, that is, a cutover, failover or failback.
 type GroupMove struct {
 	ID         string    `json:"group"`
 	LastActive time.Time `json:"lastActive,omitzero"` // on the source; zero if it was never seen running
@@ -27,8 +27,8 @@ type GroupMove struct {
 // HasRun reports whether the group was seen on the target, with or without progress.
 func (g *GroupMove) HasRun() bool { return !g.Joined.IsZero() || !g.Resumed.IsZero() }
 
-// IsAwaited reports whether the move waits for the group to resume. One that was idle before is awaited only if it
-// has started, and has records to consume.
+// IsAwaited reports whether the move still waits for the group to resume on the target. A group that was never seen
+// running on the source is awaited only if it has started on the target, and has records to consume.
 func (g *GroupMove) IsAwaited() bool {
 	wasActive := !g.LastActive.IsZero()
 	hasRecordsToConsume := g.HasRun() && !g.HadNoRecords

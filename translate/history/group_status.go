@@ -2,7 +2,8 @@ package history
 
 import "time"
 
-// GroupState says where a group stands in a migration.
+// GroupState says where a group stands in a migration. A wave is a named set of groups that move to the other cluster
+// together.
 type GroupState string
 
 const (
@@ -49,7 +50,8 @@ func (g GroupStatus) NeedsAttention() bool {
 	return g.State == ActiveOnBoth || g.State == WrongCluster || g.Problem != ""
 }
 
-// RecordedStatus returns the status of each group as the waves have recorded it.
+// RecordedStatus returns the status of each group that is in a wave, from the stored files alone. A group in several
+// waves is listed once, with the wave that decides its status.
 func (h *History) RecordedStatus() (groups []GroupStatus) {
 	for _, w := range h.Waves {
 		for _, id := range w.GroupIDs() {
@@ -61,13 +63,15 @@ func (h *History) RecordedStatus() (groups []GroupStatus) {
 	return groups
 }
 
-// StatusOf returns the status of a group, and the wave that decides it. That is nil if all its moves were given up.
+// StatusOf returns the recorded status of a group, and the wave of its pending or last move. The wave is nil if the
+// group is in no move, or only in abandoned ones; the returned State is then meaningless.
 func (h *History) StatusOf(group string) (GroupStatus, *Wave) {
 	s := GroupStatus{Group: group, Flow: h.Home.String(), Cluster: h.Location(group), State: Moved}
 	isHome := s.Cluster == h.Origin(group)
 	if isHome {
 		s.State = RolledBack
 	}
+
 	e, isPending := h.pending[group]
 	switch undone, wasRolledBack := h.rolledBack[group]; {
 	case isPending && e.From.Alias == h.Origin(group):

@@ -84,6 +84,8 @@ func entriesOf(waves []*Wave) (entries []Entry) {
 	return entries
 }
 
+// addWritten records a move that has written its offsets: for each of its groups, either as an arrival on the target or
+// as rolled back. Moves must be added oldest first.
 func (h *History) addWritten(e Entry) {
 	undone := e.NamesIn(RolledBackOffsets)
 	for _, g := range e.Groups {
@@ -106,7 +108,9 @@ func (h *History) addPending(e Entry) {
 	}
 }
 
-// IsUnderWay reports whether a move is unfinished, and still the last one of any of its groups.
+// IsUnderWay reports whether a move is unfinished, and still the last one of any of its groups. A move of producers
+// only is under way until it is finished or abandoned, or other moves have taken the producers of all its topics
+// elsewhere.
 func (h *History) IsUnderWay(m *Move) bool {
 	if m.IsProducersOnly() {
 		expected := m.From.Alias
@@ -116,6 +120,7 @@ func (h *History) IsUnderWay(m *Move) bool {
 		isAsLeft := func(t TopicMove) bool { return h.producers[t.producersTopic()].Cluster == expected }
 		return !m.IsFinished() && !m.IsGivenUp() && slices.ContainsFunc(m.Topics, isAsLeft)
 	}
+
 	return !m.IsFinished() && slices.ContainsFunc(m.Groups, func(g GroupMove) bool {
 		last, _ := h.LastArrival(g.ID)
 		return h.pending[g.ID].Move == m || last.Move == m || h.rolledBack[g.ID].Move == m

@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// Incident is something unexpected that was seen after the offsets were written.
+// Incident is something unexpected that was seen after a move had written the groups' offsets on the target.
 type Incident struct {
 	Kind   IncidentKind `json:"kind"`
 	Time   time.Time    `json:"time"`
@@ -13,8 +13,8 @@ type Incident struct {
 	Detail string       `json:"detail,omitempty"`
 }
 
-// IsTrouble reports whether the incident means harm, and is not something that the operator may well have intended.
-// A group that has left is waited for, so it cannot go unnoticed.
+// IsTrouble reports whether the incident needs the operator's attention. Late records and a rollback do not, since the
+// operator may have intended them. Nor does a group that left without progress, since the move keeps waiting for it.
 func (i Incident) IsTrouble() bool {
 	return i.Kind != LateRecords && i.Kind != RolledBackOffsets && i.Kind != LeftWithoutProgress
 }
@@ -45,6 +45,7 @@ func (m *Move) NamesIn(kind IncidentKind) (names []string) {
 	return sortedSet(names)
 }
 
+// timeOf returns the time of the last incident of a kind, or the zero time if there is none.
 func (m *Move) timeOf(kind IncidentKind) (last time.Time) {
 	for _, i := range m.Incidents {
 		if i.Kind == kind {
@@ -54,8 +55,8 @@ func (m *Move) timeOf(kind IncidentKind) (last time.Time) {
 	return last
 }
 
-// AddIncident records an incident for those of the names that have none of its kind yet. It returns nil if none is
-// left.
+// AddIncident records an incident for the named groups or topics, and returns it. Names that already have an incident
+// of this kind are omitted. If no name remains, it records nothing and returns nil.
 func (m *Move) AddIncident(kind IncidentKind, at time.Time, names []string, detail string) *Incident {
 	known := m.NamesIn(kind)
 	names = sortedSet(slices.Clone(names))

@@ -48,8 +48,9 @@ func (h *History) migrations(pair PairState) (migrations []migration) {
 	return migrations
 }
 
-// splitByArrival returns the groups that have settled on a cluster after a move, and those that may still need the
-// other one. A group that has always run there is in neither list.
+// splitByArrival sorts the groups by their relation to the cluster alias. moved are those that a move has brought
+// there. staying are those that may still need the other cluster: they are not assigned to alias, are in a pending
+// move, or contradict their history. Any other group has always run on alias, and is in neither list.
 func (h *History) splitByArrival(groups []GroupStatus, alias string) (moved, staying []string) {
 	for _, g := range groups {
 		if g.Flow != h.Home.String() {
@@ -67,12 +68,14 @@ func (h *History) splitByArrival(groups []GroupStatus, alias string) (moved, sta
 	return sortedSet(moved), sortedSet(staying)
 }
 
+// forwardTask and backTask return a task in the direction of the migration, and in the opposite direction.
 func (m migration) forwardTask(kind TaskKind) Task { return Task{Kind: kind, From: m.from, To: m.to} }
 func (m migration) backTask(kind TaskKind) Task    { return Task{Kind: kind, From: m.to, To: m.from} }
 
 // isReturn reports whether the migration goes against the first move of the history.
 func (m migration) isReturn() bool { return m.to == m.history.Home.Source }
 
+// wasFailover reports whether any of the moved groups arrived by a failover.
 func (m migration) wasFailover() bool { return slices.ContainsFunc(m.moved, m.history.CameByFailover) }
 
 // needsForwardFlow reports whether records may still be produced on the source, and must reach the groups.

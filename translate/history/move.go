@@ -10,7 +10,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
-// Move records one cutover, failover or failback of a wave.
+// Move records one cutover, failover or failback of a wave, which is a named set of consumer groups. Its central step,
+// the write, commits the groups' translated offsets on the target.
 type Move struct {
 	IsReverse bool         `json:"reverse,omitempty"`
 	From      plan.Cluster `json:"from"`
@@ -56,10 +57,12 @@ func (m *Move) IsGivenUp() bool { return !m.Times.GivenUp.IsZero() }
 // IsFailover reports whether the move was made without its source, which may have come back since.
 func (m *Move) IsFailover() bool { return m.From.Lost }
 
-// IsProducersOnly reports whether the move takes producers whose consumers have gone ahead, and so sets no offset.
+// IsProducersOnly reports whether the move has no groups, and so sets no offsets. Such a move takes producers to the
+// cluster to which their consumers have moved earlier.
 func (m *Move) IsProducersOnly() bool { return len(m.Groups) == 0 }
 
-// IsActiveActive reports whether the groups get all records, on whichever cluster the producers run.
+// IsActiveActive reports whether the clusters replicate to each other, and the move's topics are renamed on the way, as
+// from orders to a.orders. The groups then get all records, on whichever cluster the producers run.
 func (m *Move) IsActiveActive() bool { return m.IsTwoWay && RenamesTopics(m.Topics) }
 
 // IsPending reports whether the move has begun, and has yet to write its offsets.
@@ -110,7 +113,8 @@ func (m *Move) GroupIDs() []string {
 	return ids
 }
 
-// KeepHistoryOf takes over what an earlier attempt at the same move has observed and written.
+// KeepHistoryOf copies into m what an earlier attempt at the same move has recorded: its runs, journals and accepted
+// obstacles, its start time, and when clients were last active.
 func (m *Move) KeepHistoryOf(old *Move) {
 	m.Runs, m.Journals = old.Runs, old.Journals
 	m.Times.Started = old.Times.Started
@@ -136,8 +140,9 @@ func (m *Move) Group(id string) *GroupMove {
 	return &m.Groups[i]
 }
 
-// TopicsWithoutStandby returns the topics that a return flow has brought back under the same name. Such a topic can be
-// replicated in only one direction, so what its producers write after the move does not reach the other cluster.
+// TopicsWithoutStandby returns the topics whose new records do not reach the other cluster after the move. These are
+// the topics whose producers move, and that a return flow (one set up for a failback) has replicated under the same
+// name. Such a topic can be replicated in only one direction without causing a loop.
 func (m *Move) TopicsWithoutStandby() (topics []string) {
 	if !m.UsesReturnFlow {
 		return nil

@@ -29,7 +29,8 @@ func moveFileName(w *Wave, number int, suffix string) string {
 	return fmt.Sprintf("%s.%d.%s", w.Name, number, suffix)
 }
 
-// readPlan returns the plan that a move has applied. Moves are numbered from 1.
+// readPlan returns the plan that a move has applied. Moves are numbered from 1. It fails if the plan's digest is not
+// the one that the move has recorded.
 func (s Store) readPlan(w *Wave, number int) (*plan.Plan, error) {
 	path := filepath.Join(s.Dir, moveFileName(w, number, planSuffix))
 	p, err := readFile(path, plan.Read)
@@ -62,7 +63,8 @@ func (s Store) ReadState(w *Wave) (*statefile.State, error) {
 	return readFile(s.StatePath(w), statefile.Read)
 }
 
-// SavedStatePath returns the path of the state file that a move has saved. For a failover, that is its record.
+// SavedStatePath returns the path of the state file that a move has saved. For a failover, this is the file written by
+// SaveFailoverRecord, which has no group offsets.
 func (s Store) SavedStatePath(e Entry) string {
 	suffix := stateSuffix
 	if e.IsFailover() {
@@ -71,7 +73,8 @@ func (s Store) SavedStatePath(e Entry) string {
 	return filepath.Join(s.Dir, moveFileName(e.Wave, e.Number, suffix))
 }
 
-// FreeJournalPath returns an unused path for a journal of the wave's last move. Each attempt to write has its own.
+// FreeJournalPath returns an unused path for a journal, the log of the offsets that the wave's last move writes. Each
+// attempt has its own: billing.1.journal, then billing.1.2.journal, and so on.
 func (s Store) FreeJournalPath(w *Wave) string {
 	path := s.movePath(w, "journal")
 	for n := 2; ; n++ {

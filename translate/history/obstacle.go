@@ -6,7 +6,9 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 )
 
-// Obstacle is a reason not to move, in spite of which a move was made.
+// Obstacle records a problem that would normally have blocked a cutover or failover, such as a topic that is not
+// replicated. The move went ahead because the operator accepted the problem, or because it could not be fixed without
+// the lost source.
 type Obstacle struct {
 	ID     string      `json:"id"` // as --accept takes it
 	Title  string      `json:"title"`

@@ -8,7 +8,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
-// Offsets sums up the written offsets of a move or a group, from its plan.
+// Offsets summarizes the offsets that a cutover or failover has set on the target, for one group or for all: how many
+// there are, and how many duplicates and skipped records they cause according to the plan.
 type Offsets struct {
 	Partitions    int                 `json:"partitions"`
 	Written       int                 `json:"written"`             // the others were already correct
@@ -50,6 +51,8 @@ func (o *Offsets) Add(other *Offsets) {
 	o.IsSkippedUnknown = o.IsSkippedUnknown || other.IsSkippedUnknown
 	o.Missing = o.Missing.Plus(other.Missing)
 	o.Evidence.AddAll(other.Evidence)
+
+	// Only failovers contribute to MaxUnrecordedDuplicates.
 	switch {
 	case !other.IsFromLostSource:
 	case !o.IsFromLostSource:
@@ -61,8 +64,8 @@ func (o *Offsets) Add(other *Offsets) {
 	}
 }
 
-// Total sums up the offsets of all moves that have written some and were not rolled back, or returns nil if there is
-// none.
+// Total adds up the Offsets of all moves that have written their offsets and were not rolled back, and counts those
+// moves. It returns nil and 0 if there are none.
 func Total(waves []*Wave) (sum *Offsets, moves int) {
 	const separator = ", and " // as plan.FormatAssumptions joins them
 	sum = &Offsets{}
@@ -77,6 +80,7 @@ func Total(waves []*Wave) (sum *Offsets, moves int) {
 			assumptions = append(assumptions, strings.Split(e.Offsets.Assumptions, separator)...)
 		}
 	}
+
 	if moves == 0 {
 		return nil, 0
 	}

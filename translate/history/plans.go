@@ -42,8 +42,9 @@ func (h *History) PlanErrors() (errs []error) {
 	return errs
 }
 
-// StaysOn returns the last stay on a cluster of each of the groups that has been there. Without the plan of its move,
-// the offsets at which a group left count as not observed.
+// StaysOn returns, for each of the groups that has moved, its last stay on a cluster: the topics that it consumed there
+// and, if it has left, the offsets at which it left. Both are missing for a group that has left if the plan of that
+// move cannot be read.
 func (h *History) StaysOn(alias string, groups []string) map[string]planner.Stay {
 	stays := map[string]planner.Stay{}
 	for _, id := range groups {
@@ -78,12 +79,15 @@ func (h *History) failoversFrom(alias string, groups []string) planner.Failovers
 	return rows
 }
 
-// stayBefore returns the stay that ended with a move. planned is nil if the move's plan is missing.
+// stayBefore returns the topics that a group consumed on the source of move e, and the offsets at which it left. A
+// failover has no such offsets, since its source could not be read. planned is the group's part of the move's plan, or
+// nil if the plan is missing.
 func stayBefore(e Entry, planned *plan.Group) planner.Stay {
 	stay := planner.Stay{HasRun: true, WasLost: e.IsFailover()}
 	if planned == nil {
 		return stay
 	}
+
 	if !e.IsFailover() {
 		stay.Departure = map[kafka.TopicPartition]planner.Departure{}
 	}
@@ -91,6 +95,7 @@ func stayBefore(e Entry, planned *plan.Group) planner.Stay {
 		stay.Topics = append(stay.Topics, row.Topic)
 		if row.SourceCommit != nil && (row.SourceOrigin == plan.FromCommit || row.SourceOrigin == plan.FromLogEnd) {
 			offset := row.SourceCommit.Offset
+			// If the log was truncated below the committed offset, a consumer would have resumed at ResumeAt.
 			if row.ResumeAt != nil {
 				offset = *row.ResumeAt
 			}

@@ -2,7 +2,7 @@ package history
 
 import "slices"
 
-// ProducerLocation is where the history has the producers of a topic.
+// ProducerLocation names the cluster on which the producers of a topic should run, according to the recorded moves.
 type ProducerLocation struct {
 	Cluster string
 	// Readers are the groups that have moved without these producers.
@@ -26,6 +26,8 @@ func (h *History) addProducers(e Entry) {
 			h.producers[name] = ProducerLocation{Cluster: e.From.Alias}
 		}
 	}
+
+	// A move of consumers only adds its groups to Readers. Any other move takes the producers of their topics along.
 	for _, g := range e.Groups { // a topic without records, or of a lost cluster, may be missing from e.Topics
 		for _, name := range g.Topics {
 			if place, isKnown := h.producers[name]; isKnown && e.IsConsumersOnly {
@@ -37,8 +39,8 @@ func (h *History) addProducers(e Entry) {
 	}
 }
 
-// ProducersLeftOn returns the topics whose producers are still on a cluster, and the groups that have gone ahead of
-// them.
+// ProducersLeftOn returns the topics whose producers still run on a cluster although groups that consume them have
+// moved away, together with those groups.
 func (h *History) ProducersLeftOn(alias string) (left Set) {
 	for topic := range h.producers {
 		if ahead := h.GroupsAheadOf(alias, topic); len(ahead) > 0 {
@@ -49,7 +51,8 @@ func (h *History) ProducersLeftOn(alias string) (left Set) {
 	return Set{Groups: sortedSet(left.Groups), Topics: sortedSet(left.Topics)}
 }
 
-// GroupsAheadOf returns the groups that have left the producers of the topics behind on a cluster.
+// GroupsAheadOf returns, sorted, the groups that have moved away from a cluster while the producers of one of the given
+// topics, which they consume, still run there.
 func (h *History) GroupsAheadOf(alias string, topics ...string) (groups []string) {
 	for _, topic := range topics {
 		if place := h.producers[topic]; place.Cluster == alias {

@@ -12,8 +12,9 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/planner"
 )
 
-// Reader gives every command the history of the waves. It looks for changes at each snapshot, since watch and
-// follow outlast them. It is safe for concurrent use.
+// Reader reads and caches the waves of a Store, which record the groups that have moved between clusters. It checks the
+// files for changes at each snapshot, since groups may move while watch or follow is running. It is safe for concurrent
+// use.
 type Reader struct {
 	Store Store
 	// IsArgument is set if the store is among the command's arguments. One that was merely found may be about other
@@ -27,13 +28,15 @@ type Reader struct {
 	lastNote string
 }
 
-// AddMoves adds the history to a snapshot. If the waves can no longer be read, it adds what was read before, so that a
-// damaged file turns no known home into a guess.
+// AddMoves adds the recorded moves to the flows of a snapshot. If the waves can no longer be read, it uses those that
+// it read last, so that a damaged file does not make the groups' locations unknown. A problem is reported through Note
+// once, and no other is reported until a call has had none.
 func (r *Reader) AddMoves(snap *snapshot.Snapshot) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	err := r.refresh()
 	isUsed := r.Store.AddMoves(snap, r.waves)
+
 	note := ""
 	switch {
 	case err != nil && isUsed:
@@ -58,6 +61,7 @@ func (r *Reader) refresh() error {
 			files = append(files, info)
 		}
 	}
+
 	if len(files) > 0 && slices.EqualFunc(files, r.files, isUnchanged) {
 		return nil
 	}

@@ -11,8 +11,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/planner"
 )
 
-// AddMoves tells each flow of a snapshot which groups the waves have moved along it. It reports whether any wave was
-// about the snapshot's clusters.
+// AddMoves sets Moves on each flow of a snapshot between whose clusters a wave (a named set of groups) has moved. It
+// reports whether there was any such flow.
 func (s Store) AddMoves(snap *snapshot.Snapshot, waves []*Wave) (isUsed bool) {
 	if len(waves) == 0 {
 		return false
@@ -47,10 +47,12 @@ func (h *History) isAboutClustersOf(f *flow.Flow) bool {
 	return !slices.ContainsFunc(h.Written, func(e Entry) bool { return differs(e.From) || differs(e.To) })
 }
 
-// movesAlong sums up the history from the point of view of one flow.
+// movesAlong returns which groups and producers the recorded moves have left on the source and on the target of a flow.
+// The history must have at least one move that has written its offsets.
 func (h *History) movesAlong(id mm2.FlowID) *snapshot.RecordedMoves {
 	moves := &snapshot.RecordedMoves{OnTarget: h.GroupsOn(id.Target), Returned: h.GroupsOn(id.Source)}
 	moves.IsReturnFlow = id != h.Home && !h.Written[0].IsTwoWay
+
 	for _, topic := range slices.Sorted(maps.Keys(h.producers)) {
 		switch h.producers[topic].Cluster {
 		case id.Source:
@@ -59,6 +61,7 @@ func (h *History) movesAlong(id mm2.FlowID) *snapshot.RecordedMoves {
 			moves.ProducedOnTarget = append(moves.ProducedOnTarget, topic)
 		}
 	}
+
 	for _, group := range moves.OnTarget {
 		last, _ := h.LastArrival(group)
 		if written := last.Group(group).Offsets; last.IsFailover() {

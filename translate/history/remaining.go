@@ -74,8 +74,9 @@ func (h *History) TopicsToMeasure(pair PairState) map[string][]string {
 	return topics
 }
 
-// TasksAfterMove returns the changes to MirrorMaker 2 without which it could undo a move in this direction, or would
-// keep no standby. Of the clusters, it needs to know only whether the source can be read.
+// TasksAfterMove returns the changes that MirrorMaker 2 needs right after a move in this direction: the flow in that
+// direction must stop syncing the moved groups' offsets, and a permanent opposite flow must stop excluding the groups.
+// Of pair.Clusters, only the source's IsRead is used.
 func (h *History) TasksAfterMove(direction mm2.FlowID, pair PairState) []Task {
 	m := h.newMigration(direction, pair)
 	m.moved = h.GroupsOn(direction.Target)

@@ -9,7 +9,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 )
 
-// Rollback keeps other processes from running a wave while one of its journals is rolled back.
+// Rollback locks a wave (a named set of groups that move together) while the offsets in one of its journals are
+// restored, and records the result in the wave's file. The zero value does nothing.
 type Rollback struct {
 	store   Store
 	journal string // the file's name
@@ -18,14 +19,17 @@ type Rollback struct {
 	lockErr error // a directory that is not writable prevents only the entry in the history
 }
 
-// BeginRollback refuses the journal of a wave that another process is running. That process would go on asking for
-// consumers to be started, on offsets that are no longer there. Otherwise the caller must call End.
+// BeginRollback locks the wave to which a journal belongs, if there is one. Unless it fails, the caller must call End.
+//
+// It fails if another process is running the wave, because that process would keep asking for consumers to be started
+// on offsets that are no longer there.
 func BeginRollback(journalPath string) (Rollback, error) {
 	r := Rollback{store: Store{Dir: filepath.Dir(journalPath)}, journal: filepath.Base(journalPath)}
 	match := journalName.FindStringSubmatch(r.journal)
 	if match == nil || r.store.lacksFile(match[1]+waveSuffix) {
 		return Rollback{}, nil
 	}
+
 	r.wave = match[1]
 	r.unlock, r.lockErr = r.store.Lock(r.wave)
 	if problem.KindOf(r.lockErr) == problem.WriteRefused {
@@ -63,6 +67,7 @@ func (r Rollback) Record(restoredGroups []string, now time.Time) (wave string, _
 	if at < 0 || !w.Moves[at].IsWritten() {
 		return "", nil
 	}
+
 	m := w.Moves[at]
 	var restored []string
 	for _, id := range restoredGroups {
@@ -82,8 +87,9 @@ func (r Rollback) Record(restoredGroups []string, now time.Time) (wave string, _
 	return w.Name, r.store.Save(w)
 }
 
-// unwrittenGroupsIfAllOf returns the groups whose offsets were correct already, and so are in no journal, if all other
-// groups of the move are among the sorted ones given. They go back with the rest of their wave.
+// unwrittenGroupsIfAllOf returns the groups that count as rolled back although nothing was restored for them: their
+// offsets were already correct, and they have not run on the target. It returns nil unless all other groups of the move
+// are in restored, which must be sorted.
 func (m *Move) unwrittenGroupsIfAllOf(restored []string) (unwritten []string) {
 	for _, g := range m.Groups {
 		switch {

@@ -21,7 +21,8 @@ import (
 // DefaultDir is where the waves are kept, unless --dir says otherwise.
 const DefaultDir = "mm2doctor-cutover"
 
-// Store is the directory that holds the files of all waves of a migration.
+// Store is the directory that holds the files of all waves of a migration. A wave is a named set of consumer groups
+// that move to another cluster together.
 type Store struct {
 	Dir string
 	// ConfiguredDir is the directory that the settings file names instead of DefaultDir, or "".
@@ -55,7 +56,8 @@ var validName = lazy.MustCompile(`^[\pL\pN][\pL\pN_-]{0,63}$`)
 // journalName matches the journal of a move, and captures the name of its wave.
 var journalName = lazy.MustCompile(`^([^.]+)(?:\.\d+){1,2}\.journal$`)
 
-// writeEvidenceName also matches the plan of a move, since a move that finds all offsets correct has no journal.
+// writeEvidenceName matches the files which show that a wave has written offsets, and captures the wave's name. These
+// are journals and plans, since a move that finds all offsets correct has no journal.
 var writeEvidenceName = lazy.MustCompile(`^([^.]+)(?:\.\d+){1,2}\.(?:journal|plan\.json)$`)
 
 // CheckName returns an error unless a wave can have this name, which becomes part of its files' names.
@@ -106,12 +108,14 @@ func (s Store) Waves() ([]*Wave, error) {
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, problem.Usagef("reading the waves: %v; name their directory with --dir", err)
 	}
+
 	var waves []*Wave
 	for _, e := range entries {
 		if m := writeEvidenceName.FindStringSubmatch(e.Name()); m != nil && s.lacksFile(m[1]+waveSuffix) {
 			return nil, problem.Usagef("%s is missing, but %s shows that this wave has written offsets; "+
 				"restore the file, or move the wave's other files out of the directory", s.WavePath(m[1]), e.Name())
 		}
+
 		name, isWave := strings.CutSuffix(e.Name(), waveSuffix)
 		if !isWave || strings.HasPrefix(name, ".") {
 			continue
@@ -125,13 +129,15 @@ func (s Store) Waves() ([]*Wave, error) {
 		}
 		waves = append(waves, w)
 	}
+
 	slices.SortStableFunc(waves, func(a, b *Wave) int {
 		return a.Moves[0].Times.Started.Compare(b.Moves[0].Times.Started)
 	})
 	return waves, nil
 }
 
-// Read reads the file of one wave, and verifies that it is unchanged.
+// Read reads the file of one wave. It fails if the content does not match its digest, or belongs to a wave of another
+// name.
 func (s Store) Read(name string) (*Wave, error) {
 	if info, err := os.Stat(s.WavePath(name)); err == nil && !info.Mode().IsRegular() {
 		return nil, errors.New("not a regular file")

@@ -2,8 +2,8 @@ package history
 
 import "slices"
 
-// Task is something that the operator has yet to do after a move, or may do next. It holds no advice and no command
-// line: those are made from its values.
+// Task is something that the operator has yet to do, or may do next, after consumer groups have moved to another
+// cluster. It holds only data, from which other packages build the advice and the command lines.
 type Task struct {
 	Kind TaskKind
 	// From and To are the aliases of the cluster that the groups have left or are to leave, and of the other one. For a
@@ -101,7 +101,8 @@ type Export struct {
 	Topics []TopicMove
 }
 
-// isUnsafeInLoop reports whether a task would restart a loop, or assumes that each topic is replicated one way.
+// isUnsafeInLoop reports whether a task must be withheld while topics are replicated in a loop, because it would
+// restart the loop or assumes that each topic is replicated one way.
 func (t Task) isUnsafeInLoop() bool {
 	return t.Kind == TaskResumeFlow || t.Kind == TaskRepairFlow || t.Kind.IsOptional()
 }

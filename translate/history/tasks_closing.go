@@ -2,8 +2,9 @@ package history
 
 import "slices"
 
-// closingTasks say what to save from the cluster that the groups have left, what may be switched off, and how to go
-// back. All of them are optional.
+// closingTasks returns the optional tasks that conclude a migration, in which groups have left one cluster (the source)
+// for the other: export the records that a failover left unreplicated, switch off the source or remove the flow of a
+// failback, and move the groups back.
 func (m migration) closingTasks() (tasks []Task) {
 	if m.wasFailover() {
 		tasks = append(tasks, m.exportTask())
@@ -23,9 +24,12 @@ func (m migration) closingTasks() (tasks []Task) {
 	return append(tasks, m.wayBackTasks()...)
 }
 
+// maySwitchOffSource reports whether to offer switching off the source: the moved groups no longer need it, and the
+// migration is not a failback.
 func (m migration) maySwitchOffSource() bool { return !m.isReturn() && m.isSourceDispensable() }
 
-// mayRemoveFlow reports whether a flow that was set up for a failback has done its job.
+// mayRemoveFlow reports whether a flow that was set up for a failback still runs, although all groups have returned and
+// need nothing more from its source.
 func (m migration) mayRemoveFlow() bool {
 	isRunning := m.forward != nil && !IsHalted(m.forward)
 	haveAllReturned := m.isReturn() && len(m.staying) == 0
@@ -44,11 +48,13 @@ func (m migration) mayStillRollBack(group string) bool {
 	return hasMoved && !last.IsFailover() && !last.IsFinished()
 }
 
-// wayBackTasks offer to return the groups to the cluster on which they first ran.
+// wayBackTasks returns a task that moves back the groups which originally ran on the source. It returns nil if there
+// are none, or if the migration is itself a failback between clusters that replicate only one way.
 func (m migration) wayBackTasks() []Task {
 	if m.isReturn() && !m.isTwoWay {
 		return nil
 	}
+
 	t := m.backTask(TaskMoveBack)
 	movesProducers := false
 	for _, id := range m.moved {
@@ -63,6 +69,7 @@ func (m migration) wayBackTasks() []Task {
 	if len(t.Groups) == 0 {
 		return nil
 	}
+
 	t.Forward = &NextMove{To: m.from, IsConsumersOnly: m.needsForwardFlow() && !movesProducers}
 	if m.isTwoWay { // the cluster has groups of its own
 		t.Forward.Groups = t.Groups
@@ -70,8 +77,10 @@ func (m migration) wayBackTasks() []Task {
 	return []Task{t}
 }
 
-// exportTask saves the records that the last failover has left behind. It includes the topics of groups whose location
-// is in doubt, as it is for all that were running: a cluster that has just returned still lists their members.
+// exportTask returns the task to export the records that the last failover left unreplicated on the source.
+//
+// It also covers the topics of failed-over groups in m.staying. A cluster that has just come back still lists the
+// members that it had, so the groups that were running seem to be on both clusters, and are not in m.moved.
 func (m migration) exportTask() Task {
 	groups := slices.Concat(m.moved, m.staying)
 	t := m.forwardTask(TaskExportLost)
@@ -85,12 +94,14 @@ func (m migration) exportTask() Task {
 	return t
 }
 
-// topicsInUse returns the source's topics whose producers are not known to have left: those that have grown since
-// their move, and those with records that no move has watched.
+// topicsInUse returns the source's topics that producers may still write: those that have grown since their producers
+// moved, and those that were written but have no log end offsets from such a move. If the current log end offsets are
+// unknown, it returns all application topics.
 func (m migration) topicsInUse() []string {
 	if m.source.LogEnds == nil {
 		return m.applicationTopics()
 	}
+
 	endsAtMove := map[string][]int64{}
 	for _, e := range m.history.Written {
 		for _, t := range PausedTopics(e.Topics) {
@@ -99,6 +110,7 @@ func (m migration) topicsInUse() []string {
 			}
 		}
 	}
+
 	var inUse []string
 	for _, topic := range m.applicationTopics() {
 		ends := m.source.LogEnds[topic]
@@ -115,6 +127,8 @@ func (m migration) applicationTopics() []string {
 	return slices.DeleteFunc(slices.Clone(m.source.Topics), m.isInternalOrReplica)
 }
 
+// isInternalOrReplica reports whether a topic on the source is internal to Kafka or MirrorMaker 2, or is replicated
+// from the other cluster.
 func (m migration) isInternalOrReplica(topic string) bool {
 	if m.back != nil {
 		origin, isReplica := m.back.SourceTopicOf(topic)

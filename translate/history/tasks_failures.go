@@ -8,8 +8,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
-// failedFlowTasks names the first failed connector of each flow that the groups depend on. If a cluster does not
-// answer, that is the cause, and has a task of its own.
+// failedFlowTasks returns a repair task for each flow in which a connector that the groups depend on has failed. It
+// returns nil if a cluster is unreachable, because that explains the failure and is reported separately.
 func (h *History) failedFlowTasks(pair PairState) (tasks []Task) {
 	if !pair.Clusters[h.Home.Source].IsConnected || !pair.Clusters[h.Home.Target].IsConnected {
 		return nil
@@ -39,6 +39,7 @@ func (h *History) neededConnectors(source string, pair PairState) []string {
 	return nil
 }
 
+// firstFailure returns the error of the first of the given connectors that has failed, or nil if none has.
 func firstFailure(f *flow.Flow, connectorClasses []string) *Failure {
 	for _, class := range connectorClasses {
 		if message := activity.FailureOf(f, class); message != "" {

@@ -6,8 +6,9 @@ import (
 	"slices"
 )
 
-// misplacedGroupTasks returns what to do about the groups whose members or offsets contradict their history. Groups
-// of one wave with the same problem share a task.
+// misplacedGroupTasks returns the tasks for groups whose members or offsets contradict their recorded moves, the most
+// urgent first. Groups share a task if they have the same problem and are in the same wave (a set of groups that move
+// together).
 func (h *History) misplacedGroupTasks(groups []GroupStatus) (tasks []Task) {
 	alike := map[misplacement][]string{}
 	for _, g := range groups {
@@ -36,6 +37,7 @@ type misplacement struct {
 	wasRolledBack bool
 }
 
+// remedyFor returns the kind of task that fixes a group's state or problem, or false if the group needs none.
 func (h *History) remedyFor(g GroupStatus) (_ TaskKind, isNeeded bool) {
 	_, isPending := h.pending[g.Group]
 	switch {
@@ -53,6 +55,8 @@ func (h *History) remedyFor(g GroupStatus) (_ TaskKind, isNeeded bool) {
 	return "", false
 }
 
+// misplacementTask returns the task for groups with the same problem. Where they apply, it adds the move that fixes the
+// problem (Forward), and the move that returns the groups to the other cluster instead (Back).
 func (h *History) misplacementTask(m misplacement, groups []string) Task {
 	t := Task{Kind: m.remedy, To: m.cluster, Wave: m.wave, Groups: groups}
 	if m.cluster != "" {
@@ -75,8 +79,9 @@ func (h *History) misplacementTask(m misplacement, groups []string) Task {
 	return t
 }
 
-// idleGroupTasks name the groups that a finished failover has not seen resume, and that have not run since. Nobody
-// knows whether they were running when the source was lost.
+// idleGroupTasks returns, for each cluster, a task to start the groups that a finished failover has brought there, and
+// that have not consumed since. The task is optional, because it is unknown whether they were running when the source
+// was lost.
 func (h *History) idleGroupTasks(pair PairState) (tasks []Task) {
 	for _, alias := range slices.Sorted(maps.Keys(pair.Clusters)) {
 		t := Task{Kind: TaskStartOthers, From: h.OtherCluster(alias), To: alias}

@@ -6,8 +6,9 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
-// UnfinishedMoveTasks returns how to go on with each wave's last move, or give it up. Nobody is told to start the
-// consumers of a wave while one of its groups needs attention.
+// UnfinishedMoveTasks returns a task for each wave (a named set of groups) whose last move is unfinished: continue the
+// move or, if its offsets are written, start the consumers. The latter is withheld while one of the wave's groups needs
+// attention.
 func (h *History) UnfinishedMoveTasks(groups []GroupStatus) (tasks []Task) {
 	needsAttention := map[string]bool{} // by wave
 	for _, g := range groups {
@@ -15,6 +16,7 @@ func (h *History) UnfinishedMoveTasks(groups []GroupStatus) (tasks []Task) {
 			needsAttention[g.Wave] = true
 		}
 	}
+
 	for _, w := range h.Waves {
 		t := h.continuationOf(w)
 		hasWork := len(t.Groups)+len(t.Topics) > 0
@@ -56,6 +58,7 @@ func (h *History) continuationOf(w *Wave) Task {
 	return t
 }
 
+// isBeingMovedBy reports whether m is the group's pending move or, if it has none, its last move and still unfinished.
 func (h *History) isBeingMovedBy(m *Move, group string) bool {
 	if pending, isPending := h.pending[group]; isPending {
 		return pending.Move == m
@@ -64,7 +67,8 @@ func (h *History) isBeingMovedBy(m *Move, group string) bool {
 	return last.Move == m && !m.IsFinished()
 }
 
-// failoverTasks offers a failover from a cluster that cannot be read, unless all known groups have left it.
+// failoverTasks returns a task to fail over if exactly one of the two clusters cannot be read. It returns nil if no
+// group and no producer is expected on that cluster any more, unless it may have groups that are in no wave.
 func (h *History) failoverTasks(pair PairState) []Task {
 	unread, survivor := h.Home.Source, h.Home.Target
 	if pair.Clusters[unread].IsRead == pair.Clusters[survivor].IsRead {
@@ -95,7 +99,7 @@ func (h *History) failoverTasks(pair PairState) []Task {
 	return []Task{t}
 }
 
-// hasFailedOverAllFrom reports whether the last move that touched a cluster was a failover of all its groups,
+// hasFailedOverAllFrom reports whether the last written move was a failover of all groups of a cluster,
 // apart from those that the operator has excluded.
 func (h *History) hasFailedOverAllFrom(alias string) bool {
 	if len(h.Written) == 0 {
@@ -107,13 +111,16 @@ func (h *History) hasFailedOverAllFrom(alias string) bool {
 	return last.From.Alias == alias && last.IsFailover() && tookAll
 }
 
-// producerTasks name the producers that have yet to follow their consumers. On a two-way pair they can stay for good.
+// producerTasks returns a task for each cluster on which producers still run although their consumers have moved away.
+// It returns nil while a cluster cannot be read or a move is pending, and if each cluster is the other's standby, since
+// producers can then stay where they are.
 func (h *History) producerTasks(pair PairState) (tasks []Task) {
 	hasPendingMove := func(w *Wave) bool { return w.LastMove().IsPending() && h.IsUnderWay(w.LastMove()) }
 	areBothRead := pair.Clusters[h.Home.Source].IsRead && pair.Clusters[h.Home.Target].IsRead
 	if pair.IsTwoWay || !areBothRead || slices.ContainsFunc(h.Waves, hasPendingMove) {
 		return nil
 	}
+
 	for _, id := range []mm2.FlowID{h.Home, h.Home.Reversed()} {
 		if left := h.ProducersLeftOn(id.Source); len(left.Topics) > 0 {
 			tasks = append(tasks, Task{

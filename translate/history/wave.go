@@ -40,7 +40,7 @@ func (w *Wave) IsTurnedBackBy(isReverse bool) bool {
 	return false
 }
 
-// GroupIDs returns the groups of all moves, sorted.
+// GroupIDs returns the groups of all moves that were not abandoned, sorted.
 func (w *Wave) GroupIDs() (ids []string) {
 	for _, m := range w.Moves {
 		if m.IsWritten() || m.IsPending() {
@@ -53,13 +53,15 @@ func (w *Wave) GroupIDs() (ids []string) {
 // FailoverWave is the name that all commands suggest for a failover.
 const FailoverWave = "failover"
 
-// IsReusable reports whether each failover of the wave takes the groups that its own flags select. Other waves keep the
-// selection with which they were started.
+// IsReusable reports whether the wave can be run again with another selection of groups, which is true only of
+// FailoverWave. Other waves keep the selection with which they were started.
 func (w *Wave) IsReusable() bool { return w.Name == FailoverWave }
 
-// ExportFile names the file for the records that one of the wave's failovers has left behind. An export replaces its
-// file, which may be all that is left of those records. The time keeps the name unique where a new history numbers
-// its moves from 1 again.
+// ExportFile returns the name of the file to which the unreplicated records of failover m are exported, such as
+// failover-1-lost-20260102T150405Z.jsonl.
+//
+// The name must be unique, because an export overwrites its file, which may be all that is left of those records. The
+// move's number is not enough, since a new history counts from 1 again.
 func (w *Wave) ExportFile(m *Move) string {
 	number := slices.Index(w.Moves, m) + 1
 	return fmt.Sprintf("%s-%d-lost-%s.jsonl", w.Name, number, m.Times.Written.UTC().Format("20060102T150405Z"))

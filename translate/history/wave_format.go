@@ -12,7 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
 )
 
-// newerFormatError refuses a wave that a later release has written.
+// newerFormatError is returned for a wave's file whose format is newer than this release can read.
 type newerFormatError struct {
 	format  int
 	release string
@@ -23,6 +23,7 @@ func (e newerFormatError) Error() string {
 		e.format, e.release)
 }
 
+// toolVersion captures each mm2doctor version that is recorded in a wave's file.
 var toolVersion = lazy.MustCompile(`"version":\s*"([^"]*)"`)
 
 // maxReformattedBytes limits the files that are decoded although their text does not match their digest. Decoding can
@@ -51,6 +52,7 @@ func parseWave(text []byte) (*Wave, error) {
 	if !hasSameText && len(text) > maxReformattedBytes {
 		return nil, errChanged
 	}
+
 	w := &Wave{}
 	if json.Unmarshal(text, w) != nil {
 		return nil, errChanged
@@ -73,8 +75,8 @@ func lastReleaseIn(text []byte) string {
 	return string(matches[len(matches)-1][1])
 }
 
-// matchesDigest checks the text, and not the decoded value, so that a digest stays valid when a later release adds
-// fields.
+// matchesDigest reports whether the JSON text, compacted and with its digest field emptied, has the given digest. It
+// hashes the text rather than the decoded value, so that a digest stays valid when a later release adds fields.
 func matchesDigest(text []byte, digest string) bool {
 	var compact bytes.Buffer
 	if json.Compact(&compact, text) != nil {

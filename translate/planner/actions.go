@@ -19,6 +19,9 @@ func (d *Draft) decideActions() {
 	}
 }
 
+// decideGroupAction refuses each of a group's rows (its offsets, one per partition) that has a problem, and then sets
+// the action of the group. A group without any accepted row takes the refusal of its first refused row, unless
+// partitions are refused individually.
 func (d *Draft) decideGroupAction(g *groupDraft) {
 	var firstOfRows *statement
 	for _, x := range g.rows {
@@ -28,6 +31,7 @@ func (d *Draft) decideGroupAction(g *groupDraft) {
 			firstOfRows = cmp.Or(firstOfRows, x.refusal)
 		}
 	}
+
 	switch refusal := d.refusalOfGroup(g); {
 	case refusal != nil:
 		g.refuse(*refusal, refusedWithGroup)
@@ -47,6 +51,7 @@ func (d *Draft) refusalOfGroup(g *groupDraft) *statement {
 	if problems := slices.Concat(d.problems, g.problems); len(problems) > 0 {
 		return new(d.state(problems[0]))
 	}
+	// Offsets given with --position and no group are never committed, so one refusal need not affect the others.
 	if g.isUnnamed {
 		return nil
 	}
@@ -73,6 +78,8 @@ func (g *groupDraft) refuse(s statement, rowReason string) {
 	}
 }
 
+// refuse marks a row as refused, and moves its offset to RefusedOffset, where it can be shown but is not committed. An
+// offset that was translated for the wrong cluster or direction is discarded.
 func (x *rowDraft) refuse(code finding.Code, reason string) {
 	r := x.row
 	r.Action = plan.ActionRefused
@@ -91,6 +98,7 @@ type otherGroupRefused struct {
 	reason string
 }
 
+// refuseAllIfAnyIsRefused implements --all-or-nothing: it refuses the remaining groups, citing the first refusal.
 func (d *Draft) refuseAllIfAnyIsRefused() {
 	first := d.firstRefused()
 	if first == nil {
@@ -103,6 +111,7 @@ func (d *Draft) refuseAllIfAnyIsRefused() {
 	}
 }
 
+// firstRefused returns an otherGroupRefused for the first refused partition or group, or nil if nothing is refused.
 func (d *Draft) firstRefused() problem {
 	for _, g := range d.groups {
 		for _, x := range g.rows {

@@ -31,6 +31,7 @@ func Build(d *Draft, answers []TranslationResult, tool finding.ToolInfo) *plan.P
 	return p
 }
 
+// emptyPlan returns a plan with its clusters, options and scope filled in, but no groups or findings yet.
 func (d *Draft) emptyPlan(tool finding.ToolInfo) *plan.Plan {
 	p := &plan.Plan{
 		SchemaVersion:  plan.SchemaVersion,
@@ -58,8 +59,10 @@ func (d *Draft) emptyPlan(tool finding.ToolInfo) *plan.Plan {
 	return p
 }
 
-// resolveRows gives each row its offset or its problem. It first takes from all answers what bears on other rows.
+// resolveRows gives each row (one group's offset in one partition) its target offset, or the problem that refuses it.
 func (d *Draft) resolveRows(answers []TranslationResult) {
+	// Collect first what one row's result means for others: the current log offsets, and the --topic-map entries that a
+	// matching record confirms.
 	d.confirmedMaps = map[string]bool{}
 	for x := range d.rows {
 		t := x.answerIn(answers)
@@ -68,10 +71,11 @@ func (d *Draft) resolveRows(answers []TranslationResult) {
 			d.confirmedMaps[x.row.Topic] = true
 		}
 	}
+
 	for _, g := range d.groups {
 		g.refuseIfRecordsMoved(answers)
 		for _, x := range g.rows {
-			t := *x.answerIn(answers) // resolveRow changes it
+			t := *x.answerIn(answers) // a copy, because resolveRow changes it
 			d.resolveRow(g, x, &t)
 			d.addCostsOfMove(g, x)
 			if _, isCostly := x.problem.(costlyOffset); isCostly {
@@ -100,7 +104,8 @@ func (d *Draft) reportRisks(answers []TranslationResult) {
 	d.reportUnprovedMaps()
 }
 
-// finalCaveats puts the caveats about data before those about the selection, because -o brief may cut the list.
+// finalCaveats adds the caveats about the data, such as replication lag, and returns all of the plan's caveats. The new
+// ones come before those that NewDraft added about the selection, because -o brief may cut the list.
 func (d *Draft) finalCaveats(answers []TranslationResult, ends []plan.LogEnd) []plan.Caveat {
 	ofSelection := len(d.caveats)
 	if d.sel.SourceLost {

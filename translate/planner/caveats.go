@@ -8,6 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
+// addCaveat adds a caveat to the plan: a note on what the plan does not cover or cannot know. It refuses nothing.
 func (d *Draft) addCaveat(c plan.Caveat) { d.caveats = append(d.caveats, c) }
 
 // reportExcludedGroups names the groups that a filter keeps out of the plan. Their consumers still have to fail over.
@@ -19,7 +20,9 @@ func (p *drafter) reportExcludedGroups() {
 	}
 }
 
-// reportUnknownGroups is for the groups whose offsets were lost with the source.
+// reportUnknownGroups adds a caveat about groups whose offsets were lost with the source. It names the groups that are
+// known to be missing from the state file. Otherwise, in a plan of all groups, it says that there may be more groups,
+// unless a saved file lists them all.
 func (p *drafter) reportUnknownGroups() {
 	state := p.sel.State
 	knowsAllGroups := p.sel.SavedSnapshot != nil || state != nil && !state.PredatesExcluded()
@@ -31,7 +34,8 @@ func (p *drafter) reportUnknownGroups() {
 	}
 }
 
-// reportExcludedTopics is silent where a finding names these topics instead.
+// reportExcludedTopics adds a caveat that lists the topics which groups consume but which are not replicated. It
+// applies only to a plan of all groups and topics, and not to --by-content, where a finding names such topics.
 func (p *drafter) reportExcludedTopics() {
 	if len(p.dropped) == 0 || !p.sel.selectsAll() || p.sel.pairsByContent() {
 		return
@@ -63,7 +67,7 @@ func (p *drafter) reportUncommitted() {
 	}
 }
 
-// rowsByTopic yields each source topic with its rows, which must have been sorted.
+// rowsByTopic yields each source topic with the group's rows in it, one per partition. g.rows must be sorted.
 func (g *groupDraft) rowsByTopic(yield func(string, []*rowDraft) bool) {
 	for rest := g.rows; len(rest) > 0; {
 		topic := rest[0].row.Topic
@@ -86,6 +90,7 @@ func (p *drafter) uncommittedPartitions(rows []*rowDraft) (absent []int32) {
 	if first.topicOffsets != nil { // addRepartitionedRows adds its own remark
 		return nil
 	}
+
 	for part := range int32(partitions) {
 		if len(rows) > 0 && rows[0].row.Partition == part {
 			rows = rows[1:]
@@ -96,8 +101,9 @@ func (p *drafter) uncommittedPartitions(rows []*rowDraft) (absent []int32) {
 	return absent
 }
 
-// reportProducerTopics warns of the topics that producers can write on the target, and in which a group has no offset.
-// A plan that only translates commits sets none there.
+// reportProducerTopics adds a caveat for each group that lacks offsets in a topic which producers can write on the
+// target. For example, a group that reads "orders" gets offsets in "a.orders", but producers that fail over write the
+// target's own "orders". Only a plan with Selection.Move sets offsets in both.
 func (p *drafter) reportProducerTopics() {
 	isAlongFlow := !p.sel.Reverse && !p.sel.pairsByContent()
 	if !isAlongFlow || p.sel.Move != nil || p.sel.givesOffsets() {
@@ -120,6 +126,7 @@ func (p *drafter) reportProducerTopics() {
 	}
 }
 
+// lacksOffsetIn reports whether the group is known to have no committed offset in some partition of a target topic.
 func (p *drafter) lacksOffsetIn(g *groupDraft, targetTopic string) bool {
 	for part := range int32(partitionsOf(p.to, targetTopic)) {
 		if p.to.CommittedOffset(g.group.TargetGroup, targetTopic, part).Absent() {

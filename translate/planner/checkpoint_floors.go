@@ -17,26 +17,40 @@ type checkpointFloor struct {
 	best *snapshot.Checkpoint
 }
 
-// checkpointFloorsOf returns the lower bounds that all groups' checkpoints give for x's partition, in ascending order of
-// both offsets.
+// checkpointFloorsOf returns the lower bounds that all groups' checkpoints give for x's partition, in ascending order
+// of both offsets. The result is cached per partition.
+//
+// For example, the checkpoints 100->90, 150->80 and 200->170 (source->target) give the floors 100->90 and 200->170. The
+// second checkpoint is dropped, because the first already gives a higher bound.
 func (d *Draft) checkpointFloorsOf(x *rowDraft) []checkpointFloor {
 	if x.floors != nil {
 		return x.floors
 	}
+
 	all := d.checkpoints(x.To.TopicPartition)
 	evidence := d.checkpointEvidence(x.row)
-	var order []int
-	for i, c := range all {
-		if evidence.Trust(c.Downstream, c.Time) == checkpoint.LowerBound && !d.isRecreatedSince(x.row, c.Time) {
-			order = append(order, i)
+	var trusted []int // indexes in all
+	for i, candidate := range all {
+		isLowerBound := evidence.Trust(candidate.Downstream, candidate.Time) == checkpoint.LowerBound
+		if isLowerBound && !d.isRecreatedSince(x.row, candidate.Time) {
+			trusted = append(trusted, i)
 		}
 	}
-	slices.SortFunc(order, func(a, b int) int { return cmp.Compare(all[a].Upstream, all[b].Upstream) })
-	x.floors = []checkpointFloor{}
+	slices.SortFunc(trusted, func(a, b int) int { return cmp.Compare(all[a].Upstream, all[b].Upstream) })
+
+	// Keep each checkpoint that improves on all those before it.
+	isBetter := func(a, b int) bool {
+		if all[a].Downstream == all[b].Downstream {
+			return a < b // of equals, the first listed
+		}
+		return all[a].Downstream > all[b].Downstream
+	}
+	x.floors = []checkpointFloor{} // not nil, so that an empty result is cached too
 	best := -1
-	for _, i := range order {
-		if best < 0 || cmp.Or(cmp.Compare(all[i].Downstream, all[best].Downstream), best-i) > 0 { // of equals, the first listed
-			best, x.floors = i, append(x.floors, checkpointFloor{all[i].Upstream, all[i]})
+	for _, i := range trusted {
+		if best < 0 || isBetter(i, best) {
+			best = i
+			x.floors = append(x.floors, checkpointFloor{from: all[i].Upstream, best: all[i]})
 		}
 	}
 	return x.floors
@@ -46,14 +60,16 @@ func (d *Draft) checkpointFloorsOf(x *rowDraft) []checkpointFloor {
 // offset. It returns nil if records were compared, if the partition is being replicated again, or if no checkpoint can
 // be trusted.
 func (d *Draft) lowerBoundCheckpoint(x *rowDraft, t *TranslationResult) *snapshot.Checkpoint {
-	r := x.row
-	hasCheckpoints := d.isOfGroupSyncFlow(x) && r.SourceCommit != nil
+	row := x.row
+	hasCheckpoints := d.isOfGroupSyncFlow(x) && row.SourceCommit != nil
 	isReplicatedAgain := t.SyncBounds != nil && t.SyncBounds.IsReplicatedAgain
 	if !hasCheckpoints || t.RecordMatch != nil || isReplicatedAgain {
 		return nil
 	}
+
 	floors := d.checkpointFloorsOf(x)
-	if above := sort.Search(len(floors), func(i int) bool { return floors[i].from > r.SourceOffset() }); above > 0 {
+	above := sort.Search(len(floors), func(i int) bool { return floors[i].from > row.SourceOffset() })
+	if above > 0 {
 		return floors[above-1].best
 	}
 	return nil
@@ -77,6 +93,7 @@ func (d *Draft) checkpoints(tp kafka.TopicPartition) []*snapshot.Checkpoint {
 	return d.checkpointsByPartition[tp]
 }
 
+// indexCheckpoints adds checkpoints to checkpointsByPartition, under their target partitions.
 func (d *Draft) indexCheckpoints(checkpoints []snapshot.Checkpoint) {
 	for i, c := range checkpoints {
 		at := kafka.TopicPartition{Topic: c.Topic, Partition: c.Partition}

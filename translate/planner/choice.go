@@ -17,7 +17,8 @@ type choice struct {
 	proposed int64
 	// obstacle is set if offset was lowered so that no record is skipped, and says why.
 	obstacle *account.Obstacle
-	// isStoredHold is set if the state file has the obstacle. It was reported before the disaster, and refuses no group now.
+	// isStoredHold is set if the offset had already been lowered when the state file was saved. The duplicates that
+	// this causes were reported then, so --max-duplicates does not refuse the offset now.
 	isStoredHold bool
 	// problem is set if no offset may be committed. The other fields then only describe the case.
 	problem problem
@@ -25,9 +26,9 @@ type choice struct {
 	basis       plan.TranslationMethod
 	verdict     exactness.Verdict
 	evidence    string
-	notCompared string // why comparing records did not give the offset
-	bound       *[2]int64
-	sync        *plan.SyncRef
+	notCompared string        // why comparing records did not give the offset
+	bound       *[2]int64     // the lowest and highest possible translation; may be nil
+	sync        *plan.SyncRef // the offset sync that the translation used; may be nil
 
 	duplicates, maxDuplicates     int64
 	skipped                       int64
@@ -37,64 +38,77 @@ type choice struct {
 
 // uncheckedChoice returns a choice for an offset that was not checked, so that it may skip any record below it. doubt
 // says why the number of skipped records is only an upper bound.
-func uncheckedChoice(r *plan.Row, basis plan.TranslationMethod, offset int64, doubt string) *choice {
-	at := r.ClampToTargetLog(offset)
+func uncheckedChoice(row *plan.Row, basis plan.TranslationMethod, offset int64, doubt string) *choice {
+	clamped := row.ClampToTargetLog(offset)
 	return &choice{
-		offset:          proof.Unchecked(at),
+		offset:          proof.Unchecked(clamped),
 		proposed:        offset,
 		basis:           basis,
 		verdict:         exactness.Unverified,
-		skipped:         at - r.TargetLogStart,
+		skipped:         clamped - row.TargetLogStart,
 		skippedIsAtMost: doubt,
-		maxDuplicates:   r.TargetLogEnd - at,
+		maxDuplicates:   row.TargetLogEnd - clamped,
 	}
 }
 
 // assumesNothing reports whether the offset is known to skip no record: its evidence level is proved or bounded.
 func (c *choice) assumesNothing() bool { return !c.offset.Grade().IsAssumedOrUnverified() }
 
+// mayBeRaisedTo reports whether a higher offset may replace c's. It may not if c is refused, or was lowered on purpose.
 func (c *choice) mayBeRaisedTo(offset int64) bool {
 	return c.obstacle == nil && c.problem == nil && c.offset.Value() < offset
 }
 
-// lowerTo replaces the offset by a lower one that skips no record. o gives the reason, and the duplicates that this
-// adds.
-func (c *choice) lowerTo(safe proof.Offset, o *account.Obstacle) {
+// lowerTo replaces the offset by a lower one that skips no record. obstacle gives the reason, and the duplicates
+// between the two offsets; only these are certain. c must have bounds.
+func (c *choice) lowerTo(safe proof.Offset, obstacle *account.Obstacle) {
 	c.offset = safe
 	c.proposed = safe.Value()
-	c.obstacle = o
-	c.verdict, c.bound = exactness.LowerBound, &[2]int64{safe.Value(), c.bound[1]}
-	c.duplicates, c.maxDuplicates = o.Duplicates.Min, c.maxDuplicates+o.Duplicates.Max
-	c.evidence = search.DescribeObstacle(o) + "; " + c.evidence
+	c.obstacle = obstacle
+	c.verdict = exactness.LowerBound
+	c.bound = &[2]int64{safe.Value(), c.bound[1]}
+	c.duplicates = obstacle.Duplicates.Min
+	c.maxDuplicates = c.maxDuplicates + obstacle.Duplicates.Max
+	c.evidence = search.DescribeObstacle(obstacle) + "; " + c.evidence
 }
 
-// fillRow copies a choice into the row. The row gets no offset if the choice has a problem.
-func fillRow(r *plan.Row, c *choice) {
-	r.Basis = c.basis
-	r.Verdict = c.verdict
-	r.Bound = c.bound
-	r.Evidence, r.NotComparedReason = c.evidence, c.notCompared
-	r.Duplicates, r.MaxDuplicates = c.duplicates, c.maxDuplicates
-	r.DeletedOnTarget, r.Unreplicated = c.deletedOnTarget, c.unreplicated
-	r.Obstacle, r.Sync = c.obstacle, c.sync
-	r.Skipped = c.skipped
+// fillRow copies a choice into a row, the plan's entry for one group and partition, with the offset clamped to the
+// target log. That may raise c.offset too. The row gets no offset if the choice has a problem.
+func fillRow(row *plan.Row, c *choice) {
+	row.Basis = c.basis
+	row.Verdict = c.verdict
+	row.Bound = c.bound
+	row.Evidence = c.evidence
+	row.NotComparedReason = c.notCompared
+	row.Duplicates = c.duplicates
+	row.MaxDuplicates = c.maxDuplicates
+	row.DeletedOnTarget = c.deletedOnTarget
+	row.Unreplicated = c.unreplicated
+	row.Obstacle = c.obstacle
+	row.Sync = c.sync
+	row.Skipped = c.skipped
 	if c.skipped > 0 && c.skippedIsAtMost != "" {
-		r.MarkUnknown("skipped", "at most: "+c.skippedIsAtMost)
+		row.MarkUnknown("skipped", "at most: "+c.skippedIsAtMost)
 	}
 	if c.basis == plan.ByFile {
-		r.SourceOrigin = plan.FromFile
+		row.SourceOrigin = plan.FromFile
 	}
+
 	if c.problem != nil {
-		r.Grade = c.offset.Grade()
+		row.Grade = c.offset.Grade()
 		return
 	}
-	if c.offset.Value() < r.TargetLogStart {
-		c.offset = proof.LogStart(r.TargetLog())
+
+	if c.offset.Value() < row.TargetLogStart {
+		c.offset = proof.LogStart(row.TargetLog())
 	}
-	r.SetOffset(c.offset.AtMost(r.TargetLogEnd))
-	if c.proposed < r.TargetLogStart {
-		r.DeletedOnTarget = max(r.DeletedOnTarget, r.TargetLogStart-c.proposed)
+	row.SetOffset(c.offset.AtMost(row.TargetLogEnd))
+	if c.proposed < row.TargetLogStart {
+		row.DeletedOnTarget = max(row.DeletedOnTarget, row.TargetLogStart-c.proposed)
 	}
-	r.ClampNote = describeClamp(r, c.proposed)
-	r.MaxDuplicates = max(r.Duplicates, min(r.MaxDuplicates, r.TargetLogEnd-*r.TargetOffset))
+	row.ClampNote = describeClamp(row, c.proposed)
+
+	// The upper bound on duplicates need not exceed the number of records that are left to read.
+	remaining := row.TargetLogEnd - *row.TargetOffset
+	row.MaxDuplicates = max(row.Duplicates, min(row.MaxDuplicates, remaining))
 }

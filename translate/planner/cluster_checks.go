@@ -12,7 +12,7 @@ type (
 	stateOfOtherTarget    struct{}
 	snapshotOfOtherFlow   struct{}
 	snapshotOfOtherTarget struct{ clusterID string }
-	snapshotOfOtherSource struct{ clusterID string } // than the state file
+	snapshotOfOtherSource struct{ clusterID string } // the snapshot and the state file have different sources
 	unknownTargetID       struct{}
 	outdatedData          struct{ ageMs int64 }
 )
@@ -33,6 +33,7 @@ func (p *drafter) checkClusters() {
 	} else {
 		d.refusePlan(p.checkDirection())
 	}
+
 	if targetID == "" {
 		d.warn(unknownTargetID{})
 	}
@@ -41,6 +42,7 @@ func (p *drafter) checkClusters() {
 	}
 }
 
+// checkStateFile returns a problem if the state file was saved for another flow or another target cluster.
 func (p *drafter) checkStateFile() problem {
 	switch state := p.sel.State; {
 	case state == nil:
@@ -52,6 +54,8 @@ func (p *drafter) checkStateFile() problem {
 	return nil
 }
 
+// checkSavedSnapshot returns a problem if the saved snapshot lacks the flow, or was taken of other clusters. A lost
+// source cannot report its cluster id, so the snapshot's source is compared with that of the state file.
 func (p *drafter) checkSavedSnapshot() problem {
 	saved := p.sel.SavedSnapshot
 	if saved == nil {

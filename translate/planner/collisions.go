@@ -25,6 +25,8 @@ func (p *drafter) refuseCollisions() {
 	}
 }
 
+// checkPartitionsDiffer returns a problem for the first two of a group's offsets that have the same target partition,
+// or nil. Offsets without a target topic cannot collide.
 func (g *groupDraft) checkPartitionsDiffer() problem {
 	rowsByTarget := make(map[kafka.TopicPartition]*rowDraft, len(g.rows))
 	for _, x := range g.rows {

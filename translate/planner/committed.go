@@ -9,23 +9,26 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
-// addCommittedOffsets adds the selected groups of a source that can be read.
+// addCommittedOffsets adds the selected groups to the draft, with the offsets that they have committed on a reachable
+// source. It fails if the source's groups could not be listed.
 func (p *drafter) addCommittedOffsets() error {
 	if p.from.Groups().Unknown() {
 		return p.unlistedSourceError()
 	}
+
 	groups, matched := p.from.Groups().OrZero(), map[string]bool{}
 	for i := range groups {
-		g := &groups[i]
-		if flow.IsDeadGroupWithoutOffsets(g) {
+		group := &groups[i]
+		if flow.IsDeadGroupWithoutOffsets(group) {
 			continue
 		}
 		p.draft.scope.TotalGroups++
-		if p.isGroupSelected(g.ID) {
-			matched[g.ID] = true
-			p.addOrExclude(g)
+		if p.isGroupSelected(group.ID) {
+			matched[group.ID] = true
+			p.addOrExclude(group)
 		}
 	}
+
 	p.addVanishedGroups(matched)
 	p.draft.scope.Rule = p.describeScope()
 	p.reportUnlistedGroups()
@@ -33,10 +36,12 @@ func (p *drafter) addCommittedOffsets() error {
 	return nil
 }
 
+// isGroupSelected reports whether --group matches a group. Without that flag, every group is selected.
 func (p *drafter) isGroupSelected(id string) bool {
 	return len(p.sel.Groups) == 0 || p.isGroupNamed(id)
 }
 
+// addOrExclude adds a source group to the draft, or records why it is excluded.
 func (p *drafter) addOrExclude(source *snapshot.Group) {
 	switch kind := p.exclusionOf(source); kind {
 	case notExcluded:
@@ -49,7 +54,8 @@ func (p *drafter) addOrExclude(source *snapshot.Group) {
 	}
 }
 
-// addGroup drops a group that has nothing to plan, unless that may be because the source could not be read.
+// addGroup adds a source group to the draft, with one row for each partition in which it has an offset to translate. A
+// group with nothing to plan is omitted, unless that may be because the source could not be read.
 func (p *drafter) addGroup(source *snapshot.Group) {
 	kind, isKnown := source.EffectiveType()
 	g := p.newGroup(source.ID, kind)
@@ -84,12 +90,15 @@ func (p *drafter) newGroup(id string, kind kafka.GroupType) *groupDraft {
 	return g
 }
 
+// addOffsetRows adds a row for each of a group's committed offsets that is not excluded. It refuses the group if its
+// offsets could not be read.
 func (p *drafter) addOffsetRows(g *groupDraft, source *snapshot.Group) {
 	if source.Offsets.Unknown() {
 		reason := cmp.Or(source.Offsets.Reason(), notAsked)
 		g.addProblem(unknownFact{fact: groupOffsets, cluster: p.from, group: source.ID, reason: reason})
 		return
 	}
+
 	offsets := source.Offsets.OrZero()
 	if len(offsets) == 0 {
 		p.exclude(groupWithoutOffsets, source.ID)

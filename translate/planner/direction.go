@@ -12,14 +12,14 @@ import (
 
 // These problems cast doubt on the direction of replication. Offsets that are translated the wrong way are arbitrary.
 type (
-	checkpointsOnSource struct{}
-	flowNeverRan        struct{}
+	checkpointsOnSource struct{} // the checkpoints topic is on the source instead of the target
+	flowNeverRan        struct{} // a failback names a flow that is disabled and has left no data
 	onlyReverseFlowRan  struct{}
-	unprovedDirection   struct{}
+	unprovedDirection   struct{} // there is no evidence either way
 	swappedSyncs        struct{ syncs []syncAndLogEnds }
 )
 
-// checkDirection refuses the plan unless there is evidence that data is replicated from source to target.
+// checkDirection returns a problem unless there is evidence that data is replicated from source to target.
 func (p *drafter) checkDirection() problem {
 	f := p.flow
 	swapped := p.syncsOfSwappedClusters()
@@ -61,13 +61,16 @@ type syncAndLogEnds struct {
 	sourceEnd, targetEnd int64
 }
 
+// fits reports whether both offsets of the sync lie below the log end offsets of their clusters.
 func (s syncAndLogEnds) fits() bool { return s.upstream < s.sourceEnd && s.downstream < s.targetEnd }
 
+// fitsIfSwapped reports whether the sync would fit if source and target were exchanged. For example, the sync 900->400
+// fits only that way if the source log ends at 500 and the target log at 1,000.
 func (s syncAndLogEnds) fitsIfSwapped() bool {
 	return s.upstream < s.targetEnd && s.downstream < s.sourceEnd
 }
 
-// newestSyncs yields the partitions whose two log end offsets are known.
+// newestSyncs yields the newest offset sync of each partition whose log end offset is known on both clusters.
 func (p *drafter) newestSyncs(yield func(syncAndLogEnds) bool) {
 	for _, syncs := range p.flow.Syncs.OrZero().Partitions {
 		target, _ := p.flow.GuessTargetTopic(syncs.Topic)
@@ -84,8 +87,8 @@ func (p *drafter) newestSyncs(yield func(syncAndLogEnds) bool) {
 	}
 }
 
-// syncsOfSwappedClusters returns the offset syncs that fit the log end offsets only with source and target swapped, unless
-// something else explains them.
+// syncsOfSwappedClusters returns the offset syncs that fit the log end offsets only with source and target swapped. It
+// returns nil if any sync fits only the given direction, or if a recreated topic is the likelier explanation.
 func (p *drafter) syncsOfSwappedClusters() (swapped []syncAndLogEnds) {
 	topics, swappedTopics := map[string]bool{}, map[string]bool{}
 	for s := range p.newestSyncs {
@@ -100,7 +103,9 @@ func (p *drafter) syncsOfSwappedClusters() (swapped []syncAndLogEnds) {
 	if len(swapped) == 0 {
 		return nil
 	}
-	// The syncs of a recreated topic can look the same, in all its partitions. They are stale, and no translation uses them.
+
+	// The stale syncs of a recreated topic can look swapped too, and no translation uses them. Assume that case if some
+	// topics are unaffected, and either other data confirms the direction or only a single topic contradicts it.
 	maps.Copy(topics, p.draft.sourceTopics())
 	hasOtherTopics := len(topics) > len(swappedTopics)
 	isDirectionShown := hasCheckpoints(p.flow.CheckpointSummary) || p.hasHeartbeats() || p.hasPrefixedRemoteTopic()

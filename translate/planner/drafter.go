@@ -36,6 +36,7 @@ type drafter struct {
 	first, earlier *flow.Cluster
 }
 
+// rowKey identifies a row of the plan: one group's offset in one partition.
 type rowKey struct {
 	group, topic string
 	part         int32
@@ -53,21 +54,29 @@ func NewDraft(s *snapshot.Snapshot, sel Selection) (*Draft, error) {
 		routes:     map[string]route{},
 		mappings:   map[mappingKey]*partitionMapping{},
 	}
+
+	// Select the groups and their offsets.
 	for _, step := range []func() error{p.selectFlow, p.parseSelection, p.validateMaps, p.addOffsets} {
 		if err := step(); err != nil {
 			return nil, err
 		}
 	}
 	p.completeMove()
+
+	// Check the selection and the clusters.
 	p.refuseCollisions()
 	p.reportNoSuchTopics()
 	p.reportMatchesOutsidePlan()
 	p.reportUnusedMaps()
 	p.checkClusters()
 	p.noteTargetOnlyRecords()
+
+	// List the offsets that the caller has to translate.
 	p.draft.sort()
 	p.indexLookups()
 	p.addPartitionEnds()
+
+	// Report what the plan does not cover.
 	p.reportGroupsAway()
 	p.reportResidents()
 	p.reportExcludedGroups()
@@ -96,6 +105,7 @@ func (p *drafter) addOffsets() error {
 	return p.addCommittedOffsets()
 }
 
+// sort orders the groups by id, and each group's rows by source topic and then by target partition.
 func (d *Draft) sort() {
 	slices.SortFunc(d.groups, func(a, b *groupDraft) int { return cmp.Compare(a.group.Group, b.group.Group) })
 	for _, g := range d.groups {
@@ -111,6 +121,7 @@ func (p *drafter) selectFlow() (err error) {
 	if p.flow, err = flowNamed(flows, strings.Replace(p.sel.Flow, ":", "->", 1)); err != nil {
 		return err
 	}
+
 	from, to := p.flow.Source, p.flow.Target
 	if p.sel.Reverse {
 		from, to = to, from
@@ -123,8 +134,9 @@ func (p *drafter) selectFlow() (err error) {
 			p.inboundFlows = append(p.inboundFlows, other)
 		}
 	}
+
 	switch {
-	case p.sel.NoMirrorMaker:
+	case p.sel.NoMirrorMaker: // there is no group offset sync
 	case p.sel.Reverse:
 		p.groupSyncFlow = p.reverseFlow
 	default:
@@ -134,7 +146,7 @@ func (p *drafter) selectFlow() (err error) {
 	return nil
 }
 
-// flowNamed takes an empty name for the only flow.
+// flowNamed returns the flow with the given name. The name may be empty if there is only one flow.
 func flowNamed(flows []*flow.Flow, name string) (*flow.Flow, error) {
 	var names []string
 	for _, f := range flows {
@@ -146,6 +158,7 @@ func flowNamed(flows []*flow.Flow, name string) (*flow.Flow, error) {
 	return nil, noSuchFlowError(name, names)
 }
 
+// selectClusters looks up the source and the target by alias, and the older reads of the target if there are any.
 func (p *drafter) selectClusters(from, to string) {
 	p.from, p.to = flow.ClusterByAlias(p.snap, from), flow.ClusterByAlias(p.snap, to)
 	if groups := p.to.GroupsBeforeCheckpoints; groups.Known() {
@@ -157,7 +170,8 @@ func (p *drafter) selectClusters(from, to string) {
 	}
 }
 
-// parseSelection reads the selection's time and patterns, and rejects one that no plan can come of.
+// parseSelection parses the selection's time, fallback and name patterns. It also fails if a failback from a lost
+// source has no file to take offsets from, or if the target's groups are needed and could not be listed.
 func (p *drafter) parseSelection() (err error) {
 	if p.sel.Now != "" {
 		at, err := time.Parse(time.RFC3339, p.sel.Now)
@@ -173,6 +187,7 @@ func (p *drafter) parseSelection() (err error) {
 	if p.sel.SourceLost && p.sel.Reverse && !hasOffsetsInFiles {
 		return p.noOffsetsForFailbackError()
 	}
+
 	if p.isGroupNamed, err = flow.CompileNameMatcher(p.sel.Groups); err != nil {
 		return fmt.Errorf("%s: %w", option.Group, err)
 	}
@@ -182,6 +197,7 @@ func (p *drafter) parseSelection() (err error) {
 	if p.ignoresTargetOnly, err = flow.CompileNameMatcher(p.sel.Options.IgnoreTargetOnly); err != nil {
 		return fmt.Errorf("%s: %w", option.IgnoreTargetOnly, err)
 	}
+
 	if p.to.Groups().Unknown() && !p.sel.HasOffsetsWithoutGroup() {
 		return p.unlistedTargetError()
 	}

@@ -9,9 +9,12 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
-// A commit beyond the end of its leader epoch has two readings, which can leave the same traces. Either the log was
-// truncated (KIP-320), or the client commits a stale epoch, as sarama does (IBM/sarama#3418). The end of the epoch is
-// safe under both, so it is translated unless the second reading is known to be true.
+// A commit beyond the end of its leader epoch has two possible causes, which can leave the same traces. Either the log
+// was truncated (KIP-320), or the client commits a stale epoch, as sarama does (IBM/sarama#3418). The end of the epoch
+// is safe in both cases, so it is translated unless the epoch is known to be stale.
+//
+// For example, if a group has committed 150 with an epoch that ends at 100, then 100 is translated (ResumeAt). After a
+// truncation, that is where a consumer would resume. With a stale epoch, it causes up to 50 duplicates.
 
 // CommittedEpoch is the leader epoch that a group commits in a source partition.
 type CommittedEpoch struct {
@@ -25,6 +28,8 @@ func CommittedEpochOf(group string, r *plan.Row) CommittedEpoch {
 	return CommittedEpoch{group, kafka.TopicPartition{Topic: r.Topic, Partition: r.Partition}, r.SourceCommit.LeaderEpoch}
 }
 
+// isEpochKnownToBeStale reports whether the leader epoch of a source commit may be ignored, because an earlier plan
+// found it stale while the group was running, or the operator has accepted stale epochs.
 func (p *drafter) isEpochKnownToBeStale(group string, r *plan.Row) bool {
 	wasSeen := p.sel.Move != nil && p.sel.Move.StaleEpochs[CommittedEpochOf(group, r)]
 	return wasSeen || p.sel.Options.Accepts(plan.AcceptStaleEpoch)
@@ -41,37 +46,44 @@ func (t *TranslationResult) MayHaveStaleEpoch(commit int64) bool {
 	return !isBeyondLogEnd && !hasLostTailOnTarget
 }
 
-// allowForEndedEpoch adds to c what follows from a commit beyond the end of its leader epoch.
+// allowForEndedEpoch adjusts the candidate offset c if the commit lies beyond the end of its leader epoch. If the epoch
+// was ignored as stale, c gets the assumption that the source was not truncated. Otherwise its evidence says which
+// offset was translated and, if the epoch may be stale, the offsets in between count as possible duplicates.
 func allowForEndedEpoch(x *rowDraft, t *TranslationResult, c *choice) {
-	r := x.row
+	row := x.row
 	switch {
-	case t.HasStaleEpoch: // a slow consumer also advances like that, through records that it fetched before a truncation
+	case t.HasStaleEpoch:
+		// This remains an assumption: a slow consumer also advances beyond the end of its epoch, through records that
+		// it fetched before a truncation.
 		c.offset = c.offset.Assuming(proof.AssumeSourceNotTruncated)
-	case r.ResumeAt == nil:
-	case t.MayHaveStaleEpoch(r.SourceCommit.Offset):
+	case row.ResumeAt == nil: // the commit itself was translated
+	case t.MayHaveStaleEpoch(row.SourceCommit.Offset):
 		x.mayHaveStaleEpoch = true
 		c.evidence = fmt.Sprintf("the commit's leader epoch ends at %d, which was translated instead of %d; %s",
-			*r.ResumeAt, r.SourceCommit.Offset, c.evidence)
-		c.maxDuplicates = max(c.maxDuplicates, c.duplicates+r.SourceCommit.Offset-*r.ResumeAt)
+			*row.ResumeAt, row.SourceCommit.Offset, c.evidence)
+		beyondEpoch := row.SourceCommit.Offset - *row.ResumeAt
+		c.maxDuplicates = max(c.maxDuplicates, c.duplicates+beyondEpoch)
 		if c.verdict == exactness.Exact {
 			c.verdict = exactness.ExactMayRepeat
 		}
-		if now := r.CurrentImpact; now != nil && now.Duplicates >= 0 { // it was counted for a truncation
-			now.IsExact = false
-			now.Duplicates += max(0, r.SourceCommit.Offset-*r.ResumeAt-now.Skipped)
+		if impact := row.CurrentImpact; impact != nil && impact.Duplicates >= 0 { // its counts assume a truncation
+			impact.IsExact = false
+			impact.Duplicates += max(0, beyondEpoch-impact.Skipped)
 		}
 	default:
 		c.evidence = fmt.Sprintf("the source log was truncated, so %d was translated instead of %d; %s",
-			*r.ResumeAt, r.SourceCommit.Offset, c.evidence)
+			*row.ResumeAt, row.SourceCommit.Offset, c.evidence)
 	}
 }
 
 // These warnings are about the rows in which the end of the epoch was translated.
 type (
 	truncatedCommits struct{ rows []*rowDraft }
-	undecidedEpochs  struct{ rows []*rowDraft } // both readings are possible
+	undecidedEpochs  struct{ rows []*rowDraft } // a truncation and a stale epoch are both possible
 )
 
+// reportEndedEpochs warns of the commits that were translated at the end of their leader epoch: once for those that
+// were truncated, and once for those whose epoch may only be stale.
 func (d *Draft) reportEndedEpochs() {
 	var truncated, undecided []*rowDraft
 	for x := range d.rows {

@@ -20,9 +20,10 @@ type exclusionKind int
 const (
 	notExcluded exclusionKind = iota
 
+	// These exclude a whole group.
 	nonConsumerGroup
 	consoleConsumer
-	residentGroup // it lives on the target
+	residentGroup // its consumers belong on the target already
 	streamsGroup
 	filteredGroup
 	groupFilteredByDefault
@@ -30,10 +31,12 @@ const (
 	groupWithoutSavedOffsets
 	groupMissingFromState
 
+	// These exclude a single offset.
 	negativeOffset
 	unselectedLine    // of an offsets file
 	foreignCheckpoint // its topic's name does not fit the replication policy
 
+	// These exclude a group's offsets in one topic.
 	unselectedTopic
 	internalTopic
 	emptyTopic // it has no target topic, and needs none
@@ -44,7 +47,7 @@ const (
 	topicWithoutTarget
 )
 
-// exclude takes a name by which the plan can show what was left out, usually a group id.
+// exclude records that something is excluded from the plan. name is what the plan shows for it, usually a group id.
 func (p *drafter) exclude(kind exclusionKind, name string) {
 	e := exclusion{kind: kind}
 	p.exclusions[e] = append(p.exclusions[e], name)
@@ -58,7 +61,8 @@ func (p *drafter) excluded(kinds ...exclusionKind) (names []string) {
 	return names
 }
 
-// exclusionOf says whether a group is omitted from the plan. If that depends on a group filter that is unknown, it is not.
+// exclusionOf returns why a group is excluded from the plan, or notExcluded. MirrorMaker 2's group filter applies only
+// if the operator has neither named groups nor asked for all of them.
 func (p *drafter) exclusionOf(g *snapshot.Group) exclusionKind {
 	kind, _ := g.EffectiveType()
 	switch {
@@ -78,11 +82,15 @@ func (p *drafter) exclusionOf(g *snapshot.Group) exclusionKind {
 	return p.applyGroupFilter(g.ID)
 }
 
-// mayBeOfConsumers includes the groups that have never had a member, and so have no protocol type.
+// mayBeOfConsumers reports whether a group may be a consumer group, unlike that of Connect workers, for example. A
+// group that has never had a member has no protocol type, and counts as one.
 func mayBeOfConsumers(g *snapshot.Group) bool {
 	return g.ProtocolType == "" || g.ProtocolType == "consumer"
 }
 
+// applyGroupFilter returns the exclusion that MirrorMaker 2's group filter gives a group, or notExcluded. A failback
+// uses the filter of the reverse flow if there is one. An unknown filter excludes nothing, and is noted in
+// unknownFilter.
 func (p *drafter) applyGroupFilter(group string) exclusionKind {
 	f := p.flow
 	if p.sel.Reverse && p.reverseFlow != nil {
@@ -113,7 +121,7 @@ func (p *drafter) excludesTopic(group, topic string) bool {
 	return false
 }
 
-// excludesCommit is excludesTopic for one offset.
+// excludesCommit reports whether a committed offset is excluded, for its topic or for being negative, and notes why.
 func (p *drafter) excludesCommit(at rowKey, offset int64) bool {
 	if p.excludesTopic(at.group, at.topic) {
 		return true
@@ -124,6 +132,8 @@ func (p *drafter) excludesCommit(at rowKey, offset int64) bool {
 	return offset < 0
 }
 
+// summariseExclusions completes the plan's scope with a count and a few examples for each reason of exclusion, and with
+// the number of groups that remain.
 func (p *drafter) summariseExclusions() {
 	const maxExamples = 10
 	scope := &p.draft.scope

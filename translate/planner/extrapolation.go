@@ -21,24 +21,25 @@ func (d *Draft) extrapolates() (may, must bool) {
 	if !may || must || d.sel.SavedSnapshot == nil {
 		return may, must
 	}
-	for _, r := range flow.NewModel(d.sel.SavedSnapshot).Flows {
-		if r.Name() == d.groupSyncFlow.Name() {
-			return r.ExtrapolatesOffsets()
+	for _, saved := range flow.NewModel(d.sel.SavedSnapshot).Flows {
+		if saved.Name() == d.groupSyncFlow.Name() {
+			return saved.ExtrapolatesOffsets()
 		}
 	}
 	return may, must
 }
 
-// checkpointEvidence returns the flow's evidence on the checkpoints of a row's partition, with what only a plan knows:
-// the saved snapshot, and the log end offsets that it has read since.
-func (d *Draft) checkpointEvidence(r *plan.Row) (e checkpoint.Evidence) {
+// checkpointEvidence returns the facts that decide whether the checkpoints of a row's partition can be trusted. It adds
+// to the flow's own evidence what the saved snapshot shows, and the log end offset that was read while translating.
+func (d *Draft) checkpointEvidence(row *plan.Row) (evidence checkpoint.Evidence) {
 	if d.groupSyncFlow != nil {
-		e = d.groupSyncFlow.CheckpointEvidence(r.Topic, r.Partition)
-		e.MayBeOfOldTopic = e.MayBeOfOldTopic || d.isTopicRecreated(r.Topic)
+		evidence = d.groupSyncFlow.CheckpointEvidence(row.Topic, row.Partition)
+		evidence.MayBeOfOldTopic = evidence.MayBeOfOldTopic || d.isTopicRecreated(row.Topic)
 	}
-	e.MayExtrapolate, _ = d.extrapolates()
-	e.OldReleaseUntil, e.TargetEnd = d.newestOvershoot().until, r.TargetLogEnd
-	return e
+	evidence.MayExtrapolate, _ = d.extrapolates()
+	evidence.OldReleaseUntil = d.newestOvershoot().until
+	evidence.TargetEnd = row.TargetLogEnd
+	return evidence
 }
 
 // overshoot is a checkpoint beyond the target's log end offset. Only MirrorMaker 2 before 3.4.1 writes such checkpoints.
@@ -58,21 +59,25 @@ func (d *Draft) newestOvershoot() overshoot {
 	if !d.sel.SourceLost || d.groupSyncFlow == nil {
 		return *d.overshoot
 	}
+
+	// Prefer the log end offsets that were read while translating, which are newer than those of the snapshot.
 	ends := map[kafka.TopicPartition]int64{}
 	for x := range d.rows {
 		ends[x.row.TargetPartition()] = x.row.TargetLogEnd
 	}
+
 	newest := d.groupSyncFlow.CheckpointSummary.OrZero().Newest
 	for i := range newest {
-		c := &newest[i]
-		end, read := ends[kafka.TopicPartition{Topic: c.Topic, Partition: c.Partition}]
-		if !read {
-			end = logEndOffset(d.to, c.Topic, c.Partition)
+		candidate := &newest[i]
+		end, wasRead := ends[kafka.TopicPartition{Topic: candidate.Topic, Partition: candidate.Partition}]
+		if !wasRead {
+			end = logEndOffset(d.to, candidate.Topic, candidate.Partition)
 		}
-		isBeyondEnd := end >= 0 && c.Downstream > end
-		isNewest := d.overshoot.checkpoint == nil || c.Time > d.overshoot.checkpoint.Time
-		if isBeyondEnd && isNewest { // the old release may have kept running after c
-			*d.overshoot = overshoot{c, end, c.Time + d.groupSyncFlow.CheckpointDeadlineMs()}
+		isBeyondEnd := end >= 0 && candidate.Downstream > end
+		isNewest := d.overshoot.checkpoint == nil || candidate.Time > d.overshoot.checkpoint.Time
+		if isBeyondEnd && isNewest { // the old release may have kept running after it
+			until := candidate.Time + d.groupSyncFlow.CheckpointDeadlineMs()
+			*d.overshoot = overshoot{checkpoint: candidate, end: end, until: until}
 		}
 	}
 	return *d.overshoot
@@ -81,19 +86,19 @@ func (d *Draft) newestOvershoot() overshoot {
 // fromExtrapolated returns the choice for an offset that MirrorMaker 2 translated and that may skip records. That
 // requires --allow-skip. Without that flag the choice is a refusal, or nil if --fallback earliest applies.
 func (d *Draft) fromExtrapolated(x *rowDraft, basis plan.TranslationMethod, offset int64, evidence string) *choice {
-	r, o := x.row, d.sel.Options
+	row, options := x.row, d.sel.Options
 	const doubt = "MirrorMaker 2 3.4.0 or earlier may have written this offset, in which case it may be past unconsumed records"
-	c := uncheckedChoice(r, basis, offset, doubt)
+	c := uncheckedChoice(row, basis, offset, doubt)
 	c.evidence = evidence
-	c.sync = r.Sync
-	c.bound = &[2]int64{r.TargetLogStart, r.TargetLogEnd}
+	c.sync = row.Sync
+	c.bound = &[2]int64{row.TargetLogStart, row.TargetLogEnd}
 	switch {
-	case o.AllowSkip:
+	case options.AllowSkip:
 		d.unproved = append(d.unproved, x)
-	case o.Fallback == plan.FallbackEarliest:
+	case options.Fallback == plan.FallbackEarliest:
 		return nil
 	default:
-		c.problem = mayBeExtrapolated{x, offset, d.signOfExtrapolation(r, offset)}
+		c.problem = mayBeExtrapolated{x, offset, d.signOfExtrapolation(row, offset)}
 	}
 	return c
 }
@@ -105,19 +110,21 @@ type mayBeExtrapolated struct {
 	sign   extrapolationSign
 }
 
+// extrapolationSign is the reason to suspect that MirrorMaker 2 has extrapolated an offset.
 type extrapolationSign int
 
 const (
-	unknownRelease extrapolationSign = iota
-	offsetBeyondLogEnd
-	otherOffsetBeyondLogEnd
-	oldRelease
-	writtenBeforeUpgrade
+	unknownRelease          extrapolationSign = iota // nothing shows which release is running
+	offsetBeyondLogEnd                               // this offset lies beyond the target's log end offset
+	otherOffsetBeyondLogEnd                          // another checkpoint of the flow does
+	oldRelease                                       // the release is known to be 3.4.0 or earlier
+	writtenBeforeUpgrade                             // the release is newer, but the offset may predate the upgrade
 )
 
-func (d *Draft) signOfExtrapolation(r *plan.Row, offset int64) extrapolationSign {
+// signOfExtrapolation returns the strongest reason to suspect that an offset was extrapolated.
+func (d *Draft) signOfExtrapolation(row *plan.Row, offset int64) extrapolationSign {
 	switch may, must := d.extrapolates(); {
-	case offset > r.TargetLogEnd:
+	case offset > row.TargetLogEnd:
 		return offsetBeyondLogEnd
 	case d.newestOvershoot().checkpoint != nil:
 		return otherOffsetBeyondLogEnd
@@ -129,9 +136,10 @@ func (d *Draft) signOfExtrapolation(r *plan.Row, offset int64) extrapolationSign
 	return unknownRelease
 }
 
-// acceptedExtrapolations is the warning that such offsets were accepted because of --allow-skip.
+// acceptedExtrapolations is the warning that possibly extrapolated offsets were accepted because of --allow-skip.
 type acceptedExtrapolations struct{ offsets int }
 
+// acceptedExtrapolations counts the offsets that fromExtrapolated allowed, and that no later check has refused.
 func (d *Draft) acceptedExtrapolations() (accepted acceptedExtrapolations) {
 	for _, x := range d.unproved {
 		if x.row.HasAcceptedOffset() {

@@ -8,41 +8,48 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
-// Failovers has, by partition of a cluster, the rows of the plans with which groups left it when it was lost.
+// Failovers holds the rows (one per group and partition) of the plans with which groups failed over from a lost
+// cluster. The keys are the partitions of that cluster.
 type Failovers map[kafka.TopicPartition][]*plan.Row
 
-// addFailover tells the check of a failback how far a partition was replicated when its cluster was lost. That matters if
-// the topic has one name on both clusters: the records that come back then follow those that were never replicated.
-// forward has the offset syncs of the flow along which the groups failed over.
-func (p *drafter) addFailover(c *partitionMapping, forward OffsetSyncsRef) {
-	var f account.Failover
-	for _, row := range p.sel.Failovers[c.To.TopicPartition] {
-		if idsDiffer(row.TopicID, c.targetTopicID) {
+// addFailover records in the mapping of a failback how far the partition had been replicated when its cluster was lost.
+// That matters if the topic has the same name on both clusters: the records that are replicated back then follow those
+// that were never replicated. forward has the offset syncs of the flow along which the groups failed over.
+func (p *drafter) addFailover(mapping *partitionMapping, forward OffsetSyncsRef) {
+	// The rows are those of the failover, so their source is the target of this failback, and vice versa.
+	var failover account.Failover
+	for _, row := range p.sel.Failovers[mapping.To.TopicPartition] {
+		if idsDiffer(row.TopicID, mapping.targetTopicID) { // the topic was recreated since
 			continue
 		}
-		f.HasHappened, f.SourceEnd = true, max(f.SourceEnd, row.TargetLogEnd)
+		failover.HasHappened = true
+		failover.SourceEnd = max(failover.SourceEnd, row.TargetLogEnd)
 		if row.SourceCommit != nil && row.Verdict.FoundFirstUnconsumed() {
-			f.ReplicatedTo = max(f.ReplicatedTo, row.SourceOffset())
+			failover.ReplicatedTo = max(failover.ReplicatedTo, row.SourceOffset())
 		}
 	}
-	if !f.HasHappened {
+	if !failover.HasHappened {
 		return
 	}
-	forward.SyncedPartition.Partition = c.To.Partition
+
+	forward.SyncedPartition.Partition = mapping.To.Partition
 	if syncs, _ := syncsIn(p.snap, forward); syncs != nil {
-		// The flow may have caught up when the cluster returned. But if it has run after the return flow, it was given
-		// new start offsets, and its later syncs say nothing about the records in between.
+		// Later syncs count too, since the forward flow may have caught up when the lost cluster returned. But if it
+		// has run after the flow that replicates back, it was given new start offsets, and only its syncs from before
+		// the failover count.
 		last := int64(math.MaxInt64)
-		if hasRunAfterReturnFlow := c.alternative != nil && c.Syncs.IsFailback; hasRunAfterReturnFlow {
-			last = f.SourceEnd - 1
+		hasRunAfterReturnFlow := mapping.alternative != nil && mapping.Syncs.IsFailback
+		if hasRunAfterReturnFlow {
+			last = failover.SourceEnd - 1
 		}
-		f.ReplicatedTo = max(f.ReplicatedTo, p.syncedTargetOffset(forward, last)+1)
+		failover.ReplicatedTo = max(failover.ReplicatedTo, p.syncedTargetOffset(forward, last)+1)
 	}
-	if f.ReplicatedTo == 0 { // nothing is known
-		f.ReplicatedTo = c.target.OrZero().Start.OrZero()
+	if failover.ReplicatedTo == 0 { // nothing is known
+		failover.ReplicatedTo = mapping.target.OrZero().Start.OrZero()
 	}
-	c.Syncs.Topics.Failover = f
-	if c.alternative != nil {
-		c.alternative.Syncs.Topics.Failover = f
+
+	mapping.Syncs.Topics.Failover = failover
+	if mapping.alternative != nil {
+		mapping.alternative.Syncs.Topics.Failover = failover
 	}
 }

@@ -22,6 +22,7 @@ func (d *Draft) setFindings(p *plan.Plan, answers []TranslationResult) {
 		f.Severity, f.SubjectCount = finding.Warning, accepted.offsets
 		p.Findings = append(p.Findings, f)
 	}
+
 	slices.SortStableFunc(p.Findings, func(a, b finding.Finding) int {
 		return cmp.Or(cmp.Compare(b.Severity, a.Severity), cmp.Compare(a.Code, b.Code))
 	})
@@ -30,6 +31,8 @@ func (d *Draft) setFindings(p *plan.Plan, answers []TranslationResult) {
 	}
 }
 
+// finding converts a statement, which is a problem put into words, to a finding. The severity, the stage and the
+// default slug are those registered for its code.
 func (d *Draft) finding(s statement) finding.Finding {
 	f := finding.Finding{
 		Code:         s.code,
@@ -56,7 +59,8 @@ func (d *Draft) finding(s statement) finding.Finding {
 	return f
 }
 
-// refusalFindings returns one finding for each kind of refusal. If the whole plan is refused, the groups' own do not matter.
+// refusalFindings returns one finding for each kind of refusal, and for offsets that MirrorMaker 2 may overwrite. If
+// the whole plan is refused, the problems of single groups are omitted.
 func (d *Draft) refusalFindings() []finding.Finding {
 	merged := &mergedFindings{draft: d, indexByKey: map[findingKey]int{}}
 	for _, p := range d.problems {
@@ -74,18 +78,21 @@ func (d *Draft) refusalFindings() []finding.Finding {
 	return merged.findings
 }
 
-// mergedFindings has the words of the first problem of each kind, and lists all affected groups and partitions there.
+// mergedFindings merges problems of the same kind into one finding, which has the text of the first problem and lists
+// the affected groups and partitions as its subjects.
 type mergedFindings struct {
 	draft      *Draft
 	findings   []finding.Finding
 	indexByKey map[findingKey]int
 }
 
+// findingKey is equal for the problems that share a finding.
 type findingKey struct {
 	class
 	reason string // only without a group, where no list of subjects tells the problems apart
 }
 
+// add adds a subject to the finding for s, which it creates on first use. The result is valid until the next call.
 func (mf *mergedFindings) add(s statement, subject finding.Subject) *finding.Finding {
 	key := findingKey{class: s.class}
 	if subject.Group == "" {
@@ -97,6 +104,7 @@ func (mf *mergedFindings) add(s statement, subject finding.Subject) *finding.Fin
 		mf.indexByKey[key] = len(mf.findings)
 		mf.findings = append(mf.findings, first)
 	}
+
 	f := &mf.findings[mf.indexByKey[key]]
 	f.SubjectCount++
 	if subject != (finding.Subject{}) {
@@ -105,6 +113,7 @@ func (mf *mergedFindings) add(s statement, subject finding.Subject) *finding.Fin
 	return f
 }
 
+// addRefusals adds the problems of a group and those of its partitions.
 func (mf *mergedFindings) addRefusals(g *groupDraft) {
 	for _, p := range g.problems {
 		mf.add(mf.draft.state(p), finding.Subject{Group: g.group.Group})
@@ -116,6 +125,8 @@ func (mf *mergedFindings) addRefusals(g *groupDraft) {
 	}
 }
 
+// addOverwrite adds a finding if MirrorMaker 2's group offset sync may overwrite a group's planned offsets. If the
+// forecast is unknown, the finding is only a warning.
 func (mf *mergedFindings) addOverwrite(g *groupDraft) {
 	forecast := g.group.Persistence
 	if !forecast.MayBeOverwritten() {

@@ -7,9 +7,10 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
-// fromRecords returns the choice for an offset that was found by comparing source and target records.
+// fromRecords returns the choice (a candidate target offset with its evidence) that results from comparing source and
+// target records.
 func (d *Draft) fromRecords(x *rowDraft, t *TranslationResult) *choice {
-	r, found := x.row, t.RecordMatch
+	row, found := x.row, t.RecordMatch
 	c := &choice{
 		offset:        found.Safe,
 		proposed:      found.Offset,
@@ -18,12 +19,14 @@ func (d *Draft) fromRecords(x *rowDraft, t *TranslationResult) *choice {
 		verdict:       verdictsOfRecords[found.Verdict],
 		evidence:      found.Reason,
 		bound:         &[2]int64{found.Low, found.High},
-		sync:          r.Sync,
+		sync:          row.Sync,
 		maxDuplicates: found.MaxDuplicates,
 	}
 	if s := found.AnchorSync; s != nil {
 		c.sync = &plan.SyncRef{Upstream: s.Upstream, Downstream: s.Downstream, Offset: s.Offset}
 	}
+
+	// An obstacle means that the offset was lowered, because records below the matching one might be skipped.
 	if found.Obstacle != nil {
 		c.duplicates = found.Obstacle.Duplicates.Min
 		// The source log may have been truncated. The group may then have consumed the records that caused the lower
@@ -32,17 +35,19 @@ func (d *Draft) fromRecords(x *rowDraft, t *TranslationResult) *choice {
 			c.bound[1] = max(found.High, found.Obstacle.Proposed)
 		}
 	}
+
 	d.applyVerdict(x, t, c)
-	if d.hasUnprovedMap(x) && c.basis == plan.ByRecords && found.Offset > r.TargetLogStart {
+	if d.hasUnprovedMap(x) && c.basis == plan.ByRecords && found.Offset > row.TargetLogStart {
 		c.offset = proof.Unchecked(found.Offset) // --topic-map may be wrong: unrelated topics can share a few records
 	}
-	c.keepEquivalentOffset(r)
+	c.keepEquivalentOffset(row)
 	return c
 }
 
-// applyVerdict adds to c what only some results of a search have, such as unreplicated or deleted records.
+// applyVerdict adjusts c to the outcome of the record search. It counts unreplicated and deleted records, weakens an
+// exact match for which the key or the value was not compared, and refuses a failback that would leave records behind.
 func (d *Draft) applyVerdict(x *rowDraft, t *TranslationResult, c *choice) {
-	r, found := x.row, t.RecordMatch
+	row, found := x.row, t.RecordMatch
 	switch found.Verdict {
 	case search.NotReplicated:
 		c.basis, c.unreplicated = plan.ByLogEnd, found.Unreplicated
@@ -57,51 +62,57 @@ func (d *Draft) applyVerdict(x *rowDraft, t *TranslationResult, c *choice) {
 			c.verdict = exactness.ExactOnComparedFields
 			c.evidence = found.Reason + "; only " + compared.String() + " compared"
 		}
-		if r.SourceCommit != nil && t.missingOnBoth(r.SourceOffset()) > 0 {
+		// The group's next records were deleted on the source before replication began.
+		if row.SourceCommit != nil && t.missingOnBoth(row.SourceOffset()) > 0 {
 			c.basis = plan.ByLogStart
 			c.verdict = exactness.DeletedOnTarget
-			c.deletedOnTarget = t.missingOnBoth(r.SourceOffset())
+			c.deletedOnTarget = t.missingOnBoth(row.SourceOffset())
 		}
 	case search.AtOffsetSync:
 		c.unreplicated = found.Unreplicated
 	case search.Ambiguous:
-		c.deletedOnTarget = deletedOnBoth(r, t)
+		c.deletedOnTarget = deletedOnBoth(row, t)
 	case search.DeletedOnTarget:
 		c.basis, c.deletedOnTarget = plan.ByLogStart, found.DeletedOnTarget
 		if c.deletedOnTarget == 0 && t.SyncBounds != nil {
-			c.deletedOnTarget = max(0, r.TargetLogStart-t.SyncBounds.Low)
+			c.deletedOnTarget = max(0, row.TargetLogStart-t.SyncBounds.Low)
 		}
 	}
 }
 
-// deletedOnBoth bounds the unconsumed records that neither cluster has, for a group that starts at the target's log
-// start. If it committed 1,000, the source starts at 5,100, and the target has 100 older records, some are lost. It is
-// at most 4,100, since those 100 may be duplicates.
-func deletedOnBoth(r *plan.Row, t *TranslationResult) int64 {
+// deletedOnBoth returns an upper bound for the unconsumed records that neither cluster has, for a group that starts at
+// the target's log start offset.
+//
+// For example, the group committed 1,000 and the source log starts at 5,100. If the target has only 100 records from
+// before 5,100, some are lost. The bound is 4,100, not 4,000, since those 100 may be duplicates. It never exceeds the
+// number of offsets that the target has deleted.
+func deletedOnBoth(row *plan.Row, t *TranslationResult) int64 {
 	found := t.RecordMatch
-	isFoundAtLogStart := found.Obstacle == nil && found.Offset <= r.TargetLogStart
-	if t.Source == nil || r.SourceCommit == nil || !isFoundAtLogStart {
+	isFoundAtLogStart := found.Obstacle == nil && found.Offset <= row.TargetLogStart
+	if t.Source == nil || row.SourceCommit == nil || !isFoundAtLogStart {
 		return 0
 	}
-	deletedOnSource := t.deletedOnSource(r.SourceOffset())
-	keptOnTarget := found.High - r.TargetLogStart
+
+	deletedOnSource := t.deletedOnSource(row.SourceOffset())
+	keptOnTarget := found.High - row.TargetLogStart
 	if deletedOnSource <= keptOnTarget+found.Missing {
 		return 0
 	}
-	return min(deletedOnSource, r.TargetLogStart)
+	return min(deletedOnSource, row.TargetLogStart)
 }
 
 // keepEquivalentOffset takes the group's current target offset instead of a lower one that leads to the same record, as
 // when a consumer has committed past a transaction marker, or compaction has emptied the offsets in between. The lower
 // offset would be refused as a rewind.
-func (c *choice) keepEquivalentOffset(r *plan.Row) {
-	now := r.CurrentImpact
+func (c *choice) keepEquivalentOffset(row *plan.Row) {
+	current := row.CurrentImpact
 	isLocated := c.basis == plan.ByRecords && c.obstacle == nil && c.offset.Grade().Level != proof.Unverified
-	if now == nil || now.Safe == nil || !isLocated {
+	if current == nil || current.Safe == nil || !isLocated {
 		return
 	}
-	if now.Skipped == 0 && now.Offset > c.offset.Value() {
-		c.offset, c.bound = *now.Safe, &[2]int64{now.Offset, max(now.Offset, c.bound[1])}
+	if current.Skipped == 0 && current.Offset > c.offset.Value() {
+		c.offset = *current.Safe
+		c.bound = &[2]int64{current.Offset, max(current.Offset, c.bound[1])}
 	}
 }
 

@@ -11,7 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
-// mayBeOverwritten is the problem that a group's offsets may not last, according to its forecast.
+// mayBeOverwritten is the problem that MirrorMaker 2 may overwrite a group's planned offsets after they are applied.
 type mayBeOverwritten struct{ *groupDraft }
 
 // forecastOverwrite predicts whether MirrorMaker 2's group offset sync (2.7.0 and later) will change a group's offsets.
@@ -20,6 +20,7 @@ func (d *Draft) forecastOverwrite(g *groupDraft) plan.OverwriteForecast {
 	if mode != syncOn && mode != syncUnknown {
 		return plan.OverwriteForecast{Status: plan.StatusHolds, Reason: d.describeSyncMode(mode)}
 	}
+
 	outlook := d.syncOutlookOf(g)
 	forecast := plan.OverwriteForecast{
 		Status:  outlook.effect.status(),
@@ -48,6 +49,8 @@ const (
 	noCheckpointConnector
 )
 
+// syncModeFor returns whether group offset sync applies to a group. If the setting is unknown, a flow that only
+// replicates records back for a failback, and has only a source connector, is taken not to sync offsets.
 func (d *Draft) syncModeFor(g *groupDraft) syncMode {
 	f := d.groupSyncFlow
 	isAccepted := g.group.Action == plan.ActionCommit || g.group.Action == plan.ActionAlreadyCorrect
@@ -70,12 +73,14 @@ func (d *Draft) syncModeFor(g *groupDraft) syncMode {
 	return syncOn
 }
 
-// allowForStoppedSync corrects a forecast that assumes a running checkpoint connector.
+// allowForStoppedSync corrects a forecast, which assumes a running checkpoint connector, for one that is stopped or
+// cannot sync the group. A harmful forecast normally remains, because the connector may be restarted.
 func (d *Draft) allowForStoppedSync(g *groupDraft, forecast plan.OverwriteForecast) plan.OverwriteForecast {
 	isRunning, isKnown, evidence := activity.CheckpointConnectorRunning(d.groupSyncFlow)
 	isStopped := isKnown && !isRunning
 	onlyAdvances := forecast.Status == plan.StatusRaised
-	// A move ends with the group's exclusion, so it does not matter what a restarted connector would do.
+	// A move (the plan of a cutover) ends with the group's exclusion from the group filter, so it does not matter what
+	// a restarted connector would do.
 	isPrevented := d.sel.Move != nil && (isStopped || d.cannotSync(g))
 	switch {
 	case isPrevented && !onlyAdvances:
@@ -91,11 +96,14 @@ func (d *Draft) allowForStoppedSync(g *groupDraft, forecast plan.OverwriteForeca
 	return forecast
 }
 
+// cannotSync reports whether MirrorMaker 2 is unable to commit for a group: its group filter excludes the group, or it
+// appears to be down and the source is lost.
 func (d *Draft) cannotSync(g *groupDraft) bool {
 	filter := d.groupSyncFlow.ExplainGroupFilter(g.group.Group)
 	liveness, _ := activity.Liveness(d.groupSyncFlow)
 	cannotRestart := d.sel.SourceLost && liveness >= activity.LivenessSuspect // it does not start without its source
-	return filter.Known && !filter.Passes || cannotRestart
+	isExcluded := filter.Known && !filter.Passes
+	return isExcluded || cannotRestart
 }
 
 // actionsAgainst returns what the operator must do to MirrorMaker 2 so that a group's planned offsets stay.
@@ -111,7 +119,8 @@ func (d *Draft) actionsAgainst(g *groupDraft, outlook syncOutlook) []plan.MM2Act
 	return applyWhileStopped
 }
 
-// actionsAgainstWrongCheckpoint deletes the checkpoints where that helps. MirrorMaker 2 caches them, so it must be stopped.
+// actionsAgainstWrongCheckpoint returns the operator's steps against a checkpoint that would make a group skip records.
+// The checkpoints are deleted where that helps, with MirrorMaker 2 stopped because it caches them.
 func (d *Draft) actionsAgainstWrongCheckpoint(g *groupDraft, outlook syncOutlook) []plan.MM2Action {
 	purge := []plan.MM2Action{plan.CaptureSnapshot, plan.StopGroupOffsetSync, plan.DeleteCheckpoints, plan.ApplySavedPlan}
 	switch mayExtrapolate, _ := d.groupSyncFlow.ExtrapolatesOffsets(); {
@@ -120,9 +129,9 @@ func (d *Draft) actionsAgainstWrongCheckpoint(g *groupDraft, outlook syncOutlook
 			plan.CaptureSnapshot, plan.StopAllConnectors, plan.DeleteCheckpoints, plan.DeleteOffsetSyncs,
 			plan.ApplySavedPlan, plan.StartAllConnectors,
 		}
-	case outlook.wouldRecur && mayExtrapolate:
+	case outlook.wouldRecur && mayExtrapolate: // only an upgrade from 3.4.0 or earlier ends that (KAFKA-12468)
 		return append(purge, plan.UpgradeMM2OrKeepStopped, plan.StartGroupOffsetSync)
-	case outlook.wouldRecur:
+	case outlook.wouldRecur: // deleting is useless, since MirrorMaker 2 would write the same checkpoint again
 		return applyWhileStopped
 	case !mayExtrapolate && d.sharesCheckpoints(g): // the fault is this group's alone
 		return applyWhileStopped
@@ -134,6 +143,7 @@ func (d *Draft) actionsAgainstWrongCheckpoint(g *groupDraft, outlook syncOutlook
 // apply, leave it off.
 var applyWhileStopped = []plan.MM2Action{plan.StopGroupOffsetSync, plan.ApplyPlan, plan.KeepMM2Stopped}
 
+// sharesCheckpoints reports whether other groups may depend on the flow's checkpoints, and would lose them too.
 func (d *Draft) sharesCheckpoints(g *groupDraft) bool {
 	return d.groupSyncFlow.ServesOtherGroups([]flow.GroupPartition{d.groupSyncFlow.ResolveGroupPartition(g.group.Group, "", -1)})
 }
@@ -142,7 +152,8 @@ func (d *Draft) hasRecreatedTopic(g *groupDraft) bool {
 	return slices.ContainsFunc(g.rows, func(x *rowDraft) bool { return d.isTopicRecreated(x.row.Topic) })
 }
 
-// isTopicRecreated asks both flows of a failback, since either may have the traces. groupSyncFlow must not be nil.
+// isTopicRecreated reports whether some offset syncs may describe an earlier topic of this name. In a failback it
+// checks both flows, since either may have such syncs. groupSyncFlow must not be nil.
 func (d *Draft) isTopicRecreated(topic string) bool {
 	return d.groupSyncFlow.MayHaveSyncsOfOldTopic(topic) || d.flow.MayHaveSyncsOfOldTopic(topic)
 }

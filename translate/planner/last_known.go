@@ -34,6 +34,9 @@ type lastKnownOffsets struct {
 	foreignTopics []string
 }
 
+// collectLastKnownOffsets returns the newest source offset of each group and partition that the state file, the saved
+// snapshot or a checkpoint records. A failback uses only the snapshot, since the other two describe the flow's source,
+// which is then the target.
 func (p *drafter) collectLastKnownOffsets() *lastKnownOffsets {
 	checkpoints := p.flow.CheckpointSummary.OrZero().Newest
 	known := &lastKnownOffsets{
@@ -44,6 +47,7 @@ func (p *drafter) collectLastKnownOffsets() *lastKnownOffsets {
 		rewoundBy:      map[string]int64{},
 		isCheckpointed: map[rowKey]bool{},
 	}
+
 	if p.sel.State != nil && !p.sel.Reverse {
 		known.addState(p.sel.State)
 	}
@@ -56,91 +60,107 @@ func (p *drafter) collectLastKnownOffsets() *lastKnownOffsets {
 	return known
 }
 
+// keepNewest stores an offset, unless one that is at least as recent is known for the same group and partition.
 func (known *lastKnownOffsets) keepNewest(key rowKey, offset lastKnownOffset) {
 	if other, ok := known.newest[key]; !ok || offset.at > other.at {
 		known.newest[key] = offset
 	}
 }
 
-func (known *lastKnownOffsets) addState(s *statefile.State) {
-	for i := range s.Positions {
-		x := &s.Positions[i]
-		commit := cmp.Or(x.TruncatedCommit, x.Offset)
-		known.keepNewest(rowKey{x.Group, x.Topic, x.Partition}, lastKnownOffset{
-			at:    x.Time,
+// addState adds the committed offsets and the group types of a state file.
+func (known *lastKnownOffsets) addState(state *statefile.State) {
+	for i := range state.Positions {
+		entry := &state.Positions[i]
+		// After a truncation, Offset is where the group would resume, and TruncatedCommit is what it committed.
+		commit := cmp.Or(entry.TruncatedCommit, entry.Offset)
+		key := rowKey{entry.Group, entry.Topic, entry.Partition}
+		known.keepNewest(key, lastKnownOffset{
+			at:    entry.Time,
 			basis: plan.FromState,
-			from:  plan.CommittedOffset{Offset: commit, LeaderEpoch: kafka.NoLeaderEpoch, Metadata: x.Metadata},
+			from:  plan.CommittedOffset{Offset: commit, LeaderEpoch: kafka.NoLeaderEpoch, Metadata: entry.Metadata},
 		})
-		known.entries[rowKey{x.Group, x.Topic, x.Partition}] = x
-		known.topicSavedAt[rowKey{group: x.Group, topic: x.Topic}] = x.Time
+		known.entries[key] = entry
+		known.topicSavedAt[rowKey{group: entry.Group, topic: entry.Topic}] = entry.Time
 	}
-	if s.Inventory != nil {
-		maps.Copy(known.groupTypes, s.Inventory.Types)
+	if state.Inventory != nil {
+		maps.Copy(known.groupTypes, state.Inventory.Types)
 	}
 }
 
-// wasDeleted reports whether the state file has seen the source without an offset, after that was last recorded. A
-// checkpoint outlasts its group, since MirrorMaker 2 writes no tombstone.
-func (known *lastKnownOffsets) wasDeleted(key rowKey, s *statefile.State) bool {
-	if s == nil {
+// wasDeleted reports whether the state file shows that an offset was deleted on the source after it was last recorded:
+// the group had vanished, or no longer had an offset in the topic or partition. Checkpoints cannot show that, since
+// MirrorMaker 2 writes no tombstone for a deleted group.
+func (known *lastKnownOffsets) wasDeleted(key rowKey, state *statefile.State) bool {
+	if state == nil {
 		return false
 	}
+
 	last := known.newest[key]
-	if since, hasVanished := s.Vanished[key.group]; hasVanished && last.at < since+checkpointDelayMs {
+	if since, hasVanished := state.Vanished[key.group]; hasVanished && last.at < since+checkpointDelayMs {
 		return true
 	}
-	v := s.Inventory
-	if v == nil {
+
+	inventory := state.Inventory
+	if inventory == nil {
 		return false
 	}
-	lacksTopic := !slices.Contains(v.Consumed[key.group], key.topic) && !slices.Contains(v.Unread, key.group)
-	lacksPartition := known.entries[key] == nil && last.at < known.topicSavedAt[rowKey{group: key.group, topic: key.topic}]
-	return lacksTopic && last.at < v.ReadAt || lacksPartition
+	lacksTopic := !slices.Contains(inventory.Consumed[key.group], key.topic) && !slices.Contains(inventory.Unread, key.group)
+	topicSavedAt := known.topicSavedAt[rowKey{group: key.group, topic: key.topic}]
+	lacksPartition := known.entries[key] == nil && last.at < topicSavedAt
+	return (lacksTopic && last.at < inventory.ReadAt) || lacksPartition
 }
 
+// addSnapshot adds the group types and the consumers' committed offsets of one cluster in a saved snapshot.
 func (known *lastKnownOffsets) addSnapshot(saved *snapshot.Snapshot, alias string) {
-	for _, g := range flow.ClusterByAlias(saved, alias).Groups().OrZero() {
-		known.groupTypes[g.ID], _ = g.EffectiveType()
-		if !mayBeOfConsumers(&g) {
+	for _, group := range flow.ClusterByAlias(saved, alias).Groups().OrZero() {
+		known.groupTypes[group.ID], _ = group.EffectiveType()
+		if !mayBeOfConsumers(&group) {
 			continue
 		}
-		for _, o := range g.Offsets.OrZero() {
-			known.keepNewest(rowKey{g.ID, o.Topic, o.Partition}, lastKnownOffset{
+		for _, offset := range group.Offsets.OrZero() {
+			known.keepNewest(rowKey{group.ID, offset.Topic, offset.Partition}, lastKnownOffset{
 				at:    saved.TakenAt,
 				basis: plan.FromSnapshot,
-				from:  *commitOf(o),
+				from:  *commitOf(offset),
 			})
 		}
 	}
 }
 
+// addCheckpointedOffsets adds the source offsets that checkpoints record. It must run after the saved offsets were
+// added, since it compares with them to detect a rewind.
 func (p *drafter) addCheckpointedOffsets(known *lastKnownOffsets, checkpoints []snapshot.Checkpoint) {
-	for _, x := range checkpoints {
-		topic, ok := p.flow.SourceTopicOf(x.Topic)
+	for _, checkpoint := range checkpoints {
+		topic, ok := p.flow.SourceTopicOf(checkpoint.Topic)
 		if !ok {
-			if name, _ := p.flow.GuessTargetTopic(x.Topic); name != x.Topic {
-				p.exclude(foreignCheckpoint, x.Group+" "+x.Topic)
-				known.foreignTopics = append(known.foreignTopics, x.Topic)
+			// A name that shows no source topic is valid only if the replication policy keeps topic names.
+			if name, _ := p.flow.GuessTargetTopic(checkpoint.Topic); name != checkpoint.Topic {
+				p.exclude(foreignCheckpoint, checkpoint.Group+" "+checkpoint.Topic)
+				known.foreignTopics = append(known.foreignTopics, checkpoint.Topic)
 				continue
 			}
-			topic = x.Topic
+			topic = checkpoint.Topic
 		}
-		key := rowKey{x.Group, topic, x.Partition}
+
+		key := rowKey{checkpoint.Group, topic, checkpoint.Partition}
 		if saved, isSaved := known.newest[key]; isSaved {
 			known.isCheckpointed[key] = true
-			if x.Upstream < saved.from.Offset && x.Time > saved.at+checkpointDelayMs {
-				known.rewoundBy[x.Group] = max(known.rewoundBy[x.Group], x.Time)
+			isLower := checkpoint.Upstream < saved.from.Offset
+			isNewer := checkpoint.Time > saved.at+checkpointDelayMs
+			if isLower && isNewer {
+				known.rewoundBy[checkpoint.Group] = max(known.rewoundBy[checkpoint.Group], checkpoint.Time)
 			}
 		}
 		known.keepNewest(key, lastKnownOffset{
-			at:    x.Time,
+			at:    checkpoint.Time,
 			basis: plan.FromCheckpoint,
-			from:  plan.CommittedOffset{Offset: x.Upstream, LeaderEpoch: kafka.NoLeaderEpoch, Metadata: x.Metadata},
+			from:  plan.CommittedOffset{Offset: checkpoint.Upstream, LeaderEpoch: kafka.NoLeaderEpoch, Metadata: checkpoint.Metadata},
 		})
 	}
 }
 
-// checkpointDelayMs allows for the time between MirrorMaker 2's reading of an offset and its checkpoint, and for its clock.
+// checkpointDelayMs is the tolerance for comparing a checkpoint's timestamp with other times. MirrorMaker 2 writes a
+// checkpoint some time after it has read the offset, and its clock may differ.
 const checkpointDelayMs = 5000
 
 // predatesRewind reports whether an offset was saved before its group was rewound, and no checkpoint would show whether

@@ -7,6 +7,7 @@ import (
 
 // These problems come from a replicator that writes records to another partition than the one that they came from.
 type (
+	// The offset would skip records if any were written to another partition, which could not be ruled out.
 	mayBeMisplaced struct {
 		*rowDraft
 		evidence string
@@ -21,8 +22,9 @@ func (x *rowDraft) isMisplaced(answers []TranslationResult) bool {
 	return found != nil && found.Misplaced == search.FoundInOtherPartition
 }
 
-// refuseIfRecordsMoved refuses offsets that were translated partition by partition although some of the topic's records were
-// replicated to a different partition. The follow command may have cached such offsets.
+// refuseIfRecordsMoved refuses a group's offsets that were translated partition by partition, if the result for another
+// partition of the topic shows that records change partitions. The follow command may have cached such offsets before
+// that was known.
 func (g *groupDraft) refuseIfRecordsMoved(answers []TranslationResult) {
 	hasMisplaced := map[string]bool{}
 	for _, x := range g.rows {
@@ -56,6 +58,7 @@ func (d *Draft) fromPossiblyMoved(x *rowDraft, t *TranslationResult) *choice {
 	return c
 }
 
+// reportMisplacedRecords warns of the topics that have accepted offsets, and records replicated to another partition.
 func (d *Draft) reportMisplacedRecords(answers []TranslationResult) {
 	var topics []string
 	for x := range d.acceptedRows {

@@ -10,24 +10,24 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
-// setMM2Translation notes the offset that MirrorMaker 2 would give a row, or why there is none. f is the flow that
-// translates offsets in this direction, and may be nil.
+// setMM2Translation records in x, one group's offset in one partition, the target offset that MirrorMaker 2 would give
+// it, or why there is none. f is the flow that translates offsets in this direction, and may be nil.
 func (p *drafter) setMM2Translation(x *rowDraft, f *flow.Flow) {
-	switch r := x.row; {
+	switch row := x.row; {
 	case x.owner.isShare:
-		r.NoMM2OffsetReason = "MirrorMaker 2 does not see share groups"
+		row.NoMM2OffsetReason = "MirrorMaker 2 does not see share groups"
 	case x.owner.group.Type == string(kafka.TypeStreams):
-		r.NoMM2OffsetReason = "MirrorMaker 2 does not see streams groups"
+		row.NoMM2OffsetReason = "MirrorMaker 2 does not see streams groups"
 	case p.sel.pairsByContent():
-		r.NoMM2OffsetReason = "no offset syncs are used"
+		row.NoMM2OffsetReason = "no offset syncs are used"
 	case x.isRemapped:
-		r.NoMM2OffsetReason = "MirrorMaker 2 translates offsets for its own target topic, not for " + r.TargetTopic
+		row.NoMM2OffsetReason = "MirrorMaker 2 translates offsets for its own target topic, not for " + row.TargetTopic
 	case f == nil:
-		r.NoMM2OffsetReason = "MirrorMaker 2 does not translate offsets from a target topic back to its source topic"
-	case r.SourceCommit == nil:
-		r.NoMM2OffsetReason = noSourceOffset
+		row.NoMM2OffsetReason = "MirrorMaker 2 does not translate offsets from a target topic back to its source topic"
+	case row.SourceCommit == nil:
+		row.NoMM2OffsetReason = noSourceOffset
 	case p.sel.SkipMM2Translation:
-		r.NoMM2OffsetReason = "MirrorMaker 2's translation was not computed"
+		row.NoMM2OffsetReason = "MirrorMaker 2's translation was not computed"
 	default:
 		p.simulateMM2(x, f)
 	}
@@ -35,21 +35,25 @@ func (p *drafter) setMM2Translation(x *rowDraft, f *flow.Flow) {
 
 const noSourceOffset = "there is no source offset"
 
+// simulateMM2 runs MirrorMaker 2's translation on x's source commit, which must not be nil. It records the result and
+// the offset sync used, or why the result is unknown or does not exist.
 func (p *drafter) simulateMM2(x *rowDraft, f *flow.Flow) {
-	r := x.row
-	switch t := f.SimulateTranslation(r.Topic, r.Partition, r.SourceCommit.Offset); {
-	case !t.Known:
-		r.MarkUnknown("mm2Expected", cmp.Or(t.Why, "it cannot be determined"))
-		if !maps.Equal(r.Unknown, x.lastUnknown) { // the groups of a partition share equal maps, to save memory
-			x.lastUnknown = r.Unknown
+	row := x.row
+	switch simulated := f.SimulateTranslation(row.Topic, row.Partition, row.SourceCommit.Offset); {
+	case !simulated.Known:
+		row.MarkUnknown("mm2Expected", cmp.Or(simulated.Why, "it cannot be determined"))
+		if !maps.Equal(row.Unknown, x.lastUnknown) { // the groups of a partition share equal maps, to save memory
+			x.lastUnknown = row.Unknown
 		}
-		r.Unknown, r.NoMM2OffsetReason = x.lastUnknown, x.lastUnknown["mm2Expected"]
-	case t.Untranslatable:
-		r.NoMM2OffsetReason = cmp.Or(t.Why, "it has no translation for this offset")
+		row.Unknown = x.lastUnknown
+		row.NoMM2OffsetReason = x.lastUnknown["mm2Expected"]
+	case simulated.Untranslatable:
+		row.NoMM2OffsetReason = cmp.Or(simulated.Why, "it has no translation for this offset")
 	default:
-		r.MM2Offset = new(t.Offset)
-		r.Sync = &plan.SyncRef{Upstream: t.Sync.Upstream, Downstream: t.Sync.Downstream, Offset: t.Sync.Offset}
-		x.isMM2Outdated = p.draft.isRecreatedSince(r, t.SyncTimeMs)
+		row.MM2Offset = new(simulated.Offset)
+		sync := simulated.Sync
+		row.Sync = &plan.SyncRef{Upstream: sync.Upstream, Downstream: sync.Downstream, Offset: sync.Offset}
+		x.isMM2Outdated = p.draft.isRecreatedSince(row, simulated.SyncTimeMs)
 	}
 }
 

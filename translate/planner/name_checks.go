@@ -22,6 +22,7 @@ func (p *drafter) validateMaps() error {
 	if p.sel.SourceLost {
 		return nil // the source's groups and topics cannot be listed
 	}
+
 	areAllGroupsListed := p.from.Groups().Known() && p.from.GroupsComplete.OrZero()
 	for _, id := range slices.Sorted(maps.Keys(p.sel.GroupMap)) {
 		if areAllGroupsListed && p.from.Group(id) == nil {
@@ -39,6 +40,7 @@ func (p *drafter) validateMaps() error {
 	return nil
 }
 
+// reportNoSuchGroups adds a finding for each --group pattern that matches none of the existing groups.
 func (p *drafter) reportNoSuchGroups(existing map[string]bool) {
 	ids := slices.Collect(maps.Keys(existing))
 	for _, pattern := range p.sel.Groups {
@@ -48,6 +50,8 @@ func (p *drafter) reportNoSuchGroups(existing map[string]bool) {
 	}
 }
 
+// reportNoSuchTopics adds a finding for each --topic pattern that matches no source topic. It does nothing if the
+// source's topics are unknown, or the offsets come from --from-file.
 func (p *drafter) reportNoSuchTopics() {
 	topics, areListed := p.from.Topics.Value()
 	if !areListed || p.sel.SourceLost || len(p.sel.Overrides) > 0 {
@@ -61,6 +65,8 @@ func (p *drafter) reportNoSuchTopics() {
 	}
 }
 
+// reportUnusedMaps adds a finding for each --group-map or --topic-map entry that applies to nothing in the plan. An
+// entry for an existing group that --group does not select is not reported.
 func (p *drafter) reportUnusedMaps() {
 	groups, topics := map[string]bool{}, p.draft.sourceTopics()
 	for _, g := range p.draft.groups {
@@ -79,6 +85,7 @@ func (p *drafter) reportUnusedMaps() {
 	}
 }
 
+// sourceTopics returns the set of source topics in which any group of the draft has an offset.
 func (d *Draft) sourceTopics() map[string]bool {
 	topics := map[string]bool{}
 	for x := range d.rows {

@@ -27,7 +27,7 @@ func TranslateOffline(s *snapshot.Snapshot, requests []TranslationRequest) []Tra
 	return results
 }
 
-// offlineTranslator keeps what the groups of a partition share.
+// offlineTranslator translates offsets from a snapshot, and caches what the groups of a partition share.
 type offlineTranslator struct {
 	snap     *snapshot.Snapshot
 	clusters map[string]*flow.Cluster
@@ -35,6 +35,7 @@ type offlineTranslator struct {
 	accounts map[*PartitionPair]*account.Account
 }
 
+// partition returns the snapshot's data on a partition, or the zero value if it has none.
 func (o offlineTranslator) partition(at ClusterPartition) snapshot.Partition {
 	if o.clusters[at.Cluster] == nil {
 		o.clusters[at.Cluster] = flow.ClusterByAlias(o.snap, at.Cluster)
@@ -42,6 +43,7 @@ func (o offlineTranslator) partition(at ClusterPartition) snapshot.Partition {
 	return o.clusters[at.Cluster].Partition(at.Topic, at.Partition).OrZero()
 }
 
+// translate returns the range in which the offset syncs place one source offset, or the reason why they give none.
 func (o offlineTranslator) translate(request TranslationRequest) TranslationResult {
 	source := o.partition(request.From)
 	t := TranslationResult{
@@ -49,6 +51,7 @@ func (o offlineTranslator) translate(request TranslationRequest) TranslationResu
 		Target:         boundsOf(o.partition(request.To)),
 		EpochUnchecked: request.LeaderEpoch != nil && source.MayBeTruncatedSince(*request.LeaderEpoch),
 	}
+
 	switch syncs, err := syncsIn(o.snap, request.Syncs); {
 	case t.Target == nil:
 		t.Reason = fmt.Sprintf("the snapshot does not contain the log start and end offsets of %s on %s",
@@ -63,6 +66,9 @@ func (o offlineTranslator) translate(request TranslationRequest) TranslationResu
 	return t
 }
 
+// boundBySyncs fills t from the offset syncs: the range of possible target offsets, the estimated duplicates and
+// skipped records at the request's CompareOffsets, and the Account, which says where the target's records were
+// replicated from.
 func (o offlineTranslator) boundBySyncs(t *TranslationResult, request TranslationRequest, syncs *snapshot.PartitionSyncs) {
 	if o.accounts[request.PartitionPair] == nil {
 		locator := ranges.NewLocator(offsetbounds.CurrentSyncs(syncs, t.logEnds()), ranges.EvictedRuns{})
@@ -71,6 +77,7 @@ func (o offlineTranslator) boundBySyncs(t *TranslationResult, request Translatio
 	if o.bounds[syncs] == nil {
 		o.bounds[syncs] = BoundsFuncFromSyncs(syncs)
 	}
+
 	t.Account = o.accounts[request.PartitionPair]
 	t.SyncBounds, t.Reason = o.bounds[syncs](request.Offset, t.logEnds())
 	if t.SyncBounds != nil {
@@ -88,7 +95,8 @@ func (t *TranslationResult) logEnds() ranges.LogEnds {
 	return ends
 }
 
-// boundsOf returns nil if a partition's log start or end offset is unknown. The last stable offset defaults to the end.
+// boundsOf returns a partition's log start, last stable and log end offsets, or nil if the start or the end is unknown.
+// The last stable offset defaults to the end.
 func boundsOf(p snapshot.Partition) *search.Bounds {
 	if !p.Start.Known() || !p.End.Known() {
 		return nil

@@ -10,14 +10,14 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
-// These problems refuse the offset of one row.
+// These problems refuse a single row, which is one group's offset in one partition.
 type (
-	positionBeyondLog struct{ *rowDraft }
+	positionBeyondLog struct{ *rowDraft } // --position lies beyond the source's log end offset
 	costlyOffset      struct{ *rowDraft } // it is safe, but may cause more duplicates than --max-duplicates allows
-	notProved         struct{ *rowDraft }
-	wouldSkip         struct{ *rowDraft }
-	wouldRedeliver    struct{ *rowDraft } // to a share group
-	wouldAdvanceHome  struct{ *rowDraft }
+	notProved         struct{ *rowDraft } // its evidence does not satisfy --require-proof
+	wouldSkip         struct{ *rowDraft } // it may skip records, and --allow-skip is not set
+	wouldRedeliver    struct{ *rowDraft } // a share group may get records again
+	wouldAdvanceHome  struct{ *rowDraft } // the group's consumers belong on the target; see advancesHomeUnasked
 )
 
 // needsMoreReading reports whether the offset assumes something about records that a larger read budget would compare.
@@ -26,7 +26,8 @@ func (n notProved) needsMoreReading() bool {
 	return n.row.Basis == plan.ByRecords && n.row.Assumptions&aboutUnreadRecords != 0
 }
 
-// checkLogBounds objects to a partition whose log offsets rule out any translation.
+// checkLogBounds returns a problem if an offset given with --position lies beyond the end of the source log, or if the
+// target's log start and end offsets are unknown.
 func (d *Draft) checkLogBounds(x *rowDraft, t *TranslationResult) problem {
 	row := x.row
 	isPosition := len(d.sel.GrouplessOffsets) > 0 && x.topicOffsets == nil
@@ -41,6 +42,7 @@ func (d *Draft) checkLogBounds(x *rowDraft, t *TranslationResult) problem {
 	return nil
 }
 
+// whyTargetLogIsUnknown returns why the target's log offsets are unknown, according to the lookup or else the snapshot.
 func (x *rowDraft) whyTargetLogIsUnknown(t *TranslationResult) *snapshot.UnknownReason {
 	if t.Reason != "" {
 		return failedBecause(t.Reason)
@@ -49,11 +51,13 @@ func (x *rowDraft) whyTargetLogIsUnknown(t *TranslationResult) *snapshot.Unknown
 	return cmp.Or(x.target.Reason(), log.End.Reason(), log.Start.Reason(), notAsked)
 }
 
-// acceptOffset sets the action of a row that was filled from c, unless it returns a problem.
+// acceptOffset runs the final checks on a row that was filled from the chosen offset c, and returns the first problem.
+// If there is none, it marks the row as to be committed or as already correct.
 func (d *Draft) acceptOffset(x *rowDraft, c *choice) problem {
 	if problem := d.checkOffset(x, c); problem != nil {
 		return problem
 	}
+
 	d.noteStandbyRewind(x) // first, since such a rewind may need no flag
 	switch {
 	case d.rewindsUnasked(x):
@@ -61,6 +65,7 @@ func (d *Draft) acceptOffset(x *rowDraft, c *choice) problem {
 	case d.redeliversUnasked(x):
 		return wouldRedeliver{x}
 	}
+
 	standing := d.standingOf(x)
 	x.noteWhyCommittedAgain(standing)
 	switch {
@@ -74,7 +79,8 @@ func (d *Draft) acceptOffset(x *rowDraft, c *choice) problem {
 	return nil
 }
 
-// checkOffset judges an offset by itself, wherever the group stands on the target.
+// checkOffset returns c's own problem, or one for an offset that causes too many duplicates, lacks the required proof
+// or skips records. It does not consider the group's current commit on the target.
 func (d *Draft) checkOffset(x *rowDraft, c *choice) problem {
 	options := &d.sel.Options
 	isCostlyAndSafe := options.IsCostly(c.obstacle) && c.skipped == 0
@@ -92,13 +98,19 @@ func (d *Draft) checkOffset(x *rowDraft, c *choice) problem {
 	return nil
 }
 
+// redeliversUnasked reports whether the offset lies below a share group's progress on the target, without
+// --allow-rewind.
 func (d *Draft) redeliversUnasked(x *rowDraft) bool {
 	return x.shareProgress != nil && *x.row.TargetOffset < *x.shareProgress && !d.sel.Options.AllowRewind
 }
 
-// advancesHomeUnasked guards a group that --group selects, and that a plan of all groups would leave out. Its offsets on
-// the source may be a drill's, so raising those at home would skip records. Writing the same offset again counts too: it
-// would erase the leader epoch, which may be all that shows the home.
+// advancesHomeUnasked reports whether the row would advance a resident group without the operator's consent. A resident
+// is a group whose home, the cluster where its consumers belong, is the target. A plan of all groups excludes it, but
+// --group can select it.
+//
+// A resident's offsets on the source may be left from a drill, so committing their translation would skip records.
+// Committing the same offset again counts too: that would erase the leader epoch, which may be the only sign that the
+// consumers run on the target.
 func (d *Draft) advancesHomeUnasked(x *rowDraft) bool {
 	id, sel := x.groupID(), &d.sel
 	protectsResidents := sel.LeavesOutResidents && !sel.Reverse && !sel.SourceLost
@@ -106,6 +118,9 @@ func (d *Draft) advancesHomeUnasked(x *rowDraft) bool {
 	if !protectsResidents || isAsked || x.isRewind() {
 		return false
 	}
+
+	// A group is exempt if the target is its declared home, but it has only run on the source and has no commit to
+	// lose.
 	awaitsFirstMove := func() bool {
 		return x.row.CurrentCommit == nil && residence.Of(d.flow, id).Target == residence.DisputedHome
 	}
@@ -118,10 +133,12 @@ type commitStanding int
 const (
 	needsCommit commitStanding = iota
 	alreadyCommitted
-	wrongStreamTime // only the offset is right
-	unprovedEpoch   // the same: consumers may not accept its leader epoch
+	wrongStreamTime // the offset is right, but the Kafka Streams metadata differs from the source's
+	unprovedEpoch   // the offset is right, but consumers may not accept its leader epoch
 )
 
+// standingOf compares the group's commit on the target with the planned one, and returns whether it must be written. A
+// retention time can only be set by committing, so that option always requires a commit.
 func (d *Draft) standingOf(x *rowDraft) commitStanding {
 	current := x.row.CurrentCommit
 	source := x.row.SourceCommit

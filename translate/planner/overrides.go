@@ -31,8 +31,8 @@ type (
 
 func (u unknownPartitionForLine) cause() *snapshot.UnknownReason { return u.reason }
 
-// offsetsFileReader adds the lines of an offsets file to a draft. They have the names on the target, and so do the keys
-// here.
+// offsetsFileReader adds the lines of an offsets file to a draft. The file names groups and topics as they are called
+// on the target, and the maps are keyed by those names.
 type offsetsFileReader struct {
 	*drafter
 	lineNumbers  map[rowKey]int
@@ -52,22 +52,27 @@ func (p *drafter) addOverrides() error {
 	if len(file.groups) == 0 {
 		return p.noSelectedLineError()
 	}
+
 	p.unpaired = nil // the file's offsets need no pairing of topics
 	p.draft.scope.TotalGroups = len(file.groups)
 	p.draft.scope.Rule = scopeOfOffsetsFile
 	return nil
 }
 
+// addLine adds one line's offset to its group, and creates the group on first use. It fails if an earlier line has the
+// same group and partition, or if the group id has stray spaces.
 func (f offsetsFileReader) addLine(line *plan.OffsetOverride) error {
 	key := rowKey{line.Group, line.Topic, line.Partition}
 	if earlier := f.lineNumbers[key]; earlier > 0 {
 		return repeatedLineError(line, earlier)
 	}
 	f.lineNumbers[key] = line.Line
+
 	if !f.isGroupSelected(line.Group) {
 		f.exclude(unselectedLine, line.Group)
 		return nil
 	}
+
 	id := cmp.Or(keyMappedTo(f.sel.GroupMap, line.Group), line.Group)
 	if f.groups[line.Group] == nil {
 		if f.hasStraySpaces(id, line.Group) {
@@ -92,7 +97,7 @@ func (f offsetsFileReader) sourceOffsetFor(group string, line *plan.OffsetOverri
 	return from
 }
 
-// keyMappedTo returns the source name that a map gives this name on the target, or "".
+// keyMappedTo looks up --group-map or --topic-map in reverse: it returns a source name that maps to target, or "".
 func keyMappedTo(names map[string]string, target string) string {
 	for from, to := range names {
 		if to == target {
@@ -126,12 +131,15 @@ func (p *drafter) sourceTopicOf(topic string) string {
 			return original
 		}
 	}
+
 	if !p.sel.Reverse {
 		if up, ok := p.flow.SourceTopicOf(topic); ok {
 			return up
 		}
 		return topic
 	}
+
+	// In a failback, the topic is either filled by the reverse flow, or is the one that the forward flow replicates.
 	if p.reverseFlow != nil {
 		if up, ok := p.reverseFlow.SourceTopicOf(topic); ok {
 			return up
@@ -141,6 +149,9 @@ func (p *drafter) sourceTopicOf(topic string) string {
 	return name
 }
 
+// addOverrideRow adds the row (the group's entry for one partition) that carries a line's offset. It first tries a
+// normal row for the source offset, so that the line can be compared with a translation. If that row is excluded, has a
+// problem or leads to another target topic, a row without a translation replaces it.
 func (p *drafter) addOverrideRow(g *groupDraft, from sourceOffset, line *plan.OffsetOverride) {
 	rowsBefore := len(g.rows)
 	x := p.addRow(g, from)
@@ -151,8 +162,8 @@ func (p *drafter) addOverrideRow(g *groupDraft, from sourceOffset, line *plan.Of
 	x.override = new(line.Offset)
 }
 
-// addUnreplicatedRow is for a line whose partition no source partition maps to. Its offset has no translation to be
-// compared with.
+// addUnreplicatedRow adds and returns a row without a translation, for a line whose partition no source partition maps
+// to. The row is refused unless the partition is known to exist on the target.
 func (p *drafter) addUnreplicatedRow(g *groupDraft, topic string, line *plan.OffsetOverride) *rowDraft {
 	x := g.newRow(p.mappingFor(route{target: line.Topic}, topic, line.Partition), topic, plan.FromFile)
 	x.row.NoMM2OffsetReason = "no flow replicates to this topic"

@@ -1,8 +1,6 @@
 package planner
 
 import (
-	"math"
-
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -11,7 +9,7 @@ import (
 // partitionMapping pairs a source partition with its target partition. All groups that consume the partition share it.
 type partitionMapping struct {
 	PartitionPair                         // with the offset syncs that apply at the source's log end
-	alternative            *PartitionPair // with those of the opposite flow, if both flows have replicated the partition; otherwise nil
+	alternative            *PartitionPair // with those of the opposite flow, if both have replicated the partition; or nil
 	topicID, targetTopicID string
 	target                 snapshot.Fact[snapshot.Partition]
 	sourceEnd              int64  // -1 where not known
@@ -23,118 +21,59 @@ type partitionMapping struct {
 	floors      []checkpointFloor
 }
 
+// mappingKey identifies a partitionMapping in the cache drafter.mappings.
 type mappingKey struct {
 	from   kafka.TopicPartition
 	target string
 	syncs  *OffsetSyncsRef
 }
 
-func (p *drafter) mappingFor(r route, topic string, part int32) *partitionMapping {
-	key := mappingKey{kafka.TopicPartition{Topic: topic, Partition: part}, r.target, r.syncs}
-	if c := p.mappings[key]; c != nil {
-		return c
+// mappingFor returns the mapping of a source partition to the target partition with the same number, and creates it on
+// first use. topicRoute names the target topic, and the offset syncs that link the two topics.
+func (p *drafter) mappingFor(topicRoute route, topic string, part int32) *partitionMapping {
+	key := mappingKey{kafka.TopicPartition{Topic: topic, Partition: part}, topicRoute.target, topicRoute.syncs}
+	if mapping := p.mappings[key]; mapping != nil {
+		return mapping
 	}
-	c := &partitionMapping{
+
+	mapping := &partitionMapping{
 		topicID:       p.from.TopicID(topic),
-		targetTopicID: p.to.TopicID(r.target),
+		targetTopicID: p.to.TopicID(topicRoute.target),
 		sourceEnd:     logEndOffset(p.from, topic, part),
-		isRemapped:    r.isRemapped,
+		isRemapped:    topicRoute.isRemapped,
 	}
-	c.From = ClusterPartition{p.from.Alias, key.from}
-	c.To = ClusterPartition{p.to.Alias, kafka.TopicPartition{Topic: r.target, Partition: part}}
-	if r.syncs != nil {
-		c.Syncs = *r.syncs
+	mapping.From = ClusterPartition{p.from.Alias, key.from}
+	mapping.To = ClusterPartition{p.to.Alias, kafka.TopicPartition{Topic: topicRoute.target, Partition: part}}
+
+	if topicRoute.syncs != nil {
+		mapping.Syncs = *topicRoute.syncs
 	}
-	c.Syncs.SyncedPartition.Partition = part
-	if r.flow != nil && c.Syncs.HoleExcuse.ExpectsEveryRecord() {
-		if stored, isKnown := r.flow.LastReplicatedOffset(topic, part).Value(); isKnown {
-			c.Syncs.ReplicatedEnd = stored.Offset + 1
+	mapping.Syncs.SyncedPartition.Partition = part
+	// If the flow is expected to replicate every record, its stored offset shows how far replication has got.
+	if topicRoute.flow != nil && mapping.Syncs.HoleExcuse.ExpectsEveryRecord() {
+		if stored, isKnown := topicRoute.flow.LastReplicatedOffset(topic, part).Value(); isKnown {
+			mapping.Syncs.ReplicatedEnd = stored.Offset + 1
 		}
 	}
-	if r.problem == nil {
-		c.lookUpTarget(p.to)
+
+	if topicRoute.problem == nil {
+		mapping.lookUpTarget(p.to)
 	}
-	if r.returnSyncs != nil {
-		p.chooseSyncs(c, *r.returnSyncs)
+	if topicRoute.returnSyncs != nil {
+		p.chooseSyncs(mapping, *topicRoute.returnSyncs)
 	}
-	if len(p.sel.Failovers) > 0 && c.Syncs.HasSameTopicName && r.syncs.IsFailback {
-		p.addFailover(c, *r.syncs)
+	if len(p.sel.Failovers) > 0 && mapping.Syncs.HasSameTopicName && topicRoute.syncs.IsFailback {
+		p.addFailover(mapping, *topicRoute.syncs)
 	}
-	p.mappings[key] = c
-	return c
+
+	p.mappings[key] = mapping
+	return mapping
 }
 
-func (c *partitionMapping) lookUpTarget(cluster *flow.Cluster) {
-	c.target = cluster.Partition(c.To.Topic, c.To.Partition)
-	if epoch := c.target.OrZero().LeaderEpoch.ValueOr(kafka.NoLeaderEpoch); epoch >= 0 {
-		c.leaderEpoch = &epoch
+// lookUpTarget stores the target partition and its leader epoch, as the snapshot of the target cluster has them.
+func (m *partitionMapping) lookUpTarget(cluster *flow.Cluster) {
+	m.target = cluster.Partition(m.To.Topic, m.To.Partition)
+	if epoch := m.target.OrZero().LeaderEpoch.ValueOr(kafka.NoLeaderEpoch); epoch >= 0 {
+		m.leaderEpoch = &epoch
 	}
-}
-
-// chooseSyncs decides, in a failback, which flow's offset syncs apply at the end of a partition's log. c has the syncs
-// of the forward flow, and back those of the reverse flow.
-func (p *drafter) chooseSyncs(c *partitionMapping, back OffsetSyncsRef) {
-	back.SyncedPartition = c.From.TopicPartition
-	forwardSyncs, _ := syncsIn(p.snap, c.Syncs)
-	backSyncs, _ := syncsIn(p.snap, back)
-	switch {
-	case forwardSyncs != nil && backSyncs != nil:
-		c.alternative = &PartitionPair{c.From, c.To, back}
-		if p.pairAt(c, math.MaxInt64) == c.alternative {
-			c.Syncs, c.alternative.Syncs = back, c.Syncs
-		}
-	case backSyncs != nil, forwardSyncs == nil && p.isReplicatedBack(c.From.Topic):
-		c.Syncs = back
-	}
-}
-
-func (p *drafter) isReplicatedBack(topic string) bool {
-	return p.reverseFlow != nil && p.reverseFlow.SourceTopicFilterDecision(topic).Passes
-}
-
-// pairAt returns the partitions with the offset syncs that apply to a source offset. Of each flow's last sync at or
-// below that offset, the one further on in the target log applies. That is the flow that replicated this offset range
-// or, if both did, the one that did so last.
-func (p *drafter) pairAt(c *partitionMapping, offset int64) *PartitionPair {
-	if c.alternative == nil {
-		return &c.PartitionPair
-	}
-	forward, back := &c.PartitionPair, c.alternative
-	if back.Syncs.IsFailback {
-		forward, back = back, forward
-	}
-	if p.syncedTargetOffset(back.Syncs, offset) > p.syncedTargetOffset(forward.Syncs, offset) {
-		return back
-	}
-	// Compaction may have removed the reverse flow's first syncs. Counting back from the oldest one shows whether the
-	// offset was among them.
-	summary := p.reverseFlow.Syncs.OrZero()
-	if syncs, _ := syncsIn(p.snap, back.Syncs); summary.Records < summary.End && offset < syncs.Oldest.Upstream {
-		if syncs.Oldest.Downstream-(syncs.Oldest.Upstream-offset) > p.syncedTargetOffset(forward.Syncs, math.MaxInt64) {
-			return back
-		}
-	}
-	return forward
-}
-
-// syncedTargetOffset returns the highest target offset that offset syncs link to a source offset up to the given one, or -1.
-func (p *drafter) syncedTargetOffset(ref OffsetSyncsRef, offset int64) int64 {
-	syncs, _ := syncsIn(p.snap, ref)
-	highest := int64(-1)
-	offer := func(source, target, span int64) {
-		if ref.IsFailback {
-			source, target = target, source
-		}
-		if source <= offset {
-			highest = max(highest, target+min(span, offset-source))
-		}
-	}
-	offer(syncs.Oldest.Upstream, syncs.Oldest.Downstream, 0) // SyncRuns may be missing or incomplete
-	offer(syncs.Newest.Upstream, syncs.Newest.Downstream, 0)
-	for _, run := range syncs.SyncRuns {
-		for _, segment := range run {
-			offer(segment.Up, segment.Down, segment.Span)
-		}
-	}
-	return highest
 }

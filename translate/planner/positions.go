@@ -10,7 +10,8 @@ import (
 // positionNotReplicated is the problem that --position gives an offset in a topic without a target topic.
 type positionNotReplicated struct{ topicRoute }
 
-// addGrouplessOffsets adds the offsets of --position.
+// addGrouplessOffsets adds the source offsets given with --position to the draft, as its only group. It fails if a
+// partition does not exist on the source, or is given two different offsets.
 func (p *drafter) addGrouplessOffsets() error {
 	g := p.groupForPositions()
 	given := map[kafka.TopicPartition]int64{}
@@ -25,9 +26,10 @@ func (p *drafter) addGrouplessOffsets() error {
 			return twoPositionsError(position, earlier)
 		}
 	}
+
 	p.addRepartitionedRows(g, plan.FromFile)
 	p.draft.groups = []*groupDraft{g}
-	p.unpaired = nil // their rows are refused, which says it already
+	p.unpaired = nil // these offsets are refused, so their topics need no separate warning
 	return nil
 }
 
@@ -41,6 +43,8 @@ func (p *drafter) groupForPositions() *groupDraft {
 	return p.newGroup(id, p.groupTypeFor(id, id))
 }
 
+// addPosition adds one offset of --position to g. If its topic is excluded from the plan, the offset is refused rather
+// than omitted, because the operator has asked for it explicitly.
 func (p *drafter) addPosition(g *groupDraft, position plan.GrouplessOffset) {
 	topic := position.Topic
 	if !p.sel.namesTopic(topic) {

@@ -8,8 +8,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-// problem is what a guard has found against a plan, a group or an offset, or warns of. Each kind is a type beside its
-// guard, with the facts of the case. Guards return nil if they have no objection.
+// problem is a reason to refuse a plan, a group or an offset, or to warn about one. Each kind of problem is a type that
+// holds the facts of the case, and is declared beside the check that finds it. A check returns nil if all is well.
 type problem interface {
 	class() class
 	describe(d *Draft) message
@@ -26,6 +26,7 @@ type unknownFact struct {
 	at      kafka.TopicPartition
 }
 
+// neededFact names the data that an unknownFact lacks.
 type neededFact int
 
 const (
@@ -78,6 +79,7 @@ func (d *Draft) report(p problem) {
 	d.findings = append(d.findings, d.finding(d.state(p)))
 }
 
+// reportAs is like report, but gives the finding the specified severity.
 func (d *Draft) reportAs(severity finding.Severity, p problem) {
 	f := d.finding(d.state(p))
 	f.Severity = severity
@@ -86,8 +88,8 @@ func (d *Draft) reportAs(severity finding.Severity, p problem) {
 
 func (d *Draft) warn(p problem) { d.reportAs(finding.Warning, p) }
 
-// reportOmission takes a problem that keeps offsets out of the plan. It is only a warning, unless they were all that was
-// asked for.
+// reportOmission reports a problem that keeps offsets out of the plan. The finding is a warning, unless leavesNothing
+// says that those offsets were all that was asked for. It then has the severity of its code.
 func (d *Draft) reportOmission(p problem, leavesNothing bool) {
 	if leavesNothing {
 		d.report(p)

@@ -7,8 +7,9 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
-// class is how programs tell problems apart. It gives a finding its severity, and refusals of one class share a finding,
-// with the words of the first. So a problem that needs other advice needs a slug of its own.
+// class is the code and slug by which programs tell problems apart. It also determines a finding's default severity.
+// All refusals of one class are merged into one finding, with the message of the first, so a problem that needs
+// different advice needs a slug of its own.
 type class struct {
 	code finding.Code
 	slug finding.Slug // empty for the code's own

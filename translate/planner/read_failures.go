@@ -20,6 +20,7 @@ type ReadFailure struct {
 // IsLasting reports whether the read would fail again, so that the offset syncs are the best evidence there is.
 func (f *ReadFailure) IsLasting() bool { return f.Denied || f.OldFormat }
 
+// code returns the finding code under which the failure is reported.
 func (f *ReadFailure) code() finding.Code {
 	switch {
 	case f.Denied:
@@ -36,8 +37,8 @@ type unreadRecords struct {
 	positions int // that were to be translated
 }
 
-// readFailureFindings has a finding for each way in which reads have failed. A lasting failure is only a warning, since
-// retrying does not help.
+// readFailureFindings returns one finding for each kind of failed read in answers: denied by an ACL, an old record
+// format, or any other failure. Each is at least a warning. The first two are not errors, since retrying does not help.
 func (d *Draft) readFailureFindings(answers []TranslationResult) (findings []finding.Finding) {
 	byCode := map[finding.Code][]*ReadFailure{}
 	for i := range answers {
@@ -45,6 +46,7 @@ func (d *Draft) readFailureFindings(answers []TranslationResult) (findings []fin
 			byCode[failure.code()] = append(byCode[failure.code()], failure)
 		}
 	}
+
 	for _, code := range slices.Sorted(maps.Keys(byCode)) {
 		f := d.finding(d.state(unreadRecords{byCode[code], len(answers)}))
 		f.Severity = max(f.Severity, finding.Warning)
@@ -56,6 +58,7 @@ func (d *Draft) readFailureFindings(answers []TranslationResult) (findings []fin
 // failedRequest is the problem that a request has failed or timed out, and so caused a refusal.
 type failedRequest struct{ reason *snapshot.UnknownReason }
 
+// firstFailedRequest returns the first failed Kafka request that caused a group or an offset to be refused, or nil.
 func (d *Draft) firstFailedRequest() problem {
 	for _, g := range d.groups {
 		for _, p := range g.problems {
@@ -72,6 +75,8 @@ func (d *Draft) firstFailedRequest() problem {
 	return nil
 }
 
+// failedRequestBehind returns a failedRequest if p was caused by a Kafka request that failed or timed out. It returns
+// nil for any other cause, such as a missing ACL, and if p is nil.
 func failedRequestBehind(p problem) problem {
 	read, isFailedRead := p.(failedRead)
 	if !isFailedRead {

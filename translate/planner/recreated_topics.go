@@ -6,11 +6,12 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
-// mayRestOnOldTarget reports whether an offset relies on offset syncs although something shows that they may describe
-// an earlier target topic. It needs no stored topic id.
+// mayRestOnOldTarget reports whether c, the target offset chosen for a group's partition x, relies on offset syncs that
+// may date from before the target topic was recreated. The signs are records that contradict the offset syncs, or
+// another partition of the topic that was once longer. No saved topic id is needed.
 func (d *Draft) mayRestOnOldTarget(x *rowDraft, t *TranslationResult, c *choice) bool {
 	switch {
-	case c.offset.Value() <= x.row.TargetLogStart:
+	case c.offset.Value() <= x.row.TargetLogStart: // at the log start, nothing can be skipped
 		return false
 	case t.refutesSyncs():
 		return c.offset.Grade().Assumptions&proof.AssumeSyncsCurrent != 0
@@ -23,6 +24,8 @@ func (d *Draft) mayRestOnOldTarget(x *rowDraft, t *TranslationResult, c *choice)
 // recreatedTargets is the warning that offsets may be those of an earlier target topic.
 type recreatedTargets struct{ topics []string }
 
+// reportRecreatedTargets warns of accepted offsets that rely on offset syncs which may describe an earlier target
+// topic.
 func (d *Draft) reportRecreatedTargets() {
 	var topics []string
 	for x := range d.acceptedRows {
@@ -40,6 +43,7 @@ func (d *Draft) reportRecreatedTargets() {
 // offset on the target leads to them.
 type recreatedSources struct{ topics []string }
 
+// reportRecreatedSources warns of recreated source topics whose unconsumed records may be missing on the target.
 func (d *Draft) reportRecreatedSources() {
 	var topics []string
 	for x := range d.rows {
@@ -53,6 +57,8 @@ func (d *Draft) reportRecreatedSources() {
 	}
 }
 
+// mayLackRecordsOfRecreatedSource reports whether x's group may miss records because the source topic was recreated.
+// MirrorMaker 2 then continues at the offset that it had reached in the old topic, and skips the new records below it.
 func (d *Draft) mayLackRecordsOfRecreatedSource(x *rowDraft) bool {
 	if d.sel.Reverse || !d.flow.MayHaveRecreatedSources() {
 		return false
@@ -60,7 +66,8 @@ func (d *Draft) mayLackRecordsOfRecreatedSource(x *rowDraft) bool {
 	return d.flow.ResolveGroupPartition(x.groupID(), x.row.Topic, x.row.Partition).MayMissRecordsAfterRecreation()
 }
 
-// isRecreatedSince reports whether the target topic was recreated after the given time (ms), judging by its saved topic ids.
+// isRecreatedSince reports whether the target topic was recreated after the given time (ms), judging by its saved
+// topic ids.
 func (d *Draft) isRecreatedSince(r *plan.Row, at int64) bool {
 	if s := d.sel.State; s != nil {
 		for id, seen := range s.Index().Seen[r.TargetTopic] {
@@ -75,8 +82,9 @@ func (d *Draft) isRecreatedSince(r *plan.Row, at int64) bool {
 	return false
 }
 
-// restsOnRecreatedTarget reports whether an offset lacks the support of matching records, although the target topic
-// had another id in EarlierState. The time of an offset sync does not help, since the old topic may have outlasted the file.
+// restsOnRecreatedTarget reports whether the target topic had another id in the state file Selection.EarlierState, and
+// no matching records confirm the chosen offset c. Even an offset sync that is newer than the file is not trusted,
+// since the old topic may have existed for some time after the file was saved.
 func (d *Draft) restsOnRecreatedTarget(r *plan.Row, c *choice) bool {
 	s := d.sel.EarlierState
 	isOfThisFlow := s != nil && d.isStateOfFlow(s) && !d.sel.Reverse

@@ -6,7 +6,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 )
 
-// indexLookups creates the translation request of each offset, and stores its index in rowDraft.lookupIndex.
+// indexLookups creates the translation request of each row that has something to look up, and stores its index in
+// rowDraft.lookupIndex. The other rows keep -1 there.
 func (p *drafter) indexLookups() {
 	d, rows := p.draft, 0
 	for _, g := range d.groups {
@@ -22,8 +23,10 @@ func (p *drafter) indexLookups() {
 	d.rowPositions = len(d.positions)
 }
 
+// translationRequestFor builds the request to translate x, one group's offset in one partition. The request's Offset is
+// -1 if the group has no commit, or if no single source partition corresponds to the target partition.
 func (p *drafter) translationRequestFor(x *rowDraft) TranslationRequest {
-	r := x.row
+	row := x.row
 	request := TranslationRequest{
 		PartitionPair:       &x.PartitionPair,
 		Group:               x.groupID(),
@@ -31,15 +34,17 @@ func (p *drafter) translationRequestFor(x *rowDraft) TranslationRequest {
 		AllPartitionOffsets: x.topicOffsets,
 		CompareOffsets:      x.offsetsToCompare(),
 	}
-	if r.SourceCommit != nil && p.draft.hasOwnSourcePartition(x) {
-		request.Offset = r.SourceOffset()
+
+	if row.SourceCommit != nil && p.draft.hasOwnSourcePartition(x) {
+		request.Offset = row.SourceOffset()
 		request.PartitionPair = p.pairAt(x.partitionMapping, request.Offset)
-		if r.SourceCommit.LeaderEpoch >= 0 && r.ResumeAt == nil {
-			request.LeaderEpoch = &r.SourceCommit.LeaderEpoch
-			request.HasStaleEpoch = p.isEpochKnownToBeStale(x.groupID(), r)
+		if row.SourceCommit.LeaderEpoch >= 0 && row.ResumeAt == nil {
+			request.LeaderEpoch = &row.SourceCommit.LeaderEpoch
+			request.HasStaleEpoch = p.isEpochKnownToBeStale(x.groupID(), row)
 			request.IsGroupActive = x.owner.group.IsActiveOnSource
 		}
 	}
+
 	if p.sel.Reverse || p.sel.Move != nil {
 		request.ConsumedOnTarget = p.noteEarlierConsumption(x.owner, x)
 	}
@@ -47,12 +52,14 @@ func (p *drafter) translationRequestFor(x *rowDraft) TranslationRequest {
 	return request
 }
 
-// hasOwnSourcePartition is false if the row's topic is repartitioned, or its records do not match those of its target topic.
+// hasOwnSourcePartition reports whether x's target partition is replicated from the source partition with the same
+// number. That is not so if the topic is repartitioned, or if its records do not match those of its target topic.
 func (d *Draft) hasOwnSourcePartition(x *rowDraft) bool {
 	return x.topicOffsets == nil && d.unmatched[x.row.Topic] == nil
 }
 
-// offsetsToCompare returns the other target offsets at which the group might start.
+// offsetsToCompare returns the other target offsets at which the group might start: its current commit, MirrorMaker 2's
+// translation, the offset from --from-file and the checkpoint. Duplicates and skipped records are counted for each.
 func (x *rowDraft) offsetsToCompare() (offsets []int64) {
 	add := func(offset int64) {
 		if offset >= 0 && !slices.Contains(offsets, offset) {

@@ -1,30 +1,33 @@
 package planner
 
 import (
-	"fmt"
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
-	"github.com/mm2doctor/mm2doctor/translate/exactness"
 )
+
+// A resident is a group that normally runs on the target. A plan of all groups leaves it out, since its offsets there are
+// its own progress.
 
 // Survivors returns the residents of the target that consume a topic of the lost source, under either of its names.
 // A state file need not know them.
 func Survivors(f *flow.Flow) (ids []string) {
+	const isSourceLost = true
 	isOfFlow := func(topic string) bool {
 		_, isReplica := f.SourceTopicOf(topic)
 		return isReplica || f.Dst.Topic(f.TargetTopicName(topic)) != nil
 	}
 	for _, g := range f.Dst.Groups().OrZero() {
-		if residence.IsResident(f, g.ID, true) && slices.ContainsFunc(topicsReadOnTarget(f, g.ID), isOfFlow) {
+		if residence.IsResident(f, g.ID, isSourceLost) && slices.ContainsFunc(topicsReadOnTarget(f, g.ID), isOfFlow) {
 			ids = append(ids, g.ID)
 		}
 	}
 	return ids
 }
 
-// topicsReadOnTarget prefers the subscriptions, since group offset sync also commits in topics that nobody reads.
+// topicsReadOnTarget returns the topics that a group consumes on the target. It prefers subscriptions to committed offsets,
+// since group offset sync also commits in topics that nobody reads.
 func topicsReadOnTarget(f *flow.Flow, group string) (topics []string) {
 	g := flow.LookupGroup(f.Dst, group).OrZero()
 	if len(g.Subscriptions) > 0 {
@@ -40,17 +43,25 @@ func topicsReadOnTarget(f *flow.Flow, group string) (topics []string) {
 // topics that they do not read.
 func residentsOnBoth(f *flow.Flow, ids []string) (onBoth, unread []string) {
 	for _, id := range ids {
-		topics, before := topicsReadOnTarget(f, id), len(unread)
-		for _, topic := range topics {
-			if replica := f.TargetTopicName(topic); f.Dst.Topic(replica) != nil && !slices.Contains(topics, replica) {
-				unread = append(unread, replica)
-			}
-		}
-		if len(unread) > before || residence.Of(f, id).Assigned.Home == residence.OnBoth {
+		missed := unreadReplicas(f, id)
+		unread = append(unread, missed...)
+		if len(missed) > 0 || residence.Of(f, id).Assigned.Home == residence.OnBoth {
 			onBoth = append(onBoth, id)
 		}
 	}
 	return onBoth, unread
+}
+
+// unreadReplicas returns a.orders, for example, if the target has that topic and the group reads only orders there.
+func unreadReplicas(f *flow.Flow, group string) (unread []string) {
+	topics := topicsReadOnTarget(f, group)
+	for _, topic := range topics {
+		replica := f.TargetTopicName(topic)
+		if f.Dst.Topic(replica) != nil && !slices.Contains(topics, replica) {
+			unread = append(unread, replica)
+		}
+	}
+	return unread
 }
 
 func (p *drafter) leavesOutResidents() bool {
@@ -62,56 +73,19 @@ func (p *drafter) isLeftOutAsResident(group string) bool {
 	return p.leavesOutResidents() && p.sel.GroupMap[group] == "" && residence.IsResident(p.flow, group, p.sel.SourceLost)
 }
 
+// reportResidents adds a caveat that names the residents which the plan leaves out.
 func (p *drafter) reportResidents() {
 	ids := p.excluded(residentGroup)
 	if p.sel.SourceLost && p.leavesOutResidents() {
-		ids = append(ids, slices.DeleteFunc(Survivors(p.flow), func(id string) bool { return !p.isLeftOutAsResident(id) })...)
+		for _, id := range Survivors(p.flow) {
+			if p.isLeftOutAsResident(id) {
+				ids = append(ids, id)
+			}
+		}
 	}
 	if len(ids) > 0 {
 		p.draft.addCaveat(p.residentsCaveat(sortedSet(ids)))
 	}
-}
-
-// mayLiveOnTarget reports whether the saved offsets of a lost source may be mere translations of the group's earlier
-// offsets on the target.
-func (p *drafter) mayLiveOnTarget(g *groupDraft, saved []rowKey) bool {
-	id := g.group.Group
-	if stay, _ := p.sel.Move.stayOf(id); p.sel.Reverse || stay.hasEnded() || g.group.TargetGroup != id {
-		return false
-	}
-	topics := make([]string, len(saved))
-	for i, k := range saved {
-		topics[i] = k.topic
-	}
-	return residence.MayHaveLostOnlyStandby(p.flow, id, topics, p.sel.Move != nil && p.sel.Move.IsTwoWay)
-}
-
-// withoutAdvance lowers a choice to the group's offset on the target, to which its owner may have rewound it.
-func (d *Draft) withoutAdvance(g *groupDraft, x *rowDraft, c *choice) *choice {
-	row := x.row
-	if row.CurrentCommit == nil || x.override != nil || c.problem != nil {
-		return c
-	}
-	current := row.ClampToTargetLog(row.CurrentCommit.Offset)
-	translated := c.offset.Value()
-	if translated <= current {
-		return c
-	}
-	held := *c
-	held.offset = c.offset.AtMost(current).AsLowerBound()
-	held.proposed = current
-	held.obstacle = nil
-	held.duplicates, held.maxDuplicates = 0, c.maxDuplicates+translated-current
-	held.skipped = min(c.skipped, current-row.TargetLogStart)
-	held.evidence = fmt.Sprintf("not advanced to %d, because the group may live on %s", translated, d.to.Alias)
-	if c.verdict != exactness.Unverified {
-		held.verdict = exactness.LowerBound
-	}
-	if c.bound != nil {
-		held.bound = &[2]int64{min(current, c.bound[0]), c.bound[1]}
-	}
-	g.remark(d.notAdvancedRemark())
-	return &held
 }
 
 // reportGroupsAway names the selected groups that run away from their assigned home.
@@ -126,35 +100,4 @@ func (p *drafter) reportGroupsAway() {
 	if away := DescribeGroupsAway(p.flow, ids); away != nil {
 		p.draft.addCaveat(*away)
 	}
-}
-
-// homeClaim says what speaks for the target being a group's home, where it must not be stopped or rewound lightly.
-type homeClaim int
-
-const (
-	noClaim homeClaim = iota
-	mayHaveMovedThere
-	assignedThere
-	movedThere // according to the history, and it does not run elsewhere
-)
-
-func (in *inputs) claimToTarget(g *groupDraft) (homeClaim, residence.Residence) {
-	// A wave is the operator's word that its groups have yet to arrive.
-	if in.sel.Move != nil || g.group.TargetGroup != g.group.Group {
-		return noClaim, residence.Residence{}
-	}
-	home, target := residence.Of(in.flow, g.group.Group), residence.OnTarget
-	if in.sel.Reverse {
-		target = residence.OnSource
-	}
-	isRecordedThere := home.Assigned == residence.Assignment{Home: target, By: residence.History}
-	switch {
-	case isRecordedThere && !home.IsAway():
-		return movedThere, home
-	case home.Assigned.Home.Includes(target):
-		return assignedThere, home
-	case !in.sel.Reverse && home.MayBelongOnTarget():
-		return mayHaveMovedThere, home
-	}
-	return noClaim, home
 }

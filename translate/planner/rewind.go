@@ -9,26 +9,29 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
-// wouldRewind is the problem that an offset lies below the group's commit on the target. It has what is known of that
-// commit.
+// wouldRewind is the problem that the planned offset of a row (one group in one partition) lies below the group's
+// commit on the target. Its fields determine the advice that the operator gets.
 type wouldRewind struct {
 	*rowDraft
 	current currentCommitKind
 	// needsMM2Version is set if the commit is a checkpoint, which the plan could use if it knew the release that wrote it.
 	needsMM2Version bool
-	isToLowerBound  bool
-	dependsOnHome   bool // the commit may be progress of the group, if the target is its home
+	isToLowerBound  bool // the planned offset is only a lower bound of the correct one
+	dependsOnHome   bool // the commit may be real progress, if the group normally runs on the target
 }
 
+// currentCommitKind says what is known about the commit on the target that a rewind would replace.
 type currentCommitKind int
 
 const (
-	unexplainedCommit    currentCommitKind = iota
-	commitWithinBounds                     // of the translation, so it may be right
-	standbyCommit                          // no consumer has made it, and it cannot be verified without the source
-	commitBeyondOldEpoch                   // it is right unless the source log was truncated
+	unexplainedCommit    currentCommitKind = iota // nothing suggests that the commit is right
+	commitWithinBounds                            // it is within the bounds of the translation, so it may be right
+	standbyCommit                                 // no consumer has made it, and it cannot be verified without the source
+	commitBeyondOldEpoch                          // it is right unless the source log was truncated
 )
 
+// rewindsUnasked reports whether x's planned offset is a rewind that needs --allow-rewind, and that flag is missing.
+// Lowering a commit to the log end needs no flag, since no record is consumed again.
 func (d *Draft) rewindsUnasked(x *rowDraft) bool {
 	if repeatsRecords := x.isRewind() && *x.row.TargetOffset < x.row.TargetLogEnd; !repeatsRecords {
 		return false
@@ -36,12 +39,14 @@ func (d *Draft) rewindsUnasked(x *rowDraft) bool {
 	return !d.sel.Options.AllowRewind && !d.isAffordableStandbyRewind(x) && !d.rewindsOnlyMM2Commit(x)
 }
 
+// rewindOf returns the problem for a row that would be rewound. The row must have a commit on the target.
 func (d *Draft) rewindOf(x *rowDraft) wouldRewind {
 	row := x.row
 	isInexact := row.Basis == plan.ByFallback || row.Bound != nil && row.Bound[0] < row.Bound[1]
 	isOfTool := x.isAtCheckpoint() || row.RewindsOnlyStandby
 	mayBeOfConsumer := !isOfTool && row.CurrentCommit.Offset <= row.TargetLogEnd
 	couldUseCheckpoint := x.isAtCheckpoint() && row.Verdict != exactness.Exact && !x.mayHaveStaleEpoch
+
 	return wouldRewind{
 		rowDraft:        x,
 		current:         d.kindOfCurrentCommit(x),
@@ -57,6 +62,7 @@ func (d *Draft) isReleaseInDoubt() bool {
 	return may && !must
 }
 
+// kindOfCurrentCommit classifies the group's commit on the target, which lies above the planned offset.
 func (d *Draft) kindOfCurrentCommit(x *rowDraft) currentCommitKind {
 	row := x.row
 	hasOwnBounds := row.Bound != nil && row.Basis != plan.ByFile
@@ -73,18 +79,20 @@ func (d *Draft) kindOfCurrentCommit(x *rowDraft) currentCommitKind {
 	return unexplainedCommit
 }
 
+// isAtCheckpoint reports whether the group's commit on the target, which must exist, equals MirrorMaker 2's checkpoint.
 func (x *rowDraft) isAtCheckpoint() bool {
 	c, isKnown := x.checkpoint.Value()
 	return isKnown && c.Downstream == x.row.CurrentCommit.Offset
 }
 
+// isCheckpointDoubtful reports whether a group that starts at x's checkpoint may skip records.
 func (d *Draft) isCheckpointDoubtful(x *rowDraft) bool {
 	c, isSourceTruncated := x.checkpoint.OrZero(), x.row.ResumeAt != nil
 	return isSourceTruncated || d.checkpointEvidence(x.row).Trust(c.Downstream, c.Time) == checkpoint.MaySkip
 }
 
-// rewindsOnlyMM2Commit reports whether a rewind would undo no consumer's progress. That is so for a returning group whose
-// offset MirrorMaker 2 has replaced, and for --fallback earliest if the group is not above its checkpoint.
+// rewindsOnlyMM2Commit reports whether a rewind would undo no consumer's progress. That is so for a returning group
+// whose offset MirrorMaker 2 has replaced, and for --fallback earliest if the group is not above its checkpoint.
 func (d *Draft) rewindsOnlyMM2Commit(x *rowDraft) bool {
 	c, hasCheckpoint := x.checkpoint.Value()
 	isAtMostCheckpoint := hasCheckpoint && x.row.CurrentCommit.Offset <= c.Downstream
@@ -92,9 +100,10 @@ func (d *Draft) rewindsOnlyMM2Commit(x *rowDraft) bool {
 	return x.isRaisedSinceStay || isToEarliest && isAtMostCheckpoint
 }
 
-// noteStandbyRewind marks a row if a failover would lower an offset that no consumer has committed. follow or MirrorMaker 2
-// wrote it after the last offset that is known. The group may have consumed up to there on the source, so a move counts the
-// difference as duplicates.
+// noteStandbyRewind sets Row.RewindsOnlyStandby if the source is lost, and the plan would lower an offset that no
+// consumer has committed. The follow command or MirrorMaker 2 wrote that offset after the last known source offset was
+// saved. The group may have consumed up to there on the source, so a plan that moves groups between the clusters
+// (Selection.Move) counts the difference as possible duplicates.
 func (d *Draft) noteStandbyRewind(x *rowDraft) {
 	isFailoverRewind := d.sel.SourceLost && x.isRewind() && x.override == nil
 	x.row.RewindsOnlyStandby = isFailoverRewind && d.hasNeverRunOnTarget(x.owner)
@@ -103,6 +112,8 @@ func (d *Draft) noteStandbyRewind(x *rowDraft) {
 	}
 }
 
+// hasNeverRunOnTarget reports whether the group exists on the target, and neither that cluster, the state file nor the
+// history of moves suggests that its consumers have run there. It is false for share groups.
 func (d *Draft) hasNeverRunOnTarget(g *groupDraft) bool {
 	if isDescribed := g.target != nil && g.target.State.Known(); !isDescribed || g.isShare || g.mayLiveOnTarget {
 		return false
@@ -112,26 +123,31 @@ func (d *Draft) hasNeverRunOnTarget(g *groupDraft) bool {
 	return !hasStayed && !wasSeenThere && !d.to.GroupHasConsumed(g.group.TargetGroup)
 }
 
+// isAffordableStandbyRewind reports whether a move may rewind x without --allow-rewind: no consumer has committed the
+// current offset, and the distance is within --max-duplicates.
 func (d *Draft) isAffordableStandbyRewind(x *rowDraft) bool {
 	return d.sel.Move != nil && x.row.RewindsOnlyStandby && x.rewindDistance() <= d.sel.Options.DuplicatesLimit()
 }
 
-// rewindDistance returns how many offsets of the target log lie between the row's offset and the group's commit above it.
+// rewindDistance returns how many offsets of the target log lie between the row's offset and the group's commit above
+// it. For a planned offset of 100, a commit of 150 and a log end offset of 130, it returns 30.
 func (x *rowDraft) rewindDistance() int64 {
 	return min(x.row.CurrentCommit.Offset, x.row.TargetLogEnd) - *x.row.TargetOffset
 }
 
-// rewoundConsumers is the warning that --allow-rewind moves back groups that have had members on the target. The plan counts
-// duplicates by the source offset, and so leaves out whatever those members have processed.
+// rewoundConsumers is the warning that --allow-rewind moves back groups that have had members on the target. The plan
+// counts duplicates by the source offset, and so leaves out whatever those members have processed.
 type rewoundConsumers struct {
 	groups   []string
 	distance int64
 }
 
+// reportRewoundConsumers warns if translated offsets rewind groups that have had members on the target.
 func (d *Draft) reportRewoundConsumers() {
-	if d.sel.Move != nil { // its rows count those records
+	if d.sel.Move != nil { // a move already counts these records as duplicates
 		return
 	}
+
 	var rewound rewoundConsumers
 	for x := range d.acceptedRows {
 		isTranslatedRewind := x.isRewind() && x.row.Basis != plan.ByFile

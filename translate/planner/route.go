@@ -50,12 +50,15 @@ func (p *drafter) route(topic string) route {
 	if r, isKnown := p.routes[topic]; isKnown {
 		return r
 	}
+
 	r := p.findRoute(topic)
+	// In a failback, an empty topic needs no target topic, since it has no records to miss.
 	lacksTarget := r.target == "" || p.to.LookupTopic(r.target).Absent()
 	if p.sel.Reverse && lacksTarget && holdsNoRecord(p.from, topic) {
 		r = excludedRoute(emptyTopic)
 		p.draft.emptyTopics = append(p.draft.emptyTopics, topic)
 	}
+
 	r.syncs = cmp.Or(r.syncs, &OffsetSyncsRef{})
 	if mapped := p.sel.TopicMap[topic]; mapped != "" && r.hasTarget() {
 		p.redirect(&r, topic, mapped)
@@ -64,6 +67,7 @@ func (p *drafter) route(topic string) route {
 	if r.returnSyncs != nil {
 		r.returnSyncs.Topics = r.syncs.Topics
 	}
+
 	p.routes[topic] = r
 	return r
 }
@@ -107,12 +111,14 @@ func (p *drafter) replicatesElsewhere(f *flow.Flow, topic, target string) bool {
 	if !isSure || own == target || !p.to.LookupTopic(own).Known() {
 		return false
 	}
-	// If a transform renames the topic, MirrorMaker 2 still creates the default remote topic but never writes to it. With the
-	// source lost, only the saved snapshot may have that topic's end offsets.
+	// If a transform renames the topic, MirrorMaker 2 still creates the default remote topic but never writes to it.
+	// With the source lost, only the saved snapshot may have that topic's end offsets.
 	wasUnusedWhenSaved := p.sel.SavedSnapshot != nil && wasNeverWritten(p.draft.capturedTarget(), own)
 	return !wasNeverWritten(p.to, own) && !wasUnusedWhenSaved
 }
 
+// findRoute determines the route of a source topic: by sampled records if topics are paired by content, and otherwise
+// by the replication policy. The caller applies --topic-map to the result.
 func (p *drafter) findRoute(topic string) route {
 	switch {
 	case p.sel.pairsByContent():
@@ -120,6 +126,7 @@ func (p *drafter) findRoute(topic string) route {
 	case p.sel.Reverse:
 		return p.failbackRoute(topic)
 	}
+
 	origin, isReturned := p.flow.EffectiveReplicationPolicy().OriginOn(p.to.Alias, topic)
 	switch inbound := p.inboundFlowOf(topic); {
 	case isReturned && p.sel.TranslatesReturnedTopics && p.to.LookupTopic(origin).Known():
@@ -132,17 +139,19 @@ func (p *drafter) findRoute(topic string) route {
 	return p.forwardRoute(topic)
 }
 
-// forwardRoute follows the flow's replication policy and topic filters.
+// forwardRoute returns the route in the flow's own direction, such as from orders to a.orders, according to the flow's
+// replication policy and topic filters.
 func (p *drafter) forwardRoute(topic string) route {
 	name, isSure := p.flow.GuessTargetTopic(topic)
 	if stored := p.storedTargetTopic(topic); stored != "" && p.to.LookupTopic(name).Absent() {
 		name, isSure = stored, true
 	}
+
 	onTarget := p.to.LookupTopic(name)
 	filter := p.flow.ExplainCheckpointTopicFilter(topic)
 	overridesFilter := p.sel.namesTopic(topic) || p.sel.Options.AllGroups && onTarget.Known()
 	switch isMapped := p.sel.TopicMap[topic] != ""; {
-	case isMapped:
+	case isMapped: // --topic-map supplies the name and overrides the filters
 	case !isSure && !onTarget.Known():
 		return route{problem: unknownTargetName{topic}}
 	case filter.Known && !filter.Passes && !overridesFilter:
@@ -153,8 +162,9 @@ func (p *drafter) forwardRoute(topic string) route {
 	return route{target: name, flow: p.flow, syncs: p.syncsAlong(p.flow, topic, name == topic)}
 }
 
-// returnRoute leads from a topic that was replicated from the target back to its origin. Without the offset syncs of
-// the flow that did so, its offsets are translated by comparing records alone.
+// returnRoute returns the route from a topic that was replicated from the target back to its origin, such as from
+// b.orders to orders. Without the offset syncs of the flow that replicated the topic, offsets are translated by
+// comparing records alone.
 func (p *drafter) returnRoute(origin string) route {
 	if p.reverseFlow != nil && !p.sel.ReadsOnlyOwnSyncs {
 		return route{target: origin, syncs: p.syncsAgainst(p.reverseFlow, origin, false)}
@@ -174,11 +184,13 @@ func (p *drafter) storedTargetTopic(topic string) string {
 	return ""
 }
 
-// failbackRoute leads from a.orders back to orders, and from a local topic to its replica in the reverse flow.
+// failbackRoute returns a topic's route in a failback from b to a. A remote topic such as a.orders leads back to
+// orders. A local topic of b such as payments leads to b.payments, if the reverse flow replicates it.
 func (p *drafter) failbackRoute(topic string) route {
 	if origin, hasOrigin := p.originOf(topic); hasOrigin {
 		return route{target: origin, syncs: p.syncsAgainst(p.flow, origin, origin == topic), returnSyncs: p.returnSyncs(topic, origin)}
 	}
+
 	if back := p.reverseFlow; back != nil {
 		if filter := back.ExplainCheckpointTopicFilter(topic); filter.Known && !filter.Passes && !p.sel.namesTopic(topic) {
 			return route{exclusion: exclusion{topicNotReplicatedBack, back.Name()}}
@@ -187,14 +199,16 @@ func (p *drafter) failbackRoute(topic string) route {
 			return route{target: name, flow: back, syncs: p.syncsAlong(back, topic, name == topic)}
 		}
 	}
+
 	if mapped := p.sel.TopicMap[topic]; mapped != "" {
 		return route{target: mapped, syncs: p.syncsAgainst(p.flow, topic, mapped == topic)}
 	}
 	return route{problem: localTopic{topic}}
 }
 
-// originOf returns the topic from which the flow has replicated a topic of the standby. One with the same name on both
-// clusters (IdentityReplicationPolicy) may also hold records that were produced locally.
+// originOf returns the topic from which the flow has replicated the given one, such as orders for a.orders. A topic
+// with the same name on both clusters (IdentityReplicationPolicy) is its own origin, although it may also hold records
+// that were produced locally.
 func (p *drafter) originOf(topic string) (_ string, hasOrigin bool) {
 	if origin, isRemote := p.flow.SourceTopicOf(topic); isRemote {
 		return origin, true

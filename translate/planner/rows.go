@@ -17,44 +17,52 @@ type sourceOffset struct {
 // noTargetPartition is the problem that the target lacks a row's topic, or has it with too few partitions.
 type noTargetPartition struct{ *rowDraft }
 
-// addRow adds a group's offset in one partition to the draft. It returns nil if the topic is excluded, or is repartitioned
-// and so left to addRepartitionedRows.
+// addRow adds a row, which is one group's offset in one partition, to g and returns it. It returns nil if the topic is
+// excluded, or is repartitioned and so left to addRepartitionedRows.
 func (p *drafter) addRow(g *groupDraft, from sourceOffset) *rowDraft {
-	switch r := p.route(from.topic); {
-	case r.isExcluded():
-		p.exclusions[r.exclusion] = append(p.exclusions[r.exclusion], g.group.Group)
-		if r.omitsRecords() {
+	switch topicRoute := p.route(from.topic); {
+	case topicRoute.isExcluded():
+		p.exclusions[topicRoute.exclusion] = append(p.exclusions[topicRoute.exclusion], g.group.Group)
+		if topicRoute.omitsRecords() {
 			p.dropped[from.topic] = append(p.dropped[from.topic], g.group.Group)
 		}
 		return nil
-	case r.syncs.Replication.IsRepartitioned:
+	case topicRoute.syncs.Replication.IsRepartitioned:
 		g.keepRepartitioned(from)
 		return nil
 	default:
-		return p.addRoutedRow(g, from, r)
+		return p.addRoutedRow(g, from, topicRoute)
 	}
 }
 
-func (p *drafter) addRoutedRow(g *groupDraft, from sourceOffset, r route) *rowDraft {
-	x := g.newRow(p.mappingFor(r, from.topic, from.partition), from.topic, from.origin)
-	x.row.TopicID, x.row.SourceCommit = x.topicID, from.commit
-	if problem := p.checkTargetPartition(x, r); problem != nil {
+// addRoutedRow adds a row for the target topic that topicRoute names, and fills in what the snapshot knows: the log
+// offsets, the group's offset on the target, and MirrorMaker 2's checkpoint and translation. The row is refused if its
+// target partition is missing or unknown.
+func (p *drafter) addRoutedRow(g *groupDraft, from sourceOffset, topicRoute route) *rowDraft {
+	x := g.newRow(p.mappingFor(topicRoute, from.topic, from.partition), from.topic, from.origin)
+	x.row.TopicID = x.topicID
+	x.row.SourceCommit = from.commit
+	if problem := p.checkTargetPartition(x, topicRoute); problem != nil {
 		x.refuseWithoutLookup(problem)
 		return x
 	}
-	x.row.SourceEnd, x.row.TargetLeaderEpoch = x.sourceEnd, x.leaderEpoch
+
+	x.row.SourceEnd = x.sourceEnd
+	x.row.TargetLeaderEpoch = x.leaderEpoch
 	x.setTargetLog()
 	x.checkpoint = p.checkpointOf(x)
 	if !g.isUnnamed {
 		p.setCurrentOffset(g, x)
 	}
-	if isOfReverseFlow := r.returnSyncs != nil && !x.Syncs.IsFailback; isOfReverseFlow {
-		r.flow = p.reverseFlow
+
+	if isOfReverseFlow := topicRoute.returnSyncs != nil && !x.Syncs.IsFailback; isOfReverseFlow {
+		topicRoute.flow = p.reverseFlow
 	}
-	p.setMM2Translation(x, r.flow)
+	p.setMM2Translation(x, topicRoute.flow)
 	return x
 }
 
+// checkTargetPartition returns a problem unless x's target partition is known to exist.
 func (p *drafter) checkTargetPartition(x *rowDraft, r route) problem {
 	switch {
 	case r.problem != nil:
@@ -86,7 +94,7 @@ func (g *groupDraft) newRow(mapping *partitionMapping, topic string, origin plan
 	return x
 }
 
-// refuseWithoutLookup is for a problem that leaves nothing to translate.
+// refuseWithoutLookup refuses the row because of p, and ensures that no translation is requested for it.
 func (x *rowDraft) refuseWithoutLookup(p problem) { x.problem, x.lookupIndex = p, -1 }
 
 // setTargetLog takes the log's offsets from the snapshot. The translation may replace them with newer ones.
@@ -97,7 +105,8 @@ func (x *rowDraft) setTargetLog() {
 	r.TargetLastStable = log.LastStable.ValueOr(r.TargetLogEnd)
 }
 
-// setCurrentOffset notes the group's offset on the target. If that is unknown, any new one might be a rewind.
+// setCurrentOffset stores the group's current offset on the target in x. If that offset could not be read, the row is
+// refused, because any new offset might be a rewind.
 func (p *drafter) setCurrentOffset(g *groupDraft, x *rowDraft) {
 	if g.isShare {
 		p.setShareProgress(g, x)
@@ -112,6 +121,8 @@ func (p *drafter) setCurrentOffset(g *groupDraft, x *rowDraft) {
 	}
 }
 
+// refuseUnknownProgress refuses x because the group's offset on the target is unknown. It does nothing if the whole
+// group is already refused.
 func (p *drafter) refuseUnknownProgress(x *rowDraft, fact neededFact, reason *snapshot.UnknownReason) {
 	if isRefusedAnyway := len(x.owner.problems) > 0; !isRefusedAnyway {
 		x.problem = unknownFact{fact: fact, cluster: p.to, group: x.owner.group.TargetGroup, at: x.To.TopicPartition, reason: reason}

@@ -6,18 +6,19 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
-// SeenLog is a partition's log as it was when something was proved about it.
+// SeenLog identifies a partition's log at an earlier time, by its topic id, leader epoch and log end offset. A
+// translation that was proved then stays valid as long as that part of the log is unchanged.
 type SeenLog struct {
 	kafka.TopicPartition
 	statefile.LogMark
 }
 
-// IntactLogs has, for logs that were seen earlier, the offset below which no record has been replaced since. It lacks
-// those for which that is unknown.
+// IntactLogs maps each log that was seen earlier to the offset below which no record has been replaced since. A log has
+// no entry if that offset is unknown.
 type IntactLogs map[SeenLog]int64
 
-// Holds reports whether the log has lost nothing that it had when it was seen, and nothing below offset. The records
-// above an offset count too, since a proof may rest on a second replica there.
+// Holds reports whether the log is known to be unchanged up to both offset and seen.End. The records above offset
+// matter too, since a proof may rely on a record having been replicated there a second time.
 func (logs IntactLogs) Holds(seen SeenLog, offset int64) bool {
 	below, isKnown := logs[seen]
 	return isKnown && below >= max(seen.End, offset)
@@ -41,14 +42,18 @@ func (d *Draft) StoredTargetLogs(requests []TranslationRequest) map[SeenLog]stat
 	return logs
 }
 
-// SetIntactLogs lets stored proofs outlast the leader elections that have truncated nothing.
+// SetIntactLogs records how much of each log from StoredTargetLogs is unchanged. Saved translations then keep their
+// evidence level after a leader election that has truncated nothing.
 func (d *Draft) SetIntactLogs(logs IntactLogs) { d.intactLogs = logs }
 
-// storedTargetLog takes the present topic id, because each stored offset is compared with that separately.
+// storedTargetLog returns the target partition's leader epoch and log end offset from the state file, or else from the
+// saved snapshot. isStored is false if neither has the epoch, or if the source is not lost. The topic id in the result
+// is the current one, because each saved offset is checked for a recreated topic separately.
 func (d *Draft) storedTargetLog(from, to ClusterPartition) (seen SeenLog, isStored bool) {
 	if !d.sel.SourceLost {
 		return seen, false
 	}
+
 	seen.TopicPartition, seen.TopicID = to.TopicPartition, d.to.TopicID(to.Topic)
 	if s := d.sel.State; s != nil {
 		if ends := s.Index().Ends[from.TopicPartition]; ends.TargetEpoch != nil {
@@ -56,6 +61,7 @@ func (d *Draft) storedTargetLog(from, to ClusterPartition) (seen SeenLog, isStor
 			return seen, true
 		}
 	}
+
 	if d.sel.SavedSnapshot == nil {
 		return seen, false
 	}

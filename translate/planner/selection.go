@@ -30,13 +30,14 @@ type Selection struct {
 	// CountUnreplicated enables counting each partition's unreplicated records. That can mean one more offset to
 	// translate per partition.
 	CountUnreplicated bool
-	// ExtraTopics are source topics whose unreplicated records are counted although no group consumes them, such as changelogs.
+	// ExtraTopics are source topics whose unreplicated records are counted although no group consumes them, such
+	// as changelogs.
 	ExtraTopics []string
 	// RefusePerPartition refuses only the affected partition, not the whole group, if an offset would rewind or fails
 	// --require-proof. The follow command sets it, so that the group's other partitions do not fall behind.
 	RefusePerPartition bool
-	// AcceptsCostlySafeOffsets accepts an offset that was lowered so that no record is skipped, however many duplicates that
-	// causes. The follow command sets it.
+	// AcceptsCostlySafeOffsets accepts an offset that was lowered so that no record is skipped, however many duplicates
+	// that causes. The follow command sets it.
 	AcceptsCostlySafeOffsets bool
 	// SkipMM2Translation leaves Row.MM2Offset unset. The follow command sets it, because it takes its snapshot only at
 	// startup, and the offset syncs in it become outdated.
@@ -71,9 +72,12 @@ func (s Selection) HasOffsetsWithoutGroup() bool {
 // givesOffsets reports whether the operator supplies the offsets, so that no group's commits are selected.
 func (s *Selection) givesOffsets() bool { return len(s.Overrides)+len(s.GrouplessOffsets) > 0 }
 
+// selectsAll reports whether the operator has specified no groups, topics or offsets.
 func (s *Selection) selectsAll() bool { return len(s.Groups)+len(s.Topics) == 0 && !s.givesOffsets() }
 
+// pairsByContent reports whether target topics are found by comparing records, rather than by the replication policy.
 func (s *Selection) pairsByContent() bool { return s.TargetCandidates != nil }
 
-// namesTopic reports whether a topic is given by its very name, which overrides MirrorMaker 2's filters. A pattern does not.
+// namesTopic reports whether a topic is given by its very name, which overrides MirrorMaker 2's filters. A
+// pattern does not.
 func (s *Selection) namesTopic(topic string) bool { return slices.Contains(s.Topics, topic) }

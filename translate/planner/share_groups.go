@@ -43,16 +43,20 @@ func (p *drafter) addShareGroupRows(g *groupDraft, source *snapshot.Group) {
 func (p *drafter) addUnconsumedShareRows(g *groupDraft, topic string, consumed map[int32]bool) {
 	found := p.from.LookupTopic(topic)
 	if !found.Known() {
-		g.addProblem(unknownFact{fact: partitionCount, cluster: p.from, at: kafka.TopicPartition{Topic: topic}, reason: found.Reason()})
+		at := kafka.TopicPartition{Topic: topic}
+		g.addProblem(unknownFact{fact: partitionCount, cluster: p.from, at: at, reason: found.Reason()})
 		return
 	}
 	for _, partition := range found.OrZero().Partitions {
 		if !consumed[partition.ID] {
-			p.addShareRow(g, snapshot.SharePosition{Topic: topic, Partition: partition.ID, Start: -1, Lag: -1, End: -1})
+			const none = -1
+			p.addShareRow(g, snapshot.SharePosition{Topic: topic, Partition: partition.ID, Start: none, Lag: none, End: none})
 		}
 	}
 }
 
+// addShareRow adds one partition of a share group. Its source offset is the lowest at which an unacknowledged record can be.
+// The partition is refused if the log's offsets are needed for that, and are unknown.
 func (p *drafter) addShareRow(g *groupDraft, position snapshot.SharePosition) {
 	partition := p.from.Partition(position.Topic, position.Partition)
 	log := partition.OrZero()
@@ -65,10 +69,15 @@ func (p *drafter) addShareRow(g *groupDraft, position snapshot.SharePosition) {
 	if isBounded {
 		from.commit = commitWithoutEpoch(low)
 	}
-	switch x := p.addRow(g, from); {
-	case x == nil:
+
+	x := p.addRow(g, from)
+	if x == nil { // the topic is excluded or repartitioned
+		return
+	}
+	switch {
 	case isBounded:
-		x.sourceBounds, x.row.Reason = &[2]int64{low, high}, evidence
+		x.sourceBounds = &[2]int64{low, high}
+		x.row.Reason = evidence
 	case x.problem == nil:
 		reason := cmp.Or(partition.Reason(), log.Start.Reason(), log.End.Reason(), notAsked)
 		x.refuseWithoutLookup(unknownFact{fact: logBounds, cluster: p.from, at: x.From.TopicPartition, reason: reason})
@@ -84,7 +93,7 @@ func firstUnacknowledged(at snapshot.SharePosition, logStart int64) (low, high i
 		return logStart, at.End, "the group never consumed this partition: its log start offset"
 	case at.Lag == 0:
 		return at.End, at.End, "all records are acknowledged"
-	case at.Lag > 0:
+	case at.Lag > 0: // at best, the unacknowledged records are the last ones of the log
 		return at.Start, max(at.Start, at.End-at.Lag), "no later than the first of " + count(at.Lag, "unacknowledged record")
 	}
 	return at.Start, at.End, "the broker does not report the lag"
@@ -107,7 +116,8 @@ func (p *drafter) setShareProgress(g *groupDraft, x *rowDraft) {
 		x.row.CurrentCommit = commitWithoutEpoch(at.Start)
 		progress := at.Start
 		if at.Lag >= 0 {
-			x.row.CurrentShareLag, progress = new(at.Lag), at.End-at.Lag
+			x.row.CurrentShareLag = new(at.Lag)
+			progress = at.End - at.Lag
 		}
 		if at.FirstUnacknowledged != nil {
 			progress = *at.FirstUnacknowledged

@@ -10,7 +10,8 @@ import (
 // is unknown.
 type BoundsFunc func(sourceOffset int64, ends ranges.LogEnds) (*SyncBounds, string)
 
-// BoundsFuncFromSyncs indexes a partition's offset syncs once, for the offsets of all its groups. syncs may be nil.
+// BoundsFuncFromSyncs returns a BoundsFunc for one partition's offset syncs, which may be nil. The offset syncs are
+// indexed once, so the function can be reused for every group that consumes the partition.
 func BoundsFuncFromSyncs(syncs *snapshot.PartitionSyncs) BoundsFunc {
 	locator, whyUnusable := offsetbounds.NewOffsetSyncLocator(syncs)
 	return func(sourceOffset int64, ends ranges.LogEnds) (*SyncBounds, string) {

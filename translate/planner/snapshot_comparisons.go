@@ -9,7 +9,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
-// ToRecordComparisons converts the results of comparing records into the form stored in a snapshot.
+// ToRecordComparisons converts the results of comparing records into the form stored in a snapshot. answers[i] must be
+// the result of requests[i].
 func ToRecordComparisons(requests []TranslationRequest, answers []TranslationResult) []snapshot.RecordComparison {
 	comparisons := make([]snapshot.RecordComparison, len(requests))
 	for i, request := range requests {
@@ -18,7 +19,8 @@ func ToRecordComparisons(requests []TranslationRequest, answers []TranslationRes
 	return comparisons
 }
 
-// recordComparisonOf keeps only the reason of a result that is not verified.
+// recordComparisonOf converts one result. If a read has failed or no match was verified, the comparison has no target
+// offset, and InexactReason says why.
 func recordComparisonOf(request TranslationRequest, t *TranslationResult) snapshot.RecordComparison {
 	c := snapshot.RecordComparison{
 		Group:        request.Group,
@@ -42,6 +44,8 @@ func recordComparisonOf(request TranslationRequest, t *TranslationResult) snapsh
 	return c
 }
 
+// setMatch copies the matched target offset into c, with its record counts if it is exact, or else the reason why it is
+// not. If the offset was lowered to avoid skipping target-only records, c describes those records too.
 func setMatch(c *snapshot.RecordComparison, t *TranslationResult) {
 	found := t.RecordMatch
 	c.TargetOffset, c.ResumeAt = &found.Offset, t.ResumeAt
@@ -54,6 +58,7 @@ func setMatch(c *snapshot.RecordComparison, t *TranslationResult) {
 	default:
 		c.Exact, c.Impacts = true, exactImpacts(t.Impacts)
 	}
+
 	if o := found.Obstacle; o != nil && o.Kind == proof.Unaccounted {
 		c.TargetOnly = &snapshot.TargetOnlyRecords{
 			Highest:    found.High,
@@ -64,6 +69,7 @@ func setMatch(c *snapshot.RecordComparison, t *TranslationResult) {
 	}
 }
 
+// setGrade copies into c how certain it is that the offset skips no record: the evidence level and its assumptions.
 func setGrade(c *snapshot.RecordComparison, grade proof.Grade) {
 	names, _ := grade.Assumptions.MarshalText() // it does not fail
 	c.EvidenceLevel, c.SampleSpacing = string(grade.Level), grade.SampleSpacing
@@ -71,6 +77,7 @@ func setGrade(c *snapshot.RecordComparison, grade proof.Grade) {
 	c.AssumptionsText = plan.FormatAssumptions(grade.Assumptions)
 }
 
+// exactImpacts converts the counts of duplicates and skipped records that are exact, and drops the estimates.
 func exactImpacts(impacts []plan.OffsetImpact) (exact []snapshot.ResumeImpact) {
 	for _, at := range impacts {
 		if at.IsExact {

@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
+// notAsked is the reason for a fact that is unknown because it was never requested from the cluster.
 var notAsked = &snapshot.UnknownReason{Code: "not-asked", Why: "not requested"}
 
 func clusterInfo(c *flow.Cluster, lost bool) plan.Cluster {
@@ -21,6 +22,7 @@ func logEndOffset(c *flow.Cluster, topic string, partition int32) int64 {
 	return flow.LogEnd(c.Partition(topic, partition)).ValueOr(kafka.NoOffset)
 }
 
+// partitionsOf returns a topic's number of partitions, or 0 if the snapshot lacks the topic.
 func partitionsOf(c *flow.Cluster, topic string) int {
 	if t := c.Topic(topic); t != nil {
 		return len(t.Partitions)
@@ -28,6 +30,7 @@ func partitionsOf(c *flow.Cluster, topic string) int {
 	return 0
 }
 
+// holdsNoRecord reports whether a topic is known to be empty: every partition's log starts at its log end offset.
 func holdsNoRecord(c *flow.Cluster, topic string) bool {
 	t := c.Topic(topic)
 	return t != nil && len(t.Partitions) > 0 && !slices.ContainsFunc(t.Partitions, func(x snapshot.Partition) bool {
@@ -35,10 +38,13 @@ func holdsNoRecord(c *flow.Cluster, topic string) bool {
 	})
 }
 
+// isTiered reports whether a topic is known to use tiered storage (KIP-405).
 func isTiered(c *flow.Cluster, topic string) bool {
 	return c.TopicSetting(topic, kafka.KeyRemoteStorage).OrZero().Value == "true"
 }
 
+// wasNeverWritten reports whether a topic exists and all its log end offsets are known to be 0. Unlike holdsNoRecord,
+// it is false for a topic that retention has emptied.
 func wasNeverWritten(c *flow.Cluster, topic string) bool {
 	mayBeWritten := func(p snapshot.Partition) bool { return !p.End.Known() || p.End.OrZero() > 0 }
 	t, exists := c.LookupTopic(topic).Value()
@@ -53,6 +59,7 @@ func failedBecause(why string) *snapshot.UnknownReason {
 }
 
 func commitOf(o snapshot.CommittedOffset) *plan.CommittedOffset {
+
 	return &plan.CommittedOffset{Offset: o.Offset, LeaderEpoch: o.LeaderEpoch, Metadata: o.Metadata}
 }
 
@@ -62,7 +69,7 @@ func commitWithoutEpoch(offset int64) *plan.CommittedOffset {
 	return &plan.CommittedOffset{Offset: offset, LeaderEpoch: kafka.NoLeaderEpoch}
 }
 
-// flowIn returns nil if the snapshot lacks the flow, or is nil itself.
+// flowIn returns the flow with the given name, such as "a->b". It returns nil if s is nil or lacks the flow.
 func flowIn(s *snapshot.Snapshot, name string) *snapshot.Flow {
 	if s == nil {
 		return nil
@@ -75,7 +82,8 @@ func flowIn(s *snapshot.Snapshot, name string) *snapshot.Flow {
 	return nil
 }
 
-// syncsIn returns a partition's offset syncs from a snapshot, or nil. It fails if the snapshot has none for the whole flow.
+// syncsIn returns a partition's offset syncs from a snapshot, or nil. It fails if the snapshot has none for the
+// whole flow.
 func syncsIn(s *snapshot.Snapshot, ref OffsetSyncsRef) (*snapshot.PartitionSyncs, error) {
 	f := flowIn(s, ref.Flow)
 	if f == nil {

@@ -17,13 +17,14 @@ type nothingSaved struct {
 	foreignTopics []string // they have checkpoints, but their names do not fit the replication policy
 }
 
-// addLastKnownOffsets adds, for a lost source, each group's newest offsets from the state file, the saved snapshot and the
-// checkpoints.
+// addLastKnownOffsets adds, for a lost source, each group's newest offsets from the state file, the saved snapshot and
+// the checkpoints.
 func (p *drafter) addLastKnownOffsets() {
 	known := p.collectLastKnownOffsets()
 	if p.sel.State != nil && !p.sel.Reverse {
 		p.draft.storedByPartition = reliableTranslations(p.sel.State)
 	}
+
 	seen := map[string]bool{}
 	for id, partitions := range known.byGroup {
 		seen[id] = true
@@ -38,6 +39,7 @@ func (p *drafter) addLastKnownOffsets() {
 			p.addLastKnownGroup(p.newGroup(id, kind), partitions, known)
 		}
 	}
+
 	p.addGroupsWithoutSavedOffsets(seen)
 	p.draft.scope.Rule = p.describeScopeOfLostSource()
 	p.reportNoSuchGroups(seen)
@@ -47,22 +49,26 @@ func (p *drafter) addLastKnownOffsets() {
 }
 
 // reliableTranslations returns, by source partition, the entries of a state file whose target offset skips no record.
-func reliableTranslations(s *statefile.State) map[kafka.TopicPartition][]*statefile.Entry {
+func reliableTranslations(state *statefile.State) map[kafka.TopicPartition][]*statefile.Entry {
 	byPartition := map[kafka.TopicPartition][]*statefile.Entry{}
-	for i := range s.Positions {
-		x := &s.Positions[i]
-		isLocated := x.Verdict.FoundFirstUnconsumed() || x.Verdict == exactness.ExactOnComparedFields
-		isBound := x.Verdict == exactness.Ambiguous || x.Verdict == exactness.DeletedOnTarget || x.Verdict == exactness.AtOffsetSync
-		isChecked := x.Level == proof.Proved || x.IsCertified
-		isSafeBound := isBound && isChecked || x.Obstacle != ""
-		if x.Target >= 0 && (isLocated || isSafeBound) {
-			tp := kafka.TopicPartition{Topic: x.Topic, Partition: x.Partition}
-			byPartition[tp] = append(byPartition[tp], x)
+	for i := range state.Positions {
+		entry := &state.Positions[i]
+		verdict := entry.Verdict
+		isLocated := verdict.FoundFirstUnconsumed() || verdict == exactness.ExactOnComparedFields
+		isBound := verdict == exactness.Ambiguous || verdict == exactness.DeletedOnTarget || verdict == exactness.AtOffsetSync
+		isChecked := entry.Level == proof.Proved || entry.IsCertified
+		isSafeBound := isBound && isChecked || entry.Obstacle != ""
+		if entry.Target >= 0 && (isLocated || isSafeBound) {
+			tp := kafka.TopicPartition{Topic: entry.Topic, Partition: entry.Partition}
+			byPartition[tp] = append(byPartition[tp], entry)
 		}
 	}
 	return byPartition
 }
 
+// addLastKnownGroup adds g to the draft, with its last known offset in each of the partitions. A group that is
+// left without offsets is excluded, unless it has a problem to report, or has been on the target before and can
+// resume there.
 func (p *drafter) addLastKnownGroup(g *groupDraft, partitions []rowKey, known *lastKnownOffsets) {
 	g.reserveRows(len(partitions))
 	g.mayLiveOnTarget = p.mayLiveOnTarget(g, partitions)
@@ -71,6 +77,7 @@ func (p *drafter) addLastKnownGroup(g *groupDraft, partitions []rowKey, known *l
 			p.addLastKnownRow(g, key, known)
 		}
 	}
+
 	if _, hasStayed := p.sel.Move.stayOf(g.group.Group); hasStayed || len(g.rows) > 0 || len(g.problems) > 0 {
 		p.draft.groups = append(p.draft.groups, g)
 	} else {
@@ -78,12 +85,15 @@ func (p *drafter) addLastKnownGroup(g *groupDraft, partitions []rowKey, known *l
 	}
 }
 
+// addLastKnownRow adds a group's last known offset in one partition, with its age and any sign that it was rewound or
+// deleted after it was saved.
 func (p *drafter) addLastKnownRow(g *groupDraft, key rowKey, known *lastKnownOffsets) {
 	last := known.newest[key]
 	x := p.addRow(g, sourceOffset{key.topic, key.part, new(last.from), last.basis})
 	if x == nil {
 		return
 	}
+
 	x.row.SourceOffsetAgeMs = max(0, p.now-last.at)
 	x.predatesRewind = known.predatesRewind(key)
 	x.wasDeleted = known.wasDeleted(key, p.sel.State)
@@ -94,7 +104,9 @@ func (p *drafter) addLastKnownRow(g *groupDraft, key rowKey, known *lastKnownOff
 	}
 }
 
-// addGroupsWithoutSavedOffsets accounts for the groups that are known only by name. It adds those that it plans to seen.
+// addGroupsWithoutSavedOffsets handles the selected groups that have no saved offsets, and so are not in seen. Groups
+// that have been on the target before are added to the draft and to seen. Groups that the state file merely names are
+// listed as excluded.
 func (p *drafter) addGroupsWithoutSavedOffsets(seen map[string]bool) {
 	// A group that has been on the target can go on from there, although nothing is known of it since.
 	for id := range cmp.Or(p.sel.Move, &Move{}).Stays {
@@ -104,7 +116,9 @@ func (p *drafter) addGroupsWithoutSavedOffsets(seen map[string]bool) {
 			p.draft.groups = append(p.draft.groups, p.newGroup(id, kafka.TypeClassic))
 		}
 	}
+
 	for _, id := range p.sel.State.GroupNames() {
+		// A resident, a group that normally runs on the target, needs no offsets unless --group selects it.
 		needsNoOffsets := len(p.sel.Groups) == 0 && residence.IsResident(p.flow, id, true)
 		if !seen[id] && p.isGroupSelected(id) && !needsNoOffsets {
 			p.draft.scope.TotalGroups++

@@ -12,65 +12,74 @@ import (
 // partition. Failing that, it returns any group's entry for the nearest lower offset, a safe lower bound. It ignores
 // entries saved after x's offset was read: the topic may have been recreated in between.
 func (d *Draft) storedTranslation(x *rowDraft) *statefile.Entry {
-	r := x.row
-	if d.sel.State == nil || d.sel.Reverse || r.SourceCommit == nil {
+	row := x.row
+	if d.sel.State == nil || d.sel.Reverse || row.SourceCommit == nil {
 		return nil
 	}
-	l := d.storedOffsetsOf(x)
-	if d.hasNoUsableEntry(l, r) {
+	offsets := d.storedOffsetsOf(x)
+	if d.hasNoUsableEntry(offsets, row) {
 		return nil
 	}
+
 	// Prefer the group's own entry. If the source log was truncated, two groups at the same source offset can need
 	// different target offsets.
-	for _, s := range l.byGroup[x.groupID()] {
-		if s.Offset == r.SourceOffset() && !d.isNewerThanRow(s, r) {
-			return s
+	for _, entry := range offsets.byGroup[x.groupID()] {
+		if entry.Offset == row.SourceOffset() && !d.isNewerThanRow(entry, row) {
+			return entry
 		}
 	}
+
+	// Otherwise use the nearest entry of any group at or below the source offset.
 	var best *statefile.Entry
-	for _, s := range slices.Backward(l.stored[:l.firstAbove(r.SourceOffset())]) {
-		if !d.isNewerThanRow(s, r) {
-			best = s
+	atOrBelow := offsets.stored[:offsets.firstAbove(row.SourceOffset())]
+	for _, entry := range slices.Backward(atOrBelow) {
+		if !d.isNewerThanRow(entry, row) {
+			best = entry
 			break
 		}
 	}
-	if best != nil && best.Offset == r.SourceOffset() {
+	if best != nil && best.Offset == row.SourceOffset() {
 		return best
 	}
-	for _, s := range l.highWater {
-		isHigher := best == nil || s.Target > best.Target
-		if s.Offset <= r.SourceOffset() && isHigher && !d.isNewerThanRow(s, r) {
-			best = s
+
+	// Without an entry for this very offset, the saved progress of replication may give a higher lower bound.
+	for _, entry := range offsets.highWater {
+		isHigher := best == nil || entry.Target > best.Target
+		if entry.Offset <= row.SourceOffset() && isHigher && !d.isNewerThanRow(entry, row) {
+			best = entry
 		}
 	}
 	return best
 }
 
-// isNewerThanRow reports whether the state file entry s was saved after r's source offset was read.
-func (d *Draft) isNewerThanRow(s *statefile.Entry, r *plan.Row) bool {
+// isNewerThanRow reports whether a state file entry was saved after the row's source offset was read.
+func (d *Draft) isNewerThanRow(entry *statefile.Entry, row *plan.Row) bool {
+	readAt := d.now - row.SourceOffsetAgeMs
 	// Age 0 means that the offset was just read, so no entry is newer. d.now is too coarse (seconds) to show that.
-	return s.Time > d.now-r.SourceOffsetAgeMs && r.SourceOffsetAgeMs > 0
+	return entry.Time > readAt && row.SourceOffsetAgeMs > 0
 }
 
-// matchesLogs reports whether a state file entry still applies: no topic was recreated, and the target log still reaches it.
-func matchesLogs(r *plan.Row, s *statefile.Entry) bool {
-	wasRecreated := idsDiffer(s.TargetTopicID, r.TargetTopicID) || idsDiffer(s.TopicID, r.TopicID)
-	return s.TargetTopic == r.TargetTopic && s.Target <= r.TargetLogEnd && !wasRecreated
+// matchesLogs reports whether a state file entry still applies: no topic was recreated, and the target log still
+// reaches it.
+func matchesLogs(row *plan.Row, entry *statefile.Entry) bool {
+	wasRecreated := idsDiffer(entry.TargetTopicID, row.TargetTopicID) || idsDiffer(entry.TopicID, row.TopicID)
+	return entry.TargetTopic == row.TargetTopic && entry.Target <= row.TargetLogEnd && !wasRecreated
 }
 
 // isStateOfFlow reports whether a state file has the flow's name, or its clusters under other aliases.
-func (d *Draft) isStateOfFlow(s *statefile.State) bool {
-	return s.Flow == d.flow.Name() || s.IsBetween(d.flow.Src.ID.OrZero(), d.flow.Dst.ID.OrZero())
+func (d *Draft) isStateOfFlow(state *statefile.State) bool {
+	return state.Flow == d.flow.Name() || state.IsBetween(d.flow.Src.ID.OrZero(), d.flow.Dst.ID.OrZero())
 }
 
-// reportUnusedState says if EarlierState is of no help. That is no reason to refuse, since the source can still be read.
+// reportUnusedState adds a caveat if the state file Selection.EarlierState belongs to another flow or to other
+// clusters. The plan is not refused, since the source can still be read.
 func (d *Draft) reportUnusedState() {
-	switch s := d.sel.EarlierState; {
-	case s == nil:
-	case !d.isStateOfFlow(s):
-		d.addCaveat(d.stateOfOtherFlowCaveat(s))
-	case idsDiffer(s.SourceID, d.flow.Src.ID.OrZero()), idsDiffer(s.TargetID, d.flow.Dst.ID.OrZero()):
-		d.addCaveat(stateOfOtherClustersCaveat(s))
+	switch state := d.sel.EarlierState; {
+	case state == nil:
+	case !d.isStateOfFlow(state):
+		d.addCaveat(d.stateOfOtherFlowCaveat(state))
+	case idsDiffer(state.SourceID, d.flow.Src.ID.OrZero()), idsDiffer(state.TargetID, d.flow.Dst.ID.OrZero()):
+		d.addCaveat(stateOfOtherClustersCaveat(state))
 	}
 }
 

@@ -10,9 +10,11 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
-// The functions in this file give a plan without the source what the last plan with it knew.
+// A state file entry has a Harm: the missing records and the risks of skipping that were found while the source was
+// reachable. The functions in this file carry that over into a plan for a lost source, which cannot find them again.
 
-// entryWithHarm returns the group's own entry, or else that of the group whose translation it borrows, or nil.
+// entryWithHarm returns the state file entry whose Harm applies to x, one group's offset in one partition. That is the
+// group's own entry if it is still valid, or else the entry from which x's translation is taken, or nil.
 func (d *Draft) entryWithHarm(x *rowDraft) *statefile.Entry {
 	if s := x.savedEntry; s != nil && s.Target >= 0 && matchesLogs(x.row, s) {
 		return s
@@ -20,37 +22,40 @@ func (d *Draft) entryWithHarm(x *rowDraft) *statefile.Entry {
 	return d.storedTranslation(x)
 }
 
-// addStoredDeletions adds the records that the target was known to have deleted, however the offset was found. Each offset
-// that the group has advanced since may have been one of them.
+// addStoredDeletions updates the chosen offset c with the number of unconsumed records that the target has deleted, if
+// the state file knows of any. Suppose that the file counted 50, the log start is now 20 above the saved target offset,
+// and the group has since advanced by 30 on the source. The number is then raised to 50 + 20 - 30 = 40.
 func (d *Draft) addStoredDeletions(x *rowDraft, c *choice) {
-	s := d.entryWithHarm(x)
-	if s == nil || s.Harm.DeletedOnTarget == 0 {
+	entry := d.entryWithHarm(x)
+	if entry == nil || entry.Harm.DeletedOnTarget == 0 {
 		return
 	}
-	advance := max(0, x.row.SourceOffset()-s.Offset)
-	deletedSince := max(0, x.row.TargetLogStart-s.Target)
-	c.deletedOnTarget = max(c.deletedOnTarget, s.Harm.DeletedOnTarget+deletedSince-advance)
+	advance := max(0, x.row.SourceOffset()-entry.Offset)
+	deletedSince := max(0, x.row.TargetLogStart-entry.Target)
+	c.deletedOnTarget = max(c.deletedOnTarget, entry.Harm.DeletedOnTarget+deletedSince-advance)
 }
 
-// beyondTargetOnly returns what an entry would have been with --ignore-target-only. The check ended at the first
-// target-only record, so it is also assumed that no unconsumed replica follows it.
+// beyondTargetOnly returns an entry as it would have been saved with --ignore-target-only. If its offset was lowered to
+// avoid skipping target-only records, the result is a copy with the offset that was first proposed. The check for
+// skipped records ended at the first target-only record, so the copy assumes that no unconsumed record lies in between.
 func beyondTargetOnly(held *statefile.Entry) *statefile.Entry {
 	hold := held.Harm.Hold
 	if hold.Kind != proof.Unaccounted {
 		return held
 	}
-	s := *held
-	s.Target = hold.Proposed
-	s.Obstacle = ""
-	s.Harm.Hold = account.Obstacle{}
-	s.Verdict = exactness.LowerBound
-	s.Grade = s.WithAssumptions(proof.AssumeOtherProducersNotNeeded | proof.AssumeInOrder)
-	s.MaxDuplicates = max(0, s.MaxDuplicates-hold.Duplicates.Min)
-	return &s
+	entry := *held
+	entry.Target = hold.Proposed
+	entry.Obstacle = ""
+	entry.Harm.Hold = account.Obstacle{}
+	entry.Verdict = exactness.LowerBound
+	entry.Grade = entry.WithAssumptions(proof.AssumeOtherProducersNotNeeded | proof.AssumeInOrder)
+	entry.MaxDuplicates = max(0, entry.MaxDuplicates-hold.Duplicates.Min)
+	return &entry
 }
 
-// isHeldInVain reports whether an entry stays below records that the operator has said to ignore. A file before version
-// 6 does not say where they end, so only other evidence can pass them.
+// isHeldInVain reports whether an entry's offset was lowered for target-only records that the operator has said to
+// ignore. A state file before version 6 lacks the offset that was first proposed, so beyondTargetOnly cannot restore
+// it, and a higher offset must come from other evidence.
 func (x *rowDraft) isHeldInVain(s *statefile.Entry) bool {
 	return s.Obstacle == proof.Unaccounted && x.Syncs.Topics.IgnoresTargetOnly
 }
@@ -61,17 +66,19 @@ type storedDoubt struct {
 	text   string
 }
 
+// reportStoredDoubts repeats the state file's warnings that accepted offsets may skip records, once for each reason.
 func (d *Draft) reportStoredDoubts() {
 	topicsByDoubt := map[string][]string{}
 	for x := range d.acceptedRows {
 		if x.row.IsSkippedUnknown() {
 			continue
 		}
-		if s := d.entryWithHarm(x); s != nil && s.Harm.Doubt != "" {
-			x.doubtSkipped(s.Harm.Doubt)
-			topicsByDoubt[s.Harm.Doubt] = append(topicsByDoubt[s.Harm.Doubt], x.row.TargetTopic)
+		if entry := d.entryWithHarm(x); entry != nil && entry.Harm.Doubt != "" {
+			x.doubtSkipped(entry.Harm.Doubt)
+			topicsByDoubt[entry.Harm.Doubt] = append(topicsByDoubt[entry.Harm.Doubt], x.row.TargetTopic)
 		}
 	}
+
 	for _, doubt := range slices.Sorted(maps.Keys(topicsByDoubt)) {
 		d.warn(storedDoubt{topicsByDoubt[doubt], doubt})
 	}
@@ -79,7 +86,8 @@ func (d *Draft) reportStoredDoubts() {
 
 const deletedSinceSaved = "the source no longer had this offset when it was last read"
 
-// reportDeletedOffsets names the groups whose owners may have deleted them in order to start again.
+// reportDeletedOffsets adds a caveat on the groups whose offsets disappeared from the source after they were saved.
+// Their owners may have deleted the offsets in order to start again, in which case the saved ones would skip records.
 func (d *Draft) reportDeletedOffsets() {
 	var ids []string
 	for x := range d.rows {
@@ -99,7 +107,8 @@ func (d *Draft) reportStateAge() {
 	}
 }
 
-// hasOutdatedInventory reports whether the service that wrote a state file has failed to renew its list of groups and topics.
+// hasOutdatedInventory reports whether the service that wrote a state file has failed to renew its list of groups
+// and topics.
 func hasOutdatedInventory(s *statefile.State) bool {
 	return s.WrittenAt-s.Inventory.ReadAt > 2*statefile.FactsMaxAge.Milliseconds()
 }

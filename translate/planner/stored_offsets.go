@@ -26,7 +26,7 @@ type storedOffsets struct {
 	// held has, in ascending order, the target offsets of the entries that were lowered to stay below records that only
 	// the target has, such as those of other producers.
 	held   []int64
-	oldest *statefile.Entry // the entry of stored or highWater that was saved first; nil if both are empty
+	oldest *statefile.Entry // the entry of byGroup or highWater that was saved first; nil if both are empty
 }
 
 // storedOffsetsOf returns the state file's translations for x's partition that still apply, and caches them in x.
@@ -41,56 +41,66 @@ func (d *Draft) storedOffsetsOf(x *rowDraft) *storedOffsets {
 	return x.stored
 }
 
-// applicableEntries leaves out those of recreated topics. The result is sorted by source offset, and then by time.
+// applicableEntries returns the state file's translations for x's partition, sorted by source offset and then by time.
+// It omits those whose topic was recreated, or whose target offset is beyond the log end.
 func (d *Draft) applicableEntries(x *rowDraft) (entries []*statefile.Entry) {
-	for _, s := range slices.Backward(d.storedByPartition[x.From.TopicPartition]) {
+	for _, entry := range slices.Backward(d.storedByPartition[x.From.TopicPartition]) {
 		if x.Syncs.Topics.IgnoresTargetOnly {
-			s = beyondTargetOnly(s)
+			entry = beyondTargetOnly(entry)
 		}
-		if matchesLogs(x.row, s) {
-			entries = append(entries, s)
+		if matchesLogs(x.row, entry) {
+			entries = append(entries, entry)
 		}
 	}
+
 	slices.SortStableFunc(entries, func(a, b *statefile.Entry) int {
 		return cmp.Or(cmp.Compare(a.Offset, b.Offset), cmp.Compare(a.Time, b.Time))
 	})
 	return entries
 }
 
+// applicableHighWater returns the entries for storedOffsets.highWater: those of x's partition that still match the logs
+// and are valid for any group, without duplicates.
 func (d *Draft) applicableHighWater(x *rowDraft) (entries []*statefile.Entry) {
 	isListed := map[[3]int64]bool{} // many groups store the same offsets
-	for _, s := range d.sel.State.Index().HighWater[x.From.TopicPartition] {
-		key := [3]int64{s.Offset, s.Target, s.Time}
-		if !isListed[key] && matchesLogs(x.row, s) && !s.IsForItsGroupOnly() {
-			entries, isListed[key] = append(entries, s), true
+	for _, entry := range d.sel.State.Index().HighWater[x.From.TopicPartition] {
+		key := [3]int64{entry.Offset, entry.Target, entry.Time}
+		if !isListed[key] && matchesLogs(x.row, entry) && !entry.IsForItsGroupOnly() {
+			entries = append(entries, entry)
+			isListed[key] = true
 		}
 	}
 	return entries
 }
 
+// newStoredOffsets indexes one partition's entries, which must be sorted by source offset and then by time.
 func newStoredOffsets(entries, highWater []*statefile.Entry) *storedOffsets {
-	l := &storedOffsets{highWater: highWater, byGroup: make(map[string][]*statefile.Entry, len(entries))}
-	for _, s := range entries {
-		l.byGroup[s.Group] = append(l.byGroup[s.Group], s)
-		if s.Obstacle == proof.Unaccounted {
-			l.held = append(l.held, s.Target)
+	offsets := &storedOffsets{highWater: highWater, byGroup: make(map[string][]*statefile.Entry, len(entries))}
+	for _, entry := range entries {
+		offsets.byGroup[entry.Group] = append(offsets.byGroup[entry.Group], entry)
+		if entry.Obstacle == proof.Unaccounted {
+			offsets.held = append(offsets.held, entry.Target)
 		}
-		if !s.IsForItsGroupOnly() {
-			l.stored = append(l.stored, s)
+		if !entry.IsForItsGroupOnly() {
+			offsets.stored = append(offsets.stored, entry)
 		}
 	}
-	slices.Sort(l.held)
-	l.lowest = make([]*statefile.Entry, len(l.stored)+1)
-	for i, s := range slices.Backward(l.stored) {
-		l.lowest[i] = tighterUpperBound(l.lowest[i+1], s)
+	slices.Sort(offsets.held)
+
+	// lowest has an extra nil element, so that every result of firstAbove is a valid index.
+	offsets.lowest = make([]*statefile.Entry, len(offsets.stored)+1)
+	for i, entry := range slices.Backward(offsets.stored) {
+		offsets.lowest[i] = tighterUpperBound(offsets.lowest[i+1], entry)
 	}
+
 	if all := slices.Concat(entries, highWater); len(all) > 0 {
-		l.oldest = slices.MinFunc(all, func(a, b *statefile.Entry) int { return cmp.Compare(a.Time, b.Time) })
+		offsets.oldest = slices.MinFunc(all, func(a, b *statefile.Entry) int { return cmp.Compare(a.Time, b.Time) })
 	}
-	return l
+	return offsets
 }
 
-// tighterUpperBound returns s if it is certainly exact and lower than best, which may be nil. Otherwise it returns best.
+// tighterUpperBound returns s if it is certainly exact and lower than best, which may be nil. Otherwise it
+// returns best.
 func tighterUpperBound(best, s *statefile.Entry) *statefile.Entry {
 	if isCertain := s.IsExact() && s.Level != proof.Assumed; isCertain && (best == nil || s.Target < best.Target) {
 		return s
@@ -98,7 +108,8 @@ func tighterUpperBound(best, s *statefile.Entry) *statefile.Entry {
 	return best
 }
 
-// hasTargetShrunk reports whether the target log ends below the end that the state file has.
+// hasTargetShrunk reports whether the target log ends below the end that the state file has. The log was then truncated
+// or recreated, so the saved translations cannot be trusted.
 func (d *Draft) hasTargetShrunk(x *rowDraft) bool {
 	s := d.sel.State
 	return s != nil && x.row.TargetLogEnd < s.Index().Ends[x.From.TopicPartition].Target
@@ -107,8 +118,8 @@ func (d *Draft) hasTargetShrunk(x *rowDraft) bool {
 // hasNoUsableEntry reports whether all of a partition's state file entries were saved after r's source offset was read.
 // That happens with a snapshot older than the state file. Checking this first avoids scanning the entries for every
 // group.
-func (d *Draft) hasNoUsableEntry(l *storedOffsets, r *plan.Row) bool {
-	return l.oldest == nil || d.isNewerThanRow(l.oldest, r)
+func (d *Draft) hasNoUsableEntry(offsets *storedOffsets, r *plan.Row) bool {
+	return offsets.oldest == nil || d.isNewerThanRow(offsets.oldest, r)
 }
 
 // firstAbove returns the index of the first entry in l.stored with a source offset above the given one, or

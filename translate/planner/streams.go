@@ -18,6 +18,7 @@ func (p *drafter) reportStreamsState() {
 			byKeepsNames[keepsNames] = append(byKeepsNames[keepsNames], g.group.Group)
 		}
 	}
+
 	for _, keepsNames := range []bool{true, false} {
 		if ids := byKeepsNames[keepsNames]; len(ids) > 0 {
 			p.draft.addCaveat(p.streamsStateCaveat(ids, keepsNames))
@@ -30,6 +31,9 @@ func (x *rowDraft) hasStreamTime() bool {
 	return x.row.SourceCommit != nil && kafka.IsStreamsMetadata(x.row.SourceCommit.Metadata)
 }
 
+// keepsTopicNames reports whether a Kafka Streams application's changelog topics have the same names on the target. It
+// applies the replication policy to a typical changelog name. If the policy is uncertain, or names may come from
+// sampled records or a state file, it judges by the topics that the group consumes.
 func (p *drafter) keepsTopicNames(g *groupDraft) bool {
 	changelog := g.group.Group + "-store-changelog"
 	if name, sure := p.flow.GuessTargetTopic(changelog); sure && !p.sel.pairsByContent() && p.sel.State == nil {

@@ -11,7 +11,8 @@ import (
 // everything, such as the records of other producers, so Low must still be checked for skipped records.
 type SyncBounds struct {
 	Low, High int64
-	// CountedHigh is High as ranges.TargetOffsetBounds.HighByCount narrows it, or nil. It serves only to count deleted records.
+	// CountedHigh is High as ranges.TargetOffsetBounds.HighByCount narrows it, or nil. It serves only to count
+	// deleted records.
 	CountedHigh *int64
 	IsOpenEnded bool // no sync at or above the source offset: High is just the log end
 	// IsReplicatedAgain is set if MirrorMaker 2 restarted from a lower source offset and may not have caught up. Low
@@ -25,7 +26,8 @@ type SyncBounds struct {
 	SnapshotTime int64
 }
 
-// syncTime returns the timestamp (ms) of SyncBelow, or 0 if there is none. Offset syncs from a snapshot have no timestamps.
+// syncTime returns the timestamp (ms) of SyncBelow, or 0 if there is none. Offset syncs from a snapshot have no
+// timestamps.
 func (s *SyncBounds) syncTime() int64 {
 	if s.SyncBelow == nil {
 		return 0
@@ -33,8 +35,8 @@ func (s *SyncBounds) syncTime() int64 {
 	return s.SyncBelow.Time
 }
 
-// NewSyncBounds converts b, which was derived from the given number of offset syncs. end is the target's log end offset,
-// and caps High.
+// NewSyncBounds converts b, which was derived from the given number of offset syncs. end is the target's log end
+// offset, and caps High.
 func NewSyncBounds(b ranges.TargetOffsetBounds, syncs int, snapshotTime, end int64) *SyncBounds {
 	s := &SyncBounds{
 		Low:               b.Low,
@@ -52,16 +54,17 @@ func NewSyncBounds(b ranges.TargetOffsetBounds, syncs int, snapshotTime, end int
 }
 
 // EstimateImpacts returns upper bounds on duplicates and skipped records for each start offset in at, from offset
-// differences alone.
-func (s *SyncBounds) EstimateImpacts(log search.Bounds, at []int64) (out []plan.OffsetImpact) {
-	for _, o := range at {
-		out = append(out, plan.OffsetImpact{
-			Offset:     o,
-			Duplicates: max(0, log.Clamp(s.High)-log.Clamp(o)),
-			Skipped:    max(0, log.Clamp(o)-log.Clamp(s.Low)),
+// differences alone. With the bounds [100, 120], a group that starts at 105 gets at most 15 duplicates, and skips at
+// most 5 records.
+func (s *SyncBounds) EstimateImpacts(log search.Bounds, at []int64) (impacts []plan.OffsetImpact) {
+	for _, offset := range at {
+		impacts = append(impacts, plan.OffsetImpact{
+			Offset:     offset,
+			Duplicates: max(0, log.Clamp(s.High)-log.Clamp(offset)),
+			Skipped:    max(0, log.Clamp(offset)-log.Clamp(s.Low)),
 		})
 	}
-	return out
+	return impacts
 }
 
 // isAtLeastSyncBound reports whether the target offset at is no lower than the lower bound that the offset syncs give,

@@ -33,7 +33,8 @@ type OffsetSyncsRef struct {
 	ReplicatedEnd int64
 }
 
-// Partitions describes two logs and their offset syncs to package account. source and syncs are nil if they are unknown.
+// Partitions describes two logs and their offset syncs to package account. source and syncs are nil if they are
+// unknown.
 func (r OffsetSyncsRef) Partitions(source *search.Bounds, target search.Bounds, syncs ranges.OffsetLocator) account.Partitions {
 	sourceLog := account.UnknownLog
 	ends := ranges.LogEnds{Source: -1, Target: target.End}
@@ -41,19 +42,23 @@ func (r OffsetSyncsRef) Partitions(source *search.Bounds, target search.Bounds, 
 		sourceLog = proof.Range{Start: source.Start, End: source.End}
 		ends.Source = source.End
 	}
+
 	var current []syncstore.Sync
 	if syncs != nil {
 		current = syncs.CurrentSyncs(ends)
 	}
+
 	p := r.Topics.Partitions(sourceLog, proof.Range{Start: target.Start, End: target.End}, current)
 	p.IsFailback = r.IsFailback
 	return p
 }
 
-// syncsAlong refers to a flow's offset syncs, for offsets that are translated in its direction. topic is the name in them.
+// syncsAlong returns a reference to f's offset syncs, for translating offsets from f's source to its target. topic is
+// the name that the offset syncs use, which is the name on f's source.
 func (p *drafter) syncsAlong(f *flow.Flow, topic string, hasSameName bool) *OffsetSyncsRef {
 	ref := p.syncsOf(f, topic, hasSameName)
-	// A return flow is made to jump over the records that the target had first.
+	// A flow that replicates back into the original topic is made to skip the records that the topic already has, so
+	// gaps between its offset syncs are no sign of data loss.
 	if isReturnToOwnTopic := p.sel.Reverse && hasSameName; !isReturnToOwnTopic && !p.sel.NoMirrorMaker {
 		partition := f.ResolveGroupPartition("", topic, 0)
 		ref.HoleExcuse = partition.HoleExcuse()
@@ -69,6 +74,8 @@ func (p *drafter) syncsAgainst(f *flow.Flow, topic string, hasSameName bool) *Of
 	return ref
 }
 
+// syncsOf builds the part of a reference that is the same in both directions: where f's offset syncs are stored, and
+// the isolation level with which f reads. Cluster is empty if the offset-syncs topic is missing or on the lost source.
 func (p *drafter) syncsOf(f *flow.Flow, topic string, hasSameName bool) *OffsetSyncsRef {
 	ref := &OffsetSyncsRef{
 		Flow:             f.Name(),
@@ -83,6 +90,7 @@ func (p *drafter) syncsOf(f *flow.Flow, topic string, hasSameName bool) *OffsetS
 	if areLost := p.sel.SourceLost && ref.Cluster == p.from.Alias; areLost || f.Syncs.Absent() {
 		ref.Cluster = ""
 	}
+
 	switch {
 	case f.SourceConsumerSetting(mm2.KeyIsolation).Unknown():
 	case f.UsesReadCommitted():
@@ -93,8 +101,8 @@ func (p *drafter) syncsOf(f *flow.Flow, topic string, hasSameName bool) *OffsetS
 	return ref
 }
 
-// returnSyncs returns the offset syncs of the reverse flow if that writes topic back to its origin, under the same name. It
-// returns nil if both flows share one offset-syncs topic, where their syncs cannot be told apart.
+// returnSyncs returns the offset syncs of the reverse flow if that writes topic back to its origin, under the same
+// name. It returns nil if both flows share one offset-syncs topic, where their syncs cannot be told apart.
 func (p *drafter) returnSyncs(topic, origin string) *OffsetSyncsRef {
 	back := p.reverseFlow
 	if back == nil || topic != origin {

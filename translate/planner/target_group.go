@@ -31,7 +31,8 @@ type (
 
 func (u unknownBrokers) cause() *snapshot.UnknownReason { return u.reason }
 
-// checkTargetGroup notes what the target knows of a group, and objects if its offsets cannot be set there.
+// checkTargetGroup stores the group's state and type on the target in g, and adds a problem to g if its offsets cannot
+// be set there.
 func (p *drafter) checkTargetGroup(g *groupDraft) {
 	switch found := flow.LookupGroup(p.to, g.group.TargetGroup); {
 	case found.Unknown():
@@ -45,12 +46,15 @@ func (p *drafter) checkTargetGroup(g *groupDraft) {
 	}
 }
 
+// checkExistingGroup checks a group that already exists on the target: it must be Empty, have a compatible type, and
+// get no commits except MirrorMaker 2's. It also adds a remark if the new offsets may expire early.
 func (p *drafter) checkExistingGroup(g *groupDraft) {
 	state := g.target.State.OrZero()
 	g.group.TargetState = string(state)
 	if state != kafka.StateEmpty {
 		g.addProblem(activeGroup{g})
 	}
+
 	kind, isKnown := g.target.EffectiveType()
 	if !isKnown {
 		g.addProblem(unknownFact{fact: groupType, cluster: p.to, group: g.group.TargetGroup, reason: g.target.Type.Reason()})
@@ -58,6 +62,7 @@ func (p *drafter) checkExistingGroup(g *groupDraft) {
 	}
 	g.group.TargetType = string(kind)
 	g.addProblem(p.checkTypes(g))
+
 	if state != kafka.StateEmpty {
 		return
 	}
@@ -68,9 +73,12 @@ func (p *drafter) checkExistingGroup(g *groupDraft) {
 	}
 }
 
+// hadMembersOnTarget reports whether consumers have joined the group on the target at some time. A group that was
+// created only by committing offsets has no protocol type.
 func (g *groupDraft) hadMembersOnTarget() bool { return g.target != nil && g.target.ProtocolType != "" }
 
-// checkTypes refuses incompatible group types (KIP-932, KIP-848, KIP-1071), and types whose offsets the brokers cannot set.
+// checkTypes refuses incompatible group types (KIP-932, KIP-848, KIP-1071), and types whose offsets the brokers
+// cannot set.
 func (p *drafter) checkTypes(g *groupDraft) problem {
 	source := kafka.GroupType(g.group.Type)
 	target := kafka.GroupType(g.group.TargetType)
@@ -78,6 +86,7 @@ func (p *drafter) checkTypes(g *groupDraft) problem {
 	isOld, isVersionKnown := isBeforeKafka42(version)
 	isNew := target == ""
 	needsKafka42 := source == kafka.TypeShare || source == kafka.TypeStreams && isNew
+
 	switch {
 	case !isNew && flow.GroupTypesIncompatible(source, target, version):
 		return incompatibleTypes{g}
@@ -91,6 +100,7 @@ func (p *drafter) checkTypes(g *groupDraft) problem {
 	return nil
 }
 
+// isBeforeKafka42 reports whether a version such as "3.9" is older than 4.2. ok is false if it cannot be parsed.
 func isBeforeKafka42(version string) (old, ok bool) {
 	var major, minor int
 	if _, err := fmt.Sscanf(version, "%d.%d", &major, &minor); err != nil {
@@ -99,7 +109,8 @@ func isBeforeKafka42(version string) (old, ok bool) {
 	return major < 4 || major == 4 && minor < 2, true
 }
 
-// checkOutsideCommits compares the offsets of an empty group with the earlier reads of the target.
+// checkOutsideCommits returns a problem if something other than MirrorMaker 2 commits to a group without members. It
+// detects that by comparing the group's offsets with earlier reads of the target.
 func (p *drafter) checkOutsideCommits(g *groupDraft) problem {
 	for _, read := range []*flow.Cluster{p.first, p.earlier} {
 		if read == nil || read.Group(g.target.ID) == nil {
@@ -116,23 +127,27 @@ func (p *drafter) checkOutsideCommits(g *groupDraft) problem {
 	return nil
 }
 
+// outsideCommitSince returns a problem for the first offset that has changed since the earlier read before, and is not
+// attributed to MirrorMaker 2. It returns nil if there is none.
 func (p *drafter) outsideCommitSince(before *snapshot.Group, g *groupDraft) problem {
 	offsetsBefore := map[kafka.TopicPartition]int64{}
-	for _, o := range before.Offsets.OrZero() {
-		offsetsBefore[kafka.TopicPartition{Topic: o.Topic, Partition: o.Partition}] = o.Offset
+	for _, commit := range before.Offsets.OrZero() {
+		offsetsBefore[kafka.TopicPartition{Topic: commit.Topic, Partition: commit.Partition}] = commit.Offset
 	}
-	for _, o := range g.target.Offsets.OrZero() {
-		partition := kafka.TopicPartition{Topic: o.Topic, Partition: o.Partition}
+
+	for _, commit := range g.target.Offsets.OrZero() {
+		partition := kafka.TopicPartition{Topic: commit.Topic, Partition: commit.Partition}
 		was, wasRead := offsetsBefore[partition]
-		hasMoved := wasRead && was != o.Offset
-		if hasMoved && !committer.AuthorOf(p.evidenceOf(g.target, o)).Is(committer.MirrorMaker) {
-			return outsideCommit{g, partition, was, o.Offset}
+		hasMoved := wasRead && was != commit.Offset
+		if hasMoved && !committer.AuthorOf(p.evidenceOf(g.target, commit)).Is(committer.MirrorMaker) {
+			return outsideCommit{g, partition, was, commit.Offset}
 		}
 	}
 	return nil
 }
 
-// evidenceOf takes a commit on the target. If that cluster's groups were read twice, only the first read has times.
+// evidenceOf returns the facts from which package committer infers who made a commit on the target. If the groups were
+// read twice and the commit is unchanged, it uses the first read, since only that one has timestamps.
 func (p *drafter) evidenceOf(g *snapshot.Group, commit snapshot.CommittedOffset) committer.Commit {
 	if p.first != nil {
 		first, wasRead := p.first.CommittedOffset(g.ID, commit.Topic, commit.Partition).Value()

@@ -21,7 +21,8 @@ func updateLogBounds(r *plan.Row, t *TranslationResult) {
 	r.ResumeAt, r.HasStaleEpoch = cmp.Or(t.ResumeAt, r.ResumeAt), t.HasStaleEpoch
 }
 
-// resolveRow sets the offset to commit for one partition of a group, or the problem that refuses the partition.
+// resolveRow sets the offset to commit for a row (one group in one partition), or the problem that refuses the row. t
+// is the result of translating the row's source offset.
 func (d *Draft) resolveRow(g *groupDraft, x *rowDraft, t *TranslationResult) {
 	if x.problem == nil {
 		x.problem = d.checkLogBounds(x, t)
@@ -29,26 +30,33 @@ func (d *Draft) resolveRow(g *groupDraft, x *rowDraft, t *TranslationResult) {
 	if x.problem != nil {
 		return
 	}
+
 	d.dropInapplicableSyncs(x, t)
 	x.isOverBudget, x.counts = t.OverBudget, t.Impacts
 	if current := x.row.CurrentCommit; current != nil {
 		x.row.CurrentImpact = t.impactAt(current.Offset)
 	}
+
 	c := d.chooseOrFallBack(x, t)
 	if c == nil {
 		return
 	}
+
+	// Adjust the offset and its counts for what has already happened on the target.
 	d.addStoredDeletions(x, c)
 	c = d.aboveConsumed(x, t, c)
 	if g.mayLiveOnTarget {
 		c = d.withoutAdvance(g, x, c)
 	}
+
 	fillRow(x.row, c)
 	d.countAbsent(x, t, c)
 	x.problem = d.acceptOffset(x, c)
 }
 
-// chooseOrFallBack returns nil if the row gets no offset. It is then refused, or left unchanged.
+// chooseOrFallBack returns the row's target offset with its evidence. Without a translation, that is the log start
+// where mayStartAtLogStart allows it, or else the offset that --fallback selects. It returns nil if the row gets no
+// offset, and has then marked the row as refused or as left unchanged.
 func (d *Draft) chooseOrFallBack(x *rowDraft, t *TranslationResult) *choice {
 	c, whyNot := d.choose(x, t)
 	switch {
@@ -57,6 +65,7 @@ func (d *Draft) chooseOrFallBack(x *rowDraft, t *TranslationResult) *choice {
 	case x.mayStartAtLogStart(d.sel.SourceLost):
 		return d.fromLogStart(x)
 	}
+
 	x.problem = d.checkFallback(x, t, whyNot)
 	if x.problem != nil {
 		return nil
@@ -68,8 +77,9 @@ func (d *Draft) chooseOrFallBack(x *rowDraft, t *TranslationResult) *choice {
 	return d.fromFallback(x, t, whyNot)
 }
 
-// mayStartAtLogStart reports whether a row of a move needs no translation: the group has no commit for it, or has been on
-// the target before and can go on from there.
+// mayStartAtLogStart reports whether a row needs no translation when its group moves to the target. Either the group
+// has no commit in the partition, or the source is lost and the group has consumed on the target before. In the second
+// case, resolveRow then raises the offset to where the group left off.
 func (x *rowDraft) mayStartAtLogStart(isSourceLost bool) bool {
 	hasNoCommit := x.row.SourceOrigin == plan.FromNowhere || x.row.SourceOrigin == plan.FromLogStart
 	return hasNoCommit || isSourceLost && x.consumedOnTarget > 0
@@ -91,6 +101,7 @@ func (d *Draft) choose(x *rowDraft, t *TranslationResult) (*choice, noTranslatio
 	case d.restsOnRecreatedTarget(x.row, c):
 		return nil, noTranslation{cause: recreatedSinceSaved}
 	}
+
 	c = d.withFinalGrade(x, t, c)
 	prefersLogStart := options.Fallback == plan.FallbackEarliest
 	if prefersLogStart && options.LacksRequiredProof(c.offset.Grade()) {
@@ -99,7 +110,9 @@ func (d *Draft) choose(x *rowDraft, t *TranslationResult) (*choice, noTranslatio
 	return c, noTranslation{}
 }
 
-// withFinalGrade applies all that can still lower the evidence level of a translation.
+// withFinalGrade returns c with its final evidence level, which says how certain it is that no record is skipped. If c
+// was lowered to avoid skipping records, and that may cost more than --max-duplicates, --allow-skip replaces it by the
+// higher, unverified offset.
 func (d *Draft) withFinalGrade(x *rowDraft, t *TranslationResult, c *choice) *choice {
 	d.addCaveatsOfEvidence(x, t, c)
 	if x.wasDeleted {
@@ -120,6 +133,7 @@ func (d *Draft) addCaveatsOfEvidence(x *rowDraft, t *TranslationResult, c *choic
 		c.evidence += "; records: " + c.notCompared
 		c.notCompared = cmp.Or(t.ReadError, c.notCompared)
 	}
+
 	c.offset = t.withEpochCheck(c.offset)
 	x.hasDoubtfulSyncs = d.mayRestOnOldTarget(x, t, c)
 	passesRecords := c.offset.Value() > row.TargetLogStart // at the log start, nothing can be skipped
@@ -129,12 +143,14 @@ func (d *Draft) addCaveatsOfEvidence(x *rowDraft, t *TranslationResult, c *choic
 	if passesRecords && d.mayBeTruncatedSinceStored(x, c.offset.Value()) {
 		c.offset = c.offset.Assuming(proof.AssumeTargetNotTruncated)
 	}
+
 	// The offset syncs come from a snapshot, and the source offset from a later checkpoint. The source is lost, so
 	// nothing shows whether its log was truncated in between.
 	isBySavedSyncs := c.basis == plan.BySyncs && t.SyncBounds.SnapshotTime > 0
 	if passesRecords && isBySavedSyncs && row.SourceOrigin == plan.FromCheckpoint {
 		c.offset = c.offset.Assuming(proof.AssumeSourceNotTruncated)
 	}
+
 	allowForEndedEpoch(x, t, c)
 	if b := x.sourceBounds; b != nil { // a share group has acknowledged some records beyond its start offset
 		c.maxDuplicates += b[1] - b[0]

@@ -6,24 +6,31 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
-// tighten narrows the bounds of a translation that is not based on compared records. Checkpoints of MirrorMaker 2 3.4.1
-// or later raise the lower bound; stored translations of later offsets reduce the upper bound.
+// tighten narrows the bounds of c, a candidate for the target offset that is not based on compared records, and updates
+// the estimates of duplicates and skipped records. Checkpoints of MirrorMaker 2 3.4.1 or later raise the lower bound;
+// the state file's translations of later offsets reduce the upper bound. For example, a checkpoint at 140 and a later
+// offset that was translated to 170 narrow [100, 200] to [140, 170].
 func (d *Draft) tighten(x *rowDraft, t *TranslationResult, c *choice) *choice {
-	r := x.row
-	if c.bound[0] < c.bound[1] && c.verdict != exactness.Unverified && c.obstacle == nil {
+	row := x.row
+	isRange := c.bound[0] < c.bound[1]
+	if isRange && c.verdict != exactness.Unverified && c.obstacle == nil {
 		if above := d.storedUpperBound(x); above != nil && above.Target >= c.proposed {
 			c.bound[1] = min(c.bound[1], above.Target)
 		}
 		c = d.raisedByCheckpoint(x, t, c)
 		c.maxDuplicates = min(c.maxDuplicates, c.bound[1]-c.proposed)
 	}
-	repeats := d.possibleRepeats(r, t, c)
+
+	repeats := d.possibleRepeats(row, t, c)
 	c.maxDuplicates += repeats
-	low, high := r.ClampToTargetLog(c.bound[0]), r.ClampToTargetLog(c.bound[1])
-	if impact := r.CurrentImpact; impact != nil && !impact.IsExact {
-		now := r.ClampToTargetLog(impact.Offset)
-		impact.Duplicates = min(max(0, high-now)+repeats, r.TargetLogEnd-now)
-		impact.Skipped = max(0, now-low)
+
+	// Estimate from the new bounds what would happen if the group kept its current commit.
+	low, high := row.ClampToTargetLog(c.bound[0]), row.ClampToTargetLog(c.bound[1])
+	if impact := row.CurrentImpact; impact != nil && !impact.IsExact {
+		current := row.ClampToTargetLog(impact.Offset)
+		duplicates := max(0, high-current) + repeats
+		impact.Duplicates = min(duplicates, row.TargetLogEnd-current)
+		impact.Skipped = max(0, current-low)
 	}
 	return c
 }
@@ -36,14 +43,18 @@ func (d *Draft) raisedByCheckpoint(x *rowDraft, t *TranslationResult, c *choice)
 	if checkpoint == nil || checkpoint.Downstream <= c.proposed || checkpoint.Downstream > c.bound[1] {
 		return c
 	}
+
 	raised := *c
-	raised.proposed, raised.basis = checkpoint.Downstream, plan.ByCheckpoint
+	raised.proposed = checkpoint.Downstream
+	raised.basis = plan.ByCheckpoint
 	raised.bound = &[2]int64{checkpoint.Downstream, c.bound[1]}
 	d.withCheckedOffset(x, t, &raised)
+
 	isDoubtful := !raised.assumesNothing() && d.advancesBeyondStored(x, raised.proposed)
 	if raised.obstacle != nil || isDoubtful || d.sel.Options.LacksRequiredProof(raised.offset.Grade()) {
 		return c
 	}
+
 	raised.evidence += "; " + d.describeCheckpoint(checkpoint) + ", gives a tighter bound"
 	if checkpoint.Group == x.groupID() {
 		raised.sync = nil
@@ -55,22 +66,25 @@ func (d *Draft) raisedByCheckpoint(x *rowDraft, t *TranslationResult, c *choice)
 
 // storedUpperBound returns the state file's lowest exact translation of x's source offset or a later one, or nil.
 func (d *Draft) storedUpperBound(x *rowDraft) *statefile.Entry {
-	r := x.row
-	if d.sel.Reverse || r.SourceCommit == nil {
+	row := x.row
+	if d.sel.Reverse || row.SourceCommit == nil {
 		return nil
 	}
-	l := d.storedOffsetsOf(x)
-	first := l.firstAbove(r.SourceOffset() - 1)
-	switch lowest := l.lowest[first]; {
-	case lowest == nil || d.hasNoUsableEntry(l, r):
+
+	offsets := d.storedOffsetsOf(x)
+	first := offsets.firstAbove(row.SourceOffset() - 1)
+	switch lowest := offsets.lowest[first]; {
+	case lowest == nil || d.hasNoUsableEntry(offsets, row):
 		return nil
-	case !d.isNewerThanRow(lowest, r):
+	case !d.isNewerThanRow(lowest, row):
 		return lowest
 	}
+
+	// The lowest entry was saved after the source offset was read, so search the entries that are old enough.
 	var lowestOfOlder *statefile.Entry
-	for _, s := range l.stored[first:] {
-		if !d.isNewerThanRow(s, r) {
-			lowestOfOlder = tighterUpperBound(lowestOfOlder, s)
+	for _, entry := range offsets.stored[first:] {
+		if !d.isNewerThanRow(entry, row) {
+			lowestOfOlder = tighterUpperBound(lowestOfOlder, entry)
 		}
 	}
 	return lowestOfOlder
@@ -78,15 +92,16 @@ func (d *Draft) storedUpperBound(x *rowDraft) *statefile.Entry {
 
 // possibleRepeats returns how many duplicates to add to the estimate from offset syncs, in case records were replicated
 // twice.
-func (d *Draft) possibleRepeats(r *plan.Row, t *TranslationResult, c *choice) int64 {
+func (d *Draft) possibleRepeats(row *plan.Row, t *TranslationResult, c *choice) int64 {
 	wereCounted := c.basis == plan.ByState && c.verdict != exactness.LowerBound
-	switch b := t.SyncBounds; {
-	case b == nil, wereCounted && !b.IsReplicatedAgain:
+	switch bounds := t.SyncBounds; {
+	case bounds == nil, wereCounted && !bounds.IsReplicatedAgain:
 		return 0
 	case t.mayRepeatAboveRange():
-		return r.TargetLogEnd
-	case b.SnapshotTime > 0 && d.sel.SavedSnapshot != nil: // records appended after the saved snapshot are unknown
-		return max(0, r.TargetLogEnd-max(0, logEndOffset(d.capturedTarget(), r.TargetTopic, r.Partition)))
+		return row.TargetLogEnd // any record may repeat; the sum is later capped at the records that remain
+	case bounds.SnapshotTime > 0 && d.sel.SavedSnapshot != nil: // records appended after the saved snapshot are unknown
+		savedEnd := max(0, logEndOffset(d.capturedTarget(), row.TargetTopic, row.Partition))
+		return max(0, row.TargetLogEnd-savedEnd)
 	}
 	return 0
 }

@@ -12,7 +12,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
-// SampledTargetTopic is a candidate target topic, with the result of comparing a sample of its records with a source topic.
+// SampledTargetTopic is a candidate target topic, with the result of comparing a sample of its records with a
+// source topic.
 type SampledTargetTopic struct {
 	search.Candidate
 	search.TopicMatch
@@ -31,13 +32,14 @@ func (c SampledTargetTopic) isExcerpt() bool {
 // TargetCandidates lists the possible target topics by source topic.
 type TargetCandidates map[string][]SampledTargetTopic
 
-// TopicsNeedingTargetTopic returns the selected source topics that have offsets to translate, and so need a target topic
-// found by content.
+// TopicsNeedingTargetTopic returns the selected source topics that have offsets to translate, and so need a target
+// topic found by content.
 func TopicsNeedingTargetTopic(s *snapshot.Snapshot, alias string, sel Selection) []string {
 	topics := map[string]bool{}
 	for _, x := range sel.GrouplessOffsets {
 		topics[x.Topic] = true
 	}
+
 	isGroup, isTopic := matcherOf(sel.Groups...), matcherOf(sel.Topics...)
 	for _, g := range flow.ClusterByAlias(s, alias).Groups().OrZero() {
 		if len(sel.GrouplessOffsets) > 0 || !isGroup(g.ID) && len(sel.Overrides) == 0 {
@@ -50,6 +52,7 @@ func TopicsNeedingTargetTopic(s *snapshot.Snapshot, alias string, sel Selection)
 			topics[o.Topic] = true
 		}
 	}
+
 	isUnwanted := func(topic string) bool { return !isTopic(topic) || strings.HasPrefix(topic, "__") }
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(topics)), isUnwanted)
 }
@@ -62,11 +65,11 @@ type sampledPair struct {
 
 // These problems keep a source topic from being paired by content.
 type (
-	unreadSample       sampledPair
+	unreadSample       sampledPair // the sample could not be read
 	unaffordableSample sampledPair // the read budget ran out
-	unmatchedTopic     sampledPair
-	sparseTarget       sampledPair
-	olderTarget        sampledPair
+	unmatchedTopic     sampledPair // the sampled records do not match
+	sparseTarget       sampledPair // the candidate has only a few of the records
+	olderTarget        sampledPair // the candidate's records are older, so the clusters may be swapped
 	severalTargets     struct{ topic, first, second string }
 )
 
@@ -89,8 +92,8 @@ func (u unreadSample) cause() *snapshot.UnknownReason {
 
 func (u unmatchedTopic) matchesInSomeFields() bool { return u.target.MatchingFields != 0 }
 
-// routeByContent finds a source topic's target topic by sampled records. Unless one candidate clearly matches, there is
-// none.
+// routeByContent finds a source topic's target topic by sampled records. The topic is excluded if it has no candidates.
+// The result has a problem if a sample could not be read, several candidates match, or the match is doubtful.
 func (p *drafter) routeByContent(topic string) route {
 	candidates := p.sel.TargetCandidates[topic]
 	if isPlaceholder := len(candidates) == 1 && candidates[0].UnreadableTopics != nil; isPlaceholder {
@@ -100,6 +103,7 @@ func (p *drafter) routeByContent(topic string) route {
 		p.unpaired = append(p.unpaired, topic)
 		return excludedRoute(topicWithoutTarget)
 	}
+
 	if problem := checkSamplesRead(topic, candidates); problem != nil {
 		return route{problem: problem}
 	}
@@ -117,6 +121,8 @@ func (p *drafter) routeByContent(topic string) route {
 	}
 }
 
+// checkSamplesRead returns a problem if the sample of any candidate could not be read, since that candidate might be
+// the real target topic.
 func checkSamplesRead(topic string, candidates []SampledTargetTopic) problem {
 	for _, c := range candidates {
 		switch {
@@ -139,6 +145,7 @@ func bestReplicas(candidates []SampledTargetTopic) []SampledTargetTopic {
 	return replicas
 }
 
+// pair records in the plan that topic is replicated to target, and returns the route between the two.
 func (p *drafter) pair(topic string, target SampledTargetTopic) route {
 	if target.IsTargetAhead {
 		p.ahead = append(p.ahead, target.Topic)
@@ -156,7 +163,8 @@ func (p *drafter) pair(topic string, target SampledTargetTopic) route {
 	return route{target: target.Topic, syncs: &OffsetSyncsRef{Replication: target.ReplicationTraits}}
 }
 
-// routeUnmatched handles a source topic whose records match none of its candidates.
+// routeUnmatched returns the route of a source topic whose records match none of its candidates. A sole candidate is
+// still used if both topics are empty, or if --fallback can supply the offsets. Otherwise the route has a problem.
 func (p *drafter) routeUnmatched(topic string, candidates []SampledTargetTopic) route {
 	matchesInPart := func(c SampledTargetTopic) bool { return c.MatchingFields != 0 }
 	closest := candidates[max(0, slices.IndexFunc(candidates, matchesInPart))]
@@ -173,6 +181,8 @@ func (p *drafter) routeUnmatched(topic string, candidates []SampledTargetTopic) 
 	return route{problem: unmatchedTopic{topic, closest}}
 }
 
+// reportContentMatching sorts the plan's topic pairs. It then reports the target topics that have newer records than
+// their source topics, and the source topics for which no target topic was found.
 func (p *drafter) reportContentMatching() {
 	slices.SortFunc(p.draft.topicPairs, func(a, b plan.TopicPair) int { return cmp.Compare(a.Topic, b.Topic) })
 	if len(p.ahead) > 0 {

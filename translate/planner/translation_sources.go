@@ -6,7 +6,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
-// noTranslation says why a row has no translated offset. Unless --fallback gives it one, the row is refused.
+// noTranslation says why a row (one group in one partition) has no translated offset. Unless --fallback says what to do
+// instead, the row is refused.
 type noTranslation struct {
 	cause    noTranslationCause
 	lookup   *TranslationResult // for noEvidence, refutedSyncs, staleSyncs and unmatchedRecords
@@ -26,10 +27,13 @@ const (
 	lackOfProof         // under --require-proof
 )
 
-// hasSourceOffset is also true in a repartitioned topic, where the group's offsets in other partitions count.
+// hasSourceOffset reports whether the row has something to translate: a committed offset or, in a repartitioned topic,
+// the group's offsets in all source partitions.
 func (x *rowDraft) hasSourceOffset() bool { return x.row.SourceCommit != nil || x.topicOffsets != nil }
 
-// bestTranslation picks the target offset from the strongest evidence available. If there is none, it returns nil and why.
+// bestTranslation picks the target offset from the strongest evidence available: compared records, then the state file
+// or the offset syncs, then MirrorMaker 2's own translation. Without any, it returns nil. The second result gives the
+// reason, and is meaningful only in that case.
 func (d *Draft) bestTranslation(x *rowDraft, t *TranslationResult) (*choice, noTranslation) {
 	switch {
 	case !x.hasSourceOffset():
@@ -39,6 +43,7 @@ func (d *Draft) bestTranslation(x *rowDraft, t *TranslationResult) (*choice, noT
 	case d.sel.pairsByContent(): // compared records are then the only evidence
 		return d.fromUnmatchedRecords(x, t), noTranslation{cause: unmatchedRecords, lookup: t}
 	}
+
 	c := d.fromStateOrSyncs(x, t)
 	switch {
 	case c != nil:
@@ -53,7 +58,8 @@ func (d *Draft) bestTranslation(x *rowDraft, t *TranslationResult) (*choice, noT
 	return d.refine(x, t, c), noTranslation{cause: noEvidence, lookup: t}
 }
 
-// fromStateOrSyncs prefers the state file, unless the offset syncs give a higher lower bound. It returns nil without either.
+// fromStateOrSyncs returns the target offset from the state file or from the offset syncs, or nil if neither gives one.
+// The state file is preferred, unless its entry is only a lower bound and the offset syncs safely give a higher one.
 func (d *Draft) fromStateOrSyncs(x *rowDraft, t *TranslationResult) *choice {
 	if stored := d.storedTranslation(x); stored != nil {
 		isFinal := !x.isHeldInVain(stored) && isFinalTranslationOf(stored, x.row.SourceOffset(), t)
@@ -71,7 +77,8 @@ func (d *Draft) fromStateOrSyncs(x *rowDraft, t *TranslationResult) *choice {
 	return d.preferStoredIfSafer(x, t, bySyncs)
 }
 
-// refine applies all other bounds to a choice that does not come from records. Both c and the result may be nil.
+// refine improves a target offset c that does not come from compared records. It narrows c's bounds by the state file
+// and the checkpoints, and then lowers c if it would skip known target-only records. Both c and the result may be nil.
 func (d *Draft) refine(x *rowDraft, t *TranslationResult, c *choice) *choice {
 	c = d.atLeastSavedBound(x, t, c)
 	if c == nil || c.problem != nil {
@@ -83,24 +90,25 @@ func (d *Draft) refine(x *rowDraft, t *TranslationResult, c *choice) *choice {
 
 // fromSyncBounds returns the choice for the lower bound that the offset syncs give.
 func (d *Draft) fromSyncBounds(x *rowDraft, t *TranslationResult) *choice {
-	b := t.SyncBounds
+	bounds := t.SyncBounds
 	c := &choice{
-		proposed:      b.Low,
+		proposed:      bounds.Low,
 		basis:         plan.BySyncs,
 		verdict:       exactness.LowerBound,
-		bound:         &[2]int64{b.Low, max(b.Low, b.High)},
+		bound:         &[2]int64{bounds.Low, max(bounds.Low, bounds.High)},
 		sync:          x.row.Sync,
-		maxDuplicates: max(0, b.High-b.Low),
-		evidence:      d.describeSyncBounds(b),
+		maxDuplicates: max(0, bounds.High-bounds.Low),
+		evidence:      d.describeSyncBounds(bounds),
 		notCompared:   t.Reason,
 	}
+
 	switch {
-	case b.Low == b.High && b.SnapshotTime > 0: // MirrorMaker 2 may have added duplicates since the snapshot
+	case bounds.Low == bounds.High && bounds.SnapshotTime > 0: // MirrorMaker 2 may have added duplicates since the snapshot
 		c.verdict = exactness.ExactMayRepeat
-	case b.Low == b.High:
+	case bounds.Low == bounds.High:
 		c.verdict = exactness.Exact
 	}
-	if s := b.SyncBelow; s != nil {
+	if s := bounds.SyncBelow; s != nil {
 		c.sync = &plan.SyncRef{Upstream: s.Upstream, Downstream: s.Downstream, Offset: s.Offset}
 	}
 	if t.RecordMatch != nil {

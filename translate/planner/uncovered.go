@@ -45,10 +45,12 @@ func (p *drafter) reportMatchesOutsidePlan() {
 	if p.sel.selectsAll() || p.sel.givesOffsets() {
 		return
 	}
+
 	groups, topics := map[string]bool{}, p.draft.sourceTopics()
 	for _, g := range p.draft.groups {
 		groups[g.group.Group] = true
 	}
+
 	for _, pattern := range p.sel.Topics {
 		p.reportUncoveredTopics(pattern, topics)
 	}
@@ -60,9 +62,13 @@ func (p *drafter) reportMatchesOutsidePlan() {
 	}
 }
 
+// reportUncoveredTopics reports the source topics that match a --topic pattern but are not in planned. Such a topic is
+// not replicated, or is consumed only by groups that the group filter excludes, or by no selected group. The last case
+// is reported only if the pattern matches no planned topic.
 func (p *drafter) reportUncoveredTopics(pattern string, planned map[string]bool) {
 	isNamed := matcherOf(pattern)
 	getsNothing := !slices.ContainsFunc(slices.Collect(maps.Keys(planned)), isNamed)
+
 	var unreplicated, unconsumed []string
 	for _, t := range p.from.Topics.OrZero() {
 		switch {
@@ -75,6 +81,7 @@ func (p *drafter) reportUncoveredTopics(pattern string, planned map[string]bool)
 			unconsumed = append(unconsumed, t.Name)
 		}
 	}
+
 	if len(unreplicated) > 0 {
 		p.draft.reportOmission(unreplicatedTopics{pattern, unreplicated, p.routeOfFirst(unreplicated)}, getsNothing)
 	}
@@ -88,17 +95,20 @@ func (p *drafter) reportUncoveredTopics(pattern string, planned map[string]bool)
 	}
 }
 
+// hasTargetTopic reports whether a source topic maps to a target topic that is not known to be missing.
 func (p *drafter) hasTargetTopic(topic string) bool {
 	r := p.route(topic)
 	return r.hasTarget() && !p.to.LookupTopic(r.target).Absent()
 }
 
+// routeOfFirst returns the alphabetically first topic with its route, as the example for a message.
 func (p *drafter) routeOfFirst(topics []string) topicRoute {
 	first := slices.Min(topics)
 	return topicRoute{first, p.route(first)}
 }
 
-// filteredGroupsConsuming returns the groups that MirrorMaker 2's filter excludes, and that may have offsets in the topics.
+// filteredGroupsConsuming returns the groups that MirrorMaker 2's filter excludes, and that may have offsets in
+// the topics.
 func (p *drafter) filteredGroupsConsuming(topics []string) (ids []string) {
 	isAsked := map[string]bool{}
 	for _, topic := range topics {
@@ -113,15 +123,19 @@ func (p *drafter) filteredGroupsConsuming(topics []string) (ids []string) {
 	return ids
 }
 
+// reportUncoveredGroups reports the unreplicated topics in which the groups that match a --group pattern have offsets.
+// If there are none, and the pattern matches no planned group, it reports why the matching groups were excluded.
 func (p *drafter) reportUncoveredGroups(pattern string, planned map[string]bool) {
 	isNamed := matcherOf(pattern)
 	getsNothing := !slices.ContainsFunc(slices.Collect(maps.Keys(planned)), isNamed)
+
 	var topics []string
 	for topic, groups := range p.dropped {
 		if slices.ContainsFunc(groups, isNamed) {
 			topics = append(topics, topic)
 		}
 	}
+
 	isReportedAsUnpaired := p.sel.pairsByContent() && (!getsNothing || len(planned) == 0)
 	switch {
 	case len(topics) > 0 && !isReportedAsUnpaired:

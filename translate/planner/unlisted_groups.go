@@ -12,7 +12,8 @@ type unlistedGroups struct {
 	checkpointed []string // groups that were not listed, although MirrorMaker 2 knows them
 }
 
-// reportUnlistedGroups says nothing if all groups were requested by name, since each was then looked up directly.
+// reportUnlistedGroups reports an error if a source broker failed to list its groups. The failure does not matter if
+// all groups were requested by name, since each was then looked up directly.
 func (p *drafter) reportUnlistedGroups() {
 	needsList := func(pattern string) bool { return !flow.IsLiteralPattern(pattern) }
 	areAllNamed := len(p.sel.Groups) > 0 && !slices.ContainsFunc(p.sel.Groups, needsList)
@@ -21,6 +22,8 @@ func (p *drafter) reportUnlistedGroups() {
 	}
 }
 
+// unlistedGroupsWithCheckpoints returns the sorted ids of the selected groups that have checkpoints, but are missing
+// from the source's list of groups. It returns nil in a failback.
 func (p *drafter) unlistedGroupsWithCheckpoints() []string {
 	if p.groupSyncFlow == nil || p.sel.Reverse {
 		return nil

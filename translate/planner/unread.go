@@ -16,7 +16,8 @@ const (
 	gigabyte = 1 << 30
 )
 
-// reportUnread adds a caveat about the ranges that a larger read budget would compare, with a budget that suffices.
+// reportUnread adds a caveat if offsets rest on assumptions, or were lowered, where the read budget (--read-budget) did
+// not cover all records. The caveat lists the topics, and suggests a budget that should suffice.
 func (d *Draft) reportUnread(answers []TranslationResult) {
 	unread := map[kafka.TopicPartition]int64{} // the groups of a partition share its ranges
 	var offsets int
@@ -33,6 +34,8 @@ func (d *Draft) reportUnread(answers []TranslationResult) {
 	if offsets == 0 {
 		return
 	}
+
+	// The budget must cover what was read and what was not. A topic of unknown size counts as one gigabyte.
 	subjects := unreadByTopic(unread)
 	for _, s := range subjects {
 		needed += cmp.Or(s.Bytes, gigabyte)

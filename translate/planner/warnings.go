@@ -12,8 +12,9 @@ import (
 // failover may not be able to wait, but no count of duplicates holds for them.
 type replicationLoop struct{ topics []string }
 
+// reportLoop reports the plan's topics that two flows replicate back and forth in a loop.
 func (d *Draft) reportLoop() {
-	if d.sel.Move != nil || d.sel.SourceLost { // cutover has an obstacle for it, and a lost cluster ends it
+	if d.sel.Move != nil || d.sel.SourceLost { // cutover has its own check, and a lost cluster ends the loop
 		return
 	}
 	var topics []string
@@ -27,13 +28,16 @@ func (d *Draft) reportLoop() {
 	}
 }
 
-// unprovedMap is the warning that --topic-map overrides MirrorMaker 2's remote topic, and no records confirm the mapping.
+// unprovedMap is the warning that --topic-map overrides MirrorMaker 2's remote topic, and no records confirm the
+// mapping.
 type unprovedMap struct{ topic, target string }
 
+// hasUnprovedMap reports whether --topic-map redirects x's topic, and no matching record confirms the mapping.
 func (d *Draft) hasUnprovedMap(x *rowDraft) bool {
 	return x.isRemapped && !d.confirmedMaps[x.row.Topic]
 }
 
+// reportUnprovedMaps warns once for each topic that has accepted offsets and an unconfirmed --topic-map.
 func (d *Draft) reportUnprovedMaps() {
 	targets := map[string]string{}
 	for x := range d.acceptedRows {
@@ -52,6 +56,7 @@ type shortTargets struct {
 	unreplicated, onTarget int64 // records
 }
 
+// reportShortTargets warns of target logs that end below a committed offset, if the replicator preserves offsets.
 func (d *Draft) reportShortTargets() {
 	var short shortTargets
 	for x := range d.acceptedRows {
@@ -69,9 +74,11 @@ func (d *Draft) reportShortTargets() {
 // earlierRecords is the warning that the offsets pass records which the target had before replication began.
 type earlierRecords struct {
 	topics []string
-	most   int64 // below one offset
+	most   int64 // the largest number of such records below any one offset
 }
 
+// reportEarlierRecords warns of accepted offsets with target-only records below them, which consumers will not read.
+// Topics that --ignore-target-only covers are exempt.
 func (d *Draft) reportEarlierRecords(answers []TranslationResult) {
 	var earlier earlierRecords
 	for x := range d.acceptedRows {
@@ -86,12 +93,15 @@ func (d *Draft) reportEarlierRecords(answers []TranslationResult) {
 	}
 }
 
-// suspectRecords is the warning that offsets pass a sign of other producers, which could not be settled.
+// suspectRecords is the warning that other producers may have written records below the offsets, and that this could be
+// neither confirmed nor ruled out.
 type suspectRecords struct {
 	topics     []string
 	assumption proof.Assumptions // one of proof.Suspect
 }
 
+// reportSuspect warns of accepted offsets that may skip records of other producers. It adds one warning for each of the
+// two assumptions under which such offsets are accepted.
 func (d *Draft) reportSuspect() {
 	for _, assumption := range []proof.Assumptions{proof.AssumeEarlierReplicator, proof.AssumeUnknownProducerIsLater} {
 		suspect := suspectRecords{assumption: assumption}

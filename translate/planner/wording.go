@@ -11,7 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-// message is a problem in words.
+// message is the text of a problem for the operator: what it concerns, what is wrong, and how to fix it.
 type message struct {
 	subject finding.Subject
 	topics  []string // with the slug, they identify a warning from one plan to the next
@@ -19,15 +19,16 @@ type message struct {
 	fix     advice
 }
 
-// statement is a problem as a plan reports it.
+// statement is a problem as a plan reports it: its code and slug, with its message.
 type statement struct {
 	class
 	message
 }
 
+// state converts a problem to the statement that the plan reports.
 func (d *Draft) state(p problem) statement { return statement{p.class(), p.describe(d)} }
 
-// advice is what the operator can do, with the options that it takes.
+// advice is what the operator can do about a problem, with the command-line options that the text recommends.
 type advice struct {
 	text    string
 	options []option.Option
@@ -54,6 +55,7 @@ func advise(format string, args ...any) advice {
 
 func (u unknownFact) describe(*Draft) message { return cannotDetermine(u.what(), u.reason) }
 
+// what names the missing data, as a phrase that follows "cannot determine".
 func (u unknownFact) what() string {
 	switch cluster := u.cluster.Alias; u.fact {
 	case groupMembers:
@@ -79,6 +81,8 @@ func (u unknownFact) what() string {
 	}
 }
 
+// cannotDetermine returns the message for data that could not be read. It advises granting an ACL if access was denied,
+// and otherwise trying again.
 func cannotDetermine(what string, reason *snapshot.UnknownReason) message {
 	fix := advise("try again; -v shows what could not be read")
 	if reason != nil && reason.Code == "denied" {
@@ -90,12 +94,15 @@ func cannotDetermine(what string, reason *snapshot.UnknownReason) message {
 // maxListed is how many names a sentence lists before it counts the rest.
 const maxListed = 5
 
+// abbreviatedList joins the first maxListed distinct names in alphabetical order, and counts the rest.
 func abbreviatedList(names []string) string { return flow.JoinTruncated(sortedSet(names), maxListed) }
 
+// count formats a number with its noun, such as "1 record" or "3 records".
 func count[N int | int64](n N, noun string) string { return finding.CountWithNoun(int(n), noun) }
 
 func formatTime(ms int64) string { return time.UnixMilli(ms).UTC().Format(time.RFC3339) }
 
+// ageOf formats how long before the plan's reference time a Unix timestamp in milliseconds lies.
 func (d *Draft) ageOf(ms int64) string { return finding.FormatAge(max(0, d.now-ms)) }
 
 // didYouMean returns the beginning of a piece of advice, such as "did you mean orders? Otherwise ", or "".

@@ -13,9 +13,10 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
-// This file words what a plan leaves out or cannot know.
+// This file builds a plan's caveats: notes on what the plan omits or cannot know.
 
-// caveat formats its message as advise does.
+// caveat builds a caveat about subjects, the groups or topics concerned. The message is formatted as by fmt.Sprintf,
+// and the command-line options among args are also listed in Caveat.Options.
 func caveat(kind plan.CaveatKind, subjects []plan.CaveatSubject, format string, args ...any) plan.Caveat {
 	text := advise(format, args...)
 	return plan.Caveat{Kind: kind, Subjects: subjects, Message: text.text, Options: text.options}
@@ -28,6 +29,7 @@ func groupSubjects(ids []string) (out []plan.CaveatSubject) {
 	return out
 }
 
+// listSubjects returns an abbreviated list of the subjects. name formats each one, and is one of the functions below.
 func listSubjects(subjects []plan.CaveatSubject, name func(plan.CaveatSubject) string) string {
 	names := make([]string, len(subjects))
 	for i, s := range subjects {
@@ -41,6 +43,7 @@ func byTopic(s plan.CaveatSubject) string         { return s.Topic }
 func byTopicAndGroup(s plan.CaveatSubject) string { return s.Topic + " for group " + s.Group }
 func byPartition(s plan.CaveatSubject) string     { return fmt.Sprintf("%s-%d", s.Topic, s.Partitions[0]) }
 
+// countRecords formats the sum of the subjects' Records, which must all be set, such as "12 records".
 func countRecords(subjects []plan.CaveatSubject) string {
 	var total int64
 	for _, s := range subjects {
@@ -49,6 +52,8 @@ func countRecords(subjects []plan.CaveatSubject) string {
 	return count(total, "record")
 }
 
+// excludedGroupsCaveat lists the groups that were excluded by the group filter or as streams groups, and the flags that
+// would include them.
 func excludedGroupsCaveat(filtered, streams []string) plan.Caveat {
 	flags := advise("%s %s", option.AllGroups, option.IncludeStreams)
 	switch {
@@ -84,8 +89,8 @@ func (in *inputs) residentsCaveat(ids []string) plan.Caveat {
 	return caveat(plan.CaveatResidentGroups, groupSubjects(ids), "%s", DescribeResidents(in.flow, ids, in.sel.SourceLost))
 }
 
-// DescribeResidents names all residents that were left out. For a lost source, it says what those miss that may also
-// have run there.
+// DescribeResidents returns a message that lists the residents ids: groups that the plan omits because they normally
+// run on the target. If the source is lost, it adds which records a group misses if it ran on both clusters.
 func DescribeResidents(f *flow.Flow, ids []string, isSourceLost bool) string {
 	text := fmt.Sprintf("these groups live on %q, and are left out: %s", f.Target, strings.Join(ids, ", "))
 	if !isSourceLost {
@@ -102,7 +107,8 @@ func DescribeResidents(f *flow.Flow, ids []string, isSourceLost bool) string {
 	return text + fmt.Sprintf(". If one belongs to %q and was started too early, name it with --group", f.Source)
 }
 
-// DescribeGroupsAway returns a caveat on those of the groups that run away from their assigned home, or nil if none does.
+// DescribeGroupsAway returns a caveat on the groups in ids that run on a cluster other than their home, the one to
+// which the configuration or the history of moves assigns them. It returns nil if there are none.
 func DescribeGroupsAway(f *flow.Flow, ids []string) *plan.Caveat {
 	ids = slices.DeleteFunc(slices.Sorted(slices.Values(ids)), func(id string) bool { return !residence.Of(f, id).IsAway() })
 	if len(ids) == 0 {
@@ -138,6 +144,8 @@ func (in *inputs) uncommittedPartitionsCaveat(subjects []plan.CaveatSubject) pla
 		count(partitions, "partition"), listSubjects(subjects, byTopicAndGroup), in.to.Alias)
 }
 
+// uncommittedRecordsCaveat says how many records the groups will consume or skip in partitions without a committed
+// offset. Selection.Move must be set.
 func (in *inputs) uncommittedRecordsCaveat(subjects []plan.CaveatSubject) plan.Caveat {
 	effect := "start at the beginning of these partitions, and consume"
 	if in.sel.Move.StartsAtEnd {
@@ -180,7 +188,9 @@ func (in *inputs) unreplicatedCaveat(subjects []plan.CaveatSubject) plan.Caveat 
 		records, listSubjects(subjects, byPartition), in.from.Alias, in.to.Alias, outcome)
 }
 
-// unknownLossCaveat takes the partitions whose lag was ever measured, and the time of the oldest such measurement.
+// unknownLossCaveat says that the number of unreplicated records on a lost source is unknown, and gives the last known
+// replication lag. measured has the partitions whose lag was ever measured, and at is the time (ms) of the oldest of
+// those measurements.
 func (d *Draft) unknownLossCaveat(measured []plan.CaveatSubject, at int64) plan.Caveat {
 	lag := "No earlier measurement of the replication lag is available"
 	if len(measured) > 0 {
@@ -192,6 +202,8 @@ func (d *Draft) unknownLossCaveat(measured []plan.CaveatSubject, at int64) plan.
 	return caveat(plan.CaveatUnknownDataLoss, measured, "it is unknown how many records on %s were never replicated. %s", d.from.Alias, lag)
 }
 
+// unreadRangesCaveat lists the topics that the read budget did not cover, and suggests a budget of neededBytes. offsets
+// is the number of translated offsets that are affected.
 func unreadRangesCaveat(topics []plan.CaveatSubject, offsets int, neededBytes int64) plan.Caveat {
 	var names []string
 	for _, s := range topics {

@@ -11,7 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
-// This file words the problems with the clusters, the saved files and the direction of replication.
+// This file has the messages about the problems with the clusters, the saved files and the direction of replication.
 
 func (sameCluster) describe(d *Draft) message {
 	return message{
@@ -129,6 +129,7 @@ func (unprovedDirection) describe(d *Draft) message {
 	}
 }
 
+// describeLack says that the named data could not be read if fact is unknown, and otherwise that there is none.
 func describeLack[T any](name string, fact snapshot.Fact[T]) string {
 	if fact.Unknown() {
 		return fmt.Sprintf("%s could not be read (%s)", name, fact.Reason())

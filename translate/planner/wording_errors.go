@@ -11,6 +11,7 @@ import (
 
 // This file has the errors for a request that no plan can be made for.
 
+// noSuchFlowError returns the error for a --flow that names none of the flows, or that is needed but was not given.
 func noSuchFlowError(name string, flows []string) error {
 	list := strings.Join(flows, ", ")
 	if name == "" {
@@ -58,15 +59,18 @@ func (in *inputs) noSuchPartitionError(partition kafka.TopicPartition) error {
 	return fmt.Errorf("%s does not exist on %s, or is not visible to this user; %s", partition, in.from.Alias, fix)
 }
 
+// twoPositionsError returns the error for a partition to which --position gives two different offsets.
 func twoPositionsError(position plan.GrouplessOffset, earlier int64) error {
 	return fmt.Errorf("%s is given two offsets, %d and %d: keep only one", position.TopicPartition, earlier, position.Offset)
 }
 
+// noSelectedLineError returns the error for a --group that matches no line of the --from-file file.
 func (in *inputs) noSelectedLineError() error {
 	return fmt.Errorf("no row of the file matches --group (the first row is for group %s): correct --group, or omit it",
 		in.sel.Overrides[0].Group)
 }
 
+// repeatedLineError returns the error for a --from-file line with the same group and partition as line number earlier.
 func repeatedLineError(line *plan.OffsetOverride, earlier int) error {
 	cause := fmt.Sprintf("group %s, %s-%d already appears in line %d: keep only one", line.Group, line.Topic, line.Partition, earlier)
 	return &OffsetsFileLineError{line.Line, cause}

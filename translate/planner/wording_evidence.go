@@ -10,13 +10,15 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/search"
 )
 
-// This file says where a row's offset comes from, or why it has none.
+// This file has the texts that say where the target offset of a row (one group in one partition) comes from, or why the
+// row has none.
 
 const (
 	rewindAfterSaving = "a newer checkpoint shows that the group was rewound after this offset was saved"
 	nothingBetter     = ": nothing better is available"
 )
 
+// describeNoTranslation says why x has no translated offset. The result is advice, because it may recommend an option.
 func (d *Draft) describeNoTranslation(x *rowDraft, why noTranslation) advice {
 	switch why.cause {
 	case noSourceCommit:
@@ -32,6 +34,8 @@ func (d *Draft) describeNoTranslation(x *rowDraft, why noTranslation) advice {
 	return advice{text: cmp.Or(d.describeFailedLookup(x, why), "no offset sync, no checkpoint and no matching records")}
 }
 
+// describeFailedLookup says why neither the records nor the offset syncs gave a translation, or returns "" if no reason
+// was recorded. why.lookup must be set.
 func (d *Draft) describeFailedLookup(x *rowDraft, why noTranslation) string {
 	t, unmatched := why.lookup, d.unmatched[x.row.Topic]
 	switch {
@@ -48,7 +52,8 @@ func (d *Draft) describeFailedLookup(x *rowDraft, why noTranslation) string {
 	return t.Reason
 }
 
-// describeSyncsOfOtherTopic takes the result of a search that has failed, or nil.
+// describeSyncsOfOtherTopic says why there is no translation to a topic that --topic-map names: no records matched, and
+// the offset syncs describe another topic. found is the unsuccessful comparison, or nil if none was made.
 func describeSyncsOfOtherTopic(r *plan.Row, found *search.Translation) string {
 	records := "no records were compared"
 	if found != nil {
@@ -61,6 +66,7 @@ func describeSyncsOfOldTopic(r *plan.Row) string {
 	return r.TargetTopic + " was recreated, and the offset syncs may describe the previous topic"
 }
 
+// describeSyncBounds returns the evidence for an offset from offset syncs, such as "bounded by 12 offset syncs".
 func (d *Draft) describeSyncBounds(b *SyncBounds) string {
 	text := "bounded by " + count(b.SyncCount, "offset sync")
 	if b.SnapshotTime > 0 {
@@ -72,6 +78,7 @@ func (d *Draft) describeSyncBounds(b *SyncBounds) string {
 	return text
 }
 
+// describeSimulated returns the evidence for an offset that was computed the way MirrorMaker 2 would translate it.
 func describeSimulated(t *TranslationResult) string {
 	return "MirrorMaker 2's own translation: " + cmp.Or(t.Reason, "nothing better was found")
 }
@@ -80,6 +87,7 @@ func (d *Draft) describeCheckpoint(c *snapshot.Checkpoint) string {
 	return fmt.Sprintf("MirrorMaker 2's checkpoint %d -> %d of group %s, %s old", c.Upstream, c.Downstream, c.Group, d.ageOf(c.Time))
 }
 
+// describeOwnCheckpoint returns the evidence for an offset that was taken from the checkpoint of the row's own group.
 func (d *Draft) describeOwnCheckpoint(r *plan.Row, c *snapshot.Checkpoint) string {
 	if c.Upstream < r.SourceCommit.Offset {
 		return fmt.Sprintf("MirrorMaker 2's last checkpoint, %s old, for an earlier source offset (%d)", d.ageOf(c.Time), c.Upstream)
@@ -87,6 +95,8 @@ func (d *Draft) describeOwnCheckpoint(r *plan.Row, c *snapshot.Checkpoint) strin
 	return fmt.Sprintf("equal to MirrorMaker 2's last checkpoint, %s old", d.ageOf(c.Time))
 }
 
+// noteWhyCommittedAgain sets the row's Reason if the group already has the correct offset on the target, but needs a
+// new commit because of the stream time or leader epoch that was committed with it.
 func (x *rowDraft) noteWhyCommittedAgain(standing commitStanding) {
 	switch standing {
 	case wrongStreamTime:

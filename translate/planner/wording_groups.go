@@ -11,7 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-// This file words the problems of whole groups, and the remarks that are shown with a group.
+// This file has the messages about the problems of whole groups, and the remarks that are shown with a group.
 
 const (
 	refusedWithGroup      = "refused with its group"
@@ -36,6 +36,7 @@ func (a activeGroup) describe(d *Draft) message {
 	}
 }
 
+// describeMembers returns a sentence that lists up to maxListed members of a group, with their instance ids and hosts.
 func describeMembers(members []snapshot.Member) string {
 	if len(members) == 0 {
 		return "Its members are unknown"
@@ -69,7 +70,9 @@ func (o outsideCommit) describe(d *Draft) message {
 	}
 }
 
-// withHomeFirst takes advice to stop or rewind a group on the target. If the group may belong there, the result says so first.
+// withHomeFirst qualifies fix, which advises stopping or rewinding a group on the target, if the target may be the
+// group's home: the cluster on which it is meant to run. The result then first advises leaving the group alone or
+// declaring its home, and omits fix if the group is known to have moved there. For other groups, it returns fix.
 func (in *inputs) withHomeFirst(g *groupDraft, fix advice) advice {
 	switch claim, home := in.claimToTarget(g); claim {
 	case movedThere:
@@ -172,6 +175,8 @@ func (in *inputs) streamsRemark(keepsTopicNames bool) string {
 	return "this is a Kafka Streams application: " + in.describeStreamsState(keepsTopicNames)
 }
 
+// describeStreamsState says whether a Kafka Streams application will restore its state on the target, which it does
+// only if its changelog topics keep their names.
 func (in *inputs) describeStreamsState(keepsTopicNames bool) string {
 	if keepsTopicNames {
 		return fmt.Sprintf("it restores its state from the changelog topics of the same name on %s, "+

@@ -11,10 +11,10 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
-// This file words the problems of a group's offset in one partition.
+// This file has the messages about the problems of a group's offset in one partition.
 
-// describeRow words a row's problem. If the read budget ran out, it advises a larger one first, since that causes no
-// duplicates.
+// describeRow returns the message for the problem of a row, one group's offset in one partition. If the read budget ran
+// out, it advises a larger one first, since that fix causes no duplicates.
 func (d *Draft) describeRow(x *rowDraft) message {
 	m := x.problem.describe(d)
 	if x.isOverBudget {
@@ -98,6 +98,7 @@ func (e mayBeExtrapolated) describe(d *Draft) message {
 	if d.sel.Options.RequireProof {
 		m.fix.text += " and omit --require-proof"
 	}
+
 	const causes = "either version 3.4.0 or earlier wrote that offset, or the target topic has since been recreated"
 	switch e.sign {
 	case offsetBeyondLogEnd:
@@ -119,7 +120,8 @@ func (e mayBeExtrapolated) describe(d *Draft) message {
 	return m
 }
 
-// describe advises a value of --max-duplicates that covers all rows, since only the first row's fix may be shown.
+// describe offers a choice between the safe offset, which causes many duplicates, and the higher one, which may skip
+// records. The suggested --max-duplicates covers all rows, since only the first row's fix may be shown.
 func (c costlyOffset) describe(d *Draft) message {
 	r, safe := c.row, *c.row.TargetOffset
 	reason := r.DescribeObstacle(safe)
@@ -139,6 +141,8 @@ func (c costlyOffset) describe(d *Draft) message {
 	}
 }
 
+// adviseIgnoringTargetOnly returns a clause that suggests --ignore-target-only if the row's offset was lowered for
+// target-only records, and otherwise empty advice. r.Obstacle, the reason for lowering the offset, must be set.
 func adviseIgnoringTargetOnly(r *plan.Row) advice {
 	if r.Obstacle.Kind != proof.Unaccounted {
 		return advice{}
@@ -157,6 +161,7 @@ func (n notProved) describe(*Draft) message {
 	}
 }
 
+// advice returns the ways to proceed with an offset that --require-proof refuses.
 func (n notProved) advice() advice {
 	r, command := n.row, "translate --fallback earliest"
 	if r.CurrentCommit != nil {
@@ -201,6 +206,7 @@ func (w wouldRewind) describe(d *Draft) message {
 		reason += fmt.Sprintf(". The current offset %d cannot be right, because the partition's log end offset is %d",
 			current, r.TargetLogEnd)
 	}
+
 	fix := w.advice(d)
 	if w.needsMM2Version {
 		fix = advise("%d is MirrorMaker 2's own checkpoint, and the version that wrote it is unknown: specify it (%s 3.9.1), "+
@@ -217,6 +223,7 @@ func (w wouldRewind) describe(d *Draft) message {
 	return message{reason: reason, fix: fix}
 }
 
+// advice says when to use --allow-rewind, according to what is known about the group's commit on the target.
 func (w wouldRewind) advice(d *Draft) advice {
 	switch r := w.row; w.current {
 	case commitBeyondOldEpoch:
@@ -236,6 +243,8 @@ func (w wouldRewind) advice(d *Draft) advice {
 		d.to.Alias, option.AllowRewind, d.from.Alias, w.recordsBetween())
 }
 
+// recordsBetween formats the number of records between the planned offset and the group's commit on the target. Without
+// exact counts, it gives the difference of the offsets as an upper bound, such as "up to 30 records".
 func (w wouldRewind) recordsBetween() string {
 	r := w.row
 	if now := r.CurrentImpact; now != nil && now.IsExact && r.Verdict == exactness.Exact {

@@ -20,6 +20,7 @@ const (
 	scopeOfOffsetsFile = "only the rows of the offsets file"
 )
 
+// describeScope returns the rule by which the plan's groups and topics were selected, as the plan shows it.
 func (p *drafter) describeScope() string {
 	rule := p.describeSelectedGroups()
 	if len(p.sel.Topics) > 0 {
@@ -51,6 +52,7 @@ func (p *drafter) describeScopeOfLostSource() string {
 		p.describeScope(), p.from.Alias, p.unreadCheckpointsClause())
 }
 
+// unreadCheckpointsClause returns a clause to append to a message if the checkpoints could not be read, or else "".
 func (in *inputs) unreadCheckpointsClause() string {
 	if !in.flow.CheckpointSummary.Unknown() {
 		return ""
@@ -58,6 +60,7 @@ func (in *inputs) unreadCheckpointsClause() string {
 	return fmt.Sprintf("; checkpoints could not be read (%s)", in.flow.CheckpointSummary.Reason())
 }
 
+// exclusionTexts describes each reason for omitting groups or offsets. describeExcludedTopics has those for topics.
 var exclusionTexts = map[exclusionKind]string{
 	nonConsumerGroup:         "Connect workers and other non-consumer groups",
 	consoleConsumer:          "console consumers",
@@ -73,6 +76,7 @@ var exclusionTexts = map[exclusionKind]string{
 	foreignCheckpoint:        "checkpoints for topics whose names do not match this flow's replication policy",
 }
 
+// describeExclusion returns a phrase for what e omits from the plan, such as "commits on topics without records".
 func (in *inputs) describeExclusion(e exclusion) string {
 	if text, exists := exclusionTexts[e.kind]; exists {
 		return text
@@ -116,6 +120,7 @@ func (n noSuchGroup) describe(d *Draft) message {
 	if g := d.to.Group(n.pattern); flow.IsLiteralPattern(n.pattern) && g != nil && !flow.IsDeadGroupWithoutOffsets(g) {
 		reason += fmt.Sprintf("; a group of that name exists on %s, but offsets are not translated from there", d.to.Alias)
 	}
+
 	guess := didYouMean(d.from.Groups().OrZero(), func(g snapshot.Group) string { return g.ID }, n.pattern)
 	if strings.Contains(n.pattern, ",") {
 		guess += "repeat --group for each group, or "
@@ -150,6 +155,7 @@ func (u unusedTopicMap) describe(d *Draft) message {
 		u.topic, d.sel.TopicMap[u.topic], u.topic, d.from.Alias))
 }
 
+// unusedMap returns the message for an entry of --group-map or --topic-map that applies to nothing in the plan.
 func (d *Draft) unusedMap(name, reason string) message {
 	return message{
 		subject: finding.Subject{Group: name},

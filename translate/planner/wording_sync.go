@@ -4,13 +4,14 @@ import (
 	"fmt"
 )
 
-// This file words what MirrorMaker 2's group offset sync will do to the planned offsets.
+// This file has the messages about what MirrorMaker 2's group offset sync will do to the planned offsets.
 
 func (m mayBeOverwritten) describe(*Draft) message {
 	return message{reason: "group " + m.group.TargetGroup + ": " + m.group.Persistence.Reason}
 }
 
-// describeSyncMode takes any mode but syncOn.
+// describeSyncMode says why group offset sync does not affect a group, or why it is unknown whether it does. mode must
+// not be syncOn, which describeSyncOutlook covers.
 func (d *Draft) describeSyncMode(mode syncMode) string {
 	switch mode {
 	case noOffsetsPlanned:
@@ -22,6 +23,7 @@ func (d *Draft) describeSyncMode(mode syncMode) string {
 	case noCheckpointConnector:
 		return "the return flow has no checkpoint connector"
 	}
+
 	_, _, why := d.groupSyncFlow.ExplainGroupOffsetSyncEnabled()
 	if mode == syncOff {
 		return "MirrorMaker 2 does not sync group offsets to this cluster: " + why
@@ -29,6 +31,7 @@ func (d *Draft) describeSyncMode(mode syncMode) string {
 	return "it is unknown whether MirrorMaker 2 syncs group offsets to this cluster: " + why
 }
 
+// describeSyncOutlook says what group offset sync, when enabled, will do to the worst affected offset of a group.
 func (d *Draft) describeSyncOutlook(outlook syncOutlook) string {
 	switch x := outlook.example; outlook.effect {
 	case noCheckpoint:
@@ -50,6 +53,8 @@ func (d *Draft) describeSyncOutlook(outlook syncOutlook) string {
 	return d.describeWrongCheckpoint(outlook)
 }
 
+// describeUnknownEffect says why the effect on x cannot be predicted: its checkpoint or MirrorMaker 2's version
+// is unknown.
 func describeUnknownEffect(x *rowDraft) string {
 	if x.checkpoint.Unknown() {
 		return fmt.Sprintf("MirrorMaker 2's checkpoint for %s is unknown: %s", x.row.TargetPartition(), x.checkpoint.Reason())
@@ -59,6 +64,7 @@ func describeUnknownEffect(x *rowDraft) string {
 		x.owner.group.TargetType, x.row.TargetPartition(), x.checkpoint.OrZero().Downstream)
 }
 
+// describeRecommit says that MirrorMaker 2 will replace x's planned offset with its checkpoint, and how soon.
 func (d *Draft) describeRecommit(x *rowDraft) string {
 	planned, checkpoint := *x.row.TargetOffset, x.checkpoint.OrZero().Downstream
 	text := fmt.Sprintf("while the group has no members, MirrorMaker 2 will replace the planned offset in %s (%d) "+
@@ -69,6 +75,8 @@ func (d *Draft) describeRecommit(x *rowDraft) string {
 	return text
 }
 
+// describeWrongCheckpoint extends describeRecommit for a checkpoint that skips records. It also mentions if MirrorMaker
+// 2 would compute too high an offset again.
 func (d *Draft) describeWrongCheckpoint(outlook syncOutlook) string {
 	text := d.describeRecommit(outlook.example) +
 		"; that offset is wrong, and survives restarts and upgrades because it is stored in the checkpoints topic"

@@ -8,7 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/option"
 )
 
-// This file words the problems of finding a topic or a partition on the target.
+// This file has the messages about the problems of finding a topic or a partition on the target.
 
 func (u unknownTargetName) describe(*Draft) message {
 	return message{
@@ -60,6 +60,8 @@ func (u unknownPartitionForLine) describe(d *Draft) message {
 	return cannotDetermine(what, u.reason)
 }
 
+// whyNotReplicated says why a source topic has no target topic: the source topic is excluded, or the target topic could
+// not be determined or does not exist.
 func (d *Draft) whyNotReplicated(t topicRoute) string {
 	missing := t.route.target
 	switch {
@@ -73,6 +75,7 @@ func (d *Draft) whyNotReplicated(t topicRoute) string {
 	return fmt.Sprintf("MirrorMaker 2 does not replicate %s (there is no %s on %s)", t.topic, missing, d.to.Alias)
 }
 
+// adviseOnUnreplicated returns the next step for a source topic without a target topic.
 func (d *Draft) adviseOnUnreplicated(topic string) advice {
 	if d.sel.pairsByContent() {
 		return adviseMapping(topic)
@@ -84,6 +87,7 @@ func adviseMapping(topic string) advice {
 	return advise("if it has a target topic, specify it: %s %s=NAME", option.TopicMap, topic)
 }
 
+// adviseOmittingTopic says how to plan without a topic: by omitting its --position offsets, or else with --topic.
 func (d *Draft) adviseOmittingTopic() advice {
 	if len(d.sel.GrouplessOffsets) > 0 {
 		return advise("omit its offsets")
@@ -91,6 +95,8 @@ func (d *Draft) adviseOmittingTopic() advice {
 	return advise("use %s to select only the other topics", option.Topic)
 }
 
+// byContentHint returns a sentence to append to advice, which suggests --by-content. It returns "" if topics are
+// already paired by content, if the source is lost, or in a failback.
 func (d *Draft) byContentHint() string {
 	if d.sel.pairsByContent() || d.sel.SourceLost || d.sel.Reverse {
 		return ""

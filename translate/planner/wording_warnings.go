@@ -13,7 +13,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
-// This file words what may harm consumers although their offsets are accepted.
+// This file has the messages about what may harm consumers although their offsets are accepted.
 
 func (l replicationLoop) describe(d *Draft) message {
 	text := DescribeLoop(d.flow, l.topics)
@@ -41,10 +41,12 @@ func (a absentRecords) describe(d *Draft) message {
 	if d.sel.Reverse {
 		causes = []string{"exist only on " + d.from.Alias}
 	}
+
 	fix := advise("if consumers need them, identify them with mm2doctor compare")
 	if d.sel.SourceLost {
 		fix.text += " once " + d.from.Alias + " is back"
 	}
+
 	records := finding.CountOf(a.Total()).WithNoun("unconsumed record")
 	return message{
 		topics: a.topics,
@@ -118,6 +120,8 @@ func (s skippingOffsets) describe(*Draft) message {
 	return m
 }
 
+// describeObstacles returns a message, without a fix, for offsets that have an obstacle: records below the translated
+// offset that the group might skip. outcome says what the plan did about that. The first of rows serves as the example.
 func describeObstacles(rows []*rowDraft, outcome string) message {
 	first := rows[0]
 	var m message
@@ -159,7 +163,7 @@ func (s suspectRecords) describe(*Draft) message {
 	}
 }
 
-// sign says what speaks against the assumption.
+// sign describes the evidence that other producers have written to the topics.
 func (s suspectRecords) sign() string {
 	if s.assumption == proof.AssumeEarlierReplicator {
 		return "some batches differ from MirrorMaker 2's in their producer id or their use of transactions, and could not be compared"
@@ -195,14 +199,15 @@ func (u undecidedEpochs) describe(*Draft) message {
 	return message{reason: reason, fix: fix}
 }
 
-// DescribeEndedEpoch names both readings of a commit whose leader epoch ends at a lower offset.
+// DescribeEndedEpoch returns a message for a committed offset that lies beyond epochEnd, the end of its leader epoch.
+// It gives both possible causes: a truncated source log, or a client that commits a stale epoch.
 func DescribeEndedEpoch(commit, epochEnd int64) string {
 	return fmt.Sprintf("the committed offset %d is beyond the end of its leader epoch at %d, which was translated instead. "+
 		"Either the source log was truncated there, or the client commits a stale epoch and gets up to %s",
 		commit, epochEnd, count(commit-epochEnd, "duplicate"))
 }
 
-// EndedEpochAdvice says how to choose between the readings of DescribeEndedEpoch.
+// EndedEpochAdvice says what to do for each of the two causes that DescribeEndedEpoch names.
 const EndedEpochAdvice = "after an unclean leader election, or if you are unsure, keep the lower offset; if the source has " +
 	"lost no records, add --accept " + plan.AcceptStaleEpoch + " (sarama and kafka-go can commit stale epochs)"
 

@@ -17,9 +17,9 @@ import (
 func TestOnlyTheseFunctionsGetPastTheChecker(t *testing.T) {
 	want := []string{
 		"plan/row.go SetOffset sets TargetOffset",
-		"planner/build.go refuse sets TargetOffset",                             // to nil
-		"planner/snapshot_comparisons.go ToRecordComparisons sets TargetOffset", // of a snapshot, which is never committed
-		"render/positions.go positionsOf sets TargetOffset",                     // copied from a row
+		"planner/actions.go refuse sets TargetOffset",                // to nil
+		"planner/snapshot_comparisons.go setMatch sets TargetOffset", // of a snapshot, which is never committed
+		"render/positions.go positionsOf sets TargetOffset",          // copied from a row
 		"statefile/state.go Proof makes a proof.Stored",
 	}
 	var got []string

@@ -3,63 +3,12 @@ package planner
 import (
 	"cmp"
 
-	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/offset/account"
 	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/search"
 )
-
-type ClusterPartition struct {
-	Cluster string // alias
-	kafka.TopicPartition
-}
-
-// PartitionPair is a source partition and its target partition. It is shared between groups and must not be modified.
-type PartitionPair struct {
-	From  ClusterPartition
-	To    ClusterPartition
-	Syncs OffsetSyncsRef
-}
-
-// TranslationRequest asks for the translation of one source offset. With a negative Offset, nothing is translated. The
-// result then has only the target's log offsets, OffsetAtTimestamp and, where possible, Impacts.
-type TranslationRequest struct {
-	*PartitionPair
-	Group       string
-	Offset      int64
-	LeaderEpoch *int32
-	// TranslatedBefore is the group's commit if Offset is negative because the caller has its translation. Holes may have
-	// appeared above it since.
-	TranslatedBefore *int64
-	// HasStaleEpoch is set if the group's client is known to commit LeaderEpoch for records of later epochs too.
-	HasStaleEpoch bool
-	// IsGroupActive is set if the group has members on the source, whose next commit can show that.
-	IsGroupActive bool
-	// ConsumedOnTarget is a target offset below which the group is known to have consumed everything. It is set in a
-	// failback, to the offset that the group's consumers had committed on that cluster before they left it.
-	ConsumedOnTarget int64
-	// Tolerance, unless nil, lets a caller that translates round after round accept the bound from an offset sync.
-	Tolerance *Tolerance
-	// IsLogEnd is set if Offset is the source's log end offset, translated only to count unreplicated records.
-	IsLogEnd bool
-	// AllPartitionOffsets replaces Offset for a repartitioned topic: it has the group's offset in every source
-	// partition, -1 if none.
-	AllPartitionOffsets []int64
-	// CompareOffsets lists other target offsets to count duplicates and skipped records for, such as the current commit
-	// or the checkpoint.
-	CompareOffsets []int64
-	// FallbackTimestamp, if not 0, requests the first target offset at or after this timestamp (ms), as with ListOffsets.
-	FallbackTimestamp int64
-}
-
-// Tolerance says how inexact the translation of a commit may be that the next one will soon replace.
-type Tolerance struct {
-	MaxDuplicates int64
-	// MinOffset is the lowest target offset that would not set the group back.
-	MinOffset int64
-}
 
 // TranslationResult is the result of translating one source offset. Parts that could not be determined are nil.
 type TranslationResult struct {
@@ -83,15 +32,18 @@ type TranslationResult struct {
 	UnreadBytes int64
 	// SpentBytes is how much of the read budget all translations of the call have used together.
 	SpentBytes int64
-	// StoredObstacles has, if the source is lost, the target offsets at which the ledger knows records without an origin.
+	// StoredObstacles has, if the source is lost, the target offsets at which earlier comparisons found target-only
+	// records. An offset above one of them may skip those records.
 	StoredObstacles []int64
-	SyncBounds      *SyncBounds
+	// SyncBounds is the range in which the offset syncs place the translation; nil if they give none.
+	SyncBounds *SyncBounds
 	// RecordMatch is the result of comparing records; nil if none were compared.
 	RecordMatch *search.Translation
 	// Account says where the ranges of the target log were replicated from. It is used to check that an offset which
 	// does not come from RecordMatch skips no record. It may be nil.
 	Account *account.Account
-	// Holes are those of the partition, and are shared by its results. It may be nil.
+	// Holes are the ranges in which the source advanced further than the target, so that records may be missing. All
+	// results of a partition share them. It may be nil.
 	Holes *loss.Holes
 	// Impacts has the duplicates and skipped records for each of the request's CompareOffsets.
 	Impacts []plan.OffsetImpact
@@ -112,6 +64,7 @@ type TranslationResult struct {
 // WasNotReached reports whether the read budget ran out before any records were compared for this offset.
 func (t *TranslationResult) WasNotReached() bool { return t.OverBudget && t.RecordMatch == nil }
 
+// hasRecordMatch reports whether records were compared, and the comparison gave a usable target offset.
 func (t *TranslationResult) hasRecordMatch() bool {
 	return t.RecordMatch != nil && t.RecordMatch.Verdict != search.Unverified
 }
@@ -122,19 +75,23 @@ func (t *TranslationResult) BestTranslation(commit int64) (_ search.Translation,
 	if t.hasRecordMatch() {
 		return *t.RecordMatch, true
 	}
-	s := t.SyncBounds
-	if s == nil || t.Target == nil {
+
+	bounds := t.SyncBounds
+	if bounds == nil || t.Target == nil {
 		return search.Translation{}, false
 	}
-	settled := t.settle(proof.Range{Start: t.Target.Start, End: t.Target.End}, *cmp.Or(t.ResumeAt, &commit), s.Low, proof.Stored{})
+
+	targetLog := proof.Range{Start: t.Target.Start, End: t.Target.End}
+	resumeAt := *cmp.Or(t.ResumeAt, &commit)
+	settled := t.settle(targetLog, resumeAt, bounds.Low, proof.Stored{})
 	low := settled.Safe.Value()
 	found := search.Translation{
 		Offset:        low,
 		Safe:          settled.Safe,
 		Obstacle:      settled.Obstacle,
 		Low:           low,
-		High:          max(low, s.High),
-		MaxDuplicates: max(0, s.High-low),
+		High:          max(low, bounds.High),
+		MaxDuplicates: max(0, bounds.High-low),
 	}
 	if t.mayRepeatAboveRange() {
 		found.MaxDuplicates = t.Target.End - low
@@ -145,15 +102,16 @@ func (t *TranslationResult) BestTranslation(commit int64) (_ search.Translation,
 // settle checks a target offset that does not come from compared records, and lowers it if it might skip any. before is
 // the result of an earlier check, and may be empty.
 func (t *TranslationResult) settle(target proof.Range, commit, offset int64, before proof.Stored) account.Settlement {
-	found := t.accountOr(target)
-	settled := found.Settle(account.Proposal{Commit: commit, Offset: offset, IsLocated: true, Before: before})
+	origins := t.accountOr(target)
+	settled := origins.Settle(account.Proposal{Commit: commit, Offset: offset, IsLocated: true, Before: before})
 	// The offset syncs alone may prove what the earlier result only assumed, so also try without that result.
 	if before.Level == proof.Assumed {
-		own := found.Settle(account.Proposal{Commit: commit, Offset: offset, IsLocated: true})
-		if !own.Safe.Grade().IsAssumedOrUnverified() && own.Obstacle == nil {
-			settled = own
+		bySyncs := origins.Settle(account.Proposal{Commit: commit, Offset: offset, IsLocated: true})
+		if !bySyncs.Safe.Grade().IsAssumedOrUnverified() && bySyncs.Obstacle == nil {
+			settled = bySyncs
 		}
 	}
+
 	settled.Safe = settled.Safe.AsLowerBound()
 	if t.refutesSyncs() && settled.Safe.Value() > target.Start {
 		settled.Safe = settled.Safe.Assuming(proof.AssumeSyncsCurrent)
@@ -164,7 +122,9 @@ func (t *TranslationResult) settle(target proof.Range, commit, offset int64, bef
 // accountOr returns t.Account. If there is none, it first creates one that knows only the log start and end offsets.
 func (t *TranslationResult) accountOr(target proof.Range) *account.Account {
 	if t.Account == nil {
-		t.Account = account.FromSyncs(OffsetSyncsRef{}.Partitions(t.Source, search.Bounds{Start: target.Start, End: target.End}, nil))
+		targetLog := search.Bounds{Start: target.Start, End: target.End}
+		withoutSyncs := OffsetSyncsRef{}.Partitions(t.Source, targetLog, nil)
+		t.Account = account.FromSyncs(withoutSyncs)
 	}
 	return t.Account
 }
@@ -179,6 +139,7 @@ func (t *TranslationResult) impactAt(offset int64) *plan.OffsetImpact {
 	return nil
 }
 
+// refutesSyncs reports whether the compared records contradict the partition's offset syncs.
 func (t *TranslationResult) refutesSyncs() bool {
 	return t.RecordMatch != nil && t.RecordMatch.AreSyncsRefuted
 }

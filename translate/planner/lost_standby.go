@@ -1,0 +1,60 @@
+package planner
+
+import (
+	"fmt"
+
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/translate/exactness"
+)
+
+// A lost source may have been only the standby of a group that runs on the target. The group's saved offsets are then mere
+// translations of its earlier offsets on the target, and committing them could undo a rewind by its owner.
+
+// mayLiveOnTarget reports whether that may be so for a group. saved has the partitions in which it has saved offsets.
+func (p *drafter) mayLiveOnTarget(g *groupDraft, saved []rowKey) bool {
+	id := g.group.Group
+	stay, _ := p.sel.Move.stayOf(id) // zero without a move
+	hasLeftTarget := stay.hasEnded()
+	isRenamed := g.group.TargetGroup != id
+	if p.sel.Reverse || hasLeftTarget || isRenamed {
+		return false
+	}
+
+	topics := make([]string, len(saved))
+	for i, key := range saved {
+		topics[i] = key.topic
+	}
+	isTwoWay := p.sel.Move != nil && p.sel.Move.IsTwoWay
+	return residence.MayHaveLostOnlyStandby(p.flow, id, topics, isTwoWay)
+}
+
+// withoutAdvance lowers a translated offset to the group's commit on the target. The result is only a lower bound, and the
+// records in between become possible duplicates.
+func (d *Draft) withoutAdvance(g *groupDraft, x *rowDraft, c *choice) *choice {
+	row := x.row
+	if row.CurrentCommit == nil || x.override != nil || c.problem != nil {
+		return c
+	}
+	current := row.ClampToTargetLog(row.CurrentCommit.Offset)
+	translated := c.offset.Value()
+	if translated <= current {
+		return c
+	}
+
+	held := *c
+	held.offset = c.offset.AtMost(current).AsLowerBound()
+	held.proposed = current
+	held.obstacle = nil // it explained the higher offset
+	held.duplicates = 0 // none is certain
+	held.maxDuplicates = c.maxDuplicates + translated - current
+	held.skipped = min(c.skipped, current-row.TargetLogStart)
+	held.evidence = fmt.Sprintf("not advanced to %d, because the group may live on %s", translated, d.to.Alias)
+	if c.verdict != exactness.Unverified {
+		held.verdict = exactness.LowerBound
+	}
+	if c.bound != nil {
+		held.bound = &[2]int64{min(current, c.bound[0]), c.bound[1]}
+	}
+	g.remark(d.notAdvancedRemark())
+	return &held
+}

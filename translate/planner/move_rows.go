@@ -1,0 +1,196 @@
+package planner
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
+)
+
+// The plan of a move has a row (one group's offset in one partition) for every partition that a group will read on the
+// target, so that none depends on auto.offset.reset. This file adds the rows for which the source has no commit.
+
+// addVanishedGroups adds the groups of a move that the source no longer has, because their offsets have expired or were
+// deleted. matched has the groups that were found, and gets these too.
+func (p *drafter) addVanishedGroups(matched map[string]bool) {
+	if p.sel.Move == nil {
+		return
+	}
+	move := p.sel.Move
+	returning := slices.Collect(maps.Keys(move.Stays))
+	subscribed := slices.Collect(maps.Keys(move.Subscriptions))
+	for _, id := range slices.Concat(returning, subscribed) {
+		hasVanished := !matched[id] && !flow.LookupGroup(p.from, id).Unknown()
+		if hasVanished && p.isGroupNamed(id) && move.hasTopicsFor(id) {
+			p.draft.groups = append(p.draft.groups, p.newGroup(id, kafka.TypeClassic))
+			matched[id] = true
+		}
+	}
+}
+
+// completeMove adds to each group the partitions that it will read on the target, and for which it has no commit to
+// translate.
+func (p *drafter) completeMove() {
+	if p.sel.Move == nil {
+		return
+	}
+
+	var missing []plan.CaveatSubject
+	for _, g := range p.draft.groups {
+		if g.isShare { // its rows cover all partitions already
+			continue
+		}
+		planned := map[kafka.TopicPartition]bool{}
+		for _, x := range g.rows {
+			planned[x.row.TargetPartition()] = true
+		}
+
+		streams := p.streamsOf(g)
+		for _, name := range slices.Sorted(maps.Keys(streams)) {
+			if streams[name] {
+				p.addUncommittedRows(g, name, planned)
+			}
+			lacksProducerTopic := p.to.LookupTopic(name).Absent() && p.isRenamed(name)
+			if lacksProducerTopic && !kafka.IsRepartitionTopic(name, g.group.Group) {
+				missing = append(missing, plan.CaveatSubject{Group: g.group.Group, Topic: name})
+			}
+			p.addStartRows(g, name, name, planned)
+		}
+	}
+
+	if len(missing) > 0 {
+		p.draft.addCaveat(p.missingProducerTopicsCaveat(missing))
+	}
+	p.reportUncommittedRecords()
+}
+
+// streamsOf returns the streams that a group reads. A stream is a topic together with its replicas, such as "orders"
+// and "a.orders", and its key is the name that producers write to. The value is true if the group reads what producers
+// on the source have written, and false if it reads only a topic replicated from the target.
+func (p *drafter) streamsOf(g *groupDraft) map[string]bool {
+	streams := map[string]bool{}
+	stay, hasStayed := p.sel.Move.stayOf(g.group.Group)
+	add := func(sourceTopic string) {
+		r := p.route(sourceTopic)
+		switch {
+		case r.isReturn(): // the source topic is itself replicated from the target
+			streams[r.target] = streams[r.target] || hasStayed
+		case !r.omitsRecords():
+			streams[sourceTopic] = true
+		}
+	}
+	for _, x := range g.rows {
+		add(x.row.Topic)
+	}
+	for _, topic := range p.sel.Move.Subscriptions[g.group.Group] {
+		if !p.flow.IsKafkaOrMM2InternalTopic(topic) {
+			add(topic)
+		}
+	}
+
+	// A returning group also reads the topics that it read when it was last on the target.
+	for _, topic := range stay.Topics {
+		if origin, isReplica := p.flow.EffectiveReplicationPolicy().OriginOn(p.from.Alias, topic); isReplica {
+			topic = origin
+		}
+		streams[topic] = true
+	}
+	return streams
+}
+
+// isRenamed reports whether the source topic is replicated under another name.
+func (p *drafter) isRenamed(topic string) bool {
+	target := p.route(topic).target
+	return target != "" && target != topic
+}
+
+// addUncommittedRows adds the partitions of a source topic in which the group has no commit. Such a group has yet to
+// consume the source's log, so the log start offset is translated, or the log end offset with Move.StartsAtEnd. planned
+// holds the target partitions that have a row, and is updated.
+func (p *drafter) addUncommittedRows(g *groupDraft, topic string, planned map[kafka.TopicPartition]bool) {
+	topicRoute := p.route(topic)
+	if !topicRoute.hasTarget() || topicRoute.syncs.Replication.IsRepartitioned {
+		return
+	}
+	for part := range int32(partitionsOf(p.from, topic)) {
+		target := kafka.TopicPartition{Topic: topicRoute.target, Partition: part}
+		log := p.from.Partition(topic, part).OrZero()
+		start, hasStart := log.Start.Value()
+		end, hasEnd := log.End.Value()
+		hasNothingToLose := start == end && p.to.Partition(topicRoute.target, part).Absent()
+		isLogKnown := hasStart && hasEnd && !p.sel.SourceLost
+		if planned[target] || !isLogKnown || hasNothingToLose {
+			continue
+		}
+
+		offset, origin := start, plan.FromLogStart
+		if p.sel.Move.StartsAtEnd && end > start {
+			offset, origin = end, plan.FromLogEnd
+		}
+		x := p.addRoutedRow(g, sourceOffset{topic, part, commitWithoutEpoch(offset), origin}, topicRoute)
+		x.uncommittedRecords = end - start
+		planned[target] = true
+	}
+
+	p.addStartRows(g, topic, topicRoute.target, planned)
+}
+
+// addStartRows adds the partitions of a target topic that have no row yet. Nothing on the source corresponds to their
+// offsets, so the group starts at the first record that it has not had.
+func (p *drafter) addStartRows(g *groupDraft, stream, target string, planned map[kafka.TopicPartition]bool) {
+	if topic := p.to.LookupTopic(target); topic.Unknown() {
+		at := kafka.TopicPartition{Topic: target}
+		g.addProblem(unknownFact{fact: topicExistence, cluster: p.to, at: at, reason: topic.Reason()})
+		return
+	}
+	for part := range int32(partitionsOf(p.to, target)) {
+		tp := kafka.TopicPartition{Topic: target, Partition: part}
+		if planned[tp] {
+			continue
+		}
+		planned[tp] = true
+		x := g.newRow(p.startMapping(tp), stream, plan.FromNowhere)
+		x.row.TargetLeaderEpoch = x.leaderEpoch
+		x.row.NoMM2OffsetReason = noSourceOffset
+		x.checkpoint = p.checkpointOf(x)
+		p.setCurrentOffset(g, x)
+	}
+}
+
+// startMapping pairs a target partition with itself. Translating along it reads only the partition's log offsets.
+func (p *drafter) startMapping(tp kafka.TopicPartition) *partitionMapping {
+	key := mappingKey{from: tp, target: tp.Topic}
+	if p.mappings[key] == nil {
+		at := ClusterPartition{p.to.Alias, tp}
+		mapping := &partitionMapping{
+			PartitionPair: PartitionPair{From: at, To: at},
+			targetTopicID: p.to.TopicID(tp.Topic),
+			sourceEnd:     kafka.NoOffset,
+		}
+		mapping.lookUpTarget(p.to)
+		p.mappings[key] = mapping
+	}
+	return p.mappings[key]
+}
+
+// reportUncommittedRecords adds a caveat that estimates the records in each source partition without a commit, and says
+// whether the group will consume or skip them.
+func (p *drafter) reportUncommittedRecords() {
+	var subjects []plan.CaveatSubject
+	for x := range p.draft.rows {
+		if x.uncommittedRecords > 0 {
+			subjects = append(subjects, plan.CaveatSubject{
+				Group:      x.groupID(),
+				Topic:      x.row.Topic,
+				Partitions: []int32{x.row.Partition},
+				Records:    &x.uncommittedRecords,
+				Estimated:  true,
+			})
+		}
+	}
+	if len(subjects) > 0 {
+		p.draft.addCaveat(p.uncommittedRecordsCaveat(subjects))
+	}
+}
