@@ -99,3 +99,13 @@ func SyncDir(dir string) error {
 	}
 	return nil
 }
+
+// IsLocked reports whether a process is seen to hold the lock that Lock takes on a file.
+func IsLocked(name string) bool {
+	f, err := os.Open(name)
+	if err != nil {
+		return false
+	}
+	defer f.Close()
+	return isLockedByOther(f)
+}

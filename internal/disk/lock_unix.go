@@ -17,6 +17,11 @@ func Lock(f *os.File) error {
 	return err
 }
 
+// isLockedByOther takes a shared lock, so that two processes that only test the lock do not see each other.
+func isLockedByOther(f *os.File) bool {
+	return errors.Is(syscall.Flock(int(f.Fd()), syscall.LOCK_SH|syscall.LOCK_NB), syscall.EWOULDBLOCK)
+}
+
 func isNotSupported(err error) bool {
 	return errors.Is(err, syscall.ENOSYS) || errors.Is(err, syscall.ENOTSUP) || errors.Is(err, syscall.EINVAL)
 }

@@ -1,6 +1,7 @@
 package disk
 
 import (
+	"errors"
 	"os"
 
 	"golang.org/x/sys/windows"
@@ -11,6 +12,13 @@ import (
 func Lock(f *os.File) error {
 	behind := &windows.Overlapped{OffsetHigh: 1 << 30}
 	return windows.LockFileEx(windows.Handle(f.Fd()), windows.LOCKFILE_EXCLUSIVE_LOCK|windows.LOCKFILE_FAIL_IMMEDIATELY, 0, 1, 0, behind)
+}
+
+// isLockedByOther takes a shared lock, so that two processes that only test the lock do not see each other.
+func isLockedByOther(f *os.File) bool {
+	behind := &windows.Overlapped{OffsetHigh: 1 << 30}
+	err := windows.LockFileEx(windows.Handle(f.Fd()), windows.LOCKFILE_FAIL_IMMEDIATELY, 0, 1, 0, behind)
+	return errors.Is(err, windows.ERROR_LOCK_VIOLATION)
 }
 
 func isNotSupported(error) bool { return true }

@@ -26,6 +26,9 @@ var errActiveAgain = errors.New("the wave is no longer quiet")
 // The context waiting limits the verification and the confirmation, while ctx limits the commits.
 func (r *runner) write(ctx, waiting context.Context, p *plan.Plan, log *activityLog) (isWritten bool, _ error) {
 	p.SetDigest()
+	if err := r.takeOverFromServices(waiting); err != nil {
+		return false, err
+	}
 	// Applying a plan without commits reads nothing from the target. Verify it here, to notice a commit during the
 	// quiet period.
 	if p.Summary.ToCommit == 0 && !r.move.IsProducersOnly() {
@@ -43,7 +46,6 @@ func (r *runner) write(ctx, waiting context.Context, p *plan.Plan, log *activity
 	if err := r.Store.SavePlan(r.wave, p); err != nil {
 		return false, refusef("saving the plan: %w; free some space, then run the same command again", err)
 	}
-	r.move.Times.Confirmed = r.Now().UTC()
 	if r.move.IsProducersOnly() {
 		r.recordWrite(p, log.last)
 		return true, r.save()

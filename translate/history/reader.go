@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"sync"
 
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -57,6 +58,9 @@ func (r *Reader) refresh() error {
 	var files []fs.FileInfo
 	entries, _ := os.ReadDir(r.Store.Dir) // Store.Waves reports the errors
 	for _, e := range entries {
+		if strings.HasPrefix(e.Name(), ".") { // locks and temporary files come and go
+			continue
+		}
 		if info, err := os.Stat(filepath.Join(r.Store.Dir, e.Name())); err == nil {
 			files = append(files, info)
 		}

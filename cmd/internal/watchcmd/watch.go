@@ -127,6 +127,8 @@ func runWatch(ctx context.Context, o *watchOptions) error {
 		if err != nil {
 			return err
 		}
+		unregister, _ := o.RegisterService("watch", o.State)
+		defer unregister()
 		config.RunAlongside, server.WriteOwnMetrics = keeper.run, keeper.writeMetrics
 		o.Followed = keeper.translationsOf
 		config.Diagnose = diagnosing.AwaitingState(o.WatchedOptions(), &keeper.rounds)

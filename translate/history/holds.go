@@ -1,0 +1,95 @@
+package history
+
+import (
+	"context"
+	"os"
+	"slices"
+	"time"
+
+	"github.com/mm2doctor/mm2doctor/internal/disk"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
+)
+
+// follow and cutover write the same offsets, and take turns through the store. follow announces its commits, then reads
+// the waves, then commits. cutover saves its move, then waits for the announced commits, then writes. So follow either
+// sees the move, or has finished before cutover writes.
+
+// HoldReason says why follow must leave a group alone.
+type HoldReason int
+
+const (
+	NotHeld       HoldReason = iota
+	HeldForWrite             // a move is about to set its offsets, or has set some of them
+	HeldAfterMove            // a move has brought it to the cluster
+)
+
+// Hold is a reason to leave a group alone, and the wave from which it follows.
+type Hold struct {
+	Reason HoldReason
+	Wave   string
+}
+
+// HoldOn says whether follow may now write a group's offsets on a cluster. It may if the result is zero.
+func (h *History) HoldOn(group, alias string) Hold {
+	if e, isPending := h.PendingMove(group); isPending && e.isAboutToWrite() {
+		return Hold{HeldForWrite, e.Wave.Name}
+	}
+	if e, hasMoved := h.LastArrival(group); hasMoved && e.To.Alias == alias {
+		return Hold{HeldAfterMove, e.Wave.Name}
+	}
+	return Hold{}
+}
+
+// isAboutToWrite is false while a planned move waits for its applications to stop. That can take hours, in which the
+// groups must stay protected.
+func (m *Move) isAboutToWrite() bool {
+	return m.IsFailover() || !m.Times.Confirmed.IsZero() || len(m.Journals) > 0
+}
+
+// Between returns the history of two clusters as it is stored now, without the waves of others that have the same
+// aliases. With an error, it returns the history as it was last read.
+func (r *Reader) Between(from, to plan.Cluster) (*History, error) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	err := r.refresh()
+	ids := map[string]string{from.Alias: from.ID, to.Alias: to.ID}
+	differs := func(c plan.Cluster) bool { return c.ID != "" && ids[c.Alias] != "" && c.ID != ids[c.Alias] }
+	isOfOthers := func(w *Wave) bool { return differs(w.LastMove().From) || differs(w.LastMove().To) }
+	waves := slices.DeleteFunc(slices.Clone(r.waves), isOfOthers)
+	return New(r.Store, waves, mm2.FlowID{Source: from.Alias, Target: to.Alias}), err
+}
+
+// commitFiles matches the files that are locked while follow commits.
+const commitFiles = ".commits.*.lock"
+
+// AnnounceCommits makes AwaitCommits wait until done is called.
+func (s Store) AnnounceCommits() (done func(), _ error) {
+	f, err := os.CreateTemp(s.Dir, commitFiles)
+	if err != nil {
+		return nil, err
+	}
+	done = func() {
+		f.Close()
+		os.Remove(f.Name())
+	}
+	if err := disk.Lock(f); err != nil {
+		done()
+		return nil, err
+	}
+	return done, nil
+}
+
+// AwaitCommits waits for the commits that have been announced so far. It fails if ctx ends first.
+func (s Store) AwaitCommits(ctx context.Context) error {
+	for _, path := range s.pathsMatching(commitFiles) {
+		for disk.IsLocked(path) {
+			select {
+			case <-ctx.Done():
+				return ctx.Err()
+			case <-time.After(20 * time.Millisecond):
+			}
+		}
+	}
+	return nil
+}
