@@ -23,6 +23,7 @@ type ReturnFlow struct {
 	Missing        []string                       // source topics that Flow does not replicate yet
 	Looping        []string                       // target topics that Opposite replicates
 	FilteredOut    []string                       // target topics that only the configured filters of Opposite keep from looping
+	Brokers        map[string]int                 // the size of each cluster, by alias; 0 if unknown
 }
 
 // AddTopic notes what must change for a source topic. It fails if no change of the filters would replicate the topic.
@@ -61,43 +62,61 @@ func (r *ReturnFlow) AddTopic(topic string) error {
 // flows with one restart would loop records, because a restarted dedicated MirrorMaker 2 first runs with the old
 // settings from its config topic.
 func (r *ReturnFlow) Fix() finding.Fix {
-	f := r.Flow
-	fix := Fix{WaitMs: f.TaskStartupMs()}
 	var sentences []string
 	if len(r.Looping) > 0 {
-		title := fmt.Sprintf("exclude %s from %s", flow.JoinTruncated(r.Looping, 3), r.Opposite.Name())
-		fix.Steps = WaitForNewSettings(BreakLoopStep(r.Opposite, titledStep{title, ExcludeTopicsStep(r.Opposite, r.Looping)}))
 		sentences = append(sentences, fmt.Sprintf("Exclude %s from %s, to prevent a loop.",
 			flow.JoinTruncated(r.Looping, 3), r.Opposite.Name()))
 	}
 	if len(r.Missing) > 0 {
-		fix.Steps = append(fix.Steps, r.replicationSteps()...)
-		fix.Steps = append(fix.Steps, r.taskChecks()...)
 		sentences = append(sentences, fmt.Sprintf(
 			"Let %s replicate %s, without the records that %q already has. Keep the order of the steps.",
-			f.Name(), flow.JoinTruncated(r.Missing, 3), f.Target))
-		if isSecured := adminFile(f.Src) != "" || adminFile(f.Dst) != ""; isSecured && (isEnabled(f) || !f.RunsOnConnect()) {
-			sentences = append(sentences, returnFlowPermissionsNote(f)) // the step that creates a connector has it too
-		}
+			r.Flow.Name(), flow.JoinTruncated(r.Missing, 3), r.Flow.Target))
 	}
+	return r.render(strings.Join(sentences, " "), r.steps())
+}
 
-	if len(r.Missing) > 0 && !isEnabled(f) && r.Opposite.StrimziResource().Owner != "" {
-		fix.Steps = append(fix.Steps, guardedStep{step: saveManifestStep(f, r.Opposite.StrimziResource().Owner), requires: r.loopAlarms()})
+func (r *ReturnFlow) steps() (steps []Step) {
+	if len(r.Looping) > 0 {
+		title := fmt.Sprintf("exclude %s from %s", flow.JoinTruncated(r.Looping, 3), r.Opposite.Name())
+		steps = WaitForNewSettings(BreakLoopStep(r.Opposite, titledStep{title, ExcludeTopicsStep(r.Opposite, r.Looping)}))
 	}
+	if len(r.Missing) == 0 {
+		return steps
+	}
+	steps = slices.Concat(steps, r.replicationSteps(), r.taskChecks())
+	if owner := r.Opposite.StrimziResource().Owner; !isEnabled(r.Flow) && owner != "" {
+		steps = append(steps, guardedStep{step: saveManifestStep(r.Flow, owner), requires: r.loopAlarms()})
+	}
+	return steps
+}
 
+// render tries the steps of the change on the model. earlier are edits of other settings, which come first.
+func (r *ReturnFlow) render(text string, steps []Step, earlier ...Step) finding.Fix {
+	f := r.Flow
 	t := newTrial(f, "")
+	objection := t.run(earlier)
+	first := len(t.instructions)
+
 	t.main.model.changesDirection = true
 	t.handedOver = slices.Concat(r.Missing, r.Looping)
-	if objection := t.run(fix.Steps); objection != nil {
+	if objection = cmp.Or(objection, t.run(steps)); objection != nil {
 		return finding.Fix{Mode: DeploymentMode(f), Text: objection.text}
 	}
-	r.protectOtherWaves(t.instructions)
-	r.confirmLastingExclusion(t.instructions)
+	if len(t.handedOver) > 0 {
+		r.protectOtherWaves(t.instructions[first:])
+		r.confirmLastingExclusion(t.instructions[first:])
+	}
+
+	isSecured := adminFile(f.Src) != "" || adminFile(f.Dst) != ""
+	createsConnector := f.RunsOnConnect() && !isEnabled(f) // that step has the note too
+	if len(r.Missing) > 0 && isSecured && !createsConnector {
+		text += " " + returnFlowPermissionsNote(f)
+	}
 	return finding.Fix{
 		Mode:        DeploymentMode(f),
-		Text:        t.describe(strings.Join(sentences, " ")),
+		Text:        strings.TrimSpace(t.describe(text)),
 		Steps:       t.instructions,
-		WaitSeconds: int(fix.WaitMs / 1000),
+		WaitSeconds: int(f.TaskStartupMs() / 1000),
 		Afterwards:  r.whatToRenew(),
 	}
 }
@@ -142,10 +161,7 @@ func (r *ReturnFlow) replicationSteps() []Step {
 	title := fmt.Sprintf("let %s replicate %s", f.Name(), flow.JoinTruncated(r.Missing, 3))
 	host, isOnConnect := hostOf(f)
 	if !isOnConnect {
-		if !isEnabled(f) {
-			filters = slices.Concat(finding.NamedValues{{Name: keyEnabled, Value: "true"}}, filters, r.newFlowSettings())
-		}
-		steps := append(storeOffsetsInStoppedProcess(f, offsets), titledStep{title, ConfigStep{Connectors: source, Values: filters}})
+		steps := append(storeOffsetsInStoppedProcess(f, offsets), titledStep{title, r.propertiesStep()})
 		guard := stepOnFlow{r.Opposite, awaitFiltersStep(r.filtersReliedOn())}
 		return append([]Step{guard}, WrapInStopAndStart(source, steps...)...)
 	}
@@ -167,6 +183,15 @@ func (r *ReturnFlow) replicationSteps() []Step {
 	// Records flow only from the start on, and the exclusion may have been reverted since the step before.
 	start := guardedStep{step: StartStep(source), requires: r.loopGuards()}
 	return append(steps, StopStep(source), store, include, start)
+}
+
+// propertiesStep lets a flow of a dedicated MirrorMaker 2 replicate the missing topics, and enables it if necessary.
+func (r *ReturnFlow) propertiesStep() ConfigStep {
+	values := r.filterSettings()
+	if !isEnabled(r.Flow) {
+		values = slices.Concat(finding.NamedValues{{Name: keyEnabled, Value: "true"}}, values, r.newFlowSettings())
+	}
+	return ConfigStep{Connectors: []string{flow.SourceConnectorClass}, Values: values}
 }
 
 // replicationStepsPerConnector gives each topic back to the source connector that had it, which holds its stored offsets.
@@ -280,7 +305,7 @@ func (r *ReturnFlow) newFlowSettings() finding.NamedValues {
 			values = append(values, snapshot.NameValue{Name: key, Value: value})
 		}
 	}
-	return append(values, r.inheritedSizeLimits()...)
+	return append(r.withFittingFactors(values), r.inheritedSizeLimits()...)
 }
 
 // inheritedSizeLimits lets the return flow write records as large as the opposite flow can. It sets them on the

@@ -21,7 +21,7 @@ func (d strimzi) create(r *ReturnFlow, settings finding.NamedValues) action {
 	name := d.StrimziResource().Name
 	labels := "(.metadata.labels // {} | with_entries(select(.key | test(" + finding.JSONText(ownershipLabels) + ") | not)))"
 	program := fmt.Sprintf(`{apiVersion, kind, metadata: {name: %s, labels: %s}, spec: (.spec | %s)}`,
-		finding.JSONText(name), labels, d.reverseSpecProgram(r.Opposite, settings))
+		finding.JSONText(name), labels, d.reverseSpecProgram(r.Opposite, settings)+d.storageFactorsProgram(r))
 	read, write := KubectlCommand(r.Opposite, "get", "-o json"), "kubectl create"+NamespaceFlag(d.Flow)
 	create := chain(
 		shell.Show(pipeThroughJQ(read, program+" | "+maskSecretsProgram(), write+" --dry-run=client -o yaml -f -")),
@@ -83,6 +83,18 @@ func (d strimzi) reverseSpecProgram(opposite *flow.Flow, settings finding.NamedV
 		`(.clusters[] | select(.alias == %[2]s) | .config) |= $old + . + %[3]s | `+
 		`(.clusters[] | select(.alias == %[1]s)) |= (.config = ofClients) | `+
 		`.mirrors[0] += {sourceCluster: %[1]s, targetCluster: %[2]s}`, quote(d.Source), quote(d.Target), quote(worker))
+}
+
+// storageFactorsProgram continues reverseSpecProgram, if the new workers' cluster needs other replication factors.
+func (d strimzi) storageFactorsProgram(r *ReturnFlow) string {
+	factors := r.storageFactors()
+	switch {
+	case len(factors) == 0:
+		return ""
+	case HasV1Layout(d.Flow):
+		return " | .target.config += " + finding.JSONText(factors)
+	}
+	return fmt.Sprintf(" | (.clusters[] | select(.alias == %s) | .config) += %s", finding.JSONText(d.Target), finding.JSONText(factors))
 }
 
 // saveManifestStep saves a resource that the fix has created, for Git. It comes last: an owner that applied an earlier

@@ -25,6 +25,8 @@ type ReturnFlowQuery struct {
 	// StartOffsets holds, by partition, the first offset to replicate. A partition that is not listed starts at its
 	// beginning, or where the flow stopped when it last ran.
 	StartOffsets map[kafka.TopicPartition]int64
+	// Brokers holds the sizes of the clusters by alias, to which the replication factors of a new flow are fitted.
+	Brokers map[string]int
 }
 
 // CheckReturnFlow returns nil if an enabled flow From->To replicates all topics, and the opposite flow does not replicate them again.
@@ -34,15 +36,9 @@ func CheckReturnFlow(ctx context.Context, s *session.Session, q ReturnFlowQuery)
 	if len(q.Topics) == 0 {
 		return nil, nil
 	}
-	change, err := returnFlowOf(ctx, s, mm2.FlowID{Source: q.From, Target: q.To})
+	change, err := PlanReturnFlow(ctx, s, q)
 	if err != nil {
 		return nil, err
-	}
-	change.StartOffsets = q.StartOffsets
-	for _, topic := range slices.Compact(slices.Sorted(slices.Values(q.Topics))) {
-		if err := change.AddTopic(topic); err != nil {
-			return nil, problem.Wrap(problem.Usage, err)
-		}
 	}
 	name := change.Flow.Name()
 	code, cause := finding.Code(codes.TopicNotReplicated), fmt.Sprintf("no flow replicates %s from %q to %q", flow.JoinTruncated(change.Missing, 3), q.From, q.To)
@@ -56,6 +52,21 @@ func CheckReturnFlow(ctx context.Context, s *session.Session, q ReturnFlowQuery)
 	return &finding.Finding{Code: code, ID: code.String(), CodeText: code.String(), Slug: entry.Slug, Severity: entry.Severity,
 		Stage: entry.Stage, Flow: name, SubjectCount: 1, Cause: cause, Docs: "docs/codes/" + code.String() + ".md",
 		Fixes: []finding.Fix{change.Fix()}}, nil
+}
+
+// PlanReturnFlow returns what must change in the configuration for CheckReturnFlow to find nothing.
+func PlanReturnFlow(ctx context.Context, s *session.Session, q ReturnFlowQuery) (*repair.ReturnFlow, error) {
+	change, err := returnFlowOf(ctx, s, mm2.FlowID{Source: q.From, Target: q.To})
+	if err != nil {
+		return nil, err
+	}
+	change.StartOffsets, change.Brokers = q.StartOffsets, q.Brokers
+	for _, topic := range slices.Compact(slices.Sorted(slices.Values(q.Topics))) {
+		if err := change.AddTopic(topic); err != nil {
+			return nil, problem.Wrap(problem.Usage, err)
+		}
+	}
+	return change, nil
 }
 
 // ReturnFlowToCreate returns the flow that the fix of CheckReturnFlow deploys as a resource or connector of its own, if
