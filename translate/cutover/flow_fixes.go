@@ -54,17 +54,31 @@ func deferSecondGroupsExcludeEdit(tasks []Task) {
 	}
 }
 
+// AwaitRestartAdvice is for a change that mm2.properties has, and the running tasks lack. A process that is starting
+// cannot be told from one that was never restarted, because it first runs with its old settings.
+const AwaitRestartAdvice = "The file has the settings, but MirrorMaker 2 does not run with them yet. If you have just " +
+	"started it, wait: that can take a few minutes. Otherwise start or restart it."
+
 func renderFix(f *flow.Flow, fix repair.Fix) finding.Fix {
-	return repair.RenderFixes(f, nil, []repair.Fix{fix})[0]
+	rendered := repair.RenderFixes(f, nil, []repair.Fix{fix})[0]
+	if edits, isOneRestart := repair.EditsBeforeRestart(rendered); isOneRestart && len(edits) == 0 {
+		rendered.Text = AwaitRestartAdvice
+		rendered.Steps[0].Text += ", unless it is starting"
+	}
+	return rendered
 }
 
 // stopFix returns the instructions for stopping a flow's connectors. In dedicated mode, they end the process.
 func stopFix(f *flow.Flow) finding.Fix {
-	connectors := []string{flow.SourceConnectorClass}
+	return finding.Fix{Mode: repair.DeploymentMode(f), Steps: repair.RenderSteps(f, repair.StopStep(connectorsOf(f)))}
+}
+
+// connectorsOf returns the classes of the connectors with which a flow may write to its target.
+func connectorsOf(f *flow.Flow) []string {
 	if history.MayHaveCheckpointConnector(f) {
-		connectors = flow.SourceAndCheckpointConnectors
+		return flow.SourceAndCheckpointConnectors
 	}
-	return finding.Fix{Mode: repair.DeploymentMode(f), Steps: repair.RenderSteps(f, repair.StopStep(connectors))}
+	return []string{flow.SourceConnectorClass}
 }
 
 // resumeFix returns the instructions for resuming a flow's paused or stopped connectors. If no connector is in such a

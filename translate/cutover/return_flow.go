@@ -34,6 +34,7 @@ func (r *route) checkReturnFlow(ctx context.Context, topics []string) (_ []Obsta
 	if !isNeeded {
 		return nil, false, nil
 	}
+	q.Brokers = r.pair.countBrokers()
 	s := r.Session.Fork()
 	defer s.Close()
 	f, err := operations.CheckReturnFlow(ctx, s, q)
@@ -48,12 +49,9 @@ func (r *route) checkReturnFlow(ctx context.Context, topics []string) (_ []Obsta
 	if created, ok := operations.ReturnFlowToCreate(r.Session, r.direction()); ok {
 		o.flowToCreate = describeNewFlow(created)
 	}
-	if r.previous.MayMissEarlyWrites {
-		o.Impact += fmt.Sprintf(" These start offsets are the log ends at %s. If producers wrote to %q before that "+
-			"time, lower the start offsets.",
-			r.previous.Confirmed.Format(time.RFC3339), q.From)
+	if len(q.StartOffsets) > 0 {
+		o.Impact += earlyWritesWarning(r.previous)
 	}
-
 	late, err := r.topicsGrownSinceMove(ctx)
 	if len(late) > 0 {
 		o.Impact += fmt.Sprintf(" %s also grew on %q after the move; if those records were replicated, "+
@@ -61,6 +59,15 @@ func (r *route) checkReturnFlow(ctx context.Context, topics []string) (_ []Obsta
 			flow.JoinTruncated(late, 5), q.To)
 	}
 	return []Obstacle{o}, true, err
+}
+
+// earlyWritesWarning returns sentences to append if the start offsets of a return flow may be too high, or else "".
+func earlyWritesWarning(previous *history.Arrival) string {
+	if !previous.MayMissEarlyWrites {
+		return ""
+	}
+	return fmt.Sprintf(" These start offsets are the log ends at %s. If producers wrote to %q before that "+
+		"time, lower the start offsets.", previous.Confirmed.Format(time.RFC3339), previous.To)
 }
 
 // returnFlowQuery returns the topics that must be replicated back after the previous move, with the offsets to start

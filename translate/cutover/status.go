@@ -24,6 +24,7 @@ type Status struct {
 	Waves         int                   `json:"waves"`                // how many were found there
 	ReadErrors    []string              `json:"readErrors,omitempty"` // of the clusters and plans that could not be read
 	Notes         []string              `json:"notes,omitempty"`      // risks for which there is no task
+	WayBack       *WayBack              `json:"wayBack,omitempty"`    // after a failover whose source has returned
 }
 
 // NeedsAttention reports whether the clusters contradict the history of any group, or have a loop or a failed flow.

@@ -50,8 +50,10 @@ func (s *Status) compareWithClusters(ctx context.Context, r *route) error {
 	s.addLoops(ctx, r)
 	s.Notes = slices.Concat(s.Notes, progressNotes(r.history), r.resumingFlowNotesOfHistory(seen))
 
-	remaining := r.history.RemainingTasks(r.readPairState(ctx, s, seen))
-	s.Tasks = slices.Concat(s.Tasks, r.withInstructions(remaining, r.pair.flows))
+	state := r.readPairState(ctx, s, seen)
+	remaining := r.history.RemainingTasks(state)
+	s.Tasks = append(s.Tasks, r.withInstructions(remaining, r.pair.flows)...)
+	s.addWayBack(ctx, r, state, remaining)
 	return nil
 }
 

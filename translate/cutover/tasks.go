@@ -25,6 +25,8 @@ type Task struct {
 	OldTaskSeconds int64 `json:"oldTaskSeconds,omitempty"`
 	// ReplicatesLostRecords is set if the flow, once it runs again, brings the records that a failover has left behind.
 	ReplicatesLostRecords bool `json:"replicatesLostRecords,omitempty"`
+	// Step is the step of the way back that carries out the task together with others, if there is one.
+	Step history.StepKind `json:"step,omitempty"`
 }
 
 // withInstructions converts the history's tasks, which hold only data, into Tasks with the command lines and the

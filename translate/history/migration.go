@@ -51,6 +51,9 @@ func (h *History) migrations(pair PairState) (migrations []migration) {
 // splitByArrival sorts the groups by their relation to the cluster alias. moved are those that a move has brought
 // there. staying are those that may still need the other cluster: they are not assigned to alias, are in a pending
 // move, or contradict their history. Any other group has always run on alias, and is in neither list.
+//
+// A failed-over group with members on both clusters is in both lists: a cluster that has just come back lists the
+// members that it had until their sessions time out.
 func (h *History) splitByArrival(groups []GroupStatus, alias string) (moved, staying []string) {
 	for _, g := range groups {
 		if g.Flow != h.Home.String() {
@@ -59,6 +62,8 @@ func (h *History) splitByArrival(groups []GroupStatus, alias string) (moved, sta
 		_, isPending := h.pending[g.Group]
 		_, hasMoved := h.LastArrival(g.Group)
 		switch {
+		case g.State == ActiveOnBoth && g.Cluster == alias && h.CameByFailover(g.Group) && !isPending:
+			moved, staying = append(moved, g.Group), append(staying, g.Group)
 		case g.Cluster != alias || g.NeedsAttention() || isPending:
 			staying = append(staying, g.Group)
 		case hasMoved:

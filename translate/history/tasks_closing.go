@@ -79,8 +79,7 @@ func (m migration) wayBackTasks() []Task {
 
 // exportTask returns the task to export the records that the last failover left unreplicated on the source.
 //
-// It also covers the topics of failed-over groups in m.staying. A cluster that has just come back still lists the
-// members that it had, so the groups that were running seem to be on both clusters, and are not in m.moved.
+// It also covers the topics of failed-over groups in m.staying, such as those whose offsets have changed.
 func (m migration) exportTask() Task {
 	groups := slices.Concat(m.moved, m.staying)
 	t := m.forwardTask(TaskExportLost)

@@ -61,6 +61,8 @@ func (o *cutoverOptions) status(ctx context.Context) error {
 			return err
 		}
 		defer q.Session.Close()
+		q.KeptStateFile = o.ConfiguredStateFile()
+		q.WatchCommand = func(flags ...string) string { return o.otherCommandLine("watch", flags) }
 	}
 	status, err := cutover.ReadStatus(ctx, q)
 	if err != nil {
@@ -70,6 +72,7 @@ func (o *cutoverOptions) status(ctx context.Context) error {
 		return o.noWavesError()
 	}
 	cutover.WriteTaskScripts(q.Store.Dir, status.Tasks)
+	status.WayBack.WriteScripts(q.Store.Dir)
 	err = output.Write(outs, o.Streams, func(w io.Writer, screen term.Screen, format string) error {
 		if format == "json" {
 			return term.WriteIndentedJSON(output.WithVerdict(w, render.StatusVerdict(status)), status)

@@ -101,7 +101,7 @@ func (form statusForm) write(out *layout.FieldWriter, s *cutover.Status, o Optio
 
 	hasRequiredTask := requiredTasks(s) > 0
 	var deferred []string
-	for _, task := range withExportBeforeRestart(s.Tasks) {
+	for _, task := range withExportBeforeRestart(tasksBesideWayBack(s, o)) {
 		if subject, canWait := deferrableSubject(&task); canWait && hasRequiredTask && form.defersTasks {
 			deferred = append(deferred, subject)
 		} else {
@@ -113,6 +113,7 @@ func (form statusForm) write(out *layout.FieldWriter, s *cutover.Status, o Optio
 		out.Field(layout.Field{Label: "later", Text: "status shows " + strings.Join(deferred, ", and ") + "."})
 	}
 	writeStatusNotes(out, s)
+	writeWayBack(out, s, o)
 	return nil
 }
 
@@ -200,6 +201,9 @@ func summarizeStatus(s *cutover.Status) string {
 		text += "; " + count(left, "step") + " left"
 	}
 
+	if unknown := s.WayBack.Count(history.StepUnknown); unknown > 0 {
+		text += "; " + count(unknown, "step") + " not checked"
+	}
 	// The verdict line stands alone with -q, and must not promise more than is known.
 	if i := slices.IndexFunc(s.Tasks, isAboutUnknownOldTask); i >= 0 {
 		text += fmt.Sprintf("; a change of groups.exclude takes effect only after %d s", s.Tasks[i].OldTaskSeconds)
@@ -210,9 +214,10 @@ func summarizeStatus(s *cutover.Status) string {
 	return text
 }
 
-func requiredTasks(s *cutover.Status) (n int) {
+func requiredTasks(s *cutover.Status) int {
+	n := s.WayBack.Count(history.StepToDo)
 	for _, t := range s.Tasks {
-		if !t.Kind.IsOptional() {
+		if !t.Kind.IsOptional() && t.Step == "" {
 			n++
 		}
 	}

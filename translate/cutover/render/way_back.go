@@ -1,0 +1,178 @@
+package render
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	layout "github.com/mm2doctor/mm2doctor/diagnose/render"
+	"github.com/mm2doctor/mm2doctor/diagnose/repair"
+	"github.com/mm2doctor/mm2doctor/internal/term"
+	"github.com/mm2doctor/mm2doctor/translate/cutover"
+	"github.com/mm2doctor/mm2doctor/translate/history"
+)
+
+// wayBackWriter writes the numbered steps from a failover to being protected again.
+type wayBackWriter struct {
+	*cutover.WayBack
+	tasks   []cutover.Task
+	out     *layout.FieldWriter
+	options Options
+}
+
+var stepMarks = map[history.StepState]string{
+	history.StepDone:    "done",
+	history.StepToDo:    "then",
+	history.StepUnknown: "check",
+	history.StepPassed:  "past",
+}
+
+func writeWayBack(out *layout.FieldWriter, s *cutover.Status, o Options) {
+	if s.WayBack == nil {
+		return
+	}
+	w := wayBackWriter{WayBack: s.WayBack, tasks: s.Tasks, out: out, options: o}
+	out.Blank()
+	out.Headline("Way back", term.StyleBold, fmt.Sprintf("to %q, after the failover of %s", w.Home, w.FailedOver.UTC().Format("2006-01-02 15:04Z")))
+
+	next := slices.IndexFunc(w.Steps, func(s cutover.Step) bool { return s.State == history.StepToDo })
+	for i, step := range w.Steps {
+		mark := stepMarks[step.State]
+		if i == next {
+			mark = "NOW"
+		}
+		w.writeStep(fmt.Sprintf("%d. %s", i+1, mark), &step)
+	}
+}
+
+func (w wayBackWriter) forward() string { return w.Home + "->" + w.Standby }
+func (w wayBackWriter) back() string    { return w.Standby + "->" + w.Home }
+
+func (w wayBackWriter) writeStep(label string, s *cutover.Step) {
+	edits, isOneRestart := repair.EditsBeforeRestart(s.Fix)
+	field := layout.Field{Label: label, Text: w.describe(s), Command: s.Command}
+	switch {
+	case isOneRestart && len(edits) == 0:
+		field.Text += " " + cutover.AwaitRestartAdvice
+		w.out.Field(field)
+	case isOneRestart:
+		field.Text += fmt.Sprintf(" Set these in %s, replacing lines with the same key, then start or restart "+
+			"MirrorMaker 2:", edits[0].File)
+		w.out.Field(field)
+		for _, edit := range edits {
+			w.out.Properties(edit.Change())
+		}
+		w.out.Field(layout.Field{Text: strings.TrimSpace(w.cautions(s) + " " + s.Fix.Text)})
+	case len(s.Fix.Steps) > 0:
+		field.Text = strings.TrimSpace(field.Text + " " + w.cautions(s))
+		w.out.Field(field)
+		writeFix(w.out, &s.Fix, s.FixScript, w.options)
+	default:
+		field.Text = strings.TrimSpace(s.Fix.Text + " " + field.Text)
+		w.out.Field(field)
+	}
+}
+
+// describe says what shows that a step is done, or else what it is for.
+func (w wayBackWriter) describe(s *cutover.Step) string {
+	switch s.Kind {
+	case history.StepSaveLost:
+		return w.describeExport(s)
+	case history.StepMoveBack:
+		return w.describeMove(s)
+	case history.StepKeepState:
+		return w.describeStateFile(s)
+	}
+	return w.describeFlowChange(s)
+}
+
+func (w wayBackWriter) describeExport(s *cutover.Step) string {
+	switch s.State {
+	case history.StepDone:
+		return "Exported: " + s.File
+	case history.StepPassed:
+		return "No export of the lost records was found here: " + s.File
+	}
+	return fmt.Sprintf("Save the records that never reached %q, before %s runs again:", w.Standby, w.forward())
+}
+
+func (w wayBackWriter) describeFlowChange(s *cutover.Step) string {
+	flow, goal := w.forward(), fmt.Sprintf("Make %q the standby again.", w.Standby)
+	done := flow + " runs with the topics and groups that have returned."
+	if s.Kind == history.StepReplicateBack {
+		flow, goal = w.back(), fmt.Sprintf("Replicate the new records of %q to %q.", w.Standby, w.Home)
+		done = fmt.Sprintf("%s was started for the records produced on %q.", flow, w.Standby)
+	}
+
+	switch {
+	case s.State == history.StepDone:
+		return done
+	case s.State == history.StepPassed:
+		return "The groups went back without a flow " + flow + "."
+	case len(s.Fix.Steps) > 0:
+		return goal
+	case s.Command != "":
+		return goal + " " + flow + " is not seen to do that yet. Unless it is starting, find out why:"
+	}
+	return goal + " Run status then, for the change."
+}
+
+func (w wayBackWriter) describeMove(s *cutover.Step) string {
+	if s.State == history.StepDone {
+		return fmt.Sprintf("The groups are back on %q.", w.Home)
+	}
+	if i := slices.IndexFunc(w.tasks, func(t cutover.Task) bool { return t.Step == s.Kind && !t.Kind.IsOptional() }); i >= 0 {
+		return describeTask(&w.tasks[i], w.options)
+	}
+	return "Move back. This says when to stop and start the applications:"
+}
+
+func (w wayBackWriter) describeStateFile(s *cutover.Step) string {
+	switch s.State {
+	case history.StepDone:
+		return fmt.Sprintf("%s has recent offsets from %q again.", s.File, w.Home)
+	case history.StepUnknown:
+		return "The next failover needs a current state file, and .mm2doctor.yaml names none under state. " +
+			"Unless watch or follow keeps one, start it:"
+	}
+	return "Keep the state file current. Unless watch or follow runs, start it:"
+}
+
+// cautions says what else happens when a step changes MirrorMaker 2.
+func (w wayBackWriter) cautions(s *cutover.Step) string {
+	var sentences []string
+	add := func(format string, args ...any) { sentences = append(sentences, fmt.Sprintf(format, args...)) }
+	for _, t := range w.tasks {
+		switch {
+		case t.Step != s.Kind:
+		case t.Kind == history.TaskExcludeGroups:
+			add("Keep the consumers running: %s can overwrite their offsets until %d s after this takes effect.", w.forward(), t.OldTaskSeconds)
+		case t.Kind == history.TaskRemoveReturnFlow:
+			add("Keep the target topics of %s until their records are consumed.", w.back())
+		}
+	}
+
+	switch s.LostRecords {
+	case cutover.LostRecordsStay:
+		add("Keep %s stopped until step 4.", w.forward())
+		return strings.Join(sentences, " ")
+	case cutover.LostRecordsArrive:
+		add("The records of step 1 then arrive after newer ones, so do not replay the file.")
+	case cutover.LostRecordsMayArrive:
+		add("Until its topics are excluded, %s may append the records of step 1 after newer ones, and they return to %q "+
+			"as duplicates. Compare again before you replay the file.", w.forward(), w.Home)
+	}
+	if len(s.CompactedTopics) > 0 {
+		add("Old values then replace newer ones for readers of compacted %s.", w.options.names(s.CompactedTopics))
+	}
+	return strings.Join(sentences, " ")
+}
+
+// tasksBesideWayBack returns the tasks that get a field of their own. Beside a way back, those for staying on the
+// standby are left to -v.
+func tasksBesideWayBack(s *cutover.Status, o Options) []cutover.Task {
+	return slices.DeleteFunc(slices.Clone(s.Tasks), func(t cutover.Task) bool {
+		isForStaying := t.Kind == history.TaskSwitchOff || t.Kind == history.TaskExcludeBeforeResume
+		return t.Step != "" || s.WayBack != nil && isForStaying && !o.Verbose
+	})
+}

@@ -1,0 +1,221 @@
+package cutover
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"os"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/repair"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
+	"github.com/mm2doctor/mm2doctor/translate/history"
+	"github.com/mm2doctor/mm2doctor/translate/operations"
+	"github.com/mm2doctor/mm2doctor/translate/statefile"
+)
+
+// WayBack is the list of steps from a failover whose source has returned to being protected again.
+type WayBack struct {
+	Home       string    `json:"home"`
+	Standby    string    `json:"standby"`
+	FailedOver time.Time `json:"failedOver"`
+	Steps      []Step    `json:"steps"`
+}
+
+// Step is one entry of a WayBack. If it is to do, it has the command or the change to MirrorMaker 2 that does it, as far
+// as that is known before the earlier steps are done.
+type Step struct {
+	Kind    history.StepKind  `json:"kind"`
+	State   history.StepState `json:"state"`
+	File    string            `json:"file,omitempty"` // the export or the state file
+	Command string            `json:"command,omitempty"`
+	Fix     finding.Fix       `json:"fix,omitzero"`
+	FixScript
+
+	// LostRecords says what the fix does with the records that the failover has left behind. CompactedTopics are those
+	// in which an old value would then follow the newer ones of its key.
+	LostRecords     LostRecords `json:"lostRecords,omitempty"`
+	CompactedTopics []string    `json:"compactedTopics,omitempty"`
+}
+
+// LostRecords is what becomes of the records that a failover has left on its source.
+type LostRecords string
+
+const (
+	LostRecordsArrive LostRecords = "replicated"
+	// LostRecordsMayArrive means that their topics get excluded, but the flow first runs with its old settings.
+	LostRecordsMayArrive LostRecords = "may-be-replicated"
+	LostRecordsStay      LostRecords = "not-replicated" // the flow remains stopped
+)
+
+// Count returns the number of steps in a state. The WayBack may be nil.
+func (w *WayBack) Count(state history.StepState) int {
+	if w == nil {
+		return 0
+	}
+	return len(filter(w.Steps, func(s Step) bool { return s.State == state }))
+}
+
+// addWayBack sets s.WayBack if there is one, and marks the tasks that its steps carry out.
+func (s *Status) addWayBack(ctx context.Context, r *route, state history.PairState, remaining []history.Task) {
+	way := r.history.WayBack(state, remaining, r.readLocalFiles())
+	if way == nil {
+		return
+	}
+
+	s.WayBack = &WayBack{Home: way.Home, Standby: way.Standby, FailedOver: way.FailedOver}
+	for _, step := range way.Steps {
+		s.WayBack.Steps = append(s.WayBack.Steps, r.stepWithInstructions(ctx, step, state))
+		for i, t := range s.Tasks {
+			isSame := func(own history.Task) bool { return own.Kind == t.Kind && own.From == t.From }
+			if slices.ContainsFunc(step.Tasks, isSame) {
+				s.Tasks[i].Step = step.Kind
+			}
+		}
+	}
+}
+
+// readLocalFiles looks for the export of the last failover, and reads the state file.
+func (r *route) readLocalFiles() history.LocalFiles {
+	export := r.history.LastExport()
+	if export == "" {
+		return history.LocalFiles{}
+	}
+
+	_, err := os.Stat(export)
+	files := history.LocalFiles{HasExport: err == nil, HasStateFile: r.KeptStateFile != "", ReadAt: r.Now()}
+	saved, _ := operations.ReadStateFile(r.KeptStateFile) // a file that cannot be read confirms nothing
+	if state := saved.Find(r.history.Home.String()); state != nil {
+		files.StateConfirmed = lastConfirmed(state, r.history.GroupsOn(r.history.Home.Source))
+	}
+	return files
+}
+
+// lastConfirmed returns the time since which a state file has got a translated offset for each of the groups. It
+// ignores groups that the file does not know or saw deleted, and is zero if that leaves none.
+func lastConfirmed(state *statefile.State, groups []string) time.Time {
+	newest := map[string]int64{}
+	for _, id := range intersect(state.ExcludedGroups, groups) {
+		newest[id] = 0
+	}
+	for _, e := range state.Positions {
+		if !sortedContains(groups, e.Group) || state.Vanished[e.Group] != 0 {
+			continue
+		}
+		confirmed := e.Time
+		if e.Target < 0 {
+			confirmed = 0
+		}
+		newest[e.Group] = max(newest[e.Group], confirmed)
+	}
+	times := slices.Sorted(maps.Values(newest))
+	if len(times) == 0 || times[0] == 0 {
+		return time.Time{}
+	}
+	return time.UnixMilli(times[0])
+}
+
+// stepWithInstructions adds the command line or the change to MirrorMaker 2 to a step that is not done.
+func (r *route) stepWithInstructions(ctx context.Context, step history.Step, state history.PairState) Step {
+	out, home := Step{Kind: step.Kind, State: step.State}, r.history.Home
+	switch {
+	case step.Kind == history.StepSaveLost:
+		out.File = step.Export.File
+		out.Command = r.taskCommand(history.Task{Kind: history.TaskExportLost, From: home.Source, To: home.Target, Export: step.Export})
+	case step.Kind == history.StepMoveBack && len(step.Tasks) > 0:
+		out.Command = r.taskCommand(step.Tasks[0])
+	case step.Kind == history.StepKeepState:
+		out.File = r.KeptStateFile
+		out.Command = r.WatchCommand("--state-out", cmp.Or(out.File, "positions.json"))
+	case step.Arrival != nil:
+		if step.State == history.StepToDo {
+			out.Fix = r.turnaroundFix(ctx, step, state)
+			out.LostRecords, out.CompactedTopics = fateOfLostRecords(step, state.Flows[home.Source])
+		}
+		if len(out.Fix.Steps) == 0 {
+			out.Command = r.DiagnoseCommand("--flow", step.Arrival.To+":"+step.Arrival.From)
+		}
+	}
+	if step.State == history.StepDone || step.State == history.StepPassed {
+		out.Command = ""
+	}
+	return out
+}
+
+// turnaroundFix returns one change to MirrorMaker 2 that carries out all tasks of a step. If there is none, the fix has
+// no steps, and its text says why.
+func (r *route) turnaroundFix(ctx context.Context, step history.Step, state history.PairState) finding.Fix {
+	from, to := step.Arrival.To, step.Arrival.From
+	ends, _, err := r.clusterNamed(from).logEnds(ctx, intersect(step.Topics, state.Clusters[from].Topics))
+	if err != nil {
+		return textFix("No change can be shown: %v.", err)
+	}
+	q, _ := returnFlowQuery(step.Arrival, ends)
+	q.Topics = step.Topics // including those that no producer has created yet
+	q.Brokers = r.pair.countBrokers()
+
+	change := repair.Turnaround{Flow: state.Flows[from], Opposite: state.Flows[to]}
+	if change.Topics, err = operations.PlanReturnFlow(ctx, r.Session, q); err != nil {
+		return textFix("No change can be shown: %v.", err)
+	}
+	for _, t := range step.Tasks {
+		switch t.Kind {
+		case history.TaskExcludeGroups:
+			change.ExcludedGroups = t.Groups
+		case history.TaskIncludeGroups:
+			change.IncludedGroups = t.Groups
+		case history.TaskRemoveReturnFlow:
+			change.EndsOpposite, change.OppositeConnectors = true, connectorsOf(change.Opposite)
+		}
+	}
+
+	fix := change.Fix()
+	if len(q.StartOffsets) > 0 && len(change.Topics.Missing) > 0 {
+		fix.Text = strings.TrimSpace(fix.Text + earlyWritesWarning(step.Arrival))
+	}
+	return fix
+}
+
+// fateOfLostRecords says what the forward flow does with the records that the failover has left behind, once a step
+// has set up the return flow. It returns nothing for another step.
+func fateOfLostRecords(step history.Step, forward *flow.Flow) (_ LostRecords, compacted []string) {
+	if step.Kind != history.StepReplicateBack {
+		return "", nil
+	}
+	compacted = filter(step.Topics, func(topic string) bool { return forward.Src.IsCompacted(topic) == tristate.Yes })
+	switch {
+	case forward.RunsOnConnect() && history.IsHalted(forward):
+		return LostRecordsStay, nil
+	case history.RenamesTopics(step.Arrival.Topics):
+		return LostRecordsArrive, compacted
+	}
+	return LostRecordsMayArrive, compacted
+}
+
+// countBrokers returns the sizes of the two clusters by alias, as far as they are known.
+func (p pair) countBrokers() map[string]int {
+	brokers := map[string]int{}
+	for _, f := range p.flows {
+		brokers[f.Source], brokers[f.Target] = repair.CountBrokers(f.Src), repair.CountBrokers(f.Dst)
+	}
+	return brokers
+}
+
+// WriteScripts writes a script into dir for each step whose fix needs one. The WayBack may be nil.
+func (w *WayBack) WriteScripts(dir string) {
+	if w == nil {
+		return
+	}
+	writer := scriptWriter{dir, map[string]int{}}
+	for i := range w.Steps {
+		if s := &w.Steps[i]; s.Fix.NeedsScript() {
+			purpose := fmt.Sprintf("Takes step %d of the way back from %q to %q", i+1, w.Standby, w.Home)
+			s.FixScript = writer.write(scriptName(string(s.Kind), w.Home, w.Standby), purpose, &s.Fix)
+		}
+	}
+}
