@@ -33,6 +33,14 @@ type SavedOffset struct {
 	PreviousTargetOffset *int64 `json:"previousTargetOffset,omitempty"`
 }
 
+// SavedGroups are the groups for which a state file has translated offsets.
+type SavedGroups struct {
+	IDs         []string // sorted
+	ConfirmedAt int64    // when the oldest of their offsets was last read on the source, in Unix ms
+}
+
+func (g SavedGroups) Has(id string) bool { return hasName(g.IDs, id) }
+
 // StoredObstacle is a target offset at which a state file that was given as input knows of a target-only record.
 type StoredObstacle struct {
 	Topic     string `json:"topic"` // source topic name

@@ -109,8 +109,19 @@ func caveatNotes(p *plan.Plan) (notes []string) {
 			}
 			notes = append(notes, c.Message)
 		case plan.CaveatExcludedGroups, plan.CaveatUnknownGroups, plan.CaveatExcludedTopics, plan.CaveatUnreadRanges,
-			plan.CaveatUnusedState, plan.CaveatDeletedGroups, plan.CaveatStateAge:
+			plan.CaveatUnusedState, plan.CaveatDeletedGroups:
 			notes = append(notes, c.Text()+lackingOptionsNote(c.Options))
+		}
+	}
+	return notes
+}
+
+// stateAgeNotes returns the plan's caveat on the age of the state file. Only the readiness check notes it: its text
+// changes every second, so a move would keep it once for each plan.
+func stateAgeNotes(p *plan.Plan) (notes []string) {
+	for _, c := range p.Caveats {
+		if c.Kind == plan.CaveatStateAge {
+			notes = append(notes, c.Text())
 		}
 	}
 	return notes

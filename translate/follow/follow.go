@@ -112,6 +112,7 @@ type Follower struct {
 	storedAt, sampledAt    time.Time
 	endsRead, activeListed time.Time
 	samplePause            time.Duration
+	stateAge               time.Duration // of the oldest saved offset, at storedAt
 
 	writer  apply.Target // nil in a dry run
 	journal Journal
@@ -194,7 +195,7 @@ func (f *Follower) SyncOnce(ctx context.Context) *Report {
 		f.recheckLoop(ctx, r.StartedAt)
 	}
 	f.summarise(r)
-	r.Reading = f.backlog.reading()
+	r.Reading, r.StateAge = f.backlog.reading(), f.stateAge
 	r.Duration = f.config.Now().Sub(r.StartedAt)
 	return r
 }

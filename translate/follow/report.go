@@ -114,6 +114,8 @@ type Report struct {
 	HasUnmatchedName bool
 	EvidenceLevels   map[proof.Level]int
 	Reading          Reading
+	// StateAge is how old the oldest offset in the state file was when that was last saved.
+	StateAge time.Duration
 	// Absent counts the unconsumed records that the target lacks, once for each group.
 	Absent loss.Count
 

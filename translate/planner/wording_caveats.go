@@ -220,9 +220,11 @@ func unreadRangesCaveat(topics []plan.CaveatSubject, offsets int, neededBytes in
 }
 
 func (d *Draft) stateAgeCaveat(s *statefile.State) plan.Caveat {
+	oldest := d.oldestSavedTime()
 	c := caveat(plan.CaveatStateAge, nil,
-		"the state file is from %s (%s ago). A later rewind or deletion of a group may be unseen, and the group would then skip records",
-		formatTime(s.WrittenAt), d.ageOf(s.WrittenAt))
+		"the state file's oldest offset is from %s (%s ago). "+
+			"A later rewind or deletion of a group may be unseen, and the group would then skip records",
+		formatTime(oldest), d.ageOf(oldest))
 	switch {
 	case s.Inventory == nil:
 		c.Message += ". This file does not say which groups were deleted, and may not say which records the target lacks"

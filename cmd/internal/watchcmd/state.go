@@ -14,6 +14,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/cmd/internal/diagnosing"
 	"github.com/mm2doctor/mm2doctor/cmd/internal/planning"
 	"github.com/mm2doctor/mm2doctor/diagnose/watch"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/prometheus"
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/translate/follow"
@@ -37,7 +39,7 @@ type stateKeeper struct {
 
 type stateStatus struct {
 	isFailing bool
-	savedAt   time.Time // zero if the flow was never saved
+	savedAt   time.Time // the time of its oldest offset; zero if the flow was never saved
 }
 
 func newStateKeeper(o *watchOptions, log *watch.Log) (k *stateKeeper, err error) {
@@ -138,17 +140,21 @@ func (k *stateKeeper) report(flow string, round *follow.Report) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	before, wasReported := k.statuses[flow]
-	status := stateStatus{isFailing: round.Err != nil, savedAt: before.savedAt}
+	err := round.Err
+	if ageMs := round.StateAge.Milliseconds(); err == nil && ageMs > offsetbounds.FreshStateMs {
+		err = fmt.Errorf("some of its offsets were last confirmed on the source %s ago", finding.FormatAge(ageMs))
+	}
+	status := stateStatus{isFailing: err != nil, savedAt: before.savedAt}
 	if round.Err == nil {
-		status.savedAt, k.readings[flow] = k.watch.Now(), round.Reading
+		status.savedAt, k.readings[flow] = k.watch.Now().Add(-round.StateAge), round.Reading
 	}
 	delete(k.statuses, "") // a failure from before the flow was found
 	if k.statuses[flow] = status; wasReported && before.isFailing == status.isFailing {
 		return
 	}
 	message := k.watch.State + " is kept up to date"
-	if round.Err != nil {
-		message = fmt.Sprintf("%s is not kept up to date: %v; trying again", k.watch.State, round.Err)
+	if err != nil {
+		message = fmt.Sprintf("%s is not kept up to date: %v; trying again", k.watch.State, err)
 	}
 	k.log.Write(watch.Event{Time: k.watch.Now(), Kind: "state", Flow: flow, Message: message})
 }
@@ -163,7 +169,7 @@ func (k *stateKeeper) writeMetrics(w io.Writer) {
 		up.Add(prometheus.Bool(!statuses[flow].isFailing), flow)
 	}
 	follow.WriteReadingMetrics(w, readings)
-	saved := prometheus.Gauge(w, "state_last_success_timestamp_seconds", "When the state file was last brought up to date.")
+	saved := prometheus.Gauge(w, "state_last_success_timestamp_seconds", "When all offsets in the state file were last up to date.")
 	for _, flow := range flows {
 		if at := statuses[flow].savedAt; !at.IsZero() {
 			saved.Add(float64(at.Unix()), flow)

@@ -53,6 +53,10 @@ func TestStateMetrics(t *testing.T) {
 			t.Errorf("round %d: %s, want %s", i, series(), round.want)
 		}
 	}
+	k.report("a->b", &follow.Report{StateAge: 10 * time.Minute})
+	if want := up + "0" + strings.Replace(saved, "1700", "1100", 1); series() != want {
+		t.Errorf("with an old offset: %s, want %s", series(), want)
+	}
 }
 
 func TestWatchWarnsOnceHoweverOftenItReopens(t *testing.T) {

@@ -1,0 +1,32 @@
+package statefile
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+)
+
+// SavedGroups returns the groups that have translated offsets, and the time of the oldest. That time, and not
+// WrittenAt, gives the file's age: a writer keeps the entries that it cannot read again, with their old times. Groups
+// that were deleted on the source do not count.
+func (s *State) SavedGroups() snapshot.SavedGroups {
+	oldest, isSaved := s.WrittenAt, map[string]bool{}
+	add := func(group string, time int64) {
+		if _, hasVanished := s.Vanished[group]; !hasVanished {
+			oldest, isSaved[group] = min(oldest, time), true
+		}
+	}
+	isTranslated := func(target int64) bool { return target >= 0 }
+	for i := range s.Positions {
+		if e := &s.Positions[i]; isTranslated(e.Target) {
+			add(e.Group, e.Time)
+		}
+	}
+	for i := range s.PackedGroups {
+		if g := &s.PackedGroups[i]; slices.ContainsFunc(g.TargetOffsets, isTranslated) {
+			add(g.Group, g.Time)
+		}
+	}
+	return snapshot.SavedGroups{IDs: slices.Sorted(maps.Keys(isSaved)), ConfirmedAt: oldest}
+}
