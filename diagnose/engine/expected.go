@@ -87,7 +87,10 @@ func (e *engine) checkExpectedGroup(f *flow.Flow, group string, runsOnSource boo
 		return
 	}
 	isFollowed := func(f *flow.Flow) bool {
-		return slices.ContainsFunc(f.PartitionsOfGroup(group), func(row flow.GroupPartition) bool { return row.Part < 0 || row.PassesCheckpointFilters().ValueOr(true) })
+		g := f.Src.Group(group)
+		isUnread := g != nil && g.UsesConsumerProtocol() && !g.IsShareOrStreams() && g.Offsets.Unknown()
+		mayPass := func(row flow.GroupPartition) bool { return row.PassesCheckpointFilters().ValueOr(true) }
+		return isUnread || slices.ContainsFunc(f.PartitionsOfGroup(group), mayPass)
 	}
 	followed := isFollowed(f) || !runsOnSource && slices.ContainsFunc(e.model.Flows, isFollowed)
 	fd := &finding.Finding{Subject: finding.Subject{Group: group}}

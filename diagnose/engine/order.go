@@ -7,6 +7,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 )
 
 // urgency orders the findings of one severity. The most urgent comes first.
@@ -14,6 +15,7 @@ type urgency int
 
 const (
 	startsLoop     urgency = iota // fixing another finding before a replication loop could start the endless duplication
+	losesBrokers                  // most other findings follow from that
 	stopsFirstStep                // every later step waits for it
 	costsRecords                  // or is about replication or a connector, on which the other fixes depend
 	hasImpact
@@ -40,6 +42,8 @@ func (r *reported) urgency(hasLoss map[lossKey]bool) urgency {
 	switch {
 	case r.Code == codes.FailbackReinjects:
 		return startsLoop
+	case r.Slug == slugs.ClusterPartlyDown:
+		return losesBrokers
 	case r.stopsFirstStep && !r.IsInconclusive():
 		return stopsFirstStep
 	case r.IsLikely:

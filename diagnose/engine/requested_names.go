@@ -78,7 +78,8 @@ func (e *engine) checkGroupExists(f *flow.Flow, m flow.NamePattern) {
 		return
 	}
 	complete, known := f.Src.GroupsComplete.Get()
-	if isJustNotShown := e.model.IsFromPaste() && !complete && !flow.LookupGroup(f.Src, m.Text).Absent(); isJustNotShown {
+	isListPartial := e.model.IsFromPaste() && !complete || f.SourceListGroupsError() != nil
+	if isListPartial && !flow.LookupGroup(f.Src, m.Text).Absent() {
 		e.skip(&check.Check{Code: codes.GroupNotOnSource}, flow.CheckSubject{Flow: f}, f.Src.GroupsComplete.Reason())
 		return
 	}

@@ -52,14 +52,14 @@ func Run(s *snapshot.Snapshot, o Options) (*finding.Report, []flow.RecheckReques
 	e.aggregateSkips()
 	r := buildReport(model, e, o)
 	for i, f := range model.Flows {
-		r.Flows[i].IsReadable = f.Src.IsListed() && f.Dst.IsListed()
+		setAvailability(&r.Flows[i], f)
 		// The lag of a retired flow never shrinks, and would keep alerts firing.
 		if isAtRest := f.Retirement != nil && f.Retirement.IsAccountedFor; o.MeasureLag && !isAtRest {
 			r.Lag = append(r.Lag, activity.MeasureLag(f, topics)...)
 		}
 	}
 	rechecks := slices.Concat(errorRechecks(r), activity.RechecksForLateHeartbeats(model), residence.RechecksForProducers(model),
-		progressRechecks(model, r), lagRechecks(model), followRechecks(model))
+		progressRechecks(model, r), lagRechecks(model), followRechecks(model), outageRechecks(r))
 	if o.WaitsForCheckpoints {
 		rechecks = slices.Concat(rechecks, checkpointRechecks(model, r), otherGroupRechecks(model, r))
 	}

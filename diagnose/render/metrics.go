@@ -56,10 +56,20 @@ func WriteMetrics(to io.Writer, r *finding.Report, lastSuccess map[string]time.T
 	for _, flow := range slices.Sorted(maps.Keys(lastSuccess)) {
 		success.Add(float64(lastSuccess[flow].Unix()), flow)
 	}
+	writeOutageMetrics(w, r)
 	writeFindingMetrics(w, r)
 	writeLagMetrics(w, r, readable)
 	writeGroupMetrics(w, r, readable)
 	return w.Flush()
+}
+
+func writeOutageMetrics(w io.Writer, r *finding.Report) {
+	down := prometheus.Gauge(w, "cluster_partly_down", "1 if a cluster answers, but has lost more brokers than it can make up for.")
+	for _, f := range r.Flows {
+		for _, alias := range slices.Sorted(maps.Keys(f.IsPartlyDown)) {
+			down.Add(prometheus.Bool(f.IsPartlyDown[alias]), f.Name, "alias", alias)
+		}
+	}
 }
 
 func writeFindingMetrics(w io.Writer, r *finding.Report) {

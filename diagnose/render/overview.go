@@ -7,6 +7,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 )
 
 // Layout of the overview at the top of a report.
@@ -25,9 +26,11 @@ func (p *printer) printOverview() {
 		return
 	}
 	p.field("Detail", detail)
-	p.field("First", p.stopWarning())
-	p.field("Where", p.whereOf(f))
-	p.printStageMarks(f)
+	if f.Slug != slugs.ClusterPartlyDown { // its title names the cluster, and MirrorMaker 2 cannot work without that
+		p.field("First", p.stopWarning())
+		p.field("Where", p.whereOf(f))
+		p.printStageMarks(f)
+	}
 	p.field("Impact", p.prose(p.impact(f)))
 	p.printCause(f)
 	p.printAction(f)
@@ -140,6 +143,9 @@ func (p *printer) subjectsOf(f *finding.Finding) string {
 // impact describes what a failover would cause now. If every group would resume correctly, it returns the finding's consequence instead.
 // If the other groups only need --records to verify their offsets, it starts with the consequence of an error-severity finding.
 func (p *printer) impact(f *finding.Finding) string {
+	if f.Slug == slugs.ClusterPartlyDown { // the outcomes need the source, and a failover from the state file does not
+		return f.Consequence
+	}
 	if s := p.report.Summary; s.NeedsRecords && s.Outcome == finding.OutcomeUnknown && f.Severity == finding.Error && f.Consequence != "" {
 		return f.Consequence + " Separately: " + s.Headline + "."
 	}

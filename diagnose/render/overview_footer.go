@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 )
 
@@ -71,9 +72,10 @@ func (p *printer) printOtherFindings() {
 		more = append(more, finding.CountWithNoun(remarks, "info finding"))
 	}
 	lacksPastedFacts := slices.ContainsFunc(p.report.Stages, func(s finding.StageStatus) bool { return s.NotPasted != "" })
+	isOutage := p.primaryFinding() != nil && p.primaryFinding().Slug == slugs.ClusterPartlyDown
 	switch count := len(p.mainNotChecked()); {
 	case count == 0, omitsRemarks:
-	case p.report.OpenQuestion != nil, lacksPastedFacts:
+	case p.report.OpenQuestion != nil, lacksPastedFacts, isOutage:
 		more = append(more, finding.CountWithNoun(count, "check")+" that could not run")
 	default:
 		p.firstNotChecked()

@@ -1,6 +1,8 @@
 package repair
 
 import (
+	"fmt"
+
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 )
 
@@ -10,6 +12,9 @@ type Failover struct {
 	InputArgs string // quoted for the shell
 	FlowFlag  string // the value of --flow
 	StateFile string // empty if none is known
+
+	StateSummary string // sentences on what the state file has; empty if it was not read
+	IsPartlyUp   bool   // some brokers of the source answer, and may still serve its applications
 }
 
 // UnknownFlowFlag stands for the value of --flow if only addresses were given: finding a flow needs both clusters.
@@ -27,6 +32,13 @@ func (f Failover) Command() string {
 // Condition says when to run the command. An unreachable cluster may only be a network fault.
 func (f Failover) Condition() string {
 	text := "If " + f.Source + " is lost for good, fail over."
+	if f.IsPartlyUp {
+		text = fmt.Sprintf("If you cannot wait for %s, stop MirrorMaker 2 and the applications on %[1]s, and fail over. "+
+			"Unreplicated records stay behind.", f.Source)
+	}
+	if f.StateSummary != "" {
+		text += " " + f.StateSummary
+	}
 	if f.StateFile == "" {
 		text += " Add --state FILE if watch or follow kept one."
 	}

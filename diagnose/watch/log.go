@@ -13,6 +13,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/diagnose/render"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 )
 
 // Event is one line of the log that is written while flows are watched, such as a changed verdict or a new finding.
@@ -96,7 +97,9 @@ func (l *Log) verdictChanges(r *finding.Report) []Event {
 		return nil
 	}
 	message := r.Summary.Text
-	if len(r.Findings) > 0 && (message == "" || r.Summary.Verdict == finding.VerdictBroken) {
+	if len(r.Findings) > 0 && r.Findings[0].Slug == slugs.ClusterPartlyDown {
+		message = r.Findings[0].Title + ". " + r.Findings[0].Consequence
+	} else if len(r.Findings) > 0 && (message == "" || r.Summary.Verdict == finding.VerdictBroken) {
 		title := finding.LookupCode(r.Findings[0].Code).Title
 		if message != "" {
 			title += ". If you fail over now, "
@@ -116,6 +119,9 @@ func (l *Log) findingChanges(r *finding.Report) (events []Event) {
 			continue
 		}
 		message := f.Cause
+		if f.Slug == slugs.ClusterPartlyDown {
+			message = f.Title + "; " + message
+		}
 		if len(f.Fixes) > 0 {
 			message = strings.TrimSuffix(message, ".") + ". Fix: " + f.Fixes[0].Text
 		}

@@ -102,6 +102,19 @@ tests:
         eval_time: 50m
         exp_samples: [{value: 660, labels: *noLag}, {value: 660, labels: *noState}]
 
+  - name: from second 300 to 900 a cluster is partly down; three brokers that are killed in turn, for a minute each, fire nothing
+    interval: 30s
+    input_series:
+      - {series: 'mm2doctor_up{flow="a->b"}', values: 1+0x60}
+      - {series: 'mm2doctor_cluster_partly_down{flow="a->b", alias="a"}', values: 0+0x9 1 1 stale 1+0x16 0+0x30}
+      - {series: 'mm2doctor_up{flow="c->b"}', values: 1+0x9 0 0 1 0 0 1 0 0 1+0x42}
+      - {series: 'mm2doctor_cluster_partly_down{flow="c->b", alias="c"}', values: 0+0x9 1 1 0 1 1 0 1 1 0+0x42}
+    promql_expr_test:
+      - expr: *began
+        eval_time: 30m
+        exp_samples: [{value: 480, labels: &partlyDown '{alertname="MM2DoctorClusterPartlyDown", flow="a->b", alias="a"}'}]
+      - {expr: *lasted, eval_time: 30m, exp_samples: [{value: 480, labels: *partlyDown}]}
+
   - name: nothing is scraped until second 900
     interval: 30s
     input_series:

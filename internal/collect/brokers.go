@@ -3,6 +3,7 @@ package collect
 import (
 	"cmp"
 	"context"
+	"maps"
 	"slices"
 	"strings"
 
@@ -24,6 +25,22 @@ func configEntries(es []wire.ConfigEntry) []snapshot.ConfigEntry {
 		out = append(out, c)
 	}
 	return out
+}
+
+// offlineBrokers returns the brokers that hold replicas, and that Metadata omits because they are stopped or fenced.
+func offlineBrokers(md *wire.Metadata) []int32 {
+	isOffline := map[int32]bool{}
+	for _, t := range md.Topics {
+		for _, p := range t.Partitions {
+			for _, id := range p.Replicas {
+				isOffline[id] = true
+			}
+		}
+	}
+	for _, b := range md.Brokers {
+		delete(isOffline, b.ID)
+	}
+	return slices.Sorted(maps.Keys(isOffline))
 }
 
 // readBrokerConfigs reads the configs of one broker, assuming that they are the same on all brokers.

@@ -138,7 +138,7 @@ func (cl *cluster) readMetadata(ctx context.Context, c *collector) {
 	for _, b := range md.Brokers {
 		bs = append(bs, snapshot.Broker{ID: b.ID, Host: b.Host, Port: b.Port, Rack: b.Rack})
 	}
-	cl.out.Brokers = snapshot.KnownFact(bs)
+	cl.out.Brokers, cl.out.OfflineBrokers = snapshot.KnownFact(bs), offlineBrokers(md)
 	seen := map[string]bool{}
 	for i := range md.Topics {
 		cl.addTopic(&md.Topics[i])

@@ -10,6 +10,7 @@ var replicationCodes = []CodeInfo{
 	{
 		Code:     codes.ClusterUnreachable,
 		Slug:     slugs.ClusterUnreachable,
+		Slugs:    []Slug{slugs.ClusterPartlyDown},
 		Severity: Error,
 		Stage:    StageNone,
 		Title:    "A bootstrap server or advertised listener is unreachable",

@@ -67,8 +67,11 @@ type FlowInfo struct {
 	HasFailedOver bool `json:"-"`
 	// IsIdle is set if other flows have groups to judge, and this one has neither a group nor a problem.
 	IsIdle bool `json:"-"`
-	// IsReadable is set if the topics and groups of both clusters could be listed.
+	// IsReadable is set if the topics and groups of both clusters could be listed, and no outage hides a part of them.
 	IsReadable bool `json:"-"`
+	// IsPartlyDown says, by alias, whether a cluster has lost more brokers than it can make up for. It lacks a cluster
+	// that could not be reached at all.
+	IsPartlyDown map[string]bool `json:"-"`
 }
 
 // MM2Activity describes a record that MirrorMaker 2 wrote, as evidence that it was running. At is an RFC 3339 time in UTC.

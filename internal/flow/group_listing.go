@@ -6,10 +6,15 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-// ListGroupsError returns the error of a broker whose ListGroups request failed, or nil if all succeeded. Groups that ACLs hide are not
-// covered, because the broker omits them silently.
+// ListGroupsError says why groups may be missing from the list: a broker's request failed, or some groups have no
+// coordinator. It is nil otherwise. Groups that ACLs hide are not covered, because the broker omits them silently.
 func (c *Cluster) ListGroupsError() *snapshot.UnknownReason {
-	if unknown := c.GroupsComplete.Reason(); unknown != nil && strings.HasPrefix(unknown.API, snapshot.ListGroupsOfBrokerPrefix) {
+	unknown := c.GroupsComplete.Reason()
+	if unknown == nil {
+		return nil
+	}
+	lacksCoordinator := unknown.API == "ListGroups" && unknown.Code == "failed"
+	if lacksCoordinator || strings.HasPrefix(unknown.API, snapshot.ListGroupsOfBrokerPrefix) {
 		return unknown
 	}
 	return nil

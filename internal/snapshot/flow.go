@@ -88,6 +88,8 @@ type Flow struct {
 	SavedOffsets []SavedOffset `json:"savedOffsets,omitempty"`
 	// StateWrittenAt is when the newest of them was written, in Unix ms; 0 if there is none.
 	StateWrittenAt int64 `json:"stateWritten,omitempty"`
+	// SavedGroups is what the newest of them offers to a failover. It describes a file of one host, so it is not stored.
+	SavedGroups SavedGroups `json:"-"`
 	// Moves is what the history of cutover says about this flow.
 	Moves *RecordedMoves `json:"moves,omitempty"`
 	// FirstUnreplicated holds the offset and timestamp of the oldest source record that is not yet on the target, for

@@ -99,6 +99,8 @@ type Cluster struct {
 	CommandConfig string         `json:"commandConfig,omitempty"` // path of the user's client properties file, for suggested commands
 	ID            Fact[string]   `json:"id,omitzero"`
 	Brokers       Fact[[]Broker] `json:"brokers,omitzero"`
+	// OfflineBrokers has the sorted ids of the brokers that hold replicas, and that the cluster no longer lists.
+	OfflineBrokers []int32 `json:"offlineBrokers,omitempty"`
 	// Topics lists the topics visible to mm2doctor. ACLs silently hide topics from a listing, so TopicsComplete is true only if mm2doctor
 	// also asked by name for every unlisted topic that it needs.
 	Topics         Fact[[]Topic] `json:"topics,omitzero"`

@@ -16,6 +16,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/input"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
@@ -218,13 +219,26 @@ func (p *Planner) checkReachable() error {
 		failure := c.ConnectionFailure
 		err := problem.New(problem.Incomplete, finding.Code(failure.Code), failure.Summary+": "+failure.Why, failure.Advice)
 		mayBeLost := failure.Code != int(codes.APIUnsupported)
-		if c.Alias == p.Flow.Source && !p.opts.Reverse && mayBeLost {
+		hasSurvivor := flow.ClusterByAlias(p.snap, p.Flow.Target).ConnectionFailure == nil
+		if c.Alias == p.Flow.Source && !p.opts.Reverse && mayBeLost && hasSurvivor {
 			err.Advice = cmp.Or(err.Advice, "fix the connection")
 			err.Alternative = translateWithoutSource
 		}
 		return err
 	}
 	return nil
+}
+
+// SourceOutage returns the outage of the flow's source if a failover would get around it, and otherwise nil.
+func (p *Planner) SourceOutage() *flow.Outage {
+	if p.opts.Reverse || p.opts.SourceLost || !p.session.IsLive() {
+		return nil
+	}
+	model := flow.NewModel(p.snap)
+	if model.OutageOf(flow.ClusterByAlias(p.snap, p.Flow.Target)) != nil {
+		return nil
+	}
+	return model.OutageOf(flow.ClusterByAlias(p.snap, p.Flow.Source))
 }
 
 // locate translates offsets. It reads records and offset syncs from live clusters, and otherwise uses the stored snapshot.
@@ -254,7 +268,8 @@ func (p *Planner) locate(ctx context.Context, ps []planner.TranslationRequest, l
 	if n := len(ps); n > 0 && !slices.ContainsFunc(answers, func(a planner.TranslationResult) bool { return a.SourceError == nil }) {
 		cause := "cluster " + ps[0].From.Cluster + " became unreachable while it was being read: " + answers[0].SourceError.Error()
 		err := problem.New(problem.Incomplete, 0, cause, "run again when it is reachable")
-		if ps[0].From.Cluster == p.Flow.Source {
+		hasSurvivor := slices.ContainsFunc(answers, func(a planner.TranslationResult) bool { return a.Target != nil })
+		if ps[0].From.Cluster == p.Flow.Source && hasSurvivor {
 			err.Alternative = translateWithoutSource
 		}
 		return nil, err

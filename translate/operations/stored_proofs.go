@@ -49,7 +49,13 @@ type storedEvidence struct {
 	obstacles    []ledgerObstacles
 	losses       []storedLoss
 	ledgers      []statefile.Ledger
-	writtenAt    map[string]int64 // by flow, in Unix ms
+	states       map[string]stateSummary // by flow
+}
+
+type stateSummary struct {
+	writtenAt int64 // Unix ms
+	targetID  string
+	groups    snapshot.SavedGroups
 }
 
 // storedTranslation is a translation, with what identifies the logs for which it holds.
@@ -92,7 +98,7 @@ func AddStoredProofs(ctx context.Context, s *session.Session, snap *snapshot.Sna
 		return err
 	}
 	// A snapshot that was taken without its state file stays in doubt until one is read.
-	isState := func(file *ProofFile) bool { return len(file.writtenAt) > 0 }
+	isState := func(file *ProofFile) bool { return len(file.states) > 0 }
 	isUnreadable := unread != nil && unread.Exists
 	keepsDoubt := snap.UnreadState() != nil && !s.IsLive() && !slices.ContainsFunc(files, isState)
 	if isUnreadable || !keepsDoubt {
@@ -106,7 +112,7 @@ func AddStoredProofs(ctx context.Context, s *session.Session, snap *snapshot.Sna
 		areTopicsRead = areTopicsRead && f.Src.Topics.Known() && f.Dst.Topics.Known()
 		into := &snap.Flows[i]
 		into.StoredProofs, into.StoredObstacles, into.SavedOffsets, into.StateWrittenAt = nil, nil, nil, 0
-		into.StoredLosses = nil
+		into.StoredLosses, into.SavedGroups = nil, snapshot.SavedGroups{}
 		for _, file := range files {
 			if valid := file.validObstacles(ctx, s, f); len(valid) > 0 {
 				into.StoredObstacles, isUsed[file] = append(into.StoredObstacles, valid...), true
@@ -122,7 +128,11 @@ func AddStoredProofs(ctx context.Context, s *session.Session, snap *snapshot.Sna
 					into.SavedOffsets, isUsed[file] = append(into.SavedOffsets, savedOffset(f, t.entry)), true
 				}
 			}
-			into.StateWrittenAt = max(into.StateWrittenAt, file.writtenAt[f.Name()])
+			state := file.states[f.Name()]
+			if state.writtenAt > into.StateWrittenAt && state.targetID == f.Dst.ID.OrZero() {
+				into.SavedGroups = state.groups
+			}
+			into.StateWrittenAt = max(into.StateWrittenAt, state.writtenAt)
 		}
 	}
 	if !areTopicsRead {
@@ -263,13 +273,13 @@ func readPlanOrJournal(file io.Reader) (none storedEvidence, _ error) {
 }
 
 func evidenceOfState(flows statefile.Flows) storedEvidence {
-	e := storedEvidence{writtenAt: map[string]int64{}}
+	e := storedEvidence{states: map[string]stateSummary{}}
 	for _, s := range flows {
 		e.translations = append(e.translations, translationsOfState(s)...)
 		e.obstacles = append(e.obstacles, obstaclesOfState(s)...)
 		e.losses = append(e.losses, lossesOfState(s)...)
 		e.ledgers = append(e.ledgers, s.Ledgers...)
-		e.writtenAt[s.Flow] = s.WrittenAt
+		e.states[s.Flow] = stateSummary{writtenAt: s.WrittenAt, targetID: s.TargetID, groups: s.SavedGroups()}
 	}
 	return e
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -84,7 +85,7 @@ func failedRequestBehind(p problem) problem {
 	}
 	reason := read.cause()
 	isOfRequest := reason != nil && reason.API != ""
-	if isOfRequest && (reason.Code == "failed" || reason.Code == "timeout") {
+	if isOfRequest && (reason.Code == "failed" || reason.Code == "timeout" || reason.Code == flow.ReasonCoordinatorUnavailable) {
 		return failedRequest{reason}
 	}
 	return nil

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/mm2doctor/mm2doctor/internal/session"
+	"github.com/mm2doctor/mm2doctor/internal/wire"
 	"github.com/mm2doctor/mm2doctor/translate/follow"
 )
 
@@ -16,20 +17,43 @@ type sourceOutage struct {
 }
 
 func (o *followOptions) newSourceOutage(s *session.Session, f *follow.Follower, flow string) *sourceOutage {
-	source, _ := f.Clusters()
+	source, target := f.Clusters()
+	var isPartial bool
 	return &sourceOutage{
 		probe: func(ctx context.Context) (err error) {
-			for _, c := range s.Request.Clusters {
-				if c.Alias == source.Alias && c.Client != nil {
-					_, err = c.Client.Metadata(ctx, []string{})
-				}
+			if _, err := probeBrokers(ctx, s, target.Alias); err != nil {
+				return nil // there is nothing to fail over to
 			}
+			isPartial, err = probeBrokers(ctx, s, source.Alias)
 			return err
 		},
 		offerFailover: func() { // also with --quiet, which keeps failures
-			fmt.Fprintf(o.Streams.Err, "%s is unreachable. %s\n", source.Alias, o.FailoverAdvice(flow))
+			state := "is unreachable"
+			if isPartial {
+				state = "has unreachable brokers, which mm2doctor diagnose names"
+			}
+			fmt.Fprintf(o.Streams.Err, "%s %s. %s\n", source.Alias, state, o.FailoverAdvice(flow))
 		},
 	}
+}
+
+// probeBrokers returns an error unless all of a cluster's listed brokers answer. isPartial is set if some do.
+func probeBrokers(ctx context.Context, s *session.Session, alias string) (isPartial bool, _ error) {
+	for _, c := range s.Request.Clusters {
+		if c.Alias != alias || c.Client == nil {
+			continue
+		}
+		if _, err := c.Client.Metadata(ctx, []string{}); err != nil {
+			return false, err
+		}
+		listed, _ := c.Client.ListGroups(ctx) // it goes to every broker
+		for _, err := range listed.Errs {
+			if wire.ErrorCodeOf(err) == 0 {
+				return true, err
+			}
+		}
+	}
+	return false, nil
 }
 
 // afterRound probes the source if follow is unhealthy, because a round also fails for other reasons.

@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/cmd/internal/cli"
 	"github.com/mm2doctor/mm2doctor/cmd/internal/cmdline"
 	"github.com/mm2doctor/mm2doctor/cmd/internal/output"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/input"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/session"
@@ -29,6 +30,9 @@ type Result struct {
 	Plan     *plan.Plan
 	Stats    fetch.Stats
 	Ledgers  *fetch.Ledgers // nil unless a state file is read or saved
+
+	// SourceOutage is nil unless the source is partly down, and the target works.
+	SourceOutage *flow.Outage
 }
 
 // BuildPlan opens a session and builds the plan. If the result is not nil, the caller must close its session, even on error.
@@ -64,6 +68,9 @@ func (o *Options) BuildPlan(ctx context.Context) (*Result, error) {
 	}
 	sel.State = state
 	m.Plan, m.Stats, err = pl.Plan(ctx, sel)
+	if err == nil {
+		m.SourceOutage = pl.SourceOutage()
+	}
 	if errors.As(err, new(*planner.OffsetsFileLineError)) {
 		return m, problem.Usagef("--from-file %s: %v", o.FromFile, err)
 	}

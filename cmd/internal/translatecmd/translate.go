@@ -4,6 +4,7 @@ package translatecmd
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"os"
 	"slices"
 
@@ -189,6 +190,9 @@ func runTranslate(ctx context.Context, o *translateOptions) error {
 	}
 	if err != nil {
 		return o.reportPlanFailure(ctx, m, outs, err)
+	}
+	if outage := m.SourceOutage; outage != nil {
+		defer fmt.Fprintf(o.Streams.Err, "%s. %s\n", outage.Headline(m.Plan.From.Alias), o.FailoverAdvice(m.FlowName))
 	}
 	isUnknownGroup := func(f finding.Finding) bool { return f.Code == codes.GroupNotOnSource }
 	if slices.ContainsFunc(m.Plan.Findings, isUnknownGroup) && !o.SourceLost && !o.Quiet {

@@ -7,6 +7,7 @@ type Slug string
 // Connections, replication and offset syncs.
 const (
 	ClusterUnreachable        Slug = "cluster-unreachable"
+	ClusterPartlyDown         Slug = "cluster-partly-down"
 	AuthenticationFailed      Slug = "authentication-failed"
 	EvidenceDenied            Slug = "evidence-denied"
 	APIUnsupported            Slug = "api-unsupported"

@@ -115,7 +115,7 @@ func indexGroupsByTopics(f *flow.Flow) groupsByTopics {
 	index := groupsByTopics{targetOnly: map[string][]*snapshot.Group{}, idleOnSource: map[string]int{}}
 	groups := f.Dst.Groups().OrZero()
 	for i := range groups {
-		if g := &groups[i]; f.Src.Group(g.ID) == nil && isActiveApplication(g) {
+		if g := &groups[i]; f.Src.Group(g.ID) == nil && f.SourceListGroupsError() == nil && isActiveApplication(g) {
 			key := topicsKey(committedTopics(g))
 			index.targetOnly[key] = append(index.targetOnly[key], g)
 		}

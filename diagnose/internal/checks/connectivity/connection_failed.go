@@ -63,8 +63,13 @@ func (p failedConnection) Fixes(m check.MergedFinding) []repair.Fix {
 	if !p.mayBeLost {
 		return fixes
 	}
-	fixes = append(fixes, failoverFix(failoversFrom(m.Model, p.cluster))...)
-	for _, f := range flowsFrom(m.Model, p.cluster) {
+	return append(fixes, lostSourceFixes(m.Model, p.cluster)...)
+}
+
+// lostSourceFixes offers the failover from a cluster or, if that has taken place, the next step.
+func lostSourceFixes(model *flow.Model, lost *flow.Cluster) []repair.Fix {
+	fixes := failoverFix(failoversFrom(model, lost))
+	for _, f := range flowsFrom(model, lost) {
 		if sign := signOfFailover(f); sign != "" {
 			fixes = append(fixes, repair.KafkaFix(sign+" Check which failover steps remain.", 0,
 				repair.CutoverStatusStep(f))...)
@@ -136,10 +141,10 @@ func signOfFailover(f *flow.Flow) string {
 	return ""
 }
 
-// flowsFrom returns the flows that lead from the lost cluster to a reachable one.
+// flowsFrom returns the flows that lead from the lost cluster to a working one.
 func flowsFrom(model *flow.Model, lost *flow.Cluster) (flows []*flow.Flow) {
 	for _, f := range model.Flows {
-		if f.Source == lost.Alias && f.Dst.ConnectionFailure == nil {
+		if f.Source == lost.Alias && f.Dst.ConnectionFailure == nil && model.OutageOf(f.Dst) == nil {
 			flows = append(flows, f)
 		}
 	}
@@ -154,10 +159,12 @@ func failoversFrom(model *flow.Model, lost *flow.Cluster) (failovers []repair.Fa
 	for _, f := range flowsFrom(model, lost) {
 		if signOfFailover(f) == "" {
 			failovers = append(failovers, repair.Failover{
-				Source:    f.Source,
-				InputArgs: repair.MM2DoctorInputArgs(f),
-				FlowFlag:  f.Source + ":" + f.Target,
-				StateFile: model.StateFile,
+				Source:       f.Source,
+				InputArgs:    repair.MM2DoctorInputArgs(f),
+				FlowFlag:     f.Source + ":" + f.Target,
+				StateFile:    model.StateFile,
+				StateSummary: describeSavedGroups(f),
+				IsPartlyUp:   lost.ConnectionFailure == nil,
 			})
 		}
 	}

@@ -11,7 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var Checks = []check.Check{unreachable, authenticationFailed, evidenceDenied, flowUnresolved, onlySourceConnector, flowNeverRan}
+var Checks = []check.Check{unreachable, partlyDown, authenticationFailed, evidenceDenied, flowUnresolved, onlySourceConnector, flowNeverRan}
 
 // CompatibilityChecks detect brokers that are too old for an API, and replicators other than MirrorMaker 2.
 var CompatibilityChecks = []check.Check{apiUnsupported, notMM2}

@@ -28,6 +28,20 @@ groups:
             `mm2doctor explain MM2D-001`. If the flow was removed on purpose, silence this alert for a day.
           runbook_url: https://github.com/mm2doctor/mm2doctor/blob/main/docs/codes/MM2D-001.md
 
+      # A broker that hands over its partitions, as in a rolling restart, does not count.
+      - alert: MM2DoctorClusterPartlyDown
+        expr: max by (namespace, job, flow, alias) (last_over_time(mm2doctor_cluster_partly_down{job=~".*"}[2m])) > 0
+        for: 3m
+        keep_firing_for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: 'Cluster {{ $labels.alias }} of {{ $labels.flow }} is partly down'
+          description: >-
+            Some brokers answer, but partitions cannot be read or written. Run `mm2doctor diagnose` on the configuration for the
+            brokers and, if it is the source, for the command of a failover. See `mm2doctor explain MM2D-001`.
+          runbook_url: https://github.com/mm2doctor/mm2doctor/blob/main/docs/codes/MM2D-001.md
+
       # Lag can be unknown for minutes after a start of MirrorMaker 2. Unknown groups are left out: without --records or a state file,
       # that is the outcome of every exact offset that follow has committed.
       - alert: MM2DoctorPartlyBlind
