@@ -20,20 +20,27 @@ import (
 // checkExpectations reports each group or topic under `expect` in .mm2doctor.yaml that is not replicated from the active cluster. It
 // ignores names that do not match --group and --topic.
 func (e *engine) checkExpectations(want lint.Expectations, groups, topics []flow.NamePattern) {
-	from := slices.DeleteFunc(slices.Clone(e.model.Flows), func(f *flow.Flow) bool { return want.ActiveCluster != "" && f.Source != want.ActiveCluster })
-	if len(from) == 0 && len(e.model.Flows) > 0 && len(e.model.Snap.Scope.Flows) == 0 {
+	if e.lacksFlowFromActiveSide(want) {
 		e.reportNoFlowFrom(want.ActiveCluster)
 	}
+	from := slices.DeleteFunc(slices.Clone(e.model.Flows), func(f *flow.Flow) bool { return !want.Along(f.Source, f.Moves).MayApply() })
+	expectedGroups := filterByPatterns(expandPatterns(want.Groups, from, groupIDs), groups)
+	expectedTopics := filterByPatterns(expandPatterns(want.Topics, from, sourceTopicNames), topics)
+
 	first := len(e.candidates)
 	for _, f := range from {
-		present := e.filterOnSource(f, from, filterByPatterns(expandPatterns(want.Groups, from, groupIDs), groups), groupIDs, e.checkGroupExists)
+		own := want.Along(f.Source, f.Moves)
+		names := slices.DeleteFunc(slices.Clone(expectedGroups), func(id string) bool { return !own.AppliesToGroup(id) })
+		present := e.filterOnSource(f, from, names, groupIDs, e.checkGroupExists)
 		if len(groups) == 0 { // with --group, excluded groups have already been reported (MM2D-203)
 			e.addUnmetExpectation(codes.GroupFilteredOut, f, checkpoints.FindExcludedGroups(f, present))
 		}
 		for _, group := range present {
 			e.checkExpectedGroup(f, group, want.ActiveCluster != "")
 		}
-		present = e.filterOnSource(f, from, filterByPatterns(expandPatterns(want.Topics, from, sourceTopicNames), topics), sourceTopicNames, e.checkTopicExists)
+
+		names = slices.DeleteFunc(slices.Clone(expectedTopics), func(name string) bool { return !own.AppliesToTopic(name) })
+		present = e.filterOnSource(f, from, names, sourceTopicNames, e.checkTopicExists)
 		e.addUnmetExpectation(codes.GroupTopicFilteredOut, f, checkpoints.FindExcludedTopics(f, present))
 		for _, topic := range present {
 			e.checkExpectedTopic(f, topic)
@@ -42,6 +49,17 @@ func (e *engine) checkExpectations(want lint.Expectations, groups, topics []flow
 	for _, c := range e.candidates[first:] {
 		c.finding.Cause = "listed under `expect`, but " + c.finding.Cause
 	}
+}
+
+// lacksFlowFromActiveSide reports whether no flow of the deployment replicates from `expect.activeSide`, although the
+// history has not taken the groups away from there.
+func (e *engine) lacksFlowFromActiveSide(want lint.Expectations) bool {
+	if want.ActiveCluster == "" || len(e.model.Flows) == 0 || len(e.model.Snap.Scope.Flows) > 0 {
+		return false
+	}
+	return !slices.ContainsFunc(e.model.AllFlows, func(f *flow.Flow) bool {
+		return f.Source == want.ActiveCluster || f.Moves != nil && want.AreAllAmong(f.Moves.Returned)
+	})
 }
 
 // expandPatterns expands wildcard patterns to the matching names. A pattern without a match is kept, to be reported as missing.

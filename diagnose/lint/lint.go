@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
 type Options struct {
@@ -19,6 +20,8 @@ type Options struct {
 	// have are reported.
 	VersionRange mm2.VersionRange
 	Expect       Expectations
+	// Moves is the history of cutover by the name of each flow, which Expect follows.
+	Moves map[string]*snapshot.RecordedMoves
 	// upgradesFrom is the release that runs now, if Version is the goal of an upgrade.
 	upgradesFrom mm2.Version
 }

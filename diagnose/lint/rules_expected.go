@@ -11,22 +11,14 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 )
 
-// Expectations is the `expect` section of .mm2doctor.yaml: the groups and topics that must be replicated.
-type Expectations struct {
-	Groups, Topics []string
-	// ActiveCluster is the alias of the cluster where consumers run. If it is empty, the expectations apply to every flow.
-	ActiveCluster string
-}
-
 // findUnmetExpectations reports expected topics and groups that the flow does not replicate.
 func findUnmetExpectations(f *flow) (found problems) {
-	expect, version := f.setup.files.opts.Expect, f.setup.version
-	if expect.ActiveCluster != "" && f.Source != expect.ActiveCluster {
-		return nil
-	}
+	expect, version := f.expectations(), f.setup.version
 	if f.HasComponent(conf.CheckpointConnector) {
 		for _, group := range withoutGlobs(expect.Groups) {
-			found = append(found, checkPassesFilter(f.groupFilter(), group)...)
+			if expect.AppliesToGroup(group) {
+				found = append(found, checkPassesFilter(f.groupFilter(), group)...)
+			}
 		}
 	}
 	if !f.HasComponent(conf.SourceConnector) {
@@ -34,6 +26,9 @@ func findUnmetExpectations(f *flow) (found problems) {
 	}
 	filter := f.topicFilter(conf.SourceConnector)
 	for _, topic := range withoutGlobs(expect.Topics) {
+		if !expect.AppliesToTopic(topic) {
+			continue
+		}
 		if f.isInternalIn(topic, version) {
 			found = append(found, expectedInternalTopic{include: filter.include, topic: topic, isCertain: true})
 			continue
@@ -137,7 +132,11 @@ func findUnusableActiveSide(s *setup) problems {
 		return problems{unknownActiveSide{flow: s.flows[0], alias: active}}
 	}
 	fromActive := slices.DeleteFunc(slices.Clone(s.flows), func(f *flow) bool { return f.Source != active })
-	if len(fromActive) == 0 || s.isPartial() || slices.ContainsFunc(fromActive, (*flow).runs) {
+	runsOrIsNeedless := func(f *flow) bool {
+		expect := f.expectations()
+		return f.runs() || expect.AreAllAmong(expect.moves.OnTarget)
+	}
+	if len(fromActive) == 0 || s.isPartial() || slices.ContainsFunc(fromActive, runsOrIsNeedless) {
 		return nil
 	}
 	return problems{activeSideNotReplicated{fromActive[0]}}
