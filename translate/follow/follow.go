@@ -68,6 +68,8 @@ type Config struct {
 	IsOneOfSeveral bool
 	// AddMoves adds the history of cutover to a snapshot. It may be nil.
 	AddMoves func(*snapshot.Snapshot)
+	// TakeTurn is called immediately before a round's commits. If it fails, none is made. It may be nil.
+	TakeTurn func(from, to plan.Cluster) (Turn, error)
 }
 
 // Journal records offset changes durably before they are committed.
@@ -236,6 +238,11 @@ func (f *Follower) write(ctx context.Context, p *plan.Plan, r *Report) (err erro
 	if len(p.Groups) == 0 {
 		return nil
 	}
+	endTurn, err := f.takeTurn(p)
+	if err != nil {
+		return err
+	}
+	defer endTurn()
 	f.shareOrigins(p)
 	r.grades = map[groupPartition]proof.Grade{}
 	for g, row := range p.Rows() {

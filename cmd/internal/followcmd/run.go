@@ -51,7 +51,13 @@ func runFollow(ctx context.Context, o *followOptions) error {
 	if err != nil {
 		return err
 	}
-	config.Origins = &follow.Origins{}
+	turns := turnTaker{history: o.History}
+	if !o.DryRun && !o.Once {
+		unregister, isRegistered := o.RegisterService("follow", o.State)
+		defer unregister()
+		turns.isRegistered = isRegistered
+	}
+	config.Origins, config.TakeTurn = &follow.Origins{}, turns.take
 	opened, err := o.openWhenReachable(ctx, flowOpener{config, saved})
 	if opened == nil {
 		return err
