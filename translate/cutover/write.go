@@ -110,7 +110,7 @@ func (r *runner) apply(
 
 	// Forget journals that are missing or empty: their attempts ended before they wrote anything.
 	r.move.Journals = slices.DeleteFunc(r.move.Journals, func(name string) bool {
-		info, err := os.Stat(filepath.Join(r.Store.Dir, name))
+		info, err := os.Stat(r.Store.Path(name))
 		return errors.Is(err, os.ErrNotExist) || err == nil && info.Size() == 0
 	})
 	return result, err

@@ -2,7 +2,6 @@ package cutover
 
 import (
 	"os"
-	"path/filepath"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
@@ -101,7 +100,7 @@ func (r *runner) writtenByEarlierAttempts(p *plan.Plan) map[string]int {
 	}
 	wasToCommit := map[key]bool{}
 	for _, name := range r.earlierJournals(p) {
-		journal, err := readJournal(filepath.Join(r.Store.Dir, name))
+		journal, err := readJournal(r.Store.Path(name))
 		if err != nil || journal.BelongsToPlan(p) {
 			continue
 		}

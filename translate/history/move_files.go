@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"path/filepath"
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/disk"
@@ -22,7 +21,7 @@ const (
 
 // movePath returns the path of a file that belongs to the wave's last move.
 func (s Store) movePath(w *Wave, suffix string) string {
-	return filepath.Join(s.Dir, moveFileName(w, len(w.Moves), suffix))
+	return s.Path(moveFileName(w, len(w.Moves), suffix))
 }
 
 func moveFileName(w *Wave, number int, suffix string) string {
@@ -32,7 +31,7 @@ func moveFileName(w *Wave, number int, suffix string) string {
 // readPlan returns the plan that a move has applied. Moves are numbered from 1. It fails if the plan's digest is not
 // the one that the move has recorded.
 func (s Store) readPlan(w *Wave, number int) (*plan.Plan, error) {
-	path := filepath.Join(s.Dir, moveFileName(w, number, planSuffix))
+	path := s.Path(moveFileName(w, number, planSuffix))
 	p, err := readFile(path, plan.Read)
 	if err == nil && p.Digest != w.Moves[number-1].PlanDigest {
 		err = errors.New("this is not the plan that was applied")
@@ -70,7 +69,7 @@ func (s Store) SavedStatePath(e Entry) string {
 	if e.IsFailover() {
 		suffix = failoverSuffix
 	}
-	return filepath.Join(s.Dir, moveFileName(e.Wave, e.Number, suffix))
+	return s.Path(moveFileName(e.Wave, e.Number, suffix))
 }
 
 // FreeJournalPath returns an unused path for a journal, the log of the offsets that the wave's last move writes. Each
@@ -89,7 +88,7 @@ func (s Store) FreeJournalPath(w *Wave) string {
 func (s Store) LastJournals(waves []*Wave) (paths []string) {
 	for _, w := range waves {
 		for _, name := range w.LastMove().Journals {
-			paths = append(paths, filepath.Join(s.Dir, name))
+			paths = append(paths, s.Path(name))
 		}
 	}
 	return paths

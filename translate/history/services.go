@@ -51,6 +51,7 @@ func (s Store) Register(service Service) (unregister func(), _ error) {
 // Services returns the services that are seen to run, sorted by command. Others may run unseen: with another history,
 // of an older release, or on a file system without locks.
 func (s Store) Services() (running []Service) {
+	s.SecondDir = "" // a service there may not see a new wave
 	for _, path := range s.pathsMatching(serviceFiles) {
 		if service, err := readFile(path, decodeService); err == nil && disk.IsLocked(path) {
 			running = append(running, *service)
@@ -75,10 +76,12 @@ func decodeService(r io.Reader) (*Service, error) {
 }
 
 func (s Store) pathsMatching(pattern string) (paths []string) {
-	entries, _ := os.ReadDir(s.Dir) // a directory that cannot be read shows nothing
-	for _, e := range entries {
-		if isMatch, _ := filepath.Match(pattern, e.Name()); isMatch && e.Type().IsRegular() {
-			paths = append(paths, filepath.Join(s.Dir, e.Name()))
+	for _, dir := range s.Dirs() {
+		entries, _ := os.ReadDir(dir) // a directory that cannot be read shows nothing
+		for _, e := range entries {
+			if isMatch, _ := filepath.Match(pattern, e.Name()); isMatch && e.Type().IsRegular() {
+				paths = append(paths, filepath.Join(dir, e.Name()))
+			}
 		}
 	}
 	return paths

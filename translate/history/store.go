@@ -25,18 +25,22 @@ const DefaultDir = "mm2doctor-cutover"
 // that move to another cluster together.
 type Store struct {
 	Dir string
-	// ConfiguredDir is the directory that the settings file names instead of DefaultDir, or "".
+	// ConfiguredDir is the directory that the settings file or the pod names instead of DefaultDir, or "".
 	ConfiguredDir string
+	// SecondDir has further waves of the same deployment, or is "". They are used where they are; new ones go into Dir.
+	SecondDir string
 }
 
-// StoreAt returns the store that a path names: a directory with waves, or the file of one of them.
+// StoreAt returns the store that a path names: a directory with waves or a service, or the file of a wave.
 func StoreAt(path string) (_ Store, isStore bool) {
 	if IsStoredFile(path) {
 		_, err := os.Stat(path)
 		return Store{Dir: filepath.Dir(path)}, err == nil
 	}
 	entries, _ := os.ReadDir(path) // what is not a readable directory is some other input
-	return Store{Dir: path}, slices.ContainsFunc(entries, func(e os.DirEntry) bool { return IsStoredFile(e.Name()) })
+	s := Store{Dir: path}
+	hasWave := slices.ContainsFunc(entries, func(e os.DirEntry) bool { return IsStoredFile(e.Name()) })
+	return s, hasWave || len(s.pathsMatching(serviceFiles)) > 0
 }
 
 // DirFlag returns the --dir with which a suggested command finds the store, or "" if it needs none.
@@ -70,16 +74,16 @@ func CheckName(name string) error {
 }
 
 // WavePath returns the path of a wave's file.
-func (s Store) WavePath(name string) string { return filepath.Join(s.Dir, name+waveSuffix) }
+func (s Store) WavePath(name string) string { return s.Path(name + waveSuffix) }
 
 // ReportPath returns the path of a wave's HTML report.
-func (s Store) ReportPath(name string) string { return filepath.Join(s.Dir, name+".html") }
+func (s Store) ReportPath(name string) string { return s.Path(name + ".html") }
 
 // IsStoredFile reports whether a path is named like the file of a wave.
 func IsStoredFile(path string) bool { return strings.HasSuffix(path, waveSuffix) }
 
 func (s Store) lacksFile(name string) bool {
-	_, err := os.Stat(filepath.Join(s.Dir, name))
+	_, err := os.Stat(s.Path(name))
 	return errors.Is(err, fs.ErrNotExist)
 }
 
@@ -87,7 +91,7 @@ func (s Store) lacksFile(name string) bool {
 func (s Store) Lock(name string) (unlock func(), err error) {
 	var f *os.File
 	if err = os.MkdirAll(s.Dir, 0o700); err == nil {
-		f, err = os.OpenFile(filepath.Join(s.Dir, "."+name+".lock"), os.O_RDWR|os.O_CREATE, 0o600)
+		f, err = os.OpenFile(s.Path("."+name+".lock"), os.O_RDWR|os.O_CREATE, 0o600)
 	}
 	if err != nil {
 		return nil, problem.Usagef("the files of the wave cannot be kept: %v; choose a writable directory with --dir",
@@ -104,19 +108,19 @@ func (s Store) Lock(name string) (unlock func(), err error) {
 // Waves returns all waves in the order in which they were started. One unreadable file is an error, since its groups
 // would be unknown.
 func (s Store) Waves() ([]*Wave, error) {
-	entries, err := os.ReadDir(s.Dir)
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+	files, err := s.fileNames()
+	if err != nil {
 		return nil, problem.Usagef("reading the waves: %v; name their directory with --dir", err)
 	}
 
 	var waves []*Wave
-	for _, e := range entries {
-		if m := writeEvidenceName.FindStringSubmatch(e.Name()); m != nil && s.lacksFile(m[1]+waveSuffix) {
+	for _, file := range files {
+		if m := writeEvidenceName.FindStringSubmatch(file); m != nil && s.lacksFile(m[1]+waveSuffix) {
 			return nil, problem.Usagef("%s is missing, but %s shows that this wave has written offsets; "+
-				"restore the file, or move the wave's other files out of the directory", s.WavePath(m[1]), e.Name())
+				"restore the file, or move the wave's other files out of the directory", s.WavePath(m[1]), file)
 		}
 
-		name, isWave := strings.CutSuffix(e.Name(), waveSuffix)
+		name, isWave := strings.CutSuffix(file, waveSuffix)
 		if !isWave || strings.HasPrefix(name, ".") {
 			continue
 		}
