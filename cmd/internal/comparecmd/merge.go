@@ -1,7 +1,9 @@
 package comparecmd
 
 import (
+	"io/fs"
 	"os"
+	"path/filepath"
 
 	"github.com/spf13/cobra"
 	"golang.org/x/text/encoding/unicode"
@@ -20,7 +22,7 @@ func newMerge(s *term.Streams) *cobra.Command {
 		Use:   "merge FILE...",
 		Short: "Join the results of compare --shard into one report",
 		Long: `Joins the JSON results of all shards into one report, with one verdict. It contacts no cluster. A topic or partition that
-no shard covered makes the verdict unknown.
+no shard covered makes the verdict unknown. A directory stands for its files named *.json.
 
 The exit code is that of compare. It is 2 if a file is unreadable, a shard is missing or given twice, or the results
 differ in clusters, options or the number of shards.`,
@@ -35,6 +37,10 @@ differ in clusters, options or the number of shards.`,
 func runMerge(o *compareOptions, names []string) error {
 	if len(names) == 0 {
 		return problem.Usagef("specify the JSON result of each shard: mm2doctor compare merge shard-0.json shard-1.json")
+	}
+	names, err := expandDirectories(names)
+	if err != nil {
+		return err
 	}
 	outs, err := o.reportOutputs(names)
 	if err != nil {
@@ -53,6 +59,24 @@ func runMerge(o *compareOptions, names []string) error {
 		return problem.Usagef("%v", err)
 	}
 	return o.writeReport(outs, report)
+}
+
+// expandDirectories does what a shell does with DIR/*.json, since a container has no shell.
+func expandDirectories(args []string) (names []string, _ error) {
+	for _, arg := range args {
+		if info, err := os.Stat(arg); err != nil || !info.IsDir() {
+			names = append(names, arg)
+			continue
+		}
+		results, _ := fs.Glob(os.DirFS(arg), "*.json") // it fails only for a malformed pattern
+		if len(results) == 0 {
+			return nil, problem.Usagef("%s has no readable file named *.json; specify where the shards wrote with -o json=FILE", arg)
+		}
+		for _, name := range results {
+			names = append(names, filepath.Join(arg, name))
+		}
+	}
+	return names, nil
 }
 
 func readShardReport(name string) (*compare.Report, error) {
