@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/mm2doctor/mm2doctor/cmd/internal/cmdline"
+	"github.com/mm2doctor/mm2doctor/internal/pod"
 	"github.com/mm2doctor/mm2doctor/internal/session"
 )
 
@@ -17,6 +18,8 @@ type ConnectionFlags struct {
 	session.Config
 	// Settings names the settings file. It is empty for the default.
 	Settings string
+	// Pod is set by LoadDeployment, and zero outside the Helm chart's pod.
+	Pod pod.Pod
 
 	readRate cmdline.Rate
 	implied  impliedInputs
@@ -118,6 +121,12 @@ func (cf *ConnectionFlags) SettingsFlag() cmdline.FlagTable {
 		Value: cmdline.StringValue(&cf.Settings, ""),
 		Usage: "file that names the inputs, client files, homes and accepted findings (default: " + SettingsFile + " if it exists)",
 	}}
+}
+
+// AddSettingsFlag is for a command that reads no cluster.
+func (cf *ConnectionFlags) AddSettingsFlag(c *cobra.Command) {
+	cf.command = c
+	cf.SettingsFlag().AddTo(c)
 }
 
 // SettingsPath returns the path of the settings file, which need not exist.

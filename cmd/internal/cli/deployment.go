@@ -4,13 +4,14 @@ import (
 	"cmp"
 	"fmt"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 
+	"github.com/mm2doctor/mm2doctor/cmd/internal/cmdline"
 	"github.com/mm2doctor/mm2doctor/internal/input"
 	"github.com/mm2doctor/mm2doctor/internal/kube"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
-	"github.com/mm2doctor/mm2doctor/internal/secret"
 	"github.com/mm2doctor/mm2doctor/internal/settingsfile"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/history"
@@ -21,42 +22,66 @@ import (
 // client files, the history, the state file and the declared homes. Every command calls it first. --flow, --group and
 // --topic have no part in it.
 func (o *CommonOptions) LoadDeployment(args []string) error {
-	o.History = &history.Reader{Store: history.Store{Dir: history.DefaultDir}, Note: o.note}
-	o.Files = nil
-	for _, arg := range args {
-		if store, isStore := history.StoreAt(arg); isStore {
-			o.History.Store, o.History.IsArgument = store, true
-		} else {
-			o.Files = append(o.Files, arg)
-		}
-	}
-	if o.History.IsArgument {
-		if _, err := o.History.Store.Waves(); err != nil {
-			return err
-		}
-	}
-	return o.loadSettings()
-}
-
-func (o *CommonOptions) loadSettings() error {
-	settings, err := ReadSettings(o.Settings)
-	_, statErr := os.Stat(o.Settings)
-	isMistyped := o.Settings != "" && statErr != nil
-	switch {
-	case err != nil && !isMistyped && (o.NamesClusters() || o.NeedsNoInput): // they must not stand in the way of a failover
-		o.settingsErr = err
-		return nil
-	case err != nil || settings == nil:
+	o.Pod = cmdline.Pod()
+	var err error
+	if o.Files, err = o.takeHistoryArgument(args); err != nil {
 		return err
 	}
-	o.Homes, o.configuredStateFile = settings.Homes, pathInSettings(settings, settings.StateFile)
+	service := o.readPodService()
+	if service.settings != "" {
+		o.inheritFlag("settings", []string{service.settings})
+	}
+	if o.Pod.DataDir != "" {
+		o.setDefaultHistory(filepath.Join(o.Pod.DataDir, history.DefaultDir))
+	}
+	hasInputArgument := o.NamesClusters()
+	settings, err := ReadSettings(o.Settings)
+	listsInputs := settings != nil && len(settings.Deployment.Inputs) > 0
+	if !hasInputArgument && !listsInputs {
+		o.Files, o.ConnectURL = slices.Concat(service.files, o.Files), service.connectURLs
+	}
+	if err != nil {
+		err = o.tolerateInvalidSettings(err)
+	} else if settings != nil {
+		err = o.applySettings(settings)
+	}
+	if err != nil {
+		return err
+	}
+	if o.namedInputs().isSameDeployment(service.inputs()) {
+		o.joinPodService(service, !listsInputs)
+	}
+	o.findSecondHistory(hasInputArgument || o.Pod.Exists())
+	if hasInputArgument {
+		o.noteSettingsBesideInputs()
+	}
+	return nil
+}
+
+// tolerateInvalidSettings keeps them from standing in the way of a failover.
+func (o *CommonOptions) tolerateInvalidSettings(err error) error {
+	_, statErr := os.Stat(o.Settings)
+	isMistyped := o.Settings != "" && statErr != nil
+	if isMistyped || !o.NamesClusters() && !o.NeedsNoInput {
+		return err
+	}
+	o.settingsErr = err
+	return nil
+}
+
+func (o *CommonOptions) applySettings(settings *settingsfile.Settings) error {
+	o.Homes = settings.Homes
+	o.configuredStateFile, o.implied.stateFileOrigin = pathInSettings(settings, settings.StateFile), settings.File
 	d := settings.Deployment
 	switch {
 	case len(d.Inputs) == 0:
 	case !o.NamesClusters():
+		o.takeClientsAndWaves(settings)
 		return o.takeInputsFrom(settings)
+	case o.namesDeploymentOf(settings):
+		o.takeClientsAndWaves(settings)
 	case len(d.Clients) > 0 || d.Waves != "":
-		text := "the arguments name the input, so the inputs, clients and waves of " + settings.File + " are not used"
+		text := "the arguments name another input, so the inputs, clients and waves of " + settings.File + " are not used"
 		if d.Waves != "" {
 			text += "; cutover finds those waves with --dir " + pathInSettings(settings, d.Waves)
 		}
@@ -80,28 +105,17 @@ func (o *CommonOptions) takeInputsFrom(settings *settingsfile.Settings) error {
 	if err := o.takeKubernetesScope(settings); err != nil {
 		return err
 	}
-	o.implied = impliedInputs{isSet: true, hasNamespace: d.Namespace != "", hasContext: d.Context != ""}
-	var shown []string
-	for _, name := range d.Inputs {
-		switch {
-		case secret.IsHTTPURL(name):
-			worker := secret.ParseURL(name)
-			o.ConnectURL, shown = append(o.ConnectURL, worker), append(shown, worker.WithoutLogin())
-			continue
-		case !kube.IsReference(name):
-			name = pathInSettings(settings, name)
-			if _, err := os.Stat(name); err != nil {
-				return problem.Usagef("an input of %s cannot be read: %v; correct its path, which is relative to that file", settings.File, err)
-			}
+	o.implied.isSet, o.implied.hasNamespace, o.implied.hasContext = true, d.Namespace != "", d.Context != ""
+	o.implied.files, o.ConnectURL = inputsIn(settings)
+	for _, name := range o.implied.files {
+		if _, err := os.Stat(name); err != nil && !kube.IsReference(name) {
+			return problem.Usagef("an input of %s cannot be read: %v; correct its path, which is relative to that file", settings.File, err)
 		}
-		o.implied.files, shown = append(o.implied.files, name), append(shown, name)
 	}
-	o.Files, o.ClientFiles = slices.Concat(o.implied.files, o.Files), map[string]string{}
-	for alias, file := range d.Clients {
-		o.ClientFiles[alias] = pathInSettings(settings, file)
-	}
-	if d.Waves != "" {
-		o.takeWaves(pathInSettings(settings, d.Waves))
+	o.Files = slices.Concat(o.implied.files, o.Files)
+	shown := slices.Clone(o.implied.files)
+	for _, worker := range o.ConnectURL {
+		shown = append(shown, worker.WithoutLogin())
 	}
 	if !o.Quiet {
 		fmt.Fprintf(term.NewEscapingWriter(o.Streams.Err), "using %s: %s\n", settings.File, strings.Join(shown, ", "))
@@ -109,17 +123,19 @@ func (o *CommonOptions) takeInputsFrom(settings *settingsfile.Settings) error {
 	return nil
 }
 
-func (o *CommonOptions) takeWaves(dir string) {
-	store := &o.History.Store
-	if store.ConfiguredDir = dir; o.History.IsArgument {
-		return
+func (o *CommonOptions) takeClientsAndWaves(settings *settingsfile.Settings) {
+	d := settings.Deployment
+	o.ClientFiles = map[string]string{}
+	for alias, file := range d.Clients {
+		o.ClientFiles[alias] = pathInSettings(settings, file)
 	}
-	store.Dir = dir
-	usual, _ := os.Stat(history.DefaultDir)
-	configured, _ := os.Stat(dir)
-	if waves, _ := (history.Store{Dir: history.DefaultDir}).Waves(); len(waves) > 0 && !os.SameFile(usual, configured) {
-		o.Streams.Notef("%s also has waves, which are not read. If they are of this deployment, move their files into %s",
-			history.DefaultDir, dir)
+	waves := pathInSettings(settings, d.Waves)
+	switch isMounted := o.Pod.DataDir != "" && !filepath.IsAbs(d.Waves); {
+	case waves == "":
+	case isMounted:
+		o.Streams.Notef("%s of %s would be read-only in this pod, so it is not used", waves, settings.File)
+	default:
+		o.setDefaultHistory(waves)
 	}
 }
 
@@ -138,16 +154,14 @@ func (o *CommonOptions) takeKubernetesScope(settings *settingsfile.Settings) err
 	return cmp.Or(take("namespace", &o.Kubernetes.Namespace, d.Namespace), take("context", &o.Kubernetes.Context, d.Context))
 }
 
-// HistoryArgs returns the argument with which a suggested command finds the same history, if it needs one.
-func (o *CommonOptions) HistoryArgs() []string {
-	if o.History == nil || !o.History.IsArgument {
-		return nil
-	}
-	return []string{o.History.Store.Dir}
-}
-
-// ConfiguredStateFile returns the state file that the settings file names, or "".
+// ConfiguredStateFile returns the state file that the settings file names or the pod's service keeps, or "".
 func (o *CommonOptions) ConfiguredStateFile() string { return o.configuredStateFile }
+
+// StateFileOrigin says where ConfiguredStateFile is named, for a message.
+func (o *CommonOptions) StateFileOrigin() string { return o.implied.stateFileOrigin }
+
+// SettingsError returns why the settings file is not used, for a command that cannot do without it.
+func (o *CommonOptions) SettingsError() error { return o.settingsErr }
 
 // NoteInvalidSettings is for a command that goes on without the settings file.
 func (o *CommonOptions) NoteInvalidSettings() {

@@ -34,7 +34,7 @@ func (o *CommonOptions) FailoverAdvice(flowName string) string {
 		id := mm2.ParseFlowID(flowName)
 		failover.Source, failover.FlowFlag = id.Source, id.FlagValue()
 	}
-	return failover.String()
+	return failover.Condition() + " Run: " + o.Pod.Launcher() + failover.Command()
 }
 
 // OnlyFlowName returns the name of the session's flow, or "" unless it has exactly one.

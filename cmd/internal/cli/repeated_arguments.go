@@ -7,10 +7,13 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
-// impliedInputs is what the settings file has put in place of arguments. A suggested command finds it there again.
+// impliedInputs is what the settings file or the pod's service has put in place of arguments. A suggested command finds
+// it there again.
 type impliedInputs struct {
 	isSet                    bool // all Connect URLs are then implied too
 	files                    []string
+	stateFileOrigin          string
+	flags                    []string // names
 	hasNamespace, hasContext bool
 }
 
@@ -52,13 +55,13 @@ func (cf *ConnectionFlags) Along(flow string) *ConnectionFlags {
 func (cf *ConnectionFlags) argsForFixes() []string {
 	patient := cf.typed()
 	patient.Timeout = max(cf.Timeout, DefaultTimeout)
-	return patient.accessFlags().Args()
+	return patient.accessFlags().Without(cf.implied.flags...).Args()
 }
 
 // ConnectionArgs returns the arguments with which a suggested command reaches the same clusters.
 func (cf *ConnectionFlags) ConnectionArgs() []string {
 	typed := cf.typed()
-	return slices.Concat(typed.Files, typed.accessFlags().Args())
+	return slices.Concat(typed.Files, typed.accessFlags().Without(cf.implied.flags...).Args())
 }
 
 // SelectionArgs returns the arguments with which a suggested command selects the same flows, groups and topics.

@@ -12,12 +12,19 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/session"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/saved"
 )
 
 // HasRemoteConfiguration reports whether the configuration comes from a Connect worker or the Kubernetes API.
 func (cf *ConnectionFlags) HasRemoteConfiguration() bool {
 	return len(cf.ConnectURL) > 0 || slices.ContainsFunc(cf.Files, kube.IsReference)
+}
+
+// NeedsRemoteConfiguration is false if the files alone describe the flows, and Connect only adds the connectors' states.
+func (cf *ConnectionFlags) NeedsRemoteConfiguration(flows []snapshot.Flow) bool {
+	isExported := func(f snapshot.Flow) bool { return f.Resource != nil && f.Resource.Live == nil }
+	return cf.HasRemoteConfiguration() && !slices.ContainsFunc(flows, isExported)
 }
 
 // IsConfigurationLost takes an error of Connect, and reports whether a disaster may have caused it.

@@ -3,6 +3,8 @@ package cli
 import (
 	"path/filepath"
 
+	"github.com/spf13/cobra"
+
 	"github.com/mm2doctor/mm2doctor/translate/history"
 )
 
@@ -22,4 +24,8 @@ func (o *CommonOptions) RegisterService(command, stateFile string) (unregister f
 		o.Streams.Notef("cutover will not see that %s uses its history, and will say to stop it: %v", command, err)
 	}
 	return func() {}, false
+}
+
+func isService(c *cobra.Command) bool {
+	return c != nil && (c.Name() == "watch" || c.Name() == "follow")
 }

@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/lint"
 	"github.com/mm2doctor/mm2doctor/internal/limit"
@@ -31,7 +32,7 @@ func ReadSettings(given string) (*settingsfile.Settings, error) {
 		if err != nil {
 			return nil, problem.Usagef("%v", err)
 		}
-		return s, nil
+		return s, checkHomeIsKnown(s)
 	case given != "" || !errors.Is(err, fs.ErrNotExist):
 		return nil, problem.Usagef("--settings: %v; specify a readable settings file", err)
 	}
@@ -54,12 +55,45 @@ func Expectations(s *settingsfile.Settings, stderr io.Writer) lint.Expectations 
 	return lint.Expectations(s.Expect)
 }
 
-// pathInSettings resolves a path that the settings file names.
+// pathInSettings resolves a path that the settings file names. No shell has seen it, so ~ is expanded here.
 func pathInSettings(s *settingsfile.Settings, path string) string {
+	if home, err := os.UserHomeDir(); err == nil && isInHome(path) {
+		return filepath.Join(home, path[1:])
+	}
 	if path == "" || filepath.IsAbs(path) {
 		return path
 	}
 	return filepath.Join(filepath.Dir(s.File), path)
+}
+
+func isInHome(path string) bool {
+	return path == "~" || strings.HasPrefix(filepath.ToSlash(path), "~/")
+}
+
+// checkHomeIsKnown keeps a service without $HOME from creating a directory named ~.
+func checkHomeIsKnown(s *settingsfile.Settings) error {
+	d := s.Deployment
+	paths := slices.Concat(d.Inputs, slices.Collect(maps.Values(d.Clients)), []string{d.Waves, s.StateFile})
+	if _, err := os.UserHomeDir(); err != nil && slices.ContainsFunc(paths, isInHome) {
+		return problem.Usagef("%s has a path with ~, but %v; write the whole path", s.File, err)
+	}
+	return nil
+}
+
+// noteSettingsBesideInputs points out a settings file in the directory of an argument. Only that of the working
+// directory is read, so the history and the homes would go missing silently.
+func (o *CommonOptions) noteSettingsBesideInputs() {
+	if o.Settings != "" {
+		return
+	}
+	isNoted := map[string]bool{realPath(SettingsFile): true}
+	for _, file := range o.configurationFiles() {
+		beside := filepath.Join(filepath.Dir(file), SettingsFile)
+		if _, err := os.Stat(beside); err == nil && !isNoted[realPath(beside)] {
+			isNoted[realPath(beside)] = true
+			o.Streams.Notef("%s is not used; to use it, run this command in its directory", beside)
+		}
+	}
 }
 
 // noteUnknownAliases points out a misspelt alias, which would silently leave groups without a home, or log in with MirrorMaker

@@ -25,6 +25,11 @@ func (t FlagTable) Only(names ...string) FlagTable {
 	return slices.DeleteFunc(slices.Clone(t), func(f Flag) bool { return !slices.Contains(names, f.Name) })
 }
 
+// Without returns all flags but the named ones.
+func (t FlagTable) Without(names ...string) FlagTable {
+	return slices.DeleteFunc(slices.Clone(t), func(f Flag) bool { return slices.Contains(names, f.Name) })
+}
+
 func (t FlagTable) AddTo(c *cobra.Command) {
 	for _, f := range t {
 		f.Value.declare(c.Flags(), f)

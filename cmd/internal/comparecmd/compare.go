@@ -75,6 +75,7 @@ With --export, 1 also means that unreplicated records were saved.`,
 			if c.Flags().Changed("export") && o.Export == "" {
 				return problem.Usagef("--export is empty; specify a file, such as lost.jsonl")
 			}
+			o.Export = o.WritablePath(o.Export)
 			return runCompare(c.Context(), o)
 		},
 	}

@@ -30,7 +30,8 @@ type cutoverOptions struct {
 	Accept         []string
 	ConsumersOnly  bool
 
-	dirFlag string
+	dirFlag       string
+	exportCommand string // see render.PodOptions
 }
 
 func newCutoverOptions(s *term.Streams) *cutoverOptions {
@@ -72,7 +73,13 @@ func (o *cutoverOptions) load(c *cobra.Command, args []string) error {
 		return err
 	}
 	if c.Flags().Changed("dir") {
-		o.History.Store.Dir = o.dirFlag
+		o.UseHistoryDir(o.dirFlag)
+	}
+	if o.Pod.Exists() && o.History.Store.Dir == history.DefaultDir {
+		o.Streams.Notef("this pod has no volume for the history; upgrade its release with --set persistence.enabled=true")
+	}
+	if c.Name() == "check" { // its diagnosis needs the accepted findings
+		return o.SettingsError()
 	}
 	o.NoteInvalidSettings()
 	return nil
@@ -138,6 +145,9 @@ func (o *cutoverOptions) request(ctx context.Context) (q cutover.Request, err er
 		return q, err
 	}
 	o.completeStrimziInput(&q)
+	if o.Pod.ConfigName != "" {
+		o.exportCommand = exportCommand(q.Session.AllFlows())
+	}
 	return q, nil
 }
 
@@ -166,7 +176,8 @@ func (o *cutoverOptions) openForWave(ctx context.Context, q cutover.Request) (s 
 }
 
 func (o *cutoverOptions) renderOptions(screen term.Screen) render.Options {
-	return render.Options{Screen: screen, Verbose: o.Verbose, IsVerdictOnly: o.Quiet}
+	inPod := render.PodOptions{Fetcher: o.Fetcher(), ExportCommand: o.exportCommand}
+	return render.Options{Screen: screen, Verbose: o.Verbose, IsVerdictOnly: o.Quiet, Pod: inPod}
 }
 
 // waveCommandLine returns a command line that runs a wave. --reverse among the flags refers to the wave's own flow, which

@@ -8,7 +8,7 @@ import (
 
 // rehearseWithoutConfiguration tries whether the state file and the survivor's client file are enough.
 func (o *cutoverOptions) rehearseWithoutConfiguration(ctx context.Context, q cutover.Request) *cutover.StandInTrial {
-	trial := &cutover.StandInTrial{IsConfigurationRemote: o.HasRemoteConfiguration()}
+	trial := &cutover.StandInTrial{IsConfigurationRemote: o.NeedsRemoteConfiguration(q.Session.Flows())}
 	if q.State == nil || q.State.Deployment == nil {
 		return trial
 	}

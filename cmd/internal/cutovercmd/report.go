@@ -33,7 +33,7 @@ func (o *cutoverOptions) checkWaveExists(waves []*history.Wave, name string) err
 	return problem.Usagef("there is no wave %s in %s. %s", name, o.History.Store.Dir, cmdline.SuggestName("wave", known, name))
 }
 
-var waveReportFormats = []string{"text", "html", "markdown", "json"}
+var waveReportFormats = []string{"text", "html", "markdown", "json", archiveFormat}
 
 func newReportCommand(s *term.Streams) *cobra.Command {
 	o := newCutoverOptions(s)
@@ -42,7 +42,8 @@ func newReportCommand(s *term.Streams) *cobra.Command {
 		Short: "Write the record of all waves, or of some, for an auditor",
 		Long: `Shows who moved which groups when, between which clusters, with each step's time, the downtime, the RPO, duplicates and skipped
 records with their evidence, the comparison of the records, and how to go back. It reads only the files of the waves.
-The text format is a summary.`,
+The text format is a summary. -o tar writes the files themselves, with the scripts and the state file, such as out of a pod;
+an argument then selects a file, or all that have this name before their first dot.`,
 		Example: "  mm2doctor cutover report -o html=migration.html\n  mm2doctor cutover report web -o markdown",
 		RunE: func(c *cobra.Command, names []string) error {
 			o.NeedsNoInput = true
@@ -53,7 +54,7 @@ The text format is a summary.`,
 		},
 	}
 	o.addDirFlag(c)
-	o.SettingsFlag().AddTo(c)
+	o.AddSettingsFlag(c)
 	output.AddFlag(c, &o.Output, waveReportFormats...)
 	return c
 }
@@ -78,6 +79,9 @@ func (o *cutoverOptions) report(names []string) error {
 	outs, err := o.outputs(waveReportFormats...)
 	if err != nil {
 		return err
+	}
+	if slices.ContainsFunc(outs, isArchive) {
+		return o.writeArchive(outs, names)
 	}
 	waves, err := o.History.Store.Waves()
 	if err != nil {

@@ -120,7 +120,7 @@ func (o *cutoverRunOptions) run(ctx context.Context, name string) error {
 		q.StandIn = o.rehearseWithoutConfiguration(ctx, q)
 	}
 	list := &render.Checklist{Options: o.renderOptions(o.Streams.OutScreen()), Out: term.NewWorkflowCommandGuard(o.Streams.Out),
-		Quiet: o.QuietPeriod, IsDryRun: o.DryRun, Progress: q.Session.Progress}
+		Quiet: o.QuietPeriod, IsDryRun: o.DryRun, Progress: q.Session.Progress, Services: q.Store.Services()}
 	list.RerunWith = func(arg string) string { return o.rerunCommandLine(name, arg, q) }
 	if isJSON {
 		list.IsJSON, list.Out = true, events
@@ -227,7 +227,7 @@ func (o *cutoverRunOptions) summarize(wave *history.Wave, store history.Store, l
 		fmt.Fprintf(o.Streams.Err, "warning: the report was not saved: %v; write it with mm2doctor cutover report\n", err)
 	} else if !list.IsJSON {
 		out := layout.NewFieldWriter(list.Screen)
-		out.Field(layout.Field{Label: "report", Text: path})
+		out.Field(list.Pod.FileField("report", path))
 		_ = out.Flush(list.Out)
 	}
 }

@@ -28,7 +28,7 @@ func (o *Options) Print(r *finding.Report, outs []output.Destination, code int) 
 			reports = append(reports, out)
 			continue
 		}
-		notes, err := writeScript(r, out.File)
+		notes, err := o.writeScript(r, out.File)
 		if err != nil {
 			return problem.Usagef("-o script=%s: %v; do not run it, and specify a file in a writable directory", out.File, err)
 		}

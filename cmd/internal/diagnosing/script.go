@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/mm2doctor/mm2doctor/cmd/internal/output"
 	"github.com/mm2doctor/mm2doctor/diagnose/render"
@@ -43,7 +44,7 @@ func CheckOutputs(inputs []string, outs []output.Destination) error {
 }
 
 // writeScript writes the fix that the report leads with, and returns the lines that tell the user what has happened.
-func writeScript(r *finding.Report, path string) (notes []string, err error) {
+func (o *Options) writeScript(r *finding.Report, path string) (notes []string, err error) {
 	fix, purpose := render.LeadingFix(r)
 	switch {
 	case fix == nil:
@@ -51,16 +52,32 @@ func writeScript(r *finding.Report, path string) (notes []string, err error) {
 	case len(fix.Steps) == 0:
 		notes = []string{"No script was written, because the fix has no steps to run.", purpose, "Fix: " + fix.Text}
 	default:
-		return []string{
-			"Wrote the fix for " + purpose,
-			"Nothing has been changed yet. Read the script, then run: " + script.RunCommand(path),
-			"To take it back: " + script.RunCommand(script.UndoPath(path)),
-		}, script.Write(path, purpose, fix)
+		return append([]string{"Wrote the fix for " + purpose}, o.howToRun(path)...), script.Write(path, purpose, fix)
 	}
 	if info, err := os.Stat(path); err == nil && info.Size() > 0 { // CheckOutputs has refused any other file
 		return append(notes, "Removed "+path+", which was written for an earlier report. Its undo is kept."), os.Remove(path)
 	}
 	return notes, nil
+}
+
+// PlaceScripts puts the scripts among outs where a pod can write them.
+func (o *Options) PlaceScripts(outs []output.Destination) {
+	for i, out := range outs {
+		if isScript(out) {
+			outs[i].File = o.WritablePath(out.File)
+		}
+	}
+}
+
+func (o *Options) howToRun(path string) (lines []string) {
+	if o.Pod.Exists() {
+		var fetch string
+		fetch, path = o.Fetcher().FetchScript(path)
+		lines = strings.Split("It runs outside the pod. To fetch it:\n"+fetch, "\n")
+	}
+	return append(lines,
+		"Nothing has been changed yet. Read the script, then run: "+script.RunCommand(path),
+		"To take it back: "+script.RunCommand(script.UndoPath(path)))
 }
 
 func (o *Options) printNotes(notes []string) {

@@ -45,7 +45,7 @@ func (o *Options) ReadState() (_ *statefile.State, err error) {
 	if o.StateIn != "" {
 		saved, err = o.readGivenState()
 	} else if path := o.ConfiguredStateFile(); path != "" && !o.Reverse {
-		saved, err = o.readConfiguredState(path, o.SettingsPath())
+		saved, err = o.readConfiguredState(path, o.StateFileOrigin())
 	}
 	candidates := o.flowsToUse(saved)
 	if o.ledgers == nil && (saved != nil || o.SavesState) {

@@ -3,7 +3,7 @@ command: watch
 # Further flags, such as [--flow, "a:b", --records]. Relative paths name keys of the configuration's Secret or ConfigMap.
 # Records are read at up to 10 MB/s from each cluster; [--read-rate, 2MB] changes that.
 args: []
-# 1, or 0 to stop the process, as follow must be after a failover.
+# 1, or 0 to stop the process. Leave it running in a failover: the commands run in its pod.
 replicas: 1
 
 # MirrorMaker 2's configuration. The chart creates neither object; set one of secret and configMap, or only connectUrls.
@@ -15,14 +15,15 @@ config:
   configMap: ""
   # The key that holds it (default: mm2.properties in a Secret, mm2.yaml in a ConfigMap).
   key: ""
-  # The Secrets that the configuration refers to, for --secrets-dir.
+  # The Secrets that the configuration refers to, for --secrets-dir: each secretName of a KafkaMirrorMaker2.
   referencedSecrets: []
   # The REST URLs of the Connect clusters, which show new flows. For Strimzi, also list the resource that a failback will create:
   #   [http://NAME-mirrormaker2-api:8083, http://NAME-return-mirrormaker2-api:8083]
   # Take a password from a variable of env: http://USER:$(CONNECT_PASSWORD)@HOST:8083
   connectUrls: []
 
-# A volume for /data/state.json and /data/journal. follow always has one; watch only if enabled, and then needs Read on the topics.
+# A volume for /data/state.json, /data/journal and the history in /data/mm2doctor-cutover. A failover from the pod needs it.
+# follow always has one; watch only if enabled, and then needs Read on the topics.
 # The claim stays when the release is uninstalled.
 persistence:
   enabled: false

@@ -28,6 +28,8 @@ type Checklist struct {
 
 	// Remaining holds the tasks of a planned move, which are left for its summary to mention.
 	Remaining []cutover.Task
+	// Services are those that were seen to use the history when the run began.
+	Services []history.Service
 
 	shown map[cutover.WaitKind]shownWait
 }
@@ -149,6 +151,9 @@ func (c *Checklist) printStep(w stepWriter, e cutover.Event) {
 		}
 		w.Headline("Wave", term.StyleBold, fmt.Sprintf("%s: %s, from %q to %q", e.Wave.Name, size, m.From.Alias, m.To.Alias))
 		c.printCheck(w, e, m)
+		if m.IsFailover() && !m.IsWritten() {
+			c.printServices(w)
+		}
 		c.announceStreams(w, m)
 	case cutover.EventWaiting:
 		// What the operator must do comes last, where the eye is.

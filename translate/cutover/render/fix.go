@@ -2,7 +2,6 @@ package render
 
 import (
 	layout "github.com/mm2doctor/mm2doctor/diagnose/render"
-	"github.com/mm2doctor/mm2doctor/diagnose/script"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/translate/cutover"
 )
@@ -20,12 +19,9 @@ func writeFix(out *layout.FieldWriter, fix *finding.Fix, written cutover.FixScri
 		out.Field(layout.Field{Label: "script", Text: "not written: " + written.ScriptError +
 			". Take the steps above in their order, or make the directory writable and run this again."})
 	case path != "":
-		out.Field(layout.Field{
-			Label:   "script",
-			Text:    "This runs the fix; its undo is beside it:",
-			Command: script.RunCommand(path),
-		})
+		out.Field(o.Pod.scriptField(path))
 	}
+	out.Field(o.Pod.renewalField(fix))
 	if fix.Afterwards != "" {
 		out.Field(layout.Field{Label: "then", Text: fix.Afterwards})
 	}

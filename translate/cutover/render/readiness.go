@@ -69,7 +69,7 @@ func writeReadiness(w io.Writer, ready *cutover.Readiness, o Options, preface st
 	case ready.Verdict == cutover.Ready:
 		out.Field(layout.Field{Label: "next", Text: "Leave the applications running. This command tells you when " +
 			"to stop them:", Command: o.Next})
-	case ready.FlowToCreate != nil && o.RerunWith != nil:
+	case ready.FlowToCreate != nil && o.RerunWith != nil && o.Pod.ExportCommand == "": // that export includes the new flow
 		out.Field(rerunWithNewFlow(ready.FlowToCreate, o))
 	case o.Next == "":
 		field("next", "No offset was written. Fix the obstacles, then run the same command again.")

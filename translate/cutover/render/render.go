@@ -23,6 +23,7 @@ type Options struct {
 	Next string
 	// RerunWith returns the command line of the current run with one more input.
 	RerunWith func(input string) string
+	Pod       PodOptions
 }
 
 // names lists the first few names, or all if Verbose is set.

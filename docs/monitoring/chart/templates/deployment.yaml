@@ -37,30 +37,22 @@ spec:
           {{- $repository := required "set image.repository to your image of mm2doctor; docs/install.md says how to build it" .repository }}
           image: "{{ $repository }}{{ if .digest }}@{{ .digest }}{{ else }}:{{ .tag | default $.Chart.AppVersion }}{{ end }}"
           {{- end }}
-          args:
-            - {{ .Values.command }}
-            {{- if $hasFile }}
-            - "/config/{{ $config.key | default (empty $config.secret | ternary "mm2.yaml" "mm2.properties") }}"
-            {{- end }}
-            {{- range $connectUrls }}
-            - {{ printf "--connect-url=%s" . | quote }}
-            {{- end }}
-            - --listen=:9464
-            {{- if $config.referencedSecrets }}
-            - --secrets-dir=/secrets
-            {{- end }}
-            {{- if $hasData }}
-            - --state=/data/state.json
-            {{- end }}
-            {{- if eq .Values.command "follow" }}
-            - --journal=/data/journal
-            - --yes
-            {{- end }}
-            {{- range .Values.args }}
-            - {{ kindIs "string" . | ternary . (toJson .) | quote }}
-            {{- end }}
+          args: {{- include "mm2doctor.args" . | nindent 12 }}
           workingDir: /config
-          env: {{ toJson .Values.env }}
+          {{- /* For the commands that are run with kubectl exec. They come last, so that $(NAME) expands as in args. */}}
+          env:
+            {{- range .Values.env }}
+            - {{ toJson . }}
+            {{- end }}
+            - {name: MM2DOCTOR_POD, value: "{{ .Release.Namespace }}/{{ include "mm2doctor.name" . }}"}
+            - {name: MM2DOCTOR_POD_ARGS, value: {{ include "mm2doctor.args" . | fromYamlArray | join "\n" | toJson }}}
+            {{- if $hasData }}
+            - {name: MM2DOCTOR_POD_DATA, value: /data}
+            {{- end }}
+            {{- if $hasFile }}
+            - name: MM2DOCTOR_POD_CONFIG
+              value: "{{ empty $config.secret | ternary "configmap" "secret" }}/{{ $hasFile }}/{{ include "mm2doctor.configKey" . }}"
+            {{- end }}
           resources: {{ toJson .Values.resources }}
           securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
           terminationMessagePolicy: FallbackToLogsOnError
