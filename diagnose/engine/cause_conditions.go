@@ -205,3 +205,11 @@ func onlyAppearsRecreated(cause, effect *candidate) bool {
 func hasCheckpointButNoTargetOffset(row flow.GroupPartition) bool {
 	return row.Checkpoint().Known() && row.TargetOffset().Absent()
 }
+
+func isGroupInDrill(cause, effect *candidate) bool {
+	return cause.subject.Flow.Drills.Of(effect.subject.Group).IsUnderWay()
+}
+
+func isMoveOfGroupDisputed(cause, effect *candidate) bool {
+	return cause.subject.Flow.Moves.UnconfirmedMoveOf(effect.subject.Group).IsDisputed()
+}

@@ -248,12 +248,16 @@ var causesOf = map[finding.Code][]possibleCause{
 		{codes.ConfigNotInForce, whenSettingDiffers(mm2.KeySyncGroupOffsetsEnabled)},
 	},
 	codes.GroupActiveOnTarget: {
+		{codes.DrillUnderWay, isGroupInDrill},
+		{codes.MoveDisputed, isMoveOfGroupDisputed},
 		{codes.GroupOffsetSyncDisabled, isEffectOnlyInfo},
 		{codes.GroupTypeConflict, nil},
 		{codes.GroupActiveOnBoth, nil},
 		{codes.ReadsAnotherTopic, nil},
 	},
 	codes.TargetAheadOfCheckpoint: {
+		{codes.DrillUnderWay, isGroupInDrill},
+		{codes.MoveDisputed, isMoveOfGroupDisputed},
 		{codes.GroupHomeUnknown, nil},
 		{codes.OffsetSyncsShared, whenPartition(hasTwoSyncWriters)},
 		{codes.OffsetSyncRewound, whenPartition(refersToDeletedTargetTopic)},
@@ -295,6 +299,8 @@ var causesOf = map[finding.Code][]possibleCause{
 		{codes.TargetBehindCheckpoint, nil},
 	},
 	codes.GroupActiveOnBoth: {
+		{codes.DrillUnderWay, isGroupInDrill},
+		{codes.MoveDisputed, isMoveOfGroupDisputed},
 		{codes.ReadsAnotherTopic, nil},
 	},
 	codes.TargetOffsetOutOfRange: {
@@ -346,6 +352,8 @@ var causesOf = map[finding.Code][]possibleCause{
 		{codes.OffsetFromEarlierTopic, nil},
 	},
 	codes.WouldSkipRecords: {
+		{codes.DrillUnderWay, isGroupInDrill},
+		{codes.MoveDisputed, isMoveOfGroupDisputed},
 		{codes.CheckpointsOnWrongCluster, nil},
 		{codes.OffsetSyncsShared, whenPartition(hasTwoSyncWriters)},
 		{codes.OffsetFromEarlierTopic, nil},

@@ -35,6 +35,9 @@ func SettleHomeFix(f *flow.Flow, group string) Fix {
 	case r.Assigned.By == residence.History:
 		fix.Text = fmt.Sprintf("Leave %s as it is on %s, where cutover has moved it. Compare that move with the clusters.", group, home)
 		fix.Steps = []Step{CutoverStatusStep(f)}
+	case r.Assigned.By == residence.Drill:
+		fix.Text = fmt.Sprintf("Leave %s as it is on %s, its home in the last drill. If it lives elsewhere now, declare that "+
+			"under homes: in .mm2doctor.yaml.", group, home)
 	case r.Assigned.Home != residence.HomeUnknown:
 		fix.Text = fmt.Sprintf("Leave %s as it is on %s, its declared home. If it lives elsewhere now, correct homes: in .mm2doctor.yaml.",
 			group, home)

@@ -38,6 +38,8 @@ type Request struct {
 	Scope           snapshot.SelectionFlags
 	GroupFilter     func(group string) bool // the --group filter; nil selects all groups
 	NamedGroups     []string                // groups to request by name, even if not listed
+	// TimedGroups, if not nil, names the groups whose commit times are wanted on a cluster even if it is no target.
+	TimedGroups func(alias string) []string
 	// FetchUnlistedGroups makes the collector ask the target for every source group by name. A coordinator that is still loading silently
 	// omits its groups from ListGroups, but answers a request by name with an error.
 	FetchUnlistedGroups bool
@@ -154,6 +156,7 @@ func TakeSnapshot(ctx context.Context, r Request) *snapshot.Snapshot {
 	background.Go(func() {
 		c.eachCluster(func(cl *cluster) {
 			reader := &commitReader{client: cl.Client, groups: c.replicatedGroups(cl, flows), budget: defaultCommitBudget}
+			c.addTimedGroups(cl, reader.groups)
 			reader.checkpointed = groupsCheckpointedOn(cl, flows, s.UnselectedFlows)
 			cl.readCommitTimes(ctx, c.InternalTopics.commits, reader)
 		})

@@ -162,3 +162,20 @@ func groupsCheckpointedOn(target *cluster, flowLists ...[]snapshot.Flow) map[str
 	}
 	return groups
 }
+
+// addTimedGroups adds those of Request.TimedGroups that have offsets on the cluster.
+func (c *collector) addTimedGroups(cl *cluster, into map[string]*snapshot.Group) {
+	if c.TimedGroups == nil {
+		return
+	}
+	wanted := slices.Sorted(slices.Values(c.TimedGroups(cl.Alias)))
+	groups := cl.targetGroups()
+	if !cl.isTarget {
+		groups = cl.out.Groups.OrZero()
+	}
+	for i := range groups {
+		if _, isWanted := slices.BinarySearch(wanted, groups[i].ID); isWanted && len(groups[i].Offsets.OrZero()) > 0 {
+			into[groups[i].ID] = &groups[i]
+		}
+	}
+}

@@ -280,6 +280,20 @@ var offsetCodes = []CodeInfo{
 		Title:    "It is not known on which cluster a group lives",
 	},
 	{
+		Code:     codes.MoveDisputed,
+		Slug:     slugs.MoveDisputed,
+		Severity: Warning,
+		Stage:    StageCommit,
+		Title:    "A move may have been a drill",
+	},
+	{
+		Code:     codes.DrillUnderWay,
+		Slug:     slugs.DrillUnderWay,
+		Severity: Warning,
+		Stage:    StageCommit,
+		Title:    "A drill has not ended",
+	},
+	{
 		Code:     codes.NegativeLag,
 		Slug:     slugs.NegativeLag,
 		Severity: Error,

@@ -92,6 +92,8 @@ type Flow struct {
 	SavedGroups SavedGroups `json:"-"`
 	// Moves is what the history of cutover says about this flow.
 	Moves *RecordedMoves `json:"moves,omitempty"`
+	// Drills come from the same history. A drill moves nobody, so Moves may be nil beside them.
+	Drills RecordedDrills `json:"drills,omitempty"`
 	// FirstUnreplicated holds the offset and timestamp of the oldest source record that is not yet on the target, for
 	// each lagging partition in which ListOffsets found one. It is sorted by topic and partition.
 	FirstUnreplicated []RecordTime `json:"firstUnreplicated,omitempty"`

@@ -22,11 +22,14 @@ const (
 	CommitDenied       = "commit-denied"
 	ApplicationACLs    = "application-acls"
 	NeedsConfiguration = "needs-configuration"
+	SyncTowardsHome    = "sync-towards-home"
+	TestOutput         = "test-output"
 	AcceptLag          = "lag"            // do not wait for unreplicated records
 	AcceptTargetWrites = "target-records" // do not wait for the target logs to stand still
 	AcceptStartAtEnd   = "start-at-end"   // a partition without a commit starts after its present records
 	AcceptKeepOffsets  = "keep-offsets"   // the groups have consumed up to their offsets on the target
 	AcceptResumed      = "resumed"        // do not wait for groups that cannot be seen running on the target
+	AcceptRealMove     = "real-move"      // the groups' last move was no drill
 )
 
 // namedObstacles lists the values that --accept takes besides finding codes.
@@ -34,6 +37,7 @@ var namedObstacles = []string{
 	SharedTopics, UnreplicatedTopics, MissingTopics, LostOffsets, MissingRecords, UnknownReplication, CommitDenied,
 	ApplicationACLs, AcceptLag, AcceptTargetWrites, AcceptStartAtEnd, AcceptKeepOffsets, AcceptResumed,
 	SuspectRecords, NeedsConfiguration, plan.AcceptOriginsDeleted, plan.AcceptStaleEpoch,
+	SyncTowardsHome, TestOutput, AcceptRealMove,
 }
 
 // formerObstacle is a value of --accept that has no effect, because a partition without a committed offset gets one in

@@ -50,7 +50,7 @@ func (r *runner) needsCheck() bool {
 		return false
 	}
 	isOtherKind := m.IsFailover() != r.isSourceLost() || m.IsConsumersOnly != r.wave.IsConsumersOnly
-	hasOtherScope := len(r.ownGroups) != len(m.Groups) || r.hasNewSelection || len(r.AddedTopics) > 0
+	hasOtherScope := len(r.ownGroups) != len(m.Groups) || r.hasNewSelection || len(r.AddedTopics)+len(r.assumedDrills) > 0
 	isOutdated := isOtherKind || hasOtherScope || r.Now().Sub(m.Times.Checked) > recheckAfter
 	return r.DryRun || isOutdated
 }
@@ -107,6 +107,8 @@ func (r *runner) newMove(ready *Readiness, started time.Time) *history.Move {
 		Groups:          []history.GroupMove{},
 		IsConsumersOnly: ready.IsConsumersOnly,
 		IsTwoWay:        r.pair.isTwoWay,
+		Drill:           r.newDrill(ready.Groups),
+		EarlierDrills:   r.assumedDrills,
 		TakesAll:        r.takesAll,
 		Accepted:        recorded(ready.Accepted),
 		Unavoidable:     recorded(ready.Unavoidable),

@@ -67,7 +67,7 @@ func (r *route) check(ctx context.Context) (*Readiness, error) {
 	if err != nil {
 		return nil, err
 	}
-	ready.setVerdict(obstacles, r.acceptedIDs())
+	ready.setVerdict(r.obstaclesOfDrill(obstacles), r.acceptedIDs())
 	return ready, nil
 }
 
@@ -80,6 +80,9 @@ func (r *route) findObstacles(ctx context.Context, ready *Readiness) (obstacles 
 	}
 	isNothingKnown := r.isSourceLost() && len(view.inventory.Consumed)+len(r.followingTopics()) == 0
 	if isNothingKnown {
+		if errs := r.history.PlanErrors(); len(errs) > 0 { // that plan says which topics the groups read on the target
+			return nil, errs[0]
+		}
 		ready.Notes = nil // the plan has them, and says where offsets could come from
 		return r.addPlan(ctx, ready), nil
 	}
@@ -103,6 +106,7 @@ func (r *route) findObstacles(ctx context.Context, ready *Readiness) (obstacles 
 	if err != nil || ready.plan == nil {
 		return obstacles, err
 	}
+	obstacles = append(r.drillObstacles(ready.Groups, view), obstacles...)
 	return r.checkApplications(ctx, ready, view, obstacles)
 }
 

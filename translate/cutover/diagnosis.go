@@ -99,7 +99,7 @@ func (r *route) topicsInNoWave(report *finding.Report, used []string) (topics []
 		topics = append(topics, t.Topic)
 	}
 	for _, w := range r.waves {
-		if w != r.wave {
+		if w != r.wave && !w.Moves[0].IsDrill() {
 			taken, _ := history.TopicNames(w.Moves[0].Topics)
 			topics = without(topics, taken)
 		}
@@ -122,6 +122,7 @@ func diagnosisObstacles(r *finding.Report, ranAllChecks bool) (obstacles []Obsta
 		case f.Severity == finding.Info:
 		case f.Slug == slugs.NoStandbyOffset && !isAboutRecords: // the move sets these offsets
 		case f.Slug == slugs.GroupAwayFromHome: // noteResidents names these groups, also without a diagnosis
+		case f.Code == codes.DrillUnderWay: // the move waits for the test consumers, and rewinds their offsets
 		case f.Code == codes.ApplicationACLMissing: // accessObstacles makes the same comparison, for the wave
 		case f.Severity == finding.Error || isGraveWarning:
 			isAboutOffsets := f.Stage == finding.StageCheckpoints || f.Stage == finding.StageCommit

@@ -1,83 +1,141 @@
 package cutover
 
 import (
+	"cmp"
+	"context"
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 )
 
 // A move is disputed if its groups have gone on committing on the cluster that they left. Either it was a drill, or
 // those are stragglers. Only the operator can say which.
 
-// DisputedMoveError is returned for a failover of a wave (a named set of groups that move together) that has an
-// unfinished, disputed move.
+// DisputedMoveError is returned for a run that depends on whether an earlier move was a drill.
 type DisputedMoveError struct {
-	Wave, From, To string
-	Written        time.Time
-	Groups         []string // whose offsets on the source have changed since
-	// StateOfMove is the state file that the move has saved. It shows no later commit, so a run with it goes on.
-	StateOfMove string
-	// WaveForOthers is an unused name. It is set if the run has offsets to write, and so needs the current state file.
-	WaveForOthers string
+	Move snapshot.UnconfirmedMove
+	// IsWayBack is set if the run would take the groups back. Otherwise it is a failover in the direction of the move.
+	IsWayBack bool
 }
 
 func (e *DisputedMoveError) Error() string {
-	return fmt.Sprintf("wave %s set its offsets on %q at %s, but the state file shows newer commits of %s on %q; "+
-		"nothing was written",
-		e.Wave, e.To, e.Written.Format(time.RFC3339), flow.JoinTruncated(e.Groups, 5), e.From)
+	if e.Move.IsDisputed() {
+		return residence.DescribeDispute(&e.Move) + "; nothing was written"
+	}
+	return fmt.Sprintf("%q has other offsets for %s than the failover of wave %s knew, and it is unknown whether they were "+
+		"committed before or after it; nothing was written", e.Move.From, flow.JoinTruncated(e.Move.Undated, 5), e.Move.Wave)
 }
 
-// reopenDisputedMoves returns the groups that a failover must move again because their last move is disputed. Without
-// --allow-rewind, it returns a DisputedMoveError instead.
-//
-// It returns all selected groups of such a move, since a drill also advances those that have been idle on the source.
-// It makes r.history treat their last move as rolled back, so that what they read in the drill does not count as
-// consumed.
-func (r *runner) reopenDisputedMoves() (groups []string, _ error) {
-	isFailoverWithState := r.isSourceLost() && r.State != nil && r.State.Flow == r.direction().String()
-	if !isFailoverWithState {
-		return nil, nil
+// settleMoves returns a DisputedMoveError if the run depends on whether an earlier move was a drill, unless the operator
+// says which: it was real with --accept real-move, and a drill if it is repeated as a failover with --allow-rewind.
+func (r *runner) settleMoves(ctx context.Context) error {
+	moves := filter(r.history.MovesToConfirm(), r.dependsOn)
+	if r.isAccepted(AcceptRealMove) {
+		return r.confirmMoves(moves)
+	}
+	if len(moves) == 0 {
+		return nil
 	}
 
-	for _, e := range r.history.Written {
-		mayBeDisputed := e.Wave == r.wave && !e.IsFinished() && e.From.Alias == r.fromInfo.Alias
-		if !mayBeDisputed {
-			continue
-		}
-		selected := r.selectedGroupsOf(e)
-		if len(selected) == 0 {
-			continue
-		}
-
-		committing, err := r.history.CommittedSince(e, r.State)
+	flows := r.readFlowsWithGroups(ctx, true)
+	var drills []history.MoveID
+	for _, e := range moves {
+		move, err := r.evidenceOn(e, flows)
+		isWayBack := e.From.Alias == r.toInfo.Alias
 		switch {
 		case err != nil:
-			return nil, err
-		case len(committing) == 0:
-		case r.PlanOptions.AllowRewind:
-			groups = append(groups, selected...)
+			return err
+		case !move.IsDisputed() && !(isWayBack && mayHaveStayed(move, flows)):
+		case !isWayBack && r.isSourceLost() && r.PlanOptions.AllowRewind:
+			drills = append(drills, r.history.MovesOfStay(e)...)
 		default:
-			return nil, r.disputedMoveError(e, committing)
+			return problem.Wrap(problem.WriteRefused, &DisputedMoveError{Move: move, IsWayBack: isWayBack})
 		}
 	}
+	r.assumeDrills(drills)
+	return nil
+}
 
-	for _, id := range groups {
-		r.history.DisregardLastStay(id)
+// dependsOn reports whether the run could skip records if the move e was a drill: a failover would leave the groups at the
+// offsets of the test consumers, and a failback would carry those home.
+func (r *runner) dependsOn(e history.Entry) bool {
+	if len(r.selectedGroupsOf(e)) == 0 {
+		return false
 	}
-	return sortedSet(groups), nil
+	if e.From.Alias == r.fromInfo.Alias {
+		return r.isSourceLost() || r.continuesFailover()
+	}
+	hasWritten := r.move != nil && r.move.IsWritten()
+	returnsStragglers := !e.IsFailover() && r.isAccepted(AcceptKeepOffsets)
+	return !hasWritten && !returnsStragglers
+}
+
+// evidenceOn returns what the clusters and the state file show against the move e.
+func (r *route) evidenceOn(e history.Entry, flows history.FlowsBySource) (snapshot.UnconfirmedMove, error) {
+	move := r.history.Unconfirmed(e)
+	for _, f := range flows {
+		if seen := f.Moves.UnconfirmedMoveOf(move.Groups[0]); seen != nil {
+			move.Committing = sortedSet(append(move.Committing, seen.Committing...))
+			move.Undated = sortedSet(append(move.Undated, seen.Undated...))
+		}
+	}
+	if r.State == nil || r.State.Flow != (mm2.FlowID{Source: move.From, Target: move.To}).String() {
+		return move, nil
+	}
+	committing, err := r.history.CommittedSince(e, r.State)
+	move.Committing = sortedSet(append(move.Committing, committing...))
+	return move, err
+}
+
+// mayHaveStayed reports whether groups have commits of unknown age on the cluster that they left, while the flow from there
+// still runs as before their failover.
+func mayHaveStayed(move snapshot.UnconfirmedMove, flows history.FlowsBySource) bool {
+	f := flows[move.From]
+	if f == nil || history.IsHalted(f) {
+		return false
+	}
+	return slices.ContainsFunc(move.Undated, func(group string) bool { return residence.MayHaveStayed(f, group) })
+}
+
+// confirmMoves records that the moves were real. A dry run only assumes it.
+func (r *runner) confirmMoves(moves []history.Entry) (err error) {
+	for _, e := range moves {
+		e.Wave.Confirm(r.Now())
+		switch {
+		case r.DryRun:
+		case e.Wave == r.wave:
+			err = cmp.Or(err, r.save())
+		default:
+			err = cmp.Or(err, r.Store.ConfirmMoves(e.Wave.Name, r.Now()))
+		}
+	}
+	return err
+}
+
+// assumeDrills takes the moves for drills that are under way, in the history and in all further snapshots of this run. Other
+// commands learn of it once the run has written its offsets.
+func (r *runner) assumeDrills(moves []history.MoveID) {
+	if len(moves) == 0 {
+		return
+	}
+	r.assumedDrills = moves
+	r.history = history.New(r.Store, r.waves, mm2.ParseFlowID(r.wave.Flow), moves...)
+	r.Session.AddMoves = func(snap *snapshot.Snapshot) { r.Store.AddMoves(snap, r.waves, moves...) }
 }
 
 // selectedGroupsOf returns the groups of the move e that have not moved since, and that the wave's current selection of
 // groups and topics includes.
 func (r *runner) selectedGroupsOf(e history.Entry) (groups []string) {
 	sel := r.wave.Selection
-	isNamed := matcherOf(sel.Groups)
-	isExcluded := matcherOf(sel.ExcludedGroups)
-	isNamedTopic := matcherOf(sel.Topics)
+	isNamed := matchAnyOf(sel.Groups)
+	isExcluded := matchAnyOf(sel.ExcludedGroups)
+	isNamedTopic := matchAnyOf(sel.Topics)
 	for _, g := range e.Groups {
 		last, _ := r.history.LastArrival(g.ID)
 		fitsTopics := len(sel.Topics) == 0 || slices.ContainsFunc(slices.Concat(g.SourceTopics, g.Topics), isNamedTopic)
@@ -89,29 +147,11 @@ func (r *runner) selectedGroupsOf(e history.Entry) (groups []string) {
 	return groups
 }
 
-// matcherOf returns a function that reports whether a name matches one of the patterns. Without patterns, or with an
+// matchAnyOf returns a function that reports whether a name matches one of the patterns. Without patterns, or with an
 // invalid one, the function matches nothing.
-func matcherOf(patterns []string) func(string) bool {
+func matchAnyOf(patterns []string) func(string) bool {
 	if matches, err := flow.CompileNameMatcher(patterns); err == nil && len(patterns) > 0 {
 		return matches
 	}
 	return func(string) bool { return false } // the readiness check reports an invalid pattern
-}
-
-// disputedMoveError returns the error for the move e, after which the given groups have committed on the source.
-func (r *runner) disputedMoveError(e history.Entry, groups []string) error {
-	var waveForOthers string
-	onlyContinues := r.move != nil && r.move.IsWritten()
-	if !onlyContinues {
-		waveForOthers = r.freeName(history.FailoverWave)
-	}
-	return problem.Wrap(problem.WriteRefused, &DisputedMoveError{
-		Wave:          r.wave.Name,
-		From:          e.From.Alias,
-		To:            e.To.Alias,
-		Written:       e.Times.Written,
-		Groups:        groups,
-		StateOfMove:   r.Store.SavedStatePath(e),
-		WaveForOthers: waveForOthers,
-	})
 }

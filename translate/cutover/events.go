@@ -54,6 +54,7 @@ const (
 	WaitConsumers       WaitKind = "consumers"         // groups with members on the source
 	WaitCommits         WaitKind = "commits"           // groups that commit on the source without members
 	WaitTargetConsumers WaitKind = "target-consumers"  // groups with members on the target
+	WaitTargetCommits   WaitKind = "target-commits"    // groups that commit on the target without members, in a drill
 	WaitTargetRecords   WaitKind = "target-records"    // target topics that grow although their source topics do not
 	WaitLag             WaitKind = "lag"               // source topics with unreplicated records
 	WaitRefusal         WaitKind = "refused"           // groups that changed after they were planned
@@ -66,11 +67,12 @@ const (
 
 // Wait is one condition that a cutover is waiting for, with the groups, topics or clusters that hold it up.
 type Wait struct {
-	Kind    WaitKind `json:"kind"`
-	Names   []string `json:"names,omitempty"`
-	Records int64    `json:"records,omitempty"`
-	Detail  string   `json:"detail,omitempty"`  // a member of the first group, or an error
-	Command string   `json:"command,omitempty"` // the failover, if the source cannot be read
+	Kind      WaitKind `json:"kind"`
+	Names     []string `json:"names,omitempty"`
+	Records   int64    `json:"records,omitempty"`
+	Detail    string   `json:"detail,omitempty"`  // a member of the first group, or an error
+	Command   string   `json:"command,omitempty"` // the failover, if the source cannot be read
+	IsForTest bool     `json:"test,omitempty"`    // the consumers are those of a drill
 }
 
 // unreadableClusterWait returns the Wait for a failed read, with any passwords in the error's URLs masked.

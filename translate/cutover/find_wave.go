@@ -23,6 +23,12 @@ func (run *Run) findWave(waves []*history.Wave) (*history.Wave, error) {
 			w.Name)
 	}
 
+	if run.Drill != EndDrill {
+		w.DropUnwrittenDrill(run.Now())
+	}
+	if run.Drill != NoDrill {
+		return run.findDrillWave(w, waves)
+	}
 	if err := run.reconcileSelection(w); err != nil {
 		return nil, err
 	}
@@ -35,6 +41,10 @@ func (run *Run) findWave(waves []*history.Wave) (*history.Wave, error) {
 // newWave returns an unsaved wave with the run's name and selection. It refuses --reverse unless another wave has
 // written offsets. If the run names groups, the topics that it names without wildcards become run.AddedTopics.
 func (run *Run) newWave(others []*history.Wave) (*history.Wave, error) {
+	if run.Drill == EndDrill {
+		return nil, refuseRun("%s has no wave %s; mm2doctor cutover status prints the command that ends a drill",
+			run.Store.Dir, run.Name)
+	}
 	if run.Planning.Reverse && !slices.ContainsFunc(others, (*history.Wave).HasWritten) {
 		return nil, refuseRun("--reverse moves groups back, but %s records no earlier move; "+
 			"name the directory of that move with --dir, or use translate --reverse", run.Store.Dir)
@@ -55,6 +65,8 @@ func (run *Run) reconcileSelection(w *history.Wave) error {
 	case run.Selection.Equal(w.Selection):
 	case w.IsReusable() && run.isSourceLost():
 		w.Selection, run.hasNewSelection = run.Selection, true
+	case !w.HasWritten() && w.LastMove().IsDrill(): // a drill of some groups must not narrow the real move
+		w.Selection = run.Selection
 	case run.Selection.IsEmpty(): // the wave keeps its own
 	case isUnused:
 		w.Selection = run.Selection

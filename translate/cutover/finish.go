@@ -32,7 +32,7 @@ func (r *runner) finish(ctx, waiting context.Context) error {
 		go func() { compared <- comparePausedLogs(comparing, r.from, r.to, topics, previous) }()
 	}
 
-	if !r.move.IsProducersOnly() {
+	if !r.move.IsProducersOnly() && !r.move.EndsDrill() {
 		if err := r.awaitConsumers(ctx, waiting, p); err != nil {
 			return err
 		}
@@ -83,7 +83,7 @@ func (r *runner) comparableTopics(previous []history.TopicMove) []history.TopicM
 // undo the write.
 func (r *runner) awaitConsumers(ctx, waiting context.Context, p *plan.Plan) error {
 	topics := r.topicsThatMustNotGrow(waiting)
-	watch := newProgressWatch(r.to, p)
+	watch := newProgressWatch(r.to, r.groupsThatSyncMayRaise(p))
 	for previous := r.Now(); ; {
 		now := r.Now()
 		r.to.client.RecoverFromBrokerFailures(previous)

@@ -121,6 +121,9 @@ func (r *route) checkFailover(ctx context.Context, ready *Readiness, view *sourc
 		ready.note("No state file says what the groups write, or which ACLs they need. " +
 			"Add each output topic with --topic.")
 	}
+	if r.Drill != NoDrill {
+		return obstacles, nil
+	}
 	if !r.IsRehearsal {
 		ready.note(resumingFlowNotes(f)...)
 		return obstacles, nil

@@ -16,8 +16,7 @@ import (
 // begins a new move, for which r.move is cleared. If the wave already has moves, it puts the groups to move in
 // r.ownGroups. isDone is set if there is no move to make, and the run has only recorded late commits on the source.
 func (r *runner) findNextMove(ctx context.Context) (isDone bool, _ error) {
-	reopened, err := r.reopenDisputedMoves()
-	if err != nil {
+	if err := r.settleMoves(ctx); err != nil {
 		r.move = nil // its summary would ask for the consumers to be started
 		return false, err
 	}
@@ -31,9 +30,8 @@ func (r *runner) findNextMove(ctx context.Context) (isDone bool, _ error) {
 		return false, nil
 	}
 
-	// Fail over again the groups that kept committing on the source after their move, as after a drill.
-	if len(reopened) > 0 {
-		r.ownGroups = reopened
+	// The operator has called an earlier move a drill, so this failover selects its groups afresh.
+	if len(r.assumedDrills) > 0 {
 		r.move = nil
 		r.accepted = nil
 		return false, nil

@@ -19,10 +19,13 @@ func (r *runner) awaitQuietAndWrite(ctx, waiting context.Context) error {
 	log := r.newActivityLog()
 	for {
 		p, err := r.awaitQuiet(waiting, log)
+		if err == nil && r.move.IsDrill() {
+			p, err = r.replanDrill(waiting, p)
+		}
 		if err != nil {
 			return err
 		}
-		if r.addTopics(p) {
+		if p == nil || r.addTopics(p) {
 			continue
 		}
 		if err := r.checkFinalPlan(waiting, p, log.last); err != nil {

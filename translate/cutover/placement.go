@@ -18,7 +18,9 @@ func (s sightings) place(h *history.History, group string) residence.Placement {
 	expected, other := here.of(group), there.of(group)
 	if last, hasMoved := h.LastArrival(group); hasMoved && h.PlanOf(last).Group(group) != nil {
 		expected.SinceMove, expected.LacksOffsets = here.compareWithArrival(h, last, group)
-		other.SinceMove = there.authorsSinceDeparture(h, last, group)
+		if _, wasDrilled := h.LastDrill(group); !wasDrilled { // a drill has changed its offsets there
+			other.SinceMove = there.authorsSinceDeparture(h, last, group)
+		}
 	}
 	return residence.Place(expected, other)
 }

@@ -114,7 +114,7 @@ func (r *route) followingTopics() []string {
 	sel := r.wave.Selection
 	left := r.history.ProducersLeftOn(r.fromInfo.Alias).Topics
 	switch {
-	case r.wave.IsConsumersOnly || len(sel.Groups) > 0:
+	case r.wave.IsConsumersOnly || r.Drill != NoDrill || len(sel.Groups) > 0:
 		return nil
 	case len(sel.Topics) == 0 && (r.isSourceLost() || !r.pair.isTwoWay):
 		return left

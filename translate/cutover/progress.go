@@ -9,7 +9,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
 	"github.com/mm2doctor/mm2doctor/translate/history"
-	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
 // An application can join its group and then fail at its first record. So a group for which records wait has resumed
@@ -47,10 +46,10 @@ type progressWatch struct {
 	hasLeft     map[string]bool
 }
 
-func newProgressWatch(target *cluster, p *plan.Plan) *progressWatch {
+func newProgressWatch(target *cluster, mayBeRaised map[string]bool) *progressWatch {
 	return &progressWatch{
 		target:      target,
-		mayBeRaised: groupsThatSyncMayRaise(p),
+		mayBeRaised: mayBeRaised,
 		first:       map[groupPartition]*firstRecord{},
 		hasLeft:     map[string]bool{},
 	}

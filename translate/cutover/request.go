@@ -30,6 +30,7 @@ type Request struct {
 	Diagnosis   diagnose.Options
 
 	IsConsumersOnly bool // the producers keep running
+	Drill           DrillStep
 	IsRehearsal     bool // nothing will be written
 	// StandIn is set in the rehearsal of a failover that was given a configuration.
 	StandIn *StandInTrial

@@ -41,6 +41,8 @@ type route struct {
 
 	fromInfo, toInfo plan.Cluster
 	from, to         *cluster // nil unless connected
+	// withSource is set in a drill that reads its offsets from the source. It is this route before the source was forgotten.
+	withSource *route
 }
 
 // newRoute connects to the clusters of the wave's next move, or of its unfinished one. It sets the flow of a new wave.

@@ -69,7 +69,8 @@ func (run Run) Execute(ctx context.Context) (*history.Wave, error) {
 	}
 
 	// A run in the opposite direction abandons a move that has yet to write its offsets.
-	if len(w.Moves) > 0 && w.LastMove().IsPending() && w.LastMove().IsReverse != run.Planning.Reverse {
+	hasPendingMove := len(w.Moves) > 0 && w.LastMove().IsPending() && !w.LastMove().IsDrill()
+	if hasPendingMove && w.LastMove().IsReverse != run.Planning.Reverse {
 		return run.giveUp(w)
 	}
 

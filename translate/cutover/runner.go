@@ -21,8 +21,12 @@ type runner struct {
 	savedAt, writtenAt, resumedAt time.Time
 	// isWriter is set if this run, and not an earlier one, has written the move's offsets, and so had the operator's
 	// consent.
-	isWriter  bool
-	rewritten []string // the groups for which this run has tried a second write
+	isWriter    bool
+	isConfirmed bool     // the operator has answered a prompt of this run
+	rewritten   []string // the groups for which this run has tried a second write
+
+	drillToEnd    history.DrillToEnd
+	assumedDrills []history.MoveID // the moves that this run calls drills
 }
 
 // newRunner connects to the clusters, and takes up the wave's last move if the run continues it.
@@ -40,7 +44,7 @@ func newRunner(ctx context.Context, run *Run, w *history.Wave, waves []*history.
 		case r.continuesFailover():
 			r.forgetSource()
 			err = r.checkClusterIDs()
-		case !r.isSourceLost() && r.hasWaveArrived(): // the source may have been switched off since
+		case !r.isSourceLost() && r.Drill == NoDrill && r.hasWaveArrived(): // the source may have been switched off since
 			return nil, r.alreadyMovedError()
 		}
 	}
@@ -53,7 +57,7 @@ func newRunner(ctx context.Context, run *Run, w *history.Wave, waves []*history.
 
 // moveToContinue returns the wave's last move if it is unfinished and goes in the run's direction, and otherwise nil.
 func (run *Run) moveToContinue(w *history.Wave, waves []*history.Wave) *history.Move {
-	if len(w.Moves) == 0 {
+	if len(w.Moves) == 0 || run.Drill != NoDrill || w.LastMove().IsDrill() {
 		return nil
 	}
 	last := w.LastMove()
@@ -94,6 +98,9 @@ func (r *runner) forgetSource() { r.from, r.fromInfo.Lost, r.Planning.SourceLost
 // The context named waiting ends at --deadline and limits reads and waits. Offset writes use ctx, so that the deadline
 // cannot interrupt them.
 func (r *runner) runSteps(ctx, waiting context.Context) error {
+	if r.Drill != NoDrill {
+		return r.runDrill(ctx, waiting)
+	}
 	if isDone, err := r.findNextMove(waiting); isDone || err != nil {
 		return err
 	}
@@ -147,7 +154,7 @@ func (r *runner) stopOnObstacles(obstacles []Obstacle, notes []string) error {
 	ready := r.newReadiness()
 	ready.Groups, ready.Notes = r.move.GroupIDs(), notes
 	ready.Topics, _ = history.TopicNames(r.move.Topics)
-	ready.setVerdict(obstacles, r.acceptedIDs())
+	ready.setVerdict(r.obstaclesOfDrill(obstacles), r.acceptedIDs())
 	r.move.Accept(recorded(ready.Accepted)...)
 	r.move.AddUnavoidable(recorded(ready.Unavoidable)...)
 	r.accepted = r.move.Accepted
@@ -169,6 +176,9 @@ func (r *runner) stopUnlessReady(ready *Readiness) error {
 
 func (r *runner) report(e Event) {
 	e.Time, e.Wave = r.Now().UTC(), r.wave
+	for i, w := range e.Waits {
+		e.Waits[i].IsForTest = w.Kind == WaitTargetConsumers && len(filter(w.Names, r.history.IsInDrill)) == len(w.Names)
+	}
 	r.Report(e)
 }
 

@@ -37,7 +37,7 @@ func (r *runner) useSavedOffsets() error {
 	var interrupted *history.Wave
 	for _, w := range r.history.Waves {
 		m := w.LastMove()
-		hasSavedOffsets := m.IsPending() && !m.IsProducersOnly() && m.From.Alias == r.fromInfo.Alias
+		hasSavedOffsets := m.IsPending() && !m.IsProducersOnly() && !m.IsDrill() && m.From.Alias == r.fromInfo.Alias
 		if hasSavedOffsets && (interrupted == nil || w == r.wave) {
 			interrupted = w
 		}

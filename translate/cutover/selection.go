@@ -20,10 +20,13 @@ var errNoGroupLeft = errors.New("no group is left to move")
 // the source, and r.outputs to the topics that they write. It fails if another wave is moving one of them.
 func (r *route) selectSet(view *sourceView) (history.Set, error) {
 	groups := r.ownGroups
+	if r.Drill == EndDrill {
+		groups = filter(groups, view.hasGroup)
+	}
 	var topics []string
 	// A wave that has moved before keeps its groups. A new failover evaluates the flags again, because it may reuse
 	// the wave of an earlier failover.
-	selectsAnew := !r.wave.HasWritten() || r.isSourceLost() && !r.movesAgain
+	selectsAnew := (!r.wave.HasWritten() || r.isSourceLost()) && !r.movesAgain
 	if selectsAnew {
 		following := r.followingTopics()
 		if r.isSourceLost() {
@@ -112,7 +115,7 @@ func (r *route) takesUnmovedGroups() bool {
 // mayTakeUnnamed reports whether a group on the source can be part of the move although --group does not name it. It
 // cannot if it is a resident, which belongs on the target or on both clusters, or if another wave is moving it.
 func (r *route) mayTakeUnnamed(group string) bool {
-	if r.isResident(group) || r.isPendingElsewhere(group) {
+	if r.isResident(group) || r.isPendingElsewhere(group) || r.Drill == StartDrill && !r.mayDrillUnnamed(group) {
 		return false
 	}
 	// On a two-way pair, the source has groups of its own, which --reverse does not take.
@@ -136,7 +139,7 @@ func (r *route) notOnSourceError(groups []string) error {
 // does not wait for other waves.
 func (r *route) isPendingElsewhere(group string) bool {
 	e, isPending := r.history.PendingMove(group)
-	return isPending && e.Wave.Name != r.wave.Name && !r.isSourceLost()
+	return isPending && e.Wave.Name != r.wave.Name && (!r.isSourceLost() || r.Drill == StartDrill)
 }
 
 // refusePending returns an error if another wave has begun to move one of the groups.

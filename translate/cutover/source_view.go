@@ -148,3 +148,5 @@ func (v *sourceView) sharedWithOthers(set history.Set, isUnaffected func(group, 
 	}
 	return history.Set{Groups: sortedSet(shared.Groups), Topics: sortedSet(shared.Topics)}
 }
+
+func (v *sourceView) hasGroup(id string) bool { return len(v.topicsOf[id]) > 0 }

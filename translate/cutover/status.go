@@ -73,6 +73,7 @@ func ReadStatus(ctx context.Context, q Request) (*Status, error) {
 	r.fromInfo.Alias, r.toInfo.Alias = r.history.Home.Source, r.history.Home.Target
 	if q.Session == nil {
 		s.Tasks = append(s.Tasks, r.withInstructions(r.history.UnfinishedMoveTasks(s.Groups), nil)...)
+		s.addDrillTasks(ctx, r)
 		return s, nil
 	}
 

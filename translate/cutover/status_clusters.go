@@ -35,6 +35,7 @@ func (s *Status) compareWithClusters(ctx context.Context, r *route) error {
 			groups[g.Group] = &s.Groups[i]
 		}
 	}
+	r.lookForLateCommits(ctx)
 	seen := r.newSightings(r.pair.flows)
 	maps.Copy(errs, r.lookAtClusters(ctx, seen, slices.Sorted(maps.Keys(groups)), commitPause))
 	for _, g := range groups {
@@ -54,6 +55,7 @@ func (s *Status) compareWithClusters(ctx context.Context, r *route) error {
 	remaining := r.history.RemainingTasks(state)
 	s.Tasks = append(s.Tasks, r.withInstructions(remaining, r.pair.flows)...)
 	s.addWayBack(ctx, r, state, remaining)
+	s.addDrillTasks(ctx, r)
 	return nil
 }
 
@@ -146,6 +148,9 @@ func (r *route) correctStatus(g *history.GroupStatus, seen sightings) {
 	h := r.history
 	g.SourceMembers = countMembers(seen[h.Home.Source], g.Group)
 	g.TargetMembers = countMembers(seen[h.Home.Target], g.Group)
+	if g.State == history.InDrill { // it may run on either cluster, or on both
+		return
+	}
 	if r.pair.runsOnBothByDesign(g.Group) {
 		g.State, g.Cluster = history.AtHomeOnBoth, ""
 		return

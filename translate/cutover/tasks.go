@@ -20,7 +20,9 @@ type Task struct {
 	BackCommand string      `json:"backCommand,omitempty"`
 	Fix         finding.Fix `json:"fix,omitzero"` // a change to MirrorMaker 2
 	FixScript
-	Failure string `json:"failure,omitempty"` // the connector or task that has failed, and its error
+	// DrillCommand is the alternative if the groups' last move was a drill.
+	DrillCommand string `json:"drillCommand,omitempty"`
+	Failure      string `json:"failure,omitempty"` // the connector or task that has failed, and its error
 	// OldTaskSeconds is how long a checkpoint task with the earlier settings may go on committing after a change.
 	OldTaskSeconds int64 `json:"oldTaskSeconds,omitempty"`
 	// ReplicatesLostRecords is set if the flow, once it runs again, brings the records that a failover has left behind.

@@ -119,13 +119,15 @@ func (r *runner) apply(
 // confirm asks the operator to confirm the write. The answer may take minutes, so confirm then checks again that no
 // producer or consumer has become active.
 func (r *runner) confirm(ctx context.Context, question string, to plan.Cluster, log *activityLog) error {
-	if r.Confirm == nil {
+	// Group offset sync goes on during a drill's prompt, and could outdate each plan before the operator has answered.
+	if r.Confirm == nil || r.isConfirmed && r.move.IsDrill() {
 		return nil
 	}
 	if err := r.Confirm(ctx, question, to); err != nil {
 		return err
 	}
 	r.move.Times.Confirmed = r.Now().UTC()
+	r.isConfirmed = true
 	if isStill, _ := r.observe(ctx, log); !isStill { // the next observation reports a failed read
 		return errActiveAgain
 	}

@@ -87,7 +87,7 @@ func (r *runner) rewriteLowered(ctx context.Context, p *plan.Plan, v *apply.Veri
 		}
 	}
 
-	if len(lowered) == 0 || !r.isWriter {
+	if len(lowered) == 0 || !r.isWriter || r.move.IsDrill() {
 		return false
 	}
 	r.rewritten = sortedSet(append(r.rewritten, lowered...))
@@ -117,7 +117,7 @@ func (r *runner) changedOffsets(p *plan.Plan, v *apply.Verification, known []str
 	if v == nil {
 		return nil, ""
 	}
-	mayBeRaised := groupsThatSyncMayRaise(p)
+	mayBeRaised := r.groupsThatSyncMayRaise(p)
 	for _, g := range v.Groups {
 		moved := r.move.Group(g.Group)
 		if moved == nil || !r.awaits(moved) || sortedContains(known, g.Group) {
@@ -147,11 +147,11 @@ func isUnexpectedChange(partition apply.PartitionVerification, maySyncRaise bool
 }
 
 // groupsThatSyncMayRaise reports, by group, whether the plan expects that group offset sync may advance its offsets,
-// but only over records that the group has already consumed.
-func groupsThatSyncMayRaise(p *plan.Plan) map[string]bool {
+// but only over records that the group has already consumed. In a drill, it goes on for all groups.
+func (r *runner) groupsThatSyncMayRaise(p *plan.Plan) map[string]bool {
 	mayBeRaised := map[string]bool{}
 	for _, g := range p.Groups {
-		mayBeRaised[g.Group] = g.Persistence.IsOnlyRaised()
+		mayBeRaised[g.Group] = g.Persistence.IsOnlyRaised() || r.move.IsDrill()
 	}
 	return mayBeRaised
 }

@@ -77,6 +77,9 @@ func (f *Follower) locateGroups(now time.Time) (notes []GroupStatus) {
 		if f.isTwoWay {
 			g.reviseFailover()
 		}
+		if before.Target == residence.StandbyInDrill || g.residence.Target == residence.StandbyInDrill {
+			g.forgetTestConsumers()
+		}
 		if g.residence.Target == residence.SecondHome && before.Target != residence.SecondHome && len(g.source) > 0 {
 			notes = append(notes, GroupStatus{Reason: fmt.Sprintf("group %s lives on both clusters, so it is left unchanged", g.id)})
 		}
@@ -170,8 +173,10 @@ func adviceIfMoved(r residence.Residence) string {
 // unwrittenStatus returns the status of a group whose standby is not the target. It is zero if nothing is amiss.
 func (f *Follower) unwrittenStatus(g *group) GroupStatus {
 	switch v, r := f.pair, g.residence; r.Target {
+	case residence.StandbyInDrill, residence.UnconfirmedHome, residence.UnconfirmedStandby:
+		return drillStatus(v, g.id)
 	case residence.OnlyHome:
-		if r.IsAway() && r.Assigned.Home == residence.OnTarget {
+		if r.IsAway() && !v.Drills.Of(g.id).IsUnderWay() && r.Assigned.Home == residence.OnTarget {
 			because := r.Describe(v) + ", so its progress is not written there"
 			return GroupStatus{State: StateRefused, Reason: because, Fix: adviceIfMoved(r)}
 		}

@@ -3,57 +3,131 @@ package history
 import (
 	"cmp"
 	"slices"
+	"time"
 
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
-// CommittedSince returns the groups that move e has taken to its target, but that have committed on its source
-// afterwards according to a state file. The result is sorted. It fails if the move's plan cannot be read.
+// A move is disputed if its groups have gone on committing on the cluster that they left. Either it was a drill, or those
+// are stragglers. Only the operator can say which.
+
+// MovesToConfirm returns the moves that may yet turn out to have been drills, oldest first.
+func (h *History) MovesToConfirm() []Entry {
+	return slices.DeleteFunc(slices.Clone(h.Written), func(e Entry) bool { return e.isConfirmed() || len(h.GuestsOf(e)) == 0 })
+}
+
+// isConfirmed reports whether the operator has said that the move was real, or has had its stragglers recorded.
+func (m *Move) isConfirmed() bool {
+	hasStragglers := slices.ContainsFunc(m.Groups, func(g GroupMove) bool { return g.NoticedOffsetSum > 0 })
+	return hasStragglers || !m.Times.CalledReal.IsZero()
+}
+
+// GuestsOf returns the groups that move e has taken away from their first cluster, and that have not moved since. It is
+// empty for a failback, which nobody makes as a drill.
+func (h *History) GuestsOf(e Entry) []string {
+	return slices.DeleteFunc(e.GroupIDs(), func(id string) bool {
+		last, _ := h.LastArrival(id)
+		return last.Move != e.Move || h.Origin(id) == e.To.Alias
+	})
+}
+
+// MovesOfStay returns the moves that were drills if e was one: e itself, and those that it has merely repeated.
+func (h *History) MovesOfStay(e Entry) (ids []MoveID) {
+	for _, group := range h.GuestsOf(e) {
+		for _, arrival := range slices.Backward(h.arrivals[group]) {
+			if arrival.To.Alias != e.To.Alias {
+				break
+			}
+			if !slices.Contains(ids, arrival.ID()) {
+				ids = append(ids, arrival.ID())
+			}
+		}
+	}
+	return ids
+}
+
+// Unconfirmed describes one of MovesToConfirm, without any evidence against it.
+func (h *History) Unconfirmed(e Entry) snapshot.UnconfirmedMove {
+	return snapshot.UnconfirmedMove{
+		Wave:      e.Wave.Name,
+		From:      e.From.Alias,
+		To:        e.To.Alias,
+		WrittenAt: e.Times.Written.UnixMilli(),
+		Groups:    h.GuestsOf(e),
+	}
+}
+
+// CommittedSince returns the groups of move e that a state file has seen with other source offsets after the move. The
+// result is sorted. It fails if the move's plan cannot be read.
 //
-// A saved offset counts if it was seen after the move wrote its offsets, and is not the one that the move translated.
-// The time alone is not enough, because a state file also renews the timestamp of an unchanged offset.
+// The time alone would not be enough, because a state file also renews the timestamp of an unchanged offset.
 func (h *History) CommittedSince(e Entry, state *statefile.State) (groups []string, _ error) {
 	stored := h.PlanOf(e)
 	if stored.Err != nil {
 		return nil, stored.Err
 	}
-
-	type key struct {
-		group, topic string
-		partition    int32
+	translated := map[string]groupOffsets{}
+	for _, id := range h.GuestsOf(e) {
+		translated[id] = sourceOffsetsOf(stored.Group(id))
 	}
-
-	translated := map[key]int64{}
-	for g, row := range stored.Rows() {
-		if row.SourceCommit != nil {
-			translated[key{g.Group, row.Topic, row.Partition}] = row.SourceCommit.Offset
-		}
-	}
-
 	for i := range state.Positions {
 		saved := &state.Positions[i]
-		before, wasTranslated := translated[key{saved.Group, saved.Topic, saved.Partition}]
+		offsets, isGuest := translated[saved.Group]
+		before, wasTranslated := offsets[kafka.TopicPartition{Topic: saved.Topic, Partition: saved.Partition}]
 		isFirstCommit := !wasTranslated && saved.Target >= 0
 		hasChanged := isFirstCommit || wasTranslated && before != cmp.Or(saved.TruncatedCommit, saved.Offset)
-		isSeenAfterWrite := saved.Time > e.Times.Written.UnixMilli()
-		isMoved := stored.Group(saved.Group) != nil && h.Location(saved.Group) == e.To.Alias
-		if isMoved && isSeenAfterWrite && hasChanged {
+		if isGuest && hasChanged && saved.Time > e.Times.Written.UnixMilli() {
 			groups = append(groups, saved.Group)
 		}
 	}
 	return sortedSet(groups), nil
 }
 
-// DisregardLastStay treats the moves that last brought a group to its current cluster as rolled back, so that what the
-// group has read there in a failover drill does not count as consumed. It changes only this History, and no stored
-// file.
-func (h *History) DisregardLastStay(group string) {
-	standby := h.Location(group)
-	for i, e := range slices.Backward(h.arrivals[group]) {
-		if e.To.Alias != standby {
-			break
+type groupOffsets map[kafka.TopicPartition]int64
+
+// sourceOffsetsOf returns the offsets that a plan has translated for a group, which may be nil.
+func sourceOffsetsOf(planned *plan.Group) groupOffsets {
+	offsets := groupOffsets{}
+	for _, row := range cmp.Or(planned, &plan.Group{}).Rows {
+		if row.SourceCommit != nil {
+			offsets[kafka.TopicPartition{Topic: row.Topic, Partition: row.Partition}] = row.SourceCommit.Offset
 		}
-		h.arrivals[group] = h.arrivals[group][:i]
-		h.rolledBack[group] = e
+	}
+	return offsets
+}
+
+// ConfirmMoves records that the moves which a wave has made so far were no drills. It fails if there are none.
+func (s Store) ConfirmMoves(wave string, now time.Time) error {
+	unlock, err := s.Lock(wave)
+	if err != nil {
+		return err
+	}
+	defer unlock()
+	w, err := s.Read(wave)
+	if err != nil {
+		return problem.Usagef("%s: %v; restore the file", s.WavePath(wave), err)
+	}
+	if !w.HasWritten() {
+		return problem.Errorf(problem.WriteRefused, "wave %s has moved no group, so there is nothing to confirm; "+
+			"mm2doctor cutover status shows all waves", wave)
+	}
+	w.Confirm(now)
+	if err := s.Save(w); err != nil {
+		return problem.Errorf(problem.WriteRefused, "saving %s: %w; free some space", s.WavePath(wave), err)
+	}
+	return nil
+}
+
+// Confirm is ConfirmMoves for a caller that holds the wave's lock, and saves it.
+func (w *Wave) Confirm(now time.Time) {
+	w.SchemaVersion = WaveFormat
+	for _, m := range w.Moves {
+		if m.IsWritten() && !m.IsDrill() && m.Times.CalledReal.IsZero() {
+			m.Times.CalledReal = now.UTC()
+		}
 	}
 }

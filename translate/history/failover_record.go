@@ -37,7 +37,7 @@ func (s Store) DeploymentOfLastFailover(isSelected func(mm2.FlowID) bool) *saved
 	for _, e := range entriesOf(waves) {
 		hasTakenEffect := e.IsWritten() || e.IsPending() && e.IsFailover()
 		isLatest := last.Move == nil || e.Times.Checked.After(last.Times.Checked)
-		if hasTakenEffect && isLatest && isSelected(mm2.ParseFlowID(e.Wave.Flow)) {
+		if hasTakenEffect && !e.IsDrill() && isLatest && isSelected(mm2.ParseFlowID(e.Wave.Flow)) {
 			last = e
 		}
 	}

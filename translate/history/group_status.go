@@ -13,6 +13,7 @@ const (
 	Moved        GroupState = "moved"
 	MovingBack   GroupState = "moving-back"
 	RolledBack   GroupState = "rolled-back" // it is on the source again, by a failback or a rollback
+	InDrill      GroupState = "in-drill"    // test consumers may run on its standby
 	ActiveOnBoth GroupState = "active-on-both"
 	WrongCluster GroupState = "on-wrong-cluster" // it runs only on the cluster that it has left, or has not moved to yet
 
@@ -27,6 +28,7 @@ type GroupProblem string
 const (
 	OffsetsChanged  GroupProblem = "offsets-changed"   // it lacks offsets that its move has written
 	CommittedOnBoth GroupProblem = "committed-on-both" // it has also committed on the cluster that it left
+	MoveDisputed    GroupProblem = "move-disputed"     // its move may have been a drill
 )
 
 // GroupStatus says where one group should run, and whether the clusters agree.
@@ -54,7 +56,13 @@ func (g GroupStatus) NeedsAttention() bool {
 // waves is listed once, with the wave that decides its status.
 func (h *History) RecordedStatus() (groups []GroupStatus) {
 	for _, w := range h.Waves {
-		for _, id := range w.GroupIDs() {
+		ids := w.GroupIDs()
+		for id, drill := range h.drills {
+			if drill.Wave == w {
+				ids = append(ids, id)
+			}
+		}
+		for _, id := range sortedSet(ids) {
 			if status, last := h.StatusOf(id); last == w {
 				groups = append(groups, status)
 			}
@@ -78,6 +86,9 @@ func (h *History) StatusOf(group string) (GroupStatus, *Wave) {
 		s.State, s.Since = Moving, e.Times.Started
 	case isPending:
 		s.State, s.Since = MovingBack, e.Times.Started
+	case h.IsInDrill(group):
+		e = h.drills[group].Entry
+		s.State, s.Since = InDrill, e.Times.Written
 	case wasRolledBack:
 		e, s.Since = undone, undone.timeOf(RolledBackOffsets)
 	case h.HasMoved(group):

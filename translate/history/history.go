@@ -20,12 +20,14 @@ type History struct {
 	// Home is the direction of the first move. On a one-way pair, a group that has never moved is on its source.
 	Home    mm2.FlowID
 	Waves   []*Wave // in the order in which they were started
-	Written []Entry // the moves that have written their offsets, oldest first
+	Written []Entry // the moves that have written their offsets, oldest first, without drills
 
 	arrivals   map[string][]Entry          // by group, oldest first, without the moves that were rolled back for it
 	rolledBack map[string]Entry            // the groups whose last move was rolled back
 	pending    map[string]Entry            // the groups in a move that has not written its offsets yet
 	producers  map[string]ProducerLocation // by the name under which they write their topic
+	drills     map[string]drillOfGroup     // the groups that have had a drill since their last move
+	lastWrite  time.Time                   // of any move or drill
 
 	store Store
 	plans map[*Move]*StoredPlan // read from the store on first use
@@ -38,8 +40,9 @@ type Entry struct {
 	Number int // from 1
 }
 
-// New returns the history of the waves that move along a flow or against it.
-func New(store Store, all []*Wave, id mm2.FlowID) *History {
+// New returns the history of the waves that move along a flow or against it. It takes the moves in assumedDrills for
+// drills that are under way, whatever their files say.
+func New(store Store, all []*Wave, id mm2.FlowID, assumedDrills ...MoveID) *History {
 	h := &History{
 		store:      store,
 		Home:       id,
@@ -47,6 +50,7 @@ func New(store Store, all []*Wave, id mm2.FlowID) *History {
 		rolledBack: map[string]Entry{},
 		pending:    map[string]Entry{},
 		producers:  map[string]ProducerLocation{},
+		drills:     map[string]drillOfGroup{},
 		plans:      map[*Move]*StoredPlan{},
 	}
 	for _, w := range all {
@@ -56,19 +60,33 @@ func New(store Store, all []*Wave, id mm2.FlowID) *History {
 		}
 	}
 
-	h.Written = slices.DeleteFunc(entriesOf(h.Waves), func(e Entry) bool { return !e.IsWritten() })
-	slices.SortStableFunc(h.Written, func(a, b Entry) int { return a.Times.Written.Compare(b.Times.Written) })
+	written := slices.DeleteFunc(entriesOf(h.Waves), func(e Entry) bool { return !e.IsWritten() })
+	slices.SortStableFunc(written, func(a, b Entry) int { return a.Times.Written.Compare(b.Times.Written) })
+	calledDrills := slices.Clone(assumedDrills)
+	for _, e := range written {
+		calledDrills = append(calledDrills, e.EarlierDrills...)
+	}
+	for _, e := range written {
+		h.lastWrite = e.Times.Written
+		if isCalledDrill := slices.Contains(calledDrills, e.ID()); isCalledDrill || e.IsDrill() {
+			h.addDrill(drillOfGroup{Entry: e, hasEnded: e.EndsDrill() && !isCalledDrill})
+			continue
+		}
+		h.Written = append(h.Written, e)
+		h.addWritten(e)
+		h.addProducers(e)
+	}
 	if len(h.Written) > 0 {
 		h.Home = mm2.FlowID{Source: h.Written[0].From.Alias, Target: h.Written[0].To.Alias}
 	}
 
-	for _, e := range h.Written {
-		h.addWritten(e)
-		h.addProducers(e)
-	}
 	for _, w := range h.Waves {
-		if m := w.LastMove(); m.IsPending() {
-			h.addPending(Entry{Move: m, Wave: w, Number: len(w.Moves)})
+		switch e := (Entry{Move: w.LastMove(), Wave: w, Number: len(w.Moves)}); {
+		case !e.IsPending():
+		case e.IsDrill():
+			h.addPendingDrill(e)
+		default:
+			h.addPending(e)
 		}
 	}
 	return h
@@ -94,6 +112,7 @@ func (h *History) addWritten(e Entry) {
 			continue
 		}
 		delete(h.rolledBack, g.ID)
+		delete(h.drills, g.ID)
 		h.arrivals[g.ID] = append(h.arrivals[g.ID], e)
 	}
 }
@@ -112,7 +131,7 @@ func (h *History) addPending(e Entry) {
 // only is under way until it is finished or abandoned, or other moves have taken the producers of all its topics
 // elsewhere.
 func (h *History) IsUnderWay(m *Move) bool {
-	if m.IsProducersOnly() {
+	if m.IsProducersOnly() && !m.IsDrill() {
 		expected := m.From.Alias
 		if m.IsWritten() {
 			expected = m.To.Alias
@@ -153,6 +172,9 @@ func (h *History) Location(group string) string {
 	if e, isPending := h.pending[group]; isPending {
 		return e.From.Alias
 	}
+	if drill, wasDrilled := h.drills[group]; wasDrilled {
+		return drill.From.Alias
+	}
 	return h.Home.Source
 }
 
@@ -188,10 +210,7 @@ func (h *History) GroupsOn(alias string) (groups []string) {
 // NextTime returns a time to record for a new step: now, unless the host's clock is behind that of an earlier step. The
 // order of these times is the order of the moves.
 func (h *History) NextTime(now time.Time) time.Time {
-	if n := len(h.Written); n > 0 {
-		return laterTime(now, h.Written[n-1].Times.Written.Add(time.Millisecond)).UTC()
-	}
-	return now.UTC()
+	return laterTime(now, h.lastWrite.Add(time.Millisecond)).UTC()
 }
 
 // OtherCluster returns the alias of the pair's other cluster.
@@ -208,13 +227,12 @@ func (h *History) CameByFailover(group string) bool {
 	return hasMoved && last.IsFailover()
 }
 
-// HasMovedOn reports whether another of the waves has since moved any of the groups of a wave's last move.
+// HasMovedOn reports whether another of the waves has since moved or drilled any of the groups of a wave's last move.
 func HasMovedOn(w *Wave, waves []*Wave) bool {
 	h := New(Store{}, waves, mm2.ParseFlowID(w.Flow))
 	m := w.LastMove()
 	return slices.ContainsFunc(m.Groups, func(g GroupMove) bool {
-		last, hasMoved := h.LastArrival(g.ID)
-		return hasMoved && last.Times.Written.After(laterTime(m.Times.Written, m.Times.Checked))
+		return h.lastWriteOf(g.ID).After(laterTime(m.Times.Written, m.Times.Checked))
 	})
 }
 

@@ -22,6 +22,7 @@ const (
 	NotHeld       HoldReason = iota
 	HeldForWrite             // a move is about to set its offsets, or has set some of them
 	HeldAfterMove            // a move has brought it to the cluster
+	HeldForDrill             // test consumers may be using its offsets
 )
 
 // Hold is a reason to leave a group alone, and the wave from which it follows.
@@ -34,6 +35,9 @@ type Hold struct {
 func (h *History) HoldOn(group, alias string) Hold {
 	if e, isPending := h.PendingMove(group); isPending && e.isAboutToWrite() {
 		return Hold{HeldForWrite, e.Wave.Name}
+	}
+	if h.IsInDrill(group) {
+		return Hold{HeldForDrill, h.drills[group].Wave.Name}
 	}
 	if e, hasMoved := h.LastArrival(group); hasMoved && e.To.Alias == alias {
 		return Hold{HeldAfterMove, e.Wave.Name}

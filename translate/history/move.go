@@ -21,6 +21,11 @@ type Move struct {
 	QuietMs   int64        `json:"quietMs,omitempty"` // how long all clients were inactive before the write
 	Groups    []GroupMove  `json:"groups"`            // sorted by ID; empty if only producers move
 	Topics    []TopicMove  `json:"topics"`            // sorted by name
+	// Drill is set if only test consumers use the offsets, while production stays on the source.
+	Drill *Drill `json:"drill,omitempty"`
+	// EarlierDrills are moves that were recorded as real ones, and that the operator has called drills with this move.
+	// That takes effect when its offsets are written.
+	EarlierDrills []MoveID `json:"earlierDrills,omitempty"`
 	// IsConsumersOnly is set if no producer moved, apart from the groups themselves.
 	IsConsumersOnly bool `json:"consumersOnly,omitempty"`
 	// IsTwoWay is set if each cluster was the standby of the other.
@@ -173,5 +178,6 @@ type Times struct {
 	Confirmed    time.Time `json:"confirmed,omitzero"`
 	Written      time.Time `json:"written,omitzero"`
 	Finished     time.Time `json:"finished,omitzero"`
-	GivenUp      time.Time `json:"givenUp,omitzero"` // before the offsets were written
+	GivenUp      time.Time `json:"givenUp,omitzero"`    // before the offsets were written
+	CalledReal   time.Time `json:"calledReal,omitzero"` // the operator said that it was no drill
 }

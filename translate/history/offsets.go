@@ -71,7 +71,7 @@ func Total(waves []*Wave) (sum *Offsets, moves int) {
 	sum = &Offsets{}
 	var assumptions []string
 	for _, e := range entriesOf(waves) {
-		if !e.IsWritten() || e.IsRolledBack() {
+		if !e.IsWritten() || e.IsRolledBack() || e.IsDrill() {
 			continue
 		}
 		moves++

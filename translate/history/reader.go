@@ -9,6 +9,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/planner"
 )
@@ -27,6 +28,7 @@ type Reader struct {
 	waves    []*Wave       // as last read
 	files    []fs.FileInfo // of the store, just before that
 	lastNote string
+	late     lateCommits
 }
 
 // AddMoves adds the recorded moves to the flows of a snapshot. If the waves can no longer be read, it uses those that
@@ -36,7 +38,10 @@ func (r *Reader) AddMoves(snap *snapshot.Snapshot) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	err := r.refresh()
-	isUsed := r.Store.AddMoves(snap, r.waves)
+	if r.late == nil {
+		r.late = lateCommits{}
+	}
+	isUsed := r.Store.addMoves(snap, r.waves, r.late, nil)
 
 	note := ""
 	switch {
@@ -96,4 +101,20 @@ func (r *Reader) FailoversAlong(f *snapshot.Flow) (planner.Failovers, error) {
 		return nil, err
 	}
 	return r.Store.FailoversAlong(f, waves), nil
+}
+
+// GroupsToDate returns the groups whose commit times on a cluster the next call of AddMoves needs, to tell whether
+// their move is disputed.
+func (r *Reader) GroupsToDate(alias string) (groups []string) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	_ = r.refresh() // AddMoves reports the error
+	var flows []string
+	for _, w := range r.waves {
+		flows = append(flows, w.Flow)
+	}
+	for _, name := range sortedSet(flows) {
+		groups = append(groups, r.late.groupsToDate(New(r.Store, r.waves, mm2.ParseFlowID(name)), alias)...)
+	}
+	return groups
 }

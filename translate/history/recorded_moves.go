@@ -11,9 +11,13 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/planner"
 )
 
-// AddMoves sets Moves on each flow of a snapshot between whose clusters a wave (a named set of groups) has moved. It
-// reports whether there was any such flow.
-func (s Store) AddMoves(snap *snapshot.Snapshot, waves []*Wave) (isUsed bool) {
+// AddMoves sets Moves and Drills on each flow of a snapshot between whose clusters a wave (a named set of groups) has
+// moved. It reports whether there was any such flow. assumedDrills is as for New.
+func (s Store) AddMoves(snap *snapshot.Snapshot, waves []*Wave, assumedDrills ...MoveID) (isUsed bool) {
+	return s.addMoves(snap, waves, lateCommits{}, assumedDrills)
+}
+
+func (s Store) addMoves(snap *snapshot.Snapshot, waves []*Wave, late lateCommits, assumedDrills []MoveID) (isUsed bool) {
 	if len(waves) == 0 {
 		return false
 	}
@@ -21,10 +25,17 @@ func (s Store) AddMoves(snap *snapshot.Snapshot, waves []*Wave) (isUsed bool) {
 	snap.Flows, snap.UnselectedFlows = slices.Clone(snap.Flows), slices.Clone(snap.UnselectedFlows)
 	for _, f := range flow.NewModel(snap).AllFlows {
 		id := mm2.FlowID{Source: f.Source, Target: f.Target}
-		if h := New(s, waves, id); len(h.Written) > 0 && h.isAboutClustersOf(f) {
-			f.Moves, isUsed = h.movesAlong(id), true
-			f.Moves.Dir = s.DirFlag()
+		h := New(s, waves, id, assumedDrills...)
+		if len(h.Waves) == 0 || !h.isAboutClustersOf(f) {
+			continue
 		}
+		f.Moves, f.Drills = nil, h.Drills()
+		if len(h.Written) > 0 {
+			f.Moves = h.movesAlong(id)
+			f.Moves.Dir = s.DirFlag()
+			f.Moves.Unconfirmed = late.unconfirmedMoves(h, f)
+		}
+		isUsed = isUsed || f.Moves != nil || len(f.Drills) > 0
 	}
 	return isUsed
 }
@@ -44,7 +55,7 @@ func (s Store) FailoversAlong(f *snapshot.Flow, waves []*Wave) planner.Failovers
 func (h *History) isAboutClustersOf(f *flow.Flow) bool {
 	ids := map[string]string{f.Source: f.Src.ID.OrZero(), f.Target: f.Dst.ID.OrZero()}
 	differs := func(c plan.Cluster) bool { return c.ID != "" && ids[c.Alias] != "" && c.ID != ids[c.Alias] }
-	return !slices.ContainsFunc(h.Written, func(e Entry) bool { return differs(e.From) || differs(e.To) })
+	return !slices.ContainsFunc(entriesOf(h.Waves), func(e Entry) bool { return differs(e.From) || differs(e.To) })
 }
 
 // movesAlong returns which groups and producers the recorded moves have left on the source and on the target of a flow.

@@ -43,6 +43,9 @@ const (
 	TaskPreventLoop TaskKind = "prevent-loop" // they would be, if the flow were resumed
 	TaskRepairFlow  TaskKind = "repair-flow"  // a connector or task has failed
 
+	TaskSettleMove TaskKind = "settle-move" // Groups have committed on From after their move, which may have been a drill
+	TaskEndDrill   TaskKind = "end-drill"
+
 	TaskStopSecondCopy TaskKind = "stop-second-copy" // the groups run on both clusters
 	TaskMoveAgain      TaskKind = "move-again"       // they run only on the cluster that they have left
 	TaskSetOffsets     TaskKind = "set-offsets"      // they lack offsets that were written
@@ -74,6 +77,17 @@ func (k TaskKind) IsOptional() bool {
 		TaskStartOthers, TaskExcludeBeforeResume, TaskMindOldTask, TaskExportLost, TaskRemoveReturnFlow,
 		TaskKeepStandby, TaskSwitchOff, TaskMoveBack,
 	}, k)
+}
+
+// IsAboutStragglers reports whether the task deals with consumers on a cluster that their group has left.
+func (k TaskKind) IsAboutStragglers() bool {
+	return k == TaskStopSecondCopy || k == TaskMoveAgain || k == TaskRecordCommits
+}
+
+// HoldsInDispute reports whether the task is right whether or not a move was a drill. The others could stop production, or
+// take its protection away.
+func (k TaskKind) HoldsInDispute() bool {
+	return slices.Contains([]TaskKind{TaskEndLoop, TaskPreventLoop, TaskFailOver, TaskSettleMove, TaskEndDrill}, k)
 }
 
 // NextMove is a move that the operator can start or continue.

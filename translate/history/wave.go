@@ -9,7 +9,8 @@ import (
 // in direction. In format 2, a move may take only some of the wave's groups, be given up, or be rolled back. In format
 // 3, it may take only consumers, or only producers. Format 4 tells a group that has joined from one that has resumed,
 // and lists the Kafka Streams applications. Format 5 adds unavoidable obstacles, and counts missing records.
-const WaveFormat = 5
+// Format 6 adds drills, which an older release would take for failovers.
+const WaveFormat = 6
 
 // Wave is a set of groups that move together, with the history of their moves. It holds no secrets.
 type Wave struct {
@@ -27,23 +28,25 @@ type Wave struct {
 // LastMove returns the wave's latest move. A stored wave has at least one.
 func (w *Wave) LastMove() *Move { return w.Moves[len(w.Moves)-1] }
 
-// HasWritten reports whether any move of the wave has written its offsets.
-func (w *Wave) HasWritten() bool { return slices.ContainsFunc(w.Moves, (*Move).IsWritten) }
+// HasWritten reports whether any move of the wave, other than a drill, has written its offsets.
+func (w *Wave) HasWritten() bool {
+	return slices.ContainsFunc(w.Moves, func(m *Move) bool { return m.IsWritten() && !m.IsDrill() })
+}
 
 // IsTurnedBackBy reports whether a move in this direction goes against the last one that has written its offsets.
 func (w *Wave) IsTurnedBackBy(isReverse bool) bool {
 	for _, m := range slices.Backward(w.Moves) {
-		if m.IsWritten() {
+		if m.IsWritten() && !m.IsDrill() {
 			return m.IsReverse != isReverse
 		}
 	}
 	return false
 }
 
-// GroupIDs returns the groups of all moves that were not abandoned, sorted.
+// GroupIDs returns the groups of all moves that were neither abandoned nor drills, sorted.
 func (w *Wave) GroupIDs() (ids []string) {
 	for _, m := range w.Moves {
-		if m.IsWritten() || m.IsPending() {
+		if !m.IsGivenUp() && !m.IsDrill() {
 			ids = append(ids, m.GroupIDs()...)
 		}
 	}

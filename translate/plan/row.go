@@ -50,6 +50,8 @@ type Row struct {
 
 	// RewindsOnlyStandby is set if the source is lost, and the offset lies below one that no consumer has committed.
 	RewindsOnlyStandby bool `json:"-"`
+	// MayBeSynced is set if MirrorMaker 2's group offset sync may have made CurrentCommit.
+	MayBeSynced bool `json:"-"`
 	// NotComparedReason says why comparing records did not give the offset. Plan files include it in Evidence.
 	NotComparedReason string `json:"-"`
 	proof.Grade

@@ -19,14 +19,17 @@ import (
 // duplicates rather than skip records.
 func (p *drafter) noteEarlierConsumption(g *groupDraft, x *rowDraft) int64 {
 	author := p.authorOf(g, x.row)
+	x.row.MayBeSynced = author.MayBe(committer.MirrorMaker)
 	_, hasStayed := p.sel.Move.stayOf(g.group.Group)
 	x.consumedOnTarget = p.consumedOnTarget(g, x, author)
-	x.isRaisedSinceStay = hasStayed && x.row.CurrentCommit != nil && !author.Is(committer.Consumer)
+	drill := p.drillOnTarget(g)
+	hasLeftTarget := hasStayed || drill != nil && p.sel.Move != nil
+	x.isRaisedSinceStay = hasLeftTarget && x.row.CurrentCommit != nil && !author.Is(committer.Consumer)
 
 	// In a failback, the current commit counts if a consumer or mm2doctor made it. A commit of a consumer that uses
 	// assign() looks like one of --stamp-epoch, but the difference does not matter here: the group needs nothing below
 	// an offset that an earlier plan gave it.
-	if p.sel.Reverse && author.Is(committer.Consumer|committer.OwnTool) {
+	if p.sel.Reverse && drill == nil && author.Is(committer.Consumer|committer.OwnTool) {
 		return max(x.consumedOnTarget, x.row.CurrentCommit.Offset)
 	}
 	return x.consumedOnTarget
@@ -37,7 +40,9 @@ func (p *drafter) noteEarlierConsumption(g *groupDraft, x *rowDraft) int64 {
 func (p *drafter) consumedOnTarget(g *groupDraft, x *rowDraft, author committer.Author) int64 {
 	row, move := x.row, p.sel.Move
 	var committed int64
-	if row.CurrentCommit != nil && !x.isCommitTruncated() {
+	drill := p.drillOnTarget(g)
+	mayBeOfTest := drill.IsUnderWay() || drill != nil && move != nil && !move.keepsTargetOffset(row)
+	if row.CurrentCommit != nil && !x.isCommitTruncated() && !mayBeOfTest {
 		committed = row.CurrentCommit.Offset
 	}
 
@@ -162,7 +167,7 @@ func (d *Draft) addCostsOfMove(g *groupDraft, x *rowDraft) {
 	read := int64(0)
 	if stay.WasLost {
 		read = row.TargetLogEnd
-	} else if stay.HasRun || g.hadMembersOnTarget() {
+	} else if stay.HasRun || g.hadMembersOnTarget() && d.drillOnTarget(g) == nil {
 		read = min(row.CurrentCommit.Offset, row.TargetLogEnd)
 	}
 	if again := read - *row.TargetOffset; again > 0 {

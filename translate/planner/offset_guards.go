@@ -58,6 +58,9 @@ func (d *Draft) acceptOffset(x *rowDraft, c *choice) problem {
 		return problem
 	}
 
+	if problem := d.checkDrillOnSource(x); problem != nil {
+		return problem
+	}
 	d.noteStandbyRewind(x) // first, since such a rewind may need no flag
 	switch {
 	case d.rewindsUnasked(x):
@@ -101,7 +104,7 @@ func (d *Draft) checkOffset(x *rowDraft, c *choice) problem {
 // redeliversUnasked reports whether the offset lies below a share group's progress on the target, without
 // --allow-rewind.
 func (d *Draft) redeliversUnasked(x *rowDraft) bool {
-	return x.shareProgress != nil && *x.row.TargetOffset < *x.shareProgress && !d.sel.Options.AllowRewind
+	return x.shareProgress != nil && *x.row.TargetOffset < *x.shareProgress && !d.mayRewind(x)
 }
 
 // advancesHomeUnasked reports whether the row would advance a resident group without the operator's consent. A resident

@@ -76,20 +76,21 @@ func (unprovedMap) class() class             { return class{codes.Untranslatable
 
 // Offsets
 
-func (positionBeyondLog) class() class { return class{code: codes.Untranslatable} }
-func (untranslatable) class() class    { return class{code: codes.Untranslatable} }
-func (unreadTranslation) class() class { return class{code: codes.Untranslatable} }
-func (unreadTimestamp) class() class   { return class{code: codes.Untranslatable} }
-func (notReplicatedBack) class() class { return class{codes.Untranslatable, slugs.NotReplicatedBack} }
-func (mayBeMisplaced) class() class    { return class{codes.Untranslatable, slugs.RecordsMayHaveMoved} }
-func (misplacedSibling) class() class  { return class{codes.Untranslatable, slugs.RecordsMoved} }
-func (mayBeExtrapolated) class() class { return class{code: codes.PlanWouldSkip} }
-func (costlyOffset) class() class      { return class{codes.PlanWouldSkip, slugs.SafeOffsetCostly} }
-func (notProved) class() class         { return class{codes.PlanWouldSkip, slugs.NotProved} }
-func (wouldSkip) class() class         { return class{code: codes.PlanWouldSkip} }
-func (wouldRewind) class() class       { return class{code: codes.PlanWouldRewind} }
-func (wouldRedeliver) class() class    { return class{code: codes.PlanWouldRewind} }
-func (wouldAdvanceHome) class() class  { return class{code: codes.PlanWouldSkip} }
+func (positionBeyondLog) class() class   { return class{code: codes.Untranslatable} }
+func (untranslatable) class() class      { return class{code: codes.Untranslatable} }
+func (unreadTranslation) class() class   { return class{code: codes.Untranslatable} }
+func (unreadTimestamp) class() class     { return class{code: codes.Untranslatable} }
+func (notReplicatedBack) class() class   { return class{codes.Untranslatable, slugs.NotReplicatedBack} }
+func (mayBeMisplaced) class() class      { return class{codes.Untranslatable, slugs.RecordsMayHaveMoved} }
+func (misplacedSibling) class() class    { return class{codes.Untranslatable, slugs.RecordsMoved} }
+func (mayBeExtrapolated) class() class   { return class{code: codes.PlanWouldSkip} }
+func (costlyOffset) class() class        { return class{codes.PlanWouldSkip, slugs.SafeOffsetCostly} }
+func (notProved) class() class           { return class{codes.PlanWouldSkip, slugs.NotProved} }
+func (wouldSkip) class() class           { return class{code: codes.PlanWouldSkip} }
+func (wouldRewind) class() class         { return class{code: codes.PlanWouldRewind} }
+func (wouldRedeliver) class() class      { return class{code: codes.PlanWouldRewind} }
+func (wouldCarryDrillHome) class() class { return class{code: codes.PlanWouldSkip} }
+func (wouldAdvanceHome) class() class    { return class{code: codes.PlanWouldSkip} }
 
 // Accepted offsets
 

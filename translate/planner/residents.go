@@ -93,6 +93,9 @@ func (p *drafter) reportGroupsAway() {
 	if !residence.HasAssignments(p.flow) {
 		return
 	}
+	for _, dispute := range p.disputeCaveats() {
+		p.draft.addCaveat(dispute)
+	}
 	ids := p.excluded(residentGroup)
 	for _, g := range p.draft.groups {
 		ids = append(ids, g.group.Group)

@@ -36,7 +36,7 @@ func (d *Draft) rewindsUnasked(x *rowDraft) bool {
 	if repeatsRecords := x.isRewind() && *x.row.TargetOffset < x.row.TargetLogEnd; !repeatsRecords {
 		return false
 	}
-	return !d.sel.Options.AllowRewind && !d.isAffordableStandbyRewind(x) && !d.rewindsOnlyMM2Commit(x)
+	return !d.mayRewind(x) && !d.isAffordableStandbyRewind(x) && !d.rewindsOnlyMM2Commit(x)
 }
 
 // rewindOf returns the problem for a row that would be rewound. The row must have a commit on the target.

@@ -51,7 +51,7 @@ func (p *drafter) checkTargetGroup(g *groupDraft) {
 func (p *drafter) checkExistingGroup(g *groupDraft) {
 	state := g.target.State.OrZero()
 	g.group.TargetState = string(state)
-	if state != kafka.StateEmpty {
+	if state != kafka.StateEmpty && !p.awaitsTestConsumers(g) {
 		g.addProblem(activeGroup{g})
 	}
 
@@ -63,7 +63,7 @@ func (p *drafter) checkExistingGroup(g *groupDraft) {
 	g.group.TargetType = string(kind)
 	g.addProblem(p.checkTypes(g))
 
-	if state != kafka.StateEmpty {
+	if state != kafka.StateEmpty || p.awaitsTestConsumers(g) {
 		return
 	}
 	g.addProblem(p.checkOutsideCommits(g))

@@ -110,7 +110,9 @@ func DescribeResidents(f *flow.Flow, ids []string, isSourceLost bool) string {
 // DescribeGroupsAway returns a caveat on the groups in ids that run on a cluster other than their home, the one to
 // which the configuration or the history of moves assigns them. It returns nil if there are none.
 func DescribeGroupsAway(f *flow.Flow, ids []string) *plan.Caveat {
-	ids = slices.DeleteFunc(slices.Sorted(slices.Values(ids)), func(id string) bool { return !residence.Of(f, id).IsAway() })
+	ids = slices.DeleteFunc(slices.Sorted(slices.Values(ids)), func(id string) bool {
+		return !residence.Of(f, id).IsAway() || f.Drills.Of(id).IsUnderWay()
+	})
 	if len(ids) == 0 {
 		return nil
 	}

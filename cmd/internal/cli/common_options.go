@@ -85,6 +85,7 @@ func (o *CommonOptions) ConnectWith(ctx context.Context, open Opener) (*session.
 	}
 	if s.IsLive() || o.History.IsArgument { // today's history says nothing about a stored snapshot
 		s.AddMoves = o.History.AddMoves
+		s.Request.TimedGroups = o.History.GroupsToDate
 	}
 	o.noteUnknownAliases(s)
 	o.rememberKubernetesScope(ctx, s)

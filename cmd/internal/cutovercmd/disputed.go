@@ -1,30 +1,56 @@
 package cutovercmd
 
 import (
+	"cmp"
 	"errors"
+	"fmt"
 	"slices"
+	"strings"
 
+	layout "github.com/mm2doctor/mm2doctor/diagnose/render"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/cutover"
 )
 
 // explainDisputedMove adds to such a refusal the command lines for a drill and for a real move.
-func (o *cutoverRunOptions) explainDisputedMove(err error) error {
+func (o *cutoverRunOptions) explainDisputedMove(wave string, err error) error {
 	disputed, isDisputed := errors.AsType[*cutover.DisputedMoveError](err)
 	if !isDisputed {
 		return err
 	}
-	afterDrill := o.runCommandLine(disputed.Wave, append(o.runArgs(), "--allow-rewind")...)
-	wave, flags, goal := disputed.Wave, o.runArgs(), "continue it"
-	if disputed.WaveForOthers != "" {
-		wave, goal = disputed.WaveForOthers, "move only the other groups"
-	} else {
-		if at := slices.Index(flags, "--state"); at >= 0 {
-			flags = slices.Delete(flags, at, at+2)
-		}
-		flags = append(flags, "--state", disputed.StateOfMove)
+	move := disputed.Move
+	ifReal := o.runCommandLine(wave, append(o.runArgs(), "--accept", cutover.AcceptRealMove)...)
+	if !o.Reverse && !o.SourceLost { // the flag would then only confirm this run's wave, which may be another
+		ifReal = o.runCommandLine(move.Wave, "--accept", cutover.AcceptRealMove)
 	}
-	return problem.Errorf(problem.WriteRefused, "%w.\n"+
-		"If that move was a drill, its offsets can skip records. To fail over now, stop its consumers on %q, and set the offsets again:\n  %s\n"+
-		"If that move is still under way, %s:\n  %s", err, disputed.To, afterDrill, goal, o.runCommandLine(wave, flags...))
+	goal := fmt.Sprintf("its offsets on %q would skip records. Fail over with the lower ones", move.To)
+	ifDrill := o.runCommandLine(wave, append(o.runArgs(), "--allow-rewind")...)
+	if disputed.IsWayBack || !o.SourceLost {
+		goal = fmt.Sprintf("production is still on %q. Rewind %q instead", move.From, move.To)
+		ifDrill = o.runCommandLine(move.Wave, "--drill", "--reverse", "--allow-rewind")
+	}
+	return problem.Errorf(problem.WriteRefused, "%w.\nIf that move was a drill, %s:\n  %s\nIf production has moved to %q:\n  %s",
+		err, goal, ifDrill, move.To, ifReal)
+}
+
+// onlyConfirmsMove reports whether the run has --accept real-move, and no flag that asks for another move.
+func (o *cutoverRunOptions) onlyConfirmsMove() bool {
+	isRealMove := func(id string) bool { return strings.EqualFold(id, cutover.AcceptRealMove) }
+	return slices.ContainsFunc(o.Accept, isRealMove) && !o.Reverse && !o.SourceLost && !o.Drill && !o.DryRun
+}
+
+// confirmMove records that a wave's move was no drill. It contacts no cluster, so it also works if one is lost.
+func (o *cutoverRunOptions) confirmMove(wave string, isJSON bool) error {
+	waves, err := o.History.Store.Waves()
+	if err := cmp.Or(err, o.checkWaveExists(waves, wave)); err != nil {
+		return err
+	}
+	if err := o.History.Store.ConfirmMoves(wave, o.Now()); err != nil || isJSON {
+		return err
+	}
+	out := layout.NewFieldWriter(o.Streams.OutScreen())
+	out.Headline("DONE", term.StyleSuccess, fmt.Sprintf("the move of wave %s is recorded as real; no offset was written", wave))
+	out.Field(layout.Field{Label: "next", Text: "See what is left to do:", Command: o.commandLine([]string{"status"}, nil)})
+	return out.Flush(o.Streams.Out)
 }

@@ -35,6 +35,7 @@ type cutoverRunOptions struct {
 	*cutoverOptions
 	applying.Confirmation
 	QuietPeriod  time.Duration
+	Drill        bool
 	NoWait       bool
 	NoComparison bool
 
@@ -55,12 +56,14 @@ offsets, and tells you to start the consumers. It watches them resume, compares 
 
 If it is interrupted or killed, the same command goes on. --reverse moves the wave back, and writes a script for the flow
 that this needs. --source-lost is an unplanned failover; with --reverse, the groups' new cluster is the lost one.
+--drill is a test on the standby, while production and MirrorMaker 2 go on. --drill --reverse ends it.
 
 Exit code 0 means moved (with --no-wait: offsets set), 1 moved with a warning, 3 a cluster could not be read or the
 deadline passed, 4 refused with nothing written, and 5 partly written, or interrupted after the write.`,
 		Example: `  mm2doctor cutover run web mm2.properties --group 'web-*'
   mm2doctor cutover run web mm2.properties --reverse
   mm2doctor cutover run failover mm2.properties --source-lost --state state.json
+  mm2doctor cutover run drill mm2.properties --drill
   mm2doctor cutover run web mm2.properties --yes --no-wait --deadline 10m`,
 		RunE: func(c *cobra.Command, args []string) error {
 			if len(args) == 0 {
@@ -78,6 +81,7 @@ deadline passed, 4 refused with nothing written, and 5 partly written, or interr
 	o.PlanFlags().Only("reverse", "source-lost", "state").AddTo(c)
 	f.Lookup("reverse").Usage = "move the wave back, or give up a move that has not set its offsets"
 	f.Lookup("source-lost").Usage = "unplanned failover: do not contact the source"
+	f.BoolVar(&o.Drill, "drill", false, "test on the standby; with --reverse, end the test")
 	f.DurationVar(&o.QuietPeriod, "quiet-period", defaultQuietPeriod, "how long nothing may be produced or committed before the offsets are set; "+
 		"choose more than the longest pause of a producer")
 	f.BoolVar(&o.DryRun, "dry-run", false, "check, and show what the move would wait for; write only the scripts of fixes")
@@ -86,7 +90,7 @@ deadline passed, 4 refused with nothing written, and 5 partly written, or interr
 	f.BoolVar(&o.NoComparison, "no-compare", false, "do not compare the records of both clusters for the report")
 	output.AddFlag(c, &o.Output, "text", "json")
 	f.Lookup("output").Usage = "text, or json for one event on each line"
-	cmdline.SetShortHelp(c, "group", "consumers-only", "accept", "reverse", "source-lost", "dry-run", "no-wait")
+	cmdline.SetShortHelp(c, "group", "consumers-only", "accept", "reverse", "source-lost", "drill", "dry-run", "no-wait")
 	return c
 }
 
@@ -96,6 +100,10 @@ func (o *cutoverRunOptions) checkFlags(name string) error {
 		return problem.Usagef("-o: must be text or json, without a file; cutover report writes files")
 	case o.ConsumersOnly && o.SourceLost:
 		return problem.Usagef("--consumers-only leaves the producers on the source, which --source-lost says is gone; omit one of them")
+	case o.ConsumersOnly && o.Drill:
+		return problem.Usagef("a drill moves neither consumers nor producers; omit --consumers-only")
+	case o.onlyConfirmsMove(): // it asks nothing
+		return history.CheckName(name)
 	case o.QuietPeriod <= 0:
 		return problem.Usagef("--quiet-period %s: must be greater than zero", o.QuietPeriod)
 	}
@@ -108,6 +116,12 @@ func (o *cutoverRunOptions) run(ctx context.Context, name string) error {
 	if err := o.checkFlags(name); err != nil {
 		return err
 	}
+	if o.onlyConfirmsMove() {
+		err := o.confirmMove(name, isJSON)
+		events.Verdict = o.verdict(nil, err)
+		return err
+	}
+	drill := o.takeDrillStep(name)
 	if o.Reverse {
 		o.noteUnknownWave(name)
 	}
@@ -116,6 +130,7 @@ func (o *cutoverRunOptions) run(ctx context.Context, name string) error {
 		return err
 	}
 	defer q.Session.Close()
+	q.Drill = drill
 	if hasConfiguration := len(o.Files)+len(o.ConnectURL) > 0; hasConfiguration && o.DryRun && o.SourceLost {
 		q.StandIn = o.rehearseWithoutConfiguration(ctx, q)
 	}
@@ -138,7 +153,7 @@ func (o *cutoverRunOptions) run(ctx context.Context, name string) error {
 		}
 	}
 	wave, err := run.Execute(ctx)
-	err = o.explainDisputedMove(o.explainUnknownGroup(ctx, q, err))
+	err = o.explainDisputedMove(name, o.explainUnknownGroup(ctx, q, err))
 	if wave != nil {
 		o.summarize(wave, q.Store, list)
 	} else if o.DryRun && err == nil && !list.IsJSON {
@@ -203,6 +218,7 @@ func (o *cutoverRunOptions) runArgs() []string {
 		}
 	}
 	addIf(o.Reverse, "--reverse")
+	addIf(o.Drill, "--drill")
 	addIf(o.DryRun, "--dry-run")
 	addIf(o.Yes, "--yes")
 	addIf(o.NoWait, "--no-wait")

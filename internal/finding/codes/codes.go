@@ -89,6 +89,8 @@ const (
 	TargetRewoundEveryPass  Code = 316
 	ReadsAnotherTopic       Code = 317
 	GroupHomeUnknown        Code = 318
+	MoveDisputed            Code = 319
+	DrillUnderWay           Code = 320
 )
 
 // The accuracy of committed offsets.

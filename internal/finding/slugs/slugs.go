@@ -110,6 +110,8 @@ const (
 	TargetRewoundEveryPass        Slug = "target-rewound-every-pass"
 	ReadsAnotherTopic             Slug = "reads-another-topic"
 	GroupHomeUnknown              Slug = "group-home-unknown"
+	MoveDisputed                  Slug = "move-disputed"
+	DrillUnderWay                 Slug = "drill-under-way"
 	GroupAwayFromHome             Slug = "group-away-from-home"
 	NegativeLag                   Slug = "negative-lag"
 	TooManyDuplicates             Slug = "re-read-over-budget"

@@ -19,10 +19,13 @@ const (
 	Nobody      Authority = iota
 	History               // the last wave that has moved it
 	Declaration           // homes: in the settings file
+	Drill                 // a recorded drill, whose standby is the other cluster
 )
 
 // HasAssignments reports whether any group can have an assigned home. It lets a caller save the work of asking for each.
-func HasAssignments(f *flow.Flow) bool { return f.Moves != nil || len(f.Model.Snap.Scope.Homes) > 0 }
+func HasAssignments(f *flow.Flow) bool {
+	return f.Moves != nil || len(f.Drills) > 0 || len(f.Model.Snap.Scope.Homes) > 0
+}
 
 // assignmentOf lets the history outrank a declaration, which a move outdates. A group of both clusters never moves.
 func assignmentOf(f *flow.Flow, group string) Assignment {
@@ -35,11 +38,17 @@ func assignmentOf(f *flow.Flow, group string) Assignment {
 		return Assignment{OnTarget, History}
 	case len(f.Model.Snap.Scope.Homes.Of(group)) > 0:
 		return Assignment{declared, Declaration}
+	case declared != HomeUnknown:
+		return Assignment{declared, Drill}
 	}
 	return Assignment{}
 }
 
+// declaredHome returns the home by the operator's word: that of the settings file, or else the one that a drill implies.
 func declaredHome(f *flow.Flow, group string) Home {
 	clusters := f.Model.Snap.Scope.Homes.Of(group)
+	if drill := f.Drills.Of(group); drill != nil && len(clusters) == 0 {
+		return HomeOn(drill.Standby == f.Target, drill.Standby == f.Source)
+	}
 	return HomeOn(slices.Contains(clusters, f.Source), slices.Contains(clusters, f.Target))
 }

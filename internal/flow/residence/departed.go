@@ -15,6 +15,9 @@ func HasRecordedMove(f *flow.Flow, group string) bool {
 //
 // A group that is wrongly left out of a failover stays down, so the traces of a stopped group do not count then.
 func IsResident(f *flow.Flow, group string, isSourceLost bool) bool {
+	if drill := f.Drills.Of(group); drill.IsUnderWay() { // its members on the standby are test consumers
+		return drill.Standby == f.Source
+	}
 	isAssigned := assignmentOf(f, group).Home != HomeUnknown
 	if isSourceLost {
 		return (isAssigned || f.Dst.GroupHasMembers(group)) && Of(f, group).Home.Includes(OnTarget)

@@ -22,7 +22,7 @@ var blockingGroupsCache flow.Cache[map[string]bool]
 func moved(row flow.GroupPartition) tristate.Value {
 	f := row.Flow
 	assigned := assignmentOf(f, row.Group)
-	if assigned == (Assignment{OnSource, Declaration}) {
+	if assigned.Home == OnSource && assigned.By != History {
 		return tristate.No // any run on the target is a drill
 	}
 	hasArrived := assigned.Home == OnTarget && Of(f, row.Group).Home == OnTarget

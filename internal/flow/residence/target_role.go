@@ -23,6 +23,11 @@ const (
 	// was followed from there and has since run on the source.
 	PossibleFormerHome
 	FormerHome // in a one-way flow, the history places the group on the target, where it has no offsets
+	// StandbyInDrill is for a group whose offsets on the target belong to test consumers, until the drill ends.
+	StandbyInDrill
+	// UnconfirmedHome and UnconfirmedStandby are for a group whose last move, to the target or away from it, may have been a drill.
+	UnconfirmedHome
+	UnconfirmedStandby
 )
 
 // IsStandby reports whether the group's progress on the source may be written to the target.
@@ -32,6 +37,12 @@ func (o Observer) roleOfTarget(f *flow.Flow, group string, r Residence) TargetRo
 	switch {
 	case r.Assigned.Home == OnBoth:
 		return SecondHome
+	case f.Drills.On(f.Target, group).IsUnderWay():
+		return StandbyInDrill
+	case r.Assigned.Home == OnTarget && f.Moves.UnconfirmedMoveOf(group).IsDisputed():
+		return UnconfirmedHome
+	case r.Assigned.Home == OnSource && MayHaveStayed(f, group):
+		return UnconfirmedStandby
 	case o.IsTwoWay:
 		return o.roleInTwoWayPair(f, group, r)
 	case r.Assigned.Home != OnTarget:
@@ -47,7 +58,7 @@ func (o Observer) roleOfTarget(f *flow.Flow, group string, r Residence) TargetRo
 // roleInTwoWayPair takes a cluster on which the group's consumers have run for a standby only if it is assigned to the other.
 func (o Observer) roleInTwoWayPair(f *flow.Flow, group string, r Residence) TargetRole {
 	hasRunOnSource, hasRunOnTarget := f.Src.GroupHasConsumed(group), f.Dst.GroupHasConsumed(group)
-	hasRunOnlyOnTarget := hasRunOnTarget && !hasRunOnSource
+	hasRunOnlyOnTarget := hasRunOnTarget && !hasRunOnSource && f.Drills.On(f.Target, group) == nil
 	awaitsFirstStart := r.Assigned == Assignment{OnSource, History} && hasRunOnlyOnTarget
 	contradictsDeclaration := r.Assigned.Home == OnSource && hasRunOnlyOnTarget && f.Dst.GroupHasRun(group)
 	livesOnThirdCluster := r.Assigned == Assignment{HomeUnknown, Declaration}

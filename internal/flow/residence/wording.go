@@ -10,8 +10,11 @@ import (
 // Describe takes a group with an assigned home, and says where that is and whether it runs there. All commands use these words.
 func (r Residence) Describe(f *flow.Flow) string {
 	basis := "as declared"
-	if r.Assigned.By == History {
+	switch r.Assigned.By {
+	case History:
 		basis = "where cutover has moved it"
+	case Drill:
+		basis = "as in its last drill"
 	}
 	const both = "both clusters"
 	home := fmt.Sprintf("its home is %s, %s", cmp.Or(r.Assigned.Home.Alias(f), both), basis)

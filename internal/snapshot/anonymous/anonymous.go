@@ -204,6 +204,8 @@ func sortKey(list string, item any) string {
 		return text(object["id"]) + text(item)
 	case "onTarget", "failedOver", "behind", "returned", "producedOnSource", "producedOnTarget": // the lists of snapshot.RecordedMoves
 		return text(item)
+	case "moved", "committing", "undated", "drilled": // and of snapshot.UnconfirmedMove and snapshot.RecordedDrill
+		return text(item)
 	}
 	return text(object["group"]) + "\x00" + text(object["topic"])
 }

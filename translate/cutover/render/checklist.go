@@ -118,6 +118,7 @@ var stepOfWait = map[cutover.WaitKind]int{
 	cutover.WaitConsumers:       stepConsumers,
 	cutover.WaitCommits:         stepConsumers,
 	cutover.WaitTargetConsumers: stepConsumers,
+	cutover.WaitTargetCommits:   stepConsumers,
 	cutover.WaitTargetRecords:   stepReplication,
 	cutover.WaitLag:             stepReplication,
 	cutover.WaitRefusal:         stepOffsets,
@@ -149,7 +150,12 @@ func (c *Checklist) printStep(w stepWriter, e cutover.Event) {
 		if m.IsConsumersOnly {
 			size = count(len(m.Groups), "group") + " without the producers"
 		}
-		w.Headline("Wave", term.StyleBold, fmt.Sprintf("%s: %s, from %q to %q", e.Wave.Name, size, m.From.Alias, m.To.Alias))
+		if m.IsDrill() {
+			w.Headline("Drill", term.StyleBold, fmt.Sprintf("%s: %s on %q; production stays on %q",
+				e.Wave.Name, count(len(m.Groups), "group"), m.To.Alias, m.From.Alias))
+		} else {
+			w.Headline("Wave", term.StyleBold, fmt.Sprintf("%s: %s, from %q to %q", e.Wave.Name, size, m.From.Alias, m.To.Alias))
+		}
 		c.printCheck(w, e, m)
 		if m.IsFailover() && !m.IsWritten() {
 			c.printServices(w)
@@ -188,17 +194,22 @@ func (c *Checklist) printStep(w stepWriter, e cutover.Event) {
 }
 
 func (c *Checklist) printWritten(w stepWriter, m *history.Move) {
-	if m.IsProducersOnly() {
+	if m.IsProducersOnly() && !m.IsDrill() {
 		w.line("YOU", term.StyleWarning, stepResume, "Start the producers now on %q.", m.To.Alias)
 		return
 	}
 	w.ok(stepOffsets, "%d written to %q and read back", m.Offsets.Written, m.To.Alias)
-	c.printStreamsSteps(w, m)
-	producers := ", then the producers."
-	if m.IsConsumersOnly {
-		producers = ". Leave the producers and MirrorMaker 2 running."
+	if m.EndsDrill() {
+		return
 	}
-	w.line("YOU", term.StyleWarning, stepResume, "Start your consumers now on %q%s", m.To.Alias, producers)
+	c.printStreamsSteps(w, m)
+	start := "Start your consumers now on %q, then the producers."
+	if m.IsDrill() {
+		start = "Start the test consumers now on %q. Leave production and MirrorMaker 2 running."
+	} else if m.IsConsumersOnly {
+		start = "Start your consumers now on %q. Leave the producers and MirrorMaker 2 running."
+	}
+	w.line("YOU", term.StyleWarning, stepResume, start, m.To.Alias)
 	writeSubscriptions(w.FieldWriter, cutover.Subscriptions(m), c.Options)
 }
 
@@ -244,7 +255,9 @@ func acceptedIDs(m *history.Move) string {
 
 func (c *Checklist) printQuiet(w stepWriter, e cutover.Event, m *history.Move) {
 	c.shown = nil
-	if m.IsFailover() {
+	if m.IsDrill() {
+		w.ok(stepQuiet, "no consumer of these groups runs on %q", m.To.Alias)
+	} else if m.IsFailover() {
 		w.ok(stepQuiet, "no consumer of this wave runs on %q; %q is assumed lost, and was not contacted",
 			m.To.Alias, m.From.Alias)
 		w.line("warn", term.StyleWarning, stepQuiet, "%s", describeLastLag(m.LastLag, m.From.Alias))

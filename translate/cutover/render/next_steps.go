@@ -26,6 +26,8 @@ func (r *Report) nextFields(w *history.Wave) []layout.Field {
 	case r.HasMovedOn != nil && r.HasMovedOn(w):
 		next.Text = "Another wave has moved some of these groups since. See where they are:"
 		return []layout.Field{next}
+	case m.IsDrill():
+		return r.nextDrillFields(w)
 	case m.IsGivenUp(), m.IsWritten() && m.IsRolledBack():
 		text := fmt.Sprintf("Run the applications on %q. Do not start these groups on %q.", m.From.Alias, m.To.Alias)
 		if m.IsGivenUp() && len(m.Journals) > 0 {

@@ -23,6 +23,9 @@ func outcomeFields(m *history.Move, o Options) (fields []layout.Field) {
 	if m.IsRolledBack() {
 		return fields
 	}
+	if m.IsDrill() {
+		return append(fields, drillFields(m, o)...)
+	}
 	if downtime, isKnown := m.Downtime(); isKnown {
 		text := fmt.Sprintf("%s for the group that was stopped longest, "+
 			"including %s for the quiet period and the offsets. A consumer that did not leave its group, "+

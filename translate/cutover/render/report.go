@@ -51,6 +51,8 @@ func verdictOf(w *history.Wave) (word string, style term.Style, text string) {
 	case !m.IsWritten():
 		return "PARTIAL", term.StyleUnknown, fmt.Sprintf("wave %s: the offsets of %s are not set on %q yet",
 			w.Name, groups, m.To.Alias)
+	case m.IsDrill():
+		return drillVerdict(w)
 	case m.HasTrouble():
 		word, style, verb = "PARTIAL", term.StyleError, "moved with warnings"
 	case !m.IsFinished():
@@ -119,7 +121,7 @@ func (r *Report) totalField() layout.Field {
 	for _, w := range r.Waves {
 		for _, m := range w.Moves {
 			hasWarnings = hasWarnings || m.HasTrouble()
-			if m.IsWritten() && (m.Offsets.Unreplicated == nil || *m.Offsets.Unreplicated > 0) {
+			if m.IsWritten() && !m.IsDrill() && (m.Offsets.Unreplicated == nil || *m.Offsets.Unreplicated > 0) {
 				hasLoss = true
 			}
 		}

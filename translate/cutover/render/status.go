@@ -19,6 +19,8 @@ var stateLabels = []struct{ state, label string }{
 	{string(history.WrongCluster), "on the wrong cluster"},
 	{string(history.OffsetsChanged), "with changed offsets"},
 	{string(history.CommittedOnBoth), "with commits on both"},
+	{string(history.MoveDisputed), "with a disputed move"},
+	{string(history.InDrill), "in a drill"},
 	{awayFromDeclaredHome, "away from the declared home"},
 	{string(history.Moving), "moving"},
 	{string(history.MovingBack), "moving back"},

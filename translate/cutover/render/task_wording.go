@@ -13,7 +13,7 @@ import (
 
 // describeTask returns the sentences that lead to a task's command or fix.
 func describeTask(t *cutover.Task, o Options) string {
-	return cmp.Or(describeMoveTask(t, o), describeFlowTask(t, o), describeOptionalTask(t, o))
+	return cmp.Or(describeDrillTask(t, o), describeMoveTask(t, o), describeFlowTask(t, o), describeOptionalTask(t, o))
 }
 
 // describeWayBack returns the sentence that leads to a task's BackCommand.

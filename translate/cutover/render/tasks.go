@@ -30,6 +30,7 @@ func writeTask(out *layout.FieldWriter, t *cutover.Task, o Options) {
 	if t.BackCommand != "" {
 		out.Field(layout.Field{Label: "or", Text: describeWayBack(t), Command: t.BackCommand})
 	}
+	out.Field(drillAlternative(t))
 }
 
 // withExportBeforeRestart orders the tasks for a reader who works from the top: once MirrorMaker 2 has replicated the

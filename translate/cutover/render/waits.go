@@ -93,6 +93,9 @@ func (c *Checklist) describeWait(w cutover.Wait, m *history.Move) (status, text 
 		return "plan", "The real run would wait " + preview + ": " + names + member
 	}
 
+	if w.IsForTest {
+		return "YOU", fmt.Sprintf("Stop the test consumers on %q. These groups have members: %s%s", to, names, member)
+	}
 	if request := c.requestToStop(w.Kind, m, names, member); request != "" {
 		return "YOU", request
 	}
@@ -112,7 +115,13 @@ func (c *Checklist) describeWait(w cutover.Wait, m *history.Move) (status, text 
 	case cutover.WaitRefusal:
 		return "wait", fmt.Sprintf("Nothing was written, because MirrorMaker 2 or another client changed these "+
 			"groups after their offsets were planned: %s%s", names, member)
+	case cutover.WaitTargetCommits:
+		return "YOU", fmt.Sprintf("Stop what commits on %q without joining its group: a test consumer that uses assign(), or "+
+			"an mm2doctor follow with another history. Groups: %s", to, names)
 	case cutover.WaitQuiet:
+		if m.IsFailover() {
+			return "wait", fmt.Sprintf("Waiting %s to confirm that no consumer of these groups runs on %q.", formatDuration(c.Quiet), to)
+		}
 		return "wait", fmt.Sprintf("The applications appear to be stopped. Waiting %s to confirm that they stay "+
 			"stopped.", formatDuration(c.Quiet))
 	case cutover.WaitResume:

@@ -16,6 +16,8 @@ var Checks = []check.Check{
 	typeConflict, otherTypeConflict, activeOnBoth, bothFlows, towardsHome, twoFlows, renamed, rewound, otherTopic,
 	// Offsets that the broker expires, rejects or cannot serve.
 	expired, outOfRange, negativeOffset, metadataTooLarge, leaderEpoch,
+	// Drills, declared or not.
+	moveDisputed, drillUnderWay,
 }
 
 const (

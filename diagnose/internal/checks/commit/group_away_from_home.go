@@ -22,7 +22,8 @@ func findGroupAway(f *flow.Flow, group string) check.Problem {
 	r, opposite := residence.Of(f, group), f.ReverseFlow()
 	isCheckedByOpposite := opposite != nil && opposite.IsSelected() && len(opposite.PartitionsOfGroup(group)) > 0
 	isLeftToOpposite := isCheckedByOpposite && r.Assigned.Home == residence.OnTarget && residence.Of(opposite, group).IsAway()
-	if !r.IsAway() || isLeftToOpposite {
+	hasOwnFinding := f.Drills.Of(group).IsUnderWay() || f.Moves.UnconfirmedMoveOf(group).IsDisputed()
+	if !r.IsAway() || isLeftToOpposite || hasOwnFinding {
 		return nil
 	}
 	return groupAway{flow: f, group: group, residence: r}

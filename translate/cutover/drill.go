@@ -1,0 +1,234 @@
+package cutover
+
+import (
+	"context"
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/translate/history"
+	"github.com/mm2doctor/mm2doctor/translate/operations"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/statefile"
+)
+
+// A drill is planned like a failover, from a state and without the source, so it cannot write at home. Unless the operator
+// passes --source-lost to rehearse with the state file, that state is read from the source just before. Ending a drill is
+// the same move once more, after which nobody is started.
+
+// DrillStep says what a run does about a drill.
+type DrillStep int
+
+const (
+	NoDrill DrillStep = iota
+	StartDrill
+	EndDrill
+)
+
+// findDrillWave is findWave for a run that starts or ends a drill. It sets the direction of the run.
+func (run *Run) findDrillWave(w *history.Wave, waves []*history.Wave) (*history.Wave, error) {
+	if last := w.LastMove(); last.IsPending() && !last.IsDrill() {
+		return nil, refuseRun("wave %s is in the middle of a move; give the drill another name", w.Name)
+	}
+	if run.Drill == EndDrill {
+		drill, isFound := history.New(run.Store, waves, mm2.ParseFlowID(w.Flow)).DrillToEnd(w)
+		switch {
+		case !isFound:
+			return nil, refuseRun("wave %s has no drill to end; mm2doctor cutover status shows where its groups are", w.Name)
+		case !run.Selection.IsEmpty() && !run.Selection.Equal(w.Selection):
+			return nil, refuseRun("a drill ends for all its groups; omit the group and topic flags")
+		}
+		run.Planning.Flow, run.Planning.Reverse = w.Flow, drill.Last.IsReverse
+		return w, nil
+	}
+
+	if w.HasWritten() && !w.IsReusable() {
+		return nil, refuseRun("wave %s has moved its groups for real; give the drill another name", w.Name)
+	}
+	run.hasNewSelection = !run.Selection.Equal(w.Selection)
+	w.Selection = run.Selection
+	run.orientFailover(w)
+	return w, nil
+}
+
+// runDrill starts or ends a drill. The contexts are those of runSteps.
+func (r *runner) runDrill(ctx, waiting context.Context) error {
+	if err := r.beginOrContinueDrill(waiting); err != nil {
+		return err
+	}
+	if r.DryRun {
+		return r.reportCurrentWaits(waiting)
+	}
+	if err := r.recordInvocation(); err != nil {
+		return err
+	}
+	if !r.move.IsWritten() {
+		if err := r.awaitQuietAndWrite(ctx, waiting); err != nil {
+			return r.dropUnwrittenDrill(err)
+		}
+	}
+	r.report(Event{Kind: EventWritten, Offsets: r.move.Offsets})
+	if r.NoWait && !r.move.EndsDrill() {
+		return nil
+	}
+	return r.finish(ctx, waiting)
+}
+
+func (r *runner) beginOrContinueDrill(ctx context.Context) error {
+	if r.continuesDrill() {
+		r.move = r.wave.LastMove()
+		r.recallCheck()
+		r.forgetSource()
+		r.report(Event{Kind: EventContinued})
+		return nil
+	}
+	if r.Drill == EndDrill {
+		if err := r.takeUpDrill(ctx); err != nil {
+			return err
+		}
+	}
+	if !r.isSourceLost() {
+		r.readPair(ctx)
+		live := *r.route
+		live.Request = new(*r.Request)
+		r.withSource = &live
+		r.forgetSource()
+		if err := r.readStateFromSource(ctx, r.ownGroups); err != nil {
+			return err
+		}
+	}
+	return r.begin(ctx)
+}
+
+// continuesDrill reports whether the run only has to watch for the test consumers of a drill that has set its offsets.
+func (r *runner) continuesDrill() bool {
+	if r.Drill != StartDrill || r.hasNewSelection || len(r.wave.Moves) == 0 {
+		return false
+	}
+	last := r.wave.LastMove()
+	isOfOtherMove := func(group string) bool {
+		drill, _ := r.history.LastDrill(group)
+		return drill.Move != last
+	}
+	isWatching := last.IsDrill() && !last.EndsDrill() && last.IsWritten() && !last.IsFinished()
+	return isWatching && last.To.Alias == r.toInfo.Alias && !slices.ContainsFunc(last.GroupIDs(), isOfOtherMove)
+}
+
+// takeUpDrill selects the groups of the drill that the run ends. A move that was recorded as real is taken for a drill
+// only if it is disputed, or with --allow-rewind, since its groups may be production.
+func (r *runner) takeUpDrill(ctx context.Context) error {
+	r.drillToEnd, _ = r.history.DrillToEnd(r.wave)
+	last := r.drillToEnd.Last
+	if isRecordedAsReal := !last.IsDrill() && len(r.drillToEnd.Moves) > 0; isRecordedAsReal && !r.PlanOptions.AllowRewind {
+		move, err := r.evidenceOn(last, r.readFlowsWithGroups(ctx, true))
+		if err != nil {
+			return err
+		}
+		if !move.IsDisputed() {
+			return refusef("wave %s has moved its groups to %q, and nothing shows that production has stayed on %q; nothing "+
+				"was written. If only test consumers have run on %[2]q, add --allow-rewind",
+				r.Name, last.To.Alias, last.From.Alias)
+		}
+	}
+	r.assumeDrills(r.drillToEnd.Moves)
+	r.ownGroups, r.movesAgain = r.drillToEnd.Groups, true
+	return nil
+}
+
+// readStateFromSource sets r.State to the groups' present offsets on the source, and their translations. Without groups, it
+// takes those that the wave selects.
+func (r *runner) readStateFromSource(ctx context.Context, groups []string) error {
+	live := r.withSource
+	if r.State == nil {
+		read := &Readiness{}
+		if _, err := live.readInventory(ctx, read); err != nil {
+			return err
+		}
+		r.State = &statefile.State{Facts: statefile.Facts{Deployment: r.Session.Describe(r.direction()), Inventory: read.inventory}}
+	}
+	view := newSourceView(r.fromInfo.Alias, r.State.Inventory)
+	set := view.setOf(filter(groups, view.hasGroup), nil)
+	if len(groups) == 0 {
+		var err error
+		if set, err = view.selectSet(history.Selection{Groups: r.wave.Selection.Groups}, view.hasGroup); err != nil {
+			return err
+		}
+	}
+
+	live.PlanOptions.AllowRewind = true // a refused row would lose its translation; the drill's own plan has that guard
+	p, err := live.plan(ctx, set, forCheck)
+	if err != nil {
+		return err
+	}
+	if p.HasConnectionErrors() {
+		return problem.Errorf(problem.Incomplete, "%s", p.Findings[0].Cause)
+	}
+	state := operations.StateOf(p, r.Planning.Ledgers)
+	state.Flow, state.Facts = r.direction().String(), r.State.Facts
+	r.State = state
+	return nil
+}
+
+// replanDrill returns a plan to write at once, in place of the one from the start of the quiet period. Production and group
+// offset sync go on in a drill, so that one is out of date.
+//
+// It returns nil if another client has committed on the standby meanwhile, such as a test consumer that uses assign().
+func (r *runner) replanDrill(ctx context.Context, earlier *plan.Plan) (*plan.Plan, error) {
+	if r.withSource != nil && !r.move.IsProducersOnly() {
+		if err := r.readStateFromSource(ctx, r.move.GroupIDs()); err != nil {
+			return nil, err
+		}
+	}
+	candidate, err := r.newCandidatePlan(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if groups := groupsCommittingBetween(earlier, candidate.plan); len(groups) > 0 {
+		r.report(Event{Kind: EventWaiting, Waits: []Wait{{Kind: WaitTargetCommits, Names: groups}}})
+		return nil, nil
+	}
+	return candidate.plan, r.measureTestOutput(ctx)
+}
+
+// groupsCommittingBetween returns the groups whose target offsets have changed from one plan to the next, unless group
+// offset sync explains that.
+func groupsCommittingBetween(earlier, later *plan.Plan) (groups []string) {
+	before := map[groupPartition]int64{}
+	for g, row := range earlier.Rows() {
+		if row.CurrentCommit != nil {
+			before[groupPartition{g.Group, row.TargetPartition()}] = row.CurrentCommit.Offset
+		}
+	}
+	for g, row := range later.Rows() {
+		now := row.CurrentCommit
+		hasChanged := now != nil && now.Offset != before[groupPartition{g.Group, row.TargetPartition()}]
+		if hasChanged && !row.MayBeSynced {
+			groups = append(groups, g.Group)
+		}
+	}
+	return sortedSet(groups)
+}
+
+// dropUnwrittenDrill takes back the move of a drill that has failed before its write, so that follow goes on. It returns
+// the error that ended the run.
+func (r *runner) dropUnwrittenDrill(err error) error {
+	if r.wave.DropUnwrittenDrill(r.Now()) {
+		r.move = nil
+		_ = r.save() // if this fails, the drill stays under way, and cutover status says how to end it
+	}
+	return err
+}
+
+// newDrill returns what the move records about its drill, or nil if it is a real move.
+func (r *runner) newDrill(groups []string) *history.Drill {
+	if r.Drill == NoDrill {
+		return nil
+	}
+	drill := &history.Drill{IsEnd: r.Drill == EndDrill, ReadsSource: r.withSource != nil}
+	if drill.ReadsSource {
+		drill.Deleted = filter(without(r.drillToEnd.Groups, groups), func(id string) bool {
+			return len(r.State.Inventory.Consumed[id]) == 0
+		})
+	}
+	return drill
+}

@@ -1,0 +1,71 @@
+package cutover
+
+import (
+	"context"
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/translate/history"
+)
+
+// addDrillTasks adds to the status the drills that are under way, and the moves that are disputed.
+func (s *Status) addDrillTasks(ctx context.Context, r *route) {
+	for _, drill := range r.history.Drills() {
+		if drill.IsUnderWay() {
+			s.Tasks = append(s.Tasks, Task{
+				Kind:    history.TaskEndDrill,
+				From:    r.history.OtherCluster(drill.Standby),
+				To:      drill.Standby,
+				Wave:    drill.Wave,
+				Groups:  drill.Groups,
+				Command: r.RunCommand(r.waveNamed(drill.Wave), "--drill", "--reverse"),
+			})
+		}
+	}
+	flows := r.lookForLateCommits(ctx)
+	for _, e := range r.history.MovesToConfirm() {
+		if move, _ := r.evidenceOn(e, flows); move.IsDisputed() { // an unreadable plan is among s.ReadErrors
+			s.addDispute(r, e, move)
+		}
+	}
+}
+
+// lookForLateCommits reads the flows with their groups, if any move may be disputed. The history compares each look with
+// the previous one, which shows running consumers even if commit times cannot be read.
+func (r *route) lookForLateCommits(ctx context.Context) history.FlowsBySource {
+	if r.Session == nil || len(r.history.MovesToConfirm()) == 0 {
+		return nil
+	}
+	return r.readFlowsWithGroups(ctx, true)
+}
+
+// addDispute makes it the first task to say whether a move was a drill.
+func (s *Status) addDispute(r *route, e history.Entry, move snapshot.UnconfirmedMove) {
+	ifDrill := r.RunCommand(e.Wave, "--drill", "--reverse")
+	if !r.isConnectedTo(move.From) {
+		ifDrill = r.failoverCommand(move.To) + " --allow-rewind"
+	}
+	// After a planned move, the task about the stragglers is the other answer.
+	isAboutStragglers := func(t Task) bool { return t.Wave == move.Wave && t.Kind.IsAboutStragglers() }
+	if at := slices.IndexFunc(s.Tasks, isAboutStragglers); at >= 0 && !e.IsFailover() {
+		s.Tasks[at].DrillCommand = ifDrill
+		return
+	}
+
+	for i, g := range s.Groups {
+		if sortedContains(move.Groups, g.Group) {
+			s.Groups[i].Problem = history.MoveDisputed
+		}
+	}
+	settle := Task{
+		Kind:         history.TaskSettleMove,
+		From:         move.From,
+		To:           move.To,
+		Wave:         move.Wave,
+		Groups:       move.Committing,
+		Command:      r.RunCommand(e.Wave, "--accept", AcceptRealMove),
+		DrillCommand: ifDrill,
+	}
+	s.Tasks = append([]Task{settle}, filter(s.Tasks, func(t Task) bool { return t.Kind.HoldsInDispute() })...)
+	s.WayBack, s.Notes = nil, nil
+}

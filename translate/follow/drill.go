@@ -1,0 +1,43 @@
+package follow
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/repair"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+)
+
+// follow leaves a group alone during a drill, and while it is open whether the group's last move was one. Its offsets are
+// still translated, so that the state file stays current.
+
+// forgetTestConsumers keeps the commits of a drill from being taken for those of a failover.
+func (g *group) forgetTestConsumers() {
+	g.hasFailedOver, g.usedOnTarget, g.consumedAt = false, false, time.Time{}
+}
+
+// drillStatus returns the status of a group that is in a drill, or whose last move is unconfirmed.
+func drillStatus(v *flow.Flow, group string) GroupStatus {
+	if drill := v.Drills.Of(group); drill.IsUnderWay() {
+		return GroupStatus{
+			State:  StateInUseOnTarget,
+			Code:   codes.DrillUnderWay,
+			Reason: fmt.Sprintf("it is in a drill on %s, so it is left unchanged", drill.Standby),
+			Fix:    "after the test, end the drill: " + repair.EndDrillCommand(v, drill.Wave, drill.Dir),
+		}
+	}
+	move := v.Moves.UnconfirmedMoveOf(group)
+	reason := fmt.Sprintf("wave %s failed it over to %q, and nothing shows yet that this was no drill", move.Wave, move.To)
+	if move.IsDisputed() {
+		reason = residence.DescribeDispute(move)
+	}
+	return GroupStatus{
+		State:  StateRefused,
+		Code:   codes.MoveDisputed,
+		Reason: reason + ", so it is left unchanged",
+		Fix: fmt.Sprintf("if that move was a drill: %s; if it was real: %s",
+			repair.EndDrillCommand(v, move.Wave, v.Moves.Dir), repair.ConfirmMoveCommand(v, move.Wave)),
+	}
+}
