@@ -22,7 +22,7 @@ func (s Store) SaveFailoverRecord(w *Wave, record *statefile.State) error {
 // FailoverRecord returns what a failover has saved. It is empty for a planned move, and if the file is missing or
 // damaged.
 func (s Store) FailoverRecord(e Entry) *statefile.State {
-	record, err := readFile(filepath.Join(s.Dir, moveFileName(e.Wave, e.Number, failoverSuffix)), statefile.Read)
+	record, err := readFile(s.Path(moveFileName(e.Wave, e.Number, failoverSuffix)), statefile.Read)
 	if err != nil || !e.IsFailover() {
 		return &statefile.State{}
 	}

@@ -49,7 +49,7 @@ func (r *Reader) AddMoves(snap *snapshot.Snapshot) {
 		note = fmt.Sprintf("the history in %q stays as it was last read: %v", r.Store.Dir, err)
 	case err != nil:
 		note = fmt.Sprintf("the history in %q is not used: %v", r.Store.Dir, err)
-	case !isUsed && r.IsArgument:
+	case !isUsed && r.IsArgument && len(r.waves) > 0:
 		note = fmt.Sprintf("no wave in %q has moved a group between these clusters", r.Store.Dir)
 	}
 	if note != "" && r.lastNote == "" {
@@ -61,12 +61,12 @@ func (r *Reader) AddMoves(snap *snapshot.Snapshot) {
 // refresh reads the waves if a file has changed.
 func (r *Reader) refresh() error {
 	var files []fs.FileInfo
-	entries, _ := os.ReadDir(r.Store.Dir) // Store.Waves reports the errors
-	for _, e := range entries {
-		if strings.HasPrefix(e.Name(), ".") { // locks and temporary files come and go
+	names, _ := r.Store.fileNames() // Store.Waves reports the errors
+	for _, name := range names {
+		if strings.HasPrefix(name, ".") { // locks and temporary files come and go
 			continue
 		}
-		if info, err := os.Stat(filepath.Join(r.Store.Dir, e.Name())); err == nil {
+		if info, err := os.Stat(r.Store.Path(name)); err == nil {
 			files = append(files, info)
 		}
 	}
