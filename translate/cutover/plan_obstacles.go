@@ -46,7 +46,11 @@ func planObstacles(p *plan.Plan) (obstacles []Obstacle, notes []string) {
 				o.Title = "MirrorMaker 2 may overwrite the offset that is set"
 			}
 		case f.Code == codes.PlanWouldRewind && f.Severity == finding.Error:
-			o.Fix = rewindFix(p)
+			if isUnread := len(f.Fixes) > 0 && len(o.Fix.Options) == 0; isUnread { // no flag helps
+				o.Title = "The offsets on the target could not be read"
+			} else {
+				o.Fix = rewindFix(p)
+			}
 		case f.Slug == slugs.RecordsMissing && p.Absent().Min > 0, f.Slug == slugs.ForeignRecords:
 			o.ID, o.IsAcceptable = MissingRecords, true
 			o.Title = "Consumers would not get every record"

@@ -187,6 +187,9 @@ func (w wouldSkip) describe(d *Draft) message {
 		records = "up to " + records
 	}
 	fix := advise("specify a lower offset, or use %s", option.AllowSkip)
+	if r.Basis == plan.ByFallback {
+		fix = advise("use %s %s, which skips nothing, or add %s", option.Fallback, plan.FallbackEarliest, option.AllowSkip)
+	}
 	if w.override != nil {
 		fix = advise("offsets in the file are not translated: if they are offsets on %s, pass them with %s; otherwise %s",
 			d.from.Alias, option.Position, fix)

@@ -121,10 +121,27 @@ func (o *translateOptions) printGrouplessOffsets(p *plan.Plan, outs []output.Des
 		}
 		return render.WriteGrouplessOffsetsText(w, p, render.Options{Screen: screen, Verbose: o.Verbose})
 	})
-	if code := planExitCode(p); err == nil && code != exit.OK {
+	if code := grouplessExitCode(p); err == nil && code != exit.OK {
 		return exit.With(code)
 	}
 	return err
+}
+
+// grouplessExitCode also counts the offsets that --fallback leave has left untranslated. Without a group, there is no
+// earlier offset that could stay in their place.
+func grouplessExitCode(p *plan.Plan) int {
+	if code := planExitCode(p); code != exit.OK {
+		return code
+	}
+	if p.Summary.ToCommit == 0 {
+		return exit.Refused
+	}
+	for _, row := range p.Rows() {
+		if !row.HasAcceptedOffset() {
+			return exit.Finding
+		}
+	}
+	return exit.OK
 }
 
 // noteNewGroup points out that the group given for --position exists on neither cluster, which may be a typo or intended.
