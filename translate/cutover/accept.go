@@ -22,6 +22,8 @@ const (
 	CommitDenied       = "commit-denied"
 	ApplicationACLs    = "application-acls"
 	NeedsConfiguration = "needs-configuration"
+	StaleState         = "stale-state"
+	UnwritableHistory  = "unwritable-history"
 	SyncTowardsHome    = "sync-towards-home"
 	TestOutput         = "test-output"
 	AcceptLag          = "lag"            // do not wait for unreplicated records
@@ -36,7 +38,7 @@ const (
 var namedObstacles = []string{
 	SharedTopics, UnreplicatedTopics, MissingTopics, LostOffsets, MissingRecords, UnknownReplication, CommitDenied,
 	ApplicationACLs, AcceptLag, AcceptTargetWrites, AcceptStartAtEnd, AcceptKeepOffsets, AcceptResumed,
-	SuspectRecords, NeedsConfiguration, plan.AcceptOriginsDeleted, plan.AcceptStaleEpoch,
+	SuspectRecords, NeedsConfiguration, StaleState, plan.AcceptOriginsDeleted, plan.AcceptStaleEpoch,
 	SyncTowardsHome, TestOutput, AcceptRealMove,
 }
 

@@ -67,6 +67,7 @@ func (r *route) check(ctx context.Context) (*Readiness, error) {
 	if err != nil {
 		return nil, err
 	}
+	obstacles = append(obstacles, r.rehearsalObstacles(ready.plan)...)
 	ready.setVerdict(r.obstaclesOfDrill(obstacles), r.acceptedIDs())
 	return ready, nil
 }

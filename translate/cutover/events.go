@@ -41,7 +41,8 @@ type Event struct {
 	Tasks     []Task            `json:"tasks,omitempty"`
 	Wave      *history.Wave     `json:"-"`
 
-	Streams []history.StreamsApplication `json:"streams,omitempty"` // of EventQuiet
+	Streams     []history.StreamsApplication `json:"streams,omitempty"`     // of EventQuiet
+	Precautions *Precautions                 `json:"precautions,omitempty"` // of EventQuiet in a failover
 }
 
 // WaitKind is a condition that a cutover waits for before it continues. The comment on each kind says what Wait.Names

@@ -32,7 +32,12 @@ func (r *runner) awaitQuietAndWrite(ctx, waiting context.Context) error {
 			return err
 		}
 		r.move.LastLag = lastKnownLag(p)
-		r.report(Event{Kind: EventQuiet, Offsets: totalOffsets(p), Streams: withFinalRisks(r.move.Streams, p)})
+		r.report(Event{
+			Kind:        EventQuiet,
+			Offsets:     totalOffsets(p),
+			Streams:     withFinalRisks(r.move.Streams, p),
+			Precautions: r.notePrecautions(p),
+		})
 		if isWritten, err := r.write(ctx, waiting, p, log); isWritten || err != nil {
 			return err
 		}

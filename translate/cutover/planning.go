@@ -109,6 +109,9 @@ func (r *route) planWith(ctx context.Context, s *session.Session, sel planner.Se
 
 	sel.Options = r.PlanOptions
 	sel.State = r.State
+	if r.isSourceLost() {
+		sel.Arrivals = r.history.ArrivalsOn(r.fromInfo.Alias)
+	}
 	sel.Now = r.Now().UTC().Format(time.RFC3339)
 	sel.Options.AllGroups = true
 	sel.Options.IncludeStreams = true

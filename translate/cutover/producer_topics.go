@@ -10,7 +10,10 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/wire"
+	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
@@ -41,9 +44,18 @@ func missingTopicsOf(p *plan.Plan) map[string][]string {
 // accepts no committed offset for a topic that does not exist.
 func (r *route) missingTopicsObstacle(ctx context.Context, p *plan.Plan) []Obstacle {
 	missing := missingTopicsOf(p)
-	topics := sortedSet(slices.Concat(slices.Collect(maps.Values(missing))...))
+	consumed, unconsumed := slices.Concat(slices.Collect(maps.Values(missing))...), r.missingUnconsumedTopics(ctx, p)
+	topics := sortedSet(slices.Concat(consumed, unconsumed))
 	if len(topics) == 0 {
 		return nil
+	}
+	var impacts []string
+	if len(consumed) > 0 {
+		impacts = append(impacts, "A group with auto.offset.reset=latest skips the records that reach these topics before the "+
+			"group starts.")
+	}
+	if len(unconsumed) > 0 {
+		impacts = append(impacts, "A producer fails until its topic exists.")
 	}
 	commands := r.createTopicCommands(ctx, p, topics)
 	fix := textFix("Create these topics before you run the cutover.")
@@ -55,17 +67,69 @@ func (r *route) missingTopicsObstacle(ctx context.Context, p *plan.Plan) []Obsta
 		Cause: "after the move, your producers write to these topics, but MirrorMaker 2 does not create them. " +
 			"It creates only topics whose names begin with a cluster alias. No group offset can be set in a missing " +
 			"topic",
-		Impact: "A group with auto.offset.reset=latest skips the records that reach these topics before the " +
-			"group starts.",
+		Impact:       strings.Join(impacts, " "),
 		Fix:          fix,
 		IsAcceptable: true,
 	}}
+}
+
+// missingUnconsumedTopics returns the plan's topics that no group in it consumes, and that their producers would not
+// find on the target. They need no offset, so it is enough if the brokers create them on demand.
+func (r *route) missingUnconsumedTopics(ctx context.Context, p *plan.Plan) (missing []string) {
+	topics := r.unconsumedProducerTopics(p)
+	if len(topics) == 0 {
+		return nil
+	}
+	metadata, err := r.to.client.Metadata(ctx, topics)
+	if err != nil {
+		return nil // the move's next observation of the target reports that
+	}
+	for _, t := range metadata.Topics {
+		if wire.ErrorCodeOf(t.Err) == kafka.UnknownTopicOrPartition {
+			missing = append(missing, t.Name)
+		}
+	}
+	if len(missing) > 0 && r.to.createsTopicsOnDemand(ctx) {
+		return nil
+	}
+	return missing
+}
+
+// unconsumedProducerTopics returns the plan's topics without a group whose producers move, and that MirrorMaker 2
+// replicates under another name. It omits those that Kafka Streams creates itself.
+func (r *route) unconsumedProducerTopics(p *plan.Plan) (topics []string) {
+	isConsumed, isMoving := map[string]bool{}, map[string]bool{}
+	for g, row := range p.Rows() {
+		isConsumed[row.Topic], isMoving[g.Group] = true, true
+	}
+	for _, t := range r.withRoles(topicMoves(p)) {
+		_, isChangelog := kafka.ChangelogOwner(t.Topic, func(id string) bool { return isMoving[id] })
+		isOfStreams := isChangelog || kafka.HasRepartitionSuffix(t.Topic)
+		hasProducers := t.Producers == history.ProducersMove && !r.isFilledFromElsewhere(t.Topic)
+		if hasProducers && t.IsToReplica() && !isConsumed[t.Topic] && !isOfStreams {
+			topics = append(topics, t.Topic)
+		}
+	}
+	return topics
+}
+
+// createsTopicsOnDemand is false if the setting cannot be read.
+func (c *cluster) createsTopicsOnDemand(ctx context.Context) bool {
+	const key = "auto.create.topics.enable"
+	return slices.ContainsFunc(c.client.DescribeOneBrokerConfigs(ctx, key).Entries, func(e wire.ConfigEntry) bool {
+		return e.Name == key && e.Value != nil && *e.Value == "true"
+	})
 }
 
 // createTopicCommands returns the commands that create topics on the target. Each gets the partition count and the
 // copiedSettings of its replicated counterpart ("a.orders" for "orders"), which can be read even if the source is lost.
 func (r *route) createTopicCommands(ctx context.Context, p *plan.Plan, topics []string) []string {
 	remote, partitions := map[string]string{}, map[string]int32{}
+	for _, e := range p.LogEnds {
+		if topic := e.From.Topic; sortedContains(topics, topic) {
+			remote[topic], partitions[topic] = e.To.Topic, max(partitions[topic], e.From.Partition+1)
+		}
+	}
 	for _, row := range p.Rows() {
 		if sortedContains(topics, row.Topic) {
 			remote[row.Topic] = row.TargetTopic

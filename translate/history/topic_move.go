@@ -18,15 +18,15 @@ type TopicMove struct {
 
 // producersTopic returns the name under which producers write the topic, on either cluster.
 func (t TopicMove) producersTopic() string {
-	if t.isToReplica() {
+	if t.IsToReplica() {
 		return t.Topic
 	}
 	return t.TargetTopic
 }
 
-// isToReplica reports whether the target topic is a remote topic such as a.orders, which only MirrorMaker 2 writes. A
+// IsToReplica reports whether the target topic is a remote topic such as a.orders, which only MirrorMaker 2 writes. A
 // replication policy that renames topics lengthens their names.
-func (t TopicMove) isToReplica() bool { return len(t.TargetTopic) > len(t.Topic) }
+func (t TopicMove) IsToReplica() bool { return len(t.TargetTopic) > len(t.Topic) }
 
 // IsFromReplica reports whether the source topic is a remote topic, as in a failback from a.orders to orders.
 func (t TopicMove) IsFromReplica() bool { return len(t.TargetTopic) < len(t.Topic) }

@@ -50,6 +50,8 @@ type Options struct {
 
 	// FailoversAlong, if not nil, asks the history of cutover for the failovers along a flow.
 	FailoversAlong func(*snapshot.Flow) (planner.Failovers, error)
+	// ArrivalsOnSource, if not nil, asks it for the moves to the source of a flow.
+	ArrivalsOnSource func(mm2.FlowID) map[string]planner.Arrival
 
 	Tool finding.ToolInfo
 }
@@ -113,6 +115,7 @@ func (p *Planner) Plan(ctx context.Context, sel planner.Selection) (*plan.Plan, 
 	if err := p.addFailovers(&sel, writtenTo); err != nil {
 		return nil, p.stats, err
 	}
+	p.addArrivals(&sel)
 	wants, err := p.selectOffsets(ctx, &sel, &limit)
 	if err := cmp.Or(ctx.Err(), withKind(err)); err != nil {
 		return nil, p.stats, err
@@ -227,6 +230,15 @@ func (p *Planner) checkReachable() error {
 		return err
 	}
 	return nil
+}
+
+// addArrivals tells a plan without the source which of the saved offsets a later move has replaced.
+func (p *Planner) addArrivals(sel *planner.Selection) {
+	hasHistory := func(f snapshot.Flow) bool { return f.Name() == p.Flow.String() && f.Moves != nil }
+	isNeeded := p.opts.SourceLost && sel.Arrivals == nil
+	if isNeeded && p.opts.ArrivalsOnSource != nil && slices.ContainsFunc(p.snap.AllFlows(), hasHistory) {
+		sel.Arrivals = p.opts.ArrivalsOnSource(p.Flow)
+	}
 }
 
 // SourceOutage returns the outage of the flow's source if a failover would get around it, and otherwise nil.

@@ -113,10 +113,12 @@ func (d *Draft) finalCaveats(answers []TranslationResult, ends []plan.LogEnd) []
 		d.markUnreplicatedUnknown()
 		d.reportLastKnownLag()
 		d.reportStateAge()
+		d.reportStaleState()
 	} else {
 		d.reportUnreplicated(ends)
 		d.reportActiveProducers(answers)
 	}
+	d.reportClampedOverrides()
 	d.reportUnusedState()
 	d.reportUnread(answers)
 	return slices.Concat(d.caveats[ofSelection:], d.caveats[:ofSelection])

@@ -53,3 +53,16 @@ func fromOverride(x *rowDraft, t *TranslationResult, translated *choice) *choice
 	}
 	return c
 }
+
+// reportClampedOverrides adds a caveat on the offsets of --from-file that were moved into the target's log.
+func (d *Draft) reportClampedOverrides() {
+	var clamped []*rowDraft
+	for x := range d.acceptedRows {
+		if x.override != nil && *x.override != x.row.ClampToTargetLog(*x.override) {
+			clamped = append(clamped, x)
+		}
+	}
+	if len(clamped) > 0 {
+		d.addCaveat(clampedOffsetsCaveat(clamped))
+	}
+}

@@ -34,6 +34,7 @@ type rowDraft struct {
 	isRaisedSinceStay bool
 
 	isOverBudget      bool // the read budget ran out before the offset was found
+	isSuperseded      bool // the source is lost, and a later move may have set a lower offset there; see Arrival
 	predatesRewind    bool // the source is lost, and the group was rewound there after this offset was saved
 	mayHaveStaleEpoch bool // the row was translated at ResumeAt, although the source log may be intact
 	hasDoubtfulSyncs  bool // the translation relies on offset syncs that may describe an earlier target topic

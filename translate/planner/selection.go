@@ -53,6 +53,8 @@ type Selection struct {
 	Move *Move
 	// Failovers is what the history knows of the cluster to which a failback leads. It covers all groups, selected or not.
 	Failovers Failovers
+	// Arrivals has, by group, the last move to a source that is now lost.
+	Arrivals map[string]Arrival
 	// SourceLost declares the source cluster lost, so its missing data causes no refusals. Source offsets then come from
 	// checkpoints, the state file or a saved snapshot of both clusters.
 	SourceLost    bool

@@ -96,6 +96,7 @@ func (p *drafter) addLastKnownRow(g *groupDraft, key rowKey, known *lastKnownOff
 
 	x.row.SourceOffsetAgeMs = max(0, p.now-last.at)
 	x.predatesRewind = known.predatesRewind(key)
+	x.isSuperseded = p.sel.Arrivals[key.group].supersedes(kafka.TopicPartition{Topic: key.topic, Partition: key.part}, last)
 	x.wasDeleted = known.wasDeleted(key, p.sel.State)
 	x.savedEntry = known.entries[key]
 	// Even if the offset came from a checkpoint, the group resumes where the source log was truncated.

@@ -92,6 +92,10 @@ func (d *Draft) choose(x *rowDraft, t *TranslationResult) (*choice, noTranslatio
 	switch {
 	case x.override != nil:
 		return fromOverride(x, t, c), noTranslation{}
+	case x.isSuperseded: // in a move, resolveRow raises this to where the group last left the target
+		c = d.fromLogStart(x)
+		c.evidence = supersededByMove
+		return c, noTranslation{}
 	case c == nil, c.problem != nil:
 		return c, whyNot
 	case x.predatesRewind && options.AllowSkip:

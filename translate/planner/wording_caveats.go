@@ -246,3 +246,19 @@ func stateOfOtherClustersCaveat(s *statefile.State) plan.Caveat {
 		"the state file proves nothing: it is for the clusters %s and %s; pass this flow's file with %s",
 		s.SourceID, s.TargetID, option.State)
 }
+
+func (in *inputs) staleStateCaveat(subjects []plan.CaveatSubject) plan.Caveat {
+	return caveat(plan.CaveatStaleState, subjects,
+		"the state file is from before the last move of %s. Their offsets are lower bounds, "+
+			"so all that they have consumed on %q since may come again", listSubjects(subjects, byGroup), in.from.Alias)
+}
+
+func clampedOffsetsCaveat(rows []*rowDraft) plan.Caveat {
+	var subjects []plan.CaveatSubject
+	for _, x := range rows {
+		subjects = append(subjects, plan.CaveatSubject{Group: x.groupID(), Topic: x.row.TargetTopic, Partitions: []int32{x.row.Partition}})
+	}
+	first := rows[0]
+	return caveat(plan.CaveatClampedOffsets, subjects, "the file has %s outside the log. That of group %s in %s is %s",
+		count(len(rows), "offset"), first.groupID(), first.row.TargetPartition(), first.row.ClampNote)
+}

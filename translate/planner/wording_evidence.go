@@ -107,6 +107,8 @@ func (x *rowDraft) noteWhyCommittedAgain(standing commitStanding) {
 	}
 }
 
+const supersededByMove = "the last known source offset is older than the group's last move, which may have rewound it"
+
 // describeClamp says why a row's offset is not the proposed one, or is at the log start. It returns "" otherwise.
 func describeClamp(r *plan.Row, proposed int64) string {
 	switch start := r.TargetLogStart; {

@@ -114,6 +114,8 @@ var caveatLabels = map[plan.CaveatKind]string{
 	plan.CaveatStreamsState:          "Streams",
 	plan.CaveatUnusedState:           "State",
 	plan.CaveatStateAge:              "State",
+	plan.CaveatStaleState:            "WARNING",
+	plan.CaveatClampedOffsets:        "Changed",
 	plan.CaveatDeletedGroups:         "Deleted",
 	plan.CaveatUnreadRanges:          "Unread",
 }

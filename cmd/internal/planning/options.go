@@ -130,18 +130,19 @@ func (o *Options) planSelection() (planner.Selection, error) {
 // lost source cluster, or nil.
 func (o *Options) PlannerOptions(limit fetch.ReadBudget, older *snapshot.Snapshot) operations.Options {
 	opts := operations.Options{
-		Reverse:        o.Reverse,
-		SourceLost:     o.SourceLost,
-		NoRecords:      o.NoRecords,
-		ByContent:      o.ByContent,
-		MatchFields:    o.Match,
-		Budget:         limit,
-		Ledgers:        o.ledgers,
-		KeepsProgress:  o.SavesState,
-		EarlierState:   o.earlierState,
-		SavedSnapshot:  older,
-		FailoversAlong: o.History.FailoversAlong,
-		Tool:           cli.Tool(),
+		Reverse:          o.Reverse,
+		SourceLost:       o.SourceLost,
+		NoRecords:        o.NoRecords,
+		ByContent:        o.ByContent,
+		MatchFields:      o.Match,
+		Budget:           limit,
+		Ledgers:          o.ledgers,
+		KeepsProgress:    o.SavesState,
+		EarlierState:     o.earlierState,
+		SavedSnapshot:    older,
+		FailoversAlong:   o.History.FailoversAlong,
+		ArrivalsOnSource: o.History.ArrivalsOnSource,
+		Tool:             cli.Tool(),
 	}
 	if len(o.Flows) == 1 {
 		opts.Flow = o.Flows[0]

@@ -31,7 +31,8 @@ type Checklist struct {
 	// Services are those that were seen to use the history when the run began.
 	Services []history.Service
 
-	shown map[cutover.WaitKind]shownWait
+	shown              map[cutover.WaitKind]shownWait
+	hasAskedToStopFlow bool
 }
 
 // Print prints one event. It ignores write errors, because a closed pipe must not stop a cutover halfway.
@@ -54,14 +55,16 @@ func (c *Checklist) Print(e cutover.Event) {
 	out := layout.NewFieldWriter(c.Screen)
 	switch e.Kind {
 	case cutover.EventBlocked:
-		_ = writeReadiness(c.Out, e.Readiness, c.Options, c.obstaclePreface())
+		_ = writeReadiness(c.Out, e.Readiness, c.Options, c.obstaclePreface(e.Readiness))
 	case cutover.EventRemaining:
 		if isUrgent := e.Wave.LastMove().IsFailover(); !isUrgent && !c.Verbose {
 			c.Remaining = e.Tasks
 			return
 		}
 		for i := range e.Tasks {
-			writeTask(out, &e.Tasks[i], c.Options)
+			if !c.repeatsPrecaution(&e.Tasks[i]) {
+				writeTask(out, &e.Tasks[i], c.Options)
+			}
 		}
 	case cutover.EventRefused:
 		_ = planrender.WriteOutcomeText(c.Out, e.Outcome, planrender.Options{Screen: c.Screen})
@@ -72,8 +75,9 @@ func (c *Checklist) Print(e cutover.Event) {
 }
 
 // obstaclePreface is needed because the steps of a fix may stop a connector or an application.
-func (c *Checklist) obstaclePreface() string {
-	if !c.IsDryRun {
+func (c *Checklist) obstaclePreface(ready *cutover.Readiness) string {
+	stopsRealRun := func(o cutover.Obstacle) bool { return !o.IsOfRehearsalOnly() }
+	if !c.IsDryRun || !slices.ContainsFunc(ready.Obstacles, stopsRealRun) {
 		return ""
 	}
 	return "Do not stop or start anything just for this dry run. The real run would ask for the fixes below."
@@ -176,6 +180,7 @@ func (c *Checklist) printStep(w stepWriter, e cutover.Event) {
 	case cutover.EventQuiet:
 		c.printQuiet(w, e, m)
 		c.warnOfStreams(w, e.Streams, m.To.Alias)
+		c.printPrecautions(w, e.Precautions, m)
 	case cutover.EventWritten:
 		c.printWritten(w, m)
 		c.shown = map[cutover.WaitKind]shownWait{}

@@ -1,0 +1,30 @@
+package cutover
+
+import (
+	"github.com/mm2doctor/mm2doctor/translate/history"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
+)
+
+// Precautions are what the operator must know before confirming a failover.
+type Precautions struct {
+	FlowToStop string `json:"flowToStop,omitempty"` // empty if it is seen to be stopped, or there is none
+	StaleState string `json:"staleState,omitempty"` // a warning, if the state file is from before the last move
+}
+
+// notePrecautions returns the precautions for the plan that is about to be applied, and keeps the warning in the move.
+// It returns nil unless the move is a real failover.
+func (r *runner) notePrecautions(p *plan.Plan) *Precautions {
+	if !r.move.IsFailover() || r.move.IsDrill() {
+		return nil
+	}
+	precautions := &Precautions{}
+	isUnread := r.pair.flows == nil // a continued move skips the check
+	if f := r.forwardFlow(); isUnread || f != nil && !history.IsHalted(f) {
+		precautions.FlowToStop = r.direction().String()
+	}
+	if stale := staleStateCaveat(p); stale != nil {
+		precautions.StaleState = stale.Text()
+		r.move.AddNotes(stale.Text())
+	}
+	return precautions
+}

@@ -1,0 +1,66 @@
+package cutover
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/translate/plan"
+)
+
+// rehearsalObstacles returns what a dry run or a drill must find while there is time to mend it. p may be nil.
+func (r *route) rehearsalObstacles(p *plan.Plan) []Obstacle {
+	if !r.IsRehearsal && r.Drill == NoDrill {
+		return nil
+	}
+	return append(r.unwritableHistoryObstacle(), staleStateObstacle(p)...)
+}
+
+// unwritableHistoryObstacle finds for a dry run, which saves no wave, what would end the real run at its first step.
+func (r *route) unwritableHistoryObstacle() []Obstacle {
+	err := r.Store.CheckWritable()
+	if err == nil {
+		return nil
+	}
+	return []Obstacle{{
+		ID:     UnwritableHistory,
+		Title:  "The move could not be recorded",
+		Cause:  err.Error(),
+		Impact: "The real run would stop before it sets an offset.",
+		Fix:    textFix("Make %q writable. Or choose another directory with --dir, and copy any earlier waves there.", r.Store.Dir),
+	}}
+}
+
+// staleStateObstacle stops no real failover: once the source is lost, the file cannot be renewed. p may be nil.
+func staleStateObstacle(p *plan.Plan) []Obstacle {
+	stale := staleStateCaveat(p)
+	if stale == nil {
+		return nil
+	}
+	var groups []string
+	for _, s := range stale.Subjects {
+		groups = append(groups, s.Group)
+	}
+	return []Obstacle{{
+		ID:     StaleState,
+		Title:  "The state file is from before the last move",
+		Groups: sortedSet(groups),
+		Cause:  fmt.Sprintf("it was not brought up to date after these groups moved to %q", p.From.Alias),
+		Impact: "A failover would use lower bounds, so all that they have consumed since may come again.",
+		Fix: textFix("Start mm2doctor watch or follow again, or save the file with mm2doctor translate --state-out. "+
+			"If %q is really lost, make the real failover, which only warns.", p.From.Alias),
+		IsAcceptable: true,
+	}}
+}
+
+func staleStateCaveat(p *plan.Plan) *plan.Caveat {
+	if p == nil {
+		return nil
+	}
+	if i := slices.IndexFunc(p.Caveats, func(c plan.Caveat) bool { return c.Kind == plan.CaveatStaleState }); i >= 0 {
+		return &p.Caveats[i]
+	}
+	return nil
+}
+
+// IsOfRehearsalOnly reports whether a real run would not raise the obstacle.
+func (o Obstacle) IsOfRehearsalOnly() bool { return o.ID == StaleState || o.ID == NeedsConfiguration }

@@ -1,0 +1,33 @@
+package history
+
+import (
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/translate/planner"
+)
+
+// ArrivalsOn returns, for the groups whose last move took them to a cluster, when and at which offsets they arrived.
+func (h *History) ArrivalsOn(alias string) map[string]planner.Arrival {
+	arrivals := map[string]planner.Arrival{}
+	for _, id := range h.GroupsOn(alias) {
+		last, hasMoved := h.LastArrival(id)
+		if !hasMoved || last.To.Alias != alias {
+			continue
+		}
+		arrival := planner.Arrival{Time: last.Times.Written.UnixMilli(), Offsets: map[kafka.TopicPartition]int64{}}
+		if planned := h.PlanOf(last).Group(id); planned != nil {
+			for i := range planned.Rows {
+				if row := &planned.Rows[i]; row.HasAcceptedOffset() {
+					arrival.Offsets[row.TargetPartition()] = *row.TargetOffset
+				}
+			}
+		}
+		arrivals[id] = arrival
+	}
+	return arrivals
+}
+
+// ArrivalsOnSource is History.ArrivalsOn for the source of a flow, by the waves that AddMoves has last used.
+func (r *Reader) ArrivalsOnSource(id mm2.FlowID) map[string]planner.Arrival {
+	return New(r.Store, r.Waves(), id).ArrivalsOn(id.Source)
+}
