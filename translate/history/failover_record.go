@@ -1,8 +1,6 @@
 package history
 
 import (
-	"path/filepath"
-
 	"github.com/mm2doctor/mm2doctor/internal/disk"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/saved"
