@@ -16,6 +16,8 @@ type Options struct {
 	MeasureLag   bool              // fill in Report.Lag
 	Expect       lint.Expectations // groups and topics that must be replicated
 	StateFile    string            // the state file that suggested commands name; empty if none is known
+	// Launcher precedes each suggested mm2doctor command, such as the kubectl exec that reaches this process's pod.
+	Launcher string
 	// WaitsForCheckpoints requests a snapshot for when a late checkpoint or commit is due.
 	WaitsForCheckpoints bool
 	// ReadableSince is when a command that keeps polling began to read the flows that it reads now (Unix ms), or 0.

@@ -51,6 +51,7 @@ func Run(s *snapshot.Snapshot, o Options) (*finding.Report, []flow.RecheckReques
 	}
 	e.aggregateSkips()
 	r := buildReport(model, e, o)
+	addLauncher(r, o.Launcher)
 	for i, f := range model.Flows {
 		setAvailability(&r.Flows[i], f)
 		// The lag of a retired flow never shrinks, and would keep alerts firing.

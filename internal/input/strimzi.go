@@ -41,7 +41,13 @@ func StrimziSecretProperties(setup *conf.Deployment, alias string) []security.Pr
 			continue
 		}
 		for _, e := range c.Credentials {
-			out = append(out, security.Property{Key: e.Key, Value: e.Value, Origin: e.Origin()})
+			property := security.Property{Key: e.Key, Value: e.Value, Origin: e.Origin()}
+			if e.Key == "ssl.truststore.certificates" { // a wrong CA is corrected in the Secret, not in the resource
+				for _, secret := range security.SecretReferences(property) {
+					property.Origin += ", Secret " + secret.Name
+				}
+			}
+			out = append(out, property)
 		}
 	}
 	return out

@@ -53,8 +53,13 @@ func (p Pod) target() string { return p.namespaceFlag() + " " + shell.Quote("dep
 
 func (p Pod) namespaceFlag() string { return "-n " + shell.Quote(p.Namespace) }
 
-// RestartCommand returns the command that restarts the service.
-func (p Pod) RestartCommand() string { return "kubectl rollout restart " + p.target() }
+// RestartCommand returns the command that restarts the service, or "" if there is no pod.
+func (p Pod) RestartCommand() string {
+	if !p.Exists() {
+		return ""
+	}
+	return "kubectl rollout restart " + p.target()
+}
 
 // RenewConfigCommand returns a command that replaces the mounted configuration by what exportCommand prints. Other keys
 // of the ConfigMap or Secret stay, and a failed export changes nothing.

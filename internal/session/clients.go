@@ -1,7 +1,6 @@
 package session
 
 import (
-	"errors"
 	"fmt"
 	"os"
 	"slices"
@@ -172,8 +171,18 @@ func kubernetesSecretsError(inputs *input.LoadedFiles, alias, flag string) error
 	for _, e := range inputs.Deployment.Clusters[i].Secrets {
 		what = append(what, fmt.Sprintf("%s at %s", e.Value, e.Origin()))
 	}
-	return problem.Wrap(problem.Usage, errors.New("cluster "+alias+": cannot connect with the resource alone: its credentials ("+strings.Join(what, ", ")+
-		") are in Kubernetes secrets, which cannot be read here; copy them to DIR/NAME/KEY and add --secrets-dir DIR, or put them in a Kafka client properties file, as for --command-config in Kafka's tools, and pass it as "+flag+" FILE"))
+	var names []string
+	for _, c := range inputs.Deployment.Clusters {
+		for _, reference := range inputs.SecretReferences(c.Alias) {
+			names = append(names, reference.Name)
+		}
+	}
+	slices.Sort(names)
+	return problem.Usagef("cluster %s: cannot connect with the resource alone: its credentials (%s) are in Kubernetes secrets, "+
+		"which cannot be read here; copy them to DIR/NAME/KEY and add --secrets-dir DIR, or put them in a Kafka client "+
+		"properties file, as for --command-config in Kafka's tools, and pass it as %s FILE. "+
+		"In the Helm chart, set config.referencedSecrets={%s}",
+		alias, strings.Join(what, ", "), flag, strings.Join(slices.Compact(names), ","))
 }
 
 // OpenClient opens an additional client for the cluster with the given alias. Unlike the session's own clients, which

@@ -3,8 +3,10 @@ package session
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"maps"
+	"net"
 	"net/http"
 	"net/url"
 	"slices"
@@ -36,10 +38,25 @@ func (o *Config) surveyWorkers(ctx context.Context, s *Session) (err error) {
 	}
 	if s.survey.Err() == nil {
 		for _, failure := range s.survey.Failures {
+			if isUncreatedReturnWorker(s, failure) {
+				continue
+			}
 			o.note("a flow that runs only on this worker's Connect cluster is not known: " + failure.Err.Error())
 		}
 	}
 	return nil
+}
+
+// isUncreatedReturnWorker reports whether a URL has failed because it names the Service of a KafkaMirrorMaker2 that only a
+// failback will create. Once the input has that resource, a failure is news.
+func isUncreatedReturnWorker(s *Session, failure collect.WorkerFailure) bool {
+	lookup, isLookup := errors.AsType[*net.DNSError](failure.Err)
+	if !isLookup || !lookup.IsNotFound {
+		return false
+	}
+	resource, _, isStrimzi := strings.Cut(lookup.Name, "-mirrormaker2-api")
+	isKnown := func(f snapshot.Flow) bool { return f.Resource != nil && f.Resource.Name == resource }
+	return isStrimzi && strings.HasSuffix(resource, mm2.ReturnName("")) && !slices.ContainsFunc(s.AllFlows(), isKnown)
 }
 
 // Survey returns what the Connect workers ran when the session was opened.

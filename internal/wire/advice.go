@@ -91,6 +91,9 @@ func (c *Client) settingOrigins(advice string) string {
 			at = append(at, key+" is set at "+origin)
 		}
 	}
+	if origin := c.cfg.SettingOrigins["ssl.truststore.certificates"]; origin != "" && mentionsKey(advice, "ssl.truststore.location") {
+		return "; or add that CA to the certificates that are set at " + origin
+	}
 	if origin := c.cfg.SettingOrigins["security.protocol"]; len(at) == 0 && origin != "" && strings.Contains(advice, "ssl.") {
 		return "; add it next to security.protocol at " + origin
 	}

@@ -100,6 +100,18 @@ func (l *EventLog) WriteNewFlow(now time.Time, flow string) {
 	l.line(&Report{Flow: flow, StartedAt: now}, event{Event: "note", GroupStatus: note}, note.text())
 }
 
+// WriteChangedFlow logs that a followed flow has other filters than at the start. restartCommand may be empty.
+func (l *EventLog) WriteChangedFlow(now time.Time, flow, restartCommand string) {
+	note := GroupStatus{
+		Reason: "the flow " + flow + " was changed or removed, and follow keeps the topics and groups that it had at the start",
+		Fix:    "if the change is to last, restart follow",
+	}
+	if restartCommand != "" {
+		note.Fix += ": " + restartCommand
+	}
+	l.line(&Report{Flow: flow, StartedAt: now}, event{Event: "note", GroupStatus: note}, note.text())
+}
+
 func (s GroupStatus) text() string {
 	text := s.Reason
 	if s.Code != 0 {

@@ -23,7 +23,8 @@ import (
 type Executor struct {
 	apply.Options // ExplainMM2Commit and ReadContext are set by the Executor
 	Session       *session.Session
-	JournalPath   string // path of a new journal; empty for a generated name in the working directory
+	JournalPath   string // path of a new journal; empty for a generated name
+	JournalDir    string // where a journal goes without JournalPath; "" for the working directory
 
 	// Confirm, if not nil, is called before anything is written. If it returns an error, nothing is.
 	Confirm func(ctx context.Context, question string, to plan.Cluster) error

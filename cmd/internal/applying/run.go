@@ -67,7 +67,14 @@ func (a *Run) Executor() *operations.Executor {
 	confirm := func(ctx context.Context, what string, to plan.Cluster) error {
 		return a.Confirm(ctx, a.Streams, what, to, a.Session.KubernetesContextOf(to.Alias))
 	}
-	return &operations.Executor{Options: o, Session: a.Session, JournalPath: a.Journal, Confirm: confirm, BeforeWrite: cli.IgnoreClosedPipe}
+	return &operations.Executor{
+		Options:     o,
+		Session:     a.Session,
+		JournalPath: a.Journal,
+		JournalDir:  a.Pod.DataDir,
+		Confirm:     confirm,
+		BeforeWrite: cli.IgnoreClosedPipe,
+	}
 }
 
 // ApplyPlan asks for confirmation, commits the plan's offsets and prints the outcome.

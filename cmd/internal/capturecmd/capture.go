@@ -54,7 +54,7 @@ an existing snapshot.`,
 			if err := o.SetArguments(args[1:]); err != nil {
 				return err
 			}
-			return runCapture(c.Context(), o, args[0])
+			return runCapture(c.Context(), o, o.WritablePath(args[0]))
 		},
 	}
 	o.ConnectionFlags.AddConnectionFlags(c)
@@ -141,6 +141,7 @@ func runCapture(ctx context.Context, o *captureOptions, file string) error {
 		return err
 	}
 	fmt.Fprintf(o.Streams.Err, "wrote %s; read it with: mm2doctor diagnose %s\n", file, finding.ShellQuote(file))
+	o.SayHowToFetch(file)
 	if err := o.Print(r, outs, diagnosing.ExitCode(r, finding.Error)); err != nil || !s.IsLive() {
 		return err
 	}

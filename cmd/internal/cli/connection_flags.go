@@ -39,10 +39,10 @@ func (cf *ConnectionFlags) isTimeoutGiven() bool {
 // SingleFlowUsage is appended to the help of --flow by the commands that work on one flow only.
 const SingleFlowUsage = "; this command takes one flow, so specify it if there are several"
 
-// AddConnectionFlags adds the connection flags to a command.
-func (cf *ConnectionFlags) AddConnectionFlags(c *cobra.Command) {
+// AddConnectionFlags adds the connection flags to a command, apart from the omitted ones.
+func (cf *ConnectionFlags) AddConnectionFlags(c *cobra.Command, omitted ...string) {
 	cf.command = c
-	slices.Concat(cf.accessFlags(), cf.selectionFlags()).AddTo(c)
+	slices.Concat(cf.accessFlags(), cf.selectionFlags()).Without(omitted...).AddTo(c)
 	c.Flags().DurationVar(&cf.Deadline, "deadline", 0,
 		"stop reading after this long and report what was read so far; default: no limit while there is progress")
 }

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"fmt"
 	"io"
 	"os"
 	"path/filepath"
@@ -114,4 +115,11 @@ func (o *CommonOptions) WritablePath(name string) string {
 // Fetcher returns what brings files out of the chart's pod.
 func (o *CommonOptions) Fetcher() pod.Fetcher {
 	return pod.Fetcher{Pod: o.Pod, HistoryDir: o.History.Store.ConfiguredDir, Time: o.Now()}
+}
+
+// SayHowToFetch follows the message that a file was written. It prints nothing outside the chart's pod.
+func (o *CommonOptions) SayHowToFetch(path string) {
+	if o.Pod.Exists() {
+		fmt.Fprintf(o.Streams.Err, "To fetch it, run this outside the pod:\n%s\n", o.Fetcher().Fetch(path))
+	}
 }

@@ -14,7 +14,6 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 
 	"github.com/mm2doctor/mm2doctor/cmd/internal/cli"
 	"github.com/mm2doctor/mm2doctor/cmd/internal/cmdline"
@@ -79,13 +78,8 @@ With --export, 1 also means that unreplicated records were saved.`,
 			return runCompare(c.Context(), o)
 		},
 	}
-	f, shared := c.Flags(), &cobra.Command{}
-	o.ConnectionFlags.AddConnectionFlags(shared)
-	shared.Flags().VisitAll(func(flag *pflag.Flag) {
-		if flag.Name != "group" {
-			f.AddFlag(flag)
-		}
-	})
+	o.ConnectionFlags.AddConnectionFlags(c, "group")
+	f := c.Flags()
 	f.Lookup("flow").Usage += cli.SingleFlowUsage
 	o.addReportFlags(c)
 	o.AddReadRateFlag(c)

@@ -155,9 +155,7 @@ func (o *compareOptions) printExportResult() error {
 	}
 	fmt.Fprintf(o.Streams.Err, "wrote %s: %d unreplicated and %d missing records\n", o.Export,
 		o.exported.count(compare.NotYetReplicated), o.exported.count(compare.Missing))
-	if o.Pod.Exists() {
-		fmt.Fprintf(o.Streams.Err, "To fetch it, run this outside the pod:\n%s\n", o.Fetcher().Fetch(o.Export))
-	}
+	o.SayHowToFetch(o.Export)
 	for _, warning := range o.exported.warnings {
 		fmt.Fprintln(o.Streams.Err, "warning:", warning)
 	}

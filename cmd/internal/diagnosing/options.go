@@ -155,6 +155,7 @@ func (o *Options) DiagnoseOptions(failOn finding.Severity) diagnose.Options {
 	}
 	opts.LoadEngineOptions = func() (engine.Options, error) {
 		settings := engine.Options{Command: "diagnose", Tool: cli.Tool(), MeasureLag: o.measuresLag, WaitsForCheckpoints: true}
+		settings.Launcher = o.Pod.Launcher()
 		err := o.applySettings(&settings)
 		return settings, err
 	}

@@ -21,8 +21,9 @@ func writeFix(out *layout.FieldWriter, fix *finding.Fix, written cutover.FixScri
 	case path != "":
 		out.Field(o.Pod.scriptField(path))
 	}
-	out.Field(o.Pod.renewalField(fix))
-	if fix.Afterwards != "" {
+	if renewal := o.Pod.renewalField(fix); renewal.Text != "" { // it is the pod's form of fix.Afterwards
+		out.Field(renewal)
+	} else if fix.Afterwards != "" {
 		out.Field(layout.Field{Label: "then", Text: fix.Afterwards})
 	}
 }

@@ -2,6 +2,11 @@
 {{- $hasData := include "mm2doctor.hasData" . }}
 {{- $hasFile := or $config.secret $config.configMap }}
 {{- $connectUrls := $config.connectUrls | default list }}
+{{- /* compare sorts large differences in /tmp. */}}
+{{- $needsTmp := true }}
+{{- range .Values.volumeMounts }}
+  {{- $needsTmp = and $needsTmp (ne (clean .mountPath) "/tmp") }}
+{{- end }}
 {{- if not (has .Values.command (list "watch" "follow")) }}
   {{- fail (printf "command is %q: set it to watch or follow" (toString .Values.command)) }}
 {{- else if or (and $config.secret $config.configMap) (not (or $hasFile $connectUrls)) }}
@@ -72,6 +77,9 @@ spec:
             {{- if $hasData }}
             - {name: data, mountPath: /data}
             {{- end }}
+            {{- if $needsTmp }}
+            - {name: mm2doctor-tmp, mountPath: /tmp}
+            {{- end }}
             {{- range .Values.volumeMounts }}
             - {{ toJson . }}
             {{- end }}
@@ -89,6 +97,9 @@ spec:
         {{- if $hasData }}
         - name: data
           persistentVolumeClaim: {claimName: {{ .Values.persistence.existingClaim | default (include "mm2doctor.name" .) | quote }}}
+        {{- end }}
+        {{- if $needsTmp }}
+        - {name: mm2doctor-tmp, emptyDir: {}}
         {{- end }}
         {{- range .Values.volumes }}
         - {{ toJson . }}
