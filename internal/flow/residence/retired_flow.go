@@ -28,7 +28,9 @@ func findRetirement(f *flow.Flow) *flow.Retirement {
 		return nil
 	}
 	moved, haveAllLeft := groupsThatLeft(f)
-	if !haveAllLeft || len(moved) == 0 && !IsReturnFlow(f) {
+	hasHandedOver := slices.ContainsFunc(f.Src.Topics.OrZero(), func(t snapshot.Topic) bool { return isLeftToReturnFlow(f, t.Name) })
+	hasLostItsPurpose := len(moved) > 0 || IsReturnFlow(f) || hasHandedOver && len(replicatedPartitions(f)) == 0
+	if !haveAllLeft || !hasLostItsPurpose {
 		return nil
 	}
 	partitions := replicatedPartitions(f)
@@ -44,7 +46,9 @@ func findRetirement(f *flow.Flow) *flow.Retirement {
 		}
 		r.Unreplicated = r.Unreplicated.Plus(left)
 	}
-	if f.Src.Topics.Unknown() {
+	// Excluded topics are not counted, and only a planned move has waited for their records.
+	wasPlanned := f.Moves != nil && !HasRecordedFailover(f)
+	if f.Src.Topics.Unknown() || hasHandedOver && !wasPlanned {
 		r.Unreplicated = nil
 	}
 	r.IsAccountedFor = r.Unreplicated.IsZeroCount() || HasRecordedFailover(f)
@@ -73,7 +77,8 @@ func mayBeStoppedOnPurpose(f *flow.Flow) bool {
 	enabled := flow.FindConfigEntry(flow.ConnectorConfig(f.Settings().Running, flow.SourceConnectorClass), "enabled")
 	isDisabled := enabled != nil && enabled.Value == "false" && !activity.IsBeingEnabled(f)
 	liveness, _ := activity.Liveness(f)
-	return isDisabled || liveness == activity.LivenessDown
+	wasToldToStop := liveness == activity.LivenessSuspect && HasRecordedFailover(f)
+	return isDisabled || wasToldToStop || liveness == activity.LivenessDown
 }
 
 // groupsThatLeft returns the groups that have moved to the target, and whether those are all that the flow covers.
@@ -87,9 +92,12 @@ func groupsThatLeft(f *flow.Flow) (moved []string, areAll bool) {
 		home := Of(f, id).Home
 		// A group that has come back may still be in groups.exclude, and needs the flow all the same.
 		isBack := home == OnBoth || home == OnSource && flow.LookupGroup(f.Dst, id).Known()
+		// A cluster that has just come back lists the members that it had, until their sessions time out.
+		mayHaveDeadMembers := home == OnBoth && HasRecordedFailover(f) && slices.Contains(f.Moves.FailedOver, id)
 		switch {
-		case home == OnTarget:
+		case home == OnTarget, mayHaveDeadMembers:
 			moved = append(moved, id)
+		case home == HomeUnknown && readsOnlyHandedOverTopics(f, id): // wherever it is, resuming the flow gives it nothing
 		case isCovered, isBack:
 			return nil, false
 		}
@@ -97,7 +105,7 @@ func groupsThatLeft(f *flow.Flow) (moved []string, areAll bool) {
 	return moved, true
 }
 
-// groupsSeenOnSource returns the groups that consume a replicated topic, sorted. For an unreachable source it returns
+// groupsSeenOnSource returns the groups that consume a topic that is or was replicated, sorted. For an unreachable source it returns
 // those that have a checkpoint.
 func groupsSeenOnSource(f *flow.Flow) (ids []string, isComplete bool) {
 	if f.SelectedByFlag.Groups || f.SelectedByFlag.Topics || f.Model.IsFromPaste() {
@@ -109,7 +117,10 @@ func groupsSeenOnSource(f *flow.Flow) (ids []string, isComplete bool) {
 		}
 		return slices.Compact(ids), len(ids) > 0
 	}
-	mayBeReplicated := func(row flow.GroupPartition) bool { return !f.SourceTopicFilterDecision(row.Topic).IsExcluded() }
+	mayBeReplicated := func(row flow.GroupPartition) bool {
+		hasMoved := f.Moves != nil && f.Moves.IsOnTarget(row.Group)
+		return hasMoved || !f.SourceTopicFilterDecision(row.Topic).IsExcluded() || isLeftToReturnFlow(f, row.Topic)
+	}
 	for _, g := range f.Src.Groups().OrZero() {
 		consumes := g.Offsets.Unknown() || slices.ContainsFunc(f.SourceRowsOf(g.ID), mayBeReplicated)
 		if consumes && g.UsesConsumerProtocol() {
@@ -117,6 +128,17 @@ func groupsSeenOnSource(f *flow.Flow) (ids []string, isComplete bool) {
 		}
 	}
 	return ids, f.Src.Groups().Known() && f.SourceListGroupsError() == nil && !f.AllSourceGroupsMayBeHidden()
+}
+
+// isLeftToReturnFlow reports whether a return flow replicates a topic that f excludes, as it must to prevent a loop.
+func isLeftToReturnFlow(f *flow.Flow, topic string) bool {
+	back := f.ReverseFlow()
+	return back != nil && IsReturnFlow(back) && back.IsReplicatedTopic(topic) && f.SourceTopicFilterDecision(topic).IsExcluded()
+}
+
+func readsOnlyHandedOverTopics(f *flow.Flow, group string) bool {
+	rows := f.SourceRowsOf(group)
+	return len(rows) > 0 && !slices.ContainsFunc(rows, func(row flow.GroupPartition) bool { return !isLeftToReturnFlow(f, row.Topic) })
 }
 
 func replicatedPartitions(f *flow.Flow) (rows []flow.GroupPartition) {
