@@ -36,12 +36,31 @@ func (p *drafter) checkDirection() problem {
 		return flowNeverRan{}
 	case hasRun(p.reverseFlow) && p.sel.Reverse:
 		return nil // a failback can follow the reverse flow alone
+	case hasRun(p.reverseFlow) && p.awaitsOwnTopics():
+		return nil // the reverse flow shows which cluster has which alias
 	case hasRun(p.reverseFlow):
 		return onlyReverseFlowRan{}
 	case p.savedFilesProveDirection(), p.hasPrefixedRemoteTopic(), p.hasHeartbeats():
 		return nil
 	}
 	return unprovedDirection{}
+}
+
+// awaitsOwnTopics reports whether the flow is enabled, and takes no topic that the reverse flow fills. It then has no
+// offset syncs only because it has had nothing to replicate, and no topic can be translated the wrong way.
+func (p *drafter) awaitsOwnTopics() bool {
+	f := p.flow
+	mayBeFilledByReverse := func(t snapshot.Topic) bool {
+		isInternal := f.IsKafkaOrMM2InternalTopic(t.Name) || f.IsNeverReplicatedTopic(t.Name)
+		if isInternal || f.IsReplicatedFromTarget(t.Name) || f.SourceTopicFilterDecision(t.Name).IsExcluded() {
+			return false
+		}
+		origin, isReplica := p.reverseFlow.SourceTopicOf(t.Name)
+		return isReplica && !p.reverseFlow.SourceTopicFilterDecision(origin).IsExcluded()
+	}
+	_, areNamesKnown := p.reverseFlow.GuessTargetTopic("topic")
+	isEnabled := f.EffectiveConfigs().Enabled
+	return isEnabled && areNamesKnown && f.Src.Topics.Known() && !slices.ContainsFunc(f.Src.Topics.OrZero(), mayBeFilledByReverse)
 }
 
 // IsDirectionUnproved reports whether MirrorMaker 2's data neither confirms nor contradicts the direction of replication.
