@@ -113,13 +113,22 @@ func (p expectedButFiltered) describe() draft {
 	}
 	return draft{
 		slug:        p.filter.kind.filteredOutSlug(),
-		severity:    finding.Error,
+		severity:    warningIf(p.awaitsTurnaround()),
 		at:          list.locationFor(p.name),
 		flow:        list.flow.Name(),
 		cause:       fmt.Sprintf("The %s %s is expected to be replicated, but %s filters it out.", p.filter.kind, p.name, by),
 		consequence: "Its offsets are not replicated to the target.",
 		fixes:       fixes,
 	}
+}
+
+// awaitsTurnaround reports whether a topic's producers have returned, while the return flow that kept its name is still
+// enabled. The exclusion can only be lifted after that flow has got its own, so this configuration must be deployable.
+func (p expectedButFiltered) awaitsTurnaround() bool {
+	f := p.filter.include.flow
+	moves := f.expectations().moves
+	hasReturned := p.filter.kind == topicNames && len(moves.Returned) > 0 && slices.Contains(moves.ProducedOnSource, p.name)
+	return hasReturned && slices.ContainsFunc(f.reverseFlows(), func(back *flow) bool { return back.runs() && back.keepsTopicNames() })
 }
 
 // findUnusableActiveSide reports an `expect.activeSide` that is no cluster's alias, or not the source of an enabled flow.

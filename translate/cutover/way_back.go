@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"maps"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -32,7 +32,8 @@ type WayBack struct {
 type Step struct {
 	Kind    history.StepKind  `json:"kind"`
 	State   history.StepState `json:"state"`
-	File    string            `json:"file,omitempty"` // the export or the state file
+	File    string            `json:"file,omitempty"`    // the export or the state file
+	Service string            `json:"service,omitempty"` // watch or follow, if it is seen to keep the state file
 	Command string            `json:"command,omitempty"`
 	Fix     finding.Fix       `json:"fix,omitzero"`
 	FixScript
@@ -87,37 +88,46 @@ func (r *route) readLocalFiles() history.LocalFiles {
 		return history.LocalFiles{}
 	}
 
-	_, err := os.Stat(export)
-	files := history.LocalFiles{HasExport: err == nil, HasStateFile: r.KeptStateFile != "", ReadAt: r.Now()}
-	saved, _ := operations.ReadStateFile(r.KeptStateFile) // a file that cannot be read confirms nothing
+	path, _ := r.keptStateFile()
+	files := history.LocalFiles{HasStateFile: path != "", ReadAt: r.Now()}
+	for _, dir := range []string{".", r.Store.Dir} { // in a pod, compare writes it into the history
+		if _, err := os.Stat(filepath.Join(dir, export)); err == nil {
+			files.HasExport = true
+		}
+	}
+	saved, _ := operations.ReadStateFile(path) // a file that cannot be read confirms nothing
 	if state := saved.Find(r.history.Home.String()); state != nil {
 		files.StateConfirmed = lastConfirmed(state, r.history.GroupsOn(r.history.Home.Source))
 	}
 	return files
 }
 
-// lastConfirmed returns the time since which a state file has got a translated offset for each of the groups. It
-// ignores groups that the file does not know or saw deleted, and is zero if that leaves none.
+// keptStateFile returns the state file for the next failover, and the command of the service that is seen to write it.
+// Either may be empty.
+func (r *route) keptStateFile() (path, service string) {
+	configured, _ := filepath.Abs(r.KeptStateFile) // if that fails, it equals no service's file
+	for _, s := range r.Store.Services() {
+		if s.StateFile != "" && (r.KeptStateFile == "" || s.StateFile == configured) {
+			return cmp.Or(r.KeptStateFile, s.StateFile), s.Command
+		}
+	}
+	return r.KeptStateFile, ""
+}
+
+// lastConfirmed returns the time of a state file's oldest offset. It is zero if the file knows one of the groups, but
+// has no translated offset for it, as while the flow excludes it.
 func lastConfirmed(state *statefile.State, groups []string) time.Time {
-	newest := map[string]int64{}
-	for _, id := range intersect(state.ExcludedGroups, groups) {
-		newest[id] = 0
-	}
+	known := slices.Concat(state.ExcludedGroups, state.UsedOnTarget)
 	for _, e := range state.Positions {
-		if !sortedContains(groups, e.Group) || state.Vanished[e.Group] != 0 {
-			continue
+		if state.Vanished[e.Group] == 0 {
+			known = append(known, e.Group)
 		}
-		confirmed := e.Time
-		if e.Target < 0 {
-			confirmed = 0
-		}
-		newest[e.Group] = max(newest[e.Group], confirmed)
 	}
-	times := slices.Sorted(maps.Values(newest))
-	if len(times) == 0 || times[0] == 0 {
+	saved := state.SavedGroups()
+	if lacking := without(intersect(groups, sortedSet(known)), saved.IDs); len(lacking) > 0 || len(saved.IDs) == 0 {
 		return time.Time{}
 	}
-	return time.UnixMilli(times[0])
+	return time.UnixMilli(saved.ConfirmedAt)
 }
 
 // stepWithInstructions adds the command line or the change to MirrorMaker 2 to a step that is not done.
@@ -130,8 +140,10 @@ func (r *route) stepWithInstructions(ctx context.Context, step history.Step, sta
 	case step.Kind == history.StepMoveBack && len(step.Tasks) > 0:
 		out.Command = r.taskCommand(step.Tasks[0])
 	case step.Kind == history.StepKeepState:
-		out.File = r.KeptStateFile
-		out.Command = r.WatchCommand("--state-out", cmp.Or(out.File, "positions.json"))
+		out.File, out.Service = r.keptStateFile()
+		if out.Service == "" {
+			out.Command = r.WatchCommand("--state-out", cmp.Or(out.File, "positions.json"))
+		}
 	case step.Arrival != nil:
 		if step.State == history.StepToDo {
 			out.Fix = r.turnaroundFix(ctx, step, state)

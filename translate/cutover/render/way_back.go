@@ -135,6 +135,9 @@ func (w wayBackWriter) describeStateFile(s *cutover.Step) string {
 		return "The next failover needs a current state file, and .mm2doctor.yaml names none under state. " +
 			"Unless watch or follow keeps one, start it:"
 	}
+	if s.Service != "" {
+		return fmt.Sprintf("Leave %s running. It should renew %s after step 4; if not, see its log.", s.Service, s.File)
+	}
 	return "Keep the state file current. Unless watch or follow runs, start it:"
 }
 
