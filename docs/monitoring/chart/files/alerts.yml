@@ -187,3 +187,16 @@ groups:
           description: >-
             Run `mm2doctor diagnose` on the configuration to see which direction to cut, and `mm2doctor explain MM2D-407`.
           runbook_url: https://github.com/mm2doctor/mm2doctor/blob/main/docs/codes/MM2D-407.md
+
+      - alert: MM2DoctorMoveDisputed
+        expr: max by (namespace, job, flow) (mm2doctor_findings{job=~".*", code="MM2D-319"}) > 0
+        for: 3m
+        keep_firing_for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: 'Groups that were moved in {{ $labels.flow }} still commit on the cluster that they left'
+          description: >-
+            If the move was a drill, they have no usable standby. Otherwise stragglers process records twice. Run
+            `mm2doctor cutover status` on the configuration, which prints a command for each case, and `mm2doctor explain MM2D-319`.
+          runbook_url: https://github.com/mm2doctor/mm2doctor/blob/main/docs/codes/MM2D-319.md
