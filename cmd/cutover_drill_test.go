@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
 )
@@ -19,17 +20,26 @@ type drill struct {
 	failover []string
 }
 
-func newDrill(t *testing.T, isTwoWay bool, selection ...string) drill {
+func newDrillEstate(t *testing.T, isTwoWay bool) drill {
 	d := drill{twoFlows: newTwoFlows(t)}
 	if !isTwoWay {
-		config, err := os.ReadFile(d.config)
-		d.check(err)
-		d.check(os.WriteFile(d.config, []byte(strings.Replace(string(config), "b->a.enabled=true\n", "", 1)), 0o600))
+		d.editConfig("b->a.enabled=true\n", "")
 	}
 	d.consumeAsMember(d.clusters["a"], "idle", "b.orders")
 	d.failover = []string{"cutover", "run", "failover", "--flow", "a:b", "--source-lost", "--state", d.state, "--dir", d.history(),
 		"--yes", "--no-wait", "--quiet-period", "40ms"}
 	d.expect(0, "", "follow", "--dry-run", "--once", "--state-out", d.state)
+	return d
+}
+
+func (d drill) editConfig(old, replacement string) {
+	config, err := os.ReadFile(d.config)
+	d.check(err)
+	d.check(os.WriteFile(d.config, []byte(strings.Replace(string(config), old, replacement, 1)), 0o600))
+}
+
+func newDrill(t *testing.T, isTwoWay bool, selection ...string) drill {
+	d := newDrillEstate(t, isTwoWay)
 	d.expect(0, "written to", slices.Concat(d.failover, selection)...)
 	d.consumeAsMember(d.clusters["b"], "on-a", "a.orders")
 	d.commit("b", "on-a", "orders", 60)
@@ -76,8 +86,7 @@ func TestFailoverAfterAnUnfinishedDrill(t *testing.T) {
 			d := newDrill(t, isTwoWay)
 			d.commit("b", "idle", "a.orders", 80)
 			d.clusters["a"].Close()
-			afterDrill, afterRealMove := d.expectRefusal()
-			d.runPrinted(afterRealMove)
+			afterDrill, _ := d.expectRefusal()
 			d.expectOffsets("b", "on-a", "a.orders=40 orders=60")
 
 			d.runPrinted(afterDrill)
@@ -105,4 +114,85 @@ func TestFailoverOfAllGroupsAfterADrillOfOne(t *testing.T) {
 			d.expectOffsets("b", "idle", "a.orders=30 orders=50")
 		})
 	}
+}
+
+func TestConfirmedFailoverKeepsItsOffsets(t *testing.T) {
+	d := newDrill(t, false)
+	d.clusters["a"].Close()
+	_, afterRealMove := d.expectRefusal()
+	d.runPrinted(afterRealMove)
+	d.expect(0, "", d.failover...)
+	d.expectOffsets("b", "on-a", "a.orders=40 orders=60")
+}
+
+func (d drill) wave(name string, flags ...string) []string {
+	return append([]string{"cutover", "run", name, "--flow", "a:b", "--dir", d.history(), "--yes", "--no-wait", "--quiet-period", "40ms"}, flags...)
+}
+
+func TestUndeclaredDrillIsNotCarriedHome(t *testing.T) {
+	d := newDrill(t, true)
+	d.expect(4, "If that move was a drill", d.wave("failover", "--reverse")...)
+	d.expect(5, "MM2D-319", "follow", d.history(), "--yes", "--once", "--journal", d.journal)
+	d.expectOffsets("a", "on-a", "b.orders=40 orders=45")
+
+	d.expect(4, "add --allow-rewind", d.wave("failover", "--drill", "--reverse")...)
+	d.expect(0, "has ended", d.wave("failover", "--drill", "--reverse", "--allow-rewind")...)
+	d.expectOffsets("b", "on-a", "a.orders=35 orders=50")
+	d.expect(0, `"group": "on-a",[^}]*"state": "on-source"`, "cutover", "status", "--dir", d.history(), "-o", "json")
+}
+
+// declareDrill leaves on-a with the offsets of a test consumer on b, and with new ones of production on a.
+func (d drill) declareDrill(flags ...string) {
+	d.expect(0, "--drill --reverse", d.wave("drill", append(flags, "--drill")...)...)
+	d.expectOffsets("b", "on-a", "a.orders=30 orders=50")
+	d.consumeAsMember(d.clusters["b"], "on-a", "a.orders")
+	d.commit("b", "on-a", "orders", 60)
+	d.commit("a", "on-a", "orders", 45)
+}
+
+func TestDrillLeavesTheEstateProtected(t *testing.T) {
+	d := newDrillEstate(t, true)
+	d.declareDrill()
+	d.expectOffsets("b", "on-b", "a.orders=40 orders=40")
+	follow := []string{"follow", d.history(), "--yes", "--once", "--journal", d.journal, "--state-out", d.state}
+	d.expect(5, "MM2D-320", follow...)
+	d.expect(4, "is in a drill", "translate", d.history(), "--flow", "b:a", "--group", "on-a", "--apply", "--yes", "--journal", d.journal+"2")
+	d.expect(0, `"kind": "end-drill"`, "cutover", "status", "--dir", d.history(), "-o", "json")
+	fakekafka.Produce(d, fakekafka.Client(d, d.clusters["b"].ListenAddrs()), &kgo.Record{Topic: "orders"})
+
+	d.expect(0, `orders\s+\(up\s+to\s+1\)`, d.wave("drill", "--reverse")...)
+	d.expectOffsets("a", "on-a", "b.orders=40 orders=45")
+	d.expectOffsets("b", "on-a", "a.orders=35 orders=50")
+	d.commit("a", "on-a", "orders", 48)
+	d.expect(0, "", follow...)
+	d.expectOffsets("b", "on-a", "a.orders=38 orders=50")
+}
+
+func TestFailoverEndsADrill(t *testing.T) {
+	d := newDrillEstate(t, false)
+	d.declareDrill("--source-lost", "--state", d.state, "--group", "on-a")
+	d.saveState()
+	d.clusters["a"].Close()
+	d.expect(0, "", d.failover...)
+	d.expectOffsets("b", "on-a", "a.orders=35 orders=50")
+	d.expectOffsets("b", "idle", "a.orders=30 orders=50")
+
+	d.commit("b", "on-a", "a.orders", 70)
+	d.expect(4, "no drill to end", d.wave("drill", "--drill", "--reverse", "--source-lost", "--state", d.state)...)
+	d.expectOffsets("b", "on-a", "a.orders=70 orders=50")
+}
+
+func TestDrillIsRefusedIfItCouldHarmProduction(t *testing.T) {
+	d := newDrillEstate(t, true)
+	d.editConfig("sync.group.offsets.enabled=false", "b->a.sync.group.offsets.enabled=true")
+	d.check(d.clusters["a"].CreateTopic("on-a-counts-changelog", 1, nil))
+	d.expect(4, `"id":"sync-towards-home".*"id":"test-output"`, d.wave("drill", "--drill", "--accept", "sync-towards-home", "-o", "json")...)
+	d.expectOffsets("b", "on-a", "")
+}
+
+func TestFailoverBackNamesAMissingPlan(t *testing.T) {
+	d := newDrillEstate(t, false)
+	d.expect(0, "", d.failover...)
+	d.check(os.Remove(filepath.Join(d.history(), "failover.1.plan.json")))
+	d.expect(2, `failover.1.plan.json.*restore the file`, d.wave("failover", "--reverse", "--source-lost", "--dry-run")...)
 }

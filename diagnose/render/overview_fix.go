@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 )
 
 const scriptFlag = "-o script=fix.sh"
@@ -65,10 +66,11 @@ func (p *printer) printVerification(f *finding.Finding, x *finding.Fix) {
 
 // printAlternative describes a second fix without its commands, which could be taken for those of the first. The
 // exception is the failover from an unreachable cluster: the first fix has no steps then, and may be impossible.
+// The two answers to a disputed move are equals too.
 func (p *printer) printAlternative(f *finding.Finding, x *finding.Fix) {
 	isFailover := FailoverAdviceIn(f) != "" && len(f.Fixes[0].Steps) == 0 && len(x.Steps) > 0
 	switch {
-	case isFailover:
+	case isFailover, f.Code == codes.MoveDisputed && len(x.Steps) > 0:
 		p.field("Or", p.prose(x.Text))
 		p.command(overviewLabelWidth, x.Steps[0].PlainCommand())
 	case p.omits(omitAlternatives), slices.ContainsFunc(x.Steps, isDestructive): // its text alone may not say what it destroys

@@ -3,12 +3,17 @@ package repair
 import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-// EndDrillCommand returns the command that rewinds the standby after a wave's drill, or after a move that was one. dir is
-// the directory of the waves, or "" for the default.
-func EndDrillCommand(f *flow.Flow, wave, dir string) string {
-	return waveCommand(f, wave, dir, "--drill --reverse")
+// EndDrillCommand returns the command that rewinds the standby after a drill.
+func EndDrillCommand(f *flow.Flow, drill *snapshot.RecordedDrill) string {
+	return waveCommand(f, drill.Wave, drill.Dir, "--drill --reverse")
+}
+
+// EndMoveAsDrillCommand returns the command with which the operator says that a wave's move was a drill, and ends it.
+func EndMoveAsDrillCommand(f *flow.Flow, wave string) string {
+	return waveCommand(f, wave, f.Moves.Dir, "--drill --reverse --allow-rewind")
 }
 
 // ConfirmMoveCommand returns the command with which the operator says that a wave's move was no drill.

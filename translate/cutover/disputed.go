@@ -52,6 +52,8 @@ func (r *runner) settleMoves(ctx context.Context) error {
 		case err != nil:
 			return err
 		case !move.IsDisputed() && !(isWayBack && mayHaveStayed(move, flows)):
+		case r.history.PlanOf(e).Err != nil: // without it, every offset looks changed
+			return r.history.PlanOf(e).Err
 		case !isWayBack && r.isSourceLost() && r.PlanOptions.AllowRewind:
 			drills = append(drills, r.history.MovesOfStay(e)...)
 		default:

@@ -30,8 +30,9 @@ func (run *Run) findDrillWave(w *history.Wave, waves []*history.Wave) (*history.
 	if last := w.LastMove(); last.IsPending() && !last.IsDrill() {
 		return nil, refuseRun("wave %s is in the middle of a move; give the drill another name", w.Name)
 	}
+	h := history.New(run.Store, waves, mm2.ParseFlowID(w.Flow))
 	if run.Drill == EndDrill {
-		drill, isFound := history.New(run.Store, waves, mm2.ParseFlowID(w.Flow)).DrillToEnd(w)
+		drill, isFound := h.DrillToEnd(w)
 		switch {
 		case !isFound:
 			return nil, refuseRun("wave %s has no drill to end; mm2doctor cutover status shows where its groups are", w.Name)
@@ -42,7 +43,8 @@ func (run *Run) findDrillWave(w *history.Wave, waves []*history.Wave) (*history.
 		return w, nil
 	}
 
-	if w.HasWritten() && !w.IsReusable() {
+	hasRealMove := slices.ContainsFunc(h.Written, func(e history.Entry) bool { return e.Wave == w })
+	if hasRealMove && !w.IsReusable() {
 		return nil, refuseRun("wave %s has moved its groups for real; give the drill another name", w.Name)
 	}
 	run.hasNewSelection = !run.Selection.Equal(w.Selection)
@@ -83,7 +85,7 @@ func (r *runner) beginOrContinueDrill(ctx context.Context) error {
 		return nil
 	}
 	if r.Drill == EndDrill {
-		if err := r.takeUpDrill(ctx); err != nil {
+		if err := r.takeUpDrill(); err != nil {
 			return err
 		}
 	}
@@ -115,20 +117,13 @@ func (r *runner) continuesDrill() bool {
 }
 
 // takeUpDrill selects the groups of the drill that the run ends. A move that was recorded as real is taken for a drill
-// only if it is disputed, or with --allow-rewind, since its groups may be production.
-func (r *runner) takeUpDrill(ctx context.Context) error {
+// only with --allow-rewind, since the command that ends a drill may be run by mistake after a real failover.
+func (r *runner) takeUpDrill() error {
 	r.drillToEnd, _ = r.history.DrillToEnd(r.wave)
 	last := r.drillToEnd.Last
 	if isRecordedAsReal := !last.IsDrill() && len(r.drillToEnd.Moves) > 0; isRecordedAsReal && !r.PlanOptions.AllowRewind {
-		move, err := r.evidenceOn(last, r.readFlowsWithGroups(ctx, true))
-		if err != nil {
-			return err
-		}
-		if !move.IsDisputed() {
-			return refusef("wave %s has moved its groups to %q, and nothing shows that production has stayed on %q; nothing "+
-				"was written. If only test consumers have run on %[2]q, add --allow-rewind",
-				r.Name, last.To.Alias, last.From.Alias)
-		}
+		return refusef("wave %s has moved its groups to %q without --drill; nothing was written. If production has stayed "+
+			"on %q, and only test consumers have run on %[2]q, add --allow-rewind", r.Name, last.To.Alias, last.From.Alias)
 	}
 	r.assumeDrills(r.drillToEnd.Moves)
 	r.ownGroups, r.movesAgain = r.drillToEnd.Groups, true

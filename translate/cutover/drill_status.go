@@ -41,7 +41,7 @@ func (r *route) lookForLateCommits(ctx context.Context) history.FlowsBySource {
 
 // addDispute makes it the first task to say whether a move was a drill.
 func (s *Status) addDispute(r *route, e history.Entry, move snapshot.UnconfirmedMove) {
-	ifDrill := r.RunCommand(e.Wave, "--drill", "--reverse")
+	ifDrill := r.RunCommand(e.Wave, "--drill", "--reverse", "--allow-rewind")
 	if !r.isConnectedTo(move.From) {
 		ifDrill = r.failoverCommand(move.To) + " --allow-rewind"
 	}

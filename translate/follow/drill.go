@@ -25,7 +25,7 @@ func drillStatus(v *flow.Flow, group string) GroupStatus {
 			State:  StateInUseOnTarget,
 			Code:   codes.DrillUnderWay,
 			Reason: fmt.Sprintf("it is in a drill on %s, so it is left unchanged", drill.Standby),
-			Fix:    "after the test, end the drill: " + repair.EndDrillCommand(v, drill.Wave, drill.Dir),
+			Fix:    "after the test, end the drill: " + repair.EndDrillCommand(v, drill),
 		}
 	}
 	move := v.Moves.UnconfirmedMoveOf(group)
@@ -38,6 +38,6 @@ func drillStatus(v *flow.Flow, group string) GroupStatus {
 		Code:   codes.MoveDisputed,
 		Reason: reason + ", so it is left unchanged",
 		Fix: fmt.Sprintf("if that move was a drill: %s; if it was real: %s",
-			repair.EndDrillCommand(v, move.Wave, v.Moves.Dir), repair.ConfirmMoveCommand(v, move.Wave)),
+			repair.EndMoveAsDrillCommand(v, move.Wave), repair.ConfirmMoveCommand(v, move.Wave)),
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io/fs"
 
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/translate/follow"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
@@ -50,6 +51,9 @@ func heldStatus(hold history.Hold, target string) follow.GroupStatus {
 	case history.HeldForWrite:
 		status.Reason = fmt.Sprintf("wave %s is about to set its offsets, so it is left unchanged", hold.Wave)
 		status.Fix = "finish or abandon that move; mm2doctor cutover status shows how"
+	case history.HeldForDrill:
+		status.State, status.Code = follow.StateInUseOnTarget, codes.DrillUnderWay
+		status.Reason = fmt.Sprintf("wave %s has begun a drill with it, so it is left unchanged", hold.Wave)
 	case history.HeldAfterMove:
 		status.State = follow.StateFailedOver
 		status.Reason = fmt.Sprintf("wave %s has moved it to %s, so it is left unchanged", hold.Wave, target)

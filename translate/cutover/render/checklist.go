@@ -161,7 +161,7 @@ func (c *Checklist) printStep(w stepWriter, e cutover.Event) {
 			w.Headline("Wave", term.StyleBold, fmt.Sprintf("%s: %s, from %q to %q", e.Wave.Name, size, m.From.Alias, m.To.Alias))
 		}
 		c.printCheck(w, e, m)
-		if m.IsFailover() && !m.IsWritten() {
+		if m.IsFailover() && !m.IsDrill() && !m.IsWritten() {
 			c.printServices(w)
 		}
 		c.announceStreams(w, m)

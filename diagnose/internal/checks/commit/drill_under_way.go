@@ -47,6 +47,6 @@ func (p openDrill) Finding() *finding.Finding {
 func (p openDrill) Fixes(check.MergedFinding) []repair.Fix {
 	return repair.KafkaFix("After the test, end the drill.", 0, repair.ManualStep{
 		Text:    "stop the test consumers, and rewind the standby",
-		Command: repair.EndDrillCommand(p.flow, p.drill.Wave, p.drill.Dir),
+		Command: repair.EndDrillCommand(p.flow, &p.drill),
 	})
 }

@@ -56,7 +56,7 @@ func (p disputedMove) Finding() *finding.Finding {
 
 func (p disputedMove) Fixes(check.MergedFinding) []repair.Fix {
 	f, move := p.flow, p.move
-	ifDrill := repair.ManualStep{Text: "rewind the standby", Command: repair.EndDrillCommand(f, move.Wave, f.Moves.Dir)}
+	ifDrill := repair.ManualStep{Text: "rewind the standby", Command: repair.EndMoveAsDrillCommand(f, move.Wave)}
 	ifReal := repair.ManualStep{Text: "confirm the move", Command: repair.ConfirmMoveCommand(f, move.Wave)}
 	return slices.Concat(
 		repair.KafkaFix(fmt.Sprintf("If production stayed on %s, end that move as a drill.", move.From), 0, ifDrill),
