@@ -33,6 +33,7 @@ type Task struct {
 // A new kind needs:
 //   - a function that makes the task, which RemainingTasks calls at the task's place in the order;
 //   - an entry in IsOptional if a move is finished without it, or in isUnsafeInLoop if a loop must end first;
+//   - an entry in precedesWayBack, if it is required and the way back from a failover stays right beside it;
 //   - its fix in cutover/flow_fixes.go, if it changes MirrorMaker 2;
 //   - its command in cutover/commands.go, if that is not the move in Task.Forward;
 //   - its sentences in cutover/render/task_wording.go. In that package, tasks.go and status.go single out some kinds.

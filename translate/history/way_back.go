@@ -178,6 +178,14 @@ func (c cycle) moveBack() Step {
 	if c.hasReturned() && len(s.Tasks) == 0 {
 		s.State = StepDone
 	}
+
+	// Unless other waves have brought groups too, the way back is the one that the failover itself has printed.
+	isOfOtherWave := func(id string) bool { return c.failover.Group(id) == nil }
+	for i, t := range s.Tasks {
+		if t.Kind == TaskMoveBack && !slices.ContainsFunc(c.away, isOfOtherWave) {
+			s.Tasks[i].Forward = &NextMove{To: c.home(), Wave: c.failover.Wave.Name}
+		}
+	}
 	return s
 }
 
