@@ -138,7 +138,8 @@ func (f *Follower) saveState(ctx context.Context, now time.Time, changed bool) e
 		f.storedAt = time.Time{}
 		return fmt.Errorf("the state file cannot be written and is becoming stale: %w", err)
 	}
-	f.storedAt, f.stateAge = now, now.Truncate(time.Millisecond).Sub(time.UnixMilli(s.SavedGroups().ConfirmedAt))
+	_, confirmedAt := s.SavedGroups()
+	f.storedAt, f.stateAge = now, time.Duration(s.WrittenAt-confirmedAt)*time.Millisecond
 	return nil
 }
 

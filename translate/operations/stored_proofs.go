@@ -279,7 +279,9 @@ func evidenceOfState(flows statefile.Flows) storedEvidence {
 		e.obstacles = append(e.obstacles, obstaclesOfState(s)...)
 		e.losses = append(e.losses, lossesOfState(s)...)
 		e.ledgers = append(e.ledgers, s.Ledgers...)
-		e.states[s.Flow] = stateSummary{writtenAt: s.WrittenAt, targetID: s.TargetID, groups: s.SavedGroups()}
+		summary := stateSummary{writtenAt: s.WrittenAt, targetID: s.TargetID}
+		summary.groups.IDs, summary.groups.ConfirmedAt = s.SavedGroups()
+		e.states[s.Flow] = summary
 	}
 	return e
 }

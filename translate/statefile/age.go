@@ -3,14 +3,12 @@ package statefile
 import (
 	"maps"
 	"slices"
-
-	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
 // SavedGroups returns the groups that have translated offsets, and the time of the oldest. That time, and not
 // WrittenAt, gives the file's age: a writer keeps the entries that it cannot read again, with their old times. Groups
 // that were deleted on the source do not count.
-func (s *State) SavedGroups() snapshot.SavedGroups {
+func (s *State) SavedGroups() (ids []string, confirmedAt int64) {
 	oldest, isSaved := s.WrittenAt, map[string]bool{}
 	add := func(group string, time int64) {
 		if _, hasVanished := s.Vanished[group]; !hasVanished {
@@ -28,5 +26,5 @@ func (s *State) SavedGroups() snapshot.SavedGroups {
 			add(g.Group, g.Time)
 		}
 	}
-	return snapshot.SavedGroups{IDs: slices.Sorted(maps.Keys(isSaved)), ConfirmedAt: oldest}
+	return slices.Sorted(maps.Keys(isSaved)), oldest
 }

@@ -5,8 +5,8 @@ import (
 	"fmt"
 
 	"github.com/mm2doctor/mm2doctor/internal/session"
-	"github.com/mm2doctor/mm2doctor/internal/wire"
 	"github.com/mm2doctor/mm2doctor/translate/follow"
+	"github.com/mm2doctor/mm2doctor/translate/operations"
 )
 
 // sourceOutage offers the failover once each time that the source becomes unreachable.
@@ -21,10 +21,10 @@ func (o *followOptions) newSourceOutage(s *session.Session, f *follow.Follower, 
 	var isPartial bool
 	return &sourceOutage{
 		probe: func(ctx context.Context) (err error) {
-			if _, err := probeBrokers(ctx, s, target.Alias); err != nil {
+			if _, err := operations.ProbeBrokers(ctx, s, target.Alias); err != nil {
 				return nil // there is nothing to fail over to
 			}
-			isPartial, err = probeBrokers(ctx, s, source.Alias)
+			isPartial, err = operations.ProbeBrokers(ctx, s, source.Alias)
 			return err
 		},
 		offerFailover: func() { // also with --quiet, which keeps failures
@@ -35,25 +35,6 @@ func (o *followOptions) newSourceOutage(s *session.Session, f *follow.Follower, 
 			fmt.Fprintf(o.Streams.Err, "%s %s. %s\n", source.Alias, state, o.FailoverAdvice(flow))
 		},
 	}
-}
-
-// probeBrokers returns an error unless all of a cluster's listed brokers answer. isPartial is set if some do.
-func probeBrokers(ctx context.Context, s *session.Session, alias string) (isPartial bool, _ error) {
-	for _, c := range s.Request.Clusters {
-		if c.Alias != alias || c.Client == nil {
-			continue
-		}
-		if _, err := c.Client.Metadata(ctx, []string{}); err != nil {
-			return false, err
-		}
-		listed, _ := c.Client.ListGroups(ctx) // it goes to every broker
-		for _, err := range listed.Errs {
-			if wire.ErrorCodeOf(err) == 0 {
-				return true, err
-			}
-		}
-	}
-	return false, nil
 }
 
 // afterRound probes the source if follow is unhealthy, because a round also fails for other reasons.

@@ -2,7 +2,6 @@ package connectivity
 
 import (
 	"fmt"
-	"net"
 	"slices"
 	"strings"
 
@@ -46,7 +45,7 @@ func (p partlyDownCluster) Finding() *finding.Finding {
 func (p partlyDownCluster) describeBrokers() string {
 	var silent, parts []string
 	for _, b := range p.Silent {
-		silent = append(silent, fmt.Sprintf("broker %d (%s)", b.ID, net.JoinHostPort(b.Host, fmt.Sprint(b.Port))))
+		silent = append(silent, fmt.Sprintf("broker %d (%s:%d)", b.ID, b.Host, b.Port))
 	}
 	if len(silent) > 0 {
 		parts = append(parts, "no answer from "+flow.JoinTruncated(silent, 3))
