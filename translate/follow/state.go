@@ -138,8 +138,7 @@ func (f *Follower) saveState(ctx context.Context, now time.Time, changed bool) e
 		f.storedAt = time.Time{}
 		return fmt.Errorf("the state file cannot be written and is becoming stale: %w", err)
 	}
-	_, confirmedAt := s.SavedGroups()
-	f.storedAt, f.stateAge = now, time.Duration(s.WrittenAt-confirmedAt)*time.Millisecond
+	f.storedAt, f.stateAge = now, time.Duration(s.WrittenAt-s.SavedGroups().ConfirmedAt)*time.Millisecond
 	return nil
 }
 

@@ -280,7 +280,7 @@ func evidenceOfState(flows statefile.Flows) storedEvidence {
 		e.losses = append(e.losses, lossesOfState(s)...)
 		e.ledgers = append(e.ledgers, s.Ledgers...)
 		summary := stateSummary{writtenAt: s.WrittenAt, targetID: s.TargetID}
-		summary.groups.IDs, summary.groups.ConfirmedAt = s.SavedGroups()
+		summary.groups = snapshot.SavedGroups(s.SavedGroups())
 		e.states[s.Flow] = summary
 	}
 	return e

@@ -5,10 +5,16 @@ import (
 	"slices"
 )
 
+// SavedGroups is what a state file offers to a failover.
+type SavedGroups struct {
+	IDs         []string // sorted
+	ConfirmedAt int64    // when the oldest of their offsets was last read on the source, in Unix ms
+}
+
 // SavedGroups returns the groups that have translated offsets, and the time of the oldest. That time, and not
 // WrittenAt, gives the file's age: a writer keeps the entries that it cannot read again, with their old times. Groups
 // that were deleted on the source do not count.
-func (s *State) SavedGroups() (ids []string, confirmedAt int64) {
+func (s *State) SavedGroups() SavedGroups {
 	oldest, isSaved := s.WrittenAt, map[string]bool{}
 	add := func(group string, time int64) {
 		if _, hasVanished := s.Vanished[group]; !hasVanished {
@@ -26,5 +32,5 @@ func (s *State) SavedGroups() (ids []string, confirmedAt int64) {
 			add(g.Group, g.Time)
 		}
 	}
-	return slices.Sorted(maps.Keys(isSaved)), oldest
+	return SavedGroups{IDs: slices.Sorted(maps.Keys(isSaved)), ConfirmedAt: oldest}
 }
