@@ -11,6 +11,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/cmd/internal/cutovercmd"
 	"github.com/mm2doctor/mm2doctor/internal/demo"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/translate/cutover"
 	"github.com/mm2doctor/mm2doctor/translate/history"
@@ -93,7 +94,15 @@ func (o *demoOptions) moveWave(ctx context.Context, p *demo.ClusterPair, file st
 func (o *demoOptions) simulateConsumers(ctx context.Context, p *demo.ClusterPair) error {
 	store := history.Store{Dir: filepath.Join(filepath.Dir(p.PropertiesPath), history.DefaultDir)}
 	isStopped := map[string]bool{}
-	play := func(m *history.Move, id string) error {
+	play := func(m *history.Move, id string, isInDrill bool) error {
+		if isInDrill {
+			if err := o.playTestConsumer(ctx, p, m, id); err != nil {
+				return err
+			}
+		}
+		if m.IsDrill() {
+			return nil
+		}
 		if m.IsWritten() {
 			if !isStopped[id] {
 				return nil
@@ -117,11 +126,29 @@ func (o *demoOptions) simulateConsumers(ctx context.Context, p *demo.ClusterPair
 		}
 		waves, _ := store.Waves() // cutover itself reports a file that it cannot read
 		for _, w := range waves {
+			h := history.New(store, waves, mm2.ParseFlowID(w.Flow))
 			for _, g := range w.LastMove().Groups {
-				if err := play(w.LastMove(), g.ID); err != nil && ctx.Err() == nil {
+				if err := play(w.LastMove(), g.ID, h.IsInDrill(g.ID)); err != nil && ctx.Err() == nil {
 					return problem.Wrap(problem.Incomplete, err)
 				}
 			}
 		}
 	}
+}
+
+// playTestConsumer runs a group on the standby from the start of a drill until a move waits for it to stop.
+func (o *demoOptions) playTestConsumer(ctx context.Context, p *demo.ClusterPair, m *history.Move, id string) error {
+	standby := demo.SideOf(m.To.Alias)
+	isRunning, err := p.HasConsumers(ctx, standby, id)
+	switch {
+	case err != nil:
+		return err
+	case isRunning && m.IsPending():
+		fmt.Fprintf(o.streams.Out, "Stopping the test consumer of %s on %q.\n", id, m.To.Alias)
+		return p.StopConsumers(ctx, standby, id)
+	case !isRunning && m.IsDrill() && m.IsWritten() && !m.IsFinished():
+		fmt.Fprintf(o.streams.Out, "Starting a test consumer of %s on %q.\n", id, m.To.Alias)
+		return p.ResumeConsumer(ctx, standby, id)
+	}
+	return nil
 }
