@@ -140,3 +140,16 @@ func must(t *testing.T, err error) {
 		t.Fatal(err)
 	}
 }
+
+func TestFormat6HasDrillsThatMoveNobody(t *testing.T) {
+	store := Store{Dir: "../../fixtures/recorded/formats/6"}
+	waves, err := store.Waves()
+	if err != nil {
+		t.Fatal(err)
+	}
+	h := New(store, waves, mm2.FlowID{Source: "a", Target: "b"})
+	drill := h.Drills().On("b", "app-00")
+	if drill == nil || !drill.HasEnded || h.Location("app-00") != "a" || len(h.Written) != 0 {
+		t.Errorf("%+v, on %s, %d moves", drill, h.Location("app-00"), len(h.Written))
+	}
+}

@@ -252,3 +252,17 @@ func TestSnapshotThatPowerShellWroteAsUTF16(t *testing.T) {
 		t.Errorf("%+v, %v", s, err)
 	}
 }
+
+func TestFormatWithDrills(t *testing.T) {
+	text, err := os.ReadFile("../../../fixtures/recorded/formats/6/snapshot.json")
+	if err != nil {
+		t.Fatal(err)
+	}
+	s, err := ReadJSON("snapshot.json", bytes.NewReader(text))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if drills := s.Flows[0].Drills; s.SchemaVersion != 6 || !drills.On("b", "app-00").IsUnderWay() {
+		t.Errorf("format %d: %+v", s.SchemaVersion, drills)
+	}
+}
