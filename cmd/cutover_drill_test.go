@@ -152,15 +152,18 @@ func (d drill) declareDrill(flags ...string) {
 
 func TestDrillLeavesTheEstateProtected(t *testing.T) {
 	d := newDrillEstate(t, true)
+	for _, cluster := range d.clusters {
+		d.check(cluster.CreateTopic("invoices", 1, nil))
+	}
 	d.declareDrill()
 	d.expectOffsets("b", "on-b", "a.orders=40 orders=40")
 	follow := []string{"follow", d.history(), "--yes", "--once", "--journal", d.journal, "--state-out", d.state}
 	d.expect(5, "MM2D-320", follow...)
 	d.expect(4, "is in a drill", "translate", d.history(), "--flow", "b:a", "--group", "on-a", "--apply", "--yes", "--journal", d.journal+"2")
 	d.expect(0, `"kind": "end-drill"`, "cutover", "status", "--dir", d.history(), "-o", "json")
-	fakekafka.Produce(d, fakekafka.Client(d, d.clusters["b"].ListenAddrs()), &kgo.Record{Topic: "orders"})
+	fakekafka.Produce(d, fakekafka.Client(d, d.clusters["b"].ListenAddrs()), &kgo.Record{Topic: "invoices"})
 
-	d.expect(0, `orders\s+\(up\s+to\s+1\)`, d.wave("drill", "--reverse")...)
+	d.expect(0, `invoices\s+\(up\s+to\s+1\)`, d.wave("drill", "--reverse")...)
 	d.expectOffsets("a", "on-a", "b.orders=40 orders=45")
 	d.expectOffsets("b", "on-a", "a.orders=35 orders=50")
 	d.commit("a", "on-a", "orders", 48)

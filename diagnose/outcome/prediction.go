@@ -62,7 +62,8 @@ func computeFailover(row flow.GroupPartition) Prediction {
 	if unreplicated := activity.CountStoppedByFilter(row); unreplicated != nil {
 		return failoverAfterExclusion(row, sourceOffset, unreplicated)
 	}
-	if row.ActiveOnTarget() {
+	hasTestConsumers := row.Flow.Drills.On(row.Flow.Target, row.Group).IsUnderWay() // their progress is not the group's
+	if row.ActiveOnTarget() && !hasTestConsumers {
 		return failoverOfActiveGroup(row) // the group has already failed over and commits its own offsets
 	}
 	target := row.TargetPartition()

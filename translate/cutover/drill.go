@@ -2,6 +2,7 @@ package cutover
 
 import (
 	"context"
+	"errors"
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
@@ -135,11 +136,11 @@ func (r *runner) takeUpDrill() error {
 func (r *runner) readStateFromSource(ctx context.Context, groups []string) error {
 	live := r.withSource
 	if r.State == nil {
-		read := &Readiness{}
-		if _, err := live.readInventory(ctx, read); err != nil {
-			return err
+		facts := operations.FactsReader(r.Session, r.direction())(ctx, statefile.Facts{})
+		if facts.Inventory == nil || len(facts.Inventory.Unread) > 0 {
+			return live.from.wrapReadError(errors.New("not all of its groups could be read; mm2doctor diagnose shows why"))
 		}
-		r.State = &statefile.State{Facts: statefile.Facts{Deployment: r.Session.Describe(r.direction()), Inventory: read.inventory}}
+		r.State, live.sourceTopics = &statefile.State{Facts: facts}, facts.Inventory.Consumed
 	}
 	view := newSourceView(r.fromInfo.Alias, r.State.Inventory)
 	set := view.setOf(filter(groups, view.hasGroup), nil)

@@ -134,7 +134,10 @@ func (r *route) planWith(ctx context.Context, s *session.Session, sel planner.Se
 // plan's obstacles.
 func (r *route) addPlan(ctx context.Context, ready *Readiness) []Obstacle {
 	obstacles, notes := r.obstaclesOfPlan(ctx, ready.plan)
-	ready.Notes = slices.Concat(ready.Notes, notes, stateAgeNotes(ready.plan))
+	ready.note(notes...)
+	if isFromFile := r.withSource == nil; isFromFile {
+		ready.note(stateAgeNotes(ready.plan)...)
+	}
 	ready.Offsets = totalOffsets(ready.plan)
 	ready.LastLag = lastKnownLag(ready.plan)
 	if topics := topicsToRead(ready.plan); history.RenamesTopics(topicMoves(ready.plan)) {

@@ -62,16 +62,6 @@ func (s Store) ReadState(w *Wave) (*statefile.State, error) {
 	return readFile(s.StatePath(w), statefile.Read)
 }
 
-// SavedStatePath returns the path of the state file that a move has saved. For a failover, this is the file written by
-// SaveFailoverRecord, which has no group offsets.
-func (s Store) SavedStatePath(e Entry) string {
-	suffix := stateSuffix
-	if e.IsFailover() {
-		suffix = failoverSuffix
-	}
-	return s.Path(moveFileName(e.Wave, e.Number, suffix))
-}
-
 // FreeJournalPath returns an unused path for a journal, the log of the offsets that the wave's last move writes. Each
 // attempt has its own: billing.1.journal, then billing.1.2.journal, and so on.
 func (s Store) FreeJournalPath(w *Wave) string {
@@ -84,11 +74,15 @@ func (s Store) FreeJournalPath(w *Wave) string {
 	}
 }
 
-// LastJournals returns the paths of the journals of each wave's last move. They prove the offsets that it has written.
-func (s Store) LastJournals(waves []*Wave) (paths []string) {
+// LastProofs returns the paths of the files that prove the offsets which each wave's last move has written: its journals
+// and, for a drill, the state from which it was planned. Only that has the IDs of the source's topics.
+func (s Store) LastProofs(waves []*Wave) (paths []string) {
 	for _, w := range waves {
 		for _, name := range w.LastMove().Journals {
 			paths = append(paths, s.Path(name))
+		}
+		if w.LastMove().IsDrill() {
+			paths = append(paths, s.StatePath(w))
 		}
 	}
 	return paths

@@ -241,6 +241,9 @@ func (p *ProofFile) refresh() error {
 func (p *ProofFile) readEvidence() (none storedEvidence, _ error) {
 	if p.Role.isState() || IsStateFile(p.Path) {
 		flows, err := ReadStateFile(p.Path)
+		if p.Role == WaveProof { // a copy that nobody keeps current, so it is no state file for a failover
+			return storedEvidence{translations: evidenceOfState(flows).translations}, err
+		}
 		return evidenceOfState(flows), err
 	}
 	file, err := os.Open(p.Path)

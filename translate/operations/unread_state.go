@@ -14,7 +14,7 @@ type ProofRole int
 
 const (
 	GivenProof      ProofRole = iota // an argument: the command fails
-	WaveJournal                      // it only confirms offsets, so without it they stay unconfirmed
+	WaveProof                        // it only confirms offsets, so without it they stay unconfirmed
 	ConfiguredState                  // the state file of the settings: the diagnosis names it
 	KeptState                        // likewise, except that this process may have yet to write it
 )
@@ -33,7 +33,7 @@ func readProofFiles(files []*ProofFile) (readable []*ProofFile, unread *snapshot
 		switch {
 		case file.Role == GivenProof:
 			return nil, nil, problem.Usagef("%s: %v; specify a readable plan, journal or state file, or leave it out", file.Path, err)
-		case file.Role == WaveJournal, file.Role == KeptState && IsStateUnwritten(err):
+		case file.Role == WaveProof, file.Role == KeptState && IsStateUnwritten(err):
 		case errors.Is(err, fs.ErrNotExist):
 			unread = &snapshot.UnreadState{Why: fmt.Sprintf("the state file %s does not exist", file.Path)}
 		default:

@@ -11,12 +11,12 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/operations"
 )
 
-// journalsOf returns the journals of the waves. Without them, the exact offsets of a moved group that has not started
+// journalsOf returns the journals and other proofs of the waves. Without them, the exact offsets of a moved group that has not started
 // yet would be unknown. A journal that is gone or damaged only leaves them so.
 func (o *Options) journalsOf(waves []*history.Wave) (files []*operations.ProofFile) {
 	journals := map[string]*operations.ProofFile{}
-	for _, path := range o.History.Store.LastJournals(waves) {
-		journals[path] = cmp.Or(o.journals[path], &operations.ProofFile{Path: path, Role: operations.WaveJournal})
+	for _, path := range o.History.Store.LastProofs(waves) {
+		journals[path] = cmp.Or(o.journals[path], &operations.ProofFile{Path: path, Role: operations.WaveProof})
 		files = append(files, journals[path])
 	}
 	o.journals = journals

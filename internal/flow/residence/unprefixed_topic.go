@@ -42,7 +42,8 @@ func onlySourceHasRecords(row flow.GroupPartition) bool {
 // hasTriedEmptyTopic takes the group's commit in the target's own topic. It reports whether members that have since left
 // read nothing there, and left no trace in the remote topic.
 func hasTriedEmptyTopic(row flow.GroupPartition, own snapshot.CommittedOffset) bool {
-	mayBeOfMove := assignmentOf(row.Flow, row.Group).By == History // a move sets offsets in both topics
+	// A move or a drill sets offsets in both topics.
+	mayBeOfMove := assignmentOf(row.Flow, row.Group).By == History || row.Flow.Drills.Of(row.Group) != nil
 	if own.Offset != 0 || row.ActiveOnTarget() || !row.HasRunOnTarget() || mayBeOfMove {
 		return false
 	}

@@ -17,15 +17,15 @@ func drillVerdict(w *history.Wave) (word string, style term.Style, text string) 
 	groups, standby := count(len(m.Groups), "group"), m.To.Alias
 	switch {
 	case m.EndsDrill():
-		return "DONE", term.StyleSuccess, fmt.Sprintf("drill %s has ended: %s on %q rewound to production's offsets. "+
-			"Nothing was written to %q", w.Name, groups, standby, m.From.Alias)
+		return "DONE", term.StyleSuccess, fmt.Sprintf("wave %s: the drill has ended, and %q has production's offsets "+
+			"for %s again", w.Name, standby, groups)
 	case m.HasTrouble():
-		return "PARTIAL", term.StyleError, fmt.Sprintf("drill %s is under way on %q, with warnings", w.Name, standby)
+		return "PARTIAL", term.StyleError, fmt.Sprintf("wave %s: the drill is under way on %q, with warnings", w.Name, standby)
 	case !m.IsFinished():
-		return "PARTIAL", term.StyleWarning, fmt.Sprintf("drill %s is under way: %s can be tested on %q", w.Name, groups, standby)
+		return "PARTIAL", term.StyleWarning, fmt.Sprintf("wave %s: the drill is under way; %s can be tested on %q", w.Name, groups, standby)
 	}
 	resumed := slices.DeleteFunc(slices.Clone(m.Groups), func(g history.GroupMove) bool { return g.Resumed.IsZero() })
-	return "DONE", term.StyleSuccess, fmt.Sprintf("drill %s: %d of %s resumed on %q", w.Name, len(resumed), groups, standby)
+	return "DONE", term.StyleSuccess, fmt.Sprintf("wave %s: %d of %s resumed on %q in the drill", w.Name, len(resumed), groups, standby)
 }
 
 // drillFields says what a drill has left on the standby. It is empty until the drill ends.
