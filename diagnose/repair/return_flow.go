@@ -132,7 +132,7 @@ func (r *ReturnFlow) whatToRenew() string {
 	case mm2.ModeMSKConnect:
 		watch = "Renew the export that watch (the chart) reads, with both directions."
 	}
-	return watch + " follow writes along " + r.Flow.Name() + " only after a restart."
+	return watch + " A follow that started without these topics of " + r.Flow.Name() + " needs a restart."
 }
 
 // BreakLoopStep marks a step by which f leaves topics to the other flow. If f got them back, it would continue at its

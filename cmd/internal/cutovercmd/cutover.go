@@ -183,7 +183,8 @@ func (o *cutoverOptions) renderOptions(screen term.Screen) render.Options {
 // waveCommandLine returns a command line that runs a wave. --reverse among the flags refers to the wave's own flow, which
 // therefore replaces any other that was given.
 func (o *cutoverOptions) waveCommandLine(w *history.Wave, flags ...string) string {
-	if len(o.Flows) > 0 && !slices.Contains(flags, "--flow") {
+	mayHaveSeveralStates := o.ConfiguredStateFile() != "" && slices.Contains(flags, "--source-lost")
+	if (len(o.Flows) > 0 || mayHaveSeveralStates) && !slices.Contains(flags, "--flow") {
 		flags = append([]string{"--flow", input.FormatFlowFlag(w.Flow)}, flags...)
 	}
 	if w.IsReusable() && slices.Contains(flags, "--source-lost") {

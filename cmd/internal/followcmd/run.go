@@ -51,8 +51,8 @@ func runFollow(ctx context.Context, o *followOptions) error {
 	if err != nil {
 		return err
 	}
-	turns := turnTaker{history: o.History}
-	if !o.DryRun && !o.Once {
+	turns := turnTaker{history: o.History, isDryRun: o.DryRun}
+	if isPreview := o.DryRun && o.State == ""; !isPreview && !o.Once {
 		unregister, isRegistered := o.RegisterService("follow", o.State)
 		defer unregister()
 		turns.isRegistered = isRegistered

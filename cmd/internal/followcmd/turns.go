@@ -16,6 +16,7 @@ type turnTaker struct {
 	history *history.Reader
 	// isRegistered is set if cutover can see this process, and so tells the operator that it may keep running.
 	isRegistered bool
+	isDryRun     bool
 }
 
 func (t turnTaker) take(from, to plan.Cluster) (follow.Turn, error) {
@@ -34,9 +35,10 @@ func (t turnTaker) take(from, to plan.Cluster) (follow.Turn, error) {
 }
 
 func (t turnTaker) announce() (end func(), err error) {
-	if t.isRegistered {
+	if !t.isDryRun {
 		end, err = t.history.Store.AnnounceCommits()
-		if !errors.Is(err, fs.ErrNotExist) { // removing the directory has also ended the registration
+		isSeen := t.isRegistered && !errors.Is(err, fs.ErrNotExist) // removing the directory ends the registration
+		if err == nil || isSeen {
 			return end, err
 		}
 	}

@@ -15,7 +15,8 @@ func (c *Checklist) printServices(w stepWriter) {
 	}
 	switch {
 	case len(commands) > 0:
-		w.ok(stepCheck, "the %s using this history can keep running", strings.Join(slices.Compact(commands), " and "))
+		w.ok(stepCheck, "the %s using this history can keep running; stop any other",
+			strings.Join(slices.Compact(commands), " and "))
 	case c.IsDryRun:
 		w.line("note", term.StylePlain, stepCheck, "No watch or follow is seen to use this history. "+
 			"In a real failover, stop any that runs.")
