@@ -1,0 +1,151 @@
+package cmd
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/mm2doctor/mm2doctor/cmd/internal/cutovercmd"
+	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
+	"github.com/mm2doctor/mm2doctor/internal/term"
+	"github.com/mm2doctor/mm2doctor/translate/cutover"
+	"github.com/mm2doctor/mm2doctor/translate/history"
+	"github.com/mm2doctor/mm2doctor/translate/operations"
+)
+
+// sharedHistory is a follow along a->b that keeps running, with a history that does not exist when it starts.
+type sharedHistory struct {
+	*twoFlows
+	store history.Store
+	log   func() string
+}
+
+func newSharedHistory(t *testing.T) sharedHistory {
+	e := sharedHistory{twoFlows: newTwoFlows(t), store: history.Store{Dir: filepath.Join(t.TempDir(), "waves")}}
+	e.log, _ = e.serve("follow", e.store.Dir+"/", "--flow", "a:b", "--yes", "--journal", e.journal, "--interval", "100ms")
+	e.await(e.log, "2 offsets written")
+	return e
+}
+
+func (e sharedHistory) failover(flags ...string) []string {
+	return append([]string{"cutover", "run", "failover", "--flow", "a:b", "--source-lost", "--state", e.state,
+		"--dir", e.store.Dir, "--yes", "--no-wait", "--quiet-period", "40ms"}, flags...)
+}
+
+func (e sharedHistory) consumeOnSource(offset int64) {
+	fakekafka.Commit(e, e.admins["a"], "on-a", kadm.Offset{Topic: "orders", At: offset, LeaderEpoch: 0})
+}
+
+// delayNext holds up the next request of a kind, until release is called.
+func (e sharedHistory) delayNext(cluster string, key kmsg.Key) (arrived <-chan struct{}, release func()) {
+	k, hasArrived := e.clusters[cluster], make(chan struct{})
+	released, release := context.WithCancel(e.Context())
+	var isTaken atomic.Bool
+	k.ControlKey(int16(key), func(kmsg.Request) (kmsg.Response, error, bool) {
+		if !isTaken.Swap(true) {
+			close(hasArrived)
+			k.SleepControl(func() { <-released.Done() })
+		}
+		return nil, nil, false
+	})
+	return hasArrived, release
+}
+
+func TestFailoverBesideARunningFollow(t *testing.T) {
+	e := newSharedHistory(t)
+	e.expect(0, `No watch or follow is seen`, e.failover("--dry-run", "--dir", t.TempDir())...)
+	e.expect(0, `Stop any mm2doctor watch or follow.*plan offsets`, e.failover("--dir", t.TempDir())...)
+	e.expect(0, `follow using this history can keep running.*plan offsets`, e.failover()...)
+
+	e.consumeOnSource(60)
+	e.await(func() string { return savedOffset(e.state) }, "^60$")
+	e.consumeOnSource(70) // once this is saved, the round that saw 60 has ended
+	e.await(func() string { return savedOffset(e.state) }, "^70$")
+	e.expectOffsets("b", "on-a", "a.orders=30 orders=50")
+	if got := savedOffset(filepath.Join(e.store.Dir, "failover.1.state.json")); got != "40" {
+		t.Errorf("the failover's copy of the state file has offset %s, want 40", got)
+	}
+}
+
+func savedOffset(path string) string {
+	flows, err := operations.ReadStateFile(path)
+	if err != nil {
+		return err.Error()
+	}
+	for _, p := range flows.Pick("a->b").Positions {
+		if p.Group == "on-a" && p.Topic == "orders" {
+			return fmt.Sprint(p.Offset)
+		}
+	}
+	return "none"
+}
+
+func TestFailoverWaitsForACommitOfFollow(t *testing.T) {
+	e := newSharedHistory(t)
+	arrived, release := e.delayNext("b", kmsg.OffsetCommit)
+	e.consumeOnSource(60)
+	<-arrived
+
+	var failover sync.WaitGroup
+	failover.Go(func() { e.expect(0, "written to", e.failover()...) })
+	progress := func() string {
+		w, err := e.store.Read("failover")
+		if err != nil || w.LastMove().Times.Confirmed.IsZero() {
+			return "not ready"
+		}
+		return fmt.Sprintf("ready, %d journals", len(w.LastMove().Journals))
+	}
+	e.await(progress, "^ready")
+	time.Sleep(300 * time.Millisecond)
+	if got := progress(); got != "ready, 0 journals" {
+		t.Errorf("while follow commits, the failover is %s", got)
+	}
+	release()
+	failover.Wait()
+	e.expectOffsets("b", "on-a", "a.orders=50 orders=50")
+}
+
+func TestFollowLeavesAPendingFailoverAloneUntilItIsAbandoned(t *testing.T) {
+	e := newSharedHistory(t)
+	ctx, interrupt := context.WithCancel(t.Context())
+	defer interrupt()
+	streams := &term.Streams{Out: io.Discard, Err: io.Discard, Env: os.Getenv}
+	failover := cutovercmd.NewRun(streams, func(cutover.Event) { interrupt() })
+	failover.SilenceErrors, failover.SilenceUsage = true, true
+	failover.SetArgs(e.failover(e.config)[2:])
+	if failover.ExecuteContext(ctx) == nil {
+		t.Fatal("the failover was not interrupted")
+	}
+
+	e.consumeOnSource(60)
+	e.await(e.log, "wave failover is about to set its offsets")
+	e.expectOffsets("b", "on-a", "a.orders=30 orders=50")
+	e.expect(0, "", "cutover", "run", "failover", "--flow", "a:b", "--reverse", "--yes", "--dir", e.store.Dir)
+	e.await(e.log, "(?s)about to set.*exact")
+	e.expectOffsets("b", "on-a", "a.orders=50 orders=50")
+}
+
+func TestFollowWritesNothingWhileItsHistoryIsDamaged(t *testing.T) {
+	e := newSharedHistory(t)
+	e.check(os.WriteFile(e.store.WavePath("failover"), []byte("{"), 0o600))
+	e.consumeOnSource(60)
+	e.await(e.log, "nothing is written while the history cannot be read")
+	e.expectOffsets("b", "on-a", "a.orders=30 orders=50")
+}
+
+func TestFollowSaysThatItsFiltersHaveChanged(t *testing.T) {
+	e := newSharedHistory(t)
+	config, err := os.ReadFile(e.config)
+	e.check(err)
+	e.check(os.WriteFile(e.config, append(config, "a->b.groups.exclude=on-a\n"...), 0o600))
+	e.await(e.log, "the flow a->b was changed.*restart follow")
+}
