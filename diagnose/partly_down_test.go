@@ -93,3 +93,14 @@ func TestNoFailoverToAnUnreachableTarget(t *testing.T) {
 		t.Errorf("%+v", fd)
 	}
 }
+
+func TestWorkaroundDoesNotHideTheFailover(t *testing.T) {
+	s, _ := twoBrokersDead(t)
+	r, _ := engine.Run(s, engine.Options{})
+	r.Workaround = &finding.FixStep{Text: "Set the offsets.", Command: "mm2doctor translate"}
+	var out strings.Builder
+	err := render.WriteText(&out, r, render.Options{})
+	if err != nil || !strings.Contains(out.String(), "--source-lost") || strings.Contains(out.String(), r.Workaround.Command) {
+		t.Errorf("%v:\n%s", err, &out)
+	}
+}

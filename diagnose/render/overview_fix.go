@@ -17,10 +17,14 @@ func (p *printer) printAction(f *finding.Finding) {
 		p.printLeadingFix(fixes[0])
 		p.printVerification(f, fixes[0])
 	}
-	if len(fixes) > 1 && p.report.Workaround == nil {
+	// A workaround would need the source, so it must not displace the failover.
+	offersFailover := len(fixes) > 1 && FailoverAdviceIn(f) != ""
+	if offersFailover || len(fixes) > 1 && p.report.Workaround == nil {
 		p.printAlternative(f, fixes[1])
 	}
-	p.printWorkaround()
+	if !offersFailover {
+		p.printWorkaround()
+	}
 }
 
 func (p *printer) printLeadingFix(x *finding.Fix) {
