@@ -50,7 +50,7 @@ func (w wayBackWriter) back() string    { return w.Standby + "->" + w.Home }
 
 func (w wayBackWriter) writeStep(label string, s *cutover.Step) {
 	edits, isOneRestart := repair.EditsBeforeRestart(s.Fix)
-	field := layout.Field{Label: label, Text: w.describe(s), Command: s.Command}
+	field := layout.Field{Label: label, Text: w.describe(s), Command: w.out.WrapCommand(s.Command)}
 	switch {
 	case isOneRestart && len(edits) == 0:
 		field.Text += " " + cutover.AwaitRestartAdvice
