@@ -8,8 +8,11 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/diagnose/lint"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
+	"github.com/mm2doctor/mm2doctor/fixtures/support/flows"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
+	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/operations"
 )
@@ -85,5 +88,25 @@ func assertPassesCheck(t *testing.T, file string, moves *snapshot.RecordedMoves,
 		if f.Severity == finding.Error || isLast && f.Severity == finding.Warning {
 			t.Errorf("%s %s: %s\n%s", f.Severity, f.Slug, f.Cause, strings.TrimPrefix(file, threeBrokersToOne))
 		}
+	}
+}
+
+func TestTurnaroundOnStrimziResumesTheFlowLast(t *testing.T) {
+	snap := flows.ReadSnapshot(t, "fixtures/recorded/snapshots/failback/return-flow-has-all-topics.tar.gz")
+	snap.Flows[0].FileConfig = snap.Flows[0].RunningConfig // the export was older than the exclusion
+	running := flow.NewModel(snap).Flows
+	topics := must(operations.PlanReturnFlow(t.Context(), &session.Session{StoredSnapshot: snap}, wave("a", "b", "orders", "payments")))
+	fix := repair.Turnaround{
+		Topics: topics, Flow: running[0], Opposite: running[1],
+		EndsOpposite: true, OppositeConnectors: []string{flow.SourceConnectorClass},
+	}.Fix()
+
+	titles := fix.Text + "\n"
+	for _, step := range fix.Steps {
+		titles += step.Text + "\n"
+	}
+	assertInOrder(t, titles, "exclude orders, payments from b->a", "let a->b replicate", "start", "resume the connector a->b.MirrorCheckpoint", "stop")
+	if strings.Count(titles, "resume") != 1 {
+		t.Errorf("the source connector is started twice:\n%s", titles)
 	}
 }
