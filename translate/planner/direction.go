@@ -36,7 +36,7 @@ func (p *drafter) checkDirection() problem {
 		return flowNeverRan{}
 	case hasRun(p.reverseFlow) && p.sel.Reverse:
 		return nil // a failback can follow the reverse flow alone
-	case hasRun(p.reverseFlow) && p.awaitsOwnTopics():
+	case hasRun(p.reverseFlow) && p.sel.WaitsForTopics && p.awaitsOwnTopics():
 		return nil // the reverse flow shows which cluster has which alias
 	case hasRun(p.reverseFlow):
 		return onlyReverseFlowRan{}

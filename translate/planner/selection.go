@@ -47,6 +47,8 @@ type Selection struct {
 	TranslatesReturnedTopics bool
 	// ReadsOnlyOwnSyncs is set by follow, which reads the offset syncs of no other flow.
 	ReadsOnlyOwnSyncs bool
+	// WaitsForTopics is set by a command that keeps running, and so may start before the flow has replicated anything.
+	WaitsForTopics bool
 	// LeavesOutResidents omits the groups that live on the target, unless Groups names them.
 	LeavesOutResidents bool
 	// Move, if not nil, adds every partition that the groups will read on the target.
