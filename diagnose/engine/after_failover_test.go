@@ -29,7 +29,7 @@ func TestFlowThatWasStoppedForAFailoverIsNoFault(t *testing.T) {
 		want       finding.Severity
 	}{
 		"recorded":           {true, nil, finding.Info},
-		"dead members":       {true, []int{0, 1}, finding.Info},
+		"runs on the target": {true, []int{1}, finding.Info},
 		"no history":         {false, nil, finding.Warning},
 		"runs on the source": {false, []int{0}, finding.Error},
 	} {

@@ -92,10 +92,8 @@ func groupsThatLeft(f *flow.Flow) (moved []string, areAll bool) {
 		home := Of(f, id).Home
 		// A group that has come back may still be in groups.exclude, and needs the flow all the same.
 		isBack := home == OnBoth || home == OnSource && flow.LookupGroup(f.Dst, id).Known()
-		// A cluster that has just come back lists the members that it had, until their sessions time out.
-		mayHaveDeadMembers := home == OnBoth && HasRecordedFailover(f) && slices.Contains(f.Moves.FailedOver, id)
 		switch {
-		case home == OnTarget, mayHaveDeadMembers:
+		case home == OnTarget:
 			moved = append(moved, id)
 		case home == HomeUnknown && readsOnlyHandedOverTopics(f, id): // wherever it is, resuming the flow gives it nothing
 		case isCovered, isBack:
