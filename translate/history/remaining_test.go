@@ -87,7 +87,7 @@ func sourceGrown(s *scenario)    { s.setLogEnd("a", 11) }
 func activeOnBoth(s *scenario)   { s.state = ActiveOnBoth }
 func wrongCluster(s *scenario)   { s.state = WrongCluster }
 func offsetsChanged(s *scenario) { s.problem = OffsetsChanged }
-func lateCommits(s *scenario)    { s.problem = CommittedOnBoth }
+func commitLate(s *scenario)    { s.problem = CommittedOnBoth }
 
 func rolledBack(s *scenario) {
 	s.firstMove().AddIncident(RolledBackOffsets, time.Time{}, words("billing"), "")
@@ -161,7 +161,7 @@ func TestWhichTasksRemain(t *testing.T) {
 		"active on both":  {[]change{activeOnBoth}, "stop-second-copy"},
 		"wrong cluster":   {[]change{wrongCluster}, "move-again"},
 		"offsets changed": {[]change{unfinished, offsetsChanged}, "set-offsets"},
-		"late commits":    {[]change{lateCommits}, "record-commits"},
+		"late commits":    {[]change{commitLate}, "record-commits"},
 
 		"producers left":  {[]change{consumersOnly, excluding}, "move-producers move-back"},
 		"supply stopped":  {[]change{consumersOnly, stoppedExcluding}, "resume-flow move-producers move-back"},
