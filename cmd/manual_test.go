@@ -101,10 +101,27 @@ func TestCodePageCommandsRun(t *testing.T) {
 	}
 	d := newWorkspace(t)
 	for _, line := range lines {
-		if got, screen := d.run(t, line); got != exit.OK {
+		in := d
+		if strings.Contains(line, "WAVE") {
+			in = workspaceWithWave(t, strings.HasSuffix(line, "--drill --reverse"))
+		}
+		if got, screen := in.run(t, line); got != exit.OK {
 			t.Errorf("%s\nexit %d\n%s", line, got, screen)
 		}
 	}
+}
+
+// workspaceWithWave has clusters of its own, on which the wave WAVE has set the offsets of a drill or a failover.
+func workspaceWithWave(t *testing.T, isDrill bool) *workspace {
+	line := "mm2doctor cutover run WAVE mm2.properties --source-lost --mm2-version 3.9.1 --accept missing-topics --no-wait"
+	if isDrill {
+		line += " --drill"
+	}
+	d := newWorkspace(t)
+	if got, screen := d.run(t, line); got != exit.OK {
+		t.Fatalf("%s\nexit %d\n%s", line, got, screen)
+	}
+	return d
 }
 
 // commandLines returns the commands in a page's fenced blocks and blocks indented by four spaces. Deeper indentation is sample output.

@@ -48,10 +48,13 @@ func (r *runner) settleMoves(ctx context.Context) error {
 	for _, e := range moves {
 		move, err := r.evidenceOn(e, flows)
 		isWayBack := e.From.Alias == r.toInfo.Alias
+		// Nobody fails over from a one-way standby on which only test consumers have run.
+		showsRealMove := r.isSourceLost() && !e.IsTwoWay
+		isInDoubt := move.IsDisputed() || isWayBack && !showsRealMove && mayHaveStayed(move, flows)
 		switch {
 		case err != nil:
 			return err
-		case !move.IsDisputed() && !(isWayBack && mayHaveStayed(move, flows)):
+		case !isInDoubt:
 		case r.history.PlanOf(e).Err != nil: // without it, every offset looks changed
 			return r.history.PlanOf(e).Err
 		case !isWayBack && r.isSourceLost() && r.PlanOptions.AllowRewind:

@@ -23,7 +23,7 @@ func (run *Run) findWave(waves []*history.Wave) (*history.Wave, error) {
 			w.Name)
 	}
 
-	if run.Drill != EndDrill {
+	if run.Drill != EndDrill && w.LastMove().IsDrill() {
 		w.DropUnwrittenDrill(run.Now())
 	}
 	if run.Drill != NoDrill {

@@ -89,9 +89,11 @@ func (r *runner) recordChangedOffsets(ctx context.Context) ([]string, error) {
 // recorded that groups committed on the source after they had left.
 func (r *runner) chooseGroups(ctx context.Context, changed []string) (hasNoticed bool, _ error) {
 	var arrived []string
+	isExcluded := matchAnyOf(r.wave.Selection.ExcludedGroups)
 	for _, id := range r.wave.GroupIDs() {
 		last, hasMoved := r.history.LastArrival(id)
 		switch {
+		case isExcluded(id) && r.isSourceLost():
 		case r.history.Location(id) == r.fromInfo.Alias:
 			r.ownGroups = append(r.ownGroups, id)
 		case hasMoved && last.Wave == r.wave:

@@ -58,7 +58,7 @@ func TestAGroupResumesByProgress(t *testing.T) {
 			history: history.New(m.Store, nil, mm2.FlowID{}),
 		}
 		m.Report = func(Event) {}
-		r, watch := &runner{Request: &m.Request, Run: &m.Run, route: way, move: move}, newProgressWatch(target, &plan.Plan{})
+		r, watch := &runner{Request: &m.Request, Run: &m.Run, route: way, move: move}, newProgressWatch(target, map[string]bool{})
 		watch.mayBeRaised["billing"] = true
 		for i, p := range c.polls {
 			m.now = time.Unix(int64(i+1), 0)

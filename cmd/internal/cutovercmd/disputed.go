@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	layout "github.com/mm2doctor/mm2doctor/diagnose/render"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/cutover"
@@ -26,7 +27,15 @@ func (o *cutoverRunOptions) explainDisputedMove(wave string, err error) error {
 	}
 	goal := fmt.Sprintf("its offsets on %q would skip records. Fail over with the lower ones", move.To)
 	ifDrill := o.runCommandLine(wave, append(o.runArgs(), "--allow-rewind")...)
-	if disputed.IsWayBack || !o.SourceLost {
+	switch {
+	case disputed.IsWayBack && o.SourceLost:
+		goal = fmt.Sprintf("its groups are still on %q, and need no failover. Move any others", move.From)
+		flags := o.runArgs()
+		for _, group := range move.Groups {
+			flags = append(flags, "--exclude-group", flow.QuotePattern(group))
+		}
+		ifDrill = o.runCommandLine(wave, flags...)
+	case !o.SourceLost:
 		goal = fmt.Sprintf("production is still on %q. Rewind %q instead", move.From, move.To)
 		ifDrill = o.runCommandLine(move.Wave, "--drill", "--reverse", "--allow-rewind")
 	}
