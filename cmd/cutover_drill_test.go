@@ -1,6 +1,7 @@
 package cmd
 
 import (
+	"bytes"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -11,7 +12,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"github.com/mm2doctor/mm2doctor/cmd/internal/exit"
 	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
+	"github.com/mm2doctor/mm2doctor/translate/cutover"
 )
 
 // drill is a failover of on-a and idle from a to b, after which test consumers have read on b and production stays on a.
@@ -67,7 +70,7 @@ func (d drill) expectRefusal() (afterDrill, afterRealMove []string) {
 	d.Helper()
 	code, out, errs := run(append(d.failover, d.config)...)
 	commands := printedCommands(errs)
-	if code != 4 || !strings.Contains(errs, "newer commits of on-a") || len(commands) != 2 {
+	if code != 4 || !strings.Contains(errs, "other offsets for on-a") || len(commands) != 2 {
 		d.Fatalf("exit %d, want a refusal with two commands\n%s%s", code, out, errs)
 	}
 	return commands[0], commands[1]
@@ -119,6 +122,7 @@ func TestFailoverOfAllGroupsAfterADrillOfOne(t *testing.T) {
 func TestConfirmedFailoverKeepsItsOffsets(t *testing.T) {
 	d := newDrill(t, false)
 	d.clusters["a"].Close()
+	d.expect(4, "If that move was a drill", append(d.failover, "--allow-rewind")...) // a runbook's flag answers nothing
 	_, afterRealMove := d.expectRefusal()
 	d.runPrinted(afterRealMove)
 	d.expect(0, "", d.failover...)
@@ -132,11 +136,14 @@ func (d drill) wave(name string, flags ...string) []string {
 func TestUndeclaredDrillIsNotCarriedHome(t *testing.T) {
 	d := newDrill(t, true)
 	d.expect(4, "If that move was a drill", d.wave("failover", "--reverse")...)
+	drillTheOtherWay := d.wave("test", "--drill")
+	drillTheOtherWay[slices.Index(drillTheOtherWay, "a:b")] = "b:a"
+	d.expect(4, "If that move was a drill", drillTheOtherWay...)
 	d.expect(5, "MM2D-319", "follow", d.history(), "--yes", "--once", "--journal", d.journal)
 	d.expectOffsets("a", "on-a", "b.orders=40 orders=45")
 
-	d.expect(4, "add --allow-rewind", d.wave("failover", "--drill", "--reverse")...)
-	d.expect(0, "has ended", d.wave("failover", "--drill", "--reverse", "--allow-rewind")...)
+	d.expect(4, "add --accept was-drill", d.wave("failover", "--drill", "--reverse")...)
+	d.expect(0, "has ended", d.wave("failover", "--drill", "--reverse", "--accept", "was-drill")...)
 	d.expectOffsets("b", "on-a", "a.orders=35 orders=50")
 	d.expect(0, `"group": "on-a",[^}]*"state": "on-source"`, "cutover", "status", "--dir", d.history(), "-o", "json")
 }
@@ -166,6 +173,7 @@ func TestDrillLeavesTheEstateProtected(t *testing.T) {
 	d.expect(0, `invoices\s+\(up\s+to\s+1\)`, d.wave("drill", "--reverse")...)
 	d.expectOffsets("a", "on-a", "b.orders=40 orders=45")
 	d.expectOffsets("b", "on-a", "a.orders=35 orders=50")
+	d.expect(4, "has ended its drill already", d.wave("drill", "--reverse")...)
 	d.commit("a", "on-a", "orders", 48)
 	d.expect(0, "", follow...)
 	d.expectOffsets("b", "on-a", "a.orders=38 orders=50")
@@ -198,4 +206,19 @@ func TestFailoverBackNamesAMissingPlan(t *testing.T) {
 	d.expect(0, "", d.failover...)
 	d.check(os.Remove(filepath.Join(d.history(), "failover.1.plan.json")))
 	d.expect(2, `failover.1.plan.json.*restore the file`, d.wave("failover", "--reverse", "--source-lost", "--dry-run")...)
+}
+
+func TestEndOfADrillGivesWayToAFailover(t *testing.T) {
+	d := newDrillEstate(t, false)
+	d.declareDrill()
+	err := runWave(t.Context(), &bytes.Buffer{}, append(d.wave("drill", "--reverse")[2:], d.config), func(e cutover.Event) {
+		if e.Kind == cutover.EventChecked {
+			d.expect(0, "", d.failover...)
+			d.commit("b", "on-a", "a.orders", 70)
+		}
+	})
+	if code := exit.CodeOf(err); code != exit.Refused {
+		t.Errorf("exit %d: %v", code, err)
+	}
+	d.expectOffsets("b", "on-a", "a.orders=70 orders=50")
 }

@@ -13,7 +13,7 @@ func EndDrillCommand(f *flow.Flow, drill *snapshot.RecordedDrill) string {
 
 // EndMoveAsDrillCommand returns the command with which the operator says that a wave's move was a drill, and ends it.
 func EndMoveAsDrillCommand(f *flow.Flow, wave string) string {
-	return waveCommand(f, wave, f.Moves.Dir, "--drill --reverse --allow-rewind")
+	return waveCommand(f, wave, f.Moves.Dir, "--drill --reverse --accept was-drill")
 }
 
 // ConfirmMoveCommand returns the command with which the operator says that a wave's move was no drill.

@@ -32,6 +32,7 @@ const (
 	AcceptKeepOffsets  = "keep-offsets"   // the groups have consumed up to their offsets on the target
 	AcceptResumed      = "resumed"        // do not wait for groups that cannot be seen running on the target
 	AcceptRealMove     = "real-move"      // the groups' last move was no drill
+	AcceptWasDrill     = "was-drill"      // it was one: only test consumers have run on its target
 )
 
 // namedObstacles lists the values that --accept takes besides finding codes.
@@ -39,7 +40,7 @@ var namedObstacles = []string{
 	SharedTopics, UnreplicatedTopics, MissingTopics, LostOffsets, MissingRecords, UnknownReplication, CommitDenied,
 	ApplicationACLs, AcceptLag, AcceptTargetWrites, AcceptStartAtEnd, AcceptKeepOffsets, AcceptResumed,
 	SuspectRecords, NeedsConfiguration, StaleState, plan.AcceptOriginsDeleted, plan.AcceptStaleEpoch,
-	SyncTowardsHome, TestOutput, AcceptRealMove,
+	SyncTowardsHome, TestOutput, AcceptRealMove, AcceptWasDrill,
 }
 
 // formerObstacle is a value of --accept that has no effect, because a partition without a committed offset gets one in

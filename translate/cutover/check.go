@@ -81,9 +81,6 @@ func (r *route) findObstacles(ctx context.Context, ready *Readiness) (obstacles 
 	}
 	isNothingKnown := r.isSourceLost() && len(view.inventory.Consumed)+len(r.followingTopics()) == 0
 	if isNothingKnown {
-		if errs := r.history.PlanErrors(); len(errs) > 0 { // that plan says which topics the groups read on the target
-			return nil, errs[0]
-		}
 		ready.Notes = nil // the plan has them, and says where offsets could come from
 		return r.addPlan(ctx, ready), nil
 	}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
@@ -28,12 +29,12 @@ func (e *DisputedMoveError) Error() string {
 	if e.Move.IsDisputed() {
 		return residence.DescribeDispute(&e.Move) + "; nothing was written"
 	}
-	return fmt.Sprintf("%q has other offsets for %s than the failover of wave %s knew, and it is unknown whether they were "+
+	return fmt.Sprintf("%q has other offsets for %s than wave %s moved, and it is unknown whether they were "+
 		"committed before or after it; nothing was written", e.Move.From, flow.JoinTruncated(e.Move.Undated, 5), e.Move.Wave)
 }
 
 // settleMoves returns a DisputedMoveError if the run depends on whether an earlier move was a drill, unless the operator
-// says which: it was real with --accept real-move, and a drill if it is repeated as a failover with --allow-rewind.
+// says which with --accept real-move or was-drill.
 func (r *runner) settleMoves(ctx context.Context) error {
 	moves := filter(r.history.MovesToConfirm(), r.dependsOn)
 	if r.isAccepted(AcceptRealMove) {
@@ -46,26 +47,38 @@ func (r *runner) settleMoves(ctx context.Context) error {
 	flows := r.readFlowsWithGroups(ctx, true)
 	var drills []history.MoveID
 	for _, e := range moves {
-		move, err := r.evidenceOn(e, flows)
 		isWayBack := e.From.Alias == r.toInfo.Alias
-		// Nobody fails over from a one-way standby on which only test consumers have run.
-		showsRealMove := r.isSourceLost() && !e.IsTwoWay
-		isInDoubt := move.IsDisputed() || isWayBack && !showsRealMove && mayHaveStayed(move, flows)
-		switch {
-		case err != nil:
-			return err
-		case !isInDoubt:
-		case r.history.PlanOf(e).Err != nil: // without it, every offset looks changed
-			return r.history.PlanOf(e).Err
-		case !isWayBack && r.isSourceLost() && r.PlanOptions.AllowRewind:
+		if !isWayBack && r.isSourceLost() && r.isAccepted(AcceptWasDrill) {
 			drills = append(drills, r.history.MovesOfStay(e)...)
-		default:
-			return problem.Wrap(problem.WriteRefused, &DisputedMoveError{Move: move, IsWayBack: isWayBack})
+			continue
+		}
+		move := r.evidenceOn(e, flows)
+		if r.isInDoubt(e, move, flows) {
+			// Without the move's plan, every offset looks changed.
+			dispute := &DisputedMoveError{Move: move, IsWayBack: isWayBack}
+			return cmp.Or(r.history.PlanOf(e).Err, problem.Wrap(problem.WriteRefused, dispute))
 		}
 	}
 	r.assumeDrills(drills)
 	return nil
 }
+
+// isInDoubt reports whether the run must ask about the move e. Commits of unknown age are normal after a real failover, so
+// they count only if nothing else speaks for that.
+func (r *runner) isInDoubt(e history.Entry, move snapshot.UnconfirmedMove, flows history.FlowsBySource) bool {
+	switch isWayBack := e.From.Alias == r.toInfo.Alias; {
+	case move.IsDisputed():
+		return true
+	case !isWayBack: // the source was read after the move, and is now said to be lost once more
+		return r.isSourceLost() && len(move.Undated) > 0
+	case r.isSourceLost() && !e.IsTwoWay: // nobody fails over from a standby on which only a test has run
+		return false
+	}
+	return mayHaveStayed(move, flows)
+}
+
+// answerLifetime is how long a failover with --accept was-drill is taken for a repetition of the last one that had it.
+const answerLifetime = 24 * time.Hour
 
 // dependsOn reports whether the run could skip records if the move e was a drill: a failover would leave the groups at the
 // offsets of the test consumers, and a failback would carry those home.
@@ -74,6 +87,11 @@ func (r *runner) dependsOn(e history.Entry) bool {
 		return false
 	}
 	if e.From.Alias == r.fromInfo.Alias {
+		// The same command continues a failover. Its --accept was-drill was meant for the move before.
+		isJustAnswered := e.Wave == r.wave && len(e.EarlierDrills) > 0 && r.Now().Sub(e.Times.Written) < answerLifetime
+		if isJustAnswered && r.isAccepted(AcceptWasDrill) {
+			return false
+		}
 		return r.isSourceLost() || r.continuesFailover()
 	}
 	hasWritten := r.move != nil && r.move.IsWritten()
@@ -82,7 +100,7 @@ func (r *runner) dependsOn(e history.Entry) bool {
 }
 
 // evidenceOn returns what the clusters and the state file show against the move e.
-func (r *route) evidenceOn(e history.Entry, flows history.FlowsBySource) (snapshot.UnconfirmedMove, error) {
+func (r *route) evidenceOn(e history.Entry, flows history.FlowsBySource) snapshot.UnconfirmedMove {
 	move := r.history.Unconfirmed(e)
 	for _, f := range flows {
 		if seen := f.Moves.UnconfirmedMoveOf(move.Groups[0]); seen != nil {
@@ -90,12 +108,8 @@ func (r *route) evidenceOn(e history.Entry, flows history.FlowsBySource) (snapsh
 			move.Undated = sortedSet(append(move.Undated, seen.Undated...))
 		}
 	}
-	if r.State == nil || r.State.Flow != (mm2.FlowID{Source: move.From, Target: move.To}).String() {
-		return move, nil
-	}
-	committing, err := r.history.CommittedSince(e, r.State)
-	move.Committing = sortedSet(append(move.Committing, committing...))
-	return move, err
+	move.Undated = sortedSet(append(move.Undated, r.history.ChangedInState(e, r.State)...))
+	return move
 }
 
 // mayHaveStayed reports whether groups have commits of unknown age on the cluster that they left, while the flow from there

@@ -89,6 +89,8 @@ func (r *runner) beginOrContinueDrill(ctx context.Context) error {
 		if err := r.takeUpDrill(); err != nil {
 			return err
 		}
+	} else if err := r.settleMoves(ctx); err != nil {
+		return err
 	}
 	if !r.isSourceLost() {
 		r.readPair(ctx)
@@ -117,14 +119,17 @@ func (r *runner) continuesDrill() bool {
 	return isWatching && last.To.Alias == r.toInfo.Alias && !slices.ContainsFunc(last.GroupIDs(), isOfOtherMove)
 }
 
-// takeUpDrill selects the groups of the drill that the run ends. A move that was recorded as real is taken for a drill
-// only with --allow-rewind, since the command that ends a drill may be run by mistake after a real failover.
+// takeUpDrill selects the groups of the drill that the run ends. Unless the history has that drill under way, the operator
+// must say that there was one: the command may be run by mistake while production is on the standby.
 func (r *runner) takeUpDrill() error {
 	r.drillToEnd, _ = r.history.DrillToEnd(r.wave)
-	last := r.drillToEnd.Last
-	if isRecordedAsReal := !last.IsDrill() && len(r.drillToEnd.Moves) > 0; isRecordedAsReal && !r.PlanOptions.AllowRewind {
-		return refusef("wave %s has moved its groups to %q without --drill; nothing was written. If production has stayed "+
-			"on %q, and only test consumers have run on %[2]q, add --allow-rewind", r.Name, last.To.Alias, last.From.Alias)
+	if isUnderWay := len(r.drillToEnd.Moves) == 0; !isUnderWay && !r.isAccepted(AcceptWasDrill) {
+		last, why := r.drillToEnd.Last, "has ended its drill already"
+		if !last.IsDrill() {
+			why = "has moved its groups without --drill"
+		}
+		return refusef("wave %s %s; nothing was written. If production is on %q, and only test consumers have run on %q "+
+			"since, add --accept %s", r.Name, why, last.From.Alias, last.To.Alias, AcceptWasDrill)
 	}
 	r.assumeDrills(r.drillToEnd.Moves)
 	r.ownGroups, r.movesAgain = r.drillToEnd.Groups, true
@@ -227,4 +232,18 @@ func (r *runner) newDrill(groups []string) *history.Drill {
 		})
 	}
 	return drill
+}
+
+// checkDrillIsCurrent fails if another wave has set the offsets while a drill was waiting. The consumers on the standby may
+// then be production.
+func (r *runner) checkDrillIsCurrent() error {
+	if !r.move.IsDrill() {
+		return nil
+	}
+	waves, err := r.Store.Waves()
+	if err == nil && history.HasMovedOn(r.wave, waves) {
+		return refuseRun("another wave has taken groups of this drill meanwhile, so leave their consumers running; " +
+			"mm2doctor cutover status shows where they are")
+	}
+	return err
 }

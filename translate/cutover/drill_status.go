@@ -2,10 +2,14 @@ package cutover
 
 import (
 	"context"
+	"fmt"
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/history"
+	"github.com/mm2doctor/mm2doctor/translate/operations"
 )
 
 // addDrillTasks adds to the status the drills that are under way, and the moves that are disputed.
@@ -24,8 +28,10 @@ func (s *Status) addDrillTasks(ctx context.Context, r *route) {
 	}
 	flows := r.lookForLateCommits(ctx)
 	for _, e := range r.history.MovesToConfirm() {
-		if move, _ := r.evidenceOn(e, flows); move.IsDisputed() { // an unreadable plan is among s.ReadErrors
+		if move := r.evidenceOn(e, flows); move.IsDisputed() {
 			s.addDispute(r, e, move)
+		} else if s.IsLive && !r.isConnectedTo(move.From) {
+			s.Notes = append(s.Notes, r.laterStateNotes(e)...)
 		}
 	}
 }
@@ -41,9 +47,9 @@ func (r *route) lookForLateCommits(ctx context.Context) history.FlowsBySource {
 
 // addDispute makes it the first task to say whether a move was a drill.
 func (s *Status) addDispute(r *route, e history.Entry, move snapshot.UnconfirmedMove) {
-	ifDrill := r.RunCommand(e.Wave, "--drill", "--reverse", "--allow-rewind")
+	ifDrill := r.RunCommand(e.Wave, "--drill", "--reverse", "--accept", AcceptWasDrill)
 	if !r.isConnectedTo(move.From) {
-		ifDrill = r.failoverCommand(move.To) + " --allow-rewind"
+		ifDrill = r.failoverCommand(move.To) + " --accept " + AcceptWasDrill
 	}
 	// After a planned move, the task about the stragglers is the other answer.
 	isAboutStragglers := func(t Task) bool { return t.Wave == move.Wave && t.Kind.IsAboutStragglers() }
@@ -68,4 +74,16 @@ func (s *Status) addDispute(r *route, e history.Entry, move snapshot.Unconfirmed
 	}
 	s.Tasks = append([]Task{settle}, filter(s.Tasks, func(t Task) bool { return t.Kind.HoldsInDispute() })...)
 	s.WayBack, s.Notes = nil, nil
+}
+
+// laterStateNotes warns if the state file has read a lost source after the move e, and has found other offsets there.
+func (r *route) laterStateNotes(e history.Entry) []string {
+	path, _ := r.keptStateFile()
+	saved, _ := operations.ReadStateFile(path) // a file that cannot be read shows nothing
+	changed := r.history.ChangedInState(e, saved.Find(mm2.FlowID{Source: e.From.Alias, Target: e.To.Alias}.String()))
+	if len(changed) == 0 {
+		return nil
+	}
+	return []string{fmt.Sprintf("%s has other offsets for %s than wave %s moved. If that move was a drill, the offsets on %q "+
+		"skip records: fail over with --accept %s.", path, flow.JoinTruncated(changed, 5), e.Wave.Name, e.To.Alias, AcceptWasDrill)}
 }

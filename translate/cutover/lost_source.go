@@ -37,6 +37,13 @@ func (r *route) recallInventory(ctx context.Context, ready *Readiness) (_ *sourc
 		return nil, err
 	}
 
+	// Without a state file, only the plan that brought the groups says what they read on the target.
+	for _, unread := range r.history.PlanErrors() {
+		if r.State == nil {
+			return nil, unread
+		}
+		ready.note(unread.Error())
+	}
 	known := *cmp.Or(r.savedInventory(), &saved.Inventory{})
 	topics, consumed := slices.Concat(known.Topics, r.replicatedTopics()), map[string][]string{}
 	for g, row := range ready.plan.Rows() {

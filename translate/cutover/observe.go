@@ -19,6 +19,9 @@ func (r *runner) newActivityLog() *activityLog {
 
 // observe reads both clusters at once, and adds the result to the log. It reports whether the applications are stopped.
 func (r *runner) observe(ctx context.Context, log *activityLog) (isStill bool, _ error) {
+	if err := r.checkDrillIsCurrent(); err != nil {
+		return false, err
+	}
 	o, groups := &observation{time: r.Now()}, r.move.GroupIDs()
 	previous := cmp.Or(log.last, o).time
 	_, to := history.TopicNames(r.move.Topics)

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
@@ -17,22 +18,27 @@ import (
 
 // MovesToConfirm returns the moves that may yet turn out to have been drills, oldest first.
 func (h *History) MovesToConfirm() []Entry {
-	return slices.DeleteFunc(slices.Clone(h.Written), func(e Entry) bool { return e.isConfirmed() || len(h.GuestsOf(e)) == 0 })
-}
-
-// isConfirmed reports whether the operator has said that the move was real, or has had its stragglers recorded.
-func (m *Move) isConfirmed() bool {
-	hasStragglers := slices.ContainsFunc(m.Groups, func(g GroupMove) bool { return g.NoticedOffsetSum > 0 })
-	return hasStragglers || !m.Times.CalledReal.IsZero()
-}
-
-// GuestsOf returns the groups that move e has taken away from their first cluster, and that have not moved since. It is
-// empty for a failback, which nobody makes as a drill.
-func (h *History) GuestsOf(e Entry) []string {
-	return slices.DeleteFunc(e.GroupIDs(), func(id string) bool {
-		last, _ := h.LastArrival(id)
-		return last.Move != e.Move || h.Origin(id) == e.To.Alias
+	return slices.DeleteFunc(slices.Clone(h.Written), func(e Entry) bool {
+		return !e.Times.CalledReal.IsZero() || len(h.GuestsOf(e)) == 0
 	})
+}
+
+// GuestsOf returns the groups for which move e may have been a drill: those that have not moved since. There are none if it
+// was a planned failback, or if one of its groups has been moved back, since nobody does either for a drill.
+func (h *History) GuestsOf(e Entry) (guests []string) {
+	isWayBack := func(later Entry) bool {
+		return later.To.Alias == e.From.Alias && later.Times.Written.After(e.Times.Written)
+	}
+	for _, g := range e.Groups {
+		if slices.ContainsFunc(h.arrivals[g.ID], isWayBack) {
+			return nil
+		}
+		isFailback := !e.IsFailover() && h.Origin(g.ID) == e.To.Alias
+		if last, _ := h.LastArrival(g.ID); last.Move == e.Move && !isFailback {
+			guests = append(guests, g.ID)
+		}
+	}
+	return guests
 }
 
 // MovesOfStay returns the moves that were drills if e was one: e itself, and those that it has merely repeated.
@@ -61,15 +67,13 @@ func (h *History) Unconfirmed(e Entry) snapshot.UnconfirmedMove {
 	}
 }
 
-// CommittedSince returns the groups of move e that a state file has seen with other source offsets after the move. The
-// result is sorted. It fails if the move's plan cannot be read.
-//
-// The time alone would not be enough, because a state file also renews the timestamp of an unchanged offset.
-func (h *History) CommittedSince(e Entry, state *statefile.State) (groups []string, _ error) {
-	stored := h.PlanOf(e)
-	if stored.Err != nil {
-		return nil, stored.Err
+// ChangedInState returns, sorted, the groups of move e that a state file has seen with other source offsets after the move.
+// That does not date their commits, because the file has the time at which it read an offset. state may be nil.
+func (h *History) ChangedInState(e Entry, state *statefile.State) (groups []string) {
+	if state == nil || state.Flow != (mm2.FlowID{Source: e.From.Alias, Target: e.To.Alias}).String() {
+		return nil
 	}
+	stored := h.PlanOf(e)
 	translated := map[string]groupOffsets{}
 	for _, id := range h.GuestsOf(e) {
 		translated[id] = sourceOffsetsOf(stored.Group(id))
@@ -84,7 +88,7 @@ func (h *History) CommittedSince(e Entry, state *statefile.State) (groups []stri
 			groups = append(groups, saved.Group)
 		}
 	}
-	return sortedSet(groups), nil
+	return sortedSet(groups)
 }
 
 type groupOffsets map[kafka.TopicPartition]int64

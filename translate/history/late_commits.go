@@ -39,6 +39,9 @@ func (l lateCommits) unconfirmedMoves(h *History, f *flow.Flow) (moves []snapsho
 	for _, e := range h.MovesToConfirm() {
 		move := h.Unconfirmed(e)
 		for _, group := range move.Groups {
+			if hasKnownStragglers := e.Group(group).NoticedOffsetSum > 0; hasKnownStragglers {
+				continue // the operator has had them recorded, and cutover status reports any further commit
+			}
 			id := idOfDeparture(e, group)
 			if l[id] == nil {
 				l[id] = &departure{offsets: sourceOffsetsOf(h.PlanOf(e).Group(group))}

@@ -26,7 +26,7 @@ func (o *cutoverRunOptions) explainDisputedMove(wave string, err error) error {
 		ifReal = o.runCommandLine(move.Wave, "--accept", cutover.AcceptRealMove)
 	}
 	goal := fmt.Sprintf("its offsets on %q would skip records. Fail over with the lower ones", move.To)
-	ifDrill := o.runCommandLine(wave, append(o.runArgs(), "--allow-rewind")...)
+	ifDrill := o.runCommandLine(wave, append(o.runArgs(), "--accept", cutover.AcceptWasDrill)...)
 	switch {
 	case disputed.IsWayBack && o.SourceLost:
 		goal = fmt.Sprintf("its groups are still on %q, and need no failover. Move any others", move.From)
@@ -37,7 +37,7 @@ func (o *cutoverRunOptions) explainDisputedMove(wave string, err error) error {
 		ifDrill = o.runCommandLine(wave, flags...)
 	case !o.SourceLost:
 		goal = fmt.Sprintf("production is still on %q. Rewind %q instead", move.From, move.To)
-		ifDrill = o.runCommandLine(move.Wave, "--drill", "--reverse", "--allow-rewind")
+		ifDrill = o.runCommandLine(move.Wave, "--drill", "--reverse", "--accept", cutover.AcceptWasDrill)
 	}
 	return problem.Errorf(problem.WriteRefused, "%w.\nIf that move was a drill, %s:\n  %s\nIf production has moved to %q:\n  %s",
 		err, goal, ifDrill, move.To, ifReal)
@@ -45,8 +45,11 @@ func (o *cutoverRunOptions) explainDisputedMove(wave string, err error) error {
 
 // onlyConfirmsMove reports whether the run has --accept real-move, and no flag that asks for another move.
 func (o *cutoverRunOptions) onlyConfirmsMove() bool {
-	isRealMove := func(id string) bool { return strings.EqualFold(id, cutover.AcceptRealMove) }
-	return slices.ContainsFunc(o.Accept, isRealMove) && !o.Reverse && !o.SourceLost && !o.Drill && !o.DryRun
+	return o.accepts(cutover.AcceptRealMove) && !o.Reverse && !o.SourceLost && !o.Drill && !o.DryRun
+}
+
+func (o *cutoverRunOptions) accepts(id string) bool {
+	return slices.ContainsFunc(o.Accept, func(given string) bool { return strings.EqualFold(given, id) })
 }
 
 // confirmMove records that a wave's move was no drill. It contacts no cluster, so it also works if one is lost.

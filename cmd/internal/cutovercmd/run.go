@@ -102,6 +102,8 @@ func (o *cutoverRunOptions) checkFlags(name string) error {
 		return problem.Usagef("--consumers-only leaves the producers on the source, which --source-lost says is gone; omit one of them")
 	case o.ConsumersOnly && o.Drill:
 		return problem.Usagef("a drill moves neither consumers nor producers; omit --consumers-only")
+	case o.accepts(cutover.AcceptRealMove) && o.accepts(cutover.AcceptWasDrill):
+		return problem.Usagef("--accept: a move was either real or a drill; omit real-move or was-drill")
 	case o.onlyConfirmsMove(): // it asks nothing
 		return history.CheckName(name)
 	case o.QuietPeriod <= 0:
