@@ -48,7 +48,7 @@ func (r *Reader) AddMoves(snap *snapshot.Snapshot) {
 		note = fmt.Sprintf("the history in %q stays as it was last read: %v", r.Store.Dir, err)
 	case err != nil:
 		note = fmt.Sprintf("the history in %q is not used: %v", r.Store.Dir, err)
-	case !isUsed && r.IsArgument && len(r.waves) > 0:
+	case !isUsed && r.IsArgument && slices.ContainsFunc(r.waves, (*Wave).HasWritten):
 		note = fmt.Sprintf("no wave in %q has moved a group between these clusters", r.Store.Dir)
 	}
 	if note != "" && r.lastNote == "" {
