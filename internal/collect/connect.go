@@ -35,9 +35,10 @@ type ConnectClient struct {
 	unidentified   []secret.URL // those of URLs that may belong to another Connect cluster
 	kafkaClusterID string       // by which a worker of this cluster is recognized
 
-	mu          sync.Mutex    // guards the fields below, since flows are read concurrently
-	waited      time.Duration // retry time used so far
-	lastGoodURL secret.URL    // tried first, so that a hanging worker times out only once
+	mu           sync.Mutex    // guards the fields below, since flows are read concurrently
+	waited       time.Duration // retry time used so far
+	lastGoodURL  secret.URL    // tried first, so that a hanging worker times out only once
+	herderHungAt time.Time     // zero once it has answered again
 }
 
 // ConnectWorker is a worker's response to GET /.
@@ -129,9 +130,8 @@ func (c *ConnectClient) get(ctx context.Context, path string, into any) (secret.
 	}
 }
 
-// getOnce tries each worker until one succeeds. The error names every failed worker and never contains credentials.
-func (c *ConnectClient) getOnce(ctx context.Context, path string, into any) (secret.URL, error) {
-	hc := c.client()
+// tryWorkers tries each worker until one succeeds. The error names every failed worker and never contains credentials.
+func (c *ConnectClient) tryWorkers(ctx context.Context, hc *http.Client, path string, into any) (secret.URL, error) {
 	var errs []error
 	c.mu.Lock()
 	lastGood := c.lastGoodURL
