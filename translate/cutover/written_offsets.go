@@ -126,11 +126,22 @@ func (r *runner) changedOffsets(p *plan.Plan, v *apply.Verification, known []str
 		for _, partition := range g.Partitions {
 			if isUnexpectedChange(partition, mayBeRaised[g.Group]) {
 				groups = append(groups, g.Group)
-				reason = cmp.Or(reason, partition.Reason)
+				reason = cmp.Or(reason, r.explainChange(g.Group, partition))
 			}
 		}
 	}
 	return groups, reason
+}
+
+// explainChange says why an offset differs from the plan. A run that has written it itself knows that the plan was applied,
+// and its lock has prevented a rollback.
+func (r *runner) explainChange(group string, partition apply.PartitionVerification) string {
+	isRestored := r.isWriter && isAbovePlan(partition) && r.wasCommittedBefore(group, partition)
+	if !isRestored {
+		return partition.Reason
+	}
+	return "it is back at its earlier offset: a test consumer or MirrorMaker 2 has committed that again, " +
+		"or its own consumers, without members, have already caught up"
 }
 
 // isUnexpectedChange reports whether a partition's offset differs from the plan for a reason other than the group's own
