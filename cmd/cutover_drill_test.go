@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -136,6 +137,8 @@ func (d drill) wave(name string, flags ...string) []string {
 func TestUndeclaredDrillIsNotCarriedHome(t *testing.T) {
 	d := newDrill(t, true)
 	d.expect(4, "If that move was a drill", d.wave("failover", "--reverse")...)
+	d.expect(0, "--drill --reverse --accept was-drill", "cutover", "status", "--dir", d.history(), "-o", "json")
+	d.expect(2, "only records", d.wave("failover", "--accept", "real-move", "--dry-run")...)
 	drillTheOtherWay := d.wave("test", "--drill")
 	drillTheOtherWay[slices.Index(drillTheOtherWay, "a:b")] = "b:a"
 	d.expect(4, "If that move was a drill", drillTheOtherWay...)
@@ -221,4 +224,26 @@ func TestEndOfADrillGivesWayToAFailover(t *testing.T) {
 		t.Errorf("exit %d: %v", code, err)
 	}
 	d.expectOffsets("b", "on-a", "a.orders=70 orders=50")
+}
+
+func TestFailoverKnowsTheRewindThatADrillHasSeen(t *testing.T) {
+	d := newDrillEstate(t, false)
+	time.Sleep(time.Second) // the times are compared in whole seconds
+	d.commit("a", "on-a", "orders", 20)
+	d.expect(0, "", d.wave("drill", "--drill")...)
+	d.expectOffsets("b", "on-a", "a.orders=10 orders=50")
+	d.expect(0, "", d.failover...)
+	d.expectOffsets("b", "on-a", "a.orders=0 orders=50")
+	d.expectOffsets("b", "idle", "a.orders=30 orders=50")
+}
+
+func TestDrillEndsWithoutADeletedGroup(t *testing.T) {
+	d := newDrillEstate(t, false)
+	d.declareDrill()
+	d.commit("b", "idle", "a.orders", 80)
+	_, err := d.admins["a"].DeleteGroup(t.Context(), "on-a")
+	d.check(err)
+	d.expect(0, `no longer exist.*on-a`, d.wave("drill", "--reverse")...)
+	d.expectOffsets("b", "idle", "a.orders=30 orders=50")
+	d.expect(0, `"tasks": \[\]`, "cutover", "status", "--dir", d.history(), "-o", "json")
 }

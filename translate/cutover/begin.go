@@ -107,7 +107,7 @@ func (r *runner) newMove(ready *Readiness, started time.Time) *history.Move {
 		Groups:          []history.GroupMove{},
 		IsConsumersOnly: ready.IsConsumersOnly,
 		IsTwoWay:        r.pair.isTwoWay,
-		Drill:           r.newDrill(ready.Groups),
+		Drill:           r.newDrill(),
 		EarlierDrills:   r.assumedDrills,
 		TakesAll:        r.takesAll,
 		Accepted:        recorded(ready.Accepted),

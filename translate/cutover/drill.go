@@ -36,7 +36,8 @@ func (run *Run) findDrillWave(w *history.Wave, waves []*history.Wave) (*history.
 		drill, isFound := h.DrillToEnd(w)
 		switch {
 		case !isFound:
-			return nil, refuseRun("wave %s has no drill to end; mm2doctor cutover status shows where its groups are", w.Name)
+			return nil, refuseRun("wave %s has no drill to end, or another wave has taken its groups since; "+
+				"mm2doctor cutover status shows which", w.Name)
 		case !run.Selection.IsEmpty() && !run.Selection.Equal(w.Selection):
 			return nil, refuseRun("a drill ends for all its groups; omit the group and topic flags")
 		}
@@ -221,17 +222,20 @@ func (r *runner) dropUnwrittenDrill(err error) error {
 }
 
 // newDrill returns what the move records about its drill, or nil if it is a real move.
-func (r *runner) newDrill(groups []string) *history.Drill {
+func (r *runner) newDrill() *history.Drill {
 	if r.Drill == NoDrill {
 		return nil
 	}
-	drill := &history.Drill{IsEnd: r.Drill == EndDrill, ReadsSource: r.withSource != nil}
-	if drill.ReadsSource {
-		drill.Deleted = filter(without(r.drillToEnd.Groups, groups), func(id string) bool {
-			return len(r.State.Inventory.Consumed[id]) == 0
-		})
+	return &history.Drill{
+		IsEnd:       r.Drill == EndDrill,
+		ReadsSource: r.withSource != nil,
+		Deleted:     filter(r.drillToEnd.Groups, r.isDeletedOnSource),
 	}
-	return drill
+}
+
+// isDeletedOnSource reports whether a drill has read the source, and has not found the group. Its checkpoints may remain.
+func (r *route) isDeletedOnSource(group string) bool {
+	return r.withSource != nil && len(r.State.Inventory.Consumed[group]) == 0
 }
 
 // checkDrillIsCurrent fails if another wave has set the offsets while a drill was waiting. The consumers on the standby may

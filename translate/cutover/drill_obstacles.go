@@ -25,13 +25,17 @@ func (r *route) drillObstacles(groups []string, view *sourceView) []Obstacle {
 func (r *route) obstaclesOfDrill(obstacles []Obstacle) []Obstacle {
 	return slices.DeleteFunc(obstacles, func(o Obstacle) bool {
 		isOverwrite := o.ID == codes.WillBeOverwritten.String()
-		return r.Drill == StartDrill && isOverwrite || r.Drill == EndDrill && o.IsAcceptable
+		isOnlyShown := o.ID == MissingRecords
+		return r.Drill == StartDrill && isOverwrite || r.Drill == EndDrill && o.IsAcceptable && !isOnlyShown
 	})
 }
 
 // mayDrillUnnamed reports whether a drill can take a group that --group does not name. A drill rewinds the group on the
 // standby, and fixes its home, so on a two-way pair it needs evidence that the group lives on the source.
 func (r *route) mayDrillUnnamed(group string) bool {
+	if r.isDeletedOnSource(group) {
+		return false
+	}
 	known := cmp.Or(r.withSource, r)
 	f := known.forwardFlow()
 	if f == nil || !known.pair.isTwoWay || known.pair.homeOf(group) == r.fromInfo.Alias {

@@ -28,9 +28,13 @@ func (s *Status) addDrillTasks(ctx context.Context, r *route) {
 	}
 	flows := r.lookForLateCommits(ctx)
 	for _, e := range r.history.MovesToConfirm() {
-		if move := r.evidenceOn(e, flows); move.IsDisputed() {
+		switch move := r.evidenceOn(e, flows); {
+		case move.IsDisputed():
 			s.addDispute(r, e, move)
-		} else if s.IsLive && !r.isConnectedTo(move.From) {
+		case mayHaveStayed(move, flows):
+			s.Notes = append(s.Notes, fmt.Sprintf("%q has commits of unknown age of %s. If wave %s was only a drill, take none of "+
+				"these steps, but run: %s", move.From, flow.JoinTruncated(move.Undated, 5), move.Wave, r.endAsDrillCommand(e.Wave)))
+		case s.IsLive && !r.isConnectedTo(move.From):
 			s.Notes = append(s.Notes, r.laterStateNotes(e)...)
 		}
 	}
@@ -47,7 +51,7 @@ func (r *route) lookForLateCommits(ctx context.Context) history.FlowsBySource {
 
 // addDispute makes it the first task to say whether a move was a drill.
 func (s *Status) addDispute(r *route, e history.Entry, move snapshot.UnconfirmedMove) {
-	ifDrill := r.RunCommand(e.Wave, "--drill", "--reverse", "--accept", AcceptWasDrill)
+	ifDrill := r.endAsDrillCommand(e.Wave)
 	if !r.isConnectedTo(move.From) {
 		ifDrill = r.failoverCommand(move.To) + " --accept " + AcceptWasDrill
 	}
@@ -86,4 +90,8 @@ func (r *route) laterStateNotes(e history.Entry) []string {
 	}
 	return []string{fmt.Sprintf("%s has other offsets for %s than wave %s moved. If that move was a drill, the offsets on %q "+
 		"skip records: fail over with --accept %s.", path, flow.JoinTruncated(changed, 5), e.Wave.Name, e.To.Alias, AcceptWasDrill)}
+}
+
+func (r *route) endAsDrillCommand(w *history.Wave) string {
+	return r.RunCommand(w, "--drill", "--reverse", "--accept", AcceptWasDrill)
 }

@@ -42,7 +42,8 @@ func (run *Run) findWave(waves []*history.Wave) (*history.Wave, error) {
 // written offsets. If the run names groups, the topics that it names without wildcards become run.AddedTopics.
 func (run *Run) newWave(others []*history.Wave) (*history.Wave, error) {
 	if run.Drill == EndDrill {
-		return nil, refuseRun("%s has no wave %s; mm2doctor cutover status prints the command that ends a drill",
+		return nil, refuseRun("%s has no wave %s; name the drill's directory with --dir. If that is lost, "+
+			"mm2doctor translate --allow-rewind --apply rewinds the standby",
 			run.Store.Dir, run.Name)
 	}
 	if run.Planning.Reverse && !slices.ContainsFunc(others, (*history.Wave).HasWritten) {

@@ -33,6 +33,7 @@ type Readiness struct {
 	To            plan.Cluster     `json:"to"`
 	history.Set
 	IsConsumersOnly bool `json:"consumersOnly,omitempty"`
+	IsDrill         bool `json:"drill,omitempty"`
 	// Residents are the groups that were left out because they live on the target, or on both clusters by design.
 	Residents []string   `json:"residents,omitempty"`
 	Obstacles []Obstacle `json:"obstacles"`
@@ -98,6 +99,7 @@ func (r *route) newReadiness() *Readiness {
 		FreeName:      r.freeName("wave"),
 
 		IsConsumersOnly: r.wave.IsConsumersOnly,
+		IsDrill:         r.Drill != NoDrill,
 	}
 }
 

@@ -21,7 +21,7 @@ var errNoGroupLeft = errors.New("no group is left to move")
 func (r *route) selectSet(view *sourceView) (history.Set, error) {
 	groups := r.ownGroups
 	if r.Drill == EndDrill {
-		groups = filter(groups, view.hasGroup)
+		groups = slices.DeleteFunc(filter(groups, view.hasGroup), r.isDeletedOnSource)
 	}
 	var topics []string
 	// A wave that has moved before keeps its groups. A new failover evaluates the flags again, because it may reuse

@@ -1,6 +1,8 @@
 package history
 
 import (
+	"time"
+
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/translate/planner"
@@ -24,7 +26,22 @@ func (h *History) ArrivalsOn(alias string) map[string]planner.Arrival {
 		}
 		arrivals[id] = arrival
 	}
+	h.addOffsetsOfDrills(arrivals, alias)
 	return arrivals
+}
+
+// addOffsetsOfDrills adds the offsets that each group's last drill has read on a cluster.
+func (h *History) addOffsetsOfDrills(arrivals map[string]planner.Arrival, alias string) {
+	for id, e := range h.drills {
+		hasReadCluster := e.IsDrill() && e.Drill.ReadsSource && e.IsWritten() && e.From.Alias == alias
+		if !hasReadCluster || h.PlanOf(e.Entry).Group(id) == nil {
+			continue
+		}
+		arrival := arrivals[id]
+		readAfter := e.Times.Checked.Truncate(time.Second) // translate saves its time in whole seconds
+		arrival.Drill = &planner.Arrival{Time: readAfter.UnixMilli(), Offsets: sourceOffsetsOf(h.PlanOf(e.Entry).Group(id))}
+		arrivals[id] = arrival
+	}
 }
 
 // ArrivalsOnSource is History.ArrivalsOn for the source of a flow, by the waves that AddMoves has last used.

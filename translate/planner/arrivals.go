@@ -13,11 +13,16 @@ import (
 type Arrival struct {
 	Time    int64                          // when the offsets were written, in Unix ms
 	Offsets map[kafka.TopicPartition]int64 // empty if the move's plan cannot be read
+	// Drill, if not nil, has the offsets that a later drill has read on the source. They show a rewind in the same way.
+	Drill *Arrival
 }
 
 // supersedes reports whether an offset is older than the move, and is not known to be a lower bound. The zero Arrival
 // supersedes nothing.
 func (a Arrival) supersedes(tp kafka.TopicPartition, last lastKnownOffset) bool {
+	if drill := a.Drill; drill != nil && last.at < drill.Time && last.from.Offset > drill.Offsets[tp] {
+		return true
+	}
 	readAt := last.at
 	if last.basis == plan.FromCheckpoint {
 		readAt -= checkpointDelayMs

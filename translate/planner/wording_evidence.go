@@ -107,7 +107,7 @@ func (x *rowDraft) noteWhyCommittedAgain(standing commitStanding) {
 	}
 }
 
-const supersededByMove = "the last known source offset is older than the group's last move, which may have rewound it"
+const supersededByMove = "the last known source offset is older than the group's last move or drill, and may have been rewound"
 
 // describeClamp says why a row's offset is not the proposed one, or is at the log start. It returns "" otherwise.
 func describeClamp(r *plan.Row, proposed int64) string {

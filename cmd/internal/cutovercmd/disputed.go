@@ -45,7 +45,7 @@ func (o *cutoverRunOptions) explainDisputedMove(wave string, err error) error {
 
 // onlyConfirmsMove reports whether the run has --accept real-move, and no flag that asks for another move.
 func (o *cutoverRunOptions) onlyConfirmsMove() bool {
-	return o.accepts(cutover.AcceptRealMove) && !o.Reverse && !o.SourceLost && !o.Drill && !o.DryRun
+	return o.accepts(cutover.AcceptRealMove) && !o.Reverse && !o.SourceLost && !o.Drill
 }
 
 func (o *cutoverRunOptions) accepts(id string) bool {
@@ -57,6 +57,9 @@ func (o *cutoverRunOptions) confirmMove(wave string, isJSON bool) error {
 	waves, err := o.History.Store.Waves()
 	if err := cmp.Or(err, o.checkWaveExists(waves, wave)); err != nil {
 		return err
+	}
+	if o.DryRun {
+		return problem.Usagef("without --dry-run, this command only records that the move of wave %s was no drill", wave)
 	}
 	if err := o.History.Store.ConfirmMoves(wave, o.Now()); err != nil || isJSON {
 		return err

@@ -45,7 +45,7 @@ func writeReadiness(w io.Writer, ready *cutover.Readiness, o Options, preface st
 	if ready.Offsets != nil && ready.Offsets.Partitions > 0 && ready.Verdict == cutover.Ready {
 		field("offsets", describeTranslatable(ready.Offsets)+"; skipped: "+describeSkipped(ready.Offsets))
 	}
-	if ready.IsFailover() {
+	if ready.IsFailover() && !ready.IsDrill {
 		field("RPO", describeLastLag(ready.LastLag, ready.From.Alias))
 	}
 	if f := ready.Failover; f != nil && o.Next != "" {
