@@ -29,6 +29,15 @@ func (r *runner) write(ctx, waiting context.Context, p *plan.Plan, log *activity
 	if err := r.takeOverFromServices(waiting); err != nil {
 		return false, err
 	}
+	// A plan without commits is applied unasked. A failover must ask all the same, since it records that production has moved.
+	if p.Summary.ToCommit == 0 && r.move.IsFailover() && !r.move.IsDrill() {
+		switch err := r.confirm(waiting, "No offset has to be set. Record the failover", p.To, log); {
+		case errors.Is(err, errActiveAgain):
+			return false, nil
+		case err != nil:
+			return false, err
+		}
+	}
 	// Applying a plan without commits reads nothing from the target. Verify it here, to notice a commit during the
 	// quiet period.
 	if p.Summary.ToCommit == 0 && !r.move.IsProducersOnly() {
