@@ -187,7 +187,8 @@ func TestFailoverEndsADrill(t *testing.T) {
 	d.declareDrill("--source-lost", "--state", d.state, "--group", "on-a")
 	d.saveState()
 	d.clusters["a"].Close()
-	d.expect(0, "", d.failover...)
+	fakekafka.Produce(d, fakekafka.Client(d, d.clusters["b"].ListenAddrs()), &kgo.Record{Topic: "orders"})
+	d.expect(0, "received during it: orders", append(d.failover, "-o", "json")...)
 	d.expectOffsets("b", "on-a", "a.orders=35 orders=50")
 	d.expectOffsets("b", "idle", "a.orders=30 orders=50")
 

@@ -22,6 +22,7 @@ func (r *route) checkApplications(
 
 	moving := history.Set{Groups: ready.Groups, Topics: r.movingTopics(ready.Topics)}
 	r.noteResidents(ready, view)
+	r.noteTestOutput(ctx, ready)
 	ready.Streams = streamsApplications(ready.plan, view, r.history.CameByFailover)
 	ready.note(externalOffsetsNotes(ready.Groups, view.inventory.Uncommitted)...)
 	ready.note(pipelineNotes(view.inventory, moving)...)

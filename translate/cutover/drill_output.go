@@ -2,8 +2,10 @@ package cutover
 
 import (
 	"context"
+	"maps"
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 )
 
@@ -19,18 +21,13 @@ func (r *runner) measureTestOutput(ctx context.Context) error {
 		names = slices.DeleteFunc(names, f.IsKafkaOrMM2InternalTopic)
 		shared = filter(r.replicatedTopics(), func(topic string) bool { return f.TargetTopicName(topic) == topic })
 	}
-	ends, err := r.to.endsOfExisting(ctx, without(sortedSet(names), sortedSet(shared)))
+	sizes, err := r.sumsOfLogEnds(ctx, without(sortedSet(names), sortedSet(shared)))
 	if err != nil {
 		return err
 	}
 
-	drill, start := r.move.Drill, r.startOfDrill()
-	drill.LogEnds = map[string]int64{}
-	for topic := range ends {
-		for _, end := range ends[topic] {
-			drill.LogEnds[topic] += end
-		}
-	}
+	drill, start := r.move.Drill, r.startOfDrill(r.move.GroupIDs())
+	drill.LogEnds = sizes
 	switch {
 	case drill.IsEnd:
 		countProduced(drill, start, shared)
@@ -40,9 +37,40 @@ func (r *runner) measureTestOutput(ctx context.Context) error {
 	return nil
 }
 
+// noteTestOutput names the topics that have grown during a drill, for the real move that ends it.
+func (r *route) noteTestOutput(ctx context.Context, ready *Readiness) {
+	start := r.startOfDrill(ready.Groups)
+	if start == nil || r.Drill != NoDrill {
+		return
+	}
+	sizes, err := r.sumsOfLogEnds(ctx, slices.Sorted(maps.Keys(start.LogEnds)))
+	if err != nil {
+		ready.notef("This move ends a drill. It is unknown what the test has produced: %v", err)
+		return
+	}
+	end := &history.Drill{LogEnds: sizes}
+	countProduced(end, start, nil)
+	if len(end.Produced) > 0 {
+		ready.notef("This move ends a drill. Consumers will get what these topics on %q have received during it: %s",
+			r.toInfo.Alias, flow.JoinTruncated(slices.Sorted(maps.Keys(end.Produced)), 8))
+	}
+}
+
+// sumsOfLogEnds adds up the log end offsets of each of the topics that exists on the target.
+func (r *route) sumsOfLogEnds(ctx context.Context, topics []string) (map[string]int64, error) {
+	ends, err := r.to.endsOfExisting(ctx, topics)
+	sums := map[string]int64{}
+	for topic := range ends {
+		for _, end := range ends[topic] {
+			sums[topic] += end
+		}
+	}
+	return sums, err
+}
+
 // startOfDrill returns what was recorded when test consumers could first run, or nil if that was no declared drill.
-func (r *runner) startOfDrill() *history.Drill {
-	for _, id := range r.move.GroupIDs() {
+func (r *route) startOfDrill(groups []string) *history.Drill {
+	for _, id := range groups {
 		if e, _ := r.history.LastDrill(id); r.history.IsInDrill(id) && e.IsWritten() {
 			return e.Drill
 		}
