@@ -32,8 +32,14 @@ func (s *Status) addDrillTasks(ctx context.Context, r *route) {
 		case move.IsDisputed():
 			s.addDispute(r, e, move)
 		case mayHaveStayed(move, flows):
-			s.Notes = append(s.Notes, fmt.Sprintf("%q has commits of unknown age of %s. If wave %s was only a drill, take none of "+
-				"these steps, but run: %s", move.From, flow.JoinTruncated(move.Undated, 5), move.Wave, r.endAsDrillCommand(e.Wave)))
+			s.Tasks = append(s.Tasks, Task{
+				Kind:    history.TaskRuleOutDrill,
+				From:    move.From,
+				To:      move.To,
+				Wave:    move.Wave,
+				Groups:  move.Undated,
+				Command: r.endAsDrillCommand(e.Wave),
+			})
 		case s.IsLive && !r.isConnectedTo(move.From):
 			s.Notes = append(s.Notes, r.laterStateNotes(e)...)
 		}

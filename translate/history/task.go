@@ -62,6 +62,7 @@ const (
 	TaskIncludeGroups TaskKind = "include-groups" // they are back on its source, and it excludes them
 	TaskMoveProducers TaskKind = "move-producers" // those of Topics have yet to follow Groups
 
+	TaskRuleOutDrill        TaskKind = "rule-out-drill"        // they have commits of unknown age on From
 	TaskStartOthers         TaskKind = "start-others"          // they have not run since their failover, and may not have run before
 	TaskExcludeBeforeResume TaskKind = "exclude-before-resume" // as TaskExcludeGroups, but the connector is stopped
 	TaskMindOldTask         TaskKind = "mind-old-task"         // as TaskAwaitOldTask, but it is unknown when the settings changed
@@ -76,7 +77,7 @@ const (
 func (k TaskKind) IsOptional() bool {
 	return slices.Contains([]TaskKind{
 		TaskStartOthers, TaskExcludeBeforeResume, TaskMindOldTask, TaskExportLost, TaskRemoveReturnFlow,
-		TaskKeepStandby, TaskSwitchOff, TaskMoveBack,
+		TaskKeepStandby, TaskSwitchOff, TaskMoveBack, TaskRuleOutDrill,
 	}, k)
 }
 

@@ -77,6 +77,9 @@ func describeDrillTask(t *cutover.Task, o Options) string {
 	switch t.Kind {
 	case history.TaskEndDrill:
 		return fmt.Sprintf("These groups are in a drill on %q: %s. After the test, end it:", t.To, o.names(t.Groups))
+	case history.TaskRuleOutDrill:
+		return fmt.Sprintf("%q has commits of unknown age of %s. If wave %s was only a drill, skip the steps below, and "+
+			"rewind %q:", t.From, o.names(t.Groups), t.Wave, t.To)
 	case history.TaskSettleMove:
 		return fmt.Sprintf("These groups have committed on %q after wave %s moved them to %q: %s. If production runs on %[3]q, "+
 			"stop them on %[1]q, and confirm the move:", t.From, t.Wave, t.To, o.names(t.Groups))
@@ -91,4 +94,14 @@ func drillAlternative(t *cutover.Task) layout.Field {
 	}
 	text := fmt.Sprintf("If that move was a drill, and production stayed on %q, rewind %q:", t.From, t.To)
 	return layout.Field{Label: "or", Text: text, Command: t.DrillCommand}
+}
+
+// withDrillQuestionFirst orders the tasks for a reader who works from the top: after a drill, the others would take
+// production's protection away.
+func withDrillQuestionFirst(tasks []cutover.Task) []cutover.Task {
+	at := slices.IndexFunc(tasks, func(t cutover.Task) bool { return t.Kind == history.TaskRuleOutDrill })
+	if at < 0 {
+		return tasks
+	}
+	return slices.Concat(tasks[at:at+1], tasks[:at], tasks[at+1:])
 }

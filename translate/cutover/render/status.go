@@ -103,7 +103,7 @@ func (form statusForm) write(out *layout.FieldWriter, s *cutover.Status, o Optio
 
 	hasRequiredTask := requiredTasks(s) > 0
 	var deferred []string
-	for _, task := range withExportBeforeRestart(tasksBesideWayBack(s, o)) {
+	for _, task := range withDrillQuestionFirst(withExportBeforeRestart(tasksBesideWayBack(s, o))) {
 		if subject, canWait := deferrableSubject(&task); canWait && hasRequiredTask && form.defersTasks {
 			deferred = append(deferred, subject)
 		} else {

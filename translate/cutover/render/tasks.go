@@ -16,7 +16,7 @@ func writeTask(out *layout.FieldWriter, t *cutover.Task, o Options) {
 	if t.Kind.IsOptional() {
 		label = "you can"
 	}
-	if t.Kind == history.TaskMindOldTask {
+	if t.Kind == history.TaskMindOldTask || t.Kind == history.TaskRuleOutDrill {
 		label = "note"
 	}
 	text := describeTask(t, o)
