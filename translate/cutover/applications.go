@@ -17,7 +17,8 @@ import (
 func (r *route) checkApplications(
 	ctx context.Context, ready *Readiness, view *sourceView, obstacles []Obstacle,
 ) ([]Obstacle, error) {
-	unreplicated := unreplicatedTopicsObstacle(r.outgoingTopics(ready.Topics), ready.plan, obstacles)
+	outgoing := without(r.outgoingTopics(ready.Topics), unusedReplicas(r.previous, view))
+	unreplicated := unreplicatedTopicsObstacle(outgoing, ready.plan, obstacles)
 	obstacles = slices.Concat(obstacles, unreplicated, r.accessObstacles(ctx, ready, view))
 
 	moving := history.Set{Groups: ready.Groups, Topics: r.movingTopics(ready.Topics)}

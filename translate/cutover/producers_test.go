@@ -52,3 +52,16 @@ func TestOnlyOwnOutputMovesWithConsumers(t *testing.T) {
 		t.Error(got)
 	}
 }
+
+func TestUnusedTopicOfAnEndedReturnFlowNeedsNoReplication(t *testing.T) {
+	failback := &history.Arrival{Topics: []history.TopicMove{
+		{Topic: "a.audit", TargetTopic: "audit"},
+		{Topic: "audit", TargetTopic: "b.audit"},
+		{Topic: "orders", TargetTopic: "b.orders"},
+		{Topic: "same", TargetTopic: "same"},
+	}}
+	view := &sourceView{topicsOf: map[string][]string{"app": words("b.orders")}}
+	if got := unusedReplicas(failback, view); !slices.Equal(got, words("b.audit")) {
+		t.Error(got)
+	}
+}

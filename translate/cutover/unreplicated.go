@@ -41,6 +41,20 @@ func unreplicatedTopicsObstacle(topics []string, p *plan.Plan, others []Obstacle
 	}}
 }
 
+// unusedReplicas returns the remote topics, such as b.audit on a, that came with the previous move, and that no group
+// uses. Their records are from the target, also if the flow that brought them has ended. previous may be nil.
+func unusedReplicas(previous *history.Arrival, view *sourceView) (replicas []string) {
+	if previous == nil {
+		return nil
+	}
+	for _, t := range previous.Topics {
+		if t.Topic != t.TargetTopic && !t.IsFromReplica() {
+			replicas = append(replicas, t.TargetTopic)
+		}
+	}
+	return without(replicas, view.usedTopics(nil))
+}
+
 // unknownEndsObstacle returns one obstacle that lists the partitions for which the plan cannot tell whether the last
 // records are replicated, or nil if there are none. sourceEnds has the log end offsets by topic and partition; a
 // partition that was never written is ignored.
