@@ -125,8 +125,9 @@ func (p *printer) printCause(f *finding.Finding) {
 	p.field("Suspect", p.prose(f.Suspect))
 }
 
-// mayBeDown reports whether MirrorMaker 2 has been silent, but not yet for longer than a restart takes.
-func mayBeDown(f finding.FlowInfo) bool { return f.Running == "unknown" }
+// mayBeDown reports whether MirrorMaker 2 has been silent, but not yet for longer than a restart takes. After a
+// failover it is meant to be stopped.
+func mayBeDown(f finding.FlowInfo) bool { return f.Running == "unknown" && !f.HasFailedOver }
 
 // primaryFinding returns the finding that determines the verdict, or nil. Info findings count only if they are connection failures.
 func (p *printer) primaryFinding() *finding.Finding {

@@ -9,7 +9,7 @@ import (
 // IsBeingEnabled reports whether MirrorMaker 2 is restarting with a file that enables the flow, while its config topic still has the flow
 // as disabled. Dedicated mode stores the connectors of a disabled flow too, but they create no topics until the leader submits the file.
 func IsBeingEnabled(f *flow.Flow) bool {
-	if file := f.Settings().Configured; file == nil || !file.Enabled || !isStoredAsDisabled(f) {
+	if file := f.Settings().Configured; file == nil || !file.Enabled || !IsStoredAsDisabled(f) {
 		return false
 	}
 	_, isRunning := f.ConnectorStartTime(flow.SourceConnectorClass)
@@ -20,7 +20,7 @@ func IsBeingEnabled(f *flow.Flow) bool {
 func EnablingUnknownReason(f *flow.Flow) *snapshot.UnknownReason {
 	file, running := f.Settings().Configured, f.Settings().Running
 	hasCreatedTopic := f.Syncs.Known() || f.CheckpointSummary.Known()
-	isDisabledInFile, isStoredAsEnabled := file != nil && !file.Enabled, running != nil && !isStoredAsDisabled(f)
+	isDisabledInFile, isStoredAsEnabled := file != nil && !file.Enabled, running != nil && !IsStoredAsDisabled(f)
 	if f.Mode != mm2.ModeDedicated || hasCreatedTopic || isDisabledInFile || isStoredAsEnabled {
 		return nil
 	}
@@ -30,7 +30,8 @@ func EnablingUnknownReason(f *flow.Flow) *snapshot.UnknownReason {
 	return snapshot.FirstRequestFailure(f.FileConfig.Reason(), f.RunningConfig.Reason(), f.Tasks.Reason())
 }
 
-func isStoredAsDisabled(f *flow.Flow) bool {
+// IsStoredAsDisabled reports whether the config topic of a dedicated MirrorMaker 2 has the flow as disabled.
+func IsStoredAsDisabled(f *flow.Flow) bool {
 	stored := flow.FindConfigEntry(flow.ConnectorConfig(f.Settings().Running, flow.SourceConnectorClass), "enabled")
 	return stored != nil && stored.Value == "false"
 }

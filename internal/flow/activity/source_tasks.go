@@ -17,7 +17,7 @@ func RunsSourceTasks(f *flow.Flow) tristate.Value {
 		return t.Connector == flow.SourceConnectorClass && t.Task >= 0 && t.State == "RUNNING"
 	})
 	switch {
-	case isSilent, isStoredAsDisabled(f), PausedOrStoppedState(f, flow.SourceConnectorClass) != "":
+	case isSilent, IsStoredAsDisabled(f), PausedOrStoppedState(f, flow.SourceConnectorClass) != "":
 		return tristate.No
 	case !hasTask && !f.Tasks.Unknown():
 		return tristate.No

@@ -37,14 +37,9 @@ func findRetirement(f *flow.Flow) *flow.Retirement {
 	if slices.ContainsFunc(partitions, isBeingProducedTo) {
 		return nil
 	}
-	r := &flow.Retirement{MovedGroups: moved, Unreplicated: finding.CountBetween(0, 0)}
-	for _, row := range partitions {
-		left := recordsLeftOnSource(row)
-		if left == nil {
-			r.Unreplicated = nil
-			break
-		}
-		r.Unreplicated = r.Unreplicated.Plus(left)
+	r := &flow.Retirement{MovedGroups: moved, Unreplicated: sumOver(partitions, recordsLeftOnSource)}
+	if r.Unreplicated != nil && !r.Unreplicated.IsZeroCount() { // the flow was cut off, so any offset may hold a record
+		r.Unreplicated = sumOver(partitions, func(row flow.GroupPartition) *finding.CountRange { return activity.Progress(row).Waiting })
 	}
 	// Excluded topics are not counted, and only a planned move has waited for their records.
 	wasPlanned := f.Moves != nil && !HasRecordedFailover(f)
@@ -61,6 +56,19 @@ func findRetirement(f *flow.Flow) *flow.Retirement {
 		return !f.GroupFilterDecision(id).IsExcluded()
 	})
 	return r
+}
+
+// sumOver adds up a count of each partition. It returns nil if any is unknown.
+func sumOver(partitions []flow.GroupPartition, count func(flow.GroupPartition) *finding.CountRange) *finding.CountRange {
+	sum := finding.CountBetween(0, 0)
+	for _, row := range partitions {
+		own := count(row)
+		if own == nil {
+			return nil
+		}
+		sum = sum.Plus(own)
+	}
+	return sum
 }
 
 // mayBeStoppedOnPurpose reports whether the flow is in a state into which an operator puts it. FAILED is not one.

@@ -3,6 +3,7 @@ package residence
 import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
@@ -23,7 +24,7 @@ func MayBeReturnFlow(f *flow.Flow) bool {
 }
 
 func isReturnFlow(f *flow.Flow) tristate.Value {
-	if f.IsGroupOffsetSyncOn() == tristate.Yes {
+	if f.IsGroupOffsetSyncOn() == tristate.Yes && !startsWithoutOffsetSync(f) {
 		return tristate.No
 	}
 	if f.Moves != nil {
@@ -46,6 +47,14 @@ func isReturnFlow(f *flow.Flow) tristate.Value {
 		return tristate.No
 	}
 	return opposite.IsGroupOffsetSyncOn()
+}
+
+// startsWithoutOffsetSync reports whether the file turns off group offset sync for a flow that is stored as disabled.
+// Dedicated mode stores such a flow with the settings that all flows share, but never runs it with them.
+func startsWithoutOffsetSync(f *flow.Flow) bool {
+	inFile := flow.ConnectorConfig(f.Settings().Configured, flow.CheckpointConnectorClass)
+	sync := flow.FindConfigEntry(inFile, mm2.KeySyncGroupOffsetsEnabled)
+	return activity.IsStoredAsDisabled(f) && sync != nil && sync.Value == "false"
 }
 
 // opposesFlowWithCheckpoints reports whether a flow in the opposite direction translates group offsets.
