@@ -179,6 +179,10 @@ func (c cycle) moveBack() Step {
 		s.State = StepDone
 	}
 
+	if len(s.Tasks) > 0 { // the move stops the consumers, which must outlast the old checkpoint task
+		s.Tasks = append(s.Tasks, c.tasksFrom(c.home(), TaskAwaitOldTask)...)
+	}
+
 	// Unless other waves have brought groups too, the way back is the one that the failover itself has printed.
 	isOfOtherWave := func(id string) bool { return c.failover.Group(id) == nil }
 	for i, t := range s.Tasks {

@@ -102,7 +102,7 @@ func describeResumed(m *history.Move, o Options) string {
 	}
 
 	if len(idle) > 0 {
-		text += ". The following groups may have been stopped before the move, so mm2doctor did not wait " +
+		text += ". The following groups may have been stopped before the move, so mm2doctor no longer waits " +
 			"for them: " + o.names(idle)
 	}
 	return text

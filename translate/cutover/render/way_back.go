@@ -122,10 +122,17 @@ func (w wayBackWriter) describeMove(s *cutover.Step) string {
 	if s.State == history.StepDone {
 		return fmt.Sprintf("The groups are back on %q.", w.Home)
 	}
-	if i := slices.IndexFunc(w.tasks, func(t cutover.Task) bool { return t.Step == s.Kind && !t.Kind.IsOptional() }); i >= 0 {
-		return describeTask(&w.tasks[i], w.options)
+	wait, move := "", "Move back. This says when to stop and start the applications:"
+	for _, t := range slices.Backward(w.tasks) { // the command is that of the first
+		switch {
+		case t.Step != s.Kind, t.Kind.IsOptional():
+		case t.Kind == history.TaskAwaitOldTask:
+			wait = fmt.Sprintf("First wait %d s: an old task of %s may still change the offsets of stopped groups. ", t.OldTaskSeconds, w.forward())
+		default:
+			move = describeTask(&t, w.options)
+		}
 	}
-	return "Move back. This says when to stop and start the applications:"
+	return wait + move
 }
 
 func (w wayBackWriter) describeStateFile(s *cutover.Step) string {
