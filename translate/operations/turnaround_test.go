@@ -47,7 +47,8 @@ func TestTurnaroundSharesRestartsAndPassesCheck(t *testing.T) {
 			change := repair.Turnaround{Topics: topics, Opposite: topics.Opposite, ExcludedGroups: billing}
 			moves := &snapshot.RecordedMoves{OnTarget: billing, ProducedOnTarget: orders}
 			if from == "a" {
-				change = repair.Turnaround{Topics: topics, Flow: topics.Flow, Opposite: topics.Opposite, IncludedGroups: billing, EndsOpposite: true}
+				change = repair.Turnaround{Topics: topics, Flow: topics.Flow, Opposite: topics.Opposite}
+				change.IncludedGroups, change.EndsOpposite = billing, true
 				moves = &snapshot.RecordedMoves{Returned: billing, ProducedOnSource: orders}
 			}
 
@@ -105,7 +106,8 @@ func TestTurnaroundOnStrimziResumesTheFlowLast(t *testing.T) {
 	for _, step := range fix.Steps {
 		titles += step.Text + "\n"
 	}
-	assertInOrder(t, titles, "exclude orders, payments from b->a", "let a->b replicate", "start", "resume the connector a->b.MirrorCheckpoint", "stop")
+	assertInOrder(t, titles, "exclude orders, payments from b->a", "let a->b replicate", "start",
+		"resume the connector a->b.MirrorCheckpoint", "stop")
 	if strings.Count(titles, "resume") != 1 {
 		t.Errorf("the source connector is started twice:\n%s", titles)
 	}

@@ -33,7 +33,8 @@ func writeWayBack(out *layout.FieldWriter, s *cutover.Status, o Options) {
 	}
 	w := wayBackWriter{WayBack: s.WayBack, tasks: s.Tasks, out: out, options: o}
 	out.Blank()
-	out.Headline("Way back", term.StyleBold, fmt.Sprintf("to %q, after the failover of %s", w.Home, w.FailedOver.UTC().Format("2006-01-02 15:04Z")))
+	failedOver := w.FailedOver.UTC().Format("2006-01-02 15:04Z")
+	out.Headline("Way back", term.StyleBold, fmt.Sprintf("to %q, after the failover of %s", w.Home, failedOver))
 
 	next := slices.IndexFunc(w.Steps, func(s cutover.Step) bool { return s.State == history.StepToDo })
 	for i, step := range w.Steps {
@@ -127,7 +128,8 @@ func (w wayBackWriter) describeMove(s *cutover.Step) string {
 		switch {
 		case t.Step != s.Kind, t.Kind.IsOptional():
 		case t.Kind == history.TaskAwaitOldTask:
-			wait = fmt.Sprintf("First wait %d s: an old task of %s may still change the offsets of stopped groups. ", t.OldTaskSeconds, w.forward())
+			wait = fmt.Sprintf("First wait %d s: an old task of %s may still change the offsets of stopped groups. ",
+				t.OldTaskSeconds, w.forward())
 		default:
 			move = describeTask(&t, w.options)
 		}
@@ -157,7 +159,8 @@ func (w wayBackWriter) cautions(s *cutover.Step) string {
 		switch {
 		case t.Step != s.Kind:
 		case t.Kind == history.TaskExcludeGroups:
-			add("Keep the consumers running: %s can overwrite their offsets until %d s after this takes effect.", w.forward(), t.OldTaskSeconds)
+			add("Keep the consumers running: %s can overwrite their offsets until %d s after this takes effect.",
+				w.forward(), t.OldTaskSeconds)
 		case t.Kind == history.TaskRemoveReturnFlow:
 			add("Keep the target topics of %s until their records are consumed.", w.back())
 		}
