@@ -79,7 +79,7 @@ func (r *runner) recordCommitting(v *apply.Verification) {
 func (r *runner) hasAdvancedByItself(g apply.GroupVerification) bool {
 	for _, partition := range g.Partitions {
 		isByOtherClient := partition.Verdict == apply.VerdictChangedByOtherClient
-		if isByOtherClient && isAbovePlan(partition) && !r.wasCommittedBefore(g.Group, partition) {
+		if isByOtherClient && isAbovePlan(partition) && !wasCommittedBefore(r.appliedPlan().Group(g.Group), partition) {
 			return true
 		}
 	}
@@ -91,8 +91,8 @@ func isMissingOrBelowPlan(partition apply.PartitionVerification) bool {
 }
 
 // wasCommittedBefore reports whether an offset is the one that the group had before the write, as after a rollback.
-func (r *runner) wasCommittedBefore(group string, partition apply.PartitionVerification) bool {
-	return slices.ContainsFunc(r.appliedPlan().Group(group).Rows, func(row plan.Row) bool {
+func wasCommittedBefore(planned *plan.Group, partition apply.PartitionVerification) bool {
+	return slices.ContainsFunc(planned.Rows, func(row plan.Row) bool {
 		isSamePartition := row.TargetTopic == partition.Topic && row.Partition == partition.Partition
 		return isSamePartition && row.CurrentCommit != nil && row.CurrentCommit.Offset == partition.Found.Offset
 	})

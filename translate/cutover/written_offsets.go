@@ -126,7 +126,9 @@ func (r *runner) changedOffsets(p *plan.Plan, v *apply.Verification, known []str
 		for _, partition := range g.Partitions {
 			if isUnexpectedChange(partition, mayBeRaised[g.Group]) {
 				groups = append(groups, g.Group)
-				reason = cmp.Or(reason, r.explainChange(g.Group, partition))
+				if reason == "" {
+					reason = r.explainChange(p, g.Group, partition)
+				}
 			}
 		}
 	}
@@ -135,8 +137,9 @@ func (r *runner) changedOffsets(p *plan.Plan, v *apply.Verification, known []str
 
 // explainChange says why an offset differs from the plan. A run that has written it itself knows that the plan was applied,
 // and its lock has prevented a rollback.
-func (r *runner) explainChange(group string, partition apply.PartitionVerification) string {
-	isRestored := r.isWriter && isAbovePlan(partition) && r.wasCommittedBefore(group, partition)
+func (r *runner) explainChange(p *plan.Plan, group string, partition apply.PartitionVerification) string {
+	planned := slices.IndexFunc(p.Groups, func(g plan.Group) bool { return g.Group == group })
+	isRestored := r.isWriter && isAbovePlan(partition) && planned >= 0 && wasCommittedBefore(&p.Groups[planned], partition)
 	if !isRestored {
 		return partition.Reason
 	}
