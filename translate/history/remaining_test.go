@@ -87,7 +87,7 @@ func sourceGrown(s *scenario)    { s.setLogEnd("a", 11) }
 func activeOnBoth(s *scenario)   { s.state = ActiveOnBoth }
 func wrongCluster(s *scenario)   { s.state = WrongCluster }
 func offsetsChanged(s *scenario) { s.problem = OffsetsChanged }
-func commitLate(s *scenario)    { s.problem = CommittedOnBoth }
+func commitLate(s *scenario)     { s.problem = CommittedOnBoth }
 
 func rolledBack(s *scenario) {
 	s.firstMove().AddIncident(RolledBackOffsets, time.Time{}, words("billing"), "")

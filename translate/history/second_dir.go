@@ -50,7 +50,7 @@ func (s Store) Dirs() []string {
 type Relation int
 
 const (
-	Empty Relation = iota // it has no wave
+	Empty        Relation = iota // it has no wave
 	SameClusters                 // all its waves have moved to a cluster that the store's waves know
 	Undecided                    // the store has no wave to compare them with
 	SameNames                    // both have a wave of one name
