@@ -79,12 +79,12 @@ func (h *History) WayBack(pair PairState, tasks []Task, files LocalFiles) *WayBa
 
 	c := cycle{history: h, failover: failover, tasks: tasks, forward: pair.Flows[home], back: pair.Flows[standby]}
 	c.away = h.GroupsOn(standby)
-	replicate := c.replicateBack()
+	replicate, restore := c.replicateBack(), c.restoreFlow()
 	return &WayBack{
 		Home:       home,
 		Standby:    standby,
 		FailedOver: failover.Times.Written,
-		Steps:      []Step{c.saveLost(files, replicate), replicate, c.moveBack(), c.restoreFlow(), c.keepState(files)},
+		Steps:      []Step{c.saveLost(files, replicate), replicate, c.moveBack(), restore, c.keepState(files, restore)},
 	}
 }
 
@@ -232,13 +232,14 @@ func (c cycle) withReplication(s Step, f *flow.Flow, arrival *Arrival) Step {
 	return s
 }
 
-func (c cycle) keepState(files LocalFiles) Step {
+func (c cycle) keepState(files LocalFiles, restore Step) Step {
 	s := Step{Kind: StepKeepState, State: StepToDo}
 	isNewerThanFile := func(e Entry) bool { return e.Times.Written.After(files.StateConfirmed) }
 	switch {
 	case !c.hasReturned():
 	case !files.HasStateFile:
 		s.State = StepUnknown
+	case restore.State == StepToDo: // the offsets of new records cannot be translated until they are replicated
 	case !slices.ContainsFunc(c.returns(), isNewerThanFile) && files.ReadAt.Sub(files.StateConfirmed) <= maxStateAge:
 		s.State = StepDone
 	}

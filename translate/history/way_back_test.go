@@ -30,6 +30,7 @@ func TestWayBackIsTickedOffOnEvidence(t *testing.T) {
 		"return flow runs":    {[]change{stopped, returnFlow, reportedByWorker}, exported, "done done to-do to-do to-do"},
 		"no sign of life":     {[]change{stopped, returnFlow}, exported, "done unknown to-do to-do to-do"},
 		"moved back":          {[]change{failback, excluding}, LocalFiles{}, "passed passed done to-do unknown"},
+		"no standby yet":      {[]change{failback, excluding}, stateFile(0, time.Minute), "done passed done to-do to-do"},
 		"old state file":      {[]change{failback, syncing, reportedByWorker}, stateFile(-time.Second, 0), "done passed done done to-do"},
 		"abandoned file":      {[]change{failback, syncing, reportedByWorker}, stateFile(0, time.Hour), "done passed done done to-do"},
 		"protected":           {[]change{failback, syncing, reportedByWorker}, stateFile(0, time.Minute), "done passed done done done"},
