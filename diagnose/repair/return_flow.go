@@ -3,7 +3,6 @@ package repair
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
@@ -230,21 +229,10 @@ func (r *ReturnFlow) inclusion() snapshot.NameValue {
 	return filters[0]
 }
 
-// startOffsets returns the offsets to store. MirrorMaker 2 stores the last replicated offset, and resumes after it.
-// Topics that it already replicates are left alone, since it would replicate their records twice.
-func (r *ReturnFlow) startOffsets() (offsets []sourceOffset) {
-	partitions := slices.SortedFunc(maps.Keys(r.StartOffsets), func(a, b kafka.TopicPartition) int {
-		return cmp.Or(cmp.Compare(a.Topic, b.Topic), cmp.Compare(a.Partition, b.Partition))
-	})
-	for _, p := range partitions {
-		if start := r.StartOffsets[p]; start > 0 && slices.Contains(r.Missing, p.Topic) {
-			offsets = append(offsets, sourceOffset{
-				Partition: sourcePartition{Cluster: r.Flow.Source, Partition: p.Partition, Topic: p.Topic},
-				Offset:    &lastReplicated{Offset: start - 1},
-			})
-		}
-	}
-	return offsets
+// startOffsets returns the offsets to store. Topics that the flow already replicates are left alone, since it would
+// replicate their records twice.
+func (r *ReturnFlow) startOffsets() []sourceOffset {
+	return offsetsToResumeAt(r.Flow, r.Missing, r.StartOffsets)
 }
 
 // filterSettings returns the filters that let the missing topics pass. A flow that is not enabled gets no other topics: its filter is

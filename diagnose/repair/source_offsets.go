@@ -3,10 +3,12 @@ package repair
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/shell"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -176,6 +178,20 @@ func storeOffsetsInStoppedProcess(f *flow.Flow, offsets []sourceOffset) []Step {
 	if len(offsets) == 0 {
 		return nil
 	}
+	topic := finding.ShellQuote(f.WorkerName(mm2.OffsetStorageTopic))
+	return []Step{
+		ManualStep{
+			Text:    "create the worker's offset storage topic on " + f.Target + ", unless it exists",
+			Program: shell.Run(TopicsCommand(AsAdmin(f.Dst), "--create --if-not-exists --config cleanup.policy=compact --topic "+topic)),
+			Undo:    finding.UndoNotNeeded,
+		},
+		ManualStep{Text: storeOffsetsText, Program: raiseStoredOffsets(f, offsetRecords(f, offsets)), Undo: storeOffsetsUndo},
+	}
+}
+
+// raiseStoredOffsets returns the commands that write records to the offset storage topic of a dedicated MirrorMaker 2,
+// except where it has a higher offset.
+func raiseStoredOffsets(f *flow.Flow, records shell.File) shell.Statement {
 	name := f.WorkerName(mm2.OffsetStorageTopic)
 	topic := finding.ShellQuote(name)
 	readStored := ConsumeTopicCommand(AsAdmin(f.Dst), name, 0, "", "").Command + " --property 'key.separator=|' 2>/dev/null"
@@ -186,21 +202,26 @@ func storeOffsetsInStoppedProcess(f *flow.Flow, offsets []sourceOffset) []Step {
 		Test:    `printf %s "$stored" | grep -qF '|' || ` + outputIs(sumOfEndOffsets(f.Dst, name), "0"),
 		Failure: notRead,
 	}
-	records := offsetRecords(f, offsets)
 	store := fmt.Sprintf("{ printf '%%s\\n' \"$stored\" new; %s; } |\n  awk -F'|' %s |\n  %s",
 		records.Print(), finding.ShellQuote(keepHigherOffsetsProgram),
 		produceKeyedRecordsCommand(f.Dst, topic))
 	inSubshell := "(" + shell.Inline(chain(shell.Pipeline(read), shell.Require(wasRead), shell.Pipeline(store))) + ")"
-	return []Step{
-		ManualStep{
-			Text:    "create the worker's offset storage topic on " + f.Target + ", unless it exists",
-			Program: shell.Run(TopicsCommand(AsAdmin(f.Dst), "--create --if-not-exists --config cleanup.policy=compact --topic "+topic)),
-			Undo:    finding.UndoNotNeeded,
-		},
-		ManualStep{
-			Text:    storeOffsetsText,
-			Program: chain(records, shell.Pipeline(inSubshell)),
-			Undo:    storeOffsetsUndo,
-		},
+	return chain(records, shell.Pipeline(inSubshell))
+}
+
+// offsetsToResumeAt returns what to store so that f continues the topics at the given offsets. MirrorMaker 2 stores the
+// last replicated offset, and resumes after it.
+func offsetsToResumeAt(f *flow.Flow, topics []string, starts map[kafka.TopicPartition]int64) (offsets []sourceOffset) {
+	partitions := slices.SortedFunc(maps.Keys(starts), func(a, b kafka.TopicPartition) int {
+		return cmp.Or(cmp.Compare(a.Topic, b.Topic), cmp.Compare(a.Partition, b.Partition))
+	})
+	for _, p := range partitions {
+		if start := starts[p]; start > 0 && slices.Contains(topics, p.Topic) {
+			offsets = append(offsets, sourceOffset{
+				Partition: sourcePartition{Cluster: f.Source, Partition: p.Partition, Topic: p.Topic},
+				Offset:    &lastReplicated{Offset: start - 1},
+			})
+		}
 	}
+	return offsets
 }

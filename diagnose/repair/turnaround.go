@@ -1,11 +1,13 @@
 package repair
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
@@ -23,6 +25,8 @@ type Turnaround struct {
 	EndsOpposite   bool
 	// OppositeConnectors are the classes of the connectors that EndsOpposite stops on Connect.
 	OppositeConnectors []string
+	// LeftBehind has the log end offsets on the cluster that a failover has left.
+	LeftBehind map[kafka.TopicPartition]int64
 }
 
 // Fix returns the steps. Its text has only warnings and notes or, if it has no steps, the reason.
@@ -37,7 +41,7 @@ func (t Turnaround) Fix() finding.Fix {
 		}
 		return r.render(inOrder, steps, edits...)
 	case r.needsOrderedRestarts():
-		return r.render(inOrder, t.orderedSteps(), edits...)
+		return r.render(inOrder, t.orderedSteps(), append(t.skipLeftBehind(), edits...)...)
 	}
 
 	var steps []Step
@@ -54,6 +58,23 @@ func (t Turnaround) Fix() finding.Fix {
 func (r *ReturnFlow) needsOrderedRestarts() bool {
 	reliesOnExclusion := len(r.Missing) > 0 && len(r.FilteredOut) > 0
 	return len(r.Looping) > 0 || reliesOnExclusion || len(r.startOffsets()) > 0
+}
+
+// skipLeftBehind leaves the old tasks of the opposite flow nothing to replicate while a dedicated process starts. They
+// would append old records after the new ones, and the return flow would take those back to a log that has them already.
+func (t Turnaround) skipLeftBehind() []Step {
+	r := t.Topics
+	offsets := offsetsToResumeAt(r.Opposite, slices.Concat(r.Looping, r.FilteredOut), t.LeftBehind)
+	if len(offsets) == 0 {
+		return nil
+	}
+	records := offsetRecords(r.Opposite, offsets)
+	records.Name = "log-ends.txt"
+	return []Step{ManualStep{
+		Text:    fmt.Sprintf("store the log end offsets for %s, so that it appends no old records", r.Opposite.Name()),
+		Program: raiseStoredOffsets(r.Opposite, records),
+		Undo:    "none: the records stay on " + r.Opposite.Source,
+	}}
 }
 
 // orderedSteps lets the end of the opposite flow share the last start of a dedicated process.

@@ -13,6 +13,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/operations"
@@ -49,9 +50,9 @@ type LostRecords string
 
 const (
 	LostRecordsArrive LostRecords = "replicated"
-	// LostRecordsMayArrive means that their topics get excluded, but the flow first runs with its old settings.
-	LostRecordsMayArrive LostRecords = "may-be-replicated"
-	LostRecordsStay      LostRecords = "not-replicated" // the flow remains stopped
+	// LostRecordsExcluded means that their topics get excluded. They have arrived if the flow has run in the meantime.
+	LostRecordsExcluded LostRecords = "excluded"
+	LostRecordsStay     LostRecords = "not-replicated" // the flow remains stopped
 )
 
 // Count returns the number of steps in a state. The WayBack may be nil.
@@ -175,6 +176,13 @@ func (r *route) turnaroundFix(ctx context.Context, step history.Step, state hist
 	if change.Topics, err = operations.PlanReturnFlow(ctx, r.Session, q); err != nil {
 		return textFix("No change can be shown: %v.", err)
 	}
+	if step.Kind == history.StepReplicateBack {
+		left, _, err := r.clusterNamed(to).logEnds(ctx, intersect(step.Topics, state.Clusters[to].Topics))
+		if err != nil {
+			return textFix("No change can be shown: %v.", err)
+		}
+		change.LeftBehind = byPartition(left)
+	}
 	for _, t := range step.Tasks {
 		switch t.Kind {
 		case history.TaskExcludeGroups:
@@ -193,6 +201,16 @@ func (r *route) turnaroundFix(ctx context.Context, step history.Step, state hist
 	return fix
 }
 
+func byPartition(byTopic map[string][]int64) map[kafka.TopicPartition]int64 {
+	offsets := map[kafka.TopicPartition]int64{}
+	for topic, partitions := range byTopic {
+		for id, offset := range partitions {
+			offsets[kafka.TopicPartition{Topic: topic, Partition: int32(id)}] = offset
+		}
+	}
+	return offsets
+}
+
 // fateOfLostRecords says what the forward flow does with the records that the failover has left behind, once a step
 // has set up the return flow. It returns nothing for another step.
 func fateOfLostRecords(step history.Step, forward *flow.Flow) (_ LostRecords, compacted []string) {
@@ -206,7 +224,7 @@ func fateOfLostRecords(step history.Step, forward *flow.Flow) (_ LostRecords, co
 	case history.RenamesTopics(step.Arrival.Topics):
 		return LostRecordsArrive, compacted
 	}
-	return LostRecordsMayArrive, compacted
+	return LostRecordsExcluded, compacted
 }
 
 // countBrokers returns the sizes of the two clusters by alias, as far as they are known.

@@ -11,8 +11,10 @@ import (
 	"github.com/mm2doctor/mm2doctor/fixtures/support/flows"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
 	"github.com/mm2doctor/mm2doctor/internal/session"
+	"github.com/mm2doctor/mm2doctor/internal/shell"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/operations"
 )
@@ -66,6 +68,32 @@ func TestTurnaroundSharesRestartsAndPassesCheck(t *testing.T) {
 			for _, line := range []string{"replication.factor = 3", "offset-syncs.topic.replication.factor = 1"} {
 				assertInOrder(t, file, "b->a."+line)
 			}
+		}
+	}
+}
+
+// A dedicated process starts with the tasks in its config topic. Those of MirrorMaker 2 4.1.1 appended 616 old records to
+// the standby before their topics were excluded, and the return flow took them back.
+func TestTurnaroundLeavesOldTasksNothingToReplicate(t *testing.T) {
+	const stored = `["MirrorSourceConnector",{"cluster":"a","partition":0,"topic":"orders"}]|{"offset":866}`
+	for name, c := range map[string]struct {
+		settings string
+		want     bool
+	}{
+		"same names":                {identity, true},
+		"excluded only in the file": {identity + "a->b.topics.exclude = orders\n", true},
+		"prefixed names":            {"", false},
+	} {
+		topics := must(operations.PlanReturnFlow(t.Context(), open(t, threeBrokersToOne+c.settings, "a:b"), wave("b", "a", "orders")))
+		ends := map[kafka.TopicPartition]int64{{Topic: "orders"}: 867, {Topic: "still-on-a"}: 5}
+		first := repair.Turnaround{Topics: topics, Opposite: topics.Opposite, LeftBehind: ends}.Fix().Steps[0]
+
+		command := ""
+		if first.Program != nil {
+			command = shell.Inline(first.Program)
+		}
+		if strings.Contains(command, stored) != c.want || strings.Contains(command, "still-on-a") {
+			t.Errorf("%s: the first step is %q:\n%s", name, first.Text, command)
 		}
 	}
 }

@@ -140,13 +140,13 @@ func (w wayBackWriter) describeMove(s *cutover.Step) string {
 func (w wayBackWriter) describeStateFile(s *cutover.Step) string {
 	switch s.State {
 	case history.StepDone:
-		return fmt.Sprintf("%s has recent offsets from %q again.", s.File, w.Home)
+		return fmt.Sprintf("%s has recent offsets from %q again. Run diagnose to see what a failover would give now.", s.File, w.Home)
 	case history.StepUnknown:
 		return "The next failover needs a current state file, and .mm2doctor.yaml names none under state. " +
 			"Unless watch or follow keeps one, start it:"
 	}
 	if s.Service != "" {
-		return fmt.Sprintf("Leave %s running. It should renew %s after step 4; if not, see its log.", s.Service, s.File)
+		return fmt.Sprintf("%s should renew %s after step 4. If not, restart it and see its log.", s.Service, s.File)
 	}
 	return "Keep the state file current. Unless watch or follow runs, start it:"
 }
@@ -172,9 +172,9 @@ func (w wayBackWriter) cautions(s *cutover.Step) string {
 		return strings.Join(sentences, " ")
 	case cutover.LostRecordsArrive:
 		add("The records of step 1 then arrive after newer ones, so do not replay the file.")
-	case cutover.LostRecordsMayArrive:
-		add("Until its topics are excluded, %s may append the records of step 1 after newer ones, and they return to %q "+
-			"as duplicates. Compare again before you replay the file.", w.forward(), w.Home)
+	case cutover.LostRecordsExcluded:
+		add("The records of step 1 stay behind, unless %s has run since %q returned. If it has, they follow newer "+
+			"ones, and come back as duplicates.", w.forward(), w.Home)
 	}
 	if len(s.CompactedTopics) > 0 {
 		add("Old values then replace newer ones for readers of compacted %s.", w.options.names(s.CompactedTopics))
