@@ -15,7 +15,7 @@ import (
 // TestPicture checks that the README's screenshot matches the start of a real report.
 func TestPicture(t *testing.T) {
 	const file = "../docs/screen.svg"
-	c := exec.Command("mm2doctor", "diagnose", "../fixtures/expected/codes/MM2D-301/bundle.json")
+	c := exec.Command("mm2doctor", "diagnose", "../fixtures/expected/codes/MM2D-301/bundle.json", "--group", "app-00")
 	c.Env = append(os.Environ(), "CLICOLOR_FORCE=1", "TERM=xterm", "NO_COLOR=", "COLUMNS=100", "LC_ALL=C.UTF-8")
 	out, _ := c.Output()
 	paragraphs := strings.Split(string(out), "\n\n")
