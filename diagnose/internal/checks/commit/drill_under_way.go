@@ -48,5 +48,6 @@ func (p openDrill) Fixes(check.MergedFinding) []repair.Fix {
 	return repair.KafkaFix("After the test, end the drill.", 0, repair.ManualStep{
 		Text:    "stop the test consumers, and rewind the standby",
 		Command: repair.EndDrillCommand(p.flow, &p.drill),
+		Undo:    finding.UndoNotNeeded,
 	})
 }

@@ -56,8 +56,16 @@ func (p disputedMove) Finding() *finding.Finding {
 
 func (p disputedMove) Fixes(check.MergedFinding) []repair.Fix {
 	f, move := p.flow, p.move
-	ifDrill := repair.ManualStep{Text: "rewind the standby", Command: repair.EndMoveAsDrillCommand(f, move.Wave)}
-	ifReal := repair.ManualStep{Text: "confirm the move", Command: repair.ConfirmMoveCommand(f, move.Wave)}
+	ifDrill := repair.ManualStep{
+		Text:    "rewind the standby",
+		Command: repair.EndMoveAsDrillCommand(f, move.Wave),
+		Undo:    "none: the history then has the move as a drill",
+	}
+	ifReal := repair.ManualStep{
+		Text:    "confirm the move",
+		Command: repair.ConfirmMoveCommand(f, move.Wave),
+		Undo:    "none: the history then has the move as real",
+	}
 	return slices.Concat(
 		repair.KafkaFix(fmt.Sprintf("If production stayed on %s, end that move as a drill.", move.From), 0, ifDrill),
 		repair.KafkaFix(fmt.Sprintf("If production runs on %s, stop the stragglers on %s.", move.To, move.From), 0, ifReal),
