@@ -150,7 +150,8 @@ func (o *compareOptions) writeReport(outs []output.Destination, report *compare.
 			return term.WriteIndentedJSON(w, report)
 		}
 		return render.WriteText(w, report, render.Options{Screen: screen, Verbose: o.Verbose, Quiet: o.Quiet, Now: o.Now(),
-			IsExported: o.exported.hasUnreplicatedRecordsOf(report), UsesReadCommitted: o.usesReadCommitted})
+			IsExported: o.exported.hasUnreplicatedRecordsOf(report), CompleteExport: o.completeExport(),
+			UsesReadCommitted: o.usesReadCommitted})
 	})
 	// Replication lag normally gives exit.Incomplete. With --export, however, exit.Incomplete means that the export
 	// file is missing or incomplete, so lag gives exit.Finding if the file was written.

@@ -137,6 +137,14 @@ func (o *compareOptions) export(ctx context.Context, report *compare.Report, sou
 	return out
 }
 
+// completeExport returns the --export file if it was written with all topics, or else "".
+func (o *compareOptions) completeExport() string {
+	if o.exported.isWritten && len(o.exported.omissions) == 0 {
+		return o.Export
+	}
+	return ""
+}
+
 func (o *compareOptions) printExportResult() error {
 	if len(o.purgedTopics) > 0 {
 		o.Streams.Notef("purged repartition topics cannot be compared, and are left out: %s. "+

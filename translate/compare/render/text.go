@@ -21,6 +21,8 @@ type Options struct {
 	Verbose, Quiet bool
 	Now            time.Time
 	IsExported     bool // the records that the target lacks were saved to a file
+	// CompleteExport is that file, if no topic was left out of it.
+	CompleteExport string
 	// UsesReadCommitted is set if MirrorMaker 2 is known to be configured with isolation.level=read_committed.
 	UsesReadCommitted bool
 }
@@ -40,7 +42,9 @@ type printer struct {
 // WriteText writes the report, or only its first line if Quiet is set.
 func WriteText(w io.Writer, r *compare.Report, o Options) error {
 	p := &printer{Options: o, Report: r, out: term.Printer{Screen: o.Screen}}
-	if p.writeVerdict(); !o.Quiet {
+	if p.isAllSaved() && !o.Verbose {
+		p.writeSaved()
+	} else if p.writeVerdict(); !o.Quiet {
 		worstFirst := slices.SortedStableFunc(slices.Values(r.Topics), func(a, b compare.TopicResult) int { return b.Verdict.Rank() - a.Verdict.Rank() })
 		p.writeAdvice()
 		if err := p.writeTable(worstFirst); err != nil {
