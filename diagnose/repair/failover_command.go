@@ -47,6 +47,3 @@ func (f Failover) Condition() string {
 	}
 	return text
 }
-
-// String returns the condition and the command, for an error message.
-func (f Failover) String() string { return f.Condition() + " Run: " + f.Command() }
