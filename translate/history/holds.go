@@ -57,9 +57,8 @@ func (r *Reader) Between(from, to plan.Cluster) (*History, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	err := r.refresh()
-	ids := map[string]string{from.Alias: from.ID, to.Alias: to.ID}
-	differs := func(c plan.Cluster) bool { return c.ID != "" && ids[c.Alias] != "" && c.ID != ids[c.Alias] }
-	isOfOthers := func(w *Wave) bool { return differs(w.LastMove().From) || differs(w.LastMove().To) }
+	ids := clusterIDs{from.Alias: from.ID, to.Alias: to.ID}
+	isOfOthers := func(w *Wave) bool { return ids.contradictsMove(w.LastMove()) }
 	waves := slices.DeleteFunc(slices.Clone(r.waves), isOfOthers)
 	return New(r.Store, waves, mm2.FlowID{Source: from.Alias, Target: to.Alias}), err
 }

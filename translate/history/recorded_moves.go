@@ -7,7 +7,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
-	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/planner"
 )
 
@@ -53,9 +52,8 @@ func (s Store) FailoversAlong(f *snapshot.Flow, waves []*Wave) planner.Failovers
 // isAboutClustersOf reports whether the aliases in the history lead to the flow's clusters, as far as their IDs are
 // known.
 func (h *History) isAboutClustersOf(f *flow.Flow) bool {
-	ids := map[string]string{f.Source: f.Src.ID.OrZero(), f.Target: f.Dst.ID.OrZero()}
-	differs := func(c plan.Cluster) bool { return c.ID != "" && ids[c.Alias] != "" && c.ID != ids[c.Alias] }
-	return !slices.ContainsFunc(entriesOf(h.Waves), func(e Entry) bool { return differs(e.From) || differs(e.To) })
+	ids := clusterIDs{f.Source: f.Src.ID.OrZero(), f.Target: f.Dst.ID.OrZero()}
+	return !slices.ContainsFunc(entriesOf(h.Waves), func(e Entry) bool { return ids.contradictsMove(e.Move) })
 }
 
 // movesAlong returns which groups and producers the recorded moves have left on the source and on the target of a flow.

@@ -64,15 +64,12 @@ func (s Store) RelationTo(second Store) Relation {
 	if cmp.Or(ownErr, err) != nil {
 		return Unrelated
 	}
-	digests, ids := map[string]string{}, map[string]string{}
+	digests, ids := map[string]string{}, clusterIDs{}
 	for _, e := range entriesOf(own) {
 		digests[e.Wave.Name] = e.Wave.Digest
 		ids[e.From.Alias], ids[e.To.Alias] = cmp.Or(e.From.ID, ids[e.From.Alias]), e.To.ID
 	}
-	isOfOtherClusters := func(e Entry) bool {
-		hasOtherSource := e.From.ID != "" && ids[e.From.Alias] != "" && ids[e.From.Alias] != e.From.ID
-		return hasOtherSource || ids[e.To.Alias] != e.To.ID
-	}
+	isOfOtherClusters := func(e Entry) bool { return ids.contradicts(e.From) || ids[e.To.Alias] != e.To.ID }
 	switch {
 	case len(others) == 0:
 		return Empty
