@@ -115,10 +115,15 @@ func (h *History) LastDrill(group string) (_ Entry, wasDrilled bool) {
 	return drill.Entry, wasDrilled
 }
 
+// lastDrilledBy returns the groups for which LastDrill is the move e.
+func (h *History) lastDrilledBy(e Entry) []string {
+	return slices.DeleteFunc(e.GroupIDs(), func(id string) bool { return h.drills[id].Move != e.Move })
+}
+
 // Drills returns the last drills of all groups, in the order of their waves.
 func (h *History) Drills() (drills snapshot.RecordedDrills) {
 	for _, e := range entriesOf(h.Waves) {
-		groups := slices.DeleteFunc(e.GroupIDs(), func(id string) bool { return h.drills[id].Move != e.Move })
+		groups := h.lastDrilledBy(e)
 		if len(groups) > 0 {
 			drills = append(drills, snapshot.RecordedDrill{
 				Wave:      e.Wave.Name,
@@ -144,11 +149,8 @@ type DrillToEnd struct {
 // not moved since: a drill that is to be ended once more, or a real move that the operator now calls a drill.
 func (h *History) DrillToEnd(w *Wave) (drill DrillToEnd, isFound bool) {
 	entries := entriesOf([]*Wave{w})
-	groupsOf := func(e Entry) []string {
-		return slices.DeleteFunc(e.GroupIDs(), func(id string) bool { return h.drills[id].Move != e.Move })
-	}
 	for _, e := range slices.Backward(entries) {
-		groups := groupsOf(e)
+		groups := h.lastDrilledBy(e)
 		if len(groups) > 0 && h.IsInDrill(groups[0]) && (!isFound || e.To.Alias == drill.Last.To.Alias) {
 			drill.Last, isFound = cmp.Or(drill.Last, e), true
 			drill.Groups = sortedSet(append(drill.Groups, groups...))
@@ -165,7 +167,7 @@ func (h *History) DrillToEnd(w *Wave) (drill DrillToEnd, isFound bool) {
 	last := entries[len(entries)-1]
 	drill = DrillToEnd{Last: last, Moves: h.MovesOfStay(last), Groups: h.GuestsOf(last)}
 	if last.IsDrill() {
-		drill.Moves, drill.Groups = []MoveID{last.ID()}, groupsOf(last)
+		drill.Moves, drill.Groups = []MoveID{last.ID()}, h.lastDrilledBy(last)
 	}
 	return drill, len(drill.Groups) > 0
 }
