@@ -108,7 +108,7 @@ func (d *Draft) reportStateAge() {
 }
 
 // oldestSavedTime returns when the oldest of the state file's offsets in this plan was last read on the source. A
-// writer keeps the entries that it cannot read again, so that may be long before the file was written.
+// writer keeps the entries that it cannot refresh, so that may be long before the file was written.
 func (d *Draft) oldestSavedTime() int64 {
 	oldest := d.sel.State.WrittenAt
 	for x := range d.rows {

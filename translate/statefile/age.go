@@ -12,7 +12,7 @@ type SavedGroups struct {
 }
 
 // SavedGroups returns the groups that have translated offsets, and the time of the oldest. That time, and not
-// WrittenAt, gives the file's age: a writer keeps the entries that it cannot read again, with their old times. Groups
+// WrittenAt, gives the file's age: a writer keeps the entries that it cannot refresh, with their old times. Groups
 // that were deleted on the source do not count.
 func (s *State) SavedGroups() SavedGroups {
 	oldest, isSaved := s.WrittenAt, map[string]bool{}
