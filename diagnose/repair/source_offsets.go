@@ -212,10 +212,7 @@ func raiseStoredOffsets(f *flow.Flow, records shell.File) shell.Statement {
 // offsetsToResumeAt returns what to store so that f continues the topics at the given offsets. MirrorMaker 2 stores the
 // last replicated offset, and resumes after it.
 func offsetsToResumeAt(f *flow.Flow, topics []string, starts map[kafka.TopicPartition]int64) (offsets []sourceOffset) {
-	partitions := slices.SortedFunc(maps.Keys(starts), func(a, b kafka.TopicPartition) int {
-		return cmp.Or(cmp.Compare(a.Topic, b.Topic), cmp.Compare(a.Partition, b.Partition))
-	})
-	for _, p := range partitions {
+	for _, p := range slices.SortedFunc(maps.Keys(starts), kafka.TopicPartition.Compare) {
 		if start := starts[p]; start > 0 && slices.Contains(topics, p.Topic) {
 			offsets = append(offsets, sourceOffset{
 				Partition: sourcePartition{Cluster: f.Source, Partition: p.Partition, Topic: p.Topic},

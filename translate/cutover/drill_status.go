@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/operations"
@@ -90,7 +89,7 @@ func (s *Status) addDispute(r *route, e history.Entry, move snapshot.Unconfirmed
 func (r *route) laterStateNotes(e history.Entry) []string {
 	path, _ := r.keptStateFile()
 	saved, _ := operations.ReadStateFile(path) // a file that cannot be read shows nothing
-	changed := r.history.ChangedInState(e, saved.Find(mm2.FlowID{Source: e.From.Alias, Target: e.To.Alias}.String()))
+	changed := r.history.ChangedInState(e, saved.Find(e.Direction().String()))
 	if len(changed) == 0 {
 		return nil
 	}

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
-	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
@@ -70,7 +69,7 @@ func (h *History) Unconfirmed(e Entry) snapshot.UnconfirmedMove {
 // ChangedInState returns, sorted, the groups of move e that a state file has seen with other source offsets after the move.
 // That does not date their commits, because the file has the time at which it read an offset. state may be nil.
 func (h *History) ChangedInState(e Entry, state *statefile.State) (groups []string) {
-	if state == nil || state.Flow != (mm2.FlowID{Source: e.From.Alias, Target: e.To.Alias}).String() {
+	if state == nil || state.Flow != e.Direction().String() {
 		return nil
 	}
 	stored := h.PlanOf(e)
@@ -98,7 +97,7 @@ func sourceOffsetsOf(planned *plan.Group) groupOffsets {
 	offsets := groupOffsets{}
 	for _, row := range cmp.Or(planned, &plan.Group{}).Rows {
 		if row.SourceCommit != nil {
-			offsets[kafka.TopicPartition{Topic: row.Topic, Partition: row.Partition}] = row.SourceCommit.Offset
+			offsets[row.SourcePartition()] = row.SourceCommit.Offset
 		}
 	}
 	return offsets

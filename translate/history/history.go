@@ -77,7 +77,7 @@ func New(store Store, all []*Wave, id mm2.FlowID, assumedDrills ...MoveID) *Hist
 		h.addProducers(e)
 	}
 	if len(h.Written) > 0 {
-		h.Home = mm2.FlowID{Source: h.Written[0].From.Alias, Target: h.Written[0].To.Alias}
+		h.Home = h.Written[0].Direction()
 	}
 
 	for _, w := range h.Waves {

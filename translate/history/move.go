@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/translate/compare"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -61,6 +62,9 @@ func (m *Move) IsGivenUp() bool { return !m.Times.GivenUp.IsZero() }
 
 // IsFailover reports whether the move was made without its source, which may have come back since.
 func (m *Move) IsFailover() bool { return m.From.Lost }
+
+// Direction returns the flow from the move's source to its target, whether or not that flow exists.
+func (m *Move) Direction() mm2.FlowID { return mm2.FlowID{Source: m.From.Alias, Target: m.To.Alias} }
 
 // IsProducersOnly reports whether the move has no groups, and so sets no offsets. Such a move takes producers to the
 // cluster to which their consumers have moved earlier.

@@ -21,7 +21,7 @@ func (o *cutoverRunOptions) takeDrillStep(wave string) cutover.DrillStep {
 	}
 	o.Reverse = false
 	if err == nil && o.SourceLost { // the state file may have both flows
-		o.Flows = []string{mm2.FlowID{Source: w.LastMove().From.Alias, Target: w.LastMove().To.Alias}.FlagValue()}
+		o.Flows = []string{w.LastMove().Direction().FlagValue()}
 	}
 	return cutover.EndDrill
 }
