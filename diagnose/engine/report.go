@@ -93,6 +93,7 @@ func buildReport(model *flow.Model, e *engine, o Options) *finding.Report {
 	if s := r.Summary; s.Verdict == finding.VerdictUnknown && s.Errors+s.Warnings == 0 {
 		r.OpenQuestion = question
 	}
+	withholdHealthWithoutOffsets(model, r)
 	markIdleFlows(r)
 	r.Summary.NotRead = unreadOptionalFacts(model)
 	return r

@@ -184,6 +184,20 @@ func qualifyUnconfirmedResume(r *finding.Report) {
 	s.Headline, s.Text = qualifier+s.Headline, qualifier+s.Text
 }
 
+// withholdHealthWithoutOffsets keeps a script that asks about certain groups from going on while none of them has any
+// offset on the target. Without --group, a new group is routine, and must not raise an alarm.
+func withholdHealthWithoutOffsets(model *flow.Model, r *finding.Report) {
+	s := &r.Summary
+	if s.Verdict != finding.VerdictHealthy || s.GroupsAwaitingOffset == 0 {
+		return
+	}
+	isSelection := slices.ContainsFunc(model.Flows, func(f *flow.Flow) bool { return f.SelectedByFlag.Groups })
+	hasOffset := slices.ContainsFunc(r.Partitions, func(row finding.PartitionResult) bool { return row.Committed.Target.Known() })
+	if isSelection && !hasOffset {
+		s.Verdict, s.AwaitsAllOffsets = finding.VerdictUnknown, true
+	}
+}
+
 func setSummaryText(s *finding.Summary, headline, separator, detail string) {
 	s.Text, s.Headline, s.Detail = headline, headline, detail
 	if detail != "" {

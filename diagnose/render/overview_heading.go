@@ -14,7 +14,7 @@ import (
 func (p *printer) isPending() bool {
 	lacksOffset := p.report.Summary.Verdict == finding.VerdictHealthy && p.report.Summary.GroupsAwaitingOffset > 0
 	lacksCheckpoint := p.report.Summary.Outcome == finding.OutcomePending && p.primaryFinding() == nil && p.report.AwaitsOnlyCheckpoints()
-	return lacksOffset || lacksCheckpoint
+	return lacksOffset || lacksCheckpoint || p.report.Summary.AwaitsAllOffsets
 }
 
 // heading prints a line such as "BROKEN a->b: what is wrong (MM2D-302)". It returns any text about a failover that did not fit there.

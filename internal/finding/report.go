@@ -159,6 +159,8 @@ type Summary struct {
 	Recurring []LogClue `json:"recurring,omitempty"`
 	// NeedsRecords is set if some target offsets can only be confirmed by comparing records (--records).
 	NeedsRecords bool `json:"-"`
+	// AwaitsAllOffsets is set if the verdict is unknown only because the selected groups have no offset on the target yet.
+	AwaitsAllOffsets bool `json:"-"`
 	// HasOnlyExcludedGroups is set if the filters or --group leave no group to check, and nothing says that this is intended.
 	HasOnlyExcludedGroups bool `json:"-"`
 	// Headline and Detail split the Text field in two, for screens that are too narrow to show it on one line.
