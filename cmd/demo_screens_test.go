@@ -19,6 +19,9 @@ var (
 	// In both forms of a stage, the first group is its status or mark, and the second its name.
 	demoChainLink    = regexp.MustCompile(`([✔✖!?~]) (topics|syncs|checkpoints|group offsets|accuracy)`)
 	demoStageSummary = regexp.MustCompile(`(?m)^(ok|pending) +(topics|offset syncs|checkpoints|group offsets|accuracy) `)
+	// With --group, the chain of one partition stands in for the stages.
+	demoOffsetLink = regexp.MustCompile(`(?m)^  ([✔✖!~]) (offset sync|checkpoint|target commit) `)
+	stageOfOffset  = map[string]string{"offset sync": "offset syncs", "checkpoint": "checkpoints", "target commit": "group offsets"}
 )
 
 // wholeDemoScreen includes the demo's own remarks.
@@ -63,6 +66,9 @@ func checkStagesAgree(t *testing.T, screen, verbose string) {
 	}
 	for _, line := range demoStageSummary.FindAllStringSubmatch(screen, -1) {
 		wanted = append(wanted, `\d `+line[2]+` +`+line[1])
+	}
+	for _, link := range demoOffsetLink.FindAllStringSubmatch(screen, -1) {
+		wanted = append(wanted, regexp.QuoteMeta(link[1])+` \d `+stageOfOffset[link[2]])
 	}
 	if len(wanted) == 0 {
 		t.Errorf("no stage is shown:\n%s", screen)
