@@ -33,6 +33,8 @@ func (r *Row) DescribeObstacle(safe int64) string {
 	}
 	effect := "causes " + formatCount(o.Duplicates, "duplicate")
 	switch {
+	case r.Absent().Total().Max > 0: // a record that is missing in its place may have been replicated earlier, below the offset
+		effect += ", and may skip the records that are reported as missing"
 	case !r.IsAssumedOrUnverified():
 		effect = "skips nothing and " + effect
 	case r.Assumptions != 0:
