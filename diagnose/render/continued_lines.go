@@ -27,21 +27,7 @@ func (f *FieldWriter) Properties(lines []string) {
 	}
 }
 
-// WrapCommand continues the command of a field with a backslash where the next flag would not fit the screen. Output
-// without a known width, as for a script, keeps it on one line.
+// WrapCommand continues the command of a field with backslashes, so that it fits the screen.
 func (f *FieldWriter) WrapCommand(command string) string {
-	const continuation = ` \`
-	if f.p.Screen.Width <= 0 || strings.ContainsAny(command, "\n\\\"") {
-		return command
-	}
-	parts := strings.Split(command, " --")
-	wrapped, line := "", parts[0]
-	for _, flag := range parts[1:] {
-		isQuoted := strings.Count(line, "'")%2 == 1
-		if !isQuoted && labelWidth+term.DisplayWidth(line+" --"+flag+continuation) > f.p.Screen.Width {
-			wrapped, line = wrapped+line+continuation+"\n", " "
-		}
-		line += " --" + flag
-	}
-	return wrapped + line
+	return strings.Join(f.p.Screen.WrapCommand(command, labelWidth), "\n")
 }

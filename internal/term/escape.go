@@ -24,7 +24,12 @@ func (w escapingWriter) Write(b []byte) (int, error) {
 
 // Notef prints a remark on standard error. It may contain names from a file or a cluster, so control characters are escaped.
 func (s *Streams) Notef(format string, args ...any) {
-	fmt.Fprintln(NewEscapingWriter(s.Err), "note:", fmt.Sprintf(format, args...))
+	s.Messagef("note: %s", fmt.Sprintf(format, args...))
+}
+
+// Messagef prints prose on standard error, with control characters escaped. A terminal gets it wrapped at words.
+func (s *Streams) Messagef(format string, args ...any) {
+	fmt.Fprintln(NewEscapingWriter(s.Err), s.ErrScreen().WrapMessage(fmt.Sprintf(format, args...)))
 }
 
 // MachineReadableOut returns stdout for machine-readable output: unchanged in a pipe, and with control characters escaped on a terminal.

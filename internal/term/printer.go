@@ -40,5 +40,22 @@ func (p *Printer) HangingIndent(head string, headWidth int, text string) {
 	}
 }
 
+// Headline is like HangingIndent, but output without a known width gets one line, which a script can search.
+func (p *Printer) Headline(head string, headWidth int, text string) {
+	if p.Screen.Width <= 0 {
+		p.Line(head + text)
+		return
+	}
+	p.HangingIndent(head, headWidth, text)
+}
+
+// Command is like HangingIndent for a shell command, which can still be pasted: see Screen.WrapCommand.
+func (p *Printer) Command(head string, headWidth int, command string) {
+	for _, line := range p.Screen.WrapCommand(command, headWidth) {
+		p.Line(head + line)
+		head = spaces(headWidth)
+	}
+}
+
 // LineCount returns the number of lines so far.
 func (p *Printer) LineCount() int { return bytes.Count(p.Bytes(), []byte("\n")) }
