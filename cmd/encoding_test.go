@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"golang.org/x/text/encoding/unicode"
 )
 
@@ -28,8 +29,11 @@ spec:
 		t.Fatal(err)
 	}
 	_, out, errs := run("check", name, "--fix")
-	if !strings.Contains(out, "  refresh.topics.interval.second: 60") || strings.Contains(out, "encoded as") {
+	if !strings.Contains(out, "  refresh.topics.interval.second: 60") {
 		t.Errorf("%s%s", out, errs)
+	}
+	if _, out, _ := run("check", name, "-o", "json"); strings.Contains(out, string(slugs.SyntaxError)) {
+		t.Errorf("the encoding is reported:\n%s", out)
 	}
 	if after, _ := os.ReadFile(name); !bytes.Equal(after, wide) {
 		t.Errorf("the file was changed to %q", after)

@@ -1,9 +1,13 @@
 package cmd
 
 import (
+	"bytes"
 	"crypto/rand"
+	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -11,6 +15,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
+	"github.com/mm2doctor/mm2doctor/translate/follow"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
 // padOrders adds records to a's orders, each of which overdraws a small --read-rate for half a minute. It puts on-a among
@@ -44,11 +50,16 @@ var blamesABroker = regexp.MustCompile(`BROKEN|unreachable|not respond|failed|co
 func TestThrottledTranslateEndsAsAnExhaustedBudget(t *testing.T) {
 	e := newTwoFlows(t)
 	e.throttleOrders()
-	code, out, errs := run("translate", e.config, "--flow", "a:b", "--topic", "orders",
+	saved := filepath.Join(t.TempDir(), "plan.json")
+	code, out, errs := run("translate", e.config, "--flow", "a:b", "--topic", "orders", "-o", "text", "-o", "json="+saved,
 		"--read-budget", "6s", "--timeout", "2s", "--read-rate", "5MB")
 	isExplained := strings.Count(errs, `a quota on cluster "a" throttles`) == 1 && strings.Contains(errs, "budget of 6s is exhausted")
-	if code != 0 || !isExplained || blamesABroker.MatchString(out+errs) || !strings.Contains(out, "--read-rate 5MB") {
+	if code != 0 || !isExplained || !strings.Contains(out, "--read-rate 5MB") {
 		t.Errorf("exit %d\n%s%s", code, out, errs)
+	}
+	text, _ := os.ReadFile(saved)
+	if p, err := plan.Read(bytes.NewReader(text)); err != nil || p.HasConnectionErrors() || p.Summary.Refused > 0 {
+		t.Errorf("a broker is blamed (%v):\n%s", err, text)
 	}
 }
 
@@ -56,11 +67,12 @@ func TestThrottledFollowWritesLowerBounds(t *testing.T) {
 	e := newTwoFlows(t)
 	e.throttleOrders()
 	log, metrics := e.serve("follow", "--yes", "--journal", e.journal, "--flow", "a:b", "--topic", "orders",
-		"--read-budget", "3s", "--timeout", "2s")
+		"--read-budget", "3s", "--timeout", "2s", "-o", "json")
 	e.await(metrics, `(?s)follow_up\{flow="a->b"\} 1.*failed_rounds_total\{flow="a->b"\} 0`)
 	e.await(log, `a quota on cluster "a" throttles`)
 	e.expectOffsets("b", "on-a", "a.orders=1")
-	if blamesABroker.MatchString(log()) {
+	e.await(log, `"event":"summary"`)
+	if strings.Contains(log(), `"event":"failing"`) || strings.Contains(log(), strconv.Quote(string(follow.StateReadOrCommitFailed))) {
 		t.Error(log())
 	}
 }

@@ -1,9 +1,11 @@
 package lint
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
+	"github.com/mm2doctor/mm2doctor/fixtures/support/golden"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
@@ -148,23 +150,24 @@ func TestTemplateOnlyFileIsNotEmpty(t *testing.T) {
 
 // The cause is accurate for the file, and the fix uses the key with the right prefix.
 func TestMessagesFitTheFile(t *testing.T) {
-	for _, c := range []struct{ name, text, slug, because, fix, not string }{
+	var wholeTexts []byte
+	for _, c := range []struct{ name, text, slug, because, fix string }{
 		{"checkpoints are off", pair + "a->b.enabled = true\nemit.checkpoints.enabled = false\n",
-			"group-offset-sync-disabled", "checkpoints, which are disabled", "", "checkpoints are emitted"},
-		{"an old name of a flow keeps its flow", head + "east->west.topics.blacklist = x\n", "removed-key", "", "Use east->west.topics.exclude instead of east->west.topics.blacklist.", ""},
-		{"an old name of an alias with dots keeps its flow", "clusters = u.e, u.w\nu.e.bootstrap.servers = a:9092\nu.w.bootstrap.servers = b:9092\nu.e->u.w.enabled = true\nu.e->u.w.groups.blacklist = x\n", "removed-key", "", "Use u.e->u.w.groups.exclude instead of u.e->u.w.groups.blacklist.", ""},
-		{"an old name for all flows has none", head + "topics.blacklist = x\n", "removed-key", "", "Use topics.exclude instead of topics.blacklist.", ""},
-		{"a misspelt name for all flows has none", head + "offset.syncs.topic.location = target\n", "misspelt-key", "", "Use offset-syncs.topic.location instead of offset.syncs.topic.location.", ""},
-		{"a class of one's own may read the key", head + "topic.filter.class = com.example.F\ntopic.filter.allow = x\n", "unknown-key", "", "Keep the line", "no effect"},
-		{"no separator, and names kept", head + identityLine + "replication.policy.separator =\n", "blank-separator", "already keeps topic names unchanged", "Remove the line.", "nothing separates the alias"},
-		{"a setting of the worker behind a flow", head + "east->west.offset.flush.interval.ms = 1000\n", "no-effect-key", "", "Use west.offset.flush.interval.ms", ""},
-		{"names kept both ways, lists apart", pair + "enabled = true\na->b.sync.group.offsets.enabled = true\na->b.topics = x.*\nb->a.topics = y.*\n" + identityLine, "two-way-flows", "Only their topic filters", "", "DefaultReplicationPolicy"},
-		{"a class of one's own both ways", pair + "enabled = true\na->b.sync.group.offsets.enabled = true\nreplication.policy.class = com.example.P\n", "two-way-flows", "how the replication policy names topics", "", "DefaultReplicationPolicy"},
-		{"the alias is target", "clusters = source, target\nsource.bootstrap.servers = a:9092\ntarget.bootstrap.servers = b:9092\nsource->target.enabled = true\ntarget.cluster.security.protocol = SSL\n", "wrong-prefix", "Do not put cluster. after", "Use target.security.protocol", ""},
+			"group-offset-sync-disabled", "checkpoints, which are disabled", ""},
+		{"an old name of a flow keeps its flow", head + "east->west.topics.blacklist = x\n", "removed-key", "", "Use east->west.topics.exclude instead of east->west.topics.blacklist."},
+		{"an old name of an alias with dots keeps its flow", "clusters = u.e, u.w\nu.e.bootstrap.servers = a:9092\nu.w.bootstrap.servers = b:9092\nu.e->u.w.enabled = true\nu.e->u.w.groups.blacklist = x\n", "removed-key", "", "Use u.e->u.w.groups.exclude instead of u.e->u.w.groups.blacklist."},
+		{"an old name for all flows has none", head + "topics.blacklist = x\n", "removed-key", "", "Use topics.exclude instead of topics.blacklist."},
+		{"a misspelt name for all flows has none", head + "offset.syncs.topic.location = target\n", "misspelt-key", "", "Use offset-syncs.topic.location instead of offset.syncs.topic.location."},
+		{"a class of one's own may read the key", head + "topic.filter.class = com.example.F\ntopic.filter.allow = x\n", "unknown-key", "", "Keep the line"},
+		{"no separator, and names kept", head + identityLine + "replication.policy.separator =\n", "blank-separator", "already keeps topic names unchanged", "Remove the line."},
+		{"a setting of the worker behind a flow", head + "east->west.offset.flush.interval.ms = 1000\n", "no-effect-key", "", "Use west.offset.flush.interval.ms"},
+		{"names kept both ways, lists apart", pair + "enabled = true\na->b.sync.group.offsets.enabled = true\na->b.topics = x.*\nb->a.topics = y.*\n" + identityLine, "two-way-flows", "Only their topic filters", ""},
+		{"a class of one's own both ways", pair + "enabled = true\na->b.sync.group.offsets.enabled = true\nreplication.policy.class = com.example.P\n", "two-way-flows", "how the replication policy names topics", ""},
+		{"the alias is target", "clusters = source, target\nsource.bootstrap.servers = a:9092\ntarget.bootstrap.servers = b:9092\nsource->target.enabled = true\ntarget.cluster.security.protocol = SSL\n", "wrong-prefix", "Do not put cluster. after", "Use target.security.protocol"},
 		{"a part of the built-in excludes", head + "groups.exclude = console-consumer-.*, x\n",
 			"default-exclude-lost", "",
-			"Keep the list if these groups have to fail over; otherwise add connect-.*, __.* to it.", ""},
-		{"one replica more than brokers", head + "replication.factor = 1\n", "replication-factor-default", "one ERROR is logged", "", "does not start"},
+			"Keep the list if these groups have to fail over; otherwise add connect-.*, __.* to it."},
+		{"one replica more than brokers", head + "replication.factor = 1\n", "replication-factor-default", "one ERROR is logged", ""},
 	} {
 		var hit *finding.Finding
 		for _, f := range Run([]loader.File{{Name: "f", Bytes: []byte(c.text)}}, Options{}) {
@@ -180,10 +183,12 @@ func TestMessagesFitTheFile(t *testing.T) {
 		if len(hit.Fixes) > 0 {
 			fix = hit.Fixes[0].Text
 		}
-		if !strings.Contains(said, c.because) || !strings.HasPrefix(fix, c.fix) && !strings.Contains(fix, c.fix) || c.not != "" && strings.Contains(said+fix, c.not) {
+		if !strings.Contains(said, c.because) || !strings.HasPrefix(fix, c.fix) && !strings.Contains(fix, c.fix) {
 			t.Errorf("%s: %q, %q", c.name, said, fix)
 		}
+		wholeTexts = fmt.Appendf(wholeTexts, "%s: %s\n", c.name, strings.TrimSpace(said+" "+fix))
 	}
+	golden.Check(t, "testdata/dedicated_messages.txt", wholeTexts)
 }
 
 func TestMaskedTemplateTextIsNotReportedAsNonASCII(t *testing.T) {

@@ -1,9 +1,11 @@
 package lint
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
+	"github.com/mm2doctor/mm2doctor/fixtures/support/golden"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
 )
@@ -16,25 +18,26 @@ func TestMessageRegressions(t *testing.T) {
 "key.converter": "org.apache.kafka.connect.converters.ByteArrayConverter", "value.converter": "org.apache.kafka.connect.converters.ByteArrayConverter", "sync.group.offsets.enabled": "true", ` + more + `}}`
 	}
 	const east = `"source.cluster.alias": "east"`
+	var wholeTexts []byte
 	for _, c := range []struct {
-		name, slug, says, fix, not string
-		version                    mm2.Version
-		files                      []string
+		name, slug, says, fix string
+		version               mm2.Version
+		files                 []string
 	}{
-		{"a separator on the checkpoint connector alone", "separator-mismatch", "the checkpoint connector", "Remove replication.policy.separator from the MirrorCheckpointConnector.", "Set replication.policy.separator = _", mm2.Version{}, []string{connector("Source", east), connector("Checkpoint", east+`, "replication.policy.separator": "_"`)}},
-		{"one cluster twice", "unknown-alias-in-flow", "west is both source and target", "Set the source to the alias", "two-way", mm2.Version{}, []string{connector("Source", `"source.cluster.alias": "west"`)}},
-		{"a class misspelt", "malformed-value", "There is no class org.apache.kafka.connect.mirror.MirrorSourceConector; did you mean MirrorSourceConnector?", "Use org.apache.kafka.connect.mirror.MirrorSourceConnector.", "", mm2.Version{}, []string{strings.Replace(connector("Source", east), "Connector", "Conector", 1)}},
-		{"a class in the plural", "malformed-value", "did you mean MirrorCheckpointConnector?", "", "", mm2.Version{}, []string{connector("Source", east), strings.Replace(connector("Checkpoint", east), "Connector", "sConnector", 1)}},
-		{"a blank after the backslash", "malformed-line", "backslash at the end of the line is followed by whitespace", "Remove the whitespace", "payments", mm2.Version{}, []string{pair + "a->b.topics = orders, \\ \n  payments\n"}},
-		{"a setting that goes", "removed-key", "", "once you run a version", "has no effect", mm2.V(3, 9, 1), []string{pair + "add.source.alias.to.metrics = true\n"}},
-		{"bytes of the source connector", "non-bytearray-converter", "the replicated records no longer match the source", "", "checkpoints", mm2.Version{}, []string{strings.Replace(connector("Source", east), "connect.converters.ByteArrayConverter", "connect.storage.StringConverter", 1)}},
-		{"keys of the heartbeat connector", "non-bytearray-converter", "the keys of heartbeat records are re-encoded", "", "headers", mm2.Version{}, []string{connector("Source", east), strings.Replace(connector("Heartbeat", east), "connect.converters.ByteArrayConverter", "connect.storage.StringConverter", 1)}},
-		{"headers of the heartbeat connector", "non-bytearray-converter", "headers are re-encoded", "", "", mm2.Version{}, []string{connector("Source", east), connector("Heartbeat", east+`, "header.converter": "org.apache.kafka.connect.storage.StringConverter"`)}},
-		{"one address twice", "malformed-value", "a and b have the same address, c:9092, a:9092.", "Use the address of the other cluster, or of b.", "", mm2.Version{}, []string{"clusters = a, b\na.bootstrap.servers = a:9092,c:9092\nb.bootstrap.servers = c:9092, a:9092\na->b.enabled = true\nb->a.enabled = true\na->b.sync.group.offsets.enabled = true\n"}},
-		{"one address of both ends", "malformed-value", "east and west have the same address, w:9092.", "", "", mm2.Version{}, []string{strings.Replace(connector("Source", east), "e:9092", "w:9092", 1)}},
-		{"no interval", "malformed-value", "Java refuses to schedule the job", "", "", mm2.Version{}, []string{pair + "refresh.groups.interval.seconds = 0\n"}},
-		{"a negative interval", "malformed-value", "disables the job", "", "", mm2.Version{}, []string{pair + "sync.group.offsets.interval.seconds = -1\n"}},
-		{"checkpoints without a pause", "malformed-value", "emitted continuously", "", "", mm2.Version{}, []string{pair + "emit.checkpoints.interval.seconds = 0\n"}},
+		{"a separator on the checkpoint connector alone", "separator-mismatch", "the checkpoint connector", "Remove replication.policy.separator from the MirrorCheckpointConnector.", mm2.Version{}, []string{connector("Source", east), connector("Checkpoint", east+`, "replication.policy.separator": "_"`)}},
+		{"one cluster twice", "unknown-alias-in-flow", "west is both source and target", "Set the source to the alias", mm2.Version{}, []string{connector("Source", `"source.cluster.alias": "west"`)}},
+		{"a class misspelt", "malformed-value", "There is no class org.apache.kafka.connect.mirror.MirrorSourceConector; did you mean MirrorSourceConnector?", "Use org.apache.kafka.connect.mirror.MirrorSourceConnector.", mm2.Version{}, []string{strings.Replace(connector("Source", east), "Connector", "Conector", 1)}},
+		{"a class in the plural", "malformed-value", "did you mean MirrorCheckpointConnector?", "", mm2.Version{}, []string{connector("Source", east), strings.Replace(connector("Checkpoint", east), "Connector", "sConnector", 1)}},
+		{"a blank after the backslash", "malformed-line", "backslash at the end of the line is followed by whitespace", "Remove the whitespace", mm2.Version{}, []string{pair + "a->b.topics = orders, \\ \n  payments\n"}},
+		{"a setting that goes", "removed-key", "", "once you run a version", mm2.V(3, 9, 1), []string{pair + "add.source.alias.to.metrics = true\n"}},
+		{"bytes of the source connector", "non-bytearray-converter", "the replicated records no longer match the source", "", mm2.Version{}, []string{strings.Replace(connector("Source", east), "connect.converters.ByteArrayConverter", "connect.storage.StringConverter", 1)}},
+		{"keys of the heartbeat connector", "non-bytearray-converter", "the keys of heartbeat records are re-encoded", "", mm2.Version{}, []string{connector("Source", east), strings.Replace(connector("Heartbeat", east), "connect.converters.ByteArrayConverter", "connect.storage.StringConverter", 1)}},
+		{"headers of the heartbeat connector", "non-bytearray-converter", "headers are re-encoded", "", mm2.Version{}, []string{connector("Source", east), connector("Heartbeat", east+`, "header.converter": "org.apache.kafka.connect.storage.StringConverter"`)}},
+		{"one address twice", "malformed-value", "a and b have the same address, c:9092, a:9092.", "Use the address of the other cluster, or of b.", mm2.Version{}, []string{"clusters = a, b\na.bootstrap.servers = a:9092,c:9092\nb.bootstrap.servers = c:9092, a:9092\na->b.enabled = true\nb->a.enabled = true\na->b.sync.group.offsets.enabled = true\n"}},
+		{"one address of both ends", "malformed-value", "east and west have the same address, w:9092.", "", mm2.Version{}, []string{strings.Replace(connector("Source", east), "e:9092", "w:9092", 1)}},
+		{"no interval", "malformed-value", "Java refuses to schedule the job", "", mm2.Version{}, []string{pair + "refresh.groups.interval.seconds = 0\n"}},
+		{"a negative interval", "malformed-value", "disables the job", "", mm2.Version{}, []string{pair + "sync.group.offsets.interval.seconds = -1\n"}},
+		{"checkpoints without a pause", "malformed-value", "emitted continuously", "", mm2.Version{}, []string{pair + "emit.checkpoints.interval.seconds = 0\n"}},
 	} {
 		var files []loader.File
 		for i, text := range c.files {
@@ -51,10 +54,12 @@ func TestMessageRegressions(t *testing.T) {
 				said += " " + x.Text
 			}
 		}
-		if n != 1 || !strings.Contains(said, c.says) || !strings.Contains(said, c.fix) || c.not != "" && strings.Contains(said, c.not) {
+		if n != 1 || !strings.Contains(said, c.says) || !strings.Contains(said, c.fix) {
 			t.Errorf("%s: %d of %s: %s", c.name, n, c.slug, said)
 		}
+		wholeTexts = fmt.Appendf(wholeTexts, "%s: %s\n", c.name, said)
 	}
+	golden.Check(t, "testdata/messages.txt", wholeTexts)
 	for _, text := range []string{`{"tool": {"name": "mm2doctor"}, "findings": [{"code": "MM2D-507", "because": "MirrorSourceConnector"}]}`, `[{"check_name": "MM2D-507", "description": "MirrorSource"}]`} {
 		if loader.MentionsMM2Config([]byte(text)) {
 			t.Errorf("a report is a configuration: %s", text)

@@ -118,10 +118,16 @@ func TestPersistenceOfOverride(t *testing.T) {
 		down int64
 		says string
 		step string
-	}{{301, "with its checkpoint (301) within 60 s", "stop MirrorMaker 2"}, {450, "that offset is wrong", "stop MirrorMaker 2"}} {
+	}{
+		{301, "(301) within 60 s", "stop MirrorMaker 2"},
+		{450, "(450) within 60 s; that offset is wrong, and survives restarts and upgrades because it is stored in the checkpoints " +
+			"topic; MirrorMaker 2 also translates the committed offset to a value above the planned one", "stop MirrorMaker 2"},
+	} {
+		want := "while the group has no members, MirrorMaker 2 will replace the planned offset in a.orders-1 (100) " +
+			"with its checkpoint " + c.says
 		s := snapshotWith(checkpoints(func(c2 *snapshot.CheckpointSummary) { c2.Newest[2].Downstream = c.down }))
 		g := groupOf(t, build(t, s, wish, nil), "payments")
-		if g.Persistence.Status != "overwritten" || !strings.Contains(g.Persistence.Reason, c.says) || !strings.HasPrefix(g.Persistence.Steps[0].Text, c.step) || c.down == 301 && strings.Contains(g.Persistence.Reason, "wrong") {
+		if g.Persistence.Status != "overwritten" || g.Persistence.Reason != want || !strings.HasPrefix(g.Persistence.Steps[0].Text, c.step) {
 			t.Errorf("%d: %+v", c.down, g.Persistence)
 		}
 	}

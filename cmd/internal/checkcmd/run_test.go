@@ -176,7 +176,7 @@ func TestCheckRunSuppressions(t *testing.T) {
 		".mm2doctor.yaml":  "ignore:\n- {rules: MM2D-301, path: 'dev/**', reason: a sandbox, expires: 2026-03-31}\n- {rules: MM2D-302, path: 'dev/*', reason: old}\n",
 	})
 	exitCode, out, _ := runStubCheck(t, "a.properties", "dev/b.properties", "-v")
-	if exitCode != 0 || strings.Contains(out, "error MM2D-301") || !strings.Contains(out, "2 suppressed") || !strings.Contains(out, ".mm2doctor.yaml:3:3: info MM2D-591 suppression-unused") {
+	if exitCode != 0 || !strings.Contains(out, "\nOK: 0 errors, 0 warnings, ") || !strings.Contains(out, "2 suppressed") || !strings.Contains(out, ".mm2doctor.yaml:3:3: info MM2D-591 suppression-unused") {
 		t.Errorf("exit %d\n%s", exitCode, out)
 	}
 	if exitCode, out, _ := runStubCheck(t, "a.properties", "--fix"); exitCode != 0 || fileContent(t, "a.properties") != "# mm2doctor:ignore MM2D-301 one way only\na.enabled=false\n" {

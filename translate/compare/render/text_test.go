@@ -45,10 +45,17 @@ func TestLongOutputRepeatsTheVerdict(t *testing.T) {
 }
 
 func TestReadCommittedIsAdvisedOnlyIfNotSet(t *testing.T) {
-	for isSet, want := range map[bool]string{false: "set a.consumer.isolation.level", true: "already has isolation.level=read_committed"} {
+	const cause = "These records belong to transactions that were aborted on the source, but every consumer on the target receives them. "
+	for isSet, want := range map[bool]string{
+		false: "MirrorMaker 2 replicates them by default. To stop that, set a.consumer.isolation.level=read_committed in " +
+			"mm2.properties (on Connect: source.consumer.isolation.level of the source connector; other replicators: " +
+			"isolation.level) and restart the replicator. Records already replicated remain; to accept them: --accept aborted.",
+		true: "MirrorMaker 2 already has isolation.level=read_committed, so the records were probably replicated before that " +
+			"setting took effect. If their number grows, restart MirrorMaker 2. To accept them: --accept aborted.",
+	} {
 		p := &printer{Options: Options{UsesReadCommitted: isSet}, Report: &compare.Report{Source: "a"}}
 		got := p.adviceFor(compare.ReplicatedDespiteAbort)
-		if !strings.Contains(got, want) || strings.Contains(got, "To stop that") == isSet {
+		if got != cause+want {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}
@@ -56,15 +63,15 @@ func TestReadCommittedIsAdvisedOnlyIfNotSet(t *testing.T) {
 
 func TestUndecidedRecordsDoNotMakeDuplicatesBroken(t *testing.T) {
 	for status, want := range map[compare.RecordStatus]string{
-		compare.Duplicated:        "DEGRADED",
-		compare.Missing:           "BROKEN",
-		compare.MissingFromSample: "BROKEN",
-		compare.Modified:          "BROKEN",
+		compare.Duplicated:        "DEGRADED  ->: 2 duplicates",
+		compare.Missing:           "BROKEN  ->: 2 missing",
+		compare.MissingFromSample: "BROKEN  ->: 2 absent from the expected offsets",
+		compare.Modified:          "BROKEN  ->: 2 changed",
 	} {
 		counts := compare.RecordCounts{compare.Same: 20, compare.Undecided: 5, status: 2}
 		topic := compare.TopicResult{Verdict: compare.VerdictDifferent, Counts: counts, InconclusiveReasons: []string{"identical"}}
 		got := textLines(t, &compare.Report{Verdict: topic.Verdict, Counts: counts, Topics: []compare.TopicResult{topic}})[0]
-		if !strings.HasPrefix(got, want) || !strings.Contains(got, "not fully checked") || strings.Contains(got, "nothing is missing") {
+		if got != want+", 5 undecided, 1 topic not fully checked; 20 records found on both clusters" {
 			t.Errorf("%s: got %q, want %s with the doubt", status, got, want)
 		}
 	}
