@@ -47,7 +47,7 @@ func onTerminal(c *exec.Cmd, text string) (string, error) {
 			k, err := m.Read(buf)
 			mu.Lock()
 			b.Write(buf[:k])
-			if !asked && strings.Contains(b.String(), "To confirm, type the alias") {
+			if !asked && strings.Contains(b.String(), " to write: ") {
 				asked = true
 				if text == "^C" {
 					m.WriteString("\x03")

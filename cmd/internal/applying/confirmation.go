@@ -39,7 +39,8 @@ func (a *Confirmation) Confirm(ctx context.Context, s *term.Streams, what string
 	if kubeContext != "" { // two Kubernetes clusters may use the same bootstrap address
 		where += ", context " + kubeContext
 	}
-	fmt.Fprintf(s.Err, "%s on cluster %s (%s).\nTo confirm, type the alias of the cluster to write to: ", what, to.Alias, where)
+	s.Messagef("%s on %s (%s).", what, to.Alias, where)
+	fmt.Fprintf(s.Err, "Type %s to write: ", to.Alias)
 	var line []byte
 	var err error
 	if stopped := input.RunOrAbandon(ctx, func() { line, err = bufio.NewReader(s.In).ReadSlice('\n') }); stopped != nil {
