@@ -37,7 +37,7 @@ func TestCutover(t *testing.T) {
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
 			"exits": exits, "pair": pair, "proxy": startProxy, "object": object, "wrote": wrote, "unseen": unseen, "commit": commit,
 			"committed": committed, "printed": printed, "consumer": consumer, "stalls": stalls, "disturbed": disturbed,
-			"latetopic": lateTopic, "afterwrite": afterWrite, "answer": answer,
+			"latetopic": lateTopic, "afterwrite": afterWrite, "answer": answer, "event": event, "events": events,
 		},
 		RequireExplicitExec: true,
 	})

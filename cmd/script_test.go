@@ -95,6 +95,11 @@ func object(ts *testscript.TestScript, neg bool, args []string) {
 	if err := d.Decode(&more); err != io.EOF {
 		ts.Fatalf("more than one object on standard output: %v %v", more, err)
 	}
+	checkValues(ts, v, args)
+}
+
+// checkValues takes arguments of the form PATH=VALUE.
+func checkValues(ts *testscript.TestScript, v map[string]any, args []string) {
 	for _, a := range args {
 		path, want, _ := strings.Cut(a, "=")
 		if got := fmt.Sprint(valueAt(v, path)); got != want {
