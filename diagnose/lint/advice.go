@@ -79,9 +79,9 @@ func (t *trial) withFollowUps(r remedy, o outcome) (remedy, bool) {
 
 // withheld returns a remedy without steps, which asks the user to remove an obstacle first.
 func (t *trial) withheld(r remedy, o outcome) remedy {
-	text := fmt.Sprintf("The following fix would lead to %s. %s Settle that in the same change. %s",
-		o.obstacle(), o.objections()[0].cause, t.fixOf(r).Text)
-	return remedy{mode: r.mode, text: text, isWithheld: true}
+	fix := t.fixOf(r)
+	fix.AddCaution(fmt.Sprintf("This fix would lead to %s. %s Settle that in the same change.", o.obstacle(), o.objections()[0].cause))
+	return remedy{mode: r.mode, text: fix.Text, caution: fix.Parts.Caution, isWithheld: true}
 }
 
 func (o outcome) obstacle() string {

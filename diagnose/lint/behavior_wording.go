@@ -7,26 +7,26 @@ import (
 
 // effectOfAspect says what happens if an aspect changes. Each text continues a sentence that begins with a condition.
 var effectOfAspect = [...]string{
-	runningConnectors: "the following fix starts or stops a flow or one of its connectors.",
-	sourceOffsets: "the following fix makes MirrorMaker 2 lose track of its stored source offsets, so every " +
+	runningConnectors: "this fix starts or stops a flow or one of its connectors.",
+	sourceOffsets: "this fix makes MirrorMaker 2 lose track of its stored source offsets, so every " +
 		"record is replicated again.",
-	clusterAddresses: "the following fix makes it connect to other brokers. If those brokers belong to another " +
+	clusterAddresses: "this fix makes it connect to other brokers. If those brokers belong to another " +
 		"cluster, MirrorMaker 2 then finds no stored offsets, or offsets that are wrong for that cluster.",
-	topicNaming: "the following fix can rename the target topics and the internal topics. The old topics then get " +
+	topicNaming: "this fix can rename the target topics and the internal topics. The old topics then get " +
 		"no more records, and consumers have to move to the new ones.",
-	workerState: "the following fix changes the worker's group or storage topics. Workers that have the fix do " +
+	workerState: "this fix changes the worker's group or storage topics. Workers that have the fix do " +
 		"not join the Connect cluster of workers that lack it. The two sets of workers can then replicate " +
 		"the same records twice.",
-	offsetSyncs: "the following fix makes it stop using the existing offset syncs. A group then gets no checkpoint " +
+	offsetSyncs: "this fix makes it stop using the existing offset syncs. A group then gets no checkpoint " +
 		"while its offset is below the first new offset sync.",
-	replicatedTopics: "the following fix changes which topics are replicated.",
-	syncedGroups: "the following fix changes which group offsets are translated and synced. Groups that are no " +
+	replicatedTopics: "this fix changes which topics are replicated.",
+	syncedGroups: "this fix changes which group offsets are translated and synced. Groups that are no " +
 		"longer selected keep stale offsets on the target. Newly selected groups can have their target offsets " +
 		"overwritten.",
-	syncedMetadata: "the following fix changes which ACLs or topic settings are synced to the target.",
+	syncedMetadata: "this fix changes which ACLs or topic settings are synced to the target.",
 }
 
-// warnOfChanges returns the warning that precedes the advice of a fix, given the aspects that it changes from release
+// warnOfChanges returns the warning of a fix, given the aspects that it changes from release
 // 4.0 on and before.
 func warnOfChanges(from4, before4 []aspect) string {
 	var sentences []string
@@ -35,7 +35,7 @@ func warnOfChanges(from4, before4 []aspect) string {
 		isFrom4, isBefore4 := slices.Contains(from4, aspect(a)), slices.Contains(before4, aspect(a))
 		switch {
 		case isFrom4 && isBefore4 && hasCondition:
-			sentences = append(sentences, "It also"+strings.TrimPrefix(effect, "the following fix"))
+			sentences = append(sentences, "It also"+strings.TrimPrefix(effect, "this fix"))
 		case isFrom4 && isBefore4:
 			hasCondition = true
 			sentences = append(sentences, "If MirrorMaker 2 already runs with this file, "+effect)

@@ -30,6 +30,7 @@ type remedy struct {
 	needsReview bool // it was replaced or extended, so check --fix leaves it to the user
 	isWithheld  bool // it failed, and has lost its changes
 	isUntried   bool
+	caution     string // the part of text that says why it is withheld
 }
 
 // obstacleMark stands, in the text of a fallback, for the finding that rules out the first choice.

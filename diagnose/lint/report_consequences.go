@@ -71,7 +71,8 @@ func (r *report) mergeAsConsequence(cause *draft, effect draft) {
 func (r *report) partsOf(d draft, fixes []finding.Fix) (parts []finding.Finding) {
 	var inWords []finding.Fix
 	for _, fix := range fixes {
-		inWords = append(inWords, finding.Fix{Mode: fix.Mode, Text: strings.TrimSpace(fix.Trial.SideEffects + " " + fix.Text)})
+		fix.AddCaution(fix.Trial.SideEffects)
+		inWords = append(inWords, finding.Fix{Mode: fix.Mode, Text: fix.Text, Parts: fix.Parts})
 	}
 	for i, part := range d.parts {
 		part.fixes = nil

@@ -122,12 +122,11 @@ type blankAlias struct{ alias setting }
 
 func (p blankAlias) describe() draft {
 	return draft{
-		slug:     slugs.BlankAlias,
-		severity: finding.Warning,
-		at:       p.alias.location(),
-		flow:     p.alias.flow.Name(),
-		cause: p.alias.key + " is empty. Without the alias, the offset-syncs and checkpoints topics of different " +
-			"flows get the same names. MirrorMaker 2 also needs the alias to prevent replication loops.",
+		slug:        slugs.BlankAlias,
+		severity:    finding.Warning,
+		at:          p.alias.location(),
+		flow:        p.alias.flow.Name(),
+		cause:       p.alias.key + " is empty, so different flows share their internal topics, and nothing prevents a loop.",
 		consequence: "Flows share internal topics, and tools that look them up by name cannot find them.",
 		fixes:       p.alias.keepNamesFix(),
 	}
@@ -160,12 +159,11 @@ type blankSeparator struct {
 func (p blankSeparator) describe() draft {
 	f := p.separator.flow
 	d := draft{
-		slug:     slugs.BlankSeparator,
-		severity: finding.Warning,
-		at:       p.separator.location(),
-		flow:     f.Name(),
-		cause: "replication.policy.separator is empty, so nothing separates the alias from the topic in target " +
-			"topic names. MirrorMaker 2 then cannot tell the alias from the topic, or detect replication loops.",
+		slug:        slugs.BlankSeparator,
+		severity:    finding.Warning,
+		at:          p.separator.location(),
+		flow:        f.Name(),
+		cause:       "replication.policy.separator is empty, so MirrorMaker 2 cannot tell alias from topic, or detect loops.",
 		consequence: "The internal topic names change, and tools cannot find them.",
 		fixes:       p.separator.keepNamesFix(),
 	}
@@ -175,8 +173,7 @@ func (p blankSeparator) describe() draft {
 		d.fixes = p.separator.removeFix("Remove the line.")
 	}
 	if p.isInInternalNames {
-		d.cause += " From version 3.1 on, the empty value also removes the separators from internal topic names, " +
-			"which gives names such as mm2-offset-syncs" + f.Target + "internal."
+		d.cause += " From version 3.1 on, internal topics get names such as mm2-offset-syncs" + f.Target + "internal."
 	}
 	return d
 }

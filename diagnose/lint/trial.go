@@ -28,7 +28,7 @@ type trialResult struct {
 
 // fixOf tries a remedy, and returns it as a fix. Its text begins with a warning if it moves the state of a flow.
 func (t *trial) fixOf(r remedy) finding.Fix {
-	fix := finding.Fix{Mode: r.mode, Text: r.text}
+	fix := finding.Fix{Mode: r.mode, Text: r.text, Parts: finding.FixTextParts{Caution: r.caution}}
 	if len(r.changes) == 0 {
 		return fix
 	}
@@ -38,13 +38,13 @@ func (t *trial) fixOf(r remedy) finding.Fix {
 	result := t.try(r)
 	stateFrom4, otherFrom4 := splitAspects(result.from4)
 	stateBefore4, otherBefore4 := splitAspects(result.before4)
-	fix.Text = strings.TrimSpace(warnOfChanges(stateFrom4, stateBefore4) + " " + fix.Text)
+	fix.AddCaution(warnOfChanges(stateFrom4, stateBefore4))
 	if result.isIncomplete || r.isUntried {
-		fix.Text = "There are too many findings to check what this fix does to a running flow. " + fix.Text
+		fix.AddCaution("There are too many findings to check what this fix does to a running flow.")
 	}
 	fix.Trial = finding.FixTrial{IsHarmless: result.isHarmless && !r.needsReview, SideEffects: warnOfChanges(otherFrom4, otherBefore4)}
 	if r.isGuess {
-		fix.Text = strings.TrimSpace(fix.Trial.SideEffects + " " + fix.Text)
+		fix.AddCaution(fix.Trial.SideEffects)
 	}
 	return fix
 }

@@ -9,8 +9,7 @@ import (
 )
 
 const (
-	maxExtraLocations = 1 // further file locations of a finding that `mm2doctor check` shows without -v
-	labelWidth        = 12
+	labelWidth = 12
 )
 
 func (p *printer) printFindings() {

@@ -1,6 +1,7 @@
 package render
 
 import (
+	"bytes"
 	"fmt"
 	"io"
 	"reflect"
@@ -32,7 +33,7 @@ func WriteLintText(w io.Writer, fwf *FindingsWithFiles, o LintOptions) error {
 		f := block[0]
 		p.Blank()
 		p.lintPlaces(fwf, block)
-		p.label("cause", p.prose(block.cause()))
+		p.label("cause", p.prose(block.causes()))
 		p.lintAdvice(block)
 		last := i+1 == len(blocks) || blocks[i+1][0].Code != f.Code
 		if f.Code > 0 && last {
@@ -40,12 +41,12 @@ func WriteLintText(w io.Writer, fwf *FindingsWithFiles, o LintOptions) error {
 		}
 	}
 	p.Blank()
-	p.Line(fwf.lintVerdict(p, o.HideInfo))
+	p.Headline(fwf.lintVerdict(p, o.HideInfo))
 	_, err := w.Write(p.Bytes())
 	return err
 }
 
-// lintBlock holds the findings of one code that have the same cause in the same file.
+// lintBlock holds the findings of one code that have the same cause, or the same steps as their fix, in the same file.
 type lintBlock []*finding.Finding
 
 // splitCause separates the name of a finding's own setting from what the cause says about it, so that the same
@@ -60,7 +61,32 @@ func splitCause(f *finding.Finding) (setting, statement string) {
 	return setting, statement
 }
 
-func (b lintBlock) cause() string {
+// causes states each cause of the block once.
+func (b lintBlock) causes() string {
+	var statements []string
+	alike := map[string]lintBlock{}
+	for _, f := range b {
+		_, statement := splitCause(f)
+		if alike[statement] == nil {
+			statements = append(statements, statement)
+		}
+		alike[statement] = append(alike[statement], f)
+	}
+	var texts []string
+	for _, statement := range statements {
+		texts = append(texts, alike[statement].sharedCause())
+	}
+	return strings.Join(texts, " ")
+}
+
+// isSameMistake reports whether the same edits of a file remove two findings of one code.
+func isSameMistake(a, b *finding.Finding) bool {
+	isAlike := a.Code == b.Code && a.Severity == b.Severity && a.Subject.File == b.Subject.File && a.Subject.File != ""
+	haveSteps := len(a.Fixes) > 0 && len(b.Fixes) > 0 && len(a.Fixes[0].Steps) > 0
+	return isAlike && haveSteps && reflect.DeepEqual(a.Fixes[0].Steps, b.Fixes[0].Steps)
+}
+
+func (b lintBlock) sharedCause() string {
 	var settings []string
 	for _, f := range b {
 		if setting, _ := splitCause(f); !slices.Contains(settings, setting) {
@@ -73,7 +99,7 @@ func (b lintBlock) cause() string {
 	}
 	_, statement := splitCause(b[0])
 	names := strings.Join(settings[:last], ", ") + " and " + settings[last]
-	return "This applies to " + names + ": the setting " + statement
+	return "Each of " + names + " " + statement
 }
 
 // lintBlocks groups the findings to show, in the order in which each cause first appears.
@@ -97,11 +123,18 @@ func (fwf *FindingsWithFiles) lintBlocks(hideInfo bool) (blocks []lintBlock) {
 			blocks[at] = append(blocks[at], f)
 			continue
 		}
+		if last := len(blocks) - 1; last >= 0 && isSameMistake(blocks[last][0], f) {
+			indexes[key], blocks[last] = last, append(blocks[last], f)
+			continue
+		}
 		indexes[key] = len(blocks)
 		blocks = append(blocks, lintBlock{f})
 	}
 	return blocks
 }
+
+// maxPlaceLines is the number of lines after which a block quotes no further place, unless the output is verbose.
+const maxPlaceLines = 5
 
 // lintPlaces prints the heading of a block and the source lines of its findings.
 func (p *printer) lintPlaces(fwf *FindingsWithFiles, block lintBlock) {
@@ -121,16 +154,25 @@ func (p *printer) lintPlaces(fwf *FindingsWithFiles, block lintBlock) {
 		}
 	}
 	p.lintHeading(block[0], places[0])
+	start := p.Len()
 	for n, s := range places {
-		if n > 0 {
+		isEvident := len(places) > 1 && s.beginsItsLine() && !p.opts.Verbose
+		if n > 0 && (!isEvident || s.File != places[n-1].File) {
 			p.label("also", p.clean(s.describe(block[0])))
 		}
-		p.excerpt(s)
-		if n >= maxExtraLocations && !p.opts.Verbose && n+1 < len(places) {
+		p.excerpt(s, !isEvident)
+		isFull := bytes.Count(p.Bytes()[start:], []byte("\n")) >= maxPlaceLines
+		if isFull && !p.opts.Verbose && n+1 < len(places) {
 			p.label("", fmt.Sprintf("%s %d more (-v)", p.Screen.Ellipsis(), len(places)-n-1))
 			break
 		}
 	}
+}
+
+// beginsItsLine reports whether the quoted line alone shows which setting is meant.
+func (s location) beginsItsLine() bool {
+	line, start, _, ok := s.span()
+	return ok && strings.TrimSpace(line) != "" && strings.TrimSpace(line[:start]) == ""
 }
 
 // lintAdvice prints what to do about the findings of a block. One cause may need a different fix in each place, so
@@ -143,10 +185,13 @@ func (p *printer) lintAdvice(block lintBlock) {
 			p.label(label, text)
 		}
 	}
+	var cautions []string
 	for i, f := range block {
 		if !p.opts.Verbose {
 			if f.Severity > finding.Info && len(f.Fixes) > 0 {
-				labelOnce("fix", p.prose(truncate(f.Fixes[0].Text, longText)))
+				fix := &f.Fixes[0]
+				labelOnce("fix", p.prose(truncate(fix.TextWithout(fix.Parts.Caution), longText)))
+				cautions = append(cautions, fix.Parts.Caution)
 			}
 			continue
 		}
@@ -161,6 +206,9 @@ func (p *printer) lintAdvice(block lintBlock) {
 			}
 		}
 	}
+	for _, caution := range cautions {
+		labelOnce("caution", p.prose(truncate(caution, longText)))
+	}
 }
 
 // lintHeading prints a finding's heading, starting with file:line:column if possible, which editors and CI systems recognize.
@@ -172,11 +220,21 @@ func (p *printer) lintHeading(f *finding.Finding, s location) {
 	at := finding.Subject{File: s.File, Line: s.Line, Column: s.column()}
 	style, _ := severityStyle(f.Severity)
 	words := f.Severity.String() + " " + p.clean(codeOf(f)) + " " + p.clean(string(f.Slug))
-	head := fileLocation(p.Screen, at) + ": " + p.Screen.ApplyStyle(style, words)
-	if key := p.clean(s.Key); key != "" {
-		head += "  " + key
+	place, key := fileLocation(p.Screen, at)+": ", p.clean(s.Key)
+	fits := func(line string) bool { return !p.Screen.TTY || term.DisplayWidth(line) <= p.Screen.TextWidth() }
+	if !fits(place + words) {
+		p.Line(place)
+		place = "  "
+	}
+	head := place + p.Screen.ApplyStyle(style, words)
+	if fits(place + words + "  " + key) {
+		p.Line(head + "  " + key)
+		return
 	}
 	p.Line(head)
+	if line, _, _, _ := s.span(); !strings.Contains(line, s.Key) {
+		p.Line("  " + key)
+	}
 }
 
 // WriteLintJSON writes configuration findings in the JSON report schema. Columns are in UTF-16 units, as in the other formats.
@@ -213,11 +271,12 @@ func WriteLintJSON(w io.Writer, fwf *FindingsWithFiles) error {
 // WriteLintVerdictLine writes only the summary line of WriteLintText, for --quiet.
 func WriteLintVerdictLine(w io.Writer, fwf *FindingsWithFiles, o LintOptions) error {
 	p := &printer{Printer: term.Printer{Screen: o.Screen}, opts: o.Options, report: &finding.Report{}}
-	_, err := fmt.Fprintln(w, fwf.lintVerdict(p, o.HideInfo))
+	head, _, text := fwf.lintVerdict(p, o.HideInfo)
+	_, err := fmt.Fprintln(w, head+text)
 	return err
 }
 
-func (fwf *FindingsWithFiles) lintVerdict(p *printer, hideInfo bool) string {
+func (fwf *FindingsWithFiles) lintVerdict(p *printer, hideInfo bool) (head string, headWidth int, text string) {
 	worst := finding.Severity(0)
 	for i := range fwf.Findings {
 		worst = max(worst, fwf.Findings[i].Severity)
@@ -229,7 +288,7 @@ func (fwf *FindingsWithFiles) lintVerdict(p *printer, hideInfo bool) string {
 	case finding.Warning:
 		word, style = "WARNINGS", term.StyleWarning
 	}
-	text := p.Screen.ApplyStyle(style, word) + ": " + fwf.findingCounts()
+	text = fwf.findingCounts()
 	isInfo := func(f finding.Finding) bool { return f.Severity == finding.Info }
 	if hideInfo && slices.ContainsFunc(fwf.Findings, isInfo) {
 		text += "; -v shows info"
@@ -240,7 +299,7 @@ func (fwf *FindingsWithFiles) lintVerdict(p *printer, hideInfo bool) string {
 	if p.opts.ExitCode >= 0 {
 		text += fmt.Sprintf(" %s exit %d", p.Screen.Dash(), p.opts.ExitCode)
 	}
-	return text
+	return p.Screen.ApplyStyle(style, word) + ": ", len(word) + 2, text
 }
 
 func (fwf *FindingsWithFiles) countFixable() (n int) {
@@ -252,8 +311,8 @@ func (fwf *FindingsWithFiles) countFixable() (n int) {
 	return n
 }
 
-// excerpt prints a source line with the relevant part underlined. A line wider than the terminal is truncated on both sides.
-func (p *printer) excerpt(s location) {
+// excerpt prints a source line and may underline the relevant part. A line wider than the terminal is truncated on both sides.
+func (p *printer) excerpt(s location, underlines bool) {
 	line, start, end, ok := s.span()
 	if strings.TrimSpace(line) == "" {
 		return
@@ -293,7 +352,7 @@ func (p *printer) excerpt(s location) {
 		text = term.TruncateToWidth(text, room-term.DisplayWidth(p.Screen.Ellipsis())) + p.Screen.Ellipsis()
 	}
 	p.Line(p.Screen.ApplyStyle(term.StyleFaint, number+" "+bar) + " " + text)
-	if ok {
+	if ok && underlines {
 		p.Line(p.Screen.ApplyStyle(term.StyleFaint, strings.Repeat(" ", len(number))+" "+bar) + " " + strings.Repeat(" ", term.DisplayWidth(before)) + p.Screen.ApplyStyle(term.StyleError, strings.Repeat("^", min(max(term.DisplayWidth(word), 1), room))))
 	}
 }

@@ -102,9 +102,9 @@ func TestSameStatementAboutSeveralSettingsIsOneCause(t *testing.T) {
 	r.Findings[2].Subject.File = "other.properties"
 	var causes []string
 	for _, block := range r.lintBlocks(false) {
-		causes = append(causes, block.cause())
+		causes = append(causes, block.causes())
 	}
-	if want := []string{"This applies to x.y and z: the setting has no effect.", "w has no effect."}; !slices.Equal(causes, want) {
+	if want := []string{"Each of x.y and z has no effect.", "w has no effect."}; !slices.Equal(causes, want) {
 		t.Errorf("got %q, want %q", causes, want)
 	}
 }

@@ -1,6 +1,7 @@
 package render
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"strings"
@@ -67,16 +68,22 @@ func WriteMarkdown(w io.Writer, fwf *FindingsWithFiles, _ Options) error {
 	return err
 }
 
-// findingCounts returns a summary such as "1 error, 2 warnings, 0 info in 3 files, 1 suppressed".
+// findingCounts returns a summary such as "1 error, 2 warnings in 3 files, 1 suppressed".
 func (fwf *FindingsWithFiles) findingCounts() string {
 	n := map[finding.Severity]int{}
 	for i := range fwf.Findings {
 		n[fwf.Findings[i].Severity]++
 	}
-	text := finding.CountWithNoun(n[finding.Error], "error") + ", " + finding.CountWithNoun(n[finding.Warning], "warning") + ", " + fmt.Sprintf("%d info", n[finding.Info])
-	if len(fwf.Findings) == 0 {
-		text = "no findings"
+	var counts []string
+	for _, severity := range []finding.Severity{finding.Error, finding.Warning} {
+		if n[severity] > 0 {
+			counts = append(counts, finding.CountWithNoun(n[severity], severity.String()))
+		}
 	}
+	if n[finding.Info] > 0 {
+		counts = append(counts, fmt.Sprintf("%d info", n[finding.Info]))
+	}
+	text := cmp.Or(strings.Join(counts, ", "), "no findings")
 	if len(fwf.Files) > 0 {
 		text += " in " + finding.CountWithNoun(len(fwf.Files), "file")
 	}

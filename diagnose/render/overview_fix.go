@@ -6,6 +6,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/term"
 )
 
 const scriptFlag = "-o script=fix.sh"
@@ -16,6 +17,7 @@ func (p *printer) printAction(f *finding.Finding) {
 	if len(fixes) > 0 {
 		p.printLeadingFix(fixes[0])
 		p.printVerification(f, fixes[0])
+		p.field("Or", p.prose(fixes[0].Parts.Alternative))
 	}
 	// A workaround would need the source, so it must not displace the failover.
 	offersFailover := len(fixes) > 1 && FailoverAdviceIn(f) != ""
@@ -28,7 +30,12 @@ func (p *printer) printAction(f *finding.Finding) {
 }
 
 func (p *printer) printLeadingFix(x *finding.Fix) {
-	p.field("Fix", p.prose(x.Text))
+	text := x.TextWithout(x.Parts.Alternative)
+	if text == x.Parts.Paraphrase && len(x.Steps) > 0 && !isShownAsScript(x) && !p.opts.Verbose {
+		p.printStepsAsFix(x)
+		return
+	}
+	p.field("Fix", p.prose(text))
 	if isShownAsScript(x) {
 		p.printSteps(overviewLabelWidth, x, withoutCommands)
 		p.printWayToScript()
@@ -38,6 +45,14 @@ func (p *printer) printLeadingFix(x *finding.Fix) {
 	if repeatsText := len(steps) == 1 && steps[0].hasOnlyTitle() && !x.Steps[0].Destructive; !repeatsText {
 		p.printSteps(overviewLabelWidth, x, withPlainCommands)
 	}
+}
+
+// printStepsAsFix puts the label into the margin of the first step.
+func (p *printer) printStepsAsFix(x *finding.Fix) {
+	steps := &printer{Printer: term.Printer{Screen: p.Screen}, opts: p.opts, report: p.report, omitted: p.omitted}
+	steps.printSteps(overviewLabelWidth, x, withPlainCommands)
+	p.WriteString(p.Screen.ApplyStyle(term.StyleBold, term.PadRight("Fix", overviewLabelWidth)))
+	p.WriteString(strings.TrimLeft(steps.String(), " \n"))
 }
 
 // maxPlainCommands is the number of commands that are still easier to paste than to run as a script.

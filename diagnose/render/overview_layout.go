@@ -43,12 +43,14 @@ func (p *printer) field(label, text string) {
 
 // commandLine prints a command below the text of a field.
 func (p *printer) commandLine(command string) {
-	p.Line(strings.Repeat(" ", overviewLabelWidth) + p.Screen.ApplyStyle(term.StyleBold, p.clean(command)))
+	for _, line := range p.Screen.WrapCommand(p.clean(command), overviewLabelWidth) {
+		p.Line(strings.Repeat(" ", overviewLabelWidth) + p.Screen.ApplyStyle(term.StyleBold, line))
+	}
 }
 
 func (p *printer) commandField(label, cmd string) {
 	if cmd != "" {
-		p.Line(p.Screen.ApplyStyle(term.StyleBold, term.PadRight(label, overviewLabelWidth)) + p.clean(cmd))
+		p.Command(p.Screen.ApplyStyle(term.StyleBold, term.PadRight(label, overviewLabelWidth)), overviewLabelWidth, p.clean(cmd))
 	}
 }
 

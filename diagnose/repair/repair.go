@@ -17,6 +17,8 @@ type Fix struct {
 	Steps  []Step
 	WaitMs int64 // milliseconds until the fix takes effect
 
+	// Parts are the parts of Text that a screen lays out separately.
+	Parts finding.FixTextParts
 	// LogToSearch is the class of a connector, if Text asks the user to look for the cause in that connector's log.
 	LogToSearch string
 	// NewInput is a file that the fix creates, and that the next diagnosis needs.

@@ -82,6 +82,7 @@ func (t *trial) render(fix Fix) finding.Fix {
 		Steps:       joinSeries(t.instructions, t.series),
 		WaitSeconds: int(fix.WaitMs / 1000),
 		NewInput:    fix.NewInput,
+		Parts:       fix.Parts,
 	}
 }
 

@@ -19,6 +19,7 @@ type Fix struct {
 	// Edits are the file changes that implement the fix. They are only set if they are safe to apply without review.
 	Edits []confdoc.Edit `json:"edits,omitempty"`
 	Trial FixTrial       `json:"-"`
+	Parts FixTextParts   `json:"-"`
 	// NewInput is a file that the fix creates, and without which a diagnosis would not see that it has worked.
 	NewInput string `json:"-"`
 	// Afterwards says what is left to do outside MirrorMaker 2 once the steps are done.

@@ -176,7 +176,7 @@ func TestCheckRunSuppressions(t *testing.T) {
 		".mm2doctor.yaml":  "ignore:\n- {rules: MM2D-301, path: 'dev/**', reason: a sandbox, expires: 2026-03-31}\n- {rules: MM2D-302, path: 'dev/*', reason: old}\n",
 	})
 	exitCode, out, _ := runStubCheck(t, "a.properties", "dev/b.properties", "-v")
-	if exitCode != 0 || !strings.Contains(out, "\nOK: 0 errors, 0 warnings, ") || !strings.Contains(out, "2 suppressed") || !strings.Contains(out, ".mm2doctor.yaml:3:3: info MM2D-591 suppression-unused") {
+	if exitCode != 0 || !strings.Contains(out, "\nOK: 3 info in ") || !strings.Contains(out, "2 suppressed") || !strings.Contains(out, ".mm2doctor.yaml:3:3: info MM2D-591 suppression-unused") {
 		t.Errorf("exit %d\n%s", exitCode, out)
 	}
 	if exitCode, out, _ := runStubCheck(t, "a.properties", "--fix"); exitCode != 0 || fileContent(t, "a.properties") != "# mm2doctor:ignore MM2D-301 one way only\na.enabled=false\n" {
@@ -196,7 +196,7 @@ func TestCheckRunFix(t *testing.T) {
 		t.Errorf("--diff: exit %d\n%q\nwant\n%q", exitCode, out, want)
 	}
 	exitCode, out, errs := runStubCheck(t, name, "--fix")
-	if exitCode != 0 || fileContent(t, name) != after || !strings.Contains(out, "OK: 0 errors, 0 warnings, 1 info") ||
+	if exitCode != 0 || fileContent(t, name) != after || !strings.Contains(out, "OK: 1 info") ||
 		errs != "mm2.properties: fixes applied: 1\n  a.enabled: corrected\n" {
 		t.Errorf("--fix: exit %d\n%s%s%q", exitCode, out, errs, fileContent(t, name))
 	}

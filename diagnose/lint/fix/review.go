@@ -33,9 +33,7 @@ func newFileReview(file File, guard Guard) *fileReview {
 func (r *fileReview) review(f *finding.Finding, hasRivalRename bool) {
 	f.Fixes = slices.Clone(f.Fixes)
 	fix := &f.Fixes[0]
-	if fix.Trial.SideEffects != "" {
-		fix.Text = fix.Trial.SideEffects + " " + fix.Text
-	}
+	fix.AddCaution(fix.Trial.SideEffects)
 	if !fix.Trial.IsHarmless || len(r.accepted) == maxEdits || r.properties != nil && hasRivalRename {
 		return
 	}

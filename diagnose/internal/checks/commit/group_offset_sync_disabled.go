@@ -82,16 +82,15 @@ type unsyncedOffset struct {
 
 func (p unsyncedOffset) Finding() *finding.Finding {
 	row, f, origin := p.row, p.row.Flow, flow.ConfigOrigin(p.setting)
-	checkpoint, contrast := "none", ""
+	checkpoint := "none"
 	if c, ok := row.Checkpoint().Value(); ok {
-		checkpoint, contrast = f.Model.FormatCheckpoint(c), "checkpoints are written but "
+		checkpoint = f.Model.FormatCheckpoint(c)
 	} else if row.Checkpoint().Unknown() {
 		checkpoint = "not shown"
 	}
 	fd := &finding.Finding{
 		Subject: row.FindingSubject(),
-		Cause: fmt.Sprintf("sync.group.offsets.enabled is false (%s), so %sno group offsets are committed on %s",
-			origin, contrast, f.Target),
+		Cause:   fmt.Sprintf("sync.group.offsets.enabled is false (%s), so no group offsets are committed on %s", origin, f.Target),
 		Consequence: "After a failover, consumers of these groups start according to auto.offset.reset, or from an " +
 			"older committed offset.",
 	}
@@ -146,9 +145,11 @@ func (p unsyncedOffset) Fixes(m check.MergedFinding) []repair.Fix {
 			f.Source, words.ApplyConfigHint, reverse.Name())
 		return repair.MM2Fix(text, wait, enable)
 	}
-	text := "Enable group offset sync" + words.ApplyConfigHint + ". A group is not synced while it " +
-		"has members on " + f.Target + ". " + finding.RecordsOnlyAdvice(f.Name())
-	return repair.MM2Fix(text, wait, enable)
+	parts := finding.FixTextParts{
+		Paraphrase:  "Enable group offset sync" + words.ApplyConfigHint + ". A group is not synced while it has members on " + f.Target + ".",
+		Alternative: finding.RecordsOnlyAdvice(f.Name()),
+	}
+	return []repair.Fix{{Text: parts.Paraphrase + " " + parts.Alternative, Parts: parts, WaitMs: wait, Steps: []repair.Step{enable}}}
 }
 
 // mayHaveReturnedPartitions reports whether any group, selected or not, may consume a topic that came from the target.

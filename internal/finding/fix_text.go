@@ -1,0 +1,22 @@
+package finding
+
+import "strings"
+
+// FixTextParts names the parts of Fix.Text that a screen lays out separately. Each may be empty.
+type FixTextParts struct {
+	Caution     string // what the fix may do to a running flow
+	Paraphrase  string // what need not be said beside the steps
+	Alternative string // what to do instead if the finding is intended
+}
+
+// AddCaution puts a warning at the start of the text, where no format cuts it off.
+func (f *Fix) AddCaution(text string) {
+	f.Text = strings.TrimSpace(text + " " + f.Text)
+	f.Parts.Caution = strings.TrimSpace(text + " " + f.Parts.Caution)
+}
+
+// TextWithout returns the text without one of its Parts.
+func (f *Fix) TextWithout(part string) string {
+	before, after, _ := strings.Cut(f.Text, part)
+	return strings.TrimSpace(strings.TrimSpace(before) + after)
+}
