@@ -16,7 +16,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
-	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/compare"
 	"github.com/mm2doctor/mm2doctor/translate/fetch"
 )
@@ -151,7 +150,7 @@ func (o *compareOptions) printExportResult() error {
 			"Kafka Streams derives their records from its input topics; see mm2doctor explain streams", strings.Join(o.purgedTopics, ", "))
 	}
 	for _, omission := range o.exported.omissions {
-		fmt.Fprintln(term.NewEscapingWriter(o.Streams.Err), "not exported:", omission)
+		o.Streams.Messagef("not exported: %s", omission)
 	}
 	switch {
 	case o.Export == "":
@@ -161,11 +160,11 @@ func (o *compareOptions) printExportResult() error {
 	case !o.exported.isWritten:
 		return problem.Errorf(problem.Incomplete, "%s was not written, because the comparison failed; the report says why", o.Export)
 	}
-	fmt.Fprintf(o.Streams.Err, "wrote %s: %d unreplicated and %d missing records\n", o.Export,
+	o.Streams.Messagef("wrote %s: %d unreplicated and %d missing records", o.Export,
 		o.exported.count(compare.NotYetReplicated), o.exported.count(compare.Missing))
 	o.SayHowToFetch(o.Export)
 	for _, warning := range o.exported.warnings {
-		fmt.Fprintln(o.Streams.Err, "warning:", warning)
+		o.Streams.Messagef("warning: %s", warning)
 	}
 	if len(o.exported.omissions) > 0 {
 		return problem.Errorf(problem.Incomplete, "%s lacks what is listed as not exported; resolve that, and export it to another file with --topic", o.Export)

@@ -30,7 +30,7 @@ func (p *printer) writeSaved() {
 	if !p.Since.IsZero() {
 		headline += ", among those that --since selects"
 	}
-	fmt.Fprintln(&p.out, p.Screen.ApplyStyle(term.StyleWarning, "SAVED  ")+p.Screen.Sanitize(headline))
+	p.writeHeadline("SAVED  ", term.StyleWarning, headline)
 	if p.Quiet {
 		return
 	}

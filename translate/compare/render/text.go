@@ -46,15 +46,17 @@ func WriteText(w io.Writer, r *compare.Report, o Options) error {
 		p.writeSaved()
 	} else if p.writeVerdict(); !o.Quiet {
 		worstFirst := slices.SortedStableFunc(slices.Values(r.Topics), func(a, b compare.TopicResult) int { return b.Verdict.Rank() - a.Verdict.Rank() })
-		p.writeAdvice()
 		if err := p.writeTable(worstFirst); err != nil {
 			return err
 		}
 		p.writeDetails(worstFirst)
-		if p.out.LineCount() > term.StandardRows {
+		advice := &printer{Options: o, Report: r, out: term.Printer{Screen: o.Screen}}
+		advice.writeAdvice()
+		if p.out.LineCount()+advice.out.LineCount() > term.StandardRows {
 			fmt.Fprintln(&p.out)
 			p.writeVerdict()
 		}
+		p.out.Write(advice.out.Bytes())
 	}
 	_, err := p.out.WriteTo(w)
 	return err
@@ -70,8 +72,15 @@ func (p *printer) writeVerdict() {
 		scope += ", shard " + p.Shard.String() + " only"
 	}
 	word, style := statusWordOf(p.Report)
-	head, text := word+"  ", scope+": "+p.summary()
-	fmt.Fprintln(&p.out, p.Screen.ApplyStyle(style, head)+p.Screen.Sanitize(text))
+	p.writeHeadline(word+"  ", style, scope+": "+p.summary())
+}
+
+func (p *printer) writeHeadline(head string, style term.Style, text string) {
+	if p.Quiet {
+		p.out.Line(p.Screen.ApplyStyle(style, head) + p.Screen.Sanitize(text))
+		return
+	}
+	p.out.Headline(p.Screen.ApplyStyle(style, head), len(head), p.Screen.Sanitize(text))
 }
 
 func (p *printer) summary() string {
