@@ -63,7 +63,7 @@ func Main(args []string, s *term.Streams) (code int) {
 		}
 	}
 	if message = finding.MaskURLPasswords(err.Error()); message != "" {
-		fmt.Fprintln(s.Err, "mm2doctor: "+message)
+		s.Messagef("mm2doctor: %s", message)
 	}
 	return code
 }

@@ -1,6 +1,7 @@
 package term
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"strings"
@@ -25,15 +26,16 @@ type Column struct {
 type Table struct {
 	Columns  []Column
 	Indent   int
+	MaxRows  int    // 0 means MaxTableRows
 	MoreHint string // hint printed after "… N more" if rows were omitted, such as "(-o csv)"
 
 	rows    [][]string
 	omitted int
 }
 
-// Add appends a row of already sanitised cells. Rows beyond MaxTableRows are only counted.
+// Add appends a row of already sanitised cells. Rows beyond MaxRows are only counted.
 func (t *Table) Add(cells ...string) {
-	if len(t.rows) >= MaxTableRows {
+	if len(t.rows) >= cmp.Or(t.MaxRows, MaxTableRows) {
 		t.omitted++
 		return
 	}

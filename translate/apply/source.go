@@ -43,7 +43,7 @@ func (e *engine) checkSourceOffsets(ctx context.Context, js []*groupJob) error {
 		return nil
 	}
 	if e.opts.SourceLost {
-		e.out.Remarks = append(e.out.Remarks, fmt.Sprintf("--source-lost: the source offsets are those that %s had at %s, and were not rechecked. Records consumed there since then will be duplicates on %s. Not verified: that no group was rewound there since then, and that its topics are still the same", e.plan.From.Alias, e.plan.CreatedAt, e.plan.To.Alias))
+		e.out.Remarks = append(e.out.Remarks, fmt.Sprintf("--source-lost: the source offsets are those that %s had at %s, and were not rechecked. Records consumed there since then will be duplicates on %s. Not checked: that no group was rewound there since then, and that its topics are still the same", e.plan.From.Alias, e.plan.CreatedAt, e.plan.To.Alias))
 		return nil
 	}
 	slices.Sort(topics)

@@ -59,7 +59,7 @@ func (l *locator) translateByVerifiedRanges(ctx context.Context, si *SyncIndex) 
 	defer cancel()
 	reading, endHalf := l.budget.withHalfTime(reading)
 	defer endHalf()
-	l.runSearches("extending verified ranges in", "partitions", len(l.pairs), func(n int, memory *lease) {
+	l.runSearches("extending compared ranges in", "partitions", len(l.pairs), func(n int, memory *lease) {
 		if p := l.pairs[n]; p.verified != nil && p.src.err == nil && p.dst.err == nil {
 			l.translateVerified(reading, p, si.usableSyncs(p), memory)
 		}

@@ -52,7 +52,7 @@ func (e *Executor) Apply(ctx context.Context, p *plan.Plan) (*Result, error) {
 	if err := checkRetention(ctx, e.Session, p.To.Alias, p.Options); err != nil {
 		return nil, err
 	}
-	t, err := e.confirmedTarget(ctx, p, fmt.Sprintf("This will set the committed offsets of %s in %s", finding.CountWithNoun(p.Summary.ToCommit, "partition"), finding.CountWithNoun(countGroupsToCommit(p), "group")))
+	t, err := e.confirmedTarget(ctx, p, "This writes the offsets of "+finding.CountWithNoun(countGroupsToCommit(p), "group"))
 	if err != nil {
 		return nil, err
 	}
@@ -74,8 +74,6 @@ func (e *Executor) Apply(ctx context.Context, p *plan.Plan) (*Result, error) {
 			remarks := overwriteRemarks(p)
 			if out.Remarks = append(out.Remarks, remarks...); len(remarks) > 0 {
 				out.Caveat = "MirrorMaker 2 may overwrite the offsets"
-			} else if n := len(p.GroupsActiveOnSource()); n > 0 {
-				out.Caveat = fmt.Sprintf("%s still active on %s must be translated again", finding.CountWithNoun(n, "group"), p.From.Alias)
 			}
 		}
 		for _, f := range errorsWithoutGroup(p) { // an error such as a nonexistent requested group makes the result partial, even if every write succeeded
@@ -91,7 +89,7 @@ func (e *Executor) Apply(ctx context.Context, p *plan.Plan) (*Result, error) {
 // Resume continues an interrupted apply or rollback. j and l are the results of apply.OpenJournal. The caller closes j.
 func (e *Executor) Resume(ctx context.Context, j *apply.FileJournal, l *apply.JournalContents) (*Result, error) {
 	p := l.Header.Plan
-	t, err := e.confirmedTarget(ctx, p, "This will resume writing committed offsets")
+	t, err := e.confirmedTarget(ctx, p, "This writes the remaining offsets")
 	if err != nil {
 		return nil, err
 	}

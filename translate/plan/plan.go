@@ -148,7 +148,10 @@ type Group struct {
 func (p *Plan) GroupsActiveOnSource() []string {
 	var out []string
 	for i := range p.Groups {
-		if g := &p.Groups[i]; g.IsActiveOnSource && (g.Action == ActionCommit || g.Action == ActionAlreadyCorrect) {
+		g := &p.Groups[i]
+		// A stored plan has only the remark.
+		isActive := g.IsActiveOnSource || slices.Contains(g.Remarks, StillActiveRemark(p.From.Alias))
+		if isActive && (g.Action == ActionCommit || g.Action == ActionAlreadyCorrect) {
 			out = append(out, g.Group)
 		}
 	}
@@ -192,4 +195,11 @@ type LogEnd struct {
 	IsEstimate   bool  // Unreplicated is a difference of offsets, which also counts transaction markers
 	IsEmpty      bool  // the source partition holds no records
 	TargetEnd    int64 // the target's log end offset when the plan was made; -1 if unknown
+}
+
+// StillActiveRemark returns the remark of a group that has consumers on the source.
+func StillActiveRemark(source string) string {
+	return "it is still consuming on " + source + ", so these offsets fall behind: before a failover, stop its consumers " +
+		"and translate again. A plan saved with --plan-out is a backup, because Kafka can expire a group's " +
+		"old offsets once the group is empty"
 }

@@ -73,7 +73,7 @@ func (p *drafter) addGroup(source *snapshot.Group) {
 	hasTopics := len(g.rows) > 0 || p.sel.Move.hasTopicsFor(source.ID)
 	if hasTopics && source.State.OrZero().Active() {
 		g.group.IsActiveOnSource = true
-		g.remark(p.stillConsumingRemark())
+		g.remark(plan.StillActiveRemark(p.from.Alias))
 	}
 	if hasTopics || len(g.problems) > problemsOnTarget {
 		p.draft.groups = append(p.draft.groups, g)

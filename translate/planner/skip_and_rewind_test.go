@@ -54,7 +54,7 @@ func TestSkipRefusals(t *testing.T) {
 		{
 			name: "proof required of a file",
 			sel:  planner.Selection{Options: requireProof, Overrides: offsetsFile("a.orders", 400)},
-			says: "offsets from a file are never verified",
+			says: "offsets from a file are always unverified",
 		},
 		{
 			name:   "proof required of a sample",

@@ -141,12 +141,6 @@ const shareGroupRemark = "share group: acknowledged records after the first unac
 	"are delivered again; delivery counts restart at 1, and delivery order is not preserved; " +
 	"a rollback restores only start offsets, not acknowledgements"
 
-func (in *inputs) stillConsumingRemark() string {
-	return fmt.Sprintf("it is still consuming on %s, so these offsets fall behind: before a failover, stop its consumers "+
-		"and translate again. A plan saved with --plan-out is a backup, because Kafka can expire a group's "+
-		"old offsets once the group is empty", in.from.Alias)
-}
-
 func (in *inputs) offsetExpiryRemark(target *snapshot.Group) string {
 	since := ""
 	if target.StateSince > 0 {

@@ -151,7 +151,7 @@ func adviseIgnoringTargetOnly(r *plan.Row) advice {
 }
 
 func (n notProved) describe(*Draft) message {
-	r, lack := n.row, "is not verified"
+	r, lack := n.row, "is unverified"
 	if r.Level == proof.Assumed {
 		lack = "skips nothing only if " + plan.SummarizeAssumptions(r.Assumptions) + plan.FormatAssumedRange(r.Grade)
 	}
@@ -171,7 +171,7 @@ func (n notProved) advice() advice {
 		"without --require-proof the offset is accepted", command, r.TargetLogEnd-r.TargetLogStart, n.owner.replayWarning())
 	switch {
 	case n.override != nil:
-		return advise("offsets from a file are never verified: omit --from-file or --require-proof")
+		return advise("offsets from a file are always unverified: omit --from-file or --require-proof")
 	case plan.IsUnknowable(r.Grade):
 		return advise("%s; or %s", advice{plan.AcceptOriginsDeletedHint, []option.Option{option.Accept}}, reprocess)
 	case n.needsMoreReading():
@@ -234,7 +234,7 @@ func (w wouldRewind) advice(d *Draft) advice {
 			option.AllowRewind, option.Accept, plan.AcceptStaleEpoch)
 	case standbyCommit:
 		return advise("Add %s. The group has had no members on %s, so its offset there comes from follow or MirrorMaker 2, "+
-			"and cannot be verified without %s. The lower offset only causes duplicates", option.AllowRewind, d.to.Alias, d.from.Alias)
+			"and cannot be proved without %s. The lower offset only causes duplicates", option.AllowRewind, d.to.Alias, d.from.Alias)
 	case commitWithinBounds:
 		return advise("%d may be correct: the translated offset is between %d and %d. Keep it if translate, follow or a "+
 			"consumer on %s committed it; to be sure that nothing is skipped, use %s",

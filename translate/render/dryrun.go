@@ -13,7 +13,7 @@ import (
 // WriteDryRunText writes what an apply or rollback would do: the totals, the refusals and the offsets that would change (all offsets with
 // Verbose). It returns only errors from w.
 func WriteDryRunText(w io.Writer, out *apply.Outcome, o Options) error {
-	t := &printer{Printer: term.Printer{Screen: o.Screen}, opts: o}
+	t := &printer{plan: o.AppliedPlan, Printer: term.Printer{Screen: o.Screen}, opts: o}
 	p := out.Summary.Partitions
 	verdict := resultVerdicts[out.Result]
 	verdict.word = OutcomeVerdict(out)
@@ -27,13 +27,18 @@ func WriteDryRunText(w io.Writer, out *apply.Outcome, o Options) error {
 	if err := t.outcomeDetails(out, t.dryRunRows); err != nil {
 		return err
 	}
+	if !o.IsPlanShown {
+		t.beginActions()
+		t.writeSteps(t.stepsAfterWrite(out))
+	}
 	return t.flush(w)
 }
 
 func (t *printer) dryRunRows(out *apply.Outcome) error {
 	table := term.Table{
 		Indent:   2,
-		MoreHint: "(-o json)",
+		MaxRows:  t.rowLimit(maxRows),
+		MoreHint: t.moreHint(),
 		Columns: []term.Column{{Title: "group", Shrinkable: true}, {Title: "topic", Shrinkable: true},
 			{Title: "part", IsNumeric: true}, {Title: "now", IsNumeric: true}, {Title: "to", IsNumeric: true}, {Title: "action"}},
 	}

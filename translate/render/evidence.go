@@ -70,7 +70,7 @@ func (e evidence) skippedSentence(p *plan.Plan, skipped countRange) string {
 	case e.Bounded+e.Assumed+e.Unverified == 0:
 		return out + ", proved by comparing the records of both clusters"
 	case e.Unverified > 0 && skipped == countRange{}:
-		out = "not verified"
+		out = "unverified"
 	case e.assumptions != 0:
 		out += " if " + plan.SummarizeAssumptions(e.assumptions)
 	}

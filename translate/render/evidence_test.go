@@ -15,7 +15,7 @@ func TestSummaryClaimsNoMoreThanWeakestRow(t *testing.T) {
 	}{
 		{proof.Grade{Level: proof.Proved}, "0", "0, proved by comparing the records of both clusters."},
 		{proof.Grade{Level: proof.Bounded}, "0", "0. Evidence: 2 proved, 1 bounded."},
-		{proof.Grade{}, "unverified", "not verified. Evidence: 2 proved, 1 unverified."},
+		{proof.Grade{}, "unverified", "unverified. Evidence: 2 proved, 1 unverified."},
 		{proof.Grade{Level: proof.Assumed, Assumptions: proof.AssumeInOrder, SampleSpacing: 4096}, "0 assumed",
 			"0 if the replicator preserved record order and is not partway through replicating a range again. Evidence: 2 proved, 1 assumed. " +
 				"Record order was sampled, which detects a misplaced range of 4096 offsets or more; raise --read-budget to check all of it."},
@@ -23,7 +23,8 @@ func TestSummaryClaimsNoMoreThanWeakestRow(t *testing.T) {
 		p := base(t)
 		p.Groups[1].Rows[0].Grade = c.grade
 		group := groupImpact(&p.Groups[1])
-		if _, sum, _ := strings.Cut(totalsText(p), "Skipped: "); sum != c.sum || group.evidence.skippedCell(group.skipped) != c.cell {
+		sum := evidenceOf(p).skippedSentence(p, planImpact(p).skipped) + "."
+		if sum != c.sum || group.evidence.skippedCell(group.skipped) != c.cell {
 			t.Errorf("%+v: %q, %q", c.grade, sum, group.evidence.skippedCell(group.skipped))
 		}
 	}

@@ -2,6 +2,7 @@ package render
 
 import (
 	"bytes"
+	"slices"
 	"strings"
 	"testing"
 
@@ -11,12 +12,12 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
-// textOf renders a plan, an outcome or a verification on a narrow screen, and returns the lines.
+// textOf renders a plan, an outcome or a verification for a pipe, and returns the lines.
 func textOf(t *testing.T, value any, verbose bool) []string {
 	t.Helper()
 	var b bytes.Buffer
 	var err error
-	o := Options{Screen: term.Screen{Width: 40, Unicode: true}, Verbose: verbose}
+	o := Options{Screen: term.Screen{Unicode: true}, Verbose: verbose}
 	switch v := value.(type) {
 	case *plan.Plan:
 		err = WritePlanText(&b, v, o)
@@ -45,7 +46,7 @@ func verified(asPlanned int, found ...int64) *VerificationWithPlan {
 		Summary: apply.VerdictCounts{AsPlanned: asPlanned, TakenOver: len(found)}, Groups: []apply.GroupVerification{g}}}
 }
 
-func TestHeadlineIsOneLine(t *testing.T) {
+func TestHeadlineIsOneLineInAPipe(t *testing.T) {
 	refused, dryRun := verified(0), outcome()
 	refused.Refusal, dryRun.DryRun = &apply.Refusal{Code: 703, Reason: "another cluster"}, true
 	for want, value := range map[string]any{
@@ -84,7 +85,7 @@ func TestLongOutputRepeatsItsVerdict(t *testing.T) {
 	dryRun := *applied
 	dryRun.DryRun = true
 	for _, value := range []any{many(t), applied, &dryRun, verified(0, make([]int64, 30)...)} {
-		if lines := textOf(t, value, true); len(lines) <= term.StandardRows || lines[len(lines)-1] != lines[0] {
+		if lines := textOf(t, value, true); len(lines) <= term.StandardRows || !slices.Contains(lines[len(lines)-3:], lines[0]) {
 			t.Errorf("the verdict is not repeated:\n%s", strings.Join(lines, "\n"))
 		}
 	}
@@ -120,5 +121,19 @@ func TestUnknownCurrentOffsetIsNotCountedAsAbsent(t *testing.T) {
 		if got := ImpactWithoutPlanLine(&plan.Plan{To: plan.Cluster{Alias: "b"}, Groups: []plan.Group{{Rows: rows}}}); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
+	}
+}
+
+func TestLargePlanFitsTheScreenAndShowsItsRisksBeforeThePrompt(t *testing.T) {
+	p := many(t)
+	p.Groups[3].Rows[0].Skipped, p.Groups[3].Remarks = 7, []string{"its offsets may expire"}
+	var b strings.Builder
+	if err := WritePlanText(&b, p, Options{Screen: term.Screen{Width: 80}, IsBeingApplied: true}); err != nil {
+		t.Fatal(err)
+	}
+	lines, id := strings.Split(strings.TrimSpace(b.String()), "\n"), p.Groups[3].TargetGroup
+	isWorstFirst, last := strings.Fields(lines[3])[0] == id, lines[len(lines)-1]
+	if len(lines) > term.StandardRows-promptRows || !isWorstFirst || last != "Note       "+id+": its offsets may expire" {
+		t.Errorf("%d lines:\n%s", len(lines), &b)
 	}
 }

@@ -12,37 +12,72 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
-// WriteOutcomeText writes the result of an apply or rollback: the totals, the failures with advice, the partitions that are not as planned (all
-// with Verbose), and the resume and rollback commands. It returns only errors from w.
+// WriteOutcomeText writes the result of an apply or rollback: the totals, the partitions that are not as planned (all
+// with Verbose), the failures with advice, and what to do next. It returns only errors from w.
 func WriteOutcomeText(w io.Writer, out *apply.Outcome, o Options) error {
-	t := &printer{Printer: term.Printer{Screen: o.Screen}, opts: o}
-	verdict := resultVerdicts[out.Result]
-	if out.Result == apply.ResultDone && (out.Caveat != "" || out.AlreadyCompleted && countChangedSinceWrite(out) > 0) {
+	t := &printer{plan: o.AppliedPlan, Printer: term.Printer{Screen: o.Screen}, opts: o}
+	verdict, steps := resultVerdicts[out.Result], t.stepsAfterWrite(out)
+	hasChanged := out.AlreadyCompleted && countChangedSinceWrite(out) > 0
+	if out.Result == apply.ResultDone && (out.Caveat != "" || hasChanged || len(steps) > 0) {
 		verdict.style = term.StyleWarning
 	}
-	t.writeOutcomeHeadline(verdict, OutcomeSummaryLine(out), partitionTotals(out))
+	if isPlainSuccess(out) {
+		t.writeHeadline(t.labelColumn(verdict.word, verdict.style), t.successText(out))
+	} else {
+		t.writeOutcomeHeadline(verdict, OutcomeSummaryLine(out), partitionTotals(out))
+	}
 	if err := t.outcomeDetails(out, t.outcomeRows); err != nil {
 		return err
 	}
-	if out.Journal != "" {
-		t.Blank()
-		t.writeCommands("Journal", out.Journal)
+	t.beginActions()
+	if isNamedByCommand := len(out.RollbackCommands)+len(out.ResumeCommands) > 0; out.Journal != "" && !isNamedByCommand {
+		t.Line(t.labelColumn("Journal", term.StyleBold) + t.clean(out.Journal))
 	}
-	t.writeCommands("Resume", out.ResumeCommands...)
+	t.writeCommands("Undo", out.RollbackCommands...)
 	if o.VerifyCommand != "" {
 		t.writeCommands("Verify", o.VerifyCommand)
 	}
-	t.writeCommands("Undo", out.RollbackCommands...)
+	t.writeCommands("Resume", out.ResumeCommands...)
+	t.writeSteps(steps)
 	return t.flush(w)
 }
 
-// writeCommands does not wrap its lines, so that they can be copied.
-func (t *printer) writeCommands(label string, lines ...string) {
-	for _, line := range lines {
-		t.Line(t.labelColumn(label, term.StyleBold) + t.clean(line))
+// stepsAfterWrite returns what is left to do for the groups that still run on the source, once the write has ended.
+func (t *printer) stepsAfterWrite(out *apply.Outcome) (steps []step) {
+	if t.plan == nil || out.Result == apply.ResultRefused || len(out.ResumeCommands) > 0 {
+		return nil
 	}
+	running := t.plan.GroupsActiveOnSource()
+	if len(running) == 0 {
+		return nil
+	}
+	if slices.ContainsFunc(t.plan.Groups, mayExpireOnStop) {
+		steps = append(steps, step{text: "keep a plan (--plan-out), because Kafka may expire a group's offsets once it stops"})
+	}
+	text := fmt.Sprintf("before a failover, stop the consumers of %s on %s, and translate again", formatIDs(running), t.plan.From.Alias)
+	return append(steps, step{text: text})
+}
+
+// isPlainSuccess reports whether every offset was either written by this run or already correct.
+func isPlainSuccess(out *apply.Outcome) bool {
+	counts := out.Summary.Partitions
+	hasOnlySuccesses := counts == apply.StateCounts{Written: counts.Written, AlreadyCorrect: counts.AlreadyCorrect}
+	return out.Command == "apply" && out.Result == apply.ResultDone && out.Wrote && hasOnlySuccesses
+}
+
+func (t *printer) successText(out *apply.Outcome) string {
+	counts := out.Summary.Partitions
+	text := finding.CountWithNoun(counts.Written, "offset") + " written to " + formatCluster(out.Cluster) + " and read back"
+	if !t.opts.IsPlanShown {
+		text += labeledCounts{{counts.AlreadyCorrect, "already correct"}}.String()
+	}
+	if out.Caveat != "" {
+		text += ", but " + out.Caveat
+	}
+	return text
 }
 
 func (t *printer) writeOutcomeHeadline(verdict statusWord, text, totals string) {
@@ -71,11 +106,11 @@ func (t *printer) outcomeDetails(out *apply.Outcome, table func(*apply.Outcome) 
 		}
 		return nil
 	}
-	t.writeFailedGroups(out)
 	if err := table(out); err != nil {
 		return err
 	}
 	t.outcomeRemarks(out)
+	t.writeFailedGroups(out)
 	return nil
 }
 
@@ -83,7 +118,7 @@ func partitionTotals(out *apply.Outcome) string {
 	p := out.Summary.Partitions
 	counts := labeledCounts{{p.Written, "written"}, {p.Removed, "deleted"}, {p.AlreadyCorrect, "already correct"},
 		{p.Refused, "refused"}, {p.Failed, "failed"}, {p.Unknown, "unknown"}, {p.Differs, "different"}, {p.Untouched, "left unchanged"}}.String()
-	sum := "partitions: " + cmp.Or(strings.TrimPrefix(counts, ", "), "none to write")
+	sum := "offsets: " + cmp.Or(strings.TrimPrefix(counts, ", "), "none to write")
 	if moved := countChangedSinceWrite(out); moved > 0 {
 		sum += fmt.Sprintf("; %d of them changed since", moved)
 	}
@@ -146,8 +181,12 @@ func groupsAre(groups int) string {
 func (t *printer) writeFailedGroups(out *apply.Outcome) {
 	var all groupsByKey[reason]
 	next := map[reason]string{} // by reason: the fix to show, taken from the first group
+	explained := t.explainedRefusals()
 	for _, g := range out.Groups {
 		if r := (reason{code: g.Code, because: g.Reason, action: labelOf(g.State)}); g.Code != 0 {
+			if explained[g.Group] == g.Code {
+				r.because = "the plan has refused it (see above)"
+			}
 			next[r] = cmp.Or(next[r], g.Fix)
 			r.next = next[r]
 			all.add(r, g.TargetGroup)
@@ -160,10 +199,25 @@ func (t *printer) writeFailedGroups(out *apply.Outcome) {
 	t.writeReasons(title, &all)
 }
 
+// explainedRefusals returns the codes of the refused groups whose cause the plan on the screen has given.
+func (t *printer) explainedRefusals() map[string]finding.Code {
+	if t.plan == nil || !t.opts.IsPlanShown || t.opts.Verbose || len(groupRefusals(t.plan)) > maxReasons {
+		return nil
+	}
+	explained := map[string]finding.Code{}
+	for i := range t.plan.Groups {
+		if g := &t.plan.Groups[i]; g.Action == plan.ActionRefused {
+			explained[g.Group] = g.RefusalCode
+		}
+	}
+	return explained
+}
+
 func (t *printer) outcomeRows(out *apply.Outcome) error {
 	tab := term.Table{
 		Indent:   2,
-		MoreHint: "(-o json)",
+		MaxRows:  t.rowLimit(maxRows),
+		MoreHint: t.moreHint(),
 		Columns: []term.Column{{Title: "group", Shrinkable: true}, {Title: "topic", Shrinkable: true}, {Title: "part", IsNumeric: true},
 			{Title: "before", IsNumeric: true}, {Title: "to", IsNumeric: true}, {Title: "found", IsNumeric: true}, {Title: "result"}},
 	}
@@ -196,13 +250,35 @@ func (t *printer) outcomeRows(out *apply.Outcome) error {
 }
 
 func (t *printer) outcomeRemarks(out *apply.Outcome) {
+	told := t.toldRemarks()
 	var all groupsByKey[string]
 	for _, g := range out.Groups {
 		for _, r := range g.Remarks {
-			all.add(r, g.TargetGroup)
+			if !slices.Contains(told[g.Group], r) {
+				all.add(r, g.TargetGroup)
+			}
 		}
 	}
-	t.section("Notes:", slices.Concat(out.Remarks, all.lines()))
+	general := slices.DeleteFunc(slices.Clone(out.Remarks), func(r string) bool { return slices.Contains(t.opts.ShownRemarks, r) })
+	t.section("Notes:", slices.Concat(general, all.lines()))
+}
+
+// toldRemarks returns, by group, the plan's remarks that the screen has elsewhere.
+func (t *printer) toldRemarks() map[string][]string {
+	if t.plan == nil {
+		return nil
+	}
+	areAllShown := t.opts.IsPlanShown && len(t.remarksBeforeWrite()) <= maxRemarks
+	told := map[string][]string{}
+	for i := range t.plan.Groups {
+		g := &t.plan.Groups[i]
+		for _, remark := range g.Remarks {
+			if areAllShown || t.isAboutActivity(remark) {
+				told[g.Group] = append(told[g.Group], remark)
+			}
+		}
+	}
+	return told
 }
 
 func WriteOutcomeJSON(w io.Writer, out *apply.Outcome) error { return term.WriteIndentedJSON(w, out) }

@@ -37,15 +37,7 @@ func outcome() *apply.Outcome {
 }
 
 const partialText = `PARTIAL    MM2D-712: 1 of 3 groups are as planned on b (Xy), 2 are not
-           partitions: 3 written, 1 refused, 1 failed
-
-Not as planned:
-  ✖ audit  partly written  MM2D-315 commit-metadata-too-large
-      cause    orders-1: OFFSET_METADATA_TOO_LARGE
-      fix      raise offset.metadata.max.bytes
-  ✖ billing  refused  MM2D-701 refused-active-group
-      cause    the group is Stable
-      fix      stop it
+           offsets: 3 written, 1 refused, 1 failed
 
 Partitions:
   group  topic     part  before  to  found  result
@@ -55,9 +47,16 @@ Partitions:
 Notes:
   ship: a Streams application
 
-Journal    j.json
-Resume     mm2doctor translate apply --resume j.json
+Not as planned:
+  ✖ audit  partly written  MM2D-315 commit-metadata-too-large
+      cause    orders-1: OFFSET_METADATA_TOO_LARGE
+      fix      raise offset.metadata.max.bytes
+  ✖ billing  refused  MM2D-701 refused-active-group
+      cause    the group is Stable
+      fix      stop it
+
 Undo       mm2doctor translate rollback j.json
+Resume     mm2doctor translate apply --resume j.json
 `
 
 func TestOutcome(t *testing.T) {
@@ -73,7 +72,7 @@ func TestOutcome(t *testing.T) {
 	if err := WriteOutcomeText(&b, refused, Options{Screen: term.Screen{Width: 100, Unicode: true}}); err != nil {
 		t.Fatal(err)
 	}
-	if d := cmp.Diff("REFUSED    nothing was written on b\n           partitions: none to write\n\nMM2D-703 wrong-cluster\n  cause    another cluster\n  fix      check the address\n", b.String()); d != "" {
+	if d := cmp.Diff("REFUSED    nothing was written on b\n           offsets: none to write\n\nMM2D-703 wrong-cluster\n  cause    another cluster\n  fix      check the address\n", b.String()); d != "" {
 		t.Error(d)
 	}
 	b.Reset()
@@ -94,10 +93,10 @@ func TestOutcomeSummaryLine(t *testing.T) {
 		o    apply.Outcome
 		want string
 	}{
-		{apply.Outcome{Result: apply.ResultDone, Wrote: true, Groups: make([]apply.GroupOutcome, 2), Summary: apply.Summary{Partitions: apply.StateCounts{Written: 5, AlreadyCorrect: 1}}}, "the offsets of 2 groups are as planned on b; partitions: 5 written, 1 already correct"},
-		{apply.Outcome{Result: apply.ResultDone, Summary: apply.Summary{Partitions: apply.StateCounts{AlreadyCorrect: 1}}}, "nothing to write on b; partitions: 1 already correct"},
-		{apply.Outcome{Command: "rollback", Result: apply.ResultDone, Wrote: true, Groups: make([]apply.GroupOutcome, 2), Summary: apply.Summary{Partitions: apply.StateCounts{Written: 1, Removed: 3}}}, "2 groups are rolled back on b; partitions: 1 written, 3 deleted"},
-		{apply.Outcome{Result: apply.ResultRefused, Summary: apply.Summary{Partitions: apply.StateCounts{Refused: 3}}}, "nothing was written on b; partitions: 3 refused"},
+		{apply.Outcome{Result: apply.ResultDone, Wrote: true, Groups: make([]apply.GroupOutcome, 2), Summary: apply.Summary{Partitions: apply.StateCounts{Written: 5, AlreadyCorrect: 1}}}, "the offsets of 2 groups are as planned on b; offsets: 5 written, 1 already correct"},
+		{apply.Outcome{Result: apply.ResultDone, Summary: apply.Summary{Partitions: apply.StateCounts{AlreadyCorrect: 1}}}, "nothing to write on b; offsets: 1 already correct"},
+		{apply.Outcome{Command: "rollback", Result: apply.ResultDone, Wrote: true, Groups: make([]apply.GroupOutcome, 2), Summary: apply.Summary{Partitions: apply.StateCounts{Written: 1, Removed: 3}}}, "2 groups are rolled back on b; offsets: 1 written, 3 deleted"},
+		{apply.Outcome{Result: apply.ResultRefused, Summary: apply.Summary{Partitions: apply.StateCounts{Refused: 3}}}, "nothing was written on b; offsets: 3 refused"},
 	} {
 		tt.o.Cluster.Alias = "b"
 		if got := OutcomeSummaryLine(&tt.o) + "; " + partitionTotals(&tt.o); got != tt.want {

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"io"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
@@ -19,52 +18,104 @@ const (
 	labelWidth = 11
 )
 
-// WritePlanText writes the plan for a terminal: its status, the refusals, one line per group, the totals and the next steps. Verbose adds every
-// partition with its evidence. It returns only errors from w.
+// promptRows is the height of the confirmation that follows a plan.
+const promptRows = 3
+
+// WritePlanText writes the plan for a terminal: its status, the groups that it changes, the totals, the warnings and the
+// next steps. Verbose adds every partition with its evidence. It returns only errors from w.
 func WritePlanText(w io.Writer, p *plan.Plan, o Options) error {
-	wide := o.Screen
-	t := &printer{plan: p, Printer: term.Printer{Screen: o.Screen}, opts: o}
-	t.Screen.Width = min(t.Screen.TextWidth(), maxWidth)
-	d := summarize(p, o.NextCommands)
+	d, height := summarize(p, o.NextCommands), term.StandardRows-1
 	if o.IsBeingApplied && p.Summary.ToCommit > 0 { // the verdict comes after the write
 		d.status, d.text = "Plan", strings.TrimSuffix(d.text, " Not applied yet.")
+		height = term.StandardRows - promptRows
 	}
-	t.writeHeadline(t.labelColumn(d.status, d.style), d.flow+": "+d.text)
-	if d.active != "" {
-		t.label("Active", term.StyleWarning, d.active)
-	}
-	t.writeRefusals(d.refused)
-	if next := o.NextCommands; next != nil && next.Rewind != "" {
-		t.label("Rewind", term.StyleWarning, "this sets the lower offsets of the groups that have not run on "+p.To.Alias+":")
-		t.Line(strings.Repeat(" ", labelWidth) + t.clean(next.Rewind))
-	}
-	t.writePlanFindings()
-	t.writeCaveats()
-	t.writeTopicPairs()
-	// If every group is refused, the refusals have named them, and the table has no numbers.
-	if o.Verbose || p.Summary.RefusedGroups < len(p.Groups) {
-		if err := t.writeGroupTable(); err != nil {
+	for rows := maxRows; ; rows-- {
+		t := newPrinter(p, o)
+		if err := t.writePlan(&d, rows); err != nil {
 			return err
 		}
+		if o.Verbose || rows == minRows || t.LineCount() <= height {
+			return t.flush(w)
+		}
 	}
-	if !o.Verbose {
-		if err := t.writeProblemTable(); err != nil {
+}
+
+func (t *printer) writePlan(d *planSummary, tableRows int) error {
+	t.writeHeadline(t.labelColumn(d.status, d.style), d.flow+": "+d.text)
+	t.writeTopicPairs()
+	if err := t.writeGroupTable(tableRows); err != nil {
+		return err
+	}
+	if !t.opts.Verbose {
+		if err := t.writeProblemTable(tableRows); err != nil {
 			return err
 		}
 	}
 	t.Blank()
-	t.writeWrapped("", 0, totalsText(p))
-	t.writeSteps(&d)
-	if o.Verbose {
-		t.Screen = wide
+	t.writeTotals()
+	t.writeWarnings(d)
+	if t.opts.Verbose {
 		if err := t.writeDetails(); err != nil {
 			return err
 		}
+	} else {
+		t.writeRefusals(d.refused)
 	}
-	return t.flush(w)
+	t.beginActions()
+	if next := t.opts.NextCommands; next != nil && next.Rewind != "" {
+		t.label("Rewind", term.StyleWarning, "this sets the lower offsets of the groups that have not run on "+t.plan.To.Alias+":")
+		t.writeCommands("", next.Rewind)
+	}
+	t.writeSteps(d.steps)
+	return nil
+}
+
+// writeWarnings writes what may keep the operator from applying the plan.
+func (t *printer) writeWarnings(d *planSummary) {
+	if isNamedByStep := len(d.steps) > 0; d.active != "" && !isNamedByStep {
+		t.label("Active", term.StyleWarning, d.active)
+	}
+	t.writeCaveats()
+	if t.opts.IsBeingApplied && !t.opts.Verbose {
+		for _, remark := range t.remarksBeforeWrite() {
+			t.label("Note", term.StyleWarning, remark)
+		}
+	}
+	if d.why != "" {
+		t.label("Warning", term.StyleWarning,
+			fmt.Sprintf("a running MirrorMaker 2 would overwrite these offsets: %s (%s)", d.why, codes.WillBeOverwritten))
+	}
+	t.writePlanFindings()
+}
+
+func (t *printer) remarksBeforeWrite() []string {
+	var all groupsByKey[string]
+	for i := range t.plan.Groups {
+		g := &t.plan.Groups[i]
+		for _, remark := range g.Remarks {
+			if !t.isAboutActivity(remark) {
+				all.add(remark, idOf(g))
+			}
+		}
+	}
+	return t.firstLines(all.lines())
+}
+
+// isAboutActivity reports whether a remark only says that the group still runs, which the screen says in other places.
+func (t *printer) isAboutActivity(remark string) bool {
+	return remark == plan.StillActiveRemark(t.plan.From.Alias)
+}
+
+// firstLines shortens a list of remarks, unless the output is verbose.
+func (t *printer) firstLines(lines []string) []string {
+	if t.opts.Verbose || len(lines) <= maxRemarks {
+		return lines
+	}
+	return append(lines[:maxRemarks:maxRemarks], fmt.Sprintf("… %d more (-v)", len(lines)-maxRemarks))
 }
 
 func (t *printer) writeDetails() error {
+	t.Screen = t.opts.Screen // the details use the whole width
 	t.Blank()
 	t.writeScope()
 	if err := t.writePartitionTable(); err != nil {
@@ -73,15 +124,14 @@ func (t *printer) writeDetails() error {
 	t.writeRefusalDetails()
 	t.writeUnchangedPartitions()
 	t.writeNotCompared()
-	t.writeFindingDetails()
 	t.writeOverwriteRisk()
 	t.writeRemarks()
 	t.writeExcluded()
 	t.Blank()
 	if now := ImpactWithoutPlanLine(t.plan); now != "" {
-		t.Line(t.clean(now))
+		t.writeSummary("", 0, now)
 	}
-	t.Line(PlanSummaryLine(t.plan))
+	t.writeSummary("", 0, PlanSummaryLine(t.plan))
 	return nil
 }
 
@@ -93,7 +143,10 @@ func (t *printer) labelColumn(word string, style term.Style) string {
 	return t.Screen.ApplyStyle(style, term.PadRight(word, labelWidth-1)) + " "
 }
 
-const maxReasons = 3
+const (
+	maxReasons = 3
+	maxRemarks = 5
+)
 
 func (t *printer) writeRefusals(rs []refusalGroup) {
 	for i, r := range rs {
@@ -123,13 +176,10 @@ func (t *printer) writePlanFindings() {
 }
 
 func (t *printer) writeCaveats() {
-	for i, c := range t.plan.Caveats {
-		if i == 0 {
-			t.Blank()
-		}
+	for _, c := range t.plan.Caveats {
 		if next := t.opts.NextCommands; c.Kind == plan.CaveatUnreadRanges && next != nil && next.ReadAll != "" {
 			t.label(caveatLabels[c.Kind], term.StyleWarning, c.Message+". To read them:")
-			t.Line(strings.Repeat(" ", labelWidth) + t.clean(next.ReadAll))
+			t.writeCommands("", next.ReadAll)
 			continue
 		}
 		t.label(caveatLabels[c.Kind], term.StyleWarning, c.Text())
@@ -146,87 +196,6 @@ func (t *printer) writeFinding(f *finding.Finding) {
 	for _, x := range f.Fixes {
 		t.label("  Fix", term.StylePlain, x.Text)
 	}
-}
-
-func (t *printer) writeGroupTable() error {
-	if len(t.plan.Groups) == 0 {
-		return nil
-	}
-	type row struct {
-		g *plan.Group
-		c impact
-	}
-	rows := make([]row, 0, len(t.plan.Groups))
-	skipsNow := false
-	for i := range t.plan.Groups {
-		g := &t.plan.Groups[i]
-		rows = append(rows, row{g, groupImpact(g)})
-		skipsNow = skipsNow || rows[i].c.skippedNow.low > 0
-	}
-	slices.SortStableFunc(rows, func(a, b row) int {
-		refused := func(r row) int { return map[bool]int{true: 0, false: 1}[r.g.Action == plan.ActionRefused] }
-		return cmp.Or(cmp.Compare(refused(a), refused(b)), cmp.Compare(min(b.c.set, 1), min(a.c.set, 1)))
-	})
-	tab := term.Table{Columns: []term.Column{{Title: "group", Shrinkable: true}, {Title: "partitions", IsNumeric: true}, {Title: "to set", IsNumeric: true},
-		{Title: "duplicates", IsNumeric: true}, {Title: "duplicates", IsNumeric: true}}}
-	subtitles := []string{"", "", "", "now", "after plan"} // a second header line leaves more room for group ids
-	if skipsNow {
-		tab.Columns = append(tab.Columns, term.Column{Title: "skipped", IsNumeric: true})
-		subtitles = append(subtitles, "now")
-	}
-	tab.Columns = append(tab.Columns, term.Column{Title: "skipped", IsNumeric: true})
-	tab.Add(append(subtitles, "after plan")...)
-	for i, r := range rows {
-		if i == maxListed && !t.opts.Verbose {
-			break
-		}
-		cells := []string{t.clean(r.g.TargetGroup), strconv.Itoa(r.c.partitions), strconv.Itoa(r.c.set), r.c.formatCurrentDuplicates(), r.c.duplicates.String()}
-		if skipsNow {
-			cells = append(cells, r.c.skippedNow.String())
-		}
-		cells = append(cells, r.c.evidence.skippedCell(r.c.skipped))
-		if r.c.set+r.c.correct == 0 {
-			for j := 3; j < len(cells); j++ {
-				cells[j] = "-"
-			}
-		}
-		if r.g.Action == plan.ActionRefused {
-			cells[2] = "refused"
-		}
-		tab.Add(cells...)
-	}
-	t.Blank()
-	if err := tab.Render(&t.Buffer, t.Screen); err != nil {
-		return err
-	}
-	if more := len(rows) - maxListed; more > 0 && !t.opts.Verbose {
-		t.Line(fmt.Sprintf("%s %d more groups: -v", t.Screen.Ellipsis(), more))
-	}
-	return nil
-}
-
-func (t *printer) writeProblemTable() error {
-	tab := term.Table{Columns: []term.Column{{Title: "group", Shrinkable: true}, {Title: "topic", Shrinkable: true}, {Title: "part", IsNumeric: true}, {Title: "now", IsNumeric: true}, {Title: "to", IsNumeric: true}, {Title: "problem"}}}
-	n := 0
-	for g, r := range t.plan.Rows() {
-		if g.Action == plan.ActionRefused || describeProblems(r) == "" {
-			continue
-		}
-		if n++; n <= maxListed {
-			tab.Add(t.clean(g.TargetGroup), t.clean(cmp.Or(r.TargetTopic, r.Topic)), strconv.Itoa(int(r.Partition)), unlessUnknown(r, "before", formatCommit(r.CurrentCommit)), numberOrDash(r.TargetOffset), t.clean(describeProblems(r)))
-		}
-	}
-	if n == 0 {
-		return nil
-	}
-	t.Blank()
-	if err := tab.Render(&t.Buffer, t.Screen); err != nil {
-		return err
-	}
-	if n > maxListed {
-		t.Line(fmt.Sprintf("%s %d more partitions: -v", t.Screen.Ellipsis(), n-maxListed))
-	}
-	return nil
 }
 
 func describeProblems(r *plan.Row) string {
@@ -252,32 +221,31 @@ func describeProblems(r *plan.Row) string {
 	return strings.Join(out, ", ")
 }
 
-func totalsText(p *plan.Plan) string {
-	s, i := &p.Summary, planImpact(p)
-	out := finding.CountWithNoun(s.ToCommit, "offset") + " to set"
-	out += labeledCounts{{s.AlreadyCorrect, "already correct"}, {s.Refused, "refused"}, {s.LeftUnchanged, "left unchanged"}}.String()
-	if s.ToCommit+s.AlreadyCorrect == 0 {
-		if s.Refused > 0 {
-			out += ". Duplicates: unknown. Skipped: unknown"
+func (t *printer) writeTotals() {
+	p, s, all := t.plan, &t.plan.Summary, planImpact(t.plan)
+	if s.ToCommit+s.AlreadyCorrect > 0 {
+		t.label("Duplicates", term.StyleBold, duplicatesText(p, &all))
+		t.label("Skipped", term.StyleBold, evidenceOf(p).skippedSentence(p, all.skipped)+absentRecords(p))
+		if others := (labeledCounts{{s.Refused, "refused"}, {s.LeftUnchanged, "left unchanged"}}).String(); others != "" {
+			t.label("", term.StylePlain, "Offsets that these counts leave out: "+strings.TrimPrefix(others, ", "))
 		}
-		return out + "."
 	}
 	if skipped := skippedByRefused(p); skipped > 0 {
-		out += fmt.Sprintf(". A failover now would skip at least %s in the refused partitions", finding.CountWithNoun(int(skipped), "record"))
+		t.label("Warning", term.StyleError,
+			"a failover now would skip at least "+finding.CountWithNoun(int(skipped), "record")+" in the refused partitions")
 	}
-	label := ". Duplicates: "
-	if s.Refused > 0 {
-		label = ". The other counts leave out the refused partitions. Duplicates: "
+}
+
+func duplicatesText(p *plan.Plan, all *impact) string {
+	text := all.duplicates.String()
+	if now := all.formatCurrentDuplicates(); p.Summary.ToCommit > 0 && now != text {
+		text += " (without the plan: " + now + ")"
 	}
-	again := i.duplicates.String()
-	if now := i.formatCurrentDuplicates(); s.ToCommit > 0 && now != again {
-		again += " (without the plan: " + now + ")"
-	}
-	out += label + again + laterDuplicates(p) + ". Skipped: " + evidenceOf(p).skippedSentence(p, i.skipped) + absentRecords(p)
+	text += laterDuplicates(p)
 	if age := oldestOffsetAge(p); p.From.Lost && age > 0 {
-		out += fmt.Sprintf(". Source %q was not contacted: its offsets are up to %s old, and records consumed since then are also duplicates", p.From.Alias, finding.FormatAge(age))
+		text += fmt.Sprintf(", plus what was consumed on %s since its offsets were read, up to %s ago", p.From.Alias, finding.FormatAge(age))
 	}
-	return out + "."
+	return text
 }
 
 // skippedByRefused counts the records that consumers would skip because refused partitions keep their current target offsets.
@@ -322,21 +290,15 @@ func laterDuplicates(p *plan.Plan) string {
 	return ""
 }
 
-// writeSteps writes the next steps. Commands are never wrapped, so that they can be copied.
-func (t *printer) writeSteps(d *planSummary) {
-	if len(d.steps) == 0 {
-		return
+func (t *printer) writeSteps(steps []step) {
+	switch {
+	case len(steps) == 1 && steps[0].text == "":
+		t.writeCommands("Next", steps[0].lines[0])
+	case len(steps) == 1 && len(steps[0].lines) == 0:
+		t.label("Next", term.StyleBold, steps[0].text)
+	default:
+		t.writeStepList(t.labelColumn("Next", term.StyleBold), labelWidth, steps)
 	}
-	t.Blank()
-	if d.why != "" {
-		t.label("Warning", term.StyleWarning, fmt.Sprintf("a running MirrorMaker 2 would overwrite these offsets: %s (%s)", d.why, codes.WillBeOverwritten))
-	}
-	head := t.labelColumn("Next", term.StyleBold)
-	if len(d.steps) == 1 && d.steps[0].text == "" {
-		t.Line(head + t.clean(d.steps[0].lines[0]))
-		return
-	}
-	t.writeStepList(head, labelWidth, d.steps)
 }
 
 // writeStepList writes numbered steps, the first one after head. If several have lines to paste, each of those starts a
@@ -354,13 +316,17 @@ func (t *printer) writeStepList(head string, indent int, steps []step) {
 			t.Blank()
 		}
 		if x.text == "" && !hasBlocks {
-			t.Line(head + mark + t.clean(x.lines[0]))
+			t.writeCommand(head+mark, indent+len(mark), x.lines[0])
 			head = margin
 			continue
 		}
 		for _, line := range term.WrapText(t.clean(cmp.Or(x.text, "apply the plan:")), t.Screen.TextWidth()-indent-len(mark)) {
 			t.Line(head + mark + line)
 			head, mark = margin, term.PadRight(comment, len(mark))
+		}
+		if x.isCommand && len(x.lines) == 1 {
+			t.writeCommand(margin+lineIndent, indent+len(lineIndent), x.lines[0])
+			continue
 		}
 		for _, line := range x.lines {
 			t.Line(margin + lineIndent + t.clean(line))

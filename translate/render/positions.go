@@ -90,8 +90,7 @@ func WriteGrouplessOffsetsCSV(w io.Writer, p *plan.Plan) error {
 }
 
 func WriteGrouplessOffsetsText(w io.Writer, p *plan.Plan, o Options) error {
-	t := &printer{plan: p, Printer: term.Printer{Screen: o.Screen}, opts: o}
-	t.Screen.Width = min(t.Screen.TextWidth(), maxWidth)
+	t := newPrinter(p, o)
 	all := positionsOf(p)
 	word, style := GrouplessVerdict(p)
 	t.writeHeadline(t.labelColumn(word, style), fmt.Sprintf("%s->%s: %d of %s translated. Nothing was written.", p.From.Alias, p.To.Alias, p.Summary.ToCommit, finding.CountWithNoun(len(all), "offset")))

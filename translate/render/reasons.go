@@ -116,7 +116,12 @@ func (t *printer) writeReason(rs []reason, x *groupsByKey[reason]) {
 		ids = append(ids, x.ids[r]...)
 	}
 	what := strings.TrimSpace(rs[0].action + "  " + rs[0].code.String() + " " + slug(rs[0].code))
-	t.Line("  " + t.Screen.RenderSymbol(term.SymbolError) + " " + t.Screen.ApplyStyle(term.StyleBold, t.clean(formatIDs(ids))) + "  " + what)
+	mark, names := "  "+t.Screen.RenderSymbol(term.SymbolError)+" ", t.clean(formatIDs(ids))
+	if indent := t.Screen.SymbolWidth() + 3; indent+term.DisplayWidth(names+"  "+what) > t.Screen.TextWidth() {
+		t.HangingIndent(mark, indent, names+": "+what)
+	} else {
+		t.Line(mark + t.Screen.ApplyStyle(term.StyleBold, names) + "  " + what)
+	}
 	if !t.opts.Verbose && len(rs) > 1 {
 		rs = []reason{{because: fmt.Sprintf("%s (-v shows %d more like "+
 			"this)", rs[0].because, len(rs)-1), next: rs[0].next}}

@@ -33,15 +33,16 @@ type refusalGroup struct {
 
 // step is one thing for the operator to do next: a description, and the commands or settings for it.
 type step struct {
-	text  string
-	lines []string
+	text      string
+	lines     []string
+	isCommand bool // otherwise the lines are settings
 }
 
 func newStep(text, command string) step {
 	if command == "" {
 		return step{text: strings.TrimSuffix(text, ":")}
 	}
-	return step{text, strings.Split(command, "\n")}
+	return step{text: text, lines: strings.Split(command, "\n"), isCommand: true}
 }
 
 // mm2Step returns a step that acts on MirrorMaker 2. Its change is a comment if a command makes it, so that both can be
@@ -55,13 +56,13 @@ func mm2Step(s finding.FixStep, withGuards bool) step {
 		text += ". Warning: " + s.Warning
 	}
 	if command == "" {
-		return step{text, s.Change()}
+		return step{text: text, lines: s.Change()}
 	}
 	var lines []string
 	for _, line := range s.Change() {
 		lines = append(lines, "# "+strings.TrimPrefix(line, "# "))
 	}
-	return step{text, append(lines, strings.Split(command, "\n")...)}
+	return step{text: text, lines: append(lines, strings.Split(command, "\n")...), isCommand: true}
 }
 
 // NextCommands holds the follow-up commands to suggest for a plan. A field is empty if there is no such command.
@@ -123,6 +124,8 @@ func summarize(p *plan.Plan, next *NextCommands) planSummary {
 	d.text += "."
 	if next != nil {
 		d.steps, d.why = nextSteps(p, running, next)
+	} else {
+		_, d.why = nextSteps(p, running, &NextCommands{})
 	}
 	return d
 }

@@ -23,8 +23,15 @@ type Options struct {
 	Screen         term.Screen
 	Verbose        bool          // show all partitions, their evidence and MirrorMaker 2's own translation
 	NextCommands   *NextCommands // follow-up commands; nil for none
-	IsBeingApplied bool          // the plan is printed by --apply, just before it is applied
+	IsBeingApplied bool          // the plan is printed just before it is applied
 	VerifyCommand  string        // checks the offsets after a write; empty for none
+
+	// AppliedPlan is the plan of an outcome. It may be nil.
+	AppliedPlan *plan.Plan
+	// IsPlanShown is set if AppliedPlan is on the screen, so that the outcome need not repeat its remarks.
+	IsPlanShown bool
+	// ShownRemarks are the remarks of an outcome that preceded the confirmation.
+	ShownRemarks []string
 }
 
 // PlanSummaryLine returns a one-line summary of the plan: "118 to set, 4 already correct, 3 refused, 0 duplicates, 0 skipped".
@@ -128,22 +135,58 @@ func FormatRange(low, high int64) string {
 
 type printer struct {
 	term.Printer
-	plan    *plan.Plan
-	opts    Options
-	verdict string // the headline, kept to repeat it after long output
+	plan      *plan.Plan
+	opts      Options
+	verdict   string // the headline, kept to repeat it after long output
+	actionsAt int    // where the actions begin in the buffer; 0 if there are none
 }
 
-func (t *printer) writeHeadline(head, x string) {
-	t.verdict = head + t.clean(strings.Join(strings.Fields(x), " "))
-	t.Line(t.verdict)
+// newPrinter takes a nil plan for an outcome without one.
+func newPrinter(p *plan.Plan, o Options) *printer {
+	t := &printer{plan: p, Printer: term.Printer{Screen: o.Screen}, opts: o}
+	t.Screen.Width = min(t.Screen.TextWidth(), maxWidth)
+	return t
 }
 
-func (t *printer) flush(w io.Writer) error {
-	if t.LineCount() > term.StandardRows {
-		t.Blank()
-		t.Line(t.verdict)
+// writeHeadline must be called first.
+func (t *printer) writeHeadline(head, text string) {
+	t.writeSummary(head, labelWidth, text)
+	t.verdict = t.String()
+}
+
+// writeSummary uses the whole width of the screen, and one line in a pipe.
+func (t *printer) writeSummary(head string, headWidth int, text string) {
+	wide := term.Printer{Screen: t.opts.Screen}
+	wide.Headline(head, headWidth, t.clean(strings.Join(strings.Fields(text), " ")))
+	t.Write(wide.Bytes())
+}
+
+func (t *printer) writeCommand(head string, headWidth int, command string) {
+	wide := term.Printer{Screen: t.opts.Screen}
+	wide.Command(head, headWidth, t.clean(command))
+	t.Write(wide.Bytes())
+}
+
+func (t *printer) writeCommands(label string, commands ...string) {
+	for _, command := range commands {
+		t.writeCommand(t.labelColumn(label, term.StyleBold), labelWidth, command)
 	}
-	_, err := w.Write(t.Bytes())
+}
+
+// beginActions starts the last part of the screen, which says what to do.
+func (t *printer) beginActions() {
+	t.Blank()
+	t.actionsAt = t.Len()
+}
+
+// flush repeats a verdict that has scrolled out of view, above the actions.
+func (t *printer) flush(w io.Writer) error {
+	text := t.String()
+	if strings.Count(strings.TrimRight(text, "\n"), "\n") >= term.StandardRows {
+		at := cmp.Or(t.actionsAt, len(text))
+		text = strings.TrimRight(text[:at], "\n") + "\n\n" + t.verdict + text[at:]
+	}
+	_, err := io.WriteString(w, strings.TrimRight(text, "\n")+"\n")
 	return err
 }
 
@@ -184,28 +227,6 @@ func formatCluster(c plan.Cluster) string {
 func isPlanFinding(p *plan.Plan, f *finding.Finding) bool {
 	ofGroup := f.Subject.Group != "" && f.Code != codes.GroupNotOnSource
 	return f.Code != codes.WillBeOverwritten && !ofGroup && !slices.ContainsFunc(p.Groups, func(g plan.Group) bool { return g.Reason == f.Cause })
-}
-
-func (t *printer) writeFindingDetails() {
-	first := true
-	for i := range t.plan.Findings {
-		f := &t.plan.Findings[i]
-		if !isPlanFinding(t.plan, f) {
-			continue
-		}
-		if first {
-			t.Blank()
-			first = false
-		}
-		mark := term.SymbolError
-		if f.Severity < finding.Error {
-			mark = term.SymbolWarning
-		}
-		t.writeWrapped(t.Screen.RenderSymbol(mark)+" "+f.CodeText+"  ", t.Screen.SymbolWidth()+3+len(f.CodeText), f.Cause)
-		for _, x := range f.Fixes {
-			t.writeWrapped("      fix      ", 15, x.Text)
-		}
-	}
 }
 
 // writeNotCompared explains why records could not be compared, so that the user can tell missing ACLs from deleted records.

@@ -68,8 +68,7 @@ func (v *VerificationWithPlan) areAllPastPlan() bool {
 // WriteVerificationText writes the verification's status, the offsets that the plan refused, and the partitions that differ from the plan (all
 // with Verbose), worst first. It returns only errors from w.
 func WriteVerificationText(w io.Writer, v *VerificationWithPlan, o Options) error {
-	t := &printer{plan: v.SourcePlan, Printer: term.Printer{Screen: o.Screen}, opts: o}
-	t.Screen.Width = min(t.Screen.TextWidth(), maxWidth)
+	t := newPrinter(v.SourcePlan, o)
 	word, style, text := v.headline()
 	t.writeHeadline(t.labelColumn(word, style), text)
 	if r := v.Refusal; r != nil {
@@ -77,12 +76,15 @@ func WriteVerificationText(w io.Writer, v *VerificationWithPlan, o Options) erro
 		if r.Fix != "" {
 			t.label("  Fix", term.StylePlain, r.Fix)
 		}
-	} else {
+	} else if isToldByHeadline := word == "DONE" && v.Summary.NotSet == 0; !isToldByHeadline || o.Verbose {
 		t.label("", term.StylePlain, VerificationSummaryLine(v.Verification))
-		t.writeNeverSet(v)
 	}
 	if err := t.writeVerdictTable(v); err != nil {
 		return err
+	}
+	if v.Refusal == nil {
+		t.beginActions()
+		t.writeNeverSet(v)
 	}
 	return t.flush(w)
 }
@@ -99,7 +101,7 @@ func (t *printer) writeNeverSet(v *VerificationWithPlan) {
 		}
 	}
 	if len(rs) > 0 && v.SetRefusedCommand != "" {
-		t.Line(strings.Repeat(" ", labelWidth) + t.clean(v.SetRefusedCommand))
+		t.writeCommands("", v.SetRefusedCommand)
 	}
 }
 
@@ -117,7 +119,8 @@ func formatNeverSet(p *plan.Plan, r *refusalGroup) string {
 }
 
 func (t *printer) writeVerdictTable(v *VerificationWithPlan) error {
-	tab := term.Table{MoreHint: "(-o json)", Columns: []term.Column{{Title: "group", Shrinkable: true}, {Title: "topic", Shrinkable: true}, {Title: "part", IsNumeric: true},
+	tab := term.Table{MaxRows: t.rowLimit(maxRows), MoreHint: t.moreHint(), Columns: []term.Column{
+		{Title: "group", Shrinkable: true}, {Title: "topic", Shrinkable: true}, {Title: "part", IsNumeric: true},
 		{Title: "planned", IsNumeric: true}, {Title: "found", IsNumeric: true}, {Title: "result"}}}
 	why := map[string]bool{}
 	var reasons []string
@@ -153,11 +156,7 @@ func (t *printer) writeVerdictTable(v *VerificationWithPlan) error {
 	if len(reasons) > 0 {
 		t.Blank()
 	}
-	for i, r := range reasons {
-		if i == maxListed && !t.opts.Verbose {
-			t.Line(fmt.Sprintf("%s %d more (-v)", t.Screen.Ellipsis(), len(reasons)-i))
-			break
-		}
+	for _, r := range t.firstLines(reasons) {
 		t.writeWrapped("", 0, r)
 	}
 	return nil

@@ -21,10 +21,13 @@ type Confirmation struct {
 	Yes    bool
 }
 
+// Asks reports whether Confirm prompts the user.
+func (a *Confirmation) Asks() bool { return !a.Yes && !a.DryRun }
+
 // CheckCanConfirm returns a usage error if the command would have to ask for confirmation but has no terminal. Commands
 // call it before they do any work.
 func (a *Confirmation) CheckCanConfirm(s *term.Streams) error {
-	if !a.Yes && !a.DryRun && !s.CanPrompt() {
+	if a.Asks() && !s.CanPrompt() {
 		return problem.Usagef("cannot ask for confirmation without a terminal: add --yes")
 	}
 	return nil
@@ -32,7 +35,7 @@ func (a *Confirmation) CheckCanConfirm(s *term.Streams) error {
 
 // Confirm prompts the user to type the alias of the cluster that will be written to.
 func (a *Confirmation) Confirm(ctx context.Context, s *term.Streams, what string, to plan.Cluster, kubeContext string) error {
-	if a.Yes || a.DryRun {
+	if !a.Asks() {
 		return ctx.Err()
 	}
 	where := strings.Join(to.Bootstrap, ",")

@@ -36,6 +36,21 @@ type Run struct {
 	// sourceLost means that the source is not contacted; the source offsets stored in the plan or journal are used instead.
 	sourceLost  bool
 	IsFreshPlan bool // the plan was built in this run (--apply)
+
+	// What has preceded the confirmation, and so is not repeated in the outcome.
+	isPlanShown  bool
+	shownRemarks []string
+}
+
+// ShowPlan prints the plan that is about to be applied.
+func (a *Run) ShowPlan(w io.Writer, p *plan.Plan) error {
+	a.isPlanShown = true
+	options := render.Options{Screen: term.NewScreen(w, a.Streams.Env), Verbose: a.Verbose, IsBeingApplied: true}
+	if err := render.WritePlanText(term.NewWorkflowCommandGuard(w), p, options); err != nil {
+		return err
+	}
+	fmt.Fprintln(w)
+	return nil
 }
 
 // Executor returns the object that applies, resumes, verifies or rolls back a plan, configured from the flags.
@@ -109,10 +124,10 @@ func (a *Run) Finish(ctx context.Context, p *plan.Plan, command string, result *
 		if format == "json" {
 			return render.WriteOutcomeJSON(output.WithVerdict(to, render.OutcomeVerdict(out)), out)
 		}
+		options := a.textOptions(screen, p, out)
 		if out.DryRun {
-			return render.WriteDryRunText(to, out, render.Options{Screen: screen, Verbose: a.Verbose})
+			return render.WriteDryRunText(to, out, options)
 		}
-		options := render.Options{Screen: screen, Verbose: a.Verbose, VerifyCommand: a.verifyCommand(p, out)}
 		return render.WriteOutcomeText(to, out, options)
 	}); perr != nil && !out.Wrote {
 		return perr
@@ -124,6 +139,19 @@ func (a *Run) Finish(ctx context.Context, p *plan.Plan, command string, result *
 		return &exit.Error{Code: cmp.Or(code, exit.Partial), Err: err}
 	}
 	return exit.With(code)
+}
+
+func (a *Run) textOptions(screen term.Screen, p *plan.Plan, out *apply.Outcome) render.Options {
+	options := render.Options{Screen: screen, Verbose: a.Verbose, VerifyCommand: a.verifyCommand(p, out)}
+	if out.Command == "apply" && !a.sourceLost {
+		options.AppliedPlan = p
+	}
+	// A file has to make sense without the screen.
+	isOnlyOutput := len(a.Outputs) == 1 && a.Outputs[0].File == ""
+	if screen.TTY || a.IsFreshPlan && isOnlyOutput {
+		options.IsPlanShown, options.ShownRemarks = a.isPlanShown, a.shownRemarks
+	}
+	return options
 }
 
 // verifyCommand returns the diagnosis that confirms written offsets, or "" if diagnose does not cover them. It needs the
@@ -155,7 +183,8 @@ func outcomeExitCode(out *apply.Outcome) int {
 	return exit.Partial
 }
 
-// RollBack asks for confirmation and undoes the writes in a journal. remarks are extra notes, printed only if the rollback wrote something.
+// RollBack asks for confirmation and undoes the writes in a journal. remarks precede the prompt. Without a prompt, they
+// are printed only if the rollback wrote something.
 func (a *Run) RollBack(ctx context.Context, l *apply.JournalContents, question string, remarks ...string) error {
 	ofWave, err := history.BeginRollback(l.Path)
 	switch {
@@ -165,6 +194,12 @@ func (a *Run) RollBack(ctx context.Context, l *apply.JournalContents, question s
 		a.Streams.Notef("%v", err)
 	default:
 		return a.ReportNothingWritten(l.Header.Plan, "rollback", err)
+	}
+	if a.Asks() {
+		a.shownRemarks = remarks
+		for _, remark := range remarks {
+			a.Streams.Notef("%s", remark)
+		}
 	}
 	result, err := a.Executor().Rollback(ctx, l, question, remarks...)
 	if result != nil {

@@ -21,9 +21,9 @@ func newApply(s *term.Streams) *cobra.Command {
 	o := applying.NewPlanFileOptions(s)
 	c := o.ConfigureCommand(&cobra.Command{
 		Use:   "apply PLAN [EVIDENCE...]",
-		Short: "Apply a plan: check its assumptions, commit and verify the offsets, and keep a journal",
+		Short: "Apply a plan: check its assumptions, write and read back the offsets, and keep a journal",
 		Long: `Rechecks the plan's assumptions and refuses each group for which they no longer hold. Every other group is written in one
-commit, which is read back and verified. The previous offsets are saved in the journal before anything is written. If the
+commit, which is read back. The previous offsets are saved in the journal before anything is written. If the
 run is killed at any point, finish it with --resume JOURNAL or undo it with translate rollback JOURNAL.
 
 The plan contains no credentials. They come from EVIDENCE (the same mm2.properties), or from --target-config and
@@ -80,6 +80,15 @@ func runApply(ctx context.Context, o *applying.PlanFileOptions, file string) err
 	defer s.Close()
 	a := o.NewApplyRun(s, outs)
 	a.Replan = refresh
+	if a.Asks() && !o.Quiet && p.Summary.ToCommit > 0 {
+		o.Streams.Messagef("%s, as of %s:", file, p.CreatedAt)
+		if err := a.ShowPlan(o.Streams.Err, p); err != nil {
+			return err
+		}
+		if o.SourceLost {
+			o.Streams.Notef("%s is not rechecked: a group that was rewound there since then would skip records", p.From.Alias)
+		}
+	}
 	return a.ApplyPlan(ctx, p)
 }
 

@@ -8,8 +8,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/cmd/internal/output"
 	"github.com/mm2doctor/mm2doctor/cmd/internal/planning"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
-	"github.com/mm2doctor/mm2doctor/internal/term"
-	"github.com/mm2doctor/mm2doctor/translate/render"
 )
 
 // applyNow implements --apply: it prints the plan that was just built, and then applies it.
@@ -38,13 +36,6 @@ func (o *translateOptions) applyNow(ctx context.Context, m *planning.Result, out
 			fmt.Fprintf(o.Streams.Err, "wrote %s\n", out.File)
 		}
 	}
-	if !o.Quiet {
-		opts := render.Options{Screen: term.NewScreen(shown, o.Streams.Env), Verbose: o.Verbose, IsBeingApplied: true}
-		if err := render.WritePlanText(term.NewWorkflowCommandGuard(shown), m.Plan, opts); err != nil {
-			return err
-		}
-		fmt.Fprintln(shown)
-	}
 	a := &applying.Run{
 		CommonOptions: &o.CommonOptions,
 		Flags:         &o.Flags,
@@ -52,6 +43,11 @@ func (o *translateOptions) applyNow(ctx context.Context, m *planning.Result, out
 		ClusterArgs:   o.ConnectionArgs(),
 		Outputs:       rest,
 		IsFreshPlan:   true,
+	}
+	if !o.Quiet {
+		if err := a.ShowPlan(shown, m.Plan); err != nil {
+			return err
+		}
 	}
 	if o.Refresh {
 		a.Replan = o.Replan

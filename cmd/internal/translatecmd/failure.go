@@ -79,11 +79,11 @@ func (o *translateOptions) reportPlanFailure(ctx context.Context, m *planning.Re
 func (o *translateOptions) printReadStats(m *planning.Result) {
 	s := &m.Stats
 	if s.ExhaustedLimit != "" && s.ComparedOffsets < s.RequestedOffsets && !o.Quiet {
-		outcome := "are based on offset syncs alone, which is safe but less exact"
+		outcome := "are based on offset syncs alone, which is less exact"
 		if m.Plan.Options.ByContent {
 			outcome = "could not be translated"
 		}
-		fmt.Fprintf(o.Streams.Err, "%s: %d of %d offsets %s; increase --read-budget\n", s.ExhaustedLimit, s.RequestedOffsets-s.ComparedOffsets, s.RequestedOffsets, outcome)
+		o.Streams.Messagef("%s: %d of %d offsets %s; increase --read-budget", s.ExhaustedLimit, s.RequestedOffsets-s.ComparedOffsets, s.RequestedOffsets, outcome)
 	}
 	if !o.Verbose || s.RequestedOffsets == 0 {
 		return
@@ -101,6 +101,6 @@ func (o *translateOptions) printReadStats(m *planning.Result) {
 		syncs += x.Records
 	}
 	round := func(d time.Duration) time.Duration { return d.Round(time.Millisecond) }
-	fmt.Fprintf(o.Streams.Err, "read: %s, %d offset syncs; %d offsets in %d partitions, %d of them compared by records; time: offset syncs %v, log end offsets %v, records %v\n",
+	o.Streams.Messagef("read: %s, %d offset syncs; %d offsets in %d partitions, %d of them compared by records; time: offset syncs %v, log end offsets %v, records %v",
 		strings.Join(parts, ", "), syncs, s.RequestedOffsets, s.Partitions, s.ComparedOffsets, round(s.ReadSyncsDuration), round(s.ListOffsetsDuration), round(s.CompareDuration))
 }

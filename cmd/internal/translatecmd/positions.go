@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"errors"
-	"fmt"
 	"io"
 	"slices"
 	"strings"
@@ -49,7 +48,7 @@ func (o *translateOptions) readUserOffsets() error {
 		return problem.Usagef("--from-file %s: %v", o.FromFile, err)
 	}
 	if lines := offsetsfile.SkippedTitleLines(text); len(lines) > 0 {
-		fmt.Fprintf(o.Streams.Err, "WARNING: %s: skipped %s as a header, starting at line %d. If any is a data row, format it like the rows below it\n",
+		o.Streams.Messagef("WARNING: %s: skipped %s as a header, starting at line %d. If any is a data row, format it like the rows below it",
 			o.FromFile, finding.CountWithNoun(len(lines), "line"), lines[0])
 	}
 	return nil

@@ -62,18 +62,18 @@ func (o *translateOptions) saveFiles(ctx context.Context, m *planning.Result) er
 			return problem.Usagef("--plan-out: %v", err)
 		}
 		if !o.Quiet {
-			fmt.Fprintf(o.Streams.Err, "saved the plan in %s; it can be applied for 60 minutes\n", o.PlanOut)
+			o.Streams.Messagef("saved the plan in %s; it can be applied for 60 minutes", o.PlanOut)
 		}
 	}
 	if kept, err := os.Stat(o.StateOut); err == nil && kept.Size() > 0 && m.Plan.HasConnectionErrors() {
 		// Do not overwrite a complete state file with a partial one: it is needed most when the source is failing.
-		fmt.Fprintf(o.Streams.Err, "%s was not updated, because some data could not be read; specify a new file to save the partial state\n", o.StateOut)
+		o.Streams.Messagef("%s was not updated, because some data could not be read; specify a new file to save the partial state", o.StateOut)
 	} else if o.StateOut != "" {
 		if err := o.SaveState(ctx, m, o.StateOut); err != nil {
 			return problem.Usagef("--state-out: %v", err)
 		}
 		if !o.Quiet {
-			fmt.Fprintf(o.Streams.Err, "wrote %s; store it where it survives the loss of %s, for cutover run --source-lost --state\n", o.StateOut, m.Plan.From.Alias)
+			o.Streams.Messagef("wrote %s; store it where it survives the loss of %s, for cutover run --source-lost --state", o.StateOut, m.Plan.From.Alias)
 		}
 	}
 	return nil

@@ -4,7 +4,6 @@ package translatecmd
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"os"
 	"slices"
 
@@ -192,7 +191,7 @@ func runTranslate(ctx context.Context, o *translateOptions) error {
 		return o.reportPlanFailure(ctx, m, outs, err)
 	}
 	if outage := m.SourceOutage; outage != nil {
-		defer fmt.Fprintf(o.Streams.Err, "%s. %s\n", outage.Headline(m.Plan.From.Alias), o.FailoverAdvice(m.FlowName))
+		defer o.Streams.Messagef("%s. %s", outage.Headline(m.Plan.From.Alias), o.FailoverAdvice(m.FlowName))
 	}
 	isUnknownGroup := func(f finding.Finding) bool { return f.Code == codes.GroupNotOnSource }
 	if slices.ContainsFunc(m.Plan.Findings, isUnknownGroup) && !o.SourceLost && !o.Quiet {

@@ -2,7 +2,6 @@ package translatecmd
 
 import (
 	"context"
-	"fmt"
 	"io"
 	"os"
 	"strings"
@@ -127,7 +126,7 @@ func runVerify(ctx context.Context, o *applying.PlanFileOptions, file string) er
 	}
 	if refused := refusedGroups(p); len(refused) > 0 { // the applied offsets are correct, but some groups were never applied
 		if output.HasJSON(outs) {
-			fmt.Fprintf(o.Streams.Err, "refused when the plan was created, and not applied: %s\n", strings.Join(refused, ", "))
+			o.Streams.Messagef("refused when the plan was created, and not applied: %s", strings.Join(refused, ", "))
 		}
 		return exit.With(exit.Finding)
 	}

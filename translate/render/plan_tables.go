@@ -1,0 +1,133 @@
+package render
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+
+	"github.com/mm2doctor/mm2doctor/internal/term"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
+)
+
+// Without Verbose, a table has at most maxRows rows. That of the groups shrinks to minRows, so that a plan fits the screen.
+const (
+	maxRows = 10
+	minRows = 3
+)
+
+// rowLimit returns the value for term.Table.MaxRows.
+func (t *printer) rowLimit(unlessVerbose int) int {
+	if t.opts.Verbose {
+		return term.MaxTableRows
+	}
+	return unlessVerbose
+}
+
+type groupRow struct {
+	group *plan.Group
+	impact
+}
+
+// maySkip reports whether the group is known to skip records now, or is not certain to skip none after the plan.
+func (r groupRow) maySkip() bool {
+	return r.skippedNow.low > 0 || r.evidence.skippedCell(r.skipped) != "0"
+}
+
+// groupRows returns the groups that the plan changes or leaves to skip records, the worst first. Verbose adds the others.
+func (t *printer) groupRows() (rows []groupRow) {
+	for i := range t.plan.Groups {
+		row := groupRow{&t.plan.Groups[i], groupImpact(&t.plan.Groups[i])}
+		isAtRisk := row.skipped != countRange{} || row.evidence.Unverified > 0
+		if row.set > 0 || isAtRisk || t.opts.Verbose {
+			rows = append(rows, row)
+		}
+	}
+	slices.SortStableFunc(rows, func(a, b groupRow) int {
+		return cmp.Or(
+			cmp.Compare(b.skipped.high, a.skipped.high),
+			cmp.Compare(b.evidence.Unverified, a.evidence.Unverified),
+			cmp.Compare(b.skippedNow.low, a.skippedNow.low),
+			cmp.Compare(b.evidence.Assumed, a.evidence.Assumed),
+			cmp.Compare(b.withoutOffset, a.withoutOffset),
+			cmp.Compare(b.duplicates.high, a.duplicates.high),
+			cmp.Compare(min(b.set, 1), min(a.set, 1)),
+		)
+	})
+	return rows
+}
+
+// cells returns the offsets to set, the duplicates and the skipped records.
+func (r groupRow) cells() []string {
+	switch {
+	case r.group.Action == plan.ActionRefused:
+		return []string{"refused", "-", "-"}
+	case r.set+r.correct == 0:
+		return []string{"0", "-", "-"}
+	}
+	skipped := r.evidence.skippedCell(r.skipped)
+	if r.skippedNow.low > 0 {
+		skipped = formatChange(r.skippedNow.String(), skipped)
+	}
+	return []string{strconv.Itoa(r.set), formatChange(r.formatCurrentDuplicates(), r.duplicates.String()), skipped}
+}
+
+func formatChange(now, afterPlan string) string {
+	if now == afterPlan {
+		return now
+	}
+	return now + " -> " + afterPlan
+}
+
+func (t *printer) writeGroupTable(limit int) error {
+	rows := t.groupRows()
+	if len(rows) == limit+1 { // the row is no longer than the hint
+		limit++
+	}
+	table := term.Table{Indent: 2, MaxRows: t.rowLimit(limit), MoreHint: t.moreHint(), Columns: []term.Column{
+		{Title: "group", Shrinkable: true}, {Title: "to set", IsNumeric: true}, {Title: "duplicates", IsNumeric: true},
+	}}
+	if slices.ContainsFunc(rows, groupRow.maySkip) {
+		table.Columns = append(table.Columns, term.Column{Title: "skipped", IsNumeric: true})
+	}
+	for _, row := range rows {
+		cells := append([]string{t.clean(row.group.TargetGroup)}, row.cells()...)
+		table.Add(cells[:len(table.Columns)]...)
+	}
+	t.Blank()
+	if err := table.Render(&t.Buffer, t.Screen); err != nil {
+		return err
+	}
+	if s := &t.plan.Summary; s.ToCommit > 0 && s.AlreadyCorrect > 0 {
+		t.Line("  " + offsetsAre(s.AlreadyCorrect) + " already correct")
+	}
+	return nil
+}
+
+// moreHint says how to see the rows that a table leaves out.
+func (t *printer) moreHint() string {
+	if t.opts.Verbose {
+		return "(-o json)"
+	}
+	return "(-v, or -o json for all)"
+}
+
+func (t *printer) writeProblemTable(limit int) error {
+	var rows []tableRow
+	for g, r := range t.plan.Rows() {
+		if g.Action != plan.ActionRefused && describeProblems(r) != "" {
+			rows = append(rows, tableRow{g, r})
+		}
+	}
+	slices.SortStableFunc(rows, func(a, b tableRow) int { return cmp.Compare(a.rank(), b.rank()) })
+	table := term.Table{Indent: 2, MaxRows: limit, MoreHint: t.moreHint(), Columns: []term.Column{
+		{Title: "group", Shrinkable: true}, {Title: "topic", Shrinkable: true}, {Title: "part", IsNumeric: true},
+		{Title: "now", IsNumeric: true}, {Title: "to", IsNumeric: true}, {Title: "problem"},
+	}}
+	for _, row := range rows {
+		r := row.r
+		table.Add(t.clean(row.g.TargetGroup), t.clean(cmp.Or(r.TargetTopic, r.Topic)), strconv.Itoa(int(r.Partition)),
+			unlessUnknown(r, "before", formatCommit(r.CurrentCommit)), numberOrDash(r.TargetOffset), t.clean(describeProblems(r)))
+	}
+	t.Blank()
+	return table.Render(&t.Buffer, t.Screen)
+}
