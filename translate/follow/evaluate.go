@@ -433,7 +433,7 @@ func translatedStatus(r *plan.Row, t *translation) GroupStatus {
 	if r.Verdict == exactness.DeletedOnTarget {
 		cost = "unconsumed records may not be on the target: deleted there, or never replicated"
 	} else if t.isCommitted && r.CurrentCommit.Offset > t.Target {
-		cost = fmt.Sprintf("offset %d could not be verified and was not changed; "+
+		cost = fmt.Sprintf("offset %d could not be proved safe and was not changed; "+
 			"only offsets up to %d are proved to skip nothing", r.CurrentCommit.Offset, t.Target)
 	}
 	return GroupStatus{

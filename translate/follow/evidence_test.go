@@ -32,7 +32,7 @@ func TestEachPartitionHasItsEvidenceLevel(t *testing.T) {
 	r := f.expect(0, "billing", StateExact, 140, 190)
 	f.assertLogged("set billing: a.orders-0 none -> 140 (assumed), a.orders-1 none -> 190\n")
 	f.assertLogged("offsets in a.orders are assumed to skip nothing, which holds if the source log was not truncated below the committed offset\n")
-	f.assertLogged("2 offsets written; 1 partition assumed (safe if the logged assumption holds)\n")
+	f.assertLogged("2 offsets written; 1 offset assumed (safe if the logged assumption holds)\n")
 	(&EventLog{Writer: &f.output, JSON: true, Verbose: true}).WriteReport(r)
 	f.assertLogged(`"evidenceLevel":"assumed","assumptions":"not-truncated"}`)
 	f.assertLogged(`"evidenceLevel":"proved"}`)
@@ -63,7 +63,7 @@ func TestSummaryIsDegradedWhileAnOffsetIsSuspect(t *testing.T) {
 		}
 	}
 	f.assertLogged("may skip records of other producers")
-	f.assertLogged("1 partition suspect")
+	f.assertLogged("1 offset suspect")
 }
 
 func TestSaysWhenMirrorMakerHasMovedAHeldGroup(t *testing.T) {
@@ -92,5 +92,5 @@ func TestRefilledTargetIsSuspectWithoutAStateFile(t *testing.T) {
 	f := w.follow(careful)
 	f.log.WriteReport(f.after(0))
 	f.assertLogged("as after a topic was recreated")
-	f.assertLogged("1 partition suspect")
+	f.assertLogged("1 offset suspect")
 }

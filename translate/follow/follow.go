@@ -64,6 +64,8 @@ type Config struct {
 
 	// IsStateOnly is set if no offset will be written or shown, so that it does not matter where a group lives.
 	IsStateOnly bool
+	// NeedsPreview is set if an operator is asked before the first write.
+	NeedsPreview bool
 	// IsOneOfSeveral is set if the process follows other flows too.
 	IsOneOfSeveral bool
 	// AddMoves adds the history of cutover to a snapshot. It may be nil.
@@ -116,6 +118,7 @@ type Follower struct {
 	samplePause            time.Duration
 	stateAge               time.Duration // of the oldest saved offset, at storedAt
 
+	preview Preview
 	writer  apply.Target // nil in a dry run
 	journal Journal
 	shared  *Shared // nil unless a diagnosis uses it
@@ -163,6 +166,9 @@ func New(c Config) (*Follower, error) {
 		err = f.restore(c.SavedState)
 	}
 	f.restoreOrigins(view, c.OppositeState)
+	if c.NeedsPreview {
+		f.preview = f.previewOf(c.InitialSnapshot)
+	}
 	return f, err
 }
 

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"time"
 
@@ -13,6 +14,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
+	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
 )
 
@@ -31,6 +33,9 @@ type EventLog struct {
 	Quiet   bool // omit summaries and informational notes
 	// NamesFlow adds the flow to each line of text, for a Writer that several flows share.
 	NamesFlow bool
+	// Screen describes Writer. A terminal gets wrapped lines with the time of day, and not the notes of Preview again.
+	Screen  term.Screen
+	Preview Preview
 
 	Err error
 
@@ -62,10 +67,12 @@ type gradedRow struct {
 func (l *EventLog) WriteReport(r *Report) {
 	l.linesByKind = map[string]int{}
 	for _, n := range r.Notes {
-		if !l.Quiet || n.Code != 0 {
+		isShown := l.Screen.TTY && !l.JSON && slices.Contains(l.Preview.Notes, n)
+		if !isShown && (!l.Quiet || n.Code != 0) {
 			l.line(r, event{Event: "note", GroupStatus: n}, n.text())
 		}
 	}
+	l.Preview = Preview{} // a later note is a reminder
 	hasNews := l.failing != (r.Err != nil)
 	if l.failing && r.Err == nil {
 		l.line(r, event{Event: "recovered"}, "recovered: rounds are completing again")
@@ -225,11 +232,11 @@ func (l *EventLog) logSummary(r *Report) {
 	}
 	for _, level := range []proof.Level{proof.Bounded, proof.Assumed, proof.Unverified} {
 		if n := r.EvidenceLevels[level]; n > 0 {
-			text += fmt.Sprintf("; %s %s (%s)", finding.CountWithNoun(n, "partition"), level, levelMeanings[level])
+			text += fmt.Sprintf("; %s %s (%s)", finding.CountWithNoun(n, "offset"), level, levelMeanings[level])
 		}
 	}
 	if n := r.suspectPartitions; n > 0 {
-		text += fmt.Sprintf("; %s suspect (may skip records; mm2doctor translate shows why)", finding.CountWithNoun(n, "partition"))
+		text += fmt.Sprintf("; %s suspect (may skip records; mm2doctor translate shows why)", finding.CountWithNoun(n, "offset"))
 	}
 	if missing := finding.DescribeMissing(finding.CountOf(r.Absent)); missing != "" {
 		text += "; unconsumed records: " + missing
@@ -251,13 +258,22 @@ func (l *EventLog) line(r *Report, e event, text string) {
 		if l.NamesFlow && e.Event != "summary" { // a summary names it anyway
 			text = r.Flow + ": " + text
 		}
-		_, err := fmt.Fprintln(l.Writer, e.Time, strings.ReplaceAll(text, "\n", `\n`))
+		_, err := io.WriteString(l.Writer, l.layOut(r.StartedAt.UTC(), text))
 		l.Err = cmp.Or(l.Err, err)
 		return
 	}
 	enc := json.NewEncoder(l.Writer)
 	enc.SetEscapeHTML(false)
 	l.Err = cmp.Or(l.Err, enc.Encode(e))
+}
+
+func (l *EventLog) layOut(at time.Time, text string) string {
+	if !l.Screen.TTY {
+		return at.Format(time.RFC3339) + " " + strings.ReplaceAll(text, "\n", `\n`) + "\n"
+	}
+	out, head := term.Printer{Screen: l.Screen}, at.Format(time.TimeOnly)+"Z "
+	out.Message(head, len(head), l.Screen.Sanitize(text))
+	return out.String()
 }
 
 var levelMeanings = map[proof.Level]string{

@@ -58,6 +58,7 @@ func runFollow(ctx context.Context, o *followOptions) error {
 		turns.isRegistered = isRegistered
 	}
 	config.Origins, config.TakeTurn = &follow.Origins{}, turns.take
+	config.NeedsPreview = o.Asks()
 	opened, err := o.openWhenReachable(ctx, flowOpener{config, saved})
 	if opened == nil {
 		return err
@@ -182,7 +183,7 @@ func (o *followOptions) recallOrigins(origins *follow.Origins, f followedFlow, i
 
 func (o *followOptions) logf(format string, args ...any) {
 	if !o.Quiet {
-		fmt.Fprintf(o.Streams.Err, format+"\n", args...)
+		o.Streams.Messagef(format, args...)
 	}
 }
 
@@ -190,7 +191,14 @@ func (o *followOptions) logf(format string, args ...any) {
 func (o *followOptions) enableWrites(ctx context.Context, flow followedFlow, dir string) (*journal.Journal, error) {
 	s, f := flow.session, flow.follower
 	from, to := f.Clusters()
-	if err := o.Confirm(ctx, o.Streams, "This continuously commits offsets", to, s.KubernetesContextOf(to.Alias)); err != nil {
+	question := "This keeps writing offsets"
+	if o.Once {
+		question = "This writes offsets once"
+	}
+	if o.Asks() {
+		fmt.Fprintln(o.Streams.Err, f.Preview().Text(o.Streams.ErrScreen(), flow.name))
+	}
+	if err := o.Confirm(ctx, o.Streams, question, to, s.KubernetesContextOf(to.Alias)); err != nil {
 		return nil, err
 	}
 	target, err := operations.OpenWritableTarget(s, to.Alias)
@@ -216,13 +224,14 @@ func (o *followOptions) enableWrites(ctx context.Context, flow followedFlow, dir
 func (o *followOptions) runFlows(ctx context.Context, s *session.Session, flows []followedFlow) error {
 	events := &lockedWriter{out: o.events}
 	if !o.Once {
-		stop := o.startReportingNewFlows(ctx, s, &follow.EventLog{Writer: events, JSON: o.Format == "json"})
+		stop := o.startReportingNewFlows(ctx, s, o.newEventLog(events))
 		defer stop()
 	}
 	reports, errs := make([]*follow.Report, len(flows)), make([]error, len(flows))
 	var running sync.WaitGroup
 	for i, f := range flows {
-		log := &follow.EventLog{Writer: events, JSON: o.Format == "json", Verbose: o.Verbose, Quiet: o.Quiet, NamesFlow: len(flows) > 1}
+		log := o.newEventLog(events)
+		log.NamesFlow, log.Preview = len(flows) > 1, f.follower.Preview()
 		running.Go(func() { reports[i], errs[i] = o.runRounds(ctx, f, log) })
 		if o.Once {
 			running.Wait() // keeps each flow's lines together
@@ -230,6 +239,9 @@ func (o *followOptions) runFlows(ctx context.Context, s *session.Session, flows 
 	}
 	running.Wait()
 	if !o.Once && !slices.Contains(reports, nil) {
+		if o.Streams.ErrScreen().TTY {
+			o.logf("") // ends the line with the echo of Ctrl+C
+		}
 		o.logf("stopped; the committed offsets remain on the target")
 	}
 	if err := cmp.Or(errs...); err != nil || !o.Once {
@@ -237,6 +249,10 @@ func (o *followOptions) runFlows(ctx context.Context, s *session.Session, flows 
 	}
 	o.events.Verdict = follow.Verdict(reports)
 	return onceExitError(combineReports(reports))
+}
+
+func (o *followOptions) newEventLog(w io.Writer) *follow.EventLog {
+	return &follow.EventLog{Writer: w, Screen: o.Streams.OutScreen(), JSON: o.Format == "json", Verbose: o.Verbose, Quiet: o.Quiet}
 }
 
 func (o *followOptions) runRounds(ctx context.Context, f followedFlow, log *follow.EventLog) (*follow.Report, error) {

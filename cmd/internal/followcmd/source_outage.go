@@ -2,7 +2,6 @@ package followcmd
 
 import (
 	"context"
-	"fmt"
 
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/translate/follow"
@@ -32,7 +31,7 @@ func (o *followOptions) newSourceOutage(s *session.Session, f *follow.Follower, 
 			if isPartial {
 				state = "has unreachable brokers, which mm2doctor diagnose names"
 			}
-			fmt.Fprintf(o.Streams.Err, "%s %s. %s\n", source.Alias, state, o.FailoverAdvice(flow))
+			o.Streams.Messagef("%s %s. %s", source.Alias, state, o.FailoverAdvice(flow))
 		},
 	}
 }

@@ -132,7 +132,7 @@ func (o *followOptions) awaitEndOfOutage(ctx context.Context, opener flowOpener,
 		return err
 	}
 	defer stop()
-	log := &follow.EventLog{Writer: term.NewEscapingWriter(term.NewWorkflowCommandGuard(o.Streams.Out)), JSON: o.Format == "json"}
+	log := o.newEventLog(term.NewEscapingWriter(term.NewWorkflowCommandGuard(o.Streams.Out)))
 	for isOutage(outage) && ctx.Err() == nil {
 		log.WriteReport(&follow.Report{StartedAt: o.Now(), DryRun: o.DryRun, Err: outage})
 		if o.Sleep(ctx, roundsPerConfigurationCheck*o.Interval) == nil {
