@@ -4,7 +4,7 @@ import "testing"
 
 func TestFindEntry(t *testing.T) {
 	const glossary = "# Glossary\n\n## plan\n\nA file.\n\n## PLAN\n\nA status.\n\n## NOT READY\n\nWait.\n\n" +
-		"## not verified\n\nUnsure.\n\n## bounded\n\nIts own.\n"
+		"## unverified\n\nUnsure.\n\n## bounded\n\nIts own.\n"
 	for term, want := range map[string]string{
 		"plan":        "A file.\n\nA status.\n",
 		"NOT READY:":  "Wait.\n",

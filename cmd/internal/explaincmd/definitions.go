@@ -2,6 +2,7 @@ package explaincmd
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/manual"
@@ -28,4 +29,10 @@ func (p *markdownPrinter) definitions(rows []manual.Definition) {
 		p.text(row.Section+" (`mm2doctor explain "+row.Guide+"`):", 0)
 		p.text(row.Text, 2)
 	}
+}
+
+// isClusterAfterPhrase is false for a symptom such as "no offset on target", which only begins like a label.
+func isClusterAfterPhrase(phrase, alias string) bool {
+	isUnreadFact := func(d manual.Definition) bool { return d.Section == "Facts under Not read" }
+	return len(strings.Fields(alias)) == 1 && slices.ContainsFunc(manual.Definitions(phrase), isUnreadFact)
 }

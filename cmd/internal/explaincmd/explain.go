@@ -93,6 +93,10 @@ func explain(s *term.Streams, words string, full bool) error {
 	if len(rows) > 0 {
 		return showGuide(s, rows[0].Guide, nil, full)
 	}
+	// A screen may add a cluster to a phrase, as in "commit history on b".
+	if phrase, alias, _ := strings.Cut(words, " on "); isClusterAfterPhrase(phrase, alias) && !full {
+		return explainDefinitions(s, phrase, manual.Definitions(phrase))
+	}
 	return showBestMatch(s, words, full)
 }
 
