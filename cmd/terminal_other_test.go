@@ -4,9 +4,11 @@ package cmd
 
 import (
 	"errors"
+	"fmt"
+	"os"
 	"os/exec"
 )
 
-func onTerminal(*exec.Cmd, string) (string, error) {
-	return "", errors.New("a pseudo terminal is only opened on Linux")
+func startOnTerminal(*exec.Cmd) (*os.File, error) {
+	return nil, fmt.Errorf("a pseudo terminal is only opened on Linux: %w", errors.ErrUnsupported)
 }

@@ -1,0 +1,49 @@
+package cmd
+
+import (
+	"bytes"
+	"os/exec"
+	"strings"
+	"sync"
+	"time"
+)
+
+// onTerminal runs a command on a pseudo-terminal and types text at the confirmation prompt ("^C" interrupts). It returns all output,
+// without carriage returns.
+func onTerminal(c *exec.Cmd, text string) (string, error) {
+	m, err := startOnTerminal(c)
+	if err != nil {
+		return "", err
+	}
+	defer m.Close()
+	var mu sync.Mutex
+	var b bytes.Buffer
+	done := make(chan struct{})
+	go func() {
+		defer close(done)
+		buf := make([]byte, 4096)
+		asked := false
+		for {
+			k, err := m.Read(buf)
+			mu.Lock()
+			b.Write(buf[:k])
+			if !asked && strings.Contains(b.String(), " to write: ") {
+				asked = true
+				if text == "^C" {
+					m.WriteString("\x03")
+				} else {
+					m.WriteString(text + "\n")
+				}
+			}
+			mu.Unlock()
+			if err != nil { // the last process using the terminal has exited
+				return
+			}
+		}
+	}()
+	timer := time.AfterFunc(60*time.Second, func() { c.Process.Kill() })
+	defer timer.Stop()
+	_ = c.Wait()
+	<-done
+	return strings.ReplaceAll(b.String(), "\r", ""), nil
+}
