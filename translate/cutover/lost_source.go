@@ -140,9 +140,9 @@ func (r *route) checkFailover(ctx context.Context, ready *Readiness, view *sourc
 	obstacles = append(obstacles, r.StandIn.report(ready)...)
 	isOverwrite := func(o Obstacle) bool { return o.ID == codes.WillBeOverwritten.String() }
 	if slices.ContainsFunc(obstacles, isOverwrite) || history.MaySyncOffsets(f) {
-		ready.notef("In a real failover, you may have to stop the flow %s first, "+
+		ready.noteAs(NoteRehearsal, fmt.Sprintf("In a real failover, you may have to stop the flow %s first, "+
 			"because MirrorMaker 2 could overwrite the planned offsets with higher checkpoints (%s). Do not "+
-			"stop the flow for this dry run.", r.direction(), codes.WillBeOverwritten)
+			"stop the flow for this dry run.", r.direction(), codes.WillBeOverwritten))
 	}
 	return slices.DeleteFunc(obstacles, isOverwrite), nil
 }

@@ -120,15 +120,15 @@ func caveatNotes(p *plan.Plan) (notes []string) {
 	return notes
 }
 
-// stateAgeNotes returns the plan's caveat on the age of the state file. Only the readiness check notes it: its text
-// changes every second, so a move would keep it once for each plan.
-func stateAgeNotes(p *plan.Plan) (notes []string) {
-	for _, c := range p.Caveats {
-		if c.Kind == plan.CaveatStateAge {
-			notes = append(notes, c.Text())
+// stateAgeCaveat returns the plan's caveat on the age of the state file, or nil. Only the readiness check notes it: its
+// text changes every second, so a move would keep it once for each plan.
+func stateAgeCaveat(p *plan.Plan) *plan.Caveat {
+	for i := range p.Caveats {
+		if c := &p.Caveats[i]; c.Kind == plan.CaveatStateAge {
+			return c
 		}
 	}
-	return notes
+	return nil
 }
 
 // startsAtEnd reports whether the plan starts any partition without a committed offset at the source's log end.

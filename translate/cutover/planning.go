@@ -135,8 +135,12 @@ func (r *route) planWith(ctx context.Context, s *session.Session, sel planner.Se
 func (r *route) addPlan(ctx context.Context, ready *Readiness) []Obstacle {
 	obstacles, notes := r.obstaclesOfPlan(ctx, ready.plan)
 	ready.note(notes...)
-	if isFromFile := r.withSource == nil; isFromFile {
-		ready.note(stateAgeNotes(ready.plan)...)
+	switch age, isFromFile := stateAgeCaveat(ready.plan), r.withSource == nil; {
+	case age == nil, !isFromFile:
+	case age.HasStateGaps:
+		ready.note(age.Text())
+	default:
+		ready.noteAs(NoteStateAge, age.Text())
 	}
 	ready.Offsets = totalOffsets(ready.plan)
 	ready.LastLag = lastKnownLag(ready.plan)

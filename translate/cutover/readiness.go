@@ -2,7 +2,6 @@ package cutover
 
 import (
 	"cmp"
-	"fmt"
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/acl/access"
@@ -65,14 +64,11 @@ type Readiness struct {
 	plan           *plan.Plan
 	inventory      *saved.Inventory // nil if the source is lost
 	usesReturnFlow bool
+	noteKinds      map[string]NoteKind
 }
 
 // IsFailover reports whether the check was made without the source.
 func (r *Readiness) IsFailover() bool { return r.From.Lost }
-
-func (r *Readiness) note(notes ...string) { r.Notes = append(r.Notes, notes...) }
-
-func (r *Readiness) notef(format string, args ...any) { r.note(fmt.Sprintf(format, args...)) }
 
 // FailoverCost is what losing the source right now would cost, with only the offsets that are on the target already.
 type FailoverCost struct {

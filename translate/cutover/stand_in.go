@@ -26,8 +26,8 @@ func (t *StandInTrial) report(ready *Readiness) []Obstacle {
 	switch {
 	case t == nil:
 	case t.HasPassed:
-		ready.notef("%q was also reached with the state file in place of the configuration, so a "+
-			"failover needs no Connect worker and no Kubernetes API.", ready.To.Alias)
+		ready.noteAs(NoteRehearsal, fmt.Sprintf("%q was also reached with the state file in place of the configuration, so a "+
+			"failover needs no Connect worker and no Kubernetes API.", ready.To.Alias))
 	case t.Err != nil && t.IsConfigurationRemote:
 		return []Obstacle{{
 			ID:     NeedsConfiguration,

@@ -2,6 +2,7 @@ package cutover
 
 import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 )
 
@@ -27,6 +28,8 @@ type Task struct {
 	OldTaskSeconds int64 `json:"oldTaskSeconds,omitempty"`
 	// ReplicatesLostRecords is set if the flow, once it runs again, brings the records that a failover has left behind.
 	ReplicatesLostRecords bool `json:"replicatesLostRecords,omitempty"`
+	// RenamesTopics is set if the flow is known to give each topic another name.
+	RenamesTopics bool `json:"-"`
 	// Step is the step of the way back that carries out the task together with others, if there is one.
 	Step history.StepKind `json:"step,omitempty"`
 }
@@ -47,6 +50,9 @@ func (r *route) withInstructions(remaining []history.Task, flows history.FlowsBy
 			Fix:                   taskFix(t, flows[t.From]),
 			OldTaskSeconds:        t.OldTaskSeconds,
 			ReplicatesLostRecords: t.ReplicatesLostRecords,
+		}
+		if f := flows[t.From]; f != nil {
+			task.RenamesTopics = f.EffectiveReplicationPolicy().Kind == mm2.PolicyDefault
 		}
 		if t.Failure != nil {
 			task.Failure = t.Failure.ConnectorClass + ": " + t.Failure.Message

@@ -56,6 +56,9 @@ func sumOffsets(p *plan.Plan, groups ...plan.Group) *history.Offsets {
 func totalOffsets(p *plan.Plan) *history.Offsets {
 	sum := sumOffsets(p, p.Groups...)
 	sum.Unreplicated = new(replicationLagWait(p).Records)
+	if c := stateAgeCaveat(p); c != nil {
+		sum.StateAgeMs = &c.StateAgeMs
+	}
 	for _, e := range p.LogEnds {
 		if isFailoverPlan(p) || !e.IsKnown {
 			sum.Unreplicated = nil

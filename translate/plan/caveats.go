@@ -9,6 +9,9 @@ type Caveat struct {
 	Subjects []CaveatSubject `json:"subjects,omitempty"` // the full list; the message names only the first few
 	// ReadBudget is a value of --read-budget that covers the ranges of a CaveatUnreadRanges.
 	ReadBudget string `json:"readBudget,omitempty"`
+	// StateAgeMs is the age that a CaveatStateAge names. HasStateGaps is set if it also names what the file lacks.
+	StateAgeMs   int64 `json:"-"`
+	HasStateGaps bool  `json:"-"`
 	// Options are those that Message advises for the command that is running.
 	Options []option.Option `json:"-"`
 }

@@ -227,6 +227,8 @@ func (d *Draft) stateAgeCaveat(s *statefile.State) plan.Caveat {
 		"the state file's oldest offset is from %s (%s ago). "+
 			"A later rewind or deletion of a group may be unseen, and the group would then skip records",
 		formatTime(oldest), d.ageOf(oldest))
+	c.StateAgeMs = max(0, d.now-oldest)
+	c.HasStateGaps = s.Inventory == nil || hasOutdatedInventory(s)
 	switch {
 	case s.Inventory == nil:
 		c.Message += ". This file does not say which groups were deleted, and may not say which records the target lacks"

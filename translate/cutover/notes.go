@@ -1,0 +1,31 @@
+package cutover
+
+import (
+	"fmt"
+	"slices"
+)
+
+// NoteKind marks a note that a screen can leave out where it would change no decision. Most notes have none.
+type NoteKind int
+
+const (
+	NoteStateAge  NoteKind = iota + 1 // Offsets.StateAgeMs has the same fact
+	NoteRehearsal                     // it describes the real failover, and matters once no obstacle is left
+)
+
+func (r *Readiness) note(notes ...string) { r.Notes = append(r.Notes, notes...) }
+
+func (r *Readiness) notef(format string, args ...any) { r.note(fmt.Sprintf(format, args...)) }
+
+func (r *Readiness) noteAs(kind NoteKind, note string) {
+	if r.noteKinds == nil {
+		r.noteKinds = map[string]NoteKind{}
+	}
+	r.noteKinds[note] = kind
+	r.note(note)
+}
+
+// NotesExcept returns the notes that have none of the given kinds.
+func (r *Readiness) NotesExcept(kinds ...NoteKind) []string {
+	return filter(r.Notes, func(note string) bool { return !slices.Contains(kinds, r.noteKinds[note]) })
+}
