@@ -3,6 +3,8 @@ package cmd
 import (
 	"bufio"
 	"context"
+	"errors"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -29,7 +31,7 @@ type guide struct {
 var guides = map[string]guide{
 	"tour.md":              {scenario: "healthy", exitCodes: []int{0, 0, 0}},
 	"reading-a-report.md":  {scenario: "group-active-on-target", exitCodes: []int{1, 0}},
-	"prepare.md":           {scenario: "healthy", exitCodes: []int{0, 0, 0, 0, 0}},
+	"prepare.md":           {scenario: "healthy", exitCodes: []int{0, 0, 0, 0, 0, 0, 0}},
 	"planned-migration.md": {scenario: "healthy", exitCodes: []int{1, 0, 0, 0, 0, 0}},
 	"incident.md": {scenario: "group-offset-sync-disabled", exitCodes: []int{1, 0, 0, 0},
 		before: map[string]func(*reader){"--wait": (*reader).applyFix}},
@@ -125,10 +127,9 @@ type reader struct {
 const runningGroup = "g-active"
 
 var (
-	stopRequest  = regexp.MustCompile(`YOU +consumers .*"(\w)"`)
-	startRequest = regexp.MustCompile(`YOU +resume .*"(\w)"`)
-	// The guides omit what cutover waits for, since that depends on who is quicker.
-	waitEvent = regexp.MustCompile(`(?m)^[\d:]+Z wait .*\n( {10}.*\n)*`)
+	stopRequest  = regexp.MustCompile(`^YOU +Stop the (?:test )?consumers on "(\w)"`)
+	startRequest = regexp.MustCompile(`^YOU +Start .* consumers now on "(\w)"`)
+	aliasPrompt  = regexp.MustCompile(`^Type (\w) to write: $`)
 )
 
 func (r *reader) must(err error) {
@@ -160,27 +161,52 @@ func (r *reader) writeFaultyConfig() {
 
 func (r *reader) run(command string) (exitCode int, screen string) {
 	if strings.Contains(command, "cutover run ") && !strings.Contains(command, "--dry-run") {
-		command += " --yes --quiet-period 1s"
+		command += " --quiet-period 1s"
 	}
 	ctx, cancel := context.WithTimeout(r.t.Context(), 2*time.Minute)
 	defer cancel()
 	c := exec.CommandContext(ctx, "sh", "-c", "exec 2>&1 "+command)
 	c.Dir = r.dir
 	c.Env = append(os.Environ(), "COLUMNS=80", "LC_ALL=C.UTF-8", "TERM=xterm", "NO_COLOR=1", "CLICOLOR_FORCE=")
-	out, err := c.StdoutPipe()
-	r.must(err)
-	r.must(c.Start())
-	for lines := bufio.NewScanner(out); lines.Scan(); {
-		screen += strings.TrimRight(lines.Text(), " ") + "\n"
-		r.obey(ctx, lines.Text())
+	// A failure of the command shows in its exit code.
+	if strings.Contains(command, "cutover run ") {
+		screen = r.converse(ctx, c)
+	} else {
+		out, _ := c.Output()
+		screen = regexp.MustCompile(`(?m) +$`).ReplaceAllString(string(out), "")
 	}
-	_ = c.Wait() // a failure shows in the exit code
 	if r.clusters != nil {
 		screen = strings.ReplaceAll(screen, r.clusters.SourceAddrs[0], "kafka-a:9092")
 		screen = strings.ReplaceAll(screen, r.clusters.TargetAddrs[0], "kafka-b:9092")
 	}
-	screen = waitEvent.ReplaceAllString(screen, "")
 	return c.ProcessState.ExitCode(), strings.TrimRight(screen, "\n") + "\n"
+}
+
+// converse runs a command on a terminal, does what it asks for, and returns what stays on the screen.
+func (r *reader) converse(ctx context.Context, c *exec.Cmd) (screen string) {
+	const eraseLine = "\r\x1b[K"
+	terminal, err := startOnTerminal(c)
+	if errors.Is(err, errors.ErrUnsupported) {
+		r.t.Skip(err)
+	}
+	r.must(err)
+	defer terminal.Close()
+
+	characters, line := bufio.NewScanner(terminal), ""
+	characters.Split(bufio.ScanRunes)
+	for characters.Scan() {
+		switch line += characters.Text(); {
+		case strings.HasSuffix(line, eraseLine):
+			line = ""
+		case strings.HasSuffix(line, "\n"):
+			r.obey(ctx, line)
+			screen, line = screen+strings.TrimRight(line, " \r\n")+"\n", ""
+		case aliasPrompt.MatchString(line):
+			fmt.Fprintln(terminal, aliasPrompt.ReplaceAllString(line, "$1"))
+		}
+	}
+	_ = c.Wait()
+	return screen
 }
 
 func (r *reader) obey(ctx context.Context, line string) {

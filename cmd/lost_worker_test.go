@@ -35,7 +35,7 @@ func TestFailoverAfterTheWorkerIsLost(t *testing.T) {
 	if text, _ := os.ReadFile("state.json"); strings.Contains(string(text), "hunter2") {
 		t.Error("the state file has the worker's password")
 	}
-	expect(failover+" --dry-run"+input, "a failover needs no Connect worker", "the state file's oldest offset is from 20")
+	expect(failover+" --dry-run"+input, "a failover needs no Connect worker", "unless a group was rewound")
 
 	worker.Close()
 	expect(failover+" --yes --no-wait"+input, "no Connect worker answers", "It resumes by itself")

@@ -199,7 +199,7 @@ func TestTwoFlowsShareAStateFile(t *testing.T) {
 	e.expect(2, "--flow a:b if a is lost, or --flow b:a if b is lost", "translate", "--source-lost", e.state)
 	e.expectFailover("a", "b")
 	e.expectFailover("b", "a")
-	e.expect(0, "no obstacle.*skipped: 0", "cutover", "run", "failover", "--dry-run", "--dir", t.TempDir(), "--source-lost", "--flow", "b:a", e.state)
+	e.expect(0, "no obstacle.*skipped +0 ", "cutover", "run", "failover", "--dry-run", "--dir", t.TempDir(), "--source-lost", "--flow", "b:a", e.state)
 
 	e.expect(2, "roll back one at a time", "follow", "rollback", e.journal, "--to", "start", "--yes")
 	e.expect(0, "", "follow", "rollback", filepath.Join(e.journal, "b-a"), "--to", "start", "--yes", "--idle-proof", "1ms",

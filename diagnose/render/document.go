@@ -96,13 +96,18 @@ func WriteDocumentMarkdown(w io.Writer, d *Document) error {
 type FieldWriter struct{ p printer }
 
 func NewFieldWriter(screen term.Screen) *FieldWriter {
-	return &FieldWriter{printer{Printer: term.Printer{Screen: screen}}}
+	return &FieldWriter{printer{Printer: term.Printer{Screen: screen}, continuesLines: screen.Width > 0}}
 }
 
 // Headline prints a styled word, such as a verdict, and wraps text to the right of it.
 func (f *FieldWriter) Headline(word string, style term.Style, text string) {
-	width := max(labelWidth, term.DisplayWidth(word)+2)
-	f.p.HangingIndent(f.p.Screen.ApplyStyle(style, term.PadRight(f.p.clean(word), width)), width, f.p.prose(text))
+	f.Paragraph(term.PadRight(word, max(labelWidth, term.DisplayWidth(word)+2)), style, text)
+}
+
+// Paragraph prints a styled head, which includes its padding, and wraps text to the right of it.
+func (f *FieldWriter) Paragraph(head string, style term.Style, text string) {
+	head = f.p.clean(head)
+	f.p.HangingIndent(f.p.Screen.ApplyStyle(style, head), term.DisplayWidth(head), f.p.prose(text))
 }
 
 func (f *FieldWriter) Field(x Field) {

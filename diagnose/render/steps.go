@@ -7,6 +7,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 )
 
@@ -124,6 +125,9 @@ func (p *printer) printSteps(indent int, x *finding.Fix, form stepForm) {
 		if s.warning != "" {
 			p.printWrapped(proseMargin, strings.Repeat(" ", len(number)), "Warning: "+s.warning)
 		}
+		if p.continuesLines && x.Mode == mm2.ModeDedicated && !s.hasCommand() {
+			s.change = p.continueProperties(indent+len(number), s.change)
+		}
 		if isShell {
 			p.printStepBody(indent, s, form)
 		} else {
@@ -174,16 +178,20 @@ func commentedOut(command string) string {
 	return "# " + strings.ReplaceAll(optionalLineBreak.ReplaceAllString(command, "$1 "), "\n", "\n# ")
 }
 
-// command prints a command without wrapping. Unprintable characters are escaped, with a note saying so.
+// command prints a command so that it can be pasted. Unprintable characters are escaped, with a note saying so.
 func (p *printer) command(indent int, cmd string) {
 	if cmd == "" {
 		return
 	}
 	shown := p.Screen.SanitizeLines(cmd)
+	isEscaped := shown != cmd
+	if p.continuesLines {
+		shown = p.continueCommands(indent, shown)
+	}
 	for l := range strings.Lines(shown) {
 		p.Line(strings.Repeat(" ", indent) + p.Screen.ApplyStyle(term.StyleBold, strings.TrimRight(l, "\n")))
 	}
-	if shown != cmd {
+	if isEscaped {
 		p.Line(strings.Repeat(" ", indent) + "# characters that this terminal cannot show are escaped; -o json has the exact command")
 	}
 }

@@ -91,6 +91,8 @@ type printer struct {
 
 	omitted       omission // this part, and all that go before it
 	requestedRows int      // those of --groups and --tree, for which nothing is omitted
+
+	continuesLines bool // long commands and settings are continued with a backslash
 }
 
 // clean escapes the characters of text that the terminal cannot show safely.

@@ -231,22 +231,16 @@ func (o *cutoverRunOptions) runArgs() []string {
 // summarize prints the wave's verdict and, if offsets were written, saves its HTML report. A failure to save is only a
 // warning, because the exit code must tell what happened to the offsets.
 func (o *cutoverRunOptions) summarize(wave *history.Wave, store history.Store, list *render.Checklist) {
-	report := o.newReport(wave)
-	report.Remaining = list.Remaining
+	report, path := o.newReport(wave), ""
+	if wave.LastMove().IsWritten() {
+		path = store.ReportPath(wave.Name)
+		if err := disk.WriteAtomic(path, func(w io.Writer) error { return layout.WriteDocumentPage(w, report.Document()) }); err != nil {
+			fmt.Fprintf(o.Streams.Err, "warning: the report was not saved: %v; write it with mm2doctor cutover report\n", err)
+			path = ""
+		}
+	}
 	if !list.IsJSON {
-		fmt.Fprintln(list.Out)
-		_ = report.WriteSummary(list.Out, list.Options) // Main reports a failed write
-	}
-	if !wave.LastMove().IsWritten() {
-		return
-	}
-	path := store.ReportPath(wave.Name)
-	if err := disk.WriteAtomic(path, func(w io.Writer) error { return layout.WriteDocumentPage(w, report.Document()) }); err != nil {
-		fmt.Fprintf(o.Streams.Err, "warning: the report was not saved: %v; write it with mm2doctor cutover report\n", err)
-	} else if !list.IsJSON {
-		out := layout.NewFieldWriter(list.Screen)
-		out.Field(list.Pod.FileField("report", path))
-		_ = out.Flush(list.Out)
+		list.PrintSummary(report, path)
 	}
 }
 

@@ -15,7 +15,8 @@ import (
 	planrender "github.com/mm2doctor/mm2doctor/translate/render"
 )
 
-// Checklist prints the events of a run as they happen. It only appends, so that a terminal and a log show the same.
+// Checklist prints the events of a run as they happen. On a terminal, what it waits for stands in the progress line.
+// Elsewhere, and with Verbose, it is a log that has each step with its time.
 type Checklist struct {
 	Options
 	Out      io.Writer
@@ -26,19 +27,22 @@ type Checklist struct {
 	// call overwrites.
 	Progress func(string)
 
-	// Remaining holds the tasks of a planned move, which are left for its summary to mention.
-	Remaining []cutover.Task
 	// Services are those that were seen to use the history when the run began.
 	Services []history.Service
 
-	shown              map[cutover.WaitKind]shownWait
-	hasAskedToStopFlow bool
+	shown            map[cutover.WaitKind]shownWait
+	shownPrecautions *cutover.Precautions
+	shownIncidents   []string
+	hasShownPlan     bool
+	remaining        []cutover.Task // the tasks of a planned move, which its summary mentions
 }
+
+func (c *Checklist) isLog() bool { return !c.Screen.TTY || c.Verbose || c.IsJSON }
 
 // Print prints one event. It ignores write errors, because a closed pipe must not stop a cutover halfway.
 func (c *Checklist) Print(e cutover.Event) {
 	if e.Kind == cutover.EventWaiting {
-		c.Progress(summarizeWaits(e.Waits))
+		defer c.Progress(c.summarizeWaits(e.Waits)) // any output erases the progress line
 		e.Waits = c.waitsToPrint(e)
 		if len(e.Waits) == 0 {
 			return
@@ -58,18 +62,18 @@ func (c *Checklist) Print(e cutover.Event) {
 		_ = writeReadiness(c.Out, e.Readiness, c.Options, c.obstaclePreface(e.Readiness))
 	case cutover.EventRemaining:
 		if isUrgent := e.Wave.LastMove().IsFailover(); !isUrgent && !c.Verbose {
-			c.Remaining = e.Tasks
+			c.remaining = e.Tasks
 			return
 		}
 		for i := range e.Tasks {
 			if !c.repeatsPrecaution(&e.Tasks[i]) {
-				writeTask(out, &e.Tasks[i], c.Options)
+				writeTask(out, taskLabel(e.Tasks[i].Kind), &e.Tasks[i], c.Options)
 			}
 		}
 	case cutover.EventRefused:
 		_ = planrender.WriteOutcomeText(c.Out, e.Outcome, planrender.Options{Screen: c.Screen})
 	default:
-		c.printStep(stepWriter{out, e.Time}, e)
+		c.printStep(stepWriter{out, e.Time, c.isLog()}, e)
 	}
 	_ = out.Flush(c.Out)
 }
@@ -87,96 +91,22 @@ func (c *Checklist) obstaclePreface(ready *cutover.Readiness) string {
 func (c *Checklist) PrintDryRunVerdict() {
 	fmt.Fprintln(c.Out)
 	out := layout.NewFieldWriter(c.Screen)
-	out.Headline("PLAN", term.StyleSuccess, "nothing was written. To make the move, "+
-		"run the same command without --dry-run.")
+	out.Headline("PLAN", term.StyleSuccess, "nothing was written. To go ahead, run it again without --dry-run.")
 	_ = out.Flush(c.Out) // see Print
-}
-
-// The steps have no numbers on the screen, because a move goes back to an earlier one whenever a client becomes active.
-const (
-	stepCheck = iota + 1
-	stepProducers
-	stepConsumers
-	stepReplication
-	stepQuiet
-	stepOffsets
-	stepState
-	stepResume
-)
-
-var stepNames = [...]string{
-	"clusters",
-	"check",
-	"producers",
-	"consumers",
-	"replication",
-	"quiet",
-	"offsets",
-	"state",
-	"resume",
-}
-
-var stepOfWait = map[cutover.WaitKind]int{
-	cutover.WaitProducers:       stepProducers,
-	cutover.WaitTransactions:    stepProducers,
-	cutover.WaitConsumers:       stepConsumers,
-	cutover.WaitCommits:         stepConsumers,
-	cutover.WaitTargetConsumers: stepConsumers,
-	cutover.WaitTargetCommits:   stepConsumers,
-	cutover.WaitTargetRecords:   stepReplication,
-	cutover.WaitLag:             stepReplication,
-	cutover.WaitRefusal:         stepOffsets,
-	cutover.WaitQuiet:           stepQuiet,
-	cutover.WaitResume:          stepResume,
-	cutover.WaitOffsetSync:      stepResume,
-	cutover.WaitProgress:        stepResume,
-}
-
-type stepWriter struct {
-	*layout.FieldWriter
-	time time.Time
-}
-
-func (w stepWriter) line(status string, style term.Style, step int, format string, args ...any) {
-	head := fmt.Sprintf("%s %-4s %-11s", w.time.Format("15:04:05Z"), status, stepNames[step])
-	w.Headline(head, style, fmt.Sprintf(format, args...))
-}
-
-func (w stepWriter) ok(step int, format string, args ...any) {
-	w.line("ok", term.StyleSuccess, step, format, args...)
 }
 
 func (c *Checklist) printStep(w stepWriter, e cutover.Event) {
 	m := e.Wave.LastMove()
 	switch e.Kind {
 	case cutover.EventChecked, cutover.EventContinued:
-		size := describeSize(len(m.Groups), len(m.Topics))
-		if m.IsConsumersOnly {
-			size = count(len(m.Groups), "group") + " without the producers"
-		}
-		if m.IsDrill() {
-			w.Headline("Drill", term.StyleBold, fmt.Sprintf("%s: %s on %q; production stays on %q",
-				e.Wave.Name, count(len(m.Groups), "group"), m.To.Alias, m.From.Alias))
-		} else {
-			w.Headline("Wave", term.StyleBold, fmt.Sprintf("%s: %s, from %q to %q", e.Wave.Name, size, m.From.Alias, m.To.Alias))
-		}
+		printHeading(w, e.Wave)
 		c.printCheck(w, e, m)
-		if m.IsFailover() && !m.IsDrill() && !m.IsWritten() {
-			c.printServices(w)
-		}
 		c.announceStreams(w, m)
+		if e.Readiness != nil && c.IsDryRun {
+			c.printRehearsal(w, e.Readiness, m)
+		}
 	case cutover.EventWaiting:
-		// What the operator must do comes last, where the eye is.
-		isAction := func(wait cutover.Wait) int {
-			status, _ := c.describeWait(wait, m)
-			return map[string]int{"YOU": 1}[status]
-		}
-		slices.SortStableFunc(e.Waits, func(a, b cutover.Wait) int { return isAction(a) - isAction(b) })
-		for _, wait := range e.Waits {
-			status, text := c.describeWait(wait, m)
-			w.line(status, map[string]term.Style{"YOU": term.StyleWarning}[status], stepOfWait[wait.Kind], "%s", text)
-			w.Field(layout.Field{Command: wait.Command})
-		}
+		c.printWaits(w, e.Waits, m)
 	case cutover.EventQuiet:
 		c.printQuiet(w, e, m)
 		c.warnOfStreams(w, e.Streams, m.To.Alias)
@@ -188,22 +118,41 @@ func (c *Checklist) printStep(w stepWriter, e cutover.Event) {
 		w.ok(stepOffsets, "MirrorMaker 2 had just lowered the offsets of these groups, so they were written again "+
 			"and read back: %s", c.names(e.Groups))
 	case cutover.EventIncident:
-		status, style := "note", term.StylePlain
+		status, text := markNote, describeIncident(e.Incident, m, c.Options)
 		if e.Incident.IsTrouble() || e.Incident.Kind == history.LeftWithoutProgress {
-			status, style = "warn", term.StyleError
+			status = markWarn
 		}
-		w.line(status, style, stepResume, "%s", describeIncident(e.Incident, m, c.Options))
+		w.line(status, stepResume, "%s", text)
+		c.shownIncidents = append(c.shownIncidents, text)
 	case cutover.EventResumed:
 		w.ok(stepResume, "%s", describeResumed(m, c.Options))
 	}
 }
 
+func printHeading(w stepWriter, wave *history.Wave) {
+	m := wave.LastMove()
+	groups, size := count(len(m.Groups), "group"), describeSize(len(m.Groups), len(m.Topics))
+	if m.IsConsumersOnly {
+		size = groups + " without the producers"
+	}
+	text := fmt.Sprintf("%s, from %q to %q", size, m.From.Alias, m.To.Alias)
+	switch {
+	case m.EndsDrill():
+		text = fmt.Sprintf("ending the drill of %s on %q", groups, m.To.Alias)
+	case m.IsDrill():
+		text = fmt.Sprintf("a drill of %s on %q; production stays on %q", groups, m.To.Alias, m.From.Alias)
+	case m.IsFailover():
+		text = fmt.Sprintf("%s, from %q (not contacted) to %q", size, m.From.Alias, m.To.Alias)
+	}
+	w.Paragraph("Wave ", term.StyleBold, wave.Name+": "+text)
+}
+
 func (c *Checklist) printWritten(w stepWriter, m *history.Move) {
 	if m.IsProducersOnly() && !m.IsDrill() {
-		w.line("YOU", term.StyleWarning, stepResume, "Start the producers now on %q.", m.To.Alias)
+		w.line(markYou, stepResume, "Start the producers now on %q.", m.To.Alias)
 		return
 	}
-	w.ok(stepOffsets, "%d written to %q and read back", m.Offsets.Written, m.To.Alias)
+	w.ok(stepOffsets, "%s written to %q and read back", count(m.Offsets.Written, "offset"), m.To.Alias)
 	if m.EndsDrill() {
 		return
 	}
@@ -214,8 +163,8 @@ func (c *Checklist) printWritten(w stepWriter, m *history.Move) {
 	} else if m.IsConsumersOnly {
 		start = "Start your consumers now on %q. Leave the producers and MirrorMaker 2 running."
 	}
-	w.line("YOU", term.StyleWarning, stepResume, start, m.To.Alias)
-	writeSubscriptions(w.FieldWriter, cutover.Subscriptions(m), c.Options)
+	w.line(markYou, stepResume, start, m.To.Alias)
+	c.printSubscriptions(w, cutover.Subscriptions(m), m)
 }
 
 func (c *Checklist) printCheck(w stepWriter, e cutover.Event, m *history.Move) {
@@ -234,18 +183,26 @@ func (c *Checklist) printCheck(w stepWriter, e cutover.Event, m *history.Move) {
 
 	w.ok(stepCheck, "%s", text)
 	for _, lost := range m.Unavoidable {
-		w.line("LOSS", term.StyleWarning, stepCheck, "%s", describeUnavoidable(lost))
+		w.line(markLoss, stepCheck, "%s", describeUnavoidable(lost))
 	}
-	if e.Readiness != nil && c.IsDryRun && !m.IsProducersOnly() {
-		sum := e.Readiness.Offsets
-		w.line("plan", term.StylePlain, stepOffsets, "right now: %d to set, %d already correct; %s",
-			sum.Written, sum.Partitions-sum.Written, describeCounts(sum))
-	}
-
 	if e.Readiness != nil {
-		for _, note := range e.Readiness.Notes {
-			w.line("note", term.StylePlain, stepCheck, "%s", note)
+		for _, note := range c.notes(e.Readiness, cutover.NoteStateAge) {
+			w.line(markNote, stepCheck, "%s", note)
 		}
+	}
+}
+
+// printRehearsal shows in a dry run what the real run would show around its prompt.
+func (c *Checklist) printRehearsal(w stepWriter, ready *cutover.Readiness, m *history.Move) {
+	if m.IsFailover() && !m.IsDrill() && !m.IsWritten() {
+		w.line(markNote, stepCheck, "In a real failover, stop %s.", c.servicesToStop())
+	}
+	if len(ready.Subscriptions) > 0 && !m.EndsDrill() {
+		w.line(markNote, stepCheck, "Topics have other names on %q.", m.To.Alias)
+		c.printSubscriptions(w, ready.Subscriptions, m)
+	}
+	if !m.IsProducersOnly() {
+		c.printPlan(w, ready.Offsets, ready.LastLag, m)
 	}
 }
 
@@ -260,12 +217,8 @@ func acceptedIDs(m *history.Move) string {
 
 func (c *Checklist) printQuiet(w stepWriter, e cutover.Event, m *history.Move) {
 	c.shown = nil
-	if m.IsDrill() {
+	if m.IsDrill() || m.IsFailover() {
 		w.ok(stepQuiet, "no consumer of these groups runs on %q", m.To.Alias)
-	} else if m.IsFailover() {
-		w.ok(stepQuiet, "no consumer of this wave runs on %q; %q is assumed lost, and was not contacted",
-			m.To.Alias, m.From.Alias)
-		w.line("warn", term.StyleWarning, stepQuiet, "%s", describeLastLag(m.LastLag, m.From.Alias))
 	} else {
 		absent := "new records, open transactions, members or commits"
 		if m.IsConsumersOnly {
@@ -274,13 +227,12 @@ func (c *Checklist) printQuiet(w stepWriter, e cutover.Event, m *history.Move) {
 			absent = "new records or open transactions"
 		}
 		w.ok(stepQuiet, "no %s for %s", absent, formatDuration(c.Quiet))
-		if n := e.Offsets.Unreplicated; n == nil || *n > 0 { // the operator must know before confirming
-			w.line("warn", term.StyleWarning, stepQuiet, "%s", describeUnreplicated(e.Offsets, m))
+		if mayLeaveRecords(e.Offsets) { // the operator must know before confirming
+			w.line(markWarn, stepQuiet, "%s", describeUnreplicated(e.Offsets, m))
 		}
 	}
-	if m.IsProducersOnly() {
-		return
+	if !m.IsProducersOnly() {
+		c.printPlan(w, e.Offsets, m.LastLag, m)
 	}
-	w.line("plan", term.StylePlain, stepOffsets, "%d to set, %d already correct; %s",
-		e.Offsets.Written, e.Offsets.Partitions-e.Offsets.Written, describeCounts(e.Offsets))
+	c.hasShownPlan = true
 }

@@ -17,17 +17,17 @@ func describeTranslatable(sum *history.Offsets) string {
 	return text
 }
 
-// describeEvidence says how sure it is that offsets skip nothing. Proved and bounded offsets are counted together: both
-// are safe, and the duplicates that a bounded offset may cause are already in the range of duplicates.
+// describeEvidence says how sure it is that offsets skip nothing.
 func describeEvidence(sum *history.Offsets) string {
 	var parts []string
 	for _, level := range []struct {
 		n    int
 		name string
 	}{
-		{sum.Evidence.Proved + sum.Evidence.Bounded, "verified"},
-		{sum.Evidence.Assumed, "assumed safe"},
-		{sum.Evidence.Unverified, "not verified"},
+		{sum.Evidence.Proved, "proved"},
+		{sum.Evidence.Bounded, "bounded"},
+		{sum.Evidence.Assumed, "assumed"},
+		{sum.Evidence.Unverified, "unverified"},
 	} {
 		switch {
 		case level.n == 0:
@@ -40,11 +40,11 @@ func describeEvidence(sum *history.Offsets) string {
 	return strings.Join(parts, ", ")
 }
 
-// skippedCell formats the number of skipped records. It returns "not verified" if any offset is unverified or was not
+// skippedCell formats the number of skipped records. It returns "unverified" if any offset is unverified or was not
 // translated.
 func skippedCell(sum *history.Offsets) string {
 	if sum.Evidence.Unverified+sum.Unchanged > 0 {
-		return "not verified"
+		return "unverified"
 	}
 	if sum.IsSkippedUnknown {
 		return "unknown"
@@ -52,12 +52,16 @@ func skippedCell(sum *history.Offsets) string {
 	return planrender.FormatRange(sum.Skipped, sum.MaxSkipped)
 }
 
-func describeSkipped(sum *history.Offsets) string {
+func describeSkippedCount(sum *history.Offsets) string {
 	text := skippedCell(sum)
 	if sum.Unchanged > 0 {
 		text += ", " + count(sum.Unchanged, "partition") + " not translated"
 	}
-	text += " (" + describeEvidence(sum) + ")" + missingSuffix(sum)
+	return text + " (" + describeEvidence(sum) + ")"
+}
+
+func describeSkipped(sum *history.Offsets) string {
+	text := describeSkippedCount(sum) + missingSuffix(sum)
 	if sum.Assumptions != "" {
 		text += ". This assumes that " + sum.Assumptions
 	}
@@ -116,4 +120,8 @@ func describeUnreplicated(sum *history.Offsets, m *history.Move) string {
 		return records + " among those that the groups had consumed or written; later ones need MirrorMaker 2"
 	}
 	return records + " at the time of the move"
+}
+
+func mayLeaveRecords(sum *history.Offsets) bool {
+	return sum.Unreplicated == nil || *sum.Unreplicated > 0
 }

@@ -13,13 +13,8 @@ func outcomeFields(m *history.Move, o Options) (fields []layout.Field) {
 	}
 	add := func(label, text string) { fields = append(fields, layout.Field{Label: label, Text: text}) }
 	for i := range m.Incidents {
-		incident, label := &m.Incidents[i], "note"
-		if incident.IsTrouble() {
-			label = "warning"
-		}
-		add(label, incident.Time.Format("15:04:05Z ")+describeIncident(incident, m, o))
+		fields = append(fields, incidentField(&m.Incidents[i], m, o))
 	}
-
 	if m.IsRolledBack() {
 		return fields
 	}
@@ -39,22 +34,38 @@ func outcomeFields(m *history.Move, o Options) (fields []layout.Field) {
 		add("downtime", "unknown, because no group was seen running both before and after the move")
 	}
 
-	if m.IsFailover() {
-		add("RPO", describeLastLag(m.LastLag, m.From.Alias))
-	} else {
-		add("RPO", describeUnreplicated(m.Offsets, m))
-	}
+	fields = append(fields, rpoField(m))
 	if m.Comparison != nil {
 		add("records", describeComparison(m.Comparison))
 	} else if m.IsFinished() {
 		add("records", "not compared")
 	}
 
-	if topics := m.TopicsWithoutStandby(); len(topics) > 0 {
-		add("standby", fmt.Sprintf("none until the flow is turned around: %q gets no new records of %s",
-			m.From.Alias, o.names(topics)))
+	return append(fields, standbyFields(m, o)...)
+}
+
+func rpoField(m *history.Move) layout.Field {
+	if m.IsFailover() {
+		return layout.Field{Label: "RPO", Text: describeLastLag(m.LastLag, m.From.Alias)}
 	}
-	return fields
+	return layout.Field{Label: "RPO", Text: describeUnreplicated(m.Offsets, m)}
+}
+
+func standbyFields(m *history.Move, o Options) []layout.Field {
+	topics := m.TopicsWithoutStandby()
+	if len(topics) == 0 {
+		return nil
+	}
+	text := fmt.Sprintf("none until the flow is turned around: %q gets no new records of %s", m.From.Alias, o.names(topics))
+	return []layout.Field{{Label: "standby", Text: text}}
+}
+
+func incidentField(incident *history.Incident, m *history.Move, o Options) layout.Field {
+	label := "note"
+	if incident.IsTrouble() {
+		label = "warning"
+	}
+	return layout.Field{Label: label, Text: incident.Time.Format("15:04:05Z ") + describeIncident(incident, m, o)}
 }
 
 func describeIncident(incident *history.Incident, m *history.Move, o Options) string {
@@ -102,8 +113,7 @@ func describeResumed(m *history.Move, o Options) string {
 	}
 
 	if len(idle) > 0 {
-		text += ". The following groups may have been stopped before the move, so mm2doctor no longer waits " +
-			"for them: " + o.names(idle)
+		text += ". Not seen running: " + o.names(idle)
 	}
 	return text
 }

@@ -3,9 +3,9 @@ package render
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
-	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/cutover"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 )
@@ -16,19 +16,36 @@ func (c *Checklist) printPrecautions(w stepWriter, p *cutover.Precautions, m *hi
 		return
 	}
 	if p.StaleState != "" {
-		w.line("warn", term.StyleWarning, stepOffsets, "%s", p.StaleState)
+		w.line(markWarn, stepOffsets, "%s", p.StaleState)
 	}
-	text := fmt.Sprintf("Stop any producers and consumers that still run on %q.", m.From.Alias)
+	c.shownPrecautions = p
+	w.line(markYou, stepOffsets, "First stop these, and keep them stopped:")
+	w.below("- ", fmt.Sprintf("any producers and consumers that still run on %q", m.From.Alias))
+	w.below("- ", c.servicesToStop())
 	if p.FlowToStop != "" {
-		c.hasAskedToStopFlow = true
-		text += fmt.Sprintf(" Stop %s, and keep it stopped: MirrorMaker 2 could change group offsets on %q, "+
-			"and append old records after new ones.", p.FlowToStop, m.To.Alias)
+		w.below("- ", fmt.Sprintf("MirrorMaker 2 (%s), which could change offsets and append old records", p.FlowToStop))
 	}
-	w.line("YOU", term.StyleWarning, stepOffsets, "%s", text)
+	if t := p.StopTask; t != nil {
+		writeFix(w.FieldWriter, &t.Fix, t.FixScript, c.Options)
+	}
+}
+
+// servicesToStop exempts the services that use the history, and so will learn of the move.
+func (c *Checklist) servicesToStop() string {
+	if len(c.Services) == 0 {
+		return "any mm2doctor watch or follow: none is seen to use this history"
+	}
+	var commands []string
+	for _, service := range c.Services {
+		commands = append(commands, service.Command)
+	}
+	return "any mm2doctor watch or follow, except the " + strings.Join(slices.Compact(commands), " and ") + " using this history"
 }
 
 // repeatsPrecaution reports whether a task was asked for before the prompt, and has no command to add to that.
 func (c *Checklist) repeatsPrecaution(t *cutover.Task) bool {
 	hasCommand := slices.ContainsFunc(t.Fix.Steps, func(s finding.FixStep) bool { return s.Command != "" })
-	return c.hasAskedToStopFlow && t.Kind == history.TaskStopFlow && !hasCommand
+	p := c.shownPrecautions
+	wasAskedFor := p != nil && p.FlowToStop != "" && t.Kind == history.TaskStopFlow
+	return wasAskedFor && (p.StopTask != nil || !hasCommand)
 }

@@ -28,38 +28,14 @@ func writeReadiness(w io.Writer, ready *cutover.Readiness, o Options, preface st
 	out := layout.NewFieldWriter(o.Screen)
 	out.Headline(readinessVerdict(ready))
 	out.Field(layout.Field{Label: "note", Text: preface})
+	if ready.Verdict == cutover.Ready || o.Verbose {
+		writeOutlook(out, ready, o)
+	}
+	writeRemarks(out, ready, o)
 	for i := range ready.Obstacles {
 		out.Blank()
 		writeObstacle(out, i+1, ready.Obstacles[i], ready.MissingACLs, o)
 	}
-
-	out.Blank()
-	field := func(label, text string) { out.Field(layout.Field{Label: label, Text: text}) }
-	for _, a := range ready.Accepted {
-		field("accepted", a.Title+" ("+a.ID+")")
-	}
-	for _, lost := range ready.Unavoidable {
-		field("loss", describeUnavoidable(lost.Record()))
-	}
-
-	if ready.Offsets != nil && ready.Offsets.Partitions > 0 && ready.Verdict == cutover.Ready {
-		field("offsets", describeTranslatable(ready.Offsets)+"; skipped: "+describeSkipped(ready.Offsets))
-	}
-	if ready.IsFailover() && !ready.IsDrill {
-		field("RPO", describeLastLag(ready.LastLag, ready.From.Alias))
-	}
-	if f := ready.Failover; f != nil && o.Next != "" {
-		field("failover", fmt.Sprintf("If %q were lost now, %s", ready.From.Alias, describeFailover(f)))
-	}
-
-	if o.Next != "" {
-		writeLinkedSets(out, ready, o)
-		announceSubscriptions(out, ready.Subscriptions, o)
-	}
-	for _, note := range ready.Notes {
-		field("note", note)
-	}
-	writeStreams(out, ready, o)
 	out.Blank()
 	if out.IsLong() {
 		out.Headline(readinessVerdict(ready))
@@ -67,14 +43,52 @@ func writeReadiness(w io.Writer, ready *cutover.Readiness, o Options, preface st
 
 	switch {
 	case ready.Verdict == cutover.Ready:
-		out.Field(layout.Field{Label: "next", Text: "Leave the applications running. This command tells you when " +
-			"to stop them:", Command: o.Next})
+		out.Field(layout.Field{Label: "next", Text: "Leave the applications running. This says when to stop them:", Command: o.Next})
 	case ready.FlowToCreate != nil && o.RerunWith != nil && o.Pod.ExportCommand == "": // that export includes the new flow
 		out.Field(rerunWithNewFlow(ready.FlowToCreate, o))
 	case o.Next == "":
-		field("next", "No offset was written. Fix the obstacles, then run the same command again.")
+		out.Field(layout.Field{Label: "next", Text: "No offset was written. After the fixes, run the same command again."})
 	}
 	return out.Flush(w)
+}
+
+// writeOutlook describes the move, which matters once no obstacle is left.
+func writeOutlook(out *layout.FieldWriter, ready *cutover.Readiness, o Options) {
+	if sum := ready.Offsets; sum != nil && sum.Partitions > 0 && ready.Verdict == cutover.Ready {
+		if o.Verbose {
+			out.Field(layout.Field{Label: "offsets", Text: describeTranslatable(sum)})
+		}
+		out.Field(layout.Field{Label: "skipped", Text: describeSkipped(sum)})
+	}
+	if ready.IsFailover() && !ready.IsDrill {
+		out.Field(layout.Field{Label: "RPO", Text: describeLastLag(ready.LastLag, ready.From.Alias)})
+	}
+	if o.Next != "" {
+		writeLinkedSets(out, ready, o)
+		writeSubscriptions(out, ready, o)
+	}
+}
+
+// writeRemarks writes what the operator must know although it does not stop the move.
+func writeRemarks(out *layout.FieldWriter, ready *cutover.Readiness, o Options) {
+	field := func(label, text string) { out.Field(layout.Field{Label: label, Text: text}) }
+	for _, a := range ready.Accepted {
+		field("accepted", a.Title+" ("+a.ID+")")
+	}
+	for _, lost := range ready.Unavoidable {
+		field("loss", describeUnavoidable(lost.Record()))
+	}
+	if f := ready.Failover; f != nil && o.Next != "" && (o.Verbose || f.ResumingGroups < len(ready.Groups)) {
+		field("failover", fmt.Sprintf("If %q were lost now, %s", ready.From.Alias, describeFailover(f)))
+	}
+	notes := ready.Notes
+	if ready.Verdict != cutover.Ready {
+		notes = o.notes(ready, cutover.NoteStateAge, cutover.NoteRehearsal)
+	}
+	for _, note := range notes {
+		field("note", note)
+	}
+	writeStreams(out, ready, o)
 }
 
 // rerunWithNewFlow says how to go on once the fix has deployed a flow that is not in the input. A run that did not see
@@ -137,8 +151,7 @@ func writeObstacle(out *layout.FieldWriter, number int, obstacle cutover.Obstacl
 		out.Field(layout.Field{Label: "or", Text: "add --accept " + obstacle.ID +
 			". This obstacle does not affect a planned move, because cutover sets the offsets itself."})
 	case obstacle.IsAcceptable:
-		out.Field(layout.Field{Label: "or", Text: "add --accept " + obstacle.ID + " to move anyway. The cutover report " +
-			"records your choice."})
+		out.Field(layout.Field{Label: "or", Text: "add --accept " + obstacle.ID + " to move anyway"})
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/term"
+	"github.com/mm2doctor/mm2doctor/translate/cutover"
 )
 
 type Options struct {
@@ -67,4 +68,12 @@ func formatDuration(d time.Duration) string {
 		return d.Round(time.Second).String()
 	}
 	return strconv.FormatFloat(d.Round(100*time.Millisecond).Seconds(), 'f', -1, 64) + " s"
+}
+
+// notes leaves out the notes of the given kinds, unless Verbose is set.
+func (o Options) notes(ready *cutover.Readiness, except ...cutover.NoteKind) []string {
+	if o.Verbose {
+		return ready.Notes
+	}
+	return ready.NotesExcept(except...)
 }

@@ -9,7 +9,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/compare"
-	"github.com/mm2doctor/mm2doctor/translate/cutover"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 )
 
@@ -28,12 +27,24 @@ type Report struct {
 	StatusCommand string                   `json:"-"`
 	// CompareCommand returns the command line of compare for the same clusters.
 	CompareCommand func(flags ...string) string `json:"-"`
-	// Remaining is what a run has just found left to do. Only the summary mentions it, since it is soon out of date.
-	Remaining []cutover.Task `json:"-"`
 }
 
-// verdictOf describes a wave by its last move.
+// verdictOf describes a wave by its last move, with the counts of that.
 func verdictOf(w *history.Wave) (word string, style term.Style, text string) {
+	word, style, text = headlineOf(w)
+	if hasResult(w.LastMove()) {
+		text += "; " + describeResult(w)
+	}
+	return word, style, text
+}
+
+// hasResult reports whether a move has taken production to another cluster, so that its counts apply.
+func hasResult(m *history.Move) bool {
+	awaitsProducers := m.IsProducersOnly() && !m.IsFinished()
+	return m.IsWritten() && !m.IsGivenUp() && !m.IsRolledBack() && !m.IsDrill() && !awaitsProducers
+}
+
+func headlineOf(w *history.Wave) (word string, style term.Style, text string) {
 	m := w.LastMove()
 	groups := describeMovers(len(m.Groups), len(m.Topics))
 	word, style = "DONE", term.StyleSuccess
@@ -62,8 +73,7 @@ func verdictOf(w *history.Wave) (word string, style term.Style, text string) {
 	case m.IsReverse:
 		verb = "moved back"
 	}
-	counts := describeResult(w)
-	return word, style, fmt.Sprintf("wave %s: %s %s from %q to %q; %s", w.Name, groups, verb, m.From.Alias, m.To.Alias, counts)
+	return word, style, fmt.Sprintf("wave %s: %s %s from %q to %q", w.Name, groups, verb, m.From.Alias, m.To.Alias)
 }
 
 // describeResult gives the counts of a wave's last move, and what any of its moves has found wrong.
@@ -77,21 +87,25 @@ func describeResult(w *history.Wave) string {
 		counts = "the warnings may raise these numbers: " + counts
 	}
 
-	// Report the record differences of earlier moves too, because they remain on the cluster after a later move.
+	return counts + describeDefects(w)
+}
+
+// describeDefects continues a sentence. It covers earlier moves too, since their differences remain on the cluster.
+func describeDefects(w *history.Wave) (text string) {
 	for i, m := range w.Moves {
 		switch {
 		case m.Comparison == nil || hasNoUnexplainedDifference(m.Comparison):
 		case m == w.LastMove() && m.Comparison.Counts.Sum(compare.DifferenceStatuses...) > 0: // outcomeFields has the numbers
-			counts += ". Some records differ"
+			text += ". Some records differ"
 		default:
-			counts += fmt.Sprintf(". Record comparison after move %d (to %q): %s",
+			text += fmt.Sprintf(". Record comparison after move %d (to %q): %s",
 				i+1, m.To.Alias, describeIncompleteComparison(m.Comparison))
 		}
 	}
-	if i := slices.IndexFunc(w.Moves, (*history.Move).HasTrouble); i >= 0 && w.Moves[i] != m {
-		counts += fmt.Sprintf("; move %d had warnings", i+1)
+	if i := slices.IndexFunc(w.Moves, (*history.Move).HasTrouble); i >= 0 && w.Moves[i] != w.LastMove() {
+		text += fmt.Sprintf("; move %d had warnings", i+1)
 	}
-	return counts
+	return text
 }
 
 // WriteSummary writes the verdict of each wave and what to know about its last move.
@@ -100,8 +114,7 @@ func (r *Report) WriteSummary(w io.Writer, o Options) error {
 	for _, wave := range r.Waves {
 		out.Blank()
 		out.Headline(verdictOf(wave))
-		toDo := []layout.Field{{Label: "to do", Text: summarizeTasks(r.Remaining, o)}}
-		for _, f := range slices.Concat(outcomeFields(wave.LastMove(), o), toDo, r.nextFields(wave)) {
+		for _, f := range slices.Concat(outcomeFields(wave.LastMove(), o), r.nextFields(wave)) {
 			out.Field(f)
 		}
 	}
@@ -121,7 +134,7 @@ func (r *Report) totalField() layout.Field {
 	for _, w := range r.Waves {
 		for _, m := range w.Moves {
 			hasWarnings = hasWarnings || m.HasTrouble()
-			if m.IsWritten() && !m.IsDrill() && (m.Offsets.Unreplicated == nil || *m.Offsets.Unreplicated > 0) {
+			if m.IsWritten() && !m.IsDrill() && mayLeaveRecords(m.Offsets) {
 				hasLoss = true
 			}
 		}

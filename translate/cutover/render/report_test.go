@@ -44,6 +44,7 @@ func TestCountsAreQualifiedAfterAnIncident(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	_, _, withoutIncident := verdictOf(waves[0])
 	waves[0].LastMove().Incidents = []history.Incident{{Kind: history.ChangedOffsets, Names: []string{"billing"}}}
 	word, _, text := verdictOf(waves[0])
 	const counts = "may raise these numbers: duplicates: 0"
@@ -51,7 +52,7 @@ func TestCountsAreQualifiedAfterAnIncident(t *testing.T) {
 		t.Errorf("%s %s", word, text)
 	}
 	waves[0].LastMove().Incidents[0].Kind = history.LeftWithoutProgress
-	if word, _, text := verdictOf(waves[0]); word != "DONE" || strings.Contains(text, "warnings") {
+	if word, _, text := verdictOf(waves[0]); word != "DONE" || text != withoutIncident {
 		t.Errorf("after the crash of a consumer: %s %s", word, text)
 	}
 }
@@ -101,14 +102,14 @@ func TestVerdictKeepsWhatEarlierMovesLeftBehind(t *testing.T) {
 
 func TestSkippedIsNoStrongerThanItsEvidence(t *testing.T) {
 	for want, sum := range map[string]history.Offsets{
-		"0 (2 offsets verified)":   {Partitions: 2, Evidence: plan.EvidenceCounts{Proved: 2}},
-		"0-4 (2 offsets verified)": {Partitions: 2, MaxSkipped: 4, Evidence: plan.EvidenceCounts{Proved: 1, Bounded: 1}},
-		"0 (1 offset assumed safe). This assumes that the order was kept": {
+		"0 (2 offsets proved)":             {Partitions: 2, Evidence: plan.EvidenceCounts{Proved: 2}},
+		"0-4 (1 offset proved, 1 bounded)": {Partitions: 2, MaxSkipped: 4, Evidence: plan.EvidenceCounts{Proved: 1, Bounded: 1}},
+		"0 (1 offset assumed). This assumes that the order was kept": {
 			Partitions:  1,
 			Assumptions: "the order was kept",
 			Evidence:    plan.EvidenceCounts{Assumed: 1},
 		},
-		"not verified (1 offset verified, 1 not verified)": {
+		"unverified (1 offset proved, 1 unverified)": {
 			Partitions: 2,
 			Evidence:   plan.EvidenceCounts{Proved: 1, Unverified: 1},
 		},

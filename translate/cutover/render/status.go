@@ -53,8 +53,9 @@ func labelOf(g history.GroupStatus) string {
 
 // statusForm is a way to shorten the status.
 type statusForm struct {
-	rowOf       func(history.GroupStatus) rowKey
-	defersTasks bool // only name the tasks that can wait until the required ones are done
+	rowOf       func(history.GroupStatus) rowKey // nil for no table, since the verdict counts the groups too
+	defersSteps bool                             // only name the steps of the way back that are not due yet
+	defersTasks bool                             // only name the tasks that can wait until the required ones are done
 }
 
 // statusForms are tried in this order, until one fits a screen.
@@ -62,7 +63,9 @@ var statusForms = []statusForm{
 	{rowOf: rowPerGroup},
 	{rowOf: rowPerGroup, defersTasks: true},
 	{rowOf: rowPerWave, defersTasks: true},
-	{rowOf: rowPerState, defersTasks: true},
+	{rowOf: rowPerWave, defersTasks: true, defersSteps: true},
+	{rowOf: rowPerState, defersTasks: true, defersSteps: true},
+	{defersTasks: true, defersSteps: true},
 }
 
 // WriteStatus writes the verdict, the groups, and what is left to do.
@@ -72,7 +75,8 @@ func WriteStatus(w io.Writer, s *cutover.Status, o Options) error {
 		return o.writeVerdictLine(w, word, style, text)
 	}
 	var out *layout.FieldWriter
-	for _, form := range statusForms {
+	var form statusForm
+	for _, form = range statusForms {
 		out = layout.NewFieldWriter(o.Screen)
 		out.Headline(word, style, text)
 		if err := form.write(out, s, o); err != nil {
@@ -86,12 +90,15 @@ func WriteStatus(w io.Writer, s *cutover.Status, o Options) error {
 		out.Blank()
 		out.Headline(word, style, text)
 	}
+	if due := dueStep(s.WayBack); due >= 0 && form.defersSteps {
+		out.Field(layout.Field{Label: "next", Text: fmt.Sprintf("After step %d, run this again. -v shows the later steps in full.", due+1)})
+	}
 	return out.Flush(w)
 }
 
 func (form statusForm) write(out *layout.FieldWriter, s *cutover.Status, o Options) error {
 	out.Blank()
-	if len(s.Groups) > 0 {
+	if len(s.Groups) > 0 && form.rowOf != nil {
 		if err := out.Table(statusTable(statusRows(s.Groups, form.rowOf), s.IsLive, o.Screen)); err != nil {
 			return err
 		}
@@ -101,22 +108,37 @@ func (form statusForm) write(out *layout.FieldWriter, s *cutover.Status, o Optio
 		out.Field(layout.Field{Label: "unknown", Text: reason})
 	}
 
+	writeStatusNotes(out, s)
+	form.writeTasks(out, s, o)
+	writeWayBack(out, s, form.defersSteps, o)
+	return nil
+}
+
+// writeTasks writes what the operator may do, and then the steps that are due, in their order.
+func (form statusForm) writeTasks(out *layout.FieldWriter, s *cutover.Status, o Options) {
 	hasRequiredTask := requiredTasks(s) > 0
 	var deferred []string
+	var steps []cutover.Task
 	for _, task := range withDrillQuestionFirst(withExportBeforeRestart(tasksBesideWayBack(s, o))) {
-		if subject, canWait := deferrableSubject(&task); canWait && hasRequiredTask && form.defersTasks {
+		switch subject, canWait := deferrableSubject(&task); {
+		case isStep(task.Kind):
+			steps = append(steps, task)
+		case canWait && hasRequiredTask && form.defersTasks:
 			deferred = append(deferred, subject)
-		} else {
-			writeTask(out, &task, o)
+		default:
+			writeTask(out, taskLabel(task.Kind), &task, o)
 		}
 	}
-
 	if len(deferred) > 0 {
 		out.Field(layout.Field{Label: "later", Text: "status shows " + strings.Join(deferred, ", and ") + "."})
 	}
-	writeStatusNotes(out, s)
-	writeWayBack(out, s, o)
-	return nil
+	for i := range steps {
+		label := taskLabel(steps[i].Kind)
+		if len(steps) > 1 && s.WayBack == nil { // that has numbers of its own
+			label = fmt.Sprintf("%d. %s", i+1, label)
+		}
+		writeTask(out, label, &steps[i], o)
+	}
 }
 
 func writeStatusNotes(out *layout.FieldWriter, s *cutover.Status) {

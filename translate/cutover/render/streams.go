@@ -4,7 +4,6 @@ import (
 	"fmt"
 
 	layout "github.com/mm2doctor/mm2doctor/diagnose/render"
-	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/cutover"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 )
@@ -71,14 +70,14 @@ func (c *Checklist) announceStreams(w stepWriter, m *history.Move) {
 		return
 	}
 	if text := streamsConditions(m.Streams, m.To.Alias, c.Options); text != "" {
-		w.line("note", term.StylePlain, stepState, "%s", text)
+		w.line(markNote, stepState, "%s", text)
 	}
 	c.warnOfStreams(w, m.Streams, m.To.Alias)
 }
 
 func (c *Checklist) warnOfStreams(w stepWriter, applications []history.StreamsApplication, target string) {
 	for _, warning := range streamsWarnings(applications, target, c.Options) {
-		w.line("warn", term.StyleWarning, stepState, "%s", warning)
+		w.line(markWarn, stepState, "%s", warning)
 	}
 }
 
@@ -92,11 +91,11 @@ func (c *Checklist) printStreamsSteps(w stepWriter, m *history.Move) {
 		}
 	}
 	if len(restored) > 0 {
-		w.line("YOU", term.StyleWarning, stepState, "Delete the local state of %s before the first start on %q: on each "+
+		w.line(markYou, stepState, "Delete the local state of %s before the first start on %q: on each "+
 			"instance, the directory of that name in state.dir.", c.names(restored), m.To.Alias)
 	}
 	if groups := groupsAtRisk(m.Streams, history.RiskNoChangelog); len(groups) > 0 {
-		w.line("YOU", term.StyleWarning, stepState, "Rebuild the state of %s on %q, unless it may be lost. %s",
+		w.line(markYou, stepState, "Rebuild the state of %s on %q, unless it may be lost. %s",
 			c.names(groups), m.To.Alias, streamsGuide)
 	}
 }

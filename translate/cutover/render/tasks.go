@@ -10,20 +10,31 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/history"
 )
 
+// isStep reports whether a task is listed as something to do. That includes those that the verdict does not wait for,
+// because nothing shows that they are done, but whose omission loses records.
+func isStep(kind history.TaskKind) bool {
+	return !kind.IsOptional() || kind == history.TaskExportLost || kind == history.TaskExcludeBeforeResume
+}
+
+func taskLabel(kind history.TaskKind) string {
+	switch {
+	case isStep(kind):
+		return "to do"
+	case kind == history.TaskMindOldTask, kind == history.TaskRuleOutDrill:
+		return "note"
+	}
+	return "you can"
+}
+
 // writeTask writes a task with its way forward and, if it has one, its way back.
-func writeTask(out *layout.FieldWriter, t *cutover.Task, o Options) {
-	label := "to do"
-	if t.Kind.IsOptional() {
-		label = "you can"
-	}
-	if t.Kind == history.TaskMindOldTask || t.Kind == history.TaskRuleOutDrill {
-		label = "note"
-	}
+func writeTask(out *layout.FieldWriter, label string, t *cutover.Task, o Options) {
 	text := describeTask(t, o)
 	if t.ReplicatesLostRecords {
 		text += fmt.Sprintf(" Once the flow runs, it replicates the records that the failover left behind, "+
-			"also those that were consumed on %q. A failback duplicates them there if a topic keeps its name, "+
-			"so add such topics to topics.exclude.", t.From)
+			"also those that were consumed on %q.", t.From)
+	}
+	if t.ReplicatesLostRecords && !t.RenamesTopics {
+		text += " A failback duplicates them there, unless you add the topics that keep their names to topics.exclude."
 	}
 	out.Field(layout.Field{Label: label, Text: text, Command: t.Command})
 	writeFix(out, &t.Fix, t.FixScript, o)

@@ -1,31 +1,32 @@
 package render
 
 import (
-	"cmp"
-	"fmt"
 	"slices"
-	"strings"
 	"time"
 
+	layout "github.com/mm2doctor/mm2doctor/diagnose/render"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/translate/cutover"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 )
 
 type shownWait struct {
-	names []string
-	at    time.Time
+	names    []string
+	at       time.Time
+	isRepeat bool
 }
 
-// A condition that the cutover waits for is printed again after a second if it names a new group or topic, after
-// repeatChanged if it names fewer, and after repeatSame in any case.
+// A log repeats a wait after a second if it names a new group or topic, after repeatChanged if it names fewer, and
+// after repeatSame in any case.
 const (
 	repeatChanged = 5 * time.Second
 	repeatSame    = time.Minute
 )
 
-// waitsToPrint returns those of the event's waits that are to be printed now. A wait is printed at once if the previous
-// event had none of its kind. It is printed again after a second if it names a new group or topic, after repeatChanged
-// if it names fewer, and after repeatSame in any case.
+// usualWait is how long a terminal leaves a wait to the progress line, before it prints what may end it.
+const usualWait = 30 * time.Second
+
+// waitsToPrint returns those of the event's waits that are new, or due to be repeated.
 func (c *Checklist) waitsToPrint(e cutover.Event) (waits []cutover.Wait) {
 	if len(e.Waits) == 0 {
 		return nil
@@ -34,135 +35,75 @@ func (c *Checklist) waitsToPrint(e cutover.Event) (waits []cutover.Wait) {
 	c.shown = map[cutover.WaitKind]shownWait{}
 	for _, w := range e.Waits {
 		last, wasShown := before[w.Kind]
-		isNew := func(name string) bool { _, found := slices.BinarySearch(last.names, name); return !found }
-		age := e.Time.Sub(last.at)
-		repeatAfter := repeatSame
-		switch {
-		case slices.ContainsFunc(w.Names, isNew):
-			repeatAfter = time.Second
-		case len(w.Names) != len(last.names):
-			repeatAfter = repeatChanged
-		}
-		if !wasShown || age >= repeatAfter {
+		if !wasShown || c.isRepeatDue(w, last, e.Time.Sub(last.at)) {
 			waits = append(waits, w)
-			last = shownWait{w.Names, e.Time}
+			last = shownWait{names: w.Names, at: e.Time, isRepeat: wasShown}
 		}
 		c.shown[w.Kind] = last
 	}
 	return waits
 }
 
-func summarizeWaits(waits []cutover.Wait) string {
-	var steps []string
-	for _, w := range waits {
-		steps = append(steps, stepNames[stepOfWait[w.Kind]])
+func (c *Checklist) isRepeatDue(w cutover.Wait, last shownWait, age time.Duration) bool {
+	isNew := func(name string) bool { _, found := slices.BinarySearch(last.names, name); return !found }
+	switch {
+	case !c.isLog():
+		return age >= usualWait && (!last.isRepeat || !slices.Equal(w.Names, last.names))
+	case slices.ContainsFunc(w.Names, isNew):
+		return age >= time.Second
+	case len(w.Names) != len(last.names):
+		return age >= repeatChanged
 	}
-	return "waiting: " + cmp.Or(strings.Join(slices.Compact(steps), ", "), "next observation")
+	return age >= repeatSame
 }
 
-// previewWait describes, for a dry run, a wait in which the real run tells the operator to stop something. It returns
-// "" for any other wait.
-func previewWait(kind cutover.WaitKind, from, to string) string {
-	switch kind {
-	case cutover.WaitProducers:
-		return fmt.Sprintf("for the producers on %q to stop. These topics get records", from)
-	case cutover.WaitTransactions:
-		return fmt.Sprintf("for the open transactions on %q to end", from)
-	case cutover.WaitConsumers:
-		return fmt.Sprintf("for the consumers on %q to stop. These groups have members", from)
-	case cutover.WaitCommits:
-		return fmt.Sprintf("for the commits on %q to stop. These groups commit without members", from)
-	case cutover.WaitTargetConsumers:
-		return fmt.Sprintf("for the consumers on %q to stop. These groups have members", to)
-	case cutover.WaitTargetRecords:
-		return fmt.Sprintf("until no more records arrive on %q, unless you add --accept %s. Topics",
-			to, cutover.AcceptTargetWrites)
-	}
-	return ""
-}
-
-// describeWait returns the checklist line for a condition that the cutover waits for. status is "YOU" if the operator
-// must act, "plan" if only the real run would ask for that, and "wait" otherwise.
-func (c *Checklist) describeWait(w cutover.Wait, m *history.Move) (status, text string) {
-	from, to, names := m.From.Alias, m.To.Alias, c.names(w.Names)
-	member := ""
-	if w.Detail != "" && len(w.Names) > 0 {
-		member = fmt.Sprintf(" (in %s: %s)", w.Names[0], w.Detail)
-	}
-	if preview := previewWait(w.Kind, from, to); c.IsDryRun && preview != "" {
-		return "plan", "The real run would wait " + preview + ": " + names + member
-	}
-
-	if w.IsForTest {
-		return "YOU", fmt.Sprintf("Stop the test consumers on %q. These groups have members: %s%s", to, names, member)
-	}
-	if request := c.requestToStop(w.Kind, m, names, member); request != "" {
-		return "YOU", request
-	}
-	switch w.Kind {
-	case cutover.WaitTargetRecords:
-		return "wait", fmt.Sprintf("Records still arrive on %q: %s. If MirrorMaker 2 is catching up, wait. "+
-			"Otherwise stop the producers on that cluster, or add --accept %s.", to, names, cutover.AcceptTargetWrites)
-	case cutover.WaitLag:
-		if m.IsConsumersOnly {
-			return "wait", fmt.Sprintf("MirrorMaker 2 has yet to replicate %s that the groups have consumed or "+
-				"written: %s. If this lag does not shrink, mm2doctor diagnose shows why.",
-				count(int(w.Records), "record"), names)
+// printWaits puts last what the operator must do, since the eye is there.
+func (c *Checklist) printWaits(w stepWriter, waits []cutover.Wait, m *history.Move) {
+	for _, printsActions := range []bool{false, true} {
+		for _, wait := range waits {
+			isInFull := c.isLog() || c.shown[wait.Kind].isRepeat
+			status, text := c.describeWait(wait, m, isInFull)
+			isForProgressLine := status == markWait && !isInFull && !c.IsDryRun && !isSetback(wait.Kind)
+			if (status == markYou) == printsActions && !isForProgressLine {
+				w.line(status, stepOfWait[wait.Kind], "%s", text)
+				w.Field(layout.Field{Command: wait.Command})
+			}
 		}
-		return "wait", fmt.Sprintf("MirrorMaker 2 has yet to replicate %s: %s. If this lag does not shrink, "+
-			"mm2doctor diagnose shows why. To move without these records, add --accept %s.",
-			count(int(w.Records), "record"), names, cutover.AcceptLag)
-	case cutover.WaitRefusal:
-		return "wait", fmt.Sprintf("Nothing was written, because MirrorMaker 2 or another client changed these "+
-			"groups after their offsets were planned: %s%s", names, member)
-	case cutover.WaitTargetCommits:
-		return "YOU", fmt.Sprintf("Stop what commits on %q without joining its group: a test consumer that uses assign(), or "+
-			"an mm2doctor follow with another history. Groups: %s", to, names)
-	case cutover.WaitQuiet:
-		if m.IsFailover() {
-			return "wait", fmt.Sprintf("Waiting %s to confirm that no consumer of these groups runs on %q.", formatDuration(c.Quiet), to)
-		}
-		return "wait", fmt.Sprintf("The applications appear to be stopped. Waiting %s to confirm that they stay "+
-			"stopped.", formatDuration(c.Quiet))
-	case cutover.WaitResume:
-		return "wait", fmt.Sprintf("These groups have not joined or committed on %q yet: %s. To stop waiting for "+
-			"them, run the same command again with --accept %s.", to, names, cutover.AcceptResumed)
-	case cutover.WaitProgress:
-		return "wait", fmt.Sprintf("These groups have joined on %q, but have not committed past their new offsets: "+
-			"%s. If that lasts, look at their logs. To stop waiting, run the same command again with --accept %s.",
-			to, names, cutover.AcceptResumed)
-	case cutover.WaitOffsetSync:
-		return "wait", "Checking that MirrorMaker 2 does not overwrite the new offsets of groups that have not " +
-			"started yet."
 	}
-
-	text = "Trying again: " + w.Detail
-	if w.Command != "" {
-		text += fmt.Sprintf(". If %q is lost for good, stop this command and fail over:", from)
-	}
-	return "wait", text
 }
 
-// requestToStop tells the operator what to stop. It returns "" for a wait that may end by itself.
-func (c *Checklist) requestToStop(kind cutover.WaitKind, m *history.Move, names, member string) string {
-	from, to := m.From.Alias, m.To.Alias
-	switch kind {
-	case cutover.WaitProducers:
-		return fmt.Sprintf("Stop the producers on %q. These topics got records in the last %s: "+
-			"%s", from, formatDuration(c.Quiet), names)
-	case cutover.WaitTransactions:
-		return fmt.Sprintf("End the open transactions on %q, or wait for their transaction.timeout.ms: %s",
-			from, names)
-	case cutover.WaitConsumers:
-		return fmt.Sprintf("Stop the consumers on %q. These groups still have members: %s%s. A stopped "+
-			"Kafka Streams application, static member or killed "+
-			"consumer stays until its session times out, by default after 45 s.", from, names, member)
-	case cutover.WaitCommits:
-		return fmt.Sprintf("Stop the clients that commit on %q without joining their group, such as "+
-			"consumers that use assign(). Groups: %s", from, names)
-	case cutover.WaitTargetConsumers:
-		return fmt.Sprintf("Stop the consumers on %q: their offsets are not set yet. These groups have "+
-			"members: %s%s", to, names, member)
+// isSetback reports whether a wait follows from something that went wrong, which the operator should see at once.
+func isSetback(kind cutover.WaitKind) bool {
+	return kind == cutover.WaitCluster || kind == cutover.WaitRefusal
+}
+
+var awaitedEvents = map[cutover.WaitKind]string{
+	cutover.WaitProducers:       "producers to stop",
+	cutover.WaitTransactions:    "transactions to end",
+	cutover.WaitConsumers:       "consumers to stop",
+	cutover.WaitCommits:         "commits to stop",
+	cutover.WaitTargetConsumers: "consumers to stop",
+	cutover.WaitTargetCommits:   "commits to stop",
+	cutover.WaitTargetRecords:   "the last records",
+	cutover.WaitLag:             "replication",
+	cutover.WaitRefusal:         "offsets to settle",
+	cutover.WaitCluster:         "a cluster to answer",
+	cutover.WaitResume:          "consumers to start",
+	cutover.WaitProgress:        "the first commits",
+	cutover.WaitOffsetSync:      "the next group offset sync",
+}
+
+// summarizeWaits returns the progress line, which has room for the first wait.
+func (c *Checklist) summarizeWaits(waits []cutover.Wait) string {
+	switch {
+	case len(waits) == 0:
+		return "checking what still runs"
+	case waits[0].Kind == cutover.WaitQuiet:
+		return "waiting " + formatDuration(c.Quiet) + " to confirm that nothing runs"
 	}
-	return ""
+	text := "waiting for " + awaitedEvents[waits[0].Kind]
+	if names := waits[0].Names; len(names) > 0 {
+		text += ": " + flow.JoinTruncated(names, 2)
+	}
+	return text
 }

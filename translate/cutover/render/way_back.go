@@ -27,7 +27,7 @@ var stepMarks = map[history.StepState]string{
 	history.StepPassed:  "past",
 }
 
-func writeWayBack(out *layout.FieldWriter, s *cutover.Status, o Options) {
+func writeWayBack(out *layout.FieldWriter, s *cutover.Status, defersSteps bool, o Options) {
 	if s.WayBack == nil {
 		return
 	}
@@ -36,14 +36,39 @@ func writeWayBack(out *layout.FieldWriter, s *cutover.Status, o Options) {
 	failedOver := w.FailedOver.UTC().Format("2006-01-02 15:04Z")
 	out.Headline("Way back", term.StyleBold, fmt.Sprintf("to %q, after the failover of %s", w.Home, failedOver))
 
-	next := slices.IndexFunc(w.Steps, func(s cutover.Step) bool { return s.State == history.StepToDo })
+	due := dueStep(s.WayBack)
 	for i, step := range w.Steps {
-		mark := stepMarks[step.State]
-		if i == next {
-			mark = "NOW"
+		label := fmt.Sprintf("%d. %s", i+1, stepMarks[step.State])
+		switch {
+		case i == due:
+			w.writeStep(fmt.Sprintf("%d. NOW", i+1), &step)
+		case defersSteps && due >= 0 && i > due && step.State != history.StepDone:
+			out.Field(layout.Field{Label: label, Text: w.goal(step.Kind)})
+		default:
+			w.writeStep(label, &step)
 		}
-		w.writeStep(fmt.Sprintf("%d. %s", i+1, mark), &step)
 	}
+}
+
+// dueStep returns the index of the first step that is left, or -1. way may be nil.
+func dueStep(way *cutover.WayBack) int {
+	if way == nil {
+		return -1
+	}
+	return slices.IndexFunc(way.Steps, func(s cutover.Step) bool { return s.State == history.StepToDo })
+}
+
+// goal names a step after the first in one sentence.
+func (w wayBackWriter) goal(kind history.StepKind) string {
+	switch kind {
+	case history.StepReplicateBack:
+		return fmt.Sprintf("Replicate the new records of %q to %q.", w.Standby, w.Home)
+	case history.StepMoveBack:
+		return "Move back."
+	case history.StepKeepState:
+		return "Keep the state file current."
+	}
+	return fmt.Sprintf("Make %q the standby again.", w.Standby)
 }
 
 func (w wayBackWriter) forward() string { return w.Home + "->" + w.Standby }
@@ -51,7 +76,7 @@ func (w wayBackWriter) back() string    { return w.Standby + "->" + w.Home }
 
 func (w wayBackWriter) writeStep(label string, s *cutover.Step) {
 	edits, isOneRestart := repair.EditsBeforeRestart(s.Fix)
-	field := layout.Field{Label: label, Text: w.describe(s), Command: w.out.WrapCommand(s.Command)}
+	field := layout.Field{Label: label, Text: w.describe(s), Command: s.Command}
 	switch {
 	case isOneRestart && len(edits) == 0:
 		field.Text += " " + cutover.AwaitRestartAdvice
@@ -99,10 +124,10 @@ func (w wayBackWriter) describeExport(s *cutover.Step) string {
 }
 
 func (w wayBackWriter) describeFlowChange(s *cutover.Step) string {
-	flow, goal := w.forward(), fmt.Sprintf("Make %q the standby again.", w.Standby)
+	flow, goal := w.forward(), w.goal(s.Kind)
 	done := flow + " runs with the topics and groups that have returned."
 	if s.Kind == history.StepReplicateBack {
-		flow, goal = w.back(), fmt.Sprintf("Replicate the new records of %q to %q.", w.Standby, w.Home)
+		flow = w.back()
 		done = fmt.Sprintf("%s was started for the records produced on %q.", flow, w.Standby)
 	}
 

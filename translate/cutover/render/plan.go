@@ -1,0 +1,75 @@
+package render
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/term"
+	"github.com/mm2doctor/mm2doctor/translate/history"
+	planrender "github.com/mm2doctor/mm2doctor/translate/render"
+)
+
+// printPlan shows what the write will cost. It is the only place in a run that has these figures.
+func (c *Checklist) printPlan(w stepWriter, sum *history.Offsets, lag *history.LastKnownLag, m *history.Move) {
+	text := fmt.Sprintf("set %s on %q", count(sum.Written, "offset"), m.To.Alias)
+	if correct := sum.Partitions - sum.Written; correct > 0 {
+		text += fmt.Sprintf("; %d already correct", correct)
+	}
+	if c.IsDryRun {
+		text = "as of now, " + text
+	}
+	w.line(markPlan, stepOffsets, "%s", text)
+
+	row := func(label, text string) { w.below(term.PadRight(label, len("duplicates  ")), text) }
+	row("skipped", describeSkippedCount(sum)+stateAgeCondition(sum))
+	if sum.Assumptions != "" {
+		row("assuming", sum.Assumptions)
+	}
+	if sum.Missing.Max > 0 {
+		row("missing", fmt.Sprintf("%s on %q", finding.CountOf(sum.Missing).String(), m.To.Alias))
+	}
+	row("duplicates", describePlannedDuplicates(sum))
+	if m.IsFailover() && !m.IsDrill() {
+		row("lost", summarizeLastLag(lag, w.time))
+	}
+}
+
+func stateAgeCondition(sum *history.Offsets) string {
+	if sum.StateAgeMs == nil {
+		return ""
+	}
+	return ", unless a group was rewound or deleted since the offsets were saved, up to " + finding.FormatAge(*sum.StateAgeMs) + " ago"
+}
+
+// describePlannedDuplicates names the cause before the limit, which is far above what a recent state file gives.
+func describePlannedDuplicates(sum *history.Offsets) string {
+	known := planrender.FormatRange(sum.Duplicates, sum.MaxDuplicates)
+	if !sum.IsFromLostSource {
+		return known
+	}
+	text := "what was consumed since the offsets were recorded"
+	if sum.StateAgeMs != nil {
+		text = "what was consumed since then"
+	}
+	if more := sum.MaxUnrecordedDuplicates; more != nil {
+		text += fmt.Sprintf(" (up to %d replicated records)", *more)
+	}
+	if sum.MaxDuplicates > 0 {
+		text = known + ", plus " + text
+	}
+	return text
+}
+
+// summarizeLastLag says what is known about the records that were never replicated.
+func summarizeLastLag(lag *history.LastKnownLag, now time.Time) string {
+	if lag == nil {
+		return "unknown; no state file has the replication lag"
+	}
+	age := finding.FormatAge(max(0, now.Sub(lag.Time).Milliseconds()))
+	text := fmt.Sprintf("unknown; %s ago, the replication lag was about %s", age, count(int(lag.Offsets), "record"))
+	if lag.Partitions < lag.TotalPartitions {
+		text += fmt.Sprintf(" (%d of %d partitions known)", lag.Partitions, lag.TotalPartitions)
+	}
+	return text
+}

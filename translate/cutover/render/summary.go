@@ -1,0 +1,112 @@
+package render
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	layout "github.com/mm2doctor/mm2doctor/diagnose/render"
+	"github.com/mm2doctor/mm2doctor/internal/term"
+	"github.com/mm2doctor/mm2doctor/translate/history"
+)
+
+// PrintSummary ends the run of the report's only wave with its verdict and the next step. It leaves out what the run
+// has shown already. pagePath is the saved report, if there is one. Like Print, it ignores write errors.
+func (c *Checklist) PrintSummary(r *Report, pagePath string) {
+	wave := r.Waves[0]
+	out := layout.NewFieldWriter(c.Screen)
+	fmt.Fprintln(c.Out)
+	if c.Verbose {
+		_ = r.WriteSummary(c.Out, c.Options)
+		out.Field(c.reportField(wave.LastMove(), pagePath))
+		_ = out.Flush(c.Out)
+		return
+	}
+
+	out.Headline(c.verdict(wave))
+	fields := slices.Concat(c.newsFields(wave.LastMove()), []layout.Field{
+		r.missingFilesField(c.Options),
+		c.reportField(wave.LastMove(), pagePath),
+	})
+	for _, f := range append(fields, r.closingFields(wave, summarizeTasks(c.remaining, c.Options))...) {
+		out.Field(f)
+	}
+	_ = out.Flush(c.Out)
+}
+
+func (c *Checklist) verdict(wave *history.Wave) (word string, style term.Style, text string) {
+	m := wave.LastMove()
+	if !c.hasShownPlan || !hasResult(m) {
+		return verdictOf(wave)
+	}
+	word, style, text = headlineOf(wave)
+	if slices.ContainsFunc(m.Incidents, history.Incident.MayRaiseCounts) {
+		text += "; the warnings may raise the plan's numbers"
+	}
+	return word, style, text + describeDefects(wave)
+}
+
+// newsFields is the part of a move's outcome that is known, and was not shown on the way.
+func (c *Checklist) newsFields(m *history.Move) (fields []layout.Field) {
+	if !m.IsWritten() {
+		return nil
+	}
+	for i := range m.Incidents {
+		if incident := &m.Incidents[i]; !slices.Contains(c.shownIncidents, describeIncident(incident, m, c.Options)) {
+			fields = append(fields, incidentField(incident, m, c.Options))
+		}
+	}
+	if m.IsRolledBack() {
+		return fields
+	}
+	if m.IsDrill() {
+		return append(fields, drillFields(m, c.Options)...)
+	}
+
+	if !c.hasShownPlan && mayLeaveRecords(m.Offsets) {
+		fields = append(fields, rpoField(m))
+	}
+	if downtime, isKnown := m.Downtime(); isKnown && len(m.Runs) == 1 { // nothing is observed between runs
+		fields = append(fields, layout.Field{Label: "downtime", Text: formatDuration(downtime) + " for the slowest group, as the brokers saw it"})
+	}
+	if m.Comparison != nil {
+		fields = append(fields, layout.Field{Label: "records", Text: describeComparison(m.Comparison)})
+	}
+	return append(fields, standbyFields(m, c.Options)...)
+}
+
+// reportField is empty if no report was saved.
+func (c *Checklist) reportField(m *history.Move, path string) layout.Field {
+	if path == "" {
+		return layout.Field{}
+	}
+	field := c.Pod.FileField("report", path)
+	if hasResult(m) && !c.Pod.Exists() {
+		field.Text += " (keep this directory)"
+	}
+	return field
+}
+
+// closingFields is nextFields for the end of a run, where the step that is due comes last. reasons says why status
+// has work for the operator, and may be empty.
+func (r *Report) closingFields(w *history.Wave, reasons string) []layout.Field {
+	m, fields := w.LastMove(), r.nextFields(w)
+	if len(fields) < 2 || m.IsGivenUp() || m.IsWritten() && m.IsRolledBack() {
+		return fields
+	}
+	next, later := fields[0], fields[1]
+	next.Text = strings.TrimSpace(reasons + " " + next.Text)
+	if !m.IsFailover() || !m.IsWritten() {
+		return []layout.Field{later, next}
+	}
+
+	// The way back from a failover has several steps, which status puts in order.
+	later = layout.Field{Label: "later", Command: r.StatusCommand, Text: fmt.Sprintf(
+		"When %q returns, run this before you start MirrorMaker 2. It shows how to save the lost records, and the way back:",
+		m.From.Alias)}
+	if m.IsFinished() {
+		later.Label = next.Label
+		return []layout.Field{later}
+	}
+	return []layout.Field{later, next}
+}
