@@ -29,6 +29,8 @@ type Obstacle struct {
 	IsAcceptable   bool `json:"acceptable"`
 	IsFailoverOnly bool `json:"failoverOnly,omitempty"`
 	IsUnknown      bool `json:"unknown,omitempty"` // something could not be checked, which does not show that it is wrong
+	// FixOffersAccept is set if the fix says when to use --accept.
+	FixOffersAccept bool `json:"-"`
 
 	flowToCreate    *NewFlow // a flow that Fix deploys outside the input
 	needsReturnFlow bool
@@ -115,9 +117,10 @@ func (r *route) withOverwriteFix(ctx context.Context, obstacles []Obstacle) []Ob
 		}
 		switch f := r.readFlows(ctx)[r.fromInfo.Alias]; {
 		case f == nil:
+			o.FixOffersAccept = true
 			o.Fix = textFix("Stop the group offset sync of %s, then accept this obstacle with --accept.", r.direction())
 		case r.isSourceLost():
-			o.Fix = stopFix(f)
+			o.Fix, o.FixOffersAccept = stopFix(f), true
 			o.Fix.Text = "Stop " + f.Name() + ", and keep it stopped. If it is stopped already, add " +
 				"--accept " + codes.WillBeOverwritten.String() + "."
 		default:

@@ -150,7 +150,7 @@ func writeObstacle(out *layout.FieldWriter, number int, obstacle cutover.Obstacl
 	case obstacle.IsFailoverOnly:
 		out.Field(layout.Field{Label: "or", Text: "add --accept " + obstacle.ID +
 			". This obstacle does not affect a planned move, because cutover sets the offsets itself."})
-	case obstacle.IsAcceptable:
+	case obstacle.IsAcceptable && !obstacle.FixOffersAccept:
 		out.Field(layout.Field{Label: "or", Text: "add --accept " + obstacle.ID + " to move anyway"})
 	}
 }
