@@ -1,0 +1,22 @@
+package render
+
+import (
+	"testing"
+
+	"github.com/mm2doctor/mm2doctor/internal/term"
+)
+
+func TestOnlyUnquotedListsOfCommandsAreContinued(t *testing.T) {
+	const create = "kafka-topics.sh --create --topic orders --partitions 3"
+	const wrapped = "kafka-topics.sh --create \\\n  --topic orders --partitions 3"
+	const quoted = "sh -c 'true &&\n" + create + "'"
+	p := &printer{Printer: term.Printer{Screen: term.Screen{Width: 40}}}
+	for list, want := range map[string]string{
+		create + " &&\n" + create: wrapped + " &&\n" + wrapped,
+		quoted:                    quoted,
+	} {
+		if got := p.continueCommands(0, list); got != want {
+			t.Errorf("got\n%s\nwant\n%s", got, want)
+		}
+	}
+}
