@@ -14,7 +14,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
-	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
 )
 
@@ -33,9 +32,10 @@ type EventLog struct {
 	Quiet   bool // omit summaries and informational notes
 	// NamesFlow adds the flow to each line of text, for a Writer that several flows share.
 	NamesFlow bool
-	// Screen describes Writer. A terminal gets wrapped lines with the time of day, and not the notes of Preview again.
-	Screen  term.Screen
-	Preview Preview
+	// LayOut returns the lines of an event in the text log. If it is nil, each event is one line with its date and time.
+	LayOut func(at time.Time, text string) string
+	// ShownNotes are the notes of a Preview, which the first report leaves out.
+	ShownNotes []string
 
 	Err error
 
@@ -67,12 +67,12 @@ type gradedRow struct {
 func (l *EventLog) WriteReport(r *Report) {
 	l.linesByKind = map[string]int{}
 	for _, n := range r.Notes {
-		isShown := l.Screen.TTY && !l.JSON && slices.Contains(l.Preview.Notes, n)
+		isShown := slices.Contains(l.ShownNotes, n.text())
 		if !isShown && (!l.Quiet || n.Code != 0) {
 			l.line(r, event{Event: "note", GroupStatus: n}, n.text())
 		}
 	}
-	l.Preview = Preview{} // a later note is a reminder
+	l.ShownNotes = nil // a later note is a reminder
 	hasNews := l.failing != (r.Err != nil)
 	if l.failing && r.Err == nil {
 		l.line(r, event{Event: "recovered"}, "recovered: rounds are completing again")
@@ -268,12 +268,10 @@ func (l *EventLog) line(r *Report, e event, text string) {
 }
 
 func (l *EventLog) layOut(at time.Time, text string) string {
-	if !l.Screen.TTY {
-		return at.Format(time.RFC3339) + " " + strings.ReplaceAll(text, "\n", `\n`) + "\n"
+	if l.LayOut != nil {
+		return l.LayOut(at, text)
 	}
-	out, head := term.Printer{Screen: l.Screen}, at.Format(time.TimeOnly)+"Z "
-	out.Message(head, len(head), l.Screen.Sanitize(text))
-	return out.String()
+	return at.Format(time.RFC3339) + " " + strings.ReplaceAll(text, "\n", `\n`) + "\n"
 }
 
 var levelMeanings = map[proof.Level]string{

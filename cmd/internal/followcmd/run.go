@@ -3,7 +3,6 @@ package followcmd
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"io"
 	"net"
 	"path/filepath"
@@ -196,7 +195,7 @@ func (o *followOptions) enableWrites(ctx context.Context, flow followedFlow, dir
 		question = "This writes offsets once"
 	}
 	if o.Asks() {
-		fmt.Fprintln(o.Streams.Err, f.Preview().Text(o.Streams.ErrScreen(), flow.name))
+		o.printPreview(flow.name, f.Preview())
 	}
 	if err := o.Confirm(ctx, o.Streams, question, to, s.KubernetesContextOf(to.Alias)); err != nil {
 		return nil, err
@@ -230,8 +229,8 @@ func (o *followOptions) runFlows(ctx context.Context, s *session.Session, flows 
 	reports, errs := make([]*follow.Report, len(flows)), make([]error, len(flows))
 	var running sync.WaitGroup
 	for i, f := range flows {
-		log := o.newEventLog(events)
-		log.NamesFlow, log.Preview = len(flows) > 1, f.follower.Preview()
+		log := o.newEventLog(events, f.follower.Preview().Notes...)
+		log.NamesFlow = len(flows) > 1
 		running.Go(func() { reports[i], errs[i] = o.runRounds(ctx, f, log) })
 		if o.Once {
 			running.Wait() // keeps each flow's lines together
@@ -249,10 +248,6 @@ func (o *followOptions) runFlows(ctx context.Context, s *session.Session, flows 
 	}
 	o.events.Verdict = follow.Verdict(reports)
 	return onceExitError(combineReports(reports))
-}
-
-func (o *followOptions) newEventLog(w io.Writer) *follow.EventLog {
-	return &follow.EventLog{Writer: w, Screen: o.Streams.OutScreen(), JSON: o.Format == "json", Verbose: o.Verbose, Quiet: o.Quiet}
 }
 
 func (o *followOptions) runRounds(ctx context.Context, f followedFlow, log *follow.EventLog) (*follow.Report, error) {
