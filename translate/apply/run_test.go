@@ -328,7 +328,7 @@ func TestSourceMoved(t *testing.T) {
 	}
 	given := testOptions()
 	given.SourceLost = true
-	if out, err = Run(t.Context(), p, w, nil, &memJournal{crashPoint: w.crashPoint}, given); err != nil || out.Result != ResultDone || w.state() != planned || len(out.Remarks) != 1 || !strings.Contains(out.Remarks[0], "Not verified") {
+	if out, err = Run(t.Context(), p, w, nil, &memJournal{crashPoint: w.crashPoint}, given); err != nil || out.Result != ResultDone || w.state() != planned || len(out.Remarks) != 1 || !strings.Contains(out.Remarks[0], "Not checked") {
 		t.Errorf("given up: %v %+v", err, out)
 	}
 	// Replanned.

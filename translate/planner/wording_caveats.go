@@ -136,14 +136,15 @@ func excludedTopicsCaveat(subjects []plan.CaveatSubject) plan.Caveat {
 }
 
 func (in *inputs) uncommittedPartitionsCaveat(subjects []plan.CaveatSubject) plan.Caveat {
+	var names []string
 	partitions := 0
 	for _, s := range subjects {
 		partitions += len(s.Partitions)
+		names = append(names, byTopicAndGroup(s))
 	}
 	return caveat(plan.CaveatUncommittedPartitions, subjects,
-		"this plan leaves out %s without a committed offset on the source (in %s). In such a partition, "+
-			"auto.offset.reset decides where the group starts, unless the group already has an offset on %s",
-		count(partitions, "partition"), listSubjects(subjects, byTopicAndGroup), in.to.Alias)
+		"auto.offset.reset decides in %s without a commit on the source (%s), unless the group has an offset on %s",
+		count(partitions, "partition"), flow.JoinTruncated(sortedSet(names), 2), in.to.Alias)
 }
 
 // uncommittedRecordsCaveat says how many records the groups will consume or skip in partitions without a committed
@@ -160,9 +161,8 @@ func (in *inputs) uncommittedRecordsCaveat(subjects []plan.CaveatSubject) plan.C
 
 func (in *inputs) producerTopicsCaveat(subjects []plan.CaveatSubject) plan.Caveat {
 	return caveat(plan.CaveatProducerTopics, subjects,
-		"this plan covers only the replicated topics. It sets no offset in %s on %s, so groups start in those topics "+
-			"according to auto.offset.reset. If your producers will write to those topics, use mm2doctor cutover",
-		listSubjects(subjects, byTopic), in.to.Alias)
+		"auto.offset.reset decides in %s's own %s. If producers will write there, use mm2doctor cutover",
+		in.to.Alias, listSubjects(subjects, byTopic))
 }
 
 func (in *inputs) missingProducerTopicsCaveat(subjects []plan.CaveatSubject) plan.Caveat {
