@@ -90,7 +90,8 @@ func runRollback(ctx context.Context, o *applying.PlanFileOptions, dir, to strin
 		return err
 	}
 	if old.LastEntryTruncated {
-		o.Streams.Messagef("WARNING: the journal's last entry is incomplete. This is harmless after a crash of follow; if the file was truncated later, the writes missing from it are not rolled back")
+		o.Streams.Messagef("WARNING: the journal's last entry is incomplete. This is harmless after a crash of " +
+			"follow; if the file was truncated later, the writes missing from it are not rolled back")
 	}
 	return o.NewApplyRun(s, outs).RollBack(ctx, l, fmt.Sprintf("This rolls back %s", finding.CountWithNoun(len(l.Header.Plan.Groups), "group")),
 		"if MirrorMaker 2's group offset sync is enabled, it advances these offsets to its checkpoints again")

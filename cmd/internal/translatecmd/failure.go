@@ -83,7 +83,8 @@ func (o *translateOptions) printReadStats(m *planning.Result) {
 		if m.Plan.Options.ByContent {
 			outcome = "could not be translated"
 		}
-		o.Streams.Messagef("%s: %d of %d offsets %s; increase --read-budget", s.ExhaustedLimit, s.RequestedOffsets-s.ComparedOffsets, s.RequestedOffsets, outcome)
+		o.Streams.Messagef("%s: %d of %d offsets %s; increase --read-budget",
+			s.ExhaustedLimit, s.RequestedOffsets-s.ComparedOffsets, s.RequestedOffsets, outcome)
 	}
 	if !o.Verbose || s.RequestedOffsets == 0 {
 		return
@@ -101,6 +102,7 @@ func (o *translateOptions) printReadStats(m *planning.Result) {
 		syncs += x.Records
 	}
 	round := func(d time.Duration) time.Duration { return d.Round(time.Millisecond) }
-	o.Streams.Messagef("read: %s, %d offset syncs; %d offsets in %d partitions, %d of them compared by records; time: offset syncs %v, log end offsets %v, records %v",
+	o.Streams.Messagef("read: %s, %d offset syncs; %d offsets in %d partitions, %d of them compared by "+
+		"records; time: offset syncs %v, log end offsets %v, records %v",
 		strings.Join(parts, ", "), syncs, s.RequestedOffsets, s.Partitions, s.ComparedOffsets, round(s.ReadSyncsDuration), round(s.ListOffsetsDuration), round(s.CompareDuration))
 }

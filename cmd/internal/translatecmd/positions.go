@@ -48,7 +48,8 @@ func (o *translateOptions) readUserOffsets() error {
 		return problem.Usagef("--from-file %s: %v", o.FromFile, err)
 	}
 	if lines := offsetsfile.SkippedTitleLines(text); len(lines) > 0 {
-		o.Streams.Messagef("WARNING: %s: skipped %s as a header, starting at line %d. If any is a data row, format it like the rows below it",
+		o.Streams.Messagef("WARNING: %s: skipped %s as a header, starting at line %d. If any is a data row, "+
+			"format it like the rows below it",
 			o.FromFile, finding.CountWithNoun(len(lines), "line"), lines[0])
 	}
 	return nil

@@ -67,13 +67,15 @@ func (o *translateOptions) saveFiles(ctx context.Context, m *planning.Result) er
 	}
 	if kept, err := os.Stat(o.StateOut); err == nil && kept.Size() > 0 && m.Plan.HasConnectionErrors() {
 		// Do not overwrite a complete state file with a partial one: it is needed most when the source is failing.
-		o.Streams.Messagef("%s was not updated, because some data could not be read; specify a new file to save the partial state", o.StateOut)
+		o.Streams.Messagef("%s was not updated, because some data could not be read; specify a new file to save "+
+			"the partial state", o.StateOut)
 	} else if o.StateOut != "" {
 		if err := o.SaveState(ctx, m, o.StateOut); err != nil {
 			return problem.Usagef("--state-out: %v", err)
 		}
 		if !o.Quiet {
-			o.Streams.Messagef("wrote %s; store it where it survives the loss of %s, for cutover run --source-lost --state", o.StateOut, m.Plan.From.Alias)
+			o.Streams.Messagef("wrote %s; store it where it survives the loss of %s, for cutover run --source-lost --state",
+				o.StateOut, m.Plan.From.Alias)
 		}
 	}
 	return nil

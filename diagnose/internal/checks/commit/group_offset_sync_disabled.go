@@ -146,7 +146,8 @@ func (p unsyncedOffset) Fixes(m check.MergedFinding) []repair.Fix {
 		return repair.MM2Fix(text, wait, enable)
 	}
 	parts := finding.FixTextParts{
-		Paraphrase:  "Enable group offset sync" + words.ApplyConfigHint + ". A group is not synced while it has members on " + f.Target + ".",
+		Paraphrase: "Enable group offset sync" + words.ApplyConfigHint +
+			". A group is not synced while it has members on " + f.Target + ".",
 		Alternative: finding.RecordsOnlyAdvice(f.Name()),
 	}
 	return []repair.Fix{{Text: parts.Paraphrase + " " + parts.Alternative, Parts: parts, WaitMs: wait, Steps: []repair.Step{enable}}}
