@@ -29,8 +29,14 @@ type Options struct {
 
 // names lists the first few names, or all if Verbose is set.
 func (o Options) names(all []string) string {
-	const shown = 8
-	if o.Verbose || len(all) <= shown {
+	if o.Verbose {
+		return strings.Join(all, ", ")
+	}
+	return firstNames(all, 8)
+}
+
+func firstNames(all []string, shown int) string {
+	if len(all) <= shown {
 		return strings.Join(all, ", ")
 	}
 	return fmt.Sprintf("%s and %d more", strings.Join(all[:shown], ", "), len(all)-shown)
