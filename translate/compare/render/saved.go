@@ -45,9 +45,10 @@ func (p *printer) writeSaved() {
 	}
 	next := "Replay " + p.CompleteExport + " if consumers need them."
 	if p.Counts[compare.NotYetReplicated] > 0 {
-		next = "Either replay " + p.CompleteExport + " or let the replicator copy them, but not both, which would duplicate them."
+		next = "Do not replay " + p.CompleteExport + " if the replicator will still deliver them."
 	}
-	field("next", next+" They arrive after newer records, and overwrite a newer value of their key.")
+	field("order", "They would arrive after newer records, and overwrite a newer value of their key.")
+	field("next", next+" After a failover, run cutover status first.")
 }
 
 // savedByTopic lists the topics with the most saved records first.

@@ -193,7 +193,8 @@ func (w wayBackWriter) cautions(s *cutover.Step) string {
 
 	switch s.LostRecords {
 	case cutover.LostRecordsStay:
-		add("Keep %s stopped until step 4.", w.forward())
+		add("Keep %s stopped until step 4. The groups get the records of step 1 on %q, so do not replay the file.",
+			w.forward(), w.Home)
 		return strings.Join(sentences, " ")
 	case cutover.LostRecordsArrive:
 		add("The records of step 1 then arrive after newer ones, so do not replay the file.")
