@@ -57,7 +57,11 @@ func describeSkippedCount(sum *history.Offsets) string {
 	if sum.Unchanged > 0 {
 		text += ", " + count(sum.Unchanged, "partition") + " not translated"
 	}
-	return text + " (" + describeEvidence(sum) + ")"
+	text += " (" + describeEvidence(sum) + ")"
+	if !sum.IsFromLostSource {
+		return text
+	}
+	return text + ", unless a group was rewound or deleted since the offsets were saved"
 }
 
 func describeSkipped(sum *history.Offsets) string {

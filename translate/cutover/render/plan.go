@@ -22,7 +22,11 @@ func (c *Checklist) printPlan(w stepWriter, sum *history.Offsets, lag *history.L
 	w.line(markPlan, stepOffsets, "%s", text)
 
 	row := func(label, text string) { w.below(term.PadRight(label, len("duplicates  ")), text) }
-	row("skipped", describeSkippedCount(sum)+stateAgeCondition(sum))
+	skipped := describeSkippedCount(sum)
+	if sum.IsFromLostSource && sum.StateAgeMs != nil {
+		skipped += ", up to " + finding.FormatAge(*sum.StateAgeMs) + " ago"
+	}
+	row("skipped", skipped)
 	if sum.Assumptions != "" {
 		row("assuming", sum.Assumptions)
 	}
@@ -35,24 +39,18 @@ func (c *Checklist) printPlan(w stepWriter, sum *history.Offsets, lag *history.L
 	}
 }
 
-func stateAgeCondition(sum *history.Offsets) string {
-	if sum.StateAgeMs == nil {
-		return ""
-	}
-	return ", unless a group was rewound or deleted since the offsets were saved, up to " + finding.FormatAge(*sum.StateAgeMs) + " ago"
-}
-
 // describePlannedDuplicates names the cause before the limit, which is far above what a recent state file gives.
 func describePlannedDuplicates(sum *history.Offsets) string {
 	known := planrender.FormatRange(sum.Duplicates, sum.MaxDuplicates)
 	if !sum.IsFromLostSource {
 		return known
 	}
-	text := "what was consumed since the offsets were recorded"
-	if sum.StateAgeMs != nil {
-		text = "what was consumed since then"
-	}
-	if more := sum.MaxUnrecordedDuplicates; more != nil {
+	text := "what was consumed since then"
+	switch more := sum.MaxUnrecordedDuplicates; {
+	case more == nil:
+	case *more == 0: // the known range already reaches the log end offsets
+		return known + " of the replicated records"
+	default:
 		text += fmt.Sprintf(" (up to %d replicated records)", *more)
 	}
 	if sum.MaxDuplicates > 0 {

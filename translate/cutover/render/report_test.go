@@ -109,6 +109,10 @@ func TestSkippedIsNoStrongerThanItsEvidence(t *testing.T) {
 			Assumptions: "the order was kept",
 			Evidence:    plan.EvidenceCounts{Assumed: 1},
 		},
+		"0 (2 offsets proved), unless a group was rewound or deleted since the offsets were saved": {
+			IsFromLostSource: true,
+			Evidence:         plan.EvidenceCounts{Proved: 2},
+		},
 		"unverified (1 offset proved, 1 unverified)": {
 			Partitions: 2,
 			Evidence:   plan.EvidenceCounts{Proved: 1, Unverified: 1},

@@ -119,3 +119,8 @@ func TestSubscriptionsAreListedUnlessOneRuleCoversThem(t *testing.T) {
 	got := strings.Join(describeSubscriptions(subscriptions, "a", true, Options{}), "; ")
 	wantText(t, got, "billing: a.orders, orders; crm: a.audit, audit, c.audit")
 }
+
+func TestDuplicatesFromCheckpointsHaveOneRange(t *testing.T) {
+	sum := &history.Offsets{MaxDuplicates: 2260, IsFromLostSource: true, MaxUnrecordedDuplicates: new(int64(0))}
+	wantText(t, describePlannedDuplicates(sum), "0-2260 of the replicated records")
+}
