@@ -95,13 +95,3 @@ func drillAlternative(t *cutover.Task) layout.Field {
 	text := fmt.Sprintf("If that move was a drill, and production stayed on %q, rewind %q:", t.From, t.To)
 	return layout.Field{Label: "or", Text: text, Command: t.DrillCommand}
 }
-
-// withDrillQuestionFirst orders the tasks for a reader who works from the top: after a drill, the others would take
-// production's protection away.
-func withDrillQuestionFirst(tasks []cutover.Task) []cutover.Task {
-	at := slices.IndexFunc(tasks, func(t cutover.Task) bool { return t.Kind == history.TaskRuleOutDrill })
-	if at < 0 {
-		return tasks
-	}
-	return slices.Concat(tasks[at:at+1], tasks[:at], tasks[at+1:])
-}

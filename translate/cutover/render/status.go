@@ -92,6 +92,8 @@ func WriteStatus(w io.Writer, s *cutover.Status, o Options) error {
 	}
 	if due := dueStep(s.WayBack); due >= 0 && form.defersSteps {
 		out.Field(layout.Field{Label: "next", Text: fmt.Sprintf("After step %d, run this again. -v shows the later steps in full.", due+1)})
+	} else if out.IsLong() && s.WayBack == nil && listedSteps(s) > 1 {
+		out.Field(layout.Field{Label: "next", Text: "Take the steps above in their order, from step 1."})
 	}
 	return out.Flush(w)
 }
@@ -119,7 +121,7 @@ func (form statusForm) writeTasks(out *layout.FieldWriter, s *cutover.Status, o 
 	hasRequiredTask := requiredTasks(s) > 0
 	var deferred []string
 	var steps []cutover.Task
-	for _, task := range withDrillQuestionFirst(withExportBeforeRestart(tasksBesideWayBack(s, o))) {
+	for _, task := range tasksInReadingOrder(s, o) {
 		switch subject, canWait := deferrableSubject(&task); {
 		case isStep(task.Kind):
 			steps = append(steps, task)
@@ -221,8 +223,8 @@ func summarizeStatus(s *cutover.Status) string {
 	if s.HasFailedFlow() {
 		text = "a task of MirrorMaker 2 has failed; " + text
 	}
-	if left := requiredTasks(s); left > 0 {
-		text += "; " + count(left, "step") + " left"
+	if requiredTasks(s) > 0 {
+		text += "; " + count(listedSteps(s), "step") + " left"
 	}
 
 	if unknown := s.WayBack.Count(history.StepUnknown); unknown > 0 {
@@ -242,6 +244,17 @@ func requiredTasks(s *cutover.Status) int {
 	n := s.WayBack.Count(history.StepToDo)
 	for _, t := range s.Tasks {
 		if !t.Kind.IsOptional() && t.Step == "" {
+			n++
+		}
+	}
+	return n
+}
+
+// listedSteps counts the steps as the screen numbers them.
+func listedSteps(s *cutover.Status) int {
+	n := s.WayBack.Count(history.StepToDo)
+	for _, t := range tasksBesideWayBack(s, Options{}) {
+		if isStep(t.Kind) {
 			n++
 		}
 	}

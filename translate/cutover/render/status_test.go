@@ -3,6 +3,7 @@ package render
 import (
 	"fmt"
 	"reflect"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -74,4 +75,16 @@ func TestExportComesBeforeMirrorMakerStarts(t *testing.T) {
 	if tasks[1].Kind != history.TaskResumeFlow {
 		t.Error("the order for JSON has changed too")
 	}
+}
+
+func TestStepsAreNumberedAsTheyMustBeTaken(t *testing.T) {
+	s := &cutover.Status{IsLive: true, Waves: 1, Tasks: []cutover.Task{
+		{Kind: history.TaskStartConsumers}, {Kind: history.TaskStopFlow}, {Kind: history.TaskExportLost, From: "a"},
+	}}
+	var out strings.Builder
+	if err := WriteStatus(&out, s, Options{}); err != nil {
+		t.Fatal(err)
+	}
+	got := regexp.MustCompile(`\d steps left|\d\. to do +\S+`).FindAllString(out.String(), -1)
+	wantText(t, strings.Join(got, "; "), `3 steps left; 1. to do  Stop; 2. to do  Start; 3. to do  "a"`)
 }

@@ -160,6 +160,6 @@ func describeSwitchOff(t *cutover.Task, o Options) string {
 			"finds them complete on %q: %s.",
 			t.From, t.To, o.names(t.Topics))
 	}
-	return fmt.Sprintf("Shut down cluster %q once you no longer need to fail back. All its groups have moved, and "+
-		"nothing was written there since.", t.From)
+	return fmt.Sprintf("Shut down cluster %q once you no longer need to fail back, and mm2doctor compare finds no record "+
+		"that only it has. All its groups have moved, and nothing was written there since.", t.From)
 }

@@ -44,6 +44,15 @@ func writeTask(out *layout.FieldWriter, label string, t *cutover.Task, o Options
 	out.Field(drillAlternative(t))
 }
 
+// tasksInReadingOrder orders the tasks for a reader who works from the top. A flow must stop before consumers start. The
+// question of a drill precedes even that: after a drill, the other tasks would take production's protection away.
+func tasksInReadingOrder(s *cutover.Status, o Options) []cutover.Task {
+	tasks := withExportBeforeRestart(tasksBesideWayBack(s, o))
+	urgency := map[history.TaskKind]int{history.TaskRuleOutDrill: 3, history.TaskSettleMove: 2, history.TaskStopFlow: 1}
+	slices.SortStableFunc(tasks, func(a, b cutover.Task) int { return urgency[b.Kind] - urgency[a.Kind] })
+	return tasks
+}
+
 // withExportBeforeRestart orders the tasks for a reader who works from the top: once MirrorMaker 2 has replicated the
 // lost records, a comparison no longer finds them. JSON keeps the required tasks first, because a script may read only
 // the first.
