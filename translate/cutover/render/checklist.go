@@ -152,7 +152,11 @@ func (c *Checklist) printWritten(w stepWriter, m *history.Move) {
 		w.line(markYou, stepResume, "Start the producers now on %q.", m.To.Alias)
 		return
 	}
-	w.ok(stepOffsets, "%s written to %q and read back", count(m.Offsets.Written, "offset"), m.To.Alias)
+	if m.Offsets.Written == 0 {
+		w.ok(stepOffsets, "the offsets on %q were read back, and are as planned", m.To.Alias)
+	} else {
+		w.ok(stepOffsets, "%s written to %q and read back", count(m.Offsets.Written, "offset"), m.To.Alias)
+	}
 	if m.EndsDrill() {
 		return
 	}

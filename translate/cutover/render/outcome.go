@@ -30,14 +30,14 @@ func outcomeFields(m *history.Move, o Options) (fields []layout.Field) {
 			text += " Nothing was observed between the runs of this move, so the downtime may have been shorter."
 		}
 		add("downtime", text)
-	} else if m.IsFinished() && !m.IsProducersOnly() {
+	} else if m.IsFinished() && !m.IsProducersOnly() && o.Verbose {
 		add("downtime", "unknown, because no group was seen running both before and after the move")
 	}
 
 	fields = append(fields, rpoField(m))
 	if m.Comparison != nil {
 		add("records", describeComparison(m.Comparison))
-	} else if m.IsFinished() {
+	} else if m.IsFinished() && o.Verbose {
 		add("records", "not compared")
 	}
 
