@@ -86,7 +86,8 @@ func runApply(ctx context.Context, o *applying.PlanFileOptions, file string) err
 			return err
 		}
 		if o.SourceLost {
-			o.Streams.Notef("%s is not rechecked: a group that was rewound there since then would skip records", p.From.Alias)
+			o.Streams.Notef("%s is not rechecked. What a group has consumed there since then adds to the duplicates, "+
+				"and a group that was rewound would skip records", p.From.Alias)
 		}
 	}
 	return a.ApplyPlan(ctx, p)

@@ -2,11 +2,13 @@ package translatecmd
 
 import (
 	"context"
+	"fmt"
 
 	"github.com/spf13/cobra"
 
 	"github.com/mm2doctor/mm2doctor/cmd/internal/applying"
 	"github.com/mm2doctor/mm2doctor/cmd/internal/cmdline"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
@@ -44,5 +46,7 @@ func runRollback(ctx context.Context, o *applying.PlanFileOptions, file string) 
 		return err
 	}
 	defer s.Close()
-	return o.NewApplyRun(s, outs).RollBack(ctx, l, "This restores the previous offsets")
+	question := fmt.Sprintf("This restores the previous offsets of up to %s, and deletes those that are new,",
+		finding.CountWithNoun(len(p.Groups), "group"))
+	return o.NewApplyRun(s, outs).RollBack(ctx, l, question)
 }
