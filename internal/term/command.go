@@ -61,16 +61,25 @@ func canBreakBetween(part, rest string) bool {
 // endsWithCommand matches prose up to a colon, and then a command. Unquoted punctuation would show that the prose goes on.
 var endsWithCommand = lazy.MustCompile(`^(.*?:) ((?:mm2doctor|kubectl|keytool|openssl|\S+\.sh) (?:'[^']*'|,\S|[^,;(])*)$`)
 
-// WrapMessage wraps the first line of a message for a terminal; further lines are already laid out. A command at its
-// end gets lines of its own, so that it can be pasted.
+// WrapMessage wraps the first line of a message for a terminal. A command at its end gets lines of its own, so that it
+// can be pasted. Further lines are already laid out, except for indented commands of this program.
 func (s Screen) WrapMessage(message string) string {
-	first, _, _ := strings.Cut(message, "\n")
-	if !s.TTY || s.Width <= 0 || DisplayWidth(first) <= s.Width {
+	const indent = "  "
+	if !s.TTY || s.Width <= 0 {
 		return message
 	}
 	p := Printer{Screen: s}
-	p.Message("", 0, first)
-	return strings.TrimSuffix(p.String(), "\n") + message[len(first):]
+	for i, line := range strings.Split(message, "\n") {
+		switch isLong := DisplayWidth(line) > s.Width; {
+		case isLong && i == 0:
+			p.Message("", 0, line)
+		case isLong && strings.HasPrefix(line, indent+"mm2doctor "):
+			p.Command(indent, len(indent), line[len(indent):])
+		default:
+			p.Line(line)
+		}
+	}
+	return strings.TrimSuffix(p.String(), "\n")
 }
 
 // Message is like HangingIndent for prose that may end with a colon and a command.

@@ -35,3 +35,10 @@ func TestWrapMessage(t *testing.T) {
 		t.Errorf("a log gets %q, want one line", got)
 	}
 }
+
+func TestCommandBelowAMessageIsContinued(t *testing.T) {
+	got := Screen{TTY: true, Width: 40}.WrapMessage("If it has moved:\n  mm2doctor cutover run first --accept real-move")
+	if want := "If it has moved:\n  mm2doctor cutover run first \\\n    --accept real-move"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
