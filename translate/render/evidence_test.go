@@ -23,7 +23,9 @@ func TestSummaryClaimsNoMoreThanWeakestRow(t *testing.T) {
 		p := base(t)
 		p.Groups[1].Rows[0].Grade = c.grade
 		group := groupImpact(&p.Groups[1])
-		sum := evidenceOf(p).skippedSentence(p, planImpact(p).skipped) + "."
+		totals := newPrinter(p, Options{})
+		totals.writeTotals()
+		_, sum, _ := strings.Cut(strings.Join(strings.Fields(totals.String()), " ")+".", "Skipped ")
 		if sum != c.sum || group.evidence.skippedCell(group.skipped) != c.cell {
 			t.Errorf("%+v: %q, %q", c.grade, sum, group.evidence.skippedCell(group.skipped))
 		}
