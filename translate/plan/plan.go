@@ -197,7 +197,8 @@ type LogEnd struct {
 	TargetEnd    int64 // the target's log end offset when the plan was made; -1 if unknown
 }
 
-// StillActiveRemark returns the remark of a group that has consumers on the source.
+// StillActiveRemark returns the remark of a group that has consumers on the source. Do not reword it: stored plans
+// have no field for this fact, and are recognized by the text.
 func StillActiveRemark(source string) string {
 	return "it is still consuming on " + source + ", so these offsets fall behind: before a failover, stop its consumers " +
 		"and translate again. A plan saved with --plan-out is a backup, because Kafka can expire a group's " +

@@ -143,7 +143,8 @@ func (in *inputs) uncommittedPartitionsCaveat(subjects []plan.CaveatSubject) pla
 		names = append(names, byTopicAndGroup(s))
 	}
 	return caveat(plan.CaveatUncommittedPartitions, subjects,
-		"auto.offset.reset decides in %s without a commit on the source (%s), unless the group has an offset on %s",
+		"auto.offset.reset decides where a group starts in %s without a commit on the source (%s), "+
+			"unless it has an offset on %s",
 		count(partitions, "partition"), flow.JoinTruncated(sortedSet(names), 2), in.to.Alias)
 }
 
@@ -161,7 +162,7 @@ func (in *inputs) uncommittedRecordsCaveat(subjects []plan.CaveatSubject) plan.C
 
 func (in *inputs) producerTopicsCaveat(subjects []plan.CaveatSubject) plan.Caveat {
 	return caveat(plan.CaveatProducerTopics, subjects,
-		"auto.offset.reset decides in %s's own %s. If producers will write there, use mm2doctor cutover",
+		"auto.offset.reset decides where groups start in %s's own %s. If producers will write there, use mm2doctor cutover",
 		in.to.Alias, listSubjects(subjects, byTopic))
 }
 

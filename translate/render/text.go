@@ -141,7 +141,6 @@ type printer struct {
 	actionsAt int    // where the actions begin in the buffer; 0 if there are none
 }
 
-// newPrinter takes a nil plan for an outcome without one.
 func newPrinter(p *plan.Plan, o Options) *printer {
 	t := &printer{plan: p, Printer: term.Printer{Screen: o.Screen}, opts: o}
 	t.Screen.Width = min(t.Screen.TextWidth(), maxWidth)

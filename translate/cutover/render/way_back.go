@@ -193,7 +193,7 @@ func (w wayBackWriter) cautions(s *cutover.Step) string {
 
 	switch s.LostRecords {
 	case cutover.LostRecordsStay:
-		add("Keep %s stopped until step 4. The groups get the records of step 1 on %q, so do not replay the file.",
+		add("Keep %s stopped until step 4. The records of step 1 stay on %q: do not replay the file before step 3.",
 			w.forward(), w.Home)
 		return strings.Join(sentences, " ")
 	case cutover.LostRecordsArrive:
