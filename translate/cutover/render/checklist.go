@@ -42,7 +42,12 @@ func (c *Checklist) isLog() bool { return !c.Screen.TTY || c.Verbose || c.IsJSON
 // Print prints one event. It ignores write errors, because a closed pipe must not stop a cutover halfway.
 func (c *Checklist) Print(e cutover.Event) {
 	if e.Kind == cutover.EventWaiting {
-		defer c.Progress(c.summarizeWaits(e.Waits)) // any output erases the progress line
+		progress := c.summarizeWaits(e.Waits)
+		c.Progress(progress)
+		// Output erases the progress line. Through a pipe, it would reach the terminal only after the new one.
+		if c.Screen.TTY {
+			defer c.Progress(progress)
+		}
 		e.Waits = c.waitsToPrint(e)
 		if len(e.Waits) == 0 {
 			return
