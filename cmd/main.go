@@ -62,7 +62,9 @@ func Main(args []string, s *term.Streams) (code int) {
 			return exit.Interrupted
 		}
 	}
-	if message = finding.MaskURLPasswords(err.Error()); message != "" {
+	message = finding.MaskURLPasswords(err.Error())
+	isOnlyInterrupt := ctx.Err() != nil && message == context.Cause(ctx).Error()
+	if message != "" && !isOnlyInterrupt {
 		s.Messagef("mm2doctor: %s", message)
 	}
 	return code
