@@ -241,7 +241,7 @@ func TestAnyCopier(t *testing.T) {
 	t.Log(verdicts)
 }
 
-// knownCopierFaults are the wrong results listed in fixtures/lab/results/accuracy.md, by seed. The test fails when one changes or is fixed.
+// knownCopierFaults are the wrong results, by seed. The test fails when one changes or is fixed.
 var knownCopierFaults = map[int]map[string]int{
 	// A repeated pass among equal records is not detected. The verdict allows for one, and the duplicate range includes it.
 	1501: {"is not exact": 10}, 70714: {"is not exact": 1}, 79878: {"is not exact": 9},
