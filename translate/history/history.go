@@ -227,6 +227,13 @@ func (h *History) CameByFailover(group string) bool {
 	return hasMoved && last.IsFailover()
 }
 
+// HasReturnedToOrigin reports whether a wave's last move has taken any group to the cluster on which it first ran.
+func HasReturnedToOrigin(w *Wave, waves []*Wave) bool {
+	h := New(Store{}, waves, mm2.ParseFlowID(w.Flow))
+	m := w.LastMove()
+	return slices.ContainsFunc(m.Groups, func(g GroupMove) bool { return h.Origin(g.ID) == m.To.Alias })
+}
+
 // HasMovedOn reports whether another of the waves has since moved or drilled any of the groups of a wave's last move.
 func HasMovedOn(w *Wave, waves []*Wave) bool {
 	h := New(Store{}, waves, mm2.ParseFlowID(w.Flow))

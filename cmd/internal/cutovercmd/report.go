@@ -69,7 +69,7 @@ func (o *cutoverOptions) newReport(waves ...*history.Wave) *render.Report {
 		Waves:          waves,
 		MissingFiles:   store.MissingFiles(waves),
 		RunCommand:     o.waveCommandLine,
-		HasMovedOn:     func(w *history.Wave) bool { return history.HasMovedOn(w, all) },
+		AllWaves:       all,
 		StatusCommand:  o.commandLine([]string{"status"}, nil),
 		CompareCommand: o.compareCommandLine,
 	}

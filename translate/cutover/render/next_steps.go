@@ -23,7 +23,7 @@ func (r *Report) nextFields(w *history.Wave) []layout.Field {
 	}
 
 	switch {
-	case r.HasMovedOn != nil && r.HasMovedOn(w):
+	case history.HasMovedOn(w, r.AllWaves):
 		next.Text = "Another wave has moved some of these groups since. See where they are:"
 		return []layout.Field{next}
 	case m.IsDrill():

@@ -22,9 +22,9 @@ type Report struct {
 	MissingFiles  []string         `json:"missingFiles,omitempty"` // plans and journals that the waves name
 	// RunCommand returns the command line that runs a wave, with further flags.
 	RunCommand func(wave *history.Wave, flags ...string) string `json:"-"`
-	// HasMovedOn, if not nil, reports whether a later wave has taken any of the groups of a wave's last move.
-	HasMovedOn    func(*history.Wave) bool `json:"-"`
-	StatusCommand string                   `json:"-"`
+	// AllWaves is the whole history, of which Waves may be a part.
+	AllWaves      []*history.Wave `json:"-"`
+	StatusCommand string          `json:"-"`
 	// CompareCommand returns the command line of compare for the same clusters.
 	CompareCommand func(flags ...string) string `json:"-"`
 }

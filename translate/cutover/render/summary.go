@@ -94,19 +94,28 @@ func (r *Report) closingFields(w *history.Wave, reasons string) []layout.Field {
 	if len(fields) < 2 || m.IsGivenUp() || m.IsWritten() && m.IsRolledBack() {
 		return fields
 	}
-	next, later := fields[0], fields[1]
+	next, wayBack := fields[0], fields[len(fields)-1]
 	next.Text = strings.TrimSpace(reasons + " " + next.Text)
-	if !m.IsFailover() || !m.IsWritten() {
-		return []layout.Field{later, next}
+	if m.IsFailover() && m.IsWritten() {
+		return r.closingFieldsOfFailover(w, next, wayBack)
 	}
+	return []layout.Field{wayBack, next}
+}
 
-	// The way back from a failover has several steps, which status puts in order.
-	later = layout.Field{Label: "later", Command: r.StatusCommand, Text: fmt.Sprintf(
-		"When %q returns, run this before you start MirrorMaker 2. It shows how to save the lost records, and the way back:",
-		m.From.Alias)}
-	if m.IsFinished() {
-		later.Label = next.Label
-		return []layout.Field{later}
+// closingFieldsOfFailover leaves the way back to status, which puts its steps in order. But status offers no move to
+// groups that are where they first ran, as after a failover that has reversed a migration.
+func (r *Report) closingFieldsOfFailover(w *history.Wave, next, wayBack layout.Field) (fields []layout.Field) {
+	m := w.LastMove()
+	text := fmt.Sprintf("When %q returns, run this before you start MirrorMaker 2. It shows how to save the lost records", m.From.Alias)
+	if history.HasReturnedToOrigin(w, r.AllWaves) {
+		fields = append(fields, wayBack)
+	} else {
+		text += ", and the way back"
 	}
-	return []layout.Field{later, next}
+	status := layout.Field{Label: "later", Text: text + ":", Command: r.StatusCommand}
+	if m.IsFinished() {
+		status.Label = next.Label
+		return append(fields, status)
+	}
+	return append(fields, status, next)
 }

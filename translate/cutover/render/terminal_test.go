@@ -124,3 +124,21 @@ func TestDuplicatesFromCheckpointsHaveOneRange(t *testing.T) {
 	sum := &history.Offsets{MaxDuplicates: 2260, IsFromLostSource: true, MaxUnrecordedDuplicates: new(int64(0))}
 	wantText(t, describePlannedDuplicates(sum), "0-2260 of the replicated records")
 }
+
+func TestFailoverThatReversesAMigrationPrintsItsWayBack(t *testing.T) {
+	r := newTerminalRun(1)
+	earlier := history.Times{Written: r.now.Add(-time.Hour), Finished: r.now.Add(-time.Hour)}
+	migration := &history.Wave{Flow: "b->a", Moves: []*history.Move{{From: r.move.To, To: r.move.From, Groups: r.move.Groups, Times: earlier}}}
+	r.wave.Flow, r.move.From.Lost, r.move.Times = "a->b", true, history.Times{Written: r.now, Finished: r.now}
+	report := &Report{
+		AllWaves:       []*history.Wave{migration, r.wave},
+		RunCommand:     func(_ *history.Wave, flags ...string) string { return "run " + strings.Join(flags, " ") },
+		CompareCommand: func(...string) string { return "compare" },
+		StatusCommand:  "status",
+	}
+	var commands []string
+	for _, f := range report.closingFields(r.wave, "") {
+		commands = append(commands, f.Command)
+	}
+	wantText(t, strings.Join(commands, "; "), "run --reverse; status")
+}
