@@ -58,10 +58,14 @@ func describeSkippedCount(sum *history.Offsets) string {
 		text += ", " + count(sum.Unchanged, "partition") + " not translated"
 	}
 	text += " (" + describeEvidence(sum) + ")"
-	if !sum.IsFromLostSource {
+	const condition = "a group was rewound or deleted since the offsets were saved"
+	switch isCounted := !sum.IsSkippedUnknown && sum.Evidence.Unverified+sum.Unchanged == 0; {
+	case !sum.IsFromLostSource:
 		return text
+	case isCounted:
+		return text + ", unless " + condition
 	}
-	return text + ", unless a group was rewound or deleted since the offsets were saved"
+	return text + "; more if " + condition
 }
 
 func describeSkipped(sum *history.Offsets) string {

@@ -113,6 +113,11 @@ func TestSkippedIsNoStrongerThanItsEvidence(t *testing.T) {
 			IsFromLostSource: true,
 			Evidence:         plan.EvidenceCounts{Proved: 2},
 		},
+		"unknown (2 offsets assumed); more if a group was rewound or deleted since the offsets were saved": {
+			IsFromLostSource: true,
+			IsSkippedUnknown: true,
+			Evidence:         plan.EvidenceCounts{Assumed: 2},
+		},
 		"unverified (1 offset proved, 1 unverified)": {
 			Partitions: 2,
 			Evidence:   plan.EvidenceCounts{Proved: 1, Unverified: 1},
