@@ -96,7 +96,7 @@ func TestFailoverWaitsForACommitOfFollow(t *testing.T) {
 	<-arrived
 
 	var failover sync.WaitGroup
-	failover.Go(func() { e.expect(0, "written to", e.failover()...) })
+	failover.Go(func() { e.expect(0, "ok +offsets .* read back", e.failover()...) })
 	progress := func() string {
 		w, err := e.store.Read("failover")
 		if err != nil || w.LastMove().Times.Confirmed.IsZero() {

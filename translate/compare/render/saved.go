@@ -47,7 +47,7 @@ func (p *printer) writeSaved() {
 	if p.Counts[compare.NotYetReplicated] > 0 {
 		next = "Do not replay " + p.CompleteExport + " if the replicator will still deliver them."
 	}
-	field("order", "They would arrive after newer records, and overwrite a newer value of their key.")
+	field("caution", "They would arrive after newer records, and overwrite a newer value of their key.")
 	field("next", next+" After a failover, run cutover status first.")
 }
 

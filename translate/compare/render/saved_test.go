@@ -31,7 +31,7 @@ func wordsOf(t *testing.T, r *compare.Report, o Options) string {
 func TestCompleteExportIsSaved(t *testing.T) {
 	const want = "SAVED a->b: 11 records that b lacks topics orders 9, alerts 2 also 3 duplicates (-v) " +
 		"missing The replicator has passed 2 of them, so do not wait for those. See its log. " +
-		"order They would arrive after newer records, and overwrite a newer value of their key. " +
+		"caution They would arrive after newer records, and overwrite a newer value of their key. " +
 		"next Do not replay lost.jsonl if the replicator will still deliver them. After a failover, run cutover status first."
 	if got := wordsOf(t, exportedReport(), Options{CompleteExport: "lost.jsonl"}); !strings.HasPrefix(got, want) {
 		t.Errorf("got %q, want %q", got, want)
