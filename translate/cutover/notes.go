@@ -9,7 +9,7 @@ import (
 type NoteKind int
 
 const (
-	NoteStateAge  NoteKind = iota + 1 // Offsets.StateAgeMs has the same fact
+	NoteStateAge  NoteKind = iota + 1 // Offsets.SavedAt has the same fact
 	NoteRehearsal                     // it describes the real failover, and matters once no obstacle is left
 )
 

@@ -57,7 +57,7 @@ func totalOffsets(p *plan.Plan) *history.Offsets {
 	sum := sumOffsets(p, p.Groups...)
 	sum.Unreplicated = new(replicationLagWait(p).Records)
 	if c := stateAgeCaveat(p); c != nil {
-		sum.StateAgeMs = &c.StateAgeMs
+		sum.SavedAt = c.SavedAt
 	}
 	for _, e := range p.LogEnds {
 		if isFailoverPlan(p) || !e.IsKnown {

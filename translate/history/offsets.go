@@ -25,8 +25,8 @@ type Offsets struct {
 	// Initial counts those of Partitions in which the group has no source offset, as in the topics that producers move
 	// to.
 	Initial int `json:"-"`
-	// StateAgeMs is the age of the oldest offset that came from a state file. It is nil without one, and is not stored.
-	StateAgeMs *int64 `json:"-"`
+	// SavedAt is the time of the oldest offset that came from a state file. It is zero without one, and is not stored.
+	SavedAt time.Time `json:"-"`
 	// IsSkippedUnknown is set if a warning of the plan says that more records than MaxSkipped may be skipped.
 	IsSkippedUnknown bool `json:"skippedUnknown,omitempty"`
 	// IsFromLostSource means that the group may have consumed further after its offsets were last recorded. Those are

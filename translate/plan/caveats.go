@@ -1,6 +1,10 @@
 package plan
 
-import "github.com/mm2doctor/mm2doctor/internal/finding/option"
+import (
+	"time"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding/option"
+)
 
 // Caveat is a failover risk that correct offsets do not remove, such as unreplicated records. It does not block the plan.
 type Caveat struct {
@@ -9,9 +13,9 @@ type Caveat struct {
 	Subjects []CaveatSubject `json:"subjects,omitempty"` // the full list; the message names only the first few
 	// ReadBudget is a value of --read-budget that covers the ranges of a CaveatUnreadRanges.
 	ReadBudget string `json:"readBudget,omitempty"`
-	// StateAgeMs is the age that a CaveatStateAge names. HasStateGaps is set if it also names what the file lacks.
-	StateAgeMs   int64 `json:"-"`
-	HasStateGaps bool  `json:"-"`
+	// SavedAt is the time that a CaveatStateAge names. HasStateGaps is set if it also names what the file lacks.
+	SavedAt      time.Time `json:"-"`
+	HasStateGaps bool      `json:"-"`
 	// Options are those that Message advises for the command that is running.
 	Options []option.Option `json:"-"`
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/option"
@@ -228,7 +229,7 @@ func (d *Draft) stateAgeCaveat(s *statefile.State) plan.Caveat {
 		"the state file's oldest offset is from %s (%s ago). "+
 			"A later rewind or deletion of a group may be unseen, and the group would then skip records",
 		formatTime(oldest), d.ageOf(oldest))
-	c.StateAgeMs = max(0, d.now-oldest)
+	c.SavedAt = time.UnixMilli(oldest)
 	c.HasStateGaps = s.Inventory == nil || hasOutdatedInventory(s)
 	switch {
 	case s.Inventory == nil:

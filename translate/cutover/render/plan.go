@@ -23,8 +23,8 @@ func (c *Checklist) printPlan(w stepWriter, sum *history.Offsets, lag *history.L
 
 	row := func(label, text string) { w.below(term.PadRight(label, len("duplicates  ")), text) }
 	skipped := describeSkippedCount(sum)
-	if sum.IsFromLostSource && sum.StateAgeMs != nil {
-		skipped += ", up to " + finding.FormatAge(*sum.StateAgeMs) + " ago"
+	if sum.IsFromLostSource && !sum.SavedAt.IsZero() {
+		skipped += ", up to " + formatAge(sum.SavedAt, w.time) + " ago"
 	}
 	row("skipped", skipped)
 	if sum.Assumptions != "" {
@@ -64,10 +64,14 @@ func summarizeLastLag(lag *history.LastKnownLag, now time.Time) string {
 	if lag == nil {
 		return "unknown; no state file has the replication lag"
 	}
-	age := finding.FormatAge(max(0, now.Sub(lag.Time).Milliseconds()))
+	age := formatAge(lag.Time, now)
 	text := fmt.Sprintf("unknown; %s ago, the replication lag was about %s", age, count(int(lag.Offsets), "record"))
 	if lag.Partitions < lag.TotalPartitions {
 		text += fmt.Sprintf(" (%d of %d partitions known)", lag.Partitions, lag.TotalPartitions)
 	}
 	return text
+}
+
+func formatAge(then, now time.Time) string {
+	return finding.FormatAge(max(0, now.Sub(then).Milliseconds()))
 }

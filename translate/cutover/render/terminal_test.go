@@ -64,7 +64,7 @@ func TestFailoverOf600Groups(t *testing.T) {
 	r.move.LastLag = &history.LastKnownLag{Time: r.now, Offsets: 40}
 	r.move.Offsets = &history.Offsets{
 		Partitions: 1200, Written: 1100, MaxDuplicates: 30, IsFromLostSource: true,
-		MaxUnrecordedDuplicates: new(int64(9000)), StateAgeMs: new(int64(20_000)), Missing: loss.Count{Min: 7, Max: 7},
+		MaxUnrecordedDuplicates: new(int64(9000)), SavedAt: r.now, Missing: loss.Count{Min: 7, Max: 7},
 		Evidence: plan.EvidenceCounts{Proved: 590, Bounded: 600, Assumed: 10}, Assumptions: "the order was kept",
 	}
 	r.play(cutover.Event{Kind: cutover.EventChecked})
