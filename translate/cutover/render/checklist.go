@@ -30,11 +30,12 @@ type Checklist struct {
 	// Services are those that were seen to use the history when the run began.
 	Services []history.Service
 
-	shown            map[cutover.WaitKind]shownWait
-	shownPrecautions *cutover.Precautions
-	shownIncidents   []string
-	hasShownPlan     bool
-	remaining        []cutover.Task // the tasks of a planned move, which its summary mentions
+	shown             map[cutover.WaitKind]shownWait
+	shownPrecautions  *cutover.Precautions
+	shownIncidents    []string
+	rehearsesFailover bool
+	hasShownPlan      bool
+	remaining         []cutover.Task // the tasks of a planned move, which its summary mentions
 }
 
 func (c *Checklist) isLog() bool { return !c.Screen.TTY || c.Verbose || c.IsJSON }
@@ -96,7 +97,11 @@ func (c *Checklist) obstaclePreface(ready *cutover.Readiness) string {
 func (c *Checklist) PrintDryRunVerdict() {
 	fmt.Fprintln(c.Out)
 	out := layout.NewFieldWriter(c.Screen)
-	out.Headline("PLAN", term.StyleSuccess, "nothing was written. To go ahead, run it again without --dry-run.")
+	next := "To go ahead, run it again without --dry-run."
+	if c.rehearsesFailover {
+		next = "Omit --dry-run only if the source is lost."
+	}
+	out.Headline("PLAN", term.StyleSuccess, "nothing was written. "+next)
 	_ = out.Flush(c.Out) // see Print
 }
 
@@ -204,6 +209,7 @@ func (c *Checklist) printCheck(w stepWriter, e cutover.Event, m *history.Move) {
 // printRehearsal shows in a dry run what the real run would show around its prompt.
 func (c *Checklist) printRehearsal(w stepWriter, ready *cutover.Readiness, m *history.Move) {
 	if m.IsFailover() && !m.IsDrill() && !m.IsWritten() {
+		c.rehearsesFailover = true
 		w.line(markNote, stepCheck, "In a real failover, stop %s.", c.servicesToStop())
 	}
 	if len(ready.Subscriptions) > 0 && !m.EndsDrill() {
