@@ -187,7 +187,8 @@ func (w wayBackWriter) cautions(s *cutover.Step) string {
 			add("Keep the consumers running: %s can overwrite their offsets until %d s after this takes effect.",
 				w.forward(), t.OldTaskSeconds)
 		case t.Kind == history.TaskRemoveReturnFlow:
-			add("Keep the target topics of %s until their records are consumed.", w.back())
+			add("Keep the target topics of %s until their records are consumed. Until then, a failover may repeat "+
+				"them, and follow may refuse their offsets.", w.back())
 		}
 	}
 
@@ -197,7 +198,8 @@ func (w wayBackWriter) cautions(s *cutover.Step) string {
 			w.forward(), w.Home)
 		return strings.Join(sentences, " ")
 	case cutover.LostRecordsArrive:
-		add("The records of step 1 then arrive after newer ones, so do not replay the file.")
+		add("The records of step 1 then arrive after newer ones, so do not replay the file. Expect duplicates: " +
+			"some were consumed already, and MirrorMaker 2 repeats what followed its last offset flush.")
 	case cutover.LostRecordsExcluded:
 		add("The records of step 1 stay behind, unless %s has run since %q returned. If it has, they follow newer "+
 			"ones, and come back as duplicates.", w.forward(), w.Home)
