@@ -54,3 +54,6 @@ func (p *printer) continueCommands(indent int, list string) string {
 	}
 	return strings.Join(commands, separator)
 }
+
+// shouldContinueLines is true on any terminal, which would otherwise break a line inside a word.
+func (p *printer) shouldContinueLines() bool { return p.continuesLines || p.Screen.TTY }

@@ -20,3 +20,11 @@ func TestOnlyUnquotedListsOfCommandsAreContinued(t *testing.T) {
 		}
 	}
 }
+
+func TestTerminalContinuesTheCommandOfAFix(t *testing.T) {
+	p := &printer{Printer: term.Printer{Screen: term.Screen{TTY: true, Width: 40}}}
+	p.command(0, "mm2doctor translate mm2.properties --topic payments")
+	if want := "mm2doctor translate mm2.properties \\\n  --topic payments\n"; p.String() != want {
+		t.Errorf("got %q, want %q", p.String(), want)
+	}
+}

@@ -125,7 +125,7 @@ func (p *printer) printSteps(indent int, x *finding.Fix, form stepForm) {
 		if s.warning != "" {
 			p.printWrapped(proseMargin, strings.Repeat(" ", len(number)), "Warning: "+s.warning)
 		}
-		if p.continuesLines && x.Mode == mm2.ModeDedicated && !s.hasCommand() {
+		if p.shouldContinueLines() && x.Mode == mm2.ModeDedicated && !s.hasCommand() {
 			s.change = p.continueProperties(indent+len(number), s.change)
 		}
 		if isShell {
@@ -185,7 +185,7 @@ func (p *printer) command(indent int, cmd string) {
 	}
 	shown := p.Screen.SanitizeLines(cmd)
 	isEscaped := shown != cmd
-	if p.continuesLines {
+	if p.shouldContinueLines() {
 		shown = p.continueCommands(indent, shown)
 	}
 	for l := range strings.Lines(shown) {

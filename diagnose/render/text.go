@@ -92,7 +92,7 @@ type printer struct {
 	omitted       omission // this part, and all that go before it
 	requestedRows int      // those of --groups and --tree, for which nothing is omitted
 
-	continuesLines bool // long commands and settings are continued with a backslash
+	continuesLines bool // long commands and settings are continued with a backslash, also in a pipe
 }
 
 // clean escapes the characters of text that the terminal cannot show safely.
