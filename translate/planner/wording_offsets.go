@@ -38,10 +38,13 @@ func (u untranslatable) describe(d *Draft) message {
 	fix := advise("Choose a start with %s. Its value earliest reads the whole partition again, latest and "+
 		"timestamp:TIME skip all earlier records, and leave sets no offset, so that auto.offset.reset applies", option.Fallback)
 	fix.options = append(fix.options, why.options...)
-	return message{
-		reason: fmt.Sprintf("the offset in %s cannot be translated to %s: %s", u.row.SourcePartition(), u.row.TargetPartition(), why),
-		fix:    fix,
+	reason := fmt.Sprintf("the offset in %s cannot be translated to %s: %s", u.row.SourcePartition(), u.row.TargetPartition(), why)
+	// The advice is part of the reason, because follow prints only that.
+	isLeftByReturnFlow := u.Syncs.IsFailback && u.Syncs.Topic == "" && !d.sel.Reverse
+	if isLeftByReturnFlow && !d.sel.SourceLost {
+		reason += fmt.Sprintf(". If %s has ended, let the group catch up in that topic", u.Syncs.Flow)
 	}
+	return message{reason: reason, fix: fix}
 }
 
 func (u unreadTranslation) describe(d *Draft) message {

@@ -74,6 +74,10 @@ func (p unprotectedOffsets) Finding() *finding.Finding {
 
 func (p unprotectedOffsets) Fixes(check.MergedFinding) []repair.Fix {
 	row, f := p.worst, p.worst.Flow
+	showLag := repair.ManualStep{
+		Text:    "show the lag of " + row.Group + " on " + f.Source,
+		Command: repair.DescribeGroupCommand(f.Src, row.Group).Command,
+	}
 	switch p.outcome {
 	case finding.OutcomeSkipsRecords:
 		text := "Rewind the group on " + f.Target + " with mm2doctor translate. You can undo the rewind."
@@ -82,10 +86,12 @@ func (p unprotectedOffsets) Fixes(check.MergedFinding) []repair.Fix {
 	case finding.OutcomeRecordsMissing:
 		text := fmt.Sprintf("Let the group catch up in %s before a failover, and keep %s on %s as long as its replica.",
 			row.Topic, row.TargetTopicName, f.Target)
-		return repair.KafkaFix(text, 0, repair.ManualStep{
-			Text:    "show the lag of " + row.Group + " on " + f.Source,
-			Command: repair.DescribeGroupCommand(f.Src, row.Group).Command,
-		})
+		return repair.KafkaFix(text, 0, showLag)
+	}
+	if offsetbounds.HasFreshState(f) && f.ReverseFlow() == nil {
+		text := fmt.Sprintf("Let the group catch up in %s. Without the flow that wrote this topic, not every offset "+
+			"in it can be translated.", row.Topic)
+		return repair.KafkaFix(text, 0, showLag)
 	}
 	const save = "Keep a state file, give it to diagnose too, and fail over with mm2doctor cutover."
 	follow := "So that consumers can simply start on " + f.Target + ", run mm2doctor follow instead of MirrorMaker 2's " +
