@@ -231,7 +231,8 @@ func (d *workspace) run(t *testing.T, line string) (exitCode int, screen string)
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
 	out := &verdictWaiter{found: func() {}}
-	if strings.HasPrefix(line, "mm2doctor watch ") { // it runs until it is interrupted
+	keepsFollowing := strings.HasPrefix(line, "mm2doctor follow mm2") && !strings.Contains(line, "--once")
+	if strings.HasPrefix(line, "mm2doctor watch ") || keepsFollowing { // it runs until it is interrupted
 		line, out.found = "exec "+strings.ReplaceAll(line, ":9464", ":0"), cancel
 	}
 	c := exec.CommandContext(ctx, "sh", "-c", `PATH=$DESK:$PATH; aws() { sh aws.sh "$@"; }; `+line)
