@@ -67,7 +67,8 @@ func (c *Checklist) newsFields(m *history.Move) (fields []layout.Field) {
 		fields = append(fields, rpoField(m))
 	}
 	if downtime, isKnown := m.Downtime(); isKnown && len(m.Runs) == 1 { // nothing is observed between runs
-		fields = append(fields, layout.Field{Label: "downtime", Text: formatDuration(downtime) + " for the slowest group, as the brokers saw it"})
+		text := formatDuration(downtime) + " for the slowest group, as the brokers saw it"
+		fields = append(fields, layout.Field{Label: "downtime", Text: text})
 	}
 	if m.Comparison != nil {
 		fields = append(fields, layout.Field{Label: "records", Text: describeComparison(m.Comparison)})

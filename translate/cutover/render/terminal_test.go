@@ -128,7 +128,8 @@ func TestDuplicatesFromCheckpointsHaveOneRange(t *testing.T) {
 func TestFailoverThatReversesAMigrationPrintsItsWayBack(t *testing.T) {
 	r := newTerminalRun(1)
 	earlier := history.Times{Written: r.now.Add(-time.Hour), Finished: r.now.Add(-time.Hour)}
-	migration := &history.Wave{Flow: "b->a", Moves: []*history.Move{{From: r.move.To, To: r.move.From, Groups: r.move.Groups, Times: earlier}}}
+	first := &history.Move{From: r.move.To, To: r.move.From, Groups: r.move.Groups, Times: earlier}
+	migration := &history.Wave{Flow: "b->a", Moves: []*history.Move{first}}
 	r.wave.Flow, r.move.From.Lost, r.move.Times = "a->b", true, history.Times{Written: r.now, Finished: r.now}
 	report := &Report{
 		AllWaves:       []*history.Wave{migration, r.wave},
