@@ -149,6 +149,9 @@ func ShowAssignedPartitionsCommand(f *flow.Flow) finding.SuggestedCommand {
 	return ConsumeTopicCommand(f.Dst, f.WorkerName(mm2.ConfigStorageTopic), 0, "", "task.assigned.partitions in the newest records of task-"+f.ConnectorName(flow.SourceConnectorClass))
 }
 
+// withoutCredentials is a jq program that drops the settings whose names suggest a credential.
+const withoutCredentials = `with_entries(select(.key | test("password|secret|token|jaas|credential|user.info|[.]key$"; "i") | not))`
+
 func ShowConnectorConfigCommand(f *flow.Flow, connector, shows string) finding.SuggestedCommand {
 	switch f.Mode {
 	case mm2.ModeConnect:
@@ -157,7 +160,8 @@ func ShowConnectorConfigCommand(f *flow.Flow, connector, shows string) finding.S
 		return finding.SuggestedCommand{
 			Cluster: f.Target,
 			LookFor: shows,
-			Command: MSKConnectorCommand(f, "describe-connector", connector) + " --query connectorConfiguration",
+			Command: MSKConnectorCommand(f, "describe-connector", connector) +
+				" --query connectorConfiguration --output json | jq -en " + finding.ShellQuote("input | "+withoutCredentials),
 		}
 	}
 	name := connector
