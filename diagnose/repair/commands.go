@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/secret"
 	"github.com/mm2doctor/mm2doctor/internal/shell"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -149,8 +150,12 @@ func ShowAssignedPartitionsCommand(f *flow.Flow) finding.SuggestedCommand {
 	return ConsumeTopicCommand(f.Dst, f.WorkerName(mm2.ConfigStorageTopic), 0, "", "task.assigned.partitions in the newest records of task-"+f.ConnectorName(flow.SourceConnectorClass))
 }
 
-// withoutCredentials is a jq program that drops the settings whose names suggest a credential.
-const withoutCredentials = `with_entries(select(.key | test("password|secret|token|jaas|credential|user.info|[.]key$"; "i") | not))`
+// withoutCredentialsProgram returns a jq program that drops the settings whose names suggest a credential. It cannot
+// judge their values, so it drops a few more than secret.KeyWords names.
+func withoutCredentialsProgram() string {
+	secretKeys := finding.JSONText(secret.KeyWords + `|jaas|user.info|[.]key$`)
+	return `input | with_entries(select(.key | test(` + secretKeys + `; "i") | not))`
+}
 
 func ShowConnectorConfigCommand(f *flow.Flow, connector, shows string) finding.SuggestedCommand {
 	switch f.Mode {
@@ -161,7 +166,7 @@ func ShowConnectorConfigCommand(f *flow.Flow, connector, shows string) finding.S
 			Cluster: f.Target,
 			LookFor: shows,
 			Command: MSKConnectorCommand(f, "describe-connector", connector) +
-				" --query connectorConfiguration --output json | jq -en " + finding.ShellQuote("input | "+withoutCredentials),
+				" --query connectorConfiguration --output json | jq -en " + finding.ShellQuote(withoutCredentialsProgram()),
 		}
 	}
 	name := connector
