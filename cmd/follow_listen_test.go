@@ -29,12 +29,14 @@ func (e *twoFlows) countRecordFetches() *atomic.Int64 {
 	return &fetches
 }
 
-// extendOrders appends the records up to 159 of a's orders, without an offset sync.
+// extendOrders appends the records up to 239 of a's orders, without an offset sync. They make the largest batch of the
+// log. A fetch that is sized by a smaller batch is repeated if it happens to be second in a request (KIP-74), so the
+// number of fetches would vary.
 func (e *twoFlows) extendOrders(cluster, topic string, from int) {
 	c := fakekafka.Client(e, e.clusters[cluster].ListenAddrs())
 	defer c.Close()
 	var records []*kgo.Record
-	for i := from; i < 160; i++ {
+	for i := from; i < 240; i++ {
 		records = append(records, &kgo.Record{Topic: topic, Value: fmt.Append(nil, "a", i), Timestamp: twoFlowsStart})
 	}
 	fakekafka.Produce(e, c, records...)
