@@ -90,14 +90,17 @@ func broker(ts *testscript.TestScript, _ bool, args []string) {
 }
 
 func startProxy(ts *testscript.TestScript, _ bool, args []string) {
-	if len(args) != 5 {
-		ts.Fatalf("usage: proxy NAME ADDR KEY N die|hang")
+	if len(args) != 5 && len(args) != 6 {
+		ts.Fatalf("usage: proxy NAME ADDR KEY N die|hang [FILE]")
 	}
 	key, err1 := strconv.Atoi(args[2])
 	n, err2 := strconv.Atoi(args[3])
 	ts.Check(errors.Join(err1, err2))
 	p, err := newProxy(args[1], int16(key), n, args[4] == "die")
 	ts.Check(err)
+	if len(args) == 6 {
+		p.awaitFile(ts.MkAbs(args[5]))
+	}
 	scriptEnvOf(ts).proxies[args[0]] = p
 	ts.Setenv(args[0], p.addr())
 }
@@ -165,10 +168,11 @@ type proxy struct {
 	l       net.Listener
 	reached chan struct{} // closed at the nth request
 
-	mu        sync.Mutex
-	remaining int
-	seen      map[int16]int // requests by API key
-	conns     []net.Conn
+	mu          sync.Mutex
+	remaining   int
+	awaitedFile string        // if set, no request counts towards the nth until this file exists
+	seen        map[int16]int // requests by API key
+	conns       []net.Conn
 }
 
 func newProxy(to string, key int16, n int, kill bool) (*proxy, error) {
@@ -221,12 +225,26 @@ func (p *proxy) serve(in net.Conn) {
 	}
 }
 
+func (p *proxy) awaitFile(path string) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.awaitedFile = path
+}
+
+func (p *proxy) isAwaitingFile() bool {
+	if p.awaitedFile == "" {
+		return false
+	}
+	_, err := os.Stat(p.awaitedFile)
+	return err != nil
+}
+
 // countRequest counts a request and reports whether the proxy has stopped forwarding.
 func (p *proxy) countRequest(key int16) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.seen[key]++
-	if key == p.key && p.remaining > 0 {
+	if key == p.key && p.remaining > 0 && !p.isAwaitingFile() {
 		if p.remaining--; p.remaining == 0 {
 			close(p.reached)
 		}

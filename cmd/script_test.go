@@ -23,8 +23,8 @@ import (
 //	pair SCENARIO [fixed]     start two embedded clusters at $A and $B, and write ./mm2.properties
 //	stop                      stop both clusters
 //	broker NAME tls|sasl      start one embedded broker; $NAME is its address
-//	proxy NAME ADDR KEY N die|hang   a proxy for ADDR that dies or hangs at the Nth request with that API key; $NAME is its address.
-//	                          KEY -1 only forwards and counts requests
+//	proxy NAME ADDR KEY N die|hang [FILE]  a proxy for ADDR that dies or hangs at the Nth request with that API key; $NAME is its address.
+//	                          KEY -1 only forwards and counts requests. With FILE, N is counted from when that file exists
 //	wrote NAME N              proxy NAME saw N write requests since the last check (commit, delete, alter of group offsets)
 //	unseen NAME               proxy NAME saw no requests
 //	commit A|B GROUP TOPIC PARTITION OFFSET     commit as an administrator; an offset of none deletes

@@ -149,7 +149,7 @@ func interrupts(ts *testscript.TestScript, _ bool, args []string) {
 	ts.Check(c.Start())
 	select {
 	case <-p.reached:
-	case <-time.After(20 * time.Second):
+	case <-time.After(2 * time.Minute):
 		c.Process.Kill()
 		ts.Fatalf("the proxy was never reached\n%s%s", out.String(), errs.String())
 	}
