@@ -120,17 +120,6 @@ func caveatNotes(p *plan.Plan) (notes []string) {
 	return notes
 }
 
-// stateAgeCaveat returns the plan's caveat on the age of the state file, or nil. Only the readiness check notes it: its
-// text changes every second, so a move would keep it once for each plan.
-func stateAgeCaveat(p *plan.Plan) *plan.Caveat {
-	for i := range p.Caveats {
-		if c := &p.Caveats[i]; c.Kind == plan.CaveatStateAge {
-			return c
-		}
-	}
-	return nil
-}
-
 // startsAtEnd reports whether the plan starts any partition without a committed offset at the source's log end.
 func startsAtEnd(p *plan.Plan) bool {
 	for _, row := range p.Rows() {
@@ -139,4 +128,17 @@ func startsAtEnd(p *plan.Plan) bool {
 		}
 	}
 	return false
+}
+
+// findCaveat returns the plan's first caveat of a kind, or nil. p may be nil.
+func findCaveat(p *plan.Plan, kind plan.CaveatKind) *plan.Caveat {
+	if p == nil {
+		return nil
+	}
+	for i := range p.Caveats {
+		if c := &p.Caveats[i]; c.Kind == kind {
+			return c
+		}
+	}
+	return nil
 }

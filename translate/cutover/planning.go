@@ -135,7 +135,8 @@ func (r *route) planWith(ctx context.Context, s *session.Session, sel planner.Se
 func (r *route) addPlan(ctx context.Context, ready *Readiness) []Obstacle {
 	obstacles, notes := r.obstaclesOfPlan(ctx, ready.plan)
 	ready.note(notes...)
-	switch age, isFromFile := stateAgeCaveat(ready.plan), r.withSource == nil; {
+	// Only the readiness check notes the age. Its text changes every second, so a move would keep it once for each plan.
+	switch age, isFromFile := findCaveat(ready.plan, plan.CaveatStateAge), r.withSource == nil; {
 	case age == nil, !isFromFile:
 	case age.HasStateGaps:
 		ready.note(age.Text())

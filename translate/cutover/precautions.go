@@ -26,7 +26,7 @@ func (r *runner) notePrecautions(p *plan.Plan) *Precautions {
 		precautions.FlowToStop = r.direction().String()
 		precautions.StopTask = r.stopTask(f)
 	}
-	if stale := staleStateCaveat(p); stale != nil {
+	if stale := findCaveat(p, plan.CaveatStaleState); stale != nil {
 		precautions.StaleState = stale.Text()
 		r.move.AddNotes(stale.Text())
 	}

@@ -2,7 +2,6 @@ package cutover
 
 import (
 	"fmt"
-	"slices"
 
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -32,7 +31,7 @@ func (r *route) unwritableHistoryObstacle() []Obstacle {
 
 // staleStateObstacle stops no real failover: once the source is lost, the file cannot be renewed. p may be nil.
 func staleStateObstacle(p *plan.Plan) []Obstacle {
-	stale := staleStateCaveat(p)
+	stale := findCaveat(p, plan.CaveatStaleState)
 	if stale == nil {
 		return nil
 	}
@@ -50,16 +49,6 @@ func staleStateObstacle(p *plan.Plan) []Obstacle {
 			"If %q is really lost, make the real failover, which only warns.", p.From.Alias),
 		IsAcceptable: true,
 	}}
-}
-
-func staleStateCaveat(p *plan.Plan) *plan.Caveat {
-	if p == nil {
-		return nil
-	}
-	if i := slices.IndexFunc(p.Caveats, func(c plan.Caveat) bool { return c.Kind == plan.CaveatStaleState }); i >= 0 {
-		return &p.Caveats[i]
-	}
-	return nil
 }
 
 // IsOfRehearsalOnly reports whether a real run would not raise the obstacle.

@@ -56,7 +56,7 @@ func sumOffsets(p *plan.Plan, groups ...plan.Group) *history.Offsets {
 func totalOffsets(p *plan.Plan) *history.Offsets {
 	sum := sumOffsets(p, p.Groups...)
 	sum.Unreplicated = new(replicationLagWait(p).Records)
-	if c := stateAgeCaveat(p); c != nil {
+	if c := findCaveat(p, plan.CaveatStateAge); c != nil {
 		sum.SavedAt = c.SavedAt
 	}
 	for _, e := range p.LogEnds {
