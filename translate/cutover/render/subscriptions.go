@@ -14,9 +14,6 @@ import (
 // isBrief is set and one rule covers several lists, it gives only that rule.
 func describeSubscriptions(subscriptions []cutover.Subscription, source string, isBrief bool, o Options) (lines []string) {
 	const shown = 12
-	if len(subscriptions) == 0 {
-		return nil
-	}
 	if remote, local, isRule := exampleOfBothNames(subscriptions, source); isRule && isBrief && len(subscriptions) > 1 {
 		return []string{fmt.Sprintf("to both names of each topic, such as %s and %s", remote, local)}
 	}
