@@ -170,6 +170,7 @@ func (c *Checklist) printWritten(w stepWriter, m *history.Move) {
 	if m.EndsDrill() {
 		return
 	}
+	c.recallPrecautions(w, m)
 	c.printStreamsSteps(w, m)
 	start := "Start your consumers now on %q, then the producers."
 	if m.IsDrill() {

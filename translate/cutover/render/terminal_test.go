@@ -85,6 +85,21 @@ func TestFailoverOf600Groups(t *testing.T) {
 	golden.Check(t, "testdata/failover-600.txt", []byte(r.screen.String()))
 }
 
+func TestContinuedFailoverSaysStopBeforeStart(t *testing.T) {
+	r := newTerminalRun(1)
+	r.move.From.Lost, r.move.Offsets = true, &history.Offsets{Written: 2}
+	r.play(cutover.Event{Kind: cutover.EventWritten})
+	r.play(cutover.Event{Kind: cutover.EventRemaining, Tasks: []cutover.Task{{Kind: history.TaskStopFlow}}})
+	wantText(t, r.screen.String(), `ok   2 offsets written to "b" and read back
+YOU  First stop these, and keep them stopped:
+     - any producers and consumers that still run on "a"
+     - any mm2doctor watch or follow: none is seen to use this history
+     - MirrorMaker 2 (a->b), which could change offsets and append old records
+YOU  Start your consumers now on "b", then the producers.
+     subscribe app-000: a.topic-000, topic-000
+`)
+}
+
 func TestTerminalPrintsAWaitOnceItHasLasted(t *testing.T) {
 	r := newTerminalRun(2)
 	wantText(t, r.wait(0, cutover.WaitResume, "billing", "crm"), "")
