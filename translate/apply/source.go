@@ -9,6 +9,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
 // probeSource fetches one group's offsets to detect an unreachable source before waiting for Options.IdleCheckDuration. checkSourceOffsets
@@ -43,7 +44,7 @@ func (e *engine) checkSourceOffsets(ctx context.Context, js []*groupJob) error {
 		return nil
 	}
 	if e.opts.SourceLost {
-		e.out.Remarks = append(e.out.Remarks, fmt.Sprintf("--source-lost: the source offsets are those that %s had at %s, and were not rechecked. Records consumed there since then will be duplicates on %s. Not checked: that no group was rewound there since then, and that its topics are still the same", e.plan.From.Alias, e.plan.CreatedAt, e.plan.To.Alias))
+		e.out.Remarks = append(e.out.Remarks, LostSourceRemark(e.plan))
 		return nil
 	}
 	slices.Sort(topics)
@@ -121,4 +122,11 @@ func (e *engine) checkSourceOffset(j *groupJob, p *partitionJob, g LiveGroup, id
 		}
 		j.refuse(codes.PlanStale, reason, advice)
 	}
+}
+
+// LostSourceRemark says what is at risk if a plan that was made with its source is applied without it.
+func LostSourceRemark(p *plan.Plan) string {
+	return fmt.Sprintf("--source-lost: the source offsets are those that %s had at %s, and were not rechecked. "+
+		"Records consumed there since then will be duplicates on %s. Not checked: that no group was rewound there since then, "+
+		"which would skip records, and that its topics are still the same", p.From.Alias, p.CreatedAt, p.To.Alias)
 }

@@ -42,6 +42,14 @@ type Run struct {
 	shownRemarks []string
 }
 
+// ShowRemarks prints remarks before the prompt, so that the outcome need not repeat them.
+func (a *Run) ShowRemarks(remarks ...string) {
+	a.shownRemarks = append(a.shownRemarks, remarks...)
+	for _, remark := range remarks {
+		a.Streams.Notef("%s", remark)
+	}
+}
+
 // ShowPlan prints the plan that is about to be applied.
 func (a *Run) ShowPlan(w io.Writer, p *plan.Plan) error {
 	a.isPlanShown = true
@@ -196,10 +204,7 @@ func (a *Run) RollBack(ctx context.Context, l *apply.JournalContents, question s
 		return a.ReportNothingWritten(l.Header.Plan, "rollback", err)
 	}
 	if a.Asks() {
-		a.shownRemarks = remarks
-		for _, remark := range remarks {
-			a.Streams.Notef("%s", remark)
-		}
+		a.ShowRemarks(remarks...)
 	}
 	result, err := a.Executor().Rollback(ctx, l, question, remarks...)
 	if result != nil {

@@ -85,9 +85,11 @@ func runApply(ctx context.Context, o *applying.PlanFileOptions, file string) err
 		if err := a.ShowPlan(o.Streams.Err, p); err != nil {
 			return err
 		}
-		if o.SourceLost {
+		if o.SourceLost && p.From.Lost { // its source offsets are older than the plan
 			o.Streams.Notef("%s is not rechecked. What a group has consumed there since then adds to the duplicates, "+
 				"and a group that was rewound would skip records", p.From.Alias)
+		} else if o.SourceLost {
+			a.ShowRemarks(apply.LostSourceRemark(p))
 		}
 	}
 	return a.ApplyPlan(ctx, p)
