@@ -128,26 +128,35 @@ func ConnectorStatusCommand(f *flow.Flow, connector string) finding.SuggestedCom
 	return ConsumeTopicCommand(f.Dst, f.WorkerName(mm2.StatusStorageTopic), 0, "", "state and trace of connectors and tasks, newest last")
 }
 
+// mayShowPasswords goes with a command that prints the configuration of a connector or task, which Connect stores and
+// returns as it was submitted. The output is not filtered, because mm2doctor reads it as pasted output.
+const mayShowPasswords = " (the output can contain passwords)"
+
+// ConsumeConfigTopicCommand returns a command that prints the worker's config topic.
+func ConsumeConfigTopicCommand(f *flow.Flow, shows string) finding.SuggestedCommand {
+	return ConsumeTopicCommand(f.Dst, f.WorkerName(mm2.ConfigStorageTopic), 0, "", shows+mayShowPasswords)
+}
+
 func ShowAssignedGroupsCommand(f *flow.Flow) finding.SuggestedCommand {
 	switch f.Mode {
 	case mm2.ModeConnect:
-		return restCommand(f, flow.CheckpointConnectorClass, "/tasks", "task.assigned.groups of each task")
+		return restCommand(f, flow.CheckpointConnectorClass, "/tasks", "task.assigned.groups of each task"+mayShowPasswords)
 	case mm2.ModeStrimzi:
-		return ConsumeTopicCommand(f.Dst, f.WorkerName(mm2.ConfigStorageTopic), 0, "", "task.assigned.groups in the newest records of task-"+f.ConnectorName(flow.CheckpointConnectorClass))
+		return ConsumeConfigTopicCommand(f, "task.assigned.groups in the newest records of task-"+f.ConnectorName(flow.CheckpointConnectorClass))
 	case mm2.ModeMSKConnect:
 		return ConnectorStatusCommand(f, flow.CheckpointConnectorClass)
 	}
-	return ConsumeTopicCommand(f.Dst, f.WorkerName(mm2.ConfigStorageTopic), 0, "", "task.assigned.groups in the newest task-MirrorCheckpointConnector records")
+	return ConsumeConfigTopicCommand(f, "task.assigned.groups in the newest task-MirrorCheckpointConnector records")
 }
 
 func ShowAssignedPartitionsCommand(f *flow.Flow) finding.SuggestedCommand {
 	switch f.Mode {
 	case mm2.ModeConnect:
-		return restCommand(f, flow.SourceConnectorClass, "/tasks", "task.assigned.partitions of each task")
+		return restCommand(f, flow.SourceConnectorClass, "/tasks", "task.assigned.partitions of each task"+mayShowPasswords)
 	case mm2.ModeMSKConnect:
 		return ConnectorStatusCommand(f, flow.SourceConnectorClass)
 	}
-	return ConsumeTopicCommand(f.Dst, f.WorkerName(mm2.ConfigStorageTopic), 0, "", "task.assigned.partitions in the newest records of task-"+f.ConnectorName(flow.SourceConnectorClass))
+	return ConsumeConfigTopicCommand(f, "task.assigned.partitions in the newest records of task-"+f.ConnectorName(flow.SourceConnectorClass))
 }
 
 // withoutCredentialsProgram returns a jq program that drops the settings whose names suggest a credential. It cannot
@@ -160,7 +169,7 @@ func withoutCredentialsProgram() string {
 func ShowConnectorConfigCommand(f *flow.Flow, connector, shows string) finding.SuggestedCommand {
 	switch f.Mode {
 	case mm2.ModeConnect:
-		return restCommand(f, connector, "/config", shows)
+		return restCommand(f, connector, "/config", shows+mayShowPasswords)
 	case mm2.ModeMSKConnect:
 		return finding.SuggestedCommand{
 			Cluster: f.Target,
@@ -173,7 +182,7 @@ func ShowConnectorConfigCommand(f *flow.Flow, connector, shows string) finding.S
 	if f.Mode == mm2.ModeStrimzi {
 		name = f.ConnectorName(connector)
 	}
-	return ConsumeTopicCommand(f.Dst, f.WorkerName(mm2.ConfigStorageTopic), 0, "", shows+", in the newest record of connector-"+name)
+	return ConsumeConfigTopicCommand(f, shows+", in the newest record of connector-"+name)
 }
 
 // ConsumeWholeTopicCommand returns a command that prints a topic, and does not create it if it is missing.

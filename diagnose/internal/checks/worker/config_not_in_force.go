@@ -191,7 +191,7 @@ func (p driftedConfig) describeDedicated(fd *finding.Finding) {
 	if logged := f.LogMessages("KAFKA-15372"); len(logged) > 0 {
 		fd.AddEvidence("log", logged[0].Text)
 	}
-	fd.Confirm(repair.ConsumeTopicCommand(f.Dst, f.WorkerName(mm2.ConfigStorageTopic), 0, "",
+	fd.Confirm(repair.ConsumeConfigTopicCommand(f,
 		"the newest connector-MirrorCheckpointConnector and connector-MirrorSourceConnector records"))
 }
 
