@@ -87,6 +87,7 @@ func startPaddedPair(t *testing.T) (a, b *meteredCluster, properties string) {
 
 	properties = filepath.Join(t.TempDir(), "mm2.properties")
 	text := fmt.Appendf(nil, "clusters=a,b\na->b.enabled=true\ntopics=orders\nsync.group.offsets.enabled=true\n"+
+		"emit.heartbeats.interval.seconds=600\n"+ // no further heartbeat is written, however long the test takes
 		"a.bootstrap.servers=%s\nb.bootstrap.servers=%s\n", a.broker.ListenAddrs()[0], b.broker.ListenAddrs()[0])
 	a.check(os.WriteFile(properties, text, 0o600))
 	a.Take()
