@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
-	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/translate/cutover"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 )
@@ -34,8 +33,7 @@ func (c *Checklist) printPrecautions(w stepWriter, p *cutover.Precautions, m *hi
 // recallPrecautions precedes the order to start in a continued failover, whose prompt was part of an earlier run.
 func (c *Checklist) recallPrecautions(w stepWriter, m *history.Move) {
 	if m.IsFailover() && !m.IsDrill() && c.shownPrecautions == nil {
-		direction := mm2.FlowID{Source: m.From.Alias, Target: m.To.Alias}
-		c.printPrecautions(w, &cutover.Precautions{FlowToStop: direction.String()}, m)
+		c.printPrecautions(w, &cutover.Precautions{FlowToStop: m.Direction().String()}, m)
 	}
 }
 
