@@ -64,3 +64,32 @@ const (
 	ReasonOtherCommit     DifferenceReason = "other-commit"     // the target commit does not come from the checkpoint
 	ReasonUnsplit         DifferenceReason = "unsplit"          // numbering and such a commit, where they cannot be told apart
 )
+
+// DuplicateOrigin is a kind of duplicates that has a remedy of its own.
+type DuplicateOrigin string
+
+const (
+	FromIntervals DuplicateOrigin = "intervals" // the next checkpoint and the next group offset sync remove them
+	FromRounding  DuplicateOrigin = "rounding"  // translation goes back to an offset sync
+)
+
+// DuplicateParts splits the offsets between a group's target commit and its next record. What the chain does not explain
+// is in Other.
+type DuplicateParts struct{ Intervals, Rounding, Other int64 }
+
+func (p DuplicateParts) Plus(q DuplicateParts) DuplicateParts {
+	return DuplicateParts{p.Intervals + q.Intervals, p.Rounding + q.Rounding, p.Other + q.Other}
+}
+
+func (p DuplicateParts) Total() int64 { return p.Intervals + p.Rounding + p.Other }
+
+// Largest returns "" if there are no duplicates, or if most are unexplained.
+func (p DuplicateParts) Largest() DuplicateOrigin {
+	switch {
+	case p.Other >= max(p.Intervals, p.Rounding):
+		return ""
+	case p.Intervals >= p.Rounding:
+		return FromIntervals
+	}
+	return FromRounding
+}

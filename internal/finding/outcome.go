@@ -3,6 +3,7 @@ package finding
 import (
 	"fmt"
 
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 )
@@ -12,14 +13,14 @@ type FailoverOutcome string
 
 // The outcomes, from best to worst. The last two, OutcomeExcluded and OutcomeUnknown, are outside this order.
 const (
-	OutcomeResumes        FailoverOutcome = "goes-on"         // no skipped records, and duplicates within --max-duplicates
+	OutcomeResumes        FailoverOutcome = "goes-on"         // no skipped records, and only normal duplicates
 	OutcomePending        FailoverOutcome = "on-its-way"      // will resume correctly once MirrorMaker 2 catches up
 	OutcomeDuplicates     FailoverOutcome = "reads-again"     // no skipped records, but more duplicates than allowed
 	OutcomeNoOffset       FailoverOutcome = "no-offset"       // no committed offset on the target, so auto.offset.reset applies
 	OutcomeSkipsRecords   FailoverOutcome = "skips"           // replicated records would be skipped
 	OutcomeRecordsMissing FailoverOutcome = "records-missing" // unconsumed records are not on the target and will not be replicated
 	OutcomeWrongTopic     FailoverOutcome = "other-topic"     // the application consumes a target topic other than the replicated one
-	OutcomeExcluded       FailoverOutcome = "left-out"        // excluded by a filter, or has no offsets to translate
+	OutcomeExcluded       FailoverOutcome = "left-out"        // wholly or partly excluded by a filter, or has no offsets to translate
 	OutcomeUnknown        FailoverOutcome = "unknown"
 )
 
@@ -121,6 +122,13 @@ type ResumePoint struct {
 	// records have not been compared yet.
 	MayFitLimit  bool `json:"-"`
 	CanBeCounted bool `json:"-"`
+	// ExceedsDesign means that Duplicates is too high by the measure of what MirrorMaker 2 causes by design.
+	ExceedsDesign bool `json:"-"`
+	// IsEmptyWithoutOffset means that the partition is empty, and the group has no offset in it on the target. A consumer
+	// with auto.offset.reset=latest skips what is written there before it starts.
+	IsEmptyWithoutOffset bool `json:"emptyWithoutOffset,omitempty"`
+	// IsBelowLogStart means that the commit is below the source's log start offset, so auto.offset.reset applies on both clusters.
+	IsBelowLogStart bool `json:"belowLogStart,omitempty"`
 	// LacksState means that the missing records belong to the changelog topics of a Kafka Streams application.
 	LacksState bool `json:"-"`
 	// DueSeconds is set if the commit of the offset on the target is pending. A working MirrorMaker 2 commits it within
@@ -165,4 +173,20 @@ type GroupOutcome struct {
 	UncommittedPartitions []string `json:"uncommittedPartitions,omitempty"`
 	// MayFitLimit qualifies OutcomeDuplicates: no partition is certain to exceed --max-duplicates.
 	MayFitLimit bool `json:"-"`
+	// Code is that of the warning or error which explains the outcome, such as "MM2D-302". It is empty if there is none.
+	Code string `json:"code,omitempty"`
+	// Holdup says what a group without a Code waits for, and DueSeconds within which time its offset should come.
+	Holdup     Holdup `json:"holdup,omitempty"`
+	DueSeconds int64  `json:"-"`
+	// NotArriving counts the unreplicated records of each partition in which they do not arrive. Groups can share those.
+	NotArriving map[kafka.TopicPartition]*CountRange `json:"-"`
+	// DuplicatesFrom names the largest part of Duplicates. It is empty if the chain does not explain them.
+	DuplicatesFrom DuplicateOrigin `json:"duplicatesFrom,omitempty"`
+	// IsIdle is set if the group is known to have no members on the source.
+	IsIdle bool `json:"noMembers,omitempty"`
+	// ExcludedTopics lists the topics that the group consumes and the topic filter keeps off the target.
+	ExcludedTopics []string `json:"excludedTopics,omitempty"`
+	// EmptyWithoutOffset and BelowLogStart count the partitions with ResumePoint.IsEmptyWithoutOffset and IsBelowLogStart.
+	EmptyWithoutOffset int `json:"emptyWithoutOffset,omitempty"`
+	BelowLogStart      int `json:"belowLogStart,omitempty"`
 }

@@ -1,6 +1,8 @@
 package finding
 
 import (
+	"slices"
+
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -23,7 +25,9 @@ type Report struct {
 	Groups []GroupOutcome `json:"groups,omitempty"`
 	// Chains has the most telling partition of each group that --group selects, or of the only group. The worst is first.
 	Chains []Chain `json:"chains,omitempty"`
-	// OpenQuestion is set if the verdict is unknown, and one more command would decide.
+	// SuspectedStop is set if groups wait for a job that shows no progress, and no finding says why.
+	SuspectedStop *SuspectedStop `json:"suspectedStop,omitempty"`
+	// OpenQuestion is set if the verdict is unknown or a stop is suspected, and one more command would decide.
 	OpenQuestion *OpenQuestion `json:"openQuestion,omitempty"`
 	// Workaround is a command that lets groups fail over before the causes are fixed. It is nil if it would help no group.
 	Workaround *FixStep `json:"now,omitempty"`
@@ -63,6 +67,9 @@ type FlowInfo struct {
 	Running string `json:"running,omitempty"`
 	// SignOfStop says why MirrorMaker 2 may be stopped, while that is not certain enough for a finding.
 	SignOfStop string `json:"signOfStop,omitempty"`
+	// CheckpointSeconds and GroupSyncSeconds are the two intervals by which offsets on the target trail. They are 0 if unknown.
+	CheckpointSeconds int64 `json:"-"`
+	GroupSyncSeconds  int64 `json:"-"`
 	// HasFailedOver is set if the history has groups whose last move was a failover along this flow.
 	HasFailedOver bool `json:"-"`
 	// IsIdle is set if other flows have groups to judge, and this one has neither a group nor a problem.
@@ -163,8 +170,10 @@ type Summary struct {
 	AwaitsAllOffsets bool `json:"-"`
 	// HasOnlyExcludedGroups is set if the filters or --group leave no group to check, and nothing says that this is intended.
 	HasOnlyExcludedGroups bool `json:"-"`
-	// Headline and Detail split the Text field in two, for screens that are too narrow to show it on one line.
+	// Headline, Example and Detail split Text, for screens that are too narrow to show it on one line. Example has what a
+	// table of the groups would show.
 	Headline string `json:"-"`
+	Example  string `json:"-"`
 	Detail   string `json:"-"`
 }
 
@@ -249,6 +258,10 @@ type PartitionResult struct {
 	// Outcome is what a failover at the time of the snapshot would cause. Resume holds the offset and the record counts.
 	Outcome FailoverOutcome `json:"outcome,omitempty"`
 	Resume  *ResumePoint    `json:"start,omitempty"`
+	// LacksNewRecords, Holdup and DuplicateParts are summed up in GroupOutcome.
+	LacksNewRecords bool           `json:"-"`
+	Holdup          Holdup         `json:"-"`
+	DuplicateParts  DuplicateParts `json:"-"`
 	// Accepted is set if the user has chosen to ignore the finding whose code is in Status.
 	Accepted bool `json:"-"`
 }
@@ -276,9 +289,19 @@ type SkippedGroups struct {
 	Reason   string   `json:"reason"`
 	Count    int      `json:"count"`
 	Examples []string `json:"some"` // the first few group IDs
+	// Filter is set if the entry lists consumers that would not resume because a filter excludes them, or all their topics.
+	Filter ExcludingFilter `json:"-"`
 	// IsDetail keeps the entry off the first screen: nobody expects these groups to fail over.
 	IsDetail bool `json:"-"`
 }
+
+type ExcludingFilter int
+
+const (
+	DefaultGroupFilter ExcludingFilter = iota + 1 // the default of groups.exclude
+	GroupFilter
+	TopicFilter
+)
 
 // Walk lists the steps that MirrorMaker 2 takes in one flow.
 type Walk struct {
@@ -369,4 +392,15 @@ func (r *Report) IsInconclusive() bool {
 		}
 	}
 	return len(r.Flows) == 0 || r.Summary.HasOnlyExcludedGroups && r.MaxSeverity() < Error
+}
+
+// IsInDoubt reports whether a flow is among the reasons why the diagnosis is inconclusive. An offset that only the records
+// could confirm does not count: without a state file, that holds for each exact offset that follow has committed.
+func (r *Report) IsInDoubt(flow string) bool {
+	isStageUnknown := func(s StageStatus) bool { return s.Flow == flow && s.Status == "unknown" && s.Stage != StageAccuracy }
+	maybeStopped := func(f FlowInfo) bool { return f.Name == flow && f.SignOfStop != "" && !f.HasFailedOver }
+	isUnexplained := func(g GroupOutcome) bool {
+		return g.Flow == flow && g.Code == "" && (g.Stalled || g.Outcome == OutcomeUnknown && g.Holdup != HoldupComparison)
+	}
+	return slices.ContainsFunc(r.Stages, isStageUnknown) || slices.ContainsFunc(r.Flows, maybeStopped) || slices.ContainsFunc(r.Groups, isUnexplained)
 }

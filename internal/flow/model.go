@@ -30,6 +30,11 @@ type Model struct {
 	StateFile string
 	// LagHistory holds the progress in the earlier rounds of a long-running command. It is nil for other commands.
 	LagHistory *lag.History
+	// ExpectedTopics has the topics that the operator requires to be replicated.
+	ExpectedTopics []NamePattern
+	// IsForMove is set if the diagnosis precedes a move. A move sets every offset of its groups, leftovers too, and
+	// waits for MirrorMaker 2 by its own rules.
+	IsForMove bool
 
 	coverage collected.Coverage
 }
@@ -172,6 +177,10 @@ func (f *Flow) InPreviousSnapshot() *Flow {
 // DefaultMaxDuplicates is the default of --max-duplicates: how many duplicates a failover may cause in a partition before that is reported.
 // It deliberately does not scale with offset.lag.max, because a large offset.lag.max is what causes the duplicates.
 const DefaultMaxDuplicates = 1000
+
+// HasGivenDuplicatesLimit reports whether the operator has set --max-duplicates. It then also limits the duplicates that
+// MirrorMaker 2 causes by design.
+func (m *Model) HasGivenDuplicatesLimit() bool { return m.Snap.Scope.MaxDuplicates > 0 }
 
 // MaxDuplicates returns the value of --max-duplicates with which the snapshot is judged.
 func (m *Model) MaxDuplicates() int64 {

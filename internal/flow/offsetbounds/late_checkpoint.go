@@ -13,15 +13,43 @@ import (
 func IsCheckpointLate(row flow.GroupPartition) bool {
 	f := row.Flow
 	cutoff := f.Model.SnapshotStartMs - f.CheckpointDeadlineMs()
-	isOld := 0 < row.CheckpointTime() && row.CheckpointTime() < cutoff
+	dueSince := cutoff
+	if hasMissedRound(f) {
+		dueSince = f.Model.SnapshotStartMs - roundDeadlineMs(f)
+	}
+	isOld := 0 < row.CheckpointTime() && row.CheckpointTime() < dueSince
 	if !isOld || f.Model.IsFromPaste() || !needsCheckpoints(row) || !isCheckpointOwed(row, cutoff) {
 		return false
 	}
 	// A task translates a group's partitions of a topic together, so a new checkpoint for one is evidence for all.
-	if newestCheckpoints.PerGroup(f, row.Group, newestCheckpointOfEachTopic)[row.Topic] >= cutoff {
+	if newestCheckpoints.PerGroup(f, row.Group, newestCheckpointOfEachTopic)[row.Topic] >= dueSince {
 		return false
 	}
 	return !hasJustFallenBehind(row, cutoff)
+}
+
+// roundDeadlineMs is the longest time between two checkpoints of a task that runs on, and has something to write.
+func roundDeadlineMs(f *flow.Flow) int64 {
+	round := f.CheckpointRound().Ms()
+	return round + max(round/4, flow.DeadlineMarginMs)
+}
+
+// HasRecentRound reports whether some group got a checkpoint in the latest round.
+func HasRecentRound(f *flow.Flow) bool {
+	return f.Model.SnapshotStartMs-f.LastCheckpointTime() <= roundDeadlineMs(f)
+}
+
+// hasMissedRound reports whether no group got a checkpoint in the latest round, and nothing else shows that the task
+// runs. Heartbeats come from another connector. A task that is known to run may have been restarted for a new group, and
+// then sleeps for an interval first.
+func hasMissedRound(f *flow.Flow) bool {
+	return !f.Model.IsForMove && !HasRecentRound(f) && !hasRunningCheckpointTask(f) && !f.CheckpointTaskJustStarted()
+}
+
+func hasRunningCheckpointTask(f *flow.Flow) bool {
+	return slices.ContainsFunc(f.Tasks.OrZero(), func(t snapshot.TaskStatus) bool {
+		return t.Connector == flow.CheckpointConnectorClass && t.Task >= 0 && t.State == "RUNNING"
+	})
 }
 
 func hasPassedCheckpoint(row flow.GroupPartition) bool {
@@ -35,12 +63,9 @@ func needsCheckpoints(row flow.GroupPartition) bool {
 		return true
 	}
 	isOnlyOnSource := hasPassedCheckpoint(row) && !row.ActiveOnTarget() && !row.HasRunOnTarget()
-	isRunning := func(t snapshot.TaskStatus) bool {
-		return t.Connector == flow.CheckpointConnectorClass && t.Task >= 0 && t.State == "RUNNING"
-	}
 	f := row.Flow
 	isReplicating := f.LastSyncTime() > row.CheckpointTime()+f.CheckpointDeadlineMs()
-	mayRun := slices.ContainsFunc(f.Tasks.OrZero(), isRunning) || !f.Tasks.Known() && isReplicating
+	mayRun := hasRunningCheckpointTask(f) || !f.Tasks.Known() && isReplicating
 	return isOnlyOnSource && mayRun && row.IsAssignedToCheckpointTask().ValueOr(true)
 }
 
@@ -78,9 +103,9 @@ func newestCheckpointOfEachTopic(f *flow.Flow, group string) map[string]int64 {
 	return newest
 }
 
-// maxSyncSpacing allows for the gaps in a task's store of offset syncs, which grow exponentially since 3.4.1
+// MaxSyncSpacing allows for the gaps in a task's store of offset syncs, which grow exponentially since 3.4.1
 // (KAFKA-14666). With evenly spaced syncs, a gap is below twice its distance from the newest. The rest is for bursts.
-const maxSyncSpacing = 4
+const MaxSyncSpacing = 4
 
 // isCheckpointOwed reports whether a working task would advance the checkpoint, and could have done so with an offset
 // sync from before cutoff (Unix ms).
@@ -110,7 +135,7 @@ func isCheckpointOwed(row flow.GroupPartition, cutoff int64) bool {
 	translated, _, _ := row.SimulateTranslation(commit)
 	widestGap := syncs.Newest.Upstream - passed[0].Upstream
 	if isPredicted := translated.Known && translated.TargetOffset > checkpoint.Downstream; !isPredicted || !hasAllSyncs(row.Flow) {
-		widestGap *= maxSyncSpacing
+		widestGap *= MaxSyncSpacing
 	}
 	return !translated.Untranslatable && passed[0].Upstream-checkpoint.Upstream > widestGap
 }
@@ -124,7 +149,7 @@ func hasOutrunSpacing(row flow.GroupPartition) bool {
 	start, _ := f.LastCheckpointTaskStartTime()
 	hasKeptSyncs := start < row.CheckpointTime() || start < row.SyncSummary().OrZero().Oldest.Time-f.CheckpointDeadlineMs()
 	advance := min(commit, newest.Upstream) - row.Checkpoint().OrZero().Upstream
-	return (emitsAtLagMax || !isKnown) && hasKeptSyncs && advance/maxSyncSpacing > max(newest.Upstream-commit, lagMax)
+	return (emitsAtLagMax || !isKnown) && hasKeptSyncs && advance/MaxSyncSpacing > max(newest.Upstream-commit, lagMax)
 }
 
 // hasOldSync reports whether the oldest of the syncs has had its time. The store drops syncs between two that it keeps,

@@ -92,13 +92,10 @@ func SelectGroupPartitions(f *flow.Flow, groups, topics []flow.NamePattern) {
 	isOppositeSelected := opposite != nil && opposite.IsSelected()
 	isWorkerNamed := slices.ContainsFunc(workers, func(id string) bool { return isSpelledOut[id] })
 	add := func(ids []string, entry finding.SkippedGroups) {
-		if ids = slices.Compact(slices.Sorted(slices.Values(ids))); len(ids) > 0 {
-			entry.Flow, entry.Count, entry.Examples = f.Name(), len(ids), ids[:min(len(ids), 10)]
-			f.SkippedGroups = append(f.SkippedGroups, entry)
-		}
+		f.SkippedGroups = AppendSkipped(f.SkippedGroups, f, ids, entry)
 	}
-	add(excluded, finding.SkippedGroups{Reason: "excluded by the default groups.exclude"})
-	add(filtered, finding.SkippedGroups{Reason: "excluded by groups or groups.exclude"})
+	add(excluded, finding.SkippedGroups{Reason: "excluded by the default groups.exclude", Filter: finding.DefaultGroupFilter})
+	add(filtered, finding.SkippedGroups{Reason: "excluded by groups or groups.exclude", Filter: finding.GroupFilter})
 	add(workers, finding.SkippedGroups{Reason: "Connect workers and other non-consumer groups", IsDetail: !isWorkerNamed})
 	add(typed, finding.SkippedGroups{Reason: "share and streams groups, which MirrorMaker 2 does not see"})
 	add(own, finding.SkippedGroups{Reason: "offsets for Kafka's and MirrorMaker 2's internal topics, or topics named like them, " +
@@ -111,6 +108,15 @@ func SelectGroupPartitions(f *flow.Flow, groups, topics []flow.NamePattern) {
 	if !isOppositeSelected {
 		add(f.GroupsOfTarget, finding.SkippedGroups{Reason: "groups that live on " + f.Target})
 	}
+}
+
+// AppendSkipped completes the entry with the flow and the groups, and appends it unless there are none.
+func AppendSkipped(list []finding.SkippedGroups, f *flow.Flow, ids []string, entry finding.SkippedGroups) []finding.SkippedGroups {
+	if ids = slices.Compact(slices.Sorted(slices.Values(ids))); len(ids) == 0 {
+		return list
+	}
+	entry.Flow, entry.Count, entry.Examples = f.Name(), len(ids), ids[:min(len(ids), 10)]
+	return append(list, entry)
 }
 
 // selectOffsetsOf adds a group's offsets in the selected topics, and reports which kinds of topics it has omitted. A group
