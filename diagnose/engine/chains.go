@@ -96,6 +96,13 @@ func compareChoices(a, b chainChoice) int {
 		cmp.Compare(a.result.Partition, b.result.Partition))
 }
 
+// hasRecords is false for an empty partition, whose chain has no links although nothing is wrong.
+func (c chainChoice) hasRecords() bool {
+	source := c.partition.SourcePartition().OrZero()
+	isEmpty := source.End.Known() && source.End.OrZero() == source.Start.ValueOr(0)
+	return !isEmpty || outcome.Rank(c.result.Outcome) > outcome.Rank(finding.OutcomeUnknown)
+}
+
 // weight lists what makes a partition telling, the most important first.
 func (c chainChoice) weight() []int64 {
 	r := c.result
@@ -115,6 +122,8 @@ func (c chainChoice) weight() []int64 {
 		oneIf(c.isLeading),
 		oneIf(r.Disposition == finding.DispositionFaulty),
 		oneIf(!c.isReturned && r.Outcome != finding.OutcomeExcluded),
+		oneIf(c.hasRecords()),
+		oneIf(slices.Contains(finding.Stops, r.Holdup)),
 		int64(outcome.Rank(r.Outcome)),
 		oneIf(r.Disposition == finding.DispositionUnknown),
 		oneIf(r.Committed.Source.OrZero() > 0 && !r.Committed.Target.Known()),

@@ -105,7 +105,10 @@ func TestCompactionDoesNotHideFrozenCheckpoints(t *testing.T) {
 
 // Kafka 4.1.1, healthy, with compacted offset syncs. The checkpoint of lagging advances, and idle would get 147 duplicates.
 func TestCompactionAloneProvesNoFault(t *testing.T) {
-	r, _ := Run(flows.ReadSnapshot(t, "fixtures/recorded/snapshots/running/compacted-and-healthy.tar.gz"), Options{})
+	s := flows.ReadSnapshot(t, "fixtures/recorded/snapshots/running/compacted-and-healthy.tar.gz")
+	wantVerdict(t, "without a limit", s, finding.VerdictHealthy)
+	s.Scope.MaxDuplicates = 1000
+	r, _ := Run(s, Options{})
 	if len(r.Findings) > 0 {
 		t.Errorf("found %s: %s", r.Findings[0].ID, r.Findings[0].Cause)
 	}

@@ -97,7 +97,7 @@ func nameInferredMoves(r *finding.Report) {
 	var groups []string
 	skipped := finding.CountBetween(0, 0)
 	for _, g := range r.Groups {
-		if g.SkippedIfTest != nil {
+		if isInOutcome := outcome.Rank(g.Outcome) >= outcome.Rank(finding.OutcomeUnknown); g.SkippedIfTest != nil && !isInOutcome {
 			groups = append(groups, g.Group)
 			skipped.Add(g.SkippedIfTest)
 		}

@@ -175,8 +175,9 @@ func TestStatesAfterAMove(t *testing.T) {
 
 		{"no members on b, with history", steps{stopsOnA, neverRanOnB, isPrepared, moved}, healthy, "", 1},
 		{"no members on b, without history", steps{stopsOnA, neverRanOnB, isPrepared}, healthy, "", 0},
+		{"used subscribe() on b, perhaps in a test", steps{stopsOnA, commitsOnB}, degraded, "MM2D-303", 0},
 		// The snapshot lacks what MM2D-304 needs for a recent commit, however the consumer gets its partitions.
-		{"uses subscribe() on b", steps{stopsOnA, commitsOnB}, unknown, "", 1},
+		{"used subscribe() on b, with history", steps{stopsOnA, commitsOnB, moved}, unknown, "", 1},
 		{"uses assign() on b, with history", steps{stopsOnA, neverRanOnB, commitsOnB, moved}, unknown, "", 1},
 
 		{"stopped", steps{onB, stopped}, healthy, "", 1},

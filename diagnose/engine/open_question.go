@@ -33,11 +33,14 @@ func mostOpenQuestion(model *flow.Model, flows [][]assessedPartition) *finding.O
 	if worst == nil {
 		return nil
 	}
-	row := worst.partition
-	q := &finding.OpenQuestion{Flow: row.Flow.Name(), Subject: row.FindingSubject(), LikelyCauses: likelyCausesOfGap(row)}
+	return questionOn(worst.partition, guessesForGap(worst.partition))
+}
+
+func questionOn(row flow.GroupPartition, guesses []guess) *finding.OpenQuestion {
+	q := &finding.OpenQuestion{Flow: row.Flow.Name(), Subject: row.FindingSubject(), LikelyCauses: likelyCauses(guesses)}
 	var flag string
 	q.Advice, flag = decidingFlag(row)
-	q.Command = repair.MM2DoctorCommand("diagnose", repair.MM2DoctorFlowArgs(row.Flow), repair.SelectionFlags(model.Snap.Scope), flag)
+	q.Command = repair.MM2DoctorCommand("diagnose", repair.MM2DoctorFlowArgs(row.Flow), repair.SelectionFlags(row.Flow.Model.Snap.Scope), flag)
 	return q
 }
 
@@ -77,8 +80,8 @@ type guess struct {
 
 const maxLikelyCauses = 3
 
-func likelyCausesOfGap(row flow.GroupPartition) (causes []string) {
-	for _, g := range guessesForGap(row) {
+func likelyCauses(guesses []guess) (causes []string) {
+	for _, g := range guesses {
 		if g.isPossible && len(causes) < maxLikelyCauses {
 			causes = append(causes, g.text)
 		}

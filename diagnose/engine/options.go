@@ -16,6 +16,8 @@ type Options struct {
 	MeasureLag   bool              // fill in Report.Lag
 	Expect       lint.Expectations // groups and topics that must be replicated
 	StateFile    string            // the state file that suggested commands name; empty if none is known
+	// IsForMove judges the flow for a move, which sets every offset of its groups: no offset counts as a leftover.
+	IsForMove bool
 	// Launcher precedes each suggested mm2doctor command, such as the kubectl exec that reaches this process's pod.
 	Launcher string
 	// WaitsForCheckpoints requests a snapshot for when a late checkpoint or commit is due.

@@ -48,7 +48,7 @@ func (r *reported) urgency(hasLoss map[lossKey]bool) urgency {
 		return stopsFirstStep
 	case r.IsLikely:
 		return mayHaveImpact
-	case r.Kind == finding.KindTransient:
+	case r.Kind == finding.KindTransient, isOnlyFigure(&r.Finding):
 		return isBackground
 	case hasLoss[lossKey{r.Flow, r.CodeText}]:
 		return costsRecords

@@ -18,6 +18,7 @@ func namePossibleLoss(model *flow.Model, r *finding.Report) {
 	}
 	addToSummary(&r.Summary, describePossiblyMissing(r.Partitions), tool+" shows whether it does")
 	addToSummary(&r.Summary, describeUncommitted(r.Groups), "mm2doctor cutover sets such offsets, and auto.offset.reset=earliest needs none")
+	addToSummary(&r.Summary, describeEmptyWithoutOffset(r), "mm2doctor translate sets one")
 }
 
 // addToSummary does nothing if the note is empty. The advice is left out of the one-line summary.
@@ -68,4 +69,23 @@ func describeUncommitted(groups []finding.GroupOutcome) string {
 		return flow.JoinTruncated(slices.Compact(slices.Sorted(slices.Values(names))), 3)
 	}
 	return fmt.Sprintf("there is no commit of %s in %s, so a failover may skip %s there", list(ids), list(partitions), records.WithNoun("record"))
+}
+
+// describeEmptyWithoutOffset gives the condition of "0 skipped". MirrorMaker 2 has no offset to translate in an empty
+// partition, and producers on the target may write there before a consumer starts.
+func describeEmptyWithoutOffset(r *finding.Report) string {
+	if r.Summary.ResumingGroups == 0 {
+		return ""
+	}
+	partitions := map[subjectKey]bool{}
+	for i := range r.Partitions {
+		if p := &r.Partitions[i]; p.Outcome == finding.OutcomeResumes && p.Resume.IsEmptyWithoutOffset && !p.Resume.IsBelowLogStart {
+			partitions[subjectKey{flow: p.Flow, topic: p.Topic, part: p.Partition}] = true
+		}
+	}
+	if len(partitions) == 0 {
+		return ""
+	}
+	return fmt.Sprintf("with no offset in %s, auto.offset.reset=latest may skip the first records there",
+		finding.CountWithNoun(len(partitions), "empty partition"))
 }

@@ -9,13 +9,14 @@ import (
 	"github.com/mm2doctor/mm2doctor/fixtures/support/pace"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
 // healthySeeds returns the simulated scenarios that have no fault and no warning but that of uncommitted reads.
 var healthySeeds = sync.OnceValue(func() (seeds []uint64) {
 	for seed := uint64(1); seed <= pace.Size[uint64](30, 200); seed++ {
-		if w := flows.NewWorld(seed); len(w.Faults) == 0 && len(problems(diagnoseScenario(w))) == 0 {
+		if w := flows.NewWorld(seed); len(w.Faults) == 0 && len(problems(diagnoseWithLimit(w, flow.DefaultMaxDuplicates))) == 0 {
 			seeds = append(seeds, seed)
 		}
 	}

@@ -18,6 +18,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow/selection"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 func buildReport(model *flow.Model, e *engine, o Options) *finding.Report {
@@ -49,6 +50,7 @@ func buildReport(model *flow.Model, e *engine, o Options) *finding.Report {
 		r.SkippedGroups = append(r.SkippedGroups, f.SkippedGroups...)
 		excludedGroups = append(excludedGroups, selection.ExcludedConsumers(f)...)
 		rows := all[i]
+		r.SkippedGroups = append(r.SkippedGroups, groupsWithUnjudgedTopics(f, rows)...)
 		if r.Workaround == nil {
 			r.Workaround = translateWorkaround(rows)
 		}
@@ -69,6 +71,7 @@ func buildReport(model *flow.Model, e *engine, o Options) *finding.Report {
 	}
 	r.Chains = e.chains(all, returned, r.Findings)
 	question := mostOpenQuestion(model, all)
+	stop, questionOfStop := suspectedStop(model, all)
 	sortRows(r.Partitions) // after this, the assessed partitions point to the wrong results
 	r.NotChecked = append(r.NotChecked, e.notChecked...)
 	r.NotChecked = append(r.NotChecked, unreadCommits(model)...)
@@ -93,6 +96,7 @@ func buildReport(model *flow.Model, e *engine, o Options) *finding.Report {
 	if s := r.Summary; s.Verdict == finding.VerdictUnknown && s.Errors+s.Warnings == 0 {
 		r.OpenQuestion = question
 	}
+	addSuspectedStop(r, stop, questionOfStop)
 	withholdHealthWithoutOffsets(model, r)
 	markIdleFlows(r)
 	r.Summary.NotRead = unreadOptionalFacts(model)
@@ -248,6 +252,10 @@ func flowInfo(f *flow.Flow) finding.FlowInfo {
 	}[p]
 	if activity.ConnectorDownReason(f, flow.SourceConnectorClass) != "" {
 		out.Running = "no"
+	}
+	if f.Settings().UnknownReason == nil && f.IsGroupOffsetSyncOn() == tristate.Yes {
+		out.CheckpointSeconds = f.CheckpointRound().Ms() / 1000
+		out.GroupSyncSeconds = f.SecondsSetting(flow.CheckpointConnectorClass, mm2.KeySyncGroupOffsetsInterval, 60)
 	}
 	out.HasFailedOver = residence.HasRecordedFailover(f)
 	if f.Retirement == nil && out.Running != "no" && f.Src.IsListed() {

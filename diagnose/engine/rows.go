@@ -42,6 +42,9 @@ func buildRows(f *flow.Flow, e *engine, into []finding.PartitionResult) []assess
 			a.UnknownReason = e.setStatusWithoutCause(row, partition, a)
 		}
 		setOutcome(row, decision.Worsen(objectionTo(row, a, causes[i])))
+		if duplicates := row.Resume.Duplicates; duplicates != nil && !duplicates.IsZeroCount() {
+			row.DuplicateParts = outcome.SplitDuplicates(partition)
+		}
 		if row.Status == outcome.StatusUnknown {
 			unknown[i] = a
 		}
@@ -121,6 +124,9 @@ func (e *engine) statusFinding(row flow.GroupPartition, a outcome.Assessment, ow
 		return best == nil || t.finding.Severity > best.finding.Severity || t.finding.Severity == best.finding.Severity && t.finding.Stage < best.finding.Stage
 	}
 	for _, x := range own {
+		if isOnlyFigure(x.finding) {
+			continue
+		}
 		if t := x.rootCause(); t.finding.Kind != check.KindMayBePending && better(t) {
 			best = t
 		}
@@ -145,6 +151,11 @@ func (e *engine) statusFinding(row flow.GroupPartition, a outcome.Assessment, ow
 		}
 	}
 	return best
+}
+
+// isOnlyFigure reports whether a finding counts the duplicates that are normal. It explains no partition's state.
+func isOnlyFigure(f *finding.Finding) bool {
+	return f.Code == codes.TooManyDuplicates && f.Severity == finding.Info
 }
 
 // isOfOtherPath reports whether a finding on the flow concerns only how other records than the partition's travel.
@@ -240,6 +251,10 @@ func objectionTo(row *finding.PartitionResult, a outcome.Assessment, cause *cand
 // setOutcome writes a decision to a row, unless the user has taken the row out of the verdict by accepting its cause.
 func setOutcome(row *finding.PartitionResult, decision outcome.Decision) {
 	row.Outcome, row.Resume = decision.Outcome, decision.Resume
+	row.LacksNewRecords = decision.LacksNewRecords()
+	if row.Disposition != finding.DispositionFaulty && !row.Accepted {
+		row.Holdup = decision.Holdup()
+	}
 	if row.Accepted {
 		row.Outcome, row.Resume = finding.OutcomeExcluded, &finding.ResumePoint{Why: row.Note}
 	}

@@ -27,6 +27,8 @@ import (
 func Run(s *snapshot.Snapshot, o Options) (*finding.Report, []flow.RecheckRequest) {
 	model, leftovers := modelWithoutLeftoverMembers(s, o.ReadableSince)
 	model.StateFile, model.LagHistory = o.StateFile, o.LagHistory
+	model.IsForMove = o.IsForMove
+	model.ExpectedTopics, _ = flow.CompilePatterns(o.Expect.Topics) // the settings file has refused an invalid one
 	groups, topics, invalid := selection.Apply(model)
 	e := &engine{model: model, isWhole: o.OnlyCodes == nil}
 	if e.isWhole {

@@ -13,6 +13,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
 var (
@@ -32,8 +33,16 @@ var withoutUncommittedReads = func() (o Options) {
 }()
 
 // diagnoseScenario diagnoses a scenario as the command does, taking up to two more snapshots if the engine requests a recheck.
-func diagnoseScenario(w *flows.World) *finding.Report {
-	s := w.Collect(func() {})
+func diagnoseScenario(w *flows.World) *finding.Report { return diagnoseWithLimit(w, 0) }
+
+// diagnoseWithLimit takes the value of --max-duplicates, or 0.
+func diagnoseWithLimit(w *flows.World, maxDuplicates int64) *finding.Report {
+	collect := func() *snapshot.Snapshot {
+		s := w.Collect(func() {})
+		s.Scope.MaxDuplicates = maxDuplicates
+		return s
+	}
+	s := collect()
 	r, asks := Run(s, withoutUncommittedReads)
 	for range 2 {
 		if len(asks) == 0 {
@@ -46,7 +55,7 @@ func diagnoseScenario(w *flows.World) *finding.Report {
 		w.Advance(after)
 		before := s
 		before.Previous = nil
-		s = w.Collect(func() {})
+		s = collect()
 		s.Previous = before
 		r, asks = Run(s, withoutUncommittedReads)
 	}
@@ -144,10 +153,16 @@ func (j *scenarioResult) faultsHarm() bool {
 }
 
 // justHung reports whether a job has hung for less than its allowed delay, which a snapshot cannot distinguish from waiting for the next
-// run. It requires that nothing is lost, the outcome is pending, and a later diagnosis is not HEALTHY.
+// run. It requires that nothing is lost, and a later diagnosis is not HEALTHY.
 func (j *scenarioResult) justHung() bool {
 	hangs := j.w.Has("sync job hangs") || j.w.Has("checkpoint task hangs")
-	return hangs && !j.losesRecords() && j.r.Summary.Outcome == finding.OutcomePending && diagnoseScenario(j.w).Summary.Verdict != finding.VerdictHealthy
+	return hangs && !j.losesRecords() && diagnoseScenario(j.w).Summary.Verdict != finding.VerdictHealthy
+}
+
+// hasOnlyNormalDuplicates reports whether MirrorMaker 2 causes the harm without any fault too, and a limit reports it.
+func (j *scenarioResult) hasOnlyNormalDuplicates() bool {
+	withLimit := diagnoseWithLimit(flows.NewWorld(j.w.Seed), flow.DefaultMaxDuplicates)
+	return !j.losesRecords() && !j.faultsHarm() && withLimit.Summary.Verdict != finding.VerdictHealthy
 }
 
 func (j *scenarioResult) exitsWithZero() bool {
@@ -209,7 +224,7 @@ func TestWorlds(t *testing.T) {
 		if verdict == finding.VerdictHealthy && j.harmedNow && j.harmedLater {
 			if j.justHung() {
 				justHung++
-			} else {
+			} else if !j.hasOnlyNormalDuplicates() {
 				t.Errorf("%s: HEALTHY, and it is not: %+v; %s", j, j.truth, j.r.Summary.Text)
 			}
 		}

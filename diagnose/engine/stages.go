@@ -117,7 +117,8 @@ func stageStatus(f *flow.Flow, l finding.Stage, r *finding.Report, rows []assess
 		if l == finding.StageReplication && j.result.Resume != nil && j.result.Resume.Stalled && j.result.Resume.Unreplicated != nil && j.result.Resume.Unreplicated.Min > 0 {
 			return "unknown" // there is replication lag and no visible progress
 		}
-		moving = moving || (j.isLate || j.result.Status == outcome.StatusPending) && j.stage == l
+		isAwaited := j.result.Status == outcome.StatusPending && (j.result.Outcome != finding.OutcomeResumes || f.Model.IsFromPaste())
+		moving = moving || (j.isLate || isAwaited) && j.stage == l
 	}
 	if moving {
 		return "moving"

@@ -577,8 +577,8 @@ func TestSummaryText(t *testing.T) {
 	} {
 		r := &finding.Report{Groups: tc.groups}
 		summarizeOutcomes(r, flow.DefaultMaxDuplicates)
-		if s := r.Summary; s.Headline != tc.headline || s.Detail != tc.detail || s.Text != tc.text {
-			t.Errorf("got %q, %q, %q; want %q, %q, %q", s.Headline, s.Detail, s.Text, tc.headline, tc.detail, tc.text)
+		if s := r.Summary; s.Headline != tc.headline || s.Example+s.Detail != tc.detail || s.Text != tc.text {
+			t.Errorf("got %q, %q, %q; want %q, %q, %q", s.Headline, s.Example+s.Detail, s.Text, tc.headline, tc.detail, tc.text)
 		}
 	}
 }

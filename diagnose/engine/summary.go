@@ -72,10 +72,10 @@ func summarizeOutcomes(r *finding.Report, budget int64) {
 		if s.ExpectedGroups == 1 {
 			who = "group " + worst.Group + " "
 		}
-		setSummaryText(s, who+resume+" once MirrorMaker 2 catches up", ". ", "Group "+worst.Group+" "+worst.Text)
+		setSummaryWithExample(s, who+resume+" once MirrorMaker 2 catches up", "Group "+worst.Group+" "+worst.Text)
 	case s.ExpectedGroups == 1:
 		s.Text = "group " + worst.Group + " " + worst.Text
-		s.Headline, s.Detail = singleGroupHeadline(&worst), worst.Group+" "+worst.Text
+		s.Headline, s.Example = singleGroupHeadline(&worst), worst.Group+" "+worst.Text
 	default:
 		headline := fmt.Sprintf("%d of %d groups %s", s.ResumingGroups, s.ExpectedGroups, resume)
 		if waiting > 0 && s.GroupsAwaitingOffset > 0 {
@@ -98,7 +98,7 @@ func summarizeOutcomes(r *finding.Report, budget int64) {
 		if s.ExpectedGroups-s.ResumingGroups-waiting > 1 {
 			example = "For example, " + worst.Group + " " + worst.Text
 		}
-		setSummaryText(s, headline, ". ", example)
+		setSummaryWithExample(s, headline, example)
 	}
 }
 
@@ -123,7 +123,9 @@ func nameExclusions(r *finding.Report, topics, groups []string) {
 		isChecked[g.Group] = true
 	}
 	s.ExcludedTopics = slices.Compact(slices.Sorted(slices.Values(topics)))
-	names := slices.Clone(s.ExcludedTopics)
+	names := slices.DeleteFunc(slices.Clone(s.ExcludedTopics), func(topic string) bool {
+		return slices.Contains(r.Groups[0].ExcludedTopics, topic) && r.Groups[0].Outcome == finding.OutcomeExcluded // the example names it
+	})
 	for _, id := range slices.Compact(slices.Sorted(slices.Values(groups))) {
 		if !isChecked[id] {
 			names = append(names, "group "+id)
@@ -134,11 +136,8 @@ func nameExclusions(r *finding.Report, topics, groups []string) {
 	}
 	note := "MirrorMaker 2's filters exclude " + flow.JoinTruncated(names, 3) + ", which mm2doctor did not check"
 	s.Text += "; " + note
-	if s.Detail != "" {
-		note = s.Detail + ". " + note
-	}
-	s.Detail = note + ". If a failover needs an excluded topic or group, name it with --topic or --group to see " +
-		"how to include it"
+	s.Example = strings.TrimPrefix(s.Example+". "+note, ". ") + ". If a failover needs an excluded topic or group, " +
+		"name it with --topic or --group to see how to include it"
 }
 
 // nameLimitsOfProtection adds to the headline what an operator must know before relying on it.
@@ -199,10 +198,14 @@ func withholdHealthWithoutOffsets(model *flow.Model, r *finding.Report) {
 }
 
 func setSummaryText(s *finding.Summary, headline, separator, detail string) {
-	s.Text, s.Headline, s.Detail = headline, headline, detail
+	s.Text, s.Headline, s.Example, s.Detail = headline, headline, "", detail
 	if detail != "" {
 		s.Text += separator + detail
 	}
+}
+
+func setSummaryWithExample(s *finding.Summary, headline, example string) {
+	s.Text, s.Headline, s.Example, s.Detail = headline+". "+example, headline, example, ""
 }
 
 func singleGroupHeadline(g *finding.GroupOutcome) string {
@@ -231,7 +234,7 @@ func isProvenHealthy(model *flow.Model, r *finding.Report) bool {
 		return true
 	case s.ExpectedGroups == 0: // no group is expected to fail over; that is healthy only if the user chose to ignore a finding
 		return slices.ContainsFunc(r.Partitions, func(row finding.PartitionResult) bool { return row.Accepted })
-	case s.Outcome != finding.OutcomeResumes && s.Outcome != finding.OutcomePending:
+	case outcome.Rank(s.Outcome) > outcome.Rank(finding.OutcomePending):
 		return false
 	case r.PastedInputs.IsOffline(): // pasted output cannot show progress, so a pending partition does not count as healthy
 		isPending := func(row finding.PartitionResult) bool { return row.Status == outcome.StatusPending }

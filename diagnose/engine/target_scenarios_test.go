@@ -33,6 +33,8 @@ func wantedDiagnosis(w *flows.World, fault *flows.Fault) targetDiagnosis {
 		return targetDiagnosis{inCause: "as after a failback", severity: finding.Warning, outcome: finding.OutcomeSkipsRecords, mayLoseRecords: true}
 	case fault == &flows.GroupMovedAndStopped && (isOld || w.OmitOptionalFacts):
 		return targetDiagnosis{inCause: "If it has moved to b", outcome: finding.OutcomeUnknown, mayLoseRecords: true}
+	case fault == &flows.GroupMovedAndStopped:
+		return targetDiagnosis{inCause: "A move and a test", severity: finding.Warning, outcome: finding.OutcomeUnknown, mayLoseRecords: true}
 	}
 	return targetDiagnosis{inCause: "the group has moved: ", severity: finding.Info, outcome: finding.OutcomeResumes, moved: true}
 }

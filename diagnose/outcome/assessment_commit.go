@@ -34,7 +34,7 @@ func assessCommit(row flow.GroupPartition, checkpoint snapshot.Checkpoint, trans
 			row.Topic, row.Part, finding.FormatAge(f.Model.SnapshotEndMs-row.SyncSummary().OrZero().Newest.Time)))
 		a.IsLate = true
 		return a
-	case offsetbounds.IsCheckpointLate(row):
+	case offsetbounds.IsCheckpointLate(row) && !mayAwaitNextRound(row):
 		a := pendingAt(finding.StageCheckpoints, fmt.Sprintf("its checkpoint for %s-%d is %s old, although it has consumed further",
 			row.Topic, row.Part, finding.FormatAge(f.Model.SnapshotEndMs-checkpoint.Time)))
 		a.IsLate = true

@@ -22,6 +22,9 @@ type Decision struct {
 
 // Decide returns the outcome that follows from the facts. Unlike Predict, it allows for what MirrorMaker 2 is about to do.
 func Decide(row flow.GroupPartition) Decision {
+	if kind := LeftoverOf(row); kind != NoLeftover {
+		return decideLeftover(row, kind)
+	}
 	d := Decision{Assessment: assess(row), row: row}
 	switch prediction := Predict(row); {
 	case isJudgedByRecords(row):
@@ -71,21 +74,30 @@ func (d Decision) unknownWithoutOffset() Decision {
 // decideWithSafeOffset decides for a group that would skip no records, but may receive duplicates or wait for records.
 func (d Decision) decideWithSafeOffset() Decision {
 	row, prediction := d.row, Predict(d.row)
-	waits, exceedsLimit := HasReplicationLag(row), hasTooManyDuplicates(row)
+	isOverFixedLimit := ExceedsDuplicatesLimit(row) && !IsJudgedByDesign(row)
 	switch {
-	case exceedsLimit && !willDuplicatesFitLimit(prediction.DuplicatesAfterSync, waits, row.Flow.Model.MaxDuplicates()):
+	case ExcessOf(row) != NoExcess:
 		return d.withTooManyDuplicates(prediction.ResumePoint)
-	case d.Assessment.IsLate && !IsReplicationStalled(row) && !exceedsLimit:
+	case d.Assessment.IsLate && !IsReplicationStalled(row) && !isOverFixedLimit:
 		return d.awaitingCheckpoint()
 	case awaitsRecords(row):
-		return d.with(pendingOutcome(row, describeLag(row), false))
-	case waits:
+		return d.resumingIfUnderWay(describeLag(row))
+	case HasReplicationLag(row):
 		return d.unknown("no records are skipped, but the pasted output does not show whether the newest records are " +
 			"replicated; from 3.4.1 on, offset syncs show that (--mm2-version)")
-	case exceedsLimit:
-		return d.awaitingOffset()
+	case awaitsFewerDuplicates(row):
+		return d.resumingIfUnderWay(d.Assessment.Note)
 	}
 	return d.with(finding.OutcomeResumes, &prediction.ResumePoint)
+}
+
+// resumingIfUnderWay decides for a group with a safe offset, for which MirrorMaker 2 has more to do. why says what.
+func (d Decision) resumingIfUnderWay(why string) Decision {
+	outcome, resume := pendingOutcome(d.row, why, false)
+	if outcome == finding.OutcomePending && !resume.Stalled && isOrdinaryWait(d.row) {
+		return d.with(finding.OutcomeResumes, &Predict(d.row).ResumePoint)
+	}
+	return d.with(outcome, resume)
 }
 
 func (d Decision) with(outcome finding.FailoverOutcome, resume *finding.ResumePoint) Decision {
@@ -96,6 +108,7 @@ func (d Decision) with(outcome finding.FailoverOutcome, resume *finding.ResumePo
 func (d Decision) withTooManyDuplicates(resume finding.ResumePoint) Decision {
 	resume.MayFitLimit = resume.Duplicates == nil || resume.Duplicates.Min <= d.row.Flow.Model.MaxDuplicates()
 	resume.CanBeCounted = resume.MayFitLimit && offsetbounds.RecordComparison(d.row) == nil
+	resume.ExceedsDesign = IsJudgedByDesign(d.row)
 	return d.with(finding.OutcomeDuplicates, &resume)
 }
 
@@ -109,6 +122,9 @@ func (d Decision) awaitingCheckpoint() Decision {
 	resume := Predict(d.row).ResumePoint
 	resume.Why, resume.DueSeconds = d.Assessment.Note, offsetDueSeconds(d.row)
 	resume.Stalled, resume.AwaitsCheckpoint = true, true
+	if areRecordsHeldUp(d.row) {
+		resume.Why = describeLag(d.row) + "; " + resume.Why
+	}
 	if d.row.Flow.Model.SnapshotStartMs-d.row.CheckpointTime() > lag.MaxPendingMs {
 		return d.with(finding.OutcomeUnknown, &resume)
 	}
@@ -119,16 +135,4 @@ func (d Decision) unknown(why string) Decision {
 	resume := Predict(d.row).ResumePoint
 	resume.Why = cmp.Or(why, resume.Why)
 	return d.with(finding.OutcomeUnknown, &resume)
-}
-
-func hasTooManyDuplicates(row flow.GroupPartition) bool {
-	duplicates := Predict(row).Duplicates
-	return duplicates != nil && !duplicates.IsAtMost(row.Flow.Model.MaxDuplicates()) && !offsetbounds.KeepsUpWithinLimit(row)
-}
-
-// willDuplicatesFitLimit reports whether the number of duplicates will be at most budget (--max-duplicates) once the
-// pending checkpoints are committed. later is the range of duplicates at that point. While replication lags (waits is
-// true), only the minimum of that range counts, because new offset syncs will narrow it.
-func willDuplicatesFitLimit(later *finding.CountRange, waits bool, budget int64) bool {
-	return later.IsAtMost(budget) || waits && later != nil && later.Min <= budget
 }

@@ -12,6 +12,8 @@ import (
 func OfGroups(model *flow.Model, rows []finding.PartitionResult) []finding.GroupOutcome {
 	groups := withoutFailoversToLostSource(model, groupOutcomes(rows))
 	addUncommitted(model, groups)
+	addSourceFacts(model, groups)
+	sortGroups(groups)
 	return withDepartedGroups(model, groups)
 }
 
@@ -49,6 +51,7 @@ func groupOutcomes(rows []finding.PartitionResult) []finding.GroupOutcome {
 	at, mayLackMore := map[id]int{}, map[int]bool{}
 	var out []finding.GroupOutcome
 	var worst []*finding.PartitionResult // per group: the partitions with the worst outcome, combined into one
+	var reasons []groupReasons
 	for i := range rows {
 		r := &rows[i]
 		if r.Outcome == finding.OutcomeExcluded || r.Outcome == "" {
@@ -58,7 +61,7 @@ func groupOutcomes(rows []finding.PartitionResult) []finding.GroupOutcome {
 		n, ok := at[k]
 		if !ok {
 			n = len(out)
-			at[k] = n
+			at[k], reasons = n, append(reasons, groupReasons{})
 			zero := func() *finding.CountRange { return finding.CountBetween(0, 0) }
 			out, worst = append(out, finding.GroupOutcome{
 				Flow:       r.Flow,
@@ -75,6 +78,7 @@ func groupOutcomes(rows []finding.PartitionResult) []finding.GroupOutcome {
 		addSkippedIfTest(g, r.Resume.SkippedIfTest)
 		g.NeedsCutover = g.NeedsCutover || r.Resume.NeedsCutover
 		g.AwaitsOffset = g.AwaitsOffset || awaitsFirstOffset(r)
+		reasons[n].add(r)
 		if Rank(r.Outcome) > Rank(g.Outcome) {
 			g.Outcome, g.Affected, worst[n] = r.Outcome, 0, r
 		}
@@ -94,14 +98,25 @@ func groupOutcomes(rows []finding.PartitionResult) []finding.GroupOutcome {
 		if g := &out[i]; g.Missing == nil || g.Missing.Min > 0 && mayLackMore[i] {
 			g.Missing = g.Missing.Plus(nil)
 		}
-		out[i].MayFitLimit = worst[i].Resume.MayFitLimit
+		out[i].MayFitLimit = worst[i].Resume.MayFitLimit && !worst[i].Resume.ExceedsDesign
+		reasons[i].writeTo(&out[i])
 		out[i].Text = groupText(&out[i], worst[i])
 	}
-	slices.SortStableFunc(out, func(a, b finding.GroupOutcome) int {
-		return cmp.Or(cmp.Compare(Rank(b.Outcome), Rank(a.Outcome)), cmp.Compare(pendingRank(b.Stalled, b.AwaitsOffset), pendingRank(a.Stalled, a.AwaitsOffset)),
-			cmp.Compare(b.Missing.Min+b.Skipped.Min, a.Missing.Min+a.Skipped.Min), cmp.Compare(a.Flow, b.Flow), cmp.Compare(a.Group, b.Group))
-	})
 	return out
+}
+
+func sortGroups(groups []finding.GroupOutcome) {
+	// A partition that is left out does no harm, but a group with that outcome lacks a topic.
+	rank := func(g finding.GroupOutcome) []int {
+		if g.Outcome == finding.OutcomeExcluded {
+			return []int{Rank(finding.OutcomeResumes), 1}
+		}
+		return []int{Rank(g.Outcome), pendingRank(g.Stalled, g.AwaitsOffset)}
+	}
+	slices.SortStableFunc(groups, func(a, b finding.GroupOutcome) int {
+		return cmp.Or(slices.Compare(rank(b), rank(a)), cmp.Compare(b.Missing.Min+b.Skipped.Min, a.Missing.Min+a.Skipped.Min),
+			cmp.Compare(a.Flow, b.Flow), cmp.Compare(a.Group, b.Group))
+	})
 }
 
 // pendingRank ranks groups or partitions that have the same failover outcome; higher is worse. Being stalled is worse

@@ -55,6 +55,9 @@ func outcomeText(g *finding.GroupOutcome, worst *finding.PartitionResult) string
 			return fmt.Sprintf("has no usable offset on %s, and would miss %s that the target has "+
 				"already deleted", target, w.Missing.WithNoun("record"))
 		}
+		if isTargetEmpty := w.SkippedIfLatest.IsZeroCount() && w.DuplicatesIfEarliest.IsZeroCount(); isTargetEmpty && !g.Unreplicated.IsZeroCount() {
+			return fmt.Sprintf("has no usable offset on %s, and %s not replicated", target, withVerb(g.Unreplicated))
+		}
 		if w.SkippedIfLatest == nil {
 			return "has no usable offset on " + target + ": auto.offset.reset decides where it starts"
 		}
@@ -81,11 +84,24 @@ func outcomeText(g *finding.GroupOutcome, worst *finding.PartitionResult) string
 		}
 		return text
 	}
+	if worst.Resume.Moved && !worst.Resume.SkippedIfTest.IsUnknown() {
+		return fmt.Sprintf("appears to have moved to %s and stopped there. If that was a test, it would skip %s",
+			target, g.Skipped.WithNoun("record"))
+	}
 	return "may or may not resume correctly: " + worst.Resume.Why
+}
+
+func withVerb(records *finding.CountRange) string {
+	if records.IsExact() && records.Min == 1 {
+		return "1 record is"
+	}
+	return records.WithNoun("record") + " are"
 }
 
 func limitText(start *finding.ResumePoint) string {
 	switch {
+	case start.ExceedsDesign:
+		return "Its offset does not keep up"
 	case start.CanBeCounted:
 		return "That may exceed --max-duplicates; diagnose --records counts them"
 	case start.MayFitLimit:

@@ -9,6 +9,34 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 )
 
+// addRiskOfTest takes the prediction for a group that has moved. A test beside a stopped application leaves the same traces
+// as a move, so once its consumers on the target have stopped, only the operator knows whether a failover skips records.
+func (p *Prediction) addRiskOfTest(row flow.GroupPartition) {
+	p.SkippedIfTest = skippedIfTest(row)
+	if p.SkippedIfTest == nil || p.SkippedIfTest.IsZeroCount() || isStillConsumedOnTarget(row) {
+		return
+	}
+	p.Skipped = &finding.CountRange{Max: p.SkippedIfTest.Max}
+	p.setUndetermined("committed.target", explainPossibleMove(row, row.TargetOffset().OrZero()))
+}
+
+// MayHaveBeenTest reports whether a move is only inferred, its consumers have stopped, and a test would cause a skip.
+func MayHaveBeenTest(row flow.GroupPartition) bool {
+	p := Predict(row)
+	return p.Moved && p.Outcome == finding.OutcomeUnknown && !p.SkippedIfTest.IsUnknown() && !row.ActiveOnTarget()
+}
+
+// isStillConsumedOnTarget allows for consumers that use assign(), and so never are members.
+func isStillConsumedOnTarget(row flow.GroupPartition) bool {
+	f, commit := row.Flow, row.TargetCommit().OrZero()
+	if row.ActiveOnTarget() || row.HasRunOnTarget() {
+		return row.ActiveOnTarget()
+	}
+	before, hasPrevious := row.InPreviousSnapshot()
+	hasAdvanced := hasPrevious && before.TargetOffset().ValueOr(commit.Offset) != commit.Offset
+	return hasAdvanced || f.Model.SnapshotStartMs-commit.Time <= offsetbounds.MaxTransientStateMs
+}
+
 // skippedIfTest takes a partition of a group that has moved. If that is only inferred, it counts the records that the
 // group has consumed on the target and not on the source. Otherwise it returns nil.
 func skippedIfTest(row flow.GroupPartition) *finding.CountRange {

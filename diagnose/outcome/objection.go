@@ -29,7 +29,7 @@ const (
 func (d Decision) Worsen(objection Objection) Decision {
 	row, prediction := d.row, Predict(d.row)
 	switch {
-	case objection == NoObjection:
+	case objection == NoObjection, objection != NoStreamsState && LeftoverOf(row) != NoLeftover:
 		return d
 	case objection == NoStreamsState:
 		return d.with(finding.OutcomeRecordsMissing, &finding.ResumePoint{
@@ -72,7 +72,7 @@ func (d Decision) withFault() Decision {
 		return d
 	case prediction.Outcome != finding.OutcomeResumes:
 		return d.with(prediction.Outcome, &prediction.ResumePoint)
-	case hasTooManyDuplicates(row):
+	case ExceedsDuplicatesLimit(row):
 		return d.withTooManyDuplicates(prediction.ResumePoint)
 	case awaitsRecords(row):
 		return d.with(pendingOutcome(row, describeLag(row), true))

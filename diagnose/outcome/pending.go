@@ -23,11 +23,12 @@ func pendingOutcome(row flow.GroupPartition, why string, hasFault bool) (finding
 	f, prediction := row.Flow, Predict(row)
 	start := prediction.ResumePoint
 	start.Why = cmp.Or(why, start.Why)
-	offsetIsDue := prediction.Outcome != finding.OutcomeResumes || hasTooManyDuplicates(row)
+	offsetIsDue := prediction.Outcome != finding.OutcomeResumes || awaitsFewerDuplicates(row)
 	if offsetIsDue {
 		start.DueSeconds = offsetDueSeconds(row)
 	}
-	isOffsetStuck := offsetIsDue && (!offsetbounds.IsGroupOffsetSyncProgressing(row) || start.DueSeconds*1000 > lag.MaxPendingMs)
+	isProgressing := offsetIsDue && (offsetbounds.IsGroupOffsetSyncProgressing(row) || mayAwaitNextRound(row))
+	isOffsetStuck := offsetIsDue && (!isProgressing || start.DueSeconds*1000 > lag.MaxPendingMs)
 	isActive := activity.IsMM2Active(f, HasReplicationLag(row) && !awaitsTopicOnConnect(row)) == tristate.Yes
 	progress := activity.Progress(row)
 	hasNotBegun := progress.WasNeverReplicated && progress.Records > 0

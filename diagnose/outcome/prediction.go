@@ -42,7 +42,7 @@ func Predict(row flow.GroupPartition) *Prediction {
 	return predictionCache.PerGroupPartition(row, func(row flow.GroupPartition) *Prediction {
 		p := computeFailover(row)
 		if p.Moved {
-			p.SkippedIfTest = skippedIfTest(row)
+			p.addRiskOfTest(row)
 		}
 		return &p
 	})

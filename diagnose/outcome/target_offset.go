@@ -90,8 +90,8 @@ func failoverWithoutUsableOffset(
 		return out
 	}
 	if end == start && out.Unreplicated.IsZeroCount() && deleted.Max == 0 {
-		// The target partition is empty and no records await replication, so no offset is needed.
-		out.Outcome = finding.OutcomeResumes
+		// The target partition is empty and no records await replication, so no offset is needed as long as that lasts.
+		out.Outcome, out.IsEmptyWithoutOffset = finding.OutcomeResumes, true
 		out.Duplicates, out.Skipped = finding.CountBetween(0, 0), finding.CountBetween(0, 0)
 	}
 	return out

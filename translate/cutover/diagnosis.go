@@ -67,7 +67,7 @@ func (r *route) diagnosisOptions(runsAllChecks bool) diagnose.Options {
 	o := r.Diagnosis
 	o.LoadEngineOptions = func() (engine.Options, error) {
 		options, err := r.Diagnosis.LoadEngineOptions()
-		options.MeasureLag = true
+		options.MeasureLag, options.IsForMove = true, true
 		if !runsAllChecks {
 			options.OnlyCodes = returnFlowCodes
 		}

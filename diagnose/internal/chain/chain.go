@@ -5,6 +5,7 @@ package chain
 import (
 	"cmp"
 
+	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
@@ -18,13 +19,13 @@ type Faults map[finding.Stage]finding.Severity
 // Of returns the chain of a group partition.
 func Of(row flow.GroupPartition, faults Faults) finding.Chain {
 	c := commitsOf(row)
-	sync := syncOf(row)
+	sync := outcome.SyncOfChain(row)
 	c.OffsetSync = pairLink(row.Flow, sync.State(), sync.OrZero())
 	checkpoint := row.Checkpoint().OrZero()
 	c.Checkpoint = pairLink(row.Flow, row.Checkpoint().State(),
 		syncstore.Sync{Upstream: checkpoint.Upstream, Downstream: checkpoint.Downstream, Time: checkpoint.Time})
 	setStates(&c, row, faults)
-	c.Difference = splitDifference(row)
+	c.Difference = outcome.SplitDifference(row)
 	describe(&c, row, faults)
 	return c
 }

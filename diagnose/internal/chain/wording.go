@@ -22,7 +22,7 @@ func describe(c *finding.Chain, row flow.GroupPartition, faults Faults) {
 	c.Checkpoint.Note = joinNotes(ageNote(c.Checkpoint), checkpointNote(row))
 	c.TargetCommit.Note = joinNotes(commitNote(c.TargetCommit), authorNote(row, c.TargetCommit))
 	for i, part := range c.Difference {
-		c.Difference[i].Text = describePart(c, row, part)
+		c.Difference[i].Text = describePart(c, row, part, faults)
 	}
 }
 
@@ -57,7 +57,7 @@ func ageNote(link finding.Link) string {
 func syncNote(row flow.GroupPartition, faults Faults) string {
 	source := row.SourcePartition().OrZero()
 	isEmpty := source.End.Known() && source.End.OrZero() == source.Start.ValueOr(-1)
-	sync, isBehindCheckpoint := syncBehindCheckpoint(row)
+	sync, isBehindCheckpoint := outcome.SyncBehindCheckpoint(row)
 	switch {
 	case row.TargetPartition().Absent():
 		return "the partition is not on " + row.Flow.Target
@@ -65,7 +65,7 @@ func syncNote(row flow.GroupPartition, faults Faults) string {
 		return "replication has a fault"
 	case row.SyncSummary().Absent() && isEmpty:
 		return "the partition is empty; its next record brings one"
-	case syncOf(row).OrZero().Upstream > row.SourceOffset().OrZero():
+	case outcome.SyncOfChain(row).OrZero().Upstream > row.SourceOffset().OrZero():
 		return "above the commit"
 	case row.SyncSummary().Known() && row.Checkpoint().Known() && !isBehindCheckpoint:
 		return "one near the commit"
@@ -108,7 +108,7 @@ func authorNote(row flow.GroupPartition, link finding.Link) string {
 	return ageNote(link)
 }
 
-func describePart(c *finding.Chain, row flow.GroupPartition, part finding.DifferencePart) string {
+func describePart(c *finding.Chain, row flow.GroupPartition, part finding.DifferencePart, faults Faults) string {
 	switch part.Reason {
 	case finding.ReasonNumbering:
 		return "the two logs number the same record differently, which is no lag"
@@ -129,7 +129,7 @@ func describePart(c *finding.Chain, row flow.GroupPartition, part finding.Differ
 		}
 		return "consumed since the checkpoint"
 	case finding.ReasonUncommitted:
-		return whyUncommitted(row, c.TargetCommit.State)
+		return whyUncommitted(row, c.TargetCommit.State, faults)
 	case finding.ReasonOtherCommit:
 		return describeOtherCommit(row, part.Offsets)
 	}
@@ -163,14 +163,16 @@ func whyNoNearerSync(row flow.GroupPartition, rounding int64) string {
 	return ", by design (" + setting + ")"
 }
 
-func whyUncommitted(row flow.GroupPartition, state finding.LinkState) string {
+func whyUncommitted(row flow.GroupPartition, state finding.LinkState, faults Faults) string {
 	f := row.Flow
+	hasOnlyDuplicates := state == finding.LinkDegraded && faults.stateOf(finding.StageCheckpoints, finding.StageCommit) == "" &&
+		offsetbounds.IsGroupOffsetSyncProgressing(row)
 	switch {
 	case row.ActiveOnTarget():
 		return "not committed, because the group has members on " + f.Target
 	case f.IsGroupOffsetSyncOn() == tristate.No:
 		return "not committed, because " + mm2.KeySyncGroupOffsetsEnabled + " is false"
-	case state == finding.LinkOK:
+	case state == finding.LinkOK, hasOnlyDuplicates:
 		return "waiting for the next group offset sync"
 	}
 	return "in the checkpoint, but not committed on " + f.Target

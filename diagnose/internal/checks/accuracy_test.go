@@ -2,6 +2,7 @@ package checks_test
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/engine"
@@ -101,13 +102,11 @@ func TestDuplicatesOverBudget(t *testing.T) {
 			fewSyncs(s)
 			setConfig(s, ofSource, "offset.lag.max", "9999999")
 		}, finding.Warning},
-		{"nor is the group's lag", func(s *snapshot.Snapshot) { s.Scope.MaxDuplicates = 0; fewSyncs(s) }, finding.Warning},
+		{"nor is the group's lag, if a limit is given", func(s *snapshot.Snapshot) { s.Scope.MaxDuplicates = 1000; fewSyncs(s) }, finding.Warning},
+		{"without one, the lag explains the rounding", func(s *snapshot.Snapshot) { s.Scope.MaxDuplicates = 0; fewSyncs(s) }, finding.Info},
 		{"members on the target move it", func(s *snapshot.Snapshot) {
 			gs, _ := s.Clusters[1].Groups.Get()
 			gs[0].State = snapshot.KnownFact(kafka.StateStable)
-		}, 0},
-		{"with markers in the copy only the sync below counts", func(s *snapshot.Snapshot) {
-			setConfig(s, ofWorker, "exactly.once.source.support", "enabled")
 		}, 0},
 	} {
 		s := flows.ReadSnapshot(t, "fixtures/expected/codes/MM2D-402/bundle.json")
@@ -249,5 +248,17 @@ func TestReplicationLoopDetection(t *testing.T) {
 		if got != c.want {
 			t.Errorf("%s: %v, want %v", c.name, got, c.want)
 		}
+	}
+}
+
+// With transaction markers on the target, only the offset sync below the commit gives a lower bound. The chain still shows
+// where the duplicates come from.
+func TestDuplicatesAmongMarkersAreOnlyPossible(t *testing.T) {
+	s := flows.ReadSnapshot(t, "fixtures/expected/codes/MM2D-402/bundle.json")
+	setConfig(s, ofWorker, "exactly.once.source.support", "enabled")
+	r, _ := engine.Run(s, engine.Options{})
+	f := flows.FindingOf(r, "MM2D-402")
+	if f == nil || f.Observed[0].Value != int64(0) || !strings.Contains(f.Cause, " would get up to ") || flows.FindingOf(r, "MM2D-408") != nil {
+		t.Errorf("the finding is %+v", f)
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
@@ -20,7 +21,7 @@ var topicFilter = check.Check{
 }.OnSubject(findFilteredTopics)
 
 // findFilteredTopics reports a group whose offsets are not translated because of the topic filter. If only some of its
-// topics are excluded, that counts as intended, unless their records are replicated or the user passed --topic.
+// topics are excluded, that counts as intended, unless their records are replicated or the user named the group or topic.
 func findFilteredTopics(_ *flow.Model, s flow.CheckSubject) check.Problem {
 	f := s.Flow
 	if !f.GroupFilterDecision(s.Group).IsIncluded() {
@@ -42,6 +43,9 @@ func findFilteredTopics(_ *flow.Model, s flow.CheckSubject) check.Problem {
 	isPartial := somePass && !f.SelectedByFlag.Topics
 	if isPartial { // if neither records nor offsets of a topic are replicated, it is excluded on purpose
 		excluded = slices.DeleteFunc(excluded, func(topic string) bool { return !isReplicated(f, topic) })
+	}
+	if isAskedAbout := f.SelectedByFlag.Groups && !f.Model.IsForMove; isPartial && isAskedAbout && len(excluded) == 0 {
+		excluded = outcome.LackingTopics(f, s.Group)
 	}
 	if len(excluded) == 0 {
 		return nil
@@ -128,6 +132,9 @@ func (p filteredTopics) Finding() *finding.Finding {
 		fd.Notice = "not replicated to " + f.Target + ", because " + reverse + " replicates the topic the other way"
 		fd.Cause += "; " + reverse + " replicates the topic under the same name, so this exclusion prevents a " +
 			"replication loop"
+	case p.isPartial && !isReplicated(f, p.topics[0]):
+		fd.Severity = finding.Warning
+		fd.Consequence = "After a failover, the group finds neither the records of " + names + " nor its offsets there."
 	case p.isPartial:
 		fd.Severity = finding.Warning
 		fd.Cause += ". The source connector replicates the topic, but the checkpoint connector excludes it, so only " +

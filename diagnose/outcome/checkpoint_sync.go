@@ -1,4 +1,4 @@
-package chain
+package outcome
 
 import (
 	"cmp"
@@ -10,23 +10,23 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-// syncOf returns the offset sync behind the checkpoint. A snapshot keeps only some offset syncs, so the one that is
+// SyncOfChain returns the offset sync behind the checkpoint. A snapshot keeps only some offset syncs, so the one that is
 // nearest to the source commit may have to stand in for it.
-func syncOf(row flow.GroupPartition) snapshot.Fact[syncstore.Sync] {
+func SyncOfChain(row flow.GroupPartition) snapshot.Fact[syncstore.Sync] {
 	summary, isKnown := row.SyncSummary().Value()
 	if !isKnown {
 		return snapshot.ConvertMissingFact[syncstore.Sync](row.SyncSummary())
 	}
-	if sync, isFound := syncBehindCheckpoint(row); isFound {
+	if sync, isFound := SyncBehindCheckpoint(row); isFound {
 		return snapshot.KnownFact(sync)
 	}
 	below, above := syncsAround(row, row.SourceOffset().OrZero())
 	return snapshot.KnownFact(*cmp.Or(below, above, new(flow.AsStoreSync(summary.Newest))))
 }
 
-// syncBehindCheckpoint relies on the rule since 3.4.1 (KAFKA-12468): a checkpoint has the target offset of an offset sync,
+// SyncBehindCheckpoint relies on the rule since 3.4.1 (KAFKA-12468): a checkpoint has the target offset of an offset sync,
 // plus one if the group is past that record. If that sync lies between two that the snapshot keeps, the result has no time.
-func syncBehindCheckpoint(row flow.GroupPartition) (_ syncstore.Sync, isFound bool) {
+func SyncBehindCheckpoint(row flow.GroupPartition) (_ syncstore.Sync, isFound bool) {
 	checkpoint, exists := row.Checkpoint().Value()
 	if !exists {
 		return syncstore.Sync{}, false

@@ -1,4 +1,4 @@
-package chain
+package outcome
 
 import (
 	"slices"
@@ -11,9 +11,9 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-// splitDifference returns the reasons for which the target commit differs from the source commit. They count offsets,
+// SplitDifference returns the reasons for which the target commit differs from the source commit. They count offsets,
 // which include transaction markers, so that they always add up.
-func splitDifference(row flow.GroupPartition) []finding.DifferencePart {
+func SplitDifference(row flow.GroupPartition) []finding.DifferencePart {
 	source, target := row.SourceOffset().ValueOr(-1), row.TargetOffset().ValueOr(-1)
 	if source < 0 || target < 0 {
 		return nil
@@ -48,7 +48,7 @@ func splitAlongCheckpoint(row flow.GroupPartition, source, target int64) []findi
 		translated = max(translated, source)
 	}
 	shift, isSteady := shiftAt(row, checkpoint.Upstream)
-	if sync, isFound := syncBehindCheckpoint(row); isFound {
+	if sync, isFound := SyncBehindCheckpoint(row); isFound {
 		shift, isSteady = shiftOf(sync), true
 	}
 	if isAtEndOfBothLogs(row, checkpoint) { // no record is left to round away, so any rest is transaction markers

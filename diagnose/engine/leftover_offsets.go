@@ -1,0 +1,44 @@
+package engine
+
+import (
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/selection"
+)
+
+// codesOfMissingOrCoarseOffset are the findings that a leftover offset cannot have: no consumer would resume from it.
+var codesOfMissingOrCoarseOffset = []finding.Code{
+	codes.OffsetBeforeOldestSync, codes.CheckpointBehind, codes.GroupWithoutCheckpoint, codes.TargetBehindCheckpoint,
+	codes.TargetOffsetsExpired, codes.TargetOffsetOutOfRange, codes.TooManyDuplicates,
+}
+
+func isPointlessForLeftover(c *check.Check, s *flow.CheckSubject) bool {
+	return c.Granularity == finding.PerGroupPartition && slices.Contains(codesOfMissingOrCoarseOffset, c.Code) &&
+		outcome.LeftoverOf(s.Row) != outcome.NoLeftover
+}
+
+// groupsWithUnjudgedTopics lists the groups with topics that their outcome does not cover: leftovers, or all their topics.
+func groupsWithUnjudgedTopics(f *flow.Flow, rows []assessedPartition) (lists []finding.SkippedGroups) {
+	var withLeftovers, lacking []string
+	isJudged := map[string]bool{}
+	for i := range rows {
+		switch row := rows[i].partition; {
+		case rows[i].result.Outcome != finding.OutcomeExcluded:
+			isJudged[row.Group] = true
+		case outcome.LeftoverOf(row) == outcome.Unsubscribed:
+			withLeftovers = append(withLeftovers, row.Group)
+		case outcome.LacksTopic(row):
+			lacking = append(lacking, row.Group)
+		}
+	}
+	lacking = slices.DeleteFunc(lacking, func(group string) bool { return isJudged[group] })
+	lists = selection.AppendSkipped(lists, f, withLeftovers,
+		finding.SkippedGroups{Reason: "leftover offsets in topics that the members do not subscribe to"})
+	return selection.AppendSkipped(lists, f, lacking,
+		finding.SkippedGroups{Reason: "all their topics are excluded", Filter: finding.TopicFilter, IsDetail: true})
+}

@@ -1,0 +1,263 @@
+package engine
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/mm2doctor/mm2doctor/fixtures/support/flows"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+)
+
+// The snapshots of lived-in are from real clusters with default intervals. The two that are named busy have MirrorMaker 2
+// 4.3.1 and 3,000 records a second. Most others have twelve groups, among them a nightly job, two abandoned ones, and one
+// with leftover offsets. They ran on Connect 4.1.1, or in dedicated mode on 3.6.2.
+func livedIn(t *testing.T, name string, groups ...string) *snapshot.Snapshot {
+	t.Helper()
+	s := flows.ReadSnapshot(t, "fixtures/recorded/snapshots/lived-in/"+name+".json.gz")
+	s.Scope.Groups = groups
+	return s
+}
+
+func outcomeOfGroup(t *testing.T, r *finding.Report, id string) finding.GroupOutcome {
+	t.Helper()
+	at := slices.IndexFunc(r.Groups, func(g finding.GroupOutcome) bool { return g.Group == id })
+	if at < 0 {
+		t.Fatalf("%s has no outcome: %s", id, r.Summary.Text)
+	}
+	return r.Groups[at]
+}
+
+func editSourceGroup(s *snapshot.Snapshot, id string, change func(*snapshot.Group)) {
+	groups := flow.NewModel(s).Flows[0].Src.Groups().OrZero()
+	change(&groups[slices.IndexFunc(groups, func(g snapshot.Group) bool { return g.ID == id })])
+}
+
+func TestOrdinaryTrafficAndLeftoversAreHealthy(t *testing.T) {
+	for name, groups := range map[string]int{"busy-after-round": 4, "busy-between-rounds": 4, "healthy": 12} {
+		r := wantVerdict(t, name, livedIn(t, name), finding.VerdictHealthy)
+		if s := r.Summary; s.ResumingGroups != groups || s.ExpectedGroups != groups || r.IsInconclusive() || r.IsInDoubt(r.Flows[0].Name) {
+			t.Errorf("%s: %d of %d groups resume: %s", name, s.ResumingGroups, s.ExpectedGroups, s.Text)
+		}
+		if figure := flows.FindingOf(r, "MM2D-402"); figure == nil || figure.Severity != finding.Info || len(figure.Bugs) > 0 {
+			t.Errorf("%s: the duplicates are %+v", name, figure)
+		}
+		if at := slices.IndexFunc(r.Stages, func(s finding.StageStatus) bool { return s.Status != "ok" }); at >= 0 {
+			t.Errorf("%s: %s is %s", name, r.Stages[at].Name, r.Stages[at].Status)
+		}
+	}
+}
+
+func TestDuplicatesNameTheirLargestPart(t *testing.T) {
+	r, _ := Run(livedIn(t, "busy-between-rounds"), Options{})
+	for id, want := range map[string]struct {
+		duplicates int64
+		origin     finding.DuplicateOrigin
+	}{
+		"keeps-up": {273_601, finding.FromIntervals},
+		"delayed":  {584_958, finding.FromIntervals},
+		"batch":    {66_748, finding.FromRounding},
+	} {
+		if g := outcomeOfGroup(t, r, id); g.Duplicates.Min != want.duplicates || g.DuplicatesFrom != want.origin || g.IsIdle != (id == "batch") {
+			t.Errorf("%s: %s duplicates from %q, idle %v; want %+v", id, g.Duplicates, g.DuplicatesFrom, g.IsIdle, want)
+		}
+	}
+}
+
+func TestGivenLimitWarnsWithTheFixOfTheLargestPart(t *testing.T) {
+	for group, want := range map[string]string{
+		"keeps-up": "a->b.emit.checkpoints.interval.seconds",
+		"batch":    "mm2doctor translate",
+	} {
+		s := livedIn(t, "busy-between-rounds", group)
+		s.Scope.MaxDuplicates = 1000
+		r := wantVerdict(t, group, s, finding.VerdictDegraded)
+		if r.Groups[0].Outcome != finding.OutcomeDuplicates || alarmsOf(r) != "MM2D-402" {
+			t.Fatalf("%s: %s, %s", group, r.Groups[0].Outcome, alarmsOf(r))
+		}
+		step := r.Findings[0].Fixes[0].Steps[0]
+		if !strings.Contains(fmt.Sprint(step.Properties, step.Command), want) {
+			t.Errorf("%s: the fix begins with %+v, want %s", group, step, want)
+		}
+	}
+}
+
+// backfill reads slowly through what MirrorMaker 2 has replicated in one burst, 14 minutes earlier.
+func TestFrozenOffsetIsAWarningWhileTheGroupRuns(t *testing.T) {
+	s := livedIn(t, "backfill-and-excluded-topic", "backfill")
+	r := wantVerdict(t, "running", s, finding.VerdictDegraded)
+	if f := r.Findings[0]; f.Code != 402 || len(f.Bugs) > 0 || !strings.HasPrefix(f.Fixes[0].Steps[0].Command, "mm2doctor follow ") {
+		t.Errorf("the finding is %+v", f)
+	}
+	editSourceGroup(s, "backfill", func(g *snapshot.Group) {
+		g.State, g.Members, g.Subscriptions = snapshot.KnownFact(kafka.StateEmpty), snapshot.KnownFact([]snapshot.Member{}), nil
+	})
+	s.Previous = nil
+	wantVerdict(t, "stopped", s, finding.VerdictHealthy)
+}
+
+// search-indexer reads inventory. Its offsets in clicks are from earlier, and a restart of 3.6.2 has left them untranslated.
+func TestLeftoverOffsetsCountOnlyIfAskedFor(t *testing.T) {
+	const group = "search-indexer"
+	for name, tc := range map[string]struct {
+		change  func(*snapshot.Snapshot, *Options)
+		outcome finding.FailoverOutcome
+	}{
+		"as recorded":    {func(*snapshot.Snapshot, *Options) {}, finding.OutcomeResumes},
+		"topic named":    {func(s *snapshot.Snapshot, _ *Options) { s.Scope.Topics = []string{"clicks"} }, finding.OutcomeNoOffset},
+		"topic expected": {func(_ *snapshot.Snapshot, o *Options) { o.Expect.Topics = []string{"click*"} }, finding.OutcomeNoOffset},
+		"for a move":     {func(_ *snapshot.Snapshot, o *Options) { o.IsForMove = true }, finding.OutcomeNoOffset},
+		"subscription unknown": {func(s *snapshot.Snapshot, _ *Options) {
+			editSourceGroup(s, group, func(g *snapshot.Group) { g.Subscriptions = nil })
+		}, finding.OutcomeNoOffset},
+	} {
+		s, o := livedIn(t, "restarted-3.6.2", group), Options{}
+		tc.change(s, &o)
+		r, _ := Run(s, o)
+		if got := outcomeOfGroup(t, r, group).Outcome; got != tc.outcome || (r.Summary.Errors > 0) != (got != finding.OutcomeResumes) {
+			t.Errorf("%s: %s with %d errors, want %s", name, got, r.Summary.Errors, tc.outcome)
+		}
+	}
+}
+
+func TestLeftoverOffsetThatWouldSkipIsAFault(t *testing.T) {
+	for group, topic := range map[string]string{"search-indexer": "prod.clicks", "old-reporting": "prod.orders"} {
+		s := livedIn(t, "healthy", group)
+		target := flow.NewModel(s).Flows[0].Dst
+		end := target.Topic(topic).Partitions[0].End.OrZero()
+		for i, g := range target.Groups().OrZero() {
+			if g.ID == group {
+				others := slices.DeleteFunc(g.Offsets.OrZero(), func(o snapshot.CommittedOffset) bool { return o.Topic == topic && o.Partition == 0 })
+				atEnd := snapshot.CommittedOffset{Topic: topic, Offset: end, LeaderEpoch: -1}
+				target.Groups().OrZero()[i].Offsets = snapshot.KnownFact(append([]snapshot.CommittedOffset{atEnd}, others...))
+			}
+		}
+		r, _ := Run(s, Options{})
+		if g := outcomeOfGroup(t, r, group); g.Outcome != finding.OutcomeSkipsRecords || r.Summary.Verdict == finding.VerdictHealthy {
+			t.Errorf("%s is %s: %s", group, r.Summary.Verdict, g.Text)
+		}
+	}
+}
+
+func TestGroupThatLacksATopicDoesNotResume(t *testing.T) {
+	all, _ := Run(livedIn(t, "backfill-and-excluded-topic"), Options{})
+	g := outcomeOfGroup(t, all, "compliance")
+	if g.Outcome != finding.OutcomeExcluded || !slices.Equal(g.ExcludedTopics, []string{"audit-log"}) || all.Summary.ResumingGroups != 12 {
+		t.Errorf("%d groups resume, and compliance %s", all.Summary.ResumingGroups, g.Text)
+	}
+	if alarmsOf(all) != "MM2D-402" { // of backfill
+		t.Errorf("unnamed, it has %s", alarmsOf(all))
+	}
+	named := wantVerdict(t, "named", livedIn(t, "backfill-and-excluded-topic", "compliance"), finding.VerdictDegraded)
+	if f := named.Findings[0]; f.Code != 204 || f.Subject.Topic != "audit-log" {
+		t.Errorf("the finding is %+v", f)
+	}
+}
+
+// The consumer of invoicing was stopped on the source, and a test read the target to its end. The counts are the records'.
+func TestDepartedTestConsumerCountsInAllPartitions(t *testing.T) {
+	for name, skipped := range map[string]int64{"test-consumer-left-dedicated": 196, "test-consumer-left-connect": 224} {
+		r := wantVerdict(t, name, livedIn(t, name, "invoicing"), finding.VerdictDegraded)
+		if g := r.Groups[0]; *g.Skipped.Max != skipped || r.Summary.ResumingGroups != 0 || alarmsOf(r) != "MM2D-303" {
+			t.Errorf("%s: %s: %s", name, alarmsOf(r), g.Text)
+		}
+		if c := r.Chains[0]; !c.Checkpoint.Target.Known() {
+			t.Errorf("%s: the chain is that of %s-%d, which is empty", name, c.Topic, c.Partition)
+		}
+	}
+}
+
+func TestSuspectedStopLeadsWithTheCommandThatDecides(t *testing.T) {
+	for name, want := range map[string]struct {
+		holdup finding.Holdup
+		flag   string
+	}{
+		"paused-150s-addresses": {finding.HoldupCheckpoints, "--connect-url http://127.0.0.1:11050"},
+		"paused-260s-files":     {finding.HoldupCheckpoints, "--connect-url http://127.0.0.1:11050"},
+		"worker-dead-files":     {finding.HoldupProcess, "--connect-url"},
+		"link-cut":              {finding.HoldupReplication, "--observe"},
+	} {
+		r := wantVerdict(t, name, livedIn(t, name), finding.VerdictUnknown)
+		if stop := r.SuspectedStop; stop == nil || stop.Holdup != want.holdup || !stop.Leads || !r.IsInDoubt(stop.Flow) {
+			t.Fatalf("%s: the stop is %+v", name, stop)
+		}
+		if !strings.Contains(r.OpenQuestion.Command, want.flag) || alarmsOf(r) != "" {
+			t.Errorf("%s: %q decides, beside %q", name, r.OpenQuestion.Command, alarmsOf(r))
+		}
+	}
+}
+
+func TestSuspectedStopLeadsDuplicatesOverAGivenLimit(t *testing.T) {
+	s := livedIn(t, "paused-260s-files")
+	s.Scope.MaxDuplicates = 1000
+	r := wantVerdict(t, "limit", s, finding.VerdictDegraded)
+	if stop := r.SuspectedStop; stop == nil || !stop.Leads || alarmsOf(r) != "MM2D-402" || len(r.Findings[0].Bugs) > 0 {
+		t.Errorf("the stop is %+v, beside %s %v", stop, alarmsOf(r), r.Findings[0].Bugs)
+	}
+}
+
+func TestEmptyPartitionQualifiesThatNothingIsSkipped(t *testing.T) {
+	r := wantVerdict(t, "monthly", livedIn(t, "empty-partition", "monthly"), finding.VerdictHealthy)
+	if r.Groups[0].EmptyWithoutOffset != 1 || !strings.Contains(r.Summary.Text, "auto.offset.reset=latest") {
+		t.Errorf("%d empty partitions: %s", r.Groups[0].EmptyWithoutOffset, r.Summary.Text)
+	}
+}
+
+func TestEmptyTargetCountsTheUnreplicatedRecords(t *testing.T) {
+	r, _ := Run(livedIn(t, "nothing-replicated"), Options{})
+	g := outcomeOfGroup(t, r, "billing")
+	if want := "has no usable offset on central, and " + g.Unreplicated.WithNoun("record") + " are not replicated"; g.Text != want || g.Unreplicated.IsUnknown() {
+		t.Errorf("billing %s", g.Text)
+	}
+}
+
+// ageCheckpoints makes the checkpoints of some groups, or of all, older.
+func ageCheckpoints(s *snapshot.Snapshot, ms int64, groups ...string) {
+	s.Previous = nil
+	flows.EditFact(&s.Flows[0].CheckpointSummary, func(c *snapshot.CheckpointSummary) {
+		for i := range c.Newest {
+			if len(groups) == 0 || slices.Contains(groups, c.Newest[i].Group) {
+				c.Newest[i].Time -= ms
+			}
+		}
+		if len(groups) == 0 {
+			c.LastRecordTime -= ms
+		}
+	})
+}
+
+func TestOneOldCheckpointIsNoStopWhileItsTaskWorks(t *testing.T) {
+	for name, tc := range map[string]struct {
+		ageMs  int64
+		tasks  int
+		groups []string
+		want   finding.Verdict
+	}{
+		"one group":                   {3 * flows.Minute, 1, []string{"order-service"}, finding.VerdictHealthy},
+		"one group, for long":         {11 * flows.Minute, 1, []string{"order-service"}, finding.VerdictUnknown},
+		"two groups of one task":      {3 * flows.Minute, 1, []string{"order-service", "web-analytics"}, finding.VerdictHealthy},
+		"two groups of several tasks": {3 * flows.Minute, 4, []string{"order-service", "web-analytics"}, finding.VerdictUnknown},
+		"all groups":                  {3 * flows.Minute, 1, nil, finding.VerdictUnknown},
+	} {
+		s := livedIn(t, "healthy")
+		ageCheckpoints(s, tc.ageMs, tc.groups...)
+		flows.EditFact(&s.Flows[0].AssignedGroups, func(a *snapshot.AssignedGroups) { a.Tasks = tc.tasks })
+		flows.EditFact(&s.Flows[0].Syncs, func(all *snapshot.OffsetSyncSummary) { ageSyncsButNewest(all, tc.ageMs) })
+		if r, _ := Run(s, Options{}); r.Summary.Verdict != tc.want {
+			t.Errorf("%s: %s, want %s: %s", name, r.Summary.Verdict, tc.want, r.Summary.Text)
+		}
+	}
+}
+
+func ageSyncsButNewest(all *snapshot.OffsetSyncSummary, ms int64) {
+	for i := range all.Partitions {
+		slots := all.Partitions[i].TwoPointerSlots
+		for n := 1; n < len(slots); n++ {
+			slots[n].Sync.Time -= min(ms, 3*flows.Minute)
+		}
+	}
+}

@@ -1,0 +1,134 @@
+package outcome
+
+import (
+	"cmp"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
+)
+
+// Excess says why the duplicates of a safe offset are a fault. MirrorMaker 2 causes many by design: the offset on the
+// target trails by two intervals of traffic, and is rounded down to an offset sync, the further the more the group lags.
+type Excess int
+
+const (
+	NoExcess Excess = iota
+	// OverLimit means that the limit was given, or that the offset does not follow MirrorMaker 2's checkpoints.
+	OverLimit
+	// Frozen means that the group runs on the source, while its offset rests on an old offset sync.
+	Frozen
+	// Coarse means that neither the group's lag nor recent traffic explains the rounding.
+	Coarse
+)
+
+// ExcessOf judges the duplicates that remain once the pending checkpoint is committed.
+func ExcessOf(row flow.GroupPartition) Excess {
+	model, prediction := row.Flow.Model, Predict(row)
+	if prediction.Outcome != finding.OutcomeResumes || !ExceedsDuplicatesLimit(row) {
+		return NoExcess
+	}
+	lasting := prediction.DuplicatesAfterSync
+	switch {
+	case !IsJudgedByDesign(row):
+		if willDuplicatesFitLimit(lasting, HasReplicationLag(row), model.MaxDuplicates()) {
+			return NoExcess
+		}
+		return OverLimit
+	case lasting.IsAtMost(model.MaxDuplicates()), SplitDuplicates(row).Total() <= model.MaxDuplicates():
+		return NoExcess
+	case offsetbounds.IsCheckpointLate(row) && !offsetbounds.HasRecentRound(row.Flow):
+		return NoExcess // the duplicates are only a symptom, and the late checkpoint keeps the outcome in doubt
+	}
+	return excessOfRounding(row, lasting)
+}
+
+// excessOfRounding takes more duplicates than the default limit, which no pending checkpoint removes.
+func excessOfRounding(row flow.GroupPartition, lasting *finding.CountRange) Excess {
+	f, ageMs := row.Flow, AgeOfBasisMs(row)
+	lagMax, _ := row.SourceConnector().OffsetLagMax()
+	lag := row.SyncSummary().OrZero().Newest.Upstream - row.SourceOffset().OrZero()
+	// Since 3.7.0, each offset flush writes an offset sync whatever the setting says (KAFKA-15906).
+	isFromLagMax := lagMax > flow.DefaultOffsetLagMax && lasting.IsAtMost(lagMax) && ageMs > f.OffsetFlushDeadlineMs()+f.CheckpointRound().Ms()
+	isOld := ageMs > frozenAfterMs(f) // until then, a burst explains any rounding (KAFKA-14610)
+	switch {
+	case isOld && row.IsRunningOnSource():
+		return Frozen
+	case isFromLagMax, isOld && !lasting.IsAtMost(offsetbounds.MaxSyncSpacing*lag):
+		return Coarse
+	}
+	return NoExcess
+}
+
+// ExceedsDuplicatesLimit reports whether a failover now may cause more duplicates than --max-duplicates, normal or not.
+func ExceedsDuplicatesLimit(row flow.GroupPartition) bool {
+	duplicates := Predict(row).Duplicates
+	return duplicates != nil && !duplicates.IsAtMost(row.Flow.Model.MaxDuplicates()) && !offsetbounds.KeepsUpWithinLimit(row)
+}
+
+// willDuplicatesFitLimit reports whether the number of duplicates will be at most budget (--max-duplicates) once the
+// pending checkpoints are committed. later is the range of duplicates at that point. While replication lags (waits is
+// true), only the minimum of that range counts, because new offset syncs will narrow it.
+func willDuplicatesFitLimit(later *finding.CountRange, waits bool, budget int64) bool {
+	return later.IsAtMost(budget) || waits && later != nil && later.Min <= budget
+}
+
+// IsJudgedByDesign reports whether the duplicates are measured by what MirrorMaker 2 causes, and not by a fixed limit. That
+// needs an offset which keeps up with the checkpoints, and the times that pasted output lacks.
+func IsJudgedByDesign(row flow.GroupPartition) bool {
+	f := row.Flow
+	checkpoint, hasCheckpoint := row.Checkpoint().Value()
+	if f.Model.HasGivenDuplicatesLimit() || f.Model.IsFromPaste() || !hasCheckpoint || !row.SyncSummary().Known() {
+		return false
+	}
+	reachesCheckpoint := f.IsGroupOffsetSyncOn() != tristate.No || row.TargetOffset().ValueOr(-1) >= checkpoint.Downstream
+	return reachesCheckpoint && !row.ActiveOnTarget()
+}
+
+// frozenAfterMs is ten intervals. Shorter intervals do not shorten it, since they do not change how far a group lags.
+func frozenAfterMs(f *flow.Flow) int64 {
+	const intervals, defaultIntervalMs = 10, 1000 * flow.DefaultCheckpointIntervalSeconds
+	return intervals * max(f.CheckpointRound().Ms(), defaultIntervalMs)
+}
+
+// AgeOfBasisMs returns the least age of the offset sync on which the group's next offset on the target rests. A snapshot
+// keeps only some offset syncs, so a later one or the checkpoint may have to stand in for it.
+func AgeOfBasisMs(row flow.GroupPartition) int64 {
+	model := row.Flow.Model
+	offset := max(row.TargetOffset().OrZero(), row.PendingCommit(row.SourceOffset().OrZero()))
+	writtenAt := model.WriteTime(cmp.Or(row.ReplicatedBeyondSince(offset-1), row.SyncSummary().OrZero().Newest.Time))
+	if checkpoint, exists := row.Checkpoint().Value(); exists && checkpoint.Downstream == offset {
+		writtenAt = min(writtenAt, row.CheckpointTime())
+	}
+	return model.SnapshotStartMs - writtenAt
+}
+
+// SplitDuplicates sorts the parts of the chain's difference by what would shrink them.
+func SplitDuplicates(row flow.GroupPartition) (parts finding.DuplicateParts) {
+	f := row.Flow
+	isCommitted := f.IsGroupOffsetSyncOn() != tristate.No && !row.ActiveOnTarget()
+	isCheckpointOld := !f.Model.IsFromPaste() && f.Model.SnapshotStartMs-row.CheckpointTime() > f.CheckpointDeadlineMs()
+	for _, part := range SplitDifference(row) {
+		isRounding := part.Reason == finding.ReasonRounding || part.Reason == finding.ReasonTranslation
+		isProgress := part.Reason == finding.ReasonSinceCheckpoint
+		switch {
+		case part.Offsets < 0, part.Reason == finding.ReasonNumbering:
+		case isProgress && !isCheckpointOld, part.Reason == finding.ReasonUncommitted && isCommitted:
+			parts.Intervals += part.Offsets
+		case isProgress && offsetbounds.IsCheckpointLate(row) && !mayAwaitNextRound(row):
+			parts.Other += part.Offsets
+		case isProgress && isCheckpointDue(row):
+			parts.Intervals += part.Offsets
+		case isProgress, isRounding: // a task writes no checkpoint while it has no nearer offset sync
+			parts.Rounding += part.Offsets
+		default:
+			parts.Other += part.Offsets
+		}
+	}
+	return parts
+}
+
+func isCheckpointDue(row flow.GroupPartition) bool {
+	return row.PendingCommit(row.SourceOffset().OrZero()) > row.Checkpoint().OrZero().Downstream
+}

@@ -1,0 +1,100 @@
+package outcome
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+)
+
+// Leftover is a kind of committed offset from which no consumer would resume, on the source either. That it is missing or
+// coarse on the target does no harm.
+type Leftover int
+
+const (
+	NoLeftover Leftover = iota
+	// Unsubscribed is an offset in a topic that the members of a running group no longer read.
+	Unsubscribed
+	// Abandoned is the offset of a group without members, below the source's log start offset.
+	Abandoned
+)
+
+// LeftoverOf returns NoLeftover if the offset on the target may skip records, or the target lacks some.
+func LeftoverOf(row flow.GroupPartition) Leftover {
+	f := row.Flow
+	if row.Part < 0 || f.Model.IsForMove || f.Model.IsFromPaste() {
+		return NoLeftover
+	}
+	kind := NoLeftover
+	if isUnsubscribed(row) {
+		kind = Unsubscribed
+	} else if isAbandoned(row) {
+		kind = Abandoned
+	}
+	if kind == NoLeftover || !isHarmlessOnTarget(row) {
+		return NoLeftover
+	}
+	return kind
+}
+
+func isUnsubscribed(row flow.GroupPartition) bool {
+	f := row.Flow
+	group := f.Src.Group(row.Group)
+	if group == nil || len(group.Subscriptions) == 0 || slices.Contains(group.Subscriptions, row.Topic) {
+		return false
+	}
+	isAskedFor := f.SelectedByFlag.Topics || flow.AnyMatch(f.Model.ExpectedTopics, row.Topic)
+	isSubscribed := func(o snapshot.CommittedOffset) bool { return slices.Contains(group.Subscriptions, o.Topic) }
+	isStable := group.State.OrZero() == kafka.StateStable
+	return isStable && !isAskedFor && !isSeenToCommit(row) && slices.ContainsFunc(group.Offsets.OrZero(), isSubscribed)
+}
+
+// isSeenToCommit allows for members that commit in a topic to which they do not subscribe, which Kafka permits.
+func isSeenToCommit(row flow.GroupPartition) bool {
+	if _, hasChanged := row.PreviousSourceOffset(); hasChanged {
+		return true
+	}
+	checkpoint, exists := row.Checkpoint().Value()
+	if !exists || row.SourceOffset().OrZero() <= checkpoint.Upstream {
+		return false
+	}
+	passed, _ := syncsAround(row, row.SourceOffset().OrZero())
+	return passed != nil && passed.Time > checkpoint.Time
+}
+
+func isAbandoned(row flow.GroupPartition) bool {
+	commit := row.SourceOffset().ValueOr(-1)
+	if commit < 0 || commit >= row.SourcePartition().OrZero().Start.OrZero() || row.IsRunningOnSource() {
+		return false
+	}
+	targetStart, isKnown := row.TargetPartition().OrZero().Start.Value()
+	return isKnown && (row.TargetOffset().Absent() || row.TargetOffset().ValueOr(flow.UnboundedOffset) <= targetStart)
+}
+
+func isHarmlessOnTarget(row flow.GroupPartition) bool {
+	p := Predict(row)
+	_, _, isBeyondEnd := IsBeyondLogEnd(row)
+	isInvalid := isBeyondEnd || row.TargetOffset().ValueOr(0) < 0
+	isMissingOrSafe := p.Outcome == finding.OutcomeNoOffset || p.Outcome == finding.OutcomeResumes
+	isUsedOnTarget := p.Moved || row.ActiveOnTarget()
+	return isMissingOrSafe && p.Missing == nil && row.TargetPartition().Known() && !isInvalid && !isUsedOnTarget
+}
+
+func decideLeftover(row flow.GroupPartition, kind Leftover) Decision {
+	if kind == Unsubscribed {
+		why := "the group's members do not subscribe to the topic"
+		d := Decision{Assessment: excludedOnPurpose(why), row: row}
+		return d.with(finding.OutcomeExcluded, &finding.ResumePoint{Why: why})
+	}
+	why := fmt.Sprintf("committed offset %d is below the log start offset %d on %s: nothing to translate",
+		row.SourceOffset().OrZero(), row.SourcePartition().OrZero().Start.OrZero(), row.Flow.Source)
+	resume := Predict(row).ResumePoint
+	resume.Why, resume.IsBelowLogStart = why, true
+	resume.Skipped, resume.Duplicates = finding.CountBetween(0, 0), cmp.Or(resume.Duplicates, resume.DuplicatesIfEarliest)
+	d := Decision{Assessment: okAt(finding.StageCheckpoints, why), row: row}
+	return d.with(finding.OutcomeResumes, &resume)
+}
