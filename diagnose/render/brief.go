@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"time"
 
@@ -11,11 +12,14 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/term"
 )
 
-// WriteBrief writes a plain-text summary of at most ten lines, for a chat, ticket or email.
+// WriteBrief writes a short plain-text summary, for a chat, ticket or email.
 func WriteBrief(w io.Writer, r *finding.Report, o Options) error {
 	p := &printer{Printer: term.Printer{Screen: o.Screen}, opts: o, report: r}
 	text := p.briefHeading() + "\n"
-	for _, l := range p.briefLines() {
+	for _, row := range p.wideRowViews() {
+		text += "- " + row.sentence() + "\n"
+	}
+	for _, l := range append(p.briefLines(), p.briefChains()...) {
 		text += l.label + ": " + l.text + "\n"
 	}
 	_, err := io.WriteString(w, text)
@@ -47,7 +51,7 @@ func (p *printer) briefLines() []briefLine {
 	}
 	f := p.primaryFinding()
 	if f == nil {
-		say("Result", p.failoverSummary())
+		say("Result", p.summaryBesideRows())
 		say("First", p.stopWarning())
 		if q := p.report.OpenQuestion; q != nil {
 			say("Likely", strings.Join(q.LikelyCauses, "; or "))
@@ -62,11 +66,13 @@ func (p *printer) briefLines() []briefLine {
 		return out
 	}
 	say("Problem", strings.TrimSpace(title(f)+". "+p.stopWarning()))
-	say("Cause", f.Cause)
-	say("Affected", p.affected(f))
+	say("Cause", p.causeWithSubject(f))
+	if !p.isInGroupsRows(f) {
+		say("Affected", p.affected(f))
+	}
 	risk := f.Consequence
 	if p.failoverSummary() != "" && !p.allGroupsResume() {
-		risk = "on a failover now, " + p.failoverSummary()
+		risk = "on a failover now, " + p.summaryBesideRows()
 	}
 	say("Impact", risk)
 	if n := p.report.Workaround; n != nil {
@@ -86,7 +92,51 @@ func (p *printer) briefLines() []briefLine {
 	if n := p.report.Summary.Errors + p.report.Summary.Warnings - 1; n > 0 {
 		say("Also", finding.CountWithNoun(n, "more finding"))
 	}
+	if stop, q := p.report.SuspectedStop, p.report.OpenQuestion; stop != nil && q != nil {
+		out = append(out, briefLine{"Decide", stop.Text + ": " + p.clean(q.Command)})
+	}
 	return append(out, briefLine{"Details", "mm2doctor explain " + f.Code.String()})
+}
+
+// summaryBesideRows leaves out the example, if the rows of the groups have it.
+func (p *printer) summaryBesideRows() string {
+	s := p.report.Summary
+	if !p.hasGroupRows() || s.Example == "" {
+		return s.Text
+	}
+	text := s.Headline
+	if stop := p.leadingStop(); stop != nil {
+		text = stop.Text + "; " + text
+	}
+	return strings.TrimSuffix(text+"; "+s.Detail, "; ")
+}
+
+// briefChains returns one line for the chain of each group that has one, or else for the stages of each flow.
+func (p *printer) briefChains() (lines []briefLine) {
+	chains := p.shownChains()
+	for i := range chains[:min(len(chains), maxChains)] {
+		v := p.chainView(&chains[i])
+		var links []string
+		for _, l := range v.Links {
+			offsets := strings.Join(slices.DeleteFunc([]string{l.OnSource, l.OnTarget}, func(s string) bool { return s == "" }), " -> ")
+			links = append(links, fmt.Sprintf("%s %s (%s)", l.Name, offsets, l.State))
+		}
+		lines = append(lines, briefLine{"Chain", v.Title + ": " + strings.Join(links, ", ")})
+	}
+	if len(lines) > 0 {
+		return lines
+	}
+	flows := p.flowsWithStages()
+	for _, flow := range flows[:min(len(flows), maxChains)] {
+		var stages []string
+		for i := range p.report.Stages {
+			if stage := &p.report.Stages[i]; stage.Flow == flow {
+				stages = append(stages, p.stageName(stage)+" "+statusLabel(p.shownStatus(stage)))
+			}
+		}
+		lines = append(lines, briefLine{"Chain", p.clean(flow) + ": " + strings.Join(stages, ", ")})
+	}
+	return lines
 }
 
 // affected lists the groups that would not resume correctly after a failover. If there are none, it names what the finding is about.
@@ -107,19 +157,18 @@ func briefMarkdown(r *finding.Report) string {
 	p := &printer{Printer: term.Printer{Screen: term.Screen{Unicode: true}}, report: r}
 	var b strings.Builder
 	fmt.Fprintf(&b, "\n**%s**\n\n", escapeMarkdown(p.briefHeading()))
-	for _, l := range p.briefLines() {
+	for _, l := range append(p.briefLines(), p.briefChains()...) {
 		fmt.Fprintf(&b, "- **%s**: %s\n", l.label, escapeMarkdown(l.text))
 	}
-	const most = 20
-	for i := range r.Groups {
+	rows := p.wideRowViews()
+	if len(r.Groups) == 1 {
+		rows = []rowView{{Groups: r.Groups[0].Group, Outcome: oneLine(truncate(r.Groups[0].Text, 300)), Why: causeLabel(&r.Groups[0])}}
+	}
+	for i, row := range rows {
 		if i == 0 {
-			b.WriteString("\n| group | after a failover now |\n|---|---|\n")
+			fmt.Fprintf(&b, "\n| %s | %s | %s |\n|---|---|---|\n", rowTitles.Groups, rowTitles.Outcome, rowTitles.Why)
 		}
-		if i == most {
-			fmt.Fprintf(&b, "\n%d more groups.\n", len(r.Groups)-most)
-			break
-		}
-		fmt.Fprintf(&b, "| %s | %s |\n", escapeMarkdown(r.Groups[i].Group), escapeMarkdown(oneLine(truncate(r.Groups[i].Text, 300))))
+		fmt.Fprintf(&b, "| %s | %s | %s |\n", escapeMarkdown(row.Groups), escapeMarkdown(row.Outcome), escapeMarkdown(row.Cause()))
 	}
 	return b.String()
 }

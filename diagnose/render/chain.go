@@ -118,9 +118,10 @@ func (p *printer) printChain(v chainView) {
 	}
 }
 
+const minNoteWidth = 20
+
 // printCellsAndNote puts the note on a line of its own if there is too little room beside the cells.
 func (p *printer) printCellsAndNote(cells, note string) {
-	const minNoteWidth = 20
 	indent := term.DisplayWidth(stripColors(cells)) + 2
 	if note != "" && indent+minNoteWidth <= p.Screen.TextWidth() {
 		p.HangingIndent(cells+"  ", indent, note)

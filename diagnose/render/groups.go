@@ -16,6 +16,7 @@ var outcomeLabels = map[finding.FailoverOutcome]string{
 	finding.OutcomeSkipsRecords:   "skips records",
 	finding.OutcomeRecordsMissing: "records missing",
 	finding.OutcomeWrongTopic:     "wrong topic",
+	finding.OutcomeExcluded:       "lacks a topic",
 }
 
 func (p *printer) printGroupTable() error {

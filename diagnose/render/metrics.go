@@ -56,11 +56,19 @@ func WriteMetrics(to io.Writer, r *finding.Report, lastSuccess map[string]time.T
 	for _, flow := range slices.Sorted(maps.Keys(lastSuccess)) {
 		success.Add(float64(lastSuccess[flow].Unix()), flow)
 	}
+	writeDoubtMetrics(w, r, readable)
 	writeOutageMetrics(w, r)
 	writeFindingMetrics(w, r)
 	writeLagMetrics(w, r, readable)
 	writeGroupMetrics(w, r, readable)
 	return w.Flush()
+}
+
+func writeDoubtMetrics(w io.Writer, r *finding.Report, readable []string) {
+	unknown := prometheus.Gauge(w, "unknown", "1 if a required fact of the flow is unknown, or one of its jobs may have stopped.")
+	for _, flow := range readable {
+		unknown.Add(prometheus.Bool(r.IsInDoubt(flow)), flow)
+	}
 }
 
 func writeOutageMetrics(w io.Writer, r *finding.Report) {

@@ -26,23 +26,55 @@ func (p *printer) printOverview() {
 		return
 	}
 	p.field("Detail", detail)
-	if f.Slug != slugs.ClusterPartlyDown { // its title names the cluster, and MirrorMaker 2 cannot work without that
+	isOutage := f.Slug == slugs.ClusterPartlyDown // its title names the cluster, and MirrorMaker 2 cannot work without that
+	if !isOutage {
 		p.field("First", p.stopWarning())
+		if p.hasGroupRows() {
+			p.printGroupsRows()
+		}
 		p.field("Where", p.whereOf(f))
 		p.printStageMarks(f)
 	}
-	p.field("Impact", p.prose(p.impact(f)))
+	if isInRows := p.isInGroupsRows(f) && !p.allGroupsResume() && !isOutage; !isInRows || !p.omits(omitTotals) {
+		p.field("Impact", p.prose(p.impact(f)))
+	}
 	p.printCause(f)
 	p.printAction(f)
+	if !isOutage {
+		p.printStopBesideFinding()
+	}
+}
+
+// printStopBesideFinding keeps a standing problem from hiding a new stop.
+func (p *printer) printStopBesideFinding() {
+	stop, q := p.report.SuspectedStop, p.report.OpenQuestion
+	if stop == nil || q == nil {
+		return
+	}
+	if stop.Holdup == finding.HoldupProcess { // stopWarning has said that
+		p.commandField("Decide", q.Command)
+		return
+	}
+	p.field("Also", p.prose(stop.Text+": "+stop.Why+". This decides:"))
+	p.commandLine(q.Command)
 }
 
 func (p *printer) printOverviewWithoutFinding(detail string) {
+	if stop := p.leadingStop(); stop != nil {
+		p.printSuspectedStop(stop)
+		return
+	}
+	if p.hasGroupRows() {
+		p.printGroupsRows()
+	}
 	p.field("Detail", detail)
 	p.field("First", p.stopWarning())
+	if p.report.Summary.Verdict == finding.VerdictHealthy {
+		p.field("Normal", p.describeTrailing())
+	}
 	p.printOpenQuestion()
 	p.field("Evidence", p.prose(p.lastActivity()))
-	p.printLogClues(p.field, "Repeats", p.report.Summary.Recurring)
-	p.field("Suspect", p.prose(p.report.Summary.Suspect))
+	p.printCluesOfStall()
 	if p.report.OpenQuestion != nil {
 		return
 	}
@@ -54,12 +86,37 @@ func (p *printer) printOverviewWithoutFinding(detail string) {
 	} else if again != "" {
 		p.field("Impact", pendingImpact)
 	}
-	if i := slices.IndexFunc(p.report.Flows, mayBeDown); i >= 0 {
-		p.field("Fix", "Check whether MirrorMaker 2 is running for "+p.clean(p.report.Flows[i].Name)+
-			", and start it if it is not. Then run this command again.")
-	} else {
+	if !p.printStartAdvice() {
 		p.commandField("Wait", again)
 	}
+}
+
+func (p *printer) printSuspectedStop(stop *finding.SuspectedStop) {
+	if p.hasGroupRows() {
+		p.printGroupsRows()
+	}
+	p.field("Evidence", p.prose(stop.Why))
+	p.printCluesOfStall()
+	if p.printStartAdvice() {
+		p.commandField("Decide", p.report.OpenQuestion.Command)
+		return
+	}
+	p.printOpenQuestion()
+}
+
+func (p *printer) printCluesOfStall() {
+	p.printLogClues(p.field, "Repeats", p.report.Summary.Recurring)
+	p.field("Suspect", p.prose(p.report.Summary.Suspect))
+}
+
+// printStartAdvice prints nothing unless MirrorMaker 2 may be down.
+func (p *printer) printStartAdvice() (hasPrinted bool) {
+	i := slices.IndexFunc(p.report.Flows, mayBeDown)
+	if i >= 0 {
+		p.field("Fix", "Check whether MirrorMaker 2 is running for "+p.clean(p.report.Flows[i].Name)+
+			", and start it if it is not. Then run this command again.")
+	}
+	return i >= 0
 }
 
 func (p *printer) printOpenQuestion() {
@@ -94,9 +151,14 @@ func (p *printer) stopWarning() string {
 	return ""
 }
 
-// whereOf names the subjects of a finding or, if it is about a whole flow, the partitions that it holds up.
+// whereOf names the subjects of a finding or, if it is about a whole flow, the partitions that it holds up. It returns ""
+// if the rows of the groups show that.
 func (p *printer) whereOf(f *finding.Finding) string {
-	if subjects := p.subjectsOf(f); subjects != "" {
+	subjects := p.subjectsOf(f)
+	if isAboutGroups := f.Subject.Group != "" && f.Subject.File == "" || subjects == ""; isAboutGroups && p.isInGroupsRows(f) {
+		return ""
+	}
+	if subjects != "" {
 		return subjects
 	}
 	var affected []finding.Subject
@@ -108,8 +170,25 @@ func (p *printer) whereOf(f *finding.Finding) string {
 	return describeSubjects(p.Screen, f.Subject, affected, len(affected))
 }
 
+func (p *printer) isInGroupsRows(f *finding.Finding) bool {
+	hasIt := func(g finding.GroupOutcome) bool { return g.Flow == f.Flow && g.Code == f.CodeText }
+	return p.hasGroupRows() && slices.ContainsFunc(p.report.Groups, hasIt)
+}
+
+// causeWithSubject says which group and partition the cause speaks of, if no other line does.
+func (p *printer) causeWithSubject(f *finding.Finding) string {
+	s := f.Subject
+	if s.Group == "" || p.whereOf(f) != "" || strings.HasPrefix(f.Cause, s.Group+" ") {
+		return f.Cause
+	}
+	if s.Partition != nil && *s.Partition >= 0 {
+		return fmt.Sprintf("%s in %s-%d: %s", s.Group, s.Topic, *s.Partition, f.Cause)
+	}
+	return s.Group + ": " + f.Cause
+}
+
 func (p *printer) printCause(f *finding.Finding) {
-	cause := f.Cause
+	cause := p.causeWithSubject(f)
 	unnamed := slices.DeleteFunc(slices.Clone(f.Bugs), func(bug string) bool { return strings.Contains(cause, bug) })
 	if len(unnamed) > 0 {
 		cause = strings.TrimSuffix(cause, ".") + ". See " + joinFirst(p.Screen, unnamed, 3)
@@ -129,10 +208,22 @@ func (p *printer) printCause(f *finding.Finding) {
 // failover it is meant to be stopped.
 func mayBeDown(f finding.FlowInfo) bool { return f.Running == "unknown" && !f.HasFailedOver }
 
-// primaryFinding returns the finding that determines the verdict, or nil. Info findings count only if they are connection failures.
+// primaryFinding returns the finding that determines the verdict, or nil. Info findings count only if they are connection
+// failures. A suspected stop takes the place of its symptoms.
 func (p *printer) primaryFinding() *finding.Finding {
+	if p.leadingStop() != nil {
+		return nil
+	}
 	if len(p.report.Findings) > 0 && (p.report.Findings[0].Severity > finding.Info || p.report.Findings[0].IsAboutConnection()) {
 		return &p.report.Findings[0]
+	}
+	return nil
+}
+
+// leadingStop returns the suspected stop if it is the headline, or nil.
+func (p *printer) leadingStop() *finding.SuspectedStop {
+	if stop := p.report.SuspectedStop; stop != nil && stop.Leads {
+		return stop
 	}
 	return nil
 }
@@ -157,6 +248,15 @@ func (p *printer) impact(f *finding.Finding) string {
 		return f.Consequence + " Separately: " + s.Headline + "."
 	}
 	if text := p.failoverSummary(); text != "" && !p.allGroupsResume() && !f.IsLikely {
+		if s := p.report.Summary; p.hasGroupRows() && s.Headline != "" {
+			if s.Outcome == finding.OutcomePending && s.GroupsAwaitingOffset == 0 && f.Consequence != "" {
+				return f.Consequence // "waiting" would play a fault down
+			}
+			text = s.Headline
+			if s.Detail != "" && !p.omits(omitRemarks) {
+				text += "; " + s.Detail
+			}
+		}
 		return "If you fail over now, " + text
 	}
 	return f.Consequence

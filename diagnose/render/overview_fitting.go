@@ -16,18 +16,21 @@ type omission int
 const (
 	omitNothing omission = iota
 	omitTable
+	omitSingleRows   // groups with the same outcome and cause share a row
 	omitStageDetails // what passing stages have counted, and the chains of flows that the finding is not about
 	omitRemarks      // excluded groups, info findings, checks that could not run, and notes on the input
 	omitRepeats      // the pasted values behind the cause and, once an error is found, the request for more output
+	omitMildRows     // all groups that resume share a row, and so do those beyond the first few rows
 	omitAlternatives // each shrinks to one line
 	omitWorkaround
+	omitTotals // the stages and the number of groups that resume, where rows show the groups
 )
 
 func (p *printer) omits(part omission) bool { return p.omitted >= part }
 
 // fittedReport returns the fullest form of the report that fits the screen. If no form fits, it returns the shortest.
 func fittedReport(r *finding.Report, o Options) (p *printer, err error) {
-	for omitted := omitNothing; omitted <= omitWorkaround; omitted++ {
+	for omitted := omitNothing; omitted <= omitTotals; omitted++ {
 		p = &printer{Printer: term.Printer{Screen: o.Screen}, opts: o, report: r, omitted: omitted}
 		if err = p.printReport(); err != nil || o.Verbose || p.rows()-p.requestedRows <= screenRows {
 			break

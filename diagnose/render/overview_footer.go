@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 )
@@ -27,10 +28,13 @@ func (p *printer) printOtherFindings() {
 		f := &rest[i]
 		at := slices.IndexFunc(told, func(a *alike) bool { return a.ID == f.ID && a.Flow == f.Flow })
 		switch {
+		case f.Code == codes.GroupNotYetDiscovered && f.Severity == finding.Info && p.hasGroupRows():
+			remarks++
 		case f.Severity == finding.Info && f.Notice != "" && len(notices) < maxOtherFindings && !p.report.PastedInputs.IsOffline():
 			notices = append(notices, f) // pastedEvidence prints the info findings of pasted input
 		case f.Severity == finding.Info:
 			remarks++
+		case p.omits(omitRepeats) && p.isInGroupsRows(f):
 		case at >= 0:
 			told[at].more++
 		default:
@@ -42,7 +46,7 @@ func (p *printer) printOtherFindings() {
 		notices, remarks = nil, 0
 	}
 	excluded := slices.DeleteFunc(slices.Clone(p.report.SkippedGroups), func(g finding.SkippedGroups) bool {
-		return g.IsDetail
+		return g.IsDetail || g.Filter != 0 && p.hasGroupRows()
 	})
 	var more []string
 	if n := len(told) - maxOtherFindings; n > 0 {

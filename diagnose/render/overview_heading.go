@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 )
 
@@ -14,7 +15,7 @@ import (
 func (p *printer) isPending() bool {
 	lacksOffset := p.report.Summary.Verdict == finding.VerdictHealthy && p.report.Summary.GroupsAwaitingOffset > 0
 	lacksCheckpoint := p.report.Summary.Outcome == finding.OutcomePending && p.primaryFinding() == nil && p.report.AwaitsOnlyCheckpoints()
-	return lacksOffset || lacksCheckpoint || p.report.Summary.AwaitsAllOffsets
+	return lacksOffset || lacksCheckpoint && p.leadingStop() == nil || p.report.Summary.AwaitsAllOffsets
 }
 
 // heading prints a line such as "BROKEN a->b: what is wrong (MM2D-302)". It returns any text about a failover that did not fit there.
@@ -29,7 +30,12 @@ func (p *printer) heading(f *finding.Finding) (detail string) {
 // headingText returns what follows the verdict. A summary of the failover that is wider than width is split into text and detail.
 func (p *printer) headingText(f *finding.Finding, width int) (text, detail string) {
 	text = p.flowPrefix()
-	switch {
+	switch stop := p.leadingStop(); {
+	case stop != nil:
+		text = p.clean(stop.Flow) + ": " + stop.Text
+		if stop.Holdup == finding.HoldupProcess {
+			text += " " + nbsp("("+codes.SourceConnectorNotWorking.String()+")")
+		}
 	case f != nil && p.report.Summary.Verdict != finding.VerdictHealthy:
 		if f.Flow != "" {
 			text = p.clean(f.Flow) + ": "
@@ -37,8 +43,12 @@ func (p *printer) headingText(f *finding.Finding, width int) (text, detail strin
 		text += cmp.Or(p.lossOf(f), title(f)) + " " + nbsp("("+p.clean(f.ID)+")")
 	case p.failoverSummary() != "":
 		summary := p.prose(p.failoverSummary())
-		if s := &p.report.Summary; s.Headline != "" && term.DisplayWidth(text+summary) > width {
+		s := &p.report.Summary
+		if repeatsRows := p.hasGroupRows() && s.Example != ""; s.Headline != "" && (repeatsRows || term.DisplayWidth(text+summary) > width) {
 			summary, detail = p.prose(s.Headline), p.prose(s.Detail)
+			if !p.hasGroupRows() {
+				detail = strings.Trim(p.prose(s.Example)+"; "+detail, "; ")
+			}
 		}
 		text += summary
 	case p.report.Summary.Verdict == finding.VerdictHealthy:
@@ -58,7 +68,8 @@ func (p *printer) lossOf(f *finding.Finding) string {
 	worst := p.report.Groups[0]
 	isWorst := func(s finding.Subject) bool { return s.Group == worst.Group }
 	isAboutIt := worst.Flow == f.Flow && (isWorst(f.Subject) || slices.ContainsFunc(f.Subjects, isWorst))
-	if !isAboutIt || worst.Outcome != finding.OutcomeSkipsRecords || worst.Skipped == nil {
+	maySkip := worst.Outcome == finding.OutcomeSkipsRecords || worst.Outcome == finding.OutcomeUnknown && worst.SkippedIfTest != nil
+	if !isAboutIt || !maySkip || worst.Skipped == nil {
 		return ""
 	}
 	return fmt.Sprintf("group %s may skip %s", p.clean(worst.Group), worst.Skipped.WithNoun("record"))

@@ -12,7 +12,7 @@ import (
 // printStageMarks prints the stages of each flow in one line. Flows whose stages have the same statuses share it. f, which
 // may be nil, is the finding in the headline.
 func (p *printer) printStageMarks(f *finding.Finding) {
-	if p.chainsReplaceStages() {
+	if p.chainsReplaceStages() || p.omits(omitTotals) && p.hasGroupRows() {
 		return
 	}
 	flows := p.flowsWithStages()

@@ -27,8 +27,10 @@ func (p *printer) stageSummaries() {
 	if hasFinding && !p.needsClues() {
 		return
 	}
-	p.Blank()
-	if p.omits(omitStageDetails) && !hasFinding {
+	if !p.hasGroupRows() {
+		p.Blank()
+	}
+	if p.omitsStageDetails() && !hasFinding {
 		p.printStageMarks(nil)
 	}
 	for _, flow := range p.flowsWithStages() {
@@ -41,6 +43,8 @@ func (p *printer) stageSummaries() {
 		}
 	}
 }
+
+func (p *printer) omitsStageDetails() bool { return p.omits(omitStageDetails) || p.hasGroupRows() }
 
 func (p *printer) stageLines(flow string) (lines []stageLine) {
 	var waiting, notPasted []string // the stages that lack pasted output, and what they lack
@@ -57,12 +61,13 @@ func (p *printer) stageLines(flow string) (lines []stageLine) {
 		if status == "unknown" && stage.HasOnlyCounts { // its counts alone would look like good news
 			text = "could not be confirmed (" + text + ")"
 		}
-		hasNothingToExplain := status == "ok" || status == finding.LabelNothingChecked || status == "unknown" && stage.HasOnlyCounts
+		hasNothingToExplain := status == "ok" || status == finding.LabelNothingChecked || status == "unknown" && stage.HasOnlyCounts ||
+			p.hasGroupRows() && stage.HasOnlyCounts
 		switch {
 		case status == "unknown" && stage.NotPasted != "":
 			waiting, notPasted = append(waiting, name), appendUnique(notPasted, p.clean(stage.NotPasted))
 			continue
-		case p.primaryFinding() != nil, hasNothingToExplain && p.omits(omitStageDetails), p.isSaidByChain(stage):
+		case p.primaryFinding() != nil, hasNothingToExplain && p.omitsStageDetails(), p.isSaidByChain(stage):
 			continue
 		}
 		if same := slices.IndexFunc(lines, func(l stageLine) bool { return l.status == status && l.text == text }); same >= 0 {

@@ -78,6 +78,7 @@ type page struct {
 	HasPlots       bool
 	Findings       excerpt[pageFinding]
 	Outcomes       []outcomeCount
+	Rows           []rowView
 	Groups         excerpt[groupRow]
 	Topics         excerpt[topicRow]
 	NotChecked     excerpt[string]
@@ -161,6 +162,7 @@ func newPage(r *finding.Report, o PageOptions) *page {
 		HasPlots:       slices.ContainsFunc(flows.Items, func(f pageFlow) bool { return len(f.Plots) > 0 }),
 		Findings:       excerptOf(r.Findings, maxPageFindings, p.pageFinding),
 		Outcomes:       countOutcomes(r.Groups),
+		Rows:           p.wideRowViews(),
 		Groups:         p.groupRows(),
 		Topics:         excerptOf(r.LagByTopic(), maxPageRows, p.topicRow),
 		NotChecked:     excerptOf(notChecked, maxPageRows, func(text *string) string { return *text }),
@@ -193,7 +195,13 @@ func (p *printer) pageVerdict() pageVerdict {
 	}
 	if f != nil {
 		v.Impact = p.prose(p.impact(f))
+		if stop, q := p.report.SuspectedStop, p.report.OpenQuestion; stop != nil && q != nil {
+			v.Actions = append(v.Actions, pageField{Label: "Decide", Text: p.prose(stop.Text + ": " + stop.Why), Code: p.pageCode(q.Command)})
+		}
 	} else {
+		if stop := p.leadingStop(); stop != nil {
+			v.Impact = p.prose(stop.Why)
+		}
 		v.LastActive = p.lastActivity()
 		if q := p.report.OpenQuestion; q != nil {
 			v.Actions = append(v.Actions, pageField{Label: "Likely", Text: p.prose(strings.Join(q.LikelyCauses, "; or "))},

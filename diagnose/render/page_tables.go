@@ -33,7 +33,7 @@ type outcomeCount struct {
 var stateOfOutcome = map[finding.FailoverOutcome]pageState{
 	finding.OutcomeResumes: stateOK, finding.OutcomePending: statePending, finding.OutcomeDuplicates: stateDegraded,
 	finding.OutcomeNoOffset: stateBroken, finding.OutcomeSkipsRecords: stateBroken, finding.OutcomeRecordsMissing: stateBroken,
-	finding.OutcomeWrongTopic: stateBroken,
+	finding.OutcomeWrongTopic: stateBroken, finding.OutcomeExcluded: stateDegraded,
 }
 
 func groupState(g *finding.GroupOutcome) pageState {

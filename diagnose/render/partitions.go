@@ -32,8 +32,9 @@ func (p *printer) printPartitionTable() error {
 	differs := func(x *finding.PartitionResult) bool { return x.Status != rows[0].Status }
 	isRepetitive := len(rows) > 3 && !slices.ContainsFunc(rows, differs) && p.primaryFinding() != nil
 	isLikeChain := len(p.shownChains()) == 1 && !slices.ContainsFunc(rows, differs) && !p.needsClues()
+	isLikeRows := p.hasGroupRows() && !p.needsClues() && !p.opts.ShowPartitions
 	isOnlyClue := p.needsClues() && p.primaryFinding() == nil
-	if len(rows) == 0 || !p.opts.Verbose && (isRepetitive || isLikeChain || p.omits(omitTable) && !isOnlyClue) {
+	if len(rows) == 0 || !p.opts.Verbose && (isRepetitive || isLikeChain || isLikeRows || p.omits(omitTable) && !isOnlyClue) {
 		return nil
 	}
 	slices.SortStableFunc(rows, func(a, b *finding.PartitionResult) int { return cmp.Compare(rowRank(a), rowRank(b)) })

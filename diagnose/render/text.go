@@ -21,6 +21,8 @@ type Options struct {
 	SameInputCommand string
 	ShowWalk         bool // also print the steps of each flow
 	ShowGroups       bool // also print the table of groups
+	// ShowPartitions asks for the partitions with a problem, although rows show their groups.
+	ShowPartitions bool
 	// FeedbackHint is a closing line of -v about where to report a wrong diagnosis. A healthy report omits it.
 	FeedbackHint       string
 	HasComparedRecords bool // the diagnosis ran with --records
@@ -91,6 +93,8 @@ type printer struct {
 
 	omitted       omission // this part, and all that go before it
 	requestedRows int      // those of --groups and --tree, for which nothing is omitted
+
+	hasGroupsOfSeveralFlows *bool // nil until it is needed
 
 	continuesLines bool // long commands and settings are continued with a backslash, also in a pipe
 }

@@ -77,7 +77,7 @@ source:FILE or target:FILE if the output does not show which cluster it came fro
 	f.DurationVar(&o.Wait, "wait", 0, "start new checks for this long, until the exit code is 0 and no group awaits its first offset; --deadline also ends a check that hangs")
 	o.AddRecordFlags(c)
 	o.AddProbeFlag(c)
-	f.Int64Var(&o.MaxDuplicates, "max-duplicates", 0, cli.MaxDuplicatesUsage("after a failover, 1 or more"))
+	f.Int64Var(&o.MaxDuplicates, "max-duplicates", 0, cli.DuplicatesLimitUsage)
 	cmdline.AddFormerFlagName(c, "max-reread", "max-duplicates")
 	f.BoolVar(&o.ShowGroups, "show-groups", false, "add a table of groups and their failover outcomes, worst first")
 	f.BoolVar(&o.Tree, "tree", false, "print MirrorMaker 2's steps after the report, and the needs of the first that left no trace; with -v of all")

@@ -17,7 +17,7 @@ import (
 
 const feedbackHint = "Wrong result? Send a snapshot (mm2doctor capture FILE CONFIG --anonymize) to https://github.com/mm2doctor/mm2doctor/issues"
 
-// Formats lists the -o formats of a report. "brief" is a ten-line summary for a chat, ticket or email.
+// Formats lists the -o formats of a report. "brief" is a short summary for a chat, ticket or email.
 var Formats = append(slices.Clone(output.FindingFormats), "brief", "prometheus", "html")
 
 // Print writes the report, or its fix, to each -o destination. code is the exit code, which some formats show.
@@ -72,6 +72,7 @@ func (o *Options) printOne(w io.Writer, screen term.Screen, r *finding.Report, f
 		SameInputCommand:   o.sameInputCommand(),
 		ShowWalk:           o.Tree,
 		HasComparedRecords: o.Records,
+		ShowPartitions:     o.Partitions == "problems",
 		ShowGroups:         o.ShowGroups,
 	}
 	if o.AllowPasted {

@@ -1,0 +1,126 @@
+package render
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/engine"
+	"github.com/mm2doctor/mm2doctor/fixtures/support/flows"
+	"github.com/mm2doctor/mm2doctor/fixtures/support/golden"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/term"
+)
+
+func diagnoseLivedIn(t *testing.T, name string) *finding.Report {
+	t.Helper()
+	r, _ := engine.Run(flows.ReadSnapshot(t, "fixtures/recorded/snapshots/lived-in/"+name+".json.gz"), engine.Options{Command: "diagnose"})
+	return r
+}
+
+var standardScreen = Options{Screen: term.Screen{Width: 80, Unicode: true}, RerunCommand: "mm2doctor diagnose mm2.properties", ExitCode: -1}
+
+func TestScreensOfSeveralGroups(t *testing.T) {
+	for _, name := range []string{
+		"busy-between-rounds", "healthy", "new-group", "backfill-and-excluded-topic", "paused-260s-files", "worker-dead-files",
+		"test-consumer-left-dedicated", "link-cut",
+	} {
+		got := text(t, diagnoseLivedIn(t, name), standardScreen)
+		golden.Check(t, "testdata/groups/"+name+".txt", got)
+		if rows := bytes.Count(got, []byte("\n")); rows > screenRows {
+			t.Errorf("%s takes %d rows", name, rows)
+		}
+	}
+}
+
+// multiplied gives each group of a report 49 twins.
+func multiplied(r *finding.Report) *finding.Report {
+	var groups []finding.GroupOutcome
+	for _, g := range r.Groups {
+		for i := range 50 {
+			twin := g
+			twin.Group = fmt.Sprintf("%s-of-the-team-in-region-%02d", g.Group, i)
+			groups = append(groups, twin)
+		}
+	}
+	r.Groups = groups
+	return r
+}
+
+func TestHundredsOfGroupsFitTheScreen(t *testing.T) {
+	for _, name := range []string{"healthy", "new-group", "backfill-and-excluded-topic", "paused-260s-files"} {
+		r := multiplied(diagnoseLivedIn(t, name))
+		p, err := fittedReport(r, standardScreen)
+		if err != nil || p.rows() > screenRows {
+			t.Errorf("%s: %v, %d rows:\n%s", name, err, p.rows(), p.String())
+		}
+		shown := 0
+		for _, row := range p.shownRows() {
+			if row.state != stateNeutral {
+				shown += row.total
+			}
+		}
+		if shown != len(r.Groups) {
+			t.Errorf("%s: the rows have %d of %d groups", name, shown, len(r.Groups))
+		}
+	}
+}
+
+func TestRowsAreInTheOrderOfHarm(t *testing.T) {
+	some := finding.CountBetween(7, 7)
+	r := healthy()
+	r.Groups = []finding.GroupOutcome{
+		{Group: "fine", Outcome: finding.OutcomeResumes, Duplicates: some},
+		{Group: "frozen", Outcome: finding.OutcomeDuplicates, Duplicates: some, Code: "MM2D-402"},
+		{Group: "stopped", Outcome: finding.OutcomePending, Duplicates: some, Stalled: true, Holdup: finding.HoldupCheckpoints},
+		{Group: "new", Outcome: finding.OutcomePending, AwaitsOffset: true, Holdup: finding.HoldupDiscovery},
+		{Group: "ahead", Outcome: finding.OutcomeSkipsRecords, Loss: finding.Loss{Skipped: some}, Code: "MM2D-404"},
+	}
+	var got []string
+	for _, row := range (&printer{report: r}).wideRowViews() {
+		got = append(got, row.sentence())
+	}
+	want := []string{
+		"ahead: skips 7 records; offset is too high (MM2D-404)",
+		"new: no offset yet; new; not discovered yet",
+		"stopped: 7 duplicates; checkpoints are late",
+		"frozen: 7 duplicates; offset far behind (MM2D-402)",
+		"fine: 7 duplicates",
+	}
+	if !slices.Equal(got, want) {
+		t.Errorf("got %q", got)
+	}
+}
+
+func TestEveryFormatHasTheRowsAndTheChain(t *testing.T) {
+	r := diagnoseLivedIn(t, "backfill-and-excluded-topic")
+	var brief, markdown, page bytes.Buffer
+	err := errors.Join(WriteBrief(&brief, r, Options{}), WriteMarkdown(&markdown, FindingsFromReport(r, finding.Error, 0), Options{}),
+		WritePage(&page, r, PageOptions{}))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for format, got := range map[string]string{"brief": brief.String(), "markdown": markdown.String(), "html": page.String()} {
+		for _, want := range []string{"13605 duplicates", "offset far behind (MM2D-402)", "lacks audit-log", "is reset", "group offsets"} {
+			if !strings.Contains(got, want) {
+				t.Errorf("%s lacks %q", format, want)
+			}
+		}
+	}
+}
+
+func TestNamesInRowsStayText(t *testing.T) {
+	r := diagnoseLivedIn(t, "backfill-and-excluded-topic")
+	for i := range r.Groups {
+		r.Groups[i].Group = fmt.Sprintf("\x1b[2J<b>|%%s%d", i)
+		if len(r.Groups[i].ExcludedTopics) > 0 {
+			r.Groups[i].ExcludedTopics = []string{"\x1b%s"}
+		}
+	}
+	if got := string(text(t, r, standardScreen)); strings.Contains(got, "\x1b") || !strings.Contains(got, `lacks \x1b%s`) {
+		t.Errorf("got\n%s", got)
+	}
+}
