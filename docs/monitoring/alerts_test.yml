@@ -102,6 +102,18 @@ tests:
         eval_time: 50m
         exp_samples: [{value: 660, labels: *noLag}, {value: 660, labels: *noState}]
 
+  - name: from second 300 to 2100 a flow is in doubt; a doubt of one minute in every three fires nothing
+    interval: 30s
+    input_series:
+      - {series: 'mm2doctor_up{flow="stopped"}', values: 1+0x100}
+      - {series: 'mm2doctor_unknown{flow="stopped"}', values: 0+0x9 1+0x59 0+0x30}
+      - {series: 'mm2doctor_unknown{flow="batch"}', values: 1 1 0x3 1 1 0x3 1 1 0x3 1 1 0x3 1 1 0x3 1 1 0x70}
+    promql_expr_test:
+      - expr: *began
+        eval_time: 50m
+        exp_samples: [{value: 900, labels: &unknown '{alertname="MM2DoctorUnknown", flow="stopped"}'}]
+      - {expr: *lasted, eval_time: 50m, exp_samples: [{value: 1260, labels: *unknown}]}
+
   - name: from second 300 to 900 a cluster is partly down; three brokers that are killed in turn, for a minute each, fire nothing
     interval: 30s
     input_series:

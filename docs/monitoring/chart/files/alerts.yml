@@ -42,8 +42,7 @@ groups:
             brokers and, if it is the source, for the command of a failover. See `mm2doctor explain MM2D-001`.
           runbook_url: https://github.com/mm2doctor/mm2doctor/blob/main/docs/codes/MM2D-001.md
 
-      # Lag can be unknown for minutes after a start of MirrorMaker 2. Unknown groups are left out: without --records or a state file,
-      # that is the outcome of every exact offset that follow has committed.
+      # Lag can be unknown for minutes after a start of MirrorMaker 2.
       - alert: MM2DoctorPartlyBlind
         expr: |
           max by (namespace, job, flow) (
@@ -60,6 +59,20 @@ groups:
             The lag of some partitions is unknown, so that a stall would go unnoticed, or the --state file is not kept up to date. The page
             and the log of mm2doctor watch say which. Run `mm2doctor explain watch`, and for missing permissions `mm2doctor explain MM2D-003`.
           runbook_url: https://github.com/mm2doctor/mm2doctor/blob/main/docs/codes/MM2D-003.md
+
+      # A group that wakes up is in doubt for one round of checkpoints. Checkpoints that have stopped stay so.
+      - alert: MM2DoctorUnknown
+        expr: max by (namespace, job, flow) (last_over_time(mm2doctor_unknown{job=~".*"}[2m])) > 0
+        for: 10m
+        keep_firing_for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'It is unknown whether a failover would work in {{ $labels.flow }}'
+          description: >-
+            Checkpoints or another job of MirrorMaker 2 may have stopped, or a required fact cannot be read. `mm2doctor diagnose` on the
+            configuration prints the command that decides. On Connect, give watch the worker's URL. See `mm2doctor explain MM2D-207`.
+          runbook_url: https://github.com/mm2doctor/mm2doctor/blob/main/docs/codes/MM2D-207.md
 
       # 300 is the recovery point objective (RPO) in seconds.
       - alert: MM2DoctorLagAboveRPO
@@ -138,8 +151,8 @@ groups:
         annotations:
           summary: 'Consumers would get too many duplicates after a failover in {{ $labels.flow }} (groups: {{ $value }})'
           description: >-
-            No record would be skipped, but more would be consumed again than --max-duplicates allows. Run `mm2doctor diagnose` on the
-            configuration for the groups, and `mm2doctor explain MM2D-402` for the fix.
+            No record would be skipped, but offsets on the target do not keep up, or exceed --max-duplicates. Run `mm2doctor diagnose`
+            on the configuration for the groups, and `mm2doctor explain MM2D-402` for the fix.
           runbook_url: https://github.com/mm2doctor/mm2doctor/blob/main/docs/codes/MM2D-402.md
 
       # A finding that has cleared has no series, so last_over_time would prolong it.
