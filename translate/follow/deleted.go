@@ -43,9 +43,12 @@ func (f *Follower) forgetTraces(g *group) {
 	g.memory, g.usedOnTarget = residence.Memory{}, false
 }
 
+// isGuardedByMemory reports whether the group's residence remembers on which cluster of a two-way pair it has run.
+func (f *Follower) isGuardedByMemory(g *group) bool { return f.isTwoWay && g.targetID == g.id }
+
 // observeDeletion must precede observe, which replaces the previous offsets.
 func (f *Follower) observeDeletion(g *group, target []wire.CommittedOffset) {
-	if isGuardedByMemory := f.isTwoWay && g.targetID == g.id; isGuardedByMemory {
+	if f.isGuardedByMemory(g) {
 		g.hasFailedOver = g.hasFailedOver && len(target) > 0
 		return
 	}

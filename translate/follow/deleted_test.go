@@ -166,7 +166,7 @@ func TestMovedGroupDeletedOnTargetIsNotRecreated(t *testing.T) {
 	f.expect(20, "billing", StateFailedOver)
 	f.assertLogged("translate --apply")
 	w.follow(careful).expect(20, "billing", StateFailedOver)
-	w.a.commit("billing", 160)
+	w.a.commitWith(0, "", "billing", 160)
 	w.follow(careful).expect(2, "billing", StateExact, 150, 190)
 }
 

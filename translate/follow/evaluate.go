@@ -154,10 +154,10 @@ func (g *group) blockingStatus(planned *plan.Group, now time.Time) GroupStatus {
 		return GroupStatus{
 			State: StateFailedOver,
 			Code:  codes.CommitsWithoutMembers,
-			Reason: "its consumers committed on the target after its last change on the source, " +
+			Reason: "its consumers have run on the target, and nothing shows that it is back on the source, " +
 				"so it is left unchanged",
 			Fix: "this is expected after a failover; after a drill, a failover would skip the records they consumed, " +
-				"and " + manualRewindHint,
+				"and " + manualRewindHint + "; if it stays failed-over, " + declareHomeHint,
 		}
 	}
 	return GroupStatus{}
@@ -406,7 +406,7 @@ func (f *Follower) rewindBlockedAdvice(g *group, now time.Time) string {
 	switch allowed := f.config.Selection.Options.AllowRewind; {
 	case g.usedOnTarget && allowed:
 		return "it was last used on the target: after a failover, leave it; after a drill, " +
-			"it is rewound when its source offsets next change, or " + manualRewindHint
+			"it is rewound once it is seen to be back on the source, or " + manualRewindHint
 	case g.usedOnTarget:
 		return "it was last used on the target: after a failover, leave it; after a drill, " + manualRewindHint
 	case !allowed:

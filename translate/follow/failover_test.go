@@ -27,7 +27,7 @@ func TestLateReplicationDoesNotAdvanceFailedOverGroup(t *testing.T) {
 	w.follow(careful).expect(20, "billing", StateFailedOver, 320, 190)
 }
 
-func TestAReplayAfterAFailoverStaysUntilTheSourceMoves(t *testing.T) {
+func TestAReplayAfterAFailoverStaysUntilConsumersRunOnTheSource(t *testing.T) {
 	w, f := begin(t, careful)
 	w.b.commitWith(0, "", "billing", 250)
 	f.expect(2, "billing", StateInUseOnTarget, 250, 190)
@@ -35,7 +35,7 @@ func TestAReplayAfterAFailoverStaysUntilTheSourceMoves(t *testing.T) {
 	f.expect(20, "billing", StateFailedOver, 20, 190)
 	w.follow(careful).expect(2, "billing", StateFailedOver, 20, 190)
 	t.Log(string(w.state))
-	w.a.commit("billing", 160)
+	w.a.commitWith(0, "", "billing", 160)
 	w.follow(careful).expect(2, "billing", StateExact, 150, 190)
 }
 

@@ -170,8 +170,8 @@ func TestFailedOverGroupIsNeverRewound(t *testing.T) {
 	f = w.follow(rewinding)
 	f.expect(2, "billing", StateFailedOver, 250, 190)
 	f.expect(60, "billing", StateFailedOver, 250, 190)
-	w.a.commit("billing", 151, 210) // the failover was a drill
-	w.b.commit("billing", 250, 200) // a second follower, which may not rewind
+	w.a.commitWith(0, "", "billing", 151, 210) // the failover was a drill
+	w.b.commit("billing", 250, 200)            // a second follower, which may not rewind
 	f.expect(2, "billing", StateExact, 141, 200)
 }
 

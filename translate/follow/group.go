@@ -47,9 +47,10 @@ type group struct {
 	consumedAt    time.Time                     // last commit on the target by a consumer outside the group, such as one using assign()
 	// usedOnTarget is set if the group was last active on the target. It is then never rewound, since it may have failed over.
 	usedOnTarget bool
-	// hasFailedOver is set if consumers committed on the target and the source offsets have not changed since. follow then neither rewinds
+	// hasFailedOver is set if consumers ran on the target, and nothing shows that they are back on the source. follow then neither rewinds
 	// nor advances the group: it may have unread target-only records, or the operator may have rewound it on purpose.
-	hasFailedOver bool
+	hasFailedOver  bool
+	returnEvidence returnEvidence
 
 	residence residence.Residence
 	onSource  sourceActivity
@@ -208,8 +209,13 @@ func (g *group) observe(source, target []wire.CommittedOffset, there wire.GroupD
 		g.observeFirst(source, target, there, now)
 	}
 	if !slices.Equal(g.source, source) {
-		if slices.ContainsFunc(source, g.isChangedSourceOffset) {
-			g.usedOnTarget, g.hasFailedOver, g.movedAt = false, false, now
+		if changed := offsetsWhere(source, g.isChangedSourceOffset); len(changed) > 0 {
+			g.movedAt = now
+			if g.isBackOnSource(changed, target) {
+				g.usedOnTarget, g.hasFailedOver = false, false
+			} else {
+				g.holdIfAdvanced(changed)
+			}
 		}
 		g.source, g.changedAt, g.isDue = source, now, true
 	}
@@ -231,17 +237,17 @@ func (g *group) observeFirst(source, target []wire.CommittedOffset, there wire.G
 	// the group has had members, usedOnTarget still keeps it from being rewound.
 	hadMembers := there.ProtocolType != ""
 	isOfConsumer := func(o wire.CommittedOffset) bool { return g.authorOf(o, hadMembers).Is(committer.Consumer) }
-	var hasMoved, wasConsumed bool
-	for _, t := range g.translations {
-		if i, found := findCommitted(source, t.Topic, t.Partition); found && source[i].Offset != t.commit() {
-			hasMoved = true
-		}
-		if i, found := findCommitted(target, t.TargetTopic, t.Partition); found && target[i].Offset != t.Target && isOfConsumer(target[i]) {
-			wasConsumed = true
-		}
-	}
-	g.hasFailedOver = g.hasFailedOver && !hasMoved || wasConsumed && !g.usedOnTarget
+	hasRunMeanwhile := !g.usedOnTarget && g.hasProgressOnTarget(target)
 	g.usedOnTarget = g.usedOnTarget || slices.ContainsFunc(target, isOfConsumer) || hadMembers
+
+	changed := g.changedSinceSaved(source)
+	hasMoved := len(changed) > 0 && len(g.translations) > 0
+	if !g.isBackOnSource(changed, target) {
+		g.holdIfAdvanced(changed)
+	} else if hasMoved {
+		g.hasFailedOver = false
+	}
+	g.hasFailedOver = g.hasFailedOver || hasRunMeanwhile
 	g.mayFailBack = hasMoved
 	g.firstSeen, g.source, g.target, g.targetInfo = now, source, target, there
 }

@@ -46,6 +46,7 @@ func (f *Follower) poll(ctx context.Context, now time.Time) (unlisted, err error
 	if err := f.readTopics(ctx, now); err != nil {
 		return nil, err
 	}
+	f.readReturnEvidence(ctx, watched, positions, now)
 	for _, g := range watched {
 		f.keepConsumptionOfDeletedTopics(g)
 		source, target := positions[g.id], targetOffsets[g.targetID]
@@ -72,7 +73,7 @@ func (f *Follower) poll(ctx context.Context, now time.Time) (unlisted, err error
 	return list.Err(), nil
 }
 
-// describeOnSource returns nil for a one-way flow, in which the members on the source decide no write.
+// describeOnSource returns nil for a one-way flow, in which only readReturnEvidence needs the members on the source.
 func (f *Follower) describeOnSource(ctx context.Context, groups []*group) map[string]wire.GroupDescription {
 	if !f.isTwoWay {
 		return nil

@@ -27,7 +27,7 @@ const (
 	StateReplicationLagging    State = "behind"      // records that the group consumed are still unreplicated after maxReplicationWait
 	StateInexact               State = "inexact"     // the translated offset is only known to lie within a range
 	StateInUseOnTarget         State = "in-use"      // has active consumers on the target
-	StateFailedOver            State = "failed-over" // consumers have committed on the target, and the source offsets have not changed since
+	StateFailedOver            State = "failed-over" // consumers have run on the target, and nothing shows that they are back on the source
 	StateRefused               State = "refused"     // committing some or all of the group's offsets would be unsafe
 	StateRecordsMissing        State = "missing"     // the target lacks unconsumed records, although replication has passed them
 	StateReadOrCommitFailed    State = "failed"

@@ -16,7 +16,7 @@ import (
 // describeEvery is how often a one-way flow asks what the members of a group subscribe to.
 const describeEvery = 30 * time.Second
 
-// readSubscriptions is for a one-way flow, which describes its groups on the source for nothing else. If that fails, the
+// readSubscriptions is for a one-way flow, which does not describe its groups on the source in every round. If that fails, the
 // last known subscriptions stay.
 func (f *Follower) readSubscriptions(ctx context.Context, groups []*group, now time.Time) {
 	if f.isTwoWay || !f.coversUncommitted() {
