@@ -114,17 +114,42 @@ func TestFailoverWaitsForACommitOfFollow(t *testing.T) {
 	e.expectOffsets("b", "on-a", "a.orders=50 orders=50")
 }
 
-func TestFollowLeavesAPendingFailoverAloneUntilItIsAbandoned(t *testing.T) {
-	e := newSharedHistory(t)
-	ctx, interrupt := context.WithCancel(t.Context())
+// interruptFailover starts a failover, and interrupts it after its check, once meanwhile has returned.
+func (e sharedHistory) interruptFailover(meanwhile func()) {
+	ctx, interrupt := context.WithCancel(e.Context())
 	defer interrupt()
 	streams := &term.Streams{Out: io.Discard, Err: io.Discard, Env: os.Getenv}
-	failover := cutovercmd.NewRun(streams, func(cutover.Event) { interrupt() })
+	failover := cutovercmd.NewRun(streams, func(cutover.Event) {
+		if ctx.Err() == nil {
+			meanwhile()
+			interrupt()
+		}
+	})
 	failover.SilenceErrors, failover.SilenceUsage = true, true
 	failover.SetArgs(e.failover(e.config)[2:])
 	if failover.ExecuteContext(ctx) == nil {
-		t.Fatal("the failover was not interrupted")
+		e.Fatal("the failover was not interrupted")
 	}
+}
+
+func TestFollowLeavesAFailoverAloneOnlyWhileItRuns(t *testing.T) {
+	e := newSharedHistory(t)
+	e.interruptFailover(func() {
+		e.consumeOnSource(60)
+		e.await(e.log, "wave failover is about to set its offsets")
+		e.expectOffsets("b", "on-a", "a.orders=30 orders=50")
+	})
+	e.await(e.log, "(?s)about to set.*exact")
+	e.expectOffsets("b", "on-a", "a.orders=50 orders=50")
+}
+
+func TestFollowLeavesAnInterruptedWriteAloneUntilItIsAbandoned(t *testing.T) {
+	e := newSharedHistory(t)
+	e.interruptFailover(func() {})
+	w, err := e.store.Read("failover")
+	e.check(err)
+	w.LastMove().Journals = []string{"failover.1.journal"}
+	e.check(e.store.Save(w))
 
 	e.consumeOnSource(60)
 	e.await(e.log, "wave failover is about to set its offsets")

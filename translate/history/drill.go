@@ -51,7 +51,7 @@ func (w *Wave) DropUnwrittenDrill(now time.Time) bool {
 	}
 	last := w.LastMove()
 	switch {
-	case !last.IsDrill() || !last.IsPending() || len(last.Journals) > 0:
+	case !last.IsDrill() || !last.IsPending() || last.HasBegunToWrite():
 		return false
 	case len(w.Moves) == 1: // a stored wave has at least one move
 		last.Times.GivenUp = now.UTC()

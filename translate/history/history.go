@@ -28,6 +28,7 @@ type History struct {
 	producers  map[string]ProducerLocation // by the name under which they write their topic
 	drills     map[string]drillOfGroup     // the groups that have had a drill since their last move
 	lastWrite  time.Time                   // of any move or drill
+	stopped    map[string]bool             // the waves with a pending move that no process runs; only Reader.Between knows them
 
 	store Store
 	plans map[*Move]*StoredPlan // read from the store on first use

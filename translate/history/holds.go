@@ -2,6 +2,8 @@ package history
 
 import (
 	"context"
+	"errors"
+	"io/fs"
 	"os"
 	"slices"
 	"time"
@@ -13,7 +15,8 @@ import (
 
 // follow and cutover write the same offsets, and take turns through the store. follow announces its commits, then reads
 // the waves, then commits. cutover saves its move, then waits for the announced commits, then writes. So follow either
-// sees the move, or has finished before cutover writes.
+// sees the move, or has finished before cutover writes. A move that is continued waits again, so one that has written
+// nothing needs its hold only while its process runs.
 
 // HoldReason says why follow must leave a group alone.
 type HoldReason int
@@ -33,7 +36,7 @@ type Hold struct {
 
 // HoldOn says whether follow may now write a group's offsets on a cluster. It may if the result is zero.
 func (h *History) HoldOn(group, alias string) Hold {
-	if e, isPending := h.PendingMove(group); isPending && e.isAboutToWrite() {
+	if e, isPending := h.PendingMove(group); isPending && h.isAboutToWrite(e) {
 		return Hold{HeldForWrite, e.Wave.Name}
 	}
 	if h.IsInDrill(group) {
@@ -46,9 +49,10 @@ func (h *History) HoldOn(group, alias string) Hold {
 }
 
 // isAboutToWrite is false while a planned move waits for its applications to stop. That can take hours, in which the
-// groups must stay protected.
-func (m *Move) isAboutToWrite() bool {
-	return m.IsFailover() || !m.Times.Confirmed.IsZero() || len(m.Journals) > 0
+// groups must stay protected. So must those of a move that was declined or interrupted before it began to write.
+func (h *History) isAboutToWrite(e Entry) bool {
+	isReady := e.IsFailover() || !e.Times.Confirmed.IsZero()
+	return e.HasBegunToWrite() || isReady && !h.stopped[e.Wave.Name]
 }
 
 // Between returns the history of two clusters as it is stored now, without the waves of others that have the same
@@ -56,11 +60,30 @@ func (m *Move) isAboutToWrite() bool {
 func (r *Reader) Between(from, to plan.Cluster) (*History, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	// The waves are read again after their locks are tested, since a process may write and end in between.
+	_ = r.refresh()
+	stopped := map[string]bool{}
+	for _, w := range r.waves {
+		stopped[w.Name] = w.LastMove().IsPending() && r.Store.isStopped(w.Name)
+	}
 	err := r.refresh()
+
 	ids := clusterIDs{from.Alias: from.ID, to.Alias: to.ID}
 	isOfOthers := func(w *Wave) bool { return ids.contradictsMove(w.LastMove()) }
 	waves := slices.DeleteFunc(slices.Clone(r.waves), isOfOthers)
-	return New(r.Store, waves, mm2.FlowID{Source: from.Alias, Target: to.Alias}), err
+	h := New(r.Store, waves, mm2.FlowID{Source: from.Alias, Target: to.Alias})
+	h.stopped = stopped
+	return h, err
+}
+
+// isStopped reports whether no process runs a wave. It is false if the wave's lock cannot be tested, as another user's.
+func (s Store) isStopped(name string) bool {
+	f, err := os.Open(s.lockPath(name))
+	if err != nil {
+		return errors.Is(err, fs.ErrNotExist)
+	}
+	f.Close()
+	return !disk.IsLocked(f.Name())
 }
 
 // commitFiles matches the files that are locked while follow commits.

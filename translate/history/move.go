@@ -54,6 +54,9 @@ type Move struct {
 // IsWritten reports whether the groups' offsets were set on the target, so that their consumers may start there.
 func (m *Move) IsWritten() bool { return !m.Times.Written.IsZero() }
 
+// HasBegunToWrite reports whether an attempt may have changed offsets on the target, even if it was interrupted.
+func (m *Move) HasBegunToWrite() bool { return len(m.Journals) > 0 }
+
 // IsFinished reports whether the move has nothing left to wait for or to compare.
 func (m *Move) IsFinished() bool { return !m.Times.Finished.IsZero() }
 

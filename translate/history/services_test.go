@@ -52,3 +52,56 @@ func TestHoldOn(t *testing.T) {
 		}
 	}
 }
+
+func TestHoldEndsWithAProcessThatHasWrittenNothing(t *testing.T) {
+	at := time.Unix(1, 0).UTC()
+	from, to := plan.Cluster{Alias: "a"}, plan.Cluster{Alias: "b"}
+	for name, c := range map[string]struct {
+		isFailover bool
+		confirmed  time.Time
+		journals   []string
+		afterwards HoldReason
+	}{
+		"failover in its quiet period": {true, time.Time{}, nil, NotHeld},
+		"failover at its prompt":       {true, at, nil, NotHeld},
+		"planned move at its prompt":   {false, at, nil, NotHeld},
+		"interrupted write":            {true, at, []string{"w.1.journal"}, HeldForWrite},
+	} {
+		t.Run(name, func(t *testing.T) {
+			m := &Move{From: from, To: to, Groups: []GroupMove{{ID: "web"}}, Journals: c.journals}
+			m.From.Lost, m.Times = c.isFailover, Times{Started: at, Checked: at, Confirmed: c.confirmed}
+			r := &Reader{Store: Store{Dir: t.TempDir()}}
+			unlock, err := r.Store.Lock("w")
+			if err != nil {
+				t.Fatal(err)
+			}
+			w := &Wave{SchemaVersion: WaveFormat, Command: "cutover", Name: "w", Flow: "a->b", Moves: []*Move{m}}
+			if err := r.Store.Save(w); err != nil {
+				t.Fatal(err)
+			}
+			expect := func(want HoldReason) {
+				t.Helper()
+				if h, err := r.Between(from, to); err != nil || h.HoldOn("web", "b").Reason != want {
+					t.Errorf("got %v, %v; want reason %d", h.HoldOn("web", "b"), err, want)
+				}
+			}
+			expect(HeldForWrite)
+			unlock()
+			expect(c.afterwards)
+		})
+	}
+}
+
+func TestWaveCanBeLockedWhileItsLockIsTested(t *testing.T) {
+	s := Store{Dir: t.TempDir()}
+	release, err := s.Lock("w")
+	if err != nil {
+		t.Fatal(err)
+	}
+	time.AfterFunc(time.Millisecond, release)
+	unlock, err := s.Lock("w")
+	if err != nil {
+		t.Fatal(err)
+	}
+	unlock()
+}

@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/disk"
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
@@ -87,17 +88,31 @@ func (s Store) lacksFile(name string) bool {
 	return errors.Is(err, fs.ErrNotExist)
 }
 
+func (s Store) lockPath(name string) string { return s.Path("." + name + ".lock") }
+
+// lockPatiently outlasts follow, which takes a wave's lock for an instant to test it.
+func lockPatiently(f *os.File) error {
+	const attempts, pause = 25, 20 * time.Millisecond
+	for range attempts - 1 {
+		if disk.Lock(f) == nil {
+			return nil
+		}
+		time.Sleep(pause)
+	}
+	return disk.Lock(f)
+}
+
 // Lock keeps other processes from running the wave until unlock is called.
 func (s Store) Lock(name string) (unlock func(), err error) {
 	var f *os.File
 	if err = os.MkdirAll(s.Dir, 0o700); err == nil {
-		f, err = os.OpenFile(s.Path("."+name+".lock"), os.O_RDWR|os.O_CREATE, 0o600)
+		f, err = os.OpenFile(s.lockPath(name), os.O_RDWR|os.O_CREATE, 0o600)
 	}
 	if err != nil {
 		return nil, problem.Usagef("the files of the wave cannot be kept: %v; choose a writable directory with --dir",
 			err)
 	}
-	if disk.Lock(f) != nil {
+	if lockPatiently(f) != nil {
 		f.Close()
 		return nil, problem.Errorf(problem.WriteRefused, "another mm2doctor process is running wave %s; "+
 			"let it finish, or stop it first", name)
