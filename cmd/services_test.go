@@ -159,6 +159,20 @@ func TestFollowLeavesAnInterruptedWriteAloneUntilItIsAbandoned(t *testing.T) {
 	e.expectOffsets("b", "on-a", "a.orders=50 orders=50")
 }
 
+func TestContinuedFailoverTakesGroupsCreatedSince(t *testing.T) {
+	e := newSharedHistory(t)
+	e.interruptFailover(func() {})
+	fakekafka.Commit(e, e.admins["a"], "newcomer", kadm.Offset{Topic: "orders", At: 60, LeaderEpoch: 0})
+	e.await(func() string { saved, _ := os.ReadFile(e.state); return string(saved) }, `"group":"newcomer"`)
+
+	e.expect(0, "read back", e.failover()...)
+	w, err := e.store.Read("failover")
+	e.check(err)
+	if len(w.Moves) != 1 || w.LastMove().Group("newcomer") == nil {
+		t.Errorf("%d moves, the last with %v", len(w.Moves), w.LastMove().GroupIDs())
+	}
+}
+
 func TestFollowWritesNothingWhileItsHistoryIsDamaged(t *testing.T) {
 	e := newSharedHistory(t)
 	e.check(os.WriteFile(e.store.WavePath("failover"), []byte("{"), 0o600))

@@ -51,7 +51,9 @@ func (r *runner) needsCheck() bool {
 	}
 	isOtherKind := m.IsFailover() != r.isSourceLost() || m.IsConsumersOnly != r.wave.IsConsumersOnly
 	hasOtherScope := len(r.ownGroups) != len(m.Groups) || r.hasNewSelection || len(r.AddedTopics)+len(r.assumedDrills) > 0
-	isOutdated := isOtherKind || hasOtherScope || r.Now().Sub(m.Times.Checked) > recheckAfter
+	// follow goes on after a failover that has written nothing, and the source may have got new groups.
+	mayLackGroups := m.IsFailover() && !m.HasBegunToWrite()
+	isOutdated := isOtherKind || hasOtherScope || mayLackGroups || r.Now().Sub(m.Times.Checked) > recheckAfter
 	return r.DryRun || isOutdated
 }
 
