@@ -75,7 +75,7 @@ func (s *GroupStatus) worsen(by GroupStatus) {
 }
 
 func inUseStatus(code finding.Code, because string) GroupStatus {
-	return GroupStatus{StateInUseOnTarget, code, because, "it is left unchanged, and will be followed again once its consumers there have stopped"}
+	return GroupStatus{StateInUseOnTarget, code, because, "it is left unchanged; if its consumers there commit nothing, it is followed again once they stop"}
 }
 
 func failedStatus(why string, denied bool) GroupStatus {
