@@ -16,10 +16,12 @@ import (
 	"strings"
 	"sync"
 	"syscall"
+	"testing"
 	"time"
 
 	"github.com/rogpeppe/go-internal/testscript"
 	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/mm2doctor/mm2doctor/cmd/internal/exit"
 	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
@@ -29,7 +31,8 @@ import (
 // scriptEnv holds the clusters and proxies that one script has started.
 type scriptEnv struct {
 	ctx     context.Context
-	pair    *demo.ClusterPair
+	pair    *runningPair // the last of pairs, unless it was stopped
+	pairs   []*runningPair
 	brokers []*kfake.Cluster
 	proxies map[string]*proxy
 }
@@ -38,23 +41,45 @@ type scriptEnvKey struct{}
 
 func scriptEnvOf(ts *testscript.TestScript) *scriptEnv { return ts.Value(scriptEnvKey{}).(*scriptEnv) }
 
-func (s *scriptEnv) close() {
+func (s *scriptEnv) close() (err error) {
 	for _, p := range s.proxies {
 		p.die()
 	}
 	for _, b := range s.brokers {
 		b.Close()
 	}
-	if s.pair != nil {
-		s.pair.Close()
+	for _, p := range s.pairs {
+		err = errors.Join(err, p.stop())
 	}
+	return err
+}
+
+// runningPair is a demo pair that emits heartbeats. Without them, MirrorMaker 2 would seem to be down in a slow script.
+type runningPair struct {
+	*demo.ClusterPair
+	stop func() error // closes the pair, and returns the error of a heartbeat; it may be called again
+}
+
+func startRunningPair(ctx context.Context, scenario string, isFixed bool) (*runningPair, error) {
+	p, err := demo.StartScenario(ctx, scenario, isFixed)
+	if err != nil {
+		return nil, err
+	}
+	emitting, cancel := context.WithCancel(ctx)
+	ended := make(chan error, 1)
+	go func() { ended <- p.EmitHeartbeats(emitting) }()
+	return &runningPair{p, sync.OnceValue(func() error {
+		defer p.Close()
+		cancel()
+		return <-ended
+	})}, nil
 }
 
 func pair(ts *testscript.TestScript, _ bool, args []string) {
 	s := scriptEnvOf(ts)
-	p, err := demo.StartScenario(s.ctx, args[0], slices.Contains(args, "fixed"))
+	p, err := startRunningPair(s.ctx, args[0], slices.Contains(args, "fixed"))
 	ts.Check(err)
-	s.pair = p
+	s.pair, s.pairs = p, append(s.pairs, p)
 	b, err := os.ReadFile(p.PropertiesPath)
 	ts.Check(err)
 	ts.Check(os.WriteFile(ts.MkAbs("mm2.properties"), b, 0o600))
@@ -64,7 +89,7 @@ func pair(ts *testscript.TestScript, _ bool, args []string) {
 
 func stop(ts *testscript.TestScript, _ bool, _ []string) {
 	s := scriptEnvOf(ts)
-	s.pair.Close()
+	ts.Check(s.pair.stop())
 	s.pair = nil
 }
 
@@ -258,5 +283,21 @@ func (p *proxy) die() {
 	p.l.Close()
 	for _, c := range p.conns {
 		c.Close()
+	}
+}
+
+func TestPairOfAScriptEmitsHeartbeats(t *testing.T) {
+	t.Parallel()
+	p, err := startRunningPair(t.Context(), "healthy", false)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer p.stop()
+	next := kgo.NewOffset().AtEnd()
+	consumer := fakekafka.Client(t, p.TargetAddrs, kgo.ConsumeTopics("heartbeats"), kgo.ConsumeResetOffset(next))
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	if fetched := consumer.PollRecords(ctx, 1); fetched.NumRecords() == 0 {
+		t.Errorf("no new heartbeat: %v", fetched.Err())
 	}
 }

@@ -58,7 +58,11 @@ func setUpScript(t *testing.T) func(*testscript.Env) error {
 	return func(e *testscript.Env) error {
 		s := &scriptEnv{ctx: t.Context(), proxies: map[string]*proxy{}}
 		e.Values[scriptEnvKey{}] = s
-		e.Defer(s.close)
+		e.Defer(func() {
+			if err := s.close(); err != nil {
+				t.Error(err)
+			}
+		})
 		return nil
 	}
 }

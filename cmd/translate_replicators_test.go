@@ -38,7 +38,7 @@ func TestCopiers(t *testing.T) {
 				*addrs = c.ListenAddrs()
 				e.Setenv(name, c.ListenAddrs()[0])
 			}
-			e.Values[scriptEnvKey{}] = &scriptEnv{ctx: t.Context(), pair: p}
+			e.Values[scriptEnvKey{}] = &scriptEnv{ctx: t.Context(), pair: &runningPair{ClusterPair: p}}
 			return nil
 		},
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){

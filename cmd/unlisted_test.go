@@ -17,13 +17,8 @@ import (
 func TestUnlistedGroups(t *testing.T) {
 	t.Parallel()
 	testscript.Run(t, testscript.Params{
-		Dir: "testdata/unlisted",
-		Setup: func(e *testscript.Env) error {
-			s := &scriptEnv{ctx: t.Context()}
-			e.Values[scriptEnvKey{}] = s
-			e.Defer(s.close)
-			return nil
-		},
+		Dir:   "testdata/unlisted",
+		Setup: setUpScript(t),
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
 			"exits": exits, "pair": pair, "object": object, "found": found, "commit": commit, "committed": committed, "unlisting": unlisting,
 		},
