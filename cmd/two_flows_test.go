@@ -214,7 +214,7 @@ func TestTwoFlowsOutlastALostCluster(t *testing.T) {
 		_, err := admin.CreatePartitions(t.Context(), 1, "orders", "a.orders", "b.orders") // in which no group has a commit
 		e.check(err)
 	}
-	log, metrics := e.serve("follow", "--yes", "--journal", e.journal, "--interval", "100ms", "--timeout", "1s")
+	log, metrics := e.serve("follow", "--yes", "--journal", e.journal, "--interval", "100ms", "--timeout", "5s")
 	e.await(metrics, `follow_up\{flow="a->b"\} 1\n.*follow_up\{flow="b->a"\} 1`)
 	e.expectHealthy(metrics)
 	e.expectOffsets("b", "on-a", "a.orders=30 a.orders=0 orders=50 orders=0")

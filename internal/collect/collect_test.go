@@ -161,6 +161,7 @@ func TestFailedBrokerMakesGroupListIncomplete(t *testing.T) {
 	t.Parallel()
 	a, b := start(t, "a").login(), start(t, "b", kfake.NumBrokers(3)).login()
 	f := mirror(a, b, flowAB(), "a.orders")
+	b.hasFailingBroker = true
 	b.ControlKey(int16(kmsg.ListGroups), func(r kmsg.Request) (kmsg.Response, error, bool) {
 		b.KeepControl()
 		if b.CurrentNode() != 1 {

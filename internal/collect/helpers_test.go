@@ -29,6 +29,8 @@ type fake struct {
 	*kfake.Cluster
 	client *kgo.Client
 	admin  *kadm.Client
+
+	hasFailingBroker bool // it is retried until the timeout, so open shortens that
 }
 
 func start(t *testing.T, id string, opts ...kfake.Opt) *fake {
@@ -142,7 +144,10 @@ func flowAB() TopicNamingSettings {
 // open connects as mm2doctor does. An empty user means no SASL.
 func (f *fake) open(alias, user string, rec func(wire.SentRequest)) Cluster {
 	f.Helper()
-	cfg := wire.Config{Bootstrap: f.ListenAddrs(), Timeout: 2 * time.Second, Alias: alias, OnRequest: rec}
+	cfg := wire.Config{Bootstrap: f.ListenAddrs(), Timeout: 20 * time.Second, Alias: alias, OnRequest: rec}
+	if f.hasFailingBroker {
+		cfg.Timeout = 3 * time.Second
+	}
 	if user != "" {
 		set, err := security.ParseConnectionSettings([]security.Property{{Key: "security.protocol", Value: "SASL_PLAINTEXT"}, {Key: "sasl.mechanism", Value: "PLAIN"},
 			{Key: "sasl.jaas.config", Value: `org.apache.kafka.common.security.plain.PlainLoginModule required username="` + user + `" password="pw";`}}, security.CredentialOptions{})

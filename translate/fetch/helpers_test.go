@@ -32,13 +32,21 @@ func start(t testing.TB, alias string, brokers int, opts ...kfake.Opt) *fake {
 	t.Helper()
 	k := fakekafka.Start(t, append([]kfake.Opt{kfake.NumBrokers(brokers), kfake.ClusterID(alias)}, opts...)...)
 	f := &fake{Cluster: k, client: producer(t, k)}
+	f.connect(t, alias, liveTimeout)
+	return f
+}
+
+// A cluster that must answer gets enough time for a busy machine. A failing one is retried until its timeout.
+const liveTimeout, failingTimeout = 20 * time.Second, time.Second
+
+func (f *fake) connect(t testing.TB, alias string, timeout time.Duration) {
+	t.Helper()
 	var err error
-	f.read, err = wire.NewClient(wire.Config{Bootstrap: k.ListenAddrs(), Timeout: time.Second, Alias: alias})
+	f.read, err = wire.NewClient(wire.Config{Bootstrap: f.ListenAddrs(), Timeout: timeout, Alias: alias})
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(f.read.Close)
-	return f
 }
 
 func producer(t testing.TB, k *kfake.Cluster, opts ...kgo.Opt) *kgo.Client {

@@ -176,6 +176,7 @@ func TestSourceLost(t *testing.T) {
 func TestTargetUnreachable(t *testing.T) {
 	t.Parallel()
 	w := mirror(t, 3, flowSpec{partitions: 1, records: 20, every: 10})
+	w.b.connect(t, "b", failingTimeout)
 	w.b.Close()
 	_, _, err := TranslateOffsets(t.Context(), w.clusters(), []planner.TranslationRequest{w.position("g", 0, 5)}, Options{CompareRecords: true})
 	if err == nil || !strings.Contains(err.Error(), "cluster b") {
@@ -264,6 +265,7 @@ func TestBrokerDies(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+	w.a.connect(t, "a", 3*failingTimeout) // its other brokers must answer
 	n := 0
 	w.a.ControlKey(int16(kmsg.Fetch), func(req kmsg.Request) (kmsg.Response, error, bool) {
 		w.a.KeepControl()
