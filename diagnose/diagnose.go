@@ -172,13 +172,14 @@ func (o *Options) diagnoseOnce(ctx context.Context, s *session.Session, previous
 		}
 		r, rechecks = engine.Run(snap, opts)
 	}
-	for round := 1; round < maxConfirmSnapshots && len(rechecks) > 0 && s.IsLive() && (o.ObserveInterval == 0 || round > 1); round++ {
+	isConfirmed := o.ObserveInterval > 0 && !needsAllGroups(rechecks) // by the two snapshots of --observe
+	for round := 1; round < maxConfirmSnapshots && len(rechecks) > 0 && s.IsLive() && !isConfirmed; round++ {
 		s.Progress(fmt.Sprintf("taking a second snapshot to confirm the result, in %s", o.confirmDelay(rechecks)))
 		if err := o.Sleep(ctx, s.CapToDeadline(o.confirmDelay(rechecks))); err != nil {
 			return nil, err
 		}
 		selected := s.Request.GroupFilter
-		if slices.ContainsFunc(rechecks, func(a flow.RecheckRequest) bool { return a.NeedsAllGroups }) {
+		if needsAllGroups(rechecks) {
 			s.Request.GroupFilter = nil // the snapshot's scope still selects what is reported
 		}
 		snap, err = take(first) // a deadline that has passed since the first must stay passed
@@ -202,6 +203,10 @@ func (o *Options) diagnoseOnce(ctx context.Context, s *session.Session, previous
 	}
 	nameUnreadState(r, snap.UnreadState())
 	return &Result{r, snap}, nil
+}
+
+func needsAllGroups(rechecks []flow.RecheckRequest) bool {
+	return slices.ContainsFunc(rechecks, func(a flow.RecheckRequest) bool { return a.NeedsAllGroups })
 }
 
 // takeSnapshot takes a snapshot that the checks compare with before, unless that is nil.

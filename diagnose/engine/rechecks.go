@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/checks/bugs"
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/checks/commit"
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/checks/replication"
 	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
@@ -134,6 +135,17 @@ func otherGroupRechecks(model *flow.Model, r *finding.Report) []flow.RecheckRequ
 		}
 		isLeftOut := func(g snapshot.Group) bool { return g.UsesConsumerProtocol() && !f.IsGroupSelected(g.ID) }
 		if slices.ContainsFunc(f.GroupPartitions, isHeldUp) && slices.ContainsFunc(f.Src.Groups().OrZero(), isLeftOut) {
+			return []flow.RecheckRequest{{Groups: []string{"*"}, NeedsAllGroups: true}}
+		}
+	}
+	return nil
+}
+
+// syncFixRechecks requests the groups that --group leaves out, if their checkpoints decide whether group offset sync may be enabled.
+func syncFixRechecks(model *flow.Model, r *finding.Report) []flow.RecheckRequest {
+	for _, f := range model.Flows {
+		isDisabledSync := func(fd finding.Finding) bool { return fd.Code == codes.GroupOffsetSyncDisabled && fd.Flow == f.Name() }
+		if f.SelectedByFlag.Groups && slices.ContainsFunc(r.Findings, isDisabledSync) && commit.SyncFixNeedsAllGroups(f) {
 			return []flow.RecheckRequest{{Groups: []string{"*"}, NeedsAllGroups: true}}
 		}
 	}

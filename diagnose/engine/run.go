@@ -64,7 +64,7 @@ func Run(s *snapshot.Snapshot, o Options) (*finding.Report, []flow.RecheckReques
 	rechecks := slices.Concat(errorRechecks(r), activity.RechecksForLateHeartbeats(model), residence.RechecksForProducers(model),
 		progressRechecks(model, r), lagRechecks(model), followRechecks(model), outageRechecks(r))
 	if o.WaitsForCheckpoints {
-		rechecks = slices.Concat(rechecks, checkpointRechecks(model, r), otherGroupRechecks(model, r))
+		rechecks = slices.Concat(rechecks, checkpointRechecks(model, r), otherGroupRechecks(model, r), syncFixRechecks(model, r))
 	}
 	if isPolling := o.LagHistory != nil; len(leftovers) > 0 && o.WaitsForCheckpoints && e.isWhole && !isPolling {
 		rechecks = append(rechecks, flow.RecheckRequest{Groups: []string{"*"}, AfterMs: residence.LeftoverMembersMs})

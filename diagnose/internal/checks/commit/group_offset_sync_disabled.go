@@ -119,14 +119,18 @@ func (p unsyncedOffset) Finding() *finding.Finding {
 
 func (p unsyncedOffset) Fixes(m check.MergedFinding) []repair.Fix {
 	f, rows, words := m.Flow, m.GroupPartitions(), repair.DeploymentPhrasesFor(m.Flow)
+	const keepDisabled = "Keep group offset sync disabled for now: it would commit %s that skip records (MM2D-404). " +
+		"Set the offsets with mm2doctor translate, or keep them current with mm2doctor follow."
 	if slices.ContainsFunc(rows, offsetbounds.CheckpointSkipsRecords) {
-		text := "Keep group offset sync disabled for now: it would commit checkpoints that skip records (MM2D-404). " +
-			"Set the offsets with mm2doctor translate, or keep them current with mm2doctor follow."
-		return repair.KafkaFix(text, 0, repair.SetExactOffsetsSteps(f, rows)...)
+		return repair.KafkaFix(fmt.Sprintf(keepDisabled, "checkpoints"), 0, repair.SetExactOffsetsSteps(f, rows)...)
 	}
-	if mayHideSkippingCheckpoint(f) {
-		text := "Group offset sync would also commit the checkpoints that --group and --topic leave out, and those may skip " +
-			"records. Run mm2doctor diagnose without these flags for the fix."
+	switch others := judgeUnselectedCheckpoints(f); {
+	case len(others.skipping) > 0:
+		text := fmt.Sprintf(keepDisabled, "checkpoints of "+flow.JoinTruncated(others.skipping, 3))
+		return repair.KafkaFix(text, 0, repair.SetExactOffsetsSteps(f, rows)...)
+	case others.hasUnreadGroup:
+		text := "Group offset sync would also commit the checkpoints of the groups that --group leaves out. Their offsets were " +
+			"not read, and they may skip records. Run mm2doctor diagnose on the clusters without --group for the fix."
 		return repair.KafkaFix(text, 0)
 	}
 	enable, wait := repair.SetConfigStep(f, mm2.KeySyncGroupOffsetsEnabled, "true"), repair.RestartToFirstCommitMs(f)
@@ -157,13 +161,4 @@ func (p unsyncedOffset) Fixes(m check.MergedFinding) []repair.Fix {
 func mayHaveReturnedPartitions(f *flow.Flow) bool {
 	isNarrowed := f.SelectedByFlag.Groups || f.SelectedByFlag.Topics
 	return len(f.ReturnedPartitions) > 0 || isNarrowed && !residence.MayBeReturnFlow(f) && f.HasRecordsFromTarget()
-}
-
-// mayHideSkippingCheckpoint reports whether a report on the whole flow could find a checkpoint that skips records, and this
-// one cannot. Only a state file, a comparison of records or a rewind in the offset syncs shows such a checkpoint.
-func mayHideSkippingCheckpoint(f *flow.Flow) bool {
-	hasRewind := slices.ContainsFunc(f.Syncs.OrZero().Partitions, func(p snapshot.PartitionSyncs) bool { return p.Rewinds > 0 })
-	mayShowOne := hasRewind || f.StateWrittenAt > 0 || len(f.StoredObstacles)+len(f.RecordComparisons) > 0
-	isLeftOut := func(c snapshot.Checkpoint) bool { return f.SelectedByFlag.Topics || !f.IsGroupSelected(c.Group) }
-	return mayShowOne && slices.ContainsFunc(f.CheckpointSummary.OrZero().Newest, isLeftOut)
 }
