@@ -276,7 +276,7 @@ func withRestartStep(fixes []finding.Fix, f *flow.Flow) []finding.Fix {
 			out[i].WaitSeconds = int(repair.RestartToFirstCommitMs(f) / 1000)
 			restart := repair.RenderSteps(f, repair.RestartStep(flow.SourceAndCheckpointConnectors))
 			out[i].Steps = slices.Concat(out[i].Steps, restart)
-			out[i].Text = strings.TrimSpace(repair.RestartWarning(f) + " " + out[i].Text)
+			out[i].Text = strings.TrimSpace(repair.RestartWarning(f) + " " + out[i].Text + " " + repair.CheckpointRestartWarning(f))
 			written := slices.Clone(out[i].Steps[0].Properties)
 			for k := range written {
 				written[k].Value = confdoc.EscapePropertyValue(fmt.Sprint(written[k].Value))

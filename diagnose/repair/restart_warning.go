@@ -1,6 +1,7 @@
 package repair
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -9,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -23,6 +25,65 @@ func (m *flowModel) hasRestartedSourceTasks() bool {
 		}
 		return own.isUpgraded || own.states[source] != ""
 	})
+}
+
+// hasRestartedCheckpointTasks reports whether the steps so far make a checkpoint task of the same release load the
+// offset syncs again.
+func (m *flowModel) hasRestartedCheckpointTasks() bool {
+	const checkpoint = flow.CheckpointConnectorClass
+	isSwitchedOff := m.settings[settingKey{flow.SourceConnectorClass, keyEnabled}] == "false" ||
+		m.settings[settingKey{checkpoint, mm2.KeyEmitCheckpointsEnabled}] == "false"
+	if m.isUpgraded || isSwitchedOff {
+		return false
+	}
+	return slices.ContainsFunc(append(m.perConnector(checkpoint), m), func(own *flowModel) bool {
+		if state, isChanged := own.states[checkpoint]; isChanged {
+			return state == stateRunning
+		}
+		for key := range own.settings {
+			if key.connector == checkpoint || key.connector == flow.WorkerComponent {
+				return true
+			}
+		}
+		return false
+	})
+}
+
+var checkpointRestartWarnings flow.Cache[string]
+
+// CheckpointRestartWarning says what a restart of the checkpoint tasks costs lagging groups, or returns "". From 3.4.1
+// to 3.7.0, a starting task keeps only the newest offset sync of each partition (KAFKA-15905).
+func CheckpointRestartWarning(f *flow.Flow) string {
+	return checkpointRestartWarnings.PerFlow(f, describeLostSyncs)
+}
+
+func describeLostSyncs(f *flow.Flow) string {
+	possible, affected := f.PossibleReleases().TranslationGenerations, mm2.GenerationsBetween(mm2.Gen341, mm2.Gen352)
+	// A task that is down has lost them already.
+	isDown := activity.MM2DownReason(f) != nil || activity.ConnectorDownReason(f, flow.CheckpointConnectorClass) != ""
+	if possible&affected == 0 || isDown || !hasGroupBehindNewestSync(f) {
+		return ""
+	}
+	const loss = "restart loses offset syncs (KAFKA-15905), so lagging or idle groups may then need mm2doctor translate."
+	if possible&^affected == 0 {
+		return "The " + loss
+	}
+	return "Before 3.7.1, the " + loss
+}
+
+// hasGroupBehindNewestSync reports whether a group's translation rests on an older offset sync. The checkpoints
+// stand in for the groups that --group leaves out.
+func hasGroupBehindNewestSync(f *flow.Flow) bool {
+	isBehind := func(row flow.GroupPartition, offset int64) bool {
+		syncs := row.SyncSummary().OrZero()
+		return syncs != nil && offset >= 0 && offset < syncs.Newest.Upstream
+	}
+	isSelectedBehind := func(row flow.GroupPartition) bool { return isBehind(row, row.SourceOffset().ValueOr(-1)) }
+	isOtherBehind := func(c snapshot.Checkpoint) bool {
+		topic, _ := f.SourceTopicOf(c.Topic)
+		return !f.IsGroupSelected(c.Group) && isBehind(f.ResolveGroupPartition("", cmp.Or(topic, c.Topic), c.Partition), c.Upstream)
+	}
+	return slices.ContainsFunc(f.GroupPartitions, isSelectedBehind) || slices.ContainsFunc(f.CheckpointSummary.OrZero().Newest, isOtherBehind)
 }
 
 var restartWarnings flow.Cache[string]

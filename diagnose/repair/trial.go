@@ -71,6 +71,9 @@ func (t *trial) render(fix Fix) finding.Fix {
 	if f != nil && (fix.RestartsSourceTasks || t.main.hasRestartedSourceTasks()) {
 		t.warnings = appendSentence(t.warnings, RestartWarning(f))
 	}
+	if f != nil && (fix.RestartsSourceTasks && t.main.isDedicated() || t.main.hasRestartedCheckpointTasks()) {
+		t.notes = appendSentence(t.notes, CheckpointRestartWarning(f))
+	}
 	if t.main.hasStarted {
 		fix.WaitMs = max(fix.WaitMs, RestartToFirstCommitMs(f))
 	} else if fix.WaitMs > 0 && f != nil && activity.MM2DownReason(f) != nil {

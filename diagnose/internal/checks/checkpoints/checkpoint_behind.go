@@ -103,16 +103,9 @@ func (overdueCheckpoint) Fixes(m check.MergedFinding) []repair.Fix {
 	}
 	words := repair.DeploymentPhrasesFor(f)
 	text := fmt.Sprintf("Run diagnose again with %s, correct what it finds, then restart %s.", words.LogLocation, words.WhatToRestart)
-	switch version := f.PossibleReleases().Version; {
-	case version.IsZero():
-		text += " In versions 3.4.1 to 3.7.0, a restart leaves lagging groups without new checkpoints until they " +
-			"pass the newest offset sync (KAFKA-15905)."
-	case version.Before(3, 4, 1):
+	if version := f.PossibleReleases().Version; !version.IsZero() && version.Before(3, 4, 1) {
 		text += " Up to version 3.4.0, one group with a null committed offset blocks all groups of its task " +
 			"(KAFKA-14545): upgrade."
-	case version.Before(3, 7, 1):
-		text += " In this version a restart leaves lagging groups without new checkpoints until they pass the newest " +
-			"offset sync (KAFKA-15905)."
 	}
 	return repair.SearchLogFix(flow.CheckpointConnectorClass, text, repair.RestartToFirstCommitMs(f),
 		repair.DiagnoseWithLogStep(f), restartConnectorStep())

@@ -198,9 +198,7 @@ func (p staleCheckpoints) Fixes(check.MergedFinding) []repair.Fix {
 		return []repair.Fix{repair.ReplicateFromStartFix(f, wanted)}
 	}
 	if v := f.PossibleReleases().Version; !v.IsZero() && v.Before(3, 7, 1) {
-		text := fmt.Sprintf("Restart %s: up to version 3.7.0, it does not reload old checkpoints. In versions 3.4.1 "+
-			"to 3.7.0, a restart temporarily leaves lagging groups of other topics without new checkpoints "+
-			"(KAFKA-15905). Never write a tombstone to %s.",
+		text := fmt.Sprintf("Restart %s: up to version 3.7.0, it does not reload old checkpoints. Never write a tombstone to %s.",
 			repair.DeploymentPhrasesFor(f).WhatToRestart, f.CheckpointsTopic)
 		return repair.MM2Fix(text, repair.RestartToFirstCommitMs(f), restartConnectorStep())
 	}
