@@ -19,6 +19,7 @@ type aspect int
 const (
 	runningConnectors aspect = iota
 	sourceOffsets
+	sourceAlias
 	clusterAddresses
 	topicNaming
 	workerState
@@ -32,7 +33,8 @@ const (
 // connector's name and the source alias, so these two count as much as the topic that holds the offsets.
 var settingsOfAspect = [...][]string{
 	runningConnectors: {"connector.class"},
-	sourceOffsets:     {"offset.storage.topic", "offsets.storage.topic", "name", "source.cluster.alias"},
+	sourceOffsets:     {"offset.storage.topic", "offsets.storage.topic", "name"},
+	sourceAlias:       {"source.cluster.alias"},
 	clusterAddresses:  {"bootstrap.servers", "source.cluster.bootstrap.servers", "target.cluster.bootstrap.servers"},
 	topicNaming: {
 		"replication.policy.class", "replication.policy.separator",
@@ -73,7 +75,7 @@ type settingID struct {
 // locatesState reports whether the setting decides where records, stored offsets or offset syncs are. The checkpoint
 // and heartbeat connectors only follow the source connector in that.
 func (id settingID) locatesState() bool {
-	isOfState := slices.Contains([]aspect{sourceOffsets, clusterAddresses, topicNaming, workerState, offsetSyncs}, id.aspect)
+	isOfState := slices.Contains([]aspect{sourceOffsets, sourceAlias, clusterAddresses, topicNaming, workerState, offsetSyncs}, id.aspect)
 	return isOfState && id.component&(conf.CheckpointConnector|conf.HeartbeatConnector) == 0
 }
 

@@ -10,10 +10,12 @@ var effectOfAspect = [...]string{
 	runningConnectors: "this fix starts or stops a flow or one of its connectors.",
 	sourceOffsets: "this fix makes MirrorMaker 2 lose track of its stored source offsets, so every " +
 		"record is replicated again.",
+	sourceAlias: "this fix makes MirrorMaker 2 lose track of its stored source offsets, so every " +
+		"record is replicated again. It renames the target topics that have the alias as a prefix.",
 	clusterAddresses: "this fix makes it connect to other brokers. If those brokers belong to another " +
 		"cluster, MirrorMaker 2 then finds no stored offsets, or offsets that are wrong for that cluster.",
 	topicNaming: "this fix can rename the target topics and the internal topics. The old topics then get " +
-		"no more records, and consumers have to move to the new ones.",
+		"no more records, the new ones lack the earlier records, and consumers have to move to the new ones.",
 	workerState: "this fix changes the worker's group or storage topics. Workers that have the fix do " +
 		"not join the Connect cluster of workers that lack it. The two sets of workers can then replicate " +
 		"the same records twice.",
@@ -25,6 +27,9 @@ var effectOfAspect = [...]string{
 		"overwritten.",
 	syncedMetadata: "this fix changes which ACLs or topic settings are synced to the target.",
 }
+
+// newPolicyRenames goes with advice in words to change the replication policy, which no trial sees.
+const newPolicyRenames = "Another policy renames the target topics, and the new ones lack the earlier records."
 
 // warnOfChanges returns the warning of a fix, given the aspects that it changes from release
 // 4.0 on and before.

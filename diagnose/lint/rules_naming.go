@@ -199,7 +199,7 @@ func (p separatorInAlias) describe() draft {
 		consequence: "A flow in the opposite direction replicates such topics back, heartbeats whatever the filters say, " +
 			"and their names grow without end.",
 		fixes: f.setup.textOnlyFix("Use aliases without that character, and the same alias for a cluster in every " +
-			"configuration. This renames the target topics."),
+			"configuration. This renames the target topics, and replicates every record again."),
 	}
 }
 

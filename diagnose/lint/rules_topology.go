@@ -47,7 +47,7 @@ func (p fanIn) describe() draft {
 		cause:    fmt.Sprintf("%s and %s both keep topic names and write to the same topics on %s.", p.first.Name(), f.Name(), f.Target),
 		consequence: "Records from both sources are mixed in one topic, and groups with the same name overwrite each other's " +
 			"offsets.",
-		fixes: f.setup.textOnlyFix("Use DefaultReplicationPolicy, or make each flow replicate different topics."),
+		fixes: f.setup.textOnlyFix("Use DefaultReplicationPolicy, or make each flow replicate different topics. " + newPolicyRenames),
 	}
 }
 
@@ -111,7 +111,7 @@ func (p identityCycle) describe() draft {
 		cause: strings.Join(names, ", ") + " form a cycle, keep topic names, and have overlapping topic filters. " +
 			"IdentityReplicationPolicy cannot detect that a record came from another cluster.",
 		consequence: "Each record is replicated in a loop forever.",
-		fixes:       last.setup.textOnlyFix("Remove one of the flows, or use DefaultReplicationPolicy."),
+		fixes:       last.setup.textOnlyFix("Remove one of the flows, or use DefaultReplicationPolicy. " + newPolicyRenames),
 	}
 }
 

@@ -176,7 +176,7 @@ func (p identityLoop) describe() draft {
 		flow:           p.second.Name(),
 		cause:          fmt.Sprintf("%s and %s both keep topic names, and their topic filters overlap%s", p.first.Name(), p.second.Name(), detail),
 		consequence:    "Each record is replicated back and forth forever.",
-		fixes:          p.second.setup.textOnlyFix("Replicate each topic in one direction only, or use DefaultReplicationPolicy."),
+		fixes:          p.second.setup.textOnlyFix("Replicate each topic in one direction only, or use DefaultReplicationPolicy. " + newPolicyRenames),
 	}
 }
 

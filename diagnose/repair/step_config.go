@@ -63,8 +63,7 @@ func (s ConfigStep) plan(m *flowModel) action {
 
 	a := m.deployment.set(changes)
 	if slices.ContainsFunc(changes, settingChange.renamesSourceCluster) {
-		a.warning = "The source connector stores its offsets under the source's alias, so after this fix it replicates " +
-			"every topic again from the beginning."
+		a.warning = newAliasWarning
 	}
 	return a
 }

@@ -118,6 +118,7 @@ func (t *trial) run(steps []Step) *objection {
 			return loop
 		}
 	}
+	t.warnOfRenamedTopics(before)
 	t.warnOfStoppedTopics(before)
 	return t.checkForNewLintError()
 }

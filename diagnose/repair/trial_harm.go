@@ -8,16 +8,18 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/loops"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
 // replication holds the settings that decide what a flow and its opposite flow replicate, at one point of a trial.
 type replication struct {
 	there, back   topicFilters
 	bothKeepNames bool // as far as is known
+	naming        mm2.Policy
 }
 
 func (m *flowModel) replicationNow() replication {
-	now := replication{there: m.topicFilters(), bothKeepNames: m.keepsTopicNames()}
+	now := replication{there: m.topicFilters(), bothKeepNames: m.keepsTopicNames(), naming: m.namingNow()}
 	if reverse := m.ReverseFlow(); reverse != nil {
 		back := m.model.of(reverse)
 		now.back = back.topicFilters()
