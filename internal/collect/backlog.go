@@ -63,7 +63,7 @@ func (c *collector) backlogs(f *snapshot.Flow) (out []backlog) {
 	src, dst := c.byAlias[f.Source], c.byAlias[f.Target]
 	policy := f.ReplicationPolicy(mm2.Version{})
 	for _, syncs := range f.Syncs.OrZero().Partitions {
-		name, _ := policy.FormatRemoteTopic(f.Source, syncs.Topic)
+		name := policy.TargetTopicName(f.Source, syncs.Topic)
 		from, to := src.partition(syncs.Topic, syncs.Partition), dst.partition(name, syncs.Partition)
 		if from == nil || to == nil || !from.End.Known() || !to.End.Known() {
 			continue

@@ -61,8 +61,8 @@ func (c *collector) topicsUsedOn(cl *cluster, flows []snapshot.Flow) []string {
 			if f.Source == cl.Alias {
 				names[topic] = true
 			}
-			if target, known := p.FormatRemoteTopic(f.Source, topic); known && f.Target == cl.Alias {
-				names[target] = true
+			if f.Target == cl.Alias {
+				names[p.TargetTopicName(f.Source, topic)] = true
 			}
 		}
 		for _, t := range f.AssignedPartitions.OrZero() {

@@ -32,7 +32,7 @@ func (c *collector) readLateFirstRecords(
 	}
 	var late []wire.ListedOffset
 	for i, first := range src.Client.ListOffsets(ctx, onSource) {
-		name, _ := policy.FormatRemoteTopic(f.Source, first.Topic)
+		name := policy.TargetTopicName(f.Source, first.Topic)
 		isLate := first.Err == nil && first.Offset == 0 && first.Timestamp > oldestSyncTimes[i]
 		if isLate && dst.partition(name, first.Partition) != nil {
 			late, onTarget = append(late, first), append(onTarget, firstRecordQuery(name, first.Partition))

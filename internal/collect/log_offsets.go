@@ -32,13 +32,12 @@ func (c *collector) chooseTopics(flows []snapshot.Flow) {
 			if origin, isReturned := p.OriginOn(f.Target, t); isReturned && dst.topics[origin] != nil {
 				dst.needed[origin] = true
 			}
-			if name, known := p.FormatRemoteTopic(f.Source, t); known {
-				dst.needed[name], dst.replicatedTopics[name], dst.needsStableOffset[name] = true, true, true
-				if dst.topics[name] == nil {
-					src.needsOldestTime[t] = true
-				} else if s := src.topics[t]; s != nil && (len(s.Partitions) > len(dst.topics[name].Partitions) || synced[t] < len(s.Partitions)) {
-					src.needsOldestTime[t] = true
-				}
+			name := p.TargetTopicName(f.Source, t)
+			dst.needed[name], dst.replicatedTopics[name], dst.needsStableOffset[name] = true, true, true
+			if dst.topics[name] == nil {
+				src.needsOldestTime[t] = true
+			} else if s := src.topics[t]; s != nil && (len(s.Partitions) > len(dst.topics[name].Partitions) || synced[t] < len(s.Partitions)) {
+				src.needsOldestTime[t] = true
 			}
 		}
 		if c.TopicsConsumedOnTargets {

@@ -56,6 +56,9 @@ func (row GroupPartition) Checkpoint() snapshot.Fact[snapshot.Checkpoint] {
 	if c := row.checkpoint; c != nil {
 		return snapshot.KnownFact(*c)
 	}
+	if reason := row.partition.remoteUnknown; reason != nil && len(row.group.checkpoints) > 0 {
+		return snapshot.UnknownFact[snapshot.Checkpoint](reason) // it may be among those with other names
+	}
 	return deref(entryFact[snapshot.Checkpoint](row.Flow.CheckpointSummary, nil))
 }
 

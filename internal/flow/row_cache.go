@@ -31,6 +31,7 @@ type rowData struct {
 type topicData struct {
 	flow                     *Flow
 	remote                   string
+	remoteUnknown            *snapshot.UnknownReason // set if remote is only a guess, under which nothing is looked up
 	sourceTopic, targetTopic snapshot.Fact[*snapshot.Topic]
 	filter                   lazy[FilterDecision]
 	hasShrunkPartition       lazy[bool]
@@ -61,12 +62,16 @@ type groupData struct {
 // ResolveGroupPartition looks up a group and source partition. Pass an empty group to query only the partition.
 func (f *Flow) ResolveGroupPartition(group, topic string, part int32) GroupPartition {
 	p, g := f.resolvePartition(topic, part), f.resolveGroup(group)
-	return GroupPartition{&rowData{
+	row := &rowData{
 		Flow: f, Group: group, Topic: topic, Part: part, TargetTopicName: p.remote, partition: p, group: g,
 		source:     newCommit(f.Src.lookupCommit(g.source, topic, part)),
 		target:     newCommit(f.Dst.lookupCommit(g.target, p.remote, part)),
 		checkpoint: findCheckpoint(g.checkpoints, p.remote, part),
-	}}
+	}
+	if p.remoteUnknown != nil {
+		row.target, row.checkpoint = commit{offset: snapshot.UnknownFact[int64](p.remoteUnknown)}, nil
+	}
+	return GroupPartition{row}
 }
 
 func (f *Flow) resolvePartition(topic string, part int32) *partitionData {
@@ -93,6 +98,9 @@ func (f *Flow) resolveTopic(topic string) *topicData {
 		t.remote = f.TargetTopicName(topic)
 	}
 	t.sourceTopic, t.targetTopic = f.Src.LookupTopic(topic), f.Dst.LookupTopic(t.remote)
+	if t.remoteUnknown = f.TargetNameUnknownReason(topic); t.remoteUnknown != nil {
+		t.targetTopic = snapshot.UnknownFact[*snapshot.Topic](t.remoteUnknown)
+	}
 	f.topics[topic] = t
 	return t
 }
