@@ -53,6 +53,7 @@ func Run(s *snapshot.Snapshot, o Options) (*finding.Report, []flow.RecheckReques
 	}
 	e.aggregateSkips()
 	r := buildReport(model, e, o)
+	askAboutSilentWorker(model, r)
 	addLauncher(r, o.Launcher)
 	for i, f := range model.Flows {
 		setAvailability(&r.Flows[i], f)

@@ -39,6 +39,7 @@ type ConnectClient struct {
 	waited       time.Duration // retry time used so far
 	lastGoodURL  secret.URL    // tried first, so that a hanging worker times out only once
 	herderHungAt time.Time     // zero once it has answered again
+	allHungAt    time.Time     // when no worker answered the survey in time; likewise
 }
 
 // ConnectWorker is a worker's response to GET /.
@@ -378,7 +379,11 @@ func (c *ConnectClient) readTasks(ctx context.Context, m *MirrorConnector) {
 }
 
 func restFailureReason(err error) *snapshot.UnknownReason {
-	return &snapshot.UnknownReason{Code: "failed", API: "Connect REST", Why: err.Error()}
+	reason := &snapshot.UnknownReason{Code: "failed", API: snapshot.ConnectAPI, Why: err.Error()}
+	if IsWorkerSilent(err) {
+		reason.Code = "timeout" // "unreachable" is for a Kafka cluster
+	}
+	return reason
 }
 
 func taskStatus(class string, task int, s restState) snapshot.TaskStatus {
@@ -472,7 +477,7 @@ func FlowFromConnectors(source, target string, ms []MirrorConnector, v mm2.Versi
 }
 
 // noStartTimes is the reason why task start times are unknown in Connect mode.
-var noStartTimes = &snapshot.UnknownReason{Code: "not-asked", API: "Connect REST", Why: "the Kafka Connect REST API does not report " +
+var noStartTimes = &snapshot.UnknownReason{Code: "not-asked", API: snapshot.ConnectAPI, Why: "the Kafka Connect REST API does not report " +
 	"when tasks started"}
 
 // readConnect refreshes the flow's connectors, tasks and source offsets from the Connect REST API.

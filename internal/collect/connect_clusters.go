@@ -135,6 +135,11 @@ func (c *ConnectClient) Survey(ctx context.Context) (survey ConnectSurvey) {
 		client := cluster.Client
 		client.URLs, client.unidentified, client.kafkaClusterID = append(client.URLs, unanswered...), unanswered, cluster.Worker.ClusterID
 	}
+	if errors.Is(survey.Err(), context.DeadlineExceeded) {
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		c.allHungAt = time.Now()
+	}
 	return survey
 }
 

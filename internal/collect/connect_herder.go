@@ -19,14 +19,11 @@ func needsHerder(path string) bool {
 	return strings.HasPrefix(path, "/connectors/") && !strings.HasSuffix(path, "/status")
 }
 
-// getOnce tries each worker until one succeeds. It waits the whole timeout for a hanging herder only once.
+// getOnce tries each worker until one succeeds. It waits the whole timeout for a hanging herder or worker only once.
 func (c *ConnectClient) getOnce(ctx context.Context, path string, into any) (secret.URL, error) {
-	hc := *c.client()
-	if !needsHerder(path) {
-		return c.tryWorkers(ctx, &hc, path, into)
-	}
+	hc, isForHerder := *c.client(), needsHerder(path)
 	c.mu.Lock()
-	hasHung := time.Since(c.herderHungAt) < herderRetryAfter
+	hasHung := isForHerder && time.Since(c.herderHungAt) < herderRetryAfter || time.Since(c.allHungAt) < herderRetryAfter
 	c.mu.Unlock()
 	if hasHung {
 		hc.Timeout /= 15 // a second by default
@@ -35,7 +32,11 @@ func (c *ConnectClient) getOnce(ctx context.Context, path string, into any) (sec
 
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	if err == nil {
+		c.allHungAt = time.Time{}
+	}
 	switch {
+	case !isForHerder:
 	case err == nil:
 		c.herderHungAt = time.Time{}
 	case !hasHung && ctx.Err() == nil && errors.Is(err, context.DeadlineExceeded):

@@ -29,18 +29,23 @@ func (o *Config) fromConnect(ctx context.Context, s *Session, inputs *input.Load
 		worker, ms = s.survey.FirstWorker(), s.survey.Connectors()
 		// The files and the clusters can show why a worker has not come as far as running connectors.
 		hasAllFiles := len(inputs.Workers) == 1 && len(inputs.Connectors) > 0
-		runsNothing := err == nil && len(ms) == 0 || collect.IsWorkerSilent(err)
-		switch passing := collect.IsTransientConnectError(err); {
+		isSilent := collect.IsWorkerSilent(err)
+		if isSilent || hasAllFiles {
+			worker.URL = cmp.Or(worker.URL, strings.TrimRight(o.ConnectURL[0].WithoutLogin(), "/"))
+		}
+		// A diagnosis reports a silent worker. A command that writes must not go on with less than it was told to check.
+		canGoOn := collect.IsTransientConnectError(err) || isSilent && o.AllowPasted
+		switch runsNothing := err == nil && len(ms) == 0 || isSilent; {
 		case hasAllFiles && runsNothing:
-			ms, worker.URL = inputs.Connectors, cmp.Or(worker.URL, strings.TrimRight(o.ConnectURL[0].WithoutLogin(), "/"))
-		case len(inputs.Workers) == 1 && collect.IsWorkerSilent(err):
-			return problem.Errorf(problem.Incomplete, "%w. To find out why it does not start, add the connectors' JSON", err)
-		case err == nil:
-		case passing && len(inputs.Connectors) > 0:
 			ms = inputs.Connectors
-		case passing && len(o.Source) > 0 && len(o.Target) > 0:
+		case err == nil:
+		case canGoOn && len(inputs.Connectors) > 0:
+			ms = inputs.Connectors
+		case canGoOn && len(o.Source) > 0 && len(o.Target) > 0:
 			return o.inferConnectFlows(ctx, s, inputs, worker)
-		case passing:
+		case len(inputs.Workers) == 1 && isSilent:
+			return problem.Errorf(problem.Incomplete, "%w. To find out why it does not start, add the connectors' JSON", err)
+		case canGoOn:
 			return problem.Errorf(problem.Incomplete, "%w. For a report without it, add the connectors' JSON, or --source and --target", err)
 		default:
 			return problem.Wrap(problem.Incomplete, err)
@@ -118,6 +123,9 @@ func (o *Config) inferConnectFlows(ctx context.Context, s *Session, inputs *inpu
 		f := &s.Request.Flows[i]
 		f.Mode = mm2.ModeConnect
 		o.describeWorker(s, f, w)
+	}
+	if err == nil && len(s.Request.Flows) == 0 { // the report mentions a worker only with its flows
+		o.note(s.survey.Err().Error())
 	}
 	return err
 }

@@ -40,6 +40,14 @@ func (unknown *UnknownReason) IsRequestFailure() bool {
 	return unknown != nil && (unknown.Code == "denied" || unknown.Code == "timeout" || unknown.Code == "unreachable" || unknown.Code == "failed")
 }
 
+// ConnectAPI is the UnknownReason.API of a request to a Connect worker.
+const ConnectAPI = "Connect REST"
+
+// IsWorkerSilent reports whether a Connect worker refused the connection, or did not answer in time.
+func (unknown *UnknownReason) IsWorkerSilent() bool {
+	return unknown != nil && unknown.API == ConnectAPI && unknown.Code == "timeout"
+}
+
 // HasSameCause reports whether two facts are unknown for one reason, whichever requests would have read them.
 func (unknown *UnknownReason) HasSameCause(other *UnknownReason) bool {
 	return unknown != nil && other != nil && unknown.Code == other.Code && unknown.Why == other.Why

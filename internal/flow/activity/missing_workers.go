@@ -1,6 +1,7 @@
 package activity
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -46,6 +47,22 @@ var signOfStopCache flow.Cache[string]
 func SignOfStop(f *flow.Flow) string { return signOfStopCache.PerFlow(f, findSignOfStop) }
 
 func findSignOfStop(f *flow.Flow) string {
+	sign := signOfStopOnClusters(f)
+	if !IsWorkerSilent(f) {
+		return sign
+	}
+	silence := "the Connect worker at " + cmp.Or(f.ConnectURL, "--connect-url") + " does not answer"
+	if sign == "" {
+		return silence
+	}
+	return silence + ", and " + sign
+}
+
+// IsWorkerSilent reports whether the flow's Connect worker was asked for its connectors, and gave no answer. The address
+// may be wrong, or another worker may run them, so that alone does not prove a stop.
+func IsWorkerSilent(f *flow.Flow) bool { return f.Tasks.Reason().IsWorkerSilent() }
+
+func signOfStopOnClusters(f *flow.Flow) string {
 	if state, why := Liveness(f); state == LivenessSuspect {
 		return strings.Replace(why, "MirrorMaker 2", "it", 1)
 	}
