@@ -202,6 +202,11 @@ func onlyAppearsRecreated(cause, effect *candidate) bool {
 	return cause.finding.Slug != slugs.AliasMismatch && !accuracy.IsProvenByTopicID(effect.problem)
 }
 
+func hasForgottenCheckpoint(row flow.GroupPartition) bool {
+	_, isForgotten := clues.ForgottenCheckpoint(row)
+	return isForgotten
+}
+
 func hasCheckpointButNoTargetOffset(row flow.GroupPartition) bool {
 	return row.Checkpoint().Known() && row.TargetOffset().Absent()
 }

@@ -290,6 +290,7 @@ var causesOf = map[finding.Code][]possibleCause{
 		{codes.ReadsAnotherTopic, nil},
 		{codes.GroupOffsetCommitDenied, nil},
 		{codes.GroupCoordinatorUnavailable, nil},
+		{codes.OffsetBeforeOldestSync, whenPartition(hasForgottenCheckpoint)},
 	},
 	codes.TargetOffsetsExpired: {
 		{codes.SourceConnectorNotWorking, nil},

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/clues"
 	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
@@ -44,7 +45,7 @@ func findUntranslatableOffset(row flow.GroupPartition) check.Problem {
 	}
 	translation, _, _ := row.SimulateTranslation(sourceOffset)
 	if !translation.Known {
-		return cmp.Or(findProbablyFrozenOffset(row), findGroupBehindTask(row))
+		return cmp.Or(findProbablyFrozenOffset(row), findProbablyForgottenCheckpoint(row), findGroupBehindTask(row))
 	}
 	if !translation.Untranslatable {
 		return nil
@@ -98,6 +99,22 @@ func findProbablyFrozenOffset(row flow.GroupPartition) check.Problem {
 		return nil
 	}
 	return untranslatableOffset{row: row, sourceOffset: row.SourceOffset().OrZero(), oldestSync: loaded, hasSafeOffset: true, dependsOnRelease: true}
+}
+
+// findProbablyForgottenCheckpoint waits until the commit is overdue, since a later release would make it after all.
+func findProbablyForgottenCheckpoint(row flow.GroupPartition) check.Problem {
+	loaded, isForgotten := clues.ForgottenCheckpoint(row)
+	isKnownToBeDue := row.Flow.IsGroupOffsetSyncOn() == tristate.Yes && offsetbounds.IsCommitOverdue(row, row.Checkpoint().OrZero())
+	if !isForgotten || !isKnownToBeDue {
+		return nil
+	}
+	return untranslatableOffset{
+		row:              row,
+		sourceOffset:     row.SourceOffset().OrZero(),
+		oldestSync:       loaded,
+		hasSafeOffset:    row.TargetOffset().ValueOr(-1) >= 0,
+		dependsOnRelease: true,
+	}
 }
 
 // isOutdatedInPaste reports whether a checkpoint in pasted output of Kafka's tools is outdated. Such output has no
@@ -174,7 +191,9 @@ func (p untranslatableOffset) Finding() *finding.Finding {
 		fd.Bugs = []string{"KAFKA-14666"}
 	case p.dependsOnRelease:
 		fd.Cause = "if MirrorMaker 2 is older than 3.7.1 (--mm2-version), its restart has dropped the older offset syncs, and " + fd.Cause
-		fd.Bugs, fd.Notice = []string{bug}, "the offset on "+f.Target+" is probably frozen since MirrorMaker 2 restarted ("+bug+")"
+		if fd.Bugs = []string{bug}; p.hasSafeOffset {
+			fd.Notice = "the offset on " + f.Target + " is probably frozen since MirrorMaker 2 restarted (" + bug + ")"
+		}
 	case f.PossibleReleases().TranslationGenerations&^mm2.GenerationsBetween(mm2.Gen341, mm2.Gen352) == 0:
 		if fd.Bugs = []string{bug}; fd.Notice != "" {
 			fd.Notice += " (" + bug + ")"

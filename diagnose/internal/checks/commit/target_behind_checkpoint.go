@@ -2,8 +2,10 @@ package commit
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/clues"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
@@ -92,9 +94,21 @@ func (overdueCommit) Fixes(m check.MergedFinding) []repair.Fix {
 		return repair.StartMM2Fix(m.Flow)
 	}
 	words := repair.DeploymentPhrasesFor(m.Flow)
+	if rows := m.GroupPartitions(); len(rows) > 0 && !slices.ContainsFunc(rows, needsOtherCauseThanRestart) {
+		text := "Before 3.7.1, a restarted task never commits the earlier checkpoints of a lagging or idle group (KAFKA-15905), and " +
+			"another restart does not help. Set the offsets with mm2doctor translate. If " + words.LogLocation +
+			" has `Unable to sync offsets for consumer group`, the cause is that error instead."
+		return repair.KafkaFix(text, 0, repair.SetExactOffsetsSteps(m.Flow, rows)...)
+	}
 	text := fmt.Sprintf("Search for `Unable to sync offsets for consumer group` in %s. One possible cause is a "+
 		"missing Read ACL on the group or topic. Fix the logged error, "+
 		"then restart %s.", words.LogLocation, words.WhatToRestartShort)
 	restart := repair.RestartStep{flow.CheckpointConnectorClass}
 	return repair.SearchLogFix(flow.CheckpointConnectorClass, text, repair.NextCommitWaitMs(m.Flow), restart)
+}
+
+// needsOtherCauseThanRestart reports whether a restart of the checkpoint task cannot explain the missing commit.
+func needsOtherCauseThanRestart(row flow.GroupPartition) bool {
+	_, isForgotten := clues.ForgottenCheckpoint(row)
+	return !isForgotten && !clues.MayBeForgottenByUnseenRestart(row)
 }
