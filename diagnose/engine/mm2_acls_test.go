@@ -1,6 +1,8 @@
 package engine
 
 import (
+	"slices"
+	"strings"
 	"testing"
 
 	"github.com/mm2doctor/mm2doctor/fixtures/support/flows"
@@ -32,4 +34,19 @@ func TestOnlyWhatRunsNeedsACLs(t *testing.T) {
 		{name: "old brokers", change: withoutSyncs("2.7"), want: finding.Error, inCause: "IDEMPOTENT_WRITE on the cluster"},
 		{name: "newer brokers", change: withoutSyncs("2.8")},
 	})
+}
+
+func TestUnknownPrincipalIsADetailWithoutALogin(t *testing.T) {
+	for login, isDetail := range map[string]bool{"": true, "User:ops": false} {
+		s := workingFlow(t)
+		for i := range s.Clusters {
+			s.Clusters[i].Principal = login
+			secure(&s.Clusters[i], "")
+		}
+		r := wantVerdict(t, "an authorizer", s, finding.VerdictHealthy)
+		entries := slices.DeleteFunc(r.NotChecked, func(n finding.NotChecked) bool { return !strings.Contains(n.Why, "principal") })
+		if len(entries) < 2 || slices.ContainsFunc(entries, func(n finding.NotChecked) bool { return n.IsDetail != isDetail }) {
+			t.Errorf("login %q: %+v", login, entries)
+		}
+	}
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/checks/replication"
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/checks/worker"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
@@ -113,6 +114,9 @@ func (s skip) notChecked(code finding.Code) finding.NotChecked {
 	}
 	if s.reason != nil && s.reason.Code == "denied" {
 		n.Needs = "the ACL named in MM2D-003"
+	}
+	if s.reason != nil && s.reason.Code == worker.ReasonNoLogin {
+		n.IsDetail = true
 	}
 	return n
 }

@@ -83,18 +83,29 @@ func aclsUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReas
 	return first
 }
 
+// ReasonNoLogin is the code of an unknown principal that is not worth a line of the first screen: nothing shows that
+// clients authenticate, or that they are denied anything.
+const ReasonNoLogin = "no-login"
+
+func isReadWithoutLogin(c *flow.Cluster) bool {
+	return c.Principal == "" && !c.UsesMM2Credentials && (c.CommandConfig == "" || c.HasPlaintextConfig)
+}
+
 func principalUnknownReason(f *flow.Flow, c *flow.Cluster) *snapshot.UnknownReason {
-	var why string
+	reason := &snapshot.UnknownReason{Code: "undetermined", Cluster: c.Alias}
 	switch principal := walk.PrincipalOn(f, c); {
 	case principal == "":
-		why = "MirrorMaker 2's principal is unknown, so its permissions cannot be derived from the ACLs"
+		reason.Why = "MirrorMaker 2's principal is unknown, so its permissions cannot be derived from the ACLs"
+		if isReadWithoutLogin(c) && !isFlowFailing(f) {
+			reason.Code = ReasonNoLogin
+		}
 	case walk.IsPrincipalInDoubt(f, c):
-		why = fmt.Sprintf("the ACLs deny %s an operation that MirrorMaker 2 has just performed: the brokers know it "+
+		reason.Why = fmt.Sprintf("the ACLs deny %s an operation that MirrorMaker 2 has just performed: the brokers know it "+
 			"as a different principal", principal)
 	default:
 		return nil
 	}
-	return &snapshot.UnknownReason{Code: "undetermined", Cluster: c.Alias, Why: why}
+	return reason
 }
 
 // isAboutTopics returns a function that reports whether a logged failure names one of the topics and no group.

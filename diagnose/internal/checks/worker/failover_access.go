@@ -51,6 +51,9 @@ func compareAccess(f *flow.Flow) failoverAccess {
 	case len(compared.UnnamedGroups) > 0:
 		result.Undecided = undecided(" for %s: no ACL on %s names a principal for them",
 			flow.JoinTruncated(compared.UnnamedGroups, 3), f.Source)
+		if isReadWithoutLogin(f.Src) && isReadWithoutLogin(f.Dst) {
+			result.Undecided.Code = ReasonNoLogin
+		}
 	}
 	return result
 }
