@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/clues"
@@ -108,13 +109,13 @@ func (g *errorGroup) quote(f *flow.Flow) string {
 	return quoteLogMessage(f, snapshot.LogMessage{Text: g.Text, Count: g.Count, FirstSeen: g.FirstSeen, LastSeen: g.LastSeen})
 }
 
-// names lists the brokers, topics, groups and tasks that the errors name.
+// names lists the clusters, brokers, topics, groups and tasks that the errors name.
 func (g *errorGroup) names(f *flow.Flow) string {
 	var out []string
-	for i, noun := range []string{"broker", "topic", "group", "logged by"} {
+	for i, noun := range []string{"on cluster", "broker", "topic", "group", "logged by"} {
 		var names []string
 		for _, x := range g.entries {
-			name := [...]string{brokerWithClusterText(f, x.Broker), x.Topic, x.Group, x.Task}[i]
+			name := [...]string{g.unreachedCluster(f, x), brokerWithClusterText(f, x.Broker), x.Topic, x.Group, x.Task}[i]
 			if name != "" && !slices.Contains(names, name) {
 				names = append(names, name)
 			}
@@ -124,6 +125,19 @@ func (g *errorGroup) names(f *flow.Flow) string {
 		}
 	}
 	return strings.Join(out, "; ")
+}
+
+// unreachedCluster returns the cluster of the client that logged a failed connection, or "". Kafka's clients often name
+// the broker only by its node id, which both clusters may have.
+func (g *errorGroup) unreachedCluster(f *flow.Flow, x snapshot.LogError) string {
+	role, isKnown := mm2.ClientRoles[x.Client]
+	switch isOfConnection := g.cause != nil && g.cause.Family == mm2.FamilyConnection; {
+	case !isKnown || !isOfConnection || x.Broker != "":
+		return ""
+	case role.UsesSource:
+		return strconv.Quote(f.Source)
+	}
+	return strconv.Quote(f.Target)
 }
 
 // brokerWithClusterText adds to a broker's address the cluster that has it as a bootstrap server.
