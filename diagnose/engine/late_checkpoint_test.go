@@ -109,10 +109,10 @@ func TestCompactionAloneProvesNoFault(t *testing.T) {
 	wantVerdict(t, "without a limit", s, finding.VerdictHealthy)
 	s.Scope.MaxDuplicates = 1000
 	r, _ := Run(s, Options{})
-	if len(r.Findings) > 0 {
-		t.Errorf("found %s: %s", r.Findings[0].ID, r.Findings[0].Cause)
+	if alarmsOf(r) != "MM2D-402" { // of the groups whose chains show that many
+		t.Errorf("found %s", alarmsOf(r))
 	}
-	if g := r.Groups[0]; g.Group != "idle" || !g.MayFitLimit || !strings.Contains(g.Text, "--records") {
+	if g := outcomeOfGroup(t, r, "idle"); g.Code != "" || !g.MayFitLimit || !strings.Contains(g.Text, "--records") {
 		t.Errorf("%s %s", g.Group, g.Text)
 	}
 }

@@ -129,13 +129,14 @@ func TestLeftoverOffsetThatWouldSkipIsAFault(t *testing.T) {
 		s := livedIn(t, "healthy", group)
 		target := flow.NewModel(s).Flows[0].Dst
 		end := target.Topic(topic).Partitions[0].End.OrZero()
-		for i, g := range target.Groups().OrZero() {
-			if g.ID == group {
-				others := slices.DeleteFunc(g.Offsets.OrZero(), func(o snapshot.CommittedOffset) bool { return o.Topic == topic && o.Partition == 0 })
-				atEnd := snapshot.CommittedOffset{Topic: topic, Offset: end, LeaderEpoch: -1}
-				target.Groups().OrZero()[i].Offsets = snapshot.KnownFact(append([]snapshot.CommittedOffset{atEnd}, others...))
-			}
+		atEnd := snapshot.Group{
+			ID: group, State: snapshot.KnownFact(kafka.StateEmpty), Type: snapshot.KnownFact(kafka.TypeClassic),
+			Offsets: snapshot.KnownFact([]snapshot.CommittedOffset{{Topic: topic, Offset: end, LeaderEpoch: -1}}),
 		}
+		at := slices.IndexFunc(s.Clusters, func(c snapshot.Cluster) bool { return c.Alias == target.Alias })
+		flows.EditFact(&s.Clusters[at].Groups, func(groups *[]snapshot.Group) {
+			*groups = append(slices.DeleteFunc(*groups, func(g snapshot.Group) bool { return g.ID == group }), atEnd)
+		})
 		r, _ := Run(s, Options{})
 		if g := outcomeOfGroup(t, r, group); g.Outcome != finding.OutcomeSkipsRecords || r.Summary.Verdict == finding.VerdictHealthy {
 			t.Errorf("%s is %s: %s", group, r.Summary.Verdict, g.Text)

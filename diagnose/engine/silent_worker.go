@@ -18,9 +18,9 @@ func askAboutSilentWorker(model *flow.Model, r *finding.Report) {
 		if !activity.IsWorkerSilent(f) || info.SignOfStop == "" || info.HasFailedOver {
 			continue
 		}
-		if s := r.Summary; s.Verdict == finding.VerdictUnknown && s.Errors+s.Warnings == 0 {
+		if s := r.Summary; s.Verdict == finding.VerdictUnknown && s.Errors+s.Warnings == 0 || r.OpenQuestion != nil {
 			r.OpenQuestion = silentWorkerQuestion(f)
-		} else { // a report with a finding has no open question
+		} else { // a report with a finding has no open question, unless it suspects a stop
 			info.SignOfStop += " (`" + listConnectorsCommand(f) + "` on the worker's host decides)"
 		}
 		return

@@ -50,8 +50,9 @@ func excessOfRounding(row flow.GroupPartition, lasting *finding.CountRange) Exce
 	lagMax, _ := row.SourceConnector().OffsetLagMax()
 	lag := row.SyncSummary().OrZero().Newest.Upstream - row.SourceOffset().OrZero()
 	// Since 3.7.0, each offset flush writes an offset sync whatever the setting says (KAFKA-15906).
-	isFromLagMax := lagMax > flow.DefaultOffsetLagMax && lasting.IsAtMost(lagMax) && ageMs > f.OffsetFlushDeadlineMs()+f.CheckpointRound().Ms()
-	isOld := ageMs > frozenAfterMs(f) // until then, a burst explains any rounding (KAFKA-14610)
+	hasMissedFlush := ageMs > f.OffsetFlushDeadlineMs()+f.CheckpointRound().Ms() || f.Model.IsFromPaste()
+	isFromLagMax := lagMax > flow.DefaultOffsetLagMax && lasting.IsAtMost(lagMax) && hasMissedFlush
+	isOld := ageMs > frozenAfterMs(f) || f.Model.IsFromPaste() // until then, a burst explains any rounding (KAFKA-14610)
 	switch {
 	case isOld && row.IsRunningOnSource():
 		return Frozen
@@ -75,11 +76,12 @@ func willDuplicatesFitLimit(later *finding.CountRange, waits bool, budget int64)
 }
 
 // IsJudgedByDesign reports whether the duplicates are measured by what MirrorMaker 2 causes, and not by a fixed limit. That
-// needs an offset which keeps up with the checkpoints, and the times that pasted output lacks.
+// needs an offset which keeps up with the checkpoints. Pasted output has no times, so a running group may be frozen.
 func IsJudgedByDesign(row flow.GroupPartition) bool {
 	f := row.Flow
 	checkpoint, hasCheckpoint := row.Checkpoint().Value()
-	if f.Model.HasGivenDuplicatesLimit() || f.Model.IsFromPaste() || !hasCheckpoint || !row.SyncSummary().Known() {
+	mayBeFrozenUnseen := f.Model.IsFromPaste() && (!row.IsIdleOnSource() || row.SourceOffset().OrZero() != checkpoint.Upstream)
+	if f.Model.HasGivenDuplicatesLimit() || mayBeFrozenUnseen || !hasCheckpoint || !row.SyncSummary().Known() {
 		return false
 	}
 	reachesCheckpoint := f.IsGroupOffsetSyncOn() != tristate.No || row.TargetOffset().ValueOr(-1) >= checkpoint.Downstream

@@ -70,6 +70,9 @@ func (r *groupsRow) outcomeText() string {
 	if r.noun == duplicateNoun && !count.IsExact() && count.Max != nil {
 		count = finding.CountBetween(0, *count.Max)
 	}
+	if count.Min == 0 && mostOf(count) == 1 {
+		return strings.Replace(r.outcome, "%s", "up to 1 "+r.noun, 1)
+	}
 	if count.IsUnknown() {
 		return strings.Replace(r.outcome, "%s", r.noun+"s", 1) + ", number unknown"
 	}

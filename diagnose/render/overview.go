@@ -35,7 +35,8 @@ func (p *printer) printOverview() {
 		p.field("Where", p.whereOf(f))
 		p.printStageMarks(f)
 	}
-	if isInRows := p.isInGroupsRows(f) && !p.allGroupsResume() && !isOutage; !isInRows || !p.omits(omitTotals) {
+	isImpactInRows := p.isInGroupsRows(f) && !p.allGroupsResume() && !p.report.Summary.NeedsRecords && !isOutage
+	if !isImpactInRows || !p.omits(omitTotals) {
 		p.field("Impact", p.prose(p.impact(f)))
 	}
 	p.printCause(f)
@@ -181,10 +182,14 @@ func (p *printer) causeWithSubject(f *finding.Finding) string {
 	if s.Group == "" || p.whereOf(f) != "" || strings.HasPrefix(f.Cause, s.Group+" ") {
 		return f.Cause
 	}
-	if s.Partition != nil && *s.Partition >= 0 {
-		return fmt.Sprintf("%s in %s-%d: %s", s.Group, s.Topic, *s.Partition, f.Cause)
+	var subject []string
+	if !strings.HasPrefix(f.Cause, "group "+s.Group+" ") {
+		subject = append(subject, s.Group)
 	}
-	return s.Group + ": " + f.Cause
+	if s.Partition != nil && *s.Partition >= 0 {
+		subject = append(subject, fmt.Sprintf("in %s-%d", s.Topic, *s.Partition))
+	}
+	return strings.TrimPrefix(strings.Join(subject, " ")+": "+f.Cause, ": ")
 }
 
 func (p *printer) printCause(f *finding.Finding) {

@@ -9,7 +9,7 @@ import (
 const screenRows = term.StandardRows - 1
 
 // omission is a part of the report that is left to -v if the report does not fit the screen. The parts are listed in
-// the order in which they go. The verdict, the subjects, the chain, the impact, the cause, the leading fix and its
+// the order in which they go. The verdict, the groups, the cause, the leading fix and its
 // verification are not among them: for those, the report takes more rows.
 type omission int
 
@@ -28,15 +28,19 @@ const (
 
 func (p *printer) omits(part omission) bool { return p.omitted >= part }
 
-// fittedReport returns the fullest form of the report that fits the screen. If no form fits, it returns the shortest.
-func fittedReport(r *finding.Report, o Options) (p *printer, err error) {
+// fittedReport returns the fullest form of the report that fits the screen. If no form fits, it returns the shortest that
+// still has the totals.
+func fittedReport(r *finding.Report, o Options) (shortest *printer, err error) {
 	for omitted := omitNothing; omitted <= omitTotals; omitted++ {
-		p = &printer{Printer: term.Printer{Screen: o.Screen}, opts: o, report: r, omitted: omitted}
+		p := &printer{Printer: term.Printer{Screen: o.Screen}, opts: o, report: r, omitted: omitted}
 		if err = p.printReport(); err != nil || o.Verbose || p.rows()-p.requestedRows <= screenRows {
-			break
+			return p, err
+		}
+		if omitted < omitTotals {
+			shortest = p
 		}
 	}
-	return p, err
+	return shortest, nil
 }
 
 // needsClues reports whether pasted output leaves several explanations open. The user must then find the values behind

@@ -31,8 +31,11 @@ func (p *printer) printAction(f *finding.Finding) {
 
 func (p *printer) printLeadingFix(x *finding.Fix) {
 	text := x.TextWithout(x.Parts.Alternative)
-	if text == x.Parts.Paraphrase && len(x.Steps) > 0 && !isShownAsScript(x) && !p.opts.Verbose {
+	rest, hasParaphrase := strings.CutPrefix(text, x.Parts.Paraphrase)
+	isSaidBySteps := hasParaphrase && x.Parts.Paraphrase != "" || text == ""
+	if isSaidBySteps && len(x.Steps) > 0 && !isShownAsScript(x) && !p.opts.Verbose {
 		p.printStepsAsFix(x)
+		p.field("", p.prose(strings.TrimSpace(rest)))
 		return
 	}
 	p.field("Fix", p.prose(text))

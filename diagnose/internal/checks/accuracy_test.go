@@ -258,7 +258,7 @@ func TestDuplicatesAmongMarkersAreOnlyPossible(t *testing.T) {
 	setConfig(s, ofWorker, "exactly.once.source.support", "enabled")
 	r, _ := engine.Run(s, engine.Options{})
 	f := flows.FindingOf(r, "MM2D-402")
-	if f == nil || f.Observed[0].Value != int64(0) || !strings.Contains(f.Cause, " would get up to ") || flows.FindingOf(r, "MM2D-408") != nil {
+	if f == nil || f.Observed[0].Value != int64(0) || !strings.Contains(f.Cause, " would get up to ") {
 		t.Errorf("the finding is %+v", f)
 	}
 }

@@ -99,6 +99,8 @@ func (p manyDuplicates) describeExcess() string {
 	count := cmp.Or(outcome.Predict(row).Duplicates, finding.CountAtLeast(p.atLeast()))
 	text := fmt.Sprintf("%s would get %s in %s-%d", row.Group, count.WithNoun("duplicate"), row.Topic, row.Part)
 	switch {
+	case p.excess == outcome.Coarse && model.IsFromPaste():
+		return text
 	case p.excess == outcome.Frozen, p.excess == outcome.Coarse:
 		return text + ", where its offset rests on an offset sync from " + finding.FormatAge(outcome.AgeOfBasisMs(row)) + " ago"
 	case p.excess == outcome.NoExcess:
