@@ -101,11 +101,37 @@ func SyncDir(dir string) error {
 }
 
 // IsLocked reports whether a process is seen to hold the lock that Lock takes on a file.
-func IsLocked(name string) bool {
+func IsLocked(name string) bool { return lockStateOf(name) == lockHeld }
+
+// IsUnlocked reports whether no process holds that lock. On a file system without locks, it is false like IsLocked.
+func IsUnlocked(name string) bool { return lockStateOf(name) == lockFree }
+
+type lockState int
+
+const (
+	lockUnknown lockState = iota
+	lockFree
+	lockHeld
+)
+
+func lockStateOf(name string) lockState {
 	f, err := os.Open(name)
-	if err != nil {
-		return false
+	if errors.Is(err, fs.ErrNotExist) {
+		return lockFree
+	} else if err != nil {
+		return lockUnknown
 	}
 	defer f.Close()
-	return isLockedByOther(f)
+	return testLock(f)
+}
+
+// lockStateAfter interprets the result of a test lock. errHeld is how the platform reports another holder.
+func lockStateAfter(err, errHeld error) lockState {
+	switch {
+	case err == nil:
+		return lockFree
+	case errors.Is(err, errHeld):
+		return lockHeld
+	}
+	return lockUnknown
 }

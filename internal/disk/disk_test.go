@@ -82,3 +82,12 @@ func TestUnfinishedWritesOfOtherFilesStay(t *testing.T) {
 		}
 	}
 }
+
+func TestLockThatCannotBeTestedIsNeitherHeldNorFree(t *testing.T) {
+	held := errors.New("held")
+	for err, want := range map[error]lockState{nil: lockFree, held: lockHeld, errors.ErrUnsupported: lockUnknown} {
+		if got := lockStateAfter(err, held); got != want {
+			t.Errorf("after %v: %d, want %d", err, got, want)
+		}
+	}
+}

@@ -6,6 +6,6 @@ import "os"
 
 func Lock(*os.File) error { return nil }
 
-func isLockedByOther(*os.File) bool { return false }
+func testLock(*os.File) lockState { return lockUnknown }
 
 func isNotSupported(error) bool { return true }

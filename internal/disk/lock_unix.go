@@ -17,9 +17,9 @@ func Lock(f *os.File) error {
 	return err
 }
 
-// isLockedByOther takes a shared lock, so that two processes that only test the lock do not see each other.
-func isLockedByOther(f *os.File) bool {
-	return errors.Is(syscall.Flock(int(f.Fd()), syscall.LOCK_SH|syscall.LOCK_NB), syscall.EWOULDBLOCK)
+// testLock takes a shared lock, so that two processes that only test the lock do not see each other.
+func testLock(f *os.File) lockState {
+	return lockStateAfter(syscall.Flock(int(f.Fd()), syscall.LOCK_SH|syscall.LOCK_NB), syscall.EWOULDBLOCK)
 }
 
 func isNotSupported(err error) bool {

@@ -1,7 +1,6 @@
 package disk
 
 import (
-	"errors"
 	"os"
 
 	"golang.org/x/sys/windows"
@@ -14,11 +13,11 @@ func Lock(f *os.File) error {
 	return windows.LockFileEx(windows.Handle(f.Fd()), windows.LOCKFILE_EXCLUSIVE_LOCK|windows.LOCKFILE_FAIL_IMMEDIATELY, 0, 1, 0, behind)
 }
 
-// isLockedByOther takes a shared lock, so that two processes that only test the lock do not see each other.
-func isLockedByOther(f *os.File) bool {
+// testLock takes a shared lock, so that two processes that only test the lock do not see each other.
+func testLock(f *os.File) lockState {
 	behind := &windows.Overlapped{OffsetHigh: 1 << 30}
 	err := windows.LockFileEx(windows.Handle(f.Fd()), windows.LOCKFILE_FAIL_IMMEDIATELY, 0, 1, 0, behind)
-	return errors.Is(err, windows.ERROR_LOCK_VIOLATION)
+	return lockStateAfter(err, windows.ERROR_LOCK_VIOLATION)
 }
 
 func isNotSupported(error) bool { return true }

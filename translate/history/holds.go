@@ -2,8 +2,6 @@ package history
 
 import (
 	"context"
-	"errors"
-	"io/fs"
 	"os"
 	"slices"
 	"time"
@@ -77,14 +75,7 @@ func (r *Reader) Between(from, to plan.Cluster) (*History, error) {
 }
 
 // isStopped reports whether no process runs a wave. It is false if the wave's lock cannot be tested, as another user's.
-func (s Store) isStopped(name string) bool {
-	f, err := os.Open(s.lockPath(name))
-	if err != nil {
-		return errors.Is(err, fs.ErrNotExist)
-	}
-	f.Close()
-	return !disk.IsLocked(f.Name())
-}
+func (s Store) isStopped(name string) bool { return disk.IsUnlocked(s.lockPath(name)) }
 
 // commitFiles matches the files that are locked while follow commits.
 const commitFiles = ".commits.*.lock"
