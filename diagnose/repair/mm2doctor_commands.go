@@ -211,7 +211,11 @@ func KeepStateFix(f *flow.Flow, command, text, stepText string) Fix {
 		fix.NewInput = "state.json"
 	}
 	line := MM2DoctorCommand(command, MM2DoctorInputArgs(f), "--state-out", finding.ShellQuote(cmp.Or(f.Model.StateFile, fix.NewInput)))
-	fix.Steps = []Step{ManualStep{Text: stepText, Command: line}}
+	step := ManualStep{Text: stepText, Command: line}
+	if command == "follow" {
+		step.Undo = "stop it; the offsets that it has committed stay"
+	}
+	fix.Steps = []Step{step}
 	return fix
 }
 
