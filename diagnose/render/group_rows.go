@@ -61,7 +61,7 @@ func (r *groupsRow) addNotArriving(g *finding.GroupOutcome) {
 	}
 }
 
-// outcomeText gives only the upper end of a range of duplicates, which keeps the column narrow.
+// outcomeText keeps the column narrow: of a range, it gives the most duplicates, or the least unreplicated records.
 func (r *groupsRow) outcomeText() string {
 	count := r.count
 	if r.noun == "" {
@@ -69,6 +69,9 @@ func (r *groupsRow) outcomeText() string {
 	}
 	if r.noun == duplicateNoun && !count.IsExact() && count.Max != nil {
 		count = finding.CountBetween(0, *count.Max)
+	}
+	if r.outcome == notReplicated && !count.IsExact() && count.Min > 0 {
+		return fmt.Sprintf(notReplicated, fmt.Sprintf("%d+ records", count.Min))
 	}
 	if count.Min == 0 && mostOf(count) == 1 {
 		return strings.Replace(r.outcome, "%s", "up to 1 "+r.noun, 1)
@@ -107,7 +110,16 @@ const (
 )
 
 // hasGroupRows is false for one group, which is better served by its chain, and beside the table of --show-groups.
-func (p *printer) hasGroupRows() bool { return len(p.report.Groups) > 1 && !p.opts.ShowGroups }
+// If a cluster cannot be read, nothing is known of any group.
+func (p *printer) hasGroupRows() bool {
+	findings := p.report.Findings
+	isCutOff := len(findings) > 0 && findings[0].IsAboutConnection() && findings[0].Severity == finding.Error && !p.knowsAnyGroup()
+	return len(p.report.Groups) > 1 && !p.opts.ShowGroups && !isCutOff
+}
+
+func (p *printer) knowsAnyGroup() bool {
+	return slices.ContainsFunc(p.report.Groups, func(g finding.GroupOutcome) bool { return g.Outcome != finding.OutcomeUnknown })
+}
 
 // groupsRows returns a row for each outcome and cause, or one for each group.
 func (p *printer) groupsRows(isOneEach bool) (rows []*groupsRow) {
@@ -115,10 +127,17 @@ func (p *printer) groupsRows(isOneEach bool) (rows []*groupsRow) {
 	for i := range p.report.Groups {
 		g := &p.report.Groups[i]
 		verdict, count := p.verdictOn(g, isOneEach)
-		row := byVerdict[verdict]
+		key := verdict
+		if g.Code != "" { // one fault is one row, however hard it has hit each group so far
+			key.harm, key.state = 0, ""
+		}
+		row := byVerdict[key]
 		if row == nil || isOneEach {
 			row = &groupsRow{verdictOnGroups: verdict, count: finding.CountBetween(0, 0)}
-			byVerdict[verdict], rows = row, append(rows, row)
+			byVerdict[key], rows = row, append(rows, row)
+		}
+		if row.harm = min(row.harm, verdict.harm); verdict.state == stateBroken {
+			row.state = stateBroken
 		}
 		row.groups, row.total = append(row.groups, p.clean(g.Group)), row.total+1
 		if verdict.outcome == notReplicated {
@@ -190,20 +209,21 @@ func (p *printer) verdictOn(g *finding.GroupOutcome, isAlone bool) (verdictOnGro
 		}
 	}
 	isStopped := slices.Contains(finding.Stops, g.Holdup) || g.Stalled
+	maySkip := g.Outcome == finding.OutcomeUnknown && !g.Skipped.IsUnknown() && !g.Skipped.IsZeroCount()
 	switch {
 	case g.Outcome == finding.OutcomeWrongTopic:
 		set(losesRecords, "reads another topic", nil, "")
 	case g.Outcome == finding.OutcomeRecordsMissing && !g.Missing.IsUnknown() && !g.MayBeHarmless:
 		set(losesRecords, "misses %s", g.Missing, "record")
+	case g.Outcome == finding.OutcomeSkipsRecords, maySkip && g.Code != "":
+		set(losesRecords, "skips %s", g.Skipped, "record")
 	case len(g.NotArriving) > 0:
 		set(min(harmOfOutcome[g.Outcome], hasStopped), notReplicated, nil, "record")
 	case g.Outcome == finding.OutcomeRecordsMissing:
 		set(losesRecords, "lacks records", nil, "")
-	case g.Outcome == finding.OutcomeSkipsRecords:
-		set(losesRecords, "skips %s", g.Skipped, "record")
 	case g.Outcome == finding.OutcomeNoOffset:
 		set(lacksOffset, "no usable offset", nil, "")
-	case g.Outcome == finding.OutcomeUnknown && !g.Skipped.IsUnknown() && !g.Skipped.IsZeroCount():
+	case maySkip:
 		set(isUnknown, "skips %s", g.Skipped, "record")
 	case g.AwaitsOffset && g.Outcome == finding.OutcomePending:
 		set(lacksOffset, "no offset yet", nil, "")
@@ -214,7 +234,7 @@ func (p *printer) verdictOn(g *finding.GroupOutcome, isAlone bool) (verdictOnGro
 	case g.Outcome == finding.OutcomeResumes && isAbandoned(g):
 		set(isLeftOut, "is reset", nil, "")
 		v.why = cmp.Or(v.why, "no members; below the log start")
-	case g.Outcome == finding.OutcomeExcluded && !isStopped:
+	case len(g.ExcludedTopics) > 0 && (g.Code == "" && !isStopped || g.Outcome == finding.OutcomeExcluded):
 		set(lacksTopic, "lacks "+joinFirst(p.Screen, p.cleanAll(g.ExcludedTopics), 1), nil, "")
 		v.why = labelOfCode(codes.GroupTopicFilteredOut.String())
 	default:

@@ -12,6 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/fixtures/support/flows"
 	"github.com/mm2doctor/mm2doctor/fixtures/support/golden"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 )
 
@@ -122,5 +123,37 @@ func TestNamesInRowsStayText(t *testing.T) {
 	}
 	if got := string(text(t, r, standardScreen)); strings.Contains(got, "\x1b") || !strings.Contains(got, `lacks \x1b%s`) {
 		t.Errorf("got\n%s", got)
+	}
+}
+
+func TestRowsKeepWhatIsWorstOfEachGroup(t *testing.T) {
+	some := finding.CountBetween(7, 7)
+	waiting := map[kafka.TopicPartition]*finding.CountRange{{Topic: "orders"}: finding.CountBetween(900, 1200)}
+	r := healthy()
+	r.Groups = []finding.GroupOutcome{
+		{Group: "cut-off", Outcome: finding.OutcomePending, NotArriving: waiting, Holdup: finding.HoldupProcess},
+		{Group: "ahead", Outcome: finding.OutcomeSkipsRecords, Loss: finding.Loss{Skipped: some}, NotArriving: waiting, Code: "MM2D-404"},
+		{Group: "audit", Outcome: finding.OutcomePending, Duplicates: some, ExcludedTopics: []string{"audit-log"}},
+	}
+	var got []string
+	for _, row := range (&printer{report: r}).wideRowViews() {
+		got = append(got, row.Groups+": "+row.Outcome)
+	}
+	if want := []string{"ahead: skips 7 records", "cut-off: 900+ records not replicated", "audit: lacks audit-log"}; !slices.Equal(got, want) {
+		t.Errorf("got %q", got)
+	}
+}
+
+func TestShortScreenKeepsFaultyGroupsApartFromSoundOnes(t *testing.T) {
+	var rows []*groupsRow
+	for i, h := range []harm{losesRecords, lacksOffset, lacksOffset, hasStopped, isUnknown, lacksTopic, resumes, isLeftOut} {
+		rows = append(rows, &groupsRow{verdictOnGroups: verdictOnGroups{harm: h}, groups: []string{fmt.Sprint(i)}, total: 1})
+	}
+	var got [][]string
+	for _, row := range mergeMildRows(rows, maxGroupsRows) {
+		got = append(got, row.groups)
+	}
+	if fmt.Sprint(got) != "[[0] [1] [2] [3] [4 5] [6 7]]" {
+		t.Errorf("got %v", got)
 	}
 }

@@ -46,12 +46,28 @@ func mergeMildRows(rows []*groupsRow, most int) (merged []*groupsRow) {
 	if len(merged) <= most {
 		return merged
 	}
-	rest := merged[most-1]
-	for _, r := range merged[most:] {
+	split := slices.IndexFunc(merged, func(r *groupsRow) bool { return r.harm >= resumes })
+	if split < 0 {
+		return mergeLastRows(merged, most)
+	}
+	faulty := mergeLastRows(merged[:split:split], most-1)
+	return append(faulty, mergeLastRows(merged[split:], most-len(faulty))...)
+}
+
+// mergeLastRows takes either rows with a fault or rows without, since the merged row has only one mark.
+func mergeLastRows(rows []*groupsRow, most int) []*groupsRow {
+	if len(rows) <= most {
+		return rows
+	}
+	rest := rows[most-1]
+	for _, r := range rows[most:] {
 		rest.absorb(r)
+		if r.state != rest.state && rest.harm >= resumes {
+			rest.state = stateNeutral
+		}
 	}
 	rest.outcome, rest.noun, rest.why = "various", "", "--show-groups"
-	return merged[:most]
+	return rows[:most]
 }
 
 func (r *groupsRow) absorb(other *groupsRow) {
