@@ -204,7 +204,7 @@ func onlyAppearsRecreated(cause, effect *candidate) bool {
 
 func hasForgottenCheckpoint(row flow.GroupPartition) bool {
 	_, isForgotten := clues.ForgottenCheckpoint(row)
-	return isForgotten
+	return isForgotten && !row.Flow.Model.IsForMove // a move keeps the obstacle that operators accept by its ID
 }
 
 func hasCheckpointButNoTargetOffset(row flow.GroupPartition) bool {

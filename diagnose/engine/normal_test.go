@@ -240,7 +240,7 @@ func TestOneOldCheckpointIsNoStopWhileItsTaskWorks(t *testing.T) {
 	}{
 		"one group":                   {3 * flows.Minute, 1, []string{"order-service"}, finding.VerdictHealthy},
 		"one group, for long":         {11 * flows.Minute, 1, []string{"order-service"}, finding.VerdictUnknown},
-		"two groups of one task":      {3 * flows.Minute, 1, []string{"order-service", "web-analytics"}, finding.VerdictHealthy},
+		"two groups that keep up":     {3 * flows.Minute, 1, []string{"order-service", "web-analytics"}, finding.VerdictUnknown},
 		"two groups of several tasks": {3 * flows.Minute, 4, []string{"order-service", "web-analytics"}, finding.VerdictUnknown},
 		"all groups":                  {3 * flows.Minute, 1, nil, finding.VerdictUnknown},
 	} {
@@ -248,8 +248,12 @@ func TestOneOldCheckpointIsNoStopWhileItsTaskWorks(t *testing.T) {
 		ageCheckpoints(s, tc.ageMs, tc.groups...)
 		flows.EditFact(&s.Flows[0].AssignedGroups, func(a *snapshot.AssignedGroups) { a.Tasks = tc.tasks })
 		flows.EditFact(&s.Flows[0].Syncs, func(all *snapshot.OffsetSyncSummary) { ageSyncsButNewest(all, tc.ageMs) })
-		if r, _ := Run(s, Options{}); r.Summary.Verdict != tc.want {
+		r, _ := Run(s, Options{})
+		if r.Summary.Verdict != tc.want {
 			t.Errorf("%s: %s, want %s: %s", name, r.Summary.Verdict, tc.want, r.Summary.Text)
+		}
+		if got := outcomeOfGroup(t, r, "order-service").Holdup; tc.want == finding.VerdictHealthy && got != finding.HoldupOwnCheckpoint {
+			t.Errorf("%s: the group waits for %q", name, got)
 		}
 	}
 }
@@ -259,6 +263,101 @@ func ageSyncsButNewest(all *snapshot.OffsetSyncSummary, ms int64) {
 		slots := all.Partitions[i].TwoPointerSlots
 		for n := 1; n < len(slots); n++ {
 			slots[n].Sync.Time -= min(ms, 3*flows.Minute)
+		}
+	}
+}
+
+// Only the abandoned group tmp-migration has offsets in legacy-events.
+func TestLeftoverDoesNotHideThatRecordsAreHeldUp(t *testing.T) {
+	s := livedIn(t, "healthy", "tmp-migration")
+	f := flow.NewModel(s).Flows[0]
+	editSourceGroup(s, "tmp-migration", func(g *snapshot.Group) {
+		for i := range g.Offsets.OrZero() {
+			g.Offsets.OrZero()[i].Offset = min(g.Offsets.OrZero()[i].Offset, 1)
+		}
+	})
+	onTarget := f.Dst.Group("tmp-migration").Offsets.OrZero()
+	for i := range onTarget {
+		onTarget[i].Offset = 0
+	}
+	flows.EditFact(&s.Flows[0].CheckpointSummary, func(c *snapshot.CheckpointSummary) {
+		c.Newest = slices.DeleteFunc(c.Newest, func(c snapshot.Checkpoint) bool { return c.Group == "tmp-migration" })
+	})
+	wantVerdict(t, "all replicated", s, finding.VerdictHealthy)
+	partitions := f.Src.Topic("legacy-events").Partitions
+	for i := range partitions {
+		flows.EditFact(&partitions[i].End, func(end *int64) { *end += 50_000 })
+	}
+	if r, _ := Run(s, Options{}); r.Summary.Verdict == finding.VerdictHealthy {
+		t.Errorf("with 50,000 records held up: %s", r.Summary.Text)
+	}
+}
+
+func TestLeftoverDoesNotHideALagOfHours(t *testing.T) {
+	s := livedIn(t, "healthy", "search-indexer")
+	partitions := flow.NewModel(s).Flows[0].Src.Topic("clicks").Partitions
+	for i := range partitions {
+		flows.EditFact(&partitions[i].End, func(end *int64) { *end += 500_000 })
+	}
+	if r, _ := Run(s, Options{}); r.Summary.Verdict == finding.VerdictHealthy {
+		t.Error(r.Summary.Text)
+	}
+}
+
+func TestGivenLimitAppliesToLeftovers(t *testing.T) {
+	s := livedIn(t, "healthy", "search-indexer")
+	s.Scope.MaxDuplicates = 1000
+	if got := alarmsOf(wantVerdict(t, "limit 1000", s, finding.VerdictDegraded)); got != "MM2D-402" {
+		t.Errorf("the alarms are %s", got)
+	}
+}
+
+func TestWaitingGroupThatLacksATopicIsNotHealthy(t *testing.T) {
+	s := livedIn(t, "backfill-and-excluded-topic", "compliance", "ledger")
+	s.Scope.MaxDuplicates = 200
+	onTarget := flow.NewModel(s).Flows[0].Dst.Group("compliance").Offsets.OrZero()
+	for i := range onTarget {
+		onTarget[i].Offset = max(1, onTarget[i].Offset-500)
+	}
+	r, _ := Run(s, Options{})
+	if g := outcomeOfGroup(t, r, "compliance"); r.Summary.Verdict == finding.VerdictHealthy || !slices.Equal(g.ExcludedTopics, []string{"audit-log"}) {
+		t.Errorf("%s: %+v", r.Summary.Verdict, g)
+	}
+}
+
+// delayed trails by minutes, most of them from the intervals. With its offset syncs ten minutes older, it is frozen.
+func TestFrozenOffsetIsNotBlamedOnTheIntervals(t *testing.T) {
+	s := livedIn(t, "busy-between-rounds", "delayed")
+	flows.EditFact(&s.Flows[0].Syncs, func(all *snapshot.OffsetSyncSummary) {
+		for i := range all.Partitions {
+			p := &all.Partitions[i]
+			p.Oldest.Time -= 10 * flows.Minute
+			for _, slots := range [][]snapshot.SyncStoreSlotSpan{p.GreedySlots, p.TwoPointerSlots, p.GreedySlotsSinceStart, p.TwoPointerSlotsSinceStart} {
+				for n := range slots {
+					if slots[n].Sync.Upstream < 340_000 {
+						slots[n].Sync.Time -= 10 * flows.Minute
+					}
+				}
+			}
+		}
+	})
+	f := wantVerdict(t, "frozen", s, finding.VerdictDegraded).Findings[0]
+	if f.Code != 402 || !strings.HasPrefix(f.Fixes[0].Steps[0].Command, "mm2doctor follow ") {
+		t.Errorf("the finding is %+v", f)
+	}
+}
+
+func TestLateCheckpointsRaiseNoDoubtOfReplication(t *testing.T) {
+	r, _ := Run(livedIn(t, "paused-260s-files"), Options{})
+	if r.Stages[0].Status != "ok" || r.SuspectedStop == nil {
+		t.Errorf("%s is %s: %s", r.Stages[0].Name, r.Stages[0].Status, r.Summary.Text)
+	}
+}
+
+func TestSuspectedStopLeadsATestConsumer(t *testing.T) {
+	for severity, want := range map[finding.Severity]bool{finding.Warning: false, finding.Error: true} {
+		if got := outranksSuspectedStop(finding.Finding{Code: 302, Severity: severity}); got != want {
+			t.Errorf("severity %v outranks the stop: %v", severity, got)
 		}
 	}
 }

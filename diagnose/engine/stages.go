@@ -114,8 +114,8 @@ func stageStatus(f *flow.Flow, l finding.Stage, r *finding.Report, rows []assess
 		if l == finding.StageCommit && j.result.Disposition != finding.DispositionIntended && j.result.Committed.Target.Unknown() {
 			return "unknown"
 		}
-		if l == finding.StageReplication && j.result.Resume != nil && j.result.Resume.Stalled && j.result.Resume.Unreplicated != nil && j.result.Resume.Unreplicated.Min > 0 {
-			return "unknown" // there is replication lag and no visible progress
+		if l == finding.StageReplication && j.hasLagWithoutProgress() {
+			return "unknown"
 		}
 		isAwaited := j.result.Status == outcome.StatusPending && (j.result.Outcome != finding.OutcomeResumes || f.Model.IsFromPaste())
 		moving = moving || (j.isLate || isAwaited) && j.stage == l
@@ -400,4 +400,15 @@ func newestAgeText(ms, now int64) string {
 // placeholder for a group whose offsets are unknown.
 func isChecked(j assessedPartition) bool {
 	return j.result.Disposition != finding.DispositionIntended && j.partition.Part >= 0
+}
+
+// hasLagWithoutProgress is false where a later stage is what stands still: under traffic, some records always wait.
+func (j *assessedPartition) hasLagWithoutProgress() bool {
+	resume := j.result.Resume
+	if resume == nil || !resume.Stalled || resume.Unreplicated == nil || resume.Unreplicated.Min == 0 {
+		return false
+	}
+	isLaterStage := j.result.Holdup == finding.HoldupCheckpoints || j.result.Holdup == finding.HoldupCommits
+	// Before a move, the lag is a doubt all the same, unless the group is already held back for its duplicates.
+	return !isLaterStage || j.partition.Flow.Model.IsForMove && !outcome.ExceedsDuplicatesLimit(j.partition)
 }

@@ -108,7 +108,8 @@ func onlyTrailsTraffic(r *finding.Report) bool {
 	s := r.Summary
 	isInDoubt := slices.ContainsFunc(r.Stages, func(stage finding.StageStatus) bool { return stage.Status == "unknown" })
 	isAtWork := !r.HasStalledPartition() && r.MaxSeverity() < finding.Warning && !isInDoubt && !r.PastedInputs.IsOffline()
-	return s.Outcome == finding.OutcomePending && s.GroupsAwaitingOffset == 0 && s.MovedGroups < s.ExpectedGroups && isAtWork
+	lacksTopic := slices.ContainsFunc(r.Groups, func(g finding.GroupOutcome) bool { return len(g.ExcludedTopics) > 0 })
+	return s.Outcome == finding.OutcomePending && s.GroupsAwaitingOffset == 0 && !lacksTopic && s.MovedGroups < s.ExpectedGroups && isAtWork
 }
 
 // nameExclusions adds to the summary what the filters exclude and a failover may need: the topics that a checked group

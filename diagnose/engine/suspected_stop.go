@@ -67,7 +67,9 @@ func (j *assessedPartition) stopOrder() int { return slices.Index(finding.Stops,
 
 func outranksSuspectedStop(fd finding.Finding) bool {
 	isOnlyDuplicates := fd.Code == codes.TooManyDuplicates && fd.Severity == finding.Warning
-	return fd.IsAboutConnection() || fd.Severity > finding.Info && !isOnlyDuplicates
+	// A test consumer concerns one group, and explains no stop.
+	isOnlyOneGroup := fd.Code == codes.GroupActiveOnTarget && fd.Severity == finding.Warning
+	return fd.IsAboutConnection() || fd.Severity > finding.Info && !isOnlyDuplicates && !isOnlyOneGroup
 }
 
 func evidenceOfStop(row flow.GroupPartition, holdup finding.Holdup) string {

@@ -54,12 +54,24 @@ func excessOfRounding(row flow.GroupPartition, lasting *finding.CountRange) Exce
 	isFromLagMax := lagMax > flow.DefaultOffsetLagMax && lasting.IsAtMost(lagMax) && hasMissedFlush
 	isOld := ageMs > frozenAfterMs(f) || f.Model.IsFromPaste() // until then, a burst explains any rounding (KAFKA-14610)
 	switch {
-	case isOld && row.IsRunningOnSource():
+	case row.IsRunningOnSource() && (isOld || staysAtItsPace(row, frozenAfterMs(f)-ageMs)):
 		return Frozen
 	case isFromLagMax, isOld && !lasting.IsAtMost(offsetbounds.MaxSyncSpacing*lag):
 		return Coarse
 	}
 	return NoExcess
+}
+
+// staysAtItsPace reports whether a group advances, but too slowly to reach another offset sync within the given time.
+func staysAtItsPace(row flow.GroupPartition, withinMs int64) bool {
+	const leastRounds = 3 // over less time, a pause would look like a slow pace
+	commit, checkpoint := row.SourceOffset().OrZero(), row.Checkpoint().OrZero()
+	consumed, elapsedMs := commit-checkpoint.Upstream, row.Flow.Model.SnapshotStartMs-row.CheckpointTime()
+	if consumed <= 0 || elapsedMs < leastRounds*max(row.Flow.CheckpointRound().Ms(), defaultIntervalMs) {
+		return false
+	}
+	reached := commit + int64(float64(consumed)*float64(withinMs)/float64(elapsedMs))
+	return reached < row.SyncSummary().OrZero().Newest.Upstream && row.PendingCommit(reached) <= checkpoint.Downstream
 }
 
 // ExceedsDuplicatesLimit reports whether a failover now may cause more duplicates than --max-duplicates, normal or not.
@@ -88,9 +100,11 @@ func IsJudgedByDesign(row flow.GroupPartition) bool {
 	return reachesCheckpoint && !row.ActiveOnTarget()
 }
 
+const defaultIntervalMs = 1000 * flow.DefaultCheckpointIntervalSeconds
+
 // frozenAfterMs is ten intervals. Shorter intervals do not shorten it, since they do not change how far a group lags.
 func frozenAfterMs(f *flow.Flow) int64 {
-	const intervals, defaultIntervalMs = 10, 1000 * flow.DefaultCheckpointIntervalSeconds
+	const intervals = 10
 	return intervals * max(f.CheckpointRound().Ms(), defaultIntervalMs)
 }
 
@@ -120,7 +134,7 @@ func SplitDuplicates(row flow.GroupPartition) (parts finding.DuplicateParts) {
 			parts.Intervals += part.Offsets
 		case isProgress && offsetbounds.IsCheckpointLate(row) && !mayAwaitNextRound(row):
 			parts.Other += part.Offsets
-		case isProgress && isCheckpointDue(row):
+		case isProgress && isCheckpointDue(row) && !offsetbounds.IsCheckpointLate(row):
 			parts.Intervals += part.Offsets
 		case isProgress, isRounding: // a task writes no checkpoint while it has no nearer offset sync
 			parts.Rounding += part.Offsets

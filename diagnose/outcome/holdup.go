@@ -8,12 +8,18 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/lag"
 )
 
-// Holdup returns what the partition waits for, or "" if it is not in doubt. It names a stop only where the outcome or the
+// Holdup returns what the partition waits for, or "" if nothing is late. It names a stop only where the outcome or the
 // assessment is already open, so it raises no doubt of its own.
 func (d Decision) Holdup() finding.Holdup {
 	row, a := d.row, d.Assessment
 	isOpen := d.Outcome == finding.OutcomePending || d.Outcome == finding.OutcomeUnknown
-	if row.Part < 0 || row.Flow.Model.IsFromPaste() || !isOpen && a.Status != StatusUnknown {
+	if row.Part < 0 || row.Flow.Model.IsFromPaste() {
+		return ""
+	}
+	if !isOpen && a.Status != StatusUnknown {
+		if d.Outcome == finding.OutcomeResumes && a.Status == StatusPending && offsetbounds.IsCheckpointLate(row) && mayAwaitNextRound(row) {
+			return finding.HoldupOwnCheckpoint
+		}
 		return ""
 	}
 	if stop := d.suspectedStop(); stop != "" || !isOpen {
@@ -35,11 +41,10 @@ func (d Decision) Holdup() finding.Holdup {
 func (d Decision) suspectedStop() finding.Holdup {
 	row, a, f := d.row, d.Assessment, d.row.Flow
 	isStalled := d.Resume.Stalled
-	isSilent := activity.SignOfStop(f) != "" || activity.MM2DownReason(f) != nil
 	switch {
 	case !isStalled && a.Status != StatusUnknown:
 		return ""
-	case isSilent:
+	case isMM2Silent(f):
 		return finding.HoldupProcess
 	case isStalled && areRecordsHeldUp(row):
 		return finding.HoldupReplication
@@ -51,6 +56,10 @@ func (d Decision) suspectedStop() finding.Holdup {
 		return finding.HoldupCommits
 	}
 	return ""
+}
+
+func isMM2Silent(f *flow.Flow) bool {
+	return activity.SignOfStop(f) != "" || activity.MM2DownReason(f) != nil
 }
 
 // LacksNewRecords reports whether the partition's records do not arrive on the target, with or without a known cause.

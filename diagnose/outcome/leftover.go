@@ -7,7 +7,9 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/lag"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -81,7 +83,11 @@ func isHarmlessOnTarget(row flow.GroupPartition) bool {
 	isInvalid := isBeyondEnd || row.TargetOffset().ValueOr(0) < 0
 	isMissingOrSafe := p.Outcome == finding.OutcomeNoOffset || p.Outcome == finding.OutcomeResumes
 	isUsedOnTarget := p.Moved || row.ActiveOnTarget()
-	return isMissingOrSafe && p.Missing == nil && row.TargetPartition().Known() && !isInvalid && !isUsedOnTarget
+	isOverGivenLimit := row.Flow.Model.HasGivenDuplicatesLimit() && ExceedsDuplicatesLimit(row)
+	// The leftover may be the only offset in a topic whose replication has stopped.
+	hidesStop := (areRecordsHeldUp(row) || activity.Progress(row).CatchUp.Length != lag.NotLong) && !isMM2Silent(row.Flow)
+	getsRecords := p.Missing == nil && row.TargetPartition().Known() && !hidesStop
+	return isMissingOrSafe && getsRecords && !isInvalid && !isUsedOnTarget && !isOverGivenLimit
 }
 
 func decideLeftover(row flow.GroupPartition, kind Leftover) Decision {

@@ -49,20 +49,19 @@ func isTaskAtWork(row flow.GroupPartition) bool {
 	if !offsetbounds.HasRecentRound(f) || !row.IsAssignedToCheckpointTask().ValueOr(true) || f.Settings().UnknownReason != nil {
 		return false
 	}
-	if checkpointTasks(f) == 1 {
-		return true
-	}
-	seesAllGroups := !f.SelectedByFlag.Groups
-	return f.Tasks.Known() && seesAllGroups && !stoppedTogetherCache.PerFlow(f, groupsThatStoppedTogether)[row.Group]
+	seesAllGroups := f.Tasks.Known() && !f.SelectedByFlag.Groups
+	return (checkpointTasks(f) == 1 || seesAllGroups) && !stoppedTogetherCache.PerFlow(f, groupsThatStoppedTogether)[row.Group]
 }
 
 var stoppedTogetherCache flow.Cache[map[string]bool]
 
 // groupsThatStoppedTogether returns the groups whose late checkpoint is from the same round as that of another group.
+// If the only task is seen at work, that is chance for groups that lag, and so only those that keep up count.
 func groupsThatStoppedTogether(f *flow.Flow) map[string]bool {
 	writtenAt := map[string]int64{}
+	hasOneTask := checkpointTasks(f) == 1
 	for _, row := range f.GroupPartitions {
-		if row.Part >= 0 && offsetbounds.IsCheckpointLate(row) {
+		if row.Part >= 0 && offsetbounds.IsCheckpointLate(row) && (!hasOneTask || keepsUp(row)) {
 			writtenAt[row.Group] = max(writtenAt[row.Group], row.CheckpointTime())
 		}
 	}
@@ -74,6 +73,13 @@ func groupsThatStoppedTogether(f *flow.Flow) map[string]bool {
 		}
 	}
 	return together
+}
+
+// keepsUp reports whether a running group's lag is small beside what it has consumed since its checkpoint.
+func keepsUp(row flow.GroupPartition) bool {
+	commit := row.SourceOffset().OrZero()
+	consumed, lag := commit-row.Checkpoint().OrZero().Upstream, row.SourcePartition().OrZero().End.OrZero()-commit
+	return row.IsRunningOnSource() && lag < consumed/4
 }
 
 func checkpointTasks(f *flow.Flow) int64 {

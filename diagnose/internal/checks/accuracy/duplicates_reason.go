@@ -7,6 +7,7 @@ import (
 	"strconv"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
@@ -30,8 +31,11 @@ const (
 	sparseSyncs         // the store keeps fewer for older records, and a burst leaves few
 )
 
-func reasonForDuplicates(row flow.GroupPartition, parts finding.DuplicateParts) duplicatesReason {
+func reasonForDuplicates(row flow.GroupPartition, parts finding.DuplicateParts, excess outcome.Excess) duplicatesReason {
 	origin := parts.Largest()
+	if excess == outcome.Frozen || excess == outcome.Coarse { // shorter intervals would not end the warning
+		origin = finding.FromRounding
+	}
 	lagMax, _ := row.SourceConnector().OffsetLagMax()
 	switch {
 	case origin == finding.FromIntervals:
