@@ -361,3 +361,26 @@ func TestSuspectedStopLeadsATestConsumer(t *testing.T) {
 		}
 	}
 }
+
+// MirrorMaker 2 4.1.1 was killed, and has replicated some records again. Only old-reporting, abandoned, is still before them.
+func TestCrashLeavesNoWarningForAnAbandonedGroup(t *testing.T) {
+	wantVerdict(t, "abandoned", livedIn(t, "after-crash"), finding.VerdictHealthy)
+
+	s := livedIn(t, "after-crash")
+	editSourceGroup(s, "old-reporting", func(g *snapshot.Group) {
+		for i, o := range g.Offsets.OrZero() {
+			if o.Topic == "orders" && o.Partition == 0 {
+				g.Offsets.OrZero()[i].Offset = 35_000
+			}
+		}
+	})
+	r, _ := Run(s, Options{})
+	if r.Summary.Verdict == finding.VerdictHealthy || outcomeOfGroup(t, r, "old-reporting").Code == "" {
+		t.Errorf("within the log, the group is %+v", outcomeOfGroup(t, r, "old-reporting"))
+	}
+	for _, id := range []string{"email-sender", "fraud-scoring", "order-service", "shipping"} {
+		if code := outcomeOfGroup(t, r, id).Code; code != "" {
+			t.Errorf("%s has passed the rewind, but has %s", id, code)
+		}
+	}
+}

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/checks/syncs"
 	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
@@ -141,6 +142,9 @@ func (e *engine) statusFinding(row flow.GroupPartition, a outcome.Assessment, ow
 		t := x.rootCause()
 		if x.finding.Kind == check.KindHarmless || isOfOtherPath(x.finding, row) {
 			continue
+		}
+		if x.finding.Code == codes.OffsetSyncRewound && a.Status == outcome.StatusPending && !a.IsLate && syncs.HasPassedSyncRewind(row) {
+			continue // under traffic, every group is pending
 		}
 		isOfOtherStage := x.finding.Stage == finding.StageNone || x.finding.Stage > max(a.Stage, finding.StageCheckpoints)
 		if isOfOtherStage || a.Status == outcome.StatusPending && x.finding.Severity < finding.Warning {

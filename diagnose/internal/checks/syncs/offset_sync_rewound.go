@@ -61,7 +61,7 @@ func findRewind(row flow.GroupPartition) check.Problem {
 func IsGroupAffectedBySyncRewind(row flow.GroupPartition, r syncRewind) bool {
 	f := row.Flow
 	sourceOffset := row.SourceOffset().ValueOr(-1)
-	if d := f.GroupFilterDecision(row.Group); sourceOffset < 0 || d.Known && !d.Passes {
+	if d := f.GroupFilterDecision(row.Group); sourceOffset < 0 || d.Known && !d.Passes || outcome.LeftoverOf(row) != outcome.NoLeftover {
 		return false
 	}
 	checkpoint, hasCheckpoint := row.Checkpoint().Value()
@@ -81,6 +81,12 @@ func IsGroupAffectedBySyncRewind(row flow.GroupPartition, r syncRewind) bool {
 	}
 	t, state, _ := row.SimulateTranslation(sourceOffset)
 	return state == snapshot.Known && t.Known && !t.Untranslatable && t.Sync.Offset < r.After.Offset
+}
+
+// HasPassedSyncRewind reports whether the partition's last rewind no longer concerns the group.
+func HasPassedSyncRewind(row flow.GroupPartition) bool {
+	r, exists := LastSyncRewind(row)
+	return exists && !r.DownstreamDecreased && !IsGroupAffectedBySyncRewind(row, r) && r.unconsumedRepeats(row) <= 0
 }
 
 func (r syncRewind) affectedRows() (out []flow.GroupPartition) {
@@ -110,7 +116,7 @@ func (r syncRewind) unconsumedRepeats(row flow.GroupPartition) int64 {
 func (r syncRewind) groupThatReadsBothPasses() (flow.GroupPartition, bool) {
 	budget := r.row.Flow.Model.MaxDuplicates()
 	for _, row := range r.row.Flow.GroupsOnPartition(r.row.Topic, r.row.Part) {
-		if !row.GroupFilterDecision().IsExcluded() && r.unconsumedRepeats(row) > budget {
+		if !row.GroupFilterDecision().IsExcluded() && r.unconsumedRepeats(row) > budget && outcome.LeftoverOf(row) == outcome.NoLeftover {
 			return row, true
 		}
 	}
