@@ -384,3 +384,12 @@ func TestCrashLeavesNoWarningForAnAbandonedGroup(t *testing.T) {
 		}
 	}
 }
+
+// A test consumer has left dispatch 3,720 records ahead on the target, and then MirrorMaker 2 3.9.1 was killed.
+func TestCrashDoesNotVouchForAnOffsetThatMaySkip(t *testing.T) {
+	r := wantVerdict(t, "dispatch", livedIn(t, "test-consumer-then-crash", "dispatch"), finding.VerdictDegraded)
+	fixes := fmt.Sprint(r.Findings[0].Fixes)
+	if r.Findings[0].Code != 106 || strings.Contains(fixes, "skip nothing") || !strings.Contains(fixes, "homes") {
+		t.Errorf("%s has the fixes %s", r.Findings[0].CodeText, fixes)
+	}
+}

@@ -245,6 +245,11 @@ func (r syncRewind) Fixes(m check.MergedFinding) []repair.Fix {
 			"MirrorMaker 2 does not lower these offsets.", f.Target)
 		return repair.WithHomeFirst(rows, repair.KafkaFix(text, 0, repair.SetExactOffsetsSteps(f, rows, "--allow-rewind")...))
 	}
+	if doubtful := slices.DeleteFunc(slices.Clone(rows), skipsNothing); len(doubtful) > 0 {
+		text := fmt.Sprintf("The offset of group %s on %s may skip records, and MirrorMaker 2 does not lower it. Set the exact "+
+			"offsets with mm2doctor translate while the group has no members there.", doubtful[0].Group, f.Target)
+		return repair.WithHomeFirst(doubtful, repair.KafkaFix(text, 0, repair.SetExactOffsetsSteps(f, doubtful, "--allow-rewind")...))
+	}
 	withoutOffset := slices.DeleteFunc(rows, func(row flow.GroupPartition) bool { return !row.TargetOffset().Absent() })
 	text := fmt.Sprintf("Let the groups consume past offset %d on %s. Their checkpoints then resume automatically. "+
 		"Until then, their offsets on %s are outdated but skip nothing. If a group has no offset and no members on "+
@@ -254,6 +259,11 @@ func (r syncRewind) Fixes(m check.MergedFinding) []repair.Fix {
 
 func skipsRecords(row flow.GroupPartition) bool {
 	return outcome.Predict(row).Outcome == finding.OutcomeSkipsRecords
+}
+
+func skipsNothing(row flow.GroupPartition) bool {
+	skipped := outcome.Predict(row).Skipped
+	return !row.TargetOffset().Known() || skipped.IsUnknown() || skipped.IsZeroCount()
 }
 
 func hasUnconsumedBelowOffset(row flow.GroupPartition) bool {
