@@ -38,7 +38,7 @@ func groupsWithUnjudgedTopics(f *flow.Flow, rows []assessedPartition) (lists []f
 	}
 	lacking = slices.DeleteFunc(lacking, func(group string) bool { return isJudged[group] })
 	lists = selection.AppendSkipped(lists, f, withLeftovers,
-		finding.SkippedGroups{Reason: "leftover offsets in topics that the members do not subscribe to"})
+		finding.SkippedGroups{Reason: "only leftover offsets, in topics that the members do not subscribe to"})
 	return selection.AppendSkipped(lists, f, lacking,
 		finding.SkippedGroups{Reason: "all their topics are excluded", Filter: finding.TopicFilter, IsDetail: true})
 }

@@ -39,7 +39,7 @@ var holdupLabels = map[finding.Holdup]string{
 	finding.HoldupOwnCheckpoint: "waits for a checkpoint",
 	finding.HoldupDiscovery:     "new; not discovered yet",
 	finding.HoldupTopic:         "waits for a target topic",
-	finding.HoldupComparison:    "only --records can tell",
+	finding.HoldupComparison:    "offset may be too high",
 }
 
 var filterLabels = map[finding.ExcludingFilter]string{

@@ -43,9 +43,19 @@ type groupsRow struct {
 	verdictOnGroups
 	groups []string // the first of them
 	total  int
+	most   int64 // the largest part of count
 	count  *finding.CountRange
 
 	counted map[kafka.TopicPartition]bool // the partitions whose unreplicated records are in count
+}
+
+// addName keeps the group with the largest count in front, since the row may have room for no other.
+func (r *groupsRow) addName(name string, count *finding.CountRange) {
+	r.groups, r.total = append(r.groups, name), r.total+1
+	if count != nil && mostOf(count) > r.most {
+		last := len(r.groups) - 1
+		r.groups[0], r.groups[last], r.most = name, r.groups[0], mostOf(count)
+	}
 }
 
 // addNotArriving counts each partition once, however many groups wait for it.
@@ -139,7 +149,7 @@ func (p *printer) groupsRows(isOneEach bool) (rows []*groupsRow) {
 		if row.harm = min(row.harm, verdict.harm); verdict.state == stateBroken {
 			row.state = stateBroken
 		}
-		row.groups, row.total = append(row.groups, p.clean(g.Group)), row.total+1
+		row.addName(p.clean(g.Group), count)
 		if verdict.outcome == notReplicated {
 			row.addNotArriving(g)
 		} else {
@@ -215,16 +225,19 @@ func (p *printer) verdictOn(g *finding.GroupOutcome, isAlone bool) (verdictOnGro
 		set(losesRecords, "reads another topic", nil, "")
 	case g.Outcome == finding.OutcomeRecordsMissing && !g.Missing.IsUnknown() && !g.MayBeHarmless:
 		set(losesRecords, "misses %s", g.Missing, "record")
-	case g.Outcome == finding.OutcomeSkipsRecords, maySkip && g.Code != "":
+	case g.Outcome == finding.OutcomeSkipsRecords:
 		set(losesRecords, "skips %s", g.Skipped, "record")
+	case maySkip && g.Code != "":
+		set(losesRecords, "may skip %s", g.Skipped, "record")
+	case maySkip && (len(g.NotArriving) == 0 || g.Holdup == finding.HoldupComparison):
+		set(isUnknown, "may skip %s", g.Skipped, "record")
+		v.why = cmp.Or(v.why, holdupLabels[finding.HoldupComparison])
 	case len(g.NotArriving) > 0:
 		set(min(harmOfOutcome[g.Outcome], hasStopped), notReplicated, nil, "record")
 	case g.Outcome == finding.OutcomeRecordsMissing:
 		set(losesRecords, "lacks records", nil, "")
 	case g.Outcome == finding.OutcomeNoOffset:
 		set(lacksOffset, "no usable offset", nil, "")
-	case maySkip:
-		set(isUnknown, "skips %s", g.Skipped, "record")
 	case g.AwaitsOffset && g.Outcome == finding.OutcomePending:
 		set(lacksOffset, "no offset yet", nil, "")
 	case g.Outcome == finding.OutcomeUnknown && g.Duplicates.IsUnknown(), g.Outcome == finding.OutcomeUnknown && !isStopped:
@@ -235,8 +248,9 @@ func (p *printer) verdictOn(g *finding.GroupOutcome, isAlone bool) (verdictOnGro
 		set(isLeftOut, "is reset", nil, "")
 		v.why = cmp.Or(v.why, "no members; below the log start")
 	case len(g.ExcludedTopics) > 0 && (g.Code == "" && !isStopped || g.Outcome == finding.OutcomeExcluded):
-		set(lacksTopic, "lacks "+joinFirst(p.Screen, p.cleanAll(g.ExcludedTopics), 1), nil, "")
+		set(lacksTopic, p.lackOf(g), nil, "")
 		v.why = labelOfCode(codes.GroupTopicFilteredOut.String())
+		return v, nil
 	default:
 		set(harmOfOutcome[g.Outcome], "%s", g.Duplicates, duplicateNoun)
 	}
@@ -247,10 +261,17 @@ func (p *printer) verdictOn(g *finding.GroupOutcome, isAlone bool) (verdictOnGro
 		v.harm = min(v.harm, hasExcessDuplicates)
 		v.state = p.stateOfFaulty(g)
 	}
+	if len(g.ExcludedTopics) > 0 {
+		v.why = strings.TrimPrefix(v.why+"; "+p.lackOf(g), "; ")
+	}
 	if v.harm == resumes && v.why == "" {
 		v.why = noteOnResuming(g, isAlone)
 	}
 	return v, count
+}
+
+func (p *printer) lackOf(g *finding.GroupOutcome) string {
+	return "lacks " + joinFirst(p.Screen, p.cleanAll(g.ExcludedTopics), 1)
 }
 
 func (p *printer) stateOfFaulty(g *finding.GroupOutcome) pageState {

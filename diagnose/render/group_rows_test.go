@@ -133,13 +133,16 @@ func TestRowsKeepWhatIsWorstOfEachGroup(t *testing.T) {
 	r.Groups = []finding.GroupOutcome{
 		{Group: "cut-off", Outcome: finding.OutcomePending, NotArriving: waiting, Holdup: finding.HoldupProcess},
 		{Group: "ahead", Outcome: finding.OutcomeSkipsRecords, Loss: finding.Loss{Skipped: some}, NotArriving: waiting, Code: "MM2D-404"},
+		{Group: "tested", Outcome: finding.OutcomeUnknown, Loss: finding.Loss{Skipped: finding.CountBetween(0, 9)}, NotArriving: waiting,
+			Holdup: finding.HoldupComparison},
 		{Group: "audit", Outcome: finding.OutcomePending, Duplicates: some, ExcludedTopics: []string{"audit-log"}},
 	}
 	var got []string
 	for _, row := range (&printer{report: r}).wideRowViews() {
 		got = append(got, row.Groups+": "+row.Outcome)
 	}
-	if want := []string{"ahead: skips 7 records", "cut-off: 900+ records not replicated", "audit: lacks audit-log"}; !slices.Equal(got, want) {
+	want := []string{"ahead: skips 7 records", "cut-off: 900+ records not replicated", "tested: may skip up to 9 records", "audit: lacks audit-log"}
+	if !slices.Equal(got, want) {
 		t.Errorf("got %q", got)
 	}
 }
@@ -155,5 +158,20 @@ func TestShortScreenKeepsFaultyGroupsApartFromSoundOnes(t *testing.T) {
 	}
 	if fmt.Sprint(got) != "[[0] [1] [2] [3] [4 5] [6 7]]" {
 		t.Errorf("got %v", got)
+	}
+}
+
+func TestSharedRowBeginsWithItsLargestPartAndLeavesOutAGroupThatLacksATopic(t *testing.T) {
+	r := healthy()
+	for i, duplicates := range []int64{1, 2, 900, 3, 4, 5, 6} {
+		r.Groups = append(r.Groups, finding.GroupOutcome{
+			Group: fmt.Sprint("app-", i), Outcome: finding.OutcomeDuplicates, Code: "MM2D-301", Duplicates: finding.CountBetween(duplicates, duplicates),
+		})
+	}
+	r.Groups = r.Groups[len(r.Groups)-7:]
+	r.Groups[6].ExcludedTopics = []string{"trace"}
+	rows := (&printer{report: r}).wideRowViews()
+	if len(rows) != 2 || !strings.HasPrefix(rows[0].Groups, "app-2, ") || rows[1].sentence() != "app-6: 6 duplicates; sync is disabled (MM2D-301); lacks trace" {
+		t.Errorf("got %+v", rows)
 	}
 }
