@@ -234,7 +234,14 @@ func (p *printer) leadingStop() *finding.SuspectedStop {
 }
 
 func (p *printer) subjectsOf(f *finding.Finding) string {
-	return describeSubjects(p.Screen, f.Subject, f.Subjects, f.SubjectCount)
+	text, isKnown := p.subjects[f]
+	if !isKnown {
+		text = describeSubjects(p.Screen, f.Subject, f.Subjects, f.SubjectCount)
+	}
+	if p.subjects != nil {
+		p.subjects[f] = text
+	}
+	return text
 }
 
 // impact describes what a failover would cause now. If every group would resume correctly, it returns the finding's consequence instead.

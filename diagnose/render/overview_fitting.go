@@ -31,8 +31,9 @@ func (p *printer) omits(part omission) bool { return p.omitted >= part }
 // fittedReport returns the fullest form of the report that fits the screen. If no form fits, it returns the shortest that
 // still has the totals.
 func fittedReport(r *finding.Report, o Options) (shortest *printer, err error) {
+	subjects := map[*finding.Finding]string{}
 	for omitted := omitNothing; omitted <= omitTotals; omitted++ {
-		p := &printer{Printer: term.Printer{Screen: o.Screen}, opts: o, report: r, omitted: omitted}
+		p := &printer{Printer: term.Printer{Screen: o.Screen}, opts: o, report: r, omitted: omitted, subjects: subjects}
 		if err = p.printReport(); err != nil || o.Verbose || p.rows()-p.requestedRows <= screenRows {
 			return p, err
 		}

@@ -95,6 +95,8 @@ type printer struct {
 	requestedRows int      // those of --groups and --tree, for which nothing is omitted
 
 	hasGroupsOfSeveralFlows *bool // nil until it is needed
+	// subjects is shared by the attempts to fit a report, since a finding can have thousands. It may be nil.
+	subjects map[*finding.Finding]string
 
 	continuesLines bool // long commands and settings are continued with a backslash, also in a pipe
 }
