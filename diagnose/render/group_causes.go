@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
@@ -21,14 +22,17 @@ func causeLabel(g *finding.GroupOutcome) string {
 	return holdupLabels[g.Holdup]
 }
 
-func labelOfCode(code string) string {
+func labelOfCode(code string) string { return cmp.Or(labelsByCode()[code], code) }
+
+var labelsByCode = sync.OnceValue(func() map[string]string {
+	labels := map[string]string{}
 	for i := range finding.Codes {
-		if entry := &finding.Codes[i]; entry.Code.String() == code {
-			return cmp.Or(codeLabels[entry.Code], strings.ReplaceAll(string(entry.Slug), "-", " ")) + " (" + code + ")"
-		}
+		entry := &finding.Codes[i]
+		code := entry.Code.String()
+		labels[code] = cmp.Or(codeLabels[entry.Code], strings.ReplaceAll(string(entry.Slug), "-", " ")) + " (" + code + ")"
 	}
-	return code
-}
+	return labels
+})
 
 var holdupLabels = map[finding.Holdup]string{
 	finding.HoldupProcess:       "MirrorMaker 2 may be stopped",
