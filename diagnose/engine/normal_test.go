@@ -211,7 +211,8 @@ func TestEmptyPartitionQualifiesThatNothingIsSkipped(t *testing.T) {
 func TestEmptyTargetCountsTheUnreplicatedRecords(t *testing.T) {
 	r, _ := Run(livedIn(t, "nothing-replicated"), Options{})
 	g := outcomeOfGroup(t, r, "billing")
-	if want := "has no usable offset on central, and " + g.Unreplicated.WithNoun("record") + " are not replicated"; g.Text != want || g.Unreplicated.IsUnknown() {
+	want := "has no usable offset on central, and " + g.Unreplicated.WithNoun("record") + " are not replicated"
+	if g.Text != want || g.Unreplicated.IsUnknown() {
 		t.Errorf("billing %s", g.Text)
 	}
 }

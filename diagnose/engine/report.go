@@ -255,7 +255,7 @@ func flowInfo(f *flow.Flow) finding.FlowInfo {
 	}
 	if f.Settings().UnknownReason == nil && f.IsGroupOffsetSyncOn() == tristate.Yes {
 		out.CheckpointSeconds = f.CheckpointRound().Ms() / 1000
-		out.GroupSyncSeconds = f.SecondsSetting(flow.CheckpointConnectorClass, mm2.KeySyncGroupOffsetsInterval, 60)
+		out.GroupSyncSeconds = f.SecondsSetting(flow.CheckpointConnectorClass, mm2.KeySyncGroupOffsetsInterval, flow.DefaultCheckpointIntervalSeconds)
 	}
 	out.HasFailedOver = residence.HasRecordedFailover(f)
 	if f.Retirement == nil && out.Running != "no" && f.Src.IsListed() {

@@ -67,7 +67,8 @@ func TestGroupHasMovedOnlyWithFullEvidence(t *testing.T) {
 		if f := r.Findings[0]; hasStopped && (f.Severity != finding.Warning || f.Fixes[1].Steps[0].Properties[0].Name != "a->b.groups.exclude") {
 			t.Errorf("%s: %+v", name, f)
 		}
-		if f := r.Findings[0]; tc.moved && !hasStopped && (f.Severity != finding.Info || f.Bugs[0] != "KAFKA-19794" || f.Fixes[0].Steps[0].Properties[0].Name != "a->b.groups.exclude") {
+		if f := r.Findings[0]; tc.moved && !hasStopped &&
+			(f.Severity != finding.Info || f.Bugs[0] != "KAFKA-19794" || f.Fixes[0].Steps[0].Properties[0].Name != "a->b.groups.exclude") {
 			t.Errorf("%s: %+v", name, f)
 		}
 	}

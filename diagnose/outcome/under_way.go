@@ -11,7 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
-// Under traffic, some record, checkpoint or commit is always on its way. This file tells that from work that is late.
+// Under traffic, some record, checkpoint or commit is always pending. This file distinguishes that from work that is late.
 
 // isOrdinaryWait takes a partition with a safe offset, whose pending work shows progress.
 func isOrdinaryWait(row flow.GroupPartition) bool {
