@@ -214,9 +214,7 @@ func (p *printer) verdictOn(g *finding.GroupOutcome, isAlone bool) (verdictOnGro
 	v := verdictOnGroups{flow: p.flowOfRow(g.Flow), state: groupState(g), why: causeLabel(g)}
 	var count *finding.CountRange
 	set := func(h harm, outcome string, c *finding.CountRange, noun string) {
-		if v.harm, v.outcome, count = h, outcome, c; strings.Contains(outcome, "%s") {
-			v.noun = noun
-		}
+		v.harm, v.outcome, v.noun, count = h, outcome, noun, c
 	}
 	isStopped := slices.Contains(finding.Stops, g.Holdup) || g.Stalled
 	maySkip := g.Outcome == finding.OutcomeUnknown && !g.Skipped.IsUnknown() && !g.Skipped.IsZeroCount()
