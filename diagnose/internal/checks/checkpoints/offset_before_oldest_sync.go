@@ -114,6 +114,7 @@ func findProbablyForgottenCheckpoint(row flow.GroupPartition) check.Problem {
 		oldestSync:       loaded,
 		hasSafeOffset:    row.TargetOffset().ValueOr(-1) >= 0,
 		dependsOnRelease: true,
+		mayBeRejected:    true,
 	}
 }
 
@@ -146,6 +147,8 @@ type untranslatableOffset struct {
 	isFarBehind   bool // its checkpoint in pasted output is outdated
 	// dependsOnRelease is set if only the releases with KAFKA-15905 lack an older offset sync.
 	dependsOnRelease bool
+	// mayBeRejected adds that its checkpoint is uncommitted, which on the other releases means that the commit is rejected.
+	mayBeRejected bool
 }
 
 func (p untranslatableOffset) Finding() *finding.Finding {
@@ -191,6 +194,10 @@ func (p untranslatableOffset) Finding() *finding.Finding {
 		fd.Bugs = []string{"KAFKA-14666"}
 	case p.dependsOnRelease:
 		fd.Cause = "if MirrorMaker 2 is older than 3.7.1 (--mm2-version), its restart has dropped the older offset syncs, and " + fd.Cause
+		if p.mayBeRejected {
+			fd.Title = "A checkpoint is not committed: a restart has lost it, or the commit is rejected"
+			fd.Cause += ". Otherwise the commit is rejected, as for a missing ACL (" + codes.TargetBehindCheckpoint.String() + ")"
+		}
 		if fd.Bugs = []string{bug}; p.hasSafeOffset {
 			fd.Notice = "the offset on " + f.Target + " is probably frozen since MirrorMaker 2 restarted (" + bug + ")"
 		}
@@ -210,10 +217,14 @@ func isBlockedOnTarget(row flow.GroupPartition) bool {
 	return isBlockedByMembers || readsOwnTopic && row.ActiveOnTarget() || offsetbounds.MayBeCopiedFromSource(row)
 }
 
-func (untranslatableOffset) Fixes(m check.MergedFinding) []repair.Fix {
+func (p untranslatableOffset) Fixes(m check.MergedFinding) []repair.Fix {
 	text := fmt.Sprintf("Set the group's offsets with mm2doctor translate, or let the group keep consuming. "+
 		"MirrorMaker 2 translates the offset once the group has consumed past the oldest offset sync on %s. A "+
 		"restart does not "+
 		"restore lost offset syncs.", m.Flow.Source)
+	if p.mayBeRejected {
+		text = "If " + repair.DeploymentPhrasesFor(m.Flow).LogLocation + " has `Unable to sync offsets for consumer group`, fix " +
+			"that error. Otherwise set the group's offsets with mm2doctor translate; a restart does not restore lost offset syncs."
+	}
 	return repair.KafkaFix(text, 0, repair.SetExactOffsetsSteps(m.Flow, m.GroupPartitions())...)
 }
