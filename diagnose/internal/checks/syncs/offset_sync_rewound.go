@@ -240,20 +240,25 @@ func (r syncRewind) Fixes(m check.MergedFinding) []repair.Fix {
 		rewind, _ := LastSyncRewind(partition)
 		rows = append(rows, rewind.affectedRows()...)
 	}
-	if slices.ContainsFunc(rows, skipsRecords) {
-		text := fmt.Sprintf("Set the group offsets with mm2doctor translate while the groups have no members on %s. "+
-			"MirrorMaker 2 does not lower these offsets.", f.Target)
+	rewind := func(rows []flow.GroupPartition, text string) []repair.Fix {
 		return repair.WithHomeFirst(rows, repair.KafkaFix(text, 0, repair.SetExactOffsetsSteps(f, rows, "--allow-rewind")...))
 	}
-	if doubtful := slices.DeleteFunc(slices.Clone(rows), skipsNothing); len(doubtful) > 0 {
-		text := fmt.Sprintf("The offset of group %s on %s may skip records, and MirrorMaker 2 does not lower it. Set the exact "+
-			"offsets with mm2doctor translate while the group has no members there.", doubtful[0].Group, f.Target)
-		return repair.WithHomeFirst(doubtful, repair.KafkaFix(text, 0, repair.SetExactOffsetsSteps(f, doubtful, "--allow-rewind")...))
+	if slices.ContainsFunc(rows, skipsRecords) {
+		return rewind(rows, fmt.Sprintf("Set the group offsets with mm2doctor translate while the groups have no members on %s. "+
+			"MirrorMaker 2 does not lower these offsets.", f.Target))
+	}
+	if doubtful := slices.DeleteFunc(slices.Clone(rows), hasNoSignOfSkip); len(doubtful) > 0 {
+		return rewind(doubtful, fmt.Sprintf("The offset of group %s on %s may skip records, and MirrorMaker 2 does not lower it. Set the "+
+			"exact offsets with mm2doctor translate while the group has no members there.", doubtful[0].Group, f.Target))
+	}
+	meanwhile := "outdated but skip nothing"
+	if slices.ContainsFunc(rows, isSkipUncounted) {
+		meanwhile = "outdated"
 	}
 	withoutOffset := slices.DeleteFunc(rows, func(row flow.GroupPartition) bool { return !row.TargetOffset().Absent() })
 	text := fmt.Sprintf("Let the groups consume past offset %d on %s. Their checkpoints then resume automatically. "+
-		"Until then, their offsets on %s are outdated but skip nothing. If a group has no offset and no members on "+
-		"the target, set its offset with mm2doctor translate.", r.After.Upstream, f.Source, f.Target)
+		"Until then, their offsets on %s are %s. If a group has no offset and no members on "+
+		"the target, set its offset with mm2doctor translate.", r.After.Upstream, f.Source, f.Target, meanwhile)
 	return repair.KafkaFix(text, repair.NextCommitWaitMs(f), repair.SetExactOffsetsSteps(f, withoutOffset)...)
 }
 
@@ -261,9 +266,12 @@ func skipsRecords(row flow.GroupPartition) bool {
 	return outcome.Predict(row).Outcome == finding.OutcomeSkipsRecords
 }
 
-func skipsNothing(row flow.GroupPartition) bool {
-	skipped := outcome.Predict(row).Skipped
-	return !row.TargetOffset().Known() || skipped.IsUnknown() || skipped.IsZeroCount()
+func hasNoSignOfSkip(row flow.GroupPartition) bool {
+	return row.TargetOffset().Absent() || isSkipUncounted(row) || outcome.Predict(row).Skipped.IsZeroCount()
+}
+
+func isSkipUncounted(row flow.GroupPartition) bool {
+	return !row.TargetOffset().Absent() && outcome.Predict(row).Skipped.IsUnknown()
 }
 
 func hasUnconsumedBelowOffset(row flow.GroupPartition) bool {
