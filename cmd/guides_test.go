@@ -37,6 +37,8 @@ var guides = map[string]guide{
 		before: map[string]func(*reader){"--wait": (*reader).applyFix}},
 	"failover.md": {scenario: "healthy", exitCodes: []int{0},
 		before: map[string]func(*reader){"--source-lost": (*reader).saveState}},
+	"unprepared.md": {scenario: "group-offset-sync-disabled", exitCodes: []int{3, 0},
+		before: map[string]func(*reader){"diagnose": (*reader).loseSource}},
 	"ci.md": {exitCodes: []int{0, 1, 1, 0},
 		before: map[string]func(*reader){"cat mm2.properties": (*reader).writeFaultyConfig}},
 }
@@ -155,12 +157,23 @@ func (r *reader) saveState() {
 	}
 }
 
+// deadAddress stands for a source that is lost.
+var deadAddress = regexp.MustCompile(`127\.0\.0\.1:1\b`)
+
+func (r *reader) loseSource() {
+	text, err := os.ReadFile(r.clusters.PropertiesPath)
+	r.must(err)
+	lost := strings.ReplaceAll(string(text), strings.Join(r.clusters.SourceAddrs, ","), "127.0.0.1:1")
+	r.must(os.WriteFile(r.clusters.PropertiesPath, []byte(lost), 0o600))
+}
+
 func (r *reader) writeFaultyConfig() {
 	r.must(os.CopyFS(r.dir, os.DirFS("testdata/manual/ci")))
 }
 
 func (r *reader) run(command string) (exitCode int, screen string) {
-	if strings.Contains(command, "cutover run ") && !strings.Contains(command, "--dry-run") {
+	needsTerminal := strings.Contains(command, "cutover run ") || strings.HasSuffix(command, "--source-lost --apply")
+	if needsTerminal && !strings.Contains(command, "--dry-run") {
 		command += " --quiet-period 1s"
 	}
 	ctx, cancel := context.WithTimeout(r.t.Context(), 2*time.Minute)
@@ -169,7 +182,7 @@ func (r *reader) run(command string) (exitCode int, screen string) {
 	c.Dir = r.dir
 	c.Env = append(os.Environ(), "COLUMNS=80", "LC_ALL=C.UTF-8", "TERM=xterm", "NO_COLOR=1", "CLICOLOR_FORCE=")
 	// A failure of the command shows in its exit code.
-	if strings.Contains(command, "cutover run ") {
+	if needsTerminal {
 		screen = r.converse(ctx, c)
 	} else {
 		out, _ := c.Output()
@@ -177,6 +190,7 @@ func (r *reader) run(command string) (exitCode int, screen string) {
 	}
 	if r.clusters != nil {
 		screen = strings.ReplaceAll(screen, r.clusters.SourceAddrs[0], "kafka-a:9092")
+		screen = deadAddress.ReplaceAllString(screen, "kafka-a:9092")
 		screen = strings.ReplaceAll(screen, r.clusters.TargetAddrs[0], "kafka-b:9092")
 	}
 	return c.ProcessState.ExitCode(), strings.TrimRight(screen, "\n") + "\n"
@@ -201,6 +215,8 @@ func (r *reader) converse(ctx context.Context, c *exec.Cmd) (screen string) {
 		case strings.HasSuffix(line, "\n"):
 			r.obey(ctx, line)
 			screen, line = screen+strings.TrimRight(line, " \r\n")+"\n", ""
+		case strings.HasPrefix(line, "Type the release") && strings.HasSuffix(line, ": "):
+			fmt.Fprintln(terminal, "3.9.1")
 		case aliasPrompt.MatchString(line):
 			fmt.Fprintln(terminal, aliasPrompt.ReplaceAllString(line, "$1"))
 		}

@@ -16,7 +16,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/cmd/internal/planning"
 	"github.com/mm2doctor/mm2doctor/cmd/internal/translatecmd"
 	"github.com/mm2doctor/mm2doctor/internal/term"
-	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
 func TestFormerFlagNames(t *testing.T) {
@@ -67,7 +66,7 @@ func TestOnlyCurrentFlagNamesArePrinted(t *testing.T) {
 	if err := c.ParseFlags([]string{"--any-copier"}); err != nil {
 		t.Fatal(err)
 	}
-	if got := o.RepeatArgs(&plan.Plan{}); !slices.Equal(got, []string{"--by-content"}) {
+	if got := o.RepeatArgs(""); !slices.Equal(got, []string{"--by-content"}) {
 		t.Errorf("--any-copier is repeated as %q", got)
 	}
 }

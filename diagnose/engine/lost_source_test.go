@@ -68,7 +68,7 @@ func TestFailoverIsNotOfferedTwice(t *testing.T) {
 		step moveStep
 		want string
 	}{
-		{"not moved", neverRanOnB, failover},
+		{"not moved", neverRanOnB, "mm2doctor translate mm2.properties --flow a:b --source-lost --apply"},
 		{"failed back", isRecorded(snapshot.RecordedMoves{}), failover},
 		{"failed over", isRecorded(snapshot.RecordedMoves{OnTarget: billing, FailedOver: billing}), status},
 		{"members on b", runsOnB, status},

@@ -75,7 +75,7 @@ func buildReport(model *flow.Model, e *engine, o Options) *finding.Report {
 	sortRows(r.Partitions) // after this, the assessed partitions point to the wrong results
 	r.NotChecked = append(r.NotChecked, e.notChecked...)
 	r.NotChecked = append(r.NotChecked, unreadCommits(model)...)
-	r.Groups = outcome.OfGroups(model, r.Partitions)
+	r.Groups, r.TargetViews = outcome.OfGroups(model, r.Partitions), outcome.TargetViews(model)
 	addFixedReleases(model, r.Findings)
 	r.PastedInputs, r.NextCommand = describePastedInputs(model), nextCommand(model)
 	if len(r.Partitions) == 0 && len(r.Findings) > 0 && r.Findings[0].Log != "" && r.Findings[0].Severity == finding.Error {
@@ -261,13 +261,8 @@ func flowInfo(f *flow.Flow) finding.FlowInfo {
 	if f.Retirement == nil && out.Running != "no" && f.Src.IsListed() {
 		out.SignOfStop = activity.SignOfStop(f)
 	}
-	if s, ok := activity.LastActivity(f); ok {
-		out.LastActivity = &finding.MM2Activity{
-			What:       s.What,
-			At:         flow.FormatTimestamp(s.At),
-			AgeSeconds: max(0, f.Model.SnapshotEndMs-s.At) / 1000,
-		}
-	}
+	last, _ := activity.LastActivity(f)
+	out.LastActivity = last.Report(f)
 	return out
 }
 

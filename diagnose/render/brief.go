@@ -75,6 +75,11 @@ func (p *printer) briefLines() []briefLine {
 		risk = "on a failover now, " + p.summaryBesideRows()
 	}
 	say("Impact", risk)
+	if p.showsTargetViews() {
+		for _, line := range p.targetViewLines() {
+			say(line.label, line.text)
+		}
+	}
 	if n := p.report.Workaround; n != nil {
 		out = append(out, briefLine{"For now", p.prose(n.Text) + " " + p.clean(n.Command)}) // no trailing period, so that the command can be pasted
 	}
@@ -161,12 +166,13 @@ func briefMarkdown(r *finding.Report) string {
 		fmt.Fprintf(&b, "- **%s**: %s\n", l.label, escapeMarkdown(l.text))
 	}
 	rows := p.wideRowViews()
-	if len(r.Groups) == 1 {
+	if len(r.Groups) == 1 && len(rows) == 0 {
 		rows = []rowView{{Groups: r.Groups[0].Group, Outcome: oneLine(truncate(r.Groups[0].Text, 300)), Why: causeLabel(&r.Groups[0])}}
 	}
 	for i, row := range rows {
 		if i == 0 {
-			fmt.Fprintf(&b, "\n| %s | %s | %s |\n|---|---|---|\n", rowTitles.Groups, rowTitles.Outcome, rowTitles.Why)
+			titles := p.wideRowTitles()
+			fmt.Fprintf(&b, "\n| %s | %s | %s |\n|---|---|---|\n", titles.Groups, escapeMarkdown(titles.Outcome), titles.Why)
 		}
 		fmt.Fprintf(&b, "| %s | %s | %s |\n", escapeMarkdown(row.Groups), escapeMarkdown(row.Outcome), escapeMarkdown(row.Cause()))
 	}

@@ -91,16 +91,18 @@ func (v rowView) sentence() string {
 	return strings.TrimSuffix(v.Groups+": "+v.Outcome+"; "+v.Cause(), "; ")
 }
 
-func (p *printer) printGroupsRows() {
+func (p *printer) printGroupsRows() { p.printRows(rowTitles, p.shownRows()) }
+
+func (p *printer) printRows(titles rowView, rows []*groupsRow) {
 	const gap, indent, minNamesWidth, maxNamesWidth = 2, 2, 16, 44
 	margin := indent + p.Screen.SymbolWidth() + 1
-	rows, outcomes, causes := p.shownRows(), len(rowTitles.Outcome), 0
+	outcomes, causes := term.DisplayWidth(titles.Outcome), 0
 	for _, r := range rows {
 		outcomes = max(outcomes, term.DisplayWidth(r.outcomeText()))
 		causes = max(causes, term.DisplayWidth(rowView{Flow: r.flow, Why: r.why}.Cause()))
 	}
 	room := p.Screen.TextWidth() - margin - outcomes - 2*gap
-	views := append([]rowView{rowTitles}, p.viewsOf(rows, min(max(room-causes, minNamesWidth), maxNamesWidth))...)
+	views := append([]rowView{titles}, p.viewsOf(rows, min(max(room-causes, minNamesWidth), maxNamesWidth))...)
 	names := 0
 	for _, v := range views {
 		names = max(names, term.DisplayWidth(v.Groups))
@@ -137,6 +139,9 @@ func (p *printer) rowMark(state pageState) string {
 // wideRowViews is for the formats that have no fixed width.
 func (p *printer) wideRowViews() []rowView {
 	const namesWidth, mostRows = 60, 20
+	if p.hasOnlyTargetRows() {
+		return p.viewsOf(p.targetRows(), namesWidth)
+	}
 	if !p.hasGroupRows() {
 		return nil
 	}
@@ -145,6 +150,16 @@ func (p *printer) wideRowViews() []rowView {
 		rows = mergeMildRows(rows, mostRows)
 	}
 	return p.viewsOf(rows, namesWidth)
+}
+
+func (p *printer) hasOnlyTargetRows() bool { return p.showsTargetViews() && !p.hasGroupRows() }
+
+// wideRowTitles returns the titles for wideRowViews.
+func (p *printer) wideRowTitles() rowView {
+	if p.hasOnlyTargetRows() {
+		return p.targetRowTitles()
+	}
+	return rowTitles
 }
 
 // describeTrailing gives the size of what is normal: how far offsets and records are behind under traffic.

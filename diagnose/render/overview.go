@@ -25,6 +25,10 @@ func (p *printer) printOverview() {
 		p.printOverviewWithoutFinding(detail)
 		return
 	}
+	if p.showsTargetViews() {
+		p.printOverviewOfLostSource(f)
+		return
+	}
 	p.field("Detail", detail)
 	isOutage := f.Slug == slugs.ClusterPartlyDown // its title names the cluster, and MirrorMaker 2 cannot work without that
 	if !isOutage {
@@ -200,7 +204,8 @@ func (p *printer) printCause(f *finding.Finding) {
 	}
 	p.field("Cause", p.prose(cause))
 	showsPastedValues := p.report.PastedInputs.IsOffline() && !p.opts.Verbose && (p.needsClues() || !p.omits(omitRepeats))
-	if showsPastedValues || f.IsAboutConnection() { // the text of a connection's error is the only evidence
+	repeatsCause := p.showsTargetViews() && len(f.Observed) == 1     // the address
+	if showsPastedValues || f.IsAboutConnection() && !repeatsCause { // the text of a connection's error is the only evidence
 		p.field("Observed", strings.ReplaceAll(formatObserved(p.Screen, f.Observed), "\u00a0", " "))
 	}
 	p.field("Log", p.prose(f.Log))

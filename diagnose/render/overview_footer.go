@@ -78,7 +78,7 @@ func (p *printer) printOtherFindings() {
 	lacksPastedFacts := slices.ContainsFunc(p.report.Stages, func(s finding.StageStatus) bool { return s.NotPasted != "" })
 	isOutage := p.primaryFinding() != nil && p.primaryFinding().Slug == slugs.ClusterPartlyDown
 	switch count := len(p.mainNotChecked()); {
-	case count == 0, omitsRemarks:
+	case count == 0, omitsRemarks, p.showsTargetViews():
 	case p.report.OpenQuestion != nil, lacksPastedFacts, isOutage:
 		more = append(more, finding.CountWithNoun(count, "check")+" that could not run")
 	default:

@@ -79,6 +79,7 @@ type page struct {
 	Findings       excerpt[pageFinding]
 	Outcomes       []outcomeCount
 	Rows           []rowView
+	RowTitles      rowView
 	Groups         excerpt[groupRow]
 	Topics         excerpt[topicRow]
 	NotChecked     excerpt[string]
@@ -163,6 +164,7 @@ func newPage(r *finding.Report, o PageOptions) *page {
 		Findings:       excerptOf(r.Findings, maxPageFindings, p.pageFinding),
 		Outcomes:       countOutcomes(r.Groups),
 		Rows:           p.wideRowViews(),
+		RowTitles:      p.wideRowTitles(),
 		Groups:         p.groupRows(),
 		Topics:         excerptOf(r.LagByTopic(), maxPageRows, p.topicRow),
 		NotChecked:     excerptOf(notChecked, maxPageRows, func(text *string) string { return *text }),

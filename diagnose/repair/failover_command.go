@@ -13,6 +13,11 @@ type Failover struct {
 	FlowFlag  string // the value of --flow
 	StateFile string // empty if none is known
 
+	// UsesTranslate selects the one-shot translate instead of cutover. NeedsRelease is set if the checkpoints cannot be
+	// used until MirrorMaker 2's release is known.
+	UsesTranslate bool
+	NeedsRelease  bool
+
 	StateSummary string // sentences on what the state file has; empty if it was not read
 	IsPartlyUp   bool   // some brokers of the source answer, and may still serve its applications
 }
@@ -21,6 +26,9 @@ type Failover struct {
 const UnknownFlowFlag = "SOURCE:TARGET"
 
 func (f Failover) Command() string {
+	if f.UsesTranslate {
+		return MM2DoctorCommand("translate", f.InputArgs, "--flow", finding.ShellQuote(f.FlowFlag)) + " --source-lost --apply"
+	}
 	command := MM2DoctorCommand("cutover run failover", f.InputArgs, "--flow", finding.ShellQuote(f.FlowFlag)) +
 		" --source-lost"
 	if f.StateFile != "" {
@@ -32,6 +40,10 @@ func (f Failover) Command() string {
 // Condition says when to run the command. An unreachable cluster may only be a network fault.
 func (f Failover) Condition() string {
 	text := "If " + f.Source + " is lost for good, fail over."
+	if f.UsesTranslate {
+		text = "If " + f.Source + " is lost for good, fail over: with translate, or with cutover if you have a state file or will " +
+			"fail back (mm2doctor explain failover)."
+	}
 	if f.IsPartlyUp {
 		text = fmt.Sprintf("If you cannot wait for %s, stop MirrorMaker 2 and the applications on %[1]s, and fail over. "+
 			"Unreplicated records stay behind.", f.Source)
@@ -39,7 +51,10 @@ func (f Failover) Condition() string {
 	if f.StateSummary != "" {
 		text += " " + f.StateSummary
 	}
-	if f.StateFile == "" {
+	if f.NeedsRelease {
+		text += " The command needs MirrorMaker 2's release: it asks, or add --mm2-version."
+	}
+	if f.StateFile == "" && !f.UsesTranslate {
 		text += " Add --state FILE if watch or follow kept one."
 	}
 	if f.FlowFlag == UnknownFlowFlag {

@@ -117,6 +117,27 @@ func DiscoverFlows(ctx context.Context, p ClusterPair) (DiscoveryResult, error) 
 	return out, nil
 }
 
+// DiscoverFlowOnTarget infers the flow from an unreachable source, and does not use p.Source. It finds none unless the
+// target has the checkpoints topic of the given source alias or, without an alias, of exactly one source.
+func DiscoverFlowOnTarget(ctx context.Context, p ClusterPair) (_ snapshot.Flow, isFound bool) {
+	dst, err := readTopicIndex(ctx, p.Target)
+	if err != nil { // the snapshot reports it
+		return snapshot.Flow{}, false
+	}
+	sources := slices.Collect(maps.Keys(dst.checkpoints))
+	if p.SourceAlias != "" {
+		sources = slices.DeleteFunc(sources, func(alias string) bool { return alias != p.SourceAlias })
+	}
+	if len(sources) != 1 {
+		return snapshot.Flow{}, false
+	}
+
+	a, props := sources[0], readTopicNamingProperties(ctx, p, dst, sources[0])
+	src := topicIndex{topics: dst.topics} // if no topic has the source's prefix, any of them may be a replica
+	b := cmp.Or(p.TargetAlias, targetAlias(src, dst, a, props, heartbeatAliases(ctx, p, dst)), "target")
+	return discoveredFlow(src, dst, a, b, props), a != b
+}
+
 // unknownTargetAliasProblem builds the finding that asks the user for the target's alias, which could not be inferred.
 func unknownTargetAliasProblem(sources []string, src topicIndex) snapshot.UnresolvedFlow {
 	targets := slices.Sorted(maps.Keys(src.syncs))

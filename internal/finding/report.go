@@ -23,6 +23,8 @@ type Report struct {
 	NotChecked    []NotChecked      `json:"notChecked"`
 	// Groups holds the failover outcome of each evaluated group, worst first.
 	Groups []GroupOutcome `json:"groups,omitempty"`
+	// TargetViews has what the target knows, for each flow whose source is unreachable.
+	TargetViews []TargetView `json:"targetViews,omitempty"`
 	// Chains has the most telling partition of each group that --group selects, or of the only group. The worst is first.
 	Chains []Chain `json:"chains,omitempty"`
 	// SuspectedStop is set if groups wait for a job that shows no progress, and no finding says why.

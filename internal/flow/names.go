@@ -35,6 +35,22 @@ func (f *Flow) SourceTopicOf(topic string) (string, bool) {
 	return u.topic, u.isReplicated
 }
 
+// TopicsReplicatedToTarget returns the source's topics as far as the target shows them. If the replication policy keeps
+// names, the target's own topics are among them.
+func (f *Flow) TopicsReplicatedToTarget() (topics []string) {
+	for _, t := range f.Dst.Topics.OrZero() {
+		origin, isRenamed := f.EffectiveReplicationPolicy().OriginOn(f.Source, t.Name)
+		if !isRenamed {
+			origin = t.Name
+		}
+		isInternal := f.IsKafkaOrMM2InternalTopic(origin) || f.IsNeverReplicatedTopic(origin)
+		if f.TargetTopicName(origin) == t.Name && !isInternal && !f.SourceTopicFilterDecision(origin).IsExcluded() {
+			topics = append(topics, origin)
+		}
+	}
+	return topics
+}
+
 // sourceTopicName is a cached result of Flow.SourceTopicOf.
 type sourceTopicName struct {
 	topic        string

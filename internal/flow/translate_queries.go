@@ -44,6 +44,13 @@ func (f *Flow) MayExtrapolate() bool {
 	return may
 }
 
+// NeedsReleaseForCheckpoints reports whether the flow has checkpoints, and only the release could show whether they
+// were extrapolated.
+func (f *Flow) NeedsReleaseForCheckpoints() bool {
+	may, must := f.ExtrapolatesOffsets()
+	return may && !must && len(f.CheckpointSummary.OrZero().Newest) > 0
+}
+
 // GuessTargetTopic returns the target topic name for a source topic. Under an unknown replication policy it is a guess and sure is false.
 func (f *Flow) GuessTargetTopic(topic string) (name string, sure bool) {
 	_, known := f.EffectiveReplicationPolicy().FormatRemoteTopic(f.Source, topic)

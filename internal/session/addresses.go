@@ -3,15 +3,18 @@ package session
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/collect"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/input"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 )
 
@@ -45,9 +48,15 @@ func (o *Config) fromAddresses(ctx context.Context, s *Session, inputs *input.Lo
 	s.Progress("finding flows")
 	reading, cancel := s.ContextWithDeadline(ctx)
 	defer cancel()
-	if src.Client.Connect(reading) == nil && dst.Client.Connect(reading) == nil {
-		found, err := collect.DiscoverFlows(reading, collect.ClusterPair{Source: src.Client, Target: dst.Client, SourceAlias: sa, TargetAlias: ta,
-			InternalTopics: s.Request.InternalTopics})
+	pair := collect.ClusterPair{Source: src.Client, Target: dst.Client, SourceAlias: sa, TargetAlias: ta, InternalTopics: s.Request.InternalTopics}
+	sourceErr := src.Client.Connect(reading)
+	if isUnreachable(sourceErr) && o.MayLackSource && dst.Client.Connect(reading) == nil {
+		if found, isFound := collect.DiscoverFlowOnTarget(reading, pair); isFound {
+			src.Alias, dst.Alias, s.Request.Flows = found.Source, found.Target, []snapshot.Flow{found}
+		}
+	}
+	if sourceErr == nil && dst.Client.Connect(reading) == nil {
+		found, err := collect.DiscoverFlows(reading, pair)
 		if err == nil {
 			if len(inputs.Flows) == 1 && len(found.Problems) == 1 && found.Problems[0].Slug == slugs.AliasUnknown {
 				return problem.Usagef("there is no flow %s between these clusters: %s", input.FormatFlowFlag(inputs.Flows[0]), found.Problems[0].Cause)
@@ -62,6 +71,12 @@ func (o *Config) fromAddresses(ctx context.Context, s *Session, inputs *input.Lo
 	s.renameConfigs(src.Alias, cmp.Or(sa, "source"), dst.Alias, cmp.Or(ta, "target"))
 	s.Request.Clusters = []collect.Cluster{src, dst}
 	return ctx.Err()
+}
+
+// isUnreachable reports whether no broker has answered, as opposed to one that has refused the login.
+func isUnreachable(err error) bool {
+	failure, isInitial := errors.AsType[*wire.InitialConnectionError](err)
+	return isInitial && failure.Code == int(codes.ClusterUnreachable)
 }
 
 // renameConfigs moves the two client configs from their provisional aliases to the aliases that were discovered on the clusters.

@@ -44,6 +44,9 @@ type Config struct {
 	SilenceLimit   time.Duration // gives up sooner on a cluster that has never sent anything; 0 for Timeout
 	Deadline       time.Duration // time limit for all reads together; 0 for none
 	AllowPasted    bool          // accept pasted CLI output and anonymized snapshots instead of live clusters
+	// MayLackSource lets the target alone show the flow, if only addresses are given and the source is unreachable. That
+	// is a guess, which a long-running command should not keep.
+	MayLackSource bool
 
 	ReadLimit wire.RateLimit // for each cluster
 	Pacers    *wire.Pacers   // shared by the sessions of a process; if nil, ReadLimit does not apply

@@ -69,22 +69,11 @@ func (r *route) recallInventory(ctx context.Context, ready *Readiness) (_ *sourc
 }
 
 // replicatedTopics returns the source's topics that the flow has created on the target.
-func (r *route) replicatedTopics() (topics []string) {
-	f := r.forwardFlow()
-	if f == nil {
-		return nil
+func (r *route) replicatedTopics() []string {
+	if f := r.forwardFlow(); f != nil {
+		return f.TopicsReplicatedToTarget()
 	}
-	for _, t := range f.Dst.Topics.OrZero() {
-		origin, isRenamed := f.EffectiveReplicationPolicy().OriginOn(f.Source, t.Name)
-		if !isRenamed {
-			origin = t.Name
-		}
-		isInternal := f.IsKafkaOrMM2InternalTopic(origin) || f.IsNeverReplicatedTopic(origin)
-		if f.TargetTopicName(origin) == t.Name && !isInternal && !f.SourceTopicFilterDecision(origin).IsExcluded() {
-			topics = append(topics, origin)
-		}
-	}
-	return topics
+	return nil
 }
 
 // addUnconsumedTopics adds the replicated topics that no group uses to ready.Topics, in a failover of all groups. Their

@@ -41,10 +41,12 @@ func sumOffsets(p *plan.Plan, groups ...plan.Group) *history.Offsets {
 			sum.Missing = sum.Missing.Plus(r.Absent().Total())
 			sum.Evidence.Add(r.Level)
 			assumptions |= r.Assumptions
+			sum.Kept.Add(r)
+			sum.DuplicateParts.Add(r)
 		}
 	}
 
-	sum.Assumptions = plan.FormatAssumptions(assumptions)
+	sum.Assumptions, sum.SkipConditions = plan.FormatAssumptions(assumptions), plan.SkipConditions(assumptions)
 	if isFailoverPlan(p) && sum.Unchanged == 0 {
 		sum.MaxUnrecordedDuplicates = &unrecorded
 	}

@@ -27,6 +27,10 @@ type Offsets struct {
 	Initial int `json:"-"`
 	// SavedAt is the time of the oldest offset that came from a state file. It is zero without one, and is not stored.
 	SavedAt time.Time `json:"-"`
+	// These are for the screen before the write, and are not stored.
+	Kept           plan.KeptOffsets     `json:"-"`
+	DuplicateParts plan.DuplicateTotals `json:"-"`
+	SkipConditions []string             `json:"-"`
 	// IsSkippedUnknown is set if a warning of the plan says that more records than MaxSkipped may be skipped.
 	IsSkippedUnknown bool `json:"skippedUnknown,omitempty"`
 	// IsFromLostSource means that the group may have consumed further after its offsets were last recorded. Those are

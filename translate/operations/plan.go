@@ -253,6 +253,19 @@ func (p *Planner) SourceOutage() *flow.Outage {
 	return model.OutageOf(flow.ClusterByAlias(p.snap, p.Flow.Source))
 }
 
+// NeedsRelease reports whether a plan without the source would need MirrorMaker 2's release. It is for a Plan that has
+// failed because the source is unreachable.
+func (p *Planner) NeedsRelease() bool {
+	if p.snap == nil {
+		return false
+	}
+	needsRelease := func(f *flow.Flow) bool { return f.Name() == p.Flow.String() && f.NeedsReleaseForCheckpoints() }
+	return slices.ContainsFunc(flow.NewModel(p.snap).Flows, needsRelease)
+}
+
+// LacksMirrorMaker reports whether Flow is only a pair of clusters, between which no MirrorMaker 2 was found.
+func (p *Planner) LacksMirrorMaker() bool { return p.noMirrorMaker }
+
 // locate translates offsets. It reads records and offset syncs from live clusters, and otherwise uses the stored snapshot.
 func (p *Planner) locate(ctx context.Context, ps []planner.TranslationRequest, limit fetch.ReadBudget) ([]planner.TranslationResult, error) {
 	if !p.session.IsLive() {

@@ -32,6 +32,7 @@ const (
 	CaveatUncommittedPartitions CaveatKind = "uncommitted-partitions"
 	CaveatProducerTopics        CaveatKind = "producer-topics"         // they exist on the target, and groups get no offset in them
 	CaveatMissingProducerTopics CaveatKind = "missing-producer-topics" // they do not exist on the target yet
+	CaveatTopicsWithoutOffsets  CaveatKind = "topics-without-offsets"  // the source is lost, and no group has a checkpoint in them
 	CaveatActiveProducers       CaveatKind = "active-producers"
 	CaveatUnreplicatedRecords   CaveatKind = "unreplicated-records"
 	CaveatUnknownDataLoss       CaveatKind = "unreplicated-unknown" // the source is lost; only the last known replication lag is given

@@ -44,10 +44,16 @@ func FormatAssumedRange(g proof.Grade) string {
 	return fmt.Sprintf(" (%d of the offsets %d to %d)", g.AssumedOffsets, g.AssumedRange.Start, g.AssumedRange.End-1)
 }
 
-// SummarizeAssumptions is FormatAssumptions for a screen. It leaves out each assumption that another one covers.
-func SummarizeAssumptions(a proof.Assumptions) string {
+// SummarizeAssumptions is FormatAssumptions for a screen.
+func SummarizeAssumptions(a proof.Assumptions) string { return FormatAssumptions(withoutCovered(a)) }
+
+// SkipConditions says, in a short clause for each assumption, what would have to be true for a skip.
+func SkipConditions(a proof.Assumptions) []string { return withoutCovered(a).SkipConditions() }
+
+// withoutCovered leaves out each assumption that another one covers.
+func withoutCovered(a proof.Assumptions) proof.Assumptions {
 	if a&proof.AssumeOnlyReplicas != 0 { // all of these are about records that were not compared
 		a &^= proof.AssumeSurplusIsRepeat | proof.AssumeDeletedOriginsConsumed | proof.AssumeUnknownProducerIsLater
 	}
-	return FormatAssumptions(a)
+	return a
 }

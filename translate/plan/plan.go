@@ -44,6 +44,10 @@ type Plan struct {
 	// ExcludedGroups are the source groups that a filter excluded, kept for the state file. It is not saved in plan files.
 	ExcludedGroups []*snapshot.Group `json:"-"`
 
+	// NeedsRelease is set if offsets are refused that could be accepted if MirrorMaker 2's release were known. It is not
+	// saved in plan files.
+	NeedsRelease bool `json:"-"`
+
 	fileDigest string `json:"-"` // digest of the JSON that the plan was read from; "" if it was built in memory
 }
 

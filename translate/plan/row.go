@@ -52,6 +52,8 @@ type Row struct {
 	RewindsOnlyStandby bool `json:"-"`
 	// MayBeSynced is set if MirrorMaker 2's group offset sync may have made CurrentCommit.
 	MayBeSynced bool `json:"-"`
+	// IsAtSyncedCheckpoint is set if the row needs no commit, because group offset sync has committed its checkpoint.
+	IsAtSyncedCheckpoint bool `json:"-"`
 	// NotComparedReason says why comparing records did not give the offset. Plan files include it in Evidence.
 	NotComparedReason string `json:"-"`
 	proof.Grade

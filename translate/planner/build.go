@@ -22,6 +22,8 @@ func Build(d *Draft, answers []TranslationResult, tool finding.ToolInfo) *plan.P
 	p.Caveats = d.finalCaveats(answers, p.LogEnds)
 	for _, g := range d.groups {
 		g.group.Persistence = d.forecastOverwrite(g)
+		d.markSyncedCheckpoints(g)
+		p.NeedsRelease = p.NeedsRelease || slices.ContainsFunc(g.rows, (*rowDraft).needsRelease)
 		g.group.Rows = g.finalRows()
 		p.Groups = append(p.Groups, g.group)
 		p.Summary.Add(&g.group)

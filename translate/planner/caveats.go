@@ -30,7 +30,7 @@ func (p *drafter) reportUnknownGroups() {
 	case len(ids) > 0:
 		p.draft.addCaveat(groupsMissingFromStateCaveat(ids))
 	case p.sel.SourceLost && p.sel.selectsAll() && !knowsAllGroups:
-		p.draft.addCaveat(unknownGroupsCaveat())
+		p.draft.addCaveat(unknownGroupsCaveat(p.groupsWithoutCheckpoints()))
 	}
 }
 

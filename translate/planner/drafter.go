@@ -84,6 +84,7 @@ func NewDraft(s *snapshot.Snapshot, sel Selection) (*Draft, error) {
 	p.reportExcludedTopics()
 	p.reportUncommitted()
 	p.reportProducerTopics()
+	p.reportTopicsWithoutOffsets()
 	p.reportStreamsState()
 	p.summariseExclusions()
 	return p.draft, nil

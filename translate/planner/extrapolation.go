@@ -110,6 +110,17 @@ type mayBeExtrapolated struct {
 	sign   extrapolationSign
 }
 
+// needsRelease reports whether the row is refused only because it is unknown which release wrote its checkpoint.
+func (x *rowDraft) needsRelease() bool {
+	switch problem := x.problem.(type) {
+	case mayBeExtrapolated:
+		return problem.sign == unknownRelease
+	case wouldRewind:
+		return problem.needsMM2Version
+	}
+	return false
+}
+
 // extrapolationSign is the reason to suspect that MirrorMaker 2 has extrapolated an offset.
 type extrapolationSign int
 

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/internal/committer"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
@@ -34,6 +35,19 @@ func (d *Draft) forecastOverwrite(g *groupDraft) plan.OverwriteForecast {
 		return plan.OverwriteForecast{Status: plan.StatusUnknown, Actions: applyWhileStopped, Reason: d.describeSyncMode(mode)}
 	}
 	return d.allowForStoppedSync(g, forecast)
+}
+
+// markSyncedCheckpoints sets Row.IsAtSyncedCheckpoint for the offsets that need no commit.
+func (d *Draft) markSyncedCheckpoints(g *groupDraft) {
+	if d.syncModeFor(g) != syncOn {
+		return
+	}
+	for _, x := range g.rows {
+		if x.row.Action == plan.ActionAlreadyCorrect && g.target != nil {
+			commit := d.to.CommittedOffset(g.group.TargetGroup, x.row.TargetTopic, x.row.Partition).OrZero()
+			x.row.IsAtSyncedCheckpoint = committer.AuthorOf(flow.CommitEvidence(g.target, commit, d.groupSyncFlow)).Is(committer.MirrorMaker)
+		}
+	}
 }
 
 // syncMode says whether group offset sync applies to a group's planned offsets, or why not.

@@ -74,9 +74,13 @@ func groupsMissingFromStateCaveat(ids []string) plan.Caveat {
 		abbreviatedList(ids), option.FromFile)
 }
 
-func unknownGroupsCaveat() plan.Caveat {
-	return caveat(plan.CaveatUnknownGroups, nil,
-		"this plan omits any groups that MirrorMaker 2's group filter excluded (by default connect-*), because their offsets are unknown")
+// unknownGroupsCaveat takes the groups that are known to lack checkpoints. There may be more.
+func unknownGroupsCaveat(ids []string) plan.Caveat {
+	examples := "new ones, connect-*"
+	if len(ids) > 0 {
+		examples = abbreviatedList(ids) + "; also " + examples
+	}
+	return caveat(plan.CaveatUnknownGroups, groupSubjects(ids), "groups without checkpoints get no offsets (%s)", examples)
 }
 
 func (in *inputs) deletedGroupsCaveat(ids []string) plan.Caveat {
@@ -162,6 +166,9 @@ func (in *inputs) uncommittedRecordsCaveat(subjects []plan.CaveatSubject) plan.C
 }
 
 func (in *inputs) producerTopicsCaveat(subjects []plan.CaveatSubject) plan.Caveat {
+	if in.sel.SourceLost {
+		return in.ownTopicsCaveat(plan.CaveatProducerTopics, subjects)
+	}
 	return caveat(plan.CaveatProducerTopics, subjects,
 		"auto.offset.reset decides where groups start in %s's own %s. If producers will write there, use mm2doctor cutover",
 		in.to.Alias, listSubjects(subjects, byTopic))
@@ -196,12 +203,12 @@ func (in *inputs) unreplicatedCaveat(subjects []plan.CaveatSubject) plan.Caveat 
 // replication lag. measured has the partitions whose lag was ever measured, and at is the time (ms) of the oldest of
 // those measurements.
 func (d *Draft) unknownLossCaveat(measured []plan.CaveatSubject, at int64) plan.Caveat {
-	lag := "No earlier measurement of the replication lag is available"
-	if len(measured) > 0 {
-		lag = fmt.Sprintf("The last known replication lag was about %s at %s (%s ago)", countRecords(measured), formatTime(at), d.ageOf(at))
-		if len(measured) < len(d.partitionEnds) {
-			lag += fmt.Sprintf(", in %d of %d partitions", len(measured), len(d.partitionEnds))
-		}
+	if len(measured) == 0 {
+		return d.unmeasuredLossCaveat()
+	}
+	lag := fmt.Sprintf("The last known replication lag was about %s at %s (%s ago)", countRecords(measured), formatTime(at), d.ageOf(at))
+	if len(measured) < len(d.partitionEnds) {
+		lag += fmt.Sprintf(", in %d of %d partitions", len(measured), len(d.partitionEnds))
 	}
 	return caveat(plan.CaveatUnknownDataLoss, measured, "it is unknown how many records on %s were never replicated. %s", d.from.Alias, lag)
 }

@@ -68,7 +68,11 @@ func planReport(p *plan.Plan, next *NextCommands) *report {
 		m.addLine("Without the plan", "duplicates: %s; skipped: %s", all.formatCurrentDuplicates(), all.skippedNow)
 	}
 	if all.set+all.correct > 0 {
-		m.addLine("With the plan", "duplicates: %s%s; skipped: %s", all.duplicates, laterDuplicates(p), evidenceOf(p).skippedSentence(p, all.skipped))
+		duplicates := all.formatDuplicates()
+		if !all.duplicates.AreCounted() {
+			duplicates = DescribeUncounted(all.duplicates, p.To.Alias, p.From.Lost)
+		}
+		m.addLine("With the plan", "duplicates: %s%s; skipped: %s", duplicates, laterDuplicates(p), evidenceOf(p).describeSkipped(p, all.skipped))
 	}
 	if absent := p.Absent(); absent.Max > 0 {
 		m.addLine("Missing", "%s not on %s: deleted there, or never replicated", finding.CountOf(absent).WithNoun("unconsumed record"), p.To.Alias)
@@ -94,7 +98,7 @@ func planReport(p *plan.Plan, next *NextCommands) *report {
 	for i := range p.Groups {
 		g := &p.Groups[i]
 		c := groupImpact(g)
-		row := []string{g.TargetGroup, strconv.Itoa(c.partitions), strconv.Itoa(c.set), c.formatCurrentDuplicates(), c.duplicates.String(), c.evidence.skippedCell(c.skipped)}
+		row := []string{g.TargetGroup, strconv.Itoa(c.partitions), strconv.Itoa(c.set), c.formatCurrentDuplicates(), c.formatDuplicates(), c.evidence.skippedCell(c.skipped)}
 		if g.Action == plan.ActionRefused {
 			row = []string{g.TargetGroup, strconv.Itoa(c.partitions), "refused " + g.RefusalCode.String(), "-", "-", "-"}
 		}

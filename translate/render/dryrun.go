@@ -17,7 +17,7 @@ func WriteDryRunText(w io.Writer, out *apply.Outcome, o Options) error {
 	p := out.Summary.Partitions
 	verdict := resultVerdicts[out.Result]
 	verdict.word = OutcomeVerdict(out)
-	others := labeledCounts{{p.Removed, "would be deleted"}, {p.AlreadyCorrect, "already correct"}, {p.Refused, "refused"},
+	others := labeledCounts{{p.Removed, "would be deleted"}, {p.AlreadyCorrect, t.keptLabelOfOutcome(p.AlreadyCorrect)}, {p.Refused, "refused"},
 		{p.Unknown, "unknown"}, {p.Differs, "different"}, {p.Untouched, "left unchanged"}}
 	sum := fmt.Sprintf("%s would be written%s", finding.CountWithNoun(p.Written, "offset"), others)
 	if moved := countChangedSinceWrite(out); moved > 0 {

@@ -59,30 +59,68 @@ func (e evidence) skippedCell(skipped countRange) string {
 	return "0"
 }
 
-// skippedSentence formats the number of skipped records together with the evidence for it, to follow "Skipped: ".
-func (e evidence) skippedSentence(p *plan.Plan, skipped countRange) string {
-	out := skipped.String()
+// skippedText is the number of skipped records with the evidence for it, to follow "Skipped: ".
+type skippedText struct {
+	count      string
+	conditions []string // what would have to be true for a skip; if there are any, count ends with a conjunction
+	remarks    string   // sentences, each of which begins with ". "
+}
+
+func (s skippedText) String() string {
+	return strings.TrimSpace(s.count+" "+strings.Join(s.conditions, ", or ")) + s.remarks
+}
+
+func (e evidence) describeSkipped(p *plan.Plan, skipped countRange) skippedText {
+	text := skippedText{count: skipped.String(), conditions: plan.SkipConditions(e.assumptions), remarks: e.remarks(p)}
+	if mayMissRewind(p) {
+		text.conditions = append(text.conditions, "a group was rewound or deleted on "+p.From.Alias+" since its offsets were read")
+	}
+	levels := strings.TrimPrefix(labeledCounts{{e.Proved, "proved"}, {e.Bounded, "bounded"}, {e.Assumed, "assumed"}, {e.Unverified, "unverified"}}.String(), ", ")
+	isProved := e.Bounded+e.Assumed+e.Unverified == 0 && !skipped.unbounded
+	conjunction := ", unless"
 	switch {
 	case skipped.unbounded:
-		out += " (see the warning)"
-	case e.Bounded+e.Assumed+e.Unverified == 0 && p.From.Lost:
-		return out + ", proved while both clusters were reachable"
-	case e.Bounded+e.Assumed+e.Unverified == 0:
-		return out + ", proved by comparing the records of both clusters"
+		text.count += " (see the warning)"
 	case e.Unverified > 0 && skipped == countRange{}:
-		out = "unverified"
-	case e.assumptions != 0:
-		out += " if " + plan.SummarizeAssumptions(e.assumptions)
+		text.count = "unverified"
 	}
-	counts := labeledCounts{{e.Proved, "proved"}, {e.Bounded, "bounded"}, {e.Assumed, "assumed"}, {e.Unverified, "unverified"}}
-	out += ". Evidence: " + strings.TrimPrefix(counts.String(), ", ")
+	if text.count != "0" {
+		conjunction = ". Records are also skipped if"
+	}
+	switch {
+	case isProved && p.From.Lost:
+		text.count += ", proved while both clusters were reachable"
+	case isProved:
+		text.count += ", proved by comparing the records of both clusters"
+	case len(text.conditions) > 0 && text.count == "0":
+		text.count += " (" + levels + ")"
+	default:
+		text.count += ". Evidence: " + levels
+	}
+	if len(text.conditions) > 0 {
+		text.count += conjunction
+	}
+	return text
+}
+
+// mayMissRewind reports whether the source is lost and an offset passes records, unless the state file's caveat says so.
+func mayMissRewind(p *plan.Plan) bool {
+	if !p.From.Lost || hasCaveat(p, plan.CaveatStateAge) {
+		return false
+	}
+	for _, r := range p.Rows() {
+		if r.HasAcceptedOffset() && r.Basis != plan.ByFile && *r.TargetOffset > r.TargetLogStart {
+			return true
+		}
+	}
+	return false
+}
+
+func (e evidence) remarks(p *plan.Plan) (out string) {
 	if e.unknowable > 0 {
 		out += fmt.Sprintf(". %s assumed only because %q has deleted older records", offsetsAre(e.unknowable), p.From.Alias)
 	}
-	if e.assumptions != 0 && e.Unverified > 0 && skipped == (countRange{}) {
-		out += ". Assumed: " + plan.SummarizeAssumptions(e.assumptions)
-	}
-	if e.assumedOffsets > 0 {
+	if e.assumedOffsets > 0 && !p.From.Lost { // without the source, that is the whole log
 		which := "The"
 		if e.unknowable > 0 {
 			which = "The other"
@@ -108,6 +146,7 @@ var caveatLabels = map[plan.CaveatKind]string{
 	plan.CaveatUncommittedPartitions: "No commit",
 	plan.CaveatProducerTopics:        "No offset",
 	plan.CaveatMissingProducerTopics: "No offset",
+	plan.CaveatTopicsWithoutOffsets:  "No offset",
 	plan.CaveatActiveProducers:       "Producers",
 	plan.CaveatUnreplicatedRecords:   "Lag",
 	plan.CaveatUnknownDataLoss:       "Data loss",

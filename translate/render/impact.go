@@ -3,6 +3,7 @@ package render
 import (
 	"fmt"
 
+	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
@@ -33,7 +34,8 @@ type impact struct {
 	partitions, set, correct  int
 	withoutOffset             int // partitions with no committed offset on the target
 	duplicatesNow, skippedNow countRange
-	duplicates, skipped       countRange
+	duplicates                plan.DuplicateTotals
+	skipped                   countRange
 	evidence                  evidence // not set in totals over groups
 }
 
@@ -44,7 +46,7 @@ func groupImpact(g *plan.Group) impact {
 		if !r.HasAcceptedOffset() {
 			continue
 		}
-		c.duplicates.add(r.Duplicates, r.MaxDuplicates)
+		c.duplicates.Add(r)
 		c.skipped.add(r.SkippedRange())
 		c.skipped.unbounded = c.skipped.unbounded || r.IsSkippedUnknown()
 		c.evidence.add(r)
@@ -81,7 +83,7 @@ func (i *impact) merge(o impact) {
 	i.partitions, i.set, i.correct, i.withoutOffset = i.partitions+o.partitions, i.set+o.set, i.correct+o.correct, i.withoutOffset+o.withoutOffset
 	i.duplicatesNow.merge(o.duplicatesNow)
 	i.skippedNow.merge(o.skippedNow)
-	i.duplicates.merge(o.duplicates)
+	i.duplicates.AddAll(o.duplicates)
 	i.skipped.merge(o.skipped)
 }
 
@@ -90,7 +92,29 @@ func (i *impact) formatCurrentDuplicates() string {
 	if i.withoutOffset > 0 && i.withoutOffset == i.set+i.correct {
 		return "no offset"
 	}
+	if isWholeLag := !i.duplicates.AreCounted() && i.duplicatesNow.low == 0; isWholeLag {
+		return "unknown"
+	}
 	return i.duplicatesNow.String()
+}
+
+// formatDuplicates formats the duplicates after the plan, for a table.
+func (i *impact) formatDuplicates() string {
+	return countRange{i.duplicates.Min, i.duplicates.Max, !i.duplicates.AreCounted()}.String()
+}
+
+// DescribeUncounted gives the lag on the target in place of duplicates that could not be counted. Without the source, a
+// group may also have consumed the rest of its lag since its offsets were read.
+func DescribeUncounted(d plan.DuplicateTotals, target string, isSourceLost bool) string {
+	if d.Max > 0 && !isSourceLost {
+		return fmt.Sprintf("%s, and an unknown part of the lag on %s in the other partitions, %s",
+			FormatRange(d.Min, d.Max), target, finding.CountWithNoun(int(d.UncountedLag), "offset"))
+	}
+	lag := d.UncountedLag
+	if isSourceLost {
+		lag = d.Lag
+	}
+	return fmt.Sprintf("%s; at most the lag on %s, %s", countRange{low: d.Min, unbounded: true}, target, finding.CountWithNoun(int(lag), "offset"))
 }
 
 func planImpact(p *plan.Plan) impact {

@@ -21,18 +21,22 @@ func WriteOutcomeText(w io.Writer, out *apply.Outcome, o Options) error {
 	t := &printer{plan: o.AppliedPlan, Printer: term.Printer{Screen: o.Screen}, opts: o}
 	verdict, steps := resultVerdicts[out.Result], t.stepsAfterWrite(out)
 	hasChanged := out.AlreadyCompleted && countChangedSinceWrite(out) > 0
-	if out.Result == apply.ResultDone && (out.Caveat != "" || hasChanged || len(steps) > 0) {
+	if out.Result == apply.ResultDone && (out.Caveat != "" || hasChanged || len(steps) > 0 && !t.isFailover()) {
 		verdict.style = term.StyleWarning
 	}
 	if isPlainSuccess(out) {
 		t.writeHeadline(t.labelColumn(verdict.word, verdict.style), t.successText(out))
+	} else if repeatsPlan := t.isFailover() && o.IsPlanShown && out.Result == apply.ResultDone && !out.Wrote; repeatsPlan {
+		t.writeHeadline(t.labelColumn(verdict.word, verdict.style), OutcomeSummaryLine(out))
 	} else {
-		t.writeOutcomeHeadline(verdict, OutcomeSummaryLine(out), partitionTotals(out))
+		t.writeOutcomeHeadline(verdict, OutcomeSummaryLine(out), t.partitionTotals(out))
 	}
 	if err := t.outcomeDetails(out, t.outcomeRows); err != nil {
 		return err
 	}
-	t.beginActions()
+	if isOneBlock := t.isFailover() && t.String() == t.verdict; !isOneBlock {
+		t.beginActions()
+	}
 	if isNamedByCommand := len(out.RollbackCommands)+len(out.ResumeCommands) > 0; out.Journal != "" && !isNamedByCommand {
 		t.Line(t.labelColumn("Journal", term.StyleBold) + t.clean(out.Journal))
 	}
@@ -45,9 +49,13 @@ func WriteOutcomeText(w io.Writer, out *apply.Outcome, o Options) error {
 	return t.flush(w)
 }
 
-// stepsAfterWrite returns what is left to do for the groups that still run on the source, once the write has ended.
+// stepsAfterWrite returns what is left to do once the write has ended: in a failover, or for the groups that still run on
+// the source.
 func (t *printer) stepsAfterWrite(out *apply.Outcome) (steps []step) {
-	if t.plan == nil || out.Result == apply.ResultRefused || len(out.ResumeCommands) > 0 {
+	if t.isFailover() && !out.DryRun && out.Refusal == nil {
+		return startSteps(t.plan, groupsUnreadyAfterWrite(out))
+	}
+	if t.plan == nil || t.isFailover() || out.Result == apply.ResultRefused || len(out.ResumeCommands) > 0 {
 		return nil
 	}
 	running := t.plan.GroupsActiveOnSource()
@@ -72,7 +80,7 @@ func (t *printer) successText(out *apply.Outcome) string {
 	counts := out.Summary.Partitions
 	text := finding.CountWithNoun(counts.Written, "offset") + " written to " + formatCluster(out.Cluster) + " and read back"
 	if !t.opts.IsPlanShown {
-		text += labeledCounts{{counts.AlreadyCorrect, "already correct"}}.String()
+		text += labeledCounts{{counts.AlreadyCorrect, t.keptLabelOfOutcome(counts.AlreadyCorrect)}}.String()
 	}
 	if out.Caveat != "" {
 		text += ", but " + out.Caveat
@@ -114,9 +122,9 @@ func (t *printer) outcomeDetails(out *apply.Outcome, table func(*apply.Outcome) 
 	return nil
 }
 
-func partitionTotals(out *apply.Outcome) string {
+func (t *printer) partitionTotals(out *apply.Outcome) string {
 	p := out.Summary.Partitions
-	counts := labeledCounts{{p.Written, "written"}, {p.Removed, "deleted"}, {p.AlreadyCorrect, "already correct"},
+	counts := labeledCounts{{p.Written, "written"}, {p.Removed, "deleted"}, {p.AlreadyCorrect, t.keptLabelOfOutcome(p.AlreadyCorrect)},
 		{p.Refused, "refused"}, {p.Failed, "failed"}, {p.Unknown, "unknown"}, {p.Differs, "different"}, {p.Untouched, "left unchanged"}}.String()
 	sum := "offsets: " + cmp.Or(strings.TrimPrefix(counts, ", "), "none to write")
 	if moved := countChangedSinceWrite(out); moved > 0 {

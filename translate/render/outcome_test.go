@@ -99,7 +99,7 @@ func TestOutcomeSummaryLine(t *testing.T) {
 		{apply.Outcome{Result: apply.ResultRefused, Summary: apply.Summary{Partitions: apply.StateCounts{Refused: 3}}}, "nothing was written on b; offsets: 3 refused"},
 	} {
 		tt.o.Cluster.Alias = "b"
-		if got := OutcomeSummaryLine(&tt.o) + "; " + partitionTotals(&tt.o); got != tt.want {
+		if got := OutcomeSummaryLine(&tt.o) + "; " + new(printer).partitionTotals(&tt.o); got != tt.want {
 			t.Errorf("%q, want %q", got, tt.want)
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -38,7 +39,7 @@ func (t *printer) groupRows() (rows []groupRow) {
 	for i := range t.plan.Groups {
 		row := groupRow{&t.plan.Groups[i], groupImpact(&t.plan.Groups[i])}
 		isAtRisk := row.skipped != countRange{} || row.evidence.Unverified > 0
-		if row.set > 0 || isAtRisk || t.opts.Verbose {
+		if showsLag := t.plan.From.Lost && row.duplicates.UncountedLag > 0; row.set > 0 || isAtRisk || showsLag || t.opts.Verbose {
 			rows = append(rows, row)
 		}
 	}
@@ -47,28 +48,74 @@ func (t *printer) groupRows() (rows []groupRow) {
 			cmp.Compare(b.skipped.high, a.skipped.high),
 			cmp.Compare(b.evidence.Unverified, a.evidence.Unverified),
 			cmp.Compare(b.skippedNow.low, a.skippedNow.low),
+			cmp.Compare(b.duplicates.UncountedLag, a.duplicates.UncountedLag),
 			cmp.Compare(b.evidence.Assumed, a.evidence.Assumed),
 			cmp.Compare(b.withoutOffset, a.withoutOffset),
-			cmp.Compare(b.duplicates.high, a.duplicates.high),
+			cmp.Compare(b.duplicates.Max, a.duplicates.Max),
 			cmp.Compare(min(b.set, 1), min(a.set, 1)),
 		)
 	})
 	return rows
 }
 
-// cells returns the offsets to set, the duplicates and the skipped records.
-func (r groupRow) cells() []string {
-	switch {
-	case r.group.Action == plan.ActionRefused:
-		return []string{"refused", "-", "-"}
-	case r.set+r.correct == 0:
-		return []string{"0", "-", "-"}
+func (r groupRow) hasOffsets() bool {
+	return r.group.Action != plan.ActionRefused && r.set+r.correct > 0
+}
+
+func (r groupRow) toSetCell() string {
+	if r.group.Action == plan.ActionRefused {
+		return "refused"
 	}
+	return strconv.Itoa(r.set)
+}
+
+func (r groupRow) duplicatesCell() string {
+	return formatChange(r.formatCurrentDuplicates(), r.formatDuplicates())
+}
+
+func (r groupRow) lagCell() string { return strconv.FormatInt(r.duplicates.Lag, 10) }
+
+// ageCell gives the age of the group's oldest source offset.
+func (r groupRow) ageCell() string {
+	var ageMs int64
+	for i := range r.group.Rows {
+		ageMs = max(ageMs, r.group.Rows[i].SourceOffsetAgeMs)
+	}
+	return finding.FormatAge(ageMs) + " ago"
+}
+
+func (r groupRow) skippedCell() string {
 	skipped := r.evidence.skippedCell(r.skipped)
 	if r.skippedNow.low > 0 {
-		skipped = formatChange(r.skippedNow.String(), skipped)
+		return formatChange(r.skippedNow.String(), skipped)
 	}
-	return []string{strconv.Itoa(r.set), formatChange(r.formatCurrentDuplicates(), r.duplicates.String()), skipped}
+	return skipped
+}
+
+// figureColumn is a column of the groups' table that is empty for a group without offsets.
+type figureColumn struct {
+	title string
+	cell  func(groupRow) string
+}
+
+// figureColumns returns the columns that say something about these rows.
+func (t *printer) figureColumns(rows []groupRow) (columns []figureColumn) {
+	isCounted := func(r groupRow) bool { return r.hasOffsets() && (r.duplicates.AreCounted() || r.duplicates.Min > 0) }
+	isUncounted := func(r groupRow) bool { return !r.duplicates.AreCounted() }
+	showsLag := slices.ContainsFunc(rows, isUncounted)
+	if !showsLag || !t.plan.From.Lost && slices.ContainsFunc(rows, isCounted) {
+		columns = append(columns, figureColumn{"duplicates", groupRow.duplicatesCell})
+	}
+	if showsLag {
+		columns = append(columns, figureColumn{"lag on " + t.clean(t.plan.To.Alias), groupRow.lagCell})
+	}
+	if showsLag && t.plan.From.Lost {
+		columns = append(columns, figureColumn{"as of", groupRow.ageCell})
+	}
+	if slices.ContainsFunc(rows, groupRow.maySkip) {
+		columns = append(columns, figureColumn{"skipped", groupRow.skippedCell})
+	}
+	return columns
 }
 
 func formatChange(now, afterPlan string) string {
@@ -84,21 +131,29 @@ func (t *printer) writeGroupTable(limit int) error {
 		limit++
 	}
 	table := term.Table{Indent: 2, MaxRows: t.rowLimit(limit), MoreHint: t.moreHint(), Columns: []term.Column{
-		{Title: "group", Shrinkable: true}, {Title: "to set", IsNumeric: true}, {Title: "duplicates", IsNumeric: true},
+		{Title: "group", Shrinkable: true}, {Title: "to set", IsNumeric: true},
 	}}
-	if slices.ContainsFunc(rows, groupRow.maySkip) {
-		table.Columns = append(table.Columns, term.Column{Title: "skipped", IsNumeric: true})
+	figures := t.figureColumns(rows)
+	for _, column := range figures {
+		table.Columns = append(table.Columns, term.Column{Title: column.title, IsNumeric: true})
 	}
 	for _, row := range rows {
-		cells := append([]string{t.clean(row.group.TargetGroup)}, row.cells()...)
-		table.Add(cells[:len(table.Columns)]...)
+		cells := []string{t.clean(row.group.TargetGroup), row.toSetCell()}
+		for _, column := range figures {
+			cell := "-"
+			if row.hasOffsets() {
+				cell = column.cell(row)
+			}
+			cells = append(cells, cell)
+		}
+		table.Add(cells...)
 	}
 	t.Blank()
 	if err := table.Render(&t.Buffer, t.Screen); err != nil {
 		return err
 	}
 	if s := &t.plan.Summary; s.ToCommit > 0 && s.AlreadyCorrect > 0 {
-		t.Line("  " + offsetsAre(s.AlreadyCorrect) + " already correct")
+		t.Line("  " + keptSentence(t.plan))
 	}
 	return nil
 }

@@ -18,23 +18,30 @@ const (
 	labelWidth = 11
 )
 
-// promptRows is the height of the confirmation that follows a plan.
-const promptRows = 3
+// The height of what follows a plan: the confirmation or, in a failover without one, the result and its steps.
+const (
+	promptRows         = 3
+	failoverResultRows = 7
+)
 
 // WritePlanText writes the plan for a terminal: its status, the groups that it changes, the totals, the warnings and the
 // next steps. Verbose adds every partition with its evidence. It returns only errors from w.
 func WritePlanText(w io.Writer, p *plan.Plan, o Options) error {
-	d, height := summarize(p, o.NextCommands), term.StandardRows-1
-	if o.IsBeingApplied && p.Summary.ToCommit > 0 { // the verdict comes after the write
+	d, height, fewestRows := summarize(p, o.NextCommands), term.StandardRows-1, minRows
+	isFailover := p.From.Lost && p.Summary.ToCommit+p.Summary.AlreadyCorrect > 0
+	if o.IsBeingApplied && (p.Summary.ToCommit > 0 || isFailover) { // the verdict comes after the write
 		d.status, d.text = "Plan", strings.TrimSuffix(d.text, " Not applied yet.")
 		height = term.StandardRows - promptRows
+		if isPrompted := o.HasPrompt && p.Summary.ToCommit > 0; isFailover && !isPrompted {
+			height, fewestRows = term.StandardRows-failoverResultRows, 1 // nobody decides by the table
+		}
 	}
 	for rows := maxRows; ; rows-- {
 		t := newPrinter(p, o)
 		if err := t.writePlan(&d, rows); err != nil {
 			return err
 		}
-		if o.Verbose || rows == minRows || t.LineCount() <= height {
+		if o.Verbose || rows == fewestRows || t.LineCount() <= height {
 			return t.flush(w)
 		}
 	}
@@ -61,6 +68,7 @@ func (t *printer) writePlan(d *planSummary, tableRows int) error {
 	} else {
 		t.writeRefusals(d.refused)
 	}
+	t.writePrecautions()
 	t.beginActions()
 	if next := t.opts.NextCommands; next != nil && next.Rewind != "" {
 		t.label("Rewind", term.StyleWarning, "this sets the lower offsets of the groups that have not run on "+t.plan.To.Alias+":")
@@ -225,7 +233,7 @@ func (t *printer) writeTotals() {
 	p, s, all := t.plan, &t.plan.Summary, planImpact(t.plan)
 	if s.ToCommit+s.AlreadyCorrect > 0 {
 		t.label("Duplicates", term.StyleBold, duplicatesText(p, &all))
-		t.label("Skipped", term.StyleBold, evidenceOf(p).skippedSentence(p, all.skipped)+absentRecords(p))
+		t.writeSkipped(evidenceOf(p).describeSkipped(p, all.skipped))
 		if others := (labeledCounts{{s.Refused, "refused"}, {s.LeftUnchanged, "left unchanged"}}).String(); others != "" {
 			t.label("", term.StylePlain, "Offsets that these counts leave out: "+strings.TrimPrefix(others, ", "))
 		}
@@ -236,8 +244,26 @@ func (t *printer) writeTotals() {
 	}
 }
 
+func (t *printer) writeSkipped(skipped skippedText) {
+	skipped.remarks += absentRecords(t.plan)
+	if len(skipped.conditions) == 0 {
+		t.label("Skipped", term.StyleBold, skipped.String())
+		return
+	}
+	t.label("Skipped", term.StyleBold, skipped.count+":")
+	for _, condition := range skipped.conditions {
+		t.writeWrapped(strings.Repeat(" ", labelWidth)+"- ", labelWidth+len("- "), condition)
+	}
+	if skipped.remarks != "" {
+		t.label("", term.StylePlain, strings.TrimPrefix(skipped.remarks, ". "))
+	}
+}
+
 func duplicatesText(p *plan.Plan, all *impact) string {
-	text := all.duplicates.String()
+	if !all.duplicates.AreCounted() {
+		return DescribeUncounted(all.duplicates, p.To.Alias, p.From.Lost) + laterDuplicates(p)
+	}
+	text := all.formatDuplicates()
 	if now := all.formatCurrentDuplicates(); p.Summary.ToCommit > 0 && now != text {
 		text += " (without the plan: " + now + ")"
 	}

@@ -119,7 +119,7 @@ func WriteGrouplessOffsetsText(w io.Writer, p *plan.Plan, o Options) error {
 	}
 	if p.Summary.ToCommit > 0 {
 		t.Blank()
-		t.writeWrapped("", 0, "Skipped: "+evidenceOf(p).skippedSentence(p, planImpact(p).skipped)+absentRecords(p)+".")
+		t.writeWrapped("", 0, "Skipped: "+evidenceOf(p).describeSkipped(p, planImpact(p).skipped).String()+absentRecords(p)+".")
 	}
 	t.section("Details:", append(reasons.lines(), p.Groups[0].Remarks...))
 	return t.flush(w)

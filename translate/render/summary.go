@@ -94,13 +94,16 @@ func summarize(p *plan.Plan, next *NextCommands) planSummary {
 	case s.ToCommit == 0 && (s.Refused > 0 || hasErrorFinding(p)):
 		d.status, d.style, d.text = "REFUSED", term.StyleError, "no offsets can be set on "+p.To.Alias
 		if s.AlreadyCorrect > 0 {
-			d.status, d.style, d.text = "PARTIAL", term.StyleWarning, fmt.Sprintf("%s already correct on %s; no others can be set", offsetsAre(s.AlreadyCorrect), p.To.Alias)
+			d.status, d.style, d.text = "PARTIAL", term.StyleWarning, fmt.Sprintf("%s on %s; no others can be set", keptSentence(p), p.To.Alias)
 		}
 	case s.ToCommit == 0 && willBeOverwritten(p):
 		d.status, d.style = "PARTIAL", term.StyleError
-		d.text = fmt.Sprintf("%s correct on %s, but MirrorMaker 2 would undo that", offsetsAre(s.AlreadyCorrect), p.To.Alias)
+		d.text = fmt.Sprintf("%s on %s, but MirrorMaker 2 would undo that", keptSentence(p), p.To.Alias)
 	case s.ToCommit == 0 && s.AlreadyCorrect > 0 && len(running) == 0:
-		d.status, d.style, d.text = "DONE", term.StyleSuccess, fmt.Sprintf("%s already correct on %s. Nothing to do", offsetsAre(s.AlreadyCorrect), p.To.Alias)
+		d.status, d.style, d.text = "DONE", term.StyleSuccess, fmt.Sprintf("%s on %s. Nothing to do", keptSentence(p), p.To.Alias)
+		if p.From.Lost { // the applications have yet to be started
+			d.text = fmt.Sprintf("nothing to set on %s; %s", p.To.Alias, keptSentence(p))
+		}
 	case s.ToCommit+s.AlreadyCorrect == 0:
 		d.status, d.style, d.text = "PLAN", term.StyleWarning, "no offsets to set"
 	case len(running) > 0:
@@ -108,6 +111,9 @@ func summarize(p *plan.Plan, next *NextCommands) planSummary {
 		d.text = fmt.Sprintf("%s to set on %s", finding.CountWithNoun(s.ToCommit, "offset"), p.To.Alias)
 		if s.ToCommit == 0 {
 			d.text = "correct for now"
+			if p.KeptOffsets().Correct < s.AlreadyCorrect {
+				d.text = keptSentence(p)
+			}
 		}
 		d.text += fmt.Sprintf("%s; %d of %s still active on %s", labeledCounts{{s.Refused, "refused"}}, len(running),
 			finding.CountWithNoun(s.Groups, "group"), p.From.Alias)
@@ -185,6 +191,9 @@ func groupRefusals(p *plan.Plan) []refusalGroup {
 // nextSteps returns the user's steps in order: stop the consumers, then apply the plan and keep MirrorMaker 2 from overwriting it.
 func nextSteps(p *plan.Plan, running []string, next *NextCommands) (steps []step, why string) {
 	if s := &p.Summary; s.ToCommit == 0 && (s.AlreadyCorrect == 0 || len(running) == 0 && !willBeOverwritten(p)) {
+		if p.From.Lost && s.AlreadyCorrect > 0 && *next != (NextCommands{}) {
+			return startSteps(p, groupsUnreadyByPlan(p)), ""
+		}
 		return nil, ""
 	}
 	apply := next.Apply

@@ -174,6 +174,9 @@ func formatBasis(r *plan.Row) string {
 
 func formatAction(r *plan.Row) string {
 	out := labelOf(r.Action)
+	if r.Action == plan.ActionAlreadyCorrect {
+		out = keptLabelOfRow(r)
+	}
 	switch {
 	case r.Action == plan.ActionRefused:
 		out += " " + r.RefusalCode.String()

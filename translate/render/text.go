@@ -24,6 +24,8 @@ type Options struct {
 	Verbose        bool          // show all partitions, their evidence and MirrorMaker 2's own translation
 	NextCommands   *NextCommands // follow-up commands; nil for none
 	IsBeingApplied bool          // the plan is printed just before it is applied
+	HasPrompt      bool          // a confirmation follows the plan that IsBeingApplied
+	IsSourceLost   bool          // the plan is applied without its source, even if it was made with it
 	VerifyCommand  string        // checks the offsets after a write; empty for none
 
 	// AppliedPlan is the plan of an outcome. It may be nil.
@@ -49,8 +51,12 @@ func PlanSummaryLine(p *plan.Plan) string {
 		skipped.low -= high - low
 		skipped.unbounded = skipped.unbounded || r.IsSkippedUnknown()
 	}
-	out := fmt.Sprintf("%d to set, %d already correct, %d refused, %s duplicates, %s skipped",
-		s.ToCommit, s.AlreadyCorrect, s.Refused, FormatRange(s.Duplicates, s.MaxDuplicates), skipped)
+	duplicates := FormatRange(s.Duplicates, s.MaxDuplicates) + " duplicates"
+	if all := planImpact(p).duplicates; !all.AreCounted() {
+		duplicates = fmt.Sprintf("duplicates unknown (lag %d)", all.Lag)
+	}
+	out := fmt.Sprintf("%d to set, %d %s, %d refused, %s, %s skipped",
+		s.ToCommit, s.AlreadyCorrect, KeptLabel(p.KeptOffsets()), s.Refused, duplicates, skipped)
 	for _, x := range []struct {
 		n          int64
 		most, what string

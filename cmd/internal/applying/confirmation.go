@@ -1,15 +1,12 @@
 package applying
 
 import (
-	"bufio"
 	"context"
-	"errors"
 	"fmt"
-	"io"
 	"strings"
 
+	"github.com/mm2doctor/mm2doctor/cmd/internal/cli"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
-	"github.com/mm2doctor/mm2doctor/internal/input"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
@@ -43,17 +40,13 @@ func (a *Confirmation) Confirm(ctx context.Context, s *term.Streams, what string
 		where += ", context " + kubeContext
 	}
 	s.Messagef("%s on %s (%s).", what, to.Alias, where)
-	fmt.Fprintf(s.Err, "Type %s to write: ", to.Alias)
-	var line []byte
-	var err error
-	if stopped := input.RunOrAbandon(ctx, func() { line, err = bufio.NewReader(s.In).ReadSlice('\n') }); stopped != nil {
-		fmt.Fprintln(s.Err) // end the prompt line after an interrupt
-		return stopped
-	}
-	if err != nil && !errors.Is(err, io.EOF) {
+	got, err := cli.Ask(ctx, s, "Type "+to.Alias+" to write: ")
+	switch {
+	case ctx.Err() != nil:
+		return ctx.Err()
+	case err != nil:
 		return problem.Errorf(problem.WriteRefused, "reading the confirmation: %w; nothing was changed", err)
-	}
-	if got := strings.TrimSpace(string(line)); got != to.Alias {
+	case got != to.Alias:
 		return problem.New(problem.WriteRefused, codes.WrongCluster, fmt.Sprintf("%q does not match %s: nothing was changed", got, to.Alias), "type the alias as shown in the plan, or choose another flow")
 	}
 	return nil

@@ -54,6 +54,7 @@ func (a *Run) ShowRemarks(remarks ...string) {
 func (a *Run) ShowPlan(w io.Writer, p *plan.Plan) error {
 	a.isPlanShown = true
 	options := render.Options{Screen: term.NewScreen(w, a.Streams.Env), Verbose: a.Verbose, IsBeingApplied: true}
+	options.IsSourceLost, options.HasPrompt = a.sourceLost, a.Asks()
 	if err := render.WritePlanText(term.NewWorkflowCommandGuard(w), p, options); err != nil {
 		return err
 	}
@@ -151,8 +152,8 @@ func (a *Run) Finish(ctx context.Context, p *plan.Plan, command string, result *
 
 func (a *Run) textOptions(screen term.Screen, p *plan.Plan, out *apply.Outcome) render.Options {
 	options := render.Options{Screen: screen, Verbose: a.Verbose, VerifyCommand: a.verifyCommand(p, out)}
-	if out.Command == "apply" && !a.sourceLost {
-		options.AppliedPlan = p
+	if out.Command == "apply" {
+		options.AppliedPlan, options.IsSourceLost = p, a.sourceLost
 	}
 	// A file has to make sense without the screen.
 	isOnlyOutput := len(a.Outputs) == 1 && a.Outputs[0].File == ""

@@ -27,7 +27,7 @@ func (o *CommonOptions) FailoverAdvice(flowName string) string {
 		InputArgs: cmdline.ShellLine(slices.Concat(given.typed().Files, given.argsForFixes())),
 		FlowFlag:  repair.UnknownFlowFlag,
 	}
-	if info, err := os.Stat(o.KnownStateFile); err == nil && info.Size() > 0 { // a first run has yet to write it
+	if HasContent(o.KnownStateFile) { // a first run has yet to write it
 		failover.StateFile = o.KnownStateFile
 	}
 	if flowName != "" {
@@ -52,4 +52,10 @@ func (o *CommonOptions) OfferFailover(s *session.Session, err error) error {
 		e.Alternative = o.FailoverAdvice(OnlyFlowName(s))
 	}
 	return err
+}
+
+// HasContent reports whether a file exists, and is not empty.
+func HasContent(path string) bool {
+	info, err := os.Stat(path)
+	return err == nil && info.Size() > 0
 }

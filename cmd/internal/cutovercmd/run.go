@@ -26,7 +26,9 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/cutover"
 	"github.com/mm2doctor/mm2doctor/translate/cutover/render"
 	"github.com/mm2doctor/mm2doctor/translate/history"
+	"github.com/mm2doctor/mm2doctor/translate/operations"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/planner"
 )
 
 const defaultQuietPeriod = 10 * time.Second
@@ -90,7 +92,7 @@ deadline passed, 4 refused with nothing written, and 5 partly written, or interr
 	f.BoolVar(&o.NoComparison, "no-compare", false, "do not compare the records of both clusters for the report")
 	output.AddFlag(c, &o.Output, "text", "json")
 	f.Lookup("output").Usage = "text, or json for one event on each line"
-	cmdline.SetShortHelp(c, "group", "consumers-only", "accept", "reverse", "source-lost", "drill", "dry-run", "no-wait")
+	cmdline.SetShortHelp(c, "group", "consumers-only", "accept", "reverse", "source-lost", "state", "drill", "dry-run", "yes", "no-wait")
 	return c
 }
 
@@ -133,6 +135,9 @@ func (o *cutoverRunOptions) run(ctx context.Context, name string) error {
 	}
 	defer q.Session.Close()
 	q.Drill = drill
+	if err := o.askForRelease(ctx, q); err != nil {
+		return err
+	}
 	if hasConfiguration := len(o.Files)+len(o.ConnectURL) > 0; hasConfiguration && o.DryRun && o.SourceLost {
 		q.StandIn = o.rehearseWithoutConfiguration(ctx, q)
 	}
@@ -163,6 +168,25 @@ func (o *cutoverRunOptions) run(ctx context.Context, name string) error {
 	}
 	events.Verdict = o.verdict(wave, err)
 	return runExitError(ctx, wave, err, o.Streams.FirstWriteError())
+}
+
+// askForRelease comes before the check of a failover that has only checkpoints, where the release would be an obstacle.
+func (o *cutoverRunOptions) askForRelease(ctx context.Context, q cutover.Request) error {
+	if q.State != nil || o.Reverse || !o.MayAskForRelease(q.Session) {
+		return nil
+	}
+	s := q.Session.Fork()
+	defer s.Close()
+	pl, err := operations.NewPlanner(ctx, s, q.Planning)
+	if err != nil {
+		return nil // the run reports it
+	}
+	p, _, err := pl.Plan(ctx, planner.Selection{Groups: o.Groups, Options: q.PlanOptions})
+	if err != nil {
+		return nil
+	}
+	_, err = o.AskForRelease(ctx, q.Session, p)
+	return err
 }
 
 // noteUnknownWave is no error, because a new wave may take back the groups of several others.

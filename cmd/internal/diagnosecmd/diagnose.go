@@ -130,6 +130,7 @@ func BuildReport(ctx context.Context, o *diagnosing.Options) (*finding.Report, [
 	if o.Wait < 0 {
 		return nil, nil, 0, problem.Usagef("--wait %s: must not be negative", o.Wait)
 	}
+	o.MayLackSource = true
 	s, err := o.Open(ctx)
 	if err != nil {
 		return nil, nil, 0, err

@@ -33,6 +33,8 @@ type Result struct {
 
 	// SourceOutage is nil unless the source is partly down, and the target works.
 	SourceOutage *flow.Outage
+	// These are set only after an error. They say what a plan without the source would lack.
+	NeedsRelease, LacksMirrorMaker bool
 }
 
 // BuildPlan opens a session and builds the plan. If the result is not nil, the caller must close its session, even on error.
@@ -69,7 +71,15 @@ func (o *Options) BuildPlan(ctx context.Context) (*Result, error) {
 	sel.State = state
 	m.Plan, m.Stats, err = pl.Plan(ctx, sel)
 	if err == nil {
+		var isAnswered bool
+		if isAnswered, err = o.AskForRelease(ctx, s, m.Plan); isAnswered {
+			m.Plan, m.Stats, err = pl.Plan(ctx, sel)
+		}
+	}
+	if err == nil {
 		m.SourceOutage = pl.SourceOutage()
+	} else {
+		m.NeedsRelease, m.LacksMirrorMaker = pl.NeedsRelease(), pl.LacksMirrorMaker()
 	}
 	if errors.As(err, new(*planner.OffsetsFileLineError)) {
 		return m, problem.Usagef("--from-file %s: %v", o.FromFile, err)
@@ -115,6 +125,7 @@ func (o *Options) OpenSession(ctx context.Context, older *snapshot.Snapshot, sta
 		return o.openWithoutSource(ctx, state)
 	}
 	o.IsFailback = o.IsFailback || o.Reverse
+	o.MayLackSource = o.MayLackSource || o.SourceLost
 	s, err := o.Connect(ctx)
 	if o.SourceLost && o.IsConfigurationLost(err) && ctx.Err() == nil {
 		if len(o.Target) == 0 {

@@ -21,14 +21,14 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
-// RepeatArgs returns the command-line arguments that would produce the same plan again.
-func (o *Options) RepeatArgs(p *plan.Plan) []string {
+// RepeatArgs returns the command-line arguments that would produce the same plan again, along a flow such as "a->b".
+func (o *Options) RepeatArgs(flowName string) []string {
 	args := slices.Concat(o.ConnectionArgs(), o.HistoryArgs())
 	if o.snapshotFile != "" {
 		args = append(args, o.snapshotFile)
 	}
 	if len(o.Flows) == 0 && len(o.Files) > 0 {
-		args = append(args, "--flow", input.FormatFlowFlag(p.Flow))
+		args = append(args, "--flow", input.FormatFlowFlag(flowName))
 	}
 	add := func(flag string, values ...string) { args = cmdline.AppendFlag(args, flag, values...) }
 	for _, f := range o.Flows {

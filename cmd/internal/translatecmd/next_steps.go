@@ -27,7 +27,7 @@ func (o *translateOptions) nextCommands(p *plan.Plan, live bool) *render.NextCom
 		kept := apply(o.PlanOut) // needs no connection flags: the plan stores the bootstrap servers
 		return &render.NextCommands{Apply: kept, ReplanAndApply: kept, ApplySaved: kept}
 	}
-	args := append([]string{"mm2doctor", "translate"}, o.RepeatArgs(p)...)
+	args := append([]string{"mm2doctor", "translate"}, o.RepeatArgs(p.Flow)...)
 	keep := func(file string) string { return cmdline.ShellLine(append(slices.Clone(args), "--plan-out", file)) }
 	replan := append(slices.Clone(args), "--apply")
 	if o.FromFile == "-" || slices.Contains(o.Files, "-") { // the input came from stdin, so no confirmation can be read from it
@@ -49,7 +49,7 @@ func (o *translateOptions) readAllCommand(p *plan.Plan) string {
 		if c.Kind == plan.CaveatUnreadRanges {
 			again := o.Options
 			again.ReadBudget = c.ReadBudget
-			return cmdline.ShellLine(append([]string{"mm2doctor", "translate"}, again.RepeatArgs(p)...))
+			return cmdline.ShellLine(append([]string{"mm2doctor", "translate"}, again.RepeatArgs(p.Flow)...))
 		}
 	}
 	return ""
@@ -69,5 +69,5 @@ func (o *translateOptions) rewindCommand(p *plan.Plan) string {
 			again.Groups = append(again.Groups, flow.QuotePattern(id))
 		}
 	}
-	return cmdline.ShellLine(slices.Concat([]string{"mm2doctor", "translate"}, again.RepeatArgs(p), []string{"--apply"}))
+	return cmdline.ShellLine(slices.Concat([]string{"mm2doctor", "translate"}, again.RepeatArgs(p.Flow), []string{"--apply"}))
 }

@@ -4,8 +4,8 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"os"
 
+	"github.com/mm2doctor/mm2doctor/cmd/internal/cli"
 	"github.com/mm2doctor/mm2doctor/cmd/internal/output"
 	"github.com/mm2doctor/mm2doctor/cmd/internal/planning"
 	"github.com/mm2doctor/mm2doctor/internal/disk"
@@ -65,7 +65,7 @@ func (o *translateOptions) saveFiles(ctx context.Context, m *planning.Result) er
 			o.Streams.Messagef("saved the plan in %s; it can be applied for 60 minutes", o.PlanOut)
 		}
 	}
-	if kept, err := os.Stat(o.StateOut); err == nil && kept.Size() > 0 && m.Plan.HasConnectionErrors() {
+	if cli.HasContent(o.StateOut) && m.Plan.HasConnectionErrors() {
 		// Do not overwrite a complete state file with a partial one: it is needed most when the source is failing.
 		o.Streams.Messagef("%s was not updated, because some data could not be read; specify a new file to save "+
 			"the partial state", o.StateOut)

@@ -57,7 +57,7 @@ Topics replicated by a tool other than MirrorMaker 2 need only --source and --ta
   mm2doctor translate mm2.properties --group billing --plan-out plan.json
   mm2doctor translate apply plan.json mm2.properties
   mm2doctor translate mm2.properties --apply --yes
-  mm2doctor translate mm2.properties --source-lost --fallback earliest
+  mm2doctor translate mm2.properties --source-lost --apply
   mm2doctor translate mm2.properties -o csv=offsets.csv
   mm2doctor translate --source kafka-a:9092 --target kafka-b:9092 --by-content
   mm2doctor translate mm2.properties --position orders:0=1200
@@ -81,9 +81,10 @@ Topics replicated by a tool other than MirrorMaker 2 need only --source and --ta
 	f.StringVar(&o.StateOut, "state-out", "", "save the offsets to this state file, for use if the source is lost")
 	f.BoolVar(&o.Apply, "apply", false, "apply the plan")
 	o.PlanFlags().AddTo(c)
+	f.Lookup("source-lost").Usage += "; without a terminal or a state file, it may need --mm2-version"
 	o.Flags.AddApplyFlags(c)
 	c.AddCommand(newApply(s), newVerify(s), newRollback(s))
-	cmdline.SetShortHelp(c, "group", "flow", "apply", "plan-out", "reverse", "source-lost")
+	cmdline.SetShortHelp(c, "group", "flow", "apply", "yes", "source-lost", "state", "plan-out", "reverse")
 	return c
 }
 
@@ -182,10 +183,11 @@ func runTranslate(ctx context.Context, o *translateOptions) error {
 		}
 	}
 	o.KnownStateFile, o.SavesState = o.StateOut, o.StateOut != ""
+	o.MayLackSource = !o.Reverse
 	m, err := o.BuildPlan(ctx)
 	if m != nil {
 		defer m.Session.Close()
-		err = o.OfferFailover(m.Session, err)
+		err = o.offerSourceLost(m, err)
 	}
 	if err != nil {
 		return o.reportPlanFailure(ctx, m, outs, err)

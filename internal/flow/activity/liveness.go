@@ -218,9 +218,8 @@ type activity struct {
 func LastActivity(f *flow.Flow) (newest activity, ok bool) {
 	signs := []activity{
 		{"heartbeat", f.Model.WriteTime(f.LastHeartbeat.OrZero())},
-		{"offset sync", f.LastSyncTime()},
-		{"checkpoint", f.LastCheckpointTime()},
-		{finding.ActivityConnectorOffset, f.LastStoredOffsetTime()},
+		LastReplication(f),
+		LastCheckpoint(f),
 	}
 	for _, t := range f.Tasks.ValueOr(nil) {
 		if t.State == "RUNNING" {
@@ -233,6 +232,25 @@ func LastActivity(f *flow.Flow) (newest activity, ok bool) {
 		}
 	}
 	return newest, newest.At > 0
+}
+
+// LastReplication returns the newest sign that the source connector has replicated records. A stored source offset
+// is written every offset.flush.interval.ms, so it dates the replication only to within that time.
+func LastReplication(f *flow.Flow) activity {
+	if stored := f.LastStoredOffsetTime(); stored > f.LastSyncTime() {
+		return activity{finding.ActivityConnectorOffset, stored}
+	}
+	return activity{"offset sync", f.LastSyncTime()}
+}
+
+func LastCheckpoint(f *flow.Flow) activity { return activity{"checkpoint", f.LastCheckpointTime()} }
+
+// Report returns the activity as a report has it, or nil if none was seen.
+func (a activity) Report(f *flow.Flow) *finding.MM2Activity {
+	if a.At <= 0 {
+		return nil
+	}
+	return &finding.MM2Activity{What: a.What, At: flow.FormatTimestamp(a.At), AgeSeconds: max(0, f.Model.SnapshotEndMs-a.At) / 1000}
 }
 
 // LastActivityNote returns a parenthesized note on the age of MirrorMaker 2's most recent write, or "".

@@ -3,6 +3,7 @@ package residence
 import (
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 )
 
@@ -16,6 +17,12 @@ func LeadsToLostSource(f *flow.Flow) bool {
 		return !MayBeReturnFlow(opposite)
 	}
 	return MayBeReturnFlow(f)
+}
+
+// MayHaveLostSource reports whether no broker of the flow's source answers, while its target does.
+func MayHaveLostSource(f *flow.Flow) bool {
+	failure := f.Src.ConnectionFailure
+	return failure != nil && failure.Code == int(codes.ClusterUnreachable) && f.Dst.ConnectionFailure == nil
 }
 
 // HasRecordedFailover reports whether the history has groups whose last move was a failover along this flow.

@@ -58,8 +58,8 @@ func (g Grade) WithAssumptions(a Assumptions) Grade {
 type Assumptions uint32
 
 const (
-	// The single assumptions. assumptionTexts has, in the same order, the name of each in plans and state files, and a
-	// sentence that says what is assumed.
+	// The single assumptions. assumptionTexts has, in the same order, the name of each in plans and state files, a
+	// sentence that says what is assumed, and one that says what would have to be true for a skip.
 	AssumeUniqueRecords Assumptions = 1 << iota
 	AssumeInOrder
 	AssumeReplicatedOnce
@@ -84,25 +84,97 @@ const (
 const Suspect = AssumeEarlierReplicator | AssumeUnknownProducerIsLater
 
 // assumptionTexts is in the order of the constants above.
-var assumptionTexts = [...]struct{ name, sentence string }{
-	{"unique-records", "records with equal content and timestamp are the same record"},
-	{"in-order", "the replicator preserved record order and is not partway through replicating a range again"},
-	{"replicated-once", "records that are identical, or that the source has deleted or compacted away, were replicated only once"},
-	{"not-truncated", "the source log was not truncated below the committed offset"},
-	{"syncs-current", "the offset syncs describe these topics and not earlier ones of the same name"},
-	{"all-partitions-read", "no unconsumed record lies before the ranges that were read in the target's partitions"},
-	{"target-intact", "the target has lost no records since the offsets were stored"},
-	{"only-replicas", "the target's records that were not compared are replicas of consumed records"},
-	{"origins-deleted", "the target has only replicas of consumed records where the source has deleted its own"},
-	{"surplus-repeats", "the records that the target has in excess of the source were replicated twice, and not written by other producers"},
-	{"before-replication", "the group does not need the records that were on the target before replication began"},
-	{"other-producers", "the group does not need the records of other producers (--ignore-target-only)"},
-	{"transformed", "the records that differ from the source's at the same position were changed by a transform"},
-	{"consumed-earlier", "the group consumed the records that only the target has, before it left the target or before the source lost them"},
-	{"checkpoint", "MirrorMaker 2's own translation is right"},
-	{"stored-level", "the offset that an earlier release stored without a certificate is right"},
-	{"earlier-replicator", "an earlier replicator or setting wrote the batches that do not look like MirrorMaker 2's"},
-	{"unknown-producer", "a producer that has written to the target, and is not MirrorMaker 2, has no record in the unread ranges"},
+var assumptionTexts = [...]struct{ name, sentence, skipCondition string }{
+	{
+		"unique-records",
+		"records with equal content and timestamp are the same record",
+		"different records have the same content and timestamp",
+	},
+	{
+		"in-order",
+		"the replicator preserved record order and is not partway through replicating a range again",
+		"the replicator reordered records, or is replicating a range again",
+	},
+	{
+		"replicated-once",
+		"records that are identical, or that the source has deleted or compacted away, were replicated only once",
+		"identical, deleted or compacted records were replicated twice",
+	},
+	{
+		"not-truncated",
+		"the source log was not truncated below the committed offset",
+		"the source log was truncated below a committed offset",
+	},
+	{
+		"syncs-current",
+		"the offset syncs describe these topics and not earlier ones of the same name",
+		"the offset syncs are of an earlier topic of the same name",
+	},
+	{
+		"all-partitions-read",
+		"no unconsumed record lies before the ranges that were read in the target's partitions",
+		"an unconsumed record lies before the ranges that were read",
+	},
+	{
+		"target-intact",
+		"the target has lost no records since the offsets were stored",
+		"the target has lost records since the offsets were stored",
+	},
+	{
+		"only-replicas",
+		"the target's records that were not compared are replicas of consumed records",
+		"unconsumed records lie below an offset, such as another producer's",
+	},
+	{
+		"origins-deleted",
+		"the target has only replicas of consumed records where the source has deleted its own",
+		"the target has unconsumed records where the source deleted its own",
+	},
+	{
+		"surplus-repeats",
+		"the records that the target has in excess of the source were replicated twice, and not written by other producers",
+		"the target's extra records are another producer's, and not repeats",
+	},
+	{
+		"before-replication",
+		"the group does not need the records that were on the target before replication began",
+		"a group needs records that the target had before replication began",
+	},
+	{
+		"other-producers",
+		"the group does not need the records of other producers (--ignore-target-only)",
+		"a group needs the records of other producers (--ignore-target-only)",
+	},
+	{
+		"transformed",
+		"the records that differ from the source's at the same position were changed by a transform",
+		"the records that differ are other records, and not transformed ones",
+	},
+	{
+		"consumed-earlier",
+		"the group consumed the records that only the target has, before it left the target or before the source lost them",
+		"a group has not consumed the records that only the target has",
+	},
+	{
+		"checkpoint",
+		"MirrorMaker 2's own translation is right",
+		"a checkpoint is too high, as after a topic was recreated",
+	},
+	{
+		"stored-level",
+		"the offset that an earlier release stored without a certificate is right",
+		"an offset that an earlier release stored is too high",
+	},
+	{
+		"earlier-replicator",
+		"an earlier replicator or setting wrote the batches that do not look like MirrorMaker 2's",
+		"another producer wrote the batches that are unlike MirrorMaker 2's",
+	},
+	{
+		"unknown-producer",
+		"a producer that has written to the target, and is not MirrorMaker 2, has no record in the unread ranges",
+		"another producer of the target has records in the unread ranges",
+	},
 }
 
 // Descriptions returns each assumption as a clause that can follow "if".
@@ -110,6 +182,16 @@ func (a Assumptions) Descriptions() (out []string) {
 	for i, p := range assumptionTexts {
 		if a&(1<<i) != 0 {
 			out = append(out, p.sentence)
+		}
+	}
+	return out
+}
+
+// SkipConditions returns, for each assumption, a clause that can follow "no record is skipped, unless".
+func (a Assumptions) SkipConditions() (out []string) {
+	for i, p := range assumptionTexts {
+		if a&(1<<i) != 0 {
+			out = append(out, p.skipCondition)
 		}
 	}
 	return out

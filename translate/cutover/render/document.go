@@ -88,9 +88,9 @@ func originFields(m *history.Move) []layout.Field {
 	}
 	if m.IsWritten() && !m.IsProducersOnly() {
 		fields = append(fields, layout.Field{Label: "offsets", Text: fmt.Sprintf(
-			"%d written and read back, %d already correct; %s. The counts come from plan %s; "+
+			"%d written and read back, %d %s; %s. The counts come from plan %s; "+
 				"the applications were not audited.",
-			m.Offsets.Written, m.Offsets.Partitions-m.Offsets.Written, describeCounts(m.Offsets), m.PlanDigest)})
+			m.Offsets.Written, m.Offsets.Partitions-m.Offsets.Written, storedKeptLabel(m.Offsets), describeCounts(m.Offsets), m.PlanDigest)})
 	}
 	return fields
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/translate/history"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
 	planrender "github.com/mm2doctor/mm2doctor/translate/render"
 )
 
@@ -15,6 +16,15 @@ func describeTranslatable(sum *history.Offsets) string {
 		text += fmt.Sprintf(", and %d set in partitions that are new to the groups", sum.Initial)
 	}
 	return text
+}
+
+// storedKeptLabel describes the offsets that a stored move did not have to write. A wave does not record which of them were
+// exact, so they are called correct only if all were.
+func storedKeptLabel(sum *history.Offsets) string {
+	if sum.IsFromLostSource || sum.MaxDuplicates > sum.Duplicates {
+		return planrender.KeptLabel(plan.KeptOffsets{Other: 1})
+	}
+	return planrender.KeptLabel(plan.KeptOffsets{})
 }
 
 // describeEvidence says how sure it is that offsets skip nothing.

@@ -2,6 +2,7 @@ package render
 
 import (
 	"fmt"
+	"strconv"
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
@@ -13,8 +14,8 @@ import (
 // printPlan shows what the write will cost. It is the only place in a run that has these figures.
 func (c *Checklist) printPlan(w stepWriter, sum *history.Offsets, lag *history.LastKnownLag, m *history.Move) {
 	text := fmt.Sprintf("set %s on %q", count(sum.Written, "offset"), m.To.Alias)
-	if correct := sum.Partitions - sum.Written; correct > 0 {
-		text += fmt.Sprintf("; %d already correct", correct)
+	if kept := sum.Partitions - sum.Written; kept > 0 {
+		text += fmt.Sprintf("; %d %s", kept, planrender.KeptLabel(sum.Kept))
 	}
 	if c.IsDryRun {
 		text = "as of now, " + text
@@ -27,36 +28,39 @@ func (c *Checklist) printPlan(w stepWriter, sum *history.Offsets, lag *history.L
 		skipped += ", up to " + formatAge(sum.SavedAt, w.time) + " ago"
 	}
 	row("skipped", skipped)
-	if sum.Assumptions != "" {
-		row("assuming", sum.Assumptions)
+	label := "or" // the line above ends with a condition
+	if !sum.IsFromLostSource {
+		label = "unless"
+	}
+	for _, condition := range sum.SkipConditions {
+		row("  "+label, condition)
+		label = "or"
 	}
 	if sum.Missing.Max > 0 {
 		row("missing", fmt.Sprintf("%s on %q", finding.CountOf(sum.Missing).String(), m.To.Alias))
 	}
-	row("duplicates", describePlannedDuplicates(sum))
+	row("duplicates", describePlannedDuplicates(sum, m.To.Alias))
 	if m.IsFailover() && !m.IsDrill() {
 		row("lost", summarizeLastLag(lag, w.time))
 	}
 }
 
-// describePlannedDuplicates names the cause before the limit, which is far above what a recent state file gives.
-func describePlannedDuplicates(sum *history.Offsets) string {
+// describePlannedDuplicates gives no limit for what was consumed after a state file was saved. The only one is the whole
+// lag, which is far above the truth.
+func describePlannedDuplicates(sum *history.Offsets, target string) string {
 	known := planrender.FormatRange(sum.Duplicates, sum.MaxDuplicates)
-	if !sum.IsFromLostSource {
+	more := sum.MaxUnrecordedDuplicates
+	switch {
+	case !sum.DuplicateParts.AreCounted():
+		return planrender.DescribeUncounted(sum.DuplicateParts, strconv.Quote(target), sum.IsFromLostSource)
+	case !sum.IsFromLostSource:
 		return known
-	}
-	text := "what was consumed since then"
-	switch more := sum.MaxUnrecordedDuplicates; {
-	case more == nil:
-	case *more == 0: // the known range already reaches the log end offsets
+	case more != nil && *more == 0: // the known range already reaches the log end offsets
 		return known + " of the replicated records"
-	default:
-		text += fmt.Sprintf(" (up to %d replicated records)", *more)
+	case sum.MaxDuplicates > 0:
+		return known + ", plus what was consumed since then"
 	}
-	if sum.MaxDuplicates > 0 {
-		text = known + ", plus " + text
-	}
-	return text
+	return "what was consumed since then"
 }
 
 // summarizeLastLag says what is known about the records that were never replicated.

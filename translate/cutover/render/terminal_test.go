@@ -65,7 +65,7 @@ func TestFailoverOf600Groups(t *testing.T) {
 	r.move.Offsets = &history.Offsets{
 		Partitions: 1200, Written: 1100, MaxDuplicates: 30, IsFromLostSource: true,
 		MaxUnrecordedDuplicates: new(int64(9000)), SavedAt: r.now, Missing: loss.Count{Min: 7, Max: 7},
-		Evidence: plan.EvidenceCounts{Proved: 590, Bounded: 600, Assumed: 10}, Assumptions: "the order was kept",
+		Evidence: plan.EvidenceCounts{Proved: 590, Bounded: 600, Assumed: 10}, SkipConditions: []string{"the order was not kept"},
 	}
 	r.play(cutover.Event{Kind: cutover.EventChecked})
 	r.wait(20, cutover.WaitQuiet)
@@ -135,9 +135,13 @@ func TestSubscriptionsAreListedUnlessOneRuleCoversThem(t *testing.T) {
 	wantText(t, got, "billing: a.orders, orders; crm: a.audit, audit, c.audit")
 }
 
-func TestDuplicatesFromCheckpointsHaveOneRange(t *testing.T) {
+func TestDuplicatesOfAFailoverHaveNoLimitThatLooksLikeAnEstimate(t *testing.T) {
 	sum := &history.Offsets{MaxDuplicates: 2260, IsFromLostSource: true, MaxUnrecordedDuplicates: new(int64(0))}
-	wantText(t, describePlannedDuplicates(sum), "0-2260 of the replicated records")
+	sum.DuplicateParts.Lag, sum.DuplicateParts.UncountedLag = 2260, 2260
+	wantText(t, describePlannedDuplicates(sum, "b"), `unknown; at most the lag on "b", 2260 offsets`)
+
+	fromState := &history.Offsets{IsFromLostSource: true, MaxUnrecordedDuplicates: new(int64(41229))}
+	wantText(t, describePlannedDuplicates(fromState, "b"), "what was consumed since then")
 }
 
 func TestFailoverThatReversesAMigrationPrintsItsWayBack(t *testing.T) {

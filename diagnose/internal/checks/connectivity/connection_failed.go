@@ -159,20 +159,28 @@ func failoversFrom(model *flow.Model, lost *flow.Cluster) (failovers []repair.Fa
 	for _, f := range flowsFrom(model, lost) {
 		if signOfFailover(f) == "" {
 			failovers = append(failovers, repair.Failover{
-				Source:       f.Source,
-				InputArgs:    repair.MM2DoctorInputArgs(f),
-				FlowFlag:     f.Source + ":" + f.Target,
-				StateFile:    model.StateFile,
-				StateSummary: describeSavedGroups(f),
-				IsPartlyUp:   lost.ConnectionFailure == nil,
+				Source:        f.Source,
+				InputArgs:     repair.MM2DoctorInputArgs(f),
+				FlowFlag:      f.Source + ":" + f.Target,
+				StateFile:     model.StateFile,
+				StateSummary:  describeSavedGroups(f),
+				IsPartlyUp:    lost.ConnectionFailure == nil,
+				UsesTranslate: isUnprepared(f),
+				NeedsRelease:  model.StateFile == "" && f.NeedsReleaseForCheckpoints(),
 			})
 		}
 	}
 	return failovers
 }
 
+// isUnprepared reports whether only the checkpoints are left of a one-way flow. cutover is needed where a state file or
+// a history says more, and where groups may live on either cluster.
+func isUnprepared(f *flow.Flow) bool {
+	return f.Src.ConnectionFailure != nil && f.Model.StateFile == "" && f.Moves == nil && !residence.IsTwoWay(f)
+}
+
 // failoverWithoutFlow returns the failover for a user who specified only the bootstrap servers of two clusters. No flow
-// is known then, because discovering one needs both clusters to be reachable.
+// is known then, unless the target's topics show one.
 func failoverWithoutFlow(model *flow.Model, lost *flow.Cluster) []repair.Failover {
 	sourceAlias, flowFlag := "source", repair.UnknownFlowFlag
 	if len(model.Snap.Scope.Flows) == 1 {
@@ -187,9 +195,10 @@ func failoverWithoutFlow(model *flow.Model, lost *flow.Cluster) []repair.Failove
 		return nil
 	}
 	return []repair.Failover{{
-		Source:    sourceAlias,
-		InputArgs: repair.SurvivingClusterArgs(model, other),
-		FlowFlag:  flowFlag,
-		StateFile: model.StateFile,
+		Source:        sourceAlias,
+		InputArgs:     repair.SurvivingClusterArgs(model, other),
+		FlowFlag:      flowFlag,
+		StateFile:     model.StateFile,
+		UsesTranslate: model.StateFile == "",
 	}}
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -29,10 +30,36 @@ func findStoppedReplication(f *flow.Flow) check.Problem {
 	if why := activity.ConnectorDownReason(f, flow.SourceConnectorClass); why != "" {
 		return stoppedSourceConnector{flow: activity.DownConnector(f, flow.SourceConnectorClass), why: why}
 	}
-	if liveness, why := activity.Liveness(f); liveness == activity.LivenessDown {
+	switch liveness, why := activity.Liveness(f); {
+	case liveness != activity.LivenessDown:
+		return nil
+	case residence.MayHaveLostSource(f):
+		return stoppedWithSource{flow: f, why: why}
+	default:
 		return stoppedProcess{flow: f, why: why}
 	}
-	return nil
+}
+
+// stoppedWithSource is a MirrorMaker 2 that does not run while its source is unreachable. That is no fault of its own: it
+// cannot start without the source, and a failover asks for it to be stopped.
+type stoppedWithSource struct {
+	flow *flow.Flow
+	why  string
+}
+
+func (p stoppedWithSource) Finding() *finding.Finding {
+	return &finding.Finding{
+		Severity:    finding.Info,
+		Title:       "MirrorMaker 2 is not running",
+		Slug:        slugs.MM2NotRunning,
+		Cause:       p.why,
+		Consequence: "Nothing is replicated, even when " + p.flow.Source + " is back.",
+		Notice:      "MirrorMaker 2 is not running; after a failover, keep it stopped",
+	}
+}
+
+func (p stoppedWithSource) Fixes(check.MergedFinding) []repair.Fix {
+	return repair.KafkaFix("Start MirrorMaker 2 once "+p.flow.Source+" is reachable, unless the groups have failed over.", 0)
 }
 
 // LivenessUnknownReason returns why heartbeats and task states do not show whether MirrorMaker 2 is running, or nil.

@@ -1,0 +1,58 @@
+package planner
+
+import (
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
+)
+
+// Without the source, nothing says which topics a group consumes, apart from those in which an offset is known. This file
+// names the topics in which a plan leaves the groups to auto.offset.reset.
+
+// reportTopicsWithoutOffsets adds caveats for a plan without the source. A move has its own.
+func (p *drafter) reportTopicsWithoutOffsets() {
+	if !p.sel.SourceLost || p.sel.Move != nil || p.sel.givesOffsets() || len(p.draft.groups) == 0 {
+		return
+	}
+	var missing []plan.CaveatSubject
+	isPlanned := map[string]bool{}
+	for _, g := range p.draft.groups {
+		for topic := range g.rowsByTopic {
+			isPlanned[topic] = true
+			lacksProducerTopic := p.to.LookupTopic(topic).Absent() && p.isRenamed(topic)
+			if lacksProducerTopic && !kafka.IsRepartitionTopic(topic, g.group.Group) {
+				missing = append(missing, plan.CaveatSubject{Group: g.group.Group, Topic: topic})
+			}
+		}
+	}
+	if len(missing) > 0 {
+		p.draft.addCaveat(p.ownTopicsCaveat(plan.CaveatMissingProducerTopics, missing))
+	}
+
+	// A saved file lists what the groups consume, and a selection may leave out the groups of the other topics.
+	if p.sel.State != nil || p.sel.SavedSnapshot != nil || !p.sel.selectsAll() {
+		return
+	}
+	var unknown []plan.CaveatSubject
+	for _, topic := range p.flow.TopicsReplicatedToTarget() {
+		if !isPlanned[topic] {
+			unknown = append(unknown, plan.CaveatSubject{Topic: topic})
+		}
+	}
+	if len(unknown) > 0 {
+		p.draft.addCaveat(p.topicsWithoutCheckpointsCaveat(unknown))
+	}
+}
+
+// groupsWithoutCheckpoints returns the groups that MirrorMaker 2 had discovered, and of which no offset is known.
+func (p *drafter) groupsWithoutCheckpoints() []string {
+	hasOffsets := map[string]bool{}
+	for _, c := range p.flow.CheckpointSummary.OrZero().Newest {
+		hasOffsets[c.Group] = true
+	}
+	for _, g := range p.draft.groups {
+		hasOffsets[g.group.Group] = true
+	}
+	return slices.DeleteFunc(slices.Clone(p.flow.AssignedGroups.OrZero().Groups), func(id string) bool { return hasOffsets[id] })
+}

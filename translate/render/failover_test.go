@@ -1,0 +1,67 @@
+package render
+
+import (
+	"testing"
+
+	"github.com/mm2doctor/mm2doctor/translate/plan"
+)
+
+func TestLagReplacesOnlyARangeThatSaysNothing(t *testing.T) {
+	row := func(basis plan.TranslationMethod, least, most int64) *plan.Row {
+		return &plan.Row{Basis: basis, TargetOffset: new(int64(100)), TargetLogEnd: 600, Duplicates: least, MaxDuplicates: most}
+	}
+	var totals plan.DuplicateTotals
+	totals.Add(row(plan.BySyncs, 0, 99))
+	totals.Add(row(plan.ByState, 7, 7))
+	if want := (plan.DuplicateTotals{Min: 7, Max: 106, Lag: 1000}); totals != want {
+		t.Errorf("got %+v, want %+v", totals, want)
+	}
+
+	totals.Add(row(plan.ByCheckpoint, 0, 500))
+	for isSourceLost, want := range map[bool]string{
+		false: "7-106, and an unknown part of the lag on b in the other partitions, 500 offsets",
+		true:  "at least 7; at most the lag on b, 1500 offsets",
+	} {
+		if got := DescribeUncounted(totals, "b", isSourceLost); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
+func TestOnlyExactOffsetsAreCalledCorrect(t *testing.T) {
+	for kept, want := range map[plan.KeptOffsets]string{
+		{Correct: 3}:               "already correct",
+		{LeftByMM2: 3}:             "as MirrorMaker 2 left them",
+		{Correct: 2, Other: 1}:     "already set",
+		{Correct: 2, LeftByMM2: 1}: "already set (1 as MirrorMaker 2 left it)",
+	} {
+		if got := KeptLabel(kept); got != want {
+			t.Errorf("%+v: got %q, want %q", kept, got, want)
+		}
+	}
+}
+
+func TestStartStepsNameWhatMustWait(t *testing.T) {
+	accepted := []plan.Row{{Topic: "orders", TargetTopic: "orders", Action: plan.ActionCommit, TargetOffset: new(int64(5))}}
+	p := &plan.Plan{To: plan.Cluster{Alias: "b"}, Groups: []plan.Group{
+		{TargetGroup: "billing", Action: plan.ActionCommit, Rows: accepted, Persistence: plan.OverwriteForecast{Status: plan.StatusOverwritten}},
+		{TargetGroup: "audit", Action: plan.ActionRefused},
+	}}
+	steps := startSteps(p, groupsUnreadyByPlan(p))
+	want := []string{
+		"make sure that MirrorMaker 2 is stopped: it can overwrite these offsets",
+		"start the consumers on b. Do not start audit yet",
+		"then start the producers",
+	}
+	if len(steps) != len(want) {
+		t.Fatalf("the steps are %+v", steps)
+	}
+	for i := range want {
+		if steps[i].text != want[i] {
+			t.Errorf("step %d is %q, want %q", i+1, steps[i].text, want[i])
+		}
+	}
+	if steps := startSteps(p, []string{"billing", "audit"}); steps != nil {
+		t.Errorf("without a ready group, the steps are %+v", steps)
+	}
+}
