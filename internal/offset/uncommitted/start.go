@@ -1,0 +1,94 @@
+// Package uncommitted decides what a failover means in a partition that a group reads, and in which it is known to have no
+// commit on the source. The group has then consumed nothing there, so it needs every record from the source's log start offset
+// on. An offset that it has on the target is no progress: it is left from before the group was deleted, or from a drill.
+//
+// Callers establish that the commit is absent, not just unknown, and that the group does not live on the target.
+package uncommitted
+
+import (
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
+)
+
+// Reader is what shows which source topics a group reads.
+type Reader struct {
+	// Subscriptions has the topics of its members. It is empty if they are not known.
+	Subscriptions []string
+	// CommittedTopics has the topics in which it has a commit, in any order and with repeats.
+	CommittedTopics []string
+}
+
+// Topics returns the topics that the group reads, sorted. Subscriptions take precedence, because commits outlast them.
+func (r Reader) Topics() []string {
+	topics := r.Subscriptions
+	if len(topics) == 0 {
+		topics = r.CommittedTopics
+	}
+	return slices.Compact(slices.Sorted(slices.Values(topics)))
+}
+
+// Partition is a source partition without a commit of the group, and its target partition.
+type Partition struct {
+	Source *proof.Range // the source log; nil if it is unknown
+	Target proof.Range
+	// Offset is the group's committed offset on the target. It is negative if there is none.
+	Offset int64
+	// Passed counts the target's records between the translation of the source's log start offset and Offset. It is nil if
+	// nothing was translated. Records before that translation do not count, since the group would not get them on the source.
+	Passed *loss.Count
+}
+
+// Effect is what a group's offset on the target does.
+type Effect int
+
+const (
+	// Resets means that the offset is missing or below the log start offset, so auto.offset.reset decides.
+	Resets Effect = iota
+	// SkipsNothing means that the group gets every record that the source holds.
+	SkipsNothing
+	// BeyondLogEnd means that auto.offset.reset decides until the log reaches the offset, which then skips records.
+	BeyondLogEnd
+	MaySkip
+	Skips
+)
+
+// IsStale reports whether the offset must be replaced to be sure that no record is skipped.
+func (e Effect) IsStale() bool { return e >= BeyondLogEnd }
+
+// Start is what a group gets if it starts on the target.
+type Start struct {
+	Effect Effect
+	// Skipped counts the records that it never gets. Where auto.offset.reset decides, the maximum is for "latest".
+	Skipped loss.Count
+	// Replayed counts the old records that it gets from its offset on. They are possible duplicates: on the source,
+	// auto.offset.reset=latest passes them, and its members may have processed them without a commit.
+	Replayed loss.Count
+}
+
+// Start returns what the group would get in the partition after a failover.
+func (p Partition) Start() Start {
+	needed := p.Target.Len()
+	if p.Source != nil {
+		needed = p.Source.Len()
+	}
+	switch {
+	case p.Offset < p.Target.Start:
+		return Start{Effect: Resets, Skipped: loss.Count{Max: needed}}
+	case p.Offset > p.Target.End:
+		return Start{Effect: BeyondLogEnd, Skipped: loss.Count{Max: needed}}
+	}
+
+	skipped := loss.Count{Max: min(needed, p.Offset-p.Target.Start)}
+	if p.Passed != nil {
+		skipped = loss.Count{Min: min(skipped.Max, p.Passed.Min), Max: min(skipped.Max, p.Passed.Max)}
+	}
+	start := Start{Effect: SkipsNothing, Skipped: skipped, Replayed: loss.Count{Max: p.Target.End - p.Offset}}
+	if skipped.Min > 0 {
+		start.Effect = Skips
+	} else if skipped.Max > 0 {
+		start.Effect = MaySkip
+	}
+	return start
+}
