@@ -44,6 +44,9 @@ type Proposal struct {
 	ConsumedLost int64
 	// ConsumedOnTarget is a target offset below which the group is known to have consumed everything, from its own history.
 	ConsumedOnTarget int64
+	// Checkpoint is where MirrorMaker 2 has translated this commit or a lower one to, or 0. If the source has deleted the
+	// record at the commit, no comparison can locate it, and Certify checks this offset too.
+	Checkpoint int64
 
 	// commit is the group's committed offset, in the log that it leaves.
 	commit int64
@@ -65,6 +68,9 @@ func (l *Locator) Certify(proposals ...*Proposal) error {
 		return nil
 	}
 	found, err := l.finishSearches(proposals)
+	if err == nil {
+		found, err = l.coverCheckpoints(proposals, found)
+	}
 	asked := l.accountProposals(proposals)
 	isOverBudget := errors.Is(err, ErrOverBudget)
 	if err != nil && !isOverBudget {
@@ -75,6 +81,7 @@ func (l *Locator) Certify(proposals ...*Proposal) error {
 	}
 	for i, p := range proposals {
 		p.settle(found, asked[i])
+		l.certifyCheckpoint(p, found)
 		if !p.Safe.Grade().IsAssumedOrUnverified() && p.Verdict == Exact {
 			p.IsOverBudget = false
 		} else if p.IsOverBudget = p.IsOverBudget || isOverBudget; p.IsOverBudget {

@@ -44,6 +44,8 @@ type Translation struct {
 	// Obstacle is set if the offset that the search had found might skip records. Offset is then the highest safe one
 	// below it.
 	Obstacle *account.Obstacle
+	// AtCheckpoint is a higher offset that the checker has accepted too, or nil. See Proposal.Checkpoint.
+	AtCheckpoint *proof.Offset
 	// AreSyncsRefuted is set if records contradict the partition's offset syncs, so that the syncs alone must not be trusted.
 	AreSyncsRefuted bool
 	// Misplaced says whether records that are missing from this target partition were found in another one.
