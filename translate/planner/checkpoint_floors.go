@@ -57,13 +57,13 @@ func (d *Draft) checkpointFloorsOf(x *rowDraft) []checkpointFloor {
 }
 
 // lowerBoundCheckpoint returns the checkpoint, of any group, that gives the highest lower bound for x's translated
-// offset. It returns nil if records were compared, if the partition is being replicated again, or if no checkpoint can
-// be trusted.
+// offset. It returns nil if records were compared in vain although the source has the one at the commit, if the
+// partition is being replicated again, or if no checkpoint can be trusted.
 func (d *Draft) lowerBoundCheckpoint(x *rowDraft, t *TranslationResult) *snapshot.Checkpoint {
 	row := x.row
 	hasCheckpoints := d.isOfGroupSyncFlow(x) && row.SourceCommit != nil
 	isReplicatedAgain := t.SyncBounds != nil && t.SyncBounds.IsReplicatedAgain
-	if !hasCheckpoints || t.RecordMatch != nil || isReplicatedAgain {
+	if !hasCheckpoints || isReplicatedAgain || t.RecordMatch != nil && !t.isUnlocatable(row.SourceOffset()) {
 		return nil
 	}
 

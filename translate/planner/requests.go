@@ -37,6 +37,7 @@ func (p *drafter) translationRequestFor(x *rowDraft) TranslationRequest {
 
 	if row.SourceCommit != nil && p.draft.hasOwnSourcePartition(x) {
 		request.Offset = row.SourceOffset()
+		request.Checkpoint = p.checkpointOfDeletedCommit(x)
 		request.PartitionPair = p.pairAt(x.partitionMapping, request.Offset)
 		if row.SourceCommit.LeaderEpoch >= 0 && row.ResumeAt == nil {
 			request.LeaderEpoch = &row.SourceCommit.LeaderEpoch

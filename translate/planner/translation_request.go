@@ -34,6 +34,9 @@ type TranslationRequest struct {
 	// ConsumedOnTarget is a target offset below which the group is known to have consumed everything. It is set in a
 	// failback, to the offset that the group's consumers had committed on that cluster before they left it.
 	ConsumedOnTarget int64
+	// Checkpoint is the target offset in the group's checkpoint, if the source has deleted the record at Offset and the
+	// checkpoint is not for a higher offset. Otherwise it is 0.
+	Checkpoint int64
 	// Tolerance, unless nil, lets a caller that translates round after round accept the bound from an offset sync.
 	Tolerance *Tolerance
 	// IsLogEnd is set if Offset is the source's log end offset, translated only to count unreplicated records.
@@ -47,6 +50,9 @@ type TranslationRequest struct {
 	// FallbackTimestamp, if not 0, requests the first target offset at or after this timestamp (ms), as with ListOffsets.
 	FallbackTimestamp int64
 }
+
+// HasSource is false for a target partition whose offsets correspond to nothing on the source.
+func (p *PartitionPair) HasSource() bool { return p.From != p.To }
 
 // Tolerance limits how inexact a translation may be. It is meant for a group that keeps committing, whose translated
 // offset will soon be replaced anyway.

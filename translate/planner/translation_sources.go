@@ -39,7 +39,7 @@ func (d *Draft) bestTranslation(x *rowDraft, t *TranslationResult) (*choice, noT
 	case !x.hasSourceOffset():
 		return nil, noTranslation{cause: noSourceCommit}
 	case t.hasRecordMatch():
-		return d.fromRecords(x, t), noTranslation{}
+		return d.raisedForDeletedCommit(x, t, d.fromRecords(x, t)), noTranslation{}
 	case d.sel.pairsByContent(): // compared records are then the only evidence
 		return d.fromUnmatchedRecords(x, t), noTranslation{cause: unmatchedRecords, lookup: t}
 	}
