@@ -15,6 +15,7 @@ func (l *locator) certify(p *partitionPair, finder *search.Locator, at []int, pr
 		if pos := &l.positions[i]; !pos.IsLogEnd { // a log end is translated only to count unreplicated records
 			proposals[n].ConsumedLost = l.consumedLost[i]
 			proposals[n].ConsumedOnTarget = max(pos.ConsumedOnTarget, p.consumed.Of(pos.Group))
+			proposals[n].Checkpoint = pos.Checkpoint
 			offered = append(offered, proposals[n])
 		}
 	}
@@ -94,7 +95,7 @@ func (l *locator) partitionsOf(p *partitionPair) account.Partitions {
 func (l *locator) boundProposals(at []int) (proposals []account.Proposal) {
 	for _, i := range at {
 		if b := l.answers[i].SyncBounds; b != nil && !l.positions[i].IsLogEnd {
-			proposals = append(proposals, account.Proposal{Commit: l.positions[i].Offset, Offset: b.Low})
+			proposals = append(proposals, account.Proposal{Commit: l.positions[i].Offset, Offset: max(b.Low, l.positions[i].Checkpoint)})
 		}
 	}
 	return proposals
