@@ -44,7 +44,7 @@ func (f *Follower) newPlanDraft(sel planner.Selection, groups []*group, now time
 	}
 	slices.SortFunc(targets, func(a, b snapshot.Group) int { return cmp.Compare(a.ID, b.ID) })
 	sel.Now, sel.RefusePerPartition, sel.SkipMM2Translation, sel.AcceptsCostlySafeOffsets = "", true, true, true
-	sel.ReadsOnlyOwnSyncs, sel.WaitsForTopics = true, true
+	sel.ReadsOnlyOwnSyncs, sel.WaitsForTopics, sel.LeavesOutUncommitted = true, true, true
 	// Drop the mappings of idle groups and deleted topics: this round's snapshot omits them, so planner.NewDraft would reject them.
 	sel.GroupMap, sel.TopicMap = map[string]string{}, maps.Clone(sel.TopicMap)
 	for _, g := range groups {
@@ -163,6 +163,7 @@ func (f *Follower) plan(ctx context.Context, due []*group, now time.Time) (*plan
 	if err != nil {
 		return nil, err
 	}
+	var standbys []*group
 	var needed []plan.Group
 	for _, g := range due {
 		g.resetEvaluation(now)
@@ -189,6 +190,12 @@ func (f *Follower) plan(ctx context.Context, due []*group, now time.Time) (*plan
 		}
 		f.evaluateUnplanned(g, before)
 		g.scheduleRetry(now)
+		if s := g.status.State; s != "" && !s.isOnTarget() {
+			standbys = append(standbys, g)
+		}
+	}
+	if err := f.evaluateStaleOffsets(ctx, standbys, now); err != nil {
+		return nil, err
 	}
 	addRows(p, needed)
 	p.Groups = slices.DeleteFunc(p.Groups, func(g plan.Group) bool { return len(g.Rows) == 0 })

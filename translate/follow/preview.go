@@ -19,7 +19,7 @@ func (f *Follower) Preview() Preview { return f.preview }
 
 func (f *Follower) previewOf(s *snapshot.Snapshot) Preview {
 	selection := f.config.Selection
-	selection.SkipMM2Translation, selection.WaitsForTopics = true, true
+	selection.SkipMM2Translation, selection.WaitsForTopics, selection.LeavesOutUncommitted = true, true, true
 	draft, err := planner.NewDraft(s, selection)
 	if err != nil { // a round accepts more, such as the mapping of an idle group, and reports the rest
 		return Preview{Notes: []string{f.mm2.note}}

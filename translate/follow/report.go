@@ -22,6 +22,7 @@ const (
 	StateExactOnComparedFields State = "transformed" // exact, but --match excluded the key or value from the record comparison
 	StateBusy                  State = "busy"        // at the nearest offset sync, until its commits come to rest
 	StateCompacted             State = "compacted"   // inexact by at most --max-duplicates, in a compacted topic
+	StateAtLogStart            State = "log-start"   // a partition without a commit on the source would be replayed from its start
 	StateWaitingForReplication State = "waiting"     // the group is at the target's log end; records that it consumed are not replicated yet
 	StateCommitPending         State = "pending"     // new offsets are not committed yet, as in a dry run or after a journal error
 	StateReplicationLagging    State = "behind"      // records that the group consumed are still unreplicated after maxReplicationWait
@@ -37,7 +38,7 @@ const (
 )
 
 var states = [...]State{
-	StateExact, StateExactOnComparedFields, StateBusy, StateCompacted, StateWaitingForReplication, StateCommitPending,
+	StateExact, StateExactOnComparedFields, StateBusy, StateCompacted, StateAtLogStart, StateWaitingForReplication, StateCommitPending,
 	StateReplicationLagging, StateInexact, StateInUseOnTarget, StateFailedOver, StateRefused, StateRecordsMissing,
 	StateReadOrCommitFailed, StateOverwrittenByMM2, StateWouldSkipRecords, StateUnknown,
 }
@@ -45,7 +46,7 @@ var states = [...]State{
 // IsHealthy reports whether the group is as up to date as replication allows.
 func (s State) IsHealthy() bool {
 	isExact := s == StateExact || s == StateExactOnComparedFields
-	return isExact || s == StateBusy || s == StateCompacted || s == StateWaitingForReplication
+	return isExact || s == StateBusy || s == StateCompacted || s == StateAtLogStart || s == StateWaitingForReplication
 }
 
 func (s State) skips() bool { return s == StateWouldSkipRecords || s == StateOverwrittenByMM2 }

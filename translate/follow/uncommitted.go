@@ -12,6 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
+	"github.com/mm2doctor/mm2doctor/internal/offset/uncommitted"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/planner"
@@ -88,7 +89,7 @@ func (f *Follower) uncommittedPartitions(g *group) (out []wire.CommittedOffset) 
 
 // evaluateLogStarts takes a group of planLogStarts, and keeps only the rows to commit. It never rewinds.
 func (f *Follower) evaluateLogStarts(g *group, planned *plan.Group, now time.Time) {
-	rows := planned.Rows
+	rows, topics := planned.Rows, g.readTopics()
 	isBlocked := g.hasFailedOver || g.blockingStatus(planned, now).State != ""
 	isCovered := func(r plan.Row) bool { return f.isTwoWay || f.isSeenToRead(g, r.Topic, r.Partition) }
 	planned.Rows, g.logStarts = nil, map[kafka.TopicPartition]int64{}
@@ -102,6 +103,9 @@ func (f *Follower) evaluateLogStarts(g *group, planned *plan.Group, now time.Tim
 		if isBlocked {
 			continue
 		}
+		if r.CurrentCommit != nil && r.CurrentCommit.Offset == *start && slices.Contains(topics, r.Topic) {
+			g.status.worsen(logStartStatus(&r))
+		}
 		if !isCovered(r) {
 			g.leavesPartition = g.leavesPartition || r.CurrentCommit == nil
 			continue
@@ -112,12 +116,17 @@ func (f *Follower) evaluateLogStarts(g *group, planned *plan.Group, now time.Tim
 		isNeeded := r.CurrentCommit == nil || r.CurrentCommit.Offset < *start && (f.isTwoWay || !g.usedOnTarget)
 		if isNeeded && withheld.State == "" && r.Action == plan.ActionCommit {
 			planned.Rows = append(planned.Rows, r)
+			g.status.worsen(logStartStatus(&r))
 		}
 	}
 	g.planned += len(planned.Rows)
 	if slices.ContainsFunc(rows, isCovered) {
 		g.retryAt = now.Add(readEndsEvery) // retention moves the log start
 	}
+}
+
+func logStartStatus(r *plan.Row) GroupStatus {
+	return replayStatus(uncommitted.Partition{Target: r.TargetLog(), Offset: r.TargetLogStart}.Start())
 }
 
 // logStartNotes says what the log start offsets in a plan cost. Each is noted when it is first set, not when retention moves it.

@@ -1,17 +1,15 @@
 package follow
 
 import (
-	"fmt"
 	"slices"
 
-	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 )
 
-// evaluateUnplanned sets the group's status for problems that the plan does not list: a missing target topic, an offset that exists only on
-// the target, or a group named by --group with nothing to translate. before holds the previous polling round's translations.
+// evaluateUnplanned sets the group's status for problems that the plan does not list: a missing target topic,
+// or a group named by --group with nothing to translate. before holds the previous polling round's translations.
 func (f *Follower) evaluateUnplanned(g *group, before []translation) {
 	var lost []translation
 	for i := range before {
@@ -37,7 +35,6 @@ func (f *Follower) evaluateUnplanned(g *group, before []translation) {
 		}
 	default:
 		g.status.worsen(f.unpairedTopicStatus(g))
-		g.status.worsen(f.orphanOffsetStatus(g))
 	}
 }
 
@@ -57,22 +54,6 @@ func (f *Follower) unpairedTopicStatus(g *group) GroupStatus {
 		if copies, isSampled := f.config.Selection.TargetCandidates[o.Topic]; isSampled && len(copies) == 0 {
 			return GroupStatus{StateRefused, codes.Untranslatable, o.Topic + " has no target topic", "its other topics are followed; if this one should not be replicated, select the others with --topic"}
 		}
-	}
-	return GroupStatus{}
-}
-
-// orphanOffsetStatus reports a target offset in a partition where the group's source offset was deleted or has expired.
-func (f *Follower) orphanOffsetStatus(g *group) GroupStatus {
-	for _, o := range g.target {
-		topic := f.sourceTopics[o.Topic]
-		_, isCommitted := findCommitted(g.source, topic, o.Partition)
-		isAtLogStart := o.Offset <= g.logStarts[kafka.TopicPartition{Topic: o.Topic, Partition: o.Partition}]
-		if isCommitted || isAtLogStart || int(o.Partition) >= len(f.source.topics[topic].Partitions) {
-			continue
-		}
-		return GroupStatus{StateWouldSkipRecords, codes.PlanWouldSkip,
-			fmt.Sprintf("%s-%d is at offset %d, but the group has no offset for it on the source: a failover would skip the earlier records", o.Topic, o.Partition, o.Offset),
-			fmt.Sprintf("if they must be consumed, run on the target: kafka-consumer-groups.sh --delete-offsets --group %s --topic %s:%d", finding.ShellQuote(g.targetID), o.Topic, o.Partition)}
 	}
 	return GroupStatus{}
 }

@@ -87,7 +87,7 @@ func (c *RecordComparer) AddComparisons(ctx context.Context, s *session.Session,
 		if err != nil {
 			return withKind(err)
 		}
-		positions := wants.OffsetsToTranslate()
+		positions := slices.DeleteFunc(wants.OffsetsToTranslate(), func(x planner.TranslationRequest) bool { return !x.HasSource() })
 		o := c.optionsFor(f.Name(), flow.ClusterByAlias(snap, f.Target))
 		o.Progress = s.Progress
 		if c.IsRepeated {

@@ -49,7 +49,8 @@ func (p *drafter) reportExcludedTopics() {
 	p.draft.addCaveat(excludedTopicsCaveat(subjects))
 }
 
-// reportUncommitted adds a caveat if a group has offsets in only some partitions of a topic.
+// reportUncommitted adds a caveat if a group has offsets in only some partitions of a topic, and another one on those of the
+// remaining partitions that are planned all the same.
 func (p *drafter) reportUncommitted() {
 	if p.sel.givesOffsets() || p.sel.Move != nil {
 		return
@@ -64,6 +65,16 @@ func (p *drafter) reportUncommitted() {
 	}
 	if len(subjects) > 0 {
 		p.draft.addCaveat(p.uncommittedPartitionsCaveat(subjects))
+	}
+
+	var planned []plan.CaveatSubject
+	for x := range p.draft.rows {
+		if x.isUncommitted {
+			planned = append(planned, plan.CaveatSubject{Group: x.groupID(), Topic: x.row.Topic, Partitions: []int32{x.row.Partition}})
+		}
+	}
+	if len(planned) > 0 {
+		p.draft.addCaveat(p.replayCaveat(planned))
 	}
 }
 

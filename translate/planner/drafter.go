@@ -61,6 +61,7 @@ func NewDraft(s *snapshot.Snapshot, sel Selection) (*Draft, error) {
 			return nil, err
 		}
 	}
+	p.coverUncommitted()
 	p.completeMove()
 
 	// Check the selection and the clusters.

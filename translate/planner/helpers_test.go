@@ -64,6 +64,14 @@ func offsets(os ...snapshot.CommittedOffset) func(*snapshot.Group) {
 	return func(g *snapshot.Group) { g.Offsets = snapshot.KnownFact(os) }
 }
 
+// onlyOnTarget removes the other target offsets of "payments", which would be stale without a commit on the source.
+func onlyOnTarget(partition int32) func(*snapshot.Snapshot) {
+	return group(1, "payments", func(g *snapshot.Group) {
+		isOther := func(o snapshot.CommittedOffset) bool { return o.Partition != partition }
+		g.Offsets = snapshot.KnownFact(slices.DeleteFunc(slices.Clone(g.Offsets.OrZero()), isOther))
+	})
+}
+
 func topic(cluster int, change func(*snapshot.Topic)) func(*snapshot.Snapshot) {
 	return func(s *snapshot.Snapshot) {
 		edit(&s.Clusters[cluster].Topics, func(ts *[]snapshot.Topic) {

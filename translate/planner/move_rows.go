@@ -151,12 +151,17 @@ func (p *drafter) addStartRows(g *groupDraft, stream, target string, planned map
 			continue
 		}
 		planned[tp] = true
-		x := g.newRow(p.startMapping(tp), stream, plan.FromNowhere)
-		x.row.TargetLeaderEpoch = x.leaderEpoch
-		x.row.NoMM2OffsetReason = noSourceOffset
-		x.checkpoint = p.checkpointOf(x)
-		p.setCurrentOffset(g, x)
+		p.addStartRow(g, stream, tp)
 	}
+}
+
+func (p *drafter) addStartRow(g *groupDraft, stream string, target kafka.TopicPartition) *rowDraft {
+	x := g.newRow(p.startMapping(target), stream, plan.FromNowhere)
+	x.row.TargetLeaderEpoch = x.leaderEpoch
+	x.row.NoMM2OffsetReason = noSourceOffset
+	x.checkpoint = p.checkpointOf(x)
+	p.setCurrentOffset(g, x)
+	return x
 }
 
 // startMapping pairs a target partition with itself. Translating along it reads only the partition's log offsets.

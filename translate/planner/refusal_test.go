@@ -96,7 +96,7 @@ func TestRefusals(t *testing.T) {
 // TestUnmappedPartitionDoesNotBlockGroup: unless all-or-nothing is requested.
 func TestUnmappedPartitionDoesNotBlockGroup(t *testing.T) {
 	s := func() *snapshot.Snapshot {
-		return snapshotWith(group(0, "payments", offsets(at("orders", 0, 998400), at("orders", 7, 3))))
+		return snapshotWith(group(0, "payments", offsets(at("orders", 0, 998400), at("orders", 7, 3))), onlyOnTarget(0))
 	}
 	p := build(t, s(), planner.Selection{}, nil)
 	g := groupOf(t, p, "payments")

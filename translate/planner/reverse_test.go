@@ -155,7 +155,7 @@ func TestSourceLost(t *testing.T) {
 		{"beyond the end", func(x *statefile.Entry) { x.Target = 900001 }, 896901, 999000, "checkpoint"},
 		{"rewound since the checkpoint", func(x *statefile.Entry) { x.Offset, x.Target, x.Verdict = 100, -1, "" }, -1, 100, ""},
 	} {
-		p := build(t, snapshotWith(sourceLost), planner.Selection{SourceLost: true, State: state(c.change)}, none)
+		p := build(t, snapshotWith(sourceLost, onlyOnTarget(0)), planner.Selection{SourceLost: true, State: state(c.change)}, none)
 		r := rowOf(t, p, "payments", 0)
 		if r.SourceCommit.Offset != c.from || string(r.Basis) != c.basis || c.to >= 0 && (r.TargetOffset == nil || *r.TargetOffset != c.to) || c.to < 0 && r.RefusalCode != 709 {
 			t.Errorf("%s: %+v", c.name, r)
@@ -169,7 +169,7 @@ func TestSourceLost(t *testing.T) {
 	// An earlier snapshot.
 	b := snapshotWith(group(0, "payments", offsets(at("orders", 0, 999900))))
 	b.TakenAt += 500
-	p = build(t, snapshotWith(sourceLost), planner.Selection{SourceLost: true, SavedSnapshot: b, Groups: []string{"payments", "nobody"}}, none)
+	p = build(t, snapshotWith(sourceLost, onlyOnTarget(0)), planner.Selection{SourceLost: true, SavedSnapshot: b, Groups: []string{"payments", "nobody"}}, none)
 	if r := rowOf(t, p, "payments", 0); r.SourceOrigin != "bundle" || r.SourceCommit.Offset != 999900 || *r.TargetOffset != 896901 || !strings.Contains(r.Evidence, "for an earlier source offset (998400)") || p.Findings[0].Code != 217 {
 		t.Errorf("%+v %+v", r, p.Findings)
 	}
@@ -295,7 +295,7 @@ func TestExistingShareGroup(t *testing.T) {
 func TestStreamsAndExpiry(t *testing.T) {
 	s := snapshotWith(group(0, "payments", func(g *snapshot.Group) {
 		g.Offsets = snapshot.KnownFact([]snapshot.CommittedOffset{{Topic: "orders", Partition: 1, Offset: 301, LeaderEpoch: -1, Metadata: "AgAAAYvPf2gA"}})
-	}), group(1, "payments", func(g *snapshot.Group) { g.ProtocolType, g.StateSince = "consumer", 1_699_900_000_000 }))
+	}), group(1, "payments", func(g *snapshot.Group) { g.ProtocolType, g.StateSince = "consumer", 1_699_900_000_000 }), onlyOnTarget(1))
 	l := only(planner.TranslationResult{Target: log500, RecordMatch: &search.Translation{Offset: 301, Low: 301, High: 301, Verdict: search.Exact}})
 	g := groupOf(t, build(t, s, planner.Selection{}, l), "payments")
 	if g.Rows[0].Action != plan.ActionCommit || g.Rows[0].SourceCommit.Metadata != "AgAAAYvPf2gA" || len(g.Remarks) != 2 || !strings.Contains(g.Remarks[0], "for 27 h now") || !strings.Contains(g.Remarks[1], "have different names on b, so it does not restore its state from them") {

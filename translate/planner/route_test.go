@@ -23,7 +23,7 @@ func TestRouteRefusals(t *testing.T) {
 		{name: "no target topic", changes: changes{readsAudit}, says: "there is no topic a.audit"},
 		{
 			name:    "no target partition",
-			changes: changes{commits(onA, at("orders", 7, 3))},
+			changes: changes{commits(onA, at("orders", 7, 3)), commits(onB)},
 			says:    "a.orders has 2 partitions",
 		},
 		{name: "target topics not read", changes: changes{unreadTopics(onB)}, says: "whether a.orders-1 exists on b"},

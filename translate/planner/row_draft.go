@@ -33,6 +33,7 @@ type rowDraft struct {
 	// consumer's. It may then be lowered to what the group is known to have consumed, at the cost of duplicates.
 	isRaisedSinceStay bool
 
+	isUncommitted     bool // outside a move: the group has no commit on the source, but an offset on the target
 	isOverBudget      bool // the read budget ran out before the offset was found
 	isSuperseded      bool // the source is lost, and a later move may have set a lower offset there; see Arrival
 	predatesRewind    bool // the source is lost, and the group was rewound there after this offset was saved

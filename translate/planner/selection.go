@@ -51,6 +51,9 @@ type Selection struct {
 	WaitsForTopics bool
 	// LeavesOutResidents omits the groups that live on the target, unless Groups names them.
 	LeavesOutResidents bool
+	// LeavesOutUncommitted adds no row for a partition without a commit on the source, whatever the group has on the target.
+	// The follow command sets it, because it plans those partitions separately.
+	LeavesOutUncommitted bool
 	// Move, if not nil, adds every partition that the groups will read on the target.
 	Move *Move
 	// Failovers is what the history knows of the cluster to which a failback leads. It covers all groups, selected or not.

@@ -50,6 +50,7 @@ func (d *Draft) resolveRow(g *groupDraft, x *rowDraft, t *TranslationResult) {
 	}
 
 	fillRow(x.row, c)
+	x.countReplay()
 	d.countAbsent(x, t, c)
 	x.problem = d.acceptOffset(x, c)
 }

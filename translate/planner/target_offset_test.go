@@ -109,7 +109,7 @@ func TestTargetOffsetChoice(t *testing.T) {
 func ptr(n int64) *int64 { return &n }
 
 func TestOffsetBeyondLastReplicatedRecord(t *testing.T) {
-	p := build(t, snapshotWith(group(0, "payments", offsets(at("orders", 0, 1000100)))), planner.Selection{}, nil)
+	p := build(t, snapshotWith(group(0, "payments", offsets(at("orders", 0, 1000100))), onlyOnTarget(0)), planner.Selection{}, nil)
 	if r := rowOf(t, p, "payments", 0); *r.TargetOffset != 900000 || r.Unreplicated != 100 || r.Basis != "end" || r.Action != plan.ActionCommit {
 		t.Errorf("%+v", r)
 	}

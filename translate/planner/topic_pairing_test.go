@@ -130,7 +130,7 @@ func TestTopicPairingRefusals(t *testing.T) {
 		},
 		{
 			name:    "no target partition",
-			changes: changes{commits(onA, at("orders", 7, 3))},
+			changes: changes{commits(onA, at("orders", 7, 3)), commits(onB)},
 			sel:     paired(nil),
 			says:    "add the partition to the target topic",
 		},

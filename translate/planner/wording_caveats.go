@@ -149,6 +149,12 @@ func (in *inputs) uncommittedPartitionsCaveat(subjects []plan.CaveatSubject) pla
 		count(partitions, "partition"), flow.JoinTruncated(sortedSet(names), 2), in.to.Alias)
 }
 
+func (in *inputs) replayCaveat(subjects []plan.CaveatSubject) plan.Caveat {
+	return caveat(plan.CaveatUncommittedPartitions, subjects,
+		"the plan starts from the beginning in %s with an offset on %s, but no commit on the source (%s)",
+		count(len(subjects), "partition"), in.to.Alias, listSubjects(subjects, byTopicAndGroup))
+}
+
 // uncommittedRecordsCaveat says how many records the groups will consume or skip in partitions without a committed
 // offset. Selection.Move must be set.
 func (in *inputs) uncommittedRecordsCaveat(subjects []plan.CaveatSubject) plan.Caveat {

@@ -208,6 +208,9 @@ func (w wouldRewind) describe(d *Draft) message {
 	r, current := w.row, w.row.CurrentCommit.Offset
 	reason := fmt.Sprintf("the plan would rewind group %s in %s from offset %d to %d. The group would then consume %s that it "+
 		"may have processed already", w.owner.group.TargetGroup, r.TargetPartition(), current, *r.TargetOffset, w.recordsBetween())
+	if w.isUncommitted {
+		reason += fmt.Sprintf(". It has no commit in this partition on %s, as after it was deleted there", d.from.Alias)
+	}
 	if current > r.TargetLogEnd {
 		reason += fmt.Sprintf(". The current offset %d cannot be right, because the partition's log end offset is %d",
 			current, r.TargetLogEnd)
