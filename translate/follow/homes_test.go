@@ -248,7 +248,7 @@ func TestPartitionsWithoutACommitStartAtTheLogStart(t *testing.T) {
 	p.follow("", func(c *Config) { c.IsOneOfSeveral = false })
 	p.expect("[] []")
 	p.follow("")
-	p.expect("[] [0 0] a->b exact")
+	p.expect("[] [0 0] a->b log-start")
 	stop()
 
 	cut := kadm.Offsets{}
@@ -258,7 +258,7 @@ func TestPartitionsWithoutACommitStartAtTheLogStart(t *testing.T) {
 	_, err = p.b.admin.CreatePartitions(t.Context(), 1, "orders")
 	must(t, err)
 	p.a.run(onA(-1, 150))
-	p.expect("[150] [140 25 0] a->b exact")
+	p.expect("[150] [140 25 0] a->b log-start")
 }
 
 // withSavedState restarts a flow from its state file.
