@@ -17,7 +17,8 @@ func namePossibleLoss(model *flow.Model, r *finding.Report) {
 		tool = "mm2doctor compare"
 	}
 	addToSummary(&r.Summary, describePossiblyMissing(r.Partitions), tool+" shows whether it does")
-	addToSummary(&r.Summary, describeUncommitted(r.Groups), "mm2doctor cutover sets such offsets, and auto.offset.reset=earliest needs none")
+	addToSummary(&r.Summary, describeUncommitted(r.Groups),
+		"mm2doctor cutover sets such offsets; without one, auto.offset.reset=earliest skips nothing")
 	addToSummary(&r.Summary, describeEmptyWithoutOffset(r), "mm2doctor translate sets one")
 }
 

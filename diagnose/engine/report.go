@@ -33,15 +33,18 @@ func buildReport(model *flow.Model, e *engine, o Options) *finding.Report {
 	}
 	rowCount := 0
 	for _, f := range model.Flows {
-		rowCount += len(f.GroupPartitions) + len(f.ReturnedPartitions)
+		rowCount += len(f.GroupPartitions) + len(f.ReturnedPartitions) + len(staleOffsets(f))
 	}
 	r.Partitions = make([]finding.PartitionResult, rowCount)
 	free := r.Partitions
 	all, returned := make([][]assessedPartition, len(model.Flows)), make([][]assessedPartition, len(model.Flows))
+	stale := make([][]assessedPartition, len(model.Flows))
 	for i, f := range model.Flows {
 		all[i], free = buildRows(f, e, free), free[len(f.GroupPartitions):]
 		returned[i], free = e.buildReturnedRows(f, free), free[len(f.ReturnedPartitions):]
 		e.explainStall(all[i], &r.Summary)
+		stale[i] = e.buildStaleRows(f, free)
+		free = free[len(stale[i]):]
 	}
 	r.Findings = e.findings(r.Partitions)
 	var excludedTopics, excludedGroups []string
@@ -55,12 +58,14 @@ func buildReport(model *flow.Model, e *engine, o Options) *finding.Report {
 			r.Workaround = translateWorkaround(rows)
 		}
 		r.Summary.NeedsRecords = r.Summary.NeedsRecords || slices.ContainsFunc(rows, needsRecordComparison) ||
-			slices.ContainsFunc(returned[i], awaitsRecordComparison)
+			slices.ContainsFunc(returned[i], awaitsRecordComparison) || slices.ContainsFunc(stale[i], isUnknownWithoutRecords)
 		e.addComparedOffsets(returned[i])
+		e.addComparedOffsets(stale[i])
 		e.addComparedOffsets(rows)
 		e.addAssumedDuplicates(rows)
 		stages := stageStatuses(f, r, rows)
 		addReturnedToStages(f, stages, returned[i])
+		addStaleToStages(stages, stale[i])
 		r.Stages = append(r.Stages, stages...)
 		r.Walks = append(r.Walks, describeWalk(f, r.Findings))
 		for n := range rows {
@@ -69,7 +74,7 @@ func buildReport(model *flow.Model, e *engine, o Options) *finding.Report {
 			}
 		}
 	}
-	r.Chains = e.chains(all, returned, r.Findings)
+	r.Chains = e.chains(slices.Concat(all, stale), returned, r.Findings)
 	question := mostOpenQuestion(model, all)
 	stop, questionOfStop := suspectedStop(model, all)
 	sortRows(r.Partitions) // after this, the assessed partitions point to the wrong results

@@ -10,8 +10,11 @@ import (
 
 // OfGroups returns the outcome of each group in each flow, worst first. A group has the outcome of its worst partition.
 func OfGroups(model *flow.Model, rows []finding.PartitionResult) []finding.GroupOutcome {
-	groups := withoutFailoversToLostSource(model, groupOutcomes(rows))
-	addUncommitted(model, groups)
+	uncommitted := map[string]map[string][]Uncommitted{}
+	for _, f := range model.Flows {
+		uncommitted[f.Name()] = UncommittedOf(f)
+	}
+	groups := withoutFailoversToLostSource(model, groupOutcomes(rows, uncommitted))
 	addSourceFacts(model, groups)
 	sortGroups(groups)
 	return withDepartedGroups(model, groups)
@@ -46,7 +49,8 @@ var ranks = map[finding.FailoverOutcome]int{
 	finding.OutcomeRecordsMissing: 8,
 }
 
-func groupOutcomes(rows []finding.PartitionResult) []finding.GroupOutcome {
+// groupOutcomes combines the rows of each group. uncommitted has, by flow and group, the partitions without a commit.
+func groupOutcomes(rows []finding.PartitionResult, uncommitted map[string]map[string][]Uncommitted) []finding.GroupOutcome {
 	type id struct{ flow, group string }
 	at, mayLackMore := map[id]int{}, map[int]bool{}
 	var out []finding.GroupOutcome
@@ -100,6 +104,7 @@ func groupOutcomes(rows []finding.PartitionResult) []finding.GroupOutcome {
 		}
 		out[i].MayFitLimit = worst[i].Resume.MayFitLimit && !worst[i].Resume.ExceedsDesign
 		reasons[i].writeTo(&out[i])
+		addUncommitted(&out[i], uncommitted[out[i].Flow][out[i].Group])
 		out[i].Text = groupText(&out[i], worst[i])
 	}
 	return out

@@ -4,25 +4,72 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/internal/committer"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
+	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
+	"github.com/mm2doctor/mm2doctor/internal/offset/uncommitted"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-// addUncommitted names the partitions that a group consumes without having committed there. MirrorMaker 2 sets no offset
-// in those, so auto.offset.reset=latest would skip their records. That changes no outcome: the group may be about to
-// commit, or may assign itself only some partitions.
-func addUncommitted(model *flow.Model, groups []finding.GroupOutcome) {
-	for _, f := range model.Flows {
-		topics := consumedTopics(f)
-		for i := range groups {
-			if g := &groups[i]; g.Flow == f.Name() && !g.Moved && !f.Dst.GroupHasMembers(g.Group) {
-				addUncommittedOf(f, g, topics[g.Group])
-			}
-		}
-	}
+// Uncommitted is a replicated partition that a group reads, and in which it is known to have no commit on the source.
+type Uncommitted struct {
+	Row flow.GroupPartition
+	uncommitted.Start
+	// decidesOutcome is set if the group's offset on the target is known not to be its own progress. Before a move it is
+	// not set, since the move replaces that offset.
+	decidesOutcome bool
 }
 
-// consumedTopics returns, by group, the selected topics in which it has a commit, or to which its members subscribe.
+// IsStale reports whether the group's offset on the target skips records or may do so, and thus has an outcome of its own.
+func (u Uncommitted) IsStale() bool {
+	return u.decidesOutcome && (u.Effect == uncommitted.Skips || u.Effect == uncommitted.MaySkip)
+}
+
+// Decide returns the outcome of a stale offset.
+func (u Uncommitted) Decide() Decision {
+	row, offset := u.Row, u.Row.TargetOffset().OrZero()
+	resume := &finding.ResumePoint{
+		TargetOffset: &offset,
+		Duplicates:   finding.CountOf(u.Replayed),
+		Loss:         finding.Loss{Skipped: finding.CountOf(u.Skipped), Unreplicated: finding.CountBetween(0, 0)},
+		Why:          fmt.Sprintf("it has no commit in %s-%d on %s, but offset %d on %s", row.Topic, row.Part, row.Flow.Source, offset, row.Flow.Target),
+	}
+	if u.Skipped.Min > 0 {
+		return Decision{Assessment: okAt(finding.StageAccuracy, resume.Why), row: row}.with(finding.OutcomeSkipsRecords, resume)
+	}
+	resume.Why += ", which may skip " + resume.Skipped.WithNoun("record")
+	if offsetbounds.RecordComparison(row) == nil {
+		resume.Why += "; use --records to find out"
+	}
+	d := Decision{Assessment: unknownAt(finding.StageAccuracy, "exact", snapshot.Undetermined(resume.Why)), row: row}
+	return d.with(finding.OutcomeUnknown, resume)
+}
+
+var uncommittedCache flow.Cache[map[string][]Uncommitted]
+
+// UncommittedOf returns, by group, the selected partitions without a commit. The result must not be modified.
+func UncommittedOf(f *flow.Flow) map[string][]Uncommitted {
+	return uncommittedCache.PerFlow(f, func(f *flow.Flow) map[string][]Uncommitted {
+		byGroup := map[string][]Uncommitted{}
+		for group, topics := range consumedTopics(f) {
+			if f.Dst.GroupHasMembers(group) {
+				continue
+			}
+			for _, name := range topics {
+				if found := uncommittedIn(f, group, name); len(found) > 0 {
+					byGroup[group] = append(byGroup[group], found...)
+				}
+			}
+		}
+		return byGroup
+	})
+}
+
+// consumedTopics returns the selected topics that each selected group reads.
 func consumedTopics(f *flow.Flow) map[string][]string {
 	topics := map[string][]string{}
 	for i, row := range f.GroupPartitions {
@@ -31,46 +78,77 @@ func consumedTopics(f *flow.Flow) map[string][]string {
 			topics[row.Group] = append(topics[row.Group], row.Topic)
 		}
 	}
-	for group, names := range topics {
-		if !f.SelectedByFlag.Topics {
-			names = append(names, f.Src.Group(group).Subscriptions...)
-		}
-		topics[group] = slices.Compact(slices.Sorted(slices.Values(names)))
+	selected, _ := flow.CompilePatterns(f.Model.Snap.Scope.Topics)
+	isLeftOut := func(topic string) bool { return len(selected) > 0 && !flow.AnyMatch(selected, topic) }
+	for group, committed := range topics {
+		reader := uncommitted.Reader{Subscriptions: f.Src.Group(group).Subscriptions, CommittedTopics: committed}
+		topics[group] = slices.DeleteFunc(reader.Topics(), isLeftOut)
 	}
 	return topics
 }
 
-func addUncommittedOf(f *flow.Flow, g *finding.GroupOutcome, topics []string) {
+func uncommittedIn(f *flow.Flow, group, name string) (found []Uncommitted) {
+	topic := f.Src.Topic(name)
+	if topic == nil || !f.IsReplicatedTopic(name) {
+		return nil
+	}
+	for _, p := range topic.Partitions {
+		if p.Start.Known() && p.End.Known() && f.Src.CommittedOffset(group, name, p.ID).Absent() {
+			row := f.ResolveGroupPartition(group, name, p.ID)
+			start := startWithoutCommit(row, proof.Range{Start: p.Start.OrZero(), End: p.End.OrZero()})
+			found = append(found, Uncommitted{row, start, start.Effect != uncommitted.Resets && isJudgedAsStandby(row)})
+		}
+	}
+	return found
+}
+
+func startWithoutCommit(row flow.GroupPartition, source proof.Range) uncommitted.Start {
+	p := uncommitted.Partition{Source: &source, Offset: -1}
+	target := row.TargetPartition().OrZero()
+	if offset, hasOffset := row.TargetOffset().Value(); hasOffset && target.Start.Known() && target.End.Known() {
+		p.Offset, p.Target = offset, proof.Range{Start: target.Start.OrZero(), End: target.End.OrZero()}
+	}
+	if p.Start().Effect == uncommitted.MaySkip {
+		passed := offsetbounds.Of(row, source.Start).SkippedIfResumedAt(p.Offset)
+		p.Passed = &loss.Count{Min: passed.Min, Max: *passed.Max}
+	}
+	return p.Start()
+}
+
+// isJudgedAsStandby reports whether the flow is meant to protect the group, and its offset on the target cannot be the
+// progress of its real consumers.
+func isJudgedAsStandby(row flow.GroupPartition) bool {
+	f, filter := row.Flow, row.GroupFilterDecision()
+	isExcluded := filter.Known && !filter.Passes || residence.IsTopicExcludedOnPurpose(row)
+	if isExcluded || f.Model.IsForMove || residence.IsReturnFlow(f) || row.TargetGroup().Unknown() {
+		return false
+	}
+	r := residence.Of(f, row.Group)
+	if !r.Target.IsStandby() || r.MayBelongOnTarget() || r.Home.Includes(residence.OnTarget) {
+		return false
+	}
+	wasUsedOnTarget := row.HasRunOnTarget() || residence.TargetAuthor(row).Is(committer.Consumer)
+	return r.Home == residence.OnSource || !wasUsedOnTarget
+}
+
+// addUncommitted adds to a group the partitions without a commit that have no outcome of their own. MirrorMaker 2 sets no
+// offset in those, so auto.offset.reset=latest would skip their records. That changes no outcome: the group may be about to
+// commit, or may assign itself only some partitions. Nor does a replay from the log start, which follow and cutover choose.
+func addUncommitted(g *finding.GroupOutcome, partitions []Uncommitted) {
 	var total int64
-	for _, name := range topics {
-		topic := f.Src.Topic(name)
-		if topic == nil || !f.IsReplicatedTopic(name) {
+	for _, u := range partitions {
+		if g.Moved || u.IsStale() {
 			continue
 		}
-		for _, p := range topic.Partitions {
-			if !f.Src.CommittedOffset(g.Group, name, p.ID).Absent() {
-				continue
-			}
-			if records := maxSkippedWithoutCommit(f.ResolveGroupPartition(g.Group, name, p.ID)); records > 0 {
-				total, g.UncommittedPartitions = total+records, append(g.UncommittedPartitions, fmt.Sprintf("%s-%d", name, p.ID))
-			}
+		if u.decidesOutcome {
+			g.Duplicates.Add(finding.CountOf(u.Replayed))
+		}
+		if u.Skipped.Max > 0 {
+			total += u.Skipped.Max
+			g.UncommittedPartitions = append(g.UncommittedPartitions, fmt.Sprintf("%s-%d", u.Row.Topic, u.Row.Part))
 		}
 	}
 	if total > 0 {
 		g.Uncommitted = finding.CountBetween(0, total)
 	}
-}
-
-// maxSkippedWithoutCommit is 0 if the group has the target's log start offset, as follow and cutover set it.
-func maxSkippedWithoutCommit(row flow.GroupPartition) int64 {
-	source, target := row.SourcePartition().OrZero(), row.TargetPartition().OrZero()
-	if !source.Start.Known() || !source.End.Known() {
-		return 0
-	}
-	records := source.End.OrZero() - source.Start.OrZero()
-	offset, hasOffset := row.TargetOffset().Value()
-	if isUsable := hasOffset && target.Start.OrZero() <= offset && offset <= target.End.OrZero(); isUsable {
-		return min(records, offset-target.Start.OrZero())
-	}
-	return records
 }

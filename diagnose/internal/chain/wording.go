@@ -65,6 +65,7 @@ func syncNote(row flow.GroupPartition, faults Faults) string {
 		return "replication has a fault"
 	case row.SyncSummary().Absent() && isEmpty:
 		return "the partition is empty; its next record brings one"
+	case row.SourceOffset().Absent():
 	case outcome.SyncOfChain(row).OrZero().Upstream > row.SourceOffset().OrZero():
 		return "above the commit"
 	case row.SyncSummary().Known() && row.Checkpoint().Known() && !isBehindCheckpoint:

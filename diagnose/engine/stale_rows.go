@@ -1,0 +1,62 @@
+package engine
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/checks/accuracy"
+	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+)
+
+// staleOffsets returns the partitions in which a group has no commit on the source, and a target offset that may skip records.
+func staleOffsets(f *flow.Flow) (stale []outcome.Uncommitted) {
+	byGroup := outcome.UncommittedOf(f)
+	for _, group := range slices.Sorted(maps.Keys(byGroup)) {
+		for _, u := range byGroup[group] {
+			if u.IsStale() {
+				stale = append(stale, u)
+			}
+		}
+	}
+	return stale
+}
+
+// buildStaleRows writes the result of each of staleOffsets to the first elements of into.
+func (e *engine) buildStaleRows(f *flow.Flow, into []finding.PartitionResult) (rows []assessedPartition) {
+	causes := map[string]*candidate{}
+	for _, c := range e.candidates {
+		if c.subject.Flow == f && c.finding.Code == codes.WouldSkipRecords && c.finding.Kind == accuracy.KindWithoutCommit {
+			causes[c.subject.Group] = c.rootCause()
+		}
+	}
+	usual := map[string]string{"exact": notCompared}
+	for i, stale := range staleOffsets(f) {
+		decision := stale.Decide()
+		a, row := decision.Assessment, &into[i]
+		*row = baseRow(f, stale.Row, a, usual)
+		switch cause := causes[row.Group]; {
+		case decision.IsFault() && cause != nil:
+			attachCause(row, a, cause)
+		case a.Status == outcome.StatusUnknown:
+			e.recordUnknownRow(f, stale.Row, a)
+		}
+		setOutcome(row, decision)
+		rows = append(rows, assessedPartition{result: row, partition: stale.Row, stage: a.Stage})
+	}
+	return rows
+}
+
+func isUnknownWithoutRecords(row assessedPartition) bool {
+	return row.result.Outcome == finding.OutcomeUnknown && awaitsRecordComparison(row)
+}
+
+// addStaleToStages keeps the accuracy stage from passing while an offset is in doubt.
+func addStaleToStages(stages []finding.StageStatus, rows []assessedPartition) {
+	isInDoubt := func(row assessedPartition) bool { return row.result.Status == outcome.StatusUnknown }
+	if stage := &stages[finding.StageAccuracy]; stage.Status == "ok" && slices.ContainsFunc(rows, isInDoubt) {
+		stage.Status, stage.Label = "unknown", ""
+	}
+}

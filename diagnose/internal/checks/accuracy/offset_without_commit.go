@@ -1,0 +1,73 @@
+package accuracy
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/outcome"
+	"github.com/mm2doctor/mm2doctor/diagnose/repair"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
+)
+
+// KindWithoutCommit is the Kind of a finding on a target offset for which the source has no commit.
+const KindWithoutCommit = "without a commit"
+
+var offsetWithoutCommit = check.Check{Code: codes.WouldSkipRecords}.OnGroup(findOffsetsWithoutCommit)
+
+// findOffsetsWithoutCommit reports the target offsets that skip records in partitions in which the group has no commit on the source.
+func findOffsetsWithoutCommit(f *flow.Flow, group string) check.Problem {
+	var p offsetsWithoutCommit
+	for _, u := range outcome.UncommittedOf(f)[group] {
+		if u.IsStale() && u.Decide().IsFault() {
+			p.rows, p.skipped = append(p.rows, u.Row), p.skipped.Plus(u.Skipped)
+		}
+	}
+	if len(p.rows) == 0 {
+		return nil
+	}
+	return p
+}
+
+type offsetsWithoutCommit struct {
+	rows    []flow.GroupPartition
+	skipped loss.Count
+}
+
+func (p offsetsWithoutCommit) Finding() *finding.Finding {
+	row, f := p.rows[0], p.rows[0].Flow
+	fd := &finding.Finding{
+		Kind:    KindWithoutCommit,
+		Subject: row.FindingSubject(),
+		Cause: fmt.Sprintf("the group has no commit in %s-%d on %s, but still has offset %d on %s. That happens if it was "+
+			"deleted on %[3]s to replay the topic, or after a drill", row.Topic, row.Part, f.Source, row.TargetOffset().OrZero(), f.Target),
+		Consequence: fmt.Sprintf("A consumer that fails over skips %s in %s, whatever its auto.offset.reset.",
+			finding.CountOf(p.skipped).WithNoun("record"), finding.CountWithNoun(len(p.rows), "partition")),
+	}
+	addTargetOffsetAndLogEnd(fd, row)
+	fd.Confirm(repair.DescribeGroupCommand(f.Src, row.Group), repair.DescribeGroupCommand(f.Dst, row.Group))
+	return fd
+}
+
+func (offsetsWithoutCommit) Fixes(m check.MergedFinding) []repair.Fix {
+	var rows []flow.GroupPartition
+	for _, p := range check.ProblemsOfType[offsetsWithoutCommit](m) {
+		rows = append(rows, p.rows...)
+	}
+	text := fmt.Sprintf("Rewind these partitions to the log start while the group is empty on %s.", m.Flow.Target)
+	if slices.ContainsFunc(rows, mayBeRestoredBySync) {
+		text = fmt.Sprintf("Wait until the group has committed in these partitions on %s and has new checkpoints, or disable "+
+			"group offset sync: MirrorMaker 2 would commit the old checkpoints again. Then rewind the partitions to the log start "+
+			"while the group is empty on %s.", m.Flow.Source, m.Flow.Target)
+	}
+	return repair.KafkaFix(text, 0, repair.ResetToEarliestSteps(rows, "rewind the offset to the log start")...)
+}
+
+// mayBeRestoredBySync allows for the fact that MirrorMaker 2 keeps the checkpoint of a deleted offset.
+func mayBeRestoredBySync(row flow.GroupPartition) bool {
+	return row.Flow.IsGroupOffsetSyncOn() != tristate.No && !row.Checkpoint().Absent()
+}
