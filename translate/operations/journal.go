@@ -30,9 +30,9 @@ func (e *Executor) createJournal(p *plan.Plan, what string, now time.Time) (*app
 	flow := strings.NewReplacer("->", "-", string(os.PathSeparator), "_").Replace(p.Flow)
 	stem := fmt.Sprintf("mm2doctor-%s-%s%s", flow, what, now.UTC().Format("20060102T150405Z"))
 	stem = filepath.Join(e.JournalDir, stem)
-	j, err := apply.CreateJournal(cmp.Or(e.JournalPath, stem+".journal"))
+	j, err := apply.CreateJournal(cmp.Or(e.JournalPath, stem+journalSuffix))
 	for n := 2; e.JournalPath == "" && errors.Is(err, apply.ErrJournalExists); n++ { // another journal was created in the same second
-		j, err = apply.CreateJournal(fmt.Sprintf("%s-%d.journal", stem, n))
+		j, err = apply.CreateJournal(fmt.Sprintf("%s-%d%s", stem, n, journalSuffix))
 	}
 	if err != nil {
 		advice := ""

@@ -67,6 +67,7 @@ type storedTranslation struct {
 	targetEnd              int64
 	grade                  proof.Grade
 	entry                  *statefile.Entry // nil unless it is from a state file
+	journal                string           // its path, if it is from a JournalDirectory
 }
 
 // IsProofFile tells a ProofFile by its content. It leaves a pipe unread.
@@ -111,8 +112,11 @@ func AddStoredProofs(ctx context.Context, s *session.Session, snap *snapshot.Sna
 	for i, f := range flow.NewModel(snap).Flows {
 		areTopicsRead = areTopicsRead && f.Src.Topics.Known() && f.Dst.Topics.Known()
 		into := &snap.Flows[i]
-		into.StoredProofs, into.StoredObstacles, into.SavedOffsets, into.StateWrittenAt = nil, nil, nil, 0
-		into.StoredLosses, into.SavedGroups = nil, snapshot.SavedGroups{}
+		// A plan or journal knows no losses or obstacles, so only the flow's state file replaces what the snapshot has.
+		if slices.ContainsFunc(files, func(file *ProofFile) bool { return file.hasStateOf(f) }) {
+			into.StoredProofs, into.StoredObstacles, into.SavedOffsets, into.StateWrittenAt = nil, nil, nil, 0
+			into.StoredLosses, into.SavedGroups = nil, snapshot.SavedGroups{}
+		}
 		for _, file := range files {
 			if valid := file.validObstacles(ctx, s, f); len(valid) > 0 {
 				into.StoredObstacles, isUsed[file] = append(into.StoredObstacles, valid...), true
@@ -145,6 +149,11 @@ func AddStoredProofs(ctx context.Context, s *session.Session, snap *snapshot.Sna
 		file.isUnused = !isUsed[file]
 	}
 	return nil
+}
+
+func (e storedEvidence) hasStateOf(f *flow.Flow) bool {
+	_, has := e.states[f.Name()]
+	return has
 }
 
 // FlowsAheadOfState takes a snapshot after AddStoredProofs. It returns the flows in which another process, such as follow,
@@ -226,11 +235,11 @@ func (p *ProofFile) validTranslations(ctx context.Context, s *session.Session, f
 // refresh reads the file if it has changed, as a state file does while follow runs.
 func (p *ProofFile) refresh() error {
 	info, err := os.Stat(p.Path)
-	if err != nil || p.read != nil && info.Size() == p.read.Size() && info.ModTime().Equal(p.read.ModTime()) {
+	if err != nil || isUnchanged(p.read, info) {
 		return err
 	}
 	if !info.Mode().IsRegular() {
-		return errors.New("it is not a regular file") // a pipe would block
+		return errNotRegular // a pipe would block
 	}
 	if p.storedEvidence, err = p.readEvidence(); err == nil {
 		p.read = info

@@ -1,10 +1,14 @@
 package operations
 
 import (
+	"os"
+	"path/filepath"
+	"slices"
 	"testing"
 
 	"github.com/mm2doctor/mm2doctor/fixtures/support/flows"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -18,6 +22,36 @@ func TestOnlyAnOlderStateFileNeedsAnotherRound(t *testing.T) {
 		}
 		if got := FlowsAheadOfState(s.Snapshot); len(got) != want {
 			t.Errorf("with %d saved and 80 committed: %v", saved, got)
+		}
+	}
+}
+
+func TestOnlyAStateFileReplacesWhatASnapshotKnows(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "evidence")
+	if err := os.WriteFile(path, nil, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	info, _ := os.Stat(path)
+	for _, c := range []struct {
+		name        string
+		stateOfFlow string
+		want        int
+	}{{"a journal", "", 1}, {"another flow's state file", "x->y", 1}, {"the flow's state file", "a->b", 0}} {
+		s := flows.NewSmall(t, mm2.V(3, 9, 1))
+		f := &s.Flows[0]
+		f.StoredLosses = []snapshot.StoredLoss{{Topic: "orders", Group: "billing"}}
+		f.StoredObstacles = []snapshot.StoredObstacle{{Topic: "orders", Offset: 7}}
+		f.SavedOffsets, f.StateWrittenAt = []snapshot.SavedOffset{{Topic: "orders", Group: "billing"}}, 1
+		file := &ProofFile{Path: path, read: info}
+		if c.stateOfFlow != "" {
+			file.states = map[string]stateSummary{c.stateOfFlow: {}}
+		}
+		if err := AddStoredProofs(t.Context(), &session.Session{StoredSnapshot: s.Snapshot}, s.Snapshot, []*ProofFile{file}); err != nil {
+			t.Fatal(err)
+		}
+		got := []int{len(f.StoredLosses), len(f.StoredObstacles), len(f.SavedOffsets), int(f.StateWrittenAt)}
+		if !slices.Equal(got, slices.Repeat([]int{c.want}, 4)) {
+			t.Errorf("%s: losses, obstacles, saved offsets and time are %v, want all %d", c.name, got, c.want)
 		}
 	}
 }

@@ -114,6 +114,7 @@ func BuildReport(ctx context.Context, o *diagnosing.Options) (*finding.Report, [
 		return nil, nil, 0, err
 	}
 	o.AddConfiguredStateFile()
+	o.FindJournals()
 	o.PlaceScripts(outs)
 	if err := diagnosing.CheckOutputs(o.InputFiles(), outs); err != nil {
 		return nil, nil, 0, err

@@ -63,8 +63,10 @@ type Options struct {
 
 	proofFiles []*operations.ProofFile
 	journals   map[string]*operations.ProofFile // of the waves, by path, so that an unchanged one is parsed only once
+	journalDir *operations.JournalDirectory     // nil unless the command looks for journals
 
 	hasNotedUnreadState bool
+	journalNotes        []string // those that were printed
 
 	isWatching   bool
 	measuresLag  bool
