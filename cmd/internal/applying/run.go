@@ -162,7 +162,7 @@ func (a *Run) textOptions(screen term.Screen, p *plan.Plan, out *apply.Outcome) 
 	return options
 }
 
-// verifyCommand returns the diagnosis that confirms written offsets, or "" if diagnose does not cover them. It needs the
+// verifyCommand returns the command that confirms written offsets, or "" if diagnose does not cover the flow. It needs the
 // journal: an exact offset lies above what offset syncs can confirm, so diagnose alone would call it unknown.
 func (a *Run) verifyCommand(p *plan.Plan, out *apply.Outcome) string {
 	isWritten := out.Wrote && out.Result == apply.ResultDone && out.Command != "rollback" && out.Journal != ""
@@ -172,7 +172,10 @@ func (a *Run) verifyCommand(p *plan.Plan, out *apply.Outcome) string {
 	if !isWritten || !isAlongFlow || renamesGroups || !hasConfiguration {
 		return ""
 	}
-	return cmdline.ShellLine(slices.Concat([]string{"mm2doctor", "diagnose", out.Journal}, a.ClusterArgs))
+	if slices.ContainsFunc(p.Groups, isSetWithoutSourceCommit) {
+		return cmdline.ShellLine(slices.Concat([]string{"mm2doctor", "translate", "verify", out.Journal}, a.ClusterArgs))
+	}
+	return cmdline.ShellLine(slices.Concat([]string{"mm2doctor", "diagnose", out.Journal}, a.ClusterArgs, groupArgs(out, a.Groups)))
 }
 
 // outcomeExitCode returns the exit code for the result of a write. A dry run never gives exit.Partial, because it changes nothing.
