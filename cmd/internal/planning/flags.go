@@ -111,7 +111,7 @@ func (o *Options) PlanFlags() cmdline.FlagTable {
 			Name:  "from-file",
 			Value: cmdline.StringValue(&o.FromFile, ""),
 			Usage: "check, explain and apply the offsets in this CSV file (group,topic,partition,offset) instead of " +
-				"the translated ones; rows without a group are source offsets, as for --position",
+				"the translated ones; rows without a group are source offsets, as for --position, unless --group is given",
 		},
 		{
 			Name:  "group-map",
