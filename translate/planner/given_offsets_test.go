@@ -55,6 +55,14 @@ func TestOffsetsFromAFile(t *testing.T) {
 			says: "has spaces around its id",
 		},
 		{
+			name: "rows without a group",
+			sel: planner.Selection{
+				Overrides: []plan.OffsetOverride{{Group: "payments", Topic: "a.orders", Line: 1, LacksGroup: true}},
+				Groups:    payments,
+			},
+			says: "nothing was translated",
+		},
+		{
 			name: "no row selected",
 			sel:  planner.Selection{Overrides: file, Groups: []string{"refunds"}},
 			says: "no row of the file matches --group",

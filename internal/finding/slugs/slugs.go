@@ -253,6 +253,7 @@ const (
 	NotAReplica         Slug = "not-a-copy"
 	NotCovered          Slug = "not-covered"
 	NotProved           Slug = "not-proved"
+	NotTranslated       Slug = "not-translated"
 	NothingRemembered   Slug = "nothing-remembered"
 	Paired              Slug = "paired"
 	RecordsChanged      Slug = "records-changed"
