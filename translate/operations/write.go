@@ -76,6 +76,9 @@ func (e *Executor) Apply(ctx context.Context, p *plan.Plan) (*Result, error) {
 			if out.Remarks = append(out.Remarks, remarks...); len(remarks) > 0 {
 				out.Caveat = "MirrorMaker 2 may overwrite the offsets"
 			}
+			if isSourceUp := !p.From.Lost && !e.SourceLost; isSourceUp {
+				remarkOnReplicationLag(out, p)
+			}
 		}
 		out.Remarks = append(out.Remarks, untranslatedRemarks(p)...)
 		for _, f := range errorsWithoutGroup(p) { // an error such as a nonexistent requested group makes the result partial, even if every write succeeded
