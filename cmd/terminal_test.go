@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// onTerminal runs a command on a pseudo-terminal and types text at the confirmation prompt ("^C" interrupts). It returns all output,
+// onTerminal runs a command on a pseudo-terminal and types text at the first prompt ("^C" interrupts). It returns all output,
 // without carriage returns.
 func onTerminal(c *exec.Cmd, text string) (string, error) {
 	m, err := startOnTerminal(c)
@@ -27,7 +27,7 @@ func onTerminal(c *exec.Cmd, text string) (string, error) {
 			k, err := m.Read(buf)
 			mu.Lock()
 			b.Write(buf[:k])
-			if !asked && strings.Contains(b.String(), " to write: ") {
+			if !asked && (strings.Contains(b.String(), " to write: ") || strings.Contains(b.String(), "Type the release")) {
 				asked = true
 				if text == "^C" {
 					m.WriteString("\x03")

@@ -113,6 +113,7 @@ func runCapture(ctx context.Context, o *captureOptions, file string) error {
 	if err != nil {
 		return err
 	}
+	o.FindJournals()
 	s, err := o.Open(ctx)
 	if err != nil {
 		return err
