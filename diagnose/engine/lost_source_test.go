@@ -71,7 +71,8 @@ func TestFailoverIsNotOfferedTwice(t *testing.T) {
 		{"not moved", neverRanOnB, "mm2doctor translate mm2.properties --flow a:b --source-lost --apply"},
 		{"failed back", isRecorded(snapshot.RecordedMoves{}), failover},
 		{"failed over", isRecorded(snapshot.RecordedMoves{OnTarget: billing, FailedOver: billing}), status},
-		{"members on b", runsOnB, status},
+		{"members on b", runsOnB, ""},
+		{"members on b, with a history", func(s *snapshot.Snapshot) { runsOnB(s); isRecorded(snapshot.RecordedMoves{})(s) }, status},
 	} {
 		s := workingFlow(t)
 		tc.step(s)

@@ -19,6 +19,7 @@ func namePossibleLoss(model *flow.Model, r *finding.Report) {
 	addToSummary(&r.Summary, describePossiblyMissing(r.Partitions), tool+" shows whether it does")
 	addToSummary(&r.Summary, describeUncommitted(r.Groups),
 		"mm2doctor cutover sets such offsets; without one, auto.offset.reset=earliest skips nothing")
+	addToSummary(&r.Summary, describeFormerTopics(model, r.Groups), "delete those offsets on the target")
 	addToSummary(&r.Summary, describeEmptyWithoutOffset(r), "mm2doctor translate sets one")
 }
 
@@ -70,6 +71,24 @@ func describeUncommitted(groups []finding.GroupOutcome) string {
 		return flow.JoinTruncated(slices.Compact(slices.Sorted(slices.Values(names))), 3)
 	}
 	return fmt.Sprintf("there is no commit of %s in %s, so a failover may skip %s there", list(ids), list(partitions), records.WithNoun("record"))
+}
+
+func describeFormerTopics(model *flow.Model, groups []finding.GroupOutcome) string {
+	var readers []string
+	for _, f := range model.Flows {
+		for _, g := range groups {
+			if g.Flow != f.Name() || g.Moved || model.IsFromPaste() {
+				continue
+			}
+			for _, topic := range outcome.FormerTopics(f, g.Group) {
+				readers = append(readers, g.Group+" in "+topic)
+			}
+		}
+	}
+	if len(readers) == 0 {
+		return ""
+	}
+	return "only the target has offsets for " + flow.JoinTruncated(readers, 3) + ", which skip records if the group still reads there"
 }
 
 // describeEmptyWithoutOffset gives the condition of "0 skipped". MirrorMaker 2 has no offset to translate in an empty

@@ -30,7 +30,7 @@ func TestWhatTheTargetHasWithoutTheSource(t *testing.T) {
 		{"an earlier checkpoint", []moveStep{hasOffsets(clusterB, offsetIn("a.orders", 0, -1))}, finding.TargetTrailsCheckpoints},
 		{"raised by a tool", []moveStep{hasOffsets(clusterB, offsetIn("a.orders", 40, -1))}, finding.TargetWasChanged},
 		{"committed by a consumer", []moveStep{hasOffsets(clusterB, offsetIn("a.orders", 1, 0))}, finding.TargetWasChanged},
-		{"set without a checkpoint", []moveStep{dropCheckpoints}, finding.TargetWasChanged},
+		{"the checkpoints are gone", []moveStep{dropCheckpoints}, finding.TargetLacksCheckpoints},
 		{"not synced", []moveStep{hasOffsets(clusterB)}, finding.TargetHasOnlyCheckpoints},
 		{"partly synced", []moveStep{addCheckpoint}, finding.TargetHasSomeOffsets},
 		{"never checkpointed", []moveStep{dropCheckpoints, hasOffsets(clusterB)}, finding.TargetHasNothing},
@@ -64,5 +64,30 @@ func TestStoppedMirrorMakerIsNoFaultWithoutTheSource(t *testing.T) {
 		if stopped := flows.FindingOf(r, "MM2D-112"); stopped == nil || stopped.Severity != wantSeverity || r.Summary.Verdict != want {
 			t.Errorf("source lost %t: %s, with %+v", isSourceLost, r.Summary.Verdict, stopped)
 		}
+	}
+}
+
+func TestPartitionWithoutACheckpointCountsAsLackingAnOffset(t *testing.T) {
+	s := workingFlow(t)
+	orders := &s.Clusters[clusterB].Topics.OrZero()[0]
+	orders.Partitions = append(orders.Partitions, snapshot.Partition{ID: 1})
+	isUnreachable(clusterA)(s)
+	r, _ := Run(s, Options{})
+	want := finding.GroupOnTarget{Group: "billing", State: finding.TargetHasSomeOffsets, Partitions: 2, WithOffset: 1}
+	if got := r.TargetViews[0].Groups[0]; got != want {
+		t.Errorf("got %+v, want %+v", got, want)
+	}
+}
+
+func TestOffsetWithoutCommitIsInDoubtIfItsLogIsUnknown(t *testing.T) {
+	s := workingFlow(t)
+	hasOffsets(clusterB, offsetIn("a.orders", 1, -1), snapshot.CommittedOffset{Topic: "a.orders", Partition: 1, Offset: 80, LeaderEpoch: -1})(s)
+	neverRanOnB(s)
+	for cluster := range s.Clusters {
+		orders := &s.Clusters[cluster].Topics.OrZero()[0]
+		orders.Partitions = append(orders.Partitions, snapshot.Partition{ID: 1})
+	}
+	if r, _ := Run(s, Options{}); r.Groups[0].Outcome != finding.OutcomeUnknown || r.Summary.Verdict == finding.VerdictHealthy {
+		t.Errorf("%s: %s", r.Summary.Verdict, r.Summary.Text)
 	}
 }

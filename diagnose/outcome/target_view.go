@@ -31,6 +31,7 @@ func targetViewOf(f *flow.Flow) finding.TargetView {
 		Groups:          []finding.GroupOnTarget{},
 		LastReplication: activity.LastReplication(f).Report(f),
 		LastCheckpoint:  activity.LastCheckpoint(f).Report(f),
+		IsInferred:      f.Model.Snap.Inputs != nil && !f.Model.Snap.Inputs.HasConfiguration,
 		IsSyncOff:       f.IsGroupOffsetSyncOn() == tristate.No,
 	}
 	if reason := cmp.Or(f.CheckpointSummary.Reason(), f.Dst.Groups().Reason()); reason != nil {
@@ -68,9 +69,13 @@ func partitionsOnTarget(f *flow.Flow) map[string][]kafka.TopicPartition {
 		add(c.Group, c.Topic, c.Partition)
 	}
 	for _, g := range f.Dst.Groups().OrZero() {
+		// If the policy keeps names, any topic may be a replica. The target's own groups stay out, unless --group names them.
+		_, isOfSource := byGroup[g.ID]
+		isOfSource = isOfSource || len(f.GroupPatterns) > 0
 		for _, commit := range g.Offsets.OrZero() {
-			origin, isOfFlow := f.SourceTopicOf(commit.Topic)
-			isReplica := hasCheckpoints[commit.Topic] || isOfFlow && origin != commit.Topic
+			origin, hasOrigin := f.SourceTopicOf(commit.Topic)
+			keepsName := f.TargetTopicName(commit.Topic) == commit.Topic
+			isReplica := hasCheckpoints[commit.Topic] || hasOrigin && origin != commit.Topic || keepsName && isOfSource
 			if isReplica && commit.Offset >= 0 && f.CheckpointFor(g.ID, commit.Topic, commit.Partition) == nil {
 				add(g.ID, commit.Topic, commit.Partition)
 			}
@@ -79,9 +84,26 @@ func partitionsOnTarget(f *flow.Flow) map[string][]kafka.TopicPartition {
 	return byGroup
 }
 
+// countPartitionsOfTopics includes the partitions that have neither a checkpoint nor an offset, since a group that subscribes to a
+// topic gets them all.
+func countPartitionsOfTopics(target *flow.Cluster, partitions []kafka.TopicPartition) (total int) {
+	seen := map[string]int{}
+	for _, tp := range partitions {
+		seen[tp.Topic]++
+	}
+	for name, count := range seen {
+		if topic := target.Topic(name); topic != nil {
+			count = max(count, len(topic.Partitions))
+		}
+		total += count
+	}
+	return total
+}
+
 func groupOnTarget(f *flow.Flow, id string, partitions []kafka.TopicPartition) finding.GroupOnTarget {
-	out := finding.GroupOnTarget{Group: id, Partitions: len(partitions)}
-	isUnknown, isChanged, isBehind := f.CheckpointSummary.Unknown(), false, false
+	out := finding.GroupOnTarget{Group: id, Partitions: countPartitionsOfTopics(f.Dst, partitions)}
+	isUnknown := f.CheckpointSummary.Unknown()
+	var isChanged, isBehind, lacksCheckpoint bool
 	for _, tp := range partitions {
 		commit, state := f.Dst.CommittedOffset(id, tp.Topic, tp.Partition).Get()
 		isUnknown = isUnknown || state == snapshot.Unknown
@@ -90,7 +112,11 @@ func groupOnTarget(f *flow.Flow, id string, partitions []kafka.TopicPartition) f
 		}
 		out.WithOffset++
 		author := committer.AuthorOf(flow.CommitEvidence(f.Dst.Group(id), commit, f))
-		isChanged = isChanged || !author.MayBe(committer.MirrorMaker)
+		hasCheckpoint := f.CheckpointFor(id, tp.Topic, tp.Partition) != nil
+		lacksCheckpoint = lacksCheckpoint || !hasCheckpoint
+		// An offset can outlast its checkpoint, as if the checkpoints topic was deleted.
+		mayBeOfLostCheckpoint := !hasCheckpoint && author.MayBe(committer.OtherTool) && f.IsGroupOffsetSyncOn() != tristate.No
+		isChanged = isChanged || !author.MayBe(committer.MirrorMaker) && !mayBeOfLostCheckpoint
 		isBehind = isBehind || !author.Is(committer.MirrorMaker)
 	}
 
@@ -107,6 +133,8 @@ func groupOnTarget(f *flow.Flow, id string, partitions []kafka.TopicPartition) f
 		out.State = finding.TargetHasOnlyCheckpoints
 	case out.WithOffset < out.Partitions:
 		out.State = finding.TargetHasSomeOffsets
+	case lacksCheckpoint:
+		out.State = finding.TargetLacksCheckpoints
 	case isBehind:
 		out.State = finding.TargetTrailsCheckpoints
 	default:

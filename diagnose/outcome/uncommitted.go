@@ -26,7 +26,7 @@ type Uncommitted struct {
 
 // IsStale reports whether the group's offset on the target skips records or may do so, and thus has an outcome of its own.
 func (u Uncommitted) IsStale() bool {
-	return u.decidesOutcome && (u.Effect == uncommitted.Skips || u.Effect == uncommitted.MaySkip)
+	return u.decidesOutcome && u.Effect.IsStale()
 }
 
 // Decide returns the outcome of a stale offset.
@@ -40,6 +40,11 @@ func (u Uncommitted) Decide() Decision {
 	}
 	if u.Skipped.Min > 0 {
 		return Decision{Assessment: okAt(finding.StageAccuracy, resume.Why), row: row}.with(finding.OutcomeSkipsRecords, resume)
+	}
+	if u.Effect == uncommitted.BeyondLogEnd {
+		resume.Why += ", which is beyond the log end, and skips records once the log has reached it"
+		return Decision{Assessment: unknownAt(finding.StageAccuracy, "target.end", snapshot.Undetermined(resume.Why)), row: row}.
+			with(finding.OutcomeUnknown, resume)
 	}
 	resume.Why += ", which may skip " + resume.Skipped.WithNoun("record")
 	if offsetbounds.RecordComparison(row) == nil {
@@ -69,6 +74,19 @@ func UncommittedOf(f *flow.Flow) map[string][]Uncommitted {
 	})
 }
 
+// FormerTopics returns the topics in which a group has only an offset on the target, and which it may or may not still read.
+func FormerTopics(f *flow.Flow, group string) []string {
+	onSource := f.Src.Group(group)
+	if onSource == nil || !onSource.Offsets.Known() || f.SelectedByFlag.Topics || f.Dst.GroupHasConsumed(group) {
+		return nil
+	}
+	reader := uncommitted.Reader{Subscriptions: onSource.Subscriptions}
+	for _, commit := range onSource.Offsets.OrZero() {
+		reader.CommittedTopics = append(reader.CommittedTopics, commit.Topic)
+	}
+	return reader.FormerTopics(f.TopicsWithTargetOffset(group))
+}
+
 // consumedTopics returns the selected topics that each selected group reads.
 func consumedTopics(f *flow.Flow) map[string][]string {
 	topics := map[string][]string{}
@@ -93,26 +111,38 @@ func uncommittedIn(f *flow.Flow, group, name string) (found []Uncommitted) {
 		return nil
 	}
 	for _, p := range topic.Partitions {
-		if p.Start.Known() && p.End.Known() && f.Src.CommittedOffset(group, name, p.ID).Absent() {
+		if f.Src.CommittedOffset(group, name, p.ID).Absent() {
 			row := f.ResolveGroupPartition(group, name, p.ID)
-			start := startWithoutCommit(row, proof.Range{Start: p.Start.OrZero(), End: p.End.OrZero()})
+			start := startWithoutCommit(row, p)
 			found = append(found, Uncommitted{row, start, start.Effect != uncommitted.Resets && isJudgedAsStandby(row)})
 		}
 	}
 	return found
 }
 
-func startWithoutCommit(row flow.GroupPartition, source proof.Range) uncommitted.Start {
-	p := uncommitted.Partition{Source: &source, Offset: -1}
-	target := row.TargetPartition().OrZero()
-	if offset, hasOffset := row.TargetOffset().Value(); hasOffset && target.Start.Known() && target.End.Known() {
-		p.Offset, p.Target = offset, proof.Range{Start: target.Start.OrZero(), End: target.End.OrZero()}
+func startWithoutCommit(row flow.GroupPartition, onSource snapshot.Partition) uncommitted.Start {
+	offset := row.TargetOffset().ValueOr(-1)
+	p := uncommitted.Partition{Source: logOf(onSource), Offset: -1}
+	switch target := logOf(row.TargetPartition().OrZero()); {
+	case target != nil:
+		p.Offset, p.Target = offset, *target
+	case offset > 0 && !row.TargetPartition().Absent(): // any record below it may be there
+		p.Offset, p.Target = offset, proof.Range{End: offset}
+		return p.Start()
 	}
-	if p.Start().Effect == uncommitted.MaySkip {
-		passed := offsetbounds.Of(row, source.Start).SkippedIfResumedAt(p.Offset)
+	if p.Source != nil && p.Start().Effect == uncommitted.MaySkip {
+		passed := offsetbounds.Of(row, p.Source.Start).SkippedIfResumedAt(p.Offset)
 		p.Passed = &loss.Count{Min: passed.Min, Max: *passed.Max}
 	}
 	return p.Start()
+}
+
+// logOf returns nil if the log start or end offset is unknown.
+func logOf(p snapshot.Partition) *proof.Range {
+	if !p.Start.Known() || !p.End.Known() {
+		return nil
+	}
+	return &proof.Range{Start: p.Start.OrZero(), End: p.End.OrZero()}
 }
 
 // isJudgedAsStandby reports whether the flow is meant to protect the group, and its offset on the target cannot be the

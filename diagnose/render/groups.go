@@ -20,7 +20,7 @@ var outcomeLabels = map[finding.FailoverOutcome]string{
 }
 
 func (p *printer) printGroupTable() error {
-	asked := p.opts.ShowGroups || p.opts.Verbose && len(p.report.Groups) > 0
+	asked := p.opts.ShowGroups && (len(p.report.Groups) > 0 || !p.showsTargetViews()) || p.opts.Verbose && len(p.report.Groups) > 0
 	if !asked {
 		return nil
 	}

@@ -15,13 +15,16 @@ type rowOnTarget struct {
 	outcome, why string
 }
 
+const someOffsets = "some offsets"
+
 // rowsOnTarget has the worst first. No row has the mark of success: without the source, no offset is confirmed.
 var rowsOnTarget = []rowOnTarget{
 	{finding.TargetHasNothing, stateBroken, "nothing", "no checkpoint was written"},
 	{finding.TargetHasOnlyCheckpoints, stateBroken, "only checkpoints", "they were not committed"},
-	{finding.TargetHasSomeOffsets, stateBroken, "some offsets", "not all checkpoints were committed"},
+	{finding.TargetHasSomeOffsets, stateBroken, someOffsets, "some partitions have none"},
 	{finding.TargetIsUnknown, stateUnknown, "unknown", "it could not be read"},
 	{finding.TargetWasChanged, stateDegraded, "offsets", "changed by somebody else"},
+	{finding.TargetLacksCheckpoints, stateDegraded, "offsets", "some have no checkpoint"},
 	{finding.TargetTrailsCheckpoints, stateNeutral, "offsets", "below their checkpoints"},
 	{finding.TargetIsAtCheckpoints, stateNeutral, "offsets", "at their checkpoints"},
 	{finding.TargetHasMembers, stateNeutral, "running", "has members"},
@@ -34,8 +37,12 @@ func (p *printer) showsTargetViews() bool {
 	return f != nil && f.IsAboutConnection() && slices.ContainsFunc(p.report.TargetViews, isOfSource)
 }
 
-// targetRows returns a row for each flow and state.
+// targetRows returns a row for each flow and state. It leaves out the groups that have rows of their own, as after a failover.
 func (p *printer) targetRows() (rows []*groupsRow) {
+	isJudged := map[[2]string]bool{}
+	for _, g := range p.report.Groups {
+		isJudged[[2]string{g.Flow, g.Group}] = p.hasGroupRows()
+	}
 	for _, kind := range rowsOnTarget {
 		for _, view := range p.report.TargetViews {
 			row := &groupsRow{verdictOnGroups: verdictOnGroups{state: kind.mark, outcome: kind.outcome, why: kind.why}}
@@ -46,8 +53,11 @@ func (p *printer) targetRows() (rows []*groupsRow) {
 				row.flow = p.clean(view.Flow)
 			}
 			for _, g := range view.Groups {
-				if g.State == kind.state {
+				if g.State == kind.state && !isJudged[[2]string{view.Flow, g.Group}] {
 					row.addName(p.clean(g.Group), nil)
+					if kind.outcome == "offsets" && g.WithOffset < g.Partitions {
+						row.outcome = someOffsets
+					}
 				}
 			}
 			if row.total > 0 {
@@ -91,6 +101,9 @@ func (p *printer) targetViewLines() (lines []briefLine) {
 		if len(p.report.TargetViews) > 1 {
 			prefix = p.clean(view.Flow) + ": "
 		}
+		if view.IsInferred {
+			lines = append(lines, briefLine{"Flow", "inferred from the target's topics; make sure that --source is " + p.clean(mm2.ParseFlowID(view.Flow).Source)})
+		}
 		switch {
 		case view.Unread != "":
 			lines = append(lines, briefLine{"Not read", prefix + p.prose(view.Unread)})
@@ -106,8 +119,12 @@ func (p *printer) targetViewLines() (lines []briefLine) {
 func describeLastWork(view *finding.TargetView) string {
 	ago := func(a *finding.MM2Activity) string { return finding.FormatAge(1000*a.AgeSeconds) + " ago" }
 	parts := []string{"no sign of when replication last worked"}
-	if last := view.LastReplication; last != nil {
-		parts[0] = "replication " + ago(last) + " (" + finding.MM2ActivityLabel(last.What) + ")"
+	switch last := view.LastReplication; {
+	case last == nil:
+	case last.What == finding.ActivityRecord:
+		parts[0] = "a record in the replicated topics " + ago(last)
+	default:
+		parts[0] = "replication about " + ago(last) + " (" + finding.MM2ActivityLabel(last.What) + ")"
 	}
 	if last := view.LastCheckpoint; last != nil {
 		parts = append(parts, "a checkpoint "+ago(last))

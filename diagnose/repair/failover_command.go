@@ -17,6 +17,8 @@ type Failover struct {
 	// used until MirrorMaker 2's release is known.
 	UsesTranslate bool
 	NeedsRelease  bool
+	// Groups and Topics are the values of --group and --topic, which translate repeats.
+	Groups, Topics []string
 
 	StateSummary string // sentences on what the state file has; empty if it was not read
 	IsPartlyUp   bool   // some brokers of the source answer, and may still serve its applications
@@ -27,7 +29,14 @@ const UnknownFlowFlag = "SOURCE:TARGET"
 
 func (f Failover) Command() string {
 	if f.UsesTranslate {
-		return MM2DoctorCommand("translate", f.InputArgs, "--flow", finding.ShellQuote(f.FlowFlag)) + " --source-lost --apply"
+		words := []string{"translate", f.InputArgs, "--flow", finding.ShellQuote(f.FlowFlag)}
+		for _, group := range f.Groups {
+			words = append(words, "--group", finding.ShellQuote(group))
+		}
+		for _, topic := range f.Topics {
+			words = append(words, "--topic", finding.ShellQuote(topic))
+		}
+		return MM2DoctorCommand(append(words, "--source-lost", "--apply")...)
 	}
 	command := MM2DoctorCommand("cutover run failover", f.InputArgs, "--flow", finding.ShellQuote(f.FlowFlag)) +
 		" --source-lost"

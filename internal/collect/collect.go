@@ -182,6 +182,7 @@ func TakeSnapshot(ctx context.Context, r Request) *snapshot.Snapshot {
 	for i := range flows {
 		flows[i].FirstUnreplicated, flows[i].LateFirstRecords = firstUnreplicated[i], lateRecords[i]
 		c.readMissingTopics(ctx, &flows[i])
+		c.readNewestRecordTimes(ctx, &flows[i])
 	}
 	c.readQuotas(ctx, flows, backlogs, s.StartedAt)
 	for _, cl := range c.clusters {

@@ -94,6 +94,9 @@ type MM2Activity struct {
 // stored in Connect's offsets topic.
 const ActivityConnectorOffset = "stored position"
 
+// ActivityRecord is the value of MM2Activity.What for the newest record in the replicated topics. Its time is the producer's.
+const ActivityRecord = "record"
+
 // MM2ActivityLabel returns the words with which messages refer to a value of MM2Activity.What.
 func MM2ActivityLabel(what string) string {
 	if what == ActivityConnectorOffset {

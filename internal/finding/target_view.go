@@ -11,6 +11,8 @@ type TargetView struct {
 	LastCheckpoint  *MM2Activity `json:"lastCheckpoint,omitempty"`
 	// Unread says why the checkpoints or the target's groups could not be read. Groups is then incomplete.
 	Unread string `json:"unread,omitempty"`
+	// IsInferred is set if only the target's topics say that the unreachable address is that of the flow's source.
+	IsInferred bool `json:"inferred,omitempty"`
 	// IsSyncOff is set if group offset sync is known to be disabled.
 	IsSyncOff bool `json:"-"`
 }
@@ -19,7 +21,7 @@ type TargetView struct {
 type GroupOnTarget struct {
 	Group string      `json:"group"`
 	State TargetState `json:"state"`
-	// Partitions counts those with a checkpoint or an offset, and WithOffset those with an offset.
+	// Partitions counts those of the topics in which it has a checkpoint or an offset, and WithOffset those with an offset.
 	Partitions int `json:"partitions"`
 	WithOffset int `json:"withOffset"`
 }
@@ -28,12 +30,13 @@ type GroupOnTarget struct {
 type TargetState string
 
 const (
-	TargetHasNothing         TargetState = "nothing"            // MirrorMaker 2 knew the group, but wrote no checkpoint
-	TargetHasOnlyCheckpoints TargetState = "checkpoints-only"   // none of them is committed
-	TargetHasSomeOffsets     TargetState = "some-offsets"       // only some of them are
-	TargetIsUnknown          TargetState = "unknown"            // its offsets or the checkpoints could not be read
-	TargetWasChanged         TargetState = "changed"            // an offset cannot be from MirrorMaker 2
-	TargetTrailsCheckpoints  TargetState = "behind-checkpoints" // an offset is below its checkpoint, and may be an earlier one
+	TargetHasNothing         TargetState = "nothing"             // MirrorMaker 2 knew the group, but wrote no checkpoint
+	TargetHasOnlyCheckpoints TargetState = "checkpoints-only"    // none of them is committed
+	TargetHasSomeOffsets     TargetState = "some-offsets"        // only some partitions have an offset
+	TargetIsUnknown          TargetState = "unknown"             // its offsets or the checkpoints could not be read
+	TargetWasChanged         TargetState = "changed"             // an offset cannot be from MirrorMaker 2
+	TargetLacksCheckpoints   TargetState = "without-checkpoints" // an offset has no checkpoint, so anybody may have committed it
+	TargetTrailsCheckpoints  TargetState = "behind-checkpoints"  // an offset is below its checkpoint, and may be an earlier one
 	TargetIsAtCheckpoints    TargetState = "at-checkpoints"
 	TargetHasMembers         TargetState = "has-members"
 )

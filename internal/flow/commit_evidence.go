@@ -56,6 +56,21 @@ func (f *Flow) HasSyncedAnyGroup() bool {
 	})
 }
 
+// TopicsWithTargetOffset returns the source's replicated topics in which a group has an offset above 0 on the target.
+func (f *Flow) TopicsWithTargetOffset(group string) (topics []string) {
+	for _, commit := range LookupGroup(f.Dst, group).OrZero().Offsets.OrZero() {
+		topic, hasOrigin := f.SourceTopicOf(commit.Topic)
+		if !hasOrigin {
+			topic = commit.Topic
+		}
+		isListed := len(topics) > 0 && topics[len(topics)-1] == topic
+		if commit.Offset > 0 && !isListed && f.Src.Topic(topic) != nil && f.TargetTopicName(topic) == commit.Topic && f.IsReplicatedTopic(topic) {
+			topics = append(topics, topic)
+		}
+	}
+	return topics
+}
+
 // GroupHasConsumed reports whether the group's own consumers have run on the cluster.
 func (c *Cluster) GroupHasConsumed(group string) bool {
 	g := LookupGroup(c, group).OrZero()

@@ -113,7 +113,7 @@ func caveatNotes(p *plan.Plan) (notes []string) {
 			}
 			notes = append(notes, c.Message)
 		case plan.CaveatExcludedGroups, plan.CaveatUnknownGroups, plan.CaveatExcludedTopics, plan.CaveatUnreadRanges,
-			plan.CaveatUnusedState, plan.CaveatDeletedGroups:
+			plan.CaveatUnusedState, plan.CaveatDeletedGroups, plan.CaveatFormerTopics:
 			notes = append(notes, c.Text()+lackingOptionsNote(c.Options))
 		}
 	}

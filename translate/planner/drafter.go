@@ -84,6 +84,7 @@ func NewDraft(s *snapshot.Snapshot, sel Selection) (*Draft, error) {
 	p.reportUnknownGroups()
 	p.reportExcludedTopics()
 	p.reportUncommitted()
+	p.reportFormerTopics()
 	p.reportProducerTopics()
 	p.reportTopicsWithoutOffsets()
 	p.reportStreamsState()

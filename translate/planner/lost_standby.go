@@ -28,9 +28,18 @@ func (p *drafter) mayLiveOnTarget(g *groupDraft, saved []rowKey) bool {
 	return residence.MayHaveLostOnlyStandby(p.flow, id, topics, isTwoWay)
 }
 
-// withoutAdvance lowers a translated offset to the group's commit on the target. The result is only a lower bound, and the
-// records in between become possible duplicates.
+// withoutAdvance keeps a group that may live on the target at its commit there.
 func (d *Draft) withoutAdvance(g *groupDraft, x *rowDraft, c *choice) *choice {
+	held := x.heldAtCurrentCommit(c, "the group may live on "+d.to.Alias)
+	if held != c {
+		g.remark(d.notAdvancedRemark())
+	}
+	return held
+}
+
+// heldAtCurrentCommit lowers a translated offset to the group's commit on the target. The result is only a lower bound, and
+// the records in between become possible duplicates. It returns c if that is no higher.
+func (x *rowDraft) heldAtCurrentCommit(c *choice, why string) *choice {
 	row := x.row
 	if row.CurrentCommit == nil || x.override != nil || c.problem != nil {
 		return c
@@ -48,13 +57,12 @@ func (d *Draft) withoutAdvance(g *groupDraft, x *rowDraft, c *choice) *choice {
 	held.duplicates = 0 // none is certain
 	held.maxDuplicates = c.maxDuplicates + translated - current
 	held.skipped = min(c.skipped, current-row.TargetLogStart)
-	held.evidence = fmt.Sprintf("not advanced to %d, because the group may live on %s", translated, d.to.Alias)
+	held.evidence = fmt.Sprintf("not advanced to %d, because %s", translated, why)
 	if c.verdict != exactness.Unverified {
 		held.verdict = exactness.LowerBound
 	}
 	if c.bound != nil {
 		held.bound = &[2]int64{min(current, c.bound[0]), c.bound[1]}
 	}
-	g.remark(d.notAdvancedRemark())
 	return &held
 }

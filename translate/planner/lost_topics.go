@@ -22,7 +22,7 @@ func (p *drafter) reportTopicsWithoutOffsets() {
 			isPlanned[topic] = true
 			lacksProducerTopic := p.to.LookupTopic(topic).Absent() && p.isRenamed(topic)
 			if lacksProducerTopic && !kafka.IsRepartitionTopic(topic, g.group.Group) {
-				missing = append(missing, plan.CaveatSubject{Group: g.group.Group, Topic: topic})
+				missing = append(missing, plan.CaveatSubject{Group: g.group.Group, Topic: topic, Partitions: p.partitionsOfReplica(topic)})
 			}
 		}
 	}
@@ -43,6 +43,14 @@ func (p *drafter) reportTopicsWithoutOffsets() {
 	if len(unknown) > 0 {
 		p.draft.addCaveat(p.topicsWithoutCheckpointsCaveat(unknown))
 	}
+}
+
+// partitionsOfReplica returns the partitions that a source topic had, as far as its replica shows.
+func (p *drafter) partitionsOfReplica(topic string) (ids []int32) {
+	for id := range int32(partitionsOf(p.to, p.route(topic).target)) {
+		ids = append(ids, id)
+	}
+	return ids
 }
 
 // groupsWithoutCheckpoints returns the groups that MirrorMaker 2 had discovered, and of which no offset is known.

@@ -45,13 +45,13 @@ func (d *Draft) rewindOf(x *rowDraft) wouldRewind {
 	isInexact := row.Basis == plan.ByFallback || row.Bound != nil && row.Bound[0] < row.Bound[1]
 	isOfTool := x.isAtCheckpoint() || row.RewindsOnlyStandby
 	mayBeOfConsumer := !isOfTool && row.CurrentCommit.Offset <= row.TargetLogEnd
-	couldUseCheckpoint := x.isAtCheckpoint() && row.Verdict != exactness.Exact && !x.mayHaveStaleEpoch
+	couldUseCheckpoint := x.isAtCheckpoint() && row.Verdict != exactness.Exact && !x.mayHaveStaleEpoch && !x.isUncommitted
 
 	return wouldRewind{
 		rowDraft:        x,
 		current:         d.kindOfCurrentCommit(x),
 		needsMM2Version: couldUseCheckpoint && d.isReleaseInDoubt(),
-		isToLowerBound:  isInexact && x.override == nil,
+		isToLowerBound:  isInexact && x.override == nil && !x.isUncommitted,
 		dependsOnHome:   mayBeOfConsumer || residence.HasAssignments(d.flow),
 	}
 }
@@ -69,7 +69,7 @@ func (d *Draft) kindOfCurrentCommit(x *rowDraft) currentCommitKind {
 	switch {
 	case x.mayHaveStaleEpoch:
 		return commitBeyondOldEpoch
-	case x.isAtCheckpoint() && d.isCheckpointDoubtful(x):
+	case x.isUncommitted, x.isAtCheckpoint() && d.isCheckpointDoubtful(x):
 		return unexplainedCommit
 	case row.RewindsOnlyStandby:
 		return standbyCommit

@@ -48,6 +48,9 @@ func (d *Draft) resolveRow(g *groupDraft, x *rowDraft, t *TranslationResult) {
 	if g.mayLiveOnTarget {
 		c = d.withoutAdvance(g, x, c)
 	}
+	if x.isUncommitted {
+		c = x.heldAtCurrentCommit(c, "the group has not consumed the records that only the target still has")
+	}
 
 	fillRow(x.row, c)
 	x.countReplay()

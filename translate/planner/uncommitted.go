@@ -8,6 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/offset/uncommitted"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
@@ -39,6 +40,27 @@ func (p *drafter) coverUncommitted() {
 	}
 }
 
+// reportFormerTopics names the topics in which a group has only an offset on the target, and which it may or may not still read.
+func (p *drafter) reportFormerTopics() {
+	if p.sel.LeavesOutUncommitted || p.sel.Reverse || p.sel.SourceLost || p.sel.givesOffsets() || len(p.sel.Topics) > 0 {
+		return
+	}
+	var subjects []plan.CaveatSubject
+	commits := p.knownCommits()
+	for _, g := range p.draft.groups {
+		id := g.group.Group
+		if g.isShare || len(g.rows) == 0 || g.group.TargetGroup != id || p.to.GroupHasConsumed(id) {
+			continue
+		}
+		for _, topic := range commits.readerOf(g).FormerTopics(p.flow.TopicsWithTargetOffset(id)) {
+			subjects = append(subjects, plan.CaveatSubject{Group: id, Topic: topic})
+		}
+	}
+	if len(subjects) > 0 {
+		p.draft.addCaveat(p.formerTopicsCaveat(subjects))
+	}
+}
+
 // isPlannedByPartition reports whether a source topic is selected, and is replicated partition by partition to the target.
 func (p *drafter) isPlannedByPartition(topic string) bool {
 	isSelected := len(p.sel.Topics) == 0 || p.isTopicNamed(topic)
@@ -51,9 +73,11 @@ func (p *drafter) isPlannedByPartition(topic string) bool {
 
 // coverPartition takes a source partition in which the group had no commit at the time absentAt (ms).
 func (p *drafter) coverPartition(g *groupDraft, source kafka.TopicPartition, absentAt int64) {
+	rowsBefore := len(g.rows)
 	if p.sel.SourceLost && !p.dropOlderRow(g, source, absentAt) {
 		return
 	}
+	hadRow := len(g.rows) < rowsBefore
 	if p.sel.Move != nil { // completeMove adds every partition without a row
 		return
 	}
@@ -61,11 +85,11 @@ func (p *drafter) coverPartition(g *groupDraft, source kafka.TopicPartition, abs
 	topicRoute := p.route(source.Topic)
 	target := kafka.TopicPartition{Topic: topicRoute.target, Partition: source.Partition}
 	commit, hasCommit := p.to.CommittedOffset(g.group.TargetGroup, target.Topic, target.Partition).Value()
-	if !hasCommit {
+	if !hasCommit && !hadRow {
 		return
 	}
 	sourceLog, targetLog := p.sourceLog(source), logOf(p.to, target)
-	if targetLog == nil { // the lookup reads it, or the row is refused
+	if !hasCommit || targetLog == nil { // the lookup reads the log, or the row is refused
 		p.addStartRow(g, source.Topic, target).isUncommitted = true
 		return
 	}
@@ -154,11 +178,19 @@ func (k knownCommits) readerOf(g *groupDraft) uncommitted.Reader {
 	if k.source != nil && len(reader.Subscriptions) == 0 {
 		reader.Subscriptions = flow.LookupGroup(k.source, g.group.Group).OrZero().Subscriptions
 	}
+	// A checkpoint outlasts its commit, so it shows no topic that the source's own list of commits lacks.
+	isListed := k.source != nil && k.source.Group(g.group.Group) != nil
 	for _, x := range g.rows {
-		reader.CommittedTopics = append(reader.CommittedTopics, x.row.Topic)
+		if x.row.SourceOrigin != plan.FromCheckpoint || !isListed || k.hasCommitIn(g.group.Group, x.row.Topic) {
+			reader.CommittedTopics = append(reader.CommittedTopics, x.row.Topic)
+		}
 	}
 	reader.CommittedTopics = slices.Compact(reader.CommittedTopics)
 	return reader
+}
+
+func (k knownCommits) hasCommitIn(group, topic string) bool {
+	return slices.ContainsFunc(k.source.Group(group).Offsets.OrZero(), func(o snapshot.CommittedOffset) bool { return o.Topic == topic })
 }
 
 // absentAt returns the last time (ms) at which the source was seen without the commit. A state file shows that only for

@@ -153,6 +153,12 @@ func (in *inputs) uncommittedPartitionsCaveat(subjects []plan.CaveatSubject) pla
 		count(partitions, "partition"), flow.JoinTruncated(sortedSet(names), 2), in.to.Alias)
 }
 
+func (in *inputs) formerTopicsCaveat(subjects []plan.CaveatSubject) plan.Caveat {
+	return caveat(plan.CaveatFormerTopics, subjects,
+		"only %s has offsets in %s. They skip records if the group still reads there, as after it was deleted on %s; then delete them",
+		in.to.Alias, listSubjects(subjects, byTopicAndGroup), in.from.Alias)
+}
+
 func (in *inputs) replayCaveat(subjects []plan.CaveatSubject) plan.Caveat {
 	return caveat(plan.CaveatUncommittedPartitions, subjects,
 		"the plan starts from the beginning in %s with an offset on %s, but no commit on the source (%s)",

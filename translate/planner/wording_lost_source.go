@@ -10,9 +10,11 @@ import (
 
 // ownTopicsCaveat is about the target's topics that have the names of the source's, whether they exist yet or not.
 func (in *inputs) ownTopicsCaveat(kind plan.CaveatKind, subjects []plan.CaveatSubject) plan.Caveat {
-	return caveat(kind, subjects,
-		"in %s's own %s. If producers write there, consumers need auto.offset.reset=earliest; or use mm2doctor cutover",
-		in.to.Alias, listSubjects(subjects, byTopic))
+	topics := in.to.Alias + "'s own " + listSubjects(subjects, byTopic)
+	if kind == plan.CaveatMissingProducerTopics {
+		topics = listSubjects(subjects, byTopic) + " (not on " + in.to.Alias + " yet)"
+	}
+	return caveat(kind, subjects, "in %s. If producers write there, consumers need auto.offset.reset=earliest; or use cutover", topics)
 }
 
 func (in *inputs) topicsWithoutCheckpointsCaveat(subjects []plan.CaveatSubject) plan.Caveat {
@@ -24,9 +26,13 @@ func (in *inputs) topicsWithoutCheckpointsCaveat(subjects []plan.CaveatSubject) 
 // unmeasuredLossCaveat says what is known of the unreplicated records if their number was never measured.
 func (d *Draft) unmeasuredLossCaveat() plan.Caveat {
 	last := activity.LastReplication(d.flow).Report(d.flow)
-	if last == nil {
+	switch {
+	case last == nil:
 		return caveat(plan.CaveatUnknownDataLoss, nil, "it is unknown how many records on %s were never replicated", d.from.Alias)
+	case last.What == finding.ActivityRecord:
+		return caveat(plan.CaveatUnknownDataLoss, nil, "unknown; the newest record in the replicated topics is %s old",
+			finding.FormatAge(1000*last.AgeSeconds))
 	}
-	return caveat(plan.CaveatUnknownDataLoss, nil, "unknown; replication from %s was last seen %s ago",
+	return caveat(plan.CaveatUnknownDataLoss, nil, "unknown; replication from %s was last seen about %s ago",
 		d.from.Alias, finding.FormatAge(1000*last.AgeSeconds))
 }

@@ -239,7 +239,7 @@ func (w wouldRewind) advice(d *Draft) advice {
 		return advise("add %s if the source log was truncated, or %s %s if it was not; see the warning",
 			option.AllowRewind, option.Accept, plan.AcceptStaleEpoch)
 	case standbyCommit:
-		return advise("Add %s. The group has had no members on %s, so its offset there comes from follow or MirrorMaker 2, "+
+		return advise("Add %s. The group has had no members on %s, so its offset there comes from a tool or MirrorMaker 2, "+
 			"and cannot be proved without %s. The lower offset only causes duplicates", option.AllowRewind, d.to.Alias, d.from.Alias)
 	case commitWithinBounds:
 		return advise("%d may be correct: the translated offset is between %d and %d. Keep it if translate, follow or a "+

@@ -113,6 +113,13 @@ func (p *drafter) exclusionsAsListed() []exclusion {
 }
 
 func (n noSuchGroup) describe(d *Draft) message {
+	if hasOnlyCheckpoints := d.sel.SourceLost && d.sel.State == nil && d.sel.SavedSnapshot == nil; hasOnlyCheckpoints {
+		return message{
+			subject: finding.Subject{Group: n.pattern},
+			reason:  fmt.Sprintf("--group %s matches no group that has a checkpoint on %s", n.pattern, d.to.Alias),
+			fix:     advise("check the name. Without a checkpoint, its offsets on %s are unknown: set your own with %s", d.from.Alias, option.FromFile),
+		}
+	}
 	reason := fmt.Sprintf("--group %s matches no group on %s", n.pattern, d.from.Alias)
 	if !d.from.GroupsComplete.OrZero() {
 		reason += fmt.Sprintf(", among those that could be listed (%s)", cmp.Or(d.from.GroupsComplete.Reason(), notAsked))

@@ -46,6 +46,8 @@ func formatAssumed(r *plan.Row) string {
 	return "assumed: " + string(names) + plan.FormatAssumedRange(r.Grade)
 }
 
+const assumedZero = "0 assumed"
+
 // skippedCell formats the number of skipped records for a table. A plain "0" is shown only if it is certain.
 func (e evidence) skippedCell(skipped countRange) string {
 	switch {
@@ -54,7 +56,7 @@ func (e evidence) skippedCell(skipped countRange) string {
 	case e.Unverified > 0:
 		return "unverified"
 	case e.Assumed > 0:
-		return "0 assumed"
+		return assumedZero
 	}
 	return "0"
 }
@@ -93,7 +95,7 @@ func (e evidence) describeSkipped(p *plan.Plan, skipped countRange) skippedText 
 	case isProved:
 		text.count += ", proved by comparing the records of both clusters"
 	case len(text.conditions) > 0 && text.count == "0":
-		text.count += " (" + levels + ")"
+		text.count += " (evidence: " + levels + ")"
 	default:
 		text.count += ". Evidence: " + levels
 	}
@@ -144,6 +146,7 @@ var caveatLabels = map[plan.CaveatKind]string{
 	plan.CaveatUnknownGroups:         "Excluded",
 	plan.CaveatExcludedTopics:        "Excluded",
 	plan.CaveatUncommittedPartitions: "No commit",
+	plan.CaveatFormerTopics:          "No commit",
 	plan.CaveatProducerTopics:        "No offset",
 	plan.CaveatMissingProducerTopics: "No offset",
 	plan.CaveatTopicsWithoutOffsets:  "No offset",

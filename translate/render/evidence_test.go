@@ -17,7 +17,7 @@ func TestSummaryClaimsNoMoreThanWeakestRow(t *testing.T) {
 		{proof.Grade{Level: proof.Bounded}, "0", "0. Evidence: 2 proved, 1 bounded."},
 		{proof.Grade{}, "unverified", "unverified. Evidence: 2 proved, 1 unverified."},
 		{proof.Grade{Level: proof.Assumed, Assumptions: proof.AssumeInOrder, SampleSpacing: 4096}, "0 assumed",
-			"0 (2 proved, 1 assumed), unless: - the replicator reordered records, or is replicating a range again " +
+			"0 (evidence: 2 proved, 1 assumed), unless: - the replicator reordered records, or is replicating a range again " +
 				"Record order was sampled, which detects a misplaced range of 4096 offsets or more; raise --read-budget to check all of it."},
 	} {
 		p := base(t)

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
@@ -16,16 +17,19 @@ func (t *printer) isFailover() bool {
 	return t.plan != nil && (t.plan.From.Lost || t.opts.IsSourceLost)
 }
 
+// writePrecautions precedes a write. Without one, they are the first of startSteps.
 func (t *printer) writePrecautions() {
-	p := t.plan
-	if !t.isFailover() || p.Summary.ToCommit+p.Summary.AlreadyCorrect == 0 {
-		return
+	if t.isFailover() && t.plan.Summary.ToCommit > 0 {
+		t.label("Stop first", term.StyleWarning, whatToStop(t.plan))
 	}
-	text := fmt.Sprintf("MirrorMaker 2 for %s and the applications on %s; keep them stopped", p.Flow, p.From.Alias)
+}
+
+func whatToStop(p *plan.Plan) string {
+	text := fmt.Sprintf("MirrorMaker 2 (%s) and %s's applications; keep them stopped", p.Flow, p.From.Alias)
 	if hasCaveat(p, plan.CaveatStateAge) {
 		text += ". Also stop any mm2doctor follow"
 	}
-	t.label("Stop first", term.StyleWarning, text)
+	return text
 }
 
 // startSteps says what to start on the target. unready has the groups whose offsets are not as planned.
@@ -34,20 +38,64 @@ func startSteps(p *plan.Plan, unready []string) []step {
 		return nil
 	}
 	consumers := "start the consumers on " + p.To.Alias
+	if isSelection := len(p.Groups) < p.Scope.TotalGroups; isSelection {
+		consumers = "start the consumers of " + formatIDs(readyGroups(p, unready)) + " on " + p.To.Alias
+	}
 	if r := firstRenamedRow(p); r != nil {
 		consumers += fmt.Sprintf(", subscribed to both names of each topic (%s and %s)", r.TargetTopic, r.Topic)
 	}
-	if hasCaveat(p, plan.CaveatProducerTopics, plan.CaveatMissingProducerTopics, plan.CaveatUncommittedPartitions, plan.CaveatTopicsWithoutOffsets) {
+	if mayLackOffsets(p) {
 		consumers += ", with auto.offset.reset=earliest"
 	}
 	if len(unready) > 0 {
 		consumers += ". Do not start " + formatIDs(unready) + " yet"
 	}
-	steps := []step{{text: consumers}, {text: "then start the producers"}}
-	if slices.ContainsFunc(p.Groups, mayBeOverwritten) {
-		steps = slices.Insert(steps, 0, step{text: "make sure that MirrorMaker 2 is stopped: it can overwrite these offsets"})
+	var steps []step
+	if p.Summary.ToCommit == 0 {
+		steps = append(steps, step{text: "stop " + whatToStop(p)})
 	}
-	return steps
+	if slices.ContainsFunc(p.Groups, mayBeOverwritten) {
+		steps = append(steps, step{text: "make sure that MirrorMaker 2 is stopped: it can overwrite these offsets"})
+	}
+	if topics := missingTopics(p); len(topics) > 0 {
+		steps = append(steps, step{text: "create on " + p.To.Alias + ", with their partition counts: " + flow.JoinTruncated(topics, maxTopicsToCreate)})
+	}
+	return append(steps, step{text: consumers}, step{text: "then start the producers"})
+}
+
+const maxTopicsToCreate = 8
+
+// missingTopics returns the topics that producers will need, such as "orders (3)". A broker would create them with its default
+// number of partitions, and consumers that start before that notice them only minutes later.
+func missingTopics(p *plan.Plan) (topics []string) {
+	for _, c := range p.Caveats {
+		for _, s := range c.Subjects {
+			if c.Kind == plan.CaveatMissingProducerTopics && len(s.Partitions) > 0 {
+				topics = append(topics, fmt.Sprintf("%s (%d)", s.Topic, len(s.Partitions)))
+			}
+		}
+	}
+	return slices.Compact(slices.Sorted(slices.Values(topics)))
+}
+
+func readyGroups(p *plan.Plan, unready []string) (ids []string) {
+	for i := range p.Groups {
+		if id := p.Groups[i].TargetGroup; !slices.Contains(unready, id) {
+			ids = append(ids, id)
+		}
+	}
+	return ids
+}
+
+// mayLackOffsets reports whether a group may consume a partition in which the plan sets no offset. That is always so if only
+// checkpoints say what it consumes.
+func mayLackOffsets(p *plan.Plan) bool {
+	for _, r := range p.Rows() {
+		if r.SourceOrigin == plan.FromCheckpoint && !hasCaveat(p, plan.CaveatStateAge) || r.Action == plan.ActionLeaveUnchanged {
+			return true
+		}
+	}
+	return hasCaveat(p, plan.CaveatProducerTopics, plan.CaveatMissingProducerTopics, plan.CaveatUncommittedPartitions)
 }
 
 func mayBeOverwritten(g plan.Group) bool {

@@ -43,7 +43,7 @@ func TestOnlyExactOffsetsAreCalledCorrect(t *testing.T) {
 
 func TestStartStepsNameWhatMustWait(t *testing.T) {
 	accepted := []plan.Row{{Topic: "orders", TargetTopic: "orders", Action: plan.ActionCommit, TargetOffset: new(int64(5))}}
-	p := &plan.Plan{To: plan.Cluster{Alias: "b"}, Groups: []plan.Group{
+	p := &plan.Plan{To: plan.Cluster{Alias: "b"}, Summary: plan.Summary{ToCommit: 1}, Groups: []plan.Group{
 		{TargetGroup: "billing", Action: plan.ActionCommit, Rows: accepted, Persistence: plan.OverwriteForecast{Status: plan.StatusOverwritten}},
 		{TargetGroup: "audit", Action: plan.ActionRefused},
 	}}
@@ -63,5 +63,15 @@ func TestStartStepsNameWhatMustWait(t *testing.T) {
 	}
 	if steps := startSteps(p, []string{"billing", "audit"}); steps != nil {
 		t.Errorf("without a ready group, the steps are %+v", steps)
+	}
+}
+
+// A checkpoint in one topic does not show which others a group consumes.
+func TestStartStepsOfASelectionFromCheckpoints(t *testing.T) {
+	row := plan.Row{Topic: "orders", TargetTopic: "orders", SourceOrigin: plan.FromCheckpoint, Action: plan.ActionCommit, TargetOffset: new(int64(5))}
+	p := &plan.Plan{To: plan.Cluster{Alias: "b"}, Scope: plan.Scope{TotalGroups: 3}, Summary: plan.Summary{ToCommit: 1}}
+	p.Groups = []plan.Group{{TargetGroup: "billing", Rows: []plan.Row{row}}}
+	if got, want := startSteps(p, nil)[0].text, "start the consumers of billing on b, with auto.offset.reset=earliest"; got != want {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }

@@ -112,7 +112,8 @@ func (t *printer) figureColumns(rows []groupRow) (columns []figureColumn) {
 	if showsLag && t.plan.From.Lost {
 		columns = append(columns, figureColumn{"as of", groupRow.ageCell})
 	}
-	if slices.ContainsFunc(rows, groupRow.maySkip) {
+	isNews := func(r groupRow) bool { return r.maySkip() && (!t.plan.From.Lost || r.skippedCell() != assumedZero) }
+	if slices.ContainsFunc(rows, isNews) {
 		columns = append(columns, figureColumn{"skipped", groupRow.skippedCell})
 	}
 	return columns
@@ -126,6 +127,9 @@ func formatChange(now, afterPlan string) string {
 }
 
 func (t *printer) writeGroupTable(limit int) error {
+	if limit == 0 {
+		return nil
+	}
 	rows := t.groupRows()
 	if len(rows) == limit+1 { // the row is no longer than the hint
 		limit++

@@ -21,7 +21,7 @@ const (
 // The height of what follows a plan: the confirmation or, in a failover without one, the result and its steps.
 const (
 	promptRows         = 3
-	failoverResultRows = 7
+	failoverResultRows = 8
 )
 
 // WritePlanText writes the plan for a terminal: its status, the groups that it changes, the totals, the warnings and the
@@ -32,11 +32,17 @@ func WritePlanText(w io.Writer, p *plan.Plan, o Options) error {
 	if o.IsBeingApplied && (p.Summary.ToCommit > 0 || isFailover) { // the verdict comes after the write
 		d.status, d.text = "Plan", strings.TrimSuffix(d.text, " Not applied yet.")
 		height = term.StandardRows - promptRows
-		if isPrompted := o.HasPrompt && p.Summary.ToCommit > 0; isFailover && !isPrompted {
-			height, fewestRows = term.StandardRows-failoverResultRows, 1 // nobody decides by the table
+		if isFailover && (!o.HasPrompt || p.Summary.ToCommit == 0) {
+			height = term.StandardRows - failoverResultRows
+		}
+		if isFailover && !o.HasPrompt {
+			fewestRows = 0 // nobody decides by the table
 		}
 	}
 	for rows := maxRows; ; rows-- {
+		if rows < minRows {
+			rows = 0
+		}
 		t := newPrinter(p, o)
 		if err := t.writePlan(&d, rows); err != nil {
 			return err
@@ -54,7 +60,7 @@ func (t *printer) writePlan(d *planSummary, tableRows int) error {
 		return err
 	}
 	if !t.opts.Verbose {
-		if err := t.writeProblemTable(tableRows); err != nil {
+		if err := t.writeProblemTable(max(tableRows, minRows)); err != nil {
 			return err
 		}
 	}

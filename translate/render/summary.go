@@ -215,6 +215,12 @@ func nextSteps(p *plan.Plan, running []string, next *NextCommands) (steps []step
 		return steps, ""
 	}
 	h := p.Groups[at].Persistence
+	if isStoppedForGood := p.From.Lost && p.Summary.ToCommit > 0 && !p.MustBeSavedFirst(); isStoppedForGood {
+		if apply != "" {
+			steps = append(steps, newStep("", apply))
+		}
+		return steps, h.Reason
+	}
 	if p.MustBeSavedFirst() && next.SavePlan != "" {
 		steps = append(steps, newStep("save the plan:", next.SavePlan))
 	}

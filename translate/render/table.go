@@ -51,8 +51,11 @@ func (t *printer) writePartitionTable() error {
 	for _, column := range partitionColumns {
 		table.Columns = append(table.Columns, column.Column)
 	}
-	legend := fmt.Sprintf("names and offsets on %[1]s; from: the committed offset on %[2]s, now: the committed offset on %[1]s",
-		t.plan.To.Alias, t.plan.From.Alias)
+	from := "the committed offset on "
+	if t.plan.From.Lost {
+		from = "the last known offset on "
+	}
+	legend := fmt.Sprintf("names and offsets on %[1]s; from: %[2]s, now: the committed offset on %[1]s", t.plan.To.Alias, from+t.plan.From.Alias)
 	if slices.ContainsFunc(rows, func(row tableRow) bool { return row.r.RefusedOffset != nil }) {
 		legend += "; in parentheses: the offset that was refused"
 	}

@@ -172,6 +172,7 @@ func (o *cutoverRunOptions) run(ctx context.Context, name string) error {
 
 // askForRelease comes before the check of a failover that has only checkpoints, where the release would be an obstacle.
 func (o *cutoverRunOptions) askForRelease(ctx context.Context, q cutover.Request) error {
+	o.IsInteractive = !o.Yes
 	if q.State != nil || o.Reverse || !o.MayAskForRelease(q.Session) {
 		return nil
 	}

@@ -66,6 +66,8 @@ type Options struct {
 	Overrides        []plan.OffsetOverride
 	GrouplessOffsets []plan.GrouplessOffset
 
+	// IsInteractive lets the command ask a terminal for what a plan lacks. --yes promises that nothing is asked.
+	IsInteractive bool
 	// SavesState is set if the plan will be saved as a state file.
 	SavesState bool
 

@@ -12,7 +12,7 @@ import (
 
 // MayAskForRelease reports whether an operator at a terminal could supply what only the lost source would have shown.
 func (o *Options) MayAskForRelease(s *session.Session) bool {
-	return o.SourceLost && s.IsLive() && s.Request.MM2Version == "" && o.Streams.CanPrompt()
+	return o.IsInteractive && o.SourceLost && s.IsLive() && s.Request.MM2Version == "" && o.Streams.CanPrompt()
 }
 
 // AskForRelease asks which release of MirrorMaker 2 ran, if that is why the plan refuses offsets. The answer takes the place

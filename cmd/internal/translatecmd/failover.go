@@ -37,12 +37,13 @@ func (o *translateOptions) offerSourceLost(m *planning.Result, err error) error 
 	return err
 }
 
-// applyArgs returns the given flags that decide whether, and how, the plan is applied.
+// applyArgs returns the given flags that decide whether, and how, the plan is applied. --yes was meant for a plan with the
+// source, so it is repeated only where nobody can be asked.
 func (o *translateOptions) applyArgs() (args []string) {
 	for _, flag := range []struct {
 		isSet bool
 		name  string
-	}{{o.Apply, "--apply"}, {o.Yes, "--yes"}, {o.DryRun, "--dry-run"}} {
+	}{{o.Apply, "--apply"}, {o.Yes && !o.Streams.CanPrompt(), "--yes"}, {o.DryRun, "--dry-run"}} {
 		if flag.isSet {
 			args = append(args, flag.name)
 		}

@@ -183,7 +183,7 @@ func runTranslate(ctx context.Context, o *translateOptions) error {
 		}
 	}
 	o.KnownStateFile, o.SavesState = o.StateOut, o.StateOut != ""
-	o.MayLackSource = !o.Reverse
+	o.MayLackSource, o.IsInteractive = !o.Reverse, !o.Yes
 	m, err := o.BuildPlan(ctx)
 	if m != nil {
 		defer m.Session.Close()

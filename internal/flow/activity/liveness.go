@@ -218,7 +218,7 @@ type activity struct {
 func LastActivity(f *flow.Flow) (newest activity, ok bool) {
 	signs := []activity{
 		{"heartbeat", f.Model.WriteTime(f.LastHeartbeat.OrZero())},
-		LastReplication(f),
+		lastWriteOfSourceTasks(f),
 		LastCheckpoint(f),
 	}
 	for _, t := range f.Tasks.ValueOr(nil) {
@@ -234,9 +234,25 @@ func LastActivity(f *flow.Flow) (newest activity, ok bool) {
 	return newest, newest.At > 0
 }
 
-// LastReplication returns the newest sign that the source connector has replicated records. A stored source offset
-// is written every offset.flush.interval.ms, so it dates the replication only to within that time.
+// LastReplication dates the end of replication from the target alone. The newest record in the topics with checkpoints does
+// that best. A source offset is stored every offset.flush.interval.ms, so its time is only right to within that.
 func LastReplication(f *flow.Flow) activity {
+	newest, isSeen := activity{What: finding.ActivityRecord}, map[string]bool{}
+	for _, c := range f.CheckpointSummary.OrZero().Newest {
+		if topic := f.Dst.Topic(c.Topic); topic != nil && !isSeen[c.Topic] {
+			isSeen[c.Topic] = true
+			for _, p := range topic.Partitions {
+				newest.At = max(newest.At, f.Model.WriteTime(p.LastRecordTime.OrZero()))
+			}
+		}
+	}
+	if newest.At > 0 {
+		return newest
+	}
+	return lastWriteOfSourceTasks(f)
+}
+
+func lastWriteOfSourceTasks(f *flow.Flow) activity {
 	if stored := f.LastStoredOffsetTime(); stored > f.LastSyncTime() {
 		return activity{finding.ActivityConnectorOffset, stored}
 	}

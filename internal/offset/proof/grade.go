@@ -123,7 +123,7 @@ var assumptionTexts = [...]struct{ name, sentence, skipCondition string }{
 	{
 		"only-replicas",
 		"the target's records that were not compared are replicas of consumed records",
-		"unconsumed records lie below an offset, such as another producer's",
+		"a target topic has extra records, as from another producer",
 	},
 	{
 		"origins-deleted",

@@ -29,6 +29,16 @@ func (r Reader) Topics() []string {
 	return slices.Compact(slices.Sorted(slices.Values(topics)))
 }
 
+// FormerTopics returns those of the topics with an offset on the target that the group may still read, although it has no commit
+// there on the source. They look the same after the group has left them, and after it was deleted to replay them.
+func (r Reader) FormerTopics(withTargetOffset []string) []string {
+	if len(r.Subscriptions) > 0 {
+		return nil
+	}
+	isCommitted := func(topic string) bool { return slices.Contains(r.CommittedTopics, topic) }
+	return slices.DeleteFunc(slices.Compact(slices.Sorted(slices.Values(withTargetOffset))), isCommitted)
+}
+
 // Partition is a source partition without a commit of the group, and its target partition.
 type Partition struct {
 	Source *proof.Range // the source log; nil if it is unknown

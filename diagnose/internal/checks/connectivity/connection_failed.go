@@ -1,6 +1,7 @@
 package connectivity
 
 import (
+	"fmt"
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
@@ -70,9 +71,14 @@ func (p failedConnection) Fixes(m check.MergedFinding) []repair.Fix {
 func lostSourceFixes(model *flow.Model, lost *flow.Cluster) []repair.Fix {
 	fixes := failoverFix(failoversFrom(model, lost))
 	for _, f := range flowsFrom(model, lost) {
-		if sign := signOfFailover(f); sign != "" {
-			fixes = append(fixes, repair.KafkaFix(sign+" Check which failover steps remain.", 0,
-				repair.CutoverStatusStep(f))...)
+		switch sign := signOfFailover(f); {
+		case sign == "":
+		case f.Moves == nil: // without a history, cutover status knows no step
+			text := fmt.Sprintf("%s If that was the failover, it is complete. Keep MirrorMaker 2 stopped for %s, also when %s returns.",
+				sign, f.Name(), f.Source)
+			fixes = append(fixes, repair.KafkaFix(text, 0)...)
+		default:
+			fixes = append(fixes, repair.KafkaFix(sign+" Check which failover steps remain.", 0, repair.CutoverStatusStep(f))...)
 		}
 	}
 	return fixes
@@ -166,6 +172,8 @@ func failoversFrom(model *flow.Model, lost *flow.Cluster) (failovers []repair.Fa
 				StateSummary:  describeSavedGroups(f),
 				IsPartlyUp:    lost.ConnectionFailure == nil,
 				UsesTranslate: isUnprepared(f),
+				Groups:        model.Snap.Scope.Groups,
+				Topics:        model.Snap.Scope.Topics,
 				NeedsRelease:  model.StateFile == "" && f.NeedsReleaseForCheckpoints(),
 			})
 		}
