@@ -109,11 +109,11 @@ func printed(ts *testscript.TestScript, _ bool, args []string) {
 	ts.Check(err)
 	line := ""
 	for l := range strings.SplitSeq(ts.ReadFile(args[1]), "\n") {
-		if rest, ok := strings.CutPrefix(strings.TrimSpace(l), args[2]); ok {
+		if rest, ok := strings.CutPrefix(strings.TrimSpace(l), args[2]); ok && strings.HasPrefix(strings.TrimSpace(rest), "mm2doctor ") {
 			line = strings.TrimSpace(rest)
 		}
 	}
-	if !strings.HasPrefix(line, "mm2doctor ") {
+	if line == "" {
 		ts.Fatalf("%s has no command after %q", args[1], args[2])
 	}
 	got := 0

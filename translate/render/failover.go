@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
@@ -58,12 +57,10 @@ func startSteps(p *plan.Plan, unready []string) []step {
 		steps = append(steps, step{text: "make sure that MirrorMaker 2 is stopped: it can overwrite these offsets"})
 	}
 	if topics := missingTopics(p); len(topics) > 0 {
-		steps = append(steps, step{text: "create on " + p.To.Alias + ", with their partition counts: " + flow.JoinTruncated(topics, maxTopicsToCreate)})
+		steps = append(steps, step{text: "create on " + p.To.Alias + ", with their partition counts: " + formatIDs(topics)})
 	}
 	return append(steps, step{text: consumers}, step{text: "then start the producers"})
 }
-
-const maxTopicsToCreate = 8
 
 // missingTopics returns the topics that producers will need, such as "orders (3)". A broker would create them with its default
 // number of partitions, and consumers that start before that notice them only minutes later.
