@@ -31,6 +31,17 @@ func whatToStop(p *plan.Plan) string {
 	return text
 }
 
+// failoverResultRows returns the height of the result that follows a plan if all goes well.
+func failoverResultRows(p *plan.Plan, o Options) int {
+	const verdictRows, undoRows = 1, 2
+	t := newPrinter(p, o)
+	t.writeSteps(startSteps(p, groupsUnreadyByPlan(p)))
+	if p.Summary.ToCommit == 0 {
+		return verdictRows + t.LineCount()
+	}
+	return verdictRows + undoRows + t.LineCount()
+}
+
 // startSteps says what to start on the target. unready has the groups whose offsets are not as planned.
 func startSteps(p *plan.Plan, unready []string) []step {
 	if len(unready) == len(p.Groups) {

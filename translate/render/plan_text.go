@@ -18,11 +18,8 @@ const (
 	labelWidth = 11
 )
 
-// The height of what follows a plan: the confirmation or, in a failover without one, the result and its steps.
-const (
-	promptRows         = 3
-	failoverResultRows = 8
-)
+// promptRows is the height of the confirmation that follows a plan.
+const promptRows = 3
 
 // WritePlanText writes the plan for a terminal: its status, the groups that it changes, the totals, the warnings and the
 // next steps. Verbose adds every partition with its evidence. It returns only errors from w.
@@ -33,7 +30,7 @@ func WritePlanText(w io.Writer, p *plan.Plan, o Options) error {
 		d.status, d.text = "Plan", strings.TrimSuffix(d.text, " Not applied yet.")
 		height = term.StandardRows - promptRows
 		if isFailover && (!o.HasPrompt || p.Summary.ToCommit == 0) {
-			height = term.StandardRows - failoverResultRows
+			height = term.StandardRows - failoverResultRows(p, o)
 		}
 		if isFailover && !o.HasPrompt {
 			fewestRows = 0 // nobody decides by the table
