@@ -22,8 +22,9 @@ const (
 )
 
 // explore makes one round of reads for the gaps within needed, the target range that must be explained. A gap is a
-// target range whose records are not yet matched one to one with source records.
-func (s *Survey) explore(needed proof.Range) {
+// target range whose records are not yet matched one to one with source records. A stream that an earlier round began
+// goes on at the target offset streamedTo, and explore returns where it has got to.
+func (s *Survey) explore(needed proof.Range, streamedTo int64) int64 {
 	gaps := slices.DeleteFunc(slices.Clone(s.account.gaps), func(g gap) bool {
 		isNeeded := g.Intersect(needed).Len() > 0 || g.Len() == 0 && needed.Start <= g.Start && g.Start < needed.End
 		// A later gap matters too if replication went back there to below a committed offset. The source may have been
@@ -31,17 +32,28 @@ func (s *Survey) explore(needed proof.Range) {
 		castsDoubt := g.isRewind() && g.Start >= needed.End && g.origins.End < s.highestCommit
 		return !isNeeded && !castsDoubt || g.isSettled
 	})
-	s.takeFirstStep(gaps, needed, s.compareAtEpochStarts, s.compareIfSmall, s.narrowSuspicious, s.findPairAtLogStart,
-		s.compareIfAffordable, s.stream, s.followSequence, s.sample, s.identify)
-}
-
-// takeFirstStep tries the steps in order, and stops after the first that has read anything.
-func (s *Survey) takeFirstStep(gaps []gap, needed proof.Range, steps ...func([]gap, proof.Range)) {
-	for _, step := range steps {
-		if step(gaps, needed); s.hasReadMore || s.err != nil {
-			return
+	stream := func([]gap, proof.Range) {
+		var hasCompared bool
+		if streamedTo, hasCompared, s.err = s.stream(needed, streamedTo); hasCompared {
+			s.revision++
 		}
 	}
+	// A stream ends at the first gap that cannot be passed, and stores that in the ledger. So readSecondPasses comes before it,
+	// and rules out that such a gap is only a restart of the replicator.
+	s.takeFirstStep(gaps, needed, s.compareAtEpochStarts, s.compareIfSmall, s.narrowSuspicious, s.findPairAtLogStart,
+		s.compareIfAffordable, s.readSecondPasses, stream, s.followSequence, s.sample, s.identify)
+	return streamedTo
+}
+
+// takeFirstStep tries the steps in order, and stops after the first that has read anything, or has failed.
+func (s *Survey) takeFirstStep(gaps []gap, needed proof.Range, steps ...func([]gap, proof.Range)) (hasRead bool) {
+	before := s.revision
+	for _, step := range steps {
+		if step(gaps, needed); s.revision != before || s.err != nil {
+			break
+		}
+	}
+	return s.revision != before
 }
 
 // compareAtEpochStarts reads the first record of each leader epoch in the gaps that balance. If it agrees with the
@@ -199,10 +211,7 @@ func (s *Survey) hasDoubtfulRecords(g gap) bool {
 // narrow reads more records, in order to match more of the target range g with source records, or to find out where its
 // records come from. It reports whether it has read anything new.
 func (s *Survey) narrow(g gap) bool {
-	hadReadMore := s.hasReadMore
-	s.hasReadMore = false
-	defer func() { s.hasReadMore = s.hasReadMore || hadReadMore }()
-
+	before := s.revision
 	if g.isRewind() {
 		// If the source was truncated, offset syncs look the same as after a restart. Only the records differ.
 		s.readPair(proof.OffsetPair{Source: g.origins.Start - 1, Target: g.withEdges.Start - 1})
@@ -213,7 +222,7 @@ func (s *Survey) narrow(g gap) bool {
 	s.locateEdges(g)
 	unread := s.target.unread(g.Range)
 	switch {
-	case s.hasReadMore:
+	case s.revision != before:
 	case g.isHead && s.Source.Start > 0 && g.origins.End <= s.Source.Start:
 		// The source has deleted the records that this gap comes from. Only the end of the gap can show whether the
 		// replicator had also replicated records that the source still has, before it restarted.
@@ -238,7 +247,7 @@ func (s *Survey) narrow(g gap) bool {
 			s.bisect(g, last)
 		}
 	}
-	return s.hasReadMore
+	return s.revision != before
 }
 
 // probeForRepeat reads two short parts of the target that hold the same records if the surplus of g comes from one
@@ -327,6 +336,7 @@ func (s *Survey) sample(gaps []gap, needed proof.Range) {
 // failback, the target. If timestamps are preserved, it reads the surroundings, where records with the same timestamp
 // would be. Otherwise it must read the whole log.
 func (s *Survey) identify(_ []gap, needed proof.Range) {
+	before := s.revision
 	log, read := &s.source, s.readSource
 	if s.IsFailback {
 		log, read = &s.target, s.readTarget
@@ -354,7 +364,7 @@ func (s *Survey) identify(_ []gap, needed proof.Range) {
 		if n := log.unreadCount(wider); n <= s.WidestRead && permits(s.MayCompare, n, n) {
 			read(wider)
 		}
-		if s.hasReadMore {
+		if s.revision != before {
 			return
 		}
 	}

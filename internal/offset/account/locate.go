@@ -34,7 +34,8 @@ func (s *Survey) locate(g gap, r proof.Range) {
 	if s.err != nil {
 		return
 	}
-	s.searched[first.Offset], s.hasReadMore = true, true
+	s.searched[first.Offset] = true
+	s.revision++
 	if isConclusive {
 		i, _ := slices.BinarySearch(s.targetOnlyOffsets, first.Offset)
 		s.targetOnlyOffsets = slices.Insert(s.targetOnlyOffsets, i, first.Offset)

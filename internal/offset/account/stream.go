@@ -28,34 +28,42 @@ func (s *Survey) unreadPartsOf(g gap) []proof.Range {
 	return s.Ledger.Scans.Missing(g.Range)
 }
 
-// stream compares the unread gaps window by window, oldest first, and keeps only what the ledger needs. It ends at the
-// first record that holds all groups back.
-func (s *Survey) stream(gaps []gap, needed proof.Range) {
-	// A refusal would end the stream and enter the ledger, so it must be certain first.
-	if s.readSecondPasses(gaps, needed); s.hasReadMore || s.err != nil {
-		return
-	}
+// stream compares the unread gaps of needed window by window, from the target offset from on, and keeps only what the ledger
+// needs. It ends at the first record that no group may pass. It returns the offset at which a later call goes on, whether it
+// has compared a window, and the error of a failed read.
+func (s *Survey) stream(needed proof.Range, from int64) (next int64, hasCompared bool, _ error) {
 	needed.Start = max(needed.Start, s.StreamFrom)
-	total := s.account.unreadIn(needed, s.consumedBelow)
-	if total.Target == 0 || !s.KeepsProgress && !permits(s.Affords, total.Source, total.Target) {
-		return
+	unread := s.account.unreadIn(needed, s.consumedBelow)
+	if unread.Target == 0 || !s.KeepsProgress && !permits(s.Affords, unread.Source, unread.Target) {
+		return from, false, nil
 	}
 	s.updateLedger()
-	for rest := (proof.Range{Start: max(needed.Start, s.streamedTo), End: needed.End}); s.err == nil; rest.Start = s.streamedTo {
+	for next = from; ; {
+		// Each window has a survey of its own, so that its records are dropped with it.
 		w := s.withoutRecords()
-		g, window, isFound := w.nextWindow(rest)
+		g, window, isFound := w.nextWindow(proof.Range{Start: max(needed.Start, next), End: needed.End})
 		if !isFound || s.account.holdsBackBelow(window.Start, s.consumedBelow) {
-			return
+			return next, hasCompared, nil
 		}
-		s.streamedTo = w.compareWindow(g, window)
-		s.err, s.hasReadMore = w.err, true
-		s.MayHaveHoles, s.HasMarkers = w.account.hasHoles, w.targetHasMarkers
-		s.IsCompacted = w.sourceIsCompacted
-		if refused, isFound := w.firstRefusedIn(window); isFound && refused.holdsBack(s.consumedBelow) {
-			s.takeRecordsOf(w) // a refusal that is not certain stays out of the ledger
-			return
+		var err error
+		next, err = w.compareWindow(g, window)
+		hasCompared = true
+		s.takeLogTraitsOf(w)
+
+		refused, isRefused := w.firstRefusedIn(window)
+		holdsBackAll := isRefused && refused.holdsBack(s.consumedBelow)
+		if holdsBackAll {
+			s.takeRecordsOf(w) // the ledger has the gap only if it is certain, so the caller needs the records
+		}
+		if holdsBackAll || err != nil {
+			return next, true, err
 		}
 	}
+}
+
+// takeLogTraitsOf keeps what another survey's records have shown of transactions, filters and compaction.
+func (s *Survey) takeLogTraitsOf(other *Survey) {
+	s.MayHaveHoles, s.HasMarkers, s.IsCompacted = other.account.hasHoles, other.targetHasMarkers, other.sourceIsCompacted
 }
 
 // firstRefusedIn leaves out a gap that is refused for a record beyond r, since the stream has yet to get there.
@@ -115,7 +123,7 @@ func (s *Survey) nextWindow(rest proof.Range) (_ gap, window proof.Range, isFoun
 
 // compareWindow compares a target range that begins in g, and updates the ledger. It returns the offset at which the
 // next window begins, which is after the last pair if there is one.
-func (s *Survey) compareWindow(g gap, window proof.Range) (next int64) {
+func (s *Survey) compareWindow(g gap, window proof.Range) (next int64, _ error) {
 	if g.hasLostOrigins {
 		if next := slices.IndexFunc(s.account.gaps, func(x gap) bool { return x.Start >= g.End && !x.hasLostOrigins }); next >= 0 {
 			window.End = min(window.End, s.account.gaps[next].Start)
@@ -129,20 +137,21 @@ func (s *Survey) compareWindow(g gap, window proof.Range) (next int64) {
 		gaps := slices.DeleteFunc(slices.Clone(s.account.gaps), func(x gap) bool {
 			return x.isSettled || x.Start < window.Start || x.End > window.End
 		})
-		s.takeFirstStep(gaps, window, s.compareIfSmall, s.narrowSuspicious, s.readSecondPasses)
-		if !s.hasReadMore && !s.account.needsWholeLogs {
+		hasRead := s.takeFirstStep(gaps, window, s.compareIfSmall, s.narrowSuspicious, s.readSecondPasses)
+		if !hasRead && !s.account.needsWholeLogs {
 			s.identify(nil, window) // the last pair may be the last source record that was read
 		}
 	})
-	if s.err == nil {
-		scanned := widened(window, 1)
-		if refused, isFound := s.firstRefusedIn(window); isFound && !refused.hasTargetOnly {
-			scanned.End = refused.Start // a later survey must come to that refusal itself
-		}
-		s.Ledger.AddScans(s.scansOf(scanned))
-		s.updateLedger()
+	if s.err != nil {
+		return window.End, s.err
 	}
-	return window.End
+	scanned := widened(window, 1)
+	if refused, isFound := s.firstRefusedIn(window); isFound && !refused.hasTargetOnly {
+		scanned.End = refused.Start // a later survey must come to that refusal itself
+	}
+	s.Ledger.AddScans(s.scansOf(scanned))
+	s.updateLedger()
+	return window.End, nil
 }
 
 // pairWindow reads a target range and the source records that it should hold. It returns the end of the last pair in

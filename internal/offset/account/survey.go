@@ -92,11 +92,10 @@ type Survey struct {
 	lowestCommit, highestCommit int64
 	// consumedBelow is the highest target offset below which one of the groups has read everything on the target itself.
 	consumedBelow int64
-	// streamedTo is the target offset at which the stream of the current call of coverRange goes on.
-	streamedTo int64
 	// scans says who wrote the ranges of the target that this survey or an earlier one has read.
-	scans       ledger.Scans
-	hasReadMore bool // the current round has added to the evidence
+	scans ledger.Scans
+	// revision counts the additions to the evidence, so that a caller can tell whether its reads have added any.
+	revision int
 	// err is the error of a failed read. It stops further reads until the next call of Cover.
 	err     error
 	account *Account // nil if the evidence has grown since it was made
@@ -220,18 +219,19 @@ func (s *Survey) canCompare() bool { return s.Source.Reader != nil && s.Target.R
 
 // coverRange reads records to explain a range of the target log.
 func (s *Survey) coverRange(needed proof.Range) {
-	s.streamedTo = 0
-	s.readInRounds(func() { s.explore(needed) })
+	var streamedTo int64
+	s.readInRounds(func() { streamedTo = s.explore(needed, streamedTo) })
 }
 
 // readInRounds calls round with a current Account, until it reads nothing new or maxRounds is reached.
 func (s *Survey) readInRounds(round func()) {
 	for range maxRounds {
 		s.Account()
-		if s.hasReadMore = false; s.err == nil && s.Target.Reader != nil {
+		before := s.revision
+		if s.err == nil && s.Target.Reader != nil {
 			round()
 		}
-		if !s.hasReadMore {
+		if s.revision == before {
 			return
 		}
 		s.account = nil
@@ -292,16 +292,15 @@ func (s *Survey) readSource(r proof.Range) { s.read(&s.source, s.Source.Reader, 
 // readTarget reads the parts of a target range that were not read yet. A failure is stored in s.err.
 func (s *Survey) readTarget(r proof.Range) { s.read(&s.target, s.Target.Reader, r) }
 
-// read adds the unread parts of r to log, and sets s.hasReadMore if there were any. It does nothing if reader is nil or
-// an earlier read has failed.
+// read adds the unread parts of r to log. It does nothing if reader is nil or an earlier read has failed.
 func (s *Survey) read(log *readLog, reader Reader, r proof.Range) {
 	for _, part := range log.unread(r) {
 		if reader == nil || s.err != nil {
 			return
 		}
 		var w proof.RecordRange
-		if w, s.err = reader.Read(part); s.err == nil {
-			s.hasReadMore = log.add(w) || s.hasReadMore
+		if w, s.err = reader.Read(part); s.err == nil && log.add(w) {
+			s.revision++
 		}
 	}
 }
