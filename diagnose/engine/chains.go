@@ -98,8 +98,7 @@ func compareChoices(a, b chainChoice) int {
 
 // hasRecords is false for an empty partition, whose chain has no links although nothing is wrong.
 func (c chainChoice) hasRecords() bool {
-	source := c.partition.SourcePartition().OrZero()
-	isEmpty := source.End.Known() && source.End.OrZero() == source.Start.ValueOr(0)
+	isEmpty := c.partition.SourcePartition().OrZero().IsEmpty()
 	return !isEmpty || outcome.Rank(c.result.Outcome) > outcome.Rank(finding.OutcomeUnknown)
 }
 

@@ -96,7 +96,7 @@ func unmetRequirementReason(c *check.Check, model *flow.Model, s *flow.CheckSubj
 			before.Row, _ = s.Row.InPreviousSnapshot()
 		}
 		if reason, unknown := firstUnknownFact(&before, c.RequiredPreviousFacts); unknown {
-			return &snapshot.UnknownReason{Code: "earlier", Why: "in the previous snapshot: " + reason.String()}
+			return &snapshot.UnknownReason{Code: snapshot.ReasonUnknownEarlier, Why: "in the previous snapshot: " + reason.String()}
 		}
 	}
 	if c.SkipReason == nil {
@@ -195,7 +195,7 @@ func factState(s *flow.CheckSubject, k finding.FactKindSet) (snapshot.FactState,
 		}
 	case finding.PreviousSnapshot:
 		if f.InPreviousSnapshot() == nil {
-			return snapshot.Unknown, &snapshot.UnknownReason{Code: "not-asked", Why: "one snapshot is not enough; --observe 1m takes two"}
+			return snapshot.Unknown, &snapshot.UnknownReason{Code: snapshot.ReasonNotAsked, Why: "one snapshot is not enough; --observe 1m takes two"}
 		}
 	}
 	return snapshot.Known, nil

@@ -139,7 +139,7 @@ func (e *engine) checkExpectedTopic(f *flow.Flow, topic string) {
 	}
 	if f.ConnectorJustStarted(flow.SourceConnectorClass) {
 		e.skip(&check.Check{Code: codes.TopicNotReplicated}, flow.CheckSubject{Flow: f, Topic: topic},
-			&snapshot.UnknownReason{Code: "absent", Why: "MirrorMaker 2 has just started and has not replicated the expected topic " + topic + " yet"})
+			&snapshot.UnknownReason{Code: snapshot.ReasonNoOrigin, Why: "MirrorMaker 2 has just started and has not replicated the expected topic " + topic + " yet"})
 		return
 	}
 	fd := &finding.Finding{

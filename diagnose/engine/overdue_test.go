@@ -5,7 +5,6 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/fixtures/support/flows"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
-	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -88,7 +87,7 @@ func TestJustStoppedFlowIsUnknown(t *testing.T) {
 
 func TestUnavailableCoordinatorIsErrorOnlyIfPersistent(t *testing.T) {
 	s := flows.NewSmall(t, mm2.V(3, 9, 1))
-	loading := &snapshot.UnknownReason{Code: flow.ReasonCoordinatorUnavailable, Cluster: "b", Why: "COORDINATOR_LOAD_IN_PROGRESS"}
+	loading := &snapshot.UnknownReason{Code: snapshot.ReasonNoCoordinator, Cluster: "b", Why: "COORDINATOR_LOAD_IN_PROGRESS"}
 	for _, tc := range []struct {
 		apart int64
 		want  finding.Verdict

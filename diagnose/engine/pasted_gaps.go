@@ -4,6 +4,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
@@ -18,7 +19,7 @@ func hasUnexplainedGap(row flow.GroupPartition) bool {
 	}
 	syncs := row.PassCovering(start).Syncs
 	for i := 1; i < len(syncs); i++ {
-		if gap := (flow.OffsetGap{Before: syncs[i-1], After: syncs[i]}); gap.Before.Upstream >= start && gap.Size() > 0 {
+		if gap := loss.BetweenSyncs(syncs[i-1], syncs[i]); gap.Source.Start >= start && gap.Size() > 0 {
 			return true
 		}
 	}

@@ -201,7 +201,7 @@ func attachCause(row *finding.PartitionResult, a outcome.Assessment, cause *cand
 		delete(row.Unknown, a.UnknownKey)
 	case cause.finding.Severity >= finding.Warning:
 		row.Status, row.Disposition = cause.finding.CodeText, finding.DispositionFaulty
-		if a.UnknownReason != nil && a.UnknownReason.Code == "one-look" {
+		if a.UnknownReason != nil && a.UnknownReason.Code == snapshot.ReasonNeedsSecondSnapshot {
 			delete(row.Unknown, a.UnknownKey) // the finding replaces the remark that a second snapshot is needed
 			row.Note = ""
 		}

@@ -4,8 +4,6 @@ import (
 	"cmp"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
-	"github.com/mm2doctor/mm2doctor/diagnose/internal/checks/replication"
-	"github.com/mm2doctor/mm2doctor/diagnose/internal/checks/worker"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
@@ -40,8 +38,8 @@ func (e *engine) skip(c *check.Check, s flow.CheckSubject, reason *snapshot.Unkn
 func (e *engine) skipAll(c *check.Check, skips []skip) {
 	e.skips = append(e.skips, skippedCheck{c, skips})
 	for _, s := range skips {
-		failed := s.reason.IsRequestFailure() && s.reason.Code != "unreachable" // an unreachable cluster gets its own finding (MM2D-001)
-		if c.RequiredForVerdict && s.Flow != nil && (failed || s.reason != nil && s.reason.Code == replication.ReasonNoProgress) {
+		failed := s.reason.IsRequestFailure() && s.reason.Code != snapshot.ReasonUnreachable // an unreachable cluster gets its own finding (MM2D-001)
+		if c.RequiredForVerdict && s.Flow != nil && (failed || s.reason != nil && s.reason.Code == snapshot.ReasonNoProgress) {
 			s.Flow.UnreadableStages[finding.LookupCode(c.Code).Stage] = true
 		}
 	}
@@ -58,7 +56,7 @@ func (e *engine) skipReason(code finding.Code, row flow.GroupPartition) *snapsho
 
 // skipReasonsFor returns, for each topic and group partition that the check skipped, the first reason recorded.
 func (e *engine) skipReasonsFor(code finding.Code) map[subjectKey]*snapshot.UnknownReason {
-	out, notAsked := map[subjectKey]*snapshot.UnknownReason{}, &snapshot.UnknownReason{Code: "not-asked", Why: "not requested"}
+	out, notAsked := map[subjectKey]*snapshot.UnknownReason{}, &snapshot.UnknownReason{Code: snapshot.ReasonNotAsked, Why: "not requested"}
 	for _, c := range e.skips {
 		if c.Code != code || c.Granularity != finding.PerTopic && c.Granularity != finding.PerGroupPartition {
 			continue
@@ -112,10 +110,10 @@ func (s skip) notChecked(code finding.Code) finding.NotChecked {
 			n.Needs, n.IsDetail = "--connect-url", true // the summary has it as not read
 		}
 	}
-	if s.reason != nil && s.reason.Code == "denied" {
+	if s.reason != nil && s.reason.Code == snapshot.ReasonDenied {
 		n.Needs = "the ACL named in MM2D-003"
 	}
-	if s.reason != nil && s.reason.Code == worker.ReasonNoLogin {
+	if s.reason != nil && s.reason.Code == snapshot.ReasonNoLogin {
 		n.IsDetail = true
 	}
 	return n

@@ -380,7 +380,7 @@ func stageOfStatus(status string) finding.Stage {
 
 func setNotChecked(stage *finding.StageStatus, facts, cluster string, reason *snapshot.UnknownReason) {
 	why := reason.String()
-	if reason != nil && reason.Code == "unreachable" {
+	if reason != nil && reason.Code == snapshot.ReasonUnreachable {
 		why = cluster + " could not be reached"
 	}
 	stage.SetText("not checked", why)

@@ -510,7 +510,7 @@ func TestLeaderlessPartition(t *testing.T) {
 // Without Describe on the cluster, which MirrorMaker 2's own principal may lack, further offset-syncs topics cannot be ruled out. MM2D-107
 // is then listed as not checked, but a working stage stays healthy.
 func TestIncompleteTopicList(t *testing.T) {
-	for code, verdict := range map[string]finding.Verdict{"incomplete": finding.VerdictHealthy, "denied": finding.VerdictUnknown} {
+	for code, verdict := range map[snapshot.ReasonCode]finding.Verdict{"incomplete": finding.VerdictHealthy, "denied": finding.VerdictUnknown} {
 		s := flows.ReadSnapshot(t, "fixtures/expected/codes/MM2D-107/near.json")
 		s.Flows[0].OtherSyncsTopics = snapshot.UnknownFact[[]snapshot.TopicLocation](&snapshot.UnknownReason{Code: code, Cluster: "a", API: "Metadata", Why: "no"})
 		r, _ := Run(s, Options{})

@@ -27,7 +27,7 @@ const (
 type Assessment struct {
 	Stage         finding.Stage // the first stage that is not ok
 	Status        string
-	Disposition   finding.PartitionCondition
+	Disposition   finding.Disposition
 	Note          string
 	UnknownReason *snapshot.UnknownReason
 	UnknownKey    string // JSON key of the value that could not be determined, such as "committed.source"
@@ -248,13 +248,13 @@ func assessFirstCheckpoint(row flow.GroupPartition, translation expectedTranslat
 	case !translation.Known:
 		why := "no checkpoint; possible causes: the committed offset is older than the offset syncs that the task " +
 			"still holds (MM2D-206), or the task writes no checkpoint (MM2D-214): " + translation.Why
-		return unknownAt(stage, "mm2Expected", &snapshot.UnknownReason{Code: "undetermined", Why: why})
+		return unknownAt(stage, "mm2Expected", &snapshot.UnknownReason{Code: snapshot.ReasonUndetermined, Why: why})
 	case assigned.Unknown():
 		why := "no checkpoint, and it is unknown whether the group is assigned to a checkpoint task (" +
 			assigned.Reason().String() +
 			"); possible causes: the group is not discovered yet (MM2D-205), or the task writes no checkpoint " +
 			"(MM2D-214)"
-		return unknownAt(stage, "checkpoint", &snapshot.UnknownReason{Code: "undetermined", Why: why})
+		return unknownAt(stage, "checkpoint", &snapshot.UnknownReason{Code: snapshot.ReasonUndetermined, Why: why})
 	}
 	if source, known := row.SourcePartition().Value(); known && source.Start.Unknown() {
 		return unknownAt(stage, "source.start", source.Start.Reason())
@@ -263,7 +263,7 @@ func assessFirstCheckpoint(row flow.GroupPartition, translation expectedTranslat
 		why := "the group is assigned to a checkpoint task and its committed offset is translatable, but it has no " +
 			"checkpoint. Either its first commit is very recent, or the task writes no checkpoint (MM2D-214). One " +
 			"snapshot cannot show which"
-		return unknownAt(stage, "checkpoint", &snapshot.UnknownReason{Code: "one-look", Why: why})
+		return unknownAt(stage, "checkpoint", &snapshot.UnknownReason{Code: snapshot.ReasonNeedsSecondSnapshot, Why: why})
 	}
 	return pendingAt(stage, "the first checkpoint is pending")
 }

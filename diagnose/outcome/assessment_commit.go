@@ -102,7 +102,7 @@ func assessUncommittedCheckpoint(row flow.GroupPartition, checkpoint snapshot.Ch
 	if offsetbounds.IsCommitOverdue(row, checkpoint) {
 		why := "MirrorMaker 2's commit is overdue; --observe 1m shows whether the group has just stopped on " +
 			f.Target + " or group offset sync is not running, as in MM2D-304"
-		return unknownAt(stage, "committed.target", &snapshot.UnknownReason{Code: "one-look", Why: why})
+		return unknownAt(stage, "committed.target", &snapshot.UnknownReason{Code: snapshot.ReasonNeedsSecondSnapshot, Why: why})
 	}
 	interval := f.SecondsSetting(flow.CheckpointConnectorClass, mm2.KeySyncGroupOffsetsInterval, 60)
 	note := fmt.Sprintf("checkpoint offset %d is waiting for the next group offset sync (every %d s)",
@@ -149,7 +149,7 @@ func MsUntilDecided(row flow.GroupPartition) int64 {
 		return row.Flow.OffsetFlushDeadlineMs()
 	case a.IsLate:
 		return row.Flow.CheckpointDeadlineMs()
-	case a.Stage == finding.StageCommit && a.UnknownReason != nil && a.UnknownReason.Code == "one-look":
+	case a.Stage == finding.StageCommit && a.UnknownReason != nil && a.UnknownReason.Code == snapshot.ReasonNeedsSecondSnapshot:
 		return row.Flow.GroupSyncDeadlineMs()
 	}
 	return 0

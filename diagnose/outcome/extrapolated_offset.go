@@ -22,7 +22,7 @@ func TargetOffsetAwaitsReplicationReason(row flow.GroupPartition) *snapshot.Unkn
 		return nil
 	}
 	return &snapshot.UnknownReason{
-		Code:    "moving",
+		Code:    snapshot.ReasonStillChanging,
 		Cluster: row.Flow.Target,
 		Why: fmt.Sprintf("the offset on %s (%d) is beyond the log end offset of the target topic (%d), which is "+
 			"still growing. Versions up to 3.4.0 extrapolate offsets before their records arrive. Check again when "+

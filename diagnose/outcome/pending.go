@@ -62,8 +62,7 @@ func pendingOutcome(row flow.GroupPartition, why string, hasFault bool) (finding
 // awaitsTopicOnConnect reports whether a running connector has yet to create the target partition. Without heartbeats, the
 // only sign of replication is a growing partition, and --group may select none that could grow.
 func awaitsTopicOnConnect(row flow.GroupPartition) bool {
-	state, _ := activity.Liveness(row.Flow)
-	return row.TargetPartition().Absent() && row.Flow.RunsOnConnect() && state == activity.LivenessRunning
+	return row.TargetPartition().Absent() && activity.IsRunningOnConnect(row.Flow)
 }
 
 // stallReason returns what is known about why pending work of the flow does not get done, as the end of a sentence.

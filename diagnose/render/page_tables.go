@@ -127,7 +127,7 @@ func describeLag(t *finding.TopicLag) string {
 	if !t.Records.Known() {
 		return records
 	}
-	if records += " " + plural("record", int(t.Records.ValueOr(0))); t.AgeMs.Known() {
+	if records += " " + nounFor("record", int(t.Records.ValueOr(0))); t.AgeMs.Known() {
 		return records + ", " + age
 	}
 	return records

@@ -46,7 +46,7 @@ func describeSubjects(s term.Screen, first finding.Subject, list []finding.Subje
 	switch {
 	case len(partitions) == 0:
 	case len(groups) <= 1 && len(topics) <= 1 && !cut:
-		parts = append(parts, plural("partition", len(partitions))+" "+formatRanges(partitions))
+		parts = append(parts, nounFor("partition", len(partitions))+" "+formatRanges(partitions))
 	default:
 		noun := "partition"
 		if len(groups) > 1 { // a partition is counted once for each group
@@ -109,7 +109,8 @@ func appendUnique(list []string, x string) []string {
 	return append(list, x)
 }
 
-func plural(noun string, n int) string {
+// nounFor returns the singular or the plural, for a number that is printed elsewhere or not at all.
+func nounFor(noun string, n int) string {
 	if n == 1 {
 		return noun
 	}

@@ -58,7 +58,7 @@ func CheckpointRestartWarning(f *flow.Flow) string {
 }
 
 func describeLostSyncs(f *flow.Flow) string {
-	possible, affected := f.PossibleReleases().TranslationGenerations, mm2.GenerationsBetween(mm2.Gen341, mm2.Gen352)
+	possible, affected := f.PossibleReleases().TranslationGenerations, mm2.LosesSyncsAtRestart
 	// A task that is down has lost them already.
 	isDown := activity.MM2DownReason(f) != nil || activity.ConnectorDownReason(f, flow.CheckpointConnectorClass) != ""
 	if possible&affected == 0 || isDown || !hasGroupBehindNewestSync(f) {

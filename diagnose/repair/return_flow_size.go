@@ -11,10 +11,10 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-// CountBrokers returns the size of a cluster, or 0 if it is unknown. Metadata lists only the brokers that are up, so
+// CountBrokers returns the size of a cluster, or 0 if it is unknown. Earlier snapshots lack the brokers that are down, so
 // the replicas of the topics count too.
 func CountBrokers(c *flow.Cluster) int {
-	brokers := len(c.Brokers.OrZero())
+	brokers := c.BrokerCount()
 	for _, t := range c.Topics.OrZero() {
 		for _, p := range t.Partitions {
 			brokers = max(brokers, p.Replicas)

@@ -53,7 +53,7 @@ func (c *collector) connectAndReadMetadata(ctx context.Context, cl *cluster) {
 	cl.out.Version = snapshot.KnownFact(cl.Client.InferBrokerVersion())
 	if cl.out.Version.ValueOr("") == "" {
 		cl.out.Version = snapshot.UnknownFact[string](&snapshot.UnknownReason{
-			Code:    "unknown",
+			Code:    snapshot.ReasonUnrecognized,
 			Cluster: cl.Alias,
 			API:     "ApiVersions",
 			Why:     "the supported APIs do not match any known release",
@@ -68,7 +68,7 @@ func (c *collector) connectAndReadMetadata(ctx context.Context, cl *cluster) {
 		cl.out.GroupsComplete = snapshot.UnknownFact[bool](unknownReason(cl.Alias, "DescribeCluster", "", err))
 	case !known:
 		cl.out.GroupsComplete = snapshot.UnknownFact[bool](&snapshot.UnknownReason{
-			Code:    "unsupported",
+			Code:    snapshot.ReasonUnsupported,
 			Cluster: cl.Alias,
 			API:     "DescribeCluster",
 			Why: "the broker does not report whether all " +
@@ -78,7 +78,7 @@ func (c *collector) connectAndReadMetadata(ctx context.Context, cl *cluster) {
 		cl.out.GroupsComplete = snapshot.KnownFact(true)
 	default:
 		cl.out.GroupsComplete = snapshot.UnknownFact[bool](&snapshot.UnknownReason{
-			Code:    "denied",
+			Code:    snapshot.ReasonDenied,
 			Cluster: cl.Alias,
 			API:     "ListGroups cluster",
 			Why: "without Describe on the cluster, " +
@@ -164,7 +164,7 @@ func (cl *cluster) addTopic(t *wire.Topic) {
 		epoch := snapshot.KnownFact(p.Epoch)
 		if p.Epoch < 0 {
 			epoch = snapshot.UnknownFact[int32](&snapshot.UnknownReason{
-				Code:    "unsupported",
+				Code:    snapshot.ReasonUnsupported,
 				Cluster: cl.Alias,
 				API:     "Metadata",
 				Why:     "the broker does not report the leader epoch",

@@ -59,7 +59,7 @@ var errNoCommitFound = errors.New("the partition that should hold the group's co
 func (cl *cluster) unreadCommitsReason(err error) *snapshot.UnknownReason {
 	reason := unknownReason(cl.Alias, "Fetch", offsetsTopic, err)
 	if errors.Is(err, errCommitBudget) {
-		reason.Code = "too-large"
+		reason.Code = snapshot.ReasonTooLarge
 	}
 	return reason
 }

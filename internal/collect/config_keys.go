@@ -14,7 +14,7 @@ func isUsedBy(key string, component conf.Component) bool {
 }
 
 // defaultOf returns the default of key in release v, and false if that release lacks the key. A zero v means the newest release. Only the
-// defaultOf of topics.exclude differs between releases (KIP-1074, 4.0).
+// default of topics.exclude differs between releases (KIP-1074, 4.0).
 func defaultOf(key string, v mm2.Version) (string, bool) {
 	k, ok := conf.LookupMM2Key(key)
 	if !ok || !v.IsZero() && !k.IsSupportedIn(v) {

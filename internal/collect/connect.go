@@ -379,9 +379,9 @@ func (c *ConnectClient) readTasks(ctx context.Context, m *MirrorConnector) {
 }
 
 func restFailureReason(err error) *snapshot.UnknownReason {
-	reason := &snapshot.UnknownReason{Code: "failed", API: snapshot.ConnectAPI, Why: err.Error()}
+	reason := &snapshot.UnknownReason{Code: snapshot.ReasonFailed, API: snapshot.ConnectAPI, Why: err.Error()}
 	if IsWorkerSilent(err) {
-		reason.Code = "timeout" // "unreachable" is for a Kafka cluster
+		reason.Code = snapshot.ReasonTimeout // ReasonUnreachable is for a Kafka cluster
 	}
 	return reason
 }
@@ -402,7 +402,7 @@ func FlowFromConnectors(source, target string, ms []MirrorConnector, v mm2.Versi
 	var cs snapshot.ConnectorConfigs
 	var tasks []snapshot.TaskStatus
 	var arns map[string]string
-	assigned := snapshot.UnknownFact[snapshot.AssignedGroups](&snapshot.UnknownReason{Code: "absent", Why: "the Connect cluster has no MirrorCheckpointConnector for " + source + "->" + target})
+	assigned := snapshot.UnknownFact[snapshot.AssignedGroups](&snapshot.UnknownReason{Code: snapshot.ReasonNoOrigin, Why: "the Connect cluster has no MirrorCheckpointConnector for " + source + "->" + target})
 	props := map[string]string{}
 	var names [2]string
 	var sources, checkpoints []MirrorConnector
@@ -477,7 +477,7 @@ func FlowFromConnectors(source, target string, ms []MirrorConnector, v mm2.Versi
 }
 
 // noStartTimes is the reason why task start times are unknown in Connect mode.
-var noStartTimes = &snapshot.UnknownReason{Code: "not-asked", API: snapshot.ConnectAPI, Why: "the Kafka Connect REST API does not report " +
+var noStartTimes = &snapshot.UnknownReason{Code: snapshot.ReasonNotAsked, API: snapshot.ConnectAPI, Why: "the Kafka Connect REST API does not report " +
 	"when tasks started"}
 
 // readConnect refreshes the flow's connectors, tasks and source offsets from the Connect REST API.

@@ -93,7 +93,7 @@ func stateOf[T any](f snapshot.Fact[T]) string {
 	if f.Reason() == nil {
 		return "not asked"
 	}
-	return f.Reason().Code
+	return string(f.Reason().Code)
 }
 
 func offsetsOf(t *testing.T, s *snapshot.Snapshot, alias string) string {

@@ -251,9 +251,9 @@ func (c *collector) setOtherSyncTopics(f *snapshot.Flow) {
 			reason = cl.leftoverSyncs.Reason()
 		default:
 			out = append(out, cl.leftoverSyncs.ValueOr(nil)...)
-			if w := cl.out.GroupsComplete.Reason(); w != nil && w.Code == "denied" && reason == nil {
+			if w := cl.out.GroupsComplete.Reason(); w != nil && w.Code == snapshot.ReasonDenied && reason == nil {
 				reason = &snapshot.UnknownReason{
-					Code:    "incomplete",
+					Code:    snapshot.ReasonIncomplete,
 					Cluster: alias,
 					API:     "Metadata",
 					Why: "without Describe on the cluster, " +

@@ -161,7 +161,7 @@ func hiddenTopicsWarning(ctx context.Context, c *wire.Client, alias string) []sn
 		return nil
 	}
 	return []snapshot.UnknownReason{{
-		Code:    "denied",
+		Code:    snapshot.ReasonDenied,
 		Cluster: alias,
 		API:     "DescribeCluster cluster",
 		Why: "topics that this principal cannot " +

@@ -27,7 +27,7 @@ func (cl *cluster) markIncompleteIfOmitted(unlisted []string, offsets map[string
 	i := slices.IndexFunc(unlisted, func(id string) bool { return len(offsets[id].Offsets) > 0 })
 	if i >= 0 && cl.topics[offsetsTopic] == nil {
 		cl.out.GroupsComplete = snapshot.UnknownFact[bool](&snapshot.UnknownReason{
-			Code:    "failed",
+			Code:    snapshot.ReasonFailed,
 			Cluster: cl.Alias,
 			API:     snapshot.ListGroupsOfBrokerPrefix + "s",
 			Why:     "group " + unlisted[i] + " has offsets but is not listed; this cluster may list only groups with members",

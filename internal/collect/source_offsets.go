@@ -105,7 +105,7 @@ func decodeSourcePartition(data []byte, connector string) (*sourcePartition, err
 // fetchSourceOffsets reads the offsets of all source connectors from the Connect REST API (KIP-875).
 func (c *collector) fetchSourceOffsets(ctx context.Context, f *snapshot.Flow) {
 	if f.SourceConnector == "" {
-		f.ConnectorOffsets = snapshot.UnknownFact[[]snapshot.ConnectorOffset](&snapshot.UnknownReason{Code: "absent", Why: "the Connect cluster has no MirrorSourceConnector for " + f.Name()})
+		f.ConnectorOffsets = snapshot.UnknownFact[[]snapshot.ConnectorOffset](&snapshot.UnknownReason{Code: snapshot.ReasonNoOrigin, Why: "the Connect cluster has no MirrorSourceConnector for " + f.Name()})
 		return
 	}
 	all, connectors := sourceOffsets{}, sourceConnectors(f)
@@ -141,10 +141,10 @@ func (c *collector) fetchOffsetsOf(ctx context.Context, f *snapshot.Flow, connec
 		get = c.connectOf(f).getOnce // workers before 3.5 lack this endpoint, so retrying a 404 is pointless
 	}
 	if _, err := get(ctx, path, &answer); err != nil {
-		unknown := &snapshot.UnknownReason{Code: "failed", API: "Connect REST GET " + path, Why: err.Error()}
+		unknown := &snapshot.UnknownReason{Code: snapshot.ReasonFailed, API: "Connect REST GET " + path, Why: err.Error()}
 		var he *httpError
 		if errors.As(err, &he) && he.status == http.StatusNotFound {
-			unknown.Code, unknown.Why = "unsupported", "Kafka Connect reports connector offsets from 3.5 on (KIP-875): "+err.Error()
+			unknown.Code, unknown.Why = snapshot.ReasonUnsupported, "Kafka Connect reports connector offsets from 3.5 on (KIP-875): "+err.Error()
 		}
 		return nil, unknown
 	}

@@ -26,7 +26,7 @@ func (c *collector) workerCluster(f *snapshot.Flow) *cluster {
 
 // explainForStrimzi replaces the explanation of a missing Connect internal topic with one that fits a flow run by Strimzi.
 func explainForStrimzi(f *snapshot.Flow, reason *snapshot.UnknownReason) *snapshot.UnknownReason {
-	if reason == nil || reason.Code != "absent" || f.Mode != mm2.ModeStrimzi {
+	if reason == nil || reason.Code != snapshot.ReasonNoOrigin || f.Mode != mm2.ModeStrimzi {
 		return reason
 	}
 	unknown := *reason

@@ -16,9 +16,9 @@ var coordinatorCodes = []kafka.ErrorCode{kafka.CoordinatorNotAvailable, kafka.Co
 // unknownReason converts a read error into the reason why a value is unknown. resource is the topic or group, if any.
 func unknownReason(alias, api, resource string, err error) *snapshot.UnknownReason {
 	if overdue := wire.AsDeadlineError(err); overdue != nil { // --deadline expired, which is not the fault of any one cluster
-		return &snapshot.UnknownReason{Code: "timeout", Why: overdue.Error()}
+		return &snapshot.UnknownReason{Code: snapshot.ReasonTimeout, Why: overdue.Error()}
 	}
-	unknown := &snapshot.UnknownReason{Code: "failed", Cluster: alias, API: api, Why: err.Error()}
+	unknown := &snapshot.UnknownReason{Code: snapshot.ReasonFailed, Cluster: alias, API: api, Why: err.Error()}
 	if resource != "" {
 		unknown.API += " " + resource
 	}
@@ -30,29 +30,29 @@ func unknownReason(alias, api, resource string, err error) *snapshot.UnknownReas
 		}
 		switch {
 		case we.Code.IsAuthorizationFailure():
-			unknown.Code = "denied"
+			unknown.Code = snapshot.ReasonDenied
 		case we.Code == kafka.UnsupportedVersion, wire.IsOldFormat(err):
-			unknown.Code = "unsupported"
+			unknown.Code = snapshot.ReasonUnsupported
 		case we.Hint == "" && slices.Contains(coordinatorCodes, we.Code): // Hint is set if an ACL caused the coordinator error
-			unknown.Code = "coordinator"
+			unknown.Code = snapshot.ReasonNoCoordinator
 		}
 	}
 	var ne net.Error
 	if errors.Is(err, context.DeadlineExceeded) || errors.As(err, &ne) && ne.Timeout() {
-		unknown.Code = "timeout"
+		unknown.Code = snapshot.ReasonTimeout
 	}
 	return unknown
 }
 
 func (cl *cluster) unreachableReason() *snapshot.UnknownReason {
 	if c := cl.out.ConnectionFailure; c != nil && c.Code == 0 { // deliberately not contacted (--source-lost)
-		return &snapshot.UnknownReason{Code: "given-up", Cluster: cl.Alias, Why: c.Why}
+		return &snapshot.UnknownReason{Code: snapshot.ReasonAssumedLost, Cluster: cl.Alias, Why: c.Why}
 	}
 	if c := cl.out.ConnectionFailure; c != nil && c.Code == wire.ConnectTooOld {
-		return &snapshot.UnknownReason{Code: "unsupported", Cluster: cl.Alias, Why: "the brokers are too old: see MM2D-004"}
+		return &snapshot.UnknownReason{Code: snapshot.ReasonUnsupported, Cluster: cl.Alias, Why: "the brokers are too old: see MM2D-004"}
 	}
 	return &snapshot.UnknownReason{
-		Code:    "unreachable",
+		Code:    snapshot.ReasonUnreachable,
 		Cluster: cl.Alias,
 		Why:     "the cluster is unreachable: see " + connectionFindingCode(cl.out.ConnectionFailure),
 	}

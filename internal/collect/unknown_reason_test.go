@@ -4,13 +4,14 @@ import (
 	"testing"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 )
 
 func TestUnknownReasonForBrokerErrors(t *testing.T) {
 	for _, c := range []struct {
 		err  wire.RequestError
-		want string
+		want snapshot.ReasonCode
 	}{
 		{wire.RequestError{Code: kafka.CoordinatorNotAvailable}, "coordinator"},
 		{wire.RequestError{Code: kafka.CoordinatorLoadInProgress}, "coordinator"},

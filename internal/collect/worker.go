@@ -26,7 +26,7 @@ func (c *collector) readWorker(ctx context.Context, f *snapshot.Flow) {
 		return
 	}
 	if !c.readsWorkerTopics(f) {
-		unknown := &snapshot.UnknownReason{Code: "not-asked", Why: "in Connect mode this is available only from the worker's own topics " +
+		unknown := &snapshot.UnknownReason{Code: snapshot.ReasonNotAsked, Why: "in Connect mode this is available only from the worker's own topics " +
 			"and its REST API"}
 		f.RunningConfig, f.AssignedGroups, f.Tasks = snapshot.UnknownFact[snapshot.ConnectorConfigs](unknown), snapshot.UnknownFact[snapshot.AssignedGroups](unknown), snapshot.UnknownFact[[]snapshot.TaskStatus](unknown)
 		f.ConnectorOffsets, f.CheckpointTaskStarts = snapshot.UnknownFact[[]snapshot.ConnectorOffset](unknown), snapshot.UnknownFact[[]int64](unknown)
@@ -102,7 +102,7 @@ func readWorkerTopic[S any](ctx context.Context, c *collector, f *snapshot.Flow,
 	switch st {
 	case snapshot.Absent:
 		return state, &snapshot.UnknownReason{
-			Code:    "absent",
+			Code:    snapshot.ReasonNoOrigin,
 			Cluster: cl.Alias,
 			API:     "Metadata " + topic,
 			Why: "the topic does not exist: " +
@@ -124,7 +124,7 @@ func readWorkerTopic[S any](ctx context.Context, c *collector, f *snapshot.Flow,
 		create: func() *summary { return &summary{state: empty()} },
 		add: func(s *summary, r *kafka.Record) {
 			if err := add(s.state, r); err != nil {
-				s.unreadable = append(s.unreadable, &snapshot.UnknownReason{Code: "unreadable", Cluster: cl.Alias, API: "Fetch " + topic,
+				s.unreadable = append(s.unreadable, &snapshot.UnknownReason{Code: snapshot.ReasonUnreadable, Cluster: cl.Alias, API: "Fetch " + topic,
 					Why: fmt.Sprintf("record at offset %d of partition %d: %v", r.Offset, r.Partition, err)})
 			}
 		},
@@ -137,7 +137,7 @@ func readWorkerTopic[S any](ctx context.Context, c *collector, f *snapshot.Flow,
 	}
 	if read.lacksOldest {
 		reason = unknownReason(cl.Alias, "Fetch", topic, errTooManyRecords)
-		reason.Code = "too-large"
+		reason.Code = snapshot.ReasonTooLarge
 	}
 	return read.summary.state, reason
 }
@@ -199,7 +199,7 @@ func assignedGroups(recs map[string]configRecord) snapshot.Fact[snapshot.Assigne
 	commit, ok := recs["commit-MirrorCheckpointConnector"]
 	if !ok || commit.value == nil {
 		if _, has := recs["connector-MirrorCheckpointConnector"]; !has {
-			return snapshot.UnknownFact[snapshot.AssignedGroups](&snapshot.UnknownReason{Code: "absent", Why: "the worker has no checkpoint connector"})
+			return snapshot.UnknownFact[snapshot.AssignedGroups](&snapshot.UnknownReason{Code: snapshot.ReasonNoOrigin, Why: "the worker has no checkpoint connector"})
 		}
 		return snapshot.KnownFact(snapshot.AssignedGroups{Time: recs["connector-MirrorCheckpointConnector"].time, Groups: []string{}})
 	}

@@ -9,7 +9,7 @@ import (
 )
 
 // CountWithNoun formats a count with a regular English noun, as in "1 record" or "3 records".
-func CountWithNoun(n int, thing string) string {
+func CountWithNoun[N int | int64](n N, thing string) string {
 	if n == 1 {
 		return "1 " + thing
 	}

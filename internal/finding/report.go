@@ -219,16 +219,16 @@ func (s *StageStatus) SetText(prefix, text string) {
 	}
 }
 
-// PartitionCondition classifies the state of a group partition: intended (the user excluded it or accepted its finding), expected (normal
+// Disposition classifies the state of a group partition: intended (the user excluded it or accepted its finding), expected (normal
 // operation), faulty or unknown.
-type PartitionCondition string
+type Disposition string
 
-// The conditions of a partition. Only DispositionFaulty affects the report's verdict and the exit code.
+// The dispositions of a partition. Only DispositionFaulty affects the report's verdict and the exit code.
 const (
-	DispositionIntended PartitionCondition = "intended"
-	DispositionExpected PartitionCondition = "expected"
-	DispositionFaulty   PartitionCondition = "faulty"
-	DispositionUnknown  PartitionCondition = "unknown"
+	DispositionIntended Disposition = "intended"
+	DispositionExpected Disposition = "expected"
+	DispositionFaulty   Disposition = "faulty"
+	DispositionUnknown  Disposition = "unknown"
 )
 
 // PartitionResult is the result for one group and source partition of a flow. A value that could not be determined is omitted, and the
@@ -240,7 +240,7 @@ type PartitionResult struct {
 	TargetTopic string                          `json:"targetTopic"`
 	TargetGroup string                          `json:"targetGroup"`
 	Partition   int32                           `json:"partition"`
-	Disposition PartitionCondition              `json:"disposition"`
+	Disposition Disposition                     `json:"disposition"`
 	Committed   CommittedOffsets                `json:"committed"`
 	Sync        snapshot.Fact[OffsetSyncRecord] `json:"sync,omitzero"`
 	Checkpoint  snapshot.Fact[OffsetPair]       `json:"checkpoint,omitzero"`

@@ -4,9 +4,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 )
 
-// ReasonCoordinatorUnavailable is the UnknownReason code for a group coordinator that was unavailable, loading or moving until the retries ran out.
-const ReasonCoordinatorUnavailable = "coordinator"
-
 // CoordinatorPartitionAndLeader returns the group's __consumer_offsets partition (-1 if unknown) and that partition's leader (-2 if unknown).
 func (model *Model) CoordinatorPartitionAndLeader(c *Cluster, group string) (part, leader int32) {
 	t := c.Topic("__consumer_offsets")

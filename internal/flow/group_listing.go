@@ -13,7 +13,7 @@ func (c *Cluster) ListGroupsError() *snapshot.UnknownReason {
 	if unknown == nil {
 		return nil
 	}
-	lacksCoordinator := unknown.API == "ListGroups" && unknown.Code == "failed"
+	lacksCoordinator := unknown.API == "ListGroups" && unknown.Code == snapshot.ReasonFailed
 	if lacksCoordinator || strings.HasPrefix(unknown.API, snapshot.ListGroupsOfBrokerPrefix) {
 		return unknown
 	}

@@ -45,7 +45,7 @@ func (model *Model) BrokerConfigInt(c *Cluster, key string) snapshot.Fact[int64]
 	n, err := strconv.ParseInt(strings.TrimSpace(x.Value), 10, 64)
 	if err != nil {
 		return snapshot.UnknownFact[int64](&snapshot.UnknownReason{
-			Code:    "unreadable",
+			Code:    snapshot.ReasonUnreadable,
 			Cluster: c.Alias,
 			API:     "DescribeConfigs broker",
 			Why:     key + " is not a number: " + x.Value,

@@ -5,7 +5,6 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
-	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
 	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
@@ -38,15 +37,6 @@ func (c *Cluster) HasTransactions() tristate.Value {
 		return tristate.No
 	}
 	return tristate.Unknown
-}
-
-// OffsetGap is a range between two replicated records in which the source has more offsets than the target. The extra offsets are
-// transaction markers, aborted or compacted records, or records that the source connector dropped.
-type OffsetGap struct{ Before, After syncstore.Sync }
-
-// Size returns how many more offsets the source has in this range than the target.
-func (g OffsetGap) Size() int64 {
-	return g.After.Upstream - g.Before.Upstream - (g.After.Downstream - g.Before.Downstream)
 }
 
 // IsSourceCompacted reports whether the source topic's cleanup.policy includes compact.

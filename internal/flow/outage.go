@@ -27,7 +27,7 @@ func (model *Model) OutageOf(c *Cluster) *Outage {
 	if !isKnown || c.ConnectionFailure != nil || model.IsFromPaste() {
 		return nil
 	}
-	o := &Outage{Brokers: len(listed) + len(c.OfflineBrokers)}
+	o := &Outage{Brokers: c.BrokerCount()}
 	for _, b := range listed {
 		if model.isSilent(c, b.ID) {
 			o.Silent = append(o.Silent, b)
@@ -43,7 +43,7 @@ func (model *Model) OutageOf(c *Cluster) *Outage {
 		return nil
 	}
 	for _, g := range c.Groups().OrZero() {
-		if reason := g.Offsets.Reason(); isUnanswered(reason) || reason != nil && reason.Code == ReasonCoordinatorUnavailable {
+		if reason := g.Offsets.Reason(); isUnanswered(reason) || reason != nil && reason.Code == snapshot.ReasonNoCoordinator {
 			o.UnreadGroups = append(o.UnreadGroups, g.ID)
 		}
 	}
@@ -88,4 +88,9 @@ func (model *Model) isSilent(c *Cluster, broker int32) bool {
 	return slices.ContainsFunc(model.Snap.FailedReads, isItsFailure) && !slices.ContainsFunc(c.Topics.OrZero(), hasServed)
 }
 
-func isUnanswered(r *snapshot.UnknownReason) bool { return r.IsRequestFailure() && r.Code != "denied" }
+func isUnanswered(r *snapshot.UnknownReason) bool {
+	return r.IsRequestFailure() && r.Code != snapshot.ReasonDenied
+}
+
+// BrokerCount includes the brokers that hold replicas and are down, which metadata does not list. It is 0 if it is unknown.
+func (c *Cluster) BrokerCount() int { return len(c.Brokers.OrZero()) + len(c.OfflineBrokers) }

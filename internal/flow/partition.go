@@ -179,3 +179,8 @@ func FormatOffsetOrNone(t int64, has bool) string {
 	}
 	return fmt.Sprint(t)
 }
+
+// FormatSyncOffsets is FormatOffsetSync without the position of the record.
+func FormatSyncOffsets(s snapshot.Sync) string {
+	return finding.FormatOffsetPair(s.Upstream, s.Downstream)
+}

@@ -13,7 +13,7 @@ func (model *Model) IsFromPaste() bool { return model.Snap.PastedInputs.IsOfflin
 // CLI output, because the user need not paste the checkpoints topic.
 func CheckpointUnknownReason(model *Model, s CheckSubject) *snapshot.UnknownReason {
 	if c := s.Row.Checkpoint(); c.Unknown() && !model.IsFromPaste() {
-		return cmp.Or(c.Reason(), &snapshot.UnknownReason{Code: "not-asked", Why: "not requested"})
+		return cmp.Or(c.Reason(), &snapshot.UnknownReason{Code: snapshot.ReasonNotAsked, Why: "not requested"})
 	}
 	return nil
 }

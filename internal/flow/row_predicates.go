@@ -31,7 +31,7 @@ func (row GroupPartition) evaluateCheckpointFilters() snapshot.Fact[bool] {
 	if g.Known {
 		why = t.why
 	}
-	return snapshot.UnknownFact[bool](&snapshot.UnknownReason{Code: "not-known", Why: "it is unknown whether the filters include it: " + why})
+	return snapshot.UnknownFact[bool](&snapshot.UnknownReason{Code: snapshot.ReasonDependsOnUnknown, Why: "it is unknown whether the filters include it: " + why})
 }
 
 func (row GroupPartition) KnownToPassCheckpointFilters() bool {

@@ -46,7 +46,7 @@ func resolveSettings(f *snapshot.Flow, coverage collected.Coverage) Settings {
 			s.UnknownReason = f.FileConfig.Reason()
 		}
 		if s.UnknownReason == nil {
-			s.UnknownReason = &snapshot.UnknownReason{Code: "not-asked", Why: "no configuration file was given, and MirrorMaker 2's internal topic " + f.WorkerName(mm2.ConfigStorageTopic) + " was not found on " + f.Target}
+			s.UnknownReason = &snapshot.UnknownReason{Code: snapshot.ReasonNotAsked, Why: "no configuration file was given, and MirrorMaker 2's internal topic " + f.WorkerName(mm2.ConfigStorageTopic) + " was not found on " + f.Target}
 		}
 	}
 	return s

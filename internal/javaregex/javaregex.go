@@ -87,8 +87,6 @@ func Compile(pattern string) (*Regexp, error) {
 
 func (r *Regexp) String() string { return r.pattern }
 
-func (r *Regexp) UnsupportedReason() string { return r.unsupportedReason }
-
 // MatchWhole reports whether all of s matches, like Java's Matcher.matches(). If known is false, matched is meaningless.
 func (r *Regexp) MatchWhole(s string) (matched, known bool) {
 	switch {

@@ -35,14 +35,14 @@ func TestMatchesJava(t *testing.T) {
 		patterns++
 		re, err := Compile(v.P)
 		if v.Fault != "" { // Java's parser crashes, so the result must not be reported as known
-			if err == nil && re.UnsupportedReason() == "" {
+			if err == nil && re.unsupportedReason == "" {
 				t.Errorf("%q: Java fails with %s, here it is taken for known", v.P, v.Fault)
 			}
 			continue
 		}
 		var bad *SyntaxError
 		if errors.As(err, &bad) != (v.Err != "") {
-			if err == nil && re.UnsupportedReason() != "" {
+			if err == nil && re.unsupportedReason != "" {
 				undecided++
 				continue
 			}
@@ -57,7 +57,7 @@ func TestMatchesJava(t *testing.T) {
 			}
 			continue
 		}
-		if re.UnsupportedReason() != "" {
+		if re.unsupportedReason != "" {
 			undecided++
 			continue
 		}
@@ -109,7 +109,7 @@ func TestMatchIsUnknownForSomePatternShapes(t *testing.T) {
 			}
 			m, known := re.MatchWhole(tc.s)
 			if known != tc.known || known && m != tc.matched {
-				t.Errorf("Match(%q) = %v, %v; want %v, %v (unknown: %q)", tc.s, m, known, tc.matched, tc.known, re.UnsupportedReason())
+				t.Errorf("Match(%q) = %v, %v; want %v, %v (unknown: %q)", tc.s, m, known, tc.matched, tc.known, re.unsupportedReason)
 			}
 		})
 	}

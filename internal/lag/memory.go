@@ -1,6 +1,7 @@
 package lag
 
 import (
+	"cmp"
 	"math"
 	"slices"
 
@@ -66,8 +67,8 @@ func (m measurement) compareWithEarlier() {
 	}
 	before := *now
 	now.seenMs, now.sourceTopicID = o.SnapshotEndMs-o.ClockCorrectionMs, o.SourceTopicID
-	now.stored = offsetIn(o.Stored, func(s snapshot.ConnectorOffset) int64 { return s.Offset })
-	now.synced = offsetIn(o.Syncs, func(s *snapshot.PartitionSyncs) int64 { return s.Newest.Upstream })
+	now.stored = snapshot.FactInState(o.Stored.OrZero().Offset, o.Stored.State())
+	now.synced = snapshot.FactInState(cmp.Or(o.Syncs.OrZero(), &snapshot.PartitionSyncs{}).Newest.Upstream, o.Syncs.State())
 	now.wasDown = o.IsDown
 	now.sourceEnd, now.lastStable = o.sourceEnd(), o.Source.OrZero().LastStable.ValueOr(o.sourceEnd())
 	now.targetEnd, now.hasTargetEnd = o.targetEnd()
@@ -85,16 +86,6 @@ func (m measurement) compareWithEarlier() {
 	if !o.hasJustStarted() {
 		m.UnchangedMs = m.msSince(now.unchangedSinceMs)
 	}
-}
-
-func offsetIn[T any](trace snapshot.Fact[T], offsetOf func(T) int64) snapshot.Fact[int64] {
-	switch {
-	case trace.Known():
-		return snapshot.KnownFact(offsetOf(trace.OrZero()))
-	case trace.Absent():
-		return snapshot.AbsentFact[int64]()
-	}
-	return snapshot.Fact[int64]{}
 }
 
 // isNewOffset is false if the earlier offset could not be read, because it may have been the same.

@@ -95,3 +95,7 @@ func (r VersionRange) String() string {
 	}
 	return r.From.String() + " - " + r.To.String()
 }
+
+// LosesSyncsAtRestart has the releases 3.4.1 to 3.7.0. Their checkpoint task translates from many offset syncs, but loads only
+// the newest of each partition when it starts (KAFKA-15905).
+const LosesSyncsAtRestart TranslationGenerationSet = 1<<Gen341 | 1<<Gen352

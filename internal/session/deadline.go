@@ -58,7 +58,7 @@ func (d deadline) CapToDeadline(pause time.Duration) time.Duration {
 func (s *Session) withDeadlineNote(before *snapshot.Snapshot) *snapshot.Snapshot {
 	once := *before
 	why := s.newDeadlineError().Error() + ": there was no time for a second snapshot, so everything was observed only once"
-	once.FailedReads = append(slices.Clip(once.FailedReads), snapshot.UnknownReason{Code: "timeout", Why: why})
+	once.FailedReads = append(slices.Clip(once.FailedReads), snapshot.UnknownReason{Code: snapshot.ReasonTimeout, Why: why})
 	return &once
 }
 

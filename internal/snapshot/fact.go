@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
+	"slices"
 )
 
 type FactState uint8
@@ -18,17 +19,19 @@ const (
 
 // UnknownReason explains why a fact is unknown. All facts that depend on the same failed request share one UnknownReason.
 type UnknownReason struct {
-	Code    string `json:"code"`              // "denied", "timeout", "unreachable", "unsupported", "not-asked", "coordinator", "failed"
-	Cluster string `json:"cluster,omitempty"` // alias
-	API     string `json:"api,omitempty"`     // the Kafka API or file that could not be read
-	Why     string `json:"why"`               // the broker's error and an explanation
+	Code    ReasonCode `json:"code"`
+	Cluster string     `json:"cluster,omitempty"` // alias
+	API     string     `json:"api,omitempty"`     // the Kafka API or file that could not be read
+	Why     string     `json:"why"`               // the broker's error and an explanation
 }
 
 // NotAsked is the reason for a fact that was not requested.
-func NotAsked(why string) *UnknownReason { return &UnknownReason{Code: "not-asked", Why: why} }
+func NotAsked(why string) *UnknownReason { return &UnknownReason{Code: ReasonNotAsked, Why: why} }
 
 // Undetermined returns the reason for a value that cannot be concluded from the known facts.
-func Undetermined(why string) *UnknownReason { return &UnknownReason{Code: "undetermined", Why: why} }
+func Undetermined(why string) *UnknownReason {
+	return &UnknownReason{Code: ReasonUndetermined, Why: why}
+}
 
 // OrNotRequested returns reason or, if that is nil, the reason of a value that was not requested.
 func OrNotRequested(reason *UnknownReason) *UnknownReason {
@@ -37,7 +40,7 @@ func OrNotRequested(reason *UnknownReason) *UnknownReason {
 
 // IsRequestFailure reports whether the value is unknown because a request was denied, timed out, could not connect or failed otherwise.
 func (unknown *UnknownReason) IsRequestFailure() bool {
-	return unknown != nil && (unknown.Code == "denied" || unknown.Code == "timeout" || unknown.Code == "unreachable" || unknown.Code == "failed")
+	return unknown != nil && slices.Contains([]ReasonCode{ReasonDenied, ReasonTimeout, ReasonUnreachable, ReasonFailed}, unknown.Code)
 }
 
 // ConnectAPI is the UnknownReason.API of a request to a Connect worker.
@@ -45,7 +48,7 @@ const ConnectAPI = "Connect REST"
 
 // IsWorkerSilent reports whether a Connect worker refused the connection, or did not answer in time.
 func (unknown *UnknownReason) IsWorkerSilent() bool {
-	return unknown != nil && unknown.API == ConnectAPI && unknown.Code == "timeout"
+	return unknown != nil && unknown.API == ConnectAPI && unknown.Code == ReasonTimeout
 }
 
 // HasSameCause reports whether two facts are unknown for one reason, whichever requests would have read them.
@@ -198,3 +201,15 @@ func ConvertMissingFact[T, U any](f Fact[U]) Fact[T] {
 
 // ListGroupsOfBrokerPrefix is the prefix of UnknownReason.API if a broker failed to list its groups. Stored snapshots depend on this text.
 const ListGroupsOfBrokerPrefix = "ListGroups broker"
+
+// FactInState returns a fact with the given state. It has the value only if it is known, and no reason, so that JSON omits an
+// unknown one.
+func FactInState[T any](value T, state FactState) Fact[T] {
+	switch state {
+	case Known:
+		return KnownFact(value)
+	case Absent:
+		return AbsentFact[T]()
+	}
+	return Fact[T]{}
+}

@@ -31,9 +31,6 @@ type RecordExcerpts struct {
 	Checkpoints []Checkpoint `json:"checkpoints,omitempty"`
 }
 
-// ReasonNotPasted is the UnknownReason code for a value that the pasted command output does not show.
-const ReasonNotPasted = "not-pasted"
-
 func (p *PastedInputs) IsOffline() bool { return p != nil && p.Offline }
 
 func (p *PastedInputs) HasMissingData() bool {

@@ -211,6 +211,9 @@ type Partition struct {
 	EpochEnds       Fact[[]LeaderEpochEndOffset] `json:"epochs,omitzero"` // end offset of each leader epoch that a group committed, sorted by epoch
 }
 
+// IsEmpty reports whether the partition is known to hold no records.
+func (p Partition) IsEmpty() bool { return p.End.Known() && p.End.OrZero() == p.Start.OrZero() }
+
 // MayBeTruncatedSince reports whether the log may have lost records of a commit's leader epoch (KIP-320). A leader never
 // truncates its current epoch. A commit without an epoch is not checked, just as by a consumer.
 func (p Partition) MayBeTruncatedSince(commitEpoch int32) bool {

@@ -2,12 +2,8 @@ package snapshot
 
 import "slices"
 
-// These identify the entry of Snapshot.FailedReads for a state file.
-const (
-	stateFileAPI    = "state file"
-	stateAbsent     = "absent"
-	stateUnreadable = "unreadable"
-)
+// stateFileAPI identifies the entry of Snapshot.FailedReads for a state file.
+const stateFileAPI = "state file"
 
 // UnreadState is a state file that a diagnosis had to do without.
 type UnreadState struct {
@@ -22,9 +18,9 @@ func (s *Snapshot) SetUnreadState(state *UnreadState) {
 	if state == nil {
 		return
 	}
-	reason := UnknownReason{Code: stateAbsent, API: stateFileAPI, Why: state.Why}
+	reason := UnknownReason{Code: ReasonNoOrigin, API: stateFileAPI, Why: state.Why}
 	if state.Exists {
-		reason.Code = stateUnreadable
+		reason.Code = ReasonUnreadable
 	}
 	s.FailedReads = append(s.FailedReads, reason)
 }
@@ -35,7 +31,7 @@ func (s *Snapshot) UnreadState() *UnreadState {
 	if at < 0 {
 		return nil
 	}
-	return &UnreadState{Why: s.FailedReads[at].Why, Exists: s.FailedReads[at].Code == stateUnreadable}
+	return &UnreadState{Why: s.FailedReads[at].Why, Exists: s.FailedReads[at].Code == ReasonUnreadable}
 }
 
 func isAboutStateFile(reason UnknownReason) bool { return reason.API == stateFileAPI }

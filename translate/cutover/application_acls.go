@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/acl/access"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/inventory"
 )
@@ -83,7 +84,7 @@ func (r *Readiness) compareACLs(apps access.Applications, source, target *flow.C
 	onSource, sourceReason := source.Authorizer()
 	onTarget, targetReason := target.Authorizer()
 	switch {
-	case targetReason != nil && targetReason.Code == "none":
+	case targetReason != nil && targetReason.Code == snapshot.ReasonNoAuthorizer:
 		if len(source.Acls.ValueOr(nil))+len(target.Acls.ValueOr(nil)) > 0 {
 			r.noteUncheckedACLs(": its brokers do not name their authorizer")
 		}

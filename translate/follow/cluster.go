@@ -122,7 +122,7 @@ func (c *cluster) updateTopic(t wire.Topic) (changed bool) {
 	}
 	now := snapshot.Topic{Name: t.Name, ID: t.ID, Internal: t.Internal}
 	if t.Err != nil {
-		now.UnknownReason = &snapshot.UnknownReason{Code: "failed", Why: t.Err.Error()}
+		now.UnknownReason = &snapshot.UnknownReason{Code: snapshot.ReasonFailed, Why: t.Err.Error()}
 	}
 	for _, p := range t.Partitions {
 		now.Partitions = append(now.Partitions, snapshot.Partition{ID: p.ID, Leader: p.Leader})

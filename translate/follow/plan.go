@@ -25,13 +25,13 @@ func baseSnapshotOf(survey *snapshot.Snapshot) snapshot.Snapshot {
 		f := &frame.Flows[i]
 		f.CheckpointSummary = snapshot.AbsentFact[snapshot.CheckpointSummary]()
 		if f.Syncs.Absent() { // treat as unknown, not absent: MirrorMaker 2 may create the offset-syncs topic later
-			f.Syncs = snapshot.UnknownFact[snapshot.OffsetSyncSummary](&snapshot.UnknownReason{Code: "incomplete", Why: "their topic did not exist"})
+			f.Syncs = snapshot.UnknownFact[snapshot.OffsetSyncSummary](&snapshot.UnknownReason{Code: snapshot.ReasonIncomplete, Why: "their topic did not exist"})
 		}
 	}
 	return frame
 }
 
-var notDescribed = &snapshot.UnknownReason{Code: "not-asked", Why: "follow does not describe source groups"}
+var notDescribed = &snapshot.UnknownReason{Code: snapshot.ReasonNotAsked, Why: "follow does not describe source groups"}
 
 func (f *Follower) newPlanDraft(sel planner.Selection, groups []*group, now time.Time) (*planner.Draft, error) {
 	sources, targets := make([]snapshot.Group, 0, len(groups)), make([]snapshot.Group, 0, len(groups))

@@ -6,7 +6,6 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
-	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -85,7 +84,7 @@ func failedRequestBehind(p problem) problem {
 	}
 	reason := read.cause()
 	isOfRequest := reason != nil && reason.API != ""
-	if isOfRequest && (reason.Code == "failed" || reason.Code == "timeout" || reason.Code == flow.ReasonCoordinatorUnavailable) {
+	if isOfRequest && (reason.Code == snapshot.ReasonFailed || reason.Code == snapshot.ReasonTimeout || reason.Code == snapshot.ReasonNoCoordinator) {
 		return failedRequest{reason}
 	}
 	return nil

@@ -11,7 +11,7 @@ import (
 )
 
 // notAsked is the reason for a fact that is unknown because it was never requested from the cluster.
-var notAsked = &snapshot.UnknownReason{Code: "not-asked", Why: "not requested"}
+var notAsked = &snapshot.UnknownReason{Code: snapshot.ReasonNotAsked, Why: "not requested"}
 
 func clusterInfo(c *flow.Cluster, lost bool) plan.Cluster {
 	return plan.Cluster{Alias: c.Alias, ID: c.ID.OrZero(), Bootstrap: slices.Clone(c.Bootstrap), Lost: lost}
@@ -55,7 +55,7 @@ func wasNeverWritten(c *flow.Cluster, topic string) bool {
 func idsDiffer(a, b string) bool { return a != "" && b != "" && a != b }
 
 func failedBecause(why string) *snapshot.UnknownReason {
-	return &snapshot.UnknownReason{Code: "failed", Why: why}
+	return &snapshot.UnknownReason{Code: snapshot.ReasonFailed, Why: why}
 }
 
 func commitOf(o snapshot.CommittedOffset) *plan.CommittedOffset {

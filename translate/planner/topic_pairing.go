@@ -80,12 +80,12 @@ type (
 )
 
 func (u unreadSample) cause() *snapshot.UnknownReason {
-	reason := &snapshot.UnknownReason{Code: "failed", API: "Fetch", Why: u.target.Failure.Reason}
+	reason := &snapshot.UnknownReason{Code: snapshot.ReasonFailed, API: "Fetch", Why: u.target.Failure.Reason}
 	switch {
 	case u.target.Failure.Denied:
-		reason.Code = "denied"
+		reason.Code = snapshot.ReasonDenied
 	case u.target.Failure.OldFormat:
-		reason.Code = "unsupported"
+		reason.Code = snapshot.ReasonUnsupported
 	}
 	return reason
 }

@@ -48,8 +48,8 @@ func commitsOf(row flow.GroupPartition) finding.Chain {
 	c := finding.Chain{Flow: f.Name(), Group: row.Group, Topic: row.Topic, TargetTopic: row.TargetTopicName, Partition: row.Part}
 	c.SourceCommit = commitLink(f, row.SourceCommit(), flow.LookupGroup(f.Src, row.Group), row.SourcePartition())
 	c.TargetCommit = commitLink(f, row.TargetCommit(), row.TargetGroup(), row.TargetPartition())
-	c.SourceCommit.Source = offsetFact(row.SourceOffset().Get())
-	c.TargetCommit.Target = offsetFact(row.TargetOffset().Get())
+	c.SourceCommit.Source = snapshot.FactInState(row.SourceOffset().Get())
+	c.TargetCommit.Target = snapshot.FactInState(row.TargetOffset().Get())
 	return c
 }
 
@@ -72,21 +72,10 @@ func commitLink(
 func pairLink(f *flow.Flow, state snapshot.FactState, pair syncstore.Sync) finding.Link {
 	return finding.Link{
 		State:      stateOfFact[state],
-		Source:     offsetFact(pair.Upstream, state),
-		Target:     offsetFact(pair.Downstream, state),
+		Source:     snapshot.FactInState(pair.Upstream, state),
+		Target:     snapshot.FactInState(pair.Downstream, state),
 		AgeSeconds: ageOf(f, pair.Time),
 	}
-}
-
-// offsetFact has no reason for an unknown offset, so that JSON omits it.
-func offsetFact(offset int64, state snapshot.FactState) snapshot.Fact[int64] {
-	switch state {
-	case snapshot.Known:
-		return snapshot.KnownFact(offset)
-	case snapshot.Absent:
-		return snapshot.AbsentFact[int64]()
-	}
-	return snapshot.Fact[int64]{}
 }
 
 func ageOf(f *flow.Flow, timeMs int64) *int64 {

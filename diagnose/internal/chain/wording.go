@@ -56,7 +56,7 @@ func ageNote(link finding.Link) string {
 
 func syncNote(row flow.GroupPartition, faults Faults) string {
 	source := row.SourcePartition().OrZero()
-	isEmpty := source.End.Known() && source.End.OrZero() == source.Start.ValueOr(-1)
+	isEmpty := source.IsEmpty()
 	sync, isBehindCheckpoint := outcome.SyncBehindCheckpoint(row)
 	switch {
 	case row.TargetPartition().Absent():

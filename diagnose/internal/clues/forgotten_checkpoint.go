@@ -30,7 +30,7 @@ func MayBeForgottenByUnseenRestart(row flow.GroupPartition) bool {
 
 func mayBeForgotten(row flow.GroupPartition) bool {
 	f, syncs := row.Flow, row.SyncSummary().OrZero()
-	mayHaveBug := f.PossibleReleases().TranslationGenerations&mm2.GenerationsBetween(mm2.Gen341, mm2.Gen352) != 0
+	mayHaveBug := f.PossibleReleases().TranslationGenerations&mm2.LosesSyncsAtRestart != 0
 	isBelowNewestSync := syncs != nil && row.SourceOffset().ValueOr(flow.UnboundedOffset) < syncs.Newest.Upstream
 	return mayHaveBug && isBelowNewestSync && flow.AwaitsGroupOffsetSync(f.Model, flow.CheckSubject{Flow: f, Row: row})
 }

@@ -54,20 +54,20 @@ type Authorizer struct {
 	superUsers        []string // super.users
 }
 
-// NewAuthorizer takes a cluster's ACLs and broker settings, or returns the reason why they cannot be evaluated. The reason has the code "none"
+// NewAuthorizer takes a cluster's ACLs and broker settings, or returns the reason why they cannot be evaluated. The reason is ReasonNoAuthorizer
 // if the cluster has no authorizer.
 func NewAuthorizer(alias string, acls snapshot.Fact[[]snapshot.Acl], settings snapshot.Fact[[]snapshot.ConfigEntry]) (Authorizer, *snapshot.UnknownReason) {
 	rules, st := acls.Get()
 	switch st {
 	case snapshot.Absent:
-		return Authorizer{}, &snapshot.UnknownReason{Code: "none", Why: "the cluster has no authorizer"}
+		return Authorizer{}, &snapshot.UnknownReason{Code: snapshot.ReasonNoAuthorizer, Why: "the cluster has no authorizer"}
 	case snapshot.Unknown:
-		notAsked := &snapshot.UnknownReason{Code: "not-asked", Cluster: alias, API: "DescribeAcls", Why: "not requested"}
+		notAsked := &snapshot.UnknownReason{Code: snapshot.ReasonNotAsked, Cluster: alias, API: "DescribeAcls", Why: "not requested"}
 		return Authorizer{}, cmp.Or(acls.Reason(), notAsked)
 	}
 	if !settings.Known() {
 		notAsked := &snapshot.UnknownReason{
-			Code:    "not-asked",
+			Code:    snapshot.ReasonNotAsked,
 			Cluster: alias,
 			API:     "DescribeConfigs broker",
 			Why:     "the authorizer's settings were not requested",
@@ -84,11 +84,11 @@ func NewAuthorizer(alias string, acls snapshot.Fact[[]snapshot.Acl], settings sn
 	setting := func(key string) string { return strings.TrimSpace(entry(key).Value) }
 	name := setting("authorizer.class.name")
 	if name == "" {
-		return Authorizer{}, &snapshot.UnknownReason{Code: "none", Why: "the cluster has no authorizer"}
+		return Authorizer{}, &snapshot.UnknownReason{Code: snapshot.ReasonNoAuthorizer, Why: "the cluster has no authorizer"}
 	}
 	if !slices.Contains(authorizers, name) {
 		return Authorizer{}, &snapshot.UnknownReason{
-			Code:    "undetermined",
+			Code:    snapshot.ReasonUndetermined,
 			Cluster: alias,
 			Why:     fmt.Sprintf("the authorizer %q applies its own rules", name),
 		}

@@ -66,7 +66,7 @@ func (c *cluster) add(o *toolOutput) {
 	if id := o.Option("group"); id != "" && o.Tool == paste.ToolConsumerGroups && c.group(id).Committed == nil {
 		reason := notPastedReason(c.Alias, "the command at %s failed with %s", o.location(), o.Failure)
 		if strings.Contains(o.Failure, "Coordinator") {
-			reason.Code = "coordinator"
+			reason.Code = snapshot.ReasonNoCoordinator
 		}
 		c.group(id).State, c.group(id).Offsets = snapshot.UnknownFact[kafka.GroupState](reason), snapshot.UnknownFact[[]snapshot.CommittedOffset](reason)
 	}

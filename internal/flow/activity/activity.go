@@ -36,8 +36,7 @@ func IsMM2Active(f *flow.Flow, records bool) tristate.Value {
 	}
 	p, _ := Liveness(f)
 	newest, ok := LastActivity(f)
-	toldByConnect := f.RunsOnConnect() && p == LivenessRunning
-	if records && !toldByConnect && f.Model.SnapshotStartMs-newest.At > 1000+heartbeatJitterMs {
+	if records && !IsRunningOnConnect(f) && f.Model.SnapshotStartMs-newest.At > 1000+heartbeatJitterMs {
 		return tristate.Unknown
 	}
 	if p == LivenessRunning {
@@ -96,4 +95,10 @@ func anyTargetPartitionGrew(f *flow.Flow) bool {
 		}
 	}
 	return false
+}
+
+// IsRunningOnConnect reports whether the flow runs on Kafka Connect, and is seen to be alive there.
+func IsRunningOnConnect(f *flow.Flow) bool {
+	state, _ := Liveness(f)
+	return f.RunsOnConnect() && state == LivenessRunning
 }

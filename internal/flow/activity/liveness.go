@@ -195,7 +195,7 @@ func MM2DownReason(f *flow.Flow) *snapshot.UnknownReason {
 	if n, parts := TotalLag(f); n > 0 {
 		why += fmt.Sprintf(". According to its offset syncs, replication lag is %s in %s", finding.CountWithNoun(int(n), "source offset"), finding.CountWithNoun(parts, "partition"))
 	}
-	found.down = &snapshot.UnknownReason{Code: "one-look", Cluster: f.Target, Why: why}
+	found.down = &snapshot.UnknownReason{Code: snapshot.ReasonNeedsSecondSnapshot, Cluster: f.Target, Why: why}
 	return found.down
 }
 

@@ -74,7 +74,7 @@ func HasConsumedPastTargetOffset(row flow.GroupPartition) bool {
 func MayBeFrozenByRestart(row flow.GroupPartition) (loaded snapshot.Sync, mayBeFrozen bool) {
 	f, checkpoint, syncs := row.Flow, row.Checkpoint().OrZero(), row.SyncSummary().OrZero()
 	start, isStartKnown := f.LastCheckpointTaskStartTime()
-	mayHaveBug := f.PossibleReleases().TranslationGenerations&mm2.GenerationsBetween(mm2.Gen341, mm2.Gen352) != 0
+	mayHaveBug := f.PossibleReleases().TranslationGenerations&mm2.LosesSyncsAtRestart != 0
 	wasPassedOver := isStartKnown && checkpoint.Time < start && start < f.LastCheckpointTime()
 	if syncs == nil || !mayHaveBug || !wasPassedOver || !HasConsumedPastTargetOffset(row) {
 		return loaded, false
@@ -98,7 +98,7 @@ func IsCommitOverdue(row flow.GroupPartition, c snapshot.Checkpoint) bool {
 // MayLagBehindLoadedSyncs reports whether KAFKA-15905 is a possible reason why a group lacks a checkpoint.
 func MayLagBehindLoadedSyncs(row flow.GroupPartition) bool {
 	f, syncs := row.Flow, row.SyncSummary().OrZero()
-	mayHaveBug := f.PossibleReleases().TranslationGenerations&mm2.GenerationsBetween(mm2.Gen341, mm2.Gen352) != 0
+	mayHaveBug := f.PossibleReleases().TranslationGenerations&mm2.LosesSyncsAtRestart != 0
 	isBelowNewestSync := syncs != nil && syncs.Newest.Upstream > row.SourceOffset().OrZero()
 	return mayHaveBug && isBelowNewestSync && row.Checkpoint().Absent() && f.LastCheckpointTime() != 0
 }
@@ -108,7 +108,7 @@ func MayLagBehindLoadedSyncs(row flow.GroupPartition) bool {
 // deadline: a task that started since has nothing older, and one that holds an older sync would have used it by now.
 func IsBehindItsTask(row flow.GroupPartition) bool {
 	f, offset := row.Flow, row.SourceOffset().OrZero()
-	hasBug := f.PossibleReleases().TranslationGenerations&^mm2.GenerationsBetween(mm2.Gen341, mm2.Gen352) == 0
+	hasBug := f.PossibleReleases().TranslationGenerations&^mm2.LosesSyncsAtRestart == 0
 	isInLog := offset >= row.SourcePartition().OrZero().Start.ValueOr(flow.UnboundedOffset)
 	if !hasBug || !isInLog || !row.IsAssignedToCheckpointTask().OrZero() || !MayLagBehindLoadedSyncs(row) {
 		return false

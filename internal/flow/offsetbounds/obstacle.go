@@ -7,6 +7,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
 	"github.com/mm2doctor/mm2doctor/internal/offset/account"
+	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -21,7 +22,7 @@ type Obstacle struct {
 	// IsPending is set if the group does not have Offset yet, and MirrorMaker 2 is about to commit it.
 	IsPending bool
 	Rewind    snapshot.OffsetSyncRewind // where replication rewound; for UnfinishedPass and AbandonedPass
-	Jump      flow.OffsetGap            // the source offsets that replication jumped over; for AbandonedPass
+	Jump      loss.Hole                 // the source offsets that replication jumped over; for AbandonedPass
 }
 
 // ObstacleKind says why a group would skip records if it resumed at a target offset. In the names below, a pass is a
@@ -51,7 +52,7 @@ func DescribeObstacle(row flow.GroupPartition, o *Obstacle) string {
 	}
 	then := unfinished
 	if o.Kind == AbandonedPass {
-		then = fmt.Sprintf("%s forward between %d and %d", jumped, o.Jump.Before.Upstream, o.Jump.After.Upstream)
+		then = fmt.Sprintf("%s forward between %d and %d", jumped, o.Jump.Source.Start, o.Jump.Source.End)
 	}
 	return fmt.Sprintf("%s %s past unconsumed records that were not replicated again: "+
 		"replication of %s-%d went back from source offset %d to %d, and %s",
@@ -78,7 +79,7 @@ type rewindHistory struct {
 	hasCaughtUp    bool // replication has again reached the last offset sync before the furthest rewind
 	// jump is the largest gap between two offset syncs after the furthest rewind in which replication left out source
 	// offsets that it had replicated before that rewind. It is nil if there is none.
-	jump *flow.OffsetGap
+	jump *loss.Hole
 	// beforeJump is an Account that covers the target log only up to the end of jump. The Account of the whole log is
 	// not enough: package proof takes such a gap for a sign of transactions or compaction, and then no longer matches
 	// source to target offsets between any two offset syncs, not even those before the rewind.
@@ -90,10 +91,10 @@ type rewindHistory struct {
 // checks to find out whether records are skipped for certain.
 func (h *rewindHistory) rewindObstacle(whole *account.Account, p account.Proposal, settled account.Settlement) *Obstacle {
 	o := &Obstacle{Kind: UnfinishedPass, Offset: p.Offset, Rewind: *h.furthest}
-	if h.jump != nil && p.Commit < h.jump.After.Upstream {
+	if h.jump != nil && p.Commit < h.jump.Source.End {
 		o.Kind, o.Jump = AbandonedPass, *h.jump
-		isFinal := h.last.After.Downstream < h.jump.After.Downstream // no rewind follows the jump
-		if isFinal && p.Offset <= h.jump.After.Downstream && h.beforeJump.IsKnownToSkipRecords(p) {
+		isFinal := h.last.After.Downstream < h.jump.Target.End // no rewind follows the jump
+		if isFinal && p.Offset <= h.jump.Target.End && h.beforeJump.IsKnownToSkipRecords(p) {
 			settled = h.beforeJump.Settle(p)
 		}
 	}
@@ -116,11 +117,12 @@ func (h *rewindHistory) rewindObstacle(whole *account.Account, p account.Proposa
 func newRewindHistory(p account.Partitions, syncs []syncstore.Sync) rewindHistory {
 	var h rewindHistory
 	for i := 1; i < len(syncs); i++ {
-		step := flow.OffsetGap{Before: syncs[i-1], After: syncs[i]}
+		before, after := syncs[i-1], syncs[i]
+		step := loss.BetweenSyncs(before, after)
 		switch {
-		case step.After.Upstream <= step.Before.Upstream:
-			h.last = &snapshot.OffsetSyncRewind{Before: snapshot.Sync(step.Before), After: snapshot.Sync(step.After)}
-			if h.furthest == nil || step.Before.Upstream > h.furthest.Before.Upstream {
+		case after.Upstream <= before.Upstream:
+			h.last = &snapshot.OffsetSyncRewind{Before: snapshot.Sync(before), After: snapshot.Sync(after)}
+			if h.furthest == nil || before.Upstream > h.furthest.Before.Upstream {
 				h.furthest, h.jump = h.last, nil
 			}
 		case h.furthest != nil && isJump(step, h.furthest.Before.Upstream) && (h.jump == nil || step.Size() > h.jump.Size()):
@@ -129,7 +131,7 @@ func newRewindHistory(p account.Partitions, syncs []syncstore.Sync) rewindHistor
 	}
 	h.hasCaughtUp = h.furthest != nil && syncs[len(syncs)-1].Upstream >= h.furthest.Before.Upstream
 	if h.jump != nil {
-		p.Target.End = h.jump.After.Downstream
+		p.Target.End = h.jump.Target.End
 		h.beforeJump = account.FromSyncs(p)
 	}
 	return h
@@ -139,7 +141,7 @@ func newRewindHistory(p account.Partitions, syncs []syncstore.Sync) rewindHistor
 // reached is the source offset that it had reached before the rewind, and only gaps that begin below it count. If the
 // gap also ends at or below reached, up to one extra source offset per record is allowed, as it may be a transaction
 // marker.
-func isJump(g flow.OffsetGap, reached int64) bool {
-	markers := g.After.Downstream - g.Before.Downstream
-	return g.Before.Upstream < reached && g.Size() > 0 && (g.After.Upstream > reached || g.Size() > markers)
+func isJump(g loss.Hole, reached int64) bool {
+	markers := g.Target.Len()
+	return g.Source.Start < reached && g.Size() > 0 && (g.Source.End > reached || g.Size() > markers)
 }

@@ -2,7 +2,6 @@ package render
 
 import (
 	"cmp"
-	"fmt"
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/term"
@@ -107,11 +106,4 @@ func (p *printer) adviceFor(k compare.RecordStatus) string {
 		return text
 	}
 	return ""
-}
-
-func plural(n int64, noun string) string {
-	if n != 1 {
-		noun += "s"
-	}
-	return fmt.Sprintf("%d %s", n, noun)
 }

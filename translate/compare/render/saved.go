@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/compare"
 )
@@ -26,7 +27,7 @@ func countSaved(counts compare.RecordCounts) int64 { return counts.Sum(compare.E
 
 // writeSaved writes the short screen of a complete export. It ends with what to do.
 func (p *printer) writeSaved() {
-	headline := fmt.Sprintf("%s->%s: %s that %s lacks", p.Source, p.Target, plural(countSaved(p.Counts), "record"), p.Target)
+	headline := fmt.Sprintf("%s->%s: %s that %s lacks", p.Source, p.Target, finding.CountWithNoun(countSaved(p.Counts), "record"), p.Target)
 	if !p.Since.IsZero() {
 		headline += ", among those that --since selects"
 	}

@@ -87,13 +87,13 @@ func (p *printer) summary() string {
 	var parts []string
 	topics := func(what string, is func(compare.TopicResult) bool) {
 		if n := len(p.Topics) - len(slices.DeleteFunc(slices.Clone(p.Topics), is)); n > 0 {
-			parts = append(parts, plural(int64(n), "topic")+" "+what)
+			parts = append(parts, finding.CountWithNoun(n, "topic")+" "+what)
 		}
 	}
 	topics("without a target topic", func(t compare.TopicResult) bool { return t.TargetTopicMissing })
 	parts = append(parts, p.formatCounts(p.Counts)...)
 	topics("not fully checked", func(t compare.TopicResult) bool { return len(t.InconclusiveReasons) > 0 })
-	same := plural(p.Counts[compare.Same], "record")
+	same := finding.CountWithNoun(p.Counts[compare.Same], "record")
 	if !p.Since.IsZero() {
 		same += " since " + p.Since.Format(time.RFC3339)
 	}
@@ -102,7 +102,7 @@ func (p *printer) summary() string {
 	case p.Verdict == compare.VerdictComplete && !p.IsMeaningful() && p.Shard != nil:
 		return "this shard has no records to compare"
 	case p.Verdict == compare.VerdictComplete:
-		sentences = []string{fmt.Sprintf("every record that the source has is on the target, once and in order: %s in %s", same, plural(int64(len(p.Topics)), "topic"))}
+		sentences = []string{fmt.Sprintf("every record that the source has is on the target, once and in order: %s in %s", same, finding.CountWithNoun(len(p.Topics), "topic"))}
 	case p.Verdict == compare.VerdictSampleMatches:
 		sentences = append(sentences, "a sample of "+same+" matches on both sides; other records were not compared")
 	case slices.ContainsFunc(p.Topics, isSampled):
@@ -143,7 +143,7 @@ func (p *printer) formatCounts(c compare.RecordCounts) (parts []string) {
 		}
 		part := fmt.Sprintf("%d %s", c[kind], StatusPhrase(kind))
 		if kind == compare.Duplicated {
-			part = plural(c[kind], "duplicate")
+			part = finding.CountWithNoun(c[kind], "duplicate")
 		}
 		if slices.Contains(p.Allowed, kind) {
 			part += " (accepted)"
@@ -189,7 +189,7 @@ func (p *printer) writeDetails(topics []compare.TopicResult) {
 	topics = slices.DeleteFunc(topics, func(t compare.TopicResult) bool { return t.Verdict == compare.VerdictComplete && len(t.Notes) == 0 })
 	for i, t := range topics {
 		if fmt.Fprintln(&p.out); i == maxTopics && !p.Verbose {
-			fmt.Fprintf(&p.out, "and %s (-v)\n", plural(int64(len(topics)-i), "more topic"))
+			fmt.Fprintf(&p.out, "and %s (-v)\n", finding.CountWithNoun(len(topics)-i, "more topic"))
 			return
 		}
 		p.writeWrapped(p.Screen.Sanitize(t.Topic), term.StyleBold, "")
@@ -210,7 +210,7 @@ func (p *printer) writeTopic(t compare.TopicResult) {
 	}
 	for _, kind := range compare.RetentionOrCompactionStatuses {
 		if n := t.Counts[kind]; n > 0 {
-			p.writeLabeledLine("removed", term.StyleFaint, plural(n, "record")+" "+StatusPhrase(kind))
+			p.writeLabeledLine("removed", term.StyleFaint, finding.CountWithNoun(n, "record")+" "+StatusPhrase(kind))
 		}
 	}
 	for i, doubt := range t.InconclusiveReasons {
@@ -221,7 +221,7 @@ func (p *printer) writeTopic(t compare.TopicResult) {
 		p.writeLabeledLine("unknown", term.StyleUnknown, doubt)
 	}
 	if s := t.Sample; s != nil {
-		text := fmt.Sprintf("%s of up to %d offsets (random ones, and the ends of each partition), out of %d offsets", plural(int64(s.Blocks), "block"), s.BlockSize, s.Offsets)
+		text := fmt.Sprintf("%s of up to %d offsets (random ones, and the ends of each partition), out of %d offsets", finding.CountWithNoun(s.Blocks, "block"), s.BlockSize, s.Offsets)
 		if s.MaxFaultyFraction > 0 {
 			text += fmt.Sprintf(". With 95%% confidence, that rules out missing or changed records in more than %g%% of all blocks; a larger --sample lowers this figure", math.Ceil(s.MaxFaultyFraction*1e4)/100)
 		}
@@ -245,9 +245,9 @@ func (p *printer) writeRanges(t compare.TopicResult, kind compare.RecordStatus) 
 	}
 	switch {
 	case left > 0 && p.Verbose:
-		p.writeLabeledLine(label, style, "and "+plural(left, "more record"))
+		p.writeLabeledLine(label, style, "and "+finding.CountWithNoun(left, "more record"))
 	case left > 0:
-		p.writeLabeledLine(label, style, "and "+plural(left, "more record")+" (-v)")
+		p.writeLabeledLine(label, style, "and "+finding.CountWithNoun(left, "more record")+" (-v)")
 	}
 }
 
@@ -288,7 +288,7 @@ func formatRange(s compare.RecordRange) string {
 	if s.ModifiedFields != "" {
 		other += ", in " + s.ModifiedFields
 	}
-	return fmt.Sprintf("partition %d: %s%s%s", partition, plural(s.Records, "record"), own, other)
+	return fmt.Sprintf("partition %d: %s%s%s", partition, finding.CountWithNoun(s.Records, "record"), own, other)
 }
 
 func (p *printer) writeAdvice() {

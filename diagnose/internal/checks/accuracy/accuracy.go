@@ -40,9 +40,8 @@ func addTargetOffsetAndLogEnd(fd *finding.Finding, row flow.GroupPartition) {
 	}
 }
 
-func formatSync(s snapshot.Sync) string { return fmt.Sprintf("%d -> %d", s.Upstream, s.Downstream) }
 func formatSyncWithOffset(s snapshot.Sync) string {
-	return fmt.Sprintf("%s (offset %d)", formatSync(s), s.Offset)
+	return fmt.Sprintf("%s (offset %d)", flow.FormatSyncOffsets(s), s.Offset)
 }
 
 func logEndsCommand(c *flow.Cluster, topic string) finding.SuggestedCommand {

@@ -76,7 +76,7 @@ func bugThatDropsSyncs(row flow.GroupPartition) duplicatesReason {
 	switch {
 	case generations&^mm2.GenerationsOf(mm2.Gen24, mm2.Gen33) == 0:
 		return onlyNewestSync
-	case generations&^mm2.GenerationsBetween(mm2.Gen341, mm2.Gen352) == 0, mayBeFrozen:
+	case generations&^mm2.LosesSyncsAtRestart == 0, mayBeFrozen:
 		return syncsLostInRestart
 	}
 	return unknownReason

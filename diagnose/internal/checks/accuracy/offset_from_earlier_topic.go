@@ -152,7 +152,7 @@ func (s staleOffsets) describe(row flow.GroupPartition) string {
 	}
 	if s.targetSkips != nil {
 		add("offset %d on %s belongs to the old target topic: offset sync %s maps %d to at most %d",
-			targetOffset, f.Target, formatSync(*s.targetSkips), sourceOffset, s.targetSkips.Downstream)
+			targetOffset, f.Target, flow.FormatSyncOffsets(*s.targetSkips), sourceOffset, s.targetSkips.Downstream)
 	}
 	if s.checkpointBeyondEnd {
 		add("checkpoint offset %d is past the end of the target topic", row.Checkpoint().OrZero().Downstream)

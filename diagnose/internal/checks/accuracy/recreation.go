@@ -36,7 +36,7 @@ func describeRecreation(fd *finding.Finding, row flow.GroupPartition, r flow.Rec
 		causes = append(causes, fmt.Sprintf("the target topic was recreated or truncated. Between two offset syncs, "+
 			"the source offset rose from %d to %d, but the target offset dropped from %d to %d",
 			w.Before.Upstream, w.After.Upstream, w.Before.Downstream, w.After.Downstream))
-		fd.AddEvidence("syncs", formatSync(w.Before)+", then "+formatSync(w.After))
+		fd.AddEvidence("syncs", flow.FormatSyncOffsets(w.Before)+", then "+flow.FormatSyncOffsets(w.After))
 	}
 	if c := r.CheckpointBeforeFirstTargetRecord; c != nil {
 		causes = append(causes, fmt.Sprintf("the target topic was recreated. The checkpoint %d -> %d is older than "+

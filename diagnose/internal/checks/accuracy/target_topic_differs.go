@@ -39,7 +39,7 @@ func settingsUnreadReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownR
 		return nil
 	}
 	reason := snapshot.Undetermined("topic settings could not be read, so source and target topics were not compared")
-	if reason.Cluster = compared.UnreadOn.Alias; compared.UnreadReason.Code == "denied" {
+	if reason.Cluster = compared.UnreadOn.Alias; compared.UnreadReason.Code == snapshot.ReasonDenied {
 		reason.Why += "; grant DescribeConfigs on the topics"
 	}
 	return reason

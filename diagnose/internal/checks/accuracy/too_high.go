@@ -40,7 +40,7 @@ func (l targetOffsetLimit) String() string {
 		return fmt.Sprintf("the log end offset of the target topic is %d", l.logEnd)
 	}
 	return fmt.Sprintf("offset sync %s maps source offset %d to at most %d",
-		formatSync(*l.sync), l.sourceOffset, l.sync.Downstream)
+		flow.FormatSyncOffsets(*l.sync), l.sourceOffset, l.sync.Downstream)
 }
 
 // isCheckpointSuperseded reports whether a wrong checkpoint no longer matters: the group has since committed another

@@ -20,8 +20,8 @@ var triggeredByOneGroup = map[finding.Code]string{
 
 // DescribeHarmfulGroups names the groups that may cause a symptom of the other groups of their task, or returns "".
 func DescribeHarmfulGroups(f *flow.Flow, symptom finding.Code) string {
-	bug, exists := bugs.Lookup(triggeredByOneGroup[symptom])
-	if !exists || !mayBeAffected(f, bug) {
+	bug, isPossible := possibleBugOfOneGroup(f, symptom)
+	if !isPossible {
 		return ""
 	}
 	if trigger := describeTrigger(f, bug.ID); trigger != "" {
@@ -32,10 +32,16 @@ func DescribeHarmfulGroups(f *flow.Flow, symptom finding.Code) string {
 
 // HarmfulGroups returns the groups that DescribeHarmfulGroups names.
 func HarmfulGroups(f *flow.Flow, symptom finding.Code) (ids []string) {
-	if bug, exists := bugs.Lookup(triggeredByOneGroup[symptom]); exists && mayBeAffected(f, bug) {
+	if bug, isPossible := possibleBugOfOneGroup(f, symptom); isPossible {
 		ids, _ = clues.GroupsThatTrigger(f, bug.ID)
 	}
 	return ids
+}
+
+// possibleBugOfOneGroup returns the bug by which one group causes a symptom in others, if the flow's release may have it.
+func possibleBugOfOneGroup(f *flow.Flow, symptom finding.Code) (_ bugs.Bug, isPossible bool) {
+	bug, exists := bugs.Lookup(triggeredByOneGroup[symptom])
+	return bug, exists && mayBeAffected(f, bug)
 }
 
 // MayBeHarmedByOtherGroup reports whether the flow's release may let one group stop the others.

@@ -46,7 +46,7 @@ func startTimeUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.Unknow
 		return nil // MirrorMaker 2 has created target topics, and pasted output is unlikely to be from its first seconds
 	}
 	return &snapshot.UnknownReason{
-		Code: "unknown-age",
+		Code: snapshot.ReasonUnknownAge,
 		Why:  "the start time of MirrorMaker 2 is unknown: " + f.Syncs.Reason().String(),
 	}
 }

@@ -108,7 +108,7 @@ func workerClusterUnknownReason(model *flow.Model, s flow.CheckSubject) *snapsho
 			}
 		}
 	}
-	if reason := f.MisplacedCheckpointsTopic.Reason(); f.WorkerCluster == "" && reason != nil && reason.Code != "not-asked" {
+	if reason := f.MisplacedCheckpointsTopic.Reason(); f.WorkerCluster == "" && reason != nil && reason.Code != snapshot.ReasonNotAsked {
 		return reason
 	}
 	if f.CheckpointSummary.Unknown() && f.CheckpointSummary.Reason() != nil {

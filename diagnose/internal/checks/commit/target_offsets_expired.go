@@ -115,7 +115,7 @@ func expiryTime(row flow.GroupPartition, retentionMs int64) (int64, *snapshot.Un
 	}
 	if since == 0 {
 		return 0, &snapshot.UnknownReason{
-			Code:    "not-known",
+			Code:    snapshot.ReasonDependsOnUnknown,
 			Cluster: row.Flow.Target,
 			API:     "Fetch __consumer_offsets",
 			Why:     what + " is only stored in __consumer_offsets, and was not read from there",

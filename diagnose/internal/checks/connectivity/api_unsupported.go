@@ -22,7 +22,7 @@ func findUnsupportedReads(model *flow.Model, s flow.CheckSubject) check.Problem 
 	if tooOld := findFailedConnection(s.Cluster, codes.APIUnsupported); tooOld != nil {
 		return tooOld
 	}
-	requests := failedReads(model, s.Cluster, unsupportedByBrokers)
+	requests := failedReads(model, s.Cluster, snapshot.ReasonUnsupported)
 	if len(requests) == 0 {
 		return nil
 	}

@@ -16,14 +16,8 @@ var Checks = []check.Check{unreachable, partlyDown, authenticationFailed, eviden
 // CompatibilityChecks detect brokers that are too old for an API, and replicators other than MirrorMaker 2.
 var CompatibilityChecks = []check.Check{apiUnsupported, notMM2}
 
-// Codes of the snapshot.UnknownReason of a request that failed.
-const (
-	deniedByACL          = "denied"
-	unsupportedByBrokers = "unsupported"
-)
-
 // failedReads returns the distinct requests to a cluster that failed with the given code.
-func failedReads(model *flow.Model, c *flow.Cluster, code string) []*snapshot.UnknownReason {
+func failedReads(model *flow.Model, c *flow.Cluster, code snapshot.ReasonCode) []*snapshot.UnknownReason {
 	var failures []*snapshot.UnknownReason
 	seen := map[snapshot.UnknownReason]bool{}
 	add := func(reason *snapshot.UnknownReason) {
@@ -36,7 +30,7 @@ func failedReads(model *flow.Model, c *flow.Cluster, code string) []*snapshot.Un
 	}
 	add(c.Topics.Reason())
 	add(c.Groups().Reason())
-	if code == unsupportedByBrokers {
+	if code == snapshot.ReasonUnsupported {
 		add(c.GroupsComplete.Reason()) // denied requests are not added here: the loop below adds them per group
 		add(c.Acls.Reason())
 		add(c.Settings.Reason())
@@ -61,7 +55,7 @@ func failedReads(model *flow.Model, c *flow.Cluster, code string) []*snapshot.Un
 
 	// ListGroups leaves out the groups that the principal may not describe, without an error.
 	mayHideGroups := func(f *flow.Flow) bool { return f.Source == c.Alias && f.AllSourceGroupsMayBeHidden() }
-	if code == deniedByACL && slices.ContainsFunc(model.Flows, mayHideGroups) {
+	if code == snapshot.ReasonDenied && slices.ContainsFunc(model.Flows, mayHideGroups) {
 		add(c.GroupsMayBeHiddenReason())
 	}
 	slices.SortFunc(failures, func(a, b *snapshot.UnknownReason) int { return cmp.Compare(a.API+a.Why, b.API+b.Why) })

@@ -24,7 +24,7 @@ func findDeniedReads(model *flow.Model, s flow.CheckSubject) check.Problem {
 	if p := findFailedConnection(s.Cluster, codes.EvidenceDenied); p != nil {
 		return p
 	}
-	denied := failedReads(model, s.Cluster, deniedByACL)
+	denied := failedReads(model, s.Cluster, snapshot.ReasonDenied)
 	if len(denied) == 0 {
 		return nil
 	}

@@ -75,7 +75,7 @@ func topicListUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.Unknow
 	for _, c := range []*flow.Cluster{s.Flow.Src, s.Flow.Dst} {
 		if c.Topics.Unknown() && findNestedPrefixes(s.Flow) == nil {
 			return cmp.Or(c.Topics.Reason(), &snapshot.UnknownReason{
-				Code: "not-asked", Cluster: c.Alias, API: "Metadata", Why: "the topic list was not requested",
+				Code: snapshot.ReasonNotAsked, Cluster: c.Alias, API: "Metadata", Why: "the topic list was not requested",
 			})
 		}
 	}

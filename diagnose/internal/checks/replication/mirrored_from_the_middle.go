@@ -120,7 +120,7 @@ func lateStartUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.Unknow
 		return nil
 	}
 	return cmp.Or(isCompacted.Reason(), &snapshot.UnknownReason{
-		Code:    "not-asked",
+		Code:    snapshot.ReasonNotAsked,
 		Cluster: f.Source,
 		API:     "DescribeConfigs topic",
 		Why:     "the topic's cleanup.policy was not requested",

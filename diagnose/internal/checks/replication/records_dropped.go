@@ -92,7 +92,7 @@ func compactionUnknownReason(row flow.GroupPartition) *snapshot.UnknownReason {
 	if row.IsSourceCompacted() != tristate.Unknown {
 		return nil
 	}
-	if reason := isSourceCompacted(row).Reason(); reason.IsRequestFailure() && reason.Code != "denied" {
+	if reason := isSourceCompacted(row).Reason(); reason.IsRequestFailure() && reason.Code != snapshot.ReasonDenied {
 		return reason
 	}
 	reason := snapshot.Undetermined("a partition has gaps in its offsets, and it is unknown whether compaction " +

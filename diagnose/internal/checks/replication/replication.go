@@ -34,7 +34,7 @@ func partitionAgeUnknownReason(f *flow.Flow, source *snapshot.Topic, from int) (
 		mayHaveRecords := !p.End.Known() || p.End.OrZero() > p.Start.OrZero()
 		if reason == nil && p.FirstRecordTime.Unknown() && mayHaveRecords {
 			reason = &snapshot.UnknownReason{
-				Code: "unknown-age",
+				Code: snapshot.ReasonUnknownAge,
 				Why: fmt.Sprintf("the age of the first record in %s-%d is unknown (%s)",
 					source.Name, p.ID, p.FirstRecordTime.Reason()),
 			}
@@ -74,7 +74,7 @@ func storedConnectorOffset(row flow.GroupPartition) (int64, bool) {
 // offset syncs are inconclusive, and the source connector's stored offsets could not be read, it returns why they could
 // not: they would have shown the progress.
 func preferFailedRead(f *flow.Flow, reason *snapshot.UnknownReason) *snapshot.UnknownReason {
-	if reason != nil && reason.Code == "undetermined" && f.ConnectorOffsets.Unknown() {
+	if reason != nil && reason.Code == snapshot.ReasonUndetermined && f.ConnectorOffsets.Unknown() {
 		return cmp.Or(f.ConnectorOffsets.Reason(), reason)
 	}
 	return reason

@@ -12,9 +12,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-// ReasonNoProgress is the UnknownReason code for a partition that made no progress, for too short a time to be a fault.
-const ReasonNoProgress = "paused"
-
 var standstillCache flow.Cache[*snapshot.UnknownReason]
 
 // standstillReason returns one "not checked" reason for all partitions of the flow that stood still. There must be one.
@@ -22,7 +19,7 @@ func standstillReason(f *flow.Flow) *snapshot.UnknownReason {
 	return standstillCache.PerFlow(f, func(f *flow.Flow) *snapshot.UnknownReason {
 		hasNone := func(row flow.GroupPartition) bool { return activity.Progress(row).Standstill.Offsets == 0 }
 		rows := slices.DeleteFunc(replicatedPartitions(f), hasNone)
-		return &snapshot.UnknownReason{Code: ReasonNoProgress, Why: describeStandstill(f, rows)}
+		return &snapshot.UnknownReason{Code: snapshot.ReasonNoProgress, Why: describeStandstill(f, rows)}
 	})
 }
 
@@ -70,7 +67,7 @@ func unreportedStallReason(f *flow.Flow) *snapshot.UnknownReason {
 		why := fmt.Sprintf("nothing shows work on about %s in %s that no group consumes (such as %s-%d); if that stays so, "+
 			"check MirrorMaker 2's log for errors about these topics", finding.CountWithNoun(int(records), "record"),
 			finding.CountWithNoun(len(rows), "partition"), rows[0].Topic, rows[0].Part)
-		return &snapshot.UnknownReason{Code: ReasonNoProgress, Why: why}
+		return &snapshot.UnknownReason{Code: snapshot.ReasonNoProgress, Why: why}
 	})
 }
 
@@ -83,7 +80,7 @@ func oldStoredOffsetReason(row flow.GroupPartition) *snapshot.UnknownReason {
 	}
 	deadlineMs := activity.ReplicationDeadlines(f).FaultMs
 	return &snapshot.UnknownReason{
-		Code: "one-look",
+		Code: snapshot.ReasonNeedsSecondSnapshot,
 		Why: "the source connector stored its offset " + finding.FormatAge(ageMs) + " ago and the source has later " +
 			"offsets; run again with --observe " + (time.Duration(deadlineMs) * time.Millisecond).String() +
 			" to see whether those records have just arrived or replication has stalled",

@@ -75,7 +75,7 @@ func replicationFactorUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapsho
 		switch p := t.weakest; {
 		case p.Replicas == 1 && t.cluster.Brokers.Unknown():
 			return cmp.Or(t.cluster.Brokers.Reason(), &snapshot.UnknownReason{
-				Code: "not-asked", Cluster: t.cluster.Alias,
+				Code: snapshot.ReasonNotAsked, Cluster: t.cluster.Alias,
 				Why: "the number of brokers is unknown, so the replicas of the internal topics were not checked",
 			})
 		case p.Replicas > 1 && p.ISR < p.Replicas && t.Config.Unknown():

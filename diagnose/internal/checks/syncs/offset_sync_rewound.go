@@ -173,7 +173,7 @@ func (r syncRewind) Finding() *finding.Finding {
 func (r syncRewind) describeBothRecreated(fd *finding.Finding) {
 	fd.Cause = fmt.Sprintf("both offsets in the offset syncs of %s went backwards, from %s to %s. Either the source "+
 		"and target topics were recreated, or a second MirrorMaker 2 writes to the offset-syncs topic",
-		r.partition(), formatSync(r.before), formatSync(r.After))
+		r.partition(), flow.FormatSyncOffsets(r.before), flow.FormatSyncOffsets(r.After))
 	fd.Consequence = "The earlier offset syncs no longer apply, but the groups keep their old offsets on the target, " +
 		"because MirrorMaker 2 never lowers the offset of an idle group."
 }

@@ -1,7 +1,6 @@
 package syncs
 
 import (
-	"fmt"
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/internal/check"
@@ -63,8 +62,6 @@ func thenSetExactOffsets(f *flow.Flow, step repair.Step) []repair.Step {
 }
 
 func topicOnClusterText(t snapshot.TopicLocation) string { return t.Topic + " on " + t.Cluster }
-
-func formatSync(s snapshot.Sync) string { return fmt.Sprintf("%d -> %d", s.Upstream, s.Downstream) }
 
 func consumeSyncsCommand(f *flow.Flow, t snapshot.TopicLocation, shows string) finding.SuggestedCommand {
 	return repair.ConsumeTopicCommand(f.Model.Clusters[t.Cluster], t.Topic, t.Records, "OffsetSyncFormatter", shows)

@@ -76,28 +76,24 @@ func aclsUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReas
 		if reason == nil {
 			return nil
 		}
-		if reason.Code != "none" { // a cluster without an authorizer denies nothing
+		if reason.Code != snapshot.ReasonNoAuthorizer { // a cluster without an authorizer denies nothing
 			first = cmp.Or(first, reason)
 		}
 	}
 	return first
 }
 
-// ReasonNoLogin is the code of an unknown principal that is not worth a line of the first screen: nothing shows that
-// clients authenticate, or that they are denied anything.
-const ReasonNoLogin = "no-login"
-
 func isReadWithoutLogin(c *flow.Cluster) bool {
 	return c.Principal == "" && !c.UsesMM2Credentials && (c.CommandConfig == "" || c.HasPlaintextConfig)
 }
 
 func principalUnknownReason(f *flow.Flow, c *flow.Cluster) *snapshot.UnknownReason {
-	reason := &snapshot.UnknownReason{Code: "undetermined", Cluster: c.Alias}
+	reason := &snapshot.UnknownReason{Code: snapshot.ReasonUndetermined, Cluster: c.Alias}
 	switch principal := walk.PrincipalOn(f, c); {
 	case principal == "":
 		reason.Why = "MirrorMaker 2's principal is unknown, so its permissions cannot be derived from the ACLs"
 		if isReadWithoutLogin(c) && !isFlowFailing(f) {
-			reason.Code = ReasonNoLogin
+			reason.Code = snapshot.ReasonNoLogin
 		}
 	case walk.IsPrincipalInDoubt(f, c):
 		reason.Why = fmt.Sprintf("the ACLs deny %s an operation that MirrorMaker 2 has just performed: the brokers know it "+

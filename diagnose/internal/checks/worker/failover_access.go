@@ -34,9 +34,9 @@ func compareAccess(f *flow.Flow) failoverAccess {
 			fmt.Sprintf(format, args...))
 	}
 	switch {
-	case targetReason != nil && targetReason.Code == "none":
+	case targetReason != nil && targetReason.Code == snapshot.ReasonNoAuthorizer:
 		return failoverAccess{}
-	case targetReason == nil && sourceReason != nil && sourceReason.Code == "none":
+	case targetReason == nil && sourceReason != nil && sourceReason.Code == snapshot.ReasonNoAuthorizer:
 		return failoverAccess{Undecided: undecided(": %s has no ACLs that would show their principals", f.Source)}
 	case targetReason != nil || sourceReason != nil:
 		return failoverAccess{Undecided: cmp.Or(targetReason, sourceReason)}
@@ -52,7 +52,7 @@ func compareAccess(f *flow.Flow) failoverAccess {
 		result.Undecided = undecided(" for %s: no ACL on %s names a principal for them",
 			flow.JoinTruncated(compared.UnnamedGroups, 3), f.Source)
 		if isReadWithoutLogin(f.Src) && isReadWithoutLogin(f.Dst) {
-			result.Undecided.Code = ReasonNoLogin
+			result.Undecided.Code = snapshot.ReasonNoLogin
 		}
 	}
 	return result
