@@ -123,7 +123,7 @@ func (r *runner) newMove(ready *Readiness, started time.Time) *history.Move {
 	for _, id := range ready.Groups {
 		m.Groups = append(m.Groups, history.GroupMove{ID: id, SourceTopics: r.sourceTopics[id]})
 	}
-	if m.IsFailover() && r.State != nil {
+	if m.WasMadeWithoutSource() && r.State != nil {
 		m.From.ID = r.State.SourceID
 	}
 	return m

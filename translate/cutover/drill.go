@@ -116,7 +116,7 @@ func (r *runner) continuesDrill() bool {
 		drill, _ := r.history.LastDrill(group)
 		return drill.Move != last
 	}
-	isWatching := last.IsDrill() && !last.EndsDrill() && last.IsWritten() && !last.IsFinished()
+	isWatching := last.Kind() == history.DrillStart && last.IsWritten() && !last.IsFinished()
 	return isWatching && last.To.Alias == r.toInfo.Alias && !slices.ContainsFunc(last.GroupIDs(), isOfOtherMove)
 }
 

@@ -118,7 +118,7 @@ func (r *runner) resumeWaits() []Wait {
 		return nil
 	}
 	absent, stalled := Wait{Kind: WaitResume}, Wait{Kind: WaitProgress}
-	awaitsAll := r.move.IsFailover() && r.mayResumeMore()
+	awaitsAll := r.move.WasMadeWithoutSource() && r.mayResumeMore()
 	for i := range r.move.Groups {
 		switch g := &r.move.Groups[i]; {
 		case r.awaits(g) && (g.IsAwaited() || awaitsAll):
@@ -130,9 +130,9 @@ func (r *runner) resumeWaits() []Wait {
 	return slices.DeleteFunc([]Wait{absent, stalled}, func(w Wait) bool { return len(w.Names) == 0 })
 }
 
-// mayResumeMore reports whether to keep waiting for groups after a failover: none has resumed on the target yet, or the
-// last one did less than Run.Quiet ago. With the source lost, it is unknown which groups were idle, and waiting for
-// those would never end.
+// mayResumeMore reports whether to keep waiting for groups in a failover or a drill: none has resumed on the target
+// yet, or the last one did less than Run.Quiet ago. Without the source, it is unknown which groups were idle, and waiting
+// for those would never end.
 func (r *runner) mayResumeMore() bool {
 	last := r.resumedAt
 	if last.IsZero() { // an earlier process may have seen them

@@ -17,7 +17,7 @@ type Precautions struct {
 // notePrecautions returns the precautions for the plan that is about to be applied, and keeps the warning in the move.
 // It returns nil unless the move is a real failover.
 func (r *runner) notePrecautions(p *plan.Plan) *Precautions {
-	if !r.move.IsFailover() || r.move.IsDrill() {
+	if !r.move.IsFailover() {
 		return nil
 	}
 	precautions := &Precautions{}

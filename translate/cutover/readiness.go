@@ -67,8 +67,8 @@ type Readiness struct {
 	noteKinds      map[string]NoteKind
 }
 
-// IsFailover reports whether the check was made without the source.
-func (r *Readiness) IsFailover() bool { return r.From.Lost }
+// IsFailover reports whether the check is that of a real failover. That of a drill is made without the source too.
+func (r *Readiness) IsFailover() bool { return r.From.Lost && !r.IsDrill }
 
 // FailoverCost is what losing the source right now would cost, with only the offsets that are on the target already.
 type FailoverCost struct {
@@ -104,7 +104,7 @@ func (r *route) newReadiness() *Readiness {
 // otherwise NotReady. accept holds the IDs given with --accept.
 func (r *Readiness) setVerdict(obstacles []Obstacle, accept []string) {
 	r.Obstacles, r.Accepted = splitAccepted(obstacles, accept)
-	if r.IsFailover() {
+	if r.From.Lost {
 		r.Obstacles, r.Unavoidable = splitAccepted(r.Obstacles, []string{MissingRecords, UnreplicatedTopics})
 	}
 

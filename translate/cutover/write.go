@@ -30,7 +30,7 @@ func (r *runner) write(ctx, waiting context.Context, p *plan.Plan, log *activity
 		return false, err
 	}
 	// A plan without commits is applied unasked. A failover must ask all the same, since it records that production has moved.
-	if p.Summary.ToCommit == 0 && r.move.IsFailover() && !r.move.IsDrill() {
+	if p.Summary.ToCommit == 0 && r.move.IsFailover() {
 		switch err := r.confirm(waiting, "No offset has to be set. Record the failover", p.To, log); {
 		case errors.Is(err, errActiveAgain):
 			return false, nil

@@ -28,12 +28,6 @@ type Drill struct {
 	Deleted []string `json:"deleted,omitempty"`
 }
 
-// IsDrill reports whether the move was made to start or to end a drill.
-func (m *Move) IsDrill() bool { return m.Drill != nil }
-
-// EndsDrill reports whether the move rewinds the offsets of test consumers, and starts nobody.
-func (m *Move) EndsDrill() bool { return m.IsDrill() && m.Drill.IsEnd }
-
 // MoveID names a move among those of all waves.
 type MoveID struct {
 	Wave   string `json:"wave"`

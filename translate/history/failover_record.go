@@ -12,7 +12,7 @@ import (
 // replicated topics, including those that did not move.
 const failoverSuffix = "failover.json"
 
-// SaveFailoverRecord writes the failover record of the wave's last move, which must be a failover.
+// SaveFailoverRecord writes the failover record of the wave's last move, which must be one without its source.
 func (s Store) SaveFailoverRecord(w *Wave, record *statefile.State) error {
 	return disk.WriteAtomic(s.movePath(w, failoverSuffix), record.Write)
 }

@@ -30,6 +30,8 @@ type History struct {
 	lastWrite  time.Time                   // of any move or drill
 	stopped    map[string]bool             // the waves with a pending move that no process runs; only Reader.Between knows them
 
+	calledDrills []MoveID // the moves that the operator has called drills after they were made
+
 	store Store
 	plans map[*Move]*StoredPlan // read from the store on first use
 }
@@ -63,14 +65,14 @@ func New(store Store, all []*Wave, id mm2.FlowID, assumedDrills ...MoveID) *Hist
 
 	written := slices.DeleteFunc(entriesOf(h.Waves), func(e Entry) bool { return !e.IsWritten() })
 	slices.SortStableFunc(written, func(a, b Entry) int { return a.Times.Written.Compare(b.Times.Written) })
-	calledDrills := slices.Clone(assumedDrills)
+	h.calledDrills = slices.Clone(assumedDrills)
 	for _, e := range written {
-		calledDrills = append(calledDrills, e.EarlierDrills...)
+		h.calledDrills = append(h.calledDrills, e.EarlierDrills...)
 	}
 	for _, e := range written {
 		h.lastWrite = e.Times.Written
-		if isCalledDrill := slices.Contains(calledDrills, e.ID()); isCalledDrill || e.IsDrill() {
-			h.addDrill(drillOfGroup{Entry: e, hasEnded: e.EndsDrill() && !isCalledDrill})
+		if kind := h.KindOf(e); kind.IsDrill() {
+			h.addDrill(drillOfGroup{Entry: e, hasEnded: kind == DrillEnd})
 			continue
 		}
 		h.Written = append(h.Written, e)

@@ -63,9 +63,6 @@ func (m *Move) IsFinished() bool { return !m.Times.Finished.IsZero() }
 // IsGivenUp reports whether the operator has abandoned the move before it wrote its offsets.
 func (m *Move) IsGivenUp() bool { return !m.Times.GivenUp.IsZero() }
 
-// IsFailover reports whether the move was made without its source, which may have come back since.
-func (m *Move) IsFailover() bool { return m.From.Lost }
-
 // Direction returns the flow from the move's source to its target, whether or not that flow exists.
 func (m *Move) Direction() mm2.FlowID { return mm2.FlowID{Source: m.From.Alias, Target: m.To.Alias} }
 

@@ -36,7 +36,7 @@ func (h *History) continuationOf(w *Wave) Task {
 		From:    m.From.Alias,
 		To:      m.To.Alias,
 		Wave:    w.Name,
-		Forward: &NextMove{To: m.To.Alias, Wave: w.Name, IsFailover: m.IsFailover()},
+		Forward: &NextMove{To: m.To.Alias, Wave: w.Name, IsFailover: m.WasMadeWithoutSource()},
 	}
 
 	if m.IsWritten() {

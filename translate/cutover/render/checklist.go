@@ -145,16 +145,14 @@ func printHeading(w stepWriter, wave *history.Wave) {
 	if m.IsConsumersOnly {
 		size = groups + " without the producers"
 	}
-	text := fmt.Sprintf("%s, from %q to %q", size, m.From.Alias, m.To.Alias)
-	switch {
-	case m.EndsDrill():
-		text = fmt.Sprintf("ending the drill of %s on %q", groups, m.To.Alias)
-	case m.IsDrill():
-		text = fmt.Sprintf("a drill of %s on %q; production stays on %q", groups, m.To.Alias, m.From.Alias)
-	case m.IsFailover():
-		text = fmt.Sprintf("%s, from %q (not contacted) to %q", size, m.From.Alias, m.To.Alias)
+	from, to := m.From.Alias, m.To.Alias
+	headings := map[history.MoveKind]string{
+		history.Planned:    fmt.Sprintf("%s, from %q to %q", size, from, to),
+		history.Failover:   fmt.Sprintf("%s, from %q (not contacted) to %q", size, from, to),
+		history.DrillStart: fmt.Sprintf("a drill of %s on %q; production stays on %q", groups, to, from),
+		history.DrillEnd:   fmt.Sprintf("ending the drill of %s on %q", groups, to),
 	}
-	w.Paragraph("Wave ", term.StyleBold, wave.Name+": "+text)
+	w.Paragraph("Wave ", term.StyleBold, wave.Name+": "+headings[m.Kind()])
 }
 
 func (c *Checklist) printWritten(w stepWriter, m *history.Move) {
@@ -192,7 +190,7 @@ func (c *Checklist) printCheck(w stepWriter, e cutover.Event, m *history.Move) {
 	switch {
 	case e.Kind == cutover.EventContinued:
 		text = "continuing the move that was checked at " + formatTime(m.Times.Checked)
-	case !m.IsFailover() && !c.IsDryRun && !m.IsProducersOnly():
+	case !m.WasMadeWithoutSource() && !c.IsDryRun && !m.IsProducersOnly():
 		text += ". The groups' source offsets are saved"
 	}
 
@@ -209,7 +207,7 @@ func (c *Checklist) printCheck(w stepWriter, e cutover.Event, m *history.Move) {
 
 // printRehearsal shows in a dry run what the real run would show around its prompt.
 func (c *Checklist) printRehearsal(w stepWriter, ready *cutover.Readiness, m *history.Move) {
-	if m.IsFailover() && !m.IsDrill() && !m.IsWritten() {
+	if m.IsFailover() && !m.IsWritten() {
 		c.rehearsesFailover = true
 		w.line(markNote, stepCheck, "In a real failover, stop %s.", c.servicesToStop())
 	}
@@ -233,7 +231,7 @@ func acceptedIDs(m *history.Move) string {
 
 func (c *Checklist) printQuiet(w stepWriter, e cutover.Event, m *history.Move) {
 	c.shown = nil
-	if m.IsDrill() || m.IsFailover() {
+	if m.WasMadeWithoutSource() {
 		w.ok(stepQuiet, "no consumer of these groups runs on %q", m.To.Alias)
 	} else {
 		absent := "new records, open transactions, members or commits"

@@ -40,7 +40,7 @@ func (c *Checklist) printPlan(w stepWriter, sum *history.Offsets, lag *history.L
 		row("missing", fmt.Sprintf("%s on %q", finding.CountOf(sum.Missing).String(), m.To.Alias))
 	}
 	row("duplicates", describePlannedDuplicates(sum, m.To.Alias))
-	if m.IsFailover() && !m.IsDrill() {
+	if m.IsFailover() {
 		row("lost", summarizeLastLag(lag, w.time))
 	}
 }

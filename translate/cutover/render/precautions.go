@@ -32,7 +32,7 @@ func (c *Checklist) printPrecautions(w stepWriter, p *cutover.Precautions, m *hi
 
 // recallPrecautions precedes the order to start in a continued failover, whose prompt was part of an earlier run.
 func (c *Checklist) recallPrecautions(w stepWriter, m *history.Move) {
-	if m.IsFailover() && !m.IsDrill() && c.shownPrecautions == nil {
+	if m.IsFailover() && c.shownPrecautions == nil {
 		c.printPrecautions(w, &cutover.Precautions{FlowToStop: m.Direction().String()}, m)
 	}
 }

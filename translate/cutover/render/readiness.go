@@ -60,7 +60,7 @@ func writeOutlook(out *layout.FieldWriter, ready *cutover.Readiness, o Options) 
 		}
 		out.Field(layout.Field{Label: "skipped", Text: describeSkipped(sum)})
 	}
-	if ready.IsFailover() && !ready.IsDrill {
+	if ready.IsFailover() {
 		out.Field(layout.Field{Label: "RPO", Text: describeLastLag(ready.LastLag, ready.From.Alias)})
 	}
 	if o.Next != "" {

@@ -64,9 +64,9 @@ func writeStreams(out *layout.FieldWriter, ready *cutover.Readiness, o Options) 
 	}
 }
 
-// announceStreams comes before anything is stopped. A real failover stops nothing, and warns at its confirmation.
+// announceStreams comes before anything is stopped. A failover or a drill stops nothing, and warns at its confirmation.
 func (c *Checklist) announceStreams(w stepWriter, m *history.Move) {
-	if m.IsWritten() || m.IsFailover() && !c.IsDryRun {
+	if m.IsWritten() || m.WasMadeWithoutSource() && !c.IsDryRun {
 		return
 	}
 	if text := streamsConditions(m.Streams, m.To.Alias, c.Options); text != "" {

@@ -70,7 +70,7 @@ func (c *Checklist) describeWait(w cutover.Wait, m *history.Move, isInFull bool)
 		return markYou, fmt.Sprintf("Stop what commits on %q without joining its group: a test consumer that uses assign(), or "+
 			"an mm2doctor follow with another history. Groups: %s", to, names)
 	case cutover.WaitQuiet:
-		if m.IsFailover() {
+		if m.WasMadeWithoutSource() {
 			return markWait, fmt.Sprintf("Waiting %s to confirm that no consumer of these groups runs on %q.", formatDuration(c.Quiet), to)
 		}
 		return markWait, fmt.Sprintf("The applications appear to be stopped. Waiting %s to confirm that they stay "+

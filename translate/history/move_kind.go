@@ -1,0 +1,52 @@
+package history
+
+import "slices"
+
+// MoveKind says what a move was made for. It is derived from the move's other fields, and is not stored.
+type MoveKind int
+
+const (
+	Planned    MoveKind = iota // production moves while both clusters are reachable: a cutover or a failback
+	Failover                   // production moves without its source
+	DrillStart                 // test consumers get offsets on the standby, while production stays
+	DrillEnd                   // those offsets are rewound, and nobody is started
+)
+
+// IsDrill reports whether a move of this kind starts or ends a drill, and so leaves production where it is.
+func (k MoveKind) IsDrill() bool { return k == DrillStart || k == DrillEnd }
+
+// Kind returns the kind as which the move was made. The operator may call it a drill later, which only History.KindOf
+// knows, because that is recorded in another move.
+func (m *Move) Kind() MoveKind {
+	switch {
+	case m.Drill != nil && m.Drill.IsEnd:
+		return DrillEnd
+	case m.Drill != nil:
+		return DrillStart
+	case m.WasMadeWithoutSource():
+		return Failover
+	}
+	return Planned
+}
+
+// KindOf returns the kind as which a move counts now. One that the operator has since called a drill counts as the start
+// of a drill, whatever it was made as: test consumers have run from its offsets.
+func (h *History) KindOf(e Entry) MoveKind {
+	if e.IsWritten() && slices.Contains(h.calledDrills, e.ID()) {
+		return DrillStart
+	}
+	return e.Kind()
+}
+
+// IsFailover reports whether the move was made as a real failover. A drill is none.
+func (m *Move) IsFailover() bool { return m.Kind() == Failover }
+
+// IsDrill reports whether the move was made to start or to end a drill.
+func (m *Move) IsDrill() bool { return m.Kind().IsDrill() }
+
+// EndsDrill reports whether the move was made to end a drill.
+func (m *Move) EndsDrill() bool { return m.Kind() == DrillEnd }
+
+// WasMadeWithoutSource reports whether the move treated its source as lost, which may have come back since. A drill does
+// so too, so that it cannot write at home.
+func (m *Move) WasMadeWithoutSource() bool { return m.From.Lost }
