@@ -43,6 +43,8 @@ type Event struct {
 
 	Streams     []history.StreamsApplication `json:"streams,omitempty"`     // of EventQuiet
 	Precautions *Precautions                 `json:"precautions,omitempty"` // of EventQuiet in a failover
+	// Reminder comes with EventWritten in a failover, for an operator who has not seen Precautions in this run.
+	Reminder *Precautions `json:"-"`
 }
 
 // WaitKind is a condition that a cutover waits for before it continues. The comment on each kind says what Wait.Names

@@ -33,6 +33,15 @@ func (r *runner) notePrecautions(p *plan.Plan) *Precautions {
 	return precautions
 }
 
+// recallPrecautions returns the precautions that hold without a plan, and without a look at the flow. A run that
+// continues a failover after its write has neither. It returns nil unless the move is a real failover.
+func (r *runner) recallPrecautions() *Precautions {
+	if !r.move.IsFailover() {
+		return nil
+	}
+	return &Precautions{FlowToStop: r.move.Direction().String()}
+}
+
 // stopTask returns nil for a dedicated MirrorMaker 2, which is stopped as a process, and if f is nil.
 func (r *runner) stopTask(f *flow.Flow) *Task {
 	if f == nil || !f.RunsOnConnect() {

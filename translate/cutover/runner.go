@@ -119,7 +119,7 @@ func (r *runner) runSteps(ctx, waiting context.Context) error {
 			return err
 		}
 	}
-	r.report(Event{Kind: EventWritten, Offsets: r.move.Offsets})
+	r.report(Event{Kind: EventWritten, Offsets: r.move.Offsets, Reminder: r.recallPrecautions()})
 	if r.move.IsFailover() { // the source may return at any moment
 		r.reportRemaining(waiting)
 	}

@@ -122,7 +122,7 @@ func (c *Checklist) printStep(w stepWriter, e cutover.Event) {
 		c.warnOfStreams(w, e.Streams, m.To.Alias)
 		c.printPrecautions(w, e.Precautions, m)
 	case cutover.EventWritten:
-		c.printWritten(w, m)
+		c.printWritten(w, e, m)
 		c.shown = map[cutover.WaitKind]shownWait{}
 	case cutover.EventRewritten:
 		w.ok(stepOffsets, "MirrorMaker 2 had just lowered the offsets of these groups, so they were written again "+
@@ -155,7 +155,7 @@ func printHeading(w stepWriter, wave *history.Wave) {
 	w.Paragraph("Wave ", term.StyleBold, wave.Name+": "+headings[m.Kind()])
 }
 
-func (c *Checklist) printWritten(w stepWriter, m *history.Move) {
+func (c *Checklist) printWritten(w stepWriter, e cutover.Event, m *history.Move) {
 	if m.IsProducersOnly() && !m.IsDrill() {
 		w.line(markYou, stepResume, "Start the producers now on %q.", m.To.Alias)
 		return
@@ -168,7 +168,9 @@ func (c *Checklist) printWritten(w stepWriter, m *history.Move) {
 	if m.EndsDrill() {
 		return
 	}
-	c.recallPrecautions(w, m)
+	if c.shownPrecautions == nil { // the prompt was part of an earlier run
+		c.printPrecautions(w, e.Reminder, m)
+	}
 	c.printStreamsSteps(w, m)
 	start := "Start your consumers now on %q, then the producers."
 	if m.IsDrill() {

@@ -30,13 +30,6 @@ func (c *Checklist) printPrecautions(w stepWriter, p *cutover.Precautions, m *hi
 	}
 }
 
-// recallPrecautions precedes the order to start in a continued failover, whose prompt was part of an earlier run.
-func (c *Checklist) recallPrecautions(w stepWriter, m *history.Move) {
-	if m.IsFailover() && c.shownPrecautions == nil {
-		c.printPrecautions(w, &cutover.Precautions{FlowToStop: m.Direction().String()}, m)
-	}
-}
-
 // servicesToStop exempts the services that use the history, and so will learn of the move.
 func (c *Checklist) servicesToStop() string {
 	if len(c.Services) == 0 {

@@ -71,7 +71,7 @@ func TestFailoverOf600Groups(t *testing.T) {
 	r.wait(20, cutover.WaitQuiet)
 	r.play(cutover.Event{Kind: cutover.EventQuiet, Offsets: r.move.Offsets, Precautions: &cutover.Precautions{FlowToStop: "a->b"}})
 	r.move.Times.Written = r.now
-	r.play(cutover.Event{Kind: cutover.EventWritten})
+	r.play(cutover.Event{Kind: cutover.EventWritten, Reminder: &cutover.Precautions{FlowToStop: "a->b"}})
 	r.play(cutover.Event{Kind: cutover.EventRemaining, Tasks: []cutover.Task{{Kind: history.TaskStopFlow}}})
 	r.wait(1, cutover.WaitResume, r.move.GroupIDs()...)
 	wantText(t, r.progress, "waiting for consumers to start: app-000, app-001 and 598 more")
@@ -88,7 +88,7 @@ func TestFailoverOf600Groups(t *testing.T) {
 func TestContinuedFailoverSaysStopBeforeStart(t *testing.T) {
 	r := newTerminalRun(1)
 	r.move.From.Lost, r.move.Offsets = true, &history.Offsets{Written: 2}
-	r.play(cutover.Event{Kind: cutover.EventWritten})
+	r.play(cutover.Event{Kind: cutover.EventWritten, Reminder: &cutover.Precautions{FlowToStop: "a->b"}})
 	r.play(cutover.Event{Kind: cutover.EventRemaining, Tasks: []cutover.Task{{Kind: history.TaskStopFlow}}})
 	wantText(t, r.screen.String(), `ok   2 offsets written to "b" and read back
 YOU  First stop these, and keep them stopped:
