@@ -2,25 +2,38 @@ package render
 
 import (
 	"fmt"
+	"slices"
 
 	layout "github.com/mm2doctor/mm2doctor/diagnose/render"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 )
 
-func outcomeFields(m *history.Move, o Options) (fields []layout.Field) {
+func outcomeFields(m *history.Move, o Options) []layout.Field {
+	return outcomeFieldsWith(m, m.Incidents, allMeasurements, o)
+}
+
+// measurements returns the fields on the downtime and the records of a move that has taken production to its target.
+type measurements func(*history.Move, Options) []layout.Field
+
+// outcomeFieldsWith decides which parts of an outcome apply to a move. The caller selects the incidents and measurements.
+func outcomeFieldsWith(m *history.Move, incidents []history.Incident, measure measurements, o Options) (fields []layout.Field) {
 	if !m.IsWritten() {
 		return nil
 	}
-	add := func(label, text string) { fields = append(fields, layout.Field{Label: label, Text: text}) }
-	for i := range m.Incidents {
-		fields = append(fields, incidentField(&m.Incidents[i], m, o))
+	for i := range incidents {
+		fields = append(fields, incidentField(&incidents[i], m, o))
 	}
-	if m.IsRolledBack() {
+	switch {
+	case m.IsRolledBack():
 		return fields
-	}
-	if m.IsDrill() {
+	case m.IsDrill():
 		return append(fields, drillFields(m, o)...)
 	}
+	return slices.Concat(fields, measure(m, o), standbyFields(m, o))
+}
+
+func allMeasurements(m *history.Move, o Options) (fields []layout.Field) {
+	add := func(label, text string) { fields = append(fields, layout.Field{Label: label, Text: text}) }
 	if downtime, isKnown := m.Downtime(); isKnown {
 		text := fmt.Sprintf("%s for the group that was stopped longest, "+
 			"including %s for the quiet period and the offsets. A consumer that did not leave its group, "+
@@ -40,8 +53,7 @@ func outcomeFields(m *history.Move, o Options) (fields []layout.Field) {
 	} else if m.IsFinished() && o.Verbose {
 		add("records", "not compared")
 	}
-
-	return append(fields, standbyFields(m, o)...)
+	return fields
 }
 
 func rpoField(m *history.Move) layout.Field {

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/cutover"
 )
@@ -32,14 +33,7 @@ func (o Options) names(all []string) string {
 	if o.Verbose {
 		return strings.Join(all, ", ")
 	}
-	return firstNames(all, 8)
-}
-
-func firstNames(all []string, shown int) string {
-	if len(all) <= shown {
-		return strings.Join(all, ", ")
-	}
-	return fmt.Sprintf("%s and %d more", strings.Join(all[:shown], ", "), len(all)-shown)
+	return flow.JoinTruncated(all, 8)
 }
 
 func (o Options) writeVerdictLine(w io.Writer, word string, style term.Style, text string) error {

@@ -118,7 +118,7 @@ func (form statusForm) write(out *layout.FieldWriter, s *cutover.Status, o Optio
 
 // writeTasks writes what the operator may do, and then the steps that are due, in their order.
 func (form statusForm) writeTasks(out *layout.FieldWriter, s *cutover.Status, o Options) {
-	hasRequiredTask := requiredTasks(s) > 0
+	hasRequiredTask := hasRequiredStep(s)
 	var deferred []string
 	var steps []cutover.Task
 	for _, task := range tasksInReadingOrder(s, o) {
@@ -182,7 +182,6 @@ func hasUnknownHome(g history.GroupStatus) bool { return g.State == history.Home
 func isAboutUnknownOldTask(t cutover.Task) bool { return t.Kind == history.TaskMindOldTask }
 
 func statusVerdict(s *cutover.Status) (word string, style term.Style, text string) {
-	left := requiredTasks(s)
 	text = summarizeStatus(s)
 	switch {
 	case s.NeedsAttention():
@@ -191,7 +190,7 @@ func statusVerdict(s *cutover.Status) (word string, style term.Style, text strin
 		return "UNKNOWN", term.StyleUnknown, text
 	case !s.IsLive:
 		return "UNCONFIRMED", term.StyleUnknown, text + "; the clusters were not read"
-	case left > 0:
+	case hasRequiredStep(s):
 		return "PARTIAL", term.StyleWarning, text
 	case slices.ContainsFunc(s.Groups, mayBeInDrill):
 		return "UNCONFIRMED", term.StyleUnknown, text
@@ -223,7 +222,7 @@ func summarizeStatus(s *cutover.Status) string {
 	if s.HasFailedFlow() {
 		text = "a task of MirrorMaker 2 has failed; " + text
 	}
-	if requiredTasks(s) > 0 {
+	if hasRequiredStep(s) {
 		text += "; " + count(listedSteps(s), "step") + " left"
 	}
 
@@ -240,21 +239,19 @@ func summarizeStatus(s *cutover.Status) string {
 	return text
 }
 
-func requiredTasks(s *cutover.Status) int {
-	n := s.WayBack.Count(history.StepToDo)
-	for _, t := range s.Tasks {
-		if !t.Kind.IsOptional() && t.Step == "" {
-			n++
-		}
-	}
-	return n
+// listedSteps counts the steps as the screen numbers them.
+func listedSteps(s *cutover.Status) int { return countSteps(s, isStep) }
+
+// hasRequiredStep is false if all listed steps are optional, such as the export of lost records.
+func hasRequiredStep(s *cutover.Status) bool {
+	return countSteps(s, func(kind history.TaskKind) bool { return !kind.IsOptional() }) > 0
 }
 
-// listedSteps counts the steps as the screen numbers them.
-func listedSteps(s *cutover.Status) int {
+// countSteps counts what is left of the way back, and the tasks beside it that are of a counted kind.
+func countSteps(s *cutover.Status, isCounted func(history.TaskKind) bool) int {
 	n := s.WayBack.Count(history.StepToDo)
 	for _, t := range tasksBesideWayBack(s, Options{}) {
-		if isStep(t.Kind) {
+		if isCounted(t.Kind) {
 			n++
 		}
 	}

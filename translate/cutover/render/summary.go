@@ -47,22 +47,14 @@ func (c *Checklist) verdict(wave *history.Wave) (word string, style term.Style, 
 }
 
 // newsFields is the part of a move's outcome that is known, and was not shown on the way.
-func (c *Checklist) newsFields(m *history.Move) (fields []layout.Field) {
-	if !m.IsWritten() {
-		return nil
+func (c *Checklist) newsFields(m *history.Move) []layout.Field {
+	wasShown := func(incident history.Incident) bool {
+		return slices.Contains(c.shownIncidents, describeIncident(&incident, m, c.Options))
 	}
-	for i := range m.Incidents {
-		if incident := &m.Incidents[i]; !slices.Contains(c.shownIncidents, describeIncident(incident, m, c.Options)) {
-			fields = append(fields, incidentField(incident, m, c.Options))
-		}
-	}
-	if m.IsRolledBack() {
-		return fields
-	}
-	if m.IsDrill() {
-		return append(fields, drillFields(m, c.Options)...)
-	}
+	return outcomeFieldsWith(m, slices.DeleteFunc(slices.Clone(m.Incidents), wasShown), c.newMeasurements, c.Options)
+}
 
+func (c *Checklist) newMeasurements(m *history.Move, _ Options) (fields []layout.Field) {
 	if !c.hasShownPlan && mayLeaveRecords(m.Offsets) {
 		fields = append(fields, rpoField(m))
 	}
@@ -73,7 +65,7 @@ func (c *Checklist) newsFields(m *history.Move) (fields []layout.Field) {
 	if m.Comparison != nil {
 		fields = append(fields, layout.Field{Label: "records", Text: describeComparison(m.Comparison)})
 	}
-	return append(fields, standbyFields(m, c.Options)...)
+	return fields
 }
 
 // reportField is empty if no report was saved.

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	layout "github.com/mm2doctor/mm2doctor/diagnose/render"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/translate/cutover"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 )
@@ -102,7 +103,7 @@ func (c *Checklist) summarizeWaits(waits []cutover.Wait) string {
 	}
 	text := "waiting for " + awaitedEvents[waits[0].Kind]
 	if names := waits[0].Names; len(names) > 0 {
-		text += ": " + firstNames(names, 2)
+		text += ": " + flow.JoinTruncated(names, 2)
 	}
 	return text
 }
