@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/translate/apply"
+	"github.com/mm2doctor/mm2doctor/translate/history"
 )
 
 // clusterActivity is the state, on one cluster, of the groups and topics that are being moved.
@@ -169,14 +170,7 @@ func (l *activityLog) since(times map[string]time.Time, start time.Time) (names 
 
 func latestTime(times map[string]time.Time) (last time.Time) {
 	for _, at := range times {
-		last = laterTime(last, at)
+		last = history.LaterTime(last, at)
 	}
 	return last
-}
-
-func laterTime(a, b time.Time) time.Time {
-	if b.After(a) {
-		return b
-	}
-	return a
 }

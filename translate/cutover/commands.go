@@ -8,6 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/operations"
+	"github.com/mm2doctor/mm2doctor/translate/planner"
 )
 
 // taskCommand returns the command line for a task (something left to do after a move), or "" if no mm2doctor command
@@ -65,7 +66,7 @@ func moveFlags(m *history.NextMove) (flags []string) {
 func (r *route) suggestedWave(prefix string) *history.Wave {
 	id := r.history.Home
 	if r.Planning.Flow != "" {
-		id = mm2.ParseFlowID(normalizedFlow(r.Planning.Flow))
+		id = mm2.ParseFlowID(planner.NormalizeFlowName(r.Planning.Flow))
 	}
 	return &history.Wave{Name: r.freeName(prefix), Flow: id.String()}
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/translate/history"
+	"github.com/mm2doctor/mm2doctor/translate/planner"
 )
 
 // findWave returns the recorded wave (a named set of groups that move together) that has the run's name, or a new one.
@@ -87,7 +88,7 @@ func (run *Run) reconcileSelection(w *history.Wave) error {
 // orientFailover restates the direction of a failover in terms of the wave's recorded flow. For example, if the wave
 // has the flow a->b, and --flow or the state file names b->a because b is lost, the run becomes a->b with --reverse.
 func (run *Run) orientFailover(w *history.Wave) {
-	named := normalizedFlow(run.Planning.Flow)
+	named := planner.NormalizeFlowName(run.Planning.Flow)
 	if named == "" && run.State != nil && !run.Planning.Reverse {
 		named = run.State.Flow
 	}

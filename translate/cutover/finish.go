@@ -137,7 +137,7 @@ func (r *runner) mayResumeMore() bool {
 	last := r.resumedAt
 	if last.IsZero() { // an earlier process may have seen them
 		for _, g := range r.move.Groups {
-			last = laterTime(last, g.Resumed)
+			last = history.LaterTime(last, g.Resumed)
 		}
 	}
 	return last.IsZero() || r.Now().Sub(last) < r.Quiet

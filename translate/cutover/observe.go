@@ -55,11 +55,11 @@ func (r *runner) observe(ctx context.Context, log *activityLog) (isStill bool, _
 // recordActivity records when producers and consumers were last active, from which the report counts the downtime.
 func (r *runner) recordActivity(log *activityLog) {
 	times := &r.move.Times
-	times.LastRecord = laterTime(times.LastRecord, latestTime(log.grew)).UTC()
-	times.LastConsumer = laterTime(times.LastConsumer, latestTime(log.active)).UTC()
+	times.LastRecord = history.LaterTime(times.LastRecord, latestTime(log.grew)).UTC()
+	times.LastConsumer = history.LaterTime(times.LastConsumer, latestTime(log.active)).UTC()
 	for i := range r.move.Groups {
 		g := &r.move.Groups[i]
-		g.LastActive = laterTime(g.LastActive, log.active[g.ID]).UTC()
+		g.LastActive = history.LaterTime(g.LastActive, log.active[g.ID]).UTC()
 	}
 }
 

@@ -59,7 +59,7 @@ func (s *sighting) compareWithArrival(
 		if !row.HasAcceptedOffset() || !sortedContains(s.topics, row.TargetTopic) {
 			continue
 		}
-		now, isCommitted := live.Offsets[kafka.TopicPartition{Topic: row.TargetTopic, Partition: row.Partition}]
+		now, isCommitted := live.Offsets[row.TargetPartition()]
 		if isCommitted && now.Offset > *row.TargetOffset {
 			advancedBy = append(advancedBy, s.authorOf(live, now))
 		}

@@ -98,7 +98,7 @@ func (r *route) selectFlow(ctx context.Context) (mm2.FlowID, error) {
 		// The history knows this direction, even if its flow has been removed since, or never existed.
 		home := history.New(r.Store, r.waves, mm2.ParseFlowID(r.waves[n-1].Flow)).Home
 		o.Flow = cmp.Or(o.Flow, home.String())
-		if id := mm2.ParseFlowID(normalizedFlow(o.Flow)); id == home || id == home.Reversed() {
+		if id := mm2.ParseFlowID(planner.NormalizeFlowName(o.Flow)); id == home || id == home.Reversed() {
 			if err := s.IncludeFormerFlow(ctx, id); err != nil {
 				return id, err
 			}
@@ -111,9 +111,6 @@ func (r *route) selectFlow(ctx context.Context) (mm2.FlowID, error) {
 	}
 	return p.Flow, nil
 }
-
-// normalizedFlow turns the form "a:b" of --flow into the flow's name, "a->b".
-func normalizedFlow(flag string) string { return strings.Replace(flag, ":", "->", 1) }
 
 // connect opens the cluster that info names, and fills in its address and ID. The cluster is nil only if the input
 // lacks it.

@@ -258,7 +258,7 @@ func (f *Follower) evaluateRow(
 		row:         r,
 		result:      a,
 		translation: t,
-		tp:          kafka.TopicPartition{Topic: r.TargetTopic, Partition: r.Partition},
+		tp:          r.TargetPartition(),
 		current:     kafka.NoOffset,
 	}
 	if r.CurrentCommit != nil {

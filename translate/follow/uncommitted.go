@@ -99,7 +99,7 @@ func (f *Follower) evaluateLogStarts(g *group, planned *plan.Group, now time.Tim
 		if start == nil {
 			continue
 		}
-		g.logStarts[kafka.TopicPartition{Topic: r.TargetTopic, Partition: r.Partition}] = *start
+		g.logStarts[r.TargetPartition()] = *start
 		if isBlocked {
 			continue
 		}
@@ -134,7 +134,7 @@ func (f *Follower) logStartNotes(p *plan.Plan) (notes []GroupStatus) {
 	var ids, partitions []string
 	var records int64
 	for planned, r := range p.Rows() {
-		tp := kafka.TopicPartition{Topic: r.TargetTopic, Partition: r.Partition}
+		tp := r.TargetPartition()
 		if _, isLogStart := f.groups[planned.Group].logStarts[tp]; isLogStart && r.CurrentCommit == nil {
 			ids, partitions = append(ids, planned.Group), append(partitions, tp.String())
 			records += r.TargetLogEnd - r.TargetLogStart

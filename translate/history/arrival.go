@@ -42,7 +42,7 @@ func (h *History) arrivalOn(alias string, groups []string) *Arrival {
 		a.Topics = append(a.Topics, handover.topic)
 		if m := handover.move; m != nil && m.MayMissEarlyWrites {
 			a.MayMissEarlyWrites = true
-			a.Confirmed = laterTime(a.Confirmed, m.Times.Confirmed)
+			a.Confirmed = LaterTime(a.Confirmed, m.Times.Confirmed)
 		}
 	}
 	SortTopics(a.Topics)

@@ -92,7 +92,7 @@ func (h *History) lastWriteOf(group string) (last time.Time) {
 		last = arrival.Times.Written
 	}
 	if drill, wasDrilled := h.drills[group]; wasDrilled {
-		last = laterTime(last, drill.Times.Written)
+		last = LaterTime(last, drill.Times.Written)
 	}
 	return last
 }
@@ -122,7 +122,7 @@ func (h *History) Drills() (drills snapshot.RecordedDrills) {
 			drills = append(drills, snapshot.RecordedDrill{
 				Wave:      e.Wave.Name,
 				Standby:   e.To.Alias,
-				WrittenAt: laterTime(e.Times.Checked, e.Times.Written).UnixMilli(),
+				WrittenAt: LaterTime(e.Times.Checked, e.Times.Written).UnixMilli(),
 				Groups:    groups,
 				HasEnded:  !h.IsInDrill(groups[0]),
 				Dir:       h.store.DirFlag(),

@@ -189,6 +189,11 @@ func (h *History) Origin(group string) string {
 	return h.Location(group)
 }
 
+// groupsWithOrigin returns those of the groups that ran on a cluster before their first move.
+func (h *History) groupsWithOrigin(alias string, groups []string) []string {
+	return slices.DeleteFunc(slices.Clone(groups), func(id string) bool { return h.Origin(id) != alias })
+}
+
 // HasMoved reports whether any move has ever written offsets for the group.
 func (h *History) HasMoved(group string) bool {
 	return h.WasRolledBack(group) || len(h.arrivals[group]) > 0
@@ -213,7 +218,7 @@ func (h *History) GroupsOn(alias string) (groups []string) {
 // NextTime returns a time to record for a new step: now, unless the host's clock is behind that of an earlier step. The
 // order of these times is the order of the moves.
 func (h *History) NextTime(now time.Time) time.Time {
-	return laterTime(now, h.lastWrite.Add(time.Millisecond)).UTC()
+	return LaterTime(now, h.lastWrite.Add(time.Millisecond)).UTC()
 }
 
 // OtherCluster returns the alias of the pair's other cluster.
@@ -234,7 +239,7 @@ func (h *History) CameByFailover(group string) bool {
 func HasReturnedToOrigin(w *Wave, waves []*Wave) bool {
 	h := New(Store{}, waves, mm2.ParseFlowID(w.Flow))
 	m := w.LastMove()
-	return slices.ContainsFunc(m.Groups, func(g GroupMove) bool { return h.Origin(g.ID) == m.To.Alias })
+	return len(h.groupsWithOrigin(m.To.Alias, m.GroupIDs())) > 0
 }
 
 // HasMovedOn reports whether another of the waves has since moved or drilled any of the groups of a wave's last move.
@@ -242,11 +247,12 @@ func HasMovedOn(w *Wave, waves []*Wave) bool {
 	h := New(Store{}, waves, mm2.ParseFlowID(w.Flow))
 	m := w.LastMove()
 	return slices.ContainsFunc(m.Groups, func(g GroupMove) bool {
-		return h.lastWriteOf(g.ID).After(laterTime(m.Times.Written, m.Times.Checked))
+		return h.lastWriteOf(g.ID).After(LaterTime(m.Times.Written, m.Times.Checked))
 	})
 }
 
-func laterTime(a, b time.Time) time.Time {
+// LaterTime returns the later of two times, or a if they are equal.
+func LaterTime(a, b time.Time) time.Time {
 	if b.After(a) {
 		return b
 	}

@@ -57,10 +57,7 @@ func (m migration) wayBackTasks() []Task {
 
 	t := m.backTask(TaskMoveBack)
 	movesProducers := false
-	for _, id := range m.moved {
-		if m.history.Origin(id) != m.from {
-			continue
-		}
+	for _, id := range m.history.groupsWithOrigin(m.from, m.moved) {
 		t.Groups = append(t.Groups, id)
 		if last, _ := m.history.LastArrival(id); !last.IsConsumersOnly && !last.IsActiveActive() {
 			movesProducers = true

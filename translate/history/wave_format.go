@@ -2,7 +2,6 @@ package history
 
 import (
 	"bytes"
-	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -10,6 +9,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
+	"github.com/mm2doctor/mm2doctor/translate/jsonfile"
 )
 
 // newerFormatError is returned for a wave's file whose format is newer than this release can read.
@@ -83,7 +83,7 @@ func matchesDigest(text []byte, digest string) bool {
 		return false
 	}
 	unsigned := bytes.Replace(compact.Bytes(), []byte(`"digest":"`+digest+`"`), []byte(`"digest":""`), 1)
-	return digestOf(unsigned) == digest
+	return jsonfile.Checksum(unsigned) == digest
 }
 
 // digest returns the digest of the wave's JSON, taken with an empty digest field.
@@ -91,7 +91,5 @@ func (w *Wave) digest() string {
 	unsigned := *w
 	unsigned.Digest = ""
 	text, _ := json.Marshal(&unsigned) // if this fails, so does saving the wave
-	return digestOf(text)
+	return jsonfile.Checksum(text)
 }
-
-func digestOf(text []byte) string { return fmt.Sprintf("sha256:%x", sha256.Sum256(text)) }

@@ -4,6 +4,7 @@ package jsonfile
 
 import (
 	"bytes"
+	"crypto/sha256"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -106,3 +107,6 @@ func (h header) toolVersion() string {
 	}
 	return name
 }
+
+// Checksum returns the SHA-256 of a text, in the form in which state files and waves store it.
+func Checksum(text []byte) string { return fmt.Sprintf("sha256:%x", sha256.Sum256(text)) }

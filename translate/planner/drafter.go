@@ -118,10 +118,13 @@ func (d *Draft) sort() {
 	}
 }
 
+// NormalizeFlowName turns the form "a:b" of --flow into the flow's name, "a->b".
+func NormalizeFlowName(flag string) string { return strings.Replace(flag, ":", "->", 1) }
+
 // selectFlow finds the selected flow, the flows that touch it, and its two clusters.
 func (p *drafter) selectFlow() (err error) {
 	flows := flow.NewModel(p.snap).Flows
-	if p.flow, err = flowNamed(flows, strings.Replace(p.sel.Flow, ":", "->", 1)); err != nil {
+	if p.flow, err = flowNamed(flows, NormalizeFlowName(p.sel.Flow)); err != nil {
 		return err
 	}
 

@@ -66,7 +66,7 @@ func (p *drafter) reportMatchesOutsidePlan() {
 // not replicated, or is consumed only by groups that the group filter excludes, or by no selected group. The last case
 // is reported only if the pattern matches no planned topic.
 func (p *drafter) reportUncoveredTopics(pattern string, planned map[string]bool) {
-	isNamed := matcherOf(pattern)
+	isNamed := nameFilterOf(pattern)
 	getsNothing := !slices.ContainsFunc(slices.Collect(maps.Keys(planned)), isNamed)
 
 	var unreplicated, unconsumed []string
@@ -126,7 +126,7 @@ func (p *drafter) filteredGroupsConsuming(topics []string) (ids []string) {
 // reportUncoveredGroups reports the unreplicated topics in which the groups that match a --group pattern have offsets.
 // If there are none, and the pattern matches no planned group, it reports why the matching groups were excluded.
 func (p *drafter) reportUncoveredGroups(pattern string, planned map[string]bool) {
-	isNamed := matcherOf(pattern)
+	isNamed := nameFilterOf(pattern)
 	getsNothing := !slices.ContainsFunc(slices.Collect(maps.Keys(planned)), isNamed)
 
 	var topics []string

@@ -2,15 +2,12 @@ package statefile
 
 import (
 	"bytes"
-	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"fmt"
 
 	"github.com/mm2doctor/mm2doctor/translate/jsonfile"
 )
-
-func checksumOf(text []byte) string { return fmt.Sprintf("sha256:%x", sha256.Sum256(text)) }
 
 func checksumField(sum string) []byte { return fmt.Appendf(nil, `,"checksum":%q`, sum) }
 
@@ -24,7 +21,7 @@ func (s *State) textWithoutChecksum() ([]byte, error) {
 
 // withChecksum adds the checksum to a JSON object, as its last field. It reuses the memory of text.
 func withChecksum(text []byte) []byte {
-	field := checksumField(checksumOf(text))
+	field := checksumField(jsonfile.Checksum(text))
 	return append(append(text[:len(text)-1], field...), "}\n"...)
 }
 
@@ -37,12 +34,12 @@ func (s *State) verifyChecksum(text []byte) error {
 		return nil
 	}
 	// Encoding it again undoes what a JSON tool may have done to the order of fields and to escapes.
-	if own, err := s.textWithoutChecksum(); err == nil && checksumOf(own) == s.Checksum {
+	if own, err := s.textWithoutChecksum(); err == nil && jsonfile.Checksum(own) == s.Checksum {
 		return nil
 	}
 	// A file of another release may have other informational fields.
 	var compact bytes.Buffer
-	if json.Compact(&compact, text) == nil && checksumOf(bytes.Replace(compact.Bytes(), checksumField(s.Checksum), nil, 1)) == s.Checksum {
+	if json.Compact(&compact, text) == nil && jsonfile.Checksum(bytes.Replace(compact.Bytes(), checksumField(s.Checksum), nil, 1)) == s.Checksum {
 		return nil
 	}
 	return errors.New("its content does not match its checksum")
