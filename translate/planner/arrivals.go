@@ -40,13 +40,7 @@ func (d *Draft) reportStaleState() {
 	}
 	var subjects []plan.CaveatSubject
 	for _, g := range d.groups {
-		savedAt := d.sel.State.WrittenAt
-		for _, x := range g.rows {
-			if e := x.savedEntry; e != nil && e.Target >= 0 {
-				savedAt = min(savedAt, e.Time)
-			}
-		}
-		if d.sel.Arrivals[g.group.Group].isAfter(savedAt) {
+		if d.sel.Arrivals[g.group.Group].isAfter(d.translationsSavedAt(g)) {
 			subjects = append(subjects, plan.CaveatSubject{Group: g.group.Group})
 		}
 	}

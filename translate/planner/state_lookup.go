@@ -1,6 +1,7 @@
 package planner
 
 import (
+	"iter"
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
@@ -89,4 +90,23 @@ func (d *Draft) capturedTarget() *flow.Cluster {
 		d.capturedTo = flow.ClusterByAlias(d.sel.SavedSnapshot, d.to.Alias)
 	}
 	return d.capturedTo
+}
+
+// oldestSavedTime returns when the oldest of the state file's entries in this plan was last read on the source. An entry
+// without a translation counts too, since the plan uses its source offset.
+func (d *Draft) oldestSavedTime() int64 { return d.sel.State.ConfirmedAt(savedEntriesOf(d.rows)) }
+
+// translationsSavedAt returns when the oldest of a group's saved translations was last read on the source.
+func (d *Draft) translationsSavedAt(g *groupDraft) int64 {
+	isUntranslated := func(e *statefile.Entry) bool { return !e.IsTranslated() }
+	return d.sel.State.ConfirmedAt(slices.DeleteFunc(savedEntriesOf(slices.Values(g.rows)), isUntranslated))
+}
+
+func savedEntriesOf(rows iter.Seq[*rowDraft]) (entries []*statefile.Entry) {
+	for x := range rows {
+		if x.savedEntry != nil {
+			entries = append(entries, x.savedEntry)
+		}
+	}
+	return entries
 }

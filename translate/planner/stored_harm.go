@@ -107,18 +107,6 @@ func (d *Draft) reportStateAge() {
 	}
 }
 
-// oldestSavedTime returns when the oldest of the state file's offsets in this plan was last read on the source. A
-// writer keeps the entries that it cannot refresh, so that may be long before the file was written.
-func (d *Draft) oldestSavedTime() int64 {
-	oldest := d.sel.State.WrittenAt
-	for x := range d.rows {
-		if x.savedEntry != nil {
-			oldest = min(oldest, x.savedEntry.Time)
-		}
-	}
-	return oldest
-}
-
 // hasOutdatedInventory reports whether the service that wrote a state file has failed to renew its list of groups
 // and topics.
 func hasOutdatedInventory(s *statefile.State) bool {

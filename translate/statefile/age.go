@@ -3,27 +3,36 @@ package statefile
 import (
 	"maps"
 	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-// SavedGroups is what a state file offers to a failover.
-type SavedGroups struct {
-	IDs         []string // sorted
-	ConfirmedAt int64    // when the oldest of their offsets was last read on the source, in Unix ms
+// ConfirmedAt returns when the oldest of some of the file's entries was last read on the source, in Unix ms. That time,
+// and not WrittenAt, gives their age: a writer keeps the entries that it cannot refresh, with their old times.
+func (s *State) ConfirmedAt(entries []*Entry) int64 {
+	oldest := s.WrittenAt
+	for _, e := range entries {
+		oldest = min(oldest, e.Time)
+	}
+	return oldest
 }
 
-// SavedGroups returns the groups that have translated offsets, and the time of the oldest. That time, and not
-// WrittenAt, gives the file's age: a writer keeps the entries that it cannot refresh, with their old times. Groups
-// that were deleted on the source do not count.
-func (s *State) SavedGroups() SavedGroups {
+// IsTranslated reports whether the entry has an offset on the target.
+func (e *Entry) IsTranslated() bool { return isTranslated(e.Target) }
+
+func isTranslated(target int64) bool { return target >= 0 }
+
+// SavedGroups returns what the file offers to a failover: the groups that have translated offsets, and the ConfirmedAt
+// of those offsets, packed or not. Groups that were deleted on the source do not count.
+func (s *State) SavedGroups() snapshot.SavedGroups {
 	oldest, isSaved := s.WrittenAt, map[string]bool{}
 	add := func(group string, time int64) {
 		if _, hasVanished := s.Vanished[group]; !hasVanished {
 			oldest, isSaved[group] = min(oldest, time), true
 		}
 	}
-	isTranslated := func(target int64) bool { return target >= 0 }
 	for i := range s.Positions {
-		if e := &s.Positions[i]; isTranslated(e.Target) {
+		if e := &s.Positions[i]; e.IsTranslated() {
 			add(e.Group, e.Time)
 		}
 	}
@@ -32,5 +41,5 @@ func (s *State) SavedGroups() SavedGroups {
 			add(g.Group, g.Time)
 		}
 	}
-	return SavedGroups{IDs: slices.Sorted(maps.Keys(isSaved)), ConfirmedAt: oldest}
+	return snapshot.SavedGroups{IDs: slices.Sorted(maps.Keys(isSaved)), ConfirmedAt: oldest}
 }
