@@ -2,7 +2,6 @@ package lint
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
@@ -10,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
 
 // findMissingBootstrapServers reports a cluster without an address.
@@ -120,17 +120,13 @@ func findSameAddress(f *flow) problems {
 	if f.Source == f.Target || len(sourceServers) == 0 || isUnresolved(source.Bootstrap.Value) {
 		return nil
 	}
-	if !haveSameElements(sourceServers, targetServers) {
+	if !sorted.EqualInAnyOrder(sourceServers, targetServers) {
 		return nil
 	}
 	if source.Bootstrap.Line > target.Bootstrap.Line {
 		return problems{sameAddress{flow: f, later: source}}
 	}
 	return problems{sameAddress{flow: f, later: target}}
-}
-
-func haveSameElements(a, b []string) bool {
-	return slices.Equal(slices.Sorted(slices.Values(a)), slices.Sorted(slices.Values(b)))
 }
 
 type sameAddress struct {

@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
 
 // namingFeatures maps the topic naming settings (mm2.NamingKeys) that older releases lack to the feature that added
@@ -125,7 +126,7 @@ func findUnsharedTopicFilters(f *flow) (found problems) {
 	}
 	source, checkpoint := f.topicFilter(conf.SourceConnector), f.topicFilter(conf.CheckpointConnector)
 	differ := func(a, b setting) bool {
-		return areComparable(a, b) && !haveSameElements(alternativesOf(a.Value), alternativesOf(b.Value))
+		return areComparable(a, b) && !sorted.EqualInAnyOrder(alternativesOf(a.Value), alternativesOf(b.Value))
 	}
 	example := topicWithoutCheckpoints(source, checkpoint)
 	if differ(source.include, checkpoint.include) {

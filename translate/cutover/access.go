@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/acl/access"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
 
 // accessObstacles returns obstacles (reasons not to move the groups yet) for the ACLs that mm2doctor and the
@@ -51,7 +52,7 @@ func (r *route) checkOwnAccess(ctx context.Context, ready *Readiness, target *fl
 	for _, row := range ready.plan.Rows() {
 		consumed = append(consumed, row.TargetTopic)
 	}
-	consumed = filter(sortedSet(consumed), func(name string) bool { return name != "" })
+	consumed = filter(sorted.Set(consumed), func(name string) bool { return name != "" })
 
 	deniedGroups, groupErr := r.to.client.GroupsWithoutRead(ctx, ready.Groups)
 	deniedTopics, topicErr := r.to.client.TopicsWithoutRead(ctx, consumed)
@@ -125,6 +126,6 @@ func aclObstacle(target *flow.Cluster, aclsOf aclLookup, principal string, missi
 		"ACLs.", add)[0]
 	fix.Steps = append(remove, fix.Steps...)
 	o.Fix = repair.RenderFixes(nil, nil, []repair.Fix{fix})[0]
-	o.Groups, o.Topics = sortedSet(o.Groups), sortedSet(o.Topics)
+	o.Groups, o.Topics = sorted.Set(o.Groups), sorted.Set(o.Topics)
 	return o
 }

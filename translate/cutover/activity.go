@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 )
@@ -30,7 +31,7 @@ func (a clusterActivity) runningGroups() (ids []string) {
 			ids = append(ids, id)
 		}
 	}
-	return sortedSet(ids)
+	return sorted.Set(ids)
 }
 
 // grownTopics returns the topics whose log end offsets differ from the earlier ones.
@@ -40,7 +41,7 @@ func (a clusterActivity) grownTopics(earlier map[string][]int64) (topics []strin
 			topics = append(topics, topic)
 		}
 	}
-	return sortedSet(topics)
+	return sorted.Set(topics)
 }
 
 // committingGroups returns the groups whose committed offsets differ from the earlier ones. This is the only sign of a
@@ -52,7 +53,7 @@ func (a clusterActivity) committingGroups(earlier clusterActivity) (ids []string
 			ids = append(ids, id)
 		}
 	}
-	return sortedSet(ids)
+	return sorted.Set(ids)
 }
 
 // activityLog records when topics and groups were last active, by comparing each observation of the clusters with
@@ -165,7 +166,7 @@ func (l *activityLog) since(times map[string]time.Time, start time.Time) (names 
 			names = append(names, name)
 		}
 	}
-	return sortedSet(names)
+	return sorted.Set(names)
 }
 
 func latestTime(times map[string]time.Time) (last time.Time) {

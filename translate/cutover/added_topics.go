@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 )
 
@@ -24,8 +25,8 @@ func (r *route) addLackingTopics(ctx context.Context, ready *Readiness, view *so
 		return err
 	}
 
-	ready.Topics = sortedSet(append(ready.Topics, named...))
-	r.outputs = sortedSet(append(r.outputs, named...))
+	ready.Topics = sorted.Set(append(ready.Topics, named...))
+	r.outputs = sorted.Set(append(r.outputs, named...))
 	first, hasArrived := r.history.FirstArrivalOn(r.fromInfo.Alias, ready.Groups)
 	if !hasArrived || history.RenamesTopics(r.previous.Topics) { // a topic with a name of its own returns as a whole
 		return nil

@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/acl/access"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/inventory"
 )
@@ -176,7 +177,7 @@ func applicationACLsObstacle(gaps access.Gaps, source, target *flow.Cluster, may
 		}
 	}
 
-	o.Groups, o.Topics = sortedSet(o.Groups), sortedSet(o.Topics)
+	o.Groups, o.Topics = sorted.Set(o.Groups), sorted.Set(o.Topics)
 	if o.IsUnknown {
 		o.Title = "Applications may lack ACLs on the target"
 		o.Impact = fmt.Sprintf("This matters only if %s is false. %s", access.KeyAllowIfNoACL, o.Impact)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/saved"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 )
 
@@ -127,8 +128,8 @@ func (r *route) unsubscribedObstacle(ctx context.Context, topics []string) ([]Ob
 	return []Obstacle{{
 		ID:     SharedTopics,
 		Title:  "Groups that have moved do not consume the producers' topics",
-		Groups: sortedSet(unsubscribed.Groups),
-		Topics: sortedSet(unsubscribed.Topics),
+		Groups: sorted.Set(unsubscribed.Groups),
+		Topics: sorted.Set(unsubscribed.Topics),
 		Cause: fmt.Sprintf("these groups do not subscribe to these topics on %q, "+
 			"or are stopped and have no offset in them", r.toInfo.Alias),
 		Impact: fmt.Sprintf("They would miss what the producers write to %q.", r.toInfo.Alias),
@@ -156,7 +157,7 @@ func pipelineNotes(v *saved.Inventory, wave history.Set) (notes []string) {
 			verb = "may write"
 		}
 		switch {
-		case sortedContains(wave.Groups, p.Group):
+		case sorted.Contains(wave.Groups, p.Group):
 			notes = append(notes, fmt.Sprintf("%s %s %s in its transactions. Move the consumers of that output "+
 				"together with this group, or earlier.", p.Group, verb, outputs))
 		case overlaps(p.Outputs, wave.Topics):
@@ -179,7 +180,7 @@ func externalOffsetsNotes(groups, uncommitted []string) (notes []string) {
 	}
 	if len(uncommitted) > 0 {
 		notes = append(notes, "Cutover does not move groups that run without committed offsets. The application or "+
-			"auto.offset.reset decides where these groups start: "+flow.JoinTruncated(sortedSet(uncommitted), 5))
+			"auto.offset.reset decides where these groups start: "+flow.JoinTruncated(sorted.Set(uncommitted), 5))
 	}
 	return notes
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 )
 
@@ -104,11 +105,11 @@ func (r *route) evidenceOn(e history.Entry, flows history.FlowsBySource) snapsho
 	move := r.history.Unconfirmed(e)
 	for _, f := range flows {
 		if seen := f.Moves.UnconfirmedMoveOf(move.Groups[0]); seen != nil {
-			move.Committing = sortedSet(append(move.Committing, seen.Committing...))
-			move.Undated = sortedSet(append(move.Undated, seen.Undated...))
+			move.Committing = sorted.Set(append(move.Committing, seen.Committing...))
+			move.Undated = sorted.Set(append(move.Undated, seen.Undated...))
 		}
 	}
-	move.Undated = sortedSet(append(move.Undated, r.history.ChangedInState(e, r.State)...))
+	move.Undated = sorted.Set(append(move.Undated, r.history.ChangedInState(e, r.State)...))
 	return move
 }
 

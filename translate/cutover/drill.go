@@ -7,6 +7,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/operations"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
@@ -208,7 +209,7 @@ func groupsCommittingBetween(earlier, later *plan.Plan) (groups []string) {
 			groups = append(groups, g.Group)
 		}
 	}
-	return sortedSet(groups)
+	return sorted.Set(groups)
 }
 
 // dropUnwrittenDrill takes back the move of a drill that has failed before its write, so that follow goes on. It returns

@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 )
 
@@ -113,7 +114,7 @@ func (r *route) testOutputObstacle(groups []string, view *sourceView) []Obstacle
 		ID:     TestOutput,
 		Title:  "The test would leave records on the standby",
 		Groups: writers.Groups,
-		Topics: sortedSet(writers.Topics),
+		Topics: sorted.Set(writers.Topics),
 		Cause:  "these groups write these topics, as their output or their changelogs",
 		Impact: fmt.Sprintf("After a real failover, consumers and state stores on %q would get the test's records.", r.toInfo.Alias),
 		Fix: textFix("Leave these groups out with --exclude-group. Accept this obstacle only if their test consumers " +

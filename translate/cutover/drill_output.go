@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 )
 
@@ -21,7 +22,7 @@ func (r *runner) measureTestOutput(ctx context.Context) error {
 		names = slices.DeleteFunc(names, f.IsKafkaOrMM2InternalTopic)
 		shared = filter(r.replicatedTopics(), func(topic string) bool { return f.TargetTopicName(topic) == topic })
 	}
-	sizes, err := r.sumsOfLogEnds(ctx, without(sortedSet(names), sortedSet(shared)))
+	sizes, err := r.sumsOfLogEnds(ctx, without(sorted.Set(names), sorted.Set(shared)))
 	if err != nil {
 		return err
 	}
@@ -90,5 +91,5 @@ func countProduced(end, start *history.Drill, shared []string) {
 			end.Produced[topic] = size - start.LogEnds[topic]
 		}
 	}
-	end.Unmeasured = sortedSet(end.Unmeasured)
+	end.Unmeasured = sorted.Set(end.Unmeasured)
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/operations"
 )
@@ -68,7 +69,7 @@ func (s *Status) addDispute(r *route, e history.Entry, move snapshot.Unconfirmed
 	}
 
 	for i, g := range s.Groups {
-		if sortedContains(move.Groups, g.Group) {
+		if sorted.Contains(move.Groups, g.Group) {
 			s.Groups[i].Problem = history.MoveDisputed
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -26,7 +27,7 @@ func lagWaitOf(ends []plan.LogEnd) Wait {
 			w.Records = w.Records + e.Unreplicated
 		}
 	}
-	w.Names = sortedSet(w.Names)
+	w.Names = sorted.Set(w.Names)
 	return w
 }
 

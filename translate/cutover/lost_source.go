@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/saved"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/planner"
@@ -52,10 +53,10 @@ func (r *route) recallInventory(ctx context.Context, ready *Readiness) (_ *sourc
 	}
 
 	for id := range consumed {
-		consumed[id] = sortedSet(append(consumed[id], known.Consumed[id]...))
+		consumed[id] = sorted.Set(append(consumed[id], known.Consumed[id]...))
 	}
 	r.sourceTopics = known.Consumed
-	known.Topics, known.Consumed = sortedSet(topics), consumed
+	known.Topics, known.Consumed = sorted.Set(topics), consumed
 	view := newSourceView(r.fromInfo.Alias+" that the state file or the checkpoints record", &known)
 	r.addSurvivors(view)
 
@@ -94,11 +95,11 @@ func (r *route) addUnconsumedTopics(ready *Readiness, view *sourceView) {
 	switch sel := r.wave.Selection; {
 	case len(unused) == 0:
 	case known != nil && len(sel.Groups)+len(sel.Topics) == 0:
-		ready.Topics = sortedSet(append(ready.Topics, unused...))
+		ready.Topics = sorted.Set(append(ready.Topics, unused...))
 	default:
 		ready.notef("No known group consumes %s. If producers write there on %q, add each with --topic, "+
 			"now or on the way back. Otherwise their records stay behind.",
-			flow.JoinTruncated(sortedSet(unused), 5), r.toInfo.Alias)
+			flow.JoinTruncated(sorted.Set(unused), 5), r.toInfo.Alias)
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/session"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
 
 // namesMatching returns the names that match any of the patterns, sorted. names must be sorted too. A pattern that
@@ -15,7 +16,7 @@ import (
 func namesMatching(flag string, patterns, names []string, what string) ([]string, error) {
 	var out []string
 	for _, pattern := range patterns {
-		if flow.IsLiteralPattern(pattern) && sortedContains(names, pattern) {
+		if flow.IsLiteralPattern(pattern) && sorted.Contains(names, pattern) {
 			out = append(out, pattern)
 			continue
 		}
@@ -33,18 +34,7 @@ func namesMatching(flag string, patterns, names []string, what string) ([]string
 		}
 		out = append(out, found...)
 	}
-	return sortedSet(out), nil
-}
-
-// sortedSet sorts names in place, and removes repeated ones.
-func sortedSet(names []string) []string {
-	slices.Sort(names)
-	return slices.Compact(names)
-}
-
-func sortedContains(sorted []string, name string) bool {
-	_, found := slices.BinarySearch(sorted, name)
-	return found
+	return sorted.Set(out), nil
 }
 
 // filter returns a copy of a list with only the elements that satisfy keep.
@@ -53,16 +43,16 @@ func filter[T any](list []T, keep func(T) bool) []T {
 }
 
 // intersect returns the names that are in the sorted list.
-func intersect(names, sorted []string) []string {
-	return filter(names, func(name string) bool { return sortedContains(sorted, name) })
+func intersect(names, list []string) []string {
+	return filter(names, func(name string) bool { return sorted.Contains(list, name) })
 }
 
 // without returns the names that are not in the sorted list.
-func without(names, sorted []string) []string {
-	return filter(names, func(name string) bool { return !sortedContains(sorted, name) })
+func without(names, list []string) []string {
+	return filter(names, func(name string) bool { return !sorted.Contains(list, name) })
 }
 
 // overlaps reports whether any of the names is in the sorted list.
-func overlaps(names, sorted []string) bool {
-	return slices.ContainsFunc(names, func(name string) bool { return sortedContains(sorted, name) })
+func overlaps(names, list []string) bool {
+	return slices.ContainsFunc(names, func(name string) bool { return sorted.Contains(list, name) })
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 )
 
@@ -122,7 +123,7 @@ func (r *runner) chooseGroups(ctx context.Context, changed []string) (hasNoticed
 	}
 
 	if len(displaced) > 0 {
-		r.ownGroups = sortedSet(displaced)
+		r.ownGroups = sorted.Set(displaced)
 		r.movesAgain = true
 	}
 	if len(late) == 0 || r.DryRun {

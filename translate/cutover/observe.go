@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 )
 
@@ -86,7 +87,7 @@ func (r *runner) watchedTopics(ctx context.Context) ([]string, error) {
 		return topics, nil
 	}
 	existing, err := r.from.topics(ctx)
-	return sortedSet(append(topics, intersect(earlier, existing)...)), err
+	return sorted.Set(append(topics, intersect(earlier, existing)...)), err
 }
 
 // reportCurrentWaits reports, for a dry run, what the move would wait for right now. It observes the clusters twice,

@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -76,8 +77,8 @@ func obstacleOf(f *finding.Finding, mode mm2.DeploymentMode) Obstacle {
 		o.Topics = append(o.Topics, s.Topic)
 	}
 	isEmpty := func(name string) bool { return name == "" }
-	o.Groups = sortedSet(slices.DeleteFunc(o.Groups, isEmpty))
-	o.Topics = sortedSet(slices.DeleteFunc(o.Topics, isEmpty))
+	o.Groups = sorted.Set(slices.DeleteFunc(o.Groups, isEmpty))
+	o.Topics = sorted.Set(slices.DeleteFunc(o.Topics, isEmpty))
 	o.Fix = fixFor(f.Fixes, mode)
 	return o
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 )
 
@@ -80,7 +81,7 @@ func (p pair) homeOf(group string) string {
 		}
 		aliases = append(aliases, home.Alias(f))
 	}
-	aliases = sortedSet(aliases)
+	aliases = sorted.Set(aliases)
 	if len(aliases) != 1 { // the flows differ if one cannot read the group
 		return ""
 	}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -49,7 +50,7 @@ func (r *runner) awaitQuietAndWrite(ctx, waiting context.Context) error {
 func (r *runner) addTopics(p *plan.Plan) (hasAdded bool) {
 	known, _ := history.TopicNames(r.move.Topics)
 	for _, t := range r.withRoles(topicMoves(p)) {
-		if !sortedContains(known, t.Topic) {
+		if !sorted.Contains(known, t.Topic) {
 			r.move.Topics = append(r.move.Topics, t)
 			hasAdded = true
 		}
@@ -181,7 +182,7 @@ func (r *runner) checkFinalPlan(ctx context.Context, p *plan.Plan, o *observatio
 
 		outgoing := maps.Clone(o.from.ends)
 		maps.DeleteFunc(outgoing, func(topic string, _ []int64) bool { return r.isFilledFromTarget(topic) })
-		unreplicated := unreplicatedTopicsObstacle(sortedSet(consumed), p, obstacles)
+		unreplicated := unreplicatedTopicsObstacle(sorted.Set(consumed), p, obstacles)
 		obstacles = slices.Concat(obstacles, unknownEndsObstacle(p, outgoing), lost, unreplicated)
 	}
 

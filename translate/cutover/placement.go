@@ -4,6 +4,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/committer"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
@@ -56,7 +57,7 @@ func (s *sighting) compareWithArrival(
 
 	stored, live := h.PlanOf(e), s.groups[group]
 	for _, row := range stored.Group(group).Rows {
-		if !row.HasAcceptedOffset() || !sortedContains(s.topics, row.TargetTopic) {
+		if !row.HasAcceptedOffset() || !sorted.Contains(s.topics, row.TargetTopic) {
 			continue
 		}
 		now, isCommitted := live.Offsets[row.TargetPartition()]
@@ -67,7 +68,7 @@ func (s *sighting) compareWithArrival(
 	}
 
 	for _, topic := range e.Group(group).MissingTopics {
-		lacksOffsets = lacksOffsets || sortedContains(s.topics, topic) && !sortedContains(live.CommittedTopics(), topic)
+		lacksOffsets = lacksOffsets || sorted.Contains(s.topics, topic) && !sorted.Contains(live.CommittedTopics(), topic)
 	}
 	return advancedBy, lacksOffsets
 }

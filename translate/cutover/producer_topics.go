@@ -12,6 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
@@ -45,7 +46,7 @@ func missingTopicsOf(p *plan.Plan) map[string][]string {
 func (r *route) missingTopicsObstacle(ctx context.Context, p *plan.Plan) []Obstacle {
 	missing := missingTopicsOf(p)
 	consumed, unconsumed := slices.Concat(slices.Collect(maps.Values(missing))...), r.missingUnconsumedTopics(ctx, p)
-	topics := sortedSet(slices.Concat(consumed, unconsumed))
+	topics := sorted.Set(slices.Concat(consumed, unconsumed))
 	if len(topics) == 0 {
 		return nil
 	}
@@ -126,12 +127,12 @@ func (c *cluster) createsTopicsOnDemand(ctx context.Context) bool {
 func (r *route) createTopicCommands(ctx context.Context, p *plan.Plan, topics []string) []string {
 	remote, partitions := map[string]string{}, map[string]int32{}
 	for _, e := range p.LogEnds {
-		if topic := e.From.Topic; sortedContains(topics, topic) {
+		if topic := e.From.Topic; sorted.Contains(topics, topic) {
 			remote[topic], partitions[topic] = e.To.Topic, max(partitions[topic], e.From.Partition+1)
 		}
 	}
 	for _, row := range p.Rows() {
-		if sortedContains(topics, row.Topic) {
+		if sorted.Contains(topics, row.Topic) {
 			remote[row.Topic] = row.TargetTopic
 			partitions[row.Topic] = max(partitions[row.Topic], row.Partition+1)
 		}

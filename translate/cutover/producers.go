@@ -5,6 +5,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 )
 
@@ -19,7 +20,7 @@ func (r *route) roleOf(topic string) history.ProducerRole {
 		return history.ProducersOnTarget
 	case r.isFilledFromElsewhere(topic):
 		return history.ProducersElsewhere
-	case r.wave.IsConsumersOnly && !sortedContains(r.outputs, topic):
+	case r.wave.IsConsumersOnly && !sorted.Contains(r.outputs, topic):
 		return history.ProducersStay
 	}
 	return history.ProducersMove
@@ -105,7 +106,7 @@ func (r *route) outputsOf(groups []string, view *sourceView) (topics []string) {
 			isSeen[last.Move] = true
 		}
 	}
-	return sortedSet(topics)
+	return sorted.Set(topics)
 }
 
 // followingTopics returns the topics whose consumers have moved earlier, and whose producers follow with this move. If
@@ -125,5 +126,5 @@ func (r *route) followingTopics() []string {
 		matches, _ := namesMatching("--topic", []string{pattern}, left, "") // it may match other topics instead
 		named = append(named, matches...)
 	}
-	return sortedSet(named)
+	return sorted.Set(named)
 }

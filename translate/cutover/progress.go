@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
 	"github.com/mm2doctor/mm2doctor/translate/history"
@@ -83,7 +84,7 @@ func (r *runner) recordProgress(ctx context.Context, v *apply.Verification, w *p
 		}
 	}
 
-	ends, err := r.to.endsOfExisting(ctx, sortedSet(topics))
+	ends, err := r.to.endsOfExisting(ctx, sorted.Set(topics))
 	if err != nil {
 		return err
 	}

@@ -3,6 +3,7 @@ package cutover
 import (
 	"fmt"
 
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
@@ -42,7 +43,7 @@ func staleStateObstacle(p *plan.Plan) []Obstacle {
 	return []Obstacle{{
 		ID:     StaleState,
 		Title:  "The state file is from before the last move",
-		Groups: sortedSet(groups),
+		Groups: sorted.Set(groups),
 		Cause:  fmt.Sprintf("it was not brought up to date after these groups moved to %q", p.From.Alias),
 		Impact: "A failover would use lower bounds, so all that they have consumed since may come again.",
 		Fix: textFix("Start mm2doctor watch or follow again, or save the file with mm2doctor translate --state-out. "+

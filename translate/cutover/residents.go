@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/translate/planner"
 )
 
@@ -33,7 +34,7 @@ func (r *route) leftOutResidents(view *sourceView, moving []string) (ids []strin
 		return nil
 	}
 	for id := range view.topicsOf {
-		if r.isResident(id) && !sortedContains(moving, id) {
+		if r.isResident(id) && !sorted.Contains(moving, id) {
 			ids = append(ids, id)
 		}
 	}

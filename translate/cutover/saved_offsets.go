@@ -8,6 +8,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/operations"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
@@ -103,7 +104,7 @@ func lostOffsetsObstacle(saved *statefile.State, savedPath string, p *plan.Plan)
 			groups = append(groups, x.Group)
 		}
 	}
-	groups = sortedSet(groups)
+	groups = sorted.Set(groups)
 	if len(groups) == 0 {
 		return nil
 	}

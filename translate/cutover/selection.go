@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 )
 
@@ -30,14 +31,14 @@ func (r *route) selectSet(view *sourceView) (history.Set, error) {
 	if selectsAnew {
 		following := r.followingTopics()
 		if r.isSourceLost() {
-			view.topics = sortedSet(append(view.topics, following...))
+			view.topics = sorted.Set(append(view.topics, following...))
 		}
 		selected, err := r.selectByFlags(view)
 		movesOnlyOthers := len(groups)+len(following) > 0 && errors.Is(err, errNoGroupLeft)
 		if err != nil && !movesOnlyOthers {
 			return history.Set{}, r.withResidents(err, view)
 		}
-		groups = sortedSet(slices.Concat(groups, selected.Groups))
+		groups = sorted.Set(slices.Concat(groups, selected.Groups))
 		topics = slices.Concat(selected.Topics, following)
 	}
 

@@ -6,12 +6,13 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
 
 // sessionFor returns a session that reads only these groups. The caller closes it.
 func (r *route) sessionFor(groups []string) *session.Session {
 	s := r.Session.Fork()
-	s.Request.GroupFilter = func(id string) bool { return sortedContains(groups, id) }
+	s.Request.GroupFilter = func(id string) bool { return sorted.Contains(groups, id) }
 	s.Request.NamedGroups = slices.Clip(groups)
 	s.Request.Scope.Groups = quotePatterns(groups)
 	return s

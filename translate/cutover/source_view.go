@@ -8,6 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/saved"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 )
 
@@ -38,7 +39,7 @@ func newSourceView(alias string, known *saved.Inventory) *sourceView {
 func (v *sourceView) addChangelogs() {
 	for _, topic := range v.topics {
 		if id, ok := kafka.ChangelogOwner(topic, func(id string) bool { return v.topicsOf[id] != nil }); ok {
-			v.topicsOf[id] = sortedSet(append(slices.Clip(v.topicsOf[id]), topic))
+			v.topicsOf[id] = sorted.Set(append(slices.Clip(v.topicsOf[id]), topic))
 		}
 	}
 }
@@ -94,7 +95,7 @@ func (v *sourceView) setOf(groups, moreTopics []string) history.Set {
 	for _, id := range groups {
 		topics = append(topics, v.usedBy(id)...)
 	}
-	return history.Set{Groups: groups, Topics: sortedSet(topics)}
+	return history.Set{Groups: groups, Topics: sorted.Set(topics)}
 }
 
 // usedTopics returns the topics that any group reads or writes, and those of moreTopics that exist, sorted.
@@ -128,7 +129,7 @@ func (v *sourceView) linkedSets(groups []string) []history.Set {
 			}
 		}
 		if members != nil {
-			sets = append(sets, v.setOf(sortedSet(members), nil))
+			sets = append(sets, v.setOf(sorted.Set(members), nil))
 		}
 	}
 
@@ -141,12 +142,12 @@ func (v *sourceView) linkedSets(groups []string) []history.Set {
 func (v *sourceView) sharedWithOthers(set history.Set, isUnaffected func(group, topic string) bool) (shared history.Set) {
 	for id, topics := range v.topicsOf {
 		common := filter(intersect(topics, set.Topics), func(topic string) bool { return !isUnaffected(id, topic) })
-		if len(common) > 0 && !sortedContains(set.Groups, id) {
+		if len(common) > 0 && !sorted.Contains(set.Groups, id) {
 			shared.Groups = append(shared.Groups, id)
 			shared.Topics = append(shared.Topics, common...)
 		}
 	}
-	return history.Set{Groups: sortedSet(shared.Groups), Topics: sortedSet(shared.Topics)}
+	return history.Set{Groups: sorted.Set(shared.Groups), Topics: sorted.Set(shared.Topics)}
 }
 
 func (v *sourceView) hasGroup(id string) bool { return len(v.topicsOf[id]) > 0 }

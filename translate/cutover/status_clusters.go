@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -95,7 +96,7 @@ func (r *route) listGroups(ctx context.Context, errs readErrors) (ids []string) 
 		}
 		ids = slices.AppendSeq(ids, maps.Keys(listed.Consumed))
 	}
-	return sortedSet(ids)
+	return sorted.Set(ids)
 }
 
 // readPairState builds the input of History.RemainingTasks from what was seen on the two clusters, and reads the log

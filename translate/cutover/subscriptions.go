@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -22,7 +23,7 @@ func topicsToRead(p *plan.Plan) map[string][]string {
 		}
 	}
 	for id, list := range topics {
-		topics[id] = sortedSet(list)
+		topics[id] = sorted.Set(list)
 	}
 	return topics
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -21,7 +22,7 @@ func unreplicatedTopicsObstacle(topics []string, p *plan.Plan, others []Obstacle
 		}
 	}
 
-	moved = sortedSet(append(moved, p.EmptyTopics...))
+	moved = sorted.Set(append(moved, p.EmptyTopics...))
 	topics = without(topics, moved)
 	for _, o := range others {
 		topics = without(topics, o.Topics)
@@ -77,8 +78,8 @@ func unknownEndsObstacle(p *plan.Plan, sourceEnds map[string][]int64) []Obstacle
 	if len(topics) == 0 {
 		return nil
 	}
-	topics = sortedSet(topics)
-	listed := flow.JoinTruncated(sortedSet(partitions), 5)
+	topics = sorted.Set(topics)
+	listed := flow.JoinTruncated(sorted.Set(partitions), 5)
 	return []Obstacle{{
 		ID:           UnknownReplication,
 		Title:        "It is unknown whether the last records are replicated",

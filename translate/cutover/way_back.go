@@ -14,6 +14,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/operations"
@@ -125,7 +126,7 @@ func lastConfirmed(state *statefile.State, groups []string) time.Time {
 		}
 	}
 	saved := state.SavedGroups()
-	if lacking := without(intersect(groups, sortedSet(known)), saved.IDs); len(lacking) > 0 || len(saved.IDs) == 0 {
+	if lacking := without(intersect(groups, sorted.Set(known)), saved.IDs); len(lacking) > 0 || len(saved.IDs) == 0 {
 		return time.Time{}
 	}
 	return time.UnixMilli(saved.ConfirmedAt)

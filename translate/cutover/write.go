@@ -10,6 +10,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
 	"github.com/mm2doctor/mm2doctor/translate/operations"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
@@ -46,7 +47,7 @@ func (r *runner) write(ctx, waiting context.Context, p *plan.Plan, log *activity
 			return false, err
 		}
 		if groups, reason := r.changedOffsets(p, v, nil); len(groups) > 0 {
-			changed := Wait{Kind: WaitRefusal, Names: sortedSet(groups), Detail: reason}
+			changed := Wait{Kind: WaitRefusal, Names: sorted.Set(groups), Detail: reason}
 			r.report(Event{Kind: EventWaiting, Waits: []Wait{changed}})
 			return false, nil
 		}

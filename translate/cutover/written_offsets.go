@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/operations"
@@ -60,7 +61,7 @@ func (r *runner) changedSinceWrite(ctx context.Context) (groups []string, reason
 	}
 	r.recordCommitting(v)
 	groups, reason = r.changedOffsets(stored.Plan, v, nil)
-	return sortedSet(groups), reason, nil
+	return sorted.Set(groups), reason, nil
 }
 
 func isBelowPlan(partition apply.PartitionVerification) bool {
@@ -82,7 +83,7 @@ func (r *runner) rewriteLowered(ctx context.Context, p *plan.Plan, v *apply.Veri
 		wasLowered := slices.ContainsFunc(g.Partitions, func(partition apply.PartitionVerification) bool {
 			return partition.Verdict == apply.VerdictOverwrittenByMM2 && isBelowPlan(partition)
 		})
-		if wasLowered && sortedContains(changed, g.Group) && !sortedContains(r.rewritten, g.Group) {
+		if wasLowered && sorted.Contains(changed, g.Group) && !sorted.Contains(r.rewritten, g.Group) {
 			lowered = append(lowered, g.Group)
 		}
 	}
@@ -90,7 +91,7 @@ func (r *runner) rewriteLowered(ctx context.Context, p *plan.Plan, v *apply.Veri
 	if len(lowered) == 0 || !r.isWriter || r.move.IsDrill() {
 		return false
 	}
-	r.rewritten = sortedSet(append(r.rewritten, lowered...))
+	r.rewritten = sorted.Set(append(r.rewritten, lowered...))
 	result, _ := r.apply(ctx, p.OnlyGroups(lowered), func(string, plan.Cluster) error { return nil })
 	if result == nil || result.Outcome == nil {
 		return true
@@ -120,7 +121,7 @@ func (r *runner) changedOffsets(p *plan.Plan, v *apply.Verification, known []str
 	mayBeRaised := r.groupsThatSyncMayRaise(p)
 	for _, g := range v.Groups {
 		moved := r.move.Group(g.Group)
-		if moved == nil || !r.awaits(moved) || sortedContains(known, g.Group) {
+		if moved == nil || !r.awaits(moved) || sorted.Contains(known, g.Group) {
 			continue
 		}
 		for _, partition := range g.Partitions {

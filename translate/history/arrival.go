@@ -3,6 +3,8 @@ package history
 import (
 	"slices"
 	"time"
+
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
 
 // Arrival sums up the moves (cutovers, failovers or failbacks) that have brought some consumer groups to a cluster.
@@ -20,7 +22,7 @@ type Arrival struct {
 
 // arrivalOn returns how groups came to a cluster, or nil if no move has brought any of them there.
 func (h *History) arrivalOn(alias string, groups []string) *Arrival {
-	groups = sortedSet(slices.Clone(groups))
+	groups = sorted.Set(groups)
 	moves := h.movesTo(alias, groups)
 	if len(moves) == 0 {
 		return nil
@@ -80,7 +82,7 @@ func (h *History) topicsCarriedBy(m *Move, groups []string) (topics []string) {
 	for _, g := range m.Groups {
 		for _, topic := range slices.Concat(g.SourceTopics, g.Topics) {
 			isConsumed[topic] = true
-			isOwn[topic] = isOwn[topic] || sortedContains(groups, g.ID)
+			isOwn[topic] = isOwn[topic] || sorted.Contains(groups, g.ID)
 		}
 	}
 

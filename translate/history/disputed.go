@@ -8,6 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
@@ -87,7 +88,7 @@ func (h *History) ChangedInState(e Entry, state *statefile.State) (groups []stri
 			groups = append(groups, saved.Group)
 		}
 	}
-	return sortedSet(groups)
+	return sorted.Set(groups)
 }
 
 type groupOffsets map[kafka.TopicPartition]int64

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
 
 // In a drill, test consumers run on the standby while production stays at home. It is recorded as two moves in the same
@@ -65,7 +66,7 @@ type drillOfGroup struct {
 func (h *History) addDrill(drill drillOfGroup) {
 	undone := drill.NamesIn(RolledBackOffsets)
 	for _, g := range drill.Groups {
-		if !sortedContains(undone, g.ID) {
+		if !sorted.Contains(undone, g.ID) {
 			h.drills[g.ID] = drill
 		}
 	}
@@ -147,7 +148,7 @@ func (h *History) DrillToEnd(w *Wave) (drill DrillToEnd, isFound bool) {
 		groups := h.lastDrilledBy(e)
 		if len(groups) > 0 && h.IsInDrill(groups[0]) && (!isFound || e.To.Alias == drill.Last.To.Alias) {
 			drill.Last, isFound = cmp.Or(drill.Last, e), true
-			drill.Groups = sortedSet(append(drill.Groups, groups...))
+			drill.Groups = sorted.Set(append(drill.Groups, groups...))
 		}
 	}
 	if isFound {

@@ -1,6 +1,10 @@
 package history
 
-import "time"
+import (
+	"time"
+
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
+)
 
 // GroupState says where a group stands in a migration. A wave is a named set of groups that move to the other cluster
 // together.
@@ -62,7 +66,7 @@ func (h *History) RecordedStatus() (groups []GroupStatus) {
 				ids = append(ids, id)
 			}
 		}
-		for _, id := range sortedSet(ids) {
+		for _, id := range sorted.Set(ids) {
 			if status, last := h.StatusOf(id); last == w {
 				groups = append(groups, status)
 			}

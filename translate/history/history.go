@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
 
 // History says where each group has run, by the moves of all waves between two clusters. A group may be in several
@@ -110,7 +111,7 @@ func entriesOf(waves []*Wave) (entries []Entry) {
 func (h *History) addWritten(e Entry) {
 	undone := e.NamesIn(RolledBackOffsets)
 	for _, g := range e.Groups {
-		if sortedContains(undone, g.ID) {
+		if sorted.Contains(undone, g.ID) {
 			h.rolledBack[g.ID] = e
 			continue
 		}
@@ -212,7 +213,7 @@ func (h *History) GroupsOn(alias string) (groups []string) {
 			groups = append(groups, id)
 		}
 	}
-	return sortedSet(groups)
+	return sorted.Set(groups)
 }
 
 // NextTime returns a time to record for a new step: now, unless the host's clock is behind that of an earlier step. The

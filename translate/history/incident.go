@@ -3,6 +3,8 @@ package history
 import (
 	"slices"
 	"time"
+
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
 
 // Incident is something unexpected that was seen after a move had written the groups' offsets on the target.
@@ -42,7 +44,7 @@ func (m *Move) NamesIn(kind IncidentKind) (names []string) {
 			names = append(names, i.Names...)
 		}
 	}
-	return sortedSet(names)
+	return sorted.Set(names)
 }
 
 // timeOf returns the time of the last incident of a kind, or the zero time if there is none.
@@ -59,8 +61,8 @@ func (m *Move) timeOf(kind IncidentKind) (last time.Time) {
 // of this kind are omitted. If no name remains, it records nothing and returns nil.
 func (m *Move) AddIncident(kind IncidentKind, at time.Time, names []string, detail string) *Incident {
 	known := m.NamesIn(kind)
-	names = sortedSet(slices.Clone(names))
-	names = slices.DeleteFunc(names, func(name string) bool { return sortedContains(known, name) })
+	names = sorted.Set(names)
+	names = slices.DeleteFunc(names, func(name string) bool { return sorted.Contains(known, name) })
 	if len(names) == 0 {
 		return nil
 	}

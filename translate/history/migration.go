@@ -5,6 +5,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
 
 // migration is the result of all moves in one direction: some groups have left one cluster, its source, and now run on
@@ -70,7 +71,7 @@ func (h *History) splitByArrival(groups []GroupStatus, alias string) (moved, sta
 			moved = append(moved, g.Group)
 		}
 	}
-	return sortedSet(moved), sortedSet(staying)
+	return sorted.Set(moved), sorted.Set(staying)
 }
 
 // forwardTask and backTask return a task in the direction of the migration, and in the opposite direction.
@@ -93,5 +94,5 @@ func (m migration) producerTopics(groups []string) (topics []string) {
 	for _, t := range m.history.arrivalOn(m.to, groups).Topics {
 		topics = append(topics, t.producersTopic())
 	}
-	return sortedSet(topics)
+	return sorted.Set(topics)
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/translate/compare"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -138,7 +139,7 @@ func (m *Move) KeepHistoryOf(old *Move) {
 }
 
 // AddNotes adds notes for the report. It sorts them, and keeps each once.
-func (m *Move) AddNotes(notes ...string) { m.Notes = sortedSet(append(m.Notes, notes...)) }
+func (m *Move) AddNotes(notes ...string) { m.Notes = sorted.Set(append(m.Notes, notes...)) }
 
 // Group returns the record of one of the move's groups, or nil if it has no such group.
 func (m *Move) Group(id string) *GroupMove {

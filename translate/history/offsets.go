@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
@@ -90,7 +91,7 @@ func Total(waves []*Wave) (sum *Offsets, moves int) {
 	if moves == 0 {
 		return nil, 0
 	}
-	sum.Assumptions = strings.Join(sortedSet(assumptions), separator)
+	sum.Assumptions = strings.Join(sorted.Set(assumptions), separator)
 	return sum, moves
 }
 

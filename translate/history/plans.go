@@ -2,6 +2,7 @@ package history
 
 import (
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/planner"
 )
@@ -103,6 +104,6 @@ func stayBefore(e Entry, planned *plan.Group) planner.Stay {
 			stay.Departure[tp] = planner.Departure{Offset: offset, TopicID: row.TopicID}
 		}
 	}
-	stay.Topics = sortedSet(stay.Topics)
+	stay.Topics = sorted.Set(stay.Topics)
 	return stay
 }

@@ -1,6 +1,10 @@
 package history
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
+)
 
 // ProducerLocation names the cluster on which the producers of a topic should run, according to the recorded moves.
 type ProducerLocation struct {
@@ -48,7 +52,7 @@ func (h *History) ProducersLeftOn(alias string) (left Set) {
 			left.Topics = append(left.Topics, topic)
 		}
 	}
-	return Set{Groups: sortedSet(left.Groups), Topics: sortedSet(left.Topics)}
+	return Set{Groups: sorted.Set(left.Groups), Topics: sorted.Set(left.Topics)}
 }
 
 // GroupsAheadOf returns, sorted, the groups that have moved away from a cluster while the producers of one of the given
@@ -59,5 +63,5 @@ func (h *History) GroupsAheadOf(alias string, topics ...string) (groups []string
 			groups = append(groups, place.Readers...)
 		}
 	}
-	return slices.DeleteFunc(sortedSet(groups), func(id string) bool { return h.Location(id) == alias })
+	return slices.DeleteFunc(sorted.Set(groups), func(id string) bool { return h.Location(id) == alias })
 }

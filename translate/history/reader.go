@@ -10,6 +10,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/translate/planner"
 )
 
@@ -112,7 +113,7 @@ func (r *Reader) GroupsToDate(alias string) (groups []string) {
 	for _, w := range r.waves {
 		flows = append(flows, w.Flow)
 	}
-	for _, name := range sortedSet(flows) {
+	for _, name := range sorted.Set(flows) {
 		groups = append(groups, r.late.groupsToDate(New(r.Store, r.waves, mm2.ParseFlowID(name)), alias)...)
 	}
 	return groups

@@ -7,6 +7,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
 
 // Rollback locks a wave (a named set of groups that move together) while the offsets in one of its journals are
@@ -76,7 +77,7 @@ func (r Rollback) Record(restoredGroups []string, now time.Time) (wave string, _
 		}
 	}
 
-	restored = sortedSet(restored)
+	restored = sorted.Set(restored)
 	if len(restored) > 0 {
 		restored = append(restored, m.unwrittenGroupsIfAllOf(restored)...)
 	}
@@ -93,7 +94,7 @@ func (r Rollback) Record(restoredGroups []string, now time.Time) (wave string, _
 func (m *Move) unwrittenGroupsIfAllOf(restored []string) (unwritten []string) {
 	for _, g := range m.Groups {
 		switch {
-		case sortedContains(restored, g.ID):
+		case sorted.Contains(restored, g.ID):
 		case g.Offsets != nil && g.Offsets.Written == 0 && !g.HasRun():
 			unwritten = append(unwritten, g.ID)
 		default:

@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
 
 // Path returns the path of one of a wave's files. Their names begin with that of the wave and a dot, and they stay
@@ -35,7 +37,7 @@ func (s Store) fileNames() (names []string, _ error) {
 			names = append(names, e.Name())
 		}
 	}
-	return sortedSet(names), nil
+	return sorted.Set(names), nil
 }
 
 // Dirs returns Dir and, if it is set, SecondDir.

@@ -1,6 +1,6 @@
 package history
 
-import "slices"
+import "github.com/mm2doctor/mm2doctor/internal/sorted"
 
 // Selection says which groups and topics belong to a wave. Each entry is a name, a glob, or a Java regular expression
 // between slashes. The zero value selects all groups on the source that no other wave is moving.
@@ -16,12 +16,8 @@ func (s Selection) IsEmpty() bool { return len(s.Groups)+len(s.ExcludedGroups)+l
 
 // Equal reports whether two selections have the same patterns, in any order.
 func (s Selection) Equal(other Selection) bool {
-	hasSameGroups := equalInAnyOrder(s.Groups, other.Groups) && equalInAnyOrder(s.ExcludedGroups, other.ExcludedGroups)
-	return hasSameGroups && equalInAnyOrder(s.Topics, other.Topics)
-}
-
-func equalInAnyOrder(a, b []string) bool {
-	return slices.Equal(slices.Sorted(slices.Values(a)), slices.Sorted(slices.Values(b)))
+	hasSameGroups := sorted.EqualInAnyOrder(s.Groups, other.Groups) && sorted.EqualInAnyOrder(s.ExcludedGroups, other.ExcludedGroups)
+	return hasSameGroups && sorted.EqualInAnyOrder(s.Topics, other.Topics)
 }
 
 // AddsOnlyTopicsTo reports whether s names topics, and either no groups or those of the other selection.

@@ -3,6 +3,8 @@ package history
 import (
 	"fmt"
 	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
 
 // WaveFormat is the format version of a wave's file. In format 1, a group belongs to one wave, and the moves alternate
@@ -50,7 +52,7 @@ func (w *Wave) GroupIDs() (ids []string) {
 			ids = append(ids, m.GroupIDs()...)
 		}
 	}
-	return sortedSet(ids)
+	return sorted.Set(ids)
 }
 
 // FailoverWave is the name that all commands suggest for a failover.

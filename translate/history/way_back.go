@@ -6,6 +6,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
@@ -219,7 +220,7 @@ func (c cycle) withReplication(s Step, f *flow.Flow, arrival *Arrival) Step {
 			s.Topics = append(s.Topics, topic)
 		}
 	}
-	s.Topics = sortedSet(s.Topics)
+	s.Topics = sorted.Set(s.Topics)
 
 	switch {
 	case len(s.Tasks) > 0 || f == nil || activity.RunsSourceTasks(f) == tristate.No:

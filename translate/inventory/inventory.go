@@ -12,6 +12,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/saved"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
 )
@@ -38,7 +39,7 @@ func (r *Reader) Topics(ctx context.Context) (names []string, _ error) {
 			names = append(names, t.Name)
 		}
 	}
-	return sortedSet(names), nil
+	return sorted.Set(names), nil
 }
 
 // Groups returns an inventory without pipelines. If only some groups cannot be read, it returns that and an error.
@@ -59,7 +60,7 @@ func (r *Reader) Groups(ctx context.Context) (*saved.Inventory, error) {
 	}
 	v := &saved.Inventory{Topics: topics, Consumed: map[string][]string{}, Types: map[string]kafka.GroupType{}}
 	groups := apply.NewTarget(r.client).Groups(ctx, ids)
-	for _, id := range sortedSet(ids) {
+	for _, id := range sorted.Set(ids) {
 		if unread := groups[id].ReadError(); unread != nil {
 			v.Unread, err = append(v.Unread, id), cmp.Or(err, fmt.Errorf("group %s: %w", id, unread))
 		} else {
@@ -77,7 +78,7 @@ func addGroup(v *saved.Inventory, id string, g apply.LiveGroup) {
 		}
 		return
 	}
-	v.Consumed[id] = sortedSet(append(committed, existing(v, g.SubscribedTopics)...))
+	v.Consumed[id] = sorted.Set(append(committed, existing(v, g.SubscribedTopics)...))
 	if g.Type != "" && g.Type != kafka.TypeClassic {
 		v.Types[id] = g.Type
 	}
@@ -93,13 +94,13 @@ func (r *Reader) AddPipelines(ctx context.Context, v, earlier *saved.Inventory) 
 	certain, possible := map[string][]string{}, map[string][]string{}
 	for _, p := range slices.Concat(found, cmp.Or(earlier, &saved.Inventory{}).Pipelines) {
 		if p.IsCertain {
-			certain[p.Group] = sortedSet(append(certain[p.Group], existing(v, p.Outputs)...))
+			certain[p.Group] = sorted.Set(append(certain[p.Group], existing(v, p.Outputs)...))
 		}
 	}
 	for _, p := range found {
 		possible[p.Group] = append(possible[p.Group], topicsNotIn(p.Outputs, certain[p.Group])...)
 	}
-	for _, id := range sortedSet(slices.AppendSeq(slices.Clone(v.Unread), maps.Keys(v.Consumed))) {
+	for _, id := range sorted.Set(slices.AppendSeq(slices.Clone(v.Unread), maps.Keys(v.Consumed))) {
 		if len(certain[id]) > 0 {
 			v.Pipelines = append(v.Pipelines, saved.Pipeline{Group: id, Outputs: certain[id], IsCertain: true})
 		}
@@ -114,9 +115,4 @@ func existing(v *saved.Inventory, topics []string) []string {
 		_, exists := slices.BinarySearch(v.Topics, topic)
 		return !exists
 	})
-}
-
-func sortedSet(names []string) []string {
-	slices.Sort(names)
-	return slices.Compact(names)
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/saved"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 )
 
@@ -157,7 +158,7 @@ func (r *Reader) lookUpNewProducers(ctx context.Context, e transactionEvidence) 
 		}
 	}
 	if len(groups) > 0 {
-		r.client.ReadRecentCommits(ctx, sortedSet(groups), maxRecentCommitBytes, wire.ConsumerOffsetsHandlers{
+		r.client.ReadRecentCommits(ctx, sorted.Set(groups), maxRecentCommitBytes, wire.ConsumerOffsetsHandlers{
 			OnCommit:     func(c wire.OffsetCommitRecord) { r.committed[groupProducer{c.Group, c.ProducerID}] = true },
 			OnGroupState: func(wire.GroupStateRecord) {},
 		})
@@ -188,7 +189,7 @@ func (e transactionEvidence) pipelinesAmong(groups []string, producers []int64) 
 			}
 		}
 		if len(outputs) > 0 {
-			certain[group] = sortedSet(outputs)
+			certain[group] = sorted.Set(outputs)
 			found = append(found, saved.Pipeline{Group: group, Outputs: certain[group], IsCertain: true})
 		}
 	}
@@ -204,7 +205,7 @@ func (e transactionEvidence) pipelinesAmong(groups []string, producers []int64) 
 	}
 	for _, group := range groups {
 		if outputs := topicsNotIn(unexplained, certain[group]); len(outputs) > 0 {
-			found = append(found, saved.Pipeline{Group: group, Outputs: sortedSet(outputs)})
+			found = append(found, saved.Pipeline{Group: group, Outputs: sorted.Set(outputs)})
 		}
 	}
 	return found

@@ -6,6 +6,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
@@ -138,7 +139,7 @@ func (p *drafter) summariseExclusions() {
 	const maxExamples = 10
 	scope := &p.draft.scope
 	for _, e := range p.exclusionsAsListed() {
-		names := sortedSet(p.exclusions[e])
+		names := sorted.Set(p.exclusions[e])
 		scope.Exclusions = append(scope.Exclusions, plan.Exclusion{
 			Reason:   p.describeExclusion(e),
 			Count:    len(names),

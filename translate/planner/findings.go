@@ -7,6 +7,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
@@ -43,7 +44,7 @@ func (d *Draft) finding(s statement) finding.Finding {
 		Flow:         d.flow.Name(),
 		Cause:        s.reason,
 		Docs:         "docs/codes/" + s.code.String() + ".md",
-		Kind:         strings.Join(sortedSet(s.topics), ","),
+		Kind:         strings.Join(sorted.Set(s.topics), ","),
 		Subject:      s.subject,
 		SubjectCount: 1,
 	}

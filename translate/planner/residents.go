@@ -5,6 +5,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
 
 // A resident is a group that normally runs on the target. A plan of all groups leaves it out, since its offsets there are
@@ -84,7 +85,7 @@ func (p *drafter) reportResidents() {
 		}
 	}
 	if len(ids) > 0 {
-		p.draft.addCaveat(p.residentsCaveat(sortedSet(ids)))
+		p.draft.addCaveat(p.residentsCaveat(sorted.Set(ids)))
 	}
 }
 

@@ -63,8 +63,6 @@ func commitOf(o snapshot.CommittedOffset) *plan.CommittedOffset {
 	return &plan.CommittedOffset{Offset: o.Offset, LeaderEpoch: o.LeaderEpoch, Metadata: o.Metadata}
 }
 
-func sortedSet(names []string) []string { return slices.Compact(slices.Sorted(slices.Values(names))) }
-
 func commitWithoutEpoch(offset int64) *plan.CommittedOffset {
 	return &plan.CommittedOffset{Offset: offset, LeaderEpoch: kafka.NoLeaderEpoch}
 }

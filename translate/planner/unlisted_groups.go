@@ -5,6 +5,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
 
 // unlistedGroups is the problem that a broker has failed ListGroups, so that the plan may lack its groups.
@@ -34,5 +35,5 @@ func (p *drafter) unlistedGroupsWithCheckpoints() []string {
 			ids = append(ids, c.Group)
 		}
 	}
-	return sortedSet(ids)
+	return sorted.Set(ids)
 }

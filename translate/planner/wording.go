@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/option"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
 
 // message is the text of a problem for the operator: what it concerns, what is wrong, and how to fix it.
@@ -95,7 +96,7 @@ func cannotDetermine(what string, reason *snapshot.UnknownReason) message {
 const maxListed = 5
 
 // abbreviatedList joins the first maxListed distinct names in alphabetical order, and counts the rest.
-func abbreviatedList(names []string) string { return flow.JoinTruncated(sortedSet(names), maxListed) }
+func abbreviatedList(names []string) string { return flow.JoinTruncated(sorted.Set(names), maxListed) }
 
 // count formats a number with its noun, such as "1 record" or "3 records".
 func count[N int | int64](n N, noun string) string { return finding.CountWithNoun(int(n), noun) }

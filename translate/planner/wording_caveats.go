@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/option"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
@@ -150,7 +151,7 @@ func (in *inputs) uncommittedPartitionsCaveat(subjects []plan.CaveatSubject) pla
 	return caveat(plan.CaveatUncommittedPartitions, subjects,
 		"auto.offset.reset decides where a group starts in %s without a commit on the source (%s), "+
 			"unless it has an offset on %s",
-		count(partitions, "partition"), flow.JoinTruncated(sortedSet(names), 2), in.to.Alias)
+		count(partitions, "partition"), flow.JoinTruncated(sorted.Set(names), 2), in.to.Alias)
 }
 
 func (in *inputs) formerTopicsCaveat(subjects []plan.CaveatSubject) plan.Caveat {
