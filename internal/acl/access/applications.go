@@ -144,5 +144,3 @@ func (x index) gapFor(wanted Gap) (_ Gap, isMissing bool) {
 }
 
 func needsDescribe(op Operation) bool { return slices.Contains(impliedBy["DESCRIBE"], op.Operation) }
-
-func sortedSet(names []string) []string { return slices.Compact(slices.Sorted(slices.Values(names))) }

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
 
 // Failover says what the target would refuse to applications that nobody has prepared for a move.
@@ -40,7 +41,7 @@ func (apps Applications) AfterFailover(source, target Authorizer, mm2Topics []st
 			result.Refused = append(result.Refused, gap)
 		}
 	}
-	result.Undecided = sortedSet(result.Undecided)
+	result.Undecided = sorted.Set(result.Undecided)
 	return result
 }
 

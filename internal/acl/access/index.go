@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
 
 // index answers questions about one resource or principal without a search through all ACLs of the cluster.
@@ -81,7 +82,7 @@ func hostRules(acls []snapshot.Acl) string {
 			rules = append(rules, a.Permission+" from "+a.Host)
 		}
 	}
-	return strings.Join(sortedSet(rules), ", ")
+	return strings.Join(sorted.Set(rules), ", ")
 }
 
 // hostRulesFor returns the limits on hosts that apply to a permission.

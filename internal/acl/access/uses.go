@@ -7,6 +7,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
 
 const transactionalID = "TRANSACTIONAL_ID"
@@ -66,7 +67,7 @@ func inferUses(apps Applications, source Authorizer) *uses {
 }
 
 func (u *uses) addGroup(id string, changelogs []string) {
-	topics := sortedSet(slices.Concat(u.TopicsOf[id], changelogs))
+	topics := sorted.Set(slices.Concat(u.TopicsOf[id], changelogs))
 	consumers := u.consumersOf(id, topics)
 	hasID := func(principal string) bool { return len(u.transactionalIDs(principal)) > 0 }
 	if len(consumers) == 0 {
@@ -244,7 +245,7 @@ func (u *uses) holders(op Operation, countsWildcard bool) (principals []string) 
 }
 
 func (u *uses) allowedTo(op Operation, principals []string) []string {
-	return slices.DeleteFunc(sortedSet(principals), func(principal string) bool { return len(u.source.allowing(principal, op)) == 0 })
+	return slices.DeleteFunc(sorted.Set(principals), func(principal string) bool { return len(u.source.allowing(principal, op)) == 0 })
 }
 
 // applicationPrincipals returns the principals that an ALLOW ACL names for certain resources, except tools. A
