@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 )
 
@@ -55,11 +56,11 @@ func (r *runner) observe(ctx context.Context, log *activityLog) (isStill bool, _
 // recordActivity records when producers and consumers were last active, from which the report counts the downtime.
 func (r *runner) recordActivity(log *activityLog) {
 	times := &r.move.Times
-	times.LastRecord = laterTime(times.LastRecord, latestTime(log.grew)).UTC()
-	times.LastConsumer = laterTime(times.LastConsumer, latestTime(log.active)).UTC()
+	times.LastRecord = history.LaterTime(times.LastRecord, latestTime(log.grew)).UTC()
+	times.LastConsumer = history.LaterTime(times.LastConsumer, latestTime(log.active)).UTC()
 	for i := range r.move.Groups {
 		g := &r.move.Groups[i]
-		g.LastActive = laterTime(g.LastActive, log.active[g.ID]).UTC()
+		g.LastActive = history.LaterTime(g.LastActive, log.active[g.ID]).UTC()
 	}
 }
 
@@ -86,7 +87,7 @@ func (r *runner) watchedTopics(ctx context.Context) ([]string, error) {
 		return topics, nil
 	}
 	existing, err := r.from.topics(ctx)
-	return sortedSet(append(topics, intersect(earlier, existing)...)), err
+	return sorted.Set(append(topics, intersect(earlier, existing)...)), err
 }
 
 // reportCurrentWaits reports, for a dry run, what the move would wait for right now. It observes the clusters twice,

@@ -17,7 +17,7 @@ type Precautions struct {
 // notePrecautions returns the precautions for the plan that is about to be applied, and keeps the warning in the move.
 // It returns nil unless the move is a real failover.
 func (r *runner) notePrecautions(p *plan.Plan) *Precautions {
-	if !r.move.IsFailover() || r.move.IsDrill() {
+	if !r.move.IsFailover() {
 		return nil
 	}
 	precautions := &Precautions{}
@@ -31,6 +31,15 @@ func (r *runner) notePrecautions(p *plan.Plan) *Precautions {
 		r.move.AddNotes(stale.Text())
 	}
 	return precautions
+}
+
+// recallPrecautions returns the precautions that hold without a plan, and without a look at the flow. A run that
+// continues a failover after its write has neither. It returns nil unless the move is a real failover.
+func (r *runner) recallPrecautions() *Precautions {
+	if !r.move.IsFailover() {
+		return nil
+	}
+	return &Precautions{FlowToStop: r.move.Direction().String()}
 }
 
 // stopTask returns nil for a dedicated MirrorMaker 2, which is stopped as a process, and if f is nil.

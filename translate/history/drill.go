@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
 
 // In a drill, test consumers run on the standby while production stays at home. It is recorded as two moves in the same
@@ -27,12 +28,6 @@ type Drill struct {
 	// Deleted lists, at the end, the groups that the source no longer has. There is nothing to rewind them to.
 	Deleted []string `json:"deleted,omitempty"`
 }
-
-// IsDrill reports whether the move was made to start or to end a drill.
-func (m *Move) IsDrill() bool { return m.Drill != nil }
-
-// EndsDrill reports whether the move rewinds the offsets of test consumers, and starts nobody.
-func (m *Move) EndsDrill() bool { return m.IsDrill() && m.Drill.IsEnd }
 
 // MoveID names a move among those of all waves.
 type MoveID struct {
@@ -71,7 +66,7 @@ type drillOfGroup struct {
 func (h *History) addDrill(drill drillOfGroup) {
 	undone := drill.NamesIn(RolledBackOffsets)
 	for _, g := range drill.Groups {
-		if !sortedContains(undone, g.ID) {
+		if !sorted.Contains(undone, g.ID) {
 			h.drills[g.ID] = drill
 		}
 	}
@@ -98,7 +93,7 @@ func (h *History) lastWriteOf(group string) (last time.Time) {
 		last = arrival.Times.Written
 	}
 	if drill, wasDrilled := h.drills[group]; wasDrilled {
-		last = laterTime(last, drill.Times.Written)
+		last = LaterTime(last, drill.Times.Written)
 	}
 	return last
 }
@@ -128,7 +123,7 @@ func (h *History) Drills() (drills snapshot.RecordedDrills) {
 			drills = append(drills, snapshot.RecordedDrill{
 				Wave:      e.Wave.Name,
 				Standby:   e.To.Alias,
-				WrittenAt: laterTime(e.Times.Checked, e.Times.Written).UnixMilli(),
+				WrittenAt: LaterTime(e.Times.Checked, e.Times.Written).UnixMilli(),
 				Groups:    groups,
 				HasEnded:  !h.IsInDrill(groups[0]),
 				Dir:       h.store.DirFlag(),
@@ -153,7 +148,7 @@ func (h *History) DrillToEnd(w *Wave) (drill DrillToEnd, isFound bool) {
 		groups := h.lastDrilledBy(e)
 		if len(groups) > 0 && h.IsInDrill(groups[0]) && (!isFound || e.To.Alias == drill.Last.To.Alias) {
 			drill.Last, isFound = cmp.Or(drill.Last, e), true
-			drill.Groups = sortedSet(append(drill.Groups, groups...))
+			drill.Groups = sorted.Set(append(drill.Groups, groups...))
 		}
 	}
 	if isFound {

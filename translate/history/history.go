@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
 
 // History says where each group has run, by the moves of all waves between two clusters. A group may be in several
@@ -29,6 +30,8 @@ type History struct {
 	drills     map[string]drillOfGroup     // the groups that have had a drill since their last move
 	lastWrite  time.Time                   // of any move or drill
 	stopped    map[string]bool             // the waves with a pending move that no process runs; only Reader.Between knows them
+
+	calledDrills []MoveID // the moves that the operator has called drills after they were made
 
 	store Store
 	plans map[*Move]*StoredPlan // read from the store on first use
@@ -63,14 +66,14 @@ func New(store Store, all []*Wave, id mm2.FlowID, assumedDrills ...MoveID) *Hist
 
 	written := slices.DeleteFunc(entriesOf(h.Waves), func(e Entry) bool { return !e.IsWritten() })
 	slices.SortStableFunc(written, func(a, b Entry) int { return a.Times.Written.Compare(b.Times.Written) })
-	calledDrills := slices.Clone(assumedDrills)
+	h.calledDrills = slices.Clone(assumedDrills)
 	for _, e := range written {
-		calledDrills = append(calledDrills, e.EarlierDrills...)
+		h.calledDrills = append(h.calledDrills, e.EarlierDrills...)
 	}
 	for _, e := range written {
 		h.lastWrite = e.Times.Written
-		if isCalledDrill := slices.Contains(calledDrills, e.ID()); isCalledDrill || e.IsDrill() {
-			h.addDrill(drillOfGroup{Entry: e, hasEnded: e.EndsDrill() && !isCalledDrill})
+		if kind := h.KindOf(e); kind.IsDrill() {
+			h.addDrill(drillOfGroup{Entry: e, hasEnded: kind == DrillEnd})
 			continue
 		}
 		h.Written = append(h.Written, e)
@@ -108,7 +111,7 @@ func entriesOf(waves []*Wave) (entries []Entry) {
 func (h *History) addWritten(e Entry) {
 	undone := e.NamesIn(RolledBackOffsets)
 	for _, g := range e.Groups {
-		if sortedContains(undone, g.ID) {
+		if sorted.Contains(undone, g.ID) {
 			h.rolledBack[g.ID] = e
 			continue
 		}
@@ -187,6 +190,11 @@ func (h *History) Origin(group string) string {
 	return h.Location(group)
 }
 
+// groupsWithOrigin returns those of the groups that ran on a cluster before their first move.
+func (h *History) groupsWithOrigin(alias string, groups []string) []string {
+	return slices.DeleteFunc(slices.Clone(groups), func(id string) bool { return h.Origin(id) != alias })
+}
+
 // HasMoved reports whether any move has ever written offsets for the group.
 func (h *History) HasMoved(group string) bool {
 	return h.WasRolledBack(group) || len(h.arrivals[group]) > 0
@@ -205,13 +213,13 @@ func (h *History) GroupsOn(alias string) (groups []string) {
 			groups = append(groups, id)
 		}
 	}
-	return sortedSet(groups)
+	return sorted.Set(groups)
 }
 
 // NextTime returns a time to record for a new step: now, unless the host's clock is behind that of an earlier step. The
 // order of these times is the order of the moves.
 func (h *History) NextTime(now time.Time) time.Time {
-	return laterTime(now, h.lastWrite.Add(time.Millisecond)).UTC()
+	return LaterTime(now, h.lastWrite.Add(time.Millisecond)).UTC()
 }
 
 // OtherCluster returns the alias of the pair's other cluster.
@@ -232,7 +240,7 @@ func (h *History) CameByFailover(group string) bool {
 func HasReturnedToOrigin(w *Wave, waves []*Wave) bool {
 	h := New(Store{}, waves, mm2.ParseFlowID(w.Flow))
 	m := w.LastMove()
-	return slices.ContainsFunc(m.Groups, func(g GroupMove) bool { return h.Origin(g.ID) == m.To.Alias })
+	return len(h.groupsWithOrigin(m.To.Alias, m.GroupIDs())) > 0
 }
 
 // HasMovedOn reports whether another of the waves has since moved or drilled any of the groups of a wave's last move.
@@ -240,11 +248,12 @@ func HasMovedOn(w *Wave, waves []*Wave) bool {
 	h := New(Store{}, waves, mm2.ParseFlowID(w.Flow))
 	m := w.LastMove()
 	return slices.ContainsFunc(m.Groups, func(g GroupMove) bool {
-		return h.lastWriteOf(g.ID).After(laterTime(m.Times.Written, m.Times.Checked))
+		return h.lastWriteOf(g.ID).After(LaterTime(m.Times.Written, m.Times.Checked))
 	})
 }
 
-func laterTime(a, b time.Time) time.Time {
+// LaterTime returns the later of two times, or a if they are equal.
+func LaterTime(a, b time.Time) time.Time {
 	if b.After(a) {
 		return b
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/translate/compare"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -62,9 +63,6 @@ func (m *Move) IsFinished() bool { return !m.Times.Finished.IsZero() }
 
 // IsGivenUp reports whether the operator has abandoned the move before it wrote its offsets.
 func (m *Move) IsGivenUp() bool { return !m.Times.GivenUp.IsZero() }
-
-// IsFailover reports whether the move was made without its source, which may have come back since.
-func (m *Move) IsFailover() bool { return m.From.Lost }
 
 // Direction returns the flow from the move's source to its target, whether or not that flow exists.
 func (m *Move) Direction() mm2.FlowID { return mm2.FlowID{Source: m.From.Alias, Target: m.To.Alias} }
@@ -141,7 +139,7 @@ func (m *Move) KeepHistoryOf(old *Move) {
 }
 
 // AddNotes adds notes for the report. It sorts them, and keeps each once.
-func (m *Move) AddNotes(notes ...string) { m.Notes = sortedSet(append(m.Notes, notes...)) }
+func (m *Move) AddNotes(notes ...string) { m.Notes = sorted.Set(append(m.Notes, notes...)) }
 
 // Group returns the record of one of the move's groups, or nil if it has no such group.
 func (m *Move) Group(id string) *GroupMove {

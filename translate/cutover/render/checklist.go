@@ -122,7 +122,7 @@ func (c *Checklist) printStep(w stepWriter, e cutover.Event) {
 		c.warnOfStreams(w, e.Streams, m.To.Alias)
 		c.printPrecautions(w, e.Precautions, m)
 	case cutover.EventWritten:
-		c.printWritten(w, m)
+		c.printWritten(w, e, m)
 		c.shown = map[cutover.WaitKind]shownWait{}
 	case cutover.EventRewritten:
 		w.ok(stepOffsets, "MirrorMaker 2 had just lowered the offsets of these groups, so they were written again "+
@@ -145,19 +145,17 @@ func printHeading(w stepWriter, wave *history.Wave) {
 	if m.IsConsumersOnly {
 		size = groups + " without the producers"
 	}
-	text := fmt.Sprintf("%s, from %q to %q", size, m.From.Alias, m.To.Alias)
-	switch {
-	case m.EndsDrill():
-		text = fmt.Sprintf("ending the drill of %s on %q", groups, m.To.Alias)
-	case m.IsDrill():
-		text = fmt.Sprintf("a drill of %s on %q; production stays on %q", groups, m.To.Alias, m.From.Alias)
-	case m.IsFailover():
-		text = fmt.Sprintf("%s, from %q (not contacted) to %q", size, m.From.Alias, m.To.Alias)
+	from, to := m.From.Alias, m.To.Alias
+	headings := map[history.MoveKind]string{
+		history.Planned:    fmt.Sprintf("%s, from %q to %q", size, from, to),
+		history.Failover:   fmt.Sprintf("%s, from %q (not contacted) to %q", size, from, to),
+		history.DrillStart: fmt.Sprintf("a drill of %s on %q; production stays on %q", groups, to, from),
+		history.DrillEnd:   fmt.Sprintf("ending the drill of %s on %q", groups, to),
 	}
-	w.Paragraph("Wave ", term.StyleBold, wave.Name+": "+text)
+	w.Paragraph("Wave ", term.StyleBold, wave.Name+": "+headings[m.Kind()])
 }
 
-func (c *Checklist) printWritten(w stepWriter, m *history.Move) {
+func (c *Checklist) printWritten(w stepWriter, e cutover.Event, m *history.Move) {
 	if m.IsProducersOnly() && !m.IsDrill() {
 		w.line(markYou, stepResume, "Start the producers now on %q.", m.To.Alias)
 		return
@@ -170,7 +168,9 @@ func (c *Checklist) printWritten(w stepWriter, m *history.Move) {
 	if m.EndsDrill() {
 		return
 	}
-	c.recallPrecautions(w, m)
+	if c.shownPrecautions == nil { // the prompt was part of an earlier run
+		c.printPrecautions(w, e.Reminder, m)
+	}
 	c.printStreamsSteps(w, m)
 	start := "Start your consumers now on %q, then the producers."
 	if m.IsDrill() {
@@ -192,7 +192,7 @@ func (c *Checklist) printCheck(w stepWriter, e cutover.Event, m *history.Move) {
 	switch {
 	case e.Kind == cutover.EventContinued:
 		text = "continuing the move that was checked at " + formatTime(m.Times.Checked)
-	case !m.IsFailover() && !c.IsDryRun && !m.IsProducersOnly():
+	case !m.WasMadeWithoutSource() && !c.IsDryRun && !m.IsProducersOnly():
 		text += ". The groups' source offsets are saved"
 	}
 
@@ -209,7 +209,7 @@ func (c *Checklist) printCheck(w stepWriter, e cutover.Event, m *history.Move) {
 
 // printRehearsal shows in a dry run what the real run would show around its prompt.
 func (c *Checklist) printRehearsal(w stepWriter, ready *cutover.Readiness, m *history.Move) {
-	if m.IsFailover() && !m.IsDrill() && !m.IsWritten() {
+	if m.IsFailover() && !m.IsWritten() {
 		c.rehearsesFailover = true
 		w.line(markNote, stepCheck, "In a real failover, stop %s.", c.servicesToStop())
 	}
@@ -233,7 +233,7 @@ func acceptedIDs(m *history.Move) string {
 
 func (c *Checklist) printQuiet(w stepWriter, e cutover.Event, m *history.Move) {
 	c.shown = nil
-	if m.IsDrill() || m.IsFailover() {
+	if m.WasMadeWithoutSource() {
 		w.ok(stepQuiet, "no consumer of these groups runs on %q", m.To.Alias)
 	} else {
 		absent := "new records, open transactions, members or commits"
