@@ -1,6 +1,6 @@
 package snapshot
 
-import "slices"
+import "github.com/mm2doctor/mm2doctor/internal/sorted"
 
 // RecordedMoves is what the history of cutover says about one flow. It says what to expect; the clusters are the truth.
 type RecordedMoves struct {
@@ -24,15 +24,12 @@ type RecordedMoves struct {
 	Dir string `json:"-"`
 }
 
-func (m *RecordedMoves) IsOnTarget(group string) bool { return hasName(m.OnTarget, group) }
+func (m *RecordedMoves) IsOnTarget(group string) bool { return sorted.Contains(m.OnTarget, group) }
 func (m *RecordedMoves) IsBehind(group string) bool {
-	return hasName(m.FailedOver, group) || hasName(m.Behind, group)
+	return sorted.Contains(m.FailedOver, group) || sorted.Contains(m.Behind, group)
 }
-func (m *RecordedMoves) HasReturned(group string) bool { return m != nil && hasName(m.Returned, group) }
-
-func hasName(sorted []string, name string) bool {
-	_, found := slices.BinarySearch(sorted, name)
-	return found
+func (m *RecordedMoves) HasReturned(group string) bool {
+	return m != nil && sorted.Contains(m.Returned, group)
 }
 
 // UnconfirmedMove is a recorded move that may have been a drill, while production stayed where it was. Every failover
@@ -60,7 +57,7 @@ func (m *RecordedMoves) UnconfirmedMoveOf(group string) *UnconfirmedMove {
 		return nil
 	}
 	for i := range m.Unconfirmed {
-		if hasName(m.Unconfirmed[i].Groups, group) {
+		if sorted.Contains(m.Unconfirmed[i].Groups, group) {
 			return &m.Unconfirmed[i]
 		}
 	}
@@ -88,7 +85,7 @@ type RecordedDrills []RecordedDrill
 // Of returns a group's last drill, or nil if it has had none since its last move.
 func (drills RecordedDrills) Of(group string) *RecordedDrill {
 	for i := range drills {
-		if hasName(drills[i].Groups, group) {
+		if sorted.Contains(drills[i].Groups, group) {
 			return &drills[i]
 		}
 	}

@@ -1,6 +1,9 @@
 package snapshot
 
-import "github.com/mm2doctor/mm2doctor/internal/offset/loss"
+import (
+	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
+)
 
 // StoredProof is a translation from a plan, journal or state file that was given as input. It rests on no assumption,
 // and was found for the same two topics and the same leader epoch of the target as the snapshot has.
@@ -39,7 +42,7 @@ type SavedGroups struct {
 	ConfirmedAt int64    // when the oldest of their offsets was last read on the source, in Unix ms
 }
 
-func (g SavedGroups) Has(id string) bool { return hasName(g.IDs, id) }
+func (g SavedGroups) Has(id string) bool { return sorted.Contains(g.IDs, id) }
 
 // StoredObstacle is a target offset at which a state file that was given as input knows of a target-only record.
 type StoredObstacle struct {

@@ -147,7 +147,7 @@ func newJobs(p *plan.Plan, l *JournalContents) []*groupJob {
 			pr, r := &g.Rows[k], &rows[k]
 			*r = partitionJob{
 				plan:   pr,
-				tp:     kafka.TopicPartition{Topic: pr.TargetTopic, Partition: pr.Partition},
+				tp:     pr.TargetPartition(),
 				before: pr.CurrentCommit,
 				state:  StateUntouched,
 			}

@@ -61,7 +61,7 @@ func rollbackPlan(j *JournalContents, doubts map[string]suspectGroup, o Options)
 		}
 		rows := map[kafka.TopicPartition]plan.Row{}
 		for _, r := range g.Rows {
-			rows[kafka.TopicPartition{Topic: r.TargetTopic, Partition: r.Partition}] = r
+			rows[r.TargetPartition()] = r
 		}
 		b := plan.Group{Group: g.Group, TargetGroup: id, Type: g.Type, Action: plan.ActionCommit}
 		if isInDoubt {

@@ -292,7 +292,7 @@ func evidenceOfState(flows statefile.Flows) storedEvidence {
 		e.losses = append(e.losses, lossesOfState(s)...)
 		e.ledgers = append(e.ledgers, s.Ledgers...)
 		summary := stateSummary{writtenAt: s.WrittenAt, targetID: s.TargetID}
-		summary.groups = snapshot.SavedGroups(s.SavedGroups())
+		summary.groups = s.SavedGroups()
 		e.states[s.Flow] = summary
 	}
 	return e

@@ -17,6 +17,11 @@ type CommittedOffset struct {
 	Metadata    string `json:"metadata,omitempty"`
 }
 
+// OffsetOnly returns a commit that has neither a leader epoch nor metadata.
+func OffsetOnly(offset int64) *CommittedOffset {
+	return &CommittedOffset{Offset: offset, LeaderEpoch: kafka.NoLeaderEpoch}
+}
+
 // Row is the plan for one group in one partition: its source offset, the offset to commit on the target, and the evidence.
 type Row struct {
 	Topic         string `json:"topic"` // on the source

@@ -129,7 +129,7 @@ func (p *drafter) addUncommittedRows(g *groupDraft, topic string, planned map[ka
 		if p.sel.Move.StartsAtEnd && end > start {
 			offset, origin = end, plan.FromLogEnd
 		}
-		x := p.addRoutedRow(g, sourceOffset{topic, part, commitWithoutEpoch(offset), origin}, topicRoute)
+		x := p.addRoutedRow(g, sourceOffset{topic, part, plan.OffsetOnly(offset), origin}, topicRoute)
 		x.uncommittedRecords = end - start
 		planned[target] = true
 	}

@@ -50,7 +50,7 @@ func (p *drafter) addPosition(g *groupDraft, position plan.GrouplessOffset) {
 	if !p.sel.namesTopic(topic) {
 		p.sel.Topics = append(slices.Clip(p.sel.Topics), topic) // naming the topic bypasses the topic filters
 	}
-	from := sourceOffset{topic, position.Partition, commitWithoutEpoch(position.Offset), plan.FromFile}
+	from := sourceOffset{topic, position.Partition, plan.OffsetOnly(position.Offset), plan.FromFile}
 	if r := p.route(topic); r.isExcluded() {
 		p.addRoutedRow(g, from, route{problem: positionNotReplicated{topicRoute{topic, r}}})
 	} else {

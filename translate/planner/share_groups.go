@@ -67,7 +67,7 @@ func (p *drafter) addShareRow(g *groupDraft, position snapshot.SharePosition) {
 	from := sourceOffset{topic: position.Topic, partition: position.Partition, origin: plan.FromCommit}
 	isBounded := low >= 0 && position.End >= 0
 	if isBounded {
-		from.commit = commitWithoutEpoch(low)
+		from.commit = plan.OffsetOnly(low)
 	}
 
 	x := p.addRow(g, from)
@@ -113,7 +113,7 @@ func (p *drafter) setShareProgress(g *groupDraft, x *rowDraft) {
 		if isOfRow := at.Topic == x.row.TargetTopic && at.Partition == x.row.Partition; !isOfRow || at.Start < 0 {
 			continue
 		}
-		x.row.CurrentCommit = commitWithoutEpoch(at.Start)
+		x.row.CurrentCommit = plan.OffsetOnly(at.Start)
 		progress := at.Start
 		if at.Lag >= 0 {
 			x.row.CurrentShareLag = new(at.Lag)

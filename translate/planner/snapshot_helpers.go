@@ -63,10 +63,6 @@ func commitOf(o snapshot.CommittedOffset) *plan.CommittedOffset {
 	return &plan.CommittedOffset{Offset: o.Offset, LeaderEpoch: o.LeaderEpoch, Metadata: o.Metadata}
 }
 
-func commitWithoutEpoch(offset int64) *plan.CommittedOffset {
-	return &plan.CommittedOffset{Offset: offset, LeaderEpoch: kafka.NoLeaderEpoch}
-}
-
 // flowIn returns the flow with the given name, such as "a->b". It returns nil if s is nil or lacks the flow.
 func flowIn(s *snapshot.Snapshot, name string) *snapshot.Flow {
 	if s == nil {

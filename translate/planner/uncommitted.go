@@ -97,7 +97,7 @@ func (p *drafter) coverPartition(g *groupDraft, source kafka.TopicPartition, abs
 	isReplayed := commit.Offset == targetLog.Start && start.Replayed.Max > 0
 	switch {
 	case start.Effect.IsStale() && sourceLog != nil:
-		from := sourceOffset{source.Topic, source.Partition, commitWithoutEpoch(sourceLog.Start), plan.FromLogStart}
+		from := sourceOffset{source.Topic, source.Partition, plan.OffsetOnly(sourceLog.Start), plan.FromLogStart}
 		p.addRoutedRow(g, from, topicRoute).isUncommitted = true
 	case start.Effect.IsStale(), isReplayed:
 		p.addStartRow(g, source.Topic, target).isUncommitted = true

@@ -12,6 +12,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/limit"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
 func must(t testing.TB, err error) {
@@ -27,7 +28,7 @@ func journalWithRounds(t testing.TB, most, rounds int64) *Journal {
 	must(t, err)
 	t.Cleanup(func() { j.Close() })
 	for n := int64(1); n <= rounds; n++ {
-		c := apply.GroupOffsetChange{Group: "billing", Existed: true, Partitions: []apply.JournalPartition{{Topic: "a.orders", Before: offsetOnly(n - 1), To: offsetOnly(n)}}}
+		c := apply.GroupOffsetChange{Group: "billing", Existed: true, Partitions: []apply.JournalPartition{{Topic: "a.orders", Before: plan.OffsetOnly(n - 1), To: plan.OffsetOnly(n)}}}
 		must(t, j.AppendRound(time.Unix(n, 0), []apply.GroupOffsetChange{c}, func(string) string { return "id" }))
 	}
 	return j
@@ -140,7 +141,7 @@ func TestAJournalOfFormat1IsRead(t *testing.T) {
 	defer j.Close()
 	l, err := j.WritesSince(t.Context(), time.Time{}, func(context.Context, []string) map[string]apply.LiveGroup { return nil })
 	must(t, err)
-	if e := l.Entries[0]; e.Group != "billing" || e.Existed || len(e.Partitions) != 19 || e.Partitions[0].Before != nil || *e.Partitions[0].To != *offsetOnly(854) {
+	if e := l.Entries[0]; e.Group != "billing" || e.Existed || len(e.Partitions) != 19 || e.Partitions[0].Before != nil || *e.Partitions[0].To != *plan.OffsetOnly(854) {
 		t.Errorf("%+v", e)
 	}
 }
@@ -149,7 +150,7 @@ func TestJournalLimitsLinesNotFiles(t *testing.T) {
 	defer func(was limit.Size) { limit.JournalLine = was }(limit.JournalLine)
 	limit.JournalLine.Bytes = 1 << 10
 	j := journalWithRounds(t, 1<<20, 60) // one file, larger than the limit and than the reader's buffer
-	long := []apply.GroupOffsetChange{{Group: strings.Repeat("g", 1<<10), Partitions: []apply.JournalPartition{{Topic: "t", To: offsetOnly(1)}}}}
+	long := []apply.GroupOffsetChange{{Group: strings.Repeat("g", 1<<10), Partitions: []apply.JournalPartition{{Topic: "t", To: plan.OffsetOnly(1)}}}}
 	if err := j.AppendRound(time.Unix(61, 0), long, func(string) string { return "id" }); !errors.As(err, new(*limit.Error)) {
 		t.Errorf("writing above the limit: %v", err)
 	}

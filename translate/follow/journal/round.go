@@ -3,7 +3,6 @@ package journal
 import (
 	"time"
 
-	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -49,16 +48,12 @@ func roundOf(at time.Time, changes []apply.GroupOffsetChange, topicID func(strin
 	return out
 }
 
-func offsetOnly(offset int64) *plan.CommittedOffset {
-	return &plan.CommittedOffset{Offset: offset, LeaderEpoch: kafka.NoLeaderEpoch}
-}
-
-func isOffsetOnly(c *plan.CommittedOffset) bool { return c != nil && *c == *offsetOnly(c.Offset) }
+func isOffsetOnly(c *plan.CommittedOffset) bool { return c != nil && *c == *plan.OffsetOnly(c.Offset) }
 
 func (w topicWrite) rows() []apply.JournalPartition {
 	out := w.Rows
 	for _, m := range w.Moves {
-		out = append(out, apply.JournalPartition{Topic: w.Topic, Partition: int32(m[0]), Before: offsetOnly(m[1]), To: offsetOnly(m[2])})
+		out = append(out, apply.JournalPartition{Topic: w.Topic, Partition: int32(m[0]), Before: plan.OffsetOnly(m[1]), To: plan.OffsetOnly(m[2])})
 	}
 	return out
 }

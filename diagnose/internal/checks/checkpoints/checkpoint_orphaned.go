@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
 
 var orphaned = check.Check{
@@ -87,7 +88,7 @@ type orphanedCheckpoints struct {
 
 func (p orphanedCheckpoints) Finding() *finding.Finding {
 	f := p.flow
-	deleted, withoutOffset := sortedSet(p.deletedGroups), sortedSet(p.groupsWithoutOffset)
+	deleted, withoutOffset := sorted.Set(p.deletedGroups), sorted.Set(p.groupsWithoutOffset)
 	subjects := check.SubjectsFromGroupIDs(slices.Concat(deleted, withoutOffset))
 	fd := &finding.Finding{
 		Subject:      subjects[0],
@@ -110,7 +111,7 @@ func (p orphanedCheckpoints) Finding() *finding.Finding {
 			finding.CountWithNoun(len(withoutOffset), "group"), flow.JoinTruncated(withoutOffset, 5)))
 	}
 	if len(p.deletedTopics) > 0 {
-		fd.AddEvidence("topics not on "+f.Source, flow.JoinTruncated(sortedSet(p.deletedTopics), 5))
+		fd.AddEvidence("topics not on "+f.Source, flow.JoinTruncated(sorted.Set(p.deletedTopics), 5))
 	}
 	fd.Cause = fmt.Sprintf("%s contains %s for %s. Deletions and expirations on %s are not replicated, and "+
 		"MirrorMaker 2 never removes checkpoints",

@@ -8,7 +8,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
-	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
 
 var Checks = []check.Check{
@@ -36,8 +35,6 @@ func countEligibleGroups(f *flow.Flow) int {
 	}
 	return len(seen)
 }
-
-func sortedSet(names []string) []string { return sorted.Set(names) }
 
 func syncText(s snapshot.Sync) string {
 	return fmt.Sprintf("%d -> %d (offset %d)", s.Upstream, s.Downstream, s.Offset)

@@ -13,6 +13,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
 
 var foreignRemoteTopic = check.Check{
@@ -46,7 +47,7 @@ func findCommitsOnRemoteTopics(f *flow.Flow) check.Problem {
 	if p.untranslated == nil && !isWorthNoting {
 		return nil
 	}
-	p.groups, p.topics = sortedSet(p.groups), sortedSet(p.topics)
+	p.groups, p.topics = sorted.Set(p.groups), sorted.Set(p.topics)
 	return p
 }
 

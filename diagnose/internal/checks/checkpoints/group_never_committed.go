@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
 
 var neverCommitted = check.Check{
@@ -37,7 +38,7 @@ func findGroupsWithoutOffsets(f *flow.Flow) check.Problem {
 	}
 	hasOtherGroups := slices.ContainsFunc(f.Model.Flows, func(f *flow.Flow) bool { return len(f.GroupPartitions) > 0 })
 	areAllSelected := f.SelectedByFlag.Groups && !hasOtherGroups
-	return groupsWithoutOffsets{flow: f, ids: sortedSet(append(ids, named...)), areNamed: len(named) > 0 || areAllSelected}
+	return groupsWithoutOffsets{flow: f, ids: sorted.Set(append(ids, named...)), areNamed: len(named) > 0 || areAllSelected}
 }
 
 // namedGroupsWithoutOffsets returns the groups that --group spells out, and that have no offset on either cluster. They

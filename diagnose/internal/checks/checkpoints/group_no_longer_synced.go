@@ -12,6 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
 
 var noLongerSynced = check.Check{
@@ -45,7 +46,7 @@ func findGroupsStoppedByFilter(f *flow.Flow) check.Problem {
 	if len(ids) == 0 {
 		return nil
 	}
-	return stoppedGroups{excludedGroups{f, sortedSet(ids)}}
+	return stoppedGroups{excludedGroups{f, sorted.Set(ids)}}
 }
 
 type stoppedGroups struct{ excluded excludedGroups }

@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
 	"github.com/mm2doctor/mm2doctor/internal/flow/loops"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
@@ -39,7 +40,7 @@ func findFilteredTopics(_ *flow.Model, s flow.CheckSubject) check.Problem {
 			somePass = true
 		}
 	}
-	excluded = sortedSet(excluded)
+	excluded = sorted.Set(excluded)
 	isPartial := somePass && !f.SelectedByFlag.Topics
 	if isPartial { // if neither records nor offsets of a topic are replicated, it is excluded on purpose
 		excluded = slices.DeleteFunc(excluded, func(topic string) bool { return !isReplicated(f, topic) })

@@ -12,6 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/offsetbounds"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
 
 var noStandbyOffset = check.Check{
@@ -34,7 +35,7 @@ func findUnprotectedOffsets(f *flow.Flow) check.Problem {
 	if len(p.groups) == 0 {
 		return nil
 	}
-	p.groups = sortedSet(p.groups)
+	p.groups = sorted.Set(p.groups)
 	return p
 }
 

@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
+	"github.com/mm2doctor/mm2doctor/internal/sorted"
 )
 
 var noLongerReplicated = check.Check{
@@ -56,6 +57,6 @@ func (stoppedTopic) Fixes(m check.MergedFinding) []repair.Fix {
 	}
 	intended := "If the group does not need the topic on " + m.Flow.Target + ", list this finding under `ignore` in " +
 		".mm2doctor.yaml, with the reason."
-	return append(includeTopicsFix(m.Flow, sortedSet(topics), m.Flow.SourceTopicFilterDecision),
+	return append(includeTopicsFix(m.Flow, sorted.Set(topics), m.Flow.SourceTopicFilterDecision),
 		repair.KafkaFix(intended, 0)...)
 }
