@@ -111,7 +111,7 @@ type Client struct {
 	leaders           map[string]map[int32]int32    // by topic and partition, so that those of a topic are close in memory
 	coordinatorIDs    map[string]int32
 	initialMetadataAt time.Time
-	versionLocks      map[string]*sync.Mutex             // by broker address; held while its ApiVersions request is in flight
+	versionLocks      map[string]chan struct{}           // by broker address; held while its ApiVersions request is in flight
 	initialMetadata   *Metadata                          // metadata of all topics, fetched by Client.Connect; reused at most once
 	internalTopics    map[string]bool                    // internal topics that are known to exist
 	shareEpochs       map[sharePartition]int32           // last read leader epoch of each share partition
@@ -137,7 +137,7 @@ func NewClient(cfg Config) (*Client, error) {
 		unknownTopicWindow: defaultUnknownTopicWindow,
 		offsetsPartitions:  defaultOffsetsPartitions,
 		versions:           map[string]map[int16][2]int16{},
-		versionLocks:       map[string]*sync.Mutex{},
+		versionLocks:       map[string]chan struct{}{},
 		brokers:            map[int32]string{},
 		leaders:            map[string]map[int32]int32{},
 		coordinatorIDs:     map[string]int32{},

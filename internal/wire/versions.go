@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"sync"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -21,15 +20,15 @@ func (c *Client) apiVersions(ctx context.Context, n node) (map[int16][2]int16, e
 	c.mu.Lock()
 	v, turn := c.versions[n.addr], c.versionLocks[n.addr]
 	if turn == nil {
-		turn = &sync.Mutex{}
+		turn = make(chan struct{}, 1)
 		c.versionLocks[n.addr] = turn
 	}
 	c.mu.Unlock()
 	if v != nil {
 		return v, nil
 	}
-	turn.Lock()
-	defer turn.Unlock()
+	turn <- struct{}{} // not a mutex: waiting for one stops the virtual time of tests, and the request could never time out
+	defer func() { <-turn }()
 	c.mu.Lock()
 	v = c.versions[n.addr] // another goroutine may have fetched them meanwhile
 	c.mu.Unlock()
