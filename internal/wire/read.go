@@ -63,7 +63,7 @@ func (r *partitionRead) run(ctx context.Context) (ReadStats, error) {
 	c, to := r.c, r.to
 	from, begun, moved := r.stats.NextOffset, time.Now(), time.Now()
 	for r.stats.NextOffset < to {
-		before := r.stats.NextOffset
+		before, askedAt, wasFetchedByCaller := r.stats.NextOffset, time.Now(), r.first != nil
 		err := c.retry(ctx, func(try int) error {
 			if try > 0 {
 				r.stats.Retries++
@@ -94,12 +94,22 @@ func (r *partitionRead) run(ctx context.Context) (ReadStats, error) {
 			}
 		} else if time.Since(moved) > c.timeout {
 			return r.stats, r.fetchError(fmt.Errorf("%w: no records received at offset %d while reading up to %d", errNoProgress, r.stats.NextOffset, to))
+		} else if !wasFetchedByCaller {
+			r.pauseAfterEmptyFetch(ctx, askedAt)
 		}
 		if ctx.Err() != nil {
 			return r.stats, r.fetchError(context.Cause(ctx))
 		}
 	}
 	return r.stats, nil
+}
+
+// pauseAfterEmptyFetch keeps a broker that answers at once without records from being asked in a tight loop. The time
+// for which a broker has held the request, as it normally does, counts towards the pause.
+func (r *partitionRead) pauseAfterEmptyFetch(ctx context.Context, askedAt time.Time) {
+	if rest := minBackoff - time.Since(askedAt); rest > 0 {
+		_ = r.c.pause(ctx, rest) // the caller checks the context
+	}
 }
 
 // awaitQuota waits for the broker's throttle time. The timeout is extended by the time that earlier reads may take to
