@@ -48,7 +48,7 @@ func TestConnectErrorAdvice(t *testing.T) {
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			c := open(t, []string{tt.addr}, func(cfg *Config) {
-				cfg.Timeout = 5 * time.Second
+				cfg.Timeout = liveTimeout
 				cfg.SettingOrigins = map[string]string{"sasl.jaas.config": "c.properties:3", "ssl.keystore.location": "c.properties:7", "ssl.keystore": "c.properties:9", "sasl.mechanism": ""}
 				tt.mod(cfg)
 			})
@@ -64,6 +64,7 @@ func TestAdviceHasThePrefixOfTheConfiguration(t *testing.T) {
 	cert, _ := certFor(t, "broker")
 	broker := fake(t, kfake.TLS(&tls.Config{Certificates: []tls.Certificate{cert}}))
 	c := open(t, broker.ListenAddrs()[:1], func(cfg *Config) {
+		cfg.Timeout = liveTimeout
 		cfg.WrittenKey = func(key string) string { return "source.cluster." + key }
 	})
 	// The embedded broker always offers SASL, so the protocol is not all that is missing.

@@ -21,6 +21,8 @@ import (
 	saslplain "github.com/segmentio/kafka-go/sasl/plain"
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
 )
 
 // certFor creates a self-signed certificate for 127.0.0.1.
@@ -107,9 +109,13 @@ func TestConnectErrors(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
 			c := open(t, []string{tt.addr}, func(cfg *Config) {
-				cfg.Timeout = 2 * time.Second
-				if tt.name == "silent" { // waits for the full timeout
+				switch tt.name {
+				case "silent": // waits for the full timeout
 					cfg.Timeout = 600 * time.Millisecond
+				case "TLS to plaintext": // so does the handshake, but the probe after it must get its answer
+					cfg.Timeout = probeTimeout
+				default:
+					cfg.Timeout = liveTimeout
 				}
 				if tt.mod != nil {
 					tt.mod(cfg)
@@ -134,42 +140,46 @@ func TestConnectErrors(t *testing.T) {
 }
 
 func TestConnectUsesFirstReachableAddress(t *testing.T) {
-	k := fake(t)
-	c := open(t, append([]string{"127.0.0.1:1"}, k.ListenAddrs()...), nil)
-	if err := c.Connect(ctx(t)); err != nil {
-		t.Fatal(err)
-	}
-	if md, err := c.Metadata(ctx(t), nil); err != nil || md.ClusterID != "fake" || len(md.Brokers) != 3 {
-		t.Errorf("%+v %v", md, err)
-	}
+	fakekafka.Bubble(t, func(t *testing.T) {
+		k := fake(t)
+		c := open(t, append([]string{"127.0.0.1:1"}, k.ListenAddrs()...), nil)
+		if err := c.Connect(ctx(t)); err != nil {
+			t.Fatal(err)
+		}
+		if md, err := c.Metadata(ctx(t), nil); err != nil || md.ClusterID != "fake" || len(md.Brokers) != 3 {
+			t.Errorf("%+v %v", md, err)
+		}
+	})
 }
 
 func TestUnreachableAdvertisedAddresses(t *testing.T) {
 	t.Parallel()
-	k := fake(t)
-	a := k.ListenAddrs()
-	// Only the bootstrap address reaches a broker; the advertised addresses map to a closed port.
-	resolve := map[string]string{"bootstrap.example:9092": a[0]}
-	for _, x := range a {
-		resolve[x] = "127.0.0.1:1"
-	}
-	c := open(t, []string{"bootstrap.example:9092"}, func(cfg *Config) { cfg.AddressMap = resolve })
-	err := c.Connect(ctx(t))
-	var ce *InitialConnectionError
-	if !errors.As(err, &ce) || ce.Code != ConnectUnreachable || !strings.Contains(ce.Cause, "the bootstrap address works, but none of the 3 advertised addresses is reachable, for example broker 0 advertises "+a[0]) || !strings.Contains(ce.Fix, "--resolve "+a[0]) {
-		t.Errorf("%v", err)
-	}
-	// Connect succeeds if one of three brokers is down.
-	delete(resolve, a[1])
-	delete(resolve, a[2])
-	c = withShortRetries(open(t, []string{"bootstrap.example:9092"}, func(cfg *Config) { cfg.AddressMap = resolve }))
-	if err := c.Connect(ctx(t)); err != nil {
-		t.Fatal(err)
-	}
-	l, err := c.ListGroups(ctx(t))
-	if err != nil || len(l.Errs) != 1 || l.Errs[0] == nil || !strings.Contains(l.Errs[0].Error(), "--resolve") {
-		t.Errorf("%+v %v", l, err)
-	}
+	fakekafka.Bubble(t, func(t *testing.T) {
+		k := fake(t)
+		a := k.ListenAddrs()
+		// Only the bootstrap address reaches a broker; the advertised addresses map to a closed port.
+		resolve := map[string]string{"bootstrap.example:9092": a[0]}
+		for _, x := range a {
+			resolve[x] = "127.0.0.1:1"
+		}
+		c := open(t, []string{"bootstrap.example:9092"}, func(cfg *Config) { cfg.AddressMap = resolve })
+		err := c.Connect(ctx(t))
+		var ce *InitialConnectionError
+		if !errors.As(err, &ce) || ce.Code != ConnectUnreachable || !strings.Contains(ce.Cause, "the bootstrap address works, but none of the 3 advertised addresses is reachable, for example broker 0 advertises "+a[0]) || !strings.Contains(ce.Fix, "--resolve "+a[0]) {
+			t.Errorf("%v", err)
+		}
+		// Connect succeeds if one of three brokers is down.
+		delete(resolve, a[1])
+		delete(resolve, a[2])
+		c = withShortRetries(open(t, []string{"bootstrap.example:9092"}, func(cfg *Config) { cfg.AddressMap = resolve }))
+		if err := c.Connect(ctx(t)); err != nil {
+			t.Fatal(err)
+		}
+		l, err := c.ListGroups(ctx(t))
+		if err != nil || len(l.Errs) != 1 || l.Errs[0] == nil || !strings.Contains(l.Errs[0].Error(), "--resolve") {
+			t.Errorf("%+v %v", l, err)
+		}
+	})
 }
 
 func TestOpenRefusesBadAddresses(t *testing.T) {
@@ -187,12 +197,14 @@ func TestOpenRefusesBadAddresses(t *testing.T) {
 }
 
 func TestCancelledContextEndsAtOnce(t *testing.T) {
-	k := fake(t)
-	c := open(t, k.ListenAddrs(), nil)
-	done, cancel := context.WithCancel(t.Context())
-	cancel()
-	begin := time.Now()
-	if _, err := c.Metadata(done, nil); !errors.Is(err, context.Canceled) || time.Since(begin) > time.Second {
-		t.Errorf("%v", err)
-	}
+	fakekafka.Bubble(t, func(t *testing.T) {
+		k := fake(t)
+		c := open(t, k.ListenAddrs(), nil)
+		done, cancel := context.WithCancel(t.Context())
+		cancel()
+		begin := time.Now()
+		if _, err := c.Metadata(done, nil); !errors.Is(err, context.Canceled) || time.Since(begin) > time.Second {
+			t.Errorf("%v", err)
+		}
+	})
 }

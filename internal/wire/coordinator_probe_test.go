@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 )
 
@@ -32,33 +33,39 @@ func startingBroker(t *testing.T, rounds int32, refusal kafka.ErrorCode) (c *Cli
 
 func TestListGroupsWaitsForAStartingCoordinator(t *testing.T) {
 	t.Parallel()
-	c, _ := startingBroker(t, 2, kafka.NotCoordinator)
-	l, err := c.ListGroups(ctx(t))
-	if err != nil || l.Err() != nil || len(l.Groups) != 1 || l.Groups[0].ID != "billing" {
-		t.Errorf("%+v %v", l, err)
-	}
+	fakekafka.Bubble(t, func(t *testing.T) {
+		c, _ := startingBroker(t, 2, kafka.NotCoordinator)
+		l, err := c.ListGroups(ctx(t))
+		if err != nil || l.Err() != nil || len(l.Groups) != 1 || l.Groups[0].ID != "billing" {
+			t.Errorf("%+v %v", l, err)
+		}
+	})
 }
 
 func TestGroupListIsIncompleteWithoutCoordinator(t *testing.T) {
 	t.Parallel()
-	c, _ := startingBroker(t, 1000, kafka.NotCoordinator)
-	l, err := withShortRetries(c).ListGroups(ctx(t))
-	if err != nil || ErrorCodeOf(l.Err()) != kafka.CoordinatorNotAvailable {
-		t.Errorf("%+v %v", l, err)
-	}
+	fakekafka.Bubble(t, func(t *testing.T) {
+		c, _ := startingBroker(t, 1000, kafka.NotCoordinator)
+		l, err := withShortRetries(c).ListGroups(ctx(t))
+		if err != nil || ErrorCodeOf(l.Err()) != kafka.CoordinatorNotAvailable {
+			t.Errorf("%+v %v", l, err)
+		}
+	})
 }
 
 func TestDeniedCoordinatorProbeIsNotRepeated(t *testing.T) {
 	t.Parallel()
-	c, described := startingBroker(t, 1000, kafka.GroupAuthorizationFailed)
-	for range 3 {
-		if l, err := c.ListGroups(ctx(t)); err != nil || l.Err() != nil {
-			t.Fatalf("%+v %v", l, err)
+	fakekafka.Bubble(t, func(t *testing.T) {
+		c, described := startingBroker(t, 1000, kafka.GroupAuthorizationFailed)
+		for range 3 {
+			if l, err := c.ListGroups(ctx(t)); err != nil || l.Err() != nil {
+				t.Fatalf("%+v %v", l, err)
+			}
 		}
-	}
-	if n := described.Load(); n != 1 {
-		t.Errorf("asked %d times", n)
-	}
+		if n := described.Load(); n != 1 {
+			t.Errorf("asked %d times", n)
+		}
+	})
 }
 
 func TestShortProbeGroupIDExistsForEachPartition(t *testing.T) {

@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 )
 
@@ -18,7 +19,7 @@ func checkGroupTypes(t *testing.T, c *Client, addrs []string, topic, suffix stri
 		delete(want, "queue"+suffix)
 	}
 	for id, typ := range want {
-		opts := []kgo.Opt{kgo.SeedBrokers(addrs...), kgo.ConsumeTopics(topic), kgo.ClientID("app")}
+		opts := []kgo.Opt{kgo.SeedBrokers(addrs...), kgo.ConsumeTopics(topic), kgo.ClientID("app"), kgo.Dialer(fakekafka.NetworkOf(t).DialContext)}
 		switch typ {
 		case kafka.TypeClassic:
 			opts = append(opts, kgo.ConsumerGroup(id), kgo.InstanceID("static-1"), kgo.DisableAutoCommit())
@@ -102,8 +103,10 @@ func checkGroupTypes(t *testing.T, c *Client, addrs []string, topic, suffix stri
 
 func TestGroupTypes(t *testing.T) {
 	t.Parallel()
-	k := fake(t, kfake.SeedTopics(1, "orders"))
-	commit(t, k, "some", "orders", 0) // so that at least one group exists
-	c := withShortRetries(open(t, k.ListenAddrs(), nil))
-	checkGroupTypes(t, c, k.ListenAddrs(), "orders", "", true)
+	fakekafka.Bubble(t, func(t *testing.T) {
+		k := fake(t, kfake.SeedTopics(1, "orders"))
+		commit(t, k, "some", "orders", 0) // so that at least one group exists
+		c := withShortRetries(open(t, k.ListenAddrs(), nil))
+		checkGroupTypes(t, c, k.ListenAddrs(), "orders", "", true)
+	})
 }

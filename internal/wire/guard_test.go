@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net"
 	"slices"
 	"strings"
 	"sync"
@@ -16,6 +15,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 )
 
@@ -168,17 +168,19 @@ func without(s []int16, drop ...int16) []int16 {
 }
 
 func TestRefusedRequestIsNotSent(t *testing.T) {
-	k := fake(t)
-	rec := &recorder{}
-	c := open(t, k.ListenAddrs(), func(cfg *Config) { cfg.OnRequest = rec.add })
-	if err := c.Connect(ctx(t)); err != nil {
-		t.Fatal(err)
-	}
-	_, err := c.requestInRange(ctx(t), c.anyNode(0), kmsg.NewPtrOffsetCommitRequest(), 2, 9)
-	var refused *BlockedRequestError
-	if !errors.As(err, &refused) || rec.count(8) != 0 {
-		t.Errorf("%v; sent %d", err, rec.count(8))
-	}
+	fakekafka.Bubble(t, func(t *testing.T) {
+		k := fake(t)
+		rec := &recorder{}
+		c := open(t, k.ListenAddrs(), func(cfg *Config) { cfg.OnRequest = rec.add })
+		if err := c.Connect(ctx(t)); err != nil {
+			t.Fatal(err)
+		}
+		_, err := c.requestInRange(ctx(t), c.anyNode(0), kmsg.NewPtrOffsetCommitRequest(), 2, 9)
+		var refused *BlockedRequestError
+		if !errors.As(err, &refused) || rec.count(8) != 0 {
+			t.Errorf("%v; sent %d", err, rec.count(8))
+		}
+	})
 }
 
 // tap is a proxy that parses the requests actually sent over TCP.
@@ -214,7 +216,7 @@ func (tp *tap) note(frame []byte) {
 
 // listen starts the proxy in front of addr.
 func (tp *tap) listen(t *testing.T, addr string) string {
-	l, err := net.Listen("tcp", "127.0.0.1:0")
+	l, err := fakekafka.NetworkOf(t).Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -225,7 +227,7 @@ func (tp *tap) listen(t *testing.T, addr string) string {
 			if err != nil {
 				return
 			}
-			out, err := net.Dial("tcp", addr)
+			out, err := fakekafka.NetworkOf(t).DialContext(t.Context(), "tcp", addr)
 			if err != nil {
 				in.Close()
 				return
@@ -253,83 +255,85 @@ func (tp *tap) listen(t *testing.T, addr string) string {
 
 // TestOnlyReadsGoOverTheWire calls every exported read method, with a tap in front of each broker.
 func TestOnlyReadsGoOverTheWire(t *testing.T) {
-	k := fake(t, kfake.SeedTopics(2, "orders"))
-	produce(t, k, "orders", 3)
-	commit(t, k, "billing", "orders", 2)
-	tp := &tap{}
-	resolve := map[string]string{}
-	for _, a := range k.ListenAddrs() {
-		resolve[a] = tp.listen(t, a)
-	}
-	rec := &recorder{}
-	c := open(t, k.ListenAddrs(), func(cfg *Config) { cfg.AddressMap, cfg.OnRequest = resolve, rec.add })
-	c.unknownTopicWindow = 0
-	must := func(err error) {
-		t.Helper()
-		if err != nil {
-			t.Fatal(err)
+	fakekafka.Bubble(t, func(t *testing.T) {
+		k := fake(t, kfake.SeedTopics(2, "orders"))
+		produce(t, k, "orders", 3)
+		commit(t, k, "billing", "orders", 2)
+		tp := &tap{}
+		resolve := map[string]string{}
+		for _, a := range k.ListenAddrs() {
+			resolve[a] = tp.listen(t, a)
 		}
-	}
-	must(c.Connect(ctx(t)))
-	_, err := c.Metadata(ctx(t), nil)
-	must(err)
-	_, err = c.Metadata(ctx(t), []string{"orders", "not-there"})
-	must(err)
-	_, err = c.ListGroups(ctx(t))
-	must(err)
-	_, _, err = c.AuthorizedClusterOperations(ctx(t))
-	must(err)
-	must(c.DescribeGroups(ctx(t), []GroupIDAndType{{ID: "billing"}, {ID: "nope"}, {ID: "x", Type: kafka.TypeConsumer}, {ID: "y", Type: kafka.TypeShare}, {ID: "z", Type: kafka.TypeStreams}})["billing"].Err)
-	must(c.FetchCommittedOffsets(ctx(t), []string{"billing", "nope"})["billing"].Err)
-	must(c.ListOffsets(ctx(t), []ListOffsetsQuery{{"orders", 0, LatestTimestamp, true}, {"orders", 0, MaxTimestamp, false}, {"not-there", 0, LatestTimestamp, false}})[0].Err)
-	must(c.DescribeTopicConfigs(ctx(t), []string{"orders", "not-there"})["orders"].Err)
-	must(c.DescribeOneBrokerConfigs(ctx(t), "offsets.retention.minutes").Err)
-	_, err = c.DescribeAcls(ctx(t))
-	must(err)
-	c.ReadRecentCommits(ctx(t), []string{"billing", "nope"}, 1<<20, ConsumerOffsetsHandlers{func(OffsetCommitRecord) {}, func(GroupStateRecord) {}})
-	_, err = c.ReadPartition(ctx(t), "orders", 0, 0, 3, ReadOptions{ReadCommitted: true}, func(*kafka.Record) error { return nil })
-	must(err)
-	must(c.OffsetForLeaderEpoch(ctx(t), []EpochQuery{{"orders", 0, 0}})[0].Err)
-	must(c.DescribeProducers(ctx(t), []kafka.TopicPartition{{Topic: "orders"}})[0].Err)
-	c.probe(ctx(t), k.ListenAddrs()[0], time.Second)
+		rec := &recorder{}
+		c := open(t, k.ListenAddrs(), func(cfg *Config) { cfg.AddressMap, cfg.OnRequest = resolve, rec.add })
+		c.unknownTopicWindow = 0
+		must := func(err error) {
+			t.Helper()
+			if err != nil {
+				t.Fatal(err)
+			}
+		}
+		must(c.Connect(ctx(t)))
+		_, err := c.Metadata(ctx(t), nil)
+		must(err)
+		_, err = c.Metadata(ctx(t), []string{"orders", "not-there"})
+		must(err)
+		_, err = c.ListGroups(ctx(t))
+		must(err)
+		_, _, err = c.AuthorizedClusterOperations(ctx(t))
+		must(err)
+		must(c.DescribeGroups(ctx(t), []GroupIDAndType{{ID: "billing"}, {ID: "nope"}, {ID: "x", Type: kafka.TypeConsumer}, {ID: "y", Type: kafka.TypeShare}, {ID: "z", Type: kafka.TypeStreams}})["billing"].Err)
+		must(c.FetchCommittedOffsets(ctx(t), []string{"billing", "nope"})["billing"].Err)
+		must(c.ListOffsets(ctx(t), []ListOffsetsQuery{{"orders", 0, LatestTimestamp, true}, {"orders", 0, MaxTimestamp, false}, {"not-there", 0, LatestTimestamp, false}})[0].Err)
+		must(c.DescribeTopicConfigs(ctx(t), []string{"orders", "not-there"})["orders"].Err)
+		must(c.DescribeOneBrokerConfigs(ctx(t), "offsets.retention.minutes").Err)
+		_, err = c.DescribeAcls(ctx(t))
+		must(err)
+		c.ReadRecentCommits(ctx(t), []string{"billing", "nope"}, 1<<20, ConsumerOffsetsHandlers{func(OffsetCommitRecord) {}, func(GroupStateRecord) {}})
+		_, err = c.ReadPartition(ctx(t), "orders", 0, 0, 3, ReadOptions{ReadCommitted: true}, func(*kafka.Record) error { return nil })
+		must(err)
+		must(c.OffsetForLeaderEpoch(ctx(t), []EpochQuery{{"orders", 0, 0}})[0].Err)
+		must(c.DescribeProducers(ctx(t), []kafka.TopicPartition{{Topic: "orders"}})[0].Err)
+		c.probe(ctx(t), k.ListenAddrs()[0], time.Second)
 
-	tp.mu.Lock()
-	defer tp.mu.Unlock()
-	if len(tp.bad) > 0 {
-		t.Errorf("%v", tp.bad)
-	}
-	reads := []string{"1", "2", "3", "9", "10", "15", "16", "17", "18", "23", "29", "32", "60", "61", "69", "77", "89"}
-	got := map[string]bool{}
-	for _, s := range tp.seen {
-		key, _, _ := strings.Cut(s, "/")
-		got[key] = true
-		if !slices.Contains(reads, key) {
-			t.Errorf("request %s went over the wire", s)
+		tp.mu.Lock()
+		defer tp.mu.Unlock()
+		if len(tp.bad) > 0 {
+			t.Errorf("%v", tp.bad)
 		}
-	}
-	for _, key := range reads {
-		if !got[key] && key != "89" { // kfake has no streams groups
-			t.Errorf("request %s was never made: the test does not cover it", key)
+		reads := []string{"1", "2", "3", "9", "10", "15", "16", "17", "18", "23", "29", "32", "60", "61", "69", "77", "89"}
+		got := map[string]bool{}
+		for _, s := range tp.seen {
+			key, _, _ := strings.Cut(s, "/")
+			got[key] = true
+			if !slices.Contains(reads, key) {
+				t.Errorf("request %s went over the wire", s)
+			}
 		}
-	}
-	// The recorded requests must equal those on the wire, apart from the transport's own handshakes (keys 3 and 18).
-	rec.mu.Lock()
-	defer rec.mu.Unlock()
-	wire := slices.Clone(tp.seen)
-	for _, s := range rec.sent {
-		i := slices.Index(wire, fmt.Sprintf("%d/%d", s.Key, s.Version))
-		if i < 0 {
-			t.Errorf("%+v was recorded and not sent", s)
-			continue
+		for _, key := range reads {
+			if !got[key] && key != "89" { // kfake has no streams groups
+				t.Errorf("request %s was never made: the test does not cover it", key)
+			}
 		}
-		wire = slices.Delete(wire, i, i+1)
-	}
-	for _, s := range wire {
-		if !strings.HasPrefix(s, "3/") && !strings.HasPrefix(s, "18/") {
-			t.Errorf("%s was sent and not recorded", s)
+		// The recorded requests must equal those on the wire, apart from the transport's own handshakes (keys 3 and 18).
+		rec.mu.Lock()
+		defer rec.mu.Unlock()
+		wire := slices.Clone(tp.seen)
+		for _, s := range rec.sent {
+			i := slices.Index(wire, fmt.Sprintf("%d/%d", s.Key, s.Version))
+			if i < 0 {
+				t.Errorf("%+v was recorded and not sent", s)
+				continue
+			}
+			wire = slices.Delete(wire, i, i+1)
 		}
-	}
-	if md, err := open(t, k.ListenAddrs(), nil).Metadata(context.Background(), nil); err != nil || len(md.Topics) != 1 {
-		t.Errorf("topics afterwards: %+v %v", md, err)
-	}
+		for _, s := range wire {
+			if !strings.HasPrefix(s, "3/") && !strings.HasPrefix(s, "18/") {
+				t.Errorf("%s was sent and not recorded", s)
+			}
+		}
+		if md, err := open(t, k.ListenAddrs(), nil).Metadata(context.Background(), nil); err != nil || len(md.Topics) != 1 {
+			t.Errorf("topics afterwards: %+v %v", md, err)
+		}
+	})
 }

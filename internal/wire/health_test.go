@@ -10,6 +10,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kfake"
 
+	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 )
 
@@ -26,7 +27,7 @@ func clientWithDeadBroker(t *testing.T) *Client {
 			if addr == deadBrokerAddress {
 				return nil, &net.OpError{Op: "dial", Net: network, Err: syscall.ECONNREFUSED}
 			}
-			return new(net.Dialer).DialContext(ctx, network, addr)
+			return fakekafka.NetworkOf(t).DialContext(ctx, network, addr)
 		}
 	})
 	if _, err := c.Metadata(ctx(t), nil); err != nil {
@@ -42,29 +43,33 @@ func clientWithDeadBroker(t *testing.T) *Client {
 
 func TestSuccessorOfADeadBrokerIsFound(t *testing.T) {
 	t.Parallel()
-	group := clientWithDeadBroker(t).DescribeGroups(ctx(t), []GroupIDAndType{{ID: "billing"}})["billing"]
-	if group.Err != nil || group.State != kafka.StateEmpty {
-		t.Errorf("reading a group: %+v", group)
-	}
-	if id, err := clientWithDeadBroker(t).coordinatorOf(ctx(t), "billing", 0); err != nil || id == deadBrokerID {
-		t.Errorf("a write goes to broker %d, %v", id, err)
-	}
-	leaders, failed := clientWithDeadBroker(t).leadersOf(ctx(t), []kafka.TopicPartition{{Topic: "orders"}}, false)
-	if len(failed) > 0 || leaders[0] == deadBrokerID {
-		t.Errorf("a fetch goes to broker %d, %v", leaders[0], failed)
-	}
+	fakekafka.Bubble(t, func(t *testing.T) {
+		group := clientWithDeadBroker(t).DescribeGroups(ctx(t), []GroupIDAndType{{ID: "billing"}})["billing"]
+		if group.Err != nil || group.State != kafka.StateEmpty {
+			t.Errorf("reading a group: %+v", group)
+		}
+		if id, err := clientWithDeadBroker(t).coordinatorOf(ctx(t), "billing", 0); err != nil || id == deadBrokerID {
+			t.Errorf("a write goes to broker %d, %v", id, err)
+		}
+		leaders, failed := clientWithDeadBroker(t).leadersOf(ctx(t), []kafka.TopicPartition{{Topic: "orders"}}, false)
+		if len(failed) > 0 || leaders[0] == deadBrokerID {
+			t.Errorf("a fetch goes to broker %d, %v", leaders[0], failed)
+		}
+	})
 }
 
 func TestRetriesResumeOnceADeadBrokerHasLeft(t *testing.T) {
 	t.Parallel()
-	c := clientWithDeadBroker(t)
-	if c.shouldRetry(ctx(t), io.EOF, 0, time.Now()) {
-		t.Error("every request waits anew for the dead broker")
-	}
-	if _, err := c.Metadata(ctx(t), nil); err != nil {
-		t.Fatal(err)
-	}
-	if !c.shouldRetry(ctx(t), io.EOF, 0, time.Now()) {
-		t.Error("a broken connection to another broker is not retried")
-	}
+	fakekafka.Bubble(t, func(t *testing.T) {
+		c := clientWithDeadBroker(t)
+		if c.shouldRetry(ctx(t), io.EOF, 0, time.Now()) {
+			t.Error("every request waits anew for the dead broker")
+		}
+		if _, err := c.Metadata(ctx(t), nil); err != nil {
+			t.Fatal(err)
+		}
+		if !c.shouldRetry(ctx(t), io.EOF, 0, time.Now()) {
+			t.Error("a broken connection to another broker is not retried")
+		}
+	})
 }

@@ -13,6 +13,9 @@ import (
 	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
 )
 
+// liveTimeout is for a cluster on real sockets that must answer, even on a busy machine.
+const liveTimeout = 20 * time.Second
+
 func fake(t *testing.T, opts ...kfake.Opt) *kfake.Cluster {
 	t.Helper()
 	return fakekafka.Start(t, append([]kfake.Opt{kfake.NumBrokers(3), kfake.ClusterID("fake")}, opts...)...)
@@ -20,7 +23,7 @@ func fake(t *testing.T, opts ...kfake.Opt) *kfake.Cluster {
 
 func open(t *testing.T, addrs []string, mod func(*Config)) *Client {
 	t.Helper()
-	cfg := Config{Bootstrap: addrs, Timeout: 5 * time.Second, Alias: "a"}
+	cfg := Config{Bootstrap: addrs, Timeout: 5 * time.Second, Alias: "a", Dial: fakekafka.NetworkOf(t).DialContext}
 	if mod != nil {
 		mod(&cfg)
 	}

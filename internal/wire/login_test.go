@@ -17,6 +17,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 )
 
@@ -71,64 +72,70 @@ func refusingBroker(t *testing.T, refuse func() string, mod func(*Config)) *Clie
 
 func TestLoginRateIsWaitedFor(t *testing.T) {
 	t.Parallel()
-	var logins atomic.Int32
-	c := refusingBroker(t, func() string {
-		if logins.Add(1) == 2 {
-			return ""
-		}
-		return "[446c81dc]: Too many connects"
-	}, func(cfg *Config) { cfg.Timeout = 15 * time.Second })
-	if err := c.Connect(ctx(t)); err != nil {
-		t.Fatal(err)
-	}
-	var requests sync.WaitGroup
-	for range 12 { // they share the only connection that the broker accepts
-		requests.Go(func() {
-			if _, err := c.Metadata(ctx(t), nil); err != nil {
-				t.Error(err)
+	fakekafka.Bubble(t, func(t *testing.T) {
+		var logins atomic.Int32
+		c := refusingBroker(t, func() string {
+			if logins.Add(1) == 2 {
+				return ""
 			}
-		})
-	}
-	requests.Wait()
+			return "[446c81dc]: Too many connects"
+		}, func(cfg *Config) { cfg.Timeout = 15 * time.Second })
+		if err := c.Connect(ctx(t)); err != nil {
+			t.Fatal(err)
+		}
+		var requests sync.WaitGroup
+		for range 12 { // they share the only connection that the broker accepts
+			requests.Go(func() {
+				if _, err := c.Metadata(ctx(t), nil); err != nil {
+					t.Error(err)
+				}
+			})
+		}
+		requests.Wait()
+	})
 }
 
 func TestLastingLoginRateIsNoWrongPassword(t *testing.T) {
 	t.Parallel()
-	c := refusingBroker(t, func() string { return "Too many connects" }, func(cfg *Config) { cfg.Timeout = 1500 * time.Millisecond })
-	var e *InitialConnectionError
-	if err := c.Connect(ctx(t)); !errors.As(err, &e) || e.Code != ConnectUnreachable || !errors.Is(err, errLoginRate) ||
-		!strings.Contains(e.Fix, "reconnect.backoff.ms") {
-		t.Errorf("%v", err)
-	}
+	fakekafka.Bubble(t, func(t *testing.T) {
+		c := refusingBroker(t, func() string { return "Too many connects" }, func(cfg *Config) { cfg.Timeout = 1500 * time.Millisecond })
+		var e *InitialConnectionError
+		if err := c.Connect(ctx(t)); !errors.As(err, &e) || e.Code != ConnectUnreachable || !errors.Is(err, errLoginRate) ||
+			!strings.Contains(e.Fix, "reconnect.backoff.ms") {
+			t.Errorf("%v", err)
+		}
+	})
 }
 
 func TestRejectedCredentialsAreNotRepeatedUntilRenewed(t *testing.T) {
 	t.Parallel()
-	var logins, generation atomic.Int32
-	c := refusingBroker(t, func() string {
-		if logins.Add(1); generation.Load() == 0 {
-			return "invalid credentials"
+	fakekafka.Bubble(t, func(t *testing.T) {
+		var logins, generation atomic.Int32
+		c := refusingBroker(t, func() string {
+			if logins.Add(1); generation.Load() == 0 {
+				return "invalid credentials"
+			}
+			return ""
+		}, func(cfg *Config) {
+			cfg.Credentials = func() (*tls.Config, int, error) {
+				return nil, int(generation.Load()), errors.New("no file password.txt")
+			}
+		})
+		begun := time.Now()
+		for range 20 {
+			_, err := c.Metadata(ctx(t), nil)
+			if ErrorCodeOf(err) != kafka.SASLAuthenticationFailed || !strings.Contains(fmt.Sprint(err), "no file password.txt") {
+				t.Fatal(err)
+			}
 		}
-		return ""
-	}, func(cfg *Config) {
-		cfg.Credentials = func() (*tls.Config, int, error) {
-			return nil, int(generation.Load()), errors.New("no file password.txt")
+		if most := 1 + int32(time.Since(begun)/minLoginBackoff); logins.Load() > most {
+			t.Errorf("%d logins, at most %d expected", logins.Load(), most)
+		}
+		generation.Add(1)
+		if _, err := c.Metadata(ctx(t), nil); err != nil {
+			t.Error(err)
 		}
 	})
-	begun := time.Now()
-	for range 20 {
-		_, err := c.Metadata(ctx(t), nil)
-		if ErrorCodeOf(err) != kafka.SASLAuthenticationFailed || !strings.Contains(fmt.Sprint(err), "no file password.txt") {
-			t.Fatal(err)
-		}
-	}
-	if most := 1 + int32(time.Since(begun)/minLoginBackoff); logins.Load() > most {
-		t.Errorf("%d logins, at most %d expected", logins.Load(), most)
-	}
-	generation.Add(1)
-	if _, err := c.Metadata(ctx(t), nil); err != nil {
-		t.Error(err)
-	}
 }
 
 // hangingMechanism waits for a token that never comes.
@@ -144,10 +151,12 @@ func (m hangingMechanism) Start(context.Context) (sasl.StateMachine, []byte, err
 
 func TestSlowTokenIsNotBlamedOnTheCredentials(t *testing.T) {
 	t.Parallel()
-	c := refusingBroker(t, func() string { return "" }, func(cfg *Config) {
-		cfg.SASL, cfg.Timeout = hangingMechanism{released: t.Context().Done()}, time.Second
+	fakekafka.Bubble(t, func(t *testing.T) {
+		c := refusingBroker(t, func() string { return "" }, func(cfg *Config) {
+			cfg.SASL, cfg.Timeout = hangingMechanism{released: t.Context().Done()}, time.Second
+		})
+		if err := c.Connect(t.Context()); err == nil || !strings.Contains(err.Error(), "check that this host can reach the token endpoint") {
+			t.Error(err)
+		}
 	})
-	if err := c.Connect(t.Context()); err == nil || !strings.Contains(err.Error(), "check that this host can reach the token endpoint") {
-		t.Error(err)
-	}
 }

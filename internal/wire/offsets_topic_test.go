@@ -41,77 +41,83 @@ func commitRecord(version int16, group string, offset int64) *kgo.Record {
 // TestReadCommits covers every value version, tombstones and unrelated records. Exceeding the read limit is an error for the affected
 // groups.
 func TestReadCommits(t *testing.T) {
-	k := fake(t)
-	if err := k.CreateTopic(offsetsTopic, 1, nil); err != nil {
-		t.Fatal(err)
-	}
-	cl := fakekafka.Client(t, k.ListenAddrs())
-	defer cl.Close()
-	gm := kmsg.GroupMetadataKey{Version: 2, Group: "billing"}
-	empty := kmsg.GroupMetadataValue{Version: 3, ProtocolType: "consumer", CurrentStateTimestamp: 77}
-	stable := kmsg.GroupMetadataValue{Version: 3, ProtocolType: "consumer", CurrentStateTimestamp: 88, Members: []kmsg.GroupMetadataValueMember{{MemberID: "m"}}}
-	isAborted := commitRecord(3, "billing", 9)
-	isAborted.Value = nil
-	rs := []*kgo.Record{commitRecord(0, "billing", 1), commitRecord(1, "billing", 2), commitRecord(2, "billing", 3), commitRecord(3, "billing", 4), commitRecord(4, "billing", 5),
-		commitRecord(3, "other", 8), {Topic: offsetsTopic, Key: gm.AppendTo(nil), Value: []byte{0, 3}}, {Topic: offsetsTopic, Key: gm.AppendTo(nil), Value: empty.AppendTo(nil)},
-		{Topic: offsetsTopic, Key: gm.AppendTo(nil), Value: stable.AppendTo(nil)}, {Topic: offsetsTopic, Value: []byte("x")}, isAborted}
-	fakekafka.Produce(t, cl, rs...)
-	c := open(t, k.ListenAddrs(), nil)
-	var got []OffsetCommitRecord
-	var entered []GroupStateRecord
-	if bad := c.ReadRecentCommits(ctx(t), []string{"billing", "nobody"}, 1<<20, ConsumerOffsetsHandlers{func(cm OffsetCommitRecord) { got = append(got, cm) }, func(e GroupStateRecord) { entered = append(entered, e) }}); len(bad) > 0 {
-		t.Fatal(bad)
-	}
-	if want := []GroupStateRecord{{"billing", 77, true}, {"billing", 88, false}}; !slices.Equal(entered, want) {
-		t.Errorf("entered %+v, want %+v", entered, want)
-	}
-	if len(got) != 6 {
-		t.Fatalf("%+v", got)
-	}
-	for i, cm := range got[:5] {
-		want := OffsetCommitRecord{Group: "billing", Topic: "orders", Partition: 2, Offset: int64(i + 1), Time: int64(1001 + i)}
-		want.ProducerID = rs[i].ProducerID
-		if i == 1 {
-			want.Expires = 5000
+	fakekafka.Bubble(t, func(t *testing.T) {
+		k := fake(t)
+		if err := k.CreateTopic(offsetsTopic, 1, nil); err != nil {
+			t.Fatal(err)
 		}
-		if cm != want {
-			t.Errorf("version %d: %+v, want %+v", i, cm, want)
+		cl := fakekafka.Client(t, k.ListenAddrs())
+		defer cl.Close()
+		gm := kmsg.GroupMetadataKey{Version: 2, Group: "billing"}
+		empty := kmsg.GroupMetadataValue{Version: 3, ProtocolType: "consumer", CurrentStateTimestamp: 77}
+		stable := kmsg.GroupMetadataValue{Version: 3, ProtocolType: "consumer", CurrentStateTimestamp: 88, Members: []kmsg.GroupMetadataValueMember{{MemberID: "m"}}}
+		isAborted := commitRecord(3, "billing", 9)
+		isAborted.Value = nil
+		rs := []*kgo.Record{commitRecord(0, "billing", 1), commitRecord(1, "billing", 2), commitRecord(2, "billing", 3), commitRecord(3, "billing", 4), commitRecord(4, "billing", 5),
+			commitRecord(3, "other", 8), {Topic: offsetsTopic, Key: gm.AppendTo(nil), Value: []byte{0, 3}}, {Topic: offsetsTopic, Key: gm.AppendTo(nil), Value: empty.AppendTo(nil)},
+			{Topic: offsetsTopic, Key: gm.AppendTo(nil), Value: stable.AppendTo(nil)}, {Topic: offsetsTopic, Value: []byte("x")}, isAborted}
+		fakekafka.Produce(t, cl, rs...)
+		c := open(t, k.ListenAddrs(), nil)
+		var got []OffsetCommitRecord
+		var entered []GroupStateRecord
+		if bad := c.ReadRecentCommits(ctx(t), []string{"billing", "nobody"}, 1<<20, ConsumerOffsetsHandlers{func(cm OffsetCommitRecord) { got = append(got, cm) }, func(e GroupStateRecord) { entered = append(entered, e) }}); len(bad) > 0 {
+			t.Fatal(bad)
 		}
-	}
-	if cm := got[5]; !cm.Tombstone || cm.Time == 0 {
-		t.Errorf("tombstone %+v", cm)
-	}
-	bad := c.ReadRecentCommits(ctx(t), []string{"billing"}, 50, ConsumerOffsetsHandlers{func(OffsetCommitRecord) {}, func(GroupStateRecord) {}})
-	var large *ByteLimitExceededError
-	if !errors.As(bad["billing"], &large) || large.MaxBytes != 50 {
-		t.Errorf("bound: %v", bad)
-	}
+		if want := []GroupStateRecord{{"billing", 77, true}, {"billing", 88, false}}; !slices.Equal(entered, want) {
+			t.Errorf("entered %+v, want %+v", entered, want)
+		}
+		if len(got) != 6 {
+			t.Fatalf("%+v", got)
+		}
+		for i, cm := range got[:5] {
+			want := OffsetCommitRecord{Group: "billing", Topic: "orders", Partition: 2, Offset: int64(i + 1), Time: int64(1001 + i)}
+			want.ProducerID = rs[i].ProducerID
+			if i == 1 {
+				want.Expires = 5000
+			}
+			if cm != want {
+				t.Errorf("version %d: %+v, want %+v", i, cm, want)
+			}
+		}
+		if cm := got[5]; !cm.Tombstone || cm.Time == 0 {
+			t.Errorf("tombstone %+v", cm)
+		}
+		bad := c.ReadRecentCommits(ctx(t), []string{"billing"}, 50, ConsumerOffsetsHandlers{func(OffsetCommitRecord) {}, func(GroupStateRecord) {}})
+		var large *ByteLimitExceededError
+		if !errors.As(bad["billing"], &large) || large.MaxBytes != 50 {
+			t.Errorf("bound: %v", bad)
+		}
+	})
 }
 
 // TestBrokerConfigs checks that only the requested keys of one broker are returned.
 func TestBrokerConfigs(t *testing.T) {
-	c := open(t, fake(t).ListenAddrs(), nil)
-	r := c.DescribeOneBrokerConfigs(ctx(t), "offsets.retention.minutes", "min.insync.replicas", "no.such.key")
-	if r.Err != nil {
-		t.Fatal(r.Err)
-	}
-	var names []string
-	for _, e := range r.Entries {
-		names = append(names, e.Name)
-	}
-	if !slices.Equal(names, []string{"min.insync.replicas", "offsets.retention.minutes"}) {
-		t.Errorf("%q", names)
-	}
-	if ErrorCodeOf(c.wrapError("X", node{}, kafka.SecurityDisabled)) != kafka.SecurityDisabled {
-		t.Error("SECURITY_DISABLED is lost")
-	}
+	fakekafka.Bubble(t, func(t *testing.T) {
+		c := open(t, fake(t).ListenAddrs(), nil)
+		r := c.DescribeOneBrokerConfigs(ctx(t), "offsets.retention.minutes", "min.insync.replicas", "no.such.key")
+		if r.Err != nil {
+			t.Fatal(r.Err)
+		}
+		var names []string
+		for _, e := range r.Entries {
+			names = append(names, e.Name)
+		}
+		if !slices.Equal(names, []string{"min.insync.replicas", "offsets.retention.minutes"}) {
+			t.Errorf("%q", names)
+		}
+		if ErrorCodeOf(c.wrapError("X", node{}, kafka.SecurityDisabled)) != kafka.SecurityDisabled {
+			t.Error("SECURITY_DISABLED is lost")
+		}
+	})
 }
 
 // On Redpanda, the partition that Kafka's hash names is another group's, and finding nothing there would prove nothing.
 func TestCommitsOnRedpandaAreUnknown(t *testing.T) {
-	k := fake(t, kfake.ClusterID("redpanda.1234"), kfake.SeedTopics(16, offsetsTopic))
-	bad := open(t, k.ListenAddrs(), nil).ReadRecentCommits(ctx(t), []string{"billing"}, 1<<20, ConsumerOffsetsHandlers{})
-	if err := bad["billing"]; err == nil || !strings.Contains(err.Error(), "Redpanda") {
-		t.Errorf("%v", bad)
-	}
+	fakekafka.Bubble(t, func(t *testing.T) {
+		k := fake(t, kfake.ClusterID("redpanda.1234"), kfake.SeedTopics(16, offsetsTopic))
+		bad := open(t, k.ListenAddrs(), nil).ReadRecentCommits(ctx(t), []string{"billing"}, 1<<20, ConsumerOffsetsHandlers{})
+		if err := bad["billing"]; err == nil || !strings.Contains(err.Error(), "Redpanda") {
+			t.Errorf("%v", bad)
+		}
+	})
 }

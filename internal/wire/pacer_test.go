@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 )
 
@@ -139,37 +140,41 @@ func TestReplicationKeepsUpUnderASharedQuota(t *testing.T) {
 
 func TestWaitingForAQuotaIsNoFailure(t *testing.T) {
 	t.Parallel()
-	k := fake(t, kfake.NumBrokers(1), kfake.SeedTopics(1, "log"))
-	fill(t, k, 1, 10)
-	k.ControlKey(1, func(r kmsg.Request) (kmsg.Response, error, bool) {
-		resp := r.ResponseKind().(*kmsg.FetchResponse)
-		resp.ThrottleMillis = 3000
-		return resp, nil, true
+	fakekafka.Bubble(t, func(t *testing.T) {
+		k := fake(t, kfake.NumBrokers(1), kfake.SeedTopics(1, "log"))
+		fill(t, k, 1, 10)
+		k.ControlKey(1, func(r kmsg.Request) (kmsg.Response, error, bool) {
+			resp := r.ResponseKind().(*kmsg.FetchResponse)
+			resp.ThrottleMillis = 3000
+			return resp, nil, true
+		})
+		c := open(t, k.ListenAddrs(), func(c *Config) { c.Timeout = time.Second })
+		begun, errBudget := time.Now(), errors.New("the budget's time is over")
+		short, cancel := context.WithTimeoutCause(ctx(t), time.Second, errBudget)
+		defer cancel()
+		discard := func(*PageRecord) error { return nil }
+		if r := c.FetchPage(short, PageQuery{Topic: "log"}, discard); !errors.Is(r.Err, errBudget) {
+			t.Errorf("%+v", r)
+		}
+		if c.LongestWaitWithoutProgress() != 0 || !c.failingSince().IsZero() {
+			t.Error("the broker is blamed")
+		}
+		if r := c.FetchPage(ctx(t), PageQuery{Topic: "log"}, discard); r.Err != nil || r.Records != 10 || time.Since(begun) < 3*time.Second {
+			t.Errorf("%+v after %s", r, time.Since(begun))
+		}
 	})
-	c := open(t, k.ListenAddrs(), func(c *Config) { c.Timeout = time.Second })
-	begun, errBudget := time.Now(), errors.New("the budget's time is over")
-	short, cancel := context.WithTimeoutCause(ctx(t), time.Second, errBudget)
-	defer cancel()
-	discard := func(*PageRecord) error { return nil }
-	if r := c.FetchPage(short, PageQuery{Topic: "log"}, discard); !errors.Is(r.Err, errBudget) {
-		t.Errorf("%+v", r)
-	}
-	if c.LongestWaitWithoutProgress() != 0 || !c.failingSince().IsZero() {
-		t.Error("the broker is blamed")
-	}
-	if r := c.FetchPage(ctx(t), PageQuery{Topic: "log"}, discard); r.Err != nil || r.Records != 10 || time.Since(begun) < 3*time.Second {
-		t.Errorf("%+v after %s", r, time.Since(begun))
-	}
 }
 
 func TestInternalTopicsAreCountedButNotLimited(t *testing.T) {
-	k := fake(t, kfake.NumBrokers(1), kfake.SeedTopics(1, "log"))
-	fill(t, k, 1, 10)
-	var pacers Pacers
-	c := open(t, k.ListenAddrs(), func(c *Config) { c.Pacer = pacers.For("a", RateLimit{BytesPerSecond: 1}, ignoreNote) })
-	c.FetchPage(ctx(t), PageQuery{Topic: "log"}, func(*PageRecord) error { return nil })
-	_, err := c.ReadPartition(ctx(t), "log", 0, 0, 10, ReadOptions{}, func(*kafka.Record) error { return nil })
-	if got := pacers.Totals()["a"]; err != nil || got.UserBytes == 0 || got.InternalBytes != got.UserBytes || got.LimitWait != 0 {
-		t.Errorf("%+v, %v", got, err)
-	}
+	fakekafka.Bubble(t, func(t *testing.T) {
+		k := fake(t, kfake.NumBrokers(1), kfake.SeedTopics(1, "log"))
+		fill(t, k, 1, 10)
+		var pacers Pacers
+		c := open(t, k.ListenAddrs(), func(c *Config) { c.Pacer = pacers.For("a", RateLimit{BytesPerSecond: 1}, ignoreNote) })
+		c.FetchPage(ctx(t), PageQuery{Topic: "log"}, func(*PageRecord) error { return nil })
+		_, err := c.ReadPartition(ctx(t), "log", 0, 0, 10, ReadOptions{}, func(*kafka.Record) error { return nil })
+		if got := pacers.Totals()["a"]; err != nil || got.UserBytes == 0 || got.InternalBytes != got.UserBytes || got.LimitWait != 0 {
+			t.Errorf("%+v, %v", got, err)
+		}
+	})
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 )
 
@@ -97,77 +98,83 @@ func TestReadCompactedLog(t *testing.T) {
 	for _, codec := range []string{"", "gzip", "snappy", "xerial", "lz4", "zstd"} {
 		for _, maxBytes := range []int{1, 200, 4 << 20} {
 			t.Run(fmt.Sprint(codec, maxBytes), func(t *testing.T) {
-				s := &fakePartition{end: 400_001, batches: []testBatch{
-					{base: 0, lastDelta: 9, deltas: []int32{0, 4}},         // tail removed
-					{base: 10, lastDelta: 5},                               // emptied, kept for its producer
-					{base: 16, lastDelta: 9, deltas: []int32{5, 9}},        // head and middle removed
-					{base: 300_000, lastDelta: 49, deltas: []int32{0, 10}}, // after an offset gap
-					{base: 300_050, lastDelta: 0, deltas: []int32{0}, attr: attrControl | attrTransactional, control: 1},
-					{base: 300_051, lastDelta: 99_948, deltas: []int32{18}},                                              // the end of the log was removed
-					{base: 400_000, lastDelta: 0, deltas: []int32{0}, attr: attrControl | attrTransactional, control: 1}, // a marker ends the log
-				}}
-				for i := range s.batches {
-					if s.batches[i].deltas != nil {
-						s.batches[i].codec = codec
+				fakekafka.Bubble(t, func(t *testing.T) {
+					s := &fakePartition{end: 400_001, batches: []testBatch{
+						{base: 0, lastDelta: 9, deltas: []int32{0, 4}},         // tail removed
+						{base: 10, lastDelta: 5},                               // emptied, kept for its producer
+						{base: 16, lastDelta: 9, deltas: []int32{5, 9}},        // head and middle removed
+						{base: 300_000, lastDelta: 49, deltas: []int32{0, 10}}, // after an offset gap
+						{base: 300_050, lastDelta: 0, deltas: []int32{0}, attr: attrControl | attrTransactional, control: 1},
+						{base: 300_051, lastDelta: 99_948, deltas: []int32{18}},                                              // the end of the log was removed
+						{base: 400_000, lastDelta: 0, deltas: []int32{0}, attr: attrControl | attrTransactional, control: 1}, // a marker ends the log
+					}}
+					for i := range s.batches {
+						if s.batches[i].deltas != nil {
+							s.batches[i].codec = codec
+						}
 					}
-				}
-				c := serve(t, s)
-				offs, st, err := readLog(t, c, 0, s.end, ReadOptions{MaxBytes: maxBytes})
-				want := []int64{0, 4, 21, 25, 300_000, 300_010, 300_069}
-				if err != nil || !slices.Equal(offs, want) || st.NextOffset != s.end || st.Records != 7 {
-					t.Errorf("%v %+v %v", offs, st, err)
-				}
-				if st.Fetches > len(s.batches) {
-					t.Errorf("%d fetches for %d batches", st.Fetches, len(s.batches))
-				}
-				// Range limits inside batches and offset gaps.
-				if offs, st, err := readLog(t, c, 4, 25, ReadOptions{MaxBytes: maxBytes}); err != nil || !slices.Equal(offs, []int64{4, 21}) || st.NextOffset < 25 {
-					t.Errorf("bounded: %v %+v %v", offs, st, err)
-				}
-				if offs, st, err := readLog(t, c, 26, 200_000, ReadOptions{MaxBytes: maxBytes}); err != nil || len(offs) != 0 || st.NextOffset != 200_000 {
-					t.Errorf("hole: %v %+v %v", offs, st, err)
-				}
+					c := serve(t, s)
+					offs, st, err := readLog(t, c, 0, s.end, ReadOptions{MaxBytes: maxBytes})
+					want := []int64{0, 4, 21, 25, 300_000, 300_010, 300_069}
+					if err != nil || !slices.Equal(offs, want) || st.NextOffset != s.end || st.Records != 7 {
+						t.Errorf("%v %+v %v", offs, st, err)
+					}
+					if st.Fetches > len(s.batches) {
+						t.Errorf("%d fetches for %d batches", st.Fetches, len(s.batches))
+					}
+					// Range limits inside batches and offset gaps.
+					if offs, st, err := readLog(t, c, 4, 25, ReadOptions{MaxBytes: maxBytes}); err != nil || !slices.Equal(offs, []int64{4, 21}) || st.NextOffset < 25 {
+						t.Errorf("bounded: %v %+v %v", offs, st, err)
+					}
+					if offs, st, err := readLog(t, c, 26, 200_000, ReadOptions{MaxBytes: maxBytes}); err != nil || len(offs) != 0 || st.NextOffset != 200_000 {
+						t.Errorf("hole: %v %+v %v", offs, st, err)
+					}
+				})
 			})
 		}
 	}
 }
 
 func TestReadCommitted(t *testing.T) {
-	const tx, ctl = attrTransactional, attrControl | attrTransactional
-	s := &fakePartition{end: 12, aborted: []abortedTx{{7, 6, 8}, {8, 2, 5}}, batches: []testBatch{
-		{base: 0, lastDelta: 1, deltas: []int32{0, 1}, attr: tx, producer: 7},
-		{base: 2, lastDelta: 0, deltas: []int32{0}, attr: tx, producer: 8}, // aborted
-		{base: 3, lastDelta: 0, deltas: []int32{0}},                        // no transaction
-		{base: 4, lastDelta: 0, deltas: []int32{0}, attr: ctl, producer: 7, control: 1},
-		{base: 5, lastDelta: 0, deltas: []int32{0}, attr: ctl, producer: 8, control: 0},
-		{base: 6, lastDelta: 1, deltas: []int32{0, 1}, attr: tx, producer: 7}, // aborted
-		{base: 8, lastDelta: 0, deltas: []int32{0}, attr: ctl, producer: 7, control: 0},
-		{base: 9, lastDelta: 0, deltas: []int32{0}, attr: tx, producer: 8}, // a later transaction of producer 8
-		{base: 10, lastDelta: 0, deltas: []int32{0}, attr: tx, producer: 7},
-		{base: 11, lastDelta: 0, deltas: []int32{0}, attr: ctl, producer: 7, control: 1},
-	}}
-	c := serve(t, s)
-	if offs, _, err := readLog(t, c, 0, 12, ReadOptions{ReadCommitted: true}); err != nil || !slices.Equal(offs, []int64{0, 1, 3, 9, 10}) {
-		t.Errorf("committed: %v %v", offs, err)
-	}
-	if offs, _, err := readLog(t, c, 0, 12, ReadOptions{}); err != nil || !slices.Equal(offs, []int64{0, 1, 2, 3, 6, 7, 9, 10}) {
-		t.Errorf("uncommitted: %v %v", offs, err)
-	}
+	fakekafka.Bubble(t, func(t *testing.T) {
+		const tx, ctl = attrTransactional, attrControl | attrTransactional
+		s := &fakePartition{end: 12, aborted: []abortedTx{{7, 6, 8}, {8, 2, 5}}, batches: []testBatch{
+			{base: 0, lastDelta: 1, deltas: []int32{0, 1}, attr: tx, producer: 7},
+			{base: 2, lastDelta: 0, deltas: []int32{0}, attr: tx, producer: 8}, // aborted
+			{base: 3, lastDelta: 0, deltas: []int32{0}},                        // no transaction
+			{base: 4, lastDelta: 0, deltas: []int32{0}, attr: ctl, producer: 7, control: 1},
+			{base: 5, lastDelta: 0, deltas: []int32{0}, attr: ctl, producer: 8, control: 0},
+			{base: 6, lastDelta: 1, deltas: []int32{0, 1}, attr: tx, producer: 7}, // aborted
+			{base: 8, lastDelta: 0, deltas: []int32{0}, attr: ctl, producer: 7, control: 0},
+			{base: 9, lastDelta: 0, deltas: []int32{0}, attr: tx, producer: 8}, // a later transaction of producer 8
+			{base: 10, lastDelta: 0, deltas: []int32{0}, attr: tx, producer: 7},
+			{base: 11, lastDelta: 0, deltas: []int32{0}, attr: ctl, producer: 7, control: 1},
+		}}
+		c := serve(t, s)
+		if offs, _, err := readLog(t, c, 0, 12, ReadOptions{ReadCommitted: true}); err != nil || !slices.Equal(offs, []int64{0, 1, 3, 9, 10}) {
+			t.Errorf("committed: %v %v", offs, err)
+		}
+		if offs, _, err := readLog(t, c, 0, 12, ReadOptions{}); err != nil || !slices.Equal(offs, []int64{0, 1, 2, 3, 6, 7, 9, 10}) {
+			t.Errorf("uncommitted: %v %v", offs, err)
+		}
+	})
 }
 
 func TestReadCommittedFromWithinAnAbortedTransaction(t *testing.T) {
-	const tx, ctl = attrTransactional, attrControl | attrTransactional
-	s := &fakePartition{end: 8, aborted: []abortedTx{{7, 0, 6}}, batches: []testBatch{
-		{base: 0, lastDelta: 2, deltas: []int32{0, 2}, attr: tx, producer: 7},
-		{base: 3, lastDelta: 2, deltas: []int32{0, 1, 2}, attr: tx, producer: 7},
-		{base: 6, lastDelta: 0, deltas: []int32{0}, attr: ctl, producer: 7, control: 0},
-		{base: 7, lastDelta: 0, deltas: []int32{0}, attr: tx, producer: 7},
-	}}
-	for _, max := range []int{1, 4 << 20} {
-		if offs, _, err := readLog(t, serve(t, s), 4, 8, ReadOptions{ReadCommitted: true, MaxBytes: max}); err != nil || !slices.Equal(offs, []int64{7}) {
-			t.Errorf("max %d: %v %v", max, offs, err)
+	fakekafka.Bubble(t, func(t *testing.T) {
+		const tx, ctl = attrTransactional, attrControl | attrTransactional
+		s := &fakePartition{end: 8, aborted: []abortedTx{{7, 0, 6}}, batches: []testBatch{
+			{base: 0, lastDelta: 2, deltas: []int32{0, 2}, attr: tx, producer: 7},
+			{base: 3, lastDelta: 2, deltas: []int32{0, 1, 2}, attr: tx, producer: 7},
+			{base: 6, lastDelta: 0, deltas: []int32{0}, attr: ctl, producer: 7, control: 0},
+			{base: 7, lastDelta: 0, deltas: []int32{0}, attr: tx, producer: 7},
+		}}
+		for _, max := range []int{1, 4 << 20} {
+			if offs, _, err := readLog(t, serve(t, s), 4, 8, ReadOptions{ReadCommitted: true, MaxBytes: max}); err != nil || !slices.Equal(offs, []int64{7}) {
+				t.Errorf("max %d: %v %v", max, offs, err)
+			}
 		}
-	}
+	})
 }
 
 func TestReadFaults(t *testing.T) {
@@ -199,69 +206,103 @@ func TestReadFaults(t *testing.T) {
 		{"empty for ever", func(n int, p *kmsg.FetchResponseTopicPartition) { p.RecordBatches = nil }, "no progress within the timeout", nil},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			s := log()
-			s.tamper = tt.tamper
-			c := serve(t, s)
-			c.timeout, c.retryWindow = time.Second, time.Second
-			offs, _, err := readLog(t, c, 0, 4, ReadOptions{})
-			if !slices.Equal(offs, tt.offs) {
-				t.Errorf("offsets %v", offs)
-			}
-			if tt.want == "" && err != nil || tt.want != "" && (err == nil || !strings.Contains(err.Error(), tt.want) || !strings.Contains(err.Error(), "log-0") || !strings.Contains(err.Error(), "cluster a")) {
-				t.Errorf("error %v", err)
-			}
+			fakekafka.Bubble(t, func(t *testing.T) {
+				s := log()
+				s.tamper = tt.tamper
+				c := serve(t, s)
+				c.timeout, c.retryWindow = time.Second, time.Second
+				offs, _, err := readLog(t, c, 0, 4, ReadOptions{})
+				if !slices.Equal(offs, tt.offs) {
+					t.Errorf("offsets %v", offs)
+				}
+				if tt.want == "" && err != nil || tt.want != "" && (err == nil || !strings.Contains(err.Error(), tt.want) || !strings.Contains(err.Error(), "log-0") || !strings.Contains(err.Error(), "cluster a")) {
+					t.Errorf("error %v", err)
+				}
+			})
+		})
+	}
+}
+
+func TestEmptyFetchIsRepeatedAfterAPause(t *testing.T) {
+	t.Parallel()
+	const emptyFetches = 3
+	for name, tt := range map[string]struct{ held, want time.Duration }{
+		"answered at once":   {0, emptyFetches * minBackoff},
+		"held by the broker": {500 * time.Millisecond, (emptyFetches + 1) * 500 * time.Millisecond},
+	} {
+		t.Run(name, func(t *testing.T) {
+			fakekafka.Bubble(t, func(t *testing.T) {
+				s := &fakePartition{end: 2, batches: []testBatch{{base: 0, lastDelta: 1, deltas: []int32{0, 1}}}}
+				s.tamper = func(n int, p *kmsg.FetchResponseTopicPartition) {
+					time.Sleep(tt.held)
+					if n <= emptyFetches {
+						p.RecordBatches = nil
+					}
+				}
+				c, begun := serve(t, s), time.Now()
+				offs, stats, err := readLog(t, c, 0, 2, ReadOptions{})
+				if took := time.Since(begun); err != nil || !slices.Equal(offs, []int64{0, 1}) || stats.Fetches != emptyFetches+1 || took != tt.want {
+					t.Errorf("offsets %v in %d fetches after %v, want %v; %v", offs, stats.Fetches, took, tt.want, err)
+				}
+			})
 		})
 	}
 }
 
 func TestReadBelowLogStart(t *testing.T) {
-	s := &fakePartition{end: 8, start: 6, batches: []testBatch{{base: 4, lastDelta: 3, deltas: []int32{2, 3}}}}
-	offs, st, err := readLog(t, serve(t, s), 1, 8, ReadOptions{})
-	if err != nil || !slices.Equal(offs, []int64{6, 7}) || st.DeletedOffsets != 5 || st.LogStartOffset != 6 {
-		t.Errorf("%v %+v %v", offs, st, err)
-	}
+	fakekafka.Bubble(t, func(t *testing.T) {
+		s := &fakePartition{end: 8, start: 6, batches: []testBatch{{base: 4, lastDelta: 3, deltas: []int32{2, 3}}}}
+		offs, st, err := readLog(t, serve(t, s), 1, 8, ReadOptions{})
+		if err != nil || !slices.Equal(offs, []int64{6, 7}) || st.DeletedOffsets != 5 || st.LogStartOffset != 6 {
+			t.Errorf("%v %+v %v", offs, st, err)
+		}
+	})
 }
 
 func TestReadStopsAtTheCallbacksError(t *testing.T) {
-	s := &fakePartition{end: 4, batches: []testBatch{{base: 0, lastDelta: 3, deltas: []int32{0, 1, 2, 3}}}}
-	mine := errors.New("enough")
-	n := 0
-	_, err := serve(t, s).ReadPartition(ctx(t), "log", 0, 0, 4, ReadOptions{}, func(*kafka.Record) error {
-		if n++; n == 2 {
-			return mine
+	fakekafka.Bubble(t, func(t *testing.T) {
+		s := &fakePartition{end: 4, batches: []testBatch{{base: 0, lastDelta: 3, deltas: []int32{0, 1, 2, 3}}}}
+		mine := errors.New("enough")
+		n := 0
+		_, err := serve(t, s).ReadPartition(ctx(t), "log", 0, 0, 4, ReadOptions{}, func(*kafka.Record) error {
+			if n++; n == 2 {
+				return mine
+			}
+			return nil
+		})
+		if err != mine || n != 2 {
+			t.Errorf("%v after %d", err, n)
 		}
-		return nil
 	})
-	if err != mine || n != 2 {
-		t.Errorf("%v after %d", err, n)
-	}
 }
 
 func TestReadSurvivesBrokenConnectionsAndMovedLeaders(t *testing.T) {
 	t.Parallel()
-	k := fake(t, kfake.SeedTopics(1, "log"))
-	produce(t, k, "log", 20)
-	c := open(t, k.ListenAddrs(), nil)
-	cut := 0
-	k.ControlKey(1, func(kmsg.Request) (kmsg.Response, error, bool) {
-		k.KeepControl()
-		if cut++; cut%2 == 1 {
-			return nil, errors.New("cut"), true
+	fakekafka.Bubble(t, func(t *testing.T) {
+		k := fake(t, kfake.SeedTopics(1, "log"))
+		produce(t, k, "log", 20)
+		c := open(t, k.ListenAddrs(), nil)
+		cut := 0
+		k.ControlKey(1, func(kmsg.Request) (kmsg.Response, error, bool) {
+			k.KeepControl()
+			if cut++; cut%2 == 1 {
+				return nil, errors.New("cut"), true
+			}
+			return nil, nil, false
+		})
+		var offs []int64
+		st, err := c.ReadPartition(ctx(t), "log", 0, 0, 20, ReadOptions{MaxBytes: 1}, func(r *kafka.Record) error {
+			if offs = append(offs, r.Offset); r.Offset == 7 {
+				go k.MoveTopicPartition("log", 0, (k.LeaderFor("log", 0)+1)%3)
+			}
+			return nil
+		})
+		want := make([]int64, 20)
+		for i := range want {
+			want[i] = int64(i)
 		}
-		return nil, nil, false
-	})
-	var offs []int64
-	st, err := c.ReadPartition(ctx(t), "log", 0, 0, 20, ReadOptions{MaxBytes: 1}, func(r *kafka.Record) error {
-		if offs = append(offs, r.Offset); r.Offset == 7 {
-			go k.MoveTopicPartition("log", 0, (k.LeaderFor("log", 0)+1)%3)
+		if err != nil || !slices.Equal(offs, want) || st.Retries < 10 {
+			t.Errorf("%v %+v %v", offs, st, err)
 		}
-		return nil
 	})
-	want := make([]int64, 20)
-	for i := range want {
-		want[i] = int64(i)
-	}
-	if err != nil || !slices.Equal(offs, want) || st.Retries < 10 {
-		t.Errorf("%v %+v %v", offs, st, err)
-	}
 }

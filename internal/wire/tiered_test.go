@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 )
 
@@ -127,29 +128,33 @@ func TestOnlyRemoteReadsAreSplitAndRetried(t *testing.T) {
 		"denied and rejected": {&tieredBroker{rejections: 1}, lookUpEveryPartition, []int{40, 16, 16, 8}, false},
 	} {
 		t.Run(name, func(t *testing.T) {
-			b := tt.broker
-			for _, err := range tt.read(t, b.start(t)) {
-				if (err != nil) != tt.fails {
-					t.Fatal(err)
+			fakekafka.Bubble(t, func(t *testing.T) {
+				b := tt.broker
+				for _, err := range tt.read(t, b.start(t)) {
+					if (err != nil) != tt.fails {
+						t.Fatal(err)
+					}
 				}
-			}
-			b.mu.Lock()
-			defer b.mu.Unlock()
-			if !slices.Equal(b.sizes, tt.want) || b.describes != 1 {
-				t.Errorf("requests for %v partitions, want %v; %d DescribeConfigs", b.sizes, tt.want, b.describes)
-			}
+				b.mu.Lock()
+				defer b.mu.Unlock()
+				if !slices.Equal(b.sizes, tt.want) || b.describes != 1 {
+					t.Errorf("requests for %v partitions, want %v; %d DescribeConfigs", b.sizes, tt.want, b.describes)
+				}
+			})
 		})
 	}
 }
 
 func TestKnownSettingsAreNotDescribedAgain(t *testing.T) {
-	b := &tieredBroker{setting: "false"}
-	c := b.start(t)
-	c.DescribeTopicConfigs(ctx(t), []string{"log"})
-	fetchEveryPartition(t, c)
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	if b.describes != 1 {
-		t.Errorf("%d DescribeConfigs", b.describes)
-	}
+	fakekafka.Bubble(t, func(t *testing.T) {
+		b := &tieredBroker{setting: "false"}
+		c := b.start(t)
+		c.DescribeTopicConfigs(ctx(t), []string{"log"})
+		fetchEveryPartition(t, c)
+		b.mu.Lock()
+		defer b.mu.Unlock()
+		if b.describes != 1 {
+			t.Errorf("%d DescribeConfigs", b.describes)
+		}
+	})
 }

@@ -7,15 +7,19 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kversion"
+
+	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
 )
 
 func TestOldBrokerIsNotUnreachable(t *testing.T) {
-	versions := kversion.Stable()
-	versions.SetMaxKeyVersion(3, 2) // Metadata, as of Kafka 0.10.2
-	err := open(t, fake(t, kfake.MaxVersions(versions)).ListenAddrs(), nil).Connect(ctx(t))
-	if e, ok := errors.AsType[*InitialConnectionError](err); !ok || e.Code != ConnectTooOld || !strings.Contains(e.Fix, "0.11") {
-		t.Error(err)
-	}
+	fakekafka.Bubble(t, func(t *testing.T) {
+		versions := kversion.Stable()
+		versions.SetMaxKeyVersion(3, 2) // Metadata, as of Kafka 0.10.2
+		err := open(t, fake(t, kfake.MaxVersions(versions)).ListenAddrs(), nil).Connect(ctx(t))
+		if e, ok := errors.AsType[*InitialConnectionError](err); !ok || e.Code != ConnectTooOld || !strings.Contains(e.Fix, "0.11") {
+			t.Error(err)
+		}
+	})
 }
 
 func TestOldFormatIsNotCorrupt(t *testing.T) {
