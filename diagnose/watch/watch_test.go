@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"io"
-	"net"
 	"net/http"
 	"os"
 	"strings"
@@ -13,6 +12,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/diagnose"
 	"github.com/mm2doctor/mm2doctor/diagnose/engine"
+	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
 	"github.com/mm2doctor/mm2doctor/internal/demo"
 	"github.com/mm2doctor/mm2doctor/internal/input"
 	"github.com/mm2doctor/mm2doctor/internal/session"
@@ -25,6 +25,7 @@ type trial struct {
 	config string // the file's original text
 	pair   *demo.ClusterPair
 	url    string
+	client http.Client
 	log    strings.Builder
 }
 
@@ -37,7 +38,8 @@ func check(t *testing.T, err error) {
 
 // runRounds calls each function after one round, and ends after the last.
 func runRounds(t *testing.T, scenario string, before func(*trial), after ...func(*trial)) error {
-	pair, err := demo.StartScenario(t.Context(), scenario, false)
+	network := fakekafka.NetworkOf(t)
+	pair, err := demo.StartScenarioOn(t.Context(), network, scenario, false)
 	check(t, err)
 	t.Cleanup(pair.Close)
 	text, err := os.ReadFile(pair.PropertiesPath)
@@ -50,7 +52,7 @@ func runRounds(t *testing.T, scenario string, before func(*trial), after ...func
 			LoadEngineOptions: func() (engine.Options, error) { return engine.Options{MeasureLag: true}, nil }},
 		Open: func(ctx context.Context) (*session.Session, error) {
 			return session.Open(ctx, session.Config{Options: input.Options{Files: []string{x.file}}, Timeout: 2 * time.Second,
-				Linter: diagnose.Linter{}})
+				Linter: diagnose.Linter{}, Dial: network.DialContext})
 		},
 		Sleep: func(context.Context, time.Duration) error {
 			after[0](x)
@@ -60,9 +62,11 @@ func runRounds(t *testing.T, scenario string, before func(*trial), after ...func
 			}
 			return nil
 		}})
-	l, err := net.Listen("tcp", "127.0.0.1:0")
+	l, err := network.Listen("tcp", "127.0.0.1:0")
 	check(t, err)
 	defer (&Server{Watcher: w}).Start(l)()
+	x.client.Transport = &http.Transport{DialContext: network.DialContext}
+	defer x.client.CloseIdleConnections()
 	x.url = "http://" + l.Addr().String()
 	x.expect("/healthz", "503 the first round has not finished")
 	return w.Run(t.Context())
@@ -75,7 +79,7 @@ func (x *trial) expect(path string, texts ...string) {
 	x.t.Helper()
 	got := x.log.String()
 	if path != "log" {
-		response, err := http.Get(x.url + path)
+		response, err := x.client.Get(x.url + path)
 		check(x.t, err)
 		defer response.Body.Close()
 		body, err := io.ReadAll(response.Body)
@@ -91,47 +95,53 @@ func (x *trial) expect(path string, texts ...string) {
 
 func TestChangesAreLoggedOnce(t *testing.T) {
 	t.Parallel()
-	check(t, runRounds(t, demo.DefaultScenarioName, func(*trial) {}, func(x *trial) {
-		x.expect("log", "ERROR MM2D-302 a->b: ", "BROKEN: ", ". If you fail over now, all 7 groups")
-		x.expect("/metrics", `mm2doctor_up{flow="a->b"} 1`, `mm2doctor_findings{flow="a->b",code="MM2D-302",severity="error"} 1`,
-			`mm2doctor_replication_lag_records{flow="a->b",topic="orders"} 0`)
-		x.expect("/healthz", "200 the last round finished")
-		x.expect("/", "200 <!DOCTYPE html>", "<title>BROKEN ", "MM2D-302")
-		x.expect("/other", "404")
-	}, func(x *trial) {
-		x.expect("log", "!Z ")
-		x.pair.Close()
-	}, func(x *trial) {
-		x.expect("log", "ERROR MM2D-001", "UNKNOWN: ", "!CLEARED")
-		x.expect("/metrics", `mm2doctor_up{flow="a->b"} 0`, `mm2doctor_last_success_timestamp_seconds{flow="a->b"} 1`,
-			"!mm2doctor_groups", "!mm2doctor_replication_lag", "!mm2doctor_partitions")
-		x.expect("/healthz", "200 ")
-	}))
+	fakekafka.Bubble(t, func(t *testing.T) {
+		check(t, runRounds(t, demo.DefaultScenarioName, func(*trial) {}, func(x *trial) {
+			x.expect("log", "ERROR MM2D-302 a->b: ", "BROKEN: ", ". If you fail over now, all 7 groups")
+			x.expect("/metrics", `mm2doctor_up{flow="a->b"} 1`, `mm2doctor_findings{flow="a->b",code="MM2D-302",severity="error"} 1`,
+				`mm2doctor_replication_lag_records{flow="a->b",topic="orders"} 0`)
+			x.expect("/healthz", "200 the last round finished")
+			x.expect("/", "200 <!DOCTYPE html>", "<title>BROKEN ", "MM2D-302")
+			x.expect("/other", "404")
+		}, func(x *trial) {
+			x.expect("log", "!Z ")
+			x.pair.Close()
+		}, func(x *trial) {
+			x.expect("log", "ERROR MM2D-001", "UNKNOWN: ", "!CLEARED")
+			x.expect("/metrics", `mm2doctor_up{flow="a->b"} 0`, `mm2doctor_last_success_timestamp_seconds{flow="a->b"} 1`,
+				"!mm2doctor_groups", "!mm2doctor_replication_lag", "!mm2doctor_partitions")
+			x.expect("/healthz", "200 ")
+		}))
+	})
 }
 
 func TestAbsenceAtTheStartAndReload(t *testing.T) {
 	t.Parallel()
-	check(t, runRounds(t, "healthy", func(x *trial) {
-		x.configure(strings.ReplaceAll(x.config, x.pair.SourceAddrs[0], "127.0.0.1:1"))
-	}, func(x *trial) {
-		x.expect("/metrics", `mm2doctor_up{flow="a->b"} 0`, "!last_success")
-		x.configure(x.config)
-	}, func(x *trial) {
-		x.expect("log", "RELOADED", "CLEARED MM2D-001", "HEALTHY: ")
-		x.expect("/metrics", `mm2doctor_up{flow="a->b"} 1`, `mm2doctor_groups{flow="a->b",outcome="skips"} 0`)
-		x.configure(x.config + "\na.security.protocol = TLS\n")
-	}, func(x *trial) {
-		x.expect("log", `FAILED: the previous configuration stays in use: cluster a: `, `"TLS" is not a Kafka security protocol`)
-		x.expect("/metrics", `mm2doctor_up{flow="a->b"} 1`)
-	}, func(x *trial) {
-		x.expect("log", "!Z ")
-	}))
+	fakekafka.Bubble(t, func(t *testing.T) {
+		check(t, runRounds(t, "healthy", func(x *trial) {
+			x.configure(strings.ReplaceAll(x.config, x.pair.SourceAddrs[0], "127.0.0.1:1"))
+		}, func(x *trial) {
+			x.expect("/metrics", `mm2doctor_up{flow="a->b"} 0`, "!last_success")
+			x.configure(x.config)
+		}, func(x *trial) {
+			x.expect("log", "RELOADED", "CLEARED MM2D-001", "HEALTHY: ")
+			x.expect("/metrics", `mm2doctor_up{flow="a->b"} 1`, `mm2doctor_groups{flow="a->b",outcome="skips"} 0`)
+			x.configure(x.config + "\na.security.protocol = TLS\n")
+		}, func(x *trial) {
+			x.expect("log", `FAILED: the previous configuration stays in use: cluster a: `, `"TLS" is not a Kafka security protocol`)
+			x.expect("/metrics", `mm2doctor_up{flow="a->b"} 1`)
+		}, func(x *trial) {
+			x.expect("log", "!Z ")
+		}))
+	})
 }
 
 func TestWrongInputEndsTheFirstRound(t *testing.T) {
 	t.Parallel()
-	err := runRounds(t, "healthy", func(x *trial) { x.configure(x.config + "\na.security.protocol = TLS\n") })
-	if err == nil || !strings.Contains(err.Error(), "is not a Kafka security protocol") {
-		t.Errorf("got %v", err)
-	}
+	fakekafka.Bubble(t, func(t *testing.T) {
+		err := runRounds(t, "healthy", func(x *trial) { x.configure(x.config + "\na.security.protocol = TLS\n") })
+		if err == nil || !strings.Contains(err.Error(), "is not a Kafka security protocol") {
+			t.Errorf("got %v", err)
+		}
+	})
 }

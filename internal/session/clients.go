@@ -113,6 +113,9 @@ func (o *Config) openCluster(s *Session, inputs *input.LoadedFiles, alias string
 		Dial:            s.dialers[alias],
 		Credentials:     renewer.Current,
 	}
+	if cfg.Dial == nil {
+		cfg.Dial = o.Dial
+	}
 	if o.Pacers != nil {
 		cfg.Pacer = o.Pacers.For(alias, o.ReadLimit, o.note)
 	}

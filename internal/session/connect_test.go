@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
 	"github.com/mm2doctor/mm2doctor/internal/collect"
 	"github.com/mm2doctor/mm2doctor/internal/secret"
 )
@@ -57,46 +58,57 @@ func TestConnectTLS(t *testing.T) {
 	}
 }
 
+// startWorker serves HTTP on the test's network, which httptest cannot, and returns the URL.
+func startWorker(t *testing.T, handler http.HandlerFunc) string {
+	l, err := fakekafka.NetworkOf(t).Listen("tcp", "127.0.0.1:0")
+	must(t, err)
+	server := &http.Server{Handler: handler}
+	go server.Serve(l)
+	t.Cleanup(func() { server.Close() })
+	return "http://" + l.Addr().String()
+}
+
 // TestHangingWorkerCostsOneTimeout: --timeout is spent once, however many requests follow.
 func TestHangingWorkerCostsOneTimeout(t *testing.T) {
-	stop := make(chan struct{})
-	var unanswered atomic.Int32
-	hangs := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {
-		unanswered.Add(1)
-		<-stop
-	}))
-	defer hangs.Close()
-	defer close(stop)
-	works := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if r.URL.Path == "/" {
-			w.Write([]byte(`{"version":"3.9.1","kafka_cluster_id":"b"}`))
-			return
-		}
-		if r.URL.RawQuery == "" {
-			w.Write([]byte(`[]`))
-			return
-		}
-		w.Write([]byte(`{}`))
-	}))
-	defer works.Close()
-	o := &Config{}
-	o.Timeout, o.ConnectURL = time.Second, parseURLs(hangs.URL, works.URL)
-	hc, err := o.newConnectHTTPClient()
-	if err != nil {
-		t.Fatal(err)
-	}
-	c := &collect.ConnectClient{URLs: o.ConnectURL, HTTP: hc}
-	for range 6 {
-		if _, err := c.Worker(t.Context()); err != nil {
+	fakekafka.Bubble(t, func(t *testing.T) {
+		stop := make(chan struct{})
+		var unanswered atomic.Int32
+		hangs := startWorker(t, func(http.ResponseWriter, *http.Request) {
+			unanswered.Add(1)
+			<-stop
+		})
+		defer close(stop)
+		works := startWorker(t, func(w http.ResponseWriter, r *http.Request) {
+			if r.URL.Path == "/" {
+				w.Write([]byte(`{"version":"3.9.1","kafka_cluster_id":"b"}`))
+				return
+			}
+			if r.URL.RawQuery == "" {
+				w.Write([]byte(`[]`))
+				return
+			}
+			w.Write([]byte(`{}`))
+		})
+		o := &Config{}
+		o.Timeout, o.ConnectURL = time.Second, parseURLs(hangs, works)
+		hc, err := o.newConnectHTTPClient()
+		if err != nil {
 			t.Fatal(err)
 		}
-		if _, err := c.ListMirrorConnectors(t.Context()); err != nil {
-			t.Fatal(err)
+		hc.Transport = &http.Transport{DialContext: fakekafka.NetworkOf(t).DialContext}
+		c := &collect.ConnectClient{URLs: o.ConnectURL, HTTP: hc}
+		for range 6 {
+			if _, err := c.Worker(t.Context()); err != nil {
+				t.Fatal(err)
+			}
+			if _, err := c.ListMirrorConnectors(t.Context()); err != nil {
+				t.Fatal(err)
+			}
 		}
-	}
-	if n := unanswered.Load(); n > 1 {
-		t.Errorf("the hanging worker got %d requests", n)
-	}
+		if n := unanswered.Load(); n > 1 {
+			t.Errorf("the hanging worker got %d requests", n)
+		}
+	})
 }
 
 // TestInvalidConnectResponses: a response that is not from a Connect worker is an error with a fix, never "no connectors".

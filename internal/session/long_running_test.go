@@ -191,21 +191,23 @@ func (c *watchedConn) Close() error {
 
 // watch tries a failed Open again in every round, so that connections would pile up.
 func TestFailedOpenClosesItsConnections(t *testing.T) {
-	var accepted, closed atomic.Int64
-	listen := kfake.ListenFn(func(network, address string) (net.Listener, error) {
-		l, err := net.Listen(network, address)
-		return watchedListener{l, &accepted, &closed}, err
-	})
-	source := startCluster(t, listen, kfake.ClusterID("a"), kfake.SeedTopics(1, "orders", "mm2-offset-syncs.b.internal"))
-	target := startCluster(t, listen, kfake.ClusterID("b"), kfake.SeedTopics(1, "a.orders", "a.checkpoints.internal"))
-	s, err := Open(t.Context(), Config{Options: input.Options{Flows: []string{"x:y"}}, Source: []string{source}, Target: []string{target},
-		Timeout: time.Minute})
-	if s != nil || err == nil || accepted.Load() == 0 {
-		t.Fatalf("a session: %t, after %d connections: %v", s != nil, accepted.Load(), err)
-	}
-	for begun := time.Now(); closed.Load() < accepted.Load(); time.Sleep(time.Millisecond) {
-		if time.Since(begun) > 10*time.Second {
-			t.Fatalf("%d of %d connections were closed", closed.Load(), accepted.Load())
+	fakekafka.Bubble(t, func(t *testing.T) {
+		var accepted, closed atomic.Int64
+		listen := kfake.ListenFn(func(network, address string) (net.Listener, error) {
+			l, err := fakekafka.NetworkOf(t).Listen(network, address)
+			return watchedListener{l, &accepted, &closed}, err
+		})
+		source := startCluster(t, listen, kfake.ClusterID("a"), kfake.SeedTopics(1, "orders", "mm2-offset-syncs.b.internal"))
+		target := startCluster(t, listen, kfake.ClusterID("b"), kfake.SeedTopics(1, "a.orders", "a.checkpoints.internal"))
+		s, err := Open(t.Context(), Config{Options: input.Options{Flows: []string{"x:y"}}, Source: []string{source}, Target: []string{target},
+			Timeout: time.Minute, Dial: fakekafka.NetworkOf(t).DialContext})
+		if s != nil || err == nil || accepted.Load() == 0 {
+			t.Fatalf("a session: %t, after %d connections: %v", s != nil, accepted.Load(), err)
 		}
-	}
+		for begun := time.Now(); closed.Load() < accepted.Load(); time.Sleep(time.Millisecond) {
+			if time.Since(begun) > 10*time.Second {
+				t.Fatalf("%d of %d connections were closed", closed.Load(), accepted.Load())
+			}
+		}
+	})
 }

@@ -51,6 +51,8 @@ type Config struct {
 	ReadLimit wire.RateLimit // for each cluster
 	Pacers    *wire.Pacers   // shared by the sessions of a process; if nil, ReadLimit does not apply
 
+	Dial wire.DialFunc // opens the connections to brokers that are not reached through Kubernetes; default: plain TCP
+
 	Homes snapshot.DeclaredHomes
 
 	Linter   Linter            // may be nil
@@ -80,7 +82,7 @@ type Session struct {
 	lacksSecret     bool
 	isFork          bool                     // made by Fork; borrowedClients cannot show that, because it may be 0
 	borrowedClients int                      // in a fork: how many of the first Clients belong to the original session
-	dialers         map[string]wire.DialFunc // by cluster alias; none for plain TCP
+	dialers         map[string]wire.DialFunc // by cluster alias; none for Config.Dial
 	connections     map[string]connection    // mm2doctor's own, by cluster alias
 	clientFiles     []clientFile
 	kubernetes      *kubernetesAccess     // nil unless the configuration is kmm2/NAME
