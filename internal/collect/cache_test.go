@@ -122,118 +122,122 @@ func TestCachedSnapshotEqualsFullRead(t *testing.T) {
 	t.Parallel()
 	for seed := range int64(pace.Size(2, 8)) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			e, random := newEstate(t), rand.New(rand.NewSource(seed))
-			f := &e.request.Flows[0]
-			syncs := []int64{6}
-			taken := map[*snapshot.Snapshot]string{}
-			for round := range 40 {
-				for range random.Intn(25) {
-					group, newest := fmt.Sprint("group-", random.Intn(2+round/10)), syncs[len(syncs)-1]
-					switch n := random.Intn(100); {
-					case n < 35:
-						syncs = append(syncs, newest+1+int64(random.Intn(101)))
-						e.write(e.a, f.SyncsTopic, 0, syncRecord(t, "orders", syncs[len(syncs)-1], syncs[len(syncs)-1]))
-					case n < 70:
-						at, past := syncs[max(0, len(syncs)-1-random.Intn(4))], int64(random.Intn(5))
-						down := at + min(past, 1)
-						if seed%2 == 1 && round < 20 {
-							down = at + past // extrapolated, until an upgrade
-						}
-						e.write(e.b, f.CheckpointsTopic, 0, checkpointRecord(t, group, "a.orders", at+past, down))
-					case n < 80:
-						offset := syncs[random.Intn(len(syncs))]
-						e.b.commit(group, map[string]int64{"a.orders": offset})
-						e.writeCommit(group, "a.orders", offset)
-					case n < 83:
-						e.writeCommit(group, "a.gone", int64(random.Intn(2)-1))
-					case n < 92:
-						key := fmt.Sprintf(`["MirrorSourceConnector",{"cluster":"a","partition":%d,"topic":"orders"}]`, n%2)
-						values := [][]byte{fmt.Appendf(nil, `{"offset":%d}`, newest), nil, []byte("{")}
-						e.write(e.b, storageTopic, int32(n%2), &kgo.Record{Key: []byte(key), Value: values[random.Intn(3)]})
-					case n < 94:
-						key := "status-task-" + connectorClasses[n%2] + "-0"
-						e.write(e.b, statusTopic, int32(n%2), &kgo.Record{Key: []byte(key), Value: []byte(`{"state":"RUNNING"}`)})
-					case n < 95:
-						e.write(e.b, configsTopic, 0, stored("connector-MirrorSourceConnector", map[string]string{"offset.lag.max": fmt.Sprint(round)}))
-					case n < 98:
-						e.write(e.b, f.CheckpointsTopic, 0, &kgo.Record{Key: []byte("?")})
-					default:
-						on, topic := e.b, f.CheckpointsTopic
-						if n == 99 {
-							on, topic = e.a, f.SyncsTopic
-						}
-						if err := on.DeleteRecords(topic, 0, min(int64(round), on.PartitionInfo(topic, 0).HighWatermark)); err != nil {
-							t.Fatal(err)
+			fakekafka.Bubble(t, func(t *testing.T) {
+				e, random := newEstate(t), rand.New(rand.NewSource(seed))
+				f := &e.request.Flows[0]
+				syncs := []int64{6}
+				taken := map[*snapshot.Snapshot]string{}
+				for round := range 40 {
+					for range random.Intn(25) {
+						group, newest := fmt.Sprint("group-", random.Intn(2+round/10)), syncs[len(syncs)-1]
+						switch n := random.Intn(100); {
+						case n < 35:
+							syncs = append(syncs, newest+1+int64(random.Intn(101)))
+							e.write(e.a, f.SyncsTopic, 0, syncRecord(t, "orders", syncs[len(syncs)-1], syncs[len(syncs)-1]))
+						case n < 70:
+							at, past := syncs[max(0, len(syncs)-1-random.Intn(4))], int64(random.Intn(5))
+							down := at + min(past, 1)
+							if seed%2 == 1 && round < 20 {
+								down = at + past // extrapolated, until an upgrade
+							}
+							e.write(e.b, f.CheckpointsTopic, 0, checkpointRecord(t, group, "a.orders", at+past, down))
+						case n < 80:
+							offset := syncs[random.Intn(len(syncs))]
+							e.b.commit(group, map[string]int64{"a.orders": offset})
+							e.writeCommit(group, "a.orders", offset)
+						case n < 83:
+							e.writeCommit(group, "a.gone", int64(random.Intn(2)-1))
+						case n < 92:
+							key := fmt.Sprintf(`["MirrorSourceConnector",{"cluster":"a","partition":%d,"topic":"orders"}]`, n%2)
+							values := [][]byte{fmt.Appendf(nil, `{"offset":%d}`, newest), nil, []byte("{")}
+							e.write(e.b, storageTopic, int32(n%2), &kgo.Record{Key: []byte(key), Value: values[random.Intn(3)]})
+						case n < 94:
+							key := "status-task-" + connectorClasses[n%2] + "-0"
+							e.write(e.b, statusTopic, int32(n%2), &kgo.Record{Key: []byte(key), Value: []byte(`{"state":"RUNNING"}`)})
+						case n < 95:
+							e.write(e.b, configsTopic, 0, stored("connector-MirrorSourceConnector", map[string]string{"offset.lag.max": fmt.Sprint(round)}))
+						case n < 98:
+							e.write(e.b, f.CheckpointsTopic, 0, &kgo.Record{Key: []byte("?")})
+						default:
+							on, topic := e.b, f.CheckpointsTopic
+							if n == 99 {
+								on, topic = e.a, f.SyncsTopic
+							}
+							if err := on.DeleteRecords(topic, 0, min(int64(round), on.PartitionInfo(topic, 0).HighWatermark)); err != nil {
+								t.Fatal(err)
+							}
 						}
 					}
+					s := e.takeBoth(round)
+					taken[s] = asJSON(s)
 				}
-				s := e.takeBoth(round)
-				taken[s] = asJSON(s)
-			}
-			for s, was := range taken {
-				if asJSON(s) != was {
-					t.Fatal("a later snapshot changed an earlier one")
+				for s, was := range taken {
+					if asJSON(s) != was {
+						t.Fatal("a later snapshot changed an earlier one")
+					}
 				}
-			}
+			})
 		})
 	}
 }
 
 func TestCacheReadsFromTheStartOnlyWhenItMust(t *testing.T) {
-	e := newEstate(t)
-	f := &e.request.Flows[0]
-	e.take(e.cache, &e.summaries)
-	expect := func(step string, checkpoints, syncs int64) {
-		t.Helper()
-		e.checkpointReads.Store(0)
-		e.syncReads.Store(0)
-		e.takeBoth(step) // its full read counts once
-		if c, s := e.checkpointReads.Load()-1, e.syncReads.Load()-1; c != checkpoints || s != syncs {
-			t.Errorf("%s: %d full reads of the checkpoints and %d of the syncs, want %d and %d", step, c, s, checkpoints, syncs)
+	fakekafka.Bubble(t, func(t *testing.T) {
+		e := newEstate(t)
+		f := &e.request.Flows[0]
+		e.take(e.cache, &e.summaries)
+		expect := func(step string, checkpoints, syncs int64) {
+			t.Helper()
+			e.checkpointReads.Store(0)
+			e.syncReads.Store(0)
+			e.takeBoth(step) // its full read counts once
+			if c, s := e.checkpointReads.Load()-1, e.syncReads.Load()-1; c != checkpoints || s != syncs {
+				t.Errorf("%s: %d full reads of the checkpoints and %d of the syncs, want %d and %d", step, c, s, checkpoints, syncs)
+			}
 		}
-	}
-	expect("idle", 0, 0)
-	for i := range int64(60) {
-		at := 100 * (i + 1)
-		e.write(e.a, f.SyncsTopic, 0, syncRecord(t, "orders", at, at))
-		e.write(e.b, f.CheckpointsTopic, 0, checkpointRecord(t, "billing", "a.orders", at+5, at+1))
-		if i%10 == 0 {
-			expect("traffic", 0, 0)
+		expect("idle", 0, 0)
+		for i := range int64(60) {
+			at := 100 * (i + 1)
+			e.write(e.a, f.SyncsTopic, 0, syncRecord(t, "orders", at, at))
+			e.write(e.b, f.CheckpointsTopic, 0, checkpointRecord(t, "billing", "a.orders", at+5, at+1))
+			if i%10 == 0 {
+				expect("traffic", 0, 0)
+			}
 		}
-	}
-	e.b.commit("billing", map[string]int64{"a.orders": 5901})
-	expect("group offset sync", 0, 0)
-	e.b.commit("billing", map[string]int64{"a.orders": 1001})
-	expect("a rewind on the target", 0, 0)
-	e.write(e.b, f.CheckpointsTopic, 0, checkpointRecord(t, "audit", "a.orders", 301, 301))
-	expect("a checkpoint from a sync that was not retained", 0, 0)
-	expect("idle", 0, 0)
+		e.b.commit("billing", map[string]int64{"a.orders": 5901})
+		expect("group offset sync", 0, 0)
+		e.b.commit("billing", map[string]int64{"a.orders": 1001})
+		expect("a rewind on the target", 0, 0)
+		e.write(e.b, f.CheckpointsTopic, 0, checkpointRecord(t, "audit", "a.orders", 301, 301))
+		expect("a checkpoint from a sync that was not retained", 0, 0)
+		expect("idle", 0, 0)
 
-	e.write(e.b, statusTopic, 0, &kgo.Record{Key: []byte("status-task-MirrorCheckpointConnector-0"), Value: []byte(`{"state":"RUNNING"}`)})
-	expect("a restart", 0, 0)
-	e.a.ShufflePartitionLeaders()
-	// kfake knows where an epoch ends only once the next one has a record
-	e.write(e.a, f.SyncsTopic, 0, syncRecord(t, "orders", 6100, 6100))
-	expect("a new leader epoch", 0, 0)
+		e.write(e.b, statusTopic, 0, &kgo.Record{Key: []byte("status-task-MirrorCheckpointConnector-0"), Value: []byte(`{"state":"RUNNING"}`)})
+		expect("a restart", 0, 0)
+		e.a.ShufflePartitionLeaders()
+		// kfake knows where an epoch ends only once the next one has a record
+		e.write(e.a, f.SyncsTopic, 0, syncRecord(t, "orders", 6100, 6100))
+		expect("a new leader epoch", 0, 0)
 
-	if err := e.b.DeleteTopic(f.CheckpointsTopic); err != nil {
-		t.Fatal(err)
-	}
-	e.b.login().topic(f.CheckpointsTopic, 1)
-	for range 70 {
-		e.write(e.b, f.CheckpointsTopic, 0, checkpointRecord(t, "other", "a.orders", 6005, 6001))
-	}
-	expect("a recreated topic that is longer", 1, 0)
+		if err := e.b.DeleteTopic(f.CheckpointsTopic); err != nil {
+			t.Fatal(err)
+		}
+		e.b.login().topic(f.CheckpointsTopic, 1)
+		for range 70 {
+			e.write(e.b, f.CheckpointsTopic, 0, checkpointRecord(t, "other", "a.orders", 6005, 6001))
+		}
+		expect("a recreated topic that is longer", 1, 0)
 
-	e.denyFetch.Store(true)
-	if got := e.take(e.cache, &e.summaries).Flows[0]; !got.CheckpointSummary.Unknown() || !got.Syncs.Unknown() || !got.Tasks.Unknown() {
-		t.Errorf("failed reads: %s", asJSON(got))
-	}
-	e.denyFetch.Store(false)
-	expect("after failed reads", 0, 0)
+		e.denyFetch.Store(true)
+		if got := e.take(e.cache, &e.summaries).Flows[0]; !got.CheckpointSummary.Unknown() || !got.Syncs.Unknown() || !got.Tasks.Unknown() {
+			t.Errorf("failed reads: %s", asJSON(got))
+		}
+		e.denyFetch.Store(false)
+		expect("after failed reads", 0, 0)
 
-	e.now = e.now.Add(48 * time.Hour)
-	expect("two days later", 0, 0)
+		e.now = e.now.Add(48 * time.Hour)
+		expect("two days later", 0, 0)
+	})
 }
 
 func TestLeadHistoryAgreesWithAllCheckpoints(t *testing.T) {

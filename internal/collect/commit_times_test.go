@@ -70,108 +70,116 @@ func TestCommitTimesInALargeTopic(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			e := newEstate(t)
-			e.writeCommit("billing", "a.orders", 7) // the same offset, at a time that must not be reported
-			e.writeOtherRecords("billing", c.before)
-			var want int64
-			if c.isFound {
-				want = e.now.UnixMilli()
-			}
-			e.writeCommit("billing", "a.orders", 7)
-			e.writeOtherRecords("billing", c.after)
-			quietTime := e.now.UnixMilli()
-			e.writeCommit("clerks", "a.orders", 3) // in the other partition
+			fakekafka.Bubble(t, func(t *testing.T) {
+				e := newEstate(t)
+				e.writeCommit("billing", "a.orders", 7) // the same offset, at a time that must not be reported
+				e.writeOtherRecords("billing", c.before)
+				var want int64
+				if c.isFound {
+					want = e.now.UnixMilli()
+				}
+				e.writeCommit("billing", "a.orders", 7)
+				e.writeOtherRecords("billing", c.after)
+				quietTime := e.now.UnixMilli()
+				e.writeCommit("clerks", "a.orders", 3) // in the other partition
 
-			billing, clerks := emptyGroup(c.protocolType, 7), emptyGroup("", 3)
-			e.readCommitTimes(map[string]*snapshot.Group{"billing": billing, "clerks": clerks})
-			e.expectCommitTime(billing, want, c.reason)
-			e.expectCommitTime(clerks, quietTime, "")
+				billing, clerks := emptyGroup(c.protocolType, 7), emptyGroup("", 3)
+				e.readCommitTimes(map[string]*snapshot.Group{"billing": billing, "clerks": clerks})
+				e.expectCommitTime(billing, want, c.reason)
+				e.expectCommitTime(clerks, quietTime, "")
+			})
 		})
 	}
 }
 
 func TestCachedCommitTimesOutliveTheBudget(t *testing.T) {
 	t.Parallel()
-	e := newEstate(t)
-	expect := func(offset, want int64, reason string) {
-		t.Helper()
-		g := emptyGroup("", offset)
-		e.readCommitTimes(map[string]*snapshot.Group{"billing": g})
-		e.expectCommitTime(g, want, reason)
-	}
-	committed := e.now.UnixMilli()
-	e.writeCommit("billing", "a.orders", 7)
-	for range 4 {
-		e.writeOtherRecords("billing", 100)
-		expect(7, committed, "")
-	}
+	fakekafka.Bubble(t, func(t *testing.T) {
+		e := newEstate(t)
+		expect := func(offset, want int64, reason string) {
+			t.Helper()
+			g := emptyGroup("", offset)
+			e.readCommitTimes(map[string]*snapshot.Group{"billing": g})
+			e.expectCommitTime(g, want, reason)
+		}
+		committed := e.now.UnixMilli()
+		e.writeCommit("billing", "a.orders", 7)
+		for range 4 {
+			e.writeOtherRecords("billing", 100)
+			expect(7, committed, "")
+		}
 
-	e.writeOtherRecords("billing", 200) // the part that is not read may hold a newer commit
-	expect(7, 0, "too-large")
-	e.denyFetch.Store(true) // another read would now give another reason
-	expect(7, 0, "too-large")
-	e.denyFetch.Store(false)
+		e.writeOtherRecords("billing", 200) // the part that is not read may hold a newer commit
+		expect(7, 0, "too-large")
+		e.denyFetch.Store(true) // another read would now give another reason
+		expect(7, 0, "too-large")
+		e.denyFetch.Store(false)
 
-	committed = e.now.UnixMilli()
-	e.writeCommit("billing", "a.orders", 8)
-	expect(8, committed, "too-large")
-	if err := e.b.DeleteRecords(offsetsTopic, kafka.ConsumerOffsetsPartitionFor("billing", 2), 601); err != nil {
-		t.Fatal(err)
-	}
-	expect(8, committed, "")
+		committed = e.now.UnixMilli()
+		e.writeCommit("billing", "a.orders", 8)
+		expect(8, committed, "too-large")
+		if err := e.b.DeleteRecords(offsetsTopic, kafka.ConsumerOffsetsPartitionFor("billing", 2), 601); err != nil {
+			t.Fatal(err)
+		}
+		expect(8, committed, "")
+	})
 }
 
 func TestCommitScanServesLaterSnapshots(t *testing.T) {
 	t.Parallel()
-	e := newEstate(t)
-	var neighbours []string // of billing, in __consumer_offsets
-	for name := "g"; len(neighbours) < 3; name += "1" {
-		if kafka.ConsumerOffsetsPartitionFor(name, 2) == kafka.ConsumerOffsetsPartitionFor("billing", 2) {
-			neighbours = append(neighbours, name)
+	fakekafka.Bubble(t, func(t *testing.T) {
+		e := newEstate(t)
+		var neighbours []string // of billing, in __consumer_offsets
+		for name := "g"; len(neighbours) < 3; name += "1" {
+			if kafka.ConsumerOffsetsPartitionFor(name, 2) == kafka.ConsumerOffsetsPartitionFor("billing", 2) {
+				neighbours = append(neighbours, name)
+			}
 		}
-	}
-	first, skipped, later := neighbours[0], neighbours[1], neighbours[2]
-	times := map[string]int64{}
-	commit := func(groups ...string) {
-		for _, id := range groups {
-			times[id] = e.now.UnixMilli()
-			e.writeCommit(id, "a.orders", 7)
+		first, skipped, later := neighbours[0], neighbours[1], neighbours[2]
+		times := map[string]int64{}
+		commit := func(groups ...string) {
+			for _, id := range groups {
+				times[id] = e.now.UnixMilli()
+				e.writeCommit(id, "a.orders", 7)
+			}
 		}
-	}
-	expect := func(step, id string, fullReads int64) {
-		t.Helper()
-		g := emptyGroup("", 7)
-		e.readCommitTimes(map[string]*snapshot.Group{id: g})
-		e.expectCommitTime(g, times[id], "")
-		if got := e.commitReads.Swap(0); got != fullReads {
-			t.Errorf("%s: %d full reads, want %d", step, got, fullReads)
+		expect := func(step, id string, fullReads int64) {
+			t.Helper()
+			g := emptyGroup("", 7)
+			e.readCommitTimes(map[string]*snapshot.Group{id: g})
+			e.expectCommitTime(g, times[id], "")
+			if got := e.commitReads.Swap(0); got != fullReads {
+				t.Errorf("%s: %d full reads, want %d", step, got, fullReads)
+			}
 		}
-	}
-	commit("billing", first, skipped)
-	expect("the first snapshot", first, 1)
-	expect("another group with checkpoints", "billing", 0)
-	commit(later)
-	expect("a new group", later, 0)
-	expect("a group whose records were skipped", skipped, 1)
-	expect("the first group again", first, 0)
-	e.b.ShufflePartitionLeaders()
-	commit(later) // kfake knows where an epoch ends only once the next one has a record
-	e.now = e.now.Add(maxScanAge / 2)
-	expect("a new leader, hours later", first, 0)
-	e.now = e.now.Add(maxScanAge / 2)
-	expect("when tombstones may have expired", first, 1)
+		commit("billing", first, skipped)
+		expect("the first snapshot", first, 1)
+		expect("another group with checkpoints", "billing", 0)
+		commit(later)
+		expect("a new group", later, 0)
+		expect("a group whose records were skipped", skipped, 1)
+		expect("the first group again", first, 0)
+		e.b.ShufflePartitionLeaders()
+		commit(later) // kfake knows where an epoch ends only once the next one has a record
+		e.now = e.now.Add(maxScanAge / 2)
+		expect("a new leader, hours later", first, 0)
+		e.now = e.now.Add(maxScanAge / 2)
+		expect("when tombstones may have expired", first, 1)
+	})
 }
 
 func TestKeptCommitScanGoesOnForAStoppedGroup(t *testing.T) {
 	t.Parallel()
-	e := newEstate(t)
-	e.writeOtherRecords("billing", 300)
-	committed := e.now.UnixMilli()
-	e.writeCommit("billing", "a.orders", 7)
-	e.writeOtherRecords("billing", 180)
-	standby, stopped := emptyGroup("", 7), emptyGroup("consumer", 7)
-	e.readCommitTimes(map[string]*snapshot.Group{"billing": standby})
-	e.expectCommitTime(standby, 0, "too-large")
-	e.readCommitTimes(map[string]*snapshot.Group{"billing": stopped})
-	e.expectCommitTime(stopped, committed, "too-large")
+	fakekafka.Bubble(t, func(t *testing.T) {
+		e := newEstate(t)
+		e.writeOtherRecords("billing", 300)
+		committed := e.now.UnixMilli()
+		e.writeCommit("billing", "a.orders", 7)
+		e.writeOtherRecords("billing", 180)
+		standby, stopped := emptyGroup("", 7), emptyGroup("consumer", 7)
+		e.readCommitTimes(map[string]*snapshot.Group{"billing": standby})
+		e.expectCommitTime(standby, 0, "too-large")
+		e.readCommitTimes(map[string]*snapshot.Group{"billing": stopped})
+		e.expectCommitTime(stopped, committed, "too-large")
+	})
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"github.com/twmb/franz-go/pkg/sasl/plain"
 
+	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -68,17 +69,19 @@ func TestDeniedReadsAreUnknownNotAbsent(t *testing.T) {
 		}},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			a, b := secured(t, "a", tt.a...), secured(t, "b", tt.b...)
-			f := mirror(a, b, flowAB(), "a.orders")
-			b.topic("__consumer_offsets", 1) // a real broker has this topic once a group exists; kfake stores groups without it
-			s := run(t, []snapshot.Flow{f}, a.open("a", "doctor", nil), b.open("b", "doctor", nil))
-			got := facts{stateOf(s.Flows[0].Syncs), stateOf(s.Flows[0].CheckpointSummary), offsetsOf(t, s, "a"), offsetsOf(t, s, "b")}
-			if got != tt.want {
-				t.Errorf("%+v, want %+v", got, tt.want)
-			}
-			if tt.more != nil {
-				tt.more(t, s)
-			}
+			fakekafka.Bubble(t, func(t *testing.T) {
+				a, b := secured(t, "a", tt.a...), secured(t, "b", tt.b...)
+				f := mirror(a, b, flowAB(), "a.orders")
+				b.topic("__consumer_offsets", 1) // a real broker has this topic once a group exists; kfake stores groups without it
+				s := run(t, []snapshot.Flow{f}, a.open("a", "doctor", nil), b.open("b", "doctor", nil))
+				got := facts{stateOf(s.Flows[0].Syncs), stateOf(s.Flows[0].CheckpointSummary), offsetsOf(t, s, "a"), offsetsOf(t, s, "b")}
+				if got != tt.want {
+					t.Errorf("%+v, want %+v", got, tt.want)
+				}
+				if tt.more != nil {
+					tt.more(t, s)
+				}
+			})
 		})
 	}
 }

@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kgo"
+
+	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
 )
 
 const identity = "org.apache.kafka.connect.mirror.IdentityReplicationPolicy"
@@ -65,34 +67,36 @@ func TestDiscoverFlowFromTopics(t *testing.T) {
 		{name: "no MirrorMaker 2", source: filled{"orders": nil}, target: filled{"bills": nil}, want: "flow-not-found", words: "no MirrorMaker 2 topic"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			src, dst := start(t, "s").login(), start(t, "d").login()
-			for n, rs := range tt.source {
-				src.topic(n, 1, rs...)
-			}
-			for n, rs := range tt.target {
-				dst.topic(n, 1, rs...)
-			}
-			found, err := DiscoverFlows(t.Context(), ClusterPair{Source: src.open("", "", nil).Client, Target: dst.open("", "", nil).Client, SourceAlias: tt.given})
-			if err != nil {
-				t.Fatal(err)
-			}
-			got := ""
-			for _, f := range found.Flows {
-				class := "default"
-				if f.Policy.Class == identity {
-					class = "identity"
+			fakekafka.Bubble(t, func(t *testing.T) {
+				src, dst := start(t, "s").login(), start(t, "d").login()
+				for n, rs := range tt.source {
+					src.topic(n, 1, rs...)
 				}
-				got += fmt.Sprintf("%s %s on %s, %s, %s %s", f.Name(), f.SyncsTopic, f.SyncsCluster, f.CheckpointsTopic, class, f.Policy.Separator)
-			}
-			for _, p := range found.Problems {
-				got += string(p.Slug)
-				if !strings.Contains(p.Cause, tt.words) || p.Fix == "" || p.Code != 5 {
-					t.Errorf("%+v", p)
+				for n, rs := range tt.target {
+					dst.topic(n, 1, rs...)
 				}
-			}
-			if got != tt.want {
-				t.Errorf("got  %s\nwant %s", got, tt.want)
-			}
+				found, err := DiscoverFlows(t.Context(), ClusterPair{Source: src.open("", "", nil).Client, Target: dst.open("", "", nil).Client, SourceAlias: tt.given})
+				if err != nil {
+					t.Fatal(err)
+				}
+				got := ""
+				for _, f := range found.Flows {
+					class := "default"
+					if f.Policy.Class == identity {
+						class = "identity"
+					}
+					got += fmt.Sprintf("%s %s on %s, %s, %s %s", f.Name(), f.SyncsTopic, f.SyncsCluster, f.CheckpointsTopic, class, f.Policy.Separator)
+				}
+				for _, p := range found.Problems {
+					got += string(p.Slug)
+					if !strings.Contains(p.Cause, tt.words) || p.Fix == "" || p.Code != 5 {
+						t.Errorf("%+v", p)
+					}
+				}
+				if got != tt.want {
+					t.Errorf("got  %s\nwant %s", got, tt.want)
+				}
+			})
 		})
 	}
 }

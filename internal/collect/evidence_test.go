@@ -6,45 +6,50 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kadm"
 
+	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
 func TestAuthorizedOperationsOfMM2Credentials(t *testing.T) {
-	const syncs = "mm2-offset-syncs.b.internal"
-	a := secured(t, "a", allow(aclTopic, "*", opDescribe), allow(aclTopic, syncs, opRead),
-		allow(aclGroup, "*", opDescribe))
-	b := start(t, "b").login()
-	f := mirror(a, b, flowAB(), "a.orders")
-	for _, isMM2 := range []bool{false, true} {
-		source := a.open("a", "doctor", nil)
-		source.UsesMM2Credentials = isMM2
-		c := clusterOf(t, run(t, []snapshot.Flow{f}, source, b.open("b", "", nil)), "a")
-		orders, offsetSyncs := topicOf(c, "orders"), topicOf(c, syncs)
-		if orders.IsReadDenied != isMM2 || offsetSyncs.IsReadDenied || offsetSyncs.IsWriteDenied != isMM2 {
-			t.Errorf("with MirrorMaker 2's credentials %v: %+v, %+v", isMM2, orders, offsetSyncs)
+	fakekafka.Bubble(t, func(t *testing.T) {
+		const syncs = "mm2-offset-syncs.b.internal"
+		a := secured(t, "a", allow(aclTopic, "*", opDescribe), allow(aclTopic, syncs, opRead),
+			allow(aclGroup, "*", opDescribe))
+		b := start(t, "b").login()
+		f := mirror(a, b, flowAB(), "a.orders")
+		for _, isMM2 := range []bool{false, true} {
+			source := a.open("a", "doctor", nil)
+			source.UsesMM2Credentials = isMM2
+			c := clusterOf(t, run(t, []snapshot.Flow{f}, source, b.open("b", "", nil)), "a")
+			orders, offsetSyncs := topicOf(c, "orders"), topicOf(c, syncs)
+			if orders.IsReadDenied != isMM2 || offsetSyncs.IsReadDenied || offsetSyncs.IsWriteDenied != isMM2 {
+				t.Errorf("with MirrorMaker 2's credentials %v: %+v, %+v", isMM2, orders, offsetSyncs)
+			}
 		}
-	}
+	})
 }
 
 func TestQuotasAreReadOnlyDuringLag(t *testing.T) {
-	a := start(t, "a").login()
-	_, err := a.admin.AlterClientQuotas(t.Context(), []kadm.AlterClientQuotaEntry{{
-		Entity: kadm.ClientQuotaEntity{{Type: "user", Name: new("mm2")}, {Type: "client-id"}},
-		Ops:    []kadm.AlterClientQuotaOp{{Key: "consumer_byte_rate", Value: 1024}},
-	}})
-	if err != nil {
-		t.Fatal(err)
-	}
-	quota := snapshot.ClientQuota{Principal: "User:mm2", IsDefaultClientID: true, ConsumerByteRate: 1024}
-	for lagMs, want := range map[int64][]snapshot.ClientQuota{1000: nil, 60_000: {quota}} {
-		cl := newCluster(a.open("a", "", nil))
-		if err := cl.Client.Connect(t.Context()); err != nil {
+	fakekafka.Bubble(t, func(t *testing.T) {
+		a := start(t, "a").login()
+		_, err := a.admin.AlterClientQuotas(t.Context(), []kadm.AlterClientQuotaEntry{{
+			Entity: kadm.ClientQuotaEntity{{Type: "user", Name: new("mm2")}, {Type: "client-id"}},
+			Ops:    []kadm.AlterClientQuotaOp{{Key: "consumer_byte_rate", Value: 1024}},
+		}})
+		if err != nil {
 			t.Fatal(err)
 		}
-		flows := []snapshot.Flow{{Source: "a", Target: "b", FirstUnreplicated: []snapshot.RecordTime{{Time: 0}}}}
-		(&collector{clusters: []*cluster{cl}}).readQuotas(t.Context(), flows, [][]backlog{nil}, lagMs)
-		if got := cl.out.Quotas; !slices.Equal(got.OrZero(), want) || got.IsZero() != (want == nil) {
-			t.Errorf("lag of %d ms: %+v, %v", lagMs, got.OrZero(), got.Reason())
+		quota := snapshot.ClientQuota{Principal: "User:mm2", IsDefaultClientID: true, ConsumerByteRate: 1024}
+		for lagMs, want := range map[int64][]snapshot.ClientQuota{1000: nil, 60_000: {quota}} {
+			cl := newCluster(a.open("a", "", nil))
+			if err := cl.Client.Connect(t.Context()); err != nil {
+				t.Fatal(err)
+			}
+			flows := []snapshot.Flow{{Source: "a", Target: "b", FirstUnreplicated: []snapshot.RecordTime{{Time: 0}}}}
+			(&collector{clusters: []*cluster{cl}}).readQuotas(t.Context(), flows, [][]backlog{nil}, lagMs)
+			if got := cl.out.Quotas; !slices.Equal(got.OrZero(), want) || got.IsZero() != (want == nil) {
+				t.Errorf("lag of %d ms: %+v, %v", lagMs, got.OrZero(), got.Reason())
+			}
 		}
-	}
+	})
 }

@@ -7,27 +7,30 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
 func TestOnlyAFirstRecordNewerThanItsOffsetSyncIsStored(t *testing.T) {
-	a, b := start(t, "a").login(), start(t, "b").login()
-	f := NewFlow(flowAB())
-	syncedAt := time.Now().Add(-time.Hour)
-	before, after := syncedAt.Add(-time.Minute), syncedAt.Add(time.Minute)
-	var syncs []*kgo.Record
-	for topic, producedAt := range map[string]time.Time{"kept": before, "recreated": after} {
-		a.topic(topic, 1, &kgo.Record{Value: []byte("x"), Timestamp: producedAt})
-		b.topic("a."+topic, 1, &kgo.Record{Value: []byte("x"), Timestamp: before})
-		a.commit("billing", map[string]int64{topic: 0})
-		sync := syncRecord(t, topic, 0, 0)
-		sync.Timestamp = syncedAt
-		syncs = append(syncs, sync)
-	}
-	a.topic(f.SyncsTopic, 1, syncs...)
-	s := run(t, []snapshot.Flow{f}, a.open("a", "", nil), b.open("b", "", nil))
-	want := []snapshot.FirstRecordTimes{{Topic: "recreated", OnSource: after.UnixMilli(), OnTarget: before.UnixMilli()}}
-	if got := s.Flows[0].LateFirstRecords; !slices.Equal(got, want) {
-		t.Errorf("%+v, want %+v", got, want)
-	}
+	fakekafka.Bubble(t, func(t *testing.T) {
+		a, b := start(t, "a").login(), start(t, "b").login()
+		f := NewFlow(flowAB())
+		syncedAt := time.Now().Add(-time.Hour)
+		before, after := syncedAt.Add(-time.Minute), syncedAt.Add(time.Minute)
+		var syncs []*kgo.Record
+		for topic, producedAt := range map[string]time.Time{"kept": before, "recreated": after} {
+			a.topic(topic, 1, &kgo.Record{Value: []byte("x"), Timestamp: producedAt})
+			b.topic("a."+topic, 1, &kgo.Record{Value: []byte("x"), Timestamp: before})
+			a.commit("billing", map[string]int64{topic: 0})
+			sync := syncRecord(t, topic, 0, 0)
+			sync.Timestamp = syncedAt
+			syncs = append(syncs, sync)
+		}
+		a.topic(f.SyncsTopic, 1, syncs...)
+		s := run(t, []snapshot.Flow{f}, a.open("a", "", nil), b.open("b", "", nil))
+		want := []snapshot.FirstRecordTimes{{Topic: "recreated", OnSource: after.UnixMilli(), OnTarget: before.UnixMilli()}}
+		if got := s.Flows[0].LateFirstRecords; !slices.Equal(got, want) {
+			t.Errorf("%+v, want %+v", got, want)
+		}
+	})
 }

@@ -144,7 +144,7 @@ func flowAB() TopicNamingSettings {
 // open connects as mm2doctor does. An empty user means no SASL.
 func (f *fake) open(alias, user string, rec func(wire.SentRequest)) Cluster {
 	f.Helper()
-	cfg := wire.Config{Bootstrap: f.ListenAddrs(), Timeout: 20 * time.Second, Alias: alias, OnRequest: rec}
+	cfg := wire.Config{Bootstrap: f.ListenAddrs(), Timeout: 20 * time.Second, Alias: alias, OnRequest: rec, Dial: fakekafka.NetworkOf(f).DialContext}
 	if f.hasFailingBroker {
 		cfg.Timeout = 3 * time.Second
 	}

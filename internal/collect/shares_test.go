@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
@@ -75,67 +76,73 @@ func describeShare(a *fake, topic string, parts ...[3]int64) {
 // TestShareGroupOffsets collects start offset, lag and log end offset, and the log end offsets of all partitions of the group's topics,
 // since it may not have started on some.
 func TestShareGroupOffsets(t *testing.T) {
-	a := start(t, "id-of-a", kfake.SeedTopics(1, "__share_group_state")).login()
-	b := start(t, "id-of-b").login()
-	a.topic("jobs", 3, payloads(50)...)
-	listShare(a, "queue")
-	describeShare(a, "jobs", [3]int64{0, 10, 15}, [3]int64{1, -1, -1})
-	var sent []string
-	s := run(t, []snapshot.Flow{mirror(a, b, flowAB(), "a.orders")}, a.open("a", "", recordRequestNames(&sent)), b.open("b", "", nil))
-	g := groupOf(clusterOf(t, s, "a"), "queue")
-	if g == nil || g.Type.ValueOr("") != kafka.TypeShare || g.State.ValueOr("") != kafka.StateEmpty {
-		t.Fatalf("%+v", g)
-	}
-	var got []string
-	for _, x := range g.SharePositions.ValueOr(nil) {
-		got = append(got, fmt.Sprintf("%s-%d %d %d %d %v", x.Topic, x.Partition, x.Start, x.Lag, x.End, x.FirstUnacknowledged != nil))
-	}
-	if want := []string{"jobs-0 10 15 50 false", "jobs-1 -1 -1 0 false"}; !slices.Equal(got, want) {
-		t.Errorf("%q, want %q (%v)", got, want, g.SharePositions.Reason())
-	}
-	for _, p := range topicOf(clusterOf(t, s, "a"), "jobs").Partitions {
-		want := map[int32]int64{0: 50}[p.ID]
-		if !p.Start.Known() || p.End.ValueOr(-1) != want {
-			t.Errorf("jobs-%d begins at %v and ends at %v", p.ID, p.Start, p.End)
+	fakekafka.Bubble(t, func(t *testing.T) {
+		a := start(t, "id-of-a", kfake.SeedTopics(1, "__share_group_state")).login()
+		b := start(t, "id-of-b").login()
+		a.topic("jobs", 3, payloads(50)...)
+		listShare(a, "queue")
+		describeShare(a, "jobs", [3]int64{0, 10, 15}, [3]int64{1, -1, -1})
+		var sent []string
+		s := run(t, []snapshot.Flow{mirror(a, b, flowAB(), "a.orders")}, a.open("a", "", recordRequestNames(&sent)), b.open("b", "", nil))
+		g := groupOf(clusterOf(t, s, "a"), "queue")
+		if g == nil || g.Type.ValueOr("") != kafka.TypeShare || g.State.ValueOr("") != kafka.StateEmpty {
+			t.Fatalf("%+v", g)
 		}
-	}
-	if !slices.Contains(sent, "DescribeShareGroupOffsets") {
-		t.Errorf("%v", sent)
-	}
+		var got []string
+		for _, x := range g.SharePositions.ValueOr(nil) {
+			got = append(got, fmt.Sprintf("%s-%d %d %d %d %v", x.Topic, x.Partition, x.Start, x.Lag, x.End, x.FirstUnacknowledged != nil))
+		}
+		if want := []string{"jobs-0 10 15 50 false", "jobs-1 -1 -1 0 false"}; !slices.Equal(got, want) {
+			t.Errorf("%q, want %q (%v)", got, want, g.SharePositions.Reason())
+		}
+		for _, p := range topicOf(clusterOf(t, s, "a"), "jobs").Partitions {
+			want := map[int32]int64{0: 50}[p.ID]
+			if !p.Start.Known() || p.End.ValueOr(-1) != want {
+				t.Errorf("jobs-%d begins at %v and ends at %v", p.ID, p.Start, p.End)
+			}
+		}
+		if !slices.Contains(sent, "DescribeShareGroupOffsets") {
+			t.Errorf("%v", sent)
+		}
+	})
 }
 
 func TestNoShareRequestsWithoutShareGroups(t *testing.T) {
-	a, b := start(t, "id-of-a", kfake.SeedTopics(1, "__share_group_state")).login(), start(t, "id-of-b").login()
-	var sent []string
-	note := recordRequestNames(&sent)
-	s := run(t, []snapshot.Flow{mirror(a, b, flowAB(), "a.orders")}, a.open("a", "", note), b.open("b", "", note))
-	if g := groupOf(clusterOf(t, s, "a"), "billing"); g == nil || g.SharePositions.Known() || !strings.Contains(fmt.Sprint(g.Offsets.ValueOr(nil)), "orders") {
-		t.Errorf("%+v", g)
-	}
-	for _, n := range sent {
-		if slices.Contains(shareRequests, n) {
-			t.Errorf("%s was sent", n)
+	fakekafka.Bubble(t, func(t *testing.T) {
+		a, b := start(t, "id-of-a", kfake.SeedTopics(1, "__share_group_state")).login(), start(t, "id-of-b").login()
+		var sent []string
+		note := recordRequestNames(&sent)
+		s := run(t, []snapshot.Flow{mirror(a, b, flowAB(), "a.orders")}, a.open("a", "", note), b.open("b", "", note))
+		if g := groupOf(clusterOf(t, s, "a"), "billing"); g == nil || g.SharePositions.Known() || !strings.Contains(fmt.Sprint(g.Offsets.ValueOr(nil)), "orders") {
+			t.Errorf("%+v", g)
 		}
-	}
+		for _, n := range sent {
+			if slices.Contains(shareRequests, n) {
+				t.Errorf("%s was sent", n)
+			}
+		}
+	})
 }
 
 func TestRejectedShareReadIsUnknownNotEmpty(t *testing.T) {
-	a := start(t, "id-of-a", kfake.SeedTopics(1, "__share_group_state")).login()
-	b := start(t, "id-of-b").login()
-	listShare(a, "queue")
-	a.ControlKey(int16(kmsg.DescribeShareGroupOffsets), func(req kmsg.Request) (kmsg.Response, error, bool) {
-		a.KeepControl()
-		r := req.ResponseKind().(*kmsg.DescribeShareGroupOffsetsResponse)
-		for _, asked := range req.(*kmsg.DescribeShareGroupOffsetsRequest).Groups {
-			g := kmsg.NewDescribeShareGroupOffsetsResponseGroup()
-			g.GroupID, g.ErrorCode = asked.GroupID, int16(kafka.GroupAuthorizationFailed)
-			r.Groups = append(r.Groups, g)
+	fakekafka.Bubble(t, func(t *testing.T) {
+		a := start(t, "id-of-a", kfake.SeedTopics(1, "__share_group_state")).login()
+		b := start(t, "id-of-b").login()
+		listShare(a, "queue")
+		a.ControlKey(int16(kmsg.DescribeShareGroupOffsets), func(req kmsg.Request) (kmsg.Response, error, bool) {
+			a.KeepControl()
+			r := req.ResponseKind().(*kmsg.DescribeShareGroupOffsetsResponse)
+			for _, asked := range req.(*kmsg.DescribeShareGroupOffsetsRequest).Groups {
+				g := kmsg.NewDescribeShareGroupOffsetsResponseGroup()
+				g.GroupID, g.ErrorCode = asked.GroupID, int16(kafka.GroupAuthorizationFailed)
+				r.Groups = append(r.Groups, g)
+			}
+			return r, nil, true
+		})
+		s := run(t, []snapshot.Flow{mirror(a, b, flowAB(), "a.orders")}, a.open("a", "", nil), b.open("b", "", nil))
+		g := groupOf(clusterOf(t, s, "a"), "queue")
+		if g == nil || !g.SharePositions.Unknown() || g.SharePositions.Reason().Code != "denied" {
+			t.Fatalf("%+v", g)
 		}
-		return r, nil, true
 	})
-	s := run(t, []snapshot.Flow{mirror(a, b, flowAB(), "a.orders")}, a.open("a", "", nil), b.open("b", "", nil))
-	g := groupOf(clusterOf(t, s, "a"), "queue")
-	if g == nil || !g.SharePositions.Unknown() || g.SharePositions.Reason().Code != "denied" {
-		t.Fatalf("%+v", g)
-	}
 }

@@ -54,7 +54,7 @@ func (s *requestCounter) writes() (n int) {
 
 func dial(t testing.TB, addrs []string, g wire.RequestGuard, rec *requestCounter) *wire.Client {
 	t.Helper()
-	cfg := wire.Config{Bootstrap: addrs, Timeout: 20 * time.Second, Alias: "b", Guard: g}
+	cfg := wire.Config{Bootstrap: addrs, Timeout: 20 * time.Second, Alias: "b", Guard: g, Dial: fakekafka.NetworkOf(t).DialContext}
 	if rec != nil {
 		cfg.OnRequest = rec.add
 	}
@@ -178,115 +178,119 @@ var hasty = Options{IdleCheckDuration: -1}
 
 // TestOverTheWire applies, verifies and rolls back over TCP, and counts the requests.
 func TestOverTheWire(t *testing.T) {
-	addrs := brokers(t, "t", 3)
-	seed(t, addrs, "there", map[kafka.TopicPartition]plan.CommittedOffset{tp("t", 0): *at(1, 0, "old"), tp("t", 2): *at(2, -1, "")})
-	rec := &requestCounter{}
-	tg := NewTarget(dial(t, addrs, wire.AllowOffsetWritesGuard(), rec))
-	groups := []string{"new", "there"}
-	p := planFor(t, tg, "t", 3, groups...)
-	before := committedOffsets(t, tg, groups...)
-	if n := rec.writes(); n != 0 {
-		t.Errorf("%d writing requests before anything: %v", n, rec.keys)
-	}
-	path := filepath.Join(t.TempDir(), "j.json")
-	j, err := CreateJournal(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	out, err := Run(t.Context(), p, tg, nil, j, hasty)
-	if err != nil || out.Result != ResultDone {
-		t.Fatalf("%v %+v", err, out)
-	}
-	j.Close()
-	if rec.keys[8] != 2 || rec.writes() != 2 {
-		t.Errorf("one OffsetCommit per group: %v", rec.keys)
-	}
-	if got := committedOffsets(t, tg, groups...); got != planState(p) {
-		t.Errorf("%s", got)
-	}
-	if v, err := Verify(t.Context(), p, tg, hasty); err != nil || v.Summary.AsPlanned != 6 {
-		t.Errorf("%v %+v", err, v)
-	}
-	j, l, err := OpenJournal(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	j.Close()
-	back, err := CreateJournal(path + ".back")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer back.Close()
-	if out, err = Rollback(t.Context(), l, tg, back, hasty); err != nil || out.Result != ResultDone {
-		t.Fatalf("%v %+v", err, out)
-	}
-	if got := committedOffsets(t, tg, groups...); got != before {
-		t.Errorf("%swant\n%s", got, before)
-	}
-	if rec.keys[8] != 3 || rec.keys[47] != 2 {
-		t.Errorf("%v", rec.keys)
-	}
-}
-
-// TestRefusalsSendNoWrite: neither a refusal of any kind nor a recheck sends a write request.
-func TestRefusalsSendNoWrite(t *testing.T) {
-	addrs := brokers(t, "t", 2)
-	seed(t, addrs, "g", map[kafka.TopicPartition]plan.CommittedOffset{tp("t", 0): *at(1, -1, "")})
-	seed(t, addrs, "live", map[kafka.TopicPartition]plan.CommittedOffset{tp("t", 0): *at(1, -1, "")})
-	options := []kgo.Opt{
-		kgo.ConsumerGroup("live"),
-		kgo.ConsumeTopics("t"),
-		kgo.ClientID("billing-7"),
-		kgo.DisableAutoCommit(),
-	}
-	cl := fakekafka.Client(t, addrs, options...)
-	defer cl.Close()
-	cl.PollFetches(t.Context())
-	rec := &requestCounter{}
-	c := dial(t, addrs, wire.AllowOffsetWritesGuard(), rec)
-	tg := NewTarget(c)
-	for name, change := range map[string]func(p *plan.Plan){
-		"members":         func(p *plan.Plan) { p.Groups = p.Groups[1:] },
-		"all or nothing":  func(p *plan.Plan) { p.Options.AllOrNothing = true },
-		"stale":           func(p *plan.Plan) { p.Groups = p.Groups[:1]; p.Groups[0].Rows[0].CurrentCommit = at(2, -1, "") },
-		"topic gone":      func(p *plan.Plan) { p.Groups = p.Groups[:1]; p.Groups[0].Rows[1].TargetTopic = "not-there" },
-		"topic new":       func(p *plan.Plan) { p.Groups = p.Groups[:1]; p.Groups[0].Rows[1].TargetTopicID = "other" },
-		"another cluster": func(p *plan.Plan) { p.To.ID = "other" },
-		"too old":         func(p *plan.Plan) { p.CreatedAt = "2020-01-01T00:00:00Z" },
-	} {
-		p := planFor(t, tg, "t", 2, "g", "live")
-		change(p)
-		p.SetDigest()
+	fakekafka.Bubble(t, func(t *testing.T) {
+		addrs := brokers(t, "t", 3)
+		seed(t, addrs, "there", map[kafka.TopicPartition]plan.CommittedOffset{tp("t", 0): *at(1, 0, "old"), tp("t", 2): *at(2, -1, "")})
+		rec := &requestCounter{}
+		tg := NewTarget(dial(t, addrs, wire.AllowOffsetWritesGuard(), rec))
+		groups := []string{"new", "there"}
+		p := planFor(t, tg, "t", 3, groups...)
+		before := committedOffsets(t, tg, groups...)
+		if n := rec.writes(); n != 0 {
+			t.Errorf("%d writing requests before anything: %v", n, rec.keys)
+		}
 		path := filepath.Join(t.TempDir(), "j.json")
 		j, err := CreateJournal(path)
 		if err != nil {
 			t.Fatal(err)
 		}
 		out, err := Run(t.Context(), p, tg, nil, j, hasty)
-		if err != nil || out.Result != ResultRefused || out.Wrote || out.Journal != "" {
-			t.Errorf("%s: %v %+v", name, err, out)
-		}
-		if name == "members" && (len(out.Groups[0].Members) != 1 || !strings.HasPrefix(out.Groups[0].Members[0], "billing-7")) {
-			t.Errorf("holders %v", out.Groups[0].Members)
+		if err != nil || out.Result != ResultDone {
+			t.Fatalf("%v %+v", err, out)
 		}
 		j.Close()
-		if _, err := os.Stat(path); !os.IsNotExist(err) {
-			t.Errorf("%s: a journal stays: %v", name, err)
+		if rec.keys[8] != 2 || rec.writes() != 2 {
+			t.Errorf("one OffsetCommit per group: %v", rec.keys)
 		}
-		if _, err := Verify(t.Context(), p, tg, hasty); err != nil {
-			t.Error(err)
+		if got := committedOffsets(t, tg, groups...); got != planState(p) {
+			t.Errorf("%s", got)
 		}
-	}
-	if n := rec.writes(); n != 0 {
-		t.Errorf("%d writing requests: %v", n, rec.keys)
-	}
-	// A read-only connection never sends a write, and the outcome reports that.
-	p := planFor(t, tg, "t", 2, "g")
-	rec = &requestCounter{}
-	out, err := Run(t.Context(), p, NewTarget(dial(t, addrs, wire.ReadOnlyGuard(), rec)), nil, &memJournal{crashPoint: &crashPoint{}}, hasty)
-	if err != nil || out.Wrote || out.Groups[0].State != StateFailed || !strings.Contains(out.Groups[0].Reason, "was not sent") || rec.writes() != 0 {
-		t.Errorf("%v %+v %v", err, out, rec.keys)
-	}
+		if v, err := Verify(t.Context(), p, tg, hasty); err != nil || v.Summary.AsPlanned != 6 {
+			t.Errorf("%v %+v", err, v)
+		}
+		j, l, err := OpenJournal(path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		j.Close()
+		back, err := CreateJournal(path + ".back")
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer back.Close()
+		if out, err = Rollback(t.Context(), l, tg, back, hasty); err != nil || out.Result != ResultDone {
+			t.Fatalf("%v %+v", err, out)
+		}
+		if got := committedOffsets(t, tg, groups...); got != before {
+			t.Errorf("%swant\n%s", got, before)
+		}
+		if rec.keys[8] != 3 || rec.keys[47] != 2 {
+			t.Errorf("%v", rec.keys)
+		}
+	})
+}
+
+// TestRefusalsSendNoWrite: neither a refusal of any kind nor a recheck sends a write request.
+func TestRefusalsSendNoWrite(t *testing.T) {
+	fakekafka.Bubble(t, func(t *testing.T) {
+		addrs := brokers(t, "t", 2)
+		seed(t, addrs, "g", map[kafka.TopicPartition]plan.CommittedOffset{tp("t", 0): *at(1, -1, "")})
+		seed(t, addrs, "live", map[kafka.TopicPartition]plan.CommittedOffset{tp("t", 0): *at(1, -1, "")})
+		options := []kgo.Opt{
+			kgo.ConsumerGroup("live"),
+			kgo.ConsumeTopics("t"),
+			kgo.ClientID("billing-7"),
+			kgo.DisableAutoCommit(),
+		}
+		cl := fakekafka.Client(t, addrs, options...)
+		defer cl.Close()
+		cl.PollFetches(t.Context())
+		rec := &requestCounter{}
+		c := dial(t, addrs, wire.AllowOffsetWritesGuard(), rec)
+		tg := NewTarget(c)
+		for name, change := range map[string]func(p *plan.Plan){
+			"members":         func(p *plan.Plan) { p.Groups = p.Groups[1:] },
+			"all or nothing":  func(p *plan.Plan) { p.Options.AllOrNothing = true },
+			"stale":           func(p *plan.Plan) { p.Groups = p.Groups[:1]; p.Groups[0].Rows[0].CurrentCommit = at(2, -1, "") },
+			"topic gone":      func(p *plan.Plan) { p.Groups = p.Groups[:1]; p.Groups[0].Rows[1].TargetTopic = "not-there" },
+			"topic new":       func(p *plan.Plan) { p.Groups = p.Groups[:1]; p.Groups[0].Rows[1].TargetTopicID = "other" },
+			"another cluster": func(p *plan.Plan) { p.To.ID = "other" },
+			"too old":         func(p *plan.Plan) { p.CreatedAt = "2020-01-01T00:00:00Z" },
+		} {
+			p := planFor(t, tg, "t", 2, "g", "live")
+			change(p)
+			p.SetDigest()
+			path := filepath.Join(t.TempDir(), "j.json")
+			j, err := CreateJournal(path)
+			if err != nil {
+				t.Fatal(err)
+			}
+			out, err := Run(t.Context(), p, tg, nil, j, hasty)
+			if err != nil || out.Result != ResultRefused || out.Wrote || out.Journal != "" {
+				t.Errorf("%s: %v %+v", name, err, out)
+			}
+			if name == "members" && (len(out.Groups[0].Members) != 1 || !strings.HasPrefix(out.Groups[0].Members[0], "billing-7")) {
+				t.Errorf("holders %v", out.Groups[0].Members)
+			}
+			j.Close()
+			if _, err := os.Stat(path); !os.IsNotExist(err) {
+				t.Errorf("%s: a journal stays: %v", name, err)
+			}
+			if _, err := Verify(t.Context(), p, tg, hasty); err != nil {
+				t.Error(err)
+			}
+		}
+		if n := rec.writes(); n != 0 {
+			t.Errorf("%d writing requests: %v", n, rec.keys)
+		}
+		// A read-only connection never sends a write, and the outcome reports that.
+		p := planFor(t, tg, "t", 2, "g")
+		rec = &requestCounter{}
+		out, err := Run(t.Context(), p, NewTarget(dial(t, addrs, wire.ReadOnlyGuard(), rec)), nil, &memJournal{crashPoint: &crashPoint{}}, hasty)
+		if err != nil || out.Wrote || out.Groups[0].State != StateFailed || !strings.Contains(out.Groups[0].Reason, "was not sent") || rec.writes() != 0 {
+			t.Errorf("%v %+v %v", err, out, rec.keys)
+		}
+	})
 }
 
 // childEnv makes the test binary apply a plan in a process that can be killed. Its value is "ADDR PLAN JOURNAL".

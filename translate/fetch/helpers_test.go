@@ -36,13 +36,13 @@ func start(t testing.TB, alias string, brokers int, opts ...kfake.Opt) *fake {
 	return f
 }
 
-// A cluster that must answer gets enough time for a busy machine. A failing one is retried until its timeout.
+// A failing cluster is retried until its timeout, so it gets a shorter one.
 const liveTimeout, failingTimeout = 20 * time.Second, time.Second
 
 func (f *fake) connect(t testing.TB, alias string, timeout time.Duration) {
 	t.Helper()
 	var err error
-	f.read, err = wire.NewClient(wire.Config{Bootstrap: f.ListenAddrs(), Timeout: timeout, Alias: alias})
+	f.read, err = wire.NewClient(wire.Config{Bootstrap: f.ListenAddrs(), Timeout: timeout, Alias: alias, Dial: fakekafka.NetworkOf(t).DialContext})
 	if err != nil {
 		t.Fatal(err)
 	}

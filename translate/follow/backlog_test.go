@@ -7,6 +7,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kadm"
 
+	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/translate/fetch"
 )
@@ -16,7 +17,6 @@ const longLog = 30_300
 // beginBeyondBudget follows an idle group near the end of 7 MB of records, with a budget of 2 MB. The source is
 // compacted, so counting proves nothing. Another producer's record replaces the replica of the source offset targetOnly.
 func beginBeyondBudget(t *testing.T, targetOnly int64) (*testFlow, *testFollower) {
-	t.Parallel()
 	w := newTestFlow(t, 1)
 	_, err := w.a.admin.AlterTopicConfigs(t.Context(), []kadm.AlterConfig{{Name: "cleanup.policy", Value: new("compact")}}, w.a.topic)
 	must(t, err)
@@ -59,50 +59,59 @@ func (r *testFollower) workOffBacklog() (report *Report) {
 }
 
 func TestIdleGroupIsProvedInTheBackgroundAndStaysSo(t *testing.T) {
-	w, f := beginBeyondBudget(t, -1)
-	r := f.workOffBacklog()
-	// The first round and the searches of each turn read the rest, and do not count.
-	const halfOfBothLogs = longLog * 110
-	if got := w.stored("billing"); got.Level != proof.Proved || r.Reading.ComparedBytes < halfOfBothLogs {
-		t.Errorf("%+v after %+v", got, r.Reading)
-	}
-	var metrics strings.Builder
-	WriteReadingMetrics(&metrics, map[string]Reading{"a->b": r.Reading})
-	if !strings.Contains(metrics.String(), `mm2doctor_ledger_unread_bytes{flow="a->b"} 0`) {
-		t.Error(metrics.String())
-	}
+	t.Parallel()
+	fakekafka.Bubble(t, func(t *testing.T) {
+		w, f := beginBeyondBudget(t, -1)
+		r := f.workOffBacklog()
+		// The first round and the searches of each turn read the rest, and do not count.
+		const halfOfBothLogs = longLog * 110
+		if got := w.stored("billing"); got.Level != proof.Proved || r.Reading.ComparedBytes < halfOfBothLogs {
+			t.Errorf("%+v after %+v", got, r.Reading)
+		}
+		var metrics strings.Builder
+		WriteReadingMetrics(&metrics, map[string]Reading{"a->b": r.Reading})
+		if !strings.Contains(metrics.String(), `mm2doctor_ledger_unread_bytes{flow="a->b"} 0`) {
+			t.Error(metrics.String())
+		}
 
-	w.electCleanly()
-	restarted := w.follow(careful)
-	restarted.config.FetchOptions.Budget = fetch.ReadBudget{Bytes: 1 << 20}
-	if r := restarted.expect(2, "billing", StateExact, longLog-60); r.EvidenceLevels[proof.Proved] != 1 {
-		t.Errorf("after an election and a restart: %v\n%s", r.EvidenceLevels, w.state)
-	}
+		w.electCleanly()
+		restarted := w.follow(careful)
+		restarted.config.FetchOptions.Budget = fetch.ReadBudget{Bytes: 1 << 20}
+		if r := restarted.expect(2, "billing", StateExact, longLog-60); r.EvidenceLevels[proof.Proved] != 1 {
+			t.Errorf("after an election and a restart: %v\n%s", r.EvidenceLevels, w.state)
+		}
+	})
 }
 
 func TestTargetOnlyRecordBelowAWrittenOffsetRaisesAnAlert(t *testing.T) {
-	const targetOnly = 20_777
-	w, f := beginBeyondBudget(t, targetOnly)
-	f.workOffBacklog()
-	f.expect(2, "billing", StateWouldSkipRecords, longLog-60)
-	w.a.commit("billing", longLog-20)
-	f.expect(2, "billing", StateWouldSkipRecords, longLog-60)
-	if got := w.stored("billing"); got.Target != targetOnly-10 || got.Obstacle != proof.Unaccounted {
-		t.Errorf("stored %+v", got)
-	}
+	t.Parallel()
+	fakekafka.Bubble(t, func(t *testing.T) {
+		const targetOnly = 20_777
+		w, f := beginBeyondBudget(t, targetOnly)
+		f.workOffBacklog()
+		f.expect(2, "billing", StateWouldSkipRecords, longLog-60)
+		w.a.commit("billing", longLog-20)
+		f.expect(2, "billing", StateWouldSkipRecords, longLog-60)
+		if got := w.stored("billing"); got.Target != targetOnly-10 || got.Obstacle != proof.Unaccounted {
+			t.Errorf("stored %+v", got)
+		}
+	})
 }
 
 func TestStateDoesNotGrowWithUptime(t *testing.T) {
-	w, f := begin(t, careful)
-	for range 20 {
-		w.write(0, 50)
-		w.mirror(0, w.ends[0]-50, w.ends[0])
-		w.a.commit("billing", w.ends[0]-5, 200)
-		f.after(2 * time.Second)
-	}
-	if l := w.readState().Ledgers[0]; len(l.Entries) == 0 || len(l.Entries)+len(l.Scans) > 4 {
-		t.Errorf("%+v", l)
-	}
+	t.Parallel()
+	fakekafka.Bubble(t, func(t *testing.T) {
+		w, f := begin(t, careful)
+		for range 20 {
+			w.write(0, 50)
+			w.mirror(0, w.ends[0]-50, w.ends[0])
+			w.a.commit("billing", w.ends[0]-5, 200)
+			f.after(2 * time.Second)
+		}
+		if l := w.readState().Ledgers[0]; len(l.Entries) == 0 || len(l.Entries)+len(l.Scans) > 4 {
+			t.Errorf("%+v", l)
+		}
+	})
 }
 
 // electCleanly also writes to each partition, since kfake knows the end of an epoch only once the next has a record.
@@ -118,15 +127,18 @@ func (w *testFlow) electCleanly() {
 }
 
 func TestCleanElectionKeepsTheProofsOfUnselectedGroups(t *testing.T) {
-	w, _ := begin(t, careful)
-	w.a.commit("other", 20, 20)
-	w.electCleanly()
-	c := w.config(careful)
-	c.Selection.Groups = []string{"other"}
-	restarted, err := New(c)
-	must(t, err)
-	must(t, restarted.SyncOnce(t.Context()).Err)
-	if got, epoch := w.stored("billing"), *w.readState().LogEnds[0].TargetEpoch; got.Level != proof.Proved || epoch != 1 {
-		t.Errorf("in epoch %d: %+v", epoch, got)
-	}
+	t.Parallel()
+	fakekafka.Bubble(t, func(t *testing.T) {
+		w, _ := begin(t, careful)
+		w.a.commit("other", 20, 20)
+		w.electCleanly()
+		c := w.config(careful)
+		c.Selection.Groups = []string{"other"}
+		restarted, err := New(c)
+		must(t, err)
+		must(t, restarted.SyncOnce(t.Context()).Err)
+		if got, epoch := w.stored("billing"), *w.readState().LogEnds[0].TargetEpoch; got.Level != proof.Proved || epoch != 1 {
+			t.Errorf("in epoch %d: %+v", epoch, got)
+		}
+	})
 }

@@ -3,6 +3,7 @@ package follow
 import (
 	"testing"
 
+	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -24,42 +25,52 @@ func TestOldGroupDoesNotMoveProduction(t *testing.T) {
 		"forgotten consumer": func(w *testFlow) { w.a.commitWith(0, "", "billing", 300) },
 	} {
 		t.Run(name, func(t *testing.T) {
-			w, f := beginMoved(t)
-			beforeTheChange := w.state
-			change(w)
-			f.expect(20, "billing", StateFailedOver, 200, 190)
-			w.follow(rewinding).expect(20, "billing", StateFailedOver, 200, 190)
-			w.state = beforeTheChange
-			w.follow(rewinding).expect(20, "billing", StateFailedOver, 200, 190)
+			t.Parallel()
+			fakekafka.Bubble(t, func(t *testing.T) {
+				w, f := beginMoved(t)
+				beforeTheChange := w.state
+				change(w)
+				f.expect(20, "billing", StateFailedOver, 200, 190)
+				w.follow(rewinding).expect(20, "billing", StateFailedOver, 200, 190)
+				w.state = beforeTheChange
+				w.follow(rewinding).expect(20, "billing", StateFailedOver, 200, 190)
+			})
 		})
 	}
 }
 
 func TestResetOfTheOldGroupIsNotCopiedWithoutAStateFile(t *testing.T) {
 	t.Parallel()
-	w := newTestFlow(t, 2)
-	w.a.commitWith(0, "", "billing", 150, 200)
-	w.b.commitWith(0, "", "billing", 200, 190)
-	f := w.follow(careful)
-	f.expect(20, "billing", StateWouldSkipRecords, 200, 190)
-	w.a.commit("billing", 300)
-	f.expect(20, "billing", StateFailedOver, 200, 190)
+	fakekafka.Bubble(t, func(t *testing.T) {
+		w := newTestFlow(t, 2)
+		w.a.commitWith(0, "", "billing", 150, 200)
+		w.b.commitWith(0, "", "billing", 200, 190)
+		f := w.follow(careful)
+		f.expect(20, "billing", StateWouldSkipRecords, 200, 190)
+		w.a.commit("billing", 300)
+		f.expect(20, "billing", StateFailedOver, 200, 190)
+	})
 }
 
 func TestResetBeforeTheFirstRoundIsNotCopied(t *testing.T) {
 	t.Parallel()
-	w := newTestFlow(t, 1)
-	w.a.commit("billing", 300)
-	w.b.commitWith(0, "", "billing", 200)
-	w.follow(careful).expect(0, "billing", StateFailedOver, 200)
+	fakekafka.Bubble(t, func(t *testing.T) {
+		w := newTestFlow(t, 1)
+		w.a.commit("billing", 300)
+		w.b.commitWith(0, "", "billing", 200)
+		w.follow(careful).expect(0, "billing", StateFailedOver, 200)
+	})
 }
 
 func TestResetIsNotCopiedToMembersThatHaveNotCommitted(t *testing.T) {
-	w, f := begin(t, careful)
-	w.b.run(map[string]int64{"a.orders": -1})()
-	f.expect(20, "billing", StateExact, 140, 190)
-	w.a.commit("billing", 300)
-	f.expect(20, "billing", StateFailedOver, 140, 190)
+	t.Parallel()
+	fakekafka.Bubble(t, func(t *testing.T) {
+		w, f := begin(t, careful)
+		w.b.run(map[string]int64{"a.orders": -1})()
+		f.expect(20, "billing", StateExact, 140, 190)
+		w.a.commit("billing", 300)
+		f.expect(20, "billing", StateFailedOver, 140, 190)
+	})
 }
 
 func TestRewoundDrillIsFollowedOnceConsumersRunOnTheSource(t *testing.T) {
@@ -71,43 +82,55 @@ func TestRewoundDrillIsFollowedOnceConsumersRunOnTheSource(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			w, f := beginMoved(t)
-			w.b.commit("billing", 140)
-			w.a.commit("billing", 155)
-			f.expect(20, "billing", StateFailedOver, 140, 190)
-			consume(w)
-			f.expect(20, "billing", StateExact, 150, 190)
+			t.Parallel()
+			fakekafka.Bubble(t, func(t *testing.T) {
+				w, f := beginMoved(t)
+				w.b.commit("billing", 140)
+				w.a.commit("billing", 155)
+				f.expect(20, "billing", StateFailedOver, 140, 190)
+				consume(w)
+				f.expect(20, "billing", StateExact, 150, 190)
+			})
 		})
 	}
 }
 
 func TestDeclaredHomeNeedsAnotherSignOfAReturn(t *testing.T) {
 	t.Run("consumers on the source", func(t *testing.T) {
-		w, f := beginMoved(t)
-		f.declareHomeOnSource()
-		f.expect(20, "billing", StateFailedOver, 200, 190)
-		w.a.commit("billing", 280)
-		f.expect(20, "billing", StateFailedOver, 200, 190)
-		w.a.commitWith(0, "", "billing", 290)
-		f.expect(20, "billing", StateExact, 280, 190)
+		t.Parallel()
+		fakekafka.Bubble(t, func(t *testing.T) {
+			w, f := beginMoved(t)
+			f.declareHomeOnSource()
+			f.expect(20, "billing", StateFailedOver, 200, 190)
+			w.a.commit("billing", 280)
+			f.expect(20, "billing", StateFailedOver, 200, 190)
+			w.a.commitWith(0, "", "billing", 290)
+			f.expect(20, "billing", StateExact, 280, 190)
+		})
 	})
 	t.Run("a rewound target", func(t *testing.T) {
-		w, _ := beginMoved(t)
-		w.b.commit("billing", 140)
-		w.a.commit("billing", 280)
-		f := w.follow(careful)
-		f.declareHomeOnSource()
-		f.expect(20, "billing", StateExact, 270, 190)
+		t.Parallel()
+		fakekafka.Bubble(t, func(t *testing.T) {
+			w, _ := beginMoved(t)
+			w.b.commit("billing", 140)
+			w.a.commit("billing", 280)
+			f := w.follow(careful)
+			f.declareHomeOnSource()
+			f.expect(20, "billing", StateExact, 270, 190)
+		})
 	})
 }
 
 func TestEarlierDrillDoesNotExplainAReset(t *testing.T) {
-	w, f := beginMoved(t)
-	f.config.AddMoves = func(s *snapshot.Snapshot) {
-		s.Flows[0].Drills = snapshot.RecordedDrills{{Wave: "drill", Standby: "b", Groups: []string{"billing"}, HasEnded: true}}
-	}
-	w.b.commit("billing", 210) // as consumers without a leader epoch leave it
-	f.expect(20, "billing", StateFailedOver, 210, 190)
-	w.a.commit("billing", 300)
-	f.expect(20, "billing", StateFailedOver, 210, 190)
+	t.Parallel()
+	fakekafka.Bubble(t, func(t *testing.T) {
+		w, f := beginMoved(t)
+		f.config.AddMoves = func(s *snapshot.Snapshot) {
+			s.Flows[0].Drills = snapshot.RecordedDrills{{Wave: "drill", Standby: "b", Groups: []string{"billing"}, HasEnded: true}}
+		}
+		w.b.commit("billing", 210) // as consumers without a leader epoch leave it
+		f.expect(20, "billing", StateFailedOver, 210, 190)
+		w.a.commit("billing", 300)
+		f.expect(20, "billing", StateFailedOver, 210, 190)
+	})
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow/residence"
@@ -235,91 +236,100 @@ func TestStateFileKeepsHoldsAndMustBeOfTheSameClusters(t *testing.T) {
 }
 
 func TestWrongClusterIsRefused(t *testing.T) {
-	w := newTestFlow(t, 1)
-	w.a.commit("billing", 100)
-	expectRefusal := func(err error) {
-		t.Helper()
-		if no, ok := errors.AsType[*plan.Refusal](err); !ok || no.Code != codes.WrongCluster || w.b.offsets("billing") != nil {
-			t.Errorf("%v; offsets %v", err, w.b.offsets("billing"))
+	fakekafka.Bubble(t, func(t *testing.T) {
+		w := newTestFlow(t, 1)
+		w.a.commit("billing", 100)
+		expectRefusal := func(err error) {
+			t.Helper()
+			if no, ok := errors.AsType[*plan.Refusal](err); !ok || no.Code != codes.WrongCluster || w.b.offsets("billing") != nil {
+				t.Errorf("%v; offsets %v", err, w.b.offsets("billing"))
+			}
 		}
-	}
-	f := w.follow(plan.Options{})
-	for _, c := range []*cluster{f.source, f.target} { // as if a proxy had changed clusters under an open connection
-		id := c.base.ID
-		c.base.ID = snapshot.KnownFact("earlier")
-		expectRefusal(f.SyncOnce(t.Context()).Err)
-		c.base.ID = id
-	}
-	config := w.config(plan.Options{})
-	config.InitialSnapshot.Clusters[1].ID = config.InitialSnapshot.Clusters[0].ID
-	_, err := New(config)
-	expectRefusal(err)
+		f := w.follow(plan.Options{})
+		for _, c := range []*cluster{f.source, f.target} { // as if a proxy had changed clusters under an open connection
+			id := c.base.ID
+			c.base.ID = snapshot.KnownFact("earlier")
+			expectRefusal(f.SyncOnce(t.Context()).Err)
+			c.base.ID = id
+		}
+		config := w.config(plan.Options{})
+		config.InitialSnapshot.Clusters[1].ID = config.InitialSnapshot.Clusters[0].ID
+		_, err := New(config)
+		expectRefusal(err)
+	})
 }
 
 func TestRolesInATwoWayPair(t *testing.T) {
-	p := newTestPair(t)
-	p.follow("")
-	f := p.followers[0]
-	never, ran, runs := describeActivity("", false), describeActivity("consumer", false), describeActivity("consumer", true)
-	for name, c := range map[string]struct {
-		onA, onB wire.GroupDescription
-		declared string
-		want     residence.TargetRole
-	}{
-		"lives on a":                 {runs, never, "", residence.Standby},
-		"lives on b":                 {never, runs, "", residence.OnlyHome},
-		"lives on both":              {runs, runs, "", residence.SecondHome},
-		"drill or move":              {runs, ran, "", residence.PossibleHome},
-		"declared move":              {runs, ran, "a", residence.Standby},
-		"drill":                      {runs, ran, "b", residence.OnlyHome},
-		"after a drill":              {ran, ran, "b", residence.OnlyHome},
-		"never ran at its home":      {never, ran, "a", residence.DisputedHome},
-		"drill from a third cluster": {runs, never, "c", residence.DisputedHome},
-		"never had members":          {never, never, "", residence.PresumedStandby},
-	} {
-		g := &group{id: "billing", source: offsetIn("orders", 100, -1), target: offsetIn("a.orders", 90, -1), targetInfo: c.onB}
-		g.observeSource(g.source, c.onA, p.now)
-		f.base.Scope.Homes = snapshot.DeclaredHomes{{Matches: func(string) bool { return c.declared != "" }, Clusters: []string{c.declared}}}
-		f.pair = f.viewOfPair([]*group{g}, p.now)
-		g.residence = f.residenceOf(g)
-		if g.residence.IsAway() != (name == "drill") {
-			t.Errorf("%s: away from home: %t", name, g.residence.IsAway())
+	t.Parallel()
+	fakekafka.Bubble(t, func(t *testing.T) {
+		p := newTestPair(t)
+		p.follow("")
+		f := p.followers[0]
+		never, ran, runs := describeActivity("", false), describeActivity("consumer", false), describeActivity("consumer", true)
+		for name, c := range map[string]struct {
+			onA, onB wire.GroupDescription
+			declared string
+			want     residence.TargetRole
+		}{
+			"lives on a":                 {runs, never, "", residence.Standby},
+			"lives on b":                 {never, runs, "", residence.OnlyHome},
+			"lives on both":              {runs, runs, "", residence.SecondHome},
+			"drill or move":              {runs, ran, "", residence.PossibleHome},
+			"declared move":              {runs, ran, "a", residence.Standby},
+			"drill":                      {runs, ran, "b", residence.OnlyHome},
+			"after a drill":              {ran, ran, "b", residence.OnlyHome},
+			"never ran at its home":      {never, ran, "a", residence.DisputedHome},
+			"drill from a third cluster": {runs, never, "c", residence.DisputedHome},
+			"never had members":          {never, never, "", residence.PresumedStandby},
+		} {
+			g := &group{id: "billing", source: offsetIn("orders", 100, -1), target: offsetIn("a.orders", 90, -1), targetInfo: c.onB}
+			g.observeSource(g.source, c.onA, p.now)
+			f.base.Scope.Homes = snapshot.DeclaredHomes{{Matches: func(string) bool { return c.declared != "" }, Clusters: []string{c.declared}}}
+			f.pair = f.viewOfPair([]*group{g}, p.now)
+			g.residence = f.residenceOf(g)
+			if g.residence.IsAway() != (name == "drill") {
+				t.Errorf("%s: away from home: %t", name, g.residence.IsAway())
+			}
+			got := g.residence.Target
+			if got != c.want || g.isWritten() != (c.want == residence.Standby || c.want == residence.PresumedStandby) {
+				t.Errorf("%s: role %d, want %d", name, got, c.want)
+			}
 		}
-		got := g.residence.Target
-		if got != c.want || g.isWritten() != (c.want == residence.Standby || c.want == residence.PresumedStandby) {
-			t.Errorf("%s: role %d, want %d", name, got, c.want)
-		}
-	}
+	})
 }
 
 // Only the round's first request of a kind is denied, so that the reads just before the commit cannot refuse it instead.
 func TestNothingIsWrittenAfterAFailedRead(t *testing.T) {
-	w := newTestFlow(t, 1)
-	w.a.commit("billing", 100)
-	w.b.commit("billing", 50)
-	w.checkpoint("billing", 60, 50)
-	for name, fault := range map[string]kfake.Fault{
-		"members":     {Keys: []kmsg.Key{kmsg.DescribeGroups}, Group: "billing", Err: kerr.GroupAuthorizationFailed, Count: 1},
-		"offsets":     {Keys: []kmsg.Key{kmsg.OffsetFetch}, Group: "billing", Err: kerr.GroupAuthorizationFailed, Count: 1},
-		"checkpoints": {Keys: []kmsg.Key{kmsg.Fetch}, Topic: checkpointsTopic, Err: kerr.TopicAuthorizationFailed, Count: 2}, // a read tries twice
-	} {
-		f := w.follow(plan.Options{})
-		w.b.Fault(fault)
-		if report := f.SyncOnce(t.Context()); len(report.Changes) > 0 {
-			t.Fatalf("%s: %+v", name, report.Changes)
+	fakekafka.Bubble(t, func(t *testing.T) {
+		w := newTestFlow(t, 1)
+		w.a.commit("billing", 100)
+		w.b.commit("billing", 50)
+		w.checkpoint("billing", 60, 50)
+		for name, fault := range map[string]kfake.Fault{
+			"members":     {Keys: []kmsg.Key{kmsg.DescribeGroups}, Group: "billing", Err: kerr.GroupAuthorizationFailed, Count: 1},
+			"offsets":     {Keys: []kmsg.Key{kmsg.OffsetFetch}, Group: "billing", Err: kerr.GroupAuthorizationFailed, Count: 1},
+			"checkpoints": {Keys: []kmsg.Key{kmsg.Fetch}, Topic: checkpointsTopic, Err: kerr.TopicAuthorizationFailed, Count: 2}, // a read tries twice
+		} {
+			f := w.follow(plan.Options{})
+			w.b.Fault(fault)
+			if report := f.SyncOnce(t.Context()); len(report.Changes) > 0 {
+				t.Fatalf("%s: %+v", name, report.Changes)
+			}
 		}
-	}
-	w.follow(plan.Options{}).expect(1, "billing", StateExact, 90)
+		w.follow(plan.Options{}).expect(1, "billing", StateExact, 90)
+	})
 }
 
 func TestRefusedCommitIsReportedAndRetried(t *testing.T) {
-	w := newTestFlow(t, 1)
-	w.a.commit("billing", 100)
-	w.b.commit("billing", 50)
-	f := w.follow(plan.Options{})
-	w.b.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.OffsetCommit}, Err: kerr.GroupAuthorizationFailed, Count: 1})
-	f.expect(0, "billing", StateReadOrCommitFailed, 50)
-	f.expect(idlePeriod/time.Second, "billing", StateExact, 90)
+	fakekafka.Bubble(t, func(t *testing.T) {
+		w := newTestFlow(t, 1)
+		w.a.commit("billing", 100)
+		w.b.commit("billing", 50)
+		f := w.follow(plan.Options{})
+		w.b.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.OffsetCommit}, Err: kerr.GroupAuthorizationFailed, Count: 1})
+		f.expect(0, "billing", StateReadOrCommitFailed, 50)
+		f.expect(idlePeriod/time.Second, "billing", StateExact, 90)
+	})
 }
 
 func TestRefusedCommitNeverLeavesAGroupExact(t *testing.T) {
@@ -341,12 +351,14 @@ func TestRefusedCommitNeverLeavesAGroupExact(t *testing.T) {
 }
 
 func TestFlowWithoutProofOfItsDirectionIsRefused(t *testing.T) {
-	w := &testFlow{t: t, now: time.Unix(1e9, 0)}
-	w.a, w.b = newTestCluster(t, "a", "b.orders", "b.checkpoints.internal", 1), newTestCluster(t, "b", "orders", "mm2-offset-syncs.a.internal", 1)
-	_, err := New(w.config(plan.Options{}))
-	if no, ok := errors.AsType[*plan.Refusal](err); !ok || no.Code != codes.WrongDirection {
-		t.Errorf("got %v, want %s", err, codes.WrongDirection)
-	}
+	fakekafka.Bubble(t, func(t *testing.T) {
+		w := &testFlow{t: t, now: time.Unix(1e9, 0)}
+		w.a, w.b = newTestCluster(t, "a", "b.orders", "b.checkpoints.internal", 1), newTestCluster(t, "b", "orders", "mm2-offset-syncs.a.internal", 1)
+		_, err := New(w.config(plan.Options{}))
+		if no, ok := errors.AsType[*plan.Refusal](err); !ok || no.Code != codes.WrongDirection {
+			t.Errorf("got %v, want %s", err, codes.WrongDirection)
+		}
+	})
 }
 
 func TestOneUnreadablePartitionFailsTheReadOfItsGroup(t *testing.T) {

@@ -69,7 +69,7 @@ func (s *testCluster) dial() {
 }
 
 func (s *testCluster) open(g wire.RequestGuard) *wire.Client {
-	c, err := wire.NewClient(wire.Config{Bootstrap: s.ListenAddrs(), Guard: g})
+	c, err := wire.NewClient(wire.Config{Bootstrap: s.ListenAddrs(), Guard: g, Dial: fakekafka.NetworkOf(s.t).DialContext})
 	must(s.t, err)
 	s.t.Cleanup(c.Close)
 	return c

@@ -35,7 +35,6 @@ type testPair struct {
 }
 
 func newTestPair(t *testing.T) *testPair {
-	t.Parallel()
 	p := &testPair{t: t, now: time.Now(), saved: map[string]*statefile.State{}}
 	p.a = newTestCluster(t, "a", "orders", syncsTopic, 1, kfake.SeedTopics(1, "b.orders", "b.checkpoints.internal"))
 	p.b = newTestCluster(t, "b", "orders", "mm2-offset-syncs.a.internal", 1, kfake.SeedTopics(1, "a.orders", checkpointsTopic))
@@ -153,112 +152,133 @@ func onB(remote, own int64) map[string]int64 {
 }
 
 func TestUndeclaredDrillIsNotCarriedHome(t *testing.T) {
-	p := newTestPair(t)
-	stop := p.a.run(onA(100, 150))
-	p.follow("")
-	p.expect("[100 150] [140 120] a->b exact")
-	stop()
-	stop = p.b.run(onB(200, 220))
-	p.expect("[100 150] [200 220] b->a refused")
-	p.follow("")
-	p.expect("[100 150] [200 220] b->a refused")
-	stop()
-	p.b.reset(onB(50, 50))
-	p.expect("[100 150] [50 50] a->b refused b->a refused")
-	p.assertLogged("(MM2D-318); declare its home")
-	for flow, want := range map[string]int64{"a->b": 120, "b->a": 60} {
-		if got := p.saved[flow].PackedGroups[0].TargetOffsets[0]; got != want {
-			t.Errorf("%s has saved %d, want %d", flow, got, want)
+	t.Parallel()
+	fakekafka.Bubble(t, func(t *testing.T) {
+		p := newTestPair(t)
+		stop := p.a.run(onA(100, 150))
+		p.follow("")
+		p.expect("[100 150] [140 120] a->b exact")
+		stop()
+		stop = p.b.run(onB(200, 220))
+		p.expect("[100 150] [200 220] b->a refused")
+		p.follow("")
+		p.expect("[100 150] [200 220] b->a refused")
+		stop()
+		p.b.reset(onB(50, 50))
+		p.expect("[100 150] [50 50] a->b refused b->a refused")
+		p.assertLogged("(MM2D-318); declare its home")
+		for flow, want := range map[string]int64{"a->b": 120, "b->a": 60} {
+			if got := p.saved[flow].PackedGroups[0].TargetOffsets[0]; got != want {
+				t.Errorf("%s has saved %d, want %d", flow, got, want)
+			}
 		}
-	}
-	p.b.run(onB(200, 220))
-	p.follow("", declaredOn("b"))
-	p.expect("[200 210] [200 220] b->a exact")
+		p.b.run(onB(200, 220))
+		p.follow("", declaredOn("b"))
+		p.expect("[200 210] [200 220] b->a exact")
+	})
 }
 
 func TestOwnersRewindIsNotUndone(t *testing.T) {
-	p := newTestPair(t)
-	p.a.run(onA(100, 150))()
-	p.follow("")
-	p.expect("[100 150] [140 120] a->b exact")
-	p.a.reset(onA(30, 40))
-	p.follow("", func(c *Config) { c.Selection.Options.AllowRewind = false })
-	p.expect("[30 40] [140 120] a->b ahead")
-	p.follow("")
-	p.expect("[30 40] [30 50] a->b exact")
+	t.Parallel()
+	fakekafka.Bubble(t, func(t *testing.T) {
+		p := newTestPair(t)
+		p.a.run(onA(100, 150))()
+		p.follow("")
+		p.expect("[100 150] [140 120] a->b exact")
+		p.a.reset(onA(30, 40))
+		p.follow("", func(c *Config) { c.Selection.Options.AllowRewind = false })
+		p.expect("[30 40] [140 120] a->b ahead")
+		p.follow("")
+		p.expect("[30 40] [30 50] a->b exact")
+	})
 }
 
 func TestNothingIsWrittenThatMirrorMakerWouldEcho(t *testing.T) {
-	p := newTestPair(t)
-	p.a.run(onA(100, 150))
-	p.follow("sync.group.offsets.enabled=true")
-	p.expect("[100 150] [140] a->b refused")
-	p.assertLogged("set sync.group.offsets.enabled = false for b->a")
-	p.follow("sync.group.offsets.enabled=true\nb->a.groups.exclude=billing")
-	p.expect("[100 150] [140 120] a->b exact")
+	t.Parallel()
+	fakekafka.Bubble(t, func(t *testing.T) {
+		p := newTestPair(t)
+		p.a.run(onA(100, 150))
+		p.follow("sync.group.offsets.enabled=true")
+		p.expect("[100 150] [140] a->b refused")
+		p.assertLogged("set sync.group.offsets.enabled = false for b->a")
+		p.follow("sync.group.offsets.enabled=true\nb->a.groups.exclude=billing")
+		p.expect("[100 150] [140 120] a->b exact")
+	})
 }
 
 func TestDrillIsNotCarriedHome(t *testing.T) {
-	p := newTestPair(t)
-	p.a.run(onA(100, 150))()
-	p.follow("", declaredOn("a"))
-	p.expect("[100 150] [140 120] a->b exact")
-	stop := p.b.run(onB(200, 220))
-	p.expect("[100 150] [200 220] a->b in-use b->a refused")
-	stop()
-	p.expect("[100 150] [200 220] a->b failed-over")
+	t.Parallel()
+	fakekafka.Bubble(t, func(t *testing.T) {
+		p := newTestPair(t)
+		p.a.run(onA(100, 150))()
+		p.follow("", declaredOn("a"))
+		p.expect("[100 150] [140 120] a->b exact")
+		stop := p.b.run(onB(200, 220))
+		p.expect("[100 150] [200 220] a->b in-use b->a refused")
+		stop()
+		p.expect("[100 150] [200 220] a->b failed-over")
 
-	p.follow("", declaredOn("a"), func(c *Config) {
-		c.AddMoves = func(s *snapshot.Snapshot) {
-			s.Flows[0].Moves = &snapshot.RecordedMoves{OnTarget: []string{"billing"}}
-			s.Flows[1].Moves = &snapshot.RecordedMoves{Returned: []string{"billing"}, IsReturnFlow: true}
-		}
+		p.follow("", declaredOn("a"), func(c *Config) {
+			c.AddMoves = func(s *snapshot.Snapshot) {
+				s.Flows[0].Moves = &snapshot.RecordedMoves{OnTarget: []string{"billing"}}
+				s.Flows[1].Moves = &snapshot.RecordedMoves{Returned: []string{"billing"}, IsReturnFlow: true}
+			}
+		})
+		p.expect("[200 210] [200 220] b->a exact")
 	})
-	p.expect("[200 210] [200 220] b->a exact")
 }
 
 func TestGroupOnBothClustersIsLeftAloneWhenOneSideStops(t *testing.T) {
-	p := newTestPair(t)
-	p.a.run(onA(100, 150))
-	stop := p.b.run(onB(50, 60))
-	p.follow("")
-	p.expect("[100 150] [50 60]")
-	stop()
-	p.now = p.now.Add(time.Hour)
-	p.expect("[100 150] [50 60] a->b refused")
-	p.assertLogged("billing lives on both clusters")
-	p.follow("", declaredOn("a", "b"))
-	p.expect("[100 150] [50 60]")
+	t.Parallel()
+	fakekafka.Bubble(t, func(t *testing.T) {
+		p := newTestPair(t)
+		p.a.run(onA(100, 150))
+		stop := p.b.run(onB(50, 60))
+		p.follow("")
+		p.expect("[100 150] [50 60]")
+		stop()
+		p.now = p.now.Add(time.Hour)
+		p.expect("[100 150] [50 60] a->b refused")
+		p.assertLogged("billing lives on both clusters")
+		p.follow("", declaredOn("a", "b"))
+		p.expect("[100 150] [50 60]")
+	})
 }
 
 func TestGroupWithoutConsumersIsFollowedOneWay(t *testing.T) {
-	p := newTestPair(t)
-	p.a.reset(onA(100, 130))
-	p.follow("")
-	p.expect("[100 130] [] a->b refused") // a group that was deleted on b leaves the same offsets
-	p.a.reset(onA(100, 150))
-	p.expect("[100 150] [140] a->b refused")
-	p.follow("", declaredOn("a"))
-	p.expect("[100 150] [140 120] a->b exact")
+	t.Parallel()
+	fakekafka.Bubble(t, func(t *testing.T) {
+		p := newTestPair(t)
+		p.a.reset(onA(100, 130))
+		p.follow("")
+		p.expect("[100 130] [] a->b refused") // a group that was deleted on b leaves the same offsets
+		p.a.reset(onA(100, 150))
+		p.expect("[100 150] [140] a->b refused")
+		p.follow("", declaredOn("a"))
+		p.expect("[100 150] [140 120] a->b exact")
+	})
 }
 
 func TestPartitionsWithoutACommitStartAtTheLogStart(t *testing.T) {
-	p := newTestPair(t)
-	stop := p.a.run(onA(-1, -1))
-	p.follow("", func(c *Config) { c.IsOneOfSeveral = false })
-	p.expect("[] []")
-	p.follow("")
-	p.expect("[] [0 0] a->b log-start")
-	stop()
+	t.Parallel()
+	fakekafka.Bubble(t, func(t *testing.T) {
+		p := newTestPair(t)
+		stop := p.a.run(onA(-1, -1))
+		p.follow("", func(c *Config) { c.IsOneOfSeveral = false })
+		p.expect("[] []")
+		p.follow("")
+		p.expect("[] [0 0] a->b log-start")
+		stop()
 
-	cut := kadm.Offsets{}
-	cut.AddOffset("orders", 0, 25, -1)
-	_, err := p.b.admin.DeleteRecords(t.Context(), cut)
-	must(t, err)
-	_, err = p.b.admin.CreatePartitions(t.Context(), 1, "orders")
-	must(t, err)
-	p.a.run(onA(-1, 150))
-	p.expect("[150] [140 25 0] a->b log-start")
+		cut := kadm.Offsets{}
+		cut.AddOffset("orders", 0, 25, -1)
+		_, err := p.b.admin.DeleteRecords(t.Context(), cut)
+		must(t, err)
+		_, err = p.b.admin.CreatePartitions(t.Context(), 1, "orders")
+		must(t, err)
+		p.a.run(onA(-1, 150))
+		p.expect("[150] [140 25 0] a->b log-start")
+	})
 }
 
 // withSavedState restarts a flow from its state file.
@@ -273,53 +293,62 @@ func (p *testPair) withSavedState(c *Config) {
 func TestRecordedFailbackEndsAFailover(t *testing.T) {
 	for name, isRestarted := range map[string]bool{"while follow runs": false, "while follow is stopped": true} {
 		t.Run(name, func(t *testing.T) {
-			p := newTestPair(t)
-			var returned []string
-			withHistory := func(c *Config) {
-				c.AddMoves = func(s *snapshot.Snapshot) {
-					s.Flows[0].Moves, s.Flows[1].Moves = &snapshot.RecordedMoves{Returned: returned}, &snapshot.RecordedMoves{OnTarget: returned}
+			t.Parallel()
+			fakekafka.Bubble(t, func(t *testing.T) {
+				p := newTestPair(t)
+				var returned []string
+				withHistory := func(c *Config) {
+					c.AddMoves = func(s *snapshot.Snapshot) {
+						s.Flows[0].Moves, s.Flows[1].Moves = &snapshot.RecordedMoves{Returned: returned}, &snapshot.RecordedMoves{OnTarget: returned}
+					}
 				}
-			}
-			p.a.run(onA(100, 150))()
-			p.follow("", withHistory)
-			p.expect("[100 150] [140 120] a->b exact")
+				p.a.run(onA(100, 150))()
+				p.follow("", withHistory)
+				p.expect("[100 150] [140 120] a->b exact")
 
-			p.b.run(onB(200, 220))()
-			p.a.run(onA(205, 215))()
-			returned = []string{"billing"}
-			if isRestarted {
+				p.b.run(onB(200, 220))()
+				p.a.run(onA(205, 215))()
+				returned = []string{"billing"}
+				if isRestarted {
+					p.follow("", withHistory, p.withSavedState)
+				}
+				p.expect("[205 215] [205 225] a->b exact")
+
+				// The failback does not explain later commits.
+				stop := p.b.run(onB(50, 60))
+				p.expect("[205 215] [50 60] a->b in-use b->a refused")
+				stop()
+				p.expect("[205 215] [50 60] a->b failed-over")
 				p.follow("", withHistory, p.withSavedState)
-			}
-			p.expect("[205 215] [205 225] a->b exact")
-
-			// The failback does not explain later commits.
-			stop := p.b.run(onB(50, 60))
-			p.expect("[205 215] [50 60] a->b in-use b->a refused")
-			stop()
-			p.expect("[205 215] [50 60] a->b failed-over")
-			p.follow("", withHistory, p.withSavedState)
-			p.expect("[205 215] [50 60] a->b failed-over")
+				p.expect("[205 215] [50 60] a->b failed-over")
+			})
 		})
 	}
 }
 
 func TestDoubtfulDeclarationCausesNoWrite(t *testing.T) {
-	p := newTestPair(t)
-	p.a.run(onA(100, 150))()
-	p.b.reset(onB(200, 220))
-	p.follow("", declaredOn("b"))
-	p.expect("[100 150] [200 220] b->a refused")
-	p.follow("", declaredOn("c"))
-	p.expect("[100 150] [200 220] a->b refused")
+	t.Parallel()
+	fakekafka.Bubble(t, func(t *testing.T) {
+		p := newTestPair(t)
+		p.a.run(onA(100, 150))()
+		p.b.reset(onB(200, 220))
+		p.follow("", declaredOn("b"))
+		p.expect("[100 150] [200 220] b->a refused")
+		p.follow("", declaredOn("c"))
+		p.expect("[100 150] [200 220] a->b refused")
+	})
 }
 
 func TestDrillWithoutMembersIsNotCarriedHome(t *testing.T) {
-	p := newTestPair(t)
-	p.a.reset(onA(100, 150))
-	drill := kadm.Offsets{}
-	drill.AddOffset("a.orders", 0, 200, 0)
-	drill.AddOffset("orders", 0, 220, 0)
-	fakekafka.Commit(t, p.b.admin, "billing", drill.Sorted()...)
-	p.follow("")
-	p.expect("[100 150] [200 220] b->a refused")
+	t.Parallel()
+	fakekafka.Bubble(t, func(t *testing.T) {
+		p := newTestPair(t)
+		p.a.reset(onA(100, 150))
+		drill := kadm.Offsets{}
+		drill.AddOffset("a.orders", 0, 200, 0)
+		drill.AddOffset("orders", 0, 220, 0)
+		fakekafka.Commit(t, p.b.admin, "billing", drill.Sorted()...)
+		p.follow("")
+		p.expect("[100 150] [200 220] b->a refused")
+	})
 }

@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
 )
 
 // soak lets groups commit, appear and disappear, while replication omits records and occasionally restarts. Each round simulates three
@@ -65,7 +67,9 @@ func soak(t testing.TB, groups int, partitions int32, rounds int, each func(roun
 
 func TestSoakSixSimulatedMinutes(t *testing.T) {
 	t.Parallel()
-	soak(t, 10, 1, 120, func(int) {})
+	fakekafka.Bubble(t, func(t *testing.T) {
+		soak(t, 10, 1, 120, func(int) {})
+	})
 }
 
 // BenchmarkTenHours logs the follower's memory after each simulated hour. Run it with -benchtime 1x -v -memprofilerate 4096.

@@ -5,6 +5,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kadm"
 
+	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
@@ -21,14 +22,16 @@ func TestTargetOffsetWithoutCommit(t *testing.T) {
 		"empty on the source":             {300, 290, StateExact},
 	} {
 		t.Run(name, func(t *testing.T) {
-			w := newTestFlow(t, 2)
-			cut := kadm.Offsets{}
-			cut.AddOffset("orders", 1, c.sourceStart, -1)
-			_, err := w.a.admin.DeleteRecords(t.Context(), cut)
-			must(t, err)
-			w.a.commit("billing", 150)
-			w.b.commit("billing", 140, c.onTarget)
-			w.follow(plan.Options{AllowRewind: true}).expect(2, "billing", c.want, 140, c.onTarget)
+			fakekafka.Bubble(t, func(t *testing.T) {
+				w := newTestFlow(t, 2)
+				cut := kadm.Offsets{}
+				cut.AddOffset("orders", 1, c.sourceStart, -1)
+				_, err := w.a.admin.DeleteRecords(t.Context(), cut)
+				must(t, err)
+				w.a.commit("billing", 150)
+				w.b.commit("billing", 140, c.onTarget)
+				w.follow(plan.Options{AllowRewind: true}).expect(2, "billing", c.want, 140, c.onTarget)
+			})
 		})
 	}
 }

@@ -3,6 +3,7 @@ package follow_test
 import (
 	"testing"
 
+	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
 	"github.com/mm2doctor/mm2doctor/translate/fetch"
 	"github.com/mm2doctor/mm2doctor/translate/follow"
 	"github.com/mm2doctor/mm2doctor/translate/operations"
@@ -10,10 +11,13 @@ import (
 
 // No offset sync shows the rewind, but the later ones show that the target has grown more than the source.
 func TestStoredTranslationCountsLaterRepeats(t *testing.T) {
-	w := follow.NewBusyTraffic(t)
-	w.Pause()
-	w.Consume()
-	w.RepeatWithoutSyncs(600)
-	w.Consume()
-	w.JudgePlan("without budget", planFailover(t, w, operations.Options{Budget: fetch.ReadBudget{Bytes: 1}}))
+	t.Parallel()
+	fakekafka.Bubble(t, func(t *testing.T) {
+		w := follow.NewBusyTraffic(t)
+		w.Pause()
+		w.Consume()
+		w.RepeatWithoutSyncs(600)
+		w.Consume()
+		w.JudgePlan("without budget", planFailover(t, w, operations.Options{Budget: fetch.ReadBudget{Bytes: 1}}))
+	})
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/diagnose"
+	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/session"
@@ -31,15 +32,18 @@ func findsTooManyDuplicates(t *testing.T, w follow.Traffic, files ...*operations
 }
 
 func TestBusyStateExplainsOffsetsBesideGroupOffsetSync(t *testing.T) {
-	w := follow.NewBusyTraffic(t)
-	w.Consume()
-	w.Checkpoint(600)
-	if !findsTooManyDuplicates(t, w) {
-		t.Fatal("the limit is kept even without the state file")
-	}
-	if findsTooManyDuplicates(t, w, &operations.ProofFile{Path: w.StateFile()}) {
-		t.Error("a group that follow keeps at its offset sync is reported")
-	}
+	t.Parallel()
+	fakekafka.Bubble(t, func(t *testing.T) {
+		w := follow.NewBusyTraffic(t)
+		w.Consume()
+		w.Checkpoint(600)
+		if !findsTooManyDuplicates(t, w) {
+			t.Fatal("the limit is kept even without the state file")
+		}
+		if findsTooManyDuplicates(t, w, &operations.ProofFile{Path: w.StateFile()}) {
+			t.Error("a group that follow keeps at its offset sync is reported")
+		}
+	})
 }
 
 // The two share translations, ledgers and fetched records, so this is also for the race detector.

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
 	"github.com/mm2doctor/mm2doctor/internal/input"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/session"
@@ -30,7 +31,6 @@ func ForEachTraffic(t *testing.T, run func(testing.TB, Traffic)) {
 
 // NewBusyTraffic returns an undisturbed flow in which billing is at an offset sync.
 func NewBusyTraffic(t *testing.T) Traffic {
-	t.Parallel()
 	w := newTrafficFlow(t, 1)
 	w.play(3)
 	if e := w.stored("billing"); e.Verdict != exactness.AtOffsetSync {
@@ -94,7 +94,8 @@ func (w Traffic) Open() *session.Session {
 	const settings = "clusters=a,b\na.bootstrap.servers=%s\nb.bootstrap.servers=%s\na->b.enabled=true\n" +
 		"sync.group.offsets.enabled=true\nemit.heartbeats.enabled=false\nreplication.factor=1\n"
 	path := w.writeFile("mm2.properties", fmt.Appendf(nil, settings, w.a.ListenAddrs()[0], w.b.ListenAddrs()[0]))
-	s, err := session.Open(w.t.Context(), session.Config{Options: input.Options{Files: []string{path}}, Timeout: time.Minute})
+	s, err := session.Open(w.t.Context(), session.Config{Options: input.Options{Files: []string{path}}, Timeout: time.Minute,
+		Dial: fakekafka.NetworkOf(w.t).DialContext})
 	must(w.t, err)
 	w.t.Cleanup(func() { s.Close() })
 	s.Request.Now = func() time.Time { return w.now }

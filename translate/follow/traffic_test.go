@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
 	"github.com/mm2doctor/mm2doctor/fixtures/support/pace"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
@@ -27,9 +28,11 @@ func forEachTrafficSeed(t *testing.T, run func(*trafficFlow)) {
 		seed := *firstTrafficSeed + n
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()
-			w := newTrafficFlow(t, seed)
-			defer func() { t.Log("\n", &w.log) }()
-			run(w)
+			fakekafka.Bubble(t, func(t *testing.T) {
+				w := newTrafficFlow(t, seed)
+				defer func() { t.Log("\n", &w.log) }()
+				run(w)
+			})
 		})
 	}
 }

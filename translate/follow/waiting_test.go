@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
 	"github.com/mm2doctor/mm2doctor/fixtures/support/pace"
 )
 
@@ -23,7 +24,9 @@ func TestWaiting(t *testing.T) {
 		seed := *firstWaitingSeed + n
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()
-			newWaitingPair(t, rand.New(rand.NewPCG(seed, 0))).play()
+			fakekafka.Bubble(t, func(t *testing.T) {
+				newWaitingPair(t, rand.New(rand.NewPCG(seed, 0))).play()
+			})
 		})
 	}
 }
@@ -31,10 +34,12 @@ func TestWaiting(t *testing.T) {
 // A known failure, which causes no gap: after two restarts of MirrorMaker 2, replicas are taken for target-only records.
 func TestRestartsCanCauseAFalseHold(t *testing.T) {
 	t.Parallel()
-	w := newWaitingPair(t, rand.New(rand.NewPCG(50797, 0)))
-	w.isDisturbed = true
-	w.play()
-	w.assertLogged("Offset 43 skips nothing")
+	fakekafka.Bubble(t, func(t *testing.T) {
+		w := newWaitingPair(t, rand.New(rand.NewPCG(50797, 0)))
+		w.isDisturbed = true
+		w.play()
+		w.assertLogged("Offset 43 skips nothing")
+	})
 }
 
 func (w *waitingPair) play() {
