@@ -5,6 +5,7 @@ import (
 	"runtime"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
@@ -49,24 +50,26 @@ func (b oneLargeBatch) page(_ context.Context, _ kafka.TopicPartition, from int6
 
 func TestOversizedBatchesStayWithinThePool(t *testing.T) {
 	t.Parallel()
-	batch := make(oneLargeBatch, 50_000) // 16 bytes a record
-	for i := range batch {
-		batch[i].Offset = int64(i)
-	}
-	var pool recordPool
-	peak, budget := 0, ReadBudget{}.newTracker(0)
-	pool.run(250, maxSearches, func() {}, func(_ int, memory *lease) {
-		a := &allowance{budget: budget, memory: memory, left: 1 << 30}
-		for range 2 { // source, then target
-			if _, _, err := newCache(kafka.TopicPartition{}, batch, firstPageBytes, maxCachedRecords/16).read(t.Context(), 0, 10, a); err != nil {
-				t.Error(err)
+	synctest.Test(t, func(t *testing.T) {
+		batch := make(oneLargeBatch, 50_000) // 16 bytes a record
+		for i := range batch {
+			batch[i].Offset = int64(i)
+		}
+		var pool recordPool
+		peak, budget := 0, ReadBudget{}.newTracker(0)
+		pool.run(250, maxSearches, func() {}, func(_ int, memory *lease) {
+			a := &allowance{budget: budget, memory: memory, left: 1 << 30}
+			for range 2 { // source, then target
+				if _, _, err := newCache(kafka.TopicPartition{}, batch, firstPageBytes, maxCachedRecords/16).read(t.Context(), 0, 10, a); err != nil {
+					t.Error(err)
+				}
+				pool.mu.Lock()
+				peak = max(peak, pool.held)
+				pool.mu.Unlock()
 			}
-			pool.mu.Lock()
-			peak = max(peak, pool.held)
-			pool.mu.Unlock()
+		})
+		if limit := maxSharedRecords + maxCachedRecords; peak > limit {
+			t.Errorf("%d records (%d MB) were held; the stated limits add up to %d", peak, peak*48>>20, limit)
 		}
 	})
-	if limit := maxSharedRecords + maxCachedRecords; peak > limit {
-		t.Errorf("%d records (%d MB) were held; the stated limits add up to %d", peak, peak*48>>20, limit)
-	}
 }
