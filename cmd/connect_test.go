@@ -75,11 +75,7 @@ func startConnectWorker(t *testing.T, pair *demo.ClusterPair) string {
 }
 
 func TestConnectPasswordIsNeitherPrintedNorStored(t *testing.T) {
-	pair, err := demo.StartScenario(t.Context(), "healthy", false)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer pair.Close()
+	pair := startDemoClusters(t, "healthy", false)
 	t.Chdir(t.TempDir())
 	addr := startConnectWorker(t, pair)
 	for _, command := range []string{

@@ -229,7 +229,7 @@ func TestEndOfADrillGivesWayToAFailover(t *testing.T) {
 
 func TestFailoverKnowsTheRewindThatADrillHasSeen(t *testing.T) {
 	d := newDrillEstate(t, false)
-	time.Sleep(time.Second) // the times are compared in whole seconds
+	time.Sleep(time.Until(time.Now().Truncate(time.Second).Add(time.Second))) // the times are compared in whole seconds
 	d.commit("a", "on-a", "orders", 20)
 	d.expect(0, "", d.wave("drill", "--drill")...)
 	d.expectOffsets("b", "on-a", "a.orders=10 orders=50")

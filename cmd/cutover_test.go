@@ -16,6 +16,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/cmd/internal/cutovercmd"
 	"github.com/mm2doctor/mm2doctor/cmd/internal/exit"
+	"github.com/mm2doctor/mm2doctor/fixtures/support/pace"
 	"github.com/mm2doctor/mm2doctor/internal/demo"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/cutover"
@@ -99,7 +100,7 @@ func lateTopic(ts *testscript.TestScript, _ bool, args []string) {
 	defer client.Close()
 	create := kmsg.CreateTopicsRequest{Topics: []kmsg.CreateTopicsRequestTopic{{Topic: args[0], NumPartitions: 1, ReplicationFactor: 1}}}
 	var out bytes.Buffer
-	err = runWave(s.ctx, &out, slices.Concat(args[1:], []string{"--deadline", "1m"}), func(e cutover.Event) {
+	err = runWave(s.ctx, &out, slices.Concat(args[1:], []string{"--deadline", patience}), func(e cutover.Event) {
 		if e.Kind == cutover.EventWaiting {
 			_, err := create.RequestWith(s.ctx, client)
 			ts.Check(cmp.Or(err, client.ProduceSync(s.ctx, &kgo.Record{Topic: args[0], Value: []byte("new")}).FirstErr()))
@@ -120,7 +121,7 @@ func stalls(ts *testscript.TestScript, _ bool, args []string) {
 	ts.Check(err)
 	defer producer.Close()
 	var out bytes.Buffer
-	for deadline := time.Second; deadline < 2*time.Minute; deadline *= 2 {
+	for deadline := time.Second; deadline < pace.Patience; deadline *= 2 {
 		out.Reset()
 		observations := 0
 		err := runWave(s.ctx, &out, slices.Concat(args[2:], []string{"--deadline", deadline.String()}), func(e cutover.Event) {

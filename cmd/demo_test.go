@@ -129,8 +129,8 @@ func TestDemoKeepCutover(t *testing.T) {
 			check = line
 		}
 	}
-	script := cd + " && $(" + check + " | grep -o 'mm2doctor cutover run.*') --yes --quiet-period 200ms --deadline 2m" +
-		" && mm2doctor cutover run wave-1 mm2.properties --reverse --yes --quiet-period 200ms --deadline 2m"
+	script := cd + " && $(" + check + " | grep -o 'mm2doctor cutover run.*') --yes --quiet-period 200ms --deadline " + patience +
+		" && mm2doctor cutover run wave-1 mm2.properties --reverse --yes --quiet-period 200ms --deadline " + patience
 	b, err := exec.Command("sh", "-c", script).CombinedOutput()
 	if err != nil || !strings.Contains(string(b), "groups moved from") {
 		t.Errorf("%s: %v\n%s", script, err, b)
@@ -175,10 +175,10 @@ func TestDemoKeep(t *testing.T) {
 		}
 		return bytes.Count(b, []byte("\n"))
 	}
-	before, deadline := beats(), time.Now().Add(30*time.Second)
+	before, deadline := beats(), time.Now().Add(pace.Patience)
 	for beats() == before {
 		if time.Now().After(deadline) {
-			t.Fatal("no heartbeat within 30 s")
+			t.Fatal("no new heartbeat")
 		}
 		time.Sleep(500 * time.Millisecond)
 	}

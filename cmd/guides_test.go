@@ -12,9 +12,9 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/mm2doctor/mm2doctor/fixtures/support/golden"
+	"github.com/mm2doctor/mm2doctor/fixtures/support/pace"
 	"github.com/mm2doctor/mm2doctor/internal/demo"
 )
 
@@ -176,7 +176,7 @@ func (r *reader) run(command string) (exitCode int, screen string) {
 	if needsTerminal && !strings.Contains(command, "--dry-run") {
 		command += " --quiet-period 1s"
 	}
-	ctx, cancel := context.WithTimeout(r.t.Context(), 2*time.Minute)
+	ctx, cancel := context.WithTimeout(r.t.Context(), pace.Patience)
 	defer cancel()
 	c := exec.CommandContext(ctx, "sh", "-c", "exec 2>&1 "+command)
 	c.Dir = r.dir

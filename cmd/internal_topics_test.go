@@ -18,6 +18,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
 	"github.com/mm2doctor/mm2doctor/fixtures/support/meter"
+	"github.com/mm2doctor/mm2doctor/fixtures/support/pace"
 	"github.com/mm2doctor/mm2doctor/formatters"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/term"
@@ -121,7 +122,7 @@ func TestWatchAndItsStateFileShareOnePass(t *testing.T) {
 	t.Parallel()
 	a, b, properties := startPaddedPair(t)
 	state := filepath.Join(t.TempDir(), "state.json")
-	ctx, stop := context.WithTimeout(t.Context(), 2*time.Minute)
+	ctx, stop := context.WithTimeout(t.Context(), pace.Patience)
 	defer stop()
 	log := &watchLog{stop: stop}
 	root := newRoot(&term.Streams{In: strings.NewReader(""), Out: log, Err: io.Discard, Env: func(string) string { return "" }})

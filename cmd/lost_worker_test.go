@@ -7,20 +7,14 @@ import (
 	"os"
 	"strings"
 	"testing"
-
-	"github.com/mm2doctor/mm2doctor/internal/demo"
 )
 
 func TestFailoverAfterTheWorkerIsLost(t *testing.T) {
-	pair, err := demo.StartScenario(t.Context(), "healthy", false)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer pair.Close()
+	pair := startDemoClusters(t, "healthy", false)
 	t.Chdir(t.TempDir())
 	worker := httptest.NewServer(httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: startConnectWorker(t, pair)}))
 	defer worker.Close()
-	input := " --timeout 2s --connect-url http://admin:hunter2@" + worker.Listener.Addr().String()
+	input := " --connect-url http://admin:hunter2@" + worker.Listener.Addr().String()
 	expect := func(command string, texts ...string) {
 		t.Helper()
 		code, out, errs := run(strings.Fields(command)...)

@@ -13,12 +13,11 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/rogpeppe/go-internal/txtar"
 
 	"github.com/mm2doctor/mm2doctor/cmd/internal/exit"
-	"github.com/mm2doctor/mm2doctor/internal/demo"
+	"github.com/mm2doctor/mm2doctor/fixtures/support/pace"
 )
 
 var (
@@ -177,23 +176,6 @@ func newWorkspace(t *testing.T) *workspace {
 	return d
 }
 
-func startDemoClusters(t *testing.T, scenario string, isFixed bool) *demo.ClusterPair {
-	pair, err := demo.StartScenario(t.Context(), scenario, isFixed)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(pair.Close)
-	// On a busy machine a page takes so long that MirrorMaker 2 would seem to be down.
-	heartbeatsEnded := make(chan error)
-	go func() { heartbeatsEnded <- pair.EmitHeartbeats(t.Context()) }()
-	t.Cleanup(func() {
-		if err := <-heartbeatsEnded; err != nil {
-			t.Error(err)
-		}
-	})
-	return pair
-}
-
 func connectWorker(dir string) http.Handler {
 	mux := http.NewServeMux()
 	mux.HandleFunc("/{$}", func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, `{"version": "3.9.1"}`) })
@@ -228,7 +210,7 @@ func (d *workspace) run(t *testing.T, line string) (exitCode int, screen string)
 			line += " --no-wait"
 		}
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
+	ctx, cancel := context.WithTimeout(t.Context(), pace.Patience)
 	defer cancel()
 	out := &verdictWaiter{found: func() {}}
 	keepsFollowing := strings.HasPrefix(line, "mm2doctor follow mm2") && !strings.Contains(line, "--once")
@@ -236,7 +218,7 @@ func (d *workspace) run(t *testing.T, line string) (exitCode int, screen string)
 		line, out.found = "exec "+strings.ReplaceAll(line, ":9464", ":0"), cancel
 	}
 	c := exec.CommandContext(ctx, "sh", "-c", `PATH=$DESK:$PATH; aws() { sh aws.sh "$@"; }; `+line)
-	c.Dir, c.Env, c.WaitDelay, c.Stdout, c.Stderr = d.dir, d.env, 10*time.Second, out, out
+	c.Dir, c.Env, c.WaitDelay, c.Stdout, c.Stderr = d.dir, d.env, pace.Patience, out, out
 	c.Cancel = func() error { return c.Process.Signal(os.Interrupt) }
 	if _ = c.Run(); errors.Is(ctx.Err(), context.DeadlineExceeded) { // other failures show in the exit code
 		t.Errorf("%s: timed out", line)

@@ -28,7 +28,7 @@ func TestFollowStartsDuringAnOutage(t *testing.T) {
 	restore := e.cutOff("a")
 	e.expect(3, "cluster a", "follow", "--dry-run", "--once", "--timeout", "100ms")
 
-	log, metrics := e.serve("follow", "--yes", "--journal", e.journal, "--interval", "100ms", "--timeout", "5s")
+	log, metrics := e.serve("follow", "--yes", "--journal", e.journal, "--interval", "100ms")
 	e.await(log, "BROKEN: not following.*--flow a:b")
 	e.await(metrics, `(?s)follow_up\{flow=""\} 0.*mm2doctor_up\{flow=""\} 0`)
 	e.expectOffsets("b", "on-a", "")

@@ -46,14 +46,17 @@ func (e *twoFlows) throttleOrders() {
 
 var blamesABroker = regexp.MustCompile(`BROKEN|unreachable|not respond|failed|could not be`)
 
-// The wait is longer than --timeout, and than the silence for which a broker is blamed.
+// A throttled read waits for longer than --timeout, and than the silence for which a broker is blamed. Both values are as high as a service
+// allows: after 10 s, it ends a round that is held back.
+const throttledTimeout, throttledBudget = "8s", "9s"
+
 func TestThrottledTranslateEndsAsAnExhaustedBudget(t *testing.T) {
 	e := newTwoFlows(t)
 	e.throttleOrders()
 	saved := filepath.Join(t.TempDir(), "plan.json")
 	code, out, errs := run("translate", e.config, "--flow", "a:b", "--topic", "orders", "-o", "text", "-o", "json="+saved,
-		"--read-budget", "6s", "--timeout", "2s", "--read-rate", "5MB")
-	isExplained := strings.Count(errs, `a quota on cluster "a" throttles`) == 1 && strings.Contains(errs, "budget of 6s is exhausted")
+		"--read-budget", throttledBudget, "--timeout", throttledTimeout, "--read-rate", "5MB")
+	isExplained := strings.Count(errs, `a quota on cluster "a" throttles`) == 1 && strings.Contains(errs, "budget of "+throttledBudget+" is exhausted")
 	if code != 0 || !isExplained || !strings.Contains(out, "--read-rate 5MB") {
 		t.Errorf("exit %d\n%s%s", code, out, errs)
 	}
@@ -67,7 +70,7 @@ func TestThrottledFollowWritesLowerBounds(t *testing.T) {
 	e := newTwoFlows(t)
 	e.throttleOrders()
 	log, metrics := e.serve("follow", "--yes", "--journal", e.journal, "--flow", "a:b", "--topic", "orders",
-		"--read-budget", "3s", "--timeout", "2s", "-o", "json")
+		"--read-budget", throttledBudget, "--timeout", throttledTimeout, "-o", "json")
 	e.await(metrics, `(?s)follow_up\{flow="a->b"\} 1.*failed_rounds_total\{flow="a->b"\} 0`)
 	e.await(log, `a quota on cluster "a" throttles`)
 	e.expectOffsets("b", "on-a", "a.orders=1")
@@ -80,7 +83,7 @@ func TestThrottledFollowWritesLowerBounds(t *testing.T) {
 func TestWatchReportsItsReadRate(t *testing.T) {
 	e := newTwoFlows(t)
 	e.padOrders()
-	log, metrics := e.serve("watch", "--records", "--read-rate", "1KB", "--read-budget", "3s", "--timeout", "2s")
+	log, metrics := e.serve("watch", "--records", "--read-rate", "1KB", "--read-budget", throttledBudget, "--timeout", throttledTimeout)
 	e.await(log, `has reached the --read-rate of 1KB/s`)
 	e.await(metrics, `read_bytes_total\{alias="a",topics="user"\} [1-9].*\n.*topics="internal"\} [1-9]`)
 	e.await(metrics, `read_wait_seconds_total\{alias=".",reason="read_rate"\} [1-9]`)

@@ -25,6 +25,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/cmd/internal/exit"
 	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
+	"github.com/mm2doctor/mm2doctor/fixtures/support/pace"
 	"github.com/mm2doctor/mm2doctor/internal/demo"
 )
 
@@ -73,6 +74,20 @@ func startRunningPair(ctx context.Context, scenario string, isFixed bool) (*runn
 		cancel()
 		return <-ended
 	})}, nil
+}
+
+// startDemoClusters starts a runningPair for the rest of a test.
+func startDemoClusters(t *testing.T, scenario string, isFixed bool) *demo.ClusterPair {
+	p, err := startRunningPair(t.Context(), scenario, isFixed)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() {
+		if err := p.stop(); err != nil {
+			t.Error(err)
+		}
+	})
+	return p.ClusterPair
 }
 
 func pair(ts *testscript.TestScript, _ bool, args []string) {
@@ -139,20 +154,21 @@ func interrupted(ts *testscript.TestScript, _ bool, args []string) {
 	}
 	p := scriptEnvOf(ts).proxies[args[0]]
 	var out, errs bytes.Buffer
-	c := exec.Command(path, args[1:]...)
+	// The request that hangs outlasts the watchdog, so only the interrupt can end the command in time.
+	c := exec.Command(path, append(args[1:], "--timeout", (2*pace.Patience).String())...)
 	c.Dir, c.Stdout, c.Stderr = ts.MkAbs("."), &out, &errs
 	ts.Check(c.Start())
 	select {
 	case <-p.reached:
-	case <-time.After(20 * time.Second):
+	case <-time.After(pace.Patience):
 		c.Process.Kill()
 		ts.Fatalf("the proxy was never reached\n%s", errs.String())
 	}
-	at := time.Now()
+	watchdog := time.AfterFunc(pace.Patience, func() { c.Process.Kill() })
 	ts.Check(c.Process.Signal(syscall.SIGINT))
 	_ = c.Wait()
-	if took := time.Since(at); took > 5*time.Second {
-		ts.Fatalf("ended %v after the interrupt", took)
+	if !watchdog.Stop() {
+		ts.Fatalf("%v goes on waiting for the broker after an interrupt", args[1:])
 	}
 	if got := c.ProcessState.ExitCode(); got != exit.Interrupted || out.Len() > 0 || !strings.Contains(errs.String(), "interrupted") {
 		ts.Fatalf("exit %d\n%s\n%s", got, out.String(), errs.String())
@@ -176,7 +192,7 @@ func interruptedPipe(ts *testscript.TestScript, path string, args []string) {
 	ts.Check(c.Process.Signal(syscall.SIGINT))
 	select {
 	case <-ended:
-	case <-time.After(10 * time.Second):
+	case <-time.After(pace.Patience):
 		c.Process.Kill()
 		ts.Fatalf("%v goes on reading the pipe after an interrupt", args)
 	}
@@ -295,7 +311,7 @@ func TestPairOfAScriptEmitsHeartbeats(t *testing.T) {
 	defer p.stop()
 	next := kgo.NewOffset().AtEnd()
 	consumer := fakekafka.Client(t, p.TargetAddrs, kgo.ConsumeTopics("heartbeats"), kgo.ConsumeResetOffset(next))
-	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	ctx, cancel := context.WithTimeout(t.Context(), pace.Patience)
 	defer cancel()
 	if fetched := consumer.PollRecords(ctx, 1); fetched.NumRecords() == 0 {
 		t.Errorf("no new heartbeat: %v", fetched.Err())

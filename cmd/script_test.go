@@ -58,6 +58,8 @@ func setUpScript(t *testing.T) func(*testscript.Env) error {
 	return func(e *testscript.Env) error {
 		s := &scriptEnv{ctx: t.Context(), proxies: map[string]*proxy{}}
 		e.Values[scriptEnvKey{}] = s
+		e.Setenv("PATIENCE", patience)
+		e.Setenv("HANG_LIMIT", hangLimit)
 		e.Defer(func() {
 			if err := s.close(); err != nil {
 				t.Error(err)

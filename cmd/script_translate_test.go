@@ -18,6 +18,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"github.com/mm2doctor/mm2doctor/fixtures/support/pace"
 	"github.com/mm2doctor/mm2doctor/fixtures/support/schemas"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -68,7 +69,7 @@ func commit(ts *testscript.TestScript, _ bool, args []string) {
 	defer c.Close()
 	part, err := strconv.ParseInt(args[3], 10, 32)
 	ts.Check(err)
-	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
+	ctx, cancel := context.WithTimeout(context.Background(), pace.Patience)
 	defer cancel()
 	if args[4] == "none" {
 		_, err := c.DeleteOffsets(ctx, args[1], kadm.TopicsSet{args[2]: {int32(part): {}}})
@@ -88,7 +89,7 @@ func committed(ts *testscript.TestScript, _ bool, args []string) {
 	defer c.Close()
 	part, err := strconv.ParseInt(args[3], 10, 32)
 	ts.Check(err)
-	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
+	ctx, cancel := context.WithTimeout(context.Background(), pace.Patience)
 	defer cancel()
 	r, err := c.FetchOffsets(ctx, args[1])
 	if !errors.Is(err, kerr.GroupIDNotFound) {
@@ -149,7 +150,7 @@ func interrupts(ts *testscript.TestScript, _ bool, args []string) {
 	ts.Check(c.Start())
 	select {
 	case <-p.reached:
-	case <-time.After(2 * time.Minute):
+	case <-time.After(pace.Patience):
 		c.Process.Kill()
 		ts.Fatalf("the proxy was never reached\n%s%s", out.String(), errs.String())
 	}

@@ -23,7 +23,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/cmd/internal/exit"
 	"github.com/mm2doctor/mm2doctor/cmd/internal/output"
 	"github.com/mm2doctor/mm2doctor/cmd/internal/translatecmd"
-	"github.com/mm2doctor/mm2doctor/internal/demo"
+	"github.com/mm2doctor/mm2doctor/fixtures/support/pace"
 )
 
 const markedLogin = "admin:MARKED0"
@@ -41,11 +41,7 @@ type markedInputs struct {
 }
 
 func newMarkedInputs(t *testing.T) markedInputs {
-	pair, err := demo.StartScenario(t.Context(), "healthy", false)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(pair.Close)
+	pair := startDemoClusters(t, "healthy", false)
 	archive, err := txtar.ParseFile("testdata/marked_secrets.inputs")
 	if err != nil {
 		t.Fatal(err)
@@ -231,7 +227,7 @@ func watchOnce(t *testing.T, c *exec.Cmd) {
 	if c.Stderr = c.Stdout; err != nil || c.Start() != nil {
 		t.Fatalf("watch did not start: %v", err)
 	}
-	defer time.AfterFunc(time.Minute, func() { _ = c.Process.Kill() }).Stop()
+	defer time.AfterFunc(pace.Patience, func() { _ = c.Process.Kill() }).Stop()
 	log, screen := bufio.NewReader(pipe), ""
 	for !regexp.MustCompile(`Z [A-Z]{5,}`).MatchString(screen) {
 		line, err := log.ReadString('\n')

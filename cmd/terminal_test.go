@@ -6,6 +6,8 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"github.com/mm2doctor/mm2doctor/fixtures/support/pace"
 )
 
 // onTerminal runs a command on a pseudo-terminal and types text at the first prompt ("^C" interrupts). It returns all output,
@@ -41,7 +43,7 @@ func onTerminal(c *exec.Cmd, text string) (string, error) {
 			}
 		}
 	}()
-	timer := time.AfterFunc(60*time.Second, func() { c.Process.Kill() })
+	timer := time.AfterFunc(pace.Patience, func() { c.Process.Kill() })
 	defer timer.Stop()
 	_ = c.Wait()
 	<-done

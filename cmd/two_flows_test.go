@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -18,6 +19,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
+	"github.com/mm2doctor/mm2doctor/fixtures/support/pace"
 	"github.com/mm2doctor/mm2doctor/formatters"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/term"
@@ -150,7 +152,8 @@ func (e *twoFlows) serve(args ...string) (log, metrics func() string) {
 	var running sync.WaitGroup
 	running.Go(func() {
 		root := newRoot(&term.Streams{Out: out, Err: out, Env: os.Getenv})
-		root.SetArgs(append(args, e.config, "--state-out", e.state, "--listen", "127.0.0.1:0"))
+		// The services have a short --timeout by default. A later flag overrides an earlier one.
+		root.SetArgs(slices.Concat(args[:1], []string{"--timeout", patience}, args[1:], []string{e.config, "--state-out", e.state, "--listen", "127.0.0.1:0"}))
 		fmt.Fprintln(out, root.ExecuteContext(e.Context()))
 	})
 	e.Cleanup(running.Wait)
@@ -167,7 +170,7 @@ func (e *twoFlows) serve(args ...string) (log, metrics func() string) {
 
 func (e *twoFlows) await(read func() string, pattern string) (match string) {
 	e.Helper()
-	ctx, cancel := context.WithTimeout(e.Context(), 30*time.Second)
+	ctx, cancel := context.WithTimeout(e.Context(), pace.Patience)
 	defer cancel()
 	for wanted := regexp.MustCompile(pattern); match == ""; time.Sleep(10 * time.Millisecond) {
 		if match = wanted.FindString(read()); ctx.Err() != nil {
@@ -214,7 +217,7 @@ func TestTwoFlowsOutlastALostCluster(t *testing.T) {
 		_, err := admin.CreatePartitions(t.Context(), 1, "orders", "a.orders", "b.orders") // in which no group has a commit
 		e.check(err)
 	}
-	log, metrics := e.serve("follow", "--yes", "--journal", e.journal, "--interval", "100ms", "--timeout", "5s")
+	log, metrics := e.serve("follow", "--yes", "--journal", e.journal, "--interval", "100ms")
 	e.await(metrics, `follow_up\{flow="a->b"\} 1\n.*follow_up\{flow="b->a"\} 1`)
 	e.expectHealthy(metrics)
 	e.expectOffsets("b", "on-a", "a.orders=30 a.orders=0 orders=50 orders=0")
