@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
+	"github.com/mm2doctor/mm2doctor/fixtures/support/pace"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 	"github.com/mm2doctor/mm2doctor/translate/compare"
 	"github.com/mm2doctor/mm2doctor/translate/history"
@@ -47,7 +48,7 @@ func TestRecordsBeforeAFailbackHaveNotExpired(t *testing.T) {
 
 func startCluster(t *testing.T) (*kfake.Cluster, *cluster) {
 	k := fakekafka.Start(t, kfake.SeedTopics(200, "enriched", "orders"))
-	client, err := wire.NewClient(wire.Config{Bootstrap: k.ListenAddrs(), Timeout: 5 * time.Second, Alias: "a"})
+	client, err := wire.NewClient(wire.Config{Bootstrap: k.ListenAddrs(), Timeout: pace.Patience, Alias: "a"})
 	must(t, err)
 	t.Cleanup(client.Close)
 	return k, &cluster{alias: "a", client: client}
