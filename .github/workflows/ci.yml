@@ -23,6 +23,18 @@ jobs:
         env:
           MM2DOCTOR_CI_VULNDB: https://vuln.go.dev
 
+  macos:
+    runs-on: macos-latest
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
+        with:
+          go-version: 1.26.x
+      - run: go test ./...
+
   systems:
     strategy:
       fail-fast: false
