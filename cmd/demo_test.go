@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/mm2doctor/mm2doctor/fixtures/support/host"
 	"github.com/mm2doctor/mm2doctor/fixtures/support/pace"
 	"github.com/mm2doctor/mm2doctor/internal/demo"
 )
@@ -113,6 +114,7 @@ const inconclusiveScenario = "target-ahead-of-checkpoint"
 // The run that cutover check suggests ends, although g-active has a consumer that only the demo can stop. So does the way
 // back, on which g-late-head has committed past a transaction marker.
 func TestDemoKeepCutover(t *testing.T) {
+	host.Need(t, host.Shell(), host.Signals())
 	t.Parallel()
 	c := exec.Command("mm2doctor", "demo", "healthy", "--keep")
 	out, err := c.StdoutPipe()
@@ -139,6 +141,7 @@ func TestDemoKeepCutover(t *testing.T) {
 
 // With --keep, the printed commands work against the running clusters, MirrorMaker 2 keeps writing heartbeats, and an interrupt cleans up.
 func TestDemoKeep(t *testing.T) {
+	host.Need(t, host.Shell(), host.Signals())
 	t.Parallel()
 	c := exec.Command("mm2doctor", "demo", "negative-lag", "--keep")
 	out, err := c.StdoutPipe()

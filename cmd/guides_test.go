@@ -3,7 +3,6 @@ package cmd
 import (
 	"bufio"
 	"context"
-	"errors"
 	"fmt"
 	"os"
 	"os/exec"
@@ -14,6 +13,7 @@ import (
 	"testing"
 
 	"github.com/mm2doctor/mm2doctor/fixtures/support/golden"
+	"github.com/mm2doctor/mm2doctor/fixtures/support/host"
 	"github.com/mm2doctor/mm2doctor/fixtures/support/pace"
 	"github.com/mm2doctor/mm2doctor/internal/demo"
 )
@@ -45,6 +45,7 @@ var guides = map[string]guide{
 
 // TestGuideScreens runs the command of each console block in the manual, and compares the output. -update rewrites it.
 func TestGuideScreens(t *testing.T) {
+	host.Need(t, host.Shell())
 	t.Parallel()
 	if testing.Short() {
 		t.Skip("it starts demo clusters for each guide")
@@ -199,10 +200,8 @@ func (r *reader) run(command string) (exitCode int, screen string) {
 // converse runs a command on a terminal, does what it asks for, and returns what stays on the screen.
 func (r *reader) converse(ctx context.Context, c *exec.Cmd) (screen string) {
 	const eraseLine = "\r\x1b[K"
+	host.Need(r.t, host.Terminal())
 	terminal, err := startOnTerminal(c)
-	if errors.Is(err, errors.ErrUnsupported) {
-		r.t.Skip(err)
-	}
 	r.must(err)
 	defer terminal.Close()
 

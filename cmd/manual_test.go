@@ -17,6 +17,7 @@ import (
 	"github.com/rogpeppe/go-internal/txtar"
 
 	"github.com/mm2doctor/mm2doctor/cmd/internal/exit"
+	"github.com/mm2doctor/mm2doctor/fixtures/support/host"
 	"github.com/mm2doctor/mm2doctor/fixtures/support/pace"
 )
 
@@ -46,6 +47,7 @@ var nonZeroExits = map[string]int{
 
 // The commands of each page run in order in a shell, against a separate pair of healthy clusters per page.
 func TestManualCommandsRun(t *testing.T) {
+	host.Need(t, host.Shell(), host.Signals())
 	t.Parallel()
 	if testing.Short() {
 		t.Skip("the scripts run the same commands")
@@ -81,6 +83,7 @@ func TestManualCommandsRun(t *testing.T) {
 // The commands of all code pages run against one pair of healthy clusters. Their grep filters are dropped, since they match only if there
 // is a problem.
 func TestCodePageCommandsRun(t *testing.T) {
+	host.Need(t, host.Shell(), host.Signals())
 	if testing.Short() {
 		t.Skip("the scripts run the same commands")
 	}

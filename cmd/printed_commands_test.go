@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
+	"github.com/mm2doctor/mm2doctor/fixtures/support/host"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -57,9 +58,7 @@ func TestFixesRepeatTheInputsOfTheRun(t *testing.T) {
 // The worker is behind a proxy with a path, a private CA and a password that a URL would have to escape.
 func TestPrintedCommandsReachASecuredWorker(t *testing.T) {
 	t.Parallel()
-	if _, err := exec.LookPath("curl"); err != nil {
-		t.Skip("printed commands need curl")
-	}
+	host.Need(t, host.Shell("curl"))
 	const password = "MARKED/#?@%"
 	in := newMarkedInputs(t)
 	proxy := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

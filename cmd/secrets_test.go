@@ -23,6 +23,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/cmd/internal/exit"
 	"github.com/mm2doctor/mm2doctor/cmd/internal/output"
 	"github.com/mm2doctor/mm2doctor/cmd/internal/translatecmd"
+	"github.com/mm2doctor/mm2doctor/fixtures/support/host"
 	"github.com/mm2doctor/mm2doctor/fixtures/support/pace"
 )
 
@@ -181,10 +182,11 @@ func TestMarkedSecretsAppearNowhere(t *testing.T) {
 				}
 				rejectMarked(t, command, screen)
 			}
+			defer rejectMarkedInFiles(t, dir)
 			if tt.isWatched {
+				host.Need(t, host.Signals())
 				watchOnce(t, in.command(t, dir, "watch "+tt.input+" --listen 127.0.0.1:0 --state watched"))
 			}
-			rejectMarkedInFiles(t, dir)
 		})
 	}
 }

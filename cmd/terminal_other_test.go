@@ -3,12 +3,12 @@
 package cmd
 
 import (
-	"errors"
-	"fmt"
 	"os"
 	"os/exec"
+
+	"github.com/mm2doctor/mm2doctor/fixtures/support/host"
 )
 
 func startOnTerminal(*exec.Cmd) (*os.File, error) {
-	return nil, fmt.Errorf("a pseudo terminal is only opened on Linux: %w", errors.ErrUnsupported)
+	return nil, host.Terminal()
 }

@@ -5,10 +5,12 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/mm2doctor/mm2doctor/fixtures/support/host"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 )
 
 func TestPastedStepDoesNotRunItsUndo(t *testing.T) {
+	host.Need(t, host.Shell("bash"))
 	step := &finding.FixStep{
 		Text:        "print the group's state; echo title",
 		Command:     "echo done",

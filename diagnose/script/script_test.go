@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/mm2doctor/mm2doctor/fixtures/support/host"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/shell"
 )
@@ -31,9 +32,7 @@ func exists(name string) shell.Condition {
 // writeFix writes fix.sh into a new working directory.
 func writeFix(t *testing.T, steps ...finding.FixStep) *finding.Fix {
 	t.Helper()
-	if _, err := exec.LookPath("bash"); err != nil {
-		t.Skip("scripts need bash")
-	}
+	host.Need(t, host.Shell("bash"))
 	t.Chdir(t.TempDir())
 	fix := &finding.Fix{Text: steps[0].Text, Steps: steps}
 	if err := Write("fix.sh", fix.Text, fix); err != nil {
@@ -42,11 +41,11 @@ func writeFix(t *testing.T, steps ...finding.FixStep) *finding.Fix {
 	return fix
 }
 
-// run runs a script without its pauses, and with the functions in $STUBS. Its output must contain wantOutput,
-// and the steps must have logged wantLog.
+// run runs a script without its pauses, with SECONDS standing still, and with the functions in $STUBS. Its output must
+// contain wantOutput, and the steps must have logged wantLog.
 func run(t *testing.T, path, answers, wantOutput, wantLog string) string {
 	t.Helper()
-	bash := exec.CommandContext(t.Context(), "bash", "-c", `sleep() { :; }; eval "$STUBS"; . ./`+path)
+	bash := exec.CommandContext(t.Context(), "bash", "-c", `sleep() { :; }; unset SECONDS; SECONDS=0; eval "$STUBS"; . ./`+path)
 	bash.Stdin = strings.NewReader(answers)
 	out, err := bash.CombinedOutput()
 	log, _ := os.ReadFile("log") // missing if no step ran

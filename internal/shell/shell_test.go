@@ -7,13 +7,13 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/mm2doctor/mm2doctor/fixtures/support/host"
 )
 
 // bash returns the words of the standard output, followed by "failed" unless the exit code is 0.
 func bash(t *testing.T, args ...string) string {
-	if _, err := exec.LookPath("bash"); err != nil {
-		t.Skip(err)
-	}
+	host.Need(t, host.Shell("bash"))
 	out, err := exec.CommandContext(t.Context(), "bash", args...).Output()
 	if err != nil {
 		out = append(out, " failed"...)
