@@ -15,8 +15,8 @@ import (
 
 // The values of --timeout and --deadline. These flags apply to all clusters at once, so a short value fails a healthy one on a loaded machine.
 var (
-	// patience is for a command that is not meant to run into its limit. Scripts have it as $PATIENCE. It does not slow down a test with a
-	// dead cluster: an address that refuses from the start fails at once, and a broker that dies is given up after 15 s.
+	// patience is for a command that is not meant to run into its limit. Scripts have it as $PATIENCE. A broker that refuses or drops
+	// connections is given up after 15 s at most, whatever the limit.
 	patience = pace.Patience.String()
 	// hangLimit is for a command that must run into its limit, after it has read from a healthy cluster. Scripts have it as $HANG_LIMIT.
 	hangLimit = "15s"

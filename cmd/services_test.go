@@ -105,7 +105,7 @@ func TestFailoverWaitsForACommitOfFollow(t *testing.T) {
 		return fmt.Sprintf("ready, %d journals", len(w.LastMove().Journals))
 	}
 	e.await(progress, "^ready")
-	time.Sleep(300 * time.Millisecond)
+	time.Sleep(300 * time.Millisecond) // nothing may happen, so there is no event to wait for; a slow machine cannot fail this
 	if got := progress(); got != "ready, 0 journals" {
 		t.Errorf("while follow commits, the failover is %s", got)
 	}
