@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"runtime/debug"
 	"strings"
 	"testing"
 	"time"
@@ -97,6 +98,7 @@ func startPaddedPair(t *testing.T) (a, b *meteredCluster, properties string) {
 }
 
 func TestCommandsReadInternalTopicsOnce(t *testing.T) {
+	memoryLimit := debug.SetMemoryLimit(-1)
 	t.Parallel()
 	for _, command := range []string{
 		"diagnose FILE --records",
@@ -114,6 +116,9 @@ func TestCommandsReadInternalTopicsOnce(t *testing.T) {
 				t.Errorf("exit code %d\n%s%s", exitCode, out, errs)
 			}
 			expectOnePass(t, a, b)
+			if limit := debug.SetMemoryLimit(-1); limit != memoryLimit {
+				t.Errorf("a command has limited the memory of all tests to %d bytes; see pace.Configure", limit)
+			}
 		})
 	}
 }

@@ -55,13 +55,16 @@ func commandWords(text string) (words []string) {
 	return words
 }
 
-// acceptedCommands saves building a parser again for a command that an earlier screen had.
-var acceptedCommands sync.Map
+// acceptedCommands saves building a parser again for a command that an earlier screen had, if only with other ports.
+var (
+	acceptedCommands sync.Map
+	loopbackPort     = regexp.MustCompile(`127\.0\.0\.1:\d{4,5}\b`)
+)
 
 // checkPrintedCommands gives each command on a screen to the parser. Every run of a script goes through it.
 func checkPrintedCommands(screen string) (errs error) {
 	for _, words := range printedCommands(screen) {
-		key := fmt.Sprintf("%q", words)
+		key := loopbackPort.ReplaceAllString(fmt.Sprintf("%q", words), "127.0.0.1:PORT")
 		if _, isAccepted := acceptedCommands.Load(key); isAccepted {
 			continue
 		}

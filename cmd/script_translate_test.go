@@ -59,7 +59,7 @@ func unseen(ts *testscript.TestScript, _ bool, args []string) {
 func admin(ts *testscript.TestScript, name string) *kadm.Client {
 	p := scriptEnvOf(ts).pair
 	addrs := map[string][]string{"A": p.SourceAddrs, "B": p.TargetAddrs}[name]
-	c, err := kgo.NewClient(kgo.SeedBrokers(addrs...))
+	c, err := kgo.NewClient(kgo.SeedBrokers(addrs...), kgo.DisableClientMetrics()) // which each client would compress with megabytes of buffers
 	ts.Check(err)
 	return kadm.NewClient(c)
 }
