@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/mm2doctor/mm2doctor/fixtures/support/host"
 	"github.com/mm2doctor/mm2doctor/fixtures/support/pace"
 	"github.com/mm2doctor/mm2doctor/internal/demo"
 )
@@ -113,6 +114,7 @@ const inconclusiveScenario = "target-ahead-of-checkpoint"
 // The run that cutover check suggests ends, although g-active has a consumer that only the demo can stop. So does the way
 // back, on which g-late-head has committed past a transaction marker.
 func TestDemoKeepCutover(t *testing.T) {
+	host.Need(t, host.Shell(), host.Signals())
 	t.Parallel()
 	c := exec.Command("mm2doctor", "demo", "healthy", "--keep")
 	out, err := c.StdoutPipe()
@@ -129,8 +131,8 @@ func TestDemoKeepCutover(t *testing.T) {
 			check = line
 		}
 	}
-	script := cd + " && $(" + check + " | grep -o 'mm2doctor cutover run.*') --yes --quiet-period 200ms --deadline 2m" +
-		" && mm2doctor cutover run wave-1 mm2.properties --reverse --yes --quiet-period 200ms --deadline 2m"
+	script := cd + " && $(" + check + " | grep -o 'mm2doctor cutover run.*') --yes --quiet-period 200ms --deadline " + patience +
+		" && mm2doctor cutover run wave-1 mm2.properties --reverse --yes --quiet-period 200ms --deadline " + patience
 	b, err := exec.Command("sh", "-c", script).CombinedOutput()
 	if err != nil || !strings.Contains(string(b), "groups moved from") {
 		t.Errorf("%s: %v\n%s", script, err, b)
@@ -139,6 +141,7 @@ func TestDemoKeepCutover(t *testing.T) {
 
 // With --keep, the printed commands work against the running clusters, MirrorMaker 2 keeps writing heartbeats, and an interrupt cleans up.
 func TestDemoKeep(t *testing.T) {
+	host.Need(t, host.Shell(), host.Signals())
 	t.Parallel()
 	c := exec.Command("mm2doctor", "demo", "negative-lag", "--keep")
 	out, err := c.StdoutPipe()
@@ -175,10 +178,10 @@ func TestDemoKeep(t *testing.T) {
 		}
 		return bytes.Count(b, []byte("\n"))
 	}
-	before, deadline := beats(), time.Now().Add(30*time.Second)
+	before, deadline := beats(), time.Now().Add(pace.Patience)
 	for beats() == before {
 		if time.Now().After(deadline) {
-			t.Fatal("no heartbeat within 30 s")
+			t.Fatal("no new heartbeat")
 		}
 		time.Sleep(500 * time.Millisecond)
 	}

@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"runtime/debug"
 	"strings"
 	"testing"
 	"time"
@@ -18,6 +19,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/fixtures/support/fakekafka"
 	"github.com/mm2doctor/mm2doctor/fixtures/support/meter"
+	"github.com/mm2doctor/mm2doctor/fixtures/support/pace"
 	"github.com/mm2doctor/mm2doctor/formatters"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/term"
@@ -96,6 +98,7 @@ func startPaddedPair(t *testing.T) (a, b *meteredCluster, properties string) {
 }
 
 func TestCommandsReadInternalTopicsOnce(t *testing.T) {
+	memoryLimit := debug.SetMemoryLimit(-1)
 	t.Parallel()
 	for _, command := range []string{
 		"diagnose FILE --records",
@@ -113,6 +116,9 @@ func TestCommandsReadInternalTopicsOnce(t *testing.T) {
 				t.Errorf("exit code %d\n%s%s", exitCode, out, errs)
 			}
 			expectOnePass(t, a, b)
+			if limit := debug.SetMemoryLimit(-1); limit != memoryLimit {
+				t.Errorf("a command has limited the memory of all tests to %d bytes; see pace.Configure", limit)
+			}
 		})
 	}
 }
@@ -121,7 +127,7 @@ func TestWatchAndItsStateFileShareOnePass(t *testing.T) {
 	t.Parallel()
 	a, b, properties := startPaddedPair(t)
 	state := filepath.Join(t.TempDir(), "state.json")
-	ctx, stop := context.WithTimeout(t.Context(), 2*time.Minute)
+	ctx, stop := context.WithTimeout(t.Context(), pace.Patience)
 	defer stop()
 	log := &watchLog{stop: stop}
 	root := newRoot(&term.Streams{In: strings.NewReader(""), Out: log, Err: io.Discard, Env: func(string) string { return "" }})
