@@ -4,9 +4,9 @@ set -uo pipefail
 
 # say KIND TEXT prints an annotation that is not attached to a file or line.
 say() {
-  local text=${2//'%'/'%25'}
-  text=${text//$'\r'/'%0D'}
-  echo "::$1 title=mm2doctor check::${text//$'\n'/'%0A'}"
+  local text=${2//'%'/%25} # bash 3.2 of macOS would print quotes around a replacement
+  text=${text//$'\r'/%0D}
+  echo "::$1 title=mm2doctor check::${text//$'\n'/%0A}"
 }
 
 refuse() {
