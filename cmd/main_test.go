@@ -9,6 +9,7 @@ import (
 	"runtime/debug"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/mm2doctor/mm2doctor/fixtures/support/pace"
 )
@@ -21,6 +22,10 @@ var (
 	// hangLimit is for a command that must run into its limit, after it has read from a healthy cluster. Scripts have it as $HANG_LIMIT.
 	hangLimit = "15s"
 )
+
+// interruptLimit is how long a command may take to end after an interrupt. It is below the 15 s after which a command gives up on a broker
+// by itself.
+const interruptLimit = 12 * time.Second
 
 // TestMain puts a freshly built mm2doctor first on the PATH. The tests start it over a thousand times, and the test binary, which could
 // stand in for it, takes twice as long to initialize its packages.

@@ -164,7 +164,7 @@ func interrupted(ts *testscript.TestScript, _ bool, args []string) {
 		c.Process.Kill()
 		ts.Fatalf("the proxy was never reached\n%s", errs.String())
 	}
-	watchdog := time.AfterFunc(pace.Patience, func() { c.Process.Kill() })
+	watchdog := time.AfterFunc(interruptLimit, func() { c.Process.Kill() })
 	ts.Check(c.Process.Signal(syscall.SIGINT))
 	_ = c.Wait()
 	if !watchdog.Stop() {
