@@ -20,6 +20,8 @@ type RecordedMoves struct {
 	ProducedOnTarget []string `json:"producedOnTarget,omitempty"`
 	// Unconfirmed lists the moves, in either direction, that may have been drills.
 	Unconfirmed []UnconfirmedMove `json:"unconfirmed,omitempty"`
+	// LeftBehind has what is known of the records that failovers, in either direction, have left behind, oldest first.
+	LeftBehind []LeftBehind `json:"leftBehind,omitempty"`
 	// Dir is where the waves were read, if that is not cutover's default. It is a path of one host, so it is not stored.
 	Dir string `json:"-"`
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
 	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
@@ -32,8 +33,20 @@ func AbsentRecords(row flow.GroupPartition) loss.Absent {
 	if from > commit {
 		absent.Deleted.Min = 0 // auto.offset.reset decides whether the group would get them even on the source
 	}
-	absent.Dropped = absent.Dropped.Or(missingFromEmptyTarget(row, from))
+	absent.Dropped = HolesOf(row).LeftBehind.WithoutReplayed(absent.Dropped, from).Or(missingFromEmptyTarget(row, from))
 	return absent
+}
+
+// LeftBehindAmong returns how many of a group's dropped records failovers have left behind, and the last of those
+// failovers. That is nil if there are no such records.
+func LeftBehindAmong(row flow.GroupPartition, dropped loss.Count) (records int64, _ *snapshot.LeftBehind) {
+	from := max(row.SourceOffset().OrZero(), row.SourcePartition().OrZero().Start.OrZero())
+	ranges := HolesOf(row).LeftBehind.NotReplayed()
+	if records = ranges.Explain(dropped, from); records == 0 {
+		return 0, nil
+	}
+	tp := kafka.TopicPartition{Topic: row.Topic, Partition: row.Part}
+	return records, row.Flow.Moves.LeftAt(row.Flow.Source, tp, ranges[len(ranges)-1].Source.Start)
 }
 
 func withComparison(row flow.GroupPartition, absent loss.Absent, c *snapshot.RecordComparison) loss.Absent {

@@ -22,8 +22,10 @@ func HolesOf(row flow.GroupPartition) loss.Holes {
 			return &loss.Holes{}
 		}
 		target := proof.Range{End: row.TargetEnd().ValueOr(flow.UnboundedOffset)}
-		counted := countedHolesCache.PerFlow(row.Flow, countedHoles)[kafka.TopicPartition{Topic: row.Topic, Partition: row.Part}]
+		tp := kafka.TopicPartition{Topic: row.Topic, Partition: row.Part}
+		counted := countedHolesCache.PerFlow(row.Flow, countedHoles)[tp]
 		e := loss.Evidence{Source: source, Target: target, Counted: counted, Excuse: row.HoleExcuse()}
+		e.LeftBehind = row.Flow.Moves.NeverReplicated(row.Flow.Source, tp)
 		e.ToleratesErrors = row.SourceConnector().ToleratesErrors()
 		if summary := row.SyncSummary().OrZero(); summary != nil {
 			e.Syncs, e.Tracked = syncsAroundHoles(row, *summary, ranges.LogEnds{Source: source.End, Target: target.End}), summary.Holes

@@ -5,6 +5,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
 	"github.com/mm2doctor/mm2doctor/internal/offset/account"
 	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
@@ -47,6 +48,10 @@ func DescribeObstacle(row flow.GroupPartition, o *Obstacle) string {
 		verb, unfinished, jumped = "may be", "may not have caught up", "may have jumped"
 	}
 	if o.Kind == TargetOnlyRecords {
+		if left := f.Moves.LeftAt(f.Target, kafka.TopicPartition{Topic: row.TargetTopicName, Partition: row.Part}, o.Safe); left != nil {
+			return fmt.Sprintf("%s %s past records that %s left behind in %s-%d, from offset %d on",
+				subject, verb, finding.NameFailover(left), row.TargetTopicName, row.Part, o.Safe)
+		}
 		return fmt.Sprintf("%s %s past target-only records: %s-%d has records from offset %d on that are not on %s",
 			subject, verb, row.TargetTopicName, row.Part, o.Safe, f.Source)
 	}

@@ -82,6 +82,8 @@ type Obstacle struct {
 	Skipped Count `json:"skipped"`
 	// Duplicates is how many more duplicates a group gets if it starts at the safe offset instead of at Proposed.
 	Duplicates Count `json:"duplicates"`
+	// LeftBehind is set if the records at the safe offset are those that a failover has left behind.
+	LeftBehind *LeftBehind `json:"-"`
 }
 
 // Count is a number of records that is only known to lie between Min and Max, both inclusive.
@@ -111,7 +113,9 @@ func (a *Account) Settle(p Proposal) Settlement {
 		p.Before, p.ConsumedLost = before, 0
 		return a.Settle(p)
 	}
-	return Settlement{safe, a.describe(p, safe.Value(), obstacle.Kind)}
+	described := a.describe(p, safe.Value(), obstacle.Kind)
+	described.LeftBehind = a.leftBehindAt(p, safe)
+	return Settlement{safe, described}
 }
 
 // certify has package proof check an offset, and adds the doubts about the evidence, which that package takes as true.
@@ -141,7 +145,8 @@ func (a *Account) withoutOutdatedAssumptions(c proof.Certificate, safe proof.Off
 
 // uncontradicted lowers an earlier result to the first target-only record that was since found in its assumed range.
 func (a *Account) uncontradicted(before proof.Stored) proof.Stored {
-	if before.Level != proof.Assumed || before.Assumptions&proof.AssumeConsumedEarlier != 0 {
+	const passesTargetOnly = proof.AssumeConsumedEarlier | proof.AssumeLeftBehindNotNeeded
+	if before.Level != proof.Assumed || before.Assumptions&passesTargetOnly != 0 {
 		return before
 	}
 	for _, g := range a.gaps {

@@ -55,3 +55,55 @@ func (s *Survey) limitToReplicated(g gap, claims []proof.Claim) []proof.Claim {
 	}
 	return claims
 }
+
+// markFailover recognizes the gap that holds what the failover has left behind.
+func (s *Survey) markFailover(g *gap) {
+	end := s.Failover.SourceEnd
+	g.isAtFailover = s.Failover.HasHappened && s.canCompare() && g.origins.Start <= end && end <= g.origins.End
+	if !g.isAtFailover {
+		return
+	}
+	g.hasNoOrigins = g.origins.Len() == 0 || s.source.IsRead(g.origins) && !s.sourceIsCompacted
+	for r := range s.source.Records(g.origins) {
+		g.hasNoOrigins = g.hasNoOrigins && r.Kind != proof.Committed
+	}
+}
+
+// LeftBehind describes the records that a failover has left on the log to which a group returns.
+type LeftBehind struct {
+	Range proof.Range
+	// IsLocated is set if Range holds nothing else. Otherwise it may also have records whose counterparts were deleted.
+	IsLocated bool
+	// Records counts those in Range, and Unread those of them that the group has not consumed.
+	Records, Unread Count
+	// Passed is where the group can resume if it does not need them. Another obstacle may hold it there.
+	Passed Settlement
+}
+
+// leftBehindAt returns nil unless the records that keep a proposal at the offset safe are those that the failover has left
+// behind.
+func (a *Account) leftBehindAt(p Proposal, safe proof.Offset) *LeftBehind {
+	g, isRefused := a.refusedGapAt(safe.Value())
+	if !isRefused || !g.isAtFailover {
+		return nil
+	}
+	left := &LeftBehind{Range: g.Range}
+	for _, e := range proof.EntriesFrom(a.ledger.Entries(), g.Start) {
+		if e.Target.Start <= left.Range.Start { // the first part of the gap may have been replicated
+			left.Range.Start = max(left.Range.Start, e.Target.End)
+		}
+	}
+	if !left.Range.Contains(safe.Value()) {
+		return nil
+	}
+
+	upToEnd := p
+	upToEnd.Offset = min(p.Offset, g.End)
+	left.IsLocated = g.hasNoOrigins
+	left.Unread = a.describe(upToEnd, safe.Value(), proof.Unaccounted).Skipped
+	left.Records = Count{Min: max(left.Unread.Min, g.targetOnly), Max: left.Range.Len()}
+
+	p.Before = safe.Stored().AssumingUpTo(upToEnd.Offset, proof.AssumeLeftBehindNotNeeded)
+	left.Passed = a.Settle(p)
+	return left
+}

@@ -36,6 +36,10 @@ type gap struct {
 	hasOverrun bool
 	overrun    overrun
 
+	// isAtFailover is set if the gap lies between the records that were replicated before a failover, and those that
+	// came back. hasNoOrigins is then set if the source is seen to have no record for it.
+	isAtFailover, hasNoOrigins bool
+
 	// hasTargetOnly is set if the record at firstTargetOnly is known not to come from the source.
 	hasTargetOnly   bool
 	firstTargetOnly int64

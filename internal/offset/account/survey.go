@@ -276,6 +276,7 @@ func (s *Survey) assessWith(isUsed func(proof.Entry) bool) *Account {
 	for _, g := range gaps {
 		if g.Len() > 0 || g.isRewind() {
 			s.describe(&g, a.ledger, checker)
+			s.markFailover(&g)
 			a.gaps = append(a.gaps, g)
 		}
 	}

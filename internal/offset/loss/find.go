@@ -19,7 +19,9 @@ type Evidence struct {
 	Tracked []Hole
 	// Counted are holes in which records were counted earlier. They outlast the compaction of their offset syncs.
 	Counted []Hole
-	Excuse  Excuse
+	// LeftBehind has what failovers have left on the source, if replication was made to go on above it.
+	LeftBehind LeftBehind
+	Excuse     Excuse
 	// ToleratesErrors is set for errors.tolerance=all. A hole of any size may then be a rejected record.
 	ToleratesErrors bool
 }
@@ -55,7 +57,9 @@ func Find(e Evidence) Holes {
 			}
 		}
 	}
-	return newHoles(all, e.Excuse, e.ToleratesErrors && e.Excuse.ExpectsEveryRecord())
+	holes := Holes{LeftBehind: e.LeftBehind.within(all), Excuse: e.Excuse}
+	holes.toleratesErrors = e.ToleratesErrors && e.Excuse.ExpectsEveryRecord()
+	return holes.with(all)
 }
 
 // isDivisible reports whether each counted offset holds a record, so that the count holds for any part of the hole.
@@ -87,7 +91,7 @@ func (e Evidence) usableCounts(pairs []proof.OffsetPair) (usable []Hole) {
 	sorted := slices.SortedStableFunc(slices.Values(e.Counted), func(a, b Hole) int {
 		return cmp.Or(cmp.Compare(shown(b), shown(a)), cmp.Compare(b.Counted.Len(), a.Counted.Len()))
 	})
-	for _, h := range sorted {
+	for _, h := range append(e.LeftBehind.knownHoles(), sorted...) { // the history locates them best
 		isInLogs := h.Source.End <= e.Source.End && h.Target.End <= e.Target.End
 		isInconclusive := !h.isDivisible() && !h.IsConfirmed() && h.Unexplained() > 0
 		hidesFinerHoles := isInconclusive && slices.ContainsFunc(pairs, h.surrounds)

@@ -10,6 +10,8 @@ import (
 type Holes struct {
 	All    []Hole // in the order of the target log
 	Excuse Excuse
+	// LeftBehind has the parts of the holes that failovers explain.
+	LeftBehind LeftBehind
 
 	// suspects leaves out what is taken for transaction markers, which is nearly every hole of a transactional partition.
 	suspects []Hole
@@ -18,13 +20,16 @@ type Holes struct {
 	toleratesErrors bool
 }
 
-func newHoles(all []Hole, excuse Excuse, toleratesErrors bool) Holes {
-	hs := Holes{All: all, Excuse: excuse, toleratesErrors: toleratesErrors}
+// with returns the same partition with these holes.
+func (hs Holes) with(all []Hole) Holes {
+	hs.All, hs.suspects = all, nil
 	hs.hasMarkers = slices.ContainsFunc(all, func(h Hole) bool { return h.EmptyOffsets() > 0 })
-	isPlain := !hs.hasMarkers && (excuse == NoExcuse || slices.ContainsFunc(all, Hole.wasRead))
+	// A count that the history gives says nothing about markers elsewhere in the partition.
+	wasSampled := func(h Hole) bool { return h.wasRead() && hs.LeftBehind.OffsetsIn(h) < h.Size() }
+	isPlain := !hs.hasMarkers && (hs.Excuse == NoExcuse || slices.ContainsFunc(all, wasSampled))
 	for _, h := range all {
-		mayBeRejected := toleratesErrors && h.Target.End > 0
-		isUnusual := excuse != Compaction && (isPlain || mayBeRejected || h.ExceedsMarkers())
+		mayBeRejected := hs.toleratesErrors && h.Target.End > 0
+		isUnusual := hs.Excuse != Compaction && (isPlain || mayBeRejected || h.ExceedsMarkers())
 		if isUnusual || h.IsConfirmed() {
 			hs.suspects = append(hs.suspects, h)
 		}

@@ -36,7 +36,7 @@ func (hs Holes) Settle(r Reading) Holes {
 	if r.countSuspects(all, hs.AreSmallOnesHarmless() && !r.IsThorough) && r.IsThorough {
 		r.countFrom(all, r.Log.End-hs.recentOffsets())
 	}
-	return newHoles(all, hs.Excuse, hs.toleratesErrors)
+	return hs.with(all)
 }
 
 // recentOffsets is how much of the end of a transactional log a thorough count reads, if a group has yet to consume it.

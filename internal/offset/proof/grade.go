@@ -78,6 +78,7 @@ const (
 	AssumeStoredLevelRight
 	AssumeEarlierReplicator
 	AssumeUnknownProducerIsLater
+	AssumeLeftBehindNotNeeded
 )
 
 // Suspect has the assumptions that a sign in the logs speaks against.
@@ -174,6 +175,11 @@ var assumptionTexts = [...]struct{ name, sentence, skipCondition string }{
 		"unknown-producer",
 		"a producer that has written to the target, and is not MirrorMaker 2, has no record in the unread ranges",
 		"another producer of the target has records in the unread ranges",
+	},
+	{
+		"left-behind",
+		"the group does not need the records that the failover left behind (--accept pass-left-behind)",
+		"a group needs the records that the failover left behind",
 	},
 }
 

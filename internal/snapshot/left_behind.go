@@ -1,0 +1,131 @@
+package snapshot
+
+import (
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
+)
+
+// LeftBehind is what the history knows of the records that had not been replicated when groups failed over: where they
+// lie, where they were saved, and what has become of them.
+type LeftBehind struct {
+	Wave       string `json:"wave"`
+	From       string `json:"from"` // the cluster that was lost, and has them
+	To         string `json:"to"`
+	FailedOver int64  `json:"failedOver"` // Unix ms
+
+	Ranges []LeftRange `json:"ranges,omitempty"` // sorted by topic and partition
+	// IsCounted is set if all topics of the failover were compared, so that there are no other such records.
+	IsCounted bool `json:"counted,omitempty"`
+	// Files are the exports that have records of Ranges.
+	Files []string `json:"files,omitempty"`
+	// Passed lists the groups that were moved back to offsets above records that they had not consumed, by name.
+	Passed []PassedRecords `json:"passed,omitempty"`
+	Replay ReplayAnswer    `json:"replay,omitempty"`
+}
+
+// LeftRange is the part of a LeftBehind that lies in one partition.
+type LeftRange struct {
+	Topic     string `json:"topic"`
+	Partition int32  `json:"partition"`
+	loss.LeftRange
+	IsSaved bool `json:"saved,omitempty"`
+	// StaysBehind is set once replication has to go on above the range. That is so after a failback if the topic has the
+	// same name on both clusters, since the records that came back follow the range.
+	StaysBehind bool `json:"staysBehind,omitempty"`
+	// The IDs of the topic on both clusters at the failback (KIP-516); either may be empty.
+	TopicID, TargetTopicID string `json:"-"`
+}
+
+// PassedRecords counts the records that a group has skipped.
+type PassedRecords struct {
+	Group   string     `json:"group"`
+	Records loss.Count `json:"records"`
+}
+
+// ReplayAnswer is what the operator has said about producing the exported records again. It is empty until then.
+type ReplayAnswer string
+
+const (
+	Replayed       ReplayAnswer = "replayed"
+	ReplayDeclined ReplayAnswer = "declined"
+)
+
+// Records counts the records in all ranges.
+func (l *LeftBehind) Records() (sum loss.Count) {
+	for _, r := range l.Ranges {
+		sum = sum.Plus(r.Records)
+	}
+	return sum
+}
+
+// IsSaved reports whether every range is in an export.
+func (l *LeftBehind) IsSaved() bool {
+	return !slices.ContainsFunc(l.Ranges, func(r LeftRange) bool { return !r.IsSaved })
+}
+
+// HasFailedBack reports whether a failback has left any of the ranges behind for good.
+func (l *LeftBehind) HasFailedBack() bool {
+	return slices.ContainsFunc(l.Ranges, func(r LeftRange) bool { return r.StaysBehind })
+}
+
+// OffersReplay reports whether groups lack records that a replay could give them. l may be nil.
+func (l *LeftBehind) OffersReplay() bool { return l != nil && len(l.Passed) > 0 && len(l.Ranges) > 0 }
+
+// AwaitsReplay reports whether the operator has yet to replay the records, or to decline that. l may be nil.
+func (l *LeftBehind) AwaitsReplay() bool { return l.OffersReplay() && l.Replay == "" }
+
+// RangeIn returns the range in a partition, or nil.
+func (l *LeftBehind) RangeIn(tp kafka.TopicPartition) *LeftRange {
+	for i := range l.Ranges {
+		if r := &l.Ranges[i]; r.Partition == tp.Partition && r.Topic == tp.Topic {
+			return r
+		}
+	}
+	return nil
+}
+
+// LeftOn returns the failovers that have left records in a partition of a cluster, oldest first. m may be nil.
+func (m *RecordedMoves) LeftOn(alias string, tp kafka.TopicPartition) (failovers []*LeftBehind) {
+	if m == nil {
+		return nil
+	}
+	for i := range m.LeftBehind {
+		if l := &m.LeftBehind[i]; l.From == alias && l.RangeIn(tp) != nil {
+			failovers = append(failovers, l)
+		}
+	}
+	return failovers
+}
+
+// LastLeftOn returns the last failover that has left records on a cluster, or nil. m may be nil.
+func (m *RecordedMoves) LastLeftOn(alias string) (last *LeftBehind) {
+	for i := 0; m != nil && i < len(m.LeftBehind); i++ {
+		if m.LeftBehind[i].From == alias {
+			last = &m.LeftBehind[i]
+		}
+	}
+	return last
+}
+
+// LeftAt returns the failover that has left the record at an offset of a cluster's partition, or nil. m may be nil.
+func (m *RecordedMoves) LeftAt(alias string, tp kafka.TopicPartition, offset int64) *LeftBehind {
+	for _, l := range m.LeftOn(alias, tp) {
+		if l.RangeIn(tp).Source.Contains(offset) {
+			return l
+		}
+	}
+	return nil
+}
+
+// NeverReplicated returns the ranges of a cluster's partition that replication leaves out for good. m may be nil.
+func (m *RecordedMoves) NeverReplicated(alias string, tp kafka.TopicPartition) (ranges loss.LeftBehind) {
+	for _, l := range m.LeftOn(alias, tp) {
+		if r := *l.RangeIn(tp); r.StaysBehind {
+			r.IsReplayed = l.Replay == Replayed && r.IsSaved
+			ranges = append(ranges, r.LeftRange)
+		}
+	}
+	return ranges
+}
