@@ -80,6 +80,9 @@ func (l *locator) evidenceOfHoles(s *holeSearch) loss.Evidence {
 		Excuse:          p.syncs.HoleExcuse,
 		ToleratesErrors: p.syncs.ToleratesErrors,
 	}
+	if left := p.syncs.LeftBehind; left != nil {
+		e.LeftBehind = *left
+	}
 	if p.src.err == nil {
 		e.Source = proof.Range{Start: p.src.Start, End: p.src.End}
 	}

@@ -25,13 +25,18 @@ func absentStatus(r *plan.Row, a *planner.TranslationResult) GroupStatus {
 	default:
 		return GroupStatus{}
 	}
-	return GroupStatus{
+	status := GroupStatus{
 		State: StateRecordsMissing,
 		Code:  code,
 		Reason: fmt.Sprintf("%s-%d lacks %s, which a failover would lose",
 			r.TargetTopic, r.Partition, finding.CountOf(absent.Total()).WithNoun("unconsumed record")),
 		Fix: "let the group consume past them on the source; mm2doctor diagnose --records shows the cause",
 	}
+	if r.MissingSinceFailover == absent.Total().Min {
+		status.Reason += ". An earlier failover left them behind"
+		status.Fix = "let the group consume past them on the source, or delete it if it is no longer needed"
+	}
+	return status
 }
 
 // withLoss adds the result of absentStatus. It keeps the reason why offsets are not written, which needs its own fix.

@@ -48,7 +48,10 @@ func FormatAssumedRange(g proof.Grade) string {
 func SummarizeAssumptions(a proof.Assumptions) string { return FormatAssumptions(withoutCovered(a)) }
 
 // SkipConditions says, in a short clause for each assumption, what would have to be true for a skip.
-func SkipConditions(a proof.Assumptions) []string { return withoutCovered(a).SkipConditions() }
+// The records that a failover has left behind are no such condition, since they are counted as skipped.
+func SkipConditions(a proof.Assumptions) []string {
+	return withoutCovered(a &^ proof.AssumeLeftBehindNotNeeded).SkipConditions()
+}
 
 // withoutCovered leaves out each assumption that another one covers.
 func withoutCovered(a proof.Assumptions) proof.Assumptions {

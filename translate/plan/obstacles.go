@@ -25,6 +25,10 @@ func (r *Row) DescribeObstacle(safe int64) string {
 	o := r.Obstacle
 	cause := fmt.Sprintf("%s-%d has records that the source does not have, as when producers write to both clusters or the source was truncated", r.TargetTopic, r.Partition)
 	switch o.Kind {
+	case proof.Unaccounted:
+		if r.IsHeldByLeftBehind() {
+			cause = fmt.Sprintf("%s-%d has records that a failover left behind", r.TargetTopic, r.Partition)
+		}
 	case proof.Unconsumed:
 		cause = fmt.Sprintf("%s-%d was replicated again only in part, and has unconsumed records that do not come a second time", r.TargetTopic, r.Partition)
 	case proof.BeyondLogEnd:
@@ -43,6 +47,12 @@ func (r *Row) DescribeObstacle(safe int64) string {
 	return fmt.Sprintf("%s. Offset %d %s; offset %d skips %s", cause, safe, effect, o.Proposed, formatCount(o.Skipped, "record"))
 }
 
+// IsHeldByLeftBehind reports whether the row's Obstacle begins with records that a failover has left behind. After
+// --accept pass-left-behind, it is about other records.
+func (r *Row) IsHeldByLeftBehind() bool {
+	return r.LeftBehind != nil && r.Obstacle != nil && r.Bound != nil && r.LeftBehind.Range.Contains(r.Bound[0])
+}
+
 func formatCount(c account.Count, noun string) string {
 	switch {
 	case c.Min == c.Max:
@@ -55,7 +65,7 @@ func formatCount(c account.Count, noun string) string {
 
 // IgnoreTargetOnlyHint returns advice, to append to a fix, for a topic that other producers write to on purpose.
 func (r *Row) IgnoreTargetOnlyHint() string {
-	if r.Obstacle.Kind != proof.Unaccounted {
+	if r.Obstacle.Kind != proof.Unaccounted || r.IsHeldByLeftBehind() {
 		return ""
 	}
 	return "; if the groups do not need the records of other producers, pass --ignore-target-only " + finding.ShellQuote(r.TargetTopic)

@@ -31,9 +31,12 @@ type Plan struct {
 	TopicPairs    []TopicPair       `json:"copies,omitempty"` // set if topics were paired by content
 	// IsCertified is set if the evidence levels come from internal/offset/proof, which checks all records below an offset.
 	// Earlier releases did not check them all, and their plans lack this field.
-	IsCertified bool    `json:"certified,omitempty"`
-	Groups      []Group `json:"groups"` // sorted by id; must directly precede Digest (see Plan.digest)
-	Digest      string  `json:"digest"` // SHA-256 of the other fields; must be the last field
+	IsCertified bool `json:"certified,omitempty"`
+	// NamesLeftBehind is set in a failback after a failover. In the plans of earlier releases, which lack it, the records
+	// that the failover has left behind are an Obstacle like any other.
+	NamesLeftBehind bool    `json:"namesLeftBehind,omitempty"`
+	Groups          []Group `json:"groups"` // sorted by id; must directly precede Digest (see Plan.digest)
+	Digest          string  `json:"digest"` // SHA-256 of the other fields; must be the last field
 
 	// LogEnds has every partition of the plan's topics, if Selection.CountUnreplicated was set. It is not saved in plan files.
 	LogEnds []LogEnd `json:"-"`

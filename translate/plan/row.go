@@ -92,6 +92,11 @@ type Row struct {
 	// bound from offset differences.
 	Missing    int64 `json:"missing,omitempty"`
 	MaxMissing int64 `json:"missingUpTo,omitempty"`
+	// MissingSinceFailover is how many of Missing an earlier failover has left behind on the source.
+	MissingSinceFailover int64 `json:"missingSinceFailover,omitempty"`
+	// LeftBehind is set in a failback if the group has yet to consume records that its failover has left on the target, and
+	// has consumed later ones.
+	LeftBehind *LeftBehind `json:"leftBehind,omitempty"`
 	// CountedFrom is the source's log start offset if that lies above the commit, and otherwise 0.
 	CountedFrom int64 `json:"-"`
 	// CurrentImpact has the duplicates and skipped records at the group's current target offset, for comparison.
@@ -108,10 +113,13 @@ func (r *Row) SourceOffset() int64 { return *cmp.Or(r.ResumeAt, &r.SourceCommit.
 
 // SkippedRange returns the minimum and maximum number of records that the planned offset skips.
 func (r *Row) SkippedRange() (low, high int64) {
-	if r.Unknown["skipped"] != "" {
-		return 0, r.Skipped
+	switch {
+	case r.Unknown["skipped"] == "":
+		return r.Skipped, r.Skipped
+	case r.LeftBehind != nil && r.LeftBehind.IsPassed:
+		return min(r.LeftBehind.Unread.Min, r.Skipped), r.Skipped
 	}
-	return r.Skipped, r.Skipped
+	return 0, r.Skipped
 }
 
 // IsSkippedUnknown reports whether no skipped record was counted, although a warning says that there may be some.

@@ -126,7 +126,10 @@ func (d *Draft) countAbsent(x *rowDraft, t *TranslationResult, c *choice) {
 		surelyDeleted := max(absent.Deleted.Min, x.minDeletedByBounds(t, c))
 		row.MinDeleted = min(row.DeletedOnTarget, surelyDeleted)
 	}
+	left := t.holes().LeftBehind
+	absent.Dropped = left.WithoutReplayed(absent.Dropped, from)
 	row.Missing, row.MaxMissing = absent.Dropped.Min, absent.Dropped.Max
+	row.MissingSinceFailover = left.NotReplayed().Explain(absent.Dropped, from)
 	row.DeletedOnBoth = max(0, min(from-commit, row.DeletedOnTarget-absent.Deleted.Max))
 }
 
@@ -163,6 +166,7 @@ func (x *rowDraft) minDeletedByBounds(t *TranslationResult, c *choice) int64 {
 type absentRecords struct {
 	partitions, topics []string
 	loss.Absent
+	leftBehind int64 // how many of the dropped ones a failover explains
 }
 
 // reportAbsent adds one warning for all accepted rows in which at least one record is certain to be absent.
@@ -174,6 +178,7 @@ func (d *Draft) reportAbsent() {
 			all.topics = append(all.topics, x.row.Topic)
 			all.Dropped = all.Dropped.Plus(absent.Dropped)
 			all.Deleted = all.Deleted.Plus(absent.Deleted)
+			all.leftBehind += x.row.MissingSinceFailover
 		}
 	}
 	if len(all.partitions) > 0 {

@@ -51,7 +51,7 @@ func (d *Draft) emptyPlan(tool finding.ToolInfo) *plan.Plan {
 		ExcludedGroups: d.excluded,
 		EmptyTopics:    slices.Sorted(slices.Values(d.emptyTopics)),
 	}
-	p.IsCertified = true
+	p.IsCertified, p.NamesLeftBehind = true, len(d.sel.Failovers) > 0
 	if d.sel.Reverse {
 		p.Direction = "reverse"
 	}
@@ -80,6 +80,9 @@ func (d *Draft) resolveRows(answers []TranslationResult) {
 			t := *x.answerIn(answers) // a copy, because resolveRow changes it
 			d.resolveRow(g, x, &t)
 			d.addCostsOfMove(g, x)
+			if x.row.LeftBehind != nil {
+				d.leftBehind.Add(g.group.Group, x.row)
+			}
 			if _, isCostly := x.problem.(costlyOffset); isCostly {
 				d.mostDuplicates = max(d.mostDuplicates, x.row.Obstacle.Duplicates.Max)
 			}
@@ -98,6 +101,7 @@ func (d *Draft) reportRisks(answers []TranslationResult) {
 	d.reportRecreatedSources()
 	d.reportRecreatedTargets()
 	d.reportObstacles()
+	d.reportLeftBehind()
 	d.reportStoredHolds()
 	d.reportSuspect()
 	d.reportStoredDoubts()

@@ -20,6 +20,8 @@ type choice struct {
 	// isStoredHold is set if the offset had already been lowered when the state file was saved. The duplicates that
 	// this causes were reported then, so --max-duplicates does not refuse the offset now.
 	isStoredHold bool
+	// leftBehind is set if the obstacle is, or was until the operator chose to pass it, what a failover has left behind.
+	leftBehind *plan.LeftBehind
 	// problem is set if no offset may be committed. The other fields then only describe the case.
 	problem problem
 
@@ -32,6 +34,7 @@ type choice struct {
 
 	duplicates, maxDuplicates     int64
 	skipped                       int64
+	acceptedSkips                 int64  // the part of skipped that needs no --allow-skip
 	skippedIsAtMost               string // why skipped is only an upper bound; "" if it is exact
 	deletedOnTarget, unreplicated int64
 }
@@ -85,6 +88,7 @@ func fillRow(row *plan.Row, c *choice) {
 	row.DeletedOnTarget = c.deletedOnTarget
 	row.Unreplicated = c.unreplicated
 	row.Obstacle = c.obstacle
+	row.LeftBehind = c.leftBehind
 	row.Sync = c.sync
 	row.Skipped = c.skipped
 	if c.skipped > 0 && c.skippedIsAtMost != "" {

@@ -125,7 +125,7 @@ func (d *Draft) aboveConsumed(x *rowDraft, t *TranslationResult, c *choice) *cho
 	raised := *c
 	raised.offset = safe
 	raised.proposed = consumed
-	raised.obstacle = nil
+	raised.obstacle, raised.leftBehind = nil, nil
 	raised.basis = plan.ByDeparture
 	raised.duplicates = 0
 	raised.skipped = 0
@@ -166,7 +166,7 @@ func (d *Draft) addCostsOfMove(g *groupDraft, x *rowDraft) {
 	// have read more than they committed.
 	read := int64(0)
 	if stay.WasLost {
-		read = row.TargetLogEnd
+		read = max(d.endWhenLost(x), min(row.CurrentCommit.Offset, row.TargetLogEnd))
 	} else if stay.HasRun || g.hadMembersOnTarget() && d.drillOnTarget(g) == nil {
 		read = min(row.CurrentCommit.Offset, row.TargetLogEnd)
 	}

@@ -35,6 +35,7 @@ type Draft struct {
 	partitionEnds     []partitionEnd
 	emptyTopics       []string
 	problems          []problem                                   // each of these refuses all groups
+	leftBehind        plan.LeftBehindTotals                       // of all rows, whether or not they are refused
 	mostDuplicates    int64                                       // of the offsets that are refused for their duplicates
 	storedByPartition map[kafka.TopicPartition][]*statefile.Entry // reliable translations from the state file, by source partition
 	// checkpointsByPartition holds, by target partition, the checkpoints of the flow whose group offset sync commits to

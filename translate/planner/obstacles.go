@@ -13,6 +13,8 @@ import (
 // commit translates to 500, but another producer wrote target offset 420. The group then starts at 420, and gets the
 // replicated records between there and 500 as duplicates.
 
+const notAllCompared = "not every record in between was compared"
+
 // beyondObstacle undoes the lowering of an offset: it returns the offset that was first proposed, which may skip
 // records. --allow-skip chooses it if the safe offset would cause too many duplicates.
 func beyondObstacle(safe *choice) *choice {
@@ -23,9 +25,13 @@ func beyondObstacle(safe *choice) *choice {
 	c.duplicates = 0
 	c.maxDuplicates = safe.maxDuplicates - obstacle.Duplicates.Max
 	c.evidence = fmt.Sprintf("%s: the highest safe offset is %d, %s", option.AllowSkip, safe.offset.Value(), safe.evidence)
-	c.skipped = obstacle.Skipped.Max
+	c.skipped = safe.skipped + obstacle.Skipped.Max
 	if obstacle.Skipped.Min < obstacle.Skipped.Max {
-		c.skippedIsAtMost = "not every record in between was compared"
+		c.skippedIsAtMost = notAllCompared
+	}
+	if safe.leftBehind != nil {
+		c.leftBehind = new(*safe.leftBehind)
+		c.leftBehind.IsPassed = true
 	}
 	return &c
 }
@@ -44,6 +50,7 @@ func (d *Draft) reportObstacles() {
 		case r.Obstacle == nil:
 		case *r.TargetOffset == r.Obstacle.Proposed:
 			skipping = append(skipping, x)
+		case r.IsHeldByLeftBehind(): // reportLeftBehind covers it
 		default:
 			lowered = append(lowered, x)
 		}

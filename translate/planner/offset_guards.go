@@ -86,16 +86,19 @@ func (d *Draft) acceptOffset(x *rowDraft, c *choice) problem {
 // or skips records. It does not consider the group's current commit on the target.
 func (d *Draft) checkOffset(x *rowDraft, c *choice) problem {
 	options := &d.sel.Options
-	isCostlyAndSafe := options.IsCostly(c.obstacle) && c.skipped == 0
-	isCostAccepted := c.isStoredHold || d.sel.AcceptsCostlySafeOffsets
+	unaskedSkips := x.row.Skipped - c.acceptedSkips
+	isCostlyAndSafe := options.IsCostly(c.obstacle) && c.skipped == c.acceptedSkips
+	isCostAccepted := c.isStoredHold || d.sel.AcceptsCostlySafeOffsets || d.readsLeftBehind(c)
 	switch {
 	case c.problem != nil:
 		return c.problem
+	case isCostlyAndSafe && !isCostAccepted && c.canPassLeftBehind():
+		return undecidedLeftBehind{x}
 	case isCostlyAndSafe && !isCostAccepted:
 		return costlyOffset{x}
 	case options.LacksRequiredProof(x.row.Grade):
 		return notProved{x}
-	case x.row.Skipped > 0 && !options.AllowSkip:
+	case unaskedSkips > 0 && !options.AllowSkip:
 		return wouldSkip{x}
 	}
 	return nil

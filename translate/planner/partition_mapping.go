@@ -56,6 +56,10 @@ func (p *drafter) mappingFor(topicRoute route, topic string, part int32) *partit
 		}
 	}
 
+	if left := p.recordedMoves().NeverReplicated(p.from.Alias, key.from); len(left) > 0 && !mapping.Syncs.IsFailback {
+		mapping.Syncs.LeftBehind = &left
+	}
+
 	if topicRoute.problem == nil {
 		mapping.lookUpTarget(p.to)
 	}

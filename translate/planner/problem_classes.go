@@ -86,6 +86,7 @@ func (mayBeMisplaced) class() class      { return class{codes.Untranslatable, sl
 func (misplacedSibling) class() class    { return class{codes.Untranslatable, slugs.RecordsMoved} }
 func (mayBeExtrapolated) class() class   { return class{code: codes.PlanWouldSkip} }
 func (costlyOffset) class() class        { return class{codes.PlanWouldSkip, slugs.SafeOffsetCostly} }
+func (undecidedLeftBehind) class() class { return class{codes.PlanWouldSkip, slugs.LeftBehind} }
 func (notProved) class() class           { return class{codes.PlanWouldSkip, slugs.NotProved} }
 func (wouldSkip) class() class           { return class{code: codes.PlanWouldSkip} }
 func (wouldRewind) class() class         { return class{code: codes.PlanWouldRewind} }
@@ -104,6 +105,8 @@ func (recreatedSources) class() class       { return class{codes.Untranslatable,
 func (recreatedTargets) class() class       { return class{codes.PlanWouldSkip, slugs.SuspectRecords} }
 func (loweredOffsets) class() class         { return class{codes.PlanWouldSkip, slugs.StartsEarlier} }
 func (skippingOffsets) class() class        { return class{codes.PlanWouldSkip, slugs.SkipsRecords} }
+func (readLeftBehind) class() class         { return class{codes.PlanWouldSkip, slugs.StartsEarlier} }
+func (passedLeftBehind) class() class       { return class{codes.PlanWouldSkip, slugs.SkipsRecords} }
 func (storedHolds) class() class            { return class{codes.PlanWouldSkip, slugs.StartsEarlier} }
 func (storedDoubt) class() class            { return class{codes.PlanWouldSkip, slugs.SuspectRecords} }
 func (suspectRecords) class() class         { return class{codes.PlanWouldSkip, slugs.SuspectRecords} }

@@ -29,6 +29,9 @@ type OffsetSyncsRef struct {
 	// HoleExcuse says why the source may advance further than the target between two offset syncs.
 	HoleExcuse      loss.Excuse
 	ToleratesErrors bool // the source connector has errors.tolerance=all
+	// LeftBehind has what failovers have left in the partition, and replication passes over. It may be nil. It is a pointer
+	// so that references stay comparable.
+	LeftBehind *loss.LeftBehind
 	// ReplicatedEnd follows the source connector's stored offset. It is 0 if that is unknown.
 	ReplicatedEnd int64
 }

@@ -122,12 +122,13 @@ func (d *Draft) choose(x *rowDraft, t *TranslationResult) (*choice, noTranslatio
 // was lowered to avoid skipping records, and that may cost more than --max-duplicates, --allow-skip replaces it by the
 // higher, unverified offset.
 func (d *Draft) withFinalGrade(x *rowDraft, t *TranslationResult, c *choice) *choice {
+	c = d.withLeftBehind(x, c)
 	d.addCaveatsOfEvidence(x, t, c)
 	if x.wasDeleted {
 		c.offset = proof.Unchecked(c.offset.Value())
 		c.evidence = deletedSinceSaved + "; " + c.evidence
 	}
-	if d.sel.Options.AllowSkip && d.sel.Options.IsCostly(c.obstacle) {
+	if d.sel.Options.AllowSkip && d.sel.Options.IsCostly(c.obstacle) && !d.readsLeftBehind(c) {
 		return beyondObstacle(c)
 	}
 	return c

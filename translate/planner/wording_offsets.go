@@ -134,7 +134,7 @@ func (c costlyOffset) describe(d *Draft) message {
 		accept = advise("%s %s", accept, option.AllowRewind)
 	}
 	if r.Obstacle.Duplicates.Max < d.mostDuplicates {
-		accept.text += " covers the costliest offset of the plan, and"
+		accept.text += " is enough for every partition of the plan, and"
 	}
 	return message{
 		topics: []string{r.TargetTopic},
@@ -147,7 +147,7 @@ func (c costlyOffset) describe(d *Draft) message {
 // adviseIgnoringTargetOnly returns a clause that suggests --ignore-target-only if the row's offset was lowered for
 // target-only records, and otherwise empty advice. r.Obstacle, the reason for lowering the offset, must be set.
 func adviseIgnoringTargetOnly(r *plan.Row) advice {
-	if r.Obstacle.Kind != proof.Unaccounted {
+	if r.IgnoreTargetOnlyHint() == "" {
 		return advice{}
 	}
 	return advice{r.IgnoreTargetOnlyHint(), []option.Option{option.IgnoreTargetOnly}}

@@ -32,7 +32,10 @@ func DescribeLoop(f *flow.Flow, topics []string) *plan.Refusal {
 
 func (a absentRecords) describe(d *Draft) message {
 	var causes []string
-	if a.Dropped.Min > 0 {
+	if a.leftBehind > 0 {
+		causes = append(causes, "were left behind on "+d.from.Alias+" by an earlier failover")
+	}
+	if a.Dropped.Min > a.leftBehind {
 		causes = append(causes, "were filtered out, lost or moved")
 	}
 	if a.Deleted.Min > 0 {
@@ -45,6 +48,9 @@ func (a absentRecords) describe(d *Draft) message {
 	fix := advise("if consumers need them, identify them with mm2doctor compare")
 	if d.sel.SourceLost {
 		fix.text += " once " + d.from.Alias + " is back"
+	}
+	if a.leftBehind == a.Total().Min {
+		fix = advise("if consumers need them, replay that failover's export; mm2doctor cutover report names the file")
 	}
 
 	records := finding.CountOf(a.Total()).WithNoun("unconsumed record")
