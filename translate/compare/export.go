@@ -32,7 +32,7 @@ func (t *TopicResult) Export(ctx context.Context, source RecordReader, w io.Writ
 	buffer := bufio.NewWriter(w)
 	lines := json.NewEncoder(buffer)
 	lines.SetEscapeHTML(false)
-	for _, s := range t.exportedRanges() {
+	for _, s := range t.ExportedRanges() {
 		p, written := kafka.TopicPartition{Topic: t.Topic, Partition: s.Source.Partition}, int64(0)
 		err := source.ReadCommitted(ctx, p, s.Source.First, s.Source.Last+1, func(record *kafka.Record) error {
 			written++
@@ -53,7 +53,7 @@ func (t *TopicResult) Export(ctx context.Context, source RecordReader, w io.Writ
 // checkExportable returns an error unless the listed ranges hold every record that the target lacks.
 func (t *TopicResult) checkExportable() error {
 	var listed int64
-	for _, s := range t.exportedRanges() {
+	for _, s := range t.ExportedRanges() {
 		listed += s.Records
 	}
 	switch all := t.Counts.Sum(ExportedStatuses...); {
@@ -68,7 +68,8 @@ func (t *TopicResult) checkExportable() error {
 	return nil
 }
 
-func (t *TopicResult) exportedRanges() []RecordRange {
+// ExportedRanges returns the ranges with one of ExportedStatuses, in the order of the source log.
+func (t *TopicResult) ExportedRanges() []RecordRange {
 	ranges := slices.DeleteFunc(slices.Clone(t.RecordRanges), func(s RecordRange) bool { return !slices.Contains(ExportedStatuses, s.Status) })
 	slices.SortFunc(ranges, func(a, b RecordRange) int {
 		return cmp.Or(cmp.Compare(a.Source.Partition, b.Source.Partition), cmp.Compare(a.Source.First, b.Source.First))

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
@@ -33,6 +34,8 @@ const (
 	AcceptResumed      = "resumed"        // do not wait for groups that cannot be seen running on the target
 	AcceptRealMove     = "real-move"      // the groups' last move was no drill
 	AcceptWasDrill     = "was-drill"      // it was one: only test consumers have run on its target
+	AcceptReplayed     = "replayed"       // the records that a failback has passed were produced again
+	AcceptNoReplay     = "no-replay"      // they will not be
 )
 
 // namedObstacles lists the values that --accept takes besides finding codes.
@@ -41,6 +44,7 @@ var namedObstacles = []string{
 	ApplicationACLs, AcceptLag, AcceptTargetWrites, AcceptStartAtEnd, AcceptKeepOffsets, AcceptResumed,
 	SuspectRecords, NeedsConfiguration, StaleState, plan.AcceptOriginsDeleted, plan.AcceptStaleEpoch,
 	SyncTowardsHome, TestOutput, AcceptRealMove, AcceptWasDrill,
+	plan.AcceptReadLeftBehind, plan.AcceptPassLeftBehind, AcceptReplayed, AcceptNoReplay,
 }
 
 // formerObstacle is a value of --accept that has no effect, because a partition without a committed offset gets one in
@@ -53,6 +57,8 @@ var statements = []struct{ id, title, cause string }{
 	{AcceptKeepOffsets, "The groups have consumed up to their offsets on the target", "the operator said so"},
 	{plan.AcceptOriginsDeleted, "Records that the source has deleted need no proof", "the operator chose so"},
 	{plan.AcceptStaleEpoch, "The consumers commit stale leader epochs", "the operator said so"},
+	{plan.AcceptReadLeftBehind, "The groups start before the records that the failover left behind", "the operator chose so"},
+	{plan.AcceptPassLeftBehind, "The groups skip the records that the failover left behind", "the operator chose so"},
 	{AcceptResumed, "The groups run on the target", "the operator said so"},
 }
 
@@ -69,4 +75,16 @@ func ParseObstacleID(text string) (string, error) {
 	}
 	return "", fmt.Errorf("must be the code of an obstacle, such as MM2D-120, or one of %s",
 		strings.Join(namedObstacles, ", "))
+}
+
+// opposites has the values of --accept with which a later run of a move takes back an earlier one's.
+var opposites = map[string]string{
+	plan.AcceptReadLeftBehind: plan.AcceptPassLeftBehind,
+	plan.AcceptPassLeftBehind: plan.AcceptReadLeftBehind,
+}
+
+// isTakenBack reports whether this run's flags overrule what an earlier run of the move has accepted.
+func (q *Request) isTakenBack(o history.Obstacle) bool {
+	opposite, hasOpposite := opposites[o.ID]
+	return hasOpposite && slices.Contains(q.Accept, opposite)
 }

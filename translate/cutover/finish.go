@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -160,9 +161,10 @@ func (r *runner) reportRemaining(ctx context.Context) {
 	}
 
 	state := history.PairState{
-		Clusters: map[string]history.ClusterState{r.fromInfo.Alias: {IsRead: !r.isSourceLost()}},
-		Flows:    r.readFlows(ctx),
-		IsTwoWay: r.move.IsTwoWay,
+		Clusters:   map[string]history.ClusterState{r.fromInfo.Alias: {IsRead: !r.isSourceLost()}},
+		Flows:      r.readFlows(ctx),
+		IsTwoWay:   r.move.IsTwoWay,
+		LeftBehind: []*snapshot.LeftBehind{r.history.LeftBehind(r.toInfo.Alias)},
 	}
 	if remaining := r.history.TasksAfterMove(r.direction(), state); len(remaining) > 0 {
 		tasks := r.withInstructions(remaining, state.Flows)

@@ -25,6 +25,8 @@ type Obstacle struct {
 	Topics    []string    `json:"topics,omitempty"`
 	Fix       finding.Fix `json:"fix,omitzero"`
 	FixScript             // never set for an accepted obstacle
+	// Alternative is set if the obstacle is a choice, of which Fix is the other side.
+	Alternative string `json:"alternative,omitempty"`
 	// IsAcceptable is set if --accept can override the obstacle. IsFailoverOnly is set if the obstacle concerns only
 	// the group offsets that MirrorMaker 2 syncs, which a planned cutover does not rely on.
 	IsAcceptable   bool `json:"acceptable"`

@@ -51,6 +51,10 @@ func planObstacles(p *plan.Plan) (obstacles []Obstacle, notes []string) {
 			} else {
 				o.Fix = rewindFix(p)
 			}
+		case f.Slug == slugs.LeftBehind:
+			left := p.LeftBehind()
+			o.Title, o.Groups, o.Topics = "The failover left records behind; choose what the groups do", left.Groups(), left.Topics
+			o.Fix.Text, o.Alternative = left.AdviseReading()+".", left.AdvisePassing()+"."
 		case f.Slug == slugs.RecordsMissing && p.Absent().Min > 0, f.Slug == slugs.ForeignRecords:
 			o.ID, o.IsAcceptable = MissingRecords, true
 			o.Title = "Consumers would not get every record"

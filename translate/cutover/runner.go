@@ -77,6 +77,9 @@ func (r *runner) hasWaveArrived() bool {
 
 // recallCheck restores what the readiness check of a continued move had found.
 func (r *runner) recallCheck() {
+	if !r.move.IsWritten() {
+		r.move.Accepted = slices.DeleteFunc(r.move.Accepted, r.isTakenBack)
+	}
 	r.accepted = r.move.Accepted
 	r.outputs, _ = history.TopicNames(history.PausedTopics(r.move.Topics))
 	r.previous = r.history.ArrivalBefore(r.fromInfo.Alias, history.Set{Groups: r.move.GroupIDs(), Topics: r.outputs})
@@ -141,7 +144,8 @@ func (r *runner) recordInvocation() error {
 	invocation := history.Invocation{Operator: r.Operator, Time: r.Now().UTC(), Tool: r.Planning.Tool}
 	r.move.Runs = append(r.move.Runs, invocation)
 	for _, s := range statements {
-		if r.isAccepted(s.id) {
+		isTooLate := r.move.IsWritten() && opposites[s.id] != "" // the choice was made with the write
+		if r.isAccepted(s.id) && !isTooLate {
 			r.move.Accept(history.Obstacle{ID: s.id, Title: s.title, Cause: s.cause, IsAcceptable: true})
 		}
 	}

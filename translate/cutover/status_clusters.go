@@ -109,6 +109,9 @@ func (r *route) readPairState(ctx context.Context, s *Status, seen sightings) hi
 		IsTwoWay: r.pair.isTwoWay,
 		HasLoop:  s.HasLoop(),
 	}
+	for _, alias := range []string{r.fromInfo.Alias, r.toInfo.Alias} {
+		state.LeftBehind = append(state.LeftBehind, r.history.LeftBehind(alias))
+	}
 	for alias, here := range seen {
 		state.Clusters[alias] = history.ClusterState{
 			IsConnected: r.isConnectedTo(alias),

@@ -30,6 +30,8 @@ type Task struct {
 	ReplicatesLostRecords bool `json:"replicatesLostRecords,omitempty"`
 	// RenamesTopics is set if the flow is known to give each topic another name.
 	RenamesTopics bool `json:"-"`
+	// Replay is set for the task replay-lost.
+	Replay *Replay `json:"replay,omitempty"`
 	// Step is the step of the way back that carries out the task together with others, if there is one.
 	Step history.StepKind `json:"step,omitempty"`
 }
@@ -53,6 +55,9 @@ func (r *route) withInstructions(remaining []history.Task, flows history.FlowsBy
 		}
 		if f := flows[t.From]; f != nil {
 			task.RenamesTopics = f.EffectiveReplicationPolicy().Kind == mm2.PolicyDefault
+		}
+		if t.LeftBehind != nil {
+			task.Replay = r.replayOf(t.LeftBehind, flows)
 		}
 		if t.Failure != nil {
 			task.Failure = t.Failure.ConnectorClass + ": " + t.Failure.Message

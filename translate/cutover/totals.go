@@ -40,7 +40,10 @@ func sumOffsets(p *plan.Plan, groups ...plan.Group) *history.Offsets {
 			sum.IsSkippedUnknown = sum.IsSkippedUnknown || r.IsSkippedUnknown()
 			sum.Missing = sum.Missing.Plus(r.Absent().Total())
 			sum.Evidence.Add(r.Level)
-			assumptions |= r.Assumptions
+			assumptions |= r.Assumptions &^ proof.AssumeLeftBehindNotNeeded // those records count as skipped
+			if left := r.LeftBehind; left != nil && left.IsPassed {
+				sum.Passed.Add(g.Group, r)
+			}
 			sum.Kept.Add(r)
 			sum.DuplicateParts.Add(r)
 		}

@@ -14,6 +14,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 	"github.com/mm2doctor/mm2doctor/translate/history"
@@ -27,6 +29,8 @@ type WayBack struct {
 	Standby    string    `json:"standby"`
 	FailedOver time.Time `json:"failedOver"`
 	Steps      []Step    `json:"steps"`
+	// LeftBehind is what is known of the records that never reached the standby, or nil.
+	LeftBehind *snapshot.LeftBehind `json:"leftBehind,omitempty"`
 }
 
 // Step is one entry of a WayBack. If it is to do, it has the command or the change to MirrorMaker 2 that does it, as far
@@ -71,9 +75,13 @@ func (s *Status) addWayBack(ctx context.Context, r *route, state history.PairSta
 		return
 	}
 
-	s.WayBack = &WayBack{Home: way.Home, Standby: way.Standby, FailedOver: way.FailedOver}
+	s.WayBack = &WayBack{Home: way.Home, Standby: way.Standby, FailedOver: way.FailedOver, LeftBehind: way.LeftBehind}
 	for _, step := range way.Steps {
-		s.WayBack.Steps = append(s.WayBack.Steps, r.stepWithInstructions(ctx, step, state))
+		out := r.stepWithInstructions(ctx, step, state)
+		if step.Kind == history.StepMoveBack && step.State == history.StepToDo {
+			out.CompactedTopics = readLateAfterFailback(way.LeftBehind, state.Flows)
+		}
+		s.WayBack.Steps = append(s.WayBack.Steps, out)
 		for i, t := range s.Tasks {
 			isSame := func(own history.Task) bool { return own.Kind == t.Kind && own.From == t.From }
 			if slices.ContainsFunc(step.Tasks, isSame) {
@@ -226,6 +234,20 @@ func fateOfLostRecords(step history.Step, forward *flow.Flow) (_ LostRecords, co
 		return LostRecordsArrive, compacted
 	}
 	return LostRecordsExcluded, compacted
+}
+
+// readLateAfterFailback returns the compacted topics in which the groups, once they are back, read what the failover has left
+// behind after newer values. That is so if those come back under another name, and the stopped flow has not delivered the old
+// ones. Under the same name, the newer values follow once more. left may be nil.
+func readLateAfterFailback(left *snapshot.LeftBehind, flows history.FlowsBySource) []string {
+	if left == nil {
+		return nil
+	}
+	forward := flows[left.From]
+	if !history.IsHalted(forward) || forward.EffectiveReplicationPolicy().Kind != mm2.PolicyDefault {
+		return nil
+	}
+	return compactedAmong(left, flows)
 }
 
 // countBrokers returns the sizes of the two clusters by alias, as far as they are known.

@@ -50,6 +50,11 @@ type Move struct {
 	Offsets     *Offsets      `json:"offsets,omitempty"`  // nil until they are written
 	LastLag     *LastKnownLag `json:"lastKnownLag,omitempty"`
 	Comparison  *Comparison   `json:"comparison,omitempty"`
+
+	// Exported and Replay are about the records that a failover has left behind. History.LeftBehind combines them with
+	// what the failback has found.
+	Exported []ExportedTopic `json:"exported,omitempty"` // sorted by name
+	Replay   *Replay         `json:"replay,omitempty"`
 }
 
 // IsWritten reports whether the groups' offsets were set on the target, so that their consumers may start there.

@@ -32,6 +32,8 @@ type Offsets struct {
 	Kept           plan.KeptOffsets     `json:"-"`
 	DuplicateParts plan.DuplicateTotals `json:"-"`
 	SkipConditions []string             `json:"-"`
+	// Passed has the part of the skipped records that a failover has left behind. The stored plan keeps it.
+	Passed plan.LeftBehindTotals `json:"-"`
 	// IsSkippedUnknown is set if a warning of the plan says that more records than MaxSkipped may be skipped.
 	IsSkippedUnknown bool `json:"skippedUnknown,omitempty"`
 	// IsFromLostSource means that the group may have consumed further after its offsets were last recorded. Those are

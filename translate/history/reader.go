@@ -29,6 +29,8 @@ type Reader struct {
 	files    []fs.FileInfo // of the store, just before that
 	lastNote string
 	late     lateCommits
+	// leftBehind is emptied whenever the waves are read again.
+	leftBehind leftBehindCache
 }
 
 // AddMoves adds the recorded moves to the flows of a snapshot. If the waves can no longer be read, it uses those that
@@ -41,7 +43,7 @@ func (r *Reader) AddMoves(snap *snapshot.Snapshot) {
 	if r.late == nil {
 		r.late = lateCommits{}
 	}
-	isUsed := r.Store.addMoves(snap, r.waves, r.late, nil)
+	isUsed := r.Store.addMoves(snap, r.waves, memory{r.late, r.leftBehind}, nil)
 
 	note := ""
 	switch {
@@ -76,7 +78,7 @@ func (r *Reader) refresh() error {
 	}
 	waves, err := r.Store.Waves()
 	if err == nil {
-		r.waves, r.files = waves, files
+		r.waves, r.files, r.leftBehind = waves, files, leftBehindCache{}
 	}
 	return err
 }

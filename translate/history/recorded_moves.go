@@ -13,10 +13,16 @@ import (
 // AddMoves sets Moves and Drills on each flow of a snapshot between whose clusters a wave (a named set of groups) has
 // moved. It reports whether there was any such flow. assumedDrills is as for New.
 func (s Store) AddMoves(snap *snapshot.Snapshot, waves []*Wave, assumedDrills ...MoveID) (isUsed bool) {
-	return s.addMoves(snap, waves, lateCommits{}, assumedDrills)
+	return s.addMoves(snap, waves, memory{lateCommits{}, leftBehindCache{}}, assumedDrills)
 }
 
-func (s Store) addMoves(snap *snapshot.Snapshot, waves []*Wave, late lateCommits, assumedDrills []MoveID) (isUsed bool) {
+// memory is what a Reader keeps from one snapshot to the next.
+type memory struct {
+	late       lateCommits
+	leftBehind leftBehindCache
+}
+
+func (s Store) addMoves(snap *snapshot.Snapshot, waves []*Wave, kept memory, assumedDrills []MoveID) (isUsed bool) {
 	if len(waves) == 0 {
 		return false
 	}
@@ -32,7 +38,8 @@ func (s Store) addMoves(snap *snapshot.Snapshot, waves []*Wave, late lateCommits
 		if len(h.Written) > 0 {
 			f.Moves = h.movesAlong(id)
 			f.Moves.Dir = s.DirFlag()
-			f.Moves.Unconfirmed = late.unconfirmedMoves(h, f)
+			f.Moves.Unconfirmed = kept.late.unconfirmedMoves(h, f)
+			f.Moves.LeftBehind = h.leftBehindAlong(f, kept.leftBehind)
 		}
 		isUsed = isUsed || f.Moves != nil || len(f.Drills) > 0
 	}

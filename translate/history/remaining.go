@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
 // PairState is what was read from the two clusters of a history, and from the flows between them.
@@ -12,6 +13,8 @@ type PairState struct {
 	Flows    FlowsBySource
 	// Groups are the recorded states of the groups, corrected by what the clusters show.
 	Groups []GroupStatus
+	// LeftBehind has the results of History.LeftBehind for both clusters. Each may be nil.
+	LeftBehind []*snapshot.LeftBehind
 
 	IsTwoWay bool // each cluster is the standby of the other
 	HasLoop  bool // records are replicated in a loop, or would be if a flow were resumed
@@ -46,6 +49,7 @@ func (h *History) RemainingTasks(pair PairState) []Task {
 		h.idleGroupTasks(pair),
 		h.flowTasks(pair),
 		h.producerTasks(pair),
+		replayTasks(pair),
 	)
 	if pair.HasLoop {
 		tasks = slices.DeleteFunc(tasks, Task.isUnsafeInLoop)
@@ -76,9 +80,9 @@ func (h *History) TopicsToMeasure(pair PairState) map[string][]string {
 
 // TasksAfterMove returns the changes that MirrorMaker 2 needs right after a move in this direction: the flow in that
 // direction must stop syncing the moved groups' offsets, and a permanent opposite flow must stop excluding the groups.
-// Of pair.Clusters, only the source's IsRead is used.
+// The replay of records that the move has passed comes last. Of pair.Clusters, only the source's IsRead is used.
 func (h *History) TasksAfterMove(direction mm2.FlowID, pair PairState) []Task {
 	m := h.newMigration(direction, pair)
 	m.moved = h.GroupsOn(direction.Target)
-	return append(m.protectingTasks(), m.inclusionTasks()...)
+	return slices.Concat(m.protectingTasks(), m.inclusionTasks(), replayTasks(pair))
 }

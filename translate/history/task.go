@@ -1,6 +1,10 @@
 package history
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+)
 
 // Task is something that the operator has yet to do, or may do next, after consumer groups have moved to another
 // cluster. It holds only data, from which other packages build the advice and the command lines.
@@ -16,8 +20,9 @@ type Task struct {
 	// Forward is the move that does the task, and Back the one that returns instead. Either may be nil.
 	Forward, Back *NextMove
 
-	Failure *Failure // set for TaskRepairFlow
-	Export  *Export  // set for TaskExportLost
+	Failure    *Failure             // set for TaskRepairFlow
+	Export     *Export              // set for TaskExportLost
+	LeftBehind *snapshot.LeftBehind // set for TaskReplayLost
 
 	// OldTaskSeconds is how long a checkpoint task with the earlier settings may go on committing after a change.
 	OldTaskSeconds int64
@@ -61,6 +66,7 @@ const (
 	TaskResumeFlow    TaskKind = "resume-flow"    // it is stopped, but keeps a standby, or brings Groups their records
 	TaskIncludeGroups TaskKind = "include-groups" // they are back on its source, and it excludes them
 	TaskMoveProducers TaskKind = "move-producers" // those of Topics have yet to follow Groups
+	TaskReplayLost    TaskKind = "replay-lost"    // Groups have passed the records that a failover has left on From
 
 	TaskRuleOutDrill        TaskKind = "rule-out-drill"        // they have commits of unknown age on From
 	TaskStartOthers         TaskKind = "start-others"          // they have not run since their failover, and may not have run before

@@ -11,8 +11,9 @@ import (
 // in direction. In format 2, a move may take only some of the wave's groups, be given up, or be rolled back. In format
 // 3, it may take only consumers, or only producers. Format 4 tells a group that has joined from one that has resumed,
 // and lists the Kafka Streams applications. Format 5 adds unavoidable obstacles, and counts missing records.
-// Format 6 adds drills, which an older release would take for failovers.
-const WaveFormat = 6
+// Format 6 adds drills, which an older release would take for failovers. Format 7 adds what was exported after a failover,
+// and whether that was replayed.
+const WaveFormat = 7
 
 // Wave is a set of groups that move together, with the history of their moves. It holds no secrets.
 type Wave struct {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/flow/activity"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/sorted"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
@@ -14,7 +15,8 @@ import (
 type WayBack struct {
 	Home, Standby string // aliases
 	FailedOver    time.Time
-	Steps         []Step // one of each StepKind, in the order in which they are taken
+	Steps         []Step               // in the order in which they are taken; only StepReplayLost may be absent
+	LeftBehind    *snapshot.LeftBehind // nil if nothing is known
 }
 
 // Step is one entry of a WayBack.
@@ -40,16 +42,18 @@ const (
 	StepMoveBack      StepKind = "move-back"
 	StepRestoreFlow   StepKind = "restore-flow" // the original flow replicates the topics and groups again
 	StepKeepState     StepKind = "keep-state"   // the state file has the offsets that the groups commit at home
+	StepReplayLost    StepKind = "replay-lost"  // the groups get the records of StepSaveLost, which they have passed
 )
 
 // StepState says what the evidence shows of a Step.
 type StepState string
 
 const (
-	StepDone    StepState = "done"
-	StepToDo    StepState = "to-do"
-	StepUnknown StepState = "unknown" // nothing that was read shows whether it is done
-	StepPassed  StepState = "passed"  // nothing shows that it was done, and a later step has made it pointless
+	StepDone     StepState = "done"
+	StepToDo     StepState = "to-do"
+	StepUnknown  StepState = "unknown"  // nothing that was read shows whether it is done
+	StepPassed   StepState = "passed"   // nothing shows that it was done, and a later step has made it pointless
+	StepDeclined StepState = "declined" // the operator has chosen not to take it
 )
 
 // LocalFiles is what the operator's files show of the way back.
@@ -80,13 +84,23 @@ func (h *History) WayBack(pair PairState, tasks []Task, files LocalFiles) *WayBa
 
 	c := cycle{history: h, failover: failover, tasks: tasks, forward: pair.Flows[home], back: pair.Flows[standby]}
 	c.away = h.GroupsOn(standby)
+	for _, left := range pair.LeftBehind {
+		if left != nil && left.From == home {
+			c.left = left
+		}
+	}
 	replicate, restore := c.replicateBack(), c.restoreFlow()
-	return &WayBack{
+	way := &WayBack{
+		LeftBehind: c.left,
 		Home:       home,
 		Standby:    standby,
 		FailedOver: failover.Times.Written,
 		Steps:      []Step{c.saveLost(files, replicate), replicate, c.moveBack(), restore, c.keepState(files, restore)},
 	}
+	if c.left.OffersReplay() {
+		way.Steps = append(way.Steps, c.replayLost())
+	}
+	return way
 }
 
 // lastFailoverFromHome returns the last move that took groups away from their first cluster, if it was a failover and
@@ -114,7 +128,8 @@ func (h *History) LastExport() string {
 // every required task that is not listed here.
 func (h *History) precedesWayBack(t Task) bool {
 	switch t.Kind {
-	case TaskExcludeGroups, TaskAwaitOldTask, TaskIncludeGroups, TaskResumeFlow, TaskStartConsumers, TaskStopSecondCopy:
+	case TaskExcludeGroups, TaskAwaitOldTask, TaskIncludeGroups, TaskResumeFlow, TaskStartConsumers, TaskStopSecondCopy,
+		TaskReplayLost:
 		return false
 	case TaskContinueMove:
 		return t.To != h.Home.Source
@@ -127,8 +142,9 @@ type cycle struct {
 	history       *History
 	failover      Entry
 	tasks         []Task
-	forward, back *flow.Flow // from the home, and to it; back is nil unless it is enabled
-	away          []string   // the groups that are still on the standby
+	forward, back *flow.Flow           // from the home, and to it; back is nil unless it is enabled
+	away          []string             // the groups that are still on the standby
+	left          *snapshot.LeftBehind // may be nil
 }
 
 func (c cycle) home() string      { return c.failover.From.Alias }
@@ -150,7 +166,7 @@ func (c cycle) saveLost(files LocalFiles, replicate Step) Step {
 	// A comparison no longer finds the records once the flow has delivered them.
 	deliversRecords := RenamesTopics(c.failover.Topics) && activity.RunsSourceTasks(c.forward) == tristate.Yes
 	switch {
-	case files.HasExport:
+	case files.HasExport, c.left != nil && c.left.IsCounted && c.left.IsSaved():
 		s.State = StepDone
 	case c.hasReturned(), replicate.State == StepDone && deliversRecords:
 		s.State = StepPassed
@@ -245,6 +261,11 @@ func (c cycle) keepState(files LocalFiles, restore Step) Step {
 		s.State = StepDone
 	}
 	return s
+}
+
+func (c cycle) replayLost() Step {
+	states := map[snapshot.ReplayAnswer]StepState{"": StepToDo, snapshot.Replayed: StepDone, snapshot.ReplayDeclined: StepDeclined}
+	return Step{Kind: StepReplayLost, State: states[c.left.Replay], Tasks: c.tasksFrom(c.home(), TaskReplayLost)}
 }
 
 // returns lists the moves that have led home since the failover.

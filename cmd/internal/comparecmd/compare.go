@@ -41,6 +41,7 @@ type compareOptions struct {
 
 	exported          exportResult
 	purgedTopics      []string // repartition topics that the export and its report leave out
+	leftBehind        int64    // how many of the missing records a failover explains
 	usesReadCommitted bool     // of the flow that was compared
 }
 
@@ -151,7 +152,7 @@ func (o *compareOptions) writeReport(outs []output.Destination, report *compare.
 		}
 		return render.WriteText(w, report, render.Options{Screen: screen, Verbose: o.Verbose, Quiet: o.Quiet, Now: o.Now(),
 			IsExported: o.exported.hasUnreplicatedRecordsOf(report), CompleteExport: o.completeExport(),
-			UsesReadCommitted: o.usesReadCommitted})
+			UsesReadCommitted: o.usesReadCommitted, LeftBehind: o.leftBehind})
 	})
 	// Replication lag normally gives exit.Incomplete. With --export, however, exit.Incomplete means that the export
 	// file is missing or incomplete, so lag gives exit.Finding if the file was written.

@@ -20,6 +20,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/compare"
 	"github.com/mm2doctor/mm2doctor/translate/fetch"
+	"github.com/mm2doctor/mm2doctor/translate/history"
 	"github.com/mm2doctor/mm2doctor/translate/operations"
 	"github.com/mm2doctor/mm2doctor/translate/planner"
 )
@@ -108,9 +109,15 @@ func (o *compareOptions) compareClusters(ctx context.Context, sides *clusterPair
 	if namesAll := len(o.Topics) > 0 && len(choice.ExplicitTopics) == len(o.Topics); !namesAll && source.MayHideTopics(ctx) {
 		report.MarkInconclusive("ACLs may hide source topics from this user; specify each with --topic, or grant the ACLs that mm2doctor acls prints with the same inputs and --for compare")
 	}
+	along := history.ComparedFlow{SourceID: source.ClusterID(), TargetID: target.ClusterID()}
+	along.Source, along.Target = sides.source.Alias, sides.target.Alias
 	if o.Export != "" {
 		report, o.purgedTopics = report.WithoutPurgedRepartitionTopics()
 		o.exported = o.export(ctx, report, source, target)
+		o.recordExport(along, options)
+	}
+	if report.LacksRecords() || o.Export != "" {
+		o.leftBehind = o.explainLeftBehind(report, along)
 	}
 	return report, nil
 }

@@ -21,6 +21,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/cutover"
 	"github.com/mm2doctor/mm2doctor/translate/cutover/render"
 	"github.com/mm2doctor/mm2doctor/translate/history"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
 // cutoverOptions holds the flags that the subcommands of cutover share. Those for planning are the same as for translate.
@@ -120,6 +121,9 @@ func (o *cutoverOptions) request(ctx context.Context) (q cutover.Request, err er
 			return q, problem.Usagef("--accept %s: %v", text, err)
 		}
 		q.Accept = append(q.Accept, id)
+	}
+	if err := plan.CheckAccepted(q.Accept); err != nil {
+		return q, problem.Usagef("%v", err)
 	}
 	budget, err := cmdline.ParseBudget(o.ReadBudget)
 	if err != nil {

@@ -68,6 +68,7 @@ func (o *cutoverOptions) newReport(waves ...*history.Wave) *render.Report {
 		Command:        "cutover report",
 		Waves:          waves,
 		MissingFiles:   store.MissingFiles(waves),
+		LeftBehind:     store.LeftBehindByMove(all),
 		RunCommand:     o.waveCommandLine,
 		AllWaves:       all,
 		StatusCommand:  o.commandLine([]string{"status"}, nil),

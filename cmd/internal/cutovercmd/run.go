@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/user"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -106,7 +107,12 @@ func (o *cutoverRunOptions) checkFlags(name string) error {
 		return problem.Usagef("a drill moves neither consumers nor producers; omit --consumers-only")
 	case o.accepts(cutover.AcceptRealMove) && o.accepts(cutover.AcceptWasDrill):
 		return problem.Usagef("--accept: a move was either real or a drill; omit real-move or was-drill")
-	case o.onlyConfirmsMove(): // it asks nothing
+	case o.accepts(cutover.AcceptReplayed) && o.accepts(cutover.AcceptNoReplay):
+		return problem.Usagef("--accept: the records were either replayed or not; omit replayed or no-replay")
+	case o.replayAnswer() != "" && (o.Reverse || o.SourceLost || o.Drill || o.DryRun || len(o.Accept) > 1):
+		return problem.Usagef("--accept %s only records an answer, and moves nothing; omit --reverse, --source-lost, --drill, "+
+			"--dry-run and any other --accept", strings.Join(o.Accept, ","))
+	case o.onlyConfirmsMove(), o.replayAnswer() != "": // they ask nothing
 		return history.CheckName(name)
 	case o.QuietPeriod <= 0:
 		return problem.Usagef("--quiet-period %s: must be greater than zero", o.QuietPeriod)
@@ -122,6 +128,11 @@ func (o *cutoverRunOptions) run(ctx context.Context, name string) error {
 	}
 	if o.onlyConfirmsMove() {
 		err := o.confirmMove(name, isJSON)
+		events.Verdict = o.verdict(nil, err)
+		return err
+	}
+	if o.replayAnswer() != "" {
+		err := o.recordReplay(name, isJSON)
 		events.Verdict = o.verdict(nil, err)
 		return err
 	}

@@ -93,6 +93,9 @@ func (o *Options) ParsePlanOptions() (plan.Options, error) {
 			return out, problem.Usagef("--accept %s: must be %s", value, strings.Join(plan.Acceptable, " or "))
 		}
 	}
+	if err := plan.CheckAccepted(out.Accept); err != nil {
+		return out, problem.Usagef("%v", err)
+	}
 	fallback, err := plan.ParseFallback(o.Fallback)
 	if err != nil {
 		return out, problem.Usagef("%v", err)

@@ -61,6 +61,10 @@ func StatusPhrase(k compare.RecordStatus) string {
 func (p *printer) adviceFor(k compare.RecordStatus) string {
 	switch k {
 	case compare.Missing:
+		if p.Counts[k] == p.LeftBehind {
+			return "A failover left these records behind, and replication went on after them. The replicator needs no change. " +
+				"mm2doctor cutover report says which groups have skipped them."
+		}
 		return "Consumers on the target never receive these records. Check the replicator's log for dropped records, and recover them before the source deletes them. " +
 			"A record that is produced again becomes the latest value of its key: where that matters, as on a compacted topic, skip those whose key has a newer record on either cluster."
 	case compare.SupersededOnTarget:

@@ -41,7 +41,7 @@ func (p *printer) writeSaved() {
 	if others := p.formatCounts(p.otherDifferences()); len(others) > 0 {
 		field("also", strings.Join(others, ", ")+" (-v)")
 	}
-	if missing := p.Counts[compare.Missing]; missing > 0 {
+	if missing := p.Counts[compare.Missing] - p.LeftBehind; missing > 0 {
 		field("missing", fmt.Sprintf("The replicator has passed %d of them, so do not wait for those. See its log.", missing))
 	}
 	next := "Replay " + p.CompleteExport + " if consumers need them."

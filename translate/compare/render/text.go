@@ -25,6 +25,8 @@ type Options struct {
 	CompleteExport string
 	// UsesReadCommitted is set if MirrorMaker 2 is known to be configured with isolation.level=read_committed.
 	UsesReadCommitted bool
+	// LeftBehind is how many of the missing records a failover has left behind.
+	LeftBehind int64
 }
 
 // Without Verbose, details are limited to this many topics, and to this many offset ranges per record status.

@@ -34,7 +34,7 @@ func (r *Report) Document() *layout.Document {
 	for _, w := range r.Waves {
 		for i, m := range w.Moves {
 			title := fmt.Sprintf("Wave %s, move %d", w.Name, i+1)
-			fields := slices.Concat(originFields(m), outcomeFields(m, Options{Verbose: true}), remarkFields(m))
+			fields := slices.Concat(originFields(m), outcomeFields(m, Options{Verbose: true, LeftBehind: r.LeftBehind}), remarkFields(m))
 			if m == w.LastMove() {
 				fields = append(fields, r.nextFields(w)...)
 			}

@@ -52,6 +52,9 @@ func (r *Report) nextFields(w *history.Wave) []layout.Field {
 	if !m.IsFailover() || !m.IsWritten() {
 		return []layout.Field{next, wayBack}
 	}
+	if left := r.LeftBehind.Of(m); left != nil && left.IsCounted {
+		return []layout.Field{next, wayBack}
+	}
 	export := cutover.ExportFlags(w.ExportFile(m), m.From.Alias, m.To.Alias, m.Topics)
 	lost := layout.Field{
 		Label: "lost",

@@ -50,16 +50,21 @@ func describeEvidence(sum *history.Offsets) string {
 	return strings.Join(parts, ", ")
 }
 
-// skippedCell formats the number of skipped records. It returns "unverified" if any offset is unverified or was not
-// translated.
+// skippedCell formats the number of skipped records. A word takes its place only if none was counted, and 0 would promise
+// too much.
 func skippedCell(sum *history.Offsets) string {
-	if sum.Evidence.Unverified+sum.Unchanged > 0 {
+	counted := planrender.FormatRange(sum.Skipped, sum.MaxSkipped)
+	switch {
+	case sum.MaxSkipped > 0 && (sum.IsSkippedUnknown || sum.Unchanged > 0):
+		return counted + " or more"
+	case sum.MaxSkipped > 0:
+		return counted
+	case sum.Evidence.Unverified+sum.Unchanged > 0:
 		return "unverified"
-	}
-	if sum.IsSkippedUnknown {
+	case sum.IsSkippedUnknown:
 		return "unknown"
 	}
-	return planrender.FormatRange(sum.Skipped, sum.MaxSkipped)
+	return counted
 }
 
 func describeSkippedCount(sum *history.Offsets) string {

@@ -47,7 +47,7 @@ func allMeasurements(m *history.Move, o Options) (fields []layout.Field) {
 		add("downtime", "unknown, because no group was seen running both before and after the move")
 	}
 
-	fields = append(fields, rpoField(m))
+	fields = append(append(fields, rpoField(m, o)), passedFields(m, o)...)
 	if m.Comparison != nil {
 		add("records", describeComparison(m.Comparison))
 	} else if m.IsFinished() && o.Verbose {
@@ -56,7 +56,10 @@ func allMeasurements(m *history.Move, o Options) (fields []layout.Field) {
 	return fields
 }
 
-func rpoField(m *history.Move) layout.Field {
+func rpoField(m *history.Move, o Options) layout.Field {
+	if left := o.LeftBehind.Of(m); m.IsFailover() && left != nil {
+		return layout.Field{Label: "RPO", Text: describeLoss(left)}
+	}
 	if m.IsFailover() {
 		return layout.Field{Label: "RPO", Text: describeLastLag(m.LastLag, m.From.Alias)}
 	}

@@ -28,9 +28,15 @@ func (c *Checklist) printPlan(w stepWriter, sum *history.Offsets, lag *history.L
 		skipped += ", up to " + formatAge(sum.SavedAt, w.time) + " ago"
 	}
 	row("skipped", skipped)
-	label := "or" // the line above ends with a condition
-	if !sum.IsFromLostSource {
-		label = "unless"
+	if sum.Passed.Offsets > 0 {
+		row("  of them", "left behind by the failover: "+sum.Passed.ListUnread())
+	}
+	label := "unless"
+	switch {
+	case sum.IsFromLostSource: // the line above ends with a condition
+		label = "or"
+	case sum.MaxSkipped > 0:
+		label = "more if"
 	}
 	for _, condition := range sum.SkipConditions {
 		row("  "+label, condition)

@@ -147,6 +147,8 @@ func writeObstacle(out *layout.FieldWriter, number int, obstacle cutover.Obstacl
 	out.Field(layout.Field{Label: "impact", Text: obstacle.Impact})
 	writeFix(out, &obstacle.Fix, obstacle.FixScript, o)
 	switch {
+	case obstacle.Alternative != "":
+		out.Field(layout.Field{Label: "or", Text: obstacle.Alternative})
 	case obstacle.IsFailoverOnly:
 		out.Field(layout.Field{Label: "or", Text: "add --accept " + obstacle.ID +
 			". This obstacle does not affect a planned move, because cutover sets the offsets itself."})

@@ -13,6 +13,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/cutover"
+	"github.com/mm2doctor/mm2doctor/translate/history"
 )
 
 type Options struct {
@@ -26,6 +27,8 @@ type Options struct {
 	// RerunWith returns the command line of the current run with one more input.
 	RerunWith func(input string) string
 	Pod       PodOptions
+	// LeftBehind is set for a report.
+	LeftBehind history.LeftBehindByMove
 }
 
 // names lists the first few names, or all if Verbose is set.

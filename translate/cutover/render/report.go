@@ -20,6 +20,8 @@ type Report struct {
 	Command       string           `json:"command"`
 	Waves         []*history.Wave  `json:"waves"`
 	MissingFiles  []string         `json:"missingFiles,omitempty"` // plans and journals that the waves name
+	// LeftBehind has, for failovers and their failbacks, what is known of the records that were not replicated.
+	LeftBehind history.LeftBehindByMove `json:"-"`
 	// RunCommand returns the command line that runs a wave, with further flags.
 	RunCommand func(wave *history.Wave, flags ...string) string `json:"-"`
 	// AllWaves is the whole history, of which Waves may be a part.
@@ -111,6 +113,7 @@ func describeDefects(w *history.Wave) (text string) {
 // WriteSummary writes the verdict of each wave and what to know about its last move.
 func (r *Report) WriteSummary(w io.Writer, o Options) error {
 	out := layout.NewFieldWriter(o.Screen)
+	o.LeftBehind = r.LeftBehind
 	for _, wave := range r.Waves {
 		out.Blank()
 		out.Headline(verdictOf(wave))

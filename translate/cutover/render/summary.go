@@ -56,7 +56,7 @@ func (c *Checklist) newsFields(m *history.Move) []layout.Field {
 
 func (c *Checklist) newMeasurements(m *history.Move, _ Options) (fields []layout.Field) {
 	if !c.hasShownPlan && mayLeaveRecords(m.Offsets) {
-		fields = append(fields, rpoField(m))
+		fields = append(fields, rpoField(m, c.Options))
 	}
 	if downtime, isKnown := m.Downtime(); isKnown && len(m.Runs) == 1 { // nothing is observed between runs
 		text := formatDuration(downtime) + " for the slowest group, as the brokers saw it"

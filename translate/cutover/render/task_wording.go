@@ -67,6 +67,8 @@ func describeMoveTask(t *cutover.Task, o Options) string {
 		}
 		return fmt.Sprintf("Start the consumers of wave %s on %q, then any producers that move. "+
 			"This command watches the consumers resume:", t.Wave, t.To)
+	case history.TaskReplayLost:
+		return describeReplayGoal(t.Replay.LeftBehind, o)
 	case history.TaskMoveProducers:
 		return fmt.Sprintf("The producers of these topics are still on %q: %s. "+
 			"Keep %s running until they have followed their consumers. This command moves them, "+

@@ -28,6 +28,10 @@ func taskLabel(kind history.TaskKind) string {
 
 // writeTask writes a task with its way forward and, if it has one, its way back.
 func writeTask(out *layout.FieldWriter, label string, t *cutover.Task, o Options) {
+	if t.Replay != nil {
+		writeReplay(out, label, t.Replay, o)
+		return
+	}
 	text := describeTask(t, o)
 	if t.ReplicatesLostRecords {
 		text += fmt.Sprintf(" Once the flow runs, it replicates the records that the failover left behind, "+

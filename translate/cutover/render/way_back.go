@@ -21,10 +21,11 @@ type wayBackWriter struct {
 }
 
 var stepMarks = map[history.StepState]string{
-	history.StepDone:    "done",
-	history.StepToDo:    "then",
-	history.StepUnknown: "check",
-	history.StepPassed:  "past",
+	history.StepDone:     "done",
+	history.StepToDo:     "then",
+	history.StepUnknown:  "check",
+	history.StepPassed:   "past",
+	history.StepDeclined: "no",
 }
 
 func writeWayBack(out *layout.FieldWriter, s *cutover.Status, defersSteps bool, o Options) {
@@ -42,7 +43,7 @@ func writeWayBack(out *layout.FieldWriter, s *cutover.Status, defersSteps bool, 
 		switch {
 		case i == due:
 			w.writeStep(fmt.Sprintf("%d. NOW", i+1), &step)
-		case defersSteps && due >= 0 && i > due && step.State != history.StepDone:
+		case defersSteps && due >= 0 && i > due && step.State != history.StepDone && step.State != history.StepDeclined:
 			out.Field(layout.Field{Label: label, Text: w.goal(step.Kind)})
 		default:
 			w.writeStep(label, &step)
@@ -67,6 +68,8 @@ func (w wayBackWriter) goal(kind history.StepKind) string {
 		return "Move back."
 	case history.StepKeepState:
 		return "Keep the state file current."
+	case history.StepReplayLost:
+		return fmt.Sprintf("Replay the records of step 1 to %q, or decline that.", w.Home)
 	}
 	return fmt.Sprintf("Make %q the standby again.", w.Standby)
 }
@@ -75,6 +78,10 @@ func (w wayBackWriter) forward() string { return w.Home + "->" + w.Standby }
 func (w wayBackWriter) back() string    { return w.Standby + "->" + w.Home }
 
 func (w wayBackWriter) writeStep(label string, s *cutover.Step) {
+	if i := slices.IndexFunc(w.tasks, func(t cutover.Task) bool { return t.Step == s.Kind && t.Replay != nil }); i >= 0 {
+		writeReplay(w.out, label, w.tasks[i].Replay, w.options)
+		return
+	}
 	edits, isOneRestart := repair.EditsBeforeRestart(s.Fix)
 	field := layout.Field{Label: label, Text: w.describe(s), Command: s.Command}
 	switch {
@@ -109,15 +116,27 @@ func (w wayBackWriter) describe(s *cutover.Step) string {
 		return w.describeMove(s)
 	case history.StepKeepState:
 		return w.describeStateFile(s)
+	case history.StepReplayLost:
+		if s.State == history.StepDeclined {
+			return "You have declined the replay. Skipped for good: " + w.options.listPassed(w.LeftBehind) + "."
+		}
+		return fmt.Sprintf("You have replayed the records of step 1 to %q.", w.Home)
 	}
 	return w.describeFlowChange(s)
 }
 
 func (w wayBackWriter) describeExport(s *cutover.Step) string {
-	switch s.State {
-	case history.StepDone:
+	left := w.LeftBehind
+	switch {
+	case s.State == history.StepDone && left != nil && left.IsCounted && len(left.Ranges) == 0:
+		return fmt.Sprintf("The export found no record that %q lacked.", w.Standby)
+	case s.State == history.StepDone && left != nil && left.IsSaved() && len(left.Files) > 0:
+		return fmt.Sprintf("Exported %s: %s", countLeftBehind(left), strings.Join(left.Files, ", "))
+	case s.State == history.StepDone:
 		return "Exported: " + s.File
-	case history.StepPassed:
+	case s.State == history.StepPassed && left != nil && len(left.Files) > 0:
+		return "Only some of the lost records are known to be saved: " + strings.Join(left.Files, ", ")
+	case s.State == history.StepPassed:
 		return "No export of the lost records was found here: " + s.File
 	}
 	return fmt.Sprintf("Save the records that never reached %q, before %s runs again:", w.Standby, w.forward())
@@ -159,6 +178,10 @@ func (w wayBackWriter) describeMove(s *cutover.Step) string {
 			move = describeTask(&t, w.options)
 		}
 	}
+	if len(s.CompactedTopics) > 0 {
+		wait += fmt.Sprintf("On %q, the groups read the records of step 1 after newer ones, so old values replace newer ones for "+
+			"readers of compacted %s. ", w.Home, w.options.names(s.CompactedTopics))
+	}
 	return wait + move
 }
 
@@ -194,7 +217,7 @@ func (w wayBackWriter) cautions(s *cutover.Step) string {
 
 	switch s.LostRecords {
 	case cutover.LostRecordsStay:
-		add("Keep %s stopped until step 4. The records of step 1 stay on %q: do not replay the file before step 3.",
+		add("Keep %s stopped until step 4. The records of step 1 stay on %q. Do not replay the file unless a later step says so.",
 			w.forward(), w.Home)
 		return strings.Join(sentences, " ")
 	case cutover.LostRecordsArrive:

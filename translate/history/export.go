@@ -1,0 +1,214 @@
+package history
+
+import (
+	"cmp"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
+	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/translate/compare"
+)
+
+// ExportedTopic records what compare --export has saved of a topic after a failover, so that this stays known without the file.
+type ExportedTopic struct {
+	Topic      string              `json:"topic"`
+	File       string              `json:"file"`
+	Time       time.Time           `json:"time,omitzero"`
+	Partitions []ExportedPartition `json:"partitions"`
+}
+
+// ExportedPartition has the records of one partition that the failover has left behind. There may be none.
+type ExportedPartition struct {
+	Partition int32 `json:"partition"`
+	// ComparedTo is the source offset below which there are no other such records. It is 0 if that is unknown.
+	ComparedTo int64          `json:"comparedTo"`
+	Left       loss.LeftRange `json:"left,omitzero"`
+}
+
+// Replay records what the operator has said about producing the exported records again.
+type Replay struct {
+	Answer   snapshot.ReplayAnswer `json:"answer"`
+	Operator string                `json:"operator"`
+	Time     time.Time             `json:"time"`
+}
+
+func (t ExportedTopic) records() (sum int64) {
+	for _, p := range t.Partitions {
+		sum += p.Left.Records.Min
+	}
+	return sum
+}
+
+// summarize picks, from the records that a comparison has found only on the lost cluster, those that the failover has left
+// behind. Replication may have dropped others long before, and may lag again after the failback.
+func (o *outage) summarize(moved TopicMove, found compare.TopicResult) (partitions []ExportedPartition) {
+	_, returned, hasReturned := o.returnOf(moved.Topic)
+	for _, compared := range found.Partitions {
+		p := ExportedPartition{Partition: compared.Partition}
+		targetEnd, hasOthers := endOf(moved.TargetEnds, p.Partition), false
+		for _, r := range found.ExportedRanges() {
+			isLaterLag := hasReturned && r.Source.First >= endOf(returned.TargetEnds, p.Partition)
+			switch {
+			case r.Source.Partition != p.Partition, isLaterLag:
+			case r.Status == compare.NotYetReplicated, followsTargetEnd(r, targetEnd):
+				p.add(r, targetEnd)
+			default:
+				hasOthers = true
+			}
+		}
+		if isConclusive := !hasOthers || p.Left.Records.Min > 0; isConclusive && compared.Source != nil {
+			p.ComparedTo = compared.Source.To
+		}
+		partitions = append(partitions, p)
+	}
+	return partitions
+}
+
+// followsTargetEnd reports whether missing records belong where the target log ended at the failover. One transaction
+// marker may lie in between.
+func followsTargetEnd(r compare.RecordRange, targetEnd int64) bool {
+	return r.AfterOffset != nil && targetEnd-2 <= *r.AfterOffset && *r.AfterOffset < targetEnd
+}
+
+// add extends the partition's range by a higher one.
+func (p *ExportedPartition) add(r compare.RecordRange, targetEnd int64) {
+	if p.Left.Records.Min == 0 {
+		p.Left = loss.LeftRange{Source: proof.Range{Start: r.Source.First}, TargetEnd: targetEnd, IsLocated: true}
+		if r.AfterOffset != nil { // replication may have gone on after the failover
+			p.Left.TargetEnd = max(targetEnd, *r.AfterOffset+1)
+		}
+	}
+	p.Left.Source.End = r.Source.Last + 1
+	p.Left.Records = p.Left.Records.Plus(loss.Exactly(r.Records))
+}
+
+// exported returns the outage's recorded exports by topic. If there are none, as in the history of an earlier release, it
+// reads the file that status has suggested, if that is in the working directory or with the waves.
+func (o *outage) exported(store Store) map[string]ExportedTopic {
+	byTopic := map[string]ExportedTopic{}
+	for _, e := range o.failovers {
+		for _, t := range e.Exported {
+			byTopic[t.Topic] = t
+		}
+	}
+	if len(byTopic) > 0 {
+		return byTopic
+	}
+
+	name := o.last().Wave.ExportFile(o.last().Move)
+	for _, dir := range append([]string{"."}, store.Dirs()...) {
+		found, err := readFile(filepath.Join(dir, name), compare.ReadExport)
+		if err != nil { // the file is only one of the sources of what is known
+			continue
+		}
+		for _, moved := range o.topics() {
+			if i := slices.IndexFunc(found.Topics, func(t compare.TopicResult) bool { return t.Topic == moved.Topic }); i >= 0 {
+				byTopic[moved.Topic] = ExportedTopic{Topic: moved.Topic, File: name, Partitions: o.summarize(moved, found.Topics[i])}
+			}
+		}
+		break
+	}
+	return byTopic
+}
+
+// ComparedFlow identifies the clusters of a comparison.
+type ComparedFlow struct {
+	mm2.FlowID
+	SourceID, TargetID string // either may be empty
+}
+
+// outagesOf returns the history between the compared clusters, with the outages of their source.
+func (s Store) outagesOf(f ComparedFlow) (_ *History, _ []*outage, err error) {
+	waves, err := s.Waves()
+	h, ids := New(s, waves, f.FlowID), clusterIDs{f.Source: f.SourceID, f.Target: f.TargetID}
+	isOfOther := func(o *outage) bool { return o.last().From.Alias != f.Source || ids.contradictsMove(o.last().Move) }
+	return h, slices.DeleteFunc(h.outages(), isOfOther), err
+}
+
+// LeftBehindOn returns what is known of the records that failovers have left on the source of a comparison.
+func (s Store) LeftBehindOn(f ComparedFlow) (all []*snapshot.LeftBehind, _ error) {
+	h, outages, err := s.outagesOf(f)
+	for _, o := range outages {
+		if left := h.leftBehindBy(o); left != nil {
+			all = append(all, left)
+		}
+	}
+	return all, err
+}
+
+// SavedExport is the result of compare --export.
+type SavedExport struct {
+	File   string
+	Time   time.Time
+	Topics []compare.TopicResult // those that were compared from their start, and are in the file
+}
+
+// RecordExport adds an export to the last failover along a flow. It does nothing if there is none.
+func (s Store) RecordExport(f ComparedFlow, x SavedExport) error {
+	_, outages, err := s.outagesOf(f)
+	if len(outages) == 0 {
+		return err
+	}
+	o := outages[len(outages)-1]
+	return s.updateMove(o.last(), func(m *Move) {
+		for _, moved := range o.topics() {
+			if i := slices.IndexFunc(x.Topics, func(t compare.TopicResult) bool { return t.Topic == moved.Topic }); i >= 0 {
+				m.addExport(ExportedTopic{Topic: moved.Topic, File: x.File, Time: x.Time.UTC(), Partitions: o.summarize(moved, x.Topics[i])})
+			}
+		}
+	})
+}
+
+// addExport keeps an earlier export that has found more. Records that were replicated or deleted since were still left behind.
+func (m *Move) addExport(t ExportedTopic) {
+	i, isKnown := slices.BinarySearchFunc(m.Exported, t.Topic, func(e ExportedTopic, name string) int { return cmp.Compare(e.Topic, name) })
+	switch {
+	case !isKnown:
+		m.Exported = slices.Insert(m.Exported, i, t)
+	case t.records() >= m.Exported[i].records():
+		m.Exported[i] = t
+	}
+}
+
+// RecordReplay records the operator's answer with the last failover of a wave whose records a failback has passed, and returns
+// what is then known of those records.
+func (s Store) RecordReplay(w *Wave, waves []*Wave, replay Replay) (*snapshot.LeftBehind, error) {
+	h := New(s, waves, mm2.ParseFlowID(w.Flow))
+	for _, o := range slices.Backward(h.outages()) {
+		isOfWave := slices.ContainsFunc(slices.Concat(o.failovers, o.failbacks), func(e Entry) bool { return e.Wave == w })
+		if left := h.leftBehindBy(o); isOfWave && left.OffersReplay() {
+			left.Replay = replay.Answer
+			return left, s.updateMove(o.last(), func(m *Move) { m.Replay = &replay })
+		}
+	}
+	return nil, problem.Errorf(problem.WriteRefused, "no group of wave %s has passed records that a failover left behind, so "+
+		"there is no replay to record; mm2doctor cutover status shows what is left to do", w.Name)
+}
+
+// updateMove changes a stored move while it holds the lock of its wave.
+func (s Store) updateMove(e Entry, change func(*Move)) error {
+	name := e.Wave.Name
+	unlock, err := s.Lock(name)
+	if err != nil {
+		return err
+	}
+	defer unlock()
+	w, err := s.Read(name)
+	if err != nil {
+		return problem.Usagef("%s: %v; restore the file", s.WavePath(name), err)
+	}
+	if len(w.Moves) < e.Number {
+		return problem.Errorf(problem.WriteRefused, "%s has just been replaced; run the command again", s.WavePath(name))
+	}
+	change(w.Moves[e.Number-1])
+	w.SchemaVersion = WaveFormat
+	if err := s.Save(w); err != nil {
+		return problem.Errorf(problem.WriteRefused, "saving %s: %w; free some space", s.WavePath(name), err)
+	}
+	return nil
+}
