@@ -28,3 +28,12 @@ func waveCommand(f *flow.Flow, wave, dir, flags string) string {
 	}
 	return MM2DoctorCommand(append(words, flags)...)
 }
+
+// StatusCommand returns the command that lists what the recorded moves along a flow have left to do.
+func StatusCommand(f *flow.Flow) string {
+	words := []string{"cutover status", MM2DoctorInputArgs(f)}
+	if dir := f.Moves.Dir; dir != "" {
+		words = append(words, "--dir", finding.ShellQuote(dir))
+	}
+	return MM2DoctorCommand(words...)
+}

@@ -294,6 +294,13 @@ var offsetCodes = []CodeInfo{
 		Title:    "A drill has not ended",
 	},
 	{
+		Code:     codes.ReplayPending,
+		Slug:     slugs.ReplayPending,
+		Severity: Warning,
+		Stage:    StageCommit,
+		Title:    "Groups have skipped records that were not replayed",
+	},
+	{
 		Code:     codes.NegativeLag,
 		Slug:     slugs.NegativeLag,
 		Severity: Error,

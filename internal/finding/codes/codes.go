@@ -91,6 +91,7 @@ const (
 	GroupHomeUnknown        Code = 318
 	MoveDisputed            Code = 319
 	DrillUnderWay           Code = 320
+	ReplayPending           Code = 321
 )
 
 // The accuracy of committed offsets.

@@ -18,6 +18,8 @@ var Checks = []check.Check{
 	expired, outOfRange, negativeOffset, metadataTooLarge, leaderEpoch,
 	// Drills, declared or not.
 	moveDisputed, drillUnderWay,
+	// What a failback has left to do.
+	replayPending,
 }
 
 const (

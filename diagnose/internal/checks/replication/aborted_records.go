@@ -32,7 +32,8 @@ func findUncommittedReads(row flow.GroupPartition) check.Problem {
 	if markers == 0 || row.IsSourceCompacted() != tristate.No {
 		return nil
 	}
-	if offsetbounds.HolesOf(row).MissingFrom(row.SourcePartition().OrZero().Start.OrZero()).Min > 0 {
+	holes, start := offsetbounds.HolesOf(row), row.SourcePartition().OrZero().Start.OrZero()
+	if missing := holes.MissingFrom(start); missing.Min > holes.LeftBehind.Explain(missing, start) {
 		return nil // the gaps are lost records, which have their own finding
 	}
 	if mayHaveRejectedRecords(row.Flow, row.Topic) {
@@ -50,9 +51,10 @@ func countPossibleTxnMarkers(row flow.GroupPartition) (markers int64) {
 	if !hasStart || !explainsGaps || row.SourceConnector().UsesReadCommitted() || f.Settings().UnknownReason != nil {
 		return 0
 	}
-	for _, hole := range offsetbounds.HolesOf(row).All {
+	holes := offsetbounds.HolesOf(row)
+	for _, hole := range holes.All {
 		if hole.Source.Start >= start && hole.Target.End > 0 {
-			markers += hole.Size()
+			markers += hole.Size() - holes.LeftBehind.OffsetsIn(hole)
 		}
 	}
 	return markers

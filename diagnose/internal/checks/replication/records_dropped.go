@@ -41,6 +41,12 @@ func findDroppedRecords(row flow.GroupPartition) check.Problem {
 	if len(holes) == 0 && p.lost == nil {
 		return nil
 	}
+	if p.lost != nil {
+		p.leftRecords, p.left = offsetbounds.LeftBehindAmong(row, dropped)
+	}
+	if p.left != nil && p.leftRecords == dropped.Min {
+		return leftByFailover{row: row, left: p.left, lost: p.lost}
+	}
 	canDrop := row.SourceConnector().ToleratesErrors() && dropped.Max > 0 || row.SourceConnector().HasTransforms()
 	if p.lost == nil && (!canDrop || row.IsSourceCompacted() != tristate.No) {
 		return nil
@@ -64,14 +70,16 @@ func precedeReplication(row flow.GroupPartition, dropped loss.Count) bool {
 	return len(all) > 0 && all[0].Target.End == 0 && all[0].MissingFrom(row.SourceOffset().OrZero(), loss.NoExcuse).Max >= dropped.Min
 }
 
-// unconsumedHoles returns the holes between replicated records that may hold some which the group has yet to consume.
+// unconsumedHoles returns the holes between replicated records that may hold some which the group has yet to consume. It
+// leaves out those that a failover explains.
 func unconsumedHoles(row flow.GroupPartition) (holes []loss.Hole) {
 	committed := row.SourceOffset().ValueOr(-1)
 	if committed < 0 || row.ActiveOnTarget() {
 		return nil
 	}
-	for _, h := range offsetbounds.HolesOf(row).All {
-		if h.Source.End > committed && h.Target.End > 0 && h.Unexplained() > 0 {
+	all := offsetbounds.HolesOf(row)
+	for _, h := range all.All {
+		if h.Source.End > committed && h.Target.End > 0 && h.Unexplained() > all.LeftBehind.OffsetsIn(h) {
 			holes = append(holes, h)
 		}
 	}
@@ -105,6 +113,9 @@ type droppedRecords struct {
 	row     flow.GroupPartition
 	largest loss.Hole           // zero if only compared records show the loss
 	lost    *finding.CountRange // nil if the gaps may be harmless
+	// left is the failover that explains leftRecords of them, or nil.
+	left        *snapshot.LeftBehind
+	leftRecords int64
 }
 
 func (p droppedRecords) Finding() *finding.Finding {
@@ -130,13 +141,20 @@ func (p droppedRecords) Finding() *finding.Finding {
 		fd.Cause += ". The cause was not found. An earlier errors.tolerance=all or transform would have left no trace"
 	}
 	if p.lost != nil {
-		fd.Consequence = fmt.Sprintf("After a failover the group never receives %s records that it has not consumed.", p.lost)
+		fd.Consequence = describeLoss(p.lost)
+		if p.left != nil {
+			fd.Consequence += fmt.Sprintf(" Only %d of them were left behind by %s.", p.leftRecords, finding.NameFailover(p.left))
+		}
 		return fd
 	}
 	fd.Severity = finding.Warning
 	fd.Consequence = "Unconsumed records may be missing on " + f.Target + ". The gap in the offsets may also hold " +
 		"only transaction markers or consumed records. Run mm2doctor compare to find out."
 	return fd
+}
+
+func describeLoss(lost *finding.CountRange) string {
+	return fmt.Sprintf("After a failover the group never receives %s records that it has not consumed.", lost)
 }
 
 func (p droppedRecords) Fixes(m check.MergedFinding) []repair.Fix {
