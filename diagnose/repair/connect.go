@@ -234,12 +234,16 @@ func (d connect) hasFailed(connector string) condition {
 // stopsByDeleting is true before Connect 3.5, which added PUT /stop (KIP-875).
 func (d connect) stopsByDeleting() bool { return workerAtLeast(d.Flow, 3, 5, 0) == tristate.No }
 
-func (d connect) stop(connectors []string) action {
+func (d connect) stop(connectors []string) action { return d.stopUntil(connectors, d.isStopped) }
+
+func (d connect) stopTasks(connectors []string) action { return d.stopUntil(connectors, d.hasNoTasks) }
+
+func (d connect) stopUntil(connectors []string, isDone func(connector string) condition) action {
 	return action{instructions: forEachConnector(connectors, func(connector string) finding.FixStep {
 		instruction := finding.FixStep{
 			Text:        "stop the connector " + d.ConnectorName(connector),
 			Interrupts:  []string{d.ConnectorName(connector)},
-			Program:     d.stopCommand(connector),
+			Program:     d.stopAndAwait(connector, isDone(connector)),
 			Undo:        "resume it",
 			UndoProgram: d.startCommand(connector),
 		}
@@ -256,10 +260,15 @@ func (d connect) stop(connectors []string) action {
 }
 
 func (d connect) stopCommand(connector string) shell.Statement {
-	wait := await(d.isStopped(connector), connectLimit)
+	return d.stopAndAwait(connector, d.isStopped(connector))
+}
+
+// stopAndAwait waits for isDone, unless the connector has to be deleted.
+func (d connect) stopAndAwait(connector string, isDone condition) shell.Statement {
 	if !d.stopsByDeleting() {
-		return chain(d.send("-X PUT", connector, "/stop"), wait)
+		return chain(d.send("-X PUT", connector, "/stop"), await(isDone, connectLimit))
 	}
+	wait := await(d.isStopped(connector), connectLimit)
 	save := saveOutput(d.curl("", connector, "/config"), backupFile(d.Flow, connector))
 	return chain(shell.DoneIf(d.isStopped(connector)), save, d.send("-X DELETE", connector, ""), wait)
 }
@@ -269,6 +278,17 @@ func (d connect) stopped(connectors []string) (conditions []condition) {
 		conditions = append(conditions, d.isStopped(connector))
 	}
 	return conditions
+}
+
+// hasNoTasks is enough after PUT /stop, which answers only when the stop is stored.
+func (d connect) hasNoTasks(connector string) condition {
+	name, status := d.ConnectorName(connector), d.curl("", connector, "/status")
+	return condition{
+		Goal:    name + " has no task",
+		Test:    status + ` | grep -qF '"tasks":[]'`,
+		Found:   status + statesAndErrors,
+		Failure: name + " still has tasks",
+	}
 }
 
 // isStopped holds once the connector's tasks are gone. If the worker's version is unknown, the user may have stopped the

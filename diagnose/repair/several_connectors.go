@@ -87,6 +87,10 @@ func (s StopStep) split(m *flowModel) Step {
 	return m.onEach(s, always, func(class string) Step { return StopStep{class} })
 }
 
+func (s StopTasksStep) split(m *flowModel) Step {
+	return m.onEach(s, always, func(class string) Step { return StopTasksStep{class} })
+}
+
 // split leaves a connector alone that somebody had stopped before the fix, while others ran.
 func (s StartStep) split(m *flowModel) Step {
 	wasInUse := func(own *flow.Flow, class string) bool {

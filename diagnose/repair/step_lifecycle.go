@@ -15,6 +15,10 @@ type (
 	RestartStep []string
 	StopStep    []string
 	StartStep   []string
+	// StopTasksStep is a StopStep that is done once the stop is stored and the tasks have ended. A connector that cannot
+	// reach its source stays RUNNING beyond that, until its clients give up. A step that alters the connector's offsets or starts it
+	// again must follow a StopStep.
+	StopTasksStep []string
 	// ResumeStep resumes a connector that somebody has paused or stopped.
 	ResumeStep string
 	// UpgradeStep upgrades MirrorMaker 2 to at least this version.
@@ -49,7 +53,9 @@ func (s RestartStep) apply(m *flowModel) {
 	}
 }
 
-func (s StopStep) plan(m *flowModel) action {
+func (s StopStep) plan(m *flowModel) action { return s.planWith(m, m.deployment.stop) }
+
+func (s StopStep) planWith(m *flowModel, stop func(connectors []string) action) action {
 	running := slices.DeleteFunc(slices.Clone(s), func(connector string) bool {
 		// Only Connect's REST API gives the present state. The other modes report one that may be outdated.
 		isCertain := m.Mode == mm2.ModeConnect || m.states[connector] != ""
@@ -58,10 +64,24 @@ func (s StopStep) plan(m *flowModel) action {
 	if len(running) == 0 {
 		return action{}
 	}
-	return m.deployment.stop(running)
+	return stop(running)
 }
 
 func (s StopStep) apply(m *flowModel) { m.setState(s, stateStopped) }
+
+// taskStopper is a deployment that shows the end of a connector's tasks apart from that of the connector.
+type taskStopper interface {
+	stopTasks(connectors []string) action
+}
+
+func (s StopTasksStep) plan(m *flowModel) action {
+	if d, showsTasks := m.deployment.(taskStopper); showsTasks {
+		return StopStep(s).planWith(m, d.stopTasks)
+	}
+	return StopStep(s).plan(m)
+}
+
+func (s StopTasksStep) apply(m *flowModel) { StopStep(s).apply(m) }
 
 func (s StartStep) plan(m *flowModel) action { return m.deployment.start(s) }
 func (s StartStep) apply(m *flowModel)       { m.setState(s, stateRunning) }

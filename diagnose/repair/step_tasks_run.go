@@ -60,8 +60,7 @@ func (d connect) awaitSteadyTasks(connector string) shell.Statement {
 	return shell.Await{Condition: tasksRun(d.Flow, test, status, d.hasFailed(connector)), Limit: connectLimit, Steady: steadyPeriod}
 }
 
-// awaitSteadyTasks looks at two statuses. The operator writes one every two minutes, or after any change of the
-// resource, which an annotation is.
+// awaitSteadyTasks looks at two statuses, since a status does not change by itself.
 func (d strimzi) awaitSteadyTasks(connector string) shell.Statement {
 	states := d.get(d.statusPath(connector, "tasks[*].state"))
 	hasFailed := condition{
@@ -70,9 +69,8 @@ func (d strimzi) awaitSteadyTasks(connector string) shell.Statement {
 		Failure: failedTaskAdvice(d.ConnectorName(connector), "restart it as diagnose says"),
 	}
 	run := tasksRun(d.Flow, states+" | grep -qxE 'RUNNING( RUNNING)*'", d.get("{.status.connectors}"), d.isPaused(), hasFailed, d.isNotReady())
-	refresh := chain(
-		shell.Run(KubectlCommand(d.Flow, "annotate", "--overwrite mm2doctor/refresh=true >/dev/null")),
-		shell.Run(KubectlCommand(d.Flow, "annotate", "mm2doctor/refresh- >/dev/null")))
+	refresh := d.refreshStatus()
+	run.Refresh = shell.Inline(refresh)
 	wait := shell.Await{Condition: run, Limit: operatorLimit, Steady: steadyPeriod}
 	return chain(refresh, wait, refresh, wait)
 }

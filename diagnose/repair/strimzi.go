@@ -97,7 +97,13 @@ func (d strimzi) failsBeforeConnectors() condition {
 	return fails
 }
 
-const statusDelay = " in the status, which can lag by two minutes"
+// refreshStatus makes the operator write a new status. It does that every two minutes, and after any change of the
+// resource, which an annotation is. The status that follows a change of state is read before Connect has acted on it.
+func (d strimzi) refreshStatus() shell.Statement {
+	return chain(
+		shell.Run(KubectlCommand(d.Flow, "annotate", "--overwrite mm2doctor/refresh=true >/dev/null")),
+		shell.Run(KubectlCommand(d.Flow, "annotate", "mm2doctor/refresh- >/dev/null")))
+}
 
 func annotationPath(name string) string {
 	return "{.metadata.annotations." + strings.ReplaceAll(name, ".", `\.`) + "}"
@@ -180,7 +186,13 @@ func (d strimzi) stopsByDeleting() bool {
 	return !HasV1Layout(d.Flow) && workerAtLeast(d.Flow, 3, 6, 0) != tristate.Yes
 }
 
-func (d strimzi) stop(connectors []string) action {
+func (d strimzi) stop(connectors []string) action { return d.stopUntil(connectors, d.isStopped) }
+
+func (d strimzi) stopTasks(connectors []string) action {
+	return d.stopUntil(connectors, d.hasStoppedTasks)
+}
+
+func (d strimzi) stopUntil(connectors []string, isDone func(connector string) condition) action {
 	connectors = d.defined(connectors)
 	if d.stopsByDeleting() {
 		const reason = ": before Strimzi 0.38 the operator cannot stop a connector, and a paused task keeps committing group offsets"
@@ -188,7 +200,7 @@ func (d strimzi) stop(connectors []string) action {
 			return d.removeSection(connector, "save and remove the section of "+d.ConnectorName(connector)+reason)
 		})}
 	}
-	return d.setState(connectors, stateStopped, finding.FixStep{
+	return d.setState(connectors, stateStopped, isDone, finding.FixStep{
 		Text:       "stop " + strings.Join(connectorNames(d.Flow, connectors), " and "),
 		Interrupts: connectorNames(d.Flow, connectors),
 	})
@@ -197,7 +209,8 @@ func (d strimzi) stop(connectors []string) action {
 func (d strimzi) start(connectors []string) action {
 	connectors = d.defined(connectors)
 	if !d.stopsByDeleting() {
-		return d.setState(connectors, stateRunning, finding.FixStep{Text: "start " + strings.Join(connectorNames(d.Flow, connectors), " and ")})
+		instruction := finding.FixStep{Text: "start " + strings.Join(connectorNames(d.Flow, connectors), " and ")}
+		return d.setState(connectors, stateRunning, d.isRunning, instruction)
 	}
 	return action{instructions: forEachConnector(connectors, func(connector string) finding.FixStep {
 		removal := d.removeSection(connector, "")
@@ -222,16 +235,16 @@ func (d strimzi) defined(connectors []string) []string {
 func (d strimzi) resume(connector string) action {
 	instruction := finding.FixStep{Text: "resume the connector " + d.ConnectorName(connector)}
 	if !slices.Contains(d.StrimziResource().Sections, flow.StrimziConnectorField(connector)+".pause") {
-		return d.setState([]string{connector}, stateRunning, instruction)
+		return d.setState([]string{connector}, stateRunning, d.isRunning, instruction)
 	}
 	changes := []fieldChange{{path: d.connectorPointer(connector) + "/pause", value: false, previous: true}}
 	if !d.stopsByDeleting() {
 		changes = append(changes, d.stateChange(connector, stateRunning))
 	}
-	return d.edit(instruction, changes, d.hasState(connector, stateRunning))
+	return d.edit(instruction, changes, d.isRunning(connector))
 }
 
-func (d strimzi) setState(connectors []string, state connectorState, instruction finding.FixStep) action {
+func (d strimzi) setState(connectors []string, state connectorState, isDone func(connector string) condition, instruction finding.FixStep) action {
 	if len(connectors) == 0 {
 		return action{}
 	}
@@ -239,14 +252,14 @@ func (d strimzi) setState(connectors []string, state connectorState, instruction
 	var reached []condition
 	for _, connector := range connectors {
 		changes = append(changes, d.stateChange(connector, state))
-		reached = append(reached, d.hasState(connector, state))
+		reached = append(reached, isDone(connector))
 	}
 	a := d.edit(instruction, changes, reached...)
 	// Connect stops tasks after it has answered the operator, so they may still write when the resource is reconciled.
 	undo := &a.instructions[0].UndoProgram
 	for _, connector := range connectors {
 		if d.states[connector] == stateStopped {
-			*undo = chain(*undo, await(d.hasState(connector, stateStopped), operatorLimit))
+			*undo = chain(*undo, await(d.isStopped(connector), operatorLimit))
 		}
 	}
 	return a
@@ -267,13 +280,29 @@ func (d strimzi) hasState(connector string, state connectorState) condition {
 		path += d.statusPath(connector, "tasks[*].state")
 	}
 	return condition{
-		Goal:      d.ConnectorName(connector) + " is " + string(state) + statusDelay,
+		Goal:      d.ConnectorName(connector) + " is " + string(state) + " in the status",
 		Test:      outputIs(d.get(path), string(state)),
 		Found:     d.get(d.statusPath(connector, "connector.state") + ", tasks: " + d.statusPath(connector, "tasks[*].state")),
 		Wanted:    string(state),
 		Failure:   d.ConnectorName(connector) + " is not " + string(state) + operatorHint,
 		Obstacles: []condition{d.isPaused(), d.failsBeforeConnectors()},
+		Refresh:   shell.Inline(d.refreshStatus()),
 	}
+}
+
+func (d strimzi) isRunning(connector string) condition { return d.hasState(connector, stateRunning) }
+func (d strimzi) isStopped(connector string) condition { return d.hasState(connector, stateStopped) }
+
+// hasStoppedTasks holds once Connect has stored the stop, and the connector has no task. The operator lists a connector in the
+// status of a generation only after Connect has accepted its request. It sends none for one that is UNASSIGNED or RESTARTING.
+func (d strimzi) hasStoppedTasks(connector string) condition {
+	read := d.get("{.metadata.generation} {.status.observedGeneration} " + jsonPath(d.connectorPointer(connector)+"/state") + " " +
+		d.statusPath(connector, "connector.state") + d.statusPath(connector, "tasks[*].state"))
+	c := d.isStopped(connector)
+	c.Test = read + ` | grep -qx -e '\([0-9]*\) \1 stopped RUNNING' -e '.* stopped STOPPED'`
+	c.Goal = "the operator has stopped the tasks of " + d.ConnectorName(connector)
+	c.Wanted = "no tasks, once the operator has seen the change"
+	return c
 }
 
 func (d strimzi) stopped(connectors []string) (conditions []condition) {
@@ -281,7 +310,7 @@ func (d strimzi) stopped(connectors []string) (conditions []condition) {
 		if d.stopsByDeleting() {
 			conditions = append(conditions, d.isDeleted(connector))
 		} else {
-			conditions = append(conditions, d.hasState(connector, stateStopped))
+			conditions = append(conditions, d.isStopped(connector))
 		}
 	}
 	return conditions

@@ -167,7 +167,7 @@ func (t *trial) withRestarts(steps []Step) (out []Step) {
 			return append(out, loadSettingsStep{isLast: true})
 		}
 		switch steps[i+1].(type) {
-		case ConfigStep, StopStep, RestartStep, loadSettingsStep:
+		case ConfigStep, StopStep, StopTasksStep, RestartStep, loadSettingsStep:
 		default:
 			out = append(out, loadSettingsStep{})
 		}

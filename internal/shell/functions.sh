@@ -112,12 +112,13 @@ offer() {
   esac
 }
 
-# wait_until SECONDS TEST REPORT GOAL MESSAGE [OBSTACLE_TEST MESSAGE]... repeats TEST until it holds. An obstacle ends the
-# wait once it was seen five times in a row, or for ten seconds, since a status may be older than the change.
+# wait_until SECONDS TEST REPORT REFRESH GOAL MESSAGE [OBSTACLE_TEST MESSAGE]... repeats TEST until it holds, and REFRESH
+# every ten seconds. An obstacle ends the wait once it was seen five times in a row, or for ten seconds, since a status may
+# be older than the change.
 wait_until() {
-  local limit=$1 test=$2 report=$3 goal=$4 failure=$5 start waited output obstacle shown='' sightings=0 next_report=6
-  local first_sighting
-  shift 5
+  local limit=$1 test=$2 report=$3 refresh=$4 goal=$5 failure=$6 start waited output obstacle shown='' sightings=0
+  local first_sighting next_report=6 next_refresh=4
+  shift 6
   say "waiting until $goal (at most $limit s)"
   start=$(date +%s)
   until output=$("$test" 2>&1); do
@@ -136,6 +137,10 @@ wait_until() {
     fi
     [ "$sightings" -lt 5 ] || stop "$obstacle"
     [ "$waited" -lt "$limit" ] || stop "timed out: $failure"
+    if ((waited >= next_refresh)); then
+      "$refresh" >/dev/null 2>&1
+      next_refresh=$((waited + 10))
+    fi
     sleep 2
   done
 }

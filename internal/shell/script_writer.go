@@ -97,7 +97,7 @@ func (w *scriptWriter) require(c Condition) string {
 
 func (w *scriptWriter) wait(a Await) string {
 	line := fmt.Sprintf("wait_until %d %s", int(a.Limit.Seconds()), w.define(a.Condition)) +
-		continuation + w.report(a.Condition) + continuation + quoteTexts([]string{a.Goal, a.Failure})
+		continuation + w.report(a.Condition) + " " + w.refresh(a.Condition) + continuation + quoteTexts([]string{a.Goal, a.Failure})
 	for _, obstacle := range a.Obstacles {
 		line += continuation + w.define(obstacle) + " " + quoteText(obstacle.Failure)
 	}
@@ -112,6 +112,14 @@ func (w *scriptWriter) report(c Condition) string {
 	}
 	wanted := w.command(Quote(printable(cmp.Or(c.Wanted, c.Goal))))
 	return w.named("report_whether_"+identifier(c.Goal), "report "+wanted+continuation+read)
+}
+
+// refresh returns the name of a function that runs the condition's Refresh.
+func (w *scriptWriter) refresh(c Condition) string {
+	if c.Refresh == "" {
+		return "true"
+	}
+	return w.named("refresh_status", w.command(c.Refresh))
 }
 
 func (w *scriptWriter) stay(a Await) string {

@@ -22,6 +22,8 @@ type Condition struct {
 	Grace time.Duration
 	// Obstacles are states in which it is useless to wait. The Failure of each says what to do about it.
 	Obstacles []Condition
+	// Refresh is a command that brings what Test reads up to date. A script that waits runs it now and then, and ignores its failure.
+	Refresh string
 }
 
 type (

@@ -70,7 +70,7 @@ func renderFix(f *flow.Flow, fix repair.Fix) finding.Fix {
 
 // stopFix returns the instructions for stopping a flow's connectors. In dedicated mode, they end the process.
 func stopFix(f *flow.Flow) finding.Fix {
-	return finding.Fix{Mode: repair.DeploymentMode(f), Steps: repair.RenderSteps(f, repair.StopStep(connectorsOf(f)))}
+	return finding.Fix{Mode: repair.DeploymentMode(f), Steps: repair.RenderSteps(f, repair.StopTasksStep(connectorsOf(f)))}
 }
 
 // connectorsOf returns the classes of the connectors with which a flow may write to its target.
@@ -94,4 +94,14 @@ func resumeFix(f *flow.Flow) finding.Fix {
 		steps = append(steps, repair.StartStep(flow.SourceAndCheckpointConnectors))
 	}
 	return finding.Fix{Mode: repair.DeploymentMode(f), Steps: repair.RenderSteps(f, steps...)}
+}
+
+// oldCheckpointTaskWarning returns a sentence to append to the advice to stop a flow before offsets are lowered. It is empty in
+// dedicated mode, where the task ends with its process.
+func oldCheckpointTaskWarning(f *flow.Flow) string {
+	if !f.RunsOnConnect() {
+		return ""
+	}
+	return " Its checkpoint task may still raise the offsets of stopped groups for " +
+		finding.FormatAge(f.StoppedCheckpointTaskLifetimeMs()) + " after the stop."
 }

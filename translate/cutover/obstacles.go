@@ -125,7 +125,7 @@ func (r *route) withOverwriteFix(ctx context.Context, obstacles []Obstacle) []Ob
 		case r.isSourceLost():
 			o.Fix, o.FixOffersAccept = stopFix(f), true
 			o.Fix.Text = "Stop " + f.Name() + ", and keep it stopped. If it is stopped already, add " +
-				"--accept " + codes.WillBeOverwritten.String() + "."
+				"--accept " + codes.WillBeOverwritten.String() + "." + oldCheckpointTaskWarning(f)
 		default:
 			o.Fix = renderFix(f, repair.ExcludeGroupsFix(f, o.Groups, "Add the groups to groups.exclude (needed "+
 				"after the move anyway)"))

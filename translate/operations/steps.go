@@ -21,6 +21,9 @@ func stepsFor(f *flow.Flow) func(plan.MM2Action) []finding.FixStep {
 		plan.DeleteCheckpoints:      repair.DeleteCheckpointsTopicStep(),
 		plan.DeleteOffsetSyncs:      repair.DeleteOffsetSyncsTopicStep(),
 	}
+	if isSourceLost := !f.Src.IsListed(); isSourceLost {
+		wishes[plan.StopGroupOffsetSync] = repair.StopTasksStep(commits)
+	}
 	return func(x plan.MM2Action) []finding.FixStep {
 		if s := wishes[x]; s != nil {
 			return repair.RenderSteps(f, s)
