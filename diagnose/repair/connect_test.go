@@ -82,7 +82,11 @@ func TestConnectorStateFromStrimziResource(t *testing.T) {
 		f := flowIn(c.mode, func(f *snapshot.Flow) {
 			f.FileConfig = snapshot.KnownFact(snapshot.ConnectorConfigs{Checkpoint: []snapshot.ConfigEntry{{Key: "state", Value: c.state, File: "mm2.yaml", Line: 17}}})
 			if c.status != "" {
-				f.Tasks = snapshot.KnownFact([]snapshot.TaskStatus{{Connector: flow.CheckpointConnectorClass, Task: -1, State: c.status}})
+				statuses := []snapshot.TaskStatus{{Connector: flow.CheckpointConnectorClass, Task: -1, State: c.status}}
+				if c.status == "RUNNING" {
+					statuses = append(statuses, snapshot.TaskStatus{Connector: flow.CheckpointConnectorClass, Task: 0, State: c.status})
+				}
+				f.Tasks = snapshot.KnownFact(statuses)
 			}
 			if c.fresh {
 				f.CheckpointSummary = snapshot.KnownFact(snapshot.CheckpointSummary{LastRecordTime: 999})

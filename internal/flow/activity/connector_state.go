@@ -70,7 +70,16 @@ func connectorDown(f *flow.Flow, name string) (atRest, why string) {
 			return t.State, connector + " is " + t.State
 		}
 	}
+	if asked && e.Value == "stopped" && isListedWithoutTasks(ts, name) { // without its source, it stays RUNNING until its clients give up
+		return "STOPPED", fmt.Sprintf("the resource stops the connector (%s), and it has no task", flow.ConfigOrigin(e))
+	}
 	return "", ""
+}
+
+func isListedWithoutTasks(statuses []snapshot.TaskStatus, class string) bool {
+	isOwn := func(t snapshot.TaskStatus) bool { return t.Connector == class }
+	isOwnTask := func(t snapshot.TaskStatus) bool { return isOwn(t) && t.Task >= 0 }
+	return slices.ContainsFunc(statuses, isOwn) && !slices.ContainsFunc(statuses, isOwnTask)
 }
 
 // FailureOf describes the first failed connector or task of a class, or returns "".
