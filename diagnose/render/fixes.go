@@ -54,10 +54,14 @@ func (p *printer) describeFix(x *finding.Fix, several bool) string {
 	if several && x.Mode != "" {
 		text = p.clean(string(x.Mode)) + ": " + text
 	}
-	if x.WaitSeconds > 0 {
-		text += " (takes effect within " + nbsp(finding.FormatAge(int64(x.WaitSeconds)*1000)) + ")"
+	if x.WaitSeconds == 0 {
+		return text
 	}
-	return text
+	wait := nbsp(finding.FormatAge(int64(x.WaitSeconds) * 1000))
+	if len(x.Steps) > 0 { // the steps themselves may take minutes
+		wait += " of the last step"
+	}
+	return text + " (takes effect within " + wait + ")"
 }
 
 func (p *printer) stepTitle(st *finding.FixStep) string {

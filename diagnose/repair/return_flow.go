@@ -89,7 +89,8 @@ func (r *ReturnFlow) steps() (steps []Step) {
 	return steps
 }
 
-// render tries the steps of the change on the model. earlier are edits of other settings, which come first.
+// render tries the steps of the change on the model. earlier are edits of other settings, which come first. The fix states no
+// duration: that depends on restarts and rebalances, for which its steps wait.
 func (r *ReturnFlow) render(text string, steps []Step, earlier ...Step) finding.Fix {
 	f := r.Flow
 	t := newTrial(f, "")
@@ -112,11 +113,10 @@ func (r *ReturnFlow) render(text string, steps []Step, earlier ...Step) finding.
 		text += " " + returnFlowPermissionsNote(f)
 	}
 	return finding.Fix{
-		Mode:        DeploymentMode(f),
-		Text:        strings.TrimSpace(t.describe(text)),
-		Steps:       t.instructions,
-		WaitSeconds: int(f.TaskStartupMs() / 1000),
-		Afterwards:  r.whatToRenew(),
+		Mode:       DeploymentMode(f),
+		Text:       strings.TrimSpace(t.describe(text)),
+		Steps:      t.instructions,
+		Afterwards: r.whatToRenew(),
 	}
 }
 

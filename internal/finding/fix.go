@@ -15,7 +15,7 @@ type Fix struct {
 	Mode        mm2.DeploymentMode `json:"mode"` // dedicated, connect, strimzi, msk-connect, kafka
 	Text        string             `json:"text"`
 	Steps       []FixStep          `json:"steps,omitempty"`
-	WaitSeconds int                `json:"waitSeconds"` // time until the fix takes visible effect
+	WaitSeconds int                `json:"waitSeconds"` // time from the last step until the fix takes visible effect
 	// Edits are the file changes that implement the fix. They are only set if they are safe to apply without review.
 	Edits []confdoc.Edit `json:"edits,omitempty"`
 	Trial FixTrial       `json:"-"`
