@@ -72,13 +72,6 @@ func (c *Client) sendFetch(ctx context.Context, n node, req *kmsg.FetchRequest, 
 	return body, fetchCost{bytes: int64(len(body)), throttle: throttleTimeOf(body, req.Version)}, err
 }
 
-// fetchInternal is sendFetch for an internal topic, whose reading is counted but not limited.
-func (c *Client) fetchInternal(ctx context.Context, n node, req *kmsg.FetchRequest, buf []byte) ([]byte, error) {
-	body, cost, err := c.sendFetch(ctx, n, req, buf)
-	c.pacer.countInternal(n.id, cost)
-	return body, err
-}
-
 // throttleTimeOf returns how long a Fetch response tells the client to wait (KIP-219, 2.0), or 0 if it is malformed.
 func throttleTimeOf(body []byte, version int16) time.Duration {
 	if r := (kbin.Reader{Src: body}); r.Int32() <= 0 {

@@ -3,6 +3,9 @@ package wire
 import (
 	"context"
 	"slices"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
 // fetchTurn is the right to send one Fetch of users' records, with those of the queries that the limits allow.
@@ -20,7 +23,7 @@ func (r *pageRead) awaitTurn(ctx context.Context, n node, wave []int) (fetchTurn
 		wanted += int64(r.queries[i].MaxBytes)
 	}
 	endWait := r.c.heldBack.begin()
-	permit, err := r.c.pacer.awaitPermit(ctx, n.id, wanted)
+	permit, err := r.c.pacer.awaitPermit(ctx, n.id, userFetch, wanted)
 	endWait()
 	if err != nil {
 		return fetchTurn{}, err
@@ -62,4 +65,20 @@ func (r *pageRead) exchange(ctx context.Context, n node, turn fetchTurn, buf []b
 	body, cost, err := r.c.sendFetch(ctx, n, req, buf)
 	r.c.pacer.settle(turn.permit, cost)
 	return body, req.Version, err
+}
+
+// fetchInternal is sendFetch for an internal topic. It lowers req.MaxBytes to what the pacer allows, and also returns how
+// long it has waited for that.
+func (c *Client) fetchInternal(ctx context.Context, n node, kind fetchKind, req *kmsg.FetchRequest, buf []byte) ([]byte, time.Duration, error) {
+	begun, endWait := time.Now(), c.waits.begin()
+	permit, err := c.pacer.awaitPermit(ctx, n.id, kind, int64(req.MaxBytes))
+	endWait()
+	waited := time.Since(begun)
+	if err != nil {
+		return nil, waited, err
+	}
+	req.MaxBytes = int32(permit.bytes)
+	body, cost, err := c.sendFetch(ctx, n, req, buf)
+	c.pacer.settle(permit, cost)
+	return body, waited, err
 }

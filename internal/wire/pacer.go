@@ -10,8 +10,9 @@ import (
 	"golang.org/x/sync/semaphore"
 )
 
-// Pacer decides when users' records may be fetched from one cluster, and counts all that is fetched. The clients of a
-// cluster share one. Internal topics are not limited, because no answer is possible without them.
+// Pacer decides when and how much may be fetched from one cluster, and counts it. The clients of a cluster share one.
+// Every fetch gives way to a broker's quota. The rate limit is only for users' records, because no answer is possible
+// without the internal topics.
 type Pacer struct {
 	note                    func(text string)
 	limitNote, throttleNote sync.Once
@@ -28,16 +29,30 @@ type Pacer struct {
 
 // brokerPace has what each broker limits on its own: its quotas, and its reads from tiered storage.
 type brokerPace struct {
-	turn        *semaphore.Weighted // held by the fetch that is next, so that fetches start in order
+	// A turn is held by the fetch that is next, so that fetches start in order. Those of internal topics do not queue behind
+	// one that waits for the rate limit.
+	userTurn, internalTurn *semaphore.Weighted
+
 	remoteReads *semaphore.Weighted
 	slowdown    slowdown // guarded by Pacer.mu
 }
 
-// fetchPermit allows one Fetch of users' records. Its bytes count as read until it is settled.
+type fetchKind int
+
+const (
+	userFetch fetchKind = iota
+	internalFetch
+	// firstInternalFetch begins a read of an internal topic. It never waits, and is of the smallest size instead. That is
+	// enough for the few new records that a service needs in each round.
+	firstInternalFetch
+)
+
+// fetchPermit allows one Fetch. Its bytes count as read until it is settled.
 type fetchPermit struct {
+	kind     fetchKind
 	broker   *brokerPace
 	bytes    int64
-	issuedAt time.Time
+	issuedAt time.Time // zero if it was issued instead of a wait; its bytes then count only once they are received
 }
 
 // fetchCost is what a Fetch response says about the load on the broker. It is zero if there was no response.
@@ -70,20 +85,34 @@ func (p *Pacer) broker(id int32) *brokerPace {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.brokers[id] == nil {
-		p.brokers[id] = &brokerPace{turn: semaphore.NewWeighted(1), remoteReads: semaphore.NewWeighted(maxRemoteReads)}
+		p.brokers[id] = &brokerPace{
+			userTurn:     semaphore.NewWeighted(1),
+			internalTurn: semaphore.NewWeighted(1),
+			remoteReads:  semaphore.NewWeighted(maxRemoteReads),
+		}
 	}
 	return p.brokers[id]
 }
 
 // awaitPermit waits until up to wanted bytes may be fetched from a broker. Its only error is the cause of ctx.
-func (p *Pacer) awaitPermit(ctx context.Context, broker int32, wanted int64) (fetchPermit, error) {
+func (p *Pacer) awaitPermit(ctx context.Context, broker int32, kind fetchKind, wanted int64) (fetchPermit, error) {
 	b := p.broker(broker)
-	if b.turn.Acquire(ctx, 1) != nil {
+	turn := b.userTurn
+	switch kind {
+	case internalFetch:
+		turn = b.internalTurn
+	case firstInternalFetch:
+		if permit, waits := p.tryPermit(b, kind, wanted); waits == nil {
+			return permit, nil
+		}
+		return fetchPermit{kind: kind, broker: b, bytes: min(wanted, minPacedFetchBytes)}, nil
+	}
+	if turn.Acquire(ctx, 1) != nil {
 		return fetchPermit{}, context.Cause(ctx)
 	}
-	defer b.turn.Release(1)
+	defer turn.Release(1)
 	for {
-		permit, waits := p.tryPermit(b, wanted)
+		permit, waits := p.tryPermit(b, kind, wanted)
 		if waits == nil {
 			return permit, nil
 		}
@@ -97,21 +126,30 @@ func (p *Pacer) awaitPermit(ctx context.Context, broker int32, wanted int64) (fe
 }
 
 // tryPermit returns either a permit, or the clock of what the fetch has to wait for.
-func (p *Pacer) tryPermit(b *brokerPace, wanted int64) (fetchPermit, *waitClock) {
+func (p *Pacer) tryPermit(b *brokerPace, kind fetchKind, wanted int64) (fetchPermit, *waitClock) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	now := time.Now()
 	b.slowdown.recoverUntil(now)
+	limit := p.limitOf(kind)
 	switch {
 	case b.slowdown.mustWait(now):
 		return fetchPermit{}, &p.throttleWaits
-	case p.bucket.isEmpty(now):
+	case limit.isEmpty(now):
 		return fetchPermit{}, &p.limitWaits
 	}
-	bytes := min(wanted, p.bucket.fetchBytes(), b.slowdown.fetchBytes())
-	p.bucket.take(bytes, now)
+	bytes := min(wanted, limit.fetchBytes(), b.slowdown.fetchBytes())
+	limit.take(bytes, now)
 	b.slowdown.bucket.take(bytes, now)
-	return fetchPermit{broker: b, bytes: bytes, issuedAt: now}, nil
+	return fetchPermit{kind: kind, broker: b, bytes: bytes, issuedAt: now}, nil
+}
+
+// limitOf returns the rate limit that applies to a kind of fetch. The caller holds p.mu.
+func (p *Pacer) limitOf(kind fetchKind) *tokenBucket {
+	if kind == userFetch {
+		return &p.bucket
+	}
+	return &tokenBucket{}
 }
 
 func (p *Pacer) wait(ctx context.Context, waits *waitClock, d time.Duration) error {
@@ -122,14 +160,18 @@ func (p *Pacer) wait(ctx context.Context, waits *waitClock, d time.Duration) err
 
 // settle replaces a permit's bytes with those that were received, and slows down if the broker has throttled the fetch.
 func (p *Pacer) settle(permit fetchPermit, cost fetchCost) {
-	p.userBytes.Add(cost.bytes)
+	if permit.kind == userFetch {
+		p.userBytes.Add(cost.bytes)
+	} else {
+		p.internalBytes.Add(cost.bytes)
+	}
 	if cost.throttle > 0 {
 		p.throttleNote.Do(p.noteThrottle)
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	now, s := time.Now(), &permit.broker.slowdown
-	p.bucket.take(cost.bytes-permit.bytes, now)
+	p.limitOf(permit.kind).take(cost.bytes-permit.bytes, now)
 	if isInCurrentBucket := !permit.issuedAt.Before(s.cutAt); isInCurrentBucket {
 		s.bucket.take(-permit.bytes, now)
 	}
@@ -139,19 +181,6 @@ func (p *Pacer) settle(permit fetchPermit, cost fetchCost) {
 		s.pause(cost.throttle, now)
 		s.cut(permit.bytes, permit.issuedAt, now)
 	}
-}
-
-// countInternal counts a fetch from an internal topic. If it was throttled, users' records wait too, to leave it the quota.
-func (p *Pacer) countInternal(broker int32, cost fetchCost) {
-	p.internalBytes.Add(cost.bytes)
-	if cost.throttle == 0 {
-		return
-	}
-	p.throttleNote.Do(p.noteThrottle)
-	b := p.broker(broker)
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	b.slowdown.pause(cost.throttle, time.Now())
 }
 
 func (p *Pacer) noteLimit() {

@@ -25,7 +25,7 @@ func readFor(p *Pacer, broker int32, d time.Duration, respond func(asked int64) 
 	ctx, cancel := context.WithTimeout(context.Background(), d)
 	defer cancel()
 	for {
-		permit, err := p.awaitPermit(ctx, broker, mb)
+		permit, err := p.awaitPermit(ctx, broker, userFetch, mb)
 		if err != nil {
 			return megabytes
 		}

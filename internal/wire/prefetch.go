@@ -8,24 +8,34 @@ import (
 )
 
 type fetchCall struct {
+	kind   fetchKind
 	from   int64
 	broker node
 	buf    []byte
 	done   chan struct{} // prefetch only: closed when the response has arrived
 
 	partitionData
-	throttled    bool // a quota withheld the records
-	throttleTime time.Duration
-	err          error
+	waited  time.Duration // for the pacer
+	refusal *refusal      // nil unless a quota withheld the records
+	err     error
+}
+
+// refusal is a Fetch whose records a quota has withheld.
+type refusal struct {
+	askedBytes int32
+	throttle   time.Duration
 }
 
 // doFetch sends a Fetch and stores the result in the fetchCall. It must not modify r, which may still be decoding the last response.
 func (r *partitionRead) doFetch(ctx context.Context, a *fetchCall) {
 	req := fetchRequest(r.tp.Topic, r.tp.Partition, a.from, int32(min(r.opts.MaxBytes, 1<<30)), r.opts.ReadCommitted)
 	// After an error, there is no buffer for reuse, because the connection may still write into it.
-	if a.buf, a.err = r.c.fetchInternal(ctx, a.broker, req, a.buf); a.err == nil {
-		a.partitionData, a.throttled, a.err = parseFetch(a.buf, req.Version, r.tp.Topic, r.tp.Partition)
-		a.throttleTime = throttleTimeOf(a.buf, req.Version)
+	if a.buf, a.waited, a.err = r.c.fetchInternal(ctx, a.broker, a.kind, req, a.buf); a.err != nil {
+		return
+	}
+	var isRefused bool
+	if a.partitionData, isRefused, a.err = parseFetch(a.buf, req.Version, r.tp.Topic, r.tp.Partition); isRefused {
+		a.refusal = &refusal{askedBytes: req.MaxBytes, throttle: throttleTimeOf(a.buf, req.Version)}
 	}
 }
 
@@ -44,7 +54,7 @@ func (r *partitionRead) prefetch(ctx context.Context, before *fetchCall, buf []b
 		return
 	}
 	const head = 1 << 10 // upper bound for the non-record bytes of a response
-	a := &fetchCall{from: next, broker: before.broker, buf: slices.Grow(buf[:0], len(before.records)+head), done: make(chan struct{})}
+	a := &fetchCall{kind: internalFetch, from: next, broker: before.broker, buf: slices.Grow(buf[:0], len(before.records)+head), done: make(chan struct{})}
 	r.pending = a
 	go func() {
 		defer close(a.done)

@@ -1,6 +1,7 @@
 package wire
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -12,7 +13,7 @@ import (
 
 type ReadOptions struct {
 	ReadCommitted bool // read_committed: skip aborted records and stop at the last stable offset
-	MaxBytes      int  // per fetch; default 4 MiB
+	MaxBytes      int  // per fetch, unless a quota lowers it; default 4 MiB
 }
 
 type ReadStats struct {
@@ -35,7 +36,7 @@ type fatalError struct{ error }
 func (f fatalError) Unwrap() error { return f.error }
 
 // ReadPartition calls fn for each data record with from <= offset < to, in order. The record is valid only until fn returns. An error from
-// fn ends the read and is returned unchanged. It is for internal topics: the rate limit applies only to FetchPage.
+// fn ends the read and is returned unchanged. It is for internal topics: it gives way to a quota, but not to the rate limit.
 //
 // Compaction gaps, control records and (for read_committed) aborted records are skipped. If to is beyond the high watermark (for
 // read_committed, the last stable offset), the read times out. Offsets below the log start offset, including those that retention deletes
@@ -64,12 +65,14 @@ func (r *partitionRead) run(ctx context.Context) (ReadStats, error) {
 	from, begun, moved := r.stats.NextOffset, time.Now(), time.Now()
 	for r.stats.NextOffset < to {
 		before, askedAt, wasFetchedByCaller := r.stats.NextOffset, time.Now(), r.first != nil
+		r.waited, r.refusal = 0, nil
 		err := c.retry(ctx, func(try int) error {
 			if try > 0 {
 				r.stats.Retries++
 			}
 			err := r.fetchAndDeliver(ctx, try > 0)
-			if err != nil && r.stats.NextOffset > before { // the read advanced before the error, so reset the retry count
+			// The time for retries begins again if the read advanced before the error, or if waiting for a quota has used it up.
+			if err != nil && (r.stats.NextOffset > before || r.waited > time.Second) {
 				var f fatalError
 				if errors.As(err, &f) || !isTransient(err) {
 					return err
@@ -85,13 +88,15 @@ func (r *partitionRead) run(ctx context.Context) (ReadStats, error) {
 		if err != nil {
 			return r.stats, err
 		}
+		moved = moved.Add(r.waited)
 		if r.stats.NextOffset > before {
-			moved = time.Now()
+			moved, r.refusedSince = time.Now(), time.Time{}
 			r.reportProgress(from, moved.Sub(begun))
-		} else if r.refusedFor > 0 {
-			if err := r.awaitQuota(ctx, moved); err != nil {
-				return r.stats, r.fetchError(err)
+		} else if r.refusal != nil {
+			if r.isRefusedForGood() {
+				return r.stats, r.fetchError(errQuotaExceeded)
 			}
+			moved = time.Now()
 		} else if time.Since(moved) > c.timeout {
 			return r.stats, r.fetchError(fmt.Errorf("%w: no records received at offset %d while reading up to %d", errNoProgress, r.stats.NextOffset, to))
 		} else if !wasFetchedByCaller {
@@ -112,15 +117,15 @@ func (r *partitionRead) pauseAfterEmptyFetch(ctx context.Context, askedAt time.T
 	}
 }
 
-// awaitQuota waits for the broker's throttle time. The timeout is extended by the time that earlier reads may take to
-// leave the quota's window, and a wait that would outlast it is not begun.
-func (r *partitionRead) awaitQuota(ctx context.Context, lastProgress time.Time) error {
-	c := r.c
-	if time.Since(lastProgress)+r.refusedFor > c.timeout+2*quotaWindow {
-		return errQuotaExceeded
+// isRefusedForGood reports whether waiting for the quota would outlast the timeout, which is extended by the time that earlier
+// reads may take to leave the quota's window. The time does not count while the fetches can still shrink.
+func (r *partitionRead) isRefusedForGood() bool {
+	wait := r.refusal.throttle
+	if r.refusal.askedBytes <= minPacedFetchBytes {
+		r.refusedSince = cmp.Or(r.refusedSince, time.Now())
+		wait += time.Since(r.refusedSince)
 	}
-	defer c.waits.begin()()
-	return c.pacer.wait(ctx, &c.pacer.throttleWaits, r.refusedFor)
+	return wait > r.c.timeout+2*quotaWindow
 }
 
 // reportProgress reports how much of the partition has been read. It does nothing during the first second, so that the
@@ -150,7 +155,9 @@ type partitionRead struct {
 	failOnDeletion bool           // fail, rather than skip, if retention deletes unread records after the first record was delivered
 	prefetches     bool           // fetch the next response while decoding the current one
 	pending        *fetchCall
-	refusedFor     time.Duration // the throttle time, if a quota withheld the records of the latest fetch
+	waited         time.Duration // for the pacer, in the latest fetch and its retries
+	refusal        *refusal      // of the latest fetch
+	refusedSince   time.Time     // when a fetch of the smallest size was first refused, if no record has come since
 	lastDelivered  int64         // offset of the last record delivered, so that a refetched batch causes no duplicates
 }
 
@@ -172,13 +179,12 @@ func (r *partitionRead) fetchAndDeliver(ctx context.Context, fresh bool) error {
 		return r.fetchError(errUnknownBroker)
 	}
 	response := r.fetch(ctx, n)
+	r.waited += response.waited
 	if response.err != nil {
 		return r.fetchError(response.err)
 	}
 	r.stats.Fetches++
-	r.refusedFor = 0
-	if response.throttled {
-		r.refusedFor = response.throttleTime
+	if r.refusal = response.refusal; r.refusal != nil {
 		return nil
 	}
 	p := response.partitionData
@@ -206,7 +212,10 @@ func (r *partitionRead) fetchAndDeliver(ctx context.Context, fresh bool) error {
 func (r *partitionRead) fetch(ctx context.Context, n node) *fetchCall {
 	a := r.takePrefetched(n)
 	if a == nil {
-		a = &fetchCall{from: r.stats.NextOffset, broker: n, buf: r.buf}
+		a = &fetchCall{kind: internalFetch, from: r.stats.NextOffset, broker: n, buf: r.buf}
+		if r.stats.Fetches == 0 {
+			a.kind = firstInternalFetch
+		}
 		r.doFetch(ctx, a)
 	}
 	spare := r.buf

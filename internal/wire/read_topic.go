@@ -125,7 +125,7 @@ func (c *Client) fetchFirst(ctx context.Context, topic string, partitions []int3
 		}
 		wg.Go(func() {
 			req := multiFetchRequest(qs, part, 0)
-			body, err := c.fetchInternal(ctx, n, req, nil)
+			body, _, err := c.fetchInternal(ctx, n, firstInternalFetch, req, nil)
 			if err != nil {
 				return
 			}
