@@ -96,3 +96,35 @@ func TestRecordTooLargeWithoutCompression(t *testing.T) {
 		t.Errorf("the target's limit is lower: %s: %s", f.Cause, got)
 	}
 }
+
+func TestTargetLimitIsLeftAloneIfItAdmitsTheRecord(t *testing.T) {
+	const trace = "org.apache.kafka.common.errors.RecordTooLargeException: The message is 2000094 bytes when serialized which " +
+		"is larger than 1048576, which is the value of the max.request.size configuration."
+	const fiveMB = "max.message.bytes=5000000"
+	for name, c := range map[string]struct {
+		source, target   string
+		isSourcesDefault bool
+		changesTarget    bool
+	}{
+		"both topics admit it":                   {source: fiveMB, target: fiveMB},
+		"the target's limit is lower":            {source: fiveMB, changesTarget: true},
+		"it would reject a later record":         {source: fiveMB, target: "max.message.bytes=3000000", changesTarget: true},
+		"a restart copies the source's limit":    {target: fiveMB, changesTarget: true},
+		"a restart removes the target's setting": {source: fiveMB, target: fiveMB, isSourcesDefault: true, changesTarget: true},
+	} {
+		s := flows.ReadSnapshot(t, "fixtures/expected/codes/MM2D-120/bundle.json")
+		withTopicSettings(c.source, c.target)(s)
+		changeTopic(&s.Clusters[0], "orders", func(t *snapshot.Topic) {
+			t.Partitions[1].End = snapshot.KnownFact(t.Partitions[1].End.OrZero() + 500)
+			for i := range t.Config.OrZero() {
+				t.Config.OrZero()[i].Default = c.isSourcesDefault
+			}
+		})
+		s.Flows[0].Tasks = snapshot.KnownFact([]snapshot.TaskStatus{{Connector: "MirrorSourceConnector", State: "FAILED", Trace: trace}})
+		r, _ := Run(s, Options{})
+		fix := flows.FindingOf(r, "MM2D-119").Fixes[0]
+		if strings.Contains(fix.Steps[0].Command, "kafka-configs.sh") != c.changesTarget || proposedValue(fix, "max.request.size") != "5000000" {
+			t.Errorf("%s: %+v", name, fix)
+		}
+	}
+}

@@ -3,6 +3,7 @@ package replication
 import (
 	"fmt"
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -166,8 +167,33 @@ func raiseSizeLimitsFix(r rejectedRecords) []repair.Fix {
 	if limit > mm2.DefaultBufferMemory {
 		producer = append(producer, snapshot.NameValue{Name: "buffer.memory", Value: fmt.Sprint(2 * limit)})
 	}
+	if r.fitsTargetTopics(size) {
+		text := "Raise the producer's size limit before any restart, because each failed attempt adds duplicates. The target's limit is high enough."
+		return fixThenRestart(f, text, overrideProducerSteps(f, producer)...)
+	}
 	text := "Raise both size limits before any restart, because each failed attempt adds duplicates."
 	return fixThenRestart(f, text, append(steps, overrideProducerSteps(f, producer)...)...)
+}
+
+// fitsTargetTopics reports whether each suspected target topic is known to accept a record of this size, and all that its
+// source topic accepts, also after MirrorSourceConnector has reset its settings.
+func (r rejectedRecords) fitsTargetTopics(size int64) bool {
+	f := r.flow
+	fits := func(topic string) bool {
+		compared := clues.CompareTopic(f, topic)
+		onSource, onTarget := compared.Source.MaxMessageBytes(), compared.Target.MaxMessageBytes()
+		if onSource == 0 || onTarget < max(size, onSource) {
+			return false
+		}
+		switch {
+		case !mayResetTopicSettings(f):
+			return true
+		case !f.Src.TopicSetting(topic, flow.KeyMaxMessageBytes).OrZero().Default: // the target topic gets this value
+			return onSource >= size
+		}
+		return f.Dst.TopicSetting(f.TargetTopicName(topic), flow.KeyMaxMessageBytes).OrZero().Default
+	}
+	return size > 0 && len(r.topics) > 0 && !slices.ContainsFunc(r.topics, func(topic string) bool { return !fits(topic) })
 }
 
 // producerMaxRequestSize returns the highest max.request.size that is set for the source tasks' producer, or 0. The
