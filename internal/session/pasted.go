@@ -140,26 +140,44 @@ func mergePasted(snap *snapshot.Snapshot, texts []assemble.LabeledFile) {
 		own.Notes = slices.Clone(own.Notes)
 		texts[i].ParsedFile = &own
 	}
-	first := slices.IndexFunc(texts, func(t assemble.LabeledFile) bool { return len(t.Outputs)+len(t.Documents) > 0 })
+	holdsFacts := func(t assemble.LabeledFile) bool { return len(t.Outputs)+len(t.Documents) > 0 }
+	first := slices.IndexFunc(texts, func(t assemble.LabeledFile) bool { return holdsFacts(t) && !isConfigurationWithStatus(t) })
+	if first < 0 {
+		first = slices.IndexFunc(texts, holdsFacts)
+	}
 	if first >= 0 && len(snap.Flows) > 0 {
 		pasted := &snapshot.Snapshot{Flows: slices.Clone(snap.Flows), Clusters: slices.Clone(snap.Clusters)}
 		if err := assemble.BuildSnapshot(pasted, texts, mm2.LowestApacheReleaseOf(snap.MM2Version)); err != nil {
 			texts[first].AddNote(1, "not used: "+err.Error())
 		}
 		added, differ := assemble.MergeIntoLive(snap, pasted)
-		note := "data from the live clusters takes precedence; add --offline to diagnose only the pasted output"
-		if len(added) > 0 {
-			note = "taken from the pasted output: " + strings.Join(added, ", ") + "; otherwise " + note
-		}
-		notes := append([]string{note}, differ...)
-		if texts[first].IsLive { // the user's files come first in texts, so the user pasted no output
-			notes = nil
-		}
-		for _, says := range notes {
-			texts[first].AddNote(1, says)
+		for _, note := range mergeNotes(texts[first], added, differ) {
+			texts[first].AddNote(1, note)
 		}
 	}
-	addLogs(snap, texts)
+	addLogs(snap, slices.DeleteFunc(texts, func(t assemble.LabeledFile) bool { return isConfigurationWithStatus(t) && len(t.Notes) == 0 }))
+}
+
+// isConfigurationWithStatus reports whether a file is a resource or a connector with its status, and nothing else.
+func isConfigurationWithStatus(t assemble.LabeledFile) bool {
+	return len(t.Documents) == 1 && t.Documents[0].IsConfig && len(t.Outputs) == 0 && t.Log == nil
+}
+
+// mergeNotes says what a file has added to the live data, and where the two differ.
+func mergeNotes(t assemble.LabeledFile, added, differ []string) []string {
+	switch {
+	case t.IsLive: // the user's files come first, so the user pasted no output
+		return nil
+	case isConfigurationWithStatus(t) && len(added) == 0:
+		return nil
+	case isConfigurationWithStatus(t):
+		return []string{"taken from the status in this file: " + strings.Join(added, ", ")}
+	}
+	note := "data from the live clusters takes precedence; add --offline to diagnose only the pasted output"
+	if len(added) > 0 {
+		note = "taken from the pasted output: " + strings.Join(added, ", ") + "; otherwise " + note
+	}
+	return append([]string{note}, differ...)
 }
 
 // addLogs attaches the relevant log messages to each flow, and records the list of input files in the snapshot.
