@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/engine"
 	"github.com/mm2doctor/mm2doctor/diagnose/lint"
 	"github.com/mm2doctor/mm2doctor/diagnose/render"
+	"github.com/mm2doctor/mm2doctor/fixtures/support/flows"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -102,5 +103,16 @@ func TestWorkaroundDoesNotHideTheFailover(t *testing.T) {
 	err := render.WriteText(&out, r, render.Options{})
 	if err != nil || !strings.Contains(out.String(), "--source-lost") || strings.Contains(out.String(), r.Workaround.Command) {
 		t.Errorf("%v:\n%s", err, &out)
+	}
+}
+
+func TestPartitionOfOneFencedBrokerHasItsOwnFinding(t *testing.T) {
+	s := flows.ReadSnapshot(t, "fixtures/expected/codes/MM2D-611/bundle.json")
+	for i := range s.Clusters {
+		s.Clusters[i].OfflineBrokers = []int32{9}
+	}
+	r, _ := engine.Run(s, engine.Options{})
+	if fd := r.Findings[0]; fd.ID != "MM2D-611" || r.Summary.Verdict != finding.VerdictBroken || !strings.Contains(fd.Fixes[0].Text, "Start the brokers") {
+		t.Errorf("%s: %+v", r.Summary.Verdict, fd)
 	}
 }

@@ -20,8 +20,8 @@ type Outage struct {
 	UnreadGroups         []string // their committed offsets could not be read
 }
 
-// OutageOf returns nil unless a cluster is partly down. One broker that has handed over its partitions, as in a rolling
-// restart, is no outage.
+// OutageOf returns nil unless a cluster is partly down. One fenced broker is no outage: in a rolling restart, any topic with
+// a single replica loses its leader. A leaderless partition that a flow needs has a finding of its own.
 func (model *Model) OutageOf(c *Cluster) *Outage {
 	listed, isKnown := c.Brokers.Value()
 	if !isKnown || c.ConnectionFailure != nil || model.IsFromPaste() {
