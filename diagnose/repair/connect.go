@@ -86,7 +86,7 @@ func (d connect) setOnConnector(changes []settingChange) finding.FixStep {
 	}
 	if instruction.File != "" {
 		instruction.Text += "; edit its file yourself"
-		instruction.LeavesFile = true
+		instruction.Unedited = instruction.File
 	}
 	if canUndo(changes) {
 		wait := d.awaitSetting(first.settingKey, first.value, false)

@@ -103,8 +103,8 @@ func sourceConnectorSettings(f *flow.Flow, own finding.NamedValues) finding.Name
 
 // returnFlowPermissionsNote is needed because the return flow logs in as the opposite one does.
 func returnFlowPermissionsNote(f *flow.Flow) string {
-	return fmt.Sprintf("With ACLs, the principal that so far only read on %s must be allowed to write there, and the "+
-		"one that wrote on %s to read: mm2doctor acls --for failback,mm2 lists what it needs.", f.Target, f.Source)
+	return fmt.Sprintf("With ACLs, MirrorMaker 2 must be allowed to read these topics on %s, and to write them on %s: "+
+		"mm2doctor acls --for failback,mm2 lists what it needs.", f.Source, f.Target)
 }
 
 func settingsMap(values finding.NamedValues) map[string]any {

@@ -120,18 +120,18 @@ func (r *ReturnFlow) render(text string, steps []Step, earlier ...Step) finding.
 	}
 }
 
-// whatToRenew names the long-running commands that would go on with the deployment as it was before the change.
+// whatToRenew is for the services that would go on with the deployment as it was before the change. It asks for no restart of
+// follow, which would then write along a flow that only brings records back.
 func (r *ReturnFlow) whatToRenew() string {
-	watch := "Give watch (the chart) the changed file."
 	switch DeploymentMode(r.Flow) {
 	case mm2.ModeStrimzi:
-		watch = "Renew any export that watch (the chart) reads, with both resources."
+		return "Renew any export that watch or the chart's pod reads, with both resources."
 	case mm2.ModeConnect:
-		watch = "Give watch (the chart) the Connect URLs, or a new export, of both directions."
+		return "If watch or the chart's pod runs, give it the Connect URLs, or a new export, of both directions."
 	case mm2.ModeMSKConnect:
-		watch = "Renew the export that watch (the chart) reads, with both directions."
+		return "Renew any export that watch or the chart's pod reads, with both directions."
 	}
-	return watch + " A follow that started without these topics of " + r.Flow.Name() + " needs a restart."
+	return "If watch or the chart's pod runs, give it the changed file."
 }
 
 // BreakLoopStep marks a step by which f leaves topics to the other flow. If f got them back, it would continue at its

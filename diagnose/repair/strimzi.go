@@ -200,10 +200,16 @@ func (d strimzi) stopUntil(connectors []string, isDone func(connector string) co
 			return d.removeSection(connector, "save and remove the section of "+d.ConnectorName(connector)+reason)
 		})}
 	}
-	return d.setState(connectors, stateStopped, isDone, finding.FixStep{
-		Text:       "stop " + strings.Join(connectorNames(d.Flow, connectors), " and "),
-		Interrupts: connectorNames(d.Flow, connectors),
-	})
+	names := connectorNames(d.Flow, connectors)
+	instruction := finding.FixStep{Text: "stop " + strings.Join(names, " and "), Interrupts: names}
+	isToChange := func(connector string) bool {
+		change := d.stateChange(connector, stateStopped)
+		return change.previous != change.value || d.states[connector] == stateRunning
+	}
+	if !slices.ContainsFunc(connectors, isToChange) { // the step stays, because the input may be outdated
+		instruction.Text = "keep " + strings.Join(names, " and ") + " stopped"
+	}
+	return d.setState(connectors, stateStopped, isDone, instruction)
 }
 
 func (d strimzi) start(connectors []string) action {

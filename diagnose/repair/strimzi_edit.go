@@ -57,6 +57,9 @@ func (d strimzi) edit(instruction finding.FixStep, changes []fieldChange, until 
 		program = append(program, await(c, operatorLimit))
 	}
 	instruction.File, instruction.Fragment, instruction.Program = d.File, d.fragment(forward), program
+	if r := d.StrimziResource(); d.File != "" && r.Live == nil && !d.isOwned() && !d.isCreated {
+		instruction.Unedited = "the manifest of " + r.Name // d.File may be an export, which nobody deploys
+	}
 	instruction.Undo = cmp.Or(instruction.Undo, "restore the previous value")
 	instruction.UndoProgram = chain(d.patch(backward, undo), await(d.reconciled(), operatorLimit))
 
@@ -142,9 +145,8 @@ func (d strimzi) set(changes []settingChange) action {
 	}
 
 	a := d.edit(finding.FixStep{
-		Text:       "set " + settingNames(changes) + " for " + d.Name(),
-		Undo:       undoText(changes),
-		LeavesFile: d.File != "" && d.StrimziResource().Live == nil && !d.isOwned(),
+		Text: "set " + settingNames(changes) + " for " + d.Name(),
+		Undo: undoText(changes),
 	}, fields)
 	if !canUndo(changes) {
 		a.instructions[0].UndoProgram = nil

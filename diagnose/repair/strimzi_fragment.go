@@ -3,6 +3,7 @@ package repair
 import (
 	"maps"
 	"path"
+	"reflect"
 	"slices"
 	"strings"
 
@@ -21,6 +22,10 @@ func (d strimzi) fragment(changes []fieldChange) (lines []string) {
 		lines = append(lines, kept+"# "+d.StrimziResource().Name+", "+yamlPath(path.Dir(siblings[0].path)))
 		for _, change := range siblings {
 			key := yamlPath(path.Base(change.path))
+			if reflect.DeepEqual(change.previous, change.value) {
+				lines = append(lines, yamlLines(kept, key, change.value)...)
+				continue
+			}
 			if d.isOwned() {
 				lines = append(lines, yamlLines("- ", key, change.previous)...)
 			}

@@ -1,6 +1,7 @@
 package repair
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -33,30 +34,28 @@ func (d strimzi) ownerWarning() string {
 // patch makes the changes, of which operations is the JSON Patch.
 func (d strimzi) patch(changes []fieldChange, operations []PatchOp) shell.Statement {
 	direct := shell.Run(KubectlPatchCommand(d.Flow, operations...))
-	if !d.isOwned() {
-		return direct
-	}
 	name, diff := d.StrimziResource().Name, d.fragment(changes)
-	// Kustomize takes a JSON Patch as it is, for those whose Git holds only an overlay.
-	forKustomize := shell.File{Name: "kustomize-patch.json", Lines: []string{finding.JSONText(operations)}}
 	read, wanted := d.changedFields(changes)
 	hasArrived := condition{
 		Goal:    name + " has the change",
 		Test:    outputIsList(read, wanted),
 		Found:   read,
 		Wanted:  wanted,
-		Failure: fmt.Sprintf("%s does not have exactly these values; commit them, and let %s apply them", name, d.StrimziResource().Owner),
+		Failure: fmt.Sprintf("%s does not have exactly these values; commit them, and let %s apply them", name, d.ownerName()),
 	}
+	if !d.isOwned() {
+		return d.throughOwner(direct, diff, hasArrived)
+	}
+	// Kustomize takes a JSON Patch as it is, for those whose Git holds only an overlay.
+	forKustomize := shell.File{Name: "kustomize-patch.json", Lines: []string{finding.JSONText(operations)}}
 	return chain(shell.File{Name: "change.diff", Lines: diff}, forKustomize, d.throughOwner(direct, diff, hasArrived))
 }
 
-// throughOwner replaces a direct change by a request to commit it, if the resource has an owner.
+// throughOwner replaces a direct change by a request to commit it, if the resource has an owner. A script looks for one
+// again when it runs: the input may be a manifest, which lacks the marks, or older than the resource's adoption.
 func (d strimzi) throughOwner(direct shell.Statement, diff []string, hasArrived condition) shell.Statement {
-	if !d.isOwned() {
-		return direct
-	}
 	request := shell.Request{
-		Lines:   slices.Concat([]string{"Commit this change, and let " + string(d.StrimziResource().Owner) + " apply it:"}, diff),
+		Lines:   slices.Concat([]string{"Commit this change, and let " + d.ownerName() + " apply it:"}, diff),
 		Arrival: await(hasArrived, syncLimit),
 	}
 	if d.StrimziResource().Owner == snapshot.OwnerHelm {
@@ -66,7 +65,22 @@ func (d strimzi) throughOwner(direct shell.Statement, diff []string, hasArrived 
 		request.Shortcut = direct
 		request.Lines = append(request.Lines, "If it cannot wait, suspend the sync, and make it with kubectl edit first.")
 	}
+	if !d.isOwned() {
+		request.Shortcut, request.OnlyIf = direct, new(d.hasOwnerNow())
+		request.Lines = slices.Insert(request.Lines, 0, d.StrimziResource().Name+" has the marks of Helm, Argo CD or Flux, which revert patches.")
+	}
 	return request
+}
+
+func (d strimzi) ownerName() string { return cmp.Or(string(d.StrimziResource().Owner), "its owner") }
+
+// hasOwnerNow looks for the labels and annotations that only these tools set.
+func (d strimzi) hasOwnerNow() condition {
+	const marks = `argocd[.]argoproj[.]io/|toolkit[.]fluxcd[.]io/|helm[.]sh/`
+	return condition{
+		Goal: d.StrimziResource().Name + " has an owner",
+		Test: "[[ $(" + d.get("{.metadata.labels}{.metadata.annotations}") + ") =~ " + marks + " ]]",
+	}
 }
 
 // changedFields returns a command that prints the fields, and its output once they have the new values.

@@ -2,6 +2,7 @@ package repair
 
 import (
 	"fmt"
+	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
@@ -114,6 +115,17 @@ func saveManifestStep(f *flow.Flow, owner snapshot.ResourceOwner) Step {
 		Program: program,
 		Undo:    "remove the manifest from Git, if you have committed it",
 	}
+}
+
+// LeftoverReminders says what remains of a return flow whose connectors are stopped. No step deletes that: Git may hold
+// the resource, and mirrors may have been added to it.
+func LeftoverReminders(f *flow.Flow) []string {
+	name := f.StrimziResource().Name
+	if !strings.HasSuffix(name, mm2.ReturnName("")) {
+		return nil
+	}
+	return []string{fmt.Sprintf("The workers of %s keep running. If it has no other mirror, delete it, also from Git, once the "+
+		"groups have consumed what it brought back. The next failback creates it again.", name)}
 }
 
 func (d strimzi) readFilter(key string) string {

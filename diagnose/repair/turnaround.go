@@ -25,12 +25,29 @@ type Turnaround struct {
 	EndsOpposite   bool
 	// OppositeConnectors are the classes of the connectors that EndsOpposite stops on Connect.
 	OppositeConnectors []string
+	// NeedsFollow is set if Flow protects its groups with the help of a follow that is running.
+	NeedsFollow bool
 	// LeftBehind has the log end offsets on the cluster that a failover has left.
 	LeftBehind map[kafka.TopicPartition]int64
 }
 
 // Fix returns the steps. Its text has only warnings and notes or, if it has no steps, the reason.
 func (t Turnaround) Fix() finding.Fix {
+	fix := t.change()
+	if len(fix.Steps) == 0 {
+		return fix
+	}
+	if t.NeedsFollow { // it keeps the filters with which it has started
+		fix.Reminders = append(fix.Reminders, "If follow has been restarted since the failover, restart it again once its input has "+
+			"this change. Otherwise it needs no restart.")
+	}
+	if t.EndsOpposite {
+		fix.Reminders = append(fix.Reminders, LeftoverReminders(t.Opposite)...)
+	}
+	return fix
+}
+
+func (t Turnaround) change() finding.Fix {
 	const inOrder = "Keep the order of the steps."
 	r, edits := t.Topics, t.groupEdits()
 	switch {

@@ -48,6 +48,7 @@ func render(path, purpose string, fix *finding.Fix) rendering {
 	if fix.Afterwards != "" {
 		forward.Reminders = []string{fix.Afterwards}
 	}
+	forward.Reminders = slices.Concat(forward.Reminders, fix.Reminders, uneditedReminders(fix.Steps))
 	backward := shell.Script{
 		Comment:  []string{"The undo of: " + purpose, "", usage},
 		Opening:  []string{"This takes back the steps that " + name + " has begun, last first.", ""},
@@ -58,10 +59,6 @@ func render(path, purpose string, fix *finding.Fix) rendering {
 	for i, step := range fix.Steps {
 		forward.Steps = append(forward.Steps, forwardStep(i+1, step))
 		backward.Steps = append(backward.Steps, backwardStep(i+1, step))
-		if step.LeavesFile {
-			forward.Reminders = append(forward.Reminders, fmt.Sprintf("The script has not edited %s. Make the change of step %d "+
-				"there too, or deploying that file reverts it.", step.File, i+1))
-		}
 	}
 	slices.Reverse(backward.Steps)
 
@@ -69,6 +66,25 @@ func render(path, purpose string, fix *finding.Fix) rendering {
 	undo, undoFiles := backward.Render()
 	maps.Copy(files, undoFiles)
 	return rendering{script: script, undo: undo, files: files}
+}
+
+// uneditedReminders returns a sentence for each file or manifest that lacks changes of the script.
+func uneditedReminders(steps []finding.FixStep) (reminders []string) {
+	numbers := map[string][]string{}
+	for i, step := range steps {
+		if step.Unedited != "" {
+			numbers[step.Unedited] = append(numbers[step.Unedited], fmt.Sprint(i+1))
+		}
+	}
+	for _, place := range slices.Sorted(maps.Keys(numbers)) {
+		changes := "the change of step "
+		if len(numbers[place]) > 1 {
+			changes = "the changes of steps "
+		}
+		reminders = append(reminders, fmt.Sprintf("The script has not edited %s. If you deploy from it, make %s there too, or "+
+			"the next deployment reverts the fix.", place, changes+strings.Join(numbers[place], ", ")))
+	}
+	return reminders
 }
 
 const byHand = "The script cannot do this for you. Answer when you have done it."
@@ -92,7 +108,7 @@ func forwardStep(number int, step finding.FixStep) shell.Step {
 		out.Notes, out.Offered = append(out.Notes, step.Change()...), step.Command
 	default:
 		out.Program = step.Program
-		if step.LeavesFile {
+		if step.Unedited != "" {
 			out.Notes = append(out.Notes, step.Change()...)
 		}
 	}

@@ -256,9 +256,10 @@ func TestGuardOutlastsAShortFailure(t *testing.T) {
 
 func TestFileThatWasNotEditedIsNamed(t *testing.T) {
 	step := stepOf("set", logLine("1"), nil)
-	step.File, step.LeavesFile = "source.json", true
-	writeFix(t, step)
-	if out := run(t, "fix.sh", "", "DONE", "1\n"); !strings.Contains(out, "has not edited source.json") {
+	step.Unedited = "source.json"
+	writeFix(t, step, stepOf("other", logLine("2"), nil), step)
+	out := strings.Join(strings.Fields(run(t, "fix.sh", "", "DONE", "1\n2\n1\n")), " ")
+	if strings.Count(out, "has not edited") != 1 || !strings.Contains(out, "source.json. If you deploy from it, make the changes of steps 1, 3 ") {
 		t.Error(out)
 	}
 }

@@ -22,8 +22,10 @@ type Fix struct {
 	Parts FixTextParts   `json:"-"`
 	// NewInput is a file that the fix creates, and without which a diagnosis would not see that it has worked.
 	NewInput string `json:"-"`
-	// Afterwards says what is left to do outside MirrorMaker 2 once the steps are done.
+	// Afterwards says how to show the change to mm2doctor's services once the steps are done.
 	Afterwards string `json:"-"`
+	// Reminders say what else is left to do then.
+	Reminders []string `json:"-"`
 	// Options are those that Text advises for the command that is running.
 	Options []option.Option `json:"-"`
 }
@@ -58,8 +60,8 @@ type FixStep struct {
 	UndoProgram shell.Statement `json:"-"`
 	// Fragment is the change in the format of the user's file, unless that is a properties file.
 	Fragment []string `json:"-"`
-	// LeavesFile is set if the command changes what runs, but not File, from which that may be deployed again.
-	LeavesFile bool `json:"-"`
+	// Unedited names a file or manifest that lacks what the command changes, and that may be deployed again.
+	Unedited string `json:"-"`
 	// GoOnIf is what the command must show for the later steps to be right.
 	GoOnIf string `json:"-"`
 	// SetsExactOffsets is set if the step commits offsets beyond the checkpoints, which may take the records to confirm.

@@ -76,7 +76,7 @@ func (w *scriptWriter) lines(s Statement) (lines []string) {
 		case Show:
 			lines = append(lines, w.command(string(part))+" || return")
 		case Request:
-			lines = append(lines, w.define(part.Arrival.Condition)+" || confirm "+quoteTexts(part.Lines), w.wait(part.Arrival))
+			lines = append(lines, w.request(part)...)
 		case UnlessDone:
 			lines = append(lines, w.unlessDone(part)...)
 		case File:
@@ -127,12 +127,29 @@ func (w *scriptWriter) stay(a Await) string {
 	return fmt.Sprintf("stay %d %s", int(a.Steady.Seconds()), strings.Join(arguments, continuation))
 }
 
+func (w *scriptWriter) request(r Request) []string {
+	lines := []string{w.define(r.Arrival.Condition) + " || confirm " + quoteTexts(r.Lines), w.wait(r.Arrival)}
+	if r.OnlyIf == nil {
+		return lines
+	}
+	return ifElse("! "+w.define(*r.OnlyIf), w.lines(r.Shortcut), lines)
+}
+
 func (w *scriptWriter) unlessDone(s UnlessDone) []string {
-	lines := []string{"now=$(" + w.command(s.Read) + ") || return", "if " + w.command(s.IsPending) + "; then"}
-	for _, line := range w.lines(s.Body) {
+	read := "now=$(" + w.command(s.Read) + ") || return"
+	return append([]string{read}, ifElse(w.command(s.IsPending), w.lines(s.Body), []string{"say " + quoteText("skipped: "+s.Message)})...)
+}
+
+func ifElse(test string, then, otherwise []string) []string {
+	lines := []string{"if " + test + "; then"}
+	for _, line := range then {
 		lines = append(lines, "  "+line)
 	}
-	return append(lines, "else", "  say "+quoteText("skipped: "+s.Message), "fi")
+	lines = append(lines, "else")
+	for _, line := range otherwise {
+		lines = append(lines, "  "+line)
+	}
+	return append(lines, "fi")
 }
 
 // define returns the name of a function that tests the condition.

@@ -67,6 +67,8 @@ type (
 		Arrival Await
 		// Shortcut makes the change directly, though not for good. It is the inline form; if it is nil, that only waits.
 		Shortcut Statement
+		// OnlyIf, unless it is nil, is tested by a script, which runs Shortcut if it does not hold. It may use bash's syntax.
+		OnlyIf *Condition
 	}
 )
 

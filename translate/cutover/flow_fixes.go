@@ -29,7 +29,9 @@ func taskFix(t history.Task, f *flow.Flow) finding.Fix {
 		if !f.RunsOnConnect() { // the process runs the other flow too
 			return finding.Fix{Mode: repair.DeploymentMode(f), Steps: repair.RenderSteps(f, repair.DisableFlowStep())}
 		}
-		return stopFix(f)
+		fix := stopFix(f)
+		fix.Reminders = repair.LeftoverReminders(f)
+		return fix
 	}
 	return finding.Fix{}
 }

@@ -26,4 +26,11 @@ func writeFix(out *layout.FieldWriter, fix *finding.Fix, written cutover.FixScri
 	} else if fix.Afterwards != "" {
 		out.Field(layout.Field{Label: "then", Text: fix.Afterwards})
 	}
+	writeReminders(out, fix)
+}
+
+func writeReminders(out *layout.FieldWriter, fix *finding.Fix) {
+	for _, reminder := range fix.Reminders {
+		out.Field(layout.Field{Label: "then", Text: reminder})
+	}
 }

@@ -1,0 +1,80 @@
+package repair
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot/collected"
+)
+
+// afterFailback returns the change that turns b->a, which runs, into a->b, which Helm keeps stopped.
+func afterFailback() Turnaround {
+	mirror := func(source, target, resource string, owner snapshot.ResourceOwner, settings ...snapshot.ConfigEntry) snapshot.Flow {
+		return snapshot.Flow{
+			Source: source, Target: target, Mode: mm2.ModeStrimzi, File: "/config/mm2.yaml",
+			SourceConnector: source + "->" + target + ".MirrorSourceConnector",
+			Resource:        &snapshot.StrimziResource{APIVersion: "kafka.strimzi.io/v1", Name: resource, Owner: owner},
+			FileConfig:      snapshot.KnownFact(snapshot.ConnectorConfigs{Enabled: true, Source: settings}),
+		}
+	}
+	flows := flow.NewModel(&snapshot.Snapshot{Flows: []snapshot.Flow{
+		mirror("a", "b", "to-b", snapshot.OwnerHelm, snapshot.ConfigEntry{Key: mm2.KeyTopics, Value: ".*"},
+			snapshot.ConfigEntry{Key: mm2.KeyTopicsExclude, Value: "orders"}, snapshot.ConfigEntry{Key: collected.KeyState, Value: "stopped"}),
+		mirror("b", "a", "to-b-return", "", snapshot.ConfigEntry{Key: mm2.KeyTopics, Value: "orders"}),
+	}}).Flows
+	orders := []string{"orders"}
+	topics := &ReturnFlow{Flow: flows[0], Opposite: flows[1], Missing: orders, Looping: orders}
+	topics.StartOffsets = map[kafka.TopicPartition]int64{{Topic: "orders"}: 100}
+	return Turnaround{Topics: topics, Flow: flows[0], Opposite: flows[1], EndsOpposite: true, OppositeConnectors: []string{flow.SourceConnectorClass}}
+}
+
+func TestStopOfAStoppedConnectorShowsNoChange(t *testing.T) {
+	step := afterFailback().Fix().Steps[1]
+	want := []string{"  # to-b, spec.mirrors[0].sourceConnector", "  state: stopped"}
+	if step.Text != "keep a->b.MirrorSourceConnector stopped" || !slices.Equal(step.Fragment, want) {
+		t.Errorf("%s: %q", step.Text, step.Fragment)
+	}
+}
+
+func TestEachPatchOfAResourceIsRemembered(t *testing.T) {
+	var got []string
+	for _, step := range afterFailback().Fix().Steps {
+		if step.Unedited != "" {
+			got = append(got, step.Text+": "+step.Unedited)
+		}
+	}
+	want := []string{"exclude orders from b->a: the manifest of to-b-return", "stop b->a.MirrorSourceConnector: the manifest of to-b-return"}
+	if !slices.Equal(got, want) {
+		t.Errorf("%q", got)
+	}
+}
+
+func TestTurnaroundSaysWhatIsLeftToDo(t *testing.T) {
+	for _, c := range []struct{ needsFollow, endsOpposite bool }{{false, false}, {true, false}, {false, true}} {
+		change := afterFailback()
+		change.NeedsFollow, change.EndsOpposite = c.needsFollow, c.endsOpposite
+		fix := change.Fix()
+		left := fix.Afterwards + strings.Join(fix.Reminders, " ")
+		asksForRestart, asksForDeletion := strings.Contains(left, "restart"), strings.Contains(left, "The workers of to-b-return keep running")
+		if asksForRestart != c.needsFollow || asksForDeletion != c.endsOpposite || fix.WaitSeconds != 0 {
+			t.Errorf("%+v: %s; a wait of %d s", c, left, fix.WaitSeconds)
+		}
+	}
+}
+
+func TestPermissionsNoteHoldsInBothDirections(t *testing.T) {
+	change := afterFailback()
+	for f, want := range map[*flow.Flow]string{
+		change.Flow:     "read these topics on a, and to write them on b",
+		change.Opposite: "read these topics on b, and to write them on a",
+	} {
+		if got := returnFlowPermissionsNote(f); !strings.Contains(got, want) {
+			t.Errorf("%s: %s", f.Name(), got)
+		}
+	}
+}
