@@ -97,6 +97,7 @@ func (w wayBackWriter) writeStep(label string, s *cutover.Step) {
 		}
 		w.out.Field(layout.Field{Text: strings.TrimSpace(w.cautions(s) + " " + s.Fix.Text)})
 		w.out.Field(w.options.Pod.renewalField(&s.Fix))
+		writeReminders(w.out, &s.Fix)
 	case len(s.Fix.Steps) > 0:
 		field.Text = strings.TrimSpace(field.Text + " " + w.cautions(s))
 		w.out.Field(field)
