@@ -15,6 +15,7 @@ func (l *locator) certify(p *partitionPair, finder *search.Locator, at []int, pr
 		if pos := &l.positions[i]; !pos.IsLogEnd { // a log end is translated only to count unreplicated records
 			proposals[n].ConsumedLost = l.consumedLost[i]
 			proposals[n].ConsumedOnTarget = max(pos.ConsumedOnTarget, p.consumed.Of(pos.Group))
+			proposals[n].ConsumedRanges = l.answers[i].ConsumedRanges
 			proposals[n].Checkpoint = pos.Checkpoint
 			offered = append(offered, proposals[n])
 		}

@@ -129,12 +129,14 @@ func TranslateOffsets(ctx context.Context, clusters []Cluster, ps []planner.Tran
 			return nil, l.stats, fmt.Errorf("cannot translate offsets to cluster %q: there is no connection to it, and target offsets can only be looked up on the target cluster", p.to.Cluster)
 		}
 	}
+	versions := sync.OnceValue(func() map[planner.ClusterPartition]statefile.LogVersion { return l.readLogVersions(ctx) })
+	versionOf := func(at planner.ClusterPartition) statefile.LogVersion { return versions()[at] }
+	l.checkEarlierConsumption(ctx, versionOf)
 	if o.Ledgers != nil {
-		versions := l.readLogVersions(ctx)
 		for _, p := range l.pairs {
-			p.versions = logVersions{versions[p.from], versions[p.to]}
+			p.versions = logVersions{versionOf(p.from), versionOf(p.to)}
 		}
-		takeBack := o.Ledgers.lend(ctx, l, func(at planner.ClusterPartition) statefile.LogVersion { return versions[at] })
+		takeBack := o.Ledgers.lend(ctx, l, versionOf)
 		defer takeBack()
 	}
 	begun := time.Now()
@@ -216,7 +218,7 @@ func (l *locator) boundByOffsetSyncs() {
 				continue
 			}
 			unconsumed := proof.Range{Start: max(target.Start, p.consumed.Of(l.positions[i].Group)), End: target.End}
-			a.Target, a.StoredObstacles = &target, doubts.Within(unconsumed).Edges()
+			a.Target, a.StoredObstacles = &target, doubts.Within(unconsumed).Without(a.ConsumedRanges...).Edges()
 			if l.positions[i].Offset < 0 {
 				addReason(a, "there is no source offset to translate")
 				continue

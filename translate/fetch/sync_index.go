@@ -201,6 +201,7 @@ func (si *SyncIndex) TranslateOffsets(ctx context.Context, clusters []Cluster, p
 	for _, p := range l.pairs {
 		p.verified = si.verifiedRanges(p, logVersions{o.LogVersion(p.from), o.LogVersion(p.to)})
 	}
+	l.checkEarlierConsumption(ctx, o.LogVersion)
 	if o.Ledgers != nil {
 		takeBack := o.Ledgers.lend(ctx, l, o.LogVersion)
 		defer takeBack()

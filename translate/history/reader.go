@@ -31,6 +31,7 @@ type Reader struct {
 	late     lateCommits
 	// leftBehind is emptied whenever the waves are read again.
 	leftBehind leftBehindCache
+	consumed   map[mm2.FlowID]planner.ConsumedRanges // by these waves
 }
 
 // AddMoves adds the recorded moves to the flows of a snapshot. If the waves can no longer be read, it uses those that
@@ -78,7 +79,7 @@ func (r *Reader) refresh() error {
 	}
 	waves, err := r.Store.Waves()
 	if err == nil {
-		r.waves, r.files, r.leftBehind = waves, files, leftBehindCache{}
+		r.waves, r.files, r.leftBehind, r.consumed = waves, files, leftBehindCache{}, nil
 	}
 	return err
 }

@@ -52,6 +52,7 @@ type Options struct {
 	FailoversAlong func(*snapshot.Flow) (planner.Failovers, error)
 	// ArrivalsOnSource, if not nil, asks it for the moves to the source of a flow.
 	ArrivalsOnSource func(mm2.FlowID) map[string]planner.Arrival
+	ConsumedOnTarget ConsumedOnTarget // may be nil
 
 	Tool finding.ToolInfo
 }
@@ -150,6 +151,11 @@ func (p *Planner) addFailovers(sel *planner.Selection, writtenTo string) (err er
 
 func (p *Planner) fillSelection(sel *planner.Selection) {
 	sel.Flow, sel.Reverse, sel.SourceLost, sel.NoMirrorMaker = p.Flow.String(), p.opts.Reverse, p.opts.SourceLost, p.noMirrorMaker
+	direction := p.Flow
+	if p.opts.Reverse {
+		direction = direction.Reversed()
+	}
+	sel.ConsumedOnTarget = p.opts.ConsumedOnTarget.along(direction)
 	sel.EarlierState = p.opts.EarlierState.Pick(sel.Flow)
 	sel.TranslatesReturnedTopics = p.session.IsLive() && !p.opts.NoRecords && p.opts.SavedSnapshot == nil
 }

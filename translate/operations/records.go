@@ -10,6 +10,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/fetch"
@@ -30,6 +31,8 @@ type RecordComparer struct {
 	IsWanted func(flow, group string) bool
 	// Followed, unless nil, returns what this process has translated in a flow, or nil if it does not follow that.
 	Followed func(ctx context.Context, flow string) *follow.Shared
+	// ConsumedOnTarget may be nil.
+	ConsumedOnTarget ConsumedOnTarget
 
 	ledgers map[string]*fetch.Ledgers // by flow
 	kept    map[string]*keptComparisons
@@ -79,6 +82,7 @@ func (c *RecordComparer) AddComparisons(ctx context.Context, s *session.Session,
 			Options: plan.Options{IncludeStreams: true},
 
 			TranslatesReturnedTopics: true,
+			ConsumedOnTarget: c.ConsumedOnTarget.along(mm2.FlowID{Source: f.Source, Target: f.Target}),
 		}
 		wants, err := planner.NewDraft(snap, all)
 		if errors.As(err, &planner.ClusterReadError{}) {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/offset/ledger"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -18,6 +19,23 @@ type ledgerObstacles struct {
 	flow           string
 	source, target planner.SeenLog
 	obstacles      []snapshot.StoredObstacle
+
+	targetOnly  []int64
+	unexplained ledger.Ranges
+	// consumedBelow has, for each group with an entry, the target offset below which the file says that it needs no record.
+	consumedBelow map[string]int64
+}
+
+func (l *ledgerObstacles) obstacleAt(offset int64) snapshot.StoredObstacle {
+	o := snapshot.StoredObstacle{Topic: l.source.Topic, Partition: l.source.Partition, Offset: offset}
+	o.IsCertain = slices.Contains(l.targetOnly, offset)
+	for group, below := range l.consumedBelow {
+		if below > offset {
+			o.ConsumedBy = append(o.ConsumedBy, group)
+		}
+	}
+	slices.Sort(o.ConsumedBy)
+	return o
 }
 
 // obstaclesOfState leaves out the topics that were translated with --ignore-target-only.
@@ -35,8 +53,9 @@ func obstaclesOfState(s *statefile.State) (out []ledgerObstacles) {
 		}
 		source := planner.SeenLog{TopicPartition: kafka.TopicPartition{Topic: l.Topic, Partition: l.Partition}, LogMark: l.Source}
 		target := planner.SeenLog{TopicPartition: kafka.TopicPartition{Topic: l.TargetTopic, Partition: l.Partition}, LogMark: l.Target}
-		if found := obstaclesOfLedger(l, entries[target.TopicPartition]); len(found) > 0 {
-			out = append(out, ledgerObstacles{flow: s.Flow, source: source, target: target, obstacles: found})
+		found := ledgerObstacles{flow: s.Flow, source: source, target: target}
+		if found.fill(l, entries[target.TopicPartition]); len(found.obstacles) > 0 {
+			out = append(out, found)
 		}
 	}
 	return out
@@ -64,27 +83,24 @@ func ledgersOfHeldEntries(s *statefile.State) (out []statefile.Ledger) {
 	return out
 }
 
-// obstaclesOfLedger also returns the offsets at which the partition's entries are held for a reason that the ledger lacks.
-func obstaclesOfLedger(l statefile.Ledger, entries []*statefile.Entry) (out []snapshot.StoredObstacle) {
-	entries = slices.DeleteFunc(slices.Clone(entries), func(e *statefile.Entry) bool { return e.TargetTopicID != l.Target.TopicID })
-	content, _ := l.Unpack() // statefile.Read has refused a ledger for which this fails
-	offsets := slices.Concat(l.TargetOnly, content.Unexplained.Edges())
+// fill takes the obstacles from a ledger, and adds the offsets at which the partition's entries are held for a reason that it lacks.
+func (l *ledgerObstacles) fill(stored statefile.Ledger, entries []*statefile.Entry) {
+	content, _ := stored.Unpack() // statefile.Read has refused a ledger for which this fails
+	l.targetOnly, l.unexplained, l.consumedBelow = stored.TargetOnly, content.Unexplained, map[string]int64{}
+	offsets := slices.Concat(l.targetOnly, l.unexplained.Edges())
 	for _, e := range entries {
+		if e.TargetTopicID != stored.Target.TopicID {
+			continue
+		}
+		l.consumedBelow[e.Group] = max(l.consumedBelow[e.Group], e.ConsumedOnTarget(), stored.Consumed.Of(e.Group))
 		if e.Obstacle == proof.Unaccounted && e.Target >= 0 {
 			offsets = append(offsets, e.Target)
 		}
 	}
 	slices.Sort(offsets)
 	for _, offset := range slices.Compact(offsets) {
-		o := snapshot.StoredObstacle{Topic: l.Topic, Partition: l.Partition, Offset: offset, IsCertain: slices.Contains(l.TargetOnly, offset)}
-		for _, e := range entries {
-			if max(e.ConsumedOnTarget(), l.Consumed.Of(e.Group)) > offset {
-				o.ConsumedBy = append(o.ConsumedBy, e.Group)
-			}
-		}
-		out = append(out, o)
+		l.obstacles = append(l.obstacles, l.obstacleAt(offset))
 	}
-	return out
 }
 
 // validObstacles returns the file's obstacles for a flow, unless a topic was recreated or the record was truncated. If

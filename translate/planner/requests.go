@@ -14,10 +14,14 @@ func (p *drafter) indexLookups() {
 		rows += len(g.rows)
 	}
 	d.positions = slices.Grow(d.positions, rows)
+	var consumed ConsumedRanges
+	if p.sel.ConsumedOnTarget != nil {
+		consumed = p.sel.ConsumedOnTarget()
+	}
 	for x := range d.rows {
 		if x.lookupIndex >= 0 {
 			x.lookupIndex = len(d.positions)
-			d.positions = append(d.positions, p.translationRequestFor(x))
+			d.positions = append(d.positions, p.translationRequestFor(x, consumed))
 		}
 	}
 	d.rowPositions = len(d.positions)
@@ -25,7 +29,7 @@ func (p *drafter) indexLookups() {
 
 // translationRequestFor builds the request to translate x, one group's offset in one partition. The request's Offset is
 // -1 if the group has no commit, or if no single source partition corresponds to the target partition.
-func (p *drafter) translationRequestFor(x *rowDraft) TranslationRequest {
+func (p *drafter) translationRequestFor(x *rowDraft, consumed ConsumedRanges) TranslationRequest {
 	row := x.row
 	request := TranslationRequest{
 		PartitionPair:       &x.PartitionPair,
@@ -39,6 +43,7 @@ func (p *drafter) translationRequestFor(x *rowDraft) TranslationRequest {
 		request.Offset = row.SourceOffset()
 		request.Checkpoint = p.checkpointOfDeletedCommit(x)
 		request.PartitionPair = p.pairAt(x.partitionMapping, request.Offset)
+		request.EarlierConsumption = consumed.For(GroupInPartition{x.groupID(), row.TargetPartition()}, row.Topic, request.Offset)
 		if row.SourceCommit.LeaderEpoch >= 0 && row.ResumeAt == nil {
 			request.LeaderEpoch = &row.SourceCommit.LeaderEpoch
 			request.HasStaleEpoch = p.isEpochKnownToBeStale(x.groupID(), row)

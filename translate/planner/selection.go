@@ -60,6 +60,9 @@ type Selection struct {
 	Failovers Failovers
 	// Arrivals has, by group, the last move to a source that is now lost.
 	Arrivals map[string]Arrival
+	// ConsumedOnTarget, unless nil, returns what the groups have read on the target during earlier stays. It is a function
+	// because follow keeps its Selection while groups move.
+	ConsumedOnTarget func() ConsumedRanges
 	// SourceLost declares the source cluster lost, so its missing data causes no refusals. Source offsets then come from
 	// checkpoints, the state file or a saved snapshot of both clusters.
 	SourceLost    bool

@@ -53,11 +53,12 @@ func beyondTargetOnly(held *statefile.Entry) *statefile.Entry {
 	return &entry
 }
 
-// isHeldInVain reports whether an entry's offset was lowered for target-only records that the operator has said to
-// ignore. A state file before version 6 lacks the offset that was first proposed, so beyondTargetOnly cannot restore
-// it, and a higher offset must come from other evidence.
-func (x *rowDraft) isHeldInVain(s *statefile.Entry) bool {
-	return s.Obstacle == proof.Unaccounted && x.Syncs.Topics.IgnoresTargetOnly
+// isHeldInVain reports whether an entry's offset was lowered for target-only records that the group need not get,
+// so that a higher offset must come from other evidence. Either the group has read them on the target, and the file's
+// writer lacked the history. Or the operator has said to ignore them, and the file is from before version 6, which lacks
+// the offset that beyondTargetOnly would restore.
+func (x *rowDraft) isHeldInVain(t *TranslationResult, s *statefile.Entry) bool {
+	return s.Obstacle == proof.Unaccounted && (x.Syncs.Topics.IgnoresTargetOnly || t.ConsumedRanges.Contains(s.Target))
 }
 
 // storedDoubt is a warning of skipped records that was given when the state file was saved.

@@ -159,9 +159,9 @@ func (d *Draft) isTargetKnownIntact(x *rowDraft, entry *statefile.Entry) bool {
 // to the topic, and nothing shows which records lie in between. If the state file maps 100 to 500 and the group has
 // since committed 130, that holds for any target offset above 530. Records that were still unreplicated when the entry
 // was saved raise that limit by their number.
-func (d *Draft) advancesBeyondStored(x *rowDraft, offset int64) bool {
+func (d *Draft) advancesBeyondStored(x *rowDraft, t *TranslationResult, offset int64) bool {
 	entry := d.storedTranslation(x)
-	if entry == nil || x.isHeldInVain(entry) {
+	if entry == nil || x.isHeldInVain(t, entry) {
 		return false
 	}
 	targetAdvance := offset - entry.CountedTarget()
@@ -172,7 +172,7 @@ func (d *Draft) advancesBeyondStored(x *rowDraft, offset int64) bool {
 // preferStoredIfSafer returns the state file's translation instead of c if c is not proved, and has advanced further on
 // the target than the group has on the source. Otherwise it returns c.
 func (d *Draft) preferStoredIfSafer(x *rowDraft, t *TranslationResult, c *choice) *choice {
-	if !c.assumesNothing() && d.advancesBeyondStored(x, c.offset.Value()) {
+	if !c.assumesNothing() && d.advancesBeyondStored(x, t, c.offset.Value()) {
 		return d.fromStoredLowerBound(x, t, d.storedTranslation(x))
 	}
 	return c
@@ -195,7 +195,7 @@ func (d *Draft) belowStoredObstacle(x *rowDraft, t *TranslationResult, c *choice
 	}
 
 	// Find the first target-only record that the group has yet to consume. c must not lie above it.
-	obstacles := slices.Concat(stored.held, t.StoredObstacles)
+	obstacles := slices.DeleteFunc(slices.Concat(stored.held, t.StoredObstacles), t.ConsumedRanges.Contains)
 	slices.Sort(obstacles)
 	next, _ := slices.BinarySearch(obstacles, passed)
 	if next == len(obstacles) || c.offset.Value() <= obstacles[next] {

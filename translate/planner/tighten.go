@@ -50,7 +50,7 @@ func (d *Draft) raisedByCheckpoint(x *rowDraft, t *TranslationResult, c *choice)
 	raised.bound = &[2]int64{checkpoint.Downstream, c.bound[1]}
 	d.withCheckedOffset(x, t, &raised)
 
-	isDoubtful := !raised.assumesNothing() && d.advancesBeyondStored(x, raised.proposed)
+	isDoubtful := !raised.assumesNothing() && d.advancesBeyondStored(x, t, raised.proposed)
 	if raised.obstacle != nil || isDoubtful || d.sel.Options.LacksRequiredProof(raised.offset.Grade()) {
 		return c
 	}

@@ -34,6 +34,8 @@ type TranslationRequest struct {
 	// ConsumedOnTarget is a target offset below which the group is known to have consumed everything. It is set in a
 	// failback, to the offset that the group's consumers had committed on that cluster before they left it.
 	ConsumedOnTarget int64
+	// EarlierConsumption is what the history says that the group has read in the target partition. It may be nil.
+	EarlierConsumption *EarlierConsumption
 	// Checkpoint is the target offset in the group's checkpoint, if the source has deleted the record at Offset and the
 	// checkpoint is not for a higher offset. Otherwise it is 0.
 	Checkpoint int64

@@ -4,6 +4,7 @@ import (
 	"cmp"
 
 	"github.com/mm2doctor/mm2doctor/internal/offset/account"
+	"github.com/mm2doctor/mm2doctor/internal/offset/ledger"
 	"github.com/mm2doctor/mm2doctor/internal/offset/loss"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
@@ -35,6 +36,8 @@ type TranslationResult struct {
 	// StoredObstacles has, if the source is lost, the target offsets at which earlier comparisons found target-only
 	// records. An offset above one of them may skip those records.
 	StoredObstacles []int64
+	// ConsumedRanges is the part of the request's EarlierConsumption that the target log still has.
+	ConsumedRanges ledger.Ranges
 	// SyncBounds is the range in which the offset syncs place the translation; nil if they give none.
 	SyncBounds *SyncBounds
 	// RecordMatch is the result of comparing records; nil if none were compared.
@@ -103,7 +106,7 @@ func (t *TranslationResult) BestTranslation(commit int64) (_ search.Translation,
 // the result of an earlier check, and may be empty.
 func (t *TranslationResult) settle(target proof.Range, commit, offset int64, before proof.Stored) account.Settlement {
 	origins := t.accountOr(target)
-	settled := origins.Settle(account.Proposal{Commit: commit, Offset: offset, IsLocated: true, Before: before})
+	settled := origins.Settle(account.Proposal{Commit: commit, Offset: offset, IsLocated: true, Before: before, ConsumedRanges: t.ConsumedRanges})
 	// The offset syncs alone may prove what the earlier result only assumed, so also try without that result.
 	if before.Level == proof.Assumed {
 		bySyncs := origins.Settle(account.Proposal{Commit: commit, Offset: offset, IsLocated: true})

@@ -62,7 +62,7 @@ func (d *Draft) bestTranslation(x *rowDraft, t *TranslationResult) (*choice, noT
 // The state file is preferred, unless its entry is only a lower bound and the offset syncs safely give a higher one.
 func (d *Draft) fromStateOrSyncs(x *rowDraft, t *TranslationResult) *choice {
 	if stored := d.storedTranslation(x); stored != nil {
-		isFinal := !x.isHeldInVain(stored) && isFinalTranslationOf(stored, x.row.SourceOffset(), t)
+		isFinal := !x.isHeldInVain(t, stored) && isFinalTranslationOf(stored, x.row.SourceOffset(), t)
 		switch {
 		case isFinal:
 			return d.fromStoredOffset(x, t, stored)

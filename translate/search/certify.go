@@ -7,6 +7,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
 	"github.com/mm2doctor/mm2doctor/internal/offset/account"
+	"github.com/mm2doctor/mm2doctor/internal/offset/ledger"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/translate/search/align"
 )
@@ -44,6 +45,8 @@ type Proposal struct {
 	ConsumedLost int64
 	// ConsumedOnTarget is a target offset below which the group is known to have consumed everything, from its own history.
 	ConsumedOnTarget int64
+	// ConsumedRanges are target offsets that the group has read during its stays on the target.
+	ConsumedRanges ledger.Ranges
 	// Checkpoint is where MirrorMaker 2 has translated this commit or a lower one to, or 0. If the source has deleted the
 	// record at the commit, no comparison can locate it, and Certify checks this offset too.
 	Checkpoint int64
@@ -138,7 +141,7 @@ func (l *Locator) accountProposals(proposals []*Proposal) []account.Proposal {
 // below that result need not be checked again.
 func (l *Locator) accountProposal(p *Proposal) account.Proposal {
 	asked := account.Proposal{Commit: p.commit, Offset: p.Offset, IsLocated: true, NeedsRest: p.needsRest,
-		ConsumedLost: p.ConsumedLost, ConsumedOnTarget: p.ConsumedOnTarget}
+		ConsumedLost: p.ConsumedLost, ConsumedOnTarget: p.ConsumedOnTarget, ConsumedRanges: p.ConsumedRanges}
 	if v := l.options.Verified; v != nil {
 		asked.Before = v.proofs.best(p.commit)
 	}

@@ -198,7 +198,12 @@ func (p *Entry) IsForItsGroupOnly() bool {
 // 0 if the entry rests on assumptions about the target's records, since records of other producers, which the group
 // never read, may then lie below Target.
 func (p *Entry) ConsumedOnTarget() int64 {
-	const harmless = proof.AssumeConsumedEarlier | proof.AssumeSourceNotTruncated
+	harmless := proof.AssumeConsumedEarlier | proof.AssumeSourceNotTruncated
+	// Compaction nearly always adds this assumption, and would hide that the group has read the target-only records. The
+	// ranges that it concerns were read, and had no such record.
+	if p.Assumptions&proof.AssumeConsumedEarlier != 0 {
+		harmless |= proof.AssumeDeletedOriginsConsumed
+	}
 	if !p.IsCertified || p.Assumptions&^harmless != 0 {
 		return 0
 	}

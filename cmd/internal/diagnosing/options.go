@@ -163,7 +163,7 @@ func (o *Options) DiagnoseOptions(failOn finding.Severity) diagnose.Options {
 	}
 	opts.AddStoredProofs = o.addStoredProofs
 	if o.Records {
-		comparer := &operations.RecordComparer{IsRepeated: o.isWatching, Followed: o.Followed}
+		comparer := &operations.RecordComparer{IsRepeated: o.isWatching, Followed: o.Followed, ConsumedOnTarget: o.History.ConsumedOnTarget}
 		opts.CompareRecords = func(ctx context.Context, s *session.Session, snap *snapshot.Snapshot, r *finding.Report) error {
 			limit, err := cmdline.ParseBudget(o.ReadBudget)
 			if err != nil {

@@ -33,6 +33,7 @@ func (o *Options) addStoredProofs(ctx context.Context, s *session.Session, snap 
 	if err := operations.AddStoredProofs(ctx, s, snap, files); err != nil {
 		return err
 	}
+	operations.MarkConsumedObstacles(ctx, s, snap, files, o.History.ConsumedOnTarget)
 	if o.journalDir != nil {
 		o.noteJournals(o.journalDir.AddProofs(ctx, s, snap, files))
 	}

@@ -147,6 +147,7 @@ func (o *Options) PlannerOptions(limit fetch.ReadBudget, older *snapshot.Snapsho
 		SavedSnapshot:    older,
 		FailoversAlong:   o.History.FailoversAlong,
 		ArrivalsOnSource: o.History.ArrivalsOnSource,
+		ConsumedOnTarget: o.History.ConsumedOnTarget,
 		Tool:             cli.Tool(),
 	}
 	if len(o.Flows) == 1 {

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"sort"
 
+	"github.com/mm2doctor/mm2doctor/internal/offset/ledger"
 	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 )
 
@@ -53,6 +54,20 @@ type Proposal struct {
 	// ConsumedOnTarget is a target offset below which the group has consumed everything, although the logs may no
 	// longer show that. Either the group has consumed on the target itself, or the source has since lost those records.
 	ConsumedOnTarget int64
+	// ConsumedRanges are target offsets that the group has read on the target itself. They say nothing about the records
+	// below them, so a range is passed only if the log is safe up to it.
+	ConsumedRanges ledger.Ranges
+}
+
+// consumedEnd returns the end of the target records from offset on that the group has consumed, or offset if there are none.
+func (p Proposal) consumedEnd(offset int64) int64 {
+	end := max(offset, p.ConsumedOnTarget)
+	for _, r := range p.ConsumedRanges {
+		if r.Contains(end) {
+			end = r.End
+		}
+	}
+	return end
 }
 
 // firstUnproved returns the target offset from which the log must still be checked for records that the group would
@@ -105,8 +120,9 @@ func (a *Account) Settle(p Proposal) Settlement {
 		return a.settleBeyondLogEnd(p)
 	}
 	safe = a.highestSafe(certificate, obstacle.Offset)
-	if safe.Value() < p.ConsumedOnTarget {
-		p.Before, p.ConsumedOnTarget = safe.Stored().AssumingUpTo(min(p.ConsumedOnTarget, p.Offset), proof.AssumeConsumedEarlier), 0
+	if end := p.consumedEnd(safe.Value()); end > safe.Value() {
+		p.Before = safe.Stored().AssumingUpTo(min(end, p.Offset), proof.AssumeConsumedEarlier)
+		p.ConsumedOnTarget, p.ConsumedRanges = 0, p.ConsumedRanges.Within(proof.Range{Start: end, End: p.Offset})
 		return a.Settle(p)
 	}
 	if before, isLost := a.passLostRecords(p, safe); isLost {

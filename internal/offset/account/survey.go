@@ -90,7 +90,7 @@ type Survey struct {
 	// lowestCommit and highestCommit are the extremes of the committed source offsets passed to the current call of
 	// Cover.
 	lowestCommit, highestCommit int64
-	// consumedBelow is the highest target offset below which one of the groups has read everything on the target itself.
+	// consumedBelow is the highest target offset up to which one of the groups has read on the target itself.
 	consumedBelow int64
 	// scans says who wrote the ranges of the target that this survey or an earlier one has read.
 	scans ledger.Scans
@@ -186,6 +186,9 @@ func (s *Survey) Cover(proposals []Proposal) (*Account, error) {
 		needed.Start, needed.End = min(needed.Start, p.firstUnproved()), max(needed.End, p.Offset)
 		s.lowestCommit, s.highestCommit = min(s.lowestCommit, p.Commit), max(s.highestCommit, p.Commit)
 		s.consumedBelow = max(s.consumedBelow, p.ConsumedOnTarget)
+		for _, r := range p.ConsumedRanges {
+			s.consumedBelow = max(s.consumedBelow, r.End)
+		}
 	}
 	s.readAtFailover()
 	s.coverRange(needed)

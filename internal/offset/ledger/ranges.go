@@ -50,6 +50,11 @@ func (rs Ranges) Without(removed ...proof.Range) Ranges {
 	return Ranges{}.With(rest...)
 }
 
+// Contains reports whether an offset is in the set.
+func (rs Ranges) Contains(offset int64) bool {
+	return slices.ContainsFunc(rs, func(r proof.Range) bool { return r.Contains(offset) })
+}
+
 // Within returns the parts that lie in bounds.
 func (rs Ranges) Within(bounds proof.Range) (parts Ranges) {
 	for _, r := range rs {
