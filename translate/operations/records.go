@@ -82,7 +82,7 @@ func (c *RecordComparer) AddComparisons(ctx context.Context, s *session.Session,
 			Options: plan.Options{IncludeStreams: true},
 
 			TranslatesReturnedTopics: true,
-			ConsumedOnTarget: c.ConsumedOnTarget.along(mm2.FlowID{Source: f.Source, Target: f.Target}),
+			ConsumedOnTarget:         c.ConsumedOnTarget.along(mm2.FlowID{Source: f.Source, Target: f.Target}),
 		}
 		wants, err := planner.NewDraft(snap, all)
 		if errors.As(err, &planner.ClusterReadError{}) {

@@ -81,3 +81,19 @@ func TestRestartAmongRemovedRecordsHoldsNoGroup(t *testing.T) {
 		t.Error(got)
 	}
 }
+
+func TestConsumedRangePassesOnlyItsOwnRecords(t *testing.T) {
+	for want, consumed := range map[int64]ledger.Ranges{
+		2:  {{Start: 3, End: 8}},
+		3:  {{Start: 1, End: 3}},
+		6:  {{Start: 2, End: 5}},
+		10: {{Start: 2, End: 5}, {Start: 6, End: 8}},
+	} {
+		proposal := Proposal{Commit: 6, Offset: 10, IsLocated: true, ConsumedRanges: consumed}
+		a, _ := NewSurvey(partitionsOf("ABCDEFG", "ABwxCDyzEFG")).Cover([]Proposal{proposal})
+		safe := a.Settle(proposal).Safe
+		if isAssumed := safe.Grade().Assumptions == proof.AssumeConsumedEarlier; safe.Value() != want || isAssumed != (want > 2) {
+			t.Errorf("%v: got %d, %+v; want %d", consumed, safe.Value(), safe.Grade(), want)
+		}
+	}
+}
