@@ -8,6 +8,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/cmd/internal/cli"
 	"github.com/mm2doctor/mm2doctor/cmd/internal/cmdline"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/session"
@@ -69,15 +70,16 @@ func readIfWritten(path string) (statefile.Flows, error) {
 	return saved, nil
 }
 
-// SaveState replaces one flow of a state file, and keeps the others. A file that cannot be read is replaced as a whole.
+// SaveState renews in a state file what the plan has read, and keeps the rest. A file that cannot be read is replaced as a whole.
 func (o *Options) SaveState(ctx context.Context, m *Result, path string) error {
 	saved, err := readIfWritten(path)
 	if err != nil {
 		o.Streams.Notef("--state-out %s: %v; it is replaced, and what it recorded is lost", path, err)
 	}
 	s := operations.StateOf(m.Plan, m.Ledgers)
-	if old := saved.Find(s.Flow); old != nil && old.IsBetween(s.SourceID, s.TargetID) {
-		s.Facts = old.Facts
+	if i := slices.IndexFunc(saved, func(old *statefile.State) bool { return old.IsBetween(s.SourceID, s.TargetID) }); i >= 0 {
+		isGroup, isTopic := selectedBy(o.Groups), selectedBy(o.Topics)
+		s.CarryOver(saved[i], func(group, topic string) bool { return isGroup(group) && isTopic(topic) })
 	}
 	s.Facts = operations.FactsReader(m.Session, mm2.ParseFlowID(s.Flow))(ctx, s.Facts)
 	isReplaced := func(old *statefile.State) bool { return old.Flow == s.Flow || old.IsBetween(s.SourceID, s.TargetID) }
@@ -86,6 +88,14 @@ func (o *Options) SaveState(ctx context.Context, m *Result, path string) error {
 		return err
 	}
 	return writer.Save(s)
+}
+
+// selectedBy returns a function that reports whether the values of --group or --topic select a name. Without any, all are.
+func selectedBy(patterns []string) func(string) bool {
+	if matches, err := flow.CompileNameMatcher(patterns); err == nil && len(patterns) > 0 { // the plan has refused an invalid one
+		return matches
+	}
+	return func(string) bool { return true }
 }
 
 // NewFollower takes one of operations.SessionsByFlow. It returns the follower, which syncs group offsets to the target in

@@ -68,7 +68,7 @@ type Options struct {
 
 	// IsInteractive lets the command ask a terminal for what a plan lacks. --yes promises that nothing is asked.
 	IsInteractive bool
-	// SavesState is set if the plan will be saved as a state file.
+	// SavesState is set if the plan will be saved as a state file, which is then KnownStateFile.
 	SavesState bool
 
 	ledgers      *fetch.Ledgers  // nil unless a state file is read or saved

@@ -50,6 +50,7 @@ func (o *Options) ReadState() (_ *statefile.State, err error) {
 	candidates := o.flowsToUse(saved)
 	if o.ledgers == nil && (saved != nil || o.SavesState) {
 		o.ledgers = &fetch.Ledgers{}
+		o.restoreLedgersToReplace()
 		for _, s := range candidates {
 			o.ledgers.RestoreState(s)
 		}
@@ -63,6 +64,18 @@ func (o *Options) ReadState() (_ *statefile.State, err error) {
 		return nil, o.lostClusterUnknown(candidates)
 	}
 	return nil, err
+}
+
+// restoreLedgersToReplace lets the plan continue the ledgers of the file to which it will be saved. They may know target-only
+// and missing records that the logs no longer show.
+func (o *Options) restoreLedgersToReplace() {
+	if !o.SavesState {
+		return
+	}
+	saved, _ := readIfWritten(o.KnownStateFile) // SaveState reports a file that cannot be read
+	for _, s := range o.flowsToUse(saved) {
+		o.ledgers.Restore(s.Ledgers)
+	}
 }
 
 // flowsToUse returns the state that leads away from the cluster which the groups leave, or all if no flag names that.
